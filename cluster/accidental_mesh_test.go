@@ -15,7 +15,7 @@ func TestADiskThatIsNotMounted(t *testing.T) {
 	stray := m.add("bare")
 	m.start(stray)
 	stray.ready()
-	if _, err := nodes[0].c.gossip.list.Join([]string{stray.c.GossipAddr()}); err != nil {
+	if _, err := nodes[0].c.gossip.list().Join([]string{stray.c.GossipAddr()}); err != nil {
 		t.Fatal(err)
 	}
 	eventually(t, "it sees both others", func() error {
@@ -49,7 +49,7 @@ func TestAMeshWithAccountsEndsForNobody(t *testing.T) {
 	n.stop()
 	ours.start(n)
 	n.ready()
-	if _, err := n.c.gossip.list.Join([]string{theirs.nodes[0].c.GossipAddr()}); err != nil {
+	if _, err := n.c.gossip.list().Join([]string{theirs.nodes[0].c.GossipAddr()}); err != nil {
 		t.Fatal(err)
 	}
 	eventually(t, "it warns of the other mesh", func() error {

@@ -30,6 +30,7 @@ type follower struct {
 	address    raft.ServerAddress
 	lastIndex  uint64 // last index that it accepted in the announcer's term
 	sentCommit uint64 // highest commit index sent to it
+	sending    uint64 // last index on its way to a distant follower, if no commit was sent after it
 	busy       bool   // a send is in progress
 }
 
@@ -61,6 +62,17 @@ func (a *announcer) recordAppend(id raft.ServerID, address raft.ServerAddress, r
 	a.announce(id, f)
 }
 
+// recordSending records that entries are on their way to a distant follower. If other followers
+// commit them sooner, it is told without waiting for its answer, which saves up to a round trip. It
+// refuses a message that overtakes the entries, so the usual one still follows.
+func (a *announcer) recordSending(id raft.ServerID, req *raft.AppendEntriesRequest) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if f := a.followers[id]; f != nil && req.Term == a.term {
+		f.sending = req.Entries[len(req.Entries)-1].Index
+	}
+}
+
 // commit records that the entry with this index and term is committed.
 func (a *announcer) commit(index, term uint64) {
 	a.mu.Lock()
@@ -76,10 +88,16 @@ func (a *announcer) commit(index, term uint64) {
 
 // nextRequest returns the next request for the follower, or nil. a.mu must be held.
 func (a *announcer) nextRequest(f *follower) *raft.AppendEntriesRequest {
-	if a.closed || f.sentCommit >= a.committed || f.lastIndex < a.committed {
+	switch {
+	case a.closed || f.sentCommit >= a.committed:
+		return nil
+	case f.lastIndex >= a.committed:
+		f.sentCommit = a.committed
+	case f.sending == a.committed:
+		f.sending = 0
+	default:
 		return nil
 	}
-	f.sentCommit = a.committed
 	return &raft.AppendEntriesRequest{
 		RPCHeader: a.header, Term: a.term,
 		PrevLogEntry: a.committed, PrevLogTerm: a.term, LeaderCommitIndex: a.committed,

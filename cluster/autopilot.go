@@ -71,6 +71,7 @@ type autopilotDelegate struct {
 	polledAt  time.Time // when the nodes were last polled
 	sent      uint64    // sequence number of Raft's requests at the last poll
 	idle      idleState
+	healthy   bool // all nodes were healthy at the last check
 }
 
 // pollResponse is a node's last response to a poll.
@@ -88,9 +89,13 @@ var (
 // must not shrink the quorum. How long a node must be healthy before it votes is up to
 // [voterPolicy].
 func (v *autopilotDelegate) AutopilotConfig() *autopilot.Config {
+	contact := 2*v.c.cfg.Timing.Raft + v.pollInterval()
+	if v.c.gossip.distant.Load() {
+		contact = 4 * v.c.electionTimeout() // however the poll interval changes
+	}
 	return &autopilot.Config{
 		CleanupDeadServers:   false,
-		LastContactThreshold: 2*v.c.cfg.Timing.Raft + v.pollInterval(),
+		LastContactThreshold: contact,
 		MaxTrailingLogs:      maxTrailing,
 	}
 }
@@ -115,6 +120,11 @@ func (v *autopilotDelegate) KnownServers() map[raft.ServerID]*autopilot.Server {
 // respond in time, its last response is reused and ages, so a busy node does not become unhealthy
 // at once.
 func (v *autopilotDelegate) FetchServerStats(ctx context.Context, servers map[raft.ServerID]*autopilot.Server) map[raft.ServerID]*autopilot.ServerStats {
+	if v.c.gossip.distant.Load() { // autopilot's own deadline is shorter than some round trips
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(v.ctx, v.c.electionTimeout()/2)
+		defer cancel()
+	}
 	var wg sync.WaitGroup
 	for node := range v.nodesToPoll(servers) {
 		id := raft.ServerID(node)

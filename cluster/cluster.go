@@ -151,7 +151,7 @@ type Cluster struct {
 func New(cfg Config) (*Cluster, error) {
 	cfg.setDefaults()
 	if !cfg.Timing.Network.Valid() {
-		return nil, fmt.Errorf("network %q: want lan, wan or local", cfg.Timing.Network)
+		return nil, fmt.Errorf("network %q: want auto, lan, wan or local", cfg.Timing.Network)
 	}
 	if !idPattern.MatchString(string(cfg.ID)) {
 		return nil, fmt.Errorf("node id %q: want 32 hex digits", cfg.ID)
@@ -193,6 +193,7 @@ func (c *Cluster) Start() error {
 	c.loops.Go(func() { directory{c.localNode}.savePeers(c.ctx) })
 	c.loops.Go(func() { c.sendProposals(c.ctx) })
 	c.loops.Go(func() { c.rotation.run(c.ctx) })
+	c.loops.Go(func() { c.followDistance(c.ctx) })
 	if !waits {
 		c.startRaftLoops()
 		return nil
@@ -209,7 +210,10 @@ func (c *Cluster) Start() error {
 
 // startRaftLoops starts the goroutines that need Raft.
 func (c *Cluster) startRaftLoops() {
+	c.tuneRaft()
 	c.loops.Go(func() { c.lead.run(c.ctx, c.raft.raft(), c.raft.announcer.commit) })
+	c.loops.Go(func() { c.trackContact(c.ctx) })
+	c.loops.Go(func() { c.keepWarm(c.ctx) })
 	c.loops.Go(func() { c.watchDisk(c.ctx) })
 	c.loops.Go(func() { c.catchUp(c.ctx) })
 	c.loops.Go(func() { c.probeLeader(c.ctx) })

@@ -47,7 +47,13 @@ func newLeaderClient(s *localNode) *leaderClient {
 // NoLeader; if it is also Unsure, the command may still take effect. If ctx is canceled, Propose
 // returns ctx.Err(), joined with an Unsure error if the command may still take effect.
 func (c *leaderClient) Propose(ctx context.Context, cmd state.Command) (state.Result, error) {
-	entry, err := state.EncodeSince(c.cfg.State.Index(), cmp.Or(state.RequestOf(cmd), rand.Text()), cmd)
+	return c.ProposeAs(ctx, cmp.Or(state.RequestOf(cmd), rand.Text()), cmd)
+}
+
+// ProposeAs is like Propose with the given request ID, for callers that may repeat the request
+// much later.
+func (c *leaderClient) ProposeAs(ctx context.Context, request string, cmd state.Command) (state.Result, error) {
+	entry, err := state.EncodeSince(c.cfg.State.Index(), request, cmd)
 	if err != nil {
 		return state.Result{}, err
 	}

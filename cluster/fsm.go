@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"sync"
 	"sync/atomic"
 
 	"github.com/hashicorp/raft"
@@ -21,6 +22,9 @@ type fsm struct {
 	dir         string                   // the node's directory
 	broken      atomic.Bool
 	tooOld      error // why a snapshot was not restored
+
+	mu       sync.Mutex // guards the field below, and is held while the state changes
+	loadedTo uint64     // the state includes the entries up to here, which Raft has not applied yet; else 0
 }
 
 // applyResult is the result of applying an entry.
@@ -36,6 +40,18 @@ var errStopped = errors.New("this node stopped at an entry that it cannot apply"
 // cases Apply reports a fatal error and applies nothing more, because the state would silently
 // diverge from other nodes.
 func (m *fsm) Apply(l *raft.Log) any {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if l.Index <= m.loadedTo {
+		if l.Index == m.loadedTo {
+			m.loadedTo = 0
+		}
+		return applyResult{} // nobody waits for an entry from before the restart
+	}
+	return m.apply(l)
+}
+
+func (m *fsm) apply(l *raft.Log) applyResult {
 	if m.broken.Load() {
 		return applyResult{err: errStopped}
 	}
@@ -54,6 +70,11 @@ func (m *fsm) StoreConfiguration(uint64, raft.Configuration) { m.configured() }
 
 // Snapshot implements raft.FSM. It is cheap and does not block writers.
 func (m *fsm) Snapshot() (raft.FSMSnapshot, error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.loadedTo != 0 {
+		return nil, raft.ErrNothingNewToSnapshot // Raft would label it with an earlier index
+	}
 	if m.broken.Load() {
 		return nil, errStopped // the snapshot would lack entries
 	}
@@ -66,7 +87,12 @@ func (m *fsm) Restore(r io.ReadCloser) error {
 	if m.tooOld != nil {
 		return m.tooOld // do not fall back to an older snapshot: the log may have a gap after it
 	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
 	err := restore(m.state, r)
+	if err == nil {
+		m.loadedTo = 0
+	}
 	m.stopAt(err)
 	return err
 }

@@ -48,23 +48,30 @@ func (v *autopilotDelegate) updateIdle(s *autopilot.State) {
 	}
 	v.mu.Lock()
 	defer v.mu.Unlock()
+	v.healthy = s.Healthy
 	if v.idle.update(v.c.cfg.State.Index(), calm, v.c.cfg.Timing.Rest, time.Now()) && v.ctx.Err() == nil {
-		v.setHeartbeat()
+		v.c.raft.idle.Store(v.idle.on)
+		v.c.tuneRaft()
 	}
 }
 
-// pollInterval returns the minimum time between polls, which is 0 unless the mesh is idle.
+// pollInterval returns the minimum time between polls, which is 0 unless the mesh is idle or
+// has distant nodes.
 func (v *autopilotDelegate) pollInterval() time.Duration {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	if !v.idle.on {
-		return 0
+	switch distant := v.c.gossip.distant.Load(); {
+	case distant && v.healthy:
+		return 2 * v.c.electionTimeout()
+	case distant:
+		return v.c.electionTimeout() / 2
+	case v.idle.on:
+		return idlePollFactor * v.c.cfg.Timing.Raft
 	}
-	return idlePollFactor * v.c.cfg.Timing.Raft
+	return 0
 }
 
-// nodesToPoll returns the nodes to poll. It returns none if the mesh is idle and they were polled
-// recently.
+// nodesToPoll returns the nodes to poll. It returns none if they were polled recently.
 func (v *autopilotDelegate) nodesToPoll(servers map[raft.ServerID]*autopilot.Server) map[state.NodeID]bool {
 	pause := v.pollInterval()
 	v.mu.Lock()
@@ -85,25 +92,31 @@ func (v *autopilotDelegate) nodesToPoll(servers map[raft.ServerID]*autopilot.Ser
 func (v *autopilotDelegate) endIdle() {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	v.idle.on = false
-	v.setHeartbeat()
+	v.c.raft.idle.Store(false)
+	v.c.tuneRaft()
 }
 
-// setHeartbeat sets the heartbeat interval for the current mode. v.mu must be held.
-func (v *autopilotDelegate) setHeartbeat() {
-	patience := v.c.cfg.Timing.Raft
-	if v.idle.on {
-		patience *= idleHeartbeatFactor
-	}
-	if err := v.c.raft.setElectionTimeout(patience); err != nil {
-		v.c.log.Warn("could not change the heartbeat interval", "err", err)
-	}
-}
-
-// setElectionTimeout sets Raft's heartbeat and election timeouts. A leader sends heartbeats at a
-// tenth to a fifth of that interval.
-func (a *raftNode) setElectionTimeout(patience time.Duration) error {
-	return a.reload(func(conf *raft.ReloadableConfig) {
+// tuneRaft sets Raft's timeouts for this node's current role. A leader does not use them to wait,
+// but sends heartbeats at a tenth to a fifth of that interval.
+func (s *localNode) tuneRaft() {
+	leads := false
+	err := s.raft.reload(func(conf *raft.ReloadableConfig) {
+		if s.raft.filter.open.Load() != allowAll {
+			return // it is rejoining and must not start elections
+		}
+		patience := s.electionTimeout()
+		if leads = s.raft.raft().State() == raft.Leader; leads {
+			patience = s.cfg.Timing.Raft
+			if s.raft.idle.Load() && s.cfg.Timing.Network != WAN {
+				patience *= idleHeartbeatFactor
+			}
+		}
 		conf.HeartbeatTimeout, conf.ElectionTimeout = patience, patience
 	})
+	if err != nil {
+		s.log.Warn("could not change the heartbeat interval", "err", err)
+	}
+	if leads && s.gossip.distant.Load() {
+		s.raft.raft().VerifyLeader() // ends the first wait for a heartbeat, which may be longer than the lease
+	}
 }

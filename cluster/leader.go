@@ -18,6 +18,8 @@ type leadership struct {
 	changed signal
 	halts   chan struct{} // closed when Raft is halted on this node
 
+	roleChanged func() // called as soon as Raft has won or lost the leadership
+
 	mu              sync.Mutex // guards the fields below
 	leader          state.NodeID
 	leaderCtx       context.Context // canceled when the leader changes
@@ -29,7 +31,7 @@ type leadership struct {
 }
 
 func newLeadership(id state.NodeID, log *slog.Logger, changed signal) *leadership {
-	l := &leadership{id: id, log: log, changed: changed, halts: make(chan struct{})}
+	l := &leadership{id: id, log: log, changed: changed, halts: make(chan struct{}), roleChanged: func() {}}
 	l.leaderCtx, l.cancelLeaderCtx = context.WithCancel(context.Background())
 	return l
 }
@@ -60,6 +62,7 @@ func (l *leadership) run(ctx context.Context, r *raft.Raft, committed func(index
 		case leads := <-r.LeaderCh():
 			// The channel keeps only the last change, so true may mean lost and won again.
 			l.end()
+			l.roleChanged()
 			if leads {
 				l.begin(ctx, r, committed)
 			}
@@ -218,10 +221,10 @@ func (s *localNode) Ready() error {
 	return nil
 }
 
-// Begun returns nil if this node has been ready at least once, and so has a state to serve.
-// Otherwise it returns the error of Ready.
+// Begun returns nil if this node has a state to serve: it has been ready at least once, or has
+// loaded what it knew before it was restarted. Otherwise it returns the error of Ready.
 func (s *localNode) Begun() error {
-	if s.lead.caughtUp() != nil {
+	if s.lead.caughtUp() != nil || s.offline.loaded.Load() {
 		return nil
 	}
 	return s.Ready()

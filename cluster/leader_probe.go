@@ -51,7 +51,7 @@ func (a *leaderProbe) unreachableFor(leader state.NodeID) time.Duration {
 // probeLeader probes the leader while this node is a voter. Reports from nonvoters do not count.
 func (m *peerRPC) probeLeader(ctx context.Context) {
 	for ctx.Err() == nil {
-		pause := 4 * m.cfg.Timing.Raft
+		pause := max(4*m.cfg.Timing.Raft, 2*m.electionTimeout())
 		leader, reign := m.lead.current()
 		if leader != "" && leader != m.cfg.ID && m.raft.roles()[m.cfg.ID] == Voter {
 			asked := time.Now()
@@ -73,7 +73,7 @@ func (m *peerRPC) probeLeader(ctx context.Context) {
 
 // canReach reports whether a node responds to a request, with any status.
 func (m *peerRPC) canReach(ctx context.Context, id state.NodeID) bool {
-	ctx, cancel := context.WithTimeout(ctx, 2*m.cfg.Timing.Raft)
+	ctx, cancel := context.WithTimeout(ctx, 2*m.electionTimeout())
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, pathStanding, nil)
 	if err != nil {
@@ -106,12 +106,12 @@ func (v *autopilotDelegate) stepDownIfUnreachable() {
 	unreached := map[state.NodeID]time.Duration{}
 	v.mu.Lock()
 	for id, h := range v.responses {
-		if time.Since(h.at) < 2*c.cfg.Timing.Raft { // otherwise the node may be gone
+		if time.Since(h.at) < 2*c.electionTimeout() { // otherwise the node may be gone
 			unreached[state.NodeID(id)] = h.Unreached
 		}
 	}
 	v.mu.Unlock()
-	if !majorityCannotReach(c.raft.roles(), c.cfg.ID, unreached, unreachableTimeouts*c.cfg.Timing.Raft) {
+	if !majorityCannotReach(c.raft.roles(), c.cfg.ID, unreached, unreachableTimeouts*c.electionTimeout()) {
 		return
 	}
 	if _, term := c.lead.ownTermNumber(); c.raft.filter.stepDown.begin(term) {

@@ -54,9 +54,8 @@ func replaced(t *testing.T, cut func(w *network, old *node, others []*node)) {
 	for range 5 {
 		old = m.leader(nodes...)
 		others = except(nodes, old)
-		if err := old.c.raft.setElectionTimeout(idleHeartbeatFactor * m.timing.Raft); err != nil { // as while the mesh rests
-			t.Fatal(err)
-		}
+		old.c.raft.idle.Store(true)
+		old.c.tuneRaft()
 		cut(m.net, old, others)
 		began := time.Now()
 		eventually(t, "the others have a leader that takes writes", func() error {

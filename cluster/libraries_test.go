@@ -134,7 +134,7 @@ func TestHeartbeatsWaitForTheMainLoop(t *testing.T) {
 		t.Error("raft handles heartbeats in its main loop by now: SetHeartbeatHandler may go")
 	}
 	careful := func(n *raft.NetworkTransport) raft.Transport {
-		return raftTransport{raftFilter: newRaftFilter(n, new(atomic.Uint64)), id: "b", stalled: func() bool { return false }}
+		return raftTransport{raftFilter: newRaftFilter(n, new(atomic.Uint64)), id: "b", stalled: func() bool { return false }, pacer: unpaced()}
 	}
 	if beside(300*time.Millisecond, careful) {
 		t.Error("a heartbeat was handled while the main loop was writing")
@@ -383,7 +383,7 @@ func TestTheDeadAreMetAgain(t *testing.T) {
 			cut.Store(true) // nobody hears what is sent to a node that has ended
 			time.Sleep(time.Minute)
 			for _, g := range both {
-				if err := g.list.Shutdown(); err != nil {
+				if err := g.list().Shutdown(); err != nil {
 					t.Error(err)
 				}
 			}

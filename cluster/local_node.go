@@ -21,6 +21,8 @@ type localNode struct {
 	lead   *leadership
 	clock  clock
 
+	offline offlineState
+
 	ctx             context.Context // of the background loops; canceled by Close
 	cancel          context.CancelFunc
 	fatal           chan error
@@ -42,6 +44,7 @@ func (s *localNode) open() (err error) {
 	s.gossip.updateMeta(func(m *meta) { m.generation, m.forced = s.raft.generation.Load(), s.raft.claim == forced })
 	s.raft.fsm.configured = s.gossip.table.changed.notify
 	s.lead = newLeadership(s.cfg.ID, s.log, s.gossip.table.changed)
+	s.lead.roleChanged, s.raft.patience = s.tuneRaft, s.patienceOf
 	s.cfg.Link.SetResolver(directory{s}.address)
 	s.cfg.Link.Admit(transport.Admission{Key: directory{s}.keyOf, Member: directory{s}.isMember})
 	return nil
@@ -130,6 +133,9 @@ func (s *localNode) Members() []Member {
 	leader, _ := s.Leader()
 	for i := range all {
 		all[i].Role = roles[all[i].ID]
+		if s.cfg.Timing.Network == WAN && all[i].Zone != s.cfg.Zone {
+			all[i].Connection.Distant = true
+		}
 		if all[i].ID == leader {
 			all[i].Role = Leader
 		}

@@ -217,7 +217,7 @@ func (m *mesh) stray(n *node) *node {
 	if n.c == nil {
 		n.join(s)
 		m.start(n)
-	} else if _, err := s.c.gossip.list.Join([]string{n.c.GossipAddr()}); err != nil {
+	} else if _, err := s.c.gossip.list().Join([]string{n.c.GossipAddr()}); err != nil {
 		m.t.Fatal(err)
 	}
 	n.told("node stray, which it does not know")
@@ -297,7 +297,7 @@ func TestTwoMeshesUnderOneSecret(t *testing.T) {
 	ours.start(n)
 	n.ready()
 	other := theirs.up(1)[0]
-	if _, err := n.c.gossip.list.Join([]string{other.c.GossipAddr()}); err != nil {
+	if _, err := n.c.gossip.list().Join([]string{other.c.GossipAddr()}); err != nil {
 		t.Fatal(err)
 	}
 	eventually(t, "it warns of the stranger", func() error {

@@ -45,6 +45,8 @@ type Member struct {
 	Role    Role      // empty if not in the Raft configuration yet
 	Load    Load      // zero until its first report comes
 	LoadAt  time.Time // when the last report came
+
+	Connection Connection // from this node
 }
 
 // A peer is what gossip has reported about a node.
@@ -56,6 +58,8 @@ type peer struct {
 	seq    uint32 // of the last report in meta's epoch
 	load   Load
 	loadAt time.Time
+
+	connection Connection
 }
 
 // forgetAfter is how long a dead or departed node stays in the gossip table.
@@ -89,6 +93,7 @@ func (t *peerTable) markAlive(id state.NodeID, m meta, gossip string) {
 	if p.meta.epoch != m.epoch {
 		p.seq = 0 // a restarted node numbers its reports from 1
 		p.loadAt = time.Now()
+		p.connection.samples, p.connection.pings = 0, 0 // it may have moved
 	}
 	p.meta, p.gossip = m, gossip
 	t.mu.Unlock()
@@ -155,6 +160,15 @@ func (t *peerTable) report(r report) bool {
 	return true
 }
 
+// update changes what is known of a node, if anything is.
+func (t *peerTable) update(id state.NodeID, change func(*peer)) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if p := t.peers[id]; p != nil {
+		change(p)
+	}
+}
+
 // get returns a copy of what is known of a node.
 func (t *peerTable) get(id state.NodeID) (peer, bool) {
 	t.mu.Lock()
@@ -203,7 +217,7 @@ func (t *peerTable) members(silence time.Duration) []Member {
 		m := Member{
 			ID: id, Name: p.meta.name, Zone: p.meta.zone, Version: p.meta.version,
 			HTTP: p.httpAddr(), Peer: p.peerAddr(), Gossip: p.gossip,
-			State: p.state, Since: p.since, Load: p.load, LoadAt: p.loadAt,
+			State: p.state, Since: p.since, Load: p.load, LoadAt: p.loadAt, Connection: p.connection,
 		}
 		if p.state == Alive && time.Since(p.loadAt) > silence {
 			m.State, m.Since = Suspect, p.loadAt.Add(silence)

@@ -27,6 +27,7 @@ type meta struct {
 	epoch    uint64       // start time in Unix milliseconds; distinguishes runs of the node
 	joined   bool         // it is a member of a mesh
 	leaving  bool         // it is shutting down
+	patient  bool         // it has the election timeout for distant nodes, and needs few heartbeats
 	expect   uint8        // number of nodes it expects for bootstrapping
 	httpPort uint16
 	peerPort uint16
@@ -46,6 +47,7 @@ const (
 	flagLeaving
 	flagRecovered // the generation follows the strings
 	flagForced
+	flagPatient
 )
 
 // encode returns the wire format: version (1 byte), flags (1), expect (1), epoch (8), ports (2+2),
@@ -63,6 +65,9 @@ func (m meta) encode() []byte {
 	}
 	if m.forced {
 		flags |= flagForced
+	}
+	if m.patient {
+		flags |= flagPatient
 	}
 	out := []byte{metaVersion, flags, m.expect}
 	out = binary.BigEndian.AppendUint64(out, m.epoch)
@@ -104,6 +109,7 @@ func decodeMeta(id string, in []byte) (meta, error) {
 		joined:   in[1]&flagJoined != 0,
 		leaving:  in[1]&flagLeaving != 0,
 		forced:   in[1]&flagForced != 0,
+		patient:  in[1]&flagPatient != 0,
 		expect:   in[2],
 		epoch:    binary.BigEndian.Uint64(in[3:]),
 		httpPort: binary.BigEndian.Uint16(in[11:]),

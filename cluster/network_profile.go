@@ -14,6 +14,7 @@ const (
 	Local Network = "local" // one machine: a crash is detected in about four seconds
 	LAN   Network = "lan"   // one site: in five seconds, or nine with a hundred nodes
 	WAN   Network = "wan"   // several sites, with round trips up to three seconds: in 30 to 60 seconds
+	Auto  Network = "auto"  // like LAN until a node turns out to be distant; then in about fifteen seconds
 )
 
 // gossipConfig returns memberlist's profile for the network, tuned by measurement. If t.Probe is
@@ -46,4 +47,12 @@ func (t Timing) gossipConfig() *memberlist.Config {
 	cfg.DeadNodeReclaimTime = 10 * cfg.ProbeInterval // a node that died may come back at another address
 	cfg.HandoffQueueDepth = 4096                     // do not drop messages when hundreds of nodes send at once
 	return cfg
+}
+
+// slowDown adjusts a profile for one site to a mesh with distant nodes.
+func slowDown(cfg *memberlist.Config) {
+	cfg.ProbeInterval *= distantProbeFactor
+	cfg.ProbeTimeout *= distantProbeFactor
+	cfg.TCPTimeout *= 2
+	cfg.PushPullInterval *= 2
 }

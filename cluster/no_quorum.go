@@ -30,16 +30,7 @@ func (s *localNode) noQuorumReason() string {
 	if !led && s.raft.steppedDown() {
 		return errUnreachable.Msg
 	}
-	voters, reached := 0, 0
-	for id, role := range s.raft.roles() {
-		if role != Voter {
-			continue
-		}
-		voters++
-		if s.canAck(id) {
-			reached++
-		}
-	}
+	reached, voters := s.reachableVoters()
 	switch needed := voters/2 + 1; {
 	case voters == 0:
 		return "this node has not joined the mesh yet"
@@ -51,6 +42,25 @@ func (s *localNode) noQuorumReason() string {
 			"you can still read what is on this node, and changes work again automatically when enough nodes are back", reached, voters, needed)
 	}
 	return "the mesh cannot save changes at the moment: its nodes are choosing a leader, or the current leader does not answer"
+}
+
+// reachableVoters returns how many of the voters can acknowledge entries, and their total number.
+func (s *localNode) reachableVoters() (reached, voters int) {
+	for id, role := range s.raft.roles() {
+		if role != Voter {
+			continue
+		}
+		voters++
+		if s.canAck(id) {
+			reached++
+		}
+	}
+	return reached, voters
+}
+
+// OfflineError returns the error for a change that is refused because this node is offline.
+func (s *localNode) OfflineError() error {
+	return &state.Error{Kind: state.NoLeader, Msg: s.noQuorumReason()}
 }
 
 // stoppingError returns the error for a request that is cut short by shutdown. If the node was

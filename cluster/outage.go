@@ -57,12 +57,12 @@ func (c *voterManager) logOutages(ctx context.Context) {
 // still gossips after that has a blocked port.
 func (c *voterManager) logOutage(id state.NodeID, since time.Time) bool {
 	p, _ := c.gossip.table.get(id)
-	level, why, patience := slog.LevelWarn, "a node does not answer any more", 4*c.cfg.Timing.Raft
+	level, why, patience := slog.LevelWarn, "a node does not answer any more", 4*c.electionTimeout()
 	switch p.state {
 	case Left:
 		level, why = slog.LevelInfo, "a node was stopped"
 	case Alive:
-		why, patience = "a node does not answer although its gossip is heard: can its --peer port be reached from here?", 20*c.cfg.Timing.Raft
+		why, patience = "a node does not answer although its gossip is heard: can its --peer port be reached from here?", 20*c.electionTimeout()
 	}
 	if time.Since(since) < patience {
 		return false

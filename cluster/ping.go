@@ -5,6 +5,7 @@ import (
 	"maps"
 	"net"
 	"net/netip"
+	"slices"
 	"sync"
 	"time"
 
@@ -45,7 +46,9 @@ func (e *pingTracker) wanted(now time.Time) bool {
 func (e *pingTracker) recordReply(id state.NodeID, at time.Time) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	e.repliedAt[id] = at
+	if e.repliedAt != nil {
+		e.repliedAt[id] = at
+	}
 }
 
 // unresponsive returns the nodes that have not answered for longer than patience, with the time of
@@ -69,7 +72,10 @@ func (e *pingTracker) unresponsive(living []peer, patience time.Duration, now ti
 	return since
 }
 
-// pingPeers pings all live nodes while pings are requested.
+// maxMeasured is the number of nodes whose distance is measured at a time.
+const maxMeasured = 4
+
+// pingPeers pings all live nodes while pings are requested, and new ones to measure their distance.
 func (g *gossip) pingPeers(ctx context.Context) {
 	ticker := time.NewTicker(g.timing.Probe / 2)
 	defer ticker.Stop()
@@ -81,17 +87,22 @@ func (g *gossip) pingPeers(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		}
+		all := g.table.livePeers()
 		if !g.pings.wanted(time.Now()) {
-			continue
+			all = slices.DeleteFunc(all, func(p peer) bool { return p.meta.id == g.id || !p.connection.needsPings() })
+			all = all[:min(len(all), maxMeasured)]
 		}
-		for _, p := range g.table.livePeers() {
+		for _, p := range all {
 			addr, err := netip.ParseAddrPort(p.gossip)
 			if p.meta.id == g.id || err != nil {
 				continue
 			}
 			pings.Go(func() {
-				if _, err := g.list.Ping(string(p.meta.id), net.UDPAddrFromAddrPort(addr)); err == nil {
+				took, err := g.list().Ping(string(p.meta.id), net.UDPAddrFromAddrPort(addr))
+				g.table.update(p.meta.id, func(p *peer) { p.connection.recordPing(err) })
+				if err == nil {
 					g.pings.recordReply(p.meta.id, time.Now())
+					g.recordRoundTrip(p.meta.id, max(0, took))
 				}
 			})
 		}

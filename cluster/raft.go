@@ -29,7 +29,10 @@ type raftNode struct {
 	log          *raftlog.Log
 	snaps        raft.SnapshotStore
 	fsm          *fsm
-	announcer    *announcer // nil before start
+	announcer    *announcer                       // nil before start
+	pacer        *pacer                           // nil before start
+	patience     func(state.NodeID) time.Duration // see [pacer]
+	idle         atomic.Bool                      // this node leads an idle mesh
 	acks         *acks
 	filter       *raftFilter
 	status       joinStatus // as read at start
@@ -56,7 +59,7 @@ func newRaftNode(cfg *Config, disk *raftlog.Disk, fail func(error)) (*raftNode, 
 	a := &raftNode{
 		id: cfg.ID, link: cfg.Link, stalled: disk.Stalled,
 		fsm:  &fsm{state: cfg.State, fail: fail, dir: cfg.Dir, committed: func(index, term uint64) {}, configured: func() {}},
-		acks: newAcks(),
+		acks: newAcks(), patience: func(state.NodeID) time.Duration { return 0 },
 	}
 	generation, err := readGeneration(cfg.Dir)
 	if err != nil {
@@ -158,6 +161,11 @@ func (a *raftNode) start(cfg *Config) error {
 	}
 	a.announcer = newAnnouncer(trans.AppendEntries)
 	a.fsm.committed = a.announcer.commit
+	a.pacer = &pacer{patience: a.patience, followers: map[raft.ServerID]*pacedFollower{}}
+	wrapped := raftTransport{a.filter, a.id, a.log.AwaitWritten, a.announcer, a.acks, a.stalled, a.pacer}
+	a.pacer.send = func(id raft.ServerID, req *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
+		return wrapped.send(id, raft.ServerAddress(id), req, resp)
+	}
 	a.fsm.snapshotted = func() {
 		if err := a.scaleSnapshotThreshold(cfg.Limits); err != nil {
 			cfg.Logger.Warn("could not adjust the snapshot frequency to the size of the state", "err", err)
@@ -168,7 +176,7 @@ func (a *raftNode) start(cfg *Config) error {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		r, err = raft.NewRaft(conf, a.fsm, a.log, a.log, a.snaps, raftTransport{a.filter, a.id, a.log.AwaitWritten, a.announcer, a.acks, a.stalled})
+		r, err = raft.NewRaft(conf, a.fsm, a.log, a.log, a.snaps, wrapped)
 	}()
 	<-done
 	if err != nil {
@@ -299,6 +307,7 @@ func (a *raftNode) shutdown() error {
 			return
 		}
 		a.announcer.close()
+		a.pacer.close()
 	})
 	return a.shutdownErr
 }
@@ -339,6 +348,7 @@ func await(ctx context.Context, ask func() raft.Future) error {
 //     sending heartbeats while nothing is written (raft #503).
 //   - Successful appends are reported to the announcer, and recorded to confirm leadership for
 //     reads.
+//   - Distant followers get fewer heartbeats; see [pacer].
 type raftTransport struct {
 	*raftFilter
 	id        state.NodeID
@@ -346,6 +356,7 @@ type raftTransport struct {
 	announcer *announcer
 	acks      *acks
 	stalled   func() bool
+	pacer     *pacer
 }
 
 var (
@@ -361,8 +372,23 @@ func (t raftTransport) AppendEntries(id raft.ServerID, target raft.ServerAddress
 	if t.stepDown.muted(req.Term) {
 		return errSteppedDown
 	}
+	if t.pacer.answers(id, req) {
+		*resp = raft.AppendEntriesResponse{Term: req.Term, Success: true}
+		return nil
+	}
+	return t.send(id, target, req, resp)
+}
+
+// send sends a request to a follower and records its answer.
+func (t raftTransport) send(id raft.ServerID, target raft.ServerAddress, req *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
 	sent := t.acks.nextSeq()
+	if len(req.Entries) > 0 && t.pacer.patience(state.NodeID(id)) > 0 {
+		t.announcer.recordSending(id, req)
+	}
 	err := t.NetworkTransport.AppendEntries(id, target, req, resp)
+	if err == nil {
+		t.pacer.record(id, req, resp)
+	}
 	if err == nil && resp.Success {
 		t.acks.record(state.NodeID(id), req.Term, sent)
 	}

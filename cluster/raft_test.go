@@ -24,7 +24,7 @@ func TestAFollowersWordWaitsForTheLeadersDisk(t *testing.T) {
 	gate := newRaftFilter(trans, new(atomic.Uint64))
 	defer gate.Close()
 	written := make(chan error)
-	leader := raftTransport{gate, "a", func(uint64) error { return <-written }, newAnnouncer(trans.AppendEntries), newAcks(), func() bool { return false }}
+	leader := raftTransport{gate, "a", func(uint64) error { return <-written }, newAnnouncer(trans.AppendEntries), newAcks(), func() bool { return false }, unpaced()}
 	confirmed := make(chan error, 1)
 	go func() {
 		var resp raft.AppendEntriesResponse
@@ -36,4 +36,9 @@ func TestAFollowersWordWaitsForTheLeadersDisk(t *testing.T) {
 	if err := <-confirmed; err == nil {
 		t.Error("confirmed what the leader's disk does not have")
 	}
+}
+
+// unpaced returns a pacer for a mesh without distant followers.
+func unpaced() *pacer {
+	return &pacer{patience: func(state.NodeID) time.Duration { return 0 }, followers: map[raft.ServerID]*pacedFollower{}}
 }

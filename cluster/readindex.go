@@ -79,6 +79,7 @@ func (a *raftNode) lastCommittedCommand(applied uint64) (uint64, error) {
 // let a deposed leader confirm itself.
 func (a *raftNode) confirmLeadership(ctx context.Context, term uint64, without state.NodeID) error {
 	since := a.acks.nextSeq()
+	a.pacer.hurry()
 	asked := make(chan error, 1)
 	go func() { asked <- a.raft().VerifyLeader().Error() }() // ends when raft answers, at its shutdown at the latest
 	for {

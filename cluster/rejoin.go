@@ -135,25 +135,15 @@ func (e *joiner) rejoin(ctx context.Context) (why string, err error) {
 	}
 	e.raft.status = rejoined
 	e.log.Info("this node has the log again")
-	return "", e.raft.enableVoting(&e.cfg)
+	e.raft.filter.open.Store(allowAll)
+	e.tuneRaft() // it takes part in elections again
+	return "", nil
 }
 
 // A rejoinProgress is the progress of a rejoin.
 type rejoinProgress struct {
 	asked time.Time // when this node was last readmitted
 	index uint64    // of the entry that followed the readmission
-}
-
-// enableVoting enables elections and voting on a node that has caught up.
-func (a *raftNode) enableVoting(cfg *Config) error {
-	r := a.raft()
-	conf := r.ReloadableConfig()
-	conf.HeartbeatTimeout, conf.ElectionTimeout = cfg.Timing.Raft, cfg.Timing.Raft
-	if err := r.ReloadConfig(conf); err != nil {
-		return fmt.Errorf("take part in elections: %w", err)
-	}
-	a.filter.open.Store(allowAll)
-	return nil
 }
 
 // serveRejoin forwards a rejoin request to the leader.

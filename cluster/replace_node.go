@@ -85,7 +85,7 @@ func (m *membership) replace(ctx context.Context, old state.Node, by joinRequest
 	p, seen := m.gossip.table.get(old.ID)
 	unsure := old.ID == m.cfg.ID || p.state == Alive
 	if unsure {
-		try, cancel := context.WithTimeout(ctx, 2*m.cfg.Timing.Raft)
+		try, cancel := context.WithTimeout(ctx, 2*m.electionTimeout())
 		defer cancel()
 		if _, err := m.logStatusOf(try, old.ID); err == nil {
 			return state.Errorf(state.Conflict, "the name %q belongs to another node of this mesh, which runs at %s: start this one with another --name", old.Name, old.Peer)

@@ -96,7 +96,7 @@ func TestTwoMeshesThatRunMeet(t *testing.T) {
 	m.start(drill)
 	drill.ready()
 	leader, rest := m.split(nodes)
-	if _, err := drill.c.gossip.list.Join([]string{leader.c.GossipAddr()}); err != nil {
+	if _, err := drill.c.gossip.list().Join([]string{leader.c.GossipAddr()}); err != nil {
 		t.Fatal(err)
 	}
 	for _, n := range rest {

@@ -8,6 +8,7 @@ import "time"
 var electionTimeouts = map[Network]time.Duration{
 	Local: 300 * time.Millisecond,
 	LAN:   500 * time.Millisecond,
+	Auto:  500 * time.Millisecond,
 	WAN:   3 * time.Second,
 }
 
@@ -27,4 +28,12 @@ func (t *Timing) setDefaults() {
 	setDefault(&t.Raft, electionTimeouts[t.Network])
 	setDefault(&t.Commit, commitWait)
 	setDefault(&t.Probe, t.gossipConfig().ProbeInterval)
+}
+
+// distantTimeout returns the election timeout in a mesh with distant nodes.
+func (t Timing) distantTimeout() time.Duration {
+	if t.Network == WAN {
+		return t.Raft
+	}
+	return distantRaftFactor * t.Raft
 }

@@ -96,7 +96,7 @@ const (
 	SignupClosed   Signup = "closed"   // nobody; the first administrator uses the one-time setup link
 )
 
-// Network is the kind of network between the nodes: lan, wan or local.
+// Network is the kind of network between the nodes: auto, lan, wan or local.
 type Network = cluster.Network
 
 // Timing holds the intervals and timeouts that tests shorten.
@@ -126,7 +126,7 @@ func Defaults() Config {
 	return Config{
 		HTTP: ":8000", DLNA: ":8200", Gossip: ":7946", Peer: ":7947", Data: "data",
 		Voters: 5, Copies: 3, Ack: replica.AckMajority, Slots: cgroup.Processors(), Signup: SignupOpen, StreamCache: 10_000_000_000, TrashKeep: 7 * 24 * time.Hour, JobsKeep: state.DefaultJobRetention, MaxDuration: ffmpeg.MaxDuration, ScrubEvery: 30 * 24 * time.Hour, Version: "dev",
-		Timing: Timing{Network: cluster.LAN, DeadGrace: 2 * time.Second, RepairWait: time.Minute, StallAfter: 3 * time.Minute, Sweep: 10 * time.Minute},
+		Timing: Timing{Network: cluster.Auto, DeadGrace: 2 * time.Second, RepairWait: time.Minute, StallAfter: 3 * time.Minute, Sweep: 10 * time.Minute},
 	}
 }
 
@@ -191,7 +191,7 @@ func (c Config) Validate() error {
 		return fmt.Errorf("--advertise %q: want a host without a port", c.Advertise)
 	}
 	if !c.Timing.Network.Valid() {
-		return fmt.Errorf("--raft-timing %q: want lan, wan or local", c.Timing.Network)
+		return fmt.Errorf("--raft-timing %q: want auto, lan, wan or local", c.Timing.Network)
 	}
 	if c.Name != "" {
 		if err := state.CheckNodeName(c.Name); err != nil {

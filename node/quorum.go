@@ -1,7 +1,6 @@
 package node
 
 import (
-	"context"
 	"time"
 
 	"malla/cluster"
@@ -14,27 +13,10 @@ func (n *Node) disconnectedFor() time.Duration {
 	if n.cluster.Ready() == nil || !hasQuorumWithout(n.cluster.Roles(), n.id) {
 		return 0
 	}
-	if heard := n.lastQuorum.Load(); heard != nil {
-		return time.Since(*heard)
+	if heard := n.cluster.LastContact(); !heard.IsZero() {
+		return max(time.Nanosecond, time.Since(heard))
 	}
 	return 0 // just started: the API waits until the node is ready
-}
-
-// trackQuorum records when this node was last part of a mesh with a quorum.
-func (n *Node) trackQuorum(ctx context.Context) error {
-	ticker := time.NewTicker(time.Second)
-	defer ticker.Stop()
-	for {
-		if n.cluster.Ready() == nil {
-			now := time.Now()
-			n.lastQuorum.Store(&now)
-		}
-		select {
-		case <-ticker.C:
-		case <-ctx.Done():
-			return ctx.Err()
-		}
-	}
 }
 
 // hasQuorumWithout reports whether the voters other than self form a majority. With two voters they

@@ -109,6 +109,7 @@ func Config(t testing.TB, name string) node.Config {
 	cfg.DLNA = node.NoTelevisions // DLNA would announce the node on this machine's networks
 	cfg.Data = filepath.Join(t.TempDir(), name)
 	cfg.Name, cfg.Secret, cfg.Slots, cfg.Reserve = name, Secret, 2, 64<<20
+	cfg.Timing.Network = cluster.LAN // a busy machine must not look distant
 	cfg.Timing.Raft = 500 * time.Millisecond
 	cfg.Timing.Probe = 500 * time.Millisecond
 	cfg.Timing.DeadGrace = time.Second
