@@ -10,6 +10,9 @@ type Peer struct {
 	Draining bool      // is being emptied: accepts and keeps no chunks
 	GivenUp  bool      // its disk has been broken for so long that its copies do not count; it is still a member
 	Gone     time.Time // when it went offline; zero if unknown
+
+	Distant bool          // reached over the internet
+	Latency time.Duration // shortest round trip from this node; 0 if unknown
 }
 
 // CopiesCount reports whether the node's copies count, provided that it is alive.

@@ -18,14 +18,13 @@ import (
 // [blobs.ErrNotFound] if every node answered that it has no copy, and [blobs.ErrUnavailable] if
 // some nodes could not be asked.
 func (r *Replica) OpenChunk(ctx context.Context, ref blobs.Ref) (blobs.Chunk, error) {
-	return r.openChunk(ctx, ref, r.memory.wait)
+	return r.openChunk(ctx, fetchRequest{ref: ref, acquire: r.memory.wait})
 }
 
-// openChunk is [Replica.OpenChunk] with a function that acquires a memory slot if no disk has
-// space.
-func (r *Replica) openChunk(ctx context.Context, ref blobs.Ref, place acquireFunc) (blobs.Chunk, error) {
+// openChunk is [Replica.OpenChunk] for a request that needs no stores.
+func (r *Replica) openChunk(ctx context.Context, w fetchRequest) (blobs.Chunk, error) {
 	for {
-		c, err := r.openLocal(ctx, ref)
+		c, err := r.openLocal(ctx, w.ref)
 		if err == nil {
 			return c, nil
 		}
@@ -33,12 +32,13 @@ func (r *Replica) openChunk(ctx context.Context, ref blobs.Ref, place acquireFun
 			return nil, err
 		}
 		if r.cfg.Cache == nil {
-			return r.fetch(ctx, ref, place)
+			return r.fetch(ctx, w)
 		}
-		turn, wait := r.fetches.begin(ref)
+		turn, wait := r.fetches.begin(w.ref)
 		if turn {
-			defer r.fetches.end(ref)
-			return r.fetch(ctx, ref, place)
+			w.endTurn = sync.OnceFunc(func() { r.fetches.end(w.ref) })
+			defer w.endTurn()
+			return r.fetch(ctx, w)
 		}
 		select {
 		case <-wait:
@@ -100,6 +100,18 @@ type fetchRequest struct {
 	acquire acquireFunc   // acquires a memory slot if none does
 	mode    fetchMode
 	refused error // why the last store did not accept it
+
+	// For far nodes.
+	size    int64      // of the chunk; 0 if unknown
+	copy    bool       // it is for a copy in the first store, and no reader is waiting
+	early   *earlyRead // if set, the chunk may be returned while it is still arriving
+	endTurn func()     // if set, lets others join the download
+}
+
+// An earlyRead says where a reader begins, and for how long it may wait for later bytes.
+type earlyRead struct {
+	ctx    context.Context
+	offset int64
 }
 
 // errLocalStore means that a local store failed, not the sending node.
@@ -107,10 +119,9 @@ var errLocalStore = errors.New("not stored locally")
 
 // fetch gets the chunk from another node. If this node is one of its holders, the copy is stored
 // durably, which repairs it. Otherwise it goes to the cache.
-func (r *Replica) fetch(ctx context.Context, ref blobs.Ref, place acquireFunc) (blobs.Chunk, error) {
+func (r *Replica) fetch(ctx context.Context, w fetchRequest) (blobs.Chunk, error) {
 	m := r.members()
-	w := fetchRequest{ref: ref, acquire: place, mode: fetchHedged}
-	if m.holds(ref) && ctx.Value(cacheOnlyKey{}) == nil {
+	if _, inPlace := originsOf(ctx); m.holds(w.ref) && !inPlace {
 		w.stores = append(w.stores, r.cfg.Local)
 	}
 	if r.cfg.Cache != nil {
@@ -120,12 +131,42 @@ func (r *Replica) fetch(ctx context.Context, ref blobs.Ref, place acquireFunc) (
 	return r.fetchInto(ctx, m, w)
 }
 
-// fetchInto reads the chunk from any nodes that have it. A node that sends wrong bytes is not asked
-// again.
+// fetchInto reads the chunk from any nodes that have it, near ones first.
 func (r *Replica) fetchInto(ctx context.Context, m members, w fetchRequest) (blobs.Chunk, error) {
-	readers := m.readers(w.ref)
+	origins, _ := originsOf(ctx)
+	near, far := m.readers(w.ref, origins)
+	paused := false
+	if w.copy && m.policy.Paused {
+		all := len(near) + len(far)
+		abroad := func(node string) bool { return m.inOtherZone(m.peer(node)) }
+		near, far = slices.DeleteFunc(near, abroad), slices.DeleteFunc(far, abroad)
+		paused = len(near)+len(far) < all
+	}
+	c, err := r.fetchNear(ctx, m, w, near)
+	missing := errors.Is(err, blobs.ErrNotFound)
+	if len(far) > 0 && (missing || errors.Is(err, blobs.ErrUnavailable)) {
+		if w.endTurn != nil {
+			w.endTurn()
+		}
+		var farErr error
+		if c, farErr = r.fetchFar(ctx, m, w, far); !errors.Is(farErr, blobs.ErrNotFound) {
+			err = farErr
+		}
+	}
+	if paused && (errors.Is(err, blobs.ErrNotFound) || errors.Is(err, blobs.ErrUnavailable)) {
+		return nil, errPaused
+	}
+	return c, err
+}
+
+// fetchNear streams the chunk from the given nodes. A node that sends wrong bytes is not asked
+// again.
+func (r *Replica) fetchNear(ctx context.Context, m members, w fetchRequest, readers []string) (blobs.Chunk, error) {
 	for {
 		l := r.newFailoverReader(ctx, m, w.ref, readers, w.mode)
+		if len(readers) == 0 {
+			return nil, l.failure(m)
+		}
 		c, err := r.receive(ctx, &w, l)
 		l.stop()
 		switch {

@@ -36,7 +36,11 @@ func (r *Replica) Handler() http.Handler {
 	mux.HandleFunc("POST "+chunksPath+"lacking", answer(r.serveLacking))
 	mux.HandleFunc("POST "+chunksPath+"hold", answer(r.serveHold))
 	slots := make(chan struct{}, maxRequests)
-	return http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
+	// These two mostly wait, for the network or the bandwidth limit, and must not block the others.
+	all := http.NewServeMux()
+	all.HandleFunc("GET "+chunksPath+"{ref}/{n}", answer(r.servePiece))
+	all.HandleFunc("POST "+chunksPath+"{ref}/pull", answer(r.servePull))
+	all.HandleFunc("/", func(w http.ResponseWriter, req *http.Request) {
 		select {
 		case slots <- struct{}{}:
 			defer func() { <-slots }()
@@ -57,6 +61,7 @@ func (r *Replica) Handler() http.Handler {
 		_ = rc.SetReadDeadline(time.Time{})
 		_ = rc.SetWriteDeadline(time.Time{})
 	})
+	return all
 }
 
 // answer converts a handler's error to a bare status, which is all that the calling node needs.
@@ -69,15 +74,22 @@ func answer(h func(http.ResponseWriter, *http.Request) error) http.HandlerFunc {
 	}
 }
 
+// openToSend opens a local chunk for another node. A damaged copy counts as missing; it has been
+// quarantined.
+func (r *Replica) openToSend(ctx context.Context, ref blobs.Ref) (blobs.Chunk, error) {
+	c, err := r.openLocal(ctx, ref)
+	if errors.Is(err, blobs.ErrCorrupt) {
+		return nil, fmt.Errorf("%w: %w", blobs.ErrNotFound, err)
+	}
+	return c, err
+}
+
 func (r *Replica) serveGet(w http.ResponseWriter, req *http.Request) error {
 	ref, err := blobs.ParseRef(req.PathValue("ref"))
 	if err != nil {
 		return err
 	}
-	c, err := r.openLocal(req.Context(), ref)
-	if errors.Is(err, blobs.ErrCorrupt) {
-		return fmt.Errorf("%w: %w", blobs.ErrNotFound, err) // a damaged copy counts as missing; it has been quarantined
-	}
+	c, err := r.openToSend(req.Context(), ref)
 	if err != nil {
 		return err
 	}

@@ -20,16 +20,29 @@ type members struct {
 	counting    []bool       // node -> whether it counts as a holder
 	absent      bool         // nodes that already have chunks may still join
 	places      *blobs.Placement
+	zone        string          // of this node
+	liveZones   map[string]bool // zones with a live node
+	policy      ZonePolicy
 }
 
 func (r *Replica) members() members {
-	m := members{self: r.cfg.Self, overrides: &r.overrides, grace: r.cfg.Grace, since: r.started, absent: r.cfg.Absent()}
+	m := members{self: r.cfg.Self, overrides: &r.overrides, grace: r.cfg.Grace, since: r.started, absent: r.cfg.Absent(), liveZones: map[string]bool{}, policy: r.cfg.Zones()}
 	m.nodes = r.cfg.Peers.Nodes() // after Absent, so that a node that joins in between is not missed by both
 	known := false
 	for i := range m.nodes {
 		if m.nodes[i].ID == m.self {
 			known = true
-			m.nodes[i].Alive = true
+			m.nodes[i].Alive, m.zone = true, m.nodes[i].Zone
+		}
+		switch p := &m.nodes[i]; {
+		case p.Alive:
+			m.liveZones[p.Zone] = true
+		case !p.Gone.IsZero():
+			r.goneSince.Store(p.ID, p.Gone)
+		default:
+			if since, known := r.goneSince.Load(p.ID); known {
+				p.Gone = since.(time.Time)
+			}
 		}
 		if !m.nodes[i].Draining {
 			m.notDraining++
@@ -109,8 +122,14 @@ func (m members) holds(ref blobs.Ref) bool {
 
 func nobodyLacks(int, blobs.Ref) bool { return false }
 
+// counts reports whether a node counts as a holder. If a whole zone is offline, its connection is
+// more likely to have failed than its disks, so the others wait longer.
 func (m members) counts(p blobs.Peer) bool {
-	return p.CopiesCount() && (p.Alive || time.Since(m.goneSince(p)) < m.grace)
+	grace := m.grace
+	if p.Zone != "" && !m.liveZones[p.Zone] {
+		grace = max(grace, m.policy.Grace)
+	}
+	return p.CopiesCount() && (p.Alive || time.Since(m.goneSince(p)) < grace)
 }
 
 func (m members) goneSince(p blobs.Peer) time.Time {
@@ -125,9 +144,10 @@ func (m members) writers(ref blobs.Ref) []string {
 	return m.place(ref, blobs.Peer.AcceptsChunks)
 }
 
-// readers returns the other live nodes in the order in which to ask them for the chunk: its
-// holders, then the fallbacks, then nodes whose copies do not count.
-func (m members) readers(ref blobs.Ref) []string {
+// readers returns the other live nodes in the order in which to ask them for the chunk: the nodes
+// with the original file or else its holders, nearest first, then the fallbacks, then nodes whose
+// copies do not count.
+func (m members) readers(ref blobs.Ref, origins []string) (near, far []string) {
 	order := m.place(ref, func(p blobs.Peer) bool { return p.Alive && p.ID != m.self && p.CopiesCount() })
 	listed := map[string]bool{m.self: true}
 	for _, id := range order {
@@ -138,7 +158,13 @@ func (m members) readers(ref blobs.Ref) []string {
 			order = append(order, p.ID)
 		}
 	}
-	return order
+	holders := m.holders(nil, ref, nobodyLacks)
+	if _, home := m.wanted(ref); home >= 0 {
+		holders = append(holders, home)
+	}
+	return m.byDistance(order, func(node string) bool {
+		return slices.Contains(origins, node) || origins == nil && slices.Contains(holders, m.index(node))
+	})
 }
 
 // others returns the live nodes that pass the filter, without this one.
@@ -155,8 +181,7 @@ func (m members) others(pass func(blobs.Peer) bool) []string {
 // differ reports whether the membership has changed in a way that may affect placement.
 func (m members) differ(before members) bool {
 	return m.copies != before.copies || m.absent != before.absent || !slices.Equal(m.counting, before.counting) || !slices.EqualFunc(m.nodes, before.nodes, func(a, b blobs.Peer) bool {
-		a.Gone, b.Gone = time.Time{}, time.Time{}
-		return a == b
+		return a.Alive == b.Alive && a.Full == b.Full && placedAlike(a, b)
 	})
 }
 
@@ -166,8 +191,9 @@ func (m members) full() bool { return m.nodes[m.index(m.self)].Full }
 // moved reports whether the placement of chunks has changed. It ignores the chunks that full nodes
 // lack, which [repair.askFull] handles.
 func (m members) moved(now members) bool {
-	return m.copies != now.copies || !slices.Equal(m.counting, now.counting) || !slices.EqualFunc(m.nodes, now.nodes, func(a, b blobs.Peer) bool {
-		a.Gone, b.Gone, a.Alive, b.Alive, a.Full, b.Full = time.Time{}, time.Time{}, true, true, false, false
-		return a == b
-	})
+	return m.copies != now.copies || !slices.Equal(m.counting, now.counting) || !slices.EqualFunc(m.nodes, now.nodes, placedAlike)
+}
+
+func placedAlike(a, b blobs.Peer) bool {
+	return a.Holder == b.Holder && a.Draining == b.Draining && a.GivenUp == b.GivenUp
 }

@@ -24,9 +24,9 @@ const (
 // transfers for local chunks. It fetches under ctx and is not safe for concurrent use.
 func (r *Replica) Open(ctx context.Context, ref blobs.Ref) (blobs.Reader, error) {
 	if r.cfg.InPlace != nil && r.cfg.InPlace(ref) {
-		ctx = context.WithValue(ctx, cacheOnlyKey{}, true)
+		ctx = context.WithValue(ctx, originsKey{}, func() []string { _, origins := r.cfg.Describe(ref); return origins })
 	}
-	m, err := r.Manifest(ctx, ref)
+	m, err := r.manifestToRead(ctx, ref)
 	if err != nil {
 		return nil, err
 	}
@@ -34,9 +34,32 @@ func (r *Replica) Open(ctx context.Context, ref blobs.Ref) (blobs.Reader, error)
 	return &reader{r: r, manifest: m, ctx: ctx, cancel: cancel, index: -1, width: 1}, nil
 }
 
-// cacheOnlyKey is a context key that marks a read whose chunks this node only caches, even if placement
-// makes it a holder.
-type cacheOnlyKey struct{}
+// manifestToRead is like [Replica.Manifest], but derives the manifest of a small blob if that saves
+// a request to a distant node, or if the blob is cached and its origin is offline.
+func (r *Replica) manifestToRead(ctx context.Context, ref blobs.Ref) (blobs.Manifest, error) {
+	if m, ok := r.manifests.get(ref); ok {
+		return m, nil
+	}
+	if _, err := r.cfg.Local.Stat(ctx, ref); err != nil {
+		blob, _ := r.cfg.Describe(ref)
+		if m, small := deriveManifest(blob); small && (r.members().anyFar() || r.Here(ctx, blob)) {
+			return m, nil
+		}
+	}
+	return r.Manifest(ctx, ref)
+}
+
+// originsKey is a context key that marks the read of a file that exists only in served folders. This
+// node only caches its chunks, even if placement makes it a holder.
+type originsKey struct{}
+
+// originsOf returns the nodes that have the file being read, if it exists only in served folders.
+func originsOf(ctx context.Context) (origins []string, inPlace bool) {
+	if find, inPlace := ctx.Value(originsKey{}).(func() []string); inPlace {
+		return find(), true
+	}
+	return nil, false
+}
 
 type reader struct {
 	r        *Replica
@@ -204,7 +227,7 @@ func (b *reader) openIndex(before, index int) (blobs.Chunk, error) {
 	if before < 0 || skipped < 0 || skipped >= len(b.prefetched) {
 		b.dropPrefetched(len(b.prefetched))
 		b.width = 1
-		return b.r.OpenChunk(b.ctx, b.manifest.Chunks[index])
+		return b.r.openChunk(b.ctx, b.request(index, b.r.memory.wait))
 	}
 	b.dropPrefetched(skipped)
 	a := b.prefetched[0]
@@ -221,11 +244,20 @@ func (b *reader) openIndex(before, index int) (blobs.Chunk, error) {
 	}
 	// The prefetched chunks may hold the memory slot that this one needs.
 	b.dropPrefetched(len(b.prefetched))
-	return b.r.OpenChunk(b.ctx, b.manifest.Chunks[index])
+	return b.r.openChunk(b.ctx, b.request(index, b.r.memory.wait))
+}
+
+// request returns the request for a chunk, of which the reader needs the part from its position on.
+func (b *reader) request(index int, acquire acquireFunc) fetchRequest {
+	offset := max(0, b.pos-int64(index)*blobs.ChunkSize)
+	return fetchRequest{ref: b.manifest.Chunks[index], acquire: acquire, early: &earlyRead{b.ctx, offset}}
 }
 
 // replaceChunk reopens the current chunk, from another node if the local copy is bad.
 func (b *reader) replaceChunk(cause error) error {
+	if _, arriving := b.chunk.(*downloadedChunk); arriving {
+		return cause // every node was asked already
+	}
 	ref := b.manifest.Chunks[b.index]
 	b.r.cfg.Logger.ErrorContext(b.ctx, "chunk is no longer readable", "ref", ref.String(), "err", cause)
 	b.dropPrefetched(len(b.prefetched)) // free their memory slots
@@ -241,7 +273,7 @@ func (b *reader) replaceChunk(cause error) error {
 	if err == nil {
 		c, err = b.r.OpenChunk(b.ctx, ref)
 	} else {
-		c, err = b.r.fetch(b.ctx, ref, b.r.memory.wait)
+		c, err = b.r.fetch(b.ctx, fetchRequest{ref: ref, acquire: b.r.memory.wait})
 	}
 	if err != nil {
 		return errors.Join(cause, dropped, err)
@@ -268,9 +300,10 @@ func (b *reader) startPrefetch() {
 			close(a.done)
 			continue
 		}
+		w := b.request(next, b.r.memory.try)
 		go func() {
 			defer close(a.done)
-			a.chunk, a.err = b.r.openChunk(ctx, b.manifest.Chunks[next], b.r.memory.try)
+			a.chunk, a.err = b.r.openChunk(ctx, w)
 		}()
 	}
 }

@@ -90,12 +90,13 @@ func (p remote) get(ctx context.Context, patience time.Duration, node string, re
 	return nil
 }
 
-// put sends the chunk to the node. After a nil error it is durable there.
-func (p remote) put(ctx context.Context, node, upload string, ref blobs.Ref, c blobs.Chunk) error {
+// put sends the chunk to the node. After a nil error it is durable there. It calls moved while
+// the node receives data.
+func (p remote) put(ctx context.Context, node, upload string, ref blobs.Ref, c blobs.Chunk, moved func()) error {
 	ctx, kick, stop := watchdog(ctx, p.stall)
 	defer stop()
 	body := func() (io.ReadCloser, error) {
-		return &progressReader{Reader: io.NewSectionReader(c, 0, c.Size()), kick: kick}, nil
+		return &progressReader{Reader: io.NewSectionReader(c, 0, c.Size()), kick: func() { kick(); moved() }}, nil
 	}
 	first, _ := body()
 	req, err := http.NewRequestWithContext(ctx, http.MethodPut, chunksPath+ref.String(), first)

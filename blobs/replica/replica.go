@@ -9,7 +9,10 @@
 //
 //   - [Replica.Spread] returns only after a majority of the copies, or all of them if [Config].Ack
 //     says so, are durable on distinct nodes. This node counts unless it is draining.
-//   - Bytes are returned only from a chunk that was verified as a whole.
+//     With several zones, two of them have a copy. A deferred upload is the exception; see
+//     [Replica.Deferred].
+//   - Bytes are returned only from a chunk that was verified as a whole, here or, if it is still
+//     arriving from a distant node, there.
 //   - A surplus copy is deleted only after every holder has verified its own copy.
 //   - An unreferenced chunk is deleted only after its grace period, after two rounds have seen it
 //     unreferenced, and only if it cannot belong to a blob with an unreadable manifest.
@@ -33,6 +36,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"golang.org/x/time/rate"
 
 	"malla/blobs"
 )
@@ -116,6 +121,14 @@ type Config struct {
 	// InPlace reports whether a blob exists only as a file in a served folder, so that readers only
 	// cache its chunks. It may be nil.
 	InPlace func(manifest blobs.Ref) bool
+	// Describe returns the blob with that manifest, and the nodes that have it in a served folder.
+	// It saves requests to distant nodes, and may be nil or return zero values.
+	Describe func(manifest blobs.Ref) (blob blobs.Blob, origins []string)
+	// Pinned yields the blobs of which this node's zone keeps a copy, whatever placement says. It
+	// may be nil.
+	Pinned iter.Seq[blobs.Blob]
+	// Zones returns the current rules for copying between zones. It may be nil.
+	Zones func() ZonePolicy
 	// Losses, if not nil, records which referenced blobs are lost.
 	Losses Losses
 	// Absent reports whether the mesh is waiting for nodes that are not members yet and may have
@@ -163,6 +176,15 @@ func (c *Config) setDefaults() {
 	if c.Referenced == nil {
 		c.Referenced = func(func(blobs.Blob, blobs.Copies) bool) {}
 	}
+	if c.Describe == nil {
+		c.Describe = func(blobs.Ref) (blobs.Blob, []string) { return blobs.Blob{}, nil }
+	}
+	if c.Pinned == nil {
+		c.Pinned = func(func(blobs.Blob) bool) {}
+	}
+	if c.Zones == nil {
+		c.Zones = func() ZonePolicy { return ZonePolicy{} }
+	}
 	if c.Absent == nil {
 		c.Absent = func() bool { return false }
 	}
@@ -202,11 +224,17 @@ type Replica struct {
 	scrub           *scrub
 	hold            gcHold
 	copied          copiedCache
+	goneSince       sync.Map // node -> when it went offline, which gossip forgets
+	deferred        deferredChunks
+	routes          routes
+	sums            pieceSums
+	copyLimit       *rate.Limiter // for pieces that are sent for copies in other zones
 
 	mu           sync.Mutex                           // guards the fields below
-	closed       bool                                 // no new replication may start
+	closed       bool                                 // no new replication or download may start
 	replications map[string]map[*replication]struct{} // upload -> its replications in progress
-	wg           sync.WaitGroup                       // counts the replications
+	downloads    map[blobs.Ref]*download
+	wg           sync.WaitGroup // counts the replications and downloads
 }
 
 const (
@@ -238,6 +266,10 @@ func New(cfg Config) (*Replica, error) {
 		manifests:       manifestCache{seen: map[blobs.Ref]blobs.Manifest{}},
 		backgroundSlots: make(chan struct{}, maxBackground),
 		replications:    map[string]map[*replication]struct{}{},
+		downloads:       map[blobs.Ref]*download{},
+		deferred:        deferredChunks{refs: map[blobs.Ref]bool{}},
+		sums:            pieceSums{chunks: map[blobs.Ref]func() ([]blobs.Ref, error){}},
+		copyLimit:       rate.NewLimiter(rate.Inf, pieceSize),
 	}
 	r.SetCopies(cfg.Copies, cfg.Ack)
 	r.repair = newRepair(r)
@@ -255,6 +287,8 @@ type replicationTarget struct {
 // returns. Repair starts to adjust existing chunks within seconds.
 func (r *Replica) SetCopies(copies int, ack Ack) { r.target.Store(&replicationTarget{copies, ack}) }
 
+var errStopping = fmt.Errorf("%w: this node is stopping", blobs.ErrUnavailable)
+
 // Close cancels background replication and waits for it to end. Repair makes any missing copies
 // later. Close may be called more than once.
 func (r *Replica) Close() error {
@@ -264,6 +298,11 @@ func (r *Replica) Close() error {
 		for sp := range of {
 			sp.cancel()
 		}
+	}
+	for _, d := range r.downloads {
+		d.mu.Lock()
+		d.cancel()
+		d.mu.Unlock()
 	}
 	r.mu.Unlock()
 	r.wg.Wait()

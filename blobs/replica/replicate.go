@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,7 +18,7 @@ import (
 
 // Spread moves the file at path into the local store as the chunk ref and replicates it. It returns
 // once as many copies as [Config].Ack requires are durable on distinct nodes, starting with this
-// one. The other copies are made in the background. The caller must have hashed the content. After
+// one, and in two zones if there are several. The other copies are made in the background. The caller must have hashed the content. After
 // an error the chunk may be on some nodes, and the caller should Discard it.
 //
 // The error is [blobs.ErrFull] if this disk or too many others are full, and [blobs.ErrUnavailable]
@@ -32,18 +33,23 @@ func (r *Replica) Spread(ctx context.Context, upload string, ref blobs.Ref, path
 // replicate copies a local chunk to its other holders.
 func (r *Replica) replicate(ctx context.Context, upload string, ref blobs.Ref) error {
 	sp := r.newReplication(ctx, upload, ref)
-	if sp.want == 0 {
+	if sp.want == 0 && sp.enough() {
 		return nil
 	}
 	if !r.begin(sp) {
-		return fmt.Errorf("%w: this node is stopping", blobs.ErrUnavailable)
+		return errStopping
 	}
 	select {
 	case err := <-sp.acked:
-		if err != nil {
-			<-sp.done
-			return err
+		if err == nil {
+			break
 		}
+		<-sp.done
+		if sp.waits && blobs.DeferralAllowed(ctx) && errors.Is(err, blobs.ErrUnavailable) {
+			r.deferred.set(ref, true)
+			return nil
+		}
+		return err
 	case <-ctx.Done():
 		r.windDown(sp)
 		return context.Cause(ctx)
@@ -104,14 +110,23 @@ func (r *Replica) begin(sp *replication) bool {
 
 // replication is the replication of one chunk to its other holders.
 type replication struct {
-	r       *Replica
-	upload  string
-	ref     blobs.Ref
-	targets []string // other nodes, best first
-	want    int      // copies to make on them
-	need    int      // of those, how many before the write is acknowledged
-	here    int      // copies on this node: 1, or 0 if they do not count
-	full    int      // live nodes that were skipped because they are full
+	r      *Replica
+	upload string
+	ref    blobs.Ref
+	m      members
+	want   int // copies to make on them
+	need   int // of those, how many before the write is acknowledged
+	here   int // copies on this node: 1, or 0 if they do not count
+	full   int // live nodes that were skipped because they are full
+
+	waits     bool // offline zones count, because the write can wait for them
+	needZones int  // zones with a copy before the write is acknowledged
+
+	// Only run changes these.
+	targets []blobs.Peer // other nodes that were not asked yet, best first
+	running []*push
+	made    []blobs.Peer    // other nodes that have a copy
+	zones   map[string]bool // zones that have one
 
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -125,7 +140,8 @@ type replication struct {
 func (r *Replica) newReplication(ctx context.Context, upload string, ref blobs.Ref) *replication {
 	m := r.members()
 	sp := &replication{
-		r: r, upload: upload, ref: ref,
+		r: r, upload: upload, ref: ref, m: m, zones: map[string]bool{},
+		waits: (blobs.DeferralAllowed(ctx) || ctx.Value(completingKey{}) != nil) && r.mayDefer(m),
 		here:  1,
 		full:  len(m.others(func(p blobs.Peer) bool { return p.Full && p.CopiesCount() })),
 		acked: make(chan error, 1),
@@ -133,17 +149,21 @@ func (r *Replica) newReplication(ctx context.Context, upload string, ref blobs.R
 	}
 	if m.draining() {
 		sp.here = 0
+	} else {
+		sp.zones[zoneOf(m.peer(m.self))] = true
 	}
+	sp.needZones = m.zonesToAck(sp.waits)
 	sp.need = m.acks(r.target.Load().ack) - sp.here
 	for i, id := range m.writers(ref) {
 		if id == m.self {
 			continue
 		}
-		sp.targets = append(sp.targets, id)
+		sp.targets = append(sp.targets, m.peer(id))
 		if i < m.copies {
 			sp.want++
 		}
 	}
+	slices.SortStableFunc(sp.targets[:sp.want], func(a, b blobs.Peer) int { return cmp.Compare(a.Latency, b.Latency) })
 	// Fallback nodes replace full and dead holders. The local copy counts.
 	sp.want = max(sp.want, sp.need)
 	// The replication outlives the request, but not the Replica.
@@ -151,53 +171,107 @@ func (r *Replica) newReplication(ctx context.Context, upload string, ref blobs.R
 	return sp
 }
 
-// run pushes the chunk to sp.want nodes in parallel, and tries the next node for each one that
-// fails or is slow.
+// A push is the transfer of the chunk to one node.
+type push struct {
+	to      blobs.Peer
+	moved   atomic.Bool // data has moved since the last check
+	stalled bool        // another node was asked in its place
+	err     error
+}
+
+// run copies the chunk to sp.want nodes in parallel, and tries the next node for each one that
+// fails or stalls.
 func (sp *replication) run() {
 	defer sp.cancel()
-	type outcome struct {
-		node string
-		err  error
-	}
-	results := make(chan outcome, len(sp.targets))
-	slow := time.NewTicker(sp.r.cfg.SlowAfter)
-	defer slow.Stop()
+	results := make(chan *push, len(sp.targets))
+	check := time.NewTicker(sp.r.cfg.SlowAfter)
+	defer check.Stop()
 	var errs []error
-	made, running, extra, next := 0, 0, 0, 0
-	if sp.need == 0 {
-		sp.answer(nil)
-	}
 	for {
-		for ; made+running < sp.want+extra && next < len(sp.targets) && sp.ctx.Err() == nil; next++ {
-			node := sp.targets[next]
-			running++
-			go func() { results <- outcome{node, sp.push(node)} }()
+		if sp.enough() {
+			sp.answer(nil)
+			if sp.m.policy.Paused { // repair makes these copies later
+				sp.targets = slices.DeleteFunc(sp.targets, sp.m.inOtherZone)
+			}
+			if len(sp.made) >= sp.want {
+				sp.cancel() // the stalled transfers are no longer needed
+			}
 		}
-		if running == 0 {
+		for i := sp.nextTarget(); i >= 0 && sp.ctx.Err() == nil; i = sp.nextTarget() {
+			p, from := &push{to: sp.targets[i]}, sp.sourceFor(sp.targets[i])
+			sp.targets, sp.running = slices.Delete(sp.targets, i, i+1), append(sp.running, p)
+			p.moved.Store(sp.m.far(p.to)) // its first report takes several round trips
+			go func() {
+				p.err = sp.push(p, from)
+				results <- p
+			}()
+		}
+		if len(sp.running) == 0 {
 			break
 		}
 		select {
-		case out := <-results:
-			running--
-			if out.err == nil {
-				made++
+		case p := <-results:
+			sp.running = slices.DeleteFunc(sp.running, func(other *push) bool { return other == p })
+			if p.err == nil {
+				sp.made, sp.zones[zoneOf(p.to)] = append(sp.made, p.to), true
 			} else if sp.ctx.Err() == nil {
-				errs = append(errs, out.err)
-				sp.r.cfg.Logger.WarnContext(sp.ctx, "chunk transfer failed, skipping the node", "node", out.node, "ref", sp.ref.String(), "err", out.err)
+				errs = append(errs, p.err)
+				sp.r.cfg.Logger.WarnContext(sp.ctx, "chunk transfer failed, skipping the node", "node", p.to.ID, "ref", sp.ref.String(), "err", p.err)
 			}
-		case <-slow.C:
-			extra++
-		}
-		if made == sp.need {
-			sp.answer(nil)
-		}
-		if made >= sp.want {
-			sp.cancel() // the slow transfers are no longer needed
+		case <-check.C:
+			for _, p := range sp.running {
+				p.stalled = !p.moved.Swap(false) || p.stalled
+			}
 		}
 	}
-	if made < sp.need {
-		sp.answer(sp.shortage(made, errs))
+	if !sp.enough() {
+		sp.answer(sp.shortage(len(sp.made), errs))
 	}
+}
+
+// enough reports whether the write can be acknowledged.
+func (sp *replication) enough() bool { return len(sp.made) >= sp.need && len(sp.zones) >= sp.needZones }
+
+// nextTarget returns the index of the target to start now, or -1. The chunk leaves for far nodes
+// only once: further ones wait until they can fetch it from the first.
+func (sp *replication) nextTarget() int {
+	copies, zones, leaving := len(sp.made), len(sp.zones), false
+	for _, p := range sp.running {
+		if p.stalled {
+			continue
+		}
+		copies++
+		if !sp.zones[zoneOf(p.to)] {
+			zones++
+		}
+		leaving = leaving || sp.m.far(p.to)
+	}
+	leaving = leaving && !slices.ContainsFunc(sp.made, sp.m.far)
+	for i, to := range sp.targets {
+		switch {
+		case copies >= sp.want && (zones >= sp.needZones || sp.zones[zoneOf(to)]):
+		case leaving && sp.m.far(to):
+			copies++ // its turn comes later
+		default:
+			return i
+		}
+	}
+	return -1
+}
+
+// sourceFor returns the node from which a far target fetches the chunk: one in its zone, or any
+// other far node, or else this one.
+func (sp *replication) sourceFor(to blobs.Peer) string {
+	source := sp.m.self
+	for _, p := range sp.made {
+		if zoneOf(p) == zoneOf(to) {
+			return p.ID
+		}
+		if sp.m.far(p) {
+			source = p.ID
+		}
+	}
+	return source
 }
 
 // answer sets the result of [Replica.Spread]. Only the first call counts.
@@ -208,7 +282,16 @@ func (sp *replication) answer(err error) {
 	}
 }
 
-func (sp *replication) push(node string) error {
+// push copies the chunk to a node. A far one fetches it from the given node.
+func (sp *replication) push(p *push, from string) error {
+	node, moved := p.to.ID, func() { p.moved.Store(true) }
+	if sp.m.far(p.to) {
+		size, err := sp.r.cfg.Local.Stat(sp.ctx, sp.ref)
+		if err != nil {
+			return err
+		}
+		return sp.r.peers.pull(sp.ctx, node, from, sp.upload, sizedRef{sp.ref, size}, moved)
+	}
 	there := false
 	note := func(_ blobs.Ref, yes bool) { there = yes }
 	if err := sp.r.peers.ask(sp.ctx, node, queryKeep, sp.upload, []blobs.Ref{sp.ref}, note); err != nil || there {
@@ -219,7 +302,7 @@ func (sp *replication) push(node string) error {
 		return err
 	}
 	defer c.Close()
-	return sp.r.peers.put(sp.ctx, node, sp.upload, sp.ref, c)
+	return sp.r.peers.put(sp.ctx, node, sp.upload, sp.ref, c, moved)
 }
 
 // shortage returns the error for too few copies. It is [blobs.ErrFull] if the full nodes would have
@@ -232,11 +315,11 @@ func (sp *replication) shortage(made int, errs []error) error {
 			full++
 		}
 	}
-	if full > 0 && made+full >= sp.need {
+	if full > 0 && made < sp.need && made+full >= sp.need {
 		kind = blobs.ErrFull
 	}
 	// Do not wrap the causes: a peer's ErrFull must not make this error match it.
-	return fmt.Errorf("%w: chunk %s has %d of %d copies: %v", kind, sp.ref.Short(), made+sp.here, sp.need+sp.here, errors.Join(errs...))
+	return fmt.Errorf("%w: chunk %s has %d of %d copies, in %d of %d zones: %v", kind, sp.ref.Short(), made+sp.here, sp.need+sp.here, len(sp.zones), sp.needZones, errors.Join(errs...))
 }
 
 // moveToBackground records that sp has taken a background slot, which is released when it ends.

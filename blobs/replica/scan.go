@@ -2,6 +2,7 @@ package replica
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -24,7 +25,8 @@ type bucket struct {
 	chunks, bytes               int64 // on this disk
 	referenced, referencedBytes int64 // of those, referenced by the state
 	missing                     []sizedRef
-	surplus                     []agedRef // referenced, but belonging on other nodes
+	pinned                      []sizedRef // also missing, but only because users want a copy here
+	surplus                     []agedRef  // referenced, but belonging on other nodes
 	unreferenced                []agedRef
 	pairs                       []sharedDigests // index into members.nodes -> the chunks shared with that node
 }
@@ -96,25 +98,31 @@ func (p *repair) fill(ctx context.Context, m members, lacks lacksFunc, first byt
 		}
 		return mine
 	}
+	pinned := maps.Clone(p.pinned.buckets[first]) // those not seen yet
 	missing := func(w sizedRef) {
 		if count(w, false) {
 			b.missing = append(b.missing, w)
+			delete(pinned, w.ref)
 		}
 	}
 	err := p.r.cfg.Local.In(ctx, first, func(ref blobs.Ref, size int64, used time.Time) error {
 		b.chunks++
 		b.bytes += size
+		_, keep := pinned[ref]
+		delete(pinned, ref)
 		for len(wanted) > 0 && compareRefs(wanted[0].ref, ref) < 0 {
 			missing(wanted[0])
 			wanted = wanted[1:]
 		}
 		if len(wanted) == 0 || wanted[0].ref != ref {
-			b.unreferenced = append(b.unreferenced, agedRef{ref, size, used})
+			if !keep {
+				b.unreferenced = append(b.unreferenced, agedRef{ref, size, used})
+			}
 			return nil
 		}
 		b.referenced++
 		b.referencedBytes += size
-		if !count(wanted[0], true) {
+		if !count(wanted[0], true) && !keep {
 			b.surplus = append(b.surplus, agedRef{ref, size, used})
 		}
 		wanted = wanted[1:]
@@ -122,6 +130,9 @@ func (p *repair) fill(ctx context.Context, m members, lacks lacksFunc, first byt
 	})
 	for _, w := range wanted {
 		missing(w)
+	}
+	for ref, size := range pinned {
+		b.pinned = append(b.pinned, sizedRef{ref, size})
 	}
 	return b, err
 }

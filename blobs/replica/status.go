@@ -126,6 +126,11 @@ func (all *buckets) sum() (s bucket) {
 func (p *repair) updateStatus(m members, start time.Time) {
 	sum := p.buckets.sum()
 	missing, missingBytes := p.missing()
+	for _, b := range p.buckets {
+		for _, s := range b.pinned {
+			missing, missingBytes = missing+1, missingBytes+s.size
+		}
+	}
 	freeing, freeIn := p.freeing(m, start)
 	surplus := 0
 	for _, b := range p.buckets {

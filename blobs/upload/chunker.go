@@ -1,6 +1,7 @@
 package upload
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding"
@@ -22,10 +23,11 @@ const bufferSize = 256 << 10
 
 var buffers = sync.Pool{New: func() any { return new([bufferSize]byte) }}
 
-// chunker splits a stream into chunks. It fills one file, the part, while the previous chunk is
+// chunker splits a stream into chunks. It fills one file, the part, while previous chunks are
 // replicated, and blocks if replication is slower.
 type chunker struct {
 	dest         Dest
+	parallel     func() int // returns how many chunks to replicate at once
 	upload       string
 	path         func(chunk int) string // returns the path of a part
 	onReplicated func(chunkDone) error  // called from another goroutine for each chunk, in order, once it is replicated
@@ -42,19 +44,20 @@ type chunker struct {
 	tried   []blobs.Ref // every chunk passed to dest, even if that failed
 	release func()      // releases the space reserved for the part
 
-	pending *pendingChunk // nil if no chunk is being replicated
+	pending []*pendingChunk // chunks that are being replicated, in order
 }
 
 // pendingChunk is a chunk that is being replicated.
 type pendingChunk struct {
 	chunkDone
 	cancel context.CancelFunc
-	done   chan error
+	done   chan struct{} // closed when err is set
+	err    error
 }
 
-func newChunker(dest Dest, upload string, path func(chunk int) string, spread func(chunkDone) error) *chunker {
+func newChunker(cfg Config, upload string, path func(chunk int) string, spread func(chunkDone) error) *chunker {
 	return &chunker{
-		dest: dest, upload: upload, path: path, onReplicated: spread,
+		dest: cfg.Dest, parallel: cfg.Parallel, upload: upload, path: path, onReplicated: spread,
 		chunk: sha256.New(), whole: sha256.New(), release: func() {},
 	}
 }
@@ -125,12 +128,7 @@ func (c *chunker) write(ctx context.Context, p []byte) error {
 }
 
 // index returns the part's index in the manifest.
-func (c *chunker) index() int {
-	if c.pending != nil {
-		return len(c.chunks) + 1
-	}
-	return len(c.chunks)
-}
+func (c *chunker) index() int { return len(c.chunks) + len(c.pending) }
 
 // open opens the part file if it is not open.
 func (c *chunker) open() error {
@@ -150,13 +148,13 @@ func (c *chunker) open() error {
 	return nil
 }
 
-// endChunk waits for the previous chunk and then starts to replicate the part.
+// endChunk starts to replicate the part, once few enough previous chunks are pending.
 func (c *chunker) endChunk(ctx context.Context) error {
 	path, release := c.part.Name(), c.release
 	err := errors.Join(c.part.Truncate(c.partLen), c.part.Close())
 	c.part, c.release = nil, func() {}
 	state, stateErr := c.whole.(encoding.BinaryMarshaler).MarshalBinary()
-	if err := errors.Join(err, stateErr, c.waitPending()); err != nil {
+	if err := errors.Join(err, stateErr, c.waitUntil(c.maxPending()-1)); err != nil {
 		release()
 		return err
 	}
@@ -167,11 +165,15 @@ func (c *chunker) endChunk(ctx context.Context) error {
 	}
 	c.acked = false
 	ctx, cancel := context.WithCancel(ctx)
-	f := &pendingChunk{chunkDone{blobs.Ref(c.chunk.Sum(nil)), c.partLen, state}, cancel, make(chan error, 1)}
+	f, before := &pendingChunk{chunkDone{blobs.Ref(c.chunk.Sum(nil)), c.partLen, state}, cancel, make(chan struct{}), nil}, slices.Clone(c.pending)
 	c.tried = append(c.tried, f.Ref)
 	go func() {
 		err := c.dest.Spread(ctx, c.upload, f.Ref, path)
 		release()
+		for _, earlier := range before { // the journal lists chunks in order, without gaps
+			<-earlier.done
+			err = cmp.Or(earlier.err, err)
+		}
 		if err == nil {
 			// Record it now, not when the next part is full: unrecorded chunks are lost if this
 			// node fails.
@@ -180,9 +182,10 @@ func (c *chunker) endChunk(ctx context.Context) error {
 		if err == nil {
 			os.Remove(backupName(path))
 		}
-		f.done <- err
+		f.err = err
+		close(f.done)
 	}()
-	c.pending = f
+	c.pending = append(c.pending, f)
 	c.chunk.Reset()
 	c.partLen = 0
 	return nil
@@ -211,20 +214,41 @@ func (c *chunker) reuse(ctx context.Context, refs []blobs.Ref, n int64) error {
 	return nil
 }
 
-// waitPending waits for the chunk that is being replicated.
-func (c *chunker) waitPending() error {
-	f := c.pending
-	if f == nil {
-		return nil
+// maxParallel is the largest number of chunks of one upload that are replicated at once.
+const maxParallel = 2
+
+func (c *chunker) maxPending() int {
+	if c.parallel == nil || len(c.pending) == 0 {
+		return 1
 	}
-	err := <-f.done
-	f.cancel()
-	c.pending = nil
-	if err != nil {
-		return err
+	return min(c.parallel(), maxParallel)
+}
+
+// waitPending waits for all chunks that are being replicated.
+func (c *chunker) waitPending() error { return c.waitUntil(0) }
+
+// waitUntil waits until at most n chunks are being replicated. After an error, none is.
+func (c *chunker) waitUntil(n int) error {
+	for len(c.pending) > n {
+		f := c.pending[0]
+		if <-f.done; f.err != nil {
+			c.cancelPending()
+			return f.err
+		}
+		f.cancel()
+		c.chunks, c.pending = append(c.chunks, f.Ref), c.pending[1:]
 	}
-	c.chunks = append(c.chunks, f.Ref)
 	return nil
+}
+
+func (c *chunker) cancelPending() {
+	for _, f := range c.pending {
+		f.cancel()
+	}
+	for _, f := range c.pending {
+		<-f.done
+	}
+	c.pending = nil
 }
 
 // finish replicates the last chunk and the manifest, and waits for both. They run concurrently so
@@ -239,8 +263,8 @@ func (c *chunker) finish(ctx context.Context) (blobs.Blob, error) {
 		}
 	}
 	m := blobs.Manifest{Size: c.size, SHA256: blobs.Ref(c.whole.Sum(nil)), Chunks: slices.Clone(c.chunks)}
-	if c.pending != nil {
-		m.Chunks = append(m.Chunks, c.pending.Ref)
+	for _, f := range c.pending {
+		m.Chunks = append(m.Chunks, f.Ref)
 	}
 	err := c.replicateManifest(ctx, m)
 	if err := errors.Join(c.waitPending(), err); err != nil {
@@ -284,17 +308,13 @@ func (c *chunker) suspend() error {
 
 // stop cancels replication and removes the files.
 func (c *chunker) stop() {
-	if f := c.pending; f != nil {
-		f.cancel()
-		<-f.done
-		c.pending = nil
-	}
+	c.cancelPending()
 	if c.part != nil {
 		c.part.Close()
 		c.part = nil
 	}
 	c.release()
-	for i := len(c.chunks); i <= len(c.chunks)+1; i++ {
+	for i := len(c.chunks); i <= len(c.chunks)+maxParallel; i++ {
 		os.Remove(c.path(i))
 		os.Remove(backupName(c.path(i)))
 	}

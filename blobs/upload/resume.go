@@ -19,7 +19,7 @@ func (s *Store) resume(u *upload) (*chunker, error) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	st := &u.state
-	c := newChunker(s.cfg.Dest, u.writer, func(chunk int) string { return s.part(u.id, chunk) }, func(chunk chunkDone) error {
+	c := newChunker(s.cfg, u.writer, func(chunk int) string { return s.part(u.id, chunk) }, func(chunk chunkDone) error {
 		if err := s.step(u, entry{Chunk: &chunk}); err != nil || u.stored == nil {
 			return err
 		}
@@ -34,7 +34,9 @@ func (s *Store) resume(u *upload) (*chunker, error) {
 		return nil, fmt.Errorf("resume upload: %w", err)
 	}
 	// A part left behind by a failed step cannot be trusted.
-	os.Remove(s.part(u.id, len(st.chunks)+1))
+	for i := range maxParallel {
+		os.Remove(s.part(u.id, len(st.chunks)+1+i))
+	}
 	kept, _ := filepath.Glob(filepath.Join(s.cfg.Dir, u.id+".*.kept.part"))
 	for _, k := range kept {
 		os.Remove(k) // no longer needed; leftovers are removed with the upload

@@ -84,6 +84,8 @@ type Config struct {
 	Dest   Dest
 	Logger *slog.Logger // nil discards
 
+	Parallel func() int // returns how many chunks of an upload to replicate at once; nil: one
+
 	Self  string // id of this node
 	Peers Peers
 	// Patience is the timeout for requests to other nodes. Default 3 seconds.

@@ -30,7 +30,7 @@ func (s *Store) store(ctx context.Context, id string, fill func(*chunker) error)
 	u.busy.Lock() // prevents a Discard during the write
 	defer u.busy.Unlock()
 	s.add(u)
-	c := newChunker(s.cfg.Dest, id, path, func(chunk chunkDone) error {
+	c := newChunker(s.cfg, id, path, func(chunk chunkDone) error {
 		u.apply(entry{At: time.Now(), Chunk: &chunk})
 		return nil
 	})
