@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"strconv"
 
 	"github.com/julienschmidt/httprouter"
 
@@ -129,6 +130,9 @@ func (c *call) Propose(cmd state.Command) (state.Result, error) {
 func (c *call) Agreed(index uint64) {
 	c.view = c.api.cfg.State.View()
 	c.api.setIndex(c.w.Header(), max(index, c.view.Index()))
+	if n := c.api.cfg.Waiting(c.UserID()); n > 0 {
+		c.w.Header().Set(api.WaitingHeader, strconv.Itoa(n))
+	}
 }
 
 // ReleaseView releases the call's view before something that may take hours, such as a download. Holding

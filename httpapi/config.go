@@ -45,6 +45,11 @@ type Config struct {
 	Imports    func() error               // returns why this node cannot accept uploads; checked before the first byte; nil: it always can
 	Room       func() uint64              // returns the size in bytes of the largest file that currently fits in the mesh; nil: unknown
 
+	Offline   func() bool                                         // reports whether this node is cut off from the mesh for more than a moment; nil: never
+	Waiting   func(state.UserID) int                              // returns how many of a user's changes are waiting to sync; nil: none
+	Nearby    func(blobs.Blob) bool                               // reports whether a blob can be read without the node that has it in a served folder; nil: never
+	ZonesWith func(context.Context, blobs.Blob) ([]string, error) // returns the zones that store a blob; nil: unknown
+
 	// Uncopied returns the files of a served folder that other nodes lack. Nil: unknown.
 	Uncopied func(ctx context.Context, folder state.SourceID) (Uncopied, error)
 	TooFew   func(ctx context.Context, all []blobs.Blob) []blobs.Blob // returns the blobs that have too few copies; nil: unknown
@@ -172,6 +177,12 @@ func (c *Config) validate() error {
 	}
 	if c.History == nil {
 		c.History = &History{}
+	}
+	if c.Offline == nil {
+		c.Offline = func() bool { return false }
+	}
+	if c.Waiting == nil {
+		c.Waiting = func(state.UserID) int { return 0 }
 	}
 	if c.Look == nil {
 		c.Look = func() {}

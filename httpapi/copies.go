@@ -1,6 +1,11 @@
 package httpapi
 
-import "malla/blobs"
+import (
+	"slices"
+
+	"malla/blobs"
+	"malla/cluster/state"
+)
 
 func (c *call) fileCopies() error {
 	m, err := c.Library().Item(c.Param("ref"))
@@ -9,6 +14,25 @@ func (c *call) fileCopies() error {
 	}
 	blob := c.view.ParentOf(&m).Content.Blob
 	answer := FileCopies{Wanted: min(c.Settings().Copies, max(1, len(c.view.Nodes()))), External: c.view.InPlace(blob.Ref)}
-	answer.Enough = !answer.External && (c.api.cfg.TooFew == nil || len(c.api.cfg.TooFew(c.r.Context(), []blobs.Blob{blob})) == 0)
+	answer.Enough = !answer.External && !c.view.FileWaits(m.ID) && (c.api.cfg.TooFew == nil || len(c.api.cfg.TooFew(c.r.Context(), []blobs.Blob{blob})) == 0)
+	answer.Zones = c.zonesWith(blob)
 	return c.SendJSON(answer)
+}
+
+// zonesWith returns the zones that have a blob, as far as they can be reached. It returns nil if
+// the mesh does not have several.
+func (c *call) zonesWith(blob blobs.Blob) (zones []string) {
+	nodes := c.view.Nodes()
+	if c.api.cfg.ZonesWith == nil || !slices.ContainsFunc(nodes, func(n state.Node) bool { return n.Zone != nodes[0].Zone }) {
+		return nil
+	}
+	zones, _ = c.api.cfg.ZonesWith(c.r.Context(), blob) // no zone that answers has it
+	_, origins := c.view.Origins(blob.Ref)
+	for _, n := range nodes {
+		if slices.Contains(origins, n.ID) {
+			zones = append(zones, n.Zone)
+		}
+	}
+	slices.Sort(zones)
+	return slices.DeleteFunc(slices.Compact(zones), func(zone string) bool { return zone == "" })
 }

@@ -61,6 +61,9 @@ func (c *call) absent(m *state.Media) absence {
 			return other
 		}
 	}
+	if nearby := c.api.cfg.Nearby; gone.node != "" && nearby != nil && nearby(c.view.ParentOf(m).Content.Blob) {
+		return absence{}
+	}
 	return gone
 }
 
@@ -73,8 +76,9 @@ func (c *call) checkAvailable(m *state.Media) error {
 	return c.view.CheckAvailable(m)
 }
 
-// disconnectedEvents returns a reset event if the set of disconnected folders has changed. That changes
-// what lists show, but is not in the Raft log.
+// disconnectedEvents returns a reset event if the set of disconnected folders has changed, or the
+// files and playlists that are waiting to sync. That changes what lists show, but is not in the Raft
+// log.
 func (s *stream) disconnectedEvents(view *state.View) []event {
 	if s.public {
 		return nil
@@ -85,6 +89,9 @@ func (s *stream) disconnectedEvents(view *state.View) []event {
 		if gone, is := absences[of.ID]; is {
 			all = append(all, fmt.Sprint(of.ID, cmp.Or(gone.node, "disk")))
 		}
+	}
+	if version := view.DraftVersion(); version != 0 {
+		all = append(all, fmt.Sprint(version))
 	}
 	told, now := s.disconnected, strings.Join(all, " ")
 	s.disconnected = now

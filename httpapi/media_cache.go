@@ -49,7 +49,7 @@ func (t *mediaJSONCache) of(found []*state.Media) ([][]byte, error) {
 	texts := make([][]byte, len(found))
 	at := t.folderVersion()
 	t.mu.Lock()
-	if t.at < at {
+	if t.at != at {
 		t.young, t.old, t.size, t.at = nil, nil, 0, at
 	}
 	for i, m := range found {

@@ -118,7 +118,7 @@ func (c *call) removePlaylist() error {
 }
 
 func (c *call) playlistOf(p *state.Playlist, whole bool) Playlist {
-	wire := Playlist{ID: string(p.ID), Name: p.Name, Owner: c.Library().OtherUserName(p.Owner), CreatedAt: api.WireTime(p.CreatedAt), UpdatedAt: api.WireTime(p.ChangedAt)}
+	wire := Playlist{ID: string(p.ID), Name: p.Name, Owner: c.Library().OtherUserName(p.Owner), CreatedAt: api.WireTime(p.CreatedAt), UpdatedAt: api.WireTime(p.ChangedAt), Waiting: c.view.PlaylistWaits(p.ID)}
 	if p.Rules != nil {
 		if wire.Rules = new(Rules(*p.Rules)); !whole {
 			return wire

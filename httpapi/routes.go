@@ -84,7 +84,7 @@ var params = struct{ bytes, save, size, words, favourite, audiobook, genre, whos
 var pathParamTexts = map[string]string{
 	"sessions": "Id of a session, or `current`", "tokens": "Name or id of a token", "users": "Name or id of a user", "invitations": "Id of an invitation",
 	"media": "Name, id or id prefix of a file", "share": "Name, id or id prefix of a file", "thumbs": "Number of a sprite sheet, from the WebVTT index", "hls": "`master.m3u8`, or a file that it refers to",
-	"rest": "Name of a call, such as `getAlbum.view`", "albums": "Id of an album", "artists": "Id of an artist", "playlists": "Id of a playlist", "sources": "Id of a served folder", "folders": "Path of a folder, such as `Films/Heat (1995)`", "grants": "Id of a grant", "trash": "Id of a file in the trash", "files": "Id of an upload, from the `Location` header of the first response",
+	"rest": "Name of a call, such as `getAlbum.view`", "albums": "Id of an album", "artists": "Id of an artist", "playlists": "Id of a playlist", "sources": "Id of a served folder", "pins": "Id of a pin", "folders": "Path of a folder, such as `Films/Heat (1995)`", "grants": "Id of a grant", "trash": "Id of a file in the trash", "files": "Id of an upload, from the `Location` header of the first response",
 	"jobs": "Id or id prefix of a conversion", "shares": "Id of a link", "s": "Secret part of a link", "w": "Secret part of a link", "episodes": "File name from the podcast feed", "covers": "Image name from the podcast feed", "nodes": "Name or id of a node", "pprof": "`profile`, `trace`, `heap`, `goroutine` … Without a name: a page that lists them",
 }
 
@@ -111,4 +111,4 @@ const events = `Each event has a name and JSON data. Without a token, you need `
 | ` + "`folders`" + ` | a folder or a non-media file changed |
 | ` + "`job`, `queue`" + ` | a conversion changed, or its place in the queue |
 | ` + "`node`, `stats`" + ` | a node joined, left or changed its role; load of all nodes |
-| ` + "`mesh`" + ` | the mesh has become read-only (the reason is in ` + "`stale`" + `), or accepts changes again |`
+| ` + "`mesh`" + ` | this node cannot commit changes (the reason is in ` + "`stale`" + `), is ` + "`offline`" + `, has changes ` + "`waiting`" + ` to sync, or works normally again |`

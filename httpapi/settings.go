@@ -123,7 +123,7 @@ func settingsOf(s state.Settings) (out Settings) {
 		}
 	})
 	out.Upgrade, out.OIDCSignup = FinishUpgrade, cmp.Or(out.OIDCSignup, string(state.SignupInvite))
-	out.DetectIntros = !s.NoIntros
+	out.DetectIntros, out.ZoneWait = !s.NoIntros, int64(s.Zones.Grace()/time.Second)
 	if s.Hold {
 		out.Upgrade = HoldUpgrade
 	}
@@ -164,6 +164,12 @@ func readSettings(s Settings, old state.Settings) (now state.Settings, err error
 			stored.Set(wire.Convert(stored.Type()))
 		}
 	})
+	switch now.Zones.Wait {
+	case 0:
+		now.Zones.Wait = time.Second // zero would mean the default
+	case state.DefaultZoneWait:
+		now.Zones.Wait = 0 // so that a mesh below OfflineLevel can change other settings
+	}
 	if s.TMDBKey == HiddenSecret {
 		now.Online.TMDBKey = old.Online.TMDBKey
 	}

@@ -61,6 +61,7 @@ func (a *API) newTus() (http.Handler, error) {
 // resumable handles a tus request, here or on the node that has the upload.
 func (c *call) resumable() error {
 	c.w.reqBody.setPace(partPace)
+	c.allowDeferral()
 	size, _ := strconv.ParseInt(c.r.Header.Get("Upload-Length"), 10, 64) // tusd reports invalid values
 	if err := c.api.checkSpace(size); size <= c.api.cfg.MaxUpload && err != nil {
 		return err
@@ -163,7 +164,7 @@ func (c *call) resumeElsewhere(id string) (bool, error) {
 // request with the last byte does that, but it may have ended early or arrived while the mesh had
 // no quorum.
 func (a *API) NameUpload(ctx context.Context, id string) error {
-	_, _, err := a.importUpload(ctx, id)
+	_, _, err := a.importUpload(blobs.AllowDeferral(ctx), id)
 	return err
 }
 

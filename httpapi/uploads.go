@@ -66,7 +66,9 @@ func (c *call) upload() error {
 	if err != nil {
 		return err
 	}
-	return c.SendJSON(Uploaded{OK: true, Name: m.Name, ID: string(m.ID), Item: c.api.mediaOf(&m)})
+	item := c.api.mediaOf(&m)
+	item.Waiting = c.waiting(&m)
+	return c.SendJSON(Uploaded{OK: true, Name: m.Name, ID: string(m.ID), Item: item})
 }
 
 // openFile finds the file in the form, and returns it with its name.
@@ -157,6 +159,7 @@ func (c *call) storeAndImport(file state.Arrival, least int64, src io.Reader, ma
 func (c *call) store(owner state.UserID, least int64, src io.Reader, name func(id string, blob blobs.Blob) error) error {
 	id := upload.NewID()
 	c.uploadID = id
+	c.allowDeferral()
 	if err := c.reserve(owner, id, least); err != nil {
 		return err
 	}
@@ -166,6 +169,9 @@ func (c *call) store(owner state.UserID, least int64, src io.Reader, name func(i
 	defer c.api.uploads.Release(c.r.Context(), id) // no effect if it was imported
 	return c.write(id, src, name)
 }
+
+// allowDeferral lets this request's upload wait on this node if the other zones cannot be reached.
+func (c *call) allowDeferral() { c.r = c.r.WithContext(blobs.AllowDeferral(c.r.Context())) }
 
 // reserve counts an upload towards the limits of its owner before its bytes arrive.
 func (c *call) reserve(owner state.UserID, id string, size int64) error {

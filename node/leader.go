@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"log/slog"
+	"slices"
 	"sync"
 	"time"
 
@@ -103,9 +104,10 @@ func (l *leader) mesh() schedule.Mesh {
 	return m
 }
 
-// locality returns a function that tells which nodes hold an input, computed from placement without
-// asking any node. For a blob of one chunk it uses the holders of the manifest. Larger blobs are
-// spread evenly, so no node is preferred.
+// locality returns a function that tells which nodes hold an input, computed from the state and from
+// placement without asking any node: those with the file in a served folder or, for a blob of one
+// chunk, its holders. Larger blobs are spread evenly, so no node is preferred. If only some zones
+// have the input, their nodes are marked as near.
 func (l *leader) locality(nodes []nodeInfo) schedule.LocalityFunc {
 	place := sync.OnceValues(func() ([]blobs.Holder, *blobs.Placement) {
 		var all []blobs.Holder
@@ -116,14 +118,32 @@ func (l *leader) locality(nodes []nodeInfo) schedule.LocalityFunc {
 		}
 		return all, blobs.NewPlacement(all)
 	})
-	return func(input state.Input) []schedule.Share {
-		if blobs.ChunkCount(input.Content.Blob.Size) > 1 {
-			return nil
+	zoned := slices.ContainsFunc(nodes, func(k nodeInfo) bool { return k.record.Zone != nodes[0].record.Zone })
+	return func(input state.Input) (shares []schedule.Share) {
+		view, blob := l.state.View(), input.Content.Blob
+		_, holders := view.Origins(blob.Ref)
+		if len(holders) == 0 && blobs.ChunkCount(blob.Size) <= 1 {
+			all, places := place()
+			for _, i := range places.First(nil, blob.SHA256, l.settings().Copies, nil) {
+				holders = append(holders, state.NodeID(all[i].ID))
+			}
 		}
-		var shares []schedule.Share
-		all, places := place()
-		for _, i := range places.First(nil, input.Content.Blob.SHA256, l.settings().Copies, nil) {
-			shares = append(shares, schedule.Share{Node: state.NodeID(all[i].ID), Share: 1})
+		for _, id := range holders {
+			shares = append(shares, schedule.Share{Node: id, Share: 1})
+		}
+		if !zoned {
+			return shares
+		}
+		zones := zonesWith(view, blob, nodes, l.settings().Copies)
+		for _, k := range nodes {
+			if !slices.Contains(zones, k.record.Zone) {
+				continue
+			}
+			if i := slices.Index(holders, k.record.ID); i >= 0 {
+				shares[i].Near = true
+			} else {
+				shares = append(shares, schedule.Share{Node: k.record.ID, Near: true})
+			}
 		}
 		return shares
 	}

@@ -46,6 +46,7 @@ import (
 	"malla/node/ingest"
 	"malla/node/lockout"
 	"malla/node/metadata"
+	"malla/node/offline"
 	"malla/node/organizer"
 	"malla/node/previews"
 	"malla/node/stream"
@@ -71,6 +72,8 @@ type Node struct {
 	chunks    *disk.Store
 	replica   *replica.Replica
 	uploads   *upload.Store
+	queue     *offline.Queue // the state as users see it, with their offline changes
+	pinned    pinnedBlobs
 	peers     *peers
 	ffmpeg    *ffmpeg.Runner // nil without FFmpeg
 	importer  *ingest.Importer
@@ -92,12 +95,11 @@ type Node struct {
 	certs     certificates // nil if the node serves plain HTTP
 	metrics   *prometheus.Registry
 
-	encoders   atomic.Uint64             // bit set of the encoders of this node's FFmpeg
-	stopping   atomic.Bool               // set once the node accepts no more tasks
-	lastQuorum atomic.Pointer[time.Time] // when the node was last part of a mesh with a quorum
-	history    httpapi.History           // recent statistics of the mesh
-	startedAt  time.Time                 // start time
-	full       atomic.Bool               // whether the disk was last reported as full
+	encoders  atomic.Uint64   // bit set of the encoders of this node's FFmpeg
+	stopping  atomic.Bool     // set once the node accepts no more tasks
+	history   httpapi.History // recent statistics of the mesh
+	startedAt time.Time       // start time
+	full      atomic.Bool     // whether the disk was last reported as full
 
 	foldersHaveCopies atomic.Bool // while draining: other nodes have the required copies of its served folders
 
@@ -128,7 +130,7 @@ func New(cfg Config) (*Node, error) {
 
 // open creates the components in dependency order.
 func (n *Node) open() error {
-	for _, step := range []func() error{n.openData, n.bind, n.openMesh, n.openBlobs, n.openWork, n.openAPI} {
+	for _, step := range []func() error{n.openData, n.bind, n.openMesh, n.openBlobs, n.openQueue, n.openWork, n.openAPI} {
 		if err := step(); err != nil {
 			return err
 		}
@@ -217,16 +219,18 @@ func (n *Node) openBlobs() error {
 		return err
 	}
 	n.files = inplace.New(folders.Private(n.cfg.Data))
+	n.pinned.titles.Now = n.cluster.Now
 	n.peers = &peers{state: n.state, cluster: n.cluster, link: n.link, self: n.id}
 	n.replica, err = replica.New(replica.Config{
 		Self: string(n.id), Copies: n.cfg.Copies, Ack: n.cfg.Ack, Local: n.chunks, Cache: n.files.Overlay(cache), Peers: n.peers, Logger: n.log,
 		Referenced: func(yield func(blobs.Blob, blobs.Copies) bool) { n.state.View().Blobs()(yield) },
 		Held:       n.uploadChunks,
 		InPlace:    func(ref blobs.Ref) bool { return n.state.View().InPlace(ref) },
-		Newest:     n.catchUp,
-		Losses:     &losses{state: n.state, proposer: n.cluster, log: n.log},
-		Absent:     n.awaitsNodes,
-		Grace:      n.cfg.Timing.RepairWait, Every: n.cfg.Timing.RepairEvery, Pause: n.cfg.Timing.RepairEvery, CollectAfter: n.cfg.Timing.CollectAfter,
+		Describe:   n.describeBlob, Pinned: n.pinnedHere, Zones: n.zonePolicy,
+		Newest: n.catchUp,
+		Losses: &losses{state: n.state, proposer: n.cluster, log: n.log},
+		Absent: n.awaitsNodes,
+		Grace:  n.cfg.Timing.RepairWait, Every: n.cfg.Timing.RepairEvery, Pause: n.cfg.Timing.RepairEvery, CollectAfter: n.cfg.Timing.CollectAfter,
 		ScrubEvery: n.cfg.ScrubEvery, ScrubFile: filepath.Join(dir, "blobs", disk.ScrubFile),
 	})
 	if err != nil {
@@ -237,7 +241,7 @@ func (n *Node) openBlobs() error {
 	n.link.Handle("/chunks/", n.replica.Handler())
 	n.link.Handle("GET "+sparesPath, http.HandlerFunc(n.serveSpares))
 	n.uploads, err = upload.Open(upload.Config{
-		Dir: filepath.Join(dir, "uploads"), Dest: n.replica, Logger: n.log,
+		Dir: filepath.Join(dir, "uploads"), Dest: n.replica, Parallel: n.replica.Parallel, Logger: n.log,
 		Self: string(n.id), Peers: n.peers,
 	})
 	if err != nil {
@@ -251,7 +255,7 @@ func (n *Node) openBlobs() error {
 // uploadChunks yields the chunks of unfinished uploads: those on this node and those recorded in the
 // replicated state.
 func (n *Node) uploadChunks(yield func(blobs.Ref) bool) {
-	for _, refs := range []iter.Seq[blobs.Ref]{n.uploads.Held, n.state.View().UploadedChunks} {
+	for _, refs := range []iter.Seq[blobs.Ref]{n.uploads.Held, n.queue.Held, n.state.View().UploadedChunks} {
 		for ref := range refs {
 			if !yield(ref) {
 				return
@@ -264,7 +268,7 @@ func (n *Node) uploadChunks(yield func(blobs.Ref) bool) {
 // serves files, and leaves the rest to other nodes.
 func (n *Node) openWork() error {
 	scratch := filepath.Join(n.cfg.Data, "scratch")
-	lib := ingest.Config{State: n.state, Proposer: n.cluster, Blobs: n.replica, Intake: n.uploads, Encoders: n.peers.encoders, Slots: n.peers.slots, Scratch: filepath.Join(scratch, "probes"), Now: n.cluster.Now, Logger: n.log}
+	lib := ingest.Config{State: n.queue, Proposer: n.queue, Blobs: n.replica, Intake: n.uploads, Encoders: n.peers.encoders, Slots: n.peers.slots, Scratch: filepath.Join(scratch, "probes"), Now: n.cluster.Now, Logger: n.log}
 	runner, err := ffmpeg.New(n.life.ctx, ffmpeg.Config{Tools: n.cfg.FFmpeg, Logger: n.log, Policy: ffmpeg.Policy{MaxDuration: n.cfg.MaxDuration}})
 	switch {
 	case errors.Is(err, ffmpeg.ErrMissing):
@@ -321,13 +325,13 @@ func (n *Node) pages() http.Handler {
 // openAPI creates the server for the API and the web interface.
 func (n *Node) openAPI() error {
 	known := Conversions()
-	n.writeback = writeback.New(writeback.Config{State: n.state, Proposer: n.cluster, Now: n.cluster.Now, Logger: n.log})
+	n.writeback = writeback.New(writeback.Config{State: n.queue, Proposer: n.queue, Now: n.cluster.Now, Logger: n.log})
 	counted := lockout.New(lockout.Config{Self: string(n.id), Nodes: n.peers.lockoutNodes, Peers: n.peers, Now: n.cluster.Now, Logger: n.log})
 	n.metadata = metadata.New(metadata.Config{
 		Services: n.cfg.Metadata, State: n.state, Proposer: n.cluster, Intake: n.uploads, Used: func() time.Time { return n.api.LastUsed() }, Now: n.cluster.Now, Version: n.cfg.Version, Logger: n.log,
 	})
 	api, err := httpapi.New(httpapi.Config{
-		State: n.state, Proposer: n.cluster, Now: n.cluster.Now, Library: n.importer, Blobs: n.replica, Uploads: n.uploads, Mesh: n, Peers: n.peers, Progress: n.peers,
+		State: n.queue, Proposer: n.queue, Offline: n.cluster.Offline, Waiting: n.queue.Waiting, Nearby: n.isNearby, ZonesWith: n.replica.ZonesWith, Now: n.cluster.Now, Library: n.importer, Blobs: n.replica, Uploads: n.uploads, Mesh: n, Peers: n.peers, Progress: n.peers,
 		Formats: known.Formats, Purposes: known.Purposes, Extensions: known.Extensions, Options: known.Options,
 		Health: n.health, Seated: n.cluster.VoterReady, Backup: n.backup, Imports: n.importer.CanImport, Room: n.freeSpace, Uncopied: n.Uncopied, TooFew: n.replica.Uncopied, Wanted: n.requestPreviews, Streams: n.streams, SongAs: n.streams.SongAs, StreamStatus: n.streams.Status, Codecs: codecs, Tagged: n.importer.Tagged, TaggedBefore: n.importer.TaggedIfCached, TokenKeys: n.secrets.TokenKeys, MeshID: n.secrets.MeshID(), SetupToken: n.setupToken,
 		Settings: n.cfg.settings(), Apart: n.disconnectedFor, Arrive: n.importer.ImportUpload, Notes: n.writeback, Guesses: counted, Overruled: n.allOverruled, History: &n.history, Look: n.cluster.PingPeers, TrustedProxies: n.cfg.TrustedProxies, MetricsToken: n.cfg.MetricsToken, Version: n.cfg.Version,
@@ -370,7 +374,6 @@ func (n *Node) Start() error {
 	n.life.run("cluster", n.watchCluster)
 	n.life.run("leader", func(ctx context.Context) error { n.cluster.RunAsLeader(ctx, n.leader.lead); return ctx.Err() })
 	n.life.run("replaced", func(ctx context.Context) error { n.cluster.RunAsLeader(ctx, n.removeReplaced); return ctx.Err() })
-	n.life.run("apart", n.trackQuorum)
 	n.life.run("settings", n.followSettings)
 	n.life.run("first settings", func(ctx context.Context) error { n.cluster.RunAsLeader(ctx, n.commitFirstSettings); return ctx.Err() })
 	n.life.run("replica", n.replica.Run)
@@ -383,6 +386,7 @@ func (n *Node) Start() error {
 	n.life.run("organizer", n.organizer.Run)
 	n.life.run("sheets", func(ctx context.Context) error { n.cluster.RunAsLeader(ctx, n.cueSheets.Run); return ctx.Err() })
 	n.life.run("metadata", func(ctx context.Context) error { n.cluster.RunAsLeader(ctx, n.metadata.Run); return ctx.Err() })
+	n.life.run("offline changes", n.queue.Run)
 	n.life.run("notes", n.writeback.Run)
 	n.life.run("folders", n.folders.Run)
 	n.life.run("folders copied", n.watchFolders)
@@ -392,8 +396,8 @@ func (n *Node) Start() error {
 	}
 	n.life.run("intros", n.detectIntros)
 	n.life.run("streams", n.streams.Run)
-	n.life.run("televisions", func(ctx context.Context) error { return n.whenReady(ctx, n.runDLNA) })
-	n.life.run("Jellyfin discovery", func(ctx context.Context) error { return n.whenReady(ctx, n.runJellyfinDiscovery) })
+	n.life.run("televisions", func(ctx context.Context) error { return once(ctx, n.Begun, n.runDLNA) })
+	n.life.run("Jellyfin discovery", func(ctx context.Context) error { return once(ctx, n.Begun, n.runJellyfinDiscovery) })
 	n.life.run("history", func(ctx context.Context) error { return n.whenReady(ctx, n.recordHistory) })
 	n.life.run("encoders", n.probeHardware)
 	n.serveAPI()
@@ -429,9 +433,14 @@ const catchUpTimeout = 5 * time.Second
 // whenReady calls run once this node's state has caught up with the mesh. The log that is replayed
 // at startup may assign it tasks that have since moved to other nodes.
 func (n *Node) whenReady(ctx context.Context, run func(context.Context) error) error {
+	return once(ctx, n.Ready, run)
+}
+
+// once calls run as soon as check returns nil.
+func once(ctx context.Context, check func() error, run func(context.Context) error) error {
 	ticker := time.NewTicker(50 * time.Millisecond)
 	defer ticker.Stop()
-	for n.Ready() != nil {
+	for check() != nil {
 		select {
 		case <-ticker.C:
 		case <-ctx.Done():
@@ -507,6 +516,7 @@ func (n *Node) Close() error {
 // Kill stops the node as a crash would, without notifying the other nodes. Everything that it
 // acknowledged is on disk.
 func (n *Node) Kill() {
+	n.stopping.Store(true)
 	n.endRequests()
 	n.server.Close()
 	n.cluster.Kill()

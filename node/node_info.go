@@ -1,6 +1,9 @@
 package node
 
 import (
+	"math"
+	"time"
+
 	"malla/blobs"
 	"malla/cluster"
 	"malla/cluster/schedule"
@@ -15,16 +18,18 @@ type nodeInfo struct {
 	member cluster.Member // from gossip; zero if gossip has forgotten the node or not seen it yet
 	weight float64        // placement weight
 	self   bool
+	pieces bool // all nodes can transfer chunks in pieces
 }
 
 // nodeInfos returns all nodes of the mesh, sorted by name.
 func (p *peers) nodeInfos() []nodeInfo {
 	members := byID(p.cluster.Members())
-	nodes := p.state.View().Nodes()
+	view := p.state.View()
+	nodes := view.Nodes()
 	weights := newNodeWeights(nodes)
 	all := make([]nodeInfo, len(nodes))
 	for i, n := range nodes {
-		all[i] = nodeInfo{record: n, member: members[n.ID], weight: weights.of(n), self: n.ID == p.self}
+		all[i] = nodeInfo{record: n, member: members[n.ID], weight: weights.of(n), self: n.ID == p.self, pieces: view.Level() >= state.OfflineLevel}
 	}
 	return all
 }
@@ -48,6 +53,7 @@ func (k nodeInfo) peer() blobs.Peer {
 		Holder: blobs.Holder{ID: string(k.record.ID), Zone: k.record.Zone, Weight: k.weight},
 		Alive:  k.alive(), Gone: k.member.Since, Draining: !k.record.DrainingAt.IsZero(),
 		Full: k.member.Load.Full, GivenUp: k.member.Load.GivenUp,
+		Distant: k.member.Connection.Distant && k.pieces, Latency: k.member.Connection.Fastest,
 	}
 }
 
@@ -97,6 +103,7 @@ func (k nodeInfo) status() httpapi.NodeStatus {
 	case cluster.Dead, cluster.Left:
 		return s // its last report on disk and repair is stale
 	}
+	s.Latency, s.Loss = k.member.Connection.Latency.Round(100*time.Microsecond).Seconds(), math.Round(1000*k.member.Connection.Loss)/1000
 	s.Disk, s.Log = diskState(l), logState(l)
 	s.Freeing, s.FreeIn = l.Freeing, l.FreeIn
 	if l.Left > 0 {

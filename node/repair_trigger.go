@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// watchReferences requests a repair round when the set of referenced blobs or the number of draining
-// nodes changes, so that missing copies are made soon. It does the same when a file is marked as
+// watchReferences requests a repair round when the referenced or pinned blobs, the settings or the
+// number of draining nodes change, so that missing copies are made soon. It does the same when a file is marked as
 // lost: its data may have arrived while a node was searching for it.
 func (n *Node) watchReferences(ctx context.Context) error {
 	pause := time.NewTicker(5 * time.Second)
@@ -14,13 +14,14 @@ func (n *Node) watchReferences(ctx context.Context) error {
 	last, emptied := uint64(0), 0
 	for {
 		view := n.state.View()
+		settings, _ := view.Settings()
 		draining := 0
 		for _, rec := range view.Nodes() {
 			if !rec.DrainingAt.IsZero() {
 				draining++
 			}
 		}
-		if now := max(view.BlobsChanged(), view.LossesChanged()); now != last || draining != emptied {
+		if now := max(view.BlobsChanged(), view.LossesChanged(), view.PinnedChanged(), settings.Changed); now != last || draining != emptied {
 			last, emptied = now, draining
 			n.replica.RequestRepair()
 		}

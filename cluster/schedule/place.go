@@ -117,10 +117,15 @@ func (p *planner) place(k *state.Task) *candidate {
 			best, most = c, score
 		}
 	}
-	for _, s := range p.sharesOf(k) {
-		if c := p.byID[s.Node]; c != nil && c.heapIndex >= 0 {
+	shares := p.sharesOf(k)
+	staysNear := slices.ContainsFunc(shares, func(s Share) bool { return s.Near && p.willServe(p.byID[s.Node], rule, need) })
+	for _, s := range shares {
+		if c := p.byID[s.Node]; c != nil && c.heapIndex >= 0 && (s.Near || !staysNear) {
 			consider(c, s.Share)
 		}
+	}
+	if staysNear {
+		return best
 	}
 	// The remaining nodes get no bonus, so the search can stop once the best of them is no better.
 	var popped []*candidate
@@ -136,6 +141,11 @@ func (p *planner) place(k *state.Task) *candidate {
 		p.unplaceable[need] = true
 	}
 	return best
+}
+
+// willServe reports whether a node is worth waiting for: it can run the task once it has a free slot.
+func (p *planner) willServe(c *candidate, r rule, n need) bool {
+	return c != nil && c.canRun(n.encoders) && !c.excluded && n.memory <= c.totalMemory() && !slices.Contains(r.failed, c.ID) && !slices.Contains(r.moved, c.ID)
 }
 
 // assign assigns a task to a node.

@@ -39,6 +39,7 @@ type Node struct {
 type Share struct {
 	Node  state.NodeID
 	Share float64
+	Near  bool // its zone has the whole input; the task waits for such a node instead of going to another zone
 }
 
 // LocalityFunc returns the nodes that store more of an input than the others.

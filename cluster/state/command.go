@@ -256,6 +256,11 @@ var decoders = map[string]func(json.RawMessage) (Command, error){
 	"LeaveCertLock": decodeAs[LeaveCertLock],
 	"NoteDeeds":     decodeAs[NoteDeeds],
 	"Recorded":      decodeAs[Recorded],
+
+	"SyncChanges":   decodeAs[SyncChanges],
+	"MergePlaylist": decodeAs[MergePlaylist],
+	"AddPin":        decodeAs[AddPin],
+	"RemovePin":     decodeAs[RemovePin],
 }
 
 func decodeAs[C Command](body json.RawMessage) (Command, error) {

@@ -241,6 +241,9 @@ func (c RemoveNode) apply(t *tx) (string, error) {
 		gone.AwayAt = c.At
 		sources.put(t, &gone)
 	}
+	if p := syncs.get(t.records, "id", key(string(n.ID))); p != nil {
+		syncs.drop(t, p)
+	}
 	nodes.drop(t, n)
 	t.noteSecretExposed(n)
 	return string(n.ID), nil

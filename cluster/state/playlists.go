@@ -23,6 +23,8 @@ type Playlist struct {
 	CreatedAt time.Time  `json:"created_at"`
 	ChangedAt time.Time  `json:"changed_at"`
 	Rules     *Rules     `json:"rules,omitempty"`
+
+	History *PlaylistHistory `json:"history,omitempty"` // nil unless the last edit was made offline; since OfflineLevel
 }
 
 // An Entry is an element of a playlist. It keeps its number when it moves, so concurrent edits
@@ -116,21 +118,12 @@ func (p *Playlist) applyEdit(t *tx, c EditPlaylist) (string, error) {
 	if err := p.applyRules(c); err != nil {
 		return "", err
 	}
-	left := map[uint64]Entry{}
-	for _, e := range p.Entries {
-		left[e.N] = e
-	}
+	before := len(p.Entries)
+	remove, placed := c.Remove, p.moved(c.Move, c.Remove)
 	if c.Clear {
-		clear(left)
-	}
-	for _, n := range c.Remove {
-		delete(left, n)
-	}
-	var placed []Entry
-	for _, n := range c.Move {
-		if e, there := left[n]; there {
-			placed = append(placed, e)
-			delete(left, n)
+		remove, placed = nil, nil
+		for _, e := range p.Entries {
+			remove = append(remove, e.N)
 		}
 	}
 	for _, id := range c.Add {
@@ -140,28 +133,59 @@ func (p *Playlist) applyEdit(t *tx, c EditPlaylist) (string, error) {
 		p.Last++
 		placed = append(placed, Entry{p.Last, id})
 	}
-	stay, at := make([]Entry, 0, len(left)+len(placed)), -1
-	if c.After != nil && *c.After == 0 {
+	p.Entries, p.History = arrange(p.Entries, remove, placed, c.After), nil
+	if len(p.Entries) > max(MaxPlaylist, before) { // offline edits may have taken it beyond the limit
+		return "", InvalidField("media", "would exceed %d items in one playlist: create another playlist", MaxPlaylist)
+	}
+	p.ChangedAt = c.At
+	playlists.put(t, p)
+	return string(p.ID), nil
+}
+
+// moved returns the entries with the numbers in move, in that order, unless they are removed.
+func (p Playlist) moved(move, remove []uint64) (placed []Entry) {
+	left := map[uint64]Entry{}
+	for _, e := range p.Entries {
+		left[e.N] = e
+	}
+	for _, n := range remove {
+		delete(left, n)
+	}
+	for _, n := range move {
+		if e, there := left[n]; there {
+			placed = append(placed, e)
+			delete(left, n)
+		}
+	}
+	return placed
+}
+
+// arrange returns the entries without the removed ones, and with the placed ones after the given
+// entry; see [EditPlaylist].
+func arrange(entries []Entry, remove []uint64, placed []Entry, after *uint64) []Entry {
+	gone := map[uint64]bool{}
+	for _, n := range remove {
+		gone[n] = true
+	}
+	for _, e := range placed {
+		gone[e.N] = true
+	}
+	stay, at := make([]Entry, 0, len(entries)+len(placed)), -1
+	if after != nil && *after == 0 {
 		at = 0
 	}
-	for _, e := range p.Entries {
-		if _, stays := left[e.N]; stays {
+	for _, e := range entries {
+		if !gone[e.N] {
 			stay = append(stay, e)
 		}
-		if c.After != nil && e.N == *c.After {
+		if after != nil && e.N == *after {
 			at = len(stay) // even if that entry is moved or removed
 		}
 	}
 	if at < 0 {
 		at = len(stay)
 	}
-	p.Entries = slices.Insert(stay, at, placed...)
-	if len(p.Entries) > MaxPlaylist {
-		return "", InvalidField("media", "would exceed %d items in one playlist: create another playlist", MaxPlaylist)
-	}
-	p.ChangedAt = c.At
-	playlists.put(t, p)
-	return string(p.ID), nil
+	return slices.Insert(stay, at, placed...)
 }
 
 // applyRules validates an edit against the kind of playlist, and replaces the rules of a smart playlist.

@@ -53,24 +53,28 @@ const PositionLevel = 4
 func (c SetPositions) apply(t *tx) (string, error) {
 	for _, p := range c.Positions {
 		old := positions.get(t.records, "id", key(string(p.User), string(p.Media)))
+		if media.get(t.records, "id", key(string(p.Media))) == nil || users.get(t.records, "id", key(string(p.User))) == nil {
+			continue
+		}
+		outdated := old != nil && old.At.After(p.At)
 		switch {
-		case old != nil && old.At.After(p.At),
-			media.get(t.records, "id", key(string(p.Media))) == nil,
-			users.get(t.records, "id", key(string(p.User))) == nil:
-		case p.Seconds <= 0 && !p.Seen && !p.Dismissed:
-			if old != nil {
-				positions.drop(t, old)
-			}
-		default:
+		case outdated:
+		case !p.isEmpty() || t.view().Level() >= OfflineLevel && (old != nil || t.merging):
 			positions.put(t, &p)
-			if x := t.ratingOf(p.User, string(p.Media)); !x.LaterAt.IsZero() && p.Seen && p.Seconds == 0 && p.At.After(x.LaterAt) {
-				x.LaterAt = time.Time{} // watched, so remove it from the watchlist
-				t.saveRating(x)
-			}
+		case old != nil:
+			positions.drop(t, old)
+		}
+		x := t.ratingOf(p.User, string(p.Media))
+		if p.Seen && p.Seconds == 0 && (t.merging || !outdated && !x.LaterAt.IsZero()) && p.At.After(x.LaterAt) && t.wins(&x.Set.Later, p.At) {
+			x.LaterAt = time.Time{} // watched, so remove it from the watchlist
+			t.saveRating(x)
 		}
 	}
 	return "", nil
 }
+
+// isEmpty reports whether the position only says when it was cleared.
+func (p *Position) isEmpty() bool { return p.Seconds <= 0 && !p.Seen && !p.Dismissed }
 
 // dropPositions removes all users' positions for a deleted item.
 func (t *tx) dropPositions(id MediaID) {
@@ -81,12 +85,15 @@ func (t *tx) dropPositions(id MediaID) {
 
 // Position returns the user's playback position in an item.
 func (v *View) Position(user UserID, id MediaID) (Position, bool) {
-	return deref(positions.get(v.records, "id", key(string(user), string(id))))
+	if p := positions.get(v.records, "id", key(string(user), string(id))); p != nil && !p.isEmpty() {
+		return *p, true
+	}
+	return Position{}, false
 }
 
 // Positions yields all playback positions of a user.
 func (v *View) Positions(user UserID) func(yield func(*Position) bool) {
-	return positions.each(v.records, "id", key(string(user)))
+	return withoutEmpty(positions.each(v.records, "id", key(string(user))), (*Position).isEmpty)
 }
 
 // InProgress yields the positions of the items that the user has started but not finished, most recent

@@ -19,6 +19,34 @@ type Rating struct {
 
 	// LaterAt is when the user added the item to the watchlist. Since [WatchlistLevel].
 	LaterAt time.Time `json:"later_at,omitzero"`
+
+	Set RatingTimes `json:"set,omitzero"` // since OfflineLevel
+}
+
+// RatingTimes records when the fields of a [Rating] were last set or cleared, in Unix nanoseconds.
+// An offline change that is older loses.
+type RatingTimes struct {
+	Favourite int64 `json:"favourite,omitempty"`
+	Rating    int64 `json:"rating,omitempty"`
+	Later     int64 `json:"later,omitempty"`
+}
+
+func (s RatingTimes) latest() int64 { return max(s.Favourite, s.Rating, s.Later) }
+
+// wins reports whether a change made at the given time applies to a field that was last set at
+// *set, and updates that.
+func (t *tx) wins(set *int64, at time.Time) bool {
+	if t.view().Level() < OfflineLevel {
+		return true
+	}
+	before := *set
+	*set = max(before, at.UnixNano())
+	return !t.merging || *set > before
+}
+
+// isEmpty reports whether the record only says when something was cleared.
+func (x *Rating) isEmpty() bool {
+	return x.FavouriteAt.IsZero() && x.Rating == 0 && x.Plays == 0 && x.LaterAt.IsZero()
 }
 
 const (
@@ -83,13 +111,13 @@ func (c SetTaste) apply(t *tx) (string, error) {
 	}
 	x := t.ratingOf(c.User, c.Of)
 	switch {
-	case c.Favourite == nil:
+	case c.Favourite == nil || !t.wins(&x.Set.Favourite, c.At):
 	case !*c.Favourite:
 		x.FavouriteAt = time.Time{}
-	case x.FavouriteAt.IsZero():
+	case x.FavouriteAt.IsZero() || t.merging:
 		x.FavouriteAt = c.At
 	}
-	if c.Later != nil {
+	if c.Later != nil && t.wins(&x.Set.Later, c.At) {
 		if x.LaterAt = (time.Time{}); *c.Later {
 			x.LaterAt = c.At
 		}
@@ -98,7 +126,9 @@ func (c SetTaste) apply(t *tx) (string, error) {
 		if *c.Rating < 0 || *c.Rating > MaxRating {
 			return "", InvalidField("rating", "must be from 0 (no rating) to %d", MaxRating)
 		}
-		x.Rating = *c.Rating
+		if t.wins(&x.Set.Rating, c.At) {
+			x.Rating = *c.Rating
+		}
 	}
 	t.saveRating(x)
 	return "", nil
@@ -124,10 +154,13 @@ func (AddPlays) level() int { return PlaceLevel }
 func (c AddPlays) apply(t *tx) (string, error) {
 	for _, p := range c.Plays {
 		x := t.ratingOf(p.User, string(p.Media))
-		if x.Counted(p.At) || media.get(t.records, "id", key(string(p.Media))) == nil || users.get(t.records, "id", key(string(p.User))) == nil {
+		place, counted := x.latest(p.At)
+		if !t.merging { // an offline play is synced only once, however old it is
+			counted = x.Counted(p.At)
+		}
+		if counted || media.get(t.records, "id", key(string(p.Media))) == nil || users.get(t.records, "id", key(string(p.User))) == nil {
 			continue
 		}
-		place, _ := x.latest(p.At)
 		x.Latest = slices.Insert(slices.Clone(x.Latest), place, p.At)
 		x.Latest = x.Latest[:min(len(x.Latest), maxLatest)]
 		x.Plays += max(p.Count, 1)
@@ -147,7 +180,7 @@ func (t *tx) ratingOf(user UserID, of string) *Rating {
 
 func (t *tx) saveRating(x *Rating) {
 	switch {
-	case !x.FavouriteAt.IsZero() || x.Rating > 0 || x.Plays > 0 || !x.LaterAt.IsZero():
+	case !x.isEmpty() || x.Set != RatingTimes{}:
 		ratings.put(t, x)
 	case ratings.get(t.records, "id", key(string(x.User), x.Of)) != nil:
 		ratings.drop(t, x)
@@ -209,7 +242,7 @@ func (t *tx) moveRatings(old, m *Media) {
 		}
 		for _, x := range collect(ratings.each(t.records, "of", key(of))) {
 			ratings.drop(t, x)
-			if there := ratings.get(t.records, "id", key(string(x.User), now[i])); there == nil {
+			if there := ratings.get(t.records, "id", key(string(x.User), now[i])); there == nil || there.isEmpty() {
 				moved := *x
 				moved.Of = now[i]
 				ratings.put(t, &moved)
@@ -220,11 +253,24 @@ func (t *tx) moveRatings(old, m *Media) {
 
 // Rating returns the user's data for an item ID, or for the encoded key of an album or artist.
 func (v *View) Rating(user UserID, of string) Rating {
-	x, _ := deref(ratings.get(v.records, "id", key(string(user), of)))
-	return x
+	if x := ratings.get(v.records, "id", key(string(user), of)); x != nil && !x.isEmpty() {
+		return *x
+	}
+	return Rating{}
 }
 
 // Ratings yields all of a user's favourites, ratings and play counts.
 func (v *View) Ratings(user UserID) func(yield func(*Rating) bool) {
-	return ratings.each(v.records, "id", key(string(user)))
+	return withoutEmpty(ratings.each(v.records, "id", key(string(user))), (*Rating).isEmpty)
+}
+
+// withoutEmpty skips the records that exist only so that older offline changes lose against them.
+func withoutEmpty[T any](all func(func(*T) bool), empty func(*T) bool) func(yield func(*T) bool) {
+	return func(yield func(*T) bool) {
+		for rec := range all {
+			if !empty(rec) && !yield(rec) {
+				return
+			}
+		}
+	}
 }

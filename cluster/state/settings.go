@@ -41,6 +41,7 @@ type Settings struct {
 	Televisions Televisions   `json:"televisions,omitzero"` // what TVs can see; since PlaceLevel
 	Jellyfin    bool          `json:"jellyfin,omitempty"`   // serve Jellyfin's API; since JellyfinLevel
 	Online      Online        `json:"online,omitzero"`      // metadata services; since OnlineLevel
+	Zones       ZoneSettings  `json:"zones,omitzero"`       // since OfflineLevel
 
 	Changed   uint64    `json:"changed"` // log index of the last change
 	ChangedAt time.Time `json:"changed_at"`
@@ -50,8 +51,9 @@ var settings = table[Settings]{name: "settings", indexes: map[string]index[Setti
 	"id": {true, func(*Settings) string { return key("mesh") }},
 }}
 
-// DefaultCutOff is the initial value of CutOff. There is no flag for it.
-const DefaultCutOff = time.Minute
+// DefaultCutOff is the initial value of CutOff. There is no flag for it. A home keeps its library
+// through any likely outage, and a user who is removed meanwhile keeps access there for as long.
+const DefaultCutOff = 30 * 24 * time.Hour
 
 // Limits of settings. For a cut-off of more than a year, use 0 (forever).
 const (
@@ -88,7 +90,7 @@ func (s Settings) Check() error {
 	case s.CutOff != 0 && (s.CutOff < MinCutOff || s.CutOff > MaxCutOff):
 		return InvalidField("cut_off", "want a time from 10s to a year (365d), or 0 for never")
 	}
-	if err := cmp.Or(s.Limits.Check(), s.Online.Check()); err != nil {
+	if err := cmp.Or(s.Limits.Check(), s.Online.Check(), s.Zones.Check()); err != nil {
 		return err
 	}
 	return s.Provider.Check()
@@ -104,6 +106,9 @@ type SetSettings struct {
 }
 
 func (c SetSettings) level() int {
+	if c.Settings.Zones != (ZoneSettings{}) {
+		return OfflineLevel
+	}
 	if c.Settings.Online != (Online{}) {
 		return OnlineLevel
 	}

@@ -67,7 +67,7 @@ var tables = [][]anyTable{
 	5: {&settings, &tickets, &sessions, &tokens, &uploads, &identities},
 	6: {&certFiles, &certLocks},
 	7: {&losses, &recoveries, &auditLog, &folders, &sidecars, &sources, &ratings, &playQueues, &multipartUploads, &multipartParts},
-	8: {&sourceFiles, &fileLocks, &pairings, &lookups, &lookupLinks},
+	8: {&sourceFiles, &fileLocks, &pairings, &lookups, &lookupLinks, &syncs, &pins},
 }
 
 func (tb *table[T]) tableName() string { return tb.name }

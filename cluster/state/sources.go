@@ -2,6 +2,7 @@ package state
 
 import (
 	"path"
+	"slices"
 	"strings"
 	"time"
 
@@ -378,6 +379,22 @@ func (v *View) copiesOf(blob blobs.Ref) (all blobs.Copies, kept bool) {
 		}
 	}
 	return all, kept || !some
+}
+
+// Origins returns the blob of the files whose content has that manifest, and the nodes that have
+// such a file in a served folder.
+func (v *View) Origins(manifest blobs.Ref) (blob blobs.Blob, nodes []NodeID) {
+	for _, tb := range []*table[Media]{&media, &sidecars} {
+		for m := range tb.each(v.records, "blob", key(manifest)) {
+			blob = m.Content.Blob
+			for s := range v.SourcesWith(m) {
+				if !slices.Contains(nodes, s.Node) {
+					nodes = append(nodes, s.Node)
+				}
+			}
+		}
+	}
+	return blob, nodes
 }
 
 // InPlace reports whether blob exists only in served folders, with no copies in the mesh.

@@ -203,6 +203,8 @@ type View struct {
 	// albums caches the results of [View.Album] by AlbumKey. Views share it while the media table
 	// stays the same. It is nil in a view whose records still change.
 	albums *sync.Map
+
+	committed *records // in a draft, the records without the offline changes; otherwise nil
 }
 
 // Index returns the index of the last log entry that the view includes.

@@ -160,13 +160,19 @@ func (tb *table[T]) create(r *records) {
 
 func (tb *table[T]) rows(r *records) *rows { return r.rows[tb.name] }
 
+// copying is held while a store is copied. That marks the original as shared, and a draft may copy
+// it at the same time as a log entry.
+var copying sync.Mutex
+
 // writable returns the rows of a table for modification, copying them first if they are shared.
 func (r *records) writable(name string) *rows {
 	old := r.rows[name]
 	if r.own[name] {
 		return old
 	}
+	copying.Lock()
 	all := &rows{old.store.copy(), old.indexNumbers, old.changed, old.blocks}
+	copying.Unlock()
 	r.rows[name], r.own[name] = all, true
 	return all
 }
@@ -488,6 +494,9 @@ type tx struct {
 	*records
 	index  uint64 // of the log entry
 	writes int    // number of writes so far
+
+	merging bool // the command was made offline; see [SyncChanges]
+	draft   bool // the result is only shown; see [View.Draft]
 }
 
 // view returns the state including the transaction's changes so far.

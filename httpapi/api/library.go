@@ -60,6 +60,8 @@ type FileCopies struct {
 	Wanted   int  `json:"wanted"`             // the copies setting, or the number of nodes if that is lower
 	Enough   bool `json:"enough"`             // the file has at least as many complete copies as an upload requires
 	External bool `json:"external,omitempty"` // the file exists only in a served folder
+
+	Zones []string `json:"zones,omitempty"` // with several zones: those that have the whole file, as far as they can be reached
 }
 
 // Description holds the metadata of a film, episode, series, season, album or artist.
@@ -226,6 +228,7 @@ type Playlist struct {
 	Owner     string    `json:"owner,omitempty"`  // owner's name, if it is not yours
 	CreatedAt time.Time `json:"created_at"`
 	UpdatedAt time.Time `json:"updated_at"`
+	Waiting   bool      `json:"waiting,omitempty"` // changes are waiting to sync with the other nodes
 
 	Rules   *Rules   `json:"rules,omitempty"`   // rules of a smart playlist. They are evaluated when it is opened, so lists of playlists do not count its entries
 	Entries []Entry  `json:"entries,omitempty"` // included only when a single playlist is requested

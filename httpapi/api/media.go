@@ -72,6 +72,7 @@ type Personal struct {
 	Position float64 `json:"position,omitzero"` // playback position in seconds
 	Seen     bool    `json:"seen,omitempty"`    // played to the end at least once
 	Path     string  `json:"path,omitempty"`    // path in the library; for a cue track, the path of the album file
+	Waiting  string  `json:"waiting,omitempty"` // what is waiting to sync with the other nodes: upload or changes
 
 	AwayAt    time.Time `json:"away_at,omitzero"`    // since when the file's disk or node is disconnected
 	WatchedAt time.Time `json:"watched_at,omitzero"` // when position or seen last changed

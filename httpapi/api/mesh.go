@@ -110,6 +110,8 @@ type NodeStatus struct {
 	Damaged     uint64    `json:"damaged,omitzero"`      // chunks found damaged on its disk since it started
 	NetRx       uint64    `json:"net_rx,omitzero"`       // bytes per second
 	NetTx       uint64    `json:"net_tx,omitzero"`       // bytes per second
+	Latency     float64   `json:"latency,omitzero"`      // round trip from the node that answers, in seconds
+	Loss        float64   `json:"loss,omitzero"`         // share of that node's recent pings without an answer, 0 to 1
 	Tasks       int       `json:"tasks,omitzero"`        // running tasks
 	Slots       int       `json:"slots,omitzero"`        // maximum number of concurrent tasks
 	LoadScore   int       `json:"load_score,omitzero"`   // 0 idle to 100 full

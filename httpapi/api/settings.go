@@ -20,7 +20,10 @@ type Settings struct {
 	TrashKeep     int64  `json:"trash_keep" group:"keeping" unit:"days" help:"how long deleted files can be restored; 0 deletes immediately"`
 	JobsKeep      int64  `json:"jobs_keep" group:"keeping" unit:"days" help:"how long finished conversions are listed"`
 	MaxDuration   int64  `json:"max_duration" group:"keeping" unit:"hours" help:"maximum length of a song or video"`
-	CutOff        int64  `json:"cut_off" group:"safety" unit:"seconds" help:"how long a node that is disconnected from the mesh accepts logins; 0 for no limit"`
+	CutOff        int64  `json:"cut_off" group:"zones" unit:"days" help:"how long a node keeps serving while it is offline, even users who were removed meanwhile; 0 for no limit"`
+	ZoneWait      int64  `json:"zone_wait" group:"zones" unit:"hours" state:"Zones.Wait" help:"how long a zone can be offline before its files are copied to the others"`
+	ZoneBandwidth *int64 `json:"zone_bandwidth" group:"zones" unit:"bytes" state:"Zones.Rate" help:"bytes per second that a node sends for copies in other zones; playback is not limited"`
+	ZoneHours     string `json:"zone_hours" group:"zones" state:"Zones.Hours" help:"when copies are made in other zones, such as 22:00-06:00; empty for any time"`
 	DetectIntros  bool   `json:"detect_intros" group:"playback" choices:"true,false" state:"-" help:"compare the audio of episodes to find their intros: true or false"`
 	Televisions   string `json:"televisions" state:"-" help:"what TVs on the home network show, without a password: off, house, user:NAME or playlist:NAME"`
 	Jellyfin      bool   `json:"jellyfin" group:"people" choices:"false,true" help:"allow Jellyfin apps to connect at /jellyfin: true or false"`

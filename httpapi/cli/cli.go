@@ -46,6 +46,7 @@ type Commands struct {
 	Trash    TrashCmd    `cmd:"" group:"client" help:"List, restore or permanently delete files in the trash."`
 	Import   ImportCmd   `cmd:"" group:"client" help:"Import favourites, ratings, play counts and playlists from Navidrome, Jellyfin or a similar server."`
 	Playlist PlaylistCmd `cmd:"" group:"client" help:"List, create and change playlists."`
+	Keep     KeepCmd     `cmd:"" group:"client" help:"Keep a copy of a folder, an album or a series in your home."`
 	Usage    UsageCmd    `cmd:"" group:"client" help:"Show your storage usage and limits."`
 	Convert  ConvertCmd  `cmd:"" group:"client" help:"Convert files to another format, or for a purpose such as phone."`
 	Jobs     JobsCmd     `cmd:"" group:"client" help:"List your conversions."`
@@ -60,6 +61,7 @@ type Commands struct {
 	Audit    AuditCmd    `cmd:"" group:"client" help:"Show the audit log (administrators)."`
 	Folders  FoldersCmd  `cmd:"" group:"client" help:"Serve existing folders on a node without copying them (administrators)."`
 	Nodes    NodesCmd    `cmd:"" group:"client" help:"List the nodes of the mesh."`
+	Zones    ZonesCmd    `cmd:"" group:"client" help:"List the zones, what each of them stores, and the connections to them."`
 	Settings SettingsCmd `cmd:"" group:"client" help:"Show and change the settings of the whole mesh."`
 	Status   StatusCmd   `cmd:"" group:"client" help:"Show the status of the mesh and of your jobs."`
 	Backup   BackupCmd   `cmd:"" group:"client" help:"Back up the mesh, with or without its files (administrators)."`

@@ -85,7 +85,7 @@ func (l *Importer) addIndex(ctx context.Context, item *state.Media) error {
 			return fmt.Errorf("make index: %w", err)
 		}
 	}
-	blob, id, err := l.index(ctx, s, info)
+	blob, id, err := l.index(blobs.AllowDeferral(ctx), s, info)
 	if err != nil {
 		return fmt.Errorf("make index: %w", err)
 	}

@@ -52,10 +52,11 @@ type Config struct {
 	State   States
 	Blobs   Blobs
 	Intake  BlobWriter
-	FFmpeg  *ffmpeg.Runner                                          // nil if there is none; other nodes then make all parts
-	Recall  func(state.Content) media.Info                          // returns an item's stored probe result
-	Index   func(context.Context, state.Media) (media.Index, error) // builds and stores a video's index
-	Makers  func() []blobs.Holder                                   // returns the nodes that currently make parts
+	FFmpeg  *ffmpeg.Runner                                               // nil if there is none; other nodes then make all parts
+	Recall  func(state.Content) media.Info                               // returns an item's stored probe result
+	Index   func(context.Context, state.Media) (media.Index, error)      // builds and stores a video's index
+	Makers  func() []blobs.Holder                                        // returns the nodes that currently make parts
+	Nearest func(item state.Media, makers []blobs.Holder) []blobs.Holder // selects the makers for an item; nil: all
 	Peers   Peers
 	Slots   int // video clips encoded concurrently
 	Threads int // per clip
@@ -289,7 +290,11 @@ func (s *Streams) nodesFor(item state.Media, name string) []string {
 		name = part{track: strings.TrimSuffix(p.track, introMark), file: p.file}.String()
 	}
 	place := blobs.RefOf([]byte(item.Content.Blob.Ref.String() + " " + runKey(name)))
-	for _, h := range blobs.Place(place, s.cfg.Makers(), 1) {
+	makers := s.cfg.Makers()
+	if s.cfg.Nearest != nil {
+		makers = s.cfg.Nearest(item, makers)
+	}
+	for _, h := range blobs.Place(place, makers, 1) {
 		all = append(all, h.ID)
 	}
 	slices.SortStableFunc(all, func(a, b string) int { return cmp.Compare(s.penalty(a), s.penalty(b)) })

@@ -1,0 +1,109 @@
+package state
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// MergePlaylist is the creation or an edit of a playlist that was made offline. If the playlist has
+// been deleted meanwhile, it is created again with what was added.
+type MergePlaylist struct {
+	ID    PlaylistID `json:"id"`
+	Owner UserID     `json:"owner"`
+	Title string     `json:"title"` // the name, in case the playlist does not exist
+	At    time.Time  `json:"at"`
+
+	Name   *string  `json:"name,omitempty"`
+	Rules  *Rules   `json:"rules,omitempty"`
+	Remove []uint64 `json:"remove,omitempty"`
+	Place  []Entry  `json:"place,omitempty"` // moved or new entries; new numbers are unique in the mesh
+	After  *uint64  `json:"after,omitempty"` // see [EditPlaylist]
+}
+
+// PlaylistHistory holds the offline edits of a playlist since its last ordinary one, so that an
+// edit that arrives late can take its place among them.
+type PlaylistHistory struct {
+	Name    string          `json:"name,omitempty"` // before the first edit, like the next two
+	Rules   *Rules          `json:"rules,omitempty"`
+	Entries []Entry         `json:"entries,omitempty"`
+	Edits   []MergePlaylist `json:"edits"` // oldest first
+}
+
+// maxHistory limits the number of edits in a history. An edit that is older than all of them is
+// applied as if it had been made after the ones that were dropped.
+const maxHistory = 200
+
+// mergeable converts an edit of p. New entries get the numbers after last. Clearing the playlist
+// removes only the entries that the user saw.
+func (p Playlist) mergeable(c EditPlaylist, last uint64) MergePlaylist {
+	m := MergePlaylist{ID: p.ID, Owner: p.Owner, Title: p.Name, At: c.At, Name: c.Name, Rules: c.Rules, Remove: c.Remove, After: c.After}
+	if !m.At.After(p.ChangedAt) { // this node's clock is behind
+		m.At = p.ChangedAt.Add(time.Nanosecond)
+	}
+	unused := map[MediaID][]Entry{} // cleared entries, which keep their number if their item is added again
+	if c.Clear {
+		m.Remove = nil
+		for _, e := range p.Entries {
+			m.Remove, unused[e.Media] = append(m.Remove, e.N), append(unused[e.Media], e)
+		}
+	} else {
+		m.Place = p.moved(c.Move, c.Remove)
+	}
+	for _, id := range c.Add {
+		if old := unused[id]; len(old) > 0 {
+			m.Place, unused[id] = append(m.Place, old[0]), old[1:]
+		} else {
+			last++
+			m.Place = append(m.Place, Entry{last, id})
+		}
+	}
+	return m
+}
+
+func (MergePlaylist) level() int { return OfflineLevel }
+
+func (c MergePlaylist) apply(t *tx) (string, error) {
+	p, there := t.view().Playlist(c.ID)
+	if users.get(t.records, "id", key(string(c.Owner))) == nil || there && p.Owner != c.Owner {
+		return "", Errorf(NotFound, "no such user")
+	}
+	if !there {
+		p = Playlist{ID: c.ID, Owner: c.Owner, CreatedAt: c.At}
+	}
+	h := *cmp.Or(p.History, &PlaylistHistory{Name: p.Name, Rules: p.Rules, Entries: p.Entries})
+	at, _ := slices.BinarySearchFunc(h.Edits, c.At, func(e MergePlaylist, at time.Time) int { return e.At.Compare(at) })
+	h.Edits = slices.Insert(slices.Clone(h.Edits), at, c)
+	replay := h.Edits[at:]
+	if at < len(h.Edits)-1 {
+		p.Name, p.Rules, p.Entries, replay = h.Name, h.Rules, h.Entries, h.Edits
+	}
+	for _, edit := range replay {
+		p.replay(edit)
+	}
+	if len(h.Edits) > maxHistory {
+		before := Playlist{Name: h.Name, Rules: h.Rules, Entries: h.Entries}
+		before.replay(h.Edits[0])
+		h = PlaylistHistory{before.Name, before.Rules, before.Entries, h.Edits[1:]}
+	}
+	p.History = &h
+	playlists.put(t, &p)
+	return string(p.ID), nil
+}
+
+func (p *Playlist) replay(c MergePlaylist) {
+	p.Name, p.Rules = cmp.Or(p.Name, c.Title), cmp.Or(c.Rules, p.Rules)
+	if c.Name != nil {
+		p.Name = *c.Name
+	}
+	p.Entries = arrange(p.Entries, c.Remove, c.Place, c.After)
+	for _, e := range c.Place {
+		p.Last = max(p.Last, e.N)
+	}
+	if c.At.Before(p.CreatedAt) {
+		p.CreatedAt = c.At
+	}
+	if c.At.After(p.ChangedAt) {
+		p.ChangedAt = c.At
+	}
+}

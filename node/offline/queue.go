@@ -1,0 +1,288 @@
+// Package offline lets users keep making changes on a node that cannot reach the mesh.
+//
+// A [Queue] stands between the API and the replicated state. Normally it passes everything through.
+// If a change cannot be committed and can wait ([state.CanWait]), the queue saves it on this disk,
+// shows it in the views that it hands out, and commits it when the mesh is back. Package state has
+// the rules for merging.
+//
+// # Invariants
+//
+//   - A change is acknowledged only after it is on the disk.
+//   - Changes are committed in order, and each at most once.
+//   - An upload is committed only after enough nodes have its chunks.
+//
+// # Concurrency
+//
+// All methods are safe for concurrent use. The package starts no goroutines; call Run.
+package offline
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+
+	"malla/blobs"
+	"malla/cluster/state"
+)
+
+// Config configures a [Queue]. All fields must be set.
+type Config struct {
+	Node   state.NodeID
+	File   string // exists while changes are waiting
+	State  *state.State
+	Mesh   Mesh
+	Blobs  Blobs
+	Stays  func() bool // reports whether this node is expected to return to the mesh
+	Logger *slog.Logger
+}
+
+// Mesh commits commands.
+type Mesh interface {
+	ProposeAs(ctx context.Context, request string, cmd state.Command) (state.Result, error)
+	ReadIndex(ctx context.Context) (uint64, error)
+	Ready() error
+	// Offline reports whether it is pointless to wait for a commit; OfflineError then says why.
+	Offline() bool
+	OfflineError() error
+}
+
+// Blobs replicates the content of uploads.
+type Blobs interface {
+	// MayDefer reports whether uploads may wait on this node.
+	MayDefer() bool
+	// Deferred reports whether a new blob has too few copies until Complete is called.
+	Deferred(ctx context.Context, blob blobs.Blob) bool
+	Chunks(ctx context.Context, blob blobs.Blob) ([]blobs.Ref, error)
+	Complete(ctx context.Context, chunks []blobs.Ref) error
+}
+
+// A Queue holds the changes that are waiting to sync.
+type Queue struct {
+	cfg  Config
+	more chan struct{} // holds a token after a change was added
+	some atomic.Bool   // changes are waiting
+
+	writing sync.Mutex // guards the field below; held while changes are added or removed
+	journal *journal
+
+	mu      sync.Mutex // guards the fields below
+	id      string     // of the journal
+	waiting []entry
+	base    *state.View   // what draft is based on
+	draft   *state.View   // nil until it is needed
+	changed chan struct{} // of draft
+	counts  map[state.UserID]int
+}
+
+// Open returns the queue with the changes that were waiting when the node stopped.
+func Open(cfg Config) (*Queue, error) {
+	j, entries, err := openJournal(cfg.File, cfg.Logger)
+	if err != nil {
+		return nil, err
+	}
+	q := &Queue{cfg: cfg, more: make(chan struct{}, 1), journal: j, id: j.id, waiting: entries}
+	q.some.Store(len(entries) > 0)
+	return q, nil
+}
+
+// View returns the replicated state with the waiting changes.
+func (q *Queue) View() *state.View {
+	if !q.some.Load() {
+		return q.cfg.State.View()
+	}
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.view()
+}
+
+// view is like View. q.mu must be held, as for the next two methods.
+func (q *Queue) view() *state.View {
+	base := q.cfg.State.View()
+	if len(q.waiting) == 0 {
+		return base
+	}
+	if q.draft == nil || q.base != base {
+		q.base = base
+		q.extend(base, q.waiting)
+	}
+	return q.draft
+}
+
+// extend replaces the draft with one that adds changes to a view.
+func (q *Queue) extend(view *state.View, entries []entry) (last state.Result) {
+	q.dropDraft()
+	q.changed = make(chan struct{})
+	q.draft, last = view.Draft(q.command(q.id, entries), q.changed)
+	return last
+}
+
+func (q *Queue) dropDraft() {
+	if q.draft != nil {
+		close(q.changed)
+	}
+	q.draft, q.counts = nil, nil
+}
+
+func (q *Queue) command(id string, entries []entry) state.SyncChanges {
+	c := state.SyncChanges{Node: q.cfg.Node, Queue: id, Changes: make([]state.OfflineChange, len(entries))}
+	for i, e := range entries {
+		c.Changes[i] = e.Change
+	}
+	return c
+}
+
+// WaitIndex blocks until the replicated state has reached index.
+func (q *Queue) WaitIndex(ctx context.Context, index uint64) error {
+	return q.cfg.State.WaitIndex(ctx, index)
+}
+
+// ReadIndex blocks until the state is up to date. While this node is offline, it fails at once.
+func (q *Queue) ReadIndex(ctx context.Context) (uint64, error) {
+	if q.cfg.Mesh.Offline() {
+		return 0, q.cfg.Mesh.OfflineError()
+	}
+	return q.cfg.Mesh.ReadIndex(ctx)
+}
+
+// Propose commits a command, or adds it to the queue. Afterwards View shows its effect. A command
+// that cannot wait fails at once while this node is offline.
+func (q *Queue) Propose(ctx context.Context, cmd state.Command) (state.Result, error) {
+	request := cmp.Or(state.RequestOf(cmd), rand.Text())
+	canWait := state.CanWait(cmd)
+	if canWait && (q.View().MustWait(cmd) || q.isDeferred(ctx, cmd)) {
+		return q.add(ctx, request, cmd)
+	}
+	var done state.Result
+	var err error
+	if q.cfg.Mesh.Offline() {
+		err = q.cfg.Mesh.OfflineError()
+	} else {
+		done, err = q.cfg.Mesh.ProposeAs(ctx, request, cmd)
+	}
+	switch {
+	case errors.Is(err, state.ErrNoLeader) && canWait && q.accepts(cmd) && !errors.Is(ctx.Err(), context.Canceled):
+		return q.add(context.WithoutCancel(ctx), request, cmd)
+	case errors.Is(err, state.ErrNotFound) && q.some.Load() && q.View().AwaitsSync(cmd):
+		return done, state.Errorf(state.Conflict, "this is still waiting to sync with the other nodes: try again afterwards")
+	}
+	return done, err
+}
+
+// accepts reports whether a command that can wait may do so on this node. In a mesh with only one
+// zone, an upload is better sent again to a node that can make the copies.
+func (q *Queue) accepts(cmd state.Command) bool {
+	return q.cfg.Stays() && q.cfg.State.View().Level() >= state.OfflineLevel && (len(blobsOf(cmd)) == 0 || q.cfg.Blobs.MayDefer())
+}
+
+func (q *Queue) isDeferred(ctx context.Context, cmd state.Command) bool {
+	for _, blob := range blobsOf(cmd) {
+		if q.cfg.Blobs.Deferred(ctx, blob) {
+			return true
+		}
+	}
+	return false
+}
+
+// blobsOf returns the blobs that a command that can wait makes the state reference.
+func blobsOf(cmd state.Command) []blobs.Blob {
+	switch c := cmd.(type) {
+	case state.SetIndex:
+		return []blobs.Blob{c.Index}
+	case state.AddMedia:
+		if c.Content.Index.Ref.IsZero() {
+			return []blobs.Blob{c.Content.Blob}
+		}
+		return []blobs.Blob{c.Content.Blob, c.Content.Index}
+	}
+	return nil
+}
+
+// add checks a command against the draft and saves it.
+func (q *Queue) add(ctx context.Context, request string, cmd state.Command) (state.Result, error) {
+	var e entry
+	for _, blob := range blobsOf(cmd) {
+		chunks, err := q.cfg.Blobs.Chunks(ctx, blob)
+		if err != nil {
+			return state.Result{}, err
+		}
+		e.Chunks = append(e.Chunks, chunks...)
+	}
+	q.writing.Lock()
+	defer q.writing.Unlock()
+	cmd, err := q.View().Offline(request, cmd)
+	if err != nil {
+		return state.Result{}, err
+	}
+	e.Change = state.OfflineChange{Request: request, Command: cmd}
+	if err := q.journal.append(&e); err != nil {
+		return state.Result{}, err
+	}
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	view := q.view()
+	if len(q.waiting) == 0 {
+		q.base = view
+		q.cfg.Logger.Info("changes are kept on this node until it can sync with the mesh")
+	}
+	q.id, q.waiting = q.journal.id, append(q.waiting, e)
+	q.some.Store(true)
+	select {
+	case q.more <- struct{}{}:
+	default:
+	}
+	return q.extend(view, []entry{e}), nil
+}
+
+// Len returns the number of waiting changes.
+func (q *Queue) Len() int {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return len(q.waiting)
+}
+
+// Waiting returns the number of a user's waiting changes. Playback positions count once, because
+// players report them all the time.
+func (q *Queue) Waiting(user state.UserID) int {
+	if !q.some.Load() {
+		return 0
+	}
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.counts == nil {
+		q.counts = map[state.UserID]int{}
+		watched := map[state.UserID]bool{}
+		for _, e := range q.waiting {
+			_, position := e.Change.Command.(state.SetPositions)
+			for _, u := range e.Change.Users() {
+				if !position || !watched[u] {
+					q.counts[u]++
+				}
+				watched[u] = watched[u] || position
+			}
+		}
+	}
+	return q.counts[user]
+}
+
+// Held yields the chunks of waiting uploads, which no record references yet.
+func (q *Queue) Held(yield func(blobs.Ref) bool) {
+	_, entries := q.snapshot()
+	for _, e := range entries {
+		for _, ref := range e.Chunks {
+			if !yield(ref) {
+				return
+			}
+		}
+	}
+}
+
+// snapshot returns the waiting changes, which the caller must not modify, and their queue's ID.
+func (q *Queue) snapshot() (id string, entries []entry) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.id, q.waiting
+}
