@@ -23,7 +23,7 @@ func (c *call) listZones() error {
 	for _, n := range c.api.nodes.All() {
 		home, name := homeOf(n)
 		if zones[home] == nil {
-			zones[home] = &api.Zone{Name: name, Folders: []string{}, Pins: []api.Pin{}}
+			zones[home] = &api.Zone{Name: name, Named: n.Zone != "", Folders: []string{}, Pins: []api.Pin{}}
 		}
 		addNode(zones[home], n)
 		if homes[state.NodeID(n.ID)] = home; n.Draining == "" {

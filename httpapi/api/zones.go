@@ -14,14 +14,15 @@ const (
 
 // A Zone is a group of nodes in one place, such as a home.
 type Zone struct {
-	Name    string   `json:"name"`           // of the zone, or of its node if that has none
-	Here    bool     `json:"here,omitempty"` // the node that answers is in it
-	Nodes   []string `json:"nodes"`          // names
-	Online  int      `json:"online"`         // how many of them the answering node can reach
-	Stored  uint64   `json:"stored"`         // bytes on their disks, without served folders
-	Copying uint64   `json:"copying"`        // bytes that they still have to copy
-	Uploads string   `json:"uploads"`        // which uploads it stores once they are copied: all, some or none
-	Folders []string `json:"folders"`        // library paths of the served folders on its nodes
+	Name    string   `json:"name"`            // of the zone, or of its node if that has none
+	Named   bool     `json:"named,omitempty"` // false for a node without a zone
+	Here    bool     `json:"here,omitempty"`  // the node that answers is in it
+	Nodes   []string `json:"nodes"`           // names
+	Online  int      `json:"online"`          // how many of them the answering node can reach
+	Stored  uint64   `json:"stored"`          // bytes on their disks, without served folders
+	Copying uint64   `json:"copying"`         // bytes that they still have to copy
+	Uploads string   `json:"uploads"`         // which uploads it stores once they are copied: all, some or none
+	Folders []string `json:"folders"`         // library paths of the served folders on its nodes
 	Pins    []Pin    `json:"pins"`
 
 	Since   time.Time `json:"since,omitzero"`    // when it went offline

@@ -14,7 +14,7 @@ export { apiOrigin, originOf, problemText, remoteAPI };
 
 /** Emitted when the session has expired and the user must sign in again. */
 export const unauthorized = channel();
-/** Emitted with true when the mesh has no quorum (changes are refused and reads may be stale), and with false when it has one again. */
+/** Emitted with true when the mesh has no quorum (most changes are refused and reads may be stale), and with false when it has one again. */
 export const noQuorum = channel();
 /** Emitted with the number of seconds when a rate-limited call waits before retrying. */
 export const delayed = channel();
@@ -72,7 +72,8 @@ export function keepToken(value) {
  * @param {string | null} [stale]
  */
 function noted(status, method, index, stale) {
-  newest = Math.max(newest, Number(index) || 0);
+  const isBehind = status === 503 && stale && Number(index) > 0; // a node that restarted offline cannot catch up, and would refuse every call
+  newest = isBehind ? Number(index) : Math.max(newest, Number(index) || 0);
   const changes = method !== 'GET' && method !== 'HEAD';
   if (stale || (changes && status === 503)) noQuorum.emit(true);
   else if (changes && status >= 200 && status < 300) noQuorum.emit(false);
@@ -471,6 +472,11 @@ export const version = () => call('/version', { quiet: true });
 export const ready = () => call('/ready', { quiet: true });
 /** The nodes, and how many failures the mesh can tolerate (strength). */
 export const listNodes = async () => ({ nodes: [], strength: null, ...(await call('/nodes', { quiet: true })) });
+export const zones = async () => (await call('/zones', { quiet: true })).zones;
+export const pins = async () => (await call('/pins', { quiet: true })).pins;
+/** Keeps a copy in the zone of the page's node: {folder, owner}, {album} or {series}. */
+export const addPin = (/** @type {object} */ target) => call('/pins', { method: 'POST', json: target, repeats: true });
+export const removePin = (/** @type {string} */ id) => call(`/pins/${enc(id)}`, { method: 'DELETE' });
 export const sources = async () => (await call('/sources', { quiet: true })).sources;
 export const addSource = (/** @type {object} */ source) => call('/sources', { method: 'POST', json: source });
 export const changeSource = (/** @type {string} */ id, /** @type {object} */ change) => call(`/sources/${enc(id)}`, { method: 'PATCH', json: change });

@@ -16,8 +16,10 @@ import { Owner } from './items.js';
 import { lastPlayed } from './media.js';
 import { MoreButton } from './menu.js';
 import { Button, icon } from './components.js';
+import { KeepCopy } from './pins.js';
 import { shuffled, toggleShuffle } from './queue.js';
 import { useTone } from './covercolour.js';
+import { WaitingMark } from './sync.js';
 
 /** @typedef {import('./media.js').Item} Item */
 /** @typedef {import('./components.js').Children} Children */
@@ -52,7 +54,7 @@ export async function playAll(kind, id, from) {
  * A card that links to a collection and has a play button.
  * @param {object} props
  * @param {Kind} props.kind
- * @param {{id: string, poster?: string, owner?: string, favourite_at?: string, audiobook?: boolean}} props.thing
+ * @param {{id: string, poster?: string, owner?: string, favourite_at?: string, audiobook?: boolean, waiting?: boolean}} props.thing
  * @param {string} props.name
  * @param {string} props.sub
  * @param {string} [props.from] id of the item to start with
@@ -63,7 +65,7 @@ export function CollectionCard({ kind, thing, name, sub, from }) {
   return h('div', { class: 'card-item collection', role: 'listitem', 'data-collection': name, 'data-kind': kind },
     h('a', { href: addressOf('library', { show: thing.audiobook ? 'books' : '', [kind]: id }), tabIndex: -1 },
       h(Picture, { kind: thing.audiobook ? 'book' : kind, poster }),
-      h('strong', { class: 'item-name', title: name }, h('bdi', null, name)), h('span', { class: 'item-sub muted small' }, h(Owner, { name: owner }), h('bdi', null, sub))),
+      h('strong', { class: 'item-name', title: name }, h('bdi', null, name)), h('span', { class: 'item-sub muted small' }, h(WaitingMark, { thing }), h(Owner, { name: owner }), h('bdi', null, sub))),
     kind !== 'playlist' && kind !== 'series' && h(Heart, { kind: `${kind}s`, thing, name, tabIndex: -1 }),
     h('div', { class: 'card-art over' }, h('button', { class: 'card-play', type: 'button', tabIndex: -1, 'data-action': 'play', 'aria-label': label, title: label, onClick: () => playAll(kind, id, from) }, icon('play'))));
 }
@@ -84,13 +86,14 @@ export const CollectionPage = ({ poster, heading, below, children }) => h('div',
  * @param {Children} [props.by] the artist
  * @param {string} [props.poster]
  * @param {string} [props.owner]
+ * @param {boolean} [props.waiting] changes are waiting to sync
  * @param {() => Promise<Item[]>} props.all fetches its items
  * @param {(items: Item[]) => number} [props.from] index to start at; 0 by default
  * @param {string} [props.start] label to use instead of Play; also hides the shuffle button
  * @param {(import('./menu.js').Entry | false)[]} props.more
  * @param {Children} [props.heart]
  */
-export function Heading({ kind, name, sub, by, poster, owner, all, from = () => 0, start, more, heart }) {
+export function Heading({ kind, name, sub, by, poster, owner, waiting, all, from = () => 0, start, more, heart }) {
   const play = async (/** @type {boolean} */ mixed) => {
     const items = await all();
     if (mixed !== shuffled.peek()) toggleShuffle();
@@ -101,11 +104,12 @@ export function Heading({ kind, name, sub, by, poster, owner, all, from = () => 
     h('div', { class: 'heading-text' },
       h('h2', null, h('bdi', null, name)),
       by && h('p', { class: 'heading-by' }, by),
-      h('p', { class: 'muted' }, h(Owner, { name: owner }), h('span', null, sub)),
+      h('p', { class: 'muted' }, h(WaitingMark, { thing: { waiting } }), h(Owner, { name: owner }), h('span', null, sub)),
       h('div', { class: 'heading-actions' },
         h(Button, { icon: 'play', class: 'primary', action: 'play', run: () => play(false) }, start ?? t('audio.play')),
         !start && h(Button, { icon: 'shuffle', action: 'shuffle', run: () => play(true) }, t('action.shuffle')),
         heart,
         h(MoreButton, { name, entries: () => more })),
-      (kind === 'album' || kind === 'playlist') && h(Keep, { kind, id: asked(kind), name })));
+      (kind === 'album' || kind === 'playlist') && h(Keep, { kind, id: asked(kind), name }),
+      kind === 'album' && h(KeepCopy, { target: { album: asked(kind) } })));
 }

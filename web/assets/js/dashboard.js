@@ -2,7 +2,7 @@
 // The dashboard: health, activity, risks and recommended actions. It needs no sign-in: anonymous visitors see the data from /workers/stats,
 // and conversions with masked names.
 //
-// For tests and scripts: see findings.js, nodecards.js, meshactivity.js and charts.js; #dash-links.
+// For tests and scripts: see findings.js, zonecards.js, nodecards.js, meshactivity.js and charts.js; #dash-links.
 
 import { useEffect } from '../vendor/preact/hooks.js';
 import { h } from '../vendor/preact/preact.js';
@@ -20,6 +20,8 @@ import { Past } from './charts.js';
 import { openSecret } from './secret.js';
 import { Sources } from './sources.js';
 import { user } from './state.js';
+import { Homes } from './zonecards.js';
+import { hasHomes, loadZones } from './zones.js';
 
 /** @typedef {{active_workers: number, total_workers: number, total_jobs_processing: number, queue_length?: number}} Summary */
 /** @typedef {{summary: Summary, workers: import('./nodecards.js').Worker[], findings?: import('./findings.js').Finding[], storage?: import('./meshactivity.js').Store}} Stats findings and storage: missing on older nodes */
@@ -52,6 +54,7 @@ const loadPast = () => api.history().then((all) => { moments.value = all; }, () 
 const isAdmin = () => user.peek()?.role === 'admin';
 const loadWork = () => isAdmin() && api.work().then((all) => { work.value = all; }, () => {});
 const loadSources = () => isAdmin() && api.sources().then((all) => { sources.value = all; }, () => {});
+const loadHomes = () => user.peek() && hasHomes.peek() && loadZones();
 const loadFlags = () => isAdmin() && api.settings().then(({ overruled = [] }) => { flags.value = overruled; }, () => {});
 
 function load() {
@@ -60,6 +63,7 @@ function load() {
   loadPast();
   loadWork();
   loadSources();
+  loadHomes();
   loadFlags();
 }
 
@@ -73,7 +77,7 @@ function watch() {
   });
   live.resync.on(load);
   const seen = (/** @type {() => void} */ run) => () => { if (!document.hidden) run(); };
-  const timers = [setInterval(() => { second.value += 1; }, 1000), setInterval(seen(loadPast), pastEvery), setInterval(seen(loadWork), workEvery), setInterval(seen(loadSources), workEvery)];
+  const timers = [setInterval(() => { second.value += 1; }, 1000), setInterval(seen(loadPast), pastEvery), setInterval(seen(loadWork), workEvery), setInterval(seen(loadSources), workEvery), setInterval(seen(loadHomes), workEvery)];
   load();
   return () => {
     live.stop();
@@ -101,6 +105,7 @@ export function Dashboard() {
     failure.value && h('p', { key: 'failure', class: 'notice bad', role: 'alert' }, t('dash.failed', { detail: failure.value })),
     h(Condition, { key: 'condition', findings, heard: heard.value, isAdmin: isFirst, done: loadStats }, doing(now.summary)),
     flags.value.length > 0 && isFirst && h('div', { key: 'flags', class: 'notice warn' }, flags.value.map((one) => h('p', { key: one.node + one.flag }, t('mesh.overruled', { ...one })))),
+    user.value && h(Homes, { key: 'homes' }),
     h(Nodes, { key: 'nodes', nodes: workers, findings, isAdmin: isFirst, done: loadStats }),
     h('div', { key: 'cards', class: 'dash-cards' }, storage && h(Storage, { store: storage, findings }), isFirst && h(ForWhom, { users: work.value }), isFirst && h(Sources, { sources: sources.value, nodes: workers.map((node) => node.worker_id), done: loadSources }), user.value && h(Links, { isAdmin: isFirst })),
     h(Past, { key: 'past', moments: moments.value }),

@@ -5,13 +5,18 @@ import { useEffect } from '../vendor/preact/hooks.js';
 import { h } from '../vendor/preact/preact.js';
 import { useSignal } from '../vendor/preact/signals.js';
 import * as api from './api.js';
-import { bytes, clock, dateTime, decimal } from './format.js';
+import { bytes, clock, dateTime, decimal, listed } from './format.js';
 import { has, t, tn } from './i18n.js';
 import { gainOf } from './loudness.js';
 import { titleOf } from './media.js';
 import { openSheet } from './dialog.js';
+import { isWaiting, waitingText } from './sync.js';
 
 /** @typedef {import('./media.js').Stream} Stream */
+/** @typedef {[name: string, text?: string]} Fact */
+
+/** @param {Fact} fact */
+const rowOf = ([name, text]) => [h('dt', null, name), h('dd', null, h('bdi', null, text))];
 
 /** @param {Stream} stream */
 const textOf = ({ codec, width, height, fps, channels, sample_rate: rate, bit_rate: bits, language, title }) => [
@@ -26,24 +31,30 @@ const rank = (name) => (first.indexOf(name) + first.length + 1) % (first.length 
 /** Whether a tag holds loudness data for players; see loudness.js. @param {string} name */
 const isGain = (name) => /^(replaygain|r128)_/.test(name);
 
-/** The replication status of a file. @param {{id: string}} props */
-function Copies({ id }) {
+/** The replication status of a file, and the homes that have it. @param {{item: import('./media.js').Item}} props */
+function Copies({ item }) {
+  const { id } = item;
   const text = useSignal(t('state.loading'));
+  const homes = useSignal(/** @type {string[]} */ ([]));
   useEffect(() => {
-    api.list(`media/${id}/copies`, {}).then(({ wanted, enough, external }) => {
+    api.list(`media/${id}/copies`, {}).then(({ wanted, enough, external, zones = [] }) => {
+      homes.value = zones;
       text.value = external ? t('details.copies.external') : enough ? tn('details.copies.enough', wanted) : t('details.copies.few');
     }, (error) => { text.value = error.message; });
   }, [id]);
-  return h('span', { id: 'copies' }, text.value);
+  return [
+    h('dt', null, t('details.copies')), h('dd', { id: 'copies' }, text.value),
+    homes.value.length > 0 && [h('dt', null, t('details.homes')), h('dd', { id: 'copies-homes' }, h('bdi', null, listed(homes.value)))],
+    isWaiting(item) && [h('dt', { 'data-waiting': '' }, t('sync.waiting')), h('dd', null, waitingText(item))],
+  ];
 }
 
 /** @param {import('./media.js').Item} item */
 export function openDetails(item) {
-  /** @type {[name: string, text: import('./components.js').Children][]} */
-  const facts = [
-    [t('details.file'), item.path || item.name], [t('details.format'), item.type], [t('details.size'), bytes(item.size)], [t('details.copies'), h(Copies, { id: item.id })],
-    [t('details.length'), clock(item.duration)], [t('details.added'), dateTime(item.created_at)],
-  ];
+  /** @type {Fact[]} */
+  const file = [[t('details.file'), item.path || item.name], [t('details.format'), item.type], [t('details.size'), bytes(item.size)]];
+  /** @type {Fact[]} */
+  const facts = [[t('details.length'), clock(item.duration)], [t('details.added'), dateTime(item.created_at)]];
   for (const stream of item.streams) if (['video', 'audio', 'subtitle'].includes(stream.type)) facts.push([t('details.' + stream.type), textOf(stream)]);
   const names = Object.keys(item.tags).filter((name) => !isGain(name));
   for (const name of names.toSorted((a, b) => rank(a) - rank(b))) facts.push([has('tag.' + name) ? t('tag.' + name) : name, item.tags[name]]);
@@ -51,6 +62,6 @@ export function openDetails(item) {
   if (!Number.isNaN(gain)) facts.push([t('details.loudness'), t('details.louder', { n: `${gain > 0 ? '+' : ''}${decimal(gain, 1)}` })]);
   openSheet({
     title: t('details.title'), name: titleOf(item),
-    children: h('dl', { class: 'job-list' }, facts.map(([name, text]) => [h('dt', null, name), h('dd', null, h('bdi', null, text))])),
+    children: h('dl', { class: 'job-list' }, file.map(rowOf), h(Copies, { item }), facts.map(rowOf)),
   });
 }

@@ -18,6 +18,7 @@ import { MoreButton } from './menu.js';
 import { PageHead } from './pagehead.js';
 import { Button, icon } from './components.js';
 import { Field, openSheet } from './dialog.js';
+import { KeepCopy, PinMark, pinOffer } from './pins.js';
 import { onlyPlays } from './state.js';
 
 /** @typedef {{name: string, path: string, kind?: string}} Folder */
@@ -26,6 +27,7 @@ import { onlyPlays } from './state.js';
 
 const addressOfFolder = (/** @type {string} */ path, of = asked('of')) => addressOf('library', { show: 'folders', of, folder: path });
 const archiveOf = (/** @type {string} */ folder) => `/archive?${new URLSearchParams({ folder, ...(asked('of') && { owner: asked('of') }) })}`;
+const pinTarget = (/** @type {string} */ folder) => ({ folder, owner: asked('of') });
 const mayChange = () => !asked('of') && !onlyPlays.value;
 const lastOf = (/** @type {string} */ path) => path.slice(path.lastIndexOf('/') + 1);
 
@@ -41,6 +43,7 @@ export function Folders() {
       mayChange() && h(Button, { id: 'folder-new', icon: 'plus', label: t('folder.new'), run: () => make(path) }),
       path && !api.remoteAPI && h(Button, { id: 'folder-save', icon: 'download', label: t('folder.save'), run: () => saveFrom(archiveOf(path)) }),
       h('a', { class: 'button quiet', href: addressOf('library', { show: 'everything' }), 'data-show': 'everything' }, t('folder.everything'))),
+    h('div', { key: 'pin', class: 'folder-pin' }, h(KeepCopy, { target: pinTarget(path) })),
     libraries.length > 0 && h('ul', { key: 'libraries', id: 'libraries', class: 'folders', 'aria-label': t('folder.others') }, libraries.map((name) => h('li', { key: name, class: 'folder', 'data-library': name },
       h('a', { href: addressOfFolder('', name) }, icon('people'), h('bdi', null, t('folder.of', { name })))))),
     folders.length > 0 && h('ul', { key: 'folders', id: 'folders', class: 'folders', 'aria-label': t('show.folders') }, folders.map((folder) => h(Row, { key: folder.path, folder }))),
@@ -65,11 +68,13 @@ function Path({ path }) {
 function Row({ folder: { name, path, kind = '' } }) {
   return h('li', { class: 'folder', 'data-folder': name },
     h('a', { href: addressOfFolder(path) }, icon('folder'), h('bdi', null, name)),
+    h(PinMark, { target: pinTarget(path) }),
     h(MoreButton, {
       name,
       entries: () => [
         mayChange() && { action: 'move', icon: 'edit', text: t('folder.move'), run: () => move(path) },
         !api.remoteAPI && { action: 'download', icon: 'download', text: t('folder.save'), run: () => saveFrom(archiveOf(path)) },
+        pinOffer(pinTarget(path)),
         mayChange() && { action: 'kind', icon: 'info', text: t('folder.kind'), run: () => chooseKind(path, kind) },
         mayChange() && { action: 'delete', icon: 'trash', text: t('delete.confirm'), look: 'danger', run: () => remove(path) },
       ],

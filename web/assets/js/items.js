@@ -16,6 +16,7 @@ import { MoreButton } from './menu.js';
 import { icon } from './components.js';
 import { now } from './queue.js';
 import { select, selected } from './selection.js';
+import { isWaiting, WaitingMark } from './sync.js';
 
 /** @typedef {import('./media.js').Item} Item */
 /** @typedef {import('./components.js').Children} Children */
@@ -121,7 +122,7 @@ export function Row({ thing, items, at, all, place, differs, ...attributes }) {
     lead, h(Check, { item, items }), h(Play, { item, play, picture: isWide ? wide(item) : item, size: isWide ? 320 : 160 }),
     h('div', { class: 'item-text', onClick: play },
       h('strong', { class: 'item-name' }, h('bdi', null, title)),
-      (isPlain || by) && h('span', { class: 'item-sub muted small' }, isPlain && h(Owner, { name: item.owner }), h(Guest, { item }), h('bdi', null, isPlain ? subOf(item) : by)),
+      (isPlain || by || isWaiting(item)) && h('span', { class: 'item-sub muted small' }, h(WaitingMark, { thing: item }), isPlain && h(Owner, { name: item.owner }), h(Guest, { item }), h('bdi', null, isPlain ? subOf(item) : by)),
       note),
     h('span', { class: 'item-album muted' }, isPlain && item.kind === 'audio' && h('bdi', null, tag(item, 'album'))),
     h('div', { class: 'item-actions' },
@@ -150,7 +151,7 @@ export function Card({ thing, items, at, all, isWide, differs }) {
       : h(Play, { item, play, picture: item, size: 320 }),
     h(Check, { item, items }),
     h('div', { class: 'card-foot' },
-      h('div', { class: 'item-text' }, name, h('span', { class: 'item-sub muted small' }, h(Owner, { name: item.owner }), h(Guest, { item }), h('bdi', null, by))),
+      h('div', { class: 'item-text' }, name, h('span', { class: 'item-sub muted small' }, h(WaitingMark, { thing: item }), h(Owner, { name: item.owner }), h(Guest, { item }), h('bdi', null, by))),
       h(More, { item, more })));
 }
 

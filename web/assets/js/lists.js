@@ -15,7 +15,7 @@ import { List } from './store.js';
 /** @typedef {{id: string, title: string, artist: string, artist_id: string, year?: number, count: number, duration: number, poster?: string, folder?: string, owner?: string, favourite_at?: string, created_at: string, audiobook?: boolean}} Album */
 /** @typedef {{id: string, name: string, albums: number, songs: number, poster?: string, owner?: string, favourite_at?: string}} Artist */
 /** @typedef {{id: string, title: string, year?: number, seasons: number[], specials?: number, episodes: number, seen?: number, next?: Item, poster?: string, portrait?: boolean, backdrop?: string, folder?: string, owner?: string, created_at: string}} Series */
-/** @typedef {{id: string, name: string, count: number, duration: number, poster?: string, owner?: string, rules?: Rules, created_at: string, updated_at: string}} Playlist */
+/** @typedef {{id: string, name: string, count: number, duration: number, poster?: string, owner?: string, rules?: Rules, waiting?: boolean, created_at: string, updated_at: string}} Playlist */
 /** @typedef {Record<string, string | number | boolean>} Rules the rules of a smart playlist, in the API's format */
 /** @typedef {{id: string, item: Item}} Entry a playlist entry; an item may appear more than once */
 /** @typedef {{album?: Album, series?: Series, media?: Item, artist?: Artist, playlist?: Playlist}} Card a card on a shelf; exactly one field is set */
@@ -244,8 +244,8 @@ function take(item) {
   }
   if (selected.peek().has(item.id)) mark([item], true);
   eachMediaList((list) => {
-    const { position, seen, owner, favourite_at, later_at, watched_at, plays, played_at, path } = list.of(item.id)?.peek() ?? {}; // events carry no per-user data
-    list.put({ position, seen, owner, favourite_at, later_at, watched_at, plays, played_at, path, ...item });
+    const { position, seen, owner, favourite_at, later_at, watched_at, plays, played_at, path, waiting } = list.of(item.id)?.peek() ?? {}; // events carry no per-user data
+    list.put({ position, seen, owner, favourite_at, later_at, watched_at, plays, played_at, path, waiting: waiting === 'changes' ? waiting : undefined, ...item });
   });
   refreshOthers();
 }
@@ -268,13 +268,13 @@ export function forget(items) {
 /**
  * Updates an item's playback position in all lists.
  * @param {string} id
- * @param {{position?: number, seen?: boolean}} place
+ * @param {Pick<Item, 'position' | 'seen' | 'waiting'>} place
  */
-function place(id, { position, seen }) {
+function place(id, { position, seen, waiting }) {
   const watched_at = new Date().toISOString();
   eachMediaList((list) => {
     const item = list.of(id)?.peek();
-    if (item) list.put({ ...item, position, seen, watched_at });
+    if (item) list.put({ ...item, position, seen, watched_at, waiting: waiting ?? item.waiting });
   });
   refreshBegun();
 }

@@ -38,7 +38,7 @@ function connect(use) {
     use(port2);
   };
   try {
-    const worker = new SharedWorker(new URL('./stream.js', import.meta.url), { type: 'module', name: 'malla events 1' });
+    const worker = new SharedWorker(new URL('./stream.js', import.meta.url), { type: 'module', name: 'malla events 2' });
     worker.addEventListener('error', here, { once: true });
     use(worker.port);
   } catch {
@@ -80,6 +80,7 @@ export function follow(names, { everybody = false, pollMs = 5000 } = {}) {
     if (state === 'live') endPolling();
     if (state === 'reconnecting') findNode();
     if (state === 'refused') {
+      last = everybody ? 0 : Math.min(last, api.newestIndex()); // the node may be behind that
       retry = setTimeout(ask, askAgain);
       if (!poll) {
         poll = setInterval(() => { if (!document.hidden) resync.emit(); }, pollMs);

@@ -7,6 +7,7 @@ import { useEffect } from '../vendor/preact/hooks.js';
 import { h } from '../vendor/preact/preact.js';
 import { useSignal } from '../vendor/preact/signals.js';
 import * as api from './api.js';
+import { minutes, span } from './format.js';
 import { toast } from './frame.js';
 import { has, t } from './i18n.js';
 
@@ -15,16 +16,29 @@ import { has, t } from './i18n.js';
 /** @typedef {{name: string, help: string, type: string, unit?: string, choices?: string[], group?: string}} Field as GET /settings?fields=true describes it */
 
 /** Groups that come first, in this order. */
-const groups = ['people', 'provider', 'online', 'limits', 'keeping', 'safety'];
+const groups = ['people', 'provider', 'online', 'limits', 'keeping', 'safety', 'zones'];
 
 /** The number of API units (bytes or seconds) per displayed unit. @type {Record<string, number>} */
-const units = { bytes: 1e9, days: 86400, hours: 3600, seconds: 1 };
+const units = { bytes: 1e9, days: 86400, hours: 3600, seconds: 1, megabits: 1e6 / 8 };
+
+/** Settings that are shown in another unit than the node suggests. @type {Record<string, string>} */
+const shownIn = { zone_bandwidth: 'megabits' }; // like the speed of an internet connection
 
 /** The translation if there is one, else the node's English text. @param {string} key @param {string} otherwise */
 const said = (key, otherwise) => (has('mesh.' + key) ? t('mesh.' + key) : otherwise);
 
+/** Rounds a number for display, but never to 0, which often means "no limit". @param {number} n */
+const rounded = (n) => Number(n < 1 ? n.toPrecision(3) : n.toFixed(3));
+
 /** Converts an API value to the text of its input. @param {Field} field @param {string | number | null} value */
-const written = ({ unit = '' }, value) => (value === null ? '' : String(units[unit] ? Math.round((Number(value) / units[unit]) * 1000) / 1000 : value));
+const written = ({ unit = '' }, value) => (value === null ? '' : String(units[unit] ? rounded(Number(value) / units[unit]) : value));
+
+/** Spells out a time that is less than its unit, such as 60 seconds in a field for days. @param {string} unit @param {string} text of the input */
+function shortTime(unit, text) {
+  const seconds = Math.round(Number(text) * units[unit]);
+  if (!['days', 'hours'].includes(unit) || !(seconds > 0 && seconds < units[unit])) return '';
+  return ` (${seconds < 60 ? span(seconds) : minutes(seconds)})`;
+}
 
 /** Converts the text of an input to its API value. @param {Field} field @param {string} text */
 function read({ type, unit = '' }, text) {
@@ -53,7 +67,7 @@ export function MeshSettings() {
     });
   }, []);
   const values = now.value;
-  const fields = described.value.filter((field) => field.group);
+  const fields = described.value.filter((field) => field.group).map((field) => ({ ...field, unit: shownIn[field.name] ?? field.unit }));
   const usable = Boolean(values?.agreed) && fields.length > 0;
   const save = (/** @type {SubmitEvent & {currentTarget: HTMLFormElement}} */ event) => {
     event.preventDefault();
@@ -85,5 +99,5 @@ function Row({ field: { name, help, choices, unit = '', type }, value }) {
     h('span', { class: 'setting-value' },
       choices ? h('select', { class: 'select compact', ...about }, choices.map((choice) => h('option', { key: choice, value: choice, selected: choice === value }, said(`${name.replace('oidc_', '')}.${choice}`, choice))))
         : h('input', { class: 'input compact', ...about, defaultValue: value, autocomplete: 'off', ...(type === 'text' ? text : number) }),
-      unit in units && h('span', { class: 'muted small' }, said(unit, 'GB'))));
+      unit in units && h('span', { class: 'muted small' }, said(unit, 'GB'), shortTime(unit, value))));
 }

@@ -17,11 +17,13 @@
 //	unplayable   #unplayable-dialog #unplayable-convert #unplayable-download
 
 import { h, render } from '../vendor/preact/preact.js';
+import { effect } from '../vendor/preact/signals.js';
 import { playAt } from './actions.js';
 import './offline.js';
 import * as api from './api.js';
 import './captions.js';
 import { startCast } from './cast.js';
+import { calm } from './channel.js';
 import { converted, openConvert, startConvert } from './convert.js';
 import { byId } from './dom.js';
 import { startFrame, toast } from './frame.js';
@@ -36,7 +38,7 @@ import { download, mediaGone } from './media.js';
 import { startMenu } from './menu.js';
 import { startNodes } from './nodes.js';
 import { NowPlaying } from './nowplaying.js';
-import { startQuorum } from './quorum.js';
+import { applyMeshEvent, startQuorum } from './quorum.js';
 import './plays.js';
 import { changed, gone } from './queue.js';
 import './savedqueue.js';
@@ -44,14 +46,17 @@ import { signedIn, signedOut, startSession } from './session.js';
 import { openShare, startShare } from './share.js';
 import './shortcuts.js';
 import './skipintro.js';
+import { waitingChanges } from './state.js';
 import { actions, explain } from './videoplayer.js';
 import './failoversetup.js';
 import './mediasession.js';
 import { applyTrashEvent, trash } from './trash.js';
 import './unplayable.js';
 import { startUploads } from './uploads.js';
+import { loadZones } from './zones.js';
 
 let live = /** @type {ReturnType<typeof follow> | null} */ (null); // the stream of events while somebody is signed in
+const loadZonesSoon = calm(loadZones, 1000, 5000);
 
 actions.value = [
   { icon: 'convert', label: 'action.convert', run: (item) => openConvert([item]) },
@@ -80,6 +85,17 @@ function wire() {
   signedIn.on(begin);
   signedOut.on(() => { live?.stop(); live = null; });
   startQuorum();
+  refreshWhileSyncing();
+}
+
+// refreshWhileSyncing refetches the lists when the number of waiting changes differs, because no event says which items they belong to.
+function refreshWhileSyncing() {
+  const refreshSoon = calm(refresh, 100, 2000);
+  let before = 0;
+  effect(() => {
+    if (waitingChanges.value !== before) refreshSoon();
+    before = waitingChanges.value;
+  });
 }
 
 function begin() {
@@ -92,10 +108,11 @@ function begin() {
     if (name === 'folders') refreshFolders();
     if (name === 'media' && data.size !== undefined) changed(data);
     if (name === 'media' || name === 'trash') applyTrashEvent(name, data);
-    if (name === 'mesh') api.noQuorum.emit(Boolean(data.stale));
+    if (name === 'mesh') applyMeshEvent(data);
+    if (name === 'node') loadZonesSoon();
   });
   live.resync.on(fetchAll);
-  for (const load of [trash.load(), jobs.load(), loadStats()]) load.catch(() => {}); // the library fetches its own visible lists
+  for (const load of [trash.load(), jobs.load(), loadStats(), loadZones()]) load.catch(() => {}); // the library fetches its own visible lists
 }
 
 // fetchAll refetches everything after events may have been missed.

@@ -114,7 +114,7 @@ export function PlaylistPage({ id }) {
   };
 
   return h(CollectionPage, { poster, heading: playlist && h(Heading, {
-      key: 'heading', kind: 'playlist', name: playlist.name, sub: about(playlist.rules ? { ...playlist, count: ids.length, duration: items().reduce((sum, item) => sum + item.duration, 0) } : playlist), poster, owner: playlist.owner, all: async () => items(),
+      key: 'heading', kind: 'playlist', name: playlist.name, sub: about(playlist.rules ? { ...playlist, count: ids.length, duration: items().reduce((sum, item) => sum + item.duration, 0) } : playlist), poster, owner: playlist.owner, waiting: playlist.waiting, all: async () => items(),
       more: [
         mine && { action: 'rename', icon: 'edit', text: t('playlists.rename'), run: () => rename(playlist) },
         mine && Boolean(playlist.rules) && { action: 'rules', icon: 'settings', text: t('rules.change'), run: () => changeRules(playlist) },

@@ -2,6 +2,7 @@
 // Turns an API error into a message in the language of the page. Nodes send errors in English, with a kind (RFC 9457).
 
 import { currentLanguage, has, t } from './i18n.js';
+import { nodeOffline } from './state.js';
 
 /** @typedef {{type?: string, title?: string, detail?: string | {msg?: string}[]}} Problem */
 
@@ -16,6 +17,7 @@ const isVague = ['invalid', 'denied', 'not_found', 'conflict', 'stale', 'not_med
 export function problemText(status, problem, meanings = {}) {
   const kind = problem?.type?.split(':').at(-1) ?? '';
   if (kind in meanings) return t(meanings[kind]);
+  if (kind === 'no_leader' && nodeOffline.peek()) return t('sync.refused');
   const detail = detailOf(problem);
   const key = 'problem.' + kind;
   if (has(key) && (currentLanguage() !== 'en' || !detail)) return detail && isVague.includes(kind) ? `${t(key)} (${detail})` : t(key);

@@ -1,34 +1,49 @@
 // @ts-check
-// The banners shown when the mesh has no quorum, and so is read-only, and when this device is offline.
+// Tracks whether the page's node can reach the others, and shows the banners for a missing quorum and for a device without a network.
+// A node that stays without a quorum is offline, which has its own banner; see sync.js.
 
+import { batch, computed, effect, signal, untracked } from '../vendor/preact/signals.js';
 import * as api from './api.js';
 import { byId } from './dom.js';
+import { follow } from './live.js';
+import { nodeOffline, user, waitingChanges } from './state.js';
 
 const askEvery = 2000; // ms; also the time allowed for a leader election, which should not flash a banner and shift the page
 
-let timer = 0; // runs while the quorum was last reported missing
+const isMissing = signal(false); // the quorum was last reported missing
+const isUnexplained = computed(() => isMissing.value && !nodeOffline.value);
+const needsEvents = computed(() => !user.value && (isMissing.value || nodeOffline.value)); // signed-in users already get them
 
 /** Shows the banners of the page while there is no quorum, or no network. */
 export function startQuorum() {
-  api.noQuorum.on(heard);
+  api.noQuorum.on((/** @type {boolean} */ missing) => { isMissing.value = missing; });
+  effect(() => (isUnexplained.value ? pollQuorum() : undefined));
+  effect(() => (needsEvents.value ? followMesh() : undefined));
   const show = () => { byId('offline').hidden = navigator.onLine; };
   for (const type of ['online', 'offline']) addEventListener(type, show);
 }
 
-/** Polls until the mesh has a leader again. @param {boolean} missing */
-function heard(missing) {
-  if (missing === Boolean(timer)) return;
-  clearInterval(timer);
-  timer = 0;
-  if (missing) timer = setInterval(ask, askEvery);
-  else byId('banner').hidden = true;
+/** Applies a mesh event. @param {{stale?: string, offline?: boolean, waiting?: number}} status */
+export function applyMeshEvent({ stale, offline = false, waiting = 0 }) {
+  batch(() => {
+    isMissing.value = Boolean(stale);
+    nodeOffline.value = offline;
+    waitingChanges.value = waiting;
+  });
 }
 
-async function ask() {
-  try {
-    await api.ready();
-    heard(false);
-  } catch {
-    byId('banner').hidden = !timer; // unless the quorum is back by now
-  }
+/** Subscribes to the public mesh events. Returns a function that unsubscribes. */
+function followMesh() {
+  const live = untracked(() => follow(['mesh'], { everybody: true }));
+  live.event.on((/** @type {string} */ _, /** @type {object} */ status) => applyMeshEvent(status));
+  return live.stop;
+}
+
+/** Polls until the mesh has a leader again, and shows the banner meanwhile. Returns a function that stops both. */
+function pollQuorum() {
+  const timer = setInterval(() => api.ready().then(() => { isMissing.value = false; }, () => { byId('banner').hidden = !isUnexplained.peek(); }), askEvery);
+  return () => {
+    clearInterval(timer);
+    byId('banner').hidden = true;
+  };
 }

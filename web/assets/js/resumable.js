@@ -4,6 +4,7 @@
 
 import * as api from './api.js';
 import { findNode, home, nodeChanged } from './failover.js';
+import { nodeOffline } from './state.js';
 
 /**
  * The callbacks of an upload.
@@ -11,10 +12,10 @@ import { findNode, home, nodeChanged } from './failover.js';
  * @property {(bytes: number) => void} sent progress; once all bytes are sent, only the response is pending
  * @property {() => void} broken a request failed and will be retried
  * @property {(bytes: number) => void} limited a proxy refused a request of that size, and smaller ones follow
- * @property {(name: string) => void} done
+ * @property {(name: string, id: string) => void} done gets the name and id of the new item
  * @property {(error: api.ApiError, how: {lasting: boolean, signIn: boolean}) => void} failed lasting: retrying will not help
  */
-/** @typedef {{name: string, error?: undefined} | {error: api.ApiError, name?: undefined}} Named the result of an upload */
+/** @typedef {{name: string, media: string, error?: undefined} | {error: api.ApiError, name?: undefined, media?: undefined}} Named the result of an upload */
 /** @typedef {{url: string, key: string, size: number, name: string}} Before an upload started before the page was last loaded */
 /** @typedef {{uploadUrl: string, urlStorageKey: string, metadata?: {filename?: string}, size: number, creationTime: string}} Kept the same, as the tus library stores it */
 
@@ -36,7 +37,9 @@ const tabs = new BroadcastChannel('malla.uploads');
 tabs.addEventListener('message', ({ data }) => { if (data.ask) tabs.postMessage({ held: [...mine] }); });
 
 const lasting = (/** @type {number} */ status) => status >= 400 && status < 500 && ![401, 408, 409, 423, 429].includes(status);
-const passing = (/** @type {number} */ status) => status === 0 || status === 408 || status === 409 || status === 423 || status === 429 || (status >= 500 && status !== 507);
+/** Whether an upload was refused because the node is offline, which may last for days. @param {number} status */
+export const needsMesh = (status) => status === 503 && nodeOffline.peek();
+const passing = (/** @type {number} */ status) => status === 0 || status === 408 || status === 409 || status === 423 || status === 429 || (status >= 500 && status !== 507 && !needsMesh(status));
 
 // An upload has the same path on every node.
 const pathOf = (/** @type {string} */ url) => new URL(url, location.href).pathname;
@@ -127,12 +130,12 @@ export class Sending {
         // If the last response was lost, all bytes have arrived but the file may not be in the library yet.
         /** @type {Named | null} */
         const named = lastResponse.getHeader('Malla-Media-Id')
-          ? { name: decodeURIComponent(lastResponse.getHeader('Malla-Media-Name') ?? '') }
+          ? { name: decodeURIComponent(lastResponse.getHeader('Malla-Media-Name') ?? ''), media: lastResponse.getHeader('Malla-Media-Id') }
           : await nameOf(this.#tus.url, file.size, hears, () => this.#ended);
         if (!named) return;
         await this.#forget();
         if (named.error) hears.failed(named.error, { lasting: true, signIn: false });
-        else hears.done(named.name || file.name);
+        else hears.done(named.name || file.name, named.media);
       },
       onError: (/** @type {any} */ error) => {
         this.#runs = false;
@@ -267,14 +270,14 @@ export async function waitForName({ url, key, size, name }, hears, ended) {
   if (!named) return;
   await storage().removeUpload(key);
   if (named.error) hears.failed(named.error, { lasting: true, signIn: false });
-  else hears.done(named.name || name);
+  else hears.done(named.name || name, named.media);
 }
 
 const storage = () => tus.defaultOptions.urlStorage;
 
 /**
  * Returns this user's unfinished uploads to this node: {name, size, sent, url, key, is(file)}. Leaves out those that another tab is sending
- * and those that the node no longer knows. done is set if the file is already in the library; saving, if all bytes have arrived but it is
+ * and those that the node no longer knows. media is its id if the file is already in the library; saving, if all bytes have arrived but it is
  * not there yet.
  * @param {string} user
  */
@@ -290,11 +293,11 @@ export async function unfinished(user) {
 
 /** @param {Kept} kept */
 async function look({ uploadUrl: url, urlStorageKey: key, metadata, size, creationTime }) {
-  const one = { name: metadata?.filename ?? '', size, sent: 0, url, key, begun: Date.parse(creationTime) || 0, done: false, saving: false };
+  const one = { name: metadata?.filename ?? '', size, sent: 0, url, key, begun: Date.parse(creationTime) || 0, media: '', saving: false };
   try {
     const { sent, media } = await api.uploadOffset(url);
     if (media) await storage().removeUpload(key);
-    return { ...one, sent, done: Boolean(media), saving: !media && sent >= size };
+    return { ...one, sent, media, saving: !media && sent >= size };
   } catch (error) {
     if (!lasting(error.status)) return one; // it may still exist; picking the file again will tell
     await storage().removeUpload(key);

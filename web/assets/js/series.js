@@ -20,6 +20,7 @@ import { MatchNote, matchOffer } from './match.js';
 import { MoreButton } from './menu.js';
 import { Button, Note } from './components.js';
 import { choosePicture } from './coverpicker.js';
+import { KeepCopy } from './pins.js';
 import { onlyPlays } from './state.js';
 import { Nothing, Skeleton } from './placeholders.js';
 import { sortOf, Tools, whose } from './filters.js';
@@ -78,6 +79,7 @@ function OneSeries({ id, episodes, known }) {
   return h('div', { class: 'detail' },
     h(Hero, { kind: 'series', name, backdrop: ofSeason.backdrop ?? first.backdrop, poster: ofSeason.poster, about, facts: [first.year, numbered > 1 ? tn('series.seasons', numbered) : tn('series.episodes', episodes.length)] },
       h(Button, { icon: 'play', class: 'primary', action: 'play', run: () => playAt([next ?? first], 0) }, !isBegun ? t('audio.play') : next.episode ? t('series.continue', { n: next.episode }) : t('home.continue')),
+      h(KeepCopy, { target: { series: known?.id ?? id }, class: '' }),
       h(MoreButton, {
         name,
         entries: () => [

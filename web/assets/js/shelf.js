@@ -13,6 +13,7 @@ import { Place } from './items.js';
 import { keys } from './listkeys.js';
 import { pageOf, titleOf, wide } from './media.js';
 import { icon } from './components.js';
+import { WaitingMark } from './sync.js';
 
 /** @typedef {import('./components.js').Children} Children */
 /** @typedef {import('./lists.js').Card} Card */
@@ -51,7 +52,7 @@ function ShelfCard({ card, sub, named }) {
   const label = t('action.playName', { name });
   const face = [
     h('span', { key: 'art', class: 'shelf-art' }, h(Cover, { item: picture, size: shape === 'wide' ? 640 : 320 }, card.media && h(Place, { item: card.media }))),
-    h('strong', { key: 'name', title: name }, h('bdi', null, named(name))), h('span', { key: 'sub', class: 'muted' }, h('bdi', null, sub || '\u00a0')),
+    h('strong', { key: 'name', title: name }, h('bdi', null, named(name))), h('span', { key: 'sub', class: 'muted' }, h(WaitingMark, { thing: card.media ?? card.playlist }), h('bdi', null, sub || '\u00a0')),
   ];
   return h('li', { class: 'shelf-card', 'data-shape': shape, 'data-name': card.media?.name, 'data-collection': card.media ? undefined : name },
     page ? h('a', { href: page, tabIndex: -1 }, face) : h('button', { type: 'button', tabIndex: -1, onClick: play }, face),

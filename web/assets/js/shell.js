@@ -20,6 +20,7 @@ import { Settings } from './settings.js';
 import { Sections, SideBar, Tabs } from './sidebar.js';
 import { actions } from './videoplayer.js';
 import { onlyPlays, playing, user } from './state.js';
+import { SyncBanner } from './sync.js';
 import { ChooseFiles, Uploads } from './uploads.js';
 
 /** The i18n keys of the views' names. @type {Record<import('./router.js').View, string>} */
@@ -36,6 +37,7 @@ function show() {
 signedIn.on((/** @type {{username: string, role: string}} */ who) => { user.value = who; });
 signedOut.on(() => { user.value = null; });
 render(h(SideBar, null), byId('nav'));
+render(h(SyncBanner, null), byId('sync'));
 render(h(Tabs, null), byId('tabs'));
 render(h(Sections, null), byId('sections'));
 render(h(ChooseFiles, null), byId('add'));

@@ -7,6 +7,10 @@ import { computed, signal } from '../vendor/preact/signals.js';
 export const user = signal(/** @type {{username: string, role: string, whose?: string, second_factor?: boolean, connected?: boolean, no_password?: boolean} | null} */ (null));
 /** Offline mode: no node has been reachable since the page opened, so only downloads are available. */
 export const alone = signal(false);
+/** The page's node cannot reach the others. It still plays what it has, and saves some changes for later. */
+export const nodeOffline = signal(false);
+/** The number of the user's changes that the page's node has saved, but not yet sent to the others. */
+export const waitingChanges = signal(0);
 /** Whether the user may only watch and listen. All other actions are then hidden. */
 export const onlyPlays = computed(() => ['viewer', 'child'].includes(user.value?.role ?? ''));
 /** The name of what is playing, for the page title; '' if nothing is. */

@@ -22,6 +22,8 @@
 const most = 3000; // events buffered for tabs that join later
 const silence = 6000; // ms after which the node counts as lost; stats events arrive every two seconds
 const waits = [300, 1000, 2000, 4000]; // ms to a new try
+/** @type {Heard} */
+const allWell = { id: 0, name: 'mesh', data: '{}' }; // a connection that begins without a mesh event means this
 
 const streams = /** @type {Map<string, Stream>} */ (new Map());
 
@@ -33,6 +35,7 @@ class Stream {
   #id; // of the last event
   #begin; // all events after this id are buffered
   #live = false;
+  #mesh = allWell; // the last mesh event, for tabs that join later
   #tries = 0;
   #connection = new AbortController();
   #key;
@@ -52,7 +55,7 @@ class Stream {
   join(port, { from, token }) {
     this.ports.add(port);
     this.#ask.token = token;
-    if (this.#live) port.postMessage({ state: 'live' });
+    if (this.#live) port.postMessage({ state: 'live', heard: [this.#mesh] });
     if (!this.#id) return; // it begins with a reset
     if (from < this.#begin || !from) return port.postMessage({ reset: true });
     const known = this.#kept.findLastIndex(({ id }) => id && id <= from);
@@ -124,6 +127,8 @@ class Stream {
     });
     if (!heard.length) return;
     if (!this.#live) this.#tell({ state: 'live' });
+    if (!this.#live && !heard.some(({ name }) => name === 'mesh')) heard.push(allWell);
+    this.#mesh = heard.findLast(({ name }) => name === 'mesh') ?? this.#mesh;
     this.#live = true;
     this.#tries = 0;
     for (const one of heard) {
@@ -136,7 +141,7 @@ class Stream {
     }
     const news = heard.filter(({ name }) => name !== 'ready' && name !== 'reset');
     if (news.length) this.#tell({ heard: news });
-    this.#kept.push(...news.filter(({ name }) => name !== 'stats'));
+    this.#kept.push(...news.filter(({ name }) => name !== 'stats' && name !== 'mesh'));
     if (this.#kept.length > most) this.#forget();
   }
 

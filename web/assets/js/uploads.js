@@ -4,10 +4,11 @@
 // again.
 //
 // For tests and scripts: #file-input #folder-input; #uploads-fold; #uploads [data-upload=NAME][data-state=waiting|sending|saving|paused|unfinished|
-// done|failed|cancelled] with [data-action=pause|again|cancel].
+// unsynced|done|failed|cancelled] with [data-action=pause|again|cancel].
 
 import { h } from '../vendor/preact/preact.js';
-import { batch, computed, effect, signal } from '../vendor/preact/signals.js';
+import { batch, computed, effect, signal, untracked } from '../vendor/preact/signals.js';
+import * as api from './api.js';
 import { byId } from './dom.js';
 import { filesOf, isMedia, isPlaylist, skippedByName } from './localfiles.js';
 import { bytes, percent, span } from './format.js';
@@ -18,20 +19,22 @@ import { keys } from './listkeys.js';
 import { Button, icon } from './components.js';
 import { placeOfText, showText } from './captionsettings.js';
 import { importFile } from './playlistfile.js';
-import { giveUp, Sending, unfinished, waitForName } from './resumable.js';
+import { giveUp, needsMesh, Sending, unfinished, waitForName } from './resumable.js';
 import { Rows } from './virtuallist.js';
 import { currentUser, signedIn, signedOut } from './session.js';
 import { openSheet } from './dialog.js';
 import { shownFolder } from './libraryroute.js';
 import { showSkipped } from './skipped.js';
-import { onlyPlays, uploading, user } from './state.js';
+import { nodeOffline, onlyPlays, uploading, user, waitingChanges } from './state.js';
+import { zones } from './zones.js';
 
 /** @typedef {import('./localfiles.js').Found} Found */
-/** @typedef {'waiting' | 'sending' | 'saving' | 'paused' | 'unfinished' | 'done' | 'failed' | 'cancelled'} State */
+/** @typedef {'waiting' | 'sending' | 'saving' | 'paused' | 'unfinished' | 'unsynced' | 'done' | 'failed' | 'cancelled'} State unsynced: in the library, but waiting to sync */
 
 const atOnce = 3;
 const speedWindow = 4000; // ms over which the speed is averaged
 const doneStays = 8000; // ms that a finished upload is shown
+const askSynced = 2000; // ms between checks whether waiting uploads are synced
 const many = 20; // with more uploads than this, finished ones are removed at once
 const rowHeight = 64; // estimated, in pixels
 
@@ -47,9 +50,10 @@ class Upload {
   sent = 0; // bytes
   error = '';
   lasting = false; // retrying will not help
-  offline = false;
+  offline = false; // it is retried when the device or the node is back online
   broken = false; // the connection broke and is being retried
   savedAs = '';
+  id = ''; // of its item
   file = /** @type {File | null} */ (null);
   path = ''; // in the folder that was chosen
   beside = false; // it is not a media file
@@ -95,11 +99,11 @@ const states = signal(0); // counts state changes of all uploads
 /** How many there are in each state. */
 const counts = computed(() => {
   states.value; // recompute on state changes
-  const all = { active: 0, stopped: 0, done: 0, failed: 0 };
+  const all = { active: 0, stopped: 0, unsynced: 0, done: 0, failed: 0 };
   for (const upload of uploads.value) {
     if (upload.isActive) all.active += 1;
     else if (upload.state === 'paused' || upload.state === 'unfinished') all.stopped += 1;
-    else if (upload.state === 'done') all.done += 1;
+    else if (upload.state === 'unsynced' || upload.state === 'done') all[upload.state] += 1;
     else all.failed += 1;
   }
   return all;
@@ -114,11 +118,34 @@ export function startUploads() {
   wireDrop();
   signedIn.on(() => { maySend = true; findUnfinished(); pump(); learn().catch(() => {}); });
   signedOut.on(() => { maySend = false; });
-  addEventListener('online', () => {
-    for (const upload of uploads.peek()) if (upload.state === 'failed' && upload.offline) upload.change({ state: 'waiting' });
-    pump();
-  });
+  addEventListener('online', retryOffline);
+  effect(() => { if (!nodeOffline.value) untracked(retryOffline); });
+  watchUnsynced();
   addEventListener('beforeunload', (event) => { if (counts.peek().active) event.preventDefault(); });
+}
+
+function retryOffline() {
+  for (const upload of uploads.peek()) if (upload.state === 'failed' && upload.offline && upload.file) upload.change({ state: 'waiting' });
+  pump();
+}
+
+/** Whether an uploaded file is still waiting to sync. Only a mesh with zones lets files wait. @param {Upload} upload */
+async function isUnsynced({ id }) {
+  if (!nodeOffline.peek() && !zones.peek().some(({ named }) => named)) return false;
+  try {
+    return (await api.media(id)).waiting === 'upload';
+  } catch {
+    return nodeOffline.peek() || waitingChanges.peek() > 0; // subtitles and covers are not items
+  }
+}
+
+/** Marks waiting uploads as done once they are synced. They sync in order, so it stops asking at the first that is not. */
+async function watchUnsynced() {
+  for (const upload of nodeOffline.peek() || !maySend ? [] : uploads.peek().filter(({ state }) => state === 'unsynced')) {
+    if (await isUnsynced(upload)) break;
+    finish(upload);
+  }
+  setTimeout(watchUnsynced, askSynced);
 }
 
 // findUnfinished lists the uploads started by earlier page loads.
@@ -126,9 +153,9 @@ async function findUnfinished() {
   const found = await unfinished(currentUser().username);
   for (const before of found.sort((a, b) => a.begun - b.begun)) {
     if (uploads.peek().some((upload) => upload.before?.url === before.url)) continue;
-    const upload = new Upload(before.name, before.size, { state: (before.done && 'done') || (before.saving && 'saving') || 'unfinished', sent: before.sent, before });
+    const upload = new Upload(before.name, before.size, { state: before.media || before.saving ? 'saving' : 'unfinished', sent: before.sent, before });
     uploads.value = [...uploads.peek(), upload];
-    if (before.done) leave(upload);
+    if (before.media) hearsFor(upload).done('', before.media);
     if (before.saving) waitForName(before, hearsFor(upload), () => upload.state !== 'saving');
   }
 }
@@ -220,23 +247,25 @@ const hearsFor = (upload) => ({
   broken() {
     upload.change({ state: 'sending', broken: true, marks: [] });
   },
-  /** @param {string} name */
-  done(name) {
-    upload.change({ state: 'done', savedAs: name, sending: null });
+  /** @param {string} name @param {string} id */
+  async done(name, id) {
+    upload.change({ state: 'saving', savedAs: name, id, sending: null, before: null });
+    if (await isUnsynced(upload)) upload.change({ state: 'unsynced' });
+    else finish(upload);
     if (upload.beside) showText(upload.path);
-    leave(upload);
     pump();
   },
   /** @type {(error: import('./api.js').ApiError, how: {lasting: boolean, signIn: boolean}) => void} */
   failed(error, { lasting, signIn }) {
-    upload.change({ state: signIn ? 'waiting' : 'failed', error: error.message, lasting, offline: error.status === 0, ...(lasting && { sending: null, before: null, sent: 0 }) });
+    upload.change({ state: signIn ? 'waiting' : 'failed', error: error.message, lasting, offline: error.status === 0 || needsMesh(error.status), ...(lasting && { sending: null, before: null, sent: 0 }) });
     if (!signIn) toast(t('upload.failedName', { name: upload.name, detail: error.message }), 'bad');
     pump();
   },
 });
 
-/** Removes a finished upload from the list after a delay. @param {Upload} upload */
-function leave(upload) {
+/** Marks an upload as done, and removes it from the list after a delay. @param {Upload} upload */
+function finish(upload) {
+  upload.change({ state: 'done' });
   setTimeout(() => keep((other) => other !== upload), uploads.peek().length > many ? 0 : doneStays);
 }
 
@@ -257,7 +286,7 @@ function goOn(upload) {
 function stop(upload) {
   const cancels = upload.isActive || upload.state === 'paused';
   if (upload.sending) upload.sending.cancel();
-  else if (upload.before && upload.state !== 'done') giveUp(upload.before);
+  else if (upload.before) giveUp(upload.before);
   upload.change({ sending: null, before: null, sent: 0, ...(cancels && { state: 'cancelled' }) });
   if (!cancels) keep((other) => other !== upload);
   pump();
@@ -299,18 +328,18 @@ export function ChooseFiles() {
 /** The panel that lists the uploads. */
 export function Uploads() {
   if (!user.value || uploads.value.length === 0) return null;
-  const { active, stopped, done, failed } = counts.value;
-  const parts = [active && tn('upload.active', active), stopped && tn('upload.stopped', stopped), !active && done && tn('upload.done', done)];
+  const { active, stopped, unsynced, done, failed } = counts.value;
+  const parts = [active && tn('upload.active', active), stopped && tn('upload.stopped', stopped), unsynced && tn('upload.unsynced', unsynced), !active && done && tn('upload.done', done)];
   const fold = t(isFolded.value ? 'upload.unfold' : 'upload.fold');
   return h('section', { class: `card uploads ${isFolded.value ? 'folded' : ''}`, 'aria-labelledby': 'uploads-title' },
     h('div', { class: 'card-head' }, h('h2', { id: 'uploads-title' }, t('upload.title')), h('span', { class: 'muted small', id: 'uploads-summary', role: 'status' }, parts.filter(Boolean).join(' · ')),
-      failed > 0 && h(Button, { id: 'uploads-clear', class: 'compact push', run: () => keep((upload) => upload.isActive || upload.state === 'paused' || upload.state === 'unfinished') }, t('upload.clear')),
-      h('button', { class: `icon-button ${failed ? '' : 'push'}`, type: 'button', id: 'uploads-fold', 'aria-expanded': !isFolded.value, 'aria-label': fold, title: fold, onClick: () => { isFolded.value = !isFolded.peek(); } }, icon('chevron'))),
+      failed + unsynced > 0 && h(Button, { id: 'uploads-clear', class: 'compact push', run: () => keep((upload) => upload.isActive || upload.state === 'paused' || upload.state === 'unfinished') }, t('upload.clear')),
+      h('button', { class: `icon-button ${failed + unsynced ? '' : 'push'}`, type: 'button', id: 'uploads-fold', 'aria-expanded': !isFolded.value, 'aria-label': fold, title: fold, onClick: () => { isFolded.value = !isFolded.peek(); } }, icon('chevron'))),
     !isFolded.value && h('div', { class: 'upload-list' }, h(Rows, { ...keys, id: 'uploads', 'aria-labelledby': 'uploads-title', ids: uploads.value.map(({ key }) => key), height: rowHeight, row: (key, place) => h(Row, { key, upload: uploads.peek()[place['aria-posinset'] - 1], place }) })));
 }
 
 /** @type {Partial<Record<State, string>>} */
-const icons = { done: 'check', failed: 'alert', paused: 'pause', unfinished: 'clock' };
+const icons = { done: 'check', failed: 'alert', paused: 'pause', unfinished: 'clock', unsynced: 'refresh' };
 
 /** @param {{upload: Upload, place: import('./virtuallist.js').Place}} props */
 function Row({ upload, place }) {
@@ -341,6 +370,7 @@ function statusText(upload) {
     case 'paused': return t('upload.paused', { progress });
     case 'unfinished': return t('upload.unfinished', { progress });
     case 'saving': return t('upload.saving');
+    case 'unsynced': return t('upload.unsynced');
     case 'done': return t('upload.saved', { size: bytes(upload.total) });
     case 'cancelled': return t('upload.cancelled');
     case 'failed': return upload.error;

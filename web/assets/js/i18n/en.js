@@ -8,6 +8,7 @@ import people from './en-people.js';
 import player from './en-player.js';
 import settings from './en-settings.js';
 import favourites from './en-favourites.js';
+import zones from './en-zones.js';
 
 export default {
   ...dashboard,
@@ -18,6 +19,7 @@ export default {
   ...player,
   ...settings,
   ...favourites,
+  ...zones,
   'nav.skip': 'Skip to content',
   'nav.pages': 'Navigation',
   'nav.uploading.one': '{n} upload',
@@ -44,7 +46,6 @@ export default {
   'theme.light': 'Theme: light',
   'theme.dark': 'Theme: dark',
   'language.switch': 'ES – Cambiar a español',
-  'banner.noquorum': 'Read-only: too many machines are offline. You can still browse and play, but recent changes may not show.',
   'dialog.close': 'Close',
   'dialog.cancel': 'Cancel',
   'live.live': 'Live',
@@ -566,7 +567,7 @@ export default {
   'nodes.strength.none': 'If one more voting machine fails before another returns or is replaced, the library becomes read-only.',
   'nodes.strength.survives.one': 'The library keeps working if 1 machine fails.',
   'nodes.strength.survives.other': 'The library keeps working if {n} machines fail.',
-  'nodes.strength.stopped': 'Read-only: {alive} of {voters} voting machines online, {need} needed.',
+  'nodes.strength.stopped': 'Offline: {alive} of {voters} voting machines online, {need} needed.',
   'nodes.open': 'Open',
   'nodes.openName': 'Open {name}',
   'nodes.noAddress': 'address unknown',

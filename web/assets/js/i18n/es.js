@@ -9,6 +9,7 @@ import people from './es-people.js';
 import player from './es-player.js';
 import settings from './es-settings.js';
 import favourites from './es-favourites.js';
+import zones from './es-zones.js';
 
 export default {
   ...formats,
@@ -20,6 +21,7 @@ export default {
   ...player,
   ...settings,
   ...favourites,
+  ...zones,
   'nav.skip': 'Saltar al contenido',
   'nav.pages': 'Navegación',
   'nav.uploading.one': '{n} subida',
@@ -46,7 +48,6 @@ export default {
   'theme.light': 'Tema: claro',
   'theme.dark': 'Tema: oscuro',
   'language.switch': 'EN – Switch to English',
-  'banner.noquorum': 'Solo lectura: hay demasiados equipos desconectados. Puedes seguir navegando y reproduciendo, pero quizá no veas los últimos cambios.',
   'dialog.close': 'Cerrar',
   'dialog.cancel': 'Cancelar',
   'live.live': 'En directo',
@@ -568,7 +569,7 @@ export default {
   'nodes.strength.none': 'Si falla otro equipo con voto antes de recuperar o sustituir alguno, la biblioteca pasará a ser de solo lectura.',
   'nodes.strength.survives.one': 'La biblioteca sigue funcionando si falla 1 equipo.',
   'nodes.strength.survives.other': 'La biblioteca sigue funcionando si fallan {n} equipos.',
-  'nodes.strength.stopped': 'Solo lectura: equipos con voto en línea: {alive} de {voters}; se necesitan {need}.',
+  'nodes.strength.stopped': 'Sin conexión: equipos con voto en línea: {alive} de {voters}; se necesitan {need}.',
   'nodes.open': 'Abrir',
   'nodes.openName': 'Abrir {name}',
   'nodes.noAddress': 'dirección desconocida',
