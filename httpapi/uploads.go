@@ -13,6 +13,7 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/dustin/go-humanize"
 
@@ -160,14 +161,22 @@ func (c *call) store(owner state.UserID, least int64, src io.Reader, name func(i
 	id := upload.NewID()
 	c.uploadID = id
 	c.allowDeferral()
-	if err := c.reserve(owner, id, least); err != nil {
+	var reserving sync.WaitGroup
+	if ctx := c.r.Context(); !c.api.uploads.Limited(owner) {
+		// The record only lists the upload, so its bytes need not wait for a distant leader.
+		reserving.Go(func() { _, _ = c.api.uploads.Reserve(ctx, owner, id, least) })
+	} else if err := c.reserve(owner, id, least); err != nil {
 		return err
 	}
 	if c.r.ContentLength < 0 {
 		src = c.api.uploads.Grow(c.r.Context(), uploads.Growing{Body: src, Owner: owner, ID: func() string { return id }, Refuse: func(err error) error { return err }})
 	}
 	defer c.api.uploads.Release(c.r.Context(), id) // no effect if it was imported
-	return c.write(id, src, name)
+	defer reserving.Wait()
+	return c.write(id, src, func(id string, blob blobs.Blob) error {
+		reserving.Wait()
+		return name(id, blob)
+	})
 }
 
 // allowDeferral lets this request's upload wait on this node if the other zones cannot be reached.

@@ -191,7 +191,11 @@ func (d *download) request(n int, done func()) {
 	d.r.wg.Go(func() { // the download's own goroutine keeps the counter above zero
 		route := d.r.routes.to(q.node)
 		ctx, stop := route.watch(s.ctx, s.patience)
-		piece, size, err := d.r.peers.getPiece(ctx, q, d.setSize, route.moved)
+		begun := func(size int64, took time.Duration) {
+			route.lane(q.copy).observe(took)
+			d.setSize(size)
+		}
+		piece, size, err := d.r.peers.getPiece(ctx, q, begun, route.moved)
 		stop()
 		done()
 		if pieces := d.deliver(s, n, piece, size, err); pieces != nil {
@@ -323,20 +327,17 @@ func (d *download) unasked() int {
 
 // dispatch waits for this download's turn, and then asks s for pieces as streams become free.
 func (d *download) dispatch(s *source, copy bool) {
-	lane, weight := d.r.routes.to(s.node.ID).play, streamWeight(s.node.Latency)
-	if copy {
-		lane = d.r.routes.to(s.node.ID).copy
-	}
+	lane := d.r.routes.to(s.node.ID).lane(copy)
 	if lane.turn.Acquire(s.ctx, 1) != nil {
 		return
 	}
 	defer lane.turn.Release(1)
-	for more := true; more && lane.streams.Acquire(s.ctx, weight) == nil; {
+	for more := true; more && lane.enter(s.ctx) == nil; {
 		d.mu.Lock()
 		if n := d.unasked(); n >= 0 && s == d.source && d.ctx.Err() == nil {
-			d.request(n, func() { lane.streams.Release(weight) })
+			d.request(n, lane.leave)
 		} else {
-			lane.streams.Release(weight)
+			lane.leave()
 		}
 		more = d.unasked() >= 0 && copy == d.copy
 		d.mu.Unlock()

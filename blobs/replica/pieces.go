@@ -27,6 +27,7 @@ const (
 
 	sizeHeader = "Malla-Size"
 	sumHeader  = "Malla-Sum"
+	sentHeader = "Malla-Sent" // in Unix microseconds
 )
 
 // pieceCount returns the number of pieces of a chunk. An empty chunk has one.
@@ -123,6 +124,7 @@ func (r *Replica) servePiece(w http.ResponseWriter, req *http.Request) error {
 	w.Header().Set("Content-Length", strconv.Itoa(len(piece)))
 	w.Header().Set(sizeHeader, strconv.FormatInt(c.Size(), 10))
 	w.Header().Set(sumHeader, sums[n].String())
+	w.Header().Set(sentHeader, strconv.FormatInt(time.Now().UnixMicro(), 10))
 	_, err = w.Write(piece)
 	return err
 }
@@ -135,9 +137,10 @@ type pieceRequest struct {
 	copy bool // nobody is waiting to play it
 }
 
-// getPiece returns a verified piece and the size of its chunk. It calls sized as soon as it knows
-// that size, and moved whenever bytes arrive.
-func (p remote) getPiece(ctx context.Context, q pieceRequest, sized func(int64), moved func()) (piece []byte, size int64, err error) {
+// getPiece returns a verified piece and the size of its chunk. It calls begun with that size when
+// the answer begins, and with how long that was on its way. It calls moved whenever
+// bytes arrive.
+func (p remote) getPiece(ctx context.Context, q pieceRequest, begun func(size int64, took time.Duration), moved func()) (piece []byte, size int64, err error) {
 	path := fmt.Sprintf("%s%s/%d", chunksPath, q.ref, q.n)
 	if q.copy {
 		path += "?copy"
@@ -155,7 +158,8 @@ func (p remote) getPiece(ctx context.Context, q pieceRequest, sized func(int64),
 	if err != nil || size < 0 || size > blobs.ChunkSize || q.n >= pieceCount(size) {
 		return nil, 0, fmt.Errorf("%w: piece %d of %q bytes", blobs.ErrCorrupt, q.n, resp.Header.Get(sizeHeader))
 	}
-	sized(size)
+	sent, _ := strconv.ParseInt(resp.Header.Get(sentHeader), 10, 64) // only the speed depends on it
+	begun(size, time.Since(time.UnixMicro(sent)))
 	piece = make([]byte, min(pieceSize, size-int64(q.n)*pieceSize))
 	if _, err := io.ReadFull(&progressReader{Reader: resp.Body, kick: moved}, piece); err != nil {
 		return nil, 0, cause(ctx, err)

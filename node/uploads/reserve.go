@@ -18,10 +18,7 @@ func (m *Manager) Reserve(ctx context.Context, owner state.UserID, id string, si
 	if view.Level() < state.SettingsLevel || m.cfg.Ready() != nil {
 		return 0, nil
 	}
-	limits := view.LimitsOf(owner)
-	_, room := limits.Bytes.Max()
-	_, many := limits.Uploads.Max()
-	if _, known := view.Upload(id); !room && !many && !known && size < blobs.ChunkSize {
+	if _, known := view.Upload(id); !m.Limited(owner) && !known && size < blobs.ChunkSize {
 		return 0, nil
 	}
 	done, err := m.propose(ctx, state.BeginUpload{ID: id, Owner: owner, Size: max(0, size), At: m.cfg.Now().UTC()})
@@ -29,6 +26,14 @@ func (m *Manager) Reserve(ctx context.Context, owner state.UserID, id string, si
 		return 0, nil
 	}
 	return done.Index, err
+}
+
+// Limited reports whether a reservation for this owner can be refused.
+func (m *Manager) Limited(owner state.UserID) bool {
+	limits := m.cfg.State.View().LimitsOf(owner)
+	_, room := limits.Bytes.Max()
+	_, many := limits.Uploads.Max()
+	return room || many
 }
 
 // Reserved returns those of the uploads that have a reservation, without duplicates, and their
