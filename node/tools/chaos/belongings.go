@@ -55,7 +55,9 @@ func (l *ledger) addTidied(t tidied) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.tidied = append(l.tidied, t)
-	l.wrote()
+	if t.at != anywhere {
+		l.wrote()
+	}
 }
 
 // keep notes what the mesh has confirmed: SHA-256 -> name. Whatever becomes of the names,
@@ -67,7 +69,6 @@ func (l *ledger) keep(versions map[string]string) {
 		l.versions = map[string]string{}
 	}
 	maps.Copy(l.versions, versions)
-	l.wrote()
 }
 
 // settled notes what a setting was changed to. What was not confirmed may come into force

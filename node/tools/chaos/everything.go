@@ -25,6 +25,7 @@ func everything(ctx context.Context, s settings, dir string) error {
 		fmt.Println("no faults of the network:", err)
 	}
 	o := ordeals{settings: s, has: has, longest: 40 * time.Second, calms: 3 * time.Minute}
+	o.outage = min(time.Duration(o.seconds)*time.Second/2, longestOutage)
 	program := filepath.Join(dir, "malla")
 	fmt.Println("compiling malla, as it is and as it was, with hooks for faults of clocks and disks")
 	if err := faultinject.Build(ctx, ".", program); err == nil {
@@ -66,19 +67,23 @@ type ordeals struct {
 	before  string // program that the mesh begins with; "": the one it has later
 	kinds   []nemesis
 	longest time.Duration // that a round lasts
+	outage  time.Duration // how long a home is offline
 	calms   time.Duration // within which all nodes must be ready again
 }
 
 func (o ordeals) run(ctx context.Context, dir string) (err error) {
 	rounds := schedule(o.seed, o.nodes, time.Duration(o.seconds)*time.Second, o.longest, o.kinds)
-	fmt.Printf("%d nodes for %d s, seed %d\n", o.nodes, o.seconds, o.seed)
+	if o.has&cuts != 0 {
+		rounds = o.withOutages(rounds)
+	}
+	fmt.Printf("%d nodes in %d homes for %d s, seed %d\n", o.nodes, homes, o.seconds, o.seed)
 	for _, r := range rounds {
 		fmt.Println("  ", r)
 	}
 	starting, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	m, err := mesh.Start(starting, mesh.Config{
-		Program: cmp.Or(o.before, o.program), Nodes: o.nodes, Dir: filepath.Join(dir, "mesh"), Wired: o.has&wires != 0, Ailing: o.has&ails != 0,
+		Program: cmp.Or(o.before, o.program), Nodes: o.nodes, Zones: homes, Dir: filepath.Join(dir, "mesh"), Wired: o.has&wires != 0, Ailing: o.has&ails != 0,
 		Flags: []string{"--slots", "1", "--reserve", "64MB"},
 	})
 	if err != nil {
@@ -96,7 +101,7 @@ func (o ordeals) run(ctx context.Context, dir string) (err error) {
 		}
 	}
 	user := &httpapi.Client{Token: l.token, Consistency: httpapi.Stale}
-	storm := storm{mesh: m, user: user, admin: l.admin, rounds: rounds, began: time.Now(), book: l.ledger, calms: o.calms}
+	storm := storm{mesh: m, user: user, admin: l.admin, rounds: rounds, began: time.Now(), book: l.ledger, useOffline: l.useOffline, calms: o.calms}
 	if err := disturb(ctx, l, day, func(working, ctx context.Context) error {
 		if o.before != "" {
 			if err := upgrade(ctx, m, o.before, o.program, rand.New(rand.NewPCG(o.seed, 1)), storm.say); err != nil {
@@ -111,6 +116,12 @@ func (o ordeals) run(ctx context.Context, dir string) (err error) {
 		return err
 	}
 	if err := storm.calm(ctx); err != nil {
+		return err
+	}
+	if err := storm.awaitSync(ctx); err != nil {
+		return err
+	}
+	if err := l.checkSynced(ctx, reachEach(m, l.token)); err != nil {
 		return err
 	}
 	if err := l.finishFolder(ctx); err != nil {
@@ -152,7 +163,7 @@ func (o ordeals) settleIn(ctx context.Context, m *mesh.Mesh, dir string) (*load,
 	}
 	l := &load{mesh: m, ledger: &ledger{}, token: people.AccessToken, admin: admin.AccessToken, app: app, seed: o.seed, dir: dir, program: o.program, lasts: time.Duration(o.seconds) * time.Second}
 	l.acts = l.everybody()
-	return l, nil
+	return l, l.addResidents(ctx)
 }
 
 // reachEach returns a client for each node, that asks no other and believes nothing old.

@@ -16,7 +16,7 @@ import (
 // each time.
 func TestPeopleGoOnWhateverHappens(t *testing.T) {
 	if testing.Short() {
-		t.Skip("takes twenty seconds; the whole suite does it")
+		t.Skip("takes forty seconds; the whole suite does it")
 	}
 	sampled.OneOf(t, 1, 2)
 	ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
@@ -28,8 +28,8 @@ func TestPeopleGoOnWhateverHappens(t *testing.T) {
 		t.Log("no faults of the network: ", err)
 	}
 	o := ordeals{
-		settings: settings{program: nodetest.Program(t), nodes: 3, seconds: 8, seed: sampled.Of(t).Uint64N(1_000_000)},
-		has:      has, kinds: possibleIn(has, append(nemeses, hardships[:2]...)), longest: 3 * time.Second, calms: time.Minute,
+		settings: settings{program: nodetest.Program(t), nodes: 3, seconds: 22, seed: sampled.Of(t).Uint64N(1_000_000)},
+		has:      has, kinds: possibleIn(has, append(nemeses, hardships[:2]...)), longest: 3 * time.Second, outage: 10 * time.Second, calms: time.Minute,
 	}
 	dir := t.TempDir()
 	if err := o.run(ctx, dir); err != nil {

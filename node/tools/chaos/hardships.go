@@ -74,7 +74,8 @@ type disks struct {
 
 // replace takes all from a node that it has, as soon as the mesh has made new copies of what an
 // earlier replacement left on this disk alone: of three copies two are certain, and one disk
-// may be lost at a time. Other chunks with one copy are of uploads that were refused.
+// may be lost at a time. Other chunks with one copy are of uploads that were refused. It spares a
+// node with waiting changes, which are safe only on its disk.
 func (d *disks) replace(m *mesh.Mesh, s strikes) error {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
@@ -87,6 +88,15 @@ func (d *disks) replace(m *mesh.Mesh, s strikes) error {
 		if waits && !pause(ctx, time.Second) {
 			return fmt.Errorf("%w: some chunks are on no other disk", errSpared)
 		}
+	}
+	if err := awaitSync(ctx, m, victim); err != nil {
+		return fmt.Errorf("%w: %w", errSpared, err)
+	}
+	if err := m.Kill(victim); err != nil {
+		return err
+	}
+	if hasWaitingChanges(m, victim) {
+		return fmt.Errorf("%w: it has just accepted a change that has to wait", errSpared)
 	}
 	for chunk, nodes := range chunks(m) {
 		if len(nodes) == 2 && slices.Contains(nodes, victim) {
@@ -139,6 +149,9 @@ func leave(m *mesh.Mesh, s strikes) error {
 	}
 	if err == nil {
 		err = admin.ForgetNode(ctx, name, httpapi.Safely)
+	}
+	if err == nil && hasWaitingChanges(m, i) {
+		return fmt.Errorf("%s was removed as safe, but has changes that are waiting to sync", name)
 	}
 	if err == nil {
 		return m.NewDisk(i)

@@ -19,7 +19,8 @@ import (
 type ledger struct {
 	mu        sync.Mutex // guards the fields below
 	files     []file
-	bytes     int64 // of files
+	unique    []file // uploads that nobody else uses during the run, and that must exist exactly once
+	bytes     int64  // of both
 	jobs      []job
 	lastWrite time.Time
 	longest   time.Duration // between two acknowledged writes
@@ -28,6 +29,7 @@ type ledger struct {
 	belongings
 
 	reads, clips, struck, left atomic.Int64
+	sessions, offlineSessions  atomic.Int64 // of residents, without an error
 }
 
 // refusal is what was not acknowledged, and why. That may happen while nodes
@@ -43,6 +45,7 @@ type file struct {
 	size             int64
 	seconds          float64
 	film             bool
+	waiting          bool // only one node knew it when it was acknowledged
 }
 
 // job is an acknowledged request for a conversion.
@@ -52,7 +55,7 @@ type job struct {
 	format string
 }
 
-// wrote notes that the mesh acknowledged a write. l.mu is held.
+// wrote notes that the mesh committed a write. One that may be waiting does not count. l.mu is held.
 func (l *ledger) wrote() {
 	now := time.Now()
 	if !l.lastWrite.IsZero() {
@@ -74,6 +77,24 @@ func (l *ledger) addFile(f file) {
 	l.files = append(l.files, f)
 	l.bytes += f.size
 	l.wrote()
+}
+
+// addUnique notes an upload that other nodes may not know until the end of the run.
+func (l *ledger) addUnique(f file) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.unique = append(l.unique, f)
+	l.bytes += f.size
+	if !f.waiting {
+		l.wrote()
+	}
+}
+
+// addSynced adds one of the unique uploads to the files, now that all nodes know it.
+func (l *ledger) addSynced(f file) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.files = append(l.files, f)
 }
 
 // size is how many bytes the files have.

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"malla/httpapi"
+	"malla/httpapi/api"
 	"malla/node/tools/mesh"
 	"malla/node/tools/testmedia"
 )
@@ -28,6 +29,8 @@ type load struct {
 	seed   uint64
 	dir    string
 	acts   []act // one for each of the people
+
+	residents []*resident // one for each node
 
 	program  string        // that people use to bring folders
 	lasts    time.Duration // the run, about; 0: people upload as much as they can
@@ -146,7 +149,8 @@ func (l *load) put(ctx context.Context, r *rand.Rand, what httpapi.File, data []
 	}
 }
 
-// send uploads a file with that content, with tus or now and then as a form.
+// send uploads a file with that content, with tus or now and then as a form. It returns false
+// unless other nodes know the file. One that is waiting to sync is checked at the end.
 func (l *load) send(ctx context.Context, r *rand.Rand, what httpapi.File, data []byte) (file, bool) {
 	var m httpapi.Media
 	var err error
@@ -167,7 +171,10 @@ func (l *load) send(ctx context.Context, r *rand.Rand, what httpapi.File, data [
 	if m.SHA256 != f.sha256 || m.Size != f.size {
 		l.ledger.lie(fmt.Sprintf("upload of %s was acknowledged as %d bytes with SHA-256 %s, sent were %d with %s", what.Name, m.Size, m.SHA256, f.size, f.sha256))
 	}
-	return f, true
+	if f.waiting = m.Waiting == api.WaitingUpload; f.waiting {
+		l.ledger.addUnique(f)
+	}
+	return f, !f.waiting
 }
 
 // convert asks for a sound format of a small file, each at most once: asking

@@ -18,7 +18,9 @@
 // ffmpeg process is left at the end.
 //
 // `chaos everything` has clients use every feature while it injects every fault that this machine
-// supports, on a schedule derived from the seed. Then it reads every item that any node lists.
+// supports, on a schedule derived from the seed. The nodes are in three homes, and one home is
+// offline for half of the run, at most three minutes at a time, while people keep using it. Then it
+// checks that each of their changes exists exactly once, and reads every item that any node lists.
 //
 // The exit code is 0 only if all checks pass. The seed repeats a run, as far as the timing of
 // processes and networks allows.
@@ -58,7 +60,7 @@ func main() {
 	flag.StringVar(&s.program, "program", "bin/malla", "the malla binary to run")
 	flag.IntVar(&s.nodes, "nodes", 0, "how many nodes, at least three; 0: five, of conversion and seeks three")
 	flag.Float64Var(&s.cores, "cores", 0.4, "conversion: of each node")
-	flag.IntVar(&s.seconds, "seconds", 0, "how long nodes are killed; 0: 60, of everything 120, of linearizable 180")
+	flag.IntVar(&s.seconds, "seconds", 0, "how long nodes are killed; 0: 60, of everything 300, of linearizable 180")
 	flag.StringVar(&s.reads, "reads", "strong", "linearizable: how new reads are, strong, session or stale; with the latter two the check must fail")
 	flag.Uint64Var(&s.seed, "seed", 0, "of what is random; 0 picks one")
 	flag.BoolVar(&s.keep, "keep", false, "leave data and logs for a look")
@@ -73,7 +75,7 @@ func main() {
 	case "seeks":
 		act, nodes = seeks, 3
 	case "everything":
-		act, seconds = everything, 120
+		act, seconds = everything, 300
 	default:
 		fmt.Fprintf(os.Stderr, "chaos: there is no %q: say everything, conversion, linearizable, seeks, or nothing\n", flag.Arg(0))
 		os.Exit(2)

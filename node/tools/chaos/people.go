@@ -116,7 +116,12 @@ func (l *load) changeSetting(ctx context.Context, r *rand.Rand, n int) {
 	c := l.client(r)
 	c.Token = l.admin
 	keep := int64(7*24*3600 + n%100_000) // seconds, another one each time
-	_, err := c.ChangeSettings(ctx, map[string]any{"trash_keep": keep})
+	changes := map[string]any{"trash_keep": keep}
+	if l.upgraded.Load() {
+		// With a limit, chunks travel between zones in pieces, as they do over the internet.
+		changes["zone_bandwidth"] = []any{1_000_000_000, nil}[n/10%2]
+	}
+	_, err := c.ChangeSettings(ctx, changes)
 	l.ledger.settled(keep, err == nil)
 	if err != nil && ctx.Err() == nil {
 		l.ledger.refuse("setting", err)

@@ -22,10 +22,11 @@ type strikes struct {
 
 // A round is what befalls the mesh at about the same time, and for how long.
 type round struct {
-	quiet time.Duration // before it
-	leads bool          // the first victim is whoever leads then
-	blows []strikes
-	lasts time.Duration
+	outage bool          // the victims of the first blow are a home that is offline
+	quiet  time.Duration // before it
+	leads  bool          // the first victim is whoever leads then
+	blows  []strikes
+	lasts  time.Duration
 }
 
 // schedule is what befalls a mesh of so many nodes within a time: the same for the same
@@ -78,11 +79,14 @@ func between(least, most time.Duration, force float64) time.Duration {
 }
 
 // struck is how many nodes a round hits.
-func (r round) struck() (n int) {
+func (r round) struck() int {
+	hit := map[int]bool{}
 	for _, b := range r.blows {
-		n += len(b.victims)
+		for _, i := range b.victims {
+			hit[i] = true
+		}
 	}
-	return n
+	return len(hit)
 }
 
 // aimed returns the round with that node as its first victim, in exchange for the one
@@ -116,14 +120,16 @@ func (b strikes) told(m *mesh.Mesh) string {
 // String is the round in a line of the schedule, with the nodes by their numbers.
 func (r round) String() string {
 	var all []string
+	lasts := r.lasts
 	for _, b := range r.blows {
+		lasts += b.after
 		var names []string
 		for _, i := range b.victims {
 			names = append(names, fmt.Sprint(i+1))
 		}
 		all = append(all, b.name+" "+strings.Join(names, ", "))
 	}
-	text := fmt.Sprintf("after %.1f s, for %.1f s: %s", r.quiet.Seconds(), r.lasts.Seconds(), strings.Join(all, "; "))
+	text := fmt.Sprintf("after %.1f s, for %.1f s: %s", r.quiet.Seconds(), lasts.Seconds(), strings.Join(all, "; "))
 	if r.leads {
 		text += fmt.Sprintf(" (the leader in the place of %d)", r.blows[0].victims[0]+1)
 	}

@@ -24,6 +24,8 @@ type storm struct {
 	look   func(ctx context.Context, nodes []int) (wait func()) // clients that ask nodes which are about to be halted, or to go on; nil: none
 	book   *ledger                                              // of people who change something all the time; nil: there are none
 	calms  time.Duration                                        // within which all nodes are ready afterwards
+
+	useOffline func(ctx context.Context, node int) error // tries what must work during an outage
 }
 
 func (s *storm) say(format string, args ...any) {
@@ -36,6 +38,11 @@ func (s *storm) run(playing, ctx context.Context) error {
 	for _, next := range s.rounds {
 		if !pause(playing, next.quiet) {
 			break
+		}
+		if next.outage { // a node with a new disk has nothing to serve yet
+			if err := s.calm(ctx); err != nil {
+				return err
+			}
 		}
 		if next.leads {
 			if leader, err := leaderOf(playing, s.mesh, s.user); err == nil {
@@ -66,8 +73,12 @@ func (s *storm) pass(playing, ctx context.Context, r round) error {
 			s.book.struck.Add(int64(len(b.victims)))
 		}
 	}
-	if pause(playing, r.lasts) && r.lasts > stuck {
+	whole := pause(playing, r.lasts)
+	if whole && (r.lasts > stuck || r.outage) {
 		s.judge(ctx, r)
+	}
+	if whole && r.outage {
+		s.judgeOffline(ctx, r.blows[0].victims)
 	}
 	for _, b := range slices.Backward(r.blows) {
 		s.say("over: %s", b.told(s.mesh))
@@ -102,6 +113,15 @@ func (s *storm) judge(ctx context.Context, r round) {
 	}
 }
 
+// judgeOffline notes which nodes of a home do not work at the end of an outage.
+func (s *storm) judgeOffline(ctx context.Context, home []int) {
+	for _, i := range home {
+		if err := s.useOffline(ctx, i); err != nil {
+			s.book.lie(fmt.Sprintf("%s does not work offline: %v", s.mesh.Name(i), err))
+		}
+	}
+}
+
 // excuse returns why it is not the mesh's fault that nobody has changed anything, or "". All people
 // may be waiting for a node that is stopped, and a node with a new disk may not vote yet.
 func (s *storm) excuse(ctx context.Context, r round) string {
@@ -113,9 +133,10 @@ func (s *storm) excuse(ctx context.Context, r round) string {
 		ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 		defer cancel()
 		c := s.user.At(s.mesh.URL(i))
-		if _, err := c.AddPlaylist(ctx, httpapi.NewPlaylist{Name: fmt.Sprint("probe ", time.Now().UnixNano())}); err == nil {
+		probe, err := c.AddPlaylist(ctx, httpapi.NewPlaylist{Name: fmt.Sprint("probe ", time.Now().UnixNano())})
+		if err == nil && !probe.Waiting {
 			return s.mesh.Name(i) + " takes changes"
-		} else if strings.Contains(err.Error(), "has not joined the mesh yet") && r.struck() == (s.mesh.Len()-1)/2 {
+		} else if err != nil && strings.Contains(err.Error(), "has not joined the mesh yet") && r.struck() == (s.mesh.Len()-1)/2 {
 			why = s.mesh.Name(i) + " has not joined again, so most nodes are out"
 		}
 	}
@@ -148,6 +169,19 @@ func (s *storm) calm(ctx context.Context) error {
 		}
 	}
 	s.say("all nodes are ready")
+	return nil
+}
+
+// awaitSync waits until no node has waiting changes.
+func (s *storm) awaitSync(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, s.calms)
+	defer cancel()
+	for i := range s.mesh.Len() {
+		if err := awaitSync(ctx, s.mesh, i); err != nil {
+			return err
+		}
+	}
+	s.say("all changes are synced")
 	return nil
 }
 

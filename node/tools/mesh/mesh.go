@@ -32,6 +32,7 @@ type Config struct {
 	Program string                  // path of the malla binary
 	Nodes   int                     // number of nodes; at least one
 	Later   int                     // the last Later nodes join only when Restart or Replace starts them
+	Zones   int                     // node i is in zone number i modulo Zones; 0: no zones
 	Dir     string                  // created for data and logs; must not exist yet
 	Flags   []string                // more flags for each `serve`
 	Cores   float64                 // CPU limit for each node and its children; 0: no limit
@@ -308,6 +309,9 @@ func (m *Mesh) environment(i int) []string {
 	}
 	if m.cfg.Ailing {
 		env = append(env, faultinject.Variable+"="+m.ailment(i))
+	}
+	if m.cfg.Zones > 0 {
+		env = append(env, fmt.Sprint("MALLA_ZONE=home", 1+i%m.cfg.Zones))
 	}
 	return append(env, "MALLA_SECRET="+m.secret)
 }
