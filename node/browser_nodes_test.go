@@ -47,8 +47,8 @@ func TestAnAdministratorEmptiesANode(t *testing.T) {
 			return nil
 		})
 	}
-	do(t, page, "ask to empty it", to("dashboard"), click(press("drain")), visible(confirm))
-	becomes("") // it is only asked
+	do(t, page, "ask to empty it", to("dashboard"), click(press("drain")), visible(confirm), absent("#homes")) // nodes without zones are not homes
+	becomes("")                                                                                                // it is only asked
 	usable(t, page, "the question")
 	do(t, page, "confirm", click(confirm), visible(press("undrain")))
 	becomes(httpapi.IsEmpty)
@@ -68,13 +68,16 @@ func TestAnAdministratorEmptiesANode(t *testing.T) {
 func changesSettings(t *testing.T, page context.Context, m *nodetest.Mesh) {
 	t.Helper()
 	admin := m.Node(1).Admin()
-	m.Node(1).Set(admin, map[string]any{"jobs_keep": 86400}) // there are some now
+	m.Node(1).Set(admin, map[string]any{"jobs_keep": 86400, "cut_off": 3601}) // there are some now
 	field := func(name string) chromedp.CSS { return chromedp.CSS(fmt.Sprintf(`#mesh-settings [name=%q]`, name)) }
 	do(t, page, "empty what cannot be without a number", to("server"), visible(field("trash_keep")), chromedp.SetValue(field("trash_keep"), ""),
 		click("#mesh-save"), visible(field("trash_keep")+":invalid:focus"))
 	do(t, page, "change settings", chromedp.SetValue(field("trash_keep"), "3"),
-		chromedp.SetValue(field("jellyfin"), "true"), chromedp.SendKeys(field("limit_bytes"), "1.5"), click("#mesh-save"), visible(".toast"))
-	if s, err := admin.Settings(t.Context()); err != nil || s.TrashKeep != 3*86400 || s.LimitBytes == nil || *s.LimitBytes != 1_500_000_000 || s.JobsKeep != 86400 || !s.Jellyfin {
+		chromedp.SetValue(field("jellyfin"), "true"), chromedp.SendKeys(field("limit_bytes"), "1.5"), chromedp.SendKeys(field("zone_bandwidth"), "8"),
+		click("#mesh-save"), visible(".toast"))
+	reads(t, page, "#mesh-cut_off + span", "days (1 h 0 min)")
+	if s, err := admin.Settings(t.Context()); err != nil || s.TrashKeep != 3*86400 || s.LimitBytes == nil || *s.LimitBytes != 1_500_000_000 || s.JobsKeep != 86400 || !s.Jellyfin ||
+		s.CutOff != 3601 || s.ZoneBandwidth == nil || *s.ZoneBandwidth != 1_000_000 {
 		t.Errorf("the other node has %+v, %v", s, err)
 	}
 	var tv struct{ Code string }

@@ -318,7 +318,7 @@ func tryQueue(t *testing.T, page context.Context) {
 			const other = await call('/media/x', {method: 'DELETE'}).catch(({status}) => status);
 			window.fetch = real;
 			return [one.id, other, waits.length].join();`, "x,429,0"},
-		{"a tab that comes later hears what it has missed", `
+		{"a tab that comes later hears what it has missed, and the last mesh event", `
 			const {serve} = await import('/assets/js/stream.js');
 			const real = window.fetch;
 			const {readable, writable} = new TransformStream();
@@ -328,18 +328,18 @@ func tryQueue(t *testing.T, page context.Context) {
 				const heard = [];
 				const {port1, port2} = new MessageChannel();
 				serve(port1);
-				port2.onmessage = ({data}) => heard.push(data.state ?? data.heard?.map((one) => one.data).join('') ?? 'reset');
+				port2.onmessage = ({data}) => heard.push((data.state ?? '') + (data.heard?.map((one) => one.data).join('') ?? '') || 'reset');
 				port2.postMessage({url: location.origin + '/events', who: 'ana', token: '', from});
 				return heard;
 			};
 			const first = tab(5);
 			const out = writable.getWriter();
-			out.write(new TextEncoder().encode('retry: 1\n\nid: 5\nevent: ready\ndata: {}\n\nevent: job\ndata: a\n\nid: 7\nevent: job\ndata: b\n\nid: 8\nevent: media\ndata: c\n\n'));
+			out.write(new TextEncoder().encode('retry: 1\n\nid: 5\nevent: ready\ndata: {}\n\nevent: mesh\ndata: m\n\nevent: job\ndata: a\n\nid: 7\nevent: job\ndata: b\n\nid: 8\nevent: media\ndata: c\n\n'));
 			await until(() => first.length === 2);
 			const all = [first, tab(5), tab(7), tab(3)];
 			await until(() => all.every((heard) => heard.length === 2));
 			window.fetch = real;
-			return all.map(String).join(' ');`, "live,abc live,abc live,c live,reset"},
+			return all.map(String).join(' ');`, "live,mabc livem,abc livem,c livem,reset"},
 		{"a browser without shared workers has a stream in each tab", `
 			const {follow} = await import('/assets/js/live.js');
 			const real = [window.fetch, window.SharedWorker];

@@ -9,6 +9,7 @@ import { channel } from './channel.js';
 import { t } from './i18n.js';
 import { problemText } from './problem.js';
 import { apiOrigin, findNode, home, isAway, keepPass, lost, originOf, passage, remoteAPI } from './failover.js';
+import { nodeOffline } from './state.js';
 
 export { apiOrigin, originOf, problemText, remoteAPI };
 
@@ -311,6 +312,9 @@ export async function deviceURL(item) {
   return new URL(address, apiOrigin).href;
 }
 
+/** Whether a request for media failed because the node is offline and does not have the file. @param {number} status */
+export const isElsewhere = (status) => nodeOffline.peek() && (status === 503 || status === 409);
+
 /**
  * Throws ApiError if an item's file is unavailable. This distinguishes a missing file from one that cannot be decoded.
  * @param {string} url
@@ -325,6 +329,7 @@ export async function checkMedia(url) {
     throw new ApiError(0, t('error.network'));
   }
   if (response.status === 401 && !remoteAPI) unauthorized.emit();
+  if (isElsewhere(response.status)) throw new ApiError(response.status, t('sync.elsewhere'));
   if (!response.ok) throw new ApiError(response.status, response.status === 404 ? t('error.gone') : t('error.status', { status: response.status }));
 }
 
@@ -347,7 +352,7 @@ export async function bytes(url, signal, came = () => {}) {
     if (!response.ok || !response.body) {
       const body = await readJSON(response);
       const wait = Math.min(longestWait, Number(response.headers.get('Retry-After'))) * 1000 || undefined;
-      throw Object.assign(new ApiError(response.status, problemText(response.status, body), body), { wait });
+      throw Object.assign(new ApiError(response.status, isElsewhere(response.status) ? t('sync.elsewhere') : problemText(response.status, body), body), { wait });
     }
     came(0);
     const parts = [];

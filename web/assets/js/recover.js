@@ -85,7 +85,7 @@ async function reachable(where, isLeft) {
     } catch (error) {
       const isAway = error.status === 0;
       wasAway ||= isAway;
-      if (isLeft() || (!isAway && (i >= most || error.status < 500))) return { url: '', why: String(error.message), wasAway };
+      if (isLeft() || (!isAway && (i >= most || error.status < 500 || api.isElsewhere(error.status)))) return { url: '', why: String(error.message), wasAway };
     }
     await patience(i);
   }

@@ -8,6 +8,7 @@ import { findNode, nodeChanged, patience } from './failover.js';
 /** @typedef {import('./media.js').Item} Item */
 
 const most = 20; // attempts that got an error response
+const mostOffline = 2; // the same while the node is offline, which may last for days
 const mostFailures = 3; // responses with status 500
 
 const ofPlaylists = ['v', 'visit']; // parameters that only playlists carry: the file version, for caching, and the visit of a public link
@@ -62,7 +63,7 @@ export async function clip(item, part, { burn = '', query, signal, came } = {}) 
       if (status === 0 || status === 401 || status === 403) files.delete(item.id);
       if (status === 500) failures += 1;
       if (status !== 0) refusals += 1; // network errors are retried without limit
-      if (signal?.aborted || refusals === most || failures === mostFailures) throw error;
+      if (signal?.aborted || refusals >= (api.isElsewhere(status) ? mostOffline : most) || failures === mostFailures) throw error;
       if (isFinal(status) || status === 501) {
         if (status === 401 && renewed && !item.url) api.unauthorized.emit();
         if (renewed || (status !== 401 && status !== 403)) throw error;

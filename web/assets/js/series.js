@@ -79,7 +79,6 @@ function OneSeries({ id, episodes, known }) {
   return h('div', { class: 'detail' },
     h(Hero, { kind: 'series', name, backdrop: ofSeason.backdrop ?? first.backdrop, poster: ofSeason.poster, about, facts: [first.year, numbered > 1 ? tn('series.seasons', numbered) : tn('series.episodes', episodes.length)] },
       h(Button, { icon: 'play', class: 'primary', action: 'play', run: () => playAt([next ?? first], 0) }, !isBegun ? t('audio.play') : next.episode ? t('series.continue', { n: next.episode }) : t('home.continue')),
-      h(KeepCopy, { target: { series: known?.id ?? id }, class: '' }),
       h(MoreButton, {
         name,
         entries: () => [
@@ -88,7 +87,8 @@ function OneSeries({ id, episodes, known }) {
           mine && Boolean(known?.folder) && { action: 'picture', icon: 'film', text: t('action.picture'), run: () => choosePicture(`${known?.folder}/poster`) },
           matchOffer({ item: first, name, about }),
         ],
-      })),
+      }),
+      h(KeepCopy, { target: { series: known?.id ?? id }, class: '' })),
     h('section', { class: 'episodes', 'aria-label': t('home.episodes') },
       seasons.length > 1 && h('nav', { id: 'seasons', class: 'chips', 'aria-label': t('series.season') }, seasons.map((one) => h('a', {
         key: one, href: addressOf('library', { series: id, season: String(one) }), 'data-season': one, 'aria-current': one === chosen ? 'page' : undefined,

@@ -330,11 +330,12 @@ export function Uploads() {
   if (!user.value || uploads.value.length === 0) return null;
   const { active, stopped, unsynced, done, failed } = counts.value;
   const parts = [active && tn('upload.active', active), stopped && tn('upload.stopped', stopped), unsynced && tn('upload.unsynced', unsynced), !active && done && tn('upload.done', done)];
+  const mayClear = failed > 0 || unsynced > 1; // these rows do not leave by themselves
   const fold = t(isFolded.value ? 'upload.unfold' : 'upload.fold');
   return h('section', { class: `card uploads ${isFolded.value ? 'folded' : ''}`, 'aria-labelledby': 'uploads-title' },
     h('div', { class: 'card-head' }, h('h2', { id: 'uploads-title' }, t('upload.title')), h('span', { class: 'muted small', id: 'uploads-summary', role: 'status' }, parts.filter(Boolean).join(' · ')),
-      failed + unsynced > 0 && h(Button, { id: 'uploads-clear', class: 'compact push', run: () => keep((upload) => upload.isActive || upload.state === 'paused' || upload.state === 'unfinished') }, t('upload.clear')),
-      h('button', { class: `icon-button ${failed + unsynced ? '' : 'push'}`, type: 'button', id: 'uploads-fold', 'aria-expanded': !isFolded.value, 'aria-label': fold, title: fold, onClick: () => { isFolded.value = !isFolded.peek(); } }, icon('chevron'))),
+      mayClear && h(Button, { id: 'uploads-clear', class: 'compact push', run: () => keep((upload) => upload.isActive || upload.state === 'paused' || upload.state === 'unfinished') }, t('upload.clear')),
+      h('button', { class: `icon-button ${mayClear ? '' : 'push'}`, type: 'button', id: 'uploads-fold', 'aria-expanded': !isFolded.value, 'aria-label': fold, title: fold, onClick: () => { isFolded.value = !isFolded.peek(); } }, icon('chevron'))),
     !isFolded.value && h('div', { class: 'upload-list' }, h(Rows, { ...keys, id: 'uploads', 'aria-labelledby': 'uploads-title', ids: uploads.value.map(({ key }) => key), height: rowHeight, row: (key, place) => h(Row, { key, upload: uploads.peek()[place['aria-posinset'] - 1], place }) })));
 }
 

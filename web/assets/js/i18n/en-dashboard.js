@@ -70,7 +70,7 @@ export default {
   'cure.awaits': 'Start {nodes} with --rejoin. If its disk is permanently lost, run malla nodes forget.',
   'cure.awaits.many': 'Start {nodes} with --rejoin. For nodes whose disk is permanently lost, run malla nodes forget.',
   'cure.lost': 'Upload the originals again, or start a node whose disk still has them.',
-  'cure.stopped': 'Restart {nodes}.',
+  'cure.stopped': 'Check the network connection, or restart {nodes}.',
   'cure.gone': 'Restart it, or remove it if it will not come back.',
   'cure.gone.many': 'Restart them, and remove any that will not come back.',
   'cure.off': 'Start it again, or remove it if you no longer need it.',

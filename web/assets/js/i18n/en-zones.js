@@ -9,6 +9,7 @@ export default {
   'sync.hint.upload': 'This file is only in this home so far.',
   'sync.hint.changes': 'Your changes are only on this machine so far.',
   'sync.refused': 'You can\'t do this while you\'re offline. Try again when the connection is back.',
+  'sync.elsewhere': 'It is not stored here. Try again when the connection is back.',
   'upload.unsynced': 'Waiting to sync · only in this home so far',
   'upload.unsynced.one': '{n} waiting to sync',
   'upload.unsynced.other': '{n} waiting to sync',

@@ -70,7 +70,7 @@ export default {
   'cure.awaits': 'Inicia {nodes} con --rejoin. Si su disco es irrecuperable, ejecuta malla nodes forget.',
   'cure.awaits.many': 'Inicia {nodes} con --rejoin. Para los nodos cuyo disco sea irrecuperable, ejecuta malla nodes forget.',
   'cure.lost': 'Vuelve a subir los originales o inicia un nodo que aún los tenga en su disco.',
-  'cure.stopped': 'Reinicia {nodes}.',
+  'cure.stopped': 'Revisa la conexión de red o reinicia {nodes}.',
   'cure.gone': 'Reinícialo, o quítalo si no se va a recuperar.',
   'cure.gone.many': 'Reinícialos y quita los que no se vayan a recuperar.',
   'cure.off': 'Vuelve a iniciarlo, o quítalo si ya no lo necesitas.',

@@ -9,6 +9,7 @@ export default {
   'sync.hint.upload': 'De momento, este archivo solo está en este hogar.',
   'sync.hint.changes': 'De momento, tus cambios solo están en este equipo.',
   'sync.refused': 'No puedes hacer esto sin conexión. Inténtalo de nuevo cuando vuelva.',
+  'sync.elsewhere': 'No está guardado aquí. Inténtalo de nuevo cuando vuelva la conexión.',
   'upload.unsynced': 'Pendiente de sincronizar · solo en este hogar',
   'upload.unsynced.one': '{n} pendiente de sincronizar',
   'upload.unsynced.other': '{n} pendientes de sincronizar',
