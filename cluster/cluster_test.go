@@ -419,7 +419,7 @@ func TestNothingIsLeftRunning(t *testing.T) {
 }
 
 // TestWhoWasReadyHasAState to show, with the mesh or without. Who was started
-// without the mesh has none.
+// without the mesh has none until it has loaded its log.
 func TestWhoWasReadyHasAState(t *testing.T) {
 	t.Parallel()
 	m := newMesh(t)

@@ -4,8 +4,11 @@ import (
 	"errors"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/hashicorp/raft"
+
+	"malla/cluster/state"
 )
 
 // TestAFollowersWordWaitsForTheLeadersDisk sends an entry to a follower that

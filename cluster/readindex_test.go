@@ -101,7 +101,7 @@ func TestVerifyLeaderBelievesTooMuch(t *testing.T) {
 			}
 			cut(line)
 			asked := leader.VerifyLeader()
-			ours := &raftNode{id: "a", acks: line.acks}
+			ours := &raftNode{id: "a", acks: line.acks, pacer: unpaced()}
 			ours.current.Store(leader)
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute) // of the bubble's clock
 			defer cancel()

@@ -76,6 +76,9 @@ func (c *call) Refresh() error {
 	ctx, cancel := context.WithTimeout(c.r.Context(), time.Second)
 	defer cancel()
 	if _, err := c.api.cfg.Proposer.ReadIndex(ctx); err != nil {
+		if c.api.cfg.Offline() {
+			return unavailable.problem("this node is offline and cannot check whether the others have this: try again when they are back")
+		}
 		return unavailable.problem("this node may be behind the mesh and cannot check right now: try again in a moment")
 	}
 	c.view = c.api.cfg.State.View()

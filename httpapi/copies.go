@@ -5,6 +5,7 @@ import (
 
 	"malla/blobs"
 	"malla/cluster/state"
+	"malla/httpapi/api"
 )
 
 func (c *call) fileCopies() error {
@@ -15,8 +16,7 @@ func (c *call) fileCopies() error {
 	blob := c.view.ParentOf(&m).Content.Blob
 	answer := FileCopies{Wanted: min(c.Settings().Copies, max(1, len(c.view.Nodes()))), External: c.view.InPlace(blob.Ref)}
 	answer.Enough = !answer.External && !c.view.FileWaits(m.ID) && (c.api.cfg.TooFew == nil || len(c.api.cfg.TooFew(c.r.Context(), []blobs.Blob{blob})) == 0)
-	answer.Zones = c.zonesWith(blob)
-	return c.SendJSON(answer)
+	return c.SendJSON(api.FileLocations{FileCopies: answer, Zones: c.zonesWith(blob)})
 }
 
 // zonesWith returns the zones that have a blob, as far as they can be reached. It returns nil if

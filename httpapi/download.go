@@ -62,6 +62,11 @@ func (c *call) serveMedia(m state.Media, how endpoint.SendOptions) error {
 		return fmt.Errorf("open media %s: %w", m.ID, err)
 	}
 	defer body.Close()
+	if c.api.cfg.Offline() && readsFromStart(c.r) { // report a file that is not stored here before the status is sent
+		if _, err := body.Read(make([]byte, 1)); err != nil && !errors.Is(err, io.EOF) {
+			return fmt.Errorf("read media %s: %w", m.ID, err)
+		}
+	}
 	c.mediaHeaders(m, how)
 	c.w.Header().Set("ETag", `"`+cmp.Or(how.ETag, etag)+`"`)
 	if how.Changed.IsZero() {

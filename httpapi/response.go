@@ -185,7 +185,7 @@ func setSecurityHeaders(h http.Header) {
 }
 
 const exposed = "Accept-Ranges, Content-Disposition, Content-Length, Content-Range, ETag, Location, Malla-Media-Id, Malla-Media-Name, Retry-After, " +
-	"Tus-Extension, Tus-Max-Size, Tus-Resumable, Tus-Version, Upload-Expires, Upload-Length, Upload-Metadata, Upload-Offset, X-Malla-Index, X-Malla-Stale, X-Request-Id"
+	"Tus-Extension, Tus-Max-Size, Tus-Resumable, Tus-Version, Upload-Expires, Upload-Length, Upload-Metadata, Upload-Offset, X-Malla-Index, X-Malla-Stale, X-Malla-Waiting, X-Request-Id"
 
 // cors lets pages of any origin call the API with a bearer token, but not with cookies. It answers
 // preflight requests, and reports whether it did.

@@ -68,6 +68,7 @@ func TestRights(t *testing.T) {
 		"GET /events": {signIn, ok, ok, ok}, "GET /nodes": users, "POST /nodes/:id/drain": {signIn, denied, denied, ok}, "DELETE /nodes/:id/drain": {signIn, denied, denied, ok},
 		"DELETE /nodes/:id": {signIn, denied, denied, ok}, "GET /cluster/secret": {signIn, denied, denied, ok}, "POST /cluster/secret/rotate": {signIn, denied, denied, ok},
 		"GET /sources": {signIn, denied, denied, ok}, "GET /sources/:id/uncopied": {signIn, denied, denied, ok}, "POST /sources": {signIn, denied, denied, ok}, "PATCH /sources/:id": {signIn, denied, denied, ok}, "DELETE /sources/:id": {signIn, denied, denied, ok},
+		"GET /zones": users, "GET /pins": users, "POST /pins": {signIn, ok, none, none}, "DELETE /pins/:id": {signIn, ok, none, ok},
 		"GET /settings": users, "PATCH /settings": {signIn, denied, denied, ok},
 		"GET /health": all, "GET /ready": all, "GET /version": all, "GET /metrics": all, "GET /sd": all, "GET /debug/pprof/*profile": {signIn, denied, denied, ok}, "GET /openapi.json": all,
 		"GET /cluster/backup": {signIn, denied, denied, 404}, // the rig makes none
@@ -82,7 +83,7 @@ func TestRights(t *testing.T) {
 	refused := map[string]int{}
 	for _, name := range []string{"PATCH /media", "PATCH /media/:ref", "DELETE /media/:ref", "POST /media/:ref/grants", "POST /albums/:id/grants", "POST /playlists/:id/grants", "POST /grants", "DELETE /grants/:id",
 		"POST /folders/*path", "PATCH /folders/*path", "DELETE /folders/*path", "DELETE /trash", "DELETE /trash/:id", "POST /trash/:id/restore",
-		"PUT /media/:ref/match",
+		"PUT /media/:ref/match", "POST /pins", "DELETE /pins/:id",
 		"POST /upload", "OPTIONS /files/", "POST /files/", "PATCH /files/:id", "DELETE /files/:id", "POST /convert", "PATCH /jobs/:id", "DELETE /jobs/:id", "POST /jobs/:id/retry",
 		"PUT /dav/*path", "DELETE /dav/*path", "MKCOL /dav/*path", "COPY /dav/*path", "MOVE /dav/*path", "PROPPATCH /dav/*path", "LOCK /dav/*path", "UNLOCK /dav/*path",
 		"PUT /library", "POST /library", "DELETE /library", "PUT /library/*path", "POST /library/*path", "DELETE /library/*path", "PUT /s3/*path", "POST /s3/*path", "DELETE /s3/*path",
@@ -219,6 +220,12 @@ func (r *rig) aRequest(rt route) req {
 		r.putAt("ana", "Songs/song.mp3", "sound")
 		replace("*path", "Songs")
 		q.body = FolderChange{Path: "Old/Songs"}
+	case strings.HasPrefix(rt.path, "/pins"):
+		r.upgraded()
+		r.putAt("ana", "Songs/song.mp3", "sound")
+		r.log.Propose(r.t.Context(), state.RegisterNode{ID: "n1", Name: "worker_a", Level: state.Level, At: time.Now()})
+		q.body = api.NewPin{Folder: new("Songs")}
+		replace(":id", read[api.Pin](r.do(req{method: "POST", path: "/pins", as: "ana", body: q.body}).want(200)).ID)
 	case strings.HasPrefix(rt.path, "/trash/"):
 		item := r.put("ana", "song.mp3", "sound")
 		r.do(req{method: "DELETE", path: "/media/song.mp3", as: "ana"}).want(200)
@@ -324,7 +331,7 @@ var allProtocols = map[string]string{
 	"media": "API", "archive": "API", "folders": "API", "albums": "API", "convert": "API", "share": "API", "search": "API", "rest": "apps", "jellyfin": "", "dav": "WebDAV", "s3": "S3", "library": "S3", "s": "links", "w": "links", "oembed": "links",
 	"upload": "uploads", "files": "uploads",
 	"": "", "auth": "", "users": "", "audit": "", "invitations": "", "usage": "", "artists": "", "genres": "", "home": "", "series": "", "playlists": "", "grants": "", "trash": "", "formats": "", "jobs": "", "queue": "", "workers": "", "shares": "",
-	"events": "", "nodes": "", "cluster": "", "sources": "", "settings": "", "health": "", "ready": "", "version": "", "metrics": "", "sd": "", "debug": "", "openapi.json": "",
+	"events": "", "nodes": "", "cluster": "", "sources": "", "zones": "", "pins": "", "settings": "", "health": "", "ready": "", "version": "", "metrics": "", "sd": "", "debug": "", "openapi.json": "",
 }
 
 // TestEveryWayToASong asks for a song of ana's by each protocol, as everybody to whom some of her library is open, and as

@@ -48,7 +48,7 @@ func fileRoutes() routeGroup {
 		{"PUT", "/media/:ref/match", auth.User, auth.All, (*call).chooseMatch,
 			doc{ID: "chooseMatch", Text: "Choose the TMDB match of a film or an episode's series", More: "The description and images follow shortly. An empty `id` removes the match, and prevents automatic matching.", Takes: api.MatchChoice{ID: "949"}, Gives: api.MatchChoice{}}},
 		{"GET", "/media/:ref/copies", auth.User, auth.Read, (*call).fileCopies,
-			doc{ID: "getCopies", Text: "Check whether a file has enough copies", More: "Asks the nodes that should have it.", Gives: FileCopies{}}},
+			doc{ID: "getCopies", Text: "Check whether a file has enough copies", More: "Asks the nodes that should have it. With several zones, `zones` lists those that have it.", Gives: api.FileLocations{}}},
 		{"GET", "/media/:ref/playback", auth.User, auth.Read, (*call).playback,
 			doc{ID: "getPlayback", Text: "Check whether a file is converted for your player, why, and how fast", More: "`speed` is measured by the node that streams it to you.", With: with{openapi.Query("supports", "Containers and codecs that your player supports, such as `video/mp4,h264,aac`", ""), openapi.Query("quality", "The quality being played, such as `v720`", "")}, Gives: Playback{}}},
 		{"GET", "/media/:ref/segments", auth.User, auth.Read, (*call).listSegments,

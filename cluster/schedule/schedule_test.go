@@ -275,9 +275,12 @@ func TestPlan(t *testing.T) {
 			m.film("ana", "f", 1)
 		}, Mesh{Nodes: []Node{{ID: "n1", Slots: 2, Encoders: 1}}}, "f-1>n1"},
 		{"the node with the input is preferred", func(m *mesh) { m.long("ana", "t1") },
-			Mesh{Nodes: idle(2, 2, 2), Local: func(state.Input) []Share { return []Share{{"n9", 1}, {"n3", 1}} }}, "t1>n3"},
+			Mesh{Nodes: idle(2, 2, 2), Local: func(state.Input) []Share { return []Share{{Node: "n9", Share: 1}, {Node: "n3", Share: 1}} }}, "t1>n3"},
 		{"an idle node is preferred to a busy one with the input", func(m *mesh) { m.long("ana", "t0"); m.assign(now, "t0", "n2"); m.long("ana", "t1") },
-			Mesh{Nodes: idle(2, 2), Local: func(state.Input) []Share { return []Share{{"n2", 1}} }}, "t1>n1"},
+			Mesh{Nodes: idle(2, 2), Local: func(state.Input) []Share { return []Share{{Node: "n2", Share: 1}} }}, "t1>n1"},
+		{"tasks wait for the zone with the input", func(m *mesh) { m.film("ana", "f", 3) }, Mesh{Nodes: idle(9, 1, 1), Local: inZoneOf("n3", "n2")}, "f-1>n3 f-2>n2"},
+		{"but not if it cannot convert", func(m *mesh) { m.long("ana", "t1") }, Mesh{Nodes: idle(1), Local: inZoneOf("n3", "n2")}, "t1>n1"},
+		{"nor if they failed there", func(m *mesh) { m.long("ana", "t1"); m.failed("t1", now.Add(-time.Hour)) }, Mesh{Nodes: idle(2, 2), Local: inZoneOf("n1", "n9")}, "t1>n2"},
 		{"not where it failed before", func(m *mesh) { m.long("ana", "t1"); m.failed("t1", now.Add(-time.Hour)) }, Mesh{Nodes: idle(2, 2)}, "t1>n2"},
 		{"where it failed before if there is no other", func(m *mesh) { m.long("ana", "t1"); m.failed("t1", now.Add(-5*time.Second)) }, Mesh{Nodes: idle(2)}, "t1>n1"},
 		{"it waits a while for a node where it did not fail", func(m *mesh) {
@@ -306,6 +309,13 @@ func TestPlan(t *testing.T) {
 		if got := written(Plan(m.s.View(), row.mesh, now)); got != row.want {
 			t.Errorf("%s: %q, want %q", row.name, got, row.want)
 		}
+	}
+}
+
+// inZoneOf says that every input is on one node, which shares its zone with another.
+func inZoneOf(holder, neighbour state.NodeID) LocalityFunc {
+	return func(state.Input) []Share {
+		return []Share{{Node: holder, Share: 1, Near: true}, {Node: neighbour, Near: true}}
 	}
 }
 

@@ -186,7 +186,7 @@ func (c chance) answers(v *View) map[string]string {
 	of := reflect.ValueOf(v)
 	for i := range of.NumMethod() {
 		name, method := of.Type().Method(i).Name, of.Method(i)
-		if slices.Contains([]string{"Changed", "Snapshot", "Backup", "QueueOf", "FindAlbums", "UploadedChunks"}, name) {
+		if slices.Contains([]string{"Changed", "Snapshot", "Backup", "QueueOf", "FindAlbums", "UploadedChunks", "Draft", "Offline", "MustWait", "AwaitsSync"}, name) {
 			continue
 		}
 		args := make([]reflect.Value, method.Type().NumIn())

@@ -83,8 +83,8 @@ func TestWhatAThingIsToSomebody(t *testing.T) {
 	st.refused(SetTaste{User: "u2", Of: "m1", Rating: new(-1)}, Invalid)
 	st.ok(SetTaste{User: "u2", Of: "m1", Favourite: new(false), Rating: new(0)})
 	st.ok(SetTaste{User: "u1", Of: "m1", Favourite: new(false)})
-	if n := ratings.len(st.s.View().records); n != 2 {
-		t.Errorf("%d records, of which some tell nothing", n)
+	if n := len(collect(st.s.View().Ratings("u1"))) + len(collect(st.s.View().Ratings("u2"))); n != 2 {
+		t.Errorf("%d ratings, of which some tell nothing", n)
 	}
 	var b bytes.Buffer
 	if err := st.s.Snapshot().Write(&b); err != nil {
@@ -182,8 +182,8 @@ func TestLaterAndDismissedWaitForTheirLevel(t *testing.T) {
 	}
 	st.ok(SetTaste{User: "u1", Of: "m1", Later: new(false), At: now})
 	st.ok(SetPositions{Positions: []Position{{User: "u1", Media: "m1", At: now}}})
-	if n := ratings.len(st.s.View().records) + positions.len(st.s.View().records); n != 0 {
-		t.Errorf("%d records tell nothing", n)
+	if n := len(collect(st.s.View().Ratings("u1"))) + len(collect(st.s.View().Positions("u1"))); n != 0 {
+		t.Errorf("%d ratings and positions tell nothing", n)
 	}
 }
 

@@ -223,7 +223,7 @@ func withItems(cmd Command, items map[MediaID]MediaID) Command {
 // CanWait reports whether cmd can be kept for later while a node is offline.
 func CanWait(cmd Command) bool {
 	switch c := cmd.(type) {
-	case SetTaste, AddPlays, SetPositions, AddPlaylist, EditPlaylist, SetIndex, UseCode:
+	case SetTaste, AddPlays, SetPositions, AddPlaylist, EditPlaylist, SetIndex, UseCode, EndSession:
 		return true
 	case AddMedia:
 		return c.Source == "" && !c.Guest // scans and upload links are repeated instead

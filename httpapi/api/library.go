@@ -60,7 +60,11 @@ type FileCopies struct {
 	Wanted   int  `json:"wanted"`             // the copies setting, or the number of nodes if that is lower
 	Enough   bool `json:"enough"`             // the file has at least as many complete copies as an upload requires
 	External bool `json:"external,omitempty"` // the file exists only in a served folder
+}
 
+// FileLocations is the response to GET /media/{ref}/copies.
+type FileLocations struct {
+	FileCopies
 	Zones []string `json:"zones,omitempty"` // with several zones: those that have the whole file, as far as they can be reached
 }
 

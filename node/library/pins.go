@@ -19,7 +19,14 @@ type PinTarget struct {
 // Reader returns a user's handle for looking up items in a view, outside of a request. It cannot
 // make changes, and knows no playback positions.
 func Reader(view *state.View, id state.UserID, titles *naming.Cache) User {
-	return User{ID: id, Visit: fixedView{view: view}, Titles: titles}
+	return User{ID: id, Visit: fixedView{view: view}, Titles: titles, Heard: noNotes{}}
+}
+
+// noNotes is a [Notes] without positions.
+type noNotes struct{ Notes }
+
+func (noNotes) Position(state.UserID, state.MediaID) (state.Position, bool) {
+	return state.Position{}, false
 }
 
 // A fixedView is a [Visit] that only has a view.
@@ -69,7 +76,7 @@ func (u User) PinName(p *state.Pin) (name string, there bool) {
 	}
 	for m := range u.pinnedItems(p) {
 		if p.Kind == state.PinAlbum {
-			return m.AlbumKey().Album, true
+			return m.Song().Album, true
 		}
 		return TitleOf(u.View(), u.Titles, m).Title, true
 	}

@@ -203,6 +203,12 @@ func (nd *Node) Restart() {
 	nd.WaitReady()
 }
 
+// RestartOffline is like Restart for a node that cannot become ready. It does not wait.
+func (nd *Node) RestartOffline() {
+	nd.t.Helper()
+	nd.start()
+}
+
 func (nd *Node) close() {
 	if nd.Node != nil {
 		nd.Node.Close()
