@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/schollz/progressbar/v3"
 	"golang.org/x/text/unicode/norm"
@@ -159,6 +160,9 @@ func (c PutCmd) Run(env *Env, s *session) error {
 	p.uploadAll(found.files, results, c.Parallel, true)
 	p.bar.Clear()
 	p.printSummary(results)
+	if s.offline || p.waiting.Load() {
+		fmt.Fprintln(env.Stderr, "The other zones are offline, so new files are waiting to sync. Keep the originals until then.")
+	}
 	err = errors.Join(c.report(env, results), s.quorumError(env.ctx, results))
 	for top, all := range takeouts {
 		err = errors.Join(err, p.restoreTakeout(all, top))
@@ -215,6 +219,7 @@ type uploader struct {
 	digests      *digestCache
 	replace      bool              // replace different files of the same name
 	numbers      map[string]string // library path -> numbered path, both without extension
+	waiting      atomic.Bool       // an upload is only in the node's zone so far
 
 	mu      sync.Mutex // guards output
 	bar     *progressbar.ProgressBar
@@ -412,7 +417,7 @@ func (p *uploader) send(f localFile, seen string) (api.Media, error) {
 		},
 	}
 	if info.Size() < largeFile {
-		return p.session.UploadFile(p.env.ctx, up)
+		return p.uploadFile(up)
 	}
 	print, err := p.digests.fingerprint(p.env.ctx, f.path)
 	if err != nil {
@@ -421,9 +426,18 @@ func (p *uploader) send(f localFile, seen string) (api.Media, error) {
 	key := p.session.server + " " + cacheKey(f.path) + " " + print
 	up.Location = p.uploads.location(key)
 	up.Started = func(location string) { p.saveLocation(key, location) }
-	m, err := p.session.UploadFile(p.env.ctx, up)
+	m, err := p.uploadFile(up)
 	if err == nil {
 		p.saveLocation(key, "")
+	}
+	return m, err
+}
+
+// uploadFile uploads a file, and notes whether the node could pass it on.
+func (p *uploader) uploadFile(up api.File) (api.Media, error) {
+	m, err := p.session.UploadFile(p.env.ctx, up)
+	if m.Waiting == api.WaitingUpload {
+		p.waiting.Store(true)
 	}
 	return m, err
 }

@@ -37,6 +37,10 @@ func (s *session) library(ctx context.Context) (*libraryIndex, error) {
 	newest := s.strongClient()
 	t := &libraryIndex{byPath: map[string]api.PlacedFile{}, bySize: map[int64][]api.PlacedFile{}, moved: map[string]bool{}, hasFolders: true}
 	all, err := newest.Tree(ctx, "")
+	if !s.offline && s.isCutOff(ctx, err) {
+		s.offline = true
+		return s.library(ctx)
+	}
 	if isNotFound(err) {
 		t.hasFolders = false // the node runs an older version
 		list, err := newest.Media(ctx, api.MediaQuery{})
@@ -63,10 +67,22 @@ func isNotFound(err error) bool {
 	return errors.As(err, &p) && p.Status == http.StatusNotFound
 }
 
-// strongClient returns a client with strong consistency, which sees every acknowledged change.
+// isCutOff reports whether a strong read failed because the node cannot reach the other zones.
+func (s *session) isCutOff(ctx context.Context, err error) bool {
+	if p, is := errors.AsType[*api.Problem](err); !is || p.Type != api.ProblemType+"no_leader" {
+		return false
+	}
+	zones, _ := s.Zones(ctx)
+	return slices.ContainsFunc(zones, func(z api.Zone) bool { return z.Named && z.Online == 0 })
+}
+
+// strongClient returns a client that sees every acknowledged change or, while the node is offline,
+// all that the node knows.
 func (s *session) strongClient() *api.Client {
 	c := s.At(s.Base)
-	c.Others, c.Consistency = s.Others, api.Strong
+	if c.Others = s.Others; !s.offline {
+		c.Consistency = api.Strong
+	}
 	return c
 }
 
