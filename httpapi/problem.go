@@ -42,7 +42,7 @@ var outcomes = map[state.Kind]outcome{
 	state.NotFound: {"not_found", http.StatusNotFound, "Not found", 0},
 	state.Conflict: {"conflict", http.StatusConflict, "Conflict with the current state", 0},
 	state.Stale:    {"stale", http.StatusConflict, "Changed in the meantime", 0},
-	state.NoLeader: {"no_leader", http.StatusServiceUnavailable, "Most nodes are offline", 2 * time.Second},
+	state.NoLeader: {"no_leader", http.StatusServiceUnavailable, "Read-only: most nodes are offline", 2 * time.Second},
 	state.Busy:     {"busy", http.StatusTooManyRequests, "Too many requests", 2 * time.Second},
 	state.Full:     {"full", http.StatusInsufficientStorage, "Not enough storage", 0},
 	state.NotMedia: {"not_media", http.StatusUnprocessableEntity, "Not audio or video", 0},
