@@ -270,6 +270,7 @@ func TestAFolderAndAPhoneInABrowser(t *testing.T) {
 	if err := ana.SetPosition(t.Context(), film.ID, httpapi.Progressed{Seconds: &at}); err != nil {
 		t.Fatal(err)
 	}
+	eval[bool](t, page, `(document.querySelector('#video-player').addEventListener('playing', (e) => e.target.pause(), { once: true }), true)`) // even on a busy machine
 	do(t, page, "see the film that was begun", click(shelf("films")), visible(`#begun [data-name="film.mp4"]`), click(`#begun [data-name="film.mp4"] button`))
 	becomes(t, page, "it goes on there", `((film) => String(film.currentTime >= 4 && (film.pause(), true)))(document.querySelector('#video-player'))`, "true") // at its end it would be seen
 	usable(t, page, "a film")

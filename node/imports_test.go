@@ -81,8 +81,8 @@ var mayImport = map[string][]string{
 	"cluster/cgroup":        {}, // what a process may use of a machine, for whoever shares it out
 	"cluster/tracing":       {}, // the id of a request, for whoever passes it on
 	"tools":                 {"httpapi", "tools"},
-	"node/tools/chaos":      {"httpapi", "tools", "cluster/state", "blobs"},            // waits until the mesh has today's level after an upgrade; blobs only for ChunkSize
-	"node/tools/bench":      {"httpapi", "tools", "cluster", "cluster/state", "blobs"}, // makes a state that no number of requests makes in time
+	"node/tools/chaos":      {"httpapi", "httpapi/api", "tools", "cluster/state", "blobs"}, // waits until the mesh has today's level after an upgrade; blobs only for ChunkSize
+	"node/tools/bench":      {"httpapi", "tools", "cluster", "cluster/state", "blobs"},     // makes a state that no number of requests makes in time
 
 	"node/tools/screenshots":         {"httpapi", "tools", "web"},                                                 // shows the page with more nodes than a machine runs
 	"cluster/testdata/member":        {"cluster", "cluster/spill", "cluster/state", "cluster/transport", "blobs"}, // a program of a test; blobs only for Ref and Blob

@@ -296,14 +296,15 @@ func TestCopiesBetweenZonesWaitForTheirHours(t *testing.T) {
 	h.policy.Store(&replica.ZonePolicy{Paused: true})
 	data := blobstest.Bytes(300_000, 5)
 	ref, chunks := h.nodes[0].store(data)
-	h.name(ref)
+	other := blobstest.Bytes(300_000, 6)
+	far := h.place(other, h.nodes[0]).Ref
+	h.name(ref, far)
 	h.runAll()
 	h.waitRounds(2)
 	if got, status := h.zonesHaving(chunks[0]), h.nodes[2].Status(); got != "ab" || status.Left == 0 || status.Lost != 0 {
 		t.Errorf("outside the hours the chunk is in %q; the third zone has %d left and %d lost", got, status.Left, status.Lost)
 	}
-	other := blobstest.Bytes(300_000, 6)
-	h.nodes[2].wantRead(h.place(other, h.nodes[0]).Ref, other) // playback does not wait
+	h.nodes[2].wantRead(far, other) // playback does not wait
 	h.policy.Store(&replica.ZonePolicy{})
 	h.wantZones(chunks[0], "abc")
 }
