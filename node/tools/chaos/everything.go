@@ -107,6 +107,9 @@ func (o ordeals) run(ctx context.Context, dir string) (err error) {
 			if err := upgrade(ctx, m, o.before, o.program, rand.New(rand.NewPCG(o.seed, 1)), storm.say); err != nil {
 				return err
 			}
+			if err := l.allowOffline(ctx); err != nil {
+				return err
+			}
 		}
 		l.upgraded.Store(true)
 		playing, stop := context.WithTimeout(working, time.Duration(o.seconds)*time.Second)

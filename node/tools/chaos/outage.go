@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"time"
 
+	"malla/cluster/state"
+	"malla/httpapi"
 	"malla/node/tools/mesh"
 )
 
@@ -60,6 +62,22 @@ func (o ordeals) newOutage(r *rand.Rand) round {
 		next.lasts -= after
 	}
 	return next
+}
+
+// allowOffline raises the setting cut-off: an upgraded mesh keeps the old default of one minute.
+func (l *load) allowOffline(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	admin := &httpapi.Client{Base: l.mesh.URL(0), Token: l.admin}
+	for { // somebody else changes settings, too
+		_, err := admin.ChangeSettings(ctx, map[string]any{"cut_off": state.DefaultCutOff / time.Second})
+		if err == nil {
+			return nil
+		}
+		if !pause(ctx, time.Second) {
+			return fmt.Errorf("raise the setting cut-off: %w", err)
+		}
+	}
 }
 
 // hasWaitingChanges reports whether a node's disk has changes that no other node knows.

@@ -158,7 +158,7 @@ func (p *resident) change(ctx context.Context, c *httpapi.Client, s *song) error
 
 // useOffline returns an error unless everything works on a node whose home is offline.
 func (l *load) useOffline(ctx context.Context, node int) error {
-	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	c := &httpapi.Client{Base: l.mesh.URL(node), Token: l.token}
 	for { // it may just have restarted
