@@ -110,7 +110,7 @@ func TestAHomeWorksOffline(t *testing.T) {
 		"add user": func() (any, error) { return admin.AddUser(ctx, api.NewAccount{Username: "bob"}) },
 	} {
 		_, err := try()
-		if p, is := errors.AsType[*api.Problem](err); !is || p.Status != http.StatusServiceUnavailable || !strings.Contains(p.Detail, "reaches 1 of the 3") {
+		if p, is := errors.AsType[*api.Problem](err); !is || p.Status != http.StatusServiceUnavailable || !strings.Contains(p.Detail, "cannot save changes") {
 			t.Errorf("%s: %v", what, err)
 		}
 	}
