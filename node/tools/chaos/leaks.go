@@ -89,7 +89,7 @@ func leaks(ctx context.Context, m *mesh.Mesh, before []remains) (wrong []string)
 
 // regained waits until a node holds on to no more than before.
 func (r remains) regained(ctx context.Context, m *mesh.Mesh, i int) error {
-	for end := time.Now().Add(time.Minute); ; {
+	for end := time.Now().Add(90 * time.Second); ; { // idle connections between nodes close after a minute
 		left, err := remainsOf(ctx, m, i)
 		if over := left.over(r); err == nil && over != "" {
 			err = errors.New("it still has " + over)

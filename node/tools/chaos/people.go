@@ -117,8 +117,9 @@ func (l *load) changeSetting(ctx context.Context, r *rand.Rand, n int) {
 	c.Token = l.admin
 	keep := int64(7*24*3600 + n%100_000) // seconds, another one each time
 	changes := map[string]any{"trash_keep": keep}
-	if l.upgraded.Load() {
-		// With a limit, chunks travel between zones in pieces, as they do over the internet.
+	// With a limit, chunks travel between zones in pieces, as they do over the internet. Short runs
+	// leave that out: the check for leaks would wait a minute for the extra connections to close.
+	if l.upgraded.Load() && l.lasts >= time.Minute {
 		changes["zone_bandwidth"] = []any{1_000_000_000, nil}[n/10%2]
 	}
 	_, err := c.ChangeSettings(ctx, changes)
