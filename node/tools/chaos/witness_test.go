@@ -21,13 +21,13 @@ import (
 // state after each entry, and takes snapshots so often that a test sees many.
 var witnesses = map[string][][2]string{
 	"fsm.go": {
-		{"outcomes, err := m.state.ApplyAll(l.Index, l.Data)\n", "outcomes, err := m.state.ApplyAll(l.Index, l.Data)\nm.tell(false)\n"},
-		{"err := restore(m.state, r)\n", "err := restore(m.state, r)\nm.tell(true)\n"},
+		{"outcomes, err := m.state.ApplyAll(l.Index, l.Data)\n", "outcomes, err := m.state.ApplyAll(l.Index, l.Data)\ntell(m.state, m.dir, false)\n"},
+		{"err := restore(m.state, r)\n", "err := restore(m.state, r)\ntell(m.state, m.dir, true)\n"},
 	},
 	"cluster.go": {
-		{"def(&c.Limits.Snapshot, 8192)", "def(&c.Limits.Snapshot, 20)"},
-		{"def(&c.Limits.Trailing, 10240)", fmt.Sprintf("def(&c.Limits.Trailing, %d)", trailing)},
-		{"def(&c.Limits.Interval, time.Minute)", "def(&c.Limits.Interval, 100*time.Millisecond)"},
+		{"(&c.Limits.Snapshot, 8192)", "(&c.Limits.Snapshot, 20)"},
+		{"(&c.Limits.Trailing, 10240)", fmt.Sprintf("(&c.Limits.Trailing, %d)", trailing)},
+		{"(&c.Limits.Interval, time.Minute)", "(&c.Limits.Interval, 100*time.Millisecond)"},
 	},
 }
 

@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+
+	"malla/cluster/state"
 )
 
 var witnessed struct {
@@ -19,9 +21,9 @@ var witnessed struct {
 
 // tell adds a line to the file beside the node's data directory: the index, the hash of the
 // state as a snapshot has it, and which of its lines are new.
-func (m *machine) tell(restored bool) {
+func tell(s *state.State, dir string, restored bool) {
 	var text bytes.Buffer
-	if err := m.state.Snapshot().Write(&text); err != nil {
+	if err := s.Snapshot().Write(&text); err != nil {
 		panic(err)
 	}
 	told := struct {
@@ -29,7 +31,7 @@ func (m *machine) tell(restored bool) {
 		Sum      []byte
 		Restored bool
 		New      []string
-	}{Index: m.state.Index(), Restored: restored}
+	}{Index: s.Index(), Restored: restored}
 	sum := sha256.Sum256(text.Bytes())
 	told.Sum = sum[:]
 	witnessed.Lock()
@@ -45,7 +47,7 @@ func (m *machine) tell(restored bool) {
 	if err != nil {
 		panic(err)
 	}
-	f, err := os.OpenFile(filepath.Dir(m.dir)+".witness", os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
+	f, err := os.OpenFile(filepath.Dir(dir)+".witness", os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
 		panic(err)
 	}
