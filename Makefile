@@ -133,7 +133,7 @@ screenshots: ## save screenshots of every view (desktop and phone, light and dar
 	@$(MAKE) --no-print-directory build
 	$(GO) run ./node/tools/screenshots $(ARGS)
 
-chaos: ## run five nodes under load, kill a random one every few seconds, then verify all acknowledged changes (ARGS=everything: all kinds of faults, reproducible with -seed; ARGS=conversion: convert a film in segments; ARGS=linearizable: check linearizability; ARGS=seeks: users seek in a film)
+chaos: ## run five nodes under load, kill a random one every few seconds, then verify all acknowledged changes (ARGS=everything: all kinds of faults in three homes, one of which is offline for minutes, reproducible with -seed; ARGS=conversion: convert a film in segments; ARGS=linearizable: check linearizability; ARGS=seeks: users seek in a film)
 	@.ci/install go ffmpeg
 	@$(MAKE) --no-print-directory build
 	@$(GO) build -buildvcs=false -o bin/chaos ./node/tools/chaos

@@ -64,7 +64,7 @@ func (a *announcer) recordAppend(id raft.ServerID, address raft.ServerAddress, r
 
 // recordSending records that entries are on their way to a distant follower. If other followers
 // commit them sooner, it is told without waiting for its answer, which saves up to a round trip. It
-// refuses a message that overtakes the entries, so the usual one still follows.
+// refuses a message that overtakes the entries, and then gets the usual one.
 func (a *announcer) recordSending(id raft.ServerID, req *raft.AppendEntriesRequest) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -118,8 +118,12 @@ func (a *announcer) announce(id raft.ServerID, f *follower) {
 	address := f.address
 	a.sends.Go(func() {
 		for req != nil {
-			a.send(id, address, req, new(raft.AppendEntriesResponse)) // Raft detects failures itself
+			var resp raft.AppendEntriesResponse
+			err := a.send(id, address, req, &resp) // Raft detects failures itself
 			a.mu.Lock()
+			if err == nil && resp.Success {
+				f.sentCommit = max(f.sentCommit, req.LeaderCommitIndex)
+			}
 			if req = a.nextRequest(f); req == nil {
 				f.busy = false
 			}

@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"slices"
+	"sync"
 	"time"
 
 	"malla/cluster/state"
@@ -145,7 +146,12 @@ func (m *peerRPC) keepWarm(ctx context.Context) {
 		for _, p := range far[:min(len(far), maxWarm)] {
 			if at := used[p.meta.id]; time.Since(at) > every || at.Before(p.since) {
 				used[p.meta.id] = time.Now()
+				var second sync.WaitGroup
+				if leader, _ := m.Leader(); leader == p.meta.id { // see sendProposals
+					second.Go(func() { m.canReach(ctx, p.meta.id) })
+				}
 				m.canReach(ctx, p.meta.id)
+				second.Wait()
 			}
 		}
 	}

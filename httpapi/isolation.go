@@ -23,5 +23,5 @@ func (a *API) checkIsolation(view *state.View) error {
 	if most == 0 || apart <= most {
 		return nil
 	}
-	return state.Errorf(state.NoLeader, "this node has been disconnected from the mesh for %s and can no longer check your permissions: use another node, or try again when it reconnects", apart.Round(time.Second))
+	return state.Errorf(state.NoLeader, "this node has been disconnected from the mesh for %s, which is more than the setting cut-off allows, and can no longer check your permissions: use another node, or try again when it reconnects", apart.Round(time.Second))
 }
