@@ -97,7 +97,7 @@ func main() {
 	flag.IntVar(&s.ranges, "ranges", 1000, "blobs: how many random ranges of 1 MB")
 	flag.IntVar(&s.items, "items", 1_000_000, "state: how many items, and as many finished jobs")
 	flag.IntVar(&s.rounds, "rounds", 50, "failover: how many leaders are killed")
-	flag.StringVar(&s.timing, "timing", "lan", "failover: --raft-timing of the nodes")
+	flag.StringVar(&s.timing, "timing", "auto", "failover: --raft-timing of the nodes")
 	flag.StringVar(&compared, "peers", "music,files", "peers: which kinds of servers")
 	flag.IntVar(&s.songSeconds, "song-seconds", 5, "peers: length of the songs of the library (5,000 of 5 s need 0.5 GB)")
 	flag.BoolVar(&s.strict, "strict", false, "end with 1 where a limit is missed")
