@@ -87,6 +87,7 @@ var mayImport = map[string][]string{
 	"node/tools/screenshots":         {"httpapi", "tools", "web"},                                                 // shows the page with more nodes than a machine runs
 	"cluster/testdata/member":        {"cluster", "cluster/spill", "cluster/state", "cluster/transport", "blobs"}, // a program of a test; blobs only for Ref and Blob
 	"cluster/testdata/next/member":   {"cluster/state"},
+	"node/tools/chaos/testdata":      {"cluster/state"},
 	"cluster/state/statetest":        {"cluster/state"}, // for tests
 	"cluster/state/testdata/release": {"cluster/state"}, // likewise
 }
