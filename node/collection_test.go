@@ -220,10 +220,21 @@ func (c *collected) losesItsDisk(concert []byte) {
 
 	home := c.mesh.Node(1)
 	home.Kill()
-	c.becomes("all files are away with their node", away)
-	if _, err := listener.Open(t.Context(), "concert.wav", 0); err == nil || !strings.Contains(err.Error(), "has been offline since") {
-		t.Errorf("without the node, playing it says %v", err)
+	files := c.becomes("the files that are not cached are away with their node", func(files map[string]httpapi.PlacedFile) error {
+		for _, f := range files {
+			if !f.AwayAt.IsZero() {
+				return nil
+			}
+		}
+		return errors.New("none is")
+	})
+	for path, f := range files {
+		_, err := c.admin.Download(t.Context(), f.ID, io.Discard, 0, nil)
+		if refused := err != nil && strings.Contains(err.Error(), "has been offline since"); !f.MissingAt.IsZero() || f.AwayAt.IsZero() && err != nil || !f.AwayAt.IsZero() && !refused {
+			t.Errorf("without the node, %s is %+v, and playing it says %v", path, f, err)
+		}
 	}
+	nodetest.Eventually(t, "a cached file plays without its node", func() error { return download(listener, "concert.wav", concert) })
 	home.Restart()
 	c.becomes("all files are back with their node", back)
 }
