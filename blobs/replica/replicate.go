@@ -396,8 +396,11 @@ func (r *Replica) Confirm(ctx context.Context, upload string, refs []blobs.Ref) 
 }
 
 func (r *Replica) confirm(ctx context.Context, upload string, ref blobs.Ref) error {
-	if _, err := r.cfg.Local.KeepFor(ctx, upload, ref); err != nil {
+	if _, local := r.cfg.Local.KeepFor(ctx, upload, ref); local != nil {
 		c, err := r.OpenChunk(ctx, ref)
+		if errors.Is(err, blobs.ErrNotFound) && !errors.Is(local, blobs.ErrNotFound) && !errors.Is(local, blobs.ErrCorrupt) {
+			return fmt.Errorf("%w: this node may have the only copy, but cannot read it: %v", blobs.ErrUnavailable, local)
+		}
 		if err != nil {
 			return err
 		}

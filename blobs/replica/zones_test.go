@@ -184,6 +184,29 @@ func TestTwoCopiesInOneHomeAreNotEnough(t *testing.T) {
 	}
 }
 
+// An upload that is waiting to sync is given up if its chunks are not found.
+func TestAnUnreadableChunkIsNotMissing(t *testing.T) {
+	h := newHomes(t, "ab", 2)
+	here := h.nodes[0]
+	chunks := []blobs.Ref{h.place([]byte("the only copy"), here).SHA256}
+	file := here.file(chunks[0])
+	if err := errors.Join(os.Rename(file, file+".aside"), os.Symlink(file, file)); err != nil { // not even root can open a loop
+		t.Fatal(err)
+	}
+	if err := here.Complete(t.Context(), chunks); err == nil || errors.Is(err, blobs.ErrNotFound) {
+		t.Errorf("while it cannot be opened: %v", err)
+	}
+	if err := os.Remove(file); err != nil {
+		t.Fatal(err)
+	}
+	if err := here.Complete(t.Context(), chunks); !errors.Is(err, blobs.ErrNotFound) {
+		t.Errorf("when it is gone: %v", err)
+	}
+	if err := errors.Join(os.Rename(file+".aside", file), here.Complete(t.Context(), chunks)); err != nil || h.zonesHaving(chunks[0]) != "ab" {
+		t.Errorf("when it is back: %v, copies in %q", err, h.zonesHaving(chunks[0]))
+	}
+}
+
 func TestReadersAskTheNearestNode(t *testing.T) {
 	h := newHomes(t, "aabc", 4)
 	reader := h.nodes[0]
