@@ -1,0 +1,125 @@
+// Package poll lets tests wait for a condition, without waiting in vain for a node that has exited.
+package poll
+
+import (
+	"fmt"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+)
+
+// Patience is the timeout of [Until]. It allows for a busy machine, and is not a performance limit.
+const Patience = time.Minute
+
+// Until waits until check returns nil. It fails the test with what was wanted and the last error,
+// after [Patience] or as soon as a node has exited; see [Guard].
+func Until(t testing.TB, want string, check func() error) {
+	t.Helper()
+	Within(t, Patience, want, check)
+}
+
+// Within is like [Until] with another timeout.
+func Within(t testing.TB, limit time.Duration, want string, check func() error) {
+	t.Helper()
+	deadline := time.Now().Add(limit)
+	for pause := time.Millisecond; ; pause = min(2*pause, 20*time.Millisecond) {
+		err := check()
+		if err == nil {
+			return
+		}
+		if exit := Exited(t); exit != nil {
+			t.Fatalf("want: %s\ngot:  %v\nstopped waiting: %v", want, err, exit)
+		}
+		if !time.Now().Before(deadline) {
+			t.Fatalf("want: %s\ngot:  %v\nstopped waiting after %v", want, err, limit)
+		}
+		time.Sleep(min(pause, time.Until(deadline)))
+	}
+}
+
+// A guard watches one node of a test.
+type guard struct {
+	test   string
+	exited func() error
+}
+
+// guards has the *guard of every node of the running tests as a key.
+var guards sync.Map
+
+// Guard ends all waiting in the test and its subtests once exited returns an error. exited must not
+// block, and must be safe for concurrent use.
+func Guard(t testing.TB, exited func() error) {
+	g := &guard{t.Name() + "/", exited}
+	guards.Store(g, nil)
+	t.Cleanup(func() { guards.Delete(g) })
+}
+
+// Exited returns the first error from the guards of the test and its parents.
+func Exited(t testing.TB) error {
+	name := t.Name() + "/"
+	for key := range guards.Range {
+		if g := key.(*guard); strings.HasPrefix(name, g.test) {
+			if err := g.exited(); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// A Node is a guard for a node that reports its exit on a channel. It is safe for concurrent use.
+type Node struct {
+	t    testing.TB
+	name string
+
+	mu      sync.Mutex // guards the fields below
+	exit    <-chan error
+	err     error // received from exit
+	allowed bool
+}
+
+// GuardNode returns a guard for the node with that name. It watches nothing yet.
+func GuardNode(t testing.TB, name string) *Node {
+	n := &Node{t: t, name: name}
+	Guard(t, n.exited)
+	return n
+}
+
+// Started watches the channel of the node's new run.
+func (n *Node) Started(exit <-chan error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.exit, n.err = exit, nil
+}
+
+// Stopping ends the run. It fails the test if the node had exited by itself, so that the result does
+// not depend on whether the test happened to be waiting.
+func (n *Node) Stopping() {
+	n.t.Helper()
+	if err := n.exited(); err != nil && !n.t.Failed() {
+		n.t.Error(err)
+	}
+	n.Started(nil)
+}
+
+// Allow lets the node exit from now on, and leaves its channel to the test.
+func (n *Node) Allow() {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.allowed = true
+}
+
+func (n *Node) exited() error {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.allowed {
+		return nil
+	}
+	select {
+	case err := <-n.exit:
+		n.exit, n.err = nil, fmt.Errorf("%s has exited: %w", n.name, err)
+	default:
+	}
+	return n.err
+}
