@@ -27,7 +27,7 @@ import (
 	"malla/cluster/state"
 )
 
-// Config configures [Folders]. All fields except Every and Now must be set.
+// Config configures [Folders]. All fields except Every, Now and Watch must be set.
 type Config struct {
 	Node       state.NodeID
 	State      States
@@ -42,6 +42,7 @@ type Config struct {
 	Every      time.Duration                                    // interval between scheduled scans; default one hour
 	Now        func() time.Time
 	Ready      func() error // why the mesh cannot commit changes now, or nil
+	Watch      WatchFunc    // nil: the system reports changes
 	Logger     *slog.Logger
 }
 
@@ -243,7 +244,7 @@ func (f *Folders) scanLoop(ctx context.Context, s state.Source, nudge chan struc
 	log := f.cfg.Logger.With("folder", s.Dir)
 	r := &scanner{Folders: f, source: s, log: log, file: filepath.Join(f.cfg.Dir, string(s.ID)+".json")}
 	r.load()
-	r.events = watch(log)
+	r.events = watch(f.cfg.Watch, log)
 	defer r.events.close()
 	var whole time.Time // time of the last full scan
 	for ctx.Err() == nil {

@@ -8,14 +8,37 @@ import (
 	"sync"
 )
 
+// A Watcher reports changes in the folders that were added to it, but not in their subfolders.
+type Watcher interface {
+	Add(dir string) error
+	Remove(dir string)
+	List() map[string]bool
+	Close()
+}
+
+// Events receives what a [Watcher] reports. Its methods do not block.
+type Events interface {
+	// Changed records a change in a folder.
+	Changed(dir string)
+	// Writing records that a file is being written.
+	Writing(path string)
+	// Written records that writing a file has finished.
+	Written(path string)
+	// Lost records that events were dropped.
+	Lost()
+}
+
+// A WatchFunc starts a [Watcher], which the caller must close.
+type WatchFunc func(Events) (Watcher, error)
+
 // changeTracker collects file system events for a folder, so that it is scanned sooner. Network shares
 // and host folders in a container send no events, and the system limits the number of watches; the
 // regular scans find those changes.
 type changeTracker struct {
 	changed chan struct{} // holds a value while there are changes
 	log     *slog.Logger
-	watcher *watcher // nil if events are not available
-	failed  bool     // some folders cannot be watched
+	watcher Watcher // nil if events are not available
+	failed  bool    // some folders cannot be watched
 
 	mu      sync.Mutex      // guards the fields below
 	dirs    map[string]bool // folders with changes
@@ -23,9 +46,13 @@ type changeTracker struct {
 	lost    bool            // events were dropped
 }
 
-func watch(log *slog.Logger) *changeTracker {
+// watch starts tracking changes. If start is nil, the system reports them.
+func watch(start WatchFunc, log *slog.Logger) *changeTracker {
+	if start == nil {
+		start = newWatcher
+	}
 	n := &changeTracker{changed: make(chan struct{}, 1), log: log, dirs: map[string]bool{}, written: map[string]bool{}}
-	w, err := newWatcher(n)
+	w, err := start(n)
 	if err != nil {
 		log.Info("cannot watch a folder for changes; scanning it periodically instead", "err", err)
 		return n
@@ -39,33 +66,33 @@ func (n *changeTracker) setWatched(dirs map[string]bool) {
 	if n == nil || n.watcher == nil {
 		return
 	}
-	before := n.watcher.list()
+	before := n.watcher.List()
 	for dir := range before {
 		if !dirs[dir] {
-			n.watcher.remove(dir)
+			n.watcher.Remove(dir)
 		}
 	}
 	for dir := range dirs {
 		if before[dir] {
 			continue
 		}
-		if err := n.watcher.add(dir); err != nil && !errors.Is(err, fs.ErrNotExist) && !n.failed {
+		if err := n.watcher.Add(dir); err != nil && !errors.Is(err, fs.ErrNotExist) && !n.failed {
 			n.log.Info("cannot watch all of a folder for changes; scanning it periodically", "err", err)
 			n.failed = true
 		}
 	}
 }
 
-// markChanged records a change in a folder.
-func (n *changeTracker) markChanged(dir string) {
+// Changed implements [Events].
+func (n *changeTracker) Changed(dir string) {
 	n.mu.Lock()
 	n.dirs[dir] = true
 	n.mu.Unlock()
 	n.wake()
 }
 
-// markLost records that events were dropped.
-func (n *changeTracker) markLost() {
+// Lost implements [Events].
+func (n *changeTracker) Lost() {
 	n.mu.Lock()
 	n.lost = true
 	n.mu.Unlock()
@@ -79,15 +106,18 @@ func (n *changeTracker) wake() {
 	}
 }
 
-// write records whether writing a file has finished.
-func (n *changeTracker) write(path string, ended bool) {
+// Writing implements [Events].
+func (n *changeTracker) Writing(path string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if ended {
-		n.written[path] = true
-	} else {
-		delete(n.written, path)
-	}
+	delete(n.written, path)
+}
+
+// Written implements [Events].
+func (n *changeTracker) Written(path string) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.written[path] = true
 }
 
 // take returns the changes since the previous call.
@@ -103,6 +133,6 @@ func (n *changeTracker) take() (dirs, written map[string]bool, lost bool) {
 
 func (n *changeTracker) close() {
 	if n.watcher != nil {
-		n.watcher.close()
+		n.watcher.Close()
 	}
 }

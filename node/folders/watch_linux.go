@@ -26,7 +26,7 @@ const (
 	header = unix.SizeofInotifyEvent
 )
 
-func newWatcher(n *changeTracker) (*watcher, error) {
+func newWatcher(n Events) (Watcher, error) {
 	fd, err := unix.InotifyInit1(unix.IN_CLOEXEC | unix.IN_NONBLOCK)
 	if err != nil {
 		return nil, os.NewSyscallError("inotify_init1", err)
@@ -51,9 +51,9 @@ func newWatcher(n *changeTracker) (*watcher, error) {
 }
 
 // handleEvent handles one event.
-func (w *watcher) handleEvent(n *changeTracker, id int32, mask uint32, name string) {
+func (w *watcher) handleEvent(n Events, id int32, mask uint32, name string) {
 	if mask&unix.IN_Q_OVERFLOW != 0 {
-		n.markLost()
+		n.Lost()
 		return
 	}
 	w.mu.Lock()
@@ -70,32 +70,33 @@ func (w *watcher) handleEvent(n *changeTracker, id int32, mask uint32, name stri
 	case !known || mask&unix.IN_IGNORED != 0:
 		return
 	case mask&unix.IN_MODIFY != 0:
-		n.write(path, false)
+		n.Writing(path)
 		return // more events will follow
 	case mask&unix.IN_ISDIR != 0 && mask&(unix.IN_CREATE|unix.IN_MOVED_TO) != 0:
 		w.addNew(n, path)
 	case mask&(unix.IN_CLOSE_WRITE|unix.IN_MOVED_TO) != 0:
-		n.write(path, true)
+		n.Written(path)
 	}
-	n.markChanged(dir)
+	n.Changed(dir)
 }
 
 // addNew watches a new folder immediately instead of after the next scan, because files are being
 // written there. Files that already exist count as finished, since no event may come for them.
-func (w *watcher) addNew(n *changeTracker, dir string) {
+func (w *watcher) addNew(n Events, dir string) {
 	filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
 		switch {
 		case err != nil: // it is gone again, or the next scan reports the error
 		case e.IsDir():
-			return w.add(path)
+			return w.Add(path)
 		default:
-			n.write(path, true)
+			n.Written(path)
 		}
 		return nil
 	})
 }
 
-func (w *watcher) add(dir string) error {
+// Add implements [Watcher].
+func (w *watcher) Add(dir string) error {
 	conn, err := w.file.SyscallConn()
 	if err != nil {
 		return err
@@ -114,7 +115,8 @@ func (w *watcher) add(dir string) error {
 	return nil
 }
 
-func (w *watcher) remove(dir string) {
+// Remove implements [Watcher].
+func (w *watcher) Remove(dir string) {
 	conn, err := w.file.SyscallConn()
 	if err != nil {
 		return
@@ -128,7 +130,8 @@ func (w *watcher) remove(dir string) {
 	}
 }
 
-func (w *watcher) list() map[string]bool {
+// List implements [Watcher].
+func (w *watcher) List() map[string]bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	all := map[string]bool{}
@@ -138,4 +141,5 @@ func (w *watcher) list() map[string]bool {
 	return all
 }
 
-func (w *watcher) close() { w.file.Close() }
+// Close implements [Watcher].
+func (w *watcher) Close() { w.file.Close() }

@@ -12,7 +12,7 @@ import (
 // The system tells when a file was written to its end, also in folders that are new.
 func TestNoticesOfFilesThatAreWritten(t *testing.T) {
 	dir := t.TempDir()
-	n := watch(slog.New(slog.DiscardHandler))
+	n := watch(nil, slog.New(slog.DiscardHandler))
 	defer n.close()
 	n.setWatched(map[string]bool{dir: true, filepath.Join(dir, "gone"): true})
 	if n.failed {
@@ -56,7 +56,7 @@ func TestNoticesOfFilesThatAreWritten(t *testing.T) {
 	}
 	until(func(_, written map[string]bool) bool { return written[moved] })
 	n.setWatched(map[string]bool{dir: true})
-	if got := n.watcher.list(); !maps.Equal(got, map[string]bool{dir: true}) {
+	if got := n.watcher.List(); !maps.Equal(got, map[string]bool{dir: true}) {
 		t.Errorf("it watches %v", got)
 	}
 	if err := errors.Join(os.WriteFile(song, nil, 0o600), os.Remove(moved)); err != nil {

@@ -9,9 +9,9 @@ import (
 )
 
 // A watcher receives folder changes. It cannot tell when a file is closed after writing.
-type watcher struct{ *fsnotify.Watcher }
+type watcher struct{ system *fsnotify.Watcher }
 
-func newWatcher(n *changeTracker) (*watcher, error) {
+func newWatcher(n Events) (Watcher, error) {
 	w, err := fsnotify.NewWatcher()
 	if err != nil {
 		return nil, err
@@ -23,28 +23,32 @@ func newWatcher(n *changeTracker) (*watcher, error) {
 				if !open {
 					return
 				}
-				n.markChanged(filepath.Dir(e.Name))
+				n.Changed(filepath.Dir(e.Name))
 			case _, open := <-w.Errors:
 				if !open {
 					return
 				}
-				n.markLost()
+				n.Lost()
 			}
 		}
 	}()
 	return &watcher{w}, nil
 }
 
-func (w *watcher) add(dir string) error { return w.Add(dir) }
+// Add implements [Watcher].
+func (w *watcher) Add(dir string) error { return w.system.Add(dir) }
 
-func (w *watcher) remove(dir string) { w.Remove(dir) } // it may be gone
+// Remove implements [Watcher].
+func (w *watcher) Remove(dir string) { w.system.Remove(dir) } // it may be gone
 
-func (w *watcher) list() map[string]bool {
+// List implements [Watcher].
+func (w *watcher) List() map[string]bool {
 	all := map[string]bool{}
-	for _, dir := range w.WatchList() {
+	for _, dir := range w.system.WatchList() {
 		all[dir] = true
 	}
 	return all
 }
 
-func (w *watcher) close() { w.Close() }
+// Close implements [Watcher].
+func (w *watcher) Close() { w.system.Close() }
