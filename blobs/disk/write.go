@@ -50,6 +50,11 @@ func (s *Store) PutFor(ctx context.Context, upload string, ref blobs.Ref, r io.R
 	if st.ref() != ref {
 		return false, fmt.Errorf("%w: %s", blobs.ErrCorrupt, ref.Short())
 	}
+	// The chunk's age is measured with this process's clock, which the file system's need not match.
+	now := time.Now()
+	if err := os.Chtimes(st.file.Name(), now, now); err != nil {
+		return false, fmt.Errorf("write chunk %s: %w", ref.Short(), s.fault(err))
+	}
 	return s.place(upload, ref, st.file)
 }
 

@@ -16,49 +16,53 @@ import (
 	"malla/blobs"
 	"malla/blobs/blobstest"
 	"malla/blobs/replica"
+	"malla/node/nodetest/poll"
+	"malla/node/nodetest/simnet"
 )
 
 // Five nodes, three copies.
 
 func TestAnyTwoOfFiveMayDieAtOnce(t *testing.T) {
-	m := newMesh(t, 5, quick)
-	data := map[blobs.Ref][]byte{} // blob -> its bytes
-	var named, refs []blobs.Ref
-	for i := range 12 {
-		size := 5000
-		if i == 0 {
-			size = 2*blobs.ChunkSize + 50_000
-		}
-		blob := blobstest.Bytes(size, uint64(i))
-		ref, all := m.nodes[i%5].store(blob)
-		data[ref] = blob
-		named, refs = append(named, ref), append(refs, all...)
-	}
-	m.name(named...)
-	m.runAll()
-	m.wantHeld(3, refs) // and no fourth copy, on the node that took it
-	for _, nd := range m.nodes {
-		nd.stopRunning()
-	}
-	for i, a := range m.nodes {
-		for k, b := range m.nodes[:i] {
-			a.die()
-			b.die()
-			m.wantAnswers(refs, data)
-			if t.Failed() {
-				t.Fatalf("with nodes %d and %d dead", k, i)
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t, 5, quick)
+		data := map[blobs.Ref][]byte{} // blob -> its bytes
+		var named, refs []blobs.Ref
+		for i := range 12 {
+			size := 5000
+			if i == 0 {
+				size = 2*blobs.ChunkSize + 50_000
 			}
-			for _, nd := range []*node{a, b} {
-				nd.set(func(p *blobs.Peer) { p.Alive = true })
+			blob := blobstest.Bytes(size, uint64(i))
+			ref, all := m.nodes[i%5].store(blob)
+			data[ref] = blob
+			named, refs = append(named, ref), append(refs, all...)
+		}
+		m.name(named...)
+		m.runAll()
+		m.wantHeld(3, refs) // and no fourth copy, on the node that took it
+		for _, nd := range m.nodes {
+			nd.stopRunning()
+		}
+		for i, a := range m.nodes {
+			for k, b := range m.nodes[:i] {
+				a.die()
+				b.die()
+				m.wantAnswers(refs, data)
+				if t.Failed() {
+					t.Fatalf("with nodes %d and %d dead", k, i)
+				}
+				for _, nd := range []*node{a, b} {
+					nd.set(func(p *blobs.Peer) { p.Alive = true })
+				}
 			}
 		}
-	}
-	m.nodes[3].die()
-	m.nodes[4].die()
-	for _, nd := range m.nodes[:3] {
-		nd.run()
-	}
-	eventually(t, "the three that are left have everything", func() error { return m.lacking(refs) })
+		m.nodes[3].die()
+		m.nodes[4].die()
+		for _, nd := range m.nodes[:3] {
+			nd.run()
+		}
+		poll.Until(t, "the three that are left have everything", func() error { return m.lacking(refs) })
+	})
 }
 
 // wantAnswers reads every chunk at a live node that does not have it, where
@@ -102,52 +106,56 @@ func (m *mesh) wantAnswers(refs []blobs.Ref, data map[blobs.Ref][]byte) {
 }
 
 func TestADiskWipedUnderARunningNodeComesBackFull(t *testing.T) {
-	m := newMesh(t, 5, quick)
-	data := testData(3, 1)
-	ref, refs := m.nodes[0].store(data)
-	m.name(ref)
-	m.runAll()
-	m.wantHeld(3, refs)
-	m.waitRounds(1) // all have read the manifest
-	wiped := m.byID(m.holders(refs[0], 3)[0])
-	had := len(refsOn(wiped, refs))
-	dirs, err := filepath.Glob(filepath.Join(wiped.dir, "blobs", "chunks", "*"))
-	if err != nil || len(dirs) == 0 {
-		t.Fatal(err)
-	}
-	for _, dir := range dirs {
-		if err := os.RemoveAll(dir); err != nil {
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t, 5, quick)
+		data := testData(3, 1)
+		ref, refs := m.nodes[0].store(data)
+		m.name(ref)
+		m.runAll()
+		m.wantHeld(3, refs)
+		m.waitRounds(1) // all have read the manifest
+		wiped := m.byID(m.holders(refs[0], 3)[0])
+		had := len(refsOn(wiped, refs))
+		dirs, err := filepath.Glob(filepath.Join(wiped.dir, "blobs", "chunks", "*"))
+		if err != nil || len(dirs) == 0 {
 			t.Fatal(err)
 		}
-	}
-	m.wantHeld(3, refs)
-	eventually(t, "it says that nothing is left", func() error {
-		wiped.RequestRepair()
-		if s := wiped.Status(); s.Left != 0 || s.LeftBytes != 0 || s.Repaired < int64(had) {
-			return fmt.Errorf("it had %d chunks: %+v", had, s)
+		for _, dir := range dirs {
+			if err := os.RemoveAll(dir); err != nil {
+				t.Fatal(err)
+			}
 		}
-		return nil
+		m.wantHeld(3, refs)
+		poll.Until(t, "it says that nothing is left", func() error {
+			wiped.RequestRepair()
+			if s := wiped.Status(); s.Left != 0 || s.LeftBytes != 0 || s.Repaired < int64(had) {
+				return fmt.Errorf("it had %d chunks: %+v", had, s)
+			}
+			return nil
+		})
 	})
 }
 
 func TestABitThatFlippedIsHealedWhenTheChunkIsRead(t *testing.T) {
-	m := newMesh(t, 5, quick)
-	data := testData(2, 1)
-	ref, refs := m.nodes[0].store(data)
-	m.name(ref)
-	m.runAll()
-	m.wantHeld(3, refs)
-	sick := m.byID(m.holders(refs[0], 3)[1])
-	sick.damage(refs[0])
-	sick.wantRead(ref, data)
-	eventually(t, "its copy is sound again", func() error {
-		c, err := sick.disk.Open(t.Context(), refs[0])
-		if err != nil {
-			return err
-		}
-		return c.Close()
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t, 5, quick)
+		data := testData(2, 1)
+		ref, refs := m.nodes[0].store(data)
+		m.name(ref)
+		m.runAll()
+		m.wantHeld(3, refs)
+		sick := m.byID(m.holders(refs[0], 3)[1])
+		sick.damage(refs[0])
+		sick.wantRead(ref, data)
+		poll.Until(t, "its copy is sound again", func() error {
+			c, err := sick.disk.Open(t.Context(), refs[0])
+			if err != nil {
+				return err
+			}
+			return c.Close()
+		})
+		m.wantHeld(3, refs)
 	})
-	m.wantHeld(3, refs)
 }
 
 // inMemory gives each node a store without a disk.
@@ -172,211 +180,223 @@ func (c *counted) Write(p []byte) (int, error) {
 }
 
 func TestANewNodeTakesItsShareAndNoMoreMoves(t *testing.T) {
-	const songs, copies = 400, 3
-	stores := map[string]*blobstest.Memory{}
-	m := newMesh(t, 6, inMemory(stores))
-	newcomer := m.nodes[5]
-	newcomer.set(func(p *blobs.Peer) { p.Alive, p.Weight = false, 0 })
-	sizes := map[blobs.Ref]int64{}
-	var named []blobs.Ref
-	for i := range songs {
-		data := blobstest.Bytes(20_000, uint64(i))
-		man := blobs.Manifest{Size: int64(len(data)), SHA256: blobs.RefOf(data), Chunks: []blobs.Ref{blobs.RefOf(data)}}
-		for _, chunk := range [][]byte{data, man.Encode()} {
-			sizes[m.nodes[i%5].put(chunk)] = int64(len(chunk))
+	simnet.Run(t, func(t *testing.T) {
+		const songs, copies = 400, 3
+		stores := map[string]*blobstest.Memory{}
+		m := newMesh(t, 6, inMemory(stores))
+		newcomer := m.nodes[5]
+		newcomer.set(func(p *blobs.Peer) { p.Alive, p.Weight = false, 0 })
+		sizes := map[blobs.Ref]int64{}
+		var named []blobs.Ref
+		for i := range songs {
+			data := blobstest.Bytes(20_000, uint64(i))
+			man := blobs.Manifest{Size: int64(len(data)), SHA256: blobs.RefOf(data), Chunks: []blobs.Ref{blobs.RefOf(data)}}
+			for _, chunk := range [][]byte{data, man.Encode()} {
+				sizes[m.nodes[i%5].put(chunk)] = int64(len(chunk))
+			}
+			named = append(named, man.Blob().Ref)
 		}
-		named = append(named, man.Blob().Ref)
-	}
-	m.name(named...)
-	for _, nd := range m.nodes[:5] {
-		nd.run()
-	}
-	balanced := func() error {
-		m.nudgeAll()
-		for ref := range sizes {
-			var have []string
-			for _, nd := range m.nodes {
-				if _, err := stores[nd.id].Stat(t.Context(), ref); err == nil {
-					have = append(have, nd.id)
+		m.name(named...)
+		for _, nd := range m.nodes[:5] {
+			nd.run()
+		}
+		balanced := func() error {
+			m.nudgeAll()
+			for ref := range sizes {
+				var have []string
+				for _, nd := range m.nodes {
+					if _, err := stores[nd.id].Stat(t.Context(), ref); err == nil {
+						have = append(have, nd.id)
+					}
+				}
+				if want := m.holders(ref, copies); !slices.Equal(have, want) {
+					return fmt.Errorf("%s is on %v, want %v", ref.Short(), have, want)
 				}
 			}
-			if want := m.holders(ref, copies); !slices.Equal(have, want) {
-				return fmt.Errorf("%s is on %v, want %v", ref.Short(), have, want)
-			}
+			return nil
 		}
-		return nil
-	}
-	eventually(t, "all copies are where they belong", balanced)
-	before := map[blobs.Ref][]string{}
-	for ref := range sizes {
-		before[ref] = m.holders(ref, copies)
-	}
-	var moved atomic.Int64 // bytes of chunks sent from node to node
-	for _, nd := range m.nodes {
-		nd.onRequest(func(w http.ResponseWriter, r *http.Request, next http.Handler) {
-			if r.Method == http.MethodGet {
-				w = &counted{w, &moved}
-			} else if r.Method == http.MethodPut {
-				t.Errorf("a chunk is sent unasked: %s", r.URL)
-			}
-			next.ServeHTTP(w, r)
-		})
-	}
+		poll.Until(t, "all copies are where they belong", balanced)
+		before := map[blobs.Ref][]string{}
+		for ref := range sizes {
+			before[ref] = m.holders(ref, copies)
+		}
+		var moved atomic.Int64 // bytes of chunks sent from node to node
+		for _, nd := range m.nodes {
+			nd.onRequest(func(w http.ResponseWriter, r *http.Request, next http.Handler) {
+				if r.Method == http.MethodGet {
+					w = &counted{w, &moved}
+				} else if r.Method == http.MethodPut {
+					t.Errorf("a chunk is sent unasked: %s", r.URL)
+				}
+				next.ServeHTTP(w, r)
+			})
+		}
 
-	newcomer.run()
-	newcomer.set(func(p *blobs.Peer) { p.Alive, p.Weight = true, 1 })
-	eventually(t, "all copies are where they belong with a sixth node", balanced)
-	var must, share, all int64
-	for ref, size := range sizes {
-		for _, id := range m.holders(ref, copies) {
-			all += size
-			if !slices.Contains(before[ref], id) {
-				must += size
-			}
-			if id == newcomer.id {
-				share += size
+		newcomer.run()
+		newcomer.set(func(p *blobs.Peer) { p.Alive, p.Weight = true, 1 })
+		poll.Until(t, "all copies are where they belong with a sixth node", balanced)
+		var must, share, all int64
+		for ref, size := range sizes {
+			for _, id := range m.holders(ref, copies) {
+				all += size
+				if !slices.Contains(before[ref], id) {
+					must += size
+				}
+				if id == newcomer.id {
+					share += size
+				}
 			}
 		}
-	}
-	fair := float64(all) / 6
-	if off := math.Abs(float64(share)-fair) / fair; off > 0.1 {
-		t.Errorf("the new node has %d bytes, %.0f %% off its share %.0f", share, 100*off, fair)
-	}
-	if got := moved.Load(); float64(got) > 1.05*float64(must) || got < must {
-		t.Errorf("%d bytes moved, rendezvous asks for %d", got, must)
-	}
+		fair := float64(all) / 6
+		if off := math.Abs(float64(share)-fair) / fair; off > 0.1 {
+			t.Errorf("the new node has %d bytes, %.0f %% off its share %.0f", share, 100*off, fair)
+		}
+		if got := moved.Load(); float64(got) > 1.05*float64(must) || got < must {
+			t.Errorf("%d bytes moved, rendezvous asks for %d", got, must)
+		}
+	})
 }
 
 func TestANodeThatIsEmptiedSaysWhenItMayGo(t *testing.T) {
-	m := newMesh(t, 5, quick)
-	ref, refs := m.nodes[0].store(testData(3, 1))
-	m.name(ref)
-	m.runAll()
-	m.wantHeld(3, refs)
-	leaving := m.byID(m.holders(refs[0], 3)[0])
-	if s := leaving.Status(); s.Emptied {
-		t.Fatalf("it is empty before it is asked to be: %+v", s)
-	}
-	leaving.set(func(p *blobs.Peer) { p.Draining = true })
-	eventually(t, "it says that it is empty", func() error {
-		m.nudgeAll()
-		if s := leaving.Status(); !s.Emptied {
-			return fmt.Errorf("%+v", s)
-		}
-		return nil
-	})
-	if on := refsOn(leaving, refs); len(on) > 0 {
-		t.Errorf("it is empty with %d chunks", len(on))
-	}
-	leaving.die()
-	if err := m.lacking(refs); err != nil {
-		t.Error(err)
-	}
-	leaving.set(func(p *blobs.Peer) { p.Alive, p.Draining = true, false })
-	m.wantHeld(3, refs)
-	eventually(t, "it is in use again", func() error { // its next round tells
-		m.nudgeAll()
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t, 5, quick)
+		ref, refs := m.nodes[0].store(testData(3, 1))
+		m.name(ref)
+		m.runAll()
+		m.wantHeld(3, refs)
+		leaving := m.byID(m.holders(refs[0], 3)[0])
 		if s := leaving.Status(); s.Emptied {
-			return fmt.Errorf("it says that it is empty: %+v", s)
+			t.Fatalf("it is empty before it is asked to be: %+v", s)
 		}
-		return nil
+		leaving.set(func(p *blobs.Peer) { p.Draining = true })
+		poll.Until(t, "it says that it is empty", func() error {
+			m.nudgeAll()
+			if s := leaving.Status(); !s.Emptied {
+				return fmt.Errorf("%+v", s)
+			}
+			return nil
+		})
+		if on := refsOn(leaving, refs); len(on) > 0 {
+			t.Errorf("it is empty with %d chunks", len(on))
+		}
+		leaving.die()
+		if err := m.lacking(refs); err != nil {
+			t.Error(err)
+		}
+		leaving.set(func(p *blobs.Peer) { p.Alive, p.Draining = true, false })
+		m.wantHeld(3, refs)
+		poll.Until(t, "it is in use again", func() error { // its next round tells
+			m.nudgeAll()
+			if s := leaving.Status(); s.Emptied {
+				return fmt.Errorf("it says that it is empty: %+v", s)
+			}
+			return nil
+		})
 	})
 }
 
 // TestANodeIsEmptiedWhileItLooksAround: what changes during a round is seen soon
 // after it, not when the next one is due.
 func TestANodeIsEmptiedWhileItLooksAround(t *testing.T) {
-	var leaving atomic.Pointer[node]
-	m := newMesh(t, 4, func(cfg *replica.Config) {
-		cfg.Every = time.Hour
-		names, self := cfg.Referenced, cfg.Self
-		cfg.Referenced = func(yield func(blobs.Blob, blobs.Copies) bool) {
-			if nd := leaving.Load(); nd != nil && nd.id == self {
-				nd.set(func(p *blobs.Peer) { p.Draining = true })
+	simnet.Run(t, func(t *testing.T) {
+		var leaving atomic.Pointer[node]
+		m := newMesh(t, 4, func(cfg *replica.Config) {
+			cfg.Every = time.Hour
+			names, self := cfg.Referenced, cfg.Self
+			cfg.Referenced = func(yield func(blobs.Blob, blobs.Copies) bool) {
+				if nd := leaving.Load(); nd != nil && nd.id == self {
+					nd.set(func(p *blobs.Peer) { p.Draining = true })
+				}
+				names(yield)
 			}
-			names(yield)
-		}
-	})
-	ref, refs := m.nodes[0].store(testData(2, 1))
-	m.name(ref)
-	nd := m.byID(m.holders(refs[0], 3)[0])
-	leaving.Store(nd)
-	m.runAll()
-	eventually(t, "it says that it is empty", func() error {
-		if s := nd.Status(); !s.Emptied {
-			return fmt.Errorf("%+v", s)
-		}
-		return nil
+		})
+		ref, refs := m.nodes[0].store(testData(2, 1))
+		m.name(ref)
+		nd := m.byID(m.holders(refs[0], 3)[0])
+		leaving.Store(nd)
+		m.runAll()
+		poll.Until(t, "it says that it is empty", func() error {
+			if s := nd.Status(); !s.Emptied {
+				return fmt.Errorf("%+v", s)
+			}
+			return nil
+		})
 	})
 }
 
 // TestWhatIsYoungLeavesANodeThatIsEmptied: elsewhere a copy must be of some age
 // before it is taken for surplus.
 func TestWhatIsYoungLeavesANodeThatIsEmptied(t *testing.T) {
-	m := newMesh(t, 4, nil) // where that age is an hour
-	ref, refs := m.nodes[0].store(testData(2, 1))
-	m.name(ref)
-	m.runAll()
-	eventually(t, "the holders have all", func() error { return m.lacking(refs) })
-	leaving := m.byID(m.holders(refs[0], 3)[0])
-	leaving.set(func(p *blobs.Peer) { p.Draining = true })
-	eventually(t, "it says that it is empty", func() error {
-		if s := leaving.Status(); !s.Emptied {
-			return fmt.Errorf("%+v", s)
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t, 4, nil) // where that age is an hour
+		ref, refs := m.nodes[0].store(testData(2, 1))
+		m.name(ref)
+		m.runAll()
+		poll.Until(t, "the holders have all", func() error { return m.lacking(refs) })
+		leaving := m.byID(m.holders(refs[0], 3)[0])
+		leaving.set(func(p *blobs.Peer) { p.Draining = true })
+		poll.Until(t, "it says that it is empty", func() error {
+			if s := leaving.Status(); !s.Emptied {
+				return fmt.Errorf("%+v", s)
+			}
+			return nil
+		})
+		if on := refsOn(leaving, refs); len(on) > 0 {
+			t.Errorf("it is empty with %d chunks", len(on))
 		}
-		return nil
+		if err := m.lacking(refs); err != nil {
+			t.Error(err)
+		}
 	})
-	if on := refsOn(leaving, refs); len(on) > 0 {
-		t.Errorf("it is empty with %d chunks", len(on))
-	}
-	if err := m.lacking(refs); err != nil {
-		t.Error(err)
-	}
 }
 
 func TestANodeWhoseDiskWentAwayIsNotEmpty(t *testing.T) {
-	m := newMesh(t, 4, nil)
-	ref, refs := m.nodes[0].store(testData(1, 1))
-	m.name(ref)
-	m.runAll()
-	eventually(t, "the holders have all", func() error { return m.lacking(refs) })
-	leaving := m.byID(m.holders(refs[0], 3)[0])
-	if err := os.RemoveAll(filepath.Join(leaving.dir, "blobs", "chunks")); err != nil { // as where it is unmounted
-		t.Fatal(err)
-	}
-	leaving.set(func(p *blobs.Peer) { p.Draining = true })
-	eventually(t, "its disk counts as broken", func() error {
-		leaving.RequestRepair()
-		if leaving.Status().Emptied {
-			t.Fatal("it says that it is empty")
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t, 4, nil)
+		ref, refs := m.nodes[0].store(testData(1, 1))
+		m.name(ref)
+		m.runAll()
+		poll.Until(t, "the holders have all", func() error { return m.lacking(refs) })
+		leaving := m.byID(m.holders(refs[0], 3)[0])
+		if err := os.RemoveAll(filepath.Join(leaving.dir, "blobs", "chunks")); err != nil { // as where it is unmounted
+			t.Fatal(err)
 		}
-		if _, cause := leaving.disk.Broken(); cause == nil {
-			return errors.New("not yet")
-		}
-		return nil
+		leaving.set(func(p *blobs.Peer) { p.Draining = true })
+		poll.Until(t, "its disk counts as broken", func() error {
+			leaving.RequestRepair()
+			if leaving.Status().Emptied {
+				t.Fatal("it says that it is empty")
+			}
+			if _, cause := leaving.disk.Broken(); cause == nil {
+				return errors.New("not yet")
+			}
+			return nil
+		})
 	})
 }
 
 func TestAChunkOfAnUploadUnderWayIsCopiedAwayBeforeTheNodeGoes(t *testing.T) {
-	m := newMesh(t, 5, func(cfg *replica.Config) { cfg.SurplusAfter = time.Nanosecond })
-	data := blobstest.Bytes(2000, 7)
-	ref := blobs.RefOf(data)
-	leaving := m.byID(m.holders(ref, 3)[0])
-	if _, err := leaving.disk.PutFor(t.Context(), "u", ref, bytes.NewReader(data)); err != nil {
-		t.Fatal(err)
-	}
-	m.runAll()
-	leaving.set(func(p *blobs.Peer) { p.Draining = true })
-	eventually(t, "it says that it is empty", func() error {
-		leaving.RequestRepair()
-		if s := leaving.Status(); !s.Emptied {
-			return fmt.Errorf("%+v", s)
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t, 5, func(cfg *replica.Config) { cfg.SurplusAfter = time.Nanosecond })
+		data := blobstest.Bytes(2000, 7)
+		ref := blobs.RefOf(data)
+		leaving := m.byID(m.holders(ref, 3)[0])
+		if _, err := leaving.disk.PutFor(t.Context(), "u", ref, bytes.NewReader(data)); err != nil {
+			t.Fatal(err)
 		}
-		return nil
+		m.runAll()
+		leaving.set(func(p *blobs.Peer) { p.Draining = true })
+		poll.Until(t, "it says that it is empty", func() error {
+			leaving.RequestRepair()
+			if s := leaving.Status(); !s.Emptied {
+				return fmt.Errorf("%+v", s)
+			}
+			return nil
+		})
+		if have := m.having(ref); len(have) < 3 {
+			t.Errorf("the chunk is on %v only", have)
+		}
 	})
-	if have := m.having(ref); len(have) < 3 {
-		t.Errorf("the chunk is on %v only", have)
-	}
 }
 
 // TestAnEmptiedNodeHandsOnWhatAnUnreadManifestMayName: the chunk is old, and no record seems to

@@ -16,6 +16,8 @@ import (
 	"malla/blobs"
 	"malla/blobs/blobstest"
 	"malla/blobs/replica"
+	"malla/node/nodetest/poll"
+	"malla/node/nodetest/simnet"
 )
 
 // noted is what a mesh has agreed on about lost blobs.
@@ -41,7 +43,7 @@ func (n *noted) NoteLost(_ context.Context, lost, found []blobs.Ref) {
 
 func (n *noted) want(m *mesh, what string, want ...blobs.Ref) {
 	m.t.Helper()
-	eventually(m.t, what, func() error {
+	poll.Until(m.t, what, func() error {
 		m.nudgeAll()
 		if got := slices.Collect(n.Lost); !slices.Equal(got, want) {
 			return fmt.Errorf("lost are %v, want %v", got, want)
@@ -90,57 +92,59 @@ func (nd *node) bring(data []byte) {
 }
 
 func TestLostBlobsAreNamedAndBlockNothing(t *testing.T) {
-	var lost noted
-	m := newMesh(t, 4, func(cfg *replica.Config) { cfg.Losses, cfg.CollectAfter = &lost, time.Minute })
-	film, chunks := m.nodes[0].store(testData(3, 1))
-	song, _ := m.nodes[0].store(testData(1, 2))
-	m.finishSpreads()
-	m.name(film, song)
-	m.runAll()
-	eventually(t, "all copies are made", func() error { return m.lacking(chunks) })
+	simnet.Run(t, func(t *testing.T) {
+		var lost noted
+		m := newMesh(t, 4, func(cfg *replica.Config) { cfg.Losses, cfg.CollectAfter = &lost, time.Minute })
+		film, chunks := m.nodes[0].store(testData(3, 1))
+		song, _ := m.nodes[0].store(testData(1, 2))
+		m.finishSpreads()
+		m.name(film, song)
+		m.runAll()
+		poll.Until(t, "all copies are made", func() error { return m.lacking(chunks) })
 
-	m.lose(chunks[1])
-	m.nodes[3].die() // it may have the chunk still
-	m.nudgeAll()
-	eventually(t, "copies are missing", func() error {
+		m.lose(chunks[1])
+		m.nodes[3].die() // it may have the chunk still
 		m.nudgeAll()
-		for _, nd := range m.nodes[:3] {
-			if nd.Status().Left > 0 {
-				return nil
+		poll.Until(t, "copies are missing", func() error {
+			m.nudgeAll()
+			for _, nd := range m.nodes[:3] {
+				if nd.Status().Left > 0 {
+					return nil
+				}
 			}
+			return errors.New("none is")
+		})
+		if got := slices.Collect(lost.Lost); len(got) > 0 {
+			t.Errorf("%v is lost while a node is away", got)
 		}
-		return errors.New("none is")
-	})
-	if got := slices.Collect(lost.Lost); len(got) > 0 {
-		t.Errorf("%v is lost while a node is away", got)
-	}
-	m.nodes[3].set(func(p *blobs.Peer) { p.Alive = true })
-	lost.want(m, "the film is lost", film)
-	eventually(t, "nothing is left to copy", func() error {
-		m.nudgeAll()
-		for _, nd := range m.nodes {
-			if s := nd.Status(); s.Left > 0 {
-				return fmt.Errorf("%s: %+v", nd.id, s)
+		m.nodes[3].set(func(p *blobs.Peer) { p.Alive = true })
+		lost.want(m, "the film is lost", film)
+		poll.Until(t, "nothing is left to copy", func() error {
+			m.nudgeAll()
+			for _, nd := range m.nodes {
+				if s := nd.Status(); s.Left > 0 {
+					return fmt.Errorf("%s: %+v", nd.id, s)
+				}
 			}
-		}
-		return nil
+			return nil
+		})
+
+		m.nodes[1].set(func(p *blobs.Peer) { p.Draining = true })
+		poll.Until(t, "a node can be emptied", func() error {
+			if s := m.nodes[1].Status(); !s.Emptied {
+				return fmt.Errorf("%+v", s)
+			}
+			return nil
+		})
+		m.nodes[1].set(func(p *blobs.Peer) { p.Draining = false })
+
+		m.nodes[2].bring(testData(3, 1)[blobs.ChunkSize : 2*blobs.ChunkSize])
+		lost.want(m, "the film is whole again")
+		m.nodes[0].wantRead(film, testData(3, 1))
+
+		lost.NoteLost(t.Context(), []blobs.Ref{song}, nil) // by a node that looked before the bytes came
+		lost.want(m, "a song that is whole is not lost for long")
 	})
-
-	m.nodes[1].set(func(p *blobs.Peer) { p.Draining = true })
-	eventually(t, "a node can be emptied", func() error {
-		if s := m.nodes[1].Status(); !s.Emptied {
-			return fmt.Errorf("%+v", s)
-		}
-		return nil
-	})
-	m.nodes[1].set(func(p *blobs.Peer) { p.Draining = false })
-
-	m.nodes[2].bring(testData(3, 1)[blobs.ChunkSize : 2*blobs.ChunkSize])
-	lost.want(m, "the film is whole again")
-	m.nodes[0].wantRead(film, testData(3, 1))
-
-	lost.NoteLost(t.Context(), []blobs.Ref{song}, nil) // by a node that looked before the bytes came
-	lost.want(m, "a song that is whole is not lost for long")
 }
 
 func TestNothingIsLostThatANodeWhichIsAwayMayHave(t *testing.T) {
@@ -200,52 +204,56 @@ func TestNothingIsLostThatAFormerNodeMayHave(t *testing.T) {
 }
 
 func TestALostManifestIsMadeAgain(t *testing.T) {
-	var lost noted
-	m := newMesh(t, 3, func(cfg *replica.Config) { cfg.Losses = &lost })
-	film, filmChunks := m.nodes[0].store(testData(3, 1))
-	song, songChunks := m.nodes[0].store(testData(1, 2))
-	m.finishSpreads()
-	m.name(film, song)
-	m.runAll()
-	all := func() error { m.nudgeAll(); return m.lacking(append(filmChunks, songChunks...)) }
-	eventually(t, "all copies are made", all)
-	m.waitRounds(1) // all have read the manifests
-	m.lose(film, song)
-	eventually(t, "they are made again", all)
-	lost.want(m, "nothing is lost")
+	simnet.Run(t, func(t *testing.T) {
+		var lost noted
+		m := newMesh(t, 3, func(cfg *replica.Config) { cfg.Losses = &lost })
+		film, filmChunks := m.nodes[0].store(testData(3, 1))
+		song, songChunks := m.nodes[0].store(testData(1, 2))
+		m.finishSpreads()
+		m.name(film, song)
+		m.runAll()
+		all := func() error { m.nudgeAll(); return m.lacking(append(filmChunks, songChunks...)) }
+		poll.Until(t, "all copies are made", all)
+		m.waitRounds(1) // all have read the manifests
+		m.lose(film, song)
+		poll.Until(t, "they are made again", all)
+		lost.want(m, "nothing is lost")
+	})
 }
 
 // TestNothingIsCollectedThatALostManifestMayName: where no node remembers the list of a
 // film's chunks, they look as if nobody named them.
 func TestNothingIsCollectedThatALostManifestMayName(t *testing.T) {
-	var lost noted
-	m := newMesh(t, 3, func(cfg *replica.Config) { cfg.Losses, cfg.CollectAfter = &lost, 100*time.Millisecond })
-	data := testData(3, 1)
-	film, filmChunks := m.nodes[0].store(data)
-	_, songChunks := m.nodes[0].store(blobstest.Bytes(70_000, 2))
-	other, otherChunks := m.nodes[0].store(testData(2, 3))
-	manifest := blobs.Manifest{Size: int64(len(data)), SHA256: blobs.RefOf(data), Chunks: filmChunks[:3]}.Encode()
-	m.finishSpreads()
-	m.lose(film)
-	m.name(film, other)
-	m.runAll()
-	lost.want(m, "the film is lost", film)
-	gone := func(refs []blobs.Ref) {
-		t.Helper()
-		eventually(t, "what nobody names is collected", func() error {
-			m.nudgeAll()
-			for _, ref := range refs {
-				if on := m.having(ref); len(on) > 0 {
-					return fmt.Errorf("%s is on %v", ref.Short(), on)
+	simnet.Run(t, func(t *testing.T) {
+		var lost noted
+		m := newMesh(t, 3, func(cfg *replica.Config) { cfg.Losses, cfg.CollectAfter = &lost, 100*time.Millisecond })
+		data := testData(3, 1)
+		film, filmChunks := m.nodes[0].store(data)
+		_, songChunks := m.nodes[0].store(blobstest.Bytes(70_000, 2))
+		other, otherChunks := m.nodes[0].store(testData(2, 3))
+		manifest := blobs.Manifest{Size: int64(len(data)), SHA256: blobs.RefOf(data), Chunks: filmChunks[:3]}.Encode()
+		m.finishSpreads()
+		m.lose(film)
+		m.name(film, other)
+		m.runAll()
+		lost.want(m, "the film is lost", film)
+		gone := func(refs []blobs.Ref) {
+			t.Helper()
+			poll.Until(t, "what nobody names is collected", func() error {
+				m.nudgeAll()
+				for _, ref := range refs {
+					if on := m.having(ref); len(on) > 0 {
+						return fmt.Errorf("%s is on %v", ref.Short(), on)
+					}
 				}
-			}
-			return nil
-		})
-	}
-	gone(songChunks)
-	m.name(film)
-	gone(otherChunks) // of the same size as the film's: but these were named until now
-	m.nodes[0].bring(manifest)
-	lost.want(m, "the film is whole again")
-	m.nodes[1].wantRead(film, data)
+				return nil
+			})
+		}
+		gone(songChunks)
+		m.name(film)
+		gone(otherChunks) // of the same size as the film's: but these were named until now
+		m.nodes[0].bring(manifest)
+		lost.want(m, "the film is whole again")
+		m.nodes[1].wantRead(film, data)
+	})
 }

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -21,14 +20,17 @@ import (
 	"malla/blobs/blobstest"
 	"malla/blobs/disk"
 	"malla/blobs/replica"
+	"malla/node/nodetest/logfile"
+	"malla/node/nodetest/poll"
+	"malla/node/nodetest/ramdir"
+	"malla/node/nodetest/simnet"
 )
 
-// lookEvery is the time between rounds of repair. It is short because a nudge waits for
-// ten times as long as the last round took, but no longer than this: with an hour, a round
-// of 6 s on a busy machine would hold the next one up for a minute.
+// lookEvery is the time between rounds of repair.
 const lookEvery = 100 * time.Millisecond
 
-// A mesh is some nodes in this process that talk over real sockets.
+// A mesh is some nodes in this process. They talk over the network in memory inside [simnet.Run], and
+// over real sockets elsewhere.
 type mesh struct {
 	t     testing.TB
 	nodes []*node
@@ -67,7 +69,7 @@ func newMesh(t testing.TB, n int, change func(cfg *replica.Config)) *mesh {
 	t.Helper()
 	m := &mesh{t: t, stored: map[blobs.Ref]blobs.Blob{}, copies: map[blobs.Ref]blobs.Copies{}}
 	for i := range n {
-		nd := &node{mesh: m, id: fmt.Sprintf("n%d", i), dir: t.TempDir()}
+		nd := &node{mesh: m, id: fmt.Sprintf("n%d", i), dir: ramdir.New(t)}
 		nd.peer = blobs.Peer{Holder: blobs.Holder{ID: nd.id, Weight: 1}, Alive: true}
 		nd.room.Store(1 << 40)
 		nd.start(change)
@@ -88,7 +90,7 @@ func (nd *node) start(change func(cfg *replica.Config)) {
 		t.Fatal(err)
 	}
 	cfg := replica.Config{
-		Self: nd.id, Local: nd.disk, Cache: nd.cache, Peers: nd, Logger: testLog(t),
+		Self: nd.id, Local: nd.disk, Cache: nd.cache, Peers: nd, Logger: logfile.New(t, nd.id).Logger(),
 		Referenced: nd.mesh.eachReferenced, Held: nd.mesh.eachHeld, Newest: nd.mesh.newest,
 		Grace: 50 * time.Millisecond, Every: lookEvery, Pause: time.Millisecond,
 		SurplusAfter: time.Hour, CollectAfter: time.Hour, SlowAfter: 300 * time.Millisecond, Stall: 15 * time.Second,
@@ -100,14 +102,15 @@ func (nd *node) start(change func(cfg *replica.Config)) {
 		t.Fatal(err)
 	}
 	nd.local, nd.handler = cfg.Local, nd.Handler()
-	nd.srv = httptest.NewServer(nd)
+	nd.srv = simnet.NewServer(t, nd)
+	r, srv := nd.Replica, nd.srv // a restart replaces them
 	t.Cleanup(func() {
 		nd.stopRunning()
-		if err := nd.Close(); err != nil {
+		if err := r.Close(); err != nil {
 			t.Error(err)
 		}
-		nd.srv.CloseClientConnections()
-		nd.srv.Close()
+		srv.CloseClientConnections()
+		srv.Close()
 	})
 }
 
@@ -121,13 +124,6 @@ func (nd *node) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	} else {
 		nd.handler.ServeHTTP(w, r)
 	}
-}
-
-func testLog(t testing.TB) *slog.Logger {
-	if !testing.Verbose() {
-		return slog.New(slog.DiscardHandler)
-	}
-	return slog.New(slog.NewTextHandler(t.Output(), nil))
 }
 
 func (m *mesh) eachReferenced(yield func(blobs.Blob, blobs.Copies) bool) {
@@ -320,7 +316,7 @@ func (m *mesh) byID(id string) *node {
 // wantHeld waits until exactly the right nodes have each chunk.
 func (m *mesh) wantHeld(copies int, refs []blobs.Ref) {
 	m.t.Helper()
-	eventually(m.t, fmt.Sprintf("%d copies of each chunk are where they belong", copies), func() error {
+	poll.Until(m.t, fmt.Sprintf("%d copies of each chunk are where they belong", copies), func() error {
 		m.nudgeAll()
 		for _, ref := range refs {
 			if got, want := m.having(ref), m.holders(ref, copies); !slices.Equal(got, want) {
@@ -329,25 +325,6 @@ func (m *mesh) wantHeld(copies int, refs []blobs.Ref) {
 		}
 		return nil
 	})
-}
-
-// eventually waits until f succeeds and tells its last reason if it never does.
-func eventually(t testing.TB, what string, f func() error) {
-	t.Helper()
-	tick := time.NewTicker(5 * time.Millisecond)
-	defer tick.Stop()
-	late := time.After(time.Minute) // the machine may be busy
-	for {
-		err := f()
-		if err == nil {
-			return
-		}
-		select {
-		case <-tick.C:
-		case <-late:
-			t.Fatalf("%s: %v", what, err)
-		}
-	}
 }
 
 // store uploads data as a blob at the node, chunk by chunk, and returns its

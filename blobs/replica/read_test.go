@@ -21,6 +21,8 @@ import (
 	"malla/blobs/blobstest"
 	"malla/blobs/disk"
 	"malla/blobs/replica"
+	"malla/node/nodetest/poll"
+	"malla/node/nodetest/simnet"
 )
 
 // outsider returns a node that holds none of the chunks.
@@ -37,75 +39,81 @@ func (m *mesh) outsider(refs []blobs.Ref) *node {
 func TestEveryNodeReads(t *testing.T) {
 	for _, size := range []int{0, 1, blobs.ChunkSize, blobs.ChunkSize + 1} {
 		t.Run(fmt.Sprint(size), func(t *testing.T) {
-			m := newMesh(t, 4, func(cfg *replica.Config) { cfg.Copies = 2 })
-			data := blobstest.Bytes(size, 1)
-			ref, _ := m.nodes[0].store(data)
-			for _, nd := range m.nodes {
-				nd.wantRead(ref, data)
-			}
+			simnet.Run(t, func(t *testing.T) {
+				m := newMesh(t, 4, func(cfg *replica.Config) { cfg.Copies = 2 })
+				data := blobstest.Bytes(size, 1)
+				ref, _ := m.nodes[0].store(data)
+				for _, nd := range m.nodes {
+					nd.wantRead(ref, data)
+				}
+			})
 		})
 	}
 }
 
 func TestReadingWithoutACacheOrRoom(t *testing.T) {
-	m := newMesh(t, 4, func(cfg *replica.Config) {
-		cfg.Copies = 2
-		if cfg.Self == "n2" {
-			cfg.Cache = nil
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t, 4, func(cfg *replica.Config) {
+			cfg.Copies = 2
+			if cfg.Self == "n2" {
+				cfg.Cache = nil
+			}
+		})
+		data := testData(3, 1)
+		ref, _ := m.nodes[0].store(data)
+		for _, nd := range m.nodes[2:] {
+			nd.room.Store(1000)
+			nd.wantRead(ref, data)
 		}
 	})
-	data := testData(3, 1)
-	ref, _ := m.nodes[0].store(data)
-	for _, nd := range m.nodes[2:] {
-		nd.room.Store(1000)
-		nd.wantRead(ref, data)
-	}
 }
 
 func TestReaderSeeksAndReadsAnywhere(t *testing.T) {
-	m := newMesh(t, 3, func(cfg *replica.Config) { cfg.Copies = 1 })
-	data := blobstest.Bytes(blobs.ChunkSize+3000, 1)
-	ref, _ := m.nodes[0].store(data)
-	b, err := m.nodes[1].Open(t.Context(), ref)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer b.Close()
-	// Around the seam of the chunks, where the arithmetic could be wrong.
-	for _, off := range []int64{0, blobs.ChunkSize - 1, blobs.ChunkSize, blobs.ChunkSize + 1, int64(len(data)) - 1, 5} {
-		if _, err := b.Seek(off, io.SeekStart); err != nil {
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t, 3, func(cfg *replica.Config) { cfg.Copies = 1 })
+		data := blobstest.Bytes(blobs.ChunkSize+3000, 1)
+		ref, _ := m.nodes[0].store(data)
+		b, err := m.nodes[1].Open(t.Context(), ref)
+		if err != nil {
 			t.Fatal(err)
 		}
-		got := make([]byte, min(2000, int64(len(data))-off))
-		if _, err := io.ReadFull(b, got); err != nil || !bytes.Equal(got, data[off:off+int64(len(got))]) {
-			t.Errorf("%d bytes at %d: %v, or other bytes", len(got), off, err)
+		defer b.Close()
+		// Around the seam of the chunks, where the arithmetic could be wrong.
+		for _, off := range []int64{0, blobs.ChunkSize - 1, blobs.ChunkSize, blobs.ChunkSize + 1, int64(len(data)) - 1, 5} {
+			if _, err := b.Seek(off, io.SeekStart); err != nil {
+				t.Fatal(err)
+			}
+			got := make([]byte, min(2000, int64(len(data))-off))
+			if _, err := io.ReadFull(b, got); err != nil || !bytes.Equal(got, data[off:off+int64(len(got))]) {
+				t.Errorf("%d bytes at %d: %v, or other bytes", len(got), off, err)
+			}
 		}
-	}
-	if _, err := b.Seek(-1, io.SeekStart); err == nil {
-		t.Error("seek to before the beginning succeeded")
-	}
-	if n, err := b.Seek(10, io.SeekEnd); err != nil || n != b.Size()+10 {
-		t.Errorf("seek behind the end = %d, %v", n, err)
-	}
-	if n, err := b.Read(make([]byte, 1)); n != 0 || err != io.EOF {
-		t.Errorf("read behind the end = %d, %v", n, err)
-	}
-	if _, err := b.Seek(0, io.SeekStart); err != nil {
-		t.Fatal(err)
-	}
-	small := data[:3000]
-	smallRef, _ := m.nodes[0].store(small)
-	s, err := m.nodes[1].Open(t.Context(), smallRef)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer s.Close()
-	if err := iotest.TestReader(s, small); err != nil {
-		t.Error(err)
-	}
-	if err := errors.Join(s.Close(), s.Close()); err != nil {
-		t.Errorf("close twice: %v", err)
-	}
+		if _, err := b.Seek(-1, io.SeekStart); err == nil {
+			t.Error("seek to before the beginning succeeded")
+		}
+		if n, err := b.Seek(10, io.SeekEnd); err != nil || n != b.Size()+10 {
+			t.Errorf("seek behind the end = %d, %v", n, err)
+		}
+		if n, err := b.Read(make([]byte, 1)); n != 0 || err != io.EOF {
+			t.Errorf("read behind the end = %d, %v", n, err)
+		}
+		if _, err := b.Seek(0, io.SeekStart); err != nil {
+			t.Fatal(err)
+		}
+		small := data[:3000]
+		smallRef, _ := m.nodes[0].store(small)
+		s, err := m.nodes[1].Open(t.Context(), smallRef)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer s.Close()
+		if err := iotest.TestReader(s, small); err != nil {
+			t.Error(err)
+		}
+		if err := errors.Join(s.Close(), s.Close()); err != nil {
+			t.Errorf("close twice: %v", err)
+		}
+	})
 }
 
 func TestServeContent(t *testing.T) {
@@ -203,85 +211,93 @@ func TestReadingGoesOnWhenHoldersFail(t *testing.T) {
 		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			m := newMesh(t, 4, nil)
-			m.nodes[3].set(func(p *blobs.Peer) { p.Weight = 0 }) // keeps nothing, only reads
-			data := testData(2, 1)
-			ref, refs := m.nodes[0].store(data)
-			eventually(t, "all copies are made", func() error {
-				for _, r := range refs {
-					if len(m.having(r)) < 3 {
-						return fmt.Errorf("%s is on %v", r.Short(), m.having(r))
+			simnet.Run(t, func(t *testing.T) {
+				m := newMesh(t, 4, nil)
+				m.nodes[3].set(func(p *blobs.Peer) { p.Weight = 0 }) // keeps nothing, only reads
+				data := testData(2, 1)
+				ref, refs := m.nodes[0].store(data)
+				poll.Until(t, "all copies are made", func() error {
+					for _, r := range refs {
+						if len(m.having(r)) < 3 {
+							return fmt.Errorf("%s is on %v", r.Short(), m.having(r))
+						}
 					}
-				}
-				return nil
+					return nil
+				})
+				c.harm(m, refs)
+				m.nodes[3].wantRead(ref, data)
 			})
-			c.harm(m, refs)
-			m.nodes[3].wantRead(ref, data)
 		})
 	}
 }
 
 func TestAHolderDiesWhileItIsReadFrom(t *testing.T) {
-	m := newMesh(t, 4, nil)
-	m.nodes[3].set(func(p *blobs.Peer) { p.Weight = 0 })
-	data := testData(3, 1)
-	ref, refs := m.nodes[0].store(data)
-	eventually(t, "two others have all", func() error {
-		for _, r := range refs {
-			if len(m.having(r)) < 3 {
-				return fmt.Errorf("%s is on %v", r.Short(), m.having(r))
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t, 4, nil)
+		m.nodes[3].set(func(p *blobs.Peer) { p.Weight = 0 })
+		data := testData(3, 1)
+		ref, refs := m.nodes[0].store(data)
+		poll.Until(t, "two others have all", func() error {
+			for _, r := range refs {
+				if len(m.having(r)) < 3 {
+					return fmt.Errorf("%s is on %v", r.Short(), m.having(r))
+				}
 			}
+			return nil
+		})
+		b, err := m.nodes[3].Open(t.Context(), ref)
+		if err != nil {
+			t.Fatal(err)
 		}
-		return nil
+		defer b.Close()
+		got := make([]byte, len(data))
+		if _, err := io.ReadFull(b, got[:blobs.ChunkSize+100]); err != nil {
+			t.Fatal(err)
+		}
+		m.nodes[0].die()
+		m.nodes[1].die()
+		if _, err := io.ReadFull(b, got[blobs.ChunkSize+100:]); err != nil || !bytes.Equal(got, data) {
+			t.Errorf("after two of three holders died: %v, or other bytes", err)
+		}
 	})
-	b, err := m.nodes[3].Open(t.Context(), ref)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer b.Close()
-	got := make([]byte, len(data))
-	if _, err := io.ReadFull(b, got[:blobs.ChunkSize+100]); err != nil {
-		t.Fatal(err)
-	}
-	m.nodes[0].die()
-	m.nodes[1].die()
-	if _, err := io.ReadFull(b, got[blobs.ChunkSize+100:]); err != nil || !bytes.Equal(got, data) {
-		t.Errorf("after two of three holders died: %v, or other bytes", err)
-	}
 }
 
 func TestWhatIsNowhere(t *testing.T) {
-	m := newMesh(t, 3, nil)
-	ref := blobs.RefOf([]byte("nobody has this"))
-	if _, err := m.nodes[0].Open(t.Context(), ref); !errors.Is(err, blobs.ErrNotFound) {
-		t.Errorf("open = %v, want ErrNotFound", err)
-	}
-	m.nodes[1].die() // it might have had it
-	if _, err := m.nodes[0].Open(t.Context(), ref); !errors.Is(err, blobs.ErrUnavailable) {
-		t.Errorf("open = %v, want ErrUnavailable", err)
-	}
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t, 3, nil)
+		ref := blobs.RefOf([]byte("nobody has this"))
+		if _, err := m.nodes[0].Open(t.Context(), ref); !errors.Is(err, blobs.ErrNotFound) {
+			t.Errorf("open = %v, want ErrNotFound", err)
+		}
+		m.nodes[1].die() // it might have had it
+		if _, err := m.nodes[0].Open(t.Context(), ref); !errors.Is(err, blobs.ErrUnavailable) {
+			t.Errorf("open = %v, want ErrUnavailable", err)
+		}
+	})
 }
 
 func TestAFlippedBitIsHealed(t *testing.T) {
-	m := newMesh(t, 3, nil)
-	data := blobstest.Bytes(1<<20, 1)
-	ref, refs := m.nodes[0].store(data)
-	m.name(ref)
-	m.runAll()
-	m.wantHeld(3, refs)
-	nd := m.nodes[0]
-	nd.damage(refs[0])
-	nd.wantRead(ref, data)
-	eventually(t, "the copy here is sound again", func() error {
-		c, err := nd.disk.Open(t.Context(), refs[0])
-		if err != nil {
-			return err
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t, 3, nil)
+		data := blobstest.Bytes(1<<20, 1)
+		ref, refs := m.nodes[0].store(data)
+		m.name(ref)
+		m.runAll()
+		m.wantHeld(3, refs)
+		nd := m.nodes[0]
+		nd.damage(refs[0])
+		nd.wantRead(ref, data)
+		poll.Until(t, "the copy here is sound again", func() error {
+			c, err := nd.disk.Open(t.Context(), refs[0])
+			if err != nil {
+				return err
+			}
+			return c.Close()
+		})
+		if s := nd.Status(); s.Damaged != 1 {
+			t.Errorf("%d damaged copies counted, want 1", s.Damaged)
 		}
-		return c.Close()
 	})
-	if s := nd.Status(); s.Damaged != 1 {
-		t.Errorf("%d damaged copies counted, want 1", s.Damaged)
-	}
 }
 
 // badSectors is a disk that cannot read a chunk which it has opened, until it
@@ -336,107 +352,111 @@ func TestAReaderGoesOnWhereItsOpenChunkGoesBad(t *testing.T) {
 		{"bad sectors", true, func(_ *testing.T, _ *node, _ blobs.Ref, sick *badSectors) { sick.bad.Store(true) }},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			var sick *badSectors
-			m := newMesh(t, 2, func(cfg *replica.Config) {
-				cfg.Ack = replica.AckAll
-				if cfg.Self == "n1" {
-					sick = &badSectors{Store: cfg.Local.(*disk.Store)}
-					cfg.Local = sick
+			simnet.Run(t, func(t *testing.T) {
+				var sick *badSectors
+				m := newMesh(t, 2, func(cfg *replica.Config) {
+					cfg.Ack = replica.AckAll
+					if cfg.Self == "n1" {
+						sick = &badSectors{Store: cfg.Local.(*disk.Store)}
+						cfg.Local = sick
+					}
+				})
+				nd := m.nodes[1]
+				if !c.holder {
+					for _, nd := range m.nodes {
+						nd.set(func(p *blobs.Peer) { p.Draining = nd.id == "n1" })
+					}
 				}
+				ref, refs := m.nodes[0].store(data)
+				b, err := nd.Open(t.Context(), ref)
+				if err != nil {
+					t.Fatal(err)
+				}
+				defer b.Close()
+				head := make([]byte, 1000)
+				if _, err := io.ReadFull(b, head); err != nil {
+					t.Fatal(err)
+				}
+				c.harm(t, nd, refs[0], sick)
+				rest, err := io.ReadAll(b)
+				if got := append(head, rest...); err != nil || !bytes.Equal(got, data) {
+					t.Errorf("%d bytes, %v, want %d", len(got), err, len(data))
+				}
+				if _, err := nd.disk.Stat(t.Context(), refs[0]); (err == nil) != c.holder {
+					t.Errorf("on its disk: %v; it is a holder: %v", err, c.holder)
+				}
+				nd.wantRead(ref, data)
 			})
-			nd := m.nodes[1]
-			if !c.holder {
-				for _, nd := range m.nodes {
-					nd.set(func(p *blobs.Peer) { p.Draining = nd.id == "n1" })
-				}
-			}
-			ref, refs := m.nodes[0].store(data)
-			b, err := nd.Open(t.Context(), ref)
-			if err != nil {
-				t.Fatal(err)
-			}
-			defer b.Close()
-			head := make([]byte, 1000)
-			if _, err := io.ReadFull(b, head); err != nil {
-				t.Fatal(err)
-			}
-			c.harm(t, nd, refs[0], sick)
-			rest, err := io.ReadAll(b)
-			if got := append(head, rest...); err != nil || !bytes.Equal(got, data) {
-				t.Errorf("%d bytes, %v, want %d", len(got), err, len(data))
-			}
-			if _, err := nd.disk.Stat(t.Context(), refs[0]); (err == nil) != c.holder {
-				t.Errorf("on its disk: %v; it is a holder: %v", err, c.holder)
-			}
-			nd.wantRead(ref, data)
 		})
 	}
 }
 
 func TestWriteToAndFill(t *testing.T) {
-	m := newMesh(t, 3, func(cfg *replica.Config) { cfg.Copies = 1 })
-	for _, size := range []int{0, 1000, blobs.ChunkSize + 5} {
-		data := blobstest.Bytes(size, uint64(size))
-		ref, refs := m.nodes[0].store(data)
-		for _, nd := range []*node{m.nodes[0], m.outsider(refs[:0])} {
-			b, err := nd.Open(t.Context(), ref)
-			if err != nil {
-				t.Fatal(err)
-			}
-			var got bytes.Buffer
-			half := int64(size / 2)
-			if _, err := b.Seek(half, io.SeekStart); err != nil {
-				t.Fatal(err)
-			}
-			n, err := b.(io.WriterTo).WriteTo(&got)
-			if err != nil || n != int64(size)-half || !bytes.Equal(got.Bytes(), data[half:]) {
-				t.Errorf("%d bytes: write to = %d, %v", size, n, err)
-			}
-			b.Close()
-			dst := filepath.Join(t.TempDir(), "input")
-			if err := nd.Fill(t.Context(), ref, dst); err != nil {
-				t.Fatal(err)
-			}
-			if got, err := os.ReadFile(dst); err != nil || !bytes.Equal(got, data) {
-				t.Errorf("%d bytes: the file has %d, %v", size, len(got), err)
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t, 3, func(cfg *replica.Config) { cfg.Copies = 1 })
+		for _, size := range []int{0, 1000, blobs.ChunkSize + 5} {
+			data := blobstest.Bytes(size, uint64(size))
+			ref, refs := m.nodes[0].store(data)
+			for _, nd := range []*node{m.nodes[0], m.outsider(refs[:0])} {
+				b, err := nd.Open(t.Context(), ref)
+				if err != nil {
+					t.Fatal(err)
+				}
+				var got bytes.Buffer
+				half := int64(size / 2)
+				if _, err := b.Seek(half, io.SeekStart); err != nil {
+					t.Fatal(err)
+				}
+				n, err := b.(io.WriterTo).WriteTo(&got)
+				if err != nil || n != int64(size)-half || !bytes.Equal(got.Bytes(), data[half:]) {
+					t.Errorf("%d bytes: write to = %d, %v", size, n, err)
+				}
+				b.Close()
+				dst := filepath.Join(t.TempDir(), "input")
+				if err := nd.Fill(t.Context(), ref, dst); err != nil {
+					t.Fatal(err)
+				}
+				if got, err := os.ReadFile(dst); err != nil || !bytes.Equal(got, data) {
+					t.Errorf("%d bytes: the file has %d, %v", size, len(got), err)
+				}
 			}
 		}
-	}
-	dst := filepath.Join(t.TempDir(), "input")
-	if err := m.nodes[0].Fill(t.Context(), blobs.RefOf([]byte("nothing")), dst); !errors.Is(err, blobs.ErrNotFound) {
-		t.Errorf("fill with nothing = %v", err)
-	}
-	if _, err := os.Stat(dst); !errors.Is(err, os.ErrNotExist) {
-		t.Errorf("a file is there: %v", err)
-	}
+		dst := filepath.Join(t.TempDir(), "input")
+		if err := m.nodes[0].Fill(t.Context(), blobs.RefOf([]byte("nothing")), dst); !errors.Is(err, blobs.ErrNotFound) {
+			t.Errorf("fill with nothing = %v", err)
+		}
+		if _, err := os.Stat(dst); !errors.Is(err, os.ErrNotExist) {
+			t.Errorf("a file is there: %v", err)
+		}
+	})
 }
 
 func TestFilesOfChunksAreNotCopied(t *testing.T) {
-	m := newMesh(t, 6, func(cfg *replica.Config) { cfg.Copies = 1 })
-	data := blobstest.Bytes(2*blobs.ChunkSize+5, 1)
-	ref, refs := m.nodes[0].store(data)
-	eventually(t, "the holders have their copies, so that none of them is taken for an outsider", func() error {
-		for _, ref := range refs {
-			if holder := m.holders(ref, 1)[0]; !slices.Contains(m.having(ref), holder) {
-				return fmt.Errorf("%s lacks %s", holder, ref.Short())
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t, 6, func(cfg *replica.Config) { cfg.Copies = 1 })
+		data := blobstest.Bytes(2*blobs.ChunkSize+5, 1)
+		ref, refs := m.nodes[0].store(data)
+		poll.Until(t, "the holders have their copies, so that none of them is taken for an outsider", func() error {
+			for _, ref := range refs {
+				if holder := m.holders(ref, 1)[0]; !slices.Contains(m.having(ref), holder) {
+					return fmt.Errorf("%s lacks %s", holder, ref.Short())
+				}
 			}
-		}
-		return nil
-	})
-	for name, c := range map[string]struct {
-		at    *node
-		most  int
-		files int
-	}{
-		"all here":        {m.nodes[0], 3, 3},
-		"more than asked": {m.nodes[0], 2, 1},
-		"somewhere else":  {m.outsider(refs), 3, 3}, // the cache has them then
-	} {
-		t.Run(name, func(t *testing.T) {
+			return nil
+		})
+		for name, c := range map[string]struct {
+			at    *node
+			most  int
+			files int
+		}{
+			"all here":        {m.nodes[0], 3, 3},
+			"more than asked": {m.nodes[0], 2, 1},
+			"somewhere else":  {m.outsider(refs), 3, 3}, // the cache has them then
+		} {
 			dst := filepath.Join(t.TempDir(), "input")
 			paths, err := c.at.FillFiles(t.Context(), ref, dst, c.most)
 			if err != nil || len(paths) != c.files || paths[0] != dst {
-				t.Fatalf("files %q, %v", paths, err)
+				t.Fatalf("%s: files %q, %v", name, paths, err)
 			}
 			var got []byte
 			for _, path := range paths {
@@ -447,13 +467,13 @@ func TestFilesOfChunksAreNotCopied(t *testing.T) {
 				got = append(got, part...)
 			}
 			if !bytes.Equal(got, data) {
-				t.Errorf("%d bytes of %d, or others", len(got), len(data))
+				t.Errorf("%s: %d bytes of %d, or others", name, len(got), len(data))
 			}
 			if all, err := filepath.Glob(dst + "*"); err != nil || len(all) != c.files {
-				t.Errorf("files %q, %v", all, err)
+				t.Errorf("%s: files %q, %v", name, all, err)
 			}
-		})
-	}
+		}
+	})
 }
 
 func BenchmarkRead(b *testing.B) {

@@ -19,6 +19,8 @@ import (
 	"malla/blobs"
 	"malla/blobs/blobstest"
 	"malla/blobs/replica"
+	"malla/node/nodetest/poll"
+	"malla/node/nodetest/simnet"
 )
 
 // scrubbing runs the node's scrub until the test ends, or stop is called.
@@ -36,35 +38,37 @@ func scrubbing(t *testing.T, r *replica.Replica) (stop func()) {
 }
 
 func TestScrubFindsAFlippedBitAndHealsIt(t *testing.T) {
-	m := newMesh(t, 3, func(cfg *replica.Config) { cfg.ScrubEvery, cfg.Every = time.Second, time.Hour })
-	data := testData(3, 1)
-	ref, named := m.nodes[0].store(data)
-	m.name(ref)
-	m.wantHeld(3, named) // the copies that are made behind, too
-	sick := m.nodes[1]
-	m.runLast(sick)                    // a round would make a file again that is just being damaged
-	hurt := []blobs.Ref{named[0], ref} // a chunk and the manifest
-	for _, ref := range hurt {
-		sick.damage(ref)
-	}
-	scrubbing(t, sick.Replica)
-	eventually(t, "both are found and made again", func() error {
-		if s := sick.Status(); s.Damaged != 2 || s.Healed != 2 || s.Scrub.Damaged != 2 {
-			return fmt.Errorf("%d damaged, %d healed, scrub found %d", s.Damaged, s.Healed, s.Scrub.Damaged)
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t, 3, func(cfg *replica.Config) { cfg.ScrubEvery, cfg.Every = time.Second, time.Hour })
+		data := testData(3, 1)
+		ref, named := m.nodes[0].store(data)
+		m.name(ref)
+		m.wantHeld(3, named) // the copies that are made behind, too
+		sick := m.nodes[1]
+		m.runLast(sick)                    // a round would make a file again that is just being damaged
+		hurt := []blobs.Ref{named[0], ref} // a chunk and the manifest
+		for _, ref := range hurt {
+			sick.damage(ref)
 		}
-		return nil
+		scrubbing(t, sick.Replica)
+		poll.Until(t, "both are found and made again", func() error {
+			if s := sick.Status(); s.Damaged != 2 || s.Healed != 2 || s.Scrub.Damaged != 2 {
+				return fmt.Errorf("%d damaged, %d healed, scrub found %d", s.Damaged, s.Healed, s.Scrub.Damaged)
+			}
+			return nil
+		})
+		for _, ref := range hurt {
+			if got, err := os.ReadFile(sick.file(ref)); err != nil || blobs.RefOf(got) != ref {
+				t.Errorf("the file of %s has %d bytes, %v", ref.Short(), len(got), err)
+			}
+		}
+		if kept, err := os.ReadDir(filepath.Join(sick.dir, "blobs", "quarantine")); err != nil || len(kept) != 2 {
+			t.Errorf("%d files in quarantine, %v, want 2", len(kept), err)
+		}
+		for _, nd := range m.nodes {
+			nd.wantRead(ref, data)
+		}
 	})
-	for _, ref := range hurt {
-		if got, err := os.ReadFile(sick.file(ref)); err != nil || blobs.RefOf(got) != ref {
-			t.Errorf("the file of %s has %d bytes, %v", ref.Short(), len(got), err)
-		}
-	}
-	if kept, err := os.ReadDir(filepath.Join(sick.dir, "blobs", "quarantine")); err != nil || len(kept) != 2 {
-		t.Errorf("%d files in quarantine, %v, want 2", len(kept), err)
-	}
-	for _, nd := range m.nodes {
-		nd.wantRead(ref, data)
-	}
 }
 
 // runLast starts all loops, that node's when the others' first rounds are over,
@@ -72,9 +76,9 @@ func TestScrubFindsAFlippedBitAndHealsIt(t *testing.T) {
 func (m *mesh) runLast(last *node) {
 	m.t.Helper()
 	over := func(nodes []*node) {
-		eventually(m.t, "the first round is over", func() error {
+		poll.Until(m.t, "the first round is over", func() error {
 			for _, nd := range nodes {
-				if nd.Status().Took == 0 {
+				if nd.Status().LastRound.IsZero() {
 					return errors.New("not yet at " + nd.id)
 				}
 			}
@@ -91,7 +95,7 @@ func (m *mesh) runLast(last *node) {
 // wantSound waits until the node's copy is sound. It asks for no round.
 func (nd *node) wantSound(ref blobs.Ref) {
 	nd.mesh.t.Helper()
-	eventually(nd.mesh.t, nd.id+" has a sound copy again", func() error {
+	poll.Until(nd.mesh.t, nd.id+" has a sound copy again", func() error {
 		c, err := nd.disk.Open(nd.mesh.t.Context(), ref)
 		if err != nil {
 			return err
@@ -101,102 +105,108 @@ func (nd *node) wantSound(ref blobs.Ref) {
 }
 
 func TestDamageFoundWhileTheDiskDoesNotWorkIsHealedThen(t *testing.T) {
-	m := newMesh(t, 3, func(cfg *replica.Config) { cfg.Every = time.Hour })
-	data := testData(1, 1)
-	ref, refs := m.nodes[0].store(data)
-	m.name(ref)
-	eventually(t, "all copies are made", func() error { return m.lacking(refs) })
-	sick := m.nodes[1]
-	m.runLast(sick)
-	mend := sick.breakDisk()
-	sick.damage(refs[0])
-	sick.wantRead(ref, data) // from another node
-	if found, healed := sick.disk.Damage(); found != 1 || healed != 0 {
-		t.Errorf("%d found, %d healed", found, healed)
-	}
-	mend()
-	sick.wantSound(refs[0])
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t, 3, func(cfg *replica.Config) { cfg.Every = time.Hour })
+		data := testData(1, 1)
+		ref, refs := m.nodes[0].store(data)
+		m.name(ref)
+		poll.Until(t, "all copies are made", func() error { return m.lacking(refs) })
+		sick := m.nodes[1]
+		m.runLast(sick)
+		mend := sick.breakDisk()
+		sick.damage(refs[0])
+		sick.wantRead(ref, data) // from another node
+		if found, healed := sick.disk.Damage(); found != 1 || healed != 0 {
+			t.Errorf("%d found, %d healed", found, healed)
+		}
+		mend()
+		sick.wantSound(refs[0])
+	})
 }
 
 func TestAStandInHealsItsCopyToo(t *testing.T) {
-	m := newMesh(t, 4, func(cfg *replica.Config) { cfg.Every = time.Hour })
-	data := blobstest.Bytes(5000, 1)
-	ref := blobs.RefOf(data)
-	holders := m.holders(ref, 3)
-	full := m.byID(holders[0])
-	full.set(func(p *blobs.Peer) { p.Full = true })
-	full.room.Store(1000)
-	standIn := m.nodes[slices.IndexFunc(m.nodes, func(nd *node) bool { return !slices.Contains(holders, nd.id) })]
-	m.byID(holders[1]).store(data)
-	man := blobs.Manifest{Size: 5000, SHA256: ref, Chunks: []blobs.Ref{ref}}
-	m.name(man.Blob().Ref)
-	eventually(t, "the others have it", func() error {
-		if have := m.having(ref); len(have) != 3 || slices.Contains(have, full.id) {
-			return fmt.Errorf("it is on %v", have)
-		}
-		return nil
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t, 4, func(cfg *replica.Config) { cfg.Every = time.Hour })
+		data := blobstest.Bytes(5000, 1)
+		ref := blobs.RefOf(data)
+		holders := m.holders(ref, 3)
+		full := m.byID(holders[0])
+		full.set(func(p *blobs.Peer) { p.Full = true })
+		full.room.Store(1000)
+		standIn := m.nodes[slices.IndexFunc(m.nodes, func(nd *node) bool { return !slices.Contains(holders, nd.id) })]
+		m.byID(holders[1]).store(data)
+		man := blobs.Manifest{Size: 5000, SHA256: ref, Chunks: []blobs.Ref{ref}}
+		m.name(man.Blob().Ref)
+		poll.Until(t, "the others have it", func() error {
+			if have := m.having(ref); len(have) != 3 || slices.Contains(have, full.id) {
+				return fmt.Errorf("it is on %v", have)
+			}
+			return nil
+		})
+		m.runLast(standIn) // it knows what the full node lacks
+		standIn.damage(ref)
+		standIn.wantRead(man.Blob().Ref, data)
+		standIn.wantSound(ref)
 	})
-	m.runLast(standIn) // it knows what the full node lacks
-	standIn.damage(ref)
-	standIn.wantRead(man.Blob().Ref, data)
-	standIn.wantSound(ref)
 }
 
 func TestScrubGoesOnWhereItStood(t *testing.T) {
-	m := newMesh(t, 1, func(cfg *replica.Config) { cfg.ScrubEvery = time.Hour })
-	nd := m.nodes[0]
-	var refs []blobs.Ref
-	for i := range 20 {
-		refs = append(refs, nd.put(blobstest.Bytes(1000, uint64(i))))
-	}
-	slices.SortFunc(refs, func(a, b blobs.Ref) int { return slices.Compare(a[:], b[:]) })
-	file := filepath.Join(nd.dir, "scrub.json")
-	write := func(text string) {
-		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-			t.Fatal(err)
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t, 1, func(cfg *replica.Config) { cfg.ScrubEvery = time.Hour })
+		nd := m.nodes[0]
+		var refs []blobs.Ref
+		for i := range 20 {
+			refs = append(refs, nd.put(blobstest.Bytes(1000, uint64(i))))
 		}
-	}
-	restart := func() (stop func()) {
-		r, err := replica.New(replica.Config{Self: nd.id, Local: nd.disk, Peers: nd, ScrubEvery: time.Hour, ScrubFile: file})
-		if err != nil {
-			t.Fatal(err)
+		slices.SortFunc(refs, func(a, b blobs.Ref) int { return slices.Compare(a[:], b[:]) })
+		file := filepath.Join(nd.dir, "scrub.json")
+		write := func(text string) {
+			if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+				t.Fatal(err)
+			}
 		}
-		nd.Replica = r
-		return scrubbing(t, r)
-	}
-	// An earlier process had read twelve of them when it was stopped for hours.
-	write(fmt.Sprintf(`{"started":%q,"after":%q}`, time.Now().Add(-10*time.Hour).Format(time.RFC3339), refs[11]))
-	stop := restart()
-	eventually(t, "the pass ends", func() error {
-		if s := nd.Status().Scrub; s.Finished.IsZero() {
-			return fmt.Errorf("%d chunks read", s.Chunks)
+		restart := func() (stop func()) {
+			r, err := replica.New(replica.Config{Self: nd.id, Local: nd.disk, Peers: nd, ScrubEvery: time.Hour, ScrubFile: file})
+			if err != nil {
+				t.Fatal(err)
+			}
+			nd.Replica = r
+			return scrubbing(t, r)
 		}
-		return nil
-	})
-	stop()
-	if n := nd.Status().Scrub.Chunks; n < 8 || n > 9 { // the next pass may have begun
-		t.Errorf("%d chunks read, want the other 8", n)
-	}
-	var at struct{ Started, Finished time.Time }
-	if data, err := os.ReadFile(file); err != nil || json.Unmarshal(data, &at) != nil || time.Since(at.Started) > time.Minute {
-		t.Errorf("the file says %s, %v", data, err)
-	}
-	finished := nd.Status().Scrub.Finished
-	stop = restart()
-	eventually(t, "another process knows of that pass", func() error {
-		if s := nd.Status().Scrub; !s.Finished.Equal(finished) {
-			return fmt.Errorf("finished %s, want %s", s.Finished, finished)
+		// An earlier process had read twelve of them when it was stopped for hours.
+		write(fmt.Sprintf(`{"started":%q,"after":%q}`, time.Now().Add(-10*time.Hour).Format(time.RFC3339), refs[11]))
+		stop := restart()
+		poll.Until(t, "the pass ends", func() error {
+			if s := nd.Status().Scrub; s.Finished.IsZero() {
+				return fmt.Errorf("%d chunks read", s.Chunks)
+			}
+			return nil
+		})
+		stop()
+		if n := nd.Status().Scrub.Chunks; n < 8 || n > 9 { // the next pass may have begun
+			t.Errorf("%d chunks read, want the other 8", n)
 		}
-		return nil
-	})
-	stop() // it writes the file
-	write("torn {")
-	restart()
-	eventually(t, "a file that cannot be read begins anew", func() error {
-		if s := nd.Status().Scrub; time.Since(s.Started) > time.Minute || !s.Finished.IsZero() {
-			return fmt.Errorf("%+v", s)
+		var at struct{ Started, Finished time.Time }
+		if data, err := os.ReadFile(file); err != nil || json.Unmarshal(data, &at) != nil || time.Since(at.Started) > time.Minute {
+			t.Errorf("the file says %s, %v", data, err)
 		}
-		return nil
+		finished := nd.Status().Scrub.Finished
+		stop = restart()
+		poll.Until(t, "another process knows of that pass", func() error {
+			if s := nd.Status().Scrub; !s.Finished.Equal(finished) {
+				return fmt.Errorf("finished %s, want %s", s.Finished, finished)
+			}
+			return nil
+		})
+		stop() // it writes the file
+		write("torn {")
+		restart()
+		poll.Until(t, "a file that cannot be read begins anew", func() error {
+			if s := nd.Status().Scrub; time.Since(s.Started) > time.Minute || !s.Finished.IsZero() {
+				return fmt.Errorf("%+v", s)
+			}
+			return nil
+		})
 	})
 }
 
@@ -321,7 +331,7 @@ func (s *overMemory) Put(ctx context.Context, ref blobs.Ref, r io.Reader) error 
 	defer s.mu.RUnlock()
 	err := s.Replica.Put(ctx, ref, r)
 	if err == nil {
-		eventually(s.mesh.t, "all copies are made", func() error {
+		poll.Until(s.mesh.t, "all copies are made", func() error {
 			for i, m := range s.nodes {
 				if _, err := m.Stat(ctx, ref); err != nil {
 					return fmt.Errorf("node %d: %w", i, err)

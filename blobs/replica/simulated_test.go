@@ -11,6 +11,7 @@ import (
 	"malla/blobs"
 	"malla/blobs/blobstest"
 	"malla/blobs/replica"
+	"malla/node/nodetest/logfile"
 )
 
 // simulate runs f with a mesh of n nodes that have neither disks nor sockets, and whose times
@@ -23,7 +24,7 @@ func simulate(t *testing.T, n int, change func(cfg *replica.Config), f func(t *t
 			nd := &node{mesh: m, id: fmt.Sprintf("n%d", i), dir: t.TempDir(), local: new(blobstest.Memory)}
 			nd.peer = blobs.Peer{Holder: blobs.Holder{ID: nd.id, Weight: 1}, Alive: true}
 			cfg := replica.Config{
-				Self: nd.id, Local: nd.local, Peers: nd, Logger: testLog(t),
+				Self: nd.id, Local: nd.local, Peers: nd, Logger: logfile.New(t, nd.id).Logger(),
 				Referenced: m.eachReferenced, Held: m.eachHeld, Newest: m.newest,
 			}
 			if change != nil {

@@ -19,6 +19,8 @@ import (
 	"malla/blobs"
 	"malla/blobs/blobstest"
 	"malla/blobs/replica"
+	"malla/node/nodetest/poll"
+	"malla/node/nodetest/simnet"
 )
 
 // homes is a mesh whose zones are distant from each other: the further apart in the alphabet, the
@@ -127,7 +129,7 @@ func (h *homes) zonesHaving(ref blobs.Ref) string {
 
 func (h *homes) wantZones(ref blobs.Ref, want string) {
 	h.t.Helper()
-	eventually(h.t, "the chunk is in the zones "+want, func() error {
+	poll.Until(h.t, "the chunk is in the zones "+want, func() error {
 		if h.nudgeAll(); h.zonesHaving(ref) != want {
 			return fmt.Errorf("it is in %q", h.zonesHaving(ref))
 		}
@@ -136,123 +138,133 @@ func (h *homes) wantZones(ref blobs.Ref, want string) {
 }
 
 func TestAnUploadLeavesItsHomeOnce(t *testing.T) {
-	for _, zones := range []string{"abc", "aabbc"} {
-		h := newHomes(t, zones, 3)
-		data := blobstest.Bytes(1_000_000, 1)
-		ref := h.nodes[0].put(data)
-		if got := h.zonesHaving(ref); len(got) < 2 {
-			t.Errorf("%s: acknowledged with copies only in %q", zones, got)
+	simnet.Run(t, func(t *testing.T) {
+		for _, zones := range []string{"abc", "aabbc"} {
+			h := newHomes(t, zones, 3)
+			data := blobstest.Bytes(1_000_000, 1)
+			ref := h.nodes[0].put(data)
+			if got := h.zonesHaving(ref); len(got) < 2 {
+				t.Errorf("%s: acknowledged with copies only in %q", zones, got)
+			}
+			h.wantZones(ref, "abc")
+			sent := 0
+			for _, nd := range h.nodes[:strings.Index(zones, "b")] {
+				sent += h.sentBy(nd)
+			}
+			if sent != len(data) {
+				t.Errorf("%s: the first home sent %d bytes for a chunk of %d", zones, sent, len(data))
+			}
 		}
-		h.wantZones(ref, "abc")
-		sent := 0
-		for _, nd := range h.nodes[:strings.Index(zones, "b")] {
-			sent += h.sentBy(nd)
-		}
-		if sent != len(data) {
-			t.Errorf("%s: the first home sent %d bytes for a chunk of %d", zones, sent, len(data))
-		}
-	}
+	})
 }
 
 func TestTwoCopiesInOneHomeAreNotEnough(t *testing.T) {
-	h := newHomes(t, "aab", 3)
-	here, there := h.nodes[0], h.nodes[2]
-	there.onRequest(func(w http.ResponseWriter, _ *http.Request, _ http.Handler) {
-		w.WriteHeader(http.StatusServiceUnavailable)
-	})
-	if _, err := here.tryPut("", []byte("refused")); !errors.Is(err, blobs.ErrUnavailable) {
-		t.Errorf("with no copy in another zone: %v", err)
-	}
+	simnet.Run(t, func(t *testing.T) {
+		h := newHomes(t, "aab", 3)
+		here, there := h.nodes[0], h.nodes[2]
+		there.onRequest(func(w http.ResponseWriter, _ *http.Request, _ http.Handler) {
+			w.WriteHeader(http.StatusServiceUnavailable)
+		})
+		if _, err := here.tryPut("", []byte("refused")); !errors.Is(err, blobs.ErrUnavailable) {
+			t.Errorf("with no copy in another zone: %v", err)
+		}
 
-	h.count(there)
-	there.die()
-	data, path := []byte("waits"), filepath.Join(here.dir, "part")
-	blob := h.place(data, here)
-	if err := os.WriteFile(path, data, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if err := here.Spread(blobs.AllowDeferral(t.Context()), "", blob.SHA256, path); err != nil || !here.Deferred(t.Context(), blob) {
-		t.Fatalf("an upload does not wait for the other zone: %v", err)
-	}
-	chunks, _ := here.Chunks(t.Context(), blob)
-	if err := here.Complete(t.Context(), chunks); !errors.Is(err, blobs.ErrUnavailable) || len(h.having(blob.SHA256)) != 2 {
-		t.Errorf("while the other zone is offline: %v, copies on %v", err, h.having(blob.SHA256))
-	}
-	there.set(func(p *blobs.Peer) { p.Alive = true })
-	if err := here.Complete(t.Context(), chunks); err != nil || here.Deferred(t.Context(), blob) || h.zonesHaving(blob.SHA256) != "ab" {
-		t.Errorf("when it is back: %v, copies in %q", err, h.zonesHaving(blob.SHA256))
-	}
+		h.count(there)
+		there.die()
+		data, path := []byte("waits"), filepath.Join(here.dir, "part")
+		blob := h.place(data, here)
+		if err := os.WriteFile(path, data, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if err := here.Spread(blobs.AllowDeferral(t.Context()), "", blob.SHA256, path); err != nil || !here.Deferred(t.Context(), blob) {
+			t.Fatalf("an upload does not wait for the other zone: %v", err)
+		}
+		chunks, _ := here.Chunks(t.Context(), blob)
+		if err := here.Complete(t.Context(), chunks); !errors.Is(err, blobs.ErrUnavailable) || len(h.having(blob.SHA256)) != 2 {
+			t.Errorf("while the other zone is offline: %v, copies on %v", err, h.having(blob.SHA256))
+		}
+		there.set(func(p *blobs.Peer) { p.Alive = true })
+		if err := here.Complete(t.Context(), chunks); err != nil || here.Deferred(t.Context(), blob) || h.zonesHaving(blob.SHA256) != "ab" {
+			t.Errorf("when it is back: %v, copies in %q", err, h.zonesHaving(blob.SHA256))
+		}
+	})
 }
 
 // An upload that is waiting to sync is given up if its chunks are not found.
 func TestAnUnreadableChunkIsNotMissing(t *testing.T) {
-	h := newHomes(t, "ab", 2)
-	here := h.nodes[0]
-	chunks := []blobs.Ref{h.place([]byte("the only copy"), here).SHA256}
-	file := here.file(chunks[0])
-	if err := errors.Join(os.Rename(file, file+".aside"), os.Symlink(file, file)); err != nil { // not even root can open a loop
-		t.Fatal(err)
-	}
-	if err := here.Complete(t.Context(), chunks); err == nil || errors.Is(err, blobs.ErrNotFound) {
-		t.Errorf("while it cannot be opened: %v", err)
-	}
-	if err := os.Remove(file); err != nil {
-		t.Fatal(err)
-	}
-	if err := here.Complete(t.Context(), chunks); !errors.Is(err, blobs.ErrNotFound) {
-		t.Errorf("when it is gone: %v", err)
-	}
-	if err := errors.Join(os.Rename(file+".aside", file), here.Complete(t.Context(), chunks)); err != nil || h.zonesHaving(chunks[0]) != "ab" {
-		t.Errorf("when it is back: %v, copies in %q", err, h.zonesHaving(chunks[0]))
-	}
+	simnet.Run(t, func(t *testing.T) {
+		h := newHomes(t, "ab", 2)
+		here := h.nodes[0]
+		chunks := []blobs.Ref{h.place([]byte("the only copy"), here).SHA256}
+		file := here.file(chunks[0])
+		if err := errors.Join(os.Rename(file, file+".aside"), os.Symlink(file, file)); err != nil { // not even root can open a loop
+			t.Fatal(err)
+		}
+		if err := here.Complete(t.Context(), chunks); err == nil || errors.Is(err, blobs.ErrNotFound) {
+			t.Errorf("while it cannot be opened: %v", err)
+		}
+		if err := os.Remove(file); err != nil {
+			t.Fatal(err)
+		}
+		if err := here.Complete(t.Context(), chunks); !errors.Is(err, blobs.ErrNotFound) {
+			t.Errorf("when it is gone: %v", err)
+		}
+		if err := errors.Join(os.Rename(file+".aside", file), here.Complete(t.Context(), chunks)); err != nil || h.zonesHaving(chunks[0]) != "ab" {
+			t.Errorf("when it is back: %v, copies in %q", err, h.zonesHaving(chunks[0]))
+		}
+	})
 }
 
 func TestReadersAskTheNearestNode(t *testing.T) {
-	h := newHomes(t, "aabc", 4)
-	reader := h.nodes[0]
-	for nearest := 1; nearest < 4; nearest++ {
-		for seed := range uint64(5) { // placement orders the nodes differently for each
-			data := blobstest.Bytes(200_000, 10*uint64(nearest)+seed)
-			before := h.sentBy(h.nodes[nearest])
-			reader.wantRead(h.place(data, h.nodes[nearest:]...).Ref, data)
-			if sent := h.sentBy(h.nodes[nearest]) - before; sent < len(data) {
-				t.Errorf("the nearest node with the chunk, n%d, sent %d of %d bytes", nearest, sent, len(data))
+	simnet.Run(t, func(t *testing.T) {
+		h := newHomes(t, "aabc", 4)
+		reader := h.nodes[0]
+		for nearest := 1; nearest < 4; nearest++ {
+			for seed := range uint64(5) { // placement orders the nodes differently for each
+				data := blobstest.Bytes(200_000, 10*uint64(nearest)+seed)
+				before := h.sentBy(h.nodes[nearest])
+				reader.wantRead(h.place(data, h.nodes[nearest:]...).Ref, data)
+				if sent := h.sentBy(h.nodes[nearest]) - before; sent < len(data) {
+					t.Errorf("the nearest node with the chunk, n%d, sent %d of %d bytes", nearest, sent, len(data))
+				}
 			}
 		}
-	}
+	})
 }
 
 func TestADistantChunkPlaysWhileItArrives(t *testing.T) {
-	h := newHomes(t, "ab", 1)
-	data := blobstest.Bytes(2_000_000, 2)
-	blob := h.place(data, h.nodes[1])
-	rest := make(chan struct{})
-	h.nodes[1].onRequest(func(w http.ResponseWriter, r *http.Request, next http.Handler) {
-		if strings.Contains(r.URL.Path, blob.SHA256.String()) && !strings.HasSuffix(r.URL.Path, "/15") {
-			select {
-			case <-rest:
-			case <-r.Context().Done():
+	simnet.Run(t, func(t *testing.T) {
+		h := newHomes(t, "ab", 1)
+		data := blobstest.Bytes(2_000_000, 2)
+		blob := h.place(data, h.nodes[1])
+		rest := make(chan struct{})
+		h.nodes[1].onRequest(func(w http.ResponseWriter, r *http.Request, next http.Handler) {
+			if strings.Contains(r.URL.Path, blob.SHA256.String()) && !strings.HasSuffix(r.URL.Path, "/15") {
+				select {
+				case <-rest:
+				case <-r.Context().Done():
+				}
 			}
+			next.ServeHTTP(w, r)
+		})
+		b, err := h.nodes[0].Open(t.Context(), blob.Ref)
+		if err != nil {
+			t.Fatal(err)
 		}
-		next.ServeHTTP(w, r)
-	})
-	b, err := h.nodes[0].Open(t.Context(), blob.Ref)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer b.Close()
-	got := make([]byte, 1000)
-	b.Seek(1_000_000, io.SeekStart)
-	if _, err := io.ReadFull(b, got); err != nil || !bytes.Equal(got, data[1_000_000:][:1000]) {
-		t.Fatalf("from the only piece that has arrived: %v", err)
-	}
-	close(rest)
-	h.nodes[0].wantRead(blob.Ref, data)
-	eventually(t, "the whole chunk is kept", func() error {
-		if !h.nodes[0].Here(t.Context(), blob) {
-			return errors.New("it is not")
+		defer b.Close()
+		got := make([]byte, 1000)
+		b.Seek(1_000_000, io.SeekStart)
+		if _, err := io.ReadFull(b, got); err != nil || !bytes.Equal(got, data[1_000_000:][:1000]) {
+			t.Fatalf("from the only piece that has arrived: %v", err)
 		}
-		return nil
+		close(rest)
+		h.nodes[0].wantRead(blob.Ref, data)
+		poll.Until(t, "the whole chunk is kept", func() error {
+			if !h.nodes[0].Here(t.Context(), blob) {
+				return errors.New("it is not")
+			}
+			return nil
+		})
 	})
 }
 
@@ -264,110 +276,120 @@ func TestABadPieceIsNeverPlayed(t *testing.T) {
 		"an error":       func(a *httptest.ResponseRecorder) { a.Code = http.StatusInternalServerError },
 	} {
 		t.Run(name, func(t *testing.T) {
-			h := newHomes(t, "abc", 3)
-			h.nodes[1].onRequest(func(w http.ResponseWriter, r *http.Request, next http.Handler) {
-				answer := httptest.NewRecorder()
-				if next.ServeHTTP(answer, r); strings.HasSuffix(r.URL.Path, "/3") {
-					spoil(answer)
+			simnet.Run(t, func(t *testing.T) {
+				h := newHomes(t, "abc", 3)
+				h.nodes[1].onRequest(func(w http.ResponseWriter, r *http.Request, next http.Handler) {
+					answer := httptest.NewRecorder()
+					if next.ServeHTTP(answer, r); strings.HasSuffix(r.URL.Path, "/3") {
+						spoil(answer)
+					}
+					replay(w, answer)
+				})
+				data := blobstest.Bytes(500_000, 3)
+				h.nodes[0].wantRead(h.place(data, h.nodes[1:]...).Ref, data)
+				only := blobstest.Bytes(500_000, 4)
+				got, err := h.nodes[0].read(h.place(only, h.nodes[1]).Ref)
+				if !errors.Is(err, blobs.ErrUnavailable) || !bytes.HasPrefix(only, got) {
+					t.Errorf("without another copy: %d bytes, %v", len(got), err)
 				}
-				replay(w, answer)
 			})
-			data := blobstest.Bytes(500_000, 3)
-			h.nodes[0].wantRead(h.place(data, h.nodes[1:]...).Ref, data)
-			only := blobstest.Bytes(500_000, 4)
-			got, err := h.nodes[0].read(h.place(only, h.nodes[1]).Ref)
-			if !errors.Is(err, blobs.ErrUnavailable) || !bytes.HasPrefix(only, got) {
-				t.Errorf("without another copy: %d bytes, %v", len(got), err)
-			}
 		})
 	}
 }
 
 func TestAnOfflineHomeIsWaitedFor(t *testing.T) {
-	h := newHomes(t, "aabc", 3)
-	blob := h.place([]byte("a song"), h.nodes...)
-	h.stored[blob.Ref] = blob
-	h.name(blob.Ref)
-	h.runAll()
-	h.wantHeld(3, []blobs.Ref{blob.SHA256})
-	gone := h.nodes[3]
-	gone.stopRunning()
-	gone.set(func(p *blobs.Peer) { p.Alive, p.Gone = false, time.Now() })
-	for range 3 { // longer than the grace period for a single node
-		began := time.Now().Add(lookEvery)
-		eventually(t, "another round of repair", func() error {
-			if h.nodes[0].Status().LastRound.Before(began) || h.nodes[1].Status().LastRound.Before(began) {
-				return errors.New("not yet")
+	simnet.Run(t, func(t *testing.T) {
+		h := newHomes(t, "aabc", 3)
+		blob := h.place([]byte("a song"), h.nodes...)
+		h.stored[blob.Ref] = blob
+		h.name(blob.Ref)
+		h.runAll()
+		h.wantHeld(3, []blobs.Ref{blob.SHA256})
+		gone := h.nodes[3]
+		gone.stopRunning()
+		gone.set(func(p *blobs.Peer) { p.Alive, p.Gone = false, time.Now() })
+		for range 3 { // longer than the grace period for a single node
+			began := time.Now().Add(lookEvery)
+			poll.Until(t, "another round of repair", func() error {
+				if h.nodes[0].Status().LastRound.Before(began) || h.nodes[1].Status().LastRound.Before(began) {
+					return errors.New("not yet")
+				}
+				return nil
+			})
+		}
+		if got := h.having(blob.SHA256); len(got) != 3 {
+			t.Errorf("its files were copied at once: the chunk is on %v", got)
+		}
+		h.policy.Store(&replica.ZonePolicy{})
+		poll.Until(t, "they are copied after the wait", func() error {
+			if got := h.having(blob.SHA256); len(got) != 4 {
+				return fmt.Errorf("the chunk is on %v", got)
 			}
 			return nil
 		})
-	}
-	if got := h.having(blob.SHA256); len(got) != 3 {
-		t.Errorf("its files were copied at once: the chunk is on %v", got)
-	}
-	h.policy.Store(&replica.ZonePolicy{})
-	eventually(t, "they are copied after the wait", func() error {
-		if got := h.having(blob.SHA256); len(got) != 4 {
-			return fmt.Errorf("the chunk is on %v", got)
-		}
-		return nil
 	})
 }
 
 func TestCopiesBetweenZonesWaitForTheirHours(t *testing.T) {
-	h := newHomes(t, "abc", 3)
-	h.policy.Store(&replica.ZonePolicy{Paused: true})
-	data := blobstest.Bytes(300_000, 5)
-	ref, chunks := h.nodes[0].store(data)
-	other := blobstest.Bytes(300_000, 6)
-	far := h.place(other, h.nodes[0]).Ref
-	h.name(ref, far)
-	h.runAll()
-	h.waitRounds(2)
-	if got, status := h.zonesHaving(chunks[0]), h.nodes[2].Status(); got != "ab" || status.Left == 0 || status.Lost != 0 {
-		t.Errorf("outside the hours the chunk is in %q; the third zone has %d left and %d lost", got, status.Left, status.Lost)
-	}
-	h.nodes[2].wantRead(far, other) // playback does not wait
-	h.policy.Store(&replica.ZonePolicy{})
-	h.wantZones(chunks[0], "abc")
+	simnet.Run(t, func(t *testing.T) {
+		h := newHomes(t, "abc", 3)
+		h.policy.Store(&replica.ZonePolicy{Paused: true})
+		data := blobstest.Bytes(300_000, 5)
+		ref, chunks := h.nodes[0].store(data)
+		other := blobstest.Bytes(300_000, 6)
+		far := h.place(other, h.nodes[0]).Ref
+		h.name(ref, far)
+		h.runAll()
+		h.waitRounds(2)
+		if got, status := h.zonesHaving(chunks[0]), h.nodes[2].Status(); got != "ab" || status.Left == 0 || status.Lost != 0 {
+			t.Errorf("outside the hours the chunk is in %q; the third zone has %d left and %d lost", got, status.Left, status.Lost)
+		}
+		h.nodes[2].wantRead(far, other) // playback does not wait
+		h.policy.Store(&replica.ZonePolicy{})
+		h.wantZones(chunks[0], "abc")
+	})
 }
 
 func TestTheBandwidthLimitSparesPlayback(t *testing.T) {
-	h := newHomes(t, "ab", 2)
-	const rate = 1_000_000
-	h.policy.Store(&replica.ZonePolicy{Rate: rate})
-	began := time.Now()
-	h.nodes[0].put(blobstest.Bytes(rate/2, 7))
-	if took := time.Since(began); took < 400*time.Millisecond { // a busy machine only makes it slower
-		t.Errorf("half a second of bandwidth was sent in %v", took)
-	}
-	h.policy.Store(&replica.ZonePolicy{Rate: 1}) // a limited read would take days
-	data := blobstest.Bytes(500_000, 8)
-	h.nodes[1].wantRead(h.place(data, h.nodes[0]).Ref, data)
+	simnet.Run(t, func(t *testing.T) {
+		h := newHomes(t, "ab", 2)
+		const rate = 1_000_000
+		h.policy.Store(&replica.ZonePolicy{Rate: rate})
+		began := time.Now()
+		h.nodes[0].put(blobstest.Bytes(rate/2, 7))
+		if took := time.Since(began); took < 400*time.Millisecond || took > 600*time.Millisecond {
+			t.Errorf("half a second of bandwidth was sent in %v", took)
+		}
+		h.policy.Store(&replica.ZonePolicy{Rate: 1}) // a limited read would take days
+		data := blobstest.Bytes(500_000, 8)
+		h.nodes[1].wantRead(h.place(data, h.nodes[0]).Ref, data)
+	})
 }
 
 func TestAZoneKeepsWhatIsPinned(t *testing.T) {
-	h := newHomes(t, "abb", 1)
-	pin := func(all ...blobs.Blob) {
-		h.mu.Lock()
-		defer h.mu.Unlock()
-		h.pinned["b"] = all
-	}
-	data := blobstest.Bytes(300_000, 9)
-	for seed := uint64(10); !slices.Equal(h.holders(blobs.RefOf(data), 1), []string{"n0"}); seed++ {
-		data = blobstest.Bytes(300_000, seed)
-	}
-	blob := h.place(data, h.nodes[0])
-	h.stored[blob.Ref] = blob
-	h.name(blob.Ref)
-	pin(blob)
-	h.runAll()
-	h.wantZones(blob.SHA256, "ab")
-	h.waitRounds(3) // in which surplus copies are deleted
-	zones, err := h.nodes[1].ZonesWith(t.Context(), blob)
-	if got := h.having(blob.SHA256); len(got) != 2 || !slices.Contains(zones, "b") {
-		t.Errorf("the chunk is on %v, the blob in %v: %v", got, zones, err)
-	}
-	pin()
-	h.wantZones(blob.SHA256, "a")
+	simnet.Run(t, func(t *testing.T) {
+		h := newHomes(t, "abb", 1)
+		pin := func(all ...blobs.Blob) {
+			h.mu.Lock()
+			defer h.mu.Unlock()
+			h.pinned["b"] = all
+		}
+		data := blobstest.Bytes(300_000, 9)
+		for seed := uint64(10); !slices.Equal(h.holders(blobs.RefOf(data), 1), []string{"n0"}); seed++ {
+			data = blobstest.Bytes(300_000, seed)
+		}
+		blob := h.place(data, h.nodes[0])
+		h.stored[blob.Ref] = blob
+		h.name(blob.Ref)
+		pin(blob)
+		h.runAll()
+		h.wantZones(blob.SHA256, "ab")
+		h.waitRounds(3) // in which surplus copies are deleted
+		zones, err := h.nodes[1].ZonesWith(t.Context(), blob)
+		if got := h.having(blob.SHA256); len(got) != 2 || !slices.Contains(zones, "b") {
+			t.Errorf("the chunk is on %v, the blob in %v: %v", got, zones, err)
+		}
+		pin()
+		h.wantZones(blob.SHA256, "a")
+	})
 }
