@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"malla/cluster/state"
+	"malla/node/nodetest/poll"
+	"malla/node/nodetest/simnet"
 )
 
 // TestAnotherRecoveryWaitsForAllOfBefore: also for those that had not returned to the mesh when it
@@ -62,66 +64,68 @@ func TestARecoveredMeshHearsWhoKnewMore(t *testing.T) {
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			t.Parallel()
-			m := newMesh(t)
-			nodes := m.up(3)
-			nodes[2].stop()
-			nodes[0].writes("late")
-			nodes[1].stop()
-			nodes[0].stop()
-			has := map[*node]*RecoveryInfo{}
-			for _, n := range nodes {
-				s, err := n.recovery().Inspect()
-				if err != nil {
+			simnet.Run(t, func(t *testing.T) {
+				m := newMesh(t)
+				nodes := m.up(3)
+				nodes[2].stop()
+				nodes[0].writes("late")
+				nodes[1].stop()
+				nodes[0].stop()
+				has := map[*node]*RecoveryInfo{}
+				for _, n := range nodes {
+					s, err := n.recovery().Inspect()
+					if err != nil {
+						t.Fatal(err)
+					}
+					has[n] = s
+				}
+				first := slices.MaxFunc(nodes, func(a, b *node) int { return row.take(has[a], has[b]) })
+				if _, err := first.recovery().Recover(); err != nil {
 					t.Fatal(err)
 				}
-				has[n] = s
-			}
-			first := slices.MaxFunc(nodes, func(a, b *node) int { return row.take(has[a], has[b]) })
-			if _, err := first.recovery().Recover(); err != nil {
-				t.Fatal(err)
-			}
-			first.change = func(*Config) {}
-			m.start(first)
-			first.ready()
-			if r, _ := first.state.View().Recovery(); len(r.Away) != 2 || !r.Awaits(time.Now()) {
-				t.Errorf("it waits for %+v", r)
-			}
-			for _, n := range except(nodes, first) {
-				n.join(first)
-				n.rejoins()
-				m.start(n)
-			}
-			m.agree(nodes...)
-			eventually(t, "the mesh knows what the others had", func() error {
-				r, _ := first.state.View().Recovery()
-				why := r.Reason()
-				if strings.Contains(why, "not back") || !strings.Contains(why, row.why) || (row.why == "") != (why == "") {
-					return fmt.Errorf("it waits, since %q", why)
+				first.change = func(*Config) {}
+				m.start(first)
+				first.ready()
+				if r, _ := first.state.View().Recovery(); len(r.Away) != 2 || !r.Awaits(time.Now()) {
+					t.Errorf("it waits for %+v", r)
 				}
-				return nil
+				for _, n := range except(nodes, first) {
+					n.join(first)
+					n.rejoins()
+					m.start(n)
+				}
+				m.agree(nodes...)
+				poll.Until(t, "the mesh knows what the others had", func() error {
+					r, _ := first.state.View().Recovery()
+					why := r.Reason()
+					if strings.Contains(why, "not back") || !strings.Contains(why, row.why) || (row.why == "") != (why == "") {
+						return fmt.Errorf("it waits, since %q", why)
+					}
+					return nil
+				})
+				if first.has("late") == (row.why != "") {
+					t.Fatal("the recovered state is another one than the test wants")
+				}
+				if row.why == "" {
+					return
+				}
+				// What the mesh lacks is brought back from the log that was put aside.
+				best := nodes[0]
+				for _, n := range nodes {
+					n.stop()
+				}
+				r := best.recovery()
+				r.Aside, r.Force = asides(t, best)[0], true
+				if _, err := r.Recover(); err != nil {
+					t.Fatal(err)
+				}
+				best.change = func(*Config) {}
+				m.start(best)
+				best.ready()
+				if !best.has("late") {
+					t.Error("what was agreed on is lost")
+				}
 			})
-			if first.has("late") == (row.why != "") {
-				t.Fatal("the recovered state is another one than the test wants")
-			}
-			if row.why == "" {
-				return
-			}
-			// What the mesh lacks is brought back from the log that was put aside.
-			best := nodes[0]
-			for _, n := range nodes {
-				n.stop()
-			}
-			r := best.recovery()
-			r.Aside, r.Force = asides(t, best)[0], true
-			if _, err := r.Recover(); err != nil {
-				t.Fatal(err)
-			}
-			best.change = func(*Config) {}
-			m.start(best)
-			best.ready()
-			if !best.has("late") {
-				t.Error("what was agreed on is lost")
-			}
 		})
 	}
 }

@@ -6,6 +6,9 @@ import (
 	"testing"
 	"time"
 
+	"malla/node/nodetest/poll"
+	"malla/node/nodetest/simnet"
+
 	"github.com/hashicorp/raft"
 )
 
@@ -104,36 +107,38 @@ func all[T any](from <-chan T) func(yield func(T) bool) {
 // tell it only in an hour what is committed.
 func TestAFollowerHearsOfCommitsAtOnce(t *testing.T) {
 	t.Parallel()
-	m := newMesh(t)
-	patient := func(n *node) {
-		change := n.change
-		n.change = func(c *Config) { change(c); c.Timing.Commit = time.Hour }
-	}
-	for i := range 3 {
-		n := m.add(fmt.Sprint("n", i))
-		if i > 0 {
-			n.join(m.nodes[0])
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t)
+		patient := func(n *node) {
+			change := n.change
+			n.change = func(c *Config) { change(c); c.Timing.Commit = time.Hour }
 		}
-		patient(n)
-		m.start(n)
-		if i == 0 {
-			n.ready()
+		for i := range 3 {
+			n := m.add(fmt.Sprint("n", i))
+			if i > 0 {
+				n.join(m.nodes[0])
+			}
+			patient(n)
+			m.start(n)
+			if i == 0 {
+				n.ready()
+			}
 		}
-	}
-	m.agree(m.nodes...)
-	leader := m.leader(m.nodes...)
-	for i, n := range m.nodes {
-		if n == leader {
-			continue
+		m.agree(m.nodes...)
+		leader := m.leader(m.nodes...)
+		for i, n := range m.nodes {
+			if n == leader {
+				continue
+			}
+			n.writes(fmt.Sprint("ana", i)) // also that n shows it
+			for _, other := range m.nodes {
+				poll.Until(t, "all know it", func() error {
+					if !other.has(fmt.Sprint("ana", i)) {
+						return fmt.Errorf("%s does not", other.name)
+					}
+					return nil
+				})
+			}
 		}
-		n.writes(fmt.Sprint("ana", i)) // also that n shows it
-		for _, other := range m.nodes {
-			eventually(t, "all know it", func() error {
-				if !other.has(fmt.Sprint("ana", i)) {
-					return fmt.Errorf("%s does not", other.name)
-				}
-				return nil
-			})
-		}
-	}
+	})
 }

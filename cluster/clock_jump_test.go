@@ -7,78 +7,85 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"malla/node/nodetest/poll"
+	"malla/node/nodetest/simnet"
 )
 
 // TestALeadersClockIsDoubted: by itself where it jumps, and by the others where it
 // was wrong from the start.
 func TestALeadersClockIsDoubted(t *testing.T) {
 	t.Parallel()
-	m := newMesh(t)
-	off := map[*node]*atomic.Int64{}
-	m.prepare = func(n *node) {
-		ahead := &atomic.Int64{}
-		off[n] = ahead
-		n.c.clock.wall = func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
-	}
-	nodes := m.up(3)
-	leader := m.leader(nodes...)
-	others := except(nodes, leader)
-	doubts := func(words string) func() error {
-		return func() error {
-			if err := leader.c.ClockError(); err == nil || !strings.Contains(err.Error(), words) {
-				return errors.Join(errors.New("it says"), err)
-			}
-			return nil
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t)
+		off := map[*node]*atomic.Int64{}
+		m.prepare = func(n *node) {
+			ahead := &atomic.Int64{}
+			off[n] = ahead
+			n.c.clock.wall = func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
 		}
-	}
-	eventually(t, "the clocks agree", leader.c.ClockError)
-	off[leader].Store(int64(8 * 24 * time.Hour))
-	if err := doubts("jumped: it is 192h0m0s ahead of")(); err != nil {
-		t.Error("a clock that has just jumped: ", err)
-	}
-	off[leader].Store(0)
-	if err := leader.c.ClockError(); err != nil {
-		t.Error("a clock that is right again: ", err)
-	}
-	for _, n := range others {
-		off[n].Store(-int64(time.Hour))
-	}
-	eventually(t, "most clocks differ", doubts("1h0m0s ahead of those of other voting nodes"))
-	off[others[0]].Store(0)
-	eventually(t, "only one clock differs", leader.c.ClockError)
+		nodes := m.up(3)
+		leader := m.leader(nodes...)
+		others := except(nodes, leader)
+		doubts := func(words string) func() error {
+			return func() error {
+				if err := leader.c.ClockError(); err == nil || !strings.Contains(err.Error(), words) {
+					return errors.Join(errors.New("it says"), err)
+				}
+				return nil
+			}
+		}
+		poll.Until(t, "the clocks agree", leader.c.ClockError)
+		off[leader].Store(int64(8 * 24 * time.Hour))
+		if err := doubts("jumped: it is 192h0m0s ahead of")(); err != nil {
+			t.Error("a clock that has just jumped: ", err)
+		}
+		off[leader].Store(0)
+		if err := leader.c.ClockError(); err != nil {
+			t.Error("a clock that is right again: ", err)
+		}
+		for _, n := range others {
+			off[n].Store(-int64(time.Hour))
+		}
+		poll.Until(t, "most clocks differ", doubts("1h0m0s ahead of those of other voting nodes"))
+		off[others[0]].Store(0)
+		poll.Until(t, "only one clock differs", leader.c.ClockError)
+	})
 }
 
 // TestTheLeadersTimeCounts where a node's clock is far off, unless most clocks differ
 // from the leader's.
 func TestTheLeadersTimeCounts(t *testing.T) {
 	t.Parallel()
-	m := newMesh(t)
-	off := map[*node]*atomic.Int64{}
-	m.prepare = func(n *node) {
-		ahead := &atomic.Int64{}
-		off[n] = ahead
-		n.c.clock.wall = func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
-	}
-	nodes := m.up(3)
-	leader := m.leader(nodes...)
-	others := except(nodes, leader)
-	wrong := func(n *node) time.Duration { return time.Until(n.c.Now()).Round(time.Minute) }
-	off[others[0]].Store(-int64(30 * 24 * time.Hour))
-	eventually(t, "a node that is a month behind has the leader's time", func() error {
-		if wrong := wrong(others[0]); wrong != 0 {
-			return fmt.Errorf("it is %v off", wrong)
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t)
+		off := map[*node]*atomic.Int64{}
+		m.prepare = func(n *node) {
+			ahead := &atomic.Int64{}
+			off[n] = ahead
+			n.c.clock.wall = func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
 		}
-		return nil
-	})
-	off[others[0]].Store(0)
-	off[leader].Store(int64(8 * 24 * time.Hour))
-	eventually(t, "each has its own time again", func() error {
-		for _, n := range others {
-			if wrong := wrong(n); wrong != 0 || !n.c.gossip.clockOff.Load() {
-				return fmt.Errorf("%s is %v off", n.name, wrong)
+		nodes := m.up(3)
+		leader := m.leader(nodes...)
+		others := except(nodes, leader)
+		wrong := func(n *node) time.Duration { return time.Until(n.c.Now()).Round(time.Minute) }
+		off[others[0]].Store(-int64(30 * 24 * time.Hour))
+		poll.Until(t, "a node that is a month behind has the leader's time", func() error {
+			if wrong := wrong(others[0]); wrong != 0 {
+				return fmt.Errorf("it is %v off", wrong)
 			}
-		}
-		return nil
+			return nil
+		})
+		off[others[0]].Store(0)
+		off[leader].Store(int64(8 * 24 * time.Hour))
+		poll.Until(t, "each has its own time again", func() error {
+			for _, n := range others {
+				if wrong := wrong(n); wrong != 0 || !n.c.gossip.clockOff.Load() {
+					return fmt.Errorf("%s is %v off", n.name, wrong)
+				}
+			}
+			return nil
+		})
 	})
 }
 

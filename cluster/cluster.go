@@ -65,9 +65,11 @@ type Config struct {
 	// CheckLog calls [raftlog.Check], in another process if possible. If nil, the check runs in
 	// this process.
 	CheckLog func(dir string) (aside []string, err error)
-	// Reach reports whether gossip may be sent to an address. Tests use it to partition the
-	// network; nil allows all. The link has its own hook.
-	Reach func(addr string) bool
+	// Sockets opens the gossip port and its connections; nil: the system's. The link has its own.
+	Sockets transport.Sockets
+	// FixedLoad replaces the measured use of the CPUs, the memory and the network, so that a test
+	// does not depend on what else its machine does; nil: measure.
+	FixedLoad *Load
 }
 
 // Timing holds timeouts and intervals. A zero field means its default.
@@ -168,7 +170,7 @@ func New(cfg Config) (*Cluster, error) {
 		return nil, err
 	}
 	c := &Cluster{localNode: s, leaderClient: newLeaderClient(s)}
-	c.rotation = &rotation{leaderClient: c.leaderClient, lost: map[string]time.Time{}}
+	c.rotation = &rotation{leaderClient: c.leaderClient, busy: make(chan struct{}, 1), lost: map[string]time.Time{}}
 	c.membership = &membership{leaderClient: c.leaderClient}
 	c.voterManager = newVoterManager(c.membership)
 	c.memberCheck = &memberCheck{leaderClient: c.leaderClient, members: c.membership}

@@ -10,6 +10,8 @@ import (
 	"github.com/hashicorp/raft"
 
 	"malla/cluster/state"
+	"malla/node/nodetest/poll"
+	"malla/node/nodetest/simnet"
 )
 
 func TestWhichNodeIsDistant(t *testing.T) {
@@ -38,7 +40,7 @@ func TestWhichNodeIsDistant(t *testing.T) {
 // adjusted.
 func setDistance(t *testing.T, nodes []*node, distant bool) {
 	t.Helper()
-	eventually(t, fmt.Sprint("all nodes know that distant is ", distant), func() (err error) {
+	poll.Until(t, fmt.Sprint("all nodes know that distant is ", distant), func() (err error) {
 		for _, n := range nodes {
 			for _, other := range except(nodes, n) {
 				n.c.gossip.table.update(other.id(), func(p *peer) {
@@ -55,33 +57,35 @@ func setDistance(t *testing.T, nodes []*node, distant bool) {
 
 func TestTimingFollowsTheDistance(t *testing.T) {
 	t.Parallel()
-	m := newMesh(t)
-	m.timing.Network, m.timing.Raft = Auto, 300*time.Millisecond
-	nodes := m.up(3)
-	setDistance(t, nodes, true)
-	leader := m.leader(nodes...)
-	followers := except(nodes, leader)
-	for _, n := range followers {
-		if got := n.c.raft.raft().ReloadableConfig().HeartbeatTimeout; got != distantRaftFactor*m.timing.Raft {
-			t.Errorf("%s waits %v for its leader", n.name, got)
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t)
+		m.timing.Network, m.timing.Raft = Auto, 300*time.Millisecond
+		nodes := m.up(3)
+		setDistance(t, nodes, true)
+		leader := m.leader(nodes...)
+		followers := except(nodes, leader)
+		for _, n := range followers {
+			if got := n.c.raft.raft().ReloadableConfig().HeartbeatTimeout; got != distantRaftFactor*m.timing.Raft {
+				t.Errorf("%s waits %v for its leader", n.name, got)
+			}
 		}
-	}
-	followers[0].writes("distant")
-	if _, err := followers[1].c.ReadIndex(t.Context()); err != nil || !followers[1].has("distant") {
-		t.Errorf("a read misses a confirmed change: %v", err)
-	}
+		followers[0].writes("distant")
+		if _, err := followers[1].c.ReadIndex(t.Context()); err != nil || !followers[1].has("distant") {
+			t.Errorf("a read misses a confirmed change: %v", err)
+		}
 
-	m.net.split([]*node{leader}, followers)
-	if _, err := leader.c.ReadIndex(t.Context()); err == nil {
-		t.Error("a leader that is cut off confirms a read with heartbeats that nobody answered")
-	}
-	followers[0].writes("without-the-leader")
-	m.net.heal()
-	m.agree(nodes...)
+		m.net.split([]*node{leader}, followers)
+		if _, err := leader.c.ReadIndex(t.Context()); err == nil {
+			t.Error("a leader that is cut off confirms a read with heartbeats that nobody answered")
+		}
+		followers[0].writes("without-the-leader")
+		m.net.Heal()
+		m.agree(nodes...)
 
-	setDistance(t, nodes, false)
-	nodes[0].writes("near-again")
-	m.agree(nodes...)
+		setDistance(t, nodes, false)
+		nodes[0].writes("near-again")
+		m.agree(nodes...)
+	})
 }
 
 func TestThePacerSendsFewHeartbeats(t *testing.T) {
@@ -121,37 +125,39 @@ func TestThePacerSendsFewHeartbeats(t *testing.T) {
 
 func TestARestartedNodeLoadsOnlyWhatWasCommitted(t *testing.T) {
 	t.Parallel()
-	m := newMesh(t)
-	m.timing.Propose = time.Second
-	nodes := m.up(3)
-	alone := m.leader(nodes...)
-	others := except(nodes, alone)
-	alone.writes("committed")
-	m.net.split([]*node{alone}, others)
-	if alone.addUser("only-in-its-log") == nil {
-		t.Fatal("a change was committed without a quorum")
-	}
-	eventually(t, "it is offline", func() error {
-		if !alone.c.Offline() {
-			return errors.New("it is not")
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t)
+		m.timing.Propose = time.Second
+		nodes := m.up(3)
+		alone := m.leader(nodes...)
+		others := except(nodes, alone)
+		alone.writes("committed")
+		m.net.split([]*node{alone}, others)
+		if alone.addUser("only-in-its-log") == nil {
+			t.Fatal("a change was committed without a quorum")
 		}
-		return nil
-	})
-	lost := alone.c.LastContact()
-	alone.kill()
-	m.start(alone)
-	m.net.split([]*node{alone}, others)
-	eventually(t, "it has a state", alone.c.Begun)
-	if !alone.has("committed") || alone.has("only-in-its-log") || alone.c.Ready() == nil || !alone.c.LastContact().Equal(lost) {
-		t.Errorf("committed: %v, uncommitted: %v, last contact %v instead of %v", alone.has("committed"), alone.has("only-in-its-log"), alone.c.LastContact(), lost)
-	}
-	others[0].writes("meanwhile")
-	m.net.heal()
-	m.agree(nodes...)
+		poll.Until(t, "it is offline", func() error {
+			if !alone.c.Offline() {
+				return errors.New("it is not")
+			}
+			return nil
+		})
+		lost := alone.c.LastContact()
+		alone.kill()
+		m.start(alone)
+		m.net.split([]*node{alone}, others)
+		poll.Until(t, "it has a state", alone.c.Begun)
+		if !alone.has("committed") || alone.has("only-in-its-log") || alone.c.Ready() == nil || !alone.c.LastContact().Equal(lost) {
+			t.Errorf("committed: %v, uncommitted: %v, last contact %v instead of %v", alone.has("committed"), alone.has("only-in-its-log"), alone.c.LastContact(), lost)
+		}
+		others[0].writes("meanwhile")
+		m.net.Heal()
+		m.agree(nodes...)
 
-	// A record that does not fit the log, as after restoring only some files, is not believed.
-	fsm := &fsm{state: state.New()}
-	if err := fsm.load(others[0].c.raft.log, contact{Index: others[0].state.Index(), Term: 999}); err == nil || fsm.state.Index() != 0 {
-		t.Errorf("a log of another term was loaded: %v", err)
-	}
+		// A record that does not fit the log, as after restoring only some files, is not believed.
+		fsm := &fsm{state: state.New()}
+		if err := fsm.load(others[0].c.raft.log, contact{Index: others[0].state.Index(), Term: 999}); err == nil || fsm.state.Index() != 0 {
+			t.Errorf("a log of another term was loaded: %v", err)
+		}
+	})
 }

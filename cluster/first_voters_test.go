@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"malla/cluster/state"
+	"malla/node/nodetest/poll"
+	"malla/node/nodetest/simnet"
 )
 
 // TestThreeNodesThatAreReadyBearTheLossOfAny: they are started one after the
@@ -16,31 +18,33 @@ func TestThreeNodesThatAreReadyBearTheLossOfAny(t *testing.T) {
 	for lost := range 3 {
 		t.Run(fmt.Sprint(lost), func(t *testing.T) {
 			t.Parallel()
-			m := newMesh(t)
-			for i := range 3 {
-				n := m.add(fmt.Sprintf("n%d", i))
-				change := n.change
-				if i > 0 {
-					n.join(m.nodes[0])
-					change = n.change
+			simnet.Run(t, func(t *testing.T) {
+				m := newMesh(t)
+				for i := range 3 {
+					n := m.add(fmt.Sprintf("n%d", i))
+					change := n.change
+					if i > 0 {
+						n.join(m.nodes[0])
+						change = n.change
+					}
+					n.change = func(c *Config) {
+						change(c)
+						// The first votes do not wait for autopilot, however busy the machine is.
+						c.Timing.Vote, c.Timing.Stable = time.Minute, time.Minute
+						c.Timing.Lost = time.Minute // nor is a node called ready for want of patience
+					}
+					m.start(n)
+					poll.Until(t, n.name+" is ready", func() error { return cmp.Or(n.c.Ready(), n.c.VoterReady()) })
+					if level := n.state.View().Level(); level != state.Level {
+						t.Errorf("%s is ready, and the mesh refuses what came in after level %d", n.name, level)
+					}
 				}
-				n.change = func(c *Config) {
-					change(c)
-					// The first votes do not wait for autopilot, however busy the machine is.
-					c.Timing.Vote, c.Timing.Stable = time.Minute, time.Minute
-					c.Timing.Lost = time.Minute // nor is a node called ready for want of patience
+				gone := m.nodes[lost]
+				gone.kill()
+				for _, n := range except(m.nodes, gone) {
+					n.writes("by-" + n.name)
 				}
-				m.start(n)
-				eventually(t, n.name+" is ready", func() error { return cmp.Or(n.c.Ready(), n.c.VoterReady()) })
-				if level := n.state.View().Level(); level != state.Level {
-					t.Errorf("%s is ready, and the mesh refuses what came in after level %d", n.name, level)
-				}
-			}
-			gone := m.nodes[lost]
-			gone.kill()
-			for _, n := range except(m.nodes, gone) {
-				n.writes("by-" + n.name)
-			}
+			})
 		})
 	}
 }
@@ -48,11 +52,13 @@ func TestThreeNodesThatAreReadyBearTheLossOfAny(t *testing.T) {
 // TestANodeWithoutAVoteIsReady where enough others vote.
 func TestANodeWithoutAVoteIsReady(t *testing.T) {
 	t.Parallel()
-	m := newMesh(t)
-	for _, n := range m.up(4) {
-		eventually(t, n.name+" is ready", n.c.VoterReady)
-	}
-	if roles := m.nodes[0].c.raft.roles(); countRoles(roles, Voter) != 3 {
-		t.Errorf("the roles are %v", roles)
-	}
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t)
+		for _, n := range m.up(4) {
+			poll.Until(t, n.name+" is ready", n.c.VoterReady)
+		}
+		if roles := m.nodes[0].c.raft.roles(); countRoles(roles, Voter) != 3 {
+			t.Errorf("the roles are %v", roles)
+		}
+	})
 }

@@ -7,20 +7,24 @@ import (
 	"time"
 
 	"malla/cluster/state"
+	"malla/node/nodetest/poll"
+	"malla/node/nodetest/simnet"
 )
 
 // TestANewMeshAgreesOnItsLevelAtOnce: whoever made it may go on with any command.
 func TestANewMeshAgreesOnItsLevelAtOnce(t *testing.T) {
 	t.Parallel()
-	m := newMesh(t)
-	m.timing.Join = time.Hour
-	n := m.add("n0")
-	m.start(n)
-	eventually(t, "the mesh uses what its node can", func() error {
-		if n.c.cfg.State.View().Level() < state.Level {
-			return errors.New("it does not")
-		}
-		return nil
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t)
+		m.timing.Join = time.Hour
+		n := m.add("n0")
+		m.start(n)
+		poll.Until(t, "the mesh uses what its node can", func() error {
+			if n.c.cfg.State.View().Level() < state.Level {
+				return errors.New("it does not")
+			}
+			return nil
+		})
 	})
 }
 
@@ -28,13 +32,15 @@ func TestANewMeshAgreesOnItsLevelAtOnce(t *testing.T) {
 // came with it.
 func TestANewMeshIsUsedOnceItHasItsLevel(t *testing.T) {
 	t.Parallel()
-	m := newMesh(t)
-	n := m.add("n0")
-	m.start(n)
-	eventually(t, "it can be used", func() error { return cmp.Or(n.c.Begun(), n.c.LevelCommitted()) })
-	if level := n.c.cfg.State.View().Level(); level != state.Level {
-		t.Errorf("its first user finds level %d", level)
-	}
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t)
+		n := m.add("n0")
+		m.start(n)
+		poll.Until(t, "it can be used", func() error { return cmp.Or(n.c.Begun(), n.c.LevelCommitted()) })
+		if level := n.c.cfg.State.View().Level(); level != state.Level {
+			t.Errorf("its first user finds level %d", level)
+		}
+	})
 }
 
 // TestTheFlagHoldsAnUpgrade: for meshes whose level has no setting for that yet. A new

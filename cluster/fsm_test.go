@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"malla/cluster/state"
+	"malla/node/nodetest/simnet"
 )
 
 func TestADamagedEntryStopsTheNode(t *testing.T) {
@@ -45,23 +46,26 @@ func TestADamagedEntryStopsTheNode(t *testing.T) {
 
 func TestDamageIsReportedToTheOwner(t *testing.T) {
 	t.Parallel()
-	m := newMesh(t)
-	n := m.up(1)[0]
-	if _, err := n.c.raft.apply(t.Context(), []byte("not an entry")); !errors.Is(err, state.ErrInternal) {
-		t.Errorf("it was let into the log: %v", err)
-	}
-	if len(n.c.Fatal()) > 0 {
-		t.Error("what is not in the log was reported")
-	}
-	n.c.raft.raft().Apply([]byte("not an entry"), time.Second) // reported is what it comes to
-	select {
-	case err := <-n.c.Fatal():
-		if !errors.Is(err, state.ErrDamaged) {
-			t.Error(err)
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t)
+		n := m.up(1)[0]
+		n.mayExit()
+		if _, err := n.c.raft.apply(t.Context(), []byte("not an entry")); !errors.Is(err, state.ErrInternal) {
+			t.Errorf("it was let into the log: %v", err)
 		}
-	case <-time.After(10 * time.Second):
-		t.Error("not reported")
-	}
+		if len(n.c.Fatal()) > 0 {
+			t.Error("what is not in the log was reported")
+		}
+		n.c.raft.raft().Apply([]byte("not an entry"), time.Second) // reported is what it comes to
+		select {
+		case err := <-n.c.Fatal():
+			if !errors.Is(err, state.ErrDamaged) {
+				t.Error(err)
+			}
+		case <-time.After(10 * time.Second):
+			t.Error("not reported")
+		}
+	})
 }
 
 // TestASnapshotThatNeedsTheMemoryOfTheState has the owner start again, which reads it.

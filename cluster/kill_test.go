@@ -10,7 +10,8 @@ import (
 	"time"
 
 	"malla/cluster/transport"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/poll"
+	"malla/node/nodetest/suite"
 )
 
 // TestAKilledNodeComesToTheSameState kills two of three nodes in turn with SIGKILL, at random
@@ -21,12 +22,11 @@ func TestAKilledNodeComesToTheSameState(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds a program")
 	}
-	sampled.InTurn(t, 2)
 	t.Parallel()
 	o := newOverlay(t)
 	o.change("state/spill.go", `var blockSize = .*`, "var blockSize = 2 << 10") // so that few finished jobs leave memory, too
-	program, r, meshes := buildMember(t, "today", o.flags()...), sampled.Of(t), 1
-	if sampled.All() {
+	program, r, meshes := buildMember(t, "today", o.flags()...), suite.Rand(t), 1
+	if suite.All() {
 		meshes = 10 // and not more kills in one: a state that grows is written less often
 	}
 	for n := range meshes {
@@ -82,7 +82,7 @@ func killInTurn(t *testing.T, program string, r *rand.Rand, kills int) {
 		p := victims[r.IntN(len(victims))]
 		if n%2 == 0 {
 			until := index.Load() + uint64(r.IntN(60))
-			eventually(t, "the mesh goes on", func() error {
+			poll.Until(t, "the mesh goes on", func() error {
 				if at := index.Load(); at < until {
 					return fmt.Errorf("it is at %d, not at %d", at, until)
 				}

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/hex"
@@ -20,6 +21,8 @@ import (
 
 	"malla/cluster/state"
 	"malla/cluster/transport"
+	"malla/node/nodetest/poll"
+	"malla/node/nodetest/simnet"
 )
 
 var crowdLimits = flag.Bool("limits", false, "TestACrowdGossips has a hundred nodes, keeps all processors busy and judges its figures: on a machine that has nothing else to do")
@@ -58,14 +61,15 @@ func (c *gossipers) add() *gossiper {
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	link, err := transport.Listen(transport.Config{Secret: c.secret, NodeID: string(id), Key: key, Listen: "127.0.0.1:0", Logger: log})
+	sockets := network{simnet.Of(c.t)}.sockets(string(id))
+	link, err := transport.Listen(transport.Config{Secret: c.secret, NodeID: string(id), Key: key, Listen: "127.0.0.1:0", Logger: log, Sockets: sockets})
 	if err != nil {
 		c.t.Fatal(err)
 	}
 	c.t.Cleanup(func() { link.Close() })
 	cfg := Config{
 		ID: id, Name: "node-" + string(id[:8]), Version: "test", Dir: dir, Secrets: secrets, Gossip: "127.0.0.1:0", HTTP: ":8000",
-		Link: link, Logger: log, Work: func() Work { return Work{Slots: 2} },
+		Link: link, Sockets: sockets, Logger: log, Work: func() Work { return Work{Slots: 2} },
 	}
 	cfg.setDefaults()
 	g := &gossiper{}
@@ -115,7 +119,7 @@ func (c *gossipers) end() {
 // everywhere waits until check holds at all nodes.
 func (c *gossipers) everywhere(patience time.Duration, what string, check func(*gossiper) error) {
 	c.t.Helper()
-	eventuallyIn(c.t, patience, what, func() error {
+	poll.Within(c.t, patience, what, func() error {
 		for _, g := range c.all {
 			if err := check(g); err != nil {
 				return fmt.Errorf("at %s: %w", g.self.name, err)
@@ -196,22 +200,18 @@ func busy(ctx context.Context) {
 	wg.Wait()
 }
 
-// TestACrowdGossips starts many nodes at once, keeps all processors busy, and
-// kills one node. Nobody may be taken for dead who is not. Only with -limits is
-// anything kept busy, and do times and accusations count.
+// TestACrowdGossips starts many nodes at once, and kills one. Nobody may be taken for dead who is
+// not. It runs in simulated time, unless -limits or -nodes asks for real sockets.
 func TestACrowdGossips(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes a quarter of a minute")
+	if *crowdSize > 0 || *crowdLimits {
+		crowdGossips(t, cmp.Or(*crowdSize, 100))
+		return
 	}
-	size := 20
-	switch {
-	case *crowdSize > 0:
-		size = *crowdSize
-	case *crowdLimits:
-		size = 100
-	default:
-		t.Parallel()
-	}
+	t.Parallel()
+	simnet.Run(t, func(t *testing.T) { crowdGossips(t, 20) })
+}
+
+func crowdGossips(t *testing.T, size int) {
 	const patience = 10 * time.Minute
 	c := &gossipers{t: t, secret: transport.Generate()}
 	t.Cleanup(c.end)
@@ -251,7 +251,7 @@ func TestACrowdGossips(t *testing.T) {
 
 	t.Logf("%d nodes: all met after %v, a death was known everywhere after %v, %d false accusations, %.0f bytes a second from each node",
 		size, met.Round(100*time.Millisecond), known.Round(100*time.Millisecond), c.accused.Load(), rate)
-	if !*crowdLimits {
+	if !*crowdLimits && simnet.Of(t) == nil {
 		return // the machine may have other things to do
 	}
 	if n := c.accused.Load(); n > 0 {

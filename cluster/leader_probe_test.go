@@ -7,23 +7,15 @@ import (
 	"time"
 
 	"malla/cluster/state"
+	"malla/node/nodetest/poll"
+	"malla/node/nodetest/simnet"
 )
 
 // shut closes a node's port for the others: it can still ask them, and be
 // answered. The gossip has a port of its own.
-func (w *network) shut(n *node, from ...*node) {
-	port := "the port of " + n.name
-	w.own(port, n.link.Addr().String())
-	w.mu.Lock()
-	defer w.mu.Unlock()
+func (w network) shut(n *node, from ...*node) {
 	for _, f := range from {
-		w.cut[f.name+">"+port] = true
-		for conn, route := range w.conns {
-			if route == f.name+">"+n.name {
-				conn.Close()
-				delete(w.conns, conn)
-			}
-		}
+		w.Cut(f.name, n.name)
 	}
 }
 
@@ -31,9 +23,9 @@ func (w *network) shut(n *node, from ...*node) {
 // so raft alone would keep it.
 func TestALeaderThatNobodyReachesIsReplaced(t *testing.T) {
 	t.Parallel()
-	for name, cut := range map[string]func(w *network, old *node, others []*node){
-		"its port for nodes is closed": func(w *network, old *node, others []*node) { w.shut(old, others...) },
-		"its gossip is deaf, too": func(w *network, old *node, others []*node) {
+	for name, cut := range map[string]func(w network, old *node, others []*node){
+		"its port for nodes is closed": func(w network, old *node, others []*node) { w.shut(old, others...) },
+		"its gossip is deaf, too": func(w network, old *node, others []*node) {
 			for _, o := range others {
 				w.deafen(o, old)
 			}
@@ -41,31 +33,26 @@ func TestALeaderThatNobodyReachesIsReplaced(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			replaced(t, cut)
+			simnet.Run(t, func(t *testing.T) { replaced(t, cut) })
 		})
 	}
 }
 
-func replaced(t *testing.T, cut func(w *network, old *node, others []*node)) {
+func replaced(t *testing.T, cut func(w network, old *node, others []*node)) {
 	m := newMesh(t)
 	nodes := m.up(3)
-	var old *node
-	var others []*node
-	for range 5 {
-		old = m.leader(nodes...)
-		others = except(nodes, old)
-		old.c.raft.idle.Store(true)
-		old.c.tuneRaft()
-		cut(m.net, old, others)
-		began := time.Now()
-		eventually(t, "the others have a leader that takes writes", func() error {
-			return others[0].addUser(fmt.Sprint("meanwhile-", time.Now().UnixNano()))
-		})
-		t.Logf("the next write succeeded %v after the port of the leader was closed", time.Since(began).Round(time.Millisecond))
-		if old.c.raft.steppedDown() {
-			break
-		}
-		m.net.heal() // a busy machine was late with its heartbeats: the others elected one for that
+	old := m.leader(nodes...)
+	others := except(nodes, old)
+	old.c.raft.idle.Store(true)
+	old.c.tuneRaft()
+	cut(m.net, old, others)
+	began := time.Now()
+	poll.Until(t, "the others have a leader that takes writes", func() error {
+		return others[0].addUser(fmt.Sprint("meanwhile-", time.Now().UnixNano()))
+	})
+	t.Logf("the next write succeeded %v after the port of the leader was closed", time.Since(began).Round(time.Millisecond))
+	if !old.c.raft.steppedDown() {
+		t.Error("the old leader was replaced without stepping down")
 	}
 	if next := m.leader(others...); next == old {
 		t.Error("the old leader leads on")
@@ -76,7 +63,7 @@ func replaced(t *testing.T, cut func(w *network, old *node, others []*node)) {
 	if err := old.c.Ready(); err == nil || err.Error() != errUnreachable.Error() {
 		t.Errorf("the old leader is not ready because %v", err)
 	}
-	m.net.heal()
+	m.net.Heal()
 	m.leader(nodes...)
 	old.writes("after")
 	if waits := old.c.raft.raft().ReloadableConfig().HeartbeatTimeout; waits != m.timing.Raft {

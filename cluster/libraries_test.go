@@ -17,14 +17,15 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/memberlist"
 	"github.com/hashicorp/raft"
 
 	"malla/cluster/state"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/poll"
+	"malla/node/nodetest/simnet"
+	"malla/node/nodetest/suite"
 )
 
 // The tests in this file show bugs of the libraries that we go round, without
@@ -41,18 +42,7 @@ func (ignorant) Restore(r io.ReadCloser) error {
 	return errors.Join(err, r.Close())
 }
 
-// today is the date outside of synctest's bubbles, whose clocks begin in 2000.
-var today = time.Now()
-
-// bubble is synctest.Test, from today on. The metrics of raft and memberlist are
-// the whole process's: one that was first counted in 2000 spends minutes on the
-// years since, with its lock held, and nodes of other tests wait for it.
-func bubble(t *testing.T, f func(t *testing.T)) {
-	synctest.Test(t, func(t *testing.T) {
-		time.Sleep(time.Until(today)) // of the bubble's clock
-		f(t)
-	})
-}
+var errPartitioned = errors.New("unreachable")
 
 // bareRaft starts raft as it is, which campaigns after patience.
 func bareRaft(t *testing.T, id string, patience time.Duration, logs raft.LogStore, stable raft.StableStore, trans raft.Transport, bootstrap ...raft.Server) *raft.Raft {
@@ -169,7 +159,7 @@ func (l *slowLine) AppendEntriesPipeline(raft.ServerID, raft.ServerAddress) (raf
 // for ever once the leadership was lost. Led by this node again, the mesh takes
 // no writes (raft issue #696).
 func TestATransferCanEndALeadersWork(t *testing.T) {
-	sampled.InTurn(t, 4) // it tries until it meets the fault
+	suite.Long(t) // it tries in real time until it meets the fault, which leaks goroutines
 	t.Parallel()
 	_, near := raft.NewInmemTransport("a")
 	_, far := raft.NewInmemTransport("b")
@@ -183,8 +173,8 @@ func TestATransferCanEndALeadersWork(t *testing.T) {
 	leads := func() error {
 		return a.Barrier(time.Minute).Error()
 	}
-	eventually(t, "a leader refuses writes for ever", func() error {
-		eventually(t, "it leads", leads)
+	poll.Until(t, "a leader refuses writes for ever", func() error {
+		poll.Until(t, "it leads", leads)
 		hold := make(chan struct{})
 		line.hold.Store(&hold)
 		a.Apply([]byte("held"), time.Minute)
@@ -192,14 +182,14 @@ func TestATransferCanEndALeadersWork(t *testing.T) {
 			a.LeadershipTransferToServer("b", "b").Error()
 		}
 		line.cut.Store(true)
-		eventually(t, "it lost its leadership", func() error {
+		poll.Until(t, "it lost its leadership", func() error {
 			if a.State() == raft.Leader {
 				return errors.New("it leads")
 			}
 			return nil
 		})
 		line.cut.Store(false)
-		eventually(t, "it is elected again", func() error {
+		poll.Until(t, "it is elected again", func() error {
 			if a.State() != raft.Leader {
 				return errors.New("it does not lead")
 			}
@@ -207,7 +197,7 @@ func TestATransferCanEndALeadersWork(t *testing.T) {
 		})
 		close(hold) // the answer comes, too late
 		if err := a.Apply([]byte("again"), time.Minute).Error(); !errors.Is(err, raft.ErrLeadershipTransferInProgress) {
-			return errors.New("it takes them") // it lost its leadership too soon, on a busy machine
+			return errors.New("it takes them") // it lost its leadership too soon
 		}
 		return nil
 	})
@@ -333,7 +323,7 @@ func (l cutLine) DialTimeout(addr string, timeout time.Duration) (net.Conn, erro
 // dead one: it forgets it and never asks again, but gossip.meet does.
 func TestTheDeadAreMetAgain(t *testing.T) {
 	met := func(meet time.Duration) (again bool) {
-		bubble(t, func(t *testing.T) {
+		simnet.Run(t, func(t *testing.T) {
 			var network memberlist.MockNetwork
 			var cut atomic.Bool
 			var both []*gossip

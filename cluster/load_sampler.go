@@ -13,7 +13,8 @@ import (
 // A sampler measures the load of this machine, or of the share that the node may use. Values that
 // cannot be measured stay zero, because that must not stop a node.
 type sampler struct {
-	dir string // whose disk is measured
+	dir   string // whose disk is measured
+	fixed *Load  // see [Config.FixedLoad]
 
 	processors cgroup.Meter
 	at         time.Time // of the last sample
@@ -23,6 +24,20 @@ type sampler struct {
 // sample returns the load since the last sample.
 func (s *sampler) sample(ctx context.Context) Load {
 	var l Load
+	if s.fixed != nil {
+		l = *s.fixed
+	} else {
+		l = s.measure(ctx)
+	}
+	if free, total, err := files.Disk(s.dir); err == nil {
+		l.DiskFree, l.DiskTotal = free, total
+	}
+	return l
+}
+
+// measure returns the use of the CPUs, the memory and the network.
+func (s *sampler) measure(ctx context.Context) Load {
+	var l Load
 	now := time.Now()
 	seconds := now.Sub(s.at).Seconds()
 	first := s.at.IsZero()
@@ -31,9 +46,6 @@ func (s *sampler) sample(ctx context.Context) Load {
 	}
 	if used, total, err := cgroup.Memory(ctx); err == nil {
 		l.MemoryUsed, l.MemoryTotal = used, total
-	}
-	if free, total, err := files.Disk(s.dir); err == nil {
-		l.DiskFree, l.DiskTotal = free, total
 	}
 	if all, err := net.IOCountersWithContext(ctx, true); err == nil {
 		var rx, tx uint64

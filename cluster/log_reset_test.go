@@ -7,8 +7,11 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"malla/cluster/raftlog"
+	"malla/node/nodetest/poll"
+	"malla/node/nodetest/simnet"
 )
 
 // rejoins has the node started with --rejoin, beside the changes it has.
@@ -20,48 +23,48 @@ func (n *node) rejoins() {
 // TestEveryNodeRejoinsAtOnce: no node has a leader that could give the others their log.
 func TestEveryNodeRejoinsAtOnce(t *testing.T) {
 	t.Parallel()
-	m := newMesh(t)
-	nodes := m.up(3)
-	nodes[1].writes("ana")
-	m.agree(nodes...)
-	for _, n := range nodes {
-		n.stop()
-	}
-	said := make([]*logged, len(nodes))
-	for i, n := range nodes {
-		n.change = func(c *Config) { c.Join = []string{"127.0.0.1:1"} } // nobody is there
-		if i > 0 {
-			n.join(nodes[0])
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t)
+		nodes := m.up(3)
+		nodes[1].writes("ana")
+		m.agree(nodes...)
+		for _, n := range nodes {
+			n.stop()
 		}
-		n.rejoins()
-		said[i] = n.keepLog()
-		m.start(n)
-	}
-	for i, n := range nodes {
-		eventually(t, n.name+" says that its log stays", func() error {
-			if !said[i].has("the log stays where it is") {
-				return errors.New("it does not")
+		for i, n := range nodes {
+			n.change = func(c *Config) { c.Join = []string{"127.0.0.1:1"} } // nobody is there
+			if i > 0 {
+				n.join(nodes[0])
 			}
-			return nil
-		})
-	}
-	for _, n := range nodes {
-		if all := asides(t, n); len(all) > 0 {
-			t.Errorf("%s put aside %v", n.name, all)
+			n.rejoins()
+			m.start(n)
 		}
-		n.stop()
-	}
-	for i, n := range nodes {
-		n.change = func(*Config) {}
-		if i > 0 {
-			n.join(nodes[0])
+		for _, n := range nodes {
+			poll.Until(t, n.name+" says that its log stays", func() error {
+				if !n.logged("the log stays where it is") {
+					return errors.New("it does not")
+				}
+				return nil
+			})
 		}
-		m.start(n)
-	}
-	m.agree(nodes...)
-	if !nodes[0].has("ana") {
-		t.Error("what was agreed on is lost")
-	}
+		for _, n := range nodes {
+			if all := asides(t, n); len(all) > 0 {
+				t.Errorf("%s put aside %v", n.name, all)
+			}
+			n.stop()
+		}
+		for i, n := range nodes {
+			n.change = func(*Config) {}
+			if i > 0 {
+				n.join(nodes[0])
+			}
+			m.start(n)
+		}
+		m.agree(nodes...)
+		if !nodes[0].has("ana") {
+			t.Error("what was agreed on is lost")
+		}
+	})
 }
 
 // TestALogIsTakenBack that was put aside, by a node that found nobody to get another one from.
@@ -81,37 +84,40 @@ func TestALogIsTakenBack(t *testing.T) {
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			t.Parallel()
-			m := newMesh(t)
-			nodes := m.up(2)
-			left := nodes[1]
-			left.writes("ana")
-			for _, n := range nodes {
-				n.stop()
-			}
-			r := left.recovery()
-			want, err := r.Inspect()
-			if err != nil {
-				t.Fatal(err)
-			}
-			if err := errors.Join(row.aside(r.Dir), writeJoinStatus(r.Dir, rejoining)); err != nil {
-				t.Fatal(err)
-			}
-			left.change = func(*Config) {}
-			m.start(left) // it waits in vain, and begins another log meanwhile
-			left.stop()
-			got, err := r.Inspect()
-			if err != nil || got.Index != want.Index || got.Term != want.Term || got.Aside == "" {
-				t.Fatalf("it has %+v, %v; before it had %+v", got, err, want)
-			}
-			if _, err := r.Recover(); err != nil {
-				t.Fatal(err)
-			}
-			m.start(left)
-			left.ready()
-			if !left.has("ana") {
-				t.Error("what was agreed on is lost")
-			}
-			left.writes("ben")
+			simnet.Run(t, func(t *testing.T) {
+				m := newMesh(t)
+				nodes := m.up(2)
+				left := nodes[1]
+				left.writes("ana")
+				for _, n := range nodes {
+					n.stop()
+				}
+				r := left.recovery()
+				want, err := r.Inspect()
+				if err != nil {
+					t.Fatal(err)
+				}
+				if err := errors.Join(row.aside(r.Dir), writeJoinStatus(r.Dir, rejoining)); err != nil {
+					t.Fatal(err)
+				}
+				time.Sleep(time.Second) // logs that are put aside are named by the time
+				left.change = func(*Config) {}
+				m.start(left) // it waits in vain, and begins another log meanwhile
+				left.stop()
+				got, err := r.Inspect()
+				if err != nil || got.Index != want.Index || got.Term != want.Term || got.Aside == "" {
+					t.Fatalf("it has %+v, %v; before it had %+v", got, err, want)
+				}
+				if _, err := r.Recover(); err != nil {
+					t.Fatal(err)
+				}
+				m.start(left)
+				left.ready()
+				if !left.has("ana") {
+					t.Error("what was agreed on is lost")
+				}
+				left.writes("ben")
+			})
 		})
 	}
 }
@@ -119,24 +125,26 @@ func TestALogIsTakenBack(t *testing.T) {
 // TestAHalfLogIsNoSurvivor, nor is one that cannot be read.
 func TestAHalfLogIsNoSurvivor(t *testing.T) {
 	t.Parallel()
-	m := newMesh(t)
-	n := m.up(1)[0]
-	n.writes("ana")
-	n.stop()
-	r := n.recovery()
-	if err := writeJoinStatus(r.Dir, rejoining); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := r.Recover(); err == nil || !strings.Contains(err.Error(), "its log is incomplete") {
-		t.Errorf("of half a log: %v", err)
-	}
-	if _, err := moveLogAside(r.Dir); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := r.Recover(); err == nil || !strings.Contains(err.Error(), "its log is incomplete") {
-		t.Errorf("of half a log that was put aside: %v", err)
-	}
-	if all := asides(t, n); len(all) != 1 {
-		t.Error(fmt.Errorf("put aside: %v", all))
-	}
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t)
+		n := m.up(1)[0]
+		n.writes("ana")
+		n.stop()
+		r := n.recovery()
+		if err := writeJoinStatus(r.Dir, rejoining); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := r.Recover(); err == nil || !strings.Contains(err.Error(), "its log is incomplete") {
+			t.Errorf("of half a log: %v", err)
+		}
+		if _, err := moveLogAside(r.Dir); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := r.Recover(); err == nil || !strings.Contains(err.Error(), "its log is incomplete") {
+			t.Errorf("of half a log that was put aside: %v", err)
+		}
+		if all := asides(t, n); len(all) != 1 {
+			t.Error(fmt.Errorf("put aside: %v", all))
+		}
+	})
 }

@@ -4,6 +4,9 @@ import (
 	"errors"
 	"testing"
 	"time"
+
+	"malla/node/nodetest/poll"
+	"malla/node/nodetest/simnet"
 )
 
 // TestOneOfTwoIsRemoved, whichever leads: it hears of the configuration without it, in
@@ -13,21 +16,24 @@ func TestOneOfTwoIsRemoved(t *testing.T) {
 	for _, leads := range []string{"the one that follows", "the leader"} {
 		t.Run(leads, func(t *testing.T) {
 			t.Parallel()
-			m := newMesh(t)
-			leader, rest := m.split(m.up(2))
-			gone, stays := rest[0], leader
-			if leads == "the leader" {
-				gone, stays = leader, rest[0]
-			}
-			eventually(t, "it is removed", func() error { return stays.c.Remove(t.Context(), gone.id()) })
-			select {
-			case err := <-gone.c.Fatal():
-				if !errors.Is(err, ErrRemoved) {
-					t.Error(err)
+			simnet.Run(t, func(t *testing.T) {
+				m := newMesh(t)
+				leader, rest := m.split(m.up(2))
+				gone, stays := rest[0], leader
+				if leads == "the leader" {
+					gone, stays = leader, rest[0]
 				}
-			case <-time.After(20 * time.Second):
-				t.Errorf("it goes on, in the configuration %v", gone.c.raft.roles())
-			}
+				gone.mayExit()
+				poll.Until(t, "it is removed", func() error { return stays.c.Remove(t.Context(), gone.id()) })
+				select {
+				case err := <-gone.c.Fatal():
+					if !errors.Is(err, ErrRemoved) {
+						t.Error(err)
+					}
+				case <-time.After(20 * time.Second):
+					t.Errorf("it goes on, in the configuration %v", gone.c.raft.roles())
+				}
+			})
 		})
 	}
 }

@@ -3,35 +3,21 @@ package cluster
 import (
 	"context"
 	"errors"
-	"flag"
 	"fmt"
-	"log/slog"
-	"net"
-	"os"
 	"path/filepath"
-	"runtime"
 	"slices"
-	"strconv"
-	"sync"
 	"testing"
 	"time"
 
 	"malla/cluster/state"
 	"malla/cluster/transport"
+	"malla/node/nodetest/logfile"
+	"malla/node/nodetest/poll"
+	"malla/node/nodetest/ramdir"
+	"malla/node/nodetest/simnet"
 )
 
-// TestMain runs more tests at once than there are processors: most of them wait for
-// nodes that wait for each other.
-func TestMain(m *testing.M) {
-	flag.Parse()
-	if n := runtime.GOMAXPROCS(0); n < 6 && flag.Lookup("test.parallel").Value.String() == strconv.Itoa(n) {
-		flag.Set("test.parallel", "6")
-	}
-	os.Exit(m.Run())
-}
-
-// fast are waits for tests; they leave room for a machine that is busy with
-// other tests too.
+// fast are waits for tests. Simulated seconds cost CPU time, so they are shorter than the defaults.
 var fast = Timing{
 	Raft: 600 * time.Millisecond, Probe: 250 * time.Millisecond, Report: 200 * time.Millisecond,
 	Meet: 200 * time.Millisecond, Join: 50 * time.Millisecond, Overlap: time.Second,
@@ -46,6 +32,8 @@ type node struct {
 	dir    string
 	secret transport.Secret
 	change func(*Config) // of the configuration at the next start
+	log    logfile.File
+	guard  *poll.Node
 
 	state  *state.State
 	link   *transport.Link
@@ -53,24 +41,25 @@ type node struct {
 	served chan error
 }
 
-// A mesh is the nodes of one test. Nodes can be cut apart.
+// A mesh is the nodes of one test. Inside [simnet.Run] they follow the clock of [synctest.Test], and
+// can be cut apart. Elsewhere they use real sockets and real time.
 type mesh struct {
 	t      testing.TB
 	secret transport.Secret
 	nodes  []*node
-	net    *network
+	net    network
 	timing Timing
 
 	prepare func(*node) // before a node is started; nil: nothing
 }
 
 func newMesh(t testing.TB) *mesh {
-	return &mesh{t: t, secret: transport.Generate(), net: newNetwork(), timing: fast}
+	return &mesh{t: t, secret: transport.Generate(), net: network{simnet.Of(t)}, timing: fast}
 }
 
 // add makes a node without starting it.
 func (m *mesh) add(name string) *node {
-	n := &node{t: m.t, name: name, dir: m.t.TempDir(), secret: m.secret}
+	n := &node{t: m.t, name: name, dir: ramdir.New(m.t), secret: m.secret, log: logfile.New(m.t, name), guard: poll.GuardNode(m.t, name)}
 	n.change = func(*Config) {}
 	m.nodes = append(m.nodes, n)
 	m.t.Cleanup(n.stop)
@@ -123,13 +112,10 @@ func (m *mesh) tryStart(n *node) error {
 	if err != nil {
 		return err
 	}
-	log := slog.New(slog.DiscardHandler)
-	if os.Getenv("MALLA_TEST_LOG") != "" {
-		log = slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelDebug})).With("node", n.name)
-	}
+	log := n.log.Logger()
 	link, err := transport.Listen(transport.Config{
 		Secret: secrets.Current(), Accept: secrets.Accepted()[1:], NodeID: string(id), Key: key, Listen: "127.0.0.1:0", Logger: log,
-		Dial: func(ctx context.Context, addr string) (net.Conn, error) { return m.net.dial(ctx, n.name, addr) },
+		Sockets: m.net.sockets(n.name),
 	})
 	if err != nil {
 		return err
@@ -140,14 +126,18 @@ func (m *mesh) tryStart(n *node) error {
 		Gossip: "127.0.0.1:0", HTTP: "127.0.0.1:8000", Link: link, State: st,
 		Work:   func() Work { return Work{Tasks: 1, Slots: len(n.name)} },
 		Logger: log, Timing: m.timing,
-		Reach: func(addr string) bool { return m.net.reaches(n.name, addr) },
+		Sockets: m.net.sockets(gossipOf(n)),
+		Reserve: 8 << 20, // keeps the log's ballast small
+	}
+	if m.net.Network != nil {
+		cfg.FixedLoad = &Load{MemoryUsed: 1 << 30, MemoryTotal: 4 << 30}
 	}
 	n.change(&cfg)
 	c, err := New(cfg)
 	if err != nil {
 		return errors.Join(err, link.Close())
 	}
-	m.net.own(n.name, link.Addr().String(), c.GossipAddr())
+	n.guard.Started(c.Fatal())
 	n.state, n.link, n.c, n.served = st, link, c, make(chan error, 1)
 	go func() { n.served <- link.Serve(context.Background()) }()
 	if m.prepare != nil {
@@ -170,6 +160,7 @@ func (n *node) end(how func()) {
 	if n.c == nil {
 		return
 	}
+	n.guard.Stopping()
 	how()
 	n.link.Close()
 	if err := <-n.served; err != nil {
@@ -178,18 +169,21 @@ func (n *node) end(how func()) {
 	n.c, n.link = nil, nil
 }
 
+// mayExit lets the node report fatal errors from now on. Otherwise they fail the test.
+func (n *node) mayExit() { n.guard.Allow() }
+
 func (n *node) id() state.NodeID { return n.c.cfg.ID }
 
 func (n *node) ready() {
 	n.t.Helper()
-	eventually(n.t, n.name+" is ready", func() error { return n.c.Ready() })
+	poll.Until(n.t, n.name+" is ready", func() error { return n.c.Ready() })
 }
 
 // agree waits until the nodes are ready, see each other, and each one's record
 // is in the state of all.
 func (m *mesh) agree(nodes ...*node) {
 	m.t.Helper()
-	eventually(m.t, "all nodes agree", func() error {
+	poll.Until(m.t, "all nodes agree", func() error {
 		for _, n := range nodes {
 			if err := n.c.Ready(); err != nil {
 				return fmt.Errorf("%s: %w", n.name, err)
@@ -212,7 +206,7 @@ func (m *mesh) agree(nodes ...*node) {
 func (m *mesh) leader(nodes ...*node) *node {
 	m.t.Helper()
 	var found *node
-	eventually(m.t, "one node leads", func() error {
+	poll.Until(m.t, "one node leads", func() error {
 		found = nil
 		for _, n := range nodes {
 			id, ok := n.c.Leader()
@@ -250,11 +244,11 @@ func (n *node) addUser(name string) error {
 	return err
 }
 
-// writes has a user added through n. A busy machine may cost an election meanwhile, which is borne; a refusal is not.
+// writes has a user added through n. It waits for an election, but fails on a refusal.
 func (n *node) writes(name string) {
 	n.t.Helper()
 	tried := false
-	eventually(n.t, n.name+" writes "+name, func() error {
+	poll.Until(n.t, n.name+" writes "+name, func() error {
 		err := n.addUser(name)
 		if errors.Is(err, state.ErrNoLeader) {
 			tried = true
@@ -276,101 +270,31 @@ func (n *node) has(name string) bool {
 	return ok
 }
 
-func eventually(t testing.TB, what string, check func() error) {
-	t.Helper()
-	eventuallyIn(t, time.Minute, what, check)
-}
+// A network carries the traffic of a test's nodes. Each node is two hosts: one for its link and one
+// for its gossip. The zero value is the real network, which cannot be cut.
+type network struct{ *simnet.Network }
 
-func eventuallyIn(t testing.TB, patience time.Duration, what string, check func() error) {
-	t.Helper()
-	timeout := time.After(patience)
-	tick := time.NewTicker(10 * time.Millisecond)
-	defer tick.Stop()
-	for {
-		err := check()
-		if err == nil {
-			return
-		}
-		select {
-		case <-tick.C:
-		case <-timeout:
-			t.Fatalf("%s: not so after %v: %v", what, patience, err)
-		}
+func gossipOf(n *node) string { return n.name + "'s gossip" }
+
+func (w network) sockets(host string) transport.Sockets {
+	if w.Network == nil {
+		return nil
 	}
-}
-
-// A network carries the traffic of a test's nodes and can be cut.
-type network struct {
-	mu    sync.Mutex          // guards the fields below
-	owner map[string]string   // address -> name of the node that has it
-	cut   map[string]bool     // "from>to"
-	conns map[net.Conn]string // -> "from>to"
-}
-
-func newNetwork() *network {
-	return &network{owner: map[string]string{}, cut: map[string]bool{}, conns: map[net.Conn]string{}}
-}
-
-func (w *network) own(name string, addrs ...string) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	for _, a := range addrs {
-		w.owner[a] = name
-	}
-}
-
-func (w *network) reaches(from, addr string) bool {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return !w.cut[from+">"+w.owner[addr]]
-}
-
-func (w *network) dial(ctx context.Context, from, addr string) (net.Conn, error) {
-	if !w.reaches(from, addr) {
-		return nil, errPartitioned
-	}
-	conn, err := new(net.Dialer).DialContext(ctx, "tcp", addr)
-	if err == nil {
-		w.mu.Lock()
-		w.conns[conn] = from + ">" + w.owner[addr]
-		w.mu.Unlock()
-	}
-	return conn, err
+	return w.Host(host)
 }
 
 // split cuts all traffic between two groups of nodes.
-func (w *network) split(a, b []*node) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
+func (w network) split(a, b []*node) {
 	for _, x := range a {
 		for _, y := range b {
-			w.cut[x.name+">"+y.name], w.cut[y.name+">"+x.name] = true, true
-		}
-	}
-	for conn, route := range w.conns {
-		if w.cut[route] {
-			conn.Close()
-			delete(w.conns, conn)
+			w.deafen(x, y)
+			w.deafen(y, x)
 		}
 	}
 }
 
 // deafen cuts what one node sends to another: it can still ask, and be answered.
-func (w *network) deafen(from, to *node) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	route := from.name + ">" + to.name
-	w.cut[route] = true
-	for conn, its := range w.conns {
-		if its == route {
-			conn.Close()
-			delete(w.conns, conn)
-		}
-	}
-}
-
-func (w *network) heal() {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	clear(w.cut)
+func (w network) deafen(from, to *node) {
+	w.Cut(from.name, to.name)
+	w.Cut(gossipOf(from), gossipOf(to))
 }

@@ -10,13 +10,15 @@ import (
 
 	"malla/cluster/state"
 	"malla/cluster/transport"
+	"malla/node/nodetest/poll"
+	"malla/node/nodetest/simnet"
 )
 
 // told waits until the node refuses a write with these words, certain that the
 // write was not done.
 func (n *node) told(words ...string) {
 	n.t.Helper()
-	eventually(n.t, n.name+" says why", func() error {
+	poll.Until(n.t, n.name+" says why", func() error {
 		ctx, cancel := context.WithTimeout(n.t.Context(), 500*time.Millisecond)
 		defer cancel()
 		_, err := n.c.Propose(ctx, user("too-soon"))
@@ -36,42 +38,47 @@ func (n *node) told(words ...string) {
 // this node must not tell its user that it cannot.
 func TestALeaderThatDoesNotKnowUs(t *testing.T) {
 	t.Parallel()
-	m := newMesh(t)
-	leader, rest := m.split(m.up(3))
-	n := rest[0]
-	knows := transport.Admission{Key: directory{leader.c.localNode}.keyOf, Member: directory{leader.c.localNode}.isMember}
-	forgot := knows
-	forgot.Member = func(id string) error {
-		if id == string(n.id()) {
-			return errors.New("not known")
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t)
+		leader, rest := m.split(m.up(3))
+		n := rest[0]
+		knows := transport.Admission{Key: directory{leader.c.localNode}.keyOf, Member: directory{leader.c.localNode}.isMember}
+		forgot := knows
+		forgot.Member = func(id string) error {
+			if id == string(n.id()) {
+				return errors.New("not known")
+			}
+			return nil
 		}
-		return nil
-	}
-	leader.link.Admit(forgot)
-	n.told("node "+leader.name+", which leads the mesh, does not know this node", "try again", "empty data directory")
-	leader.link.Admit(knows)
-	n.writes("ana")
-	if why := n.c.noQuorumReason(); strings.Contains(why, "does not know") {
-		t.Errorf("once it is known it still says %q", why)
-	}
+		leader.link.Admit(forgot)
+		n.told("node "+leader.name+", which leads the mesh, does not know this node", "try again", "empty data directory")
+		leader.link.Admit(knows)
+		n.writes("ana")
+		if why := n.c.noQuorumReason(); strings.Contains(why, "does not know") {
+			t.Errorf("once it is known it still says %q", why)
+		}
+	})
 }
 
 // TestUsersOfARemovedNode are told so while it runs on, and by what ends it.
 func TestUsersOfARemovedNode(t *testing.T) {
 	t.Parallel()
-	m := newMesh(t)
-	leader, rest := m.split(m.up(3))
-	n := rest[0]
-	eventually(t, "it is removed", func() error { return leader.c.Remove(t.Context(), n.id()) })
-	n.refused("does not know this node")
-	n.told("does not know this node", "it was removed", "empty data directory")
-	late := make(chan error, 1)
-	go func() {
-		_, err := n.c.Propose(t.Context(), user("late"))
-		late <- err
-	}()
-	n.c.Close()
-	if err := <-late; !errors.Is(err, state.ErrNoLeader) || !strings.Contains(err.Error(), "empty data directory") {
-		t.Errorf("at its end it says %v", err)
-	}
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t)
+		leader, rest := m.split(m.up(3))
+		n := rest[0]
+		n.mayExit()
+		poll.Until(t, "it is removed", func() error { return leader.c.Remove(t.Context(), n.id()) })
+		n.refused("does not know this node")
+		n.told("does not know this node", "it was removed", "empty data directory")
+		late := make(chan error, 1)
+		go func() {
+			_, err := n.c.Propose(t.Context(), user("late"))
+			late <- err
+		}()
+		n.c.Close()
+		if err := <-late; !errors.Is(err, state.ErrNoLeader) || !strings.Contains(err.Error(), "empty data directory") {
+			t.Errorf("at its end it says %v", err)
+		}
+	})
 }

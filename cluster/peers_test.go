@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"malla/cluster/state"
+	"malla/node/nodetest/poll"
+	"malla/node/nodetest/simnet"
 )
 
 // TestWhoHasNotCaughtUpForgetsNobody: a node that reads its log after a restart has
@@ -14,46 +16,50 @@ import (
 // find its mesh again.
 func TestWhoHasNotCaughtUpForgetsNobody(t *testing.T) {
 	t.Parallel()
-	m := newMesh(t)
-	nodes := m.up(2)
-	c := nodes[0].c
-	remembers := func() bool {
-		unheard := knownPeer{ID: state.NodeID("0123456789abcdef0123456789abcdef"), Gossip: "127.0.0.1:1", Peer: "127.0.0.1:1"}
-		c.gossip.known.update(unheard)
-		c.gossip.savePeers(c.registeredNodes())
-		_, kept := c.gossip.known.get(unheard.ID)
-		return kept
-	}
-	if remembers() {
-		t.Error("a node that has caught up remembers one that is not in the mesh")
-	}
-	nodes[1].kill()
-	eventually(t, "the other notices", func() error {
-		if c.Ready() == nil {
-			return errors.New("it is still ready")
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t)
+		nodes := m.up(2)
+		c := nodes[0].c
+		remembers := func() bool {
+			unheard := knownPeer{ID: state.NodeID("0123456789abcdef0123456789abcdef"), Gossip: "127.0.0.1:1", Peer: "127.0.0.1:1"}
+			c.gossip.known.update(unheard)
+			c.gossip.savePeers(c.registeredNodes())
+			_, kept := c.gossip.known.get(unheard.ID)
+			return kept
 		}
-		return nil
+		if remembers() {
+			t.Error("a node that has caught up remembers one that is not in the mesh")
+		}
+		nodes[1].kill()
+		poll.Until(t, "the other notices", func() error {
+			if c.Ready() == nil {
+				return errors.New("it is still ready")
+			}
+			return nil
+		})
+		if !remembers() {
+			t.Error("a node forgets where others are before it has caught up")
+		}
 	})
-	if !remembers() {
-		t.Error("a node forgets where others are before it has caught up")
-	}
 }
 
 // TestANodeRemembersTheFirstOneItMeetsAtOnce: it may be killed right after, and started
 // again where nobody looks for it.
 func TestANodeRemembersTheFirstOneItMeetsAtOnce(t *testing.T) {
 	t.Parallel()
-	m := newMesh(t)
-	m.timing.Meet = time.Hour
-	nodes := m.up(2)
-	eventually(t, "the first node knows from its disk where the second one is", func() error {
-		known, err := loadKnownPeers(filepath.Join(nodes[0].dir, "cluster"))
-		if err != nil {
-			return err
-		}
-		if _, ok := known.get(nodes[1].c.cfg.ID); !ok {
-			return errors.New("it does not")
-		}
-		return nil
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t)
+		m.timing.Meet = time.Hour
+		nodes := m.up(2)
+		poll.Until(t, "the first node knows from its disk where the second one is", func() error {
+			known, err := loadKnownPeers(filepath.Join(nodes[0].dir, "cluster"))
+			if err != nil {
+				return err
+			}
+			if _, ok := known.get(nodes[1].c.cfg.ID); !ok {
+				return errors.New("it does not")
+			}
+			return nil
+		})
 	})
 }

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"malla/cluster/state"
+	"malla/node/nodetest/poll"
+	"malla/node/nodetest/simnet"
 )
 
 func TestWhoIsSilent(t *testing.T) {
@@ -31,28 +33,31 @@ func TestWhoIsSilent(t *testing.T) {
 
 // TestANodeThatDiesIsSilent before the gossip has given it up.
 func TestANodeThatDiesIsSilent(t *testing.T) {
-	m := newMesh(t)
-	nodes := m.up(3)
-	here, other := nodes[0], nodes[2]
-	here.c.PingPeers()
-	eventually(t, "both others have answered", func() error {
-		here.c.gossip.pings.mu.Lock()
-		defer here.c.gossip.pings.mu.Unlock()
-		if len(here.c.gossip.pings.repliedAt) < 2 {
-			return errors.New("not yet")
-		}
-		return nil
-	})
-	id := other.id()
-	other.kill()
-	eventually(t, "it is silent", func() error {
+	t.Parallel()
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t)
+		nodes := m.up(3)
+		here, other := nodes[0], nodes[2]
 		here.c.PingPeers()
-		if _, silent := here.c.Unresponsive()[id]; !silent {
-			return errors.New("it is not")
+		poll.Until(t, "both others have answered", func() error {
+			here.c.gossip.pings.mu.Lock()
+			defer here.c.gossip.pings.mu.Unlock()
+			if len(here.c.gossip.pings.repliedAt) < 2 {
+				return errors.New("not yet")
+			}
+			return nil
+		})
+		id := other.id()
+		other.kill()
+		poll.Until(t, "it is silent", func() error {
+			here.c.PingPeers()
+			if _, silent := here.c.Unresponsive()[id]; !silent {
+				return errors.New("it is not")
+			}
+			return nil
+		})
+		if !here.c.isAlive(id) {
+			t.Log("the gossip was quicker")
 		}
-		return nil
 	})
-	if !here.c.isAlive(id) {
-		t.Log("the gossip was quicker")
-	}
 }

@@ -12,38 +12,42 @@ import (
 	"github.com/hashicorp/raft"
 
 	"malla/cluster/state"
+	"malla/node/nodetest/poll"
+	"malla/node/nodetest/simnet"
 )
 
 // TestOnlyVotersConfirmALeader cuts the leader of four nodes off with the one
 // that has no vote. Raft's VerifyLeader takes that one's answer for a majority.
 func TestOnlyVotersConfirmALeader(t *testing.T) {
 	t.Parallel()
-	m := newMesh(t)
-	nodes := m.up(4)
-	leader := m.leader(nodes...)
-	var others []*node
-	for _, n := range nodes {
-		if n != leader && leader.c.raft.roles()[n.id()] == Voter {
-			others = append(others, n)
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t)
+		nodes := m.up(4)
+		leader := m.leader(nodes...)
+		var others []*node
+		for _, n := range nodes {
+			if n != leader && leader.c.raft.roles()[n.id()] == Voter {
+				others = append(others, n)
+			}
 		}
-	}
-	if len(others) != 2 {
-		t.Fatalf("%d other voters", len(others))
-	}
-	term, number := leader.c.lead.ownTermNumber()
-	if err := leader.c.raft.confirmLeadership(t.Context(), number, ""); err != nil {
-		t.Fatalf("with everybody: %v", err)
-	}
-	m.net.split([]*node{leader}, others)
-	asked := make(chan error, 1)
-	go func() { asked <- leader.c.raft.raft().VerifyLeader().Error() }()
-	ctx, cancel := context.WithCancel(t.Context())
-	defer cancel()
-	defer context.AfterFunc(term, cancel)() // it gives up by itself
-	if err := leader.c.raft.confirmLeadership(ctx, number, ""); err == nil {
-		t.Error("confirmed without a majority")
-	}
-	t.Logf("raft says: %v", <-asked)
+		if len(others) != 2 {
+			t.Fatalf("%d other voters", len(others))
+		}
+		term, number := leader.c.lead.ownTermNumber()
+		if err := leader.c.raft.confirmLeadership(t.Context(), number, ""); err != nil {
+			t.Fatalf("with everybody: %v", err)
+		}
+		m.net.split([]*node{leader}, others)
+		asked := make(chan error, 1)
+		go func() { asked <- leader.c.raft.raft().VerifyLeader().Error() }()
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		defer context.AfterFunc(term, cancel)() // it gives up by itself
+		if err := leader.c.raft.confirmLeadership(ctx, number, ""); err == nil {
+			t.Error("confirmed without a majority")
+		}
+		t.Logf("raft says: %v", <-asked)
+	})
 }
 
 // A lateLine writes down who takes this node for the leader, as raftTransport
@@ -86,7 +90,7 @@ func TestVerifyLeaderBelievesTooMuch(t *testing.T) {
 			l.Disconnect("b")
 		},
 	} {
-		bubble(t, func(t *testing.T) {
+		simnet.Run(t, func(t *testing.T) {
 			servers := []raft.Server{{ID: "a", Address: "a"}, {ID: "b", Address: "b"}, {ID: "c", Address: "c", Suffrage: raft.Nonvoter}}
 			_, near := raft.NewInmemTransport("a")
 			for _, id := range []raft.ServerAddress{"b", "c"} {
@@ -123,22 +127,24 @@ func TestVerifyLeaderBelievesTooMuch(t *testing.T) {
 // which the state never hears.
 func TestReadIndexIsThatOfACommand(t *testing.T) {
 	t.Parallel()
-	n := newMesh(t).up(1)[0]
-	n.writes("ana")
-	eventually(t, "it is that of the last command", func() error { // a new node writes by itself, too
-		if err := n.c.raft.raft().Barrier(0).Error(); err != nil {
-			return err
-		}
-		want := n.state.Index()
-		if last := n.c.raft.raft().CommitIndex(); last <= want {
-			return fmt.Errorf("the log ends at %d, the state at %d", last, want)
-		}
-		for _, applied := range []uint64{0, want - 1, want} {
-			if got, err := n.c.raft.lastCommittedCommand(applied); err != nil || got != want {
-				return fmt.Errorf("where %d is applied: %d, %v, want %d", applied, got, err, want)
+	simnet.Run(t, func(t *testing.T) {
+		n := newMesh(t).up(1)[0]
+		n.writes("ana")
+		poll.Until(t, "it is that of the last command", func() error { // a new node writes by itself, too
+			if err := n.c.raft.raft().Barrier(0).Error(); err != nil {
+				return err
 			}
-		}
-		return nil
+			want := n.state.Index()
+			if last := n.c.raft.raft().CommitIndex(); last <= want {
+				return fmt.Errorf("the log ends at %d, the state at %d", last, want)
+			}
+			for _, applied := range []uint64{0, want - 1, want} {
+				if got, err := n.c.raft.lastCommittedCommand(applied); err != nil || got != want {
+					return fmt.Errorf("where %d is applied: %d, %v, want %d", applied, got, err, want)
+				}
+			}
+			return nil
+		})
 	})
 }
 

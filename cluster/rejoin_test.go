@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"malla/cluster/raftlog"
+	"malla/node/nodetest/poll"
+	"malla/node/nodetest/simnet"
 
 	"github.com/hashicorp/raft"
 )
@@ -46,111 +48,115 @@ func asides(t *testing.T, n *node) []string {
 // TestADamagedVoterComesBack flips a bit in the log of one of three voters.
 func TestADamagedVoterComesBack(t *testing.T) {
 	t.Parallel()
-	m := newMesh(t)
-	nodes := m.up(3)
-	sick := nodes[2]
-	eventually(t, "three nodes vote", func() error {
-		if n := nodes[0].c.Strength().Voters; n != 3 {
-			return fmt.Errorf("%d vote", n)
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t)
+		nodes := m.up(3)
+		sick := nodes[2]
+		poll.Until(t, "three nodes vote", func() error {
+			if n := nodes[0].c.Strength().Voters; n != 3 {
+				return fmt.Errorf("%d vote", n)
+			}
+			return nil
+		})
+		for i := range 20 {
+			nodes[i%3].writes(fmt.Sprint("user", i))
 		}
-		return nil
-	})
-	for i := range 20 {
-		nodes[i%3].writes(fmt.Sprint("user", i))
-	}
-	sick.stop()
-	log := raftlog.File(filepath.Join(sick.dir, "cluster"))
-	flip(t, log, "id-user7")
-	err := m.tryStart(sick)
-	if !errors.Is(err, raftlog.ErrDamaged) || !strings.Contains(err.Error(), log) || !strings.Contains(err.Error(), "--rejoin") {
-		t.Fatalf("started with a damaged log: %v", err)
-	}
-	nodes[0].writes("meanwhile")
-
-	sick.join(nodes[0], nodes[1])
-	again := sick.change
-	sick.change = func(c *Config) { again(c); c.Rejoin = true }
-	m.start(sick)
-	eventually(t, "the node took its part again", func() error {
-		if mark, err := readJoinStatus(sick.c.cfg.Dir); err != nil || mark != rejoined {
-			return fmt.Errorf("mark %q, %v", mark, err)
-		}
-		return sick.c.Ready()
-	})
-	if all := asides(t, sick); len(all) != 1 {
-		t.Errorf("put aside: %v", all)
-	}
-	for i := range 20 {
-		if !sick.has(fmt.Sprint("user", i)) {
-			t.Errorf("user%d was not got back", i)
-		}
-	}
-	if !sick.has("meanwhile") {
-		t.Error("what was agreed on without the node was not got")
-	}
-	m.agree(nodes...)
-
-	// The flag left in a script costs nothing; without it the next start is an
-	// ordinary one.
-	for _, flag := range []bool{true, false} {
 		sick.stop()
-		sick.change = func(c *Config) { again(c); c.Rejoin = flag }
-		m.start(sick)
-		m.agree(nodes...)
-		if all := asides(t, sick); len(all) != 1 {
-			t.Errorf("started again with --rejoin %v: put aside %v", flag, all)
+		log := raftlog.File(filepath.Join(sick.dir, "cluster"))
+		flip(t, log, "id-user7")
+		err := m.tryStart(sick)
+		if !errors.Is(err, raftlog.ErrDamaged) || !strings.Contains(err.Error(), log) || !strings.Contains(err.Error(), "--rejoin") {
+			t.Fatalf("started with a damaged log: %v", err)
 		}
-	}
-	if mark, err := readJoinStatus(sick.c.cfg.Dir); err != nil || mark != joined {
-		t.Errorf("mark %q, %v", mark, err)
-	}
+		nodes[0].writes("meanwhile")
+
+		sick.join(nodes[0], nodes[1])
+		again := sick.change
+		sick.change = func(c *Config) { again(c); c.Rejoin = true }
+		m.start(sick)
+		poll.Until(t, "the node took its part again", func() error {
+			if mark, err := readJoinStatus(sick.c.cfg.Dir); err != nil || mark != rejoined {
+				return fmt.Errorf("mark %q, %v", mark, err)
+			}
+			return sick.c.Ready()
+		})
+		if all := asides(t, sick); len(all) != 1 {
+			t.Errorf("put aside: %v", all)
+		}
+		for i := range 20 {
+			if !sick.has(fmt.Sprint("user", i)) {
+				t.Errorf("user%d was not got back", i)
+			}
+		}
+		if !sick.has("meanwhile") {
+			t.Error("what was agreed on without the node was not got")
+		}
+		m.agree(nodes...)
+
+		// The flag left in a script costs nothing; without it the next start is an
+		// ordinary one.
+		for _, flag := range []bool{true, false} {
+			sick.stop()
+			sick.change = func(c *Config) { again(c); c.Rejoin = flag }
+			m.start(sick)
+			m.agree(nodes...)
+			if all := asides(t, sick); len(all) != 1 {
+				t.Errorf("started again with --rejoin %v: put aside %v", flag, all)
+			}
+		}
+		if mark, err := readJoinStatus(sick.c.cfg.Dir); err != nil || mark != joined {
+			t.Errorf("mark %q, %v", mark, err)
+		}
+	})
 }
 
 // TestALostVoteIsNotGivenAgain: two of three lost their logs, which is no
 // majority that knows what was agreed on.
 func TestALostVoteIsNotGivenAgain(t *testing.T) {
 	t.Parallel()
-	m := newMesh(t)
-	nodes := m.up(3)
-	eventually(t, "three nodes vote", func() error {
-		if n := nodes[0].c.Strength().Voters; n != 3 {
-			return fmt.Errorf("%d vote", n)
-		}
-		return nil
-	})
-	for _, n := range nodes {
-		n.stop()
-	}
-	for i, n := range nodes {
-		if i > 0 {
-			if err := os.RemoveAll(filepath.Join(n.dir, "cluster", "raft")); err != nil {
-				t.Fatal(err)
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t)
+		nodes := m.up(3)
+		poll.Until(t, "three nodes vote", func() error {
+			if n := nodes[0].c.Strength().Voters; n != 3 {
+				return fmt.Errorf("%d vote", n)
 			}
-			n.join(nodes[0])
-			n.rejoins()
+			return nil
+		})
+		for _, n := range nodes {
+			n.stop()
 		}
-		m.start(n)
-	}
-	asked := func(n *node) error {
-		for _, other := range nodes {
-			if p, _ := n.c.gossip.table.get(other.id()); p.state != Alive {
-				return fmt.Errorf("%s does not see %s", n.name, other.name)
+		for i, n := range nodes {
+			if i > 0 {
+				if err := os.RemoveAll(filepath.Join(n.dir, "cluster", "raft")); err != nil {
+					t.Fatal(err)
+				}
+				n.join(nodes[0])
+				n.rejoins()
 			}
+			m.start(n)
 		}
-		return nil
-	}
-	for _, n := range nodes {
-		eventually(t, "the nodes see each other", func() error { return asked(n) })
-	}
-	// The one with a log asks for votes all the time from here on.
-	eventually(t, "an election was tried", func() error {
-		if s := nodes[0].c.raft.raft().State(); s != raft.Candidate {
-			return fmt.Errorf("it is %v", s)
+		asked := func(n *node) error {
+			for _, other := range nodes {
+				if p, _ := n.c.gossip.table.get(other.id()); p.state != Alive {
+					return fmt.Errorf("%s does not see %s", n.name, other.name)
+				}
+			}
+			return nil
 		}
-		return nil
-	})
-	never(t, 2*time.Second, "a node leads with votes of those that lost their logs", func() bool {
-		return slices.ContainsFunc(nodes, func(n *node) bool { return n.c.raft.raft().State() == raft.Leader })
+		for _, n := range nodes {
+			poll.Until(t, "the nodes see each other", func() error { return asked(n) })
+		}
+		// The one with a log asks for votes all the time from here on.
+		poll.Until(t, "an election was tried", func() error {
+			if s := nodes[0].c.raft.raft().State(); s != raft.Candidate {
+				return fmt.Errorf("it is %v", s)
+			}
+			return nil
+		})
+		never(t, 2*time.Second, "a node leads with votes of those that lost their logs", func() bool {
+			return slices.ContainsFunc(nodes, func(n *node) bool { return n.c.raft.raft().State() == raft.Leader })
+		})
 	})
 }
 
@@ -158,55 +164,59 @@ func TestALostVoteIsNotGivenAgain(t *testing.T) {
 // another mesh for that of its own.
 func TestAStrayMeshGivesNoLog(t *testing.T) {
 	t.Parallel()
-	m := newMesh(t)
-	nodes := m.up(3)
-	sick, rest := nodes[2], nodes[:2]
-	for _, n := range nodes {
-		n.stop()
-	}
-	stray := m.add("stray")
-	m.start(stray)
-	stray.ready()
-	sick.join(stray)
-	sick.rejoins()
-	said := sick.keepLog()
-	m.start(sick)
-	eventually(t, "it is sent away", func() error {
-		if !said.has("this mesh has no node " + string(sick.id())) {
-			return errors.New("it says nothing")
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t)
+		nodes := m.up(3)
+		sick, rest := nodes[2], nodes[:2]
+		for _, n := range nodes {
+			n.stop()
 		}
-		return nil
+		stray := m.add("stray")
+		stray.mayExit()
+		m.start(stray)
+		stray.ready()
+		sick.join(stray)
+		sick.rejoins()
+		m.start(sick)
+		poll.Until(t, "it is sent away", func() error {
+			if !sick.logged("this mesh has no node " + string(sick.id())) {
+				return errors.New("it says nothing")
+			}
+			return nil
+		})
+		if roles := stray.c.raft.roles(); len(roles) != 1 {
+			t.Errorf("the stray mesh has %v", roles)
+		}
+		for _, n := range rest {
+			n.join(sick)
+			m.start(n)
+		}
+		m.agree(nodes...)
+		sick.writes("ana")
 	})
-	if roles := stray.c.raft.roles(); len(roles) != 1 {
-		t.Errorf("the stray mesh has %v", roles)
-	}
-	for _, n := range rest {
-		n.join(sick)
-		m.start(n)
-	}
-	m.agree(nodes...)
-	sick.writes("ana")
 }
 
 // TestRejoinOfANodeThatWasNeverLetIn is an ordinary start.
 func TestRejoinOfANodeThatWasNeverLetIn(t *testing.T) {
 	t.Parallel()
-	m := newMesh(t)
-	first := m.up(1)[0]
-	late := m.add("late")
-	late.change = func(c *Config) { c.Join = []string{"127.0.0.1:1"} } // nobody is there
-	m.start(late)
-	late.stop()
-	if err := writeJoinStatus(filepath.Join(late.dir, "cluster"), joining); err != nil {
-		t.Fatal(err)
-	}
-	late.join(first)
-	late.rejoins()
-	m.start(late)
-	m.agree(first, late)
-	if all := asides(t, late); len(all) > 0 {
-		t.Errorf("put aside: %v", all)
-	}
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t)
+		first := m.up(1)[0]
+		late := m.add("late")
+		late.change = func(c *Config) { c.Join = []string{"127.0.0.1:1"} } // nobody is there
+		m.start(late)
+		late.stop()
+		if err := writeJoinStatus(filepath.Join(late.dir, "cluster"), joining); err != nil {
+			t.Fatal(err)
+		}
+		late.join(first)
+		late.rejoins()
+		m.start(late)
+		m.agree(first, late)
+		if all := asides(t, late); len(all) > 0 {
+			t.Errorf("put aside: %v", all)
+		}
+	})
 }
 
 func TestTheGate(t *testing.T) {

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"malla/cluster/state"
+	"malla/node/nodetest/poll"
+	"malla/node/nodetest/simnet"
 )
 
 // renamed starts n with another name than it has in the test.
@@ -20,71 +22,78 @@ func (n *node) renamed(name string, seed *node) {
 // node of before is itself again.
 func TestANodeWithANewDiskTakesItsPlace(t *testing.T) {
 	t.Parallel()
-	m := newMesh(t)
-	nodes := m.up(3)
-	leader, rest := m.split(nodes)
-	old, other, id := rest[0], rest[1], rest[0].id()
-	fresh := m.add("fresh")
-	fresh.renamed(old.name, leader)
-	m.start(fresh)
-	fresh.refused("belongs to another node of this mesh, which runs at", "--name")
-	fresh.stop()
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t)
+		nodes := m.up(3)
+		leader, rest := m.split(nodes)
+		old, other, id := rest[0], rest[1], rest[0].id()
+		old.mayExit()
+		fresh := m.add("fresh")
+		fresh.mayExit()
+		fresh.renamed(old.name, leader)
+		m.start(fresh)
+		fresh.refused("belongs to another node of this mesh, which runs at", "--name")
+		fresh.stop()
 
-	old.kill()
-	m.start(fresh)
-	m.agree(leader, other, fresh)
-	eventually(t, "the new one has the vote of the dead one", func() error {
-		roles := leader.c.raft.roles()
-		if roles[fresh.id()] != Voter || roles[id] != Nonvoter {
-			return fmt.Errorf("the roles are %v", roles)
-		}
-		return nil
-	})
-	rec, _ := leader.state.View().Node(id)
-	if !Replaced(rec) || rec.DrainingAt.IsZero() || !strings.HasPrefix(rec.Name, old.name) {
-		t.Errorf("the dead one is %+v", rec)
-	}
-	if rec, _ := leader.state.View().Node(fresh.id()); Replaced(rec) || rec.Name != old.name {
-		t.Errorf("the new one is %+v", rec)
-	}
-
-	freshID := fresh.id()
-	fresh.kill()
-	m.start(old)
-	eventually(t, "the old one is back", func() error {
+		old.kill()
+		m.start(fresh)
+		m.agree(leader, other, fresh)
+		poll.Until(t, "the new one has the vote of the dead one", func() error {
+			roles := leader.c.raft.roles()
+			if roles[fresh.id()] != Voter || roles[id] != Nonvoter {
+				return fmt.Errorf("the roles are %v", roles)
+			}
+			return nil
+		})
 		rec, _ := leader.state.View().Node(id)
-		was, _ := leader.state.View().Node(freshID)
-		if rec.Name != old.name || !rec.DrainingAt.IsZero() || !Replaced(was) {
-			return fmt.Errorf("it is %+v, and the other one %+v", rec, was)
+		if !Replaced(rec) || rec.DrainingAt.IsZero() || !strings.HasPrefix(rec.Name, old.name) {
+			t.Errorf("the dead one is %+v", rec)
 		}
-		return nil
+		if rec, _ := leader.state.View().Node(fresh.id()); Replaced(rec) || rec.Name != old.name {
+			t.Errorf("the new one is %+v", rec)
+		}
+
+		freshID := fresh.id()
+		fresh.kill()
+		m.start(old)
+		poll.Until(t, "the old one is back", func() error {
+			rec, _ := leader.state.View().Node(id)
+			was, _ := leader.state.View().Node(freshID)
+			if rec.Name != old.name || !rec.DrainingAt.IsZero() || !Replaced(was) {
+				return fmt.Errorf("it is %+v, and the other one %+v", rec, was)
+			}
+			return nil
+		})
+		m.agree(nodes...)
+		select {
+		case err := <-old.c.Fatal():
+			t.Error(err)
+		default:
+		}
 	})
-	m.agree(nodes...)
-	select {
-	case err := <-old.c.Fatal():
-		t.Error(err)
-	default:
-	}
 }
 
 // TestAMachineOfTheSameNameIsNoReplacement: two laptops are called alike, and one is
 // off.
 func TestAMachineOfTheSameNameIsNoReplacement(t *testing.T) {
 	t.Parallel()
-	m := newMesh(t)
-	leader, rest := m.split(m.up(3))
-	off := rest[0]
-	id := off.id()
-	off.kill()
-	second := m.add("second")
-	second.renamed(off.name, leader)
-	named := second.change
-	second.change = func(c *Config) { named(c); c.HostName = true }
-	m.start(second)
-	second.refused("taken from the host name", "--name")
-	if rec, _ := leader.state.View().Node(id); rec.Name != off.name || !rec.DrainingAt.IsZero() {
-		t.Errorf("the one that is off is %+v", rec)
-	}
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t)
+		leader, rest := m.split(m.up(3))
+		off := rest[0]
+		id := off.id()
+		off.kill()
+		second := m.add("second")
+		second.mayExit()
+		second.renamed(off.name, leader)
+		named := second.change
+		second.change = func(c *Config) { named(c); c.HostName = true }
+		m.start(second)
+		second.refused("taken from the host name", "--name")
+		if rec, _ := leader.state.View().Node(id); rec.Name != off.name || !rec.DrainingAt.IsZero() {
+			t.Errorf("the one that is off is %+v", rec)
+		}
+	})
 }
 
 func TestWhoTakesThePlaceOfADeadNode(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"malla/cluster/state"
+	"malla/node/nodetest/simnet"
 )
 
 // memorySink is a snapshot that stays in memory.
@@ -74,25 +75,28 @@ func rewritten(snapshot []byte) ([]byte, error) {
 // TestALargeStateIsWrittenLessOften: else a mesh with millions of records that
 // is written to would write them again and again.
 func TestALargeStateIsWrittenLessOften(t *testing.T) {
-	m := newMesh(t)
-	n := m.add("n0")
-	n.change = func(c *Config) { c.Limits = Limits{Snapshot: 2} }
-	m.start(n)
-	n.ready()
-	const due = 100
-	var sink memorySink
-	var plain bytes.Buffer
-	if err := crowd(t, due*recordsPerEntry).Snapshot().Write(&plain); err != nil {
-		t.Fatal(err)
-	}
-	if err := n.c.raft.fsm.Restore(io.NopCloser(&plain)); err != nil {
-		t.Fatal(err)
-	}
-	picture, err := n.c.raft.fsm.Snapshot()
-	if err := errors.Join(err, picture.Persist(&sink)); err != nil {
-		t.Fatal(err)
-	}
-	if got := n.c.raft.raft().ReloadableConfig().SnapshotThreshold; got != due {
-		t.Errorf("the next snapshot is due after %d entries, want %d", got, due)
-	}
+	t.Parallel()
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t)
+		n := m.add("n0")
+		n.change = func(c *Config) { c.Limits = Limits{Snapshot: 2} }
+		m.start(n)
+		n.ready()
+		const due = 100
+		var sink memorySink
+		var plain bytes.Buffer
+		if err := crowd(t, due*recordsPerEntry).Snapshot().Write(&plain); err != nil {
+			t.Fatal(err)
+		}
+		if err := n.c.raft.fsm.Restore(io.NopCloser(&plain)); err != nil {
+			t.Fatal(err)
+		}
+		picture, err := n.c.raft.fsm.Snapshot()
+		if err := errors.Join(err, picture.Persist(&sink)); err != nil {
+			t.Fatal(err)
+		}
+		if got := n.c.raft.raft().ReloadableConfig().SnapshotThreshold; got != due {
+			t.Errorf("the next snapshot is due after %d entries, want %d", got, due)
+		}
+	})
 }

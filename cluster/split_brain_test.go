@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"malla/cluster/state"
+	"malla/node/nodetest/poll"
+	"malla/node/nodetest/simnet"
 )
 
 // goesOn fails where the node ended.
@@ -22,31 +24,34 @@ func (n *node) goesOn() {
 // seemed to be gone.
 func TestAMajorityOutlivesARecoveredNode(t *testing.T) {
 	t.Parallel()
-	m := newMesh(t)
-	nodes := m.up(3)
-	one, others := nodes[2], nodes[:2]
-	one.stop()
-	if _, err := one.recovery().Recover(); err != nil {
-		t.Fatal(err)
-	}
-	others[0].writes("ana")
-	one.join(others...)
-	m.start(one)
-	one.refused("is still running", "--rejoin", "--force")
-	if one.c.IsLeader() {
-		t.Error("it took changes meanwhile")
-	}
-	one.stop()
-	for _, n := range others {
-		n.goesOn()
-	}
-	one.rejoins()
-	m.start(one)
-	m.agree(nodes...)
-	if !one.has("ana") {
-		t.Error("it is not of the mesh that goes on")
-	}
-	others[1].writes("ben")
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t)
+		nodes := m.up(3)
+		one, others := nodes[2], nodes[:2]
+		one.mayExit()
+		one.stop()
+		if _, err := one.recovery().Recover(); err != nil {
+			t.Fatal(err)
+		}
+		others[0].writes("ana")
+		one.join(others...)
+		m.start(one)
+		one.refused("is still running", "--rejoin", "--force")
+		if one.c.IsLeader() {
+			t.Error("it took changes meanwhile")
+		}
+		one.stop()
+		for _, n := range others {
+			n.goesOn()
+		}
+		one.rejoins()
+		m.start(one)
+		m.agree(nodes...)
+		if !one.has("ana") {
+			t.Error("it is not of the mesh that goes on")
+		}
+		others[1].writes("ben")
+	})
 }
 
 // restored makes the first node of a mesh out of the state of another one, under the
@@ -74,84 +79,92 @@ func (m *mesh) restored(name string, of *node) *node {
 // runs, and with its address.
 func TestARestoredMeshEndsNobody(t *testing.T) {
 	t.Parallel()
-	m := newMesh(t)
-	nodes := m.up(2)
-	drill := m.restored("drill", nodes[0])
-	drill.join(nodes[0])
-	m.start(drill)
-	drill.refused("restored from a backup", "a different secret", "--force")
-	for _, n := range nodes {
-		n.goesOn()
-		n.writes("by-" + n.name)
-	}
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t)
+		nodes := m.up(2)
+		drill := m.restored("drill", nodes[0])
+		drill.mayExit()
+		drill.join(nodes[0])
+		m.start(drill)
+		drill.refused("restored from a backup", "a different secret", "--force")
+		for _, n := range nodes {
+			n.goesOn()
+			n.writes("by-" + n.name)
+		}
+	})
 }
 
 // TestTwoMeshesThatRunMeet, as after a fault of the network between them. Neither ends
 // the other one's nodes, also while those choose a leader.
 func TestTwoMeshesThatRunMeet(t *testing.T) {
 	t.Parallel()
-	m := newMesh(t)
-	nodes := m.up(3)
-	drill := m.restored("drill", nodes[0])
-	m.start(drill)
-	drill.ready()
-	leader, rest := m.split(nodes)
-	if _, err := drill.c.gossip.list().Join([]string{leader.c.GossipAddr()}); err != nil {
-		t.Fatal(err)
-	}
-	for _, n := range rest {
-		eventually(t, n.name+" sees the other mesh", func() error {
-			if p, _ := n.c.gossip.table.get(drill.id()); p.state != Alive {
-				return errors.New("not yet")
-			}
-			return nil
-		})
-	}
-	leader.kill()
-	for _, n := range rest {
-		n.writes("by-" + n.name)
-		n.goesOn()
-	}
-	drill.goesOn()
-	drill.writes("cyd")
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t)
+		nodes := m.up(3)
+		drill := m.restored("drill", nodes[0])
+		m.start(drill)
+		drill.ready()
+		leader, rest := m.split(nodes)
+		if _, err := drill.c.gossip.list().Join([]string{leader.c.GossipAddr()}); err != nil {
+			t.Fatal(err)
+		}
+		for _, n := range rest {
+			poll.Until(t, n.name+" sees the other mesh", func() error {
+				if p, _ := n.c.gossip.table.get(drill.id()); p.state != Alive {
+					return errors.New("not yet")
+				}
+				return nil
+			})
+		}
+		leader.kill()
+		for _, n := range rest {
+			n.writes("by-" + n.name)
+			n.goesOn()
+		}
+		drill.goesOn()
+		drill.writes("cyd")
+	})
 }
 
 // TestASurvivorIsToldToKeepItsFiles: its disk may have the only copy of something, so
 // nobody may advise an empty one after a recovery.
 func TestASurvivorIsToldToKeepItsFiles(t *testing.T) {
 	t.Parallel()
-	m := newMesh(t)
-	nodes := m.up(3)
-	first, other, gone := nodes[0], nodes[1], nodes[2]
-	first.stop()
-	gone.stop()
-	if _, err := first.recovery().Recover(); err != nil {
-		t.Fatal(err)
-	}
-	first.join(other)
-	heard, said := first.keepLog(), make(chan error, 1)
-	go func() { said <- <-other.c.Fatal() }()
-	m.start(first)
-	first.ready()
-	err := <-said
-	if !strings.Contains(err.Error(), "--rejoin") || strings.Contains(err.Error(), "empty") || errors.Is(err, ErrRemoved) {
-		t.Errorf("the survivor ends with %v", err)
-	}
-	if why := other.c.notMemberReason.Load(); why != nil {
-		t.Errorf("its users hear %q", *why)
-	}
-	eventually(t, "the recovered node tells of it", func() error {
-		if !heard.has("still in the old mesh") {
-			return errors.New("it does not")
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t)
+		nodes := m.up(3)
+		first, other, gone := nodes[0], nodes[1], nodes[2]
+		first.stop()
+		gone.stop()
+		if _, err := first.recovery().Recover(); err != nil {
+			t.Fatal(err)
 		}
-		return nil
+		first.join(other)
+		other.mayExit()
+		said := make(chan error, 1)
+		go func() { said <- <-other.c.Fatal() }()
+		m.start(first)
+		first.ready()
+		err := <-said
+		if !strings.Contains(err.Error(), "--rejoin") || strings.Contains(err.Error(), "empty") || errors.Is(err, ErrRemoved) {
+			t.Errorf("the survivor ends with %v", err)
+		}
+		if why := other.c.notMemberReason.Load(); why != nil {
+			t.Errorf("its users hear %q", *why)
+		}
+		poll.Until(t, "the recovered node tells of it", func() error {
+			if !first.logged("still in the old mesh") {
+				return errors.New("it does not")
+			}
+			return nil
+		})
+		if first.logged("empty data directory") {
+			t.Error("the recovered node advises an empty data directory")
+		}
+		other.stop()
+		other.join(first)
+		other.rejoins()
+		m.start(other)
+		m.agree(first, other)
 	})
-	if heard.has("empty data directory") {
-		t.Error("the recovered node advises an empty data directory")
-	}
-	other.stop()
-	other.join(first)
-	other.rejoins()
-	m.start(other)
-	m.agree(first, other)
 }

@@ -20,6 +20,7 @@ import (
 
 	"malla/cluster/state"
 	"malla/cluster/transport"
+	"malla/node/nodetest/poll"
 )
 
 // An overlay has the compiler read other files in the place of those of this package.
@@ -188,7 +189,7 @@ func (p *process) do(order string) status {
 
 func (p *process) ready() {
 	p.t.Helper()
-	eventually(p.t, p.name+" is ready", func() error {
+	poll.Until(p.t, p.name+" is ready", func() error {
 		if !p.do("status").Ready {
 			return errors.New("it is not")
 		}
@@ -200,7 +201,7 @@ func (p *process) ready() {
 // processes had looked at theirs, and are the same now.
 func same(t *testing.T, all []*process) {
 	t.Helper()
-	eventually(t, "all have applied the same", func() error {
+	poll.Until(t, "all have applied the same", func() error {
 		var indexes []uint64
 		for _, p := range all {
 			indexes = append(indexes, p.do("status").Index)
@@ -274,7 +275,7 @@ func TestRollingUpgrade(t *testing.T) {
 		p.ready()
 	}
 	write(mesh...)
-	eventually(t, "an administrator holds the upgrade back", func() error {
+	poll.Until(t, "an administrator holds the upgrade back", func() error {
 		if r := mesh[0].do("upgrade hold"); r.Error != "" {
 			return errors.New(r.Error)
 		}
@@ -307,7 +308,7 @@ func TestRollingUpgrade(t *testing.T) {
 	held := func(through ...*process) {
 		t.Helper()
 		for _, p := range through {
-			eventually(t, p.name+" says that the upgrade is held back", func() error { // once it has heard of the last one
+			poll.Until(t, p.name+" says that the upgrade is held back", func() error { // once it has heard of the last one
 				if r := p.do("note early"); !strings.Contains(r.Error, "malla settings upgrade=finish") || r.Level != state.Level {
 					return fmt.Errorf("level %d, %q", r.Level, r.Error)
 				}
@@ -329,7 +330,7 @@ func TestRollingUpgrade(t *testing.T) {
 	if r := old.do("upgrade finish"); r.Error != "" {
 		t.Error(r.Error)
 	}
-	eventually(t, "the mesh agrees on the next level", func() error {
+	poll.Until(t, "the mesh agrees on the next level", func() error {
 		for _, p := range mesh {
 			if level := p.do("status").Level; level != state.Level+1 {
 				return fmt.Errorf("%s is at level %d", p.name, level)

@@ -12,6 +12,8 @@ import (
 	"github.com/hashicorp/raft"
 
 	"malla/cluster/state"
+	"malla/node/nodetest/poll"
+	"malla/node/nodetest/simnet"
 )
 
 // ballot reads candidates: one word each, of an id and letters. v it votes, l it
@@ -177,40 +179,42 @@ func TestCheckVoters(t *testing.T) {
 
 func TestALostVoterIsReplacedAndTheQuorumStays(t *testing.T) {
 	t.Parallel()
-	m := newMesh(t)
-	nodes := m.up(4)
-	leader := m.leader(nodes...)
-	if s := leader.c.Strength(); s != (FaultTolerance{Voters: 3, Alive: 3, Survives: 1, Nodes: 4}) {
-		t.Errorf("strength: %+v", s)
-	}
-	roles := leader.c.raft.roles()
-	i := slices.IndexFunc(nodes, func(n *node) bool { return n != leader && roles[n.id()] == Voter })
-	lost, lostID := nodes[i], nodes[i].id()
-	lost.kill()
-	standby := slices.IndexFunc(nodes, func(n *node) bool { return n != lost && roles[n.id()] == Nonvoter })
-	eventually(t, "another node votes instead", func() error {
-		now := leader.c.raft.roles()
-		if now[lostID] != Nonvoter || now[nodes[standby].id()] != Voter || len(now) != 4 {
-			return fmt.Errorf("the roles are %v", now)
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t)
+		nodes := m.up(4)
+		leader := m.leader(nodes...)
+		if s := leader.c.Strength(); s != (FaultTolerance{Voters: 3, Alive: 3, Survives: 1, Nodes: 4}) {
+			t.Errorf("strength: %+v", s)
 		}
-		return nil
+		roles := leader.c.raft.roles()
+		i := slices.IndexFunc(nodes, func(n *node) bool { return n != leader && roles[n.id()] == Voter })
+		lost, lostID := nodes[i], nodes[i].id()
+		lost.kill()
+		standby := slices.IndexFunc(nodes, func(n *node) bool { return n != lost && roles[n.id()] == Nonvoter })
+		poll.Until(t, "another node votes instead", func() error {
+			now := leader.c.raft.roles()
+			if now[lostID] != Nonvoter || now[nodes[standby].id()] != Voter || len(now) != 4 {
+				return fmt.Errorf("the roles are %v", now)
+			}
+			return nil
+		})
+		// The next one finds nobody to take its vote. It keeps it: with it gone
+		// two nodes would agree without knowing of a third.
+		next := nodes[standby]
+		next.kill()
+		lead := leader.c.defaultPolicy.lost + 10*leader.c.cfg.Timing.Vote
+		never(t, lead, "the quorum became smaller", func() bool { return countRoles(leader.c.raft.roles(), Voter) != 3 })
+		poll.Until(t, "it says that no further one may go", func() error {
+			if s := leader.c.Strength(); s.Survives != 0 || s.Voters != 3 || s.Alive != 2 {
+				return fmt.Errorf("it says %+v", s)
+			}
+			return nil
+		})
+		leader.writes("ana")
+		m.start(lost)
+		m.start(next)
+		m.agree(nodes...)
 	})
-	// The next one finds nobody to take its vote. It keeps it: with it gone
-	// two nodes would agree without knowing of a third.
-	next := nodes[standby]
-	next.kill()
-	lead := leader.c.defaultPolicy.lost + 10*leader.c.cfg.Timing.Vote
-	never(t, lead, "the quorum became smaller", func() bool { return countRoles(leader.c.raft.roles(), Voter) != 3 })
-	eventually(t, "it says that no further one may go", func() error {
-		if s := leader.c.Strength(); s.Survives != 0 || s.Voters != 3 || s.Alive != 2 {
-			return fmt.Errorf("it says %+v", s)
-		}
-		return nil
-	})
-	leader.writes("ana")
-	m.start(lost)
-	m.start(next)
-	m.agree(nodes...)
 }
 
 func countRoles(roles map[state.NodeID]Role, role Role) (n int) {
@@ -226,66 +230,70 @@ func countRoles(roles map[state.NodeID]Role, role Role) (n int) {
 // its vote goes to the node that stands by, and it leads no more.
 func TestADiskThatFailsCostsTheVote(t *testing.T) {
 	t.Parallel()
-	m := newMesh(t)
-	var broken atomic.Pointer[state.NodeID]
-	for i := range 4 {
-		n := m.add(fmt.Sprint("n", i))
-		n.change = func(c *Config) {
-			id := c.ID
-			c.Work = func() Work { b := broken.Load(); return Work{Broken: b != nil && *b == id} }
-			if i > 0 {
-				c.Join = []string{m.nodes[0].c.GossipAddr()}
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t)
+		var broken atomic.Pointer[state.NodeID]
+		for i := range 4 {
+			n := m.add(fmt.Sprint("n", i))
+			n.change = func(c *Config) {
+				id := c.ID
+				c.Work = func() Work { b := broken.Load(); return Work{Broken: b != nil && *b == id} }
+				if i > 0 {
+					c.Join = []string{m.nodes[0].c.GossipAddr()}
+				}
+			}
+			m.start(n)
+			if i == 0 {
+				n.ready()
 			}
 		}
-		m.start(n)
-		if i == 0 {
-			n.ready()
+		m.agree(m.nodes...)
+		m.settled(m.nodes...)
+		ill := m.leader(m.nodes...)
+		id := ill.id()
+		broken.Store(&id)
+		poll.Until(t, "its vote is another's", func() error {
+			roles := ill.c.Roles()
+			if roles[id] != Nonvoter || countRoles(ill.c.raft.roles(), Voter) != 3 {
+				return fmt.Errorf("the roles are %v", roles)
+			}
+			return nil
+		})
+		for _, n := range m.nodes {
+			n.writes("by-" + n.name)
 		}
-	}
-	m.agree(m.nodes...)
-	m.settled(m.nodes...)
-	ill := m.leader(m.nodes...)
-	id := ill.id()
-	broken.Store(&id)
-	eventually(t, "its vote is another's", func() error {
-		roles := ill.c.Roles()
-		if roles[id] != Nonvoter || countRoles(ill.c.raft.roles(), Voter) != 3 {
-			return fmt.Errorf("the roles are %v", roles)
-		}
-		return nil
+		ill.ready() // it goes on as a follower
 	})
-	for _, n := range m.nodes {
-		n.writes("by-" + n.name)
-	}
-	ill.ready() // it goes on as a follower
 }
 
 func TestVotersStandInDifferentZones(t *testing.T) {
 	t.Parallel()
-	m := newMesh(t)
-	for i, zone := range []string{"a", "a", "a", "b", "c"} {
-		n := m.add(fmt.Sprint("n", i))
-		n.change = func(c *Config) {
-			c.Zone, c.Voters = zone, 3
-			if i > 0 {
-				c.Join = []string{m.nodes[0].c.GossipAddr()}
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t)
+		for i, zone := range []string{"a", "a", "a", "b", "c"} {
+			n := m.add(fmt.Sprint("n", i))
+			n.change = func(c *Config) {
+				c.Zone, c.Voters = zone, 3
+				if i > 0 {
+					c.Join = []string{m.nodes[0].c.GossipAddr()}
+				}
 			}
+			m.start(n)
+			n.ready()
 		}
-		m.start(n)
-		n.ready()
-	}
-	eventually(t, "one voter in each zone", func() error {
-		var zones []string
-		for id, role := range m.nodes[0].c.raft.roles() {
-			if rec, _ := m.nodes[0].state.View().Node(id); role == Voter {
-				zones = append(zones, rec.Zone)
+		poll.Until(t, "one voter in each zone", func() error {
+			var zones []string
+			for id, role := range m.nodes[0].c.raft.roles() {
+				if rec, _ := m.nodes[0].state.View().Node(id); role == Voter {
+					zones = append(zones, rec.Zone)
+				}
 			}
-		}
-		slices.Sort(zones)
-		if !slices.Equal(zones, []string{"a", "b", "c"}) {
-			return fmt.Errorf("they stand in %v", zones)
-		}
-		return nil
+			slices.Sort(zones)
+			if !slices.Equal(zones, []string{"a", "b", "c"}) {
+				return fmt.Errorf("they stand in %v", zones)
+			}
+			return nil
+		})
 	})
 }
 
@@ -293,53 +301,59 @@ func TestVotersStandInDifferentZones(t *testing.T) {
 // than a removal.
 func TestARemovedNodeGetsNoVote(t *testing.T) {
 	t.Parallel()
-	m := newMesh(t)
-	nodes := m.up(2)
-	leader, other := m.leader(nodes...), nodes[0]
-	if other == leader {
-		other = nodes[1]
-	}
-	id := other.id()
-	if err := leader.c.Remove(t.Context(), id); err != nil {
-		t.Fatal(err)
-	}
-	b := autopilotRaft{leader.c.raft.raft(), leader.c.voterManager}
-	if err := b.AddVoter(raft.ServerID(id), raft.ServerAddress(id), 0, 0).Error(); err == nil {
-		t.Error("it got a vote")
-	}
-	if err := b.DemoteVoter(raft.ServerID(id), 0, 0).Error(); err == nil {
-		t.Error("it lost a vote")
-	}
-	if got := len(leader.c.raft.roles()); got != 1 {
-		t.Errorf("%d nodes are in the configuration", got)
-	}
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t)
+		nodes := m.up(2)
+		leader, other := m.leader(nodes...), nodes[0]
+		if other == leader {
+			other = nodes[1]
+		}
+		id := other.id()
+		other.mayExit()
+		if err := leader.c.Remove(t.Context(), id); err != nil {
+			t.Fatal(err)
+		}
+		b := autopilotRaft{leader.c.raft.raft(), leader.c.voterManager}
+		if err := b.AddVoter(raft.ServerID(id), raft.ServerAddress(id), 0, 0).Error(); err == nil {
+			t.Error("it got a vote")
+		}
+		if err := b.DemoteVoter(raft.ServerID(id), 0, 0).Error(); err == nil {
+			t.Error("it lost a vote")
+		}
+		if got := len(leader.c.raft.roles()); got != 1 {
+			t.Errorf("%d nodes are in the configuration", got)
+		}
+	})
 }
 
 func TestWhatAMeshSays(t *testing.T) {
-	for words, s := range map[string]FaultTolerance{
-		"one node":                        {1, 1, 0, 1},
-		"while one of the two is offline": {2, 2, 0, 2},
-		"survives the loss of 1 node":     {3, 3, 1, 4},
-		"survives the loss of 2 nodes":    {5, 5, 2, 9},
-		"no other voting node may fail":   {3, 2, 0, 3},
-		"only 1 of 3 voting nodes answer: nothing can be changed until 2 do": {3, 1, -1, 3},
-		"not in a mesh yet": {},
-	} {
-		if got := s.String(); !strings.Contains(got, words) {
-			t.Errorf("%+v says %q, want %q", s, got, words)
+	t.Parallel()
+	simnet.Run(t, func(t *testing.T) {
+		for words, s := range map[string]FaultTolerance{
+			"one node":                        {1, 1, 0, 1},
+			"while one of the two is offline": {2, 2, 0, 2},
+			"survives the loss of 1 node":     {3, 3, 1, 4},
+			"survives the loss of 2 nodes":    {5, 5, 2, 9},
+			"no other voting node may fail":   {3, 2, 0, 3},
+			"only 1 of 3 voting nodes answer: nothing can be changed until 2 do": {3, 1, -1, 3},
+			"not in a mesh yet": {},
+		} {
+			if got := s.String(); !strings.Contains(got, words) {
+				t.Errorf("%+v says %q, want %q", s, got, words)
+			}
 		}
-	}
-	m := newMesh(t)
-	nodes := m.up(1)
-	if s := nodes[0].c.Strength(); s != (FaultTolerance{Voters: 1, Alive: 1, Nodes: 1}) {
-		t.Errorf("one node: %+v", s)
-	}
+		m := newMesh(t)
+		nodes := m.up(1)
+		if s := nodes[0].c.Strength(); s != (FaultTolerance{Voters: 1, Alive: 1, Nodes: 1}) {
+			t.Errorf("one node: %+v", s)
+		}
+	})
 }
 
 // settled waits until as many of these nodes vote as should.
 func (m *mesh) settled(nodes ...*node) {
 	m.t.Helper()
-	eventually(m.t, "the votes are given", func() error {
+	poll.Until(m.t, "the votes are given", func() error {
 		for _, n := range nodes {
 			roles := n.c.raft.roles()
 			if want := n.c.defaultPolicy.wanted(len(nodes)); len(roles) != len(nodes) || countRoles(roles, Voter) != want {

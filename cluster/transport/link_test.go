@@ -422,15 +422,21 @@ func TestCancelEndsTheHandlersContext(t *testing.T) {
 	}
 }
 
+// countedDials counts the connections that it opens.
+type countedDials struct {
+	System
+	dials *int
+}
+
+func (c countedDials) Dial(ctx context.Context, addr string) (net.Conn, error) {
+	*c.dials++
+	return c.System.Dial(ctx, addr)
+}
+
 func TestConnectionsAreKept(t *testing.T) {
 	m := newMesh(t)
 	dials := 0
-	a := m.listen("a", func(c *Config) {
-		c.Dial = func(ctx context.Context, addr string) (net.Conn, error) {
-			dials++
-			return dialTCP(ctx, addr)
-		}
-	})
+	a := m.listen("a", func(c *Config) { c.Sockets = countedDials{dials: &dials} })
 	b := m.listen("b", nil)
 	b.Handle("/whoami", http.HandlerFunc(whoami))
 	serve(t, b)

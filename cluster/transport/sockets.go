@@ -1,0 +1,45 @@
+package transport
+
+import (
+	"context"
+	"net"
+	"time"
+)
+
+// Sockets opens a node's listeners and its connections to other nodes. Tests replace the system's
+// with a network in memory.
+type Sockets interface {
+	// Listen binds a TCP address. Port 0 picks a free port.
+	Listen(addr string) (net.Listener, error)
+	// ListenPacket binds a UDP address.
+	ListenPacket(addr string) (net.PacketConn, error)
+	// Dial opens a TCP connection.
+	Dial(ctx context.Context, addr string) (net.Conn, error)
+}
+
+// System implements [Sockets] with the operating system's network.
+type System struct{}
+
+// Listen implements [Sockets].
+func (System) Listen(addr string) (net.Listener, error) { return net.Listen("tcp", addr) }
+
+// ListenPacket implements [Sockets].
+func (System) ListenPacket(addr string) (net.PacketConn, error) { return net.ListenPacket("udp", addr) }
+
+// Dial implements [Sockets]. The connection detects a dead peer within half a minute, whether it is
+// sending or idle.
+func (System) Dial(ctx context.Context, addr string) (net.Conn, error) {
+	d := net.Dialer{
+		KeepAliveConfig: net.KeepAliveConfig{Enable: true, Idle: 10 * time.Second, Interval: 5 * time.Second, Count: 3},
+		Control:         limitUnacknowledged,
+	}
+	return d.DialContext(ctx, "tcp", addr)
+}
+
+// OrSystem returns s, or [System] if s is nil.
+func OrSystem(s Sockets) Sockets {
+	if s == nil {
+		return System{}
+	}
+	return s
+}
