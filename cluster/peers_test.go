@@ -63,3 +63,28 @@ func TestANodeRemembersTheFirstOneItMeetsAtOnce(t *testing.T) {
 		})
 	})
 }
+
+// TestPeersAreFoundInTheState: the node was killed before it had saved the address of the newest
+// one. It comes back at another address, and the only node in its file is gone.
+func TestPeersAreFoundInTheState(t *testing.T) {
+	t.Parallel()
+	simnet.Run(t, func(t *testing.T) {
+		m := newMesh(t)
+		nodes := m.up(3)
+		first, back, newest := nodes[0], nodes[1], nodes[2]
+		back.writes("ana")
+		back.kill()
+		known, err := loadKnownPeers(filepath.Join(back.dir, "cluster"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		known.keep(func(id state.NodeID) bool { return id == first.id() })
+		if _, err := known.save(); err != nil {
+			t.Fatal(err)
+		}
+		first.kill()
+		m.start(back)
+		m.agree(back, newest)
+		back.writes("ben")
+	})
+}
