@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"malla/blobs"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // A simulation is a mesh on paper: 1,000 nodes in 3 zones, with disks of four
@@ -22,7 +22,7 @@ const simCopies = 3
 
 func newSimulation() simulation {
 	s := simulation{chunks: 100_000}
-	if sampled.All() && !raceEnabled {
+	if suite.All() && !raceEnabled {
 		s.chunks = 1_000_000
 	}
 	s.nodes = someNodes(1000, func(i int, h *blobs.Holder) {

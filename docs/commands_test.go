@@ -5,9 +5,6 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"maps"
-	"math/rand/v2"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -17,6 +14,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"malla/node/nodetest"
 )
 
 // pages are those whose commands are run, in the order in which one reader goes
@@ -31,8 +30,8 @@ var pages = []string{
 // A block that cannot run here says what it lacks: ```sh needs docker.
 var commands = regexp.MustCompile("(?ms)^```sh\n(.*?)^```$|^<!-- run: (.*?) -->$")
 
-// ports are those that stand in the pages. Each gets a free one in its place.
-var ports = regexp.MustCompile(`\b(80|79)\d\d\b`)
+// pagePorts are those that stand in the pages. Each gets a reserved one in its place.
+var pagePorts = regexp.MustCompile(`\b(80|79)\d\d\b`)
 
 // TestCommands runs the commands of the pages as they stand there, in one shell
 // that session.sh makes, from a copy of the repository without data.
@@ -60,11 +59,9 @@ func TestCommands(t *testing.T) {
 	}
 	script = bytes.ReplaceAll(script, []byte("/mnt/nas"), []byte(t.TempDir())) // the NAS of the examples
 	free := map[string]string{}
-	script = ports.ReplaceAllFunc(script, func(p []byte) []byte {
-		for free[string(p)] == "" {
-			if port := freePort(); !slices.Contains(slices.Collect(maps.Values(free)), port) {
-				free[string(p)] = port
-			}
+	script = pagePorts.ReplaceAllFunc(script, func(p []byte) []byte {
+		if free[string(p)] == "" {
+			_, free[string(p)], _ = strings.Cut(nodetest.ReserveAddr(t), ":")
 		}
 		return []byte(free[string(p)])
 	})
@@ -131,22 +128,4 @@ func environment(t *testing.T, dir string) []string {
 		env = append(env, name+"="+strings.TrimSpace(string(path)))
 	}
 	return append(env, "HOME="+dir, "XDG_CONFIG_HOME="+dir+"/.config", "MALLA_ADVERTISE=127.0.0.1")
-}
-
-// freePort is one on which nothing listens, below those that the system gives to
-// connections.
-func freePort() string {
-	for {
-		p := fmt.Sprint(10_000 + rand.IntN(20_000))
-		tcp, err := net.Listen("tcp", ":"+p)
-		if err != nil {
-			continue
-		}
-		udp, err := net.ListenPacket("udp", ":"+p)
-		tcp.Close()
-		if err == nil {
-			udp.Close()
-			return p
-		}
-	}
 }

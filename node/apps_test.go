@@ -16,6 +16,7 @@ import (
 	"malla/cluster/state"
 	"malla/httpapi"
 	"malla/node/nodetest"
+	"malla/node/nodetest/simnet"
 )
 
 // TestAMusicAppGoesOnWhenANodeDies has an app read a library of three nodes, of which one dies
@@ -107,7 +108,7 @@ func TestAppsSendLongLists(t *testing.T) {
 		{"savePlayQueue", "id", state.MaxPlayQueue, `status="ok"`},
 	} {
 		who := url.Values{"u": {app.Username}, "p": {app.Password}, "c": {"test"}, "v": {"1.16.1"}, "name": {"Long"}}
-		res, err := http.Get(m.Node(0).URL() + "/rest/" + row.call + ".view?" + who.Encode() + strings.Repeat("&"+row.name+"="+song, row.songs))
+		res, err := simnet.Client(t).Get(m.Node(0).URL() + "/rest/" + row.call + ".view?" + who.Encode() + strings.Repeat("&"+row.name+"="+song, row.songs))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -121,25 +122,27 @@ func TestAppsSendLongLists(t *testing.T) {
 // TestAppsGetTheFormatThatTheyWant asks as Ultrasonic and Symfonium do.
 func TestAppsGetTheFormatThatTheyWant(t *testing.T) {
 	t.Parallel()
-	m := nodetest.New(t, 1)
-	ana := m.Node(0).User("ana")
-	const seconds = 20
-	song := upload(t, ana, "One.wav", sound(seconds)).ID
-	var app httpapi.App
-	nodetest.Eventually(t, "there is an app", func() (err error) {
-		app, err = ana.AddApp(t.Context(), httpapi.NewApp{Name: "phone"})
-		return err
+	simnet.Run(t, func(t *testing.T) {
+		m := nodetest.New(t, 1)
+		ana := m.Node(0).User("ana")
+		const seconds = 20
+		song := upload(t, ana, "One.wav", sound(seconds)).ID
+		var app httpapi.App
+		nodetest.Eventually(t, "there is an app", func() (err error) {
+			app, err = ana.AddApp(t.Context(), httpapi.NewApp{Name: "phone"})
+			return err
+		})
+		for format, want := range map[string]struct{ kind, begins string }{"opus": {"audio/ogg", "OggS"}, "aac": {"audio/aac", "\xff\xf1"}, "mp3": {"audio/mpeg", "\xff\xfb"}} {
+			who := url.Values{"u": {app.Username}, "p": {app.Password}, "c": {"test"}, "v": {"1.16.1"}, "id": {song}, "maxBitRate": {"64"}, "format": {format}, "estimateContentLength": {"true"}}
+			res, err := simnet.Client(t).Get(m.Node(0).URL() + "/rest/stream.view?" + who.Encode())
+			if err != nil {
+				t.Fatal(err)
+			}
+			data, err := io.ReadAll(res.Body)
+			const second = 8000 // bytes of 64 kbit/s
+			if res.Body.Close(); err != nil || res.Header.Get("Content-Type") != want.kind || !strings.HasPrefix(string(data), want.begins) || int64(len(data)) != res.ContentLength || len(data)/second != seconds {
+				t.Errorf("%s is %s of %d bytes, %v: %.10q", format, res.Header.Get("Content-Type"), len(data), err, data)
+			}
+		}
 	})
-	for format, want := range map[string]struct{ kind, begins string }{"opus": {"audio/ogg", "OggS"}, "aac": {"audio/aac", "\xff\xf1"}, "mp3": {"audio/mpeg", "\xff\xfb"}} {
-		who := url.Values{"u": {app.Username}, "p": {app.Password}, "c": {"test"}, "v": {"1.16.1"}, "id": {song}, "maxBitRate": {"64"}, "format": {format}, "estimateContentLength": {"true"}}
-		res, err := http.Get(m.Node(0).URL() + "/rest/stream.view?" + who.Encode())
-		if err != nil {
-			t.Fatal(err)
-		}
-		data, err := io.ReadAll(res.Body)
-		const second = 8000 // bytes of 64 kbit/s
-		if res.Body.Close(); err != nil || res.Header.Get("Content-Type") != want.kind || !strings.HasPrefix(string(data), want.begins) || int64(len(data)) != res.ContentLength || len(data)/second != seconds {
-			t.Errorf("%s is %s of %d bytes, %v: %.10q", format, res.Header.Get("Content-Type"), len(data), err, data)
-		}
-	}
 }

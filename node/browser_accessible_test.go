@@ -20,7 +20,7 @@ import (
 
 	"malla/httpapi"
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // A screen is a page, or what a script opens above it.
@@ -77,10 +77,10 @@ const tooSmall = `[...document.querySelectorAll('.icon-button, .card-play, .swit
 	return el.checkVisibility({visibilityProperty: true}) && Math.min(width, height) < 39.5;
 }).map((el) => el.id || el.ariaLabel || el.textContent).join(', ')`
 
-// TestEverybodyCanUseThePages looks at some of the screens in each run: with axe-core in both themes,
+// TestEverybodyCanUseThePages looks at the first three screens, or at all in `make test-all`: with axe-core in both themes,
 // as a screen reader does, on the narrowest phone, and with text of twice the size.
 func TestEverybodyCanUseThePages(t *testing.T) {
-	sampled.OneOf(t, 2, 3)
+	suite.Long(t)
 	h := newHousehold(t)
 	page, screens := h.page, h.screens()
 	nodetest.Eventually(t, "the pictures are there", func() error {
@@ -89,8 +89,7 @@ func TestEverybodyCanUseThePages(t *testing.T) {
 		}
 		return nil
 	})
-	sampled.Of(t).Shuffle(len(screens), func(i, j int) { screens[i], screens[j] = screens[j], screens[i] })
-	if !sampled.All() {
+	if !suite.All() {
 		screens = screens[:3]
 	}
 	for _, s := range screens {
@@ -185,7 +184,7 @@ func readableOnPictures(t *testing.T, page context.Context, where string) {
 
 // TestTheKeyboardIsEnough searches, plays, selects and opens a page without a pointer.
 func TestTheKeyboardIsEnough(t *testing.T) {
-	sampled.OneOf(t, 1, 3)
+	suite.Long(t)
 	h := newHousehold(t)
 	page := h.page
 	// reach presses a key until what the selector names has the focus, which must be seen all the way.

@@ -21,7 +21,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 	"malla/node/nodetest/webdriver"
 )
 
@@ -172,7 +172,7 @@ func uprightFilm(t *testing.T) []byte {
 
 // TestEveryBrowser walks the main paths in Chromium, Firefox and WebKit, which stands for Safari.
 func TestEveryBrowser(t *testing.T) {
-	for i, start := range []struct {
+	for _, start := range []struct {
 		name string
 		open func(t *testing.T) (visitor, error)
 	}{
@@ -181,7 +181,7 @@ func TestEveryBrowser(t *testing.T) {
 		{"WebKit", func(t *testing.T) (visitor, error) { return closing(t, webdriver.WebKit) }},
 	} {
 		t.Run(start.name, func(t *testing.T) {
-			sampled.OneOf(t, uint64(i), 3)
+			suite.LongExcept(t, start.name, "Chromium")
 			t.Parallel()
 			needsChromium(t)
 			v, err := start.open(t)

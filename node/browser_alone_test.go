@@ -14,7 +14,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 	"malla/web"
 )
 
@@ -34,7 +34,7 @@ const pageIsKept = `caches.match('/app/library').then((page) => Boolean(page && 
 
 // TestAnAlbumPlaysWithoutANetwork keeps a book on the device and hears it while its node is gone, which then learns how far that was.
 func TestAnAlbumPlaysWithoutANetwork(t *testing.T) {
-	sampled.OneOf(t, 0, 2)
+	suite.Long(t)
 	t.Parallel()
 	needsChromium(t)
 	nd, page := nodetest.New(t, 1).Node(0), browser(t)
@@ -70,7 +70,7 @@ func TestAnAlbumPlaysWithoutANetwork(t *testing.T) {
 
 // TestThePageThatIsKeptIsNeverOld upgrades a page that the browser keeps, and opens it without its node.
 func TestThePageThatIsKeptIsNeverOld(t *testing.T) {
-	sampled.OneOf(t, 1, 2)
+	suite.Long(t)
 	t.Parallel()
 	needsChromium(t)
 	folder := t.TempDir()

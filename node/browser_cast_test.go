@@ -15,7 +15,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 //go:embed testdata/remote.js
@@ -83,7 +83,7 @@ func stands(t *testing.T, television context.Context, what, expression string) {
 
 // TestASongOnATelevision has a television play a song's file, and takes it back.
 func TestASongOnATelevision(t *testing.T) {
-	sampled.OneOf(t, 0, 2)
+	suite.Long(t)
 	t.Parallel()
 	needsChromium(t)
 	nd, screen := nodetest.New(t, 1).Node(0), television(t)
@@ -100,7 +100,7 @@ func TestASongOnATelevision(t *testing.T) {
 // TestAFilmOnATelevision has a television play a film that browsers get in pieces by a
 // script, and takes it back. Meanwhile the page's node dies.
 func TestAFilmOnATelevision(t *testing.T) {
-	sampled.OneOf(t, 1, 2)
+	suite.Long(t)
 	t.Parallel()
 	needsChromium(t)
 	m, screen := nodetest.New(t, 3), television(t)

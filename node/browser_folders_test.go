@@ -11,13 +11,13 @@ import (
 
 	"malla/httpapi"
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // A folder that is chosen is in the library with all that was in it, and can be renamed and
 // deleted there.
 func TestFoldersInABrowser(t *testing.T) {
-	sampled.OneOf(t, 0, 2)
+	suite.Long(t)
 	_, page, ana := signedIn(t)
 	dir := filepath.Join(t.TempDir(), "Trip & <b>")
 	if err := os.Mkdir(dir, 0o700); err != nil {
@@ -52,7 +52,7 @@ func TestFoldersInABrowser(t *testing.T) {
 
 // An album in one file is its songs on the page, as soon as its cue sheet is there.
 func TestAnAlbumInOneFileInABrowser(t *testing.T) {
-	sampled.OneOf(t, 1, 2)
+	suite.Long(t)
 	_, page, ana := signedIn(t)
 	bring(t, ana, "Live/live.wav", sound(6))
 	do(t, page, "see the file", to("everything"), present(`#library [data-name="live.wav"]`))

@@ -6,12 +6,12 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"malla/httpapi"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // TestHomeInABrowser opens the page with an empty library, sees it fill, and continues a film.
 func TestHomeInABrowser(t *testing.T) {
-	sampled.OneOf(t, 1, 2)
+	suite.Long(t)
 	nd, page, ana := signedIn(t)
 	do(t, page, "be told what to do", click(link("library")), visible("#home-empty"))
 	usable(t, page, "an empty library")

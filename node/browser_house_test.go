@@ -6,14 +6,14 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // TestTheHouseInABrowser has an administrator show their library to everybody, and makes ana
 // somebody who only watches and listens: she finds its songs without choosing whose, and
 // is offered nothing that she may not do. A child sees nothing of it.
 func TestTheHouseInABrowser(t *testing.T) {
-	sampled.OneOf(t, 0, 2)
+	suite.Long(t)
 	t.Parallel()
 	needsChromium(t)
 	nd := nodetest.New(t, 1).Node(0)

@@ -8,13 +8,13 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // TestSeveralFilesInABrowser converts a selection, and looks at one of the jobs
 // and its log.
 func TestSeveralFilesInABrowser(t *testing.T) {
-	sampled.OneOf(t, 0, 2)
+	suite.Long(t)
 	nd, page, _ := signedIn(t)
 	one, two := nodetest.File(t, "one.mp3", generated(t, "song.mp3")), nodetest.File(t, "two.mp3", append(generated(t, "song.mp3"), 0))
 	do(t, page, "upload", chromedp.SetUploadFiles(chromedp.CSS("#file-input"), []string{one, two}),

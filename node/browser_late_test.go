@@ -16,7 +16,7 @@ import (
 
 	"malla/httpapi"
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // lateRoad is a way to a node on which answers can be late.
@@ -124,7 +124,7 @@ func watchRows(t *testing.T, page context.Context, list, name string) (seen func
 // TestLateAnswersInABrowser holds back what the page asked for until events
 // have told it more: the older answer takes nothing of that back.
 func TestLateAnswersInABrowser(t *testing.T) {
-	sampled.OneOf(t, 0, 3)
+	suite.Long(t)
 	t.Parallel()
 	needsChromium(t)
 	m := nodetest.New(t, 1)

@@ -17,7 +17,7 @@ import (
 
 	"malla/httpapi"
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // tune is a short WAV file with a title, an artist, an album and a track.
@@ -95,7 +95,7 @@ func usable(t *testing.T, page context.Context, where string) {
 // TestALibraryInABrowser plays an album, changes tags, makes playlists, and looks
 // at what others opened.
 func TestALibraryInABrowser(t *testing.T) {
-	sampled.OneOf(t, 1, 3)
+	suite.Long(t)
 	nd, page, ana := signedIn(t)
 	for _, song := range [][5]string{{"dusk.wav", "Dusk", "Tide", "Blue Hour", "2"}, {"night.wav", "Night", "Tide", "Blue Hour", "10"}, {"noon.wav", "Noon", "Tide", "Blue Hour", "1"}, {"red.wav", "Red", "Others", "Colours", "1"}} {
 		upload(t, ana, song[0], tune(song[1], song[2], song[3], song[4]))
@@ -243,7 +243,7 @@ func withOthers(t *testing.T, page context.Context, ana, ben *httpapi.Client) {
 // TestAFolderAndAPhoneInABrowser uploads a folder, goes on with a film, and looks at
 // all that on a phone.
 func TestAFolderAndAPhoneInABrowser(t *testing.T) {
-	sampled.OneOf(t, 1, 3)
+	suite.Long(t)
 	_, page, ana := signedIn(t)
 	folder := filepath.Join(t.TempDir(), "Music")
 	if err := os.MkdirAll(filepath.Join(folder, "Tide", "Blue Hour"), 0o700); err != nil {

@@ -11,7 +11,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // taped is a tone of that many seconds in a file with tags, each as name=value.
@@ -40,7 +40,7 @@ func choose(t *testing.T, page context.Context, what, value string) {
 
 // TestListeningInABrowser hears a book until the listener sleeps, then songs and a film.
 func TestListeningInABrowser(t *testing.T) {
-	sampled.OneOf(t, 0, 2)
+	suite.Long(t)
 	_, page, ana := signedIn(t)
 	upload(t, ana, "book.mp3", taped(t, "book.mp3", 90, "genre=Audiobook"))
 	do(t, page, "hear a book", click(in("book.mp3", "play")))
@@ -79,7 +79,7 @@ func TestListeningInABrowser(t *testing.T) {
 
 // TestATelevisionInABrowser plays a song with nothing but the arrows and the OK of a remote control.
 func TestATelevisionInABrowser(t *testing.T) {
-	sampled.OneOf(t, 1, 2)
+	suite.Long(t)
 	_, page, ana := signedIn(t)
 	upload(t, ana, "song.mp3", taped(t, "song.mp3", 60))
 	do(t, page, "say that it is a television", click(link("settings")), click("#television"), to("everything"), visible(in("song.mp3", "play")))

@@ -12,7 +12,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // watchSilence makes the page remember for how many milliseconds at most nothing was heard or seen of what plays, and from which byte on it
@@ -61,7 +61,7 @@ func fullChunks(t *testing.T, dir string) int {
 // TestThePagesNodeDies opens eight tabs, more than a browser has connections to a node, and kills that node while a song plays and a
 // file is on its way: all goes on at another node.
 func TestThePagesNodeDies(t *testing.T) {
-	sampled.OneOf(t, 0, 2)
+	suite.Long(t)
 	t.Parallel()
 	needsChromium(t)
 	m := nodetest.New(t, 3)

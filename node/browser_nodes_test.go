@@ -13,13 +13,13 @@ import (
 	"malla/httpapi"
 	"malla/node"
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // TestAnAdministratorEmptiesANode is a node being emptied, and taken back, by
 // whoever looks after the mesh, and after its people.
 func TestAnAdministratorEmptiesANode(t *testing.T) {
-	sampled.OneOf(t, 1, 2)
+	suite.Long(t)
 	t.Parallel()
 	needsChromium(t)
 	m := nodetest.New(t, 2, func(_ int, cfg *node.Config) { cfg.Copies, cfg.Timing.RepairWait = 1, time.Minute })

@@ -13,7 +13,7 @@ import (
 
 	"malla/httpapi"
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // plays waits until one element alone plays, or none, and the bar names that item.
@@ -43,7 +43,7 @@ func isTrue(t *testing.T, page context.Context, what, expression string) {
 // TestPlayingInABrowser plays songs and a film with keys, those of the system too, and
 // goes on after a reload.
 func TestPlayingInABrowser(t *testing.T) {
-	sampled.OneOf(t, 0, 2)
+	suite.Long(t)
 	nd, page, ana := signedIn(t)
 	do(t, page, "have its modules one by one, to reach into them", chromedp.Navigate(nd.PageURL()+allFiles+"&modules"))
 	eval[bool](t, page, listen)

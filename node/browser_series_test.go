@@ -14,13 +14,13 @@ import (
 
 	"malla/httpapi"
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // Episodes are a series by their folders. Behind the last of a season the next season goes on,
 // wherever it was begun.
 func TestSeriesInABrowser(t *testing.T) {
-	sampled.OneOf(t, 0, 2)
+	suite.Long(t)
 	_, page, ana := signedIn(t)
 	film := uprightFilm(t)
 	for _, path := range []string{"TV/Dark/Season 1/S01E01.mp4", "TV/Dark/Season 1/S01E02 - Lies.mp4", "TV/Dark/Season 2/S02E01.mp4", "Heat (1995).mp4", "VID_20260711_183011.mp4"} {
@@ -83,7 +83,7 @@ func skipsIntro(t *testing.T, page context.Context, ana *httpapi.Client) {
 
 // Subtitles that are brought while a film plays are those of that film, and stay beside it.
 func TestOnesOwnSubtitlesInABrowser(t *testing.T) {
-	sampled.OneOf(t, 1, 2)
+	suite.Long(t)
 	_, page, ana := signedIn(t)
 	film := uprightFilm(t)
 	if _, err := ana.UploadFile(t.Context(), httpapi.File{Name: "Heat.mp4", Path: "Films/Heat.mp4", Body: bytes.NewReader(film), Size: int64(len(film))}); err != nil {
@@ -115,7 +115,7 @@ func TestOnesOwnSubtitlesInABrowser(t *testing.T) {
 
 // An audio file named after a film is one of the film's languages.
 func TestAnAudioTrackBesideAFilmInABrowser(t *testing.T) {
-	sampled.OneOf(t, 0, 3)
+	suite.Long(t)
 	_, page, ana := signedIn(t)
 	bring(t, ana, "Films/Heat.mp4", generated(t, "long.mp4"))
 	bring(t, ana, "Films/Heat.de.ac3", taped(t, "Heat.de.ac3", 10))
@@ -133,7 +133,7 @@ func TestAnAudioTrackBesideAFilmInABrowser(t *testing.T) {
 // A book continues in the chapter that was played last, and a film in several files with its next
 // file, also while songs are shuffled.
 func TestStoriesKeepTheirOrderInABrowser(t *testing.T) {
-	sampled.OneOf(t, 1, 3)
+	suite.Long(t)
 	nd, page, ana := signedIn(t)
 	for n := range 6 {
 		bring(t, ana, fmt.Sprintf("Audiobooks/Salt/%d.wav", n+1), made(t, "part.wav", "-f", "lavfi", "-i", fmt.Sprintf("sine=r=8000:d=%d", 90+n)))

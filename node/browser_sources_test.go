@@ -14,13 +14,13 @@ import (
 	"malla/httpapi"
 	"malla/node"
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // An administrator adds a folder of a node on the dashboard. When its disk goes, the library
 // shows its songs in grey, without a question.
 func TestAFolderOfANodeInABrowser(t *testing.T) {
-	sampled.OneOf(t, 1, 2)
+	suite.Long(t)
 	t.Parallel()
 	needsChromium(t)
 	nd := nodetest.New(t, 1, func(_ int, cfg *node.Config) { cfg.Timing.LookEvery = 300 * time.Millisecond }).Node(0)

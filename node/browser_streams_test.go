@@ -12,7 +12,7 @@ import (
 
 	"malla/httpapi"
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 const numberedRate = 24 // pictures a second
@@ -44,7 +44,7 @@ const shownNumber = `((film) => {
 // TestBrowsersShowTheRightPicture plays films of kinds that browsers do not know from their beginning, middle and near their end, and
 // reads from the screen which picture is there. Then another player gets them whole.
 func TestBrowsersShowTheRightPicture(t *testing.T) {
-	sampled.OneOf(t, 1, 2)
+	suite.Long(t)
 	nd, page, ana := signedIn(t)
 	films := []struct {
 		name string
@@ -54,9 +54,8 @@ func TestBrowsersShowTheRightPicture(t *testing.T) {
 		{"mpeg2.ts", []string{"-c:v", "mpeg2video", "-b:v", "1M", "-c:a", "mp2"}},
 		{"mpeg4.avi", []string{"-c:v", "mpeg4", "-b:v", "1M", "-c:a", "pcm_s16le"}},
 	}
-	if !sampled.All() {
-		one := sampled.Of(t).IntN(len(films))
-		films = films[one : one+1]
+	if !suite.All() {
+		films = films[1:2]
 	}
 	for _, film := range films {
 		upload(t, ana, film.name, numberedFilm(t, film.name, film.args...))

@@ -21,7 +21,7 @@ import (
 
 	"malla/httpapi"
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // A household is a library with something for every page, and a browser in which its owner is signed in.
@@ -134,7 +134,7 @@ func songRow(n int) chromedp.CSS {
 
 // TestEverydayTasksTakeFewClicks begins each task on the home page, and counts what the page hears.
 func TestEverydayTasksTakeFewClicks(t *testing.T) {
-	sampled.OneOf(t, 0, 3)
+	suite.Long(t)
 	h := newHousehold(t)
 	page := h.page
 	task := func(name string, most int, run func()) {
@@ -214,7 +214,7 @@ func TestEverydayTasksTakeFewClicks(t *testing.T) {
 // TestAFilmAndItsPagesInABrowser reads about a film, keeps it for later, watches some of it beside
 // other pages, and removes it from Continue and the history.
 func TestAFilmAndItsPagesInABrowser(t *testing.T) {
-	sampled.OneOf(t, 2, 3)
+	suite.Long(t)
 	h := newHousehold(t)
 	page := h.page
 	text := func(selector string) string {

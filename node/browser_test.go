@@ -15,7 +15,7 @@ import (
 
 	"malla/httpapi"
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 func needsChromium(t *testing.T) {
@@ -254,7 +254,7 @@ func offered(format string) chromedp.CSS {
 
 // TestAPersonInABrowser is the life of a film as a person sees it, in Chromium.
 func TestAPersonInABrowser(t *testing.T) {
-	sampled.OneOf(t, 1, 3)
+	suite.Long(t)
 	_, page, _ := signedIn(t)
 	film := nodetest.File(t, "film.mp4", generated(t, "film.mp4"))
 	do(t, page, "upload", chromedp.SetUploadFiles(chromedp.CSS("#file-input"), []string{film}),

@@ -25,7 +25,7 @@ import (
 
 	"malla/httpapi"
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // sound is a WAV file of so many seconds, 96 kB each.
@@ -178,7 +178,7 @@ func row(name, state string) chromedp.CSS {
 // again, and loses the connection on the way: the file arrives whole, and what
 // was there is not sent again.
 func TestUploadsInABrowser(t *testing.T) {
-	sampled.OneOf(t, 0, 2)
+	suite.Long(t)
 	t.Parallel()
 	needsChromium(t)
 	m := nodetest.New(t, 1)
@@ -243,7 +243,7 @@ func TestUploadsInABrowser(t *testing.T) {
 // was loaded anew too. Before that the page lacks a module, as when the network
 // changes meanwhile, and loads by itself again.
 func TestWhatIsNotNamedIsNotDoneInABrowser(t *testing.T) {
-	sampled.OneOf(t, 0, 2)
+	suite.Long(t)
 	t.Parallel()
 	needsChromium(t)
 	m := nodetest.New(t, 1)
@@ -275,7 +275,7 @@ func TestWhatIsNotNamedIsNotDoneInABrowser(t *testing.T) {
 // TestTheTrashInABrowser deletes and takes it back, then deletes again and finds
 // the file in the trash, and at last deletes it for good.
 func TestTheTrashInABrowser(t *testing.T) {
-	sampled.OneOf(t, 0, 2)
+	suite.Long(t)
 	_, page, ana := signedIn(t)
 	do(t, page, "upload", chromedp.SetUploadFiles(chromedp.CSS("#file-input"), []string{nodetest.File(t, "song.mp3", generated(t, "song.mp3"))}),
 		visible(row("song.mp3", "done")), visible(in("song.mp3", "play")))

@@ -17,93 +17,96 @@ import (
 	"malla/httpapi"
 	"malla/node"
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/simnet"
+	"malla/node/nodetest/suite"
 	"malla/node/nodetest/testlibrary"
 )
 
 // A collection with every kind of file that people have lies on the disk of one node. Nothing
 // of it is copied, all of it opens at the other nodes, and it follows what happens on the disk.
 func TestACollectionOnTheDiskOfANode(t *testing.T) {
-	sampled.OneOf(t, 2, 4)
+	suite.Long(t)
 	t.Parallel()
-	m := nodetest.New(t, 3, func(_ int, cfg *node.Config) { cfg.Timing.LookEvery = 300 * time.Millisecond })
-	admin := m.Node(0).Admin()
-	dir := filepath.Join(t.TempDir(), "nas")
-	kept := testlibrary.Write(t, dir)
-	concert := sound(120) // more than a chunk
-	old(t, filepath.Join(dir, "Music", "concert.wav"), concert)
-	if _, err := admin.AddSource(t.Context(), httpapi.NewSource{Dir: dir, Node: m.Node(1).Name(), As: new(""), Follow: true}); err != nil {
-		t.Fatal(err)
-	}
-	c := &collected{t, m, admin, dir}
-	before := c.becomes("all files are there", func(files map[string]httpapi.PlacedFile) error {
-		for _, path := range kept {
-			if _, ok := files[path]; !ok {
-				return fmt.Errorf("%s is not", path)
+	simnet.Run(t, func(t *testing.T) {
+		m := nodetest.New(t, 3, func(_ int, cfg *node.Config) { cfg.Timing.LookEvery = 300 * time.Millisecond })
+		admin := m.Node(0).Admin()
+		dir := filepath.Join(t.TempDir(), "nas")
+		kept := testlibrary.Write(t, dir)
+		concert := sound(120) // more than a chunk
+		old(t, filepath.Join(dir, "Music", "concert.wav"), concert)
+		if _, err := admin.AddSource(t.Context(), httpapi.NewSource{Dir: dir, Node: m.Node(1).Name(), As: new(""), Follow: true}); err != nil {
+			t.Fatal(err)
+		}
+		c := &collected{t, m, admin, dir}
+		before := c.becomes("all files are there", func(files map[string]httpapi.PlacedFile) error {
+			for _, path := range kept {
+				if _, ok := files[path]; !ok {
+					return fmt.Errorf("%s is not", path)
+				}
 			}
-		}
-		if len(files) != len(kept)+1 {
-			return fmt.Errorf("there are %d", len(files))
-		}
-		return nil
-	})
-	c.openElsewhere(before)
-	c.nothingCopied(before)
-	c.losesItsDisk(concert)
+			if len(files) != len(kept)+1 {
+				return fmt.Errorf("there are %d", len(files))
+			}
+			return nil
+		})
+		c.openElsewhere(before)
+		c.nothingCopied(before)
+		c.losesItsDisk(concert)
 
-	song := "Music/Artist 0/1990 - Ünï & \"Söhne\" #0 100%/CD 1/00 - AC\\DC?.mp3"
-	old(t, filepath.Join(dir, song), sound(1))
-	c.becomes("a replaced file is a new version", func(files map[string]httpapi.PlacedFile) error {
-		if now := files[song]; now.ID != before[song].ID || now.SHA256 == before[song].SHA256 {
-			return fmt.Errorf("it is %+v", now)
-		}
-		return nil
-	})
-	if err := os.Rename(filepath.Join(dir, "Music"), filepath.Join(dir, "Musik")); err != nil {
-		t.Fatal(err)
-	}
-	c.becomes("a renamed folder has the same files", func(files map[string]httpapi.PlacedFile) error {
-		for path, was := range before {
-			if in, moved := strings.CutPrefix(path, "Music/"); moved {
-				path = "Musik/" + in
+		song := "Music/Artist 0/1990 - Ünï & \"Söhne\" #0 100%/CD 1/00 - AC\\DC?.mp3"
+		old(t, filepath.Join(dir, song), sound(1))
+		c.becomes("a replaced file is a new version", func(files map[string]httpapi.PlacedFile) error {
+			if now := files[song]; now.ID != before[song].ID || now.SHA256 == before[song].SHA256 {
+				return fmt.Errorf("it is %+v", now)
 			}
-			if files[path].ID != was.ID || !files[path].MissingAt.IsZero() {
-				return fmt.Errorf("%s is %+v, and was %+v", path, files[path], was)
-			}
+			return nil
+		})
+		if err := os.Rename(filepath.Join(dir, "Music"), filepath.Join(dir, "Musik")); err != nil {
+			t.Fatal(err)
 		}
-		return nil
-	})
+		c.becomes("a renamed folder has the same files", func(files map[string]httpapi.PlacedFile) error {
+			for path, was := range before {
+				if in, moved := strings.CutPrefix(path, "Music/"); moved {
+					path = "Musik/" + in
+				}
+				if files[path].ID != was.ID || !files[path].MissingAt.IsZero() {
+					return fmt.Errorf("%s is %+v, and was %+v", path, files[path], was)
+				}
+			}
+			return nil
+		})
 
-	gone := map[string]bool{}
-	for path := range before {
-		if len(gone) < len(before)/2 && !strings.HasPrefix(path, "Music/") {
-			if err := os.Remove(filepath.Join(dir, path)); err != nil {
-				t.Fatal(err)
-			}
-			gone[path] = true
-		}
-	}
-	c.becomes("what was deleted is missing", func(files map[string]httpapi.PlacedFile) error {
-		missing := 0
-		for path, f := range files {
-			if gone[path] != !f.MissingAt.IsZero() {
-				return fmt.Errorf("%s is %+v", path, f)
-			}
-			if gone[path] {
-				missing++
+		gone := map[string]bool{}
+		for path := range before {
+			if len(gone) < len(before)/2 && !strings.HasPrefix(path, "Music/") {
+				if err := os.Remove(filepath.Join(dir, path)); err != nil {
+					t.Fatal(err)
+				}
+				gone[path] = true
 			}
 		}
-		if missing != len(gone) {
-			return fmt.Errorf("%d of %d are", missing, len(gone))
-		}
-		return nil
-	})
-	nodetest.Eventually(t, "somebody is asked about so many", func() error {
-		all, err := admin.Sources(t.Context())
-		if err == nil && (all[0].AsksAt.IsZero() || all[0].Missing != len(gone)) {
-			err = fmt.Errorf("the folder is %+v", all[0])
-		}
-		return err
+		c.becomes("what was deleted is missing", func(files map[string]httpapi.PlacedFile) error {
+			missing := 0
+			for path, f := range files {
+				if gone[path] != !f.MissingAt.IsZero() {
+					return fmt.Errorf("%s is %+v", path, f)
+				}
+				if gone[path] {
+					missing++
+				}
+			}
+			if missing != len(gone) {
+				return fmt.Errorf("%d of %d are", missing, len(gone))
+			}
+			return nil
+		})
+		nodetest.Eventually(t, "somebody is asked about so many", func() error {
+			all, err := admin.Sources(t.Context())
+			if err == nil && (all[0].AsksAt.IsZero() || all[0].Missing != len(gone)) {
+				err = fmt.Errorf("the folder is %+v", all[0])
+			}
+			return err
+		})
 	})
 }
 

@@ -17,6 +17,7 @@ import (
 	"malla/cluster/transport"
 	"malla/httpapi"
 	"malla/node/ffmpeg"
+	"malla/node/folders"
 	"malla/node/metadata"
 )
 
@@ -73,7 +74,10 @@ type Config struct {
 
 	FFmpeg *ffmpeg.Tools // shared by several nodes in one process, which then use no hardware encoders; nil: each node finds FFmpeg itself
 
-	Metadata metadata.Services // addresses of the online services, for tests; zero: the real ones
+	Metadata  metadata.Services // addresses of the online services, for tests; zero: the real ones
+	Sockets   transport.Sockets // opens the ports of the API, of gossip and of the link, for tests; nil: the system's
+	FixedLoad *cluster.Load     // replaces the measured load of the machine, for tests; nil: measure
+	Watch     folders.WatchFunc // reports changes in served folders, for tests; nil: the system does
 
 	Version string
 	Logger  *slog.Logger

@@ -12,6 +12,7 @@ import (
 
 	"malla/httpapi"
 	"malla/node/nodetest"
+	"malla/node/nodetest/simnet"
 )
 
 // made runs FFmpeg and returns the file that it writes.
@@ -72,94 +73,96 @@ const liveSheet = "\ufeffPERFORMER \"The Quartet\"\r\nTITLE \"Live\"\r\nREM DATE
 // the sample, and the file and its sheet stay as they are.
 func TestAnAlbumInOneFileHasItsSongs(t *testing.T) {
 	t.Parallel()
-	nd := nodetest.New(t, 1, nodetest.Looks).Node(0)
-	ana := nd.User("ana")
-	album := made(t, "album.flac", "-f", "lavfi", "-i", "anoisesrc=duration=20:sample_rate=44100:seed=7", "-ac", "2", "-sample_fmt", "s16", "-metadata", "album=Wrong", "-metadata", "genre=Jazz")
-	bring(t, ana, "Music/Quartet.cue", []byte(liveSheet))
-	whole := bring(t, ana, "Music/Quartet.flac", album)
-	songs := becomesSongs(t, ana, "1 One", "2 Two", "3 Three")
+	simnet.Run(t, func(t *testing.T) {
+		nd := nodetest.New(t, 1, nodetest.Looks).Node(0)
+		ana := nd.User("ana")
+		album := made(t, "album.flac", "-f", "lavfi", "-i", "anoisesrc=duration=20:sample_rate=44100:seed=7", "-ac", "2", "-sample_fmt", "s16", "-metadata", "album=Wrong", "-metadata", "genre=Jazz")
+		bring(t, ana, "Music/Quartet.cue", []byte(liveSheet))
+		whole := bring(t, ana, "Music/Quartet.flac", album)
+		songs := becomesSongs(t, ana, "1 One", "2 Two", "3 Three")
 
-	const frame = 588 * 4 // bytes of samples at 44.1 kHz
-	samples := samplesOf(t, "album.flac", album)
-	bounds := []int{1, 7*75 + 11, 13*75 + 74, len(samples) / frame}
-	for i, m := range songs {
-		if m.Album != "Live" || m.AlbumArtist != "The Quartet" || m.Genre != "Jazz" || m.Year != 1959 || m.Type != "audio/flac" || m.Within == nil || m.Within.ID != whole.ID {
-			t.Errorf("%s is %+v", m.Name, m)
+		const frame = 588 * 4 // bytes of samples at 44.1 kHz
+		samples := samplesOf(t, "album.flac", album)
+		bounds := []int{1, 7*75 + 11, 13*75 + 74, len(samples) / frame}
+		for i, m := range songs {
+			if m.Album != "Live" || m.AlbumArtist != "The Quartet" || m.Genre != "Jazz" || m.Year != 1959 || m.Type != "audio/flac" || m.Within == nil || m.Within.ID != whole.ID {
+				t.Errorf("%s is %+v", m.Name, m)
+			}
+			var file bytes.Buffer
+			if err := ana.Save(t.Context(), m.ID, &file); err != nil {
+				t.Fatal(err)
+			}
+			if got, want := samplesOf(t, m.Name, file.Bytes()), samples[bounds[i]*frame:bounds[i+1]*frame]; !bytes.Equal(got, want) {
+				t.Errorf("%s has %d bytes of samples, want %d", m.Name, len(got), len(want))
+			}
 		}
-		var file bytes.Buffer
-		if err := ana.Save(t.Context(), m.ID, &file); err != nil {
+		if songs[1].Artist != "A Guest" {
+			t.Errorf("the second song is by %q", songs[1].Artist)
+		}
+
+		// One of them becomes another format, alone.
+		converting, err := ana.Convert(t.Context(), httpapi.ConvertRequest{InputFile: songs[1].ID, OutputFormat: "wav"})
+		if err != nil {
 			t.Fatal(err)
 		}
-		if got, want := samplesOf(t, m.Name, file.Bytes()), samples[bounds[i]*frame:bounds[i+1]*frame]; !bytes.Equal(got, want) {
-			t.Errorf("%s has %d bytes of samples, want %d", m.Name, len(got), len(want))
+		job, err := ana.WaitJob(t.Context(), converting.JobID, nil)
+		if err != nil || job.OutputID == "" {
+			t.Fatalf("the conversion is %+v, %v", job, err)
 		}
-	}
-	if songs[1].Artist != "A Guest" {
-		t.Errorf("the second song is by %q", songs[1].Artist)
-	}
-
-	// One of them becomes another format, alone.
-	converting, err := ana.Convert(t.Context(), httpapi.ConvertRequest{InputFile: songs[1].ID, OutputFormat: "wav"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	job, err := ana.WaitJob(t.Context(), converting.JobID, nil)
-	if err != nil || job.OutputID == "" {
-		t.Fatalf("the conversion is %+v, %v", job, err)
-	}
-	var wav bytes.Buffer
-	if _, err := ana.Download(t.Context(), job.OutputID, &wav, 0, nil); err != nil {
-		t.Fatal(err)
-	}
-	if !bytes.Equal(samplesOf(t, "two.wav", wav.Bytes()), samples[bounds[1]*frame:bounds[2]*frame]) {
-		t.Error("the converted song is another one")
-	}
-	if _, err := ana.Delete(t.Context(), job.OutputID); err != nil {
-		t.Fatal(err)
-	}
-
-	for path, want := range map[string][]byte{"Music/Quartet.cue": []byte(liveSheet), "Music/Quartet.flac": album} {
-		files, err := ana.Tree(t.Context(), "Music")
-		if err != nil || len(files) != 2 {
-			t.Fatalf("the folder has %+v, %v", files, err)
+		var wav bytes.Buffer
+		if _, err := ana.Download(t.Context(), job.OutputID, &wav, 0, nil); err != nil {
+			t.Fatal(err)
 		}
-		var got bytes.Buffer
-		for _, f := range files {
-			if f.Path == path {
-				if _, err := ana.Download(t.Context(), f.ID, &got, 0, nil); err != nil {
-					t.Fatal(err)
+		if !bytes.Equal(samplesOf(t, "two.wav", wav.Bytes()), samples[bounds[1]*frame:bounds[2]*frame]) {
+			t.Error("the converted song is another one")
+		}
+		if _, err := ana.Delete(t.Context(), job.OutputID); err != nil {
+			t.Fatal(err)
+		}
+
+		for path, want := range map[string][]byte{"Music/Quartet.cue": []byte(liveSheet), "Music/Quartet.flac": album} {
+			files, err := ana.Tree(t.Context(), "Music")
+			if err != nil || len(files) != 2 {
+				t.Fatalf("the folder has %+v, %v", files, err)
+			}
+			var got bytes.Buffer
+			for _, f := range files {
+				if f.Path == path {
+					if _, err := ana.Download(t.Context(), f.ID, &got, 0, nil); err != nil {
+						t.Fatal(err)
+					}
 				}
 			}
-		}
-		if !bytes.Equal(got.Bytes(), want) {
-			t.Errorf("%s comes back changed", path)
-		}
-	}
-
-	// Its sheet is corrected, breaks, and goes.
-	bring(t, ana, "Music/Quartet.cue", []byte(strings.Replace(liveSheet, "One", "Uno", 1)))
-	if again := becomesSongs(t, ana, "1 Uno", "2 Two", "3 Three"); again[2].ID != songs[2].ID {
-		t.Error("a corrected sheet makes other items")
-	}
-	bring(t, ana, "Music/Quartet.cue", []byte(strings.Replace(liveSheet, "00:13:74", "59:00:00", 1)))
-	becomesSongs(t, ana, "0 ")
-	nodetest.Eventually(t, "its owner is told why", func() error {
-		files, err := ana.Tree(t.Context(), "Music")
-		for _, f := range files {
-			if strings.Contains(f.Problem, `song 3 begins at 59:00, but "Quartet.flac" ends at 0:20`) {
-				return err
+			if !bytes.Equal(got.Bytes(), want) {
+				t.Errorf("%s comes back changed", path)
 			}
 		}
-		return errors.Join(err, fmt.Errorf("there are %+v", files))
-	})
-	bring(t, ana, "Music/Quartet.cue", []byte(liveSheet))
-	becomesSongs(t, ana, "1 One", "2 Two", "3 Three")
-	if err := ana.RemoveFolder(t.Context(), "Music"); err != nil {
-		t.Fatal(err)
-	}
-	becomesSongs(t, ana)
 
-	// The sheet may be in the file.
-	bring(t, ana, "Other/inside.flac", made(t, "inside.flac", "-f", "lavfi", "-i", "anoisesrc=duration=20:sample_rate=8000", "-metadata", "CUESHEET="+strings.TrimPrefix(liveSheet, "\ufeff")))
-	becomesSongs(t, ana, "1 One", "2 Two", "3 Three")
+		// Its sheet is corrected, breaks, and goes.
+		bring(t, ana, "Music/Quartet.cue", []byte(strings.Replace(liveSheet, "One", "Uno", 1)))
+		if again := becomesSongs(t, ana, "1 Uno", "2 Two", "3 Three"); again[2].ID != songs[2].ID {
+			t.Error("a corrected sheet makes other items")
+		}
+		bring(t, ana, "Music/Quartet.cue", []byte(strings.Replace(liveSheet, "00:13:74", "59:00:00", 1)))
+		becomesSongs(t, ana, "0 ")
+		nodetest.Eventually(t, "its owner is told why", func() error {
+			files, err := ana.Tree(t.Context(), "Music")
+			for _, f := range files {
+				if strings.Contains(f.Problem, `song 3 begins at 59:00, but "Quartet.flac" ends at 0:20`) {
+					return err
+				}
+			}
+			return errors.Join(err, fmt.Errorf("there are %+v", files))
+		})
+		bring(t, ana, "Music/Quartet.cue", []byte(liveSheet))
+		becomesSongs(t, ana, "1 One", "2 Two", "3 Three")
+		if err := ana.RemoveFolder(t.Context(), "Music"); err != nil {
+			t.Fatal(err)
+		}
+		becomesSongs(t, ana)
+
+		// The sheet may be in the file.
+		bring(t, ana, "Other/inside.flac", made(t, "inside.flac", "-f", "lavfi", "-i", "anoisesrc=duration=20:sample_rate=8000", "-metadata", "CUESHEET="+strings.TrimPrefix(liveSheet, "\ufeff")))
+		becomesSongs(t, ana, "1 One", "2 Two", "3 Three")
+	})
 }

@@ -23,6 +23,7 @@ import (
 
 	"malla/httpapi"
 	"malla/node/nodetest"
+	"malla/node/nodetest/simnet"
 )
 
 // turns sends each request to the next node, as a proxy does that knows nothing of them, and
@@ -145,48 +146,50 @@ func TestAFolderGoesThereAndBackWhileANodeDies(t *testing.T) {
 // A lock holds at all nodes, also when the one that made it is gone.
 func TestALockOutlivesItsNode(t *testing.T) {
 	t.Parallel()
-	m := nodetest.New(t, 3)
-	ana := m.Node(0).User("ana")
-	var made httpapi.App
-	nodetest.Eventually(t, "an app gets a password", func() (err error) {
-		made, err = ana.AddApp(t.Context(), httpapi.NewApp{Name: "office", Files: true})
-		return err
+	simnet.Run(t, func(t *testing.T) {
+		m := nodetest.New(t, 3)
+		ana := m.Node(0).User("ana")
+		var made httpapi.App
+		nodetest.Eventually(t, "an app gets a password", func() (err error) {
+			made, err = ana.AddApp(t.Context(), httpapi.NewApp{Name: "office", Files: true})
+			return err
+		})
+		ask := func(node int, method, body string, want int, header ...string) *http.Response {
+			t.Helper()
+			req, err := http.NewRequestWithContext(t.Context(), method, m.Node(node).URL()+"/dav/letter.txt", strings.NewReader(body))
+			if err != nil {
+				t.Fatal(err)
+			}
+			req.SetBasicAuth("ana", made.Password)
+			for i := 0; i < len(header); i += 2 {
+				req.Header.Set(header[i], header[i+1])
+			}
+			res, err := simnet.Client(t).Do(req)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if text := nodetest.Read(t, res.Body); res.StatusCode != want {
+				t.Errorf("%s at node %d: %s, want %d: %s", method, node, res.Status, want, text)
+			}
+			return res
+		}
+		const lock = `<lockinfo xmlns="DAV:"><lockscope><exclusive/></lockscope><locktype><write/></locktype></lockinfo>`
+		ask(0, "PUT", "one", 201)
+		token := ask(2, "LOCK", lock, 200).Header.Get("Lock-Token")
+		ask(2, "PUT", "two", 423)
+		ask(0, "PUT", "two", 423)
+		m.Node(2).Kill()
+		nodetest.Eventually(t, "the others agree without it", func() error {
+			_, err := ana.AddPlaylist(t.Context(), httpapi.NewPlaylist{Name: "any"})
+			return err
+		})
+		ask(0, "PUT", "two", 423)
+		ask(1, "LOCK", lock, 423)
+		ask(1, "PUT", "three", 412, "If", "("+strings.Replace(token, ":", ":0", 1)+")")
+		ask(1, "PUT", "four", 204, "If", "("+token+")")
+		ask(0, "UNLOCK", "", 204, "Lock-Token", token)
+		ask(1, "PUT", "five", 204)
 	})
-	ask := func(node int, method, body string, want int, header ...string) *http.Response {
-		t.Helper()
-		req, err := http.NewRequestWithContext(t.Context(), method, m.Node(node).URL()+"/dav/letter.txt", strings.NewReader(body))
-		if err != nil {
-			t.Fatal(err)
-		}
-		req.SetBasicAuth("ana", made.Password)
-		for i := 0; i < len(header); i += 2 {
-			req.Header.Set(header[i], header[i+1])
-		}
-		res, err := http.DefaultClient.Do(req)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if text := nodetest.Read(t, res.Body); res.StatusCode != want {
-			t.Errorf("%s at node %d: %s, want %d: %s", method, node, res.Status, want, text)
-		}
-		return res
-	}
-	const lock = `<lockinfo xmlns="DAV:"><lockscope><exclusive/></lockscope><locktype><write/></locktype></lockinfo>`
-	ask(0, "PUT", "one", 201)
-	token := ask(2, "LOCK", lock, 200).Header.Get("Lock-Token")
-	ask(2, "PUT", "two", 423)
-	ask(0, "PUT", "two", 423)
-	m.Node(2).Kill()
-	nodetest.Eventually(t, "the others agree without it", func() error {
-		_, err := ana.AddPlaylist(t.Context(), httpapi.NewPlaylist{Name: "any"})
-		return err
-	})
-	ask(0, "PUT", "two", 423)
-	ask(1, "LOCK", lock, 423)
-	ask(1, "PUT", "three", 412, "If", "("+strings.Replace(token, ":", ":0", 1)+")")
-	ask(1, "PUT", "four", 204, "If", "("+token+")")
-	ask(0, "UNLOCK", "", 204, "Lock-Token", token)
-	ask(1, "PUT", "five", 204)
 }
 
 // addsAnApp makes a password on the page of settings, and writes a file with what the page says.
@@ -201,7 +204,7 @@ func addsAnApp(t *testing.T, page context.Context) {
 		t.Fatal(err)
 	}
 	req.SetBasicAuth(value("app-user"), value("app-password"))
-	res, err := http.DefaultClient.Do(req)
+	res, err := simnet.Client(t).Do(req)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,7 +11,8 @@ import (
 	"malla/httpapi"
 	"malla/node"
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/simnet"
+	"malla/node/nodetest/suite"
 )
 
 // statusOf is what one node knows of the other.
@@ -35,48 +36,50 @@ func stored(t *testing.T, nd *nodetest.Node) []string {
 }
 
 func TestANodeIsEmptiedAndMayGo(t *testing.T) {
-	sampled.OneOf(t, 1, 2)
+	suite.Long(t)
 	t.Parallel()
-	m := nodetest.New(t, 3, func(_ int, cfg *node.Config) { cfg.Copies, cfg.Timing.RepairEvery = 2, time.Second })
-	admin := m.Node(0).Client()
-	link, _ := m.Node(0).SetupURL()
-	_, token, _ := strings.Cut(link, "#setup=")
-	if _, err := admin.Setup(t.Context(), token, "root", "correct horse"); err != nil {
-		t.Fatal(err)
-	}
-	songs := map[string][]byte{}
-	for i := range 4 {
-		name := fmt.Sprintf("song%d.mp3", i)
-		songs[name] = append(generated(t, "song.mp3"), make([]byte, i)...)
-		upload(t, admin, name, songs[name])
-	}
-	leaving := m.Node(2)
-	nodetest.Eventually(t, "the node has chunks", func() error {
-		if len(stored(t, leaving)) == 0 {
-			return fmt.Errorf("none yet")
+	simnet.Run(t, func(t *testing.T) {
+		m := nodetest.New(t, 3, func(_ int, cfg *node.Config) { cfg.Copies, cfg.Timing.RepairEvery = 2, time.Second })
+		admin := m.Node(0).Client()
+		link, _ := m.Node(0).SetupURL()
+		_, token, _ := strings.Cut(link, "#setup=")
+		if _, err := admin.Setup(t.Context(), token, "root", "correct horse"); err != nil {
+			t.Fatal(err)
 		}
-		return nil
+		songs := map[string][]byte{}
+		for i := range 4 {
+			name := fmt.Sprintf("song%d.mp3", i)
+			songs[name] = append(generated(t, "song.mp3"), make([]byte, i)...)
+			upload(t, admin, name, songs[name])
+		}
+		leaving := m.Node(2)
+		nodetest.Eventually(t, "the node has chunks", func() error {
+			if len(stored(t, leaving)) == 0 {
+				return fmt.Errorf("none yet")
+			}
+			return nil
+		})
+		problem(t, "a user empties a node", m.Node(0).User("ana").DrainNode(t.Context(), leaving.Name()), http.StatusForbidden, "administrator")
+		if err := admin.DrainNode(t.Context(), leaving.Name()); err != nil {
+			t.Fatal(err)
+		}
+		problem(t, "empty a second one", admin.DrainNode(t.Context(), m.Node(1).Name()), http.StatusConflict, "copies")
+		leaving.Kill()
+		leaving.Restart() // it goes on
+		nodetest.Eventually(t, "it is empty", func() error {
+			if s := statusOf(m.Node(0), leaving); s.Draining != httpapi.IsEmpty {
+				return fmt.Errorf("it is %+v, and has %d chunks", s, len(stored(t, leaving)))
+			}
+			return nil
+		})
+		if left := stored(t, leaving); len(left) > 0 {
+			t.Errorf("it has %d chunks", len(left))
+		}
+		leaving.Kill()
+		for name, want := range songs {
+			if err := download(admin, name, want); err != nil {
+				t.Error(err)
+			}
+		}
 	})
-	problem(t, "a user empties a node", m.Node(0).User("ana").DrainNode(t.Context(), leaving.Name()), http.StatusForbidden, "administrator")
-	if err := admin.DrainNode(t.Context(), leaving.Name()); err != nil {
-		t.Fatal(err)
-	}
-	problem(t, "empty a second one", admin.DrainNode(t.Context(), m.Node(1).Name()), http.StatusConflict, "copies")
-	leaving.Kill()
-	leaving.Restart() // it goes on
-	nodetest.Eventually(t, "it is empty", func() error {
-		if s := statusOf(m.Node(0), leaving); s.Draining != httpapi.IsEmpty {
-			return fmt.Errorf("it is %+v, and has %d chunks", s, len(stored(t, leaving)))
-		}
-		return nil
-	})
-	if left := stored(t, leaving); len(left) > 0 {
-		t.Errorf("it has %d chunks", len(left))
-	}
-	leaving.Kill()
-	for name, want := range songs {
-		if err := download(admin, name, want); err != nil {
-			t.Error(err)
-		}
-	}
 }

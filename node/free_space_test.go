@@ -16,7 +16,8 @@ import (
 	"malla/httpapi"
 	"malla/node"
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/simnet"
+	"malla/node/nodetest/suite"
 )
 
 // fill writes to a file until its disk has not one byte left.
@@ -48,6 +49,7 @@ func sharing(t *testing.T, ref string, through ...*httpapi.Client) (end func() [
 			if made, err := through[i%len(through)].Share(ctx, ref, 60); err == nil {
 				ids = append(ids, made.ID)
 			}
+			time.Sleep(10 * time.Millisecond) // requests take no simulated time
 		}
 		done <- ids
 	}()
@@ -77,78 +79,81 @@ func lists(c *httpapi.Client, ids []string) error {
 // by throwing off the ballast, then there is none. Nothing that was confirmed is
 // lost, and with room the node votes again, and its vote counts.
 func TestANodeWithoutRoomForItsLog(t *testing.T) {
-	sampled.OneOf(t, 1, 2)
+	suite.Long(t)
 	t.Parallel()
-	var dir string
-	m := nodetest.New(t, 4, func(i int, cfg *node.Config) {
-		cfg.Timing.VoteLost = time.Second
-		if i == 0 {
-			dir = filepath.Join(cfg.Data, "raft")
-			mounted(t, dir)
+	simnet.Run(t, func(t *testing.T) {
+		var dir string
+		m := nodetest.New(t, 4, func(i int, cfg *node.Config) {
+			cfg.Timing.VoteLost = time.Second
+			if i == 0 {
+				dir = filepath.Join(cfg.Data, "raft")
+				mounted(t, dir)
+			}
+		})
+		small, other, filler := m.Node(0), m.Node(1), filepath.Join(dir, "filler")
+		small.MayExit()
+		is := func(what, log string, roles ...cluster.Role) {
+			t.Helper()
+			nodetest.Eventually(t, what, func() error {
+				s := statusOf(other, small)
+				if s.Log != log || len(roles) > 0 && !slices.Contains(roles, cluster.Role(s.Role)) {
+					return fmt.Errorf("its log is %q, it is a %s", s.Log, s.Role)
+				}
+				return nil
+			})
 		}
-	})
-	small, other, filler := m.Node(0), m.Node(1), filepath.Join(dir, "filler")
-	is := func(what, log string, roles ...cluster.Role) {
-		t.Helper()
-		nodetest.Eventually(t, what, func() error {
-			s := statusOf(other, small)
-			if s.Log != log || len(roles) > 0 && !slices.Contains(roles, cluster.Role(s.Role)) {
-				return fmt.Errorf("its log is %q, it is a %s", s.Log, s.Role)
+		ana := other.User("ana")
+		upload(t, ana, "song.mp3", generated(t, "song.mp3"))
+		end := sharing(t, "song.mp3", ana, ana.At(small.URL()))
+		full := func() {
+			t.Helper()
+			if err := fill(filler); err != nil {
+				t.Fatal(err)
+			}
+		}
+
+		full()
+		is("it says so, and the one that stands by votes in its place", "low", cluster.Nonvoter)
+		m.WaitVotes()
+		// That takes as many writes as the journal in front of the log has room for.
+		nodetest.Eventually(t, "its log cannot be written", func() error {
+			full() // also what the ballast left
+			if s := statusOf(other, small); s.Log != "halted" {
+				return fmt.Errorf("its log is %q", s.Log)
 			}
 			return nil
 		})
-	}
-	ana := other.User("ana")
-	upload(t, ana, "song.mp3", generated(t, "song.mp3"))
-	end := sharing(t, "song.mp3", ana, ana.At(small.URL()))
-	full := func() {
-		t.Helper()
-		if err := fill(filler); err != nil {
+		if err := os.Remove(filler); err != nil {
 			t.Fatal(err)
 		}
-	}
+		select {
+		case err := <-small.Failed():
+			if !errors.Is(err, node.ErrRestart) {
+				t.Fatal(err)
+			}
+		case <-time.After(30 * time.Second):
+			t.Fatal("it does not notice that there is room")
+		}
+		small.Stop()
+		small.Restart()
+		is("it stands by", "", cluster.Nonvoter)
 
-	full()
-	is("it says so, and the one that stands by votes in its place", "low", cluster.Nonvoter)
-	m.WaitVotes()
-	// That takes as many writes as the journal in front of the log has room for.
-	nodetest.Eventually(t, "its log cannot be written", func() error {
-		full() // also what the ballast left
-		if s := statusOf(other, small); s.Log != "halted" {
-			return fmt.Errorf("its log is %q", s.Log)
+		m.Node(3).Kill()
+		is("it votes again", "", cluster.Voter, cluster.Leader)
+		m.Node(2).Kill()
+		confirmed := end()
+		full()
+		is("it keeps a vote that nobody can take", "low", cluster.Voter, cluster.Leader)
+		nodetest.Eventually(t, "two of three voters agree, of which it is one", func() error {
+			made, err := ana.Share(t.Context(), "song.mp3", 60)
+			if err == nil {
+				confirmed = append(confirmed, made.ID)
+			}
+			return err
+		})
+		for _, nd := range []*nodetest.Node{small, other} {
+			nodetest.Eventually(t, nd.Name()+" has every link that was confirmed", func() error { return lists(ana.At(nd.URL()), confirmed) })
 		}
-		return nil
+		t.Logf("%d links were confirmed", len(confirmed))
 	})
-	if err := os.Remove(filler); err != nil {
-		t.Fatal(err)
-	}
-	select {
-	case err := <-small.Failed():
-		if !errors.Is(err, node.ErrRestart) {
-			t.Fatal(err)
-		}
-	case <-time.After(30 * time.Second):
-		t.Fatal("it does not notice that there is room")
-	}
-	small.Stop()
-	small.Restart()
-	is("it stands by", "", cluster.Nonvoter)
-
-	m.Node(3).Kill()
-	is("it votes again", "", cluster.Voter, cluster.Leader)
-	m.Node(2).Kill()
-	confirmed := end()
-	full()
-	is("it keeps a vote that nobody can take", "low", cluster.Voter, cluster.Leader)
-	nodetest.Eventually(t, "two of three voters agree, of which it is one", func() error {
-		made, err := ana.Share(t.Context(), "song.mp3", 60)
-		if err == nil {
-			confirmed = append(confirmed, made.ID)
-		}
-		return err
-	})
-	for _, nd := range []*nodetest.Node{small, other} {
-		nodetest.Eventually(t, nd.Name()+" has every link that was confirmed", func() error { return lists(ana.At(nd.URL()), confirmed) })
-	}
-	t.Logf("%d links were confirmed", len(confirmed))
 }

@@ -7,6 +7,7 @@ import (
 
 	"malla/node"
 	"malla/node/nodetest"
+	"malla/node/nodetest/simnet"
 )
 
 // TestWhatAnOlderStateDoesNotNameIsKept: a song was confirmed while the node was away of
@@ -14,45 +15,47 @@ import (
 // still names it.
 func TestWhatAnOlderStateDoesNotNameIsKept(t *testing.T) {
 	t.Parallel()
-	const keep = 15 * time.Second
-	m := nodetest.New(t, 3)
-	older, has := m.Node(2), m.Node(0)
-	ana := has.User("ana")
-	older.Stop()
-	song := generated(t, "song.mp3")
-	upload(t, ana, "song.mp3", song)
-	before := len(chunkFiles(t, has))
-	if before == 0 {
-		t.Fatal("the song is not on the node that took it")
-	}
-	m.Node(1).Stop()
-	has.Stop()
-	began := time.Now()
-	if _, err := (node.Recover{Data: older.Data(), Keep: keep}).Run(); err != nil {
-		t.Fatal(err)
-	}
-	hasty := func(cfg *node.Config) {
-		cfg.Join = nil
-		cfg.Timing.CollectAfter, cfg.Timing.RepairEvery = 50*time.Millisecond, 100*time.Millisecond
-	}
-	older.Change(hasty)
-	older.Restart()
-	has.Change(hasty)
-	has.Change(func(cfg *node.Config) { cfg.Join, cfg.Rejoin = []string{older.GossipAddr()}, true })
-	has.Restart()
-	nodetest.Eventually(t, "the node says why it deletes nothing", func() error {
-		if len(has.Logged("restored from an older state", "until=", "why=")) == 0 && time.Since(began) < keep {
-			return errors.New("it does not")
+	simnet.Run(t, func(t *testing.T) {
+		const keep = 15 * time.Second
+		m := nodetest.New(t, 3)
+		older, has := m.Node(2), m.Node(0)
+		ana := has.User("ana")
+		older.Stop()
+		song := generated(t, "song.mp3")
+		upload(t, ana, "song.mp3", song)
+		before := len(chunkFiles(t, has))
+		if before == 0 {
+			t.Fatal("the song is not on the node that took it")
 		}
-		return nil
-	})
-	nodetest.Eventually(t, "what nobody names is deleted in the end", func() error {
-		if len(chunkFiles(t, has)) == before {
-			return errors.New("it is there")
+		m.Node(1).Stop()
+		has.Stop()
+		began := time.Now()
+		if _, err := (node.Recover{Data: older.Data(), Keep: keep}).Run(); err != nil {
+			t.Fatal(err)
 		}
-		return nil
+		hasty := func(cfg *node.Config) {
+			cfg.Join = nil
+			cfg.Timing.CollectAfter, cfg.Timing.RepairEvery = 50*time.Millisecond, 100*time.Millisecond
+		}
+		older.Change(hasty)
+		older.Restart()
+		has.Change(hasty)
+		has.Change(func(cfg *node.Config) { cfg.Join, cfg.Rejoin = []string{older.GossipAddr()}, true })
+		has.Restart()
+		nodetest.Eventually(t, "the node says why it deletes nothing", func() error {
+			if len(has.Logged("restored from an older state", "until=", "why=")) == 0 && time.Since(began) < keep {
+				return errors.New("it does not")
+			}
+			return nil
+		})
+		nodetest.Eventually(t, "what nobody names is deleted in the end", func() error {
+			if len(chunkFiles(t, has)) == before {
+				return errors.New("it is there")
+			}
+			return nil
+		})
+		if took := time.Since(began); took < keep {
+			t.Errorf("it was deleted after %v", took)
+		}
 	})
-	if took := time.Since(began); took < keep {
-		t.Errorf("it was deleted after %v", took)
-	}
 }

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"sync"
@@ -17,6 +16,8 @@ import (
 
 	"malla/httpapi"
 	"malla/node/nodetest"
+	"malla/node/nodetest/simnet"
+	"malla/node/nodetest/suite"
 )
 
 // TestWhatIsListedCanBeRead has people hang up as their uploads end, at a node that
@@ -28,9 +29,7 @@ func TestWhatIsListedCanBeRead(t *testing.T) {
 	nd.WaitReady()
 	ana := nd.User("ana")
 	const files, atOnce = 120, 4
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
-	random := rand.New(rand.NewPCG(seed, 0))
+	random := suite.Rand(t)
 
 	// The first few are left alone, and tell how long an upload takes from its last byte.
 	var ends atomic.Int64
@@ -87,34 +86,36 @@ func TestWhatIsListedCanBeRead(t *testing.T) {
 // TestAnotherUploadMendsALostFile loses one chunk in the middle of a file.
 func TestAnotherUploadMendsALostFile(t *testing.T) {
 	t.Parallel()
-	nd := nodetest.New(t, 1).Node(0)
-	ana := nd.User("ana")
-	song := wavOf(20<<20, 5)
-	send := func() httpapi.Media {
-		t.Helper()
-		item, err := ana.UploadFile(t.Context(), httpapi.File{Name: "song.wav", Body: bytes.NewReader(song), Size: int64(len(song))})
-		if err != nil {
+	simnet.Run(t, func(t *testing.T) {
+		nd := nodetest.New(t, 1).Node(0)
+		ana := nd.User("ana")
+		song := wavOf(20<<20, 5)
+		send := func() httpapi.Media {
+			t.Helper()
+			item, err := ana.UploadFile(t.Context(), httpapi.File{Name: "song.wav", Body: bytes.NewReader(song), Size: int64(len(song))})
+			if err != nil {
+				t.Fatal(err)
+			}
+			return item
+		}
+		item := send()
+		sum := fmt.Sprintf("%x", sha256.Sum256(song[chunkSize:2*chunkSize]))
+		if err := os.Remove(filepath.Join(nd.Data(), "blobs", "chunks", sum[:2], sum[2:])); err != nil {
 			t.Fatal(err)
 		}
-		return item
-	}
-	item := send()
-	sum := fmt.Sprintf("%x", sha256.Sum256(song[chunkSize:2*chunkSize]))
-	if err := os.Remove(filepath.Join(nd.Data(), "blobs", "chunks", sum[:2], sum[2:])); err != nil {
-		t.Fatal(err)
-	}
-	if rest, err := ana.Open(t.Context(), "song.wav", chunkSize); err == nil {
-		if _, err := io.Copy(io.Discard, rest.Body); err == nil {
-			t.Error("it can still be read")
+		if rest, err := ana.Open(t.Context(), "song.wav", chunkSize); err == nil {
+			if _, err := io.Copy(io.Discard, rest.Body); err == nil {
+				t.Error("it can still be read")
+			}
+			rest.Body.Close()
 		}
-		rest.Body.Close()
-	}
-	if again := send(); again.ID != item.ID {
-		t.Errorf("it became another item, %s", again.Name)
-	}
-	if err := download(ana, "song.wav", song); err != nil {
-		t.Error(err)
-	}
+		if again := send(); again.ID != item.ID {
+			t.Errorf("it became another item, %s", again.Name)
+		}
+		if err := download(ana, "song.wav", song); err != nil {
+			t.Error(err)
+		}
+	})
 }
 
 func songName(i int) string { return fmt.Sprintf("song%03d.wav", i) }

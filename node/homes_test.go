@@ -15,6 +15,7 @@ import (
 	"malla/httpapi/api"
 	"malla/node"
 	"malla/node/nodetest"
+	"malla/node/nodetest/simnet"
 )
 
 // inZones gives each node the zone with its index.
@@ -68,7 +69,7 @@ func davPut(t *testing.T, nd *nodetest.Node, user, password, path string, data [
 		t.Fatal(err)
 	}
 	req.SetBasicAuth(user, password)
-	res, err := http.DefaultClient.Do(req)
+	res, err := simnet.Client(t).Do(req)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -80,123 +81,129 @@ func davPut(t *testing.T, nd *nodetest.Node, user, password, path string, data [
 // TestAHomeWorksOffline uses one of three homes without the others, also after a power cut.
 func TestAHomeWorksOffline(t *testing.T) {
 	t.Parallel()
-	ctx, ok := t.Context(), must(t)
-	m := nodetest.New(t, 3, inZones("madrid", "lima", "oslo"))
-	home, admin, ana := m.Node(0), m.Node(0).Admin(), m.Node(0).User("ana")
-	home.Set(admin, map[string]any{"zone_wait": 3600})
-	app, err := ana.AddApp(ctx, httpapi.NewApp{Name: "laptop", Files: true})
-	ok(app, err)
-	files := map[string][]byte{"old.wav": wavOf(1<<16, 1), "played.wav": wavOf(1<<16, 2), "kept.wav": wavOf(1<<16, 3)}
-	serveFolder(t, m.Node(1), admin, "ana", map[string][]byte{"played.wav": files["played.wav"], "Kept/kept.wav": files["kept.wav"], "far.wav": wavOf(1<<16, 4)})
-	upload(t, ana, "old.wav", files["old.wav"])
-	davPut(t, home, "ana", app.Password, "dav.wav", wavOf(1<<16, 8))
-	ok(ana.AddPin(ctx, api.NewPin{Folder: new("nas/Kept")}))
-	ok(nil, download(ana, "played.wav", files["played.wav"]))
-	waitStored(t, m, 0, files["old.wav"])
-	waitStored(t, m, 0, files["kept.wav"])
+	simnet.Run(t, func(t *testing.T) {
+		ctx, ok := t.Context(), must(t)
+		m := nodetest.New(t, 3, inZones("madrid", "lima", "oslo"))
+		home, admin, ana := m.Node(0), m.Node(0).Admin(), m.Node(0).User("ana")
+		home.Set(admin, map[string]any{"zone_wait": 3600})
+		app, err := ana.AddApp(ctx, httpapi.NewApp{Name: "laptop", Files: true})
+		ok(app, err)
+		files := map[string][]byte{"old.wav": wavOf(1<<16, 1), "played.wav": wavOf(1<<16, 2), "kept.wav": wavOf(1<<16, 3)}
+		serveFolder(t, m.Node(1), admin, "ana", map[string][]byte{"played.wav": files["played.wav"], "Kept/kept.wav": files["kept.wav"], "far.wav": wavOf(1<<16, 4)})
+		upload(t, ana, "old.wav", files["old.wav"])
+		davPut(t, home, "ana", app.Password, "dav.wav", wavOf(1<<16, 8))
+		ok(ana.AddPin(ctx, api.NewPin{Folder: new("nas/Kept")}))
+		ok(nil, download(ana, "played.wav", files["played.wav"]))
+		waitStored(t, m, 0, files["old.wav"])
+		waitStored(t, m, 0, files["kept.wav"])
 
-	m.Node(1).Kill()
-	m.Node(2).Kill()
-	ok(ana.SetTaste(ctx, "old.wav", api.TasteChange{Favourite: new(true), Rating: new(80)})) // it is not known yet that the others are gone
-	ok(ana.AddPlay(ctx, "old.wav", api.NewPlay{}))
-	files["form.wav"], files["tus.wav"], files["dav.wav"] = wavOf(1<<16, 5), wavOf(9<<20, 6), wavOf(1<<16, 7)
-	upload(t, ana, "form.wav", files["form.wav"])
-	ok(ana.UploadFile(ctx, httpapi.File{Name: "tus.wav", Path: "New/tus.wav", Body: bytes.NewReader(files["tus.wav"]), Size: int64(len(files["tus.wav"]))}))
-	davPut(t, home, "ana", app.Password, "dav.wav", files["dav.wav"]) // replaces the first version
-	ok(ana.AddPlaylist(ctx, api.NewPlaylist{Name: "Evening", Media: []string{"old.wav", "tus.wav"}}))
-	for what, try := range map[string]func() (any, error){
-		"delete":   func() (any, error) { return ana.Delete(ctx, "old.wav") },
-		"settings": func() (any, error) { return admin.ChangeSettings(ctx, map[string]any{"zone_wait": 7200}) },
-		"add user": func() (any, error) { return admin.AddUser(ctx, api.NewAccount{Username: "bob"}) },
-	} {
-		_, err := try()
-		if p, is := errors.AsType[*api.Problem](err); !is || p.Status != http.StatusServiceUnavailable || !strings.Contains(p.Detail, "cannot save changes") {
-			t.Errorf("%s: %v", what, err)
-		}
-	}
-
-	check := func(c *httpapi.Client, plays int, waiting bool) error {
-		for name, data := range files {
-			if err := download(c, name, data); err != nil {
-				return err
+		m.Node(1).Kill()
+		m.Node(2).Kill()
+		ok(ana.SetTaste(ctx, "old.wav", api.TasteChange{Favourite: new(true), Rating: new(80)})) // it is not known yet that the others are gone
+		ok(ana.AddPlay(ctx, "old.wav", api.NewPlay{}))
+		files["form.wav"], files["tus.wav"], files["dav.wav"] = wavOf(1<<16, 5), wavOf(9<<20, 6), wavOf(1<<16, 7)
+		upload(t, ana, "form.wav", files["form.wav"])
+		ok(ana.UploadFile(ctx, httpapi.File{Name: "tus.wav", Path: "New/tus.wav", Body: bytes.NewReader(files["tus.wav"]), Size: int64(len(files["tus.wav"]))}))
+		davPut(t, home, "ana", app.Password, "dav.wav", files["dav.wav"]) // replaces the first version
+		ok(ana.AddPlaylist(ctx, api.NewPlaylist{Name: "Evening", Media: []string{"old.wav", "tus.wav"}}))
+		for what, try := range map[string]func() (any, error){
+			"delete":   func() (any, error) { return ana.Delete(ctx, "old.wav") },
+			"settings": func() (any, error) { return admin.ChangeSettings(ctx, map[string]any{"zone_wait": 7200}) },
+			"add user": func() (any, error) { return admin.AddUser(ctx, api.NewAccount{Username: "bob"}) },
+		} {
+			_, err := try()
+			if p, is := errors.AsType[*api.Problem](err); !is || p.Status != http.StatusServiceUnavailable || !strings.Contains(p.Detail, "cannot save changes") {
+				t.Errorf("%s: %v", what, err)
 			}
 		}
-		song, err := c.Info(ctx, "old.wav")
-		lists, listErr := c.Playlists(ctx)
-		all, mediaErr := c.Media(ctx, httpapi.MediaQuery{})
-		if err = errors.Join(err, listErr, mediaErr); err != nil {
+
+		check := func(c *httpapi.Client, plays int, waiting bool) error {
+			for name, data := range files {
+				if err := download(c, name, data); err != nil {
+					return err
+				}
+			}
+			song, err := c.Info(ctx, "old.wav")
+			lists, listErr := c.Playlists(ctx)
+			all, mediaErr := c.Media(ctx, httpapi.MediaQuery{})
+			if err = errors.Join(err, listErr, mediaErr); err != nil {
+				return err
+			}
+			if song.FavouriteAt.IsZero() || song.Rating != 80 || song.Plays != plays || (song.Waiting != "") != waiting {
+				return fmt.Errorf("the song has %+v", song.Personal)
+			}
+			if len(lists) != 1 || lists[0].Count != 2 || lists[0].Waiting != waiting || len(all.Items) != len(files)+1 {
+				return fmt.Errorf("%d files, and the playlists %+v", len(all.Items), lists)
+			}
+			return nil
+		}
+		ok(nil, check(ana, 1, true))
+
+		ok(nil, ana.EndSession(ctx, "current"))
+		signedOut := ana
+		home.Kill()
+		home.RestartOffline()
+		ana = home.Client()
+		nodetest.Eventually(t, "ana signs in", func() error {
+			_, err := ana.Login(ctx, "ana", "correct horse")
 			return err
+		})
+		if _, err := signedOut.Me(ctx); err == nil {
+			t.Error("a session that ended offline works again")
 		}
-		if song.FavouriteAt.IsZero() || song.Rating != 80 || song.Plays != plays || (song.Waiting != "") != waiting {
-			return fmt.Errorf("the song has %+v", song.Personal)
-		}
-		if len(lists) != 1 || lists[0].Count != 2 || lists[0].Waiting != waiting || len(all.Items) != len(files)+1 {
-			return fmt.Errorf("%d files, and the playlists %+v", len(all.Items), lists)
-		}
-		return nil
-	}
-	ok(nil, check(ana, 1, true))
+		ok(ana.AddPlay(ctx, "old.wav", api.NewPlay{}))
+		ok(nil, check(ana, 2, true))
 
-	ok(nil, ana.EndSession(ctx, "current"))
-	signedOut := ana
-	home.Kill()
-	home.RestartOffline()
-	ana = home.Client()
-	nodetest.Eventually(t, "ana signs in", func() error {
-		_, err := ana.Login(ctx, "ana", "correct horse")
-		return err
+		m.Node(1).Change(func(cfg *node.Config) { cfg.Join = []string{home.GossipAddr()} })
+		m.Node(1).Restart()
+		nodetest.Eventually(t, "everything is synced", func() error { return check(ana, 2, false) })
+		waitStored(t, m, 1, files["form.wav"])
+		ok(nil, check(at(m.Node(1), ana), 2, false))
 	})
-	if _, err := signedOut.Me(ctx); err == nil {
-		t.Error("a session that ended offline works again")
-	}
-	ok(ana.AddPlay(ctx, "old.wav", api.NewPlay{}))
-	ok(nil, check(ana, 2, true))
-
-	m.Node(1).Change(func(cfg *node.Config) { cfg.Join = []string{home.GossipAddr()} })
-	m.Node(1).Restart()
-	nodetest.Eventually(t, "everything is synced", func() error { return check(ana, 2, false) })
-	waitStored(t, m, 1, files["form.wav"])
-	ok(nil, check(at(m.Node(1), ana), 2, false))
 }
 
 // TestAnUploadIsConfirmedByTwoZones uploads in a home that has enough nodes for all confirmations.
 func TestAnUploadIsConfirmedByTwoZones(t *testing.T) {
 	t.Parallel()
-	m := nodetest.New(t, 3, inZones("madrid", "madrid", "lima"))
-	m.Node(0).Set(m.Node(0).Admin(), map[string]any{"zone_wait": 3600})
-	ana := m.Node(0).User("ana")
-	for seed := range byte(4) {
-		item := upload(t, ana, fmt.Sprint(seed, ".wav"), wavOf(1<<16, seed))
-		if nodes := storing(m, item.SHA256); !slices.Contains(nodes, 2) || item.Waiting != "" {
-			t.Errorf("%s is confirmed on the nodes %v; waiting: %q", item.Name, nodes, item.Waiting)
+	simnet.Run(t, func(t *testing.T) {
+		m := nodetest.New(t, 3, inZones("madrid", "madrid", "lima"))
+		m.Node(0).Set(m.Node(0).Admin(), map[string]any{"zone_wait": 3600})
+		ana := m.Node(0).User("ana")
+		for seed := range byte(4) {
+			item := upload(t, ana, fmt.Sprint(seed, ".wav"), wavOf(1<<16, seed))
+			if nodes := storing(m, item.SHA256); !slices.Contains(nodes, 2) || item.Waiting != "" {
+				t.Errorf("%s is confirmed on the nodes %v; waiting: %q", item.Name, nodes, item.Waiting)
+			}
 		}
-	}
-	m.Node(2).Kill()
-	item := upload(t, ana, "later.wav", wavOf(1<<16, 9))
-	if item.Waiting != api.WaitingUpload {
-		t.Errorf("a file that only one zone has is not waiting: %q", item.Waiting)
-	}
-	m.Node(2).Restart()
-	nodetest.Eventually(t, "the other home has the file", func() error { return download(at(m.Node(2), ana), "later.wav", wavOf(1<<16, 9)) })
+		m.Node(2).Kill()
+		item := upload(t, ana, "later.wav", wavOf(1<<16, 9))
+		if item.Waiting != api.WaitingUpload {
+			t.Errorf("a file that only one zone has is not waiting: %q", item.Waiting)
+		}
+		m.Node(2).Restart()
+		nodetest.Eventually(t, "the other home has the file", func() error { return download(at(m.Node(2), ana), "later.wav", wavOf(1<<16, 9)) })
+	})
 }
 
 // TestConversionsRunWhereTheFileIs converts the files of a folder in another home.
 func TestConversionsRunWhereTheFileIs(t *testing.T) {
 	t.Parallel()
-	m := nodetest.New(t, 3, inZones("madrid", "lima", "oslo"))
-	admin, ana := m.Node(0).Admin(), m.Node(0).User("ana")
-	m.Node(0).Set(admin, map[string]any{"zone_wait": 3600})
-	files := map[string][]byte{"1.wav": sound(1), "2.wav": sound(2), "3.wav": sound(3)}
-	serveFolder(t, m.Node(1), admin, "ana", files)
-	var jobs []string
-	for name := range files {
-		made, err := at(m.Node(0), ana).Convert(t.Context(), httpapi.ConvertRequest{InputFile: name, OutputFormat: "mp3"})
-		must(t)(made, err)
-		jobs = append(jobs, made.JobID)
-	}
-	for _, id := range jobs {
-		if job := waitJob(t, ana, id); job.Status != "completed" || job.WorkerID != m.Node(1).Name() {
-			t.Errorf("%s: %s on %s", job.InputFile, job.Status, job.WorkerID)
+	simnet.Run(t, func(t *testing.T) {
+		m := nodetest.New(t, 3, inZones("madrid", "lima", "oslo"))
+		admin, ana := m.Node(0).Admin(), m.Node(0).User("ana")
+		m.Node(0).Set(admin, map[string]any{"zone_wait": 3600})
+		files := map[string][]byte{"1.wav": sound(1), "2.wav": sound(2), "3.wav": sound(3)}
+		serveFolder(t, m.Node(1), admin, "ana", files)
+		var jobs []string
+		for name := range files {
+			made, err := at(m.Node(0), ana).Convert(t.Context(), httpapi.ConvertRequest{InputFile: name, OutputFormat: "mp3"})
+			must(t)(made, err)
+			jobs = append(jobs, made.JobID)
 		}
-	}
+		for _, id := range jobs {
+			if job := waitJob(t, ana, id); job.Status != "completed" || job.WorkerID != m.Node(1).Name() {
+				t.Errorf("%s: %s on %s", job.InputFile, job.Status, job.WorkerID)
+			}
+		}
+	})
 }

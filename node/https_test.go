@@ -16,7 +16,7 @@ import (
 	"malla/node"
 	"malla/node/certs/certstest"
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // byHTTPS is a client as browsers are, which trusts a certificate.
@@ -28,10 +28,11 @@ func byHTTPS(t *testing.T, pair certstest.Pair) *http.Client {
 
 func TestHTTPS(t *testing.T) {
 	t.Parallel()
-	pair, redirect := certstest.New(t, "media.test", "127.0.0.1"), nodetest.FreeAddr(t)
+	listeners := nodetest.Listeners{}
+	pair, redirect := certstest.New(t, "media.test", "127.0.0.1"), listeners.Open(t)
 	nd := nodetest.New(t, 1, func(_ int, cfg *node.Config) {
 		cfg.TLSCert, cfg.TLSKey = pair.Write(t, t.TempDir())
-		cfg.Redirect = redirect
+		cfg.Redirect, cfg.Sockets = redirect, listeners
 		cfg.Timing.Raft = 100 * time.Millisecond // a node tells of HTTPS once the mesh has agreed on its level
 	}).Node(0)
 	at, err := url.Parse(nd.URL())
@@ -117,7 +118,7 @@ func TestHTTPS(t *testing.T) {
 
 // TestAPageByHTTPS plays on when the node that served the page dies.
 func TestAPageByHTTPS(t *testing.T) {
-	sampled.InTurn(t, 4)
+	suite.Long(t)
 	t.Parallel()
 	needsChromium(t)
 	pair := certstest.New(t, "127.0.0.1")

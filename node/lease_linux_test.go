@@ -14,14 +14,14 @@ import (
 	"malla/httpapi"
 	"malla/node"
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // TestWorkThatStandsStillIsTakenOver stops the FFmpeg that works on a job, as a
 // disk or a driver that hangs would, while its node goes on. It stops those of all
 // nodes in this process, so it runs alone.
 func TestWorkThatStandsStillIsTakenOver(t *testing.T) {
-	sampled.OneOf(t, 1, 2)
+	suite.Long(t)
 	if testing.Short() {
 		t.Skip("waits for a stall; the whole suite does it")
 	}

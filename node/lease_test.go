@@ -9,11 +9,11 @@ import (
 	"malla/httpapi"
 	"malla/node"
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 func TestAStoppedNodeHandsItsWorkOver(t *testing.T) {
-	sampled.OneOf(t, 0, 2)
+	suite.Long(t)
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("runs a conversion twice; the whole suite does it")

@@ -14,6 +14,7 @@ import (
 
 	"malla/httpapi"
 	"malla/node/nodetest"
+	"malla/node/nodetest/simnet"
 )
 
 // errNoMore tells that a link opens nothing.
@@ -50,7 +51,7 @@ func threeDownloads(t *testing.T, m *nodetest.Mesh, c *httpapi.Client, song []by
 	var file string
 	for i := range browsers {
 		jar, _ := cookiejar.New(nil) // never fails
-		browsers[i] = &http.Client{Jar: jar}
+		browsers[i] = &http.Client{Jar: jar, Transport: simnet.Client(t).Transport}
 		nodetest.Eventually(t, "the node knows the link", func() error {
 			text, err := browse(browsers[i], m.Node(i%3).URL()+page)
 			file = string(regexp.MustCompile(page + `/media/\w+`).Find(text))

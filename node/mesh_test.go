@@ -21,6 +21,7 @@ import (
 
 	"malla/httpapi"
 	"malla/node/nodetest"
+	"malla/node/nodetest/simnet"
 )
 
 // footage makes media once for all tests of this package.
@@ -165,43 +166,45 @@ func TestOneNodeDoesEverything(t *testing.T) {
 
 func TestWhatOneNodeTakesTheOthersGive(t *testing.T) {
 	t.Parallel()
-	m := nodetest.New(t, 3)
-	song, film := generated(t, "song.mp3"), generated(t, "film.mp4")
-	c := m.Node(0).User("ana")
-	upload(t, c, "song.mp3", song)
-	watched := upload(t, c, "film.mp4", film).ID
-	for _, nd := range []*nodetest.Node{m.Node(1), m.Node(2)} {
-		other := as(c, nd)
-		for name, want := range map[string][]byte{"song.mp3": song, "film.mp4": film} {
-			nodetest.Eventually(t, name+" is on the other node", func() error { return download(other, name, want) })
+	simnet.Run(t, func(t *testing.T) {
+		m := nodetest.New(t, 3)
+		song, film := generated(t, "song.mp3"), generated(t, "film.mp4")
+		c := m.Node(0).User("ana")
+		upload(t, c, "song.mp3", song)
+		watched := upload(t, c, "film.mp4", film).ID
+		for _, nd := range []*nodetest.Node{m.Node(1), m.Node(2)} {
+			other := as(c, nd)
+			for name, want := range map[string][]byte{"song.mp3": song, "film.mp4": film} {
+				nodetest.Eventually(t, name+" is on the other node", func() error { return download(other, name, want) })
+			}
 		}
-	}
-	second := as(c, m.Node(1))
-	asked, err := second.Convert(t.Context(), httpapi.ConvertRequest{InputFile: "song.mp3", OutputFormat: "flac"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if job := waitJob(t, as(second, m.Node(2)), asked.JobID); job.Status != httpapi.Completed {
-		t.Fatalf("job: %+v", job)
-	}
-	nodes, err := c.Nodes(t.Context())
-	if err != nil || len(nodes) != 3 {
-		t.Errorf("nodes: %v %v", nodes, err)
-	}
-	// Who goes on at another node finds there what they did, at once.
-	for i := range 15 {
-		shared, err := c.Share(t.Context(), "song.mp3", 5)
+		second := as(c, m.Node(1))
+		asked, err := second.Convert(t.Context(), httpapi.ConvertRequest{InputFile: "song.mp3", OutputFormat: "flac"})
 		if err != nil {
 			t.Fatal(err)
 		}
-		c = as(c, m.Node((i+1)%3))
-		list, err := c.Shares(t.Context())
-		if err != nil || !slices.ContainsFunc(list, func(s httpapi.Share) bool { return s.ID == shared.ID }) {
-			t.Errorf("share %d is not on %s: %v", i, m.Node((i+1)%3).Name(), err)
+		if job := waitJob(t, as(second, m.Node(2)), asked.JobID); job.Status != httpapi.Completed {
+			t.Fatalf("job: %+v", job)
 		}
-	}
-	allWatch(t, m, c, watched)
-	threeDownloads(t, m, c, song)
+		nodes, err := c.Nodes(t.Context())
+		if err != nil || len(nodes) != 3 {
+			t.Errorf("nodes: %v %v", nodes, err)
+		}
+		// Who goes on at another node finds there what they did, at once.
+		for i := range 15 {
+			shared, err := c.Share(t.Context(), "song.mp3", 5)
+			if err != nil {
+				t.Fatal(err)
+			}
+			c = as(c, m.Node((i+1)%3))
+			list, err := c.Shares(t.Context())
+			if err != nil || !slices.ContainsFunc(list, func(s httpapi.Share) bool { return s.ID == shared.ID }) {
+				t.Errorf("share %d is not on %s: %v", i, m.Node((i+1)%3).Name(), err)
+			}
+		}
+		allWatch(t, m, c, watched)
+		threeDownloads(t, m, c, song)
+	})
 }
 
 func onlyOneOutput(t *testing.T, c *httpapi.Client, input, output string) {

@@ -21,7 +21,7 @@ import (
 	"malla/httpapi"
 	"malla/node"
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // nginx puts a real one in front of a node, at that address and with that block
@@ -93,7 +93,7 @@ func from(t *testing.T, ip string) *http.Client {
 
 // TestBehindNginx uses a node through nginx as docs/https.md sets it up.
 func TestBehindNginx(t *testing.T) {
-	sampled.OneOf(t, 1, 2)
+	suite.Long(t)
 	t.Parallel()
 	nginxProgram(t)
 	page, err := os.ReadFile("../docs/https.md")
@@ -106,7 +106,7 @@ func TestBehindNginx(t *testing.T) {
 	}
 	location := string(found[1])
 	m := nodetest.New(t, 1, func(_ int, cfg *node.Config) { cfg.TrustedProxies = []string{"127.0.0.1"} }) // other addresses here are visitors'
-	addr := nodetest.FreeAddr(t)
+	addr := nodetest.ReserveAddr(t)
 	nginx(t, addr, strings.Replace(location, "http://127.0.0.1:8000", m.Node(0).URL(), 1))
 	m.Node(0).User("ana")
 	bob := m.Node(0).User("bob")
@@ -174,11 +174,11 @@ func TestBehindNginx(t *testing.T) {
 // TestASimpleProxyInABrowser has a proxy in front that was told nothing but where
 // the node is: it changes the host, and takes 1 MB of a request.
 func TestASimpleProxyInABrowser(t *testing.T) {
-	sampled.OneOf(t, 1, 2)
+	suite.Long(t)
 	t.Parallel()
 	needsChromium(t)
 	nginxProgram(t)
-	addr := nodetest.FreeAddr(t)
+	addr := nodetest.ReserveAddr(t)
 	_, port, _ := net.SplitHostPort(addr)
 	public := "http://media.test:" + port // a browser tells less of its pages than on localhost
 	m := nodetest.New(t, 1, func(_ int, cfg *node.Config) { cfg.PublicURL = public })

@@ -182,6 +182,7 @@ func (n *Node) openMesh() error {
 	var err error
 	n.link, err = transport.Listen(transport.Config{
 		Secret: n.secrets.Current(), Accept: n.secrets.Accepted()[1:], NodeID: string(n.id), Key: n.key, Listen: n.cfg.Peer, Logger: n.log,
+		Sockets: n.cfg.Sockets,
 	})
 	if err != nil {
 		return fmt.Errorf("--peer %s: %w", n.cfg.Peer, err)
@@ -194,7 +195,7 @@ func (n *Node) openMesh() error {
 		ID: n.id, Name: n.name, HostName: n.cfg.Name == "", Zone: n.cfg.Zone, Capacity: n.capacity(), Version: n.cfg.Version, Dir: clusterDir(n.cfg.Data), Reserve: n.reserve,
 		Secrets: n.secrets, Gossip: n.cfg.Gossip, Advertise: n.cfg.Advertise, HTTP: n.public.Addr().String(), HTTPS: n.cfg.https(),
 		Join: n.cfg.Join, BootstrapExpect: n.cfg.BootstrapExpect, Voters: n.cfg.Voters, Hold: n.cfg.HoldUpgrade, Rejoin: n.cfg.Rejoin, CheckLog: n.cfg.CheckLog,
-		Link: n.link, State: n.state, Work: n.work, Logger: n.log,
+		Link: n.link, Sockets: n.cfg.Sockets, FixedLoad: n.cfg.FixedLoad, State: n.state, Work: n.work, Logger: n.log,
 		Timing: cluster.Timing{
 			Raft: n.cfg.Timing.Raft, Network: n.cfg.Timing.Network, Probe: n.cfg.Timing.Probe, Overlap: n.cfg.Timing.Overlap,
 			Vote: n.cfg.Timing.Vote, Stable: n.cfg.Timing.VoteStable, Lost: n.cfg.Timing.VoteLost,
@@ -352,6 +353,7 @@ func (n *Node) openAPI() error {
 	n.folders = folders.New(folders.Config{
 		Node: n.id, State: n.state, Proposer: n.cluster, Arrive: n.importer.ImportUpload, Store: n.files, Uploads: n.uploads, Stored: n.replica.Stored, Dir: filepath.Join(n.cfg.Data, "folders"),
 		Never: []string{n.cfg.Data}, Extensions: known.Extensions, Every: n.cfg.Timing.LookEvery, Now: n.cluster.Now, Ready: func() error { return cmp.Or(n.importer.CanImport(), n.Ready()) }, Logger: n.log,
+		Watch: n.cfg.Watch,
 	})
 	n.files.Changed = n.folders.Changed
 	if len(n.cfg.TLSDomains) > 0 {

@@ -15,7 +15,8 @@ import (
 	"malla/blobs"
 	"malla/httpapi"
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/simnet"
+	"malla/node/nodetest/suite"
 )
 
 // withLooks waits until an item has a picture or a waveform.
@@ -33,85 +34,87 @@ func withLooks(t *testing.T, c *httpapi.Client, id string) (item httpapi.Media) 
 // TestItemsGetLooks uploads a film and songs into a mesh of three, of which one node
 // dies: what falls to it is made by another one.
 func TestItemsGetLooks(t *testing.T) {
-	sampled.OneOf(t, 0, 2)
+	suite.Long(t)
 	t.Parallel()
-	m := nodetest.New(t, 3, nodetest.Looks)
-	c := m.Node(0).User("ana")
-	film := withLooks(t, c, upload(t, c, "film.mp4", generated(t, "film.mp4")).ID)
-	look := func(address string) []byte {
-		data, err := c.Look(t.Context(), address)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return data
-	}
-	for size, want := range map[string]image.Point{"": {320, 240}, "&size=160": {160, 120}, "&size=640": {320, 240}} {
-		if p, err := jpeg.Decode(bytes.NewReader(look(film.Poster + size))); err != nil || p.Bounds().Size() != want {
-			t.Errorf("poster%s: %v %v", size, p.Bounds(), err)
-		}
-	}
-	var sound struct{ Peaks []int }
-	if err := json.Unmarshal(look(film.Waveform), &sound); err != nil || len(sound.Peaks) != 800 || sound.Peaks[400] < 100 {
-		t.Errorf("waveform: %v %v", err, sound.Peaks)
-	}
-	if cues := string(look(film.Thumbs)); !strings.Contains(cues, "00:00:00.000 --> 00:00:01.000\nthumbs/0?v=") {
-		t.Errorf("thumbs: %s", cues)
-	}
-	t.Run("who has a link sees the pictures of the list, too", func(t *testing.T) {
-		link, err := c.SignURL(t.Context(), film.ID, 10)
-		if err != nil {
-			t.Fatal(err)
-		}
-		_, query, _ := strings.Cut(link.URL, "?")
-		var name string
-		nodetest.Eventually(t, "the other node has the pictures, too", func() error {
-			list := fetch(t, m.Node(1).URL()+"/media/"+film.ID+"/thumbs.vtt?"+query, "")
-			at := bytes.Index(list.body, []byte("thumbs/"))
-			if at < 0 {
-				return fmt.Errorf("%s: %s", list.Status, list.body)
+	simnet.Run(t, func(t *testing.T) {
+		m := nodetest.New(t, 3, nodetest.Looks)
+		c := m.Node(0).User("ana")
+		film := withLooks(t, c, upload(t, c, "film.mp4", generated(t, "film.mp4")).ID)
+		look := func(address string) []byte {
+			data, err := c.Look(t.Context(), address)
+			if err != nil {
+				t.Fatal(err)
 			}
-			name, _, _ = strings.Cut(string(list.body[at:]), "#")
-			return nil
-		})
-		if page := fetch(t, m.Node(1).URL()+"/media/"+film.ID+"/"+name, ""); page.StatusCode != http.StatusOK || page.Header.Get("Content-Type") != "image/jpeg" || page.Header.Get("Cache-Control") != "private, no-cache" {
-			t.Errorf("%s: %s %v", name, page.Status, page.Header)
+			return data
 		}
-		if without := fetch(t, m.Node(1).URL()+film.Poster, ""); without.StatusCode != http.StatusUnauthorized {
-			t.Errorf("a stranger: %s", without.Status)
+		for size, want := range map[string]image.Point{"": {320, 240}, "&size=160": {160, 120}, "&size=640": {320, 240}} {
+			if p, err := jpeg.Decode(bytes.NewReader(look(film.Poster + size))); err != nil || p.Bounds().Size() != want {
+				t.Errorf("poster%s: %v %v", size, p.Bounds(), err)
+			}
 		}
-		kept := fetch(t, m.Node(1).URL()+film.Poster+"&"+query, "")
-		if again := fetch(t, m.Node(1).URL()+film.Poster+"&"+query, kept.Header.Get("ETag")); again.StatusCode != http.StatusNotModified || !strings.Contains(again.Header.Get("Cache-Control"), "immutable") {
-			t.Errorf("asked again: %s %v", again.Status, again.Header)
+		var sound struct{ Peaks []int }
+		if err := json.Unmarshal(look(film.Waveform), &sound); err != nil || len(sound.Peaks) != 800 || sound.Peaks[400] < 100 {
+			t.Errorf("waveform: %v %v", err, sound.Peaks)
+		}
+		if cues := string(look(film.Thumbs)); !strings.Contains(cues, "00:00:00.000 --> 00:00:01.000\nthumbs/0?v=") {
+			t.Errorf("thumbs: %s", cues)
+		}
+		{ // who has a link sees the pictures of the list, too
+			link, err := c.SignURL(t.Context(), film.ID, 10)
+			if err != nil {
+				t.Fatal(err)
+			}
+			_, query, _ := strings.Cut(link.URL, "?")
+			var name string
+			nodetest.Eventually(t, "the other node has the pictures, too", func() error {
+				list := fetch(t, m.Node(1).URL()+"/media/"+film.ID+"/thumbs.vtt?"+query, "")
+				at := bytes.Index(list.body, []byte("thumbs/"))
+				if at < 0 {
+					return fmt.Errorf("%s: %s", list.Status, list.body)
+				}
+				name, _, _ = strings.Cut(string(list.body[at:]), "#")
+				return nil
+			})
+			if page := fetch(t, m.Node(1).URL()+"/media/"+film.ID+"/"+name, ""); page.StatusCode != http.StatusOK || page.Header.Get("Content-Type") != "image/jpeg" || page.Header.Get("Cache-Control") != "private, no-cache" {
+				t.Errorf("%s: %s %v", name, page.Status, page.Header)
+			}
+			if without := fetch(t, m.Node(1).URL()+film.Poster, ""); without.StatusCode != http.StatusUnauthorized {
+				t.Errorf("a stranger: %s", without.Status)
+			}
+			kept := fetch(t, m.Node(1).URL()+film.Poster+"&"+query, "")
+			if again := fetch(t, m.Node(1).URL()+film.Poster+"&"+query, kept.Header.Get("ETag")); again.StatusCode != http.StatusNotModified || !strings.Contains(again.Header.Get("Cache-Control"), "immutable") {
+				t.Errorf("asked again: %s %v", again.Status, again.Header)
+			}
+		}
+		if _, err := c.Look(t.Context(), "/media/"+film.ID+"/poster?size=9"); err == nil || !strings.Contains(err.Error(), "160, 320, 640 or 1280") {
+			t.Errorf("a size that there is not: %v", err)
+		}
+		copied := upload(t, c, "again.mp4", generated(t, "film.mp4"))
+		if _, version, _ := strings.Cut(film.Poster, "?"); copied.Poster != "/media/"+copied.ID+"/poster?"+version {
+			t.Errorf("a copy has its own poster: %s, %s", copied.Poster, film.Poster)
+		}
+
+		// A song that falls to the third node, as long as the others take it for alive.
+		var all []blobs.Holder
+		for _, n := range m.Node(0).Nodes() {
+			all = append(all, blobs.Holder{ID: n.ID, Weight: 1})
+		}
+		third := m.Node(2).Name()
+		song := bytes.Clone(generated(t, "song.mp3"))
+		for placed := ""; placed != third; {
+			song = append(song, 0)
+			first := blobs.Place(blobs.RefOf(song), all, 3)[0].ID
+			for _, n := range m.Node(0).Nodes() {
+				if n.ID == first {
+					placed = n.Name
+				}
+			}
+		}
+		m.Node(2).Kill()
+		if item := withLooks(t, c, upload(t, c, "song.mp3", song).ID); item.Poster != "" || item.Waveform == "" {
+			t.Errorf("a song without a cover: %+v", item)
 		}
 	})
-	if _, err := c.Look(t.Context(), "/media/"+film.ID+"/poster?size=9"); err == nil || !strings.Contains(err.Error(), "160, 320, 640 or 1280") {
-		t.Errorf("a size that there is not: %v", err)
-	}
-	copied := upload(t, c, "again.mp4", generated(t, "film.mp4"))
-	if _, version, _ := strings.Cut(film.Poster, "?"); copied.Poster != "/media/"+copied.ID+"/poster?"+version {
-		t.Errorf("a copy has its own poster: %s, %s", copied.Poster, film.Poster)
-	}
-
-	// A song that falls to the third node, as long as the others take it for alive.
-	var all []blobs.Holder
-	for _, n := range m.Node(0).Nodes() {
-		all = append(all, blobs.Holder{ID: n.ID, Weight: 1})
-	}
-	third := m.Node(2).Name()
-	song := bytes.Clone(generated(t, "song.mp3"))
-	for placed := ""; placed != third; {
-		song = append(song, 0)
-		first := blobs.Place(blobs.RefOf(song), all, 3)[0].ID
-		for _, n := range m.Node(0).Nodes() {
-			if n.ID == first {
-				placed = n.Name
-			}
-		}
-	}
-	m.Node(2).Kill()
-	if item := withLooks(t, c, upload(t, c, "song.mp3", song).ID); item.Poster != "" || item.Waveform == "" {
-		t.Errorf("a song without a cover: %+v", item)
-	}
 }
 
 // A fetched is an answer with its body.
@@ -129,7 +132,7 @@ func fetch(t *testing.T, url, etag string) fetched {
 	if etag != "" {
 		req.Header.Set("If-None-Match", etag)
 	}
-	res, err := http.DefaultClient.Do(req)
+	res, err := simnet.Client(t).Do(req)
 	if err != nil {
 		t.Fatal(fmt.Errorf("fetch: %w", err))
 	}

@@ -15,7 +15,7 @@ import (
 	"malla/httpapi"
 	"malla/node"
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // deployed is a file of examples/deploy/proxy in which the nodes have these addresses.
@@ -54,22 +54,20 @@ func caddy(t *testing.T, addr string, nodes []string) {
 // Caddy, set up as examples/deploy says, while people read and write who try nothing
 // twice.
 func TestAProxyHidesAnUpgrade(t *testing.T) {
-	if !sampled.All() {
-		t.Skip("takes 10 s, and nodes that have the machine to themselves: MALLA_TEST_ALL=1")
-	}
+	suite.Long(t)
 	nginxProgram(t)
-	nodes := []string{nodetest.FreeAddr(t), nodetest.FreeAddr(t), nodetest.FreeAddr(t)}
-	m := nodetest.New(t, 3, func(i int, cfg *node.Config) { cfg.HTTP, cfg.Gossip = nodes[i], nodetest.FreeAddr(t) }) // as machines keep their addresses
+	nodes := []string{nodetest.ReserveAddr(t), nodetest.ReserveAddr(t), nodetest.ReserveAddr(t)}
+	m := nodetest.New(t, 3, func(i int, cfg *node.Config) { cfg.HTTP, cfg.Gossip = nodes[i], nodetest.ReserveAddr(t) }) // as machines keep their addresses
 	m.WaitVotes()
 	ana := m.Node(0).User("ana")
 	if _, err := ana.Upload(t.Context(), "song.wav", strings.NewReader(string(wavOf(1<<16, 1))), -1, nil); err != nil {
 		t.Fatal(err)
 	}
 
-	config, front := deployed(t, "nginx.conf", nodes), map[string]string{"nginx": nodetest.FreeAddr(t)}
+	config, front := deployed(t, "nginx.conf", nodes), map[string]string{"nginx": nodetest.ReserveAddr(t)}
 	nginx(t, front["nginx"], regexp.MustCompile(`(?s)location / \{.*?\n    \}`).FindString(config), regexp.MustCompile(`(?s)upstream malla \{.*?\n\}`).FindString(config))
 	if _, err := exec.LookPath("caddy"); err == nil {
-		front["caddy"] = nodetest.FreeAddr(t)
+		front["caddy"] = nodetest.ReserveAddr(t)
 		caddy(t, front["caddy"], nodes)
 	}
 

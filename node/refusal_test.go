@@ -16,7 +16,8 @@ import (
 	"malla/httpapi"
 	"malla/node"
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/simnet"
+	"malla/node/nodetest/suite"
 )
 
 // problem fails unless err is a problem with that status whose text holds the word.
@@ -67,44 +68,46 @@ func guessesOfAll(t *testing.T, m *nodetest.Mesh) (checked int) {
 
 func TestBadUploadsAreRefusedAndLeaveNothing(t *testing.T) {
 	t.Parallel()
-	m := nodetest.New(t, 2)
-	c := m.Node(0).User("ana")
-	film := generated(t, "film.mp4")
-	for _, row := range []struct {
-		name   string
-		data   []byte
-		status int
-		word   string
-	}{
-		{"text.mp4", []byte(strings.Repeat("this is no film\n", 1000)), 422, "not audio or video"},
-		{"page.mp4", []byte("<html><script>alert(1)</script>"), 422, "not audio or video"},
-		{"playlist.mp4", []byte("#EXTM3U\n#EXTINF:1,\n/etc/passwd\n"), 422, "not audio or video"},
-		{"empty.mp4", nil, 400, "empty"},
-		{"cut.mp4", film[:200], 422, "neither audio nor video"},
-	} {
-		_, err := c.Upload(t.Context(), row.name, bytes.NewReader(row.data), int64(len(row.data)), nil)
-		problem(t, row.name, err, row.status, row.word)
-	}
-	// An upload that breaks off: the body ends before its length.
-	_, err := c.Upload(t.Context(), "broken.mp4", io.MultiReader(bytes.NewReader(film[:len(film)/2]), failing{}), int64(len(film)), nil)
-	if err == nil {
-		t.Error("half an upload was taken")
-	}
-	list, err := c.Media(t.Context(), httpapi.MediaQuery{})
-	if err != nil || len(list.Objects) != 0 {
-		t.Errorf("library: %v, %v", list.Objects, err)
-	}
-	if n := guessesOfAll(t, m); n > 8 { // five, and one for each second that it takes
-		t.Errorf("two nodes checked %d guesses: each counts for itself", n)
-	}
-	for i := range m.Len() {
-		nodetest.Eventually(t, "nothing is left", func() error {
-			if n := chunks(t, m.Node(i)); n != 0 {
-				return fmt.Errorf("%d files in the stores of node %d", n, i+1)
-			}
-			return nil
-		})
-	}
+	simnet.Run(t, func(t *testing.T) {
+		m := nodetest.New(t, 2)
+		c := m.Node(0).User("ana")
+		film := generated(t, "film.mp4")
+		for _, row := range []struct {
+			name   string
+			data   []byte
+			status int
+			word   string
+		}{
+			{"text.mp4", []byte(strings.Repeat("this is no film\n", 1000)), 422, "not audio or video"},
+			{"page.mp4", []byte("<html><script>alert(1)</script>"), 422, "not audio or video"},
+			{"playlist.mp4", []byte("#EXTM3U\n#EXTINF:1,\n/etc/passwd\n"), 422, "not audio or video"},
+			{"empty.mp4", nil, 400, "empty"},
+			{"cut.mp4", film[:200], 422, "neither audio nor video"},
+		} {
+			_, err := c.Upload(t.Context(), row.name, bytes.NewReader(row.data), int64(len(row.data)), nil)
+			problem(t, row.name, err, row.status, row.word)
+		}
+		// An upload that breaks off: the body ends before its length.
+		_, err := c.Upload(t.Context(), "broken.mp4", io.MultiReader(bytes.NewReader(film[:len(film)/2]), failing{}), int64(len(film)), nil)
+		if err == nil {
+			t.Error("half an upload was taken")
+		}
+		list, err := c.Media(t.Context(), httpapi.MediaQuery{})
+		if err != nil || len(list.Objects) != 0 {
+			t.Errorf("library: %v, %v", list.Objects, err)
+		}
+		if n := guessesOfAll(t, m); n > 8 { // five, and one for each second that it takes
+			t.Errorf("two nodes checked %d guesses: each counts for itself", n)
+		}
+		for i := range m.Len() {
+			nodetest.Eventually(t, "nothing is left", func() error {
+				if n := chunks(t, m.Node(i)); n != 0 {
+					return fmt.Errorf("%d files in the stores of node %d", n, i+1)
+				}
+				return nil
+			})
+		}
+	})
 }
 
 // failing is a connection that breaks.
@@ -114,74 +117,80 @@ func (failing) Read([]byte) (int, error) { return 0, errors.New("the cable was p
 
 func TestBadConversionsNameTheField(t *testing.T) {
 	t.Parallel()
-	m := nodetest.New(t, 1)
-	c := m.Node(0).User("ana")
-	upload(t, c, "song.mp3", generated(t, "song.mp3"))
-	upload(t, c, "film.mp4", generated(t, "film.mp4"))
-	for _, row := range []struct {
-		ask    httpapi.ConvertRequest
-		status int
-		word   string
-	}{
-		{httpapi.ConvertRequest{InputFile: "song.mp3", OutputFormat: "exe"}, 400, "output_format"},
-		{httpapi.ConvertRequest{InputFile: "song.mp3", OutputFormat: ""}, 400, "output_format"},
-		{httpapi.ConvertRequest{InputFile: "song.mp3", OutputFormat: "mp4"}, 400, "no video"},
-		{httpapi.ConvertRequest{InputFile: "film.mp4", OutputFormat: "mp4", Options: []byte(`{"crf":99}`)}, 400, "options.crf"},
-		{httpapi.ConvertRequest{InputFile: "film.mp4", OutputFormat: "mp4", Options: []byte(`{"preset":"-i /etc/passwd"}`)}, 400, "options.preset"},
-		{httpapi.ConvertRequest{InputFile: "song.mp3", OutputFormat: "flac", Options: []byte(`{"compression":"best"}`)}, 400, "options.compression"},
-		{httpapi.ConvertRequest{InputFile: "song.mp3", OutputFormat: "mp3", Options: []byte(`{"bitrate":"1k"}`)}, 400, "options.bitrate"},
-		{httpapi.ConvertRequest{InputFile: "nothing.mp3", OutputFormat: "mp3"}, 404, ""},
-	} {
-		_, err := c.Convert(t.Context(), row.ask)
-		problem(t, fmt.Sprintf("%+v", row.ask), err, row.status, row.word)
-	}
-	jobs, err := c.Jobs(t.Context(), "", 50)
-	if err != nil || len(jobs) != 0 {
-		t.Errorf("jobs: %v, %v", jobs, err)
-	}
+	simnet.Run(t, func(t *testing.T) {
+		m := nodetest.New(t, 1)
+		c := m.Node(0).User("ana")
+		upload(t, c, "song.mp3", generated(t, "song.mp3"))
+		upload(t, c, "film.mp4", generated(t, "film.mp4"))
+		for _, row := range []struct {
+			ask    httpapi.ConvertRequest
+			status int
+			word   string
+		}{
+			{httpapi.ConvertRequest{InputFile: "song.mp3", OutputFormat: "exe"}, 400, "output_format"},
+			{httpapi.ConvertRequest{InputFile: "song.mp3", OutputFormat: ""}, 400, "output_format"},
+			{httpapi.ConvertRequest{InputFile: "song.mp3", OutputFormat: "mp4"}, 400, "no video"},
+			{httpapi.ConvertRequest{InputFile: "film.mp4", OutputFormat: "mp4", Options: []byte(`{"crf":99}`)}, 400, "options.crf"},
+			{httpapi.ConvertRequest{InputFile: "film.mp4", OutputFormat: "mp4", Options: []byte(`{"preset":"-i /etc/passwd"}`)}, 400, "options.preset"},
+			{httpapi.ConvertRequest{InputFile: "song.mp3", OutputFormat: "flac", Options: []byte(`{"compression":"best"}`)}, 400, "options.compression"},
+			{httpapi.ConvertRequest{InputFile: "song.mp3", OutputFormat: "mp3", Options: []byte(`{"bitrate":"1k"}`)}, 400, "options.bitrate"},
+			{httpapi.ConvertRequest{InputFile: "nothing.mp3", OutputFormat: "mp3"}, 404, ""},
+		} {
+			_, err := c.Convert(t.Context(), row.ask)
+			problem(t, fmt.Sprintf("%+v", row.ask), err, row.status, row.word)
+		}
+		jobs, err := c.Jobs(t.Context(), "", 50)
+		if err != nil || len(jobs) != 0 {
+			t.Errorf("jobs: %v, %v", jobs, err)
+		}
+	})
 }
 
 func TestOthersThingsAreNotThere(t *testing.T) {
 	t.Parallel()
-	m := nodetest.New(t, 1)
-	ana, bob := m.Node(0).User("ana"), m.Node(0).User("bob")
-	item := upload(t, ana, "song.mp3", generated(t, "song.mp3"))
-	asked, err := ana.Convert(t.Context(), httpapi.ConvertRequest{InputFile: "song.mp3", OutputFormat: "wav"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	for what, err := range map[string]error{
-		"bytes by name": download(bob, "song.mp3", nil),
-		"bytes by id":   download(bob, item.ID, nil),
-		"delete":        func() error { _, err := bob.Delete(t.Context(), item.ID); return err }(),
-		"cancel":        bob.Cancel(t.Context(), asked.JobID),
-		"job":           func() error { _, err := bob.Job(t.Context(), asked.JobID); return err }(),
-		"share":         func() error { _, err := bob.Share(t.Context(), item.ID, 5); return err }(),
-		"convert": func() error {
-			_, err := bob.Convert(t.Context(), httpapi.ConvertRequest{InputFile: item.ID, OutputFormat: "wav"})
-			return err
-		}(),
-	} {
-		problem(t, what, err, 404, "")
-	}
-	_, err = m.Node(0).Client().Login(t.Context(), "ana", "not her password")
-	problem(t, "wrong password", err, 400, "wrong")
+	simnet.Run(t, func(t *testing.T) {
+		m := nodetest.New(t, 1)
+		ana, bob := m.Node(0).User("ana"), m.Node(0).User("bob")
+		item := upload(t, ana, "song.mp3", generated(t, "song.mp3"))
+		asked, err := ana.Convert(t.Context(), httpapi.ConvertRequest{InputFile: "song.mp3", OutputFormat: "wav"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		for what, err := range map[string]error{
+			"bytes by name": download(bob, "song.mp3", nil),
+			"bytes by id":   download(bob, item.ID, nil),
+			"delete":        func() error { _, err := bob.Delete(t.Context(), item.ID); return err }(),
+			"cancel":        bob.Cancel(t.Context(), asked.JobID),
+			"job":           func() error { _, err := bob.Job(t.Context(), asked.JobID); return err }(),
+			"share":         func() error { _, err := bob.Share(t.Context(), item.ID, 5); return err }(),
+			"convert": func() error {
+				_, err := bob.Convert(t.Context(), httpapi.ConvertRequest{InputFile: item.ID, OutputFormat: "wav"})
+				return err
+			}(),
+		} {
+			problem(t, what, err, 404, "")
+		}
+		_, err = m.Node(0).Client().Login(t.Context(), "ana", "not her password")
+		problem(t, "wrong password", err, 400, "wrong")
+	})
 }
 
 func TestAFullDiskIsSaidBeforeTrouble(t *testing.T) {
 	t.Parallel()
-	m := nodetest.New(t, 1, func(_ int, cfg *node.Config) { cfg.Reserve = 1 << 60 })
-	c := m.Node(0).User("ana")
-	song := generated(t, "song.mp3")
-	_, err := c.Upload(t.Context(), "song.mp3", bytes.NewReader(song), int64(len(song)), nil)
-	problem(t, "upload to a full disk", err, http.StatusInsufficientStorage, "not have enough storage")
-	if n := chunks(t, m.Node(0)); n != 0 {
-		t.Errorf("%d files are left", n)
-	}
+	simnet.Run(t, func(t *testing.T) {
+		m := nodetest.New(t, 1, func(_ int, cfg *node.Config) { cfg.Reserve = 1 << 60 })
+		c := m.Node(0).User("ana")
+		song := generated(t, "song.mp3")
+		_, err := c.Upload(t.Context(), "song.mp3", bytes.NewReader(song), int64(len(song)), nil)
+		problem(t, "upload to a full disk", err, http.StatusInsufficientStorage, "not have enough storage")
+		if n := chunks(t, m.Node(0)); n != 0 {
+			t.Errorf("%d files are left", n)
+		}
+	})
 }
 
 func TestWithoutAQuorumReadsGoOn(t *testing.T) {
-	sampled.OneOf(t, 1, 2)
+	suite.Long(t)
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("waits for time-outs; the whole suite does it")
@@ -247,7 +256,7 @@ func staleness(t *testing.T, c *httpapi.Client, path string) string {
 		t.Fatal(err)
 	}
 	r.Header.Set("Authorization", "Bearer "+c.Token)
-	res, err := http.DefaultClient.Do(r)
+	res, err := simnet.Client(t).Do(r)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,6 +15,7 @@ import (
 	"malla/httpapi"
 	"malla/node"
 	"malla/node/nodetest"
+	"malla/node/nodetest/simnet"
 )
 
 // meanwhile is a backup that cannot be read. It does something when it is asked for its
@@ -90,81 +91,83 @@ func TestARestoreThatFailsRemovesOnlyWhatItMade(t *testing.T) {
 // for example because a phone was stolen. The secret is the old one.
 func TestARestoreEndsAccess(t *testing.T) {
 	t.Parallel()
-	old := nodetest.New(t, 1).Node(0)
-	admin, ana := setUp(t, old), old.User("ana")
-	admin.Consistency = httpapi.Strong
-	upload(t, ana, "song.mp3", generated(t, "song.mp3"))
-	script, err := ana.AddToken(t.Context(), httpapi.NewScriptToken{Name: "script", Scopes: []string{"everything"}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	phone, err := ana.AddApp(t.Context(), httpapi.NewApp{Name: "phone", Files: true})
-	if err != nil {
-		t.Fatal(err)
-	}
-	invitation, err := admin.Invite(t.Context(), httpapi.NewInvitation{Role: "admin"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	reset, err := admin.ResetUser(t.Context(), "ana", 0)
-	if err != nil {
-		t.Fatal(err)
-	}
-	link, err := ana.Share(t.Context(), "song.mp3", 60)
-	if err != nil {
-		t.Fatal(err)
-	}
-	token := func(url string) string {
-		_, rest, _ := strings.Cut(url, "=")
-		token, _, _ := strings.Cut(rest, "&")
-		return token
-	}
-	// enters tells who gets in where.
-	enters := func(nd *nodetest.Node) (who []string) {
-		t.Helper()
-		at := httpapi.Client{Base: nd.URL(), Token: script.Token}
-		if _, err := at.Me(t.Context()); err == nil {
-			who = append(who, "the script")
-		}
-		req, err := http.NewRequestWithContext(t.Context(), "PROPFIND", nd.URL()+"/dav/", nil)
+	simnet.Run(t, func(t *testing.T) {
+		old := nodetest.New(t, 1).Node(0)
+		admin, ana := setUp(t, old), old.User("ana")
+		admin.Consistency = httpapi.Strong
+		upload(t, ana, "song.mp3", generated(t, "song.mp3"))
+		script, err := ana.AddToken(t.Context(), httpapi.NewScriptToken{Name: "script", Scopes: []string{"everything"}})
 		if err != nil {
 			t.Fatal(err)
 		}
-		req.Header.Set("Depth", "0")
-		req.SetBasicAuth("ana", phone.Password)
-		res, err := http.DefaultClient.Do(req)
+		phone, err := ana.AddApp(t.Context(), httpapi.NewApp{Name: "phone", Files: true})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if nodetest.Read(t, res.Body); res.StatusCode < 300 {
-			who = append(who, "the phone")
+		invitation, err := admin.Invite(t.Context(), httpapi.NewInvitation{Role: "admin"})
+		if err != nil {
+			t.Fatal(err)
 		}
-		if _, err := nodetest.Get(t.Context(), strings.Replace(link.URL, old.URL(), nd.URL(), 1)); err == nil {
-			who = append(who, "the link")
+		reset, err := admin.ResetUser(t.Context(), "ana", 0)
+		if err != nil {
+			t.Fatal(err)
 		}
-		return who
-	}
-	if got := enters(old); len(got) != 3 {
-		t.Fatalf("before the backup only %v get in", got)
-	}
-	saved, _ := backupOf(t, admin, true)
-	data := filepath.Join(t.TempDir(), "again")
-	done, err := node.Restore{From: bytes.NewReader(saved), Data: data}.Run(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	if done.Links != 1 {
-		t.Errorf("it tells of %d links", done.Links)
-	}
-	again := nodetest.New(t, 1, func(_ int, cfg *node.Config) { cfg.Data = data }).Node(0)
-	if got := enters(again); !slices.Equal(got, []string{"the link"}) {
-		t.Errorf("after the restore %v get in", got)
-	}
-	if _, err := again.Client().SignupInvited(t.Context(), "mallory", "correct horse", token(invitation.URL)); err == nil {
-		t.Error("an invitation of before works")
-	}
-	if _, err := again.Client().ResetPassword(t.Context(), token(reset.URL), "wrong donkey"); err == nil {
-		t.Error("a link to reset a password works")
-	}
-	again.User("ana")
+		link, err := ana.Share(t.Context(), "song.mp3", 60)
+		if err != nil {
+			t.Fatal(err)
+		}
+		token := func(url string) string {
+			_, rest, _ := strings.Cut(url, "=")
+			token, _, _ := strings.Cut(rest, "&")
+			return token
+		}
+		// enters tells who gets in where.
+		enters := func(nd *nodetest.Node) (who []string) {
+			t.Helper()
+			at := httpapi.Client{Base: nd.URL(), Token: script.Token, HTTP: simnet.Client(t)}
+			if _, err := at.Me(t.Context()); err == nil {
+				who = append(who, "the script")
+			}
+			req, err := http.NewRequestWithContext(t.Context(), "PROPFIND", nd.URL()+"/dav/", nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			req.Header.Set("Depth", "0")
+			req.SetBasicAuth("ana", phone.Password)
+			res, err := simnet.Client(t).Do(req)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if nodetest.Read(t, res.Body); res.StatusCode < 300 {
+				who = append(who, "the phone")
+			}
+			if _, err := browse(simnet.Client(t), strings.Replace(link.URL, old.URL(), nd.URL(), 1)); err == nil {
+				who = append(who, "the link")
+			}
+			return who
+		}
+		if got := enters(old); len(got) != 3 {
+			t.Fatalf("before the backup only %v get in", got)
+		}
+		saved, _ := backupOf(t, admin, true)
+		data := filepath.Join(t.TempDir(), "again")
+		done, err := node.Restore{From: bytes.NewReader(saved), Data: data}.Run(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		if done.Links != 1 {
+			t.Errorf("it tells of %d links", done.Links)
+		}
+		again := nodetest.New(t, 1, func(_ int, cfg *node.Config) { cfg.Data = data }).Node(0)
+		if got := enters(again); !slices.Equal(got, []string{"the link"}) {
+			t.Errorf("after the restore %v get in", got)
+		}
+		if _, err := again.Client().SignupInvited(t.Context(), "mallory", "correct horse", token(invitation.URL)); err == nil {
+			t.Error("an invitation of before works")
+		}
+		if _, err := again.Client().ResetPassword(t.Context(), token(reset.URL), "wrong donkey"); err == nil {
+			t.Error("a link to reset a password works")
+		}
+		again.User("ana")
+	})
 }

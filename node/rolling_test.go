@@ -10,7 +10,8 @@ import (
 
 	"malla/httpapi"
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/simnet"
+	"malla/node/nodetest/suite"
 )
 
 // rolling is what users do while the nodes of their mesh are restarted.
@@ -52,6 +53,7 @@ func (r *user) ask(ctx context.Context, what string, request func(c *httpapi.Cli
 		r.mu.Lock()
 		r.retries++
 		r.mu.Unlock()
+		time.Sleep(10 * time.Millisecond) // a refusal takes no simulated time
 	}
 	if ctx.Err() != nil {
 		r.t.Errorf("%s: no node did it", what)
@@ -92,7 +94,7 @@ func (r *user) run(ctx context.Context, k int, stop <-chan struct{}) {
 			select {
 			case <-stop:
 				return
-			case <-time.After(20 * time.Millisecond): // a user, no benchmark
+			case <-time.After(300 * time.Millisecond): // a user, no benchmark
 			}
 		}
 	}
@@ -101,54 +103,56 @@ func (r *user) run(ctx context.Context, k int, stop <-chan struct{}) {
 // TestRollingRestart stops and starts five nodes one after the other, as an
 // upgrade does, while users go on.
 func TestRollingRestart(t *testing.T) {
-	sampled.OneOf(t, 0, 2)
+	suite.Long(t)
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("takes most of a minute; the whole suite does it")
 	}
-	m := nodetest.New(t, 5)
-	ana := m.Node(0).User("ana")
-	ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
-	defer cancel()
-	r := &rolling{t: t, song: generated(t, "song.mp3"), urls: make([]string, m.Len()), songs: map[string][]byte{}}
-	for i := range m.Len() {
-		r.urls[i] = m.Node(i).URL()
-	}
-	var users sync.WaitGroup
-	defer users.Wait()
-	defer cancel() // where the test ends early
-	stop := make(chan struct{})
-	for k := range 3 {
-		u := user{r, ana, k}
-		users.Go(func() { u.run(ctx, k, stop) })
-	}
-	for i := range m.Len() {
-		nd := m.Node(i)
-		nd.Stop() // its clients find out by themselves
-		nd.Restart()
-		r.mu.Lock()
-		r.urls[i] = nd.URL()
-		r.mu.Unlock()
-	}
-	close(stop)
-	users.Wait()
-	t.Logf("%d requests and %d retries, %d uploads, %d jobs", r.done, r.retries, len(r.songs), len(r.jobs))
-	if t.Failed() {
-		return
-	}
-	ana = as(ana, m.Node(0))
-	for _, id := range r.jobs {
-		if job := waitJob(t, ana, id); job.Status != httpapi.Completed {
-			t.Errorf("job: %+v", job)
+	simnet.Run(t, func(t *testing.T) {
+		m := nodetest.New(t, 5)
+		ana := m.Node(0).User("ana")
+		ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
+		defer cancel()
+		r := &rolling{t: t, song: generated(t, "song.mp3"), urls: make([]string, m.Len()), songs: map[string][]byte{}}
+		for i := range m.Len() {
+			r.urls[i] = m.Node(i).URL()
 		}
-	}
-	for name, want := range r.songs {
-		if err := download(ana, name, want); err != nil {
-			t.Error(err)
+		var users sync.WaitGroup
+		defer users.Wait()
+		defer cancel() // where the test ends early
+		stop := make(chan struct{})
+		for k := range 3 {
+			u := user{r, ana, k}
+			users.Go(func() { u.run(ctx, k, stop) })
 		}
-	}
-	m.WaitVotes()
-	if nodes := m.Node(0).Nodes(); len(nodes) != m.Len() {
-		t.Errorf("the mesh has %d nodes", len(nodes))
-	}
+		for i := range m.Len() {
+			nd := m.Node(i)
+			nd.Stop() // its clients find out by themselves
+			nd.Restart()
+			r.mu.Lock()
+			r.urls[i] = nd.URL()
+			r.mu.Unlock()
+		}
+		close(stop)
+		users.Wait()
+		t.Logf("%d requests and %d retries, %d uploads, %d jobs", r.done, r.retries, len(r.songs), len(r.jobs))
+		if t.Failed() {
+			return
+		}
+		ana = as(ana, m.Node(0))
+		for _, id := range r.jobs {
+			if job := waitJob(t, ana, id); job.Status != httpapi.Completed {
+				t.Errorf("job: %+v", job)
+			}
+		}
+		for name, want := range r.songs {
+			if err := download(ana, name, want); err != nil {
+				t.Error(err)
+			}
+		}
+		m.WaitVotes()
+		if nodes := m.Node(0).Nodes(); len(nodes) != m.Len() {
+			t.Errorf("the mesh has %d nodes", len(nodes))
+		}
+	})
 }

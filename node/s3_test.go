@@ -12,7 +12,7 @@ import (
 
 	"malla/httpapi"
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // Programs for sync and backups speak S3 while a node dies, each request to another node: also
@@ -51,9 +51,8 @@ func TestBackupsGoThereAndBackWhileANodeDies(t *testing.T) {
 		}
 		return run(t, home, "", "env", append(env, args...)...)
 	}
-	turn := []string{"restic", "s3cmd", "aws"}[sampled.Of(t).IntN(3)]
 	has := func(program string) bool {
-		if program != "rclone" && program != turn && !sampled.All() {
+		if program != "rclone" && !suite.All() {
 			return false
 		}
 		_, err := exec.LookPath(program)

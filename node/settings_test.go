@@ -13,65 +13,68 @@ import (
 	"malla/httpapi"
 	"malla/node"
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/simnet"
+	"malla/node/nodetest/suite"
 )
 
 // TestWhatHoldsOnAllNodes changes settings at one node of three and asks the others,
 // one of which was started with other flags.
 func TestWhatHoldsOnAllNodes(t *testing.T) {
-	sampled.OneOf(t, 0, 2)
+	suite.Long(t)
 	t.Parallel()
-	m := nodetest.New(t, 3, func(i int, cfg *node.Config) {
-		if i == 2 {
-			cfg.Signup, cfg.Copies = node.SignupClosed, 2
+	simnet.Run(t, func(t *testing.T) {
+		m := nodetest.New(t, 3, func(i int, cfg *node.Config) {
+			if i == 2 {
+				cfg.Signup, cfg.Copies = node.SignupClosed, 2
+			}
+		})
+		var greeting strings.Builder
+		if m.Node(0).Greet(t.Context(), &greeting); !strings.Contains(greeting.String(), "sign up:     anyone who reaches this address") {
+			t.Errorf("a new mesh does not say who may sign up: %s", &greeting)
 		}
-	})
-	var greeting strings.Builder
-	if m.Node(0).Greet(t.Context(), &greeting); !strings.Contains(greeting.String(), "sign up:     anyone who reaches this address") {
-		t.Errorf("a new mesh does not say who may sign up: %s", &greeting)
-	}
-	admin := m.Node(0).Admin()
-	m.Node(0).Set(admin, map[string]any{"voters": 3})
-	t.Run("a flag counts for nothing, and is named", func(t *testing.T) {
-		s, err := admin.Settings(t.Context())
-		if err != nil || !s.Agreed || s.Signup != "open" || s.Copies != 3 || s.CutOff != 30*24*3600 {
-			t.Fatalf("the mesh began with %+v, %v", s, err)
+		admin := m.Node(0).Admin()
+		m.Node(0).Set(admin, map[string]any{"voters": 3})
+		{ // a flag counts for nothing, and is named
+			s, err := admin.Settings(t.Context())
+			if err != nil || !s.Agreed || s.Signup != "open" || s.Copies != 3 || s.CutOff != 30*24*3600 {
+				t.Fatalf("the mesh began with %+v, %v", s, err)
+			}
+			want := []httpapi.Overruled{{Node: "node3", Setting: "signup", Flag: "--signup", Value: "closed", Holds: "open"}, {Node: "node3", Setting: "copies", Flag: "--copies", Value: "2", Holds: "3"}}
+			if fmt.Sprint(s.Overruled) != fmt.Sprint(want) {
+				t.Errorf("overruled are %+v", s.Overruled)
+			}
+			m.Node(2).User("ana")
 		}
-		want := []httpapi.Overruled{{Node: "node3", Setting: "signup", Flag: "--signup", Value: "closed", Holds: "open"}, {Node: "node3", Setting: "copies", Flag: "--copies", Value: "2", Holds: "3"}}
-		if fmt.Sprint(s.Overruled) != fmt.Sprint(want) {
-			t.Errorf("overruled are %+v", s.Overruled)
+		endsEverywhere(t, m, admin) // what ends somebody's access ends it everywhere
+		{                           // a change counts everywhere
+			m.Node(0).Set(admin, map[string]any{"signup": "closed", "public_url": "https://media.example.org"})
+			for _, nd := range m.Others(0) {
+				nodetest.Eventually(t, nd.Name()+" hears of it", func() error {
+					if v, err := nd.Client().Version(t.Context()); err != nil || v.SignupOpen || nd.PageURL() != "https://media.example.org" {
+						return fmt.Errorf("%+v, %v, address %s", v, err, nd.PageURL())
+					}
+					return nil
+				})
+			}
 		}
-		m.Node(2).User("ana")
-	})
-	t.Run("what ends somebody's access ends it everywhere", func(t *testing.T) { endsEverywhere(t, m, admin) })
-	t.Run("a change counts everywhere", func(t *testing.T) {
-		m.Node(0).Set(admin, map[string]any{"signup": "closed", "public_url": "https://media.example.org"})
-		for _, nd := range m.Others(0) {
-			nodetest.Eventually(t, nd.Name()+" hears of it", func() error {
-				if v, err := nd.Client().Version(t.Context()); err != nil || v.SignupOpen || nd.PageURL() != "https://media.example.org" {
-					return fmt.Errorf("%+v, %v, address %s", v, err, nd.PageURL())
+		uploadsAgainstALimit(t, m, admin) // nobody gets more than their limit
+		{                                 // a node that is cut off opens nothing
+			m.Node(0).Set(admin, map[string]any{"cut_off": 10})
+			last := m.Node(2).User("root")
+			m.Node(0).Kill()
+			m.Node(1).Kill()
+			if _, err := last.Me(t.Context()); err != nil {
+				t.Fatalf("at once: %v", err)
+			}
+			nodetest.Eventually(t, "it refuses", func() error {
+				_, err := last.Me(t.Context())
+				var refused *httpapi.Problem
+				if !errors.As(err, &refused) || refused.Status != 503 || !strings.Contains(refused.Detail, "disconnected from the mesh for 1") {
+					return fmt.Errorf("it says %v", err)
 				}
 				return nil
 			})
 		}
-	})
-	t.Run("nobody gets more than their limit", func(t *testing.T) { uploadsAgainstALimit(t, m, admin) })
-	t.Run("a node that is cut off opens nothing", func(t *testing.T) {
-		m.Node(0).Set(admin, map[string]any{"cut_off": 10})
-		last := m.Node(2).User("root")
-		m.Node(0).Kill()
-		m.Node(1).Kill()
-		if _, err := last.Me(t.Context()); err != nil {
-			t.Fatalf("at once: %v", err)
-		}
-		nodetest.Eventually(t, "it refuses", func() error {
-			_, err := last.Me(t.Context())
-			var refused *httpapi.Problem
-			if !errors.As(err, &refused) || refused.Status != 503 || !strings.Contains(refused.Detail, "disconnected from the mesh for 1") {
-				return fmt.Errorf("it says %v", err)
-			}
-			return nil
-		})
 	})
 }
 

@@ -14,6 +14,7 @@ import (
 
 	"malla/httpapi"
 	"malla/node/nodetest"
+	"malla/node/nodetest/simnet"
 )
 
 const chunkSize = 8 << 20 // of stored bytes
@@ -40,7 +41,7 @@ func tus(t *testing.T, c *httpapi.Client, nd *nodetest.Node, method, path string
 	for i := 0; i < len(header); i += 2 {
 		req.Header.Set(header[i], header[i+1])
 	}
-	res, err := http.DefaultClient.Do(req)
+	res, err := simnet.Client(t).Do(req)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -75,67 +76,69 @@ func offsetOf(t *testing.T, c *httpapi.Client, nd *nodetest.Node, path string) i
 
 func TestAnUploadGoesOnAtAnotherNode(t *testing.T) {
 	t.Parallel()
-	m := nodetest.New(t, 3)
-	a, b, c := m.Node(0), m.Node(1), m.Node(2)
-	a.WaitReady()
-	ana := a.User("ana")
-	song := wavOf(40<<20, 1)
-	half := int64(len(song) / 2)
+	simnet.Run(t, func(t *testing.T) {
+		m := nodetest.New(t, 3)
+		a, b, c := m.Node(0), m.Node(1), m.Node(2)
+		a.WaitReady()
+		ana := a.User("ana")
+		song := wavOf(40<<20, 1)
+		half := int64(len(song) / 2)
 
-	made := tus(t, ana, a, "POST", "/files/", nil, "Upload-Length", strconv.Itoa(len(song)),
-		"Upload-Metadata", "filename "+base64.StdEncoding.EncodeToString([]byte("song.wav")))
-	path := made.Header.Get("Location")
-	if made.StatusCode != http.StatusCreated || !strings.HasPrefix(path, "/files/") || made.Header.Get("Upload-Expires") == "" {
-		t.Fatalf("creation: %d %v", made.StatusCode, made.Header)
-	}
-	// Any node answers for it, and takes bytes, while the first one lives.
-	if res := patch(t, ana, a, path, 0, song[:5_000_000]); res.StatusCode != http.StatusNoContent {
-		t.Fatalf("PATCH: %d", res.StatusCode)
-	}
-	if at := offsetOf(t, ana, b, path); at != 5_000_000 {
-		t.Errorf("the second node says %d", at)
-	}
-	if res := patch(t, ana, c, path, 5_000_000, song[5_000_000:half]); res.StatusCode != http.StatusNoContent || res.Header.Get("Upload-Offset") != fmt.Sprint(half) {
-		t.Fatalf("PATCH by the third node: %d %v", res.StatusCode, res.Header)
-	}
-	if res := patch(t, ana, b, path, 17, song[:10]); res.StatusCode != http.StatusConflict || res.Header.Get("Content-Type") != "application/problem+json" {
-		t.Errorf("PATCH at a wrong offset by the second node: %d %v", res.StatusCode, res.Header)
-	}
-	if res := tus(t, b.User("bob"), b, "HEAD", path, nil); res.StatusCode != http.StatusNotFound {
-		t.Errorf("somebody else hears %d", res.StatusCode)
-	}
+		made := tus(t, ana, a, "POST", "/files/", nil, "Upload-Length", strconv.Itoa(len(song)),
+			"Upload-Metadata", "filename "+base64.StdEncoding.EncodeToString([]byte("song.wav")))
+		path := made.Header.Get("Location")
+		if made.StatusCode != http.StatusCreated || !strings.HasPrefix(path, "/files/") || made.Header.Get("Upload-Expires") == "" {
+			t.Fatalf("creation: %d %v", made.StatusCode, made.Header)
+		}
+		// Any node answers for it, and takes bytes, while the first one lives.
+		if res := patch(t, ana, a, path, 0, song[:5_000_000]); res.StatusCode != http.StatusNoContent {
+			t.Fatalf("PATCH: %d", res.StatusCode)
+		}
+		if at := offsetOf(t, ana, b, path); at != 5_000_000 {
+			t.Errorf("the second node says %d", at)
+		}
+		if res := patch(t, ana, c, path, 5_000_000, song[5_000_000:half]); res.StatusCode != http.StatusNoContent || res.Header.Get("Upload-Offset") != fmt.Sprint(half) {
+			t.Fatalf("PATCH by the third node: %d %v", res.StatusCode, res.Header)
+		}
+		if res := patch(t, ana, b, path, 17, song[:10]); res.StatusCode != http.StatusConflict || res.Header.Get("Content-Type") != "application/problem+json" {
+			t.Errorf("PATCH at a wrong offset by the second node: %d %v", res.StatusCode, res.Header)
+		}
+		if res := tus(t, b.User("bob"), b, "HEAD", path, nil); res.StatusCode != http.StatusNotFound {
+			t.Errorf("somebody else hears %d", res.StatusCode)
+		}
 
-	a.Kill()
-	at := offsetOf(t, ana, b, path)
-	t.Logf("killed at %d of %d, goes on at %d: %d bytes are sent again", half, len(song), at, half-at)
-	if at < half-chunkSize || at > half {
-		t.Errorf("goes on at %d, want at most one chunk before %d", at, half)
-	}
-	var res *http.Response
-	nodetest.Eventually(t, "the rest is taken", func() error {
+		a.Kill()
 		at := offsetOf(t, ana, b, path)
-		if res = patch(t, ana, b, path, at, song[at:]); res.StatusCode != http.StatusNoContent {
-			return fmt.Errorf("PATCH answers %d", res.StatusCode)
+		t.Logf("killed at %d of %d, goes on at %d: %d bytes are sent again", half, len(song), at, half-at)
+		if at < half-chunkSize || at > half {
+			t.Errorf("goes on at %d, want at most one chunk before %d", at, half)
 		}
-		return nil
-	})
-	if res.Header.Get("Malla-Media-Id") == "" {
-		t.Errorf("headers %v", res.Header)
-	}
-	nodetest.Eventually(t, "the third node has it", func() error { return download(as(ana, c), "song.wav", song) })
+		var res *http.Response
+		nodetest.Eventually(t, "the rest is taken", func() error {
+			at := offsetOf(t, ana, b, path)
+			if res = patch(t, ana, b, path, at, song[at:]); res.StatusCode != http.StatusNoContent {
+				return fmt.Errorf("PATCH answers %d", res.StatusCode)
+			}
+			return nil
+		})
+		if res.Header.Get("Malla-Media-Id") == "" {
+			t.Errorf("headers %v", res.Header)
+		}
+		nodetest.Eventually(t, "the third node has it", func() error { return download(as(ana, c), "song.wav", song) })
 
-	// The first node comes back: it knows what became of the upload, and does
-	// not make a second file of it.
-	a.Restart()
-	for _, nd := range []*nodetest.Node{a, b, c} {
-		if head := tus(t, ana, nd, "HEAD", path, nil); head.Header.Get("Malla-Media-Id") != res.Header.Get("Malla-Media-Id") {
-			t.Errorf("HEAD: %d %v", head.StatusCode, head.Header)
+		// The first node comes back: it knows what became of the upload, and does
+		// not make a second file of it.
+		a.Restart()
+		for _, nd := range []*nodetest.Node{a, b, c} {
+			if head := tus(t, ana, nd, "HEAD", path, nil); head.Header.Get("Malla-Media-Id") != res.Header.Get("Malla-Media-Id") {
+				t.Errorf("HEAD: %d %v", head.StatusCode, head.Header)
+			}
+			patch(t, ana, nd, path, half, song[half:])
 		}
-		patch(t, ana, nd, path, half, song[half:])
-	}
-	if list, err := as(ana, a).Media(t.Context(), httpapi.MediaQuery{}); err != nil || len(list.Items) != 1 {
-		t.Errorf("the library has %d items, %v", len(list.Items), err)
-	}
+		if list, err := as(ana, a).Media(t.Context(), httpapi.MediaQuery{}); err != nil || len(list.Items) != 1 {
+			t.Errorf("the library has %d items, %v", len(list.Items), err)
+		}
+	})
 }
 
 // TestTheClientGoesOnAtAnotherNode kills the node in the middle of a request. One
@@ -143,68 +146,72 @@ func TestAnUploadGoesOnAtAnotherNode(t *testing.T) {
 // nine tenths are sent, the record has been updated.
 func TestTheClientGoesOnAtAnotherNode(t *testing.T) {
 	t.Parallel()
-	m := nodetest.New(t, 3)
-	m.Node(0).WaitReady()
-	ana := m.Node(0).User("ana")
-	ana.Others = []string{m.Node(1).URL(), m.Node(2).URL()}
-	song := wavOf(112<<20, 2)
-	var once sync.Once
-	var most int64
-	from := int64(-1) // where it went on
-	begun := 0
-	killed := make(chan struct{})
-	got, err := ana.UploadFile(t.Context(), httpapi.File{
-		Name: "song.wav", Body: bytes.NewReader(song), Size: int64(len(song)),
-		Started: func(string) { begun++ },
-		Progress: func(sent int64) {
-			if sent < most && from < 0 {
-				from = sent
-			}
-			most = max(most, sent)
-			if sent > int64(len(song))/10*9 {
-				once.Do(func() {
-					go func() { defer close(killed); m.Node(0).Kill() }()
-				})
-			}
-		},
+	simnet.Run(t, func(t *testing.T) {
+		m := nodetest.New(t, 3)
+		m.Node(0).WaitReady()
+		ana := m.Node(0).User("ana")
+		ana.Others = []string{m.Node(1).URL(), m.Node(2).URL()}
+		song := wavOf(112<<20, 2)
+		var once sync.Once
+		var most int64
+		from := int64(-1) // where it went on
+		begun := 0
+		killed := make(chan struct{})
+		got, err := ana.UploadFile(t.Context(), httpapi.File{
+			Name: "song.wav", Body: bytes.NewReader(song), Size: int64(len(song)),
+			Started: func(string) { begun++ },
+			Progress: func(sent int64) {
+				if sent < most && from < 0 {
+					from = sent
+				}
+				most = max(most, sent)
+				if sent > int64(len(song))/10*9 {
+					once.Do(func() {
+						go func() { defer close(killed); m.Node(0).Kill() }()
+					})
+				}
+			},
+		})
+		<-killed
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Logf("%d bytes were handed to the system, then it went on at about %d", most, from)
+		if begun != 1 || from < chunkSize {
+			t.Errorf("the upload was begun %d times, and went on at %d", begun, from)
+		}
+		if got.Name != "song.wav" || got.Size != int64(len(song)) {
+			t.Errorf("%+v", got)
+		}
+		if err := download(as(ana, m.Node(2)), "song.wav", song); err != nil {
+			t.Error(err)
+		}
 	})
-	<-killed
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Logf("%d bytes were handed to the system, then it went on at about %d", most, from)
-	if begun != 1 || from < chunkSize {
-		t.Errorf("the upload was begun %d times, and went on at %d", begun, from)
-	}
-	if got.Name != "song.wav" || got.Size != int64(len(song)) {
-		t.Errorf("%+v", got)
-	}
-	if err := download(as(ana, m.Node(2)), "song.wav", song); err != nil {
-		t.Error(err)
-	}
 }
 
 func TestATerminatedUploadLeavesNoRecord(t *testing.T) {
 	t.Parallel()
-	m := nodetest.New(t, 3)
-	m.Node(0).WaitReady()
-	ana := m.Node(0).User("ana")
-	song := wavOf(9<<20, 3)
-	path := tus(t, ana, m.Node(0), "POST", "/files/", nil, "Upload-Length", strconv.Itoa(len(song)), "Upload-Metadata", "filename YS53YXY=").Header.Get("Location")
-	patch(t, ana, m.Node(0), path, 0, song[:len(song)-5])
-	if res := tus(t, ana, m.Node(1), "DELETE", path, nil); res.StatusCode != http.StatusNoContent {
-		t.Fatalf("DELETE by another node: %d", res.StatusCode)
-	}
-	nodetest.Eventually(t, "no node has anything of it", func() error {
-		for i := range m.Len() {
-			if n := chunks(t, m.Node(i)); n > 0 {
-				names, _ := filepath.Glob(filepath.Join(m.Node(i).Data(), "uploads", "*"))
-				return fmt.Errorf("node %d has %d files, of uploads %v", i+1, n, names)
-			}
+	simnet.Run(t, func(t *testing.T) {
+		m := nodetest.New(t, 3)
+		m.Node(0).WaitReady()
+		ana := m.Node(0).User("ana")
+		song := wavOf(9<<20, 3)
+		path := tus(t, ana, m.Node(0), "POST", "/files/", nil, "Upload-Length", strconv.Itoa(len(song)), "Upload-Metadata", "filename YS53YXY=").Header.Get("Location")
+		patch(t, ana, m.Node(0), path, 0, song[:len(song)-5])
+		if res := tus(t, ana, m.Node(1), "DELETE", path, nil); res.StatusCode != http.StatusNoContent {
+			t.Fatalf("DELETE by another node: %d", res.StatusCode)
 		}
-		return nil
+		nodetest.Eventually(t, "no node has anything of it", func() error {
+			for i := range m.Len() {
+				if n := chunks(t, m.Node(i)); n > 0 {
+					names, _ := filepath.Glob(filepath.Join(m.Node(i).Data(), "uploads", "*"))
+					return fmt.Errorf("node %d has %d files, of uploads %v", i+1, n, names)
+				}
+			}
+			return nil
+		})
+		if res := tus(t, ana, m.Node(2), "HEAD", path, nil); res.StatusCode != http.StatusNotFound {
+			t.Errorf("HEAD: %d", res.StatusCode)
+		}
 	})
-	if res := tus(t, ana, m.Node(2), "HEAD", path, nil); res.StatusCode != http.StatusNotFound {
-		t.Errorf("HEAD: %d", res.StatusCode)
-	}
 }

@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"malla/blobs"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // The writer is this test program again, started with these variables: a real
@@ -142,9 +142,9 @@ func torn(t *testing.T, dir string) (n int) {
 }
 
 func TestKilledAtAnyMomentNothingAcknowledgedIsLost(t *testing.T) {
-	kills := 60 // at other moments in each run
+	kills := 60
 	switch {
-	case sampled.All():
+	case suite.All():
 		kills = 1000
 	case testing.Short():
 		kills = 20
@@ -153,11 +153,12 @@ func TestKilledAtAnyMomentNothingAcknowledgedIsLost(t *testing.T) {
 	var mu sync.Mutex // guards total and begun
 	var wg sync.WaitGroup
 	const lanes = 2
-	for range lanes {
+	for lane := range uint64(lanes) {
+		random := mathrand.New(mathrand.NewPCG(suite.Seed(t), lane))
 		wg.Go(func() {
 			dir := filepath.Join(t.TempDir(), "blobs")
 			for i := range kills / lanes {
-				acked, err := killOne(t, dir, i%4 == 0)
+				acked, err := killOne(t, dir, i%4 == 0, time.Duration(random.Int64N(int64(40*time.Millisecond))))
 				if err != nil {
 					t.Error(err)
 					return
@@ -175,13 +176,13 @@ func TestKilledAtAnyMomentNothingAcknowledgedIsLost(t *testing.T) {
 	t.Logf("%d kills, %d of them after the first chunk; %d chunks were acknowledged", kills, begun, total)
 }
 
-// killOne starts a writer, kills it at a random moment after its start or after
+// killOne starts a writer, kills it some time after its start or after
 // its first chunk, and looks at what it left. Then it removes the chunks, so
 // that looking stays quick.
-func killOne(t *testing.T, dir string, starting bool) ([]blobs.Ref, error) {
+func killOne(t *testing.T, dir string, starting bool, after time.Duration) ([]blobs.Ref, error) {
 	cmd, acks := startWriter(t, dir)
 	killSoon := sync.OnceFunc(func() {
-		time.AfterFunc(time.Duration(mathrand.Int64N(int64(40*time.Millisecond))), func() { cmd.Process.Kill() })
+		time.AfterFunc(after, func() { cmd.Process.Kill() })
 	})
 	if starting { // while it opens the store, perhaps: that is a moment like any other
 		killSoon()

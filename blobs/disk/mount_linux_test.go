@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	mathrand "math/rand/v2"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -15,6 +14,7 @@ import (
 	"malla/blobs"
 	"malla/blobs/blobstest"
 	"malla/node/nodetest/mount"
+	"malla/node/nodetest/suite"
 )
 
 // A power cut keeps what the disk was given and forgets the memory of the
@@ -67,7 +67,7 @@ func cutPower(t *testing.T, fsync string) (acked, gone int) {
 		err  error
 	}
 	all, enough := make(chan result, 1), make(chan struct{})
-	left := 20 + mathrand.IntN(300)
+	left := 20 + suite.Rand(t).IntN(300)
 	go func() {
 		refs, err := acknowledged(acks, func() {
 			if left--; left == 0 {

@@ -3,12 +3,13 @@ package raftlog
 import (
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"slices"
 	"testing"
 	"time"
+
+	"malla/node/nodetest/suite"
 
 	"github.com/hashicorp/raft"
 )
@@ -197,7 +198,8 @@ func TestWhatRotsInAJournal(t *testing.T) {
 		}
 		return err
 	}
-	flip := func(image []byte, block int) { image[block+rand.IntN(blockSize)] ^= 1 << rand.IntN(8) }
+	random := suite.Rand(t)
+	flip := func(image []byte, block int) { image[block+random.IntN(blockSize)] ^= 1 << random.IntN(8) }
 	for block := 0; block < len(sound); block += blockSize {
 		image := slices.Clone(sound)
 		flip(image, block)

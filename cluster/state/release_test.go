@@ -16,7 +16,7 @@ import (
 	"testing"
 
 	"malla/cluster/spill"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // The last release that knows a level less than this version, and that level.
@@ -101,8 +101,8 @@ func TestTheLastReleaseComesToTheSame(t *testing.T) {
 		t.Skip("compiles another release; the whole suite does it")
 	}
 	smallBlocks(t)
-	program, r, logs := buildRelease(t, lastRelease), sampled.Of(t), 5
-	if sampled.All() {
+	program, r, logs := buildRelease(t, lastRelease), suite.Rand(t), 5
+	if suite.All() {
 		logs = 100
 	}
 	done := map[string]int{}

@@ -4,12 +4,11 @@ import (
 	"bytes"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"reflect"
-	"strconv"
 	"testing"
 
 	"malla/cluster/spill"
+	"malla/node/nodetest/suite"
 )
 
 // both are two states of the same log, of which one keeps its tables in plain maps, and the
@@ -55,7 +54,7 @@ func (b *both) do(t *testing.T, cmds ...Command) []Outcome {
 // of both, in every answer and in the snapshot. MALLA_TEST_SEED tries others.
 func TestTablesAnswerAsPlainMapsDo(t *testing.T) {
 	smallBlocks(t)
-	first, _ := strconv.ParseUint(os.Getenv("MALLA_TEST_SEED"), 10, 64)
+	first := suite.Seed(t)
 	done := map[string]int{}
 	for seed := first; seed < first+2; seed++ {
 		c := chance{rand.New(rand.NewPCG(seed, 35))}

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // The demo itself, with a shorter song and film: three processes, every format,
@@ -14,7 +14,7 @@ func TestDemo(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes a minute; the whole suite does it")
 	}
-	sampled.OneOf(t, 0, 2)
+	suite.Long(t)
 	if err := run(t.Context(), nodetest.Program(t), 3, func(ctx context.Context, s *scene) error { return watch(ctx, t, s) }); err != nil {
 		t.Error(err)
 	}

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net"
 	"net/url"
 	"os"
 	"os/exec"
@@ -17,6 +16,7 @@ import (
 
 	"malla/httpapi"
 	"malla/node/nodetest"
+	"malla/node/nodetest/logfile"
 )
 
 const monitoring = "../monitoring/"
@@ -96,12 +96,7 @@ func startPrometheus(ctx context.Context, t *testing.T, node string) (prometheus
 		t.Log("no prometheus here, so nobody looked at the dashboards: .ci/install prometheus")
 		return "", nil
 	}
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		return "", err
-	}
-	addr := free.Addr().String()
-	free.Close()
+	addr := nodetest.ReserveAddr(t)
 	dir := t.TempDir()
 	config := regexp.MustCompile(`http://node\d:8000`).ReplaceAllString(read(t, "prometheus.yml"), node)
 	config = strings.ReplaceAll(config, "_interval: 5s", "_interval: 1s")
@@ -112,7 +107,8 @@ func startPrometheus(ctx context.Context, t *testing.T, node string) (prometheus
 	}
 	cmd := exec.CommandContext(ctx, program, "--config.file="+filepath.Join(dir, "prometheus.yml"), "--storage.tsdb.path="+filepath.Join(dir, "data"),
 		"--web.listen-address="+addr, "--log.level=warn")
-	cmd.Stdout, cmd.Stderr = t.Output(), t.Output()
+	log := logfile.New(t, "prometheus")
+	cmd.Stdout, cmd.Stderr = log, log
 	if err := cmd.Start(); err != nil {
 		return "", err
 	}

@@ -17,9 +17,8 @@ import (
 	"testing"
 
 	"malla/httpapi"
-	"malla/node"
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // collections are folders as people have them. A line is a file, how it is made (see
@@ -128,26 +127,18 @@ type collection struct {
 	says   []string
 }
 
-// TestCollections imports some of them each time, by malla put or as the folder of a node.
+// TestCollections imports them by malla put, and as the folder of a node.
 func TestCollections(t *testing.T) {
 	t.Parallel()
-	chance := sampled.Of(t)
 	c := &collection{t: t, dir: filepath.Join(t.TempDir(), "All"), made: map[string][]byte{}, files: map[string]string{}}
 	names, ways := slices.Sorted(maps.Keys(collections)), []string{"put", "folder"}
-	if !sampled.All() {
-		chance.Shuffle(len(names), func(a, b int) { names[a], names[b] = names[b], names[a] })
-		names, ways = names[:6], ways[chance.IntN(2):][:1]
-	}
 	for _, name := range names {
 		c.write(collections[name])
 	}
 	for _, way := range ways {
 		t.Run(way, func(t *testing.T) {
-			nd, s := nodetest.New(t, 1, func(i int, cfg *node.Config) {
-				if slices.Contains(names, "box sets") { // for its cover
-					nodetest.Looks(i, cfg)
-				}
-			}).Node(0), newShell(t)
+			suite.LongExcept(t, way, "put")
+			nd, s := nodetest.New(t, 1, nodetest.Looks).Node(0), newShell(t) // previews for the covers
 			admin := nd.Admin()
 			if _, said, code := s.run("correct horse\n", "login", "root", "--password-stdin", "--server", nd.URL()); code != 0 {
 				t.Fatalf("login: %d, %s", code, said)

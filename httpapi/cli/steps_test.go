@@ -23,7 +23,7 @@ import (
 
 	"malla/httpapi"
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // keeper takes random steps, and remembers every version that the mesh has confirmed.
@@ -281,7 +281,7 @@ func (k *keeper) check() {
 // that the mesh has confirmed is in the library or in the trash, byte for byte.
 func TestNoConfirmedVersionIsLost(t *testing.T) {
 	t.Parallel()
-	k := &keeper{served: newServed(t), chance: sampled.Of(t), card: filepath.Join(t.TempDir(), "card"), disk: filepath.Join(t.TempDir(), "disk"), confirmed: map[string]string{}}
+	k := &keeper{served: newServed(t), chance: suite.Rand(t), card: filepath.Join(t.TempDir(), "card"), disk: filepath.Join(t.TempDir(), "disk"), confirmed: map[string]string{}}
 	var err error
 	if k.app, err = k.admin.AddApp(t.Context(), httpapi.NewApp{Name: "files", Files: true}); err != nil {
 		t.Fatal(err)

@@ -12,7 +12,7 @@ import (
 
 	"malla/httpapi"
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 	"malla/node/nodetest/testlibrary"
 )
 
@@ -68,7 +68,7 @@ func lays(t *testing.T, path string, data []byte) {
 
 // The same of a collection with every kind of file that people have.
 func TestACollectionLeavesAsItCame(t *testing.T) {
-	sampled.OneOf(t, 1, 4)
+	suite.Long(t)
 	t.Parallel()
 	in := t.TempDir()
 	kept := testlibrary.Write(t, in)

@@ -22,7 +22,7 @@ import (
 	"malla/node"
 	"malla/node/nodetest"
 	"malla/node/nodetest/netns"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 func TestMain(m *testing.M) { os.Exit(netns.Run(m.Run)) }
@@ -179,7 +179,7 @@ func TestTelevisionsSeeWhatWasChosen(t *testing.T) {
 	if err := netns.Home(); err != nil {
 		t.Skip(err)
 	}
-	sampled.InTurn(t, 3) // a search takes seconds, during which there is nothing to do
+	suite.Long(t) // a search takes seconds, during which there is nothing to do
 	m := nodetest.New(t, 2, nodetest.Looks, func(_ int, cfg *node.Config) { cfg.DLNA = ":0" })
 	root := m.Node(0).Admin()
 	ana, ben := m.Node(1).User("ana"), m.Node(1).User("ben")

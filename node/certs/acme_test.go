@@ -1,7 +1,6 @@
 package certs_test
 
 import (
-	"bufio"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/json"
@@ -32,6 +31,8 @@ import (
 	"malla/node"
 	"malla/node/certs/certstest"
 	"malla/node/nodetest"
+	"malla/node/nodetest/logfile"
+	"malla/node/nodetest/poll"
 )
 
 const domain = "media.test"
@@ -39,8 +40,9 @@ const domain = "media.test"
 // A plan is what a process of this test is told, which is a node: certmagic remembers
 // in each process what that asked for.
 type plan struct {
-	Name, Data, HTTP, Redirect, Gossip, ACME string
-	Join                                     []string
+	Name, Data, ACME string
+	HTTP, Redirect   string // addresses of the listeners that it inherits
+	Join             []string
 }
 
 const planned = "MALLA_TEST_NODE"
@@ -61,7 +63,16 @@ func runNode(text string) error {
 		return err
 	}
 	cfg := node.Defaults()
-	cfg.Name, cfg.Data, cfg.HTTP, cfg.Redirect, cfg.Gossip, cfg.Join = p.Name, p.Data, p.HTTP, p.Redirect, p.Gossip, p.Join
+	cfg.Name, cfg.Data, cfg.HTTP, cfg.Redirect, cfg.Gossip, cfg.Join = p.Name, p.Data, p.HTTP, p.Redirect, "127.0.0.1:0", p.Join
+	inherited := nodetest.Listeners{}
+	for i, addr := range []string{p.HTTP, p.Redirect} {
+		l, err := net.FileListener(os.NewFile(uintptr(3+i), addr))
+		if err != nil {
+			return err
+		}
+		inherited[addr] = l
+	}
+	cfg.Sockets = inherited
 	cfg.Peer, cfg.Advertise, cfg.Secret, cfg.Slots, cfg.Reserve = "127.0.0.1:0", "127.0.0.1", nodetest.Secret, -1, 64<<20
 	cfg.TLSDomains, cfg.TLSACME = []string{domain}, p.ACME
 	cfg.Timing.Raft, cfg.Timing.Probe, cfg.Timing.Renewal = 500*time.Millisecond, 500*time.Millisecond, 100*time.Millisecond
@@ -74,66 +85,70 @@ func runNode(text string) error {
 	if err := n.Start(); err != nil {
 		return err
 	}
+	fmt.Println(n.GossipAddr())
 	return <-n.Failed()
 }
 
 // A process is a node of the mesh.
 type process struct {
 	plan
-	cmd *exec.Cmd
-
-	mu   sync.Mutex // guards the field below
-	said []string
+	cmd    *exec.Cmd
+	gossip string
+	log    logfile.File
+	guard  *poll.Node
 }
 
-// begin starts a node that trusts the authority.
+// begin starts a node that trusts the authority, and gives it two listeners.
 func begin(t *testing.T, p plan, trusts string) *process {
 	t.Helper()
-	text, err := json.Marshal(p)
+	n := &process{plan: p, cmd: exec.Command(os.Args[0]), log: logfile.New(t, p.Name), guard: poll.GuardNode(t, p.Name)}
+	for _, addr := range []*string{&n.HTTP, &n.Redirect} {
+		l, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer l.Close()
+		socket, err := l.File()
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer socket.Close()
+		*addr, n.cmd.ExtraFiles = l.Addr().String(), append(n.cmd.ExtraFiles, socket)
+	}
+	text, err := json.Marshal(n.plan)
 	if err != nil {
 		t.Fatal(err)
 	}
-	n := &process{plan: p, cmd: exec.Command(os.Args[0])}
-	n.cmd.Env = append(os.Environ(), planned+"="+string(text), "SSL_CERT_FILE="+trusts)
-	out, err := n.cmd.StderrPipe()
+	n.cmd.Env, n.cmd.Stderr = append(os.Environ(), planned+"="+string(text), "SSL_CERT_FILE="+trusts), n.log.File
+	out, err := n.cmd.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
 	}
 	if err := n.cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	read := make(chan struct{})
-	go func() {
-		defer close(read)
-		for lines := bufio.NewScanner(out); lines.Scan(); {
-			n.mu.Lock()
-			n.said = append(n.said, lines.Text())
-			n.mu.Unlock()
-		}
-	}()
+	_, err = fmt.Fscanln(out, &n.gossip)
+	exit := make(chan error, 1)
+	n.guard.Started(exit)
+	var waiting sync.WaitGroup
+	waiting.Go(func() { exit <- n.cmd.Wait() })
 	t.Cleanup(func() {
-		n.cmd.Process.Kill()
-		<-read
-		n.cmd.Wait()
-		if t.Failed() {
-			t.Logf("log of %s:\n%s", p.Name, strings.Join(n.said, "\n"))
-		}
+		n.kill()
+		waiting.Wait()
 	})
+	if err != nil {
+		t.Fatalf("%s did not start: %v", p.Name, err)
+	}
 	return n
 }
 
-// asked counts how often the node got a certificate.
-func (n *process) asked() int {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	count := 0
-	for _, line := range n.said {
-		if strings.Contains(line, "obtained a certificate for the mesh") {
-			count++
-		}
-	}
-	return count
+func (n *process) kill() {
+	n.guard.Stopping()
+	n.cmd.Process.Kill()
 }
+
+// asked counts how often the node got a certificate.
+func (n *process) asked() int { return len(n.log.Lines("obtained a certificate for the mesh")) }
 
 // shows returns the serial number of the certificate with which the node answers.
 func (n *process) shows(roots *x509.CertPool) (string, error) {
@@ -283,19 +298,16 @@ func TestTheMeshAsksForACertificate(t *testing.T) {
 	var nodes []*process
 	var secure, plain []string
 	for i := range 3 {
-		p := plan{Name: fmt.Sprint("node", i+1), HTTP: nodetest.FreeAddr(t), Redirect: nodetest.FreeAddr(t), Gossip: nodetest.FreeAddr(t), ACME: ca.url}
+		p := plan{Name: fmt.Sprint("node", i+1), ACME: ca.url}
 		p.Data = filepath.Join(t.TempDir(), p.Name)
 		if i > 0 {
-			p.Join = []string{nodes[0].Gossip}
+			p.Join = []string{nodes[0].gossip}
 		}
-		secure, plain = append(secure, p.HTTP), append(plain, p.Redirect)
-		nodes = append(nodes, &process{plan: p})
+		n := begin(t, p, trusts)
+		nodes, secure, plain = append(nodes, n), append(secure, n.HTTP), append(plain, n.Redirect)
 	}
 	byTLS.to.Store(&secure)
 	byHTTP.to.Store(&plain)
-	for i := range nodes {
-		nodes[i] = begin(t, nodes[i].plan, trusts)
-	}
 	for _, n := range nodes {
 		here := &httpapi.Client{Base: "http://" + n.HTTP}
 		nodetest.Eventually(t, n.Name+" is ready", func() error { return here.Ready(t.Context()) })
@@ -310,7 +322,7 @@ func TestTheMeshAsksForACertificate(t *testing.T) {
 	if asker < 0 {
 		t.Fatal("no node says that it asked")
 	}
-	nodes[asker].cmd.Process.Kill()
+	nodes[asker].kill()
 	nodes, secure, plain = slices.Delete(nodes, asker, asker+1), slices.Delete(slices.Clone(secure), asker, asker+1), slices.Delete(slices.Clone(plain), asker, asker+1)
 	byTLS.to.Store(&secure)
 	byHTTP.to.Store(&plain)

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"malla/node/media"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // voices is a sound like music, of some seconds: tones that move, and noise.
@@ -79,7 +79,7 @@ func heardCalls(t *testing.T, calls map[string][]string, input string, info medi
 func TestStretchesOfSoundAreThoseOfTheWhole(t *testing.T) {
 	r := newRunner(t, Limits{})
 	picture := []string{"-f", "lavfi", "-i", "testsrc2=size=64x48:rate=25:duration=6", "-c:v", "mpeg4", "-g", "50", "-threads", "1", "-aac_pns", "0", "-c:a"}
-	for i, row := range []struct {
+	for _, row := range []struct {
 		name, codec string
 		rate        int
 	}{
@@ -88,7 +88,7 @@ func TestStretchesOfSoundAreThoseOfTheWhole(t *testing.T) {
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			t.Parallel()
-			sampled.OneOf(t, uint64(i), 8)
+			suite.Long(t)
 			args := append(picture, row.codec)
 			if row.codec == "libopus" {
 				args = []string{"-c:a", "libopus"}
@@ -115,7 +115,7 @@ func TestSoundHasItsPlaceInTheFilm(t *testing.T) {
 	for name, codec := range map[string]string{"encoded": "libmp3lame", "copied": "aac"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			sampled.InTurn(t, 3)
+			suite.Long(t)
 			in := makeMedia(t, "late.mkv", tiny("10", "4", "-itsoffset", "1.536", "-f", "lavfi", "-i", "sine=sample_rate=48000:duration=1", "-g", "10", "-c:v", "mpeg4", "-c:a", codec)...)
 			all, rate, channels := listen(t, r, in, 20, 60, 100, 180)
 			if from := heardFrom(t, asADTS(t, all, rate, channels)); !near(from, 1.536+1024.0/48000, 0.03) { // a decoder is a packet late
@@ -166,7 +166,7 @@ func TestPacketsFindTheirPlaces(t *testing.T) {
 
 func TestDamagedSoundIsSilentThere(t *testing.T) {
 	t.Parallel()
-	sampled.InTurn(t, 3)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "damaged.mkv", with(voices(48000, 6), "-c:a", "ac3")...)
 	data := readFile(t, in)

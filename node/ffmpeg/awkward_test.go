@@ -3,13 +3,14 @@ package ffmpeg
 import (
 	"bytes"
 	"fmt"
-	"malla/node/media"
-	"malla/node/nodetest/sampled"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+
+	"malla/node/media"
+	"malla/node/nodetest/suite"
 )
 
 // An awkward is a kind of input that cuts badly.
@@ -106,7 +107,7 @@ func TestAwkwardFilmsAreCutExactlyOrNotAtAll(t *testing.T) {
 	for _, row := range awkwards(t) {
 		t.Run(strings.ReplaceAll(row.name, " ", "_"), func(t *testing.T) {
 			t.Parallel()
-			sampled.InTurn(t, 6)
+			suite.Long(t)
 			if testing.Short() && row.whole == "" {
 				t.Skip("many encodings")
 			}

@@ -1,16 +1,17 @@
 package ffmpeg
 
 import (
-	"malla/node/nodetest/sampled"
 	"maps"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"malla/node/nodetest/suite"
 )
 
 func TestWhatACameraToldIsKeptOrNamed(t *testing.T) {
 	t.Parallel()
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "in.mov", append(keyedArgs, "-movflags", "use_metadata_tags", "-metadata", "title=Sea", "-metadata", "com.apple.quicktime.model=iPhone 15",
 		"-metadata", "com.apple.quicktime.location.ISO6709=+48.8577+002.2950/", "-metadata", "com.apple.quicktime.creationdate=2024-05-06T09:08:09+0200")...)

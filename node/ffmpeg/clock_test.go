@@ -4,12 +4,12 @@ import (
 	"bytes"
 	"testing"
 
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // TestAClockThatStartsAnew measures recordings that were put one behind the other.
 func TestAClockThatStartsAnew(t *testing.T) {
-	sampled.InTurn(t, 3)
+	suite.Long(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	for _, name := range []string{"tv.ts", "camera.m2ts", "disc.vob", "old.mpg"} {

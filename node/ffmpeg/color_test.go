@@ -1,17 +1,18 @@
 package ffmpeg
 
 import (
-	"malla/node/media"
-	"malla/node/nodetest/sampled"
 	"path/filepath"
 	"testing"
+
+	"malla/node/media"
+	"malla/node/nodetest/suite"
 )
 
 // A film of full range is white at 255, and an encoded one at 235. What a
 // container does not tell, a player takes for that.
 func TestColoursStayWhatTheyAre(t *testing.T) {
 	t.Parallel()
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "in.mkv", "-f", "lavfi", "-i", "color=white:size=64x48:rate=10:duration=2", "-vf", "scale=out_range=pc,format=yuv420p,setparams=range=pc:colorspace=bt709:color_primaries=bt709:color_trc=bt709",
 		"-c:v", "libvpx-vp9", "-deadline", "realtime", "-g", "10", "-color_range", "pc", "-colorspace", "bt709", "-color_primaries", "bt709", "-color_trc", "bt709")

@@ -1,11 +1,12 @@
 package ffmpeg
 
 import (
-	"malla/node/media"
-	"malla/node/nodetest/sampled"
 	"path/filepath"
 	"slices"
 	"testing"
+
+	"malla/node/media"
+	"malla/node/nodetest/suite"
 )
 
 func TestEveryFormatFromASongAndAFilm(t *testing.T) {
@@ -19,7 +20,7 @@ func TestEveryFormatFromASongAndAFilm(t *testing.T) {
 			}
 			t.Run(string(kind)+" to "+f.Name, func(t *testing.T) {
 				t.Parallel()
-				sampled.InTurn(t, 6)
+				suite.Long(t)
 				in := infos[kind]
 				path := filepath.Join(t.TempDir(), "out")
 				out := convert(t, r, Params{Input: input, Info: in, To: to(f.Name, Options{}), Output: path, Threads: 1})
@@ -53,7 +54,7 @@ func TestEveryFormatFromASongAndAFilm(t *testing.T) {
 }
 
 func TestOddSizesLoseOneRow(t *testing.T) {
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "odd.mkv", "-f", "lavfi", "-i", "testsrc2=size=161x121:rate=25:duration=1", "-c:v", "ffv1", "-pix_fmt", "yuv444p")
@@ -66,7 +67,7 @@ func TestOddSizesLoseOneRow(t *testing.T) {
 }
 
 func TestRotatedFilmsAreTurned(t *testing.T) {
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	in := writeFile(t, "r.mp4", turned(readFile(t, film(t))))
@@ -77,7 +78,7 @@ func TestRotatedFilmsAreTurned(t *testing.T) {
 }
 
 func TestSoundsOfAnyShapeFitEveryFormat(t *testing.T) {
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	lossy := []string{"mp3", "aac", "ogg"}
 	rows := []struct {
@@ -101,7 +102,7 @@ func TestSoundsOfAnyShapeFitEveryFormat(t *testing.T) {
 		for _, format := range row.formats {
 			t.Run(row.name+" to "+format, func(t *testing.T) {
 				t.Parallel()
-				sampled.InTurn(t, 6)
+				suite.Long(t)
 				out := convert(t, r, Params{Input: in, Info: info, To: to(format, Options{}), Threads: 1})
 				want := src.Channels
 				if format == "mp3" || want == 3 {
@@ -123,7 +124,7 @@ func TestSoundsOfAnyShapeFitEveryFormat(t *testing.T) {
 }
 
 func TestSurroundFilmToOpus(t *testing.T) {
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "in.mkv", "-f", "lavfi", "-i", "testsrc2=size=64x64:rate=10:duration=1", "-f", "lavfi", "-i", "sine=duration=1",
 		"-af", "aformat=channel_layouts=5.1(side)", "-c:a", "ac3", "-c:v", "mpeg4")
@@ -135,7 +136,7 @@ func TestSurroundFilmToOpus(t *testing.T) {
 
 func TestCoverAndTagsAreKept(t *testing.T) {
 	t.Parallel()
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	for _, cover := range []string{"c.jpg", "c.png"} {
 		path := songWithCover(t, "a.mp3", cover)
@@ -159,7 +160,7 @@ func TestCoverAndTagsAreKept(t *testing.T) {
 
 func TestChaptersAreKept(t *testing.T) {
 	t.Parallel()
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	meta := writeFile(t, "m.txt", []byte(";FFMETADATA1\ntitle=Two parts\n[CHAPTER]\nTIMEBASE=1/1000\nSTART=0\nEND=1000\ntitle=One\n[CHAPTER]\nTIMEBASE=1/1000\nSTART=1000\nEND=2000\ntitle=Two\n"))
 	in := makeMedia(t, "in.mkv", with(filmArgs[:8], "-i", meta, "-map", "0", "-map", "1", "-map_metadata", "2", "-map_chapters", "2", "-c:v", "mpeg4")...)
@@ -173,7 +174,7 @@ func TestChaptersAreKept(t *testing.T) {
 
 func TestOptionsReachTheEncoder(t *testing.T) {
 	t.Parallel()
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	tune := song(t)
 	info := probe(t, r, tune)
@@ -205,7 +206,7 @@ func TestEveryVideoCodecOfEveryFormat(t *testing.T) {
 		for _, c := range f.VideoCodecs {
 			t.Run(f.Name+" "+c.Name, func(t *testing.T) {
 				t.Parallel()
-				sampled.InTurn(t, 6)
+				suite.Long(t)
 				o := Options{VideoCodec: c.Name}
 				if _, ok := option(c.Options, "preset"); ok {
 					o.Preset = "ultrafast"

@@ -1,11 +1,12 @@
 package ffmpeg
 
 import (
-	"malla/node/media"
-	"malla/node/nodetest/sampled"
 	"os"
 	"path/filepath"
 	"testing"
+
+	"malla/node/media"
+	"malla/node/nodetest/suite"
 )
 
 // covered makes a song with a back cover and then a front one, as far as the kind
@@ -40,7 +41,7 @@ func TestTheFrontCoverIsKeptFromEachToEach(t *testing.T) {
 		for _, format := range []string{"mp3", "flac", "ogg", "m4a"} {
 			t.Run(from+" to "+format, func(t *testing.T) {
 				t.Parallel()
-				sampled.InTurn(t, 6)
+				suite.Long(t)
 				out := convert(t, r, Params{Input: in, Info: info, To: to(format, Options{}), Threads: 1})
 				s, ok := out.Cover()
 				typed := format != "m4a" // which has no word for what a picture shows
@@ -54,7 +55,7 @@ func TestTheFrontCoverIsKeptFromEachToEach(t *testing.T) {
 
 // A picture of some hundred kilobytes is a long tag.
 func TestALargeCoverFitsIntoOgg(t *testing.T) {
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	picture := makeMedia(t, "large.png", "-f", "lavfi", "-i", "nullsrc=size=600x600,geq=random(1)*255:128:128", "-frames:v", "1")
@@ -73,7 +74,7 @@ func TestALargeCoverFitsIntoOgg(t *testing.T) {
 }
 
 func TestFontsOfEveryTypeStayInMatroska(t *testing.T) {
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	args := []string{"-f", "lavfi", "-i", "color=size=64x64:rate=10:duration=0.5"}

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"malla/node/media"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // toDolby are the numbers of IPT for light in the colours of BT.2020: by XYZ to cones, whose
@@ -38,7 +38,7 @@ func TestDolbyVisionWithoutOtherColoursIsShownInTheRightOnes(t *testing.T) {
 			}
 		}
 	}
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	const side = 32
 	var raw []byte
 	for range 3 { // pictures

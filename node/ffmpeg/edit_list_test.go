@@ -4,13 +4,13 @@ import (
 	"path/filepath"
 	"testing"
 
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // TestWhatWasCutAwayOnAPhoneIsNeverShown: its film still has all from the key picture
 // before the cut on, and tells players to begin later. Here that part is dark.
 func TestWhatWasCutAwayOnAPhoneIsNeverShown(t *testing.T) {
-	sampled.InTurn(t, 4)
+	suite.Long(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	whole := makeMedia(t, "whole.mp4", "-f", "lavfi", "-i", "color=black:size=64x48:rate=25:duration=1", "-f", "lavfi", "-i", "color=white:size=64x48:rate=25:duration=3",

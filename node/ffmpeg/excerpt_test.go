@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"malla/node/media"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 func samplesIn(t *testing.T, path string) string {
@@ -19,7 +19,7 @@ func samplesIn(t *testing.T, path string) string {
 
 // Excerpts that follow each other have each sample of the file, once.
 func TestExcerptsFollowEachOther(t *testing.T) {
-	sampled.InTurn(t, 3)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	for _, row := range []struct {
 		name  string

@@ -4,12 +4,13 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"malla/node/media"
-	"malla/node/nodetest/sampled"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"malla/node/media"
+	"malla/node/nodetest/suite"
 )
 
 // scattered is p with its input cut into files of about equal size.
@@ -32,7 +33,7 @@ func scattered(t *testing.T, p Params, files int) Params {
 }
 
 func TestAnInputInSeveralFilesIsOneFile(t *testing.T) {
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	for name, c := range map[string]struct{ input, format, options string }{
 		"song":             {makeMedia(t, "tone.wav", toneArgs...), "flac", `{}`},
@@ -64,7 +65,7 @@ func packetsOf(t *testing.T, path string) string {
 }
 
 func TestASegmentOfSeveralFiles(t *testing.T) {
-	sampled.InTurn(t, 3)
+	suite.Long(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	p := Params{Input: makeMedia(t, "keys.mp4", append(filmArgs, "-g", "10")...), To: to("mp4", Options{}), Threads: 1}

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // This machine's ffmpeg lists hardware that is not there.
@@ -59,7 +59,7 @@ exec ffmpeg "${args[@]}"
 `
 
 func TestHardwareThatWorksIsUsed(t *testing.T) {
-	sampled.InTurn(t, 3)
+	suite.Long(t)
 	script := writeFile(t, "ffmpeg", []byte(chipScript))
 	if err := os.Chmod(script, 0o700); err != nil {
 		t.Fatal(err)
@@ -88,7 +88,7 @@ func TestHardwareThatWorksIsUsed(t *testing.T) {
 
 // A chip may be busy, or refuse a size that it has not seen before.
 func TestHardwareThatFailsGivesWayToSoftware(t *testing.T) {
-	sampled.InTurn(t, 3)
+	suite.Long(t)
 	script := writeFile(t, "ffmpeg", []byte(strings.Replace(chipScript, "args=()", `args=()
 case "$*" in *testsrc2*) ;; *h264_nvenc*) echo "no free session" >&2; exit 1 ;; esac`, 1)))
 	if err := os.Chmod(script, 0o700); err != nil {
@@ -111,7 +111,7 @@ case "$*" in *testsrc2*) ;; *h264_nvenc*) echo "no free session" >&2; exit 1 ;; 
 
 // Every option that hardware is given is one that ffmpeg knows for it.
 func TestHardwareKnowsItsOptions(t *testing.T) {
-	sampled.InTurn(t, 3)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	for _, h := range hardwareEncoders {
 		if !r.tools.Has(h.name) {

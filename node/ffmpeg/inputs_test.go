@@ -5,11 +5,12 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"malla/node/media"
-	"malla/node/nodetest/sampled"
 	"slices"
 	"strings"
 	"testing"
+
+	"malla/node/media"
+	"malla/node/nodetest/suite"
 )
 
 // amr is a voice note of silence, in frames of the best quality.
@@ -98,7 +99,7 @@ func TestWhatPeopleHaveIsTaken(t *testing.T) {
 	for _, row := range rows {
 		t.Run(row.file, func(t *testing.T) {
 			t.Parallel()
-			sampled.InTurn(t, 6)
+			suite.Long(t)
 			var path string
 			if row.bytes != nil {
 				path = writeFile(t, row.file, row.bytes)
@@ -140,7 +141,7 @@ func TestCopyProtectedFilesAreRefused(t *testing.T) {
 // No encoder takes all the samples of DSD.
 func TestDSDBecomesAnySong(t *testing.T) {
 	t.Parallel()
-	sampled.InTurn(t, 3)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	path := writeFile(t, "a.dsf", dsf(4))
 	info := probe(t, r, path)
@@ -167,7 +168,7 @@ func TestSniffKnowsWhatFFmpegCannotWrite(t *testing.T) {
 
 // TestWhatAPhoneDidNotSendIsSilence converts a film in which hardly anybody speaks.
 func TestWhatAPhoneDidNotSendIsSilence(t *testing.T) {
-	sampled.InTurn(t, 3)
+	suite.Long(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	spoken, nothing := append([]byte{0x3c}, bytes.Repeat([]byte{0x5a}, 31)...), []byte{0x7c}

@@ -7,13 +7,13 @@ import (
 	"testing"
 
 	"malla/node/media"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // TestAPictureThatChangesItsShapeGetsBars converts television that goes from one form to
 // another: of other pixels, and of another number of them.
 func TestAPictureThatChangesItsShapeGetsBars(t *testing.T) {
-	sampled.InTurn(t, 4)
+	suite.Long(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	part := func(size, aspect, begin string) []byte {

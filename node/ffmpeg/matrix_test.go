@@ -4,8 +4,6 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"malla/node/media"
-	"malla/node/nodetest/sampled"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -13,6 +11,9 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"malla/node/media"
+	"malla/node/nodetest/suite"
 )
 
 var updateMatrix = flag.Bool("update-matrix", false, "write testdata/matrix.golden")
@@ -38,7 +39,7 @@ func TestEveryInputBecomesEveryFormatOrIsRefused(t *testing.T) {
 	}
 	golden := filepath.Join("testdata", "matrix.golden")
 	m := &matrix{runner: newRunner(t, Limits{}), checkers: availableCheckers(t), golden: string(readFile(t, golden)), rows: map[string]string{}}
-	inputs, formats, dealt := matrixInputs(t), Formats(), sampled.Of(t)
+	inputs, formats, dealt := matrixInputs(t), Formats(), suite.Rand(t)
 	odd := dealt.IntN(2)
 	t.Run("from", func(t *testing.T) {
 		for i, in := range inputs {
@@ -46,7 +47,7 @@ func TestEveryInputBecomesEveryFormatOrIsRefused(t *testing.T) {
 				dealt.Shuffle(len(formats), func(i, k int) { formats[i], formats[k] = formats[k], formats[i] })
 			}
 			to := []Format{formats[i/2%len(formats)]}
-			if sampled.All() || *updateMatrix {
+			if suite.All() || *updateMatrix {
 				to = Formats()
 			} else if i%2 != odd {
 				continue

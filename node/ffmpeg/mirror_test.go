@@ -3,9 +3,10 @@ package ffmpeg
 import (
 	"bytes"
 	"encoding/binary"
-	"malla/node/nodetest/sampled"
 	"slices"
 	"testing"
+
+	"malla/node/nodetest/suite"
 )
 
 // displayed gives an MP4 of one film another display matrix: a, b, c and d of
@@ -62,7 +63,7 @@ func TestAMirroredFilmIsMirroredInEveryFormat(t *testing.T) {
 		for _, format := range row.formats {
 			t.Run(row.name+" to "+format, func(t *testing.T) {
 				t.Parallel()
-				sampled.InTurn(t, 6)
+				suite.Long(t)
 				p := Params{Input: in, Output: t.TempDir() + "/out." + format, Info: info, To: to(format, Options{}), Threads: 1}
 				out := convert(t, r, p)
 				if got := corners(t, p.Output); got != row.want {

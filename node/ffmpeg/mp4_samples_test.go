@@ -2,14 +2,15 @@ package ffmpeg
 
 import (
 	"bytes"
-	"malla/node/media"
-	"malla/node/nodetest/sampled"
 	"reflect"
 	"testing"
+
+	"malla/node/media"
+	"malla/node/nodetest/suite"
 )
 
 func TestTimesInAnIndexAreThoseThatFFprobeReads(t *testing.T) {
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	with := func(args ...string) []string { return with(keyedArgs, args...) }
 	film := makeMedia(t, "film.mp4", with()...)

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"malla/node/media"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // look looks at a file that lies in one piece.
@@ -41,7 +41,7 @@ func isRed(p *image.YCbCr) bool {
 }
 
 func TestASongShowsItsFrontCoverAndItsSound(t *testing.T) {
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	for _, name := range []string{"a.mp3", "a.flac", "a.ogg", "a.m4a", "a.mka"} {
 		seen, err := look(t, r, covered(t, name))
@@ -59,7 +59,7 @@ func TestASongShowsItsFrontCoverAndItsSound(t *testing.T) {
 }
 
 func TestADamagedCoverCostsNothingElse(t *testing.T) {
-	sampled.InTurn(t, 3)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	for _, name := range []string{"a.mp3", "a.flac"} {
 		song := readFile(t, covered(t, name))
@@ -74,7 +74,7 @@ func TestADamagedCoverCostsNothingElse(t *testing.T) {
 }
 
 func TestAFilmShowsWhatItIsLike(t *testing.T) {
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	film := []string{"-f", "lavfi", "-i", "color=black:size=320x180:rate=10:duration=2[a];testsrc2=size=320x180:rate=10:duration=4[b];[a][b]concat", "-pix_fmt", "yuv420p", "-threads", "1"}
 	for _, row := range []struct {

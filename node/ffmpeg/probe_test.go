@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"malla/node/media"
-	"malla/node/nodetest/sampled"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,6 +11,9 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"malla/node/media"
+	"malla/node/nodetest/suite"
 )
 
 // with returns a copy of args with more behind it.
@@ -66,7 +67,7 @@ func TestProbeTellsWhatAFileIs(t *testing.T) {
 	for _, row := range rows {
 		t.Run(row.file, func(t *testing.T) {
 			t.Parallel()
-			sampled.InTurn(t, 6)
+			suite.Long(t)
 			info := probe(t, r, makeMedia(t, row.file, row.args...))
 			s, ok := info.Video()
 			if !ok {
@@ -87,7 +88,7 @@ func TestProbeTellsWhatAFileIs(t *testing.T) {
 
 func TestProbeKeepsTagsAndTellsCoversFromFilms(t *testing.T) {
 	t.Parallel()
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	for _, name := range []string{"a.mp3", "a.flac", "a.m4a"} {
 		for _, cover := range []string{"c.jpg", "c.png"} {
@@ -117,7 +118,7 @@ func TestProbeKeepsTagsAndTellsCoversFromFilms(t *testing.T) {
 
 func TestProbeTellsRotationChaptersLanguageAndSubtitles(t *testing.T) {
 	t.Parallel()
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	rotated := writeFile(t, "r.mp4", turned(readFile(t, film(t))))
 	info := probe(t, r, rotated)
@@ -140,7 +141,7 @@ func TestProbeTellsRotationChaptersLanguageAndSubtitles(t *testing.T) {
 // picture: both are as long as they last.
 func TestMatroskaThatBeginsLateIsMeasured(t *testing.T) {
 	t.Parallel()
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	late := makeMedia(t, "late.mkv", "-i", film(t), "-c", "copy", "-output_ts_offset", "5.1")
 	info := probe(t, r, late)

@@ -3,11 +3,12 @@ package ffmpeg
 import (
 	"encoding/json"
 	"errors"
-	"malla/node/media"
-	"malla/node/nodetest/sampled"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"malla/node/media"
+	"malla/node/nodetest/suite"
 )
 
 func TestPurposesAreAsks(t *testing.T) {
@@ -53,7 +54,7 @@ func TestPurposesAreAsks(t *testing.T) {
 }
 
 func TestPurposesConvert(t *testing.T) {
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	film := makeMedia(t, "in.mp4", countArgs...)
 	for _, p := range Purposes() {
@@ -80,7 +81,7 @@ func TestPurposesConvert(t *testing.T) {
 
 func TestTheArchiveIsExact(t *testing.T) {
 	t.Parallel()
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	for name, args := range map[string][]string{
 		"10 bit 4:2:2": {"-f", "lavfi", "-i", "testsrc2=size=64x48:rate=10:duration=1", "-pix_fmt", "yuv422p10le", "-c:v", "ffv1"},

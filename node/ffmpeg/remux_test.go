@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // TestFilmsThatCannotBeCutAreRefitted looks whether the copy of each kind can be entered.
@@ -32,7 +32,7 @@ func TestFilmsThatCannotBeCutAreRefitted(t *testing.T) {
 	} {
 		t.Run(strings.ReplaceAll(name, ".", "_"), func(t *testing.T) {
 			t.Parallel()
-			sampled.InTurn(t, 4)
+			suite.Long(t)
 			in := makeMedia(t, name, row.make...)
 			if row.spoil != nil {
 				if err := os.WriteFile(in, row.spoil(readFile(t, in)), 0o600); err != nil {

@@ -6,8 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"malla/node/media"
-	"malla/node/nodetest/sampled"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -18,6 +16,9 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"malla/node/media"
+	"malla/node/nodetest/suite"
 
 	"golang.org/x/sys/unix"
 )
@@ -180,7 +181,7 @@ func TestAChildDiesWithItsNode(t *testing.T) {
 }
 
 func TestManyChildrenAtOnceLive(t *testing.T) {
-	sampled.InTurn(t, 3)
+	suite.Long(t)
 	// Children are killed when the thread that started them ends, so here
 	// many threads come and go.
 	r := newRunner(t, Limits{})
@@ -317,7 +318,7 @@ func TestConvertTellsWhatIsWrongWithTheFile(t *testing.T) {
 }
 
 func TestAFileCutShortConvertsAndSaysSo(t *testing.T) {
-	sampled.InTurn(t, 3)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	data := readFile(t, film(t))
 	in := writeFile(t, "in", data[:len(data)*2/3]) // its index is in front
@@ -426,7 +427,7 @@ func TestOverlongOutputEndsTheChild(t *testing.T) {
 
 func TestGenerateEveryFormat(t *testing.T) {
 	t.Parallel()
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	dir := t.TempDir()
 	for _, f := range Formats() {

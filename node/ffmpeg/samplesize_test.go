@@ -1,16 +1,17 @@
 package ffmpeg
 
 import (
-	"malla/node/nodetest/sampled"
 	"slices"
 	"strings"
 	"testing"
+
+	"malla/node/nodetest/suite"
 )
 
 // A tone so quiet that 16 bits have no room for it comes out of every WAV that is
 // as deep as its source.
 func TestAWAVIsAsDeepAsItsSource(t *testing.T) {
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	quiet := []string{"-f", "lavfi", "-i", "aevalsrc=0.00001*sin(2*PI*440*t):s=48000:d=0.2"}
 	deep := with(quiet, "-sample_fmt", "s32", "-bits_per_raw_sample", "24")
@@ -47,7 +48,7 @@ func TestAWAVIsAsDeepAsItsSource(t *testing.T) {
 }
 
 func TestTransparencyIsKeptOrNamed(t *testing.T) {
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "alpha.webm", "-f", "lavfi", "-i", "color=red@0.5:size=64x64:rate=10:duration=0.5,format=yuva420p", "-c:v", "libvpx-vp9", "-cpu-used", "8", "-auto-alt-ref", "0")

@@ -4,14 +4,15 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"malla/node/media"
-	"malla/node/nodetest/sampled"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+
+	"malla/node/media"
+	"malla/node/nodetest/suite"
 )
 
 // told is what a file says of itself: streams with dispositions and tags,
@@ -55,7 +56,7 @@ func TestPiecesKeepEveryStream(t *testing.T) {
 	} {
 		t.Run(format, func(t *testing.T) {
 			t.Parallel()
-			sampled.InTurn(t, 6)
+			suite.Long(t)
 			o, err := parsed(format, json.RawMessage(raw))
 			if err != nil {
 				t.Fatal(err)
@@ -92,7 +93,7 @@ func TestPiecesKeepEveryStream(t *testing.T) {
 }
 
 func TestWhatCannotBeJoinedIsAMismatch(t *testing.T) {
-	sampled.InTurn(t, 3)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "in.mp4", keyedArgs...)
 	info := probe(t, r, in)

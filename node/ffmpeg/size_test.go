@@ -5,12 +5,13 @@ import (
 	"encoding/json"
 	"errors"
 	"io/fs"
-	"malla/node/media"
-	"malla/node/nodetest/sampled"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"malla/node/media"
+	"malla/node/nodetest/suite"
 )
 
 func TestSizeFitsAndIsUsed(t *testing.T) {
@@ -35,7 +36,7 @@ func TestSizeFitsAndIsUsed(t *testing.T) {
 	} {
 		t.Run(row.format+" "+row.raw, func(t *testing.T) {
 			t.Parallel()
-			sampled.InTurn(t, 6)
+			suite.Long(t)
 			out, _ := asked(t, r, row.in, row.format, row.raw)
 			share := float64(out.Size) / (row.size * 1e6)
 			t.Logf("%.3f of the size", share)
@@ -90,7 +91,7 @@ func TestWhatCannotFitIsAnError(t *testing.T) {
 
 func TestVideoBitrateInTwoPasses(t *testing.T) {
 	t.Parallel()
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "in.mkv", grainArgs...)
 	for format, raw := range map[string]string{

@@ -4,14 +4,15 @@ import (
 	"bytes"
 	"encoding/binary"
 	"fmt"
-	"malla/node/media"
-	"malla/node/nodetest/sampled"
 	"math/rand/v2"
 	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
 	"testing"
+
+	"malla/node/media"
+	"malla/node/nodetest/suite"
 )
 
 // ffmpegSays is what FFmpeg says of a file.
@@ -157,7 +158,7 @@ func id3v23(frames ...string) []byte {
 
 func TestTagsOfMP3AreReadAsFFmpegDoes(t *testing.T) {
 	t.Parallel()
-	sampled.InTurn(t, 3)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	plain := readFile(t, makeMedia(t, "a.mp3", with(toneArgs, "-id3v2_version", "0")...))
 	for name, tag := range map[string][]byte{
@@ -180,11 +181,11 @@ func TestTagsOfMP3AreReadAsFFmpegDoes(t *testing.T) {
 // What is damaged or lies is either read as FFmpeg reads it, or left to FFmpeg.
 func TestHeadersThatLie(t *testing.T) {
 	t.Parallel()
-	sampled.InTurn(t, 2)
+	suite.Long(t)
 	r, dir := newRunner(t, Limits{}), madeSongs(t)
 	draw := rand.New(rand.NewPCG(1, 2)) // the same damage each time: who changes a reader tries more
 	tries := 30
-	if sampled.All() {
+	if suite.All() {
 		tries = 300
 	}
 	for range tries {

@@ -7,14 +7,15 @@ import (
 	"image/gif"
 	"image/jpeg"
 	"image/png"
-	"malla/node/media"
-	"malla/node/nodetest/sampled"
 	"strings"
 	"testing"
+
+	"malla/node/media"
+	"malla/node/nodetest/suite"
 )
 
 func TestSniffKnowsWhatFFmpegWrites(t *testing.T) {
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	tone := func(more ...string) []string { return append(append([]string{}, toneArgs...), more...) }
 	pic := func(more ...string) []string { return append(append([]string{}, filmArgs...), more...) }
 	rows := []struct {

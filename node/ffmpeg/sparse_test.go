@@ -3,11 +3,12 @@ package ffmpeg
 import (
 	"bytes"
 	"errors"
-	"malla/node/media"
-	"malla/node/nodetest/sampled"
 	"os"
 	"path/filepath"
 	"testing"
+
+	"malla/node/media"
+	"malla/node/nodetest/suite"
 )
 
 // heavy are the arguments of a film of some 20 MB: noise that does not shrink.
@@ -56,7 +57,7 @@ func TestASegmentNeedsOnlyItsBytes(t *testing.T) {
 	for _, row := range rows {
 		t.Run(row.file, func(t *testing.T) {
 			t.Parallel()
-			sampled.InTurn(t, 6)
+			suite.Long(t)
 			if testing.Short() {
 				t.Skip("large films")
 			}

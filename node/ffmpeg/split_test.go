@@ -3,13 +3,14 @@ package ffmpeg
 import (
 	"bytes"
 	"fmt"
-	"malla/node/media"
-	"malla/node/nodetest/sampled"
 	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
+
+	"malla/node/media"
+	"malla/node/nodetest/suite"
 )
 
 // index makes the index of a file.
@@ -115,7 +116,7 @@ func TestPiecesAreTheWhole(t *testing.T) {
 		for _, c := range f.VideoCodecs {
 			t.Run(f.Name+" "+c.Name, func(t *testing.T) {
 				t.Parallel()
-				sampled.InTurn(t, 6)
+				suite.Long(t)
 				if testing.Short() && (f.Name != "mp4" || c.Name != "libx264") {
 					t.Skip("many encodings")
 				}

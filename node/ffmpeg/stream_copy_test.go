@@ -1,12 +1,13 @@
 package ffmpeg
 
 import (
-	"malla/node/media"
-	"malla/node/nodetest/sampled"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+
+	"malla/node/media"
+	"malla/node/nodetest/suite"
 )
 
 func TestCopiesOnlyWhatNeedsNoEncoding(t *testing.T) {
@@ -102,7 +103,7 @@ func h264Film(t *testing.T) string {
 
 func TestACopyHasTheSamePackets(t *testing.T) {
 	t.Parallel()
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	in := h264Film(t)
 	info := probe(t, r, in)
@@ -130,7 +131,7 @@ func TestACopyHasTheSamePackets(t *testing.T) {
 
 func TestSongsAreCopied(t *testing.T) {
 	t.Parallel()
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	for name, encoder := range map[string]string{"a.mp3": "libmp3lame", "a.flac": "flac", "a.wav": "pcm_s16le", "a.ogg": "libvorbis", "a.m4a": "aac", "a.aac": "aac"} {
 		in := makeMedia(t, name, with(toneArgs, "-c:a", encoder, "-metadata", "title=Tone")...)
@@ -150,7 +151,7 @@ func TestSongsAreCopied(t *testing.T) {
 }
 
 func TestFilmCopiedAndSoundEncoded(t *testing.T) {
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "in.mkv", "-i", h264Film(t), "-c:v", "copy", "-c:a", "libvorbis")
@@ -167,7 +168,7 @@ func TestFilmCopiedAndSoundEncoded(t *testing.T) {
 // A clip that was cut without encoding hides pictures behind an edit list.
 func TestACopyThatShowsHiddenPicturesIsEncoded(t *testing.T) {
 	t.Parallel()
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "clip.mp4", "-ss", "0.3", "-i", h264Film(t), "-c", "copy")
 	info := probe(t, r, in)
@@ -195,7 +196,7 @@ func TestACopyThatShowsHiddenPicturesIsEncoded(t *testing.T) {
 }
 
 func TestRotationStaysInACopy(t *testing.T) {
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	in := writeFile(t, "r.mp4", turned(readFile(t, h264Film(t))))
@@ -211,7 +212,7 @@ func TestRotationStaysInACopy(t *testing.T) {
 
 func TestSubtitlesThatCannotBeKeptAreLeftOut(t *testing.T) {
 	t.Parallel()
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	in := richFilm(t)
 	info := probe(t, r, in)

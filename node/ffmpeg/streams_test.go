@@ -1,12 +1,13 @@
 package ffmpeg
 
 import (
-	"malla/node/media"
-	"malla/node/nodetest/sampled"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+
+	"malla/node/media"
+	"malla/node/nodetest/suite"
 )
 
 const subRip = "1\n00:00:00,100 --> 00:00:00,900\nGood <i>day</i>\n"
@@ -49,7 +50,7 @@ func tracks(info media.Info) string {
 }
 
 func TestEveryStreamIsCarried(t *testing.T) {
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	in := richFilm(t)
 	info := probe(t, r, in)
@@ -81,7 +82,7 @@ func TestEveryStreamIsCarried(t *testing.T) {
 
 func TestEveryKindOfTextBecomesTheTargetsKind(t *testing.T) {
 	t.Parallel()
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	srt := writeFile(t, "s.srt", []byte(subRip))
 	rows := []struct{ name, encoder, mkv string }{
@@ -103,7 +104,7 @@ func TestEveryKindOfTextBecomesTheTargetsKind(t *testing.T) {
 }
 
 func TestPicturesOfSubtitlesStayInMatroska(t *testing.T) {
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	// FFmpeg makes no pictures of text, but a subtitle of DVD that is never
@@ -126,7 +127,7 @@ func TestPicturesOfSubtitlesStayInMatroska(t *testing.T) {
 }
 
 func TestColorTagsArrive(t *testing.T) {
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "hdr.mkv", "-f", "lavfi", "-i", "testsrc2=size=64x64:rate=10:duration=0.5", "-c:v", "ffv1", "-pix_fmt", "yuv420p10le",
@@ -198,7 +199,7 @@ func TestTooManyTracksAreBounded(t *testing.T) {
 
 func TestTheRestIsEverythingButTheFilm(t *testing.T) {
 	t.Parallel()
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	in := richFilm(t)
 	info := probe(t, r, in)

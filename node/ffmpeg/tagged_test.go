@@ -5,12 +5,13 @@ import (
 	"encoding/base64"
 	"encoding/binary"
 	"io"
-	"malla/node/media"
-	"malla/node/nodetest/sampled"
 	"maps"
 	"path/filepath"
 	"slices"
 	"testing"
+
+	"malla/node/media"
+	"malla/node/nodetest/suite"
 )
 
 // id3Tagged is a tag with those frames; flags are those of its header.
@@ -97,11 +98,7 @@ func TestSongsAreReadBetweenTheirTags(t *testing.T) {
 		{"a podcast with chapters", slices.Concat(id3Tagged(4, 0, id3Frame(4, "CTOC", 0, []byte("toc\x00\x03\x02a\x00b\x00")), id3Frame(4, "TIT2", 0, title), chapter("a", 0, 1000), chapter("b", 1000, 2000)), song)},
 		{"AAC with two tags", slices.Concat(id3Tagged(4, 0, id3Frame(4, "TIT2", 0, title), id3Frame(4, "APIC", 0, picture)), raw, old)},
 	}
-	turn := sampled.Of(t).IntN(3)
-	for i, row := range rows {
-		if !sampled.All() && i%3 != turn { // each asks FFmpeg
-			continue
-		}
+	for _, row := range rows {
 		t.Run(row.name, func(t *testing.T) {
 			if !checkSkim(t, r, writeFile(t, "x", row.data)) {
 				t.Error("the headers tell nothing")
@@ -124,7 +121,7 @@ func TestTheTagBehindASongIsNoneOfIt(t *testing.T) {
 // Taggers leave out of which type a picture is, or write one of their own.
 func TestAPictureIsToldByItsBytes(t *testing.T) {
 	t.Parallel()
-	sampled.InTurn(t, 2)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	jpeg := readFile(t, coverFile(t, "c.jpg"))
 	song := readFile(t, makeMedia(t, "a.mp3", with(toneArgs, "-id3v2_version", "0")...))
@@ -255,7 +252,7 @@ func TestCueSheetsInAPEv2AreRead(t *testing.T) {
 // What FFmpeg has no place for in an M4A is there all the same.
 func TestWordsAreKept(t *testing.T) {
 	t.Parallel()
-	sampled.InTurn(t, 2)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	tags := []string{"-metadata", "title=Words", "-metadata", "LYRICS=First line\nSecond line", "-metadata", "REPLAYGAIN_TRACK_GAIN=+9.50 dB", "-metadata", "MUSICBRAINZ_TRACKID=0a0a0a0a-1111", "-metadata", "ISRC=XX1112233"}
 	flac := makeMedia(t, "a.flac", with(toneArgs, tags...)...)

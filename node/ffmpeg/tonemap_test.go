@@ -3,12 +3,13 @@ package ffmpeg
 import (
 	"encoding/binary"
 	"fmt"
-	"malla/node/media"
-	"malla/node/nodetest/sampled"
 	"math"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"malla/node/media"
+	"malla/node/nodetest/suite"
 )
 
 // A patch is a colour in numbers of a transfer for bright screens, and those that
@@ -71,7 +72,7 @@ func patchFilm(t *testing.T, transfer string) (path string, shown []patch) {
 }
 
 func TestFilmsForBrightScreensGetTheRightColours(t *testing.T) {
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	for _, transfer := range []string{"arib-std-b67", "smpte2084"} {
 		in, shown := patchFilm(t, transfer)
@@ -108,7 +109,7 @@ func TestFilmsForBrightScreensGetTheRightColours(t *testing.T) {
 }
 
 func TestColoursForBrightScreensAreKeptWhereThatIsWanted(t *testing.T) {
-	sampled.InTurn(t, 6)
+	suite.Long(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	in, _ := patchFilm(t, "arib-std-b67")

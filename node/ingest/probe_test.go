@@ -17,7 +17,7 @@ import (
 	"testing"
 
 	"malla/cluster/state"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // ffmpegs runs ffmpeg in a folder.
@@ -93,7 +93,7 @@ func TestWhatTheContainerSaysIsKnown(t *testing.T) {
 		{"sound.w64", "-i sound.wav -c copy", false, []string{"audio"}, false},
 	} {
 		t.Run(row.name, func(t *testing.T) {
-			sampled.InTurn(t, 3)
+			suite.Long(t)
 			ffmpegs(t, dir, row.args, row.name)
 			defer os.Remove(filepath.Join(dir, row.name))
 			got, read := r.imported(t, filepath.Join(dir, row.name))

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"malla/cluster/state"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // soundOf is what a file sounds like, as a checksum.
@@ -41,7 +41,7 @@ func TestWhatIsSavedHasTheEditedTags(t *testing.T) {
 		{"song.ac3", "-f lavfi -i sine=d=2", false},
 	} {
 		t.Run(row.name, func(t *testing.T) {
-			sampled.InTurn(t, 3)
+			suite.Long(t)
 			path := filepath.Join(dir, row.name)
 			ffmpegs(t, dir, row.args, row.name)
 			item, _, err := r.Import(t.Context(), "u1", row.name, r.blob(path), false)

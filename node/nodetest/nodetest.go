@@ -1,18 +1,19 @@
-// Package nodetest runs meshes of real nodes inside a test, with real sockets, disks, Raft and
-// FFmpeg, and no mocks.
+// Package nodetest runs meshes of real nodes inside a test, with real disks, Raft and FFmpeg, and no
+// mocks.
+//
+// Inside [simnet.Run], the nodes use its network in memory and the clock of [synctest.Test]. Prefer
+// that, because such a test does not depend on the machine's load. Elsewhere they use real sockets
+// and real time, for browsers and other programs, and to interrupt FFmpeg, which takes no simulated
+// time.
 package nodetest
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"io"
-	"log/slog"
-	"net"
 	"net/http"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -22,6 +23,10 @@ import (
 	"malla/httpapi"
 	"malla/node"
 	"malla/node/ffmpeg"
+	"malla/node/nodetest/logfile"
+	"malla/node/nodetest/poll"
+	"malla/node/nodetest/ramdir"
+	"malla/node/nodetest/simnet"
 )
 
 // Secret is the secret of every mesh in tests.
@@ -36,9 +41,10 @@ type Mesh struct {
 // Node is a node under test. The embedded node is nil while it is killed or stopped.
 type Node struct {
 	*node.Node
-	cfg node.Config
-	t   testing.TB
-	log *log
+	cfg   node.Config
+	t     testing.TB
+	log   logfile.File
+	guard *poll.Node
 }
 
 // New starts n nodes, each after the previous one is ready. It returns when all are ready and the
@@ -86,7 +92,7 @@ func (m *Mesh) Add(changes ...func(i int, cfg *node.Config)) *Node {
 	for _, change := range changes {
 		change(i, &cfg)
 	}
-	nd := &Node{cfg: cfg, t: m.t, log: newLog(m.t, cfg.Name)}
+	nd := &Node{cfg: cfg, t: m.t, log: logfile.New(m.t, cfg.Name), guard: poll.GuardNode(m.t, cfg.Name)}
 	m.nodes = append(m.nodes, nd)
 	m.t.Cleanup(nd.close)
 	nd.start()
@@ -107,7 +113,7 @@ func Config(t testing.TB, name string) node.Config {
 	}
 	cfg.HTTP, cfg.Gossip, cfg.Peer, cfg.Advertise = "127.0.0.1:0", "127.0.0.1:0", "127.0.0.1:0", "127.0.0.1"
 	cfg.DLNA = node.NoTelevisions // DLNA would announce the node on this machine's networks
-	cfg.Data = filepath.Join(t.TempDir(), name)
+	cfg.Data = filepath.Join(ramdir.New(t), name)
 	cfg.Name, cfg.Secret, cfg.Slots, cfg.Reserve = name, Secret, 2, 64<<20
 	cfg.Timing.Network = cluster.LAN // a busy machine must not look distant
 	cfg.Timing.Raft = 500 * time.Millisecond
@@ -117,6 +123,10 @@ func Config(t testing.TB, name string) node.Config {
 	cfg.Timing.RepairWait = 5 * time.Second
 	cfg.Timing.Overlap = time.Second
 	cfg.Timing.LooksRest = time.Hour // previews of every upload would keep the CPUs busy; see [Looks]
+	if network := simnet.Of(t); network != nil {
+		cfg.Sockets, cfg.Watch = network.Host(name), newPollingWatcher
+		cfg.FixedLoad = &cluster.Load{MemoryUsed: 1 << 30, MemoryTotal: 8 << 30}
+	}
 	return cfg
 }
 
@@ -159,12 +169,13 @@ func (m *Mesh) Leader() int {
 func (nd *Node) start() {
 	nd.t.Helper()
 	cfg := nd.cfg
-	cfg.Logger = slog.New(slog.NewTextHandler(nd.log, &slog.HandlerOptions{Level: slog.LevelDebug}))
+	cfg.Logger = nd.log.Logger()
 	n, err := node.New(cfg)
 	if err != nil {
 		nd.t.Fatalf("new node %s: %v", cfg.Name, err)
 	}
 	nd.Node = n
+	nd.guard.Started(n.Failed())
 	if err := n.Start(); err != nil {
 		nd.t.Fatalf("start node %s: %v", cfg.Name, err)
 	}
@@ -179,6 +190,7 @@ func (nd *Node) WaitReady() {
 // Kill stops the node like kill -9, without notifying the others.
 func (nd *Node) Kill() {
 	nd.t.Helper()
+	nd.guard.Stopping()
 	nd.Node.Kill()
 	nd.Node = nil
 }
@@ -186,6 +198,7 @@ func (nd *Node) Kill() {
 // Stop shuts the node down like SIGTERM.
 func (nd *Node) Stop() {
 	nd.t.Helper()
+	nd.guard.Stopping()
 	if err := nd.Node.Close(); err != nil {
 		nd.t.Errorf("close %s: %v", nd.cfg.Name, err)
 	}
@@ -211,16 +224,25 @@ func (nd *Node) RestartOffline() {
 
 func (nd *Node) close() {
 	if nd.Node != nil {
+		nd.guard.Stopping()
 		nd.Node.Close()
 	}
-	nd.log.end()
 }
+
+// MayExit lets the node report a fatal error from now on, which otherwise fails the test.
+func (nd *Node) MayExit() { nd.guard.Allow() }
 
 // Data is the node's data directory.
 func (nd *Node) Data() string { return nd.cfg.Data }
 
 // Client returns an API client that is not signed in.
-func (nd *Node) Client() *httpapi.Client { return &httpapi.Client{Base: nd.URL()} }
+func (nd *Node) Client() *httpapi.Client {
+	c := &httpapi.Client{Base: nd.URL()}
+	if simnet.Of(nd.t) != nil {
+		c.HTTP = simnet.Client(nd.t)
+	}
+	return c
+}
 
 // User returns a client that is signed in as the named user. It creates the user if necessary.
 func (nd *Node) User(name string) *httpapi.Client {
@@ -260,74 +282,14 @@ func (nd *Node) Set(admin *httpapi.Client, change map[string]any) {
 	})
 }
 
-// patience is the timeout of Eventually. It allows for a machine that is busy with other tests, and
-// is not a performance limit.
-const patience = 2 * time.Minute
-
-// Eventually waits until check returns nil. On timeout, it fails the test with the last error.
+// Eventually waits until check returns nil; see [poll.Until].
 func Eventually(t testing.TB, what string, check func() error) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
-	defer cancel()
-	ticker := time.NewTicker(20 * time.Millisecond)
-	defer ticker.Stop()
-	for {
-		err := check()
-		if err == nil {
-			return
-		}
-		select {
-		case <-ticker.C:
-		case <-ctx.Done():
-			t.Fatalf("not within %v: %s: %v", patience, what, err)
-		}
-	}
-}
-
-// log collects a node's log output, to print it if the test fails.
-type log struct {
-	t    testing.TB
-	name string
-	mu   sync.Mutex // guards the field below
-	text bytes.Buffer
-}
-
-func newLog(t testing.TB, name string) *log { return &log{t: t, name: name} }
-
-// Write implements [io.Writer].
-func (l *log) Write(p []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.text.Write(p)
+	poll.Until(t, what, check)
 }
 
 // Logged returns the log lines that contain all of texts, from all runs of the node.
-func (nd *Node) Logged(texts ...string) []string {
-	nd.log.mu.Lock()
-	defer nd.log.mu.Unlock()
-	var found []string
-	for line := range strings.Lines(nd.log.text.String()) {
-		if !slices.ContainsFunc(texts, func(text string) bool { return !strings.Contains(line, text) }) {
-			found = append(found, line)
-		}
-	}
-	return found
-}
-
-// end prints the log if the test failed. It prints only the end of a long log.
-func (l *log) end() {
-	if !l.t.Failed() {
-		return
-	}
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	const most = 20_000
-	text := l.text.Bytes()
-	if len(text) > most {
-		text = text[len(text)-most:]
-	}
-	l.t.Logf("log of %s:\n%s", l.name, text)
-}
+func (nd *Node) Logged(texts ...string) []string { return nd.log.Lines(texts...) }
 
 // Read reads all of r and closes it.
 func Read(t testing.TB, r io.ReadCloser) []byte {
@@ -340,7 +302,7 @@ func Read(t testing.TB, r io.ReadCloser) []byte {
 	return data
 }
 
-// Get returns the response body for url. Any status other than 200 is an error.
+// Get returns the response body for url, over a real socket. Any status other than 200 is an error.
 func Get(ctx context.Context, url string) ([]byte, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
@@ -356,17 +318,6 @@ func Get(ctx context.Context, url string) ([]byte, error) {
 		err = fmt.Errorf("%s: %.300s", res.Status, body)
 	}
 	return body, err
-}
-
-// FreeAddr returns a loopback address with an unused port.
-func FreeAddr(t testing.TB) string {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-	return l.Addr().String()
 }
 
 // File writes data to a temporary file and returns its path.

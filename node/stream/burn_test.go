@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // subtitlePictures is a .sup file with a white bar of 16 lines that is shown from one time
@@ -73,7 +73,7 @@ func TestSubtitlesThatArePicturesAreDrawn(t *testing.T) {
 // TestSubtitlesOfAFilmWithoutItsBarsAreWhole: their picture is that of the disc, which is
 // higher, or wider, than the film has become.
 func TestSubtitlesOfAFilmWithoutItsBarsAreWhole(t *testing.T) {
-	sampled.InTurn(t, 3)
+	suite.Long(t)
 	t.Parallel()
 	for i, row := range []struct {
 		size string

@@ -15,7 +15,7 @@ import (
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
 	"malla/node/media"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // opened is how the file at path is watched: as it is, or by a copy where it cannot be
@@ -82,7 +82,7 @@ func ffmpegMakes(t *testing.T, name string, args ...string) string {
 // write, in each quality.
 func TestOddFilmsShowEachPictureAtItsTime(t *testing.T) {
 	quick := counted("4", "-bf", "3", "-g", "50", "-force_key_frames", "1.92,2.12")
-	for i, row := range []struct {
+	for _, row := range []struct {
 		name  string
 		make  func(t *testing.T) string
 		first int // number of the first picture
@@ -108,7 +108,7 @@ func TestOddFilmsShowEachPictureAtItsTime(t *testing.T) {
 	} {
 		t.Run(strings.ReplaceAll(row.name, " ", "_"), func(t *testing.T) {
 			t.Parallel()
-			sampled.OneOf(t, uint64(i), 4)
+			suite.Long(t)
 			m, item, p := opened(t, row.make(t))
 			for _, q := range p.qualities("") {
 				path := written(t, m, item, p, q.name)

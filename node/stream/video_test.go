@@ -18,7 +18,7 @@ import (
 	"malla/blobs"
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // disk has one file.
@@ -135,7 +135,7 @@ func TestEveryPictureIsShownOnceAtItsTime(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			sampled.InTurn(t, 3)
+			suite.Long(t)
 			m, item, p := film(t, name, row.args...)
 			want := make([]float64, len(p.index.Pictures))
 			for i := range want {

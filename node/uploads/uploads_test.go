@@ -17,7 +17,7 @@ import (
 	"malla/blobs/blobstest"
 	"malla/blobs/upload"
 	"malla/cluster/state"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 const chunk = blobs.ChunkSize
@@ -392,12 +392,12 @@ func TestRecordsExpire(t *testing.T) {
 // TestUploadsContinueWhateverHappens breaks and heals nodes at random while a client sends to any of
 // them, as clients do: ask for the offset, send from it.
 func TestUploadsContinueWhateverHappens(t *testing.T) {
-	seeds := 2 // others in each run
-	if sampled.All() {
+	seeds := 2
+	if suite.All() {
 		seeds = 30
 	}
 	data := blobstest.Bytes(4*chunk+99, 2)
-	for dealt := sampled.Of(t); seeds > 0; seeds-- {
+	for dealt := suite.Rand(t); seeds > 0; seeds-- {
 		seed := dealt.Uint64()
 		rnd := rand.New(rand.NewPCG(seed, 1))
 		m := newMesh(t, 4, state.Level)

@@ -7,12 +7,14 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"os"
 	"os/exec"
+	"strconv"
 	"strings"
 	"time"
+
+	"malla/node/tools/ports"
 )
 
 // WebKit starts the minimal browser that comes with WebKit's driver, on a virtual display. It keeps
@@ -41,10 +43,13 @@ func (b *Browser) startWebKit(ctx context.Context, screen, driver, dir string) e
 	if err != nil {
 		return err
 	}
-	port, err := freePort()
+	var reserved ports.Set
+	defer reserved.Close()
+	number, err := reserved.Port()
 	if err != nil {
 		return err
 	}
+	port := strconv.Itoa(number)
 	p := exec.Command(driver, "--port="+port)
 	p.Env = append(os.Environ(), "DISPLAY="+display, "GDK_BACKEND=x11", "HOME="+dir, "XDG_RUNTIME_DIR="+dir, "LANG=C.UTF-8", "LANGUAGE=en", "LIBGL_ALWAYS_SOFTWARE=1", "NO_AT_BRIDGE=1", "DBUS_SESSION_BUS_ADDRESS=disabled:")
 	if err := b.start(p); err != nil {
@@ -86,16 +91,6 @@ func (b *Browser) startScreen(path string) (string, error) {
 		return "", fmt.Errorf("%s has no screen: %w", path, err)
 	}
 	return ":" + strings.TrimSpace(number), nil
-}
-
-func freePort() (string, error) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		return "", err
-	}
-	defer l.Close()
-	_, port, err := net.SplitHostPort(l.Addr().String())
-	return port, err
 }
 
 // session is a WebDriver session over HTTP.

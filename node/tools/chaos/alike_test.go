@@ -13,7 +13,7 @@ import (
 
 	"malla/httpapi"
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 	"malla/node/tools/mesh"
 	"malla/node/tools/testmedia"
 )
@@ -25,7 +25,8 @@ import (
 // of the other: those that are upgraded with that on their disk, two that join with that of the
 // leader, as the log is cut.
 func TestOldAndNewNodesHaveTheSameState(t *testing.T) {
-	needsRelease(t, latest, 0, 4)
+	suite.Long(t)
+	needsRelease(t, latest)
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	dir := t.TempDir()
@@ -42,7 +43,7 @@ func TestOldAndNewNodesHaveTheSameState(t *testing.T) {
 		t.Fatal(err)
 	}
 	stopAfter(t, m)
-	v := newVisitors(ctx, t, m, sampled.Of(t).Uint64())
+	v := newVisitors(ctx, t, m, suite.Rand(t).Uint64())
 	leave := v.come()
 	defer leave()
 	nodetest.Eventually(t, "the log is cut", func() error { return cut(m, 0) })

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 	"malla/node/tools/testmedia"
 )
 
@@ -19,7 +19,6 @@ func TestConversionBearsTheLossOfANode(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes a minute; the whole suite does it")
 	}
-	sampled.OneOf(t, 0, 5)
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	dir := t.TempDir()
@@ -32,12 +31,11 @@ func TestConversionBearsTheLossOfANode(t *testing.T) {
 	can, missing := possible()
 	l := lab{settings: settings{program: program, nodes: 3, cores: 0.65}, dir: dir, src: src, apart: missing == nil, away: 10 * time.Second}
 	roles := []role{worker, leader, worker}
-	one := sampled.Of(t).IntN(len(can))
 	for i, f := range can {
-		if i != one && !sampled.All() {
-			continue
-		}
 		t.Run(f.name+" of a "+string(roles[i]), func(t *testing.T) {
+			if i > 0 {
+				suite.Long(t)
+			}
 			o, err := l.ordeal(ctx, f, roles[i])
 			if err != nil {
 				t.Fatal(err)
@@ -48,7 +46,7 @@ func TestConversionBearsTheLossOfANode(t *testing.T) {
 			}
 		})
 	}
-	if missing != nil {
+	if missing != nil && suite.All() {
 		t.Skip("a worker that is cut off: ", missing)
 	}
 }

@@ -7,18 +7,17 @@ import (
 	"time"
 
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 	"malla/node/tools/mesh"
 )
 
 // TestPeopleGoOnWhateverHappens is `chaos everything` with three nodes for some seconds,
-// and without what takes another program or minutes to heal. Another seed has its turn
-// each time.
+// and without what takes another program or minutes to heal.
 func TestPeopleGoOnWhateverHappens(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes forty seconds; the whole suite does it")
 	}
-	sampled.OneOf(t, 1, 2)
+	suite.Long(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
 	defer cancel()
 	has := needs(0)
@@ -28,7 +27,7 @@ func TestPeopleGoOnWhateverHappens(t *testing.T) {
 		t.Log("no faults of the network: ", err)
 	}
 	o := ordeals{
-		settings: settings{program: nodetest.Program(t), nodes: 3, seconds: 22, seed: sampled.Of(t).Uint64N(1_000_000)},
+		settings: settings{program: nodetest.Program(t), nodes: 3, seconds: 22, seed: suite.Rand(t).Uint64N(1_000_000)},
 		has:      has, kinds: possibleIn(has, append(nemeses, hardships[:2]...)), longest: 3 * time.Second, outage: 10 * time.Second, calms: time.Minute,
 	}
 	dir := t.TempDir()

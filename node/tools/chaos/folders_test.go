@@ -16,6 +16,7 @@ import (
 
 	"malla/httpapi"
 	"malla/node/nodetest"
+	"malla/node/nodetest/suite"
 	"malla/node/tools/mesh"
 	"malla/node/tools/testmedia"
 )
@@ -24,7 +25,8 @@ import (
 // somebody puts the same folder into it again and again, with more in it each time. In the end
 // the library is as the folder is, and nothing is there twice.
 func TestFoldersComeDuringAnUpgrade(t *testing.T) {
-	needsRelease(t, flat, 4, 5)
+	suite.Long(t)
+	needsRelease(t, flat)
 	ctx, cancel := context.WithTimeout(t.Context(), 8*time.Minute)
 	defer cancel()
 	dir := t.TempDir()

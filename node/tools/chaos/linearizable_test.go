@@ -14,7 +14,7 @@ import (
 
 	"malla/httpapi"
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 	"malla/node/tools/mesh"
 )
 
@@ -25,7 +25,7 @@ func TestLinearizable(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes half a minute; the whole suite does it")
 	}
-	sampled.OneOf(t, 1, 5)
+	suite.Long(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	dir := t.TempDir()
@@ -38,7 +38,7 @@ func TestLinearizable(t *testing.T) {
 		t.Fatal(err)
 	}
 	stopAfter(t, m)
-	seed := rand.Uint64N(1_000_000)
+	seed := suite.Rand(t).Uint64N(1_000_000)
 	t.Logf("seed %d, partitions: %v", seed, apart)
 	s, err := newStage(ctx, m, dir, seed)
 	if err != nil {

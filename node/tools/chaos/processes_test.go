@@ -12,7 +12,7 @@ import (
 
 	"malla/httpapi"
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 	"malla/node/tools/mesh"
 	"malla/node/tools/testmedia"
 )
@@ -44,7 +44,7 @@ func TestProcessesDieInTurn(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes a minute; the whole suite does it")
 	}
-	sampled.OneOf(t, 2, 5)
+	suite.Long(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
 	defer cancel()
 	dir := t.TempDir()

@@ -2,13 +2,12 @@ package main
 
 import (
 	"context"
-	"math/rand/v2"
 	"path/filepath"
 	"testing"
 	"time"
 
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 // TestSeeksBearTheLossOfANode is `chaos seeks` with fewer of them and one death.
@@ -16,7 +15,7 @@ func TestSeeksBearTheLossOfANode(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes half a minute; the whole suite does it")
 	}
-	sampled.OneOf(t, 4, 5)
+	suite.Long(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
 	defer cancel()
 	dir := t.TempDir()
@@ -25,7 +24,7 @@ func TestSeeksBearTheLossOfANode(t *testing.T) {
 		t.Fatal(err)
 	}
 	stopAfter(t, c.mesh)
-	seed := rand.Uint64N(1_000_000)
+	seed := suite.Rand(t).Uint64N(1_000_000)
 	t.Logf("seed %d", seed)
 	look := func(seed uint64, n int) {
 		t.Helper()

@@ -15,7 +15,7 @@ import (
 
 	"malla/httpapi"
 	"malla/node/nodetest"
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 	"malla/node/tools/mesh"
 	"malla/node/tools/testmedia"
 )
@@ -63,14 +63,12 @@ func hasRelease(ctx context.Context, commit string) bool {
 	return exec.CommandContext(ctx, "git", "cat-file", "-e", commit+"^{commit}").Run() == nil
 }
 
-// needsRelease lets a test that compiles another release run where that is at hand, when the
-// test has its turn: see [sampled.OneOf].
-func needsRelease(t *testing.T, commit string, turn, of uint64) {
+// needsRelease skips a test that compiles another release if that is not at hand.
+func needsRelease(t *testing.T, commit string) {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("compiles another release; the whole suite does it")
 	}
-	sampled.OneOf(t, turn, of)
 	if !hasRelease(t.Context(), commit) {
 		t.Skip("a copy without its history has no other release")
 	}
@@ -97,7 +95,8 @@ func buildRelease(t *testing.T, commit, dir string) (program string) {
 // before work at each node, links open, and nobody has to do anything; after the
 // last one the mesh takes what only new nodes know.
 func TestAnUpgradeKeepsWhatPeopleHave(t *testing.T) {
-	needsRelease(t, first, 3, 5)
+	suite.Long(t)
+	needsRelease(t, first)
 	ctx, cancel := context.WithTimeout(t.Context(), 8*time.Minute)
 	defer cancel()
 	dir := t.TempDir()

@@ -18,6 +18,7 @@ import (
 	"malla/cluster/state"
 	"malla/httpapi"
 	"malla/node/nodetest"
+	"malla/node/nodetest/suite"
 	"malla/node/tools/mesh"
 )
 
@@ -30,7 +31,8 @@ type unfinished struct {
 // TestUploadsContinueThroughAnUpgrade begins uploads on old and new nodes while a mesh of the latest
 // release is upgraded, and continues each through other nodes. None of them has to start again.
 func TestUploadsContinueThroughAnUpgrade(t *testing.T) {
-	needsRelease(t, latest, 0, 4)
+	suite.Long(t)
+	needsRelease(t, latest)
 	ctx, cancel := context.WithTimeout(t.Context(), 8*time.Minute)
 	defer cancel()
 	dir := t.TempDir()

@@ -64,7 +64,7 @@ func (m *Mesh) Namesake(ctx context.Context, i int) error {
 	if err := m.Ready(ctx, i); err != nil { // the place of a dead one is free
 		return err
 	}
-	ports, err := freePorts(3)
+	addrs, err := m.reserved.Addrs(3)
 	if err != nil {
 		return err
 	}
@@ -74,7 +74,7 @@ func (m *Mesh) Namesake(ctx context.Context, i int) error {
 		return err
 	}
 	defer os.RemoveAll(data)
-	args := append([]string{"serve", "--name", name, "--data", data, "--http", ports[0], "--gossip", ports[1], "--peer", ports[2], "--advertise", "127.0.0.1"},
+	args := append([]string{"serve", "--name", name, "--data", data, "--http", addrs[0], "--gossip", addrs[1], "--peer", addrs[2], "--advertise", "127.0.0.1"},
 		append(m.joining(), m.cfg.Flags...)...)
 	p, err := start(m.nodes[i].program, args, m.environment(i), data+".log")
 	if err != nil {

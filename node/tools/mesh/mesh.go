@@ -13,7 +13,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"net/netip"
 	"os"
@@ -25,6 +24,7 @@ import (
 	"time"
 
 	"malla/node/tools/faultinject"
+	"malla/node/tools/ports"
 )
 
 // Config describes the mesh to start.
@@ -46,12 +46,13 @@ type Config struct {
 // A Mesh is a group of running nodes, indexed from zero. Its methods may be called concurrently,
 // but not for the same node.
 type Mesh struct {
-	cfg     Config
-	secret  string
-	nodes   []*node
-	network *network // nil if the nodes share this process's network
-	wires   *wires   // nil unless their traffic is proxied
-	callers callers
+	cfg      Config
+	secret   string
+	nodes    []*node
+	network  *network // nil if the nodes share this process's network
+	wires    *wires   // nil unless their traffic is proxied
+	callers  callers
+	reserved ports.Set
 }
 
 // node is one process, or the place of one that was killed.
@@ -173,12 +174,12 @@ func (m *Mesh) place() error {
 		}
 		return nil
 	}
-	ports, err := freePorts(3 * m.cfg.Nodes)
+	addrs, err := m.reserved.Addrs(3 * m.cfg.Nodes)
 	if err != nil {
 		return errors.Join(err, m.Stop())
 	}
 	for i, n := range m.nodes {
-		n.http, n.gossip, n.peer = ports[3*i], ports[3*i+1], ports[3*i+2]
+		n.http, n.gossip, n.peer = addrs[3*i], addrs[3*i+1], addrs[3*i+2]
 		n.seed = n.gossip
 	}
 	if m.cfg.Wired {
@@ -250,6 +251,21 @@ func (m *Mesh) Running(i int) bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.proc != nil && !n.proc.exited()
+}
+
+// Crashed returns an error if a node's process has exited without being told to.
+func (m *Mesh) Crashed() error {
+	for i, n := range m.nodes {
+		if !n.mu.TryLock() { // it is being started or stopped
+			continue
+		}
+		p := n.proc
+		n.mu.Unlock()
+		if p != nil && p.exited() {
+			return fmt.Errorf("%s has exited (%s); its log: %s", n.name, p.cmd.ProcessState, m.LogFile(i))
+		}
+	}
+	return nil
 }
 
 // Restart starts the node with its existing data. It does nothing if the node is running.
@@ -417,7 +433,7 @@ func (m *Mesh) Stop() error {
 	if m.wires != nil {
 		errs = append(errs, m.wires.close())
 	}
-	return errors.Join(errs...)
+	return errors.Join(append(errs, m.reserved.Close())...)
 }
 
 // end asks the node to end, and gives its share back. n.mu is held.
@@ -440,27 +456,4 @@ func (n *node) end() error {
 		errs = append(errs, n.room.close())
 	}
 	return errors.Join(errs...)
-}
-
-// freePorts finds addresses on 127.0.0.1 whose TCP and UDP ports are free now.
-// All are held until the last one is found, so that they differ.
-func freePorts(n int) ([]string, error) {
-	var found []string
-	for tries := 0; len(found) < n; tries++ {
-		if tries > 10*n {
-			return nil, errors.New("no free ports on 127.0.0.1")
-		}
-		tcp, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			return nil, err
-		}
-		defer tcp.Close()
-		udp, err := net.ListenPacket("udp", tcp.Addr().String())
-		if err != nil {
-			continue // taken for UDP: the next one
-		}
-		defer udp.Close()
-		found = append(found, tcp.Addr().String())
-	}
-	return found, nil
 }

@@ -11,6 +11,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"malla/node/tools/ports"
 )
 
 // line returns the two ends of a connection from node 0 to node 1.
@@ -19,7 +21,9 @@ func line(t *testing.T) (w *wires, at string, near, far net.Conn) {
 	if err := CanBeWired(); err != nil {
 		t.Skip(err)
 	}
-	found, err := freePorts(4)
+	var reserved ports.Set
+	t.Cleanup(func() { reserved.Close() })
+	found, err := reserved.Addrs(4)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,13 +5,11 @@ import (
 	"strings"
 	"testing"
 
-	"malla/node/nodetest/sampled"
+	"malla/node/nodetest/suite"
 )
 
 func TestEveryFormatIsRecognised(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs eleven encoders; the whole suite does it")
-	}
+	suite.Long(t)
 	const seconds = 2
 	dir := t.TempDir()
 	film, song := filepath.Join(dir, "film.mp4"), filepath.Join(dir, "song.flac")
@@ -30,11 +28,7 @@ func TestEveryFormatIsRecognised(t *testing.T) {
 		"webm": {"-c:v", "libvpx-vp9", "-deadline", "realtime", "-c:a", "libopus"},
 		"mkv":  {"-c:v", "libx264", "-c:a", "aac"},
 	}
-	turn := sampled.Of(t).IntN(3)
-	for i, format := range Formats {
-		if !sampled.All() && i%3 != turn {
-			continue
-		}
+	for _, format := range Formats {
 		out := filepath.Join(dir, "out."+format)
 		rest, listed := args[format]
 		if !listed && !HasPictures(format) {
