@@ -23,7 +23,8 @@ var sidecars = table[Media]{name: "beside", indexes: map[string]index[Media]{
 	"source":   {false, (*Media).sourceKey},
 }, sums: map[string]func(*Media) (string, int64){
 	"bytes": (*Media).quotaUsage,
-}, keyPrefixes: map[string]func(*Media) keyStart{"place": (*Media).placeKeyPrefix}, blobsOf: (*Media).referencedBlobs}
+}, keyPrefixes: map[string]func(*Media) keyStart{"place": (*Media).placeKeyPrefix}, blobsOf: (*Media).referencedBlobs,
+	departure: (*Media).departure}
 
 // FileName returns the name of the file in its folder.
 func (m *Media) FileName() string { return cmp.Or(m.File, m.Name) }

@@ -42,7 +42,7 @@ var folders = table[Folder]{name: "folders", indexes: map[string]index[Folder]{
 	"modified": {false, func(f *Folder) string { return key(string(f.Owner), f.Modified) }},
 }, keyPrefixes: map[string]func(*Folder) keyStart{
 	"name": func(f *Folder) keyStart { return keyStart{string(f.Owner), string(f.Parent)} },
-}}
+}, departure: (*Folder).departure}
 
 // placeKey returns the index key of a name in a folder. The name is NFC-normalized.
 func placeKey(owner UserID, folder FolderID, name string) string {

@@ -41,6 +41,7 @@ func (s *State) Restore(from io.Reader) error {
 		return fmt.Errorf("%w: %w", ErrSnapshot, err)
 	}
 	r.requests.sort()
+	r.departures = departureLog{lostUpTo: header.Index}
 	s.publish(r, header.Index)
 	return nil
 }

@@ -16,13 +16,14 @@ import (
 // table defines one kind of record: its indexes, counters and hooks.
 type table[T any] struct {
 	name        string
-	indexes     map[string]index[T]                 // must include "id"
-	counts      map[string]func(*T) string          // counter name -> key under which a record is counted, or ""
-	sums        map[string]func(*T) (string, int64) // sum name -> key and amount of a record; names must differ from those of counts
-	blobsOf     func(*T) blobRefs                   // blobs that a record references; may be nil
-	keyPrefixes map[string]func(*T) keyStart        // index name -> prefix of a record's key; optional
-	prepare     func(*T, *records)                  // completes a record before it is published; may be nil
-	shouldPack  func(*T) bool                       // selects the records that are stored packed; may be nil
+	indexes     map[string]index[T]                  // must include "id"
+	counts      map[string]func(*T) string           // counter name -> key under which a record is counted, or ""
+	sums        map[string]func(*T) (string, int64)  // sum name -> key and amount of a record; names must differ from those of counts
+	blobsOf     func(*T) blobRefs                    // blobs that a record references; may be nil
+	keyPrefixes map[string]func(*T) keyStart         // index name -> prefix of a record's key; optional
+	prepare     func(*T, *records)                   // completes a record before it is published; may be nil
+	shouldPack  func(*T) bool                        // selects the records that are stored packed; may be nil
+	departure   func(old, next *T) (Departure, bool) // where a record was, and whether it has left; may be nil
 
 	once    sync.Once // guards the field below
 	derived schema[T]
@@ -46,7 +47,8 @@ type records struct {
 	own          map[string]bool                          // tables that are not shared with another version and may be modified
 	blobsChanged uint64                                   // index of the last log entry that changed which blobs are referenced
 
-	requests requestCache
+	requests   requestCache
+	departures departureLog
 }
 
 // rows holds the records of a table.
@@ -146,7 +148,9 @@ func newRecords(room func(indexes int, counts []string) store) *records {
 
 // next returns a copy-on-write successor of r.
 func (r *records) next() *records {
-	return &records{newStore: r.newStore, rows: maps.Clone(r.rows), own: map[string]bool{}, blobsChanged: r.blobsChanged, requests: r.requests}
+	next := *r
+	next.rows, next.own = maps.Clone(r.rows), map[string]bool{}
+	return &next
 }
 
 func (tb *table[T]) create(r *records) {
@@ -468,6 +472,11 @@ func (tb *table[T]) change(r *records, index uint64, id string, rec *T) {
 	}
 	if tb.referencedBlobs(old) != tb.referencedBlobs(rec) {
 		r.blobsChanged = index
+	}
+	if old != nil && tb.departure != nil {
+		if d, left := tb.departure(old, rec); left {
+			r.departures.add(d, index)
+		}
 	}
 }
 

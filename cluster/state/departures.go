@@ -1,0 +1,83 @@
+package state
+
+import "strings"
+
+// A Departure says where a file or folder was before it was removed, moved or renamed, or became
+// something else: a file of another type, a song of another album, a folder of another kind. Records
+// only say where things are now, but data that is derived from the old place must change too.
+type Departure struct {
+	Owner  UserID
+	Folder FolderID // that contained it, and may be gone; empty if it was in none
+	Kind   string   // of the file's content; empty for a folder
+	Album  AlbumKey // of a song; otherwise zero
+}
+
+// keepDepartures is how many of the latest departures a node keeps at least. It keeps at most twice
+// as many.
+const keepDepartures = 4096
+
+// A departureLog holds the latest departures, in memory only: commands must not read it, because it
+// differs between nodes. Versions of the records share its entries, which never change.
+type departureLog struct {
+	recent, older *departureEntry // newest first; older is dropped when recent is full
+	length        int             // of recent
+	lostUpTo      uint64          // log index up to which departures may be missing
+}
+
+type departureEntry struct {
+	Departure
+	index uint64 // of the log entry
+	next  *departureEntry
+}
+
+func (l *departureLog) add(d Departure, index uint64) {
+	if l.recent != nil && l.recent.Departure == d { // the files of a folder often leave together
+		l.recent = &departureEntry{l.recent.Departure, index, l.recent.next}
+		return
+	}
+	if l.length == keepDepartures {
+		if l.older != nil {
+			l.lostUpTo = l.older.index
+		}
+		l.recent, l.older, l.length = nil, l.recent, 0
+	}
+	d.Album.Artist, d.Album.Album = strings.Clone(d.Album.Artist), strings.Clone(d.Album.Album) // see coalesceStrings
+	l.recent = &departureEntry{d, index, l.recent}
+	l.length++
+}
+
+// DeparturesSince returns the departures of all users after a log index, newest first. Equal ones
+// may be merged. ok is false if this node does not know all of them, because there were too many or it
+// has restored a snapshot since, and always for index 0. The caller must then check everything.
+func (v *View) DeparturesSince(index uint64) (all []Departure, ok bool) {
+	l := v.records.departures
+	if index == 0 || index < l.lostUpTo {
+		return nil, false
+	}
+	for _, e := range []*departureEntry{l.recent, l.older} {
+		for ; e != nil && e.index > index; e = e.next {
+			all = append(all, e.Departure)
+		}
+	}
+	return all, true
+}
+
+// departure returns where m was, and whether it is no longer there in its next version, which is nil
+// if m was removed.
+func (m *Media) departure(next *Media) (Departure, bool) {
+	was := m.whereabouts()
+	return was, next == nil || next.whereabouts() != was || next.FileName() != m.FileName() || next.Content.Type != m.Content.Type
+}
+
+func (m *Media) whereabouts() Departure {
+	at := Departure{Owner: m.Owner, Folder: m.Folder, Kind: m.Content.Kind}
+	if at.Kind == "audio" {
+		at.Album = m.StoredAlbumKey()
+	}
+	return at
+}
+
+// departure is like [Media.departure].
+func (f *Folder) departure(next *Folder) (Departure, bool) {
+	return Departure{Owner: f.Owner, Folder: f.Parent}, next == nil || next.Parent != f.Parent || next.Name != f.Name || next.Kind != f.Kind
+}
