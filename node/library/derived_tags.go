@@ -1,6 +1,7 @@
 package library
 
 import (
+	"math"
 	"path"
 	"strings"
 
@@ -64,7 +65,7 @@ func folderOf(v *state.View, owner state.UserID, whole string, next int) classif
 			if below := path.Join(in, sub.Name); WholeFolder(v, owner, path.Join(whole, below)) == whole {
 				read(sub.ID, below)
 			} else if !f.Mixed {
-				f.Mixed = hasMedia(v, sub, 3)
+				f.Mixed = hasMedia(v, sub, mixedLevels, math.MaxUint64)
 			}
 		}
 	}
@@ -72,13 +73,34 @@ func folderOf(v *state.View, owner state.UserID, whole string, next int) classif
 	return f
 }
 
-// hasMedia reports whether a folder has media, searching up to the given number of levels below it.
-func hasMedia(v *state.View, f *state.Folder, levels int) bool {
-	for range v.MediaIn(f.Owner, f.ID) {
-		return true
+// mixedLevels is how many levels below a subfolder are searched for media: see [classify.Folder.Mixed].
+const mixedLevels = 3
+
+// hasMedia reports whether a folder has media, searching up to the given number of levels below it. It
+// ignores the items and folders that changed after log index upTo.
+func hasMedia(v *state.View, f *state.Folder, levels int, upTo uint64) bool {
+	if f.Modified > upTo {
+		return false
+	}
+	for m := range v.MediaIn(f.Owner, f.ID) {
+		if m.Modified <= upTo {
+			return true
+		}
 	}
 	for sub := range v.FoldersIn(f.Owner, f.ID) {
-		if levels > 0 && hasMedia(v, sub, levels-1) {
+		if levels > 0 && hasMedia(v, sub, levels-1, upTo) {
+			return true
+		}
+	}
+	return false
+}
+
+// StaysMixed reports whether a folder has certainly had a subfolder with media of its own ever since a log
+// index. If so, changes in the subfolders that are not part of it do not affect its derived tags.
+func StaysMixed(v *state.View, owner state.UserID, whole string, since uint64) bool {
+	f, _ := v.FolderAt(owner, whole)
+	for sub := range v.FoldersIn(owner, f.ID) {
+		if WholeFolder(v, owner, path.Join(whole, sub.Name)) != whole && hasMedia(v, sub, mixedLevels, since) {
 			return true
 		}
 	}
@@ -139,6 +161,18 @@ func editionsOf(v *state.View, k state.AlbumKey) map[state.MediaID]string {
 		songs[folder] = append(songs[folder], m)
 	}
 	return classify.Editions(songs)
+}
+
+// FoldersWithStaleEditions returns the folders of the songs whose edition is out of date, among all albums
+// with the title and artist of k. A song's edition depends on the songs in other folders.
+func FoldersWithStaleEditions(v *state.View, k state.AlbumKey) (folders []state.FolderID) {
+	editions := editionsOf(v, k)
+	for m := range v.Editions(k) {
+		if m.Folder != "" && !m.Shelved && m.Guessed.Map()[state.EditionTag] != editions[m.ID] {
+			folders = append(folders, m.Folder)
+		}
+	}
+	return folders
 }
 
 // encodeStorable drops the tags that an item cannot store, and encodes the rest.

@@ -3,7 +3,9 @@ package organizer
 import (
 	"context"
 	"maps"
+	"path"
 	"slices"
+	"strings"
 	"time"
 
 	"malla/cluster/state"
@@ -38,8 +40,9 @@ func (o *Organizer) DeriveTags(ctx context.Context) {
 		}
 		return ctx.Err() == nil
 	}
+	since, left := departures(view, o.derivedUpTo)
 	for u := range view.Users() {
-		for _, folder := range changedFolders(view, u.ID, o.derivedUpTo) {
+		for _, folder := range changedFolders(view, u.ID, since, left[u.ID]) {
 			guesses = append(guesses, library.DeriveFolderTags(view, u.ID, folder, next)...)
 			if !tell(deriveBatch) {
 				return
@@ -47,8 +50,22 @@ func (o *Organizer) DeriveTags(ctx context.Context) {
 		}
 	}
 	if tell(1) {
-		o.derivedUpTo = view.MediaChanged()
+		o.derivedUpTo = view.Index()
 	}
+}
+
+// departures returns the departures after log index upTo by owner, and the index after which changes must be
+// handled. That is upTo, or 0 if the departures are not known.
+func departures(v *state.View, upTo uint64) (since uint64, left map[state.UserID][]state.Departure) {
+	all, ok := v.DeparturesSince(upTo)
+	if !ok {
+		return 0, nil
+	}
+	left = map[state.UserID][]state.Departure{}
+	for _, d := range all {
+		left[d.Owner] = append(left[d.Owner], d)
+	}
+	return upTo, left
 }
 
 // visitSubtree calls note for a folder and all folders below it, whose paths or roles have changed with
@@ -62,37 +79,79 @@ func visitSubtree(v *state.View, id state.FolderID, note func(state.FolderID)) {
 	}
 }
 
-// visitParents calls note for the ancestors of a folder that contain files too, since these are not
-// albums themselves.
-func visitParents(v *state.View, id state.FolderID, seen map[state.FolderID]bool, note func(state.FolderID)) {
-	for f, ok := v.Folder(id); ok && f.Parent != state.Root && !seen[f.Parent]; f, ok = v.Folder(f.Parent) {
-		for range v.MediaIn(f.Owner, f.Parent) {
-			note(f.Parent)
-			break
+// changedFolders returns the paths of the user's folders whose derived tags may have changed after log index
+// since, each widened by [library.WholeFolder].
+func changedFolders(v *state.View, owner state.UserID, since uint64, left []state.Departure) []string {
+	folders, albums := changedContents(v, owner, since, left)
+	for k := range albums {
+		for _, id := range library.FoldersWithStaleEditions(v, k) {
+			folders[id] = true
 		}
 	}
+	due := map[string]bool{}
+	above := map[string]bool{}
+	for id := range folders {
+		if _, exists := v.Folder(id); !exists && id != state.Root {
+			continue
+		}
+		whole := library.WholeFolder(v, owner, v.PathOfFolder(id))
+		due[whole] = true
+		for dir := path.Dir(whole); since > 0 && dir != "." && !above[dir]; dir = path.Dir(dir) {
+			above[dir] = true
+		}
+	}
+	for dir := range above { // a folder is an album only while no other media is below it
+		if whole := library.WholeFolder(v, owner, dir); !due[whole] && !library.StaysMixed(v, owner, whole, since) {
+			due[whole] = true
+		}
+	}
+	return slices.Sorted(maps.Keys(due))
 }
 
-// changedFolders returns the paths of the user's folders that changed after log index since, each
-// widened by [library.WholeFolder].
-func changedFolders(v *state.View, owner state.UserID, since uint64) []string {
-	known := map[state.FolderID]bool{}
-	whole := map[string]bool{}
-	note := func(id state.FolderID) {
-		if id == "" || known[id] {
-			return
+// changedContents returns the folders and albums in which something has arrived, changed or left after log
+// index since. If that is 0, it returns all folders with items, which also covers all albums.
+func changedContents(
+	v *state.View, owner state.UserID, since uint64, left []state.Departure,
+) (folders map[state.FolderID]bool, albums map[state.AlbumKey]bool) {
+	folders, albums = map[state.FolderID]bool{}, map[state.AlbumKey]bool{}
+	if since == 0 {
+		for m := range v.MediaSince(owner, 0) {
+			folders[m.Folder] = true
 		}
-		known[id] = true
-		whole[library.WholeFolder(v, owner, v.PathOfFolder(id))] = true
+		return folders, nil
+	}
+	noteAlbum := func(k state.AlbumKey) {
+		if k.Album != "" {
+			albums[k] = true
+		}
+	}
+	noteItem := func(m *state.Media) {
+		if folders[m.Folder] = true; m.Content.Kind == "audio" {
+			noteAlbum(m.StoredAlbumKey())
+		}
+		for song := range v.CueTracksOf(m) {
+			noteAlbum(song.StoredAlbumKey())
+		}
 	}
 	for m := range v.MediaSince(owner, since) {
-		note(m.Folder)
-		visitParents(v, m.Folder, known, note)
+		noteItem(m)
 	}
-	if since > 0 {
-		for f := range v.FoldersChanged(owner, since) {
-			visitSubtree(v, f.ID, note)
+	for f := range v.SidecarsSince(owner, since) {
+		if strings.HasPrefix(f.Content.Type, "image/") {
+			folders[f.Folder] = true
 		}
 	}
-	return slices.Sorted(maps.Keys(whole))
+	for f := range v.FoldersChanged(owner, since) {
+		visitSubtree(v, f.ID, func(id state.FolderID) {
+			for m := range v.MediaIn(owner, id) {
+				noteItem(m)
+			}
+			folders[id] = true
+		})
+	}
+	for _, d := range left {
+		folders[d.Folder] = true
+		noteAlbum(d.Album)
+	}
+	return folders, albums
 }
