@@ -2,7 +2,6 @@ package organizer
 
 import (
 	"context"
-	"maps"
 	"slices"
 
 	"malla/cluster/state"
@@ -10,7 +9,7 @@ import (
 	"malla/node/library/naming"
 )
 
-// A place is a folder in a user's library. The folder is empty for items that are in none.
+// A place is a folder in a user's library.
 type place struct {
 	owner  state.UserID
 	folder state.FolderID
@@ -22,14 +21,10 @@ type ageDeriver struct {
 	*Organizer
 	upTo   uint64 // log index up to which all ages are derived
 	titles naming.Cache
-
-	// places says where .nfo files and the videos next to a movie.nfo were last seen. The state does
-	// not say which folder a file has left.
-	places map[state.MediaID]place
 }
 
 func (o *Organizer) newAgeDeriver() duty {
-	return &ageDeriver{Organizer: o, titles: naming.Cache{Now: o.cfg.Now}, places: map[state.MediaID]place{}}
+	return &ageDeriver{Organizer: o, titles: naming.Cache{Now: o.cfg.Now}}
 }
 
 func (d *ageDeriver) update(ctx context.Context, v *state.View) (more bool) {
@@ -43,25 +38,15 @@ func (d *ageDeriver) update(ctx context.Context, v *state.View) (more bool) {
 			ages = append(ages, state.VideoAge{ID: m.ID, Modified: m.Modified, Age: age})
 		}
 	}
-	due, loose, gone := d.changes(v)
+	due, loose := d.changes(v)
 	for _, m := range loose {
 		check(m)
 	}
-	seen := map[state.MediaID]place{}
 	for at := range due {
 		if ctx.Err() != nil {
 			return false
 		}
-		for f := range v.SidecarsIn(at.owner, at.folder) {
-			if isNFO(f) {
-				seen[f.ID] = at
-			}
-		}
-		_, shared := v.SidecarNamed(at.owner, at.folder, "movie.nfo")
 		for m := range v.MediaIn(at.owner, at.folder) {
-			if shared {
-				seen[m.ID] = at
-			}
 			if m.Content.Kind == "video" {
 				check(m)
 			}
@@ -70,51 +55,50 @@ func (d *ageDeriver) update(ctx context.Context, v *state.View) (more bool) {
 	for some := range slices.Chunk(ages, deriveBatch) {
 		if err := d.propose(ctx, state.SetAges{Videos: some}); err != nil {
 			d.cfg.Logger.Info("cannot save age ratings; will retry", "files", len(ages), "err", err)
-			d.upTo = 0 // some may have been saved, and their files may move before the retry
 			return false
 		}
 	}
-	for _, id := range gone {
-		delete(d.places, id)
-	}
-	maps.Copy(d.places, seen)
 	d.upTo = v.Index()
 	return false
 }
 
-// changes returns the folders in which ages may have changed, the changed videos that are in no folder,
-// and the files that may have left their place.
-func (d *ageDeriver) changes(v *state.View) (due map[place]bool, loose []*state.Media, gone []state.MediaID) {
+// changes returns the folders in which ages may have changed, and the changed videos that are in no folder.
+func (d *ageDeriver) changes(v *state.View) (due map[place]bool, loose []*state.Media) {
 	due = map[place]bool{}
 	withSeasons := map[place]bool{}
-	left := func(id state.MediaID) {
-		if at, ok := d.places[id]; ok {
-			withSeasons[at], gone = true, append(gone, id)
+	noteNeighbours := func(at place) { // of an item of any kind
+		if _, shared := v.SidecarNamed(at.owner, at.folder, "movie.nfo"); shared {
+			due[at] = true
 		}
 	}
+	since, left := departures(v, d.upTo)
 	for u := range v.Users() {
-		for m := range v.MediaSince(u.ID, d.upTo) {
-			left(m.ID)
+		for m := range v.MediaSince(u.ID, since) {
 			switch {
 			case m.Content.Kind != "video":
+				noteNeighbours(place{u.ID, m.Folder})
 			case m.Folder == "":
 				loose = append(loose, m)
 			default:
 				due[place{u.ID, m.Folder}] = true
 			}
 		}
-		for f := range v.SidecarsSince(u.ID, d.upTo) {
-			if left(f.ID); isNFO(f) && f.Folder != "" {
+		if since == 0 {
+			continue // all files are covered
+		}
+		for f := range v.SidecarsSince(u.ID, since) {
+			if isNFO(f) && f.Folder != "" {
 				withSeasons[place{u.ID, f.Folder}] = true
 			}
 		}
-		if d.upTo == 0 {
-			continue // all files are covered
+		for _, gone := range left[u.ID] {
+			if at := (place{u.ID, gone.Folder}); gone.Kind == state.Sidecar {
+				withSeasons[at] = true
+			} else {
+				noteNeighbours(at)
+			}
 		}
-		for r := range v.RemovalsSince(u.ID, d.upTo) {
-			left(r.Media)
-		}
-		for f := range v.FoldersChanged(u.ID, d.upTo) {
+		for f := range v.FoldersChanged(u.ID, since) {
 			visitSubtree(v, f.ID, func(id state.FolderID) { due[place{u.ID, id}] = true })
 		}
 	}
@@ -126,5 +110,5 @@ func (d *ageDeriver) changes(v *state.View) (due map[place]bool, loose []*state.
 			}
 		}
 	}
-	return due, loose, gone
+	return due, loose
 }
