@@ -36,3 +36,23 @@ func TestReadingSheetsHoldsNoView(t *testing.T) {
 		t.Error("the file was not looked at")
 	}
 }
+
+// A sheet that names another file only matches an audio file that is alone in its folder.
+func TestChangedIncludesFolderThatAudioLeft(t *testing.T) {
+	for name, leave := range map[string]state.Command{
+		"removed": state.RemoveMedia{Owner: "u1", ID: "b"},
+		"moved":   state.PlaceFiles{Owner: "u1", Files: []state.Placement{{ID: "b", Path: "Other/b"}}},
+	} {
+		log := statetest.New(t)
+		for _, id := range []string{"a", "b"} {
+			audio := state.Content{Blob: blobs.Blob{Ref: blobs.RefOf([]byte(id)), Size: 1}, Kind: "audio"}
+			log.Must(t, state.AddMedia{ID: state.MediaID(id), Owner: "u1", Name: id, Place: "Album/" + id, Content: audio})
+		}
+		since := log.Index()
+		log.Must(t, leave)
+		album, _ := log.View().FolderAt("u1", "Album")
+		if got := changed(log.View(), since); !got[folderKey{"u1", album.ID}] {
+			t.Errorf("%s: got %v, want folder %s too", name, got, album.ID)
+		}
+	}
+}
