@@ -117,8 +117,8 @@ func FuzzOf(f *testing.F) {
 		path, _, _ := strings.Cut(row, " | ")
 		f.Add(path)
 	}
-	for _, c := range testCases(f) {
-		f.Add(c.Path)
+	for _, path := range rulePaths() {
+		f.Add(path)
 	}
 	f.Fuzz(func(t *testing.T, path string) {
 		if got := Parse(path, 2027); got.Kind == "" || got.Title == "" && strings.Trim(path, `/\`) != "" || got.Last < got.Episode && got.Episode != None {

@@ -1,0 +1,120 @@
+package naming
+
+import "testing"
+
+func TestEpisodeMarkers(t *testing.T) { testRules(t, markerRules) }
+
+var markerRules = []rule{
+	{"S and E give season and episode", "Salt Road S04E07.mkv", episode("Salt Road", 4, 7)},
+	{"a dash may stand between season and episode", "Salt Road S04 - E07.mkv", episode("Salt Road", 4, 7)},
+	{"x may stand for E", "Salt Road S04x07.mkv", episode("Salt Road", 4, 7)},
+	{"xE may stand for E", "Salt Road S04xE07.mkv", episode("Salt Road", 4, 7)},
+	{"four digits after S are season and episode", "Salt Road S0407.mkv", episode("Salt Road", 4, 7)},
+	{"a year after S is a season", "Salt Road S2014E07.mkv", episode("Salt Road", 2014, 7)},
+	{"words may stand for S and E", "Salt Road Seizoen 4 Aflevering 7.mkv", episode("Salt Road", 4, 7)},
+	{"the numbers may be words", "Salt Road Season Four Episode Seven.mkv", episode("Salt Road", 4, 7)},
+	{"the numbers may be Roman", "Salt Road Season IV Episode VII.mkv", episode("Salt Road", 4, 7)},
+	{"the words may follow the numbers", "Соляной путь 4 сезон 7 серия.mkv", episode("Соляной путь", 4, 7)},
+	{"Chinese numerals are numbers", "盐路 第十四季 第一百零七集.mkv", episode("盐路", 14, 107)},
+	{"other text may stand between season and episode", "Salt Road Season 4 [attic] Episode 7.mkv", episode("Salt Road", 4, 7)},
+	{"a part may stand between S and E", "Salt Road S04 Teil 2 E07.mkv", episode("Salt Road", 4, 7)},
+	{"Cap after a season repeats the season", "Salt Road Temporada 4 [attic] Cap 407.mkv", episode("Salt Road", 4, 7)},
+	{"Cap alone gives season and episode", "Salt Road Cap 407.mkv", episode("Salt Road", 4, 7)},
+	{"only Cap splits three digits", "Salt Road Ep 407.mkv", episode("Salt Road", 1, 407)},
+	{"two numbers around an x are season and episode", "Salt Road 4x07.mkv", episode("Salt Road", 4, 7)},
+	{"the episode after an x may have one digit", "Salt Road 4x7.mkv", episode("Salt Road", 4, 7)},
+	{"the x may have spaces around it", "Salt Road 4 x 07.mkv", episode("Salt Road", 4, 7)},
+	{"the season before an x may be a year", "Salt Road 2014x07.mkv", episode("Salt Road", 2014, 7)},
+	{"an x with spaces before one digit is no marker", "Owls 4 x 7.mkv", film("Owls 4 x 7", 0)},
+	{"4x4 is no marker", "Owl Rally 4x4.mkv", film("Owl Rally 4x4", 0)},
+	{"single digits around an x at the start are no marker", "3x3 Owls.mkv", film("3x3 Owls", 0)},
+	{"single digits around an x among the tags are no marker", "Tin Owl Remux 2x6.mkv", film("Tin Owl", 0)},
+	{"three digits before an x are no season", "Owl Relay 100x10.mkv", film("Owl Relay 100x10", 0)},
+	{"four digits before an x must be a year", "Owl Relay 5000x10.mkv", film("Owl Relay 5000x10", 0)},
+	{"an episode without a season is in the first", "Salt Road E07.mkv", episode("Salt Road", 1, 7)},
+	{"an episode without a season is in that of its folder", "Salt Road/Season 4/Ep 7.mkv", episode("Salt Road", 4, 7)},
+	{"a dash may follow the word Episode", "Salt Road Episode - 7.mkv", episode("Salt Road", 1, 7)},
+	{"a number sign marks an episode", "Salt Road #7.mkv", episode("Salt Road", 1, 7)},
+	{"a number sign may follow a dash", "Salt Road-#7.mkv", episode("Salt Road", 1, 7)},
+	{"a number with a total is an episode", "Salt Road 7 of 9.mkv", episode("Salt Road", 1, 7)},
+	{"Part before a number with a total is dropped", "Salt Road Part 7 of 9.mkv", episode("Salt Road", 1, 7)},
+	{"a number above its total is no episode", "Owl 9 of 7.mkv", film("Owl 9 of 7", 0)},
+	{"E with one digit is no episode", "Owl to E4.mkv", film("Owl to E4", 0)},
+	{"E with one diga number between a dash and words is an episode in a season", "Salt Road/Season 4/E7.mkv", episode("Salt Road", 4, 7)},
+	{"a separate E is no marker", "Owl E 47.mkv", film("Owl E 47", 0)},
+	{"a number that runs into a word is no episode", "The E47th Owl.mkv", film("The E47th Owl", 0)},
+	{"a checksum that starts with E is no marker", "Tin Owl [E51A07C4].mkv", film("Tin Owl", 0)},
+	{"Episode before a year belongs to a film's title", "Owl Saga Episode 7 (1987).mkv", film("Owl Saga Episode 7", 1987)},
+	{"a number sign before a year belongs to a film's title", "Owl #7 (1987).mkv", film("Owl #7", 1987)},
+	{"Episode among films belongs to the title", "Films/Owl Saga Episode 7.mkv", film("Owl Saga Episode 7", 0)},
+	{"Episode with a Roman number alone belongs to the title", "Owl Saga Episode VII.mkv", film("Owl Saga Episode VII", 0)},
+	{"a numbered OVA of a group is a special", "[Moss] Salt Road - OAD 3.mkv", episode("Salt Road", 0, 3)},
+	{"an OVA of a group needs no number", "[Moss] Salt Road OVA.mkv", episode("Salt Road", 0, None)},
+	{"OVA without a group belongs to the title", "Owl Ova.mkv", film("Owl Ova", 0)},
+}
+
+func TestEpisodeRanges(t *testing.T) { testRules(t, rangeRules) }
+
+var rangeRules = []rule{
+	{"a second E extends the range", "Salt Road S04E07E08.mkv", episode("Salt Road", 4, 7).to(8)},
+	{"a dash and a number extend the range", "Salt Road S04E07-09.mkv", episode("Salt Road", 4, 7).to(9)},
+	{"a plus extends the range", "Salt Road S04E07+08.mkv", episode("Salt Road", 4, 7).to(8)},
+	{"an ampersand extends the range", "Salt Road S04E07 & E08.mkv", episode("Salt Road", 4, 7).to(8)},
+	{"a tilde extends the range", "Salt Road Ep07~Ep09.mkv", episode("Salt Road", 1, 7).to(9)},
+	{"the season may be repeated", "Salt Road S04E07 - S04E08.mkv", episode("Salt Road", 4, 7).to(8)},
+	{"the season before an x may be repeated", "Salt Road 4x07-4x08.mkv", episode("Salt Road", 4, 7).to(8)},
+	{"a second x extends the range", "Salt Road 4x07x08x09.mkv", episode("Salt Road", 4, 7).to(9)},
+	{"a lower number is no range", "Salt Road S04E07-3 Owls.mkv", episode("Salt Road", 4, 7).named("3 Owls")},
+	{"a range has at most 50 more episodes", "Salt Road S04E07-58 Owls.mkv", episode("Salt Road", 4, 7).named("58 Owls")},
+	{"a number after a space is no range", "Salt Road S04E07 9 Owls.mkv", episode("Salt Road", 4, 7).named("9 Owls")},
+	{"a number after a spaced dash is no range", "Salt Road S04E07 - 9 Owls.mkv", episode("Salt Road", 4, 7).named("9 Owls")},
+	{"a number that runs into a word is no range", "Salt Road S04E07-9th Owl.mkv", episode("Salt Road", 4, 7).named("9th Owl")},
+	{"a marker after a comma is no range", "Salt Road S04E07, E20 Closed.mkv", episode("Salt Road", 4, 7).named("E20 Closed")},
+}
+
+func TestEpisodeSeasons(t *testing.T) { testRules(t, seasonRules) }
+
+var seasonRules = []rule{
+	{"a season alone marks an episode without a number", "Salt Road S04 Outtakes.mkv", episode("Salt Road", 4, None).named("Outtakes")},
+	{"a bare number after a season is the episode", "Salt Road S04 - 07.mkv", episode("Salt Road", 4, 7)},
+	{"the season may be an ordinal word", "Salt Road Fourth Season - 07.mkv", episode("Salt Road", 4, 7)},
+	{"the season may be an ordinal number", "Salt Road 4th Season - 07.mkv", episode("Salt Road", 4, 7)},
+	{"a number before a numbered season belongs to the title", "Pier 9 Staffel 4.mkv", episode("Pier 9", 4, None)},
+	{"Complete before a season is dropped", "Salt Road The Complete Season 4.mkv", episode("Salt Road", 4, None)},
+	{"S with one digit is no season", "Owl S4.mkv", film("Owl S4", 0)},
+	{"S with one digit is a season after a group", "[Moss] Salt Road S4 07.mkv", episode("Salt Road", 4, 7)},
+	{"Series with a number is no season", "Owl Series 4.mkv", film("Owl Series 4", 0)},
+	{"Series with a number is a season before a dash", "Salt Road Series 4 - 07.mkv", episode("Salt Road", 4, 7)},
+	{"a season alone is below 100", "Owl Season 400.mkv", film("Owl Season 400", 0)},
+	{"Season with one digit among films is a sequel", "Films/Owl Season 4.mkv", film("Owl Season 4", 0)},
+	{"Season with two digits among films is a season", "Films/Salt Road Season 04.mkv", episode("Salt Road", 4, None)},
+	{"a number word before more of the title is no season", "The Season One Owl Left.mkv", film("The Season One Owl Left", 0)},
+}
+
+func TestEpisodeTitles(t *testing.T) { testRules(t, episodeTitleRules) }
+
+var episodeTitleRules = []rule{
+	{"text after the marker is the episode's title", "Salt Road S04E07 Low Tide.mkv", episode("Salt Road", 4, 7).named("Low Tide")},
+	{"release tags end the episode's title", "Salt Road S04E07 Low Tide 576p.mkv",
+		episode("Salt Road", 4, 7).named("Low Tide").in("576p")},
+	{"a letter after the number is no title", "Salt Road S04E07b Low Tide.mkv", episode("Salt Road", 4, 7).named("Low Tide")},
+	{"the total is no title", "Salt Road E07 of 9 Low Tide.mkv", episode("Salt Road", 1, 7).named("Low Tide")},
+	{"a language alone is no title", "Salt Road S04E07 Danish.mkv", episode("Salt Road", 4, 7)},
+	{"a flag in brackets is no title", "Salt Road S04E07 (Dubbed).mkv", episode("Salt Road", 4, 7)},
+	{"a number in brackets is no title", "Salt Road S04E07 (3).mkv", episode("Salt Road", 4, 7)},
+	{"a part is no title", "Salt Road S04E07 cd2.mkv", episode("Salt Road", 4, 7).part(2)},
+	{"a year before the marker is that of the series", "Salt Road 2014 S04E07.mkv", episode("Salt Road", 4, 7).of(2014)},
+	{"a year in brackets after the marker is that of the series", "Salt Road S04E07 (2014) Fog.mkv",
+		episode("Salt Road", 4, 7).of(2014).named("Fog")},
+	{"a year between the marker and the tags is that of the series", "Salt Road S04E07 2014 Remux.mkv",
+		episode("Salt Road", 4, 7).of(2014)},
+	{"a year before more words belongs to the episode's title", "Salt Road S04E07 1961 Again.mkv",
+		episode("Salt Road", 4, 7).named("1961 Again")},
+	{"a repeated episode number is dropped", "Salt Road - 07 - S04E07.mkv", episode("Salt Road", 4, 7)},
+	{"another number before the marker belongs to the series", "Pier - 9 - S04E07.mkv", episode("Pier - 9", 4, 7)},
+	{"a dot before the marker is dropped", "The Old Salt Road.S04E07.mkv", episode("The Old Salt Road", 4, 7)},
+	{"TV in brackets is dropped", "Salt Road (TV) S04E07.mkv", episode("Salt Road", 4, 7)},
+	{"a series repeated after the marker is dropped", "Salt Road/S04E07 - Salt Road - Fog.mkv", episode("Salt Road", 4, 7).named("Fog")},
+	{"the series may follow a bare number", "007 - Salt Road - Fog.mkv", episode("Salt Road", None, 7).named("Fog")},
+	{"without a series the file name is the title", "4x07.mkv", episode("4x07", 4, 7)},
+}

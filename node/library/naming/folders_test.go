@@ -1,0 +1,72 @@
+package naming
+
+import "testing"
+
+func TestFolderNames(t *testing.T) { testRules(t, folderRules) }
+
+var folderRules = []rule{
+	{"folders give series, year and season", "Salt Road (2014)/Season 4/Fog.mkv", episode("Salt Road", 4, None).of(2014).named("Fog")},
+	{"the file's season wins over the folder's", "Salt Road/Season 2/S04E07.mkv", episode("Salt Road", 4, 7)},
+	{"the file's series wins over another folder", "Attic/Salt Road S04E07.mkv", episode("Salt Road", 4, 7)},
+	{"specials are season zero", "Salt Road/Webisodes/07.mkv", episode("Salt Road", 0, 7)},
+	{"specials without a series are no season", "Specials/Tin Owl.mkv", film("Tin Owl", 0)},
+	{"a number below a series is a season", "Salt Road/4/07.mkv", episode("Salt Road", 4, 7)},
+	{"a number among films is no season", "Films/Attic/4/Tin Owl.mkv", film("Tin Owl", 0)},
+	{"one folder may give series and season", "Salt Road Season 4/07.mkv", episode("Salt Road", 4, 7)},
+	{"a season needs no series above it", "Season 4/Salt Road 07.mkv", episode("Salt Road", 4, 7)},
+	{"Series with a number is a season below a series", "Salt Road/Series 4/07.mkv", episode("Salt Road", 4, 7)},
+	{"Series with a number may have tags", "Salt Road/Series 4 Remux/07.mkv", episode("Salt Road", 4, 7)},
+	{"Series with a number is a title before more words", "Attic/Series 4 Owls/movie.mkv", film("Series 4 Owls", 0)},
+	{"T with a number is no season folder", "Attic/T4/Tin Owl.mkv", film("Tin Owl", 0)},
+	{"a subfolder of a season changes nothing", "Salt Road/Season 4/Attic/07.mkv", episode("Salt Road", 4, 7)},
+	{"a folder may hold one episode", "Salt Road S04E07/Fog.mkv", episode("Salt Road", 4, 7).named("Fog")},
+	{"a disc folder is skipped", "Salt Road/Season 4/Disc 2/07.mkv", episode("Salt Road", 4, 7)},
+	{"a file in a folder among series is an episode", "Sitcoms/Salt Road/Fog.mkv", episode("Salt Road", None, None).named("Fog")},
+	{"a file among series is a film if it has a year", "Sitcoms/Attic/Tin Owl 1987.mkv", film("Tin Owl", 1987)},
+	{"a file among series is a film if it repeats its folder", "Sitcoms/Tin Owl/Tin Owl.mkv", film("Tin Owl", 0)},
+	{"a file directly among series is a film", "Sitcoms/Tin Owl.mkv", film("Tin Owl", 0)},
+	{"a library's name may have qualifiers", "My Old Shows/Salt Road 17.mkv", episode("Salt Road", None, 17)},
+	{"a library's name may have a note in brackets", "Shows (attic)/Salt Road 17.mkv", episode("Salt Road", None, 17)},
+	{"a name with a year is no library", "Cinema (1987)/movie.mkv", film("Cinema", 1987)},
+	{"series win in a library of both", "Shows Movies/Salt Road 17.mkv", episode("Salt Road", None, 17)},
+	{"a generic folder keeps the library's type", "Shows/Unsorted/Salt Road 17.mkv", episode("Salt Road", None, 17)},
+	{"a generic folder is no series", "Incoming/S04E07.mkv", episode("S04E07", 4, 7)},
+	{"a library forgets the folders above it", "Salt Road/Season 4/Movies/Tin Owl.mkv", film("Tin Owl", 0)},
+	{"the folder's spelling wins", "Tín Owl! (1987)/tin owl.mkv", film("Tín Owl!", 1987)},
+	{"the file's year wins over the folder's", "Tin Owl (1987)/Tin Owl (1988).mkv", film("Tin Owl", 1988)},
+	{"a year in the folder's title belongs to the title", "Winter 1961 (1987)/Winter 1961.mkv", film("Winter 1961", 1987)},
+	{"in a season the series may have more words", "Salt Road/Season 4/Salt Road North S04E07.mkv", episode("Salt Road", 4, 7)},
+	{"in a season a group may use another title", "Salt Road/Season 4/[Moss] Shio no Michi - 07.mkv", episode("Salt Road", 4, 7)},
+	{"the folder's title may stand between dashes", "Tin Owl (1987)/Ana Example - Tin Owl.mkv", film("Tin Owl", 1987)},
+	{"the series of the folder may follow a dash", "TV/Salt Road/Channel 9 - Salt Road S04E07.mkv", episode("Salt Road", 4, 7)},
+	{"a group in lower case may precede the folder's title", "Tin Owl (1987)/moss-tinowl.mkv", film("Tin Owl", 1987)},
+	{"a release may abbreviate its title after the group", "Tin.Owl.1987.Remux/moss-tnwl.mkv", film("Tin Owl", 1987)},
+	{"a release may abbreviate its title without a group", "Tin.Owl.1987.Remux/tnwl.mkv", film("Tin Owl", 1987)},
+	{"a group may precede the tags and the title of a release", "Tin.Owl.1987.Remux/moss-hevc-tinowl.mkv", film("Tin Owl", 1987)},
+	{"other letters are no abbreviation", "Tin.Owl.1987.Remux/heron.mkv", film("heron", 0)},
+	{"only a release abbreviates its title", "Tin Owl (1987)/towl.mkv", film("towl", 0)},
+	{"a name with capitals is no abbreviation", "Tin.Owl.1987.Remux/Towl.mkv", film("Towl", 0)},
+}
+
+func TestGeneratedNames(t *testing.T) { testRules(t, generatedRules) }
+
+var generatedRules = []rule{
+	{"a name without characters takes the folder's", "Tin Owl (1987)/-.mkv", film("Tin Owl", 1987)},
+	{"five digits take the folder's name", "Tin Owl (1987)/51500.mp4", film("Tin Owl", 1987)},
+	{"four digits with a leading zero take the folder's name", "Tin Owl (1987)/0051.mkv", film("Tin Owl", 1987)},
+	{"in a season four digits with a leading zero are the episode", "Salt Road/Season 4/0051.mkv", episode("Salt Road", 4, 51)},
+	{"16 hexadecimal digits take the folder's name", "Tin Owl/00aa11bb22cc33dd.mkv", film("Tin Owl", 0)},
+	{"a short word of hexadecimal letters is a title", "Attic/Decade.mkv", film("Decade", 0)},
+	{"a ripper's track takes the folder's name", "Tin Owl/track04.mkv", film("Tin Owl", 0)},
+	{"a generic word takes the folder's name", "Tin Owl/main.mkv", film("Tin Owl", 0)},
+	{"a generic word with a number is a title", "Attic/Movie 4.mkv", film("Movie 4", 0)},
+	{"random characters take the name of a release", "Tin.Owl.Remux/k7Qa2Zo9Xu.mkv", film("Tin Owl", 0)},
+	{"six consonants in a row are random", "Tin Owl (1987)/okrtwzpa.mkv", film("Tin Owl", 1987)},
+	{"random characters stay in an ordinary folder", "Attic/okrtwzpa.mkv", film("okrtwzpa", 0)},
+	{"a long word is not random", "Attic (1987)/Nightingales.mkv", film("Nightingales", 0)},
+	{"a short word is not random", "Attic (1987)/R2x9.mkv", film("R2x9", 0)},
+	{"a word in another alphabet is not random", "Attic (1987)/Жестянка.mkv", film("Жестянка", 0)},
+	{"a generated name takes the episode of its folder", "Salt.Road.S04E07/k7Qa2Zo9Xu.mkv", episode("Salt Road", 4, 7)},
+	{"a generated name among extras is an extra", "Tin Owl (1987)/Extras/title04.mkv", extra("Tin Owl", 1987)},
+	{"without a folder a generated name stays", "track04.mkv", film("track04", 0)},
+}
