@@ -12,23 +12,23 @@ import (
 func TestFoldersTellWhatTagsLack(t *testing.T) {
 	for _, test := range []struct {
 		name, path string
-		tags       map[string]any
+		tags       map[string]string
 		want       map[string]string
 	}{
 		{"artist and album", "Music/Ana/One/01 song.mp3", nil, map[string]string{"album": "One", "album_artist": "Ana", "artist": "Ana", "title": "song", "track": "1"}},
-		{"what the file says counts", "Ana/One/song.mp3", map[string]any{"artist": "Ana & Eve"}, map[string]string{"album": "One", "album_artist": "Ana"}},
+		{"what the file says counts", "Ana/One/song.mp3", map[string]string{"artist": "Ana & Eve"}, map[string]string{"album": "One", "album_artist": "Ana"}},
 		{"a disc of several", "Ana/One/CD 02/song.mp3", nil, map[string]string{"album": "One", "album_artist": "Ana", "artist": "Ana", "disc": "2"}},
-		{"an artist who is not told by a folder", "Summer/song.mp3", map[string]any{"artist": "Eve"}, map[string]string{"album": "Summer"}},
-		{"an album is there", "Ana/One/song.mp3", map[string]any{"ALBUM": "Two"}, map[string]string{}},
-		{"the disc is in the folder alone", "Two Discs/CD1/01. Part.mp3", map[string]any{"album": "Two Discs", "track": "1"}, map[string]string{"disc": "1", "title": "Part"}},
-		{"the disc stands behind the album", "Ana/One (Disc 2)/song.mp3", map[string]any{"album": "One"}, map[string]string{"disc": "2"}},
-		{"the file knows its disc", "One/CD2/song.mp3", map[string]any{"album": "One", "disc": "1/2"}, map[string]string{}},
-		{"a folder that only begins like one", "Discography 1999/song.mp3", map[string]any{"album": "One"}, map[string]string{}},
+		{"an artist who is not told by a folder", "Summer/song.mp3", map[string]string{"artist": "Eve"}, map[string]string{"album": "Summer"}},
+		{"an album is there", "Ana/One/song.mp3", map[string]string{"ALBUM": "Two"}, map[string]string{}},
+		{"the disc is in the folder alone", "Two Discs/CD1/01. Part.mp3", map[string]string{"album": "Two Discs", "track": "1"}, map[string]string{"disc": "1", "title": "Part"}},
+		{"the disc stands behind the album", "Ana/One (Disc 2)/song.mp3", map[string]string{"album": "One"}, map[string]string{"disc": "2"}},
+		{"the file knows its disc", "One/CD2/song.mp3", map[string]string{"album": "One", "disc": "1/2"}, map[string]string{}},
+		{"a folder that only begins like one", "Discography 1999/song.mp3", map[string]string{"album": "One"}, map[string]string{}},
 		{"no folder", "song.mp3", nil, map[string]string{}},
 		{"a film", "Films/Heat (1995)/Heat.mp4", nil, map[string]string{}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			m := library(map[string]map[string]any{test.path: test.tags})[test.path]
+			m := library(map[string]map[string]string{test.path: test.tags})[test.path]
 			got := m.Guessed.Map()
 			if !maps.Equal(got, test.want) {
 				t.Errorf("got %v, want %v", got, test.want)
@@ -88,7 +88,7 @@ Audiobooks/Ana Example/Sea/2 - Sand [B002V0QK4C]/a.mp3 => Sand | Ana Example | 0
 
 Audiobooks/Ana Example and Bob Sample/Salt/a.mp3 => Salt | Ana Example; Bob Sample | 0 | 0 | 0 | Ana Example; Bob Sample |
 `), "\n\n") {
-		files, want := map[string]map[string]any{}, map[string]string{}
+		files, want := map[string]map[string]string{}, map[string]string{}
 		for line := range strings.SplitSeq(folder, "\n") {
 			file, is, _ := strings.Cut(line, " => ")
 			where, tags, _ := strings.Cut(file, ".mp3")
@@ -104,8 +104,8 @@ Audiobooks/Ana Example and Bob Sample/Salt/a.mp3 => Salt | Ana Example; Bob Samp
 }
 
 // tagsIn reads ", name=value" again and again.
-func tagsIn(text string) map[string]any {
-	tags := map[string]any{}
+func tagsIn(text string) map[string]string {
+	tags := map[string]string{}
 	for tag := range strings.SplitSeq(text, ", ") {
 		if name, value, ok := strings.Cut(tag, "="); ok {
 			tags[name] = value
@@ -128,7 +128,7 @@ func TestEditions(t *testing.T) {
 		"songs of several years":        {[]string{"A/a.mp3, track=1, date=1994", "A/b.mp3, track=2, date=2001"}, 1},
 		"a box with discs of two years": {[]string{"A/a.mp3, track=1, disc=1, date=1994", "B/b.mp3, track=1, disc=2, date=2001"}, 1},
 	} {
-		files, albums := map[string]map[string]any{}, map[state.AlbumKey]bool{}
+		files, albums := map[string]map[string]string{}, map[state.AlbumKey]bool{}
 		for _, file := range test.files {
 			where, _, _ := strings.Cut(file, ", ")
 			files[where] = tagsIn(file + ", album=Blue, artist=Ana, title=Song")
