@@ -98,7 +98,7 @@ func (t *text) findSeasonEpisode() (h marker, found bool) {
 		if h.episode, h.to, ok = t.episode(at); ok && len(t.gap(at)) <= 4 {
 			return t.extendRange(h), true
 		}
-		for at++; at < len(t.tokens); at++ { // Stagione 6 (2016) 720p Episodio 13, S01 Part 1 E05
+		for at++; at < len(t.tokens); at++ { // Season 4 [tag] Episode 7, S01 Part 1 E05
 			word := t.word(at)
 			if h.episode, h.to, ok = t.episode(at); !ok || t.tokens[at].num != none || word == "e" && !partWords[t.word(next)] {
 				continue

@@ -88,8 +88,8 @@ func (r *parser) film(from, to int) Title {
 	return read
 }
 
-// isOtherTitle reports whether token i starts an alternative title: Le Prestige (The Prestige)
-// (2006).
+// isOtherTitle reports whether token i starts an alternative title: Die Blecheule (Tin Owl)
+// (1987).
 func (t *text) isOtherTitle(from, i, end int) bool {
 	in := t.tokens[i].bracket
 	return in != none && in != t.tokens[from].bracket && t.name[in] == '(' && t.bracketEnd(i) > i+1 && t.bracketEnd(i) >= end

@@ -44,7 +44,7 @@ func (r *parser) isNamedBy(p folderInfo, read Title) bool {
 }
 
 // abbreviates reports whether name abbreviates long, that is, whether it is a subsequence of it:
-// smwhr.
+// tnwl for Tin Owl.
 func abbreviates(name, long string) bool {
 	for _, c := range name {
 		i := strings.IndexRune(long, c)

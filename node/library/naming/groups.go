@@ -35,7 +35,7 @@ func (t *text) start() (from int, grouped bool) {
 	}
 	for i := from + 1; i+2 < len(t.tokens); i++ {
 		if t.word(i) == "f" && t.gap(i) == "-" && t.tokens[i+1].glued && t.digits(i+1) == 2 && t.gap(i+2) == "-" {
-			return i + 2, grouped // the 21st film of a franchise: James Bond-f21-Casino Royale
+			return i + 2, grouped // the fourth film of a franchise: Night Birds-f04-Tin Owl
 		}
 	}
 	return from, grouped

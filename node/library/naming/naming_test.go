@@ -15,7 +15,7 @@ The Matrix (1999).mkv | film | The Matrix | 1999 | | |
 2012 (2009)/2012.mkv | film | 2012 | 2009 | | |
 1984.mkv | film | 1984 | | | |
 Films/1984.mkv | film | 1984 | | | |
-2001 A Space Odyssey 1968.mkv | film | 2001 A Space Odyssey | 1968 | | |
+2014 A Long Winter 1987.mkv | film | 2014 A Long Winter | 1987 | | |
 Blade Runner 2049.mkv | film | Blade Runner 2049 | | | |
 Blade.Runner.2049.2017.1080p.BluRay.mkv | film | Blade Runner 2049 | 2017 | | | 1080p
 Blade Runner (1982) - The Final Cut.mkv | film | Blade Runner | 1982 | | | The Final Cut

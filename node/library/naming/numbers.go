@@ -47,7 +47,7 @@ func (r *parser) numberAt(i int) (marker, bool) {
 	n, _ := r.isNumber(i)
 	h := r.extendRange(marker{from: i, to: r.runEnd(i), season: r.place.season, episode: n})
 	if again, ok := r.number(h.to, 2); ok && n > 100 && again == n%100 && r.tokens[h.to].bracket != none {
-		h.season, h.episode, h.last, h.to = n/100, again, again, h.to+1 // 101 (01)
+		h.season, h.episode, h.last, h.to = n/100, again, again, h.to+1 // 407 (07)
 		return h, true
 	}
 	if season, episode, ok := splitSeasonEpisode(n, r.digits(i), r.place.season); ok && !r.grouped && h.last == n && (r.inSeason() || !r.dash(i)) {
@@ -97,7 +97,7 @@ func (r *parser) dottedPair() (h marker, found bool) {
 	return h, false
 }
 
-// leadingPair matches "TV/4-12 - Name".
+// leadingPair matches "TV/4-07 - Name".
 func (r *parser) leadingPair() (h marker, found bool) {
 	season, ok := r.number(r.from, 2)
 	episode, also := r.number(r.from+1, 2)

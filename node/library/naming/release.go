@@ -49,7 +49,7 @@ func (t *text) isNoise(i int) bool {
 	}
 	word, end := t.word(i), t.runEnd(i)
 	if word == "x" && end == i+2 && t.digits(i+1) == 2 && t.gap(i) == "-" {
-		return true // the second extra of a film: Moon-x02-Making Of
+		return true // the second extra of a film: Tin Owl-x02-Wings
 	}
 	if n, ok := t.number(i, 4); ok {
 		if end == i+1 { // 1080 BluRay

@@ -21,7 +21,7 @@ Film.Name.German.AC3D.5.1.DVDRip.XviD.avi | film | Film Name | | | |
 Film.Name.Part.2.2010.720p.mkv | film | Film Name Part 2 | 2010 | | | 720p
 Film Name 2 - The Return (2010).mkv | film | Film Name 2 - The Return | 2010 | | |
 Film Name - The Return.mkv | film | Film Name - The Return | | | |
-www.Torrenting.com - Film.Name.2010.BRRip.x264.mkv | film | Film Name | 2010 | | |
+www.example.com - Film.Name.2010.BRRip.x264.mkv | film | Film Name | 2010 | | |
 [www.site.org] Film Name 2010 HDRip.mkv | film | Film Name | 2010 | | |
 Film.Name.2010.DVDRip.XviD.CD1-GRP.avi | film | Film Name | 2010 | | | part 1
 Film Name/CD1/film.avi | film | Film Name | | | |
@@ -73,8 +73,8 @@ Film Name - Part 2 - (2011).mkv | film | Film Name - Part 2 | 2011 | | |
 Film Name (1080p) 2010.mkv | film | Film Name | 2010 | | | 1080p
 Film.Name.UNRATED.DC.2010.720p.mkv | film | Film Name | 2010 | | | UNRATED, 720p
 Film Name {2010}.mkv | film | Film Name | 2010 | | |
-[ www.Speed.cd ] -Film.Name.2010.720p.mkv | film | Film Name | 2010 | | | 720p
-[ www.Speed.cd ] - Film.Name.2010.720p.mkv | film | Film Name | 2010 | | | 720p
+[ www.example.net ] -Film.Name.2010.720p.mkv | film | Film Name | 2010 | | | 720p
+[ www.example.net ] - Film.Name.2010.720p.mkv | film | Film Name | 2010 | | | 720p
 FILM.NAME.2010.MULTi.1080p.mkv | film | FILM NAME | 2010 | | | 1080p
 Film_Name(2010)DVDRip.avi | film | Film Name | 2010 | | |
 Film.Name.iTALiAN.LD.TELESYNC.XviD.avi | film | Film Name | | | |
@@ -189,7 +189,7 @@ Show Name - 1x05 - VO.mkv | episode | Show Name | | 1 | 5 |
 Show.Name.S01E05.Part.1.mkv | episode | Show Name | | 1 | 5 | part 1
 Show.Name.S01.Part.1.E05.mkv | episode | Show Name | | 1 | 5 |
 Show Name [1x05] Title.mkv | episode | Show Name | | 1 | 5 |
-Show Name.5x05.Title.HDTV.XviD-0TV.[site.org.ru].avi | episode | Show Name | | 5 | 5 |
+Show Name.5x05.Title.HDTV.XviD-GRP.[site.org].avi | episode | Show Name | | 5 | 5 |
 Series/Show/Show.05.Title.[site.org].avi | episode | Show | | | 5 |
 Series/Show Name/Season 2/Show.Name.2x05.Title.HDTV.[site.org].avi | episode | Show Name | | 2 | 5 |
 Show.Name.(2009).S06E05.mkv | episode | Show Name | 2009 | 6 | 5 |
