@@ -20,7 +20,8 @@ func library(files map[string]map[string]string) map[string]*state.Media {
 			kind = "video"
 		}
 		m := &state.Media{ID: state.MediaID(where), Created: uint64(i + 1), Owner: "ana", Name: path.Base(where), Content: state.Content{
-			Kind: kind, Container: path.Ext(where), Blob: blobs.Blob{SHA256: blobs.RefOf([]byte(where))}, Duration: 100, Tags: state.TagsOf(files[where]),
+			Kind: kind, Container: path.Ext(where), Blob: blobs.Blob{SHA256: blobs.RefOf([]byte(where))}, Duration: 100,
+			Tags: state.TagsOf(files[where]),
 		}}
 		all[where] = m
 		dir := path.Dir(where)

@@ -18,7 +18,8 @@ func TestPartsOfNames(t *testing.T) {
 func TestSeasonFolders(t *testing.T) {
 	for folder, want := range map[string]bool{
 		"Season 1": true, "season_02": true, "S01": true, "Staffel 3 (2019)": true, "第2季": true, "1 сезон": true, "2nd Season": true, "Specials": true,
-		"Stagione 4 Italiano": true, "Season 2014": true, "S1m0ne (2002)": false, "Series 7 The Contenders (2001)": false, "Heat": false, "Extras": false, "": false,
+		"Stagione 4 Italiano": true, "Season 2014": true, "S1m0ne (2002)": false, "Series 7 The Contenders (2001)": false,
+		"Heat": false, "Extras": false, "": false,
 	} {
 		if got := IsSeason(folder); got != want {
 			t.Errorf("%q is a season: %v, want %v", folder, got, want)
