@@ -170,8 +170,8 @@ func New(cfg Config) (*Cluster, error) {
 		return nil, err
 	}
 	c := &Cluster{localNode: s, leaderClient: newLeaderClient(s)}
-	c.rotation = &rotation{leaderClient: c.leaderClient, busy: make(chan struct{}, 1), lost: map[string]time.Time{}}
-	c.membership = &membership{leaderClient: c.leaderClient}
+	c.rotation = &rotation{leaderClient: c.leaderClient, mu: newSlowLock(), lost: map[string]time.Time{}}
+	c.membership = &membership{leaderClient: c.leaderClient, changes: newSlowLock()}
 	c.voterManager = newVoterManager(c.membership)
 	c.memberCheck = &memberCheck{leaderClient: c.leaderClient, members: c.membership}
 	c.joiner = &joiner{leaderClient: c.leaderClient, members: c.membership, memberCheck: c.memberCheck}

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"sync"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -17,7 +16,7 @@ import (
 // link.
 type membership struct {
 	*leaderClient
-	changes sync.Mutex // one change of the raft configuration at a time
+	changes slowLock // one change of the raft configuration at a time
 }
 
 // admit handles a join on the leader. It commits the node's record, which fails if a live node has

@@ -330,7 +330,7 @@ func (a *raftNode) close() error {
 // a request.
 func await(ctx context.Context, ask func() raft.Future) error {
 	done := make(chan error, 1)
-	go func() { done <- ask().Error() }() // ends when raft answers, at its shutdown at the latest
+	go func() { done <- ask().Error() }() // never ends if raft shuts down with the request in a queue
 	select {
 	case err := <-done:
 		return err

@@ -17,22 +17,10 @@ import (
 // but still accepts the old one; the old one is dropped.
 type rotation struct {
 	*leaderClient
-	busy    chan struct{}        // holds a token while the secrets are changed, which includes requests to other nodes
+	mu      slowLock             // serializes changes to the secrets
 	renewed uint64               // epoch in which the connections were renewed
 	lost    map[string]time.Time // fingerprint whose token key no node had -> when all were last asked
 }
-
-// lock waits for the right to change the secrets, or until ctx ends.
-func (r *rotation) lock(ctx context.Context) error {
-	select {
-	case r.busy <- struct{}{}:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-}
-
-func (r *rotation) unlock() { <-r.busy }
 
 // RotateSecret generates a new mesh secret and starts the rotation. The nodes complete it in the
 // background; [state.View.Rotation] reports the progress. The rotation does not wait for the nodes
@@ -40,10 +28,8 @@ func (r *rotation) unlock() { <-r.busy }
 // already in progress, the call only adds to the nodes that are not waited for. If a required node
 // is offline, the error has kind Conflict and names it.
 func (r *rotation) RotateSecret(ctx context.Context, without []state.NodeID, keepSessions time.Duration) error {
-	if err := r.lock(ctx); err != nil {
-		return err
-	}
-	defer r.unlock()
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	if err := r.Ready(); err != nil {
 		return err
 	}
@@ -107,7 +93,10 @@ func (r *rotation) run(ctx context.Context) {
 	noise := rate.Sometimes{First: 1, Interval: 10 * time.Second}
 	for {
 		if r.Ready() == nil { // otherwise log replay would show rotations that ended long ago
-			if err := r.step(ctx); err != nil && ctx.Err() == nil {
+			r.mu.Lock()
+			err := r.step(ctx)
+			r.mu.Unlock()
+			if err != nil && ctx.Err() == nil {
 				noise.Do(func() { r.log.Warn("replacing the mesh's secret", "err", err) })
 			}
 		}
@@ -122,10 +111,6 @@ func (r *rotation) run(ctx context.Context) {
 // step performs the next step. Every step is idempotent, because the node may stop between making a
 // change and reporting it.
 func (r *rotation) step(ctx context.Context) error {
-	if err := r.lock(ctx); err != nil {
-		return err
-	}
-	defer r.unlock()
 	ctx, cancel := context.WithTimeout(ctx, rpcTimeout)
 	defer cancel()
 	view, secrets := r.cfg.State.View(), r.cfg.Secrets

@@ -169,8 +169,8 @@ func TestRotationWhereNodesDie(t *testing.T) {
 		m := newMesh(t)
 		nodes := m.up(3)
 		// A node that the others wait for holds the phases open.
-		hold := func(n *node) { n.c.rotation.lock(t.Context()) }
-		release := func(n *node) { n.c.rotation.unlock() }
+		hold := func(n *node) { n.c.rotation.mu.Lock() }
+		release := func(n *node) { n.c.rotation.mu.Unlock() }
 		for epoch, phase := range []state.SecretPhase{state.SecretPreparing, state.SecretSwitching} {
 			leader := m.leader(nodes...)
 			others := slices.DeleteFunc(slices.Clone(nodes), func(n *node) bool { return n == leader })
@@ -272,7 +272,7 @@ func TestANodeReturnsInTime(t *testing.T) {
 			}
 			return nil
 		})
-		nodes[1].c.rotation.lock(t.Context()) // it holds the rotation up
+		nodes[1].c.rotation.mu.Lock() // it holds the rotation up
 		nodes[0].rotate(time.Hour, awayID)
 		m.start(away)
 		poll.Until(t, "the new secret is handed to it", func() error {
@@ -281,7 +281,7 @@ func TestANodeReturnsInTime(t *testing.T) {
 			}
 			return nil
 		})
-		nodes[1].c.rotation.unlock()
+		nodes[1].c.rotation.mu.Unlock()
 		m.rotated(1, nodes...)
 		m.agree(nodes...)
 	})
@@ -302,7 +302,7 @@ func TestARemovedNodeIsShutOut(t *testing.T) {
 		if err := stay[1].c.Remove(t.Context(), removed.id()); err != nil {
 			t.Fatal(err)
 		}
-		stay[1].c.rotation.lock(t.Context()) // the next secret is there to be asked for
+		stay[1].c.rotation.mu.Lock() // the next secret is there to be asked for
 		stay[0].rotate(0)
 		next := stay[0].state.View().Rotation().Next
 		if h, err := removed.c.rotation.requestSecrets(t.Context(), stay[0].id(), next); err == nil {
@@ -317,7 +317,7 @@ func TestARemovedNodeIsShutOut(t *testing.T) {
 		if status, err := ask(t, imposter, stay[0].id(), pathSecret); err == nil {
 			t.Errorf("an imposter was answered with status %d", status)
 		}
-		stay[1].c.rotation.unlock()
+		stay[1].c.rotation.mu.Unlock()
 		m.rotated(1, stay...)
 		if keys := stay[0].c.cfg.Secrets.TokenKeys(); len(keys) != 1 {
 			t.Errorf("%d keys of users' tokens are accepted where all sessions were ended", len(keys))
@@ -347,7 +347,7 @@ func TestASecretIsKeptUntilTheStateIsNew(t *testing.T) {
 		m := newMesh(t)
 		n := m.up(1)[0]
 		r := n.c.rotation
-		r.lock(t.Context())
+		r.mu.Lock()
 		old := n.state.View().Rotation()
 		if err := r.begin(t.Context(), nil, time.Hour); err != nil {
 			t.Fatal(err)
@@ -358,7 +358,7 @@ func TestASecretIsKeptUntilTheStateIsNew(t *testing.T) {
 		if _, ok := n.c.cfg.Secrets.Find(n.state.View().Rotation().Next); !ok {
 			t.Error("nobody has the next secret")
 		}
-		r.unlock()
+		r.mu.Unlock()
 		m.rotated(1, n)
 	})
 }

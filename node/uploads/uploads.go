@@ -9,7 +9,6 @@ import (
 	"hash/maphash"
 	"io"
 	"log/slog"
-	"sync"
 	"time"
 
 	"malla/blobs"
@@ -49,18 +48,23 @@ type Manager struct {
 	self    state.NodeID
 	started time.Time
 	seed    maphash.Seed
-	locks   [256]sync.Mutex // by a hash of the id: held while the record and the journal of an upload are compared or changed
+	locks   [256]chan struct{} // by a hash of the id: held while the record and the journal of an upload are compared or changed
 }
 
 // New returns the Manager of a node. Run does its work in the background.
 func New(cfg Config) *Manager {
-	return &Manager{cfg: cfg, self: state.NodeID(cfg.Store.Self()), started: cfg.Now(), seed: maphash.MakeSeed()}
+	m := &Manager{cfg: cfg, self: state.NodeID(cfg.Store.Self()), started: cfg.Now(), seed: maphash.MakeSeed()}
+	for i := range m.locks {
+		m.locks[i] = make(chan struct{}, 1)
+	}
+	return m
 }
 
 func (m *Manager) lock(id string) (unlock func()) {
-	mu := &m.locks[maphash.String(m.seed, id)%uint64(len(m.locks))]
-	mu.Lock()
-	return mu.Unlock
+	// It is held across requests, and waiting for a sync.Mutex would stop a test's simulated clock.
+	token := m.locks[maphash.String(m.seed, id)%uint64(len(m.locks))]
+	token <- struct{}{}
+	return func() { <-token }
 }
 
 const proposeTimeout = 5 * time.Second // timeout for a commit
