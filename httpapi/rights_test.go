@@ -407,6 +407,9 @@ func TestEveryWayToASong(t *testing.T) {
 			return r.do(req{method: "GET", path: strings.NewReplacer("TOKEN", shared[id], "ID", id).Replace(path), as: who}).status < 300
 		}
 	}
+	other := func(path, who string) bool { // not with link, since the random token may contain "ID"
+		return r.do(req{method: "GET", path: "/w/" + shared[song] + path, as: who}).status < 300
+	}
 	const open, whole, own = "ana eve song album list kid viewer", "ana eve", "ana"
 	everybody := strings.Join(people, " ") + " nobody"
 	seen := map[string]bool{"": true}
@@ -446,8 +449,8 @@ func TestEveryWayToASong(t *testing.T) {
 		{"links", "file", link("/s/TOKEN"), everybody, everybody},
 		{"podcasts", "feed", link("/w/TOKEN/feed"), everybody, everybody},
 		{"podcasts", "episode", link("/w/TOKEN/episodes/ID.mp3"), everybody, everybody},
-		{"links", "another file", func(who, id string) bool { return link("/w/"+shared[song]+"/media/ID")(who, id) }, everybody, ""},
-		{"podcasts", "another episode", func(who, id string) bool { return link("/w/"+shared[song]+"/episodes/ID.mp3")(who, id) }, everybody, ""},
+		{"links", "another file", func(who, id string) bool { return other("/media/"+id, who) }, everybody, ""},
+		{"podcasts", "another episode", func(who, id string) bool { return other("/episodes/"+id+".mp3", who) }, everybody, ""},
 		{"WebDAV", "overwrite", func(who, id string) bool { return who != "ana" && dav("PUT")(who, id) }, "", ""},
 		{"WebDAV", "lock", func(who, id string) bool { return who != "ana" && dav("LOCK")(who, id) }, "", ""},
 		{"S3", "delete", func(who, id string) bool { // which says yes to a key that is not there

@@ -1,6 +1,7 @@
 package node_test
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -53,6 +54,8 @@ type badRoad struct {
 	lost    string     // the file of the page with that name does not come at first
 	held    int        // requests that got stuck
 	offsets []int64    // that PATCH requests said
+	first   string     // path of the first upload that got stuck
+	only    string     // path of the one upload that is counted and cut; "": all are
 }
 
 func newBadRoad(t *testing.T, to string) *badRoad {
@@ -121,6 +124,9 @@ func (r *badRoad) loses(name string) bool {
 func (r *badRoad) body(req *http.Request) io.ReadCloser {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if r.only != "" && r.only != req.URL.Path {
+		return req.Body
+	}
 	offset, _ := strconv.ParseInt(req.Header.Get("Upload-Offset"), 10, 64)
 	r.offsets = append(r.offsets, offset)
 	limit, cut := int64(math.MaxInt64), false
@@ -134,7 +140,7 @@ func (r *badRoad) body(req *http.Request) io.ReadCloser {
 	return &stuckBody{ReadCloser: req.Body, left: limit, stuck: func() error {
 		if !cut {
 			r.mu.Lock()
-			r.held++
+			r.held, r.first = r.held+1, cmp.Or(r.first, req.URL.Path)
 			r.mu.Unlock()
 			select {
 			case <-req.Context().Done(): // not told where the sender is gone, too: nobody reads on
@@ -178,7 +184,6 @@ func row(name, state string) chromedp.CSS {
 // again, and loses the connection on the way: the file arrives whole, and what
 // was there is not sent again.
 func TestUploadsInABrowser(t *testing.T) {
-	suite.Long(t)
 	t.Parallel()
 	needsChromium(t)
 	m := nodetest.New(t, 1)
@@ -208,6 +213,7 @@ func TestUploadsInABrowser(t *testing.T) {
 		click(`#uploads [data-upload="long.wav"][data-state="sending"] [data-action="cancel"]`), absent(row("long.wav", "sending")))
 	road.mu.Lock()
 	road.hold, road.cuts, road.offsets = 0, 1, nil
+	road.only = road.first // a last request of the cancelled upload may still be on its way
 	road.mu.Unlock()
 	do(t, page, "choose it again", chromedp.SetUploadFiles(chromedp.CSS("#file-input"), []string{long}))
 	nodetest.Eventually(t, "it goes on, also behind the cut", func() error { // the node may be busy with what was held
@@ -275,7 +281,6 @@ func TestWhatIsNotNamedIsNotDoneInABrowser(t *testing.T) {
 // TestTheTrashInABrowser deletes and takes it back, then deletes again and finds
 // the file in the trash, and at last deletes it for good.
 func TestTheTrashInABrowser(t *testing.T) {
-	suite.Long(t)
 	_, page, ana := signedIn(t)
 	do(t, page, "upload", chromedp.SetUploadFiles(chromedp.CSS("#file-input"), []string{nodetest.File(t, "song.mp3", generated(t, "song.mp3"))}),
 		visible(row("song.mp3", "done")), visible(in("song.mp3", "play")))

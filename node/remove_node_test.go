@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -14,7 +15,6 @@ import (
 	"malla/node"
 	"malla/node/nodetest"
 	"malla/node/nodetest/simnet"
-	"malla/node/nodetest/suite"
 )
 
 // root signs up as administrator at the node.
@@ -32,7 +32,6 @@ func root(t *testing.T, nd *nodetest.Node) *httpapi.Client {
 // TestNodesGoForGood: one that runs is emptied first, one that is dead waits
 // until what it kept is copied, and the files are all there in the end.
 func TestNodesGoForGood(t *testing.T) {
-	suite.Long(t)
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 4, func(_ int, cfg *node.Config) {
@@ -117,6 +116,11 @@ func TestAnAbsentNodeIsNotTakenForOneThatHasAll(t *testing.T) {
 		dead, away := m.Add(weighed(1, 1)), m.Add(weighed(1, 1))
 		for i := 0; len(stored(t, dead)) == 0; i++ {
 			upload(t, admin, fmt.Sprintf("song%d.mp3", i), append(generated(t, "song.mp3"), make([]byte, i)...))
+		}
+		for _, file := range stored(t, m.Node(0)) { // it keeps what it received for a while
+			if err := os.Remove(file); err != nil {
+				t.Fatal(err)
+			}
 		}
 		deadName, awayName := dead.Name(), away.Name()
 		forget := func() error { return admin.ForgetNode(t.Context(), deadName, httpapi.Safely) }

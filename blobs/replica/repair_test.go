@@ -10,6 +10,7 @@ import (
 	"slices"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"malla/blobs"
@@ -271,6 +272,7 @@ func TestABrokenDiskAsksForNoHashesForWhatItCannotDelete(t *testing.T) {
 		extra.put(man.Encode())
 		extra.put(data)
 		poll.Until(t, "the holders have it", func() error { return m.lacking([]blobs.Ref{ref}) })
+		synctest.Wait() // the last copies are made in the background, which also asks for hashes
 		m.name(man.Blob().Ref)
 		var kept atomic.Int64
 		for _, nd := range m.nodes {

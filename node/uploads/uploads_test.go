@@ -9,6 +9,7 @@ import (
 	"os"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -121,17 +122,17 @@ func TestALongRequestIsRecordedEvery64MiB(t *testing.T) {
 
 func TestASlowRequestIsRecordedSooner(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		saves := 0
-		s := &saver{save: func() error { saves++; return upload.ErrMoved }}
-		if err := errors.Join(s.stored(), s.stored()); err != nil || saves != 0 {
-			t.Errorf("saved %d times at once: %v", saves, err)
+		var saves atomic.Int32
+		s := &saver{save: func() error { saves.Add(1); return upload.ErrMoved }}
+		if err := errors.Join(s.stored(), s.stored()); err != nil || saves.Load() != 0 {
+			t.Errorf("saved %d times at once: %v", saves.Load(), err)
 		}
 		time.Sleep(saveAfter + time.Millisecond) // takes no time in a bubble
 		err := s.stored()
 		s.end()
 		time.Sleep(2 * saveAfter)
-		if s.end(); saves != 1 || !errors.Is(err, upload.ErrMoved) {
-			t.Errorf("saved %d times: %v", saves, err)
+		if s.end(); saves.Load() != 1 || !errors.Is(err, upload.ErrMoved) {
+			t.Errorf("saved %d times: %v", saves.Load(), err)
 		}
 	})
 }
