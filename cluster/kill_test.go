@@ -19,16 +19,12 @@ import (
 // third one is never killed. In the end the states of all are the same, byte for byte, as they
 // were at every index at which more than one of them looked.
 func TestAKilledNodeComesToTheSameState(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds a program")
-	}
+	suite.Long(t)
 	t.Parallel()
 	o := newOverlay(t)
 	o.change("state/spill.go", `var blockSize = .*`, "var blockSize = 2 << 10") // so that few finished jobs leave memory, too
-	program, r, meshes := buildMember(t, "today", o.flags()...), suite.Rand(t), 1
-	if suite.All() {
-		meshes = 10 // and not more kills in one: a state that grows is written less often
-	}
+	program, r := buildMember(t, "today", o.flags()...), suite.Rand(t)
+	const meshes = 10 // and not more kills in one: a state that grows is written less often
 	for n := range meshes {
 		t.Run(fmt.Sprint("mesh ", n), func(t *testing.T) { killInTurn(t, program, r, 8) })
 	}

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"malla/node/nodetest"
+	"malla/node/nodetest/logfile"
 )
 
 // pages are those whose commands are run, in the order in which one reader goes
@@ -65,34 +66,27 @@ func TestCommands(t *testing.T) {
 		}
 		return []byte(free[string(p)])
 	})
-	said, err := run(t, script)
-	t.Logf("%s", said)
-	if err != nil {
-		t.Error(err)
+	log := logfile.New(t, "the shell")
+	if err := run(t, script, log); err != nil {
+		places, failures := log.Lines("== "), log.Lines("failed: ")
+		t.Errorf("%v %s%s", err, strings.Join(places[max(0, len(places)-1):], ""), strings.Join(failures, ""))
 	}
 }
 
 // run runs a script from a copy of the repository, and ends what it left running.
-func run(t *testing.T, script []byte) ([]byte, error) {
-	dir := repository(t)
-	file, log := filepath.Join(t.TempDir(), "script"), filepath.Join(t.TempDir(), "log")
-	out, err := os.Create(log)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer out.Close()
+func run(t *testing.T, script []byte, log logfile.File) error {
+	dir, file := repository(t), filepath.Join(t.TempDir(), "script")
 	if err := os.WriteFile(file, script, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "bash", file)
-	cmd.Dir, cmd.Stdout, cmd.Stderr, cmd.Env = dir, out, out, environment(t, dir)
+	cmd.Dir, cmd.Stdout, cmd.Stderr, cmd.Env = dir, log.File, log.File, environment(t, dir)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	err = cmd.Run()
+	err := cmd.Run()
 	syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) // an error says that all have ended
-	said, _ := os.ReadFile(log)
-	return said, err
+	return err
 }
 
 // repository is a folder with links to all that is in ours but what was built and stored.

@@ -70,12 +70,12 @@ func TestExamples(t *testing.T) {
 	answers := map[string]json.RawMessage{}
 	for _, rt := range routes() {
 		name := rt.method + " " + rt.path
+		if slices.Contains(unanswered, name) {
+			continue
+		}
 		bodies := d.Paths[openapi.PathTemplate(rt.path)][strings.ToLower(rt.method)].RequestBody.Content
 		for _, kind := range append(slices.Sorted(maps.Keys(bodies)), "")[:max(1, len(bodies))] {
 			t.Run(name+" "+kind, func(t *testing.T) {
-				if slices.Contains(unanswered, name) {
-					t.Skip("has no good answer here")
-				}
 				p := example(t, rt, kind, bodies[kind].Examples.Example.Value)
 				if p.status >= 400 {
 					t.Fatalf("%s: %d %s", p.what, p.status, p.body)

@@ -14,7 +14,6 @@ import (
 	"malla/node"
 	"malla/node/nodetest"
 	"malla/node/nodetest/simnet"
-	"malla/node/nodetest/suite"
 )
 
 // backupOf is a backup that an administrator makes through the node.
@@ -49,11 +48,7 @@ func setUp(t *testing.T, nd *nodetest.Node) *httpapi.Client {
 // TestRestoreBackup takes backups of two nodes that hold one copy of each chunk,
 // and makes new meshes of them.
 func TestRestoreBackup(t *testing.T) {
-	suite.Long(t)
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("five nodes are started one after another")
-	}
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 2, func(_ int, cfg *node.Config) { cfg.Copies = 1 })
 		admin, ana := setUp(t, m.Node(0)), m.Node(0).User("ana")

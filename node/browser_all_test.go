@@ -181,7 +181,7 @@ func TestEveryBrowser(t *testing.T) {
 		{"WebKit", func(t *testing.T) (visitor, error) { return closing(t, webdriver.WebKit) }},
 	} {
 		t.Run(start.name, func(t *testing.T) {
-			suite.LongExcept(t, start.name, "Chromium")
+			suite.LongExcept(t, "Chromium")
 			t.Parallel()
 			needsChromium(t)
 			v, err := start.open(t)

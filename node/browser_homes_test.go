@@ -12,6 +12,7 @@ import (
 	"malla/httpapi"
 	"malla/node"
 	"malla/node/nodetest"
+	"malla/node/nodetest/suite"
 )
 
 // inThreeHomes puts each of three nodes into its own zone.
@@ -26,6 +27,7 @@ func reads(t *testing.T, page context.Context, selector, want string) {
 // TestSeveralHomesInABrowser keeps copies in one of three homes, and keeps using that home while
 // the other two are offline.
 func TestSeveralHomesInABrowser(t *testing.T) {
+	suite.Long(t)
 	t.Parallel()
 	needsChromium(t)
 	m := nodetest.New(t, 3, inThreeHomes)

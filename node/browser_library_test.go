@@ -95,7 +95,6 @@ func usable(t *testing.T, page context.Context, where string) {
 // TestALibraryInABrowser plays an album, changes tags, makes playlists, and looks
 // at what others opened.
 func TestALibraryInABrowser(t *testing.T) {
-	suite.Long(t)
 	nd, page, ana := signedIn(t)
 	for _, song := range [][5]string{{"dusk.wav", "Dusk", "Tide", "Blue Hour", "2"}, {"night.wav", "Night", "Tide", "Blue Hour", "10"}, {"noon.wav", "Noon", "Tide", "Blue Hour", "1"}, {"red.wav", "Red", "Others", "Colours", "1"}} {
 		upload(t, ana, song[0], tune(song[1], song[2], song[3], song[4]))

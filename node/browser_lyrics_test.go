@@ -3,11 +3,14 @@ package node_test
 import (
 	"slices"
 	"testing"
+
+	"malla/node/nodetest/suite"
 )
 
 // TestLyricsInABrowser shows those that a song has in its tags, and says where there are none.
 // The menu that opens them stays open when another song comes in front of theirs.
 func TestLyricsInABrowser(t *testing.T) {
+	suite.Long(t)
 	_, page, ana := signedIn(t)
 	song := generated(t, "song.mp3")
 	const tag = "ID3\x03\x00\x00\x00\x00\x00\x1eUSLT\x00\x00\x00\x14\x00\x00\x00eng\x00[00:01.50]La la"

@@ -1,6 +1,7 @@
 package node_test
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os/exec"
@@ -15,6 +16,7 @@ import (
 
 	"malla/httpapi"
 	"malla/node/nodetest"
+	"malla/node/nodetest/poll"
 	"malla/node/nodetest/suite"
 )
 
@@ -88,10 +90,10 @@ func eval[T any](t *testing.T, page context.Context, expression string) T {
 // do runs actions in the page; on a failure it says what the page showed.
 func do(t *testing.T, page context.Context, what string, actions ...chromedp.Action[chromedp.Void]) {
 	t.Helper()
-	step, cancel := context.WithTimeout(page, 2*time.Minute) // on a busy machine a press takes seconds
+	step, cancel := poll.Context(t, page, poll.Patience)
 	defer cancel()
 	if err := chromedp.Do(step, actions...); err != nil {
-		t.Fatalf("%s: %v; the page shows:\n%s", what, err, eval[string](t, page, `document.body.innerText + '\n\nat ' + Math.round(performance.now()) + ', after ' + presses.join(', ')`))
+		t.Fatalf("%s: %v; the page shows:\n%s", what, cmp.Or(context.Cause(step), err), eval[string](t, page, `document.body.innerText + '\n\nat ' + Math.round(performance.now()) + ', after ' + presses.join(', ')`))
 	}
 }
 

@@ -15,7 +15,6 @@ import (
 	"malla/node"
 	"malla/node/nodetest"
 	"malla/node/nodetest/simnet"
-	"malla/node/nodetest/suite"
 )
 
 // mounted mounts a small file system in memory at dir and returns how to make
@@ -63,7 +62,6 @@ func metrics(t *testing.T, nd *nodetest.Node) string {
 }
 
 func TestAReadOnlyDiskIsPassedByUntilItWorks(t *testing.T) {
-	suite.Long(t)
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		var remount func(string)

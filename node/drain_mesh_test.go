@@ -12,7 +12,6 @@ import (
 	"malla/node"
 	"malla/node/nodetest"
 	"malla/node/nodetest/simnet"
-	"malla/node/nodetest/suite"
 )
 
 // statusOf is what one node knows of the other.
@@ -36,7 +35,6 @@ func stored(t *testing.T, nd *nodetest.Node) []string {
 }
 
 func TestANodeIsEmptiedAndMayGo(t *testing.T) {
-	suite.Long(t)
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 3, func(_ int, cfg *node.Config) { cfg.Copies, cfg.Timing.RepairEvery = 2, time.Second })

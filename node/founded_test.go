@@ -7,13 +7,16 @@ import (
 	"malla/httpapi"
 	"malla/node"
 	"malla/node/nodetest"
+	"malla/node/nodetest/logfile"
 )
 
 // What somebody brings as soon as a new mesh answers is in the folder that it came with, and
 // so is what is no media.
 func TestTheFirstFilesOfAMeshHaveTheirPlace(t *testing.T) {
 	t.Parallel()
-	n, err := node.New(nodetest.Config(t, "first"))
+	cfg := nodetest.Config(t, "first")
+	cfg.Logger = logfile.New(t, "first").Logger()
+	n, err := node.New(cfg)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,7 +11,6 @@ import (
 	"malla/node"
 	"malla/node/nodetest"
 	"malla/node/nodetest/simnet"
-	"malla/node/nodetest/suite"
 )
 
 // chunkFiles are the files of the node's chunks.
@@ -30,7 +29,6 @@ func chunkFiles(t *testing.T, nd *nodetest.Node) (all []string) {
 }
 
 func TestFsckFindsDamageThatTheMeshThenHeals(t *testing.T) {
-	suite.Long(t)
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 2)

@@ -45,7 +45,7 @@ var mayImport = map[string][]string{
 	"node/certs":            {"cluster/state"},
 	"node/ffmpeg":           {"node/media", "cluster/cgroup", "node/sandbox"},
 	"node/media":            {}, // what is in a file, for whoever has its bytes
-	"node/nodetest":         {"node", "httpapi", "cluster", "cluster/state", "cluster/transport", "node/ffmpeg", "node/folders", "blobs/inplace", "node/tools/ports", "node/nodetest/logfile", "node/nodetest/poll", "node/nodetest/ramdir", "node/nodetest/simnet"},
+	"node/nodetest":         {"node", "httpapi", "cluster", "cluster/state", "cluster/transport", "node/ffmpeg/ffmpegtest", "node/folders", "blobs/inplace", "node/tools/ports", "node/nodetest/logfile", "node/nodetest/poll", "node/nodetest/ramdir", "node/nodetest/simnet"},
 	"httpapi":               {"httpapi/api", "blobs/files", "httpapi/auth", "httpapi/openapi", "cluster/state", "blobs", "blobs/upload", "web", "cluster/tracing", "node/library", "node/library/m3u", "httpapi/podcast", "node/library/sidecar", "node/library/naming", "httpapi/endpoint", "httpapi/accounts", "httpapi/jobs", "httpapi/nodes", "httpapi/links", "httpapi/subsonic", "httpapi/jellyfin", "httpapi/dav", "httpapi/s3", "node/organizer", "node/uploads", "node/lockout", "node/writeback"}, // node/ for programs that have no node; web for texts that go packed and the page of a link
 	"httpapi/endpoint":      {"httpapi/api", "httpapi/auth", "httpapi/openapi", "node/library", "node/library/sidecar", "cluster/state", "blobs"},
 	"httpapi/accounts":      withRoutes(),
@@ -86,6 +86,8 @@ var mayImport = map[string][]string{
 
 	"node/tools/screenshots":         {"httpapi", "tools", "web"},                                                 // shows the page with more nodes than a machine runs
 	"cluster/testdata/member":        {"cluster", "cluster/spill", "cluster/state", "cluster/transport", "blobs"}, // a program of a test; blobs only for Ref and Blob
+	"node/ffmpeg/ffmpegtest":         {"node/ffmpeg"},
+	"node/nodetest/poll":             {"node/nodetest/simnet"},
 	"node/nodetest/webdriver":        {"node/tools/ports"},
 	"cluster/testdata/next/member":   {"cluster/state"},
 	"node/tools/chaos/testdata":      {"cluster/state"},

@@ -22,9 +22,6 @@ import (
 // nodes in this process, so it runs alone.
 func TestWorkThatStandsStillIsTakenOver(t *testing.T) {
 	suite.Long(t)
-	if testing.Short() {
-		t.Skip("waits for a stall; the whole suite does it")
-	}
 	m := nodetest.New(t, 2, func(_ int, cfg *node.Config) { cfg.Slots, cfg.Timing.StallAfter = 1, 4*time.Second })
 	c := m.Node(0).User("ana")
 	// A song, since films run at a low priority and report seldom: on a busy machine, a healthy

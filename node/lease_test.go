@@ -15,9 +15,6 @@ import (
 func TestAStoppedNodeHandsItsWorkOver(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("runs a conversion twice; the whole suite does it")
-	}
 	m := nodetest.New(t, 3, func(_ int, cfg *node.Config) { cfg.Slots, cfg.Timing.DeadGrace = 1, time.Hour })
 	c := m.Node(0).User("ana")
 	upload(t, c, "film.mp4", generated(t, "long.mp4"))

@@ -2,6 +2,7 @@ package node_test
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -21,6 +22,7 @@ import (
 
 	"malla/httpapi"
 	"malla/node/nodetest"
+	"malla/node/nodetest/poll"
 	"malla/node/nodetest/simnet"
 )
 
@@ -106,11 +108,11 @@ func download(c *httpapi.Client, name string, want []byte) error {
 
 func waitJob(t *testing.T, c *httpapi.Client, id string) httpapi.Job {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute) // conversions stand behind all else that the machine does
+	ctx, cancel := poll.Context(t, t.Context(), 4*time.Minute) // conversions stand behind all else that the machine does
 	defer cancel()
 	job, err := c.WaitJob(ctx, id, nil)
 	if err != nil {
-		t.Fatalf("wait for job %s: %v", id, err)
+		t.Fatalf("wait for job %s: %v", id, cmp.Or(context.Cause(ctx), err))
 	}
 	return job
 }

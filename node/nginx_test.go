@@ -93,7 +93,6 @@ func from(t *testing.T, ip string) *http.Client {
 
 // TestBehindNginx uses a node through nginx as docs/https.md sets it up.
 func TestBehindNginx(t *testing.T) {
-	suite.Long(t)
 	t.Parallel()
 	nginxProgram(t)
 	page, err := os.ReadFile("../docs/https.md")

@@ -16,7 +16,6 @@ import (
 	"malla/httpapi"
 	"malla/node/nodetest"
 	"malla/node/nodetest/simnet"
-	"malla/node/nodetest/suite"
 )
 
 // withLooks waits until an item has a picture or a waveform.
@@ -34,7 +33,6 @@ func withLooks(t *testing.T, c *httpapi.Client, id string) (item httpapi.Media) 
 // TestItemsGetLooks uploads a film and songs into a mesh of three, of which one node
 // dies: what falls to it is made by another one.
 func TestItemsGetLooks(t *testing.T) {
-	suite.Long(t)
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 3, nodetest.Looks)

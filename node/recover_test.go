@@ -8,17 +8,12 @@ import (
 	"malla/node"
 	"malla/node/nodetest"
 	"malla/node/nodetest/simnet"
-	"malla/node/nodetest/suite"
 )
 
 // TestRecoverWithTwoOfThreeNodesDestroyed: what was confirmed and is on the
 // third is there afterwards, and two new nodes get copies of everything.
 func TestRecoverWithTwoOfThreeNodesDestroyed(t *testing.T) {
-	suite.Long(t)
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("six nodes are started one after another")
-	}
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 3)
 		left := m.Node(2)

@@ -192,9 +192,6 @@ func TestAFullDiskIsSaidBeforeTrouble(t *testing.T) {
 func TestWithoutAQuorumReadsGoOn(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("waits for time-outs; the whole suite does it")
-	}
 	m := nodetest.New(t, 3)
 	song := generated(t, "song.mp3")
 	page := browser(t)

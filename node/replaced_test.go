@@ -15,13 +15,11 @@ import (
 	"malla/node"
 	"malla/node/nodetest"
 	"malla/node/nodetest/simnet"
-	"malla/node/nodetest/suite"
 )
 
 // TestADiskIsReplaced: the node is started again as before, with an empty data
 // directory, and nobody does anything else.
 func TestADiskIsReplaced(t *testing.T) {
-	suite.Long(t)
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 3, func(_ int, cfg *node.Config) {

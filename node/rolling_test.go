@@ -11,7 +11,6 @@ import (
 	"malla/httpapi"
 	"malla/node/nodetest"
 	"malla/node/nodetest/simnet"
-	"malla/node/nodetest/suite"
 )
 
 // rolling is what users do while the nodes of their mesh are restarted.
@@ -103,11 +102,7 @@ func (r *user) run(ctx context.Context, k int, stop <-chan struct{}) {
 // TestRollingRestart stops and starts five nodes one after the other, as an
 // upgrade does, while users go on.
 func TestRollingRestart(t *testing.T) {
-	suite.Long(t)
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("takes most of a minute; the whole suite does it")
-	}
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 5)
 		ana := m.Node(0).User("ana")

@@ -16,17 +16,12 @@ import (
 	"malla/node"
 	"malla/node/nodetest"
 	"malla/node/nodetest/simnet"
-	"malla/node/nodetest/suite"
 )
 
 // TestUsersNoticeNoRotation: while the secret is replaced, everything that users
 // do goes on: reading, uploading, converting, events, links, shares.
 func TestUsersNoticeNoRotation(t *testing.T) {
-	suite.Long(t)
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("replaces the secret of a mesh of three nodes")
-	}
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 3)
 		admin := m.Node(0).Client()

@@ -14,13 +14,11 @@ import (
 	"malla/node"
 	"malla/node/nodetest"
 	"malla/node/nodetest/simnet"
-	"malla/node/nodetest/suite"
 )
 
 // TestWhatHoldsOnAllNodes changes settings at one node of three and asks the others,
 // one of which was started with other flags.
 func TestWhatHoldsOnAllNodes(t *testing.T) {
-	suite.Long(t)
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 3, func(i int, cfg *node.Config) {

@@ -371,8 +371,9 @@ func (nd *node) read(ref blobs.Ref) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	data, err := io.ReadAll(b)
-	return data, errors.Join(err, b.Close())
+	data := bytes.NewBuffer(make([]byte, 0, b.Size()+bytes.MinRead))
+	_, err = data.ReadFrom(b)
+	return data.Bytes(), errors.Join(err, b.Close())
 }
 
 func (nd *node) wantRead(ref blobs.Ref, want []byte) {

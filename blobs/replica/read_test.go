@@ -22,6 +22,7 @@ import (
 	"malla/blobs/disk"
 	"malla/blobs/replica"
 	"malla/node/nodetest/poll"
+	"malla/node/nodetest/ramdir"
 	"malla/node/nodetest/simnet"
 )
 
@@ -453,7 +454,7 @@ func TestFilesOfChunksAreNotCopied(t *testing.T) {
 			"more than asked": {m.nodes[0], 2, 1},
 			"somewhere else":  {m.outsider(refs), 3, 3}, // the cache has them then
 		} {
-			dst := filepath.Join(t.TempDir(), "input")
+			dst := filepath.Join(ramdir.New(t), "input") // on the nodes' file system, for hard links
 			paths, err := c.at.FillFiles(t.Context(), ref, dst, c.most)
 			if err != nil || len(paths) != c.files || paths[0] != dst {
 				t.Fatalf("%s: files %q, %v", name, paths, err)

@@ -21,6 +21,7 @@ import (
 	"malla/blobs/replica"
 	"malla/node/nodetest/poll"
 	"malla/node/nodetest/simnet"
+	"malla/node/nodetest/suite"
 )
 
 // scrubbing runs the node's scrub until the test ends, or stop is called.
@@ -353,6 +354,7 @@ func (s *overMemory) Delete(ctx context.Context, ref blobs.Ref) error {
 }
 
 func TestReplicaContractOverMemory(t *testing.T) {
+	suite.Long(t)
 	blobstest.Store(t, func(t *testing.T) blobs.Store {
 		s := &overMemory{}
 		m := newMesh(t, 3, func(cfg *replica.Config) {

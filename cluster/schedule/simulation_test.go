@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"malla/cluster/state"
+	"malla/node/nodetest/suite"
 )
 
 const pieces = 400 // segments of a film of two hours
@@ -26,6 +27,7 @@ func filmOn(t *testing.T, nodes, segments int, change func(*simulation)) (*simul
 }
 
 func TestSpeedUp(t *testing.T) {
+	suite.Long(t)
 	_, one := filmOn(t, 1, pieces, nil)
 	for _, row := range []struct {
 		nodes, segments int
@@ -42,6 +44,9 @@ func TestSpeedUp(t *testing.T) {
 
 func TestANodeThatDiesCostsWhatItHadInHand(t *testing.T) {
 	for _, row := range []struct{ nodes, dies int }{{4, 1}, {64, 8}} {
+		if row.nodes > 4 && !suite.All() {
+			continue
+		}
 		_, rest := filmOn(t, row.nodes-row.dies, pieces, nil)
 		_, all := filmOn(t, row.nodes, pieces, nil)
 		s, took := filmOn(t, row.nodes, pieces, func(s *simulation) {
@@ -119,6 +124,7 @@ func (s *simulation) waited(t *testing.T, task state.TaskID) time.Duration {
 }
 
 func TestUsersHaveLikeShares(t *testing.T) {
+	suite.Long(t)
 	for _, nodes := range []int{1, 3, 8} {
 		s := newSimulation(t, nodes, 1)
 		for i := range 20 {

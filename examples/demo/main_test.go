@@ -11,9 +11,6 @@ import (
 // The demo itself, with a shorter song and film: three processes, every format,
 // each output looked at with ffprobe. Then Prometheus watches its mesh.
 func TestDemo(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes a minute; the whole suite does it")
-	}
 	suite.Long(t)
 	if err := run(t.Context(), nodetest.Program(t), 3, func(ctx context.Context, s *scene) error { return watch(ctx, t, s) }); err != nil {
 		t.Error(err)

@@ -137,7 +137,7 @@ func TestCollections(t *testing.T) {
 	}
 	for _, way := range ways {
 		t.Run(way, func(t *testing.T) {
-			suite.LongExcept(t, way, "put")
+			suite.LongExcept(t, "put")
 			nd, s := nodetest.New(t, 1, nodetest.Looks).Node(0), newShell(t) // previews for the covers
 			admin := nd.Admin()
 			if _, said, code := s.run("correct horse\n", "login", "root", "--password-stdin", "--server", nd.URL()); code != 0 {

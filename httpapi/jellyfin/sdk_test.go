@@ -12,11 +12,13 @@ import (
 
 	"malla/httpapi/api"
 	"malla/node/nodetest"
+	"malla/node/nodetest/suite"
 )
 
 // TestSDKContinuesAtAnotherNode runs an app that uses Jellyfin's own TypeScript SDK, and kills its node
 // during playback.
 func TestSDKContinuesAtAnotherNode(t *testing.T) {
+	suite.Long(t)
 	t.Parallel()
 	sdk := must(filepath.Abs("../../.ci/node_modules/@jellyfin/sdk/lib"))
 	if _, err := os.Stat(sdk); err != nil {

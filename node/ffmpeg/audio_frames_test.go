@@ -7,6 +7,8 @@ import (
 	"os/exec"
 	"path/filepath"
 	"testing"
+
+	"malla/node/nodetest/suite"
 )
 
 // press makes a sound in stretches that end at these frames.
@@ -63,6 +65,9 @@ func TestFramesOfStretchesFollowOnEachOther(t *testing.T) {
 		{"apple.flac", "flac", 44100, 128, AACFrames, []int64{4, 5, 8, 11}, 12},
 		{"apple.mp3", "libmp3lame", 22050, 32, AACFrames, []int64{4, 5, 8, 11}, 12},
 	} {
+		if row.codec != "libmp3lame" && !suite.All() {
+			continue
+		}
 		in := makeMedia(t, row.name, with(voices(row.hertz, 6), "-c:a", row.codec)...)
 		end := row.ends[len(row.ends)-1]
 		whole := samples(t, row.format, press(t, r, in, row.format, row.kbits, end))

@@ -88,7 +88,7 @@ func TestStretchesOfSoundAreThoseOfTheWhole(t *testing.T) {
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			t.Parallel()
-			suite.Long(t)
+			suite.LongExcept(t, "copied.mp4")
 			args := append(picture, row.codec)
 			if row.codec == "libopus" {
 				args = []string{"-c:a", "libopus"}
@@ -115,7 +115,7 @@ func TestSoundHasItsPlaceInTheFilm(t *testing.T) {
 	for name, codec := range map[string]string{"encoded": "libmp3lame", "copied": "aac"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			suite.Long(t)
+			suite.LongExcept(t, "copied")
 			in := makeMedia(t, "late.mkv", tiny("10", "4", "-itsoffset", "1.536", "-f", "lavfi", "-i", "sine=sample_rate=48000:duration=1", "-g", "10", "-c:v", "mpeg4", "-c:a", codec)...)
 			all, rate, channels := listen(t, r, in, 20, 60, 100, 180)
 			if from := heardFrom(t, asADTS(t, all, rate, channels)); !near(from, 1.536+1024.0/48000, 0.03) { // a decoder is a packet late

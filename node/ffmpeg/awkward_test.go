@@ -107,7 +107,7 @@ func TestAwkwardFilmsAreCutExactlyOrNotAtAll(t *testing.T) {
 	for _, row := range awkwards(t) {
 		t.Run(strings.ReplaceAll(row.name, " ", "_"), func(t *testing.T) {
 			t.Parallel()
-			suite.Long(t)
+			suite.LongExcept(t, "variable_rate_with_reordering", "film_later_than_sound", "AVI_that_reorders")
 			if testing.Short() && row.whole == "" {
 				t.Skip("many encodings")
 			}

@@ -42,7 +42,7 @@ func (r *Runner) Captions(ctx context.Context, v InputFile) (map[int][]Cue, erro
 	}
 	limits := r.readLimits(v.Info.Size, Watched)
 	limits.file, limits.files = maxCaptions, MaxInputFiles+maxOpenFiles
-	res, err := runChild(ctx, child{path: r.tools.FFmpeg, env: r.tools.env, unsandboxed: r.tools.unsandboxed(), dir: v.Dir, args: r.tools.dialect.translate(captionArgs(v)), limits: limits})
+	res, err := runChild(ctx, child{path: r.tools.FFmpeg, launch: r.tools.launch(), dir: v.Dir, args: r.tools.dialect.translate(captionArgs(v)), limits: limits})
 	log := logText(res.stderr)
 	if err != nil {
 		return nil, stopped(ctx, err, log)
@@ -169,7 +169,7 @@ func (r *Runner) Chapters(ctx context.Context, path string, info media.Info, beg
 	out, limits := &cappedBuffer{limit: maxProbeOutput}, r.probeLimits(info.Size)
 	res, err := examine(ctx, path, limits, func() (outcome, error) {
 		out.Reset()
-		return runChild(ctx, child{path: r.tools.FFprobe, env: r.tools.env, unsandboxed: r.tools.unsandboxed(), args: chapterArgs(path, info.Container), stdout: out, limits: limits})
+		return runChild(ctx, child{path: r.tools.FFprobe, launch: r.tools.launch(), args: chapterArgs(path, info.Container), stdout: out, limits: limits})
 	})
 	if err != nil {
 		return nil, fmt.Errorf("chapters: %w", err)

@@ -10,6 +10,7 @@ import (
 )
 
 func TestEveryFormatFromASongAndAFilm(t *testing.T) {
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	inputs := map[media.MediaKind]string{media.Audio: song(t), media.Video: film(t)}
 	infos := map[media.MediaKind]media.Info{media.Audio: probe(t, r, inputs[media.Audio]), media.Video: probe(t, r, inputs[media.Video])}
@@ -20,7 +21,6 @@ func TestEveryFormatFromASongAndAFilm(t *testing.T) {
 			}
 			t.Run(string(kind)+" to "+f.Name, func(t *testing.T) {
 				t.Parallel()
-				suite.Long(t)
 				in := infos[kind]
 				path := filepath.Join(t.TempDir(), "out")
 				out := convert(t, r, Params{Input: input, Info: in, To: to(f.Name, Options{}), Output: path, Threads: 1})
@@ -102,7 +102,6 @@ func TestSoundsOfAnyShapeFitEveryFormat(t *testing.T) {
 		for _, format := range row.formats {
 			t.Run(row.name+" to "+format, func(t *testing.T) {
 				t.Parallel()
-				suite.Long(t)
 				out := convert(t, r, Params{Input: in, Info: info, To: to(format, Options{}), Threads: 1})
 				want := src.Channels
 				if format == "mp3" || want == 3 {
@@ -199,6 +198,7 @@ func TestOptionsReachTheEncoder(t *testing.T) {
 }
 
 func TestEveryVideoCodecOfEveryFormat(t *testing.T) {
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "in.mp4", with(filmArgs, "-preset", "ultrafast")...)
 	info := probe(t, r, in)
@@ -206,7 +206,6 @@ func TestEveryVideoCodecOfEveryFormat(t *testing.T) {
 		for _, c := range f.VideoCodecs {
 			t.Run(f.Name+" "+c.Name, func(t *testing.T) {
 				t.Parallel()
-				suite.Long(t)
 				o := Options{VideoCodec: c.Name}
 				if _, ok := option(c.Options, "preset"); ok {
 					o.Preset = "ultrafast"

@@ -31,6 +31,7 @@ func covered(t *testing.T, name string) string {
 }
 
 func TestTheFrontCoverIsKeptFromEachToEach(t *testing.T) {
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	for _, from := range []string{"a.mp3", "a.flac", "a.ogg", "a.opus", "a.m4a", "a.mka"} {
 		in := covered(t, from)
@@ -41,7 +42,6 @@ func TestTheFrontCoverIsKeptFromEachToEach(t *testing.T) {
 		for _, format := range []string{"mp3", "flac", "ogg", "m4a"} {
 			t.Run(from+" to "+format, func(t *testing.T) {
 				t.Parallel()
-				suite.Long(t)
 				out := convert(t, r, Params{Input: in, Info: info, To: to(format, Options{}), Threads: 1})
 				s, ok := out.Cover()
 				typed := format != "m4a" // which has no word for what a picture shows
@@ -55,7 +55,6 @@ func TestTheFrontCoverIsKeptFromEachToEach(t *testing.T) {
 
 // A picture of some hundred kilobytes is a long tag.
 func TestALargeCoverFitsIntoOgg(t *testing.T) {
-	suite.Long(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	picture := makeMedia(t, "large.png", "-f", "lavfi", "-i", "nullsrc=size=600x600,geq=random(1)*255:128:128", "-frames:v", "1")

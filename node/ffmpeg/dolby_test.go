@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"malla/node/media"
-	"malla/node/nodetest/suite"
 )
 
 // toDolby are the numbers of IPT for light in the colours of BT.2020: by XYZ to cones, whose
@@ -38,7 +37,6 @@ func TestDolbyVisionWithoutOtherColoursIsShownInTheRightOnes(t *testing.T) {
 			}
 		}
 	}
-	suite.Long(t)
 	const side = 32
 	var raw []byte
 	for range 3 { // pictures

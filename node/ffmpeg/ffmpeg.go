@@ -89,11 +89,11 @@ func (l Limits) memoryFor(threads int) uint64 {
 
 // A Runner probes and converts media files.
 type Runner struct {
-	tools     Tools
-	encodeEnv []string // environment for an ffmpeg that encodes
-	log       *slog.Logger
-	limits    Limits
-	policy    atomic.Pointer[Policy]
+	tools    Tools
+	encoding launch // environment for an ffmpeg that encodes
+	log      *slog.Logger
+	limits   Limits
+	policy   atomic.Pointer[Policy]
 
 	hardware atomic.Pointer[[]string] // encoders that were found to work
 }
@@ -113,9 +113,9 @@ func New(ctx context.Context, cfg Config) (*Runner, error) {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
 	r := &Runner{tools: *cfg.Tools, log: cfg.Logger, limits: cfg.Limits.orDefaults()}
-	r.encodeEnv = r.tools.env
+	r.encoding = r.tools.launch()
 	if _, total, err := cgroup.Memory(ctx); err == nil && total >= largePagesMinMemory {
-		r.encodeEnv = append(slices.Clone(r.encodeEnv), largePages)
+		r.encoding.env = append(slices.Clone(r.encoding.env), largePages)
 	}
 	r.Allow(cfg.Policy)
 	return r, nil

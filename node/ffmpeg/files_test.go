@@ -65,7 +65,6 @@ func packetsOf(t *testing.T, path string) string {
 }
 
 func TestASegmentOfSeveralFiles(t *testing.T) {
-	suite.Long(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	p := Params{Input: makeMedia(t, "keys.mp4", append(filmArgs, "-g", "10")...), To: to("mp4", Options{}), Threads: 1}

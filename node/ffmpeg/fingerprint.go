@@ -42,7 +42,7 @@ func (r *Runner) Fingerprint(ctx context.Context, v InputFile, seconds float64) 
 	limits := r.readLimits(v.Info.Size, v.Urgency)
 	limits.files, limits.wall = MaxInputFiles+maxOpenFiles, r.limits.Wall // in the background, it may get little CPU time
 	out := &cappedBuffer{limit: MaxFingerprint}
-	res, err := runChild(ctx, child{path: r.tools.FFmpeg, env: r.tools.env, unsandboxed: r.tools.unsandboxed(), dir: v.Dir, args: args, stdout: out, limits: limits})
+	res, err := runChild(ctx, child{path: r.tools.FFmpeg, launch: r.tools.launch(), dir: v.Dir, args: args, stdout: out, limits: limits})
 	log := logText(res.stderr)
 	switch {
 	case err != nil:

@@ -22,7 +22,7 @@ func (r *Runner) Generate(ctx context.Context, kind media.MediaKind, length time
 	}
 	res, err := runChild(ctx, child{
 		path:   r.tools.FFmpeg,
-		env:    r.tools.env,
+		launch: r.tools.launch(),
 		args:   args,
 		limits: childLimits{wall: r.limits.Wall, memory: r.limits.memoryFor(threadsOr(0))},
 	})

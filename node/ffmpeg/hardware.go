@@ -180,12 +180,11 @@ func (r *Runner) ProbeHardware(ctx context.Context) []string {
 
 func (r *Runner) tryHardware(ctx context.Context, h hardwareEncoder) bool {
 	res, err := runChild(ctx, child{
-		path:        r.tools.FFmpeg,
-		env:         r.tools.env,
-		unsandboxed: r.tools.unsandboxed(),
-		args:        tryArgs(h),
-		usesGPU:     true,
-		limits:      childLimits{wall: hardwareTry, cpu: hardwareTry, memory: hardwareMemory},
+		path:    r.tools.FFmpeg,
+		launch:  r.tools.launch(),
+		args:    tryArgs(h),
+		usesGPU: true,
+		limits:  childLimits{wall: hardwareTry, cpu: hardwareTry, memory: hardwareMemory},
 	})
 	r.log.Debug("tested a hardware encoder", "encoder", h.name, "works", err == nil && res.ok, "err", err, "stderr", logText(res.stderr))
 	return err == nil && res.ok

@@ -48,12 +48,11 @@ func (r *Runner) index(ctx context.Context, path string, info media.Info) (x med
 	res, err := examine(ctx, path, limits, func() (outcome, error) {
 		table = &media.PacketTable{}
 		return runChild(ctx, child{
-			path:        r.tools.FFprobe,
-			env:         r.tools.env,
-			unsandboxed: r.tools.unsandboxed(),
-			args:        packetArgs(path, info.Container, film.Index),
-			stdout:      &rowWriter{take: table.Take},
-			limits:      limits,
+			path:   r.tools.FFprobe,
+			launch: r.tools.launch(),
+			args:   packetArgs(path, info.Container, film.Index),
+			stdout: &rowWriter{take: table.Take},
+			limits: limits,
 		})
 	})
 	switch {

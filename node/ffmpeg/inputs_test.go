@@ -99,7 +99,7 @@ func TestWhatPeopleHaveIsTaken(t *testing.T) {
 	for _, row := range rows {
 		t.Run(row.file, func(t *testing.T) {
 			t.Parallel()
-			suite.Long(t)
+			suite.LongExcept(t, "camera.h265", "a.dv", "256.dsf")
 			var path string
 			if row.bytes != nil {
 				path = writeFile(t, row.file, row.bytes)

@@ -28,28 +28,31 @@ type matrix struct {
 	rows map[string]string // guarded by mu: input -> its lines of the table
 }
 
+// fixedMatrix maps inputs to the one format that each becomes in `make test`. Every format is made.
+var fixedMatrix = map[string]string{
+	"music with a cover": "mp3", "eight channels": "flac", "no sound": "wav", "damaged tail of MP4": "aac", "several sounds": "ogg",
+	"a start far from zero": "m4a", "reordered pictures": "mp4", "AVI": "avi", "open groups": "mkv", "variable rate without reordering": "webm",
+	"an edit list that begins between keys": "mov",
+}
+
 // Each kind of input goes to each format the way a node takes it, in pieces
 // where it can be cut, copied where it fits. Each output is looked at by
 // ffprobe, decoded as a whole and judged by a program that is not FFmpeg.
-// testdata/matrix.golden says which way each one goes. Unless all is asked for,
-// every second input becomes one format, and every format is made.
+// testdata/matrix.golden says which way each one goes. `make test` runs only [fixedMatrix].
 func TestEveryInputBecomesEveryFormatOrIsRefused(t *testing.T) {
 	if testing.Short() {
 		t.Skip("dozens of conversions")
 	}
 	golden := filepath.Join("testdata", "matrix.golden")
 	m := &matrix{runner: newRunner(t, Limits{}), checkers: availableCheckers(t), golden: string(readFile(t, golden)), rows: map[string]string{}}
-	inputs, formats, dealt := matrixInputs(t), Formats(), suite.Rand(t)
-	odd := dealt.IntN(2)
+	inputs := matrixInputs(t)
 	t.Run("from", func(t *testing.T) {
-		for i, in := range inputs {
-			if i%(2*len(formats)) == 0 {
-				dealt.Shuffle(len(formats), func(i, k int) { formats[i], formats[k] = formats[k], formats[i] })
+		for _, in := range inputs {
+			to := Formats()
+			if !suite.All() && !*updateMatrix {
+				to = slices.DeleteFunc(to, func(f Format) bool { return f.Name != fixedMatrix[in.name] })
 			}
-			to := []Format{formats[i/2%len(formats)]}
-			if suite.All() || *updateMatrix {
-				to = Formats()
-			} else if i%2 != odd {
+			if len(to) == 0 {
 				continue
 			}
 			t.Run(strings.ReplaceAll(in.name, " ", "_"), func(t *testing.T) {

@@ -30,7 +30,11 @@ func newRunner(t testing.TB, limits Limits) *Runner {
 }
 
 // installed are this machine's tools, asked once.
-var installed = sync.OnceValues(func() (Tools, error) { return Locate(context.Background(), "", "") })
+var installed = sync.OnceValues(func() (Tools, error) {
+	tools, err := Locate(context.Background(), "", "")
+	tools.KeepPriority = true // other tests would starve it
+	return tools, err
+})
 
 // program is a call of ffmpeg with arguments of the test's own.
 func program(t testing.TB, args ...string) *exec.Cmd {
@@ -39,7 +43,9 @@ func program(t testing.TB, args ...string) *exec.Cmd {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return exec.CommandContext(t.Context(), tools.FFmpeg, tools.dialect.translate(args)...)
+	cmd := exec.CommandContext(t.Context(), tools.FFmpeg, tools.dialect.translate(args)...)
+	cmd.Env = append(os.Environ(), tools.env...)
+	return cmd
 }
 
 // made keeps what makeMedia made: arguments -> bytes.

@@ -41,6 +41,7 @@ func corners(t testing.TB, path string) [4]int {
 }
 
 func TestAMirroredFilmIsMirroredInEveryFormat(t *testing.T) {
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	film := readFile(t, makeMedia(t, "grey.mp4", "-f", "lavfi", "-i", "color=black:size=64x32:rate=10:duration=0.3,geq=lum=gt(X\\,31)*64+gt(Y\\,15)*128:cb=128:cr=128",
 		"-c:v", "libx264", "-preset", "ultrafast", "-pix_fmt", "yuv420p"))
@@ -63,7 +64,6 @@ func TestAMirroredFilmIsMirroredInEveryFormat(t *testing.T) {
 		for _, format := range row.formats {
 			t.Run(row.name+" to "+format, func(t *testing.T) {
 				t.Parallel()
-				suite.Long(t)
 				p := Params{Input: in, Output: t.TempDir() + "/out." + format, Info: info, To: to(format, Options{}), Threads: 1}
 				out := convert(t, r, p)
 				if got := corners(t, p.Output); got != row.want {

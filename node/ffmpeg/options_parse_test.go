@@ -217,7 +217,6 @@ func TestLoudnessComesOut(t *testing.T) {
 	} {
 		t.Run(row.format+" "+row.raw, func(t *testing.T) {
 			t.Parallel()
-			suite.Long(t)
 			out, path := asked(t, r, row.in, row.format, row.raw)
 			if got := loud(t, path); !near(got, row.want, 1) {
 				t.Errorf("%v LUFS, the input has %v", got, loud(t, row.in))

@@ -20,7 +20,7 @@ func startEnv(ctx context.Context, programs ...string) []string {
 	for i, program := range programs {
 		// This variable makes the dynamic linker list the libraries and exit. If it is not
 		// supported, the program prints its version.
-		out, err := queryChild(ctx, child{path: program, env: []string{"LD_TRACE_LOADED_OBJECTS=1"}, unsandboxed: true}, "-version")
+		out, err := queryChild(ctx, child{path: program, launch: launch{env: []string{"LD_TRACE_LOADED_OBJECTS=1"}, unsandboxed: true}}, "-version")
 		if err != nil {
 			return nil
 		}

@@ -24,7 +24,7 @@ func TestEarlyLibrariesAreThoseThatAreLoadedAnyway(t *testing.T) {
 			}
 		}
 	}
-	out, err := queryChild(t.Context(), child{path: r.tools.FFmpeg, env: r.tools.env, unsandboxed: r.tools.unsandboxed()}, "-version")
+	out, err := queryChild(t.Context(), child{path: r.tools.FFmpeg, launch: r.tools.launch()}, "-version")
 	if err != nil || parseVersion(out) != r.tools.Version {
 		t.Errorf("%v: %q", err, out)
 	}
@@ -40,9 +40,9 @@ func BenchmarkStart(b *testing.B) {
 		b.Fatal(err)
 	}
 	for name, c := range map[string]child{
-		"ours":              {path: r.tools.FFmpeg, args: ours, env: r.tools.env, unsandboxed: r.tools.unsandboxed()},
-		"ours without jail": {path: r.tools.FFmpeg, args: ours, env: r.tools.env, unsandboxed: true},
-		"plain":             {path: r.tools.FFmpeg, unsandboxed: true, args: []string{"-y", "-i", in, b.TempDir() + "/out.mp3"}},
+		"ours":              {path: r.tools.FFmpeg, args: ours, launch: r.tools.launch()},
+		"ours without jail": {path: r.tools.FFmpeg, args: ours, launch: launch{env: r.tools.env, unsandboxed: true}},
+		"plain":             {path: r.tools.FFmpeg, launch: launch{unsandboxed: true}, args: []string{"-y", "-i", in, b.TempDir() + "/out.mp3"}},
 	} {
 		b.Run(name, func(b *testing.B) {
 			c.limits = childLimits{wall: r.limits.Probe}

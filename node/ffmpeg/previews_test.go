@@ -59,7 +59,6 @@ func TestASongShowsItsFrontCoverAndItsSound(t *testing.T) {
 }
 
 func TestADamagedCoverCostsNothingElse(t *testing.T) {
-	suite.Long(t)
 	r := newRunner(t, Limits{})
 	for _, name := range []string{"a.mp3", "a.flac"} {
 		song := readFile(t, covered(t, name))

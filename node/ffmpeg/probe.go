@@ -109,12 +109,11 @@ func (r *Runner) runProbe(ctx context.Context, path string) (info media.Info, un
 	res, err := examine(ctx, path, limits, func() (outcome, error) {
 		out.Reset()
 		return runChild(ctx, child{
-			path:        r.tools.FFprobe,
-			env:         r.tools.env,
-			unsandboxed: r.tools.unsandboxed(),
-			args:        probeArgs(path, container),
-			stdout:      out,
-			limits:      limits,
+			path:   r.tools.FFprobe,
+			launch: r.tools.launch(),
+			args:   probeArgs(path, container),
+			stdout: out,
+			limits: limits,
 		})
 	})
 	if err != nil {
@@ -201,12 +200,11 @@ func (r *Runner) measure(ctx context.Context, path string, info *media.Info) err
 	res, err := examine(ctx, path, limits, func() (outcome, error) {
 		last = Progress{}
 		return runChild(ctx, child{
-			path:        r.tools.FFmpeg,
-			env:         r.tools.env,
-			unsandboxed: r.tools.unsandboxed(),
-			args:        measureArgs(path, *info),
-			stdout:      &progressReader{report: func(p Progress) { last = p }},
-			limits:      limits,
+			path:   r.tools.FFmpeg,
+			launch: r.tools.launch(),
+			args:   measureArgs(path, *info),
+			stdout: &progressReader{report: func(p Progress) { last = p }},
+			limits: limits,
 		})
 	})
 	if err != nil && !errors.Is(err, errWall) {

@@ -67,7 +67,7 @@ func TestProbeTellsWhatAFileIs(t *testing.T) {
 	for _, row := range rows {
 		t.Run(row.file, func(t *testing.T) {
 			t.Parallel()
-			suite.Long(t)
+			suite.LongExcept(t, "24.wav", "a.ogv")
 			info := probe(t, r, makeMedia(t, row.file, row.args...))
 			s, ok := info.Video()
 			if !ok {

@@ -31,16 +31,15 @@ var errStart = errors.New("start")
 
 // A child is one run of ffmpeg or ffprobe.
 type child struct {
-	path        string
-	args        []string
-	dir         string    // absolute path of the working folder; empty: the root
-	own         bool      // it may make files there
-	reads       []string  // absolute paths of files that it reads but no argument names
-	usesGPU     bool      // it uses graphics cards
-	unsandboxed bool      // it runs without a sandbox
-	env         []string  // added to the common environment
-	stdout      io.Writer // called by one goroutine; an error from it ends the child
-	limits      childLimits
+	launch
+	path    string
+	args    []string
+	dir     string    // absolute path of the working folder; empty: the root
+	own     bool      // it may make files there
+	reads   []string  // absolute paths of files that it reads but no argument names
+	usesGPU bool      // it uses graphics cards
+	stdout  io.Writer // called by one goroutine; an error from it ends the child
+	limits  childLimits
 
 	// alive returns a counter that changes while the child makes progress. If it is nil, stalls are
 	// not detected.
@@ -91,7 +90,7 @@ func runChild(ctx context.Context, c child) (outcome, error) {
 
 	var watching sync.WaitGroup
 	started := func(pid int) {
-		confine(pid, c.limits)
+		confine(pid, c)
 		if c.alive != nil && c.limits.stall > 0 {
 			watching.Go(func() {
 				read := func() int64 { return out.n.Load() + tail.total() }

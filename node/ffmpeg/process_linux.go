@@ -29,8 +29,11 @@ func killGroup(p *os.Process) error {
 
 // confine sets the child's limits right after it starts, while it is still loading its libraries. A
 // child that has already exited needs none.
-func confine(pid int, l childLimits) {
-	_ = unix.Setpriority(unix.PRIO_PGRP, pid, l.urgency.niceness())
+func confine(pid int, c child) {
+	l := c.limits
+	if !c.keepPriority {
+		_ = unix.Setpriority(unix.PRIO_PGRP, pid, l.urgency.niceness())
+	}
 	limit := func(resource int, soft, hard uint64) {
 		_ = unix.Prlimit(pid, resource, &unix.Rlimit{Cur: soft, Max: hard}, nil)
 	}

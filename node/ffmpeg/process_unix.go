@@ -23,8 +23,10 @@ func killGroup(p *os.Process) error {
 
 // confine only lowers the priority, since only Linux can set limits on another process. The limits
 // in the arguments, the timeout and the stall watchdog still apply.
-func confine(pid int, l childLimits) {
-	_ = unix.Setpriority(unix.PRIO_PGRP, pid, l.urgency.niceness())
+func confine(pid int, c child) {
+	if !c.keepPriority {
+		_ = unix.Setpriority(unix.PRIO_PGRP, pid, c.limits.urgency.niceness())
+	}
 }
 
 func bytesMoved(int) int64 { return 0 }

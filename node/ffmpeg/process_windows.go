@@ -21,13 +21,15 @@ func killGroup(p *os.Process) error { return p.Kill() }
 
 // confine lowers the priority and makes the child exit with the node. Memory and CPU time are not
 // limited on Windows. The limits in the arguments, the timeout and the stall watchdog still apply.
-func confine(pid int, l childLimits) {
+func confine(pid int, c child) {
 	child, err := windows.OpenProcess(windows.PROCESS_SET_INFORMATION|windows.PROCESS_SET_QUOTA|windows.PROCESS_TERMINATE, false, uint32(pid))
 	if err != nil {
 		return // it is gone already
 	}
 	defer windows.CloseHandle(child)
-	_ = windows.SetPriorityClass(child, priorityClass(l.urgency))
+	if !c.keepPriority {
+		_ = windows.SetPriorityClass(child, priorityClass(c.limits.urgency))
+	}
 	if job, err := ourJob(); err == nil {
 		_ = windows.AssignProcessToJobObject(job, child)
 	}

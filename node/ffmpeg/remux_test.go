@@ -12,6 +12,7 @@ import (
 
 // TestFilmsThatCannotBeCutAreRefitted looks whether the copy of each kind can be entered.
 func TestFilmsThatCannotBeCutAreRefitted(t *testing.T) {
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	x264 := []string{"-c:v", "libx264", "-preset", "veryfast"}
 	for name, row := range map[string]struct {
@@ -32,7 +33,6 @@ func TestFilmsThatCannotBeCutAreRefitted(t *testing.T) {
 	} {
 		t.Run(strings.ReplaceAll(name, ".", "_"), func(t *testing.T) {
 			t.Parallel()
-			suite.Long(t)
 			in := makeMedia(t, name, row.make...)
 			if row.spoil != nil {
 				if err := os.WriteFile(in, row.spoil(readFile(t, in)), 0o600); err != nil {

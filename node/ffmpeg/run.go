@@ -104,17 +104,16 @@ func (r *Runner) run(ctx context.Context, m invocation, progress func(Progress))
 		urgency: m.urgency,
 	}
 	res, err := runChild(ctx, child{
-		path:        r.tools.FFmpeg,
-		env:         r.encodeEnv,
-		unsandboxed: r.tools.unsandboxed(),
-		args:        r.tools.dialect.translate(m.args),
-		dir:         m.dir,
-		own:         true,
-		reads:       m.inputs,
-		usesGPU:     m.cards,
-		stdout:      reader,
-		alive:       reader.advance.Load,
-		limits:      limits,
+		path:    r.tools.FFmpeg,
+		launch:  r.encoding,
+		args:    r.tools.dialect.translate(m.args),
+		dir:     m.dir,
+		own:     true,
+		reads:   m.inputs,
+		usesGPU: m.cards,
+		stdout:  reader,
+		alive:   reader.advance.Load,
+		limits:  limits,
 	})
 	said := res
 	said.stderr = noDecoderLines.ReplaceAllString(res.stderr, "")

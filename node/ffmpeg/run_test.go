@@ -15,6 +15,7 @@ import (
 	"sync"
 	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"malla/node/media"
@@ -55,12 +56,18 @@ func mustBeGone(t *testing.T, path string) {
 	}
 }
 
-func TestCancelKillsAndLeavesNothing(t *testing.T) {
+// TestCancelKillsWithinASecondAndLeavesNothing runs in simulated time, which stands still while FFmpeg
+// runs: if the kill waited for any timer, FFmpeg would first convert the whole film.
+func TestCancelKillsWithinASecondAndLeavesNothing(t *testing.T) {
 	r := newRunner(t, Limits{})
 	p := slowFilm(t, r)
+	synctest.Test(t, func(t *testing.T) { cancelKills(t, r, p) })
+}
+
+func cancelKills(t *testing.T, r *Runner, p Params) {
 	ctx, cancel := context.WithCancel(t.Context())
 	var at time.Time
-	_, err := r.Convert(ctx, p, func(Progress) {
+	report, err := r.Convert(ctx, p, func(Progress) {
 		if at.IsZero() {
 			if n := processesWith(t, p.Output); n != 1 {
 				t.Errorf("%d processes while it runs", n)
@@ -69,8 +76,8 @@ func TestCancelKillsAndLeavesNothing(t *testing.T) {
 			cancel()
 		}
 	})
-	if took := time.Since(at); at.IsZero() || took > 10*time.Second {
-		t.Errorf("took %v after cancel", took)
+	if took := time.Since(at); at.IsZero() || took > time.Second || report.OutTime > p.Info.Duration/2 {
+		t.Errorf("it ended %v after cancel, with %.1f s converted; want at once", took, report.OutTime)
 	}
 	if !errors.Is(err, context.Canceled) {
 		t.Errorf("got %v", err)
@@ -87,6 +94,7 @@ func TestCancelKillsAndLeavesNothing(t *testing.T) {
 func TestTheChildIsConfined(t *testing.T) {
 	r := newRunner(t, Limits{})
 	p := slowFilm(t, r)
+	r.encoding.keepPriority = false
 	t.Setenv("FOO_SECRET", "canary")
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
@@ -247,6 +255,18 @@ func TestAStalledConversionIsKilled(t *testing.T) {
 		t.Errorf("took %v", took)
 	}
 	mustBeGone(t, p.Output)
+}
+
+func TestStallIsNoticedWithinASecondOfItsLimit(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const works, limit = time.Hour, 2 * time.Minute
+		began := time.Now()
+		ctx, stop := context.WithCancelCause(t.Context())
+		watch(ctx, limit, func() int64 { return int64(min(time.Since(began), works)) }, func() int64 { return 0 }, stop)
+		if took := time.Since(began) - works; took < limit || took > limit+time.Second || !errors.Is(context.Cause(ctx), errStall) {
+			t.Errorf("got %v after %v without progress, want a stall after %v", context.Cause(ctx), took, limit)
+		}
+	})
 }
 
 func TestBoundsAreErrorsNotShortFiles(t *testing.T) {

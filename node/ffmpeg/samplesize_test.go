@@ -48,7 +48,6 @@ func TestAWAVIsAsDeepAsItsSource(t *testing.T) {
 }
 
 func TestTransparencyIsKeptOrNamed(t *testing.T) {
-	suite.Long(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "alpha.webm", "-f", "lavfi", "-i", "color=red@0.5:size=64x64:rate=10:duration=0.5,format=yuva420p", "-c:v", "libvpx-vp9", "-cpu-used", "8", "-auto-alt-ref", "0")

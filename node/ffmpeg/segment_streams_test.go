@@ -56,7 +56,7 @@ func TestPiecesKeepEveryStream(t *testing.T) {
 	} {
 		t.Run(format, func(t *testing.T) {
 			t.Parallel()
-			suite.Long(t)
+			suite.LongExcept(t, "mp4")
 			o, err := parsed(format, json.RawMessage(raw))
 			if err != nil {
 				t.Fatal(err)
@@ -93,7 +93,6 @@ func TestPiecesKeepEveryStream(t *testing.T) {
 }
 
 func TestWhatCannotBeJoinedIsAMismatch(t *testing.T) {
-	suite.Long(t)
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "in.mp4", keyedArgs...)
 	info := probe(t, r, in)

@@ -15,6 +15,7 @@ import (
 )
 
 func TestSizeFitsAndIsUsed(t *testing.T) {
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	noise := makeMedia(t, "in.wav", noiseArgs...)
 	grain := makeMedia(t, "in.mkv", grainArgs...)
@@ -36,7 +37,6 @@ func TestSizeFitsAndIsUsed(t *testing.T) {
 	} {
 		t.Run(row.format+" "+row.raw, func(t *testing.T) {
 			t.Parallel()
-			suite.Long(t)
 			out, _ := asked(t, r, row.in, row.format, row.raw)
 			share := float64(out.Size) / (row.size * 1e6)
 			t.Logf("%.3f of the size", share)

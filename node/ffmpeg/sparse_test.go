@@ -57,7 +57,7 @@ func TestASegmentNeedsOnlyItsBytes(t *testing.T) {
 	for _, row := range rows {
 		t.Run(row.file, func(t *testing.T) {
 			t.Parallel()
-			suite.Long(t)
+			suite.LongExcept(t, "in.avi")
 			if testing.Short() {
 				t.Skip("large films")
 			}

@@ -105,6 +105,7 @@ func decodedSound(t *testing.T, path string) []byte {
 }
 
 func TestPiecesAreTheWhole(t *testing.T) {
+	suite.Long(t)
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "in.mp4", with(keyedArgs, "-preset", "fast", "-crf", "15")...)
 	info := probe(t, r, in)
@@ -116,10 +117,6 @@ func TestPiecesAreTheWhole(t *testing.T) {
 		for _, c := range f.VideoCodecs {
 			t.Run(f.Name+" "+c.Name, func(t *testing.T) {
 				t.Parallel()
-				suite.Long(t)
-				if testing.Short() && (f.Name != "mp4" || c.Name != "libx264") {
-					t.Skip("many encodings")
-				}
 				o := Options{VideoCodec: c.Name, Copy: copyNever}
 				if _, ok := option(c.Options, "preset"); ok {
 					o.Preset = "superfast"

@@ -212,7 +212,6 @@ func TestRotationStaysInACopy(t *testing.T) {
 
 func TestSubtitlesThatCannotBeKeptAreLeftOut(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
 	r := newRunner(t, Limits{})
 	in := richFilm(t)
 	info := probe(t, r, in)

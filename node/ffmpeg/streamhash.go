@@ -17,7 +17,7 @@ func (r *Runner) StreamHash(ctx context.Context, path string, info media.Info) (
 	res, err := examine(ctx, path, limits, func() (outcome, error) {
 		sum.Reset()
 		return runChild(ctx, child{
-			path: r.tools.FFmpeg, env: r.tools.env, unsandboxed: r.tools.unsandboxed(),
+			path: r.tools.FFmpeg, launch: r.tools.launch(),
 			args: hashArgs(path, info), stdout: &sum, limits: limits,
 		})
 	})

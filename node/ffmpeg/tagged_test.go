@@ -11,7 +11,6 @@ import (
 	"testing"
 
 	"malla/node/media"
-	"malla/node/nodetest/suite"
 )
 
 // id3Tagged is a tag with those frames; flags are those of its header.
@@ -121,7 +120,6 @@ func TestTheTagBehindASongIsNoneOfIt(t *testing.T) {
 // Taggers leave out of which type a picture is, or write one of their own.
 func TestAPictureIsToldByItsBytes(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
 	r := newRunner(t, Limits{})
 	jpeg := readFile(t, coverFile(t, "c.jpg"))
 	song := readFile(t, makeMedia(t, "a.mp3", with(toneArgs, "-id3v2_version", "0")...))
@@ -252,7 +250,6 @@ func TestCueSheetsInAPEv2AreRead(t *testing.T) {
 // What FFmpeg has no place for in an M4A is there all the same.
 func TestWordsAreKept(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
 	r := newRunner(t, Limits{})
 	tags := []string{"-metadata", "title=Words", "-metadata", "LYRICS=First line\nSecond line", "-metadata", "REPLAYGAIN_TRACK_GAIN=+9.50 dB", "-metadata", "MUSICBRAINZ_TRACKID=0a0a0a0a-1111", "-metadata", "ISRC=XX1112233"}
 	flac := makeMedia(t, "a.flac", with(toneArgs, tags...)...)

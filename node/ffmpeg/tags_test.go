@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"malla/node/media"
+	"malla/node/nodetest/suite"
 )
 
 // checkTags wants tags of a file, whether its headers are read here or by FFmpeg.
@@ -164,6 +165,7 @@ func TestTagsAreNoSound(t *testing.T) {
 
 // Phones and other players know the usual names alone.
 func TestConversionsHaveTagsByTheirUsualNames(t *testing.T) {
+	suite.Long(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	song := readFile(t, makeMedia(t, "a.mp3", with(toneArgs, "-id3v2_version", "0")...))

@@ -27,6 +27,8 @@ type Tools struct {
 	Encoders []string // names, sorted
 	Free     error    // why the programs run without a sandbox; nil if they are sandboxed
 
+	KeepPriority bool // the programs run at this process's CPU priority instead of a lower one, for tests
+
 	env     []string // makes them start faster
 	dialect dialect
 }
@@ -37,7 +39,16 @@ func (t Tools) Has(encoder string) bool {
 	return ok
 }
 
-func (t Tools) unsandboxed() bool { return t.Free != nil }
+// A launch says how a program of [Tools] is started.
+type launch struct {
+	env          []string // added to the common environment
+	unsandboxed  bool     // it runs without a sandbox
+	keepPriority bool     // see [Tools.KeepPriority]
+}
+
+func (t Tools) launch() launch {
+	return launch{env: t.env, unsandboxed: t.Free != nil, keepPriority: t.KeepPriority}
+}
 
 // Locate finds ffmpeg and ffprobe, in PATH if no path is given, and queries their capabilities. It
 // returns [ErrMissing] if one is missing or too old.
@@ -85,7 +96,7 @@ func absolute(name, given string) (string, error) {
 
 // query runs a program with one option, such as -version, and returns its output.
 func query(ctx context.Context, program, question string) (string, error) {
-	return queryChild(ctx, child{path: program, unsandboxed: true}, question)
+	return queryChild(ctx, child{path: program, launch: launch{unsandboxed: true}}, question)
 }
 
 // queryLimits are generous because a very busy machine takes half a minute to answer, and a node must

@@ -43,7 +43,7 @@ func dialectOf(ctx context.Context, t Tools) (dialect, error) {
 	args := append(lavfiArgs(), "-f", "lavfi", "-i", "color=size=16x16:rate=10:duration=0.1")
 	args = append(args, fpsModeFlag, "vfr", timeBaseFlag, "demux", "-f", "null", "-")
 	res, err := retryIfKilled(ctx, func() (outcome, error) {
-		return runChild(ctx, child{path: t.FFmpeg, env: t.env, unsandboxed: true, args: args, limits: queryLimits})
+		return runChild(ctx, child{path: t.FFmpeg, launch: launch{env: t.env, unsandboxed: true}, args: args, limits: queryLimits})
 	})
 	if err != nil {
 		return dialect{}, fmt.Errorf("try ffmpeg: %w", err)

@@ -19,6 +19,7 @@ import (
 	"malla/blobs"
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
+	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/media"
 )
 
@@ -37,10 +38,8 @@ type rig struct {
 
 func newRig(t *testing.T) *rig {
 	t.Helper()
-	ff, err := ffmpeg.New(t.Context(), ffmpeg.Config{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	var err error
+	ff := ffmpegtest.Runner(t)
 	r := &rig{t: t, state: state.New(), ff: ff, files: map[blobs.Ref]string{}}
 	r.Importer, err = New(Config{State: r.state, Proposer: r, Blobs: r, Intake: r, FFmpeg: ff, Convert: ff.Convert, Now: func() time.Time { return time.Now().Add(r.ahead) }, Scratch: filepath.Join(t.TempDir(), "scratch"), Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {

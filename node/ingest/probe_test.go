@@ -93,7 +93,7 @@ func TestWhatTheContainerSaysIsKnown(t *testing.T) {
 		{"sound.w64", "-i sound.wav -c copy", false, []string{"audio"}, false},
 	} {
 		t.Run(row.name, func(t *testing.T) {
-			suite.Long(t)
+			suite.LongExcept(t, "fragments.mov", "stream.ts")
 			ffmpegs(t, dir, row.args, row.name)
 			defer os.Remove(filepath.Join(dir, row.name))
 			got, read := r.imported(t, filepath.Join(dir, row.name))
@@ -196,6 +196,7 @@ func TestALongCommentOfOggIsRead(t *testing.T) {
 }
 
 func TestALongAudiobookHasItsChapters(t *testing.T) {
+	suite.Long(t)
 	dir := t.TempDir()
 	chapters := []byte(";FFMETADATA1\ntitle=A long book\n")
 	for i := range 500 {

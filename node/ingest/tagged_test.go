@@ -41,7 +41,7 @@ func TestWhatIsSavedHasTheEditedTags(t *testing.T) {
 		{"song.ac3", "-f lavfi -i sine=d=2", false},
 	} {
 		t.Run(row.name, func(t *testing.T) {
-			suite.Long(t)
+			suite.LongExcept(t, "song.mp3")
 			path := filepath.Join(dir, row.name)
 			ffmpegs(t, dir, row.args, row.name)
 			item, _, err := r.Import(t.Context(), "u1", row.name, r.blob(path), false)

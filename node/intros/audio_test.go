@@ -2,7 +2,6 @@ package intros
 
 import (
 	"bytes"
-	"context"
 	"encoding/binary"
 	"math"
 	"math/rand/v2"
@@ -10,10 +9,10 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strconv"
-	"sync"
 	"testing"
 
 	"malla/node/ffmpeg"
+	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/media"
 )
 
@@ -48,15 +47,10 @@ func hum(seed uint64, seconds float64) Audio {
 	return audio
 }
 
-var locate = sync.OnceValues(func() (*ffmpeg.Runner, error) { return ffmpeg.New(context.Background(), ffmpeg.Config{}) })
-
 // Runner returns FFmpeg, or skips the test if it cannot make fingerprints.
 func Runner(t *testing.T) *ffmpeg.Runner {
 	t.Helper()
-	r, err := locate()
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := ffmpegtest.Runner(t)
 	if !ffmpeg.CanFingerprint(ffmpeg.EncoderBits(r.Encoders())) {
 		t.Skip("this FFmpeg was built without Chromaprint")
 	}

@@ -16,6 +16,7 @@ import (
 	"malla/node"
 	"malla/node/intros"
 	"malla/node/nodetest"
+	"malla/node/nodetest/suite"
 )
 
 func must[T any](v T, err error) T {
@@ -32,6 +33,7 @@ func withoutChromaprint(_ int, cfg *node.Config) {
 }
 
 func TestNodesFingerprintEachFileOnce(t *testing.T) {
+	suite.Long(t)
 	intros.Runner(t)
 	t.Parallel()
 	m := nodetest.New(t, 3, nodetest.Looks)

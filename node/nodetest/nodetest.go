@@ -11,18 +11,18 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"log/slog"
 	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"malla/cluster"
 	"malla/httpapi"
 	"malla/node"
-	"malla/node/ffmpeg"
+	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/nodetest/logfile"
 	"malla/node/nodetest/poll"
 	"malla/node/nodetest/ramdir"
@@ -100,15 +100,12 @@ func (m *Mesh) Add(changes ...func(i int, cfg *node.Config)) *Node {
 	return nd
 }
 
-// tools locates FFmpeg once for all nodes.
-var tools = sync.OnceValues(func() (ffmpeg.Tools, error) { return ffmpeg.Locate(context.Background(), "", "") })
-
 // Config returns the configuration for a test node: free loopback ports, short timeouts, and data
 // in a temporary directory.
 func Config(t testing.TB, name string) node.Config {
 	t.Helper()
 	cfg := node.Defaults()
-	if found, err := tools(); err == nil {
+	if found, err := ffmpegtest.Tools(); err == nil {
 		cfg.FFmpeg = &found
 	}
 	cfg.HTTP, cfg.Gossip, cfg.Peer, cfg.Advertise = "127.0.0.1:0", "127.0.0.1:0", "127.0.0.1:0", "127.0.0.1"
@@ -170,6 +167,9 @@ func (nd *Node) start() {
 	nd.t.Helper()
 	cfg := nd.cfg
 	cfg.Logger = nd.log.Logger()
+	if own := nd.cfg.Logger; own != nil {
+		cfg.Logger = slog.New(slog.NewMultiHandler(cfg.Logger.Handler(), own.Handler()))
+	}
 	n, err := node.New(cfg)
 	if err != nil {
 		nd.t.Fatalf("new node %s: %v", cfg.Name, err)

@@ -14,6 +14,7 @@ import (
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
 	"malla/node/media"
+	"malla/node/nodetest/suite"
 )
 
 // A desk is everything that a maker needs. Its Look never sees anything, but tells
@@ -121,6 +122,7 @@ func TestOnlyWhatLiesInTheFileEndsItsLooks(t *testing.T) {
 		{"a look that the disk kept from being made is made later", errors.New("input/output error"), 14},
 	} {
 		t.Run(row.name, func(t *testing.T) {
+			suite.LongExcept(t, "a_damaged_file_is_looked_at_twice", "a_look_that_the_disk_kept_from_being_made_is_made_later")
 			dir := t.TempDir()
 			synctest.Test(t, func(t *testing.T) {
 				time.Sleep(time.Until(time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC))) // the song came before

@@ -3,7 +3,6 @@ package stream
 import (
 	"bytes"
 	"context"
-	"log/slog"
 	"math"
 	"os"
 	"os/exec"
@@ -13,7 +12,7 @@ import (
 
 	"malla/blobs"
 	"malla/cluster/state"
-	"malla/node/ffmpeg"
+	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/media"
 	"malla/node/nodetest/suite"
 )
@@ -22,10 +21,7 @@ import (
 // entered.
 func opened(t *testing.T, path string) (*videoMaker, state.Media, plan) {
 	t.Helper()
-	r, err := ffmpeg.New(t.Context(), ffmpeg.Config{Logger: slog.New(slog.DiscardHandler)})
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := ffmpegtest.Runner(t)
 	info, err := r.Probe(t.Context(), path)
 	if err != nil {
 		t.Fatal(err)
@@ -81,6 +77,7 @@ func ffmpegMakes(t *testing.T, name string, args ...string) string {
 // TestOddFilmsShowEachPictureAtItsTime watches films that cameras, cutters and recorders
 // write, in each quality.
 func TestOddFilmsShowEachPictureAtItsTime(t *testing.T) {
+	suite.Long(t)
 	quick := counted("4", "-bf", "3", "-g", "50", "-force_key_frames", "1.92,2.12")
 	for _, row := range []struct {
 		name  string
@@ -108,7 +105,6 @@ func TestOddFilmsShowEachPictureAtItsTime(t *testing.T) {
 	} {
 		t.Run(strings.ReplaceAll(row.name, " ", "_"), func(t *testing.T) {
 			t.Parallel()
-			suite.Long(t)
 			m, item, p := opened(t, row.make(t))
 			for _, q := range p.qualities("") {
 				path := written(t, m, item, p, q.name)

@@ -3,7 +3,6 @@ package stream
 import (
 	"context"
 	"io"
-	"log/slog"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -11,7 +10,7 @@ import (
 
 	"malla/blobs"
 	"malla/cluster/state"
-	"malla/node/ffmpeg"
+	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/media"
 )
 
@@ -33,10 +32,7 @@ func TestATransportStreamIsWatched(t *testing.T) {
 	if out, err := exec.CommandContext(t.Context(), "ffmpeg", "-v", "error", "-f", "lavfi", "-i", "testsrc2=size=320x180:rate=25:duration=7", "-c:v", "libx264", "-preset", "veryfast", "-g", "50", in).CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	r, err := ffmpeg.New(t.Context(), ffmpeg.Config{Logger: slog.New(slog.DiscardHandler)})
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := ffmpegtest.Runner(t)
 	info, err := r.Probe(t.Context(), in)
 	if err != nil {
 		t.Fatal(err)

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 	"math"
 	"os/exec"
 	"path/filepath"
@@ -16,8 +15,9 @@ import (
 
 	"malla/blobs"
 	"malla/cluster/state"
-	"malla/node/ffmpeg"
+	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/media"
+	"malla/node/nodetest/suite"
 )
 
 // aSong is a mesh of a node that has a sine of so many seconds.
@@ -27,10 +27,7 @@ func aSong(t *testing.T, seconds int) (*mesh, *testNode) {
 	if out, err := exec.CommandContext(t.Context(), "ffmpeg", "-v", "error", "-f", "lavfi", "-i", fmt.Sprintf("sine=sample_rate=44100:duration=%d", seconds), path).CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	runner, err := ffmpeg.New(t.Context(), ffmpeg.Config{Logger: slog.New(slog.DiscardHandler)})
-	if err != nil {
-		t.Fatal(err)
-	}
+	runner := ffmpegtest.Runner(t)
 	info, err := runner.Probe(t.Context(), path)
 	if err != nil {
 		t.Fatal(err)
@@ -46,6 +43,7 @@ func aSong(t *testing.T, seconds int) (*mesh, *testNode) {
 // TestSongsInOpusAndAACAreWhole reads songs over the border of two runs of FFmpeg: beside the
 // sine nothing is to be heard there.
 func TestSongsInOpusAndAACAreWhole(t *testing.T) {
+	suite.Long(t)
 	t.Parallel()
 	m, n := aSong(t, 130)
 	for format, reader := range map[string]string{"opus": "ogg", "aac": "aac"} {

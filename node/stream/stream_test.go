@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -15,6 +14,7 @@ import (
 
 	"malla/blobs"
 	"malla/cluster/state"
+	"malla/node/nodetest/logfile"
 )
 
 // A mesh is some nodes that make clips without FFmpeg.
@@ -104,7 +104,7 @@ func newMesh(t *testing.T, nodes int) *mesh {
 	for _, id := range m.ids {
 		s, err := New(Config{
 			Node: id, State: st, Makers: func() []blobs.Holder { return makers }, Peers: m, Slots: 2, Scratch: t.TempDir(),
-			Shelf: t.TempDir(), Keep: 1 << 20, Left: func() int64 { return 1 << 30 }, Metrics: m, Logger: slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelDebug})),
+			Shelf: t.TempDir(), Keep: 1 << 20, Left: func() int64 { return 1 << 30 }, Metrics: m, Logger: logfile.New(t, "node").Logger(),
 		})
 		if err != nil {
 			t.Fatal(err)

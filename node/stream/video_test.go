@@ -3,7 +3,6 @@ package stream
 import (
 	"context"
 	"fmt"
-	"log/slog"
 	"math"
 	"os"
 	"os/exec"
@@ -17,7 +16,7 @@ import (
 
 	"malla/blobs"
 	"malla/cluster/state"
-	"malla/node/ffmpeg"
+	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/nodetest/suite"
 )
 
@@ -54,10 +53,7 @@ func film(t *testing.T, name string, args ...string) (*videoMaker, state.Media, 
 	if out, err := exec.CommandContext(t.Context(), "ffmpeg", append(append([]string{"-v", "error", "-y"}, args...), path)...).CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	r, err := ffmpeg.New(t.Context(), ffmpeg.Config{Logger: slog.New(slog.DiscardHandler)})
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := ffmpegtest.Runner(t)
 	info, err := r.Probe(t.Context(), path)
 	if err != nil {
 		t.Fatal(err)
@@ -135,7 +131,7 @@ func TestEveryPictureIsShownOnceAtItsTime(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			suite.Long(t)
+			suite.LongExcept(t, "interlaced.mp4")
 			m, item, p := film(t, name, row.args...)
 			want := make([]float64, len(p.index.Pictures))
 			for i := range want {

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"log/slog"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -21,12 +22,7 @@ var unsafe = regexp.MustCompile(`[^\w.-]+`)
 // It is removed when the test passes. Call New before you register the cleanup that stops the node.
 func New(t testing.TB, node string) File {
 	t.Helper()
-	test := unsafe.ReplaceAllString(t.Name(), "_")
-	name := test[:min(len(test), 100)] + "-" + unsafe.ReplaceAllString(node, "_") + "-*.log"
-	f, err := os.CreateTemp(cmp.Or(os.Getenv("MALLA_TEST_LOGS"), os.TempDir()), name)
-	if err != nil {
-		t.Fatalf("create the log of %s: %v", node, err)
-	}
+	f := create(t, node)
 	t.Cleanup(func() {
 		f.Close()
 		if t.Failed() {
@@ -36,6 +32,34 @@ func New(t testing.TB, node string) File {
 		}
 	})
 	return File{f}
+}
+
+func create(t testing.TB, node string) *os.File {
+	t.Helper()
+	test := unsafe.ReplaceAllString(t.Name(), "_")
+	name := test[:min(len(test), 100)] + "-" + unsafe.ReplaceAllString(node, "_") + "-*.log"
+	f, err := os.CreateTemp(cmp.Or(os.Getenv("MALLA_TEST_LOGS"), os.TempDir()), name)
+	if err != nil {
+		t.Fatalf("create the log of %s: %v", node, err)
+	}
+	return f
+}
+
+// Keep saves a log that a process wrote into a temporary directory, and names the copy.
+func Keep(t testing.TB, path string) {
+	t.Helper()
+	data, err := os.ReadFile(path)
+	if err != nil {
+		t.Logf("no log: %v", err)
+		return
+	}
+	node := strings.TrimSuffix(filepath.Base(path), ".log")
+	f := create(t, node)
+	defer f.Close()
+	if _, err := f.Write(data); err != nil {
+		t.Errorf("save the log of %s: %v", node, err)
+	}
+	t.Logf("log of %s: %s", node, f.Name())
 }
 
 // Logger returns a logger that writes all levels to the file.

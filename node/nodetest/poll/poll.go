@@ -2,11 +2,14 @@
 package poll
 
 import (
+	"context"
 	"fmt"
 	"strings"
 	"sync"
 	"testing"
 	"time"
+
+	"malla/node/nodetest/simnet"
 )
 
 // Patience is the timeout of [Until]. It allows for a busy machine, and is not a performance limit.
@@ -22,8 +25,11 @@ func Until(t testing.TB, want string, check func() error) {
 // Within is like [Until] with another timeout.
 func Within(t testing.TB, limit time.Duration, want string, check func() error) {
 	t.Helper()
-	deadline := time.Now().Add(limit)
-	for pause := time.Millisecond; ; pause = min(2*pause, 20*time.Millisecond) {
+	deadline, longest := time.Now().Add(limit), 20*time.Millisecond
+	if simnet.Of(t) != nil { // a pause is free, but a check is not
+		longest = 100 * time.Millisecond
+	}
+	for pause := time.Millisecond; ; pause = min(2*pause, longest) {
 		err := check()
 		if err == nil {
 			return
@@ -36,6 +42,27 @@ func Within(t testing.TB, limit time.Duration, want string, check func() error) 
 		}
 		time.Sleep(min(pause, time.Until(deadline)))
 	}
+}
+
+// Context returns a context for a wait that does not poll. It ends with parent, after limit, or as
+// soon as a node has exited, and [context.Cause] says why. The caller must call cancel.
+func Context(t testing.TB, parent context.Context, limit time.Duration) (ctx context.Context, cancel func()) {
+	ctx, stop := context.WithCancelCause(parent)
+	var watching sync.WaitGroup
+	watching.Go(func() {
+		for late := time.After(limit); ctx.Err() == nil; {
+			select {
+			case <-ctx.Done():
+			case <-late:
+				stop(fmt.Errorf("stopped waiting after %v", limit))
+			case <-time.After(100 * time.Millisecond):
+				if exit := Exited(t); exit != nil {
+					stop(fmt.Errorf("stopped waiting: %w", exit))
+				}
+			}
+		}
+	})
+	return ctx, func() { stop(nil); watching.Wait() }
 }
 
 // A guard watches one node of a test.

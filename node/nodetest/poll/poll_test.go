@@ -1,6 +1,7 @@
 package poll
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"runtime"
@@ -70,4 +71,19 @@ func TestStoppingReportsAnExitThatNoWaitNoticed(t *testing.T) {
 	if err := Exited(test); err != nil {
 		t.Errorf("after Stopping: got %v, want no error", err)
 	}
+}
+
+func TestContextEndsWhenANodeExits(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		exit := make(chan error, 1)
+		GuardNode(t, "node1").Started(exit)
+		for _, want := range []string{"stopped waiting after 1m0s", "stopped waiting: node1 has exited: disk full"} {
+			ctx, cancel := Context(t, t.Context(), time.Minute)
+			if <-ctx.Done(); context.Cause(ctx).Error() != want {
+				t.Errorf("got %q, want %q", context.Cause(ctx), want)
+			}
+			cancel()
+			exit <- errors.New("disk full")
+		}
+	})
 }

@@ -72,3 +72,10 @@ func lockedOut(goroutines []string) string {
 	}
 	return strings.Join(found, "\n\n")
 }
+
+// abandonedByRaft reports whether a goroutine waits inside hashicorp/raft. After its shutdown, that
+// library never answers the futures that were still queued, and nobody else can.
+func abandonedByRaft(stack string) bool {
+	_, calls, _ := strings.Cut(stack, "\n")
+	return strings.HasPrefix(calls, "github.com/hashicorp/raft.")
+}

@@ -11,7 +11,7 @@ import (
 )
 
 // window is how many bytes a connection buffers in each direction before a write blocks.
-const window = 1 << 20
+const window = 256 << 10
 
 // A pipe is one direction of a connection.
 type pipe struct {

@@ -2,6 +2,7 @@ package simnet
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -36,7 +37,9 @@ func Run(t *testing.T, f func(t *testing.T)) {
 		switch p := recover(); {
 		case p == nil:
 		case strings.HasPrefix(fmt.Sprint(p), "deadlock: "): // synctest does not export the type
-			t.Errorf("%v:\n\n%s", p, strings.Join(b.goroutines(), "\n\n"))
+			if left := slices.DeleteFunc(b.goroutines(), abandonedByRaft); len(left) > 0 {
+				t.Errorf("%v:\n\n%s", p, strings.Join(left, "\n\n"))
+			}
 		default:
 			panic(p)
 		}

@@ -8,11 +8,9 @@ import (
 	"os"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 )
-
-// LongReason is the message with which [Long] skips a test.
-const LongReason = "runs in make test-all, or with MALLA_TEST_ALL=1"
 
 // All reports whether the long tests and all rows of long tables should run.
 func All() bool { return os.Getenv("MALLA_TEST_ALL") != "" }
@@ -21,14 +19,15 @@ func All() bool { return os.Getenv("MALLA_TEST_ALL") != "" }
 func Long(t testing.TB) {
 	t.Helper()
 	if !All() {
-		t.Skip(LongReason)
+		t.Skip("runs in make test-all, or with MALLA_TEST_ALL=1") // .ci/test-report.jq knows these words
 	}
 }
 
-// LongExcept is like [Long] for the row of a table, but keeps the rows named in fixed.
-func LongExcept(t testing.TB, row string, fixed ...string) {
+// LongExcept is like [Long] for the subtests of a table, but keeps those with the given names, as
+// `go test -v` prints them.
+func LongExcept(t testing.TB, fixed ...string) {
 	t.Helper()
-	if !slices.Contains(fixed, row) {
+	if !slices.ContainsFunc(fixed, func(row string) bool { return strings.HasSuffix(t.Name(), "/"+row) }) {
 		Long(t)
 	}
 }

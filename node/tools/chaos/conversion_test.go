@@ -16,9 +16,7 @@ import (
 // worker that is cut off. Each comes back later. What comes out is one film, the
 // right one, and no more is done again than the node had in hand.
 func TestConversionBearsTheLossOfANode(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes a minute; the whole suite does it")
-	}
+	suite.Long(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	dir := t.TempDir()
@@ -33,9 +31,6 @@ func TestConversionBearsTheLossOfANode(t *testing.T) {
 	roles := []role{worker, leader, worker}
 	for i, f := range can {
 		t.Run(f.name+" of a "+string(roles[i]), func(t *testing.T) {
-			if i > 0 {
-				suite.Long(t)
-			}
 			o, err := l.ordeal(ctx, f, roles[i])
 			if err != nil {
 				t.Fatal(err)
@@ -46,7 +41,7 @@ func TestConversionBearsTheLossOfANode(t *testing.T) {
 			}
 		})
 	}
-	if missing != nil && suite.All() {
+	if missing != nil {
 		t.Skip("a worker that is cut off: ", missing)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"malla/node/nodetest"
+	"malla/node/nodetest/logfile"
 	"malla/node/nodetest/suite"
 	"malla/node/tools/mesh"
 )
@@ -14,9 +15,6 @@ import (
 // TestPeopleGoOnWhateverHappens is `chaos everything` with three nodes for some seconds,
 // and without what takes another program or minutes to heal.
 func TestPeopleGoOnWhateverHappens(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes forty seconds; the whole suite does it")
-	}
 	suite.Long(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
 	defer cancel()
@@ -35,7 +33,7 @@ func TestPeopleGoOnWhateverHappens(t *testing.T) {
 		t.Errorf("seed %d: %v", o.seed, err)
 		logs, _ := filepath.Glob(filepath.Join(dir, "mesh", "*.log")) // the pattern is right
 		for _, name := range logs {
-			logged(t, name)
+			logfile.Keep(t, name)
 		}
 	}
 }

@@ -22,9 +22,6 @@ import (
 // processes, and then the proof that it can fail: reads without the read index,
 // at a leader that was stopped while the others elected one of themselves.
 func TestLinearizable(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes half a minute; the whole suite does it")
-	}
 	suite.Long(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()

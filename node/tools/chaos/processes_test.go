@@ -12,38 +12,31 @@ import (
 
 	"malla/httpapi"
 	"malla/node/nodetest"
+	"malla/node/nodetest/logfile"
+	"malla/node/nodetest/poll"
 	"malla/node/nodetest/suite"
 	"malla/node/tools/mesh"
 	"malla/node/tools/testmedia"
 )
 
-// stopAfter ends the mesh with the test, which tells the end of each log where it failed.
+// stopAfter ends the mesh with the test. Until then, the test stops waiting if a node crashes.
 func stopAfter(t *testing.T, m *mesh.Mesh) {
+	poll.Guard(t, m.Crashed)
 	t.Cleanup(func() {
 		m.Stop()
 		for i := range m.Len() {
 			if t.Failed() {
-				logged(t, m.LogFile(i))
+				logfile.Keep(t, m.LogFile(i))
 			}
 		}
 	})
 }
 
-// logged tells the end of a node's log.
-func logged(t *testing.T, name string) {
-	if log, err := os.ReadFile(name); err == nil {
-		t.Logf("%s:\n%s", name, log[max(0, len(log)-20_000):])
-	}
-}
-
 // TestProcessesDieInTurn runs three real processes and kills each kind of node
 // with SIGKILL while it matters: the leader, the worker in the middle of a job,
 // and the node that took the upload. Nothing acknowledged is lost, each job ends
-// once, and each of the two others takes writes within five seconds.
+// once, and the two others accept writes again.
 func TestProcessesDieInTurn(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes a minute; the whole suite does it")
-	}
 	suite.Long(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
 	defer cancel()

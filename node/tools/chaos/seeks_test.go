@@ -12,9 +12,6 @@ import (
 
 // TestSeeksBearTheLossOfANode is `chaos seeks` with fewer of them and one death.
 func TestSeeksBearTheLossOfANode(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes half a minute; the whole suite does it")
-	}
 	suite.Long(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
 	defer cancel()

@@ -30,7 +30,11 @@ const (
 // fetchReleases has the modules here of which they are built: the network that the tests
 // have for themselves leads nowhere.
 func fetchReleases(ctx context.Context) error {
-	for _, commit := range []string{first, flat, latest} {
+	commits := []string{first}
+	if suite.All() {
+		commits = append(commits, flat, latest)
+	}
+	for _, commit := range commits {
 		if err := fetchRelease(ctx, commit); err != nil {
 			return err
 		}
@@ -95,7 +99,6 @@ func buildRelease(t *testing.T, commit, dir string) (program string) {
 // before work at each node, links open, and nobody has to do anything; after the
 // last one the mesh takes what only new nodes know.
 func TestAnUpgradeKeepsWhatPeopleHave(t *testing.T) {
-	suite.Long(t)
 	needsRelease(t, first)
 	ctx, cancel := context.WithTimeout(t.Context(), 8*time.Minute)
 	defer cancel()

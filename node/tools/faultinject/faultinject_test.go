@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"malla/node/nodetest/suite"
 )
 
 // program does to files what nodes do, once it is asked to, and says what came of it.
@@ -54,9 +56,7 @@ func TestAProgramAils(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("the hooks are in files for Linux")
 	}
-	if testing.Short() {
-		t.Skip("compiles a part of the standard library; the whole suite does it")
-	}
+	suite.Long(t)
 	dir := t.TempDir()
 	for name, text := range map[string]string{"go.mod": "module small\n\ngo 1.24\n", "main.go": program} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {

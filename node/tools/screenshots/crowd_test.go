@@ -3,15 +3,14 @@ package main
 import (
 	"testing"
 
+	"malla/node/nodetest/suite"
 	"malla/node/tools/browser"
 )
 
 // TestTheMissingOneOfAHundred is found at a glance: it is named first, marked in the
 // picture, and shown with what can be done.
 func TestTheMissingOneOfAHundred(t *testing.T) {
-	if testing.Short() {
-		t.Skip("needs Chromium; the whole suite does it")
-	}
+	suite.Long(t)
 	server := crowded()
 	defer server.Close()
 	for _, width := range []int{1440, 390} {

@@ -1,0 +1,125 @@
+package node_test
+
+import (
+	"context"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"malla/httpapi"
+	"malla/node"
+	"malla/node/nodetest"
+	"malla/node/nodetest/simnet"
+	"malla/node/tools/testmedia"
+)
+
+// A segmentHold is a log handler that stops a node when it starts a segment, until the node is
+// killed. FFmpeg takes no simulated time, so a test could not catch the node at work otherwise.
+type segmentHold struct {
+	armed   *atomic.Bool
+	held    chan<- struct{}
+	segment bool // the logger belongs to a segment's task
+}
+
+func (h segmentHold) Enabled(context.Context, slog.Level) bool { return true }
+func (h segmentHold) WithGroup(string) slog.Handler            { return h }
+
+func (h segmentHold) WithAttrs(attrs []slog.Attr) slog.Handler {
+	for _, a := range attrs {
+		h.segment = h.segment || a.Key == "kind" && a.Value.String() == "segment"
+	}
+	return h
+}
+
+func (h segmentHold) Handle(ctx context.Context, r slog.Record) error {
+	if h.segment && r.Message == "task started" && h.armed.CompareAndSwap(true, false) {
+		h.held <- struct{}{}
+		<-ctx.Done()
+	}
+	return nil
+}
+
+// TestConversionSurvivesAKilledNode kills the leader while it has a segment of a film, with the
+// timeouts that users have. The others accept changes within five seconds, repeat only that node's
+// tasks, and deliver every frame once.
+func TestConversionSurvivesAKilledNode(t *testing.T) {
+	t.Parallel()
+	const seconds = 64 // a shorter film would stay in one piece
+	source := filepath.Join(t.TempDir(), "film.mp4")
+	if err := testmedia.Numbered(t.Context(), source, seconds, "-g", "24", "-preset", "ultrafast"); err != nil {
+		t.Fatal(err)
+	}
+	film, err := os.ReadFile(source)
+	if err != nil {
+		t.Fatal(err)
+	}
+	want, err := testmedia.Numbers(t.Context(), source)
+	if err != nil {
+		t.Fatal(err)
+	}
+	simnet.Run(t, func(t *testing.T) {
+		var armed [3]atomic.Bool
+		held := make(chan struct{}, 1)
+		m := nodetest.New(t, 3, func(i int, cfg *node.Config) {
+			cfg.Slots, cfg.Timing, cfg.Logger = 1, node.Defaults().Timing, slog.New(segmentHold{armed: &armed[i], held: held})
+			cfg.Timing.LooksRest = time.Hour
+		})
+		leader := m.Leader()
+		victim, survivors := m.Node(leader).Name(), m.Others(leader)
+		ana := survivors[0].User("ana")
+		upload(t, ana, "film.mp4", film)
+		armed[leader].Store(true)
+		asked, err := ana.Convert(t.Context(), httpapi.ConvertRequest{InputFile: "film.mp4", OutputFormat: "webm"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		select {
+		case <-held:
+		case <-time.After(time.Minute):
+			t.Fatalf("the leader got no segment; why the film is whole: %q", waitJob(t, ana, asked.JobID).Whole)
+		}
+		m.Node(leader).Kill()
+		died := time.Now()
+		for _, nd := range survivors {
+			nodetest.Eventually(t, nd.Name()+" accepts a change", func() error {
+				_, err := as(ana, nd).Share(t.Context(), "film.mp4", 5)
+				return err
+			})
+		}
+		if took := time.Since(died); took > 5*time.Second {
+			t.Errorf("the survivors accepted changes after %v, want at most 5 s", took)
+		}
+
+		job := waitJob(t, ana, asked.JobID)
+		if job.Status != httpapi.Completed {
+			t.Fatalf("got the job %+v, want it completed", job)
+		}
+		segments, repeated := 0, 0
+		for _, task := range job.Tasks {
+			if task.Kind == "segment" && task.State == "finished" {
+				segments++
+			}
+			for _, a := range task.Attempts {
+				if repeated++; a.Node != victim {
+					t.Errorf("task %d was repeated after %+v, want only those of %s", task.Seq, a, victim)
+				}
+			}
+		}
+		if segments < 3 || repeated == 0 {
+			t.Errorf("got %d finished segments and %d repeated tasks, want at least 3 and 1: %+v", segments, repeated, job)
+		}
+		onlyOneOutput(t, ana, "film.mp4", "film_converted.webm")
+		content, err := as(ana, survivors[1]).Open(t.Context(), job.OutputFile, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		got, err := testmedia.Numbers(t.Context(), nodetest.File(t, "out.webm", nodetest.Read(t, content.Body)))
+		if err != nil || !slices.Equal(got, want) {
+			t.Errorf("got the frames %v, %v, want each of %d once and in order", got, err, len(want))
+		}
+	})
+}
