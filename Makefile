@@ -21,22 +21,16 @@ LDFLAGS  = -X main.version=$(VERSION)
 export CGO_ENABLED = 0
 export GOFLAGS := $(GOFLAGS) -trimpath
 BUILD = $(GO) build -buildvcs=false -ldflags '$(LDFLAGS)'
-TEST  = $(GO) test -vet=off -shuffle=on -timeout 30m
 
-# The race detector makes tests three to five times slower. It always runs on the fastest of the packages with much concurrency,
-# and on some others in rotation. `make test-all` or RACED=./... turns it on everywhere.
-TURNS = ./httpapi ./blobs/disk+./blobs/upload ./httpapi/cli ./cluster/raftlog+./cluster/schedule+./cluster/state+./cluster/transport
-ifndef RACED
-RACED := $(subst +, ,$(word $(shell expr $$(date +%s) % 4 + 1),$(TURNS))) ./httpapi/auth ./httpapi/backup ./node/worker ./node/previews ./cluster/cgroup ./node/sparse
-endif
 # By default, a program built with the race detector sleeps for a second before it exits, and the tests start hundreds of them.
-export GORACE = atexit_sleep_ms=0
+# It also maps new memory for each large buffer, which doubles the time of tests that move chunks.
+export GORACE = atexit_sleep_ms=0 clear_shadow_mmap_threshold=1073741824
 
 # Compilers, linters and tests are short-lived and allocate a lot. Collecting garbage less often saves a fifth of their time.
-test check lint: export GOGC = 400
-test check lint: export GOMEMLIMIT = 3GiB
+test test-all check lint: export GOGC = 400
+test test-all check lint: export GOMEMLIMIT = 3GiB
 
-.PHONY: help run test test-all check bench gossip build install release machines containers demo screenshots chaos lint clean browsers
+.PHONY: help run test test-all check bench gossip build install release machines containers demo screenshots chaos lint clean test-tools unused
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-11s %s\n", $$1, $$2 }' Makefile
@@ -70,28 +64,20 @@ containers: ## test the Compose files with the local Docker: follow docs/deploy/
 	@$(MAKE) --no-print-directory build
 	.ci/package/containers
 
-test: ## check formatting, run vet, staticcheck, deadcode and all tests, with the race detector for packages with much concurrency
+test: test-tools ## run the linters and the fixed set of tests: the same ones with the same seeds every time
+	@GO='$(GO)' .ci/test
+
+test-all: test-tools ## run the linters and all tests, with a new seed: also the long ones, Firefox and WebKit, and the race detector everywhere
+	@.ci/install browsers
+	@GO='$(GO)' .ci/test all
+	$(GO) test -count=1 -run Crowd ./cluster -args -nodes 100
+
+# Lint needs few of the tools, so a fresh machine installs the others while it runs.
+test-tools:
 	@.ci/install go pagetools
-# Lint needs none of the remaining tools, so a fresh machine installs them while it runs.
 	@.ci/install ffmpeg chromium compiler checkers network proxy filesystems davtools shelltools prometheus & installed=$$!; \
 	$(MAKE) --no-print-directory lint; linted=$$?; \
 	wait $$installed && exit $$linted
-# The slowest packages start first, so that they do not delay the end. Packages with the race detector run one at a time, in
-# parallel with the others, because some of them mostly wait for the disk.
-	@CGO_ENABLED=1 $(TEST) -p 1 -race $(RACED) & raced=$$!; \
-	$(TEST) $$($(GO) list ./cluster ./node ./node/ffmpeg ./docs ./node/ingest ./blobs/replica ./... | grep -vxF "$$($(GO) list $(RACED) ./node/tools/... ./examples/...)"); tested=$$?; \
-	wait $$raced && exit $$tested
-# These tests run nodes as processes, which declare each other dead if other tests keep the CPUs busy. So they run last.
-	$(TEST) ./node/tools/chaos ./node/tools/... ./examples/...
-
-test-all: export MALLA_TEST_ALL = 1
-test-all: browsers test ## like test, but also in Firefox and WebKit, with the race detector everywhere, and with every row of the long test tables (every input to every format, ...), of which `make test` runs a random sample
-	CGO_ENABLED=1 $(TEST) -race ./node ./cluster $$($(GO) list ./... | grep -vxF "$$($(GO) list $(RACED) ./node/ffmpeg ./node/tools/... ./examples/...)")
-	CGO_ENABLED=1 $(TEST) -race ./node/tools/chaos ./node/tools/... ./examples/...
-	$(GO) test -run Crowd ./cluster -args -nodes 100
-
-browsers: # Firefox and WebKit; they take a minute to install on a fresh machine, too long for `make test`
-	@.ci/install browsers
 
 check: ## run the quick checks: formatting, vet, staticcheck, deadcode, short tests
 	@.ci/install go ffmpeg pagetools
@@ -103,12 +89,20 @@ lint:
 	if [ -n "$$unformatted" ]; then echo "gofmt would change:" $$unformatted >&2; exit 1; fi
 	$(GO) vet ./...
 	$(GO) tool staticcheck ./...
-# Code that none of our programs can reach is an error, unless httpapi or node exports it for other programs.
-	@unused=$$($(GO) tool deadcode . ./node/tools/... ./examples/...) || exit 1; \
+	@$(MAKE) --no-print-directory unused
+	.ci/node_modules/.bin/tsc -p web --incremental --tsBuildInfoFile .cache/tsc.json
+	.ci/node_modules/.bin/eslint -c .ci/eslint.config.js --cache --cache-strategy content --cache-location .cache/eslint.json web/assets/js
+
+# Code that none of our programs can reach is an error, unless httpapi or node exports it for other programs. deadcode has no
+# cache of its own, so it is skipped if it has already accepted these very sources.
+unused:
+	@mkdir -p .cache; \
+	sources=$$(find . -path './.*' -prune -o -name '*.go' ! -name '*_test.go' -print | LC_ALL=C sort | xargs cksum Makefile go.mod | cksum); \
+	if [ "$$sources" = "$$(cat .cache/deadcode 2>/dev/null)" ]; then exit 0; fi; \
+	unused=$$($(GO) tool deadcode . ./node/tools/... ./examples/...) || exit 1; \
 	unused=$$(echo "$$unused" | grep -vE '^(httpapi|node)/[^/]*: unreachable func: ([^.]*\.)?[A-Z][^.]*$$'); \
-	if [ -n "$$unused" ]; then printf 'no program uses:\n%s\n' "$$unused" >&2; exit 1; fi
-	.ci/node_modules/.bin/tsc -p web
-	.ci/node_modules/.bin/eslint -c .ci/eslint.config.js web/assets/js
+	if [ -n "$$unused" ]; then printf 'no program uses:\n%s\n' "$$unused" >&2; exit 1; fi; \
+	echo "$$sources" >.cache/deadcode
 
 bench: ## benchmark every hot path, then compare malla with ffmpeg, dd and nginx (ARGS='-help' lists the parts; with ARGS, only those parts run)
 	@.ci/install go ffmpeg
@@ -140,4 +134,4 @@ chaos: ## run five nodes under load, kill a random one every few seconds, then v
 	@exec bin/chaos $(ARGS)
 
 clean: ## remove build output (keeps the data)
-	rm -rf bin .demo
+	rm -rf bin .demo .cache/test .cache/test-programs

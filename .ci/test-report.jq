@@ -1,0 +1,37 @@
+# Reads the events of `go test -json` that .ci/test has saved. With $part "list" it prints every test that ran. With "summary" it
+# prints why tests were skipped, and the commands that repeat the failed ones.
+
+# The result of each test and package, with the command of its pass and the last message that it printed.
+def results:
+  foreach inputs as $e ({said: {}};
+    "\($e.Package) \($e.Test)" as $key
+    | .result = null
+    | if $e.Action == "command" then .command = $e.Command
+      elif $e.Action == "output" and ($e.Output | test("^ +\\S+\\.go:\\d+: ")) then .said[$key] = ($e.Output | sub("^ +\\S+ "; "") | rtrimstr("\n"))
+      elif $e.Action | IN("pass", "fail", "skip") then
+        .result = {action: $e.Action, dir: ($e.Package | sub("^malla"; ".")), test: $e.Test, command, said: .said[$key]} | del(.said[$key])
+      else . end;
+    .result // empty);
+
+# The pattern for -run that selects exactly one test.
+def pattern: split("/") | map("^" + gsub("(?<c>[][\\\\.*+?^$|(){}])"; "\\\(.c)") + "$") | join("/");
+
+# Failures without the tests and packages that failed only because of them.
+def causes: . as $all | map(. as $f | select(any($all[];
+  .command == $f.command and .dir == $f.dir and .test != null and ($f.test == null or (.test | startswith($f.test + "/")))) | not));
+
+def long: .said // "" | startswith("runs in make test-all");
+
+def section(title): if length > 0 then "\n" + title, "  " + .[] else empty end;
+
+if $part == "list" then
+  results | select(.test and .action != "skip") | "\(.dir) \(.test)"
+else
+  [results]
+  | map(select(.test and .action == "skip")) as $skipped
+  | ($skipped | map(select(long)) | select(length > 0) | "\(length) of the skipped tests are long ones, which make test-all runs."),
+    ($skipped | map(select(long | not) | "\(.dir) \(.test): \(.said // "no reason given")") | unique | section("Skipped on this machine:")),
+    (map(select(.action == "fail")) | causes
+      | map("\(.command) \(.dir)" + if .test then " -run \(.test | pattern | @sh)" else "" end) | unique | section("To repeat the failures:")),
+    ""
+end
