@@ -100,11 +100,35 @@ func hasMedia(v *state.View, f *state.Folder, levels int, upTo uint64) bool {
 func StaysMixed(v *state.View, owner state.UserID, whole string, since uint64) bool {
 	f, _ := v.FolderAt(owner, whole)
 	for sub := range v.FoldersIn(owner, f.ID) {
-		if WholeFolder(v, owner, path.Join(whole, sub.Name)) != whole && hasMedia(v, sub, mixedLevels, since) {
+		if hasMedia(v, sub, mixedLevels, since) && WholeFolder(v, owner, path.Join(whole, sub.Name)) != whole {
 			return true
 		}
 	}
 	return false
+}
+
+// FoldersWithNewLivePhotos returns the folders in which a picture has arrived or changed after a log index
+// beside an item of the same name. Other pictures do not affect derived tags.
+func FoldersWithNewLivePhotos(v *state.View, owner state.UserID, since uint64) (folders []state.FolderID) {
+	stems := map[state.FolderID]map[string]bool{}
+	for f := range v.SidecarsSince(owner, since) {
+		if !strings.HasPrefix(f.Content.Type, "image/") {
+			continue
+		}
+		if stems[f.Folder] == nil {
+			stems[f.Folder] = map[string]bool{}
+		}
+		stems[f.Folder][stemOf(f.FileName())] = true
+	}
+	for id, pictures := range stems {
+		for m := range v.MediaIn(owner, id) {
+			if pictures[stemOf(m.FileName())] {
+				folders = append(folders, id)
+				break
+			}
+		}
+	}
+	return folders
 }
 
 // DeriveTags returns the tags derived from the folder of a new file, before the file is added.

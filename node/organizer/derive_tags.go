@@ -5,7 +5,6 @@ import (
 	"maps"
 	"path"
 	"slices"
-	"strings"
 	"time"
 
 	"malla/cluster/state"
@@ -136,10 +135,8 @@ func changedContents(
 	for m := range v.MediaSince(owner, since) {
 		noteItem(m)
 	}
-	for f := range v.SidecarsSince(owner, since) {
-		if strings.HasPrefix(f.Content.Type, "image/") {
-			folders[f.Folder] = true
-		}
+	for _, id := range library.FoldersWithNewLivePhotos(v, owner, since) {
+		folders[id] = true
 	}
 	for f := range v.FoldersChanged(owner, since) {
 		visitSubtree(v, f.ID, func(id state.FolderID) {

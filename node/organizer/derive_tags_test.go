@@ -3,6 +3,7 @@ package organizer
 import (
 	"bytes"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -54,9 +55,7 @@ func TestDeriveTagsFollowsChanges(t *testing.T) {
 		{"the only subfolder is removed", "add " + song + "; add Ana/Soup/A/B/2.mp3; remove-folder Ana/Soup/A", song, "album", "", "Soup"},
 		{"a folder with media moves in", "add " + song + "; add A/2.mp3; move-folder A Ana/Soup/B/A", song, "album", "Soup", ""},
 		{"a subfolder appears beside a disc", "add " + onDisc + "; add Soup/Bonus/2.mp3", onDisc, "artist", "", "Bob"},
-		{"the first edition is deleted", twoEditions + "; delete Old/1.mp3", "New/1.mp3", edition, "New", ""},
-		{"the first edition gets another title", twoEditions + "; edit Old/1.mp3 album=Stew", "New/1.mp3", edition, "New", ""},
-		{"the first edition gets another track", twoEditions + "; edit Old/1.mp3 track=2", "New/1.mp3", edition, "New", ""},
+		{"the first edition gets another track", twoEditions + "; edit Old/1.mp3 track=2", "Old/1.mp3", edition, "", "New"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			f, steps := newFixture(t), strings.Split(c.steps, "; ")
@@ -72,6 +71,45 @@ func TestDeriveTagsFollowsChanges(t *testing.T) {
 	}
 }
 
+// Links, shares and ratings refer to an album by its key, so they would pass to an album that took over another one's key.
+func TestDeriveTagsKeepsTheKeysOfOtherEditions(t *testing.T) {
+	const soup = " artist=Ana album=Soup"
+	for _, changes := range []string{
+		"trash First/1.mp3",
+		"trash First/1.mp3; restore First/1.mp3",
+		"delete Second/1.mp3",
+		"edit First/1.mp3 album=Stew",
+		"move-folder Third Moved",
+		"delete First/1.mp3; add Second/2.mp3" + soup + " track=2 date=2005",
+		"move-folder Third Moved; add Third/1.mp3" + soup + " track=1 date=2005",
+	} {
+		t.Run(changes, func(t *testing.T) {
+			f, keys := newFixture(t), map[state.MediaID]state.AlbumKey{}
+			for _, e := range [][2]string{{"First/1.mp3", "1999"}, {"Second/1.mp3", "2005"}, {"Third/1.mp3", "2005"}} {
+				f.do("add " + e[0] + soup + " track=1 date=" + e[1])
+				f.catchUp()
+				keys[f.file(e[0]).ID] = f.file(e[0]).AlbumKey()
+			}
+			for change := range strings.SplitSeq(changes, "; ") {
+				f.do(change)
+				f.catchUp()
+			}
+			firstSongs := map[state.AlbumKey]int{}
+			for m := range f.View().Editions(state.AlbumKey{Owner: owner, Artist: "ana", Album: "soup"}) {
+				if want, known := keys[m.ID]; known && m.AlbumKey() != want {
+					t.Errorf("the key of %s: got %q, want %q", m.ID, m.AlbumKey().Album, want.Album)
+				}
+				if m.Song().Track == 1 {
+					firstSongs[m.AlbumKey()]++
+				}
+			}
+			if len(firstSongs) < 2 || slices.Max(slices.Collect(maps.Values(firstSongs))) > 1 {
+				t.Errorf("got the first songs %+v, want several editions with one each", firstSongs)
+			}
+		})
+	}
+}
+
 func (f *fixture) wantTag(where, name, want string) {
 	f.t.Helper()
 	if got := f.file(where).Guessed.Map()[name]; got != want {
@@ -82,7 +120,8 @@ func (f *fixture) wantTag(where, name, want string) {
 func TestChangedFoldersLeaveOutTheRest(t *testing.T) {
 	for change, want := range map[string][]string{
 		"add All/1/Soup/b.mp3":                   {"All/1/Soup"},
-		"add All/1/Soup/cover.jpg":               {"All/1/Soup"},
+		"add All/1/Soup/cover.jpg":               nil,
+		"add All/2/Soup/clip.jpg":                {"All/2/Soup"},
 		"add All/1/Soup/notes.txt":               nil,
 		"add All/New/Soup/b.mp3":                 {"All/New", "All/New/Soup"},
 		"trash All/1/Soup/a.mp3":                 {"All/1", "All/1/Soup"},
@@ -90,7 +129,7 @@ func TestChangedFoldersLeaveOutTheRest(t *testing.T) {
 		"move-folder All/1/Soup All/2/Stew":      {"All/1", "All/2/Stew"},
 	} {
 		f := newFixture(t)
-		f.do("add top.mp3", "add All/loose.mp3")
+		f.do("add top.mp3", "add All/loose.mp3", "add All/2/Soup/clip.mov")
 		for n := range 10 {
 			f.do(fmt.Sprintf("add All/%d/Soup/a.mp3", n))
 		}
