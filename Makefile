@@ -67,7 +67,7 @@ containers: ## test the Compose files with the local Docker: follow docs/deploy/
 test: test-tools ## run the linters and the fixed set of tests: the same ones with the same seeds every time
 	@GO='$(GO)' .ci/test
 
-test-all: test-tools ## run the linters and all tests, with a new seed: also the long ones, Firefox and WebKit, and the race detector everywhere
+test-all: test-tools ## run the linters and all tests, with a new seed: also the long ones, Firefox and WebKit, and the race detector in every package
 	@.ci/install browsers
 	@GO='$(GO)' .ci/test all
 	$(GO) test -count=1 -run Crowd ./cluster -args -nodes 100

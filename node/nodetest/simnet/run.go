@@ -44,14 +44,19 @@ func Run(t *testing.T, f func(t *testing.T)) {
 			panic(p)
 		}
 	}()
+	skipped := false
 	synctest.Test(t, func(t *testing.T) {
 		b.enter()
 		time.Sleep(time.Until(start))
 		networks.Store(t, New())
 		t.Cleanup(func() { // runs last
+			skipped = t.Skipped()
 			networks.Delete(t)
 			time.Sleep(10 * time.Minute) // lets the timeouts of closed connections expire
 		})
 		f(t)
 	})
+	if skipped { // synctest would report it as passed
+		t.SkipNow()
+	}
 }

@@ -122,3 +122,15 @@ func TestLockedOutNamesTheMutexThatStopsTheClock(t *testing.T) {
 		t.Errorf("got %s, want the goroutine of this test", got)
 	}
 }
+
+func TestRunPassesASkipOn(t *testing.T) {
+	wentOn := false
+	t.Run("skipped", func(t *testing.T) {
+		Run(t, func(*testing.T) {})
+		Run(t, func(t *testing.T) { t.Skip("as this test expects") })
+		wentOn = true
+	})
+	if wentOn {
+		t.Error("the test went on, want it skipped")
+	}
+}
