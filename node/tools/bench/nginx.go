@@ -4,13 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"syscall"
 	"time"
+
+	"malla/node/tools/ports"
 )
 
 // errNoNginx tells that there is none on this machine.
@@ -31,7 +32,7 @@ func startNginx(ctx context.Context, dir, folder string) (*server, error) {
 			return nil, errNoNginx
 		}
 	}
-	addr, err := freeAddr()
+	addr, err := reserved.Addr()
 	if err != nil {
 		return nil, err
 	}
@@ -70,7 +71,7 @@ func startGo(ctx context.Context, folder string) (*server, error) {
 	if err != nil {
 		return nil, err
 	}
-	addr, err := freeAddr()
+	addr, err := reserved.Addr()
 	if err != nil {
 		return nil, err
 	}
@@ -89,13 +90,8 @@ func serveFolder(ctx context.Context, folder, addr string) error {
 	return nil
 }
 
-func freeAddr() (string, error) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		return "", err
-	}
-	return l.Addr().String(), l.Close()
-}
+// reserved holds the ports of the other programs until the benchmark ends.
+var reserved ports.Set
 
 // start runs the server until it answers.
 func start(ctx context.Context, cmd *exec.Cmd, addr string) (*server, error) {

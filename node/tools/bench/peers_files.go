@@ -83,7 +83,7 @@ func rcloneFiles(ctx context.Context, program, dir string) (map[task]float64, er
 
 // withServer runs a server on a free port of this machine while use runs.
 func withServer(ctx context.Context, command func(addr string) *exec.Cmd, use func(url string) error) error {
-	addr, err := freeAddr()
+	addr, err := reserved.Addr()
 	if err != nil {
 		return err
 	}

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"os"
 	"os/exec"
@@ -127,7 +126,7 @@ func startEtcd(ctx context.Context, program, dir string) (*members, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
-	ports, err := freeAddrs(6)
+	ports, err := reserved.Addrs(6)
 	if err != nil {
 		return nil, err
 	}
@@ -155,21 +154,6 @@ func startEtcd(ctx context.Context, program, dir string) (*members, error) {
 		m.running = append(m.running, cmd)
 	}
 	return m, nil
-}
-
-// freeAddrs finds ports that are free now. All are held until the last one is
-// found, so that they differ.
-func freeAddrs(n int) ([]string, error) {
-	var found []string
-	for range n {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			return nil, err
-		}
-		defer l.Close()
-		found = append(found, l.Addr().String())
-	}
-	return found, nil
 }
 
 func (m *members) stop() {

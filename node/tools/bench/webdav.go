@@ -119,7 +119,7 @@ func webdav(ctx context.Context, s settings, out *report) (err error) {
 		if err := os.MkdirAll(dir, 0o700); err != nil {
 			return err
 		}
-		addr, err := freeAddr()
+		addr, err := reserved.Addr()
 		if err != nil {
 			return err
 		}
