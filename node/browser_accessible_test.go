@@ -77,7 +77,7 @@ const tooSmall = `[...document.querySelectorAll('.icon-button, .card-play, .swit
 	return el.checkVisibility({visibilityProperty: true}) && Math.min(width, height) < 39.5;
 }).map((el) => el.id || el.ariaLabel || el.textContent).join(', ')`
 
-// TestEverybodyCanUseThePages looks at the first three screens, or at all in `make test-all`: with axe-core in both themes,
+// TestEverybodyCanUseThePages looks at all screens: with axe-core in both themes,
 // as a screen reader does, on the narrowest phone, and with text of twice the size.
 func TestEverybodyCanUseThePages(t *testing.T) {
 	suite.Long(t)
@@ -89,9 +89,6 @@ func TestEverybodyCanUseThePages(t *testing.T) {
 		}
 		return nil
 	})
-	if !suite.All() {
-		screens = screens[:3]
-	}
 	for _, s := range screens {
 		do(t, page, "take a computer", chromedp.EmulateViewport(1280, 900))
 		h.show(t, s)

@@ -54,9 +54,6 @@ func TestBrowsersShowTheRightPicture(t *testing.T) {
 		{"mpeg2.ts", []string{"-c:v", "mpeg2video", "-b:v", "1M", "-c:a", "mp2"}},
 		{"mpeg4.avi", []string{"-c:v", "mpeg4", "-b:v", "1M", "-c:a", "pcm_s16le"}},
 	}
-	if !suite.All() {
-		films = films[1:2]
-	}
 	for _, film := range films {
 		upload(t, ana, film.name, numberedFilm(t, film.name, film.args...))
 	}

@@ -1,12 +1,9 @@
 package node_test
 
 import (
-	"context"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"slices"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -16,32 +13,6 @@ import (
 	"malla/node/nodetest/simnet"
 	"malla/node/tools/testmedia"
 )
-
-// A segmentHold is a log handler that stops a node when it starts a segment, until the node is
-// killed. FFmpeg takes no simulated time, so a test could not catch the node at work otherwise.
-type segmentHold struct {
-	armed   *atomic.Bool
-	held    chan<- struct{}
-	segment bool // the logger belongs to a segment's task
-}
-
-func (h segmentHold) Enabled(context.Context, slog.Level) bool { return true }
-func (h segmentHold) WithGroup(string) slog.Handler            { return h }
-
-func (h segmentHold) WithAttrs(attrs []slog.Attr) slog.Handler {
-	for _, a := range attrs {
-		h.segment = h.segment || a.Key == "kind" && a.Value.String() == "segment"
-	}
-	return h
-}
-
-func (h segmentHold) Handle(ctx context.Context, r slog.Record) error {
-	if h.segment && r.Message == "task started" && h.armed.CompareAndSwap(true, false) {
-		h.held <- struct{}{}
-		<-ctx.Done()
-	}
-	return nil
-}
 
 // TestConversionSurvivesAKilledNode kills the leader while it has a segment of a film, with the
 // timeouts that users have. The others accept changes within five seconds, repeat only that node's
@@ -62,24 +33,21 @@ func TestConversionSurvivesAKilledNode(t *testing.T) {
 		t.Fatal(err)
 	}
 	simnet.Run(t, func(t *testing.T) {
-		var armed [3]atomic.Bool
-		held := make(chan struct{}, 1)
+		holds := []*taskHold{newTaskHold("segment"), newTaskHold("segment"), newTaskHold("segment")}
 		m := nodetest.New(t, 3, func(i int, cfg *node.Config) {
-			cfg.Slots, cfg.Timing, cfg.Logger = 1, node.Defaults().Timing, slog.New(segmentHold{armed: &armed[i], held: held})
+			cfg.Slots, cfg.Timing, cfg.Logger = 1, node.Defaults().Timing, holds[i].logger()
 			cfg.Timing.LooksRest = time.Hour
 		})
 		leader := m.Leader()
 		victim, survivors := m.Node(leader).Name(), m.Others(leader)
 		ana := survivors[0].User("ana")
 		upload(t, ana, "film.mp4", film)
-		armed[leader].Store(true)
+		holds[leader].arm()
 		asked, err := ana.Convert(t.Context(), httpapi.ConvertRequest{InputFile: "film.mp4", OutputFormat: "webm"})
 		if err != nil {
 			t.Fatal(err)
 		}
-		select {
-		case <-held:
-		case <-time.After(time.Minute):
+		if !holds[leader].wait() {
 			t.Fatalf("the leader got no segment; why the film is whole: %q", waitJob(t, ana, asked.JobID).Whole)
 		}
 		m.Node(leader).Kill()

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"malla/httpapi"
+	"malla/node"
 	"malla/node/nodetest"
 	"malla/node/nodetest/simnet"
 )
@@ -63,13 +64,16 @@ func (r *user) ask(ctx context.Context, what string, request func(c *httpapi.Cli
 	r.done++
 }
 
+// dawdle is a progress function that makes an upload last, so that some are under way when a node stops.
+func dawdle(int64) { time.Sleep(200 * time.Millisecond) }
+
 // run uploads, converts, shares and lists until stop is closed.
 func (r *user) run(ctx context.Context, k int, stop <-chan struct{}) {
 	for i := 0; ctx.Err() == nil; i++ {
 		name := fmt.Sprintf("song-%d-%d.mp3", k, i)
 		data := append(bytes.Clone(r.song), make([]byte, 100*k+i)...)
 		r.ask(ctx, "upload", func(c *httpapi.Client) error {
-			item, err := c.Upload(ctx, name, bytes.NewReader(data), int64(len(data)), nil)
+			item, err := c.Upload(ctx, name, bytes.NewReader(data), int64(len(data)), dawdle)
 			if err == nil {
 				r.mu.Lock()
 				defer r.mu.Unlock()
@@ -87,7 +91,7 @@ func (r *user) run(ctx context.Context, k int, stop <-chan struct{}) {
 			}
 			return err
 		})
-		for range 10 {
+		for range 2 {
 			r.ask(ctx, "share", func(c *httpapi.Client) error { _, err := c.Share(ctx, name, 5); return err })
 			r.ask(ctx, "list", func(c *httpapi.Client) error { _, err := c.Media(ctx, httpapi.MediaQuery{}); return err })
 			select {
@@ -100,11 +104,16 @@ func (r *user) run(ctx context.Context, k int, stop <-chan struct{}) {
 }
 
 // TestRollingRestart stops and starts five nodes one after the other, as an
-// upgrade does, while users go on.
+// upgrade does, while users go on. Each node is at work on a conversion when it stops.
 func TestRollingRestart(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
-		m := nodetest.New(t, 5)
+		var holds [5]*taskHold
+		m := nodetest.New(t, len(holds), func(i int, cfg *node.Config) {
+			holds[i] = newTaskHold("convert")
+			holds[i].arm()
+			cfg.Slots, cfg.Logger = 1, holds[i].logger()
+		})
 		ana := m.Node(0).User("ana")
 		ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
 		defer cancel()
@@ -122,6 +131,9 @@ func TestRollingRestart(t *testing.T) {
 		}
 		for i := range m.Len() {
 			nd := m.Node(i)
+			if !holds[i].wait() {
+				t.Fatalf("%s got no task", nd.Name())
+			}
 			nd.Stop() // its clients find out by themselves
 			nd.Restart()
 			r.mu.Lock()

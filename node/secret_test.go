@@ -23,7 +23,8 @@ import (
 func TestUsersNoticeNoRotation(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
-		m := nodetest.New(t, 3)
+		hold := newTaskHold("convert")
+		m := nodetest.New(t, 3, func(_ int, cfg *node.Config) { cfg.Logger = hold.logger() })
 		admin := m.Node(0).Client()
 		link, _ := m.Node(0).SetupURL()
 		_, token, _ := strings.Cut(link, "#setup=")
@@ -78,9 +79,13 @@ func TestUsersNoticeNoRotation(t *testing.T) {
 			}
 		})
 		heard := hears(t, m.Node(1).URL(), ana.Token)
+		hold.arm()
 		job, err := ana.Convert(t.Context(), httpapi.ConvertRequest{InputFile: "film.mp4", OutputFormat: "webm"})
 		if err != nil {
 			t.Fatal(err)
+		}
+		if !hold.wait() {
+			t.Fatal("the conversion did not start")
 		}
 		began := time.Now()
 		if _, err := admin.RotateSecret(t.Context(), httpapi.RotateRequest{}); err != nil {
@@ -91,10 +96,11 @@ func TestUsersNoticeNoRotation(t *testing.T) {
 			t.Fatalf("%+v, %v", status, err)
 		}
 		t.Logf("replaced in %v", time.Since(began).Round(time.Millisecond))
+		hold.release()
 		stop()
 		load.Wait()
-		if done := waitJob(t, ana, job.JobID); done.Status != "completed" {
-			t.Errorf("the conversion %s: %s", done.Status, done.Error)
+		if done := waitJob(t, ana, job.JobID); done.Status != "completed" || len(done.Tasks[0].Attempts) > 0 {
+			t.Errorf("got the conversion %+v, want it completed at the first attempt", done)
 		}
 		upload(t, ana, "after.mp3", song)
 		if err := <-heard; err != nil {

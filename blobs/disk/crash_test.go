@@ -51,8 +51,9 @@ func writeWithoutEnd(dir string, fsync bool) error {
 	failed := make(chan error)
 	for w := range 3 {
 		go func() {
+			sizes := mathrand.New(mathrand.NewPCG(uint64(w), 0))
 			for i := 0; ; i++ {
-				ref, err := writeOne(s, fmt.Sprintf("%d-%d", w, i), w == 0)
+				ref, err := writeOne(s, fmt.Sprintf("%d-%d", w, i), 1+sizes.IntN(200_000)>>sizes.IntN(10), w == 0)
 				if err != nil {
 					failed <- err
 				}
@@ -63,8 +64,8 @@ func writeWithoutEnd(dir string, fsync bool) error {
 	return <-failed
 }
 
-func writeOne(s *Store, name string, adopt bool) (ref blobs.Ref, err error) {
-	data := make([]byte, 1+mathrand.IntN(200_000)>>mathrand.IntN(10))
+func writeOne(s *Store, name string, size int, adopt bool) (ref blobs.Ref, err error) {
+	data := make([]byte, size)
 	rand.Read(data)
 	ref = blobs.RefOf(data)
 	if !adopt {

@@ -184,11 +184,7 @@ func TestHeadersThatLie(t *testing.T) {
 	suite.Long(t)
 	r, dir := newRunner(t, Limits{}), madeSongs(t)
 	draw := rand.New(rand.NewPCG(1, 2)) // the same damage each time: who changes a reader tries more
-	tries := 30
-	if suite.All() {
-		tries = 300
-	}
-	for range tries {
+	for range 300 {
 		file := skimmable[draw.IntN(len(skimmable))].file
 		data := readFile(t, filepath.Join(dir, file))
 		what := file
