@@ -78,9 +78,29 @@ func (b *Browser) begin(ctx context.Context) error {
 	return b.send(ctx, timeouts, map[string]any{"script": patience.Milliseconds(), "pageLoad": patience.Milliseconds(), "implicit": 0}, nil)
 }
 
-// Go opens url and waits until the page has loaded.
+// Go opens url as a new page and waits until that has loaded.
 func (b *Browser) Go(ctx context.Context, url string) error {
-	return b.send(ctx, navigate, map[string]any{"url": url}, nil)
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	if err := b.Tell(ctx, `window.isLeft = true`, nil); err != nil {
+		return err
+	}
+	if err := b.send(ctx, navigate, map[string]any{"url": url}, nil); err != nil {
+		return err
+	}
+	// WebKit's driver may answer while the previous page is still there. A script fails if its page goes away.
+	for {
+		var loaded bool
+		err := b.Tell(ctx, `!window.isLeft && document.readyState === 'complete'`, &loaded)
+		if loaded {
+			return nil
+		}
+		select {
+		case <-ctx.Done():
+			return fmt.Errorf("open %s: %w", url, errors.Join(ctx.Err(), err))
+		case <-time.After(40 * time.Millisecond):
+		}
+	}
 }
 
 // Tell evaluates a JavaScript expression in the page, awaits it if it is a promise, and decodes the
