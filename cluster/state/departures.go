@@ -1,15 +1,12 @@
 package state
 
-import "strings"
-
 // A Departure says where a file or folder was before it was removed, moved or renamed, or became
-// something else: a file of another type, a song of another album, a folder of another kind. Records
+// something else: a file of another type, or a folder of another kind. Records
 // only say where things are now, but data that is derived from the old place must change too.
 type Departure struct {
 	Owner  UserID
 	Folder FolderID // that contained it, and may be gone; empty if it was in none
 	Kind   string   // of the file's content; empty for a folder
-	Album  AlbumKey // of a song; otherwise zero
 }
 
 // keepDepartures is how many of the latest departures a node keeps at least. It keeps at most twice
@@ -41,7 +38,6 @@ func (l *departureLog) add(d Departure, index uint64) {
 		}
 		l.recent, l.older, l.length = nil, l.recent, 0
 	}
-	d.Album.Artist, d.Album.Album = strings.Clone(d.Album.Artist), strings.Clone(d.Album.Album) // see coalesceStrings
 	l.recent = &departureEntry{d, index, l.recent}
 	l.length++
 }
@@ -70,11 +66,7 @@ func (m *Media) departure(next *Media) (Departure, bool) {
 }
 
 func (m *Media) whereabouts() Departure {
-	at := Departure{Owner: m.Owner, Folder: m.Folder, Kind: m.Content.Kind}
-	if at.Kind == "audio" {
-		at.Album = m.StoredAlbumKey()
-	}
-	return at
+	return Departure{Owner: m.Owner, Folder: m.Folder, Kind: m.Content.Kind}
 }
 
 // departure is like [Media.departure].

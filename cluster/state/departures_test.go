@@ -23,7 +23,7 @@ func withAlbum(t *testing.T) (st *story, music, soup FolderID) {
 
 func TestDeparturesSayWhereThingsWere(t *testing.T) {
 	_, music, soup := withAlbum(t)
-	file, folder := Departure{"u1", soup, "audio", AlbumKey{"u1", "ana", "soup"}}, Departure{Owner: "u1", Folder: music}
+	file, folder := Departure{"u1", soup, "audio"}, Departure{Owner: "u1", Folder: music}
 	move := func(to ...Placement) Command { return PlaceFiles{Owner: "u1", Files: to} }
 	for name, c := range map[string]struct {
 		cmd  Command
@@ -33,7 +33,6 @@ func TestDeparturesSayWhereThingsWere(t *testing.T) {
 		"a file moves":            {move(Placement{ID: "m1", Path: "1.mp3"}), []Departure{file}},
 		"a file is renamed":       {move(Placement{ID: "m1", Path: "Music/Soup/2.mp3"}), []Departure{file}},
 		"a move is rolled back":   {move(Placement{ID: "m1", Path: "1.mp3"}, Placement{ID: "none"}), nil},
-		"a song changes album":    {EditMedia{Owner: "u1", ID: "m1", Tags: map[string]*string{"album": new("Stew")}}, []Departure{file}},
 		"a song changes title":    {EditMedia{Owner: "u1", ID: "m1", Tags: map[string]*string{"title": new("Rain")}}, nil},
 		"a file arrives":          {song("m2", "2.mp3", "two"), nil},
 		"a folder moves":          {MoveFolder{Owner: "u1", ID: soup, Path: "Soup"}, []Departure{folder}},

@@ -1,8 +1,10 @@
 package library
 
 import (
+	"cmp"
 	"math"
 	"path"
+	"slices"
 	"strings"
 
 	"malla/cluster/state"
@@ -147,8 +149,8 @@ func DeriveTags(v *state.View, m *state.Media, where string, next int) state.Tag
 }
 
 // DeriveFolderTags derives the tags of all files in a folder and in the subfolders that are part of it. It
-// returns only those that differ from the state.
-func DeriveFolderTags(v *state.View, owner state.UserID, whole string, next int) (news []state.DerivedTags) {
+// returns only those that differ from the state. With keepEditions, songs stay in the edition that they are in.
+func DeriveFolderTags(v *state.View, owner state.UserID, whole string, next int, keepEditions bool) (news []state.DerivedTags) {
 	f := folderOf(v, owner, whole, next)
 	told := f.Tags()
 	editions := map[state.AlbumKey]map[state.MediaID]string{}
@@ -156,10 +158,14 @@ func DeriveFolderTags(v *state.View, owner state.UserID, whole string, next int)
 		m := *one.Item
 		m.Guessed = encodeStorable(told[i])
 		if k := m.AlbumKey(); m.Content.Kind == "audio" && k.Album != "" {
-			if editions[k] == nil {
-				editions[k] = editionsOf(v, k)
+			edition := one.Item.Guessed.Map()[state.EditionTag]
+			if !keepEditions {
+				if editions[k] == nil {
+					editions[k] = editionsOf(v, k)
+				}
+				edition = editions[k][m.ID]
 			}
-			if edition := editions[k][m.ID]; edition != "" {
+			if edition != "" {
 				if told[i] == nil {
 					told[i] = map[string]string{}
 				}
@@ -184,19 +190,10 @@ func editionsOf(v *state.View, k state.AlbumKey) map[state.MediaID]string {
 		}
 		songs[folder] = append(songs[folder], m)
 	}
-	return classify.Editions(songs)
-}
-
-// FoldersWithStaleEditions returns the folders of the songs whose edition is out of date, among all albums
-// with the title and artist of k. A song's edition depends on the songs in other folders.
-func FoldersWithStaleEditions(v *state.View, k state.AlbumKey) (folders []state.FolderID) {
-	editions := editionsOf(v, k)
-	for m := range v.Editions(k) {
-		if m.Folder != "" && !m.Shelved && m.Guessed.Map()[state.EditionTag] != editions[m.ID] {
-			folders = append(folders, m.Folder)
-		}
+	for _, some := range songs { // the view's order depends on the editions, which would then change for ever
+		slices.SortFunc(some, func(a, b *state.Media) int { return cmp.Or(cmp.Compare(a.Created, b.Created), cmp.Compare(a.ID, b.ID)) })
 	}
-	return folders
+	return classify.Editions(songs)
 }
 
 // encodeStorable drops the tags that an item cannot store, and encodes the rest.

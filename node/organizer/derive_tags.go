@@ -41,8 +41,12 @@ func (o *Organizer) DeriveTags(ctx context.Context) {
 	}
 	since, left := departures(view, o.derivedUpTo)
 	for u := range view.Users() {
-		for _, folder := range changedFolders(view, u.ID, since, left[u.ID]) {
-			guesses = append(guesses, library.DeriveFolderTags(view, u.ID, folder, next)...)
+		due := changedFolders(view, u.ID, since, left[u.ID])
+		for _, folder := range slices.Sorted(maps.Keys(due)) {
+			// Shares, links and ratings refer to an album by a key that includes its edition. They must not
+			// pass to another edition just because songs are in the trash.
+			keepEditions := !due[folder]
+			guesses = append(guesses, library.DeriveFolderTags(view, u.ID, folder, next, keepEditions)...)
 			if !tell(deriveBatch) {
 				return
 			}
@@ -79,76 +83,47 @@ func visitSubtree(v *state.View, id state.FolderID, note func(state.FolderID)) {
 }
 
 // changedFolders returns the paths of the user's folders whose derived tags may have changed after log index
-// since, each widened by [library.WholeFolder].
-func changedFolders(v *state.View, owner state.UserID, since uint64, left []state.Departure) []string {
-	folders, albums := changedContents(v, owner, since, left)
-	for k := range albums {
-		for _, id := range library.FoldersWithStaleEditions(v, k) {
-			folders[id] = true
-		}
-	}
+// since, each widened by [library.WholeFolder]. The value says whether its own items have changed.
+func changedFolders(v *state.View, owner state.UserID, since uint64, left []state.Departure) map[string]bool {
 	due := map[string]bool{}
 	above := map[string]bool{}
-	for id := range folders {
+	for id, items := range changedContents(v, owner, since, left) {
 		if _, exists := v.Folder(id); !exists && id != state.Root {
 			continue
 		}
 		whole := library.WholeFolder(v, owner, v.PathOfFolder(id))
-		due[whole] = true
+		due[whole] = due[whole] || items
 		for dir := path.Dir(whole); since > 0 && dir != "." && !above[dir]; dir = path.Dir(dir) {
 			above[dir] = true
 		}
 	}
 	for dir := range above { // a folder is an album only while no other media is below it
-		if whole := library.WholeFolder(v, owner, dir); !due[whole] && !library.StaysMixed(v, owner, whole, since) {
-			due[whole] = true
+		whole := library.WholeFolder(v, owner, dir)
+		if _, known := due[whole]; !known && !library.StaysMixed(v, owner, whole, since) {
+			due[whole] = false
 		}
 	}
-	return slices.Sorted(maps.Keys(due))
+	return due
 }
 
-// changedContents returns the folders and albums in which something has arrived, changed or left after log
-// index since. If that is 0, it returns all folders with items, which also covers all albums.
-func changedContents(
-	v *state.View, owner state.UserID, since uint64, left []state.Departure,
-) (folders map[state.FolderID]bool, albums map[state.AlbumKey]bool) {
-	folders, albums = map[state.FolderID]bool{}, map[state.AlbumKey]bool{}
-	if since == 0 {
-		for m := range v.MediaSince(owner, 0) {
-			folders[m.Folder] = true
+// changedContents returns the folders in which something has arrived, changed or left after log index since.
+// The value says whether items have arrived, changed or got another path. If since is 0, it returns all
+// folders with items.
+func changedContents(v *state.View, owner state.UserID, since uint64, left []state.Departure) map[state.FolderID]bool {
+	folders := map[state.FolderID]bool{}
+	if since > 0 {
+		for _, d := range left {
+			folders[d.Folder] = false
 		}
-		return folders, nil
-	}
-	noteAlbum := func(k state.AlbumKey) {
-		if k.Album != "" {
-			albums[k] = true
+		for _, id := range library.FoldersWithNewLivePhotos(v, owner, since) {
+			folders[id] = false
 		}
-	}
-	noteItem := func(m *state.Media) {
-		if folders[m.Folder] = true; m.Content.Kind == "audio" {
-			noteAlbum(m.StoredAlbumKey())
-		}
-		for song := range v.CueTracksOf(m) {
-			noteAlbum(song.StoredAlbumKey())
+		for f := range v.FoldersChanged(owner, since) {
+			visitSubtree(v, f.ID, func(id state.FolderID) { folders[id] = true })
 		}
 	}
 	for m := range v.MediaSince(owner, since) {
-		noteItem(m)
+		folders[m.Folder] = true
 	}
-	for _, id := range library.FoldersWithNewLivePhotos(v, owner, since) {
-		folders[id] = true
-	}
-	for f := range v.FoldersChanged(owner, since) {
-		visitSubtree(v, f.ID, func(id state.FolderID) {
-			for m := range v.MediaIn(owner, id) {
-				noteItem(m)
-			}
-			folders[id] = true
-		})
-	}
-	for _, d := range left {
-		folders[d.Folder] = true
-		noteAlbum(d.Album)
-	}
-	return folders, albums
+	return folders
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"malla/cluster/state"
+	"malla/node/nodetest/suite"
 )
 
 const (
@@ -18,12 +19,10 @@ const (
 
 func TestDeriveTagsFollowsChanges(t *testing.T) {
 	const (
-		kind, edition = "video_kind", state.EditionTag
-		song          = "Ana/Soup/1.mp3"
-		onDisc        = "Soup/CD1/Bob_-_Rain.mp3"
-		tagged        = " artist=Ana album=Soup track=1"
-		livePhoto     = "add " + clip + "; add " + picture
-		twoEditions   = "add Old/1.mp3" + tagged + "; add New/1.mp3" + tagged
+		kind      = "video_kind"
+		song      = "Ana/Soup/1.mp3"
+		onDisc    = "Soup/CD1/Bob_-_Rain.mp3"
+		livePhoto = "add " + clip + "; add " + picture
 	)
 	for _, c := range []struct {
 		name          string
@@ -55,7 +54,6 @@ func TestDeriveTagsFollowsChanges(t *testing.T) {
 		{"the only subfolder is removed", "add " + song + "; add Ana/Soup/A/B/2.mp3; remove-folder Ana/Soup/A", song, "album", "", "Soup"},
 		{"a folder with media moves in", "add " + song + "; add A/2.mp3; move-folder A Ana/Soup/B/A", song, "album", "Soup", ""},
 		{"a subfolder appears beside a disc", "add " + onDisc + "; add Soup/Bonus/2.mp3", onDisc, "artist", "", "Bob"},
-		{"the first edition gets another track", twoEditions + "; edit Old/1.mp3 track=2", "Old/1.mp3", edition, "", "New"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			f, steps := newFixture(t), strings.Split(c.steps, "; ")
@@ -72,39 +70,35 @@ func TestDeriveTagsFollowsChanges(t *testing.T) {
 }
 
 // Links, shares and ratings refer to an album by its key, so they would pass to an album that took over another one's key.
-func TestDeriveTagsKeepsTheKeysOfOtherEditions(t *testing.T) {
+func TestDeriveTagsKeepsEditionsWhileSongsAreInTheTrash(t *testing.T) {
 	const soup = " artist=Ana album=Soup"
-	for _, changes := range []string{
-		"trash First/1.mp3",
-		"trash First/1.mp3; restore First/1.mp3",
-		"delete Second/1.mp3",
-		"edit First/1.mp3 album=Stew",
-		"move-folder Third Moved",
-		"delete First/1.mp3; add Second/2.mp3" + soup + " track=2 date=2005",
-		"move-folder Third Moved; add Third/1.mp3" + soup + " track=1 date=2005",
+	for name, songs := range map[string][]string{
+		"the oldest edition":        {"Old/1.mp3 track=1 date=1999", "New/1.mp3 track=1 date=2005"},
+		"the song that both have":   {"Old/1.mp3 track=1", "Old/2.mp3 track=2", "New/1.mp3 track=1"},
+		"the oldest song":           {"Old/1.mp3 track=1 date=1999", "New/1.mp3 track=1 date=2005", "Old/2.mp3 track=2 date=1999"},
+		"an edition in same folder": {"Old/1.mp3 track=1 date=1999", "Old/1b.mp3 track=1 date=2005"},
 	} {
-		t.Run(changes, func(t *testing.T) {
+		t.Run(name, func(t *testing.T) {
 			f, keys := newFixture(t), map[state.MediaID]state.AlbumKey{}
-			for _, e := range [][2]string{{"First/1.mp3", "1999"}, {"Second/1.mp3", "2005"}, {"Third/1.mp3", "2005"}} {
-				f.do("add " + e[0] + soup + " track=1 date=" + e[1])
+			for _, song := range songs {
+				f.do("add " + song + soup)
 				f.catchUp()
-				keys[f.file(e[0]).ID] = f.file(e[0]).AlbumKey()
 			}
-			for change := range strings.SplitSeq(changes, "; ") {
+			editions := map[state.AlbumKey]bool{}
+			for m := range f.View().MediaSince(owner, 0) {
+				keys[m.ID], editions[m.AlbumKey()] = m.AlbumKey(), true
+			}
+			if len(editions) != 2 {
+				t.Fatalf("got the editions %v, want two", editions)
+			}
+			for _, change := range []string{"trash Old/1.mp3", "restore Old/1.mp3"} {
 				f.do(change)
-				f.catchUp()
-			}
-			firstSongs := map[state.AlbumKey]int{}
-			for m := range f.View().Editions(state.AlbumKey{Owner: owner, Artist: "ana", Album: "soup"}) {
-				if want, known := keys[m.ID]; known && m.AlbumKey() != want {
-					t.Errorf("the key of %s: got %q, want %q", m.ID, m.AlbumKey().Album, want.Album)
+				f.settle()
+				for m := range f.View().MediaSince(owner, 0) {
+					if got, want := m.AlbumKey(), keys[m.ID]; got != want {
+						t.Errorf("the key of %s after %q: got %q, want %q", m.ID, change, got.Album, want.Album)
+					}
 				}
-				if m.Song().Track == 1 {
-					firstSongs[m.AlbumKey()]++
-				}
-			}
-			if len(firstSongs) < 2 || slices.Max(slices.Collect(maps.Values(firstSongs))) > 1 {
-				t.Errorf("got the first songs %+v, want several editions with one each", firstSongs)
 			}
 		})
 	}
@@ -136,7 +130,7 @@ func TestChangedFoldersLeaveOutTheRest(t *testing.T) {
 		f.catchUp()
 		f.do(change)
 		since, left := departures(f.View(), f.organizer.derivedUpTo)
-		if got := changedFolders(f.View(), owner, since, left[owner]); !slices.Equal(got, want) {
+		if got := slices.Sorted(maps.Keys(changedFolders(f.View(), owner, since, left[owner]))); !slices.Equal(got, want) {
 			t.Errorf("%s: got %q, want %q", change, got, want)
 		}
 	}
@@ -174,5 +168,21 @@ func (f *fixture) restart() {
 	f.State = state.New()
 	if err := f.Restore(&snapshot); err != nil {
 		f.t.Fatal(err)
+	}
+}
+
+func TestDeriveTagsSettlesWithSongsOutsideFolders(t *testing.T) {
+	r := suite.Rand(t)
+	for range 40 {
+		f := newFixture(t)
+		for n := range 8 {
+			add := f.add(fmt.Sprintf("%s%d.mp3", pick(r, "A/", "", ""), n),
+				"artist=Ana", "album=Soup", fmt.Sprint("track=", 1+r.IntN(3)), pick(r, "date=1999", "date=2005", "genre=Pop"))
+			if r.IntN(3) == 0 {
+				add.Place, add.Put = "", nil
+			}
+			f.Must(t, add)
+			f.catchUp()
+		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"path"
 	"strings"
 	"testing"
@@ -58,8 +59,8 @@ func (f *fixture) round(o *Organizer, ages duty) []state.Command {
 	return f.proposed
 }
 
-// catchUp runs rounds until one changes nothing. Then a full pass must change nothing either.
-func (f *fixture) catchUp() {
+// settle runs rounds until one changes nothing.
+func (f *fixture) settle() {
 	f.t.Helper()
 	const most = 3 // editions and ages depend on the tags of the round before
 	for n := 1; len(f.round(f.organizer, f.ages)) > 0; n++ {
@@ -67,9 +68,29 @@ func (f *fixture) catchUp() {
 			f.t.Fatalf("got %+v in round %d, want no more changes", f.proposed, n)
 		}
 	}
-	if missed := f.round(f.newLeader()); len(missed) > 0 {
-		f.t.Fatalf("got %+v from a full pass, want no changes", missed)
+}
+
+// catchUp settles. Then a full pass must change nothing but editions, which do not follow other folders.
+func (f *fixture) catchUp() {
+	f.t.Helper()
+	f.settle()
+	before := f.View()
+	for _, cmd := range f.round(f.newLeader()) {
+		guess, ok := cmd.(state.GuessTags)
+		if !ok {
+			f.t.Fatalf("got %+v from a full pass, want no changes", cmd)
+		}
+		for _, g := range guess.Guesses {
+			m, _ := before.Media(g.ID)
+			had, has := m.Guessed.Map(), g.Tags.Map()
+			delete(had, state.EditionTag)
+			delete(has, state.EditionTag)
+			if !maps.Equal(had, has) {
+				f.t.Fatalf("got %v for %s from a full pass, want %v", has, g.ID, had)
+			}
+		}
 	}
+	f.settle()
 }
 
 // add returns the command that writes a new file to a path. The extension decides its kind, and

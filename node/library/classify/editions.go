@@ -27,7 +27,7 @@ type edition struct {
 
 // Editions distinguishes albums with the same title and artist, given their songs by folder. Albums
 // differ if they have different MusicBrainz release IDs, different years, or different files for
-// the same track. It returns an edition name for each song; see [nameEditions].
+// the same track. It returns an edition name for each song; that of the oldest album is empty.
 func Editions(songs map[string][]*state.Media) map[state.MediaID]string {
 	var all []*edition
 	for folder, some := range songs {
@@ -35,51 +35,24 @@ func Editions(songs map[string][]*state.Media) map[state.MediaID]string {
 	}
 	slices.SortFunc(all, func(a, b *edition) int { return cmp.Or(cmp.Compare(a.oldest, b.oldest), cmp.Compare(a.place, b.place)) })
 	var albums []*edition
+	names := map[state.MediaID]string{}
 	for _, now := range all {
 		at := slices.IndexFunc(albums, now.completes)
 		if at < 0 {
-			albums = append(albums, now)
-			continue
+			if len(albums) > 0 {
+				now.name = now.place
+				if now.year > 0 && !slices.ContainsFunc(albums, func(other *edition) bool { return other.year == now.year }) {
+					now.name = strconv.Itoa(now.year)
+				}
+			}
+			at, albums = len(albums), append(albums, now)
 		}
 		maps.Copy(albums[at].tracks, now.tracks)
-		albums[at].songs = append(albums[at].songs, now.songs...)
-	}
-	nameEditions(albums)
-	names := map[state.MediaID]string{}
-	for _, album := range albums {
-		for _, m := range album.songs {
-			names[m.ID] = album.name
+		for _, m := range now.songs {
+			names[m.ID] = albums[at].name
 		}
 	}
 	return names
-}
-
-// nameEditions names albums that are sorted by age. An album keeps the name that it has, because the name
-// is part of the key that links, shares and ratings refer to. Otherwise the oldest one has no name,
-// and the others are named after their year or their place.
-func nameEditions(albums []*edition) {
-	taken := map[string]bool{}
-	for _, e := range albums {
-		// A song that has just arrived has no name yet, or that of its previous album.
-		settled := slices.MinFunc(e.songs, func(a, b *state.Media) int { return cmp.Or(cmp.Compare(a.Modified, b.Modified), cmp.Compare(a.ID, b.ID)) })
-		if name := settled.Guessed.Map()[state.EditionTag]; name != "" && !taken[state.Folded(name)] {
-			e.name, taken[state.Folded(name)] = name, true
-		}
-	}
-	for i, e := range albums {
-		if i == 0 || e.name != "" {
-			continue
-		}
-		name := e.place
-		if e.year > 0 && !slices.ContainsFunc(albums[:i], func(older *edition) bool { return older.year == e.year }) {
-			name = strconv.Itoa(e.year)
-		}
-		e.name = name
-		for n := 2; taken[state.Folded(e.name)]; n++ {
-			e.name = strconv.Itoa(n) + " " + name
-		}
-		taken[state.Folded(e.name)] = true
-	}
 }
 
 func releaseOf(m *state.Media) string { return m.Content.Tags.Map()[releaseTag] }
@@ -114,7 +87,7 @@ func editionsIn(folder string, songs []*state.Media) []*edition {
 }
 
 func editionOf(place string, songs []*state.Media) *edition {
-	e := &edition{songs: slices.Clip(songs), place: place, oneYear: true, oldest: songs[0].Created, tracks: map[[2]int]blobs.Ref{}}
+	e := &edition{songs: songs, place: place, oneYear: true, oldest: songs[0].Created, tracks: map[[2]int]blobs.Ref{}}
 	for _, m := range songs {
 		s := m.Song()
 		e.release, e.year, e.oldest = cmp.Or(e.release, releaseOf(m)), cmp.Or(e.year, s.Year), min(e.oldest, m.Created)
