@@ -23,10 +23,10 @@ func TestAKilledNodeComesToTheSameState(t *testing.T) {
 	t.Parallel()
 	o := newOverlay(t)
 	o.change("state/spill.go", `var blockSize = .*`, "var blockSize = 2 << 10") // so that few finished jobs leave memory, too
-	program, r := buildMember(t, "today", o.flags()...), suite.Rand(t)
+	program := buildMember(t, "today", o.flags()...)
 	const meshes = 10 // and not more kills in one: a state that grows is written less often
 	for n := range meshes {
-		t.Run(fmt.Sprint("mesh ", n), func(t *testing.T) { killInTurn(t, program, r, 8) })
+		t.Run(fmt.Sprint("mesh ", n), func(t *testing.T) { killInTurn(t, program, suite.Rand(t), 8) })
 	}
 }
 
@@ -34,8 +34,7 @@ func killInTurn(t *testing.T, program string, r *rand.Rand, kills int) {
 	secret := transport.Generate()
 	var mesh []*process
 	for i := range 3 {
-		p := &process{t: t, name: fmt.Sprint("n", i), dir: t.TempDir(), secret: secret.Text(), digests: map[uint64]string{}}
-		t.Cleanup(p.stop)
+		p := newProcess(t, fmt.Sprint("n", i), secret.Text())
 		if i > 0 {
 			p.join = mesh[0].do("status").Gossip
 		}
@@ -94,6 +93,17 @@ func killInTurn(t *testing.T, program string, r *rand.Rand, kills int) {
 		p.ready()
 	}
 	took := time.Since(began)
+	// These members keep one entry behind a snapshot. One that was killed before it could confirm
+	// entries may then need the leader's next snapshot (raft #205, #697), so the work goes on.
+	beyond := index.Load() + 10
+	for _, p := range victims {
+		poll.Until(t, p.name+" follows again", func() error {
+			if at := p.do("status").Index; at < beyond {
+				return fmt.Errorf("it is at %d, not at %d", at, beyond)
+			}
+			return nil
+		})
+	}
 	end()
 	same(t, mesh)
 	t.Logf("%d kills in %.1f s, which cut %d snapshots off; the state is at %d, and %d orders were refused", kills, took.Seconds(), cut, index.Load(), refused.Load())

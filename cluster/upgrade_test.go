@@ -20,6 +20,7 @@ import (
 
 	"malla/cluster/state"
 	"malla/cluster/transport"
+	"malla/node/nodetest/logfile"
 	"malla/node/nodetest/poll"
 )
 
@@ -100,6 +101,13 @@ func buildMember(t *testing.T, name string, flags ...string) (path string) {
 	return path
 }
 
+// newProcess returns a member that is not started yet.
+func newProcess(t *testing.T, name, secret string) *process {
+	p := &process{t: t, name: name, dir: t.TempDir(), secret: secret, log: logfile.New(t, name).Name(), digests: map[uint64]string{}}
+	t.Cleanup(p.stop)
+	return p
+}
+
 // A process is a member of a test's mesh that runs by itself.
 type process struct {
 	t      *testing.T
@@ -107,6 +115,7 @@ type process struct {
 	dir    string
 	secret string
 	join   string
+	log    string // name of the file
 
 	cmd     *exec.Cmd
 	orders  io.WriteCloser
@@ -117,7 +126,7 @@ type process struct {
 
 func (p *process) start(program string) {
 	p.t.Helper()
-	p.cmd = exec.Command(program, "-dir", p.dir, "-name", p.name, "-version", filepath.Base(program), "-secret", p.secret, "-join", p.join)
+	p.cmd = exec.Command(program, "-dir", p.dir, "-name", p.name, "-version", filepath.Base(program), "-secret", p.secret, "-join", p.join, "-log", p.log)
 	p.stderr = new(bytes.Buffer)
 	p.cmd.Stderr = p.stderr
 	var errs [3]error
@@ -234,11 +243,7 @@ func TestRollingUpgrade(t *testing.T) {
 	t.Parallel()
 	today, next := builds(t)
 	secret := transport.Generate()
-	add := func(name string) *process {
-		p := &process{t: t, name: name, dir: t.TempDir(), secret: secret.Text(), digests: map[uint64]string{}}
-		t.Cleanup(p.stop)
-		return p
-	}
+	add := func(name string) *process { return newProcess(t, name, secret.Text()) }
 	mesh := []*process{add("n0"), add("n1"), add("n2")}
 	for _, p := range mesh {
 		p.start(today)

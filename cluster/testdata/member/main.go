@@ -42,14 +42,15 @@ func main() {
 	version := flag.String("version", "", "its version")
 	secret := flag.String("secret", "", "of the mesh")
 	join := flag.String("join", "", "gossip address of another node")
+	logFile := flag.String("log", os.DevNull, "existing file to append the log to")
 	flag.Parse()
-	if err := run(*dir, *name, *version, *secret, *join); err != nil {
+	if err := run(*dir, *name, *version, *secret, *join, *logFile); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
 }
 
-func run(dir, name, version, secret, join string) error {
+func run(dir, name, version, secret, join, logFile string) error {
 	given, err := transport.ParseSecret(secret)
 	if err != nil {
 		return err
@@ -66,7 +67,12 @@ func run(dir, name, version, secret, join string) error {
 	if err != nil {
 		return err
 	}
-	log := slog.New(slog.DiscardHandler)
+	lines, err := os.OpenFile(logFile, os.O_WRONLY|os.O_APPEND, 0)
+	if err != nil {
+		return err
+	}
+	defer lines.Close()
+	log := slog.New(slog.NewTextHandler(lines, &slog.HandlerOptions{Level: slog.LevelDebug}))
 	link, err := transport.Listen(transport.Config{Secret: secrets.Current(), NodeID: string(id), Key: key, Listen: "127.0.0.1:0", Logger: log})
 	if err != nil {
 		return err
