@@ -1,6 +1,7 @@
 package state
 
 import (
+	"strings"
 	"testing"
 	"time"
 )
@@ -31,5 +32,28 @@ func TestErasingADeletedUser(t *testing.T) {
 	st.ok(EraseUser{User: "u2", Limit: 1, At: now})
 	if !st.s.View().NeedsSweep(Sweep{Limit: 1, At: now}) {
 		t.Error("what is left stays for its time")
+	}
+}
+
+func TestErasingLeavesNoRecordOfTheUser(t *testing.T) {
+	st := upgraded(t)
+	for _, file := range [][2]string{{"Soup/1.mp3", "sound"}, {"Soup/1.mp3", "other sound"}, {"Soup/notes.txt", "text"}} {
+		st.ok(put(file[0], file[1])) // the second one moves the first to the trash
+	}
+	st.ok(RemoveUser{User: "u1", Keep: time.Hour, At: now})
+	for n := 0; st.ok(EraseUser{User: "u1", Limit: 1, At: now}) != ""; n++ {
+		if n > 10 {
+			t.Fatal("there is always something left")
+		}
+	}
+	var snapshot strings.Builder
+	if err := st.s.Snapshot().Write(&snapshot); err != nil {
+		t.Fatal(err)
+	}
+	for record := range strings.Lines(snapshot.String()) {
+		expires := strings.HasPrefix(record, `{"t":"removals"`) || strings.HasPrefix(record, `{"t":"requests"`)
+		if strings.Contains(record, `"u1"`) && !expires {
+			t.Errorf("got %s, want no record of u1", record)
+		}
 	}
 }

@@ -242,7 +242,10 @@ func TestOnlyWhatHasGoneMayGoToTheTrash(t *testing.T) {
 	if err := os.RemoveAll(at("Copy")); err != nil {
 		t.Fatal(err)
 	}
-	s.ok("put", dir)
+	if err := write("../Music 2/a.txt", "in a folder whose name starts the same"); err != nil {
+		t.Fatal(err)
+	}
+	s.ok("put", dir, at("../Music 2"))
 	if err := errors.Join(
 		os.Remove(at("Deleted/a.txt")), write("Deleted/another.txt", "new"), os.RemoveAll(at("Deleted/with")),
 		os.Rename(at("Linked"), filepath.Join(disk, "Linked")), os.Symlink(filepath.Join(disk, "Linked"), at("Linked")), write("Copy/copied.txt", "text of Linked/copied.txt"),
@@ -262,5 +265,8 @@ func TestOnlyWhatHasGoneMayGoToTheTrash(t *testing.T) {
 		if slices.ContainsFunc(all, func(f httpapi.PlacedFile) bool { return f.Path == "Music/"+in }) != there {
 			t.Errorf("%s is in the library: %v", in, !there)
 		}
+	}
+	if beside, err := client.Tree(t.Context(), "Music 2"); err != nil || len(beside) != 1 {
+		t.Errorf("got %+v, %v in the folder Music 2, want its one file", beside, err)
 	}
 }
