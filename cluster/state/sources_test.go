@@ -135,6 +135,23 @@ func TestWhatIsMissingForLongGoesIntoTheTrash(t *testing.T) {
 	}
 }
 
+func TestMissingFileThatWasAlsoUploadedStays(t *testing.T) {
+	const day = 24 * time.Hour
+	st := agreed(t)
+	st.ok(AddSource{Source{ID: "s1", Node: "n1", Dir: "/nas", Owner: "u1", AddedAt: now, Follow: true}})
+	id := MediaID(st.ok(inFolder("a.mp3", "a")))
+	st.ok(put("a.mp3", "a"))
+	st.ok(MarkMissing{Source: "s1", Files: []MediaID{id}, At: now})
+	for i := range 31 {
+		st.ok(NoteSource{ID: "s1", LookedAt: now.Add(time.Duration(i) * day), Files: 99, Missing: 1})
+	}
+	st.ok(TrashMissing{Source: "s1", Files: []MediaID{id}, Keep: day, At: now.Add(30 * day)})
+	if m, there := st.s.View().Media(id); !there || m.Source != "" {
+		t.Errorf("got %+v, in the library: %t; want an ordinary upload", m, there)
+	}
+	st.keeps("after the served file has gone", "a", blobs.Copies{}, true)
+}
+
 func TestAScanAnswersOnlyRequestsFromBeforeIt(t *testing.T) {
 	st := agreed(t)
 	st.ok(AddSource{Source{ID: "s1", Node: "n1", Dir: "/nas", Owner: "u1", AddedAt: now}})
