@@ -225,6 +225,22 @@ func TestProgramsDoNotLoseChanges(t *testing.T) {
 	r.dav(key, "GET", "half.txt", "").want(404)
 }
 
+func TestWebDAVTrashesAnOverwrittenFolder(t *testing.T) {
+	for _, method := range []string{"COPY", "MOVE"} {
+		r := newRig(t)
+		key := r.appKey("ana", true)
+		for _, folder := range []string{"old", "new"} {
+			r.dav(key, "MKCOL", folder, "").want(201)
+			r.dav(key, "PUT", folder+"/"+folder+".txt", "text in "+folder).want(201)
+		}
+		r.dav(key, method, "new", "", "Destination", "/dav/old").want(204)
+		r.dav(key, "GET", "old/old.txt", "").want(404)
+		if trash := r.do(req{method: "GET", path: "/trash", as: "ana"}).want(200).body; !strings.Contains(string(trash), `"old.txt"`) {
+			t.Errorf("%s: got the trash %s, want old.txt in it", method, trash)
+		}
+	}
+}
+
 func TestWhatSystemsLeaveIsNotKept(t *testing.T) {
 	r := newRig(t)
 	key := r.appKey("ana", true)
