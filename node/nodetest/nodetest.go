@@ -15,6 +15,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -48,8 +49,8 @@ type Node struct {
 }
 
 // New starts n nodes, each after the previous one is ready. It returns when all are ready and the
-// expected number of them vote, so that a mesh of three can lose one. The changes are applied to
-// each node's configuration before it starts.
+// expected number of them vote, so that a mesh of three can lose one, and when all know each other's
+// load, so that each can get tasks. The changes are applied to each node's configuration before it starts.
 func New(t testing.TB, n int, changes ...func(i int, cfg *node.Config)) *Mesh {
 	t.Helper()
 	m := &Mesh{t: t}
@@ -57,7 +58,21 @@ func New(t testing.TB, n int, changes ...func(i int, cfg *node.Config)) *Mesh {
 		m.Add(changes...)
 	}
 	m.WaitVotes()
+	m.waitLoads()
 	return m
+}
+
+func (m *Mesh) waitLoads() {
+	m.t.Helper()
+	Eventually(m.t, "all nodes know each other's load", func() error {
+		for _, nd := range m.nodes {
+			known := slices.DeleteFunc(nd.Nodes(), func(s httpapi.NodeStatus) bool { return s.UpdatedAt.IsZero() })
+			if len(known) < len(m.nodes) {
+				return fmt.Errorf("%s knows that of %d nodes", nd.cfg.Name, len(known))
+			}
+		}
+		return nil
+	})
 }
 
 // WaitVotes waits for the expected number of voters: all nodes in a mesh of up to three, three in a
