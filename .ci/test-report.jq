@@ -32,7 +32,7 @@ if $part == "list" then
   results | select(.test and .action != "skip") | "\(.dir) \(.test)"
 else
   [results]
-  | map(select(.test and .action == "skip")) as $skipped
+  | map(select(.test and .action == "skip" and .said != "on purpose")) as $skipped
   | ($skipped | map(select(long)) | select(length > 0) | "\(length) of the skipped tests are long ones, which make test-all runs."),
     ($skipped | map(select(long | not) | "\(.dir) \(.test): \(.said // "no reason given")") | unique | section("Skipped on this machine:")),
     (map(select(.action == "fail")) | causes

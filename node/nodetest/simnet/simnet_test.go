@@ -127,7 +127,7 @@ func TestRunPassesASkipOn(t *testing.T) {
 	wentOn := false
 	t.Run("skipped", func(t *testing.T) {
 		Run(t, func(*testing.T) {})
-		Run(t, func(t *testing.T) { t.Skip("as this test expects") })
+		Run(t, func(t *testing.T) { t.Skip("on purpose") })
 		wentOn = true
 	})
 	if wentOn {
