@@ -23,6 +23,7 @@ import (
 	"malla/cluster/transport"
 	"malla/node/nodetest/poll"
 	"malla/node/nodetest/simnet"
+	"malla/node/nodetest/suite"
 )
 
 var crowdLimits = flag.Bool("limits", false, "TestACrowdGossips has a hundred nodes, keeps all processors busy and judges its figures: on a machine that has nothing else to do")
@@ -207,6 +208,7 @@ func TestACrowdGossips(t *testing.T) {
 		crowdGossips(t, cmp.Or(*crowdSize, 100))
 		return
 	}
+	suite.Long(t)
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) { crowdGossips(t, 20) })
 }

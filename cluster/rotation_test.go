@@ -17,6 +17,7 @@ import (
 	"malla/cluster/transport"
 	"malla/node/nodetest/poll"
 	"malla/node/nodetest/simnet"
+	"malla/node/nodetest/suite"
 )
 
 // secretOf is the secret in a node's data directory, for nodes that join.
@@ -164,6 +165,7 @@ func TestRotationUnderLoad(t *testing.T) {
 // TestRotationWhereNodesDie: in each phase the leader dies, and another node;
 // both come back with the flag of their first start.
 func TestRotationWhereNodesDie(t *testing.T) {
+	suite.Long(t)
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	s3api "malla/httpapi/s3"
+	"malla/node/nodetest/suite"
 
 	"malla/httpapi/api"
 	"malla/httpapi/auth"
@@ -363,6 +364,7 @@ func TestHeadServesNoBody(t *testing.T) {
 
 // TestHeadWhereverGet asks for the header of everything that can be got.
 func TestHeadWhereverGet(t *testing.T) {
+	suite.Long(t)
 	r := newRig(t, func(c *Config) {
 		c.Backup = func(_ context.Context, w io.Writer, _ bool) error {
 			t.Error("a backup is made for its header")

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"malla/node/nodetest/suite"
 )
 
 // usesClient is a program in TypeScript that uses a client which was made of the document.
@@ -31,6 +33,7 @@ main();
 
 // TestAClientCanBeMadeOfTheDocument has a client for another language made, compiled and used.
 func TestAClientCanBeMadeOfTheDocument(t *testing.T) {
+	suite.Long(t)
 	tools, err := filepath.Abs("../.ci/node_modules/.bin")
 	if err != nil {
 		t.Fatal(err)

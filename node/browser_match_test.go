@@ -11,9 +11,11 @@ import (
 	"malla/node"
 	"malla/node/metadata"
 	"malla/node/nodetest"
+	"malla/node/nodetest/suite"
 )
 
 func TestChoosingAMatchInABrowser(t *testing.T) {
+	suite.Long(t)
 	t.Parallel()
 	needsChromium(t)
 	tmdb := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { // one answer for searches and details

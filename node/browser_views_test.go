@@ -13,6 +13,7 @@ import (
 
 	"malla/httpapi"
 	"malla/node/nodetest"
+	"malla/node/nodetest/suite"
 	"malla/web"
 )
 
@@ -75,6 +76,7 @@ func speaksSpanish(t *testing.T, page context.Context) {
 // TestLookingAroundInABrowser plays a song and uploads a file while it goes from
 // view to view, and back.
 func TestLookingAroundInABrowser(t *testing.T) {
+	suite.Long(t)
 	t.Parallel()
 	needsChromium(t)
 	m := nodetest.New(t, 1)

@@ -14,11 +14,13 @@ import (
 	"malla/httpapi"
 	"malla/node/nodetest"
 	"malla/node/nodetest/simnet"
+	"malla/node/nodetest/suite"
 )
 
 // TestAPodcastOfAMesh subscribes to a playlist with a song that apps play, one that is made
 // for them, and a film, and goes on at another node when the first one dies.
 func TestAPodcastOfAMesh(t *testing.T) {
+	suite.Long(t)
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 3)

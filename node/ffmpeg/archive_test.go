@@ -7,9 +7,12 @@ import (
 	"errors"
 	"strings"
 	"testing"
+
+	"malla/node/nodetest/suite"
 )
 
 func TestWhatIsPackedIsToBeUnpacked(t *testing.T) {
+	suite.Long(t)
 	var packed, zipped bytes.Buffer
 	w := tar.NewWriter(&packed)
 	z := gzip.NewWriter(&zipped)

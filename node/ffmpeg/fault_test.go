@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"malla/node/media"
+	"malla/node/nodetest/suite"
 )
 
 // errScript lets a script of a test out of the jail: it kills itself, and makes files.
@@ -157,6 +158,7 @@ func TestAnOutputThatCannotBeReadIsNoJudgementOnTheInput(t *testing.T) {
 }
 
 func TestAnFFmpegThatIsKilledWhileTheNodeStartsIsAskedAgain(t *testing.T) {
+	suite.Long(t)
 	want, err := installed()
 	if err != nil {
 		t.Fatal(err)

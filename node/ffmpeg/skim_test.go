@@ -124,6 +124,7 @@ func madeSongs(t testing.TB) string {
 var longText = strings.Repeat("text that is longer than what one byte holds ", 15)
 
 func TestHeadersTellWhatFFmpegSays(t *testing.T) {
+	suite.Long(t)
 	t.Parallel()
 	r, dir := newRunner(t, Limits{}), madeSongs(t)
 	for _, s := range skimmable {

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"malla/node/media"
+	"malla/node/nodetest/suite"
 )
 
 // id3Tagged is a tag with those frames; flags are those of its header.
@@ -70,6 +71,7 @@ func apeTag(picture []byte) []byte {
 
 // Songs of all ages have tags around them, and what taggers and recorders left there.
 func TestSongsAreReadBetweenTheirTags(t *testing.T) {
+	suite.Long(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	song := readFile(t, makeMedia(t, "a.mp3", with(toneArgs, "-id3v2_version", "0", "-write_xing", "0")...))
@@ -119,6 +121,7 @@ func TestTheTagBehindASongIsNoneOfIt(t *testing.T) {
 
 // Taggers leave out of which type a picture is, or write one of their own.
 func TestAPictureIsToldByItsBytes(t *testing.T) {
+	suite.Long(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	jpeg := readFile(t, coverFile(t, "c.jpg"))
