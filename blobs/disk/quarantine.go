@@ -98,28 +98,26 @@ func (s *Store) quarantine(ref blobs.Ref, info os.FileInfo, cause error) error {
 	return errors.Join(corrupt, err)
 }
 
-// recheckQuarantined checks a quarantined chunk again and restores it if it is intact. It reports whether the
-// chunk may be in the store afterwards.
-func (s *Store) recheckQuarantined(ref blobs.Ref) bool {
+// recheckQuarantined checks a quarantined chunk again if that is due, and restores it if it is intact.
+func (s *Store) recheckQuarantined(ref blobs.Ref) {
 	if _, due := s.quarantined.due(ref); !due {
-		return false
+		return
 	}
 	s.quarantined.checking.Lock()
 	defer s.quarantined.checking.Unlock()
 	name, due := s.quarantined.due(ref)
 	if !due {
-		return true // another goroutine has just checked it
+		return // another goroutine has just checked it
 	}
 	err := s.restoreIfIntact(ref, filepath.Join(s.quarantineDir(), name))
 	if err != nil {
 		s.quarantined.put(ref, quarantinedFile{name, time.Now()})
 		s.log.Info("chunk stays in quarantine", "ref", ref.String(), "cause", err)
-		return false
+		return
 	}
 	s.quarantined.forget(ref)
 	s.health.markStored(ref)
 	s.log.Warn("quarantined chunk is intact and was restored", "ref", ref.String())
-	return true
 }
 
 // restoreIfIntact durably moves the file back into the store if its hash is correct. Only the directory is

@@ -58,8 +58,10 @@ func (s *Store) OpenFresh(ref blobs.Ref) (blobs.Chunk, bool) {
 }
 
 func (s *Store) open(ctx context.Context, ref blobs.Ref) (*Chunk, error) {
+	quarantined := s.quarantined.has(ref) // first, because another reader may restore it at any time
 	c, fresh, err := s.openFile(ref)
-	if errors.Is(err, blobs.ErrNotFound) && s.recheckQuarantined(ref) {
+	if quarantined && errors.Is(err, blobs.ErrNotFound) {
+		s.recheckQuarantined(ref)
 		c, fresh, err = s.openFile(ref)
 	}
 	if err != nil || fresh {
