@@ -2,7 +2,6 @@ package library
 
 import (
 	"cmp"
-	"math"
 	"path"
 	"slices"
 	"strings"
@@ -67,7 +66,7 @@ func folderOf(v *state.View, owner state.UserID, whole string, next int) classif
 			if below := path.Join(in, sub.Name); WholeFolder(v, owner, path.Join(whole, below)) == whole {
 				read(sub.ID, below)
 			} else if !f.Mixed {
-				f.Mixed = hasMedia(v, sub, mixedLevels, math.MaxUint64)
+				f.Mixed = hasMedia(v, sub, 3)
 			}
 		}
 	}
@@ -75,56 +74,36 @@ func folderOf(v *state.View, owner state.UserID, whole string, next int) classif
 	return f
 }
 
-// mixedLevels is how many levels below a subfolder are searched for media: see [classify.Folder.Mixed].
-const mixedLevels = 3
-
-// hasMedia reports whether a folder has media, searching up to the given number of levels below it. It
-// ignores the items and folders that changed after log index upTo.
-func hasMedia(v *state.View, f *state.Folder, levels int, upTo uint64) bool {
-	if f.Modified > upTo {
-		return false
-	}
-	for m := range v.MediaIn(f.Owner, f.ID) {
-		if m.Modified <= upTo {
-			return true
-		}
+// hasMedia reports whether a folder has media, searching up to the given number of levels below it.
+func hasMedia(v *state.View, f *state.Folder, levels int) bool {
+	for range v.MediaIn(f.Owner, f.ID) {
+		return true
 	}
 	for sub := range v.FoldersIn(f.Owner, f.ID) {
-		if levels > 0 && hasMedia(v, sub, levels-1, upTo) {
+		if levels > 0 && hasMedia(v, sub, levels-1) {
 			return true
 		}
 	}
 	return false
 }
 
-// StaysMixed reports whether a folder has certainly had a subfolder with media of its own ever since a log
-// index. If so, changes in the subfolders that are not part of it do not affect its derived tags.
-func StaysMixed(v *state.View, owner state.UserID, whole string, since uint64) bool {
-	f, _ := v.FolderAt(owner, whole)
-	for sub := range v.FoldersIn(owner, f.ID) {
-		if hasMedia(v, sub, mixedLevels, since) && WholeFolder(v, owner, path.Join(whole, sub.Name)) != whole {
-			return true
-		}
-	}
-	return false
-}
-
-// FoldersWithNewLivePhotos returns the folders in which a picture has arrived or changed after a log index
-// beside an item of the same name. Other pictures do not affect derived tags.
-func FoldersWithNewLivePhotos(v *state.View, owner state.UserID, since uint64) (folders []state.FolderID) {
-	stems := map[state.FolderID]map[string]bool{}
+// FoldersWithChangedLivePhotos returns the folders with a possible clip of a Live Photo in which a picture
+// has arrived or changed after a log index, or which a sidecar file has left.
+func FoldersWithChangedLivePhotos(v *state.View, owner state.UserID, since uint64, left []state.Departure) (folders []state.FolderID) {
+	changed := map[state.FolderID]bool{}
 	for f := range v.SidecarsSince(owner, since) {
-		if !strings.HasPrefix(f.Content.Type, "image/") {
-			continue
+		if strings.HasPrefix(f.Content.Type, "image/") {
+			changed[f.Folder] = true
 		}
-		if stems[f.Folder] == nil {
-			stems[f.Folder] = map[string]bool{}
-		}
-		stems[f.Folder][stemOf(f.FileName())] = true
 	}
-	for id, pictures := range stems {
+	for _, d := range left {
+		if d.Kind == state.Sidecar {
+			changed[d.Folder] = true
+		}
+	}
+	for id := range changed {
 		for m := range v.MediaIn(owner, id) {
-			if pictures[stemOf(m.FileName())] {
+			if classify.MayBeLivePhoto(m) {
 				folders = append(folders, id)
 				break
 			}
@@ -149,23 +128,22 @@ func DeriveTags(v *state.View, m *state.Media, where string, next int) state.Tag
 }
 
 // DeriveFolderTags derives the tags of all files in a folder and in the subfolders that are part of it. It
-// returns only those that differ from the state. With keepEditions, songs stay in the edition that they are in.
-func DeriveFolderTags(v *state.View, owner state.UserID, whole string, next int, keepEditions bool) (news []state.DerivedTags) {
+// returns only those that differ from the state, and those of songs only with withSongs.
+func DeriveFolderTags(v *state.View, owner state.UserID, whole string, next int, withSongs bool) (news []state.DerivedTags) {
 	f := folderOf(v, owner, whole, next)
 	told := f.Tags()
 	editions := map[state.AlbumKey]map[state.MediaID]string{}
 	for i, one := range f.Files {
 		m := *one.Item
+		if m.Content.Kind == "audio" && !withSongs {
+			continue
+		}
 		m.Guessed = encodeStorable(told[i])
 		if k := m.AlbumKey(); m.Content.Kind == "audio" && k.Album != "" {
-			edition := one.Item.Guessed.Map()[state.EditionTag]
-			if !keepEditions {
-				if editions[k] == nil {
-					editions[k] = editionsOf(v, k)
-				}
-				edition = editions[k][m.ID]
+			if editions[k] == nil {
+				editions[k] = editionsOf(v, k)
 			}
-			if edition != "" {
+			if edition := editions[k][m.ID]; edition != "" {
 				if told[i] == nil {
 					told[i] = map[string]string{}
 				}

@@ -3,7 +3,6 @@ package organizer
 import (
 	"context"
 	"maps"
-	"path"
 	"slices"
 	"time"
 
@@ -43,10 +42,7 @@ func (o *Organizer) DeriveTags(ctx context.Context) {
 	for u := range view.Users() {
 		due := changedFolders(view, u.ID, since, left[u.ID])
 		for _, folder := range slices.Sorted(maps.Keys(due)) {
-			// Shares, links and ratings refer to an album by a key that includes its edition. They must not
-			// pass to another edition just because songs are in the trash.
-			keepEditions := !due[folder]
-			guesses = append(guesses, library.DeriveFolderTags(view, u.ID, folder, next, keepEditions)...)
+			guesses = append(guesses, library.DeriveFolderTags(view, u.ID, folder, next, due[folder])...)
 			if !tell(deriveBatch) {
 				return
 			}
@@ -82,48 +78,51 @@ func visitSubtree(v *state.View, id state.FolderID, note func(state.FolderID)) {
 	}
 }
 
-// changedFolders returns the paths of the user's folders whose derived tags may have changed after log index
-// since, each widened by [library.WholeFolder]. The value says whether its own items have changed.
-func changedFolders(v *state.View, owner state.UserID, since uint64, left []state.Departure) map[string]bool {
-	due := map[string]bool{}
-	above := map[string]bool{}
-	for id, items := range changedContents(v, owner, since, left) {
-		if _, exists := v.Folder(id); !exists && id != state.Root {
-			continue
-		}
-		whole := library.WholeFolder(v, owner, v.PathOfFolder(id))
-		due[whole] = due[whole] || items
-		for dir := path.Dir(whole); since > 0 && dir != "." && !above[dir]; dir = path.Dir(dir) {
-			above[dir] = true
+// visitParents calls note for the ancestors of a folder that contain files too, since these are not
+// albums themselves.
+func visitParents(v *state.View, id state.FolderID, seen map[state.FolderID]bool, note func(state.FolderID)) {
+	for f, ok := v.Folder(id); ok && f.Parent != state.Root && !seen[f.Parent]; f, ok = v.Folder(f.Parent) {
+		for range v.MediaIn(f.Owner, f.Parent) {
+			note(f.Parent)
+			break
 		}
 	}
-	for dir := range above { // a folder is an album only while no other media is below it
-		whole := library.WholeFolder(v, owner, dir)
-		if _, known := due[whole]; !known && !library.StaysMixed(v, owner, whole, since) {
-			due[whole] = false
-		}
-	}
-	return due
 }
 
-// changedContents returns the folders in which something has arrived, changed or left after log index since.
-// The value says whether items have arrived, changed or got another path. If since is 0, it returns all
-// folders with items.
-func changedContents(v *state.View, owner state.UserID, since uint64, left []state.Departure) map[state.FolderID]bool {
-	folders := map[state.FolderID]bool{}
-	if since > 0 {
-		for _, d := range left {
-			folders[d.Folder] = false
-		}
-		for _, id := range library.FoldersWithNewLivePhotos(v, owner, since) {
-			folders[id] = false
-		}
-		for f := range v.FoldersChanged(owner, since) {
-			visitSubtree(v, f.ID, func(id state.FolderID) { folders[id] = true })
+// changedFolders returns the paths of the user's folders that changed after log index since, each
+// widened by [library.WholeFolder]. The value says whether the folder's songs are affected.
+//
+// A song or video that leaves does not count. Shares, links and ratings refer to albums and series by keys
+// that include derived tags, so they would pass to other files just because one is in the trash.
+func changedFolders(v *state.View, owner state.UserID, since uint64, left []state.Departure) map[string]bool {
+	withSongs := map[state.FolderID]bool{}
+	note := func(id state.FolderID) { withSongs[id] = true }
+	noteVideos := func(id state.FolderID) {
+		if !withSongs[id] {
+			withSongs[id] = false
 		}
 	}
 	for m := range v.MediaSince(owner, since) {
-		folders[m.Folder] = true
+		if since > 0 && m.Content.Kind == "video" && m.Created <= since { // such as a clip whose tags the last round changed
+			noteVideos(m.Folder)
+			continue
+		}
+		note(m.Folder)
+		visitParents(v, m.Folder, withSongs, note)
 	}
-	return folders
+	if since > 0 {
+		for f := range v.FoldersChanged(owner, since) {
+			visitSubtree(v, f.ID, note)
+		}
+		for _, id := range library.FoldersWithChangedLivePhotos(v, owner, since, left) {
+			noteVideos(id)
+		}
+	}
+	delete(withSongs, "")
+	due := map[string]bool{}
+	for id, songs := range withSongs {
+		whole := library.WholeFolder(v, owner, v.PathOfFolder(id))
+		due[whole] = due[whole] || songs
+	}
+	return due
 }

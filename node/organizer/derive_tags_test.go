@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"malla/cluster/state"
+	"malla/node/library/classify"
 	"malla/node/nodetest/suite"
 )
 
@@ -21,7 +22,6 @@ func TestDeriveTagsFollowsChanges(t *testing.T) {
 	const (
 		kind      = "video_kind"
 		song      = "Ana/Soup/1.mp3"
-		onDisc    = "Soup/CD1/Bob_-_Rain.mp3"
 		livePhoto = "add " + clip + "; add " + picture
 	)
 	for _, c := range []struct {
@@ -37,23 +37,9 @@ func TestDeriveTagsFollowsChanges(t *testing.T) {
 		{"the picture is renamed", livePhoto + "; move " + picture + " Photos/IMG_2.jpg", clip, kind, "extra", ""},
 		{"the picture moves away", livePhoto + "; move " + picture + " Other/IMG_1.jpg", clip, kind, "extra", ""},
 		{"text replaces the picture", livePhoto + "; overwrite " + picture + " a.txt", clip, kind, "extra", ""},
-		{
-			"the song that named the album moves away", "add " + song + "; add Ana/Soup/2.mp3 album=Stew; move Ana/Soup/2.mp3 Other/2.mp3",
-			song, "album", "Stew", "Soup",
-		},
-		{
-			"the disc that named the album moves away",
-			"add " + song + "; add Ana/Soup/CD2/2.mp3 album=Stew; move-folder Ana/Soup/CD2 Other",
-			song, "album", "Stew", "Soup",
-		},
-		{
-			"the disc that named the album gets a kind", "add " + song + "; add Ana/Soup/CD2/2.mp3 album=Stew; set-kind Ana/Soup/CD2 album",
-			song, "album", "Stew", "",
-		},
-		{"the only subfolder is emptied", "add " + song + "; add Ana/Soup/A/B/2.mp3; trash Ana/Soup/A/B/2.mp3", song, "album", "", "Soup"},
-		{"the only subfolder is removed", "add " + song + "; add Ana/Soup/A/B/2.mp3; remove-folder Ana/Soup/A", song, "album", "", "Soup"},
-		{"a folder with media moves in", "add " + song + "; add A/2.mp3; move-folder A Ana/Soup/B/A", song, "album", "Soup", ""},
-		{"a subfolder appears beside a disc", "add " + onDisc + "; add Soup/Bonus/2.mp3", onDisc, "artist", "", "Bob"},
+		{"a song arrives that names the album", "add " + song + "; add Ana/Soup/2.mp3 album=Stew", song, "album", "Soup", "Stew"},
+		{"a song arrives in a subfolder", "add " + song + "; add Ana/Soup/A/B/2.mp3", song, "album", "Soup", ""},
+		{"a film arrives in a subfolder", "add " + song + "; add Ana/Soup/A/Heat.mkv", song, "album", "Soup", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			f, steps := newFixture(t), strings.Split(c.steps, "; ")
@@ -104,6 +90,46 @@ func TestDeriveTagsKeepsEditionsWhileSongsAreInTheTrash(t *testing.T) {
 	}
 }
 
+// The keys of albums and series include derived tags, so a change would show other files to those who have a share.
+func TestDeriveTagsLeavesOtherFilesAloneWhileOneIsInTheTrash(t *testing.T) {
+	const (
+		soup     = " artist=Ana album=Soup"
+		editions = "Old/1.mp3 track=1 date=1999" + soup + "; New/1.mp3 track=1 date=2005" + soup
+	)
+	for name, c := range map[string]struct{ files, trashed string }{
+		"a memo beside two albums":  {"In/a.mp3" + soup + "; In/b.mp3 artist=Bob album=Stew; In/memo.mp3", "In/b.mp3"},
+		"a memo above a subfolder":  {"In/a.mp3" + soup + "; In/memo.mp3; In/Bonus/b.mp3", "In/Bonus/b.mp3"},
+		"a sampler":                 {"Mix/1.mp3" + soup + "; Mix/2.mp3 artist=Bob album=Soup", "Mix/2.mp3"},
+		"an album with a guest":     {"A/1.mp3" + soup + "; A/2.mp3" + soup + "; A/3.mp3 artist=Bob album=Soup", "A/1.mp3"},
+		"an edition in a subfolder": {"F/Old/1.mp3 track=1 date=1999" + soup + "; F/1.mp3 track=1 date=2005" + soup + "; F/2.mp3", "F/Old/1.mp3"},
+		"a Live Photo in an album":  {editions + "; New/IMG_1.mov; New/IMG_1.jpg", "Old/1.mp3 New/IMG_1.jpg"},
+		"a Live Photo below one":    {editions + "; New/Tour/IMG_1.mov; New/Tour/IMG_1.jpg", "Old/1.mp3 New/Tour/IMG_1.jpg"},
+		"a cover":                   {editions + "; New/cover.jpg", "Old/1.mp3 New/cover.jpg"},
+		"a first episode":           {"Sea/1.mkv; Sea/2.mkv; Sea/3.mkv; Sea/2.jpg", "Sea/1.mkv Sea/2.jpg"},
+		"videos that are no series": {"Sea/Heat.mkv; Sea/1.mkv; Sea/2.mkv; Sea/3.mkv", "Sea/Heat.mkv"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := newFixture(t)
+			for file := range strings.SplitSeq(c.files, "; ") {
+				f.do("add " + file)
+				f.catchUp()
+			}
+			before := f.View()
+			for _, change := range []string{"trash ", "restore "} {
+				for file := range strings.FieldsSeq(c.trashed) {
+					f.do(change + file)
+					f.settle()
+					for m := range f.View().MediaSince(owner, 0) {
+						if was, _ := before.Media(m.ID); m.Guessed != was.Guessed && !classify.MayBeLivePhoto(m) {
+							t.Errorf("%s after %q: got %v, want %v", m.FileName(), change+file, m.Guessed.Map(), was.Guessed.Map())
+						}
+					}
+				}
+			}
+		})
+	}
+}
+
 func (f *fixture) wantTag(where, name, want string) {
 	f.t.Helper()
 	if got := f.file(where).Guessed.Map()[name]; got != want {
@@ -113,14 +139,14 @@ func (f *fixture) wantTag(where, name, want string) {
 
 func TestChangedFoldersLeaveOutTheRest(t *testing.T) {
 	for change, want := range map[string][]string{
-		"add All/1/Soup/b.mp3":                   {"All/1/Soup"},
+		"add All/1/Soup/b.mp3":                   {"All", "All/1/Soup"},
 		"add All/1/Soup/cover.jpg":               nil,
 		"add All/2/Soup/clip.jpg":                {"All/2/Soup"},
 		"add All/1/Soup/notes.txt":               nil,
-		"add All/New/Soup/b.mp3":                 {"All/New", "All/New/Soup"},
-		"trash All/1/Soup/a.mp3":                 {"All/1", "All/1/Soup"},
-		"move All/1/Soup/a.mp3 All/2/Soup/b.mp3": {"All/1", "All/1/Soup", "All/2/Soup"},
-		"move-folder All/1/Soup All/2/Stew":      {"All/1", "All/2/Stew"},
+		"add All/New/Soup/b.mp3":                 {"All", "All/New", "All/New/Soup"},
+		"trash All/1/Soup/a.mp3":                 nil,
+		"move All/1/Soup/a.mp3 All/2/Soup/b.mp3": {"All", "All/2/Soup"},
+		"move-folder All/1/Soup All/2/Stew":      {"All/2/Stew"},
 	} {
 		f := newFixture(t)
 		f.do("add top.mp3", "add All/loose.mp3", "add All/2/Soup/clip.mov")

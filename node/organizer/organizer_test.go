@@ -5,8 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"maps"
 	"path"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -26,6 +26,7 @@ type fixture struct {
 	t         *testing.T
 	organizer *Organizer
 	ages      duty
+	caughtUp  uint64          // log index of the last catchUp
 	files     int             // number of files made so far
 	proposed  []state.Command // by organizers, since the start of the last round
 	offline   bool            // the proposals of organizers fail
@@ -70,27 +71,29 @@ func (f *fixture) settle() {
 	}
 }
 
-// catchUp settles. Then a full pass must change nothing but editions, which do not follow other folders.
+// catchUp settles. Then a full pass must change no age, and no clip may become or cease to be part of a Live
+// Photo. Nor may other tags of videos change, unless a video or folder has left its place.
 func (f *fixture) catchUp() {
 	f.t.Helper()
 	f.settle()
 	before := f.View()
-	for _, cmd := range f.round(f.newLeader()) {
-		guess, ok := cmd.(state.GuessTags)
-		if !ok {
-			f.t.Fatalf("got %+v from a full pass, want no changes", cmd)
-		}
-		for _, g := range guess.Guesses {
-			m, _ := before.Media(g.ID)
-			had, has := m.Guessed.Map(), g.Tags.Map()
-			delete(had, state.EditionTag)
-			delete(has, state.EditionTag)
-			if !maps.Equal(had, has) {
-				f.t.Fatalf("got %v for %s from a full pass, want %v", has, g.ID, had)
-			}
+	left, known := before.DeparturesSince(f.caughtUp)
+	exact := known && !slices.ContainsFunc(left, func(d state.Departure) bool { return d.Kind == "video" || d.Kind == "" })
+	o, ages := f.newLeader()
+	f.proposed = nil
+	if ages.update(f.t.Context(), before); len(f.proposed) > 0 {
+		f.t.Fatalf("got %+v from a full pass, want no changes", f.proposed)
+	}
+	o.DeriveTags(f.t.Context())
+	for m := range f.View().MediaSince(owner, before.Index()) {
+		was, _ := before.Media(m.ID)
+		had, has := was.Guessed.Map(), m.Guessed.Map()
+		if m.Content.Kind == "video" && (exact || (had["video_kind"] == "extra") != (has["video_kind"] == "extra")) {
+			f.t.Fatalf("got %v for %s from a full pass, want %v", has, m.ID, had)
 		}
 	}
 	f.settle()
+	f.caughtUp = f.View().Index()
 }
 
 // add returns the command that writes a new file to a path. The extension decides its kind, and

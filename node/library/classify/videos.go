@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"malla/cluster/state"
 	"malla/node/library/naming"
 )
 
@@ -49,13 +50,18 @@ var samples = regexp.MustCompile(`(?:^|[-.])sample$`)
 // shorter is taken for the three-second clip of a Live Photo.
 const minHomeVideo = 4 // seconds
 
+// MayBeLivePhoto reports whether m is the clip of a Live Photo if an image has the same name.
+func MayBeLivePhoto(m *state.Media) bool {
+	return m.Content.Kind == "video" && m.Content.Duration < minHomeVideo
+}
+
 // isExtra reports whether a video is only an extra: a theme, a sample or the clip of a Live
 // Photo.
 func (f Folder) isExtra(one File) bool {
 	stem := strings.TrimSuffix(one.In, path.Ext(one.In))
 	name := strings.ToLower(path.Base(stem))
 	return name == "theme" || samples.MatchString(name) || strings.EqualFold(path.Base(path.Dir(path.Join(f.Path, one.In))), "backdrops") ||
-		f.Pictures[stem] && one.Item.Content.Duration < minHomeVideo
+		f.Pictures[stem] && MayBeLivePhoto(one.Item)
 }
 
 // film sets the tags of a film named after the folder.
