@@ -107,19 +107,9 @@ func (s *Syncer) Run(ctx context.Context) {
 	}
 }
 
-// changed returns the folders in which an audio file or a cue sheet changed after log index since, or
-// which an audio file or a sidecar file has left.
+// changed returns the folders in which an audio file or a cue sheet changed after log index since.
 func changed(view *state.View, since uint64) map[folderKey]bool {
 	places := map[folderKey]bool{}
-	left, ok := view.DeparturesSince(since)
-	if !ok {
-		since = 0
-	}
-	for _, d := range left {
-		if d.Folder != "" && (d.Kind == string(media.Audio) || d.Kind == state.Sidecar) {
-			places[folderKey{d.Owner, d.Folder}] = true
-		}
-	}
 	for u := range view.Users() {
 		for m := range view.MediaSince(u.ID, since) {
 			if m.Folder != "" && m.Content.Kind == string(media.Audio) {

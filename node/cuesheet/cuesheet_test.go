@@ -37,8 +37,8 @@ func TestReadingSheetsHoldsNoView(t *testing.T) {
 	}
 }
 
-// A sheet that names another file only matches an audio file that is alone in its folder.
-func TestChangedIncludesFolderThatAudioLeft(t *testing.T) {
+// A sheet matches any audio file that is alone in its folder. That file would join the album, which may be shared.
+func TestChangedLeavesOutFolderThatAudioLeft(t *testing.T) {
 	for name, leave := range map[string]state.Command{
 		"removed": state.RemoveMedia{Owner: "u1", ID: "b"},
 		"moved":   state.PlaceFiles{Owner: "u1", Files: []state.Placement{{ID: "b", Path: "Other/b"}}},
@@ -51,8 +51,8 @@ func TestChangedIncludesFolderThatAudioLeft(t *testing.T) {
 		since := log.Index()
 		log.Must(t, leave)
 		album, _ := log.View().FolderAt("u1", "Album")
-		if got := changed(log.View(), since); !got[folderKey{"u1", album.ID}] {
-			t.Errorf("%s: got %v, want folder %s too", name, got, album.ID)
+		if got := changed(log.View(), since); got[folderKey{"u1", album.ID}] {
+			t.Errorf("%s: got %v, want no folder %s", name, got, album.ID)
 		}
 	}
 }
