@@ -121,10 +121,6 @@ func changedItems(view *state.View, kind string, since uint64) (all []*state.Med
 			known[m.ID], all = true, append(all, m)
 		}
 	}
-	left, ok := view.DeparturesSince(since)
-	if !ok {
-		since = 0
-	}
 	for u := range view.Users() {
 		if !u.Goes.IsZero() { // deleted
 			continue
@@ -135,57 +131,26 @@ func changedItems(view *state.View, kind string, since uint64) (all []*state.Med
 		if since == 0 {
 			continue
 		}
-		for id := range changedFolders(view, u.ID, since, left) {
+		folders := map[state.FolderID]bool{}
+		for f := range view.FoldersChanged(u.ID, since) {
+			folders[f.ID] = true
+		}
+		for m := range view.SidecarsSince(u.ID, since) {
+			folders[m.Folder] = true
+		}
+		delete(folders, "")
+		for id := range folders {
 			for m := range view.MediaIn(u.ID, id) {
 				add(m)
+			}
+			for sub := range view.FoldersIn(u.ID, id) { // seasons and discs
+				for m := range view.MediaIn(u.ID, sub.ID) {
+					add(m)
+				}
 			}
 		}
 	}
 	return all
-}
-
-// changedFolders returns the folders whose items may have another subject after log index since, although the
-// items themselves have not changed.
-func changedFolders(view *state.View, owner state.UserID, since uint64, left []state.Departure) map[state.FolderID]bool {
-	due, withSidecars := map[state.FolderID]bool{}, map[state.FolderID]bool{}
-	var noteSubtree func(state.FolderID)
-	noteSubtree = func(id state.FolderID) {
-		due[id] = true
-		for sub := range view.FoldersIn(owner, id) {
-			noteSubtree(sub.ID)
-		}
-	}
-	noteNeighbours := func(id state.FolderID) { // a movie.nfo only counts while its film is alone
-		if _, shared := view.SidecarNamed(owner, id, "movie.nfo"); shared {
-			due[id] = true
-		}
-	}
-	for f := range view.FoldersChanged(owner, since) {
-		noteSubtree(f.ID)
-	}
-	for m := range view.MediaSince(owner, since) {
-		noteNeighbours(m.Folder)
-	}
-	for f := range view.SidecarsSince(owner, since) {
-		withSidecars[f.Folder] = true
-	}
-	for _, d := range left {
-		switch {
-		case d.Owner != owner:
-		case d.Kind == state.Sidecar:
-			withSidecars[d.Folder] = true
-		default:
-			noteNeighbours(d.Folder)
-		}
-	}
-	delete(withSidecars, "")
-	for id := range withSidecars {
-		due[id] = true
-		for sub := range view.FoldersIn(owner, id) { // seasons and discs
-			due[sub.ID] = true
-		}
-	}
-	return due
 }
 
 // isDue reports whether the service should be asked again.
