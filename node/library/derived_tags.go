@@ -87,31 +87,6 @@ func hasMedia(v *state.View, f *state.Folder, levels int) bool {
 	return false
 }
 
-// FoldersWithChangedLivePhotos returns the folders with a possible clip of a Live Photo in which a picture
-// has arrived or changed after a log index, or which a sidecar file has left.
-func FoldersWithChangedLivePhotos(v *state.View, owner state.UserID, since uint64, left []state.Departure) (folders []state.FolderID) {
-	changed := map[state.FolderID]bool{}
-	for f := range v.SidecarsSince(owner, since) {
-		if strings.HasPrefix(f.Content.Type, "image/") {
-			changed[f.Folder] = true
-		}
-	}
-	for _, d := range left {
-		if d.Kind == state.Sidecar {
-			changed[d.Folder] = true
-		}
-	}
-	for id := range changed {
-		for m := range v.MediaIn(owner, id) {
-			if classify.MayBeLivePhoto(m) {
-				folders = append(folders, id)
-				break
-			}
-		}
-	}
-	return folders
-}
-
 // DeriveTags returns the tags derived from the folder of a new file, before the file is added.
 func DeriveTags(v *state.View, m *state.Media, where string, next int) state.Tags {
 	where = strings.Trim(FolderPath(where), "/")
@@ -128,16 +103,13 @@ func DeriveTags(v *state.View, m *state.Media, where string, next int) state.Tag
 }
 
 // DeriveFolderTags derives the tags of all files in a folder and in the subfolders that are part of it. It
-// returns only those that differ from the state, and those of songs only with withSongs.
-func DeriveFolderTags(v *state.View, owner state.UserID, whole string, next int, withSongs bool) (news []state.DerivedTags) {
+// returns only those that differ from the state.
+func DeriveFolderTags(v *state.View, owner state.UserID, whole string, next int) (news []state.DerivedTags) {
 	f := folderOf(v, owner, whole, next)
 	told := f.Tags()
 	editions := map[state.AlbumKey]map[state.MediaID]string{}
 	for i, one := range f.Files {
 		m := *one.Item
-		if m.Content.Kind == "audio" && !withSongs {
-			continue
-		}
 		m.Guessed = encodeStorable(told[i])
 		if k := m.AlbumKey(); m.Content.Kind == "audio" && k.Album != "" {
 			if editions[k] == nil {
@@ -158,6 +130,24 @@ func DeriveFolderTags(v *state.View, owner state.UserID, whole string, next int,
 	return news
 }
 
+// DeriveLivePhotoTags is like [DeriveFolderTags], but only for videos, and only if a clip has become or ceased
+// to be part of a Live Photo.
+func DeriveLivePhotoTags(v *state.View, owner state.UserID, whole string, next int) (news []state.DerivedTags) {
+	f := folderOf(v, owner, whole, next)
+	f.Files = slices.DeleteFunc(f.Files, func(one classify.File) bool { return one.Item.Content.Kind != "video" })
+	changed := false
+	for i, tags := range f.Tags() {
+		if m, derived := f.Files[i].Item, encodeStorable(tags); derived != m.Guessed {
+			news = append(news, state.DerivedTags{ID: m.ID, Tags: derived})
+			changed = changed || classify.MayBeLivePhoto(m) && classify.MarksExtra(tags) != classify.MarksExtra(m.Guessed.Map())
+		}
+	}
+	if !changed {
+		return nil
+	}
+	return news
+}
+
 // editionsOf assigns edition names to the songs of albums that share a title and artist.
 func editionsOf(v *state.View, k state.AlbumKey) map[state.MediaID]string {
 	songs := map[string][]*state.Media{}
@@ -168,8 +158,13 @@ func editionsOf(v *state.View, k state.AlbumKey) map[state.MediaID]string {
 		}
 		songs[folder] = append(songs[folder], m)
 	}
-	for _, some := range songs { // the view's order depends on the editions, which would then change for ever
-		slices.SortFunc(some, func(a, b *state.Media) int { return cmp.Or(cmp.Compare(a.Created, b.Created), cmp.Compare(a.ID, b.ID)) })
+	// The view sorts by edition first, but songs in no folder never get one. The top folder's songs, which
+	// are in the same group, would take turns with them at being first, and change their edition for ever.
+	if slices.ContainsFunc(songs[""], func(m *state.Media) bool { return m.Folder == "" }) {
+		slices.SortFunc(songs[""], func(a, b *state.Media) int {
+			x, y := a.Song(), b.Song()
+			return cmp.Or(cmp.Compare(x.Disc, y.Disc), cmp.Compare(x.Track, y.Track), cmp.Compare(a.Name, b.Name))
+		})
 	}
 	return classify.Editions(songs)
 }

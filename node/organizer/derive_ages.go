@@ -112,3 +112,17 @@ func (d *ageDeriver) changes(v *state.View) (due map[place]bool, loose []*state.
 	}
 	return due, loose
 }
+
+// departures returns the departures after log index upTo by owner, and the index after which changes must be
+// handled. That is upTo, or 0 if the departures are not known.
+func departures(v *state.View, upTo uint64) (since uint64, left map[state.UserID][]state.Departure) {
+	all, ok := v.DeparturesSince(upTo)
+	if !ok {
+		return 0, nil
+	}
+	left = map[state.UserID][]state.Departure{}
+	for _, d := range all {
+		left[d.Owner] = append(left[d.Owner], d)
+	}
+	return upTo, left
+}

@@ -28,43 +28,31 @@ func (o *Organizer) DeriveTags(ctx context.Context) {
 		for len(guesses) >= least {
 			some := guesses[:min(len(guesses), deriveBatch)]
 			proposing, cancel := context.WithTimeout(ctx, proposeTimeout)
-			_, err := o.cfg.Proposer.Propose(proposing, state.GuessTags{Guesses: some})
+			result, err := o.cfg.Proposer.Propose(proposing, state.GuessTags{Guesses: some})
 			cancel()
 			if err != nil {
 				o.cfg.Logger.Info("cannot save tags derived from folders; will retry", "files", len(guesses), "err", err)
 				return false
 			}
+			o.livePhotos.saved(some, result.Index)
 			guesses = guesses[len(some):]
 		}
 		return ctx.Err() == nil
 	}
-	since, left := departures(view, o.derivedUpTo)
+	o.livePhotos.forget(o.derivedUpTo)
 	for u := range view.Users() {
-		due := changedFolders(view, u.ID, since, left[u.ID])
-		for _, folder := range slices.Sorted(maps.Keys(due)) {
-			guesses = append(guesses, library.DeriveFolderTags(view, u.ID, folder, next, due[folder])...)
+		folders := changedFolders(view, u.ID, o.derivedUpTo, o.livePhotos.wrote)
+		for _, folder := range folders {
+			guesses = append(guesses, library.DeriveFolderTags(view, u.ID, folder, next)...)
 			if !tell(deriveBatch) {
 				return
 			}
 		}
+		guesses = append(guesses, o.livePhotos.derive(view, u.ID, o.derivedUpTo, folders, next)...)
 	}
 	if tell(1) {
 		o.derivedUpTo = view.Index()
 	}
-}
-
-// departures returns the departures after log index upTo by owner, and the index after which changes must be
-// handled. That is upTo, or 0 if the departures are not known.
-func departures(v *state.View, upTo uint64) (since uint64, left map[state.UserID][]state.Departure) {
-	all, ok := v.DeparturesSince(upTo)
-	if !ok {
-		return 0, nil
-	}
-	left = map[state.UserID][]state.Departure{}
-	for _, d := range all {
-		left[d.Owner] = append(left[d.Owner], d)
-	}
-	return upTo, left
 }
 
 // visitSubtree calls note for a folder and all folders below it, whose paths or roles have changed with
@@ -90,39 +78,30 @@ func visitParents(v *state.View, id state.FolderID, seen map[state.FolderID]bool
 }
 
 // changedFolders returns the paths of the user's folders that changed after log index since, each
-// widened by [library.WholeFolder]. The value says whether the folder's songs are affected.
+// widened by [library.WholeFolder]. It leaves out the items for which ignore is true.
 //
-// A song or video that leaves does not count. Shares, links and ratings refer to albums and series by keys
-// that include derived tags, so they would pass to other files just because one is in the trash.
-func changedFolders(v *state.View, owner state.UserID, since uint64, left []state.Departure) map[string]bool {
-	withSongs := map[state.FolderID]bool{}
-	note := func(id state.FolderID) { withSongs[id] = true }
-	noteVideos := func(id state.FolderID) {
-		if !withSongs[id] {
-			withSongs[id] = false
+// A file that leaves does not count. Shares, links and ratings refer to an album by a key that includes
+// derived tags, so they would pass to other songs just because one is in the trash.
+func changedFolders(v *state.View, owner state.UserID, since uint64, ignore func(*state.Media) bool) []string {
+	known := map[state.FolderID]bool{}
+	whole := map[string]bool{}
+	note := func(id state.FolderID) {
+		if id == "" || known[id] {
+			return
 		}
+		known[id] = true
+		whole[library.WholeFolder(v, owner, v.PathOfFolder(id))] = true
 	}
 	for m := range v.MediaSince(owner, since) {
-		if since > 0 && m.Content.Kind == "video" && m.Created <= since { // such as a clip whose tags the last round changed
-			noteVideos(m.Folder)
-			continue
+		if since == 0 || !ignore(m) {
+			note(m.Folder)
+			visitParents(v, m.Folder, known, note)
 		}
-		note(m.Folder)
-		visitParents(v, m.Folder, withSongs, note)
 	}
 	if since > 0 {
 		for f := range v.FoldersChanged(owner, since) {
 			visitSubtree(v, f.ID, note)
 		}
-		for _, id := range library.FoldersWithChangedLivePhotos(v, owner, since, left) {
-			noteVideos(id)
-		}
 	}
-	delete(withSongs, "")
-	due := map[string]bool{}
-	for id, songs := range withSongs {
-		whole := library.WholeFolder(v, owner, v.PathOfFolder(id))
-		due[whole] = due[whole] || songs
-	}
-	return due
+	return slices.Sorted(maps.Keys(whole))
 }

@@ -3,7 +3,6 @@ package organizer
 import (
 	"bytes"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -40,6 +39,9 @@ func TestDeriveTagsFollowsChanges(t *testing.T) {
 		{"a song arrives that names the album", "add " + song + "; add Ana/Soup/2.mp3 album=Stew", song, "album", "Soup", "Stew"},
 		{"a song arrives in a subfolder", "add " + song + "; add Ana/Soup/A/B/2.mp3", song, "album", "Soup", ""},
 		{"a film arrives in a subfolder", "add " + song + "; add Ana/Soup/A/Heat.mkv", song, "album", "Soup", ""},
+		{"the film in the subfolder is trashed and restored", "add Ana/Soup/A/Heat.mkv; trash Ana/Soup/A/Heat.mkv; add " + song + "; restore Ana/Soup/A/Heat.mkv", song, "album", "Soup", ""},
+		{"a film moves into a subfolder", "add " + song + "; add Heat.mkv; move Heat.mkv Ana/Soup/A/Heat.mkv", song, "album", "Soup", ""},
+		{"the folder gets a kind", "add Music/1.mp3; set-kind Music album", "Music/1.mp3", "album", "", "Music"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			f, steps := newFixture(t), strings.Split(c.steps, "; ")
@@ -49,7 +51,7 @@ func TestDeriveTagsFollowsChanges(t *testing.T) {
 			}
 			f.wantTag(c.file, c.tag, c.before)
 			f.do(steps[len(steps)-1])
-			f.catchUp()
+			f.settle()
 			f.wantTag(c.file, c.tag, c.after)
 		})
 	}
@@ -90,23 +92,24 @@ func TestDeriveTagsKeepsEditionsWhileSongsAreInTheTrash(t *testing.T) {
 	}
 }
 
-// The keys of albums and series include derived tags, so a change would show other files to those who have a share.
+// An album's key includes derived tags, so a change would show other songs to those who have a share. Series have keys too.
 func TestDeriveTagsLeavesOtherFilesAloneWhileOneIsInTheTrash(t *testing.T) {
 	const (
 		soup     = " artist=Ana album=Soup"
 		editions = "Old/1.mp3 track=1 date=1999" + soup + "; New/1.mp3 track=1 date=2005" + soup
 	)
 	for name, c := range map[string]struct{ files, trashed string }{
-		"a memo beside two albums":  {"In/a.mp3" + soup + "; In/b.mp3 artist=Bob album=Stew; In/memo.mp3", "In/b.mp3"},
-		"a memo above a subfolder":  {"In/a.mp3" + soup + "; In/memo.mp3; In/Bonus/b.mp3", "In/Bonus/b.mp3"},
-		"a sampler":                 {"Mix/1.mp3" + soup + "; Mix/2.mp3 artist=Bob album=Soup", "Mix/2.mp3"},
-		"an album with a guest":     {"A/1.mp3" + soup + "; A/2.mp3" + soup + "; A/3.mp3 artist=Bob album=Soup", "A/1.mp3"},
-		"an edition in a subfolder": {"F/Old/1.mp3 track=1 date=1999" + soup + "; F/1.mp3 track=1 date=2005" + soup + "; F/2.mp3", "F/Old/1.mp3"},
-		"a Live Photo in an album":  {editions + "; New/IMG_1.mov; New/IMG_1.jpg", "Old/1.mp3 New/IMG_1.jpg"},
-		"a Live Photo below one":    {editions + "; New/Tour/IMG_1.mov; New/Tour/IMG_1.jpg", "Old/1.mp3 New/Tour/IMG_1.jpg"},
-		"a cover":                   {editions + "; New/cover.jpg", "Old/1.mp3 New/cover.jpg"},
-		"a first episode":           {"Sea/1.mkv; Sea/2.mkv; Sea/3.mkv; Sea/2.jpg", "Sea/1.mkv Sea/2.jpg"},
-		"videos that are no series": {"Sea/Heat.mkv; Sea/1.mkv; Sea/2.mkv; Sea/3.mkv", "Sea/Heat.mkv"},
+		"a memo beside two albums":     {"In/a.mp3" + soup + "; In/b.mp3 artist=Bob album=Stew; In/memo.mp3", "In/b.mp3"},
+		"a memo above a subfolder":     {"In/a.mp3" + soup + "; In/memo.mp3; In/Bonus/b.mp3", "In/Bonus/b.mp3"},
+		"a sampler":                    {"Mix/1.mp3" + soup + "; Mix/2.mp3 artist=Bob album=Soup", "Mix/2.mp3"},
+		"an album with a guest":        {"A/1.mp3" + soup + "; A/2.mp3" + soup + "; A/3.mp3 artist=Bob album=Soup", "A/1.mp3"},
+		"an edition in a subfolder":    {"F/Old/1.mp3 track=1 date=1999" + soup + "; F/1.mp3 track=1 date=2005" + soup + "; F/2.mp3", "F/Old/1.mp3"},
+		"a Live Photo in an album":     {editions + "; New/IMG_1.mov; New/IMG_1.jpg", "Old/1.mp3 New/IMG_1.jpg"},
+		"a Live Photo below one":       {editions + "; New/Tour/IMG_1.mov; New/Tour/IMG_1.jpg", "Old/1.mp3 New/Tour/IMG_1.jpg"},
+		"a cover":                      {editions + "; New/cover.jpg", "Old/1.mp3 New/cover.jpg"},
+		"notes beside a short episode": {"Sea/1.mkv; Sea/2.mkv; Sea/3.mkv; Sea/4.mov; Sea/notes.txt", "Sea/1.mkv Sea/notes.txt"},
+		"a first episode":              {"Sea/1.mkv; Sea/2.mkv; Sea/3.mkv; Sea/2.jpg", "Sea/1.mkv Sea/2.jpg"},
+		"videos that are no series":    {"Sea/Heat.mkv; Sea/1.mkv; Sea/2.mkv; Sea/3.mkv", "Sea/Heat.mkv"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture(t)
@@ -141,7 +144,7 @@ func TestChangedFoldersLeaveOutTheRest(t *testing.T) {
 	for change, want := range map[string][]string{
 		"add All/1/Soup/b.mp3":                   {"All", "All/1/Soup"},
 		"add All/1/Soup/cover.jpg":               nil,
-		"add All/2/Soup/clip.jpg":                {"All/2/Soup"},
+		"add All/2/Soup/clip.jpg":                nil,
 		"add All/1/Soup/notes.txt":               nil,
 		"add All/New/Soup/b.mp3":                 {"All", "All/New", "All/New/Soup"},
 		"trash All/1/Soup/a.mp3":                 nil,
@@ -155,11 +158,29 @@ func TestChangedFoldersLeaveOutTheRest(t *testing.T) {
 		}
 		f.catchUp()
 		f.do(change)
-		since, left := departures(f.View(), f.organizer.derivedUpTo)
-		if got := slices.Sorted(maps.Keys(changedFolders(f.View(), owner, since, left[owner]))); !slices.Equal(got, want) {
+		if got := changedFolders(f.View(), owner, f.organizer.derivedUpTo, f.organizer.livePhotos.wrote); !slices.Equal(got, want) {
 			t.Errorf("%s: got %q, want %q", change, got, want)
 		}
 	}
+}
+
+func TestDeriveTagsNamesAnEditionAfterItsFirstTrack(t *testing.T) {
+	f := newFixture(t)
+	for _, song := range []string{"Old/1.mp3 track=1 date=1990", "New/2.mp3 track=2 date=2006", "New/1.mp3 track=1 date=2005"} {
+		f.do("add " + song + " artist=Ana album=Soup")
+		f.catchUp()
+	}
+	f.wantTag("New/2.mp3", state.EditionTag, "2005")
+}
+
+func TestDeriveTagsFollowsClipThatMovesDuringRound(t *testing.T) {
+	f := newFixture(t)
+	f.do("add "+clip, "add Other/Heat.mkv")
+	f.catchUp()
+	f.do("add " + picture)
+	f.meanwhile = "move " + clip + " Other/IMG_1.mov"
+	f.settle()
+	f.wantTag("Other/IMG_1.mov", "video_kind", "")
 }
 
 func TestDeriveTagsRetriesFailedProposal(t *testing.T) {
@@ -174,14 +195,16 @@ func TestDeriveTagsRetriesFailedProposal(t *testing.T) {
 	f.wantTag(clip, "video_kind", "")
 }
 
+// After a snapshot, as after a very large removal, the departures are unknown.
 func TestDeriveTagsFindsRemovalInSnapshot(t *testing.T) {
 	f := newFixture(t)
-	f.do("add "+clip, "add "+picture)
+	f.do("add "+clip, "add "+picture, "add Ana/Soup/1.mp3", "add Ana/Soup/2.mp3 album=Stew")
 	f.catchUp()
-	f.do("delete " + picture)
+	f.do("delete "+picture, "trash Ana/Soup/2.mp3")
 	f.restart()
-	f.catchUp()
+	f.settle()
 	f.wantTag(clip, "video_kind", "")
+	f.wantTag("Ana/Soup/1.mp3", "album", "Stew")
 }
 
 // restart replaces the state with one that is read from its snapshot. The organizer stays.

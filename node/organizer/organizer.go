@@ -41,10 +41,13 @@ type Blobs interface {
 type Organizer struct {
 	cfg         Config
 	derivedUpTo uint64 // log index up to which tags were derived for all folders; see [Organizer.DeriveTags]
+	livePhotos  livePhotos
 }
 
 // New returns the Organizer of a node.
-func New(cfg Config) *Organizer { return &Organizer{cfg: cfg} }
+func New(cfg Config) *Organizer {
+	return &Organizer{cfg: cfg, livePhotos: livePhotos{written: map[state.MediaID]uint64{}}}
+}
 
 const (
 	placeInterval  = 5 * time.Second

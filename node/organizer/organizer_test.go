@@ -29,6 +29,7 @@ type fixture struct {
 	caughtUp  uint64          // log index of the last catchUp
 	files     int             // number of files made so far
 	proposed  []state.Command // by organizers, since the start of the last round
+	meanwhile string          // a change that comes just before the next proposal of an organizer
 	offline   bool            // the proposals of organizers fail
 }
 
@@ -47,6 +48,10 @@ func (f *fixture) newLeader() (*Organizer, duty) {
 func (f *fixture) Propose(ctx context.Context, cmd state.Command) (state.Result, error) {
 	if f.offline {
 		return state.Result{}, errors.New("no leader")
+	}
+	if f.meanwhile != "" {
+		f.do(f.meanwhile)
+		f.meanwhile = ""
 	}
 	f.proposed = append(f.proposed, cmd)
 	return f.Log.Propose(ctx, cmd)
