@@ -130,6 +130,16 @@ func DeriveFolderTags(v *state.View, owner state.UserID, whole string, next int)
 	return news
 }
 
+// MayHaveLivePhotos reports whether a folder has a video that is short enough for a Live Photo.
+func MayHaveLivePhotos(v *state.View, owner state.UserID, folder state.FolderID) bool {
+	for m := range v.MediaIn(owner, folder) {
+		if classify.MayBeLivePhoto(m) {
+			return true
+		}
+	}
+	return false
+}
+
 // DeriveLivePhotoTags is like [DeriveFolderTags], but only for videos, and only if a clip has become or ceased
 // to be part of a Live Photo.
 func DeriveLivePhotoTags(v *state.View, owner state.UserID, whole string, next int) (news []state.DerivedTags) {

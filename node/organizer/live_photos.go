@@ -7,7 +7,6 @@ import (
 
 	"malla/cluster/state"
 	"malla/node/library"
-	"malla/node/library/classify"
 )
 
 // livePhotos follows the pictures that arrive or leave beside the clips of Live Photos. It only changes
@@ -31,11 +30,8 @@ func (l *livePhotos) derive(v *state.View, owner state.UserID, since uint64, don
 	}
 	due := map[string]bool{}
 	for id := range changed {
-		for m := range v.MediaIn(owner, id) {
-			if id != "" && classify.MayBeLivePhoto(m) {
-				due[library.WholeFolder(v, owner, v.PathOfFolder(id))] = true
-				break
-			}
+		if id != "" && library.MayHaveLivePhotos(v, owner, id) {
+			due[library.WholeFolder(v, owner, v.PathOfFolder(id))] = true
 		}
 	}
 	for _, folder := range slices.Sorted(maps.Keys(due)) {
