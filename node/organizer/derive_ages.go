@@ -2,6 +2,7 @@ package organizer
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"malla/cluster/state"
@@ -9,7 +10,7 @@ import (
 	"malla/node/library/naming"
 )
 
-// A place is a folder in a user's library.
+// A place is a folder in a user's library. The folder is empty for items that are in none.
 type place struct {
 	owner  state.UserID
 	folder state.FolderID
@@ -21,10 +22,14 @@ type ageDeriver struct {
 	*Organizer
 	upTo   uint64 // log index up to which all ages are derived
 	titles naming.Cache
+
+	// places says where .nfo files and the videos next to a movie.nfo were last seen. The state does
+	// not say which folder a file has left.
+	places map[state.MediaID]place
 }
 
 func (o *Organizer) newAgeDeriver() duty {
-	return &ageDeriver{Organizer: o, titles: naming.Cache{Now: o.cfg.Now}}
+	return &ageDeriver{Organizer: o, titles: naming.Cache{Now: o.cfg.Now}, places: map[state.MediaID]place{}}
 }
 
 func (d *ageDeriver) update(ctx context.Context, v *state.View) (more bool) {
@@ -38,15 +43,25 @@ func (d *ageDeriver) update(ctx context.Context, v *state.View) (more bool) {
 			ages = append(ages, state.VideoAge{ID: m.ID, Modified: m.Modified, Age: age})
 		}
 	}
-	due, loose := d.changes(v)
+	due, loose, gone := d.changes(v)
 	for _, m := range loose {
 		check(m)
 	}
+	seen := map[state.MediaID]place{}
 	for at := range due {
 		if ctx.Err() != nil {
 			return false
 		}
+		for f := range v.SidecarsIn(at.owner, at.folder) {
+			if isNFO(f) {
+				seen[f.ID] = at
+			}
+		}
+		_, shared := v.SidecarNamed(at.owner, at.folder, "movie.nfo")
 		for m := range v.MediaIn(at.owner, at.folder) {
+			if shared {
+				seen[m.ID] = at
+			}
 			if m.Content.Kind == "video" {
 				check(m)
 			}
@@ -55,50 +70,51 @@ func (d *ageDeriver) update(ctx context.Context, v *state.View) (more bool) {
 	for some := range slices.Chunk(ages, deriveBatch) {
 		if err := d.propose(ctx, state.SetAges{Videos: some}); err != nil {
 			d.cfg.Logger.Info("cannot save age ratings; will retry", "files", len(ages), "err", err)
+			d.upTo = 0 // some may have been saved, and their files may move before the retry
 			return false
 		}
 	}
+	for _, id := range gone {
+		delete(d.places, id)
+	}
+	maps.Copy(d.places, seen)
 	d.upTo = v.Index()
 	return false
 }
 
-// changes returns the folders in which ages may have changed, and the changed videos that are in no folder.
-func (d *ageDeriver) changes(v *state.View) (due map[place]bool, loose []*state.Media) {
+// changes returns the folders in which ages may have changed, the changed videos that are in no folder,
+// and the files that may have left their place.
+func (d *ageDeriver) changes(v *state.View) (due map[place]bool, loose []*state.Media, gone []state.MediaID) {
 	due = map[place]bool{}
 	withSeasons := map[place]bool{}
-	noteNeighbours := func(at place) { // of an item of any kind
-		if _, shared := v.SidecarNamed(at.owner, at.folder, "movie.nfo"); shared {
-			due[at] = true
+	left := func(id state.MediaID) {
+		if at, ok := d.places[id]; ok {
+			withSeasons[at], gone = true, append(gone, id)
 		}
 	}
-	since, left := departures(v, d.upTo)
 	for u := range v.Users() {
-		for m := range v.MediaSince(u.ID, since) {
+		for m := range v.MediaSince(u.ID, d.upTo) {
+			left(m.ID)
 			switch {
 			case m.Content.Kind != "video":
-				noteNeighbours(place{u.ID, m.Folder})
 			case m.Folder == "":
 				loose = append(loose, m)
 			default:
 				due[place{u.ID, m.Folder}] = true
 			}
 		}
-		if since == 0 {
-			continue // all files are covered
-		}
-		for f := range v.SidecarsSince(u.ID, since) {
-			if isNFO(f) && f.Folder != "" {
+		for f := range v.SidecarsSince(u.ID, d.upTo) {
+			if left(f.ID); isNFO(f) && f.Folder != "" {
 				withSeasons[place{u.ID, f.Folder}] = true
 			}
 		}
-		for _, gone := range left[u.ID] {
-			if at := (place{u.ID, gone.Folder}); gone.Kind == state.Sidecar {
-				withSeasons[at] = true
-			} else {
-				noteNeighbours(at)
-			}
+		if d.upTo == 0 {
+			continue // all files are covered
 		}
-		for f := range v.FoldersChanged(u.ID, since) {
+		for r := range v.RemovalsSince(u.ID, d.upTo) {
+			left(r.Media)
+		}
+		for f := range v.FoldersChanged(u.ID, d.upTo) {
 			visitSubtree(v, f.ID, func(id state.FolderID) { due[place{u.ID, id}] = true })
 		}
 	}
@@ -110,19 +126,5 @@ func (d *ageDeriver) changes(v *state.View) (due map[place]bool, loose []*state.
 			}
 		}
 	}
-	return due, loose
-}
-
-// departures returns the departures after log index upTo by owner, and the index after which changes must be
-// handled. That is upTo, or 0 if the departures are not known.
-func departures(v *state.View, upTo uint64) (since uint64, left map[state.UserID][]state.Departure) {
-	all, ok := v.DeparturesSince(upTo)
-	if !ok {
-		return 0, nil
-	}
-	left = map[state.UserID][]state.Departure{}
-	for _, d := range all {
-		left[d.Owner] = append(left[d.Owner], d)
-	}
-	return upTo, left
+	return due, loose, gone
 }

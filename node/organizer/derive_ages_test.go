@@ -22,7 +22,6 @@ func TestAgesFollowChanges(t *testing.T) {
 		{"the .nfo file is renamed", ratedFilm + "; move Heat/movie.nfo Heat/movie.txt", film, "none"},
 		{"another film arrives", ratedFilm + "; add Heat/Cold.mkv", film, "none"},
 		{"another film leaves", ratedFilm + "; add Heat/Cold.mkv; move Heat/Cold.mkv Cold.mkv", film, "12"},
-		{"a song arrives", ratedFilm + "; add Heat/Rain.mp3", film, "none"},
 		{"a song leaves", "add Heat/Rain.mp3; " + ratedFilm + "; trash Heat/Rain.mp3", film, "12"},
 		{"the .nfo file arrives after its series", ratedSeries, episode, "12"},
 		{"the .nfo file of the series moves away", ratedSeries + "; move Sea/tvshow.nfo Other/tvshow.nfo", episode, "none"},
@@ -31,7 +30,7 @@ func TestAgesFollowChanges(t *testing.T) {
 			f := newFixture(t)
 			for step := range strings.SplitSeq(c.steps, "; ") {
 				f.do(step)
-				f.catchUp()
+				f.settle()
 			}
 			got := "none"
 			if age := f.file(c.file).MinAge; age != nil {

@@ -28,20 +28,19 @@ func (o *Organizer) DeriveTags(ctx context.Context) {
 		for len(guesses) >= least {
 			some := guesses[:min(len(guesses), deriveBatch)]
 			proposing, cancel := context.WithTimeout(ctx, proposeTimeout)
-			result, err := o.cfg.Proposer.Propose(proposing, state.GuessTags{Guesses: some})
+			_, err := o.cfg.Proposer.Propose(proposing, state.GuessTags{Guesses: some})
 			cancel()
 			if err != nil {
 				o.cfg.Logger.Info("cannot save tags derived from folders; will retry", "files", len(guesses), "err", err)
 				return false
 			}
-			o.livePhotos.saved(some, result.Index)
 			guesses = guesses[len(some):]
 		}
 		return ctx.Err() == nil
 	}
-	o.livePhotos.forget(o.derivedUpTo)
+	o.livePhotos.forget(view)
 	for u := range view.Users() {
-		folders := changedFolders(view, u.ID, o.derivedUpTo, o.livePhotos.wrote)
+		folders := changedFolders(view, u.ID, o.derivedUpTo, o.livePhotos.follows)
 		for _, folder := range folders {
 			guesses = append(guesses, library.DeriveFolderTags(view, u.ID, folder, next)...)
 			if !tell(deriveBatch) {

@@ -99,13 +99,16 @@ func TestDeriveTagsLeavesOtherFilesAloneWhileOneIsInTheTrash(t *testing.T) {
 		editions = "Old/1.mp3 track=1 date=1999" + soup + "; New/1.mp3 track=1 date=2005" + soup
 	)
 	for name, c := range map[string]struct{ files, trashed string }{
-		"a memo beside two albums":     {"In/a.mp3" + soup + "; In/b.mp3 artist=Bob album=Stew; In/memo.mp3", "In/b.mp3"},
-		"a memo above a subfolder":     {"In/a.mp3" + soup + "; In/memo.mp3; In/Bonus/b.mp3", "In/Bonus/b.mp3"},
-		"a sampler":                    {"Mix/1.mp3" + soup + "; Mix/2.mp3 artist=Bob album=Soup", "Mix/2.mp3"},
-		"an album with a guest":        {"A/1.mp3" + soup + "; A/2.mp3" + soup + "; A/3.mp3 artist=Bob album=Soup", "A/1.mp3"},
-		"an edition in a subfolder":    {"F/Old/1.mp3 track=1 date=1999" + soup + "; F/1.mp3 track=1 date=2005" + soup + "; F/2.mp3", "F/Old/1.mp3"},
-		"a Live Photo in an album":     {editions + "; New/IMG_1.mov; New/IMG_1.jpg", "Old/1.mp3 New/IMG_1.jpg"},
-		"a Live Photo below one":       {editions + "; New/Tour/IMG_1.mov; New/Tour/IMG_1.jpg", "Old/1.mp3 New/Tour/IMG_1.jpg"},
+		"a memo beside two albums":  {"In/a.mp3" + soup + "; In/b.mp3 artist=Bob album=Stew; In/memo.mp3", "In/b.mp3"},
+		"a memo above a subfolder":  {"In/a.mp3" + soup + "; In/memo.mp3; In/Bonus/b.mp3", "In/Bonus/b.mp3"},
+		"a sampler":                 {"Mix/1.mp3" + soup + "; Mix/2.mp3 artist=Bob album=Soup", "Mix/2.mp3"},
+		"an album with a guest":     {"A/1.mp3" + soup + "; A/2.mp3" + soup + "; A/3.mp3 artist=Bob album=Soup", "A/1.mp3"},
+		"an edition in a subfolder": {"F/Old/1.mp3 track=1 date=1999" + soup + "; F/1.mp3 track=1 date=2005" + soup + "; F/2.mp3", "F/Old/1.mp3"},
+		"a Live Photo in an album":  {editions + "; New/IMG_1.mov; New/IMG_1.jpg", "Old/1.mp3 New/IMG_1.jpg"},
+		"a Live Photo below one":    {editions + "; New/Tour/IMG_1.mov; New/Tour/IMG_1.jpg", "Old/1.mp3 New/Tour/IMG_1.jpg"},
+		"a Live Photo beside a rated film": {
+			editions + "; New/DVD/Heat.mkv; New/DVD/movie.nfo age_rating=6; New/DVD/IMG_1.mov; New/DVD/IMG_1.jpg", "Old/1.mp3 New/DVD/IMG_1.jpg",
+		},
 		"a cover":                      {editions + "; New/cover.jpg", "Old/1.mp3 New/cover.jpg"},
 		"notes beside a short episode": {"Sea/1.mkv; Sea/2.mkv; Sea/3.mkv; Sea/4.mov; Sea/notes.txt", "Sea/1.mkv Sea/notes.txt"},
 		"a first episode":              {"Sea/1.mkv; Sea/2.mkv; Sea/3.mkv; Sea/2.jpg", "Sea/1.mkv Sea/2.jpg"},
@@ -158,7 +161,7 @@ func TestChangedFoldersLeaveOutTheRest(t *testing.T) {
 		}
 		f.catchUp()
 		f.do(change)
-		if got := changedFolders(f.View(), owner, f.organizer.derivedUpTo, f.organizer.livePhotos.wrote); !slices.Equal(got, want) {
+		if got := changedFolders(f.View(), owner, f.organizer.derivedUpTo, f.organizer.livePhotos.follows); !slices.Equal(got, want) {
 			t.Errorf("%s: got %q, want %q", change, got, want)
 		}
 	}
@@ -171,6 +174,18 @@ func TestDeriveTagsNamesAnEditionAfterItsFirstTrack(t *testing.T) {
 		f.catchUp()
 	}
 	f.wantTag("New/2.mp3", state.EditionTag, "2005")
+}
+
+// New tags make other loops change a clip too, for example its age or its online metadata.
+func TestDeriveTagsLeavesSongsAloneWhenClipChangesAgain(t *testing.T) {
+	f := newFixture(t)
+	f.do("add Ana/Soup/1.mp3", "add Ana/Soup/2.mp3 album=Stew", "add Ana/Soup/IMG_1.mov")
+	f.catchUp()
+	for _, change := range []string{"trash Ana/Soup/2.mp3", "add Ana/Soup/IMG_1.jpg", "edit Ana/Soup/IMG_1.mov title=Beach"} {
+		f.do(change)
+		f.settle()
+		f.wantTag("Ana/Soup/1.mp3", "album", "Stew")
+	}
 }
 
 func TestDeriveTagsFollowsClipThatMovesDuringRound(t *testing.T) {

@@ -5,32 +5,39 @@ import (
 	"slices"
 	"strings"
 
+	"malla/blobs"
 	"malla/cluster/state"
 	"malla/node/library"
 )
 
-// livePhotos follows the pictures that arrive or leave beside the clips of Live Photos. It only changes
-// videos, and its changes must not cause the tags of songs to be derived again: see [changedFolders].
-type livePhotos struct {
-	// written has the log index at which new tags of a video were saved, or 0 while they are only derived.
-	written map[state.MediaID]uint64
+// livePhotos follows the pictures that arrive or leave beside the clips of Live Photos. It holds the videos
+// whose tags it has changed. That change, and those that other loops make in turn, must not cause the tags of
+// songs to be derived again: see [changedFolders].
+type livePhotos map[state.MediaID]videoFile
+
+// A videoFile is what a video contributes to the derived tags of its folder.
+type videoFile struct {
+	folder  state.FolderID
+	name    string
+	content blobs.Ref
+}
+
+func videoFileOf(m *state.Media) videoFile {
+	return videoFile{m.Folder, m.FileName(), m.Content.Blob.Ref}
 }
 
 // derive returns new tags for the user's videos that pictures have affected after log index since. It
 // leaves out the folders in done, which is sorted.
-func (l *livePhotos) derive(v *state.View, owner state.UserID, since uint64, done []string, next int) (news []state.DerivedTags) {
+func (l livePhotos) derive(v *state.View, owner state.UserID, since uint64, done []string, next int) (news []state.DerivedTags) {
 	if since == 0 {
 		return nil // all folders are done
 	}
-	changed := foldersWithChangedPictures(v, owner, since)
-	for id := range l.written { // it may have moved just before its tags were saved
-		if m, ok := v.Media(id); ok && m.Owner == owner {
-			changed[m.Folder] = true
-		}
-	}
 	due := map[string]bool{}
-	for id := range changed {
-		if id != "" && library.MayHaveLivePhotos(v, owner, id) {
+	for id := range foldersWithChangedPictures(v, owner, since) {
+		// A clip also decides whether a movie.nfo describes the film beside it. The film would change,
+		// and could lose the match that its owner has chosen.
+		_, described := v.SidecarNamed(owner, id, "movie.nfo")
+		if id != "" && !described && library.MayHaveLivePhotos(v, owner, id) {
 			due[library.WholeFolder(v, owner, v.PathOfFolder(id))] = true
 		}
 	}
@@ -40,26 +47,24 @@ func (l *livePhotos) derive(v *state.View, owner state.UserID, since uint64, don
 		}
 	}
 	for _, one := range news {
-		l.written[one.ID] = 0
+		m, _ := v.Media(one.ID)
+		l[m.ID] = videoFileOf(&m)
 	}
 	return news
 }
 
-// saved notes that derived tags were saved at a log index. They need not come from derive.
-func (l *livePhotos) saved(some []state.DerivedTags, index uint64) {
-	for _, one := range some {
-		if at, derived := l.written[one.ID]; derived && at == 0 {
-			l.written[one.ID] = index
-		}
-	}
+// follows reports whether derive has changed an item's tags, and the item is still the same file.
+func (l livePhotos) follows(m *state.Media) bool {
+	was, ok := l[m.ID]
+	return ok && was == videoFileOf(m)
 }
 
-// wrote reports whether the last change of an item came from derive.
-func (l *livePhotos) wrote(m *state.Media) bool { return l.written[m.ID] == m.Modified }
-
-// forget drops the changes up to a log index, and those that were never saved.
-func (l *livePhotos) forget(upTo uint64) {
-	maps.DeleteFunc(l.written, func(_ state.MediaID, at uint64) bool { return at <= upTo })
+// forget drops the videos that have been removed, moved or replaced.
+func (l livePhotos) forget(v *state.View) {
+	maps.DeleteFunc(l, func(id state.MediaID, was videoFile) bool {
+		m, ok := v.Media(id)
+		return !ok || was != videoFileOf(&m)
+	})
 }
 
 // foldersWithChangedPictures returns the folders in which a picture may have arrived, changed or left after

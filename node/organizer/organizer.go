@@ -46,7 +46,7 @@ type Organizer struct {
 
 // New returns the Organizer of a node.
 func New(cfg Config) *Organizer {
-	return &Organizer{cfg: cfg, livePhotos: livePhotos{written: map[state.MediaID]uint64{}}}
+	return &Organizer{cfg: cfg, livePhotos: livePhotos{}}
 }
 
 const (

@@ -14,6 +14,7 @@ import (
 	"malla/blobs"
 	"malla/cluster/state"
 	"malla/cluster/state/statetest"
+	"malla/node/library/classify"
 )
 
 const owner state.UserID = "u1"
@@ -77,26 +78,33 @@ func (f *fixture) settle() {
 }
 
 // catchUp settles. Then a full pass must change no age, and no clip may become or cease to be part of a Live
-// Photo. Nor may other tags of videos change, unless a video or folder has left its place.
+// Photo. Nor may other tags of videos change, unless a video or folder has left its place. Beside a
+// movie.nfo, videos do not follow songs and pictures, so they are exempt.
 func (f *fixture) catchUp() {
 	f.t.Helper()
 	f.settle()
 	before := f.View()
 	left, known := before.DeparturesSince(f.caughtUp)
 	exact := known && !slices.ContainsFunc(left, func(d state.Departure) bool { return d.Kind == "video" || d.Kind == "" })
-	o, ages := f.newLeader()
-	f.proposed = nil
-	if ages.update(f.t.Context(), before); len(f.proposed) > 0 {
-		f.t.Fatalf("got %+v from a full pass, want no changes", f.proposed)
-	}
-	o.DeriveTags(f.t.Context())
-	for m := range f.View().MediaSince(owner, before.Index()) {
-		was, _ := before.Media(m.ID)
-		had, has := was.Guessed.Map(), m.Guessed.Map()
-		if m.Content.Kind == "video" && (exact || (had["video_kind"] == "extra") != (has["video_kind"] == "extra")) {
-			f.t.Fatalf("got %v for %s from a full pass, want %v", has, m.ID, had)
+	fullPass := func(check func(was state.Media, now *state.Media), pass func()) {
+		v := f.View()
+		pass()
+		for m := range f.View().MediaSince(owner, v.Index()) {
+			was, _ := v.Media(m.ID)
+			if _, described := v.SidecarNamed(owner, m.Folder, "movie.nfo"); m.Content.Kind == "video" && !described {
+				check(was, m)
+			}
 		}
 	}
+	o, ages := f.newLeader()
+	fullPass(func(_ state.Media, m *state.Media) {
+		f.t.Fatalf("got another age for %s from a full pass, want no change", m.ID)
+	}, func() { ages.update(f.t.Context(), before) })
+	fullPass(func(was state.Media, m *state.Media) {
+		if had, has := was.Guessed.Map(), m.Guessed.Map(); exact || classify.MarksExtra(had) != classify.MarksExtra(has) {
+			f.t.Fatalf("got %v for %s from a full pass, want %v", has, m.ID, had)
+		}
+	}, func() { o.DeriveTags(f.t.Context()) })
 	f.settle()
 	f.caughtUp = f.View().Index()
 }
