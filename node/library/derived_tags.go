@@ -140,22 +140,31 @@ func MayHaveLivePhotos(v *state.View, owner state.UserID, folder state.FolderID)
 	return false
 }
 
-// DeriveLivePhotoTags is like [DeriveFolderTags], but only for videos, and only if a clip has become or ceased
-// to be part of a Live Photo.
-func DeriveLivePhotoTags(v *state.View, owner state.UserID, whole string, next int) (news []state.DerivedTags) {
+// DeriveLivePhotoTags is like [DeriveFolderTags], but only for the clips that have become or ceased to be part
+// of a Live Photo. The other videos follow only if one has become so: a film must not turn into a home video,
+// and lose the match that its owner has chosen, just because pictures are in the trash. For the same reason it
+// leaves out the videos beside a movie.nfo, where a clip decides whether that file describes the film.
+func DeriveLivePhotoTags(v *state.View, owner state.UserID, whole string, next int) []state.DerivedTags {
 	f := folderOf(v, owner, whole, next)
 	f.Files = slices.DeleteFunc(f.Files, func(one classify.File) bool { return one.Item.Content.Kind != "video" })
-	changed := false
+	var clips, others []state.DerivedTags
+	paired := false
 	for i, tags := range f.Tags() {
-		if m, derived := f.Files[i].Item, encodeStorable(tags); derived != m.Guessed {
-			news = append(news, state.DerivedTags{ID: m.ID, Tags: derived})
-			changed = changed || classify.MayBeLivePhoto(m) && classify.MarksExtra(tags) != classify.MarksExtra(m.Guessed.Map())
+		m, derived := f.Files[i].Item, encodeStorable(tags)
+		if _, described := v.SidecarNamed(owner, m.Folder, "movie.nfo"); described || derived == m.Guessed {
+			continue
+		}
+		news := state.DerivedTags{ID: m.ID, Tags: derived}
+		if extra := classify.MarksExtra(tags); classify.MayBeLivePhoto(m) && extra != classify.MarksExtra(m.Guessed.Map()) {
+			clips, paired = append(clips, news), paired || extra
+		} else {
+			others = append(others, news)
 		}
 	}
-	if !changed {
-		return nil
+	if paired {
+		return append(clips, others...)
 	}
-	return news
+	return clips
 }
 
 // editionsOf assigns edition names to the songs of albums that share a title and artist.

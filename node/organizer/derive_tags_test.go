@@ -36,6 +36,7 @@ func TestDeriveTagsFollowsChanges(t *testing.T) {
 		{"the picture is renamed", livePhoto + "; move " + picture + " Photos/IMG_2.jpg", clip, kind, "extra", ""},
 		{"the picture moves away", livePhoto + "; move " + picture + " Other/IMG_1.jpg", clip, kind, "extra", ""},
 		{"text replaces the picture", livePhoto + "; overwrite " + picture + " a.txt", clip, kind, "extra", ""},
+		{"the pictures arrive after clips beside a film", livePhoto + "; add Photos/Heat.mkv; add Photos/IMG_2.mov; add Photos/IMG_3.mov; add Photos/IMG_4.mov; add Photos/IMG_2.jpg", "Photos/Heat.mkv", kind, "own", ""},
 		{"a song arrives that names the album", "add " + song + "; add Ana/Soup/2.mp3 album=Stew", song, "album", "Soup", "Stew"},
 		{"a song arrives in a subfolder", "add " + song + "; add Ana/Soup/A/B/2.mp3", song, "album", "Soup", ""},
 		{"a film arrives in a subfolder", "add " + song + "; add Ana/Soup/A/Heat.mkv", song, "album", "Soup", ""},
@@ -109,6 +110,7 @@ func TestDeriveTagsLeavesOtherFilesAloneWhileOneIsInTheTrash(t *testing.T) {
 		"a Live Photo beside a rated film": {
 			editions + "; New/DVD/Heat.mkv; New/DVD/movie.nfo age_rating=6; New/DVD/IMG_1.mov; New/DVD/IMG_1.jpg", "Old/1.mp3 New/DVD/IMG_1.jpg",
 		},
+		"Live Photos beside a film":    {"A/Heat.mkv; A/IMG_1.mov; A/IMG_1.jpg; A/IMG_2.mov; A/IMG_2.jpg", "A/IMG_1.jpg A/IMG_2.jpg"},
 		"a cover":                      {editions + "; New/cover.jpg", "Old/1.mp3 New/cover.jpg"},
 		"notes beside a short episode": {"Sea/1.mkv; Sea/2.mkv; Sea/3.mkv; Sea/4.mov; Sea/notes.txt", "Sea/1.mkv Sea/notes.txt"},
 		"a first episode":              {"Sea/1.mkv; Sea/2.mkv; Sea/3.mkv; Sea/2.jpg", "Sea/1.mkv Sea/2.jpg"},
@@ -186,6 +188,16 @@ func TestDeriveTagsLeavesSongsAloneWhenClipChangesAgain(t *testing.T) {
 		f.settle()
 		f.wantTag("Ana/Soup/1.mp3", "album", "Stew")
 	}
+}
+
+func TestDeriveTagsLeavesClipBesideMovieNFOAloneWhenDiscChanges(t *testing.T) {
+	f := newFixture(t)
+	f.do("add "+clip, "add "+picture, "add Photos/movie.nfo", "add Photos/CD2/IMG_2.mov")
+	f.catchUp()
+	f.do("trash "+picture, "add Photos/CD2/IMG_2.jpg")
+	f.settle()
+	f.wantTag("Photos/CD2/IMG_2.mov", "video_kind", "extra")
+	f.wantTag(clip, "video_kind", "extra")
 }
 
 func TestDeriveTagsFollowsClipThatMovesDuringRound(t *testing.T) {

@@ -34,10 +34,7 @@ func (l livePhotos) derive(v *state.View, owner state.UserID, since uint64, done
 	}
 	due := map[string]bool{}
 	for id := range foldersWithChangedPictures(v, owner, since) {
-		// A clip also decides whether a movie.nfo describes the film beside it. The film would change,
-		// and could lose the match that its owner has chosen.
-		_, described := v.SidecarNamed(owner, id, "movie.nfo")
-		if id != "" && !described && library.MayHaveLivePhotos(v, owner, id) {
+		if id != "" && library.MayHaveLivePhotos(v, owner, id) {
 			due[library.WholeFolder(v, owner, v.PathOfFolder(id))] = true
 		}
 	}

@@ -78,14 +78,14 @@ func (f *fixture) settle() {
 }
 
 // catchUp settles. Then a full pass must change no age, and no clip may become or cease to be part of a Live
-// Photo. Nor may other tags of videos change, unless a video or folder has left its place. Beside a
-// movie.nfo, videos do not follow songs and pictures, so they are exempt.
+// Photo. Nor may other tags of videos change, unless something other than a song has left its place.
+// Beside a movie.nfo, videos do not follow songs and pictures, so they are exempt.
 func (f *fixture) catchUp() {
 	f.t.Helper()
 	f.settle()
 	before := f.View()
 	left, known := before.DeparturesSince(f.caughtUp)
-	exact := known && !slices.ContainsFunc(left, func(d state.Departure) bool { return d.Kind == "video" || d.Kind == "" })
+	exact := known && !slices.ContainsFunc(left, func(d state.Departure) bool { return d.Kind != "audio" })
 	fullPass := func(check func(was state.Media, now *state.Media), pass func()) {
 		v := f.View()
 		pass()
