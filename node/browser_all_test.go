@@ -20,6 +20,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"malla/httpapi"
 	"malla/node/nodetest"
 	"malla/node/nodetest/suite"
 	"malla/node/nodetest/webdriver"
@@ -151,6 +152,20 @@ func recorded() []byte {
 	return data
 }
 
+// longTalk returns an MP3 file of eleven minutes: long enough for the mesh to keep its resume position.
+func longTalk(t *testing.T) []byte {
+	t.Helper()
+	name := filepath.Join(t.TempDir(), "talk.mp3")
+	if said, err := exec.Command("ffmpeg", "-v", "error", "-f", "lavfi", "-i", "anullsrc=r=8000:cl=mono", "-t", "660", "-b:a", "8k", name).CombinedOutput(); err != nil {
+		t.Fatalf("make a recording: %v: %s", err, said)
+	}
+	data, err := os.ReadFile(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return data
+}
+
 // uprightFilm is a clip of a phone, with subtitles.
 func uprightFilm(t *testing.T) []byte {
 	t.Helper()
@@ -240,12 +255,17 @@ func mainPaths(t *testing.T, v visitor) {
 	ana := m.Node(0).User("ana")
 	upload(t, ana, "upright.mp4", uprightFilm(t))
 	recording := upload(t, ana, "recording.wav", recorded())
+	talk, stoppedAt := upload(t, ana, "talk.mp3", longTalk(t)), 100.0
+	must("stop a talk on another device", ana.SetPosition(ctx, talk.ID, httpapi.Progressed{Seconds: &stoppedAt}))
 
 	is("an upright clip has its picture, in line with the rest", `((art) => art?.querySelector('img')?.complete
 		&& new Set([...document.querySelectorAll('#library .item')].map((row) => row.querySelector('.item-art').getBoundingClientRect().height)).size === 1)(document.querySelector('#library [data-name="upright.mp4"] .art'))`)
 
 	play("song.mp3")
 	is("the browser plays the file itself", `[...document.querySelectorAll('audio')].some((media) => media.src.includes('/media/') && media.currentTime > 0.3)`)
+
+	play("talk.mp3")
+	is("the talk resumes", `[...document.querySelectorAll('audio')].some(({paused, currentTime}) => !paused && currentTime > 100.3)`)
 
 	play("upright.mp4")
 	is("the film plays", `document.querySelector('#video-player').currentTime > 0.3`)

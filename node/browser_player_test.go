@@ -251,10 +251,32 @@ func tryQueue(t *testing.T, page context.Context) {
 			window.setTimeout = (act, ms, ...more) => later(act, Math.min(ms, 1), ...more); // 90 seconds in a moment
 			const audio = document.createElement('audio');
 			audio.src = '/assets/logo.svg';
-			let asked = 0;
-			const why = await recovery(audio)(async () => { if ((asked += 1) < 50) throw Object.assign(new Error('away'), {status: 0}); return '/assets/logo.svg'; }, () => true, () => 70);
+			let asked = 0, from;
+			const why = await recovery(audio, (url, seconds) => { from = seconds; })(async () => { if ((asked += 1) < 50) throw Object.assign(new Error('away'), {status: 0}); return '/assets/logo.svg'; }, () => true, () => 70);
 			window.setTimeout = later;
-			return [why, asked, audio.currentTime].join();`, ",50,70"},
+			return [why, asked, from].join();`, ",50,70"},
+		{"a seek while a file loads replaces the position at which it was opened", `
+			const {sourceOf} = await import('/assets/js/source.js');
+			const silence = new Uint8Array(44 + 80 * 8000).fill(128, 44); // 80 seconds of WAV
+			silence.set([...'RIFF\x24\xc4\x09\0WAVEfmt \x10\0\0\0\x01\0\x01\0\x40\x1f\0\0\x40\x1f\0\0\x01\0\x08\0data\0\xc4\x09\0'].map((one) => one.charCodeAt(0)));
+			const url = URL.createObjectURL(new Blob([silence], {type: 'audio/wav'}));
+			const audio = document.createElement('audio');
+			const source = sourceOf(audio, {}, {plays: () => true, file: async () => url, playlist: null});
+			const loaded = () => new Promise((done, fail) => { audio.onloadedmetadata = () => done(audio.currentTime); audio.onerror = () => fail(new Error(audio.error.message)); });
+			const seen = [];
+			await source.open({}, 70, {});
+			seen.push(source.place(), await loaded());
+			for (const to of [20, 0]) {
+				await source.open({}, 70, {});
+				source.seek(to);
+				seen.push(source.place(), await loaded());
+			}
+			const opening = source.open({}, 70, {}); // its URL is not known yet
+			source.seek(30);
+			await opening;
+			seen.push(source.place(), await loaded());
+			source.close();
+			return seen.join();`, "70,70,20,20,0,0,30,30"},
 		{"scrub pictures are where the file says", `
 			const {picturesOf} = await import(new URL('seek.js', document.querySelector('script[type=module]').src));
 			const [one, two] = picturesOf('WEBVTT\n\n00:00.000 --> 00:10.000\nthumbs/0?v=1#xywh=0,0,160,90\n\n1:00:10.500 --> 1:00:20.000\nthumbs/0?v=1#xywh=160,90,160,90\n', '/media/x/thumbs.vtt?v=1');

@@ -209,7 +209,7 @@ async function choose(wanted) {
  * @param {number} asked
  * @param {number} [at] the start position in seconds
  */
-function begin({ media, entry }, asked, at = media.currentTime) {
+function begin({ source, entry }, asked, at = source.place()) {
   keptAt = at;
   obey();
   if (keptAt && !asked && entry && !paused.peek()) toast(t('play.goesOn', { name: titleOf(entry.item), at: clock(keptAt) }), '', { label: t('play.fromStart'), run: () => seek(0) });

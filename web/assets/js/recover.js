@@ -15,9 +15,10 @@ const mostReloads = 2;
  * and the user may seek meanwhile). It resolves to '' if playback can continue or is no longer wanted, 'format' if the browser cannot
  * decode the item, or an error message.
  * @param {HTMLMediaElement} media
+ * @param {(url: string, seconds: number) => void} loadAt loads a URL into the element, at a position
  * @returns {(where: () => Promise<string>, isWanted: () => boolean, place: () => number) => Promise<string>}
  */
-export function recovery(media) {
+export function recovery(media, loadAt) {
   let reloads = 0;
   let goodSince = 0; // position from which playing went well
   let source = '';
@@ -41,23 +42,9 @@ export function recovery(media) {
       reloads += 1;
       from = Math.max(0, at - reloads * stepBack);
     }
-    loadAt(media, url, from);
+    loadAt(url, from);
     return '';
   };
-}
-
-/**
- * Loads a file and seeks to a position. Some browsers drop the position until they know the duration, so it is set again then.
- * @param {HTMLMediaElement} media
- * @param {string} url
- * @param {number} seconds
- */
-export function loadAt(media, url, seconds) {
-  media.src = url;
-  if (!seconds) return;
-  const { src } = media;
-  media.currentTime = seconds;
-  media.addEventListener('loadedmetadata', () => { if (media.src === src && media.currentTime < seconds - 1) media.currentTime = seconds; }, { once: true });
 }
 
 /**

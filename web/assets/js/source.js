@@ -6,7 +6,7 @@ import { addressOf } from './segments.js';
 import { openStream } from './hls.js';
 import { fileOf } from './downloads.js';
 import { masterOf, readOffer } from './masterplaylist.js';
-import { loadAt, recovery } from './recover.js';
+import { recovery } from './recover.js';
 
 /** @typedef {import('./media.js').Item} Item */
 /** @typedef {import('./hls.js').Wish} Wish */
@@ -78,11 +78,29 @@ const here = (media) => ({
  * @param {Way} [way]
  */
 export function sourceOf(media, listener, way = here(media)) {
-  const recover = recovery(media);
+  const recover = recovery(media, loadAt);
   let now = /** @type {Open | null} */ (null);
   let last = 0; // position in seconds; after an error, WebKit reports 0 and Firefox the end of its buffer
-  media.addEventListener('timeupdate', () => { if (!media.error) last = media.currentTime || last; });
-  media.addEventListener('seeking', () => { if (!media.error) last = media.currentTime; });
+  let isLoading = false; // the element does not know the duration of its file yet, and has not been given the position
+  const knowsPlace = () => !media.error && !isLoading;
+  media.addEventListener('timeupdate', () => { if (knowsPlace()) last = media.currentTime || last; });
+  media.addEventListener('seeking', () => { if (knowsPlace()) last = media.currentTime; });
+  media.addEventListener('loadedmetadata', () => {
+    if (isLoading && last) media.currentTime = last;
+    isLoading = false;
+  });
+
+  /**
+   * Loads a URL, and seeks once the duration is known. Some browsers drop a position that is set earlier, and WebKit with GStreamer goes
+   * there but never starts to play.
+   * @param {string} url
+   * @param {number} seconds
+   */
+  function loadAt(url, seconds) {
+    last = seconds;
+    isLoading = true;
+    media.src = url;
+  }
 
   /**
    * Loads an item at a position in seconds. Throws on failure, with the message 'format' if the item cannot be played at all.
@@ -97,10 +115,11 @@ export function sourceOf(media, listener, way = here(media)) {
     const { playlist } = way;
     if (isFile || playlist) {
       const where = () => (isFile || !playlist ? way.file(item) : playlist(item, wish));
+      isLoading = true;
       const url = await where();
       if (now !== mine) return;
       mine.where = where;
-      loadAt(media, url, at);
+      loadAt(url, last);
       if (!isFile && wish.sound) media.addEventListener('loadedmetadata', () => { if (now === mine) hear(media, item, wish.sound); }, { once: true });
       return;
     }
@@ -115,18 +134,19 @@ export function sourceOf(media, listener, way = here(media)) {
   function close() {
     now?.stream?.close();
     now = null;
+    isLoading = false;
     media.removeAttribute('src');
     media.load(); // otherwise it keeps playing its buffer
     media.currentTime = 0; // otherwise a pending seek would apply to the next item
   }
 
   /** The position in seconds, or the pending position while loading. */
-  const place = () => (media.error ? 0 : media.currentTime) || (now && last) || 0;
+  const place = () => (knowsPlace() ? media.currentTime : 0) || (now && last) || 0;
 
-  /** Seeks. A failed element would jump to the end, so its position is applied after it reloads. @param {number} seconds */
+  /** Seeks. An element that is loading, or has failed and would jump to the end, gets the position once it has loaded. @param {number} seconds */
   function seek(seconds) {
     last = seconds;
-    if (!media.error) media.currentTime = seconds;
+    if (knowsPlace()) media.currentTime = seconds;
   }
 
   /** Switches quality or tracks at the current position. Returns whether it had to reload. @type {(wish: Wish) => Promise<boolean>} */
