@@ -257,6 +257,8 @@ func mainPaths(t *testing.T, v visitor) {
 	recording := upload(t, ana, "recording.wav", recorded())
 	talk, stoppedAt := upload(t, ana, "talk.mp3", longTalk(t)), 100.0
 	must("stop a talk on another device", ana.SetPosition(ctx, talk.ID, httpapi.Progressed{Seconds: &stoppedAt}))
+	// Both push the rows down when they appear, and a click at that moment would hit another row.
+	is("the talk is listed, and offered to continue", fmt.Sprintf(`document.querySelector(%q) && document.querySelector('.begun')`, in("talk.mp3", "play")))
 
 	is("an upright clip has its picture, in line with the rest", `((art) => art?.querySelector('img')?.complete
 		&& new Set([...document.querySelectorAll('#library .item')].map((row) => row.querySelector('.item-art').getBoundingClientRect().height)).size === 1)(document.querySelector('#library [data-name="upright.mp4"] .art'))`)
