@@ -160,9 +160,40 @@ func (b *Browser) element(ctx context.Context, selector string) (string, error) 
 	return "", fmt.Errorf("find %s: the browser names no element", selector)
 }
 
+// awaitClick is a script that keeps its selector in window.clickAwaited until a click reaches a
+// matching element. Meanwhile it swallows clicks on other elements.
+const awaitClick = `(window.clickAwaited = %q, addEventListener('click', window.clickGuard ??= (event) => {
+	if (!window.clickAwaited) return;
+	if (event.target.closest(window.clickAwaited)) {
+		window.clickAwaited = '';
+		return;
+	}
+	event.preventDefault();
+	event.stopImmediatePropagation();
+}, true), true)`
+
 // Click clicks the element that matches selector, once it is visible, not covered and no longer
-// moving.
+// moving. A driver clicks a position, and reports success even if the page has changed there
+// meanwhile, so a click that does not reach the element is repeated. One that does is never
+// repeated, whatever the page makes of it.
 func (b *Browser) Click(ctx context.Context, selector string) error {
+	const tries = 3
+	for range tries {
+		if err := b.Tell(ctx, fmt.Sprintf(awaitClick, selector), nil); err != nil {
+			return err
+		}
+		if err := b.clickOnce(ctx, selector); err != nil {
+			return err
+		}
+		var reached bool
+		if err := b.Tell(ctx, `!window.clickAwaited`, &reached); err != nil || reached {
+			return err
+		}
+	}
+	return fmt.Errorf("none of %d clicks reached %s", tries, selector)
+}
+
+func (b *Browser) clickOnce(ctx context.Context, selector string) error {
 	err := b.Until(ctx, fmt.Sprintf(`((el) => {
 		el.scrollIntoView({block: 'center', behavior: 'instant'});
 		const {x, y, width, height} = el.getBoundingClientRect();
