@@ -141,9 +141,10 @@ func MayHaveLivePhotos(v *state.View, owner state.UserID, folder state.FolderID)
 }
 
 // DeriveLivePhotoTags is like [DeriveFolderTags], but only for the clips that have become or ceased to be part
-// of a Live Photo. The other videos follow only if one has become so: a film must not turn into a home video,
-// and lose the match that its owner has chosen, just because pictures are in the trash. For the same reason it
-// leaves out the videos beside a movie.nfo, where a clip decides whether that file describes the film.
+// of a Live Photo. If one has become so, the videos that only looked like home videos among such clips follow.
+// Nothing else does: a film must not lose the match that its owner has chosen, nor an episode its age rating, just
+// because other files are in the trash. For the same reason it leaves out the videos beside a movie.nfo, where a
+// clip decides whether that file describes the film.
 func DeriveLivePhotoTags(v *state.View, owner state.UserID, whole string, next int) []state.DerivedTags {
 	f := folderOf(v, owner, whole, next)
 	f.Files = slices.DeleteFunc(f.Files, func(one classify.File) bool { return one.Item.Content.Kind != "video" })
@@ -157,7 +158,7 @@ func DeriveLivePhotoTags(v *state.View, owner state.UserID, whole string, next i
 		news := state.DerivedTags{ID: m.ID, Tags: derived}
 		if extra := classify.MarksExtra(tags); classify.MayBeLivePhoto(m) && extra != classify.MarksExtra(m.Guessed.Map()) {
 			clips, paired = append(clips, news), paired || extra
-		} else {
+		} else if classify.MarksHomeVideo(m.Guessed.Map()) && !classify.MarksHomeVideo(tags) {
 			others = append(others, news)
 		}
 	}

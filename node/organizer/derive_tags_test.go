@@ -110,7 +110,12 @@ func TestDeriveTagsLeavesOtherFilesAloneWhileOneIsInTheTrash(t *testing.T) {
 		"a Live Photo beside a rated film": {
 			editions + "; New/DVD/Heat.mkv; New/DVD/movie.nfo age_rating=6; New/DVD/IMG_1.mov; New/DVD/IMG_1.jpg", "Old/1.mp3 New/DVD/IMG_1.jpg",
 		},
-		"Live Photos beside a film":    {"A/Heat.mkv; A/IMG_1.mov; A/IMG_1.jpg; A/IMG_2.mov; A/IMG_2.jpg", "A/IMG_1.jpg A/IMG_2.jpg"},
+		"Live Photos beside a film": {"A/Heat.mkv; A/IMG_1.mov; A/IMG_1.jpg; A/IMG_2.mov; A/IMG_2.jpg", "A/IMG_1.jpg A/IMG_2.jpg"},
+		"many Live Photos beside a film": {
+			"A/Heat.mkv; A/IMG_1.jpg; A/IMG_1.mov; A/IMG_2.jpg; A/IMG_2.mov; A/IMG_3.jpg; A/IMG_3.mov; A/IMG_4.jpg; A/IMG_4.mov",
+			"A/IMG_1.jpg A/IMG_2.jpg A/IMG_3.jpg A/IMG_4.jpg",
+		},
+		"a Live Photo among episodes":  {"Sea/1.mkv; Sea/2.mkv; Sea/3.mkv; Sea/4.jpg; Sea/4.mov", "Sea/4.jpg Sea/1.mkv"},
 		"a cover":                      {editions + "; New/cover.jpg", "Old/1.mp3 New/cover.jpg"},
 		"notes beside a short episode": {"Sea/1.mkv; Sea/2.mkv; Sea/3.mkv; Sea/4.mov; Sea/notes.txt", "Sea/1.mkv Sea/notes.txt"},
 		"a first episode":              {"Sea/1.mkv; Sea/2.mkv; Sea/3.mkv; Sea/2.jpg", "Sea/1.mkv Sea/2.jpg"},
