@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"math"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -127,5 +128,37 @@ func playsWhole(t *testing.T, nd *nodetest.Node, c *httpapi.Client, name string)
 	}
 	if off := info.Size()/2 - 20*48000; off < -1024 || off > 1024 {
 		t.Errorf("the sound of %s is %d samples longer than the film", name, off)
+	}
+}
+
+// TestStreamFollowsSeekWhileItLoads resumes a film that needs a stream, and moves the slider before the stream has begun.
+func TestStreamFollowsSeekWhileItLoads(t *testing.T) {
+	suite.Long(t)
+	_, page, ana := signedIn(t)
+	targets, stoppedAt := []int{0, 20}, 40.0
+	for _, to := range targets {
+		film := upload(t, ana, fmt.Sprint(to, ".mkv"), oldFilm(t, 60+to))
+		if err := ana.SetPosition(t.Context(), film.ID, httpapi.Progressed{Seconds: &stoppedAt}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	do(t, page, "see both films", visible(`#begun [data-name="0.mkv"]`), visible(`#begun [data-name="20.mkv"]`), visible(in("20.mkv", "play")))
+	for _, to := range targets {
+		eval[bool](t, page, fmt.Sprintf(`((film) => {
+			film.addEventListener('loadstart', () => {
+				const slider = document.querySelector('#audio-seek');
+				slider.value = %d;
+				slider.dispatchEvent(new Event('change', {bubbles: true}));
+			}, {once: true});
+			delete window.began;
+			film.addEventListener('playing', () => { window.began = film.currentTime; }, {once: true});
+			return true;
+		})(document.querySelector('#video-player'))`, to))
+		do(t, page, "resume", click(in(fmt.Sprint(to, ".mkv"), "play")))
+		isTrue(t, page, "it plays", `window.began !== undefined`)
+		if from := eval[float64](t, page, `window.began`); math.Abs(from-float64(to)) > 5 {
+			t.Errorf("after a seek to %d s, it plays from %v s", to, from)
+		}
+		do(t, page, "close it", click("#video-close"), hidden("#stage"))
 	}
 }

@@ -19,6 +19,7 @@ import { nameOf } from './masterplaylist.js';
  * An open stream.
  * @typedef {object} Stream
  * @property {(wish: Wish) => void} choose switches the quality or audio track
+ * @property {(seconds: number) => void} startAt moves the start position, unless the stream has started
  * @property {() => string} mend recovers from a decoding error; returns 'format' if that is impossible, else ''
  * @property {() => void} close
  */
@@ -141,6 +142,16 @@ export async function openStream(media, item, { at, wish, master, shows, failed 
     else failed(details === Hls.ErrorDetails.MANIFEST_INCOMPATIBLE_CODECS_ERROR ? 'format' : mend(true)); // hls.js has already retried
   });
 
+  let hasStarted = false;
+  hls.on(Events.FRAG_BUFFERED, () => { hasStarted ||= media.buffered.length > 0; });
+
+  /** Until it has buffered something, hls.js ignores seeks, and returns to its start position. @param {number} seconds */
+  function startAt(seconds) {
+    if (hasStarted) return;
+    hls.config.startPosition = seconds;
+    if (hls.loadingEnabled) hls.startLoad(seconds);
+  }
+
   let mendedAt = -Infinity;
 
   /** Resumes at the current position. Drops the current quality if it fails there a second time. */
@@ -168,6 +179,7 @@ export async function openStream(media, item, { at, wish, master, shows, failed 
       if (next.sound !== wanted.sound) hls.audioTrack = Math.max(0, soundOf(next.sound));
       wanted = next;
     },
+    startAt,
     mend,
     close: () => hls.destroy(),
   };

@@ -126,8 +126,9 @@ export function sourceOf(media, listener, way = here(media)) {
     const master = await masterOf(item, wish.burn).catch((error) => { throw error.status === 422 || error.status === 501 ? new Error('format') : error; });
     if (now !== mine) return;
     const stream = await openStream(media, item, { ...listener, at, wish, master });
-    if (now === mine) mine.stream = stream;
-    else stream.close();
+    if (now !== mine) return stream.close();
+    mine.stream = stream;
+    if (last !== at) seek(last); // the user has sought meanwhile
   }
 
   /** Unloads the item and closes the connection. */
@@ -146,6 +147,7 @@ export function sourceOf(media, listener, way = here(media)) {
   /** Seeks. An element that is loading, or has failed and would jump to the end, gets the position once it has loaded. @param {number} seconds */
   function seek(seconds) {
     last = seconds;
+    now?.stream?.startAt(seconds);
     if (knowsPlace()) media.currentTime = seconds;
   }
 
