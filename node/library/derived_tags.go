@@ -141,31 +141,22 @@ func MayHaveLivePhotos(v *state.View, owner state.UserID, folder state.FolderID)
 }
 
 // DeriveLivePhotoTags is like [DeriveFolderTags], but only for the clips that have become or ceased to be part
-// of a Live Photo. If one has become so, the videos that only looked like home videos among such clips follow.
-// Nothing else does: a film must not lose the match that its owner has chosen, nor an episode its age rating, just
-// because other files are in the trash. For the same reason it leaves out the videos beside a movie.nfo, where a
-// clip decides whether that file describes the film.
-func DeriveLivePhotoTags(v *state.View, owner state.UserID, whole string, next int) []state.DerivedTags {
+// of a Live Photo. The other videos stay as they are: a film must not lose the match that its owner has chosen,
+// nor a video gain or lose the age rating of a series, just because other files are in the trash. For the same
+// reason it leaves out the clips beside a movie.nfo, where they decide whether that file describes the film.
+func DeriveLivePhotoTags(v *state.View, owner state.UserID, whole string, next int) (news []state.DerivedTags) {
 	f := folderOf(v, owner, whole, next)
 	f.Files = slices.DeleteFunc(f.Files, func(one classify.File) bool { return one.Item.Content.Kind != "video" })
-	var clips, others []state.DerivedTags
-	paired := false
 	for i, tags := range f.Tags() {
-		m, derived := f.Files[i].Item, encodeStorable(tags)
-		if _, described := v.SidecarNamed(owner, m.Folder, "movie.nfo"); described || derived == m.Guessed {
+		m := f.Files[i].Item
+		if _, described := v.SidecarNamed(owner, m.Folder, "movie.nfo"); described || !classify.MayBeLivePhoto(m) {
 			continue
 		}
-		news := state.DerivedTags{ID: m.ID, Tags: derived}
-		if extra := classify.MarksExtra(tags); classify.MayBeLivePhoto(m) && extra != classify.MarksExtra(m.Guessed.Map()) {
-			clips, paired = append(clips, news), paired || extra
-		} else if classify.MarksHomeVideo(m.Guessed.Map()) && !classify.MarksHomeVideo(tags) {
-			others = append(others, news)
+		if classify.MarksExtra(tags) != classify.MarksExtra(m.Guessed.Map()) {
+			news = append(news, state.DerivedTags{ID: m.ID, Tags: encodeStorable(tags)})
 		}
 	}
-	if paired {
-		return append(clips, others...)
-	}
-	return clips
+	return news
 }
 
 // editionsOf assigns edition names to the songs of albums that share a title and artist.

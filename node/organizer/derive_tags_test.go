@@ -36,7 +36,6 @@ func TestDeriveTagsFollowsChanges(t *testing.T) {
 		{"the picture is renamed", livePhoto + "; move " + picture + " Photos/IMG_2.jpg", clip, kind, "extra", ""},
 		{"the picture moves away", livePhoto + "; move " + picture + " Other/IMG_1.jpg", clip, kind, "extra", ""},
 		{"text replaces the picture", livePhoto + "; overwrite " + picture + " a.txt", clip, kind, "extra", ""},
-		{"the pictures arrive after clips beside a film", livePhoto + "; add Photos/Heat.mkv; add Photos/IMG_2.mov; add Photos/IMG_3.mov; add Photos/IMG_4.mov; add Photos/IMG_2.jpg", "Photos/Heat.mkv", kind, "own", ""},
 		{"a song arrives that names the album", "add " + song + "; add Ana/Soup/2.mp3 album=Stew", song, "album", "Soup", "Stew"},
 		{"a song arrives in a subfolder", "add " + song + "; add Ana/Soup/A/B/2.mp3", song, "album", "Soup", ""},
 		{"a film arrives in a subfolder", "add " + song + "; add Ana/Soup/A/Heat.mkv", song, "album", "Soup", ""},
@@ -140,6 +139,25 @@ func TestDeriveTagsLeavesOtherFilesAloneWhileOneIsInTheTrash(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// As episodes, they would get the age rating of the series.
+func TestDeriveTagsLeavesHomeVideosAloneWhenPictureReturns(t *testing.T) {
+	f := newFixture(t)
+	f.do("add Sea/1.mkv", "add Sea/2.mkv", "add Sea/3.mkv", "add Sea/4.jpg", "add Sea/4.mov")
+	fromCamera := func(change string) {
+		for i := range 5 {
+			f.do(fmt.Sprintf("%s Sea/VID_000%d.mkv", change, i))
+		}
+	}
+	fromCamera("add")
+	f.catchUp()
+	fromCamera("trash")
+	for _, change := range []string{"trash", "restore"} {
+		f.do(change + " Sea/4.jpg")
+		f.settle()
+		f.wantTag("Sea/2.mkv", "video_kind", "own")
 	}
 }
 

@@ -58,9 +58,6 @@ func MayBeLivePhoto(m *state.Media) bool {
 // MarksExtra reports whether derived tags say that a video is only an extra.
 func MarksExtra(tags map[string]string) bool { return tags[kindTag] == naming.Extra }
 
-// MarksHomeVideo reports whether derived tags say that a video is a home video.
-func MarksHomeVideo(tags map[string]string) bool { return tags[kindTag] == naming.HomeVideo }
-
 // isExtra reports whether a video is only an extra: a theme, a sample or the clip of a Live
 // Photo.
 func (f Folder) isExtra(one File) bool {
