@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log"
 	"os/exec"
 	"strings"
 	"syscall"
@@ -172,43 +173,50 @@ const awaitClick = `(window.clickAwaited = %q, addEventListener('click', window.
 	event.stopImmediatePropagation();
 }, true), true)`
 
+// isSteady is an expression that tells whether the element for its selector is visible, not covered,
+// and where it was the last time.
+const isSteady = `((el) => {
+	el.scrollIntoView({block: 'center', behavior: 'instant'});
+	const {x, y, width, height} = el.getBoundingClientRect();
+	const before = el.at;
+	el.at = [x, y, width, height].join();
+	return width > 0 && before === el.at && el.contains(document.elementFromPoint(x + width / 2, y + height / 2));
+})(document.querySelector(%q))`
+
 // Click clicks the element that matches selector, once it is visible, not covered and no longer
 // moving. A driver clicks a position, and reports success even if the page has changed there
 // meanwhile, so a click that does not reach the element is repeated. One that does is never
 // repeated, whatever the page makes of it.
 func (b *Browser) Click(ctx context.Context, selector string) error {
 	const tries = 3
-	for range tries {
-		if err := b.Tell(ctx, fmt.Sprintf(awaitClick, selector), nil); err != nil {
+	if err := b.Tell(ctx, fmt.Sprintf(awaitClick, selector), nil); err != nil {
+		return err
+	}
+	for try := 1; try <= tries; try++ {
+		if err := b.Until(ctx, fmt.Sprintf(`!window.clickAwaited || `+isSteady, selector)); err != nil {
 			return err
 		}
-		if err := b.clickOnce(ctx, selector); err != nil {
+		if reached, err := b.clickReached(ctx); err != nil || reached { // the previous click came late
 			return err
 		}
-		var reached bool
-		if err := b.Tell(ctx, `!window.clickAwaited`, &reached); err != nil || reached {
+		id, err := b.element(ctx, selector)
+		if err != nil {
 			return err
 		}
+		if err := b.send(ctx, press, map[string]any{"id": id}, nil); err != nil {
+			return err
+		}
+		if reached, err := b.clickReached(ctx); err != nil || reached {
+			return err
+		}
+		log.Printf("click %d did not reach %s", try, selector)
 	}
 	return fmt.Errorf("none of %d clicks reached %s", tries, selector)
 }
 
-func (b *Browser) clickOnce(ctx context.Context, selector string) error {
-	err := b.Until(ctx, fmt.Sprintf(`((el) => {
-		el.scrollIntoView({block: 'center', behavior: 'instant'});
-		const {x, y, width, height} = el.getBoundingClientRect();
-		const before = el.at;
-		el.at = [x, y, width, height].join();
-		return width > 0 && before === el.at && el.contains(document.elementFromPoint(x + width / 2, y + height / 2));
-	})(document.querySelector(%q))`, selector))
-	if err != nil {
-		return err
-	}
-	id, err := b.element(ctx, selector)
-	if err != nil {
-		return err
-	}
-	return b.send(ctx, press, map[string]any{"id": id}, nil)
+func (b *Browser) clickReached(ctx context.Context) (reached bool, err error) {
+	err = b.Tell(ctx, `!window.clickAwaited`, &reached)
+	return reached, err
 }
 
 // Type types text into the element that matches selector, once it is visible.
