@@ -121,6 +121,7 @@ func TestSignalsHoldANodeToItsShare(t *testing.T) {
 		t.Fatal(err)
 	}
 	answers(t, m, 0, true) // which takes next to nothing
+	d.release()            // its watcher reads cores
 	d.cores = 0
 	if err := d.add(m.PID(0)); err != nil {
 		t.Fatal(err)
