@@ -91,5 +91,5 @@ func lockData(dir string) (unlock func() error, err error) {
 		err = errors.Join(err, log.Close())
 		return nil, fmt.Errorf("--data %s: a node is using it: stop that node first: %w", dir, err)
 	}
-	return log.Close, nil
+	return func() error { return errors.Join(files.Unlock(log), log.Close()) }, nil
 }

@@ -36,8 +36,12 @@ func Rename(from, to string) error { return os.Rename(from, to) }
 // Sync is [os.File.Sync].
 func Sync(f *os.File) error { return f.Sync() }
 
-// Lock takes the same exclusive file lock as bbolt, without waiting. Closing the file releases it.
+// Lock takes the same exclusive file lock as bbolt, without waiting. Call [Unlock] before closing the file.
 func Lock(f *os.File) error { return unix.Flock(int(f.Fd()), unix.LOCK_EX|unix.LOCK_NB) }
+
+// Unlock releases the lock on a file that is about to be closed. Closing alone is not enough: a child
+// process that is just starting has a copy of the file, and would keep the lock for a moment.
+func Unlock(f *os.File) error { return unix.Flock(int(f.Fd()), unix.LOCK_UN) }
 
 // Writable returns an error if dir is not writable. It does not write anything.
 func Writable(dir string) error { return unix.Access(dir, unix.W_OK) }

@@ -115,6 +115,9 @@ func Lock(f *os.File) error {
 	return windows.LockFileEx(windows.Handle(f.Fd()), windows.LOCKFILE_EXCLUSIVE_LOCK|windows.LOCKFILE_FAIL_IMMEDIATELY, 0, 1, 0, last)
 }
 
+// Unlock prepares a locked file for closing. It does nothing: on Windows, child processes do not get the file.
+func Unlock(*os.File) error { return nil }
+
 // Writable always returns nil: on Windows only a write can find out.
 func Writable(string) error { return nil }
 

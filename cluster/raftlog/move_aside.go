@@ -71,7 +71,7 @@ func Lock(dir string) (release func() error, err error) {
 	if err := files.Lock(log); err != nil {
 		return nil, errors.Join(inUse(dir), log.Close())
 	}
-	return log.Close, nil
+	return func() error { return errors.Join(files.Unlock(log), log.Close()) }, nil
 }
 
 // ListAside returns the directories of the logs that were moved aside in dir. It converts those of
@@ -104,12 +104,13 @@ func ListAside(dir string) ([]string, error) {
 // LastEntry returns the term and index of the last entry of the log in dir. The log must have passed
 // [Check] and must not be open.
 func LastEntry(dir string) (term, index uint64, err error) {
-	options := readOnly
+	options, unlock := reading()
 	bolt, err := raftboltdb.New(raftboltdb.Options{Path: File(dir), BoltOptions: &options})
 	if err != nil {
 		return 0, 0, fmt.Errorf("read the log: %w", err)
 	}
 	defer bolt.Close()
+	defer unlock()
 	last := raft.Log{}
 	if index, err = bolt.LastIndex(); err == nil && index > 0 {
 		err = bolt.GetLog(index, &last)

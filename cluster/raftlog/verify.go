@@ -18,6 +18,8 @@ import (
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 	"go.etcd.io/bbolt"
 	bbolterrors "go.etcd.io/bbolt/errors"
+
+	"malla/blobs/files"
 )
 
 // ErrDamaged means that the log, journal or a snapshot is corrupted. The error that wraps it names
@@ -72,12 +74,13 @@ func isSystemError(err error) bool {
 // Unused reports whether the log in dir has neither entries nor a term, which means that its node
 // never took part in Raft. The log must exist and must not be open.
 func Unused(dir string) (bool, error) {
-	options := readOnly
+	options, unlock := reading()
 	bolt, err := raftboltdb.New(raftboltdb.Options{Path: File(dir), BoltOptions: &options})
 	if err != nil {
 		return false, err
 	}
 	defer bolt.Close()
+	defer unlock()
 	held, err := journalEntries(raftDir(dir), bolt)
 	if err != nil {
 		return false, err
@@ -95,6 +98,18 @@ func Unused(dir string) (bool, error) {
 
 // readOnly holds the options for reading a log that nobody is writing.
 var readOnly = bbolt.Options{Timeout: lockTimeout, ReadOnly: true, PreLoadFreelist: true}
+
+// reading returns [readOnly] for one use, and a function to call before closing that log: bolt does
+// not unlock a file that it only reads. See [files.Unlock].
+func reading() (options bbolt.Options, unlock func() error) {
+	var log *os.File
+	options = readOnly
+	options.OpenFile = func(name string, flag int, mode os.FileMode) (_ *os.File, err error) {
+		log, err = os.OpenFile(name, flag, mode)
+		return log, err
+	}
+	return options, func() error { return files.Unlock(log) }
+}
 
 // writable holds the options for normal use. The freelist is rebuilt at start instead of being
 // written at every commit.
@@ -168,12 +183,13 @@ func checkPages(file string) error {
 	if err := checkMetas(file); err != nil {
 		return err
 	}
-	options := readOnly
+	options, unlock := reading()
 	db, err := bbolt.Open(file, 0, &options)
 	if err != nil {
 		return err
 	}
 	defer db.Close()
+	defer unlock()
 	return db.View(func(tx *bbolt.Tx) (first error) {
 		for _, bucket := range []string{"logs", "conf"} {
 			if tx.Bucket([]byte(bucket)) == nil {
@@ -193,12 +209,13 @@ func checkPages(file string) error {
 // returns the first and last index of the final contiguous range. A snapshot from the leader may
 // have left a gap before that range.
 func checkEntries(file string) (begins, ends uint64, err error) {
-	options := readOnly
+	options, unlock := reading()
 	bolt, err := raftboltdb.New(raftboltdb.Options{Path: file, BoltOptions: &options})
 	if err != nil {
 		return 0, 0, err
 	}
 	defer bolt.Close()
+	defer unlock()
 	if begins, err = bolt.FirstIndex(); err != nil {
 		return 0, 0, err
 	}
