@@ -162,3 +162,36 @@ func TestStreamFollowsSeekWhileItLoads(t *testing.T) {
 		do(t, page, "close it", click("#video-close"), hidden("#stage"))
 	}
 }
+
+// TestStreamFollowsSeekWhileVideoIsEncoded moves the slider when the first audio segment has arrived, and no video yet.
+func TestStreamFollowsSeekWhileVideoIsEncoded(t *testing.T) {
+	suite.Long(t)
+	_, page, ana := signedIn(t)
+	upload(t, ana, "film.mkv", oldFilm(t, 60))
+	eval[bool](t, page, `(() => {
+		const send = fetch, sought = new Promise((done) => addEventListener('change', done));
+		window.fetch = async (url, options) => {
+			if (/hls\/v\w+\/\d+\.m4s/.test(url)) await sought;
+			return send(url, options);
+		};
+		const read = Blob.prototype.arrayBuffer; // the last step before hls.js gets a segment
+		Blob.prototype.arrayBuffer = async function () {
+			const data = await read.call(this);
+			window.hasAudio ||= new TextDecoder().decode(data).includes('moof');
+			return data;
+		};
+		const film = document.querySelector('#video-player');
+		film.addEventListener('playing', () => { window.began = film.currentTime; }, {once: true});
+		return true;
+	})()`)
+	do(t, page, "play", click(in("film.mkv", "play")))
+	isTrue(t, page, "audio has arrived", `window.hasAudio === true`)
+	eval[bool](t, page, `((slider) => {
+		slider.value = 40;
+		return slider.dispatchEvent(new Event('change', {bubbles: true}));
+	})(document.querySelector('#audio-seek'))`)
+	isTrue(t, page, "it plays", `window.began !== undefined`)
+	if from := eval[float64](t, page, `window.began`); math.Abs(from-40) > 5 {
+		t.Errorf("got playback from %v s, want 40 s", from)
+	}
+}

@@ -19,7 +19,7 @@ import { nameOf } from './masterplaylist.js';
  * An open stream.
  * @typedef {object} Stream
  * @property {(wish: Wish) => void} choose switches the quality or audio track
- * @property {(seconds: number) => void} startAt moves the start position, unless the stream has started
+ * @property {() => boolean} hasStarted whether it has buffered something; until then, hls.js does not follow a seek
  * @property {() => string} mend recovers from a decoding error; returns 'format' if that is impossible, else ''
  * @property {() => void} close
  */
@@ -145,13 +145,6 @@ export async function openStream(media, item, { at, wish, master, shows, failed 
   let hasStarted = false;
   hls.on(Events.FRAG_BUFFERED, () => { hasStarted ||= media.buffered.length > 0; });
 
-  /** Until it has buffered something, hls.js ignores seeks, and returns to its start position. @param {number} seconds */
-  function startAt(seconds) {
-    if (hasStarted) return;
-    hls.config.startPosition = seconds;
-    if (hls.loadingEnabled) hls.startLoad(seconds);
-  }
-
   let mendedAt = -Infinity;
 
   /** Resumes at the current position. Drops the current quality if it fails there a second time. */
@@ -179,7 +172,7 @@ export async function openStream(media, item, { at, wish, master, shows, failed 
       if (next.sound !== wanted.sound) hls.audioTrack = Math.max(0, soundOf(next.sound));
       wanted = next;
     },
-    startAt,
+    hasStarted: () => hasStarted,
     mend,
     close: () => hls.destroy(),
   };

@@ -125,10 +125,11 @@ export function sourceOf(media, listener, way = here(media)) {
     }
     const master = await masterOf(item, wish.burn).catch((error) => { throw error.status === 422 || error.status === 501 ? new Error('format') : error; });
     if (now !== mine) return;
-    const stream = await openStream(media, item, { ...listener, at, wish, master });
+    const from = last;
+    const stream = await openStream(media, item, { ...listener, at: from, wish, master });
     if (now !== mine) return stream.close();
     mine.stream = stream;
-    if (last !== at) seek(last); // the user has sought meanwhile
+    if (last !== from) seek(last); // the user has sought meanwhile
   }
 
   /** Unloads the item and closes the connection. */
@@ -147,8 +148,16 @@ export function sourceOf(media, listener, way = here(media)) {
   /** Seeks. An element that is loading, or has failed and would jump to the end, gets the position once it has loaded. @param {number} seconds */
   function seek(seconds) {
     last = seconds;
-    now?.stream?.startAt(seconds);
-    if (knowsPlace()) media.currentTime = seconds;
+    if (now?.stream && !now.stream.hasStarted()) reopen(now, seconds);
+    else if (knowsPlace()) media.currentTime = seconds;
+  }
+
+  /** Opens a stream again at another position, and tells the listener the result. @type {(was: Open, seconds: number) => Promise<void>} */
+  async function reopen({ item, wish }, seconds) {
+    const opening = open(item, seconds, wish);
+    const mine = now;
+    const why = await opening.then(() => '', (error) => error.message);
+    if (now === mine) listener.failed(why);
   }
 
   /** Switches quality or tracks at the current position. Returns whether it had to reload. @type {(wish: Wish) => Promise<boolean>} */
