@@ -8,6 +8,7 @@ import (
 
 	"malla/cluster/state"
 	"malla/node/library/classify"
+	"malla/node/library/naming"
 )
 
 // FolderPath returns the slash-separated path of an uploaded file below the folder that the user
@@ -143,17 +144,23 @@ func MayHaveLivePhotos(v *state.View, owner state.UserID, folder state.FolderID)
 // DeriveLivePhotoTags is like [DeriveFolderTags], but only for the clips that have become or ceased to be part
 // of a Live Photo. The other videos stay as they are: a film must not lose the match that its owner has chosen,
 // nor a video gain or lose the age rating of a series, just because other files are in the trash. For the same
-// reason it leaves out the clips beside a movie.nfo, where they decide whether that file describes the film.
-func DeriveLivePhotoTags(v *state.View, owner state.UserID, whole string, next int) (news []state.DerivedTags) {
-	f := folderOf(v, owner, whole, next)
+// reason it leaves out the clips beside a movie.nfo, where they decide whether that file describes the film,
+// and those that would gain an age rating, which shows them to children.
+func DeriveLivePhotoTags(v *state.View, known *naming.Cache, owner state.UserID, whole string) (news []state.DerivedTags) {
+	f := folderOf(v, owner, whole, known.Now().Year()+1)
 	f.Files = slices.DeleteFunc(f.Files, func(one classify.File) bool { return one.Item.Content.Kind != "video" })
 	for i, tags := range f.Tags() {
 		m := f.Files[i].Item
 		if _, described := v.SidecarNamed(owner, m.Folder, "movie.nfo"); described || !classify.MayBeLivePhoto(m) {
 			continue
 		}
-		if classify.MarksExtra(tags) != classify.MarksExtra(m.Guessed.Map()) {
-			news = append(news, state.DerivedTags{ID: m.ID, Tags: encodeStorable(tags)})
+		if classify.MarksExtra(tags) == classify.MarksExtra(m.Guessed.Map()) {
+			continue
+		}
+		changed := *m
+		changed.Guessed = encodeStorable(tags)
+		if MinAgeOf(v, known, m) != nil || MinAgeOf(v, known, &changed) == nil {
+			news = append(news, state.DerivedTags{ID: m.ID, Tags: changed.Guessed})
 		}
 	}
 	return news

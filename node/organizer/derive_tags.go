@@ -8,6 +8,7 @@ import (
 
 	"malla/cluster/state"
 	"malla/node/library"
+	"malla/node/library/naming"
 )
 
 const (
@@ -39,6 +40,7 @@ func (o *Organizer) DeriveTags(ctx context.Context) {
 		return ctx.Err() == nil
 	}
 	o.livePhotos.forget(view)
+	titles := &naming.Cache{Now: o.cfg.Now}
 	for u := range view.Users() {
 		folders := changedFolders(view, u.ID, o.derivedUpTo, o.livePhotos.follows)
 		for _, folder := range folders {
@@ -47,7 +49,7 @@ func (o *Organizer) DeriveTags(ctx context.Context) {
 				return
 			}
 		}
-		guesses = append(guesses, o.livePhotos.derive(view, u.ID, o.derivedUpTo, folders, next)...)
+		guesses = append(guesses, o.livePhotos.derive(view, titles, u.ID, o.derivedUpTo, folders)...)
 	}
 	if tell(1) {
 		o.derivedUpTo = view.Index()

@@ -161,6 +161,21 @@ func TestDeriveTagsLeavesHomeVideosAloneWhenPictureReturns(t *testing.T) {
 	}
 }
 
+// Children see only videos that have an age rating.
+func TestDeriveTagsGivesClipNoAgeRatingWhenPictureLeaves(t *testing.T) {
+	for _, stem := range []string{"Sea/4", "Sea/Season1/bath"} {
+		f := newFixture(t)
+		f.do("add Sea/tvshow.nfo age_rating=6", "add Sea/Heat.mkv", "add Sea/1.mkv", "add Sea/2.mkv", "add Sea/3.mkv")
+		f.do("add "+stem+".jpg", "add "+stem+".mov")
+		f.catchUp()
+		f.do("trash Sea/Heat.mkv", "trash "+stem+".jpg")
+		f.settle()
+		if age := f.file(stem + ".mov").MinAge; age != nil {
+			t.Errorf("%s.mov: got the age rating %d, want none", stem, *age)
+		}
+	}
+}
+
 func (f *fixture) wantTag(where, name, want string) {
 	f.t.Helper()
 	if got := f.file(where).Guessed.Map()[name]; got != want {

@@ -8,6 +8,7 @@ import (
 	"malla/blobs"
 	"malla/cluster/state"
 	"malla/node/library"
+	"malla/node/library/naming"
 )
 
 // livePhotos follows the pictures that arrive or leave beside the clips of Live Photos. It holds the videos
@@ -28,7 +29,7 @@ func videoFileOf(m *state.Media) videoFile {
 
 // derive returns new tags for the user's videos that pictures have affected after log index since. It
 // leaves out the folders in done, which is sorted.
-func (l livePhotos) derive(v *state.View, owner state.UserID, since uint64, done []string, next int) (news []state.DerivedTags) {
+func (l livePhotos) derive(v *state.View, titles *naming.Cache, owner state.UserID, since uint64, done []string) (news []state.DerivedTags) {
 	if since == 0 {
 		return nil // all folders are done
 	}
@@ -40,7 +41,7 @@ func (l livePhotos) derive(v *state.View, owner state.UserID, since uint64, done
 	}
 	for _, folder := range slices.Sorted(maps.Keys(due)) {
 		if _, found := slices.BinarySearch(done, folder); !found {
-			news = append(news, library.DeriveLivePhotoTags(v, owner, folder, next)...)
+			news = append(news, library.DeriveLivePhotoTags(v, titles, owner, folder)...)
 		}
 	}
 	for _, one := range news {
