@@ -62,9 +62,7 @@ func TestCheckFindsWhatIsWrong(t *testing.T) {
 
 	flipped, torn, long := put(t, s, blobstest.Bytes(1000, 2)), put(t, s, blobstest.Bytes(1000, 3)), blobs.RefOf([]byte("long"))
 	damage(t, s, flipped)
-	if err := os.Truncate(s.path(torn), 10); err != nil {
-		t.Fatal(err)
-	}
+	truncateChunk(t, s, torn, 10)
 	write(t, s.path(long), make([]byte, blobs.ChunkSize+1))
 	write(t, filepath.Join(s.staging(), "put-1"), data)
 	write(t, filepath.Join(s.dir, ScrubFile+".new"), data)

@@ -85,6 +85,14 @@ func damage(t *testing.T, s *Store, ref blobs.Ref) {
 	}
 }
 
+// truncateChunk cuts the file of a chunk, which is read-only.
+func truncateChunk(t *testing.T, s *Store, ref blobs.Ref, size int64) {
+	t.Helper()
+	if err := errors.Join(os.Chmod(s.path(ref), 0o600), os.Truncate(s.path(ref), size)); err != nil {
+		t.Fatal(err)
+	}
+}
+
 func TestStoreContract(t *testing.T) {
 	blobstest.Store(t, func(t *testing.T) blobs.Store { return openStore(t, Config{}) })
 }
@@ -164,16 +172,8 @@ func TestDamageIsNeverRead(t *testing.T) {
 		harm func(t *testing.T, s *Store, ref blobs.Ref)
 	}{
 		{"a flipped bit", damage},
-		{"a torn file", func(t *testing.T, s *Store, ref blobs.Ref) {
-			if err := os.Truncate(s.path(ref), 4096); err != nil {
-				t.Fatal(err)
-			}
-		}},
-		{"an empty file", func(t *testing.T, s *Store, ref blobs.Ref) {
-			if err := os.Truncate(s.path(ref), 0); err != nil {
-				t.Fatal(err)
-			}
-		}},
+		{"a torn file", func(t *testing.T, s *Store, ref blobs.Ref) { truncateChunk(t, s, ref, 4096) }},
+		{"an empty file", func(t *testing.T, s *Store, ref blobs.Ref) { truncateChunk(t, s, ref, 0) }},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := openStore(t, Config{})

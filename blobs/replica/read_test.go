@@ -339,7 +339,7 @@ func (s *badSectors) Scrub(ctx context.Context, ref blobs.Ref, paced func(int) e
 func TestAReaderGoesOnWhereItsOpenChunkGoesBad(t *testing.T) {
 	data := blobstest.Bytes(100_000, 1)
 	truncate := func(t *testing.T, path string) {
-		if err := os.Truncate(path, 1000); err != nil {
+		if err := errors.Join(os.Chmod(path, 0o600), os.Truncate(path, 1000)); err != nil {
 			t.Fatal(err)
 		}
 	}

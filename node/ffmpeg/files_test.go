@@ -113,7 +113,10 @@ func TestNoFileOfAnInputIsInTheLog(t *testing.T) {
 	p.Info = probe(t, r, p.Input)
 	p = scattered(t, p, 3)
 	for _, path := range append(p.More, p.Input) {
-		if err := os.WriteFile(path, bytes.Repeat([]byte("no music "), 5000), 0o600); err != nil && os.Geteuid() == 0 {
+		if err := os.Chmod(path, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(path, bytes.Repeat([]byte("no music "), 5000), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
