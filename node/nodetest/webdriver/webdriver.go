@@ -162,13 +162,16 @@ func (b *Browser) element(ctx context.Context, selector string) (string, error) 
 }
 
 // awaitClick is a script that keeps its selector in window.clickAwaited until a click reaches a
-// matching element. Meanwhile it swallows clicks on other elements.
-const awaitClick = `(window.clickAwaited = %q, addEventListener('click', window.clickGuard ??= (event) => {
+// matching element. Meanwhile it swallows clicks on other elements, and keeps a control that was hit
+// in window.clickStray.
+const awaitClick = `(window.clickAwaited = %q, window.clickStray = '', addEventListener('click', window.clickGuard ??= (event) => {
 	if (!window.clickAwaited) return;
 	if (event.target.closest(window.clickAwaited)) {
 		window.clickAwaited = '';
 		return;
 	}
+	const control = event.target.closest('a, button, input, select, summary');
+	if (control && !control.querySelector(window.clickAwaited)) window.clickStray = control.cloneNode().outerHTML;
 	event.preventDefault();
 	event.stopImmediatePropagation();
 }, true), true)`
@@ -186,7 +189,7 @@ const isSteady = `((el) => {
 // Click clicks the element that matches selector, once it is visible, not covered and no longer
 // moving. A driver clicks a position, and reports success even if the page has changed there
 // meanwhile, so a click that does not reach the element is repeated. One that does is never
-// repeated, whatever the page makes of it.
+// repeated, whatever the page makes of it. One that hits another control is an error.
 func (b *Browser) Click(ctx context.Context, selector string) error {
 	const tries = 3
 	if err := b.Tell(ctx, fmt.Sprintf(awaitClick, selector), nil); err != nil {
@@ -214,9 +217,15 @@ func (b *Browser) Click(ctx context.Context, selector string) error {
 	return fmt.Errorf("none of %d clicks reached %s", tries, selector)
 }
 
-func (b *Browser) clickReached(ctx context.Context) (reached bool, err error) {
-	err = b.Tell(ctx, `!window.clickAwaited`, &reached)
-	return reached, err
+func (b *Browser) clickReached(ctx context.Context) (bool, error) {
+	var click struct{ Awaited, Stray string }
+	if err := b.Tell(ctx, `({Awaited: window.clickAwaited, Stray: window.clickStray})`, &click); err != nil {
+		return false, err
+	}
+	if click.Stray != "" {
+		return false, fmt.Errorf("got a click on %s, want it on %s", click.Stray, click.Awaited)
+	}
+	return click.Awaited == "", nil
 }
 
 // Type types text into the element that matches selector, once it is visible.
