@@ -1,6 +1,7 @@
 package worker
 
 import (
+	"errors"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -94,4 +95,27 @@ func TestATaskThatWaitsForNodesStopsWhenItIsTakenAway(t *testing.T) {
 			t.Errorf("%d tasks run on", n)
 		}
 	})
+}
+
+func TestFetchWaitsOnlyForUnreachableNodes(t *testing.T) {
+	for _, row := range []struct {
+		name string
+		err  error
+		want time.Duration
+	}{
+		{"nodes are away", blobs.ErrUnavailable, 5*time.Minute + 5*time.Second}, // pauses of 1, 2, 4, 8, 10, 10, … s
+		{"no node has the data", errors.Join(blobs.ErrUnavailable, blobs.ErrNotFound), 0},
+		{"this disk is full", errors.Join(blobs.ErrUnavailable, blobs.ErrFull), 0},
+		{"this disk is broken", errors.Join(blobs.ErrUnavailable, blobs.ErrBroken), 0},
+		{"something else failed", errors.New("no"), 0},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			w, _ := newMesh(t).start()
+			began := time.Now()
+			err := w.fetch(t.Context(), attempt{}, func() error { return row.err })
+			if got := time.Since(began); got != row.want || !errors.Is(err, row.err) {
+				t.Errorf("%s: got %v after %v, want %v after %v", row.name, err, got, row.err, row.want)
+			}
+		})
+	}
 }
