@@ -3,6 +3,7 @@ package state
 import (
 	"slices"
 	"testing"
+	"time"
 )
 
 func TestAgeLimit(t *testing.T) {
@@ -84,4 +85,33 @@ func TestSetSidecarTags(t *testing.T) {
 	if f, _ := st.s.View().File("n1"); !f.Parsed || f.Content.Tags != tags || f.Modified != st.index {
 		t.Errorf("it is %+v", f)
 	}
+}
+
+func TestAgeLimitOpensOnlySuitableFamilyVideos(t *testing.T) {
+	st := neighbours(t)
+	st.ok(AddGrant{Grant{Owner: "u1", Scope: WholeLibrary, House: true}})
+	for _, id := range []MediaID{"clip", "red"} {
+		m, _ := st.s.View().Media(id)
+		st.ok(SetAges{[]VideoAge{{id, m.Modified, new(12)}}})
+	}
+	after := func(cmd Command, items string) {
+		t.Helper()
+		st.ok(cmd)
+		st.expectShared("leo", sharedWith{items: items})
+	}
+	after(ChangeUser{User: "leo", MaxAge: new(11)}, "")
+	after(ChangeUser{User: "leo", MaxAge: new(12)}, "clip")
+	after(ChangeUser{User: "leo", NoCode: true}, "clip")
+	after(EditMedia{ID: "clip", Owner: "u1", Tags: map[string]*string{"title": new("New")}}, "clip")
+	after(RemoveUser{User: "u1", Keep: time.Hour, At: now}, "")
+	after(RestoreUser{User: "u1"}, "clip")
+	for fits, want := range map[bool]int{true: 1, false: 0} {
+		found := st.s.View().Query(Query{User: "leo", Whose: All, By: ByName, Fits: func(*Media) bool { return fits }})
+		expectSame(t, "search results", len(slices.Collect(found)), want)
+	}
+	whole := Grant{Owner: "u1", To: "leo", Scope: WholeLibrary}
+	st.ok(AddGrant{whole})
+	st.expectShared("leo", wholeOfAna)
+	after(RemoveGrant{Grant: whole, At: now}, "clip")
+	after(EditMedia{ID: "clip", Owner: "u1", Tags: map[string]*string{AgeRatingTag: nil}}, "")
 }

@@ -54,3 +54,20 @@ func TestAUserHasOnlySoManyLocks(t *testing.T) {
 	st.refused(locking("more", "another"), Busy)
 	st.ok(locking("1", "file 1"))
 }
+
+func TestFileLockConflicts(t *testing.T) {
+	for _, row := range []struct {
+		name     string
+		a, b     FileLock
+		conflict bool
+	}{
+		{"two shared locks", FileLock{Path: "A", Shared: true}, FileLock{Path: "A", Shared: true}, false},
+		{"a shared and an exclusive lock", FileLock{Path: "A", Shared: true}, FileLock{Path: "A"}, true},
+		{"a folder alone and a file in it", FileLock{Path: "A"}, FileLock{Path: "A/b"}, false},
+		{"a whole folder and a file in it", FileLock{Path: "A", Deep: true}, FileLock{Path: "A/b/c"}, true},
+		{"the whole library and a file", FileLock{Deep: true}, FileLock{Path: "b"}, true},
+	} {
+		expectSame(t, row.name, row.a.Excludes(&row.b), row.conflict)
+		expectSame(t, row.name+", reversed", row.b.Excludes(&row.a), row.conflict)
+	}
+}

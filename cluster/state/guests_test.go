@@ -81,3 +81,17 @@ func TestARefusalDoesNotTellWhatIsThere(t *testing.T) {
 		st.refused(AddMedia{ID: "m2", Owner: "u1", Name: name, Content: content("sound"), Guest: true, At: now.Add(time.Minute)}, Full)
 	}
 }
+
+func TestGuestUploadIsNotAcceptedByRepeatingOrConvertingIt(t *testing.T) {
+	st := neighbours(t)
+	again := tagged("sent", "tide", "blue")
+	again.ID, again.Guest = "again", true
+	st.ok(again)
+	for _, id := range []MediaID{"sent", "red"} {
+		job := st.conversionBy("u1", id)
+		st.ok(job)
+		st.ok(AssignTasks{Assignments: []Assignment{{job.Tasks[0].ID, "n1"}}, At: now})
+		st.ok(FinishTask{Task: job.Tasks[0].ID, Attempt: 1, Output: content("from " + string(id)), Media: "from-" + id, At: now})
+	}
+	expectWords(t, "items of guests", st.itemsWhere(func(m *Media) bool { return m.Guest }), "from-sent sent")
+}

@@ -163,3 +163,126 @@ func TestWhatIsDeletedTakesItsLinksAndGrantsAlong(t *testing.T) {
 		}
 	}
 }
+
+func TestLinkWorksFromItsStartUntilItsEnd(t *testing.T) {
+	st := neighbours(t)
+	start, end := now.Add(time.Hour), now.Add(3*time.Hour)
+	st.ok(OpenLink{Share{ID: "s", Owner: "u1", Media: "red", CreatedAt: now, ExpiresAt: end, Terms: Terms{StartsAt: start, Downloads: 9}}})
+	st.ok(OpenLink{Share{ID: "in", Owner: "u1", Scope: Inbox, CreatedAt: now, ExpiresAt: end, Terms: Terms{StartsAt: start, Room: 9}}})
+	for _, row := range []struct {
+		at    time.Time
+		works bool
+	}{{start.Add(-1), false}, {start, true}, {end.Add(-1), true}, {end, false}} {
+		_, link := st.s.View().Link("in", row.at)
+		_, _, item := st.s.View().Share("s", row.at)
+		_, visit := st.do(UseLink{ID: "s", Visit: Visit{ID: "a", At: row.at}})
+		_, upload := st.do(FillInbox{ID: "in", File: "a", Bytes: 1, At: row.at})
+		for what, got := range map[string]bool{"link": link, "item": item, "visit": visit == nil, "upload": upload == nil} {
+			expectSame(t, fmt.Sprint(what, " works at ", row.at), got, row.works)
+		}
+	}
+}
+
+func TestLinkChangeReplacesTermsAndEnd(t *testing.T) {
+	st := neighbours(t)
+	st.ok(OpenLink{Share{ID: "s", Owner: "u1", Media: "red", CreatedAt: now, Terms: Terms{Password: "old"}}})
+	st.ok(UseLink{ID: "s", Visit: Visit{ID: "a", At: now}})
+	terms, end := Terms{Password: "new", Downloads: 1}, now.Add(time.Hour)
+	st.refused(ChangeLink{ID: "s", Owner: "u1", ExpiresAt: end, At: end}, Invalid)
+	st.ok(ChangeLink{ID: "s", Owner: "u1", Terms: terms, ExpiresAt: end, At: now})
+	expectSame(t, "terms", st.link("s").Terms, terms)
+	expectSame(t, "end", st.link("s").ExpiresAt, end)
+	st.refused(UseLink{ID: "s", Visit: Visit{ID: "b", At: now}}, NotFound)
+}
+
+func TestLinkIsOffWhileItsOwnerMayNotShare(t *testing.T) {
+	st := neighbours(t)
+	st.ok(OpenLink{Share{ID: "s", Owner: "u1", Media: "red", CreatedAt: now}})
+	for name, offAndOn := range map[string][2]Command{
+		"locked":   {ChangeUser{User: "u1", Locked: new(true), At: now}, ChangeUser{User: "u1", Locked: new(false)}},
+		"waiting":  {ChangeUser{User: "u1", Waiting: new(true)}, ChangeUser{User: "u1", Waiting: new(false)}},
+		"a viewer": {ChangeUser{User: "u1", Role: new(Viewer)}, ChangeUser{User: "u1", Role: new(Member)}},
+		"a child":  {ChangeUser{User: "u1", Role: new(Child)}, ChangeUser{User: "u1", Role: new(Member)}},
+		"deleted":  {RemoveUser{User: "u1", Keep: time.Hour, At: now}, RestoreUser{User: "u1"}},
+	} {
+		for i, cmd := range offAndOn {
+			st.ok(cmd)
+			_, works := st.s.View().Link("s", now)
+			expectSame(t, name+": the link works", works, i == 1)
+		}
+	}
+}
+
+func TestLinkOpensOnlyItsOwnersLinkedItems(t *testing.T) {
+	st := neighbours(t)
+	for _, row := range []struct {
+		name string
+		link Share
+		want string
+	}{
+		{"an item", Share{Media: "red"}, "red"},
+		{"an item that changed its owner", Share{Media: "theirs"}, ""},
+		{"some items", Share{Scope: SomeItems, Items: []MediaID{"gone", "theirs", "solo", "red"}}, "red solo"},
+		{"a playlist", Share{Scope: OnePlaylist, Ref: "p1"}, "red"},
+		{"a deleted playlist", Share{Scope: OnePlaylist, Ref: "p9"}, ""},
+		{"an album", Share{Scope: OneAlbum, Ref: album("tide", "blue")}, "blue1 blue2"},
+		{"another user's album", Share{Scope: OneAlbum, Ref: AlbumKey{"u3", "tide", "blue"}.String()}, ""},
+		{"an inbox", Share{Scope: Inbox}, ""},
+	} {
+		row.link.Owner = "u1"
+		opens := func(m *Media) bool { _, ok := st.s.View().LinkedItem(&row.link, m.ID); return ok }
+		expectWords(t, row.name+", listed", idsOfItems(st.s.View().LinkedItems(&row.link)), row.want)
+		expectWords(t, row.name+", by ID", st.itemsWhere(opens), row.want)
+	}
+}
+
+func TestLinkRefusals(t *testing.T) {
+	st := neighbours(t)
+	st.ok(AddPlaylist{ID: "smart", Owner: "u1", Name: "smart", Rules: &Rules{}, At: now})
+	open := func(s Share) OpenLink {
+		s.ID, s.Owner, s.CreatedAt = ShareID(fmt.Sprint("s", st.index)), "u1", now
+		return OpenLink{s}
+	}
+	st.refused(open(Share{Scope: SomeItems, Items: []MediaID{"red", "theirs", "solo"}}), NotFound)
+	st.refused(open(Share{Scope: SomeItems, Items: make([]MediaID, MaxLinkItems+1)}), Invalid)
+	st.refused(open(Share{Scope: OnePlaylist, Ref: "smart"}), Invalid)
+	st.refused(open(Share{Media: "red", Terms: Terms{Room: 1}}), Invalid)
+	st.refused(OpenLink{Share{ID: "s", Owner: "nobody", Scope: Inbox, Terms: Terms{Room: 1}}}, NotFound)
+	st.ok(SetLimits{User: "u1", Limits: Limits{Shares: AtMost(1)}})
+	id := st.ok(open(Share{Media: "red", Terms: Terms{Downloads: MaxDownloads}}))
+	st.refused(open(Share{Media: "solo"}), Full)
+	st.refused(FillInbox{ID: ShareID(id), File: "a", Bytes: 1, At: now}, NotFound)
+}
+
+func TestLinkRemembersAVisitorForADay(t *testing.T) {
+	s, end := Share{Visits: []Visit{{ID: "a", From: "home", At: now}}}, now.Add(24*time.Hour)
+	for visit, want := range map[Visit]bool{{"a", "home", end}: true, {"a", "home", end.Add(1)}: false, {"b", "work", now}: false} {
+		expectSame(t, fmt.Sprint("known browser of ", visit), s.Visited(visit), want)
+		expectSame(t, fmt.Sprint("known network of ", visit), s.VisitedFrom(visit.From, visit.At), want)
+	}
+	expectSame(t, "another browser in the network is known", s.Visited(Visit{"b", "home", now}), false)
+}
+
+func TestInboxChargesEachUploadOnce(t *testing.T) {
+	st := upgraded(t)
+	st.ok(OpenLink{Share{ID: "s", Owner: "u1", Scope: Inbox, CreatedAt: now, Terms: Terms{Room: 20}}})
+	st.refused(FillInbox{ID: "s", File: "a", At: now}, Full)
+	for _, step := range []struct {
+		name string
+		fill FillInbox
+		left int64
+	}{
+		{"an upload begins", FillInbox{File: "a", Bytes: 5, At: now}, 15},
+		{"another begins", FillInbox{File: "b", Bytes: 7, At: now}, 8},
+		{"the first ends", FillInbox{File: "a", Ended: true, Came: 3, At: now}, 10},
+		{"its end is reported again", FillInbox{File: "a", Ended: true, Came: 3, At: now}, 10},
+		{"the second ends", FillInbox{File: "b", Ended: true, Came: 6, At: now}, 11},
+		{"a third begins", FillInbox{File: "c", Bytes: 9, At: now}, 2},
+		{"the rest is taken a day later", FillInbox{File: "d", Bytes: 2, At: now.Add(24 * time.Hour)}, 0},
+		{"the third is abandoned", FillInbox{File: "e", Bytes: 1, At: now.Add(24*time.Hour + 1)}, 8},
+	} {
+		step.fill.ID = "s"
+		st.ok(step.fill)
+		expectSame(t, "space after "+step.name, st.link("s").SpaceLeft(), step.left)
+	}
+}

@@ -178,3 +178,142 @@ func TestTokensThatSaveTheMesh(t *testing.T) {
 		t.Error("tokens go on")
 	}
 }
+
+func TestRevokingAGrantFailsOnlyJobsThatNeededIt(t *testing.T) {
+	st := neighbours(t)
+	all, bobs := Grant{Owner: "u1", Scope: WholeLibrary}, Grant{Owner: "u1", To: "u2", Scope: OneItem, Ref: "red"}
+	for _, g := range []Grant{all, bobs, {Owner: "u3", Scope: WholeLibrary}} {
+		st.ok(AddGrant{g})
+	}
+	for user, items := range map[UserID][]MediaID{"u1": {"red"}, "u2": {"red", "solo", "theirs"}, "u3": {"red"}} {
+		for _, id := range items {
+			st.ok(st.conversionBy(user, id))
+		}
+	}
+	st.ok(AssignTasks{Assignments: []Assignment{{"u3-red-t", "n1"}}, At: now})
+	failedWithout := func(g Grant) (ids []JobID) {
+		st.ok(RemoveGrant{Grant: g, At: now})
+		for j := range st.s.View().Jobs() {
+			if j.State == Failed {
+				ids = append(ids, j.ID)
+			}
+		}
+		return ids
+	}
+	expectWords(t, "failed jobs", failedWithout(all), "u2-solo u3-red")
+	expectWords(t, "failed jobs", failedWithout(bobs), "u2-red u2-solo u3-red")
+}
+
+func TestRevokingReachesJobsFromBeforeTheUpgrade(t *testing.T) {
+	st := at(t, RevokeLevel-1)
+	st.ok(song("m1", "song.mp3", "sound"))
+	st.refused(st.conversionBy("u2", "m1"), NotFound)
+	st.ok(AddGrant{Grant{Owner: "u1", To: "u2", Scope: WholeLibrary}})
+	st.refused(st.conversionBy("root", "m1"), NotFound)
+	st.ok(st.conversionBy("u2", "m1"))
+	st.raise()
+	st.ok(AssignTasks{Assignments: []Assignment{{"u2-m1-t", "n1"}}, At: now})
+	st.ok(RemoveMedia{ID: "m1", Owner: "u1", Keep: time.Hour, At: now})
+	st.ok(FinishTask{Task: "u2-m1-t", Attempt: 1, Output: content("made"), Media: "made", At: now})
+	expectSame(t, "state of the job", st.job("u2-m1").State, Failed)
+}
+
+func TestRevokingTheAdminRoleLowersOnlyThatUsersHighPriorities(t *testing.T) {
+	st := neighbours(t)
+	st.ok(AddGrant{Grant{Owner: "u1", Scope: WholeLibrary}})
+	for _, user := range []UserID{"boss", "root"} {
+		for item, priority := range map[MediaID]Priority{"blue1": High, "blue2": High, "red": High, "solo": Low} {
+			job := st.conversionBy(user, item)
+			job.Priority = priority
+			st.ok(job)
+		}
+		st.ok(CancelJob{ID: JobID(user + "-red"), Owner: user, At: now})
+	}
+	st.ok(AssignTasks{Assignments: []Assignment{{"boss-blue2-t", "n1"}}, At: now})
+	st.ok(ChangeUser{User: "boss", Role: new(Member), At: now})
+	for user, high := range map[UserID]Priority{"boss": Normal, "root": High} {
+		st.ok(RetryJob{ID: JobID(user + "-red"), Owner: user, At: now})
+		for item, want := range map[string]Priority{"blue1": high, "blue2": high, "red": high, "solo": Low} {
+			id := string(user) + "-" + item
+			expectSame(t, "priority of "+id, st.job(id).Priority, want)
+		}
+	}
+}
+
+func TestRevokingEndsWhatDependsOnTheLostRight(t *testing.T) {
+	const everything = "invitation job reset session token"
+	for _, row := range []struct {
+		name string
+		cmd  Command
+		left string
+	}{
+		{"nothing changes", ChangeUser{User: "boss", Role: new(Admin), Locked: new(false), At: now}, everything},
+		{"signed out everywhere", EndSessions{User: "boss"}, "invitation job reset token"},
+		{"a new password", SetPassword{User: "boss", Before: "phc", Password: "new"}, "invitation job token"},
+		{"a new password ends tokens", SetPassword{User: "boss", Before: "phc", Password: "new", EndTokens: true}, "invitation job"},
+		{"a reset", UsePasswordTicket{Ticket: "reset-boss", Password: "new", At: now}, "invitation job token"},
+		{"a reset ends tokens", UsePasswordTicket{Ticket: "reset-boss", Password: "new", EndTokens: true, At: now}, "invitation job"},
+		{"a member", ChangeUser{User: "boss", Role: new(Member), At: now}, "job"},
+		{"a viewer", ChangeUser{User: "boss", Role: new(Viewer), At: now}, ""},
+		{"a child", ChangeUser{User: "boss", Role: new(Child), At: now}, ""},
+		{"locked", ChangeUser{User: "boss", Locked: new(true), At: now}, ""},
+		{"waiting", ChangeUser{User: "boss", Waiting: new(true), At: now}, ""},
+		{"deleted", RemoveUser{User: "boss", Keep: time.Hour, At: now}, ""},
+	} {
+		st, session := at(t, RevokeLevel), map[UserID]uint64{}
+		for _, user := range []UserID{"boss", "root"} {
+			session[user] = st.user(user).Session
+			st.ok(song(string(user), "song.mp3", "sound").of(user))
+			st.ok(st.conversionBy(user, MediaID(user)))
+			st.ok(readToken(user, string(user)))
+			st.ok(resetTicket(TicketID("reset-"+user), user))
+			st.ok(AddTicket{ID: TicketID("by-" + user), Role: Member, By: user, For: time.Hour, At: now})
+		}
+		st.ok(row.cmd)
+		if u := st.user("boss"); !u.Active() {
+			st.refused(song("late", "late.mp3", "late").of("boss"), Denied)
+		}
+		if _, deleted := row.cmd.(RemoveUser); deleted {
+			st.ok(RestoreUser{User: "boss"})
+		}
+		st.ok(ChangeUser{User: "boss", Role: new(Admin), Locked: new(false), Waiting: new(false), At: now}) // this brings nothing back
+		for user, want := range map[UserID]string{"boss": row.left, "root": everything} {
+			valid := map[string]bool{"session": st.user(user).Session == session[user], "job": !st.job(string(user + "-" + user)).Ended()}
+			_, valid["token"] = st.s.View().Token(TokenID(user))
+			_, valid["reset"] = st.s.View().Ticket(TicketID("reset-"+user), now)
+			_, valid["invitation"] = st.s.View().Ticket(TicketID("by-"+user), now)
+			var left []string
+			for what, ok := range valid {
+				if ok {
+					left = append(left, what)
+				}
+			}
+			expectWords(t, row.name+": left to "+string(user), left, want)
+		}
+	}
+}
+
+func TestRevokingFollowsEveryDemotionButNoPromotion(t *testing.T) {
+	st, roles := at(t, Level), []Role{Child, Viewer, Member, Admin}
+	for i, from := range roles {
+		for j, to := range roles {
+			st.ok(ChangeUser{User: "u1", Role: &from, At: now})
+			st.ok(ChangeUser{User: "u1", Role: &to, At: now})
+			what := string(from + " to " + to)
+			expectSame(t, what+" ends sessions", st.user("u1").Session == st.index, j < i)
+			expectSame(t, what+" changes lists", st.s.View().MediaChanged() == st.index, (from == Child) != (to == Child))
+		}
+	}
+}
+
+// Older nodes would ignore these fields, and keep access that the others have revoked.
+func TestRevokingWaitsForAllNodes(t *testing.T) {
+	st := at(t, RevokeLevel-1)
+	for _, cmd := range []Command{RemoveGrant{At: now}, SetPassword{EndTokens: true}, UsePasswordTicket{EndTokens: true},
+		AddJob{Album: "a"}, RetryJob{Album: "a"}, AddToken{Token{Scopes: []TokenScope{TokenApps}}}} {
+		st.refused(cmd, Busy)
+	}
+	st = at(t, JellyfinLevel-1)
+	st.refused(deviceLogin("u1", "tv", "d1", ""), Busy)
+	st.refused(deviceLogin("u1", "tv", "", "parent"), Busy)
+}

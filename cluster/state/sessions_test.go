@@ -49,3 +49,37 @@ func collectValues[T any](seq func(func(*T) bool)) []T {
 	}
 	return all
 }
+
+func TestSessionRecordsOnlyLaterUsesByItsUser(t *testing.T) {
+	st := upgraded(t)
+	use := func(user UserID, after time.Duration) Session {
+		at := now.Add(after)
+		return Session{ID: "s", User: user, Number: st.user(user).Session, BeganAt: at, SeenAt: at, Goes: at.Add(time.Hour)}
+	}
+	revoked, want := use("u1", 9), use("u1", 5)
+	revoked.Number, want.BeganAt = 0, now
+	st.ok(NoteUses{Sessions: []Session{use("u1", 0), use("u1", 5), use("u1", 3), use("u2", 7), use("nobody", 8), revoked}})
+	got, _ := st.s.View().Session("s")
+	expectSame(t, "session", got, want)
+	for at, n := range map[time.Time]int{want.Goes.Add(-1): 1, want.Goes: 0} {
+		expectSame(t, fmt.Sprint("sessions at ", at), len(collect(st.s.View().SessionsOf(st.user("u1"), at))), n)
+	}
+}
+
+func TestSessionStaysEndedUntilItsLastTokenExpires(t *testing.T) {
+	st := upgraded(t)
+	want := Session{ID: "s", User: "u1", Number: st.user("u1").Session, BeganAt: now, SeenAt: now, Goes: now.Add(time.Hour)}
+	st.ok(NoteUses{Sessions: []Session{want}})
+	later := want
+	want.EndedAt, want.Goes = now.Add(time.Minute), now.Add(3*time.Hour)
+	st.ok(EndSession{ID: "s", User: "u1", At: want.EndedAt, Goes: want.Goes})
+	expectSame(t, "listed sessions", len(collect(st.s.View().SessionsOf(st.user("u1"), now))), 0)
+	for i := range maxListed + 2 { // the session itself, and then enough others to fill the list
+		later.SeenAt = later.SeenAt.Add(time.Second)
+		st.ok(NoteUses{Sessions: []Session{later}})
+		later.ID = SessionID(fmt.Sprint(i))
+	}
+	st.ok(Sweep{Limit: 1000, At: want.Goes.Add(-time.Second)})
+	got, _ := st.s.View().Session("s")
+	expectSame(t, "session", got, want)
+}

@@ -3,6 +3,7 @@ package state
 import (
 	"slices"
 	"testing"
+	"time"
 )
 
 func TestWhatTelevisionsAreShown(t *testing.T) {
@@ -68,5 +69,28 @@ func TestOldNodesKnowNoTelevisions(t *testing.T) {
 	}
 	if (SetSettings{Settings: usual}).level() != SettingsLevel {
 		t.Error("settings without televisions wait for new nodes")
+	}
+}
+
+func TestTelevisionsShowNothingUnchosenOrOfDeletedUsers(t *testing.T) {
+	for _, row := range []struct {
+		choice        Televisions
+		deleted       UserID
+		before, after string
+	}{
+		{Televisions{House: true}, "u1", wholeOfAna.items, ""},
+		{Televisions{User: "u3"}, "u3", "theirs", ""},
+		{Televisions{Playlist: "p1"}, "u1", "red", ""},
+		{Televisions{Playlist: "p3"}, "u3", "blue2 theirs", ""},
+		{Televisions{Playlist: "p3"}, "u1", "blue2 theirs", "theirs"},
+	} {
+		st, settings := neighbours(t), usual
+		st.ok(AddGrant{Grant{Owner: "u1", Scope: WholeLibrary, House: true}})
+		st.ok(AddGrant{Grant{Owner: "u3", Scope: WholeLibrary}})
+		settings.Televisions = row.choice
+		st.ok(SetSettings{Settings: settings, At: now})
+		expectWords(t, "shown", st.itemsWhere(st.s.View().Televised().Has), row.before)
+		st.ok(RemoveUser{User: row.deleted, Keep: time.Hour, At: now})
+		expectWords(t, "shown without "+string(row.deleted), st.itemsWhere(st.s.View().Televised().Has), row.after)
 	}
 }
