@@ -37,6 +37,12 @@ func TestSignature(t *testing.T) {
 	}
 	signed := "http://examplebucket.s3.amazonaws.com/test.txt?X-Amz-Algorithm=AWS4-HMAC-SHA256&X-Amz-Credential=AKIAIOSFODNN7EXAMPLE%2F20130524%2Fus-east-1%2Fs3%2Faws4_request" +
 		"&X-Amz-Date=20130524T000000Z&X-Amz-Expires=86400&X-Amz-SignedHeaders=host&X-Amz-Signature=aeeed9bbccd4d02ee5c0109b86d86835f995330da4c265957d157751f604d404"
+	changed := func(from, to string) *http.Request {
+		return httptest.NewRequest("GET", strings.Replace(signed, from, to, 1), nil)
+	}
+	header := func(name, value string) func(*http.Request) {
+		return func(r *http.Request) { r.Header.Set(name, value) }
+	}
 	for _, row := range []struct {
 		name   string
 		r      *http.Request
@@ -56,6 +62,24 @@ func TestSignature(t *testing.T) {
 		{name: "in an old address", r: httptest.NewRequest("GET", signed, nil), at: 25 * time.Hour, code: "AccessDenied"},
 		{name: "in a changed address", r: httptest.NewRequest("GET", strings.Replace(signed, "86400", "90000", 1), nil), code: "wrong"},
 		{name: "for ever", r: httptest.NewRequest("GET", strings.Replace(signed, "86400", "864000", 1), nil), code: "AuthorizationQueryParametersError"},
+		{name: "a little late", r: get(), at: 15 * time.Minute},
+		{name: "a little early", r: get(), at: -15 * time.Minute},
+		{name: "in an address at its last second", r: changed("", ""), at: 24 * time.Hour},
+		{name: "in an address a second later", r: changed("", ""), at: 24*time.Hour + time.Second, code: "AccessDenied"},
+		{name: "in an address of the future", r: changed("", ""), at: -16 * time.Minute, code: "RequestTimeTooSkewed"},
+		{name: "for a week", r: changed("86400", "604800"), code: "wrong"},
+		{name: "for more than a week", r: changed("86400", "604801"), code: "AuthorizationQueryParametersError"},
+		{name: "for no time", r: changed("86400", "0"), code: "AuthorizationQueryParametersError"},
+		{name: "with arguments in another order", r: changed("X-Amz-Expires=86400&X-Amz-SignedHeaders=host",
+			"X-Amz-SignedHeaders=host&X-Amz-Expires=86400")},
+		{name: "with the key of another day", r: changed("%2F20130524", "%2F20130523"), code: "AuthorizationHeaderMalformed"},
+		{name: "for another service", r: changed("%2Fs3", "%2Fsqs"), code: "AuthorizationHeaderMalformed"},
+		{name: "with another kind of scope", r: changed("aws4_request", "other"), code: "AuthorizationHeaderMalformed"},
+		{name: "with a short scope", r: changed("%2Faws4_request", ""), code: "AuthorizationHeaderMalformed"},
+		{name: "without the host", r: changed("Headers=host", "Headers=range"), code: "AccessDenied"},
+		{name: "with an unsigned source", r: get(), change: header("X-Amz-Copy-Source", "/a/b"), code: "AccessDenied"},
+		{name: "with an unsigned directive", r: get(), change: header("X-Amz-Metadata-Directive", "REPLACE"), code: "AccessDenied"},
+		{name: "with an unsigned second date", r: get(), change: header("Date", "Sat, 25 May 2013 00:00:00 GMT")},
 		{name: "none", r: example("GET", "http://h/x", ""), code: "AccessDenied"},
 		{name: "of version 2", r: example("GET", "http://h/x", ""), change: func(r *http.Request) { r.Header.Set("Authorization", "AWS key:signature") }, code: "InvalidRequest"},
 		{name: "of no date", r: get(), change: func(r *http.Request) { r.Header.Del("X-Amz-Date") }, code: "AuthorizationHeaderMalformed"},
@@ -72,6 +96,8 @@ func TestSignature(t *testing.T) {
 			}
 		case err != nil:
 			t.Errorf("%s: %v", row.name, err)
+		case row.code != "" && row.code != "wrong":
+			t.Errorf("%s: got no refusal, want %s", row.name, row.code)
 		case s.Verify(exampleSecret) != (row.code == ""):
 			t.Errorf("%s: it passes %v", row.name, row.code != "")
 		case s.Verify("another"):
