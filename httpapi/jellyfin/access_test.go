@@ -67,7 +67,13 @@ func TestIDsEndWithAccess(t *testing.T) {
 	equal(t, "bob's library", names(bob.page("/Items?recursive=true&ids="+id)), "")
 	equal(t, "ana's ID with bob's token", bob.opens(id), false)
 	bob.want(404, "GET /Items?parentId="+tv.id("Films"), nil)
-	tv.anonymous().want(401, "GET /Items/"+id, nil)
+	for _, request := range []string{ // an ID alone only plays its item
+		"GET /Items/%s", "GET /Items/%s/PlaybackInfo", "GET /Items/%s/Similar", "GET /Items/%s/Ancestors", "GET /Videos/%s/AdditionalParts",
+		"GET /Shows/%s/Seasons", "GET /Shows/%s/Episodes", "GET /MediaSegments/%s", "GET /UserItems/%s/UserData",
+		"POST /UserItems/%s/UserData", "POST /UserPlayedItems/%s", "POST /UserFavoriteItems/%s",
+	} {
+		tv.anonymous().want(401, fmt.Sprintf(request, id), nil)
+	}
 	tv.anonymous().want(401, "GET /Items?api_key="+id, nil)
 	for _, guess := range []string{film, tv.token, tv.id("Films"), strings.Repeat("0", 32), id[:31] + map[bool]string{true: "1", false: "0"}[id[31] == '0'], id[:30]} {
 		equal(t, "guessed ID "+guess, tv.anonymous().opens(guess), false)
@@ -96,6 +102,8 @@ func TestIDsEndWithAccess(t *testing.T) {
 		equal(t, "before "+end.how, a.anonymous().opens(id), true)
 		end.run(a, user, grant)
 		equal(t, end.how, []bool{a.opens(id), a.anonymous().opens(id)}, "[false false]")
+		_, list := a.send("GET /Items?recursive=true", nil)
+		equal(t, "listed after "+end.how, strings.Contains(string(list), "Heat"), false)
 	}
 }
 
@@ -150,4 +158,25 @@ func TestQuickConnectAcrossNodes(t *testing.T) {
 		tv.call("POST /QuickConnect/Initiate", "code", nil)
 	}
 	tv.want(429, "POST /QuickConnect/Initiate", nil)
+}
+
+func TestLoginBelongsToOneDeviceAndOnePassword(t *testing.T) {
+	t.Parallel()
+	h := newHome(t, 1)
+	first, second := must(h.ana.AddApp(t.Context(), api.NewApp{Name: "first"})), must(h.ana.AddApp(t.Context(), api.NewApp{Name: "second"}))
+	signIn := func(device string, with api.App) *app {
+		a := h.app(0, device)
+		a.token = a.call("POST /Users/AuthenticateByName", "login", object{"Username": "ana", "Pw": with.Password})["AccessToken"].(string)
+		return a
+	}
+	signIn("tv", first)
+	phone := signIn("phone", first)
+	signIn("tablet", first).want(204, "POST /Sessions/Logout", nil)
+	tv := signIn("tv", second)
+	tv.want(200, "GET /Users/Me", nil)
+	if err := h.ana.RemoveToken(t.Context(), second.ID); err != nil {
+		t.Fatal(err)
+	}
+	tv.want(401, "GET /Users/Me", nil)
+	phone.want(200, "GET /Users/Me", nil)
 }
