@@ -140,3 +140,84 @@ func TestWhoMaySignUp(t *testing.T) {
 	signup("eve", "").want(403)
 	r.do(req{method: "POST", path: "/invitations", as: "root", body: NewInvitation{}}).want(409)
 }
+
+// resetToken returns the token of a new password reset link.
+func (r *rig) resetToken(user string) string {
+	r.t.Helper()
+	made := r.do(req{method: "POST", path: "/users/" + user + "/reset", as: "root"}).want(200)
+	return behindHash(read[Link](made).URL, "reset")
+}
+
+func TestOneTimeLinksExpire(t *testing.T) {
+	r := newRig(t)
+	r.upgraded()
+	r.token("ana")
+	for _, row := range []struct {
+		path string
+		body any
+		want time.Duration
+	}{
+		{"/users/ana/reset", nil, 24 * time.Hour},
+		{"/users/ana/reset", LinkWish{Hours: 3}, 3 * time.Hour},
+		{"/users", NewAccount{Username: "carl"}, 7 * 24 * time.Hour},
+		{"/invitations", NewInvitation{}, 7 * 24 * time.Hour},
+		{"/invitations", NewInvitation{Hours: 5}, 5 * time.Hour},
+	} {
+		link := read[Link](r.do(req{method: "POST", path: row.path, as: "root", body: row.body}).want(200))
+		if got := link.ExpiresAt.Sub(r.clock.Now()); got != row.want {
+			t.Errorf("%s with %+v: got %s, want %s", row.path, row.body, got, row.want)
+		}
+	}
+}
+
+func TestInvitationsGiveTheirRole(t *testing.T) {
+	r := newRig(t)
+	r.upgraded()
+	signUp := func(name, invitation string) *reply {
+		return r.do(req{method: "POST", path: "/auth/signup", body: api.Newcomer{Username: name, Password: password, Invitation: invitation}})
+	}
+	invite := func(body string) string {
+		return behindHash(read[Link](r.do(req{method: "POST", path: "/invitations", as: "root", body: body}).want(200)).URL, "invite")
+	}
+	asked("PATCH", "/settings", "root", map[string]any{"signup": "approval"})(r)
+	for _, row := range []struct{ name, invitation, role string }{
+		{"ana", invite(`{}`), "user"}, {"kid", invite(`{"role":"child"}`), "child"}, {"bob", "", "user"},
+	} {
+		signUp(row.name, row.invitation).want(200)
+		if u, _ := r.log.View().UserByName(row.name); string(u.Role) != row.role || u.Waiting != (row.invitation == "") {
+			t.Errorf("got %+v, want a %s who waits only if not invited", u, row.role)
+		}
+	}
+	signUp("eve", r.resetToken("ana")).want(404)
+	unused := invite(`{}`)
+	asked("PATCH", "/settings", "root", map[string]any{"signup": "closed"})(r)
+	signUp("eve", unused).want(403)
+}
+
+func TestPasswordResetDoesNotSignInALockedUser(t *testing.T) {
+	r := newRig(t)
+	r.upgraded()
+	patched(string(r.user("ana").ID), map[string]any{"locked": true})(r)
+	r.do(req{method: "POST", path: "/auth/reset", body: ResetPassword{Token: r.resetToken("ana"), Password: "another horse"}}).want(403)
+}
+
+func TestAccountNameDoesNotShadowAnID(t *testing.T) {
+	r := newRig(t)
+	r.upgraded()
+	id := string(r.user("ana").ID)
+	r.token(id)
+	patched(id, map[string]any{"role": "admin"})(r)
+	if ana, other := r.user("ana").Role, r.user(id).Role; ana != state.Admin || other != state.Member {
+		t.Errorf("got %s and %s, want admin for the ID and user for the name", ana, other)
+	}
+}
+
+func TestAccountStaysLockedWhenRestored(t *testing.T) {
+	r := newRig(t)
+	r.upgraded()
+	id := string(r.user("ana").ID)
+	patched("ana", map[string]any{"locked": true})(r)
+	asked("DELETE", "/users/ana?to=root", "root", nil)(r)
+	asked("POST", "/users/"+id+"/restore", "root", api.RestoreAccount{Username: "anna"})(r)
+	r.signIn("anna", password).want(403)
+}

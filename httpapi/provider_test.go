@@ -317,3 +317,56 @@ func TestTheSecretOfAProviderIsNotTold(t *testing.T) {
 	}
 	f.do(req{method: "POST", path: "/auth/provider"}).want(404)
 }
+
+func TestProviderSignUpFollowsTheSettings(t *testing.T) {
+	f := newFamily(t, map[string]any{"oidc_admin": "groups=parents"})
+	for _, row := range []struct {
+		name, signup, group, invitedAs string
+		told, role                     string
+	}{
+		{"an administrator needs no approval", "approval", "parents", "", "", "admin"},
+		{"an invited user needs none", "approval", "family", "viewer", "", "viewer"},
+		{"a similar group makes no administrator", "open", "grandparents", "", "", "user"},
+		{"an administrator needs an invitation too", "invite", "parents", "", "unknown", ""},
+		{"an invitation does not open a closed mesh", "closed", "family", "user", "unknown", ""},
+	} {
+		f.set(map[string]any{"oidc_signup": row.signup}).want(200)
+		var ask api.Joining
+		if row.invitedAs != "" {
+			made := f.do(req{method: "POST", path: "/invitations", as: "root", body: NewInvitation{Role: row.invitedAs}}).want(200)
+			ask.Invitation = secretOf(t, read[Invitation](made).URL, "invite")
+		}
+		b := browser(t)
+		told := f.arrive(b, mockoidc.MockUser{Subject: row.name, PreferredUsername: "leo", Groups: []string{row.group}}, "POST", ask)
+		if role := f.me(b).Role; told != row.told || role != row.role {
+			t.Errorf("%s: got %q as %q, want %q as %q", row.name, told, role, row.told, row.role)
+		}
+	}
+	f.do(req{method: "POST", path: "/auth/provider", body: api.Joining{Invitation: f.resetToken("root")}}).want(404)
+	f.set(map[string]any{"signup": "closed"}).want(200)
+	f.do(req{method: "POST", path: "/invitations", as: "root", body: NewInvitation{}}).want(409)
+}
+
+func TestProviderAnswersCountOnlyForTheirAttempt(t *testing.T) {
+	f, b := newFamily(t, map[string]any{"oidc_signup": "open"}), browser(t)
+	page := strings.Replace(f.begin(b, "POST", nil), "nonce=", "nonce=x", 1)
+	if got := f.told(f.follow(b, f.follow(b, page))); got != "unreachable" {
+		t.Errorf("with another nonce: got %q, want unreachable", got)
+	}
+	back := f.follow(b, f.begin(b, "POST", nil))
+	f.set(map[string]any{"oidc_issuer": f.provider.Issuer() + "/other", "oidc_secret": "other"}).want(200)
+	if got := f.told(f.follow(b, back)); got != "expired" {
+		t.Errorf("after the provider was changed: got %q, want expired", got)
+	}
+}
+
+func TestProviderUsersNeedARecentSignInForTokens(t *testing.T) {
+	f, b := newFamily(t, map[string]any{"oidc_signup": "open"}), browser(t)
+	f.arrive(b, mockoidc.MockUser{Subject: "s-1"}, "POST", nil)
+	for _, want := range []int{200, 403} {
+		if got, text := f.ask(b, "POST", "/auth/apps", NewApp{Name: "phone"}); got != want {
+			t.Errorf("got %d %s, want %d", got, text, want)
+		}
+		f.clock.pass(15 * time.Minute)
+	}
+}

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/httpapi/auth"
 )
@@ -147,4 +148,31 @@ func TestSessionsEndOneByOne(t *testing.T) {
 	}
 	r.do(req{method: "DELETE", path: "/auth/sessions/current", as: "ana"}).want(200)
 	r.do(req{method: "GET", path: "/auth/me", as: "ana"}).want(401)
+}
+
+func TestSessionEndIsRememberedWhileItsTokenIsValid(t *testing.T) {
+	r := newRig(t)
+	r.upgraded()
+	id := read[api.SessionList](r.do(req{method: "GET", path: "/auth/sessions", as: "ana"}).want(200)).Sessions[0].ID
+	r.do(req{method: "DELETE", path: "/auth/sessions/" + id, as: "bob"}).want(404) // not yet in the state
+	ended := r.do(req{method: "DELETE", path: "/auth/sessions/" + id, as: "ana"}).want(200)
+	if got := ended.header.Get("Set-Cookie"); !strings.Contains(got, "Max-Age=0") {
+		t.Errorf("got the cookie %q, want it deleted", got)
+	}
+	s, _ := r.log.View().Session(state.SessionID(id))
+	if got := s.Goes.Sub(r.clock.Now()); got <= auth.SessionTime {
+		t.Errorf("got %s, want more than %s", got, auth.SessionTime)
+	}
+}
+
+func TestSessionEndsWithItsRenewedCookie(t *testing.T) {
+	r := newRig(t)
+	r.upgraded()
+	r.token("ana")
+	first := []string{"Cookie", cookieOf(r.signIn("ana", password).want(200))}
+	r.clock.pass(4 * 24 * time.Hour)
+	renewed := []string{"Cookie", cookieOf(r.do(req{method: "GET", path: "/auth/me", header: first}).want(200))}
+	r.do(req{method: "POST", path: "/auth/apps", header: renewed, body: NewApp{Name: "phone"}}).refused(400, "password")
+	r.do(req{method: "DELETE", path: "/auth/sessions/current", header: renewed}).want(200)
+	r.do(req{method: "GET", path: "/auth/me", header: first}).want(401)
 }

@@ -64,3 +64,14 @@ func TestASecondFactor(t *testing.T) {
 		t.Errorf("without it: %+v", u)
 	}
 }
+
+func TestTwoFactorStaysOnUntilTurnedOff(t *testing.T) {
+	r := newRig(t)
+	r.upgraded()
+	r.log.must(t, state.SetSecondFactor{User: r.user("ana").ID, Second: state.SecondFactor{Secret: "GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ"}})
+	patched("ana", map[string]any{"limits": map[string]any{"jobs": 3}})(r)
+	r.do(req{method: "PUT", path: "/auth/second-factor", as: "ana", body: NewSecondFactor{}}).refused(400, "password")
+	r.signIn("ana", password).refused(400, "code")
+	asked("PUT", "/auth/second-factor", "ana", NewSecondFactor{Password: password})(r)
+	r.signIn("ana", password).want(200)
+}
