@@ -353,7 +353,14 @@ func TestADownloadEndsWithItsRight(t *testing.T) {
 		{"a public link", func(r *rig, id string) req {
 			return req{method: "GET", path: r.linked(NewShare{Media: []string{id}}) + "/media/" + id}
 		}, ends{"ended": (*rig).unlink}},
-		{"several files", func(_ *rig, id string) req { return req{method: "GET", path: "/archive?media=" + id, as: "eve"} }, ends{"closed": closed}},
+		{"several files", func(_ *rig, id string) req { return req{method: "GET", path: "/archive?media=" + id, as: "eve"} },
+			ends{"closed": closed, "signed out": asked("DELETE", "/auth/sessions/current", "eve", nil)}},
+		{"the archive of a public link", func(r *rig, id string) req {
+			return req{method: "GET", path: r.linked(NewShare{Media: []string{id}}) + "/archive"}
+		}, ends{"ended": (*rig).unlink}},
+		{"one of the files of a public link", func(r *rig, id string) req {
+			return req{method: "GET", path: r.linked(NewShare{Media: []string{id, r.song("ana", "other.mp3", nil)}}) + "/media/" + id}
+		}, ends{"deleted": asked("DELETE", "/media/song.mp3", "ana", nil), "expired": func(r *rig) { r.clock.pass(8 * 24 * time.Hour) }}},
 	} {
 		row.ends["nothing"] = func(*rig) {}
 		for how, end := range row.ends {
@@ -412,4 +419,35 @@ type lateReader struct {
 func (l *lateReader) Write(p []byte) (int, error) {
 	l.waits()
 	return l.ResponseWriter.Write(p)
+}
+
+func TestRevokingFailsWithoutALeader(t *testing.T) {
+	r := newRig(t)
+	r.upgraded()
+	link, _ := r.made("root", NewShare{Media: []string{r.song("root", "song.mp3", nil)}})
+	r.script("root", NewScriptToken{Name: "cron", Scopes: []string{"read"}})
+	grant := read[Grant](r.do(req{method: "POST", path: "/grants", as: "root", body: Opening{User: r.user("ana").Name}}).want(200))
+	r.log.lead(false)
+	for _, path := range []string{
+		"/auth/tokens/cron", "/auth/sessions", "/auth/sessions/current", "/grants/" + grant.ID, "/shares/" + link.ID,
+	} {
+		r.do(req{method: "DELETE", path: path, as: "root"}).want(503)
+	}
+	r.do(req{method: "POST", path: "/auth/logout", as: "root"}).want(503)
+	r.do(req{method: "PUT", path: "/auth/second-factor", as: "root", body: NewSecondFactor{Password: password}}).want(503)
+}
+
+func TestRevokingAGrantKeepsTheOthers(t *testing.T) {
+	r := newRig(t)
+	r.upgraded()
+	r.token("bob")
+	grants := map[string]string{}
+	for _, name := range []string{"a.mp3", "b.mp3", "c.mp3"} {
+		path := "/media/" + r.song("ana", name, nil) + "/grants"
+		grants[name] = read[Grant](r.do(req{method: "POST", path: path, as: "ana", body: Opening{User: "bob"}}).want(200)).ID
+	}
+	asked("DELETE", "/grants/"+grants["b.mp3"], "ana", nil)(r)
+	for name, status := range map[string]int{"a.mp3": 200, "b.mp3": 404, "c.mp3": 200} {
+		r.do(req{method: "GET", path: "/media/ana-" + name, as: "bob"}).want(status)
+	}
 }
