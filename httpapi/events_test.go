@@ -372,3 +372,34 @@ func (l *streamLimit) open() int {
 	defer l.mu.Unlock()
 	return l.all
 }
+
+func TestEventsShowProgressOnlyOfOwnJobs(t *testing.T) {
+	r := newRig(t)
+	r.assign(r.queue("ana", "private.mp3"))
+	r.assign(r.queue("bob", "own.mp3"))
+	e := r.open("/events", "bob")
+	for _, progress := range []float64{0.25, 0.5} {
+		if _, got := e.next("job"); !strings.Contains(got, "own.mp3") {
+			t.Errorf("got %s, want bob's job", got)
+		}
+		r.progress.set(progress)
+		r.clock.pass(2 * time.Second) // progress is cached
+	}
+}
+
+func TestEventsOfTheTrashNeedTheReadScope(t *testing.T) {
+	r := newRig(t)
+	r.upgraded()
+	r.script("ana", NewScriptToken{Name: "camera", Scopes: []string{"upload", "convert"}})
+	id := r.song("ana", "old.mp3", nil)
+	e := r.open("/events", "camera")
+	e.next("ready")
+	asked("DELETE", "/media/"+id, "ana", nil)(r)
+	asked("DELETE", "/trash/"+id, "ana", nil)(r)
+	r.song("ana", "last.mp3", nil)
+	for name, data := "", ""; !strings.Contains(data, "last.mp3"); {
+		if name, data = e.next("media", "trash"); name != "media" {
+			t.Errorf("got %s %s, want only events of media", name, data)
+		}
+	}
+}
