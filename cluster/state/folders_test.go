@@ -161,3 +161,26 @@ func TestALibraryIsGivenAwayWithItsFolders(t *testing.T) {
 		t.Errorf("%s is still there", left[0].Name)
 	}
 }
+
+func TestRemoveFolderTrashesAllItsFilesInBatchesOfAnySize(t *testing.T) {
+	inside := []string{"A/B/1.mp3", "A/B/2.mp3", "A/B/3.txt", "A/B/4.txt", "A/B/C/5.mp3", "A/B/C/6.txt", "A/B/C/D/7.txt", "A/B/E/8.mp3"}
+	for limit := 1; limit <= 13; limit++ {
+		st := agreed(t)
+		for _, path := range append(inside, "A/9.txt", "A/BB/10.txt") {
+			st.ok(put(path, path))
+		}
+		st.refused(RemoveFolder{Owner: "u2", ID: st.folderAt("A/B"), Limit: limit}, NotFound)
+		st.repeatUntilDone(RemoveFolder{Owner: "u1", ID: st.folderAt("A/B"), Keep: week, At: now, Limit: limit})
+		st.expect("outside the folder", "A/9.txt A/BB/10.txt")
+		var got []string
+		for x := range st.s.View().TrashOf("u1") {
+			got = append(got, x.Media.Path)
+		}
+		if slices.Sort(got); !slices.Equal(got, inside) {
+			t.Errorf("limit %d: got %q in the trash, want %q", limit, got, inside)
+		}
+		if got := len(collect(st.s.View().FoldersChanged("u1", 0))); got != 2 {
+			t.Errorf("limit %d: got %d folders, want 2", limit, got)
+		}
+	}
+}

@@ -152,3 +152,49 @@ func TestFoldersGoWithTheirLastFile(t *testing.T) {
 		t.Errorf("the trash has %s", st.trashed())
 	}
 }
+
+func TestMultipartExpiresADayAfterItsLastPart(t *testing.T) {
+	st := agreed(t)
+	st.ok(BeginDelivery{MultipartUpload{ID: "busy", Owner: "u1", Place: "a", Begun: now}})
+	st.ok(BeginDelivery{MultipartUpload{ID: "idle", Owner: "u1", Place: "b", Begun: now.Add(time.Hour)}})
+	part := pieceOf("busy", 1, "part")
+	part.At = now.Add(20 * time.Hour)
+	st.ok(part)
+	for _, step := range []struct {
+		after time.Duration
+		want  string
+	}{{25 * time.Hour, "busy idle"}, {25*time.Hour + time.Second, "busy"}, {44 * time.Hour, "busy"}, {44*time.Hour + time.Second, ""}} {
+		st.ok(Sweep{Limit: 9, At: now.Add(step.after)})
+		var got []string
+		for d := range st.s.View().MultipartUploadsOf("u1") {
+			got = append(got, d.ID)
+		}
+		if strings.Join(got, " ") != step.want {
+			t.Errorf("after %v: got %q, want %q", step.after, got, step.want)
+		}
+		st.keeps(step.after.String(), "part", blobs.Copies{}, step.want != "")
+	}
+}
+
+func TestMultipartFreesOnlyItsOwnSpace(t *testing.T) {
+	for _, end := range []Command{EndDelivery{ID: "d1", Owner: "u1"}, EndUploads{IDs: []string{"none", "d1"}}} {
+		st := agreed(t)
+		st.ok(SetLimits{User: "u1", Limits: Limits{Bytes: AtMost(8)}})
+		for _, id := range []string{"d1", "d10"} {
+			st.ok(BeginDelivery{MultipartUpload{ID: id, Owner: "u1", Place: "a", Begun: now}})
+			st.ok(pieceOf(id, 1, id))
+		}
+		part := pieceOf("d1", MaxUploadParts, "old")
+		part.Uploads = []string{st.ok(BeginUpload{ID: "request", Owner: "u1", Size: 3, At: now})}
+		st.ok(part) // it fits into the space that its request reserved
+		st.ok(pieceOf("d1", MaxUploadParts, "new"))
+		st.keeps("a replaced part", "old", blobs.Copies{}, false)
+		if _, err := st.s.View().MultipartUpload("u2", "d1"); err == nil {
+			t.Error("got the upload of another user, want an error")
+		}
+		st.ok(end)
+		if got := st.s.View().UsedBy("u1", now).Bytes; got != 3 {
+			t.Errorf("%T: got %d bytes in use, want the 3 of the other upload", end, got)
+		}
+	}
+}

@@ -119,3 +119,41 @@ func TestAMoveOverAFileLeavesItInTheTrash(t *testing.T) {
 		t.Errorf("the trash has %q", st.trashed())
 	}
 }
+
+func TestRemoveFilesKeepsFoldersThatAreInUse(t *testing.T) {
+	for _, other := range []string{"A/B/song.mp3", "A/B/notes.txt", "A/B/E/notes.txt"} {
+		st := agreed(t)
+		st.ok(put(other, "stays"))
+		want := st.paths()
+		st.ok(RemoveFiles{Owner: "u1", Files: []MediaID{MediaID(st.ok(put("A/B/C/D/1.txt", "goes")))}, At: now})
+		st.ok(RemoveFiles{Owner: "u1", Folders: []FolderID{st.folderAt("A/B")}, At: now})
+		st.ok(RemoveFiles{Owner: "u2", Folders: []FolderID{st.folderAt("A/B")}, At: now})
+		st.expect("after the removal", want)
+		if _, there := st.s.View().FolderAt("u1", "A/B/C"); there {
+			t.Error("got the empty parent A/B/C, want it removed")
+		}
+	}
+}
+
+func TestMoveOntoItselfDeletesNothing(t *testing.T) {
+	st := agreed(t)
+	id := MediaID(st.ok(put("A/1.txt", "one")))
+	st.ok(PlaceFiles{Owner: "u1", Files: []Placement{{ID: id, Path: "A/1.txt"}}, Over: true, Keep: week, At: now})
+	again := put("A/1.txt", "one")
+	again.Put.Moves = id
+	st.ok(again)
+	st.expect("after the moves", "A/1.txt")
+	if got := st.trashed(); got != "" {
+		t.Errorf("got %s in the trash, want nothing", got)
+	}
+}
+
+// A client that moves by copying deletes the original next.
+func TestCopyFilesFailsUnlessTheCopyIsStored(t *testing.T) {
+	st, _ := cutAlbum(t, "One", "Two")
+	st.ok(AddSource{Source{ID: "s1", Node: "n1", Dir: "/nas", Owner: "u1"}})
+	served := MediaID(st.ok(inFolder("a.mp3", "a")))
+	for from, path := range map[MediaID]string{served: "b.mp3", cueTrackID("album", 1): "b.flac", "sheet": "Music"} {
+		st.refused(CopyFiles{Owner: "u1", Files: []Copy{{From: from, ID: "copy", Path: path}}, At: now}, Conflict)
+	}
+}

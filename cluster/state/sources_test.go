@@ -1,6 +1,7 @@
 package state
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -180,4 +181,108 @@ func TestAScanAnswersOnlyRequestsFromBeforeIt(t *testing.T) {
 	st.ok(NoteSource{ID: "s1", LookedAt: now})
 	is("after it", false)
 	st.refused(NoteScan{ID: "no"}, NotFound)
+}
+
+// twoSources starts a story in which u1 has the served folders s1, with so many copies, and s2 without any.
+func twoSources(t *testing.T, copies int) *story {
+	st := agreed(t)
+	st.ok(AddSource{Source{ID: "s1", Node: "n1", Dir: "/nas", Owner: "u1", Copies: copies, Follow: true}})
+	st.ok(AddSource{Source{ID: "s2", Node: "n2", Dir: "/nas", Owner: "u1"}})
+	return st
+}
+
+// addFrom adds a file whose content is its path from each origin: a served folder or "upload".
+func (st *story) addFrom(origins, path string) (id MediaID) {
+	st.t.Helper()
+	for origin := range strings.FieldsSeq(origins) {
+		c := put(path, path)
+		if origin != "upload" {
+			c.Put, c.Source, c.In = nil, SourceID(origin), path
+		}
+		id = MediaID(st.ok(c))
+	}
+	return id
+}
+
+func TestRemoveSourceKeepsWhatExistsElsewhere(t *testing.T) {
+	for _, row := range []struct {
+		name, origins string
+		copies        int
+		stays, stored bool
+	}{
+		{"files that only the folder has go", "s1", 0, false, false},
+		{"files with copies stay", "s1", 1, true, true},
+		{"files that were uploaded later stay", "s1 upload", 0, true, true},
+		{"files that were uploaded earlier stay", "upload s1", 0, true, true},
+		{"files that a second folder has stay", "s1 s2", 0, true, false},
+		{"they keep their copies", "s1 s2", 1, true, true},
+		{"they keep their upload", "s1 s2 upload", 0, true, true},
+		{"files of another folder stay", "s2", 0, true, false},
+		{"uploads stay", "upload", 0, true, true},
+	} {
+		t.Run(row.name, func(t *testing.T) {
+			st, ids := twoSources(t, row.copies), map[string]MediaID{}
+			for _, path := range []string{"1.mp3", "2.mp3", "3.mp3", "1.txt", "2.txt", "trashed.mp3"} {
+				ids[path] = st.addFrom(row.origins, path)
+			}
+			st.ok(trashIt(string(ids["trashed.mp3"])))
+			st.repeatUntilDone(RemoveSource{ID: "s1", Limit: 2, At: now})
+			v := st.s.View()
+			for path, id := range ids {
+				m, there := v.File(id)
+				if path == "trashed.mp3" {
+					_, there = v.Trashed(id)
+				}
+				if there != row.stays || m.Source == "s1" {
+					t.Errorf("%s: got kept %t in folder %q, want %t and not in s1", path, there, m.Source, row.stays)
+				}
+				if path != "trashed.mp3" || !strings.Contains(row.origins, "s2") {
+					st.keeps(path, path, blobs.Copies{}, row.stored)
+				}
+			}
+			if got := collect(v.SourceFilesOf("s1")); len(got) > 0 {
+				t.Errorf("got %d notes of the removed folder, want none", len(got))
+			}
+		})
+	}
+}
+
+func TestSourceCopiesStayWhileTheyAreTheOnlyOnes(t *testing.T) {
+	for _, row := range []struct {
+		name, origins, path string
+		missingFrom         SourceID
+		refused             bool
+	}{
+		{"a song is missing", "s1", "a.mp3", "s1", true},
+		{"a sidecar is missing", "s1", "a.txt", "s1", true},
+		{"nothing is missing", "s1", "a.mp3", "", false},
+		{"the missing song was also uploaded", "s1 upload", "a.mp3", "s1", false},
+		{"it is missing from another folder", "s2", "a.mp3", "s2", false},
+	} {
+		for _, place := range []string{"library", "trash"} {
+			st := twoSources(t, 2)
+			id := st.addFrom(row.origins, row.path)
+			st.ok(MarkMissing{Source: row.missingFrom, Files: []MediaID{id}, At: now})
+			if place == "trash" {
+				st.ok(trashIt(string(id)))
+			}
+			st.ok(ChangeSource{ID: "s1", Copies: new(1)})
+			if _, err := st.do(ChangeSource{ID: "s1", Copies: new(0)}); (err != nil) != row.refused {
+				t.Errorf("%s, in the %s: got %v, want refused %t", row.name, place, err, row.refused)
+			}
+		}
+	}
+}
+
+func TestSourceFileStaysDeletedUntilItIsRestored(t *testing.T) {
+	st := twoSources(t, 1)
+	id := st.addFrom("s1", "a.mp3")
+	st.ok(trashIt(string(id)))
+	st.addFrom("s1", "a.mp3")
+	st.expect("after the next scan", "")
+	st.keeps("in the trash", "a.mp3", blobs.Copies{N: 1, Home: "n1"}, true)
+	st.ok(RestoreMedia{ID: id, Owner: "u1"})
+	if m, _ := st.s.View().Media(id); m.MissingAt != 0 {
+		t.Errorf("got missing since %d, want it present", m.MissingAt)
+	}
 }

@@ -255,3 +255,173 @@ func TestOldEntriesDeleteAtOnce(t *testing.T) {
 		t.Errorf("%q are left in a trash that was emptied without a limit", got)
 	}
 }
+
+// tablesNaming returns the sorted names of the tables in which a record has the ID. It omits records
+// that only tell of past changes.
+func (st *story) tablesNaming(id string) []string {
+	var names []string
+	for record := range strings.Lines(string(dump(st.t, st.s))) {
+		name, _, _ := strings.Cut(strings.TrimPrefix(record, `{"t":"`), `"`)
+		if strings.Contains(record, `"`+id+`"`) && name != "removals" && name != "requests" {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// shareAndPlay gives an item of u1 a link, and lets u2 see, play and rate it.
+func (st *story) shareAndPlay(id MediaID) {
+	st.t.Helper()
+	st.ok(AddShare{ID: ShareID("link to " + id), Owner: "u1", Media: id, For: week, At: now})
+	st.ok(AddGrant{Grant{Owner: "u1", To: "u2", Scope: OneItem, Ref: string(id)}})
+	st.ok(SetPositions{Positions: []Position{{User: "u2", Media: id, Seconds: 1, At: now}}})
+	st.ok(SetTaste{User: "u2", Of: string(id), Favourite: new(true), At: now})
+}
+
+func TestTrashEmptyKeepsLaterFiles(t *testing.T) {
+	st := agreed(t)
+	st.ok(song("m1", "later.mp3", "one"))
+	st.ok(song("m2", "shown.mp3", "two"))
+	st.ok(trashIt("m2"))
+	shown := st.s.Index()
+	st.ok(trashIt("m1"))
+	st.ok(EmptyTrash{Owner: "u1", Index: shown})
+	if got := trashNames(st.s.View(), "u1"); !slices.Equal(got, []string{"later.mp3"}) {
+		t.Errorf("got %q in the trash, want later.mp3", got)
+	}
+}
+
+func TestTrashRetentionStartsWithTheDeletion(t *testing.T) {
+	const keep = 3 * time.Hour
+	at := now.AddDate(1, 0, 0)
+	for _, path := range []string{"A/old.mp3", "A/old.txt"} {
+		for name, command := range map[string]func(old Media) Command{
+			"is deleted": func(old Media) Command { return RemoveMedia{ID: old.ID, Owner: "u1", Keep: keep, At: at} },
+			"is deleted in a batch": func(old Media) Command {
+				return RemoveFiles{Owner: "u1", Files: []MediaID{"x", old.ID}, Keep: keep, At: at}
+			},
+			"loses its folder": func(old Media) Command {
+				return RemoveFolder{Owner: "u1", ID: old.Folder, Keep: keep, At: at, Limit: 9}
+			},
+			"is replaced by a copy": func(Media) Command {
+				return CopyFiles{Owner: "u1", Files: []Copy{{From: "new", ID: "copy", Path: path}}, Keep: keep, At: at}
+			},
+			"is replaced by a move": func(Media) Command {
+				return PlaceFiles{Owner: "u1", Files: []Placement{{ID: "new", Path: path}}, Over: true, Keep: keep, At: at}
+			},
+			"is replaced by a write": func(Media) Command {
+				c := put(path, "written")
+				c.Put.Keep, c.At = keep, at
+				return c
+			},
+		} {
+			st := agreed(t)
+			st.ok(song("new", "new.mp3", "new"))
+			id := MediaID(st.ok(put(path, "x")))
+			old, _ := st.s.View().File(id)
+			st.ok(command(old))
+			for _, after := range []time.Duration{keep - time.Second, keep} {
+				st.ok(Sweep{Limit: 9, At: at.Add(after)})
+				if got, want := named(st.s.View(), old.Content.Blob.Ref), after < keep; got != want {
+					t.Errorf("%v after %s %s: got stored %t, want %t", after, path, name, got, want)
+				}
+			}
+		}
+	}
+}
+
+func TestTrashExpiresEachFileAtItsOwnTime(t *testing.T) {
+	st := agreed(t)
+	for i, keep := range []time.Duration{2 * MaxTrashKeep, week, time.Hour} {
+		id := st.ok(song(keep.String(), keep.String(), "sound"))
+		st.ok(RemoveMedia{ID: MediaID(id), Owner: "u1", Keep: keep, At: now.Add(time.Duration(i) * time.Minute)})
+	}
+	for i, after := range []time.Duration{time.Hour, week, 3650*24*time.Hour - time.Second, 3650 * 24 * time.Hour} {
+		st.ok(Sweep{Limit: 9, At: now.Add(after)})
+		if got := trashNames(st.s.View(), "u1"); len(got) != 3-i {
+			t.Errorf("after %v: got %q, want %d files", after, got, 3-i)
+		}
+	}
+}
+
+func TestTrashSkipsOnlyEmptyFiles(t *testing.T) {
+	st := agreed(t)
+	st.ok(trashIt(st.ok(put("A/lock", ""))))
+	batch := []MediaID{MediaID(st.ok(put("A/empty", ""))), MediaID(st.ok(put("A/byte", "x")))}
+	st.ok(RemoveFiles{Owner: "u1", Files: batch, Keep: week, At: now})
+	if got := trashNames(st.s.View(), "u1"); !slices.Equal(got, []string{"byte"}) {
+		t.Errorf("got %q in the trash, want byte", got)
+	}
+}
+
+func TestTrashKeepsRecordsOfAFileUntilItIsGone(t *testing.T) {
+	remove := RemoveMedia{ID: "album", Owner: "u1", Keep: time.Hour, At: now}
+	for name, commands := range map[string][]Command{
+		"there is no trash":    {RemoveMedia{ID: "album", Owner: "u1", At: now}},
+		"it is purged":         {remove, PurgeMedia{ID: "album", Owner: "u1"}},
+		"the trash is emptied": {remove, EmptyTrash{Owner: "u1", Index: 1000, Limit: 9}},
+		"it expires":           {remove, Sweep{Limit: 9, At: now.Add(time.Hour)}},
+	} {
+		st, cut := cutAlbum(t, "One", "Two", "Three")
+		st.ok(song("other", "other.mp3", "all songs"))
+		ids := []MediaID{"album", cueTrackID("album", 1), cueTrackID("album", 3)}
+		for _, id := range append(ids, "other") {
+			st.shareAndPlay(id)
+		}
+		cut.Songs = cut.Songs[:2] // the records of the third track wait for its return
+		st.ok(cut)
+		want := st.tablesNaming("other")
+		st.ok(remove)
+		st.ok(RestoreMedia{ID: "album", Owner: "u1"})
+		if got := st.tablesNaming("album"); !slices.Equal(got, want) {
+			t.Errorf("got the restored file in %q, want %q", got, want)
+		}
+		for _, c := range commands {
+			st.ok(c)
+		}
+		for _, id := range ids {
+			if got := st.tablesNaming(string(id)); len(got) > 0 {
+				t.Errorf("%s: got %s in %q, want it nowhere", name, id, got)
+			}
+		}
+		if got := st.tablesNaming("other"); !slices.Equal(got, want) {
+			t.Errorf("%s: got another file in %q, want %q", name, got, want)
+		}
+	}
+}
+
+func TestTrashPurgeOfACueTrackKeepsTheOthers(t *testing.T) {
+	st, _ := cutAlbum(t, "One", "Two")
+	st.ok(trashIt(string(cueTrackID("album", 1))))
+	st.ok(PurgeMedia{ID: cueTrackID("album", 1), Owner: "u1"})
+	expectListed(t, st.s.View(), "02 Two.flac")
+	if _, there := st.s.View().Media("album"); !there {
+		t.Error("got no file, want it to stay for its last track")
+	}
+}
+
+func TestTrashRestoreOverwritesNothing(t *testing.T) {
+	st := agreed(t)
+	id := st.ok(put("A/notes.txt", "old"))
+	st.ok(RemoveFolder{Owner: "u1", ID: st.folderAt("A"), Keep: week, At: now, Limit: 9})
+	obstacle := st.ok(put("A", "a file with the folder's name"))
+	st.refused(RestoreMedia{ID: MediaID(id), Owner: "u1"}, Conflict)
+	st.ok(trashIt(obstacle))
+	st.ok(put("A/notes.txt", "new"))
+	st.ok(RestoreMedia{ID: MediaID(id), Owner: "u1"})
+	st.expect("after the restore", "A/notes (2).txt A/notes.txt")
+}
+
+func TestTrashKeepsPreviews(t *testing.T) {
+	st := agreed(t)
+	st.ok(song("m1", "a.mp3", "one"))
+	st.ok(SetLooks{ID: "m1", Blob: content("one").Blob.Ref, Looks: Previews{Pack: content("pack").Blob}})
+	st.ok(trashIt("m1"))
+	st.keeps("in the trash", "pack", blobs.Copies{}, true)
+	st.ok(PurgeMedia{ID: "m1", Owner: "u1"})
+	st.keeps("after the purge", "pack", blobs.Copies{}, false)
+	if got, want := st.s.View().BlobsChanged(), st.s.Index(); got != want {
+		t.Errorf("got the last change of blobs at %d, want %d", got, want)
+	}
+}

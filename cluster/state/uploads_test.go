@@ -55,3 +55,30 @@ func TestOnlyOneNodeHandlesAnUpload(t *testing.T) {
 	st.ok(RemoveUpload{ID: "a", Node: "n2", Generation: 2})
 	st.refused(save("n2", 2, 0), NotFound)
 }
+
+func TestUploadChunksAreHeldBesideOtherUploads(t *testing.T) {
+	st := agreed(t)
+	one, two, three := blobs.RefOf([]byte("1")), blobs.RefOf([]byte("2")), blobs.RefOf([]byte("3"))
+	save := func(id string, generation uint64, keep int, chunks ...blobs.Ref) SaveUpload {
+		return SaveUpload{ID: id, Owner: "u1", Begun: now, Keep: keep, Resumable: Resumable{Node: "n1", Generation: generation, Chunks: chunks}}
+	}
+	st.ok(BeginUpload{ID: "a", Owner: "u1", At: now})
+	imported := save("b", 1, 0, two)
+	imported.Media = "m1"
+	st.ok(imported)
+	st.ok(save("b", 1, 0, two)) // it comes late
+	st.ok(save("c", 1, 0, one, two))
+	st.ok(save("c", 2, 1, three))
+
+	st.refused(save("c", 1, 0), Conflict)
+	st.refused(RemoveUpload{ID: "c", Node: "n1", Generation: 1}, Conflict)
+	st.refused(RemoveUpload{ID: "c", Node: "n2", Generation: 2}, Conflict)
+	st.refused(BeginUpload{ID: "c", Owner: "u2", At: now}, Conflict)
+	foreign, short := save("c", 2, 0), save("c", 2, 1)
+	foreign.Owner, short.Stored = "u2", blobs.ChunkSize+1
+	st.refused(foreign, Conflict)
+	st.refused(short, Invalid)
+	if got, want := slices.Collect(st.s.View().UploadedChunks), []blobs.Ref{one, three}; !slices.Equal(got, want) {
+		t.Errorf("got chunks %v, want %v", got, want)
+	}
+}
