@@ -1,6 +1,7 @@
 package replica_test
 
 import (
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -26,5 +27,57 @@ func TestAHoldKeepsWhatNobodyNames(t *testing.T) {
 			t.Errorf("what nobody names is only on %v, in spite of the hold", have)
 		}
 		release()
+	})
+}
+
+func TestHoldLastsOnAllNodesUntilItIsReleased(t *testing.T) {
+	simulate(t, 3, unhurried, func(t *testing.T, m *mesh) {
+		ref := m.nodes[0].put([]byte("in the backup"))
+		time.Sleep(2 * time.Hour)
+		for _, nd := range m.nodes {
+			nd.set(func(p *blobs.Peer) { p.Full = true }) // so it collects after four minutes
+		}
+		m.runAll()
+		time.Sleep(210 * time.Second)
+		release := m.nodes[1].Hold(t.Context())
+		time.Sleep(2 * time.Hour)
+		m.wantCopies("during the hold", 3, ref)
+		release()
+		time.Sleep(11 * time.Minute)
+		m.wantCopies("soon after the release", 3, ref)
+		time.Sleep(20 * time.Minute)
+		m.wantCopies("later", 0, ref)
+	})
+}
+
+func TestHoldWhileRestartsTheObservation(t *testing.T) {
+	simulate(t, 1, unhurried, func(t *testing.T, m *mesh) {
+		var recovering atomic.Bool
+		m.nodes[0].HoldWhile(recovering.Load)
+		ref := m.nodes[0].unreferencedChunk("of a newer state")
+		time.Sleep(72 * time.Hour)
+		m.runAll()
+		time.Sleep(45 * time.Minute)
+		recovering.Store(true)
+		time.Sleep(2 * time.Hour)
+		recovering.Store(false)
+		time.Sleep(59 * time.Minute)
+		m.wantCopies("within an hour after the hold", 1, ref)
+		time.Sleep(30 * time.Minute)
+		m.wantCopies("later", 0, ref)
+	})
+}
+
+func TestHoldStopsARunningCollection(t *testing.T) {
+	simulate(t, 1, unhurried, func(t *testing.T, m *mesh) {
+		one, two := m.nodes[0].unreferencedChunk("one"), m.nodes[0].unreferencedChunk("two")
+		left := func() int { return len(m.having(one)) + len(m.having(two)) }
+		m.nodes[0].HoldWhile(func() bool { return left() < 2 })
+		time.Sleep(72 * time.Hour)
+		m.runAll()
+		time.Sleep(2 * time.Hour)
+		if got := left(); got != 1 {
+			t.Errorf("got %d chunks, want 1", got)
+		}
 	})
 }
