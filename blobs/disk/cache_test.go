@@ -103,3 +103,18 @@ func (c *Cache) Size() int64 {
 	defer c.mu.Unlock()
 	return c.used
 }
+
+func TestCacheFreesDeletedAndDamagedChunks(t *testing.T) {
+	dir := t.TempDir()
+	c := openCache(t, dir, 1<<30)
+	put(t, c, []byte("kept"))
+	put(t, c, []byte("kept"))
+	if err := c.Delete(t.Context(), put(t, c, []byte("deleted"))); err != nil || c.Size() != 4 {
+		t.Errorf("got %d bytes, %v, want 4", c.Size(), err)
+	}
+	condemn(t, c.store, []byte("damaged"))
+	c = openCache(t, dir, 1<<30)
+	if left := filesIn(t, c.store.quarantineDir()); len(left) > 0 || c.Size() != 4 {
+		t.Errorf("after a restart: got %d bytes and %v in quarantine, want 4 and nothing", c.Size(), left)
+	}
+}

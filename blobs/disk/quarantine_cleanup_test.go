@@ -67,3 +67,30 @@ func TestWhatIsGivenUpLeavesTheQuarantine(t *testing.T) {
 		t.Errorf("in quarantine: %v", left)
 	}
 }
+
+func TestQuarantineCleanupNeedsAnIntactCopyOfTheSameChunk(t *testing.T) {
+	s := openStore(t, Config{})
+	refs := map[string]blobs.Ref{}
+	for _, name := range []string{"damaged again", "healed", "deleted", "newest"} {
+		refs[name] = condemn(t, s, []byte(name))
+		put(t, s, []byte(name))
+	}
+	truncateChunk(t, s, refs["damaged again"], 3)
+	copies := func(name string) int {
+		found, _ := filepath.Glob(filepath.Join(s.quarantineDir(), refs[name].String()+".*"))
+		return len(found)
+	}
+	_, recent := s.Remove(t.Context(), refs["healed"], time.Now().AddDate(0, 0, -1)) // it was used since
+	_, unused := s.Remove(t.Context(), refs["deleted"], time.Now().AddDate(0, 0, 1))
+	if err := errors.Join(recent, unused, s.clearQuarantine(t.Context(), time.Now().AddDate(0, 0, 29))); err != nil || copies("healed") != 1 {
+		t.Errorf("after 29 days: got %d copies, %v, want 1", copies("healed"), err)
+	}
+	if err := s.clearQuarantine(t.Context(), time.Now().AddDate(0, 0, 31)); err != nil {
+		t.Fatal(err)
+	}
+	for name, want := range map[string]int{"damaged again": 2, "healed": 0, "deleted": 0, "newest": 1} {
+		if got := copies(name); got != want {
+			t.Errorf("%s: got %d copies in quarantine, want %d", name, got, want)
+		}
+	}
+}

@@ -3,7 +3,9 @@ package upload
 import (
 	"bytes"
 	"os"
+	"path/filepath"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"malla/blobs"
@@ -89,4 +91,64 @@ func TestWhatExpiresAfterAMeshWasOff(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestExpiryDependsOnProgressAndUptime(t *testing.T) {
+	for _, row := range []struct {
+		name         string
+		info         Info
+		idle, uptime time.Duration // the longest that it survives
+	}{
+		{"an unfinished upload stays for a day", Info{Owner: "ana", Size: 9, Offset: 8}, day, 0},
+		{"so does one of unknown length", Info{Owner: "ana", Size: -1, Offset: 8}, day, 0},
+		{"so does a complete part of a file", Info{Owner: "ana", Size: 9, Offset: 9, Concat: Partial}, day, 0},
+		{"so does one without an owner", Info{Size: 9, Offset: 9}, day, 0},
+		{"an imported one stays for an hour", Info{Owner: "ana", Size: 9, Offset: 9, Named: Named{Media: "m1"}}, time.Hour, 0},
+		{"a complete one stays for 30 days, and a day of uptime", Info{Owner: "ana", Size: 9, Offset: 9}, 30 * day, day},
+		{"so does one that was joined from parts", Info{Owner: "ana", Size: 9, Offset: 9, Concat: Final}, 30 * day, day},
+	} {
+		i := row.info
+		i.Created = time.Unix(1_800_000_000, 0)
+		i.Updated = i.Created.Add(5 * day)
+		end := i.Updated.Add(row.idle)
+		if i.Expired(end, 365*day) || row.uptime > 0 && i.Expired(end.Add(365*day), row.uptime) {
+			t.Errorf("%s: got expired at the limit, want kept", row.name)
+		}
+		if !i.Expired(end.Add(time.Second), row.uptime+time.Second) {
+			t.Errorf("%s: got kept after the limit, want expired", row.name)
+		}
+	}
+}
+
+func TestExpiryRunsADayAfterALongOutage(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := openStore(t, newFolder(t), t.TempDir())
+		id := create(t, s, 100)
+		appendAll(t, s, id, 0, make([]byte, 100))
+		if err := os.Chtimes(s.journal(id), time.Now(), time.Now()); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(40 * day)
+		go s.Run(t.Context())
+		time.Sleep(day - time.Minute)
+		if _, err := os.Stat(s.journal(id)); err != nil {
+			t.Errorf("got %v, want the journal of a complete upload", err)
+		}
+		time.Sleep(time.Hour)
+		wantEmpty(t, s.cfg.Dir)
+	})
+}
+
+func TestExpiryKeepsUnknownFilesForThirtyDays(t *testing.T) {
+	s := openStore(t, newFolder(t), t.TempDir())
+	path := filepath.Join(s.cfg.Dir, NewID()+".unknown")
+	if err := os.WriteFile(path, []byte("data"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	s.Expire(time.Now().Add(30*day-time.Hour), 365*day)
+	if _, err := os.Stat(path); err != nil {
+		t.Errorf("got %v, want the file", err)
+	}
+	s.Expire(time.Now().Add(30*day+time.Hour), 365*day)
+	wantEmpty(t, s.cfg.Dir)
 }
