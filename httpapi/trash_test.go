@@ -1,12 +1,15 @@
 package httpapi
 
 import (
+	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"math"
 	"net/http"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -202,5 +205,83 @@ func TestClientOfTheTrash(t *testing.T) {
 	}
 	if n, err := c.EmptyTrash(t.Context(), math.MaxUint64); err != nil || n != 0 {
 		t.Errorf("empty: %d, %v", n, err)
+	}
+}
+
+// catchingUp is a node that calls catchUp when it needs the newest state.
+type catchingUp struct {
+	*oneNode
+	catchUp func() error
+}
+
+func (n *catchingUp) ReadIndex(context.Context) (uint64, error) {
+	err := n.catchUp()
+	return n.View().Index(), err
+}
+
+func TestTrashIsUsedByANodeWithStaleSettings(t *testing.T) {
+	for path, as := range map[string]string{"/media/m1": "ana", "/folders/A": "ana", "/users/ana": "root"} {
+		node := &catchingUp{catchUp: func() error { return nil }}
+		r := newRig(t, func(c *Config) { node.oneNode, c.Proposer = c.Proposer.(*oneNode), node })
+		r.upgraded()
+		r.token(as)
+		ana := r.user("ana").ID
+		r.log.must(t, state.AddMedia{ID: "m1", Owner: ana, Name: "a.mp3", Place: "A/a.mp3", Content: r.disk.content(t, "sound")})
+		r.do(req{method: "PATCH", path: "/settings", as: "root", body: map[string]any{"trash_keep": 0}}).want(200)
+		remove := req{method: "DELETE", path: path, as: as}
+		node.catchUp = func() error { return context.DeadlineExceeded }
+		r.do(remove).want(503)
+
+		node.catchUp = sync.OnceValue(func() error {
+			s, _ := r.log.View().Settings()
+			s.TrashKeep = 5 * time.Hour
+			r.log.must(t, state.SetSettings{Settings: s, Before: s.Changed, At: r.clock.Now()})
+			return nil
+		})
+		r.do(remove).want(200)
+		file, _ := r.log.View().Trashed("m1")
+		account, _ := r.log.View().User(ana)
+		if got, want := cmp.Or(file.Goes, account.Goes), r.clock.Now().Add(5*time.Hour); !got.Equal(want) {
+			t.Errorf("DELETE %s: got kept until %v, want %v", path, got, want)
+		}
+	}
+}
+
+func TestDeletionHandlesMoreFilesThanOneLogEntry(t *testing.T) {
+	const files = 1001
+	r := newRig(t)
+	r.upgraded()
+	ana, bob, content := r.user("ana").ID, r.user("bob").ID, r.disk.content(t, "sound")
+	for i := range files {
+		name := fmt.Sprintf("%d.mp3", i)
+		r.log.must(t, state.AddMedia{ID: state.MediaID(name), Owner: ana, Name: name, Place: "A/" + name, Content: content, Put: &state.Put{}})
+	}
+	r.do(req{method: "DELETE", path: "/users/ana?to=bob", as: "root"}).want(200)
+	r.do(req{method: "DELETE", path: "/folders/A", as: "bob"}).want(200)
+	page := read[TrashList](r.do(req{method: "GET", path: "/trash?limit=2", as: "bob"}).want(200))
+	if got := len(page.Items); got != files { // a page does not split the files of one log entry
+		t.Errorf("got %d files in the new owner's trash, want %d", got, files)
+	}
+	r.do(req{method: "DELETE", path: "/users/bob", as: "root"}).want(200)
+	r.do(req{method: "POST", path: "/users/bob/erase", as: "root"}).want(200)
+	for id, want := range map[state.UserID]bool{ana: true, bob: false} {
+		if _, got := r.log.View().User(id); got != want {
+			t.Errorf("user %s: got kept %t, want %t", id, got, want)
+		}
+	}
+}
+
+func TestEraseTakesOnlyTheAccountThatWasNamed(t *testing.T) {
+	r := newRig(t)
+	r.upgraded()
+	for i, name := range []string{"carl", "carl", "carla"} {
+		id, at := state.UserID(fmt.Sprint("gone", i)), r.clock.Now().Add(time.Duration(i)*time.Minute)
+		r.log.must(t, state.AddUser{ID: id, Name: name, Password: "hash", At: at}, state.RemoveUser{User: id, Keep: time.Hour, At: at})
+	}
+	r.do(req{method: "POST", path: "/users/carl/erase", as: "root"}).want(200) // the one that was deleted last
+	for id, want := range map[state.UserID]bool{"gone0": true, "gone1": false, "gone2": true} {
+		if _, got := r.log.View().User(id); got != want {
+			t.Errorf("user %s: got kept %t, want %t", id, got, want)
+		}
 	}
 }
