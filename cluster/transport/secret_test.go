@@ -87,6 +87,9 @@ func TestLoadSecretFile(t *testing.T) {
 	s := Generate()
 	write := func(text string, mode os.FileMode) {
 		t.Helper()
+		if err := os.RemoveAll(path); err != nil { // it may be read-only
+			t.Fatal(err)
+		}
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
