@@ -145,7 +145,7 @@ func MayHaveLivePhotos(v *state.View, owner state.UserID, folder state.FolderID)
 // of a Live Photo. The other videos stay as they are: a film must not lose the match that its owner has chosen,
 // nor a video gain or lose the age rating of a series, just because other files are in the trash. For the same
 // reason it leaves out the clips beside a movie.nfo, where they decide whether that file describes the film,
-// and those that would gain an age rating, which shows them to children.
+// and those that would become episodes, which the age rating of a series can show to children.
 func DeriveLivePhotoTags(v *state.View, known *naming.Cache, owner state.UserID, whole string) (news []state.DerivedTags) {
 	f := folderOf(v, owner, whole, known.Now().Year()+1)
 	f.Files = slices.DeleteFunc(f.Files, func(one classify.File) bool { return one.Item.Content.Kind != "video" })
@@ -159,7 +159,7 @@ func DeriveLivePhotoTags(v *state.View, known *naming.Cache, owner state.UserID,
 		}
 		changed := *m
 		changed.Guessed = encodeStorable(tags)
-		if MinAgeOf(v, known, m) != nil || MinAgeOf(v, known, &changed) == nil {
+		if TitleOf(v, known, &changed).Kind != naming.Episode {
 			news = append(news, state.DerivedTags{ID: m.ID, Tags: changed.Guessed})
 		}
 	}

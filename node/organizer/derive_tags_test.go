@@ -176,6 +176,19 @@ func TestDeriveTagsGivesClipNoAgeRatingWhenPictureLeaves(t *testing.T) {
 	}
 }
 
+func TestDeriveTagsGivesClipNoAgeRatingThatArrivesLater(t *testing.T) {
+	f := newFixture(t)
+	f.do("add Sea/Season1/bath.jpg", "add Sea/Season1/bath.mov")
+	f.catchUp()
+	for _, change := range []string{"trash Sea/Season1/bath.jpg", "add Sea/tvshow.nfo age_rating=6"} {
+		f.do(change)
+		f.settle()
+	}
+	if age := f.file("Sea/Season1/bath.mov").MinAge; age != nil {
+		t.Errorf("got the age rating %d, want none", *age)
+	}
+}
+
 func (f *fixture) wantTag(where, name, want string) {
 	f.t.Helper()
 	if got := f.file(where).Guessed.Map()[name]; got != want {
