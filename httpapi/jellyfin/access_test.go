@@ -100,10 +100,14 @@ func TestIDsEndWithAccess(t *testing.T) {
 		grant := fmt.Sprint(rest("POST /media/"+film+"/grants", `{"user":"`+user+`"}`)["id"])
 		id := a.id("Heat")
 		equal(t, "before "+end.how, a.anonymous().opens(id), true)
+		listed := func() bool {
+			_, list := a.send("GET /Items?recursive=true", nil)
+			return strings.Contains(string(list), "Heat")
+		}
+		equal(t, "listed before "+end.how, listed(), true)
 		end.run(a, user, grant)
 		equal(t, end.how, []bool{a.opens(id), a.anonymous().opens(id)}, "[false false]")
-		_, list := a.send("GET /Items?recursive=true", nil)
-		equal(t, "listed after "+end.how, strings.Contains(string(list), "Heat"), false)
+		equal(t, "listed after "+end.how, listed(), false)
 	}
 }
 
