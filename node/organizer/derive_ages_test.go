@@ -18,6 +18,8 @@ func TestAgesFollowChanges(t *testing.T) {
 		file, want string
 	}{
 		{"the .nfo file arrives after its film", ratedFilm, film, "12"},
+		{"the rating is raised", ratedFilm + "; add Heat/Heat.nfo age_rating=16", film, "16"},
+		{"the rating is lowered", ratedFilm + "; edit " + film + " age_rating=6", film, "6"},
 		{"the .nfo file is deleted", ratedFilm + "; delete Heat/movie.nfo", film, "none"},
 		{"the .nfo file is renamed", ratedFilm + "; move Heat/movie.nfo Heat/movie.txt", film, "none"},
 		{"another film arrives", ratedFilm + "; add Heat/Cold.mkv", film, "none"},
