@@ -43,11 +43,11 @@ func (g *guard) write(what string, do func() error) error {
 	}
 	done := make(chan error, 1)
 	go func() {
-		defer g.endWrite()
 		err := do()
 		if files.IsDiskFull(err) && g.ballast.release() {
 			err = do() // a bbolt transaction that fails on a full disk leaves nothing behind
 		}
+		g.endWrite() // first, because the caller may ask at once whether the disk is idle
 		done <- err
 	}()
 	timer := time.NewTimer(g.timeout)

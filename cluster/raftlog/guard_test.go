@@ -143,3 +143,13 @@ func TestATermThatCannotBeWritten(t *testing.T) {
 	}
 	campaign(func(s raft.StableStore, g *guard) raft.StableStore { return guardedStable{s, g} })
 }
+
+// A node whose first write fails asks at once whether the disk works again.
+func TestGuardIsIdleWhenWriteReturns(t *testing.T) {
+	for range 50_000 {
+		g := &guard{timeout: never, failed: make(chan struct{})}
+		if err := g.write("write", func() error { return syscall.EIO }); err == nil || !g.idle() {
+			t.Fatalf("got %v and a write in progress, want an error and none", err)
+		}
+	}
+}
