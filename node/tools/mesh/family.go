@@ -22,10 +22,27 @@ type member struct {
 
 // family lists the process and all that descend from it, parents first. It is
 // empty where there is no /proc.
-func family(root int) []member {
+func family(root int) []member { return familyAmong(root, processes(nil)) }
+
+// followFamily returns a function that is like [family], but cheap enough for every tick: it does not
+// read unrelated processes again.
+func followFamily(root int) func() []member {
+	var unrelated map[int]member
+	return func() []member {
+		all := processes(unrelated)
+		found := familyAmong(root, all)
+		for _, m := range found {
+			delete(all, m.pid)
+		}
+		unrelated = all
+		return found
+	}
+}
+
+func familyAmong(root int, all map[int]member) []member {
 	children := map[int][]member{} // parent -> processes
 	var found []member
-	for _, m := range processes() {
+	for _, m := range all {
 		if m.pid == root {
 			found = append(found, m)
 			continue
@@ -38,16 +55,25 @@ func family(root int) []member {
 	return found
 }
 
-func processes() []member {
-	paths, _ := filepath.Glob("/proc/[0-9]*/stat") // the pattern is right
-	var all []member
-	for _, path := range paths {
-		text, err := os.ReadFile(path)
+// processes returns all processes by their ID. It does not read those in known again.
+func processes(known map[int]member) map[int]member {
+	entries, _ := os.ReadDir("/proc") // only Linux has it
+	all := make(map[int]member, len(known))
+	for _, entry := range entries {
+		pid, err := strconv.Atoi(entry.Name())
+		if err != nil {
+			continue
+		}
+		if m, ok := known[pid]; ok {
+			all[pid] = m
+			continue
+		}
+		text, err := os.ReadFile(filepath.Join("/proc", entry.Name(), "stat"))
 		if err != nil {
 			continue // it ended
 		}
 		if m, err := parseStat(text); err == nil {
-			all = append(all, m)
+			all[pid] = m
 		}
 	}
 	return all
@@ -92,8 +118,10 @@ func stop(root int) {
 }
 
 // resume lets them go on.
-func resume(root int) {
-	for _, m := range family(root) {
-		syscall.Kill(m.pid, syscall.SIGCONT) // an error says that it has ended
+func resume(root int) { signalAll(family(root), syscall.SIGCONT) }
+
+func signalAll(all []member, signal syscall.Signal) {
+	for _, m := range all {
+		syscall.Kill(m.pid, signal) // an error says that it has ended
 	}
 }

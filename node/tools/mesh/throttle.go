@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"sync"
+	"syscall"
 	"time"
 )
 
@@ -88,23 +89,24 @@ func (d *dutyCycle) watch(ctx context.Context, pid int) {
 	defer resume(pid)
 	tick := time.NewTicker(dutyPeriod)
 	defer tick.Stop()
-	began, used := time.Now(), spent(family(pid))
+	members := followFamily(pid)
+	began, used := time.Now(), spent(members())
 	halted := false
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case now := <-tick.C:
-			all := family(pid)
+			all := members()
 			if len(all) == 0 {
 				return // it ended
 			}
 			over := overdrawn(d.cores, now.Sub(began), spent(all)-used)
 			switch {
-			case over && !halted:
-				stop(pid)
-			case !over && halted:
-				resume(pid)
+			case over: // at every tick, for a child that has just started
+				signalAll(all, syscall.SIGSTOP)
+			case halted:
+				signalAll(all, syscall.SIGCONT)
 			}
 			halted = over
 			if !over && now.Sub(began) > time.Second {
