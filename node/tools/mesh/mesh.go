@@ -40,7 +40,7 @@ type Config struct {
 	Prepare func(data string) error // called with each data directory before the node's first start; nil: start with an empty one
 	Apart   bool                    // run each node in its own network namespace, so that it can be disconnected
 	Ailing  bool                    // the binary was built by package faultinject and supports [Mesh.Ail]
-	Wired   bool                    // proxy the traffic between nodes, to cut, delay or drop it; needs Linux, but not root
+	Wired   bool                    // proxy the traffic between nodes, to cut, delay or drop it; needs Linux and root
 }
 
 // A Mesh is a group of running nodes, indexed from zero. Its methods may be called concurrently,

@@ -21,7 +21,7 @@ type Line struct {
 }
 
 // wires carry what the nodes send each other, so that it can be delayed and lost
-// by a driver without any rights. Each node listens on [inside] and tells the
+// without network namespaces. Each node listens on [inside] and tells the
 // others the same port on 127.0.0.1, where we listen and pass everything on.
 type wires struct {
 	ports  []nodePorts
@@ -52,6 +52,9 @@ func CanBeWired() error {
 	defer l.Close()
 	if len(family(os.Getpid())) == 0 {
 		return errors.New("lines between nodes can be made bad only where there is /proc")
+	}
+	if os.Geteuid() != 0 { // a node hides its open files even from its own user
+		return errors.New("only root can see which node has opened a connection")
 	}
 	return nil
 }
