@@ -206,6 +206,9 @@ func (c chance) ofLastLevel(v *View) Command {
 			makes := strings.HasPrefix(x.Type().Name(), "Add") || strings.HasPrefix(x.Type().Name(), "Make")
 			c.aim(v.records, x, makes)
 		}
+		if restore, is := x.Interface().(RestoreMedia); is && media.get(v.records, "id", key(string(restore.ID))) != nil {
+			continue // only these random commands give a new item the ID of one in the trash
+		}
 		return x.Interface().(Command)
 	}
 }
