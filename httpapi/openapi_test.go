@@ -2,10 +2,12 @@ package httpapi
 
 import (
 	"encoding/json"
+	"fmt"
 	"maps"
 	"mime"
 	"net/http"
 	"net/http/httptest"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -72,6 +74,30 @@ var theDocument = sync.OnceValues(func() (*described, error) {
 	return d, nil
 })
 
+var schemaReference = regexp.MustCompile(`"#/components/schemas/([^"]+)"`)
+
+// addReferenced adds the schemas that schema refers to, also through others. Resolving all of them for each
+// route would take a quarter of the time of this package's tests.
+func (d *described) addReferenced(defs map[string]*jsonschema.Schema, schema []byte) error {
+	for _, match := range schemaReference.FindAllSubmatch(schema, -1) {
+		name := string(match[1])
+		if defs[name] != nil {
+			continue
+		}
+		if defs[name] = d.Components.Schemas[name]; defs[name] == nil {
+			return fmt.Errorf("the document has no schema %s", name)
+		}
+		text, err := json.Marshal(defs[name])
+		if err != nil {
+			return err
+		}
+		if err := d.addReferenced(defs, text); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // check says what is wrong with a value of that schema.
 func (d *described) check(schema json.RawMessage, value []byte) error {
 	d.mu.Lock()
@@ -82,7 +108,10 @@ func (d *described) check(schema json.RawMessage, value []byte) error {
 		if err := json.Unmarshal(schema, whole); err != nil {
 			return err
 		}
-		whole.Defs = d.Components.Schemas
+		whole.Defs = map[string]*jsonschema.Schema{}
+		if err := d.addReferenced(whole.Defs, schema); err != nil {
+			return err
+		}
 		text, err := json.Marshal(whole)
 		if err != nil {
 			return err
