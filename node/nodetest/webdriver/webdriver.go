@@ -177,13 +177,21 @@ const awaitClick = `(window.clickAwaited = %q, window.clickStray = '', addEventL
 }, true), true)`
 
 // isSteady is an expression that tells whether the element for its selector is visible, not covered,
-// and where it was the last time.
+// and has been drawn where it is. It scrolls only if it must, and waits for frames instead of time:
+// a script sees a new scroll position at once, but a click may not until the browser has drawn it.
 const isSteady = `((el) => {
-	el.scrollIntoView({block: 'center', behavior: 'instant'});
 	const {x, y, width, height} = el.getBoundingClientRect();
-	const before = el.at;
-	el.at = [x, y, width, height].join();
-	return width > 0 && before === el.at && el.contains(document.elementFromPoint(x + width / 2, y + height / 2));
+	if (!(width > 0 && el.contains(document.elementFromPoint(x + width / 2, y + height / 2)))) {
+		el.scrollIntoView({block: 'center', behavior: 'instant'});
+		el.place = null;
+		return false;
+	}
+	const box = [x, y, width, height].join();
+	if (el.place?.box !== box) {
+		const place = el.place = {box, isDrawn: false};
+		requestAnimationFrame(() => requestAnimationFrame(() => { place.isDrawn = true; }));
+	}
+	return el.place.isDrawn;
 })(document.querySelector(%q))`
 
 // Click clicks the element that matches selector, once it is visible, not covered and no longer
