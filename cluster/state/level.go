@@ -8,7 +8,11 @@ import (
 
 // Level is the newest format level that this version of malla supports. Raise it when adding a
 // command, a field or a table: see "Format levels" in the package documentation.
-const Level = 8
+const Level = 9
+
+// DurableLevel is the first format level at which offline mode is a setting, and items in served
+// folders follow their content.
+const DurableLevel = 9
 
 // ErrTooOld means that the mesh uses a format level that this version of malla does not support.
 // The node must be upgraded.
