@@ -21,8 +21,8 @@ import (
 
 // The last release that knows a level less than this version, and that level.
 const (
-	lastRelease = "6828c17"
-	lastLevel   = 7
+	lastRelease = "9fdd3fb"
+	lastLevel   = 8
 )
 
 // A release is the state as an older version keeps it, in a process of its own.
@@ -96,25 +96,34 @@ func (r *release) apply(restore []byte, index uint64, entry []byte) ([]Outcome, 
 // TestTheLastReleaseComesToTheSame applies the same random commands with the code of the last
 // release and with today's, as in a mesh that is upgraded. What they answer, and the snapshots
 // after each entry, must be the same; now and then each goes on from the snapshot of the other.
-func TestTheLastReleaseComesToTheSame(t *testing.T) {
+func TestTheLastReleaseComesToTheSame(t *testing.T) { compareRelease(t, lastRelease, lastLevel) }
+
+// TestTheReleaseBeforeLastComesToTheSame does the same for a mesh that skips a release.
+func TestTheReleaseBeforeLastComesToTheSame(t *testing.T) {
+	suite.Long(t)
+	compareRelease(t, "6828c17", 7)
+}
+
+func compareRelease(t *testing.T, commit string, level int) {
+	t.Helper()
 	if testing.Short() {
 		t.Skip("compiles another release; the whole suite does it")
 	}
 	smallBlocks(t)
-	program, r, logs := buildRelease(t, lastRelease), suite.Rand(t), 5
+	program, r, logs := buildRelease(t, commit), suite.Rand(t), 5
 	if suite.All() {
 		logs = 100
 	}
 	done := map[string]int{}
 	for range logs {
-		compareWith(t, program, r.Uint64(), done)
+		compareWith(t, program, level, r.Uint64(), done)
 	}
 	if t.Logf("%d of %d commands worked: %v", len(done), len(decoders), done); len(done) < 30 {
 		t.Error("most were refused: then little is tried")
 	}
 }
 
-func compareWith(t *testing.T, program string, seed uint64, done map[string]int) {
+func compareWith(t *testing.T, program string, level int, seed uint64, done map[string]int) {
 	t.Helper()
 	disk, err := spill.Open(t.TempDir())
 	if err != nil {
@@ -133,13 +142,13 @@ func compareWith(t *testing.T, program string, seed uint64, done map[string]int)
 		var cmd Command
 		switch {
 		case index == 1:
-			cmd = RegisterNode{ID: "n1", Name: "node1", Level: lastLevel, At: now}
+			cmd = RegisterNode{ID: "n1", Name: "node1", Level: level, At: now}
 		case index == 2:
-			cmd = RaiseLevel{To: lastLevel}
+			cmd = RaiseLevel{To: level}
 		case index < 6:
 			cmd = AddUser{ID: UserID(fmt.Sprint("u", index-2)), Name: fmt.Sprint("user", index-2), Password: "phc", At: now}
 		default:
-			cmd = c.ofLastLevel(s.View())
+			cmd = c.ofLevel(s.View(), level)
 		}
 		entry, err := Encode(fmt.Sprint("request ", index), cmd)
 		if err != nil {
@@ -189,15 +198,15 @@ func difference(today, before []byte) string {
 	return said.String()
 }
 
-// ofLastLevel makes a command that a node of today proposes while the mesh is at that level.
+// ofLevel makes a command that a node of today proposes while the mesh is at that level.
 // Most mean something that is there.
-func (c chance) ofLastLevel(v *View) Command {
+func (c chance) ofLevel(v *View, level int) Command {
 	for {
 		cmd := c.command(v)
 		if _, is := cmd.(RaiseLevel); is {
 			continue // then the older version stops
 		}
-		if levelOf(cmd) > lastLevel && c.IntN(8) > 0 {
+		if levelOf(cmd) > level && c.IntN(8) > 0 {
 			continue // some, to see them refused
 		}
 		x := reflect.New(reflect.TypeOf(cmd)).Elem()

@@ -18,19 +18,19 @@ import (
 	"malla/node/tools/testmedia"
 )
 
-// TestOldAndNewNodesHaveTheSameState runs nodes of the latest release and of today's side by
+// TestOldAndNewNodesHaveTheSameState runs nodes of a recent release and of today's side by
 // side while people use them. Each writes down the hash of its state after every entry of the
 // log and every snapshot that it takes over, with the code of its own version: where two looked
 // at one index they must have seen the same bytes. Nodes of each version begin with the snapshot
 // of the other: those that are upgraded with that on their disk, two that join with that of the
 // leader, as the log is cut.
-func TestOldAndNewNodesHaveTheSameState(t *testing.T) {
-	suite.Long(t)
-	needsRelease(t, latest)
+func TestOldAndNewNodesHaveTheSameState(t *testing.T) { withRecentReleases(t, compareStates) }
+
+func compareStates(t *testing.T, commit string) {
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	dir := t.TempDir()
-	source, err := unpack(ctx, latest, dir)
+	source, err := unpack(ctx, commit, dir)
 	if err != nil {
 		t.Fatal(err)
 	}

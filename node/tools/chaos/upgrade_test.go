@@ -22,9 +22,10 @@ import (
 
 // Releases whose nodes and data every later one goes on with.
 const (
-	first  = "11e85ae"
-	flat   = "947ee57" // the last one in which libraries had no folders
-	latest = "6828c17"
+	first    = "11e85ae"
+	flat     = "947ee57" // the last one in which libraries had no folders
+	previous = "6828c17" // the last one whose state did not record the progress of uploads
+	latest   = "9fdd3fb"
 )
 
 // fetchReleases has the modules here of which they are built: the network that the tests
@@ -32,7 +33,7 @@ const (
 func fetchReleases(ctx context.Context) error {
 	commits := []string{first}
 	if suite.All() {
-		commits = append(commits, flat, latest)
+		commits = append(commits, flat, previous, latest)
 	}
 	for _, commit := range commits {
 		if err := fetchRelease(ctx, commit); err != nil {
@@ -75,6 +76,18 @@ func needsRelease(t *testing.T, commit string) {
 	}
 	if !hasRelease(t.Context(), commit) {
 		t.Skip("a copy without its history has no other release")
+	}
+}
+
+// withRecentReleases runs a long test for each of the last two releases.
+func withRecentReleases(t *testing.T, test func(t *testing.T, commit string)) {
+	t.Helper()
+	suite.Long(t)
+	for _, commit := range []string{previous, latest} {
+		t.Run(commit, func(t *testing.T) {
+			needsRelease(t, commit)
+			test(t, commit)
+		})
 	}
 }
 

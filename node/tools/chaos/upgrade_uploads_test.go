@@ -18,7 +18,6 @@ import (
 	"malla/cluster/state"
 	"malla/httpapi"
 	"malla/node/nodetest"
-	"malla/node/nodetest/suite"
 	"malla/node/tools/mesh"
 )
 
@@ -28,15 +27,15 @@ type unfinished struct {
 	data       []byte
 }
 
-// TestUploadsContinueThroughAnUpgrade begins uploads on old and new nodes while a mesh of the latest
+// TestUploadsContinueThroughAnUpgrade begins uploads on old and new nodes while a mesh of a recent
 // release is upgraded, and continues each through other nodes. None of them has to start again.
-func TestUploadsContinueThroughAnUpgrade(t *testing.T) {
-	suite.Long(t)
-	needsRelease(t, latest)
+func TestUploadsContinueThroughAnUpgrade(t *testing.T) { withRecentReleases(t, continueUploads) }
+
+func continueUploads(t *testing.T, commit string) {
 	ctx, cancel := context.WithTimeout(t.Context(), 8*time.Minute)
 	defer cancel()
 	dir := t.TempDir()
-	before, after := buildRelease(t, latest, dir), nodetest.Program(t)
+	before, after := buildRelease(t, commit, dir), nodetest.Program(t)
 	m, err := mesh.Start(ctx, mesh.Config{Program: before, Nodes: 3, Dir: filepath.Join(dir, "mesh"), Flags: []string{"--reserve", "64MB"}})
 	if err != nil {
 		t.Fatal(err)
