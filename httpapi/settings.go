@@ -1,8 +1,10 @@
 package httpapi
 
 import (
+	"bytes"
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"reflect"
 	"strings"
@@ -77,6 +79,9 @@ func (c *call) changeSettings() error {
 		if err != nil {
 			return err
 		}
+		if now.Offline != before.Offline && !namesCutOff(body) {
+			now.CutOff = cutOffFor(now)
+		}
 		if ask.Televisions != shown {
 			if now.Televisions, err = c.parseTelevisions(ask.Televisions); err != nil {
 				return err
@@ -91,6 +96,25 @@ func (c *call) changeSettings() error {
 		}
 		c.view = c.api.cfg.State.View()
 	}
+}
+
+// namesCutOff reports whether a change of the settings has a value for cut_off.
+func namesCutOff(body []byte) bool {
+	var fields struct {
+		CutOff *json.RawMessage `json:"cut_off"`
+	}
+	return json.Unmarshal(bytes.TrimPrefix(body, []byte("\ufeff")), &fields) == nil && fields.CutOff != nil
+}
+
+// cutOffFor returns the cut-off after offline mode was turned on or off.
+func cutOffFor(s state.Settings) time.Duration {
+	switch {
+	case s.Offline && s.CutOff == state.DefaultCutOff:
+		return state.OfflineCutOff
+	case !s.Offline && (s.CutOff == 0 || s.CutOff > state.DefaultCutOff):
+		return state.DefaultCutOff
+	}
+	return s.CutOff
 }
 
 // eachSetting calls f with the API field and the stored field of each setting that is not converted

@@ -57,6 +57,9 @@ func (c RaiseLevel) apply(t *tx) (string, error) {
 	if c.To > Level {
 		return "", fmt.Errorf("the mesh is moving to format level %d, but this node supports only level %d: %w", c.To, Level, ErrTooOld)
 	}
+	if t.view().Level() < DurableLevel && c.To >= DurableLevel {
+		t.chooseOfflineMode()
+	}
 	levelRecords.put(t, &levelRecord{c.To})
 	return "", nil
 }

@@ -35,6 +35,7 @@ type Settings struct {
 	MaxDuration time.Duration `json:"max_duration"`         // of an imported song or film
 	NoIntros    bool          `json:"no_intros,omitempty"`  // do not search episodes for intros; since IntroLevel
 	CutOff      time.Duration `json:"cut_off"`              // how long a node cut off from the mesh keeps working normally; 0 means forever
+	Offline     bool          `json:"offline,omitempty"`    // see [View.OfflineMode]; since DurableLevel
 	Limits      Limits        `json:"limits,omitzero"`      // default limits for users
 	Provider    Provider      `json:"provider,omitzero"`    // single sign-on
 	Hold        bool          `json:"hold,omitempty"`       // do not raise the format level; since HoldLevel
@@ -51,9 +52,13 @@ var settings = table[Settings]{name: "settings", indexes: map[string]index[Setti
 	"id": {true, func(*Settings) string { return key("mesh") }},
 }}
 
-// DefaultCutOff is the initial value of CutOff. There is no flag for it. A home keeps its library
-// through any likely outage, and a user who is removed meanwhile keeps access there for as long.
-const DefaultCutOff = 30 * 24 * time.Hour
+// The usual values of CutOff. There is no flag for it.
+const (
+	DefaultCutOff = time.Minute
+	// OfflineCutOff is for offline mode. A home keeps its library through any likely outage, and a
+	// user who is removed meanwhile keeps access there for as long.
+	OfflineCutOff = 30 * 24 * time.Hour
+)
 
 // Limits of settings. For a cut-off of more than a year, use 0 (forever).
 const (
@@ -106,6 +111,9 @@ type SetSettings struct {
 }
 
 func (c SetSettings) level() int {
+	if c.Settings.Offline {
+		return DurableLevel
+	}
 	if c.Settings.Zones != (ZoneSettings{}) {
 		return OfflineLevel
 	}
@@ -147,4 +155,36 @@ func (c SetSettings) apply(t *tx) (string, error) {
 // node runs an older version. Each node then uses its flags.
 func (v *View) Settings() (Settings, bool) {
 	return deref(settings.get(v.records, "id", key("mesh")))
+}
+
+// OfflineMode reports whether nodes keep working without a majority. A mesh at OfflineLevel has no
+// such setting, so the answer is what the upgrade would choose.
+func (v *View) OfflineMode() bool {
+	s, agreed := v.Settings()
+	return s.Offline || agreed && v.Level() == OfflineLevel && v.expectsOutages(s)
+}
+
+// expectsOutages reports whether a mesh has several zones and a long cut-off.
+func (v *View) expectsOutages(s Settings) bool {
+	zones := map[string]bool{}
+	for n := range nodes.each(v.records, "id", "") {
+		zones[n.Zone] = true
+	}
+	return len(zones) > 1 && (s.CutOff == 0 || s.CutOff >= time.Hour)
+}
+
+// chooseOfflineMode migrates the settings to DurableLevel. At OfflineLevel, every new mesh got
+// OfflineCutOff.
+func (t *tx) chooseOfflineMode() {
+	s, agreed := t.view().Settings()
+	switch {
+	case agreed && t.view().expectsOutages(s):
+		s.Offline = true
+	case s.CutOff == OfflineCutOff && t.view().Level() == OfflineLevel:
+		s.CutOff = DefaultCutOff
+	default:
+		return
+	}
+	s.Changed = t.index
+	settings.put(t, &s)
 }

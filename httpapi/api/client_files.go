@@ -32,10 +32,10 @@ func (c *Client) Upload(ctx context.Context, name string, r io.Reader, size int6
 	if size >= 0 {
 		whole = int64(len(head)) + size + int64(form.Len())
 	}
-	res, err := c.send(ctx, request{
+	res, err := c.send(ctx, c.preferAsync(request{
 		method: http.MethodPost, path: "/upload", header: http.Header{"Content-Type": {w.FormDataContentType()}},
 		stream: io.MultiReader(bytes.NewReader(head), &countingReader{src: r, report: progress}, &form), size: whole,
-	})
+	}))
 	if err != nil {
 		return Uploaded{}, err
 	}
@@ -44,7 +44,10 @@ func (c *Client) Upload(ctx context.Context, name string, r io.Reader, size int6
 	if err := json.NewDecoder(res.Body).Decode(&done); err != nil {
 		return done, fmt.Errorf("upload %q: read the response: %w", name, err)
 	}
-	return done, nil
+	if res.StatusCode == http.StatusAccepted {
+		done.Item, _, err = c.uploaded(ctx, File{Name: done.Name, Size: max(0, size)}, res.Header)
+	}
+	return done, err
 }
 
 // Content is an opened item. The caller must close Body.

@@ -107,7 +107,7 @@ func (c *Client) tryUpload(ctx context.Context, f File, location *string, piece 
 	if _, err := f.Body.Seek(0, io.SeekStart); err != nil {
 		return Media{}, err
 	}
-	a := f.creationRequest()
+	a := c.preferAsync(f.creationRequest())
 	a.header.Set("Content-Type", OffsetType)
 	a.stream, a.size = &countingReader{src: io.LimitReader(f.Body, f.Size), report: f.Progress}, f.Size
 	res, err := c.send(ctx, a)
@@ -116,14 +116,19 @@ func (c *Client) tryUpload(ctx context.Context, f File, location *string, piece 
 	}
 	defer res.Body.Close()
 	var m Media
-	id := res.Header.Get(MediaIDHeader)
-	if id == "" {
-		return Media{}, fmt.Errorf("upload %q: the file is shorter than %d bytes", f.Name, f.Size)
+	if id := res.Header.Get(MediaIDHeader); id != "" && json.NewDecoder(res.Body).Decode(&m) == nil && m.ID == id {
+		return m, nil // nodes of older versions send no body
 	}
-	if err := json.NewDecoder(res.Body).Decode(&m); err != nil || m.ID != id {
-		return c.Info(ctx, id) // a node of an older version
+	return c.finished(ctx, f, res.Header)
+}
+
+// finished returns the file that the response to the last byte of an upload names.
+func (c *Client) finished(ctx context.Context, f File, h http.Header) (Media, error) {
+	m, ok, err := c.uploaded(ctx, f, h)
+	if !ok {
+		return m, fmt.Errorf("upload %q: the file is shorter than %d bytes", f.Name, f.Size)
 	}
-	return m, nil
+	return m, err
 }
 
 // creationRequest returns the tus request that creates the upload.
@@ -203,8 +208,8 @@ func (c *Client) resume(ctx context.Context, f File, location *string, piece int
 			return Media{}, err
 		}
 		res.Body.Close()
-		if id := res.Header.Get(MediaIDHeader); id != "" {
-			return c.Info(ctx, id) // the final response was lost
+		if m, ok, err := c.uploaded(ctx, f, res.Header); ok {
+			return m, err // the final response was lost
 		}
 		if offset, err = strconv.ParseInt(res.Header.Get("Upload-Offset"), 10, 64); err != nil || offset > f.Size {
 			return Media{}, fmt.Errorf("upload %q: the node reported an invalid offset %q", f.Name, res.Header.Get("Upload-Offset"))
@@ -215,21 +220,17 @@ func (c *Client) resume(ctx context.Context, f File, location *string, piece int
 			return Media{}, err
 		}
 	}
-	id, err := c.sendRange(ctx, f, *location, offset, f.Size-offset, tries)
+	answer, err := c.sendRange(ctx, f, *location, offset, f.Size-offset, tries)
 	if err != nil {
 		return Media{}, err
 	}
-	if id == "" {
-		return Media{}, fmt.Errorf("upload %q: the file is shorter than %d bytes", f.Name, f.Size)
-	}
-	return c.Info(ctx, id)
+	return c.finished(ctx, f, answer)
 }
 
-// sendRange sends size bytes of the file, starting at offset. It returns the id of the new item, or
-// "" if the upload is not complete.
-func (c *Client) sendRange(ctx context.Context, f File, location string, offset, size int64, tries *backoff) (media string, err error) {
+// sendRange sends size bytes of the file, starting at offset, and returns the response's header.
+func (c *Client) sendRange(ctx context.Context, f File, location string, offset, size int64, tries *backoff) (http.Header, error) {
 	if _, err := f.Body.Seek(offset, io.SeekStart); err != nil {
-		return "", err
+		return nil, err
 	}
 	body := &countingReader{src: io.LimitReader(f.Body, size), report: func(n int64) {
 		tries.failures = 0
@@ -241,15 +242,15 @@ func (c *Client) sendRange(ctx context.Context, f File, location string, offset,
 		"Content-Type": {OffsetType}, "Upload-Offset": {strconv.FormatInt(offset, 10)},
 	}, body, size)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	res.Body.Close()
-	return res.Header.Get(MediaIDHeader), nil
+	return res.Header, nil
 }
 
 // createUpload creates an upload and returns its absolute URL.
 func (c *Client) createUpload(ctx context.Context, f File) (string, error) {
-	res, err := c.send(ctx, f.creationRequest())
+	res, err := c.send(ctx, c.preferAsync(f.creationRequest()))
 	if err != nil {
 		return "", err
 	}
@@ -276,7 +277,7 @@ func (c *Client) tus(ctx context.Context, method, location string, header http.H
 	if body != nil {
 		a.stream, sent = body, body
 	}
-	res, err := c.sendTo(ctx, u.Scheme+"://"+u.Host, a, sent)
+	res, err := c.sendTo(ctx, u.Scheme+"://"+u.Host, c.preferAsync(a), sent)
 	if err != nil {
 		if ctx.Err() != nil {
 			return nil, ctx.Err()

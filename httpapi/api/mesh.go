@@ -88,6 +88,10 @@ type NodeStatus struct {
 
 	Unjailed bool `json:"unjailed,omitempty"` // FFmpeg is not sandboxed: it can open every file that the node can
 
+	WaitingUploads uint64 `json:"waiting_uploads,omitzero"` // uploads that only it has, according to its last report
+	RefusedUploads uint64 `json:"refused_uploads,omitzero"` // how many of them need a person
+	WaitingChanges uint64 `json:"waiting_changes,omitzero"` // favourites, ratings, plays, positions and playlist edits that only it has
+
 	CertificateEnds time.Time `json:"certificate_ends,omitzero"` // expiry of its HTTPS certificate; set only if renewal is overdue
 
 	Since time.Time `json:"since,omitzero"` // when it entered this state, as seen by the responding node
@@ -139,6 +143,7 @@ const (
 	WaitsNode     Waits = "node"     // it is not responding
 	WaitsReplaced Waits = "replaced" // another node replaced it; it is removed once the others have copied its data
 	WaitsFolders  Waits = "folders"  // other nodes are copying its served folders, or it is checking their copies
+	WaitsUploads  Waits = "uploads"  // it has the only copy of waiting uploads
 	WaitsLook     Waits = "look"     // it is checking whether any data is left
 )
 

@@ -20,6 +20,7 @@ type Settings struct {
 	TrashKeep     int64  `json:"trash_keep" group:"keeping" unit:"days" help:"how long deleted files can be restored; 0 deletes immediately"`
 	JobsKeep      int64  `json:"jobs_keep" group:"keeping" unit:"days" help:"how long finished conversions are listed"`
 	MaxDuration   int64  `json:"max_duration" group:"keeping" unit:"hours" help:"maximum length of a song or video"`
+	Offline       bool   `json:"offline" group:"zones" choices:"false,true" help:"let a node that cannot reach the others keep serving, and accept uploads and playlist edits that sync later: true or false"`
 	CutOff        int64  `json:"cut_off" group:"zones" unit:"days" help:"how long a node keeps serving while it is offline, even users who were removed meanwhile; 0 for no limit"`
 	ZoneWait      int64  `json:"zone_wait" group:"zones" unit:"hours" state:"Zones.Wait" help:"how long a zone can be offline before its files are copied to the others"`
 	ZoneBandwidth *int64 `json:"zone_bandwidth" group:"zones" unit:"bytes" state:"Zones.Rate" help:"bytes per second that a node sends for copies in other zones; playback is not limited"`

@@ -8,7 +8,7 @@ const WaitingHeader = "X-Malla-Waiting"
 
 // Values of [Personal].Waiting.
 const (
-	WaitingUpload  = "upload"  // the file is only in this node's zone so far
+	WaitingUpload  = "upload"  // the file waits on one node; only set by a [Client] with MayWait
 	WaitingChanges = "changes" // its favourite mark, rating, plays or position are only on this node so far
 )
 
