@@ -30,6 +30,10 @@ type Work struct {
 
 	CertificateEnds uint64 // expiry of its HTTPS certificate in Unix seconds, if that is soon or past; else 0
 	Unjailed        uint64 // 1 if the system supports the FFmpeg sandbox but it is not in use
+
+	WaitingUploads uint64 // that only it has
+	RefusedUploads uint64 // how many of those were refused
+	WaitingChanges uint64 // made offline, and not synced yet
 }
 
 // A Load describes how busy a node is. It is gossiped in rounded form, as a hint for scheduling and
@@ -76,7 +80,7 @@ func (l *Load) numbers(tasks, slots *uint64) []number {
 	return []number{
 		{&l.MemoryUsed, mebi}, {&l.MemoryTotal, mebi}, {&l.DiskFree, mebi}, {&l.DiskTotal, mebi}, {&l.NetRx, kibi}, {&l.NetTx, kibi}, {tasks, 1}, {slots, 1},
 		{&l.Encoders, 1}, {&l.Damaged, 1}, {&l.Stored, mebi}, {&l.LeftBytes, mebi}, {&l.Left, 1}, {&l.Rate, mebi},
-		{&l.Freeing, mebi}, {&l.FreeIn, 60}, {&l.CertificateEnds, 1}, {&l.Unjailed, 1},
+		{&l.Freeing, mebi}, {&l.FreeIn, 60}, {&l.CertificateEnds, 1}, {&l.Unjailed, 1}, {&l.WaitingUploads, 1}, {&l.RefusedUploads, 1}, {&l.WaitingChanges, 1},
 	}
 }
 

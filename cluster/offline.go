@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -15,7 +16,7 @@ import (
 )
 
 // Raft applies the log only when a leader says how much of it is committed. So that a node can
-// serve after a restart without the others, it keeps that knowledge in the file "contact".
+// serve after a restart without the others in offline mode, it keeps that knowledge in the file "contact".
 
 // A contact is what a node knew when it last had a leader.
 type contact struct {
@@ -37,24 +38,21 @@ const (
 type offlineState struct {
 	contactAt atomic.Pointer[time.Time] // nil if it never had one
 	loaded    atomic.Bool               // the state was loaded from the log, without a leader
+	excluded  atomic.Bool               // since its last leader, it has met a node with another secret
+
+	saving sync.Mutex // guards the field below, and is held while the file is written
+	saved  contact
 }
 
 // trackContact keeps the file "contact" up to date until ctx ends. If the node finds no leader after
 // its start, it loads the state that the file describes.
 func (s *localNode) trackContact(ctx context.Context) {
-	path, started := filepath.Join(s.cfg.Dir, contactFile), time.Now()
-	var saved contact
-	if text, err := os.ReadFile(path); err != nil || json.Unmarshal(text, &saved) != nil {
-		saved = contact{} // the node waits for a leader
+	started := time.Now()
+	var last contact
+	if text, err := os.ReadFile(s.contactPath()); err != nil || json.Unmarshal(text, &last) != nil {
+		last = contact{} // the node waits for a leader
 	}
-	now, load := saved, saved.Index > 0
-	save := func() {
-		text, _ := json.Marshal(now)
-		if err := raftlog.WriteFile(path, text); err != nil {
-			s.log.Debug("could not record the contact with the mesh", "err", err)
-		}
-		saved = now
-	}
+	load := last.Index > 0
 	ticker := time.NewTicker(2 * s.cfg.Timing.Raft)
 	defer ticker.Stop()
 	for {
@@ -67,24 +65,72 @@ func (s *localNode) trackContact(ctx context.Context) {
 		ready := s.Ready() == nil
 		switch {
 		case ready:
-			load, now.At = false, time.Now()
-			s.offline.contactAt.Store(new(now.At))
-		case load && !led && time.Since(started) >= 4*s.cfg.Timing.Raft && !s.cfg.Link.SecretMismatch() && ctx.Err() == nil:
 			load = false
-			s.startOffline(saved)
+			s.offline.contactAt.Store(new(time.Now()))
+			s.offline.excluded.Store(false)
+		case !led && s.cfg.Link.SecretMismatch():
+			if load = false; !s.offline.excluded.Swap(true) {
+				s.dropContact()
+			}
+		case load && !led && time.Since(started) >= 4*s.cfg.Timing.Raft && ctx.Err() == nil:
+			load = false
+			s.startOffline(last)
 		}
-		if index := s.cfg.State.Index(); index != now.Index && s.lead.caughtUp() != nil {
-			var entry raft.Log
-			s.raft.log.GetLog(index, &entry) // the term stays 0 if only a snapshot has the entry
-			now.Index, now.Term = index, entry.Term
-		}
-		if now != saved && (now.Index != saved.Index || !ready || ctx.Err() != nil || now.At.Sub(saved.At) > refreshContact) {
-			save()
+		if ready && ctx.Err() == nil {
+			s.saveContact(refreshContact)
+		} else {
+			s.saveContact(0)
 		}
 		if ctx.Err() != nil {
 			return
 		}
 	}
+}
+
+func (s *localNode) contactPath() string { return filepath.Join(s.cfg.Dir, contactFile) }
+
+// Remember returns once this node would not serve an older state than the current one after a
+// restart without the others. Concurrent calls share one write.
+func (s *localNode) Remember() { s.saveContact(refreshContact) }
+
+// saveContact writes the file if the state is newer, or the last contact is more than slack later.
+func (s *localNode) saveContact(slack time.Duration) {
+	needed := s.cfg.State.Index()
+	s.offline.saving.Lock()
+	defer s.offline.saving.Unlock()
+	now, saved := contact{Index: s.cfg.State.Index(), At: s.LastContact()}, s.offline.saved
+	if s.lead.caughtUp() == nil || s.offline.excluded.Load() || needed <= saved.Index && now.At.Sub(saved.At) <= slack {
+		return
+	}
+	if now.At.IsZero() {
+		now.At = time.Now() // it has only just caught up
+	}
+	var entry raft.Log
+	s.raft.log.GetLog(now.Index, &entry) // the term stays 0 if only a snapshot has the entry
+	now.Term = entry.Term
+	text, _ := json.Marshal(now)
+	if err := raftlog.WriteFile(s.contactPath(), text); err != nil {
+		s.log.Debug("could not record the contact with the mesh", "err", err)
+		os.Remove(s.contactPath()) // without the file, it waits for a leader
+		return
+	}
+	s.offline.saved = now
+}
+
+// dropContact makes this node wait for a leader after its next start.
+func (s *localNode) dropContact() {
+	s.offline.saving.Lock()
+	defer s.offline.saving.Unlock()
+	s.offline.saved = contact{}
+	os.Remove(s.contactPath()) // if that fails, the node learns of the new secret again
+}
+
+// Excluded returns an error if this node has learned that the mesh replaced its secret.
+func (s *localNode) Excluded() error {
+	if s.offline.excluded.Load() {
+		return errSecretRotated
+	}
+	return nil
 }
 
 // startOffline applies the entries that were committed before the node stopped.
@@ -93,7 +139,7 @@ func (s *localNode) startOffline(last contact) {
 		s.log.Warn("this node cannot serve until it reaches the others", "err", err)
 		return
 	}
-	if _, member := s.cfg.State.View().Node(s.cfg.ID); !member {
+	if _, member := s.cfg.State.View().Node(s.cfg.ID); !member || !s.cfg.State.View().OfflineMode() {
 		return
 	}
 	if last.At.After(time.Now()) { // a machine without a battery starts with an old clock

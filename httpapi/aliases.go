@@ -195,6 +195,7 @@ const (
 	WaitsCopies   = api.WaitsCopies
 	WaitsDisk     = api.WaitsDisk
 	WaitsFolders  = api.WaitsFolders
+	WaitsUploads  = api.WaitsUploads
 	WaitsLook     = api.WaitsLook
 	WaitsNode     = api.WaitsNode
 	WaitsReplaced = api.WaitsReplaced

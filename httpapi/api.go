@@ -207,7 +207,7 @@ func (a *API) waitStarted(ctx context.Context, rt route) error {
 		err = a.cfg.Mesh.Begun()
 	}
 	if err != nil {
-		return state.Errorf(state.NoLeader, "this node has just started and is not ready: %s", err)
+		return state.Errorf(state.NoLeader, "this node has just started and is not ready: %s%s", err, offlineHint(a.cfg.State.View()))
 	}
 	return nil
 }

@@ -16,6 +16,7 @@ import (
 	"malla/httpapi/api"
 	"malla/httpapi/auth"
 	"malla/httpapi/endpoint"
+	"malla/node/uploads"
 )
 
 const proposeTime = endpoint.ProposeTime
@@ -30,6 +31,8 @@ type call struct {
 	caller   auth.Caller
 	refuse   func(endpoint.Request, *Problem) bool // the route's own error writer; may be nil
 	uploadID string                                // id of the upload that this request creates
+	mayWait  bool                                  // its upload may wait on this node
+	waits    *uploads.Waiting                      // set if it does
 
 	absences map[state.SourceID]absence // computed on first use
 }

@@ -46,6 +46,9 @@ type Config struct {
 	Room       func() uint64              // returns the size in bytes of the largest file that currently fits in the mesh; nil: unknown
 
 	Offline   func() bool                                         // reports whether this node is cut off from the mesh for more than a moment; nil: never
+	MayWait   func() bool                                         // reports whether uploads may wait on this node while it is offline; nil: never
+	Examine   func(context.Context, state.Arrival) error          // returns why the content of such an upload would be refused; nil: that is found out later
+	Excluded  func() error                                        // returns why this node knows that the mesh no longer accepts it; nil: it never does
 	Waiting   func(state.UserID) int                              // returns how many of a user's changes are waiting to sync; nil: none
 	Nearby    func(blobs.Blob) bool                               // reports whether a blob can be read without the node that has it in a served folder; nil: never
 	ZonesWith func(context.Context, blobs.Blob) ([]string, error) // returns the zones that store a blob; nil: unknown
@@ -180,6 +183,12 @@ func (c *Config) validate() error {
 	}
 	if c.Offline == nil {
 		c.Offline = func() bool { return false }
+	}
+	if c.MayWait == nil {
+		c.MayWait = func() bool { return false }
+	}
+	if c.Examine == nil {
+		c.Examine = func(context.Context, state.Arrival) error { return nil }
 	}
 	if c.Waiting == nil {
 		c.Waiting = func(state.UserID) int { return 0 }

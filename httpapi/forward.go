@@ -10,6 +10,7 @@ import (
 
 	"malla/blobs"
 	"malla/blobs/upload"
+	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/httpapi/auth"
 )
@@ -23,7 +24,7 @@ type Peers interface {
 // forwardedKey is the context key that marks a request as forwarded by another node.
 type forwardedKey struct{}
 
-// PeerHandler serves user requests under /files/ and /dav/ that other nodes forwarded. Mount it
+// PeerHandler serves user requests under /files/, /waiting-uploads and /dav/ that other nodes forwarded. Mount it
 // only on the mutually authenticated connection between nodes.
 func (a *API) PeerHandler() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -35,6 +36,7 @@ func (a *API) PeerHandler() http.Handler {
 var forwardedHeaders = []string{
 	"Cache-Control", "Content-Type", api.IndexHeader, api.MediaIDHeader, api.MediaNameHeader, "Retry-After", "Tus-Resumable", "Tus-Version",
 	"Upload-Concat", "Upload-Defer-Length", "Upload-Expires", "Upload-Length", "Upload-Metadata", "Upload-Offset",
+	api.WaitingIDHeader, "Preference-Applied", "Accept-Ranges", "Content-Disposition", "Content-Range", "Content-Security-Policy",
 }
 
 // forward forwards the request to the node that has the upload. The caller was authorized here, and
@@ -51,16 +53,11 @@ func (c *call) forward(node string) error {
 		req.Body = http.NoBody // otherwise the length counts as unknown
 	}
 	for name, values := range c.r.Header {
-		if strings.HasPrefix(name, "Upload-") || strings.HasPrefix(name, "Tus-") || name == "Content-Type" || name == "Expect" {
+		if strings.HasPrefix(name, "Upload-") || strings.HasPrefix(name, "Tus-") || name == "Content-Type" || name == "Expect" || name == "Prefer" || name == "Range" {
 			req.Header[name] = values
 		}
 	}
-	token, given := auth.Bearer(c.r)
-	if !given {
-		token = c.api.cookies.Token(c.r)
-	}
-	req.Header.Set("Authorization", "Bearer "+token)
-	req.Header.Set(api.IndexHeader, strconv.FormatUint(c.view.Index(), 10)) // so that it knows the same users as this node
+	c.actAsCaller(req)
 	defer c.ReleaseView()()
 	res, err := c.api.cfg.Peers.Do(c.r.Context(), node, req)
 	switch {
@@ -80,8 +77,22 @@ func (c *call) forward(node string) error {
 		}
 	}
 	c.w.WriteHeader(res.StatusCode)
-	if _, err := io.Copy(c.w, io.LimitReader(res.Body, api.MaxJSON)); err != nil {
+	dst := &pacedWriter{ResponseWriter: c.w, call: c, allowed: func(*state.View) bool { return c.stillSignedIn() }}
+	defer dst.release()
+	if _, err := io.Copy(writerOnly{dst}, res.Body); err != nil {
 		return errAborted
 	}
 	return nil
+}
+
+// actAsCaller gives a request to another node the caller's credential.
+func (c *call) actAsCaller(req *http.Request) {
+	token, given := auth.Bearer(c.r)
+	if !given {
+		token = c.api.cookies.Token(c.r)
+	}
+	req.Header.Set("Authorization", "Bearer "+token)
+	if c.api.cfg.Mesh.Ready() == nil { // without a leader, it could not catch up
+		req.Header.Set(api.IndexHeader, strconv.FormatUint(c.view.Index(), 10)) // so that it knows the same users as this node
+	}
 }

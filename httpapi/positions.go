@@ -29,7 +29,9 @@ func (c *call) personal(m *state.Media) Personal {
 	p, taste := c.Library().Position(m.ID), c.Library().RatingOf(m)
 	taste.LaterAt = c.Library().LaterAt(taste)
 	all := Personal{Owner: c.Library().OtherUserName(m.Owner), Position: p.Seconds, Seen: p.Seen, AwayAt: api.WireTime(c.absent(m).since), Taste: userDataOf(taste)}
-	all.Waiting = c.waiting(m)
+	if c.view.UserDataWaits(c.UserID(), m.ID) {
+		all.Waiting = api.WaitingChanges
+	}
 	if p.Seconds > 0 || p.Seen {
 		all.WatchedAt = api.WireTime(p.At)
 	}
@@ -37,17 +39,6 @@ func (c *call) personal(m *state.Media) Personal {
 		all.Path = c.view.PathOf(m)
 	}
 	return all
-}
-
-// waiting returns what about an item is waiting to sync, or "".
-func (c *call) waiting(m *state.Media) string {
-	switch {
-	case c.view.FileWaits(m.ID):
-		return api.WaitingUpload
-	case c.view.UserDataWaits(c.UserID(), m.ID):
-		return api.WaitingChanges
-	}
-	return ""
 }
 
 // itemOf converts an item to its API type, with the caller's personal fields.

@@ -107,7 +107,6 @@ func (c *call) Join(one state.Arrival, all []blobs.Blob, hashed blobs.PartialHas
 			return m, err
 		}
 	}
-	c.allowDeferral()
 	id, arrive := upload.NewID(), c.importer(one)
 	back := c.ReleaseView()
 	joined, err := c.api.cfg.Uploads.Join(c.r.Context(), id, all, hashed, c.api.cfg.MaxUpload, progress)

@@ -184,7 +184,7 @@ func setSecurityHeaders(h http.Header) {
 	h.Set("Permissions-Policy", "camera=(), microphone=(), geolocation=(), payment=(), usb=()")
 }
 
-const exposed = "Accept-Ranges, Content-Disposition, Content-Length, Content-Range, ETag, Location, Malla-Media-Id, Malla-Media-Name, Retry-After, " +
+const exposed = "Accept-Ranges, Content-Disposition, Content-Length, Content-Range, ETag, Location, Malla-Media-Id, Malla-Media-Name, Malla-Waiting-Id, Preference-Applied, Retry-After, " +
 	"Tus-Extension, Tus-Max-Size, Tus-Resumable, Tus-Version, Upload-Expires, Upload-Length, Upload-Metadata, Upload-Offset, X-Malla-Index, X-Malla-Stale, X-Malla-Waiting, X-Request-Id"
 
 // cors lets pages of any origin call the API with a bearer token, but not with cookies. It answers

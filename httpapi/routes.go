@@ -66,7 +66,7 @@ type mounted struct {
 }
 
 // params holds the parameters shared by several routes.
-var params = struct{ bytes, save, size, words, favourite, audiobook, genre, whose, offset, newest, tus openapi.Parameter }{
+var params = struct{ bytes, save, size, words, favourite, audiobook, genre, whose, offset, newest, tus, prefer openapi.Parameter }{
 	bytes:     endpoint.RangeParam,
 	save:      endpoint.SaveParam,
 	size:      endpoint.SizeParam,
@@ -77,6 +77,7 @@ var params = struct{ bytes, save, size, words, favourite, audiobook, genre, whos
 	whose:     openapi.Query("whose", "`shared`: files shared with you. `all`: those and your own", []string{"mine", "shared", "all"}),
 	offset:    openapi.Query("offset", "Number of results to skip", 0),
 	newest:    openapi.Query("consistency", "How up to date the response must be. `stale`: the node's current state, without waiting. `session`: at least as new as the `X-Malla-Index` that you send. `strong`: includes every change that any node has confirmed", []string{string(Stale), string(Session), string(Strong)}),
+	prefer:    openapi.Header("Prefer", "`respond-async`: in offline mode, a node without a majority may keep the upload for later, and answer 202"),
 	tus:       openapi.Header("Tus-Resumable", "`1.0.0`"),
 }
 
@@ -85,7 +86,7 @@ var pathParamTexts = map[string]string{
 	"sessions": "Id of a session, or `current`", "tokens": "Name or id of a token", "users": "Name or id of a user", "invitations": "Id of an invitation",
 	"media": "Name, id or id prefix of a file", "share": "Name, id or id prefix of a file", "thumbs": "Number of a sprite sheet, from the WebVTT index", "hls": "`master.m3u8`, or a file that it refers to",
 	"rest": "Name of a call, such as `getAlbum.view`", "albums": "Id of an album", "artists": "Id of an artist", "playlists": "Id of a playlist", "sources": "Id of a served folder", "pins": "Id of a pin", "folders": "Path of a folder, such as `Films/Heat (1995)`", "grants": "Id of a grant", "trash": "Id of a file in the trash", "files": "Id of an upload, from the `Location` header of the first response",
-	"jobs": "Id or id prefix of a conversion", "shares": "Id of a link", "s": "Secret part of a link", "w": "Secret part of a link", "episodes": "File name from the podcast feed", "covers": "Image name from the podcast feed", "nodes": "Name or id of a node", "pprof": "`profile`, `trace`, `heap`, `goroutine` … Without a name: a page that lists them",
+	"waiting-uploads": "Id from the response with status 202", "jobs": "Id or id prefix of a conversion", "shares": "Id of a link", "s": "Secret part of a link", "w": "Secret part of a link", "episodes": "File name from the podcast feed", "covers": "Image name from the podcast feed", "nodes": "Name or id of a node", "pprof": "`profile`, `trace`, `heap`, `goroutine` … Without a name: a page that lists them",
 }
 
 // mediaSorts lists the sort orders of GET /media.
@@ -111,4 +112,4 @@ const events = `Each event has a name and JSON data. Without a token, you need `
 | ` + "`folders`" + ` | a folder or a non-media file changed |
 | ` + "`job`, `queue`" + ` | a conversion changed, or its place in the queue |
 | ` + "`node`, `stats`" + ` | a node joined, left or changed its role; load of all nodes |
-| ` + "`mesh`" + ` | this node cannot commit changes (the reason is in ` + "`stale`" + `), is ` + "`offline`" + `, has changes ` + "`waiting`" + ` to sync, or works normally again |`
+| ` + "`mesh`" + ` | this node cannot commit changes (the reason is in ` + "`stale`" + `), is ` + "`offline`" + `, has changes ` + "`waiting`" + ` or ` + "`uploads`" + ` to sync, or works normally again |`

@@ -70,7 +70,7 @@ func fileRoutes() routeGroup {
 		{"POST", "/archive", auth.User, auth.Read, (*call).archive,
 			doc{ID: "downloadLongArchive", Text: "Download a zip file, with a long list of files sent as a form", Takes: openapi.Body{Kind: "application/x-www-form-urlencoded", Value: archiveForm{Media: []string{"song.mp3"}}}, Gives: openapi.Body{Kind: "application/zip"}}},
 		{"POST", "/upload", auth.User, auth.Upload, (*call).upload,
-			doc{ID: "uploadMedia", Text: "Upload a file", More: "Send a form with the part `file`. If the name is taken, the file is saved as `name (2).ext`. If you already have an identical file, the response is that file.", With: with{openapi.Query("replace", "`true`: replace the file with the same name and move it to the trash", false)}, Takes: openapi.Body{Kind: "multipart/form-data", Value: uploadForm{}}, Gives: Uploaded{}}},
+			doc{ID: "uploadMedia", Text: "Upload a file", More: "Send a form with the part `file`. If the name is taken, the file is saved as `name (2).ext`. If you already have an identical file, the response is that file.", Accepted: api.OfflineUpload{}, With: with{params.prefer, openapi.Query("replace", "`true`: replace the file with the same name and move it to the trash", false)}, Takes: openapi.Body{Kind: "multipart/form-data", Value: uploadForm{}}, Gives: Uploaded{}}},
 	}}
 }
 
@@ -90,18 +90,18 @@ func folderRoutes() routeGroup {
 }
 
 func uploadRoutes() routeGroup {
-	return routeGroup{"Uploads", "Resumable uploads: [tus 1.0.0](https://tus.io/protocols/resumable-upload)", []route{
+	return routeGroup{"Uploads", "Resumable uploads: [tus 1.0.0](https://tus.io/protocols/resumable-upload)", append([]route{
 		{"OPTIONS", "/files/", auth.Anyone, auth.Upload, (*call).resumable,
 			doc{ID: "getTusOptions", Text: "List supported tus features", Status: http.StatusOK, Headers: []string{"Tus-Version", "Tus-Extension", "Tus-Max-Size"}, Gives: []openapi.Body{}}},
 		{"POST", "/files/", auth.User, auth.Upload, (*call).resumable,
-			doc{ID: "beginUpload", Text: "Start an upload", More: "`relativePath`, such as `Artist/Album/CD 2/song.mp3`, is the file's path in your folders. malla also fills in missing tags from it. If a different file has that path, the new one gets a number, but another version of the same recording replaces the old one. With `replace`: `true`, the old file is always replaced. Replaced files go to the trash. `seen` is the SHA-256 of the version that you edited: a text file or a cover then replaces that version. `written` is the modification time. `beside`: `true` is for non-media files. If you send a whole file of up to 8 MiB in this request, the upload is complete and the response is the file.", With: with{params.tus, openapi.Header("Upload-Length", "File size in bytes"), openapi.Header("Upload-Metadata", "`filename`, and optionally `replace` (`true`) and `relativePath`, in base64"), openapi.Header("Upload-Concat", "`partial`, or `final;` and the addresses of the parts"), openapi.Header("Upload-Defer-Length", "`1`: you send the length later")}, Takes: openapi.Body{Kind: api.OffsetType}, Gives: Media{}, Status: http.StatusCreated, Headers: []string{"Location", "Upload-Offset", "Upload-Expires", api.MediaIDHeader, api.MediaNameHeader}}},
+			doc{ID: "beginUpload", Text: "Start an upload", More: "`relativePath`, such as `Artist/Album/CD 2/song.mp3`, is the file's path in your folders. malla also fills in missing tags from it. If a different file has that path, the new one gets a number, but another version of the same recording replaces the old one. With `replace`: `true`, the old file is always replaced. Replaced files go to the trash. `seen` is the SHA-256 of the version that you edited: a text file or a cover then replaces that version. `written` is the modification time. `beside`: `true` is for non-media files. If you send a whole file of up to 8 MiB in this request, the upload is complete and the response is the file.", Accepted: api.OfflineUpload{}, With: with{params.prefer, params.tus, openapi.Header("Upload-Length", "File size in bytes"), openapi.Header("Upload-Metadata", "`filename`, and optionally `replace` (`true`) and `relativePath`, in base64"), openapi.Header("Upload-Concat", "`partial`, or `final;` and the addresses of the parts"), openapi.Header("Upload-Defer-Length", "`1`: you send the length later")}, Takes: openapi.Body{Kind: api.OffsetType}, Gives: Media{}, Status: http.StatusCreated, Headers: []string{"Location", "Upload-Offset", "Upload-Expires", api.MediaIDHeader, api.MediaNameHeader}}},
 		{"HEAD", "/files/:id", auth.User, auth.Upload, (*call).resumable,
-			doc{ID: "getUpload", Text: "Get the offset of an upload", With: with{params.tus}, Headers: []string{"Upload-Offset", "Upload-Length", "Upload-Expires"}}},
+			doc{ID: "getUpload", Text: "Get the offset of an upload", Accepted: api.OfflineUpload{}, With: with{params.prefer, params.tus}, Headers: []string{"Upload-Offset", "Upload-Length", "Upload-Expires"}}},
 		{"PATCH", "/files/:id", auth.User, auth.Upload, (*call).resumable,
-			doc{ID: "continueUpload", Text: "Continue an upload", More: "The response to the last request identifies the file in `Malla-Media-Id` and `Malla-Media-Name`.", With: with{params.tus, openapi.Header("Upload-Offset", "Number of bytes already sent"), openapi.Header("Upload-Length", "File size in bytes, if you have not sent it yet")}, Takes: openapi.Body{Kind: api.OffsetType}, Status: http.StatusNoContent, Headers: []string{"Upload-Offset", "Upload-Expires", api.MediaIDHeader, api.MediaNameHeader}}},
+			doc{ID: "continueUpload", Text: "Continue an upload", More: "The response to the last request identifies the file in `Malla-Media-Id` and `Malla-Media-Name`.", Accepted: api.OfflineUpload{}, With: with{params.prefer, params.tus, openapi.Header("Upload-Offset", "Number of bytes already sent"), openapi.Header("Upload-Length", "File size in bytes, if you have not sent it yet")}, Takes: openapi.Body{Kind: api.OffsetType}, Status: http.StatusNoContent, Headers: []string{"Upload-Offset", "Upload-Expires", api.MediaIDHeader, api.MediaNameHeader}}},
 		{"DELETE", "/files/:id", auth.User, auth.Upload, (*call).resumable,
 			doc{ID: "giveUpUpload", Text: "Cancel an upload", With: with{params.tus}, Status: http.StatusNoContent}},
-	}}
+	}, waitingRoutes()...)}
 }
 
 func musicRoutes() routeGroup {

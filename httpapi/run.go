@@ -51,7 +51,14 @@ func (a *API) isLeader() bool { return a.cfg.Mesh.Self().Role == "leader" }
 func (a *API) newUploads() *uploads.Manager {
 	return uploads.New(uploads.Config{
 		State: a.cfg.State, Proposer: a.cfg.Proposer, Store: a.cfg.Uploads, Import: a.NameUpload, Imports: a.checkCanImport, Fits: a.checkSpace,
-		Ready: a.cfg.Mesh.Ready, Leads: a.isLeader, Now: a.cfg.Now, Logger: a.cfg.Logger,
+		Arrive: func(ctx context.Context, one state.Arrival) (state.Media, error) {
+			m, _, err := a.addToLibrary(ctx, one)
+			if err == nil {
+				a.metrics.uploads.Inc()
+			}
+			return m, err
+		},
+		Keys: a.cfg.TokenKeys, Ready: a.cfg.Mesh.Ready, Leads: a.isLeader, Now: a.cfg.Now, Logger: a.cfg.Logger,
 	})
 }
 

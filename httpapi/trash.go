@@ -11,6 +11,9 @@ import (
 
 // deleteMedia moves an item to the trash, or deletes it if the trash is turned off.
 func (c *call) deleteMedia() error {
+	if w, here := c.api.Backlog().Get(state.MediaID(c.Param("ref"))); here && w.Media == "" && c.ownsWaiting(w) {
+		return c.discardWaiting(w)
+	}
 	keep, err := c.TrashKeep()
 	if err != nil {
 		return err

@@ -33,9 +33,9 @@ func callOf(ctx context.Context) *call {
 // newTus returns the handler for resumable uploads (tus 1.0.0). tusd implements the protocol,
 // package upload stores the data, and finished uploads are imported.
 func (a *API) newTus() (http.Handler, error) {
-	composer := a.uploads.Tus(func(ctx context.Context) (owner, found string) {
+	composer := a.uploads.Tus(func(ctx context.Context) (by uploads.Credential, found string) {
 		c := callOf(ctx)
-		return string(c.UserID()), c.Param("id")
+		return c.credential(), c.Param("id")
 	})
 	h, err := handler.NewUnroutedHandler(handler.Config{
 		StoreComposer: composer, BasePath: api.FilesPath, MaxSize: a.cfg.MaxUpload, DisableDownload: true,
@@ -61,7 +61,9 @@ func (a *API) newTus() (http.Handler, error) {
 // resumable handles a tus request, here or on the node that has the upload.
 func (c *call) resumable() error {
 	c.w.reqBody.setPace(partPace)
-	c.allowDeferral()
+	if c.r.Header.Get("Upload-Concat") == "" {
+		c.allowWaiting()
+	}
 	size, _ := strconv.ParseInt(c.r.Header.Get("Upload-Length"), 10, 64) // tusd reports invalid values
 	if err := c.api.checkSpace(size); size <= c.api.cfg.MaxUpload && err != nil {
 		return err
@@ -75,7 +77,7 @@ func (c *call) resumable() error {
 			return err
 		}
 	}
-	r := c.r.WithContext(context.WithValue(c.r.Context(), callKey{}, c))
+	r := c.r.WithContext(context.WithValue(c.storeContext(), callKey{}, c))
 	if err := c.reserveDeferred(r, id, size); err != nil {
 		return err
 	}
@@ -136,6 +138,7 @@ func (c *call) reserveDeferred(r *http.Request, id string, told int64) error {
 func (c *call) resumeElsewhere(id string) (bool, error) {
 	ctx := c.r.Context()
 	info, node, err := c.api.uploads.Find(ctx, id, string(c.UserID()))
+	c.mayWait = c.mayWait && info.Concat == upload.Whole && info.Generation == 0
 	switch {
 	case err != nil:
 		return true, err
@@ -145,26 +148,52 @@ func (c *call) resumeElsewhere(id string) (bool, error) {
 		return true, upload.ErrNotFound
 	case info.Named != upload.Named{}:
 		return true, c.sendImported(info.Named, info.Size)
+	case info.Waits():
+		return true, c.resumeWaiting(info)
 	case info.Concat == upload.Partial && info.Complete() && !info.Finished && c.r.Method != http.MethodDelete:
 		_, err := c.api.uploads.Finish(ctx, id) // the request with the last byte failed to, and tusd tries only once
 		return false, err
-	case c.r.Method != http.MethodPatch || info.Concat == upload.Partial || !info.Complete():
+	case c.r.Method == http.MethodDelete || !info.AwaitsImport():
 		return false, nil
 	}
-	// All bytes arrived, but the import could not be committed then. Retry it.
-	done, index, err := c.api.importUpload(context.WithoutCancel(ctx), id)
-	if err != nil {
+	// All bytes arrived, but the import could not be committed then. Retry it, also for HEAD: clients
+	// take a full offset for success.
+	done, err := c.importResumable(id)
+	switch {
+	case err != nil:
 		return true, err
+	case c.waits != nil:
+		return true, c.sendWaiting()
 	}
-	c.Agreed(index)
 	return true, c.sendImported(done, info.Size)
+}
+
+// importResumable imports a complete upload even if the client has disconnected, or lets it wait.
+func (c *call) importResumable(id string) (upload.Named, error) {
+	done, index, err := c.api.importUpload(context.WithoutCancel(c.r.Context()), id)
+	if err == nil {
+		c.Agreed(index)
+	}
+	if err == nil || !c.mayWait || errors.Is(err, upload.ErrBusy) {
+		return done, err
+	}
+	info, _ := c.api.cfg.Uploads.Get(id)
+	file, failed := parseUploadMetadata(info.Meta)
+	if failed == nil {
+		file.Blob, failed = c.api.cfg.Uploads.Finish(c.storeContext(), id)
+	}
+	if failed != nil {
+		return done, err
+	}
+	file.Owner, file.Replace = c.UserID(), info.Meta["replace"] == "true"
+	return done, c.orWait(err, id, file)
 }
 
 // NameUpload imports a completely received resumable upload into its owner's library. Normally the
 // request with the last byte does that, but it may have ended early or arrived while the mesh had
 // no quorum.
 func (a *API) NameUpload(ctx context.Context, id string) error {
-	_, _, err := a.importUpload(blobs.AllowDeferral(ctx), id)
+	_, _, err := a.importUpload(ctx, id)
 	return err
 }
 
@@ -184,6 +213,9 @@ func (a *API) importUpload(ctx context.Context, id string) (upload.Named, uint64
 	}
 	if info.Named != (upload.Named{}) {
 		return info.Named, a.cfg.State.View().Index(), nil // another request was faster
+	}
+	if info.Waits() {
+		return upload.Named{}, 0, upload.ErrBusy // the backlog imports it
 	}
 	file, err := parseUploadMetadata(info.Meta)
 	if err != nil {
@@ -278,7 +310,7 @@ func parseUploadMetadata(meta map[string]string) (state.Arrival, error) {
 // reserves space.
 func beginUpload(hook handler.HookEvent) (handler.HTTPResponse, handler.FileInfoChanges, error) {
 	c := callOf(hook.Context)
-	if err := c.api.checkCanImport(); err != nil {
+	if err := cmp.Or(c.api.checkCanImport(), c.checkOnline(hook.Upload.Size)); err != nil {
 		return refuseTus(c, err)
 	}
 	if hook.Upload.IsFinal {
@@ -320,13 +352,14 @@ func finishUpload(hook handler.HookEvent) (handler.HTTPResponse, error) {
 	}
 	c := callOf(hook.Context)
 	http.NewResponseController(c.w).SetWriteDeadline(time.Time{}) // a long video may have to be read first
-	ctx := context.WithoutCancel(hook.Context)                    // all data has arrived, so the client may disconnect
-	done, index, err := c.api.importUpload(ctx, hook.Upload.ID)
+	done, err := c.importResumable(hook.Upload.ID)
 	if err != nil {
 		answer, _, err := refuseTus(c, err)
 		return answer, err
 	}
-	c.Agreed(index)
+	if c.waits != nil {
+		return handler.HTTPResponse{}, nil // tusWriter answers
+	}
 	return handler.HTTPResponse{Header: importedHeaders(done)}, nil
 }
 
@@ -348,7 +381,7 @@ type tusWriter struct {
 	http.ResponseWriter
 	call    *call
 	id      string // upload id; "" until it is known
-	swallow bool   // a problem was sent, so tusd's body is discarded
+	swallow bool   // another response was sent, so tusd's body is discarded
 }
 
 // tusDetails maps the statuses of tusd's own errors to messages.
@@ -365,8 +398,18 @@ var tusDetails = map[int]string{
 
 func (w *tusWriter) WriteHeader(status int) {
 	h := w.Header()
+	if w.call.waits != nil {
+		w.swallow = true
+		w.call.sendWaiting() // its body always encodes
+		return
+	}
 	if status < 400 {
-		w.amend(h)
+		if w.amend(h); w.feignsSuccess(h) {
+			status = http.StatusLocked
+			h.Del("Upload-Offset")
+		}
+	}
+	if status < 400 {
 		w.ResponseWriter.WriteHeader(status)
 		return
 	}
@@ -392,6 +435,13 @@ func (w *tusWriter) WriteHeader(status int) {
 		p.RetryAfter = unavailable.retry
 	}
 	writeProblem(w.ResponseWriter, p, instanceOf(w.call.w))
+}
+
+// feignsSuccess reports whether a response has the full offset of an upload that is not in the
+// library. That happens if another request brought the last bytes while this one waited for its turn.
+func (w *tusWriter) feignsSuccess(h http.Header) bool {
+	info, _ := w.call.api.cfg.Uploads.Get(w.id)
+	return info.AwaitsImport() && h.Get(api.MediaIDHeader) == "" && h.Get("Upload-Offset") == strconv.FormatInt(info.Size, 10)
 }
 
 // amend completes the headers of a successful response.

@@ -36,6 +36,9 @@ func (c *call) importSingleRequest(size int64) error {
 	if err != nil {
 		return err
 	}
+	if c.waits != nil {
+		return c.sendWaiting()
+	}
 	if now, there := c.view.File(m.ID); there {
 		m = now
 	}

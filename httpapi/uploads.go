@@ -11,6 +11,7 @@ import (
 	"mime"
 	"mime/multipart"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -39,6 +40,7 @@ func (c *call) upload() error {
 	if err := c.api.checkCanImport(); err != nil {
 		return err
 	}
+	c.allowWaiting()
 	replace := false
 	if text := c.Query("replace"); text != "" {
 		var err error
@@ -67,9 +69,10 @@ func (c *call) upload() error {
 	if err != nil {
 		return err
 	}
-	item := c.api.mediaOf(&m)
-	item.Waiting = c.waiting(&m)
-	return c.SendJSON(Uploaded{OK: true, Name: m.Name, ID: string(m.ID), Item: item})
+	if c.waits != nil {
+		return c.sendWaiting()
+	}
+	return c.SendJSON(Uploaded{OK: true, Name: m.Name, ID: string(m.ID), Item: c.api.mediaOf(&m)})
 }
 
 // openFile finds the file in the form, and returns it with its name.
@@ -142,7 +145,7 @@ func (a *API) checkCanImport() error {
 
 // storeAndImport stores src and adds it to the owner's library. A rejected upload leaves nothing behind.
 // least is a lower bound of the size; if the request has no length, space is reserved as the data
-// arrives.
+// arrives. If the upload waits on this node, m is zero and c.waits is set.
 func (c *call) storeAndImport(file state.Arrival, least int64, src io.Reader, marks endpoint.Marks) (m state.Media, err error) {
 	arrive := c.importer(file)
 	err = c.store(file.Owner, least, src, func(id string, blob blobs.Blob) error {
@@ -150,8 +153,12 @@ func (c *call) storeAndImport(file state.Arrival, least int64, src io.Reader, ma
 		if marks != nil {
 			file.Put.Marks = marks(blob)
 		}
-		m, err = c.importReceived(id, blob, file, arrive)
-		return err
+		file.Blob = blob
+		_, err := c.api.cfg.Uploads.Finish(context.WithoutCancel(c.r.Context()), id) // makes any copies that were left out
+		if err == nil {
+			m, err = c.importReceived(id, blob, file, arrive)
+		}
+		return c.orWait(err, id, file)
 	})
 	return m, err
 }
@@ -160,7 +167,9 @@ func (c *call) storeAndImport(file state.Arrival, least int64, src io.Reader, ma
 func (c *call) store(owner state.UserID, least int64, src io.Reader, name func(id string, blob blobs.Blob) error) error {
 	id := upload.NewID()
 	c.uploadID = id
-	c.allowDeferral()
+	if err := c.checkOnline(least); err != nil {
+		return err
+	}
 	var reserving sync.WaitGroup
 	if ctx := c.r.Context(); !c.api.uploads.Limited(owner) {
 		// The record only lists the upload, so its bytes need not wait for a distant leader.
@@ -179,9 +188,6 @@ func (c *call) store(owner state.UserID, least int64, src io.Reader, name func(i
 	})
 }
 
-// allowDeferral lets this request's upload wait on this node if the other zones cannot be reached.
-func (c *call) allowDeferral() { c.r = c.r.WithContext(blobs.AllowDeferral(c.r.Context())) }
-
 // reserve counts an upload towards the limits of its owner before its bytes arrive.
 func (c *call) reserve(owner state.UserID, id string, size int64) error {
 	index, err := c.api.uploads.Reserve(c.r.Context(), owner, id, size)
@@ -194,7 +200,7 @@ func (c *call) reserve(owner state.UserID, id string, size int64) error {
 // write is like store for data that needs no reservation.
 func (c *call) write(id string, src io.Reader, name func(id string, blob blobs.Blob) error) error {
 	back := c.ReleaseView()
-	blob, err := c.api.cfg.Uploads.Write(c.r.Context(), id, src, c.api.cfg.MaxUpload)
+	blob, err := c.api.cfg.Uploads.Write(c.storeContext(), id, src, c.api.cfg.MaxUpload)
 	back()
 	return c.finishWrite(id, blob, err, name)
 }
@@ -216,7 +222,9 @@ func (c *call) finishWrite(id string, blob blobs.Blob, err error, name func(id s
 		}
 		return err
 	}
-	c.api.uploads.Forget(id)
+	if c.waits == nil {
+		c.api.uploads.Forget(id)
+	}
 	return nil
 }
 
@@ -271,15 +279,17 @@ func (a *API) importBlob(ctx context.Context, id string, one state.Arrival, arri
 		a.metrics.uploads.Inc()
 		return m, index, nil
 	}
-	var refused *state.Error
-	if errors.As(err, &refused) {
-		switch refused.Kind {
-		case state.Invalid, state.NotMedia, state.Denied, state.NotFound, state.Conflict, state.Full:
-			a.uploads.Discard(ctx, id) // checks for itself whether a record references the data
-			a.uploads.Release(ctx, one.Uploads...)
-		}
+	if isFinal(err) {
+		a.uploads.Discard(ctx, id) // checks for itself whether a record references the data
+		a.uploads.Release(ctx, one.Uploads...)
 	}
 	return m, index, err
+}
+
+// isFinal reports whether an upload was refused for good.
+func isFinal(err error) bool {
+	refused, is := errors.AsType[*state.Error](err)
+	return is && slices.Contains([]state.Kind{state.Invalid, state.NotMedia, state.Denied, state.NotFound, state.Conflict, state.Full}, refused.Kind)
 }
 
 // addToLibrary adds an upload to its owner's library, replacing its space reservation.

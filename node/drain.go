@@ -36,7 +36,7 @@ func canDrain(nodes []httpapi.NodeStatus, id string, copies int, reserve uint64)
 	case room < target.Stored:
 		return state.Errorf(state.Full, "the other nodes have %s of free space, but %s stores %s: add a node or free up space first", humanize.Bytes(room), target.Name, humanize.Bytes(target.Stored))
 	}
-	return nil
+	return checkWaiting(target)
 }
 
 // spaceWithout returns how many nodes other than target accept files, how many are required, and
@@ -72,6 +72,8 @@ func drainWaitsFor(nodes []httpapi.NodeStatus, s httpapi.NodeStatus, copies int,
 		return httpapi.WaitsRoom
 	case s.Repair != nil:
 		return httpapi.WaitsCopies
+	case s.WaitingUploads > 0:
+		return httpapi.WaitsUploads
 	case s.Tasks > 0:
 		return httpapi.WaitsTasks
 	}

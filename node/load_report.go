@@ -27,7 +27,9 @@ func (n *Node) work() cluster.Work {
 	if w.Full && s.Freeing > 0 { // only of interest while the disk is full
 		w.Freeing, w.FreeIn = uint64(s.Freeing), uint64(max(time.Minute, s.FreeIn.Round(time.Minute)).Seconds())
 	}
-	w.Emptied = s.Emptied && n.foldersHaveCopies.Load() && w.Tasks == 0 && n.queue.Len() == 0 && !w.Broken // chunks missing from a broken disk may reappear when it recovers
+	waiting := n.api.Backlog().Totals("")
+	w.WaitingUploads, w.RefusedUploads, w.WaitingChanges = uint64(waiting.Uploads), uint64(waiting.Refused), uint64(n.queue.Len())
+	w.Emptied = s.Emptied && n.foldersHaveCopies.Load() && w.Tasks == 0 && w.WaitingUploads+w.WaitingChanges == 0 && !w.Broken // chunks missing from a broken disk may reappear when it recovers
 	return w
 }
 

@@ -55,6 +55,7 @@ type metricValues struct {
 	ready            bool
 	leads            bool
 	queue            queue
+	waitingBytes     int64 // of the uploads that only this node has
 	missingCopies    int   // copies of each file that no node can store
 	lost             int   // files with chunks that no node has
 	streamCacheBytes int64 // bytes in the stream cache
@@ -72,6 +73,7 @@ func (n *Node) readMetrics() metricValues {
 	return metricValues{
 		Status: n.replica.Status(), load: n.load(), work: n.work(), free: room, size: size, ready: n.Ready() == nil, leads: n.Leads(),
 		queue: queueIn(n.state.View(), time.Now()), missingCopies: missingCopies(n.Nodes(), n.settings().Copies),
+		waitingBytes:     n.api.Backlog().Totals("").Bytes,
 		lost:             lostFiles(n.state.View()),
 		streamCacheBytes: n.streams.CacheSize(), streamRuns: n.streams.InProgress(), expires: n.CertificateExpires(), gcPausedUntil: n.gcPausedUntil(),
 	}
@@ -140,6 +142,11 @@ var allMetrics = []metric{
 	gauge("malla_queue_jobs", "Conversions waiting for a node. The same on every node.", func(r metricValues) float64 { return float64(r.queue.waiting) }),
 	gauge("malla_queue_running_jobs", "Conversions in progress in the whole mesh. The same on every node.", func(r metricValues) float64 { return float64(r.queue.running) }),
 	gauge("malla_queue_age_seconds", "How long the oldest queued conversion has been waiting; 0 if the queue is empty. The same on every node.", func(r metricValues) float64 { return r.queue.age.Seconds() }),
+
+	gauge("malla_waiting_uploads", "Uploads that this node accepted offline, and of which it has the only copy.", func(r metricValues) float64 { return float64(r.work.WaitingUploads) }),
+	gauge("malla_waiting_upload_bytes", "Total size of the uploads that wait on this node.", func(r metricValues) float64 { return float64(r.waitingBytes) }),
+	gauge("malla_refused_uploads", "Waiting uploads on this node that the mesh refused; somebody has to retry or discard them.", func(r metricValues) float64 { return float64(r.work.RefusedUploads) }),
+	gauge("malla_waiting_changes", "Favourites, ratings, plays, positions and playlist edits that wait on this node.", func(r metricValues) float64 { return float64(r.work.WaitingChanges) }),
 
 	gauge("malla_disk_room_bytes", "Free space on this node's disk, minus the reserve.", func(r metricValues) float64 { return float64(r.free) }),
 	gauge("malla_disk_size_bytes", "Size of the disk with this node's data.", func(r metricValues) float64 { return float64(r.size) }),

@@ -123,7 +123,7 @@ func New(cfg Config) (*Node, error) {
 	}
 	n := &Node{cfg: cfg, life: newLifecycle(), state: state.New(), metrics: metrics, startedAt: time.Now()}
 	if err := n.open(); err != nil {
-		return nil, errors.Join(err, n.life.close())
+		return nil, errors.Join(n.withLeftovers(context.Background(), err), n.life.close())
 	}
 	return n, nil
 }
@@ -256,7 +256,7 @@ func (n *Node) openBlobs() error {
 // uploadChunks yields the chunks of unfinished uploads: those on this node and those recorded in the
 // replicated state.
 func (n *Node) uploadChunks(yield func(blobs.Ref) bool) {
-	for _, refs := range []iter.Seq[blobs.Ref]{n.uploads.Held, n.queue.Held, n.state.View().UploadedChunks} {
+	for _, refs := range []iter.Seq[blobs.Ref]{n.queue.Held, n.uploads.Held, n.state.View().UploadedChunks} {
 		for ref := range refs {
 			if !yield(ref) {
 				return
@@ -269,7 +269,7 @@ func (n *Node) uploadChunks(yield func(blobs.Ref) bool) {
 // serves files, and leaves the rest to other nodes.
 func (n *Node) openWork() error {
 	scratch := filepath.Join(n.cfg.Data, "scratch")
-	lib := ingest.Config{State: n.queue, Proposer: n.queue, Blobs: n.replica, Intake: n.uploads, Encoders: n.peers.encoders, Slots: n.peers.slots, Scratch: filepath.Join(scratch, "probes"), Now: n.cluster.Now, Logger: n.log}
+	lib := ingest.Config{State: n.state, Proposer: n.queue, Blobs: n.replica, Intake: n.uploads, Encoders: n.peers.encoders, Slots: n.peers.slots, Scratch: filepath.Join(scratch, "probes"), Now: n.cluster.Now, Logger: n.log}
 	runner, err := ffmpeg.New(n.life.ctx, ffmpeg.Config{Tools: n.cfg.FFmpeg, Logger: n.log, Policy: ffmpeg.Policy{MaxDuration: n.cfg.MaxDuration}})
 	switch {
 	case errors.Is(err, ffmpeg.ErrMissing):
@@ -332,7 +332,7 @@ func (n *Node) openAPI() error {
 		Services: n.cfg.Metadata, State: n.state, Proposer: n.cluster, Intake: n.uploads, Used: func() time.Time { return n.api.LastUsed() }, Now: n.cluster.Now, Version: n.cfg.Version, Logger: n.log,
 	})
 	api, err := httpapi.New(httpapi.Config{
-		State: n.queue, Proposer: n.queue, Offline: n.cluster.Offline, Waiting: n.queue.Waiting, Nearby: n.isNearby, ZonesWith: n.replica.ZonesWith, Now: n.cluster.Now, Library: n.importer, Blobs: n.replica, Uploads: n.uploads, Mesh: n, Peers: n.peers, Progress: n.peers,
+		State: n.queue, Proposer: n.queue, Offline: n.cluster.Offline, MayWait: n.mayWait, Examine: n.importer.Examine, Excluded: n.cluster.Excluded, Waiting: n.queue.Waiting, Nearby: n.isNearby, ZonesWith: n.replica.ZonesWith, Now: n.cluster.Now, Library: n.importer, Blobs: n.replica, Uploads: n.uploads, Mesh: n, Peers: n.peers, Progress: n.peers,
 		Formats: known.Formats, Purposes: known.Purposes, Extensions: known.Extensions, Options: known.Options,
 		Health: n.health, Seated: n.cluster.VoterReady, Backup: n.backup, Imports: n.importer.CanImport, Room: n.freeSpace, Uncopied: n.Uncopied, TooFew: n.replica.Uncopied, Wanted: n.requestPreviews, Streams: n.streams, SongAs: n.streams.SongAs, StreamStatus: n.streams.Status, Codecs: codecs, Tagged: n.importer.Tagged, TaggedBefore: n.importer.TaggedIfCached, TokenKeys: n.secrets.TokenKeys, MeshID: n.secrets.MeshID(), SetupToken: n.setupToken,
 		Settings: n.cfg.settings(), Apart: n.disconnectedFor, Arrive: n.importer.ImportUpload, Notes: n.writeback, Guesses: counted, Overruled: n.allOverruled, History: &n.history, Look: n.cluster.PingPeers, TrustedProxies: n.cfg.TrustedProxies, MetricsToken: n.cfg.MetricsToken, Version: n.cfg.Version,
@@ -343,6 +343,8 @@ func (n *Node) openAPI() error {
 	}
 	n.openDLNA(api)
 	n.link.Handle("/files/", api.PeerHandler())
+	n.link.Handle("/waiting-uploads", api.PeerHandler())
+	n.link.Handle("/waiting-uploads/", api.PeerHandler())
 	n.link.Handle("/dav/", api.PeerHandler())
 	n.link.Handle("POST "+lockout.Path, counted.Handler())
 	n.link.Handle("GET "+overruledPath, http.HandlerFunc(n.serveOverruled))
@@ -371,7 +373,7 @@ func (n *Node) openAPI() error {
 func (n *Node) Start() error {
 	n.life.serve("link", func() error { return n.link.Serve(context.Background()) })
 	if err := n.cluster.Start(); err != nil {
-		return err
+		return n.withLeftovers(n.life.ctx, err)
 	}
 	n.life.run("cluster", n.watchCluster)
 	n.life.run("leader", func(ctx context.Context) error { n.cluster.RunAsLeader(ctx, n.leader.lead); return ctx.Err() })
@@ -388,7 +390,7 @@ func (n *Node) Start() error {
 	n.life.run("organizer", n.organizer.Run)
 	n.life.run("sheets", func(ctx context.Context) error { n.cluster.RunAsLeader(ctx, n.cueSheets.Run); return ctx.Err() })
 	n.life.run("metadata", func(ctx context.Context) error { n.cluster.RunAsLeader(ctx, n.metadata.Run); return ctx.Err() })
-	n.life.run("offline changes", n.queue.Run)
+	n.life.run("offline changes", n.runQueue)
 	n.life.run("notes", n.writeback.Run)
 	n.life.run("folders", n.folders.Run)
 	n.life.run("folders copied", n.watchFolders)
@@ -411,7 +413,8 @@ func (n *Node) Start() error {
 func (n *Node) watchCluster(ctx context.Context) error {
 	select {
 	case err := <-n.cluster.Fatal():
-		return err
+		n.stopping.Store(true) // no more uploads may wait here
+		return n.withLeftovers(ctx, err)
 	case <-ctx.Done():
 		return ctx.Err()
 	}

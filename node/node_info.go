@@ -95,6 +95,7 @@ func (k nodeInfo) status() httpapi.NodeStatus {
 		CPU: l.CPU, MemoryUsed: l.MemoryUsed, MemoryTotal: l.MemoryTotal, DiskFree: l.DiskFree, DiskTotal: l.DiskTotal, NetRx: l.NetRx, NetTx: l.NetTx,
 		Tasks: l.Tasks, Slots: l.Slots, LoadScore: loadScore(l), Damaged: l.Damaged, Stored: l.Stored, UpdatedAt: k.member.LoadAt,
 		ClockOff: k.member.State == cluster.Alive && l.ClockOff, Since: k.member.Since, CertificateEnds: timeOf(l.CertificateEnds), Unjailed: l.Unjailed != 0,
+		WaitingUploads: l.WaitingUploads, RefusedUploads: l.RefusedUploads, WaitingChanges: l.WaitingChanges,
 	}
 	switch k.member.State {
 	case "":

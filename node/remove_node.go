@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -76,13 +77,16 @@ func (n *Node) CanForget(ctx context.Context, id string) error {
 		}
 	}
 	if isAlive(target) {
+		if err := checkWaiting(target); err != nil {
+			return err
+		}
 		if target.Draining != httpapi.IsEmpty {
 			return state.Errorf(state.Conflict, "%s is running and stores files: empty it first (malla nodes leave %s empties and removes it)", target.Name, target.Name)
 		}
 		return nil
 	}
 	there, away := storageNodes(nodes, id)
-	return n.checkRemoval(ctx, target, there, away).refusal(target.Name)
+	return cmp.Or(n.checkRemoval(ctx, target, there, away).refusal(target.Name), checkUnseenUploads(n.state.View(), target))
 }
 
 // storageNodes returns the other nodes that should store files, split into those that can be asked and

@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"path/filepath"
 	"slices"
 	"sync"
 	"time"
@@ -12,26 +11,13 @@ import (
 	"malla/cluster/state"
 	"malla/node/library"
 	"malla/node/library/naming"
-	"malla/node/offline"
 )
-
-// openQueue opens the queue for changes that users make while this node is offline.
-func (n *Node) openQueue() (err error) {
-	n.queue, err = offline.Open(offline.Config{
-		Node: n.id, File: filepath.Join(n.cfg.Data, "offline-changes"), State: n.state, Mesh: n.cluster, Blobs: n.replica, Logger: n.log,
-		Stays: func() bool {
-			self, member := n.state.View().Node(n.id)
-			return member && self.DrainingAt.IsZero() && !n.stopping.Load() && n.cluster.Halted() == nil
-		},
-	})
-	return err
-}
 
 // zonePolicy returns the current rules for copying between zones.
 func (n *Node) zonePolicy() replica.ZonePolicy {
 	z := n.settings().Zones
 	rate, _ := z.Rate.Max()
-	return replica.ZonePolicy{Grace: z.Grace(), Rate: rate, Paused: z.Paused(time.Now()), Defer: n.state.View().Level() >= state.OfflineLevel}
+	return replica.ZonePolicy{Grace: z.Grace(), Rate: rate, Paused: z.Paused(time.Now())}
 }
 
 // describeBlob implements [replica.Config].Describe.
@@ -70,15 +56,11 @@ func zonesWith(view *state.View, blob blobs.Blob, nodes []nodeInfo, copies int) 
 // nearestMakers narrows the nodes that can stream an item to those in this node's zone or, if the
 // file is elsewhere, to those in its zone: a stream is smaller than its source.
 func (n *Node) nearestMakers(item state.Media, makers []blobs.Holder) []blobs.Holder {
-	view := n.queue.View()
-	if view.FileWaits(item.ID) { // no other node knows it
-		return slices.DeleteFunc(makers, func(h blobs.Holder) bool { return h.ID != string(n.id) })
-	}
 	if n.cfg.Zone == "" {
 		return makers
 	}
 	nodes := n.peers.nodeInfos()
-	zones := zonesWith(view, item.Content.Blob, nodes, n.settings().Copies)
+	zones := zonesWith(n.state.View(), item.Content.Blob, nodes, n.settings().Copies)
 	if zones == nil || slices.Contains(zones, n.cfg.Zone) || n.pinned.has(item.Content.Blob.Ref) {
 		zones = []string{n.cfg.Zone}
 	}

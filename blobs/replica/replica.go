@@ -9,8 +9,7 @@
 //
 //   - [Replica.Spread] returns only after a majority of the copies, or all of them if [Config].Ack
 //     says so, are durable on distinct nodes. This node counts unless it is draining.
-//     With several zones, two of them have a copy. A deferred upload is the exception; see
-//     [Replica.Deferred].
+//     If a second zone can be reached, two zones have a copy.
 //   - Bytes are returned only from a chunk that was verified as a whole, here or, if it is still
 //     arriving from a distant node, there.
 //   - A surplus copy is deleted only after every holder has verified its own copy.
@@ -225,7 +224,6 @@ type Replica struct {
 	hold            gcHold
 	copied          copiedCache
 	goneSince       sync.Map // node -> when it went offline, which gossip forgets
-	deferred        deferredChunks
 	routes          routes
 	sums            pieceSums
 	copyLimit       *rate.Limiter // for pieces that are sent for copies in other zones
@@ -267,7 +265,6 @@ func New(cfg Config) (*Replica, error) {
 		backgroundSlots: make(chan struct{}, maxBackground),
 		replications:    map[string]map[*replication]struct{}{},
 		downloads:       map[blobs.Ref]*download{},
-		deferred:        deferredChunks{refs: map[blobs.Ref]bool{}},
 		sums:            pieceSums{chunks: map[blobs.Ref]func() ([]blobs.Ref, error){}},
 		copyLimit:       rate.NewLimiter(rate.Inf, pieceSize),
 	}

@@ -18,7 +18,7 @@ import (
 
 // Spread moves the file at path into the local store as the chunk ref and replicates it. It returns
 // once as many copies as [Config].Ack requires are durable on distinct nodes, starting with this
-// one, and in two zones if there are several. The other copies are made in the background. The caller must have hashed the content. After
+// one, and in two zones if a second one can be reached. The other copies are made in the background. The caller must have hashed the content. After
 // an error the chunk may be on some nodes, and the caller should Discard it.
 //
 // The error is [blobs.ErrFull] if this disk or too many others are full, and [blobs.ErrUnavailable]
@@ -45,10 +45,6 @@ func (r *Replica) replicate(ctx context.Context, upload string, ref blobs.Ref) e
 			break
 		}
 		<-sp.done
-		if sp.waits && blobs.DeferralAllowed(ctx) && errors.Is(err, blobs.ErrUnavailable) {
-			r.deferred.set(ref, true)
-			return nil
-		}
 		return err
 	case <-ctx.Done():
 		r.windDown(sp)
@@ -119,14 +115,12 @@ type replication struct {
 	here   int // copies on this node: 1, or 0 if they do not count
 	full   int // live nodes that were skipped because they are full
 
-	waits     bool // offline zones count, because the write can wait for them
-	needZones int  // zones with a copy before the write is acknowledged
-
 	// Only run changes these.
-	targets []blobs.Peer // other nodes that were not asked yet, best first
-	running []*push
-	made    []blobs.Peer    // other nodes that have a copy
-	zones   map[string]bool // zones that have one
+	needZones int          // zones with a copy before the write is acknowledged
+	targets   []blobs.Peer // other nodes that were not asked yet, best first
+	running   []*push
+	made      []blobs.Peer    // other nodes that have a copy
+	zones     map[string]bool // zones that have one
 
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -141,7 +135,6 @@ func (r *Replica) newReplication(ctx context.Context, upload string, ref blobs.R
 	m := r.members()
 	sp := &replication{
 		r: r, upload: upload, ref: ref, m: m, zones: map[string]bool{},
-		waits: (blobs.DeferralAllowed(ctx) || ctx.Value(completingKey{}) != nil) && r.mayDefer(m),
 		here:  1,
 		full:  len(m.others(func(p blobs.Peer) bool { return p.Full && p.CopiesCount() })),
 		acked: make(chan error, 1),
@@ -152,7 +145,7 @@ func (r *Replica) newReplication(ctx context.Context, upload string, ref blobs.R
 	} else {
 		sp.zones[zoneOf(m.peer(m.self))] = true
 	}
-	sp.needZones = m.zonesToAck(sp.waits)
+	sp.needZones = m.zonesToAck()
 	sp.need = m.acks(r.target.Load().ack) - sp.here
 	for i, id := range m.writers(ref) {
 		if id == m.self {
@@ -219,14 +212,16 @@ func (sp *replication) run() {
 				sp.r.cfg.Logger.WarnContext(sp.ctx, "chunk transfer failed, skipping the node", "node", p.to.ID, "ref", sp.ref.String(), "err", p.err)
 			}
 		case <-check.C:
+			sp.needZones = min(sp.needZones, sp.r.members().zonesToAck())
 			for _, p := range sp.running {
 				p.stalled = !p.moved.Swap(false) || p.stalled
 			}
 		}
 	}
-	if !sp.enough() {
+	if len(sp.made) < sp.need || !sp.enough() && sp.ctx.Err() != nil {
 		sp.answer(sp.shortage(len(sp.made), errs))
 	}
+	sp.answer(nil) // if no other zone took the chunk, repair copies it there later
 }
 
 // enough reports whether the write can be acknowledged.

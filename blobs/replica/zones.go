@@ -16,7 +16,6 @@ type ZonePolicy struct {
 	Grace  time.Duration // replaces Config.Grace, if it is longer, while all nodes of a zone are offline
 	Rate   int64         // bytes per second that this node sends for copies in other zones; 0: no limit
 	Paused bool          // make no copies in other zones now, except those that an upload waits for
-	Defer  bool          // uploads may wait on this node for the other zones; see [blobs.AllowDeferral]
 }
 
 // errPaused means that a chunk was not fetched because only other zones may have it.
@@ -68,74 +67,15 @@ func (m members) byDistance(nodes []string, likely func(node string) bool) (near
 	return near, far
 }
 
-// zonesToAck returns how many zones must have a chunk before a write is acknowledged. Zones that
-// are offline count only if the write can wait for them.
-func (m members) zonesToAck(waits bool) int {
+// zonesToAck returns how many zones a write waits for: two, if a second one can be reached.
+func (m members) zonesToAck() int {
 	zones := map[string]bool{}
-	for i, p := range m.nodes {
-		if p.AcceptsChunks() || waits && m.counting[i] && !p.Alive {
+	for _, p := range m.nodes {
+		if p.AcceptsChunks() {
 			zones[zoneOf(p)] = true
 		}
 	}
 	return min(2, m.copies, len(zones))
-}
-
-// mayDefer reports whether an upload may wait on this node for the other zones.
-func (r *Replica) mayDefer(m members) bool {
-	return m.policy.Defer && m.zone != "" && !m.draining() && r.target.Load().ack != AckAll &&
-		slices.ContainsFunc(m.nodes, func(p blobs.Peer) bool { return m.inOtherZone(p) && !p.Draining })
-}
-
-// MayDefer reports whether this node accepts uploads while it cannot reach the other zones.
-func (r *Replica) MayDefer() bool { return r.mayDefer(r.members()) }
-
-// deferredChunks is the set of chunks that were accepted with too few copies.
-type deferredChunks struct {
-	mu   sync.Mutex // guards the field below
-	refs map[blobs.Ref]bool
-}
-
-func (d *deferredChunks) set(ref blobs.Ref, deferred bool) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if deferred {
-		d.refs[ref] = true
-	} else {
-		delete(d.refs, ref)
-	}
-}
-
-// Deferred reports whether some chunk of a new blob still has too few copies. The caller must then
-// call [Replica.Complete] before a record references the blob.
-func (r *Replica) Deferred(ctx context.Context, blob blobs.Blob) bool {
-	r.deferred.mu.Lock()
-	none := len(r.deferred.refs) == 0
-	r.deferred.mu.Unlock()
-	if none {
-		return false
-	}
-	refs, err := r.Chunks(ctx, blob)
-	r.deferred.mu.Lock()
-	defer r.deferred.mu.Unlock()
-	return err != nil || slices.ContainsFunc(refs, func(ref blobs.Ref) bool { return r.deferred.refs[ref] })
-}
-
-// completingKey is a context key that marks a write that waits for offline zones.
-type completingKey struct{}
-
-// Complete makes the copies of deferred chunks. It returns [blobs.ErrUnavailable] for as long as
-// too few nodes or zones are online.
-func (r *Replica) Complete(ctx context.Context, refs []blobs.Ref) error {
-	if m := r.members(); m.zonesToAck(r.mayDefer(m)) > m.zonesToAck(false) {
-		return blobs.ErrUnavailable // without reading every chunk first
-	}
-	if err := r.Confirm(context.WithValue(ctx, completingKey{}, true), "", refs); err != nil {
-		return err
-	}
-	for _, ref := range refs {
-		r.deferred.set(ref, false)
-	}
-	return nil
 }
 
 // Chunks returns the refs of a blob's chunks and of its manifest.

@@ -50,7 +50,7 @@ func (s seenFrom) Nodes() []blobs.Peer {
 // newHomes starts a node in the zone of each letter.
 func newHomes(t *testing.T, zones string, copies int) *homes {
 	h := &homes{sent: map[string]int{}, pinned: map[string][]blobs.Blob{}}
-	h.policy.Store(&replica.ZonePolicy{Grace: time.Hour, Defer: true})
+	h.policy.Store(&replica.ZonePolicy{Grace: time.Hour})
 	h.mesh = newMesh(t, len(zones), func(cfg *replica.Config) {
 		quick(cfg)
 		nd := cfg.Peers.(*node)
@@ -158,39 +158,41 @@ func TestAnUploadLeavesItsHomeOnce(t *testing.T) {
 	})
 }
 
-func TestTwoCopiesInOneHomeAreNotEnough(t *testing.T) {
+func TestAZoneThatCannotBeReachedGetsItsCopyLater(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		h := newHomes(t, "aab", 3)
 		here, there := h.nodes[0], h.nodes[2]
-		there.onRequest(func(w http.ResponseWriter, _ *http.Request, _ http.Handler) {
-			w.WriteHeader(http.StatusServiceUnavailable)
-		})
-		if _, err := here.tryPut("", []byte("refused")); !errors.Is(err, blobs.ErrUnavailable) {
-			t.Errorf("with no copy in another zone: %v", err)
+		var all []blobs.Ref
+		for i, fail := range []func(http.ResponseWriter, *http.Request, http.Handler){
+			func(w http.ResponseWriter, _ *http.Request, _ http.Handler) {
+				w.WriteHeader(http.StatusServiceUnavailable)
+			},
+			func(_ http.ResponseWriter, r *http.Request, _ http.Handler) { // the connection breaks silently
+				there.set(func(p *blobs.Peer) { p.Alive = false })
+				select {
+				case <-r.Context().Done():
+				case <-time.After(20 * time.Second):
+				}
+				panic(http.ErrAbortHandler)
+			},
+		} {
+			there.onRequest(fail)
+			began := time.Now()
+			ref := here.put(blobstest.Bytes(100, uint64(i)))
+			if all = append(all, ref); len(h.having(ref)) != 2 || time.Since(began) > 10*time.Second {
+				t.Errorf("failure %d: acknowledged after %s with copies on %v, want both nodes of the home", i, time.Since(began), h.having(ref))
+			}
 		}
-
+		time.Sleep(20 * time.Second)
 		h.count(there)
-		there.die()
-		data, path := []byte("waits"), filepath.Join(here.dir, "part")
-		blob := h.place(data, here)
-		if err := os.WriteFile(path, data, 0o600); err != nil {
-			t.Fatal(err)
-		}
-		if err := here.Spread(blobs.AllowDeferral(t.Context()), "", blob.SHA256, path); err != nil || !here.Deferred(t.Context(), blob) {
-			t.Fatalf("an upload does not wait for the other zone: %v", err)
-		}
-		chunks, _ := here.Chunks(t.Context(), blob)
-		if err := here.Complete(t.Context(), chunks); !errors.Is(err, blobs.ErrUnavailable) || len(h.having(blob.SHA256)) != 2 {
-			t.Errorf("while the other zone is offline: %v, copies on %v", err, h.having(blob.SHA256))
-		}
 		there.set(func(p *blobs.Peer) { p.Alive = true })
-		if err := here.Complete(t.Context(), chunks); err != nil || here.Deferred(t.Context(), blob) || h.zonesHaving(blob.SHA256) != "ab" {
-			t.Errorf("when it is back: %v, copies in %q", err, h.zonesHaving(blob.SHA256))
+		for _, ref := range all {
+			h.wantZones(ref, "ab")
 		}
 	})
 }
 
-// An upload that is waiting to sync is given up if its chunks are not found.
+// An upload that is waiting to sync is refused if its chunks are not found.
 func TestAnUnreadableChunkIsNotMissing(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		h := newHomes(t, "ab", 2)
@@ -200,16 +202,16 @@ func TestAnUnreadableChunkIsNotMissing(t *testing.T) {
 		if err := errors.Join(os.Rename(file, file+".aside"), os.Symlink(file, file)); err != nil { // not even root can open a loop
 			t.Fatal(err)
 		}
-		if err := here.Complete(t.Context(), chunks); err == nil || errors.Is(err, blobs.ErrNotFound) {
+		if err := here.Confirm(t.Context(), "", chunks); err == nil || errors.Is(err, blobs.ErrNotFound) {
 			t.Errorf("while it cannot be opened: %v", err)
 		}
 		if err := os.Remove(file); err != nil {
 			t.Fatal(err)
 		}
-		if err := here.Complete(t.Context(), chunks); !errors.Is(err, blobs.ErrNotFound) {
+		if err := here.Confirm(t.Context(), "", chunks); !errors.Is(err, blobs.ErrNotFound) {
 			t.Errorf("when it is gone: %v", err)
 		}
-		if err := errors.Join(os.Rename(file+".aside", file), here.Complete(t.Context(), chunks)); err != nil || h.zonesHaving(chunks[0]) != "ab" {
+		if err := errors.Join(os.Rename(file+".aside", file), here.Confirm(t.Context(), "", chunks)); err != nil || h.zonesHaving(chunks[0]) != "ab" {
 			t.Errorf("when it is back: %v, copies in %q", err, h.zonesHaving(chunks[0]))
 		}
 	})

@@ -168,7 +168,7 @@ func (c *chunker) endChunk(ctx context.Context) error {
 	f, before := &pendingChunk{chunkDone{blobs.Ref(c.chunk.Sum(nil)), c.partLen, state}, cancel, make(chan struct{}), nil}, slices.Clone(c.pending)
 	c.tried = append(c.tried, f.Ref)
 	go func() {
-		err := c.dest.Spread(ctx, c.upload, f.Ref, path)
+		err := c.spread(ctx, f.Ref, path)
 		release()
 		for _, earlier := range before { // the journal lists chunks in order, without gaps
 			<-earlier.done
@@ -286,7 +286,7 @@ func (c *chunker) replicateManifest(ctx context.Context, m blobs.Manifest) error
 	}
 	ref := m.Blob().Ref
 	c.tried = append(c.tried, ref)
-	if err := c.dest.Spread(ctx, c.upload, ref, path); err != nil {
+	if err := c.spread(ctx, ref, path); err != nil {
 		return fmt.Errorf("manifest: %w", err)
 	}
 	return nil

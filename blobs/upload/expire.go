@@ -33,9 +33,10 @@ func (i Info) AwaitsImport() bool {
 }
 
 // Expired reports whether a node with the given uptime should remove the upload. A complete upload
-// is kept until the node has run for a day, because the whole mesh may have been off.
+// is kept until the node has run for a day, because the whole mesh may have been off. A waiting
+// upload never expires.
 func (i Info) Expired(now time.Time, uptime time.Duration) bool {
-	return i.Expires().Before(now) && (!i.AwaitsImport() || uptime > keepUnfinished)
+	return !i.Waits() && i.Expires().Before(now) && (!i.AwaitsImport() || uptime > keepUnfinished)
 }
 
 // Run removes expired uploads until ctx is done, and returns ctx's error.

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"slices"
 
 	"malla/blobs"
@@ -33,13 +32,11 @@ func (s *Store) resume(u *upload) (*chunker, error) {
 	if err := s.resumePart(u.id, c, st); err != nil {
 		return nil, fmt.Errorf("resume upload: %w", err)
 	}
-	// A part left behind by a failed step cannot be trusted.
-	for i := range maxParallel {
-		os.Remove(s.part(u.id, len(st.chunks)+1+i))
-	}
-	kept, _ := filepath.Glob(filepath.Join(s.cfg.Dir, u.id+".*.kept.part"))
-	for _, k := range kept {
-		os.Remove(k) // no longer needed; leftovers are removed with the upload
+	// A part left behind by a failed step cannot be trusted, and second names are no longer needed.
+	for _, file := range s.partFiles(u.id, len(st.chunks)) {
+		if file != s.part(u.id, len(st.chunks)) {
+			os.Remove(file) // leftovers are removed with the upload
+		}
 	}
 	return c, nil
 }

@@ -65,7 +65,8 @@ type Dest interface {
 	// Reserve reserves n bytes on this disk until release is called, or returns [blobs.ErrFull].
 	Reserve(n int64) (release func(), err error)
 	// Spread moves the file at path, which is on the same disk as the chunks, into the store as the
-	// chunk ref. It returns when enough nodes have a copy.
+	// chunk ref. It returns when enough nodes have a copy. After [blobs.ErrUnavailable], this node
+	// has one.
 	Spread(ctx context.Context, upload string, ref blobs.Ref, path string) error
 	// Confirm ensures that enough nodes still have each chunk and that it is not about to be
 	// garbage collected.
@@ -175,7 +176,7 @@ func (s *Store) get(id string) (*upload, error) {
 		return nil, fmt.Errorf("%w: the journal of an upload cannot be read: %v", blobs.ErrUnavailable, err)
 	}
 	u := &upload{id: id, writer: NewID(), state: st}
-	u.inherited = len(u.refs())
+	u.unconfirmed = len(u.refs())
 	s.uploads[id] = u
 	return u, nil
 }

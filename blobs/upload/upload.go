@@ -23,6 +23,8 @@ type Params struct {
 	Size  int64             // in bytes; negative while it is not known
 	Meta  map[string]string // the client's metadata, stored unchanged
 
+	Sender string // the credential of the request, stored unchanged
+
 	Concat Concat
 	Parts  []string // the uploads that a final upload consists of
 }
@@ -44,6 +46,8 @@ type Info struct {
 
 	Generation uint64 // of its record in the replicated state; 0 while it has none
 	Handler    string // the receiving node, according to the journal
+	Sender     string `json:",omitempty"` // see [Params]
+	Waiting    string `json:",omitempty"` // what is needed to import it later, stored unchanged; see [Store.Keep]
 }
 
 // Complete reports whether all bytes have arrived.
@@ -64,10 +68,10 @@ type upload struct {
 	// restart and takeover, so a former handler cannot discard what a later one has confirmed.
 	writer string
 
-	busy      sync.Mutex   // held while working on the upload; guards the three fields below
-	inherited int          // how many of its refs an earlier writer stored
-	chunker   *chunker     // nil until it is needed, and after an error
-	stored    func() error // called after each chunk; may be nil
+	busy        sync.Mutex   // held while working on the upload; guards the three fields below
+	unconfirmed int          // how many of its refs an earlier writer stored, or were stored [Locally]
+	chunker     *chunker     // nil until it is needed, and after an error
+	stored      func() error // called after each chunk; may be nil
 
 	active atomic.Bool // this process has received requests for it
 	file   sync.Mutex  // serializes changes to the journal; held during their I/O
@@ -86,6 +90,7 @@ func (u *upload) snapshot() Snapshot {
 		ID: u.id, Owner: st.created.Owner, Size: st.created.Size, Meta: st.created.Meta,
 		Created: st.at, Updated: st.updated, Finished: st.finished, Blob: st.blob, Named: st.named,
 		Concat: st.created.Concat, Parts: st.created.Parts, Offset: st.size + st.part.Len, Handler: st.handler.Node,
+		Sender: st.created.Sender, Waiting: st.waiting,
 	}
 	if st.finished {
 		i.Offset = st.blob.Size
@@ -178,7 +183,7 @@ func (s *Store) Create(_ context.Context, n Params) (Info, error) {
 		return Info{}, err
 	}
 	release()
-	first := created{n.Owner, max(n.Size, -1), n.Meta, n.Concat, n.Parts, handler{Gen: 1, Node: s.cfg.Self}}
+	first := created{n.Owner, max(n.Size, -1), n.Meta, n.Concat, n.Parts, handler{Gen: 1, Node: s.cfg.Self}, n.Sender}
 	u, err := s.begin(cmp.Or(n.ID, NewID()), entry{At: time.Now(), Create: &first})
 	if err != nil {
 		return Info{}, err
@@ -189,7 +194,16 @@ func (s *Store) Create(_ context.Context, n Params) (Info, error) {
 
 // Restore replaces any local data of an upload with a snapshot from another node.
 func (s *Store) Restore(from Snapshot) error {
-	first := created{from.Owner, from.Size, from.Meta, from.Concat, from.Parts, handler{from.Generation, s.cfg.Self, true}}
+	u, err := s.begin(from.ID, from.entries(handler{from.Generation, s.cfg.Self, true})...)
+	if err == nil {
+		u.active.Store(true)
+	}
+	return err
+}
+
+// entries returns a journal that leads to the snapshot.
+func (from Snapshot) entries(by handler) []entry {
+	first := created{from.Owner, from.Size, from.Meta, from.Concat, from.Parts, by, from.Sender}
 	entries, now := []entry{{At: from.Created, Create: &first}}, time.Now()
 	for i, ref := range from.Chunks {
 		chunk := chunkDone{Ref: ref, Len: blobs.ChunkSize}
@@ -201,11 +215,7 @@ func (s *Store) Restore(from Snapshot) error {
 	if from.Finished {
 		entries = append(entries, entry{At: now, Done: &from.Blob})
 	}
-	u, err := s.begin(from.ID, append(entries, entry{At: now, Take: &first.Take})...)
-	if err == nil {
-		u.active.Store(true)
-	}
-	return err
+	return append(entries, entry{At: now, Take: &by})
 }
 
 // Resume makes this node the handler of an upload that it has a journal of, and checks how much
@@ -281,6 +291,7 @@ func (s *Store) chunkerOf(u *upload) (*chunker, error) {
 // If stored is not nil, it is called after each chunk, and an error from it ends the call.
 func (s *Store) Append(ctx context.Context, id string, offset int64, r io.Reader, stored func() error) (n int64, err error) {
 	err = s.withUpload(id, func(u *upload) error {
+		u.noteLocal(ctx)
 		u.stored = stored
 		defer func() { u.stored = nil }()
 		if u.info().Finished {
@@ -382,12 +393,15 @@ func (s *Store) Finish(ctx context.Context, id string) (blob blobs.Blob, err err
 	return blob, err
 }
 
-// confirm checks the chunks that may have too few copies by now: all chunks of an old upload, and
-// those of an earlier writer. The caller holds [upload.busy].
+// confirm checks the chunks that may have too few copies by now: all chunks of an old or waiting
+// upload, and the unconfirmed ones of any other. The caller holds [upload.busy].
 func (s *Store) confirm(ctx context.Context, u *upload) error {
+	if u.noteLocal(ctx); isLocal(ctx) {
+		return nil
+	}
 	refs := u.refs()
-	if time.Since(u.info().Created) <= s.cfg.ConfirmAfter {
-		refs = refs[:min(u.inherited, len(refs))]
+	if i := u.info(); !i.Waits() && (i.Created.IsZero() || time.Since(i.Created) <= s.cfg.ConfirmAfter) {
+		refs = refs[:min(u.unconfirmed, len(refs))]
 	}
 	if len(refs) == 0 {
 		return nil
@@ -395,7 +409,7 @@ func (s *Store) confirm(ctx context.Context, u *upload) error {
 	if err := s.cfg.Dest.Confirm(ctx, u.writer, refs); err != nil {
 		return err
 	}
-	u.inherited = 0
+	u.unconfirmed = 0
 	return nil
 }
 
@@ -430,15 +444,20 @@ func (s *Store) drop(u *upload) error {
 	u.file.Lock()
 	defer u.file.Unlock()
 	defer s.remove(u.id)
-	parts, err := filepath.Glob(filepath.Join(s.cfg.Dir, u.id+".*"))
-	if err != nil {
-		return err
-	}
 	var errs []error
-	for _, p := range parts {
+	for _, p := range append(s.partFiles(u.id, len(u.snapshot().Chunks)), s.journal(u.id)) {
 		if err := os.Remove(p); !errors.Is(err, os.ErrNotExist) {
 			errs = append(errs, err)
 		}
 	}
 	return errors.Join(errs...)
+}
+
+// partFiles returns the files that an upload with that many chunks can have besides its journal.
+// Listing the directory instead would be slow while thousands of uploads wait.
+func (s *Store) partFiles(id string, chunks int) (all []string) {
+	for i := max(0, chunks-maxParallel); i <= chunks+maxParallel; i++ {
+		all = append(all, s.part(id, i), backupName(s.part(id, i)))
+	}
+	return all
 }

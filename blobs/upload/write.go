@@ -29,6 +29,7 @@ func (s *Store) store(ctx context.Context, id string, fill func(*chunker) error)
 	u := &upload{id: id, writer: id, state: state{updated: time.Now()}}
 	u.busy.Lock() // prevents a Discard during the write
 	defer u.busy.Unlock()
+	u.noteLocal(ctx)
 	s.add(u)
 	c := newChunker(s.cfg, id, path, func(chunk chunkDone) error {
 		u.apply(entry{At: time.Now(), Chunk: &chunk})

@@ -137,7 +137,9 @@ func (c ChangeUser) apply(t *tx) (string, error) {
 	}
 	demoted := u.Role.below(old.Role)
 	if old.Active() && !u.Active() || demoted { // revoke access that was obtained with more rights
-		u.Session = t.index
+		if t.suspendSessions(&u); demoted {
+			u.Suspended = 0
+		}
 		t.dropTokens(u.ID)
 		t.dropTickets(u.ID)
 		t.revokeTicketsBy(u.ID)
@@ -186,10 +188,16 @@ type RemoveUser struct {
 	User   UserID        `json:"user"`
 	Keep   time.Duration `json:"keep,omitempty"`
 	Unlock bool          `json:"unlock,omitempty"` // it was locked only while its library was transferred
+	Heir   UserID        `json:"heir,omitempty"`   // who got that library; since DurableLevel
 	At     time.Time     `json:"at"`
 }
 
-func (RemoveUser) level() int { return accountsLevel }
+func (c RemoveUser) level() int {
+	if c.Heir != "" {
+		return DurableLevel
+	}
+	return accountsLevel
+}
 
 func (c RemoveUser) apply(t *tx) (string, error) {
 	old, err := t.account(c.User)
@@ -200,7 +208,11 @@ func (c RemoveUser) apply(t *tx) (string, error) {
 		return "", err
 	}
 	u := *old
-	u.Goes, u.Session = c.At.Add(min(c.Keep, MaxTrashKeep)), t.index
+	u.Goes = c.At.Add(min(c.Keep, MaxTrashKeep))
+	t.suspendSessions(&u)
+	if _, err := t.account(c.Heir); err == nil && c.Heir != u.ID {
+		u.Heir = c.Heir
+	}
 	if c.Unlock {
 		u.LockedAt = time.Time{}
 	}
@@ -229,7 +241,7 @@ func (c RestoreUser) apply(t *tx) (string, error) {
 		return "", Errorf(NotFound, "no such deleted user")
 	}
 	u := *old
-	u.Name, u.Goes = cmp.Or(c.Name, u.Name), time.Time{}
+	u.Name, u.Goes, u.Heir = cmp.Or(c.Name, u.Name), time.Time{}, ""
 	if err := t.checkNewUserName(u.Name); err != nil {
 		return "", err
 	}

@@ -110,3 +110,8 @@ func (v *View) LimitsOf(id UserID) Limits {
 		Requests: u.Limits.Requests.or(all.Limits.Requests),
 	}
 }
+
+// CheckQuota returns a Full error if more bytes would exceed the owner's quota.
+func (v *View) CheckQuota(owner UserID, more int64) error {
+	return (&tx{records: v.records}).checkByteQuota(owner, more)
+}

@@ -21,7 +21,8 @@ import (
 //   - Of two favourite marks, ratings or positions, the later one wins.
 //   - All plays count.
 //   - The edits of a playlist are replayed in the order in which they were made.
-//   - A file replaces only the version that its user saw. Otherwise both are kept.
+//
+// Nodes at OfflineLevel also queue uploads and changes of sessions, so SyncChanges applies those too.
 
 // OfflineLevel is the first format level with offline changes, pins and the settings for zones.
 const OfflineLevel = 8
@@ -71,8 +72,6 @@ func (c OfflineChange) Users() (all []UserID) {
 		all = append(all, cmd.User)
 	case MergePlaylist:
 		all = append(all, cmd.Owner)
-	case AddMedia:
-		all = append(all, cmd.Owner)
 	case AddPlays:
 		for _, p := range cmd.Plays {
 			all = append(all, p.User)
@@ -118,7 +117,7 @@ func (c SyncChanges) apply(t *tx) (string, error) {
 			continue
 		}
 		progress.Done = change.N
-		id, err := t.merge(change.Request, withItems(change.Command, progress.Items))
+		id, err := t.merge(change.Request, WithItems(change.Command, func(id MediaID) MediaID { return cmp.Or(progress.Items[id], id) }))
 		if refusal := (*Error)(nil); errors.As(err, &refusal) {
 			skipped = cmp.Or(skipped, refusal.Error())
 		} else if err != nil {
@@ -185,12 +184,8 @@ func (v *View) replacedBy(c AddMedia) (Media, bool) {
 	return v.MediaByName(c.Owner, c.Name)
 }
 
-// withItems returns cmd with the IDs of offline uploads replaced by those of their items.
-func withItems(cmd Command, items map[MediaID]MediaID) Command {
-	if len(items) == 0 {
-		return cmd
-	}
-	real := func(id MediaID) MediaID { return cmp.Or(items[id], id) }
+// WithItems returns an offline change with each ID of an item replaced by the result of real.
+func WithItems(cmd Command, real func(MediaID) MediaID) Command {
 	switch c := cmd.(type) {
 	case SetTaste:
 		c.Of = string(real(MediaID(c.Of)))
@@ -220,18 +215,33 @@ func withItems(cmd Command, items map[MediaID]MediaID) Command {
 	return cmd
 }
 
-// CanWait reports whether cmd can be kept for later while a node is offline.
-func CanWait(cmd Command) bool {
+// CanWait reports whether cmd can be kept for later while a node is offline. Nothing that ends or
+// grants access can, and the entries of a shared playlist do both.
+func (v *View) CanWait(cmd Command) bool {
 	switch c := cmd.(type) {
-	case SetTaste, AddPlays, SetPositions, AddPlaylist, EditPlaylist, SetIndex, UseCode, EndSession:
+	case SetTaste, AddPlays, SetPositions, AddPlaylist:
 		return true
-	case AddMedia:
-		return c.Source == "" && !c.Guest // scans and upload links are repeated instead
+	case EditPlaylist:
+		return !c.Clear && len(c.Add) == 0 && len(c.Remove) == 0 && c.Rules == nil || !v.isPlaylistShared(c.Owner, c.ID)
 	}
 	return false
 }
 
-// Offline checks a command for which [CanWait] is true, and returns the form in which it can be
+// isPlaylistShared reports whether a playlist gives users, a link or TVs access to its entries.
+func (v *View) isPlaylistShared(owner UserID, id PlaylistID) bool {
+	for range grants.each(v.records, "of", key(string(OnePlaylist), string(id))) {
+		return true
+	}
+	for s := range shares.each(v.records, "owner", key(string(owner))) {
+		if s.Scope == OnePlaylist && s.Ref == string(id) {
+			return true
+		}
+	}
+	s, _ := v.Settings()
+	return s.Televisions.Playlist == id
+}
+
+// Offline checks a command for which [View.CanWait] is true, and returns the form in which it can be
 // merged later. request must be unique.
 func (v *View) Offline(request string, cmd Command) (Command, error) {
 	if level := max(levelOf(cmd), OfflineLevel); level > v.Level() {
@@ -253,11 +263,6 @@ func (v *View) Offline(request string, cmd Command) (Command, error) {
 	case EditPlaylist:
 		p, _ := v.Playlist(c.ID)
 		return p.mergeable(c, p.Last+uint64(crc32.Checksum([]byte(request), castagnoli))), nil
-	case AddMedia:
-		if there, _ := v.replacedBy(c); c.Replace || c.Put != nil {
-			c.Seen = there.Content.Blob.SHA256
-		}
-		return c, nil
 	}
 	return cmd, nil
 }
@@ -274,10 +279,7 @@ func (v *View) Draft(c SyncChanges, changed chan struct{}) (*View, Result) {
 	c.apply(t) // the commands that can wait are at worst refused
 	result := Result{Index: v.index}
 	if last >= 0 {
-		switch cmd := c.Changes[last].Command.(type) {
-		case AddMedia:
-			result.ID = string(cmp.Or(t.view().progressOf(c.Node, c.Queue).Items[cmd.ID], cmd.ID))
-		case MergePlaylist:
+		if cmd, is := c.Changes[last].Command.(MergePlaylist); is {
 			result.ID = string(cmd.ID)
 		}
 	}
@@ -296,11 +298,6 @@ func waiting[T any](v *View, tb *table[T], id ...any) bool {
 	return v.committed != nil && tb.get(v.records, "id", key(id...)) != tb.get(v.committed, "id", key(id...))
 }
 
-// FileWaits reports whether a file was uploaded offline and is not in the mesh yet.
-func (v *View) FileWaits(id MediaID) bool {
-	return waiting(v, &media, string(id)) || waiting(v, &sidecars, string(id))
-}
-
 // UserDataWaits reports whether a user's favourite mark, rating, plays or position of an item are
 // not in the mesh yet.
 func (v *View) UserDataWaits(user UserID, id MediaID) bool {
@@ -310,45 +307,19 @@ func (v *View) UserDataWaits(user UserID, id MediaID) bool {
 // PlaylistWaits reports whether changes of a playlist are not in the mesh yet.
 func (v *View) PlaylistWaits(id PlaylistID) bool { return waiting(v, &playlists, string(id)) }
 
-// MustWait reports whether cmd builds on an offline change, and so must be committed after it.
-func (v *View) MustWait(cmd Command) bool {
-	if v.committed == nil {
-		return false
-	}
-	switch c := cmd.(type) {
-	case SetTaste:
-		committed := &tx{records: v.committed}
-		return v.FileWaits(MediaID(c.Of)) || committed.file(MediaID(c.Of)) == nil && !committed.hasSongs(c.Of, "")
-	case SetIndex:
-		return v.FileWaits(c.ID)
-	case AddPlays:
-		return slices.ContainsFunc(c.Plays, func(p Play) bool { return v.FileWaits(p.Media) })
-	case SetPositions:
-		return slices.ContainsFunc(c.Positions, func(p Position) bool { return v.FileWaits(p.Media) })
-	case AddPlaylist:
-		return slices.ContainsFunc(c.Media, v.FileWaits)
-	case EditPlaylist:
-		return v.PlaylistWaits(c.ID) || slices.ContainsFunc(c.Add, v.FileWaits)
-	case AddMedia:
-		there, _ := v.replacedBy(c)
-		return v.FileWaits(there.ID)
-	}
-	return false
-}
-
 // AwaitsSync reports whether a command that the mesh refused would work after the offline changes.
 func (v *View) AwaitsSync(cmd Command) bool {
 	switch c := cmd.(type) {
 	case Recorded:
 		return v.AwaitsSync(c.Command)
-	case RemoveMedia, EditMedia, PlaceFiles, RemovePlaylist, AddShare, OpenLink, AddGrant, MoveFolder, RemoveFolder:
+	case RemovePlaylist, OpenLink, AddGrant:
 		_, err := cmd.apply(&tx{records: v.records.next(), index: v.index})
 		return v.committed != nil && err == nil
 	}
 	return false
 }
 
-// DraftVersion returns a number that changes with the files and playlists of a draft, or 0 for any
+// DraftVersion returns a number that changes with the playlists of a draft, or 0 for any
 // other view.
 func (v *View) DraftVersion() uint64 {
 	if version := v.MediaChanged(); version > v.index {

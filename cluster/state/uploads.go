@@ -52,6 +52,8 @@ var uploads = table[Upload]{name: "uploads", indexes: map[string]index[Upload]{
 
 // An Arrival is stored content that is about to be imported as a file.
 type Arrival struct {
+	ID MediaID // for a new item; empty: any
+
 	Upload  string // ID of the upload that sent it
 	Owner   UserID
 	Name    string

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -54,6 +55,30 @@ type User struct {
 	LockedAt time.Time `json:"locked_at,omitzero"` // when an administrator locked the account
 	Waiting  bool      `json:"waiting,omitempty"`  // awaiting an administrator's approval
 	Goes     time.Time `json:"goes,omitzero"`      // if deleted: kept at least until this time
+
+	// Since DurableLevel, for uploads that wait on an offline node.
+	Suspended uint64 `json:"suspended,omitempty"` // sessions from this number on ended only because the account was locked or deleted
+	Heir      UserID `json:"heir,omitempty"`      // if deleted: who got the library
+}
+
+// Revoked reports whether the sessions with that number were ended, other than by locking or
+// deleting the account.
+func (u *User) Revoked(number uint64) bool { return number < cmp.Or(u.Suspended, u.Session) }
+
+// suspendSessions ends the sessions of an account that is being locked or deleted.
+func (t *tx) suspendSessions(u *User) {
+	if t.view().Level() >= DurableLevel {
+		u.Suspended = cmp.Or(u.Suspended, u.Session)
+	}
+	u.Session = t.index
+}
+
+// Successor returns who has a user's library: the heir of a deleted account, or else the user.
+func (v *View) Successor(id UserID) UserID {
+	for u, _ := v.User(id); u.Heir != ""; u, _ = v.User(id) { // an heir was deleted later, so there is no cycle
+		id = u.Heir
+	}
+	return id
 }
 
 var users = table[User]{name: "users", indexes: map[string]index[User]{
@@ -124,7 +149,7 @@ func (c EndSessions) apply(t *tx) (string, error) {
 		return "", Errorf(NotFound, "no such user")
 	}
 	u := *old
-	u.Session = t.index
+	u.Session, u.Suspended = t.index, 0
 	users.put(t, &u)
 	return string(u.ID), nil
 }
@@ -168,7 +193,7 @@ func (c SetPassword) apply(t *tx) (string, error) {
 
 func (t *tx) setPassword(old *User, password string, endTokens bool) {
 	u := *old
-	u.Password, u.Session = password, t.index
+	u.Password, u.Session, u.Suspended = password, t.index, 0
 	users.put(t, &u)
 	if endTokens {
 		t.dropTokens(u.ID)

@@ -35,11 +35,22 @@ func (c call) endSession() error {
 	if id == "current" {
 		id = mine
 	}
+	if _, ok := c.View().Session(id); id != mine && !ok {
+		if err := c.Refresh(); err != nil {
+			return err
+		}
+	}
 	if known, ok := c.View().Session(id); id != mine && (!ok || known.User != c.UserID() || !known.EndedAt.IsZero()) {
 		return state.Errorf(state.NotFound, "no such session: it has already ended")
 	}
-	now := c.Env.Now().UTC()
-	if _, err := c.Propose(state.EndSession{ID: id, User: c.UserID(), At: now, Goes: now.Add(auth.SessionTime + time.Hour)}); err != nil {
+	now, keep := c.Env.Now().UTC(), auth.SessionTime+time.Hour
+	if c.View().OfflineMode() {
+		keep += state.OfflineCutOff // its uploads may wait on some node for that long
+	}
+	if _, err := c.Propose(state.EndSession{ID: id, User: c.UserID(), At: now, Goes: now.Add(keep)}); err != nil {
+		if id == mine && c.View().OfflineMode() {
+			c.Cookies.Clear(c.W(), c.R()) // an outage can last for weeks, and others may use this browser
+		}
 		return err
 	}
 	if id == mine {

@@ -158,6 +158,9 @@ func (c call) removeAccount() error {
 		if !ok || heir.ID == u.ID {
 			return state.InvalidField("to", "there is no other user named %q", state.Shorten(name))
 		}
+		if c.View().Level() >= state.DurableLevel {
+			remove.Heir = heir.ID
+		}
 		remove.Unlock = u.LockedAt.IsZero()
 		locked := true // so that nothing is added during the transfer
 		if _, err := c.Propose(state.ChangeUser{User: u.ID, Locked: &locked, At: remove.At}); err != nil {

@@ -88,10 +88,6 @@ type NodeStatus struct {
 
 	Unjailed bool `json:"unjailed,omitempty"` // FFmpeg is not sandboxed: it can open every file that the node can
 
-	WaitingUploads uint64 `json:"waiting_uploads,omitzero"` // uploads that only it has, according to its last report
-	RefusedUploads uint64 `json:"refused_uploads,omitzero"` // how many of them need a person
-	WaitingChanges uint64 `json:"waiting_changes,omitzero"` // favourites, ratings, plays, positions and playlist edits that only it has
-
 	CertificateEnds time.Time `json:"certificate_ends,omitzero"` // expiry of its HTTPS certificate; set only if renewal is overdue
 
 	Since time.Time `json:"since,omitzero"` // when it entered this state, as seen by the responding node
@@ -122,6 +118,11 @@ type NodeStatus struct {
 	Converted   uint64    `json:"converted,omitzero"`
 	Failed      uint64    `json:"failed,omitzero"`
 	UpdatedAt   time.Time `json:"updated_at,omitzero"` // time of its last report
+
+	WaitingUploads uint64 `json:"waiting_uploads,omitzero"` // uploads that only it has, according to its last report
+	RefusedUploads uint64 `json:"refused_uploads,omitzero"` // how many of them need a person
+	WaitingChanges uint64 `json:"waiting_changes,omitzero"` // favourites, ratings, plays, positions and playlist edits that only it has
+
 }
 
 // Draining is the progress of draining a node.

@@ -59,9 +59,10 @@ type Operation struct {
 
 	Answer json.RawMessage // example JSON response
 
-	Status  int      // status on success; 0 means 200
-	Headers []string // response headers on success
-	Ranges  bool     // supports range requests
+	Accepted any      // like Gives, for an operation that can also answer 202
+	Status   int      // status on success; 0 means 200
+	Headers  []string // response headers on success
+	Ranges   bool     // supports range requests
 }
 
 // A Body is a request or response body with an explicit media type.
@@ -221,6 +222,13 @@ func (d *Document) operation(o Operation, types *wireTypes) (object, error) {
 	}
 	refused := object{"$ref": "#/components/responses/refusal"}
 	answers := object{fmt.Sprint(max(o.Status, http.StatusOK)): good, "4XX": refused, "5XX": refused} // not "default", which generators treat as a success
+	if o.Accepted != nil {
+		later, err := types.content(o.Accepted)
+		if err != nil {
+			return nil, err
+		}
+		answers[fmt.Sprint(http.StatusAccepted)] = object{"description": "Not done yet: only this node has it", "content": later}
+	}
 	if o.Ranges {
 		part := maps.Clone(good)
 		part["description"] = "The requested `Range`"

@@ -157,7 +157,7 @@ func (l *Importer) ImportUpload(ctx context.Context, one state.Arrival) (state.M
 	made, err := l.cfg.Proposer.Propose(ctx, state.AddMedia{
 		Source: one.Source, In: one.In, Revises: l.previousVersion(ctx, one, content), Seen: l.seen(one), Edited: l.correctedTags(one, content), Guessed: l.derivedTags(one, content),
 		Guest: one.Guest && l.cfg.State.View().Level() >= state.GuestLevel,
-		ID:    state.MediaID(rand.Text()), Owner: one.Owner, Name: one.Name, Content: content.ForLevel(l.cfg.State.View().Level()), Replace: one.Replace, Uploads: one.Uploads, Upload: one.Upload, Place: one.Path, Written: one.Written, Put: one.Put,
+		ID:    cmp.Or(one.ID, state.MediaID(rand.Text())), Owner: one.Owner, Name: one.Name, Content: content.ForLevel(l.cfg.State.View().Level()), Replace: one.Replace, Uploads: one.Uploads, Upload: one.Upload, Place: one.Path, Written: one.Written, Put: one.Put,
 		Stem: l.cfg.State.View().Stem(one.Name, media.Stem(one.Name)), At: l.cfg.Now().UTC(),
 	})
 	l.forget(id)
@@ -173,6 +173,27 @@ func (l *Importer) ImportUpload(ctx context.Context, one state.Arrival) (state.M
 		return state.Media{}, 0, state.Errorf(state.NotFound, "the item was added, but has since been deleted")
 	}
 	return item, made.Index, nil
+}
+
+// Examine returns the error with which ImportUpload would refuse an upload's content. It needs no
+// other node.
+func (l *Importer) Examine(ctx context.Context, one state.Arrival) error {
+	if one.Beside || library.Accompanies(l.cfg.State.View(), one.Owner, one.Path) {
+		return nil
+	}
+	if err := l.CanImport(); err != nil {
+		return err
+	}
+	if _, told, err := l.skim(ctx, one.Blob); err != nil || told {
+		return err
+	}
+	s, err := l.open(ctx, one.Blob)
+	if err != nil {
+		return fmt.Errorf("probe %s: %w", one.Blob.Ref.Short(), err)
+	}
+	defer s.drop()
+	_, err = l.probe(ctx, s, one.Blob)
+	return err
 }
 
 // correctedTags returns the series tags for a new episode, if the owner has corrected the series of

@@ -17,15 +17,23 @@ const maxIndex = 32 << 20
 
 // index builds and stores the index of a video. It returns the blob and its upload id.
 func (l *Importer) index(ctx context.Context, s *probeFile, info media.Info) (blobs.Blob, string, error) {
+	x, err := l.buildIndex(ctx, s, info)
+	if err != nil {
+		return blobs.Blob{}, "", err
+	}
+	return l.storeIndex(ctx, x)
+}
+
+func (l *Importer) buildIndex(ctx context.Context, s *probeFile, info media.Info) (media.Index, error) {
 	leave, err := l.acquire(ctx, l.indexing)
 	if err != nil {
-		return blobs.Blob{}, "", err
+		return media.Index{}, err
 	}
 	defer leave()
-	x, err := l.cfg.FFmpeg.Index(ctx, s.Name(), info)
-	if err != nil {
-		return blobs.Blob{}, "", err
-	}
+	return l.cfg.FFmpeg.Index(ctx, s.Name(), info)
+}
+
+func (l *Importer) storeIndex(ctx context.Context, x media.Index) (blobs.Blob, string, error) {
 	data, err := x.MarshalBinary()
 	if err != nil {
 		return blobs.Blob{}, "", fmt.Errorf("write index: %w", err)
@@ -48,17 +56,29 @@ func (l *Importer) forget(id string) {
 	}
 }
 
-// Index returns the index of an item's video, building it if necessary.
+// Index returns the index of an item's video, building it if necessary. That also works while the
+// mesh cannot record it.
 func (l *Importer) Index(ctx context.Context, item state.Media) (media.Index, error) {
-	return l.indexOf(ctx, &item)
+	x, err := l.indexOf(ctx, &item)
+	if errors.Is(err, errNotRecorded) && (errors.Is(err, blobs.ErrUnavailable) || errors.Is(err, state.ErrNoLeader)) {
+		return x, nil
+	}
+	return x, err
 }
+
+// errNotRecorded comes with a valid index.
+var errNotRecorded = errors.New("the index is not recorded")
 
 // indexOf reads the index of the item's video. If none was built on import, it builds one and
 // records it.
 func (l *Importer) indexOf(ctx context.Context, item *state.Media) (media.Index, error) {
 	if item.Content.Index.Ref.IsZero() {
-		if err := l.addIndex(ctx, item); err != nil {
-			return media.Index{}, err
+		x, err := l.indexItem(ctx, item)
+		if err != nil {
+			return x, fmt.Errorf("make index: %w", err)
+		}
+		if err := l.recordIndex(ctx, item, x); err != nil {
+			return x, fmt.Errorf("%w: %w", errNotRecorded, err)
 		}
 	}
 	r, err := l.cfg.Blobs.Open(ctx, item.Content.Index.Ref)
@@ -69,25 +89,28 @@ func (l *Importer) indexOf(ctx context.Context, item *state.Media) (media.Index,
 	return media.ReadIndex(r)
 }
 
-// addIndex builds and records the index of an item that has none.
-func (l *Importer) addIndex(ctx context.Context, item *state.Media) error {
+// indexItem builds the index of an item that has none.
+func (l *Importer) indexItem(ctx context.Context, item *state.Media) (media.Index, error) {
 	if l.cfg.FFmpeg == nil {
-		return errNoFFmpeg
+		return media.Index{}, errNoFFmpeg
 	}
 	s, err := l.open(ctx, item.Content.Blob)
 	if err != nil {
-		return fmt.Errorf("make index: %w", err)
+		return media.Index{}, err
 	}
 	defer s.drop()
-	info := InfoOf(item.Content)
 	if !s.indexed {
 		if err := s.complete(); err != nil {
-			return fmt.Errorf("make index: %w", err)
+			return media.Index{}, err
 		}
 	}
-	blob, id, err := l.index(blobs.AllowDeferral(ctx), s, info)
+	return l.buildIndex(ctx, s, InfoOf(item.Content))
+}
+
+func (l *Importer) recordIndex(ctx context.Context, item *state.Media, x media.Index) error {
+	blob, id, err := l.storeIndex(ctx, x)
 	if err != nil {
-		return fmt.Errorf("make index: %w", err)
+		return err
 	}
 	_, err = l.cfg.Proposer.Propose(ctx, state.SetIndex{ID: item.ID, Blob: item.Content.Blob.Ref, Index: blob})
 	if err != nil && !errors.Is(err, state.ErrStale) {

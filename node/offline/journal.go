@@ -20,7 +20,7 @@ import (
 type entry struct {
 	Queue  string              `json:"queue"` // see [state.SyncChanges]
 	Change state.OfflineChange `json:"change"`
-	Chunks []blobs.Ref         `json:"chunks,omitempty"` // of an upload
+	Chunks []blobs.Ref         `json:"chunks,omitempty"` // of an upload; see level8.go
 
 	size int // of the encoded change, in bytes
 }
@@ -87,12 +87,35 @@ func (j *journal) append(e *entry) error {
 	case j.size+int64(len(body)) > maxJournal:
 		return state.Errorf(state.NoLeader, "too many changes are waiting to sync: try again when the other nodes are back")
 	}
-	line := fmt.Appendf(nil, "%s %s\n", checksum(body), body)
+	line := appendLine(nil, body)
 	if err := j.write(line); err != nil {
 		return fmt.Errorf("save an offline change: %w", blobs.DiskError(err))
 	}
 	j.last, j.size = e.Change.N, j.size+int64(len(line))
 	return nil
+}
+
+func appendLine(text, body []byte) []byte { return fmt.Appendf(text, "%s %s\n", checksum(body), body) }
+
+// rewrite atomically replaces the file with entries, of which there is at least one.
+func (j *journal) rewrite(entries []entry) error {
+	var text []byte
+	for _, e := range entries {
+		body, err := json.Marshal(e)
+		if err != nil {
+			return err
+		}
+		text = appendLine(text, body)
+	}
+	next := journal{path: j.path + ".new"}
+	if err := next.write(text); err != nil {
+		return err
+	}
+	if err := files.Rename(next.path, j.path); err != nil {
+		return err
+	}
+	j.last, j.size = max(j.last, entries[len(entries)-1].Change.N), int64(len(text))
+	return files.SyncDir(filepath.Dir(j.path))
 }
 
 // write puts a line after the complete ones, over whatever a failed write left there.

@@ -1,7 +1,7 @@
 // Package offline lets users keep making changes on a node that cannot reach the mesh.
 //
 // A [Queue] stands between the API and the replicated state. Normally it passes everything through.
-// If a change cannot be committed and can wait ([state.CanWait]), the queue saves it on this disk,
+// If a change cannot be committed and can wait ([state.View.CanWait]), the queue saves it on this disk,
 // shows it in the views that it hands out, and commits it when the mesh is back. Package state has
 // the rules for merging.
 //
@@ -9,7 +9,7 @@
 //
 //   - A change is acknowledged only after it is on the disk.
 //   - Changes are committed in order, and each at most once.
-//   - An upload is committed only after enough nodes have its chunks.
+//   - No change in the queue adds a file, or ends or grants access. Package uploads keeps the files.
 //
 // # Concurrency
 //
@@ -22,22 +22,21 @@ import (
 	"crypto/rand"
 	"errors"
 	"log/slog"
+	"slices"
 	"sync"
 	"sync/atomic"
 
-	"malla/blobs"
 	"malla/cluster/state"
 )
 
 // Config configures a [Queue]. All fields must be set.
 type Config struct {
-	Node   state.NodeID
-	File   string // exists while changes are waiting
-	State  *state.State
-	Mesh   Mesh
-	Blobs  Blobs
-	Stays  func() bool // reports whether this node is expected to return to the mesh
-	Logger *slog.Logger
+	Node    state.NodeID
+	File    string // exists while changes are waiting
+	State   *state.State
+	Mesh    Mesh
+	MayWait func() bool // reports whether changes may wait on this node
+	Logger  *slog.Logger
 }
 
 // Mesh commits commands.
@@ -45,19 +44,11 @@ type Mesh interface {
 	ProposeAs(ctx context.Context, request string, cmd state.Command) (state.Result, error)
 	ReadIndex(ctx context.Context) (uint64, error)
 	Ready() error
+	// Remember returns once this node would not serve an older state after a restart.
+	Remember()
 	// Offline reports whether it is pointless to wait for a commit; OfflineError then says why.
 	Offline() bool
 	OfflineError() error
-}
-
-// Blobs replicates the content of uploads.
-type Blobs interface {
-	// MayDefer reports whether uploads may wait on this node.
-	MayDefer() bool
-	// Deferred reports whether a new blob has too few copies until Complete is called.
-	Deferred(ctx context.Context, blob blobs.Blob) bool
-	Chunks(ctx context.Context, blob blobs.Blob) ([]blobs.Ref, error)
-	Complete(ctx context.Context, chunks []blobs.Ref) error
 }
 
 // A Queue holds the changes that are waiting to sync.
@@ -75,6 +66,7 @@ type Queue struct {
 	base    *state.View   // what draft is based on
 	draft   *state.View   // nil until it is needed
 	changed chan struct{} // of draft
+	drafted int           // how many of the changes draft shows
 	counts  map[state.UserID]int
 }
 
@@ -94,20 +86,36 @@ func (q *Queue) View() *state.View {
 	if !q.some.Load() {
 		return q.cfg.State.View()
 	}
+	syncing := q.cfg.Mesh.Ready() == nil
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	return q.view()
+	if syncing {
+		return q.view(min(len(q.waiting), maxDraftWhileSyncing))
+	}
+	return q.view(len(q.waiting))
 }
 
-// view is like View. q.mu must be held, as for the next two methods.
-func (q *Queue) view() *state.View {
+// maxDraftWhileSyncing limits the changes that a view shows during a sync. Each commit needs a new
+// draft, so without a limit the sync would take quadratic time.
+const maxDraftWhileSyncing = 2000
+
+// fullView is like View, but always shows all changes.
+func (q *Queue) fullView() *state.View {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.view(len(q.waiting))
+}
+
+// view returns the state with at least the first n changes. q.mu must be held, as for the next two
+// methods.
+func (q *Queue) view(n int) *state.View {
 	base := q.cfg.State.View()
-	if len(q.waiting) == 0 {
+	if n == 0 {
 		return base
 	}
-	if q.draft == nil || q.base != base {
-		q.base = base
-		q.extend(base, q.waiting)
+	if q.draft == nil || q.base != base || q.drafted < n {
+		q.base, q.drafted = base, n
+		q.extend(base, q.waiting[:n])
 	}
 	return q.draft
 }
@@ -128,9 +136,11 @@ func (q *Queue) dropDraft() {
 }
 
 func (q *Queue) command(id string, entries []entry) state.SyncChanges {
-	c := state.SyncChanges{Node: q.cfg.Node, Queue: id, Changes: make([]state.OfflineChange, len(entries))}
-	for i, e := range entries {
-		c.Changes[i] = e.Change
+	c := state.SyncChanges{Node: q.cfg.Node, Queue: id, Changes: make([]state.OfflineChange, 0, len(entries))}
+	for _, e := range entries {
+		if !hasBlobs(e) {
+			c.Changes = append(c.Changes, e.Change)
+		}
 	}
 	return c
 }
@@ -152,9 +162,10 @@ func (q *Queue) ReadIndex(ctx context.Context) (uint64, error) {
 // that cannot wait fails at once while this node is offline.
 func (q *Queue) Propose(ctx context.Context, cmd state.Command) (state.Result, error) {
 	request := cmp.Or(state.RequestOf(cmd), rand.Text())
-	canWait := state.CanWait(cmd)
-	if canWait && (q.View().MustWait(cmd) || q.isDeferred(ctx, cmd)) {
-		return q.add(ctx, request, cmd)
+	before := q.cfg.State.View()
+	canWait := before.CanWait(cmd)
+	if edit, is := cmd.(state.EditPlaylist); is && canWait && (q.cfg.MayWait() || q.cfg.Mesh.Ready() == nil) && q.holdsEditOf(edit.ID) {
+		return q.add(request, cmd) // it builds on that edit
 	}
 	var done state.Result
 	var err error
@@ -164,71 +175,48 @@ func (q *Queue) Propose(ctx context.Context, cmd state.Command) (state.Result, e
 		done, err = q.cfg.Mesh.ProposeAs(ctx, request, cmd)
 	}
 	switch {
-	case errors.Is(err, state.ErrNoLeader) && canWait && q.accepts(cmd) && !errors.Is(ctx.Err(), context.Canceled):
-		return q.add(context.WithoutCancel(ctx), request, cmd)
+	case err == nil && (before.OfflineMode() || q.cfg.State.View().OfflineMode()):
+		q.cfg.Mesh.Remember()
+	case errors.Is(err, state.ErrNoLeader) && canWait && q.cfg.MayWait() && !errors.Is(ctx.Err(), context.Canceled):
+		return q.add(request, cmd)
 	case errors.Is(err, state.ErrNotFound) && q.some.Load() && q.View().AwaitsSync(cmd):
 		return done, state.Errorf(state.Conflict, "this is still waiting to sync with the other nodes: try again afterwards")
 	}
 	return done, err
 }
 
-// accepts reports whether a command that can wait may do so on this node. In a mesh with only one
-// zone, an upload is better sent again to a node that can make the copies.
-func (q *Queue) accepts(cmd state.Command) bool {
-	return q.cfg.Stays() && q.cfg.State.View().Level() >= state.OfflineLevel && (len(blobsOf(cmd)) == 0 || q.cfg.Blobs.MayDefer())
-}
-
-func (q *Queue) isDeferred(ctx context.Context, cmd state.Command) bool {
-	for _, blob := range blobsOf(cmd) {
-		if q.cfg.Blobs.Deferred(ctx, blob) {
+// holdsEditOf reports whether a change of the playlist is waiting.
+func (q *Queue) holdsEditOf(id state.PlaylistID) bool {
+	_, entries := q.snapshot()
+	for _, e := range slices.Backward(entries) {
+		if edit, is := e.Change.Command.(state.MergePlaylist); is && edit.ID == id {
 			return true
 		}
 	}
 	return false
 }
 
-// blobsOf returns the blobs that a command that can wait makes the state reference.
-func blobsOf(cmd state.Command) []blobs.Blob {
-	switch c := cmd.(type) {
-	case state.SetIndex:
-		return []blobs.Blob{c.Index}
-	case state.AddMedia:
-		if c.Content.Index.Ref.IsZero() {
-			return []blobs.Blob{c.Content.Blob}
-		}
-		return []blobs.Blob{c.Content.Blob, c.Content.Index}
-	}
-	return nil
-}
-
 // add checks a command against the draft and saves it.
-func (q *Queue) add(ctx context.Context, request string, cmd state.Command) (state.Result, error) {
-	var e entry
-	for _, blob := range blobsOf(cmd) {
-		chunks, err := q.cfg.Blobs.Chunks(ctx, blob)
-		if err != nil {
-			return state.Result{}, err
-		}
-		e.Chunks = append(e.Chunks, chunks...)
-	}
+func (q *Queue) add(request string, cmd state.Command) (state.Result, error) {
 	q.writing.Lock()
 	defer q.writing.Unlock()
-	cmd, err := q.View().Offline(request, cmd)
+	cmd, err := q.fullView().Offline(request, cmd)
 	if err != nil {
 		return state.Result{}, err
 	}
-	e.Change = state.OfflineChange{Request: request, Command: cmd}
+	e := entry{Change: state.OfflineChange{Request: request, Command: cmd}}
 	if err := q.journal.append(&e); err != nil {
 		return state.Result{}, err
 	}
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	view := q.view()
+	view := q.view(len(q.waiting))
 	if len(q.waiting) == 0 {
 		q.base = view
 		q.cfg.Logger.Info("changes are kept on this node until it can sync with the mesh")
 	}
 	q.id, q.waiting = q.journal.id, append(q.waiting, e)
+	q.drafted = len(q.waiting)
 	q.some.Store(true)
 	select {
 	case q.more <- struct{}{}:
@@ -266,18 +254,6 @@ func (q *Queue) Waiting(user state.UserID) int {
 		}
 	}
 	return q.counts[user]
-}
-
-// Held yields the chunks of waiting uploads, which no record references yet.
-func (q *Queue) Held(yield func(blobs.Ref) bool) {
-	_, entries := q.snapshot()
-	for _, e := range entries {
-		for _, ref := range e.Chunks {
-			if !yield(ref) {
-				return
-			}
-		}
-	}
 }
 
 // snapshot returns the waiting changes, which the caller must not modify, and their queue's ID.

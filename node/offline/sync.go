@@ -8,7 +8,6 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"malla/blobs"
 	"malla/cluster/state"
 )
 
@@ -16,31 +15,34 @@ const (
 	// maxBatchBytes limits the changes in one log entry, and so the size of a single change.
 	maxBatchBytes = 240 << 10
 	retryEvery    = time.Second
-	maxRetryAfter = time.Minute
 )
 
 // Run commits the waiting changes whenever that is possible. It returns ctx.Err() when ctx ends.
-func (q *Queue) Run(ctx context.Context) error {
+// The state must be loaded.
+func (q *Queue) Run(ctx context.Context, uploads Uploads) error {
 	complaints := rate.Sometimes{Interval: 10 * time.Minute}
-	for pause := retryEvery; ; {
+	for handedOver := false; ; {
 		var again <-chan time.Time
+		var err error
 		more := q.more
 		switch {
-		case !q.some.Load():
-		case q.cfg.Mesh.Ready() != nil:
-			q.View() // wakes those who watch an outdated draft
-			again, more, pause = time.After(retryEvery), nil, retryEvery
-		default:
-			err := q.syncNext(ctx)
-			if err == nil {
-				pause = retryEvery
+		case !handedOver:
+			if err = q.handOver(uploads); err == nil {
+				handedOver = true
 				continue
 			}
-			complaints.Do(func() { q.cfg.Logger.Warn("offline changes cannot sync yet", "changes", q.Len(), "err", err) })
-			again, more = time.After(pause), nil
-			if errors.Is(err, blobs.ErrFull) { // each attempt reads the file
-				pause = min(2*pause, maxRetryAfter)
+		case !q.some.Load():
+		case q.cfg.Mesh.Ready() == nil:
+			if err = q.syncNext(ctx, uploads); err == nil {
+				continue
 			}
+		}
+		if err != nil {
+			complaints.Do(func() { q.cfg.Logger.Warn("offline changes cannot sync yet", "changes", q.Len(), "err", err) })
+		}
+		if q.some.Load() {
+			q.View() // wakes those who watch an outdated draft
+			again, more = time.After(retryEvery), nil
 		}
 		select {
 		case <-more:
@@ -51,31 +53,28 @@ func (q *Queue) Run(ctx context.Context) error {
 	}
 }
 
-// syncNext commits the oldest changes: an upload, or as many of the others as fit into an entry.
-func (q *Queue) syncNext(ctx context.Context) error {
+// syncNext commits as many of the oldest changes as fit into an entry.
+func (q *Queue) syncNext(ctx context.Context, uploads Uploads) error {
 	id, entries := q.snapshot()
 	if done := q.cfg.State.View().Synced(q.cfg.Node, id); done >= entries[0].Change.N {
 		return q.removeUpTo(done)
 	}
-	n, size := 1, entries[0].size
-	for ; n < len(entries) && len(entries[n].Chunks) == 0 && size+entries[n].size <= maxBatchBytes; n++ {
-		size += entries[n].size
-	}
-	if chunks := entries[0].Chunks; len(chunks) > 0 {
-		err := q.cfg.Blobs.Complete(ctx, chunks)
-		if errors.Is(err, blobs.ErrNotFound) { // every node said so, and waiting would block all later changes
-			name := ""
-			if add, is := entries[0].Change.Command.(state.AddMedia); is {
-				name = add.Name
-			}
-			q.cfg.Logger.Error("a file that was uploaded offline is damaged and must be uploaded again", "file", name, "err", err)
-			return q.removeUpTo(entries[0].Change.N)
+	batch, size := state.SyncChanges{Node: q.cfg.Node, Queue: id}, 0
+	for _, e := range entries {
+		change, ok := resolve(e.Change, uploads)
+		if size += e.size; !ok || size > maxBatchBytes && len(batch.Changes) > 0 {
+			break
 		}
-		if err != nil {
+		batch.Changes = append(batch.Changes, change)
+	}
+	n := len(batch.Changes)
+	if n == 0 {
+		if others, err := q.postpone(uploads); others {
 			return err
 		}
+		return errors.New("they concern uploads that still wait")
 	}
-	done, err := q.cfg.Mesh.ProposeAs(ctx, rand.Text(), q.command(id, entries[:n]))
+	done, err := q.cfg.Mesh.ProposeAs(ctx, rand.Text(), batch)
 	if err != nil {
 		return err
 	}
@@ -90,18 +89,24 @@ func (q *Queue) syncNext(ctx context.Context) error {
 
 // removeUpTo removes the changes up to number n, and the journal with the last one.
 func (q *Queue) removeUpTo(n uint64) error {
+	q.cfg.Mesh.Remember()
 	q.writing.Lock()
 	defer q.writing.Unlock()
 	_, left := q.snapshot()
 	for len(left) > 0 && left[0].Change.N <= n {
 		left = left[1:]
 	}
+	return q.keepOnly(left)
+}
+
+// keepOnly sets the waiting changes. The caller holds q.writing.
+func (q *Queue) keepOnly(left []entry) error {
 	if len(left) == 0 {
 		if err := q.journal.remove(); err != nil {
 			return err
 		}
 		left = nil
-		q.cfg.Logger.Info("all offline changes are synced")
+		q.cfg.Logger.Info("no offline changes are waiting any more")
 	}
 	q.mu.Lock()
 	defer q.mu.Unlock()

@@ -19,6 +19,8 @@ func (m *Manager) Find(ctx context.Context, id, owner string) (info upload.Info,
 	switch {
 	case err != nil || info.Named != upload.Named{}:
 		return info, "", err
+	case info.Waits():
+		return info, node, nil
 	case node != "" && node != string(m.self) && (info.Generation == 0 || m.cfg.Store.ActiveAt(ctx, node, id)):
 		return info, node, nil
 	}
@@ -48,6 +50,9 @@ func (m *Manager) Find(ctx context.Context, id, owner string) (info upload.Info,
 // journal. A client starts over after [upload.ErrNotFound], so that error is only returned from an
 // up-to-date state.
 func (m *Manager) Lookup(ctx context.Context, id, owner string) (info upload.Info, node string, err error) {
+	if local, _ := m.cfg.Store.Get(id); local.Waiting != "" && local.Owner == owner {
+		return local.Info, "", nil
+	}
 	record, stale := m.record(ctx, id)
 	if record.Resumable == nil {
 		info, node, err = m.cfg.Store.Locate(ctx, id)
@@ -123,7 +128,7 @@ const (
 
 func (m *Manager) save(ctx context.Context, id string) error {
 	local, err := m.cfg.Store.Get(id)
-	if err != nil {
+	if err != nil || local.Waiting != "" {
 		return err
 	}
 	if local.Generation == 0 {

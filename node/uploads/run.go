@@ -2,6 +2,7 @@ package uploads
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"malla/blobs/upload"
@@ -11,8 +12,11 @@ import (
 // maintainInterval is also how long a complete upload waits before it is imported without its client.
 const maintainInterval = 5 * time.Second
 
-// Run calls Tidy every few seconds. It returns ctx.Err() when ctx ends.
+// Run syncs the backlog, and calls Maintain every few seconds. It returns ctx.Err() when ctx ends.
 func (m *Manager) Run(ctx context.Context) error {
+	var syncing sync.WaitGroup
+	defer syncing.Wait()
+	syncing.Go(func() { m.Backlog.run(ctx) })
 	tick := time.NewTicker(maintainInterval)
 	defer tick.Stop()
 	for {
@@ -35,16 +39,20 @@ func (m *Manager) Maintain(ctx context.Context, rested time.Duration) {
 	view := m.cfg.State.View()
 	todo := map[string]upload.Info{}
 	waits := func(i upload.Info) bool { return i.AwaitsImport() && time.Since(i.Updated) >= rested }
-	for _, local := range m.cfg.Store.Resumables() {
+	stored := m.cfg.Store.Resumables()
+	m.Backlog.tidy(stored)
+	for _, local := range stored {
 		record, _ := view.Upload(local.ID)
 		recorded := local.Generation > 0 || record.Resumable != nil
 		switch {
+		case local.Waiting != "":
 		case recorded && !m.handles(local, &record):
 			m.forgetOutdated(ctx, local.ID)
 		case local.Named.Media != "":
 			if recorded {
 				m.logLeftover(local.ID, m.Save(ctx, local.ID))
 			}
+		case !recorded && m.senderRevoked(view, local.Sender): // the node may have been cut off; only its client can continue it
 		case waits(local), !recorded && local.Handler == string(m.self) && view.Level() >= state.ArrivalLevel:
 			todo[local.ID] = local
 		}
@@ -82,7 +90,7 @@ func (m *Manager) Maintain(ctx context.Context, rested time.Duration) {
 func (m *Manager) forgetOutdated(ctx context.Context, id string) {
 	defer m.lock(id)()
 	record, stale := m.record(ctx, id)
-	if local, err := m.cfg.Store.Get(id); err == nil && stale == nil && !m.handles(local.Info, &record) {
+	if local, err := m.cfg.Store.Get(id); err == nil && stale == nil && !local.Waits() && !m.handles(local.Info, &record) {
 		m.Forget(id)
 	}
 }

@@ -12,9 +12,9 @@ import (
 	"malla/blobs/upload"
 )
 
-// A Sender returns the user who sent the request of ctx, and the upload, if any, for which
+// A Sender returns the credential of the request of ctx, and the upload, if any, for which
 // [Manager.Find] has made this node the handler.
-type Sender func(ctx context.Context) (owner, found string)
+type Sender func(ctx context.Context) (by Credential, found string)
 
 // Tus returns a tusd data store for the uploads, with termination, deferred length, concatenation
 // and locks. Other users' uploads are reported as not found.
@@ -40,8 +40,8 @@ func (t *tusStore) NewUpload(ctx context.Context, info handler.FileInfo) (handle
 	if info.SizeIsDeferred {
 		size = -1
 	}
-	owner, _ := t.sender(ctx)
-	n := upload.Params{ID: info.ID, Owner: owner, Size: size, Meta: info.MetaData, Parts: info.PartialUploads}
+	by, _ := t.sender(ctx)
+	n := upload.Params{ID: info.ID, Owner: string(by.User), Sender: by.encode(), Size: size, Meta: info.MetaData, Parts: info.PartialUploads}
 	switch {
 	case info.IsPartial:
 		n.Concat = upload.Partial
@@ -54,12 +54,12 @@ func (t *tusStore) NewUpload(ctx context.Context, info handler.FileInfo) (handle
 
 // GetUpload implements [handler.DataStore].
 func (t *tusStore) GetUpload(ctx context.Context, id string) (handler.Upload, error) {
-	owner, found := t.sender(ctx)
+	by, found := t.sender(ctx)
 	if id == found {
 		local, err := t.m.cfg.Store.Get(id)
 		return &tusUpload{t, local.Info}, t.m.tusError(err)
 	}
-	part, _, err := t.m.Lookup(ctx, id, owner)
+	part, _, err := t.m.Lookup(ctx, id, string(by.User))
 	if errors.Is(err, upload.ErrNotFound) {
 		return nil, handler.ErrNotFound
 	}

@@ -25,7 +25,9 @@ func serveTus(t *testing.T, nd *node) string {
 	t.Helper()
 	h, err := handler.NewHandler(handler.Config{
 		BasePath: "/files/", Logger: xslog.New(xslog.NewTextHandler(io.Discard, nil)),
-		StoreComposer: nd.Tus(func(ctx context.Context) (owner, found string) { return ctx.Value(senderKey{}).(string), "" }),
+		StoreComposer: nd.Tus(func(ctx context.Context) (by Credential, found string) {
+			return Credential{User: state.UserID(ctx.Value(senderKey{}).(string))}, ""
+		}),
 	})
 	if err != nil {
 		t.Fatal(err)

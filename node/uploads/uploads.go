@@ -20,12 +20,14 @@ import (
 type Config struct {
 	State    States
 	Proposer Proposer
-	Store    *upload.Store                              // this node's disk
-	Import   func(ctx context.Context, id string) error // adds a complete upload on this node to its owner's library
-	Imports  func() error                               // why this node cannot import files
-	Fits     func(bytes int64) error                    // why the mesh cannot store that many more bytes
-	Ready    func() error                               // why the mesh cannot commit changes now
-	Leads    func() bool                                // whether this node is the leader
+	Store    *upload.Store                                             // this node's disk
+	Import   func(ctx context.Context, id string) error                // adds a complete upload on this node to its owner's library
+	Arrive   func(context.Context, state.Arrival) (state.Media, error) // adds stored content to a library, and keeps it if that is refused
+	Keys     func() [][]byte                                           // that sessions may be signed with
+	Imports  func() error                                              // why this node cannot import files
+	Fits     func(bytes int64) error                                   // why the mesh cannot store that many more bytes
+	Ready    func() error                                              // why the mesh cannot commit changes now
+	Leads    func() bool                                               // whether this node is the leader
 	Now      func() time.Time
 	Logger   *slog.Logger
 }
@@ -44,6 +46,8 @@ type Proposer interface {
 
 // A Manager manages the uploads of one node.
 type Manager struct {
+	Backlog *Backlog
+
 	cfg     Config
 	self    state.NodeID
 	started time.Time
@@ -57,6 +61,7 @@ func New(cfg Config) *Manager {
 	for i := range m.locks {
 		m.locks[i] = make(chan struct{}, 1)
 	}
+	m.Backlog = newBacklog(m)
 	return m
 }
 
@@ -145,7 +150,7 @@ var errImporting = errors.New("the upload is being imported")
 func (m *Manager) remove(ctx context.Context, id string, byClient bool) error {
 	defer m.lock(id)()
 	local, err := m.cfg.Store.Get(id)
-	if byClient && local.Finished && local.Concat != upload.Partial {
+	if local.Waits() || byClient && local.Finished && local.Concat != upload.Partial {
 		return errImporting
 	}
 	if local.Generation > 0 {
