@@ -59,12 +59,12 @@ func goOffline(t *testing.T, s *State, node NodeID) *offlineHome {
 }
 
 func (h *offlineHome) do(cmd Command) {
+	h.t.Helper()
 	if add, is := cmd.(AddMedia); is && add.Put != nil { // as a node at OfflineLevel queues it
-		there, _ := h.view.replacedBy(add)
+		there, _ := h.draft.replacedBy(add)
 		add.Seen = there.Content.Blob.SHA256
 		cmd = add
 	}
-	h.t.Helper()
 	n := uint64(len(h.queue.Changes) + 1)
 	request := fmt.Sprint(h.queue.Node, "-", n)
 	cmd, err := h.draft.Offline(request, cmd)
