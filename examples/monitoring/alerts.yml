@@ -148,3 +148,19 @@ groups:
         annotations:
           summary: "{{ $labels.node }} cannot check its whole disk within --scrub-every"
           description: "The disk holds more than scrubbing is allowed to read in that time. Increase --scrub-every, or spread the data over more nodes."
+
+      - alert: MallaUploadsWaiting
+        expr: malla_waiting_uploads{job="malla"} - malla_refused_uploads{job="malla"} > 0
+        for: 6h
+        labels: {severity: warning}
+        annotations:
+          summary: "uploads have been waiting to sync on {{ $labels.node }} for six hours"
+          description: "No other node has them, and backups leave them out. Restore the node's connection, or run malla waiting --all to see why they wait."
+
+      - alert: MallaUploadsRefused
+        expr: malla_refused_uploads{job="malla"} > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} refused uploads are only on {{ $labels.node }}"
+          description: "They are not in the library. Run malla waiting --all to see why, then retry, download or discard them."

@@ -190,3 +190,16 @@ tests:
         eval_time: 25h
         exp_samples:
           - {labels: '{alertname="MallaScrubLate"}', value: 1}
+
+  - interval: 5m
+    input_series:
+      - {series: 'malla_waiting_uploads{job="malla", node="a"}', values: 2x90}
+      - {series: 'malla_refused_uploads{job="malla", node="a"}', values: 0x90}
+      - {series: 'malla_waiting_uploads{job="malla", node="b"}', values: 1x90}
+      - {series: 'malla_refused_uploads{job="malla", node="b"}', values: 1x90}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 7h
+        exp_samples:
+          - {labels: '{alertname="MallaUploadsWaiting"}', value: 1}
+          - {labels: '{alertname="MallaUploadsRefused"}', value: 1}

@@ -10,7 +10,7 @@ type Finding struct {
 	For   int64 `json:"for_seconds,omitzero"`  // how long it has lasted
 	Left  int64 `json:"left_seconds,omitzero"` // time until it ends or happens; 0 if unknown
 	Bytes int64 `json:"bytes,omitzero"`        // bytes affected
-	Count int   `json:"count,omitzero"`        // number of reachable voters, conversions or files
+	Count int   `json:"count,omitzero"`        // number of reachable voters, conversions, files or changes
 	Of    int   `json:"of,omitzero"`           // total number of voters
 
 	Files    string   `json:"files,omitempty"`    // for offline nodes. safe: other nodes have copies of all files; away: some files are unavailable until the nodes return; empty: probably safe
@@ -38,6 +38,8 @@ const (
 	FoundOff      = "off"      // nodes were stopped
 	FoundSilent   = "silent"   // nodes are not responding at the moment
 	FoundCopies   = "copies"   // files have too few copies; repair is in progress
+	FoundRefused  = "refused"  // waiting uploads were refused, and need a person
+	FoundWaiting  = "waiting"  // uploads wait to sync, and have one copy
 	FoundFull     = "full"     // some disks are full
 	FoundFilling  = "filling"  // the disks will be full soon
 	FoundLow      = "low"      // little space is left for a Raft log
@@ -52,4 +54,6 @@ const (
 	FoundAwaits   = "awaits"   // unreferenced data is kept: the mesh was rebuilt from an older state, and returning nodes may reference it
 	FoundAside    = "aside"    // nodes get no conversions for a while, because conversions failed there
 	FoundUnjailed = "unjailed" // FFmpeg is not sandboxed: it can open every file that its node can
+	FoundChanges  = "changes"  // favourites, ratings, plays, positions or playlist edits wait to sync
+	FoundZones    = "zones"    // there are several zones, and offline mode is off
 )

@@ -49,6 +49,14 @@ func (f Finding) String() string {
 		return fmt.Sprintf("%d conversions are queued, but no node can convert: start a node with FFmpeg", f.Count)
 	case FoundCopies:
 		return "copies of " + humanize.Bytes(uint64(f.Bytes)) + " are missing; replication is in progress"
+	case FoundRefused:
+		return numberOf(f.Count, "upload was refused and is", "uploads were refused and are") + " only on " + who + ": run malla waiting --all to see why"
+	case FoundWaiting:
+		return numberOf(f.Count, "upload is", "uploads are") + " waiting to sync on " + who + ", without a second copy: keep the originals, and run malla waiting --all for a list"
+	case FoundChanges:
+		return numberOf(f.Count, "change is", "changes are") + " waiting to sync on " + who
+	case FoundZones:
+		return "offline mode is off, so a zone that loses its connection may stop serving: if every zone should work on its own, run malla settings offline=true"
 	case FoundFull:
 		return "the disk on " + who + " is full, so new files go to other nodes: add a node or a disk" + f.freeing()
 	case FoundFilling:
@@ -56,6 +64,9 @@ func (f Finding) String() string {
 	case FoundLow:
 		return "the disk on " + who + " is running out of space for its log: free up space"
 	case FoundStuck:
+		if f.Waits == WaitsUploads {
+			return who + " cannot be drained until its waiting uploads sync or are discarded: run malla waiting --all for a list"
+		}
 		return who + " cannot be drained: run malla nodes to see why"
 	case FoundClock:
 		return "the clock on " + who + " is wrong: turn on time synchronisation (NTP)"

@@ -76,6 +76,7 @@ func waitReason(n api.NodeStatus) string {
 		api.WaitsNode:     "not responding: keep it running until it is empty",
 		api.WaitsReplaced: "replaced by another node: it will be removed once other nodes have its files",
 		api.WaitsFolders:  "waiting for other nodes to copy its served folders",
+		api.WaitsUploads:  "its waiting uploads must sync or be discarded: run malla waiting --all for a list",
 		api.WaitsLook:     "checking for remaining files",
 	}[n.Waits]
 	switch {

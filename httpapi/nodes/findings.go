@@ -25,13 +25,14 @@ type healthInput struct {
 	lostBytes int64 // total size of the lost files
 	fullIn    time.Duration
 	recovery  state.Recovery // the recovery that created this mesh, if any
+	offline   bool           // offline mode is on
 	now       time.Time
 }
 
 // findings runs all health checks and returns their findings, the most severe first.
 func (s healthInput) findings() []api.Finding {
 	all := []api.Finding{}
-	for _, look := range []func(healthInput) []api.Finding{healthInput.checkQuorum, healthInput.checkOffline, healthInput.checkLostFiles, healthInput.checkDisks, healthInput.checkWorkers, healthInput.checkStorage, healthInput.checkCertificates, healthInput.checkDraining, healthInput.checkRecovery, healthInput.checkAnomalies, healthInput.checkSize} {
+	for _, look := range []func(healthInput) []api.Finding{healthInput.checkQuorum, healthInput.checkOffline, healthInput.checkLostFiles, healthInput.checkDisks, healthInput.checkWorkers, healthInput.checkStorage, healthInput.checkWaiting, healthInput.checkCertificates, healthInput.checkDraining, healthInput.checkRecovery, healthInput.checkAnomalies, healthInput.checkSize, healthInput.checkZones} {
 		all = append(all, look(s)...)
 	}
 	rank := map[string]int{api.Bad: 0, api.Risk: 1, api.Note: 2}
@@ -137,6 +138,8 @@ func (s healthInput) fileSafety() string {
 		}
 	}
 	switch copies := min(s.copies, keep); {
+	case slices.ContainsFunc(s.nodes, func(n api.NodeStatus) bool { return !IsUp(n) && n.WaitingUploads > 0 }):
+		return "away"
 	case settled || missing <= copies/2:
 		return "safe"
 	case missing >= copies:
@@ -208,7 +211,7 @@ func (s healthInput) checkDraining() []api.Finding {
 			continue
 		}
 		f := api.Finding{Kind: api.FoundDraining, Level: api.Note, Nodes: []string{n.Name}, Waits: n.Waits}
-		if n.Waits == api.WaitsRoom || n.Waits == api.WaitsDisk || n.Waits == api.WaitsNode {
+		if n.Waits == api.WaitsRoom || n.Waits == api.WaitsDisk || n.Waits == api.WaitsNode || n.Waits == api.WaitsUploads {
 			f.Kind, f.Level = api.FoundStuck, api.Risk
 		}
 		if n.Repair != nil {

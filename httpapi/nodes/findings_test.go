@@ -48,6 +48,12 @@ func TestFindings(t *testing.T) {
 		want string // kind, level and what matters of each
 	}{
 		{"three nodes are well", mesh(3), ""},
+		{"uploads and changes wait", mesh(3, func(n []api.NodeStatus) { n[0].WaitingUploads, n[1].WaitingUploads, n[1].WaitingChanges = 1, 2, 7 }), "waiting risk n1 n2 3, changes note n2 7"},
+		{"a refused upload counts once", mesh(3, first(func(n *api.NodeStatus) { n.WaitingUploads, n.RefusedUploads = 3, 1 })), "refused risk n1 1, waiting risk n1 2"},
+		{"the uploads of a dead node are not safe", mesh(5, becomes("dead", time.Minute, 2), func(n []api.NodeStatus) { n[1].WaitingUploads = 1 }), "gone bad n2 for 60 away, waiting risk n2 1"},
+		{"uploads hold up draining", mesh(3, first(func(n *api.NodeStatus) { n.Draining, n.Waits = api.IsDraining, api.WaitsUploads })), "stuck risk n1"},
+		{"several zones without offline mode", mesh(3, first(func(n *api.NodeStatus) { n.Zone = "Lima" })), "zones note"},
+		{"several zones in offline mode", with(mesh(3, first(func(n *api.NodeStatus) { n.Zone = "Lima" })), func(s *healthInput) { s.offline = true }), ""},
 		{"a hundred nodes are well", mesh(100), ""},
 		{"one node is alone", mesh(1), "alone note"},
 		{"two nodes bear no loss", mesh(2), "pair note"},

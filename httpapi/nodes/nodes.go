@@ -53,8 +53,8 @@ func (s *Server) Workers(view *state.View) api.WorkerStats {
 	lost, gone := countLost(view)
 	made, _ := view.Recovery()
 	stats.Findings = healthInput{
-		recovery: made,
-		lost:     lost, lostBytes: gone,
+		recovery: made, offline: view.OfflineMode(),
+		lost: lost, lostBytes: gone,
 		nodes: nodes, copies: s.Env.Settings(view).Copies, queued: sum.Queued, fullIn: time.Duration(stats.Storage.FullIn) * time.Second, now: s.Env.Now(),
 	}.findings()
 	return stats
