@@ -390,25 +390,45 @@ export function seen(status, method, index) {
   if (status === 401) unauthorized.emit();
 }
 
-/** Fetches the status of an upload: {sent, media, name}. media is '' until the file is in the library. */
+/** The header that lets an upload wait on an offline node. */
+export const mayWait = { Prefer: 'respond-async' };
+
+/** @typedef {{name: string, media: string, waiting: string}} Uploaded the name and id of the new item, or the id of the waiting upload; '' if there is none */
+
+/** Reads the result of an upload from a response. @type {(header: (name: string) => string | null) => Uploaded} */
+export const uploadResult = (header) => ({ name: decodeURIComponent(header('Malla-Media-Name') ?? ''), media: header('Malla-Media-Id') ?? '', waiting: header('Malla-Waiting-Id') ?? '' });
+
+/** Fetches the status of an upload. */
 export const uploadOffset = (/** @type {string} */ url) => aboutUpload(url, 'HEAD', {});
 
-/** Asks for the result of an upload whose bytes have all arrived: {sent, media, name}. */
+/** Asks for the result of an upload whose bytes have all arrived. */
 export const nameUpload = (/** @type {string} */ url, /** @type {number} */ size) => aboutUpload(url, 'PATCH', { 'Content-Type': 'application/offset+octet-stream', 'Upload-Offset': String(size) });
 
-/** @type {(url: string, method: string, headers: Record<string, string>) => Promise<{sent: number, media: string, name: string}>} */
+/** @type {(url: string, method: string, headers: Record<string, string>) => Promise<Uploaded & {sent: number}>} */
 async function aboutUpload(url, method, headers) {
-  const response = await ask(new URL(url).pathname, () => ({ method, headers: { 'Tus-Resumable': '1.0.0', ...headers, ...credentials() } }), true);
+  const response = await ask(new URL(url).pathname, () => ({ method, headers: { 'Tus-Resumable': '1.0.0', ...mayWait, ...headers, ...credentials() } }), true);
   seen(response.status, method, response.headers.get('X-Malla-Index'));
   if (!response.ok) {
     const body = await readJSON(response);
     throw new ApiError(response.status, problemText(response.status, body), body);
   }
-  return {
-    sent: Number(response.headers.get('Upload-Offset')) || 0,
-    media: response.headers.get('Malla-Media-Id') ?? '',
-    name: decodeURIComponent(response.headers.get('Malla-Media-Name') ?? ''),
-  };
+  return { sent: Number(response.headers.get('Upload-Offset')) || 0, ...uploadResult((name) => response.headers.get(name)) };
+}
+
+// Waiting uploads
+
+export const waitingUploads = (/** @type {boolean} */ ofAllUsers) => call(`/waiting-uploads${ofAllUsers ? '?all=true' : ''}`, { quiet: true });
+export const waitingUpload = (/** @type {string} */ id) => call(`/waiting-uploads/${enc(id)}`, { quiet: true });
+export const retryUpload = (/** @type {string} */ id) => call(`/waiting-uploads/${enc(id)}/retry`, { method: 'POST' });
+export const discardUpload = (/** @type {string} */ id) => call(`/waiting-uploads/${enc(id)}`, { method: 'DELETE' });
+
+/** Returns a URL for downloading a waiting upload. With another node it is a blob URL, because a link cannot send the token. @param {string} id */
+export async function waitingFileURL(id) {
+  const path = `/waiting-uploads/${enc(id)}/file`;
+  if (!remoteAPI) return path;
+  const response = await ask(path, () => ({ headers: credentials() }), true);
+  if (!response.ok) throw new ApiError(response.status, problemText(response.status, await readJSON(response)));
+  return URL.createObjectURL(await response.blob());
 }
 
 // Playlists

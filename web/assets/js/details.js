@@ -10,7 +10,7 @@ import { has, t, tn } from './i18n.js';
 import { gainOf } from './loudness.js';
 import { titleOf } from './media.js';
 import { openSheet } from './dialog.js';
-import { isWaiting, waitingText } from './sync.js';
+import { isWaiting } from './sync.js';
 
 /** @typedef {import('./media.js').Stream} Stream */
 /** @typedef {[name: string, text?: string]} Fact */
@@ -45,7 +45,7 @@ function Copies({ item }) {
   return [
     h('dt', null, t('details.copies')), h('dd', { id: 'copies' }, text.value),
     homes.value.length > 0 && [h('dt', null, t('details.homes')), h('dd', { id: 'copies-homes' }, h('bdi', null, listed(homes.value)))],
-    isWaiting(item) && [h('dt', { 'data-waiting': '' }, t('sync.waiting')), h('dd', null, waitingText(item))],
+    isWaiting(item) && [h('dt', { 'data-waiting': '' }, t('sync.waiting')), h('dd', null, t('sync.hint.changes'))],
   ];
 }
 

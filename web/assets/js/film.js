@@ -28,7 +28,7 @@ import { openShare } from './share.js';
 import { ShelfFrame, ShelfRow } from './shelf.js';
 import { onlyPlays } from './state.js';
 import { Failed, Skeleton } from './placeholders.js';
-import { isWaiting, waitingText } from './sync.js';
+import { isWaiting } from './sync.js';
 import { cuesOf } from './vtt.js';
 
 /** @typedef {import('./media.js').Item} Item */
@@ -52,7 +52,7 @@ export function FilmPage({ id }) {
       h(Heart, { kind: 'media', thing: film, name }),
       h(MoreButton, { name, entries: () => [...offersFor(film), matchOffer({ item: film, name, about })] })),
     trouble && h('p', { class: 'notice warn' }, trouble),
-    isWaiting(film) && h('p', { class: 'notice', 'data-waiting': '' }, `${t('sync.waiting')}. ${waitingText(film)}`),
+    isWaiting(film) && h('p', { class: 'notice', 'data-waiting': '' }, `${t('sync.waiting')}. ${t('sync.hint.changes')}`),
     film.thumbs && h(Scenes, { film }),
     h('div', { class: 'notes' }, h(HowItPlays, { item: film }), h(People, { about }), h(ExternalIds, { about, kind: 'film' }), h(MatchNote, { item: film, name, about })),
     about.in_collection && h(ShelfRow, { id: 'in-collection', title: about.collection ?? '', cards: about.in_collection.map((media) => ({ media })), sub: ({ media }) => media?.year }),

@@ -63,7 +63,8 @@ function risks({ files = '', edge }) {
 }
 
 /** The recommended action for a finding. @param {Finding} found */
-function cure({ kind, nodes = [] }) {
+function cure({ kind, nodes = [], waits }) {
+  if (waits === 'uploads') return t('cure.stuck.uploads');
   const one = 'cure.' + kind;
   const key = nodes.length > 1 && has(`${one}.many`) ? `${one}.many` : one;
   return has(key) ? t(key, { nodes: named(nodes) }) : '';
@@ -72,6 +73,8 @@ function cure({ kind, nodes = [] }) {
 /** The button for the recommended action, for administrators. @param {{found: Finding, done: () => void}} props */
 function Action({ found: { kind, nodes = [] }, done }) {
   if (['full', 'noroom', 'filling'].includes(kind)) return h('a', { class: 'button compact', href: addressOf('people') }, t('people.title'));
+  if (['waiting', 'refused'].includes(kind)) return h('a', { class: 'button compact', href: addressOf('conversions') }, t('waiting.show'));
+  if (kind === 'zones') return h('a', { class: 'button compact', href: addressOf('settings', { show: 'server' }) }, t('settings.title'));
   if (kind === 'lost') return h(Button, { class: 'compact', id: 'lost-which', run: openLost }, t('lost.which'));
   if (nodes.length !== 1) return null; // for several nodes, the buttons are on their cards
   if (['gone', 'off', 'empty'].includes(kind)) return h(ForgetButton, { name: nodes[0], done });

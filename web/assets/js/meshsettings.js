@@ -19,10 +19,16 @@ import { has, t } from './i18n.js';
 const groups = ['people', 'provider', 'online', 'limits', 'keeping', 'safety', 'zones'];
 
 /** The number of API units (bytes or seconds) per displayed unit. @type {Record<string, number>} */
-const units = { bytes: 1e9, days: 86400, hours: 3600, seconds: 1, megabits: 1e6 / 8 };
+const units = { bytes: 1e9, days: 86400, hours: 3600, minutes: 60, seconds: 1, megabits: 1e6 / 8 };
 
 /** Settings that are shown in another unit than the node suggests. @type {Record<string, string>} */
 const shownIn = { zone_bandwidth: 'megabits' }; // like the speed of an internet connection
+
+/** The unit in which a setting is shown. One minute would be 0.000694 days. @param {Field} field @param {unknown} value */
+function unitOf({ name, unit = '' }, value) {
+  const isShort = ['days', 'hours'].includes(unit) && Number(value) > 0 && Number(value) < units.hours;
+  return isShort ? 'minutes' : shownIn[name] ?? unit;
+}
 
 /** The translation if there is one, else the node's English text. @param {string} key @param {string} otherwise */
 const said = (key, otherwise) => (has('mesh.' + key) ? t('mesh.' + key) : otherwise);
@@ -33,10 +39,10 @@ const rounded = (n) => Number(n < 1 ? n.toPrecision(3) : n.toFixed(3));
 /** Converts an API value to the text of its input. @param {Field} field @param {string | number | null} value */
 const written = ({ unit = '' }, value) => (value === null ? '' : String(units[unit] ? rounded(Number(value) / units[unit]) : value));
 
-/** Spells out a time that is less than its unit, such as 60 seconds in a field for days. @param {string} unit @param {string} text of the input */
+/** Spells out a time that is less than its unit, such as 2 hours in a field for days. @param {string} unit @param {string} text of the input */
 function shortTime(unit, text) {
   const seconds = Math.round(Number(text) * units[unit]);
-  if (!['days', 'hours'].includes(unit) || !(seconds > 0 && seconds < units[unit])) return '';
+  if (!['days', 'hours', 'minutes'].includes(unit) || !(seconds > 0 && seconds < units[unit])) return '';
   return ` (${seconds < 60 ? span(seconds) : minutes(seconds)})`;
 }
 
@@ -67,7 +73,7 @@ export function MeshSettings() {
     });
   }, []);
   const values = now.value;
-  const fields = described.value.filter((field) => field.group).map((field) => ({ ...field, unit: shownIn[field.name] ?? field.unit }));
+  const fields = described.value.filter((field) => field.group).map((field) => ({ ...field, unit: unitOf(field, values?.[field.name]) }));
   const usable = Boolean(values?.agreed) && fields.length > 0;
   const save = (/** @type {SubmitEvent & {currentTarget: HTMLFormElement}} */ event) => {
     event.preventDefault();
@@ -91,7 +97,7 @@ export function MeshSettings() {
 /** @param {{field: Field, value: string}} props */
 function Row({ field: { name, help, choices, unit = '', type }, value }) {
   const id = `mesh-${name}`;
-  const about = { id, name, key: value, 'aria-describedby': `${id}-hint` }; // the key resets the input when the saved value changes
+  const about = { id, name, key: value + unit, 'aria-describedby': `${id}-hint` }; // the key resets the input when the saved value changes
   const text = { type: { url: 'url', secret: 'password' }[unit] ?? 'text', placeholder: unit === 'url' ? 'https://' : '', spellcheck: false };
   const number = { type: 'number', min: 0, step: 'any', ...(type === 'limit' ? { placeholder: t('mesh.unlimited') } : { required: true }) };
   return h('div', { class: 'setting' },

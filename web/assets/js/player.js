@@ -53,6 +53,7 @@ import './mediasession.js';
 import { applyTrashEvent, trash } from './trash.js';
 import './unplayable.js';
 import { startUploads } from './uploads.js';
+import { loadWaitingSoon } from './waiting.js';
 import { loadZones } from './zones.js';
 
 let live = /** @type {ReturnType<typeof follow> | null} */ (null); // the stream of events while somebody is signed in
@@ -110,6 +111,7 @@ function begin() {
     if (name === 'media' || name === 'trash') applyTrashEvent(name, data);
     if (name === 'mesh') applyMeshEvent(data);
     if (name === 'node') loadZonesSoon();
+    if (name === 'mesh' || name === 'node') loadWaitingSoon();
   });
   live.resync.on(fetchAll);
   for (const load of [trash.load(), jobs.load(), loadStats(), loadZones()]) load.catch(() => {}); // the library fetches its own visible lists
@@ -117,6 +119,7 @@ function begin() {
 
 // fetchAll refetches everything after events may have been missed.
 async function fetchAll() {
+  loadWaitingSoon();
   await Promise.all([refresh(), trash.load(), jobs.load(), loadStats()]);
 }
 

@@ -1,6 +1,6 @@
 // @ts-check
 // Tracks whether the page's node can reach the others, and shows the banners for a missing quorum and for a device without a network.
-// A node that stays without a quorum is offline, which has its own banner; see sync.js.
+// In offline mode, a node that stays without a quorum has its own banner; see sync.js.
 
 import { batch, computed, effect, signal, untracked } from '../vendor/preact/signals.js';
 import * as api from './api.js';

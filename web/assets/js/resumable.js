@@ -12,10 +12,10 @@ import { nodeOffline } from './state.js';
  * @property {(bytes: number) => void} sent progress; once all bytes are sent, only the response is pending
  * @property {() => void} broken a request failed and will be retried
  * @property {(bytes: number) => void} limited a proxy refused a request of that size, and smaller ones follow
- * @property {(name: string, id: string) => void} done gets the name and id of the new item
+ * @property {(result: api.Uploaded) => void} done the file is in the library, or waits on the node
  * @property {(error: api.ApiError, how: {lasting: boolean, signIn: boolean}) => void} failed lasting: retrying will not help
  */
-/** @typedef {{name: string, media: string, error?: undefined} | {error: api.ApiError, name?: undefined, media?: undefined}} Named the result of an upload */
+/** @typedef {(api.Uploaded & {error?: undefined}) | {error: api.ApiError}} Named the result of an upload */
 /** @typedef {{url: string, key: string, size: number, name: string}} Before an upload started before the page was last loaded */
 /** @typedef {{uploadUrl: string, urlStorageKey: string, metadata?: {filename?: string}, size: number, creationTime: string}} Kept the same, as the tus library stores it */
 
@@ -55,6 +55,7 @@ function options() {
   return {
     endpoint: api.filesURL(),
     retryDelays: delays,
+    headers: api.mayWait,
     onBeforeRequest(/** @type {any} */ request) {
       for (const [name, value] of Object.entries(api.credentials())) request.setHeader(name, value);
     },
@@ -127,15 +128,14 @@ export class Sending {
       },
       onSuccess: async (/** @type {any} */ { lastResponse }) => {
         this.#leave();
+        const result = api.uploadResult((name) => lastResponse.getHeader(name));
         // If the last response was lost, all bytes have arrived but the file may not be in the library yet.
         /** @type {Named | null} */
-        const named = lastResponse.getHeader('Malla-Media-Id')
-          ? { name: decodeURIComponent(lastResponse.getHeader('Malla-Media-Name') ?? ''), media: lastResponse.getHeader('Malla-Media-Id') }
-          : await nameOf(this.#tus.url, file.size, hears, () => this.#ended);
+        const named = result.media || result.waiting ? result : await nameOf(this.#tus.url, file.size, hears, () => this.#ended);
         if (!named) return;
         await this.#forget();
         if (named.error) hears.failed(named.error, { lasting: true, signIn: false });
-        else hears.done(named.name || file.name, named.media);
+        else hears.done(named);
       },
       onError: (/** @type {any} */ error) => {
         this.#runs = false;
@@ -265,20 +265,20 @@ async function nameOf(url, size, hears, ended) {
  * @param {Hears} hears
  * @param {() => boolean} ended returns true to stop waiting
  */
-export async function waitForName({ url, key, size, name }, hears, ended) {
+export async function waitForName({ url, key, size }, hears, ended) {
   const named = await nameOf(url, size, hears, ended);
   if (!named) return;
   await storage().removeUpload(key);
   if (named.error) hears.failed(named.error, { lasting: true, signIn: false });
-  else hears.done(named.name || name, named.media);
+  else hears.done(named);
 }
 
 const storage = () => tus.defaultOptions.urlStorage;
 
 /**
  * Returns this user's unfinished uploads to this node: {name, size, sent, url, key, is(file)}. Leaves out those that another tab is sending
- * and those that the node no longer knows. media is its id if the file is already in the library; saving, if all bytes have arrived but it is
- * not there yet.
+ * and those that the node no longer knows. result is set if the upload has ended; saving, if all bytes have arrived but there is no
+ * result yet.
  * @param {string} user
  */
 export async function unfinished(user) {
@@ -293,11 +293,12 @@ export async function unfinished(user) {
 
 /** @param {Kept} kept */
 async function look({ uploadUrl: url, urlStorageKey: key, metadata, size, creationTime }) {
-  const one = { name: metadata?.filename ?? '', size, sent: 0, url, key, begun: Date.parse(creationTime) || 0, media: '', saving: false };
+  const one = { name: metadata?.filename ?? '', size, sent: 0, url, key, begun: Date.parse(creationTime) || 0, result: null, saving: false };
   try {
-    const { sent, media } = await api.uploadOffset(url);
-    if (media) await storage().removeUpload(key);
-    return { ...one, sent, media, saving: !media && sent >= size };
+    const { sent, ...result } = await api.uploadOffset(url);
+    if (!result.media && !result.waiting) return { ...one, sent, saving: sent >= size };
+    await storage().removeUpload(key);
+    return { ...one, sent, result };
   } catch (error) {
     if (!lasting(error.status)) return one; // it may still exist; picking the file again will tell
     await storage().removeUpload(key);

@@ -8,12 +8,14 @@ import { alone } from './state.js';
 import { byId, setLabel, setText, showMessage } from './dom.js';
 import { busy, toast } from './frame.js';
 import { has, onLanguage, t } from './i18n.js';
-import { home } from './failover.js';
+import { home, isAway } from './failover.js';
 
 /** Emitted with {username, role} when a user is signed in, on page load or after an expired session. */
 export const signedIn = channel();
 /** Emitted when the session ends. The page keeps its state in case the same user signs in again. */
 export const signedOut = channel();
+
+const signedOutHere = '#signed-out-here'; // carries a notice across the reload after signing out
 
 let user = null; // who is or last was signed in
 let noticeKey = ''; // i18n key of the notice above the forms
@@ -49,7 +51,7 @@ async function start() {
   const arrival = takeArrival();
   try {
     enter(await api.me());
-    if (arrival) toast(t(arrival), arrival === 'provider.connected' ? 'good' : 'bad');
+    if (arrival.startsWith('provider.')) toast(t(arrival), arrival === 'provider.connected' ? 'good' : 'bad');
   } catch (error) {
     if (error.status === 401) return showWaysIn(arrival);
     showAuth('account');
@@ -74,8 +76,12 @@ async function learnWaysIn() {
   return about;
 }
 
-// takeArrival returns the i18n key for the result of a single sign-on redirect, or '' if there was none.
+// takeArrival returns the i18n key for the result of a single sign-on redirect or a sign-out, or '' if there was none.
 function takeArrival() {
+  if (location.hash === signedOutHere) {
+    dropLink();
+    return 'session.signedOutHere';
+  }
   const word = new URLSearchParams(location.hash.slice(1)).get('provider');
   if (!word) return '';
   dropLink();
@@ -154,15 +160,26 @@ function expired() {
 }
 
 export async function signOut() {
+  let isOnlyHere = false; // the session could not be ended
   try {
     await api.logOut();
   } catch (error) {
-    if (error.status !== 401) return toast(error.message, 'bad');
+    isOnlyHere = error.status === 503 && await canForgetSession();
+    if (error.status !== 401 && !isOnlyHere) return toast(t('session.signOutFailed', { detail: error.message }), 'bad');
   }
   api.keepToken('');
   forgetPlaces();
   await forgetKept(); // the next user must not get the downloads
-  location.assign('/app/library'); // shows the sign-in form; some other views need no sign-in
+  if (!isOnlyHere) return location.assign('/app/library'); // shows the sign-in form; some other views need no sign-in
+  history.replaceState(null, '', `/app/library${signedOutHere}`);
+  location.reload();
+}
+
+// canForgetSession reports whether this browser is signed out once it drops its token. Only the page's own node can clear the cookie, and
+// a 503 may also come from a proxy.
+async function canForgetSession() {
+  if (isAway()) return false;
+  return Boolean(home) || api.me().then(() => false, (error) => error.status === 401);
 }
 
 function showAuth(which) {

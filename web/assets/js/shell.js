@@ -20,8 +20,9 @@ import { Settings } from './settings.js';
 import { Sections, SideBar, Tabs } from './sidebar.js';
 import { actions } from './videoplayer.js';
 import { onlyPlays, playing, user } from './state.js';
-import { SyncBanner } from './sync.js';
+import { SyncBanners } from './sync.js';
 import { ChooseFiles, Uploads } from './uploads.js';
+import { WaitingUploads } from './waitinglist.js';
 
 /** The i18n keys of the views' names. @type {Record<import('./router.js').View, string>} */
 const names = { library: 'library.title', conversions: 'nav.activity', dashboard: 'nav.machines', people: 'people.title', device: 'device.short', settings: 'settings.title' };
@@ -37,13 +38,13 @@ function show() {
 signedIn.on((/** @type {{username: string, role: string}} */ who) => { user.value = who; });
 signedOut.on(() => { user.value = null; });
 render(h(SideBar, null), byId('nav'));
-render(h(SyncBanner, null), byId('sync'));
+render(h(SyncBanners, null), byId('sync'));
 render(h(Tabs, null), byId('tabs'));
 render(h(Sections, null), byId('sections'));
 render(h(ChooseFiles, null), byId('add'));
 render(h(Uploads, null), byId('transfers'));
 render(h(Library, null), byId('shelves'));
-render(h(Conversions, null), byId('conversions'));
+render([h(WaitingUploads, { key: 'waiting' }), h(Conversions, { key: 'jobs' })], byId('conversions'));
 render(h(Dashboard, null), byId('dashboard'));
 render(h(People, null), byId('people'));
 render(h(Settings, null), byId('settings'));

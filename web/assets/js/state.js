@@ -5,9 +5,9 @@ import { computed, signal } from '../vendor/preact/signals.js';
 
 /** Who is signed in; null when nobody is. */
 export const user = signal(/** @type {{username: string, role: string, whose?: string, second_factor?: boolean, connected?: boolean, no_password?: boolean} | null} */ (null));
-/** Offline mode: no node has been reachable since the page opened, so only downloads are available. */
+/** No node has been reachable since the page opened, so only downloads are available. */
 export const alone = signal(false);
-/** The page's node cannot reach the others. It still plays what it has, and saves some changes for later. */
+/** The setting offline is on, and the page's node cannot reach the others. It still plays what it has, and saves some changes for later. */
 export const nodeOffline = signal(false);
 /** The number of the user's changes that the page's node has saved, but not yet sent to the others. */
 export const waitingChanges = signal(0);

@@ -25,16 +25,15 @@ import { currentUser, signedIn, signedOut } from './session.js';
 import { openSheet } from './dialog.js';
 import { shownFolder } from './libraryroute.js';
 import { showSkipped } from './skipped.js';
-import { nodeOffline, onlyPlays, uploading, user, waitingChanges } from './state.js';
-import { zones } from './zones.js';
+import { nodeOffline, onlyPlays, uploading, user } from './state.js';
+import { loadWaitingSoon, ownWaiting } from './waiting.js';
 
 /** @typedef {import('./localfiles.js').Found} Found */
-/** @typedef {'waiting' | 'sending' | 'saving' | 'paused' | 'unfinished' | 'unsynced' | 'done' | 'failed' | 'cancelled'} State unsynced: in the library, but waiting to sync */
+/** @typedef {'waiting' | 'sending' | 'saving' | 'paused' | 'unfinished' | 'unsynced' | 'done' | 'failed' | 'cancelled'} State unsynced: only the node has it, see waiting.js */
 
 const atOnce = 3;
 const speedWindow = 4000; // ms over which the speed is averaged
 const doneStays = 8000; // ms that a finished upload is shown
-const askSynced = 2000; // ms between checks whether waiting uploads are synced
 const many = 20; // with more uploads than this, finished ones are removed at once
 const rowHeight = 64; // estimated, in pixels
 
@@ -53,7 +52,7 @@ class Upload {
   offline = false; // it is retried when the device or the node is back online
   broken = false; // the connection broke and is being retried
   savedAs = '';
-  id = ''; // of its item
+  id = ''; // of its waiting upload
   file = /** @type {File | null} */ (null);
   path = ''; // in the folder that was chosen
   beside = false; // it is not a media file
@@ -120,7 +119,7 @@ export function startUploads() {
   signedOut.on(() => { maySend = false; });
   addEventListener('online', retryOffline);
   effect(() => { if (!nodeOffline.value) untracked(retryOffline); });
-  watchUnsynced();
+  effect(() => { checkUnsynced(ownWaiting.value); });
   addEventListener('beforeunload', (event) => { if (counts.peek().active) event.preventDefault(); });
 }
 
@@ -129,23 +128,16 @@ function retryOffline() {
   pump();
 }
 
-/** Whether an uploaded file is still waiting to sync. Only a mesh with zones lets files wait. @param {Upload} upload */
-async function isUnsynced({ id }) {
-  if (!nodeOffline.peek() && !zones.peek().some(({ named }) => named)) return false;
-  try {
-    return (await api.media(id)).waiting === 'upload';
-  } catch {
-    return nodeOffline.peek() || waitingChanges.peek() > 0; // subtitles and covers are not items
+/** Finds out whether the uploads that no longer wait were synced or discarded. @param {Map<string, unknown>} listed the waiting uploads */
+async function checkUnsynced(listed) {
+  for (const upload of uploads.peek().filter(({ state, id }) => state === 'unsynced' && !listed.has(id))) {
+    if (!user.peek() || listed !== ownWaiting.peek()) return; // a newer list is being checked
+    try {
+      if ((await api.waitingUpload(upload.id)).state === 'done') finish(upload);
+    } catch (error) {
+      if (error.status === 404) keep((other) => other !== upload);
+    }
   }
-}
-
-/** Marks waiting uploads as done once they are synced. They sync in order, so it stops asking at the first that is not. */
-async function watchUnsynced() {
-  for (const upload of nodeOffline.peek() || !maySend ? [] : uploads.peek().filter(({ state }) => state === 'unsynced')) {
-    if (await isUnsynced(upload)) break;
-    finish(upload);
-  }
-  setTimeout(watchUnsynced, askSynced);
 }
 
 // findUnfinished lists the uploads started by earlier page loads.
@@ -153,9 +145,9 @@ async function findUnfinished() {
   const found = await unfinished(currentUser().username);
   for (const before of found.sort((a, b) => a.begun - b.begun)) {
     if (uploads.peek().some((upload) => upload.before?.url === before.url)) continue;
-    const upload = new Upload(before.name, before.size, { state: before.media || before.saving ? 'saving' : 'unfinished', sent: before.sent, before });
+    const upload = new Upload(before.name, before.size, { state: before.result || before.saving ? 'saving' : 'unfinished', sent: before.sent, before });
     uploads.value = [...uploads.peek(), upload];
-    if (before.media) hearsFor(upload).done('', before.media);
+    if (before.result) hearsFor(upload).done(before.result);
     if (before.saving) waitForName(before, hearsFor(upload), () => upload.state !== 'saving');
   }
 }
@@ -247,12 +239,11 @@ const hearsFor = (upload) => ({
   broken() {
     upload.change({ state: 'sending', broken: true, marks: [] });
   },
-  /** @param {string} name @param {string} id */
-  async done(name, id) {
-    upload.change({ state: 'saving', savedAs: name, id, sending: null, before: null });
-    if (await isUnsynced(upload)) upload.change({ state: 'unsynced' });
+  /** @param {api.Uploaded} result */
+  done({ name, waiting }) {
+    upload.change({ savedAs: name, id: waiting, sending: null, before: null, ...(waiting && { state: 'unsynced' }) });
+    if (waiting) loadWaitingSoon();
     else finish(upload);
-    if (upload.beside) showText(upload.path);
     pump();
   },
   /** @type {(error: import('./api.js').ApiError, how: {lasting: boolean, signIn: boolean}) => void} */
@@ -266,6 +257,7 @@ const hearsFor = (upload) => ({
 /** Marks an upload as done, and removes it from the list after a delay. @param {Upload} upload */
 function finish(upload) {
   upload.change({ state: 'done' });
+  if (upload.beside) showText(upload.path);
   setTimeout(() => keep((other) => other !== upload), uploads.peek().length > many ? 0 : doneStays);
 }
 
@@ -371,7 +363,7 @@ function statusText(upload) {
     case 'paused': return t('upload.paused', { progress });
     case 'unfinished': return t('upload.unfinished', { progress });
     case 'saving': return t('upload.saving');
-    case 'unsynced': return t('upload.unsynced');
+    case 'unsynced': return t(ownWaiting.value.get(upload.id)?.state === 'refused' ? 'upload.refused' : 'upload.unsynced');
     case 'done': return t('upload.saved', { size: bytes(upload.total) });
     case 'cancelled': return t('upload.cancelled');
     case 'failed': return upload.error;
