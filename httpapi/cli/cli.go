@@ -44,6 +44,7 @@ type Commands struct {
 	Rm       RmCmd       `cmd:"" group:"client" help:"Delete files and folders from your library."`
 	Lost     LostCmd     `cmd:"" group:"client" help:"List damaged files."`
 	Trash    TrashCmd    `cmd:"" group:"client" help:"List, restore or permanently delete files in the trash."`
+	Waiting  WaitingCmd  `cmd:"" group:"client" help:"List, download, retry or discard uploads that wait to sync."`
 	Import   ImportCmd   `cmd:"" group:"client" help:"Import favourites, ratings, play counts and playlists from Navidrome, Jellyfin or a similar server."`
 	Playlist PlaylistCmd `cmd:"" group:"client" help:"List, create and change playlists."`
 	Keep     KeepCmd     `cmd:"" group:"client" help:"Keep a copy of a folder, an album or a series in your home."`

@@ -159,10 +159,7 @@ func (c GetCmd) say(env *Env, format, path string) {
 // download writes the item to a .part file next to dst, resuming an earlier download if there is
 // one. It renames the file once it is complete and verified.
 func (c GetCmd) download(env *Env, s *session, m api.Media, dst string) error {
-	// The hash in the name prevents resuming with a different version of the file.
-	dir, name := filepath.Split(dst)
-	const most = 200 // bytes; file systems allow at most 255
-	part := filepath.Join(dir, fmt.Sprintf("%s.%.8s.part", strings.ToValidUTF8(name[:min(len(name), most)], ""), m.SHA256))
+	part := partFile(dst, m.SHA256)
 	if c.Output == "" {
 		if err := os.MkdirAll(filepath.Dir(dst), 0o755); err != nil {
 			return err
@@ -181,6 +178,14 @@ func (c GetCmd) download(env *Env, s *session, m api.Media, dst string) error {
 		return err // keep the partial file for the next run
 	}
 	return os.Rename(part, dst)
+}
+
+// partFile returns the name of an incomplete download. The hash in it prevents resuming with a
+// different version of the file.
+func partFile(dst, sum string) string {
+	dir, name := filepath.Split(dst)
+	const most = 200 // bytes; file systems allow at most 255
+	return filepath.Join(dir, fmt.Sprintf("%s.%.8s.part", strings.ToValidUTF8(name[:min(len(name), most)], ""), sum))
 }
 
 // fill downloads the rest of the file and verifies all of it.
