@@ -87,9 +87,9 @@ export function save(items) {
  */
 export const saveCollection = async (kind, id, all) => (api.remoteAPI ? save(await all()) : saveArchive([[kind, id]]));
 
-/** Downloads a URL under the file name that the node sends. @param {string} address */
-export function saveFrom(address) {
-  const link = Object.assign(document.createElement('a'), { href: address, download: '', hidden: true });
+/** Downloads a URL under the file name that the node sends, or else under `name`. @param {string} address */
+export function saveFrom(address, name = '') {
+  const link = Object.assign(document.createElement('a'), { href: address, download: name, hidden: true });
   document.body.append(link);
   link.click();
   link.remove();

@@ -58,7 +58,7 @@ import { t } from './i18n.js';
  * @property {string} [path] in the folders of its owner's library
  * @property {string} [words] URL of a song's lyrics, if it has a lyrics file
  * @property {string} [away_at] since when the disk or node with its file is offline
- * @property {'changes'} [waiting] what is waiting to sync with the other nodes
+ * @property {'changes'} [waiting] the user's changes to it are waiting to sync with the other nodes
  * @property {string} [missing_at] since when its file is missing from an external folder
  * @property {number} [songs] for an album in one file: the number of tracks that replace it in lists
  * @property {string} [problem] why its cue sheet could not be used

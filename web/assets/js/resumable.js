@@ -10,6 +10,7 @@ import { nodeOffline } from './state.js';
  * The callbacks of an upload.
  * @typedef {object} Hears
  * @property {(bytes: number) => void} sent progress; once all bytes are sent, only the response is pending
+ * @property {(bytes: number) => void} incomplete the node has only that much of an earlier upload, so the file is needed again
  * @property {() => void} broken a request failed and will be retried
  * @property {(bytes: number) => void} limited a proxy refused a request of that size, and smaller ones follow
  * @property {(result: api.Uploaded) => void} done the file is in the library, or waits on the node
@@ -233,8 +234,8 @@ function reason(error) {
 }
 
 /**
- * Polls for the result of an upload whose bytes have all arrived. Returns null if it was cancelled, or if a failure was already reported to
- * hears.
+ * Polls for the result of an upload whose bytes have all arrived. Returns null if it was cancelled, or if hears already knows why there is
+ * no result.
  * @param {string} url
  * @param {number} size
  * @param {Hears} hears
@@ -245,7 +246,11 @@ async function nameOf(url, size, hears, ended) {
   hears.sent(size);
   while (!ended()) {
     try {
-      return await api.nameUpload(url, size);
+      const status = await api.uploadOffset(url);
+      if (status.media || status.waiting) return status;
+      if (status.sent >= size) return await api.nameUpload(url, size);
+      if (!ended()) hears.incomplete(status.sent);
+      return null;
     } catch (error) {
       if (ended()) return null;
       if (lasting(error.status)) return { error };
@@ -277,7 +282,7 @@ const storage = () => tus.defaultOptions.urlStorage;
 
 /**
  * Returns this user's unfinished uploads to this node: {name, size, sent, url, key, is(file)}. Leaves out those that another tab is sending
- * and those that the node no longer knows. result is set if the upload has ended; saving, if all bytes have arrived but there is no
+ * and those that the node no longer knows. result is set if the upload has ended; saving, if all bytes may have arrived but there is no
  * result yet.
  * @param {string} user
  */
@@ -300,6 +305,7 @@ async function look({ uploadUrl: url, urlStorageKey: key, metadata, size, creati
     await storage().removeUpload(key);
     return { ...one, sent, result };
   } catch (error) {
+    if ([423, 503].includes(error.status) && !needsMesh(error.status)) return { ...one, saving: true }; // a node reports no offset for an upload that it cannot import yet
     if (!lasting(error.status)) return one; // it may still exist; picking the file again will tell
     await storage().removeUpload(key);
     return null;

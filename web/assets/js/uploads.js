@@ -135,10 +135,13 @@ async function checkUnsynced(listed) {
     try {
       if ((await api.waitingUpload(upload.id)).state === 'done') finish(upload);
     } catch (error) {
-      if (error.status === 404) keep((other) => other !== upload);
+      if (error.status === 404) forgetUnsynced(upload.id);
     }
   }
 }
+
+/** Removes the row of a waiting upload that was discarded. @param {string} id */
+export const forgetUnsynced = (id) => keep((upload) => upload.id !== id);
 
 // findUnfinished lists the uploads started by earlier page loads.
 async function findUnfinished() {
@@ -208,7 +211,7 @@ async function goesOn({ file }) {
 function pump() {
   if (!maySend) return;
   const waiting = uploads.peek().filter((upload) => upload.state === 'waiting');
-  for (const upload of waiting.slice(0, Math.max(0, atOnce - uploads.peek().filter((one) => one.isMoving).length))) send(upload);
+  for (const upload of waiting.slice(0, Math.max(0, atOnce - uploads.peek().filter((one) => one.isMoving && one.file).length))) send(upload);
 }
 
 /** @param {Upload} upload */
@@ -235,6 +238,10 @@ const hearsFor = (upload) => ({
       label: t('details.title'), run: () => openSheet({ title: t('upload.slow'), children: h('p', null, t('upload.proxyLimit', { size: bytes(size) })) }),
     });
     toldOfLimit = true;
+  },
+  /** @param {number} sent */
+  incomplete(sent) {
+    upload.change({ state: 'unfinished', sent });
   },
   broken() {
     upload.change({ state: 'sending', broken: true, marks: [] });

@@ -5,6 +5,7 @@
 
 import { useEffect } from '../vendor/preact/hooks.js';
 import { h } from '../vendor/preact/preact.js';
+import { saveFrom } from './actions.js';
 import * as api from './api.js';
 import { Button, icon } from './components.js';
 import { openSheet } from './dialog.js';
@@ -13,8 +14,9 @@ import { attempt, toast } from './frame.js';
 import { has, t } from './i18n.js';
 import { view } from './router.js';
 import { minute, nodeOffline, user } from './state.js';
+import { forgetUnsynced } from './uploads.js';
 import { Rows } from './virtuallist.js';
-import { loadWaiting, loadWaitingSoon, unreachable, waiting } from './waiting.js';
+import { loadWaiting, loadWaitingSoon, ownWaiting, unreachable, waiting } from './waiting.js';
 
 /** @typedef {import('./waiting.js').Waiting} Waiting */
 
@@ -27,10 +29,11 @@ export function WaitingUploads() {
   useEffect(() => { if (isShown) loadWaitingSoon(); }, [isShown]);
   if (!isShown || waiting.value.length === 0) return null;
   const refused = waiting.value.filter(({ state }) => state === 'refused');
+  const own = refused.filter(({ id }) => ownWaiting.value.has(id)); // retrying vouches for a file
   const all = new Map([...refused, ...waiting.value].map((one) => [one.id, one]));
   return h('section', { class: 'card waiting-uploads', 'aria-labelledby': 'waiting-title' },
     h('div', { class: 'card-head' }, h('h2', { id: 'waiting-title' }, t('waiting.title')),
-      refused.length > 1 && !nodeOffline.value && h(Button, { class: 'compact push', icon: 'refresh', run: () => retry(refused) }, t('waiting.retryAll'))),
+      own.length > 1 && !nodeOffline.value && h(Button, { class: 'compact push', icon: 'refresh', run: () => retry(own) }, t('waiting.retryAll'))),
     h('p', { class: 'small muted' }, t('waiting.text'), unreachable.value.length > 0 && ` ${t('waiting.unreachable', { nodes: listed(unreachable.value) })}`),
     h(Rows, { id: 'waiting-uploads', class: 'jobs', 'aria-labelledby': 'waiting-title', ids: [...all.keys()], height: rowHeight, row: (id, place) => h(Row, { key: id, upload: all.get(id), place }) }));
 }
@@ -40,8 +43,9 @@ function Row({ upload, place }) {
   if (!upload) return null;
   const { name, path, size, owner, node, since, state } = upload;
   const isRefused = state === 'refused';
+  const isOwn = owner === user.value?.username;
   minute.value; // redraw every minute
-  const facts = [owner !== user.value?.username && (owner || t('waiting.noOwner')), bytes(size), t('waiting.node', { node }), ago(since)];
+  const facts = [!isOwn && (owner || t('waiting.noOwner')), bytes(size), t('waiting.node', { node }), ago(since)];
   return h('li', { ...place, class: 'job', 'data-name': name, 'data-state': state },
     h('span', { class: 'art' }, icon(isRefused ? 'alert' : 'clock')),
     h('div', { class: 'job-text' },
@@ -50,7 +54,7 @@ function Row({ upload, place }) {
       h('p', { class: 'small muted job-facts', title: dateTime(since) }, facts.filter(Boolean).join(' · ')),
       h('p', { class: isRefused ? 'notice bad job-error' : 'small' }, reasonText(upload)),
       h('div', { class: 'job-actions' },
-        h(Button, { icon: 'download', action: 'download', class: 'compact', run: () => download(upload).catch((error) => toast(error.message, 'bad')) }, t('action.download')),
+        (isOwn || isRefused) && h(Button, { icon: 'download', action: 'download', class: 'compact', run: () => download(upload).catch((error) => toast(error.message, 'bad')) }, t('action.download')),
         !nodeOffline.value && upload.reason && h(Button, { icon: 'refresh', action: 'retry', class: 'compact', run: () => retry([upload]) }, t('upload.retry')),
         h(Button, { icon: 'trash', action: 'discard', class: 'compact', run: () => discard(upload) }, t('waiting.discard')))));
 }
@@ -64,7 +68,7 @@ function reasonText({ reason = 'none', detail = '' }) {
 /** @param {Waiting} upload */
 async function download({ id, name }) {
   const href = await api.waitingFileURL(id);
-  Object.assign(document.createElement('a'), { href, download: name }).click();
+  saveFrom(href, name);
   setTimeout(() => URL.revokeObjectURL(href), blobStays);
 }
 
@@ -77,6 +81,6 @@ async function retry(uploads) {
 /** @param {Waiting} upload */
 const discard = ({ id, name, path }) => openSheet({
   title: t('waiting.discard.title'), name: path || name, confirm: t('waiting.discard'), danger: true,
-  run: () => api.discardUpload(id).finally(loadWaiting),
+  run: () => api.discardUpload(id).then(() => forgetUnsynced(id)).finally(loadWaiting),
   children: h('p', null, t('waiting.discard.text')),
 });

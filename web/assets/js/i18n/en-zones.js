@@ -36,7 +36,7 @@ export default {
   'waiting.why.role': 'The account may no longer upload. An administrator can change its role.',
   'waiting.why.credential': 'The session or token that sent it is no longer valid. Try again only if you recognise this file.',
   'waiting.why.invalid': 'Could not add it to the library ({detail}).',
-  'waiting.retryAll': 'Try all again',
+  'waiting.retryAll': 'Retry my uploads',
   'waiting.retried': 'Trying again',
   'waiting.discard': 'Discard',
   'waiting.discard.title': 'Discard upload',

@@ -36,7 +36,7 @@ export default {
   'waiting.why.role': 'La cuenta ya no puede subir archivos. Un administrador puede cambiar su rol.',
   'waiting.why.credential': 'La sesión o el token que la envió ya no es válido. Reinténtalo solo si reconoces este archivo.',
   'waiting.why.invalid': 'No se pudo añadir a la biblioteca ({detail}).',
-  'waiting.retryAll': 'Reintentar todas',
+  'waiting.retryAll': 'Reintentar mis subidas',
   'waiting.retried': 'Reintentando',
   'waiting.discard': 'Descartar',
   'waiting.discard.title': 'Descartar subida',
