@@ -47,6 +47,8 @@ type WorkerStats struct {
 	Strength Strength  `json:"strength"`
 	Findings []Finding `json:"findings"` // problems and notices, most severe first; empty if the mesh is healthy
 	Storage  Storage   `json:"storage"`
+
+	OfflineMode bool `json:"offline_mode,omitempty"` // the setting offline is on
 }
 
 // VersionInfo describes the node that responded.

@@ -180,7 +180,7 @@ type session struct {
 	login   string  // the server under which the account is saved; may be another node of the mesh
 	account account // zero if not logged in
 	config  *config
-	offline bool // the node is cut off from the other zones, and keeps uploads until they are back
+	offline bool // the node is cut off in offline mode, and keeps uploads until the others are back
 }
 
 // open returns a session for the server, with the token from the environment or a saved login.

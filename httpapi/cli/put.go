@@ -14,7 +14,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
 
 	"github.com/schollz/progressbar/v3"
 	"golang.org/x/text/unicode/norm"
@@ -55,6 +54,9 @@ upload for 24 hours after its last data arrived. uploads.json, next to the saved
 tracks incomplete uploads of 8 MiB or more. If a node fails during an upload, another one
 continues, and only the last few megabytes are sent again.
 
+In offline mode, files may only wait on one node. The exit code is then 7: keep the
+originals until the same command succeeds. See malla waiting --help.
+
     malla put song.flac film.mkv
     malla put ~/Music --follow
     malla put /media/recorder/STEREO
@@ -70,6 +72,7 @@ type result struct {
 	Skipped bool   `json:"skipped,omitempty"` // already in the library
 	Moved   bool   `json:"moved,omitempty"`   // already in the library, and moved to a new path
 	Older   bool   `json:"older,omitempty"`   // the library has a newer version; this one is in the trash
+	Waiting bool   `json:"waiting,omitempty"` // not in the library: one node has it, and ID is that of the waiting upload
 	Error   string `json:"error,omitempty"`
 
 	numbered bool // renamed because a different file has its name
@@ -96,7 +99,7 @@ func (c PutCmd) Run(env *Env, s *session) error {
 	if c.Parallel < 0 || c.Parallel > 16 {
 		return Usage("--parallel %d: must be between 1 and 16", c.Parallel)
 	}
-	s.Others = s.known(env.ctx)
+	s.Others, s.MayWait = s.known(env.ctx), true
 	found := find(c.Paths, s.uploadExtensions(env.ctx), c.As)
 	delete(found.skipped, filefilter.Bare)
 	for _, why := range slices.Sorted(maps.Keys(found.skipped)) {
@@ -122,13 +125,14 @@ func (c PutCmd) Run(env *Env, s *session) error {
 	if len(found.files) == 0 {
 		fmt.Fprintln(env.Stderr, "There is nothing to upload.")
 	}
-	p := &uploader{env: env, session: s, strongClient: s.strongClient(), quiet: c.JSON, localPaths: map[string]bool{}, unread: found.unread, replace: c.Replace,
+	p := &uploader{env: env, session: s, quiet: c.JSON, localPaths: map[string]bool{}, unread: found.unread, replace: c.Replace,
 		uploads: &uploads{file: filepath.Join(s.config.dir, "uploads.json")}, digests: openDigests(filepath.Join(s.config.dir, "digests.json"))}
 	defer p.digests.close(c.Paths, found.unread)
 	var err error
 	if p.index, err = s.library(env.ctx); err != nil {
 		return err
 	}
+	p.strongClient, p.waiting = s.strongClient(), s.newestWaiting(env.ctx)
 	for _, f := range found.files {
 		if f.libraryPath != "" && f.err == nil {
 			p.localPaths[pathKey(f.libraryPath)] = true
@@ -160,10 +164,13 @@ func (c PutCmd) Run(env *Env, s *session) error {
 	p.uploadAll(found.files, results, c.Parallel, true)
 	p.bar.Clear()
 	p.printSummary(results)
-	if s.offline || p.waiting.Load() {
-		fmt.Fprintln(env.Stderr, "The other zones are offline, so new files are waiting to sync. Keep the originals until then.")
-	}
 	err = errors.Join(c.report(env, results), s.quorumError(env.ctx, results))
+	if waits := waitingError(results); waits != nil { // the steps below need every file in the library
+		if err != nil {
+			return errors.Join(err, waits)
+		}
+		return &exitError{exitWaiting, waits}
+	}
 	for top, all := range takeouts {
 		err = errors.Join(err, p.restoreTakeout(all, top))
 	}
@@ -217,9 +224,9 @@ type uploader struct {
 	tops         []string // library paths of those folders
 	uploads      *uploads
 	digests      *digestCache
-	replace      bool              // replace different files of the same name
-	numbers      map[string]string // library path -> numbered path, both without extension
-	waiting      atomic.Bool       // an upload is only in the node's zone so far
+	replace      bool                         // replace different files of the same name
+	numbers      map[string]string            // library path -> numbered path, both without extension
+	waiting      map[string]api.OfflineUpload // by library path
 
 	mu      sync.Mutex // guards output
 	bar     *progressbar.ProgressBar
@@ -312,6 +319,8 @@ func (p *uploader) printResult(r result) {
 	p.bar.Clear()
 	path := files.ReadableName(r.Path)
 	switch {
+	case r.Waiting:
+		fmt.Fprintf(p.env.Stdout, "%s is waiting to sync\n", sanitize(path))
 	case r.Older:
 		fmt.Fprintf(p.env.Stdout, "%s is older than %s\n", sanitize(path), sanitize(r.Name))
 	case r.Moved:
@@ -388,13 +397,17 @@ func (p *uploader) uploadOne(f localFile) result {
 	if r.err = err; err == nil {
 		m, r.err = p.send(f, "")
 	}
-	r.Name, r.ID = m.Name, m.ID
+	r.Name, r.ID, r.Waiting = m.Name, m.ID, m.Waiting == api.WaitingUpload
 	return r
 }
 
 // send uploads a file, resuming an earlier upload if it is large. seen is the hash of the library's
 // version when the file was last uploaded.
 func (p *uploader) send(f localFile, seen string) (api.Media, error) {
+	if m, ok := p.alreadyWaits(f); ok {
+		p.advance(&transfer{name: f.path, size: f.size}, f.size)
+		return m, nil
+	}
 	file, err := os.Open(f.path)
 	if err != nil {
 		return api.Media{}, err
@@ -417,7 +430,7 @@ func (p *uploader) send(f localFile, seen string) (api.Media, error) {
 		},
 	}
 	if info.Size() < largeFile {
-		return p.uploadFile(up)
+		return p.session.UploadFile(p.env.ctx, up)
 	}
 	print, err := p.digests.fingerprint(p.env.ctx, f.path)
 	if err != nil {
@@ -426,18 +439,9 @@ func (p *uploader) send(f localFile, seen string) (api.Media, error) {
 	key := p.session.server + " " + cacheKey(f.path) + " " + print
 	up.Location = p.uploads.location(key)
 	up.Started = func(location string) { p.saveLocation(key, location) }
-	m, err := p.uploadFile(up)
+	m, err := p.session.UploadFile(p.env.ctx, up)
 	if err == nil {
 		p.saveLocation(key, "")
-	}
-	return m, err
-}
-
-// uploadFile uploads a file, and notes whether the node could pass it on.
-func (p *uploader) uploadFile(up api.File) (api.Media, error) {
-	m, err := p.session.UploadFile(p.env.ctx, up)
-	if m.Waiting == api.WaitingUpload {
-		p.waiting.Store(true)
 	}
 	return m, err
 }

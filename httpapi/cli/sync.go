@@ -37,7 +37,12 @@ func (s *session) library(ctx context.Context) (*libraryIndex, error) {
 	newest := s.strongClient()
 	t := &libraryIndex{byPath: map[string]api.PlacedFile{}, bySize: map[int64][]api.PlacedFile{}, moved: map[string]bool{}, hasFolders: true}
 	all, err := newest.Tree(ctx, "")
-	if !s.offline && s.isCutOff(ctx, err) {
+	if !s.offline && isCutOff(err) {
+		if stats, failed := s.WorkerStats(ctx); failed != nil {
+			return nil, err
+		} else if !stats.OfflineMode {
+			return nil, fmt.Errorf("%w\nuploads can wait on a node only if the setting offline is on", err)
+		}
 		s.offline = true
 		return s.library(ctx)
 	}
@@ -67,13 +72,10 @@ func isNotFound(err error) bool {
 	return errors.As(err, &p) && p.Status == http.StatusNotFound
 }
 
-// isCutOff reports whether a strong read failed because the node cannot reach the other zones.
-func (s *session) isCutOff(ctx context.Context, err error) bool {
-	if p, is := errors.AsType[*api.Problem](err); !is || p.Type != api.ProblemType+"no_leader" {
-		return false
-	}
-	zones, _ := s.Zones(ctx)
-	return slices.ContainsFunc(zones, func(z api.Zone) bool { return z.Named && z.Online == 0 })
+// isCutOff reports whether a strong read failed because the node cannot reach a majority.
+func isCutOff(err error) bool {
+	p, is := errors.AsType[*api.Problem](err)
+	return is && p.Type == api.ProblemType+"no_leader"
 }
 
 // strongClient returns a client that sees every acknowledged change or, while the node is offline,
@@ -184,7 +186,7 @@ func (p *uploader) syncFile(f localFile) (r result) {
 	}
 	m, err := p.send(f, cmp.Or(now.Put, now.Seen))
 	r.Name, r.ID, r.In, r.err = m.Name, m.ID, m.Path, err
-	if err != nil {
+	if r.Waiting = m.Waiting == api.WaitingUpload; err != nil || r.Waiting {
 		return r
 	}
 	if known && m.ID == have.ID && m.SHA256 == have.SHA256 && now.SHA256 == "" { // it was too large to hash in advance

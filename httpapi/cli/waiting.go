@@ -143,7 +143,8 @@ type WaitingGetCmd struct {
 // Run downloads the uploads, continuing after errors.
 func (c WaitingGetCmd) Run(env *Env, s *session) error {
 	return eachWaiting(env, s, c.WaitingNames, func(u api.OfflineUpload) (fetched, string, error) {
-		dst := filepath.Join(c.Dir, library.FileName(u.Name, ""))
+		name := library.CleanName(u.Name)
+		dst := filepath.Join(c.Dir, library.FileNamed(stemOf(name), cmp.Or(strings.TrimPrefix(filepath.Ext(name), "."), "bin")))
 		return fetched{Name: u.Name, Path: dst, Size: u.Size, SHA256: u.SHA256}, dst, c.download(env, s, u, dst)
 	})
 }

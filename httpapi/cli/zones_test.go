@@ -13,7 +13,7 @@ import (
 func TestKeepACopyInAZone(t *testing.T) {
 	t.Parallel()
 	m := nodetest.New(t, 2, func(i int, cfg *node.Config) { cfg.Zone = []string{"home", "cabin"}[i] })
-	m.Node(0).Set(m.Node(0).Admin(), map[string]any{"zone_wait": 3600})
+	m.Node(0).Set(m.Node(0).Admin(), map[string]any{"zone_wait": 3600, "offline": true})
 	s := newShell(t)
 	if _, said, code := s.run("correct horse\n", "login", "root", "--password-stdin", "--server", m.Node(0).URL()); code != 0 {
 		t.Fatalf("login: %d, %s", code, said)
@@ -47,10 +47,8 @@ func TestKeepACopyInAZone(t *testing.T) {
 		return nil
 	})
 	has("cabin 0 of 1 offline since", "zones")
-	if _, said, code := s.run("", "put", nodetest.File(t, "b.wav", tone(1, 220))); code != 0 || !strings.Contains(said, "waiting to sync") {
-		t.Errorf("put while offline: %d, %q", code, said)
-	}
-	s.ok("put", "--as", "More", filepath.Dir(nodetest.File(t, "c.wav", tone(1, 330))))
-	has("b.wav", "ls")
-	has("c.wav", "ls")
+	s.fails(exitWaiting, "waiting to sync", "put", nodetest.File(t, "b.wav", tone(1, 220)))
+	s.fails(exitWaiting, "waiting to sync", "put", "--as", "More", filepath.Dir(nodetest.File(t, "c.wav", tone(1, 330))))
+	has("b.wav", "waiting")
+	has("More/c.wav", "waiting")
 }

@@ -49,11 +49,11 @@ func (s *Server) Workers(view *state.View) api.WorkerStats {
 	sum.Queued = view.CountJobs("", state.Queued)
 	sum.CPULoad = api.Round2(cpu / float64(max(1, sum.Active)))
 	slices.SortFunc(stats.Workers, func(a, b api.Worker) int { return cmp.Compare(a.ID, b.ID) })
-	stats.Storage = s.History.Storage()
+	stats.Storage, stats.OfflineMode = s.History.Storage(), view.OfflineMode()
 	lost, gone := countLost(view)
 	made, _ := view.Recovery()
 	stats.Findings = healthInput{
-		recovery: made, offline: view.OfflineMode(),
+		recovery: made, offline: stats.OfflineMode,
 		lost: lost, lostBytes: gone,
 		nodes: nodes, copies: s.Env.Settings(view).Copies, queued: sum.Queued, fullIn: time.Duration(stats.Storage.FullIn) * time.Second, now: s.Env.Now(),
 	}.findings()
