@@ -34,6 +34,7 @@ func TestSeveralHomesInABrowser(t *testing.T) {
 	page := browser(t)
 	signUp(t, page, m.Node(0).PageURL())
 	ana := m.Node(0).User("ana")
+	m.Node(0).Set(ana, map[string]any{"offline": true})
 	upload(t, ana, "dusk.wav", tune("Dusk", "Tide", "Blue Hour", "1"))
 	film := generated(t, "film.mp4")
 	if _, err := ana.UploadFile(t.Context(), httpapi.File{Name: "S01E01.mp4", Path: "TV/Dark/Season 1/S01E01.mp4", Body: bytes.NewReader(film), Size: int64(len(film))}); err != nil {
@@ -54,11 +55,11 @@ func TestSeveralHomesInABrowser(t *testing.T) {
 	eval[bool](t, page, listen)
 	reads(t, page, "#sync-waiting", "2 changes waiting to sync")
 	do(t, page, "upload", chromedp.SetUploadFiles(chromedp.CSS("#file-input"), []string{nodetest.File(t, "noon.wav", tune("Noon", "Tide", "Blue Hour", "2"))}),
-		visible(row("noon.wav", "unsynced")), visible(`#library [data-name="noon.wav"] [data-waiting]`), visible(`#library [data-name="dusk.wav"] [data-waiting]`))
+		visible(row("noon.wav", "unsynced")), visible("#sync-uploads"), absent(`#library [data-name="noon.wav"]`), visible(`#library [data-name="dusk.wav"] [data-waiting]`))
 	usable(t, page, "waiting changes")
 
 	m.Node(1).Restart()
-	do(t, page, "see everything sync", visible(row("noon.wav", "done")), absent("#sync .banner"), absent("[data-waiting]"), present(`#library [data-name="dusk.wav"] .heart[aria-pressed="true"]`),
+	do(t, page, "see everything sync", visible(row("noon.wav", "done")), visible(`#library [data-name="noon.wav"]`), absent("#sync .banner"), absent("[data-waiting]"), present(`#library [data-name="dusk.wav"] .heart[aria-pressed="true"]`),
 		click(shelf("playlists")), visible(collection("Evening")), absent("[data-waiting]"))
 	noComplaints(t, page)
 }

@@ -224,8 +224,8 @@ func TestWithoutAQuorumReadsGoOn(t *testing.T) {
 	strong.Consistency = httpapi.Strong
 	_, err := strong.Media(t.Context(), httpapi.MediaQuery{})
 	problem(t, "strong read without a quorum", err, http.StatusServiceUnavailable, "consistency=strong")
-	shown, hidden := visible("#sync-offline"), absent("#sync .banner")
-	do(t, page, "the player says so", shown)
+	shown, hidden := visible("#banner"), hidden("#banner")
+	do(t, page, "the player says so", shown, absent("#sync .banner"))
 	noComplaints(t, page)
 	do(t, page, "the dashboard says so", chromedp.Navigate(m.Node(0).PageURL()+"/admin.html"), shown)
 	m.Node(1).Restart()
