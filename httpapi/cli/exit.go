@@ -24,7 +24,7 @@ const (
 	exitNotFound    = 4
 	exitUnavailable = 5
 	ExitRemoved     = 6 // the node was removed from its mesh
-	exitWaiting     = 7 // nothing failed, but uploads wait on one node
+	exitWaiting     = 7 // nothing failed, but the mesh has not confirmed every upload
 	exitInterrupted = 130
 )
 

@@ -165,7 +165,7 @@ func (c PutCmd) Run(env *Env, s *session) error {
 	p.bar.Clear()
 	p.printSummary(results)
 	err = errors.Join(c.report(env, results), s.quorumError(env.ctx, results))
-	if waits := waitingError(results); waits != nil { // the steps below need every file in the library
+	if waits := s.unconfirmedError(results); waits != nil { // the steps below need every file in the library
 		if err != nil {
 			return errors.Join(err, waits)
 		}

@@ -32,16 +32,23 @@ func (p *uploader) alreadyWaits(f localFile) (m api.Media, ok bool) {
 	return m, err == nil && now.SHA256 == u.SHA256
 }
 
-// waitingError returns an error without an exit code if any files only wait.
-func waitingError(results []result) error {
-	n := 0
+// unconfirmedError returns an error without an exit code if files only wait, or were found in the
+// library of an offline node. The others may have deleted those long ago.
+func (s *session) unconfirmedError(results []result) error {
+	waiting, skipped := 0, 0
 	for _, r := range results {
 		if r.Waiting {
-			n++
+			waiting++
+		} else if r.Skipped {
+			skipped++
 		}
 	}
-	if n == 0 {
-		return nil
+	const advice = "keep the originals until this command succeeds"
+	switch {
+	case waiting > 0:
+		return fmt.Errorf("%s waiting to sync, with only one copy: %s. For a list, run malla waiting", fileCount(waiting), advice)
+	case skipped > 0 && s.offline:
+		return fmt.Errorf("the node is offline, and cannot confirm that the mesh still has %s: %s", fileCount(skipped), advice)
 	}
-	return fmt.Errorf("%s waiting to sync, with only one copy: keep the originals until this command succeeds. malla waiting shows what waits", fileCount(n))
+	return nil
 }

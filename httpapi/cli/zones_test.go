@@ -49,6 +49,7 @@ func TestKeepACopyInAZone(t *testing.T) {
 	has("cabin 0 of 1 offline since", "zones")
 	s.fails(exitWaiting, "waiting to sync", "put", nodetest.File(t, "b.wav", tone(1, 220)))
 	s.fails(exitWaiting, "waiting to sync", "put", "--as", "More", filepath.Dir(nodetest.File(t, "c.wav", tone(1, 330))))
+	s.fails(exitWaiting, "cannot confirm", "put", nodetest.File(t, "a.wav", tone(1, 440)))
 	has("b.wav", "waiting")
 	has("More/c.wav", "waiting")
 }
