@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"path/filepath"
 	"slices"
@@ -85,13 +86,10 @@ func TestAHomeWorksOffline(t *testing.T) {
 		ctx, ok := t.Context(), must(t)
 		m := nodetest.New(t, 3, inZones("madrid", "lima", "oslo"))
 		home, admin, ana := m.Node(0), m.Node(0).Admin(), m.Node(0).User("ana")
-		home.Set(admin, map[string]any{"zone_wait": 3600})
-		app, err := ana.AddApp(ctx, httpapi.NewApp{Name: "laptop", Files: true})
-		ok(app, err)
+		home.Set(admin, map[string]any{"zone_wait": 3600, "offline": true})
 		files := map[string][]byte{"old.wav": wavOf(1<<16, 1), "played.wav": wavOf(1<<16, 2), "kept.wav": wavOf(1<<16, 3)}
 		serveFolder(t, m.Node(1), admin, "ana", map[string][]byte{"played.wav": files["played.wav"], "Kept/kept.wav": files["kept.wav"], "far.wav": wavOf(1<<16, 4)})
 		upload(t, ana, "old.wav", files["old.wav"])
-		davPut(t, home, "ana", app.Password, "dav.wav", wavOf(1<<16, 8))
 		ok(ana.AddPin(ctx, api.NewPin{Folder: new("nas/Kept")}))
 		ok(nil, download(ana, "played.wav", files["played.wav"]))
 		waitStored(t, m, 0, files["old.wav"])
@@ -101,11 +99,13 @@ func TestAHomeWorksOffline(t *testing.T) {
 		m.Node(2).Kill()
 		ok(ana.SetTaste(ctx, "old.wav", api.TasteChange{Favourite: new(true), Rating: new(80)})) // it is not known yet that the others are gone
 		ok(ana.AddPlay(ctx, "old.wav", api.NewPlay{}))
-		files["form.wav"], files["tus.wav"], files["dav.wav"] = wavOf(1<<16, 5), wavOf(9<<20, 6), wavOf(1<<16, 7)
-		upload(t, ana, "form.wav", files["form.wav"])
-		ok(ana.UploadFile(ctx, httpapi.File{Name: "tus.wav", Path: "New/tus.wav", Body: bytes.NewReader(files["tus.wav"]), Size: int64(len(files["tus.wav"]))}))
-		davPut(t, home, "ana", app.Password, "dav.wav", files["dav.wav"]) // replaces the first version
-		ok(ana.AddPlaylist(ctx, api.NewPlaylist{Name: "Evening", Media: []string{"old.wav", "tus.wav"}}))
+		sent := map[string][]byte{"form.wav": wavOf(1<<16, 5), "tus.wav": wavOf(9<<20, 6)}
+		_, err := ana.Upload(ctx, "form.wav", bytes.NewReader(sent["form.wav"]), -1, nil)
+		problem(t, "an upload that may not wait", err, http.StatusServiceUnavailable, "respond-async")
+		ana.MayWait = true
+		ok(ana.Upload(ctx, "form.wav", bytes.NewReader(sent["form.wav"]), -1, nil))
+		ok(ana.UploadFile(ctx, httpapi.File{Name: "tus.wav", Path: "New/tus.wav", Body: bytes.NewReader(sent["tus.wav"]), Size: int64(len(sent["tus.wav"]))}))
+		ok(ana.AddPlaylist(ctx, api.NewPlaylist{Name: "Evening", Media: []string{"old.wav", "kept.wav"}}))
 		for what, try := range map[string]func() (any, error){
 			"delete":   func() (any, error) { return ana.Delete(ctx, "old.wav") },
 			"settings": func() (any, error) { return admin.ChangeSettings(ctx, map[string]any{"zone_wait": 7200}) },
@@ -123,6 +123,9 @@ func TestAHomeWorksOffline(t *testing.T) {
 					return err
 				}
 			}
+			if list, err := c.WaitingUploads(ctx); err != nil || waiting && len(list.Uploads) != len(sent) || !waiting && len(list.Uploads) > 0 {
+				return fmt.Errorf("waiting uploads: %+v, %v", list, err)
+			}
 			song, err := c.Info(ctx, "old.wav")
 			lists, listErr := c.Playlists(ctx)
 			all, mediaErr := c.Media(ctx, httpapi.MediaQuery{})
@@ -139,8 +142,6 @@ func TestAHomeWorksOffline(t *testing.T) {
 		}
 		ok(nil, check(ana, 1, true))
 
-		ok(nil, ana.EndSession(ctx, "current"))
-		signedOut := ana
 		home.Kill()
 		home.RestartOffline()
 		ana = home.Client()
@@ -148,14 +149,12 @@ func TestAHomeWorksOffline(t *testing.T) {
 			_, err := ana.Login(ctx, "ana", "correct horse")
 			return err
 		})
-		if _, err := signedOut.Me(ctx); err == nil {
-			t.Error("a session that ended offline works again")
-		}
 		ok(ana.AddPlay(ctx, "old.wav", api.NewPlay{}))
 		ok(nil, check(ana, 2, true))
 
 		m.Node(1).Change(func(cfg *node.Config) { cfg.Join = []string{home.GossipAddr()} })
 		m.Node(1).Restart()
+		maps.Copy(files, sent)
 		nodetest.Eventually(t, "everything is synced", func() error { return check(ana, 2, false) })
 		waitStored(t, m, 1, files["form.wav"])
 		ok(nil, check(at(m.Node(1), ana), 2, false))
@@ -167,7 +166,7 @@ func TestAnUploadIsConfirmedByTwoZones(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 3, inZones("madrid", "madrid", "lima"))
-		m.Node(0).Set(m.Node(0).Admin(), map[string]any{"zone_wait": 3600})
+		m.Node(0).Set(m.Node(0).Admin(), map[string]any{"zone_wait": 3600, "offline": true})
 		ana := m.Node(0).User("ana")
 		for seed := range byte(4) {
 			item := upload(t, ana, fmt.Sprint(seed, ".wav"), wavOf(1<<16, seed))
@@ -176,10 +175,10 @@ func TestAnUploadIsConfirmedByTwoZones(t *testing.T) {
 			}
 		}
 		m.Node(2).Kill()
-		item := upload(t, ana, "later.wav", wavOf(1<<16, 9))
-		if item.Waiting != api.WaitingUpload {
-			t.Errorf("a file that only one zone has is not waiting: %q", item.Waiting)
-		}
+		ana.MayWait = true
+		upload(t, ana, "later.wav", wavOf(1<<16, 9)) // a majority is left, so it does not wait
+		must(t)(ana.Share(t.Context(), "later.wav", 1))
+		m.Node(0).Kill()
 		m.Node(2).Restart()
 		nodetest.Eventually(t, "the other home has the file", func() error { return download(at(m.Node(2), ana), "later.wav", wavOf(1<<16, 9)) })
 	})

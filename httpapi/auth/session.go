@@ -141,6 +141,9 @@ func (s *Sessions) Check(view *state.View, token string) (state.User, Session, e
 		return state.User{}, Session{}, ErrSignIn
 	}
 	u, ok := view.User(c.User)
+	if ok && c.Session < u.Session { // the number only rises, so no newer state accepts it
+		return state.User{}, Session{}, ErrSignIn
+	}
 	if !ok || !u.Active() || u.Session != c.Session {
 		return state.User{}, Session{}, ErrUnknown
 	}

@@ -77,9 +77,14 @@ func (b *Backlog) begin(ctx context.Context, e *entry) (attempt func()) {
 		e.failure = Obstacle{}
 	}
 	b.setObstacle(e, cmp.Or(b.refusal(view, &e.Waiting), e.failure))
-	earlierVersion := slices.ContainsFunc(b.byTarget[e.target()], func(x *entry) bool { return x.Order < e.Order && !x.Refused && x.Reason != reasonFull })
-	if e.Refused || earlierVersion || time.Now().Before(e.due) {
+	if e.Refused || time.Now().Before(e.due) {
 		return nil
+	}
+	for _, earlier := range b.byTarget[e.target()] { // versions of one file keep their order
+		if earlier.Order < e.Order && !earlier.Refused {
+			b.setObstacle(e, earlier.Obstacle)
+			return nil
+		}
 	}
 	select {
 	case e.busy <- struct{}{}:
