@@ -7,7 +7,7 @@ import (
 )
 
 // MergePlaylist is the creation or an edit of a playlist that was made offline. If the playlist has
-// been deleted meanwhile, it is created again with what was added.
+// been deleted meanwhile, it is created again with what was added, if anything.
 type MergePlaylist struct {
 	ID    PlaylistID `json:"id"`
 	Owner UserID     `json:"owner"`
@@ -19,6 +19,18 @@ type MergePlaylist struct {
 	Remove []uint64 `json:"remove,omitempty"`
 	Place  []Entry  `json:"place,omitempty"` // moved or new entries; new numbers are unique in the mesh
 	After  *uint64  `json:"after,omitempty"` // see [EditPlaylist]
+
+	// Seen is the highest entry number before the edit: placed entries up to it are moved, not
+	// added. It is nil when the playlist is created. Since DurableLevel.
+	Seen *uint64 `json:"seen,omitempty"`
+}
+
+// moves reports whether a placed entry was in the playlist before the edit.
+func (c MergePlaylist) moves(e Entry) bool { return c.Seen != nil && e.N <= *c.Seen }
+
+// adds reports whether the edit creates the playlist or an entry.
+func (c MergePlaylist) adds() bool {
+	return c.Seen == nil || slices.ContainsFunc(c.Place, func(e Entry) bool { return !c.moves(e) })
 }
 
 // PlaylistHistory holds the offline edits of a playlist since its last ordinary one, so that an
@@ -34,13 +46,24 @@ type PlaylistHistory struct {
 // applied as if it had been made after the ones that were dropped.
 const maxHistory = 200
 
-// mergeable converts an edit of p. New entries get the numbers after last. Clearing the playlist
-// removes only the entries that the user saw.
-func (p Playlist) mergeable(c EditPlaylist, last uint64) MergePlaylist {
-	m := MergePlaylist{ID: p.ID, Owner: p.Owner, Title: p.Name, At: c.At, Name: c.Name, Rules: c.Rules, Remove: c.Remove, After: c.After}
-	if !m.At.After(p.ChangedAt) { // this node's clock is behind
-		m.At = p.ChangedAt.Add(time.Nanosecond)
+// mergeable converts an offline edit of p. New entries get the numbers after last.
+func (v *View) mergeable(p Playlist, c EditPlaylist, last uint64) MergePlaylist {
+	m := p.numberEntries(c, last)
+	for _, seen := range []time.Time{p.ChangedAt, time.Unix(0, p.Set.latest()).UTC()} {
+		if !m.At.After(seen) { // this node's clock is behind
+			m.At = seen.Add(time.Nanosecond)
+		}
 	}
+	if v.Level() < DurableLevel {
+		m.Seen = nil
+	}
+	return m
+}
+
+// numberEntries expresses an edit of p in entries. New ones get the numbers after last. Clearing
+// the playlist removes only the entries that the user saw.
+func (p Playlist) numberEntries(c EditPlaylist, last uint64) MergePlaylist {
+	m := MergePlaylist{ID: p.ID, Owner: p.Owner, Title: p.Name, At: c.At, Name: c.Name, Rules: c.Rules, Remove: c.Remove, After: c.After, Seen: new(p.Last)}
 	unused := map[MediaID][]Entry{} // cleared entries, which keep their number if their item is added again
 	if c.Clear {
 		m.Remove = nil
@@ -61,14 +84,28 @@ func (p Playlist) mergeable(c EditPlaylist, last uint64) MergePlaylist {
 	return m
 }
 
-func (MergePlaylist) level() int { return OfflineLevel }
+func (c MergePlaylist) level() int {
+	if c.Seen != nil {
+		return DurableLevel
+	}
+	return OfflineLevel
+}
 
 func (c MergePlaylist) apply(t *tx) (string, error) {
 	p, there := t.view().Playlist(c.ID)
 	if users.get(t.records, "id", key(string(c.Owner))) == nil || there && p.Owner != c.Owner {
 		return "", Errorf(NotFound, "no such user")
 	}
+	durable := t.view().Level() >= DurableLevel
+	if durable {
+		c = p.Set.withoutOutdated(c)
+	} else {
+		c.Seen = nil // as on a node that does not know the field
+	}
 	if !there {
+		if !c.adds() {
+			return string(c.ID), nil
+		}
 		p = Playlist{ID: c.ID, Owner: c.Owner, CreatedAt: c.At}
 	}
 	h := *cmp.Or(p.History, &PlaylistHistory{Name: p.Name, Rules: p.Rules, Entries: p.Entries})
@@ -84,6 +121,9 @@ func (c MergePlaylist) apply(t *tx) (string, error) {
 	if len(h.Edits) > maxHistory {
 		before := Playlist{Name: h.Name, Rules: h.Rules, Entries: h.Entries}
 		before.replay(h.Edits[0])
+		if durable {
+			p.recordTimes(h.Edits[0])
+		}
 		h = PlaylistHistory{before.Name, before.Rules, before.Entries, h.Edits[1:]}
 	}
 	p.History = &h
@@ -96,14 +136,32 @@ func (p *Playlist) replay(c MergePlaylist) {
 	if c.Name != nil {
 		p.Name = *c.Name
 	}
-	p.Entries = arrange(p.Entries, c.Remove, c.Place, c.After)
-	for _, e := range c.Place {
-		p.Last = max(p.Last, e.N)
-	}
+	p.place(c)
 	if c.At.Before(p.CreatedAt) {
 		p.CreatedAt = c.At
 	}
 	if c.At.After(p.ChangedAt) {
 		p.ChangedAt = c.At
 	}
+}
+
+// place removes, moves and adds the entries of an edit. A move does not bring back a removed entry.
+func (p *Playlist) place(c MergePlaylist) {
+	placed := c.Place
+	if slices.ContainsFunc(placed, c.moves) {
+		there := numbersOf(p.Entries)
+		placed = slices.DeleteFunc(slices.Clone(placed), func(e Entry) bool { return c.moves(e) && !there[e.N] })
+	}
+	p.Entries = arrange(p.Entries, c.Remove, placed, c.After)
+	for _, e := range c.Place {
+		p.Last = max(p.Last, e.N)
+	}
+}
+
+func numbersOf(entries []Entry) map[uint64]bool {
+	all := make(map[uint64]bool, len(entries))
+	for _, e := range entries {
+		all[e.N] = true
+	}
+	return all
 }

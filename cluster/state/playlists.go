@@ -25,6 +25,7 @@ type Playlist struct {
 	Rules     *Rules     `json:"rules,omitempty"`
 
 	History *PlaylistHistory `json:"history,omitempty"` // nil unless the last edit was made offline; since OfflineLevel
+	Set     PlaylistTimes    `json:"set,omitzero"`      // since DurableLevel
 }
 
 // An Entry is an element of a playlist. It keeps its number when it moves, so concurrent edits
@@ -118,22 +119,24 @@ func (p *Playlist) applyEdit(t *tx, c EditPlaylist) (string, error) {
 	if err := p.applyRules(c); err != nil {
 		return "", err
 	}
-	before := len(p.Entries)
-	remove, placed := c.Remove, p.moved(c.Move, c.Remove)
-	if c.Clear {
-		remove, placed = nil, nil
-		for _, e := range p.Entries {
-			remove = append(remove, e.N)
-		}
-	}
 	for _, id := range c.Add {
 		if media.get(t.records, "id", key(string(id))) == nil {
 			return "", Errorf(NotFound, "one of the files no longer exists: reload the library")
 		}
-		p.Last++
-		placed = append(placed, Entry{p.Last, id})
 	}
-	p.Entries, p.History = arrange(p.Entries, remove, placed, c.After), nil
+	before, durable := len(p.Entries), t.view().Level() >= DurableLevel
+	if c.Clear && !(durable && t.view().OfflineMode()) {
+		p.Entries = nil // only offline edits need the entries that stay to keep their numbers
+	}
+	edit := p.numberEntries(c, p.Last)
+	p.place(edit)
+	if durable {
+		if p.History != nil {
+			p.recordTimes(p.History.Edits...)
+		}
+		p.recordTimes(edit)
+	}
+	p.History = nil
 	if len(p.Entries) > max(MaxPlaylist, before) { // offline edits may have taken it beyond the limit
 		return "", InvalidField("media", "would exceed %d items in one playlist: create another playlist", MaxPlaylist)
 	}

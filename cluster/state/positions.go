@@ -59,7 +59,7 @@ func (c SetPositions) apply(t *tx) (string, error) {
 		outdated := old != nil && old.At.After(p.At)
 		switch {
 		case outdated:
-		case !p.isEmpty() || t.view().Level() >= OfflineLevel && (old != nil || t.merging):
+		case !p.isEmpty() || t.view().Level() >= DurableLevel || t.view().Level() >= OfflineLevel && (old != nil || t.merging):
 			positions.put(t, &p)
 		case old != nil:
 			positions.drop(t, old)

@@ -262,7 +262,7 @@ func (v *View) Offline(request string, cmd Command) (Command, error) {
 		return MergePlaylist{ID: c.ID, Owner: c.Owner, Title: c.Name, Rules: c.Rules, Place: p.Entries, At: c.At}, nil
 	case EditPlaylist:
 		p, _ := v.Playlist(c.ID)
-		return p.mergeable(c, p.Last+uint64(crc32.Checksum([]byte(request), castagnoli))), nil
+		return v.mergeable(p, c, p.Last+uint64(crc32.Checksum([]byte(request), castagnoli))), nil
 	}
 	return cmd, nil
 }
