@@ -59,7 +59,7 @@ func (c *call) libraryQuery() (q library.Query, err error) {
 		Words: text.Get("q"), Kind: text.Get("kind"), Whose: state.Whose(text.Get("whose")), Owner: text.Get("owner"), Sort: text.Get("sort"), Cursor: text.Get("cursor"),
 		Series: text.Get("series"), Season: text.Get("season"), Shelf: text.Get("shelf"),
 		Album: text.Get("album"), Artist: text.Get("artist"), Playlist: text.Get("playlist"), Lost: text.Get("lost") == "true", Begun: text.Get("continue") == "true",
-		Later: text.Get("later") == "true", History: text.Get("history") == "true",
+		Later: text.Get("later") == "true", History: text.Get("history") == "true", Refs: text["ref"],
 		Rules: state.Rules{Favourite: text.Get("favourite") == "true", Genre: text.Get("genre")},
 	}
 	switch books := text.Get("audiobook"); books {

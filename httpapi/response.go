@@ -138,7 +138,9 @@ func (a *API) respond(ans *response, r *http.Request, began time.Time) {
 	if a.roots[r.URL.Path] {
 		r.URL.Path += "/"
 	}
-	a.router.ServeHTTP(ans, r)
+	if !a.servePathRef(ans, r) {
+		a.router.ServeHTTP(ans, r)
+	}
 }
 
 // finish is deferred for every request. It recovers from panics, completes the response, and

@@ -31,7 +31,7 @@ func linkRoutes() routeGroup {
 		{"GET", "/shares", auth.User, auth.All, (*call).listShares,
 			doc{ID: "listShares", Text: "List your active links", More: "`used` counts the visitors who played or downloaded something.", Gives: api.ShareList{}}},
 		{"POST", "/shares", auth.User, auth.All, (*call).makeShare,
-			doc{ID: "addShare", Text: "Create a link of any kind", More: "Send `media` (names or ids), `album` or `playlist` (an id), or `inbox`: `true` to receive files. Only this response has `page`, `url`, and `feed`, which is the address for podcast apps.", Takes: NewShare{Media: []string{"song.mp3"}, ShareTerms: ShareTerms{Title: new("For Carl"), Downloads: new(3)}}, Gives: Share{}}},
+			doc{ID: "addShare", Text: "Create a link of any kind", More: "Send `media` (names, paths or ids), `album` or `playlist` (an id), or `inbox`: `true` to receive files. Only this response has `page`, `url`, and `feed`, which is the address for podcast apps.", Takes: NewShare{Media: []string{"song.mp3"}, ShareTerms: ShareTerms{Title: new("For Carl"), Downloads: new(3)}}, Gives: Share{}}},
 		{"PATCH", "/shares/:id", auth.User, auth.All, (*call).changeShare,
 			doc{ID: "changeShare", Text: "Change the settings of a link", Takes: ShareTerms{ExpiresAt: new("never")}, Gives: Share{}}},
 		{"DELETE", "/shares/:id", auth.User, auth.All, (*call).unshare,

@@ -62,6 +62,7 @@ func (c *call) listTrash() error {
 			list.Next = strconv.FormatUint(last, 10)
 		default:
 			item := c.api.mediaOf(&x.Media)
+			item.Path = x.Media.Path
 			item.Poster, item.Thumbs, item.Waveform = "", "", "" // previews are unavailable until it is restored
 			list.Items = append(list.Items, Trashed{Media: item, DeletedAt: api.WireTime(x.At), GoesAt: api.WireTime(x.Goes)})
 			last = x.Index
@@ -85,16 +86,24 @@ func (c *call) index(name, wrong string) (uint64, error) {
 
 // restoreMedia restores an item from the trash. The response has its name, which may have changed.
 func (c *call) restoreMedia() error {
-	m, err := c.Library().Restore(state.MediaID(c.Param("id")))
+	id, err := c.Library().InTrash(c.Param("id"))
 	if err != nil {
 		return err
 	}
-	return c.SendJSON(Restored{OK: true, Name: m.Name, ID: string(m.ID), Item: c.api.mediaOf(&m)})
+	m, err := c.Library().Restore(id)
+	if err != nil {
+		return err
+	}
+	return c.SendJSON(Restored{OK: true, Name: m.Name, ID: string(m.ID), Item: c.itemOf(&m)})
 }
 
 // purgeMedia permanently deletes an item in the trash.
 func (c *call) purgeMedia() error {
-	if err := c.Library().Purge(state.MediaID(c.Param("id"))); err != nil {
+	id, err := c.Library().InTrash(c.Param("id"))
+	if err != nil {
+		return err
+	}
+	if err := c.Library().Purge(id); err != nil {
 		return err
 	}
 	return c.SendJSON(api.Done{OK: true})

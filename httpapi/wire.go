@@ -11,7 +11,7 @@ type uploadForm struct {
 
 // archiveForm selects the files of a zip archive.
 type archiveForm struct {
-	Media    []string `json:"media,omitempty"`    // names or ids
+	Media    []string `json:"media,omitempty"`    // names, paths or ids
 	Album    string   `json:"album,omitempty"`    // id
 	Playlist string   `json:"playlist,omitempty"` // id
 	Folder   string   `json:"folder,omitempty"`   // path

@@ -86,7 +86,16 @@ type MediaQuery struct {
 
 // Media lists the items that match q.
 func (c *Client) Media(ctx context.Context, q MediaQuery) (MediaList, error) {
+	return c.MediaByRefs(ctx, q)
+}
+
+// MediaByRefs is like Media, but lists only the items that one of the given names, file names, paths
+// or ids could mean. Older nodes ignore refs.
+func (c *Client) MediaByRefs(ctx context.Context, q MediaQuery, refs ...string) (MediaList, error) {
 	v := url.Values{}
+	for _, ref := range refs {
+		v.Add("ref", files.ReadableName(ref))
+	}
 	for name, value := range map[string]string{"q": q.Query, "kind": q.Kind, "shelf": q.Shelf, "whose": q.Whose, "sort": q.Sort, "cursor": q.Cursor} {
 		if value != "" {
 			v.Set(name, value)
@@ -101,10 +110,10 @@ func (c *Client) Media(ctx context.Context, q MediaQuery) (MediaList, error) {
 	return get[MediaList](ctx, c, "/media?"+v.Encode())
 }
 
-// mediaPath returns the URL path of an item, given its name or id.
+// mediaPath returns the URL path of an item, given its name, path or id.
 func mediaPath(ref string) string { return "/media/" + url.PathEscape(files.ReadableName(ref)) }
 
-// Info returns one item, by its name or id.
+// Info returns one item, by its name, path or id.
 func (c *Client) Info(ctx context.Context, ref string) (Media, error) {
 	return get[Media](ctx, c, mediaPath(ref)+"/info")
 }

@@ -82,8 +82,8 @@ type Attempt struct {
 
 // ConvertRequest is a request to convert one file, or several files in the same way.
 type ConvertRequest struct {
-	InputFile    string          `json:"input_file,omitempty"`    // name or id
-	InputFiles   []string        `json:"input_files,omitempty"`   // names or ids, instead of input_file
+	InputFile    string          `json:"input_file,omitempty"`    // name, path or id
+	InputFiles   []string        `json:"input_files,omitempty"`   // names, paths or ids, instead of input_file
 	OutputFormat string          `json:"output_format,omitempty"` // optional if purpose is set
 	Purpose      string          `json:"purpose,omitempty"`       // a preset such as phone, web or podcast; see GET /formats
 	Options      json.RawMessage `json:"options,omitempty"`       // an object; overrides the options of the preset

@@ -115,7 +115,7 @@ type MediaChange struct {
 
 // MediaChanges edits the tags of several items.
 type MediaChanges struct {
-	Media []string           `json:"media"` // names or ids
+	Media []string           `json:"media"` // names, paths or ids
 	Tags  map[string]*string `json:"tags"`
 }
 
@@ -265,7 +265,7 @@ type Entry struct {
 // NewPlaylist is a request to create a playlist.
 type NewPlaylist struct {
 	Name  string   `json:"name"`
-	Media []string `json:"media,omitempty"` // names or ids
+	Media []string `json:"media,omitempty"` // names, paths or ids
 	Rules *Rules   `json:"rules,omitempty"` // creates a smart playlist; use instead of media
 }
 
@@ -273,8 +273,8 @@ type NewPlaylist struct {
 // a given entry, or to the end.
 type PlaylistChange struct {
 	Name   *string   `json:"name,omitempty"`
-	Media  *[]string `json:"media,omitempty"`  // names or ids; replaces all entries
-	Add    []string  `json:"add,omitempty"`    // names or ids
+	Media  *[]string `json:"media,omitempty"`  // names, paths or ids; replaces all entries
+	Add    []string  `json:"add,omitempty"`    // names, paths or ids
 	Remove []string  `json:"remove,omitempty"` // ids of entries
 	Move   []string  `json:"move,omitempty"`   // ids of entries, in their new order
 	After  string    `json:"after,omitempty"`  // id of an entry, or first; empty: at the end

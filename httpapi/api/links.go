@@ -50,7 +50,7 @@ type ShareTerms struct {
 // NewShare is a request to create a public link to files, an album or a playlist, or an inbox for
 // uploads.
 type NewShare struct {
-	Media    []string `json:"media,omitempty"`    // names or ids
+	Media    []string `json:"media,omitempty"`    // names, paths or ids
 	Album    string   `json:"album,omitempty"`    // id
 	Playlist string   `json:"playlist,omitempty"` // id
 	Inbox    bool     `json:"inbox,omitempty"`

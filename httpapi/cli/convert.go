@@ -17,7 +17,7 @@ import (
 // ConvertCmd converts one or more files with the same options.
 type ConvertCmd struct {
 	Remote
-	Words   []string `arg:"" name:"name" help:"Names or ids of files in your library, then the format. With --purpose you can leave the format out."`
+	Words   []string `arg:"" name:"name" help:"Names, paths or ids of files in your library, then the format. With --purpose you can leave the format out."`
 	Format  string   `short:"f" placeholder:"FORMAT" help:"Output format, if it is not the last argument."`
 	Purpose string   `short:"p" placeholder:"NAME" help:"Convert for a purpose, which sets the format and options."`
 
@@ -81,13 +81,20 @@ func (c ConvertCmd) Run(env *Env) error {
 	if err = cmp.Or(err, denied); err != nil {
 		return err
 	}
-	ask := api.ConvertRequest{InputFile: files[0], OutputFormat: format, Purpose: c.Purpose, Options: options, Priority: c.Priority}
+	inputs, err := s.inputs(env.ctx, files)
+	if err != nil {
+		return err
+	}
+	ask := api.ConvertRequest{InputFile: inputs[0], OutputFormat: format, Purpose: c.Purpose, Options: options, Priority: c.Priority}
 	if len(files) > 1 {
-		ask.InputFile, ask.InputFiles = "", files
+		ask.InputFile, ask.InputFiles = "", inputs
 	}
 	asked, err := s.Convert(env.ctx, ask)
 	if err != nil {
 		return err
+	}
+	for i := range min(len(asked.Jobs), len(files)) {
+		asked.Jobs[i].InputFile = files[i]
 	}
 	queued, refused := asked.Jobs, []error{}
 	if len(files) == 1 {
@@ -102,6 +109,25 @@ func (c ConvertCmd) Run(env *Env) error {
 		return errors.Join(append(refused, c.waitAll(env, s, queued))...)
 	}
 	return errors.Join(append(refused, c.print(env, asked, queued))...)
+}
+
+// inputs replaces the references to files with their IDs. Unknown ones stay, so that the node
+// reports each of them and converts the rest.
+func (s *session) inputs(ctx context.Context, refs []string) ([]string, error) {
+	known, err := s.lookUp(ctx, refs...)
+	if err != nil {
+		return nil, err
+	}
+	inputs := slices.Clone(refs)
+	for i, ref := range refs {
+		switch found := known.find(ref); {
+		case len(found) > 1:
+			return nil, fmt.Errorf("%s: %w", sanitize(ref), ambiguous(found))
+		case len(found) == 1:
+			inputs[i] = found[0].id
+		}
+	}
+	return inputs, nil
 }
 
 // hasFormat reports whether the mesh supports an output format.
@@ -144,7 +170,7 @@ func (c ConvertCmd) waitAll(env *Env, s *session, queued []api.Queueing) error {
 		case job.Status != api.Completed:
 			errs = append(errs, fmt.Errorf("the conversion failed: %s", sanitize(job.Error)))
 		case !c.JSON:
-			fmt.Fprintln(env.Stdout, sanitize(job.OutputFile))
+			fmt.Fprintln(env.Stdout, sanitize(s.namesakes(env.ctx, api.Media{Name: job.OutputFile}).ref(job.OutputID)))
 		}
 		ended = append(ended, job)
 	}

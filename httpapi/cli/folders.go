@@ -5,63 +5,45 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
+	"slices"
 	"strings"
+	"unicode"
 
 	"malla/httpapi/api"
 )
 
-// idOf resolves a library path to an ID. A name without a slash is returned unchanged.
-func (s *session) idOf(ctx context.Context, name string) (string, error) {
-	at := strings.LastIndexByte(name, '/')
-	if at < 0 {
-		return name, nil
-	}
-	in, err := s.Folder(ctx, name[:at])
-	if err != nil {
-		return "", err
-	}
-	path := pathKey(name)
-	for _, m := range in.Items {
-		if pathKey(m.Path) == path {
-			return m.ID, nil
-		}
-	}
-	for _, f := range in.Files {
-		if pathKey(f.Path) == path {
-			return f.ID, nil
-		}
-	}
-	return "", &api.Problem{Status: http.StatusNotFound, Title: "Not Found", Detail: "there is no file with that path in your library"}
-}
-
-// item returns the item with the given name, path or ID.
-func (s *session) item(ctx context.Context, name string) (api.Media, error) {
-	id, err := s.idOf(ctx, name)
-	if err != nil {
-		return api.Media{}, err
-	}
-	return s.Info(ctx, id)
-}
-
 // folder prints the contents of a folder.
 func (c LsCmd) folder(env *Env, s *session) error {
+	if c.Whose == "shared" {
+		return Usage("--whose shared: a path means a folder in your own library: search for words instead")
+	}
 	in, err := s.Folder(env.ctx, c.Query)
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
-	case c.JSON:
+	}
+	if c.Kind != "" {
+		in.Folders, in.Files = nil, nil
+		in.Items = slices.DeleteFunc(in.Items, func(m api.Media) bool { return m.Kind != c.Kind })
+	}
+	if c.JSON {
 		return env.printJSON(in)
 	}
 	rows := [][]string{{"NAME", "KIND", "SIZE", "LENGTH", "ADDED"}}
 	for _, f := range in.Folders {
-		rows = append(rows, []string{f.Name + "/", "folder", "", "", ""})
+		rows = append(rows, []string{pathArgument(f.Path + "/"), "folder", "", "", ""})
+	}
+	name := func(id, path string) string {
+		ref := knownFile{id: id, path: path}.exact()
+		if c.Names {
+			return ref
+		}
+		return labelOf(ref, id, path)
 	}
 	for _, m := range in.Items {
-		rows = append(rows, []string{lastName(m.Path), m.Kind, size(m.Size), formatDuration(m.Duration), formatTime(m.CreatedAt)})
+		rows = append(rows, []string{name(m.ID, m.Path), m.Kind, size(m.Size), formatDuration(m.Duration), formatTime(m.CreatedAt)})
 	}
 	for _, f := range in.Files {
-		rows = append(rows, []string{lastName(f.Path), f.Kind, size(f.Size), "", ""})
+		rows = append(rows, []string{name(f.ID, f.Path), f.Kind, size(f.Size), "", ""})
 	}
 	if len(rows) == 1 {
 		fmt.Fprintln(env.Stderr, "No files found.")
@@ -76,7 +58,11 @@ func (c LsCmd) folder(env *Env, s *session) error {
 		return table(env.Stdout, rows)
 	}
 	for _, row := range rows[1:] {
-		fmt.Fprintln(env.Stdout, sanitize(row[0]))
+		line := row[0] // a folder has no ID, so scripts need its exact path
+		if isTerminal(env.Stdout) || strings.ContainsFunc(line, unicode.IsControl) {
+			line = sanitize(line)
+		}
+		fmt.Fprintln(env.Stdout, line)
 	}
 	return nil
 }
@@ -104,14 +90,17 @@ func (c MvCmd) Run(env *Env, s *session) error {
 	if last == 0 {
 		return Usage("the destination for %s is missing: add the new path", c.Paths[0])
 	}
-	to, into := strings.Trim(c.Paths[last], "/"), strings.HasSuffix(c.Paths[last], "/")
-	if last > 1 && !into {
+	if last > 1 && !strings.HasSuffix(c.Paths[last], "/") {
 		return Usage("to move several files, the destination must be a folder: end its path with /")
+	}
+	known, err := s.lookUp(env.ctx, c.Paths[:last]...)
+	if err != nil {
+		return err
 	}
 	moved := map[string]string{}
 	var errs []error
 	for _, from := range c.Paths[:last] {
-		to, err := s.move(env.ctx, from, to, into)
+		to, err := s.move(env.ctx, known, from, c.Paths[last])
 		if err != nil {
 			errs = append(errs, fmt.Errorf("%s: %w", sanitize(from), err))
 			continue
@@ -127,14 +116,15 @@ func (c MvCmd) Run(env *Env, s *session) error {
 }
 
 // move moves one file or folder and returns its new path.
-func (s *session) move(ctx context.Context, from, to string, into bool) (string, error) {
+func (s *session) move(ctx context.Context, known fileSet, from, destination string) (string, error) {
+	to, into := strings.Trim(destination, "/"), strings.HasSuffix(destination, "/")
 	if strings.HasSuffix(from, "/") {
 		if into {
 			to = strings.TrimPrefix(to+"/"+lastName(strings.Trim(from, "/")), "/")
 		}
 		return to, s.MoveFolder(ctx, from, to)
 	}
-	m, err := s.item(ctx, from)
+	m, err := s.item(ctx, known, from)
 	if err != nil {
 		return "", err
 	}

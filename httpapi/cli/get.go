@@ -62,8 +62,12 @@ func (c GetCmd) Run(env *Env, s *session) error {
 	if c.Output != "" && len(c.Names) > 1 {
 		return Usage("--output works with one file, but you requested %d: use --dir", len(c.Names))
 	}
+	known, err := s.lookUp(env.ctx, c.Names...)
+	if err != nil {
+		return err
+	}
 	if c.Output == "-" {
-		return c.stream(env, s)
+		return c.stream(env, s, known)
 	}
 	done := []fetched{}
 	var errs []error
@@ -77,7 +81,7 @@ func (c GetCmd) Run(env *Env, s *session) error {
 			done, errs = append(done, got...), append(errs, err)
 			continue
 		}
-		f, err := c.fetch(env, s, name)
+		f, err := c.fetch(env, s, known, name)
 		if err != nil {
 			errs = append(errs, fmt.Errorf("%s: %w", sanitize(name), err))
 			if env.ctx.Err() != nil {
@@ -94,8 +98,8 @@ func (c GetCmd) Run(env *Env, s *session) error {
 }
 
 // stream writes one item to the standard output.
-func (c GetCmd) stream(env *Env, s *session) error {
-	m, err := s.Info(env.ctx, c.Names[0])
+func (c GetCmd) stream(env *Env, s *session, known fileSet) error {
+	m, err := s.item(env.ctx, known, c.Names[0])
 	if err != nil {
 		return err
 	}
@@ -107,8 +111,8 @@ func (c GetCmd) stream(env *Env, s *session) error {
 }
 
 // fetch downloads one item into its file.
-func (c GetCmd) fetch(env *Env, s *session, name string) (fetched, error) {
-	m, err := s.item(env.ctx, name)
+func (c GetCmd) fetch(env *Env, s *session, known fileSet, name string) (fetched, error) {
+	m, err := s.item(env.ctx, known, name)
 	if err != nil {
 		return fetched{}, err
 	}

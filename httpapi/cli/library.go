@@ -3,19 +3,21 @@ package cli
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"malla/httpapi/api"
+	"malla/node/library"
 )
 
 // LsCmd lists the library.
 type LsCmd struct {
 	Remote
-	Query string `arg:"" optional:"" help:"Search for these words in names and tags. A path that ends in / lists that folder."`
+	Query string `arg:"" optional:"" help:"Search for these words in names and tags. A path lists that file, or that folder if it ends in /."`
 	Kind  string `enum:"audio,video," default:"" help:"Show only audio or only video."`
 	Whose string `enum:"mine,shared,all" default:"mine" help:"Choose which files to show: mine, shared (shared with you) or all."`
-	Names bool   `short:"1" help:"Print only the names, one per line."`
+	Names bool   `short:"1" help:"Print one name, path or id per line, for use in other commands."`
 }
 
 // Help is shown by --help.
@@ -26,7 +28,7 @@ func (LsCmd) Help() string {
     malla ls holiday --kind video
     malla ls Films/
     malla ls --whose all
-    malla ls --json | jq -r '.[] | select(.size > 1e9) | .name'`
+    malla ls --json | jq -r '.[] | select(.size > 1e9) | .id'`
 }
 
 // Run prints the list.
@@ -34,24 +36,29 @@ func (c LsCmd) Run(env *Env, s *session) error {
 	if strings.HasSuffix(c.Query, "/") {
 		return c.folder(env, s)
 	}
-	list, err := s.Media(env.ctx, api.MediaQuery{Query: c.Query, Kind: c.Kind, Whose: c.Whose})
+	items, err := c.items(env, s)
 	if err != nil {
 		return err
 	}
-	items := list.Items
-	switch {
-	case c.JSON:
+	if c.JSON {
 		return env.printJSON(items)
-	case c.Names:
+	}
+	known := fileSet{}
+	if c.Query == "" && c.Kind == "" {
+		known.addItems(items) // all namesakes are among them
+	} else {
+		known = s.namesakes(env.ctx, items...)
+	}
+	if c.Names {
 		for _, m := range items {
-			fmt.Fprintln(env.Stdout, sanitize(m.Name))
+			fmt.Fprintln(env.Stdout, sanitize(known.ref(m.ID)))
 		}
 		return nil
 	}
 	rows := [][]string{{"NAME", "KIND", "SIZE", "LENGTH", "ADDED"}}
 	var total int64
 	for _, m := range items {
-		rows = append(rows, []string{m.Name, m.Kind, size(m.Size), formatDuration(m.Duration), formatTime(m.CreatedAt)})
+		rows = append(rows, []string{known.label(m.ID, m.Name), m.Kind, size(m.Size), formatDuration(m.Duration), formatTime(m.CreatedAt)})
 		total += m.Size
 	}
 	if len(items) == 0 {
@@ -63,6 +70,20 @@ func (c LsCmd) Run(env *Env, s *session) error {
 	}
 	_, err = fmt.Fprintf(env.Stderr, "%s, %s\n", fileCount(len(items)), size(total))
 	return err
+}
+
+// items returns the items at the path in the query, or else those that have its words.
+func (c LsCmd) items(env *Env, s *session) ([]api.Media, error) {
+	q := api.MediaQuery{Kind: c.Kind, Whose: c.Whose}
+	if where, isPath := library.RefPath(c.Query); isPath {
+		items, err := s.allItems(env.ctx, q, c.Query)
+		items = slices.DeleteFunc(items, func(m api.Media) bool { return pathKey(m.Path) != pathKey(where) })
+		if err != nil || len(items) > 0 {
+			return items, err
+		}
+	}
+	q.Query = c.Query
+	return s.allItems(env.ctx, q)
 }
 
 // RmCmd deletes items.
@@ -93,6 +114,10 @@ func (c RmCmd) Run(env *Env, s *session) error {
 			return err
 		}
 	}
+	known, err := s.lookUp(env.ctx, c.Names...)
+	if err != nil {
+		return err
+	}
 	gone := []string{}
 	var until time.Time // when the last one expires from the trash
 	var errs []error
@@ -108,7 +133,7 @@ func (c RmCmd) Run(env *Env, s *session) error {
 			}
 			continue
 		}
-		id, err := s.idOf(env.ctx, name)
+		id, err := s.idOf(env.ctx, known, name)
 		var was api.Deleted
 		if err == nil {
 			was, err = s.Delete(env.ctx, id)
@@ -118,8 +143,11 @@ func (c RmCmd) Run(env *Env, s *session) error {
 			continue
 		}
 		gone = append(gone, name)
+		if strings.HasPrefix(was.ID, name) {
+			name = was.Name
+		}
 		if !c.JSON {
-			fmt.Fprintf(env.Stdout, "deleted %s\n", sanitize(was.Name))
+			fmt.Fprintf(env.Stdout, "deleted %s\n", sanitize(name))
 		}
 		if !was.GoesAt.IsZero() {
 			until = was.GoesAt
@@ -137,7 +165,7 @@ func (c RmCmd) Run(env *Env, s *session) error {
 // ShareCmd creates a public link to one file.
 type ShareCmd struct {
 	Remote
-	Name    string `arg:"" help:"Name or id of a file in your library."`
+	Name    string `arg:"" help:"Name, path or id of a file in your library."`
 	Minutes int    `short:"m" default:"60" help:"Minutes until the link expires, at most 10080 (a week)."`
 	Page    bool   `help:"Print the URL of a page that plays the file."`
 }
@@ -153,7 +181,11 @@ until it expires. Also prints the URL of a page that plays it.
 
 // Run creates the link and prints it.
 func (c ShareCmd) Run(env *Env, s *session) error {
-	shared, err := s.Share(env.ctx, c.Name, c.Minutes)
+	ids, err := s.idsOf(env.ctx, c.Name)
+	if err != nil {
+		return err
+	}
+	shared, err := s.Share(env.ctx, ids[0], c.Minutes)
 	if err != nil {
 		return err
 	}

@@ -127,7 +127,7 @@ func parseTime(text string) (string, error) {
 // LinksAddCmd creates a link.
 type LinksAddCmd struct {
 	Remote
-	Names    []string `arg:"" optional:"" help:"Names or ids of files in your library."`
+	Names    []string `arg:"" optional:"" help:"Names, paths or ids of files in your library."`
 	Album    string   `placeholder:"NAME" help:"Share an album."`
 	Playlist string   `placeholder:"NAME" help:"Share a playlist, including future changes."`
 	Inbox    string   `placeholder:"SIZE" help:"Let others upload files to your library, up to this total size, such as 2GB."`
@@ -140,8 +140,11 @@ func (c LinksAddCmd) Run(env *Env, s *session) error {
 	if c.Feed && c.Inbox != "" {
 		return Usage("--feed: an upload link has no podcast feed")
 	}
-	ask := api.NewShare{Media: c.Names, Inbox: c.Inbox != ""}
-	var err error
+	ids, err := s.idsOf(env.ctx, c.Names...)
+	if err != nil {
+		return err
+	}
+	ask := api.NewShare{Media: ids, Inbox: c.Inbox != ""}
 	if ask.ShareTerms, err = c.Terms.read(env); err != nil {
 		return err
 	}

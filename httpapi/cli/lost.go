@@ -36,9 +36,9 @@ func (c LostCmd) Run(env *Env, s *session) error {
 		fmt.Fprintln(env.Stderr, "No damaged files.")
 		return nil
 	}
-	rows := [][]string{{"NAME", "OWNER", "SIZE", "LOST SINCE"}}
+	rows := [][]string{{"NAME", "OWNER", "SIZE", "LOST SINCE", "ID"}}
 	for _, f := range lost.Files {
-		rows = append(rows, []string{f.Name, f.Owner, size(f.Size), formatTime(f.LostAt)})
+		rows = append(rows, []string{f.Name, f.Owner, size(f.Size), formatTime(f.LostAt), f.ID})
 	}
 	if err := table(env.Stdout, rows); err != nil {
 		return err

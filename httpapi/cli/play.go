@@ -14,7 +14,7 @@ import (
 // PlayCmd opens files in a local media player.
 type PlayCmd struct {
 	Remote
-	Names    []string `arg:"" optional:"" help:"Names or ids of files, in playing order."`
+	Names    []string `arg:"" optional:"" help:"Names, paths or ids of files, in playing order."`
 	Playlist string   `placeholder:"NAME" help:"Play a playlist."`
 	With     string   `placeholder:"PROGRAM" env:"MALLA_PLAYER" help:"Player to use. Default: mpv, vlc or ffplay, whichever is found first."`
 	Print    bool     `short:"p" help:"Print the URL instead of playing it, or an M3U8 playlist for several files."`
@@ -89,8 +89,12 @@ func (c PlayCmd) items(env *Env, s *session) ([]api.Media, error) {
 		}
 		return all, nil
 	}
+	known, err := s.lookUp(env.ctx, c.Names...)
+	if err != nil {
+		return nil, err
+	}
 	for _, name := range c.Names {
-		m, err := s.Info(env.ctx, name)
+		m, err := s.item(env.ctx, known, name)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", sanitize(name), err)
 		}

@@ -101,21 +101,26 @@ type PlaylistShowCmd struct {
 
 // Run prints the entries with their numbers.
 func (c PlaylistShowCmd) Run(env *Env) error {
-	_, p, err := c.playlist(env, c.Name)
+	s, p, err := c.playlist(env, c.Name)
 	if err != nil {
 		return err
 	}
-	return c.printPlaylist(env, p)
+	return c.printPlaylist(env, s, p)
 }
 
 // printPlaylist prints a playlist.
-func (c Remote) printPlaylist(env *Env, p api.Playlist) error {
+func (c Remote) printPlaylist(env *Env, s *session, p api.Playlist) error {
 	if c.JSON {
 		return env.printJSON(p)
 	}
+	var items []api.Media
+	for _, e := range p.Entries {
+		items = append(items, e.Item)
+	}
+	known := s.namesakes(env.ctx, items...)
 	rows := [][]string{{"NO", "FILE", "ARTIST", "TITLE", "LENGTH"}}
 	for i, e := range p.Entries {
-		rows = append(rows, []string{strconv.Itoa(i + 1), e.Item.Name, e.Item.Artist, e.Item.Title, formatDuration(e.Item.Duration)})
+		rows = append(rows, []string{strconv.Itoa(i + 1), known.label(e.Item.ID, e.Item.Name), e.Item.Artist, e.Item.Title, formatDuration(e.Item.Duration)})
 	}
 	if len(p.Entries) == 0 {
 		fmt.Fprintln(env.Stderr, "The playlist is empty.")
@@ -128,7 +133,7 @@ func (c Remote) printPlaylist(env *Env, p api.Playlist) error {
 type PlaylistAddCmd struct {
 	Remote
 	Name  string   `arg:"" help:"Name or id of the playlist."`
-	Files []string `arg:"" help:"Names or ids of files in your library, in playing order."`
+	Files []string `arg:"" help:"Names, paths or ids of files in your library, in playing order."`
 	First bool     `help:"Add the files at the beginning."`
 }
 
@@ -138,10 +143,14 @@ func (c PlaylistAddCmd) Run(env *Env, s *session) error {
 	if err != nil {
 		return err
 	}
+	ids, err := s.idsOf(env.ctx, c.Files...)
+	if err != nil {
+		return err
+	}
 	if p.ID == "" {
-		p, err = s.AddPlaylist(env.ctx, api.NewPlaylist{Name: files.ReadableName(c.Name), Media: c.Files})
+		p, err = s.AddPlaylist(env.ctx, api.NewPlaylist{Name: files.ReadableName(c.Name), Media: ids})
 	} else {
-		change := api.PlaylistChange{Add: c.Files}
+		change := api.PlaylistChange{Add: ids}
 		if c.First {
 			change.After = "first"
 		}
@@ -150,7 +159,7 @@ func (c PlaylistAddCmd) Run(env *Env, s *session) error {
 	if err != nil {
 		return err
 	}
-	return c.printPlaylist(env, p)
+	return c.printPlaylist(env, s, p)
 }
 
 // PlaylistDropCmd removes entries from a playlist.
@@ -176,7 +185,7 @@ func (c PlaylistDropCmd) Run(env *Env) error {
 	if p, err = s.ChangePlaylist(env.ctx, p.ID, change); err != nil {
 		return err
 	}
-	return c.printPlaylist(env, p)
+	return c.printPlaylist(env, s, p)
 }
 
 // PlaylistRmCmd deletes playlists.
@@ -227,7 +236,7 @@ func (c PlaylistImportCmd) Run(env *Env, s *session) error {
 	for _, missing := range p.Missing {
 		fmt.Fprintf(env.Stderr, "malla: %s is not in your library\n", sanitize(missing))
 	}
-	return c.printPlaylist(env, p)
+	return c.printPlaylist(env, s, p)
 }
 
 // hasTitle reports whether a playlist file has a title before its entries.

@@ -101,13 +101,13 @@ func leavesAsItCame(t *testing.T, in, one string) {
 			t.Fatal(err)
 		}
 		if round == 0 {
-			song, err := c.item(t.Context(), one)
+			song, err := c.item(t.Context(), nil, one)
 			if err != nil {
 				t.Fatal(err)
 			}
 			var second httpapi.Media // a song within a larger file
 			nodetest.Eventually(t, "an album in one file has its songs", func() error {
-				second, err = c.item(t.Context(), "02 Café.flac")
+				second, err = c.item(t.Context(), nil, "02 Café.flac")
 				return err
 			})
 			place := 0.5

@@ -2,13 +2,11 @@ package cli
 
 import (
 	"bufio"
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
 
-	"golang.org/x/text/unicode/norm"
-
-	"malla/blobs/files"
 	"malla/httpapi/api"
 )
 
@@ -39,9 +37,10 @@ func (c TrashListCmd) Run(env *Env) error {
 	if err != nil {
 		return err
 	}
+	known := indexTrash(list).known
 	rows := [][]string{{"NAME", "SIZE", "DELETED", "GOES", "ID"}}
 	for _, m := range list.Items {
-		rows = append(rows, []string{m.Name, size(m.Size), formatTime(m.DeletedAt), formatTime(m.GoesAt), m.ID})
+		rows = append(rows, []string{known.label(m.ID, cmp.Or(m.Path, m.Name)), size(m.Size), formatTime(m.DeletedAt), formatTime(m.GoesAt), m.ID})
 	}
 	return c.printList(env, list.Items, rows, "The trash is empty.")
 }
@@ -56,36 +55,33 @@ func (c Remote) inTrash(env *Env, limit int) (*session, api.TrashList, error) {
 	return s, list, err
 }
 
-// minIDPrefix is the minimum length of an ID prefix, as in the library.
-const minIDPrefix = 6
+// A trashIndex finds the files in the trash.
+type trashIndex struct {
+	known fileSet
+	byID  map[string]api.Trashed
+}
 
-// trashed finds an item in the trash by its ID, or by a unique name or ID prefix.
-func trashed(list api.TrashList, ref string) (api.Trashed, error) {
-	var found, like []api.Trashed
-	name := norm.NFC.String(files.ReadableName(ref)) // accents may be combining characters
+func indexTrash(list api.TrashList) trashIndex {
+	t := trashIndex{fileSet{}, map[string]api.Trashed{}}
 	for _, m := range list.Items {
-		if m.ID == ref {
-			return m, nil
-		}
-		if norm.NFC.String(m.Name) == name {
-			found = append(found, m)
-		}
-		if len(ref) >= minIDPrefix && strings.HasPrefix(m.ID, ref) {
-			like = append(like, m)
-		}
+		t.known.add(knownAs(m.Media))
+		t.byID[m.ID] = m
 	}
-	if len(found) == 0 {
-		found = like
-	}
+	return t
+}
+
+// find returns the only file with that ID, ID prefix, name or former path.
+func (t trashIndex) find(ref string) (api.Trashed, error) {
+	found := t.known.find(ref)
 	switch len(found) {
 	case 0:
 		return api.Trashed{}, &exitError{exitNotFound, fmt.Errorf("%s: there is no such file in the trash", sanitize(ref))}
 	case 1:
-		return found[0], nil
+		return t.byID[found[0].id], nil
 	}
 	var ids []string
-	for _, m := range found {
-		ids = append(ids, fmt.Sprintf("%s (deleted %s)", m.ID, formatTime(m.DeletedAt)))
+	for _, f := range found {
+		ids = append(ids, fmt.Sprintf("%s (%s, deleted %s)", f.id, cmp.Or(f.path, f.name), formatTime(t.byID[f.id].DeletedAt)))
 	}
 	return api.Trashed{}, Usage("%s: %d files with that name or id are in the trash: use one of these full ids: %s", sanitize(ref), len(found), strings.Join(ids, ", "))
 }
@@ -93,8 +89,9 @@ func trashed(list api.TrashList, ref string) (api.Trashed, error) {
 // eachTrashed calls do for each named item, continuing after errors.
 func eachTrashed(list api.TrashList, names []string, do func(api.Trashed) error) []error {
 	var errs []error
+	trash := indexTrash(list)
 	for _, ref := range names {
-		m, err := trashed(list, ref)
+		m, err := trash.find(ref)
 		if err == nil {
 			if err = do(m); err != nil {
 				err = fmt.Errorf("%s: %w", sanitize(ref), err)
@@ -110,7 +107,7 @@ func eachTrashed(list api.TrashList, names []string, do func(api.Trashed) error)
 // TrashRestoreCmd restores items from the trash.
 type TrashRestoreCmd struct {
 	Remote
-	Names []string `arg:"" help:"Names or ids of files in the trash."`
+	Names []string `arg:"" help:"Names, paths or ids of files in the trash."`
 }
 
 // Help is shown by --help.
@@ -136,7 +133,7 @@ func (c TrashRestoreCmd) Run(env *Env) error {
 		}
 		back = append(back, done.Item)
 		if !c.JSON {
-			fmt.Fprintf(env.Stdout, "restored %s\n", sanitize(done.Name))
+			fmt.Fprintf(env.Stdout, "restored %s\n", sanitize(s.namesakes(env.ctx, done.Item).label(done.ID, done.Name)))
 		}
 		return nil
 	})
@@ -149,7 +146,7 @@ func (c TrashRestoreCmd) Run(env *Env) error {
 // TrashRmCmd deletes items permanently.
 type TrashRmCmd struct {
 	Remote
-	Names []string `arg:"" help:"Names or ids of files in the trash."`
+	Names []string `arg:"" help:"Names, paths or ids of files in the trash."`
 	Yes   bool     `short:"y" help:"Do not ask for confirmation."`
 }
 

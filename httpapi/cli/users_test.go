@@ -27,7 +27,7 @@ func showsTheHouse(t *testing.T, root *shell, nd *nodetest.Node) {
 	if _, said, code := mum.run("correct horse\n", append([]string{"login", "mum"}, atNode...)...); code != 0 {
 		t.Fatalf("login: %d, %s", code, said)
 	}
-	if out := mum.ok("ls", "--names", "--whose", "all"); !strings.Contains(out, "a.wav\n") {
+	if out := mum.ok("ls", "--whose", "all"); !strings.Contains(out, " (a.wav)") {
 		t.Errorf("mum sees %q", out)
 	}
 	mum.fails(exitDenied, "only watch and listen", "share", "a.wav")

@@ -26,7 +26,7 @@ func FlatExport(items []state.Media) (all []ExportItem) {
 }
 
 // CollectExport collects items for a combined download, and returns a name for it. It takes the files in
-// refs (names or ids), the songs of q.Album, the items of q.Playlist, and everything in folder,
+// refs (names, paths or ids), the songs of q.Album, the items of q.Playlist, and everything in folder,
 // which belongs to q.Owner.
 func (u User) CollectExport(refs []string, folder string, q Query) (name string, all []ExportItem, err error) {
 	name = "malla"

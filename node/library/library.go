@@ -56,19 +56,27 @@ func retryOnLatest[T any](v Visit, look func() (T, error)) (T, error) {
 	return look()
 }
 
-// Own returns the user's item with the given name, id or unique id prefix. Other users' items are
-// reported as not found.
+// Own returns the user's item with the given id, name, path or unique id prefix. Other users' items
+// are reported as not found.
 func (u User) Own(ref string) (state.Media, error) {
 	return retryOnLatest(u, func() (state.Media, error) { return u.own(ref) })
 }
 
 // own is like Own, but only uses the current view.
 func (u User) own(ref string) (state.Media, error) {
+	switch m, ok := u.View().File(state.MediaID(ref)); { // first, so that no name can capture an id
+	case ok && m.Owner == u.ID:
+		return m, nil
+	case ok && u.View().MayRead(u.ID, &m):
+		return state.Media{}, errNoFile()
+	}
 	if m, ok := u.View().MediaByName(u.ID, ref); ok {
 		return m, nil
 	}
-	if m, ok := u.View().File(state.MediaID(ref)); ok && m.Owner == u.ID {
-		return m, nil
+	if where, isPath := RefPath(ref); isPath && state.CheckPath(where) == nil {
+		if m, ok := u.View().FileAt(u.ID, where); ok {
+			return m, nil
+		}
 	}
 	if len(ref) >= minIDPrefix {
 		m, err := uniqueByPrefix(ref, u.View().MediaWithIDPrefix(u.ID, ref), describeMedia)
@@ -79,7 +87,11 @@ func (u User) own(ref string) (state.Media, error) {
 			return *m, nil
 		}
 	}
-	return state.Media{}, state.Errorf(state.NotFound, "there is no file of that name or id in your library")
+	return state.Media{}, errNoFile()
+}
+
+func errNoFile() error {
+	return state.Errorf(state.NotFound, "there is no file of that name, path or id in your library")
 }
 
 // Item is like Own for read access: it also finds items shared with the user, by their ids.
@@ -96,7 +108,7 @@ func (u User) Item(ref string) (state.Media, error) {
 	})
 }
 
-// ItemsOf resolves item names or ids. Errors refer to the given request field.
+// ItemsOf resolves item names, paths or ids. Errors refer to the given request field.
 func (u User) ItemsOf(field string, refs []string) ([]state.MediaID, error) {
 	if len(refs) > state.MaxPlaylist {
 		return nil, state.InvalidField(field, "has %d items: at most %d are allowed per request", len(refs), state.MaxPlaylist)
@@ -108,7 +120,7 @@ func (u User) ItemsOf(field string, refs []string) ([]state.MediaID, error) {
 		case err != nil && !errors.Is(err, state.ErrNotFound):
 			return nil, err // this node may lag behind the mesh
 		case err != nil:
-			return nil, state.InvalidField(field, "contains %q, but there is no file of that name or id", state.Shorten(ref))
+			return nil, state.InvalidField(field, "contains %q, but there is no file of that name, path or id", state.Shorten(ref))
 		}
 		ids = append(ids, m.ID)
 	}
