@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"sync"
 
 	"malla/blobs"
@@ -124,6 +125,17 @@ func (s *Store) ask(ctx context.Context, node, id string) (c claim, err error) {
 func (s *Store) ActiveAt(ctx context.Context, node, id string) bool {
 	c, err := s.ask(ctx, node, id)
 	return err == nil && c.Active
+}
+
+// Alive reports whether the node is a member that is not known to be dead.
+func (s *Store) Alive(node string) bool {
+	return slices.ContainsFunc(s.cfg.Peers.Nodes(), func(p blobs.Peer) bool { return p.ID == node && p.Alive })
+}
+
+// Answers reports whether the node responds when it is asked for an upload, even if it does not have it.
+func (s *Store) Answers(ctx context.Context, node, id string) bool {
+	_, err := s.ask(ctx, node, id)
+	return err == nil || errors.Is(err, ErrNotFound)
 }
 
 // Locate asks all live nodes for an upload that has no record in the replicated state. It returns

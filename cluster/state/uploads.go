@@ -14,6 +14,7 @@ type Upload struct {
 	Owner UserID    `json:"owner"`
 	Size  int64     `json:"size"` // reserved bytes, including those received; 0 if unknown
 	Begun time.Time `json:"begun"`
+	Node  NodeID    `json:"node,omitempty"` // that made the reservation; since DurableLevel
 
 	Resumable *Resumable `json:"resumable,omitempty"` // nil if it is sent in one request, and before ArrivalLevel
 	Released  bool       `json:"released,omitempty"`  // no longer counts, and is kept only so that its client can query it
@@ -78,15 +79,21 @@ type BeginUpload struct {
 	Owner UserID    `json:"owner"`
 	Size  int64     `json:"size"`
 	At    time.Time `json:"at"`
+	Node  NodeID    `json:"node,omitempty"` // that receives it; since DurableLevel
 }
 
-func (BeginUpload) level() int { return SettingsLevel }
+func (c BeginUpload) level() int {
+	if c.Node != "" {
+		return DurableLevel
+	}
+	return SettingsLevel
+}
 
 func (c BeginUpload) apply(t *tx) (string, error) {
 	if c.ID == "" || c.Size < 0 || users.get(t.records, "id", key(string(c.Owner))) == nil {
 		return "", Errorf(Invalid, "an upload needs an id, an owner and a size")
 	}
-	u := Upload{ID: c.ID, Owner: c.Owner, Size: c.Size, Begun: c.At}
+	u := Upload{ID: c.ID, Owner: c.Owner, Size: c.Size, Begun: c.At, Node: c.Node}
 	old := uploads.get(t.records, "id", key(c.ID))
 	switch {
 	case old != nil && old.Owner != c.Owner:

@@ -13,6 +13,8 @@ import (
 // Reserve counts size bytes towards the owner's limits before they arrive, and returns the index of
 // that entry in the log, or 0. A small file of a user without limits needs no entry. Neither does an
 // upload while the mesh has no leader: the limits are checked again when it is imported.
+//
+// Unless the upload is resumable, its reservation ends soon after ctx.
 func (m *Manager) Reserve(ctx context.Context, owner state.UserID, id string, size int64) (uint64, error) {
 	view := m.cfg.State.View()
 	if view.Level() < state.SettingsLevel || m.cfg.Ready() != nil {
@@ -21,7 +23,15 @@ func (m *Manager) Reserve(ctx context.Context, owner state.UserID, id string, si
 	if _, known := view.Upload(id); !m.Limited(owner) && !known && size < blobs.ChunkSize {
 		return 0, nil
 	}
-	done, err := m.propose(ctx, state.BeginUpload{ID: id, Owner: owner, Size: max(0, size), At: m.cfg.Now().UTC()})
+	begin := state.BeginUpload{ID: id, Owner: owner, Size: max(0, size), At: m.cfg.Now().UTC()}
+	if view.Level() >= state.DurableLevel {
+		begin.Node = m.self
+	}
+	m.requests.add(ctx, id)
+	done, err := m.propose(ctx, begin)
+	if errors.Is(err, state.ErrFull) && m.makeRoom(ctx, view, owner) {
+		done, err = m.propose(ctx, begin)
+	}
 	if errors.Is(err, state.ErrNoLeader) {
 		return 0, nil
 	}
@@ -48,7 +58,8 @@ func (m *Manager) Reserved(ids ...string) (found []string, bytes int64) {
 	return found, bytes
 }
 
-// Release ends the reservations of uploads. If that cannot be committed now, they expire later.
+// Release ends the reservations of uploads. If that cannot be committed now, [Manager.Maintain]
+// ends them later.
 func (m *Manager) Release(ctx context.Context, ids ...string) {
 	if ids, _ = m.Reserved(ids...); len(ids) == 0 {
 		return

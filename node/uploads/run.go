@@ -36,6 +36,7 @@ func (m *Manager) Maintain(ctx context.Context, rested time.Duration) {
 	if m.cfg.Ready() != nil {
 		return
 	}
+	m.releaseAbandoned(ctx, m.cfg.State.View(), m.onDeadNode)
 	view := m.cfg.State.View()
 	todo := map[string]upload.Info{}
 	waits := func(i upload.Info) bool { return i.AwaitsImport() && time.Since(i.Updated) >= rested }

@@ -48,11 +48,12 @@ type Proposer interface {
 type Manager struct {
 	Backlog *Backlog
 
-	cfg     Config
-	self    state.NodeID
-	started time.Time
-	seed    maphash.Seed
-	locks   [256]chan struct{} // by a hash of the id: held while the record and the journal of an upload are compared or changed
+	cfg      Config
+	self     state.NodeID
+	started  time.Time
+	seed     maphash.Seed
+	requests requests
+	locks    [256]chan struct{} // by a hash of the id: held while the record and the journal of an upload are compared or changed
 }
 
 // New returns the Manager of a node. Run does its work in the background.
