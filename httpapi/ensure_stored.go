@@ -10,13 +10,13 @@ import (
 
 // ensureStored makes sure that the mesh stores the blobs, then calls name to create items from them.
 // Content that exists only in served folders is copied first, because a file there can change at
-// any time.
+// any time, and the folder may have fewer copies than an upload needs. So is damaged content, which
+// fails unless it can be read again.
 func (c *call) ensureStored(all []blobs.Blob, name func() error) error {
 	view := c.api.cfg.State.View()
-	all = slices.DeleteFunc(all, func(b blobs.Blob) bool { return !view.OnlyInFolders(b.Ref) })
-	if c.api.cfg.TooFew != nil && len(all) > 0 {
-		all = c.api.cfg.TooFew(c.r.Context(), all)
-	}
+	all = slices.DeleteFunc(all, func(b blobs.Blob) bool {
+		return !view.OnlyInFolders(b.Ref) && view.LostSince(&state.Media{Content: state.Content{Blob: b}}).IsZero()
+	})
 	return c.storeAll(all, name)
 }
 

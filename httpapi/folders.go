@@ -61,7 +61,7 @@ func below(folder, name string) string { return strings.TrimPrefix(folder+"/"+na
 func (c *call) placedFile(m *state.Media, path string) PlacedFile {
 	f := PlacedFile{
 		ID: string(m.ID), Name: m.Name, Path: path, Kind: m.Content.Kind, Size: m.Content.Blob.Size, SHA256: m.Content.Blob.SHA256.String(),
-		LostAt: api.WireTime(c.view.LostSince(m)), AwayAt: api.WireTime(c.absent(m).since), InPlace: m.Source != "" && c.view.InPlace(m.Content.Blob.Ref), Shelved: m.Shelved, Problem: library.ProblemOf(c.view, m),
+		LostAt: api.WireTime(c.view.LostSince(m)), AwayAt: api.WireTime(c.absent(m).since), InPlace: m.Source != "" && c.view.InPlace(m.Content.Blob.Ref), External: m.External(), Shelved: m.Shelved, Problem: library.ProblemOf(c.view, m),
 	}
 	if m.MissingAt != 0 {
 		f.MissingAt = api.WireTime(time.UnixMilli(m.MissingAt))

@@ -151,6 +151,7 @@ type PlacedFile struct {
 	MissingAt time.Time `json:"missing_at,omitzero"` // since when the file is missing from its served folder
 	AwayAt    time.Time `json:"away_at,omitzero"`    // since when its disk or node is disconnected
 	InPlace   bool      `json:"in_place,omitempty"`  // the file exists only in a served folder; the mesh keeps no copies
+	External  bool      `json:"external,omitempty"`  // the file depends on a served folder, with or without copies: upload it before you delete the original
 	Shelved   bool      `json:"shelved,omitempty"`   // its path was derived from its tags, not chosen by a user
 	Problem   string    `json:"problem,omitempty"`   // why a cue sheet yields no tracks, or why subtitles are not shown
 }

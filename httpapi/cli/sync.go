@@ -106,6 +106,10 @@ func sameTime(f localFile, have api.PlacedFile) bool {
 // the page cache for the upload, and the next run need not read it.
 const maxPrehashSize = 256 << 20
 
+// isStored reports whether the mesh keeps a file when its original is deleted. Older nodes report
+// only InPlace.
+func isStored(m api.PlacedFile) bool { return m.LostAt.IsZero() && !m.External && !m.InPlace }
+
 // duplicates returns the library files with the same content as f that the mesh itself stores. A large
 // file is hashed only if the library has one of the same size.
 func (p *uploader) duplicates(f localFile) (same []api.PlacedFile, now digest, err error) {
@@ -117,7 +121,7 @@ func (p *uploader) duplicates(f localFile) (same []api.PlacedFile, now digest, e
 		return nil, now, err
 	}
 	for _, m := range sized {
-		if m.SHA256 == now.SHA256 && m.LostAt.IsZero() && !m.InPlace {
+		if m.SHA256 == now.SHA256 && isStored(m) {
 			same = append(same, m)
 		}
 	}
@@ -159,7 +163,7 @@ func (p *uploader) syncFile(f localFile) (r result) {
 	if slices.ContainsFunc(same, is) && sameTime(f, have) {
 		return p.skip(r, f, have, now)
 	}
-	if known && now.Put == have.SHA256 && now.Put != now.SHA256 && !have.InPlace && !p.replace {
+	if known && now.Put == have.SHA256 && now.Put != now.SHA256 && isStored(have) && !p.replace {
 		r.Older = true
 		return p.skip(r, f, have, now)
 	}
