@@ -183,6 +183,10 @@ func (c *Call) sendListing(s library.Entry) error {
 		fmt.Fprintf(&out, "<li><a href=\"%s\">..</a>\n", html.EscapeString(c.hrefOf(library.Entry{Path: above})))
 	}
 	for in := range c.ListEntries(s) {
+		in, listed := c.Listed(in)
+		if !listed {
+			continue
+		}
 		name := in.Name()
 		if in.File == nil {
 			name += "/"
@@ -272,6 +276,9 @@ func (c *Call) mkcol() error {
 
 func (c *Call) remove() error {
 	s, err := c.lookupOwn(c.path)
+	if _, labelled := c.Unlabel(c.path); labelled && errors.Is(err, state.ErrNotFound) {
+		return c.sendSuccess(false) // a sync has uploaded the file, and now removes the name that it saw before
+	}
 	if err != nil {
 		return err
 	}
@@ -344,6 +351,11 @@ func (c *Call) copyOrMove() error {
 	keep, err := c.Request.TrashKeep()
 	if err != nil {
 		return err
+	}
+	if moves && c.Labels(from.File) { // otherwise the client would not find it under its new name
+		if _, err := c.Request.AddStored(c.Reupload(from.File)); err != nil {
+			return err
+		}
 	}
 	bothFiles := from.File != nil && there.File != nil // one command then replaces the file
 	sameFolder := from.File == nil && there.File == nil && there.Folder == from.Folder

@@ -205,7 +205,9 @@ func (c *Call) propfind() error {
 	c.W.WriteHeader(http.StatusMultiStatus)
 	if depth == "1" && s.File == nil {
 		for in := range c.ListEntries(s) {
-			c.describe(&out, in, w)
+			if in, listed := c.Listed(in); listed {
+				c.describe(&out, in, w)
+			}
 			if out.Len() > 64<<10 { // stream the response: a folder may have 100,000 entries
 				if _, err := io.WriteString(c.W, out.String()); err != nil {
 					return nil // the client has disconnected

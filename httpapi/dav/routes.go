@@ -85,7 +85,7 @@ func (s *server) serve(c endpoint.Request) error {
 	}
 	c.CatchUp()
 	answer := Call{
-		User: c.Library(), W: c.W(), R: c.R(), Request: c, Locks: s.locks, Litter: s.junk,
+		User: endpoint.PathLibrary(c), W: c.W(), R: c.R(), Request: c, Locks: s.locks, Litter: s.junk,
 		Elsewhere: func(node string) { c.Repeat(node, "Authorization", "Lock-Token") },
 	}
 	return answer.Answer()

@@ -152,8 +152,13 @@ func (c *Call) fillPage(page *listing, s library.Entry, from string, most int) (
 				from, more = shared+afterPrefix, true // skip the other keys with this prefix
 				break
 			}
-			page.Contents = append(page.Contents, object{name, timeOf(c.modTime(k.Entry)), `"` + c.etag(k.Entry) + `"`, sizeOf(k.Entry), "STANDARD", who})
 			from, last = k.At+afterKey, name
+			if shown, listed := c.Listed(k.Entry); !listed {
+				continue
+			} else if k.File != nil {
+				name = shown.Path[above:]
+			}
+			page.Contents = append(page.Contents, object{name, timeOf(c.modTime(k.Entry)), `"` + c.etag(k.Entry) + `"`, sizeOf(k.Entry), "STANDARD", who})
 		}
 	}
 	return from, last

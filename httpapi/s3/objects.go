@@ -233,7 +233,7 @@ type copyResult struct {
 	ETag         string
 }
 
-// copy copies a file or replaces its metadata. No data is moved.
+// copy copies a file or replaces its metadata. Only the data of an external file is moved.
 func (c *Call) copy() error {
 	from, err := c.copySource()
 	if err != nil {
@@ -252,6 +252,11 @@ func (c *Call) copy() error {
 	if from.Path == c.path {
 		if !replace {
 			return newError(http.StatusBadRequest, "InvalidRequest", "a file cannot be copied onto itself without changes")
+		}
+		if from.File.External() && !c.Labels(from.File) { // sync tools send this instead of a file that differs only in its time
+			if _, err := c.Request.AddStored(c.Reupload(from.File)); err != nil {
+				return err
+			}
 		}
 		if err := c.Mark(from, marks); err != nil {
 			return err

@@ -76,7 +76,7 @@ func serve(env endpoint.Env, c endpoint.Request, prefix, whole string) error {
 		return err
 	}
 	c.CatchUp()
-	answer := Call{User: c.Library(), Name: c.Caller().User.Name, W: c.W(), R: c.R(), Request: c, Signature: signature, Prefix: prefix, Whole: whole}
+	answer := Call{User: endpoint.PathLibrary(c), Name: c.Caller().User.Name, W: c.W(), R: c.R(), Request: c, Signature: signature, Prefix: prefix, Whole: whole}
 	return answer.Answer()
 }
 

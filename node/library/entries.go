@@ -94,7 +94,7 @@ func (u User) lookupPath(owner state.UserID, where string) (Entry, bool) {
 	if f, ok := u.View().FolderAt(owner, where); ok {
 		return Entry{Owner: owner, Folder: f.ID}, true
 	}
-	m, ok := u.View().FileAt(owner, where)
+	m, ok := u.fileAt(owner, where)
 	return Entry{Owner: owner, File: &m}, ok
 }
 

@@ -42,6 +42,10 @@ type User struct {
 	Heard     Notes
 	Extension func(name string) string // returns the media extension of a name with its dot, or ""
 	Titles    *naming.Cache
+
+	// LabelUnstored is for path-based clients that take a listed file as proof that its original can
+	// be deleted. They see external and damaged files under another name, and so send the original.
+	LabelUnstored bool
 }
 
 // retryOnLatest runs a lookup and, if it finds nothing, repeats it on the latest state of the mesh.
