@@ -29,6 +29,9 @@ func (c *call) deleteMedia() error {
 // TrashKeep returns how long newly deleted items can be restored. Before returning zero it
 // refreshes the view, so that stale settings never cause a permanent deletion.
 func (c *call) TrashKeep() (time.Duration, error) {
+	if app, _ := c.view.Token(c.caller.Session.Token); app.NoTrash {
+		return 0, nil // a token never changes this option
+	}
 	if keep := c.Settings().TrashKeep; keep > 0 {
 		return keep, nil
 	}

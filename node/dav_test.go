@@ -195,7 +195,10 @@ func TestALockOutlivesItsNode(t *testing.T) {
 // addsAnApp makes a password on the page of settings, and writes a file with what the page says.
 func addsAnApp(t *testing.T, page context.Context) {
 	t.Helper()
-	do(t, page, "add an app that may change files", click("#app-add"), chromedp.SendKeys(chromedp.CSS("#sheet-name"), "laptop"), click(`#sheet [name="files"]`), click(confirm), visible("#app-webdav"))
+	do(t, page, "add an app that may change files", click("#app-add"), chromedp.SendKeys(chromedp.CSS("#sheet-name"), "laptop"), click(`#sheet [name="files"]`), click(`#sheet [name="no_trash"]`), click(confirm), visible("#app-webdav"))
+	if got := eval[string](t, page, `document.querySelector('[data-app="laptop"]').textContent`); !strings.Contains(got, "skips the trash") {
+		t.Errorf("the app is listed as %q, want it to skip the trash", got)
+	}
 	value := func(id string) string {
 		return eval[string](t, page, fmt.Sprintf(`document.getElementById(%q).value`, id))
 	}

@@ -39,6 +39,8 @@ type Token struct {
 	UsedAt    time.Time    `json:"used_at,omitzero"`    // may lag by a few hours
 	Level     int          `json:"level,omitempty"`     // format level of the mesh at its creation; 0 before [RevokeLevel]
 
+	NoTrash bool `json:"no_trash,omitempty"` // files that this app deletes or overwrites skip the trash; since [DurableLevel]
+
 	// For the login of a Jellyfin app; since [JellyfinLevel].
 	Device string  `json:"device,omitempty"` // identifies the app on its device; a user has one login for each
 	Parent TokenID `json:"parent,omitempty"` // the app password that it was made with, and ends with; empty after Quick Connect
@@ -72,6 +74,9 @@ type AddToken struct {
 }
 
 func (c AddToken) level() int {
+	if c.NoTrash {
+		return DurableLevel
+	}
 	if c.Device != "" || c.Parent != "" {
 		return JellyfinLevel
 	}

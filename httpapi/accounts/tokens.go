@@ -33,7 +33,7 @@ func (c call) listTokens() error {
 }
 
 func apiToken(x *state.Token) api.ScriptToken {
-	wire := api.ScriptToken{ID: string(x.ID), Name: x.Name, CreatedAt: api.WireTime(x.CreatedAt), ExpiresAt: api.WireTime(x.ExpiresAt), UsedAt: api.WireTime(x.UsedAt)}
+	wire := api.ScriptToken{ID: string(x.ID), Name: x.Name, CreatedAt: api.WireTime(x.CreatedAt), ExpiresAt: api.WireTime(x.ExpiresAt), UsedAt: api.WireTime(x.UsedAt), NoTrash: x.NoTrash}
 	for _, s := range x.Scopes {
 		wire.Scopes = append(wire.Scopes, string(s))
 	}
@@ -115,10 +115,13 @@ func (c call) addApp() error {
 	if err := c.ReadJSON(&ask); err != nil {
 		return err
 	}
+	if ask.NoTrash && !ask.Files {
+		return state.InvalidField("no_trash", "needs write access: also set files, or leave it out")
+	}
 	if err := c.reauthenticate(ask.Password); err != nil {
 		return err
 	}
-	x := state.Token{ID: state.TokenID(strings.ToLower(rand.Text())), User: c.UserID(), Name: strings.TrimSpace(ask.Name), Scopes: []state.TokenScope{state.TokenApps}, CreatedAt: c.Env.Now().UTC()}
+	x := state.Token{ID: state.TokenID(strings.ToLower(rand.Text())), User: c.UserID(), Name: strings.TrimSpace(ask.Name), Scopes: []state.TokenScope{state.TokenApps}, NoTrash: ask.NoTrash, CreatedAt: c.Env.Now().UTC()}
 	if ask.Files {
 		x.Scopes = append(x.Scopes, state.TokenFiles)
 	}

@@ -51,6 +51,7 @@ type NewPassword struct {
 type NewApp struct {
 	Name     string `json:"name"`               // name of the app or device
 	Files    bool   `json:"files,omitempty"`    // allow the app to change files and folders, not only to play and read
+	NoTrash  bool   `json:"no_trash,omitempty"` // files that the app deletes or overwrites skip the trash and cannot be restored; needs files
 	Password string `json:"password,omitempty"` // the caller's password; not needed right after a sign-in
 }
 
@@ -235,6 +236,7 @@ type ScriptToken struct {
 	ExpiresAt time.Time `json:"expires_at,omitzero"` // omitted if the token never expires
 	UsedAt    time.Time `json:"used_at,omitzero"`    // last use, accurate to a few hours
 	Token     string    `json:"token,omitempty"`     // returned only when the token is created
+	NoTrash   bool      `json:"no_trash,omitempty"`  // files that this app deletes or overwrites skip the trash
 }
 
 // NewScriptToken is a request to create an API token.

@@ -27,6 +27,7 @@ password. Create a password for each app: your account password does not work in
 
     malla apps add phone
     malla apps add laptop --files
+    malla apps add restic --files --no-trash
     malla apps connect 123456
     malla apps rm phone`
 }
@@ -47,6 +48,9 @@ func (c AppsListCmd) Run(env *Env, s *session) error {
 		if slices.Contains(x.Scopes, "files") {
 			files = "changes"
 		}
+		if x.NoTrash {
+			files += ", no trash"
+		}
 		rows = append(rows, []string{x.Name, files, formatTime(x.CreatedAt), orNever(x.UsedAt)})
 	}
 	return c.printList(env, all, rows, "No apps.")
@@ -55,16 +59,20 @@ func (c AppsListCmd) Run(env *Env, s *session) error {
 // AppsAddCmd creates an app password.
 type AppsAddCmd struct {
 	Remote
-	Name  string `arg:"" help:"Name of the app or device."`
-	Files bool   `help:"Allow the app to change and delete files."`
+	Name    string `arg:"" help:"Name of the app or device."`
+	Files   bool   `help:"Allow the app to change and delete files."`
+	NoTrash bool   `help:"Skip the trash when the app deletes or overwrites files. For backup programs that keep their own versions. Needs --files."`
 
 	PasswordStdin bool `help:"Read your password from standard input. Required if you logged in more than 15 minutes ago."`
 }
 
 // Run creates the password and prints the settings to enter in the app.
 func (c AppsAddCmd) Run(env *Env, s *session) error {
+	if c.NoTrash && !c.Files {
+		return Usage("--no-trash needs write access: add --files")
+	}
 	made, err := withPassword(env, c.PasswordStdin, func(password string) (api.App, error) {
-		return s.AddApp(env.ctx, api.NewApp{Name: c.Name, Files: c.Files, Password: password})
+		return s.AddApp(env.ctx, api.NewApp{Name: c.Name, Files: c.Files, NoTrash: c.NoTrash, Password: password})
 	})
 	if err != nil {
 		return err

@@ -195,10 +195,10 @@ export const endOthers = () => call('/auth/sessions', { method: 'DELETE' });
 /** Creates an API token: {name, scopes, days}. The password is needed too, unless the user has just signed in. */
 export const addToken = (/** @type {object} */ what) => call('/auth/tokens', { method: 'POST', json: what });
 /**
- * Creates an app password, which only this response reveals. files: the app may also change files.
- * @type {(name: string, files: boolean, password: string | undefined) => Promise<{id: string, name: string, username: string, app_password: string, api_key: string}>}
+ * Creates an app password, which only this response reveals. files: the app may also change files. no_trash: its deletions are permanent.
+ * @type {(app: {name: string, files: boolean, no_trash?: boolean, password?: string}) => Promise<{id: string, name: string, username: string, app_password: string, api_key: string}>}
  */
-export const addApp = (name, files, password) => call('/auth/apps', { method: 'POST', json: { name, files, password } });
+export const addApp = (app) => call('/auth/apps', { method: 'POST', json: app });
 
 /** Signs in the Jellyfin app that shows a code. @param {string} code @param {string} [password] @returns {Promise<{name: string}>} */
 export const quickConnect = (code, password) => call('/auth/quick-connect', { method: 'POST', json: { code, password } });

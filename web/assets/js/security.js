@@ -5,7 +5,7 @@
 
 import { useEffect } from '../vendor/preact/hooks.js';
 import { h } from '../vendor/preact/preact.js';
-import { signal } from '../vendor/preact/signals.js';
+import { signal, useSignal } from '../vendor/preact/signals.js';
 import { later } from './router.js';
 import * as api from './api.js';
 import { ago, date } from './format.js';
@@ -19,7 +19,7 @@ import { prepare } from './failoversetup.js';
 import { user } from './state.js';
 
 /** @typedef {{id: string, client: string, from: string, current?: boolean, began_at: string, seen_at: string}} Session */
-/** @typedef {{id: string, name: string, scopes: string[], expires_at?: string, used_at?: string, token?: string}} Token */
+/** @typedef {{id: string, name: string, scopes: string[], expires_at?: string, used_at?: string, token?: string, no_trash?: boolean}} Token */
 
 const sessions = signal(/** @type {Session[]} */ ([]));
 const tokens = signal(/** @type {Token[]} */ ([]));
@@ -67,6 +67,7 @@ export function Access() {
       tokens.value.filter(isApp).map((one) => h('div', { key: one.id, class: 'setting', 'data-app': one.name },
         h('div', null, h('bdi', null, one.name), h('p', { class: 'small muted' }, [
           one.scopes.includes('files') && t('apps.writes'),
+          one.no_trash && t('apps.noTrash.on'),
           one.used_at ? t('access.session.seen', { when: ago(one.used_at) }) : t('access.token.unused'),
         ].filter(Boolean).join(' · '))),
         h(Button, { icon: 'trash', class: 'danger', action: 'remove', label: t('access.token.remove', { name: one.name }), run: () => change(() => api.removeToken(one.id), t('access.token.removed', { name: one.name })) })))),
@@ -143,10 +144,20 @@ const isApp = ({ scopes: [scope] }) => scope === 'apps';
 /** @param {{id: string, value: string, label: string}} props */
 const ToType = ({ id, value, label }) => h('div', { class: 'field' }, h('label', { for: id }, label), h(Secret, { id, value, label }));
 
+/** The choices of what a new app may do with files. */
+function AppAccess() {
+  const writes = useSignal(false);
+  return [
+    h('label', { key: 'files', class: 'choice' }, h('input', { type: 'checkbox', name: 'files', onChange: () => (writes.value = !writes.value) }), h('span', null, t('apps.files'))),
+    writes.value && h('label', { key: 'trash', class: 'choice' }, h('input', { type: 'checkbox', name: 'no_trash', 'aria-describedby': 'app-trash-hint' }), h('span', null, t('apps.noTrash'))),
+    writes.value && h('p', { key: 'hint', id: 'app-trash-hint', class: 'small muted' }, t('apps.noTrash.hint')),
+  ];
+}
+
 const addApp = () => openSheet({
   title: t('apps.add'), confirm: t('access.token.confirm'),
   async run(typed) {
-    const made = await api.addApp(String(typed.get('name')), typed.has('files'), String(typed.get('password') ?? '') || undefined);
+    const made = await api.addApp({ name: String(typed.get('name')), files: typed.has('files'), no_trash: typed.has('no_trash') || undefined, password: String(typed.get('password') ?? '') || undefined });
     await load();
     setTimeout(() => openSheet({ title: t('apps.add'), name: made.name, children: [
       h('p', { key: 'text' }, t('apps.text')),
@@ -164,7 +175,7 @@ const addApp = () => openSheet({
   },
   children: [
     h(Field, { key: 'name', name: 'name', label: t('apps.name') }),
-    h('label', { key: 'files', class: 'choice' }, h('input', { type: 'checkbox', name: 'files' }), h('span', null, t('apps.files'))),
+    h(AppAccess, { key: 'access' }),
     !user.peek()?.no_password && h(Field, { key: 'password', name: 'password', type: 'password', label: t('auth.pass'), autocomplete: 'current-password', hint: t('access.token.password.hint') }),
   ],
 });
