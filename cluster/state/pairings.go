@@ -38,7 +38,7 @@ type BeginPairing struct {
 	At      time.Time `json:"at"`
 }
 
-func (BeginPairing) level() int { return JellyfinLevel }
+func (c BeginPairing) level() int { return max(JellyfinLevel, AddToken{c.Pairing.Login}.level()) }
 
 func (c BeginPairing) apply(t *tx) (string, error) {
 	p := c.Pairing
