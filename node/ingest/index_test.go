@@ -158,3 +158,26 @@ func TestTheLargestJobFitsIntoTheLog(t *testing.T) {
 		t.Errorf("%d tasks are %d bytes, which is near the %d that an entry may have", len(c.tasks), len(entry), maxEntry)
 	}
 }
+
+// unreachable is a mesh that cannot store anything.
+type unreachable struct{ nowhere }
+
+func (unreachable) Write(context.Context, string, io.Reader, int64) (blobs.Blob, error) {
+	return blobs.Blob{}, blobs.ErrUnavailable
+}
+
+func TestIndexForPlaybackNeedsNoOtherNode(t *testing.T) {
+	r := newRig(t)
+	item, _, err := r.Import(t.Context(), "u1", "film.avi", r.blob(made(t, "film.avi", "-f", "lavfi", "-i", "testsrc2=s=64x48:r=5:d=1")), false)
+	if err != nil || !item.Content.Index.Ref.IsZero() {
+		t.Fatalf("got %+v, %v, want a film without an index", item.Content, err)
+	}
+	r.cfg.Intake = unreachable{}
+	offline, err := r.Index(t.Context(), item)
+	r.cfg.Intake = r
+	online, _ := r.Index(t.Context(), item)
+	got, _ := offline.MarshalBinary()
+	if want, _ := online.MarshalBinary(); err != nil || string(got) != string(want) {
+		t.Errorf("got an index of %d bytes, %v, want %d", len(got), err, len(want))
+	}
+}
