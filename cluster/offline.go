@@ -139,13 +139,16 @@ func (s *localNode) startOffline(last contact) {
 		s.log.Warn("this node cannot serve until it reaches the others", "err", err)
 		return
 	}
-	if _, member := s.cfg.State.View().Node(s.cfg.ID); !member || !s.cfg.State.View().OfflineMode() {
+	if _, member := s.cfg.State.View().Node(s.cfg.ID); !member {
 		return
 	}
 	if last.At.After(time.Now()) { // a machine without a battery starts with an old clock
 		last.At = time.Now()
 	}
 	s.offline.contactAt.CompareAndSwap(nil, &last.At)
+	if !s.cfg.State.View().OfflineMode() {
+		return
+	}
 	s.offline.loaded.Store(true)
 	s.log.Warn("this node cannot reach the mesh and serves what it has stored", "last_contact", last.At.Format(time.DateTime))
 }

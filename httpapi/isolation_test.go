@@ -28,7 +28,7 @@ func TestANodeThatIsCutOffOpensNothing(t *testing.T) {
 	apart = time.Minute
 	asked(200, 200)
 	apart = 75 * time.Second
-	asked(503, 200)
+	asked(503, 503)
 	if p := read[Problem](r.do(req{method: "GET", path: "/media/song.mp3", as: "ana"})); p.RetryAfter == 0 && p.Detail == "" {
 		t.Errorf("it says no cause: %+v", p)
 	}

@@ -58,6 +58,8 @@ func TestRights(t *testing.T) {
 		"GET /trash": users, "DELETE /trash": {signIn, wrong, wrong, wrong}, "DELETE /trash/:id": owned, "POST /trash/:id/restore": owned,
 		"POST /upload": {signIn, 415, 415, 415}, "OPTIONS /files/": all, "POST /files/": {signIn, wrong, wrong, wrong},
 		"HEAD /files/:id": owned, "PATCH /files/:id": {signIn, wrong, none, none}, "DELETE /files/:id": {signIn, 204, none, none},
+		"GET /waiting-uploads": users, "GET /waiting-uploads/:id": {signIn, ok, none, ok}, "GET /waiting-uploads/:id/file": {signIn, ok, none, denied}, // it was not refused
+		"POST /waiting-uploads/:id/retry": {signIn, 202, none, 202}, "DELETE /waiting-uploads/:id": {signIn, ok, none, ok},
 		"GET /formats": all, "POST /convert": {signIn, ok, none, none},
 		"GET /jobs": all, "GET /jobs/:id": owned, "DELETE /jobs/:id": owned, "PATCH /jobs/:id": owned,
 		"POST /jobs/:id/retry": {signIn, conflict, none, none}, "GET /jobs/:id/log": {signIn, ok, none, ok}, "GET /queue/stats": users, "GET /workers/stats": all, "GET /workers/history": all, "GET /cluster/work": {signIn, denied, denied, ok}, "GET /cluster/lost": {signIn, denied, denied, ok},
@@ -83,7 +85,7 @@ func TestRights(t *testing.T) {
 	refused := map[string]int{}
 	for _, name := range []string{"PATCH /media", "PATCH /media/:ref", "DELETE /media/:ref", "POST /media/:ref/grants", "POST /albums/:id/grants", "POST /playlists/:id/grants", "POST /grants", "DELETE /grants/:id",
 		"POST /folders/*path", "PATCH /folders/*path", "DELETE /folders/*path", "DELETE /trash", "DELETE /trash/:id", "POST /trash/:id/restore",
-		"PUT /media/:ref/match", "POST /pins", "DELETE /pins/:id",
+		"PUT /media/:ref/match", "POST /pins", "DELETE /pins/:id", "POST /waiting-uploads/:id/retry",
 		"POST /upload", "OPTIONS /files/", "POST /files/", "PATCH /files/:id", "DELETE /files/:id", "POST /convert", "PATCH /jobs/:id", "DELETE /jobs/:id", "POST /jobs/:id/retry",
 		"PUT /dav/*path", "DELETE /dav/*path", "MKCOL /dav/*path", "COPY /dav/*path", "MOVE /dav/*path", "PROPPATCH /dav/*path", "LOCK /dav/*path", "UNLOCK /dav/*path",
 		"PUT /library", "POST /library", "DELETE /library", "PUT /library/*path", "POST /library/*path", "DELETE /library/*path", "PUT /s3/*path", "POST /s3/*path", "DELETE /s3/*path",
@@ -220,6 +222,8 @@ func (r *rig) aRequest(rt route) req {
 		r.putAt("ana", "Songs/song.mp3", "sound")
 		replace("*path", "Songs")
 		q.body = FolderChange{Path: "Old/Songs"}
+	case strings.HasPrefix(rt.path, api.WaitingPath):
+		replace(":id", r.waitingUpload("ana"))
 	case strings.HasPrefix(rt.path, "/pins"):
 		r.upgraded()
 		r.putAt("ana", "Songs/song.mp3", "sound")
@@ -331,7 +335,7 @@ var allProtocols = map[string]string{
 	"media": "API", "archive": "API", "folders": "API", "albums": "API", "convert": "API", "share": "API", "search": "API", "rest": "apps", "jellyfin": "", "dav": "WebDAV", "s3": "S3", "library": "S3", "s": "links", "w": "links", "oembed": "links",
 	"upload": "uploads", "files": "uploads",
 	"": "", "auth": "", "users": "", "audit": "", "invitations": "", "usage": "", "artists": "", "genres": "", "home": "", "series": "", "playlists": "", "grants": "", "trash": "", "formats": "", "jobs": "", "queue": "", "workers": "", "shares": "",
-	"events": "", "nodes": "", "cluster": "", "sources": "", "zones": "", "pins": "", "settings": "", "health": "", "ready": "", "version": "", "metrics": "", "sd": "", "debug": "", "openapi.json": "",
+	"events": "", "nodes": "", "cluster": "", "sources": "", "zones": "", "pins": "", "waiting-uploads": "", "settings": "", "health": "", "ready": "", "version": "", "metrics": "", "sd": "", "debug": "", "openapi.json": "",
 }
 
 // TestEveryWayToASong asks for a song of ana's by each protocol, as everybody to whom some of her library is open, and as

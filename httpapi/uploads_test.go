@@ -257,7 +257,7 @@ func TestAnUploadWaitsForALeader(t *testing.T) {
 }
 
 // TestTheNextPatchNamesACompleteUpload: all bytes came while the mesh could not agree, and a HEAD
-// only reports.
+// must not look like success.
 func TestTheNextPatchNamesACompleteUpload(t *testing.T) {
 	r := newRig(t)
 	at := r.tus("ana", "POST", "/files/", nil, "Upload-Length", "4", "Upload-Metadata", meta("a.mp3")).want(201).header.Get("Location")
@@ -266,7 +266,7 @@ func TestTheNextPatchNamesACompleteUpload(t *testing.T) {
 		t.Error("503 without Retry-After")
 	}
 	for range 2 {
-		if h := r.tus("ana", "HEAD", at, nil).want(200).header; h.Get("Upload-Offset") != "4" || h.Get("Malla-Media-Id") != "" {
+		if h := r.tus("ana", "HEAD", at, nil).want(423).header; h.Get("Upload-Offset") != "" || h.Get("Malla-Media-Id") != "" {
 			t.Errorf("headers %v", h)
 		}
 	}

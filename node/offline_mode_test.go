@@ -139,6 +139,7 @@ func TestOfflineModeIsOffByDefault(t *testing.T) {
 		o.home.Kill()
 		o.home.RestartOffline()
 		problem(t, "after a restart", second(as(ana, o.home).Me(ctx)), 503, "setting offline")
+		problem(t, "health after a restart", o.home.Client().Health(ctx), 503, "cut-off")
 	})
 }
 

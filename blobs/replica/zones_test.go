@@ -161,28 +161,30 @@ func TestAZoneThatCannotBeReachedGetsItsCopyLater(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		h := newHomes(t, "aab", 3)
 		here, there := h.nodes[0], h.nodes[2]
-		var all []blobs.Ref
+		var all, manifests []blobs.Ref
+		back := make(chan struct{})
 		for i, fail := range []func(http.ResponseWriter, *http.Request, http.Handler){
 			func(w http.ResponseWriter, _ *http.Request, _ http.Handler) {
 				w.WriteHeader(http.StatusServiceUnavailable)
 			},
-			func(_ http.ResponseWriter, r *http.Request, _ http.Handler) { // the connection breaks silently
+			func(_ http.ResponseWriter, _ *http.Request, _ http.Handler) { // the connection breaks silently
 				there.set(func(p *blobs.Peer) { p.Alive = false })
-				select {
-				case <-r.Context().Done():
-				case <-time.After(20 * time.Second):
-				}
+				<-back
 				panic(http.ErrAbortHandler)
 			},
 		} {
 			there.onRequest(fail)
 			began := time.Now()
-			ref := here.put(blobstest.Bytes(100, uint64(i)))
-			if all = append(all, ref); len(h.having(ref)) != 2 || time.Since(began) > 10*time.Second {
+			data := blobstest.Bytes(100, uint64(i))
+			ref := here.put(data)
+			manifests = append(manifests, h.place(data, here).Ref)
+			if all = append(all, ref); len(h.having(ref)) != 2 || time.Since(began) > time.Minute { // SlowAfter
 				t.Errorf("failure %d: acknowledged after %s with copies on %v, want both nodes of the home", i, time.Since(began), h.having(ref))
 			}
 		}
-		time.Sleep(20 * time.Second)
+		close(back)
+		h.name(manifests...)
+		h.runAll()
 		h.count(there)
 		there.set(func(p *blobs.Peer) { p.Alive = true })
 		for _, ref := range all {

@@ -167,8 +167,9 @@ func (unreachable) Write(context.Context, string, io.Reader, int64) (blobs.Blob,
 }
 
 func TestIndexForPlaybackNeedsNoOtherNode(t *testing.T) {
-	r := newRig(t)
-	item, _, err := r.Import(t.Context(), "u1", "film.avi", r.blob(made(t, "film.avi", "-f", "lavfi", "-i", "testsrc2=s=64x48:r=5:d=1")), false)
+	r, dir := newRig(t), t.TempDir()
+	ffmpegs(t, dir, "-f lavfi -i testsrc2=s=64x48:r=5:d=1 film.avi")
+	item, _, err := r.Import(t.Context(), "u1", "film.avi", r.blob(filepath.Join(dir, "film.avi")), false)
 	if err != nil || !item.Content.Index.Ref.IsZero() {
 		t.Fatalf("got %+v, %v, want a film without an index", item.Content, err)
 	}

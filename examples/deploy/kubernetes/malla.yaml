@@ -89,7 +89,7 @@ spec:
             - {name: gossip-udp, containerPort: 7946, protocol: UDP}
             - {name: peer, containerPort: 7947}
           # The probes run inside the pod, so they need no certificate. An upgrade waits until the new pod accepts changes. If a pod
-          # later loses the majority, it stays ready and keeps serving existing files.
+          # later loses the majority, it stays ready and keeps serving existing files until the cut-off.
           startupProbe:
             exec: {command: [malla, health, --ready]}
             periodSeconds: 2
