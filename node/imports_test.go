@@ -83,6 +83,7 @@ var mayImport = map[string][]string{
 	"tools":                 {"httpapi", "tools"},
 	"node/tools/chaos":      {"httpapi", "httpapi/api", "tools", "cluster/state", "blobs"}, // waits until the mesh has today's level after an upgrade; blobs only for ChunkSize
 	"node/tools/bench":      {"httpapi", "tools", "cluster", "cluster/state", "blobs"},     // makes a state that no number of requests makes in time
+	"node/tools/sender":     {"httpapi", "httpapi/api", "blobs"},                           // blobs only for ChunkSize
 
 	"node/tools/screenshots":         {"httpapi", "tools", "web"},                                                 // shows the page with more nodes than a machine runs
 	"cluster/testdata/member":        {"cluster", "cluster/spill", "cluster/state", "cluster/transport", "blobs"}, // a program of a test; blobs only for Ref and Blob

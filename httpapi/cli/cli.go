@@ -14,6 +14,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"net/http"
 	"net/url"
 	"os"
 	"os/user"
@@ -86,6 +87,7 @@ type Env struct {
 	ConfigDir      string // directory of config.json; "" means malla in the user's config directory
 	Token          string // from MALLA_TOKEN, for scripts; overrides a saved login
 
+	HTTP  *http.Client                                // for requests to nodes; nil: the default of api.Client
 	Shell func(data string) (token string, err error) // returns a token to anyone who can read a node's data directory; nil if unsupported
 
 	ctx      context.Context // cancels the commands
@@ -204,7 +206,7 @@ func (r Remote) open(env *Env) (*session, error) {
 	if env.Token != "" {
 		s.account.Token = env.Token
 	}
-	s.Client = &api.Client{Base: server, Token: s.account.Token, Others: s.account.Others, Consistency: r.consistency()}
+	s.Client = &api.Client{Base: server, HTTP: env.HTTP, Token: s.account.Token, Others: s.account.Others, Consistency: r.consistency()}
 	if env.Token == "" {
 		env.sessions = append(env.sessions, s)
 	}

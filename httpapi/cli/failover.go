@@ -111,12 +111,12 @@ func (s *session) reuseLogin(ctx context.Context) {
 			return
 		}
 	}
-	there, err := (&api.Client{Base: s.server}).Version(ctx)
+	there, err := (&api.Client{Base: s.server, HTTP: s.HTTP}).Version(ctx)
 	if err != nil || there.Mesh == "" {
 		return
 	}
 	for _, login := range servers {
-		if address := s.config.Logins[login].find(ctx, login, there); address != "" {
+		if address := s.find(ctx, login, there); address != "" {
 			s.use(login, address)
 			return
 		}
@@ -125,8 +125,9 @@ func (s *session) reuseLogin(ctx context.Context) {
 
 // find asks the login's mesh for the address of the node that a server claims to be. It returns ""
 // if there is no such node.
-func (a account) find(ctx context.Context, login string, node api.VersionInfo) string {
-	home := &api.Client{Base: login, Token: a.Token, Others: a.Others}
+func (s *session) find(ctx context.Context, login string, node api.VersionInfo) string {
+	a := s.config.Logins[login]
+	home := &api.Client{Base: login, HTTP: s.HTTP, Token: a.Token, Others: a.Others}
 	if here, err := home.Version(ctx); err != nil || here.Mesh != node.Mesh {
 		return ""
 	}
@@ -146,5 +147,5 @@ func (a account) find(ctx context.Context, login string, node api.VersionInfo) s
 func (s *session) use(login, address string) {
 	s.login, s.server, s.account = login, address, s.config.Logins[login]
 	others := safeAddresses(address, append([]string{login}, s.account.Others...))
-	s.Client = &api.Client{Base: address, Token: s.account.Token, Others: others, Consistency: s.Consistency}
+	s.Client = &api.Client{Base: address, HTTP: s.HTTP, Token: s.account.Token, Others: others, Consistency: s.Consistency}
 }

@@ -217,7 +217,7 @@ func (c HealthCmd) Run(env *Env) error {
 	}
 	ctx, cancel := context.WithTimeout(env.ctx, 3*time.Second)
 	defer cancel()
-	node := &api.Client{Base: server}
+	node := &api.Client{Base: server, HTTP: env.HTTP}
 	if c.Ready {
 		return node.Ready(ctx)
 	}

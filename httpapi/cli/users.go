@@ -75,7 +75,7 @@ func (a AtNode) signedIn(env *Env) (*session, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.Client = &api.Client{Base: s.server, Token: token, Consistency: a.consistency()}
+	s.Client = &api.Client{Base: s.server, HTTP: s.HTTP, Token: token, Consistency: a.consistency()}
 	return s, nil
 }
 
@@ -101,7 +101,7 @@ func (c Chosen) setPassword(env *Env, s *session, link api.Link) (done bool, err
 	if err != nil {
 		return false, err
 	}
-	client := &api.Client{Base: s.Answered()}
+	client := &api.Client{Base: s.Answered(), HTTP: s.HTTP}
 	_, err = client.ResetPassword(env.ctx, q.Get("reset"), password)
 	if asked := (*api.Problem)(nil); !errors.As(err, &asked) || asked.Field != "code" {
 		return err == nil, err
