@@ -205,6 +205,7 @@ func show(book *ledger, rows [][]string) {
 		fmt.Fprintf(w, "changes of settings\t%d\t%d\n", book.changed, book.refusals("setting"))
 		fmt.Fprintf(w, "sessions of residents, 8 changes each\t%d\t%d\n", book.sessions.Load(), book.refusals("session"))
 		fmt.Fprintf(w, "sessions whose changes had to wait\t%d\t\n", book.offlineSessions.Load())
+		fmt.Fprintf(w, "uploads whose node then lost its disk\t%d\t\n", book.lossChecks.Load())
 		fmt.Fprintf(w, "uploads that had to wait\t%d\t\n", len(slices.DeleteFunc(slices.Clone(book.unique), func(f file) bool { return !f.waiting })))
 	}
 	fmt.Fprintf(w, "nodes struck\t%d\t\n", book.struck.Load())

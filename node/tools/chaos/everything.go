@@ -13,6 +13,7 @@ import (
 	"malla/httpapi"
 	"malla/node/tools/faultinject"
 	"malla/node/tools/mesh"
+	"malla/node/tools/sender"
 )
 
 // everything has people do all that they can with a mesh while all befalls it that we can
@@ -72,11 +73,11 @@ type ordeals struct {
 }
 
 func (o ordeals) run(ctx context.Context, dir string) (err error) {
-	rounds := schedule(o.seed, o.nodes, time.Duration(o.seconds)*time.Second, o.longest, o.kinds)
+	rounds := o.withDiskLosses(schedule(o.seed, o.nodes, time.Duration(o.seconds)*time.Second, o.longest, o.kinds))
 	if o.has&cuts != 0 {
 		rounds = o.withOutages(rounds)
 	}
-	fmt.Printf("%d nodes in %d homes for %d s, seed %d\n", o.nodes, homes, o.seconds, o.seed)
+	fmt.Printf("%d nodes in %d homes for %d s, seed %d, offline mode: %v\n", o.nodes, homes, o.seconds, o.seed, o.offline)
 	for _, r := range rounds {
 		fmt.Println("  ", r)
 	}
@@ -101,20 +102,23 @@ func (o ordeals) run(ctx context.Context, dir string) (err error) {
 		}
 	}
 	user := &httpapi.Client{Token: l.token, Consistency: httpapi.Stale}
-	storm := storm{mesh: m, user: user, admin: l.admin, rounds: rounds, began: time.Now(), book: l.ledger, useOffline: l.useOffline, calms: o.calms}
+	storm := storm{mesh: m, user: user, load: l, rounds: rounds, began: time.Now(), book: l.ledger, calms: o.calms}
 	if err := disturb(ctx, l, day, func(working, ctx context.Context) error {
 		if o.before != "" {
 			if err := upgrade(ctx, m, o.before, o.program, rand.New(rand.NewPCG(o.seed, 1)), storm.say); err != nil {
 				return err
 			}
-			if err := l.allowOffline(ctx); err != nil {
-				return err
-			}
+		}
+		if err := l.setOfflineMode(ctx); err != nil {
+			return err
 		}
 		l.upgraded.Store(true)
 		playing, stop := context.WithTimeout(working, time.Duration(o.seconds)*time.Second)
 		defer stop()
-		return storm.run(playing, ctx)
+		if err := storm.run(playing, ctx); err != nil {
+			return err
+		}
+		return storm.ensureDiskLoss(ctx)
 	}); err != nil {
 		return err
 	}
@@ -160,11 +164,16 @@ func (o ordeals) settleIn(ctx context.Context, m *mesh.Mesh, dir string) (*load,
 			return nil, fmt.Errorf("%s: %w", node.Base, err)
 		}
 	}
-	app, err := (&httpapi.Client{Base: m.URL(0), Token: people.AccessToken}).AddApp(ctx, httpapi.NewApp{Name: "programs", Files: true, Password: secret})
-	if err != nil {
-		return nil, fmt.Errorf("make a password for programs: %w", err)
+	l := &load{mesh: m, ledger: &ledger{}, token: people.AccessToken, admin: admin.AccessToken, offline: o.offline, seed: o.seed, dir: dir, program: o.program, lasts: time.Duration(o.seconds) * time.Second}
+	l.disks.single = map[string]bool{}
+	user := &httpapi.Client{Base: m.URL(0), Token: l.token}
+	if l.sender, err = sender.New(ctx, user, "chaos", secret); err != nil {
+		return nil, err
 	}
-	l := &load{mesh: m, ledger: &ledger{}, token: people.AccessToken, admin: admin.AccessToken, app: app, seed: o.seed, dir: dir, program: o.program, lasts: time.Duration(o.seconds) * time.Second}
+	l.sender.Command = l.command
+	if err := user.MakeFolder(ctx, waysFolder); err != nil {
+		return nil, fmt.Errorf("create a folder: %w", err)
+	}
 	l.acts = l.everybody()
 	return l, l.addResidents(ctx)
 }

@@ -16,6 +16,12 @@ import (
 // and without what takes another program or minutes to heal.
 func TestPeopleGoOnWhateverHappens(t *testing.T) {
 	suite.Long(t)
+	t.Run("by default", func(t *testing.T) { runEverything(t, settings{}) })
+	t.Run("in offline mode", func(t *testing.T) { runEverything(t, settings{offline: true}) })
+}
+
+func runEverything(t *testing.T, s settings) {
+	s.program, s.nodes, s.seconds, s.seed = nodetest.Program(t), 3, 22, suite.Rand(t).Uint64N(1_000_000)
 	ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
 	defer cancel()
 	has := needs(0)
@@ -25,7 +31,7 @@ func TestPeopleGoOnWhateverHappens(t *testing.T) {
 		t.Log("no faults of the network: ", err)
 	}
 	o := ordeals{
-		settings: settings{program: nodetest.Program(t), nodes: 3, seconds: 22, seed: suite.Rand(t).Uint64N(1_000_000)},
+		settings: s,
 		has:      has, kinds: possibleIn(has, append(nemeses, hardships[:2]...)), longest: 3 * time.Second, outage: 10 * time.Second, calms: time.Minute,
 	}
 	dir := t.TempDir()

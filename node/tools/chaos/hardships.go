@@ -4,10 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
-	"path/filepath"
-	"slices"
-	"strings"
 	"time"
 
 	"malla/httpapi"
@@ -36,7 +32,7 @@ var hardships = []nemesis{
 		return ail(m, s.victims, faultinject.Ailment{Disk: faultinject.FailsOnce})
 	}},
 	{name: "a power cut at", needs: ails, strike: each((*mesh.Mesh).CutPower), undo: each((*mesh.Mesh).Restart)},
-	{name: "a new disk for", rare: 4 * time.Minute, strike: (&disks{single: map[string]bool{}}).replace, undo: each((*mesh.Mesh).Restart)},
+	newDisk,
 	{name: "a new node in the place of", rare: 6 * time.Minute, strike: leave, undo: each((*mesh.Mesh).Restart)},
 	{name: "a namesake of", rare: time.Minute, strike: namesake, undo: func(*mesh.Mesh, strikes) error { return nil }},
 }
@@ -67,65 +63,11 @@ func jump(force float64) time.Duration {
 	return between(time.Second, 20*time.Minute, 2*force-1)
 }
 
-// disks remember which chunks lost a copy when a disk was replaced.
-type disks struct {
-	single map[string]bool // chunks that were on one other disk only
-}
-
-// replace takes all from a node that it has, as soon as the mesh has made new copies of what an
-// earlier replacement left on this disk alone: of three copies two are certain, and one disk
-// may be lost at a time. Other chunks with one copy are of uploads that were refused. It spares a
-// node with waiting changes, which are safe only on its disk.
-func (d *disks) replace(m *mesh.Mesh, s strikes) error {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
-	victim := s.victims[0]
-	for waits := true; waits; {
-		waits = false
-		for chunk, nodes := range chunks(m) {
-			waits = waits || d.single[chunk] && slices.Equal(nodes, s.victims)
-		}
-		if waits && !pause(ctx, time.Second) {
-			return fmt.Errorf("%w: some chunks are on no other disk", errSpared)
-		}
-	}
-	if err := awaitSync(ctx, m, victim); err != nil {
-		return fmt.Errorf("%w: %w", errSpared, err)
-	}
-	if err := m.Kill(victim); err != nil {
-		return err
-	}
-	if hasWaitingChanges(m, victim) {
-		return fmt.Errorf("%w: it has just accepted a change that has to wait", errSpared)
-	}
-	for chunk, nodes := range chunks(m) {
-		if len(nodes) == 2 && slices.Contains(nodes, victim) {
-			d.single[chunk] = true
-		}
-	}
-	return m.NewDisk(victim)
-}
-
-// chunks lists what is on the disks: chunk -> nodes that have it.
-func chunks(m *mesh.Mesh) map[string][]int {
-	found := map[string][]int{}
-	for i := range m.Len() {
-		filepath.WalkDir(filepath.Join(m.Data(i), "blobs", "chunks"), func(path string, d fs.DirEntry, err error) error {
-			if err == nil && !d.IsDir() {
-				chunk := strings.TrimPrefix(path, m.Data(i))
-				found[chunk] = append(found[chunk], i)
-			}
-			return nil // a chunk may go while we look
-		})
-	}
-	return found
-}
-
 // leave removes a node from the mesh as an administrator does, who waits until others have what
 // it kept. Nobody does that while other nodes are away.
 func leave(m *mesh.Mesh, s strikes) error {
 	i := s.victims[0]
-	admin, name := &httpapi.Client{Token: s.admin}, m.Name(i)
+	admin, name := &httpapi.Client{Token: s.load.admin}, m.Name(i)
 	for _, other := range others(m, s.victims) {
 		admin.Others = append(admin.Others, m.URL(other))
 	}

@@ -17,19 +17,22 @@ import (
 // A ledger is what the mesh has acknowledged, and so must never lose. Its
 // methods may be called by many at once.
 type ledger struct {
-	mu        sync.Mutex // guards the fields below
-	files     []file
-	unique    []file // uploads that nobody else uses during the run, and that must exist exactly once
-	bytes     int64  // of both
-	jobs      []job
-	lastWrite time.Time
-	longest   time.Duration // between two acknowledged writes
-	lies      []string      // answers that were wrong at once
-	refused   map[refusal]int
+	mu         sync.Mutex // guards the fields below
+	files      []file
+	unique     []file // uploads that nobody else uses during the run, and that must exist exactly once
+	bytes      int64  // of both
+	jobs       []job
+	lastWrite  time.Time
+	longest    time.Duration // between two acknowledged writes
+	lies       []string      // answers that were wrong at once
+	refused    map[refusal]int
+	diskLosses []period  // an upload that began to wait in one of them may have been on a destroyed disk
+	noWaiting  time.Time // since when offline mode is off; zero if it may be on
 	belongings
 
 	reads, clips, struck, left atomic.Int64
 	sessions, offlineSessions  atomic.Int64 // of residents, without an error
+	lossChecks                 atomic.Int64 // disks that were destroyed right after a plain success
 }
 
 // refusal is what was not acknowledged, and why. That may happen while nodes
@@ -45,8 +48,13 @@ type file struct {
 	size             int64
 	seconds          float64
 	film             bool
-	waiting          bool // only one node knew it when it was acknowledged
+	waiting          bool   // only one node knew it when it was acknowledged
+	sent             period // of a unique upload
 }
+
+type period struct{ from, to time.Time }
+
+func (p period) overlaps(o period) bool { return !p.to.Before(o.from) && !o.to.Before(p.from) }
 
 // job is an acknowledged request for a conversion.
 type job struct {
@@ -80,14 +88,39 @@ func (l *ledger) addFile(f file) {
 }
 
 // addUnique notes an upload that other nodes may not know until the end of the run.
-func (l *ledger) addUnique(f file) {
+func (l *ledger) addUnique(f file, began time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if f.waiting && !l.noWaiting.IsZero() && began.After(l.noWaiting) {
+		l.lies = append(l.lies, f.name+" is waiting to sync, but offline mode is off")
+	}
+	f.sent = period{began, time.Now()}
 	l.unique = append(l.unique, f)
 	l.bytes += f.size
 	if !f.waiting {
 		l.wrote()
 	}
+}
+
+// forbidWaiting notes that no new upload may wait.
+func (l *ledger) forbidWaiting() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.noWaiting = time.Now()
+}
+
+// addDiskLoss notes the time from a node's last complete sync until its disk was destroyed.
+func (l *ledger) addDiskLoss(p period) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.diskLosses = append(l.diskLosses, p)
+}
+
+// mayBeLost reports whether a unique upload may have been waiting on a disk that was destroyed.
+func (l *ledger) mayBeLost(f file) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return f.waiting && slices.ContainsFunc(l.diskLosses, f.sent.overlaps)
 }
 
 // addSynced adds one of the unique uploads to the files, now that all nodes know it.

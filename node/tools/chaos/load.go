@@ -16,6 +16,7 @@ import (
 	"malla/httpapi"
 	"malla/httpapi/api"
 	"malla/node/tools/mesh"
+	"malla/node/tools/sender"
 	"malla/node/tools/testmedia"
 )
 
@@ -24,13 +25,15 @@ type load struct {
 	mesh   *mesh.Mesh
 	ledger *ledger
 	token  string
-	admin  string      // token of an administrator; "": nobody changes settings
-	app    httpapi.App // of programs that write files
+	admin  string        // token of an administrator; "": nobody changes settings
+	sender sender.Sender // has the credentials of programs that write files
 	seed   uint64
 	dir    string
 	acts   []act // one for each of the people
 
 	residents []*resident // one for each node
+	offline   bool        // the setting, once all nodes are upgraded
+	disks     disks
 
 	program  string        // that people use to bring folders
 	lasts    time.Duration // the run, about; 0: people upload as much as they can
@@ -154,7 +157,9 @@ func (l *load) put(ctx context.Context, r *rand.Rand, what httpapi.File, data []
 func (l *load) send(ctx context.Context, r *rand.Rand, what httpapi.File, data []byte) (file, bool) {
 	var m httpapi.Media
 	var err error
-	if c := l.client(r); what.Started == nil && what.Path == "" && r.IntN(4) == 0 {
+	c, began := l.client(r), time.Now()
+	c.MayWait = r.IntN(2) == 0
+	if what.Started == nil && what.Path == "" && r.IntN(4) == 0 {
 		var form httpapi.Uploaded
 		form, err = c.Upload(ctx, what.Name, what.Body, what.Size, nil)
 		m = form.Item
@@ -168,11 +173,10 @@ func (l *load) send(ctx context.Context, r *rand.Rand, what httpapi.File, data [
 		return file{}, false
 	}
 	f := file{id: m.ID, name: m.Name, sha256: hashOf(data), size: int64(len(data))}
-	if m.SHA256 != f.sha256 || m.Size != f.size {
-		l.ledger.lie(fmt.Sprintf("upload of %s was acknowledged as %d bytes with SHA-256 %s, sent were %d with %s", what.Name, m.Size, m.SHA256, f.size, f.sha256))
-	}
 	if f.waiting = m.Waiting == api.WaitingUpload; f.waiting {
-		l.ledger.addUnique(f)
+		l.ledger.addUnique(f, began)
+	} else if m.SHA256 != f.sha256 || m.Size != f.size {
+		l.ledger.lie(fmt.Sprintf("upload of %s was acknowledged as %d bytes with SHA-256 %s, sent were %d with %s", what.Name, m.Size, m.SHA256, f.size, f.sha256))
 	}
 	return f, !f.waiting
 }

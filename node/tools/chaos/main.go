@@ -21,6 +21,8 @@
 // supports, on a schedule derived from the seed. The nodes are in three homes, and one home is
 // offline for half of the run, at most three minutes at a time, while people keep using it. Then it
 // checks that each of their changes exists exactly once, and reads every item that any node lists.
+// Without `-offline`, the offline home must confirm nothing. Some nodes lose their disks right after
+// they have confirmed an upload.
 //
 // The exit code is 0 only if all checks pass. The seed repeats a run, as far as the timing of
 // processes and networks allows.
@@ -51,6 +53,7 @@ type settings struct {
 	seconds int
 	seed    uint64
 	keep    bool
+	offline bool
 	cores   float64
 	reads   string
 }
@@ -64,6 +67,7 @@ func main() {
 	flag.StringVar(&s.reads, "reads", "strong", "linearizable: how new reads are, strong, session or stale; with the latter two the check must fail")
 	flag.Uint64Var(&s.seed, "seed", 0, "of what is random; 0 picks one")
 	flag.BoolVar(&s.keep, "keep", false, "leave data and logs for a look")
+	flag.BoolVar(&s.offline, "offline", false, "everything: turn on offline mode")
 	flag.Parse()
 	act, nodes, seconds := run, 5, 60
 	switch flag.Arg(0) {
@@ -95,7 +99,7 @@ func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	if err := s.within(ctx, act); err != nil {
-		fmt.Fprintf(os.Stderr, "chaos: %v\nthe same again: make chaos ARGS='-seed %d -seconds %d -nodes %d %s'\n", err, s.seed, s.seconds, s.nodes, flag.Arg(0))
+		fmt.Fprintf(os.Stderr, "chaos: %v\nthe same again: make chaos ARGS='-seed %d -seconds %d -nodes %d -offline=%v %s'\n", err, s.seed, s.seconds, s.nodes, s.offline, flag.Arg(0))
 		stop()
 		os.Exit(1)
 	}

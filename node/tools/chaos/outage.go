@@ -1,16 +1,18 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
-	"malla/cluster/state"
 	"malla/httpapi"
+	"malla/httpapi/api"
 	"malla/node/tools/mesh"
 )
 
@@ -55,7 +57,7 @@ func (o ordeals) newOutage(r *rand.Rand) round {
 	for i := r.IntN(homes); i < o.nodes; i += homes {
 		home = append(home, i)
 	}
-	next := round{outage: true, quiet: 2 * time.Second, lasts: o.outage, blows: []strikes{{nemesis: disconnect, victims: home}}}
+	next := round{outage: true, calmFirst: true, quiet: 2 * time.Second, lasts: o.outage, blows: []strikes{{nemesis: disconnect, victims: home}}}
 	if r.IntN(3) > 0 {
 		after := between(o.outage*6/10, o.outage*9/10, r.Float64()) // changes are waiting by then
 		next.blows = append(next.blows, strikes{nemesis: crashAndRestart, victims: []int{home[r.IntN(len(home))]}, after: after})
@@ -64,18 +66,37 @@ func (o ordeals) newOutage(r *rand.Rand) round {
 	return next
 }
 
-// allowOffline raises the setting cut-off: an upgraded mesh keeps the old default of one minute.
-func (l *load) allowOffline(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+// setOfflineMode sets the mode of this run, whatever the upgrade chose, and waits until all nodes know.
+func (l *load) setOfflineMode(ctx context.Context) error {
+	nodes := reachEach(l.mesh, l.admin)
+	err := retry(ctx, "change the setting offline", func(ctx context.Context) error { // somebody else changes settings, too
+		if _, err := nodes[0].ChangeSettings(ctx, map[string]any{"offline": l.offline}); err != nil {
+			return err
+		}
+		for _, node := range nodes {
+			if _, err := node.Settings(ctx); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	if !l.offline {
+		l.ledger.forbidWaiting()
+	}
+	return err
+}
+
+// retry calls try until it succeeds, for at most two minutes.
+func retry(ctx context.Context, what string, try func(context.Context) error) error {
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()
-	admin := &httpapi.Client{Base: l.mesh.URL(0), Token: l.admin}
-	for { // somebody else changes settings, too
-		_, err := admin.ChangeSettings(ctx, map[string]any{"cut_off": state.DefaultCutOff / time.Second})
+	for {
+		err := try(ctx)
 		if err == nil {
 			return nil
 		}
 		if !pause(ctx, time.Second) {
-			return fmt.Errorf("raise the setting cut-off: %w", err)
+			return fmt.Errorf("%s: %w", what, err)
 		}
 	}
 }
@@ -86,12 +107,26 @@ func hasWaitingChanges(m *mesh.Mesh, i int) bool {
 	return !errors.Is(err, os.ErrNotExist)
 }
 
-// awaitSync waits until a node has no waiting changes.
-func awaitSync(ctx context.Context, m *mesh.Mesh, i int) error {
-	for hasWaitingChanges(m, i) {
-		if !pause(ctx, 100*time.Millisecond) {
-			return fmt.Errorf("%s still has changes that are waiting to sync", m.Name(i))
+// awaitSync waits until nothing waits on a node. All that it accepted before the returned time is synced.
+func (l *load) awaitSync(ctx context.Context, i int) (time.Time, error) {
+	admin := &httpapi.Client{Base: l.mesh.URL(i), Token: l.admin}
+	var why error
+	for {
+		asked := time.Now()
+		list, err := admin.AllWaitingUploads(ctx)
+		first := slices.IndexFunc(list.Uploads, func(u api.OfflineUpload) bool { return u.Node == l.mesh.Name(i) })
+		switch {
+		case err != nil:
+			why = cmp.Or(why, err)
+		case first >= 0:
+			why = fmt.Errorf("it has the upload %+v", list.Uploads[first])
+		case hasWaitingChanges(l.mesh, i):
+			why = errors.New("it has waiting changes")
+		default:
+			return asked, nil
+		}
+		if !pause(ctx, 250*time.Millisecond) {
+			return asked, fmt.Errorf("%s has not synced: %w", l.mesh.Name(i), why)
 		}
 	}
-	return nil
 }

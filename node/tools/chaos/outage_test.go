@@ -35,6 +35,22 @@ func TestAWholeHomeGoesOffline(t *testing.T) {
 	}
 }
 
+func TestDiskLossExcusesOnlyUploadsThatWaitedThen(t *testing.T) {
+	during := func(from, to int64) period { return period{time.Unix(from, 0), time.Unix(to, 0)} }
+	var book ledger
+	book.addDiskLoss(during(10, 20))
+	for f, want := range map[file]bool{
+		{name: "confirmed", sent: during(11, 12)}:                      false,
+		{name: "synced before", waiting: true, sent: during(1, 9)}:     false,
+		{name: "sent afterwards", waiting: true, sent: during(21, 22)}: false,
+		{name: "waiting", waiting: true, sent: during(9, 11)}:          true,
+	} {
+		if got := book.mayBeLost(f); got != want {
+			t.Errorf("%s: got %v, want %v", f.name, got, want)
+		}
+	}
+}
+
 func TestLostAndDuplicatedChangesAreFound(t *testing.T) {
 	s := song{rating: 10, unsure: []int{21}, plays: count{2, 1}, entries: count{2, 0}, playlists: count{1, 0}}
 	now := time.Now()

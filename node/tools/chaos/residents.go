@@ -8,10 +8,12 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
 	"malla/httpapi"
+	"malla/httpapi/api"
 	"malla/node/tools/testmedia"
 )
 
@@ -28,15 +30,14 @@ type resident struct {
 	songs []*song
 }
 
-// A song is a resident's upload, and what they did with it. They refer to it by name: an upload
-// that was sent twice may have another ID after the sync.
+// A song is a resident's upload that did not have to wait, and what they did with it.
 type song struct {
 	name      string
 	rating    int   // last acknowledged; the song is a favourite if it is odd
 	unsure    []int // ratings without an answer, which may take effect at any time
 	plays     count
 	entries   count // in the common playlist
-	playlists count // that have its name, and it as their only entry
+	playlists count // whose names begin with its name, and it as their only entry
 }
 
 // A count is how often a change was acknowledged, and how often its outcome is unknown.
@@ -97,27 +98,33 @@ func (l *load) addResidents(ctx context.Context) error {
 func (p *resident) session(ctx context.Context) (waiting bool, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	c := &httpapi.Client{Base: p.node}
+	c := &httpapi.Client{Base: p.node, MayWait: true}
 	if _, err := c.Login(ctx, "chaos", secret); err != nil {
 		return false, fmt.Errorf("log in: %w", err)
 	}
 	if _, err := c.Media(ctx, httpapi.MediaQuery{Limit: 20}); err != nil {
 		return false, fmt.Errorf("list: %w", err)
 	}
-	seed := p.rand.Uint64()
+	seed, began := p.rand.Uint64(), time.Now()
 	name, data := fmt.Sprintf("song-%016x.wav", seed), testmedia.Noise(seed, 50_000)
 	item, err := c.UploadFile(ctx, httpapi.File{Name: name, Body: bytes.NewReader(data), Size: int64(len(data))})
 	if err != nil {
 		return false, fmt.Errorf("upload: %w", err)
 	}
-	uploaded := file{id: item.ID, name: name, sha256: hashOf(data), size: int64(len(data)), waiting: item.Waiting != ""}
-	p.ledger.addUnique(uploaded)
-	newest := &song{name: name}
-	p.songs = append(p.songs, newest)
-	if _, bad := checkFiles(ctx, c, []file{{id: name, name: name, sha256: uploaded.sha256}, p.known}); len(bad) > 0 {
+	uploaded := file{id: item.ID, name: name, sha256: hashOf(data), size: int64(len(data)), waiting: item.Waiting == api.WaitingUpload}
+	p.ledger.addUnique(uploaded, began)
+	playable := []file{p.known}
+	if !uploaded.waiting {
+		p.songs, playable = append(p.songs, &song{name: name}), append(playable, uploaded)
+	}
+	if _, bad := checkFiles(ctx, c, playable); len(bad) > 0 {
 		return false, errors.New(bad[0])
 	}
-	_, err = c.AddPlaylist(ctx, httpapi.NewPlaylist{Name: name, Media: []string{name}})
+	if len(p.songs) == 0 {
+		return true, nil
+	}
+	newest := p.songs[len(p.songs)-1]
+	_, err = c.AddPlaylist(ctx, httpapi.NewPlaylist{Name: fmt.Sprintf("%s %016x", newest.name, seed), Media: []string{newest.name}})
 	if err := newest.playlists.add(err); err != nil {
 		return false, fmt.Errorf("create a playlist: %w", err)
 	}
@@ -194,7 +201,8 @@ func (p *resident) check(ctx context.Context, node *httpapi.Client) (wrong []str
 		entries[e.Item.Name]++
 	}
 	for _, list := range lists {
-		playlists[list.Name] += list.Count
+		name, _, _ := strings.Cut(list.Name, " ")
+		playlists[name] += list.Count
 	}
 	for _, s := range p.songs {
 		item, err := node.Info(ctx, s.name)
@@ -251,7 +259,9 @@ func (l *load) checkSynced(ctx context.Context, nodes []*httpapi.Client) error {
 			ids[f.SHA256] = append(ids[f.SHA256], f.ID)
 		}
 		for _, f := range uploads {
-			if found := ids[f.sha256]; len(found) != 1 {
+			if found := ids[f.sha256]; len(found) == 0 && l.ledger.mayBeLost(f) {
+				continue
+			} else if len(found) != 1 {
 				l.ledger.lie(fmt.Sprintf("%s: %s is in the library %d times", l.mesh.Name(i), f.name, len(found)))
 			} else if i == 0 {
 				f.id = found[0]

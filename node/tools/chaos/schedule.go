@@ -17,16 +17,17 @@ type strikes struct {
 	victims []int
 	force   float64       // from 0 to 1: how bad it is, where there are degrees
 	after   time.Duration // the one before it
-	admin   string        // token of an administrator
+	load    *load         // the users of the mesh; nil: none
 }
 
 // A round is what befalls the mesh at about the same time, and for how long.
 type round struct {
-	outage bool          // the victims of the first blow are a home that is offline
-	quiet  time.Duration // before it
-	leads  bool          // the first victim is whoever leads then
-	blows  []strikes
-	lasts  time.Duration
+	outage    bool          // the victims of the first blow are a home that is offline
+	calmFirst bool          // it begins when all nodes are ready
+	quiet     time.Duration // before it
+	leads     bool          // the first victim is whoever leads then
+	blows     []strikes
+	lasts     time.Duration
 }
 
 // schedule is what befalls a mesh of so many nodes within a time: the same for the same

@@ -8,6 +8,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"malla/httpapi"
@@ -18,14 +19,12 @@ import (
 type storm struct {
 	mesh   *mesh.Mesh
 	user   *httpapi.Client // is told who leads
-	admin  string          // token of who may take nodes out of the mesh; "": nobody does
+	load   *load           // its users; nil if no round needs them
 	rounds []round
 	began  time.Time
 	look   func(ctx context.Context, nodes []int) (wait func()) // clients that ask nodes which are about to be halted, or to go on; nil: none
 	book   *ledger                                              // of people who change something all the time; nil: there are none
 	calms  time.Duration                                        // within which all nodes are ready afterwards
-
-	useOffline func(ctx context.Context, node int) error // tries what must work during an outage
 }
 
 func (s *storm) say(format string, args ...any) {
@@ -39,7 +38,7 @@ func (s *storm) run(playing, ctx context.Context) error {
 		if !pause(playing, next.quiet) {
 			break
 		}
-		if next.outage { // a node with a new disk has nothing to serve yet
+		if next.calmFirst {
 			if err := s.calm(ctx); err != nil {
 				return err
 			}
@@ -58,8 +57,16 @@ func (s *storm) run(playing, ctx context.Context) error {
 
 // pass has one round come and go.
 func (s *storm) pass(playing, ctx context.Context, r round) error {
+	var granted access
+	if r.outage {
+		var err error
+		if granted, err = s.load.prepareOutage(ctx, r.blows[0].victims); err != nil {
+			return err
+		}
+	}
+	began := time.Now()
 	for _, b := range r.blows {
-		b.admin = s.admin
+		b.load = s.load
 		pause(playing, b.after)
 		s.say("%s", b.told(s.mesh))
 		if b.halts {
@@ -78,7 +85,11 @@ func (s *storm) pass(playing, ctx context.Context, r round) error {
 		s.judge(ctx, r)
 	}
 	if whole && r.outage {
-		s.judgeOffline(ctx, r.blows[0].victims)
+		var home sync.WaitGroup
+		for _, i := range r.blows[0].victims {
+			home.Go(func() { s.load.checkCutOff(ctx, i, granted, time.Since(began)) })
+		}
+		home.Wait()
 	}
 	for _, b := range slices.Backward(r.blows) {
 		s.say("over: %s", b.told(s.mesh))
@@ -110,15 +121,6 @@ func (s *storm) judge(ctx context.Context, r round) {
 			return
 		}
 		s.book.lie(fmt.Sprintf("nobody could change anything for %.0f s, though most nodes were well: %s", idle.Seconds(), r))
-	}
-}
-
-// judgeOffline notes which nodes of a home do not work at the end of an outage.
-func (s *storm) judgeOffline(ctx context.Context, home []int) {
-	for _, i := range home {
-		if err := s.useOffline(ctx, i); err != nil {
-			s.book.lie(fmt.Sprintf("%s does not work offline: %v", s.mesh.Name(i), err))
-		}
 	}
 }
 
@@ -172,12 +174,12 @@ func (s *storm) calm(ctx context.Context) error {
 	return nil
 }
 
-// awaitSync waits until no node has waiting changes.
+// awaitSync waits until no node has waiting changes or uploads.
 func (s *storm) awaitSync(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, s.calms)
 	defer cancel()
 	for i := range s.mesh.Len() {
-		if err := awaitSync(ctx, s.mesh, i); err != nil {
+		if _, err := s.load.awaitSync(ctx, i); err != nil {
 			return err
 		}
 	}

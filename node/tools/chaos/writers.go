@@ -4,12 +4,9 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"crypto/hmac"
-	"crypto/md5"
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
-	"encoding/xml"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -22,13 +19,14 @@ import (
 
 	"malla/blobs"
 	"malla/httpapi"
+	"malla/node/tools/sender"
 	"malla/node/tools/testmedia"
 )
 
 // writers are people whose files replace each other. They begin once the mesh is upgraded:
 // the version before does not keep all that is replaced.
 func (l *load) writers() (acts []act) {
-	for _, write := range []act{l.putCard, l.serveFolder, l.writeDAV, l.writeS3, l.rename, l.restore} {
+	for _, write := range []act{l.putCard, l.serveFolder, l.writeDAV, l.writeS3, l.anyWay, l.rename, l.restore} {
 		acts = append(acts, func(ctx context.Context, r *rand.Rand, n int) {
 			if l.upgraded.Load() {
 				write(ctx, r, n)
@@ -122,27 +120,22 @@ func hashOf(data []byte) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// A protocol is one by which programs write that know only paths.
-type protocol struct {
-	name   string
-	folder string // its address
-	sign   func(req *http.Request, body []byte)
-}
-
 // writeDAV is a file manager.
 func (l *load) writeDAV(ctx context.Context, r *rand.Rand, n int) {
 	l.client(r).MakeFolder(ctx, "Documents") // mostly it is there; else the next requests say so
-	l.write(ctx, r, n, protocol{"WebDAV", "/dav/Documents", func(req *http.Request, _ []byte) { req.SetBasicAuth("chaos", l.app.Password) }})
+	l.write(ctx, r, n, sender.WebDAV, "Documents")
 }
 
 // writeS3 is a program for backups.
 func (l *load) writeS3(ctx context.Context, r *rand.Rand, n int) {
 	if r.IntN(30) > 0 {
-		l.write(ctx, r, n, protocol{"S3", "/library/Backup", l.signS3})
+		l.write(ctx, r, n, sender.S3, "Backup")
 		return
 	}
 	data := testmedia.Noise(l.seed+uint64(n), blobs.ChunkSize+50_000+r.IntN(100_000))
-	switch err := l.writeParts(ctx, r, fmt.Sprintf("/library/Backup/%d.wav", r.IntN(8)), data); {
+	s := l.sender
+	s.Node = func() string { return l.client(r).Base }
+	switch _, err := s.Multipart(ctx, sender.File{Folder: "Backup", Name: fmt.Sprintf("%d.wav", r.IntN(8)), Data: data}); {
 	case err == nil:
 		l.ledger.keep(map[string]string{hashOf(data): "a file that came by S3 in parts"})
 	case ctx.Err() == nil:
@@ -150,59 +143,14 @@ func (l *load) writeS3(ctx context.Context, r *rand.Rand, n int) {
 	}
 }
 
-// writeParts sends a file by S3 in two parts, in any order, and each request to a random node.
-func (l *load) writeParts(ctx context.Context, r *rand.Rand, path string, data []byte) error {
-	var answer struct {
-		UploadID string `xml:"UploadId"`
-		ETag     string
-	}
-	ask := func(method, query string, body []byte) error {
-		req, err := http.NewRequestWithContext(ctx, method, l.client(r).Base+path+"?"+query, bytes.NewReader(body))
-		if err != nil {
-			return err
-		}
-		l.signS3(req, body)
-		res, err := http.DefaultClient.Do(req)
-		if err != nil {
-			return errors.Unwrap(err) // without the address
-		}
-		defer res.Body.Close()
-		if res.StatusCode != http.StatusOK {
-			return fmt.Errorf("%s of parts: %s", method, res.Status)
-		}
-		if method == http.MethodPut {
-			return nil
-		}
-		return xml.NewDecoder(res.Body).Decode(&answer)
-	}
-	if err := ask(http.MethodPost, "uploads=", nil); err != nil {
-		return err
-	}
-	parts := [][]byte{data[:blobs.ChunkSize], data[blobs.ChunkSize:]}
-	for _, i := range r.Perm(len(parts)) {
-		if err := ask(http.MethodPut, fmt.Sprintf("partNumber=%d&uploadId=%s", i+1, answer.UploadID), parts[i]); err != nil {
-			return err
-		}
-	}
-	list := []byte("<CompleteMultipartUpload>")
-	for i, part := range parts {
-		list = fmt.Appendf(list, "<Part><PartNumber>%d</PartNumber><ETag>%x</ETag></Part>", i+1, md5.Sum(part))
-	}
-	err := ask(http.MethodPost, "uploadId="+answer.UploadID, append(list, "</CompleteMultipartUpload>"...))
-	if err == nil && answer.ETag == "" { // a late error has the status 200
-		return errors.New("the parts were not joined")
-	}
-	return err
-}
-
 // write writes, moves or deletes one of a few files at a random node.
-func (l *load) write(ctx context.Context, r *rand.Rand, n int, by protocol) {
-	file := func() string { return fmt.Sprintf("%s/%d.wav", by.folder, r.IntN(8)) }
+func (l *load) write(ctx context.Context, r *rand.Rand, n int, by sender.Protocol, folder string) {
+	file := func() string { return fmt.Sprintf("%s/%d.wav", by.Root+folder, r.IntN(8)) }
 	method, data := http.MethodPut, testmedia.Noise(l.seed+uint64(n), 50_000+r.IntN(100_000))
 	switch {
 	case r.IntN(4) == 0:
 		method, data = http.MethodDelete, nil
-	case by.name == "WebDAV" && r.IntN(3) == 0:
+	case by.Name == "WebDAV" && r.IntN(3) == 0:
 		method, data = "MOVE", nil
 	}
 	req, err := http.NewRequestWithContext(ctx, method, l.client(r).Base+file(), bytes.NewReader(data))
@@ -212,7 +160,7 @@ func (l *load) write(ctx context.Context, r *rand.Rand, n int, by protocol) {
 	if method == "MOVE" {
 		req.Header.Set("Destination", file())
 	}
-	by.sign(req, data)
+	by.Sign(l.sender, req, data)
 	res, err := http.DefaultClient.Do(req)
 	if err == nil {
 		res.Body.Close()
@@ -222,27 +170,10 @@ func (l *load) write(ctx context.Context, r *rand.Rand, n int, by protocol) {
 	}
 	switch {
 	case err == nil && data != nil:
-		l.ledger.keep(map[string]string{hashOf(data): "a file that came by " + by.name})
+		l.ledger.keep(map[string]string{hashOf(data): "a file that came by " + by.Name})
 	case err != nil && ctx.Err() == nil:
-		l.ledger.refuse(by.name, cmp.Or(errors.Unwrap(err), err)) // without the address
+		l.ledger.refuse(by.Name, cmp.Or(errors.Unwrap(err), err)) // without the address
 	}
-}
-
-// signS3 signs a request as Amazon's Signature Version 4 has it.
-func (l *load) signS3(req *http.Request, body []byte) {
-	at := time.Now().UTC().Format("20060102T150405Z")
-	scope := at[:8] + "/us-east-1/s3/aws4_request"
-	const signed = "host;x-amz-content-sha256;x-amz-date"
-	req.Header.Set("X-Amz-Date", at)
-	req.Header.Set("X-Amz-Content-Sha256", hashOf(body))
-	asked := fmt.Sprintf("%s\n%s\n%s\nhost:%s\nx-amz-content-sha256:%s\nx-amz-date:%s\n\n%s\n%s", req.Method, req.URL.Path, req.URL.RawQuery, req.URL.Host, hashOf(body), at, signed, hashOf(body))
-	key := []byte("AWS4" + l.app.Password)
-	for _, text := range append(strings.Split(scope, "/"), "AWS4-HMAC-SHA256\n"+at+"\n"+scope+"\n"+hashOf([]byte(asked))) {
-		sum := hmac.New(sha256.New, key)
-		sum.Write([]byte(text))
-		key = sum.Sum(nil)
-	}
-	req.Header.Set("Authorization", fmt.Sprintf("AWS4-HMAC-SHA256 Credential=%s/%s,SignedHeaders=%s,Signature=%x", l.app.ID, scope, signed, key))
 }
 
 // rename moves a file or a folder within the library.
