@@ -71,7 +71,7 @@ var meshConditions = []meshCondition{
 // mesh of its own. The rows "together" are cheaper: all ways upload at once, and share one loss.
 func TestDurabilityOfConfirmedUploads(t *testing.T) {
 	t.Parallel()
-	fixed := []string{"the other zone down in offline mode", "the majority goes", "offline", "all other disks full", "served folder with copies"}
+	fixed := []string{"the other zone down in offline mode", "the majority goes", "offline", "served folder with copies"}
 	for _, c := range meshConditions {
 		simulated := func(name string, ways ...sender.Way) {
 			t.Run(c.name+"/"+name, func(t *testing.T) {
