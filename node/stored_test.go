@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"malla/cluster/state"
 	"malla/httpapi"
 	"malla/httpapi/backup"
 	"malla/node"
@@ -44,8 +45,11 @@ func TestOpensWhatEarlierReleasesStored(t *testing.T) {
 				t.Fatal(err)
 			}
 			var now map[string]map[string]any
-			nodetest.Eventually(t, "every file is in a folder", func() error {
+			nodetest.Eventually(t, "the mesh is upgraded, and every file is in a folder", func() error {
 				now = storedNow(t, alice)
+				if level := now["agreements null"]["level"]; level != float64(state.Level) {
+					return fmt.Errorf("the level is %v", level)
+				}
 				for name, record := range now {
 					if strings.HasPrefix(name, "media ") && record["folder"] == nil {
 						return fmt.Errorf("%s is in none", name)
@@ -92,6 +96,10 @@ func compareStored(t *testing.T, was, now map[string]map[string]any) {
 			continue // of the mesh itself, which goes on
 		case "sources":
 			continue // the disks of these folders are not here
+		case "settings":
+			if old["cut_off"] == float64(state.OfflineCutOff) { // the upgrade shortens it in a mesh with one zone
+				old["cut_off"], old["changed"] = float64(state.DefaultCutOff), now[name]["changed"]
+			}
 		}
 		compared++
 		kept := maps.Clone(now[name])
