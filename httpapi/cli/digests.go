@@ -36,6 +36,7 @@ type digest struct {
 	SHA256  string `json:"sha256"`
 	Put     string `json:"put,omitempty"`  // SHA-256 of the library's file at this path after the last upload; empty if never uploaded
 	Seen    string `json:"seen,omitempty"` // Put of the previous version of the file
+	Item    string `json:"item,omitempty"` // ID of the file in the library
 }
 
 // saveEvery is how often the cache is saved during a long run.
@@ -79,7 +80,7 @@ func (d *digestCache) of(ctx context.Context, path string) (digest, error) {
 	if err != nil {
 		return digest{}, err
 	}
-	now.SHA256, now.Put, now.Seen = sum, known.Put, known.Seen
+	now.SHA256, now.Put, now.Seen, now.Item = sum, known.Put, known.Seen, known.Item
 	if sum != known.SHA256 {
 		now.Put, now.Seen = "", cmp.Or(known.Put, known.Seen)
 	}

@@ -128,6 +128,7 @@ func (c PutCmd) Run(env *Env, s *session) error {
 	p := &uploader{env: env, session: s, quiet: c.JSON, localPaths: map[string]bool{}, unread: found.unread, replace: c.Replace,
 		uploads: &uploads{file: filepath.Join(s.config.dir, "uploads.json")}, digests: openDigests(filepath.Join(s.config.dir, "digests.json"))}
 	defer p.digests.close(c.Paths, found.unread)
+	p.history, p.follow = p.digests.history(c.Paths), c.Follow
 	var err error
 	if p.index, err = s.library(env.ctx); err != nil {
 		return err
@@ -227,6 +228,9 @@ type uploader struct {
 	replace      bool                         // replace different files of the same name
 	numbers      map[string]string            // library path -> numbered path, both without extension
 	waiting      map[string]api.OfflineUpload // by library path
+	history      putHistory
+	follow       bool            // library files that the local folders lack go to the trash
+	reused       map[string]bool // see [reusedFolders]
 
 	mu      sync.Mutex // guards output
 	bar     *progressbar.ProgressBar
@@ -272,7 +276,7 @@ func (p *uploader) describe() {
 // uploadAll uploads either the media files or the sidecar files concurrently, and fills in their results.
 // After an interrupt no more uploads start. If parallel is 0, the defaults apply.
 func (p *uploader) uploadAll(files []localFile, results []result, parallel int, beside bool) {
-	p.numbers = numberedPaths(files, results)
+	p.numbers, p.reused = numberedPaths(files, results), reusedFolders(files, results)
 	next := make(chan int)
 	large := make(chan struct{}, cmp.Or(parallel, parallelLarge))
 	parallel = cmp.Or(parallel, parallelSmall)
@@ -387,7 +391,9 @@ func (p *uploader) uploadOne(f localFile) result {
 		return r
 	}
 	if f.libraryPath != "" {
-		return p.syncFile(f)
+		r = p.syncFile(f)
+		p.digests.noteItem(r)
+		return r
 	}
 	same, now, err := p.duplicates(f)
 	if i := slices.IndexFunc(same, p.readable); i >= 0 && err == nil {

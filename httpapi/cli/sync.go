@@ -150,8 +150,10 @@ func (p *uploader) syncFile(f localFile) (r result) {
 		r.err = errNoSidecars
 		return r
 	}
+	otherCard := false
 	if f.sidecar {
-		f.libraryPath = p.sidecarPath(f.libraryPath)
+		to := p.sidecarPath(f.libraryPath)
+		f.libraryPath, otherCard = to, to == f.libraryPath && p.reused[path.Dir(pathKey(to))]
 	}
 	have, known := p.index.byPath[pathKey(f.libraryPath)]
 	same, now, err := p.duplicates(f)
@@ -188,7 +190,11 @@ func (p *uploader) syncFile(f localFile) (r result) {
 	if !p.index.hasFolders && len(same) > 0 && p.readable(same[0]) {
 		return p.skip(r, f, same[0], now)
 	}
-	m, err := p.send(f, cmp.Or(now.Put, now.Seen))
+	seen := cmp.Or(now.Put, now.Seen)
+	if otherCard {
+		seen = ""
+	}
+	m, err := p.send(f, seen)
 	r.Name, r.ID, r.In, r.err = m.Name, m.ID, m.Path, err
 	if r.Waiting = m.Waiting == api.WaitingUpload; err != nil || r.Waiting {
 		return r
@@ -247,7 +253,7 @@ func (p *uploader) mayMove(m api.PlacedFile, f localFile) bool {
 	p.index.mu.Lock()
 	defer p.index.mu.Unlock()
 	_, why := p.unread.closest(pathKey(m.Path))
-	gone := m.Shelved || m.Path == "" || p.inFolders(m.Path) && !p.localPaths[pathKey(m.Path)] && (why == "" || why == filefilter.Bare)
+	gone := m.Shelved || m.Path == "" || p.inFolders(m.Path) && !p.localPaths[pathKey(m.Path)] && (why == "" || why == filefilter.Bare) && (p.follow || p.history.had(m))
 	if !gone || p.index.moved[m.ID] {
 		return false
 	}

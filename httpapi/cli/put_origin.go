@@ -1,0 +1,73 @@
+package cli
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"malla/httpapi/api"
+)
+
+// A putHistory says which library files earlier runs found in the local folders. Other library files
+// came from another computer or disk, so their absence here means nothing.
+type putHistory struct {
+	items map[string]bool     // by ID
+	paths map[string][]string // SHA-256 of a library file -> local paths
+}
+
+// history returns what earlier runs found in the folders.
+func (d *digestCache) history(folders []string) putHistory {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	h := putHistory{map[string]bool{}, map[string][]string{}}
+	for _, dir := range folders {
+		prefix := strings.TrimSuffix(cacheKey(dir), string(filepath.Separator)) + string(filepath.Separator)
+		for at, known := range d.all {
+			if strings.HasPrefix(strings.TrimPrefix(at, `"`), prefix) {
+				h.items[known.Item], h.paths[known.Put] = true, append(h.paths[known.Put], at)
+			}
+		}
+	}
+	return h
+}
+
+// had reports whether the local folders had the library file, or a file with its content that is gone.
+func (h putHistory) had(m api.PlacedFile) bool {
+	return h.items[m.ID] || slices.ContainsFunc(h.paths[m.SHA256], func(at string) bool {
+		_, err := os.Lstat(at)
+		return errors.Is(err, fs.ErrNotExist)
+	})
+}
+
+// noteItem records the item of a local file, even if its hash is not cached.
+func (d *digestCache) noteItem(r result) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	at := cacheKey(r.Path)
+	d.used[at] = true
+	if known := d.all[at]; r.ID != "" && known.Item != r.ID {
+		known.Item = r.ID
+		d.all[at], d.changed = known, true
+	}
+}
+
+// reusedFolders returns the library folders whose local files seem to be from another memory card,
+// because a recording got a number. A changed text file there is no correction of the earlier one.
+// A card has its index files above its recordings, so a new recording counts for those folders too.
+func reusedFolders(files []localFile, results []result) map[string]bool {
+	all := map[string]bool{}
+	for i, r := range results {
+		if !r.numbered {
+			continue
+		}
+		dir := path.Dir(pathKey(files[i].libraryPath))
+		for all[dir] = true; !r.Skipped && dir != "."; all[dir] = true {
+			dir = path.Dir(dir)
+		}
+	}
+	return all
+}
