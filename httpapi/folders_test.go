@@ -101,7 +101,7 @@ func TestAnUploadTakesThePlaceOfTheOldFile(t *testing.T) {
 	old := r.putAt("ana", "A/song.mp3", "wrong")
 	r.putAt("ana", "B/song.mp3", "another")
 	now := r.putAt("ana", "A/song.mp3", "right", "replace", "true")
-	if now.ID != old.ID || now.Size != 5 || now.SHA256 == old.SHA256 {
+	if now.ID == old.ID || now.Size != 5 || now.SHA256 == old.SHA256 {
 		t.Errorf("the corrected file is %+v", now)
 	}
 	if got := r.namesIn("A") + " " + r.namesIn("B"); got != "A/song.mp3 B/song.mp3" {

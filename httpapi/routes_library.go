@@ -71,7 +71,7 @@ func fileRoutes() routeGroup {
 		{"POST", "/archive", auth.User, auth.Read, (*call).archive,
 			doc{ID: "downloadLongArchive", Text: "Download a zip file, with a long list of files sent as a form", Takes: openapi.Body{Kind: "application/x-www-form-urlencoded", Value: archiveForm{Media: []string{"song.mp3"}}}, Gives: openapi.Body{Kind: "application/zip"}}},
 		{"POST", "/upload", auth.User, auth.Upload, (*call).upload,
-			doc{ID: "uploadMedia", Text: "Upload a file", More: "Send a form with the part `file`. If the name is taken, the file is saved as `name (2).ext`. If you already have an identical file, the response is that file.", Accepted: api.OfflineUpload{}, With: with{params.prefer, openapi.Query("replace", "`true`: replace the file with the same name and move it to the trash", false)}, Takes: openapi.Body{Kind: "multipart/form-data", Value: uploadForm{}}, Gives: Uploaded{}}},
+			doc{ID: "uploadMedia", Text: "Upload a file", More: "Send a form with the part `file`. If the name is taken, the file is saved as `name (2).ext`. If you already have an identical file, the response is that file.", Accepted: api.OfflineUpload{}, With: with{params.prefer, openapi.Query("replace", "`true`: replace the file with the same name and move it to the trash. A different recording gets a new id", false)}, Takes: openapi.Body{Kind: "multipart/form-data", Value: uploadForm{}}, Gives: Uploaded{}}},
 	}}
 }
 

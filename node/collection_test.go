@@ -54,8 +54,9 @@ func TestACollectionOnTheDiskOfANode(t *testing.T) {
 		c.losesItsDisk(concert)
 
 		song := "Music/Artist 0/1990 - Ünï & \"Söhne\" #0 100%/CD 1/00 - AC\\DC?.mp3"
-		old(t, filepath.Join(dir, song), sound(1))
-		c.becomes("a replaced file is a new version", func(files map[string]httpapi.PlacedFile) error {
+		id3v1 := append([]byte("TAGA new title"), make([]byte, 114)...)
+		old(t, filepath.Join(dir, song), append(bytesAt(t, admin, before[song].ID), id3v1...))
+		c.becomes("a retagged file is a new version", func(files map[string]httpapi.PlacedFile) error {
 			if now := files[song]; now.ID != before[song].ID || now.SHA256 == before[song].SHA256 {
 				return fmt.Errorf("it is %+v", now)
 			}

@@ -3,6 +3,7 @@ package node_test
 import (
 	"bytes"
 	"context"
+	"encoding/binary"
 	"errors"
 	"io"
 	"io/fs"
@@ -25,6 +26,13 @@ func old(t *testing.T, path string, data []byte) {
 	if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, data, 0o600), os.Chtimes(path, time.Time{}, time.Now().Add(-time.Hour))); err != nil {
 		t.Fatal(err)
 	}
+}
+
+// retagged returns a WAV file with a comment.
+func retagged(wav []byte) []byte {
+	wav = append(slices.Clone(wav), "LIST\x10\x00\x00\x00INFOICMT\x04\x00\x00\x00new\x00"...)
+	binary.LittleEndian.PutUint32(wav[4:], uint32(len(wav)-8))
+	return wav
 }
 
 // chunksOf is how many bytes a node's disk has of chunks.
@@ -134,8 +142,8 @@ func TestAFolderOfANode(t *testing.T) {
 		if on := storing(m, one.SHA256); len(on) > 0 {
 			t.Errorf("nodes %v store what they converted", on)
 		}
-		old(t, filepath.Join(dir, "A", "1.wav"), sound(3))
-		eventually("a replaced file is as it was", func() bool { now, err := admin.Info(t.Context(), one.ID); return err == nil && now.Duration > 2.9 })
+		old(t, filepath.Join(dir, "A", "1.wav"), retagged(sound(1)))
+		eventually("a retagged file is as it was", func() bool { now, err := admin.Info(t.Context(), one.ID); return err == nil && now.Size > one.Size })
 		if err := os.Rename(filepath.Join(dir, "A"), filepath.Join(dir, "New")); err != nil {
 			t.Fatal(err)
 		}

@@ -31,7 +31,7 @@ var mayImport = map[string][]string{
 	"node/organizer":        {"cluster/state", "node/library", "node/library/naming", "node/library/sidecar", "blobs"},
 	"node/uploads":          {"blobs", "blobs/upload", "cluster/state"},
 	"node/cuesheet":         {"blobs", "cluster/state", "node/library", "node/library/sidecar", "node/media"}, // library for names of files, media for the tags in one
-	"node/folders":          {"blobs", "blobs/inplace", "cluster/state", "node/filefilter"},
+	"node/folders":          {"blobs", "blobs/inplace", "cluster/state", "node/filefilter", "node/media"},
 	"node/lockout":          {"httpapi/auth"},
 	"node/offline":          {"cluster/state", "blobs", "blobs/files"},
 	"node/writeback":        {"cluster/state"},

@@ -353,7 +353,7 @@ func (n *Node) openAPI() error {
 	n.organizer = organizer.New(organizer.Config{State: n.state, Proposer: n.cluster, Blobs: n.replica, Leads: n.Leads, Now: n.cluster.Now, Logger: n.log})
 	n.cueSheets = cuesheet.New(cuesheet.Config{State: n.state, Proposer: n.cluster, Blobs: n.replica, Song: ingest.CueTrackContent, Logger: n.log})
 	n.folders = folders.New(folders.Config{
-		Node: n.id, State: n.state, Proposer: n.cluster, Arrive: n.importer.ImportUpload, Store: n.files, Uploads: n.uploads, Stored: n.replica.Stored, Dir: filepath.Join(n.cfg.Data, "folders"),
+		Node: n.id, State: n.state, Proposer: n.cluster, Arrive: n.importer.ImportUpload, Store: n.files, Uploads: n.uploads, Stored: n.replica.Stored, Nowhere: n.replica.Nowhere, Dir: filepath.Join(n.cfg.Data, "folders"),
 		Never: []string{n.cfg.Data}, Extensions: known.Extensions, Every: n.cfg.Timing.LookEvery, Now: n.cluster.Now, Ready: func() error { return cmp.Or(n.importer.CanImport(), n.Ready()) }, Logger: n.log,
 		Watch: n.cfg.Watch,
 	})

@@ -59,6 +59,9 @@ func TestUploadsThatAFolderHasToo(t *testing.T) {
 			})
 		}
 		sized := func(name string, seconds int) string { return fmt.Sprintf("%s %d", name, len(sound(seconds))) }
+		tagged := func(name string, seconds int) string {
+			return fmt.Sprintf("%s %d", name, len(retagged(sound(seconds))))
+		}
 		reads := func(when, id string, want []byte) {
 			t.Helper()
 			if got := bytesAt(t, admin, id); !bytes.Equal(got, want) {
@@ -79,17 +82,17 @@ func TestUploadsThatAFolderHasToo(t *testing.T) {
 		after := put("after.wav", sound(4))
 
 		// The folder changes: what was uploaded is stored in its new version, too.
-		old(t, filepath.Join(dir, "before.wav"), sound(5))
-		old(t, filepath.Join(dir, "live.wav"), sound(6))
-		becomes("after changes there", sized("after.wav", 4), sized("before.wav", 5), sized("live (2).wav", 6), sized("live.wav", 2), sized("other.wav", 9))
+		old(t, filepath.Join(dir, "before.wav"), retagged(sound(1)))
+		old(t, filepath.Join(dir, "live.wav"), retagged(sound(3)))
+		becomes("after changes there", sized("after.wav", 4), tagged("before.wav", 1), tagged("live (2).wav", 3), sized("live.wav", 2), sized("other.wav", 9))
 		for _, name := range []string{"before.wav", "live.wav", "after.wav"} {
 			if err := os.Remove(filepath.Join(dir, name)); err != nil {
 				t.Fatal(err)
 			}
 		}
-		becomes("without the files there", sized("after.wav", 4)+"!", sized("before.wav", 5)+"!", sized("live (2).wav", 6)+"!", sized("live.wav", 2), sized("other.wav", 9))
+		becomes("without the files there", sized("after.wav", 4)+"!", tagged("before.wav", 1)+"!", tagged("live (2).wav", 3)+"!", sized("live.wav", 2), sized("other.wav", 9))
 		reads("uploaded after the folder came", after.ID, sound(4))
-		reads("uploaded before the folder came", before.ID, sound(5))
+		reads("uploaded before the folder came", before.ID, retagged(sound(1)))
 		reads("another recording of the same name", mine.ID, sound(2))
 		trash, err := admin.Trash(t.Context(), httpapi.TrashQuery{})
 		if err != nil || len(trash.Items) != 1 || trash.Items[0].SHA256 != before.SHA256 {
@@ -178,7 +181,7 @@ func TestACopyOfAFolderStays(t *testing.T) {
 		if res.StatusCode != http.StatusCreated {
 			t.Fatalf("COPY: status %d", res.StatusCode)
 		}
-		old(t, filepath.Join(dir, "a.wav"), sound(2))
+		old(t, filepath.Join(dir, "a.wav"), retagged(sound(1)))
 		nodetest.Eventually(t, "the song has changed", func() error {
 			if now, err := admin.Info(t.Context(), song.ID); err != nil || now.SHA256 == song.SHA256 {
 				return errors.Join(errors.New("it has not"), err)

@@ -207,8 +207,16 @@ func (t *tx) resetCueSheet(id MediaID) {
 func (t *tx) syncCueTracks(whole *Media) {
 	for _, old := range t.cueTracksOf(whole) {
 		m := *old
-		m.Source, m.Stored, m.MissingAt, m.Modified = whole.Source, whole.Stored, whole.MissingAt, t.index
+		m.Source, m.Stored, m.MissingAt, m.Uncopied, m.Modified = whole.Source, whole.Stored, whole.MissingAt, whole.Uncopied, t.index
 		media.put(t, &m)
+	}
+	if t.view().Level() < DurableLevel {
+		return
+	}
+	for _, old := range t.trashedCueTracks(whole) {
+		x := *old
+		x.Media.Source, x.Media.Stored, x.Media.MissingAt, x.Media.Uncopied = whole.Source, whole.Stored, whole.MissingAt, whole.Uncopied
+		trash.put(t, &x)
 	}
 }
 
@@ -303,7 +311,7 @@ func (t *tx) putCueTrack(whole *Media, content Content, number int, s CueSheetTr
 		*m = trashed.Media
 	}
 	renamed := m.Within == nil || m.Within.Name != s.Name // otherwise keep the name, which the owner may have changed
-	m.Owner, m.Modified = whole.Owner, t.index
+	m.Owner, m.Uncopied, m.Modified = whole.Owner, whole.Uncopied, t.index
 	m.Source, m.Stored, m.MissingAt, m.Looks, m.Written = whole.Source, whole.Stored, whole.MissingAt, whole.Looks, whole.Written
 	m.Within = &CueTrack{whole.ID, number, s.From, s.To, s.Name, &whole.Content}
 	m.Content = content

@@ -140,11 +140,11 @@ func TestSongsGoWithTheirFile(t *testing.T) {
 	text.Place, text.Content.Kind, text.Put = "Music/Live/Live.flac", Sidecar, &Put{Keep: week}
 	st.ok(text)
 	expectListed(t, st.s.View())
-	if m, ok := st.s.View().File("album"); !ok || m.HasCueTracks() {
+	if m, ok := st.s.View().File("text"); !ok || m.HasCueTracks() {
 		t.Errorf("the file became %+v", m)
 	}
-	st.ok(RestoreMedia{ID: "text", Owner: "u1"}) // what was there is under that id
-	expectListed(t, st.s.View(), "Live.flac")
+	st.ok(RestoreMedia{ID: "album", Owner: "u1"})
+	expectListed(t, st.s.View(), "01 One.flac", "02 Two.flac")
 }
 
 func TestASharedFileOpensItsSongs(t *testing.T) {

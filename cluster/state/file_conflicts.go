@@ -22,18 +22,24 @@ const mtimeTolerance = 2000 // ms
 //
 //   - Files with the same content are one item. If it existed only in a served folder, the mesh
 //     stores it from now on. An item whose path was derived from its tags moves here.
-//   - The new file replaces the old one if the command asks for that ([Put], Replace), if it is
-//     another version of the same recording (Revises), or if it is a new version of the same file
-//     in a served folder. The item keeps its ID, and the old version moves to the trash.
-//   - An older version of the recording goes straight to the trash.
+//   - The new file replaces the old one if the command asks for that ([Put], Replace), or if it is
+//     another version of the same recording (Revises). The old one moves to the trash. A new
+//     version keeps the item's ID, and another recording is a new item.
+//   - An older version of the recording goes straight to the trash, if the mesh stores the newer one.
+//   - If another recording has overwritten a file in a served folder, the old item stays: see
+//     [tx.displace].
 //   - Any other file gets a number in its name.
 //
-// Before ArrivalLevel, only Put moves anything to the trash.
+// Before ArrivalLevel, only Put moves anything to the trash. Before DurableLevel, whatever
+// replaces or overwrites a file takes over its ID.
 func (t *tx) addAt(c AddMedia, m *Media) (string, error) {
+	c.durable = t.view().Level() >= DurableLevel
 	if own, known := t.sourceItem(c); known {
 		return string(own), nil
-	} else if of := t.file(own); of != nil {
+	} else if of := t.file(own); of != nil && c.continues(of) {
 		c.own, c.Place = own, t.view().PathOf(of) // it may have been moved
+	} else if of != nil && of.Source == c.Source && of.In == c.In {
+		t.displace(of, c.At)
 	}
 	if err := CheckPath(c.Place); err != nil {
 		return "", err
@@ -45,6 +51,9 @@ func (t *tx) addAt(c AddMedia, m *Media) (string, error) {
 	}
 	there := t.fileAt(c.Owner, folder, name)
 	if err := c.Put.checkPrecondition(there); err != nil {
+		return "", err
+	}
+	if there, err = t.restoreEmptied(there, c); err != nil {
 		return "", err
 	}
 	if c.Put != nil && c.Put.Marks != "" {
@@ -68,6 +77,11 @@ func (t *tx) addAt(c AddMedia, m *Media) (string, error) {
 	}
 	same := there != nil && there.Content.Blob.SHA256 == c.Content.Blob.SHA256
 	before, stored := int64(0), false // bytes not charged to the quota; whether the mesh starts to store a served file
+	var other *Media                  // a different recording that the new file replaces
+	if there != nil && !c.continues(there) {
+		before, m.Marks = t.bytesFreed(there, c), cmp.Or(m.Marks, there.Marks)
+		other, there = there, nil
+	}
 	if there != nil {
 		before, stored = t.bytesFreed(there, c), safe && same && !there.storedInMesh()
 		m.ID, m.Name, m.Created, m.From, m.Marks = there.ID, there.Name, there.Created, there.From, cmp.Or(m.Marks, there.Marks)
@@ -81,7 +95,7 @@ func (t *tx) addAt(c AddMedia, m *Media) (string, error) {
 	}
 	if same {
 		m.Content, m.Looks, m.Intro, m.CreatedAt = there.Content, there.Looks, there.Intro, there.CreatedAt
-		m.MinAge, m.Parsed = there.MinAge, there.Parsed
+		m.MinAge, m.Parsed, m.Recording = there.MinAge, there.Parsed, cmp.Or(m.Recording, there.Recording)
 		t.mergeOrigins(m, there)
 	}
 	if from := t.movedFrom(c, m); from != nil {
@@ -100,6 +114,12 @@ func (t *tx) addAt(c AddMedia, m *Media) (string, error) {
 		t.trashVersion(m, c)
 		return string(there.ID), nil
 	}
+	if other != nil {
+		t.remove(other, t.replacedRetention(other, c), c.At)
+		if tableOf(other) == tableOf(m) {
+			m.Name = other.Name
+		}
+	}
 	if there == nil || tableOf(m) != tableOf(there) {
 		t.nameAfterFile(m, m.Name)
 	}
@@ -114,7 +134,12 @@ func (t *tx) addAt(c AddMedia, m *Media) (string, error) {
 	if there != nil {
 		t.moveRatings(there, m)
 	}
-	if from := t.movedFrom(c, m); from != nil {
+	if same && c.durable && (m.Source != there.Source || m.Stored != there.Stored || m.MissingAt != there.MissingAt) {
+		t.syncCueTracks(m)
+	}
+	if from := t.movedFrom(c, m); from != nil && c.durable {
+		t.remove(from, 0, c.At) // with its cue tracks
+	} else if from != nil {
 		t.removeOne(from, 0, c.At)
 	}
 	return string(m.ID), nil
@@ -154,12 +179,18 @@ func (v *View) NumberedVariants(owner UserID, path string) iter.Seq2[string, *Me
 // replaces reports whether the new file replaces the existing one or is identical to it.
 func (c AddMedia) replaces(there *Media) bool {
 	now := there.Content.Blob.SHA256
-	return c.Replace || c.Put != nil || now == c.Content.Blob.SHA256 || now == c.Revises && (c.In == "" || c.isOlder(there)) || c.isSameSourceFile(there)
+	if c.durable && c.In == "" && c.isOlder(there) && !there.storedInMesh() {
+		return false // the upload is the only version that the mesh stores
+	}
+	return c.Replace || c.Put != nil || now == c.Content.Blob.SHA256 || now == c.Revises && (c.In == "" || c.isOlder(there)) || c.isSameSourceFile(there) && c.continues(there)
 }
 
 // isOlder reports whether the new file is an older version of the existing item's recording.
 func (c AddMedia) isOlder(there *Media) bool {
 	now := there.Content.Blob.SHA256
+	if c.durable && (c.Put != nil || c.isSameSourceFile(there)) {
+		return false // somebody has put it there, whatever its time
+	}
 	return !c.Replace && now == c.Revises && now != c.Seen && c.Written != 0 && c.Written+mtimeTolerance < there.Written
 }
 
@@ -198,6 +229,7 @@ func (t *tx) mergeOrigins(m, there *Media) {
 			sourceFiles.put(t, m.sourceFile(there.ID))
 		}
 		m.Source, m.In, m.MissingAt = there.Source, there.In, there.MissingAt
+		m.Displaced = there.Displaced
 	}
 }
 
@@ -259,8 +291,12 @@ func (t *tx) trashOld(there *Media, c AddMedia) {
 
 // trashVersion adds a version of an item to the trash. The version is not in the library.
 func (t *tx) trashVersion(m *Media, c AddMedia) {
-	m.Source, m.In, m.Stored, m.MissingAt = "", "", false, 0
-	trash.put(t, &Trashed{Media: *m, At: c.At, Goes: c.At.Add(min(t.replacedRetention(m, c), MaxTrashKeep)), Index: t.index})
+	var from SourceID
+	if c.durable && !m.storedInMesh() {
+		from = m.Source
+	}
+	m.detachFromSource()
+	trash.put(t, &Trashed{Media: *m, VersionFrom: from, At: c.At, Goes: c.At.Add(min(t.replacedRetention(m, c), MaxTrashKeep)), Index: t.index})
 }
 
 // retireReplaced retires a file that m replaces. m takes over its ID.

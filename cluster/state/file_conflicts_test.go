@@ -84,7 +84,7 @@ func TestOfTwoVersionsTheNewerOneStays(t *testing.T) {
 func TestWhatIsReplacedByNameGoesIntoTheTrash(t *testing.T) {
 	st := agreed(t)
 	id := st.ok(song("m1", "x.mp3", "one"))
-	other := song("m2", "x.mp3", "two")
+	other := versionOf("one", song("m2", "x.mp3", "two"))
 	other.Replace, other.At = true, now
 	if got := st.ok(other); got != id {
 		t.Errorf("it is %s, not %s", got, id)
@@ -129,14 +129,14 @@ func TestAFolderChangesOnlyItsOwnItems(t *testing.T) {
 	}
 	st.expect("with the folder", "Disk/live (2).mp3=live (2).mp3 Disk/live.mp3=live.mp3 Disk/same.mp3=same.mp3")
 
-	if got := st.ok(ofDisk("live.mp3", "theirs, with tags")); got != theirs {
+	if got := st.ok(versionOf("theirs", ofDisk("live.mp3", "theirs, with tags"))); got != theirs {
 		t.Errorf("a file that changed there is %s, not %s", got, theirs)
 	}
 	st.trashHas("after a change there", "") // nobody but the folder had it
 	if m, _ := st.s.View().FileAt("u1", "Disk/live.mp3"); string(m.ID) != mine || m.Content.Blob != song("", "", "my recording").Content.Blob {
 		t.Errorf("the upload is %+v", m)
 	}
-	if got := st.ok(ofDisk("same.mp3", "same, with tags")); got != same {
+	if got := st.ok(versionOf("same", ofDisk("same.mp3", "same, with tags"))); got != same {
 		t.Errorf("a file that was uploaded, too, is %s, not %s", got, same)
 	}
 	st.trashHas("after a change of an upload there", short("Disk/same.mp3", "same"))
@@ -145,7 +145,7 @@ func TestAFolderChangesOnlyItsOwnItems(t *testing.T) {
 	}
 
 	st.ok(PlaceFiles{Owner: "u1", Files: []Placement{{ID: MediaID(theirs), Path: "Best/live.mp3"}}})
-	if got := st.ok(ofDisk("live.mp3", "theirs, again")); got != theirs {
+	if got := st.ok(versionOf("theirs, with tags", ofDisk("live.mp3", "theirs, again"))); got != theirs {
 		t.Errorf("after a move it is %s, not %s", got, theirs)
 	}
 	st.expect("after a move", "Best/live.mp3=live (2).mp3 Disk/live.mp3=live.mp3 Disk/same.mp3=same.mp3")
@@ -157,7 +157,7 @@ func TestAFolderKnowsItsItemsFromBefore(t *testing.T) {
 	old := ofDisk("a.mp3", "a")
 	old.In = ""
 	id := st.ok(old)
-	if got := st.ok(ofDisk("a.mp3", "changed")); got != id {
+	if got := st.ok(versionOf("a", ofDisk("a.mp3", "changed"))); got != id {
 		t.Errorf("it is %s, not %s", got, id)
 	}
 	old = ofDisk("b.mp3", "b")
@@ -165,7 +165,7 @@ func TestAFolderKnowsItsItemsFromBefore(t *testing.T) {
 	id = st.ok(old)
 	st.ok(PlaceFiles{Owner: "u1", Files: []Placement{{ID: MediaID(id), In: "b.mp3"}}})
 	st.ok(PlaceFiles{Owner: "u1", Files: []Placement{{ID: MediaID(id), Path: "Best/b.mp3"}}})
-	if got := st.ok(ofDisk("b.mp3", "changed, too")); got != id {
+	if got := st.ok(versionOf("b", ofDisk("b.mp3", "changed, too"))); got != id {
 		t.Errorf("after a move it is %s, not %s", got, id)
 	}
 }
@@ -175,7 +175,7 @@ func TestAWriteOverACopyOfAFolderKeepsIt(t *testing.T) {
 	st := withDisk(t, 1)
 	id := MediaID(st.ok(ofDisk("letter.mp3", "old")))
 	st.ok(MarkMissing{Source: "s1", Files: []MediaID{id}, At: now})
-	st.ok(put("Disk/letter.mp3", "new"))
+	id = MediaID(st.ok(put("Disk/letter.mp3", "new")))
 	st.trashHas("after a write", short("Disk/letter.mp3", "old"))
 	if m, _ := st.s.View().Media(id); m.Source != "" || m.MissingAt != 0 {
 		t.Errorf("what was written is %+v", m)

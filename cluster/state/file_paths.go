@@ -280,7 +280,7 @@ func (c PlaceFiles) apply(t *tx) (string, error) {
 		m := *old
 		m.Modified, m.Written = t.index, cmp.Or(to.Written, m.Written)
 		if to.In != "" {
-			m.In = to.In
+			m.In, m.Displaced = to.In, false
 			t.dropFile(m.Source, m.In)
 		}
 		if to.Path != "" {

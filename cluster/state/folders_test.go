@@ -68,7 +68,7 @@ func TestFilesStandWhereTheyCame(t *testing.T) {
 	}
 	st.ok(songAt("A/1.mp3", "other"))
 	st.expect("after other bytes", "A/1 (2).mp3=1 (3).mp3 A/1.mp3=1.mp3 A/cover.jpg B/1.mp3=1 (2).mp3 B/same.mp3=same.mp3")
-	corrected := songAt("A/1.mp3", "corrected")
+	corrected := versionOf("a", songAt("A/1.mp3", "corrected"))
 	corrected.Replace = true
 	if id := st.ok(corrected); id != one {
 		t.Errorf("the corrected file is %s, not %s", id, one)

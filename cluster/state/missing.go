@@ -66,7 +66,12 @@ func (c MarkMissing) apply(t *tx) (string, error) {
 			continue
 		}
 		m := *old
-		m.MissingAt, m.Modified = at, t.index
+		if m.MissingAt, m.Modified = at, t.index; at == 0 {
+			m.setPresent()
+		}
+		if old.Uncopied {
+			t.records.blobsChanged = t.index
+		}
 		tableOf(&m).put(t, &m)
 		t.syncCueTracks(&m)
 	}

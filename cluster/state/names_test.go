@@ -46,7 +46,7 @@ func TestOneNameInTwoSpellings(t *testing.T) {
 		if m, _ := st.s.View().Media("m3"); m.Name != numbered(second, "", 2) {
 			t.Errorf("other bytes as %+q got the name %+q", second, m.Name)
 		}
-		replace := song("m4", second, "three")
+		replace := versionOf("one", song("m4", second, "three"))
 		replace.Replace = true
 		if id := st.ok(replace); id != "m1" {
 			t.Errorf("%+q replaced %s", second, id)

@@ -8,7 +8,7 @@ import (
 )
 
 // A Put holds the options for writes by path-based clients, such as file managers and sync or
-// backup tools. The new file replaces the existing one, whatever its kind, and keeps its ID. No
+// backup tools. The new file replaces the existing one, whatever its kind: see [tx.addAt]. No
 // other item is moved to the path.
 type Put struct {
 	Keep time.Duration `json:"keep,omitempty"` // how long the replaced content stays in the trash

@@ -47,8 +47,8 @@ func TestPutTakesThePlaceOfWhateverIsThere(t *testing.T) {
 	}
 	st.expect("when it is filled", "A/1.mp3=1.mp3")
 	old, _ := st.s.View().File(MediaID(first))
-	if id := st.ok(put("A/1.mp3", "")); id != first {
-		t.Errorf("emptied it is %s, not %s", id, first)
+	if id := st.ok(put("A/1.mp3", "")); id == first {
+		t.Error("the empty file has the ID of the recording")
 	}
 	if want := "A/1.mp3=" + old.Content.Blob.SHA256.Short(); st.trashed() != want {
 		t.Errorf("the trash has %q, want %q", st.trashed(), want)
@@ -56,7 +56,9 @@ func TestPutTakesThePlaceOfWhateverIsThere(t *testing.T) {
 	if _, there := st.s.View().Media(MediaID(first)); there {
 		t.Error("an empty file is an item")
 	}
-	st.ok(put("A/1.mp3", "sound"))
+	if id := st.ok(put("A/1.mp3", "sound")); id != first {
+		t.Errorf("filled again it is %s, not %s", id, first)
+	}
 	st.ok(put("B/1.mp3", "sound"))
 	st.expect("after the same bytes elsewhere", "A/1.mp3=1.mp3 B/1.mp3=1 (2).mp3")
 	st.refused(put("A", "sound"), Conflict)

@@ -108,22 +108,54 @@ func (t *tx) moveToOtherSource(old *Media, stored bool) bool {
 	}
 	sourceFiles.drop(t, f)
 	m := *old
-	m.Source, m.In, m.Stored, m.MissingAt, m.Modified = f.Source, f.In, m.Stored || stored, 0, t.index
+	m.Source, m.In, m.Stored, m.Modified = f.Source, f.In, m.Stored || stored, t.index
+	m.setPresent()
 	tableOf(&m).put(t, &m)
 	t.syncCueTracks(&m)
 	return true
 }
 
 // moveTrashedToOtherSource is like [tx.moveToOtherSource] for an item in the trash.
-func (t *tx) moveTrashedToOtherSource(old *Trashed) bool {
+func (t *tx) moveTrashedToOtherSource(old *Trashed, stored bool) bool {
 	f := t.otherSourceFile(&old.Media)
 	if f == nil {
 		return false
 	}
 	x := *old
-	x.Media.Source, x.Media.In, x.Media.MissingAt = f.Source, f.In, 0
-	trash.put(t, &x)
+	x.Media.Source, x.Media.In, x.Media.Stored = f.Source, f.In, x.Media.Stored || stored
+	x.Media.setPresent()
+	t.putTrashed(&x)
 	return true
+}
+
+// putTrashed saves an item in the trash whose served folder has changed.
+func (t *tx) putTrashed(x *Trashed) {
+	if trash.put(t, x); t.view().Level() >= DurableLevel {
+		t.syncCueTracks(&x.Media)
+	}
+}
+
+// releaseTrashed does for an item in the trash what [RemoveSource] does for those in the library.
+func (t *tx) releaseTrashed(old *Trashed, s *Source) {
+	m := &old.Media
+	copied := s.Copies > 0 && !m.Uncopied
+	switch {
+	case t.view().Level() < DurableLevel:
+		if !copied && !m.Stored && !t.moveTrashedToOtherSource(old, false) {
+			t.purge(old)
+		}
+	case m.Within != nil: // it follows its file
+		if _, trashed := t.view().Trashed(m.Within.Media); !trashed && t.file(m.Within.Media) == nil {
+			t.purge(old)
+		}
+	case t.moveTrashedToOtherSource(old, copied):
+	case copied || m.Stored:
+		x := *old
+		x.Media.detachFromSource()
+		t.putTrashed(&x)
+	default:
+		t.purge(old)
+	}
 }
 
 // forgetFiles removes the SourceFiles of an item, so that the next scan treats them as new.

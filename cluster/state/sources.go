@@ -176,13 +176,13 @@ func (t *tx) checkCopiesUnneeded(s *Source) error {
 	gone := 0
 	for _, tb := range []*table[Media]{&media, &sidecars} {
 		for m := range tb.each(t.records, "source", key(string(s.ID))) {
-			if m.MissingAt != 0 && !m.Stored {
+			if m.MissingAt != 0 && !m.Stored && !m.Uncopied {
 				gone++
 			}
 		}
 	}
 	for x := range trash.each(t.records, "owner", key(string(s.Owner))) {
-		if x.Media.Source == s.ID && x.Media.MissingAt != 0 && !x.Media.Stored {
+		if x.Media.Source == s.ID && x.Media.MissingAt != 0 && !x.Media.Stored && !x.Media.Uncopied {
 			gone++
 		}
 	}
@@ -291,9 +291,9 @@ func (c RemoveSource) apply(t *tx) (string, error) {
 	for _, tb := range []*table[Media]{&media, &sidecars} {
 		for _, old := range first(left, tb.each(t.records, "source", key(string(s.ID))), always[Media]) {
 			left--
-			switch {
-			case t.moveToOtherSource(old, s.Copies > 0):
-			case s.Copies > 0 || old.Stored:
+			switch copied := s.Copies > 0 && !old.Uncopied; {
+			case t.moveToOtherSource(old, copied):
+			case copied || old.Stored:
 				t.unlink(old)
 			default:
 				t.forgetFiles(old.ID)
@@ -304,8 +304,8 @@ func (c RemoveSource) apply(t *tx) (string, error) {
 		}
 	}
 	for _, x := range collect(trash.each(t.records, "owner", key(string(s.Owner)))) {
-		if x.Media.Source == s.ID && s.Copies == 0 && !x.Media.Stored && !t.moveTrashedToOtherSource(x) {
-			t.purge(x)
+		if x.Media.Source == s.ID {
+			t.releaseTrashed(x, s)
 		}
 	}
 	left -= t.dropFiles(s.ID, left)
@@ -320,9 +320,15 @@ func (c RemoveSource) apply(t *tx) (string, error) {
 // unlink detaches an item from its served folder and treats it as uploaded.
 func (t *tx) unlink(old *Media) {
 	m := *old
-	m.Source, m.In, m.Stored, m.MissingAt, m.Modified = "", "", false, 0, t.index
+	m.detachFromSource()
+	m.Modified = t.index
 	tableOf(&m).put(t, &m)
 	t.syncCueTracks(&m)
+}
+
+func (m *Media) detachFromSource() {
+	m.Source, m.In, m.Stored = "", "", false
+	m.setPresent()
 }
 
 // file returns the item or sidecar file with the given ID, or nil.
@@ -350,6 +356,9 @@ func (v *View) Source(id SourceID) (Source, bool) {
 func (r *records) storedCopies(m *Media) (all blobs.Copies, kept bool) {
 	if m.storedInMesh() {
 		return blobs.Copies{}, true
+	}
+	if m.Uncopied {
+		return blobs.Copies{}, false
 	}
 	some := false
 	for s := range r.sourcesOf(m) {
@@ -426,7 +435,7 @@ func (v *View) CheckAvailable(m *Media) error {
 	var gone error
 	for s := range v.SourcesWith(m) {
 		switch {
-		case s.Copies > 0:
+		case s.Copies > 0 && !m.Uncopied:
 			return nil
 		case !s.AwayAt.IsZero() && gone == nil:
 			n, _ := v.Node(s.Node)

@@ -20,6 +20,18 @@ type Trashed struct {
 	At    time.Time `json:"at"`
 	Goes  time.Time `json:"goes"`  // kept at least until this time
 	Index uint64    `json:"index"` // log index of the deletion
+
+	// VersionFrom is the served folder that had this old version of a file, unless it was also
+	// uploaded. Since DurableLevel.
+	VersionFrom SourceID `json:"version_from,omitempty"`
+}
+
+// quotaUsage is like [Media.quotaUsage]. Old versions of served files do not count either.
+func (x *Trashed) quotaUsage() (owner string, bytes int64) {
+	if owner, bytes = x.Media.quotaUsage(); x.VersionFrom != "" {
+		bytes = 0
+	}
+	return owner, bytes
 }
 
 var trash = table[Trashed]{name: "trash", indexes: map[string]index[Trashed]{
@@ -27,7 +39,7 @@ var trash = table[Trashed]{name: "trash", indexes: map[string]index[Trashed]{
 	"owner": {false, func(x *Trashed) string { return key(string(x.Media.Owner), x.Index) }},
 	"goes":  {false, func(x *Trashed) string { return key(uint64(x.Goes.Unix())) }},
 }, sums: map[string]func(*Trashed) (string, int64){
-	"bytes": func(x *Trashed) (string, int64) { return x.Media.quotaUsage() },
+	"bytes": (*Trashed).quotaUsage,
 }, blobsOf: func(x *Trashed) blobRefs { return x.Media.referencedBlobs() }}
 
 // MaxTrashKeep is the longest retention period of the trash.
@@ -140,6 +152,9 @@ func (t *tx) restore(x *Trashed, stem string) error {
 	m := x.Media
 	m.Modified = t.index
 	t.relinkSourceFile(&m, x.At)
+	if m.In != "" && m.MissingAt != 0 && t.view().Level() >= DurableLevel && t.itemAt(m.Source, m.In) != nil {
+		m.Displaced = true
+	}
 	if m.Content.Kind != Sidecar {
 		t.assignName(&m, m.Name, func(n int) string { return numbered(x.Media.Name, stem, n) })
 	}

@@ -70,6 +70,8 @@ type Arrival struct {
 	Album   string    // path from which to derive the album if the tags have none; may be empty
 	Beside  bool      // it is a sidecar file: see [Sidecar]
 	Put     *Put      // with Path: accept any file, and store non-media as a sidecar file
+
+	Recording uint64 // of a file in a served folder: see [Media]
 }
 
 // BeginUpload reserves quota for an upload before its first byte. It fails with Full if the owner

@@ -1,8 +1,12 @@
 package ffmpeg
 
 import (
+	"bytes"
 	"path/filepath"
 	"testing"
+
+	"malla/node/media"
+	"malla/node/nodetest/suite"
 )
 
 // Versions of a recording with other tags are one; another recording of the same length is not.
@@ -38,6 +42,66 @@ func TestStreamHash(t *testing.T) {
 		tagged := makeMedia(t, "b."+ending, append(args, "-c", "copy", "-metadata", "title=A title that was not there", "-metadata", "artist=Ana")...)
 		if a, b, other := hash(plain), hash(tagged), hash(sound("441")); a != b || a == other {
 			t.Errorf("%s: %s, with tags %s, another one %s", ending, a, b, other)
+		}
+	}
+}
+
+func TestStreamHashCoversAllTracks(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	r := newRunner(t, Limits{})
+	film := makeMedia(t, "film.mp4", "-f", "lavfi", "-i", "testsrc2=s=64x48:r=25:d=2")
+	subtitles := func(start, text string) []string {
+		return []string{"-i", writeFile(t, "s.srt", []byte("1\n00:00:00,"+start+" --> 00:00:01,500\n"+text+"\n"))}
+	}
+	font := func(text string) []string {
+		return []string{"-attach", writeFile(t, "f.ttf", []byte(text)), "-metadata:s:t", "mimetype=font/ttf"}
+	}
+	seen := map[string]string{}
+	for name, more := range map[string][]string{
+		"bare.mkv": nil, "english.mkv": subtitles("000", "Hello"), "french.mkv": subtitles("000", "Salut"), "later.mkv": subtitles("500", "Hello"),
+		"font.mkv": font("one"), "other font.mkv": font("two"), "timecode.mov": {"-timecode", "01:00:00:00"}, "other timecode.mov": {"-timecode", "02:00:00:00"},
+	} {
+		var sums [2]string
+		for i, title := range []string{"title=Old", "title=A new one"} {
+			path := makeMedia(t, name, append(append([]string{"-i", film}, more...), "-c", "copy", "-metadata", title)...)
+			info, err := r.Probe(t.Context(), path)
+			if err == nil {
+				sums[i], err = r.StreamHash(t.Context(), path, info)
+			}
+			if err != nil {
+				t.Fatalf("%s: %v", name, err)
+			}
+		}
+		if sums[0] != sums[1] || seen[sums[0]] != "" {
+			t.Errorf("%s: got %q, shared with %q; want one hash of its own", name, sums, seen[sums[0]])
+		}
+		seen[sums[0]] = name
+	}
+}
+
+func TestRecordingHashIgnoresTagsThatFFmpegWrites(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	hash := func(path string) uint64 {
+		data := readFile(t, path)
+		sum, err := media.RecordingHash(bytes.NewReader(data), int64(len(data)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return sum
+	}
+	video := []string{"-f", "lavfi", "-i", "testsrc2=s=64x48:r=25:d=4"}
+	for ending, more := range map[string][]string{
+		"wav": nil, "aiff": nil, "caf": nil, "mp3": nil, "flac": nil, "m4a": nil, "ogg": nil, "opus": nil, "wv": nil, "wma": nil, "mp4": video, "mkv": video,
+	} {
+		record := func(frequency string) string {
+			return makeMedia(t, "a."+ending, append([]string{"-f", "lavfi", "-i", "sine=d=4:f=" + frequency}, more...)...)
+		}
+		plain := record("440")
+		tagged := makeMedia(t, "b."+ending, "-i", plain, "-c", "copy", "-metadata", "title=A title that was not there")
+		if a, b, other := hash(plain), hash(tagged), hash(record("441")); a != b || a == other {
+			t.Errorf("%s: got %x, with tags %x, and %x for another recording", ending, a, b, other)
 		}
 	}
 }

@@ -35,11 +35,12 @@ type Config struct {
 	Arrive     func(ctx context.Context, one state.Arrival) (state.Media, uint64, error) // adds a stored blob to the library
 	Store      Store
 	Uploads    Uploads
-	Stored     func(ctx context.Context, m blobs.Manifest) bool // whether enough nodes have copies of a blob
-	Dir        string                                           // directory for the scan caches, which avoid reading files again
-	Never      []string                                         // folders that are never read, along with their parents and subfolders
-	Extensions []string                                         // of media files
-	Every      time.Duration                                    // interval between scheduled scans; default one hour
+	Stored     func(ctx context.Context, m blobs.Manifest) bool         // whether enough nodes have copies of a blob
+	Nowhere    func(ctx context.Context, all []blobs.Blob) []blobs.Blob // those that are certainly incomplete in the mesh
+	Dir        string                                                   // directory for the scan caches, which avoid reading files again
+	Never      []string                                                 // folders that are never read, along with their parents and subfolders
+	Extensions []string                                                 // of media files
+	Every      time.Duration                                            // interval between scheduled scans; default one hour
 	Now        func() time.Time
 	Ready      func() error // why the mesh cannot commit changes now, or nil
 	Watch      WatchFunc    // nil: the system reports changes

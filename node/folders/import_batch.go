@@ -42,11 +42,13 @@ type candidate struct {
 // importFiles imports every file that is not an item yet or has changed.
 func (l *scan) importFiles(ctx context.Context) error {
 	var todo []*candidate
+	var unsettled []string
 	for _, in := range slices.Sorted(maps.Keys(l.files)) {
 		f, k := l.files[in], l.cache.Files[in]
 		if now := inplace.StampOf(f.Info); k == nil || !l.unchanged(f, k, now) {
 			if time.Since(now.Written).Abs() < settleTime && !l.written[f.Path] {
 				l.tryAfter(settleTime, in)
+				unsettled = append(unsettled, in)
 				continue
 			}
 			k = nil
@@ -57,8 +59,30 @@ func (l *scan) importFiles(ctx context.Context) error {
 	}
 	before := len(l.refused)
 	l.toRead, l.reportedAt = len(todo), time.Now()
+	todo, err := l.matchContent(ctx, todo, unsettled)
+	if err != nil {
+		return err
+	}
+	if err := l.inBatches(todo, func(some []*candidate) error { return l.importBatch(ctx, some) }); err != nil {
+		return err
+	}
+	slices.SortStableFunc(l.refused[before:], func(a, b refusal) int { return strings.Compare(a.in, b.in) })
+	l.gone = slices.DeleteFunc(l.gone, func(m *state.Media) bool { return l.moved[m.ID] })
+	now := l.cfg.State.View()
+	for _, c := range todo {
+		if old := l.items[c.In]; old != nil {
+			if m, _ := now.File(old.ID); m.Displaced {
+				l.gone = append(l.gone, &m)
+			}
+		}
+	}
+	return nil
+}
+
+// inBatches calls do for each batch of files, and saves the cache now and then.
+func (l *scan) inBatches(todo []*candidate, do func([]*candidate) error) error {
 	for some := range slices.Chunk(todo, l.batch) {
-		if err := l.importBatch(ctx, some); err != nil {
+		if err := do(some); err != nil {
 			return errors.Join(err, l.save())
 		}
 		if l.unsaved >= max(defaultBatch, len(l.cache.Files)/4) { // each save rewrites the whole cache
@@ -67,31 +91,36 @@ func (l *scan) importFiles(ctx context.Context) error {
 			}
 		}
 	}
-	slices.SortStableFunc(l.refused[before:], func(a, b refusal) int { return strings.Compare(a.in, b.in) })
-	l.gone = slices.DeleteFunc(l.gone, func(m *state.Media) bool { return l.moved[m.ID] })
 	return nil
 }
 
-// importBatch reads a batch of files and adds them to the library, both in parallel. Files only wait
-// for each other where the order matters, so the result equals that of a sequential import.
-func (l *scan) importBatch(ctx context.Context, some []*candidate) error {
-	ctx, stop := context.WithCancelCause(ctx)
-	defer stop(nil)
+// readAll reads files without importing them, and returns those that need an import.
+func (l *scan) readAll(ctx context.Context, todo []*candidate) (left []*candidate, err error) {
+	err = l.inBatches(todo, func(some []*candidate) error {
+		return l.readBatch(ctx, some, func(c *candidate) {
+			left = append(left, &candidate{File: c.File, known: c.known, read: make(chan struct{})})
+		})
+	})
+	return left, err
+}
+
+// readBatch reads files in parallel, and calls each in order for those that need an import.
+func (l *scan) readBatch(ctx context.Context, some []*candidate, each func(*candidate)) error {
 	var all sync.WaitGroup
+	defer all.Wait()
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
 	l.startReaders(ctx, some, &all)
-	small, big := make(chan struct{}, maxImports), make(chan struct{}, readers())
-	order := order{}
 	for _, c := range some {
 		if l.await(ctx, c); ctx.Err() != nil {
-			break
+			return ctx.Err()
 		}
 		if errors.Is(c.err, inplace.ErrChanging) || errors.Is(c.err, inplace.ErrPrivate) || errors.Is(c.err, fs.ErrNotExist) {
 			l.tryAfter(settleTime, c.In)
 			continue
 		}
 		if c.err != nil {
-			stop(fmt.Errorf("read %s: %w", c.In, c.err))
-			break
+			return fmt.Errorf("read %s: %w", c.In, c.err)
 		}
 		if l.cache.Files[c.In] != c.known {
 			l.cfg.Store.Keep(c.Path, c.known.Stamp, c.manifest, time.Now())
@@ -101,6 +130,20 @@ func (l *scan) importBatch(ctx context.Context, some []*candidate) error {
 				continue
 			}
 		}
+		each(c)
+	}
+	return nil
+}
+
+// importBatch reads a batch of files and adds them to the library, both in parallel. Files only wait
+// for each other where the order matters, so the result equals that of a sequential import.
+func (l *scan) importBatch(ctx context.Context, some []*candidate) error {
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	var all sync.WaitGroup
+	small, big := make(chan struct{}, maxImports), make(chan struct{}, readers())
+	order := order{}
+	err := l.readBatch(ctx, some, func(c *candidate) {
 		place := small
 		if c.Size >= large {
 			place = big
@@ -119,6 +162,9 @@ func (l *scan) importBatch(ctx context.Context, some []*candidate) error {
 				stop(fmt.Errorf("add %s: %w", c.In, err))
 			}
 		})
+	})
+	if err != nil {
+		stop(err)
 	}
 	all.Wait()
 	return context.Cause(ctx)
@@ -129,7 +175,7 @@ const progressInterval = time.Second
 
 // await waits until the file is read, and reports the progress meanwhile.
 func (l *scan) await(ctx context.Context, c *candidate) {
-	defer func() { l.done++ }()
+	defer func() { l.done = min(l.done+1, l.toRead) }()
 	select {
 	case <-c.read:
 		if time.Since(l.reportedAt) < progressInterval {
@@ -161,6 +207,7 @@ func (l *scan) startReaders(ctx context.Context, some []*candidate, all *sync.Wa
 				var as inplace.Stamp
 				if c.manifest, as, c.err = l.read(ctx, c.Path); c.err == nil {
 					c.known = newCacheEntry(as, c.manifest)
+					c.known.Recording = l.recordingOf(c.In, c.known)
 				}
 				close(c.read)
 			}
@@ -212,6 +259,9 @@ func (l *scan) upToDate(f filefilter.File, k *cacheEntry) bool {
 	case item != nil && item.Content.Blob.SHA256 == k.blob.SHA256:
 		if item.MissingAt != 0 {
 			l.markReappeared(item.ID)
+		}
+		if item.Recording == 0 && !f.Beside && l.view.Level() >= state.DurableLevel {
+			l.unhashed = append(l.unhashed, f.In)
 		}
 		if item.In == "" {
 			l.named = append(l.named, state.Placement{ID: item.ID, In: f.In})

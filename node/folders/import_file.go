@@ -21,7 +21,7 @@ func (l *scan) importFile(ctx context.Context, f filefilter.File, k *cacheEntry)
 		return nil
 	}
 	if l.items[f.In] == nil {
-		if moved, err := l.followMove(ctx, f, k); moved || err != nil {
+		if moved, err := l.followMove(ctx, f, k); moved && l.retagged[f.In].IsZero() || err != nil {
 			return err
 		}
 	}
@@ -33,6 +33,9 @@ func (l *scan) importFile(ctx context.Context, f filefilter.File, k *cacheEntry)
 	one := state.Arrival{
 		Owner: l.source.Owner, Name: path.Base(f.In), Blob: k.blob, Path: path.Join(l.source.As, f.In), Written: k.Written.UnixMilli(),
 		Beside: f.Beside, Source: l.source.ID, In: f.In,
+	}
+	if l.view.Level() >= state.DurableLevel {
+		one.Recording = l.recordingOf(f.In, k)
 	}
 	if !f.Loose {
 		one.Album = "/" + one.Path
@@ -105,7 +108,7 @@ func (l *scan) takeVanished(sha blobs.Ref) (s vanishedFile, ok bool) {
 // followMove links an existing item to a file that has moved within the folder or is back after a long
 // time. The item moves in the library too, unless a user has moved it there.
 func (l *scan) followMove(ctx context.Context, f filefilter.File, k *cacheEntry) (moved bool, err error) {
-	s, ok := l.takeVanished(k.blob.SHA256)
+	s, ok := l.takeVanished(l.movedContent(f.In, k))
 	if !ok {
 		return false, nil
 	}
@@ -123,7 +126,7 @@ func (l *scan) followMove(ctx context.Context, f filefilter.File, k *cacheEntry)
 		} else {
 			to.In = f.In
 		}
-		if l.view.PathOf(s.item) == path.Join(l.source.As, from) {
+		if at, was := l.view.PathOf(s.item), path.Join(l.source.As, from); at == was || s.item.Displaced && number.ReplaceAllString(at, "") == number.ReplaceAllString(was, "") {
 			to.Path = path.Join(l.source.As, f.In)
 		}
 		err := l.place(ctx, []state.Placement{to})
@@ -138,12 +141,14 @@ func (l *scan) followMove(ctx context.Context, f filefilter.File, k *cacheEntry)
 		}
 	}
 	if s.other != nil {
-		_, err := l.cfg.Proposer.Propose(ctx, state.NoteFiles{
-			Source: l.source.ID, Gone: []string{s.other.In}, Files: []state.SourceFile{{In: f.In, SHA256: k.blob.SHA256, Item: s.other.Item}},
-		})
+		note := state.NoteFiles{Source: l.source.ID, Files: []state.SourceFile{{In: f.In, SHA256: s.other.SHA256, Item: s.other.Item}}}
+		if _, taken := l.files[s.other.In]; !taken {
+			note.Gone = []string{s.other.In}
+		}
+		_, err := l.cfg.Proposer.Propose(ctx, note)
 		return err == nil, err
 	}
-	if s.item.MissingAt != 0 {
+	if s.item.MissingAt != 0 && l.retagged[f.In].IsZero() {
 		l.markReappeared(s.item.ID)
 	}
 	l.mu.Lock()
@@ -197,10 +202,8 @@ func (l *scan) migrate(ctx context.Context) error {
 // references them. For all other files it returns "".
 func (l *scan) store(ctx context.Context, f filefilter.File, k *cacheEntry) (id string, err error) {
 	item := l.items[f.In]
-	if other := l.others[f.In]; other != nil {
-		if m, ok := l.view.File(other.Item); ok && m.Content.Blob.SHA256 == other.SHA256 {
-			item = &m
-		}
+	if m, ok := l.cfg.State.View().ItemOfFile(l.source.ID, f.In); ok { // it may have just moved here
+		item = &m
 	}
 	if item == nil || item.Source != "" && !item.Stored {
 		return "", nil

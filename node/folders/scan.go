@@ -64,7 +64,9 @@ type scan struct {
 	done, toRead int       // files read so far, and total of new or modified files
 	reportedAt   time.Time // when progress was last reported
 
-	named []state.Placement // items that do not record the path of their file yet
+	named    []state.Placement    // items that do not record the path of their file yet
+	unhashed []string             // paths of unchanged items without a recording hash
+	retagged map[string]blobs.Ref // see [retagged]
 
 	mu       sync.Mutex                   // guards the fields below while files are added
 	vanished map[blobs.Ref][]vanishedFile // files that may have moved within the folder, by SHA-256; nil until first needed
@@ -136,6 +138,9 @@ func (r *scanner) scan(ctx context.Context, p part) (next time.Duration, err err
 	if err := l.markMissing(ctx); err != nil {
 		return l.next, err
 	}
+	if err := errors.Join(l.markUncopied(ctx, l.departed()), l.noteRecordings(ctx)); err != nil {
+		return l.next, err
+	}
 	if err := l.report(ctx, device, unmounted); err != nil {
 		return l.next, err
 	}
@@ -188,7 +193,7 @@ func (l *scan) compare() {
 		in := l.pathOf(m)
 		_, there := l.files[in]
 		switch {
-		case there && l.items[in] == nil:
+		case there && l.items[in] == nil && !m.Displaced:
 			l.items[in] = m
 		case !l.hidden(in):
 			l.gone = append(l.gone, m)
@@ -232,7 +237,9 @@ func (l *scan) markMissing(ctx context.Context) error {
 	}
 	var left []string
 	for _, f := range l.left {
-		left = append(left, f.In)
+		if _, there := l.files[f.In]; !there { // otherwise another file has the path
+			left = append(left, f.In)
+		}
 	}
 	for some := range slices.Chunk(left, filesPerEntry) {
 		if _, err := l.cfg.Proposer.Propose(ctx, state.NoteFiles{Source: l.source.ID, Gone: some}); err != nil {

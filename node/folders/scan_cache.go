@@ -28,6 +28,8 @@ type cacheEntry struct {
 	Manifest string `json:"manifest"`          // encoded, in base64
 	Refused  string `json:"refused,omitempty"` // why this content cannot be imported
 
+	Recording uint64 `json:"recording,omitempty"` // see [state.Media]
+
 	// Used before [state.ArrivalLevel], when only this cache knew which files had been deleted.
 	ID      state.MediaID `json:"id,omitempty"`
 	Missing bool          `json:"missing,omitempty"`

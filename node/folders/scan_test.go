@@ -49,7 +49,7 @@ func (l *library) arrive(ctx context.Context, one state.Arrival) (state.Media, u
 func add(ctx context.Context, by Proposer, l *library, one state.Arrival, kind string) (state.Media, uint64, error) {
 	done, err := by.Propose(ctx, state.AddMedia{
 		ID: state.MediaID(rand.Text()), Owner: one.Owner, Name: one.Name, Content: state.Content{Blob: one.Blob, Kind: kind},
-		Place: one.Path, Written: one.Written, Source: one.Source, In: one.In, Replace: one.Replace, At: time.Now(),
+		Place: one.Path, Written: one.Written, Source: one.Source, In: one.In, Recording: one.Recording, Replace: one.Replace, At: time.Now(),
 	})
 	m, _ := l.View().File(state.MediaID(done.ID))
 	return m, done.Index, err
@@ -74,7 +74,7 @@ func reading(t *testing.T, files int, source state.Source) (*scanner, *library, 
 		}
 	}
 	now := &clock{time.Now()}
-	f := New(Config{Node: "n1", State: lib, Proposer: lib, Arrive: lib.arrive, Store: inplace.New(Private()), Dir: t.TempDir(), Now: now.now, Logger: slog.New(slog.DiscardHandler)})
+	f := New(Config{Node: "n1", State: lib, Proposer: lib, Arrive: lib.arrive, Store: inplace.New(Private()), Nowhere: func(context.Context, []blobs.Blob) []blobs.Blob { return nil }, Dir: t.TempDir(), Now: now.now, Logger: slog.New(slog.DiscardHandler)})
 	r := &scanner{Folders: f, source: source, log: f.cfg.Logger, file: filepath.Join(t.TempDir(), "s1.json")}
 	r.load()
 	for i := range files {

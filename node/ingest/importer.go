@@ -155,7 +155,7 @@ func (l *Importer) ImportUpload(ctx context.Context, one state.Arrival) (state.M
 		}
 	}
 	made, err := l.cfg.Proposer.Propose(ctx, state.AddMedia{
-		Source: one.Source, In: one.In, Revises: l.previousVersion(ctx, one, content), Seen: l.seen(one), Edited: l.correctedTags(one, content), Guessed: l.derivedTags(one, content),
+		Source: one.Source, In: one.In, Recording: one.Recording, Revises: l.previousVersion(ctx, one, content), Seen: l.seen(one), Edited: l.correctedTags(one, content), Guessed: l.derivedTags(one, content),
 		Guest: one.Guest && l.cfg.State.View().Level() >= state.GuestLevel,
 		ID:    cmp.Or(one.ID, state.MediaID(rand.Text())), Owner: one.Owner, Name: one.Name, Content: content.ForLevel(l.cfg.State.View().Level()), Replace: one.Replace, Uploads: one.Uploads, Upload: one.Upload, Place: one.Path, Written: one.Written, Put: one.Put,
 		Stem: l.cfg.State.View().Stem(one.Name, media.Stem(one.Name)), At: l.cfg.Now().UTC(),

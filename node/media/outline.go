@@ -29,14 +29,7 @@ const (
 // file that cannot be parsed still has an outline, with its first and last bytes.
 func OutlineOf(r io.ReaderAt, size int64) (Outline, error) {
 	w := &fileReader{from: r, size: size, first: videoProbeBytes}
-	var tagged int64
-	for range maxID3Tags {
-		n, tag := id3Size(w.read(tagged, id3Header))
-		if !tag {
-			break
-		}
-		tagged += n
-	}
+	tagged := w.afterID3()
 	c, known := Sniff(w.readUpTo(tagged, SniffLen))
 	if audioOnly[c] {
 		w.first = audioProbeBytes
@@ -48,6 +41,18 @@ func OutlineOf(r io.ReaderAt, size int64) (Outline, error) {
 		walk(w, tagged)
 	}
 	return Outline{w.spans, w.indexed}, w.err
+}
+
+// afterID3 returns the offset after the ID3 tags at the start of the file.
+func (w *fileReader) afterID3() (at int64) {
+	for range maxID3Tags {
+		n, tag := id3Size(w.read(at, id3Header))
+		if !tag {
+			break
+		}
+		at += n
+	}
+	return at
 }
 
 // audioOnly holds the containers with one audio stream and no video.
@@ -208,7 +213,10 @@ func (w *fileReader) outlineFLV(int64) {
 func (w *fileReader) outlineClock(int64) { w.spans = append(w.spans, clockSpans(w.size)...) }
 
 // outlineFLAC adds the metadata blocks before the audio (RFC 9639, section 8).
-func (w *fileReader) outlineFLAC(at int64) {
+func (w *fileReader) outlineFLAC(at int64) { w.add(at, w.flacFrames(at)-at+w.first) }
+
+// flacFrames returns the offset of the first frame of a FLAC stream that starts at the given offset.
+func (w *fileReader) flacFrames(at int64) int64 {
 	pos := at + 4
 	for last := false; !last && !w.mustStop(); {
 		b := w.read(pos, 4)
@@ -218,7 +226,7 @@ func (w *fileReader) outlineFLAC(at int64) {
 		last = b[0]&0x80 != 0
 		pos += 4 + int64(b[1])<<16 + int64(b[2])<<8 + int64(b[3])
 	}
-	w.add(at, pos-at+w.first)
+	return pos
 }
 
 // outlineDSF adds the tag at the end that the header points to (DSF File Format

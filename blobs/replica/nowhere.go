@@ -1,0 +1,35 @@
+package replica
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"malla/blobs"
+)
+
+// Nowhere returns the blobs with a chunk for which every node has answered that it has no copy.
+func (r *Replica) Nowhere(ctx context.Context, all []blobs.Blob) []blobs.Blob {
+	if slices.ContainsFunc(r.members().nodes, func(p blobs.Peer) bool { return !p.Alive }) {
+		return nil
+	}
+	return slices.DeleteFunc(r.Uncopied(ctx, all), func(b blobs.Blob) bool {
+		return !errors.Is(r.openAll(ctx, b), blobs.ErrNotFound)
+	})
+}
+
+// openAll returns the first error from opening the manifest and the chunks of a blob.
+func (r *Replica) openAll(ctx context.Context, b blobs.Blob) error {
+	m, err := r.Manifest(ctx, b.Ref)
+	if err != nil {
+		return err
+	}
+	for _, ref := range append([]blobs.Ref{b.Ref}, m.Chunks...) { // the manifest may be only in memory
+		c, err := r.OpenChunk(ctx, ref)
+		if err != nil {
+			return err
+		}
+		c.Close()
+	}
+	return nil
+}

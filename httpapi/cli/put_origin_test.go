@@ -1,0 +1,76 @@
+package cli
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"malla/httpapi"
+	"malla/node/nodetest"
+	"malla/node/nodetest/suite"
+)
+
+// holds waits until the library has the data at a path.
+func (f *served) holds(path string, data []byte) {
+	f.t.Helper()
+	nodetest.Eventually(f.t, path+" has its content", func() error {
+		all, err := f.admin.Tree(f.t.Context(), "")
+		if err == nil && !slices.ContainsFunc(all, func(m httpapi.PlacedFile) bool {
+			return m.Path == path && m.SHA256 == fmt.Sprintf("%x", sha256.Sum256(data))
+		}) {
+			err = fmt.Errorf("the library has %+v", all)
+		}
+		return err
+	})
+}
+
+func TestPutLeavesFilesFromElsewhereAlone(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	f := newServed(t)
+	for _, album := range []string{"Album", "Party"} {
+		disk := filepath.Join(t.TempDir(), "Music")
+		lays(t, filepath.Join(disk, album, "01.wav"), tone(1, 440))
+		f.shell.ok("put", disk)
+	}
+	f.holds("Music/Album/01.wav", tone(1, 440))
+	f.holds("Music/Party/01.wav", tone(1, 440))
+
+	card := filepath.Join(t.TempDir(), "Card")
+	for n, text := range []string{"first", "second"} {
+		lays(t, filepath.Join(card, "CLIP", "C0001.WAV"), tone(1, float64(100+n)))
+		lays(t, filepath.Join(card, "CLIP", "C0001M01.XML"), []byte(text))
+		lays(t, filepath.Join(card, "INDEX.XML"), []byte(text+" index"))
+		f.shell.ok("put", card)
+	}
+	f.holds("Card/CLIP/C0001M01.XML", []byte("first"))
+	f.holds("Card/CLIP/C0001M01 (2).XML", []byte("second"))
+	f.holds("Card/INDEX.XML", []byte("first index"))
+}
+
+func TestBackupAfterServedFilesChangeBeforeTheirCopy(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	f := newServed(t)
+	dir := f.add("deleted.wav", 110, 0)
+	write := func(name string, data []byte) {
+		lays(t, filepath.Join(dir, name), data)
+		f.holds("disk/"+name, data)
+	}
+	write("a.wav", tone(1, 440))
+	if err := os.Remove(filepath.Join(dir, "deleted.wav")); err != nil {
+		t.Fatal(err)
+	}
+	f.shell.ok("folders", "change", dir, "--copies", "1")
+	for n, title := range []string{"New", "Newer", "The newest"} {
+		write("a.wav", titled(tone(1, 440), title))
+		write("b.wav", tone(1, float64(200+n)))
+	}
+	f.shell.ok("backup", "--with-files", "-o", filepath.Join(t.TempDir(), "backup.tar"))
+	if used, err := f.admin.Usage(t.Context()); err != nil || used.Trash != 0 {
+		t.Errorf("got %+v, %v, want no quota used by the trash", used, err)
+	}
+}

@@ -1,0 +1,166 @@
+package folders
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"malla/blobs"
+	"malla/blobs/inplace"
+	"malla/cluster/state"
+	"malla/node/media"
+)
+
+// matchContent prepares the import of files that may have taken each other's names. It reads them
+// all first, and separates items from their paths where the content has moved, so that
+// [scan.followMove] finds them. unsettled are changed files that cannot be read yet. It returns the
+// files that still need an import.
+func (l *scan) matchContent(ctx context.Context, todo []*candidate, unsettled []string) ([]*candidate, error) {
+	recorded := func(in string) bool { return l.items[in] != nil || l.others[in] != nil }
+	mayHaveMoved := slices.ContainsFunc(unsettled, recorded) ||
+		slices.ContainsFunc(todo, func(c *candidate) bool { return recorded(c.In) }) ||
+		slices.ContainsFunc(l.gone, func(m *state.Media) bool { return m.MissingAt == 0 })
+	if l.view.Level() < state.DurableLevel || len(todo) == 0 || !mayHaveMoved {
+		return todo, nil
+	}
+	todo, err := l.readAll(ctx, todo)
+	if err != nil {
+		return nil, err
+	}
+	var changed []*state.Media
+	arrived := map[string]*cacheEntry{} // path -> content that is no version of what was there
+	for _, c := range todo {
+		m := l.items[c.In]
+		if m != nil {
+			changed = append(changed, m)
+		}
+		if m == nil || m.Recording == 0 || m.Recording != c.known.Recording {
+			arrived[c.In] = c.known
+		}
+	}
+	if err := l.markUncopied(ctx, changed); err != nil {
+		return nil, err
+	}
+	return todo, l.releasePaths(ctx, arrived, slices.Concat(slices.Sorted(maps.Keys(arrived)), unsettled))
+}
+
+// releasePaths turns the records of overwritten paths into vanished files, if their content has
+// arrived elsewhere or a moved file needs the path.
+func (l *scan) releasePaths(ctx context.Context, arrived map[string]*cacheEntry, overwritten []string) error {
+	items, left := slices.Clone(l.gone), map[blobs.Ref]bool{}
+	l.findVanished()
+	for sha := range l.vanished {
+		left[sha] = true
+	}
+	l.vanished = nil
+	for _, in := range overwritten {
+		if m := l.items[in]; m != nil {
+			items, left[m.Content.Blob.SHA256] = append(items, m), true
+		} else if f := l.others[in]; f != nil {
+			left[f.SHA256] = true
+		}
+	}
+	l.retagged = retagged(items, arrived, left)
+	found := map[blobs.Ref]bool{}
+	for in, k := range arrived {
+		found[l.movedContent(in, k)] = true
+	}
+	for some := range slices.Chunk(overwritten, filesPerEntry) {
+		cmd := state.DisplaceFiles{Source: l.source.ID, At: l.cfg.Now().UTC()}
+		for _, in := range some {
+			if f := l.others[in]; f != nil && found[f.SHA256] {
+				l.left = append(l.left, f)
+			}
+			switch m := l.items[in]; {
+			case m == nil:
+			case found[m.Content.Blob.SHA256]:
+				cmd.Moving = append(cmd.Moving, m.Version())
+			case arrived[in] != nil && left[l.movedContent(in, arrived[in])]:
+				cmd.Gone = append(cmd.Gone, m.Version())
+			}
+		}
+		if len(cmd.Moving)+len(cmd.Gone) == 0 {
+			continue
+		}
+		if _, err := l.cfg.Proposer.Propose(ctx, cmd); err != nil {
+			return err
+		}
+		for _, f := range slices.Concat(cmd.Moving, cmd.Gone) {
+			m, _ := l.view.File(f.ID)
+			delete(l.items, l.pathOf(&m))
+			m.MissingAt = cmd.At.UnixMilli()
+			l.gone = append(l.gone, &m)
+		}
+	}
+	return nil
+}
+
+// retagged finds files that were renamed and retagged at once, and maps their paths to the SHA-256
+// that their items have. left is the content that has left its path. Identical files come first, and
+// a recording that several items or files have matches none.
+func retagged(items []*state.Media, arrived map[string]*cacheEntry, left map[blobs.Ref]bool) map[string]blobs.Ref {
+	paths, before, found := map[uint64][]string{}, map[uint64][]blobs.Ref{}, map[blobs.Ref]bool{}
+	for in, k := range arrived {
+		if found[k.blob.SHA256] = true; !left[k.blob.SHA256] {
+			paths[k.Recording] = append(paths[k.Recording], in)
+		}
+	}
+	for _, m := range items {
+		if m.Recording != 0 && !found[m.Content.Blob.SHA256] {
+			before[m.Recording] = append(before[m.Recording], m.Content.Blob.SHA256)
+		}
+	}
+	all := map[string]blobs.Ref{}
+	for recording, was := range before {
+		if now := paths[recording]; len(was) == 1 && len(now) == 1 {
+			all[now[0]] = was[0]
+		}
+	}
+	return all
+}
+
+// movedContent returns the SHA-256 that the item of a file has, if the file was moved.
+func (l *scan) movedContent(in string, k *cacheEntry) blobs.Ref {
+	if sha, ok := l.retagged[in]; ok {
+		return sha
+	}
+	return k.blob.SHA256
+}
+
+// noteRecordings commits the recording hashes of unchanged items that have none. It is too late for
+// that once a file has changed.
+func (l *scan) noteRecordings(ctx context.Context) error {
+	for some := range slices.Chunk(l.unhashed, filesPerEntry) {
+		cmd := state.NoteRecordings{Source: l.source.ID}
+		for _, in := range some {
+			if hash := l.recordingOf(in, l.cache.Files[in]); hash != 0 {
+				cmd.Files = append(cmd.Files, state.FileRecording{File: l.items[in].Version(), Recording: hash})
+			}
+		}
+		if _, err := l.cfg.Proposer.Propose(ctx, cmd); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// recordingOf returns the [media.RecordingHash] of a file. It returns 0 for a sidecar file, and for
+// one that is unreadable or has changed since k was made.
+func (l *scan) recordingOf(in string, k *cacheEntry) uint64 {
+	if k.Recording != 0 || l.files[in].Beside {
+		return k.Recording
+	}
+	f, err := inplace.Open(l.files[in].Path, l.private)
+	if err != nil {
+		return 0
+	}
+	defer f.Close()
+	hash, err := media.RecordingHash(f, k.blob.Size)
+	if err != nil {
+		return 0
+	}
+	if info, err := f.Stat(); err != nil || !k.Same(inplace.StampOf(info)) {
+		return 0
+	}
+	return hash
+}

@@ -1,0 +1,73 @@
+package node_test
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"malla/httpapi"
+	"malla/node"
+	"malla/node/nodetest"
+	"malla/node/nodetest/simnet"
+	"malla/node/nodetest/suite"
+)
+
+func TestIdentityInAServedFolderAndOverWebDAV(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	simnet.Run(t, func(t *testing.T) {
+		m := nodetest.New(t, 1, func(_ int, cfg *node.Config) { cfg.Timing.LookEvery = 300 * time.Millisecond })
+		ok, admin, dir := must(t), m.Node(0).Admin(), filepath.Join(t.TempDir(), "Talks")
+		c := &collected{t, m, admin, dir}
+		has := func(name string, data []byte) string {
+			t.Helper()
+			return c.becomes(name+" has its content", func(files map[string]httpapi.PlacedFile) error {
+				if f := files["Talks/"+name]; f.Size != int64(len(data)) || !f.MissingAt.IsZero() {
+					return fmt.Errorf("there are %+v", files)
+				}
+				return nil
+			})["Talks/"+name].ID
+		}
+		is := func(id, name string, data []byte) {
+			t.Helper()
+			if got := has(name, data); got != id || !bytes.Equal(bytesAt(t, admin, id), data) {
+				t.Errorf("%s is item %s, want %s with its content", name, got, id)
+			}
+		}
+		write := func(name string, data []byte) { old(t, filepath.Join(dir, name), data) }
+		app, err := admin.AddApp(t.Context(), httpapi.NewApp{Name: "files", Files: true})
+		ok(app, err)
+		put := func(name string, data []byte) { davPut(t, m.Node(0), app.Username, app.Password, "Talks/"+name, data) }
+		write("1.wav", sound(1))
+		write("2.wav", sound(2))
+		ok(admin.AddSource(t.Context(), httpapi.NewSource{Dir: dir}))
+		uploaded, served := has("1.wav", sound(1)), has("2.wav", sound(2))
+		put("1.wav", sound(1))
+
+		// A tag editor renumbers the files, and a new one comes first.
+		write("3.wav", retagged(sound(2)))
+		write("2.wav", retagged(sound(1)))
+		write("1.wav", sound(3))
+		has("1.wav", sound(3))
+		is(uploaded, "2.wav", retagged(sound(1)))
+		is(served, "3.wav", retagged(sound(2)))
+
+		// The next memory card overwrites the upload.
+		write("2.wav", sound(4))
+		has("2 (2).wav", sound(4))
+		is(uploaded, "2.wav", retagged(sound(1)))
+
+		ok(nil, os.Remove(filepath.Join(dir, "2.wav")))
+		put("2.wav", nil)
+		put("2.wav", sound(1))
+		is(uploaded, "2.wav", sound(1))
+		other := sound(1)
+		other[5000]++
+		if put("2.wav", other); has("2.wav", other) == uploaded {
+			t.Error("another recording of the same length took over the item")
+		}
+	})
+}

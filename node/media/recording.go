@@ -1,0 +1,171 @@
+package media
+
+import (
+	"crypto/sha256"
+	"encoding/binary"
+	"io"
+)
+
+// How much of a file's packets [RecordingHash] reads.
+const (
+	recordingSamples    = 16
+	recordingSampleSize = 16 << 10 // bytes
+)
+
+// RecordingHash returns a hash of the length of a file's packets and of samples of them. It stays
+// the same when a tag editor changes tags or covers, so it recognizes a recording whose earlier
+// version can no longer be read. It may change when the packets are written in another order. It is
+// never 0, and only read errors are returned.
+//
+// The replicated state stores these hashes, so the result for a file must never change.
+func RecordingHash(f io.ReaderAt, size int64) (uint64, error) {
+	w := &fileReader{from: f, size: size}
+	at := w.afterID3()
+	c, _, _, err := SniffReader(f)
+	if err != nil {
+		return 0, err
+	}
+	sum := sha256.New()
+	if c != Ogg || !w.copyOggPackets(sum, at) {
+		packets := w.packetSpan(c, at)
+		if packets.To = min(packets.To, size); packets.From >= packets.To {
+			packets = Span{0, size}
+		}
+		w.copySamples(sum, packets)
+	}
+	return max(1, binary.BigEndian.Uint64(sum.Sum(nil))), w.err
+}
+
+// copySamples writes the length of a span and evenly spaced parts of it, or all of a short one.
+func (w *fileReader) copySamples(to io.Writer, s Span) {
+	length := s.To - s.From
+	to.Write(binary.BigEndian.AppendUint64(nil, uint64(length)))
+	if length <= recordingSamples*recordingSampleSize {
+		to.Write(w.readUpTo(s.From, int(length)))
+		return
+	}
+	sample := make([]byte, recordingSampleSize)
+	for i := range int64(recordingSamples) {
+		to.Write(w.readInto(sample, s.From+(length-recordingSampleSize)*i/(recordingSamples-1)))
+	}
+}
+
+// copyOggPackets writes the content of the pages after the headers, and reports whether there is
+// any. It cannot take samples: longer tags change the numbers and checksums of all pages.
+func (w *fileReader) copyOggPackets(to io.Writer, at int64) (some bool) {
+	const head = 27
+	page := make([]byte, 255*255)
+	for {
+		b := w.readInto(page[:head+255], at)
+		if len(b) < head || string(b[:4]) != "OggS" || len(b) < head+int(b[26]) {
+			if end := w.audioEnd(); some && at < end { // more packets may follow a damaged page
+				w.copySamples(to, Span{at, end})
+			}
+			return some
+		}
+		length := 0
+		for _, n := range b[head : head+int(b[26])] {
+			length += int(n)
+		}
+		at += head + int64(b[26])
+		if some = some || int64(binary.LittleEndian.Uint64(b[6:])) > 0; some {
+			to.Write(w.readInto(page[:length], at))
+		}
+		at += int64(length)
+	}
+}
+
+// packetSpan returns the part of a file that has all packets and no tags, or an empty span if it is
+// not found. The container starts at the given offset.
+func (w *fileReader) packetSpan(c Container, at int64) Span {
+	switch c {
+	case WAV:
+		return w.audioChunk(at+12, riff)
+	case AIFF:
+		return w.audioChunk(at+12, iff)
+	case CAF:
+		return w.audioChunk(at+8, caf)
+	case DSDIFF:
+		return w.audioChunk(at+16, dff)
+	case W64:
+		return w.audioChunk(at+40, w64)
+	case MOV:
+		return w.mediaBoxes()
+	case Matroska, WebM:
+		return w.clusters()
+	case AVI:
+		lay, _ := aviLayout(w)
+		if b := w.read(lay.first+4, 4); b != nil && !lay.whole {
+			return Span{lay.first, lay.first + 8 + int64(binary.LittleEndian.Uint32(b))}
+		}
+		at = lay.first
+	case ASF:
+		const dataHead = 50 // has the ID of the file, which editors renew
+		at = w.offsetAt(16) + dataHead
+	case DSF:
+		const head = 28 // has the size of the file and the offset of its tag
+		if tag := w.offsetAt(20); tag > 0 {
+			return Span{head, tag}
+		}
+		at = head
+	case FLAC:
+		at = w.flacFrames(at)
+	case MP3:
+		if first, frame, ok := w.firstMPEG(at); ok {
+			at = first
+			if count, _ := frame.count(w, at); count.present {
+				at += int64(frame.length)
+			}
+		}
+	}
+	return Span{at, w.audioEnd()}
+}
+
+// offsetAt reads a little-endian offset of 64 bits. It returns 0 at the end of the file.
+func (w *fileReader) offsetAt(at int64) int64 {
+	if b := w.read(at, 8); b != nil {
+		return int64(binary.LittleEndian.Uint64(b) & (1<<62 - 1))
+	}
+	return 0
+}
+
+// audioChunk returns the data of the first audio chunk from pos on.
+func (w *fileReader) audioChunk(pos int64, k chunkFormat) (s Span) {
+	w.eachChunk(pos, k, func(c chunk) {
+		if c.kind == k.audioID && s.To == 0 {
+			s = Span{c.at, c.to}
+		}
+	})
+	return s
+}
+
+// mediaBoxes returns the span from the first to the last mdat box of an MP4 file.
+func (w *fileReader) mediaBoxes() (s Span) {
+	all, ok := w.atoms(0, w.size)
+	if !ok {
+		lay, _ := movLayout(w)
+		return Span{lay.first, w.size}
+	}
+	for _, a := range all {
+		if a.kind != "mdat" || a.from == a.to {
+			continue
+		}
+		if s.To = a.to; s.From == 0 {
+			s.From = a.from
+		}
+	}
+	return s
+}
+
+// clusters returns the span from the first cluster of a Matroska file to the next other element.
+func (w *fileReader) clusters() Span {
+	var parts []int64
+	first, _ := w.segment(func(p segmentPart) { parts = append(parts, p.from) })
+	s := Span{first, w.size}
+	for _, at := range parts {
+		if at > first {
+			s.To = min(s.To, at)
+		}
+	}
+	return s
+}
