@@ -34,7 +34,7 @@ func TestSeveralHomesInABrowser(t *testing.T) {
 	page := browser(t)
 	signUp(t, page, m.Node(0).PageURL())
 	ana := m.Node(0).User("ana")
-	m.Node(0).Set(ana, map[string]any{"offline": true})
+	m.Node(0).Set(m.Node(0).Admin(), map[string]any{"offline": true})
 	upload(t, ana, "dusk.wav", tune("Dusk", "Tide", "Blue Hour", "1"))
 	film := generated(t, "film.mp4")
 	if _, err := ana.UploadFile(t.Context(), httpapi.File{Name: "S01E01.mp4", Path: "TV/Dark/Season 1/S01E01.mp4", Body: bytes.NewReader(film), Size: int64(len(film))}); err != nil {
