@@ -60,9 +60,9 @@ var mayImport = map[string][]string{
 	"httpapi/api":           {"cluster/state", "blobs", "blobs/files"}, // no server code: state for Limit and errors, blobs for Ref, files for names
 	"httpapi/auth":          {"cluster/state", "cluster/cgroup"},
 	"httpapi/openapi":       {},
-	"httpapi/backup":        {"blobs"},                                                                                                       // only for Ref and ChunkSize
-	"httpapi/migrate":       {"cluster/state"},                                                                                               // only for names without case and accents
-	"httpapi/cli":           {"httpapi/api", "httpapi/backup", "httpapi/migrate", "blobs", "blobs/files", "node/library", "node/filefilter"}, // blobs only for Ref, library for names that all systems take
+	"httpapi/backup":        {"blobs"},                                                                                                                        // only for Ref and ChunkSize
+	"httpapi/migrate":       {"cluster/state"},                                                                                                                // only for names without case and accents
+	"httpapi/cli":           {"httpapi/api", "httpapi/backup", "httpapi/migrate", "blobs", "blobs/files", "node/library", "node/filefilter", "cluster/state"}, // blobs only for Ref, state only for NormalizePath, library for names that all systems take
 	"cluster":               {"cluster/state", "cluster/raftlog", "cluster/transport", "cluster/cgroup", "blobs/files"},
 	"cluster/spill":         {"blobs/files"},
 	"cluster/raftlog":       {"blobs/files", "cluster/cgroup"},
