@@ -98,7 +98,7 @@ func (c call) endsTokens(keep bool) bool { return !keep && c.View().Level() >= s
 
 // removeToken revokes a token, given by name or ID.
 func (c call) removeToken() error {
-	ref := c.Param("id")
+	ref, stale := c.Param("id"), c.Refresh()
 	for x := range c.View().TokensOf(c.UserID()) {
 		if string(x.ID) == ref || strings.EqualFold(x.Name, ref) {
 			if _, err := c.Propose(state.RemoveToken{User: c.UserID(), ID: x.ID}); err != nil {
@@ -106,6 +106,9 @@ func (c call) removeToken() error {
 			}
 			return c.SendJSON(api.Done{OK: true})
 		}
+	}
+	if stale != nil {
+		return stale
 	}
 	return state.Errorf(state.NotFound, "you have no token called %q", state.Shorten(ref))
 }

@@ -83,9 +83,12 @@ func (s *server) serve(c endpoint.Request) error {
 	if err := c.Admit(); err != nil {
 		return err
 	}
-	c.CatchUp()
+	user, err := endpoint.PathLibrary(c)
+	if err != nil {
+		return err
+	}
 	answer := Call{
-		User: endpoint.PathLibrary(c), W: c.W(), R: c.R(), Request: c, Locks: s.locks, Litter: s.junk,
+		User: user, W: c.W(), R: c.R(), Request: c, Locks: s.locks, Litter: s.junk,
 		Elsewhere: func(node string) { c.Repeat(node, "Authorization", "Lock-Token") },
 	}
 	return answer.Answer()

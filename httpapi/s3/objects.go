@@ -294,6 +294,18 @@ const removeBatchSize = 200
 
 // remove moves files to the trash. Missing files count as removed.
 func (c *Call) remove(paths []string) error {
+	missing := func(path string) bool {
+		_, err := c.find(path)
+		return errors.Is(err, errNoKey)
+	}
+	if slices.ContainsFunc(paths, missing) { // it counts as deleted, so the state must be recent
+		if err := c.Request.Refresh(); err != nil {
+			return err
+		}
+		now := c.Request.Library()
+		now.LabelUnstored = c.LabelUnstored
+		c.User = now
+	}
 	keep, err := c.Request.TrashKeep()
 	if err != nil {
 		return err

@@ -75,8 +75,11 @@ func serve(env endpoint.Env, c endpoint.Request, prefix, whole string) error {
 	if err := c.Admit(); err != nil {
 		return err
 	}
-	c.CatchUp()
-	answer := Call{User: endpoint.PathLibrary(c), Name: c.Caller().User.Name, W: c.W(), R: c.R(), Request: c, Signature: signature, Prefix: prefix, Whole: whole}
+	user, err := endpoint.PathLibrary(c)
+	if err != nil {
+		return err
+	}
+	answer := Call{User: user, Name: c.Caller().User.Name, W: c.W(), R: c.R(), Request: c, Signature: signature, Prefix: prefix, Whole: whole}
 	return answer.Answer()
 }
 
