@@ -64,3 +64,22 @@ func TestOfflineUploadsKnowWhyASessionEnded(t *testing.T) {
 		}
 	}
 }
+
+func TestOfflineAdditionsStayOutOfAPlaylistThatWasSharedMeanwhile(t *testing.T) {
+	s := beforeOutage(t)
+	home := goOffline(t, s, "n1")
+	home.do(EditPlaylist{ID: "p", Owner: "ana", Add: []MediaID{"s3"}, Remove: []uint64{1}, At: outageStart.Add(time.Hour)})
+	commit(t, s, "", AddUser{ID: "carl", Name: "carl", Password: "x", At: outageStart})
+	commit(t, s, "", AddGrant{Grant{Owner: "ana", To: "carl", Scope: OnePlaylist, Ref: "p"}})
+	commit(t, s, "", home.queue)
+	got := map[string]string{}
+	for p := range s.View().PlaylistsOf("ana") {
+		for _, e := range p.Entries {
+			got[p.Name] += string(e.Media)
+		}
+	}
+	private, _ := s.View().Media("s3")
+	if s.View().MayRead("carl", &private) || got["Mix"] != "s1s2" || got["Mix (added offline)"] != "s3" {
+		t.Errorf("got the playlists %v, want s3 only in a private one", got)
+	}
+}

@@ -108,6 +108,12 @@ func (c MergePlaylist) apply(t *tx) (string, error) {
 		}
 		p = Playlist{ID: c.ID, Owner: c.Owner, CreatedAt: c.At}
 	}
+	if durable && t.view().isPlaylistShared(c.Owner, c.ID) {
+		var err error
+		if c, err = t.divertAdditions(c, p); err != nil {
+			return "", err
+		}
+	}
 	h := *cmp.Or(p.History, &PlaylistHistory{Name: p.Name, Rules: p.Rules, Entries: p.Entries})
 	at, _ := slices.BinarySearchFunc(h.Edits, c.At, func(e MergePlaylist, at time.Time) int { return e.At.Compare(at) })
 	h.Edits = slices.Insert(slices.Clone(h.Edits), at, c)
@@ -129,6 +135,27 @@ func (c MergePlaylist) apply(t *tx) (string, error) {
 	p.History = &h
 	playlists.put(t, &p)
 	return string(p.ID), nil
+}
+
+// divertAdditions puts what an edit adds to the shared playlist p into a private one, and returns the
+// rest of the edit. Its user did not know that others would get access.
+func (t *tx) divertAdditions(c MergePlaylist, p Playlist) (MergePlaylist, error) {
+	const suffix = " (added offline)"
+	private := MergePlaylist{ID: "OFFLINE" + c.ID, Owner: c.Owner, Title: truncateUTF8(p.Name, MaxNameLen-len(suffix)) + suffix, At: c.At}
+	placed, there := c.Place, numbersOf(p.Entries)
+	c.Place, c.Rules = nil, nil // a shared playlist cannot have rules
+	for _, e := range placed {
+		if c.moves(e) || there[e.N] {
+			c.Place = append(c.Place, e)
+		} else {
+			private.Place = append(private.Place, e)
+		}
+	}
+	if len(private.Place) == 0 {
+		return c, nil
+	}
+	_, err := private.apply(t)
+	return c, err
 }
 
 func (p *Playlist) replay(c MergePlaylist) {
