@@ -206,13 +206,18 @@ func (b *Backlog) Adopt(request string, c state.AddMedia, chunks []blobs.Ref) er
 	return err
 }
 
+// maxReplaced is how many earlier waiting versions of its file an upload remembers.
+const maxReplaced = 100
+
 func (b *Backlog) keep(journal string, w Waiting, chunks []blobs.Ref) (Waiting, error) {
 	owner, _ := b.m.cfg.State.View().User(w.Owner)
 	b.mu.Lock()
 	b.order++
 	w.Order, w.OwnerName = b.order, owner.Name
-	if earlier := b.byTarget[w.target()]; len(earlier) > 0 && len(w.Replaces) > 0 {
-		w.Replaces = append(w.Replaces, earlier[len(earlier)-1].Blob.SHA256)
+	if earlier := b.byTarget[w.target()]; len(w.Replaces) > 0 {
+		for _, e := range earlier[max(0, len(earlier)-maxReplaced):] { // any of them may be discarded
+			w.Replaces = append(w.Replaces, e.Blob.SHA256)
+		}
 	}
 	b.mu.Unlock()
 	if err := b.save(journal, w, chunks); err != nil {
