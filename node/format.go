@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"malla/blobs/upload"
 	"malla/cluster/raftlog"
 )
 
@@ -20,7 +21,31 @@ import (
 // format until the mesh has reached its format level.
 //
 // The contents of the log and the state have their own format levels; see package state.
-const dataFormat = 1
+const dataFormat = 2
+
+// plainFormat is that of a directory without waiting uploads. Versions that know only this format
+// would import such uploads unchecked, and delete those that are refused.
+const plainFormat = 1
+
+// blockDowngrade keeps those versions from starting with this node's data.
+func (n *Node) blockDowngrade() error {
+	n.formatFile.Lock()
+	defer n.formatFile.Unlock()
+	return claimFormat(n.cfg.Data, dataFormat, n.cfg.Version+"(holding-the-only-copy-of-waiting-uploads)") // they print one word
+}
+
+// allowDowngrade undoes blockDowngrade when the node stops, unless an upload may still wait.
+func (n *Node) allowDowngrade() error {
+	n.formatFile.Lock()
+	defer n.formatFile.Unlock()
+	if format, _, _ := readFormat(n.cfg.Data); format != dataFormat {
+		return nil
+	}
+	if waiting, err := upload.ReadWaiting(filepath.Join(n.cfg.Data, "uploads")); err != nil || len(waiting) > 0 {
+		return err
+	}
+	return raftlog.WriteFile(formatPath(n.cfg.Data), fmt.Appendln(nil, plainFormat, n.cfg.Version))
+}
 
 func formatPath(data string) string { return filepath.Join(data, "format") }
 
@@ -54,7 +79,7 @@ func checkFormat(data string, known int) error {
 }
 
 // claimFormat checks the format and records that version writes the format mine from here on. It
-// must be called before anything else in the data directory is read or written.
+// must be called before anything is written in that format.
 func claimFormat(data string, mine int, version string) error {
 	if err := checkFormat(data, mine); err != nil {
 		return err

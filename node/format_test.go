@@ -34,7 +34,7 @@ func TestNewerDataIsNotTakenForDamage(t *testing.T) {
 				t.Fatal("there is no such file", err)
 			}
 			for _, path := range append(found, filepath.Join(data, "format")) {
-				if err := os.WriteFile(path, []byte("2 v9.1.0\nand more"), 0o600); err != nil {
+				if err := os.WriteFile(path, []byte("3 v9.1.0\nand more"), 0o600); err != nil {
 					t.Fatal(err)
 				}
 			}

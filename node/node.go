@@ -21,6 +21,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -103,6 +104,8 @@ type Node struct {
 
 	foldersHaveCopies atomic.Bool // while draining: other nodes have the required copies of its served folders
 
+	formatFile sync.Mutex // held while the file "format" is changed
+
 	requests    context.Context // base context of all user requests
 	endRequests context.CancelFunc
 }
@@ -148,7 +151,7 @@ func (n *Node) openData() error {
 		return fmt.Errorf("--data %s: %w", n.cfg.Data, err)
 	}
 	n.cfg.Data = dir
-	if err := claimFormat(dir, dataFormat, n.cfg.Version); err != nil {
+	if err := checkFormat(dir, dataFormat); err != nil {
 		return fmt.Errorf("--data %s: %w", dir, err)
 	}
 	_, size, err := files.Disk(dir)
@@ -243,11 +246,12 @@ func (n *Node) openBlobs() error {
 	n.link.Handle("GET "+sparesPath, http.HandlerFunc(n.serveSpares))
 	n.uploads, err = upload.Open(upload.Config{
 		Dir: filepath.Join(dir, "uploads"), Dest: n.replica, Parallel: n.replica.Parallel, Logger: n.log,
-		Self: string(n.id), Peers: n.peers,
+		Self: string(n.id), Peers: n.peers, BeforeKeep: n.blockDowngrade,
 	})
 	if err != nil {
 		return err
 	}
+	n.life.opened("format", n.allowDowngrade)
 	n.life.opened("uploads", n.uploads.Close)
 	n.link.Handle("/uploads/", n.uploads.Handler())
 	return nil

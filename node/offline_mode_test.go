@@ -102,6 +102,14 @@ func (o outage) restartOthers(reserve uint64) {
 	}
 }
 
+// wantFormat checks the format of the first home's data. The last release starts only with 1.
+func (o outage) wantFormat(want string) {
+	o.t.Helper()
+	if got, err := os.ReadFile(filepath.Join(o.home.Data(), "format")); !strings.HasPrefix(string(got), want) {
+		o.t.Errorf("got the format %q, %v, want %q", got, err, want)
+	}
+}
+
 func second(_ any, err error) error { return err }
 
 func TestOfflineModeIsOffByDefault(t *testing.T) {
@@ -292,7 +300,9 @@ func TestWaitingUploadsReplaceOnlyWhatTheirSenderSaw(t *testing.T) {
 		upload(t, ana, "both.wav", wavOf(4000, 2))
 		o.begin()
 		o.send(ana, httpapi.File{Name: "mine.wav", Replace: true}, wavOf(4000, 3))
+		middle := o.send(ana, httpapi.File{Name: "mine.wav", Replace: true}, wavOf(4000, 8))
 		o.send(ana, httpapi.File{Name: "mine.wav", Replace: true}, wavOf(4000, 4))
+		ok(nil, ana.DiscardUpload(ctx, middle))
 		o.send(ana, httpapi.File{Name: "both.wav", Replace: true}, wavOf(4000, 5))
 		problem(t, "not media", second(ana.Upload(ctx, "text.wav", strings.NewReader("only some text"), -1, nil)), 422, "")
 		problem(t, "over the quota with those that wait", second(ana.Upload(ctx, "big.wav", bytes.NewReader(wavOf(85_000, 7)), -1, nil)), 507, "")
@@ -301,6 +311,7 @@ func TestWaitingUploadsReplaceOnlyWhatTheirSenderSaw(t *testing.T) {
 		o.end()
 		o.wantWaiting()
 		o.home.Kill()
+		o.wantFormat("1 ")
 		o.Node(1).WaitReady()
 		for name, seed := range map[string]byte{"mine.wav": 4, "both.wav": 6, "both (2).wav": 5} {
 			nodetest.Eventually(t, "another home has "+name, func() error { return download(there, name, wavOf(4000, seed)) })
@@ -393,6 +404,7 @@ func TestWaitingUploadsOutliveTheirNode(t *testing.T) {
 		})
 		must(t)(nil, o.admin.ForgetNode(ctx, o.home.Name(), api.Forced))
 		o.home.Stop()
+		o.wantFormat("2 ")
 		simnet.Of(t).Heal()
 		var cfg node.Config
 		o.home.Change(func(c *node.Config) { cfg = *c })

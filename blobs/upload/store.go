@@ -87,6 +87,8 @@ type Config struct {
 
 	Parallel func() int // returns how many chunks of an upload to replicate at once; nil: one
 
+	BeforeKeep func() error // called before [Store.Keep] writes anything; may be nil
+
 	Self  string // id of this node
 	Peers Peers
 	// Patience is the timeout for requests to other nodes. Default 3 seconds.

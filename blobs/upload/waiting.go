@@ -50,6 +50,9 @@ func (s *Store) Keep(from Snapshot) error {
 	from.Size, from.Stored, from.Finished, from.Hash = from.Blob.Size, from.Blob.Size, true, []byte{}
 	entries := append(from.entries(handler{Gen: 1, Node: s.cfg.Self}), entry{At: time.Now(), Waiting: from.Waiting})
 	lines, err := encode(entries...)
+	if err == nil && s.cfg.BeforeKeep != nil {
+		err = s.cfg.BeforeKeep()
+	}
 	if err != nil {
 		return err
 	}

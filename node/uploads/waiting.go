@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
-	"strconv"
 	"time"
 
 	"malla/blobs"
@@ -102,11 +101,10 @@ func (w *Waiting) arrival(view *state.View) state.Arrival {
 	return one
 }
 
-// snapshot returns the content of its journal. With the metadata, an older version imports it too.
+// snapshot returns the content of its journal.
 func (w *Waiting) snapshot(id string, chunks []blobs.Ref) (upload.Snapshot, error) {
 	text, err := json.Marshal(w)
 	return upload.Snapshot{Chunks: chunks, Info: upload.Info{
 		ID: id, Owner: string(w.Owner), Blob: w.Blob, Created: time.Now(), Waiting: string(text),
-		Meta: map[string]string{"filename": w.Name, "relativePath": w.Path, "beside": strconv.FormatBool(w.Beside)},
 	}}, err
 }
