@@ -131,6 +131,11 @@ func TestARestartedNodeLoadsOnlyWhatWasCommitted(t *testing.T) {
 		nodes := m.up(3)
 		alone := m.leader(nodes...)
 		others := except(nodes, alone)
+		poll.Until(t, "offline mode is on", func() error {
+			on := state.Settings{Offline: true, Signup: state.SignupOpen, Copies: 3, Ack: "majority", Voters: 3, JobsKeep: time.Hour, MaxDuration: time.Hour}
+			_, err := alone.c.Propose(t.Context(), state.SetSettings{Settings: on})
+			return err
+		})
 		alone.writes("committed")
 		m.net.split([]*node{alone}, others)
 		if alone.addUser("only-in-its-log") == nil {

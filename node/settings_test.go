@@ -34,7 +34,7 @@ func TestWhatHoldsOnAllNodes(t *testing.T) {
 		m.Node(0).Set(admin, map[string]any{"voters": 3})
 		{ // a flag counts for nothing, and is named
 			s, err := admin.Settings(t.Context())
-			if err != nil || !s.Agreed || s.Signup != "open" || s.Copies != 3 || s.CutOff != 30*24*3600 {
+			if err != nil || !s.Agreed || s.Signup != "open" || s.Copies != 3 || s.CutOff != 60 || s.Offline {
 				t.Fatalf("the mesh began with %+v, %v", s, err)
 			}
 			want := []httpapi.Overruled{{Node: "node3", Setting: "signup", Flag: "--signup", Value: "closed", Holds: "open"}, {Node: "node3", Setting: "copies", Flag: "--copies", Value: "2", Holds: "3"}}
