@@ -2,10 +2,13 @@ package upload
 
 import (
 	"context"
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
 	"time"
+
+	"malla/blobs"
 )
 
 // How long an upload is kept after its last activity.
@@ -62,6 +65,9 @@ func (s *Store) Expire(now time.Time, uptime time.Duration) (n int) {
 	for _, e := range entries {
 		id, _, _ := strings.Cut(e.Name(), ".")
 		_, unknown := s.get(id) // retries journals that were unreadable
+		if errors.Is(unknown, blobs.ErrUnavailable) && uptime <= keepComplete {
+			continue // it may be a waiting upload, and readable again soon
+		}
 		if info, err := e.Info(); unknown != nil && err == nil && now.Sub(info.ModTime()) > keepComplete {
 			os.RemoveAll(filepath.Join(s.cfg.Dir, e.Name()))
 		}

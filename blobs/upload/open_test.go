@@ -88,6 +88,7 @@ func TestWhatCanNeverBeReadIsRemoved(t *testing.T) {
 	unreadable(t, s.journal(id))
 	s = openStore(t, d, dir)
 	s.Expire(time.Now().Add(29*day), 29*day)
+	s.Expire(time.Now().Add(365*day), day)
 	if got := names(t, dir); len(got) != 2 {
 		t.Fatalf("left: %v, want journal and part", got)
 	}
