@@ -25,6 +25,7 @@ type Backlog struct {
 	mu       sync.Mutex // guards the fields below, and those of the entries
 	all      map[state.MediaID]*entry
 	byTarget map[target][]*entry     // oldest first
+	byStem   map[target]*entry       // the newest recording
 	totals   map[state.UserID]Totals // "" -> of all users
 	imported map[state.MediaID]entry // for as long as their journals stay
 	order    uint64                  // of the newest
@@ -50,7 +51,8 @@ type Totals struct {
 func newBacklog(m *Manager) *Backlog {
 	b := &Backlog{
 		m: m, wake: make(chan struct{}, 1),
-		all: map[state.MediaID]*entry{}, byTarget: map[target][]*entry{}, totals: map[state.UserID]Totals{}, imported: map[state.MediaID]entry{},
+		all: map[state.MediaID]*entry{}, byTarget: map[target][]*entry{}, byStem: map[target]*entry{},
+		totals: map[state.UserID]Totals{}, imported: map[state.MediaID]entry{},
 	}
 	for _, info := range m.cfg.Store.Resumables() {
 		b.load(info)
@@ -90,6 +92,9 @@ func (b *Backlog) add(journal string, w Waiting) {
 		b.all[w.ID], b.order = e, max(b.order, w.Order)
 		b.byTarget[w.target()] = append(b.byTarget[w.target()], e)
 		slices.SortFunc(b.byTarget[w.target()], byOrder)
+		if other := b.byStem[w.stem()]; !w.Beside && (other == nil || other.Order < w.Order) {
+			b.byStem[w.stem()] = e
+		}
 		b.count(e, 1)
 		b.nudge()
 	}
@@ -110,6 +115,9 @@ func (b *Backlog) remove(e *entry, media state.MediaID) {
 	defer b.mu.Unlock()
 	b.count(e, -1)
 	delete(b.all, e.ID)
+	if b.byStem[e.stem()] == e {
+		delete(b.byStem, e.stem())
+	}
 	to := e.target()
 	if b.byTarget[to] = slices.DeleteFunc(b.byTarget[to], func(x *entry) bool { return x == e }); len(b.byTarget[to]) == 0 {
 		delete(b.byTarget, to)
@@ -213,7 +221,7 @@ func (b *Backlog) keep(journal string, w Waiting, chunks []blobs.Ref) (Waiting, 
 	owner, _ := b.m.cfg.State.View().User(w.Owner)
 	b.mu.Lock()
 	b.order++
-	w.Order, w.OwnerName = b.order, owner.Name
+	w.Order, w.OwnerName, w.Companion = b.order, owner.Name, b.companion(&w)
 	if earlier := b.byTarget[w.target()]; len(w.Replaces) > 0 {
 		for _, e := range earlier[max(0, len(earlier)-maxReplaced):] { // any of them may be discarded
 			w.Replaces = append(w.Replaces, e.Blob.SHA256)

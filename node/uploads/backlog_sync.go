@@ -76,6 +76,10 @@ func (b *Backlog) begin(ctx context.Context, e *entry) (attempt func()) {
 	if e.failure.Reason == reasonQuota && time.Now().After(e.due) && view.CheckQuota(view.Successor(e.Owner), e.Blob.Size) == nil {
 		e.failure = Obstacle{}
 	}
+	if recording := b.all[e.Companion.Of]; recording != nil {
+		b.setObstacle(e, cmp.Or(b.refusal(view, &e.Waiting), recording.Obstacle))
+		return nil
+	}
 	b.setObstacle(e, cmp.Or(b.refusal(view, &e.Waiting), e.failure))
 	if e.Refused || time.Now().Before(e.due) {
 		return nil
@@ -143,6 +147,7 @@ func (b *Backlog) commit(ctx context.Context, e *entry, w Waiting) error {
 	}
 	named := upload.Named{Media: string(w.ID), Name: w.Name}
 	if !wasImported(view, w.ID) {
+		b.followRecording(view, &w)
 		file, err := b.m.cfg.Arrive(ctx, w.arrival(view))
 		if err != nil {
 			return err

@@ -22,6 +22,7 @@ type Waiting struct {
 	Since     time.Time     `json:"since"`
 	Order     uint64        `json:"order"`              // among this node's waiting uploads; clocks can jump
 	Replaces  []blobs.Ref   `json:"replaces,omitempty"` // SHA-256 of the versions that its sender knew and meant to replace
+	Companion Companion     `json:"companion,omitzero"`
 
 	// See [state.Arrival].
 	Name    string     `json:"name"`
