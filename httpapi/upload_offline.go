@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
+	"time"
 
 	"malla/blobs"
 	"malla/blobs/upload"
@@ -42,6 +43,16 @@ func (c *call) checkOnline(size int64) error {
 		return state.Errorf(state.NoLeader, offline+"try again later. Only uploads from the web page, malla put, or the API with Prefer: respond-async can wait on a node")
 	}
 	return state.Errorf(state.NoLeader, offline+"use another node, or try again later. With the setting offline, uploads can wait on a node")
+}
+
+// startOverAfter is how long an outage must last before it is worth repeating an upload.
+const startOverAfter = time.Minute
+
+// shouldStartOver reports whether the client should give up an upload that cannot be resumed without
+// the mesh, because a new one could wait on this node.
+func (c *call) shouldStartOver(err error) bool {
+	return errors.Is(err, blobs.ErrUnavailable) && c.mayWait && c.r.Method != http.MethodDelete &&
+		c.api.cfg.Offline() && c.api.cfg.Apart != nil && c.api.cfg.Apart() > startOverAfter
 }
 
 // storeContext returns the context for storing this request's bytes. It must not be used for the
