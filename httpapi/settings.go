@@ -1,10 +1,8 @@
 package httpapi
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"reflect"
 	"strings"
@@ -42,6 +40,7 @@ func (c *call) showSettings() error {
 	_, agreed := c.view.Settings()
 	s := c.Settings()
 	answer := MeshSettings{Settings: settingsOf(s), Agreed: agreed, ChangedAt: api.WireTime(s.ChangedAt)}
+	answer.Offline = c.view.OfflineMode()
 	answer.Televisions = formatTelevisions(c.view, s.Televisions)
 	if c.Query("fields") == "true" {
 		answer.Fields = api.SettingFields()
@@ -69,6 +68,7 @@ func (c *call) changeSettings() error {
 		if before.Changed == 0 {
 			before.CutOff = state.DefaultCutOff // the mesh has no settings yet
 		}
+		before.Offline = c.view.OfflineMode()
 		ask := settingsOf(before)
 		shown := formatTelevisions(c.view, before.Televisions)
 		ask.Televisions = shown
@@ -79,9 +79,7 @@ func (c *call) changeSettings() error {
 		if err != nil {
 			return err
 		}
-		if now.Offline != before.Offline && !namesCutOff(body) {
-			now.CutOff = cutOffFor(now)
-		}
+		c.switchOfflineMode(&now, before, body)
 		if ask.Televisions != shown {
 			if now.Televisions, err = c.parseTelevisions(ask.Televisions); err != nil {
 				return err
@@ -96,25 +94,6 @@ func (c *call) changeSettings() error {
 		}
 		c.view = c.api.cfg.State.View()
 	}
-}
-
-// namesCutOff reports whether a change of the settings has a value for cut_off.
-func namesCutOff(body []byte) bool {
-	var fields struct {
-		CutOff *json.RawMessage `json:"cut_off"`
-	}
-	return json.Unmarshal(bytes.TrimPrefix(body, []byte("\ufeff")), &fields) == nil && fields.CutOff != nil
-}
-
-// cutOffFor returns the cut-off after offline mode was turned on or off.
-func cutOffFor(s state.Settings) time.Duration {
-	switch {
-	case s.Offline && s.CutOff == state.DefaultCutOff:
-		return state.OfflineCutOff
-	case !s.Offline && (s.CutOff == 0 || s.CutOff > state.DefaultCutOff):
-		return state.DefaultCutOff
-	}
-	return s.CutOff
 }
 
 // eachSetting calls f with the API field and the stored field of each setting that is not converted

@@ -99,7 +99,7 @@ func askHolders[T any](c *call, path string, found func(node string, answer T)) 
 	var asking sync.WaitGroup
 	var mu sync.Mutex // guards unreachable, and is held for found
 	for _, n := range c.api.cfg.Mesh.Nodes() {
-		if n.Self || n.WaitingUploads == 0 && !c.view.OfflineMode() {
+		if n.Self || n.WaitingUploads == 0 && !c.view.MayHoldUploads(state.NodeID(n.ID)) {
 			continue
 		}
 		asking.Go(func() {

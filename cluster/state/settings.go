@@ -2,6 +2,7 @@ package state
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"time"
 	"unicode"
@@ -43,6 +44,10 @@ type Settings struct {
 	Jellyfin    bool          `json:"jellyfin,omitempty"`   // serve Jellyfin's API; since JellyfinLevel
 	Online      Online        `json:"online,omitzero"`      // metadata services; since OnlineLevel
 	Zones       ZoneSettings  `json:"zones,omitzero"`       // since OfflineLevel
+
+	// Unsynced lists the nodes that may still have had waiting uploads when Offline was turned off, as
+	// IDs between spaces. Since DurableLevel.
+	Unsynced string `json:"unsynced,omitempty"`
 
 	Changed   uint64    `json:"changed"` // log index of the last change
 	ChangedAt time.Time `json:"changed_at"`
@@ -111,7 +116,7 @@ type SetSettings struct {
 }
 
 func (c SetSettings) level() int {
-	if c.Settings.Offline {
+	if c.Settings.Offline || c.Settings.Unsynced != "" {
 		return DurableLevel
 	}
 	if c.Settings.Zones != (ZoneSettings{}) {
@@ -162,6 +167,12 @@ func (v *View) Settings() (Settings, bool) {
 func (v *View) OfflineMode() bool {
 	s, agreed := v.Settings()
 	return s.Offline || agreed && v.Level() == OfflineLevel && v.expectsOutages(s)
+}
+
+// MayHoldUploads reports whether a node may have waiting uploads that it has not reported.
+func (v *View) MayHoldUploads(node NodeID) bool {
+	s, _ := v.Settings()
+	return v.OfflineMode() || slices.Contains(strings.Fields(s.Unsynced), string(node))
 }
 
 // expectsOutages reports whether a mesh has several zones and a long cut-off.

@@ -1,0 +1,50 @@
+package httpapi
+
+import (
+	"bytes"
+	"encoding/json"
+	"strings"
+	"time"
+
+	"malla/cluster/state"
+)
+
+// switchOfflineMode adjusts the settings that depend on offline mode. body is the requested change.
+func (c *call) switchOfflineMode(now *state.Settings, before state.Settings, body []byte) {
+	if now.Offline != before.Offline && !namesCutOff(body) {
+		now.CutOff = cutOffFor(*now)
+	}
+	switch {
+	case c.view.Level() < state.DurableLevel:
+		now.Offline = now.Offline && !before.Offline // the mode follows from the cut-off there
+	case now.Offline:
+		now.Unsynced = ""
+	case before.Offline || before.Unsynced != "":
+		var nodes []string
+		for _, n := range c.api.cfg.Mesh.Nodes() {
+			if c.view.MayHoldUploads(state.NodeID(n.ID)) && (n.State != "alive" || n.WaitingUploads > 0) {
+				nodes = append(nodes, n.ID)
+			}
+		}
+		now.Unsynced = strings.Join(nodes, " ")
+	}
+}
+
+// namesCutOff reports whether a change of the settings has a value for cut_off.
+func namesCutOff(body []byte) bool {
+	var fields struct {
+		CutOff *json.RawMessage `json:"cut_off"`
+	}
+	return json.Unmarshal(bytes.TrimPrefix(body, []byte("\ufeff")), &fields) == nil && fields.CutOff != nil
+}
+
+// cutOffFor returns the cut-off after offline mode was turned on or off.
+func cutOffFor(s state.Settings) time.Duration {
+	switch {
+	case s.Offline && s.CutOff == state.DefaultCutOff:
+		return state.OfflineCutOff
+	case !s.Offline && (s.CutOff == 0 || s.CutOff > state.DefaultCutOff):
+		return state.DefaultCutOff
+	}
+	return s.CutOff
+}
