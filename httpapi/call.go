@@ -119,6 +119,9 @@ func (c *call) UserID() state.UserID { return c.caller.User.ID }
 func (c *call) Propose(cmd state.Command) (state.Result, error) {
 	ctx, cancel := context.WithTimeout(c.r.Context(), proposeTime)
 	defer cancel()
+	if _, is := cmd.(state.EditPlaylist); is {
+		ctx = uploads.WithSender(ctx, c.credential())
+	}
 	cmd, tell := c.withAudit(cmd)
 	done, err := c.api.cfg.Proposer.Propose(ctx, cmd)
 	if err != nil {

@@ -8,13 +8,17 @@ import (
 	"malla/cluster/state"
 	"malla/httpapi"
 	"malla/node/offline"
+	"malla/node/uploads"
 )
 
 func queueFile(data string) string { return filepath.Join(data, "offline-changes") }
 
 // openQueue opens the queue for changes that users make while this node is offline.
 func (n *Node) openQueue() (err error) {
-	n.queue, err = offline.Open(offline.Config{Node: n.id, File: queueFile(n.cfg.Data), State: n.state, Mesh: n.cluster, MayWait: n.mayWait, Logger: n.log})
+	n.queue, err = offline.Open(offline.Config{
+		Node: n.id, File: queueFile(n.cfg.Data), State: n.state, Mesh: n.cluster, MayWait: n.mayWait, Logger: n.log,
+		Sender: uploads.SenderOf, Revoked: func(view *state.View, sender string) bool { return n.api.Backlog().Revoked(view, sender) },
+	})
 	return err
 }
 
@@ -42,7 +46,7 @@ func checkWaiting(s httpapi.NodeStatus) error {
 // checkUnseenUploads returns an error if a node that is down may have the only copy of uploads.
 func checkUnseenUploads(view *state.View, s httpapi.NodeStatus) error {
 	record, member := view.Node(state.NodeID(s.ID))
-	if !member || cluster.Replaced(record) || s.Draining == httpapi.IsEmpty || !view.OfflineMode() && s.WaitingUploads == 0 {
+	if !member || cluster.Replaced(record) || s.Draining == httpapi.IsEmpty || !view.MayHoldUploads(record.ID) && s.WaitingUploads == 0 {
 		return nil
 	}
 	return state.Errorf(state.Conflict, "the other nodes have all files of the library, but %s may have the only copy of uploads that it accepted offline: reconnect it, or force the removal if it is gone for good", s.Name)

@@ -17,6 +17,7 @@ import (
 
 	"github.com/pquerna/otp/totp"
 
+	"malla/blobs"
 	"malla/httpapi"
 	"malla/httpapi/api"
 	"malla/node"
@@ -229,6 +230,11 @@ func TestWaitingUploadsAreCheckedAgain(t *testing.T) {
 		ok(token, err)
 		laptop := ana.At(ana.Base)
 		laptop.Token = token.Token
+		stolen := users["signedout"]
+		upload(t, stolen, "old.wav", wavOf(4000, 1))
+		upload(t, stolen, "new.wav", wavOf(4000, 3))
+		list, err := stolen.AddPlaylist(ctx, api.NewPlaylist{Name: "Best", Media: []string{"old.wav"}})
+		ok(list, err)
 
 		o.begin()
 		ana = at(o.Node(1), ana)
@@ -243,6 +249,7 @@ func TestWaitingUploadsAreCheckedAgain(t *testing.T) {
 		for _, name := range names {
 			ids[name] = o.send(users[name], httpapi.File{Name: name + ".wav"}, data)
 		}
+		ok(stolen.ChangePlaylist(ctx, list.ID, api.PlaylistChange{Name: new("Rubbish"), Media: &[]string{"new.wav"}}))
 		rubbish := o.send(laptop, httpapi.File{Name: "thesis.wav", Replace: true}, data)
 		// This one completes without the preference, and so gets 503. It must not be imported either.
 		meta := "replace dHJ1ZQ==,filename " + base64.StdEncoding.EncodeToString([]byte("thesis.wav"))
@@ -256,6 +263,11 @@ func TestWaitingUploadsAreCheckedAgain(t *testing.T) {
 		time.Sleep(11 * time.Second) // complete uploads are imported in the background by now
 		ok(nil, download(ana, "thesis.wav", wavOf(4000, 1)))
 		ok(nil, download(ana, "inherited.wav", data))
+		owner := o.Node(1).Client()
+		ok(owner.Login(ctx, "signedout", "correct horse"))
+		if lists, err := owner.Playlists(ctx); len(lists) != 1 || lists[0].Name != "Best" || lists[0].Count != 2 {
+			t.Errorf("got %+v, %v, want only the addition of the ended session", lists, err)
+		}
 		if text := metrics(t, o.home); !strings.Contains(text, "malla_waiting_uploads 6") || !strings.Contains(text, "malla_refused_uploads 6") {
 			t.Error("the metrics do not show six refused uploads")
 		}
@@ -308,14 +320,44 @@ func TestWaitingUploadsReplaceOnlyWhatTheirSenderSaw(t *testing.T) {
 		problem(t, "over the quota with those that wait", second(ana.Upload(ctx, "big.wav", bytes.NewReader(wavOf(85_000, 7)), -1, nil)), 507, "")
 		there, theirs := at(o.Node(1), ana), wavOf(4000, 6)
 		ok(there.UploadFile(ctx, httpapi.File{Name: "both.wav", Replace: true, Body: bytes.NewReader(theirs), Size: int64(len(theirs))}))
+		o.send(ana, httpapi.File{Name: "01.wav", Path: "Card/01.wav"}, wavOf(4000, 9))
+		o.send(ana, httpapi.File{Name: "01.en.lrc", Path: "Card/01.en.lrc", Beside: true}, []byte("[00:01]mine"))
+		ok(there.UploadFile(ctx, httpapi.File{Name: "01.wav", Path: "Card/01.wav", Body: bytes.NewReader(wavOf(4000, 10)), Size: int64(len(theirs))}))
 		o.end()
 		o.wantWaiting()
+		files, err := ana.Tree(ctx, "Card")
+		if !slices.ContainsFunc(files, func(f api.PlacedFile) bool { return f.Path == "Card/01 (2).en.lrc" }) {
+			t.Errorf("got %+v, %v, want lyrics with the number of their song", files, err)
+		}
 		o.home.Kill()
 		o.wantFormat("1 ")
 		o.Node(1).WaitReady()
 		for name, seed := range map[string]byte{"mine.wav": 4, "both.wav": 6, "both (2).wav": 5} {
 			nodetest.Eventually(t, "another home has "+name, func() error { return download(there, name, wavOf(4000, seed)) })
 		}
+	})
+}
+
+func TestWaitingUploadsStartOverInALongOutage(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	simnet.Run(t, func(t *testing.T) {
+		o := newOutage(t, map[string]any{"offline": true})
+		ana, data := o.user("ana"), wavOf(blobs.ChunkSize+4000, 1)
+		meta := "filename " + base64.StdEncoding.EncodeToString([]byte("film.wav"))
+		path := tus(t, ana, o.home, "POST", "/files/", nil, "Upload-Length", fmt.Sprint(len(data)), "Upload-Metadata", meta).Header.Get("Location")
+		patch(t, ana, o.home, path, 0, data[:blobs.ChunkSize])
+		o.begin()
+		if got := tus(t, ana, o.home, "HEAD", path, nil, "Prefer", api.RespondAsync).StatusCode; got != http.StatusLocked {
+			t.Errorf("in a short outage: got %d, want 423", got)
+		}
+		o.send(ana, httpapi.File{Name: "film.wav", Location: o.home.URL() + path}, data)
+		if got := tus(t, ana, o.home, "HEAD", path, nil).StatusCode; got != http.StatusLocked {
+			t.Errorf("without the preference: got %d, want 423", got)
+		}
+		o.end()
+		o.wantWaiting()
+		must(t)(nil, download(ana, "film.wav", data))
 	})
 }
 
@@ -402,6 +444,11 @@ func TestWaitingUploadsOutliveTheirNode(t *testing.T) {
 			}
 			return nil
 		})
+		must(t)(o.admin.ChangeSettings(ctx, map[string]any{"offline": false}))
+		problem(t, "forget without offline mode", o.admin.ForgetNode(ctx, o.home.Name(), api.Safely), 409, "accepted offline")
+		if list, err := o.admin.AllWaitingUploads(ctx); err != nil || !slices.Equal(list.Unreachable, []string{o.home.Name()}) {
+			t.Errorf("got %+v, %v, want the first home as unreachable", list, err)
+		}
 		must(t)(nil, o.admin.ForgetNode(ctx, o.home.Name(), api.Forced))
 		o.home.Stop()
 		o.wantFormat("2 ")

@@ -33,6 +33,12 @@ func (c MergePlaylist) adds() bool {
 	return c.Seen == nil || slices.ContainsFunc(c.Place, func(e Entry) bool { return !c.moves(e) })
 }
 
+// Additions returns the edit without everything but its new entries.
+func (c MergePlaylist) Additions() MergePlaylist {
+	c.Name, c.Rules, c.Remove, c.Place = nil, nil, nil, slices.DeleteFunc(slices.Clone(c.Place), c.moves)
+	return c
+}
+
 // PlaylistHistory holds the offline edits of a playlist since its last ordinary one, so that an
 // edit that arrives late can take its place among them.
 type PlaylistHistory struct {

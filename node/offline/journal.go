@@ -20,6 +20,7 @@ import (
 type entry struct {
 	Queue  string              `json:"queue"` // see [state.SyncChanges]
 	Change state.OfflineChange `json:"change"`
+	Sender string              `json:"sender,omitempty"` // see [Config]
 	Chunks []blobs.Ref         `json:"chunks,omitempty"` // of an upload; see level8.go
 
 	size int // of the encoded change, in bytes

@@ -35,7 +35,9 @@ type Config struct {
 	File    string // exists while changes are waiting
 	State   *state.State
 	Mesh    Mesh
-	MayWait func() bool // reports whether changes may wait on this node
+	MayWait func() bool                  // reports whether changes may wait on this node
+	Sender  func(context.Context) string // returns the credential behind a change, or ""
+	Revoked func(view *state.View, sender string) bool
 	Logger  *slog.Logger
 }
 
@@ -165,7 +167,7 @@ func (q *Queue) Propose(ctx context.Context, cmd state.Command) (state.Result, e
 	before := q.cfg.State.View()
 	canWait := before.CanWait(cmd)
 	if edit, is := cmd.(state.EditPlaylist); is && canWait && (q.cfg.MayWait() || q.cfg.Mesh.Ready() == nil) && q.holdsEditOf(edit.ID) {
-		return q.add(request, cmd) // it builds on that edit
+		return q.add(request, q.cfg.Sender(ctx), cmd) // it builds on that edit
 	}
 	var done state.Result
 	var err error
@@ -178,7 +180,7 @@ func (q *Queue) Propose(ctx context.Context, cmd state.Command) (state.Result, e
 	case err == nil && (before.OfflineMode() || q.cfg.State.View().OfflineMode()):
 		q.cfg.Mesh.Remember()
 	case errors.Is(err, state.ErrNoLeader) && canWait && q.cfg.MayWait() && !errors.Is(ctx.Err(), context.Canceled):
-		return q.add(request, cmd)
+		return q.add(request, q.cfg.Sender(ctx), cmd)
 	case errors.Is(err, state.ErrNotFound) && q.some.Load() && q.View().AwaitsSync(cmd):
 		return done, state.Errorf(state.Conflict, "this is still waiting to sync with the other nodes: try again afterwards")
 	}
@@ -197,14 +199,14 @@ func (q *Queue) holdsEditOf(id state.PlaylistID) bool {
 }
 
 // add checks a command against the draft and saves it.
-func (q *Queue) add(request string, cmd state.Command) (state.Result, error) {
+func (q *Queue) add(request, sender string, cmd state.Command) (state.Result, error) {
 	q.writing.Lock()
 	defer q.writing.Unlock()
 	cmd, err := q.fullView().Offline(request, cmd)
 	if err != nil {
 		return state.Result{}, err
 	}
-	e := entry{Change: state.OfflineChange{Request: request, Command: cmd}}
+	e := entry{Change: state.OfflineChange{Request: request, Command: cmd}, Sender: sender}
 	if err := q.journal.append(&e); err != nil {
 		return state.Result{}, err
 	}

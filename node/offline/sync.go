@@ -55,13 +55,16 @@ func (q *Queue) Run(ctx context.Context, uploads Uploads) error {
 
 // syncNext commits as many of the oldest changes as fit into an entry.
 func (q *Queue) syncNext(ctx context.Context, uploads Uploads) error {
+	if _, err := q.cfg.Mesh.ReadIndex(ctx); err != nil { // to know what was revoked
+		return err
+	}
 	id, entries := q.snapshot()
 	if done := q.cfg.State.View().Synced(q.cfg.Node, id); done >= entries[0].Change.N {
 		return q.removeUpTo(done)
 	}
 	batch, size := state.SyncChanges{Node: q.cfg.Node, Queue: id}, 0
 	for _, e := range entries {
-		change, ok := resolve(e.Change, uploads)
+		change, ok := resolve(q.permitted(e), uploads)
 		if size += e.size; !ok || size > maxBatchBytes && len(batch.Changes) > 0 {
 			break
 		}
@@ -85,6 +88,18 @@ func (q *Queue) syncNext(ctx context.Context, uploads Uploads) error {
 		return err
 	}
 	return q.removeUpTo(entries[n-1].Change.N)
+}
+
+// permitted returns what may be committed of a change. A revoked session or token only adds to a
+// playlist: a thief cannot destroy it, and a user who changed the password keeps the additions.
+func (q *Queue) permitted(e entry) state.OfflineChange {
+	view := q.cfg.State.View()
+	if edit, is := e.Change.Command.(state.MergePlaylist); is && q.cfg.Revoked(view, e.Sender) {
+		if _, there := view.Playlist(edit.ID); there {
+			e.Change.Command = edit.Additions()
+		}
+	}
+	return e.Change
 }
 
 // removeUpTo removes the changes up to number n, and the journal with the last one.

@@ -1,6 +1,7 @@
 package uploads
 
 import (
+	"context"
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/hex"
@@ -55,4 +56,24 @@ func (c Credential) encode() string {
 func (m *Manager) senderRevoked(view *state.View, sender string) bool {
 	var c Credential
 	return sender != "" && (json.Unmarshal([]byte(sender), &c) != nil || m.revoked(view, c))
+}
+
+// Revoked reports whether the credential that [SenderOf] returned has been revoked.
+func (b *Backlog) Revoked(view *state.View, sender string) bool {
+	return b.m.senderRevoked(view, sender)
+}
+
+type senderKey struct{}
+
+// WithSender notes the credential of a change that may have to wait.
+func WithSender(ctx context.Context, by Credential) context.Context {
+	return context.WithValue(ctx, senderKey{}, by)
+}
+
+// SenderOf returns the credential of [WithSender] in a form that can be stored, or "".
+func SenderOf(ctx context.Context) string {
+	if by, known := ctx.Value(senderKey{}).(Credential); known {
+		return by.encode()
+	}
+	return ""
 }
