@@ -125,14 +125,16 @@ func (d *digestCache) put(path string, file digest, has string) {
 }
 
 // close drops the entries of files that are gone from the given folders, and saves the cache.
-// Errors are ignored: the files are simply read again.
-func (d *digestCache) close(folders []string, left unread) {
+// The IDs in keep stay, for a later run with --follow. Errors are ignored: the files are simply read again.
+func (d *digestCache) close(folders []string, left unread, keep map[string]bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	for path := range d.all {
+	for path, known := range d.all {
 		_, there := left.closest(filepath.ToSlash(path))
 		if there == "" && !d.used[path] && slices.ContainsFunc(folders, func(dir string) bool { return strings.HasPrefix(path, cacheKey(dir)+string(filepath.Separator)) }) {
-			delete(d.all, path)
+			if delete(d.all, path); keep[known.Item] {
+				d.all[path] = digest{Item: known.Item}
+			}
 			d.changed = true
 		}
 	}

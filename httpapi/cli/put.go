@@ -43,7 +43,7 @@ Songs without tags get them from the names of their files and folders.
 Run the command again to update the library: only new and changed files are uploaded.
 A song with new tags replaces the old version, and a renamed file keeps its playlists and
 links. With --follow, files that you deleted go to the trash, too. Files are kept if their
-folder is now empty, since its disk may not be connected.
+folder is now empty, since its disk may not be connected. So are files from other computers.
 
 A different recording with the same name is kept separately. If the next memory card also
 has a ZOOM0001.WAV, it becomes "ZOOM0001 (2).WAV". With --replace, it replaces the first
@@ -127,12 +127,12 @@ func (c PutCmd) Run(env *Env, s *session) error {
 	}
 	p := &uploader{env: env, session: s, quiet: c.JSON, localPaths: map[string]bool{}, unread: found.unread, replace: c.Replace,
 		uploads: &uploads{file: filepath.Join(s.config.dir, "uploads.json")}, digests: openDigests(filepath.Join(s.config.dir, "digests.json"))}
-	defer p.digests.close(c.Paths, found.unread)
-	p.history, p.follow = p.digests.history(c.Paths), c.Follow
 	var err error
 	if p.index, err = s.library(env.ctx); err != nil {
 		return err
 	}
+	p.history = p.digests.history(c.Paths, p.index)
+	defer p.digests.close(c.Paths, found.unread, p.history.items)
 	p.strongClient, p.waiting = s.strongClient(), s.newestWaiting(env.ctx)
 	for _, f := range found.files {
 		if f.libraryPath != "" && f.err == nil {
@@ -229,7 +229,6 @@ type uploader struct {
 	numbers      map[string]string            // library path -> numbered path, both without extension
 	waiting      map[string]api.OfflineUpload // by library path
 	history      putHistory
-	follow       bool            // library files that the local folders lack go to the trash
 	reused       map[string]bool // see [reusedFolders]
 
 	mu      sync.Mutex // guards output

@@ -19,16 +19,21 @@ type putHistory struct {
 	paths map[string][]string // SHA-256 of a library file -> local paths
 }
 
-// history returns what earlier runs found in the folders.
-func (d *digestCache) history(folders []string) putHistory {
+// history returns what earlier runs found in the folders. It goes by content only if the ID is not in
+// the library, because another computer may have uploaded the same content elsewhere.
+func (d *digestCache) history(folders []string, library *libraryIndex) putHistory {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	h := putHistory{map[string]bool{}, map[string][]string{}}
 	for _, dir := range folders {
 		prefix := strings.TrimSuffix(cacheKey(dir), string(filepath.Separator)) + string(filepath.Separator)
 		for at, known := range d.all {
-			if strings.HasPrefix(strings.TrimPrefix(at, `"`), prefix) {
-				h.items[known.Item], h.paths[known.Put] = true, append(h.paths[known.Put], at)
+			switch {
+			case !strings.HasPrefix(strings.TrimPrefix(at, `"`), prefix):
+			case library.ids[known.Item]:
+				h.items[known.Item] = true
+			default:
+				h.paths[known.Put] = append(h.paths[known.Put], at)
 			}
 		}
 	}

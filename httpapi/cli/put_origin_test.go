@@ -74,3 +74,41 @@ func TestBackupAfterServedFilesChangeBeforeTheirCopy(t *testing.T) {
 		t.Errorf("got %+v, %v, want no quota used by the trash", used, err)
 	}
 }
+
+func TestPutFollowsOnlyItsOwnFiles(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	f := newServed(t)
+	desktop, laptop := filepath.Join(t.TempDir(), "Music"), filepath.Join(t.TempDir(), "Music")
+	lays(t, filepath.Join(desktop, "Album", "01.wav"), tone(1, 440))
+	lays(t, filepath.Join(desktop, "Album", "02.wav"), tone(1, 220))
+	f.shell.ok("put", desktop)
+	lays(t, filepath.Join(laptop, "party.wav"), tone(1, 440))
+	lays(t, filepath.Join(laptop, "notes.txt"), []byte("notes"))
+	follow := func(dir string, want ...string) {
+		t.Helper()
+		f.shell.ok("put", "--follow", "--yes", dir)
+		all, err := f.admin.Tree(t.Context(), "")
+		var got []string
+		for _, m := range all {
+			got = append(got, lastName(m.Path))
+		}
+		if slices.Sort(got); err != nil || !slices.Equal(got, want) {
+			t.Fatalf("got %q, %v, want %q", got, err, want)
+		}
+	}
+	remove := func(path ...string) {
+		t.Helper()
+		if err := os.Remove(filepath.Join(path...)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	follow(laptop, "01.wav", "02.wav", "notes.txt", "party.wav")
+	remove(laptop, "party.wav")
+	follow(laptop, "01.wav", "02.wav", "notes.txt")
+
+	downloads := t.TempDir()
+	f.shell.ok("get", "Music/", "--dir", downloads)
+	remove(downloads, "Music", "notes.txt")
+	follow(filepath.Join(downloads, "Music"), "01.wav", "02.wav")
+}

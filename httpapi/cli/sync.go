@@ -26,7 +26,8 @@ import (
 type libraryIndex struct {
 	byPath     map[string]api.PlacedFile  // by path
 	bySize     map[int64][]api.PlacedFile // by size
-	hasFolders bool                       // the mesh supports folders
+	ids        map[string]bool
+	hasFolders bool // the mesh supports folders
 
 	mu    sync.Mutex // guards the field below
 	moved map[string]bool
@@ -35,7 +36,7 @@ type libraryIndex struct {
 // library fetches the index of the library's files.
 func (s *session) library(ctx context.Context) (*libraryIndex, error) {
 	newest := s.strongClient()
-	t := &libraryIndex{byPath: map[string]api.PlacedFile{}, bySize: map[int64][]api.PlacedFile{}, moved: map[string]bool{}, hasFolders: true}
+	t := &libraryIndex{byPath: map[string]api.PlacedFile{}, bySize: map[int64][]api.PlacedFile{}, ids: map[string]bool{}, moved: map[string]bool{}, hasFolders: true}
 	all, err := newest.Tree(ctx, "")
 	if !s.offline && isCutOff(err) {
 		if stats, failed := s.WorkerStats(ctx); failed != nil {
@@ -59,6 +60,7 @@ func (s *session) library(ctx context.Context) (*libraryIndex, error) {
 		return nil, err
 	}
 	for _, f := range all {
+		t.ids[f.ID] = true
 		t.bySize[f.Size] = append(t.bySize[f.Size], f)
 		if f.Path != "" {
 			t.byPath[pathKey(f.Path)] = f
@@ -253,7 +255,7 @@ func (p *uploader) mayMove(m api.PlacedFile, f localFile) bool {
 	p.index.mu.Lock()
 	defer p.index.mu.Unlock()
 	_, why := p.unread.closest(pathKey(m.Path))
-	gone := m.Shelved || m.Path == "" || p.inFolders(m.Path) && !p.localPaths[pathKey(m.Path)] && (why == "" || why == filefilter.Bare) && (p.follow || p.history.had(m))
+	gone := m.Shelved || m.Path == "" || p.inFolders(m.Path) && !p.localPaths[pathKey(m.Path)] && (why == "" || why == filefilter.Bare) && p.history.had(m)
 	if !gone || p.index.moved[m.ID] {
 		return false
 	}
@@ -272,8 +274,8 @@ const (
 	maxGoneCount    = 20
 )
 
-// trashDeleted moves files that were deleted locally to the trash. It keeps files below unread paths, and
-// below empty folders, whose disk may be disconnected.
+// trashDeleted moves files that were deleted locally to the trash. It keeps files from elsewhere, and
+// those below unread paths or below empty folders, whose disk may be disconnected.
 func (p *uploader) trashDeleted(found []localFile, results []result, yes bool) error {
 	if len(found) == 0 {
 		return errors.New("the folder is empty, so nothing was deleted: check that its disk is connected, or delete the files with malla rm")
@@ -283,6 +285,7 @@ func (p *uploader) trashDeleted(found []localFile, results []result, yes bool) e
 		named[r.ID] = true
 	}
 	var gone []api.PlacedFile
+	var foreign []string
 	all, unsure := 0, map[string]int{} // number of library files per empty folder
 	for at, m := range p.index.byPath {
 		if !p.inFolders(m.Path) {
@@ -295,13 +298,20 @@ func (p *uploader) trashDeleted(found []localFile, results []result, yes bool) e
 		}
 		switch dir, why := p.unread.closest(at); why {
 		case "":
-			gone = append(gone, m)
+			if p.history.had(m) {
+				gone = append(gone, m)
+			} else {
+				foreign = append(foreign, m.Path)
+			}
 		case filefilter.Bare:
 			unsure[dir]++
 		}
 	}
 	for _, dir := range slices.Sorted(maps.Keys(unsure)) {
 		fmt.Fprintf(p.env.Stderr, "%s is empty: is its disk connected? The library keeps %s from it. To delete them: malla rm %q\n", sanitize(dir), fileCount(unsure[dir]), dir+"/")
+	}
+	if len(foreign) > 0 {
+		fmt.Fprintf(p.env.Stderr, "The library keeps %s that put has never seen in this folder, such as %s. To delete them, use malla rm.\n", fileCount(len(foreign)), sanitize(slices.Min(foreign)))
 	}
 	if len(gone) > maxGoneCount && float64(len(gone)) > maxGoneFraction*float64(all) {
 		ok, err := confirmDelete(p.env, yes, fmt.Sprintf("%d of %d files are missing from the folder. Move them to the trash?", len(gone), all))

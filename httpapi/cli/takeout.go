@@ -76,7 +76,7 @@ func (c GetCmd) fetchFiles(env *Env, s *session, files []api.PlacedFile, above s
 	shared := *env
 	shared.Stdout, shared.Stderr = &syncWriter{to: env.Stdout}, &syncWriter{to: env.Stderr}
 	hashes := openDigests(filepath.Join(s.config.dir, "digests.json"))
-	defer hashes.close(nil, nil)
+	defer hashes.close(nil, nil, nil)
 	var workers sync.WaitGroup
 	next := make(chan api.PlacedFile)
 	for range parallelDownloads {
@@ -88,6 +88,7 @@ func (c GetCmd) fetchFiles(env *Env, s *session, files []api.PlacedFile, above s
 					err = errors.Join(err, fmt.Errorf("%s: %w", sanitize(f.Path), one))
 				} else {
 					done = append(done, got)
+					hashes.noteItem(result{Path: got.Path, ID: f.ID})
 				}
 				mu.Unlock()
 			}
