@@ -1,6 +1,7 @@
 package media
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"encoding/binary"
 	"io"
@@ -12,7 +13,10 @@ const (
 	recordingSampleSize = 16 << 10 // bytes
 )
 
-// RecordingHash returns a hash of the length of a file's packets and of samples of them. It stays
+// uncompressed are the containers in which an edit changes neither the length nor the other packets.
+var uncompressed = map[Container]bool{WAV: true, AIFF: true, CAF: true, W64: true, AU: true, DSF: true, DSDIFF: true}
+
+// RecordingHash returns a hash of a file's packets, or of their length and samples of them. It stays
 // the same when a tag editor changes tags or covers, so it recognizes a recording whose earlier
 // version can no longer be read. It may change when the packets are written in another order. It is
 // never 0, and only read errors are returned.
@@ -31,23 +35,36 @@ func RecordingHash(f io.ReaderAt, size int64) (uint64, error) {
 		if packets.To = min(packets.To, size); packets.From >= packets.To {
 			packets = Span{0, size}
 		}
-		w.copySamples(sum, packets)
+		if uncompressed[c] || w.copySamples(sum, packets) > recordingSamples/2 {
+			if _, err := io.Copy(sum, io.NewSectionReader(f, packets.From, packets.To-packets.From)); err != nil {
+				return 0, err
+			}
+		}
 	}
 	return max(1, binary.BigEndian.Uint64(sum.Sum(nil))), w.err
 }
 
-// copySamples writes the length of a span and evenly spaced parts of it, or all of a short one.
-func (w *fileReader) copySamples(to io.Writer, s Span) {
+// copySamples writes the length of a span and evenly spaced parts of it, or all of a short one. It
+// returns how many parts are silence or padding, which other recordings have too.
+func (w *fileReader) copySamples(to io.Writer, s Span) (blank int) {
 	length := s.To - s.From
 	to.Write(binary.BigEndian.AppendUint64(nil, uint64(length)))
 	if length <= recordingSamples*recordingSampleSize {
 		to.Write(w.readUpTo(s.From, int(length)))
-		return
+		return 0
 	}
 	sample := make([]byte, recordingSampleSize)
 	for i := range int64(recordingSamples) {
-		to.Write(w.readInto(sample, s.From+(length-recordingSampleSize)*i/(recordingSamples-1)))
+		b := w.readInto(sample, s.From+(length-recordingSampleSize)*i/(recordingSamples-1))
+		to.Write(b)
+		for _, filler := range []byte{0x00, 0x55, 0x80, 0xaa, 0xff} {
+			if bytes.Count(b, []byte{filler}) > len(b)/3 {
+				blank++
+				break
+			}
+		}
 	}
+	return blank
 }
 
 // copyOggPackets writes the content of the pages after the headers, and reports whether there is
