@@ -14,12 +14,12 @@ func (r *Replica) Nowhere(ctx context.Context, all []blobs.Blob) []blobs.Blob {
 		return nil
 	}
 	return slices.DeleteFunc(r.Uncopied(ctx, all), func(b blobs.Blob) bool {
-		return !errors.Is(r.openAll(ctx, b), blobs.ErrNotFound)
+		return !errors.Is(r.CheckReadable(ctx, b), blobs.ErrNotFound)
 	})
 }
 
-// openAll returns the first error from opening the manifest and the chunks of a blob.
-func (r *Replica) openAll(ctx context.Context, b blobs.Blob) error {
+// CheckReadable returns the first error from opening the manifest and the chunks of a blob.
+func (r *Replica) CheckReadable(ctx context.Context, b blobs.Blob) error {
 	m, err := r.Manifest(ctx, b.Ref)
 	if err != nil {
 		return err

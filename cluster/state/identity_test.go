@@ -142,3 +142,29 @@ func TestPutMovesLeavesNoCueTracks(t *testing.T) {
 	st.ok(move)
 	expectListed(t, st.s.View(), "Live.mp3")
 }
+
+func TestUncopiedVersionsAreRecognizedAfterAnUpgrade(t *testing.T) {
+	st := begin(t)
+	st.ok(RegisterNode{ID: "n1", Name: "node1", Level: Level, At: now})
+	st.ok(RegisterNode{ID: "n2", Name: "node2", Level: Level, At: now})
+	st.ok(RaiseLevel{To: ArrivalLevel})
+	st.ok(AddSource{Source{ID: "s1", Node: "n1", Dir: "/disk", Owner: "u1", Copies: 1}})
+	st.ok(RemoveMedia{ID: MediaID(st.ok(songAt("Disk/a.mp3", "deleted upload"))), Owner: "u1", Keep: week, At: now})
+	one, two := ofDisk("a.mp3", "one"), ofDisk("a.mp3", "two")
+	two.Written = 2_000_000
+	st.ok(one)
+	st.ok(two)
+	st.ok(revising("Disk/a.mp3", "two", "older upload", 1))
+	want := st.s.View().UsedBy("u1", now).Bytes - one.Content.Blob.Size
+	st.ok(RaiseLevel{To: DurableLevel})
+	if got := st.s.View().UsedBy("u1", now).Bytes; got != want {
+		t.Errorf("got %d bytes used, want %d", got, want)
+	}
+	if got := st.s.View().OptionalBlobs(); len(got) != 1 || !got[one.Content.Blob.Ref] {
+		t.Errorf("got the optional blobs %v, want only the old served version", got)
+	}
+	st.ok(RemoveMedia{ID: MediaID(st.ok(songAt("b.mp3", "one"))), Owner: "u1", Keep: week, At: now})
+	if got := st.s.View().OptionalBlobs(); len(got) != 0 {
+		t.Errorf("got the optional blobs %v after an upload, want none", got)
+	}
+}

@@ -59,6 +59,7 @@ func (c RaiseLevel) apply(t *tx) (string, error) {
 	}
 	if t.view().Level() < DurableLevel && c.To >= DurableLevel {
 		t.chooseOfflineMode()
+		t.markServedVersions()
 	}
 	levelRecords.put(t, &levelRecord{c.To})
 	return "", nil

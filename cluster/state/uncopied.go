@@ -1,6 +1,10 @@
 package state
 
-import "time"
+import (
+	"time"
+
+	"malla/blobs"
+)
 
 // MarkUncopied records that files of a served folder changed or disappeared before their copies were
 // made. The proposer must have heard from every node that it lacks the data. Items become missing as
@@ -38,4 +42,35 @@ func (x *Trashed) OnlyFrom(source SourceID) bool {
 func (v *View) ExpectsCopies(m *Media) bool {
 	_, kept := v.records.storedCopies(m)
 	return kept
+}
+
+// markServedVersions sets [Trashed.VersionFrom] for entries from before DurableLevel. An old version
+// has the path and the creation index of its item. So does an upload that went straight to the trash,
+// but that was never in the library.
+func (t *tx) markServedVersions() {
+	for _, old := range collect(trash.each(t.records, "id", "")) {
+		m, ok := t.view().FileAt(old.Media.Owner, old.Media.Path)
+		if ok && !m.storedInMesh() && old.Media.Source == "" && old.Media.Created == m.Created && old.Media.Modified < old.Index {
+			x := *old
+			x.VersionFrom = m.Source
+			trash.put(t, &x)
+		}
+	}
+}
+
+// OptionalBlobs returns the content that only old versions of served files have. It may never have
+// been copied, which nobody can tell while a node is down.
+func (v *View) OptionalBlobs() map[blobs.Ref]bool {
+	all := map[blobs.Ref]bool{}
+	for x := range trash.each(v.records, "id", "") {
+		if ref := x.Media.Content.Blob.Ref; x.VersionFrom != "" && !v.IsFileContent(ref) {
+			all[ref] = true
+		}
+	}
+	for x := range trash.each(v.records, "id", "") {
+		if x.VersionFrom == "" {
+			delete(all, x.Media.Content.Blob.Ref)
+		}
+	}
+	return all
 }
