@@ -71,3 +71,48 @@ func TestIdentityInAServedFolderAndOverWebDAV(t *testing.T) {
 		}
 	})
 }
+
+func TestIdentityAndBackupsWhileANodeIsDown(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	simnet.Run(t, func(t *testing.T) {
+		m := nodetest.New(t, 3, func(_ int, cfg *node.Config) { cfg.Timing.LookEvery = 300 * time.Millisecond })
+		ok, admin, dir := must(t), m.Node(0).Admin(), filepath.Join(t.TempDir(), "Talks")
+		c := &collected{t, m, admin, dir}
+		write := func(name string, data []byte) string {
+			t.Helper()
+			old(t, filepath.Join(dir, name), data)
+			return c.becomes(name+" has its content", func(files map[string]httpapi.PlacedFile) error {
+				if files["Talks/"+name].Size != int64(len(data)) {
+					return fmt.Errorf("there are %+v", files)
+				}
+				return nil
+			})["Talks/"+name].ID
+		}
+		old(t, filepath.Join(dir, "other.wav"), sound(1))
+		ok(admin.AddSource(t.Context(), httpapi.NewSource{Dir: dir, Copies: 1}))
+		m.Node(2).Stop()
+
+		data := sound(3)
+		want := write("1.wav", data[:100_000])
+		if got := write("1.wav", data); got != want {
+			t.Errorf("the rest of a download made item %s, want %s", got, want)
+		}
+		ok(nil, os.Remove(filepath.Join(dir, "1.wav")))
+		c.becomes("it is missing", func(files map[string]httpapi.PlacedFile) error {
+			if files["Talks/1.wav"].MissingAt.IsZero() {
+				return fmt.Errorf("there are %+v", files)
+			}
+			return nil
+		})
+		for range 5 {
+			data = retagged(data)
+			if got := write("2.wav", data); got != want {
+				t.Fatalf("another name and other tags made item %s, want %s", got, want)
+			}
+		}
+		if _, end := backupOf(t, admin, true); len(end.Missing) > 0 {
+			t.Errorf("the backup lacks %v", end.Missing)
+		}
+	})
+}

@@ -72,6 +72,10 @@ func (t *tx) addAt(c AddMedia, m *Media) (string, error) {
 	if there == nil && c.Put == nil {
 		there = t.unplacedDuplicate(c)
 	}
+	renamed := there == nil
+	if there == nil {
+		there = t.numberedDuplicate(c, m)
+	}
 	if there != nil && !c.replaces(there) {
 		there = nil
 	}
@@ -122,6 +126,8 @@ func (t *tx) addAt(c AddMedia, m *Media) (string, error) {
 	}
 	if there == nil || tableOf(m) != tableOf(there) {
 		t.nameAfterFile(m, m.Name)
+	} else if renamed {
+		t.nameAfterFile(m, c.Name)
 	}
 	if there != nil && !same {
 		t.releaseSourceFiles(there, c)

@@ -2,6 +2,7 @@ package state
 
 import (
 	"path"
+	"strings"
 	"time"
 
 	"malla/blobs"
@@ -61,6 +62,33 @@ func (v *View) ItemOfFile(source SourceID, in string) (Media, bool) {
 		}
 	}
 	return Media{}, false
+}
+
+// DisplacedFrom returns the latest missing item whose file was overwritten at that path, or nil.
+func (v *View) DisplacedFrom(source SourceID, in string) (last *Media) {
+	for m := range media.each(v.records, "source", key(string(source), "")) {
+		if m.In == in && (last == nil || m.MissingAt > last.MissingAt) {
+			last = m
+		}
+	}
+	return last
+}
+
+// numberedDuplicate returns the item that another served folder made of the same file, if it got a
+// number because its path was still taken. Otherwise it returns nil.
+func (t *tx) numberedDuplicate(c AddMedia, m *Media) *Media {
+	own, ok := t.view().Source(c.Source)
+	if !ok || !c.durable {
+		return nil
+	}
+	at := path.Join(own.As, c.In)
+	for x := range tableOf(m).each(t.records, "blob", key(c.Content.Blob.Ref)) {
+		s, served := t.view().Source(x.Source)
+		if served && s.ID != own.ID && x.Owner == c.Owner && path.Join(s.As, x.In) == at && strings.HasPrefix(t.view().PathOf(x), stemOf(at, "")+" (") {
+			return x
+		}
+	}
+	return nil
 }
 
 // A FileVersion names a file with a certain content. Commands skip it if its content has changed.

@@ -71,7 +71,8 @@ type Arrival struct {
 	Beside  bool      // it is a sidecar file: see [Sidecar]
 	Put     *Put      // with Path: accept any file, and store non-media as a sidecar file
 
-	Recording uint64 // of a file in a served folder: see [Media]
+	Recording uint64    // of a file in a served folder: see [Media]
+	Extends   blobs.Ref // SHA-256 of the earlier version of that file, if data was only appended to it
 }
 
 // BeginUpload reserves quota for an upload before its first byte. It fails with Full if the owner

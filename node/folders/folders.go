@@ -163,8 +163,10 @@ func (f *Folders) Run(ctx context.Context) error {
 	running := map[state.SourceID]reading{}
 	var all sync.WaitGroup
 	defer all.Wait()
-	for looked := false; ; {
+	for looked, level := false, 0; ; {
 		view := f.cfg.State.View()
+		upgraded := view.Level() > level
+		level = view.Level()
 		if !looked && f.cfg.Ready() == nil { // before that, the state may not list all folders
 			looked = true
 			for _, r := range f.leftovers() {
@@ -179,7 +181,7 @@ func (f *Folders) Run(ctx context.Context) error {
 		for s := range view.SourcesOf(f.cfg.Node) {
 			now[s.ID] = true
 			if r, known := running[s.ID]; known {
-				if s.ScanAsked > r.ScanAsked {
+				if s.ScanAsked > r.ScanAsked || upgraded {
 					running[s.ID] = reading{*s, r.stop}
 					f.scheduleScan(s.ID)
 				}
@@ -248,6 +250,7 @@ func (f *Folders) scanLoop(ctx context.Context, s state.Source, nudge chan struc
 	r.events = watch(f.cfg.Watch, log)
 	defer r.events.close()
 	var whole time.Time // time of the last full scan
+	level := 0          // format level at that time; a new one may need more about each file
 	for ctx.Err() == nil {
 		var wait time.Duration
 		began := time.Now()
@@ -258,11 +261,11 @@ func (f *Folders) scanLoop(ctx context.Context, s state.Source, nudge chan struc
 			r.written = written
 			part := r.affected(f.addDirtyDirs(changed))
 			now, _ := f.cfg.State.View().Source(s.ID)
-			if r.asked = now.ScanAsked; r.asked != 0 || lost || r.dirs == nil || time.Since(whole) >= f.cfg.Every {
+			if r.asked = now.ScanAsked; r.asked != 0 || lost || r.dirs == nil || time.Since(whole) >= f.cfg.Every || level < f.cfg.State.View().Level() {
 				part = nil
 			}
 			if part == nil {
-				whole = time.Now()
+				whole, level = time.Now(), f.cfg.State.View().Level()
 			}
 			next, err := r.scan(ctx, part)
 			if ctx.Err() != nil {

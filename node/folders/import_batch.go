@@ -34,6 +34,8 @@ type candidate struct {
 	filefilter.File
 	known *cacheEntry // nil if the file must be read
 
+	recording string // path of the recording that this sidecar file follows: see [scan.splitSidecars]
+
 	read     chan struct{} // closed when known and the fields below are set
 	manifest blobs.Manifest
 	err      error
@@ -63,8 +65,11 @@ func (l *scan) importFiles(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := l.inBatches(todo, func(some []*candidate) error { return l.importBatch(ctx, some) }); err != nil {
-		return err
+	first, later := l.splitSidecars(todo, unsettled)
+	for _, files := range [][]*candidate{first, later} {
+		if err := l.inBatches(files, func(some []*candidate) error { return l.importBatch(ctx, some) }); err != nil {
+			return err
+		}
 	}
 	slices.SortStableFunc(l.refused[before:], func(a, b refusal) int { return strings.Compare(a.in, b.in) })
 	l.gone = slices.DeleteFunc(l.gone, func(m *state.Media) bool { return l.moved[m.ID] })
@@ -158,7 +163,7 @@ func (l *scan) importBatch(ctx context.Context, some []*candidate) error {
 			if ctx.Err() != nil {
 				return
 			}
-			if err := l.importFile(ctx, c.File, c.known); err != nil {
+			if err := l.importFile(ctx, c); err != nil {
 				stop(fmt.Errorf("add %s: %w", c.In, err))
 			}
 		})
@@ -217,6 +222,11 @@ func (l *scan) startReaders(ctx context.Context, some []*candidate, all *sync.Wa
 
 // number matches the suffix that the library appends to a duplicate name.
 var number = regexp.MustCompile(` \(\d+\)`)
+
+// isNumbered reports whether the library path at is plain with a number in the file's name.
+func isNumbered(at, plain string) bool {
+	return len(at) > len(plain) && path.Dir(at) == path.Dir(plain) && number.ReplaceAllString(at, "") == number.ReplaceAllString(plain, "")
+}
 
 // conflictKeys returns keys for everything that importing a file may depend on or change: items that
 // have or had the same bytes, and items with the same name, because later ones get a number.

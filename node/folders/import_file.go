@@ -15,7 +15,8 @@ import (
 )
 
 // importFile imports a file that is new, modified or has moved within the folder.
-func (l *scan) importFile(ctx context.Context, f filefilter.File, k *cacheEntry) error {
+func (l *scan) importFile(ctx context.Context, c *candidate) error {
+	f, k := c.File, c.known
 	if owner, ok := l.view.User(l.source.Owner); !ok || !owner.Active() {
 		l.retryLater(f, "the account of "+owner.Name+" is locked")
 		return nil
@@ -25,17 +26,21 @@ func (l *scan) importFile(ctx context.Context, f filefilter.File, k *cacheEntry)
 			return err
 		}
 	}
+	to, err := l.followRecording(ctx, c)
+	if err != nil {
+		return err
+	}
 	id, err := l.store(ctx, f, k)
 	if err != nil {
 		return err
 	}
 	defer l.dropUpload(id)
 	one := state.Arrival{
-		Owner: l.source.Owner, Name: path.Base(f.In), Blob: k.blob, Path: path.Join(l.source.As, f.In), Written: k.Written.UnixMilli(),
+		Owner: l.source.Owner, Name: path.Base(f.In), Blob: k.blob, Path: to, Written: k.Written.UnixMilli(),
 		Beside: f.Beside, Source: l.source.ID, In: f.In,
 	}
 	if l.view.Level() >= state.DurableLevel {
-		one.Recording = l.recordingOf(f.In, k)
+		one.Recording, one.Extends = l.recordingOf(f.In, k), l.extended(f, k)
 	}
 	if !f.Loose {
 		one.Album = "/" + one.Path
@@ -77,17 +82,21 @@ func (l *scan) findVanished() {
 		add(m.Content.Blob.SHA256, vanishedFile{item: m})
 	}
 	for _, f := range l.left {
-		s := vanishedFile{other: f}
-		if m, ok := l.view.File(f.Item); ok && m.Content.Blob.SHA256 == f.SHA256 {
-			s.item = &m
-		}
-		add(f.SHA256, s)
+		add(f.SHA256, vanishedFile{other: f, item: l.itemOf(f)})
 	}
 	for x := range l.view.TrashOf(l.source.Owner) {
 		if x.Media.Source == l.source.ID && x.Media.MissingAt != 0 {
 			add(x.Media.Content.Blob.SHA256, vanishedFile{item: &x.Media, trashed: true})
 		}
 	}
+}
+
+// itemOf returns the item that a file shares with another served folder, or nil.
+func (l *scan) itemOf(f *state.SourceFile) *state.Media {
+	if m, ok := l.view.File(f.Item); ok && m.Content.Blob.SHA256 == f.SHA256 {
+		return &m
+	}
+	return nil
 }
 
 // takeVanished removes and returns the next vanished file with the given hash.
@@ -126,7 +135,7 @@ func (l *scan) followMove(ctx context.Context, f filefilter.File, k *cacheEntry)
 		} else {
 			to.In = f.In
 		}
-		if at, was := l.view.PathOf(s.item), path.Join(l.source.As, from); at == was || s.item.Displaced && number.ReplaceAllString(at, "") == number.ReplaceAllString(was, "") {
+		if at, was := l.view.PathOf(s.item), path.Join(l.source.As, from); at == was || isNumbered(at, was) {
 			to.Path = path.Join(l.source.As, f.In)
 		}
 		err := l.place(ctx, []state.Placement{to})

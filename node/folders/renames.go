@@ -2,12 +2,15 @@ package folders
 
 import (
 	"context"
+	"crypto/sha256"
+	"io"
 	"maps"
 	"slices"
 
 	"malla/blobs"
 	"malla/blobs/inplace"
 	"malla/cluster/state"
+	"malla/node/filefilter"
 	"malla/node/media"
 )
 
@@ -19,7 +22,8 @@ func (l *scan) matchContent(ctx context.Context, todo []*candidate, unsettled []
 	recorded := func(in string) bool { return l.items[in] != nil || l.others[in] != nil }
 	mayHaveMoved := slices.ContainsFunc(unsettled, recorded) ||
 		slices.ContainsFunc(todo, func(c *candidate) bool { return recorded(c.In) }) ||
-		slices.ContainsFunc(l.gone, func(m *state.Media) bool { return m.MissingAt == 0 })
+		slices.ContainsFunc(l.gone, func(m *state.Media) bool { return m.MissingAt == 0 }) ||
+		len(l.gone)+len(l.left) > 0 && len(todo) <= l.batch // long-missing files must not delay a large import
 	if l.view.Level() < state.DurableLevel || len(todo) == 0 || !mayHaveMoved {
 		return todo, nil
 	}
@@ -34,6 +38,9 @@ func (l *scan) matchContent(ctx context.Context, todo []*candidate, unsettled []
 		if m != nil {
 			changed = append(changed, m)
 		}
+		if m == nil && l.others[c.In] != nil {
+			m = l.itemOf(l.others[c.In])
+		}
 		if m == nil || m.Recording == 0 || m.Recording != c.known.Recording {
 			arrived[c.In] = c.known
 		}
@@ -47,7 +54,7 @@ func (l *scan) matchContent(ctx context.Context, todo []*candidate, unsettled []
 // releasePaths turns the records of overwritten paths into vanished files, if their content has
 // arrived elsewhere or a moved file needs the path.
 func (l *scan) releasePaths(ctx context.Context, arrived map[string]*cacheEntry, overwritten []string) error {
-	items, left := slices.Clone(l.gone), map[blobs.Ref]bool{}
+	items, others, left := slices.Clone(l.gone), slices.Clone(l.left), map[blobs.Ref]bool{}
 	l.findVanished()
 	for sha := range l.vanished {
 		left[sha] = true
@@ -57,7 +64,12 @@ func (l *scan) releasePaths(ctx context.Context, arrived map[string]*cacheEntry,
 		if m := l.items[in]; m != nil {
 			items, left[m.Content.Blob.SHA256] = append(items, m), true
 		} else if f := l.others[in]; f != nil {
-			left[f.SHA256] = true
+			others, left[f.SHA256] = append(others, f), true
+		}
+	}
+	for _, f := range others {
+		if m := l.itemOf(f); m != nil {
+			items = append(items, m)
 		}
 	}
 	l.retagged = retagged(items, arrived, left)
@@ -133,6 +145,9 @@ func (l *scan) noteRecordings(ctx context.Context) error {
 	for some := range slices.Chunk(l.unhashed, filesPerEntry) {
 		cmd := state.NoteRecordings{Source: l.source.ID}
 		for _, in := range some {
+			if ctx.Err() != nil {
+				return ctx.Err()
+			}
 			if hash := l.recordingOf(in, l.cache.Files[in]); hash != 0 {
 				cmd.Files = append(cmd.Files, state.FileRecording{File: l.items[in].Version(), Recording: hash})
 			}
@@ -163,4 +178,24 @@ func (l *scan) recordingOf(in string, k *cacheEntry) uint64 {
 		return 0
 	}
 	return hash
+}
+
+// extended returns the SHA-256 that the item of a recording has, if data was only appended to the file
+// since, as after a pause in a download. Otherwise it returns zero.
+func (l *scan) extended(f filefilter.File, k *cacheEntry) blobs.Ref {
+	m, ok := l.cfg.State.View().ItemOfFile(l.source.ID, f.In)
+	old := m.Content.Blob
+	if !ok || f.Beside || old.Size >= k.blob.Size || m.Recording == k.Recording {
+		return blobs.Ref{}
+	}
+	file, err := inplace.Open(f.Path, l.private)
+	if err != nil {
+		return blobs.Ref{}
+	}
+	defer file.Close()
+	sum := sha256.New()
+	if _, err := io.CopyN(sum, file, old.Size); err != nil || blobs.Ref(sum.Sum(nil)) != old.SHA256 {
+		return blobs.Ref{}
+	}
+	return old.SHA256
 }

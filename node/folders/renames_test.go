@@ -2,10 +2,13 @@ package folders
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"os"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"malla/cluster/state"
 )
@@ -95,4 +98,81 @@ func TestRecordingHashesAreAddedToOlderItems(t *testing.T) {
 	if m, _ := lib.View().FileAt("u1", "1.mp3"); m.Recording == 0 {
 		t.Error("got no hash after a scan")
 	}
+}
+
+// Two nodes serve one network share, and either may scan it first.
+func TestRenamesOnAShareOfTwoNodes(t *testing.T) {
+	for seed := range uint64(10) {
+		r, lib := songs(t)
+		second := &scanner{Folders: r.Folders, source: state.Source{ID: "s2", Node: "n2", Owner: "u1", Dir: r.source.Dir}, log: r.log, file: r.file + "2"}
+		for _, cmd := range []state.Command{state.RegisterNode{ID: "n2", Name: "two", Level: state.Level}, state.AddSource{Source: second.source}} {
+			if _, err := lib.Propose(t.Context(), cmd); err != nil {
+				t.Fatal(err)
+			}
+		}
+		second.load()
+		chance, ids, story := rand.New(rand.NewPCG(seed, 1)), map[int]state.MediaID{}, ""
+		var recordings []int
+		for round := range 4 {
+			if err := os.RemoveAll(r.at("a")); err != nil {
+				t.Fatal(err)
+			}
+			recordings = append(recordings, 2*round, 2*round+1)
+			chance.Shuffle(len(recordings), func(i, j int) { recordings[i], recordings[j] = recordings[j], recordings[i] })
+			recordings = recordings[chance.IntN(min(3, len(recordings))):]
+			order := chance.Perm(2)
+			story += fmt.Sprint(recordings, " scanned by ", order, "; ")
+			for n, x := range recordings {
+				lay(t, r.at(fmt.Sprintf("a/%d.mp3", n)), fmt.Sprintf("%*d", x+1, x))
+			}
+			for _, i := range order {
+				looks(t, []*scanner{r, second}[i])
+			}
+			bad := ""
+			for n, x := range recordings {
+				m, _ := lib.View().FileAt("u1", fmt.Sprintf("a/%d.mp3", n))
+				if ids[x] == "" {
+					ids[x] = m.ID
+				}
+				if m.ID != ids[x] || m.Content.Blob.Size != int64(x+1) || m.MissingAt != 0 {
+					bad = "misplaced"
+				}
+			}
+			if lib.View().CountMedia("u1", "") != len(ids) {
+				bad = "duplicate"
+			}
+			if bad != "" {
+				for m := range lib.View().AllMedia() {
+					story += fmt.Sprintf("%d at %s from %s %s, missing: %t; ", m.Content.Blob.Size-1, m.FileName(), m.Source, m.In, m.MissingAt != 0)
+				}
+				t.Errorf("%s items after %s", bad, story)
+				break
+			}
+		}
+	}
+}
+
+func TestRecordingHashesAreAddedRightAfterAnUpgrade(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r, lib := songs(t)
+		lib.State = state.New()
+		commit := func(all ...state.Command) {
+			for _, cmd := range all {
+				if _, err := lib.Propose(t.Context(), cmd); err != nil {
+					t.Fatal(err)
+				}
+			}
+			time.Sleep(time.Second) // simulated
+		}
+		lay(t, r.at("1.mp3"), "speech")
+		r.cfg.Ready = func() error { return nil }
+		r.cfg.Watch = func(Events) (Watcher, error) { return nil, errors.ErrUnsupported }
+		go r.Run(t.Context())
+		commit(state.RegisterNode{ID: "n1", Name: "one", Level: state.Level}, state.RaiseLevel{To: state.ArrivalLevel},
+			state.AddUser{ID: "u1", Name: "ana", Password: "a hash"}, state.AddSource{Source: r.source})
+		commit(state.RaiseLevel{To: state.DurableLevel})
+		if m, _ := lib.View().FileAt("u1", "1.mp3"); m.Recording == 0 {
+			t.Errorf("got %+v, want a hash", m)
+		}
+	})
 }

@@ -64,6 +64,8 @@ func overwritten(view *state.View, one state.Arrival) (state.Media, bool) {
 func (l *Importer) isVersion(ctx context.Context, one state.Arrival, content state.Content, item *state.Media) bool {
 	there := item.Content
 	switch {
+	case !one.Extends.IsZero() && one.Extends == there.Blob.SHA256:
+		return true
 	case there.Kind != content.Kind:
 		return false
 	case content.Kind == state.Sidecar && one.In != "":
