@@ -35,8 +35,17 @@ func TestUnstoredFilesAreLabelledForRclone(t *testing.T) {
 		r.dav(key, "PROPFIND", "Tapes/"+other, "", "Depth", "0").want(404)
 	}
 	sees("rclone/v1.60.1", true, labelled, plain)
-	sees("rclone/v1.60.1", false, plain, labelled)
+	sees("rclone/v1.60.1", false, labelled, plain)
+	sees("ISV|Rclone|v1.60.1", true, labelled, plain)
 	sees("WebDAVFS/3.0.0", true, plain, labelled)
+
+	bob := append(r.appKey("bob", true), "User-Agent", "rclone/v1.60.1")
+	r.do(req{method: "POST", path: "/grants", as: "ana", body: Opening{User: "bob"}}).want(200)
+	if list := r.dav(bob, "PROPFIND", "@ana/Tapes", "", "Depth", "1").want(207); !strings.Contains(string(list.body), labelled) {
+		t.Errorf("bob got %s, want %s", list.body, labelled)
+	}
+	r.dav(bob, "GET", "@ana/Tapes/"+labelled, "").want(200)
+	r.dav(bob, "HEAD", "@ana/Tapes/"+plain, "").want(404)
 
 	key := append(r.appKey("ana", true), "User-Agent", "rclone/v1.60.1")
 	r.dav(key, "GET", "Tapes/"+labelled, "").want(200)

@@ -73,7 +73,11 @@ func TestUnstoredFilesAreSentByRclone(t *testing.T) {
 			}
 			for access, name := range map[string]string{"read": song, "write": fmt.Sprint(pitch, " (not stored).wav")} {
 				back := t.TempDir()
-				rclone("copy", access+protocol+":disk", back)
+				args := []string{"copy", access + protocol + ":disk", back}
+				if name == song {
+					args = append(args, "--user-agent", "download")
+				}
+				rclone(args...)
 				if got, err := os.ReadFile(filepath.Join(back, name)); !bytes.Equal(got, tone(1, pitch)) {
 					t.Errorf("download over %s with %s access: got %d bytes and %v, want the song", protocol, access, len(got), err)
 				}

@@ -2,6 +2,7 @@ package library
 
 import (
 	"path"
+	"slices"
 	"strings"
 
 	"malla/cluster/state"
@@ -13,9 +14,11 @@ import (
 // side when they sync from the library.
 const unstoredLabel = " (not stored)"
 
-// Labels reports whether the client sees the file under a labelled name.
+// Labels reports whether the client sees the file under a labelled name. Items that are shared
+// individually have none, because their folder matches no folder on a disk.
 func (u User) Labels(m *state.Media) bool {
-	return u.LabelUnstored && m != nil && m.Owner == u.ID && (m.External() || !u.View().LostSince(m).IsZero())
+	return u.LabelUnstored && m != nil && (m.External() || !u.View().LostSince(m).IsZero()) &&
+		(m.Owner == u.ID || slices.Contains(u.View().LibrariesSharedWith(u.ID), m.Owner))
 }
 
 // Listed returns an entry as the client sees it in a listing. It reports false if another file has
@@ -26,7 +29,11 @@ func (u User) Listed(s Entry) (Entry, bool) {
 	}
 	ext := path.Ext(s.Path)
 	s.Path = strings.TrimSuffix(s.Path, ext) + unstoredLabel + ext
-	there, _ := u.lookupPath(s.Owner, s.Path)
+	where := s.Path
+	if s.Owner != u.ID {
+		_, where, _ = strings.Cut(where, "/") // without the @user folder
+	}
+	there, _ := u.lookupPath(s.Owner, where)
 	return s, there.File != nil && there.File.ID == s.File.ID
 }
 
