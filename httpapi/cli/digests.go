@@ -36,6 +36,7 @@ type digest struct {
 	SHA256  string `json:"sha256"`
 	Put     string `json:"put,omitempty"`  // SHA-256 of the library's file at this path after the last upload; empty if never uploaded
 	Seen    string `json:"seen,omitempty"` // Put of the previous version of the file
+	Sent    string `json:"sent,omitempty"` // SHA-256 of the last version that became a waiting upload
 	Item    string `json:"item,omitempty"` // ID of the file in the library
 }
 
@@ -80,7 +81,7 @@ func (d *digestCache) of(ctx context.Context, path string) (digest, error) {
 	if err != nil {
 		return digest{}, err
 	}
-	now.SHA256, now.Put, now.Seen, now.Item = sum, known.Put, known.Seen, known.Item
+	now.SHA256, now.Put, now.Seen, now.Sent, now.Item = sum, known.Put, known.Seen, known.Sent, known.Item
 	if sum != known.SHA256 {
 		now.Put, now.Seen = "", cmp.Or(known.Put, known.Seen)
 	}
@@ -118,8 +119,8 @@ func (d *digestCache) store(path string, read digest) {
 
 // put records the hash of the library's version of a file.
 func (d *digestCache) put(path string, file digest, has string) {
-	if file.SHA256 != "" && file.Put != has {
-		file.Put = has
+	if file.SHA256 != "" && (file.Put != has || file.Sent != "") {
+		file.Put, file.Sent = has, ""
 		d.store(path, file)
 	}
 }

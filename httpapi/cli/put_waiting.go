@@ -20,10 +20,29 @@ func (s *session) newestWaiting(ctx context.Context) map[string]api.OfflineUploa
 	return all
 }
 
+// waitingFor returns the newest waiting upload with the path of f.
+func (p *uploader) waitingFor(f localFile) api.OfflineUpload {
+	return p.waiting[pathKey(cmp.Or(f.libraryPath, filepath.Base(f.path)))]
+}
+
+// superseded reports whether a waiting upload may replace what the offline node's library has for f.
+func (p *uploader) superseded(f localFile) bool {
+	return p.session.offline && p.waitingFor(f).State == api.UploadWaits
+}
+
+// previousVersion returns the hash of the version that f corrects. That is the last waiting upload
+// from this computer, unless it was discarded or refused. have is the library's file at the path.
+func (p *uploader) previousVersion(f localFile, now digest, have api.PlacedFile) string {
+	if now.Sent != "" && (now.Sent == have.SHA256 || p.superseded(f) && now.Sent == p.waitingFor(f).SHA256) {
+		return now.Sent
+	}
+	return cmp.Or(now.Put, now.Seen)
+}
+
 // alreadyWaits returns the waiting upload with the path and content of f. A refused upload does not
 // count: sending the file again either stores it or shows the error.
 func (p *uploader) alreadyWaits(f localFile) (m api.Media, ok bool) {
-	u := p.waiting[pathKey(cmp.Or(f.libraryPath, filepath.Base(f.path)))]
+	u := p.waitingFor(f)
 	if u.State != api.UploadWaits || u.Size != f.size {
 		return m, false
 	}

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -123,7 +122,7 @@ func (p *uploader) duplicates(f localFile) (same []api.PlacedFile, now digest, e
 		return nil, now, err
 	}
 	for _, m := range sized {
-		if m.SHA256 == now.SHA256 && isStored(m) {
+		if m.SHA256 == now.SHA256 && isStored(m) && !p.superseded(f) {
 			same = append(same, m)
 		}
 	}
@@ -192,13 +191,17 @@ func (p *uploader) syncFile(f localFile) (r result) {
 	if !p.index.hasFolders && len(same) > 0 && p.readable(same[0]) {
 		return p.skip(r, f, same[0], now)
 	}
-	seen := cmp.Or(now.Put, now.Seen)
+	seen := p.previousVersion(f, now, have)
 	if otherCard {
 		seen = ""
 	}
 	m, err := p.send(f, seen)
 	r.Name, r.ID, r.In, r.err = m.Name, m.ID, m.Path, err
-	if r.Waiting = m.Waiting == api.WaitingUpload; err != nil || r.Waiting {
+	if r.Waiting = m.Waiting == api.WaitingUpload; r.Waiting {
+		now.Sent = now.SHA256
+		p.digests.store(f.path, now)
+	}
+	if err != nil || r.Waiting {
 		return r
 	}
 	if known && m.ID == have.ID && m.SHA256 == have.SHA256 && now.SHA256 == "" { // it was too large to hash in advance

@@ -99,3 +99,34 @@ func TestWaitingUploads(t *testing.T) {
 		t.Errorf("a discarded file was not sent again: %+v", r)
 	}
 }
+
+func TestWaitingVersionsEndWithTheLastOne(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	f, card := newServed(t), filepath.Join(t.TempDir(), "Card")
+	f.mesh.Node(0).Set(f.admin, map[string]any{"offline": true})
+	write := func(reverted, edited string) {
+		lays(t, filepath.Join(card, "reverted.txt"), []byte(reverted))
+		lays(t, filepath.Join(card, "reverted.wav"), titled(tone(1, 440), reverted))
+		lays(t, filepath.Join(card, "edited.txt"), []byte(edited))
+	}
+	write("first", "one")
+	f.shell.ok("put", card)
+	f.mesh.WaitVotes()
+	f.mesh.Node(1).Kill()
+	f.mesh.Node(2).Kill()
+	write("second", "two")
+	f.shell.fails(exitWaiting, "3 files waiting", "put", card)
+	write("first", "three")
+	f.shell.fails(exitWaiting, "3 files waiting", "put", card)
+	f.mesh.Node(1).Restart()
+	nodetest.Eventually(t, "nothing waits", func() error {
+		if out, said, _ := f.shell.run("", "waiting"); !strings.Contains(said, "No waiting uploads") {
+			return errors.New(out + said)
+		}
+		return nil
+	})
+	f.holds("Card/reverted.txt", []byte("first"))
+	f.holds("Card/reverted.wav", titled(tone(1, 440), "first"))
+	f.holds("Card/edited.txt", []byte("three"))
+}
