@@ -18,6 +18,7 @@ type Job struct {
 	ID             string          `json:"job_id"`
 	Owner          string          `json:"owner"`
 	InputFile      string          `json:"input_file"`
+	InputID        string          `json:"input_id,omitempty"`
 	OutputFormat   string          `json:"output_format"`
 	Options        json.RawMessage `json:"options"`
 	Status         string          `json:"status"`

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
@@ -13,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/node/library"
 )
@@ -69,7 +71,7 @@ func (c GetCmd) Run(env *Env, s *session) error {
 	if c.Output == "-" {
 		return c.stream(env, s, known)
 	}
-	done := []fetched{}
+	done, taken := []fetched{}, library.FileNames{}
 	var errs []error
 	if c.All {
 		got, err := c.fetchAll(env, s)
@@ -81,7 +83,12 @@ func (c GetCmd) Run(env *Env, s *session) error {
 			done, errs = append(done, got...), append(errs, err)
 			continue
 		}
-		f, err := c.fetch(env, s, known, name)
+		var f fetched
+		m, err := s.item(env.ctx, known, name)
+		if err == nil {
+			file, _ := taken.Take(downloadName(m, name), m.ID)
+			f, err = c.fetchTo(env, s, m, cmp.Or(c.Output, filepath.Join(c.Dir, file)))
+		}
 		if err != nil {
 			errs = append(errs, fmt.Errorf("%s: %w", sanitize(name), err))
 			if env.ctx.Err() != nil {
@@ -110,17 +117,13 @@ func (c GetCmd) stream(env *Env, s *session, known fileSet) error {
 	return verify(m, h)
 }
 
-// fetch downloads one item into its file.
-func (c GetCmd) fetch(env *Env, s *session, known fileSet, name string) (fetched, error) {
-	m, err := s.item(env.ctx, known, name)
-	if err != nil {
-		return fetched{}, err
+// downloadName returns the local name for a file that was requested as ref.
+func downloadName(m api.Media, ref string) string {
+	name := m.Name
+	if where, isPath := library.RefPath(ref); isPath || where == pathKey(lastName(m.Path)) {
+		name = cmp.Or(lastName(m.Path), name)
 	}
-	dst := c.Output
-	if dst == "" {
-		dst = filepath.Join(c.Dir, library.FileName(m.Name, m.Type))
-	}
-	return c.fetchTo(env, s, m, dst)
+	return library.NameOf(&state.Media{Name: name, Content: state.Content{Kind: m.Kind, Type: m.Type}})
 }
 
 // fetchTo downloads an item to dst, unless it is already there.

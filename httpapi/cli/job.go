@@ -39,7 +39,7 @@ func (c JobCmd) Run(env *Env, s *session) error {
 	if c.JSON {
 		return env.printJSON(job)
 	}
-	return printJob(env.Stdout, job, job.Tasks)
+	return printJob(env.Stdout, s.withRefs(env.ctx, job)[0], job.Tasks)
 }
 
 // watch shows the job whenever it changes: redrawn on a terminal, otherwise one line per change. An
@@ -61,7 +61,7 @@ func (c JobCmd) watch(env *Env, s *session) error {
 		}
 		if string(text) != shown {
 			shown = string(text)
-			if err := c.show(env, job, redraw); err != nil {
+			if err := c.show(env, s, job, redraw); err != nil {
 				return err
 			}
 		}
@@ -71,11 +71,12 @@ func (c JobCmd) watch(env *Env, s *session) error {
 	}
 }
 
-func (c JobCmd) show(env *Env, job api.Job, redraw bool) error {
+func (c JobCmd) show(env *Env, s *session, job api.Job, redraw bool) error {
 	switch {
 	case c.JSON:
 		return env.printJSON(job)
 	case redraw:
+		job = s.withRefs(env.ctx, job)[0]
 		fmt.Fprint(env.Stdout, "\x1b[H\x1b[2J") // clear the screen
 		return printJob(env.Stdout, job, runningTasks(job.Tasks))
 	}

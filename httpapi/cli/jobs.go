@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -48,7 +49,29 @@ func (c JobsCmd) Run(env *Env, s *session) error {
 		fmt.Fprintln(env.Stderr, "No jobs.")
 		return nil
 	}
-	return table(env.Stdout, jobRows(jobs))
+	return table(env.Stdout, jobRows(s.withRefs(env.ctx, jobs...)))
+}
+
+// withRefs returns copies of jobs whose file names mean exactly their files in other commands. A job
+// has the names from the time when it ran, and other files may have them now.
+func (s *session) withRefs(ctx context.Context, jobs ...api.Job) []api.Job {
+	var refs []string
+	for _, j := range jobs {
+		refs = append(refs, j.InputID, j.InputFile, j.OutputID, j.OutputFile)
+	}
+	known, _ := s.lookUp(ctx, slices.DeleteFunc(refs, func(ref string) bool { return ref == "" })...) // without it, the names stay
+	label := func(id, name string) string {
+		f, _ := known.byID(id)
+		if id == "" || known.ref(id) == name || f.path == "" && len(known.find(name)) == 0 {
+			return name
+		}
+		return labelOf(knownFile{id: id, path: f.path}.exact(), id, name)
+	}
+	jobs = slices.Clone(jobs)
+	for i, j := range jobs {
+		jobs[i].InputFile, jobs[i].OutputFile = label(j.InputID, j.InputFile), label(j.OutputID, j.OutputFile)
+	}
+	return jobs
 }
 
 func jobRows(jobs []api.Job) [][]string {
@@ -109,7 +132,7 @@ func (c JobsCmd) watch(env *Env, s *session) error {
 			return err
 		}
 		if first || len(changed) > 0 {
-			if err := c.show(env, jobs, changed, redraw); err != nil {
+			if err := c.show(env, s, jobs, changed, redraw); err != nil {
 				return err
 			}
 		}
@@ -136,7 +159,7 @@ func changedJobs(jobs []api.Job, shown map[string]string) ([]api.Job, error) {
 }
 
 // show prints the changed jobs or, on a terminal, redraws the whole list.
-func (c JobsCmd) show(env *Env, all, changed []api.Job, redraw bool) error {
+func (c JobsCmd) show(env *Env, s *session, all, changed []api.Job, redraw bool) error {
 	switch {
 	case c.JSON:
 		for _, j := range changed {
@@ -146,10 +169,11 @@ func (c JobsCmd) show(env *Env, all, changed []api.Job, redraw bool) error {
 		}
 		return nil
 	case redraw:
+		all = s.withRefs(env.ctx, all...)
 		fmt.Fprint(env.Stdout, "\x1b[H\x1b[2J") // clear the screen
 		return table(env.Stdout, jobRows(all))
 	}
-	return table(env.Stdout, jobRows(changed)[1:])
+	return table(env.Stdout, jobRows(s.withRefs(env.ctx, changed...))[1:])
 }
 
 // CancelCmd stops conversions.

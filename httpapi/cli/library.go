@@ -81,6 +81,9 @@ func (c LsCmd) items(env *Env, s *session) ([]api.Media, error) {
 		if err != nil || len(items) > 0 {
 			return items, err
 		}
+		if m, err := s.item(env.ctx, nil, c.Query); err == nil && c.Kind == "" && c.Whose != "shared" {
+			return []api.Media{m}, nil // lists leave out files such as covers
+		}
 	}
 	q.Query = c.Query
 	return s.allItems(env.ctx, q)

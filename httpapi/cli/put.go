@@ -131,7 +131,7 @@ func (c PutCmd) Run(env *Env, s *session) error {
 	if p.index, err = s.library(env.ctx); err != nil {
 		return err
 	}
-	p.history = p.digests.history(c.Paths, p.index)
+	p.history, p.names = p.digests.history(c.Paths, p.index), p.fileNames(found.files)
 	defer p.digests.close(c.Paths, found.unread, p.history.items)
 	p.strongClient, p.waiting = s.strongClient(), s.newestWaiting(env.ctx)
 	for _, f := range found.files {
@@ -229,6 +229,7 @@ type uploader struct {
 	numbers      map[string]string            // library path -> numbered path, both without extension
 	waiting      map[string]api.OfflineUpload // by library path
 	history      putHistory
+	names        fileSet         // see [uploader.fileNames]
 	reused       map[string]bool // see [reusedFolders]
 
 	mu      sync.Mutex // guards output
@@ -290,7 +291,7 @@ func (p *uploader) uploadAll(files []localFile, results []result, parallel int, 
 				if files[i].size >= largeFile {
 					<-large
 				}
-				p.printResult(results[i])
+				p.printResult(files[i], results[i])
 			}
 		})
 	}
@@ -308,7 +309,7 @@ func (p *uploader) uploadAll(files []localFile, results []result, parallel int, 
 const maxListedSkipped = 100
 
 // printResult prints the result for a file above the progress bar.
-func (p *uploader) printResult(r result) {
+func (p *uploader) printResult(f localFile, r result) {
 	if p.quiet || r.err != nil {
 		return
 	}
@@ -320,20 +321,20 @@ func (p *uploader) printResult(r result) {
 		}
 	}
 	p.bar.Clear()
-	path := files.ReadableName(r.Path)
+	path, ref := files.ReadableName(r.Path), sanitize(p.refOf(f, r))
 	switch {
 	case r.Waiting:
 		fmt.Fprintf(p.env.Stdout, "%s is waiting to sync\n", sanitize(path))
 	case r.Older:
-		fmt.Fprintf(p.env.Stdout, "%s is older than %s\n", sanitize(path), sanitize(r.Name))
+		fmt.Fprintf(p.env.Stdout, "%s is older than %s\n", sanitize(path), ref)
 	case r.Moved:
-		fmt.Fprintf(p.env.Stdout, "%s has moved to %s\n", sanitize(path), sanitize(r.In))
+		fmt.Fprintf(p.env.Stdout, "%s has moved to %s\n", sanitize(path), sanitize(pathArgument(r.In)))
 	case r.Skipped:
-		fmt.Fprintf(p.env.Stdout, "%s is already in the library as %s\n", sanitize(path), sanitize(r.Name))
-	case norm.NFC.String(r.Name) != norm.NFC.String(filepath.Base(path)):
-		fmt.Fprintf(p.env.Stdout, "%s is now %s\n", sanitize(path), sanitize(r.Name))
+		fmt.Fprintf(p.env.Stdout, "%s is already in the library as %s\n", sanitize(path), ref)
+	case norm.NFC.String(cmp.Or(lastName(r.In), r.Name)) != norm.NFC.String(filepath.Base(path)):
+		fmt.Fprintf(p.env.Stdout, "%s is now %s\n", sanitize(path), ref)
 	default:
-		fmt.Fprintf(p.env.Stdout, "%s\n", sanitize(r.Name))
+		fmt.Fprintf(p.env.Stdout, "%s\n", ref)
 	}
 }
 
@@ -399,10 +400,10 @@ func (p *uploader) uploadOne(f localFile) result {
 		return p.skip(r, f, same[i], now)
 	}
 	var m api.Media
-	if r.err = err; err == nil {
+	if r.err = cmp.Or(err, p.checkReplace(f)); r.err == nil {
 		m, r.err = p.send(f, "")
 	}
-	r.Name, r.ID, r.Waiting = m.Name, m.ID, m.Waiting == api.WaitingUpload
+	r.Name, r.ID, r.In, r.Waiting = m.Name, m.ID, m.Path, m.Waiting == api.WaitingUpload
 	return r
 }
 

@@ -52,6 +52,11 @@ func pathArgument(path string) string {
 // printable reports whether text still names the same file after [sanitize].
 func printable(text string) bool { return sanitize(text) == state.NormalizePath(text) }
 
+// isPlainName reports whether a printed name cannot be taken for an ID, a flag or another name.
+func isPlainName(name string) bool {
+	return strings.Contains(name, ".") && !strings.HasPrefix(name, "-") && printable(name)
+}
+
 // A fileSet finds the files that an argument could mean. Its keys are names, paths with a leading
 // slash, and the first characters of IDs after a zero byte.
 type fileSet map[string][]knownFile
@@ -112,9 +117,8 @@ func (set fileSet) find(ref string) []knownFile {
 func (set fileSet) ref(id string) string {
 	f, _ := set.byID(id)
 	name := cmp.Or(lastName(f.path), f.name)
-	plain := strings.Contains(name, ".") && !strings.HasPrefix(name, "-") && printable(name) // unlike an ID or a flag
 	switch {
-	case plain && name == f.name && len(set.find(name)) == 1:
+	case isPlainName(name) && name == f.name && len(set.find(name)) == 1:
 		return name
 	case len(set.find(f.exact())) == 1: // in the trash, several files can have one path
 		return f.exact()

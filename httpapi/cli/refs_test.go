@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -74,7 +75,16 @@ func TestRefsInEveryCommand(t *testing.T) {
 	lays(t, filepath.Join(dir, "Public", "01.wav"), public)
 	lays(t, filepath.Join(dir, "Public", "Private", "notes.txt"), []byte("notes"))
 	s.ok("put", filepath.Join(dir, "Private"))
-	s.ok("put", filepath.Join(dir, "Public"))
+	prints("Public/01.wav\nPublic/Private/notes.txt\n", "put", filepath.Join(dir, "Public"))
+	prints("as Private/01.wav\n", "put", filepath.Join(dir, "Private"))
+	s.fails(ExitUsage, "ambiguous", "put", "--replace", nodetest.File(t, "01.wav", tone(0.1, 330)))
+	prints("Public/Private/notes.txt\n", "ls", "-1", "Public/Private/notes.txt")
+	s.ok("get", "--force", "--dir", dir, "Public/01.wav", "Private/01.wav", "Public/Private/notes.txt")
+	for name, want := range map[string][]byte{"01.wav": public, "01 (2).wav": private, "notes.txt": []byte("notes")} {
+		if got, err := os.ReadFile(filepath.Join(dir, name)); !bytes.Equal(got, want) {
+			t.Errorf("%s: got %d bytes, %v; want %d", name, len(got), err, len(want))
+		}
+	}
 	prints("Public/Private/\nPublic/01.wav\n", "ls", "-1", "Public/")
 	prints("Public/01.wav\nPrivate/01.wav\n", "ls", "-1")
 	prints("Private/01.wav\n", "ls", "-1", "01.wav")
@@ -94,6 +104,7 @@ func TestRefsInEveryCommand(t *testing.T) {
 	prints("Public/01.wav", "playlist", "add", "Mix", "Public/01.wav")
 	prints("Private/01.wav", "playlist", "add", "Mix", "Private/01.wav")
 	prints("01 (2)_converted.flac", "convert", "--wait", "Public/01.wav", "flac")
+	prints("Public/01.wav", "jobs")
 
 	s.ok("mv", "Public/01.wav", "/")
 	prints("\n/01.wav\n", "ls", "-1", "/")

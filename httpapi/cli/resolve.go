@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"malla/blobs/files"
+	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/node/library"
 )
@@ -76,6 +77,11 @@ func (s *session) namesakes(ctx context.Context, items ...api.Media) fileSet {
 		}
 	}
 	set, _ := s.lookUp(ctx, names...)
+	for _, m := range items {
+		if set != nil && m.Kind == state.Sidecar {
+			set.add(knownFile{id: m.ID, path: m.Path})
+		}
+	}
 	return set
 }
 

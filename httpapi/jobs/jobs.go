@@ -103,7 +103,7 @@ func (s *Server) mask(name string) string {
 
 // Masked returns a job as anonymous callers see it.
 func (s *Server) Masked(j api.Job) api.Job {
-	j.Owner, j.InputFile, j.OutputFile, j.OutputID = s.mask(j.Owner), s.mask(j.InputFile), s.mask(j.OutputFile), ""
+	j.Owner, j.InputFile, j.OutputFile, j.InputID, j.OutputID = s.mask(j.Owner), s.mask(j.InputFile), s.mask(j.OutputFile), "", ""
 	if j.Owner != "" {
 		j.Owner = "•••"
 	}

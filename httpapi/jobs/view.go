@@ -29,7 +29,7 @@ func (s *Server) NewPresenter(ctx context.Context, view *state.View, found []*st
 // Job returns a job in API form, without its tasks.
 func (l Presenter) Job(j *state.Job) api.Job {
 	wire := api.Job{
-		ID: string(j.ID), InputFile: j.Input.Name, OutputFormat: j.Format, Options: j.Options, Status: statuses[j.State],
+		ID: string(j.ID), InputFile: j.Input.Name, InputID: string(j.Input.Media), OutputFormat: j.Format, Options: j.Options, Status: statuses[j.State],
 		Canceled: j.State == state.Canceled, CreatedAt: api.WireTime(j.CreatedAt), StartedAt: api.WireTime(j.StartedAt), CompletedAt: api.WireTime(j.FinishedAt), Error: j.Error, InputSize: j.Input.Content.Blob.Size,
 		Priority: priorityName(j.Priority), Whole: j.Whole, Redone: j.Redone, Reused: j.Reused, Notes: j.Notes,
 	}
