@@ -16,15 +16,13 @@ func (c *call) switchOfflineMode(now *state.Settings, before state.Settings, bod
 	}
 	switch {
 	case c.view.Level() < state.DurableLevel:
-		now.Offline = now.Offline && !before.Offline // the mode follows from the cut-off there
+		now.Offline = now.Offline && !c.view.ImpliesOfflineMode(*now)
 	case now.Offline:
 		now.Unsynced = ""
-	case before.Offline || before.Unsynced != "":
+	case before.Offline:
 		var nodes []string
-		for _, n := range c.api.cfg.Mesh.Nodes() {
-			if c.view.MayHoldUploads(state.NodeID(n.ID)) && (n.State != "alive" || n.WaitingUploads > 0) {
-				nodes = append(nodes, n.ID)
-			}
+		for _, n := range c.view.Nodes() {
+			nodes = append(nodes, string(n.ID))
 		}
 		now.Unsynced = strings.Join(nodes, " ")
 	}

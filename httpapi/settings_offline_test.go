@@ -19,10 +19,14 @@ func TestSettingsShowOfflineModeDuringTheUpgrade(t *testing.T) {
 		{map[string]any{"cut_off": 86400}, true},
 		{map[string]any{"copies": 2}, true},
 		{map[string]any{"offline": false}, false},
+		{map[string]any{"offline": true}, true},
 	} {
 		got := read[MeshSettings](r.do(req{method: "PATCH", path: "/settings", as: "root", body: step.change}).want(200))
 		if active := r.log.View().OfflineMode(); got.Offline != step.want || active != step.want {
 			t.Errorf("after %v: shown %t, active %t, want %t", step.change, got.Offline, active, step.want)
+		}
+		if !r.log.View().MayHoldUploads("n2") {
+			t.Errorf("after %v: a node can be forgotten with its uploads", step.change)
 		}
 	}
 }

@@ -139,6 +139,7 @@ func (c *call) resumeElsewhere(id string) (bool, error) {
 	ctx := c.r.Context()
 	info, node, err := c.api.uploads.Find(ctx, id, string(c.UserID()))
 	if c.shouldStartOver(err) {
+		c.api.Backlog().GiveUp(c.UserID(), id)
 		return true, api.StatusProblem(http.StatusGone, "this upload cannot continue while this node is offline: send the file again, and it will wait here")
 	}
 	c.mayWait = c.mayWait && info.Concat == upload.Whole && info.Generation == 0

@@ -45,8 +45,9 @@ func (c *call) checkOnline(size int64) error {
 	return state.Errorf(state.NoLeader, offline+"use another node, or try again later. With the setting offline, uploads can wait on a node")
 }
 
-// startOverAfter is how long an outage must last before it is worth repeating an upload.
-const startOverAfter = time.Minute
+// startOverAfter is how long an outage must last before it is worth repeating an upload. Clients
+// retry for longer than that.
+const startOverAfter = 20 * time.Second
 
 // shouldStartOver reports whether the client should give up an upload that cannot be resumed without
 // the mesh, because a new one could wait on this node.
@@ -76,7 +77,7 @@ func (c *call) credential() uploads.Credential {
 // sets c.waits and returns nil.
 func (c *call) orWait(err error, id string, file state.Arrival) error {
 	unavailable := errors.Is(err, blobs.ErrUnavailable) || errors.Is(err, state.ErrNoLeader)
-	if !c.mayWait || !unavailable || c.api.cfg.Mesh.Ready() == nil {
+	if !c.mayWait || !c.api.cfg.MayWait() || !unavailable || c.api.cfg.Mesh.Ready() == nil {
 		return err
 	}
 	ctx := context.WithoutCancel(c.r.Context())

@@ -230,11 +230,14 @@ func TestWaitingUploadsAreCheckedAgain(t *testing.T) {
 		ok(token, err)
 		laptop := ana.At(ana.Base)
 		laptop.Token = token.Token
-		stolen := users["signedout"]
-		upload(t, stolen, "old.wav", wavOf(4000, 1))
-		upload(t, stolen, "new.wav", wavOf(4000, 3))
-		list, err := stolen.AddPlaylist(ctx, api.NewPlaylist{Name: "Best", Media: []string{"old.wav"}})
-		ok(list, err)
+		playlists := map[string]string{}
+		for _, name := range []string{"signedout", "locked"} {
+			upload(t, users[name], "old.wav", wavOf(4000, 1))
+			upload(t, users[name], "new.wav", wavOf(4000, 3))
+			list, err := users[name].AddPlaylist(ctx, api.NewPlaylist{Name: "Best", Media: []string{"old.wav"}})
+			ok(list, err)
+			playlists[name] = list.ID
+		}
 
 		o.begin()
 		ana = at(o.Node(1), ana)
@@ -249,7 +252,9 @@ func TestWaitingUploadsAreCheckedAgain(t *testing.T) {
 		for _, name := range names {
 			ids[name] = o.send(users[name], httpapi.File{Name: name + ".wav"}, data)
 		}
-		ok(stolen.ChangePlaylist(ctx, list.ID, api.PlaylistChange{Name: new("Rubbish"), Media: &[]string{"new.wav"}}))
+		for name, id := range playlists {
+			ok(users[name].ChangePlaylist(ctx, id, api.PlaylistChange{Name: new("Rubbish"), Media: &[]string{"new.wav"}}))
+		}
 		rubbish := o.send(laptop, httpapi.File{Name: "thesis.wav", Replace: true}, data)
 		// This one completes without the preference, and so gets 503. It must not be imported either.
 		meta := "replace dHJ1ZQ==,filename " + base64.StdEncoding.EncodeToString([]byte("thesis.wav"))
@@ -263,11 +268,6 @@ func TestWaitingUploadsAreCheckedAgain(t *testing.T) {
 		time.Sleep(11 * time.Second) // complete uploads are imported in the background by now
 		ok(nil, download(ana, "thesis.wav", wavOf(4000, 1)))
 		ok(nil, download(ana, "inherited.wav", data))
-		owner := o.Node(1).Client()
-		ok(owner.Login(ctx, "signedout", "correct horse"))
-		if lists, err := owner.Playlists(ctx); len(lists) != 1 || lists[0].Name != "Best" || lists[0].Count != 2 {
-			t.Errorf("got %+v, %v, want only the addition of the ended session", lists, err)
-		}
 		if text := metrics(t, o.home); !strings.Contains(text, "malla_waiting_uploads 6") || !strings.Contains(text, "malla_refused_uploads 6") {
 			t.Error("the metrics do not show six refused uploads")
 		}
@@ -296,6 +296,13 @@ func TestWaitingUploadsAreCheckedAgain(t *testing.T) {
 		for _, name := range []string{"locked", "deleted", "signedout", "poor"} {
 			if w, err := o.admin.WaitingUpload(ctx, ids[name]); err != nil || w.State != api.UploadDone || w.Media != ids[name] {
 				t.Errorf("%s: got %+v, %v, want a file with the upload's id", name, w, err)
+			}
+		}
+		for name := range playlists {
+			owner := o.Node(1).Client()
+			ok(owner.Login(ctx, name, "correct horse"))
+			if lists, err := owner.Playlists(ctx); len(lists) != 1 || lists[0].Name != "Best" || lists[0].Count != 2 {
+				t.Errorf("%s: got %+v, %v, want only the addition of the ended session", name, lists, err)
 			}
 		}
 		ok(nil, download(at(o.Node(2), users["poor"]), ids["poor"], data))
@@ -342,7 +349,7 @@ func TestWaitingUploadsStartOverInALongOutage(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
-		o := newOutage(t, map[string]any{"offline": true})
+		o := newOutage(t, map[string]any{"offline": true, "limit_bytes": blobs.ChunkSize * 3 / 2})
 		ana, data := o.user("ana"), wavOf(blobs.ChunkSize+4000, 1)
 		meta := "filename " + base64.StdEncoding.EncodeToString([]byte("film.wav"))
 		path := tus(t, ana, o.home, "POST", "/files/", nil, "Upload-Length", fmt.Sprint(len(data)), "Upload-Metadata", meta).Header.Get("Location")
@@ -358,6 +365,70 @@ func TestWaitingUploadsStartOverInALongOutage(t *testing.T) {
 		o.end()
 		o.wantWaiting()
 		must(t)(nil, download(ana, "film.wav", data))
+	})
+}
+
+func TestWaitingUploadsOfAnotherCardCorrectNothing(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	simnet.Run(t, func(t *testing.T) {
+		ctx, ok := t.Context(), must(t)
+		o := newOutage(t, map[string]any{"offline": true})
+		ana := o.user("ana")
+		paths := []string{"Card/CLIP/1.wav", "Card/CLIP/2.wav", "Card/CLIP/1.xml", "Card/CLIP/2.xml", "Card/INDEX.xml"}
+		file := func(card, i int) (httpapi.File, []byte) {
+			data := wavOf(4000, byte(10*card+i))
+			if i >= 2 {
+				data = fmt.Appendf(nil, "<card>%d %d</card>", card, i)
+			}
+			return httpapi.File{Name: filepath.Base(paths[i]), Path: paths[i], Beside: i >= 2, Body: bytes.NewReader(data), Size: int64(len(data))}, data
+		}
+		var first []httpapi.Media
+		for i := range paths {
+			f, _ := file(1, i)
+			m, err := ana.UploadFile(ctx, f)
+			ok(m, err)
+			first = append(first, m)
+		}
+		o.begin()
+		var ids []string
+		for i := range paths {
+			f, data := file(2, i)
+			f.Seen = first[i].SHA256
+			ids = append(ids, o.send(ana, f, data))
+		}
+		ok(nil, ana.DiscardUpload(ctx, ids[0]))
+		o.end()
+		o.wantWaiting()
+		for i, m := range first {
+			if _, want := file(1, i); !bytes.Equal(bytesAt(t, ana, m.ID), want) {
+				t.Errorf("%s was replaced", paths[i])
+			}
+		}
+	})
+}
+
+func TestWaitingUploadsAreExpectedUntilTheirNodeReports(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	simnet.Run(t, func(t *testing.T) {
+		ctx := t.Context()
+		o := newOutage(t, map[string]any{"offline": true})
+		wantUnreachable := func(want int) {
+			t.Helper()
+			if list, err := o.admin.AllWaitingUploads(ctx); err != nil || len(list.Unreachable) != want {
+				t.Errorf("got %+v, %v, want %d unreachable nodes", list, err, want)
+			}
+		}
+		o.home.Kill()
+		o.Node(1).Set(o.admin, map[string]any{"offline": false})
+		time.Sleep(20 * time.Second)
+		wantUnreachable(1)
+		o.home.Change(func(cfg *node.Config) { cfg.Join = []string{o.Node(1).GossipAddr()} })
+		o.home.Restart()
+		time.Sleep(20 * time.Second)
+		o.begin()
+		wantUnreachable(0)
 	})
 }
 

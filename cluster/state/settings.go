@@ -45,8 +45,8 @@ type Settings struct {
 	Online      Online        `json:"online,omitzero"`      // metadata services; since OnlineLevel
 	Zones       ZoneSettings  `json:"zones,omitzero"`       // since OfflineLevel
 
-	// Unsynced lists the nodes that may still have had waiting uploads when Offline was turned off, as
-	// IDs between spaces. Since DurableLevel.
+	// Unsynced lists the nodes that have not yet reported, since Offline was turned off, that no upload
+	// waits there. It has their IDs between spaces. Since DurableLevel.
 	Unsynced string `json:"unsynced,omitempty"`
 
 	Changed   uint64    `json:"changed"` // log index of the last change
@@ -166,13 +166,19 @@ func (v *View) Settings() (Settings, bool) {
 // such setting, so the answer is what the upgrade would choose.
 func (v *View) OfflineMode() bool {
 	s, agreed := v.Settings()
-	return s.Offline || agreed && v.Level() == OfflineLevel && v.expectsOutages(s)
+	return s.Offline || agreed && v.ImpliesOfflineMode(s)
+}
+
+// ImpliesOfflineMode reports whether the mesh is at OfflineLevel, and s would turn offline mode on.
+func (v *View) ImpliesOfflineMode(s Settings) bool {
+	return v.Level() == OfflineLevel && v.expectsOutages(s)
 }
 
 // MayHoldUploads reports whether a node may have waiting uploads that it has not reported.
 func (v *View) MayHoldUploads(node NodeID) bool {
 	s, _ := v.Settings()
-	return v.OfflineMode() || slices.Contains(strings.Fields(s.Unsynced), string(node))
+	s.CutOff = OfflineCutOff // at OfflineLevel, a node may have missed that it was shortened
+	return s.Offline || v.ImpliesOfflineMode(s) || slices.Contains(strings.Fields(s.Unsynced), string(node))
 }
 
 // expectsOutages reports whether a mesh has several zones and a long cut-off.

@@ -24,11 +24,12 @@ type Backlog struct {
 
 	mu       sync.Mutex // guards the fields below, and those of the entries
 	all      map[state.MediaID]*entry
-	byTarget map[target][]*entry     // oldest first
-	byStem   map[target]*entry       // the newest recording
-	totals   map[state.UserID]Totals // "" -> of all users
-	imported map[state.MediaID]entry // for as long as their journals stay
-	order    uint64                  // of the newest
+	byTarget map[target][]*entry       // oldest first
+	byStem   map[target]*entry         // the newest recording
+	totals   map[state.UserID]Totals   // "" -> of all users
+	imported map[state.MediaID]entry   // for as long as their journals stay
+	givenUp  map[state.UserID][]string // see GiveUp
+	order    uint64                    // of the newest
 }
 
 // An entry is a waiting upload and the state of its sync.
@@ -52,7 +53,7 @@ func newBacklog(m *Manager) *Backlog {
 	b := &Backlog{
 		m: m, wake: make(chan struct{}, 1),
 		all: map[state.MediaID]*entry{}, byTarget: map[target][]*entry{}, byStem: map[target]*entry{},
-		totals: map[state.UserID]Totals{}, imported: map[state.MediaID]entry{},
+		totals: map[state.UserID]Totals{}, imported: map[state.MediaID]entry{}, givenUp: map[state.UserID][]string{},
 	}
 	for _, info := range m.cfg.Store.Resumables() {
 		b.load(info)
@@ -92,8 +93,10 @@ func (b *Backlog) add(journal string, w Waiting) {
 		b.all[w.ID], b.order = e, max(b.order, w.Order)
 		b.byTarget[w.target()] = append(b.byTarget[w.target()], e)
 		slices.SortFunc(b.byTarget[w.target()], byOrder)
-		if other := b.byStem[w.stem()]; !w.Beside && (other == nil || other.Order < w.Order) {
-			b.byStem[w.stem()] = e
+		for _, stem := range w.stems() {
+			if other := b.byStem[stem]; other == nil || other.Order < w.Order {
+				b.byStem[stem] = e
+			}
 		}
 		b.count(e, 1)
 		b.nudge()
@@ -115,8 +118,10 @@ func (b *Backlog) remove(e *entry, media state.MediaID) {
 	defer b.mu.Unlock()
 	b.count(e, -1)
 	delete(b.all, e.ID)
-	if b.byStem[e.stem()] == e {
-		delete(b.byStem, e.stem())
+	for _, stem := range e.stems() {
+		if b.byStem[stem] == e {
+			delete(b.byStem, stem)
+		}
 	}
 	to := e.target()
 	if b.byTarget[to] = slices.DeleteFunc(b.byTarget[to], func(x *entry) bool { return x == e }); len(b.byTarget[to]) == 0 {
@@ -157,7 +162,20 @@ func (b *Backlog) Totals(owner state.UserID) Totals {
 
 // CheckQuota returns an error if size more bytes would exceed the owner's quota once all have synced.
 func (b *Backlog) CheckQuota(owner state.UserID, size int64) error {
-	return b.m.cfg.State.View().CheckQuota(owner, b.Totals(owner).Bytes+max(0, size))
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	_, unused := b.m.Reserved(b.givenUp[owner]...)
+	return b.m.cfg.State.View().CheckQuota(owner, b.totals[owner].Bytes+max(0, size)-unused)
+}
+
+// GiveUp notes that a client will repeat a resumable upload, so its reservation is no longer needed.
+// After a restart, the reservation stays until the upload expires.
+func (b *Backlog) GiveUp(owner state.UserID, id string) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if u, _ := b.m.cfg.State.View().Upload(id); u.Owner == owner && !slices.Contains(b.givenUp[owner], id) {
+		b.givenUp[owner] = append(b.givenUp[owner], id)
+	}
 }
 
 // Add lets the finished upload with the given id wait. An upload with a record cannot wait, because
@@ -222,6 +240,7 @@ func (b *Backlog) keep(journal string, w Waiting, chunks []blobs.Ref) (Waiting, 
 	b.mu.Lock()
 	b.order++
 	w.Order, w.OwnerName, w.Companion = b.order, owner.Name, b.companion(&w)
+	w.Taken = len(b.byTarget[w.target()]) > 0 || !w.current(b.m.cfg.State.View()).IsZero()
 	if earlier := b.byTarget[w.target()]; len(w.Replaces) > 0 {
 		for _, e := range earlier[max(0, len(earlier)-maxReplaced):] { // any of them may be discarded
 			w.Replaces = append(w.Replaces, e.Blob.SHA256)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -216,5 +217,27 @@ func (b *Backlog) tidy(stored []upload.Info) {
 			delete(b.imported, id)
 			b.mu.Unlock()
 		}
+	}
+}
+
+// releaseGivenUp ends the reservations that [Backlog.GiveUp] has noted.
+func (b *Backlog) releaseGivenUp(ctx context.Context) {
+	var all []string
+	b.mu.Lock()
+	for owner, ids := range b.givenUp {
+		b.givenUp[owner], _ = b.m.Reserved(ids...)
+		all = append(all, ids...)
+	}
+	b.mu.Unlock()
+	b.m.Release(ctx, all...)
+}
+
+// reportSynced tells the mesh that nothing waits here after offline mode was turned off.
+func (b *Backlog) reportSynced(ctx context.Context) {
+	s, _ := b.m.cfg.State.View().Settings()
+	nodes := strings.Fields(s.Unsynced)
+	if at := slices.Index(nodes, string(b.m.self)); at >= 0 && b.Totals("").Uploads == 0 {
+		s.Unsynced = strings.Join(slices.Delete(nodes, at, at+1), " ")
+		b.m.propose(ctx, state.SetSettings{Settings: s, Before: s.Changed, At: s.ChangedAt}) // the next round tries again
 	}
 }

@@ -58,9 +58,16 @@ func (m *Manager) senderRevoked(view *state.View, sender string) bool {
 	return sender != "" && (json.Unmarshal([]byte(sender), &c) != nil || m.revoked(view, c))
 }
 
-// Revoked reports whether the credential that [SenderOf] returned has been revoked.
+// interrupted reports whether a session's account was locked meanwhile.
+func (c Credential) interrupted(view *state.View) bool {
+	u, _ := view.User(c.User)
+	return c.Token == "" && c.Number != u.Session
+}
+
+// Revoked reports whether the credential that [SenderOf] returned was revoked, or its account locked.
 func (b *Backlog) Revoked(view *state.View, sender string) bool {
-	return b.m.senderRevoked(view, sender)
+	var c Credential
+	return sender != "" && (json.Unmarshal([]byte(sender), &c) != nil || b.m.revoked(view, c) || c.interrupted(view))
 }
 
 type senderKey struct{}

@@ -42,6 +42,8 @@ func (m *Manager) Maintain(ctx context.Context, rested time.Duration) {
 	waits := func(i upload.Info) bool { return i.AwaitsImport() && time.Since(i.Updated) >= rested }
 	stored := m.cfg.Store.Resumables()
 	m.Backlog.tidy(stored)
+	m.Backlog.releaseGivenUp(ctx)
+	m.Backlog.reportSynced(ctx)
 	for _, local := range stored {
 		record, _ := view.Upload(local.ID)
 		recorded := local.Generation > 0 || record.Resumable != nil

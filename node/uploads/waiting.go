@@ -22,6 +22,7 @@ type Waiting struct {
 	Since     time.Time     `json:"since"`
 	Order     uint64        `json:"order"`              // among this node's waiting uploads; clocks can jump
 	Replaces  []blobs.Ref   `json:"replaces,omitempty"` // SHA-256 of the versions that its sender knew and meant to replace
+	Taken     bool          `json:"taken,omitempty"`    // another file had its place when it arrived
 	Companion Companion     `json:"companion,omitzero"`
 
 	// See [state.Arrival].
@@ -89,10 +90,8 @@ func (w *Waiting) arrival(view *state.View) state.Arrival {
 		ID: w.ID, Upload: w.Upload, Uploads: []string{w.Upload}, Owner: view.Successor(w.Owner),
 		Name: w.Name, Path: w.Path, Album: w.Album, Blob: w.Blob, Written: w.Written, Seen: w.Seen, Beside: w.Beside,
 	}
-	sender, _ := view.User(w.By.User)
-	interrupted := w.By.Token == "" && w.By.Number != sender.Session // the account was locked meanwhile
 	switch now := w.current(view); {
-	case one.Owner != w.Owner || interrupted:
+	case one.Owner != w.Owner || w.By.interrupted(view):
 		one.Seen = blobs.Ref{}
 	case w.Put != nil && (now.IsZero() || slices.Contains(w.Replaces, now)):
 		one.Put = &state.Put{Keep: max(w.Put.Keep, state.MinReplacedRetention), Over: &now, Marks: w.Put.Marks}
