@@ -13,6 +13,11 @@ var servedWhenIsolated = map[string]bool{"/ready": true, "/metrics": true, "/ver
 // isIsolated reports whether this node may have missed commits, such as the end of a session.
 func (a *API) isIsolated() bool { return a.cfg.Apart != nil && a.cfg.Apart() > 0 }
 
+// Frozen is true while one of two voters is down: neither can commit without the other.
+func (c *call) Frozen() bool {
+	return c.api.cfg.Apart != nil && c.api.cfg.Mesh.Ready() != nil && !c.api.isIsolated()
+}
+
 // checkIsolation returns an error once this node has been isolated for longer than the cut_off setting. Its
 // state might still accept tokens, links and files that the rest of the mesh has revoked.
 func (a *API) checkIsolation(view *state.View) error {

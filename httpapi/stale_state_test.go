@@ -1,6 +1,9 @@
 package httpapi
 
-import "testing"
+import (
+	"testing"
+	"time"
+)
 
 func TestStaleStateConfirmsNothing(t *testing.T) {
 	r := newRig(t)
@@ -18,6 +21,10 @@ func TestStaleStateConfirmsNothing(t *testing.T) {
 
 	r.dav(reader, "PROPFIND", "Tapes", "", "Depth", "1", "User-Agent", agent).want(207)
 	r.dav(writer, "PROPFIND", "Tapes", "", "Depth", "1").want(207)
+	for apart, want := range map[time.Duration]int{time.Second: 503, 0: 207} { // 0: the others cannot commit either
+		r.api.cfg.Apart = func() time.Duration { return apart }
+		r.dav(writer, "PROPFIND", "Tapes", "", "Depth", "1", "User-Agent", agent).want(want)
+	}
 	back()
 	r.s3(app, "DELETE", "/Tapes/unknown.mp3", "").want(204)
 	r.do(req{method: "DELETE", path: "/auth/tokens/unknown", as: "ana"}).want(404)

@@ -87,6 +87,8 @@ type State interface {
 	// Refresh brings View up to date. CatchUp does so only if the mesh has a leader.
 	Refresh() error
 	CatchUp()
+	// Frozen reports whether no node can commit changes at present, so that View cannot fall behind.
+	Frozen() bool
 	// Propose commits a command, and adds an audit entry if it changes rights. Afterwards View
 	// includes the change. Agreed updates View for a change that was committed in another way.
 	Propose(state.Command) (state.Result, error)

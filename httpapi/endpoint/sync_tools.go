@@ -20,7 +20,7 @@ func PathLibrary(c Request) (library.User, error) {
 	rclone, writes := strings.Contains(strings.ToLower(c.R().UserAgent()), "rclone"), c.MayChange() == nil
 	if !rclone || !writes || !slices.Contains([]string{"GET", "HEAD", "PROPFIND"}, c.R().Method) {
 		c.CatchUp()
-	} else if err := c.Refresh(); err != nil {
+	} else if err := c.Refresh(); err != nil && !c.Frozen() {
 		return library.User{}, err
 	}
 	u := c.Library()
