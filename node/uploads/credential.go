@@ -70,16 +70,16 @@ func (b *Backlog) Revoked(view *state.View, sender string) bool {
 	return sender != "" && (json.Unmarshal([]byte(sender), &c) != nil || b.m.revoked(view, c) || c.interrupted(view))
 }
 
-type senderKey struct{}
+type credentialKey struct{}
 
 // WithSender notes the credential of a change that may have to wait.
 func WithSender(ctx context.Context, by Credential) context.Context {
-	return context.WithValue(ctx, senderKey{}, by)
+	return context.WithValue(ctx, credentialKey{}, by)
 }
 
 // SenderOf returns the credential of [WithSender] in a form that can be stored, or "".
 func SenderOf(ctx context.Context) string {
-	if by, known := ctx.Value(senderKey{}).(Credential); known {
+	if by, known := ctx.Value(credentialKey{}).(Credential); known {
 		return by.encode()
 	}
 	return ""
