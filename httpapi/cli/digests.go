@@ -38,6 +38,7 @@ type digest struct {
 	Seen    string `json:"seen,omitempty"` // Put of the previous version of the file
 	Sent    string `json:"sent,omitempty"` // SHA-256 of the last version that became a waiting upload
 	Item    string `json:"item,omitempty"` // ID of the file in the library
+	Gone    bool   `json:"gone,omitempty"` // the last run did not see the file
 }
 
 // saveEvery is how often the cache is saved during a long run.
@@ -134,7 +135,7 @@ func (d *digestCache) close(folders []string, left unread, keep map[string]bool)
 		_, there := left.closest(filepath.ToSlash(path))
 		if there == "" && !d.used[path] && slices.ContainsFunc(folders, func(dir string) bool { return strings.HasPrefix(path, cacheKey(dir)+string(filepath.Separator)) }) {
 			if delete(d.all, path); keep[known.Item] {
-				d.all[path] = digest{Item: known.Item}
+				d.all[path] = digest{Item: known.Item, Gone: true}
 			}
 			d.changed = true
 		}

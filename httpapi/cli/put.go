@@ -162,6 +162,10 @@ func (c PutCmd) Run(env *Env, s *session) error {
 	p.bar = env.bytesBar(total, p.total, c.JSON)
 	results := make([]result, len(found.files))
 	p.uploadAll(found.files, results, c.Parallel, false)
+	p.numbers, p.reused = numberedPaths(found.files, results), reusedFolders(found.files, results)
+	if !c.Follow { // otherwise the earlier recordings go to the trash, too
+		maps.Copy(p.reused, p.swappedFolders(found.files, results))
+	}
 	p.uploadAll(found.files, results, c.Parallel, true)
 	p.bar.Clear()
 	p.printSummary(results)
@@ -276,7 +280,6 @@ func (p *uploader) describe() {
 // uploadAll uploads either the media files or the sidecar files concurrently, and fills in their results.
 // After an interrupt no more uploads start. If parallel is 0, the defaults apply.
 func (p *uploader) uploadAll(files []localFile, results []result, parallel int, beside bool) {
-	p.numbers, p.reused = numberedPaths(files, results), reusedFolders(files, results)
 	next := make(chan int)
 	large := make(chan struct{}, cmp.Or(parallel, parallelLarge))
 	parallel = cmp.Or(parallel, parallelSmall)

@@ -3,12 +3,14 @@ package cli
 import (
 	"errors"
 	"io/fs"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"malla/cluster/state"
 	"malla/httpapi/api"
 )
 
@@ -16,6 +18,7 @@ import (
 // came from another computer or disk, so their absence here means nothing.
 type putHistory struct {
 	items map[string]bool     // by ID
+	last  map[string]bool     // the items that the last run found
 	paths map[string][]string // SHA-256 of a library file -> local paths
 }
 
@@ -24,14 +27,14 @@ type putHistory struct {
 func (d *digestCache) history(folders []string, library *libraryIndex) putHistory {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	h := putHistory{map[string]bool{}, map[string][]string{}}
+	h := putHistory{map[string]bool{}, map[string]bool{}, map[string][]string{}}
 	for _, dir := range folders {
 		prefix := strings.TrimSuffix(cacheKey(dir), string(filepath.Separator)) + string(filepath.Separator)
 		for at, known := range d.all {
 			switch {
 			case !strings.HasPrefix(strings.TrimPrefix(at, `"`), prefix):
 			case library.ids[known.Item]:
-				h.items[known.Item] = true
+				h.items[known.Item], h.last[known.Item] = true, h.last[known.Item] || !known.Gone
 			default:
 				h.paths[known.Put] = append(h.paths[known.Put], at)
 			}
@@ -54,8 +57,8 @@ func (d *digestCache) noteItem(r result) {
 	defer d.mu.Unlock()
 	at := cacheKey(r.Path)
 	d.used[at] = true
-	if known := d.all[at]; r.ID != "" && known.Item != r.ID {
-		known.Item = r.ID
+	if known := d.all[at]; r.ID != "" && (known.Item != r.ID || known.Gone) {
+		known.Item, known.Gone = r.ID, false
 		d.all[at], d.changed = known, true
 	}
 }
@@ -75,4 +78,34 @@ func reusedFolders(files []localFile, results []result) map[string]bool {
 		}
 	}
 	return all
+}
+
+// swappedFolders returns the library folders that have local recordings, but none of those that the
+// last run found there. That reveals another memory card even if no name is taken.
+func (p *uploader) swappedFolders(files []localFile, results []result) map[string]bool {
+	before, now, kept := map[string]bool{}, map[string]bool{}, map[string]bool{}
+	markAbove := func(set map[string]bool, at string) {
+		for dir := path.Dir(at); !set[dir]; dir = path.Dir(dir) {
+			set[dir] = true
+		}
+	}
+	for at, m := range p.index.byPath {
+		if m.Kind != state.Sidecar && p.history.last[m.ID] {
+			markAbove(before, at)
+		}
+	}
+	for i, f := range files {
+		if f.sidecar || f.libraryPath == "" {
+			continue
+		}
+		at, id := pathKey(f.libraryPath), results[i].ID
+		if id == "" || results[i].Waiting {
+			id = p.index.byPath[at].ID
+		}
+		if markAbove(now, at); p.history.last[id] {
+			markAbove(kept, at)
+		}
+	}
+	maps.DeleteFunc(now, func(dir string, _ bool) bool { return !before[dir] || kept[dir] })
+	return now
 }

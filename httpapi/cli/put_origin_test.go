@@ -51,6 +51,30 @@ func TestPutLeavesFilesFromElsewhereAlone(t *testing.T) {
 	f.holds("Card/INDEX.XML", []byte("first index"))
 }
 
+func TestPutKeepsTheIndexOfEachCard(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	f := newServed(t)
+	card := filepath.Join(t.TempDir(), "Card")
+	put := func(index string, clips ...int) {
+		if err := os.RemoveAll(card); err != nil {
+			t.Fatal(err)
+		}
+		for _, n := range clips {
+			lays(t, filepath.Join(card, "CLIP", fmt.Sprintf("C%d.WAV", n)), tone(1, float64(100*n)))
+		}
+		lays(t, filepath.Join(card, "INDEX.XML"), []byte(index))
+		f.shell.ok("put", card)
+	}
+	put("first", 1)
+	put("second", 2)
+	put("second, continued", 2, 3)
+	put("first, continued", 1, 4)
+	f.holds("Card/INDEX.XML", []byte("first"))
+	f.holds("Card/INDEX (2).XML", []byte("second, continued"))
+	f.holds("Card/INDEX (3).XML", []byte("first, continued"))
+}
+
 func TestBackupAfterServedFilesChangeBeforeTheirCopy(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
