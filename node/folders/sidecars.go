@@ -58,23 +58,30 @@ func (l *scan) followRecording(ctx context.Context, c *candidate) (string, error
 	if !ok {
 		return plain, nil
 	}
+	suffix := c.In[len(stemOf(c.recording)):]
 	beside := func(m *state.Media) string {
 		if at := view.PathOf(m); isNumbered(at, path.Join(l.source.As, c.recording)) {
-			return stemOf(at) + c.In[len(stemOf(c.recording)):]
+			return stemOf(at) + suffix
 		}
 		return plain
 	}
 	to := beside(&item)
 	old, ok := view.ItemOfFile(l.source.ID, c.In)
-	if !ok || old.Created >= item.Created {
+	if !ok {
+		return to, nil
+	}
+	at := view.PathOf(&old)
+	other, there := view.FileAt(l.source.Owner, strings.TrimSuffix(at, suffix)+path.Ext(c.recording))
+	foreign := there && other.ID != item.ID && at != to && (at == plain || isNumbered(at, plain)) // it is next to another recording
+	if !foreign && old.Created >= item.Created {
 		return to, nil
 	}
 	earlier := view.DisplacedFrom(l.source.ID, c.recording)
-	if (to == plain || to == view.PathOf(&old)) && (earlier == nil || !view.ExpectsCopies(&old)) {
+	if !foreign && (to == plain || to == at) && (earlier == nil || !view.ExpectsCopies(&old)) {
 		return to, nil
 	}
 	_, err := l.cfg.Proposer.Propose(ctx, state.DisplaceFiles{Source: l.source.ID, Gone: []state.FileVersion{old.Version()}, At: l.cfg.Now().UTC()})
-	if err == nil && earlier != nil && view.PathOf(&old) == plain && beside(earlier) != plain {
+	if err == nil && earlier != nil && at == plain && beside(earlier) != plain {
 		err = l.place(ctx, []state.Placement{{ID: old.ID, Path: beside(earlier)}})
 	}
 	if errors.Is(err, state.ErrConflict) || errors.Is(err, state.ErrNotFound) || errors.Is(err, state.ErrInvalid) {

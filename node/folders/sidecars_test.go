@@ -55,6 +55,13 @@ func TestSidecarsStayWithTheirRecording(t *testing.T) {
 				}
 			}
 		}
+		for _, name := range names { // the first card returns
+			lay(t, r.at(name), name)
+		}
+		days(t, r, now, 1)
+		if m, _ := lib.View().ItemOfFile(r.source.ID, names[1]); lib.View().PathOf(&m) != names[1] {
+			t.Errorf("%s: the first card's subtitles are at %s", row.name, lib.View().PathOf(&m))
+		}
 		for x := range lib.View().TrashOf("u1") {
 			t.Errorf("%s: %s is in the trash", row.name, x.Media.Path)
 		}
