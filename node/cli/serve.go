@@ -84,7 +84,6 @@ restart it then (systemd: RestartPreventExitStatus=6).`
 
 // Run serves until ctx ends.
 func (c serveCmd) Run(ctx context.Context, program kong.Vars, line *kong.Context) error {
-	setTimerSlack()
 	disableDumps()
 	tuneGC(ctx)
 	// Go considers only the CPU limit of the innermost cgroup. Like Go, use at least two.

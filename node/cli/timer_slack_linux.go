@@ -12,14 +12,15 @@ import (
 // timerSlack is how late the kernel may wake a node's threads.
 const timerSlack = 2 * time.Millisecond
 
-// setTimerSlack lets the kernel wake this process slightly late, and so less often. While any
+// SetTimerSlack lets the kernel wake this process slightly late, and so less often. While any
 // goroutine runs, the Go runtime's monitor thread wakes every 20 microseconds. With three nodes on
 // two cores that took a sixth of the CPU time of a write, and a third of that of an idle leader.
 //
 // A thread inherits its slack from the thread that created it (PR_SET_TIMERSLACK in prctl(2)), and
-// the monitor thread starts before main. So setTimerSlack re-executes the program in the same process.
-// If that fails, the program continues unchanged.
-func setTimerSlack() {
+// the monitor thread starts before main. So SetTimerSlack re-executes the program in the same process.
+// If that fails, the program continues unchanged. Call it before handling signals: one that was
+// already caught would be lost.
+func SetTimerSlack() {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	slack := func() time.Duration {

@@ -2,5 +2,5 @@
 
 package cli
 
-// setTimerSlack does nothing on this system.
-func setTimerSlack() {}
+// SetTimerSlack does nothing on this system.
+func SetTimerSlack() {}
