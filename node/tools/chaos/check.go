@@ -203,7 +203,7 @@ func show(book *ledger, rows [][]string) {
 		fmt.Fprintf(w, "deleted, and perhaps restored\t%d\t\n", len(book.tidied))
 		fmt.Fprintf(w, "versions of files that may be replaced\t%d\t%d\n", len(book.versions), book.refusals("malla put")+book.refusals("folder")+book.refusals("WebDAV")+book.refusals("S3"))
 		fmt.Fprintf(w, "changes of settings\t%d\t%d\n", book.changed, book.refusals("setting"))
-		fmt.Fprintf(w, "sessions of residents, 8 changes each\t%d\t%d\n", book.sessions.Load(), book.refusals("session"))
+		fmt.Fprintf(w, "sessions of residents, 7 or 8 changes each\t%d\t%d\n", book.sessions.Load(), book.refusals("session"))
 		fmt.Fprintf(w, "sessions whose changes had to wait\t%d\t\n", book.offlineSessions.Load())
 		fmt.Fprintf(w, "uploads whose node then lost its disk\t%d\t\n", book.lossChecks.Load())
 		fmt.Fprintf(w, "uploads that had to wait\t%d\t\n", len(slices.DeleteFunc(slices.Clone(book.unique), func(f file) bool { return !f.waiting })))

@@ -35,6 +35,12 @@ func (l *load) prepareOutage(ctx context.Context, home []int) (a access, err err
 			return err
 		}
 		a = access{link: link.ID, app: app.ID, session: c.Token}
+		return nil
+	})
+	if err != nil {
+		return a, err
+	}
+	err = retry(ctx, "use the home before its outage", func(ctx context.Context) error {
 		for _, i := range home { // after a committed upload, the node knows the access too
 			if waiting, err := l.residents[i].session(ctx); err != nil {
 				return err

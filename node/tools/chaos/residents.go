@@ -124,9 +124,11 @@ func (p *resident) session(ctx context.Context) (waiting bool, err error) {
 		return true, nil
 	}
 	newest := p.songs[len(p.songs)-1]
-	_, err = c.AddPlaylist(ctx, httpapi.NewPlaylist{Name: fmt.Sprintf("%s %016x", newest.name, seed), Media: []string{newest.name}})
-	if err := newest.playlists.add(err); err != nil {
-		return false, fmt.Errorf("create a playlist: %w", err)
+	if seed%8 == 0 { // a user's playlists are limited, and must last for the run
+		_, err = c.AddPlaylist(ctx, httpapi.NewPlaylist{Name: fmt.Sprintf("%s %016x", newest.name, seed), Media: []string{newest.name}})
+		if err := newest.playlists.add(err); err != nil {
+			return false, fmt.Errorf("create a playlist: %w", err)
+		}
 	}
 	for _, s := range []*song{newest, p.songs[p.rand.IntN(len(p.songs))]} {
 		if err := p.change(ctx, c, s); err != nil {
