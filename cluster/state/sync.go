@@ -107,7 +107,13 @@ type SyncChanges struct {
 	Changes []OfflineChange `json:"changes"`
 }
 
-func (SyncChanges) level() int { return OfflineLevel }
+func (c SyncChanges) level() int {
+	level := OfflineLevel
+	for _, change := range c.Changes {
+		level = max(level, levelOf(change.Command))
+	}
+	return level
+}
 
 func (c SyncChanges) apply(t *tx) (string, error) {
 	progress, skipped := t.view().progressOf(c.Node, c.Queue), ""
