@@ -249,6 +249,7 @@ func (v *View) Needed(s *Source) (alone, kept []*Media) {
 	for m := range v.FilesFrom(s.ID) {
 		switch {
 		case v.elsewhere(m, s.Node):
+		case m.Uncopied && m.Displaced: // it was overwritten before its copy, so the folder does not have it either
 		case v.InPlace(m.Content.Blob.Ref):
 			alone = append(alone, m)
 		case m.MissingAt == 0:
