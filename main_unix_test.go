@@ -17,6 +17,7 @@ import (
 	"time"
 
 	client "malla/httpapi/cli"
+	"malla/node/nodetest/suite"
 )
 
 // The test binary plays the program where it is told to.
@@ -214,5 +215,22 @@ func TestCompletion(t *testing.T) {
 	cmd.Env = append(os.Environ(), "MALLA_TEST_MAIN=1")
 	if said, err := cmd.CombinedOutput(); string(said) != "json\n" {
 		t.Errorf("%q, %v, want json", said, err)
+	}
+}
+
+func TestSignalEndsANodeAtAnyPointOfItsStart(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	for after := 5 * time.Millisecond; after < time.Second; after += after / 8 {
+		cmd := exec.CommandContext(t.Context(), os.Args[0], "serve", "--data", t.TempDir(), "--advertise", "127.0.0.1",
+			"--http", "127.0.0.1:0", "--gossip", "127.0.0.1:0", "--peer", "127.0.0.1:0", "--reserve", "64MB")
+		cmd.Env = append(os.Environ(), "MALLA_TEST_MAIN=1")
+		if err := cmd.Start(); err != nil {
+			t.Fatal(err)
+		}
+		time.AfterFunc(after, func() { cmd.Process.Signal(syscall.SIGTERM) })
+		if status := (process{Cmd: cmd}).end(t, 0); status != 0 && status.Signal() != syscall.SIGTERM {
+			t.Errorf("SIGTERM after %s: %v", after, cmd.ProcessState)
+		}
 	}
 }
