@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"strings"
 	"syscall"
 	"testing"
@@ -38,13 +39,19 @@ type process struct {
 // serve starts a node by itself and waits until it is ready.
 func serve(t *testing.T, flags ...string) process {
 	t.Helper()
+	return serveWith(t, exec.Command(os.Args[0]), flags...)
+}
+
+// serveWith is like serve, with cmd as the command that starts the program.
+func serveWith(t *testing.T, cmd *exec.Cmd, flags ...string) process {
+	t.Helper()
 	dir := t.TempDir()
 	log, err := os.Create(filepath.Join(dir, "log"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer log.Close()
-	cmd := exec.Command(os.Args[0], append([]string{"serve", "--data", filepath.Join(dir, "data"), "--advertise", "127.0.0.1",
+	cmd.Args = append(cmd.Args, append([]string{"serve", "--data", filepath.Join(dir, "data"), "--advertise", "127.0.0.1",
 		"--http", "127.0.0.1:0", "--gossip", "127.0.0.1:0", "--peer", "127.0.0.1:0", "--reserve", "64MB"}, flags...)...)
 	cmd.Env = append(os.Environ(), "MALLA_TEST_MAIN=1")
 	cmd.Stderr = log
@@ -126,6 +133,20 @@ func TestASecondSignalIsImmediate(t *testing.T) {
 	p.Process.Signal(syscall.SIGINT)
 	if s := p.end(t, syscall.SIGINT); !s.Signaled() || s.Signal() != syscall.SIGINT {
 		t.Errorf("it ended in order, with code %d", s.ExitStatus())
+	}
+}
+
+// A shell script starts its background jobs with SIGINT ignored.
+func TestSignalRepeatedEndsABackgroundNodeAtOnce(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("only on Linux does a node reset an ignored SIGINT")
+	}
+	t.Parallel()
+	p := serveWith(t, exec.Command("sh", "-c", `trap '' INT; exec "$0" "$@"`, os.Args[0]))
+	p.hold(t)
+	p.Process.Signal(syscall.SIGINT)
+	if s := p.end(t, syscall.SIGINT); s.Signal() != syscall.SIGINT {
+		t.Errorf("%v, want the second SIGINT to end it", p.ProcessState)
 	}
 }
 

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"os"
+	"os/signal"
 	"runtime"
 	"syscall"
 	"time"
@@ -33,6 +34,11 @@ func SetTimerSlack() {
 	program, err := os.Executable()
 	if err != nil || unix.Prctl(unix.PR_SET_TIMERSLACK, uintptr(timerSlack), 0, 0, 0) != nil || slack() < timerSlack {
 		return
+	}
+	// A script's background job ignores SIGINT, so a second one would not end the node. Exec keeps an
+	// ignored signal ignored, but gives a handled one its default action.
+	if signal.Ignored(os.Interrupt) {
+		signal.Notify(make(chan os.Signal, 1), os.Interrupt)
 	}
 	_ = syscall.Exec(program, os.Args, os.Environ()) // returns only on failure
 }
