@@ -3,14 +3,12 @@ package main
 import (
 	"context"
 	"fmt"
-	"io/fs"
 	"math"
 	"math/rand/v2"
-	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
+	"malla/blobs"
 	"malla/node/tools/mesh"
 	"malla/node/tools/sender"
 )
@@ -53,8 +51,8 @@ func (s *storm) ensureDiskLoss(ctx context.Context) error {
 
 // disks remember what earlier replacements did.
 type disks struct {
-	single map[string]bool // chunks that were on one other disk only
-	empty  []int           // the node that got the last new disk
+	single map[blobs.Ref]bool // chunks that were on one other disk only
+	empty  []int              // the node that got the last new disk
 }
 
 // replaceDisk uploads a file in a random way, and destroys the receiving node's disk as soon as the
@@ -64,7 +62,8 @@ func (l *load) replaceDisk(s strikes) error {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	if err := l.disks.awaitRecovery(ctx, m, victim); err != nil {
-		return fmt.Errorf("%w: %w", errSpared, err)
+		files, _, _ := l.ledger.content()
+		return fmt.Errorf("%w: %w; %d acknowledged files are at risk", errSpared, err, len(readInventory(m).atRisk(files)))
 	}
 	synced, err := l.awaitSync(ctx, victim)
 	if err != nil {
@@ -84,7 +83,7 @@ func (l *load) replaceDisk(s strikes) error {
 		l.ledger.lossChecks.Add(1)
 	}
 	l.ledger.addDiskLoss(period{synced, time.Now()})
-	for chunk, nodes := range chunks(m) {
+	for chunk, nodes := range readInventory(m).nodes {
 		if len(nodes) == 2 && slices.Contains(nodes, victim) {
 			l.disks.single[chunk] = true
 		}
@@ -104,7 +103,7 @@ func (d *disks) awaitRecovery(ctx context.Context, m *mesh.Mesh, victim int) err
 	}
 	for {
 		left := 0
-		for chunk, nodes := range chunks(m) {
+		for chunk, nodes := range readInventory(m).nodes {
 			if d.single[chunk] && slices.Equal(nodes, []int{victim}) {
 				left++
 			}
@@ -116,19 +115,4 @@ func (d *disks) awaitRecovery(ctx context.Context, m *mesh.Mesh, victim int) err
 			return fmt.Errorf("%d chunks are on no other disk", left)
 		}
 	}
-}
-
-// chunks lists what is on the disks: chunk -> nodes that have it.
-func chunks(m *mesh.Mesh) map[string][]int {
-	found := map[string][]int{}
-	for i := range m.Len() {
-		filepath.WalkDir(filepath.Join(m.Data(i), "blobs", "chunks"), func(path string, d fs.DirEntry, err error) error {
-			if err == nil && !d.IsDir() {
-				chunk := strings.TrimPrefix(path, m.Data(i))
-				found[chunk] = append(found[chunk], i)
-			}
-			return nil // a chunk may go while we look
-		})
-	}
-	return found
 }

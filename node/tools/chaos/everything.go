@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"malla/blobs"
 	"malla/httpapi"
 	"malla/node/tools/faultinject"
 	"malla/node/tools/mesh"
@@ -134,6 +135,9 @@ func (o ordeals) run(ctx context.Context, dir string) (err error) {
 	if err := l.finishFolder(ctx); err != nil {
 		return err
 	}
+	if err := checkCopies(ctx, m, l.ledger); err != nil {
+		return err
+	}
 	if err := l.ledger.checkBelongings(ctx, reachEach(m, l.token)); err != nil {
 		return err
 	}
@@ -165,7 +169,7 @@ func (o ordeals) settleIn(ctx context.Context, m *mesh.Mesh, dir string) (*load,
 		}
 	}
 	l := &load{mesh: m, ledger: &ledger{}, token: people.AccessToken, admin: admin.AccessToken, offline: o.offline, seed: o.seed, dir: dir, program: o.program, lasts: time.Duration(o.seconds) * time.Second}
-	l.disks.single = map[string]bool{}
+	l.disks.single = map[blobs.Ref]bool{}
 	user := &httpapi.Client{Base: m.URL(0), Token: l.token}
 	if l.sender, err = sender.New(ctx, user, "chaos", secret); err != nil {
 		return nil, err
