@@ -140,6 +140,10 @@ func (s *storm) excuse(ctx context.Context, r round) string {
 			return s.mesh.Name(i) + " takes changes"
 		} else if err != nil && strings.Contains(err.Error(), "has not joined the mesh yet") && r.struck() == (s.mesh.Len()-1)/2 {
 			why = s.mesh.Name(i) + " has not joined again, so most nodes are out"
+		} else if s.load != nil && slices.Contains(s.load.disks.empty, i) {
+			if voters, err := s.mesh.Voters(ctx, i); err == nil && voters > 0 && r.struck() > (voters-1)/2 {
+				why = fmt.Sprintf("only %d nodes vote since %s lost its disk, so no majority is well", voters, s.mesh.Name(i))
+			}
 		}
 	}
 	return why

@@ -112,7 +112,7 @@ func (m *Mesh) first() int { return m.cfg.Nodes - m.cfg.Later }
 func (m *Mesh) votes(ctx context.Context) error {
 	want := []int{0, 1, 2, 3, 3, 5}[min(m.first(), 5)]
 	for {
-		voters, err := m.voters(ctx)
+		voters, err := m.Voters(ctx, 0)
 		if err == nil && voters >= want {
 			return nil
 		}
@@ -124,9 +124,9 @@ func (m *Mesh) votes(ctx context.Context) error {
 	}
 }
 
-// voters asks the first node how many vote.
-func (m *Mesh) voters(ctx context.Context) (int, error) {
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, m.URL(0)+"/workers/stats", nil)
+// Voters asks node i how many nodes vote.
+func (m *Mesh) Voters(ctx context.Context, i int) (int, error) {
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, m.URL(i)+"/workers/stats", nil)
 	if err != nil {
 		return 0, err
 	}
