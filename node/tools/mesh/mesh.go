@@ -230,7 +230,7 @@ func (m *Mesh) Said(ctx context.Context, what *regexp.Regexp) ([]string, error) 
 	for {
 		for i := range m.nodes {
 			log, err := os.ReadFile(m.LogFile(i))
-			if err != nil {
+			if err != nil && !errors.Is(err, os.ErrNotExist) { // a node may start later
 				return nil, err
 			}
 			if found := what.FindStringSubmatch(string(log)); found != nil {

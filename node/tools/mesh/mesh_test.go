@@ -160,3 +160,16 @@ func TestNodeThatEndsAtOnce(t *testing.T) {
 		t.Errorf("the log is gone: %v", err)
 	}
 }
+
+func TestMeshWaitsForLogsAlthoughANodeHasNotStarted(t *testing.T) {
+	m, err := Start(t.Context(), Config{Program: os.Args[0], Nodes: 3, Later: 1, Dir: filepath.Join(t.TempDir(), "mesh")})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer m.Stop()
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	if _, err := m.SetupToken(ctx); !errors.Is(err, context.Canceled) {
+		t.Errorf("%v, want it to wait until the context ends", err)
+	}
+}
