@@ -176,18 +176,18 @@ func setDefault[T comparable](field *T, value T) {
 // what is expected.
 func (c Config) Validate() error {
 	for _, a := range []struct{ flag, addr string }{{"--http", c.HTTP}, {"--gossip", c.Gossip}, {"--peer", c.Peer}} {
-		if _, _, err := net.SplitHostPort(a.addr); err != nil {
+		if err := checkAddress(a.addr); err != nil {
 			return fmt.Errorf("%s %q: want HOST:PORT or :PORT", a.flag, a.addr)
 		}
 	}
-	if _, _, err := net.SplitHostPort(c.DLNA); err != nil && c.DLNA != NoTelevisions {
+	if err := checkAddress(c.DLNA); err != nil && c.DLNA != NoTelevisions {
 		return fmt.Errorf("--dlna %q: want HOST:PORT or :PORT, or none", c.DLNA)
 	}
 	if err := c.checkHTTPS(); err != nil {
 		return err
 	}
 	for _, seed := range c.Join {
-		if _, _, err := net.SplitHostPort(seed); err != nil {
+		if err := checkAddress(seed); err != nil {
 			return fmt.Errorf("--join %q: want HOST:PORT, the gossip address of a node of the mesh", seed)
 		}
 	}
@@ -242,7 +242,7 @@ func (c Config) Validate() error {
 func (c Config) secrets() (ring *transport.Keyring, outdated bool, err error) {
 	given, err := c.secret()
 	if err != nil {
-		return nil, false, err
+		return nil, false, InvalidSetting(err)
 	}
 	return transport.OpenKeyring(c.Data, given)
 }

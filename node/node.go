@@ -118,7 +118,7 @@ const cacheSize = 2 << 30
 func New(cfg Config) (*Node, error) {
 	cfg = cfg.withDefaults()
 	if err := cfg.Validate(); err != nil {
-		return nil, err
+		return nil, InvalidSetting(err)
 	}
 	metrics, err := newRegistry()
 	if err != nil {
@@ -144,7 +144,7 @@ func (n *Node) open() error {
 // openData opens the data directory and loads the node's identity and secrets.
 func (n *Node) openData() error {
 	if err := os.MkdirAll(n.cfg.Data, 0o700); err != nil {
-		return fmt.Errorf("--data %s: %w", n.cfg.Data, err)
+		return InvalidSetting(fmt.Errorf("--data %s: %w", n.cfg.Data, err))
 	}
 	dir, err := filepath.Abs(n.cfg.Data)
 	if err != nil {

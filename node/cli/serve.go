@@ -83,7 +83,12 @@ restart it then (systemd: RestartPreventExitStatus=6).`
 }
 
 // Run serves until ctx ends.
-func (c serveCmd) Run(ctx context.Context, program kong.Vars, line *kong.Context) error {
+func (c serveCmd) Run(ctx context.Context, program kong.Vars, line *kong.Context) (err error) {
+	defer func() {
+		if setting := new(node.SettingError); errors.As(err, &setting) {
+			err = cli.WithCode(cli.ExitUsage, err)
+		}
+	}()
 	disableDumps()
 	tuneGC(ctx)
 	// Go considers only the CPU limit of the innermost cgroup. Like Go, use at least two.
@@ -92,12 +97,12 @@ func (c serveCmd) Run(ctx context.Context, program kong.Vars, line *kong.Context
 	}
 	cfg, err := c.config(program["version"])
 	if err != nil {
-		return err
+		return node.InvalidSetting(err)
 	}
 	cfg.Given = explicitFlags(line)
 	stop, err := sendTraces(ctx, cfg.Name, cfg.Version, cfg.Logger)
 	if err != nil {
-		return err
+		return node.InvalidSetting(err)
 	}
 	defer stop()
 	for {
