@@ -44,10 +44,13 @@ func main() {
 		kong.Vars{"version": buildVersion()},
 		kong.BindTo(ctx, (*context.Context)(nil)),
 	)
-	k := kong.Parse(&program{Client: client.New(node.Conversions())}, options...)
+	k, err := client.Parse(kong.Must(&program{Client: client.New(node.Conversions())}, options...), os.Args[1:])
+	if err != nil {
+		os.Exit(client.Report(os.Stderr, err))
+	}
 	env := client.NewEnv(ctx)
 	env.Shell = local.ShellToken
-	err := k.Run(env)
+	err = k.Run(env)
 	env.SaveKnownNodes()
 	os.Exit(client.Report(os.Stderr, err))
 }

@@ -2,8 +2,8 @@
 // downloading, converting, sharing and administering the mesh.
 //
 // The main program embeds the [Commands] returned by [New] in its kong command line, passes
-// [Options] to the parser, runs the selected command with [NewEnv], and exits with the code
-// returned by [Report].
+// [Options] to the parser, runs the command that [Parse] selects with [NewEnv], and exits with the
+// code returned by [Report].
 //
 // Commands print text for people by default. With --json they print one JSON document, or one per
 // line if they keep running. Everything but the result goes to standard error.
@@ -30,46 +30,47 @@ import (
 
 // Commands holds all client commands.
 type Commands struct {
-	Login    LoginCmd    `cmd:"" group:"client" help:"Log in to a mesh, or create an account there."`
-	Logout   LogoutCmd   `cmd:"" group:"client" help:"Log out and end all your sessions."`
-	Password PasswordCmd `cmd:"" group:"client" help:"Change your password."`
-	Second   SecondCmd   `cmd:"" name:"second-factor" group:"client" help:"Turn two-factor authentication on or off."`
-	Sessions SessionsCmd `cmd:"" group:"client" help:"List and end your sessions."`
-	Tokens   TokensCmd   `cmd:"" group:"client" help:"Create, list and revoke API tokens for scripts."`
-	Apps     AppsCmd     `cmd:"" group:"client" help:"Create, list and revoke app passwords."`
-	Put      PutCmd      `cmd:"" group:"client" help:"Upload files and folders."`
-	Get      GetCmd      `cmd:"" group:"client" help:"Download files."`
-	Play     PlayCmd     `cmd:"" group:"client" help:"Play files and playlists in mpv, VLC or another player."`
-	Ls       LsCmd       `cmd:"" group:"client" help:"List your library."`
-	Mv       MvCmd       `cmd:"" group:"client" help:"Move and rename files and folders in your library."`
-	Rm       RmCmd       `cmd:"" group:"client" help:"Delete files and folders from your library."`
-	Lost     LostCmd     `cmd:"" group:"client" help:"List damaged files."`
-	Trash    TrashCmd    `cmd:"" group:"client" help:"List, restore or permanently delete files in the trash."`
-	Waiting  WaitingCmd  `cmd:"" group:"client" help:"List, download, retry or discard uploads that wait to sync."`
-	Import   ImportCmd   `cmd:"" group:"client" help:"Import favourites, ratings, play counts and playlists from Navidrome, Jellyfin or a similar server."`
-	Playlist PlaylistCmd `cmd:"" group:"client" help:"List, create and change playlists."`
-	Keep     KeepCmd     `cmd:"" group:"client" help:"Keep a copy of a folder, an album or a series in your home."`
-	Usage    UsageCmd    `cmd:"" group:"client" help:"Show your storage usage and limits."`
-	Convert  ConvertCmd  `cmd:"" group:"client" help:"Convert files to another format, or for a purpose such as phone."`
-	Jobs     JobsCmd     `cmd:"" group:"client" help:"List your conversions."`
-	Job      JobCmd      `cmd:"" group:"client" help:"Show one conversion with its tasks."`
-	Log      LogCmd      `cmd:"" group:"client" help:"Print the log of a conversion."`
-	Cancel   CancelCmd   `cmd:"" group:"client" help:"Cancel conversions."`
-	Retry    RetryCmd    `cmd:"" group:"client" help:"Retry failed or canceled conversions."`
-	Priority PriorityCmd `cmd:"" group:"client" help:"Change the priority of a conversion."`
-	Share    ShareCmd    `cmd:"" group:"client" help:"Create a public link that expires."`
-	Links    LinksCmd    `cmd:"" group:"client" help:"List, create and change public links of any kind."`
-	Users    UsersCmd    `cmd:"" group:"client" help:"Manage accounts (administrators)."`
-	Audit    AuditCmd    `cmd:"" group:"client" help:"Show the audit log (administrators)."`
-	Folders  FoldersCmd  `cmd:"" group:"client" help:"Serve existing folders on a node without copying them (administrators)."`
-	Nodes    NodesCmd    `cmd:"" group:"client" help:"List the nodes of the mesh."`
-	Zones    ZonesCmd    `cmd:"" group:"client" help:"List the zones, what each of them stores, and the connections to them."`
-	Settings SettingsCmd `cmd:"" group:"client" help:"Show and change the settings of the whole mesh."`
-	Status   StatusCmd   `cmd:"" group:"client" help:"Show the status of the mesh and of your jobs."`
-	Backup   BackupCmd   `cmd:"" group:"client" help:"Back up the mesh, with or without its files (administrators)."`
-	Health   HealthCmd   `cmd:"" group:"client" help:"Check the health of a node and report it in the exit code."`
+	Login    LoginCmd    `cmd:"" help:"Log in to a mesh, or create an account there."`
+	Logout   LogoutCmd   `cmd:"" help:"Log out and end all your sessions."`
+	Password PasswordCmd `cmd:"" help:"Change your password."`
+	Second   SecondCmd   `cmd:"" name:"second-factor" help:"Turn two-factor authentication on or off."`
+	Sessions SessionsCmd `cmd:"" help:"List and end your sessions."`
+	Tokens   TokensCmd   `cmd:"" help:"Create, list and revoke API tokens for scripts."`
+	Apps     AppsCmd     `cmd:"" help:"Create, list and revoke app passwords."`
+	Put      PutCmd      `cmd:"" help:"Upload files and folders."`
+	Get      GetCmd      `cmd:"" help:"Download files."`
+	Play     PlayCmd     `cmd:"" help:"Play files and playlists in mpv, VLC or another player."`
+	Ls       LsCmd       `cmd:"" help:"List your library."`
+	Mv       MvCmd       `cmd:"" help:"Move and rename files and folders in your library."`
+	Rm       RmCmd       `cmd:"" help:"Delete files and folders from your library."`
+	Lost     LostCmd     `cmd:"" help:"List damaged files."`
+	Trash    TrashCmd    `cmd:"" help:"List, restore or permanently delete files in the trash."`
+	Waiting  WaitingCmd  `cmd:"" help:"List, download, retry or discard uploads that wait to sync."`
+	Import   ImportCmd   `cmd:"" help:"Import favourites, ratings, play counts and playlists from Navidrome, Jellyfin or a similar server."`
+	Playlist PlaylistCmd `cmd:"" help:"List, create and change playlists."`
+	Keep     KeepCmd     `cmd:"" help:"Keep a copy of a folder, an album or a series in your home."`
+	Usage    UsageCmd    `cmd:"" help:"Show your storage usage and limits."`
+	Convert  ConvertCmd  `cmd:"" help:"Convert files to another format, or for a purpose such as phone."`
+	Jobs     JobsCmd     `cmd:"" help:"List your conversions."`
+	Job      JobCmd      `cmd:"" help:"Show one conversion with its tasks."`
+	Log      LogCmd      `cmd:"" help:"Print the log of a conversion."`
+	Cancel   CancelCmd   `cmd:"" help:"Cancel conversions."`
+	Retry    RetryCmd    `cmd:"" help:"Retry failed or canceled conversions."`
+	Priority PriorityCmd `cmd:"" help:"Change the priority of a conversion."`
+	Share    ShareCmd    `cmd:"" help:"Create a public link that expires."`
+	Links    LinksCmd    `cmd:"" help:"List, create and change public links of any kind."`
+	Users    UsersCmd    `cmd:"" help:"Manage accounts (administrators)."`
+	Audit    AuditCmd    `cmd:"" help:"Show the audit log (administrators)."`
+	Folders  FoldersCmd  `cmd:"" help:"Serve existing folders on a node without copying them (administrators)."`
+	Nodes    NodesCmd    `cmd:"" help:"List the nodes of the mesh."`
+	Zones    ZonesCmd    `cmd:"" help:"List the zones, what each of them stores, and the connections to them."`
+	Settings SettingsCmd `cmd:"" help:"Show and change the settings of the whole mesh."`
+	Status   StatusCmd   `cmd:"" help:"Show the status of the mesh and of your jobs."`
+	Backup   BackupCmd   `cmd:"" help:"Back up the mesh, with or without its files (administrators)."`
+	Health   HealthCmd   `cmd:"" help:"Check the health of a node and report it in the exit code."`
 
-	Completion CompletionCmd `cmd:"" group:"client" help:"Print a shell completion script."`
+	Help       helpCmd       `cmd:"" help:"List the commands, or show the help of one."`
+	Completion CompletionCmd `cmd:"" help:"Print a shell completion script."`
 	Complete   completeCmd   `cmd:"" hidden:"" passthrough:""`
 	Manual     manualCmd     `cmd:"" hidden:""`
 }
@@ -105,7 +106,7 @@ func NewEnv(ctx context.Context) *Env {
 	return &Env{Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr, Token: strings.TrimSpace(os.Getenv("MALLA_TOKEN")), ctx: ctx}
 }
 
-// Options returns the parser options that set up help and exit codes, and that sign in for every
+// Options returns the parser options that set up help, and that sign in for every
 // command whose Run takes a session.
 func Options() []kong.Option {
 	return []kong.Option{
@@ -117,13 +118,7 @@ func Options() []kong.Option {
 			}
 			return s, nil
 		}),
-		kong.ExplicitGroups([]kong.Group{{Key: "client", Title: "Client commands:"}}),
-		kong.Exit(func(code int) {
-			if code != exitDone {
-				code = ExitUsage // the parser exits only for usage errors
-			}
-			os.Exit(code)
-		}),
+		kong.Help(printHelp),
 	}
 }
 

@@ -21,7 +21,11 @@ const fieldPrefix = "Option_"
 func optionFlags(known api.Conversions) kong.Plugins {
 	var fields []reflect.StructField
 	for _, o := range known.Options {
-		tag := fmt.Sprintf("name:%q placeholder:%q help:%q type:%q", strings.ReplaceAll(o.Name, "_", "-"), o.Example, optionHelp(o, known.Formats), o.Type)
+		placeholder := "VALUE"
+		if o.Type == "integer" {
+			placeholder = "N"
+		}
+		tag := fmt.Sprintf("name:%q placeholder:%q help:%q type:%q", strings.ReplaceAll(o.Name, "_", "-"), placeholder, optionHelp(o, known.Formats), o.Type)
 		fields = append(fields, reflect.StructField{Name: fieldPrefix + o.Name, Type: reflect.TypeFor[string](), Tag: reflect.StructTag(tag)})
 	}
 	return kong.Plugins{reflect.New(reflect.StructOf(fields)).Interface()}
@@ -57,6 +61,8 @@ func optionHelp(o api.OptionText, formats []api.Format) string {
 	}
 	if len(values) > 0 {
 		text = append(text, "Takes "+joinWords(values, "or")+".")
+	} else if o.Example != "" {
+		text = append(text, "Example: "+o.Example+".")
 	}
 	switch {
 	case films:
