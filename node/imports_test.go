@@ -16,8 +16,8 @@ import (
 // mayImport: folder -> the folders of malla that its code may import. Tests may
 // import more. A new arrow is a decision to argue for in its commit.
 var mayImport = map[string][]string{
-	"":                      {"node", "node/cli", "httpapi/cli"}, // main; node only for Conversions
-	"node":                  {"node/ingest", "node/intros", "node/organizer", "node/cuesheet", "node/metadata", "node/lockout", "node/offline", "node/uploads", "node/library", "node/library/naming", "node/writeback", "node/folders", "httpapi/dlna", "httpapi/jellyfin", "node/ssdp", "blobs/inplace", "node/previews", "node/stream", "node/worker", "node/ffmpeg", "node/media", "node/certs", "cluster", "cluster/spill", "cluster/state", "cluster/raftlog", "cluster/schedule", "cluster/transport", "blobs", "blobs/disk", "blobs/upload", "blobs/replica", "httpapi", "httpapi/backup", "web", "cluster/cgroup", "blobs/files", "cluster/tracing"},
+	"":                      {"node", "node/cli", "httpapi/cli"}, // main; node for Conversions and LocalURL
+	"node":                  {"node/joining", "cluster/joincode", "node/ingest", "node/intros", "node/organizer", "node/cuesheet", "node/metadata", "node/lockout", "node/offline", "node/uploads", "node/library", "node/library/naming", "node/writeback", "node/folders", "httpapi/dlna", "httpapi/jellyfin", "node/ssdp", "blobs/inplace", "node/previews", "node/stream", "node/worker", "node/ffmpeg", "node/media", "node/certs", "cluster", "cluster/spill", "cluster/state", "cluster/raftlog", "cluster/schedule", "cluster/transport", "blobs", "blobs/disk", "blobs/upload", "blobs/replica", "httpapi", "httpapi/backup", "web", "cluster/cgroup", "blobs/files", "cluster/tracing"},
 	"node/cli":              {"node", "cluster/cgroup", "httpapi/cli"}, // httpapi/cli for what all commands share
 	"node/library/sidecar":  {"node/media"},                            // for texts in old encodings
 	"node/library/naming":   {},
@@ -32,6 +32,8 @@ var mayImport = map[string][]string{
 	"node/uploads":          {"blobs", "blobs/upload", "cluster/state"},
 	"node/cuesheet":         {"blobs", "cluster/state", "node/library", "node/library/sidecar", "node/media"}, // library for names of files, media for the tags in one
 	"node/folders":          {"blobs", "blobs/inplace", "cluster/state", "node/filefilter", "node/media"},
+	"node/joining":          {"cluster/joincode", "cluster/state", "cluster/transport", "cluster/raftlog", "httpapi/auth"},
+	"cluster/joincode":      {},
 	"node/lockout":          {"httpapi/auth"},
 	"node/offline":          {"cluster/state", "blobs", "blobs/files"},
 	"node/writeback":        {"cluster/state"},
@@ -46,11 +48,11 @@ var mayImport = map[string][]string{
 	"node/ffmpeg":           {"node/media", "cluster/cgroup", "node/sandbox"},
 	"node/media":            {}, // what is in a file, for whoever has its bytes
 	"node/nodetest":         {"node", "httpapi", "cluster", "cluster/state", "cluster/transport", "node/ffmpeg/ffmpegtest", "node/folders", "blobs/inplace", "node/tools/ports", "node/nodetest/logfile", "node/nodetest/poll", "node/nodetest/ramdir", "node/nodetest/simnet"},
-	"httpapi":               {"httpapi/api", "blobs/files", "httpapi/auth", "httpapi/openapi", "cluster/state", "blobs", "blobs/upload", "web", "cluster/tracing", "node/library", "node/library/m3u", "httpapi/podcast", "node/library/sidecar", "node/library/naming", "httpapi/endpoint", "httpapi/accounts", "httpapi/jobs", "httpapi/nodes", "httpapi/links", "httpapi/subsonic", "httpapi/jellyfin", "httpapi/dav", "httpapi/s3", "node/organizer", "node/uploads", "node/lockout", "node/writeback"}, // node/ for programs that have no node; web for texts that go packed and the page of a link
+	"httpapi":               {"httpapi/api", "cluster/joincode", "blobs/files", "httpapi/auth", "httpapi/openapi", "cluster/state", "blobs", "blobs/upload", "web", "cluster/tracing", "node/library", "node/library/m3u", "httpapi/podcast", "node/library/sidecar", "node/library/naming", "httpapi/endpoint", "httpapi/accounts", "httpapi/jobs", "httpapi/nodes", "httpapi/links", "httpapi/subsonic", "httpapi/jellyfin", "httpapi/dav", "httpapi/s3", "node/organizer", "node/uploads", "node/lockout", "node/writeback"}, // node/ for programs that have no node; web for texts that go packed and the page of a link
 	"httpapi/endpoint":      {"httpapi/api", "httpapi/auth", "httpapi/openapi", "node/library", "node/library/sidecar", "cluster/state", "blobs"},
 	"httpapi/accounts":      withRoutes(),
 	"httpapi/jobs":          withRoutes(),
-	"httpapi/nodes":         withRoutes(),
+	"httpapi/nodes":         withRoutes("cluster/joincode"),
 	"httpapi/dav":           withRoutes(),
 	"httpapi/s3":            withRoutes(),
 	"httpapi/subsonic":      withRoutes("node/media"), // for which subtitles are text
@@ -60,9 +62,9 @@ var mayImport = map[string][]string{
 	"httpapi/api":           {"cluster/state", "blobs", "blobs/files"}, // no server code: state for Limit and errors, blobs for Ref, files for names
 	"httpapi/auth":          {"cluster/state", "cluster/cgroup"},
 	"httpapi/openapi":       {},
-	"httpapi/backup":        {"blobs"},                                                                                                                        // only for Ref and ChunkSize
-	"httpapi/migrate":       {"cluster/state"},                                                                                                                // only for names without case and accents
-	"httpapi/cli":           {"httpapi/api", "httpapi/backup", "httpapi/migrate", "blobs", "blobs/files", "node/library", "node/filefilter", "cluster/state"}, // blobs only for Ref, state only for NormalizePath, library for names that all systems take
+	"httpapi/backup":        {"blobs"},                                                                                                                                            // only for Ref and ChunkSize
+	"httpapi/migrate":       {"cluster/state"},                                                                                                                                    // only for names without case and accents
+	"httpapi/cli":           {"httpapi/api", "httpapi/backup", "httpapi/migrate", "blobs", "blobs/files", "node/library", "node/filefilter", "cluster/state", "cluster/joincode"}, // blobs only for Ref, state only for NormalizePath, library for names that all systems take
 	"cluster":               {"cluster/state", "cluster/raftlog", "cluster/transport", "cluster/cgroup", "blobs/files"},
 	"cluster/spill":         {"blobs/files"},
 	"cluster/raftlog":       {"blobs/files", "cluster/cgroup"},

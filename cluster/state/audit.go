@@ -55,6 +55,9 @@ const (
 	LinkRevoked       AuditAction = "link_ended"
 	SettingsChanged   AuditAction = "settings_changed"
 	NodeRemoved       AuditAction = "node_removed"
+	JoinCodeCreated   AuditAction = "join_code_created"
+	JoinCodeUsed      AuditAction = "join_code_used"
+	JoinCodeRevoked   AuditAction = "join_code_revoked"
 	SecretReplaced    AuditAction = "secret_replaced"
 	BackupDownloaded  AuditAction = "backup_taken"
 	SourceAdded       AuditAction = "folder_added" // a served folder
@@ -66,7 +69,7 @@ var AuditActions = []AuditAction{
 	SignInFailed, PasswordChanged, TwoFactorChanged, ProviderChanged, ResetLinkCreated, InvitationCreated, InvitationRevoked,
 	AccountCreated, AccountApproved, AccountLocked, AccountUnlocked, AccountDeleted, AccountRestored, AccountErased, RoleChanged, LimitsChanged,
 	TokenCreated, TokenRevoked, SharingStarted, SharingStopped, LinkCreated, LinkChanged, LinkRevoked,
-	SettingsChanged, NodeRemoved, SecretReplaced, BackupDownloaded, SourceAdded, SourceRemoved,
+	SettingsChanged, NodeRemoved, JoinCodeCreated, JoinCodeUsed, JoinCodeRevoked, SecretReplaced, BackupDownloaded, SourceAdded, SourceRemoved,
 }
 
 // An AuditEntry is an entry of the audit log: who did what, when, from where and to whom. Commands and

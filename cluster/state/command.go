@@ -206,6 +206,9 @@ var decoders = map[string]func(json.RawMessage) (Command, error){
 	"GiveLibrary": decodeAs[GiveLibrary],
 	"EraseUser":   decodeAs[EraseUser],
 
+	"AddJoinCode":       decodeAs[AddJoinCode],
+	"UseJoinCode":       decodeAs[UseJoinCode],
+	"RevokeJoinCode":    decodeAs[RevokeJoinCode],
 	"AddTicket":         decodeAs[AddTicket],
 	"RemoveTicket":      decodeAs[RemoveTicket],
 	"UsePasswordTicket": decodeAs[UsePasswordTicket],

@@ -11,7 +11,7 @@ const MaxTicketTime = 30 * 24 * time.Hour
 
 // A Ticket is a single-use token: a password reset token if User is set, and otherwise an
 // invitation to create an account. It becomes invalid when its creator is no longer an
-// administrator.
+// administrator. Join codes are tickets too; see [AddJoinCode].
 type Ticket struct {
 	ID        TicketID  `json:"id"`
 	User      UserID    `json:"user,omitempty"` // empty for an invitation
@@ -20,6 +20,7 @@ type Ticket struct {
 	By        UserID    `json:"by"`             // its creator: an administrator, or [Shell]
 	CreatedAt time.Time `json:"created_at"`
 	ExpiresAt time.Time `json:"expires_at"`
+	Uses      int       `json:"uses,omitempty"` // of a join code
 }
 
 var tickets = table[Ticket]{name: "tickets", indexes: map[string]index[Ticket]{
@@ -158,8 +159,12 @@ func (v *View) Tickets() func(yield func(*Ticket) bool) { return tickets.each(v.
 
 // Invitations yields the valid, unused invitations.
 func (v *View) Invitations(now time.Time) func(yield func(*Ticket) bool) {
+	return v.validTickets("", now)
+}
+
+func (v *View) validTickets(user UserID, now time.Time) func(yield func(*Ticket) bool) {
 	return func(yield func(*Ticket) bool) {
-		for x := range tickets.each(v.records, "user", key("")) {
+		for x := range tickets.each(v.records, "user", key(string(user))) {
 			if now.Before(x.ExpiresAt) && v.mayIssueTickets(x.By) && !yield(x) {
 				return
 			}

@@ -26,7 +26,8 @@ type Node struct {
 	Failed    uint64    `json:"failed"`
 	JoinedAt  time.Time `json:"joined_at"`
 
-	HTTPS bool `json:"https,omitempty"` // whether its API uses HTTPS
+	HTTPS bool   `json:"https,omitempty"` // whether its API uses HTTPS
+	Dir   string `json:"dir,omitempty"`   // its data directory, if it chose its name itself
 
 	Capacity   uint64    `json:"capacity,omitempty"`   // disk space for chunks in bytes, coarsely rounded; 0 for old versions
 	DrainingAt time.Time `json:"draining_at,omitzero"` // when draining began; zero if not draining
@@ -115,6 +116,7 @@ type RegisterNode struct {
 
 	Capacity uint64 `json:"capacity,omitempty"`
 	HTTPS    bool   `json:"https,omitempty"` // since HTTPSLevel
+	Dir      string `json:"dir,omitempty"`   // since DurableLevel
 
 	// Known means that the node is already a member. If it has been removed in the meantime, the
 	// command fails with NotFound.
@@ -125,7 +127,7 @@ type RegisterNode struct {
 func (n Node) Registration(at time.Time) RegisterNode {
 	return RegisterNode{
 		ID: n.ID, Name: n.Name, Zone: n.Zone, Version: n.Version, Level: n.Level, HTTP: n.HTTP, Peer: n.Peer, Gossip: n.Gossip,
-		Key: n.Key, Capacity: n.Capacity, HTTPS: n.HTTPS, At: at, Known: true,
+		Key: n.Key, Capacity: n.Capacity, HTTPS: n.HTTPS, Dir: n.Dir, At: at, Known: true,
 	}
 }
 
@@ -133,6 +135,9 @@ func (n Node) Registration(at time.Time) RegisterNode {
 const HTTPSLevel = 6
 
 func (c RegisterNode) level() int {
+	if c.Dir != "" {
+		return DurableLevel
+	}
 	if c.HTTPS {
 		return HTTPSLevel
 	}
@@ -142,6 +147,7 @@ func (c RegisterNode) level() int {
 // updated returns n updated with the command's values.
 func (c RegisterNode) updated(n Node) Node {
 	n.Name, n.Zone, n.Version, n.Level, n.HTTP, n.Peer, n.Gossip, n.Capacity, n.HTTPS = c.Name, c.Zone, c.Version, c.Level, c.HTTP, c.Peer, c.Gossip, c.Capacity, c.HTTPS
+	n.Dir = c.Dir
 	if len(c.Key) > 0 {
 		n.Key = c.Key
 	}
@@ -168,7 +174,7 @@ func (c RegisterNode) apply(t *tx) (string, error) {
 	} else if c.Known {
 		return "", Errorf(NotFound, "node %s was removed from this mesh: start it as a new node, with an empty data directory", c.Name)
 	} else if t.view().Rotation().Phase != SecretStable {
-		return "", Errorf(Busy, "the mesh is replacing its secret and accepts no new nodes until it is done (malla secret status)")
+		return "", errRotating
 	}
 	if len(n.Key) > 0 && len(c.Key) > 0 && !bytes.Equal(n.Key, c.Key) {
 		return "", Errorf(Conflict, "node %s has a different key than when it joined: start it with the node-key file from its own data directory, or as a new node with an empty data directory", n.Name)

@@ -48,6 +48,8 @@ var rotations = table[Rotation]{name: "rotations", indexes: map[string]index[Rot
 	"id": {true, func(*Rotation) string { return key("mesh") }},
 }}
 
+var errRotating = Errorf(Busy, "the mesh is replacing its secret and accepts no new nodes until it is done (malla secret status)")
+
 // rotation returns a deep copy of the rotation record.
 func (t *tx) rotation() Rotation {
 	r := t.view().Rotation()
@@ -87,6 +89,7 @@ func (c BeginRotation) apply(t *tx) (string, error) {
 			return "", Errorf(Conflict, "node %s runs a version that does not support secret rotation: upgrade it first", n.Name)
 		}
 	}
+	t.dropTickets(newNodes) // whoever had the old secret could create them
 	rotations.put(t, &Rotation{
 		Epoch: old.Epoch + 1, Phase: SecretPreparing, Current: c.Current, Next: c.Next, By: c.By, Without: c.Without,
 		BeganAt: c.At, KeepSessions: c.KeepSessions, Sessions: old.Sessions, KnownTo: old.KnownTo,

@@ -1,0 +1,41 @@
+package state
+
+import (
+	"testing"
+	"time"
+)
+
+func TestJoinCodeWorksForAnHour(t *testing.T) {
+	st := agreed(t)
+	st.ok(AddJoinCode{ID: "c", By: Shell, At: now})
+	st.ok(UseJoinCode{ID: "c", At: now})
+	st.ok(UseJoinCode{ID: "c", At: now.Add(time.Hour - time.Second)})
+	st.refused(UseJoinCode{ID: "c", At: now.Add(time.Hour)}, NotFound)
+	if all := collect(st.s.View().JoinCodes(now)); len(all) != 1 || all[0].Uses != 2 {
+		t.Errorf("codes: %+v", all)
+	}
+	st.ok(RevokeJoinCode{ID: "c"})
+	st.refused(UseJoinCode{ID: "c", At: now}, NotFound)
+}
+
+func TestJoinCodeIsNoOtherTicket(t *testing.T) {
+	st := agreed(t)
+	st.refused(AddJoinCode{ID: "c", By: "nobody", At: now}, Denied)
+	st.ok(AddJoinCode{ID: "c", By: Shell, At: now})
+	st.refused(UsePasswordTicket{Ticket: "c", Password: "hash", At: now}, NotFound)
+	st.refused(UseInvitation{AddUser: AddUser{ID: "u9", Name: "eve", Password: "hash", At: now}, Ticket: "c"}, NotFound)
+	for _, other := range []AddTicket{{ID: "invitation", Role: Member}, {ID: "reset", User: "u1"}} {
+		other.By, other.For, other.At = Shell, time.Hour, now
+		st.ok(other)
+		st.refused(UseJoinCode{ID: other.ID, At: now}, NotFound)
+		st.refused(RevokeJoinCode{ID: other.ID}, NotFound)
+	}
+}
+
+func TestJoinCodeEndsWithARotation(t *testing.T) {
+	st := agreed(t)
+	st.ok(AddJoinCode{ID: "c", By: Shell, At: now})
+	st.ok(BeginRotation{Current: "a", Next: "b", By: "n1", Without: []NodeID{"n1", "n2", "n3"}, At: now})
+	st.refused(UseJoinCode{ID: "c", At: now}, NotFound)
+	st.refused(AddJoinCode{ID: "d", By: Shell, At: now}, Busy)
+}
