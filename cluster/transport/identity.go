@@ -122,6 +122,7 @@ type trust struct {
 	issuer   *authority   // of this node's own certificates
 	accepted []*authority // of peers' certificates; includes the issuer
 	roots    *x509.CertPool
+	invited  *tls.Config // for nodes with a join code
 }
 
 func newTrust(secret Secret, accept []Secret) (*trust, error) {
@@ -168,6 +169,9 @@ func newIdentity(nodeID string, key ed25519.PrivateKey, secret Secret, accept []
 func (id *identity) setSecrets(secret Secret, accept []Secret) error {
 	t, err := newTrust(secret, accept)
 	if err != nil {
+		return err
+	}
+	if t.invited, err = invitedServer(secret, id.key); err != nil {
 		return err
 	}
 	id.mu.Lock()

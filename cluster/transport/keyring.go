@@ -152,6 +152,42 @@ func (k *Keyring) save(on keyringState) error {
 	return nil
 }
 
+// Store puts the current secret into the data directory, unless it is there already. A different
+// one is kept as secret.replaced, because it may be the only copy.
+func (k *Keyring) Store() error {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	path := filepath.Join(k.dir, SecretFile)
+	old, err := LoadSecretFile(path)
+	if old == k.current {
+		return nil
+	}
+	if err == nil && old.MeshID() != k.current.MeshID() {
+		if err := writeSecretFile(path+".replaced", old.Text()+"\n"); err != nil {
+			return err
+		}
+	}
+	return writeSecretFile(path, k.current.Text()+"\n")
+}
+
+// Unstore undoes [Keyring.Store], unless that file is source, from which the secret was read.
+func (k *Keyring) Unstore(source string) error {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	path := filepath.Join(k.dir, SecretFile)
+	if _, err := os.Stat(filepath.Join(k.dir, keyringFile)); err == nil {
+		return fmt.Errorf("a rotation has stored it in %s", k.dir)
+	}
+	if stored, _ := LoadSecretFile(path); stored != k.current {
+		return nil
+	}
+	here, _ := os.Stat(path)
+	if given, err := os.Stat(source); err == nil && os.SameFile(here, given) {
+		return nil
+	}
+	return os.Remove(path)
+}
+
 // Format prints the public name of the mesh in place of the secrets.
 func (k *Keyring) Format(f fmt.State, _ rune) { io.WriteString(f, "secrets of mesh "+k.MeshID()) }
 

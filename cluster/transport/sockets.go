@@ -2,9 +2,13 @@ package transport
 
 import (
 	"context"
+	"errors"
 	"net"
 	"time"
 )
+
+// ErrListen means that an address could not be bound.
+var ErrListen = errors.New("cannot listen")
 
 // Sockets opens a node's listeners and its connections to other nodes. Tests replace the system's
 // with a network in memory.
