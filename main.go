@@ -49,7 +49,7 @@ func main() {
 		os.Exit(client.Report(os.Stderr, err))
 	}
 	env := client.NewEnv(ctx)
-	env.Shell = local.ShellToken
+	env.Shell, env.LocalURL = local.ShellToken, node.LocalURL
 	err = k.Run(env)
 	env.SaveKnownNodes()
 	os.Exit(client.Report(os.Stderr, err))

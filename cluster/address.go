@@ -33,6 +33,12 @@ func advertised(host, bind string) (ip netip.Addr, name string, err error) {
 	return best, host, nil
 }
 
+// AdvertisedIP returns the IP address of a node with the given [Config].Advertise and Gossip.
+func AdvertisedIP(host, bind string) (netip.Addr, error) {
+	ip, _, err := advertised(host, bind)
+	return ip, err
+}
+
 // ownAddress guesses this machine's reachable address. In order, it tries the bound address, the
 // source address of outgoing packets, the first global unicast address, and loopback.
 func ownAddress(bind string) netip.Addr {

@@ -55,6 +55,12 @@ type Config struct {
 	Hold            bool     // do not raise the format level while this node is the leader, like the setting of that name
 	Rejoin          bool     // once, move the log aside and fetch a new one from the other nodes
 
+	// SecretProven is called once Secrets are known to be those of this node's mesh. It may be nil.
+	SecretProven func() error
+	// Rename is called if the mesh refuses a new node whose name is a HostName. It stores another
+	// name, and the node then reports [ErrRestart]. If it is nil, the refusal is fatal.
+	Rename func(taken []string) (string, error)
+
 	Link  *transport.Link // opened and served by the caller; New adds handlers to it
 	State *state.State
 	Work  func() Work // called every second, must not block; nil: this node does no work

@@ -113,3 +113,6 @@ func (m *fsm) stopAt(err error) {
 type restartError struct{ error }
 
 func (restartError) Is(other error) bool { return other == ErrRestart }
+
+// Restart returns an [ErrRestart] with the message of why.
+func Restart(why error) error { return restartError{why} }

@@ -47,7 +47,7 @@ func bindGossip(addr string, sockets transport.Sockets, log *slog.Logger) (port 
 			break
 		}
 	}
-	return nil, fmt.Errorf("listen for gossip: %w", err)
+	return nil, fmt.Errorf("%w for gossip: %w", transport.ErrListen, err)
 }
 
 // A socketPort implements [gossipPort] with [transport.Sockets].

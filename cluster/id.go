@@ -112,3 +112,22 @@ func writeGeneration(dir string, generation uint64) error {
 	}
 	return nil
 }
+
+// A Past is what a node's files say about its mesh before it starts.
+type Past struct {
+	Member   bool // it has created a mesh, or has asked to join one
+	HasPeers bool // it knows other nodes
+}
+
+// ReadPast reads the past of the node with the given [Config].Dir.
+func ReadPast(dir string) (Past, error) {
+	status, err := readJoinStatus(dir)
+	if err != nil {
+		return Past{}, err
+	}
+	known, err := loadKnownPeers(dir)
+	if err != nil {
+		return Past{}, err
+	}
+	return Past{Member: status != neverJoined, HasPeers: len(known.all()) > 0}, nil
+}

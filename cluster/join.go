@@ -43,10 +43,11 @@ func (f *bootstrapPromise) promise(to state.NodeID) bool {
 // A joiner joins or rejoins this node to the mesh, or creates a mesh.
 type joiner struct {
 	*leaderClient
-	members     *membership
-	memberCheck *memberCheck
-	bootstrap   bootstrapPromise
-	rejoinState rejoinProgress // used only by [joiner.joinMesh]
+	members      *membership
+	memberCheck  *memberCheck
+	bootstrap    bootstrapPromise
+	secretProven bool           // used only by [joiner.joinMesh]
+	rejoinState  rejoinProgress // used only by [joiner.joinMesh]
 }
 
 // begin starts Raft on a node that must first check what other meshes exist.
@@ -194,6 +195,7 @@ func (e *joiner) tryJoin(ctx context.Context) (why string, err error) {
 
 // createMesh creates a mesh with this node as its only member.
 func (e *joiner) createMesh() error {
+	e.proveSecret()
 	if err := e.raft.bootstrap(e.ctx); err != nil {
 		return fmt.Errorf("create a mesh: %w", err)
 	}
@@ -267,13 +269,18 @@ func (e *joiner) requestJoin(ctx context.Context, through state.NodeID) (why str
 		}
 		e.raft.status = joining
 	}
-	body, err := json.Marshal(joinRequest{e.record(), e.cfg.HostName})
+	e.gossip.savePeers(nil)
+	e.proveSecret()
+	body, err := json.Marshal(e.request(e.record()))
 	if err != nil {
 		return "", err
 	}
 	ctx, cancel := context.WithTimeout(ctx, 3*tryTimeout)
 	defer cancel()
 	_, err = e.call(ctx, through, pathJoin, body)
+	if isNameTaken(err) && e.cfg.HostName && e.cfg.Rename != nil {
+		return "", e.rename()
+	}
 	if errors.Is(err, state.ErrConflict) || errors.Is(err, state.ErrInvalid) || errors.Is(err, state.ErrDenied) {
 		return "", fmt.Errorf("the mesh refuses this node: %w", err)
 	}
@@ -281,6 +288,17 @@ func (e *joiner) requestJoin(ctx context.Context, through state.NodeID) (why str
 		return "asked to join: " + err.Error(), nil
 	}
 	return "accepted, waiting for the log", nil
+}
+
+// proveSecret reports, once, that this node has found or created its mesh with its secret.
+func (e *joiner) proveSecret() {
+	if e.secretProven || e.cfg.SecretProven == nil {
+		return
+	}
+	e.secretProven = true
+	if err := e.cfg.SecretProven(); err != nil {
+		e.log.Warn("could not update the secret in the data directory", "err", err)
+	}
 }
 
 // serveJoin forwards a join request to the leader.
@@ -301,8 +319,12 @@ func (e *joiner) serveJoin(ctx context.Context, from state.NodeID, body []byte) 
 // record returns this node's record as it should be in the replicated state.
 func (e *joiner) record() state.RegisterNode {
 	self := peer{meta: e.gossip.localMeta(), gossip: e.gossip.addr()}
+	dir := ""
+	if e.cfg.State.View().Level() >= state.DurableLevel {
+		dir = e.dataDir()
+	}
 	return state.RegisterNode{
-		ID: e.cfg.ID, Name: e.cfg.Name, Zone: e.cfg.Zone, Version: e.cfg.Version, Level: state.Level,
+		Dir: dir, ID: e.cfg.ID, Name: e.cfg.Name, Zone: e.cfg.Zone, Version: e.cfg.Version, Level: state.Level,
 		HTTP: self.httpAddr(), Peer: self.peerAddr(), Gossip: self.gossip, Key: e.cfg.Link.PublicKey(), At: time.Now().UTC(), Capacity: e.cfg.Capacity,
 		HTTPS: e.cfg.HTTPS && e.cfg.State.View().Level() >= state.HTTPSLevel,
 	}
@@ -314,6 +336,9 @@ func (e *joiner) keepRegistered(ctx context.Context) {
 	for {
 		changed := e.Changed()
 		want := e.record()
+		if _, led := e.Leader(); led {
+			e.proveSecret()
+		}
 		// The node that created the mesh has no record yet. A node with a record may be removed
 		// while this proposal is in flight, and a removed node sees the new configuration first.
 		// Neither of those may register itself again.
@@ -353,7 +378,7 @@ func (e *joiner) reregister(ctx context.Context, have state.Node, want state.Reg
 	if !errors.Is(err, state.ErrConflict) {
 		return err
 	}
-	body, err := json.Marshal(joinRequest{want, e.cfg.HostName})
+	body, err := json.Marshal(e.request(want))
 	if err != nil {
 		return err
 	}

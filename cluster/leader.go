@@ -214,7 +214,7 @@ func (s *localNode) Ready() error {
 	case leader == "" && !s.isMeshMember():
 		return state.Errorf(state.NoLeader, "this node has not joined the mesh yet")
 	case leader == "":
-		return state.Errorf(state.NoLeader, "the mesh has no leader at the moment")
+		return state.Errorf(state.NoLeader, "the mesh has no leader at the moment%s", s.pairAdvice())
 	case s.lead.caughtUp() != reign:
 		return state.Errorf(state.NoLeader, "this node is catching up with the mesh")
 	}

@@ -74,7 +74,9 @@ func (s *localNode) Fatal() <-chan error { return s.fatal }
 func (s *localNode) fail(err error) {
 	select {
 	case s.fatal <- err:
-		s.log.Error("this node cannot continue", "err", err)
+		if _, planned := err.(restartError); !planned {
+			s.log.Error("this node cannot continue", "err", err)
+		}
 	default:
 	}
 }

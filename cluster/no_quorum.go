@@ -39,7 +39,7 @@ func (s *localNode) noQuorumReason() string {
 			return why
 		}
 		return fmt.Sprintf("the mesh cannot save changes at the moment: this node reaches %d of the %d voting nodes, and %d are needed; "+
-			"you can still read what is on this node, and changes work again automatically when enough nodes are back", reached, voters, needed)
+			"you can still read what is on this node, and changes work again automatically when enough nodes are back%s", reached, voters, needed, s.pairAdvice())
 	}
 	return "the mesh cannot save changes at the moment: its nodes are choosing a leader, or the current leader does not answer"
 }

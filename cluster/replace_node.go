@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"strings"
 	"time"
 
@@ -22,14 +23,47 @@ import (
 // A joinRequest is the body of a join request.
 type joinRequest struct {
 	state.RegisterNode
-	HostName bool `json:"host_name,omitempty"` // the name is just the host name
+	HostName bool   `json:"host_name,omitempty"` // the name is just the host name
+	DataDir  string `json:"data_dir,omitempty"`  // for the record, since a new node does not know the format level
+}
+
+func (e *joiner) request(record state.RegisterNode) joinRequest {
+	return joinRequest{record, e.cfg.HostName, e.dataDir()}
+}
+
+// dataDir returns the data directory of a node that chose its own name, and otherwise "". It tells
+// apart the nodes of one machine.
+func (e *joiner) dataDir() string {
+	if !e.cfg.HostName {
+		return ""
+	}
+	return strings.ToValidUTF8(filepath.Dir(e.cfg.Dir), "?") // or JSON would change it
+}
+
+// isNameTaken recognizes the refusals of [membership.replace]. It goes by their words, which leaders
+// of all versions use.
+func isNameTaken(err error) bool {
+	return errors.Is(err, state.ErrConflict) && strings.Contains(err.Error(), "belongs to another node of this mesh")
+}
+
+// rename returns the [ErrRestart] that gives this node a free name.
+func (e *joiner) rename() error {
+	var taken []string
+	for _, m := range e.Members() {
+		taken = append(taken, m.Name)
+	}
+	name, err := e.cfg.Rename(taken)
+	if err != nil {
+		return err
+	}
+	return Restart(fmt.Errorf("the name %s is taken, so this node is called %s", e.cfg.Name, name))
 }
 
 // mayReplace reports whether the joining node may replace the dead node of the same name. It may if
-// it was named explicitly, has the dead node's address, or had the name before it was itself
-// replaced. was is its own record, if it has one.
+// it was named explicitly, has the dead node's address and data directory, or had the name before it
+// was itself replaced. was is its own record, if it has one.
 func (a joinRequest) mayReplace(dead, was state.Node) bool {
-	return !a.HostName || a.Peer != "" && a.Peer == dead.Peer || was.ID != "" && was.Name == replacedName(state.Node{ID: was.ID, Name: a.Name})
+	return !a.HostName || a.Peer != "" && a.Peer == dead.Peer && (dead.Dir == "" || dead.Dir == a.DataDir) || was.ID != "" && was.Name == replacedName(state.Node{ID: was.ID, Name: a.Name})
 }
 
 // replacedInfix is appended to the name of a replaced node, followed by a prefix of its ID.
@@ -59,6 +93,9 @@ func replacedName(n state.Node) string {
 // register commits a node's record on the leader. If a dead node has the same name, that node is
 // replaced. m.changes must be held.
 func (m *membership) register(ctx context.Context, n joinRequest) (state.Result, error) {
+	if m.cfg.State.View().Level() >= state.DurableLevel {
+		n.Dir = n.DataDir
+	}
 	entry, err := state.Encode("", n.RegisterNode)
 	if err != nil {
 		return state.Result{}, err
@@ -103,7 +140,8 @@ func (m *membership) replace(ctx context.Context, old state.Node, by joinRequest
 	if !seen { // not seen since this process started
 		since = time.UnixMilli(int64(m.gossip.started))
 	}
-	if left := m.cfg.Timing.Lost - time.Since(since); left > 0 {
+	displaced := old.Dir != "" && old.Dir == by.DataDir && old.Peer == by.Peer // so it cannot be restarting
+	if left := m.cfg.Timing.Lost - time.Since(since); left > 0 && !displaced {
 		return state.Errorf(state.Busy, "another node has the name %q and may only be restarting: this one takes its place if it is not back in %v", old.Name, left.Round(time.Second))
 	}
 	if m.raft.roles()[old.ID] == Voter {
@@ -114,7 +152,7 @@ func (m *membership) replace(ctx context.Context, old state.Node, by joinRequest
 	}
 	now := time.Now().UTC()
 	renamed := old.Registration(now)
-	renamed.Name = replacedName(old)
+	renamed.Name, renamed.Dir = replacedName(old), ""
 	for _, cmd := range []state.Command{state.DrainNode{ID: old.ID, At: now}, renamed} { // rename last, so that an interrupted attempt is repeated
 		entry, err := state.Encode("", cmd)
 		if err != nil {

@@ -101,7 +101,7 @@ func TestWhoTakesThePlaceOfADeadNode(t *testing.T) {
 	dead := state.Node{ID: "0123456789abcdef0123456789abcdef", Name: "ubuntu", Peer: "10.0.0.7:7947"}
 	back := state.Node{ID: "fedcba9876543210fedcba9876543210", Name: "ubuntu.replaced-fedcba98"}
 	applies := func(peer string, host bool) joinRequest {
-		return joinRequest{state.RegisterNode{ID: back.ID, Name: "ubuntu", Peer: peer}, host}
+		return joinRequest{state.RegisterNode{ID: back.ID, Name: "ubuntu", Peer: peer}, host, "/data"}
 	}
 	for what, row := range map[string]struct {
 		by   joinRequest
@@ -118,6 +118,11 @@ func TestWhoTakesThePlaceOfADeadNode(t *testing.T) {
 	} {
 		if got := row.by.mayReplace(dead, row.was); got != row.want {
 			t.Errorf("%s: %v", what, got)
+		}
+	}
+	for dir, want := range map[string]bool{"/data": true, "/other": false} {
+		if dead.Dir = dir; applies(dead.Peer, true).mayReplace(dead, state.Node{}) != want {
+			t.Errorf("at the address of a node in %s: want %v", dir, want)
 		}
 	}
 }

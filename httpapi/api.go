@@ -194,7 +194,7 @@ const startupTimeout = proposeTime
 // waitStarted waits until a starting node has loaded its state. Before that, it would tell users that
 // they do not exist. A node that loses contact with the mesh later keeps serving reads.
 func (a *API) waitStarted(ctx context.Context, rt route) error {
-	if statelessRoutes[rt.path] {
+	if statelessRoutes[rt.path] || rt.path == api.ShrinkPath { // without shrinking, the node may never be ready
 		return nil
 	}
 	err := a.cfg.Mesh.Begun()

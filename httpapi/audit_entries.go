@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -62,6 +63,10 @@ func auditEntriesOf(view *state.View, cmd state.Command) []state.AuditEntry {
 		return one(state.ResetLinkCreated, x.User)
 	case state.RemoveTicket:
 		return one(state.InvitationRevoked, "")
+	case state.AddJoinCode:
+		return one(state.JoinCodeCreated, "", fmt.Sprintf("%.8s", x.ID))
+	case state.RevokeJoinCode:
+		return one(state.JoinCodeRevoked, "", fmt.Sprintf("%.8s", x.ID))
 	case state.AddToken:
 		var scopes []string
 		for _, s := range x.Scopes {

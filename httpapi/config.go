@@ -13,6 +13,7 @@ import (
 
 	"malla/blobs"
 	"malla/blobs/upload"
+	"malla/cluster/joincode"
 	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/httpapi/auth"
@@ -74,6 +75,9 @@ type Config struct {
 	Overruled OverruledFunc                                                     // nil: no node has overridden flags
 	History   *History                                                          // metrics history of the mesh; nil: none is kept
 	Look      func()                                                            // called while somebody watches the node status, so that failures are detected sooner; may be nil
+
+	NewJoinCode func() joincode.Code // returns a code with a new token; nil: no node can join
+	Shrink      nodes.ShrinkFunc     // nil: refused
 
 	TokenKeys    func() [][]byte // returns the mesh's secret keys, at least 32 bytes each; the first signs, all are accepted
 	MeshID       string          // public, hexadecimal

@@ -24,7 +24,7 @@ import (
 // it has its own port and no users.
 func (a *API) groups() []endpoint.Group {
 	cfg, env := &a.cfg, a.env()
-	a.nodes = &nodes.Server{Env: env, Mesh: cfg.Mesh, History: cfg.History, Look: cfg.Look}
+	a.nodes = &nodes.Server{Env: env, Mesh: cfg.Mesh, History: cfg.History, Look: cfg.Look, NewJoinCode: cfg.NewJoinCode, Shrink: cfg.Shrink}
 	a.jobs = &jobs.Server{
 		Env: env, Progress: cfg.Progress, Extension: a.extension, Queued: func() { a.metrics.jobs.Inc() },
 		Formats: Conversions{Formats: cfg.Formats, Purposes: cfg.Purposes, Extensions: cfg.Extensions, Options: cfg.Options},

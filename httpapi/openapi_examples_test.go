@@ -32,6 +32,9 @@ var beforehand = map[string]func(r *rig, q *req){
 	},
 	"POST /users/:id/restore": func(r *rig, _ *req) { r.do(req{method: "DELETE", path: "/users/ana", as: "root"}).want(200) },
 	"POST /users/:id/erase":   func(r *rig, _ *req) { r.do(req{method: "DELETE", path: "/users/ana", as: "root"}).want(200) },
+	"DELETE /cluster/join-codes/:id": func(r *rig, q *req) {
+		q.path = "/cluster/join-codes/" + read[api.JoinCode](r.do(req{method: "POST", path: "/cluster/join-codes", as: "root"}).want(200)).ID
+	},
 	"DELETE /invitations/:id": func(r *rig, q *req) {
 		q.path = "/invitations/" + read[Invitation](r.do(req{method: "POST", path: "/invitations", as: "root", body: struct{}{}}).want(200)).ID
 	},

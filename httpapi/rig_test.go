@@ -13,6 +13,7 @@ import (
 	"mime/multipart"
 	"net/http"
 	"net/http/httptest"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"strings"
@@ -27,6 +28,7 @@ import (
 
 	"malla/blobs"
 	"malla/blobs/upload"
+	"malla/cluster/joincode"
 	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/httpapi/auth"
@@ -80,7 +82,11 @@ func newRig(t testing.TB, change ...func(*Config)) *rig {
 		Formats:    []Format{{Name: "mp3", Kind: "audio", Options: []FormatOption{{Name: "bitrate", Type: "bitrate", Default: "192k"}}}, {Name: "wav", Kind: "audio"}},
 		Extensions: []string{"mp3", "wav"},
 		Purposes:   []Purpose{{Name: "phone", Kind: "video", Format: "webm", Options: json.RawMessage(`{"crf":33}`), Text: "for a phone"}},
-		TokenKeys:  func() [][]byte { return [][]byte{bytes.Repeat([]byte("k"), 32)} }, MeshID: "00ff00ff00ff00ff", SetupToken: func() string { return setupToken }, SignupOpen: true, TrashKeep: testTrashKeep, Version: "test",
+		NewJoinCode: func() joincode.Code {
+			return joincode.Code{Token: joincode.Token{1}, Addresses: []netip.AddrPort{netip.MustParseAddrPort("192.0.2.1:7947")}}
+		},
+		Shrink:    func(context.Context, bool, state.AuditEntry) (string, error) { return "worker_b", nil },
+		TokenKeys: func() [][]byte { return [][]byte{bytes.Repeat([]byte("k"), 32)} }, MeshID: "00ff00ff00ff00ff", SetupToken: func() string { return setupToken }, SignupOpen: true, TrashKeep: testTrashKeep, Version: "test",
 		Registerer: registry, Gatherer: registry, Logger: slog.New(slog.NewTextHandler(r.logged, &slog.HandlerOptions{Level: slog.LevelDebug})),
 		Passwords: auth.Cost{Memory: 64, Passes: 1, Lanes: 1}, Now: r.clock.Now,
 	}

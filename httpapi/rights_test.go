@@ -68,6 +68,7 @@ func TestRights(t *testing.T) {
 		"GET /w/:token/media/:ref/thumbs/:n": all, "GET /w/:token/media/:ref/waveform.json": all, "GET /w/:token/media/:ref/hls/*part": all, "GET /oembed": all,
 		"GET /w/:token/archive": all, "GET /w/:token/feed": all, "GET /w/:token/episodes/:name": all, "GET /w/:token/covers/:name": all, "POST /w/:token/password": all, "POST /w/:token/files": {none, none, none, none}, // the link is no inbox
 		"GET /events": {signIn, ok, ok, ok}, "GET /nodes": users, "POST /nodes/:id/drain": {signIn, denied, denied, ok}, "DELETE /nodes/:id/drain": {signIn, denied, denied, ok},
+		"POST /cluster/join-codes": {signIn, denied, denied, ok}, "GET /cluster/join-codes": {signIn, denied, denied, ok}, "DELETE /cluster/join-codes/:id": {signIn, denied, denied, none}, "POST /cluster/shrink": {signIn, denied, denied, ok},
 		"DELETE /nodes/:id": {signIn, denied, denied, ok}, "GET /cluster/secret": {signIn, denied, denied, ok}, "POST /cluster/secret/rotate": {signIn, denied, denied, ok},
 		"GET /sources": {signIn, denied, denied, ok}, "GET /sources/:id/uncopied": {signIn, denied, denied, ok}, "POST /sources": {signIn, denied, denied, ok}, "PATCH /sources/:id": {signIn, denied, denied, ok}, "DELETE /sources/:id": {signIn, denied, denied, ok},
 		"GET /zones": users, "GET /pins": users, "POST /pins": {signIn, ok, none, none}, "DELETE /pins/:id": {signIn, ok, none, ok},
@@ -204,6 +205,8 @@ func (r *rig) aRequest(rt route) req {
 		r.upgraded()
 		q.body = struct{}{}
 		r.token("ana")
+	case strings.HasPrefix(rt.path, "/cluster/join-codes"):
+		r.upgraded()
 	case rt.path == "/cluster/secret/rotate":
 		q.body = RotateRequest{}
 		r.token("ana")

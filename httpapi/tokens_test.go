@@ -110,6 +110,7 @@ func TestTokensCannotManageAccounts(t *testing.T) {
 	r.upgraded()
 	r.script("root", NewScriptToken{Name: "full", Scopes: []string{"everything", "backup"}})
 	r.script("root", NewScriptToken{Name: "limited", Scopes: []string{"read", "upload", "convert"}})
+	r.do(req{method: "POST", path: "/cluster/join-codes", as: "full"}).want(403)
 	for _, rt := range routes() {
 		area := strings.Split(rt.path, "/")[1]
 		if rt.right == auth.Anyone || rt.path == "/auth/me" || area != "auth" && area != "users" && area != "invitations" && area != "audit" {

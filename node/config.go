@@ -1,11 +1,10 @@
 package node
 
 import (
+	"errors"
 	"fmt"
 	"log/slog"
 	"net"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -22,7 +21,8 @@ import (
 )
 
 // Config configures a node. A zero field has the value from [Defaults]. Use [Config.Validate] to
-// check it.
+// check it. A node remembers Name, HTTP, Gossip, Peer, Advertise and Zone for later starts without
+// them. A new node chooses another name or port if the default is taken.
 type Config struct {
 	HTTP      string // address of the API and the web interface, host:port
 	Redirect  string // address that redirects plain HTTP to HTTPS, host:port; none if empty
@@ -32,7 +32,7 @@ type Config struct {
 	Advertise string // host at which other nodes reach this one; detected if empty
 	Data      string // directory for everything that the node stores
 
-	Join            []string // gossip addresses of nodes in the mesh
+	Join            []string // gossip addresses of nodes in the mesh, or one join code
 	BootstrapExpect int      // number of nodes that form the mesh together; 0 or 1: this node alone
 	Voters          int      // number of voters, if there are enough nodes: 1, 3, 5 or 7
 	HoldUpgrade     bool     // do not raise the format level while this node leads, so that a downgrade stays possible; for versions without that setting
@@ -45,8 +45,9 @@ type Config struct {
 	TLSEmail   string   // contact address for the certificate authority
 	TLSACME    string   // URL of the ACME directory; Let's Encrypt if empty
 
-	Secret     string // mesh secret: 64 hex digits, prefixed with the mesh ID after a rotation
-	SecretFile string // file with the secret, readable only by its owner
+	Secret        string // mesh secret: 64 hex digits, prefixed with the mesh ID after a rotation
+	SecretFile    string // file with the secret, readable only by its owner
+	NoStoreSecret bool   // keep no copy of Secret or SecretFile in the data directory
 
 	Name         string // unique in the mesh; the host name if empty
 	Zone         string // location of the node; copies go to different zones
@@ -186,10 +187,11 @@ func (c Config) Validate() error {
 	if err := c.checkHTTPS(); err != nil {
 		return err
 	}
-	for _, seed := range c.Join {
-		if err := checkAddress(seed); err != nil {
-			return fmt.Errorf("--join %q: want HOST:PORT, the gossip address of a node of the mesh", seed)
-		}
+	if err := c.checkJoin(); err != nil {
+		return err
+	}
+	if c.NoStoreSecret && c.Secret == "" && c.SecretFile == "" {
+		return errors.New("--no-store-secret needs the secret at every start: set MALLA_SECRET or --secret-file")
 	}
 	if _, _, err := net.SplitHostPort(c.Advertise); err == nil {
 		return fmt.Errorf("--advertise %q: want a host without a port", c.Advertise)
@@ -236,55 +238,4 @@ func (c Config) Validate() error {
 		return fmt.Errorf("--trusted-proxies %w", err)
 	}
 	return nil
-}
-
-// secrets opens the mesh's keyring and reports whether the configured secret is outdated.
-func (c Config) secrets() (ring *transport.Keyring, outdated bool, err error) {
-	given, err := c.secret()
-	if err != nil {
-		return nil, false, InvalidSetting(err)
-	}
-	return transport.OpenKeyring(c.Data, given)
-}
-
-// secret returns the mesh secret from c.Secret, c.SecretFile or the data directory. A node that
-// starts a new mesh creates one there.
-func (c Config) secret() (transport.Secret, error) {
-	kept := filepath.Join(c.Data, transport.SecretFile)
-	switch {
-	case c.Secret != "":
-		s, err := transport.ParseSecret(c.Secret)
-		if err != nil {
-			return s, fmt.Errorf("MALLA_SECRET: %w", err)
-		}
-		return s, nil
-	case c.SecretFile != "":
-		s, err := transport.LoadSecretFile(c.SecretFile)
-		if err != nil {
-			return s, fmt.Errorf("--secret-file: %w", err)
-		}
-		return s, nil
-	}
-	if _, err := os.Stat(kept); err != nil && len(c.Join) > 0 {
-		return transport.Secret{}, fmt.Errorf("joining a mesh needs its secret: copy the file data/secret from one of its nodes and pass it with --secret-file, or set MALLA_SECRET")
-	}
-	s, err := transport.LoadOrCreateSecret(kept)
-	if err != nil {
-		return s, fmt.Errorf("mesh secret: %w", err)
-	}
-	return s, nil
-}
-
-// nodeName returns the configured name, or else the host name, or a name derived from id if the
-// host name is not valid.
-func (c Config) nodeName(id state.NodeID) string {
-	if c.Name != "" {
-		return c.Name
-	}
-	host, _ := os.Hostname()
-	host, _, _ = strings.Cut(host, ".")
-	if state.CheckNodeName(host) != nil {
-		return "node-" + string(id)[:4]
-	}
-	return host
 }

@@ -89,3 +89,5 @@ func TestWhereTheSecretComesFrom(t *testing.T) {
 		t.Errorf("the secret that a node made was not found again: %v", err)
 	}
 }
+
+func (c Config) secret() (transport.Secret, error) { return (&Node{cfg: c}).findSecret() }

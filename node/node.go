@@ -10,10 +10,8 @@ import (
 	"cmp"
 	"context"
 	"crypto/ed25519"
-	"encoding/base64"
 	"errors"
 	"fmt"
-	"io"
 	"iter"
 	"log/slog"
 	"math"
@@ -45,6 +43,7 @@ import (
 	"malla/node/ffmpeg"
 	"malla/node/folders"
 	"malla/node/ingest"
+	"malla/node/joining"
 	"malla/node/lockout"
 	"malla/node/metadata"
 	"malla/node/offline"
@@ -66,6 +65,12 @@ type Node struct {
 	secrets *transport.Keyring
 	log     *slog.Logger
 	life    *lifecycle
+
+	past       cluster.Past
+	identity   joining.Identity
+	remembered bool                             // the identity is from an earlier start
+	place      joining.Place                    // of a new node with a join code
+	shrinking  atomic.Pointer[cluster.Recovery] // runs when the node closes
 
 	state     *state.State
 	link      *transport.Link
@@ -133,7 +138,7 @@ func New(cfg Config) (*Node, error) {
 
 // open creates the components in dependency order.
 func (n *Node) open() error {
-	for _, step := range []func() error{n.openData, n.bind, n.openMesh, n.openBlobs, n.openQueue, n.openWork, n.openAPI} {
+	for _, step := range []func() error{n.openData, n.bind, n.openMesh, n.remember, n.openBlobs, n.openQueue, n.openWork, n.openAPI} {
 		if err := step(); err != nil {
 			return err
 		}
@@ -159,8 +164,15 @@ func (n *Node) openData() error {
 		size = math.MaxUint64
 	}
 	n.reserve = reserveOn(size, n.cfg.Reserve)
+	if err := n.recall(); err != nil {
+		return fmt.Errorf("--data %s: %w", dir, err)
+	}
+	secret, err := n.findSecret()
+	if err != nil {
+		return err
+	}
 	outdated := false
-	if n.secrets, outdated, err = n.cfg.secrets(); err != nil {
+	if n.secrets, outdated, err = transport.OpenKeyring(dir, secret); err != nil {
 		return err
 	}
 	if n.key, err = transport.LoadOrCreateKey(filepath.Join(dir, "node-key")); err != nil {
@@ -169,7 +181,7 @@ func (n *Node) openData() error {
 	if n.id, err = cluster.LoadOrCreateID(dir); err != nil {
 		return fmt.Errorf("--data %s: %w", dir, err)
 	}
-	n.name = n.cfg.nodeName(n.id)
+	n.name = n.identity.Name
 	n.log = tracing.Logger(n.cfg.Logger).With("node", n.name)
 	if outdated {
 		n.log.Warn("the secret passed to this node is out of date; using the one in its data directory, which new nodes also need", "file", filepath.Join(dir, transport.SecretFile))
@@ -182,21 +194,34 @@ func clusterDir(data string) string { return filepath.Join(data, "raft") }
 
 // openMesh opens the link to the other nodes and the cluster that runs over it.
 func (n *Node) openMesh() error {
-	var err error
-	n.link, err = transport.Listen(transport.Config{
-		Secret: n.secrets.Current(), Accept: n.secrets.Accepted()[1:], NodeID: string(n.id), Key: n.key, Listen: n.cfg.Peer, Logger: n.log,
-		Sockets: n.cfg.Sockets,
-	})
-	if err != nil {
-		return fmt.Errorf("--peer %s: %w", n.cfg.Peer, err)
+	n.life.opened("shrink", n.finishShrink)
+	if err := n.occupy(n.peerPort(), n.openLink); err != nil {
+		return err
 	}
-	n.life.opened("link", n.link.Close)
 	if err := n.openSpill(); err != nil {
 		return err
 	}
+	return n.occupy(n.gossipPort(), n.openCluster)
+}
+
+// openLink opens the link at addr, and returns the bound address.
+func (n *Node) openLink(addr string) (bound string, err error) {
+	n.link, err = transport.Listen(transport.Config{
+		Secret: n.secrets.Current(), Accept: n.secrets.Accepted()[1:], NodeID: string(n.id), Key: n.key, Listen: addr, Logger: n.log,
+		Sockets: n.cfg.Sockets,
+	})
+	if err != nil {
+		return "", err
+	}
+	n.life.opened("link", n.link.Close)
+	return n.link.Addr().String(), nil
+}
+
+// openCluster opens the cluster with gossip at addr, and returns the bound address.
+func (n *Node) openCluster(addr string) (bound string, err error) {
 	n.cluster, err = cluster.New(cluster.Config{
-		ID: n.id, Name: n.name, HostName: n.cfg.Name == "", Zone: n.cfg.Zone, Capacity: n.capacity(), Version: n.cfg.Version, Dir: clusterDir(n.cfg.Data), Reserve: n.reserve,
-		Secrets: n.secrets, Gossip: n.cfg.Gossip, Advertise: n.cfg.Advertise, HTTP: n.public.Addr().String(), HTTPS: n.cfg.https(),
+		ID: n.id, Name: n.name, HostName: !n.identity.Named, Rename: n.rename, Zone: n.cfg.Zone, Capacity: n.capacity(), Version: n.cfg.Version, Dir: clusterDir(n.cfg.Data), Reserve: n.reserve,
+		Secrets: n.secrets, SecretProven: n.storeSecret, Gossip: addr, Advertise: n.cfg.Advertise, HTTP: n.public.Addr().String(), HTTPS: n.cfg.https(),
 		Join: n.cfg.Join, BootstrapExpect: n.cfg.BootstrapExpect, Voters: n.cfg.Voters, Hold: n.cfg.HoldUpgrade, Rejoin: n.cfg.Rejoin, CheckLog: n.cfg.CheckLog,
 		Link: n.link, Sockets: n.cfg.Sockets, FixedLoad: n.cfg.FixedLoad, State: n.state, Work: n.work, Logger: n.log,
 		Timing: cluster.Timing{
@@ -205,10 +230,10 @@ func (n *Node) openMesh() error {
 		},
 	})
 	if err != nil {
-		return err
+		return "", err
 	}
 	n.life.opened("cluster", n.cluster.Close)
-	return nil
+	return n.cluster.GossipAddr(), nil
 }
 
 // openBlobs opens the local chunk store, replication and the upload store.
@@ -340,6 +365,7 @@ func (n *Node) openAPI() error {
 		Formats: known.Formats, Purposes: known.Purposes, Extensions: known.Extensions, Options: known.Options,
 		Health: n.health, Seated: n.cluster.VoterReady, Backup: n.backup, Imports: n.importer.CanImport, Room: n.freeSpace, Uncopied: n.Uncopied, TooFew: n.replica.Uncopied, Wanted: n.requestPreviews, Streams: n.streams, SongAs: n.streams.SongAs, StreamStatus: n.streams.Status, Codecs: codecs, Tagged: n.importer.Tagged, TaggedBefore: n.importer.TaggedIfCached, TokenKeys: n.secrets.TokenKeys, MeshID: n.secrets.MeshID(), SetupToken: n.setupToken,
 		Settings: n.cfg.settings(), Apart: n.disconnectedFor, Arrive: n.importer.ImportUpload, Notes: n.writeback, Guesses: counted, Overruled: n.allOverruled, History: &n.history, Look: n.cluster.PingPeers, TrustedProxies: n.cfg.TrustedProxies, MetricsToken: n.cfg.MetricsToken, Version: n.cfg.Version,
+		NewJoinCode: n.openHost().NewCode, Shrink: n.shrink,
 		HTTPS: n.secureHost(), SearchTMDB: n.metadata.Search, Pages: n.pages(), PagesCSP: n.pagesCSP, Registerer: n.metrics, Gatherer: n.metrics, Logger: n.log,
 	})
 	if err != nil {
@@ -504,7 +530,8 @@ func (n *Node) StateSize() uint64 { return 4 * raftlog.SnapshotSize(clusterDir(n
 
 // ErrRestart is sent by [Node.Failed] when the caller must close the node and start a new one.
 // Either the disk works again after the Raft log could not be written, or the node is so far behind
-// that the old and the new state may not both fit in memory.
+// that the old and the new state may not both fit in memory. It also follows
+// when a new node has chosen another name, or a mesh of two continues with one.
 var ErrRestart = cluster.ErrRestart
 
 // ErrRemoved is returned by [New] or sent by [Node.Failed] if the node has left its mesh or was
@@ -531,53 +558,6 @@ func (n *Node) Kill() {
 	n.cluster.Kill()
 	n.link.Close()
 	n.life.close() // the remaining components send nothing
-}
-
-// Greet waits until the node is ready and prints the URL of the web interface. If the mesh has no
-// administrator, it also prints the setup link.
-func (n *Node) Greet(ctx context.Context, w io.Writer) {
-	ticker := time.NewTicker(100 * time.Millisecond)
-	defer ticker.Stop()
-	for waited := 0; ; waited++ {
-		err := cmp.Or(n.Ready(), n.cluster.VoterReady())
-		if err == nil {
-			break
-		}
-		if waited == 50 {
-			fmt.Fprintf(w, "\nWaiting for the mesh: %v\n", err)
-		}
-		select {
-		case <-ticker.C:
-		case <-ctx.Done():
-			return
-		}
-	}
-	fmt.Fprintf(w, "\nmalla is ready:      %s\n", n.PageURL())
-	if url, wanted := n.SetupURL(); wanted {
-		fmt.Fprintf(w, "First administrator: %s   (this link works once)\n", url)
-		fmt.Fprintf(w, "Who may sign up:     %s\n", signupDescriptions[n.settings().Signup])
-	}
-	fmt.Fprintln(w)
-}
-
-// signupDescriptions explains each signup mode to the person who starts a new mesh.
-var signupDescriptions = map[state.Signup]string{
-	state.SignupOpen:     "anyone who reaches this address   (malla settings signup=invite, or approval, or closed)",
-	state.SignupApproval: "anyone who reaches this address, after approval by an administrator",
-	state.SignupInvite:   "anyone with an invitation",
-	state.SignupClosed:   "nobody: administrators create the accounts",
-}
-
-// SetupURL returns the link that creates the first administrator, and whether the mesh still needs
-// one.
-func (n *Node) SetupURL() (url string, wanted bool) {
-	return n.PageURL() + "/#setup=" + n.setupToken(), !n.state.View().HasAdmin()
-}
-
-// setupToken returns the token of the setup link. It is the same on every node, so that any of them
-// can create the first administrator.
-func (n *Node) setupToken() string {
-	return base64.RawURLEncoding.EncodeToString(n.secrets.Current().Derive("setup", 24))
 }
 
 // Name returns the node's name in the mesh.

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -9,6 +10,7 @@ import (
 
 	"malla/cluster/transport"
 	"malla/httpapi"
+	"malla/node/joining"
 )
 
 // ShellToken returns a token that lets anyone who can read the mesh secret on a node's machine
@@ -23,10 +25,16 @@ func ShellToken(c Config) (string, error) {
 		if c.Secret == "" && c.SecretFile == "" {
 			return "", fmt.Errorf("--data %s: the mesh secret is missing: set MALLA_SECRET or MALLA_SECRET_FILE to the same value as for the node", c.Data)
 		}
-		secret, err = c.secret()
+		secret, err = c.givenSecret()
 	}
 	if err != nil {
 		return "", err
 	}
 	return httpapi.ShellToken(secret.TokenKey(), time.Now()), nil
+}
+
+// LocalURL returns the URL at which this machine reaches the node with the given data directory.
+func LocalURL(data string) (string, error) {
+	id, err := joining.Load(data)
+	return origin(false, localAddress(cmp.Or(id.HTTP, Defaults().HTTP))), err
 }

@@ -15,9 +15,16 @@ type Finding struct {
 
 	Files    string   `json:"files,omitempty"`    // for offline nodes. safe: other nodes have copies of all files; away: some files are unavailable until the nodes return; empty: probably safe
 	Edge     bool     `json:"edge,omitempty"`     // one more failure would make the mesh read-only
+	Cure     string   `json:"cure,omitempty"`     // for offline nodes that cannot be removed because the mesh is read-only. shrink: it has two nodes; recover: it has more
 	Waits    Waits    `json:"waits,omitempty"`    // what a draining node is waiting for
 	Versions []string `json:"versions,omitempty"` // versions in use
 }
+
+// What to do if the offline nodes of a read-only mesh are gone for good.
+const (
+	CureShrink  = "shrink"
+	CureRecover = "recover"
+)
 
 // Severity levels of a finding.
 const (

@@ -36,7 +36,7 @@ func (f Finding) String() string {
 		return fmt.Sprintf("only %d of %d voting nodes are online, so the mesh is read-only: start %s again", f.Count, f.Of, who)
 	case FoundGone, FoundOff, FoundSilent:
 		what := map[string]string{FoundGone: are + " offline", FoundOff: "stopped", FoundSilent: "not responding"}[f.Kind]
-		return fmt.Sprintf("%s %s%s%s: start it again, or remove it from the mesh permanently (malla nodes forget)", who, what, lasting(f.For), f.risks())
+		return fmt.Sprintf("%s %s%s%s: start %s again, or %s", who, what, lasting(f.For), f.risks(), them, f.giveUp(them))
 	case FoundLost:
 		return fmt.Sprintf("%s damaged (%s): parts are missing from all disks. Run malla lost for a list and advice", numberOf(f.Count, "file is", "files are"), humanize.Bytes(uint64(f.Bytes)))
 	case FoundDisk:
@@ -75,9 +75,9 @@ func (f Finding) String() string {
 	case FoundEdge:
 		return "if one more voting node fails, the mesh becomes read-only: add a node"
 	case FoundAlone:
-		return "this mesh has one node, so there is no redundancy: add two nodes so that any one can fail"
+		return "this mesh has one node, so there is no redundancy: add two nodes so that any one can fail (malla nodes invite)"
 	case FoundPair:
-		return "if either of the two nodes goes offline, the mesh becomes read-only: add a third node so that any one can fail"
+		return "if either of the two nodes goes offline, the mesh becomes read-only: add a third node so that any one can fail (malla nodes invite)"
 	case FoundVersions:
 		return "nodes run different versions, " + strings.Join(f.Versions, " and ") + ": upgrade them all"
 	case FoundDraining:
@@ -92,6 +92,17 @@ func (f Finding) String() string {
 		return "FFmpeg on " + who + " is not sandboxed and can open any file that malla can: check the node's log for the cause and a fix"
 	}
 	return f.Kind + " " + who
+}
+
+// giveUp says how to do without offline nodes.
+func (f Finding) giveUp(them string) string {
+	switch f.Cure {
+	case CureShrink:
+		return "continue with one node (malla nodes shrink)"
+	case CureRecover:
+		return "see malla recover --help if that is impossible"
+	}
+	return "remove " + them + " from the mesh permanently (malla nodes forget)"
 }
 
 // risks describes how the offline nodes affect files and writes.

@@ -10,12 +10,14 @@ import (
 	"malla/httpapi/api"
 )
 
-// NodesCmd lists and removes nodes.
+// NodesCmd lists, adds and removes nodes.
 type NodesCmd struct {
-	List   NodesListCmd `cmd:"" default:"withargs" help:"List the nodes of the mesh."`
-	Drain  DrainCmd     `cmd:"" help:"Move all files off a node, so that you can remove it."`
-	Leave  LeaveCmd     `cmd:"" help:"Drain a running node, then permanently remove it from the mesh."`
-	Forget ForgetCmd    `cmd:"" help:"Remove a dead node from the mesh permanently."`
+	List   NodesListCmd   `cmd:"" default:"withargs" help:"List the nodes of the mesh."`
+	Invite NodesInviteCmd `cmd:"" help:"Print the command that adds a node to the mesh."`
+	Drain  DrainCmd       `cmd:"" help:"Move all files off a node, so that you can remove it."`
+	Leave  LeaveCmd       `cmd:"" help:"Drain a running node, then permanently remove it from the mesh."`
+	Forget ForgetCmd      `cmd:"" help:"Remove a dead node from the mesh permanently."`
+	Shrink ShrinkCmd      `cmd:"" help:"Continue a mesh of two nodes without the one that is down."`
 }
 
 // NodesListCmd lists the nodes.

@@ -54,7 +54,7 @@ the first administrator, or reset a forgotten password.
 // AtNode extends [Remote] for commands that also work without an account on a node's own machine.
 type AtNode struct {
 	Remote
-	Data string `placeholder:"DIR" help:"Data directory of a node on this machine. If you can read the secret there, you do not need an account. The command connects to http://localhost:8000, or --server."`
+	Data string `placeholder:"DIR" help:"Data directory of a node on this machine. If you can read the secret there, you do not need an account. The command connects to that node, or --server."`
 }
 
 func (a AtNode) signedIn(env *Env) (*session, error) {
@@ -67,6 +67,11 @@ func (a AtNode) signedIn(env *Env) (*session, error) {
 	token, err := env.Shell(a.Data)
 	if err != nil {
 		return nil, err
+	}
+	if a.Server == "" && env.LocalURL != nil {
+		if a.Server, err = env.LocalURL(a.Data); err != nil {
+			return nil, err
+		}
 	}
 	if a.Server == "" {
 		a.Server = "http://localhost:8000"

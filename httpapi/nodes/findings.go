@@ -99,6 +99,7 @@ func (s healthInput) checkOffline() []api.Finding {
 		found := s.findingFor(kind.kind, kind.level, func(n api.NodeStatus) bool { return n.State == kind.state && isExpected(n) })
 		for _, f := range found {
 			f.For, f.Files, f.Edge = s.since(f.Nodes), files, spare == 0 && len(s.nodes) > 2
+			f.Cure = s.cure()
 			if files == "away" {
 				f.Level = api.Bad
 			}
@@ -106,6 +107,17 @@ func (s healthInput) checkOffline() []api.Finding {
 		}
 	}
 	return all
+}
+
+// cure returns how a read-only mesh can do without its offline nodes, or "" if it can remove them.
+func (s healthInput) cure() string {
+	switch voters, _, spare := s.quorumMargin(); {
+	case voters == 0 || spare >= 0:
+		return ""
+	case voters == 2 && len(s.nodes) == 2:
+		return api.CureShrink
+	}
+	return api.CureRecover
 }
 
 // since returns the longest time that any of the named nodes has been in its current state.

@@ -123,13 +123,9 @@ func (c call) removeNode() error {
 		}
 		n = api.NodeStatus{ID: string(a.ID), Name: a.Name, State: "dead"}
 	}
-	force := false
-	switch v := c.Query("force"); v {
-	case "", "false":
-	case "true":
-		force = true
-	default:
-		return state.InvalidField("force", "%q: must be true or false", v)
+	force, err := c.force()
+	if err != nil {
+		return err
 	}
 	if !force {
 		if err := c.Mesh.CanForget(c.R().Context(), n.ID); err != nil {
@@ -145,6 +141,15 @@ func (c call) removeNode() error {
 	c.Audit(state.NodeRemoved, n.Name)
 	c.Agreed(0)
 	return c.SendJSON(api.Done{OK: true})
+}
+
+// force reads the parameter of that name.
+func (c call) force() (bool, error) {
+	v := c.Query("force")
+	if v != "" && v != "false" && v != "true" {
+		return false, state.InvalidField("force", "%q: must be true or false", v)
+	}
+	return v == "true", nil
 }
 
 // findNode returns the node in the path, given by ID or name.

@@ -1,8 +1,9 @@
 // Package nodes serves the status, load and health of the mesh's nodes, and lets administrators
-// drain and remove nodes and rotate the mesh's secret.
+// invite, drain and remove nodes and rotate the mesh's secret.
 package nodes
 
 import (
+	"malla/cluster/joincode"
 	"malla/httpapi/api"
 	"malla/httpapi/auth"
 	"malla/httpapi/endpoint"
@@ -15,6 +16,9 @@ type Server struct {
 	Mesh    Mesh
 	History *History
 	Look    func() // called when a client views the nodes, so that a failure is detected sooner
+
+	NewJoinCode func() joincode.Code // may be nil
+	Shrink      ShrinkFunc           // may be nil
 }
 
 // Routes returns the routes about nodes.
@@ -32,7 +36,15 @@ func (s *Server) Routes() []endpoint.Group {
 		{Method: "DELETE", Path: "/nodes/:id/drain", Right: auth.Admin, Scope: auth.All, Handle: s.handle(call.undrainNode),
 			Doc: doc{ID: "undrainNode", Text: "Use a drained node again"}},
 		{Method: "DELETE", Path: "/nodes/:id", Right: auth.Admin, Scope: auth.All, Handle: s.handle(call.removeNode),
-			Doc: doc{ID: "forgetNode", Text: "Remove a node permanently, or stop waiting for one that has not returned since the mesh was recovered", With: with{openapi.Query("force", "`true`: even if files are lost", false)}}},
+			Doc: doc{ID: "forgetNode", Text: "Remove a node permanently, or stop waiting for one that has not returned since the mesh was recovered", With: with{forceParam}}},
+		{Method: "POST", Path: "/cluster/join-codes", Right: auth.Admin, Scope: auth.Person | auth.Shell, Handle: s.handle(call.createJoinCode),
+			Doc: doc{ID: "createJoinCode", Text: "Create a code with which new nodes join", More: "Pass `code` to `malla serve --join`. It works for an hour, for any number of nodes, and gives them the mesh secret.", Gives: api.JoinCode{}}},
+		{Method: "GET", Path: "/cluster/join-codes", Right: auth.Admin, Scope: auth.All | auth.Shell, Handle: s.handle(call.listJoinCodes),
+			Doc: doc{ID: "listJoinCodes", Text: "List the valid join codes", Gives: api.JoinCodeList{}}},
+		{Method: "DELETE", Path: "/cluster/join-codes/:id", Right: auth.Admin, Scope: auth.All | auth.Shell, Handle: s.handle(call.revokeJoinCode),
+			Doc: doc{ID: "revokeJoinCode", Text: "Revoke a join code"}},
+		{Method: "POST", Path: api.ShrinkPath, Right: auth.Admin, Scope: auth.All | auth.Shell, Handle: s.handle(call.shrink),
+			Doc: doc{ID: "shrinkMesh", Text: "Continue a mesh of two nodes without the one that is down", More: "The node restarts after it has answered. Wait for `/ready`.", With: with{forceParam}, Gives: api.Shrunk{}}},
 		{Method: "GET", Path: "/cluster/work", Right: auth.Admin, Scope: auth.All, Handle: s.handle(call.listWork),
 			Doc: doc{ID: "listWork", Text: "List conversions and uploads in progress by user", More: "Up to 20 users, the busiest first.", Gives: api.WorkList{}}},
 		{Method: "GET", Path: "/cluster/lost", Right: auth.Admin, Scope: auth.All, Handle: s.handle(call.listLost),
@@ -46,6 +58,8 @@ func (s *Server) Routes() []endpoint.Group {
 			Doc: doc{ID: "listTargets", Text: "List all nodes for Prometheus service discovery", Gives: []api.TargetGroup{}}},
 	}}}
 }
+
+var forceParam = openapi.Query("force", "`true`: even if files are lost", false)
 
 type (
 	doc  = openapi.Operation

@@ -35,17 +35,18 @@ type serveCmd struct {
 	Peer            string   `default:":7947" env:"MALLA_PEER" help:"Listen address for connections between nodes."`
 	Advertise       string   `env:"MALLA_ADVERTISE" placeholder:"HOST" help:"Host name or IP address at which other nodes reach this one. If empty, it is detected automatically."`
 	Data            string   `default:"data" env:"MALLA_DATA" placeholder:"DIR" help:"Directory for everything that the node stores."`
-	Join            []string `env:"MALLA_JOIN" placeholder:"HOST:PORT" help:"Gossip addresses of nodes in the mesh that this node joins."`
+	Join            []string `env:"MALLA_JOIN" placeholder:"CODE" help:"Join code from malla nodes invite. With the mesh secret, gossip addresses of nodes (HOST:PORT) work too."`
 	BootstrapExpect int      `env:"MALLA_BOOTSTRAP_EXPECT" placeholder:"N" help:"Form one new mesh from N nodes started with the same command line."`
 	Rejoin          bool     `help:"Move the Raft log aside and fetch it from the other nodes again. Use this if it is damaged or the mesh was recovered on another node. The log stays in place until a node with a leader responds. The node keeps its id and its files, and does not vote until it has caught up. Use this flag for one start, and never on all nodes."`
-	SecretFile      string   `env:"MALLA_SECRET_FILE" placeholder:"FILE" help:"File with the mesh secret, readable only by its owner. You can set MALLA_SECRET instead. If neither is set, a new mesh creates a secret in DIR/secret. If malla secret rotate has put a newer secret into the data directory, that one is used."`
+	SecretFile      string   `env:"MALLA_SECRET_FILE" placeholder:"FILE" help:"File with the mesh secret, readable only by its owner. You can set MALLA_SECRET instead. If neither is set, the node uses DIR/secret, where every node keeps a copy. If malla secret rotate has put a newer secret into the data directory, that one is used."`
+	NoStoreSecret   bool     `env:"MALLA_NO_STORE_SECRET" help:"Keep no copy of the secret in the data directory. The node then needs MALLA_SECRET or --secret-file at every start."`
 	Voters          int      `default:"5" env:"MALLA_VOTERS" help:"Number of voting nodes, if there are enough: 1, 3, 5 or 7. The others keep a full copy of the state as standbys. Initial value for a new mesh; change it later with malla settings."`
 	Upgrade         string   `default:"finish" enum:"finish,hold" env:"MALLA_UPGRADE" help:"What to do once all nodes run a new version: finish enables its new features; hold waits, so that you can still downgrade. Give all nodes the same value. You can also change it with malla settings."`
 	RaftTiming      string   `default:"auto" enum:"auto,lan,wan,local" env:"MALLA_RAFT_TIMING" help:"Timeouts between nodes. auto: like lan, but longer and with less traffic while a node is far away. lan: the mesh replaces a dead leader in about a second; if the leader pauses for a quarter of a second, that may cause an election. wan: in three to seven seconds, for networks with latencies of hundreds of milliseconds. local: in half a second, for nodes on one machine that always has idle CPU cores. Give all nodes the same value."`
 	Copies          int      `default:"3" env:"MALLA_COPIES" help:"Number of copies of each chunk, on different nodes. Initial value for a new mesh; change it later with malla settings."`
 	Ack             string   `default:"majority" enum:"majority,all" env:"MALLA_ACK" help:"Copies that must be on disk before the mesh acknowledges an upload: majority or all. With all, the mesh refuses uploads while fewer nodes than copies are running. Initial value for a new mesh; change it later with malla settings."`
 	Slots           int      `default:"-1" env:"MALLA_SLOTS" placeholder:"CORES" help:"Number of tasks that this node runs at once; 0 for none. Default: one for each core that it may use."`
-	Name            string   `env:"MALLA_NAME" help:"Name of the node, unique in the mesh. If empty, the host name. A node with an empty data directory and the name of a stopped node replaces that node."`
+	Name            string   `env:"MALLA_NAME" help:"Name of the node, unique in the mesh. If empty, the host name, with a number if that is taken. A node with an empty data directory and the name of a stopped node replaces that node."`
 	Zone            string   `env:"MALLA_ZONE" help:"Location of the node, such as a building. The mesh puts copies into different zones."`
 	PublicURL       string   `name:"public-url" env:"MALLA_PUBLIC_URL" placeholder:"URL" help:"Public URL of the mesh, used in shared links. Initial value for a new mesh; change it later with malla settings."`
 	TrustedProxies  []string `env:"MALLA_TRUSTED_PROXIES" placeholder:"NETWORK" help:"Addresses or networks of trusted proxies in front of malla. The node accepts Forwarded, X-Forwarded-For, -Proto and -Host only from them. Default: proxies on this machine; none trusts no proxy."`
@@ -69,17 +70,19 @@ type serveCmd struct {
 func (serveCmd) Help() string {
 	return `Start one node, and it forms a new mesh:
 
-    malla serve --data ./data
+    malla serve
 
-Start more with the same secret (the file "secret" in the first one's data
-directory) and the gossip address of any node of the mesh:
+To add a node, create a join code, and start the new node with it:
 
-    malla serve --name two --data ./data2 --http :8001 --gossip :7956 --peer :7957 \
-        --secret-file ./data/secret --join 127.0.0.1:7946
+    malla nodes invite
+    malla serve --data data2 --join CODE
 
-A restarted node finds its mesh again from its data directory. A node that left its mesh,
-or was removed from it, exits with code 6 at every start. Tell your supervisor not to
-restart it then (systemd: RestartPreventExitStatus=6).`
+If a default port or the host name is taken, a new node chooses another. It remembers its
+secret, name, ports, zone, advertised address and the other nodes, so --data is enough to
+restart it.
+
+A node that left its mesh, or was removed from it, exits with code 6 at every start. Tell
+your supervisor not to restart it then (systemd: RestartPreventExitStatus=6).`
 }
 
 // Run serves until ctx ends.
@@ -150,6 +153,8 @@ func (c serveCmd) serve(ctx context.Context, cfg node.Config) error {
 	if err != nil {
 		return err
 	}
+	ctx, cancel := context.WithCancel(ctx) // a node that restarts must not greet later
+	defer cancel()
 	go greet(ctx, n, os.Stdout, cfg.Logger)
 	select {
 	case <-ctx.Done():
@@ -261,7 +266,7 @@ func (c serveCmd) config(version string) (node.Config, error) {
 		cfg.Slots = c.Slots
 	}
 	cfg.Join, cfg.TrustedProxies = trimmed(c.Join), trimmed(c.TrustedProxies)
-	cfg.Secret = os.Getenv("MALLA_SECRET")
+	cfg.Secret, cfg.NoStoreSecret = os.Getenv("MALLA_SECRET"), c.NoStoreSecret
 	os.Unsetenv("MALLA_SECRET") // hide it from child processes
 	if err := cfg.Validate(); err != nil {
 		return node.Config{}, err

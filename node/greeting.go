@@ -1,0 +1,74 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"encoding/base64"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"malla/cluster/state"
+)
+
+// Greet waits until the node is ready and prints the URL of the web interface. If the mesh has no
+// administrator, it also prints the setup link.
+func (n *Node) Greet(ctx context.Context, w io.Writer) {
+	ticker := time.NewTicker(100 * time.Millisecond)
+	defer ticker.Stop()
+	for waited := 0; ; waited++ {
+		err := cmp.Or(n.Ready(), n.cluster.VoterReady())
+		if err == nil {
+			break
+		}
+		if waited == 50 {
+			fmt.Fprintf(w, "\nWaiting for the mesh: %v\n", err)
+		}
+		select {
+		case <-ticker.C:
+		case <-ctx.Done():
+			return
+		}
+	}
+	fmt.Fprintf(w, "\nmalla is ready:      %s\n", n.PageURL())
+	if url, wanted := n.SetupURL(); wanted {
+		fmt.Fprintf(w, "First administrator: %s   (this link works once)\n", url)
+		fmt.Fprintf(w, "Who may sign up:     %s\n", signupDescriptions[n.settings().Signup])
+	}
+	id := n.identity
+	fmt.Fprintf(w, "This node:           %s   (--http %s --gossip %s --peer %s)\n", id.Name, id.HTTP, id.Gossip, id.Peer)
+	fmt.Fprintf(w, "Add a node:          malla nodes invite --data %s\n", shellWord(n.cfg.Data))
+	if n.cluster.Strength().Nodes == 2 {
+		fmt.Fprintln(w, "Two nodes:           changes need both; add a third, or stop one and run malla nodes shrink")
+	}
+	fmt.Fprintln(w)
+}
+
+// signupDescriptions explains each signup mode to the person who starts a new mesh.
+var signupDescriptions = map[state.Signup]string{
+	state.SignupOpen:     "anyone who reaches this address   (malla settings signup=invite, or approval, or closed)",
+	state.SignupApproval: "anyone who reaches this address, after approval by an administrator",
+	state.SignupInvite:   "anyone with an invitation",
+	state.SignupClosed:   "nobody: administrators create the accounts",
+}
+
+// SetupURL returns the link that creates the first administrator, and whether the mesh still needs
+// one.
+func (n *Node) SetupURL() (url string, wanted bool) {
+	return n.PageURL() + "/#setup=" + n.setupToken(), !n.state.View().HasAdmin()
+}
+
+// setupToken returns the token of the setup link. It is the same on every node, so that any of them
+// can create the first administrator.
+func (n *Node) setupToken() string {
+	return base64.RawURLEncoding.EncodeToString(n.secrets.Current().Derive("setup", 24))
+}
+
+// shellWord quotes a path for a shell, if necessary.
+func shellWord(path string) string {
+	if !strings.ContainsAny(path, " \t\n'\"$&|;<>()*?[]{}#!`") {
+		return path
+	}
+	return "'" + strings.ReplaceAll(path, "'", `'\''`) + "'"
+}

@@ -1,0 +1,73 @@
+package joining_test
+
+import (
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"malla/node"
+	"malla/node/nodetest"
+)
+
+func TestRestartKeepsWhatWasGiven(t *testing.T) {
+	onMachine(t, func(t *testing.T, m machine) {
+		s := m.serve("one", func(c *node.Config) { c.Name, c.Zone, c.HTTP, c.Gossip = "attic", "lima", ":9000", ":7947" })
+		place := s.place()
+		s.Kill()
+		if s = m.serve("one", func(c *node.Config) { c.Advertise = "" }); s.place() != place || s.Self().Zone != "lima" {
+			t.Errorf("%s became %s in %q", place, s.place(), s.Self().Zone)
+		}
+		s.Kill()
+		m.serve("one", func(c *node.Config) { c.Given = []string{"http", "zone"} }).Kill()
+		if s = m.serve("one"); !strings.HasSuffix(s.URL(), ":8000") {
+			t.Errorf("after --http :8000 it is at %s", s.URL())
+		}
+	})
+}
+
+func TestRestartNeverChangesAPort(t *testing.T) {
+	onMachine(t, func(t *testing.T, m machine) {
+		m.serve("old").Kill()
+		m.serve("other")
+		m.refuses("had this address before", false, "old")
+		for _, name := range []string{"http", "gossip", "peer"} {
+			m.refuses("--"+name+" :", false, "new", withSecret(nodetest.Secret), func(c *node.Config) { c.Given = []string{name} })
+		}
+		check(t, os.WriteFile(m.path("old", "node.json"), []byte("{"), 0o600))
+		m.refuses("node.json is damaged", true, "old")
+		check(t, os.Remove(m.path("old", "node.json"))) // as in a directory of an older version
+		m.refuses("--http :8000", false, "old")
+	})
+}
+
+func TestRestartNeverInventsASecret(t *testing.T) {
+	onMachine(t, func(t *testing.T, m machine) {
+		one := m.serve("one", withSecret(nodetest.Secret))
+		m.serve("two", join(one.invite().Code)).Kill()
+
+		wrong := m.start("two", withSecret(node.NewSecret().Text()))
+		time.Sleep(10 * time.Second)
+		if wrong.Ready() == nil || m.secret("two") != nodetest.Secret {
+			t.Error("a wrong secret was ignored or stored")
+		}
+		wrong.Kill()
+
+		check(t, m.serve("two", withSecret(nodetest.Secret), func(c *node.Config) { c.NoStoreSecret = true }).Close())
+		m.refuses("its secret is not in", true, "two")
+		check(t, m.serve("two", withSecret(nodetest.Secret)).Close())
+		m.serve("two")
+	})
+}
+
+func TestRestartKeepsTheOnlyCopyOfASecret(t *testing.T) {
+	onMachine(t, func(t *testing.T, m machine) {
+		m.serve("one").Kill()
+		first := m.secret("one")
+		check(t, m.serve("one", func(c *node.Config) { c.NoStoreSecret, c.SecretFile = true, m.path("one", "secret") }).Close())
+		check(t, m.serve("one", withSecret(nodetest.Secret)).Close())
+		if kept, err := os.ReadFile(m.path("one", "secret.replaced")); string(kept) != first+"\n" || m.secret("one") != nodetest.Secret {
+			t.Errorf("the secrets are not both there: %v", err)
+		}
+	})
+}

@@ -1,0 +1,90 @@
+package joining_test
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+
+	"malla/cluster/state"
+	"malla/httpapi/api"
+	"malla/node"
+	"malla/node/nodetest"
+)
+
+func refusesToShrink(t *testing.T, c *api.Client, how api.Forgetting, words string) {
+	t.Helper()
+	if _, err := c.Shrink(t.Context(), how); err == nil || !strings.Contains(err.Error(), words) {
+		t.Fatalf("got %v, want %q", err, words)
+	}
+}
+
+// advises waits until the findings name a command, and checks that they name none that cannot work.
+func advises(t *testing.T, c *api.Client, command string) {
+	t.Helper()
+	nodetest.Eventually(t, "the status names "+command, func() error {
+		stats, err := c.WorkerStats(t.Context())
+		if text := fmt.Sprint(stats.Findings); !strings.Contains(text, command) || strings.Contains(text, "nodes forget") {
+			return fmt.Errorf("%s, %v", text, err)
+		}
+		return nil
+	})
+}
+
+func TestShrinkAfterTryingASecondNode(t *testing.T) {
+	onMachine(t, func(t *testing.T, m machine) {
+		one := m.serve("one")
+		root := one.admin()
+		put(t, root, 1)
+		refusesToShrink(t, root, api.Forced, "only one node")
+		two := m.serve("two", join(one.invite().Code))
+		put(t, root.At(two.URL()), 2)
+		refusesToShrink(t, root, api.Forced, "is running")
+		check(t, two.Close())
+		advises(t, root, "malla nodes shrink")
+
+		if done, err := root.Shrink(t.Context(), api.Safely); err != nil || done.Removed != two.Name() {
+			t.Fatalf("%+v, %v", done, err)
+		}
+		one.ready()
+		put(t, root, 3)
+		if n := audited(t, root, state.NodeRemoved); n != 1 {
+			t.Errorf("the audit log has %d removals", n)
+		}
+		get(t, root, 1)
+		get(t, root, 2)
+		get(t, root.At(m.serve("two", func(c *node.Config) { c.Rejoin = true }).URL()), 3)
+	})
+}
+
+func TestShrinkRefusesToLoseFiles(t *testing.T) {
+	onMachine(t, func(t *testing.T, m machine) {
+		one := m.serve("one")
+		root := one.admin()
+		two := m.serve("two", join(one.invite().Code))
+		put(t, root, 1)
+		one.Kill()
+		two.Kill()
+		check(t, os.RemoveAll(m.path("one", "blobs")))
+
+		one = m.start("one") // it has not applied its log
+		refusesToShrink(t, one.shell(), api.Safely, "only "+two.Name()+" has some files")
+		refusesToShrink(t, root, api.Forced, "malla nodes shrink --data")
+		_, err := one.shell().Shrink(t.Context(), api.Forced)
+		check(t, err)
+		one.ready()
+		m.serve("two", func(c *node.Config) { c.Rejoin = true })
+		get(t, root, 1)
+	})
+}
+
+func TestShrinkIsOnlyForTwoNodes(t *testing.T) {
+	onMachine(t, func(t *testing.T, m machine) {
+		one := m.serve("one")
+		two, three := m.serve("two", join(one.invite().Code)), m.serve("three", join(one.invite().Code))
+		two.Kill()
+		three.Kill()
+		advises(t, one.client(), "malla recover")
+		refusesToShrink(t, one.shell(), api.Forced, "exactly two nodes")
+	})
+}

@@ -1,0 +1,125 @@
+package node
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+
+	"malla/cluster"
+	"malla/cluster/transport"
+	"malla/node/joining"
+)
+
+// given reports whether a flag with the given value and default was set explicitly.
+func (c Config) given(flag, value, usual string) bool {
+	return value != usual || slices.Contains(c.Given, flag)
+}
+
+// recall sets the node's identity from the flags that were given, else from the data directory,
+// else from the defaults.
+func (n *Node) recall() (err error) {
+	if n.past, err = cluster.ReadPast(clusterDir(n.cfg.Data)); err != nil {
+		return err
+	}
+	if n.past.Member { // nothing depends on what a node chose before it reached a mesh
+		if n.identity, err = joining.Load(n.cfg.Data); err != nil {
+			return InvalidSetting(err)
+		}
+	}
+	c, usual, id := n.cfg, Defaults(), &n.identity
+	n.remembered = id.Name != ""
+	for _, f := range []struct {
+		flag, value, usual string
+		kept               *string
+	}{
+		{"http", c.HTTP, usual.HTTP, &id.HTTP}, {"gossip", c.Gossip, usual.Gossip, &id.Gossip}, {"peer", c.Peer, usual.Peer, &id.Peer},
+		{"advertise", c.Advertise, "", &id.Advertise}, {"zone", c.Zone, "", &id.Zone},
+	} {
+		if !n.remembered || c.given(f.flag, f.value, f.usual) {
+			*f.kept = f.value
+		}
+	}
+	id.Name, id.Named = cmp.Or(c.Name, id.Name, hostName()), id.Named || c.Name != ""
+	n.cfg.Advertise, n.cfg.Zone = id.Advertise, id.Zone
+	return nil
+}
+
+// A port is one of the addresses in a node's identity.
+type port struct {
+	flag   string
+	addr   *string // in the identity
+	value  string  // in the configuration
+	usual  string
+	before string // of the node that this one replaces
+	step   int    // to the next port to try
+}
+
+func (n *Node) httpPort() port {
+	return port{"http", &n.identity.HTTP, n.cfg.HTTP, Defaults().HTTP, n.place.Replaces.HTTP, 1}
+}
+
+func (n *Node) gossipPort() port {
+	return port{"gossip", &n.identity.Gossip, n.cfg.Gossip, Defaults().Gossip, n.place.Replaces.Gossip, 2}
+}
+
+func (n *Node) peerPort() port {
+	return port{"peer", &n.identity.Peer, n.cfg.Peer, Defaults().Peer, n.place.Replaces.Peer, 2}
+}
+
+// occupy binds a port with bind, which returns the bound address, and records it in the identity.
+// A new node tries others if the default is taken.
+func (n *Node) occupy(p port, bind func(addr string) (string, error)) error {
+	tries, given := []string{*p.addr}, n.cfg.given(p.flag, p.value, p.usual)
+	switch {
+	case given:
+	case !n.past.Member:
+		tries = slices.DeleteFunc(n.place.Addresses(p.usual, p.before, p.step), func(addr string) bool { return n.cfg.wants(addr, p.flag) })
+	case n.identity.Renamed: // another new node may have taken the port meanwhile
+		tries = n.place.Addresses(*p.addr, "", p.step)
+	}
+	var first error
+	for _, addr := range tries {
+		bound, err := bind(addr)
+		if err == nil {
+			*p.addr = joining.WithPortOf(addr, bound)
+		}
+		if !errors.Is(err, transport.ErrListen) {
+			return err
+		}
+		first = cmp.Or(first, fmt.Errorf("--%s %s: %w", p.flag, addr, err))
+	}
+	if !given && n.past.Member {
+		return fmt.Errorf("%w. The node in %s had this address before: stop what uses it, or pass another --%s. An additional node needs its own --data", first, n.cfg.Data, p.flag)
+	}
+	return first
+}
+
+// wants reports whether the port of addr was given with another flag than but.
+func (c Config) wants(addr, but string) bool {
+	usual := Defaults()
+	for flag, f := range map[string][2]string{"gossip": {c.Gossip, usual.Gossip}, "peer": {c.Peer, usual.Peer}, "http-redirect": {c.Redirect, ""}} {
+		if flag != but && c.given(flag, f[0], f[1]) && joining.WithPortOf(addr, f[0]) == addr {
+			return true
+		}
+	}
+	return false
+}
+
+// remember stores the identity. The data directory must be locked.
+func (n *Node) remember() error {
+	n.identity.Renamed = false
+	err := n.identity.Save(n.cfg.Data)
+	if err != nil && n.past.Member { // it must also start on a full disk
+		n.log.Warn("this node needs the same flags at its next start", "err", err)
+		return nil
+	}
+	return err
+}
+
+// rename stores another name for the next start, after the mesh has refused the default one.
+func (n *Node) rename(taken []string) (string, error) {
+	next := n.identity
+	next.Name, next.Renamed = joining.NextName(hostName(), n.name, taken), true
+	return next.Name, next.Save(n.cfg.Data)
+}
