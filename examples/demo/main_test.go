@@ -9,10 +9,10 @@ import (
 )
 
 // The demo itself, with a shorter song and film: three processes, every format,
-// each output looked at with ffprobe. Then Prometheus watches its mesh.
+// each output looked at with ffprobe.
 func TestDemo(t *testing.T) {
 	suite.Long(t)
-	if err := run(t.Context(), nodetest.Program(t), 3, func(ctx context.Context, s *scene) error { return watch(ctx, t, s) }); err != nil {
+	if err := run(t.Context(), nodetest.Program(t), 3, func(context.Context, *scene) error { return nil }); err != nil {
 		t.Error(err)
 	}
 }

@@ -1,10 +1,12 @@
-package main
+package monitoring
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net/url"
 	"os"
 	"os/exec"
@@ -17,9 +19,10 @@ import (
 	"malla/httpapi"
 	"malla/node/nodetest"
 	"malla/node/nodetest/logfile"
+	"malla/node/nodetest/suite"
+	"malla/node/tools/mesh"
+	"malla/node/tools/testmedia"
 )
-
-const monitoring = "../monitoring/"
 
 // TestEveryAlertFires has promtool run the tests of the alerts, and looks that none
 // lacks one.
@@ -31,7 +34,6 @@ func TestEveryAlertFires(t *testing.T) {
 	t.Parallel()
 	for _, args := range [][]string{{"check", "config", "prometheus.yml"}, {"test", "rules", "alerts_test.yml"}} {
 		cmd := exec.CommandContext(t.Context(), promtool, args...)
-		cmd.Dir = monitoring
 		if said, err := cmd.CombinedOutput(); err != nil {
 			t.Errorf("promtool %s: %v\n%s", strings.Join(args, " "), err, said)
 		}
@@ -46,17 +48,51 @@ func TestEveryAlertFires(t *testing.T) {
 
 func read(t *testing.T, name string) string {
 	t.Helper()
-	text, err := os.ReadFile(monitoring + name)
+	text, err := os.ReadFile(name)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return string(text)
 }
 
-// watch has a real Prometheus find the nodes of the demo, and looks whether it has what
+func TestDashboardsHaveData(t *testing.T) {
+	suite.Long(t)
+	ctx, dir := t.Context(), t.TempDir()
+	must := func(_ any, err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	program := nodetest.Program(t)
+	starting, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	m, err := mesh.Start(starting, mesh.Config{Program: program, Nodes: 3, Dir: filepath.Join(dir, "mesh")})
+	must(m, err)
+	defer func() { must(nil, m.Close()) }()
+
+	user := &httpapi.Client{Base: m.URL(0)}
+	must(user.Signup(ctx, "ana", "a password for an hour"))
+	must(nil, testmedia.Song(ctx, filepath.Join(dir, "song.flac"), 3, 1))
+	must(nil, testmedia.Film(ctx, filepath.Join(dir, "film.mp4"), 3, 1))
+	for name, format := range map[string]string{"song.flac": "mp3", "film.mp4": "avi"} {
+		data, err := os.ReadFile(filepath.Join(dir, name))
+		must(data, err)
+		must(user.UploadFile(ctx, httpapi.File{Name: name, Body: bytes.NewReader(data), Size: int64(len(data))}))
+		asked, err := user.Convert(ctx, httpapi.ConvertRequest{InputFile: name, OutputFormat: format})
+		must(asked, err)
+		job, err := user.WaitJob(ctx, asked.JobID, nil)
+		must(job, err)
+		must(user.Download(ctx, job.OutputID, io.Discard, 0, nil))
+		must(user.Share(ctx, job.OutputFile, 60))
+	}
+	must(nil, watch(ctx, t, m, user))
+}
+
+// watch has a real Prometheus find the nodes, and looks whether it has what
 // every panel and every alert asks for.
-func watch(ctx context.Context, t *testing.T, s *scene) error {
-	p, err := startPrometheus(ctx, t, s.mesh.URL(1))
+func watch(ctx context.Context, t *testing.T, m *mesh.Mesh, user *httpapi.Client) error {
+	p, err := startPrometheus(ctx, t, m.URL(1))
 	if err != nil || p == "" {
 		return err
 	}
@@ -64,14 +100,14 @@ func watch(ctx context.Context, t *testing.T, s *scene) error {
 		return err
 	}
 	// How long things take is told of what happens while Prometheus looks.
-	asked, err := s.first.Convert(ctx, httpapi.ConvertRequest{InputFile: "song.flac", OutputFormat: "mp3", Options: json.RawMessage(`{"bitrate":"96k"}`)})
+	asked, err := user.Convert(ctx, httpapi.ConvertRequest{InputFile: "song.flac", OutputFormat: "mp3", Options: json.RawMessage(`{"bitrate":"96k"}`)})
 	if err != nil {
 		return err
 	}
-	if _, err := s.first.WaitJob(ctx, asked.JobID, nil); err != nil {
+	if _, err := user.WaitJob(ctx, asked.JobID, nil); err != nil {
 		return err
 	}
-	boards, err := filepath.Glob(monitoring + "grafana/dashboards/*.json")
+	boards, err := filepath.Glob("grafana/dashboards/*.json")
 	if err != nil || len(boards) < 4 {
 		return fmt.Errorf("%d dashboards: %w", len(boards), err)
 	}
