@@ -29,7 +29,7 @@ type described struct {
 		OperationID string `json:"operationId"`
 		Summary     string
 		Tags        []string
-		Parameters  []struct{ Name, In, Description string }
+		Parameters  []parameter
 		RequestBody struct{ Content map[string]media }
 		Responses   map[string]struct{ Content map[string]media }
 	}
@@ -40,6 +40,23 @@ type described struct {
 	patterns *httprouter.Router
 	mu       sync.Mutex                      // guards the field below
 	resolved map[string]*jsonschema.Resolved // JSON of a schema -> what checks values
+}
+
+type parameter struct {
+	Name, In, Description string
+	Schema                jsonschema.Schema
+}
+
+// allows reports whether a generated client can send the value.
+func (p parameter) allows(value string) bool {
+	var err error
+	switch p.Schema.Type {
+	case "boolean":
+		_, err = strconv.ParseBool(value)
+	case "integer":
+		_, err = strconv.ParseUint(strings.TrimPrefix(value, "-"), 10, 64)
+	}
+	return value == "" || err == nil && (p.Schema.Enum == nil || slices.Contains(p.Schema.Enum, any(value)))
 }
 
 type media struct {
@@ -136,6 +153,9 @@ func (d *described) check(schema json.RawMessage, value []byte) error {
 // makes them up, and one that a test adds.
 var inAddresses = []string{"e", "u", "s", "i", "t", "v", "visit", "bound", "junk"}
 
+// unknownFilters are sent by tests which check that they match nothing.
+var unknownFilters = []string{"status=xyz", "kind=none"}
+
 // documented holds what was asked and what was answered to the document. Every request of
 // a rig comes here.
 func (p *reply) documented(r *http.Request, asked any) {
@@ -158,9 +178,9 @@ func (p *reply) documented(r *http.Request, asked any) {
 		p.t.Helper()
 		p.t.Errorf("%s: %s: %v. Change the doc of its route, or the Go type that it names", p.what, what, err)
 	}
-	for name := range r.URL.Query() {
-		if !slices.ContainsFunc(o.Parameters, func(known struct{ Name, In, Description string }) bool { return known.Name == name }) && !slices.Contains(inAddresses, name) {
-			wrong("the document does not know", "?"+name)
+	for name, values := range r.URL.Query() {
+		if !slices.ContainsFunc(o.Parameters, func(known parameter) bool { return known.Name == name && known.allows(values[0]) }) && !slices.Contains(unknownFilters, name+"="+values[0]) && !slices.Contains(inAddresses, name) {
+			wrong("the document does not know", "?"+name+"="+values[0])
 		}
 	}
 	if takes := o.RequestBody.Content["application/json"].Schema; asked != nil && takes != nil && r.Header.Get("Content-Type") == "" {

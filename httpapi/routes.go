@@ -78,7 +78,7 @@ var params = struct{ bytes, save, size, words, favourite, audiobook, genre, whos
 	offset:    openapi.Query("offset", "Number of results to skip", 0),
 	newest:    openapi.Query("consistency", "How up to date the response must be. `stale`: the node's current state, without waiting. `session`: at least as new as the `X-Malla-Index` that you send. `strong`: includes every change that any node has confirmed", []string{string(Stale), string(Session), string(Strong)}),
 	prefer:    openapi.Header("Prefer", "`respond-async`: in offline mode, a node without a majority may keep the upload for later, and answer 202"),
-	tus:       openapi.Header("Tus-Resumable", "`1.0.0`"),
+	tus:       openapi.Header("Tus-Resumable", "Protocol version", "1.0.0"),
 }
 
 // pathParamTexts describes path parameters, keyed by the preceding path segment.
@@ -96,7 +96,7 @@ const introduction = `You can send any request to any node of a mesh.
 
 **Signing in.** ` + "`POST /auth/login`" + ` returns a token. Send it as ` + "`Authorization: Bearer TOKEN`" + `. For scripts, create an API token with ` + "`POST /auth/tokens`" + `.
 
-**Bodies** are JSON in UTF-8. Times are RFC 3339 in UTC, sizes are in bytes, and durations in seconds. Later versions may add fields to responses. Every GET route also supports HEAD.
+**Bodies** are JSON in UTF-8. Times are RFC 3339 in UTC, sizes are in bytes, and durations in seconds. Later versions may add fields to responses, and values to enums. Every GET route also supports HEAD.
 
 **Lists** are paginated. If there are more results, the response has ` + "`next`" + `: send it as ` + "`?cursor=`" + ` to get the next page.
 

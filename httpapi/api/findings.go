@@ -3,8 +3,8 @@ package api
 // A Finding is a problem or notice about the health of the mesh. The web page and the commands turn
 // its kind and figures into a message with advice. No findings means that the mesh is healthy.
 type Finding struct {
-	Kind  string   `json:"kind"`            // what was found, such as gone, full or copies
-	Level string   `json:"level"`           // bad, risk or note
+	Kind  string   `json:"kind"`            // what was found
+	Level string   `json:"level"`           // severity
 	Nodes []string `json:"nodes,omitempty"` // names of the affected nodes
 
 	For   int64 `json:"for_seconds,omitzero"`  // how long it has lasted
@@ -20,20 +20,20 @@ type Finding struct {
 	Versions []string `json:"versions,omitempty"` // versions in use
 }
 
-// What to do if the offline nodes of a read-only mesh are gone for good.
+// Values of Finding.Cure: what to do if the offline nodes of a read-only mesh are gone for good.
 const (
 	CureShrink  = "shrink"
 	CureRecover = "recover"
 )
 
-// Severity levels of a finding.
+// Values of Finding.Level.
 const (
 	Bad  = "bad"  // something is broken: act immediately
 	Risk = "risk" // it works, but something should be done
 	Note = "note" // good to know
 )
 
-// Kinds of findings, most severe first.
+// Values of Finding.Kind, most severe first.
 const (
 	FoundStopped  = "stopped"  // too few voters are reachable: the mesh is read-only
 	FoundGone     = "gone"     // nodes are dead
@@ -42,6 +42,7 @@ const (
 	FoundHalted   = "halted"   // a Raft log cannot be written
 	FoundNoRoom   = "noroom"   // no node accepts files
 	FoundIdle     = "idle"     // conversions are waiting, but no node can convert
+	FoundNoFFmpeg = "noffmpeg" // nodes have no FFmpeg, so they cannot convert or accept uploads
 	FoundOff      = "off"      // nodes were stopped
 	FoundSilent   = "silent"   // nodes are not responding at the moment
 	FoundCopies   = "copies"   // files have too few copies; repair is in progress

@@ -8,7 +8,7 @@ import (
 	"github.com/dustin/go-humanize"
 )
 
-// Kinds of findings about HTTPS certificates.
+// Values of Finding.Kind for HTTPS certificates.
 const (
 	FoundExpired  = "expired"  // certificates have expired, and browsers reject them
 	FoundExpiring = "expiring" // certificates expire soon and have not been renewed

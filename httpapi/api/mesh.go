@@ -221,7 +221,7 @@ type NodeList struct {
 	Strength Strength     `json:"strength"`
 }
 
-// What happens to user sessions when the secret is rotated.
+// Values of RotateRequest.Sessions: what happens to user sessions when the secret is rotated.
 const (
 	KeepSessions = "keep" // sessions last until they expire
 	EndSessions  = "end"  // sessions end with the old secret, and users sign in again

@@ -16,6 +16,14 @@ const (
 // priorities maps API names to priorities.
 var priorities = map[string]state.Priority{"": state.Normal, "low": state.Low, "normal": state.Normal, "high": state.High}
 
+// Priorities returns the API names of all priorities, the lowest first.
+func Priorities() (names []string) {
+	for p := state.Low; p <= state.High; p++ {
+		names = append(names, priorityName(p))
+	}
+	return names
+}
+
 // priorityName returns the API name of a priority.
 func priorityName(p state.Priority) string {
 	switch {

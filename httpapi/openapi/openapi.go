@@ -17,6 +17,9 @@ import (
 )
 
 // A Document describes an API.
+//
+// A field is an enum if it has the tag `choices:"a,b"`, or if Sources has constants of its type, or a
+// group of constants whose comment starts with "Values of Type.Field".
 type Document struct {
 	Title, Version string
 	Text           string      // Markdown, like all texts
@@ -30,6 +33,9 @@ type Document struct {
 	Refusal any                       // a value of the type of error responses
 	Like    map[any]any               // a value of a type -> a value of the type that it is encoded as
 	Sources fs.FS                     // Go files whose comments describe the types
+
+	Fields  map[string]*jsonschema.Schema // "Type.Field" -> replaces the schema of the field, or of its elements
+	Schemas map[string]*jsonschema.Schema // name -> a schema without a Go type, for [Ref]
 }
 
 // A Group is an OpenAPI tag: a set of related operations.
@@ -114,9 +120,7 @@ func Query(name, text string, value any) Parameter {
 	case bool:
 		schema.Type = "boolean"
 	case []string:
-		for _, one := range v {
-			schema.Enum = append(schema.Enum, one)
-		}
+		schema = Enum(v...)
 	}
 	return Parameter{Name: name, In: "query", Text: text, Schema: schema}
 }
@@ -133,9 +137,9 @@ func Repeated(p Parameter) Parameter {
 	return p
 }
 
-// Header returns a request header parameter.
-func Header(name, text string) Parameter {
-	return Parameter{Name: name, In: "header", Text: text, Schema: &jsonschema.Schema{Type: "string"}}
+// Header returns a request header parameter. If there are values, it allows only those.
+func Header(name, text string, values ...string) Parameter {
+	return Parameter{Name: name, In: "header", Text: text, Schema: Enum(values...)}
 }
 
 // PathParam returns a path parameter.

@@ -20,7 +20,7 @@ import (
 // generated clients must know.
 var plainSchemas = map[reflect.Type]*jsonschema.Schema{
 	reflect.TypeFor[time.Time]():       {Type: "string", Format: "date-time"},
-	reflect.TypeFor[json.RawMessage](): {Type: "object"},
+	reflect.TypeFor[json.RawMessage](): {Type: "object", AdditionalProperties: &jsonschema.Schema{}},
 	reflect.TypeFor[File]():            {Type: "string", Format: "binary"},
 	reflect.TypeFor[int64]():           {Type: "integer", Format: "int64"},
 	reflect.TypeFor[uint64]():          {Type: "integer", Format: "int64", Minimum: new(0.0)},
@@ -28,7 +28,10 @@ var plainSchemas = map[reflect.Type]*jsonschema.Schema{
 
 // wireTypes holds the schemas of the request and response types.
 type wireTypes struct {
-	comments map[string]string                   // "Type", "Type.Field" or "Type values" -> source comment
+	comments map[string]string                   // "Type" or "Type.Field", also followed by " values" -> source comment
+	values   map[string][]string                 // "Type" or "Type.Field" -> its constants
+	fields   map[string]*jsonschema.Schema       // see [Document]
+	unused   map[string]*jsonschema.Schema       // the fields that no type has had so far
 	known    map[reflect.Type]*jsonschema.Schema // schema or reference to use for a type
 	all      map[string]*jsonschema.Schema       // component name -> full schema
 }
@@ -36,11 +39,15 @@ type wireTypes struct {
 // wireTypes builds the schemas of all request and response types and the types they contain.
 // Responses allow additional properties; requests do not.
 func (d *Document) wireTypes() (*wireTypes, error) {
-	words, err := readComments(d.Sources)
+	w := &wireTypes{
+		comments: map[string]string{}, values: map[string][]string{}, fields: d.Fields, unused: maps.Clone(d.Fields),
+		known: maps.Clone(plainSchemas), all: map[string]*jsonschema.Schema{},
+	}
+	maps.Copy(w.all, d.Schemas)
+	err := w.readSources(d.Sources)
 	if err != nil {
 		return nil, err
 	}
-	w := &wireTypes{comments: words, known: maps.Clone(plainSchemas), all: map[string]*jsonschema.Schema{}}
 	for v, like := range d.Like {
 		if w.known[reflect.TypeOf(v)], err = w.schemaFor(reflect.TypeOf(like)); err != nil {
 			return nil, err
@@ -70,6 +77,9 @@ func (d *Document) wireTypes() (*wireTypes, error) {
 		}
 		w.all[nameOf(t)] = s
 	}
+	if len(w.unused) > 0 {
+		return nil, fmt.Errorf("no type has the fields %v", slices.Sorted(maps.Keys(w.unused)))
+	}
 	return w, nil
 }
 
@@ -87,7 +97,7 @@ func (w *wireTypes) collect(t reflect.Type, found []reflect.Type) []reflect.Type
 			return found
 		}
 		if t.Name() != "" {
-			w.known[t] = &jsonschema.Schema{Ref: "#/components/schemas/" + nameOf(t)}
+			w.known[t] = Ref(nameOf(t))
 			found = append(found, t)
 		}
 		for _, f := range reflect.VisibleFields(t) {
@@ -137,7 +147,10 @@ func (w *wireTypes) describe(t reflect.Type) (*jsonschema.Schema, error) {
 				s.Required = slices.DeleteFunc(s.Required, func(r string) bool { return r == name })
 			}
 		}
-		p.Description = strings.TrimPrefix(f.Tag.Get("help")+w.comments[of.Name()+"."+f.Name]+w.comments[f.Type.Name()+" values"], "; ")
+		field := of.Name() + "." + f.Name
+		p = w.narrow(p, field, f)
+		s.Properties[name] = p
+		p.Description = strings.TrimPrefix(f.Tag.Get("help")+w.comments[field]+w.comments[field+" values"]+w.comments[f.Type.Name()+" values"], "; ")
 	}
 	return s, nil
 }
@@ -164,8 +177,8 @@ func removeNulls(s *jsonschema.Schema) {
 	}
 }
 
-// readComments reads the comments of types, fields and constants from Go source files.
-func readComments(sources fs.FS) (map[string]string, error) {
+// readSources reads the constants, and the comments of types and fields, from Go source files.
+func (w *wireTypes) readSources(sources fs.FS) error {
 	var files []string
 	err := fs.WalkDir(sources, ".", func(path string, d fs.DirEntry, err error) error {
 		if err == nil && !d.IsDir() {
@@ -174,31 +187,30 @@ func readComments(sources fs.FS) (map[string]string, error) {
 		return err
 	})
 	if err != nil {
-		return nil, err
+		return err
 	}
-	words := map[string]string{}
 	for _, file := range files {
 		text, err := fs.ReadFile(sources, file)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		tree, err := parser.ParseFile(token.NewFileSet(), file, text, parser.ParseComments|parser.SkipObjectResolution)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		for _, part := range tree.Decls {
 			d, _ := part.(*ast.GenDecl)
 			for i := 0; d != nil && i < len(d.Specs); i++ {
 				switch spec := d.Specs[i].(type) {
 				case *ast.TypeSpec:
-					addTypeComments(spec, d.Doc, words)
+					addTypeComments(spec, d.Doc, w.comments)
 				case *ast.ValueSpec:
-					addValueComment(spec, words)
+					w.addConstant(spec, d.Doc)
 				}
 			}
 		}
 	}
-	return words, nil
+	return nil
 }
 
 func commentText(c *ast.CommentGroup) string {
@@ -216,16 +228,5 @@ func addTypeComments(t *ast.TypeSpec, doc *ast.CommentGroup, words map[string]st
 		for _, name := range f.Names {
 			words[t.Name.Name+"."+name.Name] = commentText(f.Comment)
 		}
-	}
-}
-
-// addValueComment adds a typed string constant to the listed values of its type.
-func addValueComment(v *ast.ValueSpec, words map[string]string) {
-	t, named := v.Type.(*ast.Ident)
-	if !named || len(v.Values) != 1 {
-		return
-	}
-	if text, ok := v.Values[0].(*ast.BasicLit); ok && text.Kind == token.STRING {
-		words[t.Name+" values"] += "; `" + strings.Trim(text.Value, `"`) + "`: " + commentText(v.Comment)
 	}
 }

@@ -170,3 +170,8 @@ func (u User) playedAlbums() (played, forgotten []Card) {
 	}
 	return played, forgotten
 }
+
+// RowNames returns the names of all rows of the home page and of search results.
+func RowNames() []string {
+	return append([]string{ContinueShelf, LaterShelf, NewShelf, RecentShelf, PlayedShelf, ForgottenShelf, SharedShelf, BestRow}, resultRows...)
+}

@@ -58,6 +58,9 @@ const (
 	reasonInvalid     = "invalid"
 )
 
+// Reasons lists the values of [Obstacle].Reason.
+var Reasons = []string{reasonOffline, reasonUnavailable, reasonFull, reasonQuota, reasonAccount, reasonRole, reasonCredential, reasonInvalid}
+
 // WaitingOf reads an upload for which [upload.Info].Waiting is set.
 func WaitingOf(info upload.Info) (w Waiting, err error) {
 	if err := json.Unmarshal([]byte(info.Waiting), &w); err != nil {

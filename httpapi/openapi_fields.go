@@ -1,0 +1,166 @@
+package httpapi
+
+import (
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/google/jsonschema-go/jsonschema"
+
+	"malla/cluster/state"
+	"malla/httpapi/auth"
+	"malla/httpapi/jobs"
+	"malla/httpapi/openapi"
+	"malla/node/library"
+	"malla/node/library/naming"
+	"malla/node/uploads"
+)
+
+// sharedSchemas returns the schemas of the OpenAPI document that have no Go type.
+func (a *API) sharedSchemas() map[string]*jsonschema.Schema {
+	var formats, purposes []string
+	for _, f := range a.cfg.Formats {
+		formats = append(formats, f.Name)
+	}
+	for _, p := range a.cfg.Purposes {
+		purposes = append(purposes, p.Name)
+	}
+	about := func(text string, s *jsonschema.Schema) *jsonschema.Schema {
+		s.Description = text
+		return s
+	}
+	return map[string]*jsonschema.Schema{
+		"FormatName":        about("An output format.", openapi.Enum(formats...)),
+		"PurposeName":       about("The name of a preset.", openapi.Enum(purposes...)),
+		"Priority":          about("The priority of a conversion.", openapi.Enum(jobs.Priorities()...)),
+		"Role":              about("The role of an account.", openapi.Enum(state.Member, state.Admin, state.Viewer, state.Child)),
+		"ConversionOptions": about("The options of a conversion. GET /formats has the defaults and limits of each format.", optionsSchema(a.cfg.Options, a.cfg.Formats)),
+	}
+}
+
+// fieldSchemas returns the schemas of fields that allow less than their Go type. Fields whose values
+// are constants of package api need no entry: see [openapi.Document].
+func fieldSchemas() map[string]*jsonschema.Schema {
+	all := map[string]*jsonschema.Schema{}
+	set := func(s *jsonschema.Schema, fields ...string) {
+		for _, name := range fields {
+			all[name] = s
+		}
+	}
+	set(openapi.Ref("FormatName"), "ConvertRequest.OutputFormat", "Job.OutputFormat", "Format.Name", "Purpose.Format")
+	set(openapi.Ref("PurposeName"), "ConvertRequest.Purpose", "Purpose.Name")
+	set(openapi.Ref("ConversionOptions"), "ConvertRequest.Options", "Job.Options", "Purpose.Options")
+	set(openapi.Ref("Priority"), "ConvertRequest.Priority", "Job.Priority", "JobChange.Priority")
+	set(openapi.Enum("bitrate", "integer", "number", "choice", "time"), "FormatOption.Type", "OptionText.Type")
+	set(openapi.Enum(state.Convert, state.Segment, state.Audio, state.Assembly), "Task.Kind")
+	set(openapi.Enum(state.Blocked, state.Waiting, state.Assigned, state.Finished, state.GivenUp, state.Dropped), "Task.State")
+	set(openapi.Enum(state.Errored, state.Crashed, state.Lost, state.Stalled, state.Moved), "Attempt.Cause")
+
+	set(openapi.Ref("Role"), "Me.Role", "Account.Role", "NewAccount.Role", "AccountChange.Role", "Invitation.Role", "NewInvitation.Role")
+	set(limitsChangeSchema(), "AccountChange.Limits")
+	set(openapi.Enum("bearer", ""), "Token.TokenType") // empty while the account waits for approval
+	set(openapi.Enum(state.All), "Me.Whose")
+	set(openapi.Enum(state.AuditActions...), "Deed.Kind")
+	set(openapi.Enum(auth.TokenScopes()...), "ScriptToken.Scopes")
+	set(openapi.Enum(slices.DeleteFunc(auth.TokenScopes(), func(s state.TokenScope) bool { return s == state.TokenApps || s == state.TokenFiles })...), "NewScriptToken.Scopes")
+	set(openapi.Enum(state.SignupOpen, state.SignupApproval, state.SignupInvite, state.SignupClosed), "VersionInfo.Signup")
+
+	set(openapi.Enum("audio", "video"), "Format.Kind", "Purpose.Kind", "Rules.Kind")
+	set(openapi.Enum("audio", "video", "file"), "Media.Kind", "PlacedFile.Kind")
+	set(openapi.Enum(naming.Film, naming.Episode, naming.Extra, naming.HomeVideo), "Media.Shelf")
+	set(openapi.Enum(slices.DeleteFunc(slices.Clone(mediaSorts), func(s string) bool { return strings.HasSuffix(s, "year") })...), "Rules.Sort")
+	set(openapi.Enum(state.FolderKinds...), "FolderName.Kind")
+	set(openapi.Enum(append([]string{""}, state.FolderKinds...)...), "FolderChange.Kind")
+	set(openapi.Enum(library.RowNames()...), "HomeShelf.Name")
+	set(openapi.Enum("matched", "uncertain", "none"), "Description.Match")
+	set(openapi.Enum("director", "writer", "actor"), "Credit.Job")
+	set(openapi.Enum(library.Direct, library.Remux, library.Transcode), "Playback.Method")
+	set(openapi.Enum("container", "video", "audio", "quality"), "PlaybackReason.Part")
+	set(openapi.Enum(library.IntroSegment, library.CreditsSegment, library.RecapSegment, library.PreviewSegment), "MediaSegment.Type")
+	set(openapi.Enum(state.WholeLibrary, state.OneAlbum, state.OnePlaylist, state.OneItem), "Grant.Scope")
+	set(openapi.Enum(state.OneAlbum, state.OnePlaylist, state.SomeItems, state.Inbox), "Share.Scope")
+	set(openapi.Enum(uploads.Reasons...), "OfflineUpload.Reason")
+
+	set(openapi.Enum("leader", "voter", "nonvoter"), "Worker.Role")
+	set(openapi.Enum("leader", "voter", "nonvoter", ""), "NodeStatus.Role") // empty while a node joins or is removed
+	set(openapi.Enum("alive", "suspect", "dead", "left"), "NodeStatus.State")
+	set(openapi.Enum("full", "broken"), "Worker.Disk", "NodeStatus.Disk")
+	set(openapi.Enum("low", "halted"), "Worker.Log", "NodeStatus.Log")
+	set(openapi.Enum("safe", "away"), "Finding.Files")
+	set(openapi.Enum("settled", state.SecretPreparing, state.SecretSwitching), "SecretStatus.Phase")
+	set(openapi.Enum("all", "some", "none"), "Zone.Uploads")
+	set(openapi.Enum(state.PinFolder, state.PinAlbum, state.PinSeries), "Pin.Kind")
+	set(openapi.Enum("text", "number", "boolean", "limit"), "SettingField.Type")
+	return all
+}
+
+// limitsChangeSchema describes a change of an account's limits, in which null restores the default.
+func limitsChangeSchema() *jsonschema.Schema {
+	s := &jsonschema.Schema{Type: "object", Properties: map[string]*jsonschema.Schema{}}
+	for f := range reflect.TypeFor[state.Limits]().Fields() {
+		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
+		s.Properties[name] = &jsonschema.Schema{Types: []string{"integer", "null"}, Format: "int64"}
+	}
+	return s
+}
+
+// optionsSchema describes the options of all formats. It has no defaults, because they depend on the
+// format, and because generators make a field with a default mandatory.
+func optionsSchema(options []OptionText, formats []Format) *jsonschema.Schema {
+	if len(options) == 0 {
+		return &jsonschema.Schema{Type: "object", AdditionalProperties: &jsonschema.Schema{}}
+	}
+	s := &jsonschema.Schema{Type: "object", Properties: map[string]*jsonschema.Schema{}}
+	for _, o := range options {
+		s.Properties[o.Name] = optionSchema(o, formats)
+		s.PropertyOrder = append(s.PropertyOrder, o.Name)
+	}
+	return s
+}
+
+// optionSchema allows the values that at least one format accepts.
+func optionSchema(o OptionText, formats []Format) *jsonschema.Schema {
+	var values []string
+	var bounds []float64
+	for _, f := range formats {
+		for _, its := range f.Options {
+			if its.Name == o.Name {
+				values, bounds = append(values, its.Values...), append(bounds, its.Min, its.Max)
+			}
+		}
+	}
+	s := &jsonschema.Schema{}
+	switch o.Type {
+	case "bitrate":
+		s.Types = []string{"string", "integer"}
+	case "time":
+		s.Types = []string{"string", "number"}
+	case "integer", "number":
+		s.Type = o.Type
+		if len(bounds) > 0 && slices.Min(bounds) < slices.Max(bounds) {
+			s.Minimum, s.Maximum = new(slices.Min(bounds)), new(slices.Max(bounds))
+		}
+	default:
+		s = openapi.Choice(values)
+	}
+	s.Description = optionDescription(o)
+	return s
+}
+
+func optionDescription(o OptionText) string {
+	text := o.Label
+	if o.Unit != "" {
+		text += " in " + o.Unit
+	}
+	if o.Example != "" && o.Type != "choice" {
+		text += ", such as `" + o.Example + "`"
+	}
+	if o.Hint != "" {
+		text += ". " + o.Hint
+	}
+	for _, value := range slices.Sorted(maps.Keys(o.Meaning)) {
+		text += "; `" + value + "`: " + o.Meaning[value]
+	}
+	return text
+}
