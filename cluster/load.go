@@ -19,6 +19,7 @@ type Work struct {
 	Damaged uint64 // chunks on its disk that were found damaged since it started
 
 	Encoders uint64 // bit set of working encoders, numbered by the caller; 0 if not reported
+	NoFFmpeg bool   // it can neither convert nor check uploads
 
 	Stored    uint64 // bytes of the chunks on its disk
 	Left      uint64 // chunks still to be copied to or from it
@@ -86,15 +87,15 @@ func (l *Load) numbers(tasks, slots *uint64) []number {
 
 const requiredNumbers = 8
 
-// flags returns the fields of the flag byte, lowest bit first. A nil entry is an unused bit.
+// flags returns the fields of the flag byte, lowest bit first.
 func (l *Load) flags() [8]*bool {
-	return [8]*bool{&l.Full, &l.Broken, &l.GivenUp, &l.Emptied, &l.LogLow, &l.LogHalted, nil, &l.ClockOff}
+	return [8]*bool{&l.Full, &l.Broken, &l.GivenUp, &l.Emptied, &l.LogLow, &l.LogHalted, &l.NoFFmpeg, &l.ClockOff}
 }
 
 // flagByte returns the encoded flag byte.
 func (l Load) flagByte() (bits byte) {
 	for i, set := range l.flags() {
-		if set != nil && *set {
+		if *set {
 			bits |= 1 << i
 		}
 	}
@@ -132,9 +133,7 @@ func decodeReport(in []byte) (report, bool) {
 	}
 	r.load.CPU = float64(in[29]) / 255
 	for i, flag := range r.load.flags() {
-		if flag != nil {
-			*flag = in[30]&(1<<i) != 0
-		}
+		*flag = in[30]&(1<<i) != 0
 	}
 	var tasks, slots uint64
 	in = in[fixed:]

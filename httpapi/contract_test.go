@@ -123,7 +123,8 @@ func TestContract(t *testing.T) {
 		{"formats", req{method: "GET", path: "/formats"}, 200, `"options":[]`, ""},
 		{"extensions of media files", req{method: "GET", path: "/formats"}, 200, `"extensions":["mp3","wav"]`, ""},
 		{"purposes", req{method: "GET", path: "/formats"}, 200, `"purposes":[{"name":"phone","kind":"video","format":"webm","options":{"crf":33},"text":"for a phone"}]`, ""},
-		{"workers", req{method: "GET", path: "/workers/stats"}, 200, `"active_workers":1,"total_workers":2,"total_jobs_processing":1,"average_cpu_load":0.5,"total_conversions_success":7,"total_conversions_failed":2`, ""},
+		{"workers", req{method: "GET", path: "/workers/stats"}, 200, `"active_workers":1,"total_workers":2,"total_jobs_processing":0,"average_cpu_load":0.5,"total_conversions_success":0,"total_conversions_failed":0`, ""},
+		{"tasks of a worker", req{method: "GET", path: "/workers/stats"}, 200, `"jobs_in_progress":1,"load_score":40,"conversions_success":7,"conversions_failed":0`, ""},
 
 		{"share", req{method: "POST", path: "/share/song.mp3?minutes=60", as: "ana"}, 200, `"expires_in_min":60`, ""},
 		{"share for ever", req{method: "POST", path: "/share/song.mp3?minutes=999999", as: "ana"}, 200, `"expires_in_min":10080`, ""},

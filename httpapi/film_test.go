@@ -232,3 +232,36 @@ func TestANodeThatIsSetAside(t *testing.T) {
 		}
 	}
 }
+
+func TestJobHasNoTimeLeftWhileItCannotAdvance(t *testing.T) {
+	r := newRig(t)
+	r.film("f", 4)
+	r.begin("f-0")
+	r.clock.pass(10 * time.Second)
+	r.end("f-0")
+	if j := r.job("f"); j.ETA != nil {
+		t.Errorf("got %v s left while no task runs, want none", *j.ETA)
+	}
+	r.begin("f-1")
+	r.progress.speed = 2
+	if j := r.job("f"); j.ETA == nil {
+		t.Error("got no time left while a task runs")
+	}
+	r.mesh.mu.Lock()
+	r.mesh.ready = state.Errorf(state.NoLeader, "no leader")
+	r.mesh.mu.Unlock()
+	if j := r.job("f"); j.ETA != nil || j.Speed != 0 || j.Progress == 0 {
+		t.Errorf("got %+v without a majority, want progress but no time left and no speed", j)
+	}
+}
+
+func TestWorkerStatsCountARunningFilmOnce(t *testing.T) {
+	r := newRig(t)
+	r.film("f", 4)
+	r.begin("f-0", "f-1", "f-2")
+	r.end("f-0")
+	sum := read[WorkerStats](r.do(req{method: "GET", path: "/workers/stats"}).want(200)).Summary
+	if sum.Processing != 1 || sum.Success != 0 || sum.Failed != 0 {
+		t.Errorf("got %+v, want one running conversion", sum)
+	}
+}

@@ -93,7 +93,7 @@ func (k nodeInfo) status() httpapi.NodeStatus {
 		Capacity: r.Capacity, Converted: r.Converted, Failed: r.Failed, AsideUntil: r.AsideUntil, Draining: draining(r, l),
 
 		CPU: l.CPU, MemoryUsed: l.MemoryUsed, MemoryTotal: l.MemoryTotal, DiskFree: l.DiskFree, DiskTotal: l.DiskTotal, NetRx: l.NetRx, NetTx: l.NetTx,
-		Tasks: l.Tasks, Slots: l.Slots, LoadScore: loadScore(l), Damaged: l.Damaged, Stored: l.Stored, UpdatedAt: k.member.LoadAt,
+		Tasks: l.Tasks, Slots: l.Slots, NoFFmpeg: l.NoFFmpeg, LoadScore: loadScore(l), Damaged: l.Damaged, Stored: l.Stored, UpdatedAt: k.member.LoadAt,
 		ClockOff: k.member.State == cluster.Alive && l.ClockOff, Since: k.member.Since, CertificateEnds: timeOf(l.CertificateEnds), Unjailed: l.Unjailed != 0,
 		WaitingUploads: l.WaitingUploads, RefusedUploads: l.RefusedUploads, WaitingChanges: l.WaitingChanges,
 	}

@@ -31,22 +31,34 @@ func (f Finding) String() string {
 	if len(f.Nodes) > 1 {
 		are, them = "are", "them"
 	}
+	plural := func(one, many string) string {
+		if len(f.Nodes) > 1 {
+			return many
+		}
+		return one
+	}
+	disks, its := plural("the disk on ", "the disks on ")+who+" "+are, plural("its", "their")
 	switch f.Kind {
 	case FoundStopped:
 		return fmt.Sprintf("only %d of %d voting nodes are online, so the mesh is read-only: start %s again", f.Count, f.Of, who)
 	case FoundGone, FoundOff, FoundSilent:
-		what := map[string]string{FoundGone: are + " offline", FoundOff: "stopped", FoundSilent: "not responding"}[f.Kind]
+		what := map[string]string{FoundGone: are + " offline", FoundOff: are + " stopped", FoundSilent: are + " not responding"}[f.Kind]
+		if f.For > 0 {
+			what = plural("has been", "have been") + strings.TrimPrefix(what, are)
+		}
 		return fmt.Sprintf("%s %s%s%s: start %s again, or %s", who, what, lasting(f.For), f.risks(), them, f.giveUp(them))
 	case FoundLost:
 		return fmt.Sprintf("%s damaged (%s): parts are missing from all disks. Run malla lost for a list and advice", numberOf(f.Count, "file is", "files are"), humanize.Bytes(uint64(f.Bytes)))
 	case FoundDisk:
-		return "the disk on " + who + " is failing or read-only: repair or replace it; the other nodes replicate its files"
+		return disks + " failing or read-only: repair or replace " + them + "; the other nodes replicate " + its + " files"
 	case FoundHalted:
-		return who + " cannot write its log, so it cannot save changes: free up space on its disk"
+		return who + plural(" cannot write its log, so it cannot save changes: free up space on its disk", " cannot write their logs, so they cannot save changes: free up space on their disks")
 	case FoundNoRoom:
 		return "storage is full on all nodes: add a node or a disk, or delete files and empty the trash" + f.freeing()
 	case FoundIdle:
-		return fmt.Sprintf("%d conversions are queued, but no node can convert: start a node with FFmpeg", f.Count)
+		return numberOf(f.Count, "conversion is", "conversions are") + " queued, but no node can convert: start a node with FFmpeg, free disk space and --slots above 0"
+	case FoundNoFFmpeg:
+		return "FFmpeg is missing on " + who + ", so " + plural("it", "they") + " cannot convert files or accept uploads: install FFmpeg and restart " + them
 	case FoundCopies:
 		return "copies of " + humanize.Bytes(uint64(f.Bytes)) + " are missing; replication is in progress"
 	case FoundRefused:
@@ -58,18 +70,18 @@ func (f Finding) String() string {
 	case FoundZones:
 		return "offline mode is off, so a zone that loses its connection may stop serving: if every zone should work on its own, run malla settings offline=true"
 	case FoundFull:
-		return "the disk on " + who + " is full, so new files go to other nodes: add a node or a disk" + f.freeing()
+		return disks + " full, so new files go to other nodes: add a node or a disk" + f.freeing()
 	case FoundFilling:
 		return "the disks will be full in about " + span(f.Left) + ": add a node or a disk"
 	case FoundLow:
-		return "the disk on " + who + " is running out of space for its log: free up space"
+		return disks + " running out of space for the log: free up space"
 	case FoundStuck:
 		if f.Waits == WaitsUploads {
 			return who + " cannot be drained until its waiting uploads sync or are discarded: run malla waiting --all for a list"
 		}
 		return who + " cannot be drained: run malla nodes to see why"
 	case FoundClock:
-		return "the clock on " + who + " is wrong: turn on time synchronisation (NTP)"
+		return plural("the clock on ", "the clocks on ") + who + " " + are + " wrong: turn on time synchronisation (NTP)"
 	case FoundExpired, FoundExpiring:
 		return f.certificateText()
 	case FoundEdge:
@@ -87,7 +99,7 @@ func (f Finding) String() string {
 	case FoundAwaits:
 		return "this mesh was restored from an older state, and " + who + " may have more files: start " + them + " with --rejoin, or remove " + them + " (malla nodes forget). Unknown files are kept on disk for " + span(f.Left)
 	case FoundAside:
-		return "conversions failed on " + who + " but succeeded on other nodes: check its log"
+		return "conversions failed on " + who + " but succeeded on other nodes: check " + plural("its log", "their logs")
 	case FoundUnjailed:
 		return "FFmpeg on " + who + " is not sandboxed and can open any file that malla can: check the node's log for the cause and a fix"
 	}

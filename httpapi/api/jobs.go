@@ -40,7 +40,7 @@ type Job struct {
 	Priority       string          `json:"priority"`                         // low, normal, high
 	QueuePosition  int             `json:"queue_position,omitzero"`          // position of a pending job, starting at 1
 	Speed          float64         `json:"speed,omitzero"`                   // seconds of media converted per second, by all nodes together
-	ETA            *float64        `json:"eta_seconds,omitempty"`            // estimated time remaining
+	ETA            *float64        `json:"eta_seconds,omitempty"`            // estimated time remaining; omitted while no task runs or the node has no majority
 	Segments       int             `json:"segments,omitzero"`                // number of segments that the video is split into
 	SegmentsDone   int             `json:"segments_done,omitzero"`
 	Whole          string          `json:"whole_reason,omitempty"`  // why the video is not split into segments

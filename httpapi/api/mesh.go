@@ -10,10 +10,10 @@ type Worker struct {
 	Status         string    `json:"status"`    // available, busy, offline
 	CPULoad        float64   `json:"cpu_load"`  // 0 to 1
 	MemoryMB       float64   `json:"memory_mb"`
-	JobsInProgress int       `json:"jobs_in_progress"`
-	LoadScore      int       `json:"load_score"` // 0 to 100
-	Success        uint64    `json:"conversions_success"`
-	Failed         uint64    `json:"conversions_failed"`
+	JobsInProgress int       `json:"jobs_in_progress"`    // running tasks; each segment of a film is one
+	LoadScore      int       `json:"load_score"`          // 0 to 100
+	Success        uint64    `json:"conversions_success"` // tasks that it has finished
+	Failed         uint64    `json:"conversions_failed"`  // attempts at tasks that failed on it
 	UpdatedAt      time.Time `json:"updated_at"`
 
 	Role        string  `json:"role,omitempty"` // leader, voter, nonvoter
@@ -25,6 +25,8 @@ type Worker struct {
 	Log         string  `json:"log,omitempty"`           // state of the Raft log. low: little space is left, and the node should not vote; halted: it cannot be written, and the node takes no part in consensus
 	Damaged     uint64  `json:"damaged_chunks,omitzero"` // damaged chunks found on its disk since it started
 
+	CannotConvert bool `json:"cannot_convert,omitempty"` // it gets no tasks: it is not responding or draining, has no FFmpeg or no slots, or its disk accepts no files
+
 	Draining Draining `json:"draining,omitempty"` // set if the node is draining or drained
 	Waits    Waits    `json:"waits,omitempty"`    // what a draining node is waiting for
 	Repair   *Repair  `json:"repair,omitempty"`   // data it still has to copy
@@ -32,10 +34,11 @@ type Worker struct {
 	AsideUntil time.Time `json:"aside_until,omitzero"` // it gets no tasks until this time, because tasks failed on it but not on other nodes
 }
 
-// WorkerStats is the conversion load of all nodes, sorted by name.
+// WorkerStats is the conversion load of all nodes, sorted by name. The summary counts whole
+// conversions, as far back as the setting jobs_keep; canceled ones are left out.
 type WorkerStats struct {
 	Summary struct {
-		Active     int     `json:"active_workers"`
+		Active     int     `json:"active_workers"` // nodes that are online
 		Total      int     `json:"total_workers"`
 		Processing int     `json:"total_jobs_processing"`
 		CPULoad    float64 `json:"average_cpu_load"` // 0 to 1
@@ -88,7 +91,8 @@ type NodeStatus struct {
 
 	ClockOff bool `json:"clock_off,omitempty"` // its clock differs too much from the leader's
 
-	Unjailed bool `json:"unjailed,omitempty"` // FFmpeg is not sandboxed: it can open every file that the node can
+	NoFFmpeg bool `json:"no_ffmpeg,omitempty"` // it can neither convert nor accept uploads
+	Unjailed bool `json:"unjailed,omitempty"`  // FFmpeg is not sandboxed: it can open every file that the node can
 
 	CertificateEnds time.Time `json:"certificate_ends,omitzero"` // expiry of its HTTPS certificate; set only if renewal is overdue
 
@@ -117,9 +121,9 @@ type NodeStatus struct {
 	Tasks       int       `json:"tasks,omitzero"`        // running tasks
 	Slots       int       `json:"slots,omitzero"`        // maximum number of concurrent tasks
 	LoadScore   int       `json:"load_score,omitzero"`   // 0 idle to 100 full
-	Converted   uint64    `json:"converted,omitzero"`
-	Failed      uint64    `json:"failed,omitzero"`
-	UpdatedAt   time.Time `json:"updated_at,omitzero"` // time of its last report
+	Converted   uint64    `json:"converted,omitzero"`    // finished tasks
+	Failed      uint64    `json:"failed,omitzero"`       // failed attempts
+	UpdatedAt   time.Time `json:"updated_at,omitzero"`   // time of its last report
 
 	WaitingUploads uint64 `json:"waiting_uploads,omitzero"` // uploads that only it has, according to its last report
 	RefusedUploads uint64 `json:"refused_uploads,omitzero"` // how many of them need a person

@@ -60,6 +60,9 @@ func (c NodesListCmd) Run(env *Env, s *session) error {
 		if n.Disk != "" {
 			how += ", disk " + n.Disk
 		}
+		if n.NoFFmpeg {
+			how += ", no FFmpeg"
+		}
 		if n.ClockOff {
 			how += ", clock out of sync"
 		}
@@ -76,7 +79,10 @@ func (c NodesListCmd) Run(env *Env, s *session) error {
 			how += ", " + what
 		}
 		row := []string{n.Name, n.Role, how, n.URL}
-		if detailed {
+		switch {
+		case detailed && (n.State == "dead" || n.State == "left"): // its last report is out of date
+			row = append(row, n.Zone, "", "", "", "", n.Version)
+		case detailed:
 			row = append(row, n.Zone, fmt.Sprintf("%.0f%%", 100*n.CPU), size(int64(n.MemoryUsed)),
 				size(int64(n.DiskFree)), fmt.Sprintf("%d of %d", n.Tasks, n.Slots), n.Version)
 		}
@@ -130,18 +136,23 @@ func (c StatusCmd) Run(env *Env) error {
 	if !st.Ready {
 		ready = "no: " + st.Reason
 	}
-	sum := st.Workers.Summary
+	sum, converting := st.Workers.Summary, 0
+	for _, w := range st.Workers.Workers {
+		if w.Status != api.Offline && !w.CannotConvert {
+			converting++
+		}
+	}
 	rows := [][]string{
 		{"Server", st.Server},
 		{"Node", st.Node + ", version " + st.Version},
 		{"Accepts changes", ready},
-		{"Nodes", fmt.Sprintf("%d of %d can convert, %.0f%% busy", sum.Active, sum.Total, 100*sum.CPULoad)},
+		{"Nodes", fmt.Sprintf("%d of %d can convert, %.0f%% busy", converting, sum.Total, 100*sum.CPULoad)},
 		{"Mesh", st.Workers.Strength.Text},
-		{"Conversions", fmt.Sprintf("%d running, %d done, %d failed", sum.Processing, sum.Success, sum.Failed)},
+		{"Conversions", fmt.Sprintf("%d waiting, %d running, %d done, %d failed", sum.Queued, sum.Processing, sum.Success, sum.Failed)},
 		{"Logged in as", st.User},
 	}
 	if q := st.Queue; q != nil {
-		rows = append(rows, []string{"Your jobs", fmt.Sprintf("%d waiting, %d running, %d done, %d failed",
+		rows = append(rows, []string{"Your jobs", fmt.Sprintf("%d waiting, %d running, %d done, %d failed or canceled",
 			q.Stats.Pending, q.Stats.Processing, q.Stats.Completed, q.Stats.Failed)})
 	}
 	return table(env.Stdout, append(rows, findings(st.Workers)...))
@@ -161,24 +172,28 @@ func findings(stats api.WorkerStats) [][]string {
 }
 
 func (s *session) status(ctx context.Context) (status, error) {
-	st := status{Server: s.server}
+	var st status
 	version, err := s.Version(ctx)
 	if err != nil {
 		return st, err
 	}
-	st.Node, st.Version = version.Node, version.Version
-	if err := s.Ready(ctx); err != nil {
+	st.Server, st.Node, st.Version = s.Answered(), version.Node, version.Version
+	node := s.At(st.Server) // without failover, so that another node does not answer in its name
+	if err := node.Ready(ctx); err != nil {
 		_, st.Reason = explain(err)
 	} else {
 		st.Ready = true
 	}
-	if st.Workers, err = s.WorkerStats(ctx); err != nil {
+	if st.Workers, err = node.WorkerStats(ctx); err != nil {
 		return st, err
 	}
 	if s.account.Token == "" {
 		return st, nil
 	}
 	me, err := s.Me(ctx)
+	if !st.Ready && api.Transient(err) {
+		return st, nil // after the cut-off, a node serves no accounts
+	}
 	if err != nil {
 		return st, err
 	}

@@ -20,6 +20,7 @@ type Server struct {
 	Formats   api.Conversions
 	Extension func(name string) string // of a media file, with the dot
 	Queued    func()                   // counts a new job
+	Ready     func() error             // why this node cannot commit changes
 
 	progress progressCache
 	queue    queueCache

@@ -19,11 +19,12 @@ type Presenter struct {
 	progress  map[state.TaskID]api.TaskProgress
 	positions map[state.JobID]int // queue positions; may be nil if no job is pending
 	now       time.Time
+	readOnly  bool // there is no majority, so no task can finish
 }
 
 // NewPresenter returns a [Presenter] with the progress and queue positions of the given jobs.
 func (s *Server) NewPresenter(ctx context.Context, view *state.View, found []*state.Job) Presenter {
-	return Presenter{view, s.progress.of(ctx, view, found), s.queue.of(view, found), s.Env.Now()}
+	return Presenter{view, s.progress.of(ctx, view, found), s.queue.of(view, found), s.Env.Now(), s.Ready() != nil}
 }
 
 // Job returns a job in API form, without its tasks.
@@ -51,8 +52,10 @@ func (l Presenter) Job(j *state.Job) api.Job {
 		wire.Progress = api.Round2(min(99, 100*s.fraction()))
 	case state.Running:
 		wire.Progress = api.Round2(min(99, 100*s.fraction()))
-		wire.Speed = api.Round2(s.speed())
-		wire.ETA = s.eta(l.now.Sub(j.StartedAt).Seconds())
+		if s.running && !l.readOnly {
+			wire.Speed = api.Round2(s.speed())
+			wire.ETA = s.eta(l.now.Sub(j.StartedAt).Seconds())
+		}
 	case state.Done:
 		wire.Progress = 100
 		wire.OutputFile, wire.OutputID, wire.OutputSize = j.OutputName, string(j.Output), j.OutputSize
@@ -68,6 +71,7 @@ func (l Presenter) Job(j *state.Job) api.Job {
 // workSum holds the totals of a job's tasks.
 type workSum struct {
 	attempt                int
+	running                bool // a node has one of the tasks
 	segments               int
 	segmentsDone           int
 	work                   float64 // estimated cost of all tasks
@@ -84,6 +88,7 @@ func (l Presenter) sum(j *state.Job) workSum {
 		if k.State == state.Dropped {
 			continue
 		}
+		s.running = s.running || k.State == state.Assigned
 		cost := k.Cost
 		if cost <= 0 {
 			cost = 1

@@ -23,6 +23,7 @@ type healthInput struct {
 	queued    int   // queued conversions
 	lost      int   // files with parts that no disk has
 	lostBytes int64 // total size of the lost files
+	uncopied  bool  // an offline node serves files that no other node has
 	fullIn    time.Duration
 	recovery  state.Recovery // the recovery that created this mesh, if any
 	offline   bool           // offline mode is on
@@ -61,6 +62,11 @@ func (s healthInput) names(so func(api.NodeStatus) bool) (names []string) {
 // IsUp reports whether a node is alive according to gossip and pings.
 func IsUp(n api.NodeStatus) bool { return n.State == "alive" }
 
+// canConvert reports whether the scheduler may give tasks to a node.
+func canConvert(n api.NodeStatus) bool {
+	return IsUp(n) && n.Slots > 0 && n.Draining == "" && n.Disk == ""
+}
+
 // isExpected reports whether a node should be up: it was neither drained nor replaced.
 func isExpected(n api.NodeStatus) bool {
 	return n.Draining != api.IsEmpty && n.Waits != api.WaitsReplaced
@@ -86,7 +92,9 @@ func (s healthInput) checkQuorum() []api.Finding {
 	if voters == 0 || spare >= 0 {
 		return nil
 	}
-	missing := s.names(func(n api.NodeStatus) bool { return n.Role == "voter" && (!IsUp(n) || n.Log == "halted") })
+	missing := s.names(func(n api.NodeStatus) bool {
+		return (n.Role == "voter" || n.Role == "leader") && (!IsUp(n) || n.Log == "halted")
+	})
 	return []api.Finding{{Kind: api.FoundStopped, Level: api.Bad, Nodes: missing, Count: able, Of: voters}}
 }
 
@@ -150,7 +158,7 @@ func (s healthInput) fileSafety() string {
 		}
 	}
 	switch copies := min(s.copies, keep); {
-	case slices.ContainsFunc(s.nodes, func(n api.NodeStatus) bool { return !IsUp(n) && n.WaitingUploads > 0 }):
+	case s.uncopied, slices.ContainsFunc(s.nodes, func(n api.NodeStatus) bool { return !IsUp(n) && n.WaitingUploads > 0 }):
 		return "away"
 	case settled || missing <= copies/2:
 		return "safe"
@@ -158,6 +166,34 @@ func (s healthInput) fileSafety() string {
 		return "away"
 	}
 	return ""
+}
+
+// maxSampled is how many files of a served folder [servedOnlyByOffline] checks, because anybody may
+// request the findings.
+const maxSampled = 1000
+
+// servedOnlyByOffline reports whether a served folder has files that are only on offline nodes.
+func servedOnlyByOffline(view *state.View, nodes []api.NodeStatus) bool {
+	up := map[state.NodeID]bool{}
+	for _, n := range nodes {
+		up[state.NodeID(n.ID)] = IsUp(n)
+	}
+	for s := range view.Sources() {
+		if up[s.Node] || s.Copies > 0 {
+			continue
+		}
+		sampled := 0
+		for m := range view.FilesFrom(s.ID) {
+			_, origins := view.Origins(m.Content.Blob.Ref)
+			if len(origins) > 0 && view.InPlace(m.Content.Blob.Ref) && !slices.ContainsFunc(origins, func(id state.NodeID) bool { return up[id] }) {
+				return true
+			}
+			if sampled++; sampled == maxSampled {
+				break
+			}
+		}
+	}
+	return false
 }
 
 // checkLostFiles reports lost files.
@@ -175,10 +211,15 @@ func (s healthInput) checkDisks() []api.Finding {
 }
 
 func (s healthInput) checkWorkers() []api.Finding {
-	if s.queued == 0 || slices.ContainsFunc(s.nodes, func(n api.NodeStatus) bool { return IsUp(n) && n.Slots > 0 && n.Draining == "" }) {
-		return nil
+	level := api.Bad
+	if slices.ContainsFunc(s.nodes, func(n api.NodeStatus) bool { return IsUp(n) && !n.NoFFmpeg }) {
+		level = api.Risk
 	}
-	return []api.Finding{{Kind: api.FoundIdle, Level: api.Bad, Count: s.queued}}
+	all := s.findingFor(api.FoundNoFFmpeg, level, func(n api.NodeStatus) bool { return IsUp(n) && n.NoFFmpeg })
+	if s.queued > 0 && !slices.ContainsFunc(s.nodes, canConvert) {
+		all = append(all, api.Finding{Kind: api.FoundIdle, Level: api.Bad, Count: s.queued})
+	}
+	return all
 }
 
 // checkStorage reports missing copies and disks that are full or filling up.

@@ -92,6 +92,9 @@ func TestFindings(t *testing.T) {
 		}), "copies risk left 9 12 B"},
 		{"conversions wait for their turn", with(mesh(3), func(s *healthInput) { s.queued = 7 }), ""},
 		{"conversions wait, and nobody converts", with(mesh(1, first(func(n *api.NodeStatus) { n.Slots = 0 })), func(s *healthInput) { s.queued = 7 }), "idle bad 7, alone note"},
+		{"conversions wait, and the only disk is full", with(mesh(1, first(func(n *api.NodeStatus) { n.Disk = "full" })), func(s *healthInput) { s.queued = 1 }), "idle bad 1, noroom bad n1, alone note"},
+		{"no node has FFmpeg", mesh(1, first(func(n *api.NodeStatus) { n.NoFFmpeg = true })), "noffmpeg bad n1, alone note"},
+		{"one node has no FFmpeg", mesh(3, first(func(n *api.NodeStatus) { n.NoFFmpeg = true })), "noffmpeg risk n1"},
 		{"a clock is off", mesh(3, first(func(n *api.NodeStatus) { n.ClockOff = true })), "clock risk n1"},
 		{"a certificate has ended", mesh(3, first(func(n *api.NodeStatus) { n.CertificateEnds = now.Add(-time.Hour) })), "expired bad n1 for 3600"},
 		{"certificates end before long", mesh(3, func(n []api.NodeStatus) {
@@ -145,4 +148,15 @@ func shortly(f api.Finding) string {
 		words = append(words, "edge")
 	}
 	return strings.Join(words, " ")
+}
+
+func TestFindingsAboutSeveralNodesUseThePlural(t *testing.T) {
+	for _, kind := range []string{api.FoundGone, api.FoundOff, api.FoundSilent, api.FoundDisk, api.FoundHalted, api.FoundFull, api.FoundLow, api.FoundClock, api.FoundAside, api.FoundEmpty, api.FoundNoFFmpeg} {
+		text := api.Finding{Kind: kind, Nodes: []string{"a", "b"}, For: 5}.String()
+		for _, singular := range []string{"b is ", "b has ", " it ", " its "} {
+			if strings.Contains(text+" ", singular) {
+				t.Errorf("got %q, want no %q", text, singular)
+			}
+		}
+	}
 }

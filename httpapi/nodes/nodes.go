@@ -28,7 +28,7 @@ func (s *Server) Workers(view *state.View) api.WorkerStats {
 			LoadScore: n.LoadScore, Success: n.Converted, Failed: n.Failed, UpdatedAt: api.WireTime(n.UpdatedAt),
 			Role: n.Role, Slots: n.Slots, MemoryTotal: api.Round2(float64(n.MemoryTotal) / 1e6), DiskFree: n.DiskFree, DiskTotal: n.DiskTotal,
 			Disk: n.Disk, Log: n.Log, Damaged: n.Damaged, Draining: n.Draining, Waits: n.Waits, Repair: n.Repair,
-			AsideUntil: api.WireTime(n.AsideUntil),
+			AsideUntil: api.WireTime(n.AsideUntil), CannotConvert: !canConvert(n),
 		}
 		switch {
 		case n.State == "dead" || n.State == "left":
@@ -41,12 +41,10 @@ func (s *Server) Workers(view *state.View) api.WorkerStats {
 			cpu += n.CPU
 		}
 		sum.Total++
-		sum.Processing += w.JobsInProgress
-		sum.Success += n.Converted
-		sum.Failed += n.Failed
 		stats.Workers = append(stats.Workers, w)
 	}
-	sum.Queued = view.CountJobs("", state.Queued)
+	sum.Queued, sum.Processing = view.CountJobs("", state.Queued), view.CountJobs("", state.Running)
+	sum.Success, sum.Failed = uint64(view.CountJobs("", state.Done)), uint64(view.CountJobs("", state.Failed))
 	sum.CPULoad = api.Round2(cpu / float64(max(1, sum.Active)))
 	slices.SortFunc(stats.Workers, func(a, b api.Worker) int { return cmp.Compare(a.ID, b.ID) })
 	stats.Storage, stats.OfflineMode = s.History.Storage(), view.OfflineMode()
@@ -54,7 +52,7 @@ func (s *Server) Workers(view *state.View) api.WorkerStats {
 	made, _ := view.Recovery()
 	stats.Findings = healthInput{
 		recovery: made, offline: stats.OfflineMode,
-		lost: lost, lostBytes: gone,
+		lost: lost, lostBytes: gone, uncopied: servedOnlyByOffline(view, nodes),
 		nodes: nodes, copies: s.Env.Settings(view).Copies, queued: sum.Queued, fullIn: time.Duration(stats.Storage.FullIn) * time.Second, now: s.Env.Now(),
 	}.findings()
 	return stats

@@ -128,7 +128,7 @@ function missing(workers) {
 function doing({ active_workers: nodes, total_workers: all, total_jobs_processing: running, queue_length: waiting = 0 }) {
   const figures = { nodes: decimal(nodes), all: decimal(all) };
   if (running + waiting === 0) return t('dash.doing.nothing', figures);
-  return t('dash.doing', { ...figures, running: tn('dash.tasks', running), waiting: waiting ? tn('dash.waiting', waiting) : t('dash.waiting.none') });
+  return t('dash.doing', { ...figures, running: tn('dash.jobs', running), waiting: waiting ? tn('dash.jobs', waiting) : t('dash.waiting.none') });
 }
 
 /** Links to the other administration pages. @param {{isAdmin: boolean}} props */
