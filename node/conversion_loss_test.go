@@ -80,6 +80,15 @@ func TestConversionSurvivesAKilledNode(t *testing.T) {
 		if segments < 3 || repeated == 0 {
 			t.Errorf("got %d finished segments and %d repeated tasks, want at least 3 and 1: %+v", segments, repeated, job)
 		}
+		if stats, err := ana.WorkerStats(t.Context()); err != nil || stats.Summary.Success != 1 || stats.Summary.Processing != 0 {
+			t.Errorf("got %+v, %v, want one finished conversion", stats.Summary, err)
+		}
+		wantMetric(t, "malla_attempts_lost_total", repeated, survivors...)
+		wantMetric(t, "worker_file_size_reduction_percent_count", 1, survivors...)
+		for _, nd := range survivors {
+			wantMetric(t, "malla_nodes_dead", 1, nd)
+			wantMetric(t, "malla_nodes_alive", 2, nd)
+		}
 		onlyOneOutput(t, ana, "film.mp4", "film_converted.webm")
 		content, err := as(ana, survivors[1]).Open(t.Context(), job.OutputFile, 0)
 		if err != nil {

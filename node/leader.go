@@ -23,6 +23,7 @@ type leader struct {
 	cluster    leaderCluster
 	peers      *peers
 	settings   func() state.Settings
+	countLost  func(state.Cause)
 	grace      time.Duration // how long a node must be down before its tasks are taken
 	stallAfter time.Duration // how long a task must make no progress before it is taken
 	sweepEvery time.Duration // interval between checks for expired records

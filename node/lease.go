@@ -24,8 +24,24 @@ func (l *leader) release(ctx context.Context) {
 func (l *leader) proposeReleases(ctx context.Context, why string, all []state.Release) {
 	for some := range slices.Chunk(all, schedule.MaxAssignments) {
 		l.log.Warn(why, "tasks", len(some), "task", some[0].Task, "cause", some[0].Cause, "reason", some[0].Reason)
-		if !l.propose(ctx, state.ReleaseTasks{Releases: some, At: time.Now().UTC()}) {
+		c := state.ReleaseTasks{Releases: some, At: time.Now().UTC()}
+		if !l.propose(ctx, c) {
 			return
+		}
+		l.countReleased(c)
+	}
+}
+
+// countReleased counts the attempts that c ended. Others may have finished first, or an earlier
+// leader may have released them.
+func (l *leader) countReleased(c state.ReleaseTasks) {
+	view := l.state.View()
+	for _, r := range c.Releases {
+		k, _ := view.Task(r.Task)
+		for _, a := range k.Tries {
+			if a.Number == r.Attempt && a.Ended.Equal(c.At) {
+				l.countLost(a.Cause)
+			}
 		}
 	}
 }

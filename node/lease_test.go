@@ -60,5 +60,11 @@ func TestAStoppedNodeHandsItsWorkOver(t *testing.T) {
 		if stays != 3 {
 			t.Errorf("the mesh is %+v", m.Others(worker)[0].Nodes())
 		}
+		wantMetric(t, `malla_attempts_lost_total{cause="moved"}`, 1, m.Others(worker)...)
+		wantMetric(t, "malla_nodes_stopped", 1, m.Others(worker)[0])
+		wantMetric(t, "malla_nodes_dead", 0, m.Others(worker)...)
+		m.Node(worker).Restart() // it applies the release again, and must not count it
+		wantMetric(t, "malla_attempts_lost_total", 1, m.Node(0), m.Node(1), m.Node(2))
+		wantMetric(t, "malla_nodes_stopped", 0, m.Others(worker)...)
 	})
 }

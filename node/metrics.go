@@ -55,6 +55,7 @@ type metricValues struct {
 	ready            bool
 	leads            bool
 	queue            queue
+	nodes            map[cluster.MemberState]int
 	waitingBytes     int64 // of the uploads that only this node has
 	missingCopies    int   // copies of each file that no node can store
 	lost             int   // files with chunks that no node has
@@ -70,13 +71,25 @@ func (n *Node) readMetrics() metricValues {
 	if err != nil {
 		room, size = 0, 0
 	}
+	nodes := n.Nodes()
 	return metricValues{
 		Status: n.replica.Status(), load: n.load(), work: n.work(), free: room, size: size, ready: n.Ready() == nil, leads: n.Leads(),
-		queue: queueIn(n.state.View(), time.Now()), missingCopies: missingCopies(n.Nodes(), n.settings().Copies),
+		queue: queueIn(n.state.View(), time.Now()), missingCopies: missingCopies(nodes, n.settings().Copies), nodes: countByState(nodes),
 		waitingBytes:     n.api.Backlog().Totals("").Bytes,
 		lost:             lostFiles(n.state.View()),
 		streamCacheBytes: n.streams.CacheSize(), streamRuns: n.streams.InProgress(), expires: n.CertificateExpires(), gcPausedUntil: n.gcPausedUntil(),
 	}
+}
+
+// countByState counts the nodes, except those that another node has replaced.
+func countByState(nodes []httpapi.NodeStatus) map[cluster.MemberState]int {
+	counts := map[cluster.MemberState]int{}
+	for _, n := range nodes {
+		if n.Waits != httpapi.WaitsReplaced {
+			counts[cluster.MemberState(n.State)]++
+		}
+	}
+	return counts
 }
 
 func lostFiles(view *state.View) (count int) {
@@ -138,6 +151,10 @@ var allMetrics = []metric{
 	gauge("malla_ready", "1 if this node is part of a mesh that can accept changes, otherwise 0.", func(r metricValues) float64 { return flag(r.ready) }),
 	gauge("malla_leader", "1 if this node is the leader of the mesh, otherwise 0.", func(r metricValues) float64 { return flag(r.leads) }),
 	gauge("malla_clock_off", "1 if this node's clock differs too much from the leader's, otherwise 0.", func(r metricValues) float64 { return flag(r.load.ClockOff) }),
+
+	gauge("malla_nodes_alive", "Nodes of the mesh that are up, as this node sees them.", func(r metricValues) float64 { return float64(r.nodes[cluster.Alive] + r.nodes[cluster.Suspect]) }),
+	gauge("malla_nodes_dead", "Nodes of the mesh that crashed or are unreachable, as this node sees them.", func(r metricValues) float64 { return float64(r.nodes[cluster.Dead]) }),
+	gauge("malla_nodes_stopped", "Nodes of the mesh that were stopped and are still members, as this node sees them.", func(r metricValues) float64 { return float64(r.nodes[cluster.Left]) }),
 
 	gauge("malla_queue_jobs", "Conversions waiting for a node. The same on every node.", func(r metricValues) float64 { return float64(r.queue.waiting) }),
 	gauge("malla_queue_running_jobs", "Conversions in progress in the whole mesh. The same on every node.", func(r metricValues) float64 { return float64(r.queue.running) }),
@@ -237,11 +254,11 @@ var _ worker.Metrics = (*conversionMetrics)(nil)
 func newConversionMetrics(reg prometheus.Registerer) *conversionMetrics {
 	c := &conversionMetrics{
 		done: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "worker_conversions_done_total", Help: "Conversions that ended on this node, by status (success or failed)."}, []string{"status"}),
+			Name: "worker_conversions_done_total", Help: "Attempts at tasks that ended on this node, by status (success or failed). Each segment of a film is a task."}, []string{"status"}),
 		redone: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "malla_jobs_redone_total", Help: "Jobs that were retried without segments because their segments did not produce a valid result."}),
 		duration: prometheus.NewHistogram(prometheus.HistogramOpts{
-			Name: "worker_conversion_duration_seconds", Help: "Time a conversion took on this node.",
+			Name: "worker_conversion_duration_seconds", Help: "Time a task took on this node.",
 			Buckets: []float64{0.1, 0.5, 1, 2, 5, 10, 30, 60, 300, 1800, 7200}}),
 		reduction: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name: "worker_file_size_reduction_percent", Help: "How much smaller the output was than the input; negative where it was larger.",
@@ -268,6 +285,17 @@ func (c *conversionMetrics) Ended(ok bool, took time.Duration, in, out int64) {
 
 // Redone implements [worker.Metrics].
 func (c *conversionMetrics) Redone() { c.redone.Inc() }
+
+// newLostAttempts returns a function that counts an attempt that this node gave up as the leader.
+func newLostAttempts(reg prometheus.Registerer) func(state.Cause) {
+	lost := prometheus.NewCounterVec(prometheus.CounterOpts{
+		Name: "malla_attempts_lost_total", Help: "Attempts at tasks that this node took from their nodes while it was the leader, by cause: lost (the node died), stalled (no progress) or moved (the node was stopped, slow or low on memory). Sum over all nodes."}, []string{"cause"})
+	for _, cause := range []state.Cause{state.Lost, state.Stalled, state.Moved} {
+		lost.WithLabelValues(string(cause)) // increase() misses the first step of a series that does not start at 0
+	}
+	reg.MustRegister(lost)
+	return func(cause state.Cause) { lost.WithLabelValues(string(cause)).Inc() }
+}
 
 // previewMetrics counts generated previews.
 type previewMetrics struct{ *prometheus.CounterVec }

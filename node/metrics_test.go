@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os/exec"
 	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -43,6 +44,29 @@ func TestMetricsHaveThoseOfTheLibraries(t *testing.T) {
 			if !strings.Contains(metrics(t, nd), begins) {
 				return fmt.Errorf("no metric %s…", begins[1:])
 			}
+		}
+		return nil
+	})
+}
+
+// wantMetric waits until the series that start with prefix add up to want on the given nodes.
+func wantMetric(t *testing.T, prefix string, want int, nodes ...*nodetest.Node) {
+	t.Helper()
+	nodetest.Eventually(t, prefix, func() error {
+		sum := 0
+		for _, nd := range nodes {
+			for line := range strings.Lines(metrics(t, nd)) {
+				if strings.HasPrefix(line, prefix) {
+					n, err := strconv.Atoi(strings.Fields(line)[1])
+					if err != nil {
+						return err
+					}
+					sum += n
+				}
+			}
+		}
+		if sum != want {
+			return fmt.Errorf("got %d, want %d", sum, want)
 		}
 		return nil
 	})

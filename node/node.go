@@ -338,7 +338,7 @@ func (n *Node) openWork() error {
 	n.peers.worker = n.worker
 	n.link.Handle("GET "+progressPath, http.HandlerFunc(n.peers.serveProgress))
 	n.leader = &leader{
-		state: n.state, cluster: n.cluster, peers: n.peers, settings: n.settings,
+		state: n.state, cluster: n.cluster, peers: n.peers, settings: n.settings, countLost: newLostAttempts(n.metrics),
 		grace: n.cfg.Timing.DeadGrace, stallAfter: n.cfg.Timing.StallAfter, sweepEvery: n.cfg.Timing.Sweep, log: n.log,
 	}
 	return nil

@@ -10,6 +10,22 @@ groups:
           summary: "{{ $labels.node }} is not responding"
           description: "The mesh keeps working, and after a while copies the node's files to other nodes. Restart the node with its data, or replace it."
 
+      - alert: MallaNodesDead
+        expr: max(malla_nodes_dead{job="malla"} and malla_leader == 1) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "nodes that the leader cannot reach: {{ $value }}"
+          description: "`malla nodes` shows which. Restart or replace them. If they are running, check the network between the nodes."
+
+      - alert: MallaAttemptsLost
+        expr: sum(increase(malla_attempts_lost_total{job="malla", cause!="moved"}[15m])) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "nodes keep dying or stalling while they convert"
+          description: "Their tasks start again, so conversions take longer. A job's log names the nodes. Check whether they run out of memory."
+
       - alert: MallaNoMajority
         expr: sum(up{job="malla"}) <= count(up{job="malla"}) / 2
         for: 30s

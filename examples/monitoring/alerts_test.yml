@@ -203,3 +203,26 @@ tests:
         exp_samples:
           - {labels: '{alertname="MallaUploadsWaiting"}', value: 1}
           - {labels: '{alertname="MallaUploadsRefused"}', value: 1}
+
+  - interval: 1m # c is cut off and loses its tasks once; its own view does not count
+    input_series:
+      - {series: 'malla_leader{job="malla", node="a"}', values: 1x40}
+      - {series: 'malla_leader{job="malla", node="c"}', values: 0x40}
+      - {series: 'malla_nodes_dead{job="malla", node="a"}', values: 1x40}
+      - {series: 'malla_nodes_dead{job="malla", node="c"}', values: 2x40}
+      - {series: 'malla_attempts_lost_total{job="malla", node="a", cause="lost"}', values: 0 16x39}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 35m
+        exp_samples:
+          - {labels: '{alertname="MallaNodesDead"}', value: 1}
+
+  - interval: 1m # attempts keep getting lost, while the leader restarts and another takes over
+    input_series:
+      - {series: 'malla_attempts_lost_total{job="malla", node="a", cause="lost"}', values: 0+1x10 0x30}
+      - {series: 'malla_attempts_lost_total{job="malla", node="b", cause="lost"}', values: 0x10 1+1x30}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 35m
+        exp_samples:
+          - {labels: '{alertname="MallaAttemptsLost"}', value: 1}

@@ -57,7 +57,11 @@ func (w *Worker) attempt(ctx, run context.Context, a attempt) {
 		log.InfoContext(ctx, "task stopped", "took", time.Since(began))
 		return
 	}
-	w.cfg.Metrics.Ended(err == nil, time.Since(began), t.job.Input.Content.Blob.Size, made.content.Blob.Size)
+	input := t.job.Input.Content.Blob.Size
+	if t.task.Kind == state.Segment || t.task.Kind == state.Audio {
+		input = 0
+	}
+	w.cfg.Metrics.Ended(err == nil, time.Since(began), input, made.content.Blob.Size)
 	if t.needsWholeConversion(err) {
 		w.convertWhole(ctx, t, err)
 		log.WarnContext(ctx, "the segments did not produce a valid result; converting in one piece", "took", time.Since(began), "err", logText(err))

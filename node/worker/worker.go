@@ -87,8 +87,8 @@ type Converter interface {
 
 // Metrics records how attempts ended.
 type Metrics interface {
-	Ended(ok bool, took time.Duration, in, out int64)
-	Redone() // the parts did not fit, so a job is redone in one piece
+	Ended(ok bool, took time.Duration, in, out int64) // in is 0 if the output is only a part of the result
+	Redone()                                          // the parts did not fit, so a job is redone in one piece
 }
 
 // attempt identifies one attempt at a task.
