@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/google/jsonschema-go/jsonschema"
-
 	"malla/cluster/state"
 	"malla/httpapi/auth"
 	"malla/httpapi/jobs"
@@ -18,7 +16,7 @@ import (
 )
 
 // sharedSchemas returns the schemas of the OpenAPI document that have no Go type.
-func (a *API) sharedSchemas() map[string]*jsonschema.Schema {
+func (a *API) sharedSchemas() map[string]*openapi.Schema {
 	var formats, purposes []string
 	for _, f := range a.cfg.Formats {
 		formats = append(formats, f.Name)
@@ -26,11 +24,11 @@ func (a *API) sharedSchemas() map[string]*jsonschema.Schema {
 	for _, p := range a.cfg.Purposes {
 		purposes = append(purposes, p.Name)
 	}
-	about := func(text string, s *jsonschema.Schema) *jsonschema.Schema {
+	about := func(text string, s *openapi.Schema) *openapi.Schema {
 		s.Description = text
 		return s
 	}
-	return map[string]*jsonschema.Schema{
+	return map[string]*openapi.Schema{
 		"FormatName":        about("An output format.", openapi.Enum(formats...)),
 		"PurposeName":       about("The name of a preset.", openapi.Enum(purposes...)),
 		"Priority":          about("The priority of a conversion.", openapi.Enum(jobs.Priorities()...)),
@@ -41,9 +39,9 @@ func (a *API) sharedSchemas() map[string]*jsonschema.Schema {
 
 // fieldSchemas returns the schemas of fields that allow less than their Go type. Fields whose values
 // are constants of package api need no entry: see [openapi.Document].
-func fieldSchemas() map[string]*jsonschema.Schema {
-	all := map[string]*jsonschema.Schema{}
-	set := func(s *jsonschema.Schema, fields ...string) {
+func fieldSchemas() map[string]*openapi.Schema {
+	all := map[string]*openapi.Schema{}
+	set := func(s *openapi.Schema, fields ...string) {
 		for _, name := range fields {
 			all[name] = s
 		}
@@ -96,22 +94,22 @@ func fieldSchemas() map[string]*jsonschema.Schema {
 }
 
 // limitsChangeSchema describes a change of an account's limits, in which null restores the default.
-func limitsChangeSchema() *jsonschema.Schema {
-	s := &jsonschema.Schema{Type: "object", Properties: map[string]*jsonschema.Schema{}}
+func limitsChangeSchema() *openapi.Schema {
+	s := &openapi.Schema{Type: "object", Properties: map[string]*openapi.Schema{}}
 	for f := range reflect.TypeFor[state.Limits]().Fields() {
 		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
-		s.Properties[name] = &jsonschema.Schema{Types: []string{"integer", "null"}, Format: "int64"}
+		s.Properties[name] = &openapi.Schema{Types: []string{"integer", "null"}, Format: "int64"}
 	}
 	return s
 }
 
 // optionsSchema describes the options of all formats. It has no defaults, because they depend on the
 // format, and because generators make a field with a default mandatory.
-func optionsSchema(options []OptionText, formats []Format) *jsonschema.Schema {
+func optionsSchema(options []OptionText, formats []Format) *openapi.Schema {
 	if len(options) == 0 {
-		return &jsonschema.Schema{Type: "object", AdditionalProperties: &jsonschema.Schema{}}
+		return &openapi.Schema{Type: "object", AdditionalProperties: &openapi.Schema{}}
 	}
-	s := &jsonschema.Schema{Type: "object", Properties: map[string]*jsonschema.Schema{}}
+	s := &openapi.Schema{Type: "object", Properties: map[string]*openapi.Schema{}}
 	for _, o := range options {
 		s.Properties[o.Name] = optionSchema(o, formats)
 		s.PropertyOrder = append(s.PropertyOrder, o.Name)
@@ -120,7 +118,7 @@ func optionsSchema(options []OptionText, formats []Format) *jsonschema.Schema {
 }
 
 // optionSchema allows the values that at least one format accepts.
-func optionSchema(o OptionText, formats []Format) *jsonschema.Schema {
+func optionSchema(o OptionText, formats []Format) *openapi.Schema {
 	var values []string
 	var bounds []float64
 	for _, f := range formats {
@@ -130,7 +128,7 @@ func optionSchema(o OptionText, formats []Format) *jsonschema.Schema {
 			}
 		}
 	}
-	s := &jsonschema.Schema{}
+	s := &openapi.Schema{}
 	switch o.Type {
 	case "bitrate":
 		s.Types = []string{"string", "integer"}

@@ -12,6 +12,9 @@ import (
 	"github.com/google/jsonschema-go/jsonschema"
 )
 
+// A Schema is a JSON Schema.
+type Schema = jsonschema.Schema
+
 // Enum returns the schema of a string with one of the given values. Without values, any string is
 // allowed.
 func Enum[T ~string](values ...T) *jsonschema.Schema {
