@@ -34,6 +34,9 @@ func (n *Node) shrink(ctx context.Context, force bool, by state.AuditEntry) (str
 		}
 		r.Keep = -1 // the other node has nothing to wait for
 	}
+	if before, _ := view.Recovery(); before.Awaits(by.At) {
+		r.Keep = max(before.Until.Sub(by.At), cluster.DefaultKeepUnreferenced)
+	}
 	if _, err := n.cluster.LostPartner(ctx); err != nil { // checking a large library takes a while
 		return "", err
 	}
@@ -69,9 +72,6 @@ func (n *Node) shrinkRisks(ctx context.Context, view *state.View, other state.No
 	self, _ := view.Node(n.id)
 	if s, _ := view.Settings(); !self.DrainingAt.IsZero() || s.Voters == 1 || n.cluster.Excluded() != nil {
 		risks = append(risks, other.Name+" may have taken this node's vote and made newer changes")
-	}
-	if r, _ := view.Recovery(); r.Awaits(n.cluster.Now()) {
-		risks = append(risks, "the mesh still waits for nodes from before its last recovery")
 	}
 	if view.Level() < state.Level {
 		risks = append(risks, "this would finish the upgrade, so that you cannot downgrade")
