@@ -47,7 +47,7 @@ var mayImport = map[string][]string{
 	"node/certs":            {"cluster/state"},
 	"node/ffmpeg":           {"node/media", "cluster/cgroup", "node/sandbox"},
 	"node/media":            {}, // what is in a file, for whoever has its bytes
-	"node/nodetest":         {"node", "httpapi", "cluster", "cluster/state", "cluster/transport", "node/ffmpeg/ffmpegtest", "node/folders", "blobs/inplace", "node/tools/ports", "node/nodetest/logfile", "node/nodetest/poll", "node/nodetest/ramdir", "node/nodetest/simnet"},
+	"node/nodetest":         {"node", "httpapi", "cluster", "cluster/state", "cluster/transport", "node/ffmpeg/ffmpegtest", "node/folders", "blobs/inplace", "node/ports", "node/nodetest/logfile", "node/nodetest/poll", "node/nodetest/ramdir", "node/nodetest/simnet"},
 	"httpapi":               {"httpapi/api", "cluster/joincode", "blobs/files", "httpapi/auth", "httpapi/openapi", "cluster/state", "blobs", "blobs/upload", "web", "cluster/tracing", "node/library", "node/library/m3u", "httpapi/podcast", "node/library/sidecar", "node/library/naming", "httpapi/endpoint", "httpapi/accounts", "httpapi/jobs", "httpapi/nodes", "httpapi/links", "httpapi/subsonic", "httpapi/jellyfin", "httpapi/dav", "httpapi/s3", "node/organizer", "node/uploads", "node/lockout", "node/writeback"}, // node/ for programs that have no node; web for texts that go packed and the page of a link
 	"httpapi/endpoint":      {"httpapi/api", "httpapi/auth", "httpapi/openapi", "node/library", "node/library/sidecar", "cluster/state", "blobs"},
 	"httpapi/accounts":      withRoutes(),
@@ -83,15 +83,18 @@ var mayImport = map[string][]string{
 	"cluster/cgroup":        {}, // what a process may use of a machine, for whoever shares it out
 	"cluster/tracing":       {}, // the id of a request, for whoever passes it on
 	"tools":                 {"httpapi", "tools"},
-	"node/tools/chaos":      {"httpapi", "httpapi/api", "tools", "cluster/state", "blobs"}, // waits until the mesh has today's level after an upgrade; blobs only for ChunkSize
-	"node/tools/bench":      {"httpapi", "tools", "cluster", "cluster/state", "blobs"},     // makes a state that no number of requests makes in time
-	"node/tools/sender":     {"httpapi", "httpapi/api", "blobs"},                           // blobs only for ChunkSize
+	"node/tools/chaos":      {"httpapi", "httpapi/api", "tools", "cluster/state", "blobs"},           // waits until the mesh has today's level after an upgrade; blobs only for ChunkSize
+	"node/tools/bench":      {"httpapi", "tools", "node/ports", "cluster", "cluster/state", "blobs"}, // makes a state that no number of requests makes in time
+	"node/tools/sender":     {"httpapi", "httpapi/api", "blobs"},                                     // blobs only for ChunkSize
+
+	"node/tools/mesh": {"httpapi", "tools", "node/ports", "node/process"},
+	"node/demo":       {"httpapi/api", "node/ffmpeg", "node/media", "node/ports", "node/process", "blobs/files", "cluster/cgroup"}, // a client of its nodes
 
 	"node/tools/screenshots":         {"httpapi", "tools", "web"},                                                 // shows the page with more nodes than a machine runs
 	"cluster/testdata/member":        {"cluster", "cluster/spill", "cluster/state", "cluster/transport", "blobs"}, // a program of a test; blobs only for Ref and Blob
 	"node/ffmpeg/ffmpegtest":         {"node/ffmpeg"},
 	"node/nodetest/poll":             {"node/nodetest/simnet"},
-	"node/nodetest/webdriver":        {"node/tools/ports"},
+	"node/nodetest/webdriver":        {"node/ports"},
 	"cluster/testdata/next/member":   {"cluster/state"},
 	"node/tools/chaos/testdata":      {"cluster/state"},
 	"cluster/state/statetest":        {"cluster/state"}, // for tests
@@ -165,8 +168,8 @@ func isTool(folder string) bool {
 
 // refuse returns why the folder may not import the target, or "".
 func refuse(from, target string) string {
-	if target == "os/exec" && from != "node/ffmpeg" && from != "cluster/raftlog" && from != "httpapi/cli" && !isTool(from) && !strings.HasPrefix(from, "node/nodetest") {
-		return "only node/ffmpeg starts processes, cluster/raftlog one of its own to read a log that may be damaged, and httpapi/cli the player of who plays"
+	if target == "os/exec" && from != "node/ffmpeg" && from != "cluster/raftlog" && from != "httpapi/cli" && from != "node/process" && !isTool(from) && !strings.HasPrefix(from, "node/nodetest") {
+		return "only node/ffmpeg starts processes, node/process the nodes of a demo, cluster/raftlog one of its own to read a log that may be damaged, and httpapi/cli the player of who plays"
 	}
 	if only, listed := onlyIn[target]; listed {
 		if !slices.Contains(only, from) {

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"malla/cluster/transport"
-	"malla/node/tools/ports"
+	"malla/node/ports"
 )
 
 // Listeners implements [transport.Sockets] for a node whose addresses must be known before it

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"malla/node/tools/ports"
+	"malla/node/ports"
 )
 
 // WebKit starts the minimal browser that comes with WebKit's driver, on a virtual display. It keeps

@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"time"
 
-	"malla/node/tools/ports"
+	"malla/node/ports"
 )
 
 // errNoNginx tells that there is none on this machine.

@@ -1,30 +1,34 @@
 package mesh
 
-import "fmt"
+import (
+	"fmt"
+
+	"malla/node/process"
+)
 
 // PID returns the node's process id, or 0 if it is not running.
 func (m *Mesh) PID(i int) int {
 	n := m.nodes[i]
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.proc == nil || n.proc.exited() {
+	if n.proc == nil || n.proc.Exited() {
 		return 0
 	}
-	return n.proc.cmd.Process.Pid
+	return n.proc.PID()
 }
 
 // Pause freezes the node and its children, as if the machine were suspended. It does nothing if the
 // node is not running.
 func (m *Mesh) Pause(i int) {
 	if pid := m.PID(i); pid != 0 {
-		stop(pid)
+		process.Pause(pid)
 	}
 }
 
 // Continue resumes a paused node.
 func (m *Mesh) Continue(i int) {
 	if pid := m.PID(i); pid != 0 {
-		resume(pid)
+		process.Resume(pid)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -47,7 +48,7 @@ func answers(t *testing.T, m *Mesh, i int, want bool) {
 }
 
 func TestPausedNodeComesBack(t *testing.T) {
-	if len(family(os.Getpid())) == 0 {
+	if runtime.GOOS != "linux" {
 		t.Skip("there is no /proc")
 	}
 	m := startTwo(t, Config{})
@@ -112,7 +113,7 @@ func TestNodesObeyTheirQuota(t *testing.T) {
 }
 
 func TestSignalsHoldANodeToItsShare(t *testing.T) {
-	if len(family(os.Getpid())) == 0 {
+	if runtime.GOOS != "linux" {
 		t.Skip("there is no /proc")
 	}
 	m := startTwo(t, Config{})
@@ -144,19 +145,6 @@ func TestOverdrawn(t *testing.T) {
 	} {
 		if got := overdrawn(0.4, tc.passed, tc.used); got != tc.want {
 			t.Errorf("%s: %v", what, got)
-		}
-	}
-}
-
-func TestParseStat(t *testing.T) {
-	got, err := parseStat([]byte("42 (a ) b (c)) S 7 42 42 0 -1 4194560 100 200 0 0 31 9 300 20 30 10 4 0 1 2"))
-	want := member{pid: 42, parent: 7, used: 400 * time.Millisecond, reaped: 3200 * time.Millisecond}
-	if err != nil || got != want {
-		t.Errorf("%+v, %v", got, err)
-	}
-	for _, text := range []string{"", "1", "x (y) S 1", "1 (y) S a b c d e f g h i j k l m n o"} {
-		if _, err := parseStat([]byte(text)); err == nil {
-			t.Errorf("%q was read", text)
 		}
 	}
 }

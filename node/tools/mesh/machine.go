@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"malla/node/process"
 	"malla/node/tools/faultinject"
 )
 
@@ -45,7 +46,7 @@ func (m *Mesh) CutPower(i int) error {
 	n.mu.Unlock()
 	if p != nil {
 		select {
-		case <-p.done:
+		case <-p.Done():
 		case <-time.After(10 * time.Second):
 			return fmt.Errorf("%s goes on without power", m.Name(i))
 		}
@@ -76,15 +77,15 @@ func (m *Mesh) Namesake(ctx context.Context, i int) error {
 	defer os.RemoveAll(data)
 	args := append([]string{"serve", "--name", name, "--data", data, "--http", addrs[0], "--gossip", addrs[1], "--peer", addrs[2], "--advertise", "127.0.0.1"},
 		append(m.joining(), m.cfg.Flags...)...)
-	p, err := start(m.nodes[i].program, args, m.environment(i), data+".log")
+	p, err := process.Start(m.nodes[i].program, args, m.environment(i), data+".log")
 	if err != nil {
 		return err
 	}
 	select {
-	case <-p.done:
+	case <-p.Done():
 		return os.Remove(data + ".log")
 	case <-ctx.Done():
-		p.kill()
+		p.Kill()
 		return fmt.Errorf("a second %s goes on; its log: %s", name, data+".log")
 	}
 }

@@ -23,8 +23,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"malla/node/ports"
+	"malla/node/process"
 	"malla/node/tools/faultinject"
-	"malla/node/tools/ports"
 )
 
 // Config describes the mesh to start.
@@ -64,8 +65,8 @@ type node struct {
 	room                           *room        // nil: all memory of this machine
 	pid                            atomic.Int64 // of its newest process
 
-	mu   sync.Mutex // guards proc
-	proc *process   // nil while killed
+	mu   sync.Mutex       // guards proc
+	proc *process.Process // nil while killed
 }
 
 // Start creates the directory and starts all nodes. It returns when all are ready and the expected
@@ -250,7 +251,7 @@ func (m *Mesh) Running(i int) bool {
 	n := m.nodes[i]
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return n.proc != nil && !n.proc.exited()
+	return n.proc != nil && !n.proc.Exited()
 }
 
 // Crashed returns an error if a node's process has exited without being told to.
@@ -261,8 +262,8 @@ func (m *Mesh) Crashed() error {
 		}
 		p := n.proc
 		n.mu.Unlock()
-		if p != nil && p.exited() {
-			return fmt.Errorf("%s has exited (%s); its log: %s", n.name, p.cmd.ProcessState, m.LogFile(i))
+		if p != nil && p.Exited() {
+			return fmt.Errorf("%s has exited (%s); its log: %s", n.name, p.State(), m.LogFile(i))
 		}
 	}
 	return nil
@@ -273,7 +274,7 @@ func (m *Mesh) Restart(i int) error {
 	n := m.nodes[i]
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.proc != nil && !n.proc.exited() {
+	if n.proc != nil && !n.proc.Exited() {
 		return nil
 	}
 	args := append([]string{
@@ -287,16 +288,16 @@ func (m *Mesh) Restart(i int) error {
 	if n.room != nil {
 		program, args = n.room.command(program, args)
 	}
-	p, err := start(program, args, m.environment(i), m.LogFile(i))
+	p, err := process.Start(program, args, m.environment(i), m.LogFile(i))
 	if err != nil {
 		return fmt.Errorf("start %s: %w", n.name, err)
 	}
 	n.proc = p
-	n.pid.Store(int64(p.cmd.Process.Pid))
+	n.pid.Store(int64(p.PID()))
 	if n.throttle == nil {
 		return nil
 	}
-	if err := n.throttle.add(p.cmd.Process.Pid); err != nil && !p.exited() {
+	if err := n.throttle.add(p.PID()); err != nil && !p.Exited() {
 		return fmt.Errorf("limit %s: %w", n.name, err)
 	}
 	return nil
@@ -341,10 +342,13 @@ func (m *Mesh) Kill(i int) error {
 	if n.proc == nil {
 		return nil
 	}
-	n.proc.kill()
+	n.proc.Kill()
 	n.proc = nil
 	return nil
 }
+
+// endPatience is how long a node may take to end on a machine that does much else.
+const endPatience = 30 * time.Second
 
 // End shuts the node down gracefully and waits for it to exit. It does nothing if the node is not
 // running.
@@ -355,7 +359,7 @@ func (m *Mesh) End(i int) error {
 	if n.proc == nil {
 		return nil
 	}
-	err := n.proc.terminate(endPatience)
+	err := n.proc.Terminate(endPatience)
 	n.proc = nil
 	return err
 }
@@ -443,8 +447,8 @@ func (n *node) end() error {
 		n.throttle.release()
 	}
 	if n.proc != nil {
-		resume(n.proc.cmd.Process.Pid) // a paused one would not hear it
-		if err := n.proc.terminate(endPatience); err != nil {
+		process.Resume(n.proc.PID()) // a paused one would not hear it
+		if err := n.proc.Terminate(endPatience); err != nil {
 			errs = append(errs, fmt.Errorf("stop %s: %w", n.name, err))
 		}
 		n.proc = nil

@@ -5,9 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"runtime"
 	"sync"
-	"syscall"
 	"time"
+
+	"malla/node/process"
 )
 
 // A throttle keeps a node, with all its children, below a share of a core.
@@ -73,7 +75,7 @@ type dutyCycle struct {
 const dutyPeriod = 10 * time.Millisecond
 
 func (d *dutyCycle) add(pid int) error {
-	if len(family(pid)) == 0 {
+	if runtime.GOOS != "linux" || len(process.Family(pid)) == 0 {
 		return errors.New("limit a node's processor time: there is no /proc")
 	}
 	d.release()
@@ -86,10 +88,10 @@ func (d *dutyCycle) add(pid int) error {
 }
 
 func (d *dutyCycle) watch(ctx context.Context, pid int) {
-	defer resume(pid)
+	defer process.Resume(pid)
 	tick := time.NewTicker(dutyPeriod)
 	defer tick.Stop()
-	members := followFamily(pid)
+	members := process.FollowFamily(pid)
 	began, used := time.Now(), spent(members())
 	halted := false
 	for {
@@ -104,9 +106,9 @@ func (d *dutyCycle) watch(ctx context.Context, pid int) {
 			over := overdrawn(d.cores, now.Sub(began), spent(all)-used)
 			switch {
 			case over: // at every tick, for a child that has just started
-				signalAll(all, syscall.SIGSTOP)
+				process.PauseAll(all)
 			case halted:
-				signalAll(all, syscall.SIGCONT)
+				process.ResumeAll(all)
 			}
 			halted = over
 			if !over && now.Sub(began) > time.Second {
@@ -127,17 +129,17 @@ func (m *Mesh) Spent() time.Duration {
 	var sum time.Duration
 	for i := range m.nodes {
 		if m.Running(i) {
-			sum += spent(family(m.PID(i)))
+			sum += spent(process.Family(m.PID(i)))
 		}
 	}
 	return sum
 }
 
 // spent is the processor time of a family, of those who ended too.
-func spent(all []member) time.Duration {
+func spent(all []process.Member) time.Duration {
 	var sum time.Duration
 	for _, m := range all {
-		sum += m.used + m.reaped
+		sum += m.CPU()
 	}
 	return sum
 }

@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/netip"
 	"os"
+	"runtime"
 	"sync"
 	"time"
 )
@@ -50,7 +51,7 @@ func CanBeWired() error {
 		return fmt.Errorf("lines between nodes can be made bad only on Linux: %w", err)
 	}
 	defer l.Close()
-	if len(family(os.Getpid())) == 0 {
+	if runtime.GOOS != "linux" {
 		return errors.New("lines between nodes can be made bad only where there is /proc")
 	}
 	if os.Geteuid() != 0 { // a node hides its open files even from its own user

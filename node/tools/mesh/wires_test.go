@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"malla/node/tools/ports"
+	"malla/node/ports"
 )
 
 // line returns the two ends of a connection from node 0 to node 1.

@@ -1,4 +1,5 @@
-package mesh
+// Package process runs nodes as child processes, and pauses or kills them with their descendants.
+package process
 
 import (
 	"fmt"
@@ -9,15 +10,15 @@ import (
 	"time"
 )
 
-// process is one running program. The goroutine that started it waits for it.
-type process struct {
+// A Process is one running program. The goroutine that started it waits for it.
+type Process struct {
 	cmd  *exec.Cmd
 	done chan struct{} // closed when it has ended and was waited for
 	err  error         // how it ended; read after done
 }
 
-// start runs the program with its output appended to the log.
-func start(program string, args, env []string, log string) (*process, error) {
+// Start runs the program with its output appended to the log.
+func Start(program string, args, env []string, log string) (*Process, error) {
 	out, err := os.OpenFile(log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
 		return nil, err
@@ -25,7 +26,7 @@ func start(program string, args, env []string, log string) (*process, error) {
 	cmd := exec.Command(program, args...)
 	cmd.Env, cmd.Stdout, cmd.Stderr = env, out, out
 	cmd.SysProcAttr = attributes()
-	p := &process{cmd: cmd, done: make(chan struct{})}
+	p := &Process{cmd: cmd, done: make(chan struct{})}
 	started := make(chan error, 1)
 	go func() {
 		defer close(p.done)
@@ -46,7 +47,17 @@ func start(program string, args, env []string, log string) (*process, error) {
 	return p, nil
 }
 
-func (p *process) exited() bool {
+// PID returns the process id.
+func (p *Process) PID() int { return p.cmd.Process.Pid }
+
+// Done is closed when the process has ended.
+func (p *Process) Done() <-chan struct{} { return p.done }
+
+// State says how the process ended, such as "exit status 1". Call it only after [Process.Done].
+func (p *Process) State() string { return p.cmd.ProcessState.String() }
+
+// Exited reports whether the process has ended.
+func (p *Process) Exited() bool {
 	select {
 	case <-p.done:
 		return true
@@ -55,19 +66,16 @@ func (p *process) exited() bool {
 	}
 }
 
-// kill ends the process at once and returns when it is gone.
-func (p *process) kill() {
+// Kill ends the process at once and returns when it is gone.
+func (p *Process) Kill() {
 	p.cmd.Process.Kill() // an error says that it has ended already
 	<-p.done
 }
 
-// endPatience is how long a node may take to end on a machine that does much else.
-const endPatience = 30 * time.Second
-
-// terminate asks the process to end. One that takes too long writes down what it is at,
+// Terminate asks the process to end. One that takes too long writes down what it is at,
 // and is killed. One that has not yet come as far as to hear us ends at once.
-func (p *process) terminate(patience time.Duration) error {
-	if p.exited() {
+func (p *Process) Terminate(patience time.Duration) error {
+	if p.Exited() {
 		return nil
 	}
 	p.cmd.Process.Signal(syscall.SIGTERM) // an error says that it has ended already
@@ -78,7 +86,7 @@ func (p *process) terminate(patience time.Duration) error {
 		select {
 		case <-p.done:
 		case <-time.After(time.Second):
-			p.kill()
+			p.Kill()
 		}
 		return fmt.Errorf("still ran %s after SIGTERM, killed", patience)
 	}

@@ -1,0 +1,5 @@
+//go:build !darwin
+
+package process
+
+func withoutProc() map[int]Member { return nil }
