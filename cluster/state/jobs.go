@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 	"time"
@@ -52,6 +53,7 @@ type Conversion struct {
 	Format   string          // may be empty if Purpose implies one
 	Options  json.RawMessage // for the format; they override those of Purpose
 	Priority Priority
+	Name     string // of the output; empty: derived from the input's
 }
 
 // A Job is a conversion that a user requested. Its tasks do the work.
@@ -74,6 +76,7 @@ type Job struct {
 	RetriedAt  time.Time       `json:"retried_at,omitzero"` // earlier attempts no longer count
 	StartedAt  time.Time       `json:"started_at,omitzero"`
 	FinishedAt time.Time       `json:"finished_at,omitzero"`
+	Name       string          `json:"name,omitempty"` // requested for the output; since [DurableLevel]
 	Output     MediaID         `json:"output,omitempty"`
 	OutputName string          `json:"output_name,omitempty"`
 	OutputSize int64           `json:"output_size,omitempty"` // bytes
@@ -158,6 +161,7 @@ type AddJob struct {
 	Request  string          `json:"request,omitempty"` // since [RequestLevel]
 	Album    string          `json:"album,omitempty"`   // from [View.SharedAlbumRef]
 	Least    int64           `json:"least,omitempty"`   // minimum size of the output in bytes; since [OutputLevel]
+	Name     string          `json:"name,omitempty"`    // of the output; since [DurableLevel]
 	At       time.Time       `json:"at"`
 }
 
@@ -166,6 +170,9 @@ type AddJob struct {
 const RequestLevel = 6
 
 func (c AddJob) level() int {
+	if c.Name != "" {
+		return DurableLevel
+	}
 	if c.Least != 0 {
 		return OutputLevel
 	}
@@ -186,11 +193,14 @@ func (c AddJob) apply(t *tx) (string, error) {
 	if jobs.get(t.records, "id", key(string(c.ID))) != nil {
 		return "", Errorf(Conflict, "job %s already exists", c.ID)
 	}
+	if err := CheckMediaName(c.Name); c.Name != "" && err != nil {
+		return "", err
+	}
 	file := m.AsFile()
 	j := &Job{
 		ID: c.ID, Owner: c.Owner, Priority: c.Priority, Format: c.Format, Options: c.Options, Recipe: c.Recipe, Whole: c.Whole, Notes: c.Notes,
 		State: Queued, CreatedAt: c.At, Input: Input{Media: m.ID, Name: m.Name, Stem: c.Stem, Content: &file.Content, Edited: file.Changes()},
-		Request: c.Request, Least: c.Least, Created: t.index, Modified: t.index,
+		Request: c.Request, Least: c.Least, Name: c.Name, Created: t.index, Modified: t.index,
 	}
 	if m.Owner != c.Owner && t.view().Level() >= RevokeLevel {
 		j.Input.Owner = m.Owner
@@ -352,7 +362,7 @@ func (t *tx) endJob(old *Job, to JobState, reason string, at time.Time) {
 // completeJob adds the output to the owner's library and marks the job as done.
 func (t *tx) completeJob(old *Job, out Content, id MediaID, at time.Time) error {
 	j := *old
-	made, err := AddMedia{ID: id, Owner: j.Owner, Name: convertedName(j.Input, j.Format), Content: out, At: at, from: j.ID}.apply(t)
+	made, err := AddMedia{ID: id, Owner: j.Owner, Name: j.wantedName(), Content: out, At: at, from: j.ID}.apply(t)
 	if err != nil {
 		return err
 	}
@@ -361,6 +371,22 @@ func (t *tx) completeJob(old *Job, out Content, id MediaID, at time.Time) error 
 	j.Output, j.OutputName, j.OutputSize, j.OutputRef = m.ID, m.Name, m.Content.Blob.Size, m.Content.Blob.Ref
 	jobs.put(t, &j)
 	return nil
+}
+
+func (j Job) wantedName() string { return cmp.Or(j.Name, convertedName(j.Input, j.Format)) }
+
+// ExpectedName returns the name of a job's output, or the one that it would get now.
+func (v *View) ExpectedName(j Job) string {
+	if j.State == Done {
+		return j.OutputName
+	}
+	name := j.wantedName()
+	for n := 2; ; n++ {
+		if there := v.records.findByName(j.Owner, name); there == nil || there.From == j.ID {
+			return name
+		}
+		name = numbered(j.wantedName(), "", n)
+	}
 }
 
 // Job returns the job with the given ID.

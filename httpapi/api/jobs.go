@@ -81,11 +81,15 @@ type Attempt struct {
 	Ended  time.Time `json:"ended_at,omitzero"`
 }
 
+// MaxConversions is the number of files that one ConvertRequest may have.
+const MaxConversions = 500
+
 // ConvertRequest is a request to convert one file, or several files in the same way.
 type ConvertRequest struct {
 	InputFile    string          `json:"input_file,omitempty"`    // name, path or id
 	InputFiles   []string        `json:"input_files,omitempty"`   // names, paths or ids, instead of input_file
 	OutputFormat string          `json:"output_format,omitempty"` // optional if purpose is set
+	OutputName   string          `json:"output_name,omitempty"`   // file name of the result, only with input_file; default: NAME_converted.FORMAT
 	Purpose      string          `json:"purpose,omitempty"`       // a preset such as phone, web or podcast; see GET /formats
 	Options      json.RawMessage `json:"options,omitempty"`       // an object; overrides the options of the preset
 	Priority     string          `json:"priority,omitempty"`      // low, normal (default), high (administrators)
@@ -95,7 +99,8 @@ type ConvertRequest struct {
 type Converting struct {
 	OK             bool    `json:"ok"`
 	JobID          string  `json:"job_id"`
-	AssignedWorker *string `json:"assigned_worker"` // name of a node; null if none is assigned yet
+	OutputName     string  `json:"output_name,omitempty"` // expected name of the result; output_file of the completed job has the final one
+	AssignedWorker *string `json:"assigned_worker"`       // name of a node; null if none is assigned yet
 
 	Jobs []Queueing `json:"jobs,omitempty"` // one result for each of input_files, in order
 }
@@ -108,9 +113,10 @@ type JobChange struct {
 // Queueing is the result for one file of a batch. A file that cannot be converted does not affect
 // the others.
 type Queueing struct {
-	InputFile string `json:"input_file"`
-	JobID     string `json:"job_id,omitempty"`
-	Error     string `json:"error,omitempty"`
+	InputFile  string `json:"input_file"`
+	JobID      string `json:"job_id,omitempty"`
+	OutputName string `json:"output_name,omitempty"` // expected name of the result; output_file of the completed job has the final one
+	Error      string `json:"error,omitempty"`
 }
 
 // QueueStats counts the caller's jobs.

@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	maxBatch       = 500       // files per request
-	maxConvertJSON = 512 << 10 // maximum size of the request body
+	maxBatch       = api.MaxConversions // files per request
+	maxConvertJSON = 512 << 10          // maximum size of the request body
 )
 
 // priorities maps API names to priorities.
@@ -79,6 +79,8 @@ func (c call) conversion(ask api.ConvertRequest) (state.Conversion, error) {
 		return none, state.InvalidField("input_files", "is empty: specify files in your library")
 	case ask.InputFile == "" && ask.InputFiles == nil:
 		return none, state.InvalidField("input_file", "is missing: specify a file in your library")
+	case ask.OutputName != "" && len(ask.InputFiles) > 1:
+		return none, state.InvalidField("output_name", "works with one file: leave it out, or send a request for each file")
 	case ask.OutputFormat == "" && ask.Purpose == "":
 		return none, state.InvalidField("output_format", "is missing: specify a format or a purpose")
 	}
@@ -95,7 +97,7 @@ func (c call) conversion(ask api.ConvertRequest) (state.Conversion, error) {
 	}
 	format := strings.ToLower(strings.TrimSpace(ask.OutputFormat))
 	purpose := strings.ToLower(strings.TrimSpace(ask.Purpose))
-	return state.Conversion{Purpose: purpose, Format: format, Options: options, Priority: p}, nil
+	return state.Conversion{Purpose: purpose, Format: format, Options: options, Priority: p, Name: ask.OutputName}, nil
 }
 
 func (c call) convertOne(file string, conversion state.Conversion) (state.Job, error) {
@@ -114,7 +116,7 @@ func (c call) convertOne(file string, conversion state.Conversion) (state.Job, e
 }
 
 func (c call) converting(job state.Job) api.Converting {
-	answer := api.Converting{OK: true, JobID: string(job.ID)}
+	answer := api.Converting{OK: true, JobID: string(job.ID), OutputName: c.View().ExpectedName(job)}
 	if job.Assigned != "" {
 		answer.AssignedWorker = new(nodeName(c.View(), job.Assigned))
 	}
@@ -147,7 +149,7 @@ func (c call) convertAll(files []string, conversion state.Conversion) error {
 		if !answer.OK {
 			answer = c.converting(job)
 		}
-		list = append(list, api.Queueing{InputFile: file, JobID: string(job.ID)})
+		list = append(list, api.Queueing{InputFile: file, JobID: string(job.ID), OutputName: c.View().ExpectedName(job)})
 	}
 	if !answer.OK {
 		return refused

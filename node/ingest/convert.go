@@ -7,6 +7,7 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
@@ -31,6 +32,10 @@ func (l *Importer) Convert(ctx context.Context, item state.Media, ask state.Conv
 	if c.to.UsesHardware() && l.lacksEncoders(c.needs) { // the job would wait forever
 		return state.Job{}, 0, state.InvalidField("options.encoder", "no node of this mesh has a hardware encoder for this codec: omit this option")
 	}
+	name, err := outputName(ask.Name, c.to.Format().Name)
+	if err != nil {
+		return state.Job{}, 0, err
+	}
 	if err := l.plan(ctx, &item, c); err != nil {
 		return state.Job{}, 0, err
 	}
@@ -47,7 +52,7 @@ func (l *Importer) Convert(ctx context.Context, item state.Media, ask state.Conv
 	}
 	made, err := l.cfg.Proposer.Propose(ctx, state.AddJob{
 		ID: state.JobID(rand.Text()), Owner: cmp.Or(ask.For, item.Owner), Media: item.ID, Priority: ask.Priority, Format: c.to.Format().Name, Options: canonical,
-		Recipe: c.recipe, Whole: c.whole, Notes: c.notes, Tasks: c.tasks, Output: state.MediaID(rand.Text()),
+		Recipe: c.recipe, Whole: c.whole, Notes: c.notes, Tasks: c.tasks, Name: name, Output: state.MediaID(rand.Text()),
 		Stem: view.Stem(item.Name, media.Stem(item.Name)), Request: request, Least: least, Album: view.SharedAlbumRef(cmp.Or(ask.For, item.Owner), item.ID), At: l.cfg.Now().UTC(),
 	})
 	if err != nil {
@@ -62,6 +67,30 @@ func (l *Importer) Convert(ctx context.Context, item state.Media, ask state.Conv
 		return state.Job{}, 0, state.Errorf(state.NotFound, "the job was deleted while it was being added")
 	}
 	return job, made.Index, nil
+}
+
+// outputName validates the name that a user chose for an output, and adds the format's extension if
+// it is missing. An empty name stays empty.
+func outputName(name, format string) (string, error) {
+	if name == "" {
+		return "", nil
+	}
+	name = strings.TrimSpace(name)
+	switch ext := strings.ToLower(path.Ext(name)); {
+	case strings.Trim(strings.TrimSuffix(name, path.Ext(name)), ".") == "":
+		return "", state.InvalidField("output_name", "must be a file name, such as result.%s", format)
+	case strings.Contains(name, "/"):
+		return "", state.InvalidField("output_name", "must be a file name without folders: move the result afterwards")
+	case ext == "."+format:
+	case slices.ContainsFunc(ffmpeg.Formats(), func(f ffmpeg.Format) bool { return ext == "."+f.Name }):
+		return "", state.InvalidField("output_name", "ends in %s, but the format is %s: change one of them", ext, format)
+	default:
+		name += "." + format
+	}
+	if state.CheckMediaName(name) != nil {
+		return "", state.InvalidField("output_name", "must be text of at most %d bytes, without control characters", state.MaxNameLen)
+	}
+	return name, nil
 }
 
 // lacksEncoders reports whether it is known that no node has all the encoders in needs.
