@@ -28,7 +28,7 @@ func fileRoutes() routeGroup {
 			doc{ID: "downloadMedia", Text: "Download a file", With: with{params.bytes, params.save}, Gives: openapi.Body{Kind: "*/*"}, Ranges: true}},
 		{"DELETE", "/media/:ref", auth.User, auth.All, (*call).deleteMedia,
 			doc{ID: "deleteMedia", Text: "Delete a file", More: "It stays in the trash until `goes_at`.", Gives: Deleted{}}},
-		{"GET", "/media/:ref/info", auth.User, auth.Read, (*call).mediaInfo,
+		{"GET", "/media/:ref/info", auth.User, auth.AnyScope, (*call).mediaInfo,
 			doc{ID: "getMedia", Text: "Get the details of a file", More: "`type` and `codecs` are for `canPlayType`.", Gives: Media{}}},
 		{"GET", "/media/:ref/poster", auth.Link, auth.Read, withItem((*call).poster),
 			doc{ID: "getPoster", Text: "Get the cover of a song or the poster of a video", With: with{params.size, openapi.Query("of", "Get the image of its `album`, `artist`, `series` or `season` instead", []string{library.OfAlbum, library.OfArtist, library.OfSeries, library.OfSeason}), openapi.Query("type", "Other artwork of a video: `backdrop`, `landscape`, or `logo`, which is a PNG", []string{library.Backdrop, library.Landscape, library.Logo})}, Gives: []openapi.Body{{Kind: "image/jpeg"}, {Kind: "image/png"}}}},
@@ -48,7 +48,7 @@ func fileRoutes() routeGroup {
 			doc{ID: "listMatches", Text: "Search TMDB for a film or an episode's series", More: "Needs the setting `tmdb_key`.", With: with{openapi.Query("q", "Title to search for. The default is that of the file", "")}, Gives: api.MatchList{}}},
 		{"PUT", "/media/:ref/match", auth.User, auth.All, (*call).chooseMatch,
 			doc{ID: "chooseMatch", Text: "Choose the TMDB match of a film or an episode's series", More: "The description and images follow shortly. An empty `id` removes the match, and prevents automatic matching.", Takes: api.MatchChoice{ID: "949"}, Gives: api.MatchChoice{}}},
-		{"GET", "/media/:ref/copies", auth.User, auth.Read, (*call).fileCopies,
+		{"GET", "/media/:ref/copies", auth.User, auth.Read | auth.Upload, (*call).fileCopies,
 			doc{ID: "getCopies", Text: "Check whether a file has enough copies", More: "Asks the nodes that should have it. With several zones, `zones` lists those that have it.", Gives: api.FileLocations{}}},
 		{"GET", "/media/:ref/playback", auth.User, auth.Read, (*call).playback,
 			doc{ID: "getPlayback", Text: "Check whether a file is converted for your player, why, and how fast", More: "`speed` is measured by the node that streams it to you.", With: with{openapi.Query("supports", "Containers and codecs that your player supports, such as `video/mp4,h264,aac`", ""), openapi.Query("quality", "The quality being played, such as `v720`", "")}, Gives: Playback{}}},
@@ -77,7 +77,7 @@ func fileRoutes() routeGroup {
 
 func folderRoutes() routeGroup {
 	return routeGroup{"Folders", "The folders of your library. Paths are separated by slashes; an empty path is the top folder", []route{
-		{"GET", "/folders/*path", auth.User, auth.Read, (*call).listFolder,
+		{"GET", "/folders/*path", auth.User, auth.AnyScope, (*call).listFolder,
 			doc{ID: "listFolder", Text: "List the contents of a folder", More: "`items` are media files, and `files` are all others, such as covers, subtitles and booklets. `GET /media/:ref` downloads both.", With: with{
 				openapi.Query("tree", "`true`: `files` has all files in this folder and its subfolders, including media, 10,000 at a time", false), openapi.Query("owner", "Name of another user who shares their whole library with you, to list their folders. In your top folder, `libraries` lists these users", ""), endpoint.LimitParam, endpoint.CursorParam,
 			}, Gives: FolderList{}}},
