@@ -30,4 +30,5 @@ func (c *call) setNodesHeader() {
 		addresses[i] = n.URL
 	}
 	c.w.Header().Set(api.NodesHeader, strings.Join(addresses, ", "))
+	c.w.Header().Set(api.MeshHeader, c.api.cfg.MeshID)
 }

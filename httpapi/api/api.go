@@ -33,3 +33,6 @@ const (
 	MaxJSON = 64 << 10 // bytes of a body that is not a file
 	MaxPage = 1000     // items in one page of a list
 )
+
+// MeshHeader comes with [NodesHeader], and has the id of the mesh, as in GET /version.
+const MeshHeader = "X-Malla-Mesh"

@@ -118,6 +118,11 @@ func (c *Client) Info(ctx context.Context, ref string) (Media, error) {
 	return get[Media](ctx, c, mediaPath(ref)+"/info")
 }
 
+// Copies reports whether a file has all its copies.
+func (c *Client) Copies(ctx context.Context, ref string) (FileLocations, error) {
+	return get[FileLocations](ctx, c, mediaPath(ref)+"/copies")
+}
+
 // SignURL creates a URL that opens one item without credentials. Zero minutes means the longest
 // time allowed for the item.
 func (c *Client) SignURL(ctx context.Context, ref string, minutes int) (SignedURL, error) {
