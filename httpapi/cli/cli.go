@@ -10,6 +10,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -136,7 +137,7 @@ func decodeRawString(ctx *kong.DecodeContext, target reflect.Value) error {
 
 // Remote holds the flags shared by all commands that talk to a server.
 type Remote struct {
-	Server string `short:"s" placeholder:"URL" env:"MALLA_SERVER" help:"URL of any node in the mesh. Default: the node you last logged in to."`
+	Server string `short:"s" placeholder:"URL" env:"MALLA_SERVER" help:"URL of any node in the mesh, or several, separated by commas. Default: the node you last logged in to."`
 	JSON   bool   `name:"json" help:"Print the result as JSON."`
 
 	Consistency api.Consistency `default:"session" enum:"stale,session,strong" env:"MALLA_CONSISTENCY" help:"Read consistency: stale (respond immediately), session (include this command's changes) or strong (include all changes confirmed by any node)."`
@@ -171,12 +172,14 @@ func (r Remote) printList(env *Env, v any, rows [][]string, ifEmpty string) erro
 // errNoServer is returned if the user has never logged in.
 var errNoServer = Usage("no server is configured: run malla login --server URL, or set MALLA_SERVER")
 
-// A session is a client for one server, with the account it uses.
+// A session is a client for one mesh, with the account it uses.
 type session struct {
 	*api.Client
-	server  string
-	login   string  // the server under which the account is saved; may be another node of the mesh
-	account account // zero if not logged in
+	given   []string // the addresses in --server
+	script  bool     // the token is from MALLA_TOKEN
+	server  string   // the address to try first
+	login   string   // the server under which the account is saved; may be another node of the mesh
+	account account  // zero if not logged in
 	config  *config
 	offline bool // the node is cut off in offline mode, and keeps uploads until the others are back
 }
@@ -187,24 +190,16 @@ func (r Remote) open(env *Env) (*session, error) {
 	if err != nil {
 		return nil, err
 	}
-	server := r.Server
-	if server == "" {
-		server = c.Server
-	}
-	if server == "" {
-		return nil, errNoServer
-	}
-	server, err = checkServer(server)
+	given, err := checkServers(cmp.Or(r.Server, c.Server))
 	if err != nil {
 		return nil, err
 	}
-	s := &session{server: server, login: server, account: c.Logins[server], config: c}
-	if env.Token != "" {
-		s.account.Token = env.Token
-	}
-	s.Client = &api.Client{Base: server, HTTP: env.HTTP, Token: s.account.Token, Others: s.account.Others, Consistency: r.consistency()}
-	if env.Token == "" {
-		env.sessions = append(env.sessions, s)
+	s := &session{Client: &api.Client{HTTP: env.HTTP, Consistency: r.consistency()}, given: given, config: c, script: env.Token != ""}
+	env.sessions = append(env.sessions, s)
+	if s.script {
+		s.useToken(env.Token)
+	} else {
+		s.use(c.loginFor(given))
 	}
 	return s, nil
 }
@@ -228,7 +223,7 @@ func (r Remote) signedIn(env *Env) (*session, error) {
 	}
 	s.reuseLogin(env.ctx)
 	if s.account.Token == "" {
-		return nil, &exitError{exitDenied, fmt.Errorf("you are not logged in to %s: run malla login --server %s", s.server, s.server)}
+		return nil, &exitError{exitDenied, fmt.Errorf("you are not logged in to %s: run malla login --server %s", s.server, strings.Join(s.given, ","))}
 	}
 	return s, nil
 }

@@ -27,6 +27,8 @@ type account struct {
 	User   string   `json:"user"`
 	Token  string   `json:"token"`
 	Others []string `json:"others,omitempty"` // other nodes of the mesh, tried if the server does not respond
+	Given  []string `json:"given,omitempty"`  // the addresses in --server at the login, if there were several
+	Mesh   string   `json:"mesh,omitempty"`   // id of the mesh
 }
 
 // loadConfig reads config.json in dir. A missing file counts as empty. A file that others can read

@@ -17,8 +17,9 @@ import (
 // ConvertCmd converts one or more files with the same options.
 type ConvertCmd struct {
 	Remote
-	Words   []string `arg:"" name:"name" help:"Names, paths or ids of files in your library, then the format. With --purpose you can leave the format out."`
+	Words   []string `arg:"" name:"name" help:"Names, paths or ids of files in your library, or folders, then the format. With --purpose you can leave the format out."`
 	Format  string   `short:"f" placeholder:"FORMAT" help:"Output format, if it is not the last argument."`
+	Name    string   `short:"n" placeholder:"NAME" help:"File name of the result, if you convert one file."`
 	Purpose string   `short:"p" placeholder:"NAME" help:"Convert for a purpose, which sets the format and options."`
 
 	Flags kong.Plugins `embed:"" group:"Options of the conversion:"` // one for each option, see [New]
@@ -28,17 +29,19 @@ type ConvertCmd struct {
 	Priority string `enum:"low,normal,high," default:"" help:"low, normal, or high (administrators)."`
 	Wait     bool   `short:"w" help:"Show progress and wait until finished. The exit code reports the result."`
 
-	known api.Conversions // for the help
+	known  api.Conversions // for the help
+	single bool            // the result is one job, not a list
 }
 
 // Help is shown by --help.
 func (c ConvertCmd) Help() string {
-	text := `The results appear in your library as NAME_converted.FORMAT. Ctrl-C stops waiting;
-the conversions continue.
+	text := `The results appear in your library as NAME_converted.FORMAT, or under --name. A name
+that is taken gets a number. The command prints the job ids or, with --wait, the final
+names. Ctrl-C stops waiting; the conversions continue. A folder includes its subfolders.
 
     malla convert song.wav mp3 --bitrate 320k
-    malla convert film.avi webm --crf 30 --wait && malla get film_converted.webm
-    malla convert *.wav flac --priority low
+    malla convert film.avi webm --name small.webm --wait | xargs malla get
+    malla convert Tapes/ flac --priority low
     malla convert film.mov --purpose phone --size-mb 25
     malla convert film.mkv mp4 --from 0:30 --to 1:30 --profile main
 
@@ -81,24 +84,31 @@ func (c ConvertCmd) Run(env *Env) error {
 	if err = cmp.Or(err, denied); err != nil {
 		return err
 	}
-	inputs, err := s.inputs(env.ctx, files)
+	all, err := s.expand(env.ctx, files...)
 	if err != nil {
 		return err
 	}
-	ask := api.ConvertRequest{InputFile: inputs[0], OutputFormat: format, Purpose: c.Purpose, Options: options, Priority: c.Priority}
-	if len(files) > 1 {
-		ask.InputFile, ask.InputFiles = "", inputs
+	if c.Name != "" && len(all.refs) > 1 {
+		return Usage("--name works with one file, but you chose %d: leave it out, or convert them one by one", len(all.refs))
 	}
-	asked, err := s.Convert(env.ctx, ask)
+	inputs, err := all.inputs()
 	if err != nil {
 		return err
 	}
-	for i := range min(len(asked.Jobs), len(files)) {
-		asked.Jobs[i].InputFile = files[i]
+	c.single = len(inputs) == 1 && (len(all.folders) == 0 || c.Name != "")
+	asked, err := c.queue(env, s, inputs, api.ConvertRequest{OutputFormat: format, OutputName: c.Name, Purpose: c.Purpose, Options: options, Priority: c.Priority})
+	if err != nil && !asked.OK {
+		return err
 	}
-	queued, refused := asked.Jobs, []error{}
-	if len(files) == 1 {
-		queued = []api.Queueing{{InputFile: files[0], JobID: asked.JobID}}
+	for i := range min(len(asked.Jobs), len(inputs)) {
+		asked.Jobs[i].InputFile = all.refs[i]
+	}
+	queued, refused := asked.Jobs, []error{err}
+	if c.single {
+		queued = []api.Queueing{{InputFile: all.refs[0], JobID: asked.JobID, OutputName: asked.OutputName}}
+	}
+	if c.Name != "" && asked.OutputName == "" {
+		refused = append(refused, errors.New("--name: this node is too old to name the result: rename it with malla mv"))
 	}
 	for _, q := range queued {
 		if q.Error != "" {
@@ -111,16 +121,36 @@ func (c ConvertCmd) Run(env *Env) error {
 	return errors.Join(append(refused, c.print(env, asked, queued))...)
 }
 
+// queue requests the conversions, in as many requests as needed. After an error, it also returns
+// those that were queued.
+func (c ConvertCmd) queue(env *Env, s *session, inputs []string, ask api.ConvertRequest) (all api.Converting, failed error) {
+	if c.single {
+		ask.InputFile = inputs[0]
+		return s.Convert(env.ctx, ask)
+	}
+	var jobs []api.Queueing
+	for ask.InputFiles = range slices.Chunk(inputs, api.MaxConversions) {
+		part, err := api.Converting{}, failed
+		if !api.Transient(failed) {
+			part, err = s.Convert(env.ctx, ask)
+		}
+		if err != nil {
+			failed, part.Jobs = err, slices.Repeat([]api.Queueing{{Error: err.Error()}}, len(ask.InputFiles))
+		}
+		if jobs = append(jobs, part.Jobs...); !all.OK {
+			all = part
+		}
+	}
+	all.Jobs = jobs
+	return all, failed
+}
+
 // inputs replaces the references to files with their IDs. Unknown ones stay, so that the node
 // reports each of them and converts the rest.
-func (s *session) inputs(ctx context.Context, refs []string) ([]string, error) {
-	known, err := s.lookUp(ctx, refs...)
-	if err != nil {
-		return nil, err
-	}
-	inputs := slices.Clone(refs)
-	for i, ref := range refs {
-		switch found := known.find(ref); {
+func (all selection) inputs() ([]string, error) {
+	inputs := slices.Clone(all.refs)
+	for i, ref := range all.refs {
+		switch found := all.known.find(ref); {
 		case len(found) > 1:
 			return nil, fmt.Errorf("%s: %w", sanitize(ref), ambiguous(found))
 		case len(found) == 1:
@@ -136,7 +166,7 @@ func (s *session) hasFormat(ctx context.Context, name string) bool {
 	return slices.ContainsFunc(formats, func(f api.Format) bool { return strings.EqualFold(f.Name, name) })
 }
 
-// print prints the IDs of the queued jobs.
+// print prints the IDs of the queued jobs, and the names of their results on standard error.
 func (c ConvertCmd) print(env *Env, asked api.Converting, queued []api.Queueing) error {
 	if c.JSON {
 		return env.printJSON(asked)
@@ -144,6 +174,9 @@ func (c ConvertCmd) print(env *Env, asked api.Converting, queued []api.Queueing)
 	for _, q := range queued {
 		if q.JobID != "" {
 			fmt.Fprintln(env.Stdout, q.JobID)
+		}
+		if q.OutputName != "" {
+			fmt.Fprintf(env.Stderr, "Converting %s to %s\n", sanitize(q.InputFile), sanitize(q.OutputName))
 		}
 	}
 	return nil
@@ -165,24 +198,24 @@ func (c ConvertCmd) waitAll(env *Env, s *session, queued []api.Queueing) error {
 		case err != nil:
 			errs = append(errs, err)
 			continue
-		case job.Status != api.Completed && len(queued) > 1:
-			errs = append(errs, fmt.Errorf("%s: the conversion failed: %s", sanitize(q.InputFile), sanitize(job.Error)))
+		case job.Status != api.Completed && !c.single:
+			errs = append(errs, fmt.Errorf("%s: %w", sanitize(q.InputFile), jobError(job)))
 		case job.Status != api.Completed:
-			errs = append(errs, fmt.Errorf("the conversion failed: %s", sanitize(job.Error)))
+			errs = append(errs, jobError(job))
 		case !c.JSON:
 			fmt.Fprintln(env.Stdout, sanitize(s.namesakes(env.ctx, api.Media{Name: job.OutputFile}).ref(job.OutputID)))
 		}
 		ended = append(ended, job)
 	}
 	if c.JSON {
-		errs = append(errs, c.printEnded(env, ended, len(queued) == 1))
+		errs = append(errs, c.printEnded(env, ended))
 	}
 	return errors.Join(errs...)
 }
 
 // printEnded prints the finished job as JSON, or a list if several were requested.
-func (c ConvertCmd) printEnded(env *Env, ended []api.Job, single bool) error {
-	if single && len(ended) == 1 {
+func (c ConvertCmd) printEnded(env *Env, ended []api.Job) error {
+	if c.single && len(ended) == 1 {
 		return env.printJSON(ended[0])
 	}
 	return env.printJSON(ended)

@@ -84,6 +84,8 @@ func explain(err error) (code int, text string) {
 		return ExitUsage, err.Error()
 	case errors.As(err, &problem):
 		return problemCode(problem.Status), err.Error()
+	case errors.As(err, &network) && errors.Is(err, api.ErrUncertain):
+		return exitUnavailable, connectionError(network) + "\n" + api.ErrUncertain.Error()
 	case errors.As(err, &network):
 		return exitUnavailable, connectionError(network)
 	}

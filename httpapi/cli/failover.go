@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -27,7 +28,11 @@ func (s *session) learn() {
 		return
 	}
 	others := safeAddresses(s.login, append([]string{s.server}, named...))
-	if slices.Equal(others, s.account.Others) {
+	if s.script {
+		s.saveTokenNodes(others)
+		return
+	}
+	if slices.Equal(others, s.account.Others) && s.MeshID == s.account.Mesh {
 		return
 	}
 	c, err := loadConfig(s.config.dir)
@@ -35,7 +40,7 @@ func (s *session) learn() {
 		return
 	}
 	if login, ok := c.Logins[s.login]; ok && login.Token == s.account.Token {
-		login.Others = others
+		login.Others, login.Mesh = others, s.MeshID
 		c.Logins[s.login] = login
 		_ = c.save()
 	}
@@ -80,16 +85,32 @@ func (s *session) others(ctx context.Context) []string {
 	return safeAddresses(s.server, others)
 }
 
-// known returns the addresses of all other nodes: those that the mesh reports, followed by those
-// saved earlier.
-func (s *session) known(ctx context.Context) []string {
-	all := s.others(ctx)
-	for _, old := range s.account.Others {
-		if !slices.Contains(all, old) {
-			all = append(all, old)
+// logins returns the servers that have a saved login, with that of the last login first.
+func (c *config) logins() []string {
+	servers := slices.Sorted(maps.Keys(c.Logins))
+	if slices.Contains(servers, c.Server) {
+		return union([]string{c.Server}, servers)
+	}
+	return servers
+}
+
+// loginFor returns the first of the given addresses that a saved login covers, and the server of
+// that login. If there is none, both are the first address.
+func (c *config) loginFor(given []string) (login, address string) {
+	if slices.Equal(c.Logins[c.Server].Given, given) {
+		return c.Server, given[0] // that address may also have an older login
+	}
+	for _, address := range given {
+		if c.Logins[address].Token != "" {
+			return address, address
+		}
+		for _, login := range c.logins() {
+			if a := c.Logins[login]; slices.Contains(union(a.Given, a.Others), address) {
+				return login, address
+			}
 		}
 	}
-	return all
+	return given[0], given[0]
 }
 
 // reuseLogin reuses the login of another node of the same mesh if there is none for this server. A token
@@ -99,23 +120,11 @@ func (s *session) reuseLogin(ctx context.Context) {
 	if s.account.Token != "" || len(s.config.Logins) == 0 {
 		return
 	}
-	servers := slices.SortedFunc(maps.Keys(s.config.Logins), func(a, b string) int {
-		if (a == s.config.Server) != (b == s.config.Server) {
-			return map[bool]int{true: -1, false: 1}[a == s.config.Server] // try the last login first
-		}
-		return strings.Compare(a, b)
-	})
-	for _, login := range servers {
-		if slices.Contains(s.config.Logins[login].Others, s.server) {
-			s.use(login, s.server)
-			return
-		}
-	}
-	there, err := (&api.Client{Base: s.server, HTTP: s.HTTP}).Version(ctx)
+	there, err := s.Version(ctx)
 	if err != nil || there.Mesh == "" {
 		return
 	}
-	for _, login := range servers {
+	for _, login := range s.config.logins() {
 		if address := s.find(ctx, login, there); address != "" {
 			s.use(login, address)
 			return
@@ -127,7 +136,7 @@ func (s *session) reuseLogin(ctx context.Context) {
 // if there is no such node.
 func (s *session) find(ctx context.Context, login string, node api.VersionInfo) string {
 	a := s.config.Logins[login]
-	home := &api.Client{Base: login, HTTP: s.HTTP, Token: a.Token, Others: a.Others}
+	home := &api.Client{Base: login, HTTP: s.HTTP, Token: a.Token, Others: a.Others, Trusted: login, MeshID: a.Mesh}
 	if here, err := home.Version(ctx); err != nil || here.Mesh != node.Mesh {
 		return ""
 	}
@@ -143,9 +152,28 @@ func (s *session) find(ctx context.Context, login string, node api.VersionInfo) 
 	return ""
 }
 
-// use switches the session to the node at address, with the login saved for another node.
+// use switches the session to the node at address, with the login saved for a node of its mesh. That
+// session goes to no other given address, unless the login covers it.
 func (s *session) use(login, address string) {
 	s.login, s.server, s.account = login, address, s.config.Logins[login]
-	others := safeAddresses(address, append([]string{login}, s.account.Others...))
-	s.Client = &api.Client{Base: address, HTTP: s.HTTP, Token: s.account.Token, Others: others, Consistency: s.Consistency}
+	if s.account.Token == "" {
+		s.account.Given = s.given
+	}
+	s.connect()
+}
+
+// useToken switches the session to a token that is meant for all given addresses.
+func (s *session) useToken(token string) {
+	s.login, s.server, s.account = s.given[0], s.given[0], s.config.Logins[s.given[0]]
+	s.account.Token, s.account.Given = token, union(s.given, s.account.Given)
+	learned := s.config.readTokenNodes()[s.tokenKey()]
+	s.account.Others, s.account.Mesh = union(learned.Others, s.account.Others), cmp.Or(learned.Mesh, s.account.Mesh)
+	s.connect()
+}
+
+// connect creates the client for the session's account.
+func (s *session) connect() {
+	a := s.account
+	nodes := union([]string{s.server}, a.Given, safeAddresses(s.server, append([]string{s.login}, a.Others...)))
+	s.Client = &api.Client{Base: nodes[0], Others: nodes[1:], Trusted: s.login, MeshID: a.Mesh, Token: a.Token, HTTP: s.HTTP, Consistency: s.Consistency}
 }

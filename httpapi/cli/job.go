@@ -2,6 +2,7 @@ package cli
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -14,7 +15,7 @@ import (
 type JobCmd struct {
 	Remote
 	Job   string `arg:"" help:"Job id, from malla jobs."`
-	Watch bool   `short:"w" help:"Watch the job until it ends. With --json, print a line for every change."`
+	Watch bool   `short:"w" help:"Watch the job until it ends. The exit code reports the result. With --json, print a line for every change."`
 }
 
 // Help is shown by --help.
@@ -46,11 +47,12 @@ func (c JobCmd) Run(env *Env, s *session) error {
 // interrupt stops watching, but not the job.
 func (c JobCmd) watch(env *Env, s *session) error {
 	shown := ""
+	var outage outage
 	redraw := isTerminal(env.Stdout) && !c.JSON
 	for {
 		job, err := s.Job(env.ctx, c.Job)
-		if env.ctx.Err() != nil {
-			return nil
+		if outage.retry(env.ctx, err) {
+			continue
 		}
 		if err != nil {
 			return err
@@ -65,10 +67,24 @@ func (c JobCmd) watch(env *Env, s *session) error {
 				return err
 			}
 		}
-		if job.Ended() || !pause(env.ctx, watchEvery) {
-			return nil
+		if job.Ended() {
+			return jobError(job)
+		}
+		if !pause(env.ctx, watchEvery) {
+			return env.ctx.Err()
 		}
 	}
+}
+
+// jobError returns why a job that has ended has no result, or nil if it has one.
+func jobError(job api.Job) error {
+	switch {
+	case job.Canceled:
+		return errors.New("the conversion was canceled")
+	case job.Status != api.Completed:
+		return fmt.Errorf("the conversion failed: %s", sanitize(job.Error))
+	}
+	return nil
 }
 
 func (c JobCmd) show(env *Env, s *session, job api.Job, redraw bool) error {

@@ -114,13 +114,36 @@ func formatSeconds(seconds float64) string {
 // watchEvery is the polling interval of --watch.
 const watchEvery = time.Second
 
+// maxOutage is how long --watch waits for a mesh that stopped answering, as in a restart or an election.
+const maxOutage = time.Minute
+
+// An outage tracks how long polling has been failing.
+type outage struct{ answered time.Time }
+
+// retry takes the result of a poll, and reports after a pause whether to repeat it. The first poll is
+// never repeated.
+func (o *outage) retry(ctx context.Context, err error) bool {
+	if err == nil {
+		o.answered = time.Now()
+	}
+	if !api.Transient(err) || time.Since(o.answered) > maxOutage {
+		return false
+	}
+	pause(ctx, watchEvery) // the next poll reports an interrupt
+	return true
+}
+
 // watch shows the list whenever it changes. An interrupt ends it normally; a server that stays
 // unreachable is an error.
 func (c JobsCmd) watch(env *Env, s *session) error {
 	shown := map[string]string{} // job -> its JSON
 	redraw := isTerminal(env.Stdout) && !c.JSON
+	var outage outage
 	for first := true; ; first = false {
 		jobs, err := s.Jobs(env.ctx, c.Status, c.Limit)
+		if outage.retry(env.ctx, err) {
+			continue
+		}
 		if env.ctx.Err() != nil {
 			return nil
 		}

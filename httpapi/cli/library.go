@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/node/library"
 )
@@ -165,10 +166,10 @@ func (c RmCmd) Run(env *Env, s *session) error {
 	return errors.Join(errs...)
 }
 
-// ShareCmd creates a public link to one file.
+// ShareCmd creates a public link to one file or folder.
 type ShareCmd struct {
 	Remote
-	Name    string `arg:"" help:"Name, path or id of a file in your library."`
+	Name    string `arg:"" help:"Name, path or id of a file in your library, or a folder."`
 	Minutes int    `short:"m" default:"60" help:"Minutes until the link expires, at most 10080 (a week)."`
 	Page    bool   `help:"Print the URL of a page that plays the file."`
 }
@@ -176,19 +177,21 @@ type ShareCmd struct {
 // Help is shown by --help.
 func (ShareCmd) Help() string {
 	return `Prints a link that lets anyone play and download the file, without an account,
-until it expires. Also prints the URL of a page that plays it.
+until it expires. Also prints the URL of a page that plays it. A link to a folder has
+the audio and video files that are in it and its subfolders now.
 
     malla share song.mp3
+    malla share Tapes/Monday/
     malla share film.mp4 --page --minutes 1440 | xclip`
 }
 
 // Run creates the link and prints it.
 func (c ShareCmd) Run(env *Env, s *session) error {
-	ids, err := s.idsOf(env.ctx, c.Name)
+	ask, err := s.linkTo(env, c.Name)
 	if err != nil {
 		return err
 	}
-	shared, err := s.Share(env.ctx, ids[0], c.Minutes)
+	shared, err := c.create(env, s, ask)
 	if err != nil {
 		return err
 	}
@@ -202,4 +205,15 @@ func (c ShareCmd) Run(env *Env, s *session) error {
 	fmt.Fprintln(env.Stdout, link)
 	_, err = fmt.Fprintf(env.Stderr, "The link expires in %d minutes, at %s.%s\n", shared.ExpiresIn, formatTime(shared.ExpiresAt), beside)
 	return err
+}
+
+// create creates the link. That of a folder has the same limits and result as that of a file.
+func (c ShareCmd) create(env *Env, s *session, ask api.NewShare) (api.Shared, error) {
+	if len(ask.Media) == 1 {
+		return s.Share(env.ctx, ask.Media[0], c.Minutes)
+	}
+	minutes := min(max(c.Minutes, 1), int(state.MaxShareTime.Minutes()))
+	ask.ExpiresAt = new(time.Now().Add(time.Duration(minutes) * time.Minute).Format(time.RFC3339))
+	made, err := s.MakeShare(env.ctx, ask)
+	return api.Shared{ID: made.ID, URL: made.URL, Page: made.Page, ExpiresIn: minutes, ExpiresAt: made.ExpiresAt}, err
 }

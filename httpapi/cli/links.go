@@ -20,7 +20,7 @@ import (
 // LinksCmd manages public links.
 type LinksCmd struct {
 	List   LinksListCmd   `cmd:"" default:"withargs" help:"List your public links."`
-	Add    LinksAddCmd    `cmd:"" help:"Create a link to files or a playlist, or an upload link that lets others send you files."`
+	Add    LinksAddCmd    `cmd:"" help:"Create a link to files, folders or a playlist, or an upload link that lets others send you files."`
 	Change LinksChangeCmd `cmd:"" help:"Change the expiry date, password or download limit of a link."`
 	End    LinksEndCmd    `cmd:"" help:"Revoke links immediately."`
 }
@@ -127,7 +127,7 @@ func parseTime(text string) (string, error) {
 // LinksAddCmd creates a link.
 type LinksAddCmd struct {
 	Remote
-	Names    []string `arg:"" optional:"" help:"Names, paths or ids of files in your library."`
+	Names    []string `arg:"" optional:"" help:"Names, paths or ids of files in your library. A folder means the audio and video that it has now, also in subfolders."`
 	Album    string   `placeholder:"NAME" help:"Share an album."`
 	Playlist string   `placeholder:"NAME" help:"Share a playlist, including future changes."`
 	Inbox    string   `placeholder:"SIZE" help:"Let others upload files to your library, up to this total size, such as 2GB."`
@@ -140,11 +140,11 @@ func (c LinksAddCmd) Run(env *Env, s *session) error {
 	if c.Feed && c.Inbox != "" {
 		return Usage("--feed: an upload link has no podcast feed")
 	}
-	ids, err := s.idsOf(env.ctx, c.Names...)
+	ask, err := s.linkTo(env, c.Names...)
 	if err != nil {
 		return err
 	}
-	ask := api.NewShare{Media: ids, Inbox: c.Inbox != ""}
+	ask.Inbox, c.Title = c.Inbox != "", cmp.Or(c.Title, ask.Title)
 	if ask.ShareTerms, err = c.Terms.read(env); err != nil {
 		return err
 	}

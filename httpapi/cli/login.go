@@ -30,6 +30,7 @@ other users of the machine could see it. The session lasts a week. The server UR
 token are saved in your configuration directory, readable only by you.
 
     malla login alice --server http://localhost:8000
+    malla login alice --server one:8000,two:8000,three:8000
     malla login bob --signup --server https://media.example.org
     malla login carol --invitation 'https://media.example.org/#invite=…'
     malla login robot --password-stdin < password-file`
@@ -41,6 +42,11 @@ func (c LoginCmd) Run(env *Env) error {
 	if err != nil {
 		return err
 	}
+	if len(s.given) > 1 || s.login != s.given[0] { // an earlier login says nothing about these servers
+		s.login, s.server, s.account = s.given[0], s.given[0], account{Given: s.given}
+	}
+	s.account.Token = ""
+	s.connect()
 	in := &prompter{env: env, lines: bufio.NewReader(env.Stdin)}
 	if c.User == "" {
 		if c.User, err = in.line("User: "); err != nil {
@@ -62,8 +68,14 @@ func (c LoginCmd) Run(env *Env) error {
 	if me, err := s.Me(env.ctx); err == nil && me.Username != "" {
 		c.User = me.Username // the user may have typed it in a different case
 	}
-	s.config.Server = s.server
-	s.config.Logins[s.server] = account{User: c.User, Token: token.AccessToken, Others: s.others(env.ctx)}
+	if len(s.given) > 1 {
+		s.server = s.Answered()
+	}
+	saved := account{User: c.User, Token: token.AccessToken, Others: s.others(env.ctx)}
+	if saved.Mesh = s.MeshID; len(s.account.Given) > 1 {
+		saved.Given = s.account.Given
+	}
+	s.config.Server, s.config.Logins[s.server] = s.server, saved
 	if err := s.config.save(); err != nil {
 		return fmt.Errorf("could not save the login: %w", err)
 	}

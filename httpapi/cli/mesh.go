@@ -199,6 +199,9 @@ func (s *session) status(ctx context.Context) (status, error) {
 	}
 	st.User = me.Username
 	queue, err := s.QueueStats(ctx)
+	if isDenied(err) { // a token that may only upload
+		return st, nil
+	}
 	if err != nil {
 		return st, err
 	}

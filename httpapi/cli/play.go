@@ -14,7 +14,7 @@ import (
 // PlayCmd opens files in a local media player.
 type PlayCmd struct {
 	Remote
-	Names    []string `arg:"" optional:"" help:"Names, paths or ids of files, in playing order."`
+	Names    []string `arg:"" optional:"" help:"Names, paths or ids of files, or folders, in playing order."`
 	Playlist string   `placeholder:"NAME" help:"Play a playlist."`
 	With     string   `placeholder:"PROGRAM" env:"MALLA_PLAYER" help:"Player to use. Default: mpv, vlc or ffplay, whichever is found first."`
 	Print    bool     `short:"p" help:"Print the URL instead of playing it, or an M3U8 playlist for several files."`
@@ -26,6 +26,7 @@ func (PlayCmd) Help() string {
 	return `The URLs work for four hours without a login: anyone who has one can play that file.
 
     malla play film.mkv
+    malla play Tapes/Monday/
     malla play --playlist Summer --with vlc
     malla play film.mkv --print | ssh tv 'xargs mpv'
     malla play --playlist Summer --print > summer.m3u8`
@@ -89,12 +90,12 @@ func (c PlayCmd) items(env *Env, s *session) ([]api.Media, error) {
 		}
 		return all, nil
 	}
-	known, err := s.lookUp(env.ctx, c.Names...)
+	chosen, err := s.expand(env.ctx, c.Names...)
 	if err != nil {
 		return nil, err
 	}
-	for _, name := range c.Names {
-		m, err := s.item(env.ctx, known, name)
+	for _, name := range chosen.refs {
+		m, err := s.item(env.ctx, chosen.known, name)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", sanitize(name), err)
 		}

@@ -30,6 +30,7 @@ func (PlaylistCmd) Help() string {
 
     malla playlist
     malla playlist add Summer song.mp3 other.mp3 song.mp3
+    malla playlist add Talks Tapes/Monday/
     malla playlist show Summer
     malla playlist drop Summer 3
     malla playlist import ~/old-player/party.m3u
@@ -133,7 +134,7 @@ func (c Remote) printPlaylist(env *Env, s *session, p api.Playlist) error {
 type PlaylistAddCmd struct {
 	Remote
 	Name  string   `arg:"" help:"Name or id of the playlist."`
-	Files []string `arg:"" help:"Names, paths or ids of files in your library, in playing order."`
+	Files []string `arg:"" help:"Names, paths or ids of files in your library, or folders, in playing order."`
 	First bool     `help:"Add the files at the beginning."`
 }
 
@@ -143,7 +144,11 @@ func (c PlaylistAddCmd) Run(env *Env, s *session) error {
 	if err != nil {
 		return err
 	}
-	ids, err := s.idsOf(env.ctx, c.Files...)
+	all, err := s.expand(env.ctx, c.Files...)
+	if err != nil {
+		return err
+	}
+	ids, err := s.idsOf(env.ctx, all)
 	if err != nil {
 		return err
 	}

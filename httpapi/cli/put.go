@@ -99,7 +99,8 @@ func (c PutCmd) Run(env *Env, s *session) error {
 	if c.Parallel < 0 || c.Parallel > 16 {
 		return Usage("--parallel %d: must be between 1 and 16", c.Parallel)
 	}
-	s.Others, s.MayWait = s.known(env.ctx), true
+	others := s.others(env.ctx) // older nodes do not name them by themselves
+	s.Others, s.MayWait = union(s.Others, others), true
 	found := find(c.Paths, s.uploadExtensions(env.ctx), c.As)
 	delete(found.skipped, filefilter.Bare)
 	for _, why := range slices.Sorted(maps.Keys(found.skipped)) {

@@ -3,8 +3,6 @@ package cli
 import (
 	"cmp"
 	"context"
-	"errors"
-	"fmt"
 	"net/http"
 	"net/url"
 	"slices"
@@ -126,22 +124,6 @@ func (s *session) idInFolder(ctx context.Context, path string) (string, error) {
 		return found[0].id, nil
 	}
 	return "", api.StatusProblem(http.StatusNotFound, "there is no file with that path in your library")
-}
-
-// idsOf is like idOf for a command that needs all of its files.
-func (s *session) idsOf(ctx context.Context, refs ...string) (ids []string, err error) {
-	known, err := s.lookUp(ctx, refs...)
-	if err != nil {
-		return nil, err
-	}
-	var errs []error
-	for _, ref := range refs {
-		id, err := s.idOf(ctx, known, ref)
-		if ids = append(ids, id); err != nil {
-			errs = append(errs, fmt.Errorf("%s: %w", sanitize(ref), err))
-		}
-	}
-	return ids, errors.Join(errs...)
 }
 
 // item is like idOf, but returns the file.

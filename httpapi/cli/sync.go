@@ -73,6 +73,11 @@ func isNotFound(err error) bool {
 	return errors.As(err, &p) && p.Status == http.StatusNotFound
 }
 
+func isDenied(err error) bool {
+	var p *api.Problem
+	return errors.As(err, &p) && p.Status == http.StatusForbidden
+}
+
 // isCutOff reports whether a strong read failed because the node cannot reach a majority.
 func isCutOff(err error) bool {
 	p, is := errors.AsType[*api.Problem](err)
@@ -82,8 +87,8 @@ func isCutOff(err error) bool {
 // strongClient returns a client that sees every acknowledged change or, while the node is offline,
 // all that the node knows.
 func (s *session) strongClient() *api.Client {
-	c := s.At(s.Base)
-	if c.Others = s.Others; !s.offline {
+	c := s.Clone()
+	if !s.offline {
 		c.Consistency = api.Strong
 	}
 	return c
@@ -133,6 +138,10 @@ func (p *uploader) duplicates(f localFile) (same []api.PlacedFile, now digest, e
 // they are reported as uploaded, and this is the best check short of reading the whole file.
 func (p *uploader) readable(m api.PlacedFile) bool {
 	end, err := p.strongClient.Open(p.env.ctx, m.ID, m.Size-1)
+	if isDenied(err) { // a token that may only upload
+		copies, err := p.strongClient.Copies(p.env.ctx, m.ID)
+		return err == nil && copies.Enough
+	}
 	if err != nil {
 		return false
 	}
@@ -180,9 +189,12 @@ func (p *uploader) syncFile(f localFile) (r result) {
 			r.Moved = !known && same[i].Path != ""
 			same[i].Name, same[i].Path = m.Name, m.Path
 		}
+		if known && isDenied(err) { // only its time differs, which this token may not change
+			return p.skip(r, f, same[i], now)
+		}
 		if err == nil || api.Transient(err) { // files cannot be moved during an upgrade; the next run will do it
 			return p.skip(r, f, same[i], now)
-		} // otherwise it was just deleted
+		} // otherwise it was just deleted, or this token may not move it
 	}
 	if i := slices.IndexFunc(same, func(m api.PlacedFile) bool { return known && unnumbered(m.Path) == pathKey(f.libraryPath) }); i >= 0 && !p.replace && p.readable(same[i]) {
 		r.numbered = true
