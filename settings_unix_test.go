@@ -57,6 +57,11 @@ func TestSettingsThatAreInvalidExitWith2(t *testing.T) {
 		"certificate":  {"--tls-cert text --tls-key text", 2},
 		"data":         {"--data text", 2},
 		"log":          {"--log-file typo/log", 2},
+		"slots":        {"--slots=-5", 2},
+		"zone":         {"--zone " + strings.Repeat("z", 64), 2},
+		"public URL":   {"--public-url http://", 2},
+		"host":         {"--advertise http://127.0.0.1:8000", 2},
+		"same port":    {"--http " + taken.Addr().String() + " --peer " + taken.Addr().String(), 2},
 		"busy":         {"--http " + taken.Addr().String(), 1},
 		"not mounted":  {"--secret-file mnt/malla/secret", 1},
 	} {

@@ -83,6 +83,9 @@ func (m meta) encode() []byte {
 	return out
 }
 
+// CheckZone returns an error if a node cannot have that zone.
+func CheckZone(zone string) error { return meta{zone: zone}.check() }
+
 // check returns an error if a string is too long to be gossiped.
 func (m meta) check() error {
 	for _, t := range []struct {

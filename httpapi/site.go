@@ -31,6 +31,12 @@ func (a *API) site() *site {
 	return now
 }
 
+// CheckPublicURL returns an error if text is neither empty nor a valid public URL.
+func CheckPublicURL(text string) error {
+	_, err := publicURL(text)
+	return err
+}
+
 // publicURL parses and normalizes the public URL. It returns nil if text is empty.
 func publicURL(text string) (*url.URL, error) {
 	if text == "" {

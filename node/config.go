@@ -193,7 +193,7 @@ func (c Config) Validate() error {
 	if c.NoStoreSecret && c.Secret == "" && c.SecretFile == "" {
 		return errors.New("--no-store-secret needs the secret at every start: set MALLA_SECRET or --secret-file")
 	}
-	if _, _, err := net.SplitHostPort(c.Advertise); err == nil {
+	if _, _, err := net.SplitHostPort(c.Advertise); err == nil || strings.ContainsAny(c.Advertise, "/, []") {
 		return fmt.Errorf("--advertise %q: want a host without a port", c.Advertise)
 	}
 	if !c.Timing.Network.Valid() {
@@ -234,8 +234,14 @@ func (c Config) Validate() error {
 	if u := c.PublicURL; u != "" && !strings.HasPrefix(u, "http://") && !strings.HasPrefix(u, "https://") {
 		return fmt.Errorf("--public-url %q: want http://… or https://…", u)
 	}
+	if err := httpapi.CheckPublicURL(c.PublicURL); err != nil {
+		return fmt.Errorf("--public-url %q: %w", c.PublicURL, err)
+	}
+	if err := cluster.CheckZone(c.Zone); err != nil {
+		return fmt.Errorf("--zone: %w", err)
+	}
 	if err := httpapi.CheckProxies(c.TrustedProxies); err != nil {
 		return fmt.Errorf("--trusted-proxies %w", err)
 	}
-	return nil
+	return c.checkPortsDiffer()
 }

@@ -2,11 +2,13 @@ package node
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"syscall"
 )
 
@@ -46,6 +48,22 @@ func belowEmptyFolder(path string) bool {
 	defer dir.Close()
 	_, err = dir.Readdirnames(1)
 	return err == io.EOF
+}
+
+// checkPortsDiffer returns an error if two flags in c.Given have the same address. That would
+// otherwise look like a port that another program uses for a while.
+func (c Config) checkPortsDiffer() error {
+	flags := map[string]string{} // address -> flag
+	for _, a := range []struct{ flag, addr string }{{"http", c.HTTP}, {"http-redirect", c.Redirect}, {"gossip", c.Gossip}, {"peer", c.Peer}} {
+		if _, port, _ := net.SplitHostPort(a.addr); port == "" || port == "0" || !slices.Contains(c.Given, a.flag) {
+			continue
+		}
+		if other := flags[a.addr]; other != "" {
+			return fmt.Errorf("--%s and --%s are both %s: give each its own port", other, a.flag, a.addr)
+		}
+		flags[a.addr] = a.flag
+	}
+	return nil
 }
 
 // checkAddress returns an error unless addr is HOST:PORT or :PORT with a possible port.

@@ -260,6 +260,8 @@ func (c serveCmd) config(version string) (node.Config, error) {
 		cfg.TrashKeep = -1
 	}
 	switch {
+	case c.Slots < -1:
+		return node.Config{}, fmt.Errorf("--slots %d: expected a number of tasks, or 0 for none", c.Slots)
 	case c.Slots == 0:
 		cfg.Slots = -1
 	case c.Slots > 0:
