@@ -37,7 +37,8 @@ type ConvertCmd struct {
 func (c ConvertCmd) Help() string {
 	text := `The results appear in your library as NAME_converted.FORMAT, or under --name. A name
 that is taken gets a number. The command prints the job ids or, with --wait, the final
-names. Ctrl-C stops waiting; the conversions continue. A folder includes its subfolders.
+names. Ctrl-C stops waiting; the conversions continue. A folder includes its subfolders,
+but not the NAME_converted files that were made from its other files.
 
     malla convert song.wav mp3 --bitrate 320k
     malla convert film.avi webm --name small.webm --wait | xargs malla get
@@ -88,6 +89,7 @@ func (c ConvertCmd) Run(env *Env) error {
 	if err != nil {
 		return err
 	}
+	all.refs = slices.DeleteFunc(all.refs, func(ref string) bool { return all.results[ref] })
 	if c.Name != "" && len(all.refs) > 1 {
 		return Usage("--name works with one file, but you chose %d: leave it out, or convert them one by one", len(all.refs))
 	}

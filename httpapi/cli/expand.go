@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
@@ -16,6 +17,8 @@ type selection struct {
 	refs    []string // arguments, and references to the files of folders
 	known   fileSet
 	folders []string // paths of the folders; "" is the top level
+
+	results map[string]bool // those of refs that were converted from another file of their folder
 }
 
 // expand replaces the folders among refs with their audio and video files. A folder needs no slash at
@@ -24,6 +27,7 @@ func (s *session) expand(ctx context.Context, refs ...string) (all selection, er
 	if all.known, err = s.lookUp(ctx, refs...); err != nil {
 		return all, err
 	}
+	all.results = map[string]bool{}
 	for _, ref := range refs {
 		marked, folder := strings.HasSuffix(ref, "/"), strings.Trim(strings.TrimPrefix(ref, "./"), "/")
 		if !marked && (strings.Trim(folder, ".") == "" || len(all.known.find(ref)) > 0) {
@@ -42,8 +46,14 @@ func (s *session) expand(ctx context.Context, refs ...string) (all selection, er
 		}
 		all.folders = append(all.folders, folder)
 		all.known.addItems(items)
+		stems := map[string]bool{}
 		for _, m := range items {
-			all.refs = append(all.refs, all.known.exact(m))
+			stems[strings.TrimSuffix(m.Name, path.Ext(m.Name))] = true
+		}
+		for _, m := range items {
+			ref := all.known.exact(m)
+			stem, _, converted := strings.Cut(m.Name, "_converted")
+			all.refs, all.results[ref] = append(all.refs, ref), converted && m.JobID != "" && stems[stem]
 		}
 	}
 	return all, nil
