@@ -47,6 +47,9 @@ func (c *Client) Clone() *Client {
 
 // do sends a request to the node at base, unless that is frozen or belongs to another mesh.
 func (c *Client) do(base string, req *http.Request) (*http.Response, error) {
+	if c.Trusted == "" {
+		return c.http().Do(req)
+	}
 	if err := c.checkNode(base, req); err != nil {
 		return nil, &url.Error{Op: req.Method, URL: base, Err: unsentError{err}}
 	}
@@ -85,7 +88,7 @@ func (c *Client) checkNode(base string, req *http.Request) error {
 	heard, mesh := c.heard[base], c.MeshID
 	c.mu.Unlock()
 	ctx := req.Context()
-	if heard.IsZero() && mesh != "" && c.Trusted != "" && base != c.Trusted {
+	if heard.IsZero() && mesh != "" && base != c.Trusted {
 		there, err := c.probe(ctx, base)
 		if err == nil && there.Mesh != mesh {
 			return errOtherMesh

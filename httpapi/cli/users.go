@@ -80,7 +80,7 @@ func (a AtNode) signedIn(env *Env) (*session, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.Client = &api.Client{Base: s.given[0], Others: s.given[1:], HTTP: s.HTTP, Token: token, Consistency: a.consistency()}
+	s.Client = &api.Client{Base: s.given[0], Others: s.given[1:], Trusted: s.given[0], HTTP: s.HTTP, Token: token, Consistency: a.consistency()}
 	return s, nil
 }
 
