@@ -256,6 +256,16 @@ func (n *Node) Forget(ctx context.Context, id string) error {
 // Strength implements [httpapi.Mesh].
 func (n *Node) Strength() httpapi.Strength {
 	s := n.cluster.Strength()
+	// Pings notice a failure seconds before gossip does, and the findings already report it.
+	responding := s.Voters
+	for _, other := range n.Nodes() {
+		if role := cluster.Role(other.Role); (role == cluster.Leader || role == cluster.Voter) && other.State != string(cluster.Alive) {
+			responding--
+		}
+	}
+	if silent := s.Alive - responding; silent > 0 {
+		s.Alive, s.Survives = responding, s.Survives-silent
+	}
 	return httpapi.Strength{Nodes: s.Nodes, Voters: s.Voters, Alive: s.Alive, Survives: s.Survives, Text: s.String()}
 }
 

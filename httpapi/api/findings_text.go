@@ -42,7 +42,7 @@ func (f Finding) String() string {
 	case FoundStopped:
 		return fmt.Sprintf("only %d of %d voting nodes are online, so the mesh is read-only: start %s again", f.Count, f.Of, who)
 	case FoundGone, FoundOff, FoundSilent:
-		what := map[string]string{FoundGone: are + " offline", FoundOff: are + " stopped", FoundSilent: are + " not responding"}[f.Kind]
+		what := map[string]string{FoundGone: are + " offline", FoundOff: are + " stopped", FoundSilent: are + " unresponsive"}[f.Kind]
 		if f.For > 0 {
 			what = plural("has been", "have been") + strings.TrimPrefix(what, are)
 		}
