@@ -9,8 +9,8 @@ func (c call) createJoinCode() error {
 	if c.NewJoinCode == nil {
 		return state.Errorf(state.Conflict, "this server is not a node that others can join")
 	}
-	if err := c.Refresh(); err != nil { // for the addresses
-		return err
+	if c.Refresh() != nil { // for the addresses
+		return state.Errorf(state.NoLeader, "join codes work only while most nodes are online: malla status shows which ones to start")
 	}
 	code, now := c.NewJoinCode(), c.Env.Now().UTC()
 	id := state.TicketID(code.Token.ID())
