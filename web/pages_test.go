@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"malla/cluster/state"
 	"malla/node/ffmpeg"
 )
 
@@ -256,6 +257,17 @@ func TestBothLanguagesSayEverything(t *testing.T) {
 		}
 	}
 	checkUse(t, en, scripts)
+}
+
+func TestAuditViewKnowsEveryKind(t *testing.T) {
+	scripts := sources(t, ".js")
+	for _, kind := range state.AuditActions {
+		for file, prefix := range map[string]string{"audit.js": "", "i18n/en-people.js": "audit.kind.", "i18n/es-people.js": "audit.kind."} {
+			if want := "'" + prefix + string(kind) + "'"; !strings.Contains(scripts["assets/js/"+file], want) {
+				t.Errorf("%s lacks %s", file, want)
+			}
+		}
+	}
 }
 
 // saidByNodes are the English words of GET /formats, by the keys under which the page has them in other languages.

@@ -520,6 +520,11 @@ export const changeSettings = (/** @type {object} */ to) => call('/settings', { 
 /** Running and queued work per user, for administrators. */
 export const work = async () => (await call('/cluster/work', { quiet: true })).users;
 export const lostFiles = () => call('/cluster/lost');
+const aboutJoining = { no_leader: 'join.noMajority', unavailable: 'join.noMajority' };
+export const joinCodes = async () => (await call('/cluster/join-codes', { quiet: true })).codes;
+/** Does not retry if the mesh is busy, because a held upgrade does not end by itself. */
+export const createJoinCode = () => call('/cluster/join-codes', { method: 'POST', quiet: true, meanings: aboutJoining });
+export const revokeJoinCode = (/** @type {string} */ id) => call(`/cluster/join-codes/${enc(id)}`, { method: 'DELETE', meanings: aboutJoining });
 export const secret = () => call('/cluster/secret');
 export const replaceSecret = (/** @type {boolean} */ endSessions) => call('/cluster/secret/rotate', { method: 'POST', json: { sessions: endSessions ? 'end' : 'keep' } });
 /** The statistics of the last hours. */

@@ -23,7 +23,7 @@ const icons = {
   people: ['opened', 'closed'],
   link: ['invitation_made', 'invitation_ended', 'link_made', 'link_changed', 'link_ended'],
   settings: ['limits_changed', 'settings_changed'],
-  node: ['node_removed', 'backup_taken'],
+  node: ['join_code_created', 'join_code_used', 'join_code_revoked', 'node_removed', 'backup_taken'],
   folder: ['folder_added', 'folder_removed'],
 };
 const kinds = Object.values(icons).flat();

@@ -8,12 +8,13 @@ import { signal } from '../vendor/preact/signals.js';
 import { addressOf } from './router.js';
 import { bytes, decimal, listed, long } from './format.js';
 import { has, t, tn } from './i18n.js';
+import { AddMachineButton } from './joincodes.js';
 import { ForgetButton, UndrainButton } from './nodeactions.js';
 import { openLost } from './damaged.js';
 import { Button, icon } from './components.js';
 
 /** @typedef {import('./components.js').Children} Children */
-/** @typedef {{kind: string, level: string, nodes?: string[], for_seconds?: number, left_seconds?: number, bytes?: number, count?: number, of?: number, files?: string, edge?: boolean, waits?: string, versions?: string[]}} Finding */
+/** @typedef {{kind: string, level: string, nodes?: string[], for_seconds?: number, left_seconds?: number, bytes?: number, count?: number, of?: number, files?: string, edge?: boolean, cure?: string, waits?: string, versions?: string[]}} Finding */
 
 /** Ticks every second, to update elapsed times. */
 export const second = signal(0);
@@ -63,21 +64,25 @@ function risks({ files = '', edge }) {
 }
 
 /** The recommended action for a finding. @param {Finding} found */
-function cure({ kind, nodes = [], waits }) {
+function cure({ kind, nodes = [], waits, cure: instead }) {
   if (waits === 'uploads') return t('cure.stuck.uploads');
-  const one = 'cure.' + kind;
+  const one = 'cure.' + (instead ?? kind);
   const key = nodes.length > 1 && has(`${one}.many`) ? `${one}.many` : one;
   return has(key) ? t(key, { nodes: named(nodes) }) : '';
 }
 
-/** The button for the recommended action, for administrators. @param {{found: Finding, done: () => void}} props */
-function Action({ found: { kind, nodes = [] }, done }) {
+/** Whether the mesh has the majority that it needs to remove a node. @param {Finding[]} findings */
+export const canRemoveNodes = (findings) => !findings.some((found) => found.cure);
+
+/** The button for the recommended action, for administrators. @param {{found: Finding, canRemove: boolean, done: () => void}} props */
+function Action({ found: { kind, nodes = [] }, canRemove, done }) {
+  if (['alone', 'pair', 'edge'].includes(kind)) return h(AddMachineButton, null);
   if (['full', 'noroom', 'filling'].includes(kind)) return h('a', { class: 'button compact', href: addressOf('people') }, t('people.title'));
   if (['waiting', 'refused'].includes(kind)) return h('a', { class: 'button compact', href: addressOf('conversions') }, t('waiting.show'));
   if (kind === 'zones') return h('a', { class: 'button compact', href: addressOf('settings', { part: 'server' }) }, t('settings.title'));
   if (kind === 'lost') return h(Button, { class: 'compact', id: 'lost-which', run: openLost }, t('lost.which'));
   if (nodes.length !== 1) return null; // for several nodes, the buttons are on their cards
-  if (['gone', 'off', 'empty'].includes(kind)) return h(ForgetButton, { name: nodes[0], done });
+  if (canRemove && ['gone', 'off', 'empty'].includes(kind)) return h(ForgetButton, { name: nodes[0], done });
   if (['stuck', 'draining'].includes(kind)) return h(UndrainButton, { name: nodes[0], done });
   return null;
 }
@@ -95,15 +100,16 @@ const icons = { bad: 'alert', risk: 'alert', note: 'info' };
  */
 export function Condition({ findings, heard, isAdmin, done, children }) {
   const worst = findings[0]?.level === 'note' ? undefined : findings[0];
+  const canRemove = canRemoveNodes(findings);
   const rest = worst ? findings.slice(1) : findings;
   return h('section', { class: 'card condition', id: 'condition', 'data-level': worst?.level ?? 'good' },
     h('span', { class: 'condition-mark' }, icon(worst ? 'alert' : 'check')),
     h('div', { class: 'condition-text' },
       h('div', { role: 'status' }, h('h1', { 'data-found': worst?.kind }, worst ? sentence(worst, heard) : t('found.fine'))),
-      worst && h('p', { class: 'condition-cure' }, cure(worst), isAdmin && h(Action, { found: worst, done })),
+      worst && h('p', { class: 'condition-cure' }, cure(worst), isAdmin && h(Action, { found: worst, canRemove, done })),
       h('p', { class: 'muted' }, children)),
     rest.length > 0 && h('ul', { class: 'condition-rest' }, rest.map((found) => h('li', { key: found.kind + found.nodes, 'data-found': found.kind, 'data-level': found.level },
       icon(icons[/** @type {'note'} */ (found.level)] ?? 'info', 'icon-small'),
       h('p', null, sentence(found, heard), ' ', h('span', { class: 'muted' }, cure(found))),
-      isAdmin && h(Action, { found, done })))));
+      isAdmin && h(Action, { found, canRemove, done })))));
 }

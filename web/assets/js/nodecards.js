@@ -6,8 +6,10 @@
 import { useLayoutEffect, useRef } from '../vendor/preact/hooks.js';
 import { h } from '../vendor/preact/preact.js';
 import { useSignal } from '../vendor/preact/signals.js';
+import { canRemoveNodes } from './findings.js';
 import { ago, bytes, decimal, percent, span } from './format.js';
 import { has, t } from './i18n.js';
+import { AddMachineButton } from './joincodes.js';
 import { place } from './meshlayout.js';
 import { DrainButton, ForgetButton, UndrainButton } from './nodeactions.js';
 import { Button, icon } from './components.js';
@@ -74,10 +76,10 @@ export function Nodes({ nodes, findings, isAdmin, done }) {
   const chosen = nodes.find((node) => node.worker_id === pressed.value);
   const detailed = isMany ? [...new Set([chosen, ...ill])].flatMap((node) => node ?? []) : nodes;
   return h('section', { class: 'dash-part', 'aria-labelledby': 'picture-title' },
-    h('div', { class: 'dash-head' }, h('h2', { id: 'picture-title' }, t('picture.title')), isMany && h('p', { class: 'muted small' }, t('picture.hint'))),
+    h('div', { class: 'dash-head' }, h('h2', { id: 'picture-title' }, t('picture.title')), isMany && h('p', { class: 'muted small' }, t('picture.hint')), isAdmin && h(AddMachineButton, null)),
     h(Picture, { nodes, worst, pressed: isMany ? pressed.value : '', press: isMany ? (name) => { pressed.value = pressed.peek() === name ? '' : name; } : undefined }),
     h('ul', { class: `node-cards ${isMany ? '' : 'all'}`, id: 'node-cards', 'aria-label': t('picture.details') }, detailed.map((node) => h(Card, {
-      key: node.worker_id, node, trouble: worst.get(node.worker_id), isAdmin, done, close: node === chosen && isMany ? () => { pressed.value = ''; } : undefined,
+      key: node.worker_id, node, trouble: worst.get(node.worker_id), isAdmin, canRemove: canRemoveNodes(findings), done, close: node === chosen && isMany ? () => { pressed.value = ''; } : undefined,
     }))));
 }
 
@@ -114,8 +116,8 @@ function Spot({ node, at, trouble, isPressed, press }) {
     press ? h('button', { type: 'button', 'aria-label': says, 'aria-pressed': isPressed, onClick: () => press(name) }, look) : look);
 }
 
-/** @param {{node: Worker, trouble?: Finding, isAdmin: boolean, done: () => void, close?: () => void}} props */
-function Card({ node, trouble, isAdmin, done, close }) {
+/** @param {{node: Worker, trouble?: Finding, isAdmin: boolean, canRemove: boolean, done: () => void, close?: () => void}} props */
+function Card({ node, trouble, isAdmin, canRemove, done, close }) {
   const name = node.worker_id;
   const level = levelOf(node, trouble);
   const isGone = node.status === 'offline';
@@ -129,7 +131,7 @@ function Card({ node, trouble, isAdmin, done, close }) {
     isAdmin && h('div', { class: 'node-actions' },
       !isGone && !node.draining && h(DrainButton, { name, done }),
       node.draining && h(UndrainButton, { name, done }),
-      (isGone || node.draining === 'empty') && h(ForgetButton, { name, done })));
+      canRemove && (isGone || node.draining === 'empty') && h(ForgetButton, { name, done })));
 }
 
 /** How much a node still has to copy, and what it is waiting for. @param {{node: Worker}} props */
