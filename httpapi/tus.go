@@ -279,7 +279,7 @@ func uploadName(meta map[string]string) string {
 
 // parseUploadMetadata parses the metadata of an upload.
 func parseUploadMetadata(meta map[string]string) (state.Arrival, error) {
-	file := state.Arrival{Name: uploadName(meta), Path: library.PathOf(meta[api.FolderMeta]), Beside: meta["beside"] == "true"}
+	file := state.Arrival{Name: uploadName(meta), Path: library.PathOf(meta[api.FolderMeta]), Beside: meta["beside"] == "true", Place: meta["place"] == "true"}
 	if meta["loose"] != "true" { // a loose file's folder is not an album
 		file.Album = meta[api.FolderMeta]
 	}

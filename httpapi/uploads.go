@@ -297,7 +297,15 @@ func (a *API) addToLibrary(ctx context.Context, one state.Arrival) (state.Media,
 	if a.cfg.State.View().Level() < state.SettingsLevel {
 		one.Uploads = nil
 	}
-	return a.cfg.Arrive(ctx, one)
+	m, index, err := a.cfg.Arrive(ctx, one)
+	if err != nil || !one.Place || m.Folder != "" {
+		return m, index, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, proposeTime)
+	defer cancel()
+	to := state.Placement{ID: m.ID, Path: library.DefaultPath(&m)}
+	placed, _ := a.cfg.Proposer.Propose(ctx, state.PlaceFiles{Owner: m.Owner, Shelve: true, Files: []state.Placement{to}}) // otherwise the leader does it soon
+	return m, max(index, placed.Index), nil
 }
 
 // defaultArrive is the default [Config.Arrive], which uses Library.Import. Import does not know about

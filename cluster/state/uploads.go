@@ -70,6 +70,7 @@ type Arrival struct {
 	Album   string    // path from which to derive the album if the tags have none; may be empty
 	Beside  bool      // it is a sidecar file: see [Sidecar]
 	Put     *Put      // with Path: accept any file, and store non-media as a sidecar file
+	Place   bool      // without Path: give it its default path at once, not in the next batch
 
 	Recording uint64    // of a file in a served folder: see [Media]
 	Extends   blobs.Ref // SHA-256 of the earlier version of that file, if data was only appended to it

@@ -29,6 +29,7 @@ type File struct {
 	Loose   bool      // its folder is not an album
 	Beside  bool      // it is a sidecar file, such as a cover, subtitles or a booklet
 	Replace bool      // replace the file with the same path or name
+	Place   bool      // without Path: give it a path at once, not within a few seconds
 	Seen    string    // hex SHA-256 of the library's version that this file is based on; empty if unknown
 
 	Location string                // URL of an earlier upload to resume; "": start a new one
@@ -143,7 +144,7 @@ func (f File) creationRequest() request {
 	if f.Seen != "" {
 		meta += ",seen " + base64.StdEncoding.EncodeToString([]byte(f.Seen))
 	}
-	for name, is := range map[string]bool{"beside": f.Beside, "loose": f.Loose, "replace": f.Replace} {
+	for name, is := range map[string]bool{"beside": f.Beside, "loose": f.Loose, "replace": f.Replace, "place": f.Place} {
 		if is {
 			meta += "," + name + " " + base64.StdEncoding.EncodeToString([]byte("true"))
 		}

@@ -124,6 +124,7 @@ func TestTokensRunTheCommandsOfTheirScope(t *testing.T) {
 	}
 	dir, long := tapes(t), nodetest.File(t, "long.wav", tone(600, 440))
 	scripts["upload"].ok("put", dir, long, "-s", server)
+	s.ok("share", "/long.wav")
 	if err := os.Chtimes(filepath.Join(dir, "2.wav"), time.Time{}, time.Now().Add(time.Hour)); err != nil {
 		t.Fatal(err)
 	}

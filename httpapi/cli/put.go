@@ -432,7 +432,7 @@ func (p *uploader) send(f localFile, seen string) (api.Media, error) {
 	defer p.end(way)
 	up := api.File{
 		Name: way.name, Body: file, Size: info.Size(), Path: f.libraryPath,
-		Written: info.ModTime(), Beside: f.sidecar, Loose: f.loose, Replace: p.replace, Seen: seen,
+		Written: info.ModTime(), Beside: f.sidecar, Loose: f.loose, Replace: p.replace, Seen: seen, Place: f.libraryPath == "",
 		Progress: func(sent int64) { p.advance(way, sent) },
 		Moved:    func(node string) { p.printNotice("%s continues on %s", sanitize(way.name), sanitize(node)) },
 		Limited: func(n int64) {

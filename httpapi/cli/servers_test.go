@@ -100,7 +100,7 @@ func TestFailoverWithAToken(t *testing.T) {
 		learned.ok("ls", "-s", first)
 		fresh.fails(exitUnavailable, "no answer", "ls", "-s", first)
 		fresh.ok("put", nodetest.File(t, "a.wav", tone(1, 440)), "-s", both)
-		s.ok("ls", "-s", both)
+		s.ok("share", "/a.wav", "-s", both) // it has its path at once
 		if saved, err := os.ReadFile(filepath.Join(learned.env.ConfigDir, "nodes.json")); err != nil || bytes.Contains(saved, []byte(learned.env.Token)) {
 			t.Errorf("nodes.json: %s, %v", saved, err)
 		}
