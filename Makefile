@@ -116,11 +116,10 @@ gossip: ## test gossip with 100 nodes in one process while all CPUs are busy, an
 	@.ci/install go
 	$(GO) test -count=1 -v -run Crowd ./cluster -args $(or $(ARGS),-limits)
 
-demo: ## start three local nodes, then upload, convert to every format, share, and download from another node (ARGS=--exit exits when done)
+demo: ## start five local nodes and convert a film while you kill them (ARGS=--chaos kills them for you; ARGS=--exit exits when done)
 	@.ci/install go ffmpeg
 	@$(MAKE) --no-print-directory build
-	@$(GO) build -buildvcs=false -o bin/demo ./examples/demo
-	@exec bin/demo $(ARGS)
+	@exec bin/malla demo $(ARGS)
 
 screenshots: ## save screenshots of every view (desktop and phone, light and dark) in .cache/screenshots (ARGS='-mockups DIR': each next to its mock-up; ARGS='-pictures DIR': with real covers)
 	@.ci/install go ffmpeg chromium

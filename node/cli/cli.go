@@ -13,11 +13,14 @@ import (
 // Commands lists the commands that run on a node's machine.
 type Commands struct {
 	Serve   serveCmd    `cmd:"" help:"Run a node of the mesh."`
+	Demo    demoCmd     `cmd:"" help:"Try a temporary mesh: convert a film while you kill nodes."`
 	Fsck    fsckCmd     `cmd:"" help:"Check the data directory of a stopped node."`
 	Recover recoverCmd  `cmd:"" help:"Recover a mesh from one node after a majority of nodes is permanently lost."`
 	Restore restoreCmd  `cmd:"" help:"Restore a backup as a new mesh."`
 	Check   checkLogCmd `cmd:"" name:"check-log" hidden:""`
 	Secret  secretCmd   `cmd:"" help:"Generate a secret for a new mesh, or replace the secret of a running mesh."`
+
+	DemoWatchdog demoWatchdogCmd `cmd:"" hidden:""`
 }
 
 // secretCmd groups the commands for the mesh secret.

@@ -1,0 +1,120 @@
+package demo
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"malla/httpapi/api"
+)
+
+// A failure is a time during which one node was down.
+type failure struct {
+	node         string
+	kind         condition
+	leader       bool
+	began, ended time.Time // ended is zero while it lasts
+	written      time.Time // when the mesh confirmed its first write after began; zero until then
+}
+
+// noteFailure records that a node went down, and starts to measure. The caller holds the lock.
+func (d *demo) noteFailure(ctx context.Context, n *node, kind condition) {
+	if n.is == paused {
+		n.is, n.failure.kind = kind, kind // to the mesh, it is the same failure
+		return
+	}
+	lacked := d.lacksMajority()
+	f := &failure{node: n.name, kind: kind, leader: n.status.Role == "leader", began: time.Now()}
+	n.is, n.failure = kind, f
+	n.endUp()
+	if d.lacksMajority() && !lacked {
+		d.log("No majority: the mesh waits until enough nodes are back")
+	}
+	if input := d.job.InputID; active(d.job) {
+		d.failures = append(d.failures, f)
+		d.tasks.Go(func() { d.timeWrite(ctx, f, input) })
+	}
+}
+
+// timeWrite measures when the mesh accepts a change again, by creating a link that lasts a minute.
+func (d *demo) timeWrite(ctx context.Context, f *failure, item string) {
+	err := d.persist(ctx, func() error {
+		// A request that was forwarded to a paused leader would outlast the election.
+		limited, cancel := context.WithTimeout(ctx, time.Second+time.Since(f.began)/4)
+		defer cancel()
+		return d.ask(limited, &api.Client{}, d.anyNode(), func(ctx context.Context, c *api.Client) error {
+			_, err := c.Share(ctx, item, 1)
+			return err
+		})
+	})
+	if now := time.Now(); err == nil {
+		d.locked(func() { f.written = now })
+	}
+}
+
+// A cost is what one failure did to a job.
+type cost struct {
+	tasks    int           // that had to start again
+	work     time.Duration // that the node had spent on them
+	requeued time.Time     // when the mesh took the last of them from the node
+}
+
+// costs assigns each lost attempt to the first failure of its node that overlaps it. It also returns
+// the number of attempts that no failure explains.
+func costs(job api.Job, failures []*failure) (all []cost, others int) {
+	all = make([]cost, len(failures))
+	for _, task := range job.Tasks {
+		for _, a := range task.Attempts {
+			i := -1
+			for j, f := range failures {
+				overlaps := f.node == a.Node && f.began.Before(a.Ended) && (f.ended.IsZero() || a.Began.Before(f.ended))
+				if overlaps && (i < 0 || failures[i].kind == paused) { // a task can survive a pause
+					i = j
+				}
+			}
+			if i < 0 {
+				others++
+				continue
+			}
+			all[i].tasks++
+			all[i].work += max(0, failures[i].began.Sub(cmp.Or(a.Began, a.Ended)))
+			if a.Ended.After(all[i].requeued) {
+				all[i].requeued = a.Ended
+			}
+		}
+	}
+	return all, others
+}
+
+// summary describes a finished job, and what each failure cost.
+func summary(job api.Job, failures []*failure) (lines []string) {
+	if job.Status == api.Completed {
+		var workers []string
+		for _, t := range job.Tasks {
+			if t.State == "finished" && !slices.Contains(workers, t.Node) {
+				workers = append(workers, t.Node)
+			}
+		}
+		lines = append(lines, fmt.Sprintf("Converted %s in %s: %s on %s, %s.", printable(job.InputFile), between(job.CreatedAt, job.CompletedAt),
+			count(max(1, job.Segments), "segment"), count(len(workers), "node"), count(len(failures), "failure")))
+	}
+	const row = "%-22s %7s %8s %11s %9s %7s %9s"
+	if len(failures) > 0 {
+		lines = append(lines, fmt.Sprintf(row, "FAILURE", "AT", "DOWN", "NEXT WRITE", "REQUEUED", "REDONE", "WORK LOST"))
+	}
+	all, others := costs(job, failures)
+	for i, f := range failures {
+		name := fmt.Sprint(f.node, " ", f.kind)
+		if f.leader {
+			name += " (leader)"
+		}
+		lines = append(lines, fmt.Sprintf(row, name, between(job.CreatedAt, f.began), between(f.began, cmp.Or(f.ended, time.Now())),
+			between(f.began, f.written), between(f.began, all[i].requeued), count(all[i].tasks, "task"), seconds(all[i].work.Seconds())))
+	}
+	if others > 0 {
+		lines = append(lines, fmt.Sprintf("The mesh repeated %s for other reasons, such as a slow node.", count(others, "task")))
+	}
+	return lines
+}

@@ -1,0 +1,137 @@
+package demo
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"malla/httpapi/api"
+)
+
+// stallLimit ends an unattended demo. It is longer than the mesh waits for a stalled task.
+const stallLimit = 10 * time.Minute
+
+// convert requests the conversion and waits until it has ended.
+func (d *demo) convert(ctx context.Context) (job api.Job, err error) {
+	d.begin("Converting %s to MP4", d.film.name)
+	var asked api.Converting
+	err = d.retry(ctx, func(ctx context.Context, c *api.Client) (err error) {
+		// Deinterlacing may change the number of frames.
+		options := fmt.Appendf(nil, `{"copy":"never","deinterlace":"never","preset":%q}`, d.film.preset)
+		asked, err = c.Convert(ctx, api.ConvertRequest{InputFile: d.film.id, OutputFormat: "mp4", Options: options})
+		return err
+	})
+	if err != nil {
+		return job, fmt.Errorf("convert %s: %w", d.film.name, err)
+	}
+	d.locked(func() {
+		d.job, d.failures, d.step = api.Job{ID: asked.JobID, InputFile: d.film.name, InputID: d.film.id}, nil, ""
+	})
+	if d.cfg.Chaos {
+		d.tasks.Go(func() { d.causeChaos(ctx) })
+	}
+	progressed := time.Now()
+	err = d.until(ctx, func() bool {
+		if d.keys || d.job.Progress != job.Progress {
+			progressed = time.Now()
+		}
+		job = d.job
+		return !active(job) || time.Since(progressed) > stallLimit
+	})
+	if err == nil && active(job) {
+		err = fmt.Errorf("the conversion made no progress for %s", stallLimit)
+	}
+	return job, err
+}
+
+// deleteOutput keeps the next conversion from reusing the result.
+func (d *demo) deleteOutput(ctx context.Context, job api.Job) error {
+	d.begin("Deleting %s", job.OutputFile)
+	return d.retry(ctx, func(ctx context.Context, c *api.Client) error {
+		if _, err := c.Delete(ctx, job.OutputID); unlessGone(err) != nil {
+			return err
+		}
+		return unlessGone(c.Purge(ctx, job.OutputID))
+	})
+}
+
+func unlessGone(err error) error {
+	if p, ok := errors.AsType[*api.Problem](err); ok && p.Status == http.StatusNotFound {
+		return nil
+	}
+	return err
+}
+
+func active(job api.Job) bool {
+	return job.ID != "" && job.Status != api.Completed && job.Status != api.Failed
+}
+
+// updateJob replaces the job and logs what has changed.
+func (s *state) updateJob(job api.Job) {
+	old := s.job
+	s.job = job
+	if job.Segments > 0 && old.Segments == 0 {
+		s.log("The mesh split the film into %d segments", job.Segments)
+	}
+	if job.Whole != "" && old.Whole == "" {
+		s.log("Not split: %s", job.Whole)
+	}
+	if job.Redone != old.Redone {
+		s.log("Starting over: %s", job.Redone)
+	}
+	for _, task := range job.Tasks {
+		var was api.Task
+		if i := slices.IndexFunc(old.Tasks, func(t api.Task) bool { return t.ID == task.ID }); i >= 0 {
+			was = old.Tasks[i]
+		}
+		if task.Node == "" || task.Attempt == was.Attempt {
+			continue
+		}
+		if n := len(task.Attempts); n == 0 {
+			s.logRoutine("%s works on %s (%.0f%% done)", task.Node, s.taskName(task), job.Progress)
+		} else if from := task.Attempts[n-1].Node; from != task.Node {
+			s.log("%s takes over %s from %s", task.Node, s.taskName(task), from)
+		} else {
+			s.log("%s repeats %s", task.Node, s.taskName(task))
+		}
+	}
+}
+
+// logRoutine adds an event that the screen shows in its table instead.
+func (s *state) logRoutine(format string, args ...any) {
+	if !s.keys {
+		s.log(format, args...)
+	}
+}
+
+// tasksOf returns the tasks that a node has, with its segments first.
+func (s *state) tasksOf(n *node) []api.Task {
+	var segments, others []api.Task
+	for _, t := range s.job.Tasks {
+		switch {
+		case t.State != "assigned" || t.Node != n.name:
+		case t.Kind == "segment":
+			segments = append(segments, t)
+		default:
+			others = append(others, t)
+		}
+	}
+	return append(segments, others...)
+}
+
+func (s *state) segments() []api.Task {
+	return slices.DeleteFunc(slices.Clone(s.job.Tasks), func(t api.Task) bool { return t.Kind != "segment" })
+}
+
+func (s *state) taskName(task api.Task) string {
+	switch task.Kind {
+	case "segment":
+		return fmt.Sprint("segment ", 1+slices.IndexFunc(s.segments(), func(t api.Task) bool { return t.ID == task.ID }))
+	case "convert":
+		return "the film"
+	}
+	return "the " + task.Kind
+}
