@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -55,8 +56,8 @@ func TestConversionToEveryFormatAcrossProcesses(t *testing.T) {
 		if !bytes.Equal(download(item.ID), data) {
 			t.Errorf("%s has other bytes on the third node", name)
 		}
-		for _, format := range testmedia.Formats {
-			if name == "film.mp4" || !testmedia.HasPictures(format) {
+		for i, format := range testmedia.Formats {
+			if name == "film.mp4" || i < slices.Index(testmedia.Formats, "mp4") { // audio formats come first
 				asked, err := first.Convert(ctx, api.ConvertRequest{InputFile: name, OutputFormat: format})
 				must(err)
 				ids = append(ids, asked.JobID)

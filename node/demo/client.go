@@ -61,6 +61,14 @@ func (d *demo) signIn(ctx context.Context) error {
 		}
 	})
 	d.tasks.Go(func() { d.poll(ctx) })
+	return nil
+}
+
+// waitForVoters waits until the mesh survives as many failures as its size allows.
+func (d *demo) waitForVoters(ctx context.Context) error {
+	d.begin("Waiting until the nodes can vote")
+	limited, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
 	want := []int{0, 1, 2, 3, 3, 5}[min(len(d.nodes), 5)]
 	if err := d.until(limited, func() bool {
 		_, voters := d.voters()

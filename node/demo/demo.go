@@ -167,12 +167,7 @@ func (d *demo) run(ctx context.Context) error {
 }
 
 func (d *demo) takeSteps(ctx context.Context) error {
-	if d.cfg.Film == "" {
-		if err := d.generateFilm(ctx); err != nil {
-			return err
-		}
-	}
-	for _, step := range []func(context.Context) error{d.checkSpace, d.startMesh, d.signIn, d.upload} {
+	for _, step := range []func(context.Context) error{d.checkSpace, d.startMesh, d.signIn, d.generateFilm, d.waitForVoters, d.upload} {
 		if err := step(ctx); err != nil {
 			return err
 		}

@@ -61,27 +61,36 @@ type cost struct {
 	requeued time.Time     // when the mesh took the last of them from the node
 }
 
-// costs assigns each lost attempt to the first failure of its node that overlaps it. It also returns
-// the number of attempts that no failure explains.
+// costs returns the cost of each failure, and the number of lost attempts that none explains.
 func costs(job api.Job, failures []*failure) (all []cost, others int) {
 	all = make([]cost, len(failures))
 	for _, task := range job.Tasks {
-		for _, a := range task.Attempts {
-			i := -1
-			for j, f := range failures {
-				overlaps := f.node == a.Node && f.began.Before(a.Ended) && (f.ended.IsZero() || a.Began.Before(f.ended))
-				if overlaps && (i < 0 || failures[i].kind == paused) { // a task can survive a pause
-					i = j
+		// The successful attempt counts too: a node that restarts quickly keeps it, but starts over.
+		final := api.Attempt{Node: task.Node, Began: task.AssignedAt, Ended: task.FinishedAt}
+		for number, a := range append(slices.Clone(task.Attempts), final) {
+			lost := number < len(task.Attempts)
+			var hits []int
+			for i, f := range failures {
+				if f.node == a.Node && f.began.Before(a.Ended) && (f.ended.IsZero() || a.Began.Before(f.ended)) {
+					hits = append(hits, i)
 				}
 			}
-			if i < 0 {
+			if lost && len(hits) == 0 {
 				others++
-				continue
 			}
-			all[i].tasks++
-			all[i].work += max(0, failures[i].began.Sub(cmp.Or(a.Began, a.Ended)))
-			if a.Ended.After(all[i].requeued) {
-				all[i].requeued = a.Ended
+			var work time.Duration
+			since := cmp.Or(a.Began, a.Ended)
+			for _, i := range hits {
+				f, c := failures[i], &all[i]
+				work += max(0, f.began.Sub(since))
+				since = f.ended
+				requeued := lost && i == hits[len(hits)-1]
+				if requeued || f.kind != paused && work > 0 {
+					c.tasks, c.work, work = c.tasks+1, c.work+work, 0
+				}
+				if requeued && a.Ended.After(c.requeued) {
+					c.requeued = a.Ended
+				}
 			}
 		}
 	}

@@ -54,10 +54,10 @@ func openFilm(ctx context.Context, r *ffmpeg.Runner, path string) (f film, err e
 	return f, nil
 }
 
-// generateFilm measures this machine, and makes a film that takes [Config.Duration] to convert.
+// generateFilm makes a film that takes [Config.Duration] to convert here, unless the user named one.
 func (d *demo) generateFilm(ctx context.Context) error {
-	if err := d.checkSpace(ctx); err != nil {
-		return err
+	if d.cfg.Film != "" {
+		return nil
 	}
 	d.begin("Generating a film")
 	path := d.path("demo.mp4")
@@ -70,9 +70,11 @@ func (d *demo) generateFilm(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("generate a film: %w", err)
 	}
-	d.film, err = openFilm(ctx, d.ffmpeg, path)
+	if d.film, err = openFilm(ctx, d.ffmpeg, path); err != nil {
+		return err
+	}
 	d.film.preset = slowPreset
-	return err
+	return d.checkSpace(ctx)
 }
 
 // filmSeconds returns the length of the generated film, given the CPU time to convert one second.

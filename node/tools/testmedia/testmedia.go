@@ -1,4 +1,4 @@
-// Package testmedia generates songs and films for demos and tests with the local ffmpeg, and
+// Package testmedia generates songs and films for tools and tests with the local ffmpeg, and
 // inspects malla's output with ffprobe.
 package testmedia
 
@@ -56,9 +56,6 @@ var codecs = map[string]struct{ video, audio string }{
 	"mp4": {"h264", "aac"}, "avi": {"mpeg4", "mp3"}, "mkv": {"h264", "aac"},
 	"webm": {"vp9", "opus"}, "mov": {"h264", "aac"},
 }
-
-// HasPictures reports whether format is a video format.
-func HasPictures(format string) bool { return codecs[format].video != "" }
 
 // Facts are what ffprobe found in a file.
 type Facts struct {
