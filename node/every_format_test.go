@@ -45,7 +45,7 @@ func TestConversionToEveryFormatAcrossProcesses(t *testing.T) {
 		return got.Bytes()
 	}
 
-	must(testmedia.Song(ctx, filepath.Join(dir, "song.flac"), seconds, 1))
+	must(nodetest.Song(ctx, filepath.Join(dir, "song.flac"), seconds))
 	must(testmedia.Film(ctx, filepath.Join(dir, "film.mp4"), seconds, 1))
 	var ids []string
 	for _, name := range []string{"song.flac", "film.mp4"} {

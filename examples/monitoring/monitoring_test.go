@@ -73,7 +73,7 @@ func TestDashboardsHaveData(t *testing.T) {
 
 	user := &httpapi.Client{Base: m.URL(0)}
 	must(user.Signup(ctx, "ana", "a password for an hour"))
-	must(nil, testmedia.Song(ctx, filepath.Join(dir, "song.flac"), 3, 1))
+	must(nil, nodetest.Song(ctx, filepath.Join(dir, "song.flac"), 3))
 	must(nil, testmedia.Film(ctx, filepath.Join(dir, "film.mp4"), 3, 1))
 	for name, format := range map[string]string{"song.flac": "mp3", "film.mp4": "avi"} {
 		data, err := os.ReadFile(filepath.Join(dir, name))

@@ -123,7 +123,7 @@ func TestDemoCommand(t *testing.T) {
 	program, dir := nodetest.Program(t), t.TempDir()
 	short, song := filepath.Join(dir, "it's short.mkv"), filepath.Join(dir, "song.mp3")
 	must(t, testmedia.Film(t.Context(), short, 1, 1))
-	must(t, testmedia.Song(t.Context(), song, 1, 1))
+	must(t, nodetest.Song(t.Context(), song, 1))
 
 	t.Run("chaos", func(t *testing.T) {
 		s := newSession(t, program, "--chaos", "--nodes=3", "--duration=12s").startWithPipe()

@@ -124,7 +124,9 @@ func Run(ctx context.Context, cfg Config) (err error) {
 	if left := d.watchdog.close(); left != nil {
 		return left
 	}
-	fmt.Fprintln(cfg.Out, "Stopped all nodes and deleted their data.")
+	if d.nodes[0].is != unstarted {
+		fmt.Fprintln(cfg.Out, "Stopped all nodes and deleted their data.")
+	}
 	return err
 }
 

@@ -49,6 +49,9 @@ func (d *demo) convert(ctx context.Context) (job api.Job, err error) {
 
 // deleteOutput keeps the next conversion from reusing the result.
 func (d *demo) deleteOutput(ctx context.Context, job api.Job) error {
+	if job.OutputID == "" {
+		return nil
+	}
 	d.begin("Deleting %s", job.OutputFile)
 	return d.retry(ctx, func(ctx context.Context, c *api.Client) error {
 		if _, err := c.Delete(ctx, job.OutputID); unlessGone(err) != nil {

@@ -37,6 +37,9 @@ func (d *demo) conclude(ctx context.Context, job api.Job) error {
 }
 
 func (d *demo) verify(ctx context.Context, job api.Job) (verdict []string, err error) {
+	if job.Canceled && !d.cfg.Exit {
+		return []string{"The conversion was cancelled."}, nil
+	}
 	if job.Status != api.Completed {
 		return nil, fmt.Errorf("the conversion failed: %s", job.Error)
 	}

@@ -14,18 +14,6 @@ import (
 	"strings"
 )
 
-// Song writes a stereo melody of the given length, tagged with title, artist and album. The
-// extension of path selects the format. Different seeds give different bytes.
-func Song(ctx context.Context, path string, seconds float64, seed int) error {
-	base := 220 + seed%220
-	left := fmt.Sprintf(`0.3*sin(2*PI*%d*t*(1+0.25*mod(floor(t*2)\,4)))`, base)
-	right := fmt.Sprintf("0.3*sin(2*PI*%d*t)", base/2)
-	return ffmpeg(ctx,
-		"-f", "lavfi", "-i", fmt.Sprintf("aevalsrc=%s|%s:s=44100:d=%g,aformat=s16", left, right, seconds),
-		"-metadata", fmt.Sprintf("title=Song %d", seed), "-metadata", "artist=The Nodes", "-metadata", "album=Mesh",
-		path)
-}
-
 // Film writes a test pattern with a running clock and a tone.
 func Film(ctx context.Context, path string, seconds float64, seed int) error {
 	return ffmpeg(ctx,

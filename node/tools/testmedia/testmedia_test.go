@@ -16,7 +16,7 @@ func TestEveryFormatIsRecognised(t *testing.T) {
 	if err := Film(t.Context(), film, seconds, 1); err != nil {
 		t.Fatal(err)
 	}
-	if err := Song(t.Context(), song, seconds, 1); err != nil {
+	if err := ffmpeg(t.Context(), "-i", film, "-vn", "-metadata", "title=Song 1", song); err != nil {
 		t.Fatal(err)
 	}
 	if f, err := Probe(t.Context(), song); err != nil || f.Title != "Song 1" {
@@ -31,7 +31,7 @@ func TestEveryFormatIsRecognised(t *testing.T) {
 	for _, format := range Formats {
 		out := filepath.Join(dir, "out."+format)
 		rest, listed := args[format]
-		if !listed && !HasPictures(format) {
+		if !listed && codecs[format].video == "" {
 			rest = []string{"-vn"}
 		}
 		if err := ffmpeg(t.Context(), append(append([]string{"-i", film}, rest...), out)...); err != nil {
