@@ -247,6 +247,9 @@ func (e *Env) config() (*config, error) {
 	if e.ConfigDir != "" {
 		return loadConfig(e.ConfigDir)
 	}
+	if dir := os.Getenv("MALLA_CONFIG_DIR"); dir != "" {
+		return loadConfig(dir)
+	}
 	dir, err := os.UserConfigDir()
 	if err != nil {
 		return &config{Logins: map[string]account{}, saveErr: Usage("no configuration directory to save the login in: set HOME or XDG_CONFIG_HOME (%v)", err)}, nil

@@ -51,6 +51,7 @@ func (d *demo) signIn(ctx context.Context) error {
 		fmt.Fprintf(&env, "export %s=%s\n", strings.ToUpper(n.name), n.url())
 	}
 	fmt.Fprintf(&env, "export MALLA_SERVER=%s\nexport MALLA_TOKEN=%s\n", strings.Join(urls, ","), token)
+	fmt.Fprintf(&env, "export MALLA_CONFIG_DIR=%s\n", shellQuote(d.path("config")))
 	if err := os.WriteFile(d.path("env"), []byte(env.String()), 0o600); err != nil {
 		return err
 	}

@@ -123,7 +123,7 @@ func summary(job api.Job, failures []*failure) (lines []string) {
 			between(f.began, f.written), between(f.began, all[i].requeued), count(all[i].tasks, "task"), seconds(all[i].work.Seconds())))
 	}
 	if others > 0 {
-		lines = append(lines, fmt.Sprintf("The mesh repeated %s for other reasons, such as a slow node.", count(others, "task")))
+		lines = append(lines, fmt.Sprintf("The mesh also repeated %s of nodes that were up.", count(others, "task")))
 	}
 	return lines
 }
