@@ -44,8 +44,9 @@ func (c ShrinkCmd) Run(env *Env, s *session) error {
 	fmt.Fprintln(env.Stderr, "The node is restarting.")
 	ctx, cancel := context.WithTimeout(env.ctx, restartPatience)
 	defer cancel()
+	node := &api.Client{Base: s.Answered(), HTTP: s.HTTP} // the statistics are public, but refuse the token of --data
 	for {
-		if stats, err := s.WorkerStats(ctx); err == nil && stats.Strength.Nodes == 1 {
+		if stats, err := node.WorkerStats(ctx); err == nil && stats.Strength.Nodes == 1 {
 			return c.print(env, done, "Removed %s. The mesh has one node, and accepts changes again.\n", sanitize(done.Removed))
 		}
 		select {
