@@ -54,7 +54,7 @@ release: ## build a release in bin/release: archives, packages for Debian, Fedor
 	@$(MAKE) --no-print-directory build
 	.ci/package/release '$(VERSION)' $(ARGS)
 
-machines: ## test the packages in three systemd containers: follow docs/deploy/systemd.md to install them, upgrade under load, and remove them (needs root)
+machines: ## test the packages in three systemd containers: follow docs/deploy/systemd.md to install them, upgrade under load, replace a disk, and remove them (needs root)
 	@.ci/install go ffmpeg shelltools machines
 	@$(MAKE) --no-print-directory build
 	.ci/package/machines
