@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
+	"strings"
 	"unsafe"
 
 	"golang.org/x/sys/unix"
@@ -151,7 +152,32 @@ func openInput(path string) (fd int, err error) {
 	if err != nil || !filepath.IsAbs(to) {
 		return open(path)
 	}
-	return unix.Openat2(unix.AT_FDCWD, to, &unix.OpenHow{Flags: unix.O_PATH | unix.O_CLOEXEC, Resolve: unix.RESOLVE_NO_SYMLINKS})
+	return openWithoutLinks(to)
+}
+
+// openWithoutLinks opens an absolute path, and fails if any part of it is a link. It cannot use
+// openat2, which systemd blocks in a service with RestrictSUIDSGID.
+func openWithoutLinks(path string) (fd int, err error) {
+	if fd, err = open("/"); err != nil {
+		return -1, err
+	}
+	for name := range strings.FieldsFuncSeq(path, func(r rune) bool { return r == '/' }) {
+		parent := fd
+		fd, err = unix.Openat(parent, name, unix.O_PATH|unix.O_NOFOLLOW|unix.O_CLOEXEC, 0)
+		unix.Close(parent)
+		if err != nil {
+			return -1, err
+		}
+		var st unix.Stat_t
+		if err = unix.Fstat(fd, &st); err == nil && st.Mode&unix.S_IFMT == unix.S_IFLNK {
+			err = unix.ELOOP
+		}
+		if err != nil {
+			unix.Close(fd)
+			return -1, err
+		}
+	}
+	return fd, nil
 }
 
 // allow adds a rule for a path. A path that cannot be opened is skipped; the program will get its

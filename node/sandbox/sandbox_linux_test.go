@@ -108,6 +108,10 @@ func TestAProgramGetsWhatItWasGiven(t *testing.T) {
 	if err := errors.Join(os.Symlink(file("media/this"), link), os.Symlink(filepath.Dir(file("private/that")), aside), os.Symlink(filepath.Join(aside, "that"), changed)); err != nil {
 		t.Fatal(err)
 	}
+	chained := filepath.Join(dir, "chained")
+	if err := errors.Join(os.Symlink(file("private/last"), chained+"2"), os.Symlink(chained+"2", chained)); err != nil {
+		t.Fatal(err)
+	}
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -124,7 +128,7 @@ func TestAProgramGetsWhatItWasGiven(t *testing.T) {
 	mayNot := map[string]string{
 		"read another input": other, "read behind two links": changed, "write its input": input, "list the folder of its input": filepath.Dir(input), "make a file elsewhere": output + "2",
 		"read the list of users": "/etc/passwd", "chmod its output": output, "link its own": notes + "2", "dial": listener.Addr().String(),
-		"environment of its parent": "", "memory of its parent": "", "signal its parent": "", "limit its parent": "", "namespace": "",
+		"environment of its parent": "", "memory of its parent": "", "signal its parent": "", "limit its parent": "", "namespace": "", "read behind a link to a link": chained,
 	}
 	all := map[string]string{}
 	for _, some := range []map[string]string{may, mayNot} {
@@ -133,7 +137,7 @@ func TestAProgramGetsWhatItWasGiven(t *testing.T) {
 		}
 	}
 	said := imprisoned(t, all, func(program string) Cell {
-		return Cell{Programs: []string{program}, Read: []string{input, link, changed}, Write: []string{output}, Own: filepath.Dir(notes)}
+		return Cell{Programs: []string{program}, Read: []string{input, link, changed, chained}, Write: []string{output}, Own: filepath.Dir(notes)}
 	})
 	for what := range may {
 		if said[what] != "" {
