@@ -89,7 +89,10 @@ func run(t *testing.T, script []byte, log logfile.File) error {
 	return err
 }
 
-// repository is a folder with links to all that is in ours but what was built and stored.
+// sources leaves out the nodes and files of a reader who has followed the pages in this checkout.
+var sources = regexp.MustCompile(`^(\.ci|\.cache|Makefile|go\.(mod|sum)|.*\.go|blobs|cluster|docs|examples|httpapi|node|web)$`)
+
+// repository is a folder with links to the sources in ours.
 func repository(t *testing.T) string {
 	dir := t.TempDir()
 	entries, err := os.ReadDir("..")
@@ -97,7 +100,7 @@ func repository(t *testing.T) string {
 		t.Fatal(err)
 	}
 	for _, e := range entries {
-		if slices.Contains([]string{"bin", "data", ".git"}, e.Name()) {
+		if !sources.MatchString(e.Name()) {
 			continue
 		}
 		path, err := filepath.Abs(filepath.Join("..", e.Name()))
