@@ -57,8 +57,8 @@ type Config struct {
 
 	// SecretProven is called once Secrets are known to be those of this node's mesh. It may be nil.
 	SecretProven func() error
-	// Rename is called if the mesh refuses a new node whose name is a HostName. It stores another
-	// name, and the node then reports [ErrRestart]. If it is nil, the refusal is fatal.
+	// Rename is called if the mesh refuses the name of a new node, and stores another for the next
+	// start. With HostName, the node then reports [ErrRestart] instead of the refusal. It may be nil.
 	Rename func(taken []string) (string, error)
 
 	Link  *transport.Link // opened and served by the caller; New adds handlers to it

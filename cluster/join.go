@@ -190,7 +190,7 @@ func (e *joiner) tryJoin(ctx context.Context) (why string, err error) {
 	case len(e.cfg.Join) == 0:
 		return "", e.createMesh()
 	}
-	return fmt.Sprintf("no node answers at %s: is that its gossip address, and is the secret the same?", strings.Join(e.cfg.Join, ", ")), nil
+	return fmt.Sprintf("no node answers at %s: is that its gossip address, is the port open for TCP and UDP in its firewall, and is the secret the same?", strings.Join(e.cfg.Join, ", ")), nil
 }
 
 // createMesh creates a mesh with this node as its only member.
@@ -263,13 +263,13 @@ func (e *joiner) seesMesh() bool {
 // requestJoin asks a member to admit this node. After the first attempt this node never creates its
 // own mesh, because it may have been added without knowing.
 func (e *joiner) requestJoin(ctx context.Context, through state.NodeID) (why string, err error) {
+	e.gossip.savePeers(nil)
 	if e.raft.status == neverJoined {
 		if err := writeJoinStatus(e.cfg.Dir, joining); err != nil {
 			return "", err
 		}
 		e.raft.status = joining
 	}
-	e.gossip.savePeers(nil)
 	e.proveSecret()
 	body, err := json.Marshal(e.request(e.record()))
 	if err != nil {
@@ -278,8 +278,10 @@ func (e *joiner) requestJoin(ctx context.Context, through state.NodeID) (why str
 	ctx, cancel := context.WithTimeout(ctx, 3*tryTimeout)
 	defer cancel()
 	_, err = e.call(ctx, through, pathJoin, body)
-	if isNameTaken(err) && e.cfg.HostName && e.cfg.Rename != nil {
-		return "", e.rename()
+	if isNameTaken(err) && e.cfg.Rename != nil && e.raft.status == joining {
+		if next := e.rename(); e.cfg.HostName || !errors.Is(next, ErrRestart) {
+			return "", next
+		}
 	}
 	if errors.Is(err, state.ErrConflict) || errors.Is(err, state.ErrInvalid) || errors.Is(err, state.ErrDenied) {
 		return "", fmt.Errorf("the mesh refuses this node: %w", err)

@@ -33,7 +33,7 @@ func (s *localNode) pairAdvice() string {
 	if other := s.partner(); other == "" || s.isAlive(other) {
 		return ""
 	}
-	return ". Start the other one of its two nodes, or, if it is gone for good, run malla nodes shrink --data DIR on this machine"
+	return ". Start the other one of its two nodes, or, if it is gone for good, run malla nodes shrink --data DIR on this machine, but never for both"
 }
 
 // LostPartner returns the other one of two nodes after making sure that it does not answer. In any

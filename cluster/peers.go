@@ -22,6 +22,7 @@ type knownPeer struct {
 	ID     state.NodeID `json:"id"`
 	Gossip string       `json:"gossip"`
 	Peer   string       `json:"peer"`
+	Local  bool         `json:"local,omitempty"` // it had this node's IP address, so the two move together
 }
 
 // knownPeers stores the addresses of other nodes in a file. Gossip forgets dead nodes within half a

@@ -2,7 +2,9 @@ package cluster
 
 import (
 	"errors"
+	"net/netip"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -87,4 +89,17 @@ func TestPeersAreFoundInTheState(t *testing.T) {
 		m.agree(back, newest)
 		back.writes("ben")
 	})
+}
+
+func TestPeersOfOneMachineAreSoughtAtItsNewAddress(t *testing.T) {
+	known, err := loadKnownPeers(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	known.update(knownPeer{ID: "a", Gossip: "192.0.2.1:7948", Local: true})
+	known.update(knownPeer{ID: "b", Gossip: "192.0.2.2:7950"})
+	g := &gossip{ip: netip.MustParseAddr("192.0.2.9"), known: known, table: newPeerTable()}
+	if got := slices.Sorted(slices.Values(g.missing())); !slices.Equal(got, []string{"192.0.2.1:7948", "192.0.2.2:7950", "192.0.2.9:7948"}) {
+		t.Errorf("it tries %v", got)
+	}
 }

@@ -39,6 +39,9 @@ func (n *Node) Greet(ctx context.Context, w io.Writer) {
 	id := n.identity
 	fmt.Fprintf(w, "This node:           %s   (--http %s --gossip %s --peer %s)\n", id.Name, id.HTTP, id.Gossip, id.Peer)
 	fmt.Fprintf(w, "Add a node:          malla nodes invite --data %s\n", shellWord(n.cfg.Data))
+	if !n.past.Member && len(n.cfg.Join) == 0 {
+		fmt.Fprintln(w, "This is a new mesh.  To join an existing one, start with an empty --data and --join CODE")
+	}
 	if n.cluster.Strength().Nodes == 2 {
 		fmt.Fprintln(w, "Two nodes:           changes need both; add a third, or stop one and run malla nodes shrink")
 	}

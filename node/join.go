@@ -68,7 +68,7 @@ func (n *Node) redeem(code joincode.Code, given transport.Secret) (transport.Sec
 	if given != none && !code.IsFor(given.MeshID()) {
 		return none, InvalidSetting(errors.New("--join: the join code is for another mesh than the secret in MALLA_SECRET or --secret-file: remove that setting, since a code needs no secret"))
 	}
-	n.cfg.Join = nil
+	n.cfg.Join = n.identity.Seeds
 	own, stored := none, none
 	if n.past.Member {
 		stored, err = transport.StoredSecret(n.cfg.Data)
@@ -106,7 +106,7 @@ func (n *Node) redeem(code joincode.Code, given transport.Secret) (transport.Sec
 	}
 	ip, err := cluster.AdvertisedIP(n.identity.Advertise, n.identity.Gossip)
 	n.place = joining.Newcomer{Name: n.identity.Name, Named: n.identity.Named, IP: ip, Dir: n.cfg.Data}.Place(welcome.Members)
-	n.identity.Name = n.place.Name
+	n.identity.Name, n.identity.Seeds = n.place.Name, n.cfg.Join
 	return welcome.Secret, err
 }
 

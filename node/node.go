@@ -175,6 +175,9 @@ func (n *Node) openData() error {
 	if n.secrets, outdated, err = transport.OpenKeyring(dir, secret); err != nil {
 		return err
 	}
+	if err := n.rememberInvitation(); err != nil {
+		return fmt.Errorf("--data %s: %w", dir, err)
+	}
 	if n.key, err = transport.LoadOrCreateKey(filepath.Join(dir, "node-key")); err != nil {
 		return fmt.Errorf("--data %s: %w", dir, err)
 	}
@@ -184,7 +187,7 @@ func (n *Node) openData() error {
 	n.name = n.identity.Name
 	n.log = tracing.Logger(n.cfg.Logger).With("node", n.name)
 	if outdated {
-		n.log.Warn("the secret passed to this node is out of date; using the one in its data directory, which new nodes also need", "file", filepath.Join(dir, transport.SecretFile))
+		n.log.Warn("the secret passed to this node is out of date; using the one in its data directory", "file", filepath.Join(dir, transport.SecretFile))
 	}
 	return nil
 }

@@ -22,10 +22,20 @@ func (n *Node) recall() (err error) {
 	if n.past, err = cluster.ReadPast(clusterDir(n.cfg.Data)); err != nil {
 		return err
 	}
-	if n.past.Member { // nothing depends on what a node chose before it reached a mesh
-		if n.identity, err = joining.Load(n.cfg.Data); err != nil {
-			return InvalidSetting(err)
+	if n.identity, err = joining.Load(n.cfg.Data); err != nil {
+		return InvalidSetting(err)
+	}
+	code, coded := n.cfg.joinCode()
+	switch again := len(n.cfg.Join) == 0 || coded && code.Token.ID() == n.identity.Code; {
+	case n.past.Member:
+		n.identity.Seeds = nil
+	case len(n.identity.Seeds) > 0 && again: // it was stopped while it joined, and must not start a mesh
+		n.past.Member = true
+		if !coded {
+			n.cfg.Join = n.identity.Seeds
 		}
+	default: // nothing depends on what a node chose before it reached a mesh
+		n.identity = joining.Identity{}
 	}
 	c, usual, id := n.cfg, Defaults(), &n.identity
 	n.remembered = id.Name != ""
@@ -41,6 +51,10 @@ func (n *Node) recall() (err error) {
 		}
 	}
 	id.Name, id.Named = cmp.Or(c.Name, id.Name, hostName()), id.Named || c.Name != ""
+	if id.HTTPS && !c.https() {
+		c.Logger.Warn("this node used HTTPS before, but now serves plain HTTP: pass its --tls flags at every start")
+	}
+	id.HTTPS = c.https()
 	n.cfg.Advertise, n.cfg.Zone = id.Advertise, id.Zone
 	return nil
 }
@@ -73,9 +87,10 @@ func (n *Node) occupy(p port, bind func(addr string) (string, error)) error {
 	tries, given := []string{*p.addr}, n.cfg.given(p.flag, p.value, p.usual)
 	switch {
 	case given:
+	case !n.past.Member && len(n.cfg.Join) == 0 && slices.Contains(n.cfg.Given, "join"): // a script failed to get its code
 	case !n.past.Member:
 		tries = slices.DeleteFunc(n.place.Addresses(p.usual, p.before, p.step), func(addr string) bool { return n.cfg.wants(addr, p.flag) })
-	case n.identity.Renamed: // another new node may have taken the port meanwhile
+	case n.identity.Unsettled: // another new node may have taken the port meanwhile
 		tries = n.place.Addresses(*p.addr, "", p.step)
 	}
 	var first error
@@ -89,7 +104,7 @@ func (n *Node) occupy(p port, bind func(addr string) (string, error)) error {
 		}
 		first = cmp.Or(first, fmt.Errorf("--%s %s: %w", p.flag, addr, err))
 	}
-	if !given && n.past.Member {
+	if !given && n.remembered {
 		return fmt.Errorf("%w. The node in %s had this address before: stop what uses it, or pass another --%s. An additional node needs its own --data", first, n.cfg.Data, p.flag)
 	}
 	return first
@@ -108,7 +123,7 @@ func (c Config) wants(addr, but string) bool {
 
 // remember stores the identity. The data directory must be locked.
 func (n *Node) remember() error {
-	n.identity.Renamed = false
+	n.identity.Unsettled = false
 	err := n.identity.Save(n.cfg.Data)
 	if err != nil && n.past.Member { // it must also start on a full disk
 		n.log.Warn("this node needs the same flags at its next start", "err", err)
@@ -117,9 +132,32 @@ func (n *Node) remember() error {
 	return err
 }
 
-// rename stores another name for the next start, after the mesh has refused the default one.
+// rename stores another name for the next start, after the mesh has refused this one. A name that
+// was given is forgotten, or a later start without it could replace the node that has it.
 func (n *Node) rename(taken []string) (string, error) {
 	next := n.identity
-	next.Name, next.Renamed = joining.NextName(hostName(), n.name, taken), true
+	if next.Named {
+		next.Name, next.Named = hostName(), false
+	} else {
+		next.Name = joining.NextName(hostName(), n.name, taken)
+	}
+	next.Unsettled = true
 	return next.Name, next.Save(n.cfg.Data)
+}
+
+// rememberInvitation stores what a new node got for its code, so that it continues to join after a
+// restart without the code.
+func (n *Node) rememberInvitation() error {
+	if len(n.identity.Seeds) == 0 {
+		return nil
+	}
+	id := n.identity
+	id.Unsettled = id.Unsettled || !n.remembered
+	if err := id.Save(n.cfg.Data); err != nil {
+		return err
+	}
+	if n.remembered && n.cfg.Secret+n.cfg.SecretFile != "" { // not proven
+		return nil
+	}
+	return n.storeSecret()
 }

@@ -17,7 +17,9 @@ import (
 // manage accounts without having one; see [httpapi.ShellToken]. It uses the secret in the data
 // directory or, if there is none, the one in c. It changes nothing, and the node may be running.
 func ShellToken(c Config) (string, error) {
-	if _, err := os.Stat(filepath.Join(c.Data, "node-id")); err != nil {
+	if _, err := os.Stat(filepath.Join(c.Data, "node-id")); errors.Is(err, os.ErrPermission) {
+		return "", fmt.Errorf("--data %s: run this with sudo, or as the user of the node: %w", c.Data, err)
+	} else if err != nil {
 		return "", fmt.Errorf("--data %s: not the data directory of a node: %w", c.Data, err)
 	}
 	secret, err := transport.StoredSecret(c.Data)

@@ -23,7 +23,7 @@ func (n *Node) shrink(ctx context.Context, force bool, by state.AuditEntry) (str
 	}
 	other, _ := view.Node(id)
 	by.What = other.Name
-	r := cluster.Recovery{ID: n.id, Dir: clusterDir(n.cfg.Data), Audit: []state.AuditEntry{by}, Logger: n.log, CheckLog: n.cfg.CheckLog}
+	r := cluster.Recovery{ID: n.id, Dir: clusterDir(n.cfg.Data), Rejoined: n.cfg.Rejoin, Audit: []state.AuditEntry{by}, Logger: n.log, CheckLog: n.cfg.CheckLog}
 	if !force {
 		risks, err := n.shrinkRisks(ctx, view, other)
 		if err != nil {

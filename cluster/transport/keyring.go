@@ -152,8 +152,8 @@ func (k *Keyring) save(on keyringState) error {
 	return nil
 }
 
-// Store puts the current secret into the data directory, unless it is there already. A different
-// one is kept as secret.replaced, because it may be the only copy.
+// Store puts the current secret into the data directory, unless it is there already. That of
+// another mesh is kept as secret.MESH-ID, because it may be the only copy.
 func (k *Keyring) Store() error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -163,7 +163,7 @@ func (k *Keyring) Store() error {
 		return nil
 	}
 	if err == nil && old.MeshID() != k.current.MeshID() {
-		if err := writeSecretFile(path+".replaced", old.Text()+"\n"); err != nil {
+		if err := writeSecretFile(path+"."+old.MeshID(), old.Text()+"\n"); err != nil {
 			return err
 		}
 	}

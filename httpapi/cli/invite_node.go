@@ -3,8 +3,10 @@ package cli
 import (
 	"cmp"
 	"fmt"
+	"net/netip"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -61,9 +63,19 @@ func (c NodesInviteCmd) Run(env *Env, s *session) error {
 		return err
 	}
 	if !c.JSON {
-		fmt.Fprintf(env.Stderr, "Run this on each new machine within an hour, or here with another --data.\nIt connects to %s. Keep it secret: it gives access to everything.\n\n", sanitize(strings.Join(made.Addresses, " or ")))
+		where := "on each new machine within an hour, or here with another --data"
+		if !slices.ContainsFunc(made.Addresses, reachesOut) {
+			where = "within an hour, with another --data. For other machines, first restart the node with --advertise"
+		}
+		fmt.Fprintf(env.Stderr, "Run this %s.\nIt connects to %s. Keep it secret: it gives access to everything.\n\n", where, sanitize(strings.Join(made.Addresses, " or ")))
 	}
 	return c.print(env, made, "malla serve --join %s\n", sanitize(made.Code))
+}
+
+// reachesOut reports whether other machines can use an address.
+func reachesOut(addr string) bool {
+	at, _ := netip.ParseAddrPort(addr)
+	return !at.Addr().IsLoopback()
 }
 
 func (c NodesInviteCmd) list(env *Env, s *session) error {

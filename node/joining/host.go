@@ -153,7 +153,7 @@ func (h *Host) use(ctx context.Context, ask request, from string) error {
 	if _, valid := view.JoinCode(id, now); !valid {
 		return state.ErrJoinCode
 	}
-	entry := state.AuditEntry{Kind: state.JoinCodeUsed, At: now, From: from, What: fmt.Sprintf("%.8s by %s", id, ask.Name)}
+	entry := state.AuditEntry{Kind: state.JoinCodeUsed, At: now, From: from, What: fmt.Sprintf("%.8s on %s", id, ask.Name)}
 	if _, err := h.cfg.Propose(ctx, state.Recorded{Deeds: []state.AuditEntry{entry}, Command: state.UseJoinCode{ID: id, At: now}}); err != nil {
 		return err
 	}

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"reflect"
 
 	"malla/cluster/raftlog"
 )
@@ -20,8 +21,12 @@ type Identity struct {
 	Peer      string `json:"peer"`
 	Advertise string `json:"advertise,omitempty"`
 	Zone      string `json:"zone,omitempty"`
-	Code      string `json:"code,omitempty"`    // ID of the last join code that it used
-	Renamed   bool   `json:"renamed,omitempty"` // it is restarting with another name, and has not joined yet
+	Code      string `json:"code,omitempty"`  // ID of the last join code that it used
+	HTTPS     bool   `json:"https,omitempty"` // at the last start
+
+	// These are set only until the node has joined.
+	Seeds     []string `json:"seeds,omitempty"`     // gossip addresses that it got for its code
+	Unsettled bool     `json:"unsettled,omitempty"` // its ports may still change
 }
 
 func identityPath(data string) string { return filepath.Join(data, "node.json") }
@@ -43,7 +48,7 @@ func Load(data string) (id Identity, err error) {
 
 // Save stores the identity in a data directory, unless it is there already.
 func (id Identity) Save(data string) error {
-	if old, _ := Load(data); old == id {
+	if old, _ := Load(data); reflect.DeepEqual(old, id) {
 		return nil // a node must also start on a full disk
 	}
 	text, err := json.MarshalIndent(id, "", "\t")

@@ -196,5 +196,9 @@ func TestJoinByAddressChoosesAName(t *testing.T) {
 		if err := <-named.Failed(); errors.Is(err, node.ErrRestart) || !strings.Contains(err.Error(), "another --name") {
 			t.Errorf("with a name that is taken: %v", err)
 		}
+		check(t, named.Close())
+		if name := m.serve("three").Name(); name != one.Name()+"-3" {
+			t.Errorf("without the refused name, it is called %s", name)
+		}
 	})
 }

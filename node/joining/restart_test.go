@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"malla/cluster/transport"
 	"malla/node"
 	"malla/node/nodetest"
 )
@@ -34,6 +35,7 @@ func TestRestartNeverChangesAPort(t *testing.T) {
 		for _, name := range []string{"http", "gossip", "peer"} {
 			m.refuses("--"+name+" :", false, "new", withSecret(nodetest.Secret), func(c *node.Config) { c.Given = []string{name} })
 		}
+		m.refuses("--http :8000", false, "new", withSecret(nodetest.Secret), func(c *node.Config) { c.Given = []string{"join"} })
 		check(t, os.WriteFile(m.path("old", "node.json"), []byte("{"), 0o600))
 		m.refuses("node.json is damaged", true, "old")
 		check(t, os.Remove(m.path("old", "node.json"))) // as in a directory of an older version
@@ -66,8 +68,32 @@ func TestRestartKeepsTheOnlyCopyOfASecret(t *testing.T) {
 		first := m.secret("one")
 		check(t, m.serve("one", func(c *node.Config) { c.NoStoreSecret, c.SecretFile = true, m.path("one", "secret") }).Close())
 		check(t, m.serve("one", withSecret(nodetest.Secret)).Close())
-		if kept, err := os.ReadFile(m.path("one", "secret.replaced")); string(kept) != first+"\n" || m.secret("one") != nodetest.Secret {
+		last := node.NewSecret().Text()
+		check(t, m.serve("one", withSecret(last)).Close())
+		secret, _ := transport.ParseSecret(first)
+		if kept, err := os.ReadFile(m.path("one", "secret."+secret.MeshID())); string(kept) != first+"\n" || m.secret("one") != last {
 			t.Errorf("the secrets are not both there: %v", err)
 		}
+	})
+}
+
+func TestRestartContinuesAnInterruptedJoin(t *testing.T) {
+	onMachine(t, func(t *testing.T, m machine) {
+		one := m.serve("one")
+		made := one.invite()
+		for _, data := range []string{"two", "three", "four"} {
+			n, err := node.New(m.config(data, join(made.Code)))
+			check(t, err)
+			check(t, n.Close())
+			if data == "two" {
+				m.serve(data)
+			}
+		}
+		check(t, one.shell().RevokeJoinCode(t.Context(), made.ID))
+		if m.serve("three", join(made.Code)); len(one.Nodes()) != 3 {
+			t.Errorf("the mesh has %d nodes", len(one.Nodes()))
+		}
+		check(t, os.Remove(m.path("four", "secret"))) // it was killed even earlier
+		m.refuses("its secret is not in", true, "four")
 	})
 }

@@ -53,7 +53,15 @@ func TestShrinkAfterTryingASecondNode(t *testing.T) {
 		}
 		get(t, root, 1)
 		get(t, root, 2)
-		get(t, root.At(m.serve("two", func(c *node.Config) { c.Rejoin = true }).URL()), 3)
+
+		two = m.serve("two", func(c *node.Config) { c.Rejoin = true })
+		root = root.At(two.URL())
+		get(t, root, 3)
+		one.Kill()
+		_, err := root.Shrink(t.Context(), api.Forced)
+		check(t, err)
+		two.ready() // it still has the flag
+		put(t, root, 4)
 	})
 }
 
