@@ -79,7 +79,7 @@ func TestDemoRefusesAWrongOutput(t *testing.T) {
 	must(t, err)
 	generate := func(fps, seconds int) string {
 		path := filepath.Join(t.TempDir(), "film.mp4")
-		_, err := r.Generate(t.Context(), path, ffmpeg.Pattern{Width: 160, Height: 90, FPS: fps, Seconds: seconds, Preset: "ultrafast"})
+		_, err := r.Render(t.Context(), path, ffmpeg.Pattern{Width: 160, Height: 90, FPS: fps, Seconds: seconds, Preset: "ultrafast"})
 		must(t, err)
 		return path
 	}

@@ -62,10 +62,10 @@ func (d *demo) generateFilm(ctx context.Context) error {
 	d.begin("Generating a film")
 	path := d.path("demo.mp4")
 	p := ffmpeg.Pattern{Width: 640, Height: 360, FPS: 25, Seconds: 1, Preset: slowPreset, Threads: 1}
-	cost, err := d.ffmpeg.Generate(ctx, path, p)
+	cost, err := d.ffmpeg.Render(ctx, path, p)
 	if err == nil {
 		p.Seconds, p.Preset, p.Threads = filmSeconds(d.cfg, cgroup.Processors(), cost), "ultrafast", 0
-		_, err = d.ffmpeg.Generate(ctx, path, p)
+		_, err = d.ffmpeg.Render(ctx, path, p)
 	}
 	if err != nil {
 		return fmt.Errorf("generate a film: %w", err)

@@ -16,8 +16,8 @@ type Pattern struct {
 	Threads            int    // 0: all processors
 }
 
-// Generate writes the pattern as MP4 to an absolute path, and returns the CPU time that it took.
-func (r *Runner) Generate(ctx context.Context, path string, p Pattern) (time.Duration, error) {
+// Render writes the pattern as MP4 to an absolute path, and returns the CPU time that it took.
+func (r *Runner) Render(ctx context.Context, path string, p Pattern) (time.Duration, error) {
 	if !r.tools.Has(x264.Name) {
 		return 0, &Error{Kind: NoEncoder, Msg: "This FFmpeg has no encoder libx264. Install a complete build."}
 	}
