@@ -39,8 +39,21 @@ export async function startSession() {
   api.unauthorized.on(expired);
   onLanguage(showNotice);
   otherTabs.onmessage = ({ data }) => makeWay(data);
-  addEventListener('hashchange', () => { if (link()) location.reload(); }); // a link pasted into the open page changes only the hash, which does not reload it
+  addEventListener('hashchange', () => { if (link() || demoPassword()) location.reload(); }); // a link pasted into the open page changes only the hash, which does not reload it
+  const password = demoPassword();
+  if (password) dropLink();
   await start();
+  if (password && !user) {
+    byId('login-user').value = 'demo';
+    byId('login-pass').value = password;
+    byId('login-submit').click();
+  }
+}
+
+// demoPassword returns the password in the link that malla demo prints. It works only at the demo's address, because elsewhere a
+// stranger's link could sign a visitor in to the stranger's account.
+function demoPassword() {
+  return location.hostname === '127.0.0.1' && !api.remoteAPI && new URLSearchParams(location.hash.slice(1)).get('demo');
 }
 
 async function start() {
