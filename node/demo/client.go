@@ -155,10 +155,18 @@ func (d *demo) persist(ctx context.Context, try func() error) error {
 	}
 }
 
+func hasStatus(err error, status int) bool {
+	p, ok := errors.AsType[*api.Problem](err)
+	return ok && p.Status == status
+}
+
+var errSignedOut = errors.New("the demo's token was revoked, for example by a new password: start the demo again")
+
 // poll copies the nodes' status and the job into the state until ctx ends.
 func (d *demo) poll(ctx context.Context) {
 	c := &api.Client{} // one session, so that no node answers with an older job than the last did
 	var n *node
+	refusals := 0
 	for sleep(ctx, tick) {
 		err := d.ask(ctx, c, n, func(ctx context.Context, c *api.Client) error {
 			ctx, cancel := context.WithTimeout(ctx, 3*time.Second)
@@ -179,10 +187,19 @@ func (d *demo) poll(ctx context.Context) {
 		if err != nil {
 			n = d.anyNode()
 		}
+		if err == nil {
+			refusals = 0
+		} else if hasStatus(err, http.StatusUnauthorized) {
+			refusals++
+		}
+		d.locked(func() { d.signedOut = refusals >= 10 }) // one node may not know a new token yet
 	}
 }
 
 func (s *state) updateNodes(all []api.NodeStatus) {
+	s.added = slices.DeleteFunc(slices.Clone(all), func(o api.NodeStatus) bool {
+		return slices.ContainsFunc(s.nodes, func(n *node) bool { return n.name == o.Name })
+	})
 	for _, n := range s.nodes {
 		i := slices.IndexFunc(all, func(o api.NodeStatus) bool { return o.Name == n.name })
 		if i < 0 {

@@ -15,6 +15,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"malla/httpapi/api"
 	"malla/node/nodetest"
 	"malla/node/nodetest/suite"
 	"malla/node/tools/testmedia"
@@ -90,6 +91,32 @@ func (s *session) expect(pattern string) {
 	}
 }
 
+// shell runs a malla command in a shell that the demo's file has signed in.
+func (s *session) shell(program string, args ...string) []byte {
+	s.t.Helper()
+	shell := exec.Command("sh", append([]string{"-c", `. "$HOME"/*/env; "$0" "$@"`, program}, args...)...)
+	shell.Env = []string{"HOME=" + s.dir}
+	said, err := shell.CombinedOutput()
+	if err != nil {
+		s.t.Fatalf("malla %v: %v\n%s", args, err, said)
+	}
+	return said
+}
+
+// changePassword signs in with the printed link's password and changes it, which revokes all tokens.
+func (s *session) changePassword() {
+	s.t.Helper()
+	link := regexp.MustCompile(`(http://[\d.:]+)/#demo=(\w+)`).FindStringSubmatch(string(s.output))
+	if link == nil {
+		s.t.Fatalf("no link in %q", s.output)
+	}
+	c := &api.Client{Base: link[1]}
+	_, err := c.Login(s.t.Context(), user, link[2])
+	must(s.t, err)
+	_, err = c.ChangePassword(s.t.Context(), link[2], "another long one")
+	must(s.t, err)
+}
+
 // ends checks the exit code, and that no file or process is left.
 func (s *session) ends(code int) {
 	s.t.Helper()
@@ -140,10 +167,8 @@ func TestDemoCommand(t *testing.T) {
 		s.expect(`No majority: 0 of 3`)
 		s.ours.WriteString("r2p")
 		s.expect(`same bytes from 2 of 3 nodes`)
-		shell := exec.Command("sh", "-c", `. "$HOME"/*/env; "$0" jobs`, program)
-		shell.Env = []string{"HOME=" + s.dir}
-		if said, err := shell.CombinedOutput(); err != nil || !bytes.Contains(said, []byte("demo.mp4")) {
-			t.Errorf("malla jobs without node1: %v\n%s", err, said)
+		if said := s.shell(program, "jobs"); !bytes.Contains(said, []byte("demo.mp4")) {
+			t.Errorf("malla jobs without node1: %s", said)
 		}
 		s.ours.WriteString("c")
 		s.expect(`s  Deleting`)
@@ -182,6 +207,35 @@ func TestDemoCommand(t *testing.T) {
 		s := newSession(t, program, "--nodes=1", short).startWithPipe()
 		s.expect(`(?s)Not split.*Verified: 25 frames.*keep running`)
 		s.ours.Close()
+		s.ends(0)
+	})
+	t.Run("deleted film and changed password", func(t *testing.T) {
+		s := newSession(t, program, "--nodes=1", short)
+		s.startInTerminal()
+		s.expect(`convert again`)
+		s.shell(program, "rm", "--yes", filepath.Base(short))
+		s.ours.WriteString("c")
+		s.expect(`(?s)Deleting.*Verified: 25 frames`)
+		s.changePassword()
+		s.expect(`token was revoked`)
+		s.ours.WriteString("cq")
+		s.ends(0)
+	})
+	t.Run("changed password with --exit", func(t *testing.T) {
+		s := newSession(t, program, "--nodes=1", "--duration=10s", "--exit").startWithPipe()
+		s.expect(`split the film`)
+		s.changePassword()
+		s.expect(`malla: .*token was revoked`)
+		s.ends(1)
+	})
+	t.Run("truncated film", func(t *testing.T) {
+		path := filepath.Join(t.TempDir(), "half.mkv")
+		must(t, testmedia.Film(t.Context(), path, 2, 1))
+		stat, err := os.Stat(path)
+		must(t, err)
+		must(t, os.Truncate(path, stat.Size()/2))
+		s := newSession(t, program, "--nodes=1", "--exit", path).startWithPipe()
+		s.expect(`(?s)Verified.*The input is damaged`)
 		s.ends(0)
 	})
 	t.Run("refusals", func(t *testing.T) {

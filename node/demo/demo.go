@@ -81,11 +81,13 @@ type state struct {
 	keys     bool // somebody can press keys; never changes
 	began    time.Time
 	nodes    []*node
+	added    []api.NodeStatus // nodes that the user joined to the mesh
 	selected int
 	step     string // what the demo is doing, unless it is converting
 	events   []string
 
 	password, token, envFile string // empty until the demo has signed in
+	signedOut                bool   // the mesh refuses the token
 
 	job      api.Job
 	failures []*failure // during that job

@@ -73,6 +73,27 @@ func TestDemoScreenFitsAnyTerminal(t *testing.T) {
 	}
 }
 
+func TestDemoScreenShowsAllOfALongEvent(t *testing.T) {
+	s := state{nodes: []*node{{name: "node1"}}, began: time.Now()}
+	s.updateJob(api.Job{Whole: "The film is converted in one piece. Some of its pictures have no time."})
+	if text := strings.Join(s.screen(80, 24), "\n"); !strings.Contains(text, "have no time.") {
+		t.Errorf("the reason is cut off:\n%s", text)
+	}
+}
+
+func TestDemoCountsNodesThatTheUserAdded(t *testing.T) {
+	s := state{nodes: []*node{{name: "node1", is: running}, {name: "node2", is: killed}}}
+	for added, want := range map[string]bool{"alive": false, "dead": true} {
+		s.updateNodes([]api.NodeStatus{{Name: "node1", Role: "leader"}, {Name: "node2", Role: "voter"}, {Name: "mine", Role: "voter", State: added}})
+		if s.lacksMajority() != want {
+			t.Errorf("the third voter is %s: got %q", added, s.statusLine())
+		}
+	}
+	if got := s.segmentCell(api.Task{Node: "mine", State: "finished"}); got != styled(green, "+") {
+		t.Errorf("its segment is shown as %q", got)
+	}
+}
+
 func TestDemoRefusesAWrongOutput(t *testing.T) {
 	suite.Long(t)
 	r, err := ffmpeg.New(t.Context(), ffmpeg.Config{})
@@ -85,8 +106,8 @@ func TestDemoRefusesAWrongOutput(t *testing.T) {
 	}
 	in, err := openFilm(t.Context(), r, generate(20, 2))
 	must(t, err)
-	if frames, err := compare(t.Context(), r, in, in.path); frames != 40 || err != nil {
-		t.Errorf("the film itself: got %d frames, %v", frames, err)
+	if lines, err := compare(t.Context(), r, in, in.path); err != nil || !strings.Contains(lines[0], " 40 frames") {
+		t.Errorf("the film itself: got %q, %v", lines, err)
 	}
 	data, err := os.ReadFile(in.path)
 	must(t, err)

@@ -2,7 +2,6 @@ package demo
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -18,12 +17,17 @@ const stallLimit = 10 * time.Minute
 func (d *demo) convert(ctx context.Context) (job api.Job, err error) {
 	d.begin("Converting %s to MP4", d.film.name)
 	var asked api.Converting
-	err = d.retry(ctx, func(ctx context.Context, c *api.Client) (err error) {
+	send := func(ctx context.Context, c *api.Client) (err error) {
 		// Deinterlacing may change the number of frames.
 		options := fmt.Appendf(nil, `{"copy":"never","deinterlace":"never","preset":%q}`, d.film.preset)
 		asked, err = c.Convert(ctx, api.ConvertRequest{InputFile: d.film.id, OutputFormat: "mp4", Options: options})
 		return err
-	})
+	}
+	if err = d.retry(ctx, send); hasStatus(err, http.StatusNotFound) { // the user deleted the film
+		if err = d.upload(ctx); err == nil {
+			err = d.retry(ctx, send)
+		}
+	}
 	if err != nil {
 		return job, fmt.Errorf("convert %s: %w", d.film.name, err)
 	}
@@ -33,15 +37,17 @@ func (d *demo) convert(ctx context.Context) (job api.Job, err error) {
 	if d.cfg.Chaos {
 		d.tasks.Go(func() { d.causeChaos(ctx) })
 	}
-	progressed := time.Now()
+	progressed, signedOut := time.Now(), false
 	err = d.until(ctx, func() bool {
 		if d.keys || d.job.Progress != job.Progress {
 			progressed = time.Now()
 		}
-		job = d.job
-		return !active(job) || time.Since(progressed) > stallLimit
+		job, signedOut = d.job, d.signedOut && (d.cfg.Exit || !d.keys) // otherwise the screen says so
+		return !active(job) || signedOut || time.Since(progressed) > stallLimit
 	})
-	if err == nil && active(job) {
+	if signedOut {
+		err = errSignedOut
+	} else if err == nil && active(job) {
 		err = fmt.Errorf("the conversion made no progress for %s", stallLimit)
 	}
 	return job, err
@@ -62,7 +68,7 @@ func (d *demo) deleteOutput(ctx context.Context, job api.Job) error {
 }
 
 func unlessGone(err error) error {
-	if p, ok := errors.AsType[*api.Problem](err); ok && p.Status == http.StatusNotFound {
+	if hasStatus(err, http.StatusNotFound) {
 		return nil
 	}
 	return err

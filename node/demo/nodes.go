@@ -245,12 +245,18 @@ func (d *demo) revive(ctx context.Context, n *node) {
 
 // voters returns how many voting nodes are up, and how many there are.
 func (s *state) voters() (up, all int) {
-	for _, n := range s.nodes {
-		if n.status.Role == "leader" || n.status.Role == "voter" {
-			if all++; !n.down() {
+	add := func(role string, isUp bool) {
+		if role == "leader" || role == "voter" {
+			if all++; isUp {
 				up++
 			}
 		}
+	}
+	for _, n := range s.nodes {
+		add(n.status.Role, !n.down())
+	}
+	for _, n := range s.added {
+		add(n.Role, n.State == "alive")
 	}
 	return up, all
 }

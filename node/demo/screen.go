@@ -34,7 +34,7 @@ func (s *state) screen(width, height int) []string {
 	access := fit(s.access()...)
 	details = fit(last(details, room)...)
 	gap1, gap2, gap3 := fit(""), fit(""), fit("")
-	events := fit(last(s.events, room-1)...)
+	events := fit(last(wrap(last(s.events, room), width), room-1)...)
 	lines := slices.Concat(access, gap1, status, details, gap2, table, gap3, events, make([]string, max(0, room)), []string{s.keyLine(width)})
 	for i := range lines {
 		lines[i] = clip(lines[i], width)
@@ -49,7 +49,7 @@ func (s *state) access() []string {
 	}
 	n := cmp.Or(s.first(running), s.nodes[0])
 	return []string{
-		fmt.Sprintf("Browser  %s  user %s, password %s", n.url(), user, s.password),
+		fmt.Sprintf("Browser  %s/#demo=%s  user %s, password %s", n.url(), s.password, user, s.password),
 		fmt.Sprintf("Shell    . %s; malla status", printable(shellQuote(s.envFile))),
 		fmt.Sprintf(`         curl -H "Authorization: Bearer $MALLA_TOKEN" $%s/jobs`, strings.ToUpper(n.name)),
 	}
@@ -57,6 +57,8 @@ func (s *state) access() []string {
 
 func (s *state) statusLine() string {
 	switch {
+	case s.signedOut:
+		return styled(bold, styled(red, "The demo's token was revoked, so this screen is out of date. Start it again."))
 	case s.lacksMajority():
 		up, all := s.voters()
 		return styled(bold, styled(red, fmt.Sprintf("No majority: %d of %s up, %d needed. Select a node and press r.", up, count(all, "voter"), all/2+1)))
@@ -96,6 +98,9 @@ func (s *state) segmentMap(width int) []string {
 func (s *state) segmentCell(t api.Task) string {
 	i := slices.IndexFunc(s.nodes, func(n *node) bool { return n.name == t.Node })
 	digit := fmt.Sprint(i + 1)
+	if i < 0 {
+		digit = "+" // a node that the user added
+	}
 	switch {
 	case t.State == "finished" && len(t.Attempts) > 0:
 		return styled(yellow, digit)
@@ -166,7 +171,7 @@ func (s *state) keyLine(width int) string {
 		add("r", "restart")
 	}
 	add("q", "quit")
-	if s.idle {
+	if s.idle && !s.signedOut {
 		add("c", "convert again")
 	}
 	return strings.Join(keys, "  ")

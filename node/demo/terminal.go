@@ -121,7 +121,7 @@ func (d *demo) press(ctx context.Context, key string) {
 			d.strike(ctx, n, killed)
 		}
 		d.revive(ctx, n)
-	case letter == "c" && d.idle:
+	case letter == "c" && d.idle && !d.signedOut:
 		d.idle = false
 		d.again <- struct{}{}
 	}

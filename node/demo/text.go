@@ -76,6 +76,22 @@ func clip(line string, width int) string {
 	return out.String()
 }
 
+// wrap breaks events that are too wide at spaces, and indents the rest to where their text begins.
+func wrap(events []string, width int) (lines []string) {
+	const indent = "         "
+	for _, event := range events {
+		for head := clip(event, width); head != event; head = clip(event, width) {
+			space := strings.LastIndexByte(head, ' ')
+			if space <= len(indent) {
+				break
+			}
+			lines, event = append(lines, event[:space]), indent+event[space+1:]
+		}
+		lines = append(lines, event)
+	}
+	return lines
+}
+
 func bar(percent float64, width int) string {
 	full := min(max(int(percent*float64(width)/100), 0), width)
 	return styled(cyan, strings.Repeat("━", full)) + styled(dim, strings.Repeat("─", width-full))

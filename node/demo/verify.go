@@ -58,14 +58,11 @@ func (d *demo) verify(ctx context.Context, job api.Job) (verdict []string, err e
 	if err != nil {
 		return nil, fmt.Errorf("verify the output: %w", err)
 	}
-	frames, err := compare(ctx, d.ffmpeg, d.film, path)
+	verdict, err = compare(ctx, d.ffmpeg, d.film, path)
 	if err != nil {
 		return nil, fmt.Errorf("verify the output: %w", err)
 	}
-	return []string{
-		fmt.Sprintf("Verified: %s in %s, like the input. All decode without errors.", count(frames, "frame"), seconds(d.film.info.Duration)),
-		fmt.Sprintf("Verified: the same bytes from %d of %s (SHA-256 %.12s).", nodes, count(len(d.nodes), "node"), sum),
-	}, nil
+	return append(verdict, fmt.Sprintf("Verified: the same bytes from %d of %s (SHA-256 %.12s).", nodes, count(len(d.nodes), "node"), sum)), nil
 }
 
 // downloadFromAll saves an item, and checks that every node that is up serves the same bytes. It
@@ -115,30 +112,35 @@ func download(ctx context.Context, c *api.Client, id string, w io.Writer) (strin
 	return hex.EncodeToString(sum.Sum(nil)), nil
 }
 
-// compare decodes the input and the output, and returns their number of frames if they match.
-func compare(ctx context.Context, r *ffmpeg.Runner, in film, output string) (int, error) {
+// compare decodes the input and the output, and returns lines for the report if they match.
+func compare(ctx context.Context, r *ffmpeg.Runner, in film, output string) ([]string, error) {
 	out, err := r.Probe(ctx, output)
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
-	want, _, err := r.CountFrames(ctx, in.path, in.info)
+	want, inputDamage, err := r.CountFrames(ctx, in.path, in.info)
 	if err != nil {
-		return 0, fmt.Errorf("decode %s: %w", in.name, err)
+		return nil, fmt.Errorf("decode %s: %w", in.name, err)
 	}
 	got, damage, err := r.CountFrames(ctx, output, out)
 	_, hadAudio := in.info.Audio()
 	_, hasAudio := out.Audio()
+	truncated := inputDamage != "" && out.Duration < in.info.Duration-0.5 // its header promises more than it has
 	switch {
 	case err != nil:
-		return 0, err
+		return nil, err
 	case damage != "":
-		return 0, fmt.Errorf("it does not decode: %s", damage)
+		return nil, fmt.Errorf("it does not decode: %s", damage)
 	case got != want || got == 0:
-		return 0, fmt.Errorf("it has %d frames, the input has %d", got, want)
-	case math.Abs(out.Duration-in.info.Duration) > 0.5:
-		return 0, fmt.Errorf("it lasts %s, the input lasts %s", seconds(out.Duration), seconds(in.info.Duration))
+		return nil, fmt.Errorf("it has %d frames, the input has %d", got, want)
+	case math.Abs(out.Duration-in.info.Duration) > 0.5 && !truncated:
+		return nil, fmt.Errorf("it lasts %s, the input lasts %s", seconds(out.Duration), seconds(in.info.Duration))
 	case hadAudio && !hasAudio:
-		return 0, errors.New("it has no audio")
+		return nil, errors.New("it has no audio")
 	}
-	return got, nil
+	lines := []string{fmt.Sprintf("Verified: %s in %s, like the input. All decode without errors.", count(got, "frame"), seconds(out.Duration))}
+	if truncated {
+		lines = append(lines, fmt.Sprintf("The input is damaged, so its stated duration of %s was not compared.", seconds(in.info.Duration)))
+	}
+	return lines, nil
 }
