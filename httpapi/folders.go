@@ -6,6 +6,7 @@ import (
 
 	"malla/cluster/state"
 	"malla/httpapi/api"
+	"malla/httpapi/auth"
 	"malla/node/library"
 )
 
@@ -18,8 +19,16 @@ func (c *call) listFolder() error {
 	if err != nil {
 		return err
 	}
+	sharedErr := c.caller.CheckScope(auth.Read)                // other users' folders
+	sidecarErr := c.caller.CheckScope(auth.Read | auth.Upload) // files that cannot be converted
+	if owner, _ := c.view.UserByName(q.Owner); sharedErr != nil && q.Owner != "" && owner.ID != c.UserID() {
+		return sharedErr
+	}
 	answer := FolderList{Folders: []FolderName{}, Items: []Media{}, Files: []PlacedFile{}}
 	if c.Query("tree") == "true" {
+		if sidecarErr != nil {
+			return sidecarErr
+		}
 		if q.Limit == 0 {
 			q.Limit = treePageSize
 		}
@@ -33,12 +42,13 @@ func (c *call) listFolder() error {
 		answer.Path, answer.Next = strings.Trim(c.Param("path"), "/"), next
 		return c.SendJSON(answer)
 	}
+	q.OnlyItems = sidecarErr != nil
 	f, err := c.Library().Folder(c.Param("path"), q)
 	if err != nil {
 		return err
 	}
 	answer.Path, answer.Next = f.Path, f.Next
-	if f.Path == "" && q.Owner == "" {
+	if f.Path == "" && q.Owner == "" && sharedErr == nil {
 		for _, id := range c.view.LibrariesSharedWith(c.UserID()) {
 			answer.Libraries = append(answer.Libraries, c.Library().OtherUserName(id))
 		}

@@ -28,7 +28,7 @@ func fileRoutes() routeGroup {
 			doc{ID: "downloadMedia", Text: "Download a file", With: with{params.bytes, params.save}, Gives: openapi.Body{Kind: "*/*"}, Ranges: true}},
 		{"DELETE", "/media/:ref", auth.User, auth.All, (*call).deleteMedia,
 			doc{ID: "deleteMedia", Text: "Delete a file", More: "It stays in the trash until `goes_at`.", Gives: Deleted{}}},
-		{"GET", "/media/:ref/info", auth.User, auth.AnyScope, (*call).mediaInfo,
+		{"GET", "/media/:ref/info", auth.User, auth.Read | auth.Upload, (*call).mediaInfo,
 			doc{ID: "getMedia", Text: "Get the details of a file", More: "`type` and `codecs` are for `canPlayType`.", Gives: Media{}}},
 		{"GET", "/media/:ref/poster", auth.Link, auth.Read, withItem((*call).poster),
 			doc{ID: "getPoster", Text: "Get the cover of a song or the poster of a video", With: with{params.size, openapi.Query("of", "Get the image of its `album`, `artist`, `series` or `season` instead", []string{library.OfAlbum, library.OfArtist, library.OfSeries, library.OfSeason}), openapi.Query("type", "Other artwork of a video: `backdrop`, `landscape`, or `logo`, which is a PNG", []string{library.Backdrop, library.Landscape, library.Logo})}, Gives: []openapi.Body{{Kind: "image/jpeg"}, {Kind: "image/png"}}}},

@@ -129,6 +129,11 @@ func (s *session) idInFolder(ctx context.Context, path string) (string, error) {
 // item is like idOf, but returns the file.
 func (s *session) item(ctx context.Context, known fileSet, ref string) (api.Media, error) {
 	id, err := s.idOf(ctx, known, ref)
+	if isNotFound(err) && s.script { // lists leave out what a token may not see
+		if _, refused := s.Info(ctx, lastName(ref)); isDenied(refused) {
+			err = refused
+		}
+	}
 	if err != nil {
 		return api.Media{}, err
 	}

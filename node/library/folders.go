@@ -74,7 +74,7 @@ func (u User) folderOwner(q Query) (state.UserID, error) {
 }
 
 // Folder returns the contents of the folder at a path: subfolders, then files, each in natural sort
-// order. It uses the query's Owner, Limit and Cursor.
+// order. It uses the query's Owner, OnlyItems, Limit and Cursor.
 func (u User) Folder(where string, q Query) (Folder, error) {
 	l, err := q.validate()
 	if err != nil {
@@ -102,7 +102,9 @@ func (u User) Folder(where string, q Query) (Folder, error) {
 		return true
 	}
 	u.View().MediaIn(owner, f.ID)(add)
-	u.View().SidecarsIn(owner, f.ID)(add)
+	if !q.OnlyItems {
+		u.View().SidecarsIn(owner, f.ID)(add)
+	}
 	slices.SortFunc(all, func(a, b entry) int { return cmp.Compare(a.at, b.at) })
 	answer := Folder{Path: u.View().PathOfFolder(f.ID)}
 	last := ""
