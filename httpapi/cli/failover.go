@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -29,7 +28,9 @@ func (s *session) learn() {
 	}
 	others := safeAddresses(s.login, append([]string{s.server}, named...))
 	if s.script {
-		s.saveTokenNodes(others)
+		if s.MeshID != "" { // without it, the addresses cannot be checked
+			s.saveTokenNodes(others)
+		}
 		return
 	}
 	if slices.Equal(others, s.account.Others) && s.MeshID == s.account.Mesh {
@@ -164,10 +165,13 @@ func (s *session) use(login, address string) {
 
 // useToken switches the session to a token that is meant for all given addresses.
 func (s *session) useToken(token string) {
-	s.login, s.server, s.account = s.given[0], s.given[0], s.config.Logins[s.given[0]]
-	s.account.Token, s.account.Given = token, union(s.given, s.account.Given)
-	learned := s.config.readTokenNodes()[s.tokenKey()]
-	s.account.Others, s.account.Mesh = union(learned.Others, s.account.Others), cmp.Or(learned.Mesh, s.account.Mesh)
+	saved := s.config.Logins[s.given[0]]
+	s.login, s.server, s.account = s.given[0], s.given[0], account{User: saved.User, Token: token, Given: s.given}
+	if learned, ok := s.config.readTokenNodes()[s.tokenKey()]; ok {
+		s.account.Others, s.account.Mesh = learned.Others, learned.Mesh
+	} else if len(s.given) == 1 { // the last resort, because the login may be for an earlier mesh at that address
+		s.account.Others, s.account.Mesh = union(saved.Given, saved.Others), saved.Mesh
+	}
 	s.connect()
 }
 

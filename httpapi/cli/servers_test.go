@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"malla/httpapi/api"
 	"malla/node"
 	"malla/node/nodetest"
 	"malla/node/nodetest/simnet"
@@ -200,5 +201,44 @@ func TestWatchOutlastsARestartAndFailsForACanceledJob(t *testing.T) {
 		s.ok("cancel", job)
 		<-done
 		<-done
+	})
+}
+
+func TestFailoverSendsNoTokenToAnAddressThatCannotBeChecked(t *testing.T) {
+	simnet.Run(t, func(t *testing.T) {
+		stranger := simnet.NewServer(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+			if r.Header.Get("Authorization") != "" {
+				t.Errorf("%s has the token", r.URL)
+			}
+		}))
+		defer stranger.Close()
+		var requests atomic.Int32
+		old := simnet.NewServer(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			if requests.Add(1) > 1 {
+				w.WriteHeader(http.StatusServiceUnavailable)
+				return
+			}
+			w.Header().Set(api.NodesHeader, stranger.URL) // without the id of the mesh
+			io.WriteString(w, "{}")
+		}))
+		defer old.Close()
+		s := newShell(t)
+		s.env.HTTP, s.env.Token = simnet.Client(t), "token"
+		for range 2 {
+			s.fails(exitUnavailable, "", "play", "--print", "a.wav", "-s", old.URL)
+		}
+	})
+}
+
+func TestFailoverWithATokenIgnoresALoginToAnEarlierMesh(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	simnet.Run(t, func(t *testing.T) {
+		otherSecret := func(_ int, cfg *node.Config) { cfg.Secret = strings.Repeat("0123456789abcdef", 3) + "fedcba9876543210" }
+		earlier, now := nodetest.New(t, 1, otherSecret).Node(0), nodetest.New(t, 1).Node(0)
+		s, both := signUpAt(t, earlier.URL()), earlier.URL()+","+now.URL()
+		s.env.Token = signUpAt(t, now.URL()).withToken("read").env.Token
+		earlier.Kill()
+		s.ok("ls", "-s", both)
 	})
 }
