@@ -19,6 +19,7 @@ type selection struct {
 	folders []string // paths of the folders; "" is the top level
 
 	results map[string]bool // those of refs that were converted from another file of their folder
+	guests  map[string]bool // those of refs that came from somebody else, and are not accepted yet
 }
 
 // expand replaces the folders among refs with their audio and video files. A folder needs no slash at
@@ -27,7 +28,13 @@ func (s *session) expand(ctx context.Context, refs ...string) (all selection, er
 	if all.known, err = s.lookUp(ctx, refs...); err != nil {
 		return all, err
 	}
-	all.results = map[string]bool{}
+	all.results, all.guests = map[string]bool{}, map[string]bool{}
+	named := map[string]bool{} // IDs of the files that are arguments themselves
+	for _, ref := range refs {
+		for _, f := range all.known.find(ref) {
+			named[f.id] = true
+		}
+	}
 	for _, ref := range refs {
 		marked, folder := strings.HasSuffix(ref, "/"), strings.Trim(strings.TrimPrefix(ref, "./"), "/")
 		if !marked && (strings.Trim(folder, ".") == "" || len(all.known.find(ref)) > 0) {
@@ -53,7 +60,9 @@ func (s *session) expand(ctx context.Context, refs ...string) (all selection, er
 		for _, m := range items {
 			ref := all.known.exact(m)
 			stem, _, converted := strings.Cut(m.Name, "_converted")
-			all.refs, all.results[ref] = append(all.refs, ref), converted && m.JobID != "" && stems[stem]
+			if all.refs = append(all.refs, ref); !named[m.ID] {
+				all.results[ref], all.guests[ref] = converted && m.JobID != "" && stems[stem], m.Guest
+			}
 		}
 	}
 	return all, nil
@@ -116,6 +125,15 @@ func (s *session) linkTo(env *Env, refs ...string) (ask api.NewShare, err error)
 	}
 	if slices.Contains(all.folders, "") { // such as "$FOLDER/" with an empty variable
 		return ask, Usage("/ would make your whole library public: name the folders to share")
+	}
+	all.refs = slices.DeleteFunc(all.refs, func(ref string) bool {
+		if all.guests[ref] { // its sender chose the folder, by its tags
+			fmt.Fprintf(env.Stderr, "Skipped %s, which came from somebody else. To share it, name it in malla links add.\n", sanitize(ref))
+		}
+		return all.guests[ref]
+	})
+	if len(refs) > 0 && len(all.refs) == 0 {
+		return ask, &exitError{exitNotFound, errors.New("there is nothing to share")}
 	}
 	if len(refs) == 1 && len(all.folders) == 1 {
 		ask.Title = new(pathKey(lastName(all.folders[0])))

@@ -1,11 +1,13 @@
 package cli
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -148,4 +150,34 @@ func TestTokensRunTheCommandsOfTheirScope(t *testing.T) {
 			}
 		}
 	}
+}
+
+// The tags of an upload decide its folder, so a stranger can choose that.
+func TestFoldersAreSharedWithoutTheUploadsOfGuests(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	s := signUpAt(t, nodetest.New(t, 1, withoutSlots).Node(0).URL())
+	s.ok("put", tapes(t))
+	song, err := exec.CommandContext(t.Context(), "ffmpeg", "-f", "lavfi", "-i", "sine=d=1", "-metadata", "artist=Tapes", "-metadata", "album=Gifts", "-f", "mp3", "-").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	inbox := strings.TrimSpace(s.ok("links", "add", "--inbox", "1MB"))
+	if status, text := requestWith(t, "", "POST", inbox+"/files?name=planted.mp3", "audio/mpeg", string(song)); status != http.StatusOK {
+		t.Fatal(text)
+	}
+	nodetest.Eventually(t, "the upload is in the folder", func() error {
+		if out := s.ok("play", "--json", "Tapes/"); !strings.Contains(out, "planted") {
+			return fmt.Errorf("got %q", out)
+		}
+		return nil
+	})
+	for command, want := range map[string]bool{"share --page Tapes/": false, "links add Tapes": false, "links add Tapes Tapes/Gifts/planted.mp3": true} {
+		link, said, _ := s.run("", strings.Fields(command)...)
+		page, err := nodetest.Get(t.Context(), strings.TrimSpace(link))
+		if err != nil || bytes.Contains(page, []byte("planted")) != want || strings.Contains(said, "planted") == want {
+			t.Errorf("%s: %v, %q; the link should have the upload: %t", command, err, said, want)
+		}
+	}
+	s.fails(exitNotFound, "nothing to share", "share", "Tapes/Gifts/")
 }
