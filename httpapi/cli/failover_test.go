@@ -34,9 +34,17 @@ func TestCommandsGoOnAtNodesThatCameAfterTheLogin(t *testing.T) {
 		}
 	}
 	s.ok("ls")
+	first.Admin()
+	root := newShell(t)
+	if _, said, code := root.run("correct horse\n", "login", "root", "--password-stdin", "--server", typed); code != 0 {
+		t.Fatalf("login: %d, %s", code, said)
+	}
 	first.Stop()
 	if out := s.ok("nodes"); !strings.Contains(out, "node3") {
 		t.Errorf("nodes without the first: %q", out)
+	}
+	if _, said, code := root.run("", "folders", "add", t.TempDir()); code != exitUnavailable || !strings.Contains(said, "--node") {
+		t.Errorf("a folder of the stopped node went to another: %d, %s", code, said)
 	}
 	s.ok("ls", "--server", third.URL())
 	song := nodetest.File(t, "song.wav", tone(1, 440))

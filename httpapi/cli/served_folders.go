@@ -117,7 +117,14 @@ type FoldersAddCmd struct {
 func (c FoldersAddCmd) Run(env *Env, s *session) error {
 	ask := api.NewSource{Dir: c.Dir, Node: c.Node, Owner: c.Owner, Copies: c.Copies, Follow: c.Follow}
 	if c.Node == "" {
-		var err error
+		_, err := s.Sources(env.ctx)
+		if err != nil {
+			return err
+		}
+		if s.Answered() != s.server { // on another node, the path means another folder
+			return WithCode(exitUnavailable, fmt.Errorf("no answer from %s: start it, or name the node that has the folder with --node", s.server))
+		}
+		s.Client = s.At(s.server)
 		if ask.Dir, err = filepath.Abs(c.Dir); err != nil {
 			return err
 		}
