@@ -119,6 +119,14 @@ func (b *memberCheck) checkMembership(ctx context.Context) error {
 	if !errors.Is(err, state.ErrNotFound) {
 		return err
 	}
+	// That node may have been recovered while this one was paused. The first sync makes it refute
+	// what this node knows about it, and the second fetches the news.
+	for range 2 {
+		b.gossip.join([]string{ask.gossip})
+	}
+	if now, _ := b.gossip.table.get(ask.meta.id); now.meta.generation > ask.meta.generation {
+		return errRecovered(now.meta.generation)
+	}
 	why := fmt.Sprintf("the mesh of node %s does not know this node: it was removed, or its data directory belongs to another mesh; to add it as a new node, start it with an empty data directory", ask.meta.name)
 	b.setNotMember(why)
 	return errors.Join(b.markRemoved(), fmt.Errorf("%w: %s", ErrRemoved, why))

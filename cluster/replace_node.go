@@ -140,8 +140,7 @@ func (m *membership) replace(ctx context.Context, old state.Node, by joinRequest
 	if !seen { // not seen since this process started
 		since = time.UnixMilli(int64(m.gossip.started))
 	}
-	displaced := old.Dir != "" && old.Dir == by.DataDir && old.Peer == by.Peer // so it cannot be restarting
-	if left := m.cfg.Timing.Lost - time.Since(since); left > 0 && !displaced {
+	if left := m.cfg.Timing.Lost - time.Since(since); left > 0 {
 		return state.Errorf(state.Busy, "another node has the name %q and may only be restarting: this one takes its place if it is not back in %v", old.Name, left.Round(time.Second))
 	}
 	if m.raft.roles()[old.ID] == Voter {

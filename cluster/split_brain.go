@@ -161,7 +161,9 @@ func (b *memberCheck) warnOfGenerations(told map[state.NodeID]bool) {
 			continue
 		}
 		told[p.meta.id] = true
-		if p.meta.generation > own {
+		if p.meta.generation > own && p.meta.id == b.partner() {
+			b.log.Warn(errRecovered(p.meta.generation).Error())
+		} else if p.meta.generation > own {
 			b.log.Warn("a node is in a mesh that was recovered or restored from this one, which is still running: stop that node, or give it a different secret", "name", p.meta.name, "id", p.meta.id)
 		} else {
 			b.log.Warn("a node is still in the old mesh from before the recovery: if you no longer need that mesh, start the node once with --rejoin", "name", p.meta.name, "id", p.meta.id)

@@ -417,6 +417,7 @@ func (n *Node) Start() error {
 	n.life.run("names", n.watchReferences)
 	n.life.run("awaits", func(ctx context.Context) error { return n.whenReady(ctx, n.logGCPause) })
 	n.life.run("scrub", n.scrub)
+	n.life.run("data directory", n.watchData)
 	n.life.run("disk", n.chunks.Watch)
 	n.life.run("uploads", n.uploads.Run)
 	n.life.run("upload records", n.api.RunUploads)

@@ -35,7 +35,7 @@ func (n *Node) recall() (err error) {
 			n.cfg.Join = n.identity.Seeds
 		}
 	default: // nothing depends on what a node chose before it reached a mesh
-		n.identity = joining.Identity{}
+		n.identity = joining.Identity{Code: n.identity.Code, Seeds: n.identity.Seeds}
 	}
 	c, usual, id := n.cfg, Defaults(), &n.identity
 	n.remembered = id.Name != ""
@@ -148,16 +148,13 @@ func (n *Node) rename(taken []string) (string, error) {
 // rememberInvitation stores what a new node got for its code, so that it continues to join after a
 // restart without the code.
 func (n *Node) rememberInvitation() error {
-	if len(n.identity.Seeds) == 0 {
+	if n.place.Name == "" {
 		return nil
 	}
 	id := n.identity
-	id.Unsettled = id.Unsettled || !n.remembered
+	id.Unsettled = true
 	if err := id.Save(n.cfg.Data); err != nil {
 		return err
-	}
-	if n.remembered && n.cfg.Secret+n.cfg.SecretFile != "" { // not proven
-		return nil
 	}
 	return n.storeSecret()
 }

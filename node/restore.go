@@ -107,7 +107,10 @@ func (d *Restored) count(ctx context.Context, view *state.View, chunks *disk.Sto
 			continue
 		}
 		seen[blob.Ref] = true
-		whole, err := isComplete(ctx, chunks, blob.Ref)
+		whole, err := isComplete(ctx, chunks, blob.Ref, func(ctx context.Context, ref blobs.Ref) error {
+			_, err := chunks.Stat(ctx, ref)
+			return err
+		})
 		if err != nil {
 			return err
 		}
@@ -128,7 +131,8 @@ func (d *Restored) count(ctx context.Context, view *state.View, chunks *disk.Sto
 	return nil
 }
 
-func isComplete(ctx context.Context, chunks *disk.Store, ref blobs.Ref) (bool, error) {
+// isComplete reports whether the store has the manifest ref, and whether check finds all its chunks.
+func isComplete(ctx context.Context, chunks *disk.Store, ref blobs.Ref, check func(context.Context, blobs.Ref) error) (bool, error) {
 	c, err := chunks.Open(ctx, ref)
 	if errors.Is(err, blobs.ErrNotFound) {
 		return false, nil
@@ -146,7 +150,7 @@ func isComplete(ctx context.Context, chunks *disk.Store, ref blobs.Ref) (bool, e
 		return false, fmt.Errorf("manifest %s: %w", ref, err)
 	}
 	for _, chunk := range m.Chunks {
-		if _, err := chunks.Stat(ctx, chunk); errors.Is(err, blobs.ErrNotFound) {
+		if err := check(ctx, chunk); errors.Is(err, blobs.ErrNotFound) {
 			return false, nil
 		} else if err != nil {
 			return false, err

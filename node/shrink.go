@@ -2,9 +2,11 @@ package node
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
+	"malla/blobs"
 	"malla/cluster"
 	"malla/cluster/state"
 )
@@ -79,7 +81,7 @@ func (n *Node) shrinkRisks(ctx context.Context, view *state.View, other state.No
 	return risks, nil
 }
 
-// absentBlobs counts the blobs that the mesh has, but not on this node.
+// absentBlobs counts the blobs that the mesh has, but that are missing or damaged on this node.
 func (n *Node) absentBlobs(ctx context.Context, view *state.View) (absent int, err error) {
 	done := view.OptionalBlobs()
 	for l := range view.Losses() {
@@ -97,8 +99,8 @@ func (n *Node) absentBlobs(ctx context.Context, view *state.View) (absent int, e
 			continue
 		}
 		done[blob.Ref] = true
-		whole, err := isComplete(ctx, n.chunks, blob.Ref)
-		if err != nil {
+		whole, err := isComplete(ctx, n.chunks, blob.Ref, n.verifyChunk)
+		if err != nil && !errors.Is(err, blobs.ErrCorrupt) {
 			return 0, err
 		}
 		if !whole {
@@ -106,4 +108,13 @@ func (n *Node) absentBlobs(ctx context.Context, view *state.View) (absent int, e
 		}
 	}
 	return absent, nil
+}
+
+// verifyChunk compares a local chunk with its hash.
+func (n *Node) verifyChunk(ctx context.Context, ref blobs.Ref) error {
+	chunk, err := n.chunks.Open(ctx, ref)
+	if err != nil {
+		return err
+	}
+	return chunk.Close()
 }

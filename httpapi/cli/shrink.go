@@ -36,6 +36,8 @@ func (c ShrinkCmd) Run(env *Env, s *session) error {
 	how := api.Safely
 	if c.Force {
 		how = api.Forced
+	} else {
+		fmt.Fprintln(env.Stderr, "Checking every file on this node.")
 	}
 	done, err := s.Shrink(env.ctx, how)
 	if err != nil {

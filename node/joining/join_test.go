@@ -202,3 +202,15 @@ func TestJoinByAddressChoosesAName(t *testing.T) {
 		}
 	})
 }
+
+func TestJoinCodeEndsWithARecovery(t *testing.T) {
+	onMachine(t, func(t *testing.T, m machine) {
+		one := m.serve("one")
+		code := one.invite().Code
+		one.Kill()
+		_, err := node.Recover{Data: m.path("one")}.Run()
+		check(t, err)
+		m.serve("one")
+		m.refuses("was revoked", true, "two", join(code))
+	})
+}

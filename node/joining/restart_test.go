@@ -1,6 +1,7 @@
 package joining_test
 
 import (
+	"errors"
 	"os"
 	"strings"
 	"testing"
@@ -86,6 +87,7 @@ func TestRestartContinuesAnInterruptedJoin(t *testing.T) {
 			check(t, err)
 			check(t, n.Close())
 			if data == "two" {
+				check(t, m.start(data, join("127.0.0.1:1")).Close())
 				m.serve(data)
 			}
 		}
@@ -95,5 +97,31 @@ func TestRestartContinuesAnInterruptedJoin(t *testing.T) {
 		}
 		check(t, os.Remove(m.path("four", "secret"))) // it was killed even earlier
 		m.refuses("its secret is not in", true, "four")
+	})
+}
+
+func TestRestartWithADiskThatIsMountedLate(t *testing.T) {
+	onMachine(t, func(t *testing.T, m machine) {
+		one := m.serve("one")
+		code := one.invite().Code
+		m.serve("two", join(code))
+		three := m.serve("three", join(code))
+		three.Kill()
+		check(t, os.Rename(m.path("three"), m.path("disk")))
+
+		early := m.start("three", join(code))
+		time.Sleep(15 * time.Second)
+		check(t, os.Rename(m.path("three"), m.path("hidden")))
+		check(t, os.Rename(m.path("disk"), m.path("three")))
+		nodetest.Eventually(t, "the node notices", func() error {
+			if len(early.Failed()) == 0 {
+				return errors.New("it still runs")
+			}
+			return nil
+		})
+		check(t, early.Close())
+		if again := m.serve("three", join(code)); again.Self().ID != three.Self().ID || len(one.Nodes()) != 3 {
+			t.Errorf("the mesh has %+v", one.Nodes())
+		}
 	})
 }

@@ -1,6 +1,7 @@
 package joining_test
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"os"
 	"strings"
@@ -73,9 +74,14 @@ func TestShrinkRefusesToLoseFiles(t *testing.T) {
 		put(t, root, 1)
 		one.Kill()
 		two.Kill()
-		check(t, os.RemoveAll(m.path("one", "blobs")))
+		chunk := fmt.Sprintf("%x", sha256.Sum256(song(1)))
+		file := m.path("one", "blobs", "chunks", chunk[:2], chunk[2:])
+		check(t, os.Remove(file))
+		check(t, os.WriteFile(file, song(2), 0o600)) // the size is right
 
 		one = m.start("one") // it has not applied its log
+		refusesToShrink(t, one.shell(), api.Safely, "only "+two.Name()+" has some files")
+		check(t, os.RemoveAll(file))
 		refusesToShrink(t, one.shell(), api.Safely, "only "+two.Name()+" has some files")
 		refusesToShrink(t, root, api.Forced, "malla nodes shrink --data")
 		_, err := one.shell().Shrink(t.Context(), api.Forced)
