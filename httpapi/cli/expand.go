@@ -126,12 +126,7 @@ func (s *session) linkTo(env *Env, refs ...string) (ask api.NewShare, err error)
 	if slices.Contains(all.folders, "") { // such as "$FOLDER/" with an empty variable
 		return ask, Usage("/ would make your whole library public: name the folders to share")
 	}
-	all.refs = slices.DeleteFunc(all.refs, func(ref string) bool {
-		if all.guests[ref] { // its sender chose the folder, by its tags
-			fmt.Fprintf(env.Stderr, "Skipped %s, which came from somebody else. To share it, name it in malla links add.\n", sanitize(ref))
-		}
-		return all.guests[ref]
-	})
+	all.dropGuests(env, "malla links add")
 	if len(refs) > 0 && len(all.refs) == 0 {
 		return ask, &exitError{exitNotFound, errors.New("there is nothing to share")}
 	}
@@ -141,4 +136,15 @@ func (s *session) linkTo(env *Env, refs ...string) (ask api.NewShare, err error)
 	ids, err := s.idsOf(env.ctx, all)
 	ask.Media = union(ids)
 	return ask, err
+}
+
+// dropGuests removes other people's uploads that only came with a folder, before the files can
+// become public. Their sender chose that folder, by their tags.
+func (all *selection) dropGuests(env *Env, command string) {
+	all.refs = slices.DeleteFunc(all.refs, func(ref string) bool {
+		if all.guests[ref] {
+			fmt.Fprintf(env.Stderr, "Skipped %s, which came from somebody else. To include it, name it in %s.\n", sanitize(ref), command)
+		}
+		return all.guests[ref]
+	})
 }

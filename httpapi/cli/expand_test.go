@@ -172,6 +172,10 @@ func TestFoldersAreSharedWithoutTheUploadsOfGuests(t *testing.T) {
 		}
 		return nil
 	})
+	s.run("", "playlist", "add", "Mix", "Tapes/")
+	if page, err := nodetest.Get(t.Context(), strings.TrimSpace(s.ok("links", "add", "--playlist", "Mix"))); err != nil || bytes.Contains(page, []byte("planted")) {
+		t.Errorf("the playlist should not have the upload: %v", err)
+	}
 	for command, want := range map[string]bool{"share --page Tapes/": false, "links add Tapes": false, "links add Tapes Tapes/Gifts/planted.mp3": true} {
 		link, said, _ := s.run("", strings.Fields(command)...)
 		page, err := nodetest.Get(t.Context(), strings.TrimSpace(link))

@@ -169,7 +169,7 @@ func (s *session) useToken(token string) {
 	s.login, s.server, s.account = s.given[0], s.given[0], account{User: saved.User, Token: token, Given: s.given}
 	if learned, ok := s.config.readTokenNodes()[s.tokenKey()]; ok {
 		s.account.Others, s.account.Mesh = learned.Others, learned.Mesh
-	} else if len(s.given) == 1 { // the last resort, because the login may be for an earlier mesh at that address
+	} else if len(s.given) == 1 && saved.Mesh != "" { // the last resort, because the login may be for an earlier mesh at that address
 		s.account.Others, s.account.Mesh = union(saved.Given, saved.Others), saved.Mesh
 	}
 	s.connect()

@@ -148,6 +148,7 @@ func (c PlaylistAddCmd) Run(env *Env, s *session) error {
 	if err != nil {
 		return err
 	}
+	all.dropGuests(env, "malla playlist add")
 	ids, err := s.idsOf(env.ctx, all)
 	if err != nil {
 		return err
