@@ -52,7 +52,9 @@ func (c *Cluster) LostPartner(ctx context.Context) (state.NodeID, error) {
 		_, err := c.logStatusOf(try, other)
 		cancel()
 		running := state.Errorf(state.Conflict, "%s is running: stop it first", c.nameOf(other))
-		switch {
+		switch p, _ := c.gossip.table.get(other); {
+		case p.meta.generation > c.raft.generation.Load():
+			return "", state.Errorf(state.Conflict, "%v", errRecovered(p.meta.generation))
 		case err == nil:
 			return "", running
 		case !c.isAlive(other):

@@ -243,7 +243,7 @@ func (n *Node) openCluster(addr string) (bound string, err error) {
 func (n *Node) openBlobs() error {
 	dir := n.cfg.Data
 	var err error
-	if n.chunks, err = disk.Open(disk.Config{Dir: filepath.Join(dir, "blobs"), Reserve: int64(n.reserve), Logger: n.log}); err != nil {
+	if n.chunks, err = disk.Open(disk.Config{Dir: filepath.Join(dir, "blobs"), Reserve: int64(n.reserve), Owned: n.checkData, Logger: n.log}); err != nil {
 		return err
 	}
 	cache, err := disk.OpenCache(disk.CacheConfig{Dir: filepath.Join(dir, "cache"), Limit: cacheSize, Reserve: int64(n.reserve)})

@@ -44,12 +44,16 @@ type Config struct {
 	// Free returns the free and the total bytes of the disk that holds dir.
 	// Nil asks the operating system.
 	Free func(dir string) (free, total int64, err error)
+	// Owned returns an error if Dir has become the folder of another store, as after a mount. The
+	// disk then counts as broken. It may be nil.
+	Owned func() error
 }
 
 // A Store is a [blobs.Store] on this node's disk. Only one Store may be open
 // on a folder at a time.
 type Store struct {
 	dir         string
+	owned       func() error
 	log         *slog.Logger
 	sync        func(*os.File) error                                     // how a file or folder is made durable
 	read        func(f *os.File, p []byte, off int64) (n int, err error) // how a chunk is read to be hashed
@@ -70,6 +74,7 @@ func Open(cfg Config) (*Store, error) {
 func open(cfg Config, sync func(*os.File) error) (*Store, error) {
 	s := &Store{
 		dir:         cfg.Dir,
+		owned:       cfg.Owned,
 		log:         cfg.Logger,
 		sync:        sync,
 		read:        (*os.File).ReadAt,
@@ -234,6 +239,17 @@ func (s *Store) In(ctx context.Context, first byte, f func(ref blobs.Ref, size i
 func (s *Store) checkDir() error {
 	_, err := os.Stat(filepath.Join(s.dir, "chunks"))
 	return blobs.DirError(err)
+}
+
+// checkOwned must succeed before a write is acknowledged; see [Config].Owned.
+func (s *Store) checkOwned() error {
+	if s.owned == nil {
+		return nil
+	}
+	if err := s.owned(); err != nil {
+		return s.fault(fmt.Errorf("%w: %w", blobs.ErrBroken, err))
+	}
+	return nil
 }
 
 // Free returns how many bytes may still be written, excluding the reserve and writes in progress,

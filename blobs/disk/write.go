@@ -97,6 +97,9 @@ func (s *Store) KeepFor(ctx context.Context, upload string, ref blobs.Ref) (int6
 		return 0, err
 	}
 	defer c.Close()
+	if err := s.checkOwned(); err != nil {
+		return 0, err
+	}
 	defer s.lock(ref)()
 	path := s.path(ref)
 	info, err := os.Lstat(path)
@@ -133,6 +136,9 @@ func (s *Store) place(upload string, ref blobs.Ref, f *os.File) (created bool, e
 	if err := s.sync(f); err != nil {
 		os.Remove(f.Name())
 		return false, fmt.Errorf("sync chunk %s: %w", ref.Short(), s.fault(err))
+	}
+	if err := s.checkOwned(); err != nil {
+		return false, err
 	}
 	path := s.path(ref)
 	defer s.lock(ref)()

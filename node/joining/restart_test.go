@@ -1,6 +1,7 @@
 package joining_test
 
 import (
+	"bytes"
 	"errors"
 	"os"
 	"strings"
@@ -122,6 +123,18 @@ func TestRestartWithADiskThatIsMountedLate(t *testing.T) {
 		check(t, early.Close())
 		if again := m.serve("three", join(code)); again.Self().ID != three.Self().ID || len(one.Nodes()) != 3 {
 			t.Errorf("the mesh has %+v", one.Nodes())
+		}
+	})
+}
+
+func TestMountedDiskOfAnotherNodeTakesNoUpload(t *testing.T) {
+	onMachine(t, func(t *testing.T, m machine) {
+		m.serve("disk").Kill()
+		root := m.serve("one").admin()
+		check(t, os.Rename(m.path("one"), m.path("hidden")))
+		check(t, os.Rename(m.path("disk"), m.path("one")))
+		if _, err := root.Upload(t.Context(), "a.wav", bytes.NewReader(song(1)), int64(len(song(1))), nil); err == nil {
+			t.Error("the upload was confirmed")
 		}
 	})
 }

@@ -2,6 +2,7 @@ package joining_test
 
 import (
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"os"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"malla/httpapi/api"
 	"malla/node"
 	"malla/node/nodetest"
+	"malla/node/nodetest/simnet"
 )
 
 func refusesToShrink(t *testing.T, c *api.Client, how api.Forgetting, words string) {
@@ -100,5 +102,26 @@ func TestShrinkIsOnlyForTwoNodes(t *testing.T) {
 		three.Kill()
 		advises(t, one.client(), "malla recover")
 		refusesToShrink(t, one.shell(), api.Forced, "exactly two nodes")
+	})
+}
+
+func TestShrinkIsRefusedOnceTheOtherNodeHasDoneIt(t *testing.T) {
+	onMachine(t, func(t *testing.T, m machine) {
+		one := m.serve("one")
+		two := m.serve("two", join(one.invite().Code))
+		simnet.Of(t).Cut("one", "two")
+		simnet.Of(t).Cut("two", "one")
+		_, err := one.shell().Shrink(t.Context(), api.Safely)
+		check(t, err)
+		one.ready()
+		simnet.Of(t).Heal()
+		nodetest.Eventually(t, "the two meet", func() error {
+			if len(m.log.Lines("was recovered at")) == 0 {
+				return errors.New("not yet")
+			}
+			return nil
+		})
+		check(t, one.Close())
+		refusesToShrink(t, two.shell(), api.Safely, "--rejoin")
 	})
 }
