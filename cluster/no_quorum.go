@@ -10,7 +10,8 @@ import (
 )
 
 // errSecretRotated means that the mesh rotated its secret without this node.
-var errSecretRotated = state.Errorf(state.NoLeader, "the other nodes have a different secret: they replaced it, possibly while this node was offline. Copy the file secret from another node's data directory, and start this node with --secret-file pointing to the copy, or with --join and a code from malla nodes invite")
+var errSecretRotated = state.Errorf(state.NoLeader, "the other nodes have a different secret: they replaced it, possibly while this node was offline. "+
+	"Copy the file secret from another node's data directory, and start this node with --secret-file pointing to the copy, or with --join and a code from malla nodes invite")
 
 // errUnreachable means that this node stepped down and the new leader cannot reach it.
 var errUnreachable = state.Errorf(state.NoLeader, "the other nodes hear this one but cannot reach it, so it does not receive their changes: open its --peer port for them")

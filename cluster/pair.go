@@ -44,7 +44,8 @@ func (c *Cluster) LostPartner(ctx context.Context) (state.NodeID, error) {
 	case nodes == 1:
 		return "", state.Errorf(state.Conflict, "this mesh has only one node already")
 	case other == "":
-		return "", state.Errorf(state.Conflict, "this is safe only in a mesh of exactly two nodes that both vote, and this one has %d nodes: use malla nodes forget while most of them run, or else see malla recover --help", nodes)
+		return "", state.Errorf(state.Conflict, "this is safe only in a mesh of exactly two nodes that both vote, and this one has %d nodes: "+
+			"use malla nodes forget while most of them run, or else see malla recover --help", nodes)
 	}
 	for patience := time.After(c.cfg.Timing.Lost / 2); ; { // gossip needs a few seconds to notice a crash
 		changed := c.Changed()

@@ -31,7 +31,8 @@ func (n *Node) watchData(ctx context.Context) error {
 func (n *Node) checkData() error {
 	text, _ := os.ReadFile(filepath.Join(n.cfg.Data, "node-id")) // the chunk store reports a failing disk
 	if id := strings.TrimSpace(string(text)); len(id) == len(n.id) && id != string(n.id) {
-		return fmt.Errorf("%s now holds the data of another node, probably because a disk was mounted there: start again to use that disk. What this node has stored is hidden under the mount point: keep both until malla status finds nothing", n.cfg.Data)
+		return fmt.Errorf("%s now holds the data of another node, probably because a disk was mounted there: start again to use that disk. "+
+			"What this node has stored is hidden under the mount point: keep both until malla status finds nothing", n.cfg.Data)
 	}
 	return nil
 }

@@ -89,7 +89,7 @@ func (c BeginRotation) apply(t *tx) (string, error) {
 			return "", Errorf(Conflict, "node %s runs a version that does not support secret rotation: upgrade it first", n.Name)
 		}
 	}
-	t.dropTickets(newNodes) // whoever had the old secret could create them
+	t.dropTickets(newNodes) // anyone with the old secret could create them
 	rotations.put(t, &Rotation{
 		Epoch: old.Epoch + 1, Phase: SecretPreparing, Current: c.Current, Next: c.Next, By: c.By, Without: c.Without,
 		BeganAt: c.At, KeepSessions: c.KeepSessions, Sessions: old.Sessions, KnownTo: old.KnownTo,

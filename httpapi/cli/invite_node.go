@@ -40,7 +40,7 @@ type NodesInviteCmd struct {
 // Help is shown by --help.
 func (NodesInviteCmd) Help() string {
 	return `Prints the command that starts a new node of this mesh. Its join code works for an hour,
-for any number of nodes. Whoever uses it gets the mesh secret and all files, so treat it
+for any number of nodes. Anyone with it gets the mesh secret and all files, so treat it
 like a password. For administrators, or with --data on the machine of a running node.
 
     malla nodes invite

@@ -80,7 +80,8 @@ func askAll(ctx context.Context, sockets transport.Sockets, code joincode.Code, 
 	case len(foreign) > 0:
 		return Welcome{}, fmt.Errorf("%s, and there is no answer from %s: start that node, or %v", other, strings.Join(silent, ", "), ErrRefused)
 	}
-	return Welcome{}, fmt.Errorf("no node in the join code answers: %s. Start one, and open that port in its firewall. If the address is wrong, start it with --advertise and create a new code", strings.Join(silent, ", "))
+	return Welcome{}, fmt.Errorf("no node in the join code answers: %s. Start one, and open that port in its firewall. "+
+		"If the address is wrong, start it with --advertise and create a new code", strings.Join(silent, ", "))
 }
 
 // rootCause strips the operation and the addresses from a network error.
