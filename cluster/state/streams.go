@@ -31,7 +31,8 @@ type Stream struct {
 	Start        float64 `json:"start,omitempty"`    // seconds
 	Duration     float64 `json:"duration,omitempty"` // seconds
 	Default      bool    `json:"default,omitempty"`
-	Color        string  `json:"color,omitempty"` // range/matrix/transfer/primaries
+	Color        string  `json:"color,omitempty"`  // range/matrix/transfer/primaries
+	Traits       string  `json:"traits,omitempty"` // rare properties, encoded by package media; since DurableLevel
 }
 
 // Streams are the tracks of an item, in order. A large library has few distinct kinds of streams,

@@ -25,7 +25,7 @@ func Describe(blob blobs.Blob, info media.Info) state.Content {
 			Type: kind, Codec: s.Codec, Width: width, Height: height, FPS: s.FPS,
 			Channels: s.Channels, SampleRate: s.SampleRate, BitRate: s.BitRate, Language: s.Language, Title: s.Title,
 			Index: s.Index, Profile: s.Profile, PixFmt: s.PixFmt + s.Samples, Rotation: encodeRotation(s), SampleAspect: s.SampleAspect, Interlaced: s.Interlaced,
-			Layout: s.Layout, Start: s.Start, Duration: s.Duration, Default: s.Default, Color: colorText(s.Color),
+			Layout: s.Layout, Start: s.Start, Duration: s.Duration, Default: s.Default, Color: colorText(s.Color), Traits: s.Traits.Encode(),
 		})
 	}
 	c.Streams = state.StreamsOf(streams...)
@@ -74,6 +74,7 @@ func InfoOf(c state.Content) media.Info {
 			Index: s.Index, Type: s.Type, Codec: s.Codec, Profile: s.Profile, PixFmt: s.PixFmt, Width: s.Width, Height: s.Height,
 			Rotation: s.Rotation % fullTurn, Mirrored: s.Rotation >= fullTurn, SampleAspect: s.SampleAspect, FPS: s.FPS, Interlaced: s.Interlaced, Channels: s.Channels, Layout: s.Layout,
 			SampleRate: s.SampleRate, BitRate: s.BitRate, Start: s.Start, Duration: s.Duration, Language: s.Language, Title: s.Title, Default: s.Default, Color: parseColor(s.Color),
+			Traits: media.DecodeTraits(s.Traits),
 		}
 		switch s.Type {
 		case coverStream:

@@ -71,6 +71,7 @@ type Stream struct {
 	Title        string  `json:"title,omitempty"` // of an audio or subtitle track, such as "Commentary"
 	Cover        bool    `json:"cover,omitempty"` // cover art rather than video
 	Default      bool    `json:"default,omitempty"`
+	Traits
 }
 
 // Video returns the main video stream: the default one, or else the first.
