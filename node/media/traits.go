@@ -7,6 +7,11 @@ import "encoding/json"
 // zero must mean "as usual".
 type Traits struct {
 	// Which tracks belong together.
+	Unused    Unused `json:"unused,omitempty"`    // why the track is neither played nor converted
+	Merged    int    `json:"merged,omitempty"`    // number of mono tracks, from this one on, that are its channels
+	Programme int    `json:"programme,omitempty"` // of the main track: its programme, if the transport stream has several
+	Spliced   bool   `json:"spliced,omitempty"`   // of the main track: FFmpeg can read it only after its pieces were joined
+	Outlasted bool   `json:"outlasted,omitempty"` // of the main track: subtitles, data or chapters go on after the recording ends
 
 	// Video.
 
