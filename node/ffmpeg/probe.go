@@ -131,6 +131,9 @@ func (r *Runner) runProbe(ctx context.Context, path string) (info media.Info, un
 			return media.Info{}, false, noStreams(info, path, res)
 		}
 	}
+	if err := r.probeVideo(ctx, path, &info); err != nil {
+		return media.Info{}, false, err
+	}
 	guessed := timedByPackets[container] && strings.Contains(res.stderr, "Estimating duration from bitrate")
 	return info, info.Duration <= 0 || uncounted || guessed || startsLate(info), nil
 }

@@ -73,13 +73,10 @@ type streamJSON struct {
 		Blind      Text `json:"visual_impaired"`
 		Described  Text `json:"descriptions"`
 		Deaf       Text `json:"hearing_impaired"`
+		Captions   Text `json:"captions"`
+		Forced     Text `json:"forced"`
 	} `json:"disposition"`
-	SideData []struct {
-		Rotation Text `json:"rotation"`
-		Matrix   Text `json:"displaymatrix"`
-		Dolby    Text `json:"dv_profile"`
-		Besides  Text `json:"dv_bl_signal_compatibility_id"`
-	} `json:"side_data_list"`
+	SideData []sideData `json:"side_data_list"`
 }
 
 // A Text is a JSON string, number or boolean, as a string. Any other JSON value gives an empty
@@ -202,6 +199,8 @@ func (s streamJSON) stream(c Container) Stream {
 		st.Codec = Protected
 	case st.Type == "audio":
 		st.Samples = samplesOf(st.Codec, s.SampleFmt.word(), s.SampleBits.Count(64))
+	case st.Type == "subtitle":
+		st.Forced, st.HearingImpaired = s.Disposition.Forced == "1", s.Disposition.Deaf == "1" || s.Disposition.Captions == "1"
 	case st.Type == "attachment":
 		st.Codec = attachmentCodec(lowered(s.Tags))
 	}
@@ -232,6 +231,8 @@ func (s streamJSON) stream(c Container) Stream {
 			if st.Duration == 0 {
 				st.Duration = value.clock()
 			}
+		case "stereo_mode":
+			st.Stereo = value.stereoMode()
 		case "alpha_mode": // VP8 and VP9 store alpha separately
 			if value == "1" {
 				st.PixFmt = strings.Replace(st.PixFmt, "yuv420p", "yuva420p", 1)
@@ -241,11 +242,12 @@ func (s streamJSON) stream(c Container) Stream {
 	st.addPurposeToTitle(s)
 	for _, d := range s.SideData {
 		// ffprobe reports the rotation counterclockwise.
-		if turn := d.Rotation.Number(); turn != 0 {
+		if turn := d["rotation"].Number(); turn != 0 {
 			st.Rotation = ((-int(math.Round(turn/90))*90)%360 + 360) % 360
 		}
-		st.Mirrored = st.Mirrored || d.Matrix.mirrors()
-		st.Color = st.Color.withDolbyVision(d.Dolby, d.Besides)
+		st.Mirrored = st.Mirrored || d["displaymatrix"].mirrors()
+		st.Color = st.Color.withDolbyVision(d["dv_profile"], d["dv_bl_signal_compatibility_id"])
+		st.addSideData(d)
 	}
 	return st
 }

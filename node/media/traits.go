@@ -14,11 +14,20 @@ type Traits struct {
 	Outlasted bool   `json:"outlasted,omitempty"` // of the main track: subtitles, data or chapters go on after the recording ends
 
 	// Video.
+	Projection     string     `json:"projection,omitempty"` // of 360° video, such as [Equirectangular]
+	Sphere         Sphere     `json:"sphere,omitzero"`      // details of the projection; they change with the frame size
+	Stereo         string     `json:"stereo,omitempty"`     // layout of 3D video, one of the [StereoModes]
+	Mastering      Mastering  `json:"mastering,omitzero"`   // of HDR10
+	Light          LightLevel `json:"light,omitzero"`       // of HDR10
+	DolbyVision    bool       `json:"dolby_vision,omitempty"`
+	HDR10Plus      bool       `json:"hdr10_plus,omitempty"`
+	ClosedCaptions bool       `json:"closed_captions,omitempty"` // CEA-608 inside the video packets
 
 	// Audio.
 
 	// Subtitles.
-	Forced bool `json:"forced,omitempty"` // shown even if subtitles are off, such as for foreign dialogue
+	Forced          bool `json:"forced,omitempty"`           // shown even if subtitles are off, such as for foreign dialogue
+	HearingImpaired bool `json:"hearing_impaired,omitempty"` // also describes sounds (SDH)
 }
 
 // Encode returns the stored form of t, which is empty for the zero value.

@@ -1,0 +1,77 @@
+package media
+
+import (
+	"bytes"
+	"io"
+	"slices"
+)
+
+// Video packets carry messages that ffprobe shows only if it decodes them. The messages repeat and
+// have long signatures, so a search of the first packets finds them in any container.
+var (
+	captionSignatures = []string{
+		"\xb5\x00\x31GA94\x03",       // ATSC A/72, in H.264 and H.265
+		"\x00\x00\x01\xb2GA94\x03",   // ATSC A/53, in MPEG-2
+		"\x00\x00\x01\xb2CC\x01\xf8", // DVD
+	}
+	hdr10PlusSignature = []byte("\xb5\x00\x3c\x00\x01\x04") // SMPTE ST 2094-40
+
+	// packingSignatures holds the start of an SEI unit with a frame packing arrangement, by codec.
+	packingSignatures = map[string]string{"h264": "\x06\x2d", "hevc": "\x4e\x01\x2d"}
+)
+
+// AddPacketTraits adds the traits that only its first packets show to the main video: closed
+// captions, HDR10+ and the 3D layout. It reads nothing outside the file's [Outline].
+func AddPacketTraits(f io.ReaderAt, info *Info) {
+	film := info.mainVideo()
+	if film == nil {
+		return
+	}
+	captioned, pq := slices.Contains([]string{"h264", "hevc", "mpeg2video"}, film.Codec), film.VideoRange() == "PQ"
+	if !captioned && !pq {
+		return
+	}
+	w, first := &fileReader{from: f, size: info.Size}, int64(0)
+	switch info.Container {
+	case MOV:
+		lay, _ := movLayout(w)
+		first = lay.first
+	case Matroska, WebM:
+		first, _ = w.segment(func(segmentPart) {})
+	}
+	packets := w.readUpTo(first, mib)
+	film.ClosedCaptions = captioned && slices.ContainsFunc(captionSignatures, func(s string) bool { return bytes.Contains(packets, []byte(s)) })
+	film.HDR10Plus = pq && bytes.Contains(packets, hdr10PlusSignature)
+	if signature, ok := packingSignatures[film.Codec]; ok && film.Stereo == "" {
+		film.Stereo = framePacking(packets, []byte(signature))
+	}
+}
+
+// packingModes holds the modes with the left and the right eye first, by frame packing type.
+var packingModes = map[int][2]string{0: {"checkerboard_lr", "checkerboard_rl"}, 1: {"col_interleaved_lr", "col_interleaved_rl"},
+	2: {"row_interleaved_lr", "row_interleaved_rl"}, 3: {"left_right", "right_left"}, 4: {"top_bottom", "bottom_top"}, 5: {"block_lr", "block_rl"}}
+
+// framePacking returns the 3D layout in the first frame packing arrangement (H.264, section
+// D.1.26). The signature is short, so the start, size and end of the unit must be right too.
+func framePacking(b, signature []byte) string {
+	const shortest, longest, unitEnd = 4, 16, 0x80
+	for {
+		before, after, found := bytes.Cut(b, signature)
+		if !found {
+			return ""
+		}
+		b = after
+		if n := len(before); n < 3 || before[n-3] != 0 || before[n-2] != 0 || before[n-1] > 2*longest { // a start code or a length
+			continue
+		}
+		unit := unescape(after[:min(len(after), 2*longest)])
+		if len(unit) < 2+longest || unit[0] < shortest || unit[0] > longest || unit[1+unit[0]] != unitEnd {
+			continue
+		}
+		r := &bitReader{data: unit[1:]}
+		r.golomb()
+		if cancelled, kind, _, first := r.take(1), r.take(7), r.take(1), r.take(6); cancelled == 0 && (first == 1 || first == 2) {
+			return packingModes[kind][first-1]
+		}
+	}
+}
