@@ -55,6 +55,9 @@ type id3Tag struct {
 	multiValues map[string][]string // values of each tag in [multiValueTags]; nil if not wanted
 	pictures    [][]byte            // raw picture frames; nil if not wanted
 	lyrics      *lyrics             // nil if not wanted
+
+	// each, if set, gets the body of every frame, as n bytes at an offset of w.
+	each func(w *fileReader, id string, at, n int64)
 }
 
 // readID3 reads the ID3v2 tags at the start of a file and returns the offset after them. ok is
@@ -217,6 +220,9 @@ func (t *id3Tag) frameAt(at int64) bool {
 // frame reads a frame body of n bytes. It returns false if FFmpeg might read it differently.
 func (t *id3Tag) frame(name string, at, n int64) bool {
 	switch {
+	case t.each != nil:
+		t.each(t.file, name, at, n)
+		return true
 	case t.lyrics != nil:
 		t.lyrics.frame(t.file, name, at, n)
 		return true

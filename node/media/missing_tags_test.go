@@ -22,6 +22,7 @@ func FuzzTags(f *testing.F) {
 			AddMissingTags(bytes.NewReader(data), size, &info)
 			checkSane(t, info)
 			ExtraTags(bytes.NewReader(data), size, c)
+			TagNames(bytes.NewReader(data), size, info)
 			HiddenCover(bytes.NewReader(data), size, c)
 		}
 		if _, err := Lyrics(bytes.NewReader(data), size); err != nil {

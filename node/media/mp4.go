@@ -15,21 +15,26 @@ const maxAtoms = 1000
 // atoms lists the boxes between two offsets. ok is false unless they fill the range exactly.
 func (w *fileReader) atoms(from, to int64) (all []atom, ok bool) {
 	for from < to {
-		b := w.readUpTo(from, 16)
-		if len(b) < 8 || len(all) == maxAtoms {
+		one, ok := w.atomAt(from, to)
+		if !ok || len(all) == maxAtoms {
 			return nil, false
 		}
-		size, head := int64(binary.BigEndian.Uint32(b)), int64(8)
-		if size == 1 && len(b) == 16 {
-			size, head = int64(binary.BigEndian.Uint64(b[8:])), 16
-		}
-		if size < head || size > to-from {
-			return nil, false
-		}
-		all = append(all, atom{string(b[4:8]), from + head, from + size})
-		from += size
+		all, from = append(all, one), one.to
 	}
 	return all, true
+}
+
+// atomAt reads the header of the box at from. ok is false unless the box ends by to.
+func (w *fileReader) atomAt(from, to int64) (a atom, ok bool) {
+	b := w.readUpTo(from, 16)
+	if len(b) < 8 {
+		return a, false
+	}
+	size, head := int64(binary.BigEndian.Uint32(b)), int64(8)
+	if size == 1 && len(b) == 16 {
+		size, head = int64(binary.BigEndian.Uint64(b[8:])), 16
+	}
+	return atom{string(b[4:8]), from + head, from + size}, size >= head && size <= to-from
 }
 
 // A movie is an MP4 file being parsed. It has one audio track, one video track, or one of each.

@@ -1,0 +1,120 @@
+package media
+
+import (
+	"cmp"
+	"encoding/binary"
+	"maps"
+	"slices"
+	"strings"
+)
+
+// allTags reads the tags from every place that the container has for them.
+func (w *fileReader) allTags(info Info) (tags Tags, complete bool) {
+	switch c := info.Container; c {
+	case MOV:
+		return w.listAtoms()
+	case Matroska, WebM:
+		return w.listMatroska(info), true
+	case FLAC, Ogg:
+		before, end, _ := w.listFrames()
+		tags, complete = w.section(end, w.size-end).listFields(c)
+		tags.Fill(before)
+	case WAV, AVI, AIFF, DSDIFF:
+		if tag := w.tagChunk(c); tag != nil {
+			tags, _, _ = tag.listFrames()
+		}
+		if c == WAV || c == AVI {
+			tags.Fill(w.listInfoChunks())
+		}
+	case DSF:
+		if b := w.read(20, 8); b != nil {
+			if at := int64(binary.LittleEndian.Uint64(b)); at > 0 && at < w.size {
+				tags, _, complete = w.section(at, w.size-at).listFrames()
+			}
+		}
+	case ASF:
+		var r tagReader
+		for _, f := range w.asfFields() {
+			if f.isText && f.name != "WM/Track" && r.fits(f.size) { // which counts from zero
+				text := asfCursor{w.read(f.at, int(f.size)), false}
+				r.add(Tag{label: f.name, Value: text.text(int(f.size))})
+			}
+		}
+		tags = r.tags
+	case MP3, AAC, WavPack, APE, MPC7, MPC8, TTA:
+		tags, _, complete = w.listFrames()
+		var r tagReader
+		ape := w.apeTexts(maxLyrics)
+		for _, name := range ape.order {
+			if !strings.HasPrefix(name, "cover art") {
+				r.add(Tag{label: ape.spelling[name], Value: ape.values[name]})
+			}
+		}
+		tags.Fill(r.tags)
+		tags.Fill(listTexts(w.id3v1Texts()))
+	}
+	return tags, complete
+}
+
+// listTexts lists tags whose spelling is unknown.
+func listTexts(texts map[string]Text) Tags {
+	var r tagReader
+	for _, name := range slices.Sorted(maps.Keys(texts)) {
+		r.add(Tag{label: strings.ToUpper(name), Value: string(texts[name])})
+	}
+	return r.tags
+}
+
+// listMatroska reads the tags of a film, or of a song and its album. Those whose meaning depends on
+// their level come from info.
+func (w *fileReader) listMatroska(info Info) Tags {
+	levels := w.matroskaTags()
+	known := map[string]Text{}
+	for _, name := range []string{"title", "album", "album_artist", "show", "season_number", "episode_sort"} {
+		known[name] = Text(info.Tags[name])
+	}
+	tags := listTexts(known)
+	if info.Kind == Audio {
+		tags.Fill(listTexts(levels[songLevel]))
+	}
+	tags.Fill(listTexts(levels[albumLevel]))
+	return tags
+}
+
+// listFields reads the Vorbis comment of a FLAC or Ogg file.
+func (w *fileReader) listFields(c Container) (Tags, bool) {
+	in, at, n := w.vorbisComment(c)
+	if in == nil {
+		return nil, false
+	}
+	var r tagReader
+	ok := in.fields(at, n, func(at, n int64) bool {
+		name, _, ok := strings.Cut(string(in.readUpTo(at, int(min(n, maxTitleBytes)))), "=")
+		picture := strings.EqualFold(name, "metadata_block_picture") || strings.EqualFold(name, "coverart")
+		if skip := int64(len(name) + 1); ok && !picture && r.fits(n) {
+			r.add(Tag{label: name, Value: string(in.read(at+skip, int(n-skip)))})
+		}
+		return true
+	})
+	r.tags.standIn("description", "comment") // where FFmpeg writes it
+	return r.tags, ok && in.err == nil
+}
+
+// moreRIFFNames maps the chunks that [riffNames] lacks to tag names. Other chunks keep their ID.
+var moreRIFFNames = map[string]string{"isft": "encoder", "ismp": "timecode", "itch": "encoded_by", "idit": "creation_time"}
+
+// listInfoChunks reads the INFO lists of a WAV or AVI file.
+func (w *fileReader) listInfoChunks() Tags {
+	var r tagReader
+	w.eachChunk(12, riff, func(c chunk) {
+		if c.kind != "LIST" || string(w.read(c.at, 4)) != "INFO" || !r.fits(c.to-c.at) {
+			return
+		}
+		var found tagSet
+		found.riff(w, c.at+4, c.to)
+		for _, id := range found.order {
+			r.add(Tag{label: cmp.Or(riffNames[id], moreRIFFNames[id], strings.ToUpper(id)), Value: found.values[id]})
+		}
+	})
+	return r.tags
+}
