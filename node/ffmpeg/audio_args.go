@@ -32,7 +32,7 @@ func audioTrackArgs(info media.Info, at string, sound media.Stream, s Conversion
 	case a.encoder == vorbis.encoder && s.format.Kind == media.Audio:
 		args = append(args, "-q"+at, number(s.quality))
 	}
-	if filter := strings.TrimSuffix(s.cut(info, "atrim")+audioFilter(sound, s), ","); filter != "" {
+	if filter := strings.TrimSuffix(audioFilter(info, sound, s), ","); filter != "" {
 		args = append(args, "-filter"+at, filter)
 	}
 	switch {
@@ -58,32 +58,27 @@ func lowered(rate int) int {
 	return rate
 }
 
-// channelsOf returns the number of output channels.
-func (s Conversion) channelsOf(sound media.Stream) int {
-	if s.channels != 0 {
-		return s.channels
-	}
-	return min(sound.Channels, s.audio.maxChannels)
-}
-
-// audioFilter returns the filters that convert a track to a channel layout that the encoder accepts
-// and then normalise its loudness. AVI has no timestamps, so gaps and a late start are filled with
-// silence.
-func audioFilter(sound media.Stream, s Conversion) string {
-	var steps []string
+// audioFilter returns the filters that fill a track's gaps, convert it to a channel layout that the
+// encoder accepts, cut off its end and set its volume. Each ends with a comma.
+func audioFilter(info media.Info, sound media.Stream, s Conversion) string {
+	_, filter := s.audio.inputLayout(sound)
 	switch {
-	case s.format.container == media.AVI:
-		steps = append(steps, "aresample=async=1:first_pts=0")
-	case hasSilencePackets(sound):
-		steps = append(steps, "aresample=async=1")
+	case mayHaveGaps(info, sound):
+		filter += s.gapFilter(info, sound) + ",aresample=" + s.fillOptions(info, sound) + ":" + safeMix + ","
+	case sound.Channels > 2 || s.channels != 0:
+		filter += "aresample=" + safeMix + ","
 	}
 	if layouts := s.layouts(sound); layouts != "" {
-		steps = append(steps, "aformat=channel_layouts="+layouts)
+		filter += "aformat=channel_layouts=" + layouts + ","
 	}
+	filter += s.cut(info, "atrim")
 	if heard, ok := s.measured[sound.Index]; ok {
-		steps = append(steps, heard.filter(s.loudness, sound.SampleRate))
+		filter += heard.filter(s.loudness, sound.SampleRate) + ","
 	}
-	return strings.Join(steps, ",")
+	if excess, ok := s.excess[sound.Index]; ok {
+		filter += "aformat=sample_fmts=flt," + gainFilter(-excess) + ","
+	}
+	return filter
 }
 
 // hasSilencePackets reports whether s uses a telephony codec that sends nothing during silence. FFmpeg counts
@@ -97,19 +92,4 @@ func errorToleranceArgs(sound media.Stream) []string {
 		return nil
 	}
 	return []string{"-max_error_rate", "1"}
-}
-
-// layoutOf maps a channel count to ffmpeg's layout name.
-var layoutOf = map[int]string{1: "mono", 2: "stereo", 6: "5.1"}
-
-// layouts returns the allowed channel layouts of the output, or "" if ffmpeg chooses well by
-// itself.
-func (s Conversion) layouts(sound media.Stream) string {
-	switch {
-	case s.channels != 0:
-		return layoutOf[s.channels]
-	case s.loudness != 0 && s.audio.maxChannels == 2:
-		return layoutOf[s.channelsOf(sound)] // downmix before measuring, not after
-	}
-	return s.audio.layouts
 }

@@ -37,7 +37,7 @@ const limiter = "aresample=192000,alimiter=limit=0.8414:level=0:attack=1:release
 // more than the 1 LU that EBU R128 allows.
 func (l loudness) filter(target float64, sampleRate int) string {
 	gain := target - l.integrated
-	filter := "volume=" + strconv.FormatFloat(gain, 'f', 2, 64) + "dB"
+	filter := gainFilter(gain)
 	if l.truePeak+gain > peakCeiling {
 		filter += "," + limiter + ",aresample=" + strconv.Itoa(sampleRate)
 	}

@@ -50,10 +50,14 @@ func (c *passes) run(ctx context.Context, s Conversion) error {
 		if err != nil {
 			return err
 		}
-		s.measured = map[int]loudness{}
+		s.measured, s.excess = map[int]loudness{}, map[int]float64{}
 		for _, sound := range c.streams.Sounds {
-			if heard, ok := parseLoudness(res.stderr, sound); ok { // silence stays silence
+			if heard, ok := parseLoudness(res.stderr, sound); ok && s.loudness != 0 { // silence stays silence
 				s.measured[sound.Index] = heard
+			}
+			if excess, ok := parseExcess(res.stderr, sound); ok && s.measuresPeak(sound) {
+				s.excess[sound.Index] = excess
+				c.report.Lowered = max(c.report.Lowered, excess)
 			}
 		}
 	}

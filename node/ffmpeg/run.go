@@ -24,6 +24,7 @@ type Report struct {
 	Log     string        // ffmpeg's error messages, without paths; usually empty
 	Notes   []string      // messages for users about what was lost, changed or copied
 	Copied  Copying       // what was not encoded
+	Lowered float64       // decibels by which audio above full scale was lowered
 
 	made *media.Info // probe result of the output, if already known
 }

@@ -22,8 +22,10 @@ func (s Conversion) twoPass(c StreamMap) bool {
 	return s.hasTargetRate() && s.encoder != hardware && c.Film != nil && !c.Copied.Film
 }
 
-// measuresLoudness reports whether the loudness is measured before encoding.
-func (s Conversion) measuresLoudness(c StreamMap) bool { return len(c.Sounds) > 0 && s.loudness != 0 }
+// measuresLoudness reports whether the loudness or the peak is measured before encoding.
+func (s Conversion) measuresLoudness(c StreamMap) bool {
+	return len(c.Sounds) > 0 && s.loudness != 0 || !c.Copied.Sound && slices.ContainsFunc(c.Sounds, s.measuresPeak)
+}
 
 // analysisArgs returns the arguments for the analysis pass, which runs the video's first pass and
 // measures loudness. It returns nil if neither is needed.
@@ -55,14 +57,15 @@ func analysisArgs(p Params, s Conversion, c StreamMap) []string {
 func loudnessArgs(p Params, s Conversion, c StreamMap) []string {
 	var args []string
 	for i, sound := range c.Sounds {
-		filter := s.cut(p.Info, "atrim")
+		filter := audioFilter(p.Info, sound, s)
 		if s.from != 0 && !seeks(p.Info.Container) {
 			filter += "atrim=start=" + number(s.from) + "," // ffmpeg's own -ss applies after the filters
 		}
-		if layout := s.layouts(sound); layout != s.audio.layouts { // it is to be mixed
-			filter += "aformat=channel_layouts=" + layout + ","
+		meter := loudnessMeter(sound)
+		if s.loudness == 0 {
+			meter = "aformat=sample_fmts=flt," + peakMeter(sound)
 		}
-		args = append(args, "-map", streamSpec(sound), "-filter:a:"+strconv.Itoa(i), filter+loudnessMeter(sound))
+		args = append(args, "-map", streamSpec(sound), "-filter:a:"+strconv.Itoa(i), filter+meter)
 	}
 	return append(args, "-c:a", pcm.encoder)
 }
