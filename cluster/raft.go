@@ -422,5 +422,9 @@ type streamLayer struct{ *transport.RaftLayer }
 
 // Dial implements raft.StreamLayer.
 func (s streamLayer) Dial(id raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
-	return s.RaftLayer.Dial(string(id), timeout)
+	conn, err := s.RaftLayer.Dial(string(id), timeout)
+	if err != nil {
+		return nil, err
+	}
+	return &slowLineConn{Conn: conn}, nil
 }
