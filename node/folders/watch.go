@@ -5,6 +5,9 @@ import (
 	"io/fs"
 	"log/slog"
 	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
 	"sync"
 )
 
@@ -72,10 +75,16 @@ func (n *changeTracker) setWatched(dirs map[string]bool) {
 			n.watcher.Remove(dir)
 		}
 	}
+	var added []string
 	for dir := range dirs {
-		if before[dir] {
-			continue
+		if !before[dir] {
+			added = append(added, dir)
 		}
+	}
+	// If not all can be watched, prefer the upper folders, where new albums and films appear.
+	depth := func(dir string) int { return strings.Count(dir, string(filepath.Separator)) }
+	slices.SortFunc(added, func(a, b string) int { return depth(a) - depth(b) })
+	for _, dir := range added {
 		if err := n.watcher.Add(dir); err != nil && !errors.Is(err, fs.ErrNotExist) && !n.failed {
 			n.log.Info("cannot watch all of a folder for changes; scanning it periodically", "err", err)
 			n.failed = true
