@@ -86,10 +86,8 @@ func (j Join) list(x media.Index, d dialect) (string, error) {
 		if err := checkPath(path); err != nil {
 			return "", err
 		}
-		if strings.ContainsAny(path, `'\`) {
-			return "", errPath
-		}
-		fmt.Fprintf(&b, "file 'file:%s'\n", path)
+		// Within quotes, only the quote is special. The backslashes of Windows are not.
+		fmt.Fprintf(&b, "file 'file:%s'\n", strings.ReplaceAll(path, `'`, `'\''`))
 		if i+1 < len(j.Segments) {
 			fmt.Fprintf(&b, "duration %s\n", timeText(frameOffset(x, j, s.To)-frameOffset(x, j, s.From)))
 		}

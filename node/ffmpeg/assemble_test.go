@@ -2,6 +2,8 @@ package ffmpeg
 
 import (
 	"errors"
+	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -151,5 +153,22 @@ func TestAudioMakesUpForALostOpusDelay(t *testing.T) {
 		if checkOutcome(t, row.name, p.Output, err, row.want); err == nil {
 			checkPhrases(t, row.name, strings.Fields(string(readFile(t, p.Output))), row.phrase)
 		}
+	}
+}
+
+func TestAssembleReadsPathsWithBackslashesAndQuotes(t *testing.T) {
+	data, err := os.ReadFile(film(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, x := feature720(1)
+	j := joinOf(0, 25)
+	j.Parts[0] = writeFile(t, `C:\Users\O'Brien\new \' part`, data)
+	list, err := j.list(x, dialect{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if out, err := exec.Command("ffprobe", "-v", "error", "-f", "concat", "-safe", "0", writeFile(t, "list", []byte(list))).CombinedOutput(); err != nil {
+		t.Errorf("FFmpeg cannot read %q: %s", list, out)
 	}
 }

@@ -74,7 +74,7 @@ func TestPathsThatCouldMeanSomethingAreNotListed(t *testing.T) {
 			t.Errorf("%+v: %v\n%s", d, err, list)
 		}
 	}
-	for _, path := range []string{"b", "/job/b'", `/job/\b`, "/job/b\nfile '/etc/passwd'", "/job/../b", "/job/%d"} {
+	for _, path := range []string{"b", "/job/b\nfile '/etc/passwd'", "/job/../b", "/job/%d"} {
 		j.Parts[1] = path
 		if list, err := j.list(x, dialect{}); err == nil {
 			t.Errorf("%q is listed:\n%s", path, list)
