@@ -62,6 +62,7 @@ type Error struct {
 
 	crashed    bool
 	exhausting bool
+	unstarted  bool
 }
 
 func (e *Error) Error() string { return e.Msg }

@@ -44,11 +44,11 @@ func (o outcome) outOfCPU(l childLimits) bool {
 
 // nodeAtFault reports whether the child failed for a reason other than the file at path.
 func (o outcome) nodeAtFault(ctx context.Context, path string) bool {
+	if o.unstarted() {
+		return true
+	}
 	if o.signaled() {
 		return !crashes(o.state) && !o.greedy
-	}
-	if strings.Contains(o.stderr, "error while loading shared libraries") {
-		return true // it never got to read the file
 	}
 	for _, s := range symptoms {
 		if (s.kind == Busy || s.kind == DiskFull) && strings.Contains(o.stderr, path+": "+s.words) {

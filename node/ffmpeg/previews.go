@@ -58,8 +58,11 @@ func (r *Runner) Look(ctx context.Context, v InputFile) (PreviewData, error) {
 			return PreviewData{}, err
 		}
 		if ok { // a damaged cover is ignored
-			seen, _ := r.decodePreviews(ctx, song, planPreviews(song.Info, song.Info.Streams))
+			seen, err := r.decodePreviews(ctx, song, planPreviews(song.Info, song.Info.Streams))
 			os.Remove(filepath.Join(v.Dir, coverCarrierFile)) // if this fails, the caller removes it
+			if errors.Is(err, ErrBusy) {
+				return PreviewData{}, err
+			}
 			all.add(seen)
 		}
 	}
@@ -67,6 +70,9 @@ func (r *Runner) Look(ctx context.Context, v InputFile) (PreviewData, error) {
 		seen, err := r.decodePreviews(ctx, v, g)
 		if ctx.Err() != nil {
 			return PreviewData{}, fmt.Errorf("create previews: %w", ctx.Err())
+		}
+		if errors.Is(err, ErrBusy) { // incomplete previews would never be made again
+			return PreviewData{}, err
 		}
 		if all.add(seen); !all.empty() {
 			err = nil
@@ -151,7 +157,7 @@ func (r *Runner) decodePreviews(ctx context.Context, v InputFile, g previewPlan)
 	case err != nil:
 		return PreviewData{}, stopped(ctx, err, log)
 	case !res.ok:
-		err = failure(res, log, Progress{}, limits.cpu)
+		err = r.unlessBroken(ctx, failure(res, log, Progress{}, limits.cpu))
 	case s.empty():
 		err = &Error{Kind: Damaged, Msg: "Nothing in the file could be decoded.", Log: log}
 	}

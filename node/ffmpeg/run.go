@@ -176,6 +176,8 @@ func stopped(ctx context.Context, err error, log string) error {
 		return &Error{Kind: Stalled, Msg: "The conversion made no progress for too long.", Log: log}
 	case ctx.Err() != nil:
 		return fmt.Errorf("conversion stopped: %w", err)
+	case errors.Is(err, errStart):
+		return unstartedError(err.Error())
 	}
 	return err
 }
@@ -223,6 +225,8 @@ func failure(res outcome, log string, last Progress, cpu time.Duration) error {
 		return &Error{Kind: TooLarge, Msg: "The output would be larger than allowed.", Log: log}
 	case res.state == "signal: killed":
 		return &Error{Kind: Memory, Msg: "The system stopped the conversion, probably because it ran out of memory.", Log: log}
+	case res.unstarted() && !strings.Contains(res.stderr, "failed to map segment") && !strings.Contains(res.stderr, "allocate memory"):
+		return unstartedError(log)
 	case res.signaled() && !crashes(res.state): // for example by a service manager that stops the node
 		return &Error{Kind: Busy, Msg: msgHindered, Log: res.state + "\n" + log}
 	}

@@ -127,6 +127,8 @@ const (
 	// It doubles with each attempt, up to [maxRetryDelay].
 	retryDelay    = 5 * time.Minute
 	maxRetryDelay = 6 * time.Hour
+	// busyDelay replaces retryDelay if FFmpeg could not run, as during its upgrade.
+	busyDelay = 5 * time.Second
 )
 
 // Run generates packs, one at a time, until ctx ends.
@@ -228,7 +230,11 @@ func (m *Generator) process(ctx context.Context, item state.Media, u ffmpeg.Urge
 	switch {
 	case errors.Is(err, state.ErrStale): // the item is gone
 	case err != nil:
-		m.queue.postpone(item.ID, time.Now())
+		delay := retryDelay
+		if errors.Is(err, ffmpeg.ErrBusy) {
+			delay = busyDelay
+		}
+		m.queue.postpone(item.ID, time.Now(), delay)
 		log.Warn("creating previews failed; will retry", "err", err)
 	default:
 		m.cfg.Metrics.Looked(made.Failed == 0)

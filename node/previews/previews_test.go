@@ -177,3 +177,21 @@ func TestABacklogWaitsForUsersAndScans(t *testing.T) {
 		works("during a scan", false)
 	})
 }
+
+func TestPreviewsAreRetriedSoonWhileFFmpegIsUpgraded(t *testing.T) {
+	dir := t.TempDir()
+	synctest.Test(t, func(t *testing.T) {
+		time.Sleep(time.Until(time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC))) // the song came before
+		d := desk{songsOf(t, 1), make(chan ffmpeg.InputFile), make(chan error)}
+		go d.maker(dir).Run(t.Context())
+		limit := time.After(time.Minute)
+		for attempt := range state.MaxPreviewAttempts + 2 {
+			select {
+			case <-d.looks:
+				d.end <- ffmpeg.ErrBusy
+			case <-limit:
+				t.Fatalf("got only %d attempts in a minute", attempt)
+			}
+		}
+	})
+}

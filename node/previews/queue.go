@@ -37,8 +37,8 @@ func (q *queue) request(id state.MediaID) {
 const maxEagerRetries = 2
 
 // postpone delays the item, with exponential backoff.
-func (q *queue) postpone(id state.MediaID, now time.Time) {
-	q.retryAt[id] = now.Add(min(retryDelay<<min(q.failures[id], 16), maxRetryDelay))
+func (q *queue) postpone(id state.MediaID, now time.Time, first time.Duration) {
+	q.retryAt[id] = now.Add(min(first<<min(q.failures[id], 16), maxRetryDelay))
 	q.failures[id]++
 }
 

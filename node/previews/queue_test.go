@@ -106,7 +106,7 @@ func TestWhoeverAsksAgainAndAgainDoesNotHaveItTriedEachTime(t *testing.T) {
 		q.request("song0")
 		if m := q.nextRequested(s.View(), now, "n"); m != nil {
 			tries++
-			q.postpone(m.ID, now)
+			q.postpone(m.ID, now, retryDelay)
 		}
 	}
 	if tries != maxEagerRetries {
