@@ -21,6 +21,14 @@ RUN mkdir /linked \
     | xargs cp -L --parents -t /linked /usr/bin/ffmpeg /usr/bin/ffprobe /etc/ssl/certs/ca-certificates.crt
 
 FROM ${RUNTIME}
+# VA-API drivers, which FFmpeg loads at run time. The default is Intel's, on amd64. AMD's is much larger:
+# --build-arg GPU_DRIVERS=mesa-va-drivers
+ARG GPU_DRIVERS=
+RUN drivers="${GPU_DRIVERS}"; \
+    if [ -z "$drivers" ] && [ "$(dpkg --print-architecture)" = amd64 ]; then drivers="intel-media-va-driver i965-va-driver"; fi; \
+    apt-get update && apt-get install -y --no-install-recommends $drivers && rm -rf /var/lib/apt/lists/*
+# With --gpus, NVIDIA's container toolkit mounts the host's driver. It includes NVENC only on request.
+ENV NVIDIA_DRIVER_CAPABILITIES=compute,video,utility
 COPY --from=ffmpeg /linked /
 # The user id is fixed, so that the next version of the image can read the same volume.
 RUN useradd --uid 10001 --no-create-home --home-dir /data --shell /usr/sbin/nologin malla \

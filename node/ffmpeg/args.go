@@ -34,6 +34,7 @@ type Params struct {
 	// Hardware is the encoder for options that ask for hardware, one of those
 	// that [Runner.ProbeHardware] found. [Runner.Convert] fills it in.
 	Hardware string
+	device   string // on which Hardware works; empty: its default
 
 	MaxBytes   int64   // the output's largest size; 0: 64 GiB
 	MaxSeconds float64 // the output's longest duration; 0: 6 h
@@ -220,7 +221,7 @@ func inputArgs(args []string, p Params, s Conversion) []string {
 	sound, _ := p.Info.Audio()
 	args = append(args, errorToleranceArgs(sound)...)
 	args = append(args, discontinuityArgs(p.Info)...)
-	args = append(args, s.hwEncoder.before...)
+	args = append(args, s.hwEncoder.deviceArgs()...)
 	args = append(args, "-threads", strconv.Itoa(min(threadsToFill(p.Threads), maxDecoderThreads)))
 	args = append(args, seekArgs(p.Info, s)...)
 	args = append(args, p.guardArgs()...)

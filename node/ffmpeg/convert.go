@@ -20,7 +20,7 @@ func (r *Runner) Convert(ctx context.Context, p Params, progress func(Progress))
 		return Report{}, err
 	}
 	if p.To.UsesHardware() {
-		p.Hardware = r.hardwareFor(p.To.video.codec)
+		p.Hardware, p.device = r.hardwareFor(p.To.video.codec)
 	}
 	return r.encode(ctx, p, progress)
 }
@@ -97,7 +97,7 @@ func (r *Runner) checkCopied(ctx context.Context, p Params, copied Copying, repo
 // that there is no fallback left.
 func fallback(p Params, c StreamMap, err error) (Params, string) {
 	var told *Error
-	if !errors.As(err, &told) {
+	if !errors.As(err, &told) || told.unstarted && p.Hardware == "" {
 		return p, ""
 	}
 	switch told.Kind {

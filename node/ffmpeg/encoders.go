@@ -31,12 +31,11 @@ func (r *Runner) Encoders() []string {
 			names = append(names, name)
 		}
 	}
-	for _, name := range r.working() {
-		h, _ := hardwareNamed(name)
+	for _, h := range r.working() {
 		if family := anyHardware(h.codec); !slices.Contains(names, family) {
 			names = append(names, family)
 		}
-		names = append(names, name)
+		names = append(names, h.name)
 	}
 	return names
 }

@@ -95,7 +95,7 @@ type Runner struct {
 	limits   Limits
 	policy   atomic.Pointer[Policy]
 
-	hardware atomic.Pointer[[]string] // encoders that were found to work
+	hardware atomic.Pointer[[]hardwareEncoder] // encoders that were found to work
 }
 
 // New locates the tools, queries their capabilities and returns a Runner. It blocks for a fraction

@@ -1,6 +1,7 @@
 package ffmpeg
 
 import (
+	"cmp"
 	"context"
 	"math"
 	"path/filepath"
@@ -18,30 +19,54 @@ import (
 type hardwareEncoder struct {
 	name    string
 	codec   string                    // what ffprobe calls the result
-	before  []string                  // global options that select the device
+	device  string                    // render node, for VA-API
+	cuda    bool                      // it uses NVIDIA's driver
 	filters string                    // appended to the video filters to upload the frames
 	pixFmt  string                    // pixel format, if ffmpeg uploads the frames itself
 	quality func(crf string) []string // translates a software crf
 	rate    []string                  // options to add to -b:v
 }
 
-// vaapiDevice is where Linux has the first graphics card.
-var vaapiDevice = []string{"-vaapi_device", "/dev/dri/renderD128"}
+// Linux has a render node for each graphics card.
+const (
+	renderNodes     = "/dev/dri/renderD*"
+	firstRenderNode = "/dev/dri/renderD128"
+)
+
+// deviceArgs returns the global options that select the device.
+func (h hardwareEncoder) deviceArgs() []string {
+	if h.device == "" {
+		return nil
+	}
+	return []string{"-vaapi_device", h.device}
+}
+
+// globalQuality names its stream, or it would also apply to the audio, and libopus would fail.
+const globalQuality = "-global_quality:v:0"
+
+// quantizer converts a crf to VA-API's scale, which ends at 255 for VP9. Zero would mean the default.
+func quantizer(codec, crf string) string {
+	n, _ := strconv.Atoi(crf)
+	if codec == vp9.codec {
+		n *= 4
+	}
+	return strconv.Itoa(max(1, n))
+}
 
 func nvenc(name, codec string) hardwareEncoder {
-	return hardwareEncoder{name: name, codec: codec, pixFmt: "yuv420p",
+	return hardwareEncoder{name: name, codec: codec, pixFmt: "yuv420p", cuda: true,
 		quality: func(crf string) []string { return []string{"-rc", "vbr", "-cq", crf, "-b:v", "0"} },
 		rate:    []string{"-rc", "vbr"}}
 }
 
 func qsv(name, codec string) hardwareEncoder {
 	return hardwareEncoder{name: name, codec: codec, pixFmt: "nv12",
-		quality: func(crf string) []string { return []string{"-global_quality", crf} }}
+		quality: func(crf string) []string { return []string{globalQuality, crf} }}
 }
 
 func vaapi(name, codec string) hardwareEncoder {
-	return hardwareEncoder{name: name, codec: codec, before: vaapiDevice, filters: "format=nv12,hwupload",
-		quality: func(crf string) []string { return []string{"-rc_mode", "CQP", "-global_quality", crf} },
+	return hardwareEncoder{name: name, codec: codec, device: firstRenderNode, filters: "format=nv12,hwupload",
+		quality: func(crf string) []string { return []string{"-rc_mode", "CQP", globalQuality, quantizer(codec, crf)} },
 		rate:    []string{"-rc_mode", "VBR"}}
 }
 
@@ -106,6 +131,7 @@ func (p Params) hardwareEncoder(s Conversion) (hardwareEncoder, error) {
 	if !ok || h.codec != s.video.codec {
 		return hardwareEncoder{}, &Error{Kind: NoEncoder, Msg: "This node has no hardware encoder for " + s.video.codec + "."}
 	}
+	h.device = cmp.Or(p.device, h.device)
 	return h, nil
 }
 
@@ -160,22 +186,39 @@ func MayHaveHardware() bool {
 // each one that ffmpeg lists. It remembers them for [Runner.Encoders] and [Runner.Convert], which
 // know none until then. It may block for seconds, so call it concurrently with the node's startup.
 func (r *Runner) ProbeHardware(ctx context.Context) []string {
-	works := make([]bool, len(hardwareEncoders))
+	cards, _ := filepath.Glob(renderNodes)
+	return r.probeCards(ctx, cards)
+}
+
+// probeCards is [Runner.ProbeHardware] with the given render nodes. Each VA-API encoder gets the
+// first on which it works.
+func (r *Runner) probeCards(ctx context.Context, cards []string) (names []string) {
+	found := make([]hardwareEncoder, len(hardwareEncoders))
 	var tries sync.WaitGroup
 	for i, h := range hardwareEncoders {
-		if r.tools.Has(h.name) {
-			tries.Go(func() { works[i] = r.tryHardware(ctx, h) })
+		if !r.tools.Has(h.name) {
+			continue
 		}
+		devices := []string{h.device}
+		if h.device != "" && len(cards) > 0 {
+			devices = cards
+		}
+		tries.Go(func() {
+			for _, h.device = range devices {
+				if r.tryHardware(ctx, h) {
+					found[i] = h
+					return
+				}
+			}
+		})
 	}
 	tries.Wait()
-	var names []string
-	for i, h := range hardwareEncoders {
-		if works[i] {
-			names = append(names, h.name)
-		}
+	found = slices.DeleteFunc(found, func(h hardwareEncoder) bool { return h.name == "" })
+	r.hardware.Store(&found)
+	for _, h := range found {
+		names = append(names, h.name)
 	}
-	r.hardware.Store(&names)
-	return slices.Clone(names)
+	return names
 }
 
 func (r *Runner) tryHardware(ctx context.Context, h hardwareEncoder) bool {
@@ -186,32 +229,32 @@ func (r *Runner) tryHardware(ctx context.Context, h hardwareEncoder) bool {
 		usesGPU: true,
 		limits:  childLimits{wall: hardwareTry, cpu: hardwareTry, memory: hardwareMemory},
 	})
-	r.log.Debug("tested a hardware encoder", "encoder", h.name, "works", err == nil && res.ok, "err", err, "stderr", logText(res.stderr))
+	r.log.Debug("tested a hardware encoder", "encoder", h.name, "device", h.device, "works", err == nil && res.ok, "err", err, "stderr", logText(res.stderr))
 	return err == nil && res.ok
 }
 
 // tryArgs returns the arguments for a test encode, which uses no files.
 func tryArgs(h hardwareEncoder) []string {
-	args := append(lavfiArgs(), h.before...)
+	args := append(lavfiArgs(), h.deviceArgs()...)
 	args = append(args, "-f", "lavfi", "-i", "testsrc2=size=256x256:rate=10:duration=0.5", "-map", "0:v")
 	args = append(args, h.args("null", 23, 0)...)
 	return append(args, "-f", "null", "-")
 }
 
 // working returns the hardware encoders that were found to work.
-func (r *Runner) working() []string {
-	if names := r.hardware.Load(); names != nil {
-		return *names
+func (r *Runner) working() []hardwareEncoder {
+	if found := r.hardware.Load(); found != nil {
+		return *found
 	}
 	return nil
 }
 
-// hardwareFor returns the best working hardware encoder for a codec, or "".
-func (r *Runner) hardwareFor(codec string) string {
-	for _, name := range r.working() {
-		if h, ok := hardwareNamed(name); ok && h.codec == codec {
-			return name
+// hardwareFor returns the best working hardware encoder for a codec, or "", and its device.
+func (r *Runner) hardwareFor(codec string) (name, device string) {
+	for _, h := range r.working() {
+		if h.codec == codec {
+			return h.name, h.device
 		}
 	}
-	return ""
+	return "", ""
 }

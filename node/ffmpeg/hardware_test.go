@@ -109,6 +109,34 @@ case "$*" in *testsrc2*) ;; *h264_nvenc*) echo "no free session" >&2; exit 1 ;; 
 	}
 }
 
+// secondCardScript is an ffmpeg whose vp9_vaapi works only on the second card. libvpx stands in for it.
+const secondCardScript = `args=()
+while [ $# -gt 0 ]; do
+	case "$1" in
+	-vaapi_device) shift; [ "$1" = second ] || exit 1 ;;
+	vp9_vaapi) args+=(libvpx-vp9 -deadline realtime) ;;
+	-rc_mode) shift ;;
+	*) args+=("${1/,hwupload/}") ;;
+	esac
+	shift
+done
+exec "$real" "${args[@]}"
+`
+
+func TestHardwareOnTheSecondCardMakesWebM(t *testing.T) {
+	suite.Long(t)
+	r := withFFmpeg(t, secondCardScript)
+	r.tools.Encoders = []string{"libopus", "vp9_vaapi"}
+	if got := r.probeCards(t.Context(), []string{"first", "second", "third"}); len(got) != 1 {
+		t.Fatalf("got %v, want vp9_vaapi", got)
+	}
+	p := Params{Input: film(t), Output: filepath.Join(t.TempDir(), "out"), To: to("webm", Options{Encoder: hardware}), Threads: 1}
+	p.Info = probe(t, r, p.Input)
+	if report, err := r.Convert(t.Context(), p, nil); err != nil || strings.Contains(strings.Join(report.Notes, " "), "in software") {
+		t.Errorf("got %v and %q, want a conversion in hardware", err, report.Notes)
+	}
+}
+
 // Every option that hardware is given is one that ffmpeg knows for it.
 func TestHardwareKnowsItsOptions(t *testing.T) {
 	suite.Long(t)
@@ -125,7 +153,7 @@ func TestHardwareKnowsItsOptions(t *testing.T) {
 			t.Errorf("%s takes no %s", h.name, h.pixFmt)
 		}
 		for _, arg := range slices.Concat(h.quality("23"), h.rate) {
-			if name, ok := strings.CutPrefix(arg, "-"); ok && name != "b:v" && name != "global_quality" && !regexp.MustCompile(`\s-`+name+`\s`).Match(help) {
+			if name, ok := strings.CutPrefix(arg, "-"); ok && name != "b:v" && arg != globalQuality && !regexp.MustCompile(`\s-`+name+`\s`).Match(help) {
 				t.Errorf("%s has no option %s", h.name, name)
 			}
 		}

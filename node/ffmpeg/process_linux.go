@@ -39,6 +39,9 @@ func confine(pid int, c child) {
 	}
 	limit(unix.RLIMIT_CORE, 0, 0)
 	files := cmp.Or(l.files, maxOpenFiles)
+	if c.usesGPU {
+		files += driverFiles
+	}
 	limit(unix.RLIMIT_NOFILE, files, files)
 	if l.memory > 0 {
 		limit(unix.RLIMIT_AS, l.memory, l.memory)
@@ -54,6 +57,9 @@ func confine(pid int, c child) {
 	// pick the child: the mesh can retry a conversion.
 	_ = os.WriteFile(fmt.Sprintf("/proc/%d/oom_score_adj", pid), []byte("1000"), 0)
 }
+
+// driverFiles is how many more files a child may open for the driver of a graphics card.
+const driverFiles = 512
 
 // cpuGrace is the time in seconds between the soft CPU limit, whose signal ffmpeg can handle, and
 // the hard limit.

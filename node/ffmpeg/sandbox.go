@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"malla/node/sandbox"
@@ -25,6 +26,10 @@ func (c child) runSandboxed(run func()) error {
 // guess a protocol. Those after -i or -attach are inputs; the rest are outputs.
 func (c child) sandboxRules() sandbox.Cell {
 	cell := sandbox.Cell{Programs: programPaths(c.path), Read: c.reads, Cards: c.usesGPU}
+	cell.CUDA = c.usesGPU && slices.ContainsFunc(c.args, func(arg string) bool {
+		h, _ := hardwareNamed(arg)
+		return h.cuda
+	})
 	switch {
 	case c.own:
 		cell.Own = c.dir

@@ -40,6 +40,7 @@ const (
 const (
 	pass    = unix.SECCOMP_RET_ALLOW
 	deny    = unix.SECCOMP_RET_ERRNO | uint32(unix.EPERM)
+	absent  = unix.SECCOMP_RET_ERRNO | uint32(unix.ENOENT)
 	unknown = unix.SECCOMP_RET_ERRNO | uint32(unix.ENOSYS)
 )
 
@@ -63,11 +64,14 @@ func skipUnless(value uint32, steps uint8) unix.SockFilter {
 
 // callFilter returns the seccomp program. It denies system calls of other ABIs, which the kernel
 // also accepts, because their numbers differ.
-func callFilter(arch uint32) []unix.SockFilter {
+func (c Cell) callFilter(arch uint32) []unix.SockFilter {
 	steps := []unix.SockFilter{load(archAt), skipIf(unix.BPF_JEQ, arch, 1), ret(deny), load(callAt)}
 	if arch == unix.AUDIT_ARCH_X86_64 {
 		const x32 = 0x40000000
 		steps = append(steps, unix.SockFilter{Code: unix.BPF_JMP | unix.BPF_K | unix.BPF_JGE, K: x32, Jf: 1}, ret(deny))
+	}
+	if c.CUDA {
+		steps = append(steps, cudaCalls()...)
 	}
 	for _, call := range deniedCalls {
 		steps = append(steps, skipUnless(call, 1), ret(deny))
@@ -87,12 +91,12 @@ func callFilter(arch uint32) []unix.SockFilter {
 }
 
 // filterCalls installs the seccomp filter on the calling thread, which must have no_new_privs set.
-func filterCalls() error {
+func (c Cell) filterCalls() error {
 	arch, known := map[string]uint32{"amd64": unix.AUDIT_ARCH_X86_64, "arm64": unix.AUDIT_ARCH_AARCH64}[runtime.GOARCH]
 	if !known {
 		return nil // the Landlock rules still apply
 	}
-	steps := callFilter(arch)
+	steps := c.callFilter(arch)
 	program := unix.SockFprog{Len: uint16(len(steps)), Filter: &steps[0]}
 	_, _, errno := unix.RawSyscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, 0, uintptr(unsafe.Pointer(&program)))
 	runtime.KeepAlive(steps)

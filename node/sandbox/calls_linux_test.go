@@ -13,7 +13,7 @@ import (
 func TestCallsThatReachBeyondAProgramAreRefused(t *testing.T) {
 	const arch = unix.AUDIT_ARCH_AARCH64
 	var steps []bpf.Instruction
-	for _, s := range callFilter(arch) {
+	for _, s := range (Cell{}).callFilter(arch) {
 		steps = append(steps, bpf.RawInstruction{Op: s.Code, Jt: s.Jt, Jf: s.Jf, K: s.K}.Disassemble())
 	}
 	filter, err := bpf.NewVM(steps)

@@ -11,4 +11,5 @@ type Cell struct {
 	Write    []string // files that may be read and written
 	Own      string   // folder in which files may also be created and removed; empty: none
 	Cards    bool     // whether GPUs may be used
+	CUDA     bool     // whether NVIDIA's driver may start; it needs more than its devices
 }

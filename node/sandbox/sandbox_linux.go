@@ -51,7 +51,7 @@ var (
 
 // Paths that GPU drivers use.
 var (
-	gpuDevices = []string{"/dev/dri", "/dev/nvidia0", "/dev/nvidiactl", "/dev/nvidia-uvm", "/dev/nvidia-modeset", "/dev/nvidia-caps", "/dev/dxg"}
+	gpuDevices = []string{"/dev/dri", "/dev/dxg"}
 	config     = []string{"/etc", "/sys", "/run/opengl-driver"}
 )
 
@@ -111,7 +111,7 @@ func (c Cell) enter() error {
 	if _, _, errno := unix.Syscall(unix.SYS_LANDLOCK_RESTRICT_SELF, rules, 0, 0); errno != 0 {
 		return fmt.Errorf("enter the sandbox: %w", errno)
 	}
-	return filterCalls()
+	return c.filterCalls()
 }
 
 // dropCapabilities drops root's capabilities for the programs that this thread starts, except those for
@@ -135,8 +135,15 @@ func (c Cell) grants() map[uint64][]string {
 		all[own] = []string{c.Own}
 	}
 	if c.Cards {
-		all[device] = gpuDevices
+		nvidia, _ := filepath.Glob("/dev/nvidia*")
+		all[device] = slices.Concat(gpuDevices, nvidia)
 		all[read] = append(all[read], config...)
+	}
+	if c.CUDA && !controlsKernel() {
+		// From version 570, the driver fails unless it can write to /proc/self/task/*/comm. No rule
+		// can name that folder before the program runs. Landlock still protects the memory of
+		// other processes.
+		all[write] = append(all[write], "/proc")
 	}
 	return all
 }

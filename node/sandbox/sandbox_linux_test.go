@@ -68,6 +68,18 @@ func try(name, arg string) error {
 			conn.Close()
 		}
 		return err
+	case "listen":
+		_, err := net.Listen("unixpacket", arg)
+		return err
+	case "connect":
+		_, err := net.Dial("unix", arg)
+		return err
+	case "datagrams":
+		_, err := unix.Socket(unix.AF_UNIX, unix.SOCK_DGRAM, 0)
+		return err
+	case "open":
+		_, err := os.OpenFile(arg, os.O_WRONLY, 0)
+		return err
 	case "environment":
 		all, err := os.ReadFile(fmt.Sprintf("/proc/%d/environ", parent))
 		if err == nil && len(all) == 0 {
