@@ -18,6 +18,18 @@ import (
 // blocking and errors are as for [Runner.Convert]. It also returns [ErrMismatch] if the result does
 // not match the original.
 func (r *Runner) Assemble(ctx context.Context, p Params, x media.Index, j Join, progress func(Progress)) (Report, error) {
+	report, err := r.join(ctx, p, x, j, progress)
+	if err != nil {
+		return report, err
+	}
+	if err = r.checkJoined(ctx, p, j, &report); err != nil {
+		r.discard(p.Output)
+	}
+	return report, err
+}
+
+// join is [Runner.Assemble] without the check that all conversions share.
+func (r *Runner) join(ctx context.Context, p Params, x media.Index, j Join, progress func(Progress)) (Report, error) {
 	p, err := r.checkPolicy(p)
 	if err != nil {
 		return Report{}, err

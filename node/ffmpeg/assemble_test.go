@@ -122,7 +122,7 @@ func TestAssembleKeepsOnlyAVerifiedOutput(t *testing.T) {
 		j := joinOf(0, 1, 1, 4)
 		j.Parts, j.Rest = []string{writeFile(t, "a", nil), writeFile(t, "b", nil)}, writeFile(t, "rest", nil)
 		p := Params{Output: filepath.Join(t.TempDir(), "out"), Info: info, To: to(row.format, Options{})}
-		_, err := r.Assemble(t.Context(), p, x, j, nil)
+		_, err := r.join(t.Context(), p, x, j, nil)
 		checkOutcome(t, row.name, p.Output, err, row.want)
 	}
 }
@@ -133,7 +133,7 @@ func TestAssembleSilentVideo(t *testing.T) {
 	r := withScripts(t, "", echoStream(0, "video", 0, 4))
 	j := Join{Segments: []media.Segment{{To: 2}}, Parts: []string{writeFile(t, "a", nil)}, Rest: writeFile(t, "rest", nil)}
 	p := Params{Output: filepath.Join(t.TempDir(), "out"), Info: info, To: to("mkv", Options{})}
-	_, err := r.Assemble(t.Context(), p, x, j, nil)
+	_, err := r.join(t.Context(), p, x, j, nil)
 	checkOutcome(t, "only tags are beside the video", p.Output, err, nil)
 }
 

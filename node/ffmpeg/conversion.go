@@ -32,6 +32,8 @@ type Conversion struct {
 	quality      float64 // of Vorbis
 	from, to     float64 // seconds of the input; to 0: its end
 	copy         string  // whether compatible streams may be copied
+	mendsSound   bool    // the audio has gaps, so it is not copied
+	verbatim     bool    // audio is copied with its gaps
 	force16Bit   bool    // force 16-bit samples: the input is lossy, so more would waste space
 
 	segmentFilter string           // filter that drops frames outside the segment; may be empty

@@ -3,6 +3,7 @@ package ffmpeg
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"malla/node/media"
 )
@@ -11,7 +12,7 @@ import (
 // is called about twice a second from one goroutine. Fraction is 1 only in the last call, after
 // success.
 //
-// Convert falls back from copying to encoding, from hardware to software, and to dropping
+// Convert checks the output against the input. It falls back from copying to encoding, from hardware to software, and to dropping
 // subtitles, fonts and the cover; the report says so. It blocks until ffmpeg has exited, at most a
 // second after ctx ends. After an error, which is an [*Error], an [*OptionError] or the context's,
 // nothing is left at p.Output.
@@ -38,12 +39,6 @@ func (r *Runner) encode(ctx context.Context, p Params, progress func(Progress)) 
 		r.discard(p.Output)
 		return report, err
 	}
-	if f := p.To.format; f.Kind == media.Audio && f.container == media.MOV && !p.skipVideo {
-		if err := r.keepCustomTags(p, &report); err != nil {
-			r.discard(p.Output)
-			return report, err
-		}
-	}
 	done := rising.last
 	done.Fraction, done.Bytes = 1, report.Bytes
 	rising.report(done)
@@ -61,7 +56,17 @@ func (r *Runner) checkPolicy(p Params) (Params, error) {
 
 // convertWithFallback tries one fallback after another until the conversion succeeds or none is left.
 func (r *Runner) convertWithFallback(ctx context.Context, p Params, progress func(Progress)) (Report, error) {
+	if _, _, err := prepare(p); err != nil {
+		return Report{}, err
+	}
+	in, err := r.describe(p.Info, append([]string{p.Input}, p.More...)...)
+	if err != nil {
+		return Report{}, err
+	}
 	var retreats []string
+	if c := p.To.mapStreams(p.Info); c.Copied.Sound && !p.To.verbatim && in.hasUnevenAudio(c.Sounds) {
+		p.To.mendsSound, retreats = true, []string{"The audio has gaps or overlaps, so it was encoded again to stay in sync."}
+	}
 	for {
 		whole, s, err := prepare(p)
 		if err != nil {
@@ -70,10 +75,13 @@ func (r *Runner) convertWithFallback(ctx context.Context, p Params, progress fun
 		work := passes{runner: r, p: whole, streams: whole.streamMap(s), progress: progress}
 		err = work.run(ctx, s)
 		c, report := work.streams, work.report
-		if err == nil && c.Copied != (Copying{}) && !p.skipVideo {
-			err = r.checkCopied(ctx, p, c.Copied, &report)
+		report.Copied, report.Notes = c.Copied, slices.Concat(c.Notes, retreats, report.Notes)
+		if f := s.format; err == nil && f.Kind == media.Audio && f.container == media.MOV && !p.skipVideo {
+			err = r.keepCustomTags(p, &report)
 		}
-		report.Copied, report.Notes = c.Copied, append(c.Notes, retreats...)
+		if err == nil {
+			err = r.check(ctx, whole, comparison{to: s, kept: c, in: in}, &report)
+		}
 		less, note := fallback(p, c, err)
 		if note == "" || ctx.Err() != nil {
 			return report, err
@@ -81,16 +89,6 @@ func (r *Runner) convertWithFallback(ctx context.Context, p Params, progress fun
 		r.log.InfoContext(ctx, "retrying the conversion with a fallback", "err", err, "why", note)
 		p, retreats = less, append(retreats, note)
 	}
-}
-
-// checkCopied verifies an output with copied streams.
-func (r *Runner) checkCopied(ctx context.Context, p Params, copied Copying, report *Report) error {
-	made, err := r.Describe(ctx, p, *report)
-	if err != nil {
-		return err
-	}
-	report.made = &made
-	return p.To.checkCopy(p.Info, made, copied, report.Frames)
 }
 
 // fallback returns the parameters to try after err, and a note for the user. An empty note means

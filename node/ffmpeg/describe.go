@@ -3,6 +3,7 @@ package ffmpeg
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"malla/node/media"
 )
@@ -21,5 +22,35 @@ func (r *Runner) Describe(ctx context.Context, p Params, rep Report) (media.Info
 	if err != nil {
 		return media.Info{}, err
 	}
+	r.completeFile(p.Output, &info)
 	return info, r.policy.Load().ofAccepted(p.Info).Check(info)
+}
+
+// A description is what the check of a conversion knows about its input or its output.
+type description struct {
+	media.Info
+	tracks []media.TrackTimes // by stream index; nil if only the headers are known
+	tags   []string           // names
+}
+
+// describe completes the probe result of a file, which may be stored in several parts. It starts no
+// process. If info has only a container, the streams get only their types.
+func (r *Runner) describe(info media.Info, paths ...string) (d description, err error) {
+	d.Info = info
+	f, err := openMultiFile(paths)
+	if err != nil {
+		return d, err
+	}
+	defer f.Close()
+	defer r.recoverParser()
+	if d.tracks, err = media.Timeline(f, f.size, info); err != nil {
+		return d, fmt.Errorf("read the times of the tracks: %w", err)
+	}
+	if len(info.Streams) == 0 {
+		for i, t := range d.tracks {
+			d.Streams = append(d.Streams, media.Stream{Index: i, Type: t.Type})
+		}
+	}
+	d.tags = media.TagNames(f, f.size, d.Info)
+	return d, nil
 }

@@ -150,10 +150,11 @@ func convert(t testing.TB, r *Runner, p Params) media.Info {
 	if len(p.Info.Streams) == 0 {
 		p.Info = probe(t, r, p.Input)
 	}
-	if _, err := r.Convert(t.Context(), p, nil); err != nil {
+	report, err := r.Convert(t.Context(), p, nil)
+	if err != nil {
 		t.Fatalf("convert to %s: %v%s", p.To.format.Name, err, details(err))
 	}
-	out := probe(t, r, p.Output)
+	out := *report.made
 	if err := p.To.CheckOutput(p.Info, out); err != nil {
 		t.Fatalf("check %s: %v (%+v)", p.To.format.Name, err, out)
 	}

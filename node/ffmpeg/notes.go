@@ -10,11 +10,13 @@ import (
 	"malla/node/media"
 )
 
-// notes returns messages about what the output loses or changes. The only text from the file in
-// them is known codec names and well-formed language codes.
+// notes returns messages about what is not even tried, with the reasons. [comparison.differences]
+// finds the rest afterwards. The only text from the file in them is known codec names and
+// well-formed language codes.
 func notes(info media.Info, s Conversion, c StreamMap) []string {
 	r, name := s.format.caps, strings.ToUpper(s.format.Name)
-	var out []string
+	out := droppedProgrammes(info)
+	info.Streams = slices.DeleteFunc(slices.Clone(info.Streams), func(st media.Stream) bool { return st.Unused != "" && st.Unused != media.Thumbnails })
 	out = append(out, droppedAudio(info, c, r, name)...)
 	if s.format.Kind == media.Video {
 		out = append(out, droppedVideo(info, c)...)
@@ -22,10 +24,7 @@ func notes(info media.Info, s Conversion, c StreamMap) []string {
 		out = append(out, droppedOthers(info, s, c)...)
 		out = append(out, s.fieldNotes(*c.Film, c.Copied.Film)...)
 		if !c.Copied.Film && !s.video.lossless {
-			out = append(out, videoNotes(*c.Film, s)...)
-		}
-		if named := languages(c.Sounds); s.format.container == media.AVI && len(c.Sounds) > 1 && len(named) > 0 {
-			out = append(out, fmt.Sprintf("The languages of the audio tracks (%s) were left out: AVI does not support them.", strings.Join(named, ", ")))
+			out = append(out, s.streamNotes(streamPair{in: *c.Film, out: s.encoded(*c.Film)})...)
 		}
 	}
 	if len(c.Subtitles) > 0 && (s.from != 0 || s.to != 0) {
@@ -116,37 +115,25 @@ func droppedOthers(info media.Info, s Conversion, c StreamMap) []string {
 	return out
 }
 
-// videoNotes returns notes about what the video loses in encoding.
-func videoNotes(film media.Stream, s Conversion) []string {
-	var out []string
-	if depth := film.Depth(); depth != "8" && !s.tenBit(film) {
-		out = append(out, depth+"-bit colour was reduced to 8-bit.")
+// encoded returns the video with the pixel format and the size that a lossy encoder gives it.
+func (s Conversion) encoded(film media.Stream) media.Stream {
+	out := film
+	if out.PixFmt = "yuv420p"; s.tenBit(film) {
+		out.PixFmt = "yuv420p10le"
 	}
-	if halved.MatchString(film.PixFmt) {
-		out = append(out, "Colour resolution was reduced to 4:2:0, which players expect.")
-	}
-	if transparent.MatchString(film.PixFmt) {
-		out = append(out, "Transparency was left out.")
-	}
-	switch {
-	case film.Color.Dolby() && s.toneMaps(film):
-		out = append(out, "The video is in Dolby Vision (profile 5), which FFmpeg supports only partly: it was converted to SDR, and its colours may differ slightly.")
-	case s.toneMaps(film):
-		out = append(out, "HDR was converted to SDR, for ordinary screens.")
-	case film.Color.HDR() && !s.tenBit(film):
-		out = append(out, "The video keeps its HDR colours, but with a lower bit depth.")
-	}
-	if w, h := film.Size(); w%2 != 0 || h%2 != 0 {
-		out = append(out, "The video had an odd width or height, so its last row or column of pixels was cropped.")
-	}
+	out.Width, out.Height = s.size(film)
+	out.Rotation, out.SampleAspect = 0, shownAspect(film)*float64(out.Height)/float64(out.Width)
 	return out
 }
 
-// Pixel formats (libavutil/pixdesc.c) with more chroma than 4:2:0, and with transparency.
-var (
-	halved      = regexp.MustCompile(`4(22|44|40)|rgb|bgr|gbr|^(ayuv|vuya|xv30|xv36|pal8|[ny]uy[vy]|[uy][yv])`)
-	transparent = regexp.MustCompile(`^(yuva|ayuv|vuya|gbrap|ya8|ya16|rgba|bgra|argb|abgr)`)
-)
+// droppedProgrammes returns the note about the other stations of a TV recording.
+func droppedProgrammes(info media.Info) []string {
+	others := slices.DeleteFunc(slices.Clone(info.Streams), func(st media.Stream) bool { return st.Unused != media.OtherProgramme })
+	if len(others) == 0 {
+		return nil
+	}
+	return []string{were(len(others), "track") + " left out: the recording has several programmes, and one is kept."}
+}
 
 // droppedNotes returns one note per codec about dropped streams.
 func droppedNotes(streams []media.Stream, what, why string) []string {

@@ -13,6 +13,7 @@ func SelfRemux(info media.Info) (to Conversion, ok bool) {
 		_, film := info.Video()
 		_, sound := info.Audio()
 		if err == nil && f.fits(info) == nil && to.copies(info) == (Copying{Film: film, Sound: sound}) {
+			to.verbatim = true
 			return to, true
 		}
 	}

@@ -29,7 +29,7 @@ func (s Conversion) copies(info media.Info) Copying {
 	}
 	return Copying{
 		Film:  s.format.Kind == media.Video && same.Film && copiesVideo(info, s),
-		Sound: same.Sound && copiesAudio(info, s),
+		Sound: same.Sound && !s.mendsSound && copiesAudio(info, s),
 	}
 }
 

@@ -36,9 +36,9 @@ func (c StreamMap) HasNonVideo() bool {
 	return len(c.Sounds)+len(c.Subtitles)+len(c.Fonts) > 0 || c.Cover != nil
 }
 
-// Notes returns messages for users about what converting a compatible file would lose, change or
-// copy. It is pure.
-func (s Conversion) Notes(info media.Info) []string { return s.mapStreams(info).Notes }
+// Notes returns messages for users about what converting a compatible file is sure to lose or
+// change. The report of the conversion repeats them, and adds what its check finds. It is pure.
+func (s Conversion) Notes(info media.Info) []string { return notes(info, s, s.mapStreams(info)) }
 
 // mapStreams decides what happens to each stream of a compatible input. It is pure.
 //

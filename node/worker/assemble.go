@@ -34,7 +34,7 @@ func (w *Worker) assemble(ctx context.Context, t *taskRun) (taskOutput, error) {
 	if err != nil {
 		return taskOutput{}, err
 	}
-	made, err := w.verifyAndStore(ctx, t, p, report)
+	made, err := w.storeOutput(ctx, t, p, report)
 	made.units = 0
 	return made, err
 }

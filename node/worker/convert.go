@@ -2,7 +2,6 @@ package worker
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"path/filepath"
 	"time"
@@ -58,21 +57,14 @@ func (w *Worker) convert(ctx context.Context, t *taskRun) (taskOutput, error) {
 	if err != nil {
 		return taskOutput{}, err
 	}
-	return w.verifyAndStore(ctx, t, p, report)
+	return w.storeOutput(ctx, t, p, report)
 }
 
-// verifyAndStore verifies and stores the final output of a job.
-func (w *Worker) verifyAndStore(ctx context.Context, t *taskRun, p ffmpeg.Params, report ffmpeg.Report) (taskOutput, error) {
+// storeOutput stores the final output of a job.
+func (w *Worker) storeOutput(ctx context.Context, t *taskRun, p ffmpeg.Params, report ffmpeg.Report) (taskOutput, error) {
 	info, err := w.cfg.FFmpeg.Describe(ctx, p, report)
 	if err != nil {
 		return taskOutput{}, fmt.Errorf("check the output: %w", err)
-	}
-	err = t.to.CheckOutput(t.info, info)
-	switch {
-	case errors.Is(err, ffmpeg.ErrShort): // a damaged input is converted as far as possible, with a note for the user
-		report.Notes = append(report.Notes, err.Error())
-	case err != nil:
-		return taskOutput{}, err
 	}
 	blob, err := w.store(ctx, t, p.Output)
 	if err != nil {

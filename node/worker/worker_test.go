@@ -37,10 +37,10 @@ type mesh struct {
 	discarded  int
 	redone     int
 
-	mismatch  bool                      // parts do not fit
-	misshapen int                       // so many outputs are not what was asked for
-	short     bool                      // outputs end early
-	encode    func(ffmpeg.Params) error // what the encoder of a segment does
+	mismatch  bool // parts do not fit
+	misshapen int  // so many outputs are not what was asked for
+
+	encode func(ffmpeg.Params) error // what the encoder of a segment does
 
 	convert  func(ctx context.Context) error
 	writes   int64 // bytes that it soon has written
@@ -211,10 +211,7 @@ func (m *mesh) Describe(context.Context, ffmpeg.Params, ffmpeg.Report) (media.In
 	info := recall(state.Content{})
 	if m.misshapen > 0 {
 		m.misshapen--
-		info.Kind = media.Video
-	}
-	if m.short {
-		info.Duration = 0.1
+		return info, ffmpeg.ErrBadOutput
 	}
 	return info, nil
 }
@@ -323,16 +320,6 @@ func TestAnOutputWithoutRoomIsNotMadeToItsEnd(t *testing.T) {
 	m.assign("j1")
 	if j := m.until("j1", state.Failed); !strings.Contains(j.Error, "your 100 bytes are left") {
 		t.Errorf("it failed for %q", j.Error)
-	}
-}
-
-func TestAnOutputThatEndsEarlySaysSo(t *testing.T) {
-	m := newMesh(t)
-	m.short = true
-	m.run()
-	m.assign("j1")
-	if j := m.until("j1", state.Done); len(j.Notes) != 1 || !strings.Contains(j.Notes[0], "ends at 0.1 s of 1.0 s") {
-		t.Errorf("notes: %q", j.Notes)
 	}
 }
 

@@ -1,0 +1,130 @@
+package ffmpeg
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"malla/node/media"
+)
+
+// A comparison holds the input and the output of a conversion, described in the same way. Its
+// methods are pure.
+type comparison struct {
+	to      Conversion
+	kept    StreamMap // what the output should have
+	in, out description
+	shift   float64 // seconds that were added to the output's timestamps
+}
+
+// check compares the output with the input, and adds the differences to the report's notes. It
+// returns [ErrBadOutput] if the output is of no use, or if encoding what was copied may mend it.
+func (r *Runner) check(ctx context.Context, p Params, c comparison, report *Report) (err error) {
+	info := media.Info{}
+	if p.skipVideo {
+		rest := nonVideoTarget(c.to, c.kept)
+		if rest.container == tagsOnly {
+			return nil
+		}
+		info.Container, c.shift = rest.container, float64(rest.shift)/1e6
+	} else {
+		if info, err = r.Describe(ctx, p, Report{}); err != nil {
+			return err
+		}
+		report.made = &info
+	}
+	if c.out, err = r.describe(info, p.Output); err != nil {
+		return err
+	}
+	notes, err := c.judge(*report, !p.skipVideo)
+	for _, note := range append(notes, c.tagNotes(p.Retag)...) {
+		if !slices.Contains(report.Notes, note) {
+			report.Notes = append(report.Notes, note)
+		}
+	}
+	return err
+}
+
+// checkJoined is [Runner.check] for the output of [Runner.Assemble], which has no input to read.
+// [Runner.Audio] has compared the times and the tags of its output with the input.
+func (r *Runner) checkJoined(ctx context.Context, p Params, j Join, report *Report) error {
+	c := comparison{to: p.To, kept: p.To.mapStreams(p.Info), in: description{Info: p.Info}}
+	c.kept.Copied = Copying{}
+	info := media.Info{Container: nonVideoTarget(c.to, c.kept).container}
+	if info.Container == tagsOnly {
+		info.Tags = p.Info.Tags
+	}
+	rest, err := r.describe(info, j.Rest)
+	if err != nil {
+		return err
+	}
+	c.in.tags = rest.tags
+	return r.check(ctx, p, c, report)
+}
+
+// judge implements [Runner.check]. If the output is not whole, it is that of [Runner.Audio], of which
+// only the times are known.
+func (c comparison) judge(report Report, whole bool) (notes []string, err error) {
+	copied, short := c.kept.Copied, false
+	if whole {
+		if copied != (Copying{}) {
+			err = c.to.checkCopy(c.in.Info, c.out.Info, copied, report.Frames)
+		} else if err = c.to.CheckOutput(c.in.Info, c.out.Info); errors.Is(err, ErrShort) {
+			notes, short, err = []string{err.Error()}, true, nil // a damaged input is converted as far as possible
+		}
+		if err != nil {
+			return nil, err
+		}
+		notes = append(notes, c.differences()...)
+	}
+	if report.Lowered > 0 {
+		notes = append(notes, fmt.Sprintf("The volume was lowered by %.1f dB, because the peaks were above full scale.", report.Lowered))
+	}
+	damaged := report.Log != ""
+	for _, f := range c.flaws() {
+		switch {
+		case f.grave && !damaged, f.of.Film && copied.Film, f.of.Sound && copied.Sound:
+			return nil, &Error{Kind: BadOutput, Msg: "The output does not match the input. " + f.text, Log: report.Log}
+		case !short:
+			notes = append(notes, f.text)
+		}
+	}
+	return notes, nil
+}
+
+// A streamPair is a stream of the input and what became of it.
+type streamPair struct {
+	name    string // for the start of a sentence, such as "Audio track 2"
+	in, out media.Stream
+}
+
+// pairs matches the streams that should be kept with those of the output. It skips a type of
+// which some are missing, since it cannot tell which.
+func (c comparison) pairs() (all []streamPair) {
+	for _, kind := range []string{"video", "audio", "subtitle"} {
+		in, out := c.streams(kind)
+		for i := 0; i < len(in) && len(in) <= len(out); i++ {
+			name := "The " + kind + " track"
+			if len(in) > 1 {
+				name = fmt.Sprintf("%s track %d", strings.ToUpper(kind[:1])+kind[1:], i+1)
+			}
+			all = append(all, streamPair{name, in[i], out[i]})
+		}
+	}
+	return all
+}
+
+// streams returns the streams of a type that the output should have, and those that it has.
+func (c comparison) streams(kind string) (in, out []media.Stream) {
+	in = slices.Concat(c.kept.Sounds, c.kept.Fonts)
+	if c.kept.Film != nil {
+		in = append(in, *c.kept.Film)
+	}
+	for _, sub := range c.kept.Subtitles {
+		in = append(in, sub.Stream)
+	}
+	other := func(s media.Stream) bool { return s.Type != kind || s.Cover }
+	return slices.DeleteFunc(in, other), slices.DeleteFunc(slices.Clone(c.out.Streams), other)
+}
