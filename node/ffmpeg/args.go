@@ -220,6 +220,9 @@ func outputArgs(p Params, s Conversion, c StreamMap) []string {
 func inputArgs(args []string, p Params, s Conversion) []string {
 	sound, _ := p.Info.Audio()
 	args = append(args, errorToleranceArgs(sound)...)
+	if !s.fed {
+		args = append(args, oneFormatArgs...)
+	}
 	args = append(args, discontinuityArgs(p.Info)...)
 	args = append(args, s.hwEncoder.deviceArgs()...)
 	args = append(args, "-threads", strconv.Itoa(min(threadsToFill(p.Threads), maxDecoderThreads)))

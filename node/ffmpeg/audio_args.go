@@ -62,6 +62,12 @@ func lowered(rate int) int {
 // encoder accepts, cut off its end and set its volume. Each ends with a comma.
 func audioFilter(info media.Info, sound media.Stream, s Conversion) string {
 	_, filter := s.audio.inputLayout(sound)
+	if s.fed { // the pipe has no labels, and rounds timestamps
+		filter = labelFilter(sound.Layout) + filter
+		if !mayHaveGaps(info, sound) {
+			filter += "asetpts=N/SR/TB,"
+		}
+	}
 	switch {
 	case mayHaveGaps(info, sound):
 		filter += s.gapFilter(info, sound) + ",aresample=" + s.fillOptions(info, sound) + ":" + safeMix + ","

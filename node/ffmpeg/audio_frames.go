@@ -3,7 +3,6 @@ package ffmpeg
 import (
 	"context"
 	"fmt"
-	"math"
 	"strconv"
 	"sync/atomic"
 
@@ -156,13 +155,16 @@ func (r *Runner) EncodeFrames(ctx context.Context, v InputFile, f Frames, take f
 	case !r.tools.Has(f.Format.encoder()):
 		return &Error{Kind: NoEncoder, Msg: "FFmpeg on this node has no encoder " + f.Format.encoder() + "."}
 	}
-	args, extra := l.frameArgs(v, f)
-	out := &frameReader{format: f.Format, size: f.Format.Size(f.Rate), skip: extra, left: f.To - f.From, take: take}
-	if f.Format == AACFrames {
-		err = r.runAACFrames(ctx, v, args, out, l.channels)
-	} else {
-		err = r.runAudio(ctx, v, args, out, &out.taken)
-	}
+	out := &frameReader{format: f.Format, size: f.Format.Size(f.Rate), left: f.To - f.From, take: take}
+	err = l.withFeeder(func(l audioJob) error {
+		f.From = f.To - out.left
+		run, extra := l.frameArgs(v, f)
+		out.skip, out.begun = extra, nil
+		if f.Format == AACFrames {
+			return r.runAACFrames(ctx, v, run, out, l.channels)
+		}
+		return r.runAudio(ctx, v, run, out, &out.taken)
+	})
 	if err != nil {
 		return err
 	}
@@ -185,19 +187,11 @@ func (v InputFile) framesJob(f Frames) (audioJob, error) {
 }
 
 // frameArgs returns the arguments that encode a range, and the number of leading frames to discard.
-func (l audioJob) frameArgs(v InputFile, f Frames) (args []string, extra int64) {
+func (l audioJob) frameArgs(v InputFile, f Frames) (run audioRun, extra int64) {
 	extra = min(f.Format.lead(), f.From)
-	from, to, samples := f.From-extra, f.To+1, f.Format.Samples()
-	filter := l.timestampFilter() + "," + l.resampleFilter(from*samples) + fmt.Sprintf(",atrim=start_pts=%d:end_pts=%d,asetpts=PTS-STARTPTS,aformat=channel_layouts=%s",
-		from*samples, to*samples, layoutOf[l.channels])
-	args = append(quietArgs("error", 1), errorToleranceArgs(l.Stream)...)
-	args = append(args, "-threads", "1", "-flags2", "+skip_manual")
-	args = append(args, audioSeekArgs(float64(from)*f.Format.Seconds())...)
-	before, source := v.input(decodersFor(v.Info))
-	args = append(append(args, before...), "-i", source)
-	args = append(args, "-map", streamSpec(l.Stream), "-af", filter, "-c:a", f.Format.encoder())
-	args = append(args, "-vn", "-sn", "-dn", "-map_metadata", "-1", "-map_chapters", "-1", "-threads", "1", "-t", number(math.Ceil(float64(to-from)*f.Format.Seconds()+1)))
-	return append(args, f.Format.args(f.Rate)...), extra
+	run = l.rangeArgs(v, (f.From-extra)*f.Format.Samples(), (f.To+1)*f.Format.Samples())
+	run.args = append(append(run.args, "-c:a", f.Format.encoder()), f.Format.args(f.Rate)...)
+	return run, extra
 }
 
 // A frameReader splits ffmpeg's output into frames.

@@ -21,7 +21,7 @@ func aacRate(rate int) int {
 }
 
 // runAACFrames runs an ffmpeg that writes ADTS, and groups its packets into frames.
-func (r *Runner) runAACFrames(ctx context.Context, v InputFile, args []string, out *frameReader, channels int) error {
+func (r *Runner) runAACFrames(ctx context.Context, v InputFile, run audioRun, out *frameReader, channels int) error {
 	var packets [][]byte
 	hand := func() error {
 		_, err := out.Write(aacFrame(packets, out.size, channels))
@@ -34,7 +34,7 @@ func (r *Runner) runAACFrames(ctx context.Context, v InputFile, args []string, o
 		}
 		return hand()
 	}}
-	if err := r.runAudio(ctx, v, args, adts, &adts.taken); err != nil || len(packets) == 0 {
+	if err := r.runAudio(ctx, v, run, adts, &adts.taken); err != nil || len(packets) == 0 {
 		return err
 	}
 	return hand() // the last, incomplete frame

@@ -23,7 +23,7 @@ func mayHaveGaps(info media.Info, sound media.Stream) bool {
 // begin in a gap. A whole track in an audio format has nothing to be late for.
 func (s Conversion) padsStart(info media.Info, sound media.Stream) bool {
 	const priming = 0.025 // seconds by which tracks that start together seem to differ
-	return s.from != 0 || s.to != 0 || s.format.container == media.AVI ||
+	return s.isTrimmed() || s.format.container == media.AVI ||
 		s.format.Kind == media.Video && sound.Start-info.StartTime() > priming
 }
 

@@ -52,23 +52,32 @@ func holds(layout string, speakers []string) bool {
 	return len(speakers) > 0
 }
 
+// usualLayouts maps a number of unlabelled channels to the layout that FLAC and Vorbis give them.
+var usualLayouts = map[int]string{1: "mono", 2: "stereo", 3: "3.0", 4: "quad", 5: "5.0", 6: "5.1", 7: "6.1", 8: "7.1"}
+
+// labelFilter returns the filter that labels channels, in their order, with one of [layoutSpeakers].
+func labelFilter(layout string) string {
+	var order []string
+	for i := range speakersOf(layout) {
+		order = append(order, strconv.Itoa(i))
+	}
+	return "channelmap=" + strings.Join(order, "|") + ":" + layout + ","
+}
+
 // inputLayout returns the layout in which a track is encoded or mixed, and the filter that labels its
 // channels so, if FFmpeg would get them wrong. The filter ends with a comma.
 func (a audioCodec) inputLayout(sound media.Stream) (layout, filter string) {
-	relabel := func(order, layout string) (string, string) { return layout, "channelmap=" + order + ":" + layout + "," }
 	unlabelled := sound.Layout == "" || sound.Layout == "unknown" || sound.Layout == strconv.Itoa(sound.Channels)+" channels"
-	switch {
-	case unlabelled && sound.Channels == 3: // FFmpeg guesses 2.1, and keeps only the bass of the third
-		return relabel("0|1|2", "3.0")
-	case unlabelled && sound.Channels == 4: // as in WAV, FLAC and Vorbis; FFmpeg guesses 4.0
-		return relabel("0|1|2|3", "quad")
+	switch usual := usualLayouts[sound.Channels]; {
+	case unlabelled && (sound.Channels == 3 || sound.Channels == 4): // FFmpeg guesses 2.1 and 4.0
+		return usual, labelFilter(usual)
 	case unlabelled:
-		return map[int]string{1: "mono", 2: "stereo", 5: "5.0", 6: "5.1", 7: "6.1", 8: "7.1"}[sound.Channels], ""
+		return usual, ""
 	case a.layouts == "":
 	case sound.Layout == "6.1(back)": // FFmpeg would mix the back pair and the back centre
-		return relabel("0|1|2|3|6|4|5", "6.1")
+		return "6.1", "channelmap=0|1|2|3|6|4|5:6.1,"
 	case sound.Layout == "hexagonal":
-		return relabel("0|1|2|5|3|4", "6.0")
+		return "6.0", "channelmap=0|1|2|5|3|4:6.0,"
 	}
 	return sound.Layout, ""
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -62,8 +63,9 @@ type audioJob struct {
 	AudioSegment
 	media.Stream
 	container media.Container
-	rate      int // output sample rate
-	channels  int // output channels
+	rate      int  // output sample rate
+	channels  int  // output channels
+	fed       bool // the audio comes from a feeder; see [runFed]
 }
 
 func (v InputFile) packetsJob(h AudioSegment) (audioJob, error) {
@@ -135,34 +137,42 @@ func (r *Runner) encodeAudio(ctx context.Context, v InputFile, l audioJob, take 
 	if !r.tools.Has(aac.encoder) {
 		return &Error{Kind: NoEncoder, Msg: "FFmpeg on this node has no encoder " + aac.encoder + "."}
 	}
-	args, extra := l.encodeArgs(v)
-	out := &adtsReader{}
-	next := l.From - extra
-	out.take = func(packet []byte) error {
-		next++
-		if next <= l.From || next > l.To {
-			return nil
-		}
-		return take(packet)
-	}
-	if err := r.runAudio(ctx, v, args, out, &out.taken); err != nil {
+	due := l.From
+	err := l.withFeeder(func(l audioJob) error {
+		l.From = due
+		run, extra := l.encodeArgs(v)
+		out := &adtsReader{take: func(packet []byte) error {
+			if extra--; extra >= 0 || due == l.To {
+				return nil
+			}
+			due++
+			return take(packet)
+		}}
+		return r.runAudio(ctx, v, run, out, &out.taken)
+	})
+	if err != nil {
 		return err
 	}
-	return l.padSilence(take, max(l.From, min(next, l.To)))
+	return l.padSilence(take, due)
 }
 
+// An audioRun holds the arguments of an ffmpeg that writes audio, and of its feeder if it has one.
+type audioRun struct{ args, feeder []string }
+
 // runAudio runs an ffmpeg that writes audio to out. taken counts its progress, to detect stalls.
-func (r *Runner) runAudio(ctx context.Context, v InputFile, args []string, out io.Writer, taken *atomic.Int64) error {
+func (r *Runner) runAudio(ctx context.Context, v InputFile, run audioRun, out io.Writer, taken *atomic.Int64) error {
 	const least, share = 60, 0.05
 	limits := childLimits{wall: r.limits.Wall, stall: r.limits.Stall, memory: r.limits.memoryFor(1), file: headroom, files: MaxInputFiles + maxOpenFiles, urgency: Watched,
 		cpu: time.Duration((least + share*v.Info.Duration) * float64(time.Second))}
-	res, err := runChild(ctx, child{path: r.tools.FFmpeg, launch: r.tools.launch(), dir: v.Dir, args: r.tools.dialect.translate(args), stdout: out, alive: taken.Load, limits: limits})
+	res, err := runFed(ctx, run.feeder, child{path: r.tools.FFmpeg, launch: r.tools.launch(), dir: v.Dir, args: r.tools.dialect.translate(run.args), stdout: out, alive: taken.Load, limits: limits})
 	log := logText(res.stderr)
 	switch {
 	case err != nil && ctx.Err() == nil && !errors.Is(err, errWall) && !errors.Is(err, errStall):
 		return err // from the writer
 	case err != nil:
 		return stopped(ctx, err, log)
+	case formatChanged(res):
+		return errFormatChanged
 	case !res.ok:
 		return failure(res, log, Progress{}, limits.cpu)
 	}
@@ -171,19 +181,38 @@ func (r *Runner) runAudio(ctx context.Context, v InputFile, args []string, out i
 
 // encodeArgs returns the arguments that encode a range, and the number of leading packets to
 // discard.
-func (l audioJob) encodeArgs(v InputFile) (args []string, extra int64) {
+func (l audioJob) encodeArgs(v InputFile) (run audioRun, extra int64) {
 	lead := min(leadIn, l.From)
-	from, to := l.From-lead, l.To+1
-	filter := l.timestampFilter() + "," + l.resampleFilter(from*AACPacketSamples) + fmt.Sprintf(",atrim=start_pts=%d:end_pts=%d,asetpts=PTS-STARTPTS,aformat=channel_layouts=%s",
-		from*AACPacketSamples, to*AACPacketSamples, layoutOf[l.channels])
-	args = append(quietArgs("error", 1), errorToleranceArgs(l.Stream)...)
-	args = append(args, "-threads", "1", "-flags2", "+skip_manual")
-	args = append(args, audioSeekArgs(l.seconds(from))...)
+	run = l.rangeArgs(v, (l.From-lead)*AACPacketSamples, (l.To+1)*AACPacketSamples)
+	run.args = append(run.args, "-c:a", aac.encoder, "-q:a", aacQuality, "-f", "adts", "pipe:1")
+	return run, lead + 1
+}
+
+// rangeArgs returns the arguments that decode a range of output samples. The caller appends those of
+// the encoder and the muxer.
+func (l audioJob) rangeArgs(v InputFile, from, to int64) (run audioRun) {
 	before, source := v.input(decodersFor(v.Info))
-	args = append(append(args, before...), "-i", source)
-	args = append(args, "-map", streamSpec(l.Stream), "-af", filter, "-c:a", aac.encoder, "-q:a", aacQuality)
-	return append(args, "-vn", "-sn", "-dn", "-map_metadata", "-1", "-map_chapters", "-1", "-threads", "1",
-		"-t", number(math.Ceil(l.seconds(to-from)+1)), "-f", "adts", "pipe:1"), lead + 1
+	input := slices.Concat(errorToleranceArgs(l.Stream), []string{"-threads", "1", "-flags2", "+skip_manual"},
+		audioSeekArgs(float64(from)/float64(l.rate)), before, []string{"-i", source})
+	var filter string
+	if l.fed {
+		sound := l.Stream
+		sound.Layout = layoutOf[l.channels]
+		run.feeder = slices.Concat(quietArgs("error", 1), input, feederArgs([]media.Stream{sound}))
+		run.args = slices.Concat(quietArgs("error", 1), []string{"-copyts"}, feedInput, []string{"-map", "0:a"})
+	} else {
+		run.args = slices.Concat(quietArgs("error", 1), oneFormatArgs, input, []string{"-map", streamSpec(l.Stream)})
+		_, filter = aac.inputLayout(l.Stream)
+	}
+	// The range may have another format than the start of the track.
+	filter += l.timestampFilter() + "," + formatFilter(l.SampleRate, layoutOf[l.channels]) + "," + l.resampleFilter(from)
+	if l.SampleFormat() == media.SamplesFloat {
+		filter += "," + peakLimiter
+	}
+	filter += fmt.Sprintf(",atrim=start_pts=%d:end_pts=%d,asetpts=PTS-STARTPTS", from, to)
+	run.args = append(run.args, "-af", filter, "-vn", "-sn", "-dn", "-map_metadata", "-1", "-map_chapters", "-1", "-threads", "1",
+		"-t", number(math.Ceil(float64(to-from)/float64(l.rate)+1)))
+	return run
 }
 
 // timestampFilter returns the filter that timestamps decoded samples, relative to the start of the video, by

@@ -39,7 +39,7 @@ const copyOffset = 10
 // encoding after all.
 func (r *Runner) copyAudio(ctx context.Context, v InputFile, l audioJob) ([][]byte, error) {
 	out := &packetReader{config: l.AACConfig()}
-	if err := r.runAudio(ctx, v, l.copyArgs(v), out, &out.taken); err != nil {
+	if err := r.runAudio(ctx, v, audioRun{args: l.copyArgs(v)}, out, &out.taken); err != nil {
 		return nil, err
 	}
 	return l.place(out.packets)

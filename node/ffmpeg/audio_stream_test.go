@@ -64,7 +64,8 @@ func heardCalls(t *testing.T, calls map[string][]string, input string, info medi
 			t.Fatal(err)
 		}
 		name := fmt.Sprintf("hear track %d of %s", s.Index, input)
-		calls[name], _ = l.encodeArgs(v)
+		run, _ := l.encodeArgs(v)
+		calls[name] = run.args
 		if l.copies() {
 			calls[name+" as it is"] = l.copyArgs(v)
 		}
@@ -72,7 +73,8 @@ func heardCalls(t *testing.T, calls map[string][]string, input string, info medi
 		if l, err = v.framesJob(f); err != nil {
 			t.Fatal(err)
 		}
-		calls[name+" smaller"], _ = l.frameArgs(v, f)
+		run, _ = l.frameArgs(v, f)
+		calls[name+" smaller"] = run.args
 	}
 }
 

@@ -41,6 +41,7 @@ type Conversion struct {
 	pass          int              // 1 or 2 in two-pass encoding; otherwise 0
 	measured      map[int]loudness // loudness from the first pass by stream index; silent streams are absent
 	excess        map[int]float64  // decibels by which streams above full scale are lowered, by stream index
+	fed           bool             // the audio comes from a feeder; see [runFed]
 }
 
 // NewConversion parses a format name and its options. Missing or null options take their defaults,

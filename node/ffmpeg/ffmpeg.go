@@ -33,8 +33,8 @@
 //
 // # Concurrency
 //
-// A Runner is safe for concurrent use. Each call runs at most one child at a time and returns only
-// after that child has exited.
+// A Runner is safe for concurrent use. Each call runs one child at a time, or two if the audio changes
+// its format, and returns only after they have exited.
 package ffmpeg
 
 import (

@@ -17,9 +17,9 @@ type passes struct {
 	last   Progress // as last reported
 }
 
-// run writes the output, after an analysis pass if needed, and encodes again if it misses the
+// write writes the output, after an analysis pass if needed, and encodes again if it misses the
 // requested size.
-func (c *passes) run(ctx context.Context, s Conversion) error {
+func (c *passes) write(ctx context.Context, s Conversion) error {
 	defer os.Remove(c.p.tagsFile())
 	if err := c.p.writeTags(); err != nil {
 		return err
@@ -110,7 +110,7 @@ func (c *passes) encode(ctx context.Context, s Conversion, begin float64) error 
 // pass runs one child, which must succeed. place maps the child's progress to the overall progress.
 func (c *passes) pass(ctx context.Context, s Conversion, m invocation, place func(Progress) Progress) (outcome, error) {
 	m.dir, m.duration, m.spent = c.dir, expected(c.p.Info, s), c.report.Wall
-	report, res, err := c.runner.run(ctx, m, func(now Progress) {
+	report, res, err := c.runner.run(ctx, c.withAudioSource(m, s), func(now Progress) {
 		now = place(now)
 		now.Fraction = max(now.Fraction, c.last.Fraction)
 		c.last = now

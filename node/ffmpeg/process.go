@@ -38,6 +38,8 @@ type child struct {
 	own     bool      // it may make files there
 	reads   []string  // absolute paths of files that it reads but no argument names
 	usesGPU bool      // it uses graphics cards
+	stdin   io.Reader // may be nil
+	stderr  io.Writer // gets all of it, not only its tail; may be nil
 	stdout  io.Writer // called by one goroutine; an error from it ends the child
 	limits  childLimits
 
@@ -83,7 +85,10 @@ func runChild(ctx context.Context, c child) (outcome, error) {
 	cmd := exec.CommandContext(limited, c.path, c.args...)
 	cmd.Dir = cmp.Or(c.dir, "/")
 	cmd.Env = append([]string{"PATH=/usr/local/bin:/usr/bin:/bin", "HOME=/nonexistent", "LC_ALL=C"}, c.env...)
-	cmd.Stdout, cmd.Stderr = out, tail
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = c.stdin, out, tail
+	if c.stderr != nil {
+		cmd.Stderr = io.MultiWriter(tail, c.stderr)
+	}
 	cmd.SysProcAttr = ownGroup()
 	cmd.Cancel = func() error { return killGroup(cmd.Process) }
 	cmd.WaitDelay = pipeGrace

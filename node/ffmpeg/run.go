@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"slices"
@@ -26,6 +27,10 @@ type Report struct {
 	Copied  Copying       // what was not encoded
 	Lowered float64       // decibels by which audio above full scale was lowered
 
+	// Sounds is set if the audio changed its format midway. It has each converted track of the input
+	// with the most channels and the highest sample rate that it had.
+	Sounds []media.Stream
+
 	made *media.Info // probe result of the output, if already known
 }
 
@@ -43,6 +48,9 @@ type invocation struct {
 	maxBytes   int64
 	maxSeconds float64
 	cards      bool // it uses graphics cards
+
+	feeder []string  // see [runFed]
+	stderr io.Writer // may be nil
 }
 
 // pixelMemory is the extra memory in bytes allowed for each pixel beyond fullHD. Decoder, filters
@@ -104,7 +112,7 @@ func (r *Runner) run(ctx context.Context, m invocation, progress func(Progress))
 		file:    uint64(m.maxBytes) + headroom,
 		urgency: m.urgency,
 	}
-	res, err := runChild(ctx, child{
+	res, err := runFed(ctx, m.feeder, child{
 		path:    r.tools.FFmpeg,
 		launch:  r.encoding,
 		args:    r.tools.dialect.translate(m.args),
@@ -113,6 +121,7 @@ func (r *Runner) run(ctx context.Context, m invocation, progress func(Progress))
 		reads:   m.inputs,
 		usesGPU: m.cards,
 		stdout:  reader,
+		stderr:  m.stderr,
 		alive:   reader.advance.Load,
 		limits:  limits,
 	})
@@ -132,6 +141,8 @@ func (r *Runner) run(ctx context.Context, m invocation, progress func(Progress))
 	switch {
 	case err != nil:
 		err = stopped(ctx, err, report.Log)
+	case formatChanged(said):
+		err = errFormatChanged
 	case !res.ok:
 		err = failure(said, report.Log, reader.last, limits.cpu)
 	}

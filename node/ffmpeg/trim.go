@@ -38,6 +38,17 @@ func (s Conversion) cut(info media.Info, filter string) string {
 	return filter + "=end=" + number(s.end(info)) + ","
 }
 
+// skipFilter returns the filter that hides the audio before the requested start from a meter. Where
+// ffmpeg cannot seek, its own -ss applies only after the filters.
+func (s Conversion) skipFilter(info media.Info) string {
+	if s.from == 0 || seeks(info.Container) {
+		return ""
+	}
+	return "atrim=start=" + number(s.from) + ","
+}
+
+func (s Conversion) isTrimmed() bool { return s.from != 0 || s.to != 0 }
+
 // boundSlack is how many seconds -t lies after the trim filter's end, so that it does not trim
 // again.
 const boundSlack = 0.1

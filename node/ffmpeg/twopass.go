@@ -57,10 +57,7 @@ func analysisArgs(p Params, s Conversion, c StreamMap) []string {
 func loudnessArgs(p Params, s Conversion, c StreamMap) []string {
 	var args []string
 	for i, sound := range c.Sounds {
-		filter := audioFilter(p.Info, sound, s)
-		if s.from != 0 && !seeks(p.Info.Container) {
-			filter += "atrim=start=" + number(s.from) + "," // ffmpeg's own -ss applies after the filters
-		}
+		filter := audioFilter(p.Info, sound, s) + s.skipFilter(p.Info)
 		meter := loudnessMeter(sound)
 		if s.loudness == 0 {
 			meter = "aformat=sample_fmts=flt," + peakMeter(sound)

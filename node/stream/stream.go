@@ -44,7 +44,7 @@ import (
 
 // recipe is the version of the stream format. Increase it when new parts become incompatible with
 // old ones: nodes share only parts of the same version.
-const recipe = 2
+const recipe = 3
 
 // Config holds the dependencies and settings of [Streams].
 type Config struct {

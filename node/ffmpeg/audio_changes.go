@@ -1,0 +1,146 @@
+package ffmpeg
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"regexp"
+	"slices"
+	"strconv"
+
+	"malla/node/media"
+)
+
+// run writes the output. If the audio changes its format, it finds the best format of each track and
+// starts again with a feeder.
+func (c *passes) run(ctx context.Context, s Conversion) error {
+	err := c.write(ctx, s)
+	if !errors.Is(err, errFormatChanged) {
+		return err
+	}
+	seen := audioFormats{}
+	m := c.runner.newInvocation(c.p, surveyArgs(c.p, s, c.streams))
+	m.output, m.stderr = "", &rowWriter{take: seen.take}
+	c.dir = ""
+	if _, err := c.pass(ctx, s, m, func(Progress) Progress { return Progress{} }); err != nil {
+		return err
+	}
+	c.p.Info.Streams, c.streams.Sounds = slices.Clone(c.p.Info.Streams), slices.Clone(c.streams.Sounds)
+	for i, sound := range c.streams.Sounds {
+		best := seen.best(sound)
+		c.report.Sounds = append(c.report.Sounds, best)
+		c.streams.Sounds[i] = s.asFed(best)
+		if at := slices.Index(c.p.Info.Streams, sound); at >= 0 {
+			c.p.Info.Streams[at] = c.streams.Sounds[i]
+		}
+	}
+	s.fed = true
+	return c.write(ctx, s)
+}
+
+// asFed returns a track as the feeder delivers it. A downmix is left to the feeder, so that it lowers
+// only the parts that have more channels.
+func (s Conversion) asFed(sound media.Stream) media.Stream {
+	if s.channels != 0 || s.audio.maxChannels == 2 {
+		sound.Channels = s.channelsOf(sound)
+		sound.Layout = layoutOf[sound.Channels]
+	}
+	if layoutSpeakers[sound.Layout] == "" {
+		sound.Layout = cmp.Or(usualLayouts[sound.Channels], "7.1")
+	}
+	sound.Channels = len(speakersOf(sound.Layout))
+	return sound
+}
+
+// withAudioSource completes a run of a conversion with its feeder, if it has one, and keeps it on the
+// timeline of the whole recording.
+func (c *passes) withAudioSource(m invocation, s Conversion) invocation {
+	if s.fed {
+		m.feeder = slices.Concat(decodingArgs(quietArgs("error", 1), c.p, s), feederArgs(c.streams.Sounds), timelineArgs(c.p, s, c.streams))
+		m.args = readFeed(m.args, c.streams.Sounds)
+	}
+	if s.fed || s.isTrimmed() && c.streams.Film == nil {
+		m.args = slices.Concat(m.args, timelineArgs(c.p, s, c.streams))
+	}
+	return m
+}
+
+// timelineArgs returns an extra output that discards the video and audio of an MPEG stream. FFmpeg
+// derives the start of such a stream, and the jumps of its clock, only from the tracks that it reads.
+func timelineArgs(p Params, s Conversion, c StreamMap) []string {
+	film, ok := p.Info.Video()
+	if !ok || seeks(p.Info.Container) || s.format.Kind == media.Audio && !s.isTrimmed() {
+		return nil
+	}
+	args := []string{"-map", streamSpec(film)}
+	for _, sound := range c.Sounds {
+		args = append(args, "-map", streamSpec(sound))
+	}
+	for _, sub := range c.Subtitles {
+		args = append(args, "-map", streamSpec(sub.Stream))
+	}
+	return slices.Concat(args, []string{"-c", "copy", "-copyinkf"}, boundArgs(p, s), []string{"-f", "null", "-"})
+}
+
+// decodingArgs is like [inputArgs] for an ffmpeg that decodes only audio, in whatever formats.
+func decodingArgs(args []string, p Params, s Conversion) []string {
+	p.Threads, s.hwEncoder, s.fed = 1, hardwareEncoder{}, true
+	return inputArgs(args, p, s)
+}
+
+// surveyArgs returns the arguments for an ffmpeg that logs the format of each audio frame.
+func surveyArgs(p Params, s Conversion, c StreamMap) []string {
+	args := decodingArgs(globalArgsAt(verboseLevel, 1), p, s)
+	for i, sound := range c.Sounds {
+		args = append(args, "-map", streamSpec(sound), "-filter:a:"+strconv.Itoa(i), s.skipFilter(p.Info)+"ashowinfo@s"+strconv.Itoa(sound.Index))
+	}
+	return slices.Concat(args, []string{"-c:a", pcm.encoder, "-sn", "-dn"}, boundArgs(p, s), []string{"-f", "null", "-"})
+}
+
+// A trackFormat is one of the formats of the audio track with a stream index.
+type trackFormat struct {
+	index, channels, rate int
+	layout                string // one of [layoutSpeakers], or empty
+}
+
+// audioFormats maps each format in the log of [surveyArgs] to its total seconds.
+type audioFormats map[trackFormat]float64
+
+var frameLine = regexp.MustCompile(`^\[ashowinfo@s(\d+) .* channels:(\d+) chlayout:(.*) rate:(\d+) nb_samples:(\d+)`)
+
+func (seen audioFormats) take(line []string) error {
+	const most = 1000
+	m := frameLine.FindStringSubmatch(line[0])
+	if m == nil || len(seen) > most {
+		return nil
+	}
+	count := func(text string, limit int64) int { return int(media.Text(text).Count(limit)) }
+	f := trackFormat{index: count(m[1], 1<<16), channels: count(m[2], maxChannels), rate: count(m[4], media.MaxSampleRate)}
+	if layoutSpeakers[m[3]] != "" {
+		f.layout = m[3]
+	}
+	if f.channels > 0 && f.rate > 0 {
+		seen[f] += float64(count(m[5], 1<<20)) / float64(f.rate)
+	}
+	return nil
+}
+
+// best returns a track with the most channels and the highest sample rate that it has anywhere.
+func (seen audioFormats) best(sound media.Stream) media.Stream {
+	const shortest = 0.25 // seconds; damaged frames claim all kinds of formats
+	var widest trackFormat
+	rate := 0
+	for f, seconds := range seen {
+		if f.index != sound.Index || seconds < shortest {
+			continue
+		}
+		if cmp.Or(cmp.Compare(f.channels, widest.channels), cmp.Compare(seconds, seen[widest]), cmp.Compare(f.layout, widest.layout)) > 0 {
+			widest = f
+		}
+		rate = max(rate, f.rate)
+	}
+	if rate > 0 {
+		sound.Channels, sound.Layout, sound.SampleRate = widest.channels, widest.layout, rate
+	}
+	return sound
+}

@@ -1,0 +1,116 @@
+package ffmpeg
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+
+	"malla/node/media"
+)
+
+// Broadcasts change their channels or sample rate between programmes. FFmpeg then rebuilds its
+// filters, which forget their position, their measurements and the samples that they hold. So it is
+// told to fail instead, and runs again with a feeder: a second FFmpeg that decodes the audio to one
+// format, keeps its timestamps, and pipes it to the first.
+
+// oneFormatArgs holds the input options that make ffmpeg fail when the audio format changes.
+var oneFormatArgs = []string{"-reinit_filter:a", "0"}
+
+// errFormatChanged is that failure.
+var errFormatChanged = &Error{Kind: "format_changed", Msg: "The audio changes its format in a way that FFmpeg cannot convert."}
+
+// formatChanged reports whether an ffmpeg with [oneFormatArgs] met a change.
+func formatChanged(res outcome) bool {
+	return strings.Contains(res.stderr, "Changing audio frame properties on the fly is not supported")
+}
+
+// feedOffset is added to the timestamps in the pipe, where none may be negative, in seconds.
+const feedOffset = "10"
+
+// feederArgs returns the output options of a feeder that converts each track to its Layout and
+// SampleRate.
+func feederArgs(sounds []media.Stream) []string {
+	var args []string
+	for i, sound := range sounds {
+		args = append(args, "-map", streamSpec(sound), "-filter:a:"+strconv.Itoa(i), formatFilter(sound.SampleRate, sound.Layout))
+	}
+	return append(args, "-c:a", "pcm_f32le", "-vn", "-sn", "-dn", "-map_chapters", "-1", "-output_ts_offset", feedOffset,
+		"-cluster_time_limit", "200", "-write_crc32", "0", "-f", "matroska", "pipe:1")
+}
+
+// formatFilter returns the filters that convert any audio to a sample rate and a layout.
+func formatFilter(rate int, layout string) string {
+	return fmt.Sprintf("aresample=%d:%s,aformat=channel_layouts=%s", rate, safeMix, layout)
+}
+
+// feedInput holds the input that reads from a feeder.
+var feedInput = []string{"-threads", "1", "-seek_timestamp", "1", "-itsoffset", "-" + feedOffset,
+	"-protocol_whitelist", "pipe", "-format_whitelist", "matroska,webm", "-codec_whitelist", "pcm_f32le", "-f", "matroska", "-i", "pipe:0"}
+
+// readFeed changes args to take the tracks from a feeder instead of the first input.
+func readFeed(args []string, sounds []media.Stream) []string {
+	args = slices.Clone(args)
+	inputs, end := 0, 0
+	for i, arg := range args {
+		switch arg {
+		case "-i":
+			inputs, end = inputs+1, i+2
+		case "-map":
+			if n := slices.IndexFunc(sounds, func(s media.Stream) bool { return streamSpec(s) == args[i+1] }); n >= 0 {
+				args[i+1] = fmt.Sprintf("%d:%d", inputs, n)
+			}
+		}
+	}
+	return slices.Insert(args, end, feedInput...)
+}
+
+// runFed is like [runChild], but pipes the output of a feeder with the given arguments into c, if
+// there are any. If the feeder fails first, the result is the feeder's.
+func runFed(ctx context.Context, feederArgs []string, c child) (outcome, error) {
+	if feederArgs == nil {
+		return runChild(ctx, c)
+	}
+	from, to, err := os.Pipe()
+	if err != nil {
+		return outcome{}, fmt.Errorf("%w %s: %w", errStart, c.path, err)
+	}
+	feeder := c
+	feeder.args, feeder.stdout, feeder.alive, feeder.usesGPU = feederArgs, to, nil, false
+	c.stdin = from
+	feeding, stop := context.WithCancel(ctx)
+	var fed outcome
+	var fedErr error
+	failed := make(chan bool)
+	go func() {
+		fed, fedErr = runChild(feeding, feeder)
+		early := (fedErr != nil || !fed.ok) && feeding.Err() == nil
+		to.Close()
+		failed <- early
+	}()
+	res, err := runChild(ctx, c)
+	stop() // c may not need the rest
+	from.Close()
+	if <-failed {
+		return fed, fedErr
+	}
+	res.cpu, res.peakRSS = res.cpu+fed.cpu, res.peakRSS+fed.peakRSS
+	if !isVerbose(c.args) {
+		res.stderr = fed.stderr + res.stderr
+	}
+	return res, err
+}
+
+// withFeeder calls encode, and again with a feeder if the format changes. The second call must
+// continue where the first has stopped.
+func (l audioJob) withFeeder(encode func(audioJob) error) error {
+	err := encode(l)
+	if errors.Is(err, errFormatChanged) {
+		l.fed = true
+		return encode(l)
+	}
+	return err
+}

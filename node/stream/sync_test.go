@@ -1,0 +1,295 @@
+package stream
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"math"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"malla/cluster/state"
+	"malla/node/ffmpeg"
+	"malla/node/ffmpeg/ffmpegtest"
+	"malla/node/media"
+	"malla/node/nodetest/suite"
+)
+
+// maxSkew is how many seconds a beep may be off its flash.
+const maxSkew = 0.05
+
+// TestSyncOfABroadcast has a gap at a change to 5.1, and many small gaps at another sample rate.
+func TestSyncOfABroadcast(t *testing.T) {
+	t.Parallel()
+	c := newSyncCase(t, recording{container: "mkv", codec: "ac3", scenes: []scene{
+		{seconds: 1.4, layout: "stereo", rate: 48000, size: "64x48", fps: 25},
+		{seconds: 1.6, gap: 0.4, layout: "5.1", rate: 48000, size: "64x48", fps: 25},
+		{seconds: 2, dropEvery: 5, layout: "stereo", rate: 32000, size: "64x48", fps: 25},
+	}})
+	c.convert(t, "wav", `{}`)
+	c.song(t, ffmpeg.MP3Frames)
+}
+
+// TestSyncOfRandomRecordings converts and streams recordings with gaps, overlaps, offsets, format
+// changes and extra tracks in every way.
+func TestSyncOfRandomRecordings(t *testing.T) {
+	suite.Long(t)
+	for n := range 24 {
+		t.Run(strconv.Itoa(n), func(t *testing.T) {
+			t.Parallel()
+			r := suite.Rand(t)
+			c := newSyncCase(t, randomRecording(r))
+			video := func() string { return oneOf(r, "mp4", "mkv", "mov", "webm", "avi") }
+			audio := func() string { return oneOf(r, "mp3", "flac", "wav", "ogg", "m4a") }
+			marks := c.marks()
+			part := fmt.Sprintf(`{"from":%.1f,"to":%.1f}`, marks[0]+oneOf(r, -1.8, 0.6, 1.2), marks[len(marks)-2]+oneOf(r, 0.6, 1.2))
+			for _, way := range [][3]string{
+				{"encoded", video(), `{"copy":"never"` + oneOf(r, "", "", `,"channels":2`, `,"fps":25`, `,"loudness":-16`) + `}`},
+				{"copied", oneOf(r, "mp4", "mkv"), `{}`},
+				{"trimmed", video(), part},
+				{"audio", audio(), `{}`},
+				{"trimmed audio", audio(), part},
+			} {
+				t.Run(way[0], func(t *testing.T) { c.convert(t, way[1], way[2]) })
+			}
+			format, frames := oneOf(r, "mp4", "mkv", "webm"), oneOf(r, ffmpeg.MP3Frames, ffmpeg.AACFrames)
+			t.Run("split", func(t *testing.T) { c.split(t, format) })
+			t.Run("stream", c.stream)
+			t.Run("song", func(t *testing.T) { c.song(t, frames) })
+		})
+	}
+}
+
+// A syncCase is a recording that was written to a file.
+type syncCase struct {
+	recording
+	runner *ffmpeg.Runner
+	path   string
+	info   media.Info
+}
+
+func newSyncCase(t *testing.T, rec recording) syncCase {
+	t.Helper()
+	t.Logf("%+v", rec)
+	c := syncCase{recording: rec, runner: ffmpegtest.Runner(t), path: rec.write(t)}
+	var err error
+	c.info, err = c.runner.Probe(t.Context(), c.path)
+	succeeds(t, err)
+	return c
+}
+
+func succeeds(t *testing.T, err error) {
+	t.Helper()
+	if told := (*ffmpeg.Error)(nil); errors.As(err, &told) {
+		t.Fatalf("%v\n%s", err, told.Log)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func (c syncCase) params(t *testing.T, format, options string) ffmpeg.Params {
+	t.Helper()
+	t.Log(format, options)
+	to, err := ffmpeg.NewConversion(format, []byte(options))
+	succeeds(t, err)
+	return ffmpeg.Params{Input: c.path, Output: filepath.Join(t.TempDir(), "out."+format), Info: c.info, To: to, Threads: 1}
+}
+
+func (c syncCase) convert(t *testing.T, format, options string) {
+	p := c.params(t, format, options)
+	report, err := c.runner.Convert(t.Context(), p, nil)
+	succeeds(t, err)
+	c.checkOutput(t, p, report)
+}
+
+// split converts the recording in two segments, if it can be cut.
+func (c syncCase) split(t *testing.T, format string) {
+	x, err := c.runner.Index(t.Context(), c.path, c.info)
+	succeeds(t, err)
+	if x.Unfit != "" {
+		return
+	}
+	p := c.params(t, format, `{"copy":"never"}`)
+	cut := x.Keys[len(x.Keys)/2].Picture
+	join, part := ffmpeg.Join{Segments: []media.Segment{{To: cut}, {From: cut, To: len(x.Pictures)}}, Rest: p.Output + ".rest"}, p
+	for i, s := range join.Segments {
+		part.Output = fmt.Sprint(p.Output, i)
+		_, err := c.runner.Segment(t.Context(), part, x, s, nil)
+		succeeds(t, err)
+		join.Parts = append(join.Parts, part.Output)
+	}
+	part.Output = join.Rest
+	_, err = c.runner.Audio(t.Context(), part, nil)
+	succeeds(t, err)
+	report, err := c.runner.Assemble(t.Context(), p, x, join, nil)
+	succeeds(t, err)
+	c.checkOutput(t, p, report)
+}
+
+func (c syncCase) checkOutput(t *testing.T, p ffmpeg.Params, report ffmpeg.Report) {
+	made, err := c.runner.Describe(t.Context(), p, report)
+	succeeds(t, err)
+	if err := p.To.CheckOutput(c.info, made); err != nil {
+		t.Error(err)
+	}
+	o := p.To.Options()
+	sound, _ := made.Audio()
+	surround := slices.ContainsFunc(c.scenes, func(s scene) bool { return s.layout == "5.1" })
+	if surround && o.To == 0 && o.Channels == 0 && sound.Codec != "mp3" && sound.Channels != 6 {
+		t.Errorf("got %d channels, want 6", sound.Channels)
+	}
+	want := shifted(slices.DeleteFunc(c.marks(), func(at float64) bool { return at < o.From || o.To != 0 && at > o.To }), -o.From)
+	if made.Kind == media.Audio {
+		if o.To == 0 { // it begins with the first sample
+			want = shifted(want, -c.scenes[0].gap)
+		}
+		_, heard := beepsIn(t, p.Output, 0)
+		keepsPace(t, "beeps", heard, want)
+		return
+	}
+	seen := flashesIn(t, p.Output)
+	keepsPace(t, "flashes", seen, want)
+	for track := range len(c.info.Streams) - 1 {
+		start, heard := beepsIn(t, p.Output, track)
+		coincide(t, fmt.Sprint("beeps of track ", track), shifted(heard, start), seen)
+		if !report.Copied.Sound && start > maxSkew {
+			t.Errorf("track %d starts at %.3f s, want silence until then", track, start)
+		}
+	}
+}
+
+// stream plays each quality and audio track over HLS. The viewer seeks once.
+func (c syncCase) stream(t *testing.T) {
+	film, item, p := opened(t, c.path)
+	sound := &audioMaker{Blobs: film.Blobs, FFmpeg: c.runner, Plan: film.Plan, Scratch: film.Scratch}
+	play := func(m maker, track string) string {
+		parts := []string{track + "/init.mp4"}
+		for n := range p.clips() {
+			parts = append(parts, fmt.Sprintf("%s/%d.m4s", track, n))
+		}
+		return joinedParts(t, m, item, parts)
+	}
+	var seen []float64
+	for _, q := range p.qualities("") {
+		flashes := flashesIn(t, play(film, q.name))
+		if keepsPace(t, "flashes of "+q.name, flashes, c.marks()); seen != nil {
+			coincide(t, "flashes of "+q.name, flashes, seen)
+		}
+		seen = flashes
+	}
+	if got, want := len(p.audioTracks()), len(c.info.Streams)-1; got != want {
+		t.Errorf("got %d audio tracks, want %d", got, want)
+	}
+	for _, track := range p.audioTracks() {
+		_, heard := beepsIn(t, play(sound, audioName(track)), 0)
+		coincide(t, "beeps of "+audioName(track), heard, seen)
+	}
+}
+
+// song plays the audio as music apps do.
+func (c syncCase) song(t *testing.T, format ffmpeg.FrameFormat) {
+	m := &songMaker{Blobs: disk{c.path}, FFmpeg: c.runner, Recall: func(state.Content) media.Info { return c.info }, Scratch: t.TempDir()}
+	var parts []string
+	for p := (part{track: songTracks[format] + "64", file: string(format)}); p.firstFrame() < framesOf(format, c.info); p.clip++ {
+		parts = append(parts, p.String())
+	}
+	_, heard := beepsIn(t, joinedParts(t, m, state.Media{}, parts), 0)
+	keepsPace(t, "beeps", heard, c.marks())
+}
+
+// joinedParts makes the parts, beginning in the middle, and returns a file with all of them in order.
+func joinedParts(t *testing.T, m maker, item state.Media, parts []string) string {
+	t.Helper()
+	made := map[string][]byte{}
+	for _, name := range slices.Concat(parts[len(parts)/2:], parts) {
+		if made[name] != nil {
+			continue
+		}
+		succeeds(t, m.make(t.Context(), item, name, func(name string, data []byte) error {
+			if made[name] == nil {
+				made[name] = data
+			}
+			return nil
+		}))
+	}
+	var all []byte
+	for _, name := range parts {
+		all = append(all, made[name]...)
+	}
+	path := filepath.Join(t.TempDir(), filepath.Base(parts[0]))
+	succeeds(t, os.WriteFile(path, all, 0o600))
+	return path
+}
+
+func shifted(times []float64, by float64) (out []float64) {
+	for _, at := range times {
+		out = append(out, at+by)
+	}
+	return out
+}
+
+func coincide(t *testing.T, what string, got, want []float64) {
+	t.Helper()
+	if !slices.EqualFunc(got, want, func(a, b float64) bool { return math.Abs(a-b) <= maxSkew }) {
+		t.Errorf("%s: got %.3f, want %.3f", what, got, want)
+	}
+}
+
+// keepsPace is like [coincide], but allows a common offset for the delays of two encoders.
+func keepsPace(t *testing.T, what string, got, want []float64) {
+	t.Helper()
+	if len(got) > 0 {
+		want = shifted(want, max(0, min(got[0]-want[0], 0.06)))
+	}
+	coincide(t, what, got, want)
+}
+
+// beepsIn returns the timestamp of a track's first sample, and the seconds from there to each beep.
+// Like a player, it counts samples and ignores all other timestamps.
+func beepsIn(t *testing.T, path string, track int) (start float64, beeps []float64) {
+	t.Helper()
+	const rate, loud = 8000, 1500
+	first, spec := filepath.Join(t.TempDir(), "first"), fmt.Sprint("0:a:", track)
+	raw := contents(t, ffmpegMakes(t, "samples", "-copyts", "-i", path, "-map", spec, "-ar", "8000", "-avoid_negative_ts", "disabled", "-f", "framecrc", first,
+		"-map", spec, "-ac", "1", "-ar", "8000", "-f", "s16le"))
+	for line := range strings.Lines(string(contents(t, first))) {
+		if _, err := fmt.Sscanf(line, "0, %f,", &start); err == nil {
+			break
+		}
+	}
+	last := -rate
+	for i := range len(raw) / 2 {
+		if int16(binary.LittleEndian.Uint16(raw[2*i:])) > loud {
+			if i-last > rate/10 {
+				beeps = append(beeps, float64(i)/rate)
+			}
+			last = i
+		}
+	}
+	return start / rate, beeps
+}
+
+// flashesIn returns the timestamp of each flash.
+func flashesIn(t *testing.T, path string) (flashes []float64) {
+	t.Helper()
+	out, err := exec.CommandContext(t.Context(), "ffmpeg", "-v", "error", "-copyts", "-i", path, "-an",
+		"-vf", "crop=8:8,signalstats,metadata=print:key=lavfi.signalstats.YAVG:value=128:function=greater:file=-", "-f", "null", "-").Output()
+	succeeds(t, err)
+	last := -1.0
+	for line := range strings.Lines(string(out)) {
+		if _, text, ok := strings.Cut(line, "pts_time:"); ok {
+			at := media.Text(strings.TrimSpace(text)).Number()
+			if at-last > 0.1 {
+				flashes = append(flashes, at)
+			}
+			last = at
+		}
+	}
+	return flashes
+}
