@@ -212,6 +212,7 @@ func outputArgs(p Params, s Conversion, c StreamMap) []string {
 	if p.skipVideo {
 		to = nonVideoTarget(s, c)
 	}
+	args = append(args, s.videoHeaderArgs(c)...)
 	args = append(args, muxArgs(to.args, to.container, p.Info, s, c)...)
 	return append(args, "-f", to.muxer, "file:"+p.Output)
 }

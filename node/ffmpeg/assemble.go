@@ -59,6 +59,9 @@ func (r *Runner) join(ctx context.Context, p Params, x media.Index, j Join, prog
 	if told := (*Error)(nil); errors.As(err, &told) && causedByCutting[told.Kind] {
 		err = &Error{Kind: Mismatch, Msg: "The segments cannot be joined.", Log: told.Log, crashed: told.crashed}
 	}
+	if film, _ := p.Info.Video(); err == nil {
+		err = s.fixVideoHeader(p.Output, StreamMap{Film: &film}, &report)
+	}
 	if err == nil {
 		err = r.verify(ctx, p, s, x, j)
 	}
@@ -160,6 +163,7 @@ func joinArgs(p Params, x media.Index, j Join, list string) ([]string, error) {
 	args = append(args, "-output_ts_offset", timeText(-rest.shift),
 		"-t", number(p.MaxSeconds),
 		"-fs", strconv.FormatInt(p.MaxBytes, 10))
+	args = append(args, s.videoHeaderArgs(StreamMap{Film: &film})...)
 	args = append(args, muxArgs(s.format.muxArgs, s.format.container, p.Info, s, c)...)
 	return append(args, "-f", s.format.muxer, "file:"+p.Output), nil
 }

@@ -119,13 +119,18 @@ func (r *Runner) Clip(ctx context.Context, p Params, x media.Index, s media.Segm
 	}
 	m := r.newInvocation(p.orDefaults(), args)
 	m.duration = secondsOf(x, s)
-	if film, _ := p.Info.Video(); v.Short != 0 && set.toneMaps(film) {
+	film, _ := p.Info.Video()
+	if v.Short != 0 && set.toneMaps(film) {
 		if m.dir, err = makeWorkDir(p, set); err != nil {
 			return Report{}, err
 		}
 		defer os.RemoveAll(m.dir)
 	}
-	return r.produce(ctx, m, nil)
+	report, err := r.produce(ctx, m, nil)
+	if err == nil {
+		err = set.fixVideoHeader(p.Output, StreamMap{Film: &film, Copied: Copying{Film: v.Short == 0}}, &report)
+	}
+	return report, err
 }
 
 // viewConversion returns the conversion for a view.

@@ -1,6 +1,7 @@
 package ffmpeg
 
 import (
+	"cmp"
 	"slices"
 
 	"malla/node/media"
@@ -34,4 +35,82 @@ func colorArgs(c media.Color) []string {
 		args = append(args, "-color_primaries:v:0", c.Primaries)
 	}
 	return args
+}
+
+// color returns the colour tags of the encoded video. It keeps the matrix with which players show
+// the input, and states it, because their guess depends on the frame size.
+func (s Conversion) color(film media.Stream) media.Color {
+	c := film.Color
+	w, h := s.size(film)
+	switch {
+	case s.toneMaps(film):
+		return media.Color{Range: "tv", Matrix: "bt709", Transfer: "bt709", Primaries: "bt709"}
+	case s.video.lossless && (film.IsRGB() || w == film.Width && h == film.Height):
+		return c
+	case film.IsRGB():
+		c.Matrix = ""
+		c.Matrix = media.Stream{Codec: s.video.codec, Width: w, Height: h, Color: c}.ShownMatrix()
+	default:
+		c.Matrix = film.ShownMatrix()
+	}
+	if film.IsRGB() || c.Matrix == "bt709" && film.Color.Matrix != c.Matrix {
+		c.Transfer, c.Primaries = cmp.Or(c.Transfer, "bt709"), cmp.Or(c.Primaries, "bt709")
+	}
+	// MPEG-4 video has no tags of its own. Nor has AVI, and MP4 stores all three or none.
+	if to := s.format.container; s.video.Name == mpeg4.Name && (to == media.AVI || to == media.MOV && (c.Transfer == "" || c.Primaries == "")) {
+		c.Matrix = media.UsualMatrix(w, h)
+	}
+	return c
+}
+
+// colorFilter returns the options of the scale filter and the filter after it that give a video
+// the colours of [Conversion.color], unless it is tone mapped.
+func (s Conversion) colorFilter(film media.Stream) (options, tags string) {
+	c := s.color(film)
+	if !s.video.lossless {
+		options = inputRange(film)
+	}
+	if c == film.Color && (!film.IsRGB() || s.video.lossless) {
+		return options, ""
+	}
+	if from, to := inputMatrix(film), scaleMatrix(c.Matrix); from != to || film.IsRGB() {
+		options += ":in_color_matrix=" + from + ":out_color_matrix=" + to
+	}
+	tags = ",setparams=colorspace=" + c.Matrix
+	if c.Transfer != film.Color.Transfer {
+		tags += ":color_trc=" + c.Transfer
+	}
+	if c.Primaries != film.Color.Primaries {
+		tags += ":color_primaries=" + c.Primaries
+	}
+	return options, tags
+}
+
+// inputMatrix returns the matrix of the frames that reach the scale filter. If an earlier filter
+// does not support RGB, FFmpeg has converted it with BT.601.
+func inputMatrix(film media.Stream) string {
+	if film.IsRGB() {
+		return "bt601"
+	}
+	return scaleMatrix(film.ShownMatrix())
+}
+
+// inputRange returns the scale filter's option for full range input. Without it, FFmpeg 4.4 skips
+// the filter if nothing else changes.
+func inputRange(film media.Stream) string {
+	if film.Color.Range == "pc" && film.PixFmt == "yuv420p" {
+		return ":in_range=pc"
+	}
+	return ""
+}
+
+// scaleMatrix returns the scale filter's name for a matrix.
+func scaleMatrix(matrix string) string {
+	switch matrix {
+	case "bt709", "fcc", "smpte240m":
+		return matrix
+	case "bt2020nc", "bt2020c":
+		return "bt2020"
+	}
+	return "bt601"
 }

@@ -1,6 +1,7 @@
 package ffmpeg
 
 import (
+	"image/color"
 	"path/filepath"
 	"testing"
 
@@ -35,5 +36,50 @@ func TestColoursStayWhatTheyAre(t *testing.T) {
 				t.Errorf("%s in %s: white is %d of %+v", row.codec, filepath.Base(path), white[0], s.Color)
 			}
 		}
+	}
+}
+
+func TestColoursLookTheSameInPlayers(t *testing.T) {
+	t.Parallel()
+	suite.Long(t)
+	r := newRunner(t, Limits{})
+	const untagged = ",format=yuv420p,setparams=colorspace=unknown"
+	for name, row := range map[string]struct{ size, filter, codec string }{
+		"RGB":                        {"1280x720", "null", "libx264rgb"},
+		"RGB that may be interlaced": {"1280x480", "format=gbrp", "utvideo"},
+		"untagged HD":                {"1280x720", "scale=out_color_matrix=bt709" + untagged, "libx264"},
+		"untagged SD":                {"320x256", "scale=out_color_matrix=bt601" + untagged, "libx264"},
+		"BT.709 SD in full range":    {"320x256", "scale=out_color_matrix=bt709:out_range=pc,format=yuv420p,setparams=colorspace=bt709:range=pc", "libx264"},
+		"JPEG in HD":                 {"1280x720", "format=yuvj420p", "mjpeg"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			wantGreen := func(what string, got ...uint8) {
+				if !near(float64(got[0]), 20, 7) || !near(float64(got[1]), 200, 7) || !near(float64(got[2]), 60, 7) {
+					t.Errorf("%s: got %v, want [20 200 60]", what, got[:3])
+				}
+			}
+			in := makeMedia(t, "in.mkv", "-f", "lavfi", "-i", "color=0x14C83C:rate=5:duration=1:size="+row.size+",format=rgb24", "-vf", row.filter, "-c:v", row.codec)
+			outputs := []string{streamed(t, r, in)}
+			for _, c := range []Conversion{to("mp4", Options{Preset: "ultrafast"}), to("webm", Options{Resolution: "240p"}),
+				to("avi", Options{Resolution: "240p"}), to("mov", Options{Resolution: "240p", VideoCodec: mpeg4.Name})} {
+				outputs = append(outputs, bothWays(t, r, in, c)...)
+			}
+			for _, out := range outputs {
+				s, _ := probe(t, r, out).Video()
+				matrix := "bt601"
+				if s.Color.Matrix == "bt709" || s.Color.Matrix == "" && s.Height > 576 {
+					matrix = "bt709"
+				}
+				wantGreen(filepath.Base(out), readFile(t, makeMedia(t, "rgb", "-i", out, "-frames:v", "1", "-vf", "crop=16:16,scale=flags=accurate_rnd+full_chroma_int:in_color_matrix="+matrix+",format=rgb24", "-f", "rawvideo"))...)
+			}
+			seen, err := r.Look(t.Context(), InputFile{Dir: filepath.Dir(in), Files: []string{filepath.Base(in)}, Info: probe(t, r, in)})
+			if err != nil {
+				t.Fatal(err)
+			}
+			for what, pixel := range map[string]color.YCbCr{"poster": seen.Scenes[0].YCbCrAt(8, 8), "thumbnail": seen.Thumbs[0].YCbCrAt(8, 8)} {
+				red, green, blue := color.YCbCrToRGB(pixel.Y, pixel.Cb, pixel.Cr)
+				wantGreen(what, red, green, blue)
+			}
+		})
 	}
 }

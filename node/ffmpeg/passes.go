@@ -104,6 +104,9 @@ func (c *passes) encode(ctx context.Context, s Conversion, begin float64) error 
 	if err == nil {
 		c.report.Bytes, err = finish(m, c.report)
 	}
+	if err == nil {
+		err = s.fixVideoHeader(c.p.Output, c.streams, &c.report)
+	}
 	return err
 }
 

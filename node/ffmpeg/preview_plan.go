@@ -159,7 +159,7 @@ func (g previewPlan) pictures(film media.Stream, apart float64, most, pixels int
 	if g.toneMaps() {
 		filter += toneFilter(film.Color) + ",format=yuv444p" + toneTags + ",scale=" + strings.TrimPrefix(plainPixels, ":")
 	} else {
-		filter += plainPixels
+		filter += ":in_color_matrix=" + inputMatrix(film) + plainPixels
 	}
 	return append([]string{"-map", streamSpec(film), "-vf", filter, "-frames:v", strconv.Itoa(most)}, rawPictures(name)...)
 }

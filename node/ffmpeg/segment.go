@@ -154,10 +154,13 @@ func segmentSeekArgs(x media.Index, picture, decoded int) []string {
 // video. The exceptions are AVI, which needs a constant rate; MPEG-4 video, which does not support
 // every time base; a requested frame rate; and VP8 or VP9 with a target bitrate, which count every
 // tick as a frame and would leave most bits unused.
-func keepTimestampsArgs(s Conversion) []string {
+func keepTimestampsArgs(s Conversion, film media.Stream) []string {
 	vpx := s.video.Name == vp8.Name || s.video.Name == vp9.Name
 	if s.format.container == media.AVI || s.video.Name == mpeg4.Name || s.fps != 0 || vpx && s.hasTargetRate() {
 		return nil
+	}
+	if film.Color.Dolby() { // asRGB hides the input's time base from newer versions
+		return []string{fpsModeFlag, "vfr", timeBaseFlag, "1/120000"}
 	}
 	return []string{fpsModeFlag, "vfr", timeBaseFlag, inputTimeBase}
 }

@@ -41,10 +41,6 @@ func (c StreamMap) HasNonVideo() bool {
 func (s Conversion) Notes(info media.Info) []string { return notes(info, s, s.mapStreams(info)) }
 
 // mapStreams decides what happens to each stream of a compatible input. It is pure.
-//
-// Colour tags (primaries, transfer, matrix, range) need no decision: FFmpeg passes them from the
-// decoder to the encoder, and the tone mapping filter sets its own. Rotation and mirroring are
-// applied during encoding.
 func (s Conversion) mapStreams(info media.Info) StreamMap {
 	r := s.format.caps
 	c := StreamMap{

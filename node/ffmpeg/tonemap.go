@@ -160,14 +160,6 @@ func (s Conversion) toneMaps(film media.Stream) bool {
 	return s.hdr == hdrConvert && film.Color.HDR() || s.hdr == hdrKeep && film.Color.Dolby()
 }
 
-// color returns the colour tags of the encoded video.
-func (s Conversion) color(film media.Stream) media.Color {
-	if s.toneMaps(film) {
-		return media.Color{Range: "tv", Matrix: "bt709", Transfer: "bt709", Primaries: "bt709"}
-	}
-	return film.Color
-}
-
 // tenBit reports whether the encoded video keeps 10 bits, without which HDR shows banding. Only
 // HEVC and VP9 players support that.
 func (s Conversion) tenBit(film media.Stream) bool {

@@ -15,9 +15,9 @@ func videoStreamArgs(p Params, s Conversion, c StreamMap) []string {
 	case c.Copied.Film:
 		return videoCopyArgs(*c.Film, s)
 	case s.encoder == hardware:
-		return append(hardwareArgs(p.Info, s), keepTimestampsArgs(s)...)
+		return append(hardwareArgs(p.Info, s), keepTimestampsArgs(s, *c.Film)...)
 	}
-	return append(videoArgs(p, s), keepTimestampsArgs(s)...)
+	return append(videoArgs(p, s), keepTimestampsArgs(s, *c.Film)...)
 }
 
 // videoArgs returns the arguments that select the video stream and encode it in software.
@@ -50,7 +50,7 @@ func videoArgs(p Params, s Conversion) []string {
 	case x265.Name:
 		// Without pools x265 starts as many threads as the machine has cores.
 		args = append(args, "-preset", s.preset,
-			"-x265-params", "log-level=error:pools="+strconv.Itoa(p.Threads)+x265Pass(s))
+			"-x265-params", "log-level=error:pools="+strconv.Itoa(p.Threads)+x265Pass(s)+s.x265Light(film))
 		if s.format.container == media.MOV {
 			args = append(args, "-tag:v:0", "hvc1") // without which Apple's players refuse it
 		}
@@ -133,19 +133,18 @@ func videoFilter(film media.Stream, s Conversion) string {
 	if s.keepsFields(film) {
 		filter += ":interl=1"
 	}
+	colors, tags := s.colorFilter(film)
 	if s.toneMaps(film) {
-		filter += toneFilter(film.Color)
+		colors, tags = toneFilter(film.Color), toneTags+dropLight
 	}
+	filter += colors
 	if !s.video.lossless {
 		filter = "crop=trunc(iw/2)*2:trunc(ih/2)*2:0:0," + filter
 		if !isPlainYUV420(film) {
 			filter += ":out_range=tv" // this rewrites every frame
 		}
 	}
-	if s.toneMaps(film) {
-		filter += toneTags
-	}
-	filter += aspect
+	filter += tags + s.stereoFilter(film) + aspect
 	if s.fps != 0 {
 		filter = "fps=" + rateText(s.fps) + "," + filter
 	}

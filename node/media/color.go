@@ -56,3 +56,30 @@ func (c Color) withDolbyVision(profile, compatible Text) Color {
 	}
 	return Color{Range: c.Range, Matrix: dolbyMatrix, Transfer: "smpte2084", Primaries: "bt2020"}
 }
+
+// IsRGB reports whether the pixels are red, green and blue, so that no matrix applies.
+func (s Stream) IsRGB() bool { return rgbFormat.MatchString(s.PixFmt) }
+
+var rgbFormat = regexp.MustCompile(`rgb|bgr|gbr|pal8`)
+
+// UsualMatrix returns the matrix that players assume for an untagged video of this size: BT.709
+// for HD, and otherwise BT.601.
+func UsualMatrix(width, height int) string {
+	if width >= 1280 || height > 576 {
+		return "bt709"
+	}
+	return "smpte170m"
+}
+
+// ShownMatrix returns the matrix with which players show a video that is not RGB.
+func (s Stream) ShownMatrix() string {
+	switch m := s.Color.Matrix; {
+	case m != "" && m != "reserved" && m != "gbr": // gbr is left over from a careless conversion
+		return m
+	case s.Color.HDR() || s.Color.Primaries == "bt2020":
+		return "bt2020nc"
+	case s.Codec == "vp8" || s.Codec == "mjpeg" || s.Codec == "theora": // they define no other
+		return "bt470bg"
+	}
+	return UsualMatrix(s.Width, s.Height)
+}
