@@ -167,7 +167,8 @@ func (s *Syncer) read(ctx context.Context, f *folder) error {
 		if err != nil {
 			return fmt.Errorf("read %s: %w", one.Content.Blob.Ref.Short(), err)
 		}
-		one.embedded = embeddedSheet(media.ExtraTags(readerAt{src}, src.Size(), media.Container(one.Content.Container)))
+		tags, _ := media.ReadTags(readerAt{src}, src.Size(), media.Info{Container: media.Container(one.Content.Container), Kind: media.Audio})
+		one.embedded = tags.Get("cuesheet")
 		src.Close()
 	}
 	return nil
@@ -184,16 +185,6 @@ func (s *Syncer) bytesOf(ctx context.Context, blob blobs.Blob) ([]byte, error) {
 		return nil, fmt.Errorf("read %s: %w", blob.Ref.Short(), err)
 	}
 	return data, nil
-}
-
-// embeddedSheet returns the cue sheet embedded in the tags, or "".
-func embeddedSheet(tags map[string]string) string {
-	for name, value := range tags {
-		if strings.EqualFold(name, "cuesheet") {
-			return value
-		}
-	}
-	return ""
 }
 
 // readerAt adapts an [io.ReadSeeker] to [io.ReaderAt]. It is not safe for concurrent use.

@@ -40,6 +40,8 @@ type Params struct {
 	MaxSeconds float64 // the output's longest duration; 0: 6 h
 
 	skipVideo bool // write everything but the video; see [Runner.Audio]
+
+	read sourceData
 }
 
 func (p Params) orDefaults() Params {
@@ -188,6 +190,9 @@ func prepare(p Params) (Params, Conversion, error) {
 // streamMap returns the stream selection for this attempt.
 func (p Params) streamMap(s Conversion) StreamMap {
 	c := s.mapStreams(p.Info)
+	if p.read.coverData != nil {
+		c.Cover = &p.read.cover
+	}
 	if p.Bare {
 		c = c.bare()
 	}

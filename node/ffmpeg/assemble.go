@@ -63,6 +63,9 @@ func (r *Runner) join(ctx context.Context, p Params, x media.Index, j Join, prog
 		err = s.fixVideoHeader(p.Output, StreamMap{Film: &film}, &report)
 	}
 	if err == nil {
+		err = r.completeJoinedTags(p, j.Rest, &report)
+	}
+	if err == nil {
 		err = r.verify(ctx, p, s, x, j)
 	}
 	if err != nil {
@@ -151,6 +154,7 @@ func joinArgs(p Params, x media.Index, j Join, list string) ([]string, error) {
 	if p.Info.Container != media.MOV { // tags of the segments' container that the original did not have
 		args = append(args, "-metadata:s:v:0", "handler_name=", "-metadata:s:v:0", "vendor_id=")
 	}
+	args = append(args, trackNameArgs(s, c)...)
 	if s.format.container == media.AVI {
 		args = append(args, "-r", x.Rate.String())
 	}

@@ -77,7 +77,7 @@ func audioFilter(info media.Info, sound media.Stream, s Conversion) string {
 	if layouts := s.layouts(sound); layouts != "" {
 		filter += "aformat=channel_layouts=" + layouts + ","
 	}
-	filter += s.cut(info, "atrim")
+	filter += s.gaplessFilter(info) + s.cut(info, "atrim")
 	if heard, ok := s.measured[sound.Index]; ok {
 		filter += heard.filter(s.loudness, sound.SampleRate) + ","
 	}

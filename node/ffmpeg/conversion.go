@@ -42,6 +42,8 @@ type Conversion struct {
 	measured      map[int]loudness // loudness from the first pass by stream index; silent streams are absent
 	excess        map[int]float64  // decibels by which streams above full scale are lowered, by stream index
 	fed           bool             // the audio comes from a feeder; see [runFed]
+
+	gapless media.Gapless // of the input
 }
 
 // NewConversion parses a format name and its options. Missing or null options take their defaults,

@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-
-	"malla/node/media"
 )
 
 // Convert converts p.Input to p.Output, after checking the policy again. If progress is not nil, it
@@ -32,7 +30,9 @@ func (r *Runner) encode(ctx context.Context, p Params, progress func(Progress)) 
 	if err != nil {
 		return Report{}, err
 	}
-	p = r.withLyrics(p)
+	if p, err = r.withSourceData(ctx, p); err != nil {
+		return Report{}, err
+	}
 	rising := &risingProgress{to: progress}
 	report, err := r.convertWithFallback(ctx, p, rising.report)
 	if err != nil {
@@ -76,8 +76,8 @@ func (r *Runner) convertWithFallback(ctx context.Context, p Params, progress fun
 		err = work.run(ctx, s)
 		c, report := work.streams, work.report
 		report.Copied, report.Notes = c.Copied, slices.Concat(c.Notes, retreats, report.Notes)
-		if f := s.format; err == nil && f.Kind == media.Audio && f.container == media.MOV && !p.skipVideo {
-			err = r.keepCustomTags(p, &report)
+		if err == nil {
+			err = r.completeTags(p, &report)
 		}
 		if err == nil {
 			err = r.check(ctx, whole, comparison{to: s, kept: c, in: in}, &report)

@@ -29,8 +29,6 @@ func (s Conversion) coverMode() coverMode { return coverModes[s.format.container
 // coverTypes maps a codec to its MIME type and extension.
 var coverTypes = map[string][2]string{"mjpeg": {"image/jpeg", "jpg"}, "png": {"image/png", "png"}}
 
-const ()
-
 // coverFile returns the path of the temporary file that passes the cover to a muxer.
 func (p Params) coverFile() string { return p.Output + ".cover" }
 
@@ -59,7 +57,11 @@ func coverArgs(p Params, s Conversion, c StreamMap) []string {
 	if c.Film != nil {
 		n = "1"
 	}
-	args := []string{"-map", streamSpec(*c.Cover), "-c:v:" + n, "copy", "-disposition:v:" + n, "attached_pic"}
+	from := streamSpec(*c.Cover)
+	if p.read.coverData != nil {
+		from = p.coverInputNumber() + ":0"
+	}
+	args := []string{"-map", from, "-c:v:" + n, "copy", "-disposition:v:" + n, "attached_pic"}
 	if isFront(p.Info, *c.Cover) {
 		args = append(args, "-metadata:s:v:"+n, "title=", "-metadata:s:v:"+n, "comment="+media.FrontCover)
 	}
@@ -86,16 +88,34 @@ func joinedCover(s Conversion, c StreamMap) []string {
 	return []string{"-metadata:s:t:" + strconv.Itoa(len(c.Fonts)), "mimetype=" + coverTypes[c.Cover.Codec][0]}
 }
 
-// coverInput returns the extra input of a conversion that stores its cover as a tag.
+// coverInput returns the extra input of a conversion that stores its cover as a tag, or has repaired it.
 func coverInput(p Params, s Conversion, c StreamMap) []string {
-	if c.Cover == nil || s.coverMode() != asComment {
-		return nil
+	switch {
+	case c.Cover == nil:
+	case s.coverMode() == asComment:
+		return append(ownGuardArgs(tagsOnly, string(tagsOnly)), "-i", "file:"+p.coverFile())
+	case s.coverMode() == asStream && p.read.coverData != nil:
+		return pictureInput(p.coverFile(), c.Cover.Codec)
 	}
-	return append(ownGuardArgs(tagsOnly, string(tagsOnly)), "-i", "file:"+p.coverFile())
+	return nil
+}
+
+// coverInputNumber returns the number of [coverInput] among FFmpeg's inputs.
+func (p Params) coverInputNumber() string {
+	if p.tagsInput() != nil {
+		return "2"
+	}
+	return "1"
 }
 
 // extractCover extracts the cover to a file if the muxer needs one. The caller removes the file.
 func (r *Runner) extractCover(ctx context.Context, p Params, s Conversion, c StreamMap) error {
+	if picture := p.read.coverData; c.Cover != nil && picture != nil {
+		if s.coverMode() == asComment {
+			picture = pictureTag(*c.Cover, true, picture)
+		}
+		return os.WriteFile(p.coverFile(), picture, 0o600)
+	}
 	if c.Cover == nil || s.coverMode() == asStream {
 		return nil
 	}

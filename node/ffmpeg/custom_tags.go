@@ -3,11 +3,12 @@ package ffmpeg
 import (
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"os"
 	"slices"
 	"strings"
+	"syscall"
+	"unicode/utf8"
 
 	"malla/node/media"
 )
@@ -28,96 +29,100 @@ func (s Conversion) withoutGains(c StreamMap) (args []string) {
 	return args
 }
 
-// customTags calls [media.ExtraTags] and recovers from panics.
-func (r *Runner) customTags(f *multiFile, c media.Container) map[string]string {
-	defer r.recoverParser()
-	return media.ExtraTags(f, f.size, c)
-}
-
-// lyricsIn calls [media.ID3Lyrics] and recovers from panics.
-func (r *Runner) lyricsIn(f *multiFile) (tag, words string) {
-	const most = 60 << 10 // bytes of an argument
-	defer r.recoverParser()
-	return media.ID3Lyrics(f, f.size, most)
-}
-
-// withLyrics returns p with an MP3's lyrics moved to the tag that players look for. FFmpeg would add
-// the language to the tag's name, which no player recognises.
-func (r *Runner) withLyrics(p Params) Params {
-	if _, over := p.Retag[media.LyricsTag]; over || p.Info.Container != media.MP3 {
-		return p
+// outputTags returns the tags that the output should have. written are those that FFmpeg gave it.
+func (p Params) outputTags(written media.Tags, copied Copying) media.Tags {
+	tags := slices.Clone(p.read.tags)
+	if !p.read.complete {
+		tags.Fill(written)
 	}
-	in, err := openMultiFile(append([]string{p.Input}, p.More...))
-	if err != nil { // FFmpeg will report it
-		return p
-	}
-	defer in.Close()
-	if tag, words := r.lyricsIn(in); words != "" {
-		p.Retag = maps.Clone(p.Retag)
-		if p.Retag == nil {
-			p.Retag = map[string]string{}
+	for _, name := range songTags {
+		value, own := p.Info.Tags[name], tags.Get(name)
+		worse := strings.HasPrefix(own, value) || own != "" && strings.ContainsRune(value, utf8.RuneError)
+		if p.Info.Kind == media.Audio && !worse {
+			tags.Set(name, value)
 		}
-		p.Retag[tag], p.Retag[media.LyricsTag] = "", words
 	}
-	return p
+	wrong := slices.Collect(maps.Keys(p.Retag))
+	if p.To.loudness != 0 {
+		wrong = append(wrong, gainTags...)
+	}
+	if !copied.Sound {
+		wrong = append(wrong, "mp3gain_undo", "mp3gain_minmax", "mp3gain_album_minmax")
+	}
+	if p.To.from != 0 || p.To.to != 0 {
+		wrong = append(wrong, "cuesheet")
+	}
+	if !p.To.format.caps.camera {
+		wrong = append(wrong, cameraTags...)
+	}
+	for _, name := range wrong {
+		tags.Set(name, "")
+	}
+	for _, name := range slices.Sorted(maps.Keys(p.Retag)) {
+		if value := p.Retag[name]; value != "" { // an empty one may be another name of the same tag
+			tags.Set(name, value)
+		}
+	}
+	return tags
 }
 
-// keepCustomTags adds the custom tags that FFmpeg omitted to an M4A output. If that would exceed the
-// requested size, it adds a note to the report instead.
-func (r *Runner) keepCustomTags(p Params, report *Report) error {
-	in, err := openMultiFile(append([]string{p.Input}, p.More...))
+// tagPatches returns the changes that complete the tags and the gapless information of the output. A
+// video or a WAV file changes only if it lacks a tag.
+func (r *Runner) tagPatches(p Params, out *os.File, report Report) ([]media.Patch, error) {
+	defer r.recoverParser()
+	made := media.Info{Container: p.To.format.container, Kind: p.To.format.Kind}
+	written, _ := media.ReadTags(out, report.Bytes, made)
+	tags := p.outputTags(written, report.Copied)
+	if made.Kind == media.Video || made.Container == media.WAV {
+		has := written.Names()
+		if !slices.ContainsFunc(tags.Names(), func(name string) bool { return !slices.Contains(has, name) }) {
+			return nil, nil
+		}
+	}
+	return media.WriteTags(out, report.Bytes, made.Container, tags, p.outputGapless(media.ReadGapless(out, report.Bytes, made), report.Copied))
+}
+
+// completeTags applies [Runner.tagPatches] and updates the report. It leaves the output as FFmpeg
+// wrote it if it would exceed the requested size.
+func (r *Runner) completeTags(p Params, report *Report) (err error) {
+	out, err := os.OpenFile(p.Output, os.O_RDWR, 0)
+	if err != nil {
+		return fmt.Errorf("write tags: %w", err)
+	}
+	defer func() { err = errors.Join(err, out.Close()) }()
+	patches, err := r.tagPatches(p, out, *report)
+	if err != nil {
+		return fmt.Errorf("write tags: %w", err)
+	}
+	size := report.Bytes
+	for _, patch := range patches {
+		size += patch.Growth()
+	}
+	if p.To.sizeMB != 0 && size > p.To.limit() || size > p.orDefaults().MaxBytes {
+		return nil
+	}
+	for _, patch := range patches {
+		if err := applyPatch(out, report.Bytes, patch); errors.Is(err, syscall.ENOSPC) {
+			return &Error{Kind: DiskFull, Msg: "This node does not have enough free space for the output.", Log: err.Error()}
+		} else if err != nil {
+			return fmt.Errorf("write tags: %w", err)
+		}
+		report.Bytes += patch.Growth()
+	}
+	return nil
+}
+
+// completeJoinedTags gives an assembled MP4 the tags of rest, the output of [Runner.Audio].
+func (r *Runner) completeJoinedTags(p Params, rest string, report *Report) error {
+	if p.To.format.container != media.MOV {
+		return nil
+	}
+	in, err := openMultiFile([]string{rest})
 	if err != nil {
 		return err
 	}
 	defer in.Close()
-	words := r.customTags(in, p.Info.Container)
-	size := int64(0)
-	for name, value := range words {
-		changed := p.To.loudness != 0 && slices.ContainsFunc(gainTags, func(g string) bool { return strings.EqualFold(g, name) })
-		if _, over := p.Retag[name]; over || changed {
-			delete(words, name)
-		}
-		size += int64(len(value)) + 200
-	}
-	if len(words) == 0 {
-		return nil
-	}
-	if p.To.sizeMB != 0 && report.Bytes+size > p.To.limit() {
-		report.Notes = append(report.Notes, "Lyrics and other custom tags were left out: the file would become too large.")
-		return nil
-	}
-	bytes, err := addTags(p.Output, words)
-	if bytes > 0 {
-		report.Bytes = bytes
-	}
-	return err
-}
-
-// addTags rewrites an M4A with additional tags and returns its new size, or 0 if it is unchanged.
-func addTags(path string, words map[string]string) (int64, error) {
-	old, err := os.Open(path)
-	if err != nil {
-		return 0, fmt.Errorf("add tags: %w", err)
-	}
-	defer old.Close()
-	st, err := old.Stat()
-	if err != nil {
-		return 0, fmt.Errorf("add tags: %w", err)
-	}
-	tagged, err := media.WithTags(old, st.Size(), words)
-	if tagged == nil {
-		return 0, err
-	}
-	made, err := os.OpenFile(path+".tagged", os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
-	if err != nil {
-		return 0, fmt.Errorf("add tags: %w", err)
-	}
-	size, err := io.Copy(made, tagged)
-	if err = errors.Join(err, made.Close()); err == nil {
-		err = os.Rename(made.Name(), path)
-	}
-	if err != nil {
-		return 0, errors.Join(fmt.Errorf("add tags: %w", err), os.Remove(made.Name()))
-	}
-	return size, nil
+	defer r.recoverParser()
+	p.read.tags, p.read.complete = media.ReadTags(in, in.size, media.Info{Container: media.MOV, Tags: p.Info.Tags})
+	return r.completeTags(p, report)
 }

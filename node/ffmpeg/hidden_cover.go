@@ -1,8 +1,13 @@
 package ffmpeg
 
 import (
+	"bytes"
+	"context"
 	"errors"
 	"fmt"
+	"image"
+	"image/jpeg"
+	"image/png"
 	"io"
 	"os"
 	"path/filepath"
@@ -15,9 +20,8 @@ import (
 // original.
 const coverCarrierFile = "hidden"
 
-// findHiddenCover looks for a cover that FFmpeg does not find in a song, and returns a dummy song in which
-// it does.
-func (r *Runner) findHiddenCover(v InputFile) (found InputFile, ok bool, err error) {
+// findHiddenCover returns a dummy song with the result of [Runner.repairCover], if there is one.
+func (r *Runner) findHiddenCover(ctx context.Context, v InputFile) (found InputFile, ok bool, err error) {
 	var paths []string
 	for _, name := range v.Files {
 		paths = append(paths, filepath.Join(v.Dir, name))
@@ -27,10 +31,12 @@ func (r *Runner) findHiddenCover(v InputFile) (found InputFile, ok bool, err err
 		return found, false, err
 	}
 	defer file.Close()
-	song, cover := r.coverIn(file, v.Info.Container)
-	if song == nil {
-		return found, false, nil
+	cover, picture, err := r.repairCover(ctx, Params{Input: paths[0], Output: filepath.Join(v.Dir, coverCarrierFile), Info: v.Info, Urgency: v.Urgency}, file)
+	if picture == nil {
+		return found, false, err
 	}
+	cover.Index = 1
+	song := media.SilentMP3With(picture, coverTypes[cover.Codec][0])
 	if err := os.WriteFile(filepath.Join(v.Dir, coverCarrierFile), song, 0o600); err != nil {
 		return found, false, fmt.Errorf("extract an embedded image: %w", err)
 	}
@@ -38,10 +44,66 @@ func (r *Runner) findHiddenCover(v InputFile) (found InputFile, ok bool, err err
 	return found, true, nil
 }
 
-// coverIn calls [media.HiddenCover] and recovers from panics.
-func (r *Runner) coverIn(f *multiFile, c media.Container) (song []byte, cover media.Stream) {
+// repairCover returns the cover of a file as an upright JPEG or PNG, which every player shows. picture
+// is nil if FFmpeg finds such a cover by itself, if there is none, or if it is damaged.
+func (r *Runner) repairCover(ctx context.Context, p Params, f *multiFile) (cover media.Stream, picture []byte, err error) {
 	defer r.recoverParser()
-	return media.HiddenCover(f, f.size, c)
+	data, codec := media.FindCover(f, f.size, p.Info.Container)
+	if data == nil {
+		return cover, nil, nil
+	}
+	known, _ := p.Info.Cover()
+	if turn := media.OrientationOf(data); !jpegAndPNG[codec] || turn != (media.Orientation{}) {
+		data, err = r.uprightJPEG(ctx, p, data, codec, turn)
+		if told := (*Error)(nil); err != nil && (!errors.As(err, &told) || told.Kind == Busy || told.Kind == DiskFull) {
+			return cover, nil, err
+		}
+		codec, known = "mjpeg", media.Stream{}
+	}
+	sizeOf := map[string]func(io.Reader) (image.Config, error){"mjpeg": jpeg.DecodeConfig, "png": png.DecodeConfig}[codec]
+	size, damage := sizeOf(bytes.NewReader(data))
+	if damage != nil || size.Height == 0 || size.Width > media.MaxPixels/size.Height || known.Codec == codec && known.Width == size.Width && known.Height == size.Height {
+		return cover, nil, nil
+	}
+	return media.Stream{Index: -1, Type: "video", Codec: codec, Width: size.Width, Height: size.Height, Cover: true, Default: true}, data, nil
+}
+
+// pictureInput returns the arguments that add a file with one picture as an input.
+func pictureInput(path, codec string) []string {
+	const demuxer = "image2"
+	args := guardArgs(demuxer, codec)
+	args[slices.Index(args, demuxerList)] = demuxer
+	return append(args, "-pattern_type", "none", "-c:v", codec, "-noautorotate", "-i", "file:"+path)
+}
+
+// uprightJPEG converts a picture, with temporary files beside p.Output. It turns the picture itself,
+// since FFmpeg's releases differ in whether they do.
+func (r *Runner) uprightJPEG(ctx context.Context, p Params, picture []byte, codec string, turn media.Orientation) ([]byte, error) {
+	from := p.Output + ".picture"
+	p.Output, p.Threads, p.MaxBytes, p.Hardware = p.coverFile(), 1, media.MaxCover, ""
+	defer os.Remove(from)
+	defer os.Remove(p.Output)
+	if err := os.WriteFile(from, picture, 0o600); err != nil {
+		return nil, fmt.Errorf("convert the cover: %w", err)
+	}
+	filter := "scale=out_range=pc:out_color_matrix=bt601,format=yuvj420p"
+	if turn.Transpose {
+		filter += ",transpose=cclock_flip"
+	}
+	if turn.FlipX {
+		filter += ",hflip"
+	}
+	if turn.FlipY {
+		filter += ",vflip"
+	}
+	args := append(append(globalArgs(1), "-threads", "1"), pictureInput(from, codec)...)
+	args = append(args, "-vf", filter, "-frames:v", "1", "-threads", "1", "-c:v", "mjpeg", "-q:v", "2", "-f", "mjpeg", "file:"+p.Output)
+	m := r.newInvocation(p.orDefaults(), args)
+	m.inputs = []string{from}
+	if _, err := r.produce(ctx, m, nil); err != nil {
+		return nil, err
+	}
+	return os.ReadFile(p.Output)
 }
 
 // A multiFile reads several files as if they were concatenated.

@@ -65,12 +65,9 @@ func nonVideoArgs(p Params, s Conversion, c StreamMap) []string {
 	args = append(args, coverArgs(p, s, c)...)
 	args = append(args, tagArgs(p)...)
 	args = append(args, s.withoutGains(c)...)
-	if coverInput(p, s, c) != nil {
-		input := "1"
-		if p.tagsInput() != nil {
-			input = "2"
-		}
-		args = append(args, "-map_metadata", input)
+	args = append(args, trackNameArgs(s, c)...)
+	if c.Cover != nil && s.coverMode() == asComment {
+		args = append(args, "-map_metadata", p.coverInputNumber())
 	}
 	return args
 }
@@ -158,10 +155,8 @@ func tagArgs(p Params) []string {
 	if info.Container == media.MOV { // notes about the old container, wrong in the new one
 		args = append(args, "-metadata", "major_brand=", "-metadata", "minor_version=", "-metadata", "compatible_brands=")
 	}
-	for _, name := range info.MultiValueTags() {
-		if _, over := p.Retag[name]; !over && p.tagsInput() == nil { // FFmpeg may see only one of its values
-			args = append(args, "-metadata", name+"="+info.Tags[name])
-		}
+	for _, name := range p.read.stale {
+		args = append(args, "-metadata", name+"=", "-metadata:s", name+"=")
 	}
 	for _, name := range slices.Sorted(maps.Keys(p.Retag)) {
 		args = append(args, "-metadata", name+"="+p.Retag[name])

@@ -52,18 +52,18 @@ func (r *Runner) Look(ctx context.Context, v InputFile) (PreviewData, error) {
 	}
 	covers := coversOf(v.Info)
 	var all PreviewData
-	if len(covers) == 0 && v.Info.Kind == media.Audio {
-		song, ok, err := r.findHiddenCover(v)
-		if err != nil {
+	song, ok, err := r.findHiddenCover(ctx, v)
+	if err != nil {
+		return PreviewData{}, err
+	}
+	if ok { // a damaged cover is ignored
+		seen, err := r.decodePreviews(ctx, song, planPreviews(song.Info, song.Info.Streams))
+		os.Remove(filepath.Join(v.Dir, coverCarrierFile)) // if this fails, the caller removes it
+		if errors.Is(err, ErrBusy) {
 			return PreviewData{}, err
 		}
-		if ok { // a damaged cover is ignored
-			seen, err := r.decodePreviews(ctx, song, planPreviews(song.Info, song.Info.Streams))
-			os.Remove(filepath.Join(v.Dir, coverCarrierFile)) // if this fails, the caller removes it
-			if errors.Is(err, ErrBusy) {
-				return PreviewData{}, err
-			}
-			all.add(seen)
+		if all.add(seen); seen.Cover != nil {
+			covers = nil
 		}
 	}
 	for g := planPreviews(v.Info, covers); ; {

@@ -244,7 +244,7 @@ func TestCueSheetsInAPEv2AreRead(t *testing.T) {
 	const sheet = "FILE \"CD.wav\" WAVE\n  TRACK 01 AUDIO\n"
 	data := readFile(t, makeMedia(t, "a.wv", with(toneArgs, "-metadata", "Title=CD", "-metadata", "Cuesheet="+sheet)...))
 	for _, c := range []media.Container{media.WavPack, media.MPC7, media.MPC8, media.APE} {
-		if words := media.ExtraTags(bytes.NewReader(data), int64(len(data)), c); words["Cuesheet"] != sheet {
+		if words := allTags(data, media.Info{Container: c}); words["cuesheet"] != sheet {
 			t.Errorf("%s: %q", c, words)
 		}
 	}
@@ -259,7 +259,7 @@ func TestWordsAreKept(t *testing.T) {
 	song := readFile(t, makeMedia(t, "a.mp3", with(toneArgs, "-id3v2_version", "0")...))
 	mp3 := writeFile(t, "b.mp3", slices.Concat(id3Tagged(3, 0, id3Frame(3, "TIT2", 0, []byte("\x00Words")), id3Frame(3, "USLT", 0, []byte("\x00eng\x00First line\nSecond line")),
 		id3Frame(3, "TXXX", 0, []byte("\x00replaygain_track_gain\x00+9.50 dB")), id3Frame(3, "UFID", 0, []byte("http://musicbrainz.org\x000a0a0a0a-1111")), id3Frame(3, "TSRC", 0, []byte("\x00XX1112233"))), song))
-	all := map[string]string{"lyrics": "First line\nSecond line", "replaygain_track_gain": "+9.50 dB", "MusicBrainz Track Id": "0a0a0a0a-1111", "ISRC": "XX1112233"}
+	all := map[string]string{"lyrics": "First line\nSecond line", "replaygain_track_gain": "+9.50 dB", "title": "Words", "musicbrainz_trackid": "0a0a0a0a-1111", "isrc": "XX1112233"}
 	without := maps.Clone(all)
 	delete(without, "replaygain_track_gain")
 	for _, in := range []string{flac, mp3} {
@@ -274,8 +274,8 @@ func TestWordsAreKept(t *testing.T) {
 				t.Fatal(err, details(err))
 			}
 			data := readFile(t, out)
-			got := media.ExtraTags(bytes.NewReader(data), int64(len(data)), media.MOV)
-			if !maps.Equal(got, want) || report.Bytes != int64(len(data)) {
+			got := allTags(data, media.Info{Container: media.MOV})
+			if !maps.Equal(got, want) || !bytes.Contains(data, []byte("MusicBrainz Track Id")) || report.Bytes != int64(len(data)) {
 				t.Errorf("%s at %v LUFS: got %q, %d bytes", filepath.Base(in), louder.Loudness, got, report.Bytes)
 			}
 			if info := probe(t, r, out); info.Tags["title"] != "Words" || !near(info.Duration, 2, 0.1) {

@@ -1,6 +1,7 @@
 package ffmpeg
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"strings"
@@ -12,20 +13,30 @@ import (
 // miss, as in an APEv2 tag at the end of an MP3. Players look for the standard names.
 var songTags = []string{"album", "album_artist", "artist", "compilation", "composer", "date", "disc", "genre", "title", "track"}
 
+// videoTags lists the tags of a video that FFmpeg does not read from MP4, or confuses in Matroska.
+var videoTags = []string{"bpm", "itunes_advisory", "work", "movement", "movement_name", "movement_total", "director", "show", "season_number", "episode_sort"}
+
 // tagsFile returns the path of the temporary file that passes tags to FFmpeg, so that their text
 // does not become an argument.
 func (p Params) tagsFile() string { return p.Output + ".tags" }
 
-// knownTags returns the input's [songTags] in ffmetadata format, or "" if there are none or the
+// knownTags returns the input's [songTags] or [videoTags] in ffmetadata format, or "" if there are none or the
 // output cannot store tags.
 func (p Params) knownTags() string {
-	if p.Info.Kind != media.Audio || !p.To.format.caps.tags {
+	if !p.To.format.caps.tags {
 		return ""
 	}
 	var b strings.Builder
 	escaped := strings.NewReplacer(`\`, `\\`, "=", `\=`, ";", `\;`, "#", `\#`, "\n", "\\\n")
-	for _, name := range songTags {
-		if value := p.Info.Tags[name]; value != "" {
+	names := songTags
+	if p.Info.Kind == media.Video {
+		names = append(p.Info.MultiValueTags(), videoTags...) // FFmpeg may see only one of several values
+		if p.Info.Tags["show"] != "" {
+			names = append(names, "title") // or that of the series could replace it
+		}
+	}
+	for _, name := range names {
+		if value := cmp.Or(p.Info.Tags[name], p.read.tags.Get(name)); value != "" {
 			fmt.Fprintf(&b, "%s=%s\n", name, escaped.Replace(value))
 		}
 	}

@@ -3,7 +3,6 @@ package ffmpeg
 import (
 	"bytes"
 	"encoding/binary"
-	"io"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -33,16 +32,35 @@ func checkTags(t *testing.T, r *Runner, name string, data []byte, want map[strin
 // m4aWith is an M4A with tags that have names of their own.
 func m4aWith(t *testing.T, words map[string]string) []byte {
 	t.Helper()
-	plain := readFile(t, makeMedia(t, "a.m4a", with(toneArgs, "-metadata", "title=Song")...))
-	tagged, err := media.WithTags(bytes.NewReader(plain), int64(len(plain)), words)
-	if tagged == nil {
+	path := makeMedia(t, "a.m4a", toneArgs...)
+	var tags media.Tags
+	tags.Set("title", "Song")
+	for name, value := range words {
+		tags.Set(name, value)
+	}
+	return withTags(t, readFile(t, path), media.MOV, tags)
+}
+
+func withTags(t *testing.T, data []byte, c media.Container, tags media.Tags) []byte {
+	t.Helper()
+	patches, err := media.WriteTags(bytes.NewReader(data), int64(len(data)), c, tags, media.Gapless{})
+	if len(patches) == 0 {
 		t.Fatalf("no tags: %v", err)
 	}
-	data, err := io.ReadAll(tagged)
-	if err != nil {
-		t.Fatal(err)
+	for _, p := range patches {
+		data = slices.Concat(data[:p.From], p.Data, data[p.To:])
 	}
 	return data
+}
+
+// allTags returns the tags of a file by their canonical names.
+func allTags(data []byte, info media.Info) map[string]string {
+	tags, _ := media.ReadTags(bytes.NewReader(data), int64(len(data)), info)
+	all := map[string]string{}
+	for _, name := range media.TagNames(bytes.NewReader(data), int64(len(data)), info) {
+		all[name] = tags.Get(name)
+	}
+	return all
 }
 
 func TestReleasesAreKnownAsMusicBrainzDoes(t *testing.T) {

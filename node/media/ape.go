@@ -76,7 +76,7 @@ func (w *fileReader) apeTexts(most int64) tagSet {
 		if !f.isText || f.size > most {
 			continue
 		}
-		if size += f.size; size > maxExtraTagBytes {
+		if size += f.size; size > mib {
 			break
 		}
 		value := readableValues(w.read(f.at, int(f.size)))

@@ -51,9 +51,7 @@ type id3Tag struct {
 	chapters []struct{}
 
 	unsynced    bool                // all frames of the current tag are unsynchronised
-	textOnly    bool                // skip pictures and chapters
 	multiValues map[string][]string // values of each tag in [multiValueTags]; nil if not wanted
-	pictures    [][]byte            // raw picture frames; nil if not wanted
 	lyrics      *lyrics             // nil if not wanted
 
 	// each, if set, gets the body of every frame, as n bytes at an offset of w.
@@ -228,17 +226,7 @@ func (t *id3Tag) frame(name string, at, n int64) bool {
 		return true
 	case t.multiValues != nil && multiValueTags[id3Names[strings.ToLower(name)]]:
 		return t.readValues(id3Names[strings.ToLower(name)], at, n)
-	case t.pictures != nil && (name == "APIC" || name == "PIC") && n <= MaxCover && len(t.pictures) < maxCovers:
-		t.pictures = append(t.pictures, t.file.read(at, int(n)))
-		return true
 	case t.multiValues != nil:
-		return true
-	case t.textOnly && (name == "APIC" || name == "PIC" || strings.HasPrefix(name, "CHA")):
-		return true
-	case t.textOnly && name == "UFID":
-		if owner, id, ok := bytes.Cut(t.file.readUpTo(at, int(min(n, 200))), []byte{0}); ok && string(owner) == "http://musicbrainz.org" {
-			t.labels.setIfAbsent("musicbrainz_trackid", string(id))
-		}
 		return true
 	case name == "APIC" || name == "PIC":
 		return t.picture(at, n, len(name) == 3)

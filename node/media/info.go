@@ -68,7 +68,7 @@ type Stream struct {
 	Start        float64 `json:"start,omitempty"`       // seconds
 	Duration     float64 `json:"duration,omitempty"`    // seconds
 	Language     string  `json:"language,omitempty"`
-	Title        string  `json:"title,omitempty"` // of an audio or subtitle track, such as "Commentary"
+	Title        string  `json:"title,omitempty"` // of a track, such as "Commentary"
 	Cover        bool    `json:"cover,omitempty"` // cover art rather than video
 	Default      bool    `json:"default,omitempty"`
 	Traits

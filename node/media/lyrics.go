@@ -201,3 +201,28 @@ func (t *id3Texts) timed() string {
 	}
 	return b.String()
 }
+
+// LyricsTag is the name of the lyrics tag.
+const LyricsTag = "lyrics"
+
+// freeformTag reads a freeform iTunes tag or the lyrics.
+func (w *fileReader) freeformTag(item atom) (name, value string) {
+	const sung = "\xa9lyr"
+	parts, _ := w.atoms(item.from, item.to)
+	if item.kind != "----" && item.kind != sung {
+		return "", ""
+	}
+	for _, p := range parts {
+		b := w.readUpTo(p.from, int(min(p.to-p.from, maxComment)))
+		switch {
+		case p.kind == "name" && len(b) > 4:
+			name = string(b[4:])
+		case p.kind == "data" && len(b) > 8 && b[3] == 1:
+			value = string(b[8:])
+		}
+	}
+	if item.kind == sung {
+		name = LyricsTag
+	}
+	return name, value
+}

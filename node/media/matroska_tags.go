@@ -126,6 +126,8 @@ func (i *Info) applyTagLevels(levels tagLevels) {
 		for name, value := range own {
 			from[name] = value
 		}
+	case i.Kind == Audio: // the gain of an Opus track stays with the track
+		from["r128_track_gain"], from["r128_album_gain"] = own["r128_track_gain"], own["r128_album_gain"]
 	case i.Kind == Video && (levels[seasonLevel] != nil || levels[collectionLevel] != nil):
 		from["title"] = of["title"]
 		if season := levels[seasonLevel]; season != nil { // otherwise it is a film in a collection

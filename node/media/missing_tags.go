@@ -14,6 +14,7 @@ func AddMissingTags(f io.ReaderAt, size int64, info *Info) {
 	switch info.Container {
 	case MOV:
 		w.iTunesValues(people)
+		w.addTrackNames(info)
 	case WAV, DSDIFF: // FFmpeg reads only one of their two kinds of tags, or none
 		if tag := w.tagChunk(info.Container); tag != nil {
 			info.fillTags(tag.id3Texts())

@@ -21,9 +21,13 @@ func FuzzTags(f *testing.F) {
 			info := Info{Container: c, Type: "audio/mpeg"}
 			AddMissingTags(bytes.NewReader(data), size, &info)
 			checkSane(t, info)
-			ExtraTags(bytes.NewReader(data), size, c)
-			TagNames(bytes.NewReader(data), size, info)
-			HiddenCover(bytes.NewReader(data), size, c)
+			info.Kind = Audio
+			tags, _ := ReadTags(bytes.NewReader(data), size, info)
+			if _, err := WriteTags(bytes.NewReader(data), size, c, tags, ReadGapless(bytes.NewReader(data), size, info)); err != nil {
+				t.Error(err)
+			}
+			picture, _ := FindCover(bytes.NewReader(data), size, c)
+			OrientationOf(picture)
 		}
 		if _, err := Lyrics(bytes.NewReader(data), size); err != nil {
 			t.Error(err)

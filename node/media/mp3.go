@@ -106,6 +106,7 @@ type mp3Count struct {
 	present    bool
 	frames     int64
 	delay      int   // samples that players skip at the start
+	padding    int   // samples that the encoder added at the end
 	rate       int64 // bits/s, for variable bitrates
 	sampleRate int   // sample rate of the first frame, in Hz
 }
@@ -172,9 +173,9 @@ func readXing(b []byte) (c mp3Count, size int64) {
 		at += 4
 	}
 	c.present = c.frames > 0 || size > 0
-	const delay = 21 // offset, after the encoder name and the loudness data
 	if slices.Contains([]string{"LAME", "Lavf", "Lavc"}, string(b[at:at+4])) {
-		c.delay = int(b[at+delay])<<4 + int(b[at+delay+1])>>4 + 528 + 1 // plus the decoder delay
+		both := int(number(b[at+lameDelay:][:3]))
+		c.delay, c.padding = both>>12+mp3DecoderDelay, both&0xfff
 	}
 	return c, size
 }

@@ -224,7 +224,7 @@ func (s streamJSON) stream(c Container) Stream {
 				st.Language = ""
 			}
 		case "title":
-			if c != Ogg && (st.Type == "audio" || st.Type == "subtitle") { // in Ogg, this is the song's title
+			if c != Ogg && (st.Type == "audio" || st.Type == "subtitle" || st.Type == "video" && !st.Cover) { // in Ogg, this is the song's title
 				st.Title = value.line(maxTitleBytes)
 			}
 		case "duration":

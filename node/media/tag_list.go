@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 )
 
 // maxListedBytes limits the tags that are read from one file.
@@ -125,6 +126,36 @@ func (t *Tags) convertOpusGain() {
 	}
 }
 
+// StaleTags returns FFmpeg's names of the tags in a video that describe its encoding, such as the
+// statistics of mkvmerge. FFmpeg would copy them.
+func StaleTags(f io.ReaderAt, size int64, info Info) []string {
+	w := newFileReader(f, size)
+	defer w.release()
+	names := map[string]bool{}
+	switch {
+	case info.Kind != Video:
+	case info.Container == MOV:
+		names["iTunSMPB"] = true
+	case info.Container == Matroska || info.Container == WebM:
+		for _, level := range w.matroskaTags() {
+			for name := range level {
+				if statisticsTag.MatchString(name) && len(names) < maxValues {
+					names[name], names[name+"-eng"] = true, true // FFmpeg appends the language of the tag
+				}
+			}
+		}
+	}
+	return slices.Sorted(maps.Keys(names))
+}
+
+// readable converts a text to UTF-8 unless it already is.
+func readable(text string) string {
+	if utf8.ValidString(text) {
+		return text
+	}
+	return readableValues([]byte(text))
+}
+
 // A tagReader collects the tags from one place in a file.
 type tagReader struct {
 	tags Tags
@@ -146,7 +177,7 @@ var numbered = map[string]bool{"track": true, "disc": true, "movement": true}
 // add names a tag after its label, and adds it unless it is empty or already there.
 func (r *tagReader) add(t Tag) {
 	t.label = Text(t.label).line(maxTitleBytes)
-	t.Name, t.Value = CanonicalTag(t.label), readableValues([]byte(strings.TrimRight(t.Value, "\x00")))
+	t.Name, t.Value = CanonicalTag(t.label), readable(strings.TrimRight(t.Value, "\x00"))
 	if n, total, ok := strings.Cut(t.Value, "/"); ok && numbered[t.Name] {
 		t.Value = strings.TrimSpace(n)
 		defer r.add(Tag{label: t.Name + "_total", Value: strings.TrimSpace(total)})

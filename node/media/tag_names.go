@@ -141,15 +141,19 @@ func CanonicalTag(name string) string {
 	return underscored.Replace(withTarget.ReplaceAllString(strings.ToLower(name), ""))
 }
 
+// statistics matches the names of tags about the encoding of one track.
+const statistics = `(bps|duration|number_of_frames|number_of_bytes|source_id|_statistics_\w{1,30}|itunsmpb|encod(er|ing)_?(options|settings|params))(-[a-z]{3})?`
+
 // Canonical names that say nothing about the recording itself.
 var (
 	// muxerTag matches the tags that FFmpeg writes correctly for the new file.
 	muxerTag = regexp.MustCompile(`^(encoder|creation_time|timecode|metadata_block_picture|chapter\d+.*|waveformatextensible_channel_mask)$`)
 
 	// staleTag matches the tags that describe the bytes of one file, and are wrong in any other.
-	staleTag = regexp.MustCompile(`^(itunsmpb|major_brand|minor_version|compatible_brands|handler_name|vendor_id|encod(er|ing)_?(options|settings|params)|` +
+	staleTag = regexp.MustCompile(`^(major_brand|minor_version|compatible_brands|handler_name|vendor_id|` +
 		`tlen|tle|tsiz|tsi|tflt|tden|coverart(mime|type)?|id3v2_priv\..*|wmfsdk.*|isvbr|deviceconformancetemplate|vbr_peak|buffer_average|aspectratio[xy]|` +
-		`(bps|duration|number_of_frames|number_of_bytes|source_id|_statistics_.*)(-[a-z]{3})?)$`)
+		statistics + `)$`)
+	statisticsTag = regexp.MustCompile(`^` + statistics + `$`)
 
 	// privateTag matches the notes of programs and devices. They are kept, but nobody misses them.
 	privateTag = regexp.MustCompile(`^$|^(itun[a-z]{4}$|itunes_|com\.|wm/|mp3gain_|encoded_by$|cdec$|writing_frontend$|gapless_playback$|hd_video$)`)

@@ -36,7 +36,7 @@ func (w *fileReader) listFrames() (tags Tags, end int64, ok bool) {
 // addFrame adds the tags in the body of a frame (ID3v2.4, section 4). The parts of a date go to dates.
 func (r *tagReader) addFrame(id string, b []byte, dates *tagSet) {
 	texts := &id3Texts{encoding: b[0], rest: b[1:], order: []byte{0xff, 0xfe}}
-	next := func() string { return readableValues([]byte(texts.next())) }
+	next := func() string { return readable(texts.next()) }
 	name := cmp.Or(placeByID[id].name, id)
 	var whole []byte
 	if len(id) == 4 {

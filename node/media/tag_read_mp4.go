@@ -79,6 +79,9 @@ func (w *fileReader) listAtoms() (Tags, bool) {
 			old.add(Tag{label: placeByID[a.kind].name, Value: string(b[4:min(len(b), 4+int(number(b[:2])))])})
 		}
 	}
+	if old.tags.Get("description") == old.tags.Get("comment") { // FFmpeg writes a comment twice
+		old.tags.Set("description", "")
+	}
 	r.tags.Fill(old.tags)
 	return r.tags, index.kind != ""
 }
@@ -94,7 +97,6 @@ func (w *fileReader) itemName(item atom) string {
 
 // addItem adds the values of an item of the tag list.
 func (r *tagReader) addItem(w *fileReader, name string, item atom) {
-	const text = 1 // a data type
 	for _, part := range w.children(item) {
 		b := w.content(part)
 		if part.kind != "data" || len(b) <= 8 {
@@ -107,9 +109,9 @@ func (r *tagReader) addItem(w *fileReader, name string, item atom) {
 			t.Value = fmt.Sprintf("%d/%d", number(b[2:4]), number(b[4:6]))
 		case item.kind == "gnre" && n >= 1 && n <= uint64(len(genres)):
 			t.Value = genres[n-1]
-		case numberAtoms[item.kind] > 0 && kind != text && (n > 0 || item.kind == "tvsn"): // iTunes writes 0 for "not set"
+		case numberAtoms[item.kind] > 0 && kind != textItem && (n > 0 || item.kind == "tvsn"): // iTunes writes 0 for "not set"
 			t.Value = strconv.FormatUint(n, 10)
-		case name != "" && (kind == text || kind == 0 && item.kind[0] == 0xa9):
+		case name != "" && (kind == textItem || kind == binaryItem && item.kind[0] == 0xa9):
 		default:
 			if item.kind[0] != 0 && placeByID[item.kind].name == "" && !staleTag.MatchString(CanonicalTag(name)) {
 				r.tags = append(r.tags, Tag{atom: tagBox(item.kind, w.content(item))})

@@ -167,3 +167,42 @@ func (c *vorbisComment) picture(w *fileReader, at, n int64) bool {
 	c.covers = append(c.covers, cover)
 	return ok && fits && len(c.covers) <= maxCovers
 }
+
+// vorbisComment locates the first Vorbis comment in a FLAC or Ogg file, as n bytes at an offset of
+// in. in is nil if there is none.
+func (w *fileReader) vorbisComment(c Container) (in *fileReader, at, n int64) {
+	if c == FLAC {
+		for at := int64(4); !w.mustStop(); {
+			b := w.read(at, 4)
+			if b == nil {
+				break
+			}
+			size := int64(b[1])<<16 | int64(b[2])<<8 | int64(b[3])
+			if b[0]&0x7f == 4 {
+				return w, at + 4, size
+			}
+			if at += 4 + size; b[0]&0x80 != 0 {
+				break
+			}
+		}
+		return nil, 0, 0
+	}
+	first, ok := w.page(0)
+	if !ok {
+		return nil, 0, 0
+	}
+	stream := &oggStream{file: w, page: first, at: first.body()}
+	stream.packet()
+	spans, ok := stream.packet()
+	if !ok {
+		return nil, 0, 0
+	}
+	spans.from = w.from
+	inner := &fileReader{from: &pageCache{from: &spans}, size: spans.size}
+	for _, mark := range []string{"\x03vorbis", "OpusTags"} {
+		if string(inner.read(0, len(mark))) == mark {
+			return inner, int64(len(mark)), inner.size - int64(len(mark))
+		}
+	}
+	return nil, 0, 0
+}

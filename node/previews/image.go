@@ -69,8 +69,15 @@ func decodePicture(read func(use func(io.Reader) error) error) (image.Image, err
 		return nil, err
 	}
 	var picture image.Image
-	err = read(func(r io.Reader) (err error) {
-		picture, _, err = image.Decode(r)
+	err = read(func(r io.Reader) error {
+		data, err := io.ReadAll(r)
+		if err != nil {
+			return err
+		}
+		picture, _, err = image.Decode(bytes.NewReader(data))
+		if turn := media.OrientationOf(data); err == nil && turn != (media.Orientation{}) {
+			picture = uprightImage{picture, turn}
+		}
 		return err
 	})
 	return picture, err

@@ -1,0 +1,39 @@
+package ffmpeg
+
+import (
+	"context"
+
+	"malla/node/media"
+)
+
+// sourceData is what a conversion reads from the headers of its input, beyond [media.Info].
+type sourceData struct {
+	tags     media.Tags
+	complete bool     // FFmpeg finds no further tags
+	stale    []string // names of tags that FFmpeg must not copy
+
+	cover     media.Stream // replaces the cover that FFmpeg finds, if there is coverData
+	coverData []byte
+}
+
+// withSourceData returns p with the tags, the gapless information and the cover of its input.
+func (r *Runner) withSourceData(ctx context.Context, p Params) (Params, error) {
+	if p.checkInput() != nil || checkPath(p.Output) != nil { // [prepare] will report it
+		return p, nil
+	}
+	in, err := openMultiFile(append([]string{p.Input}, p.More...))
+	if err != nil { // FFmpeg will report it
+		return p, nil
+	}
+	defer in.Close()
+	func() {
+		defer r.recoverParser()
+		p.read.tags, p.read.complete = media.ReadTags(in, in.size, p.Info)
+		p.read.stale = media.StaleTags(in, in.size, p.Info)
+		p.To.gapless = media.ReadGapless(in, in.size, p.Info)
+	}()
+	if p.To.format.Kind == media.Audio && p.To.format.caps.covers != nil {
+		p.read.cover, p.read.coverData, err = r.repairCover(ctx, p, in)
+	}
+	return p, err
+}
