@@ -82,6 +82,9 @@ func (c *call) SendStream(item state.Media, part string, query url.Values, how e
 	leave()
 	defer body.Close()
 	version := source.Content.Blob.Ref.Short()
+	if s, ok := c.api.cfg.Streams.(interface{ Variant() string }); ok {
+		version += s.Variant()
+	}
 	if kind == playlistType {
 		m.authQuery.Set("v", version)
 		return c.sendPlaylist(body, part, &m)

@@ -19,6 +19,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -301,7 +302,7 @@ func (n *Node) uploadChunks(yield func(blobs.Ref) bool) {
 // serves files, and leaves the rest to other nodes.
 func (n *Node) openWork() error {
 	scratch := filepath.Join(n.cfg.Data, "scratch")
-	lib := ingest.Config{State: n.state, Proposer: n.queue, Blobs: n.replica, Intake: n.uploads, Encoders: n.peers.encoders, Slots: n.peers.slots, Scratch: filepath.Join(scratch, "probes"), Now: n.cluster.Now, Logger: n.log}
+	lib := ingest.Config{State: n.state, Proposer: n.queue, Blobs: n.replica, Intake: n.uploads, Encoders: n.peers.encoders, Absent: n.peers.absentEncoders, Slots: n.peers.slots, Scratch: filepath.Join(scratch, "probes"), Now: n.cluster.Now, Logger: n.log}
 	runner, err := ffmpeg.New(n.life.ctx, ffmpeg.Config{Tools: n.cfg.FFmpeg, Logger: n.log, Policy: ffmpeg.Policy{MaxDuration: n.cfg.MaxDuration}})
 	switch {
 	case errors.Is(err, ffmpeg.ErrMissing):
@@ -313,6 +314,9 @@ func (n *Node) openWork() error {
 		lib.FFmpeg, lib.Convert = runner, runner.Convert
 		n.ffmpeg = runner
 		n.encoders.Store(ffmpeg.EncoderBits(runner.Encoders()))
+		if !slices.Contains(runner.Encoders(), "libx264") {
+			n.log.Warn("FFmpeg is incomplete: it has no libx264, and may not decode all films", "cure", "install a complete FFmpeg (on Fedora, from RPM Fusion) and restart malla")
+		}
 		if why := runner.SandboxError(); why != nil {
 			n.log.Warn("FFmpeg runs without a sandbox: a vulnerability in it could expose every file that this node can read", "why", why,
 				"cure", "use Linux 5.13 or newer with Landlock, and a service manager or container that lets malla use it")
@@ -364,7 +368,7 @@ func (n *Node) openAPI() error {
 		Services: n.cfg.Metadata, State: n.state, Proposer: n.cluster, Intake: n.uploads, Used: func() time.Time { return n.api.LastUsed() }, Now: n.cluster.Now, Version: n.cfg.Version, Logger: n.log,
 	})
 	api, err := httpapi.New(httpapi.Config{
-		State: n.queue, Proposer: n.queue, Offline: n.cluster.Offline, MayWait: n.mayWait, Examine: n.importer.Examine, Excluded: n.cluster.Excluded, Waiting: n.queue.Waiting, Nearby: n.isNearby, ZonesWith: n.replica.ZonesWith, Now: n.cluster.Now, Library: n.importer, Blobs: n.replica, Uploads: n.uploads, Mesh: n, Peers: n.peers, Progress: n.peers,
+		State: n.queue, Proposer: n.queue, Offline: n.cluster.Offline, MayWait: n.mayWait, Examine: n.importer.Examine, Excluded: n.cluster.Excluded, Waiting: n.queue.Waiting, Nearby: n.isNearby, ZonesWith: n.replica.ZonesWith, Now: n.cluster.Now, Library: n.importer, Blobs: n.replica, Uploads: n.uploads, Mesh: n, Peers: n.peers, Progress: n.peers, Missing: n.peers.missingEncoders,
 		Formats: known.Formats, Purposes: known.Purposes, Extensions: known.Extensions, Options: known.Options,
 		Health: n.health, Seated: n.cluster.VoterReady, Backup: n.backup, Imports: n.importer.CanImport, Room: n.freeSpace, Uncopied: n.Uncopied, TooFew: n.replica.Uncopied, Wanted: n.requestPreviews, Streams: n.streams, SongAs: n.streams.SongAs, StreamStatus: n.streams.Status, Codecs: codecs, Tagged: n.importer.Tagged, TaggedBefore: n.importer.TaggedIfCached, TokenKeys: n.secrets.TokenKeys, MeshID: n.secrets.MeshID(), SetupToken: n.setupToken,
 		Settings: n.cfg.settings(), Apart: n.disconnectedFor, Arrive: n.importer.ImportUpload, Notes: n.writeback, Guesses: counted, Overruled: n.allOverruled, History: &n.history, Look: n.cluster.PingPeers, TrustedProxies: n.cfg.TrustedProxies, MetricsToken: n.cfg.MetricsToken, Version: n.cfg.Version,

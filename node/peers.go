@@ -4,7 +4,9 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
+	"slices"
 	"sync"
 	"time"
 
@@ -13,6 +15,7 @@ import (
 	"malla/cluster/state"
 	"malla/cluster/transport"
 	"malla/httpapi"
+	"malla/node/ffmpeg"
 	"malla/node/worker"
 )
 
@@ -49,6 +52,34 @@ func (p *peers) encoders() []uint64 {
 		}
 	}
 	return all
+}
+
+// absentEncoders returns the last known encoder bit set of each node that does not convert now, but
+// may later. It is 0 if unknown.
+func (p *peers) absentEncoders() []uint64 {
+	var all []uint64
+	for _, k := range p.nodeInfos() {
+		if l := k.member.Load; (l.Slots == 0 || !k.alive()) && !l.NoFFmpeg {
+			all = append(all, l.Encoders)
+		}
+	}
+	return all
+}
+
+// workerEncoders returns the encoder bit set of each node that may be given work, by its id.
+func (p *peers) workerEncoders() map[string]uint64 {
+	all := map[string]uint64{}
+	for _, k := range p.nodeInfos() {
+		if w, ok := k.worker(); ok {
+			all[string(w.ID)] = w.Encoders
+		}
+	}
+	return all
+}
+
+// missingEncoders tells users which of the encoders in needs no worker has, or returns "".
+func (p *peers) missingEncoders(needs uint64) string {
+	return ffmpeg.MissingEncoders(needs, slices.Sorted(maps.Values(p.workerEncoders())))
 }
 
 // slots returns the number of task slots of each node that converts.

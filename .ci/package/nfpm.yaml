@@ -31,6 +31,7 @@ overrides:
   rpm:
     # Fedora and its third-party repositories use different package names for FFmpeg.
     depends: [/usr/bin/ffmpeg, /usr/bin/ffprobe, /usr/sbin/useradd]
+    recommends: [openh264] # ffmpeg-free needs it for H.264
   apk:
     depends: [ffmpeg]
 apk:

@@ -46,8 +46,10 @@ func (c *candidate) accepts(lane state.TaskQueue) bool {
 
 // canRun reports whether the node can run tasks with these needs at all.
 func (c *candidate) canRun(needs uint64) bool {
-	return c.Slots > 0 && c.Memory < saturated && (c.Encoders == 0 || needs&^c.Encoders == 0)
+	return c.Slots > 0 && c.Memory < saturated && c.hasEncoders(needs)
 }
+
+func (c *candidate) hasEncoders(needs uint64) bool { return c.Encoders == 0 || needs&^c.Encoders == 0 }
 
 // totalMemory returns the node's memory in bytes.
 func (c *candidate) totalMemory() float64 {

@@ -128,6 +128,15 @@ func (t *waitingUser) miss() {
 	}
 }
 
+// skipJob advances past a job that no node can run. That is no miss, or enough of them would block
+// the user's other jobs for ever.
+func (t *waitingUser) skipJob() {
+	t.open()
+	t.queue.SkipJob(t.head)
+	t.inJob = 0
+	t.next()
+}
+
 func (t *waitingUser) open() {
 	if t.queue == nil {
 		t.queue = t.view.QueueOf(t.head)

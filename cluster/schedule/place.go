@@ -198,6 +198,11 @@ func (p *planner) rule(k *state.Task) rule {
 	return r
 }
 
+// lacksEncoders reports whether no node has these encoders.
+func (p *planner) lacksEncoders(needs uint64) bool {
+	return p.countCapable(needs) == 0 && !slices.ContainsFunc(p.nodes, func(c *candidate) bool { return c.hasEncoders(needs) })
+}
+
 // countCapable counts the nodes that can run tasks with these needs and are not excluded.
 func (p *planner) countCapable(needs uint64) int {
 	n, known := p.capable[needs]

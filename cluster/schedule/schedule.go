@@ -57,8 +57,8 @@ type Mesh struct {
 const MaxAssignments = 500
 
 // Plan assigns waiting tasks that are due to nodes with free capacity. Its cost grows with the
-// number of nodes, assigned tasks, waiting users and new assignments, but not with the number of
-// waiting tasks.
+// number of nodes, assigned tasks, waiting users and new assignments, and jobs that lack an encoder,
+// but not with the number of waiting tasks.
 func Plan(v *state.View, m Mesh, now time.Time) []state.Assignment {
 	p := newPlanner(v, m, now)
 	for _, lane := range state.TaskQueues {
@@ -89,6 +89,8 @@ func (p *planner) fill(lane state.TaskQueue, most int) {
 				p.assign(c, t.head)
 				p.plan = append(p.plan, state.Assignment{Task: t.head.ID, Node: c.ID})
 				t.took()
+			} else if t.head.Needs != 0 && p.lacksEncoders(t.head.Needs) {
+				t.skipJob()
 			} else {
 				t.miss()
 			}

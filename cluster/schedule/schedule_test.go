@@ -274,6 +274,12 @@ func TestPlan(t *testing.T) {
 			m.add("ana", "j", tasks...)
 			m.film("ana", "f", 1)
 		}, Mesh{Nodes: []Node{{ID: "n1", Slots: 2, Encoders: 1}}}, "f-1>n1"},
+		{"many jobs without an encoder do not block a later one", func(m *mesh) {
+			for i := range missesOfUser + 1 {
+				m.add("ana", fmt.Sprint("j", i), state.NewTask{ID: state.TaskID(fmt.Sprint("x", i)), Kind: state.Segment, Needs: 0b100})
+			}
+			m.film("ana", "f", 1)
+		}, Mesh{Nodes: []Node{{ID: "n1", Slots: 2, Encoders: 1}}}, "f-1>n1"},
 		{"the node with the input is preferred", func(m *mesh) { m.long("ana", "t1") },
 			Mesh{Nodes: idle(2, 2, 2), Local: func(state.Input) []Share { return []Share{{Node: "n9", Share: 1}, {Node: "n3", Share: 1}} }}, "t1>n3"},
 		{"an idle node is preferred to a busy one with the input", func(m *mesh) { m.long("ana", "t0"); m.assign(now, "t0", "n2"); m.long("ana", "t1") },

@@ -39,6 +39,7 @@ type Job struct {
 	Attempt        int             `json:"attempt,omitzero"`                 // highest attempt number of its tasks
 	Priority       string          `json:"priority"`                         // low, normal, high
 	QueuePosition  int             `json:"queue_position,omitzero"`          // position of a pending job, starting at 1
+	Waiting        string          `json:"waiting_reason,omitempty"`         // why no node can run the job, and what to do; it then has no queue position
 	Speed          float64         `json:"speed,omitzero"`                   // seconds of media converted per second, by all nodes together
 	ETA            *float64        `json:"eta_seconds,omitempty"`            // estimated time remaining; omitted while no task runs or the node has no majority
 	Segments       int             `json:"segments,omitzero"`                // number of segments that the video is split into

@@ -227,7 +227,13 @@ func (c ConvertCmd) printEnded(env *Env, ended []api.Job) error {
 func (c ConvertCmd) follow(env *Env, s *session, q api.Queueing) (api.Job, error) {
 	bar := env.percentBar(q.InputFile, c.JSON)
 	defer bar.Clear()
+	reason := ""
 	return s.WaitJob(env.ctx, q.JobID, func(job api.Job) {
+		if job.Waiting != "" && job.Waiting != reason { // too long for the bar, which only terminals show
+			bar.Clear()
+			fmt.Fprintln(env.Stderr, sanitize(job.InputFile+" is waiting. "+job.Waiting))
+		}
+		reason, job.Waiting = job.Waiting, ""
 		bar.Describe(sanitize(strings.Join(append([]string{job.InputFile + " to " + job.OutputFormat}, progressDetails(job)...), "  ")))
 		bar.Set(int(job.Progress))
 	})
@@ -236,6 +242,9 @@ func (c ConvertCmd) follow(env *Env, s *session, q api.Queueing) (api.Job, error
 // progressDetails returns short phrases that describe the progress of a job.
 func progressDetails(j api.Job) []string {
 	var words []string
+	if j.Waiting != "" {
+		words = append(words, j.Waiting)
+	}
 	if j.QueuePosition > 0 {
 		words = append(words, "number "+strconv.Itoa(j.QueuePosition)+" in the queue")
 	}

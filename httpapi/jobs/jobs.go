@@ -113,7 +113,7 @@ func (s *Server) Masked(j api.Job) api.Job {
 	case j.Error != "":
 		j.Error = "the conversion failed"
 	}
-	j.Tasks, j.Notes, j.Whole, j.Redone, j.Reused = nil, nil, "", "", false // these reveal the file's content and whether others have it
+	j.Tasks, j.Notes, j.Whole, j.Redone, j.Waiting, j.Reused = nil, nil, "", "", "", false // these reveal the file's content and whether others have it
 	return j
 }
 

@@ -80,6 +80,8 @@ func stateText(j api.Job, now time.Time) string {
 		return "canceled " + logTime(j.CompletedAt)
 	case j.Status == api.Failed:
 		return fmt.Sprintf("failed %s: %s", logTime(j.CompletedAt), j.Error)
+	case j.Waiting != "":
+		return "waiting: " + j.Waiting
 	case j.Status == api.Pending && j.QueuePosition > 0:
 		return fmt.Sprintf("waiting, number %d in the queue", j.QueuePosition)
 	case j.Status == api.Pending:

@@ -18,9 +18,10 @@ type Server struct {
 	Convert   func(ctx context.Context, item state.Media, ask state.Conversion) (state.Job, uint64, error)
 	Progress  Progress // nil: running jobs show no progress
 	Formats   api.Conversions
-	Extension func(name string) string // of a media file, with the dot
-	Queued    func()                   // counts a new job
-	Ready     func() error             // why this node cannot commit changes
+	Extension func(name string) string  // of a media file, with the dot
+	Queued    func()                    // counts a new job
+	Ready     func() error              // why this node cannot commit changes
+	Missing   func(needs uint64) string // which encoders of a task no node has; may be nil
 
 	progress progressCache
 	queue    queueCache

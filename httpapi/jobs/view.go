@@ -20,11 +20,12 @@ type Presenter struct {
 	positions map[state.JobID]int // queue positions; may be nil if no job is pending
 	now       time.Time
 	readOnly  bool // there is no majority, so no task can finish
+	waiting   func(*state.Job) string
 }
 
 // NewPresenter returns a [Presenter] with the progress and queue positions of the given jobs.
 func (s *Server) NewPresenter(ctx context.Context, view *state.View, found []*state.Job) Presenter {
-	return Presenter{view, s.progress.of(ctx, view, found), s.queue.of(view, found), s.Env.Now(), s.Ready() != nil}
+	return Presenter{view, s.progress.of(ctx, view, found), s.queue.of(view, found), s.Env.Now(), s.Ready() != nil, s.WaitingReasons(view)}
 }
 
 // Job returns a job in API form, without its tasks.
@@ -32,7 +33,7 @@ func (l Presenter) Job(j *state.Job) api.Job {
 	wire := api.Job{
 		ID: string(j.ID), InputFile: j.Input.Name, InputID: string(j.Input.Media), OutputFormat: j.Format, Options: j.Options, Status: statuses[j.State],
 		Canceled: j.State == state.Canceled, CreatedAt: api.WireTime(j.CreatedAt), StartedAt: api.WireTime(j.StartedAt), CompletedAt: api.WireTime(j.FinishedAt), Error: j.Error, InputSize: j.Input.Content.Blob.Size,
-		Priority: priorityName(j.Priority), Whole: j.Whole, Redone: j.Redone, Reused: j.Reused, Notes: j.Notes,
+		Priority: priorityName(j.Priority), Whole: j.Whole, Redone: j.Redone, Reused: j.Reused, Notes: j.Notes, Waiting: l.waiting(j),
 	}
 	if u, ok := l.view.User(j.Owner); ok {
 		wire.Owner = u.Name
@@ -48,7 +49,9 @@ func (l Presenter) Job(j *state.Job) api.Job {
 	wire.Attempt, wire.Segments, wire.SegmentsDone = s.attempt, s.segments, s.segmentsDone
 	switch j.State {
 	case state.Queued:
-		wire.QueuePosition = l.positions[j.ID]
+		if wire.Waiting == "" {
+			wire.QueuePosition = l.positions[j.ID]
+		}
 		wire.Progress = api.Round2(min(99, 100*s.fraction()))
 	case state.Running:
 		wire.Progress = api.Round2(min(99, 100*s.fraction()))

@@ -18,6 +18,8 @@ type View struct {
 
 	Burned bool // burn in the bitmap subtitles of stream Burn
 	Burn   int
+
+	OpenH264 bool // encode with OpenH264 instead of libx264
 }
 
 // Views returns the views offered for a video, largest first. There is at least one, and none is
@@ -109,6 +111,9 @@ func (r *Runner) Clip(ctx context.Context, p Params, x media.Index, s media.Segm
 	p, err := r.checkPolicy(p)
 	if err != nil {
 		return Report{}, err
+	}
+	if v.Short != 0 && !v.EncodesWith(EncoderBits(r.Encoders())) {
+		return Report{}, noEncoder(x264.Name)
 	}
 	if p.To, err = viewConversion(v); err != nil {
 		return Report{}, err

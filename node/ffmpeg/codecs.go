@@ -64,7 +64,7 @@ var encoderTable = []string{
 	"h264_hardware", "hevc_hardware", "vp9_hardware",
 	"h264_nvenc", "hevc_nvenc", "h264_qsv", "hevc_qsv", "vp9_qsv", "h264_vaapi", "hevc_vaapi", "vp9_vaapi",
 	"h264_amf", "hevc_amf", "h264_videotoolbox", "hevc_videotoolbox",
-	chromaprint,
+	chromaprint, openH264, softwareH264,
 }
 
 // rates maps a [Conversion.CostClass] to CPU nanoseconds per unit on one thread. It applies until

@@ -15,7 +15,7 @@ import (
 // second after ctx ends. After an error, which is an [*Error], an [*OptionError] or the context's,
 // nothing is left at p.Output.
 func (r *Runner) Convert(ctx context.Context, p Params, progress func(Progress)) (Report, error) {
-	if err := r.CanConvert(p.To); err != nil {
+	if err := r.checkEncoders(p.To.leastNeeds(p.Info)); err != nil {
 		return Report{}, err
 	}
 	if p.To.UsesHardware() {

@@ -31,3 +31,25 @@ func codecName(name string) string {
 	}
 	return "unknown"
 }
+
+// absentDecoder matches FFmpeg's messages about a codec for which it has no decoder, or only one for
+// hardware.
+var absentDecoder = regexp.MustCompile(`no decoder found for: (\w+)|Decoder \(codec (\w+)\) not found|Codec \((\w+)_(?:v4l2m2m|qsv|cuvid|amf)\) not on whitelist`)
+
+// openH264Failure matches the messages of OpenH264 about a video that it does not support, and those
+// of its stub.
+var openH264Failure = regexp.MustCompile(`\[libopenh264 @ \w+\] .*(DecodeFrame failed|Unable to create decoder|is missing)`)
+
+// missingDecoder returns a message for users if a child failed because this build of FFmpeg lacks a
+// decoder that malla allows, or "".
+func missingDecoder(stderr string) string {
+	if m := absentDecoder.FindStringSubmatch(stderr); m != nil {
+		if codec := strings.Join(m[1:], ""); media.Decodable(codec) {
+			return "FFmpeg on this node has no decoder for " + codec + ". " + installHint
+		}
+	}
+	if openH264Failure.MatchString(stderr) {
+		return "FFmpeg on this node has only OpenH264, which cannot decode this video. " + installHint
+	}
+	return ""
+}

@@ -24,6 +24,7 @@ const (
 	Short      Kind = "short"      // output is valid but ends early, like its input
 	BadOutput  Kind = "bad_output" // output is not what was asked for
 	NoEncoder  Kind = "no_encoder" // this node's ffmpeg lacks the encoder
+	NoDecoder  Kind = "no_decoder" // this node's ffmpeg lacks the decoder
 	Memory     Kind = "memory"     // needs more memory than allowed
 	TooLarge   Kind = "too_large"  // output is larger or longer than allowed
 	DiskFull   Kind = "disk_full"  // no space for the output on this node
@@ -87,7 +88,7 @@ func (e *Error) Permanent() bool {
 // or on another node may succeed.
 func (e *Error) Transient() bool {
 	switch e.Kind {
-	case Busy, DiskFull, Memory, Stalled:
+	case Busy, DiskFull, Memory, Stalled, NoDecoder:
 		return true
 	}
 	return false

@@ -30,6 +30,11 @@ func examine(ctx context.Context, path string, limits childLimits, run func() (o
 		log := fmt.Sprintf("%s %v\n%s", res.state, err, logText(res.stderr, path))
 		return res, &Error{Kind: Busy, Msg: msgBusy, Log: log, exhausting: true}
 	}
+	if err == nil && !res.ok {
+		if msg := missingDecoder(res.stderr); msg != "" {
+			return res, &Error{Kind: Refused, Msg: msg, Log: logText(res.stderr, path)}
+		}
+	}
 	return res, err
 }
 

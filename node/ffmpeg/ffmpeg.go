@@ -39,7 +39,6 @@ package ffmpeg
 
 import (
 	"context"
-	"fmt"
 	"log/slog"
 	"runtime"
 	"slices"
@@ -138,15 +137,7 @@ func (r *Runner) SandboxError() error {
 
 // CanConvert returns [ErrNoEncoder] if this node's ffmpeg lacks an encoder that the conversion
 // needs.
-func (r *Runner) CanConvert(to Conversion) error {
-	have := r.Encoders()
-	for _, name := range to.needs() {
-		if !slices.Contains(have, name) {
-			return &Error{Kind: NoEncoder, Msg: fmt.Sprintf("FFmpeg on this node has no encoder %s.", name)}
-		}
-	}
-	return nil
-}
+func (r *Runner) CanConvert(to Conversion) error { return r.checkEncoders(to.needs()) }
 
 // threadsOr returns n, or the number of available processors if n < 1.
 func threadsOr(n int) int {

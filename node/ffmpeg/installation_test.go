@@ -30,6 +30,9 @@ func TestInstallationFaultsAreNotBlamedOnTheFile(t *testing.T) {
 		{"a library is too old", `echo "ffmpeg: libm.so.6: version 'GLIBC_2.38' not found (required by ffmpeg)" >&2; exit 1`, Busy},
 		{"a library is half written", `kill -BUS $$`, Busy},
 		{"the program disappears", `rm "$0"; exit 1`, Busy},
+		{"FFmpeg 5 lacks the decoder", `echo "Decoder (codec hevc) not found for input stream #0:0" >&2; exit 1`, NoDecoder},
+		{"FFmpeg 9 lacks the decoder", `echo "Decoding requested, but no decoder found for: hevc" >&2; exit 234`, NoDecoder},
+		{"OpenH264 cannot decode the profile", `echo "[libopenh264 @ 0x55e2] DecodeFrame failed" >&2; exit 69`, NoDecoder},
 		{"only this file makes it crash", `[ "$2" = -version ] || kill -SEGV $$`, Unexpected},
 	} {
 		t.Run(row.name, func(t *testing.T) {

@@ -18,18 +18,18 @@ type Pattern struct {
 
 // Render writes the pattern as MP4 to an absolute path, and returns the CPU time that it took.
 func (r *Runner) Render(ctx context.Context, path string, p Pattern) (time.Duration, error) {
-	if !r.tools.Has(x264.Name) {
-		return 0, &Error{Kind: NoEncoder, Msg: "This FFmpeg has no encoder libx264. Install a complete build."}
+	if !r.tools.Has(x264.Name) && !r.tools.usesOpenH264() {
+		return 0, noEncoder(x264.Name)
 	}
 	threads := min(threadsOr(p.Threads), 8)
 	res, err := runChild(ctx, child{
 		path:   r.tools.FFmpeg,
 		launch: launch{unsandboxed: true, keepPriority: true}, // it reads no file
-		args: []string{"-nostdin", "-v", "error", "-y", "-filter_threads", "1",
+		args: r.tools.forEncoders([]string{"-nostdin", "-v", "error", "-y", "-filter_threads", "1",
 			"-f", "lavfi", "-i", fmt.Sprintf("testsrc2=size=%dx%d:rate=%d:duration=%d", p.Width, p.Height, p.FPS, p.Seconds),
 			"-f", "lavfi", "-i", fmt.Sprintf("sine=frequency=330:beep_factor=2:sample_rate=24000:duration=%d", p.Seconds),
 			"-c:v", x264.Name, "-preset", p.Preset, "-threads", fmt.Sprint(threads), "-pix_fmt", "yuv420p", "-g", fmt.Sprint(p.FPS),
-			"-c:a", "aac", "-f", "mp4", "file:" + path},
+			"-c:a", "aac", "-f", "mp4", "file:" + path}),
 		stdout: io.Discard,
 		limits: childLimits{wall: r.limits.Wall, cpu: r.limits.Wall, memory: r.limits.memoryFor(threads)},
 	})

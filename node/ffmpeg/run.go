@@ -115,7 +115,7 @@ func (r *Runner) run(ctx context.Context, m invocation, progress func(Progress))
 	res, err := runFed(ctx, m.feeder, child{
 		path:    r.tools.FFmpeg,
 		launch:  r.encoding,
-		args:    r.tools.dialect.translate(m.args),
+		args:    r.tools.dialect.translate(r.tools.forEncoders(m.args)),
 		dir:     m.dir,
 		own:     true,
 		reads:   m.inputs,
@@ -208,7 +208,7 @@ var symptoms = []struct {
 	{"Permission denied", Busy, msgHindered},
 	{"Too many open files", Busy, msgHindered},
 	{"Stale file handle", Busy, msgHindered},
-	{"Unknown encoder", NoEncoder, "FFmpeg on this node lacks a required encoder."},
+	{"Unknown encoder", NoEncoder, "FFmpeg on this node lacks a required encoder. " + installHint},
 	{"Invalid data found", Damaged, ""},
 	{"Error while decoding", Damaged, ""},
 	{"Error submitting packet to decoder", Damaged, ""},
@@ -240,6 +240,9 @@ func failure(res outcome, log string, last Progress, cpu time.Duration) error {
 		return unstartedError(log)
 	case res.signaled() && !crashes(res.state): // for example by a service manager that stops the node
 		return &Error{Kind: Busy, Msg: msgHindered, Log: res.state + "\n" + log}
+	}
+	if msg := missingDecoder(res.stderr); msg != "" {
+		return &Error{Kind: NoDecoder, Msg: msg, Log: log}
 	}
 	crash := crashes(res.state)
 	for _, s := range symptoms {

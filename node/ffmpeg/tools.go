@@ -75,6 +75,9 @@ func Locate(ctx context.Context, ffmpeg, ffprobe string) (Tools, error) {
 	if t.Encoders = parseEncoders(out); fingerprints {
 		t.Encoders = slices.Sorted(slices.Values(append(t.Encoders, chromaprint)))
 	}
+	if t.usesOpenH264() && !openH264Works(ctx, t) {
+		t.Encoders = slices.DeleteFunc(t.Encoders, func(name string) bool { return name == openH264 })
+	}
 	t.Free = checkSandbox(ctx, t)
 	t.env = startEnv(ctx, t.FFmpeg, t.FFprobe)
 	t.dialect, err = dialectOf(ctx, t)

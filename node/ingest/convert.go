@@ -29,8 +29,8 @@ func (l *Importer) Convert(ctx context.Context, item state.Media, ask state.Conv
 	if err != nil {
 		return state.Job{}, 0, userError(err)
 	}
-	if c.to.UsesHardware() && l.lacksEncoders(c.needs) { // the job would wait forever
-		return state.Job{}, 0, state.InvalidField("options.encoder", "no node of this mesh has a hardware encoder for this codec: omit this option")
+	if err := l.fitEncoders(c); err != nil {
+		return state.Job{}, 0, err
 	}
 	name, err := outputName(ask.Name, c.to.Format().Name)
 	if err != nil {
@@ -93,14 +93,6 @@ func outputName(name, format string) (string, error) {
 	return name, nil
 }
 
-// lacksEncoders reports whether it is known that no node has all the encoders in needs.
-func (l *Importer) lacksEncoders(needs uint64) bool {
-	if l.cfg.Encoders == nil {
-		return false
-	}
-	return !slices.ContainsFunc(l.cfg.Encoders(), func(has uint64) bool { return has == 0 || needs&^has == 0 })
-}
-
 // A conversion is a validated conversion request and the tasks planned for it.
 type conversion struct {
 	info   media.Info
@@ -144,7 +136,7 @@ func (l *Importer) plan(ctx context.Context, item *state.Media, c *conversion) e
 	if l.cfg.Slots != nil {
 		slots = l.cfg.Slots()
 	}
-	if c.whole = c.to.WhyUnsplit(c.info, rate, slots); c.whole == "" && c.to.Format().Kind == media.Video {
+	if c.whole = cmp.Or(c.to.WhyUnsplit(c.info, rate, slots), c.whole); c.whole == "" && c.to.Format().Kind == media.Video {
 		x, err := l.indexOf(ctx, item)
 		switch {
 		case ctx.Err() != nil:

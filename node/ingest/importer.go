@@ -31,6 +31,7 @@ type Config struct {
 	Intake   BlobWriter
 	FFmpeg   Prober                                                                             // nil if this node has no FFmpeg
 	Convert  func(context.Context, ffmpeg.Params, func(ffmpeg.Progress)) (ffmpeg.Report, error) // nil if this node has no FFmpeg
+	Absent   func() []uint64                                                                    // like Encoders for the other nodes, which may convert later; may be nil
 	Encoders func() []uint64                                                                    // encoder bit set of each converting node, 0 if it reports none; nil if unknown
 	Slots    func() []int                                                                       // number of concurrent tasks of each converting node; nil if unknown
 	Scratch  string                                                                             // directory for temporary files; emptied at start

@@ -14,12 +14,14 @@ var (
 		"mpeg1video", "mpeg2video", "mpeg4", "msmpeg4v1", "msmpeg4v2", "msmpeg4", "h263", "h263i", "h263p", "flv",
 		"wmv1", "wmv2", "wmv3", "vc1", "vp6", "vp6a", "vp6f", "theora", "mjpeg", "prores", "dnxhd", "dvvideo", "ffv1",
 		"cinepak", "rawvideo",
+		// Fedora and openSUSE have it instead of h264.
+		"libopenh264",
 		// Cameras and video editors, mostly lossless.
 		"huffyuv", "ffvhuff", "utvideo", "qtrle", "png", "v210", "v308", "v408", "v410", "r210", "ayuv", "cfhd", "jpeg2000", "libopenjpeg", "aic", "lagarith",
 		// Codecs older than H.264.
 		"svq1", "svq3", "rpza", "smc", "msvideo1", "msrle", "indeo3", "indeo4", "indeo5", "rv10", "rv20", "rv30", "rv40"}
 
-	AudioDecoders = []string{"aac", "aac_latm", "mp3float", "mp3", "mp2float", "mp2", "mp1float", "mp1", "vorbis",
+	AudioDecoders = []string{"aac", "libfdk_aac", "aac_latm", "mp3float", "mp3", "mp2float", "mp2", "mp1float", "mp1", "vorbis",
 		"libvorbis", "opus", "libopus", "flac", "alac", "ac3", "eac3", "dca", "truehd", "mlp", "wmav1", "wmav2", "wmapro",
 		"speex", "libspeex", "amrnb", "amrwb", "adpcm_ima_wav", "adpcm_ima_qt", "adpcm_ms", "adpcm_swf", "nellymoser", "gsm_ms",
 		"pcm_u8", "pcm_s8", "pcm_s16le", "pcm_s16be", "pcm_s24le", "pcm_s24be", "pcm_s32le", "pcm_s32be",

@@ -61,6 +61,8 @@ type Config struct {
 	Slots   int // video clips encoded concurrently
 	Threads int // per clip
 
+	Encoders func() map[string]uint64 // returns the encoder bit set of each maker; nil: all have libx264
+
 	Scratch string       // directory for temporary files; emptied at start
 	Shelf   string       // cache directory
 	Keep    int64        // cache size limit in bytes
@@ -218,12 +220,16 @@ func (s *Streams) InProgress() int { return s.jobs.inProgress() }
 // make the part and failed. [errors.ErrUnsupported] means that no node can make it.
 func (s *Streams) Open(ctx context.Context, item state.Media, name, burn string) (blobs.Reader, string, error) {
 	p, ok := parse(name)
-	if !ok || name == indexPart || isRemux(name) || p.isSong() {
+	if !ok || name == indexPart || isRemux(name) || p.isSong() || p.usesOpenH264() {
 		return nil, "", errNoPart
 	}
 	if p.isPlaylist() {
 		text, err := s.writer.write(ctx, item, name, burn)
 		return inMemory{bytes.NewReader(text)}, p.kind(), err
+	}
+	if p.isEncodedVideo() {
+		p.track += s.Variant()
+		name = p.String()
 	}
 	body, err := s.obtain(ctx, item, name, false)
 	if err == nil && p.isClip() && (tracing.GuestOf(ctx) == (tracing.Guest{}) || s.isSequential(item, p)) {
@@ -245,6 +251,7 @@ func (s *Streams) obtain(ctx context.Context, item state.Media, name string, ahe
 	}
 	p, _ := parse(name)
 	var failed []error
+	var lacking error
 	began := time.Now()
 	for _, node := range s.nodesFor(item, name) {
 		get, from := s.fetchFromPeer, FromPeer
@@ -257,12 +264,19 @@ func (s *Streams) obtain(ctx context.Context, item state.Media, name string, ahe
 			s.recordTiming(item.Content.Blob.Ref, p, began)
 			return body, nil
 		}
+		if told := (*state.Error)(nil); errors.As(err, &told) && told.Kind == lacksCodec {
+			lacking = &state.Error{Kind: state.NotMedia, Msg: told.Msg}
+			continue
+		}
 		// A node on an older release cannot make songs in Opus or AAC.
 		older := node != s.cfg.Node && p.isSong() && errors.Is(err, errNoPart)
 		if final := (*state.Error)(nil); ctx.Err() != nil || errors.As(err, &final) && final.Kind != state.Internal && !older {
 			return nil, err
 		}
 		failed = append(failed, err)
+	}
+	if len(failed) == 0 && lacking != nil {
+		return nil, lacking
 	}
 	if len(failed) == 0 {
 		return nil, fmt.Errorf("no node can create stream parts: %w", errors.ErrUnsupported)
@@ -290,7 +304,7 @@ func (s *Streams) nodesFor(item state.Media, name string) []string {
 		name = part{track: strings.TrimSuffix(p.track, introMark), file: p.file}.String()
 	}
 	place := blobs.RefOf([]byte(item.Content.Blob.Ref.String() + " " + runKey(name)))
-	makers := s.cfg.Makers()
+	makers := s.makersOf(name)
 	if s.cfg.Nearest != nil {
 		makers = s.cfg.Nearest(item, makers)
 	}
@@ -411,6 +425,9 @@ func (s *Streams) failed(ctx context.Context, log *slog.Logger, err error) error
 		return err
 	}
 	log.WarnContext(ctx, "cannot create a stream part", "err", err, "detail", told.Log)
+	if told.Kind == ffmpeg.NoEncoder || told.Kind == ffmpeg.NoDecoder {
+		return &state.Error{Kind: lacksCodec, Msg: told.Msg}
+	}
 	if told.Permanent() {
 		return &state.Error{Kind: state.NotMedia, Msg: told.Msg}
 	}

@@ -36,10 +36,12 @@ func (m *videoMaker) make(ctx context.Context, item state.Media, part string, ke
 		return err
 	}
 	name, file, _ := strings.Cut(part, "/")
-	q, ok := p.quality(name)
+	public, openH264 := strings.CutSuffix(name, openH264Mark)
+	q, ok := p.quality(public)
 	if !ok {
 		return errNoPart
 	}
+	q.name, q.view.OpenH264 = name, openH264
 	if file == "init.mp4" {
 		made, err := m.run(ctx, &p, media.Segment{To: 1}, q.view)
 		if errors.Is(err, ffmpeg.ErrDamaged) {

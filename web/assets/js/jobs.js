@@ -34,6 +34,7 @@ import { List } from './store.js';
  * @property {number} [attempt]
  * @property {number} [segments]
  * @property {number} [queue_position]
+ * @property {string} [waiting_reason]
  * @property {number} [duration_seconds]
  * @property {number} [input_size_bytes]
  * @property {number} [output_size_bytes]
@@ -93,12 +94,12 @@ export function applyJobEvent(job) {
 
 /**
  * Updates the queue positions of pending jobs. These change without a job event.
- * @param {{positions?: Record<string, number>}} data
+ * @param {{positions?: Record<string, number>, waiting?: Record<string, string>}} data
  */
-export function applyQueueEvent({ positions = {} }) {
+export function applyQueueEvent({ positions = {}, waiting = {} }) {
   for (const [id, place] of Object.entries(positions)) {
     const job = jobs.of(id)?.peek();
-    if (job?.status === 'pending') jobs.put({ ...job, queue_position: place });
+    if (job?.status === 'pending') jobs.put({ ...job, queue_position: place, waiting_reason: waiting[id] });
   }
 }
 

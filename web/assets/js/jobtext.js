@@ -37,9 +37,9 @@ export function headway(job) {
   return words;
 }
 
-/** Notes on a job: why it was redone or not split into segments, and what its output lacks. */
+/** Notes on a job: why it waits, was redone or was not split into segments, and what its output lacks. */
 export function remarks(job) {
-  const said = [];
+  const said = job.waiting_reason ? [job.waiting_reason] : [];
   if (job.redone_reason) said.push(t('jobs.redoneWhy', { reason: job.redone_reason }));
   else if (job.whole_reason) said.push(t('jobs.wholeWhy', { reason: job.whole_reason }));
   return [...said, ...(job.notes ?? [])];

@@ -1,0 +1,24 @@
+package jobs
+
+import "malla/cluster/state"
+
+// WaitingReasons returns a function that says why no node can run a job, or "". It remembers the
+// nodes' encoders, so use it for one answer only.
+func (s *Server) WaitingReasons(view *state.View) func(*state.Job) string {
+	known := map[uint64]string{} // needs -> reason
+	return func(j *state.Job) string {
+		if s.Missing == nil || j.Ended() {
+			return ""
+		}
+		for k := range view.TasksOf(j.ID) {
+			if k.State != state.Waiting {
+				continue
+			}
+			if _, ok := known[k.Needs]; !ok {
+				known[k.Needs] = s.Missing(k.Needs)
+			}
+			return known[k.Needs] // all tasks of a job need the same
+		}
+		return ""
+	}
+}

@@ -1,0 +1,32 @@
+package ffmpeg
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestOpenH264MayDecode(t *testing.T) {
+	for _, list := range []string{probeList, convertList, subtitledList, previewDecoders} {
+		if !slices.Contains(strings.Split(list, ","), openH264) {
+			t.Errorf("%s is not in %s", openH264, list)
+		}
+	}
+}
+
+func TestOpenH264GetsItsOwnOptions(t *testing.T) {
+	for given, want := range map[string]string{
+		"libx264 -crf 20 -preset slow -f mp4":                            "libopenh264 -profile:v:0 high -g:v:0 250 -qmin:v:0 20 -qmax:v:0 20 -f mp4",
+		"libx264 -b:v 1M -pass 2 -passlogfile pass -profile:v baseline":  "libopenh264 -profile:v:0 constrained_baseline -g:v:0 250 -qmin:v:0 1 -qmax:v:0 51 -b:v 1M",
+		"libx264 -crf 23 -g 9999 -maxrate 800 -x264-params stitchable=1": "libopenh264 -profile:v:0 high -g:v:0 9999 -qmin:v:0 23 -qmax:v:0 51 -b:v 800",
+		"libvpx -crf 20": "libvpx -crf 20",
+	} {
+		args := strings.Fields(given)
+		if got := strings.Join(Tools{Encoders: []string{openH264}}.forEncoders(args), " "); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+		if got := (Tools{Encoders: []string{openH264, x264.Name}}).forEncoders(args); !slices.Equal(got, args) {
+			t.Errorf("with libx264: got %q, want no change", got)
+		}
+	}
+}
