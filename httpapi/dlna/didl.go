@@ -84,7 +84,7 @@ func (d *didl) resource(m *state.Media, f format, address, more string) {
 	if m.Content.Duration > 0 {
 		fmt.Fprintf(&d.b, ` duration="%s"`, formatDuration(m.Content.Duration))
 	}
-	for s := range m.Content.Streams.All() {
+	for s := range library.Tracks(m) {
 		if s.Type == "video" && !f.transcoded && s.Width > 0 {
 			fmt.Fprintf(&d.b, ` resolution="%dx%d"`, s.Width, s.Height)
 			break

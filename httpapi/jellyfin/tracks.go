@@ -24,7 +24,7 @@ type track struct {
 }
 
 func (c *call) tracksOf(m *state.Media) (all []track) {
-	for s := range m.Content.Streams.All() {
+	for s := range library.Tracks(m) {
 		all = append(all, track{Stream: s})
 	}
 	for _, s := range library.Subtitles(c.View(), m) { // all formats are sent as SubRip, which every app reads

@@ -57,7 +57,7 @@ func (c call) episodeOf(m *state.Media) (e episode, ok bool) {
 
 // hasOnly reports whether all video and audio streams of an item use the given codecs.
 func hasOnly(m *state.Media, film, sound string) bool {
-	for s := range m.Content.Streams.All() {
+	for s := range library.Tracks(m) {
 		if s.Type == "video" && s.Codec != film || s.Type == "audio" && s.Codec != sound {
 			return false
 		}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"malla/cluster/state"
+	"malla/node/library"
 )
 
 const pointsPerStar = 20 // points per Subsonic star, on the rating scale from 1 to 100
@@ -29,7 +30,7 @@ func (c *Call) song(name string, m *state.Media) *Element {
 		kind, album, artist, parent, of, title = "video", "", s.Artist, "", nil, c.User.Title(m)
 	}
 	var sound state.Stream
-	for one := range m.Content.Streams.All() {
+	for one := range library.Tracks(m) {
 		if one.Type == "audio" {
 			sound = one
 			break

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"malla/cluster/state"
+	"malla/node/library"
 )
 
 // A Transcoding holds the transcoding options that an app requests for a song.
@@ -51,7 +52,7 @@ func TranscodingOf(m *state.Media, args url.Values) Transcoding {
 }
 
 func codecOf(m *state.Media) string {
-	for s := range m.Content.Streams.All() {
+	for s := range library.Tracks(m) {
 		if s.Type == "audio" {
 			return s.Codec
 		}
@@ -62,7 +63,7 @@ func codecOf(m *state.Media) string {
 // kilobits returns the audio bit rate of a file in kbit/s.
 func kilobits(m *state.Media) int {
 	rate := m.Content.BitRate
-	for s := range m.Content.Streams.All() {
+	for s := range library.Tracks(m) {
 		if s.Type == "audio" && s.BitRate > 0 {
 			rate = s.BitRate // excludes video and cover art
 			break

@@ -37,7 +37,7 @@ func (c *Call) getVideoInfo() (*Element, error) {
 	for _, one := range library.Captions(c.User.View(), &m) {
 		captions = append(captions, el("captions", "id", one.Part, "name", one.Name))
 	}
-	for s := range m.Content.Streams.All() {
+	for s := range library.Tracks(&m) {
 		if s.Type == "audio" {
 			sounds = append(sounds, el("audioTrack", "id", strconv.Itoa(s.Index), "name", cmp.Or(s.Title, s.Language, s.Codec), "languageCode", omitZero(s.Language)))
 		}

@@ -30,6 +30,11 @@ func (r *Runner) encode(ctx context.Context, p Params, progress func(Progress)) 
 	if err != nil {
 		return Report{}, err
 	}
+	p, removeJoined, err := r.withJoinedInput(ctx, p)
+	defer removeJoined()
+	if err != nil {
+		return Report{}, err
+	}
 	if p, err = r.withSourceData(ctx, p); err != nil {
 		return Report{}, err
 	}

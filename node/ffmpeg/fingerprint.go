@@ -30,6 +30,11 @@ func (r *Runner) Fingerprint(ctx context.Context, v InputFile, seconds float64) 
 	if err := v.check(); err != nil {
 		return nil, err
 	}
+	v, removeJoined, err := r.joinedFile(ctx, v)
+	defer removeJoined()
+	if err != nil {
+		return nil, err
+	}
 	sound, ok := v.Info.Audio()
 	if !ok {
 		return nil, &Error{Kind: Unfit, Msg: "The file has no audio."}

@@ -55,7 +55,7 @@ func nonVideoArgs(p Params, s Conversion, c StreamMap) []string {
 		args = append(args, audioArgs(p.Info, c.Sounds, s)...)
 	}
 	args = append(args, subtitleArgs(c)...)
-	args = append(args, partArgs(s, c)...)
+	args = append(args, partArgs(p.Info, s, c)...)
 	for _, font := range c.Fonts {
 		args = append(args, "-map", streamSpec(font))
 	}

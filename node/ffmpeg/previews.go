@@ -50,6 +50,11 @@ func (r *Runner) Look(ctx context.Context, v InputFile) (PreviewData, error) {
 	if err := v.check(); err != nil {
 		return PreviewData{}, err
 	}
+	v, removeJoined, err := r.joinedFile(ctx, v)
+	defer removeJoined()
+	if err != nil {
+		return PreviewData{}, err
+	}
 	covers := coversOf(v.Info)
 	var all PreviewData
 	song, ok, err := r.findHiddenCover(ctx, v)
@@ -129,7 +134,7 @@ func (r *Runner) decodePreviews(ctx context.Context, v InputFile, g previewPlan)
 	sound := &peaks{}
 	limits := childLimits{wall: r.limits.Wall, stall: r.limits.Stall, cpu: g.cpu(v.Info), memory: r.newInvocation(Params{Info: v.Info, Threads: 1}, nil).memory, file: maxPreviewBytes, files: MaxInputFiles + maxOpenFiles, urgency: v.Urgency}
 	res, err := runChild(ctx, child{
-		path: r.tools.FFmpeg, launch: r.tools.launch(), dir: v.Dir, args: r.tools.dialect.translate(g.args(v)),
+		path: r.tools.FFmpeg, launch: r.tools.launch(), dir: v.Dir, args: r.tools.dialect.translate(mergeChannels(v.Info, g.args(v))),
 		stdout: sound, alive: sound.taken.Load, limits: limits,
 	})
 	s := PreviewData{Every: g.every, Peaks: sound.loudest}

@@ -49,6 +49,9 @@ func (r *Runner) Peek(ctx context.Context, path string) (info media.Info, unsure
 	if info, unsure, err = r.runProbe(ctx, path); err != nil || unsure {
 		return media.Info{}, unsure, err
 	}
+	if spliced, shorter := r.needsReading(path, info); spliced || shorter {
+		return media.Info{}, true, nil
+	}
 	r.completeFile(path, &info)
 	if err := r.policy.Load().Check(info); err != nil {
 		return media.Info{}, false, err
@@ -70,7 +73,13 @@ func (r *Runner) probeFile(ctx context.Context, path string) (media.Info, error)
 	if err != nil {
 		return media.Info{}, err
 	}
-	if unsure {
+	spliced, shorter := r.needsReading(path, info)
+	if spliced {
+		if err := r.describeSpliced(ctx, path, &info); err != nil || info.IsSpliced() {
+			return info, err
+		}
+	}
+	if unsure || shorter {
 		if err := r.measure(ctx, path, &info); err != nil {
 			return media.Info{}, err
 		}

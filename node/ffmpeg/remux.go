@@ -14,7 +14,7 @@ import (
 
 // Remux remuxes the video, audio and subtitles of a file that is not seekable into a seekable
 // Matroska file at p.Output. It takes about as long as copying the file, and ignores p.To. Errors
-// are as for [Runner.Convert].
+// are as for [Runner.Convert]. A spliced file is joined, even if it has no video.
 func (r *Runner) Remux(ctx context.Context, p Params) (Report, error) {
 	p, err := r.checkPolicy(p)
 	if err != nil {
@@ -24,6 +24,9 @@ func (r *Runner) Remux(ctx context.Context, p Params) (Report, error) {
 		return Report{}, err
 	}
 	p.Threads = 1
+	if p.Info.IsSpliced() {
+		return r.joinSpliced(ctx, p)
+	}
 	args, err := remuxArgs(p)
 	if err != nil {
 		return Report{}, err
@@ -74,6 +77,8 @@ func remuxArgs(p Params) ([]string, error) {
 		args = append(args, "-map", streamSpec(s))
 		if codec := matroskaLacks[s.Codec]; codec != "" {
 			args = append(args, "-c:"+strconv.Itoa(n), codec)
+		} else if s.Merged > 0 {
+			args = append(args, "-c:"+strconv.Itoa(n), flac.encoder)
 		}
 		if languageName.MatchString(s.Language) {
 			args = append(args, "-metadata:s:"+strconv.Itoa(n), "language="+s.Language)

@@ -18,7 +18,7 @@ type Copying struct {
 // format support them, and no option changes them. It is pure.
 func (s Conversion) copies(info media.Info) Copying {
 	s = s.withBitDepth(info)
-	if s.copy == copyNever || info.Estimated {
+	if s.copy == copyNever || info.Estimated || info.IsSpliced() {
 		return Copying{}
 	}
 	same := both
@@ -71,7 +71,7 @@ func copiesAudio(info media.Info, s Conversion) bool {
 		return false
 	}
 	for _, sound := range sounds {
-		if sound.Codec != s.audio.codec || sound.Channels > s.audio.maxChannels || !widelyPlayable(sound) {
+		if sound.Merged > 0 || sound.Codec != s.audio.codec || sound.Channels > s.audio.maxChannels || !widelyPlayable(sound) {
 			return false
 		}
 	}

@@ -54,7 +54,7 @@ func (s Conversion) mapStreams(info media.Info) StreamMap {
 	for _, st := range info.Streams {
 		switch st.Type {
 		case "subtitle":
-			if encoder := r.encoderOf(st.Codec); encoder != "" && len(c.Subtitles) < maxSubtitles {
+			if encoder := r.encoderOf(st.Codec); encoder != "" && st.Unused == "" && len(c.Subtitles) < maxSubtitles {
 				c.Subtitles = append(c.Subtitles, Subtitle{st, encoder})
 			}
 		case "attachment":

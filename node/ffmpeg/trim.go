@@ -64,17 +64,41 @@ func boundArgs(p Params, s Conversion) []string {
 	if s.to != 0 {
 		end = min(end, micro(s.to-s.from+boundSlack))
 	}
+	if last := s.recordingEnd(p.Info); last > 0 {
+		end = min(end, last)
+	}
 	return append(args, "-t", number(end))
+}
+
+// recordingEnd returns the second of the output at which subtitles and chapters that outlast the
+// recording are cut off, or 0 if there are none.
+func (s Conversion) recordingEnd(info media.Info) float64 {
+	const slack = 0.25 // a measured duration lacks the last frames
+	if !info.Main().Outlasted {
+		return 0
+	}
+	late := 0.0 // the file may begin with a subtitle
+	if info.Container != media.MPEGTS {
+		late = max(0, info.StartTime())
+	}
+	return micro(late + info.Duration - s.from + slack)
 }
 
 // partArgs returns the arguments that drop subtitles that cross either end of the requested range.
 // ffmpeg keeps their times, so one that begins earlier would shift the whole output, and one that
-// ends later would lengthen it.
-func partArgs(s Conversion, c StreamMap) []string {
+// ends later would lengthen it. Subtitles that outlast the recording are shortened.
+func partArgs(info media.Info, s Conversion, c StreamMap) []string {
 	var args []string
 	for i, sub := range c.Subtitles {
+		var filters []string
 		if outside := s.outside(sub); outside != "" {
-			args = append(args, "-bsf:s:"+strconv.Itoa(i), "noise=drop="+outside)
+			filters = append(filters, "noise=drop="+outside)
+		}
+		if end := s.recordingEnd(info); end > 0 && s.to == 0 {
+			filters = append(filters, shortenFilter+`clip(`+number(end)+`/TB-PTS\,0\,DURATION)`)
+		}
+		if filters != nil {
+			args = append(args, "-bsf:s:"+strconv.Itoa(i), strings.Join(filters, ","))
 		}
 	}
 	return args

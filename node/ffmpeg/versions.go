@@ -24,6 +24,10 @@ const (
 	// noQueue disables that thread.
 	noQueue = "0"
 
+	// shortenFilter begins the last bitstream filter of a list, which sets the duration of packets.
+	// FFmpeg cannot do that before 5.1.
+	shortenFilter = "setts=duration="
+
 	// asRGB is the filter that reinterprets the planes of a frame as red, green and blue, in that
 	// order. asRGBOld is its syntax before FFmpeg 5.1.
 	asRGB    = "mergeplanes=format=gbrp16le:map0p=1:map1p=2:map2p=0"
@@ -66,6 +70,9 @@ func (d dialect) translate(args []string) []string {
 	for i, arg := range args {
 		if d.useVsync {
 			args[i] = strings.ReplaceAll(arg, asRGB, asRGBOld)
+			if before, _, ok := strings.Cut(arg, shortenFilter); ok && i > 0 && strings.HasPrefix(args[i-1], "-bsf") {
+				args[i] = before + "null"
+			}
 		}
 		switch {
 		case arg == fpsModeFlag && d.useVsync:

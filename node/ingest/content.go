@@ -16,6 +16,7 @@ func Describe(blob blobs.Blob, info media.Info) state.Content {
 	}
 	var streams []state.Stream
 	for _, s := range info.Streams {
+		s = s.AsStored()
 		kind := s.Type
 		if s.Cover {
 			kind = coverStream
@@ -83,7 +84,7 @@ func InfoOf(c state.Content) media.Info {
 			st.PixFmt, st.Samples = "", s.PixFmt
 		}
 		st.Width, st.Height = st.Size() // undo the rotation to get the stored size
-		info.Streams = append(info.Streams, st)
+		info.Streams = append(info.Streams, st.AsHeard())
 	}
 	return info
 }

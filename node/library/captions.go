@@ -21,7 +21,7 @@ func Captions(v *state.View, film *state.Media) (all []Caption) {
 	for _, s := range Subtitles(v, film) {
 		all = append(all, Caption{SidecarPart + string(s.File.ID) + captionsFile, cmp.Or(s.Title, s.Language, s.File.Name), &s})
 	}
-	for s := range film.Content.Streams.All() {
+	for s := range Tracks(film) {
 		if s.Type == "subtitle" && slices.Contains(media.TextCodecs, s.Codec) {
 			all = append(all, Caption{"s" + strconv.Itoa(s.Index) + captionsFile, cmp.Or(s.Title, s.Language, "subtitles"), nil})
 		}
@@ -33,7 +33,7 @@ const captionsFile = "/captions.vtt"
 
 // FrameRate returns the frames per second of a video, or 0 if unknown.
 func FrameRate(film *state.Media) float64 {
-	for s := range film.Content.Streams.All() {
+	for s := range Tracks(film) {
 		if s.Type == "video" {
 			return s.FPS
 		}

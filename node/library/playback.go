@@ -34,7 +34,7 @@ func (p Player) Method(m *state.Media, canCopy bool) (method string, reasons []R
 	}
 	method = Remux
 	seen := map[string]bool{} // players take the first stream of each type
-	for s := range m.Content.Streams.All() {
+	for s := range Tracks(m) {
 		if (s.Type == "video" || s.Type == "audio") && !seen[s.Type] && lacks(s.Codec) {
 			reasons = append(reasons, Reason{s.Type, s.Codec})
 			canCopy = canCopy && s.Type != "video"

@@ -75,15 +75,11 @@ type Stream struct {
 }
 
 // Video returns the main video stream: the default one, or else the first.
-func (i Info) Video() (Stream, bool) {
-	return i.pick(func(s Stream) bool {
-		return s.Type == "video" && !s.Cover && Decodable(s.Codec) && s.Width > 0 && s.Height > 0
-	})
-}
+func (i Info) Video() (Stream, bool) { return i.pick(Stream.IsVideo) }
 
 // IsAudio reports whether s is an audio track that can be decoded.
 func (s Stream) IsAudio() bool {
-	return s.Type == "audio" && Decodable(s.Codec) && s.Channels > 0 && s.SampleRate > 0
+	return s.Type == "audio" && s.Unused == "" && Decodable(s.Codec) && s.Channels > 0 && s.SampleRate > 0
 }
 
 // RateFits reports whether the sample rate is within the range of real recordings.
@@ -95,11 +91,13 @@ func (s Stream) RateFits() bool {
 }
 
 // IsText reports whether s is a text subtitle track.
-func (s Stream) IsText() bool { return s.Type == "subtitle" && slices.Contains(TextCodecs, s.Codec) }
+func (s Stream) IsText() bool {
+	return s.Type == "subtitle" && s.Unused == "" && slices.Contains(TextCodecs, s.Codec)
+}
 
 // IsBitmap reports whether s is a bitmap subtitle track.
 func (s Stream) IsBitmap() bool {
-	return s.Type == "subtitle" && slices.Contains(BitmapCodecs, s.Codec)
+	return s.Type == "subtitle" && s.Unused == "" && slices.Contains(BitmapCodecs, s.Codec)
 }
 
 // Cover returns the cover picture, if it is of a type that can be copied.
@@ -153,7 +151,7 @@ func mimeType(c Container, kind MediaKind, brand string) string {
 func (i Info) StartTime() float64 {
 	first := math.Inf(1)
 	for _, s := range i.Streams {
-		if s.IsAudio() || s.Type == "video" && !s.Cover {
+		if s.IsAudio() || s.Type == "video" && !s.Cover && s.Unused == "" {
 			first = min(first, s.Start)
 		}
 	}
@@ -172,6 +170,9 @@ func (i *Info) computeBitRate() {
 
 // SetMeasuredDuration sets the duration in seconds that was measured by reading the whole file.
 func (i *Info) SetMeasuredDuration(seconds float64) {
+	if i.Container != MPEGTS && i.Container != MPEGPS && i.hasSubtitles() && i.Duration > i.StartTime()+seconds+overhang {
+		i.mainTraits().Outlasted = true
+	}
 	i.Duration, i.Estimated, i.Measured = seconds, false, true
 	i.BitRate = 0
 	for n := range i.Streams {

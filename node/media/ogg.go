@@ -159,7 +159,7 @@ func readOgg(w *fileReader) (s headerInfo, ok bool) {
 		return s, false
 	}
 	s.covers = said.covers
-	if s.length, ok = w.lastGranule(first.serial); !ok {
+	if s.length, ok = w.lastGranule(first.serial); !ok || w.isChained() {
 		return s, false
 	}
 	s.audio.Tags, ok = said.labels.kept(vorbisNames)

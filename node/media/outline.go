@@ -242,6 +242,12 @@ func (w *fileReader) outlineDSF(int64) {
 // outlineOgg adds the pages up to the first with audio or video. A comment with a cover may span hundreds
 // of pages (RFC 3533, section 6).
 func (w *fileReader) outlineOgg(at int64) {
+	w.add(at, w.oggHeaders(at)-at+w.first)
+	w.isChained() // adds the spans that it samples
+}
+
+// oggHeaders returns the end of the header pages that start at the given offset.
+func (w *fileReader) oggHeaders(at int64) int64 {
 	pos := at
 	for range maxElements {
 		b := w.readUpTo(pos, 27+255)
@@ -258,5 +264,5 @@ func (w *fileReader) outlineOgg(at int64) {
 			pos += int64(n)
 		}
 	}
-	w.add(at, pos-at+w.first)
+	return pos
 }

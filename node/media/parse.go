@@ -34,8 +34,9 @@ type probeJSON struct {
 		Start    Text            `json:"start_time"`
 		Tags     map[string]Text `json:"tags"`
 	} `json:"format"`
-	Streams  []streamJSON `json:"streams"`
-	Chapters []struct{}   `json:"chapters"`
+	Streams    []streamJSON    `json:"streams"`
+	Chapters   []chapterJSON   `json:"chapters"`
+	Programmes []programmeJSON `json:"programs"`
 }
 
 type streamJSON struct {
@@ -55,6 +56,7 @@ type streamJSON struct {
 	Primaries   Text            `json:"color_primaries"`
 	FPS         Text            `json:"avg_frame_rate"`
 	EvenFPS     Text            `json:"r_frame_rate"`
+	Frames      Text            `json:"nb_frames"`
 	Channels    Text            `json:"channels"`
 	Layout      Text            `json:"channel_layout"`
 	SampleRate  Text            `json:"sample_rate"`
@@ -140,14 +142,16 @@ func (p probeJSON) info(c Container) (Info, error) {
 		seen[*s.Index] = true
 		info.Streams = append(info.Streams, s.stream(c))
 	}
-	preferFrontCover(info.Streams, p.Streams)
-	markMain(info.Streams, p.Streams)
 	if (c == Matroska || c == WebM) && strings.HasPrefix(string(lowered(p.Format.Tags)["encoder"]), "Lavf") {
 		for i := range info.Streams { // FFmpeg writes a stream's end time, other muxers its duration
 			s := &info.Streams[i]
 			s.Duration = max(0, s.Duration-max(0, s.Start))
 		}
 	}
+	info.chooseTracks(p)
+	preferFrontCover(info.Streams, p.Streams)
+	markMain(info.Streams, p.Streams)
+	info.fitDuration(p)
 	collectTags(info.Tags, p.Format.Tags)
 	if c == Ogg { // Ogg stores tags with the stream
 		for i, s := range p.Streams {

@@ -81,7 +81,7 @@ func (s headerInfo) toProbe(size int64) probeJSON {
 	start, length := Rescale(s.start, s.timeBase, Microseconds), cmp.Or(s.duration, Rescale(s.length, s.timeBase, Microseconds))
 	p.Format.Duration = Microseconds.text(length)
 	p.Format.BitRate = intText(int64(float64(size) * 8 * 1e6 / float64(length)))
-	p.Format.Tags, p.Chapters = s.tags, s.chapters
+	p.Format.Tags, p.Chapters = s.tags, make([]chapterJSON, len(s.chapters))
 	if s.video != nil {
 		p.Streams = append(p.Streams, *s.video)
 	}

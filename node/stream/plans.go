@@ -44,14 +44,14 @@ func (s *plans) of(ctx context.Context, item state.Media) (plan, error) {
 		if x, err = s.index(ctx, item); err != nil {
 			return plan{}, err
 		}
-		if x.Unfit != "" {
-			copied, err := s.remux(ctx, item)
-			if err != nil {
-				return plan{}, err
-			}
-			copied.Info.Chapters = info.Chapters // chapters are read from the original
-			info, x, bytes = copied.Info, copied.Index, copied.Blob
+	}
+	if x.Unfit != "" || info.IsSpliced() {
+		copied, err := s.remux(ctx, item)
+		if err != nil {
+			return plan{}, err
 		}
+		copied.Info.Chapters = info.Chapters // chapters are read from the original
+		info, x, bytes = copied.Info, copied.Index, copied.Blob
 	}
 	p := newPlan(info, x)
 	p.blob, p.made = bytes, time.Now()

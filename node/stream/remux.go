@@ -19,7 +19,8 @@ import (
 
 // Some videos are not seekable: transport streams, old containers, damaged files. One node remuxes
 // such a video into a seekable container, and all nodes make clips from that copy. No record
-// references the copy, so it is garbage collected after a day.
+// references the copy, so it is garbage collected after a day. Spliced files get such a copy too,
+// even without video.
 
 // A remuxed describes a remuxed copy of a video.
 type remuxed struct {
@@ -83,8 +84,10 @@ func (m *remuxMaker) make(ctx context.Context, item state.Media, name string, ke
 	if made.Info, err = m.FFmpeg.Probe(ctx, out); err != nil {
 		return fmt.Errorf("check the remuxed video: %w", err)
 	}
-	if made.Index, err = m.FFmpeg.IndexCopy(ctx, out, made.Info); err != nil {
-		return fmt.Errorf("index the remuxed video: %w", err)
+	if made.Info.Kind == media.Video {
+		if made.Index, err = m.FFmpeg.IndexCopy(ctx, out, made.Info); err != nil {
+			return fmt.Errorf("index the remuxed video: %w", err)
+		}
 	}
 	if made.Index.Unfit != "" {
 		return state.Errorf(state.NotMedia, "the video must be converted before it can be played: %s", made.Index.Unfit)

@@ -203,6 +203,7 @@ type songMaker struct {
 	Blobs   Blobs
 	FFmpeg  FrameEncoder
 	Recall  func(state.Content) media.Info
+	Plan    func(context.Context, state.Media) (plan, error)
 	Scratch string // directory for temporary files
 }
 
@@ -223,6 +224,14 @@ func (m *songMaker) make(ctx context.Context, item state.Media, name string, kee
 		return errNoPart
 	}
 	file := blobSource{from: m.Blobs, scratch: m.Scratch, blob: item.Content.Blob, files: ffmpeg.MaxInputFiles}
+	if info.IsSpliced() {
+		joined, err := m.Plan(ctx, item)
+		if err != nil {
+			return err
+		}
+		file.blob, info = joined.blob, joined.info
+		sound, _ = info.Audio()
+	}
 	return file.withInput(ctx, func(in input) error {
 		var clip []byte
 		next := from

@@ -159,7 +159,7 @@ func New(cfg Config) (*Streams, error) {
 		s.maker = &makers{
 			video: &videoMaker{Blobs: cfg.Blobs, FFmpeg: cfg.FFmpeg, Plan: s.plans.of, Scratch: cfg.Scratch, Threads: cfg.Threads},
 			audio: &audioMaker{Blobs: cfg.Blobs, FFmpeg: cfg.FFmpeg, Plan: s.plans.of, Scratch: cfg.Scratch},
-			song:  &songMaker{Blobs: cfg.Blobs, FFmpeg: cfg.FFmpeg, Recall: cfg.Recall, Scratch: cfg.Scratch},
+			song:  &songMaker{Blobs: cfg.Blobs, FFmpeg: cfg.FFmpeg, Recall: cfg.Recall, Plan: s.plans.of, Scratch: cfg.Scratch},
 			texts: &textMaker{Blobs: cfg.Blobs, FFmpeg: cfg.FFmpeg, Plan: s.plans.of, Recall: cfg.Recall, Scratch: cfg.Scratch, Left: cfg.Left},
 			index: indexMaker(cfg.Index),
 			remux: &remuxMaker{Blobs: cfg.Blobs, Intake: cfg.Intake, FFmpeg: cfg.FFmpeg, Recall: cfg.Recall, Scratch: cfg.Scratch, Left: cfg.Left},

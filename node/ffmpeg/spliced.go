@@ -1,0 +1,182 @@
+package ffmpeg
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"math"
+	"os"
+	"path/filepath"
+	"slices"
+	"syscall"
+
+	"malla/node/media"
+)
+
+// A splicedFile is a file that was split into ordinary ones; see [media.Split].
+type splicedFile struct {
+	dir    string // holds the pieces
+	pieces *media.Pieces
+	tracks []splicedTrack // the video first
+	origin float64        // start of a transport stream on the clock of its pieces, in seconds
+}
+
+// A splicedTrack is the pieces of a track, in order.
+type splicedTrack []trackPiece
+
+// A trackPiece is a stream of a piece. Its start counts from the start of the recording.
+type trackPiece struct {
+	media.Stream
+	path string
+}
+
+// joined returns the track in the format that holds all of its pieces.
+func (t splicedTrack) joined() media.Stream {
+	s := slices.MaxFunc(t, func(a, b trackPiece) int { return cmp.Or(a.Width*a.Height-b.Width*b.Height, a.Channels-b.Channels) }).Stream
+	last := t[len(t)-1]
+	s.Start, s.Duration = t[0].Start, micro(last.Start+last.Duration-t[0].Start)
+	for _, p := range t {
+		s.SampleRate, s.Samples = max(s.SampleRate, p.SampleRate), max(s.Samples, p.Samples)
+	}
+	if s.Type == "audio" { // silence comes before a late start
+		s.Start, s.Duration = 0, s.Start+s.Duration
+	}
+	return s
+}
+
+// needsReading reports whether the file at path is not what its headers say, and in which way.
+func (r *Runner) needsReading(path string, info media.Info) (spliced, shorter bool) {
+	defer r.recoverParser()
+	f, err := os.Open(path)
+	if err != nil {
+		return false, false // a later read will report the error
+	}
+	defer f.Close()
+	return media.LooksSpliced(f, info), media.EndsWithSubtitles(f, info)
+}
+
+// describeSpliced corrects the description of a file that looks spliced. It needs as much space as
+// the file, in the same folder. If splitting does not help, info stays as it is.
+func (r *Runner) describeSpliced(ctx context.Context, path string, info *media.Info) error {
+	f, err := r.splitFile(ctx, []string{path}, filepath.Dir(path), *info)
+	defer os.RemoveAll(f.dir)
+	if told := (*Error)(nil); errors.As(err, &told) && told.Kind == Damaged {
+		return nil
+	}
+	if err != nil || info.Container == media.Ogg && len(f.pieces.All) == 1 {
+		return err
+	}
+	var tracks []media.Stream
+	for _, t := range f.tracks {
+		tracks = append(tracks, t.joined())
+	}
+	info.SetJoinedTracks(tracks, f.pieces)
+	return nil
+}
+
+// splitFile splits the concatenation of paths into a new folder in parent, and probes the pieces.
+// The caller removes that folder, also after an error.
+func (r *Runner) splitFile(ctx context.Context, paths []string, parent string, info media.Info) (f splicedFile, err error) {
+	if f.dir, err = os.MkdirTemp(parent, "pieces-"); err != nil {
+		return f, fmt.Errorf("working folder: %w", err)
+	}
+	switch err := r.writePieces(ctx, paths, info, &f); {
+	case errors.Is(err, syscall.ENOSPC):
+		return f, &Error{Kind: DiskFull, Msg: "This node does not have enough free space to read the file."}
+	case errors.Is(err, media.ErrPieces):
+		return f, &Error{Kind: Damaged, Msg: "The tracks of the file change too often."}
+	case err != nil:
+		return f, fmt.Errorf("split the file: %w", err)
+	case f.pieces != nil:
+		if err := r.probePieces(ctx, info.Container, &f); err != nil {
+			return f, err
+		}
+	}
+	if !slices.ContainsFunc(f.tracks, func(t splicedTrack) bool { return t[0].Type == string(info.Kind) }) {
+		return f, &Error{Kind: Damaged, Msg: "Nothing in the file could be decoded."}
+	}
+	return f, nil
+}
+
+func (f *splicedFile) piecePath(n int) string { return filepath.Join(f.dir, fmt.Sprint("piece", n)) }
+
+func (r *Runner) writePieces(ctx context.Context, paths []string, info media.Info, f *splicedFile) (err error) {
+	defer r.recoverParser()
+	var files []io.Reader
+	for _, path := range paths {
+		file, err := os.Open(path)
+		if err != nil {
+			return err
+		}
+		defer file.Close()
+		defer context.AfterFunc(ctx, func() { file.Close() })()
+		files = append(files, file)
+	}
+	f.pieces, err = media.Split(io.MultiReader(files...), info, func(n int) (io.WriteCloser, error) {
+		file, err := os.Create(f.piecePath(n))
+		if err != nil {
+			return nil, err
+		}
+		return bufferedFile{bufio.NewWriterSize(file, 64<<10), file}, nil
+	})
+	return cmp.Or(ctx.Err(), err)
+}
+
+type bufferedFile struct {
+	*bufio.Writer
+	file *os.File
+}
+
+func (f bufferedFile) Close() error { return errors.Join(f.Flush(), f.file.Close()) }
+
+// probePieces sorts the streams of the pieces into tracks. It skips pieces that cannot be read.
+func (r *Runner) probePieces(ctx context.Context, c media.Container, f *splicedFile) error {
+	tracks := map[string]map[int]splicedTrack{"video": {}, "audio": {}, "subtitle": {}} // type -> number -> track
+	var elapsed float64
+	f.origin = math.Inf(1)
+	for n, piece := range f.pieces.All {
+		path := f.piecePath(n)
+		if piece.Subtitles.Type != "" {
+			tracks["subtitle"][piece.Track] = splicedTrack{{piece.Subtitles, path}}
+			continue
+		}
+		info, ok := r.skimFile(path)
+		if !ok {
+			var err error
+			info, _, err = r.runProbe(ctx, path)
+			if told := (*Error)(nil); errors.As(err, &told) && (told.Kind == NotMedia || told.Kind == Refused) && !told.HitLimit() {
+				continue
+			}
+			if err != nil {
+				return err
+			}
+		}
+		counts, begin := map[string]int{}, elapsed
+		for _, s := range info.Streams {
+			if !s.IsAudio() && !s.IsVideo() {
+				continue
+			}
+			if c == media.Ogg {
+				s.Start += begin - info.StartTime()
+				elapsed = max(elapsed, s.Start+s.Duration)
+			}
+			number := piece.Track + counts[s.Type]
+			counts[s.Type]++
+			tracks[s.Type][number], f.origin = append(tracks[s.Type][number], trackPiece{s, path}), min(f.origin, s.Start)
+		}
+	}
+	for _, kind := range []string{"video", "audio", "subtitle"} {
+		for _, number := range slices.Sorted(maps.Keys(tracks[kind])) {
+			t := tracks[kind][number]
+			for i := range t {
+				t[i].Start = micro(max(0, t[i].Start-f.origin))
+			}
+			f.tracks = append(f.tracks, t)
+		}
+	}
+	return nil
+}

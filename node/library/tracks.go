@@ -1,0 +1,32 @@
+package library
+
+import (
+	"iter"
+
+	"malla/cluster/state"
+	"malla/node/media"
+)
+
+// Tracks yields the streams of an item as they are played. Those that are not part of the recording,
+// such as another station's, have the type "data". Index is the track's number in the item's HLS
+// stream.
+func Tracks(m *state.Media) iter.Seq[state.Stream] {
+	return func(yield func(state.Stream) bool) {
+		// A remuxed copy has the video first, and only tracks that can be played.
+		remuxed, next := m.Content.Kind == "video" && media.Container(m.Content.Container).Uncuttable() != "", 1
+		for s := range m.Content.Streams.All() {
+			t := media.Stream{Type: s.Type, Codec: s.Codec, Channels: s.Channels, Layout: s.Layout, SampleRate: s.SampleRate, Traits: media.DecodeTraits(s.Traits)}.AsHeard()
+			s.Channels, s.Layout = t.Channels, t.Layout
+			if t.Unused != "" {
+				s = state.Stream{Type: "data", Codec: s.Codec, Index: s.Index}
+			}
+			if remuxed && (t.IsAudio() || t.IsText() || t.IsBitmap()) {
+				s.Index = next
+				next++
+			}
+			if !yield(s) {
+				return
+			}
+		}
+	}
+}

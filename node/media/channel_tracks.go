@@ -1,0 +1,82 @@
+package media
+
+import (
+	"slices"
+	"strings"
+)
+
+// Professional cameras and editors store each audio channel as a track of its own.
+
+// mergedLayouts maps a number of merged tracks to their channel layout.
+var mergedLayouts = map[int]string{2: "stereo", 6: "5.1", 8: "7.1"}
+
+// AsHeard returns s with the channels of all the tracks that are merged into it.
+func (s Stream) AsHeard() Stream {
+	if s.Merged > 0 {
+		s.Channels, s.Layout = s.Merged, mergedLayouts[s.Merged]
+	}
+	return s
+}
+
+// AsStored is the inverse of [Stream.AsHeard]. It stays true if the traits are dropped.
+func (s Stream) AsStored() Stream {
+	if s.Merged > 0 {
+		s.Channels, s.Layout = 1, ""
+	}
+	return s
+}
+
+// mergeChannels turns mono tracks that belong together into one track.
+func (i *Info) mergeChannels(p probeJSON) {
+	if i.Container != MXF && i.Container != MOV {
+		return
+	}
+	professional := i.Container == MXF || p.Format.Tags["major_brand"] == "XAVC" ||
+		slices.ContainsFunc(i.Streams, func(s Stream) bool { return s.Codec == Timecode || s.Codec == "prores" || s.Codec == "dnxhd" })
+	for rest := i.Streams; len(rest) > 0; {
+		run := monoRun(rest)
+		size := labelledChannels(run)
+		if size == 0 && professional && len(run) > 1 {
+			if size = 2; len(run) == 6 && !slices.ContainsFunc(i.Streams, func(s Stream) bool { return s.Merged > 0 }) {
+				size = 6 // any other number means pairs, of which the first is the mix (EBU R 123)
+			}
+		}
+		if size > 0 {
+			run[0].Merged = size
+			run[0] = run[0].AsHeard()
+			for n := 1; n < size; n++ {
+				run[n].Unused = Channel
+			}
+		}
+		rest = rest[max(1, size):]
+	}
+}
+
+// monoRun returns the leading streams that are uncompressed mono tracks of one format and language.
+func monoRun(all []Stream) []Stream {
+	first := all[0]
+	for n, s := range all {
+		if !s.IsAudio() || s.IsExtra() || s.Channels != 1 || !strings.HasPrefix(s.Codec, "pcm_") || s.Index != first.Index+n ||
+			s.Codec != first.Codec || s.SampleRate != first.SampleRate || s.Language != first.Language ||
+			s.Start != first.Start || max(s.Duration-first.Duration, first.Duration-s.Duration) > 0.1 {
+			return all[:n]
+		}
+	}
+	return all
+}
+
+// labelledChannels returns how many leading tracks name different loudspeakers of one layout, or 0.
+func labelledChannels(run []Stream) int {
+	isLeft := func(s Stream) bool { return strings.HasSuffix(s.Layout, "(FL)") || strings.HasSuffix(s.Layout, "(DL)") }
+	if len(run) == 0 || !isLeft(run[0]) {
+		return 0
+	}
+	n := 1
+	for n < len(run) && run[n].Layout != "" && !isLeft(run[n]) && !slices.ContainsFunc(run[:n], func(s Stream) bool { return s.Layout == run[n].Layout }) {
+		n++
+	}
+	for n > 0 && mergedLayouts[n] == "" {
+		n--
+	}
+	return n
+}
