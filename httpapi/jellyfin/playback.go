@@ -73,7 +73,7 @@ func (c *call) sourceOf(m *state.Media, tracks []track, ask *playbackRequest) ob
 	bitmap := subtitleAt >= 0 && !subtitle.isText()
 	limit := int64(min(max(*cmp.Or(ask.MaxStreamingBitrate, &profile.MaxStreamingBitrate), 0), maxBitrate))
 	direct := *cmp.Or(ask.EnableDirectPlay, new(true)) && (limit == 0 || m.Content.BitRate <= limit) &&
-		profile.plays(containerNames(m), video, audio) && (!bitmap || profile.readsEmbedded(subtitle))
+		!library.NeedsStream(m) && profile.plays(containerNames(m), video, audio) && (!bitmap || profile.readsEmbedded(subtitle))
 
 	streams := make([]object, len(tracks))
 	for i, t := range tracks {

@@ -43,6 +43,7 @@ type Item struct {
 	Kind     string  `json:"kind"`
 	Type     string  `json:"type"`
 	Codecs   string  `json:"codecs,omitempty"`
+	UseHLS   bool    `json:"use_hls,omitempty"`
 	Size     int64   `json:"size"`
 	Duration float64 `json:"duration"`
 	Title    string  `json:"title"`
@@ -59,7 +60,7 @@ type Item struct {
 func (c Call) itemOf(token string, m *state.Media) Item {
 	song, below := m.Song(), endpoint.LinkPath+token
 	item := Item{
-		ID: string(m.ID), Name: m.Name, Kind: m.Content.Kind, Type: m.Content.Type, Codecs: c.Env.Codecs(m.Content), Size: m.Size(), Duration: m.Content.Duration,
+		ID: string(m.ID), Name: m.Name, Kind: m.Content.Kind, Type: m.Content.Type, Codecs: c.Env.Codecs(m.Content), UseHLS: library.NeedsStream(m), Size: m.Size(), Duration: m.Content.Duration,
 		Title: c.Library().Title(m), Artist: song.Artist, Album: song.Album, URL: below + "/media/" + string(m.ID), Audiobook: library.IsBook(c.View(), m),
 	}
 	item.Poster = endpoint.PosterPath(m, library.ArtworkOf(c.View(), m))

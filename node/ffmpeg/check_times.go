@@ -83,7 +83,7 @@ func (c comparison) audioFlaws(p streamPair) (all []flaw) {
 func (c comparison) origins() (first, last float64) {
 	first, last = math.Inf(1), math.Inf(1)
 	for _, s := range c.in.Streams {
-		if s.Type != "attachment" && !s.Cover {
+		if s.Type != "attachment" && !s.Cover && s.Unused != media.OtherProgramme {
 			first = min(first, s.Start)
 		}
 	}

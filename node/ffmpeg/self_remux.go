@@ -5,6 +5,9 @@ import "malla/node/media"
 // SelfRemux returns the conversion that remuxes a file into its own format without encoding, so that it
 // loses only what the format cannot store. ok is false if there is no such conversion.
 func SelfRemux(info media.Info) (to Conversion, ok bool) {
+	if info.NeedsStream() || info.Main().Outlasted {
+		return Conversion{}, false
+	}
 	for _, f := range formats {
 		if f.container != info.Container || f.Type != info.Type || !f.caps.tags {
 			continue

@@ -26,6 +26,12 @@ func (r *Runner) withJoinedInput(ctx context.Context, p Params) (_ Params, done 
 	}
 	info, err := r.probeFile(ctx, join.Output)
 	info.Tags = p.Info.Tags
+	for _, s := range p.Info.Streams { // the notes must name what joining left out
+		if !s.IsVideo() && !s.IsAudio() && !s.IsBitmap() && !s.Cover {
+			s.Index, s.Start = len(info.Streams), 0
+			info.Streams = append(info.Streams, s)
+		}
+	}
 	p.Input, p.More, p.Info = join.Output, nil, info
 	p.To.copy, p.To.options.Copy = copyNever, copyNever // the frame size may change
 	return p, done, err

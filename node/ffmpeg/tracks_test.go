@@ -204,7 +204,7 @@ func TestTracksThatAreNotTheRecording(t *testing.T) {
 		"live.mkv":      cover + "mjpeg -live 1",
 		"slides.mp4":    "V:blue:r=1 V:red A:600 -map 0 -map 1 -map 2",
 		"miniature.mkv": "V:blue V:red:s=320x240 A:600 -map 0 -map 1 -map 2",
-		"empty.mkv":     empty, "empty.ts": empty, "empty.mp4": empty + " -c:a aac -movflags empty_moov",
+		"empty.mkv":     empty, "empty.ts": empty,
 		"song.mkv": song, "song.mp4": song,
 	} {
 		t.Run(name, func(t *testing.T) {

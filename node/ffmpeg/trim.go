@@ -86,15 +86,20 @@ func (s Conversion) recordingEnd(info media.Info) float64 {
 
 // partArgs returns the arguments that drop subtitles that cross either end of the requested range.
 // ffmpeg keeps their times, so one that begins earlier would shift the whole output, and one that
-// ends later would lengthen it. Subtitles that outlast the recording are shortened.
+// ends later would lengthen it. Subtitles that outlast the recording are shortened or dropped.
 func partArgs(info media.Info, s Conversion, c StreamMap) []string {
+	const longestSubtitle = 10 // seconds
 	var args []string
 	for i, sub := range c.Subtitles {
 		var filters []string
-		if outside := s.outside(sub); outside != "" {
+		within, end := s, s.recordingEnd(info)
+		if end > 0 && s.to == 0 && sub.Encoder != "copy" { // shortening these makes FFmpeg 5 lose the last one
+			within.to = s.from + end + longestSubtitle
+		}
+		if outside := within.outside(sub); outside != "" {
 			filters = append(filters, "noise=drop="+outside)
 		}
-		if end := s.recordingEnd(info); end > 0 && s.to == 0 {
+		if end > 0 && within.to == 0 {
 			filters = append(filters, shortenFilter+`clip(`+number(end)+`/TB-PTS\,0\,DURATION)`)
 		}
 		if filters != nil {
@@ -114,8 +119,8 @@ func (s Conversion) outside(sub Subtitle) string {
 		unit := "1/tb"
 		if matroska := s.format.container == media.Matroska || s.format.container == media.WebM; matroska && sub.Encoder != "copy" {
 			// FFmpeg 5 counts microseconds until it has written the file header and milliseconds
-			// after that, but always reports the former. No subtitle is shown for 100 s.
-			unit = `if(gt(d\,100000)\,1000000\,1000)`
+			// after that, but always reports the former. Durations are whole milliseconds, and rarely 100 s.
+			unit = `if(gt(d\,100000)*not(mod(d\,1000))\,1000000\,1000)`
 		}
 		outside = append(outside, `gt(pts+d\,`+end+"*"+unit+")")
 	}

@@ -41,7 +41,7 @@ func (p Player) Method(m *state.Media, canCopy bool) (method string, reasons []R
 		}
 		seen[s.Type] = true
 	}
-	if lacks(m.Content.Type) {
+	if lacks(m.Content.Type) || NeedsStream(m) {
 		reasons = append(reasons, Reason{"container", m.Content.Type})
 	}
 	isLower := strings.HasPrefix(p.Quality, "v")

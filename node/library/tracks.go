@@ -15,7 +15,7 @@ func Tracks(m *state.Media) iter.Seq[state.Stream] {
 		// A remuxed copy has the video first, and only tracks that can be played.
 		remuxed, next := m.Content.Kind == "video" && media.Container(m.Content.Container).Uncuttable() != "", 1
 		for s := range m.Content.Streams.All() {
-			t := media.Stream{Type: s.Type, Codec: s.Codec, Channels: s.Channels, Layout: s.Layout, SampleRate: s.SampleRate, Traits: media.DecodeTraits(s.Traits)}.AsHeard()
+			t := trackOf(s)
 			s.Channels, s.Layout = t.Channels, t.Layout
 			if t.Unused != "" {
 				s = state.Stream{Type: "data", Codec: s.Codec, Index: s.Index}
@@ -29,4 +29,19 @@ func Tracks(m *state.Media) iter.Seq[state.Stream] {
 			}
 		}
 	}
+}
+
+// NeedsStream reports whether players would get the item's file wrong, even if they know its formats.
+func NeedsStream(m *state.Media) bool {
+	info := media.Info{Streams: make([]media.Stream, 0, 2)}
+	for s := range m.Content.Streams.All() {
+		info.Streams = append(info.Streams, trackOf(s))
+	}
+	return info.NeedsStream()
+}
+
+// trackOf returns what decides whether and how a stream is played.
+func trackOf(s state.Stream) media.Stream {
+	return media.Stream{Index: s.Index, Type: s.Type, Codec: s.Codec, Width: s.Width, Height: s.Height, Cover: s.Type == "cover",
+		Channels: s.Channels, Layout: s.Layout, SampleRate: s.SampleRate, Traits: media.DecodeTraits(s.Traits)}.AsHeard()
 }

@@ -12,7 +12,7 @@ var mergedLayouts = map[int]string{2: "stereo", 6: "5.1", 8: "7.1"}
 
 // AsHeard returns s with the channels of all the tracks that are merged into it.
 func (s Stream) AsHeard() Stream {
-	if s.Merged > 0 {
+	if mergedLayouts[s.Merged] != "" {
 		s.Channels, s.Layout = s.Merged, mergedLayouts[s.Merged]
 	}
 	return s
@@ -20,7 +20,7 @@ func (s Stream) AsHeard() Stream {
 
 // AsStored is the inverse of [Stream.AsHeard]. It stays true if the traits are dropped.
 func (s Stream) AsStored() Stream {
-	if s.Merged > 0 {
+	if mergedLayouts[s.Merged] != "" {
 		s.Channels, s.Layout = 1, ""
 	}
 	return s

@@ -57,7 +57,7 @@ func (i *Info) markEmpty(told []streamJSON) {
 	for n, s := range i.Streams {
 		switch {
 		case s.Cover || s.Type != "audio" && s.Type != "video":
-		case told[n].isEmpty(s, i.Container):
+		case told[n].isEmpty(s, i.Container, told):
 			empty = append(empty, n)
 		case s.Duration > 0:
 			full = true
@@ -70,14 +70,17 @@ func (i *Info) markEmpty(told []streamJSON) {
 	}
 }
 
-func (s streamJSON) isEmpty(st Stream, c Container) bool {
+func (s streamJSON) isEmpty(st Stream, c Container, all []streamJSON) bool {
 	switch c {
 	case MPEGTS: // the format is known only from packets
 		return Decodable(st.Codec) && st.Width == 0 && st.SampleRate == 0
 	case Matroska, WebM: // a single frame may have no duration either
 		return (st.Type == "audio" || st.PixFmt == "") && s.statistic("duration") == "00:00:00.000000000"
-	case MOV:
-		return s.Duration == "0.000000" && s.Frames.Number() == 0
+	case MOV: // the frames of fragments are not counted
+		counted := func(t streamJSON) bool {
+			return t.Frames.Number() > 1 && t.Frames.Number() >= 0.9*t.FPS.ratio("/")*t.Duration.Seconds() && t.Type == "video"
+		}
+		return s.Frames.Number() == 0 && st.Profile == "" && slices.ContainsFunc(all, counted)
 	}
 	return false
 }
@@ -142,6 +145,9 @@ var pictureCodecs = []string{"mjpeg", "png", "bmp", "gif", "webp"}
 func (i *Info) markStills(told []streamJSON) {
 	single := func(n int) bool {
 		s := i.Streams[n]
+		if tag := told[n].statistic("duration"); tag != "" { // FFmpeg may give a single frame the duration of the file
+			s.Duration = min(cmp.Or(s.Duration, tag.clock()), tag.clock())
+		}
 		return told[n].Frames == "1" && s.Duration*s.FPS < 1.5 || strings.HasPrefix(string(lowered(told[n].Tags)["mimetype"]), "image/") ||
 			told[n].statistic("number_of_frames") == "1" || s.Duration > 0 && s.Duration*cmp.Or(s.FPS, DefaultFPS) < 1.5 ||
 			s.Duration < 0.01 && told[n].statistic("duration") != ""
@@ -191,6 +197,6 @@ func (i Info) NeedsStream() bool {
 	sound, _ := i.Audio()
 	film, _ := i.Video()
 	return i.IsSpliced() || sound.Merged > 0 || slices.ContainsFunc(i.Streams, func(s Stream) bool {
-		return s.Unused != "" && (s.Type == "video" && s.Index < film.Index || s.Type == "audio" && s.Index < sound.Index)
+		return (s.Unused != "" || s.Cover) && (s.Width > 0 && s.Index < film.Index || s.Type == "audio" && s.Index < sound.Index)
 	})
 }

@@ -61,7 +61,7 @@ const unplayed = /** @type {Set<string>} */ (new Set()); // ids of items whose f
 
 /** @type {import('./source.js').Way} */
 export const byAddress = {
-  plays: ({ id, type = '', codecs = '' }, { sound, burn, captions: texts }) => !sound && !burn && !texts && !unplayed.has(id) && Boolean(files[type]?.test(codecs)),
+  plays: ({ id, type = '', codecs = '', use_hls: useHLS }, { sound, burn, captions: texts }) => !useHLS && !sound && !burn && !texts && !unplayed.has(id) && Boolean(files[type]?.test(codecs)),
   spoilt: ({ id }) => unplayed.add(id),
   file: api.deviceURL,
   async playlist(item, { sound, burn, captions: texts }) {

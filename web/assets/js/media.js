@@ -19,6 +19,7 @@ import { t } from './i18n.js';
  * @property {string} kind audio or video
  * @property {string} [type] MIME type of the file
  * @property {string} [codecs] in the format of canPlayType
+ * @property {boolean} [use_hls] browsers would stop early or choose the wrong track of the file itself
  * @property {number} size bytes
  * @property {number} duration seconds
  * @property {string} created_at

@@ -36,8 +36,8 @@ const otherNames = { 'mp4a.40.34': 'mp3', 'mp4a.40.2': 'aac', 'mp4a.40.5': 'aac'
  * @param {HTMLMediaElement} media
  * @param {Item} item
  */
-export function playsFile(media, { id, type = '', codecs = '' }) {
-  if (undecodable.has(id)) return false;
+export function playsFile(media, { id, type = '', codecs = '', use_hls: useHLS }) {
+  if (useHLS || undecodable.has(id)) return false;
   if (!codecs || media.canPlayType(type) === 'probably') return true;
   const renamed = codecs.split(', ').map((name) => otherNames[name] ?? name).join(', ');
   return [codecs, renamed].some((names) => media.canPlayType(`${type}; codecs="${names}"`) !== '');
