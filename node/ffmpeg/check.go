@@ -24,11 +24,10 @@ type comparison struct {
 func (r *Runner) check(ctx context.Context, p Params, c comparison, report *Report) (err error) {
 	info := media.Info{}
 	if p.skipVideo {
-		rest := nonVideoTarget(c.to, c.kept)
-		if rest.container == tagsOnly {
+		if info = c.nonVideoInfo(); info.Container == tagsOnly {
 			return nil
 		}
-		info.Container, c.shift = rest.container, float64(rest.shift)/1e6
+		c.shift = float64(nonVideoTarget(c.to, c.kept).shift) / 1e6
 	} else {
 		if info, err = r.Describe(ctx, p, Report{}); err != nil {
 			return err
@@ -52,16 +51,28 @@ func (r *Runner) check(ctx context.Context, p Params, c comparison, report *Repo
 func (r *Runner) checkJoined(ctx context.Context, p Params, j Join, report *Report) error {
 	c := comparison{to: p.To, kept: p.To.mapStreams(p.Info), in: description{Info: p.Info}}
 	c.kept.Copied = Copying{}
-	info := media.Info{Container: nonVideoTarget(c.to, c.kept).container}
-	if info.Container == tagsOnly {
-		info.Tags = p.Info.Tags
-	}
-	rest, err := r.describe(info, j.Rest)
+	rest, err := r.describe(c.nonVideoInfo(), j.Rest)
 	if err != nil {
 		return err
 	}
 	c.in.tags = rest.tags
 	return r.check(ctx, p, c, report)
+}
+
+// nonVideoInfo returns what is known about the output of [Runner.Audio] without probing it.
+func (c comparison) nonVideoInfo() media.Info {
+	info := media.Info{Container: nonVideoTarget(c.to, c.kept).container, Tags: c.in.Tags}
+	for i, sound := range c.kept.Sounds {
+		if !c.kept.Copied.Sound {
+			sound = media.Stream{Type: sound.Type}
+		}
+		sound.Index, sound.Start, sound.Duration = i, 0, 0
+		info.Streams = append(info.Streams, sound)
+	}
+	for _, sub := range c.kept.Subtitles {
+		info.Streams = append(info.Streams, media.Stream{Index: len(info.Streams), Type: sub.Type})
+	}
+	return info
 }
 
 // judge implements [Runner.check]. If the output is not whole, it is that of [Runner.Audio], of which
@@ -86,7 +97,7 @@ func (c comparison) judge(report Report, whole bool) (notes []string, err error)
 	for _, f := range c.flaws() {
 		switch {
 		case f.grave && !damaged, f.of.Film && copied.Film, f.of.Sound && copied.Sound:
-			return nil, &Error{Kind: BadOutput, Msg: "The output does not match the input. " + f.text, Log: report.Log}
+			return nil, &Error{Kind: BadOutput, Msg: "The output does not match the input. " + f.text, Log: report.Log, ofSound: f.of.Sound}
 		case !short:
 			notes = append(notes, f.text)
 		}

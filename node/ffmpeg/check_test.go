@@ -110,9 +110,9 @@ func TestNotesCoverEveryFieldOfAStream(t *testing.T) {
 }
 
 // filmWithGap returns a film of 4 s whose sound lacks the second second.
-func filmWithGap(t testing.TB, name string) string {
-	return makeMedia(t, name, "-f", "lavfi", "-i", "color=s=32x32:r=5:d=4", "-f", "lavfi", "-i", "sine=d=4:r=16000",
-		"-af", "aselect='not(between(t,1,2))'", "-c:v", "libx264", "-preset", "ultrafast", "-c:a", "aac")
+func filmWithGap(t testing.TB, name string, more ...string) string {
+	return makeMedia(t, name, append([]string{"-f", "lavfi", "-i", "color=s=32x32:r=5:d=4", "-f", "lavfi", "-i", "sine=d=4:r=16000",
+		"-af", "aselect='not(between(t,1,2))'", "-c:v", "libx264", "-preset", "ultrafast", "-c:a", "aac"}, more...)...)
 }
 
 func TestCheckEncodesOnlyTheSoundThatHasAGap(t *testing.T) {
@@ -148,5 +148,18 @@ func TestCheckRefusesSoundThatLostItsGap(t *testing.T) {
 		if !errors.Is(err, ErrBadOutput) || !strings.Contains(err.Error(), "The audio track ends at 2.") {
 			t.Errorf("%s: got %v", format, err)
 		}
+	}
+}
+
+func TestCheckFindsAGapInAFragmentedFile(t *testing.T) {
+	suite.Long(t)
+	r := newRunner(t, Limits{})
+	in := filmWithGap(t, "gap.mp4", "-movflags", "frag_keyframe+empty_moov")
+	p := Params{Input: in, Output: filepath.Join(t.TempDir(), "out"), Info: probe(t, r, in), To: to("mkv", Options{}), Threads: 1}
+	if report, err := r.Convert(t.Context(), p, nil); err != nil || report.Copied != (Copying{Film: true}) {
+		t.Errorf("copied %+v, %q, %v, want only the video copied", report.Copied, report.Notes, err)
+	}
+	if p.To = to("mkv", Options{Preset: "ultrafast"}); !r.mustMendSound(t.Context(), p, description{Info: p.Info}) {
+		t.Error("the gap is not found before the video is encoded")
 	}
 }

@@ -10,10 +10,10 @@ import (
 // is called about twice a second from one goroutine. Fraction is 1 only in the last call, after
 // success.
 //
-// Convert checks the output against the input. It falls back from copying to encoding, from hardware to software, and to dropping
-// subtitles, fonts and the cover; the report says so. It blocks until ffmpeg has exited, at most a
-// second after ctx ends. After an error, which is an [*Error], an [*OptionError] or the context's,
-// nothing is left at p.Output.
+// Convert checks the output against the input. It falls back from copying to encoding, from hardware
+// to software, and to dropping subtitles, fonts and the cover; the report says so. It blocks until
+// ffmpeg has exited, at most a second after ctx ends. After an error, which is an [*Error], an
+// [*OptionError] or the context's, nothing is left at p.Output.
 func (r *Runner) Convert(ctx context.Context, p Params, progress func(Progress)) (Report, error) {
 	if err := r.checkEncoders(p.To.leastNeeds(p.Info)); err != nil {
 		return Report{}, err
@@ -69,8 +69,8 @@ func (r *Runner) convertWithFallback(ctx context.Context, p Params, progress fun
 		return Report{}, err
 	}
 	var retreats []string
-	if c := p.To.mapStreams(p.Info); c.Copied.Sound && !p.To.verbatim && in.hasUnevenAudio(c.Sounds) {
-		p.To.mendsSound, retreats = true, []string{"The audio has gaps or overlaps, so it was encoded again to stay in sync."}
+	if r.mustMendSound(ctx, p, in) {
+		p.To.mendsSound, retreats = true, []string{noteMended}
 	}
 	for {
 		whole, s, err := prepare(p)
@@ -96,6 +96,22 @@ func (r *Runner) convertWithFallback(ctx context.Context, p Params, progress fun
 	}
 }
 
+const noteMended = "The audio has gaps or overlaps, so it was encoded again to stay in sync."
+
+// mustMendSound reports whether audio that could be copied must be encoded. The check would find
+// that too, but only after the video was encoded in vain.
+func (r *Runner) mustMendSound(ctx context.Context, p Params, in description) bool {
+	switch c := p.streamMap(p.To); {
+	case !c.Copied.Sound || p.To.verbatim:
+		return false
+	case in.tracks != nil || c.Film == nil || c.Copied.Film:
+		return in.hasUnevenAudio(c.Sounds)
+	}
+	p.skipVideo, p.Bare = true, true // the times of a fragmented file show in a copy
+	trial, err := r.convertWithFallback(ctx, p, func(Progress) {})
+	return err == nil && !trial.Copied.Sound
+}
+
 // fallback returns the parameters to try after err, and a note for the user. An empty note means
 // that there is no fallback left.
 func fallback(p Params, c StreamMap, err error) (Params, string) {
@@ -106,6 +122,10 @@ func fallback(p Params, c StreamMap, err error) (Params, string) {
 	switch told.Kind {
 	case TooLarge, DiskFull, TimeLimit, Stalled, NoEncoder, Memory:
 		return p, ""
+	}
+	if c.Copied.Sound && told.ofSound && !p.To.verbatim {
+		p.To.mendsSound = true
+		return p, noteMended
 	}
 	if c.Copied != (Copying{}) {
 		p.To.copy, p.To.options.Copy = copyNever, copyNever

@@ -34,7 +34,7 @@ type description struct {
 }
 
 // describe completes the probe result of a file, which may be stored in several parts. It starts no
-// process. If info has only a container, the streams get only their types.
+// process.
 func (r *Runner) describe(info media.Info, paths ...string) (d description, err error) {
 	d.Info = info
 	f, err := openMultiFile(paths)
@@ -45,11 +45,6 @@ func (r *Runner) describe(info media.Info, paths ...string) (d description, err 
 	defer r.recoverParser()
 	if d.tracks, err = media.Timeline(f, f.size, info); err != nil {
 		return d, fmt.Errorf("read the times of the tracks: %w", err)
-	}
-	if len(info.Streams) == 0 {
-		for i, t := range d.tracks {
-			d.Streams = append(d.Streams, media.Stream{Index: i, Type: t.Type})
-		}
 	}
 	d.tags = media.TagNames(f, f.size, d.Info)
 	return d, nil

@@ -62,6 +62,7 @@ type Error struct {
 	Log  string // for the log and the owner: ffmpeg's last lines without paths; may be empty
 
 	crashed    bool
+	ofSound    bool // only the audio of an output is wrong
 	exhausting bool
 	unstarted  bool
 }

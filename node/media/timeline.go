@@ -28,8 +28,7 @@ const MaxTimedCues = 100_000
 
 // Timeline returns the times of the tracks of an MP4 or Matroska file by stream index. It reads the
 // index or the packet headers, and decodes nothing. It returns nil for other containers, and if the
-// file is damaged or does not match info. Drift needs the streams of info; all else needs only the
-// container. The error is a read error.
+// file is damaged or does not match info. The error is a read error.
 func Timeline(f io.ReaderAt, size int64, info Info) ([]TrackTimes, error) {
 	w := &fileReader{from: f, size: size}
 	frames := map[int]float64{}
