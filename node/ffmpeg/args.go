@@ -39,7 +39,8 @@ type Params struct {
 	MaxBytes   int64   // the output's largest size; 0: 64 GiB
 	MaxSeconds float64 // the output's longest duration; 0: 6 h
 
-	skipVideo bool // write everything but the video; see [Runner.Audio]
+	skipVideo bool       // write everything but the video; see [Runner.Audio]
+	scan      media.Scan // of Input
 
 	read sourceData
 }
@@ -230,7 +231,8 @@ func inputArgs(args []string, p Params, s Conversion) []string {
 	if !s.fed {
 		args = append(args, oneFormatArgs...)
 	}
-	args = append(args, discontinuityArgs(p.Info)...)
+	args = append(args, p.discontinuityArgs()...)
+	args = append(args, s.keepUnlabelledArgs(p.Info)...)
 	args = append(args, s.hwEncoder.deviceArgs()...)
 	args = append(args, "-threads", strconv.Itoa(min(threadsToFill(p.Threads), maxDecoderThreads)))
 	args = append(args, seekArgs(p.Info, s)...)

@@ -26,16 +26,18 @@ func (c *passes) run(ctx context.Context, s Conversion) error {
 		return err
 	}
 	c.p.Info.Streams, c.streams.Sounds = slices.Clone(c.p.Info.Streams), slices.Clone(c.streams.Sounds)
+	var best []media.Stream
 	for i, sound := range c.streams.Sounds {
-		best := seen.best(sound)
-		c.report.Sounds = append(c.report.Sounds, best)
-		c.streams.Sounds[i] = s.asFed(best)
+		best = append(best, seen.best(sound))
+		c.streams.Sounds[i] = s.asFed(best[i])
 		if at := slices.Index(c.p.Info.Streams, sound); at >= 0 {
 			c.p.Info.Streams[at] = c.streams.Sounds[i]
 		}
 	}
 	s.fed = true
-	return c.write(ctx, s)
+	err = c.write(ctx, s)
+	c.streams.Sounds = best // with which the check compares the output
+	return err
 }
 
 // asFed returns a track as the feeder delivers it. A downmix is left to the feeder, so that it lowers

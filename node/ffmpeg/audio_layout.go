@@ -55,6 +55,23 @@ func holds(layout string, speakers []string) bool {
 // usualLayouts maps a number of unlabelled channels to the layout that FLAC and Vorbis give them.
 var usualLayouts = map[int]string{1: "mono", 2: "stereo", 3: "3.0", 4: "quad", 5: "5.0", 6: "5.1", 7: "6.1", 8: "7.1"}
 
+func isUnlabelled(s media.Stream) bool {
+	return s.Layout == "" || s.Layout == "unknown" || s.Layout == strconv.Itoa(s.Channels)+" channels"
+}
+
+// isMisguessed reports whether FFmpeg would label a track 2.1 or 4.0 instead of as in [usualLayouts].
+func isMisguessed(s media.Stream) bool {
+	return isUnlabelled(s) && (s.Channels == 3 || s.Channels == 4)
+}
+
+// keepUnlabelledArgs returns the input options that keep such a guess out of a copy.
+func (s Conversion) keepUnlabelledArgs(info media.Info) []string {
+	if !slices.ContainsFunc(info.Streams, isMisguessed) || !s.copies(info).Sound {
+		return nil
+	}
+	return []string{"-guess_layout_max", "2"}
+}
+
 // labelFilter returns the filter that labels channels, in their order, with one of [layoutSpeakers].
 func labelFilter(layout string) string {
 	var order []string
@@ -67,11 +84,10 @@ func labelFilter(layout string) string {
 // inputLayout returns the layout in which a track is encoded or mixed, and the filter that labels its
 // channels so, if FFmpeg would get them wrong. The filter ends with a comma.
 func (a audioCodec) inputLayout(sound media.Stream) (layout, filter string) {
-	unlabelled := sound.Layout == "" || sound.Layout == "unknown" || sound.Layout == strconv.Itoa(sound.Channels)+" channels"
 	switch usual := usualLayouts[sound.Channels]; {
-	case unlabelled && (sound.Channels == 3 || sound.Channels == 4): // FFmpeg guesses 2.1 and 4.0
+	case isMisguessed(sound):
 		return usual, labelFilter(usual)
-	case unlabelled:
+	case isUnlabelled(sound):
 		return usual, ""
 	case a.layouts == "":
 	case sound.Layout == "6.1(back)": // FFmpeg would mix the back pair and the back centre

@@ -13,7 +13,7 @@ import (
 // uses [peakLimiter].
 
 // peakLimiter keeps audio below full scale, and leaves quieter passages alone. It looks 1 ms ahead.
-const peakLimiter = "alimiter=limit=0.9:level=0:attack=1:release=50"
+const peakLimiter = "alimiter=limit=0.9:level=0:attack=1:release=250"
 
 // measuresPeak reports whether a track may clip in the output, unless it is lowered.
 func (s Conversion) measuresPeak(sound media.Stream) bool {

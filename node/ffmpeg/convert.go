@@ -68,6 +68,10 @@ func (r *Runner) convertWithFallback(ctx context.Context, p Params, progress fun
 	if err != nil {
 		return Report{}, err
 	}
+	if err := r.scanInput(ctx, &p); err != nil {
+		return Report{}, err
+	}
+	p.To.mendsSound = p.scan.AACChanges && !p.To.verbatim
 	var retreats []string
 	if r.mustMendSound(ctx, p, in) {
 		p.To.mendsSound, retreats = true, []string{noteMended}

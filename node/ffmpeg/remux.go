@@ -27,6 +27,9 @@ func (r *Runner) Remux(ctx context.Context, p Params) (Report, error) {
 	if p.Info.IsSpliced() {
 		return r.joinSpliced(ctx, p)
 	}
+	if err := r.scanInput(ctx, &p); err != nil {
+		return Report{}, err
+	}
 	args, err := remuxArgs(p)
 	if err != nil {
 		return Report{}, err
@@ -63,7 +66,7 @@ func remuxArgs(p Params) ([]string, error) {
 		return nil, &Error{Kind: Unfit, Msg: "The file has no video."}
 	}
 	args := append(globalArgs(1), "-fflags", "+genpts")
-	args = append(args, discontinuityArgs(p.Info)...)
+	args = append(args, p.discontinuityArgs()...)
 	args = append(args, p.guardArgs()...)
 	args = append(args, "-i", p.source(), "-map", streamSpec(film), "-c", "copy")
 	if film.Codec == "rv10" || film.Codec == "rv20" { // Matroska cannot store these, and they are small
@@ -79,6 +82,9 @@ func remuxArgs(p Params) ([]string, error) {
 			args = append(args, "-c:"+strconv.Itoa(n), codec)
 		} else if s.Merged > 0 {
 			args = append(args, "-c:"+strconv.Itoa(n), flac.encoder)
+		}
+		if rate, channels := s.StreamingFormat(); s.Codec == aac.codec && p.scan.AACChanges {
+			args = append(args, "-c:"+strconv.Itoa(n), pcm.encoder, "-filter:"+strconv.Itoa(n), formatFilter(rate, layoutOf[channels]))
 		}
 		if languageName.MatchString(s.Language) {
 			args = append(args, "-metadata:s:"+strconv.Itoa(n), "language="+s.Language)
