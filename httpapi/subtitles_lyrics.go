@@ -33,8 +33,8 @@ func (c *call) withSubtitles(master []byte, film *state.Media) []byte {
 		if s.Language != "" {
 			language = fmt.Sprintf(`,LANGUAGE="%s"`, s.Language)
 		}
-		fmt.Fprintf(&lines, "#EXT-X-MEDIA:TYPE=SUBTITLES,GROUP-ID=\"text\",NAME=\"%s\"%s,DEFAULT=NO,AUTOSELECT=%s,FORCED=%s,URI=\"%s%s.m3u8\"\n",
-			quotable(name), language, yes[s.Default || s.Forced], yes[s.Forced], sidecarPart, s.File.ID)
+		fmt.Fprintf(&lines, "#EXT-X-MEDIA:TYPE=SUBTITLES,GROUP-ID=\"text\",NAME=\"%s\"%s,DEFAULT=NO,AUTOSELECT=%s,%s,URI=\"%s%s.m3u8\"\n",
+			quotable(name), language, yes[s.Default || s.Forced], s.Traits().SubtitleAttributes(), sidecarPart, s.File.ID)
 	}
 	var out bytes.Buffer
 	out.Write(master[:first])

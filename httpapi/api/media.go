@@ -93,6 +93,11 @@ type Stream struct {
 	BitRate    int64   `json:"bit_rate,omitzero"`    // bits per second
 	Language   string  `json:"language,omitempty"`
 	Title      string  `json:"title,omitempty"` // title of an audio or subtitle track, such as Commentary
+
+	Forced          bool   `json:"forced,omitzero"`           // subtitles only for foreign dialogue and signs
+	HearingImpaired bool   `json:"hearing_impaired,omitzero"` // subtitles that also describe sounds
+	Projection      string `json:"projection,omitempty"`      // of 360° video, such as equirectangular
+	Stereo3D        string `json:"stereo_3d,omitempty"`       // layout of 3D video, such as left_right
 }
 
 // MediaList is a page of items. Next is the cursor of the next page, and empty on the last.

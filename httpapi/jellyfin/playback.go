@@ -80,7 +80,7 @@ func (c *call) sourceOf(m *state.Media, tracks []track, ask *playbackRequest) ob
 		s := streamOf(t, i)
 		switch {
 		case t.Type != "subtitle":
-		case direct && t.file == nil && profile.readsEmbedded(t):
+		case direct && !t.isExternal() && profile.readsEmbedded(t):
 			s["DeliveryMethod"] = "Embed"
 		case t.isText():
 			s["Codec"], s["DeliveryMethod"], s["DeliveryUrl"] = "subrip", "External", fmt.Sprintf("/Videos/%s/%s/Subtitles/%d/0/Stream.srt", id, id, i)

@@ -28,7 +28,7 @@ func (c *call) tracksOf(m *state.Media) (all []track) {
 		all = append(all, track{Stream: s})
 	}
 	for _, s := range library.Subtitles(c.View(), m) { // all formats are sent as SubRip, which every app reads
-		all = append(all, track{state.Stream{Type: "subtitle", Codec: "subrip", Language: s.Language, Title: s.Title, Default: s.Default}, &s})
+		all = append(all, track{state.Stream{Type: "subtitle", Codec: "subrip", Language: s.Language, Title: s.Title, Default: s.Default, Traits: s.Traits().Encode()}, &s})
 	}
 	return all
 }
@@ -44,6 +44,9 @@ func defaultTrack(tracks []track, trackType string) int {
 func (t track) isText() bool {
 	return t.Type == "subtitle" && slices.Contains(media.TextCodecs, t.Codec)
 }
+
+// isExternal reports whether a player does not find the track in the video's file.
+func (t track) isExternal() bool { return t.file != nil || t.Index == media.CaptionTrack.Index }
 
 // captionsPart returns the name of a text track's WebVTT file in the video's stream.
 func (t track) captionsPart() string {
@@ -91,9 +94,10 @@ var streamTypes = map[string]string{"video": "Video", "audio": "Audio", "subtitl
 
 // streamOf returns a track as Jellyfin's MediaStream.
 func streamOf(t track, position int) object {
+	traits := library.TraitsOf(t.Stream)
 	s := object{
 		"Index": position, "Type": cmp.Or(streamTypes[t.Type], "Data"), "Codec": t.codec(), "IsDefault": t.Default, "IsInterlaced": t.Interlaced,
-		"IsExternal": t.file != nil, "IsForced": t.file != nil && t.file.Forced, "IsHearingImpaired": t.file != nil && t.file.Hearing, "IsOriginal": false,
+		"IsExternal": t.isExternal(), "IsForced": traits.Forced, "IsHearingImpaired": traits.HearingImpaired, "IsOriginal": false,
 		"IsTextSubtitleStream": t.isText(), "SupportsExternalStream": t.isText(),
 	}
 	label := []string{t.Title, "", strings.ToUpper(t.codec()), t.Layout}

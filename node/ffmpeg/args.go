@@ -210,6 +210,7 @@ func outputArgs(p Params, s Conversion, c StreamMap) []string {
 	args := inputArgs(globalArgs(p.Threads), p, s)
 	args = append(args, p.tagsInput()...)
 	args = append(args, coverInput(p, s, c)...)
+	args, c.Subtitles = withSubtitleInputs(args, c.Subtitles)
 	args = append(args, videoStreamArgs(p, s, c)...)
 	args = append(args, nonVideoArgs(p, s, c)...)
 	args = append(args, "-dn", "-threads", strconv.Itoa(s.encoderThreads(c, p.Threads)))

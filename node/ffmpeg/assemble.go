@@ -149,7 +149,7 @@ func joinArgs(p Params, x media.Index, j Join, list string) ([]string, error) {
 	}
 	args = append(args, "-c", "copy", "-map_metadata", "1", "-map_chapters", "1", "-dn", "-disposition:v:0", disposition(film))
 	args = append(args, colorArgs(s.color(film))...)
-	args = append(args, subtitlesOffArgs(c)...)
+	args = append(args, subtitleFlagArgs(c)...)
 	args = append(args, joinedCover(s, c)...)
 	if p.Info.Container != media.MOV { // tags of the segments' container that the original did not have
 		args = append(args, "-metadata:s:v:0", "handler_name=", "-metadata:s:v:0", "vendor_id=")

@@ -79,7 +79,9 @@ func timelineArgs(p Params, s Conversion, c StreamMap) []string {
 		args = append(args, "-map", streamSpec(sound))
 	}
 	for _, sub := range c.Subtitles {
-		args = append(args, "-map", streamSpec(sub.Stream))
+		if sub.file == "" {
+			args = append(args, "-map", streamSpec(sub.Stream))
+		}
 	}
 	return slices.Concat(args, []string{"-c", "copy", "-copyinkf"}, boundArgs(p, s), []string{"-f", "null", "-"})
 }

@@ -25,34 +25,64 @@ import (
 type Cue struct {
 	From, To time.Duration // from the start of the video
 	Text     string
-	Above    bool // shown at the top of the frame
+	Place    media.Place
 }
 
 // maxCaptions is the size limit of a subtitle track, in bytes.
 const maxCaptions = 32 << 20
 
-// Captions extracts all text subtitles of a video, keyed by stream index. It blocks while the file
+// Captions extracts the [media.Info.TextTracks] of a video, keyed by stream index. It blocks while the file
 // is read. Errors are as for [Runner.Convert].
 func (r *Runner) Captions(ctx context.Context, v InputFile) (map[int][]Cue, error) {
 	if err := v.check(); err != nil {
 		return nil, err
 	}
-	if !slices.ContainsFunc(v.Info.Streams, media.Stream.IsText) {
+	source := v.cueSource()
+	if len(source.tracks) == 0 {
 		return nil, &Error{Kind: Unfit, Msg: "The file has no text subtitles."}
 	}
-	limits := r.readLimits(v.Info.Size, Watched)
+	tracks, err := r.readSubtitles(ctx, source)
+	if err != nil {
+		return nil, err
+	}
+	all := map[int][]Cue{}
+	for index, track := range tracks {
+		all[index] = cuesOf(track)
+	}
+	return all, nil
+}
+
+// A cueSource says which subtitles to read from where.
+type cueSource struct {
+	dir     string   // for temporary files
+	input   []string // ffmpeg's arguments
+	names   []string // which the log must not contain
+	info    media.Info
+	tracks  []media.Stream
+	urgency Urgency
+}
+
+func (v InputFile) cueSource() cueSource {
+	guards, source := v.input(subtitledList)
+	return cueSource{dir: v.Dir, input: append(guards, "-i", source), info: v.Info, tracks: v.Info.TextTracks(), urgency: Watched}
+}
+
+// readSubtitles reads the whole file without decoding video or audio, and returns the tracks by index.
+func (r *Runner) readSubtitles(ctx context.Context, v cueSource) (map[int][]media.Subtitle, error) {
+	limits, closed := r.readLimits(v.info.Size, v.urgency), &media.CaptionReader{}
 	limits.file, limits.files = maxCaptions, MaxInputFiles+maxOpenFiles
-	res, err := runChild(ctx, child{path: r.tools.FFmpeg, launch: r.tools.launch(), dir: v.Dir, args: r.tools.dialect.translate(captionArgs(v)), limits: limits})
-	log := logText(res.stderr)
+	res, err := runChild(ctx, child{path: r.tools.FFmpeg, launch: r.tools.launch(), dir: v.dir, args: r.tools.dialect.translate(captionArgs(v)), stdout: closed, limits: limits})
+	log := logText(res.stderr, v.names...)
 	if err != nil {
 		return nil, stopped(ctx, err, log)
 	}
-	all := map[int][]Cue{}
-	for _, s := range v.Info.Streams {
-		if !s.IsText() {
+	all := map[int][]media.Subtitle{}
+	for _, s := range v.tracks {
+		if s == media.CaptionTrack {
+			all[s.Index] = closed.Subtitles()
 			continue
 		}
-		path := filepath.Join(v.Dir, captionFile(s))
+		path := filepath.Join(v.dir, captionFile(s))
 		text, err := os.ReadFile(path)
 		if err == nil {
 			err = os.Remove(path)
@@ -60,13 +90,13 @@ func (r *Runner) Captions(ctx context.Context, v InputFile) (map[int][]Cue, erro
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return nil, fmt.Errorf("read subtitles: %w", err)
 		}
-		all[s.Index] = parseCues(media.ToUTF8(text, s.Language))
+		all[s.Index] = parseSubtitles(media.ToUTF8(text, s.Language), captionFormat(s))
 	}
 	if res.ok {
 		return all, nil
 	}
 	err = failure(res, log, Progress{}, limits.cpu)
-	if told := (*Error)(nil); errors.As(err, &told) && told.Transient() || !slices.ContainsFunc(v.Info.Streams, func(s media.Stream) bool { return len(all[s.Index]) > 0 }) {
+	if told := (*Error)(nil); errors.As(err, &told) && told.Transient() || !slices.ContainsFunc(v.tracks, func(s media.Stream) bool { return len(all[s.Index]) > 0 }) {
 		return nil, err // a retry may read all of them
 	}
 	return all, nil // partial subtitles of a damaged file are better than none
@@ -74,32 +104,59 @@ func (r *Runner) Captions(ctx context.Context, v InputFile) (map[int][]Cue, erro
 
 func captionFile(s media.Stream) string { return "captions" + strconv.Itoa(s.Index) }
 
-// captionArgs returns the arguments that extract all text subtitles as SubRip, which reduces the
-// styles of all formats to a few tags. Invalid UTF-8 is passed through; otherwise FFmpeg would drop
-// the whole cue.
-func captionArgs(v InputFile) []string {
-	args := append(quietArgs("error", 1), "-threads", "1", "-sub_charenc_mode", "ignore")
-	guards, source := v.input(subtitledList)
-	args = append(append(args, guards...), "-i", source)
-	for _, s := range v.Info.Streams {
-		if s.IsText() {
-			args = append(args, "-map", streamSpec(s), "-c:s:0", "srt", "-dn", "-map_metadata", "-1", "-map_chapters", "-1", "-f", "srt", "file:"+captionFile(s))
+// captionFormat returns the format in which a track is extracted. Those with positions stay as they are.
+func captionFormat(s media.Stream) string {
+	if s.Codec == "ass" || s.Codec == "webvtt" {
+		return s.Codec
+	}
+	return "srt"
+}
+
+// captionArgs returns the arguments that extract the tracks. Invalid UTF-8 is passed through;
+// otherwise FFmpeg would drop the whole cue.
+func captionArgs(v cueSource) []string {
+	args := slices.Concat(quietArgs("error", 1), []string{"-threads", "1", "-sub_charenc_mode", "ignore", "-fflags", "+genpts"}, discontinuityArgs(v.info), v.input)
+	for _, s := range v.tracks {
+		if s == media.CaptionTrack {
+			args = append(args, closedCaptionArgs(v.info)...)
+			continue
 		}
+		format, encoder := captionFormat(s), "copy"
+		if format == "srt" {
+			encoder = format
+		}
+		args = append(args, "-map", streamSpec(s), "-c:s:0", encoder, "-dn", "-map_metadata", "-1", "-map_chapters", "-1", "-f", format, "file:"+captionFile(s))
+	}
+	return args
+}
+
+// closedCaptionArgs returns the outputs that feed a [media.CaptionReader].
+func closedCaptionArgs(info media.Info) []string {
+	film, _ := info.Video()
+	args := []string{"-map", streamSpec(film), "-c", "copy", "-map_metadata", "-1", "-mpegts_copyts", "1", "-avoid_negative_ts", "disabled", "-f", "mpegts", "pipe:1"}
+	if sound, ok := info.Audio(); ok { // in a broadcast, time starts with the first track that is used
+		args = append(args, "-map", "0:"+strconv.Itoa(sound.Index), "-c", "copy", "-f", "null", "-")
 	}
 	return args
 }
 
 var (
-	cueHead           = regexp.MustCompile(`(?m)^\d+\r?\n(\d+):(\d\d):(\d\d),(\d{3}) --> (\d+):(\d\d):(\d\d),(\d{3})[^\n]*\n`)
+	cueHead           = regexp.MustCompile(`(?m)^(?:[^\r\n]+\r?\n)??(?:(\d+):)?(\d\d):(\d\d)[,.](\d{3}) --> (?:(\d+):)?(\d\d):(\d\d)[,.](\d{3})[^\n]*\n`)
+	eventFormat       = regexp.MustCompile(`(?im)^Format:.*\btext\b.*`) // FFmpeg writes the usual fields, whatever this line says
+	webVTTMarkup      = regexp.MustCompile(`</?(?:c|v|lang|ruby|rt|\d+:)\b[^<>]*>|(<[ibu])\.[^<>]*`)
 	unsupportedMarkup = regexp.MustCompile(`</?font[^<>]*>|\{\\[^{}]*\}`)                                          // markup that WebVTT lacks
 	drawing           = regexp.MustCompile(`(?:^|>)m(?: -?\d+(?:\.\d+)?){2}(?: (?:[mnlbspc]|-?\d+(?:\.\d+)?))* ?`) // ASS drawing commands
-	above             = regexp.MustCompile(`\{\\an[789]\}`)
 	styles            = regexp.MustCompile(`&lt;(/?[ibu])&gt;`)
 )
 
-// parseCues parses SubRip as FFmpeg writes it and returns the cues in order.
-func parseCues(text string) []Cue {
-	var all []Cue
+// parseSubtitles parses a [captionFormat] as FFmpeg writes it.
+func parseSubtitles(text, format string) (all []media.Subtitle) {
+	switch format {
+	case "ass":
+		return media.ParseASS(eventFormat.ReplaceAllString(text, ""))
+	case "webvtt":
+		text = webVTTMarkup.ReplaceAllString(text, "$1")
+	}
 	heads := cueHead.FindAllStringSubmatchIndex(text, -1)
 	for i, head := range heads {
 		end := len(text)
@@ -108,11 +165,24 @@ func parseCues(text string) []Cue {
 		}
 		var n [9]int
 		for j := 1; j < len(n); j++ {
-			n[j], _ = strconv.Atoi(text[head[2*j]:head[2*j+1]])
+			if head[2*j] >= 0 {
+				n[j], _ = strconv.Atoi(text[head[2*j]:head[2*j+1]])
+			}
 		}
-		body := text[head[1]:end]
-		c := Cue{From: clockTime(n[1:5]), To: clockTime(n[5:]), Text: cueText(body), Above: above.MatchString(body)}
-		if c.Text != "" && !slices.Contains(all[max(0, len(all)-duplicateWindow):], c) {
+		settings, body := text[head[len(head)-1]:head[1]], text[head[1]:end]
+		all = append(all, media.Subtitle{From: clockTime(n[1:5]), To: clockTime(n[5:]), Text: body, Place: media.PlaceOf(settings, body)})
+	}
+	return all
+}
+
+// cuesOf returns the subtitles that have text as cues, in order.
+func cuesOf(track []media.Subtitle) (all []Cue) {
+	for _, s := range track {
+		c := Cue{s.From, s.To, cueText(s.Text), s.Place}
+		same := func(o Cue) bool {
+			return o.From == c.From && o.To == c.To && o.Text == c.Text && o.Place.Above() == c.Place.Above()
+		}
+		if c.Text != "" && !slices.ContainsFunc(all[max(0, len(all)-duplicateWindow):], same) {
 			all = append(all, c)
 		}
 	}

@@ -34,8 +34,8 @@ Dialogue: 0,0:00:03.50,0:00:04.50,Default,,0,0,0,,{\p1}m 0 0 l 100 0 100 100{\p0
 		"-map", "0", "-map", "1", "-map", "2", "-c:v", "mpeg4", "-c:s", "copy", "-metadata:s:s:0", "language=spa")
 	const ms = time.Millisecond
 	want := map[int][]Cue{
-		1: {{1123 * ms, 2456 * ms, "A <i>b</i> &lt; c &amp; d red", false}, {3000 * ms, 4000 * ms, "niño\ncafé &amp; 3 &gt; 2", true}},
-		2: {{1500 * ms, 2500 * ms, "uno\n<b>dos</b> tres", false}, {2500 * ms, 3500 * ms, "<i>Arriba</i>", true}},
+		1: {{1123 * ms, 2456 * ms, "A <i>b</i> &lt; c &amp; d red", ""}, {3000 * ms, 4000 * ms, "niño\ncafé &amp; 3 &gt; 2", media.Top}},
+		2: {{1500 * ms, 2500 * ms, "uno\n<b>dos</b> tres", ""}, {2500 * ms, 3500 * ms, "<i>Arriba</i>", media.Top}},
 	}
 	got, err := r.Captions(t.Context(), InputFile{Dir: filepath.Dir(in), Files: []string{filepath.Base(in)}, Info: probe(t, r, in)})
 	if err != nil {
@@ -66,7 +66,7 @@ func TestChaptersAreRead(t *testing.T) {
 }
 
 func TestCuesOfOddFiles(t *testing.T) {
-	cues := parseCues("1\n00:00:01,000 --> 00:00:01,000\nuno\n\n2\n00:00:03,000 --> 00:00:03,000\ndos\n\n3\n01:00:00,000 --> 01:00:01,000\n\n\n")
+	cues := cuesOf(parseSubtitles("1\n00:00:01,000 --> 00:00:01,000\nuno\n\n2\n00:00:03,000 --> 00:00:03,000\ndos\n\n3\n01:00:00,000 --> 01:00:01,000\n\n\n", "srt"))
 	if len(cues) != 2 || cues[0].To != 3*time.Second || cues[1].To != 8*time.Second {
 		t.Errorf("%+v", cues)
 	}
@@ -81,7 +81,7 @@ func TestCuesOfOddFiles(t *testing.T) {
 			t.Errorf("%q is read as %q", text, got)
 		}
 	}
-	args := strings.Join(captionArgs(InputFile{Dir: "/d", Files: []string{"in", "in.1"}, Info: richInfo}), " ")
+	args := strings.Join(captionArgs(InputFile{Dir: "/d", Files: []string{"in", "in.1"}, Info: richInfo}.cueSource()), " ")
 	for _, want := range []string{"-protocol_whitelist file,concat", "-i concat:file:in|file:in.1 ", "-map 0:4 ", "-map 0:5 ", "-max_alloc"} {
 		if !strings.Contains(args, want) {
 			t.Errorf("no %q in %s", want, args)

@@ -134,7 +134,9 @@ func (c comparison) streams(kind string) (in, out []media.Stream) {
 		in = append(in, *c.kept.Film)
 	}
 	for _, sub := range c.kept.Subtitles {
-		in = append(in, sub.Stream)
+		if !sub.isCaptions() { // they count as a part of the video
+			in = append(in, sub.Stream)
+		}
 	}
 	other := func(s media.Stream) bool { return s.Type != kind || s.Cover }
 	return slices.DeleteFunc(in, other), slices.DeleteFunc(slices.Clone(c.out.Streams), other)

@@ -3,6 +3,7 @@ package ffmpeg
 import (
 	"context"
 	"errors"
+	"os"
 	"slices"
 )
 
@@ -72,6 +73,7 @@ func (r *Runner) convertWithFallback(ctx context.Context, p Params, progress fun
 		return Report{}, err
 	}
 	p.To.mendsSound = p.scan.AACChanges && !p.To.verbatim
+	defer os.RemoveAll(p.subtitleDir())
 	var retreats []string
 	if r.mustMendSound(ctx, p, in) {
 		p.To.mendsSound, retreats = true, []string{noteMended}
@@ -82,9 +84,11 @@ func (r *Runner) convertWithFallback(ctx context.Context, p Params, progress fun
 			return Report{}, err
 		}
 		work := passes{runner: r, p: whole, streams: whole.streamMap(s), progress: progress}
-		err = work.run(ctx, s)
+		if err = work.rewriteSubtitles(ctx, s, in); err == nil {
+			err = work.run(ctx, s)
+		}
 		c, report := work.streams, work.report
-		report.Copied, report.Notes = c.Copied, slices.Concat(c.Notes, retreats, report.Notes)
+		report.Copied, report.Notes = c.Copied, slices.Concat(c.Notes, c.placeNotes(), retreats, report.Notes)
 		if err == nil {
 			err = r.completeTags(p, &report)
 		}

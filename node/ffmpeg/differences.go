@@ -183,6 +183,9 @@ func (s Conversion) streamNotes(p streamPair) (notes []string) {
 // differences returns notes about what the output should have kept and did not.
 func (c comparison) differences() (notes []string) {
 	for _, p := range c.pairs() {
+		if in, out := c.streams("subtitle"); len(out) > len(in) { // the last track has them
+			p.out.ClosedCaptions = true
+		}
 		notes = append(notes, c.to.streamNotes(p)...)
 	}
 	if in, out := c.streams("subtitle"); len(out) < len(in) {

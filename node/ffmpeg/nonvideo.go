@@ -99,18 +99,28 @@ func subtitleArgs(c StreamMap) []string {
 	}
 	var args []string
 	for i, sub := range c.Subtitles {
-		args = append(args, "-map", streamSpec(sub.Stream), "-c:s:"+strconv.Itoa(i), sub.Encoder)
+		args = append(args, sub.mapArgs(i)...)
 	}
-	return append(args, subtitlesOffArgs(c)...)
+	return append(args, subtitleFlagArgs(c)...)
 }
 
-// subtitlesOffArgs returns the arguments that keep non-default subtitles off. Without them ffmpeg makes
+// subtitleFlagArgs returns the arguments that keep the flags of subtitles. Without them ffmpeg makes
 // the first track the default, even when it only joins segments.
-func subtitlesOffArgs(c StreamMap) []string {
+func subtitleFlagArgs(c StreamMap) []string {
 	var args []string
 	for i, sub := range c.Subtitles {
-		if !sub.Default {
-			args = append(args, "-disposition:s:"+strconv.Itoa(i), "-default")
+		flags := "-default"
+		if sub.Default {
+			flags = "+default"
+		}
+		if sub.Forced {
+			flags += "+forced"
+		}
+		if sub.HearingImpaired {
+			flags += "+hearing_impaired+captions" // MP4 needs both, and WebM has only the second
+		}
+		if flags != "+default" || sub.file != "" {
+			args = append(args, "-disposition:s:"+strconv.Itoa(i), flags)
 		}
 	}
 	return args

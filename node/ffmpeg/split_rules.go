@@ -67,6 +67,8 @@ var earlyRules = []func(splitter) string{
 			return "Changing the frame rate needs the whole video."
 		case s.from != 0 || s.to != 0:
 			return "Only a part of the video is converted."
+		case len(c.streams.Sounds) == 0 && len(c.streams.Subtitles) > 0 && c.streams.Subtitles[0].isCaptions(): // they may be empty
+			return inOnePiece + "It has closed captions but no audio."
 		case s.video.Name == ffv1.Name:
 			return "FFV1 keeps the original pixel format, which may change within the video."
 		}

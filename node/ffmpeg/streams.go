@@ -23,6 +23,11 @@ type StreamMap struct {
 type Subtitle struct {
 	media.Stream
 	Encoder string // ffmpeg's name, or copy
+
+	// Set by [passes.rewriteSubtitles].
+	file  string // replaces the input's track
+	input int    // number of that file among ffmpeg's inputs
+	moved bool   // it loses positions
 }
 
 // bare returns c without the optional streams, as a fallback in case one of them is damaged.
@@ -55,7 +60,7 @@ func (s Conversion) mapStreams(info media.Info) StreamMap {
 		switch st.Type {
 		case "subtitle":
 			if encoder := r.encoderOf(st.Codec); encoder != "" && st.Unused == "" && len(c.Subtitles) < maxSubtitles {
-				c.Subtitles = append(c.Subtitles, Subtitle{st, encoder})
+				c.Subtitles = append(c.Subtitles, Subtitle{Stream: st, Encoder: encoder})
 			}
 		case "attachment":
 			if r.files[st.Codec] && len(c.Fonts) < maxFonts {
@@ -66,6 +71,7 @@ func (s Conversion) mapStreams(info media.Info) StreamMap {
 	if cover, ok := info.Cover(); ok && r.covers[cover.Codec] {
 		c.Cover = &cover
 	}
+	c.Subtitles = append(c.Subtitles, s.captionTracks(c)...)
 	c.Notes = append(notes(info, s, c), c.Copied.notes()...)
 	return c
 }

@@ -91,6 +91,9 @@ func partArgs(info media.Info, s Conversion, c StreamMap) []string {
 	const longestSubtitle = 10 // seconds
 	var args []string
 	for i, sub := range c.Subtitles {
+		if sub.file != "" { // see [Conversion.cuesInRange]
+			continue
+		}
 		var filters []string
 		within, end := s, s.recordingEnd(info)
 		if end > 0 && s.to == 0 && sub.Encoder != "copy" { // shortening these makes FFmpeg 5 lose the last one

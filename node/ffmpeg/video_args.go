@@ -144,7 +144,7 @@ func videoFilter(film media.Stream, s Conversion) string {
 			filter += ":out_range=tv" // this rewrites every frame
 		}
 	}
-	filter += tags + s.stereoFilter(film) + aspect
+	filter += tags + s.stereoFilter(film) + s.captionsOffFilter(film) + aspect
 	if s.fps != 0 {
 		filter = "fps=" + rateText(s.fps) + "," + filter
 	}

@@ -40,3 +40,11 @@ func FrameRate(film *state.Media) float64 {
 	}
 	return 0
 }
+
+// TraitsOf returns the rare properties of a stream.
+func TraitsOf(s state.Stream) media.Traits { return media.DecodeTraits(s.Traits) }
+
+// Traits returns the flags in the file's name.
+func (s Subtitle) Traits() media.Traits {
+	return media.Traits{Forced: s.Forced, HearingImpaired: s.Hearing}
+}

@@ -9,11 +9,12 @@ import (
 
 // Tracks yields the streams of an item as they are played. Those that are not part of the recording,
 // such as another station's, have the type "data". Index is the track's number in the item's HLS
-// stream.
+// stream. Closed captions come last, as a subtitle track.
 func Tracks(m *state.Media) iter.Seq[state.Stream] {
 	return func(yield func(state.Stream) bool) {
 		// A remuxed copy has the video first, and only tracks that can be played.
 		remuxed, next := m.Content.Kind == "video" && media.Container(m.Content.Container).Uncuttable() != "", 1
+		captioned := false
 		for s := range m.Content.Streams.All() {
 			t := trackOf(s)
 			s.Channels, s.Layout = t.Channels, t.Layout
@@ -27,6 +28,10 @@ func Tracks(m *state.Media) iter.Seq[state.Stream] {
 			if !yield(s) {
 				return
 			}
+			captioned = captioned || t.ClosedCaptions
+		}
+		if t := media.CaptionTrack; captioned {
+			yield(state.Stream{Index: t.Index, Type: t.Type, Codec: t.Codec, Title: t.Title, Traits: t.Encode()})
 		}
 	}
 }

@@ -10,15 +10,17 @@ import (
 // have long signatures, so a search of the first packets finds them in any container.
 var (
 	captionSignatures = []string{
-		"\xb5\x00\x31GA94\x03",       // ATSC A/72, in H.264 and H.265
-		"\x00\x00\x01\xb2GA94\x03",   // ATSC A/53, in MPEG-2
-		"\x00\x00\x01\xb2CC\x01\xf8", // DVD
+		"\xb5\x00\x31GA94\x03",     // ATSC A/72, in H.264 and H.265
+		"\x00\x00\x01\xb2GA94\x03", // ATSC A/53, in MPEG-2
+		dvdCaptions,
 	}
 	hdr10PlusSignature = []byte("\xb5\x00\x3c\x00\x01\x04") // SMPTE ST 2094-40
 
 	// packingSignatures holds the start of an SEI unit with a frame packing arrangement, by codec.
 	packingSignatures = map[string]string{"h264": "\x06\x2d", "hevc": "\x4e\x01\x2d"}
 )
+
+const dvdCaptions = "\x00\x00\x01\xb2CC\x01\xf8"
 
 // AddPacketTraits adds the traits that only its first packets show to the main video: closed
 // captions, HDR10+ and the 3D layout. It reads nothing outside the file's [Outline].

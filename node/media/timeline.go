@@ -17,7 +17,8 @@ type TrackTimes struct {
 	// and overlaps cause it. It is 0 if the codec's frames have no known length.
 	Drift float64
 
-	Cues []Period // of subtitles, in the order of the file; at most MaxTimedCues
+	Cues   []Period // of subtitles, in the order of the file; at most MaxTimedCues
+	Styled bool     // a subtitle in Matroska starts with an ASS tag, as for its position
 }
 
 // A Period is a range of time, in seconds.

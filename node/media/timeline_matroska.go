@@ -1,6 +1,7 @@
 package media
 
 import (
+	"bytes"
 	"encoding/binary"
 	"math/bits"
 )
@@ -152,6 +153,7 @@ func (w *blockWalk) addBlock(b []byte) bool {
 		}
 		if t.add(at, frames); t.Type == "subtitle" {
 			t.addCue(at, 0)
+			t.Styled = t.Styled || bytes.Contains(data, []byte(`{\`))
 			w.cue = &t.Cues[len(t.Cues)-1]
 		}
 		return true

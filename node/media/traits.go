@@ -47,3 +47,16 @@ func DecodeTraits(text string) Traits {
 	}
 	return t
 }
+
+// SubtitleAttributes returns the flags of a subtitle track for an HLS master playlist (RFC 8216,
+// section 4.3.4.1).
+func (t Traits) SubtitleAttributes() string {
+	text := "FORCED=NO"
+	if t.Forced {
+		text = "FORCED=YES"
+	}
+	if t.HearingImpaired {
+		text += `,CHARACTERISTICS="public.accessibility.transcribes-spoken-dialog,public.accessibility.describes-music-and-sound"`
+	}
+	return text
+}

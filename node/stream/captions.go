@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"strings"
-	"time"
 
 	"malla/blobs"
 	"malla/cluster/state"
@@ -128,19 +126,5 @@ func (a seekReaderAt) ReadAt(p []byte, off int64) (int, error) {
 
 // webVTT formats cues as WebVTT for a stream whose timestamps start at 0.
 func webVTT(cues []ffmpeg.Cue) []byte {
-	var b strings.Builder
-	b.WriteString("WEBVTT\nX-TIMESTAMP-MAP=LOCAL:00:00:00.000,MPEGTS:0\n")
-	for _, c := range cues {
-		place := ""
-		if c.Above {
-			place = " line:0"
-		}
-		fmt.Fprintf(&b, "\n%s --> %s%s\n%s\n", clock(c.From), clock(c.To), place, c.Text)
-	}
-	return []byte(b.String())
-}
-
-func clock(at time.Duration) string {
-	ms := at.Milliseconds()
-	return fmt.Sprintf("%02d:%02d:%02d.%03d", ms/3_600_000, ms/60_000%60, ms/1000%60, ms%1000)
+	return []byte("WEBVTT\nX-TIMESTAMP-MAP=LOCAL:00:00:00.000,MPEGTS:0\n" + ffmpeg.WebVTT(cues))
 }

@@ -119,7 +119,7 @@ func rank(first bool) int {
 }
 
 // textSubtitles returns the text subtitle tracks.
-func (p *plan) textSubtitles() []media.Stream { return p.streams(media.Stream.IsText) }
+func (p *plan) textSubtitles() []media.Stream { return p.info.TextTracks() }
 
 // bitmapSubtitles returns the bitmap subtitle tracks.
 func (p *plan) bitmapSubtitles() []media.Stream { return p.streams(media.Stream.IsBitmap) }

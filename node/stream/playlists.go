@@ -27,7 +27,7 @@ func (p *plan) master(burn string) []byte {
 			rendition(&b, "AUDIO", "sound", sounds, i, i == 0, fmt.Sprintf("CHANNELS=\"%d\",URI=\"a%d.m3u8\"", min(2, max(1, s.Channels)), s.Index))
 		}
 		for i, s := range texts {
-			rendition(&b, "SUBTITLES", "text", texts, i, false, fmt.Sprintf("FORCED=NO,URI=\"s%d.m3u8\"", s.Index))
+			rendition(&b, "SUBTITLES", "text", texts, i, false, fmt.Sprintf("%s,URI=\"s%d.m3u8\"", s.SubtitleAttributes(), s.Index))
 		}
 	}
 	film, _ := p.info.Video()

@@ -41,3 +41,19 @@ func TestPlaylistsSayWhatPlayersAskFor(t *testing.T) {
 		}
 	}
 }
+
+func TestPlaylistsHaveSubtitleFlagsAndClosedCaptions(t *testing.T) {
+	p := newPlan(media.Info{Container: media.Matroska, Duration: 1, Streams: []media.Stream{
+		{Type: "video", Codec: "mpeg2video", Width: 64, Height: 48, Traits: media.Traits{ClosedCaptions: true}},
+		{Index: 1, Type: "subtitle", Codec: "subrip"},
+		{Index: 2, Type: "subtitle", Codec: "subrip", Traits: media.Traits{Forced: true}},
+	}}, media.Index{TimeBase: media.Rational{Num: 1, Den: 2}, Pictures: []int64{0, 1}})
+	for _, want := range []string{`FORCED=NO,URI="s1.m3u8"`, `FORCED=YES,URI="s2.m3u8"`, `describes-music-and-sound",URI="s608.m3u8"`} {
+		if master := string(p.master("")); !strings.Contains(master, want) {
+			t.Errorf("no %s in\n%s", want, master)
+		}
+	}
+	if _, err := p.playlist("s608.m3u8", ""); err != nil {
+		t.Error(err)
+	}
+}

@@ -41,7 +41,7 @@ func parseMicroDVD(lines []string, rate float64) (cues []cue) {
 			n, _ := strconv.Atoi(frame) // the pattern allows only a few digits
 			return int(float64(n)*1000/rate + 0.5)
 		}
-		cues = append(cues, cue{at(m[1]), at(m[2]), cueText(codesToTags(m[3]))})
+		cues = append(cues, cue{from: at(m[1]), to: at(m[2]), text: cueText(codesToTags(m[3]))})
 	}
 	return cues
 }
@@ -99,7 +99,7 @@ func parseMPL2(lines []string) (cues []cue) {
 		}
 		from, _ := strconv.Atoi(m[1])
 		to, _ := strconv.Atoi(m[2])
-		cues = append(cues, cue{from * tenth, to * tenth, cueText(strings.Join(texts, "\n"))})
+		cues = append(cues, cue{from: from * tenth, to: to * tenth, text: cueText(strings.Join(texts, "\n"))})
 	}
 	return cues
 }

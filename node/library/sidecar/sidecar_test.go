@@ -67,12 +67,12 @@ func TestLyricsByTheirNames(t *testing.T) {
 }
 
 func TestSubtitlesBecomeWebVTT(t *testing.T) {
-	const want = "WEBVTT\n\n00:00:01.000 --> 00:00:02.500\n<i>Hello</i> &amp; &lt;welcome&gt;\n\n01:00:00.100 --> 01:00:03.000\nTwo\nlines\n"
+	const want = "WEBVTT\n\n00:00:01.000 --> 00:00:02.500\n<i>Hello</i> &amp; &lt;welcome&gt;\n\n01:00:00.100 --> 01:00:03.000 line:0\nTwo\nlines\n"
 	for name, file := range map[string]string{
 		"a.srt":             "1\n00:00:01,000 --> 00:00:02,500\n<i>Hello</i> & <welcome>\n\n2\n01:00:00,100 --> 01:00:03,000\n{\\an8}<font color=\"red\">Two</font>\nlines\n",
-		"of windows.srt":    "\ufeff1\r\n0:00:01,0 --> 0:00:02,5\r\n<i>Hello</i> &amp; &lt;welcome&gt;\r\n2\r\n1:00:00,1 --> 1:00:03,0\r\nTwo\r\nlines",
-		"with a header.vtt": "WEBVTT\n\nSTYLE\n::cue { color: red }\n\nfirst\n00:01.000 --> 00:02.500 align:start\n<i>Hello</i> &amp; &lt;welcome&gt;\n\n01:00:00.100 --> 01:00:03.000\n<v Ann>Two\nlines</v>",
-		"styled.ass":        "[Script Info]\n[Events]\nFormat: Layer, Start, End, Style, Name, MarginL, MarginR, MarginV, Effect, Text\nDialogue: 0,1:00:00.10,1:00:03.00,Default,,0,0,0,,{\\b1}Two\\Nlines\nDialogue: 0,0:00:01.00,0:00:02.50,Default,,0,0,0,,<i>Hello</i> & <welcome>\nDialogue: 0,0:00:01.00,0:00:02.50,Default,,0,0,0,,{\\p1}m 0 0 l 1 1\n",
+		"of windows.srt":    "\ufeff1\r\n0:00:01,0 --> 0:00:02,5\r\n<i>Hello</i> &amp; &lt;welcome&gt;\r\n2\r\n1:00:00,1 --> 1:00:03,0\r\n{\\a6}Two\r\nlines",
+		"with a header.vtt": "WEBVTT\n\nSTYLE\n::cue { color: red }\n\nfirst\n00:01.000 --> 00:02.500 region:top\n<i>Hello</i> &amp; &lt;welcome&gt;\n\n01:00:00.100 --> 01:00:03.000 line:0\n<v Ann>Two\nlines</v>",
+		"styled.ass":        "[Script Info]\n[Events]\nFormat: Layer, Start, End, Style, Name, MarginL, MarginR, MarginV, Effect, Text\nDialogue: 0,1:00:00.10,1:00:03.00,Default,,0,0,0,,{\\blur1\\an8}Two\\Nlines\nDialogue: 0,0:00:01.00,0:00:02.50,Default,,0,0,0,,<i>Hello</i> & <welcome>\nDialogue: 0,0:00:01.00,0:00:02.50,Default,,0,0,0,,{\\p1}m 0 0 l 1 1\n",
 	} {
 		file = strings.ReplaceAll(file, "<welcome>", "< welcome>")
 		got := strings.ReplaceAll(VTT([]byte(file), "", 0), "&lt; welcome", "&lt;welcome")

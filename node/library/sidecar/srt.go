@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+
+	"malla/node/media"
 )
 
 // Patterns for the timestamps of SubRip and similar formats. They are lenient: hand-edited files
@@ -42,9 +44,11 @@ func isWebVTT(text string) bool { return strings.HasPrefix(strings.TrimSpace(tex
 func parseSRT(lines []string) (cues []cue) {
 	vtt := isWebVTT(lines[0])
 	var texts []string
+	timing := "" // the current cue's
 	end := func() {
 		if len(cues) > 0 {
 			cues[len(cues)-1].text = cueText(strings.ReplaceAll(strings.Join(texts, "\n"), "[br]", "\n"))
+			cues[len(cues)-1].place = media.PlaceOf(timing, strings.Join(texts, ""))
 		}
 		texts = texts[:0]
 	}
@@ -57,6 +61,7 @@ func parseSRT(lines []string) (cues []cue) {
 				texts = texts[:n]
 			}
 			end()
+			timing = line
 			cues, over = append(cues, cue{from: milliseconds(parts[:4]), to: milliseconds(parts[4:])}), false
 		case strings.TrimSpace(line) == "":
 			over = vtt

@@ -26,6 +26,7 @@ var lineBreaks = strings.NewReplacer("\ufeff", "", "\r\r\n", "\n", "\r\n", "\n",
 type cue struct {
 	from, to int
 	text     string
+	place    media.Place
 }
 
 var (
@@ -35,12 +36,12 @@ var (
 
 // VTT converts a subtitle file to WebVTT. It detects SubRip, Sub Station Alpha, WebVTT, SubViewer,
 // MicroDVD, MPL2, TMPlayer and SAMI by content. rate is the video's frame rate, or 0 if unknown.
-// Only bold, italic and underline formatting is kept.
+// Only positions, bold, italic and underline are kept.
 func VTT(data []byte, language string, rate float64) string {
 	var b strings.Builder
 	b.WriteString("WEBVTT\n")
 	for _, c := range cuesOf(data, language, rate) {
-		fmt.Fprintf(&b, "\n%s --> %s\n%s\n", timestamp(c.from), timestamp(c.to), c.text)
+		fmt.Fprintf(&b, "\n%s --> %s%s\n%s\n", timestamp(c.from), timestamp(c.to), c.place, c.text)
 	}
 	return b.String()
 }
@@ -64,7 +65,7 @@ func cuesOf(data []byte, language string, rate float64) []cue {
 	slices.SortStableFunc(cues, func(a, b cue) int { return a.from - b.from })
 	if len(cues) == 0 && !isWebVTT(text) {
 		const shown = 10_000 // milliseconds
-		return []cue{{0, shown, noSubtitlesMessage(data)}}
+		return []cue{{to: shown, text: noSubtitlesMessage(data)}}
 	}
 	return fillEndTimes(cues)
 }
@@ -151,35 +152,10 @@ var escaped = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", "\x01"
 
 // parseASS parses the dialogue lines of Sub Station Alpha.
 func parseASS(text string) (cues []cue) {
-	start, end, words := 1, 2, 9
-	inEvents := false
-	for line := range strings.SplitSeq(text, "\n") {
-		name, rest, _ := strings.Cut(line, ":")
-		switch {
-		case strings.HasPrefix(line, "["):
-			inEvents = strings.EqualFold(strings.TrimSpace(line), "[events]")
-		case inEvents && strings.EqualFold(name, "format"):
-			for i, field := range strings.Split(rest, ",") {
-				switch strings.ToLower(strings.TrimSpace(field)) {
-				case "start":
-					start = i
-				case "end":
-					end = i
-				case "text":
-					words = i
-				}
-			}
-		case inEvents && strings.EqualFold(name, "dialogue"):
-			fields := strings.SplitN(rest, ",", words+1)
-			if len(fields) <= max(start, end, words) || strings.Contains(fields[words], `\p1`) { // a drawing
-				continue
-			}
-			m := times.FindStringSubmatch(strings.TrimSpace(fields[start]) + " --> " + strings.TrimSpace(fields[end]))
-			if m == nil {
-				continue
-			}
-			spoken := strings.NewReplacer(`\N`, "\n", `\n`, "\n", `\h`, " ").Replace(fields[words])
-			cues = append(cues, cue{milliseconds(m[1:5]), milliseconds(m[5:9]), cueText(spoken)})
+	for _, s := range media.ParseASS(text) {
+		c := cue{int(s.From.Milliseconds()), int(s.To.Milliseconds()), cueText(s.Text), s.Place}
+		if len(cues) == 0 || c != cues[len(cues)-1] { // an outline repeats the text
+			cues = append(cues, c)
 		}
 	}
 	return cues

@@ -27,12 +27,13 @@ import { caption, chooseCaption, chooseSound, offer, quality, qualityText, shown
  */
 function trackText(tracks, name) {
   const at = tracks.findIndex((track) => track.name === name);
-  const { language, title, isPicture } = tracks[at];
+  const { language, title, isPicture, isForced } = tracks[at];
   const names = [language && languageText(language), title].filter(Boolean);
   if (names.length === 0) return t('choices.track', { n: at + 1 });
-  const alike = tracks.filter((track) => track.language === language && track.title === title && track.isPicture === isPicture);
+  const alike = tracks.filter((track) => track.language === language && track.title === title && track.isPicture === isPicture && track.isForced === isForced);
   const told = names.length > 1 && title.toLowerCase().includes(names[0].toLowerCase()) ? title : names.join(' – '); // "English (SDH)"
   const text = told + (alike.length > 1 ? ` ${alike.indexOf(tracks[at]) + 1}` : '');
+  if (isForced && !/forced|forzad/i.test(title)) return t('choices.forced', { name: text });
   return isPicture ? t('choices.picture', { name: text }) : text;
 }
 

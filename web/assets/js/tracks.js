@@ -34,8 +34,15 @@ const plain = { quality: '', sound: '', burn: '' };
 /** The key by which a track is remembered: its language, else its number, which is the same throughout a series. @param {Track} track */
 const languageOf = ({ language, name }) => language || name;
 
-/** @type {(tracks: Track[], language: string) => string} */
-const inLanguage = (tracks, language) => (language && tracks.find((track) => languageOf(track) === language)?.name) || '';
+/**
+ * The name of the first track in a language, or ''. Forced subtitles are the last choice, since they lack most of the dialogue.
+ * @param {Track[]} tracks
+ * @param {string} language
+ */
+function inLanguage(tracks, language) {
+  const all = tracks.filter((track) => language && languageOf(track) === language);
+  return (all.find(({ isForced }) => !isForced) ?? all[0])?.name ?? '';
+}
 
 /**
  * The available quality closest to the one chosen for another video, without needing more bandwidth.

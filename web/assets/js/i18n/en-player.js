@@ -20,6 +20,7 @@ export default {
   'choices.sooner': '{n} s earlier',
   'choices.none': 'Off',
   'choices.track': 'Track {n}',
+  'choices.forced': '{name} (forced)',
   'choices.picture': '{name} (burned in)',
   'choices.original': 'Original',
   'choices.auto': 'Auto',

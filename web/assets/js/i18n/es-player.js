@@ -20,6 +20,7 @@ export default {
   'choices.sooner': '{n} s antes',
   'choices.none': 'Desactivados',
   'choices.track': 'Pista {n}',
+  'choices.forced': '{name} (forzados)',
   'choices.picture': '{name} (incrustados)',
   'choices.original': 'Original',
   'choices.auto': 'Automática',
