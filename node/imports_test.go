@@ -83,9 +83,9 @@ var mayImport = map[string][]string{
 	"cluster/cgroup":        {}, // what a process may use of a machine, for whoever shares it out
 	"cluster/tracing":       {}, // the id of a request, for whoever passes it on
 	"tools":                 {"httpapi", "tools"},
-	"node/tools/chaos":      {"httpapi", "httpapi/api", "tools", "cluster/state", "blobs"},           // waits until the mesh has today's level after an upgrade; blobs only for ChunkSize
-	"node/tools/bench":      {"httpapi", "tools", "node/ports", "cluster", "cluster/state", "blobs"}, // makes a state that no number of requests makes in time
-	"node/tools/sender":     {"httpapi", "httpapi/api", "blobs"},                                     // blobs only for ChunkSize
+	"node/tools/chaos":      {"httpapi", "httpapi/api", "tools", "cluster/state", "blobs"},                          // waits until the mesh has today's level after an upgrade; blobs only for ChunkSize
+	"node/tools/bench":      {"httpapi", "tools", "node/ffmpeg", "node/ports", "cluster", "cluster/state", "blobs"}, // makes a state that no number of requests makes in time
+	"node/tools/sender":     {"httpapi", "httpapi/api", "blobs"},                                                    // blobs only for ChunkSize
 
 	"node/tools/mesh": {"httpapi", "tools", "node/ports", "node/process"},
 	"node/demo":       {"httpapi/api", "node/ffmpeg", "node/media", "node/ports", "node/process", "blobs/files", "cluster/cgroup"}, // a client of its nodes

@@ -37,6 +37,7 @@ func (r *Runner) check(ctx context.Context, p Params, c comparison, report *Repo
 	if c.out, err = r.describe(info, p.Output); err != nil {
 		return err
 	}
+	report.Checking = c.in.took + c.out.took
 	notes, err := c.judge(*report, !p.skipVideo)
 	for _, note := range append(notes, c.tagNotes(p.Retag)...) {
 		if !slices.Contains(report.Notes, note) {

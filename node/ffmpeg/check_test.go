@@ -2,9 +2,11 @@ package ffmpeg
 
 import (
 	"errors"
+	"maps"
 	"path/filepath"
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -161,5 +163,21 @@ func TestCheckFindsAGapInAFragmentedFile(t *testing.T) {
 	}
 	if p.To = to("mkv", Options{Preset: "ultrafast"}); !r.mustMendSound(t.Context(), p, description{Info: p.Info}) {
 		t.Error("the gap is not found before the video is encoded")
+	}
+}
+
+func TestNotesAreEmptyIfLanguagesAreOnlySpelledDifferently(t *testing.T) {
+	suite.Long(t)
+	r := newRunner(t, Limits{})
+	args := []string{"-f", "lavfi", "-i", "color=s=32x32:r=5:d=1", "-f", "lavfi", "-i", "sine=d=1", "-map", "0"}
+	for i, code := range append(slices.Sorted(maps.Keys(quickTimeLanguages)), "de", "pt-BR") {
+		args = append(args, "-map", "1", "-metadata:s:a:"+strconv.Itoa(i), "language="+code)
+	}
+	in := makeMedia(t, "in.mkv", args...)
+	for _, format := range []string{"mov", "mp4"} {
+		p := Params{Input: in, Output: filepath.Join(t.TempDir(), "out"), Info: probe(t, r, in), To: to(format, Options{Copy: copyNever}), Threads: 1}
+		if report, err := r.Convert(t.Context(), p, nil); err != nil || len(report.Notes) > 0 {
+			t.Errorf("%s: got %q, %v", format, report.Notes, err)
+		}
 	}
 }

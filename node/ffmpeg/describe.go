@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"malla/node/media"
 )
@@ -31,12 +32,14 @@ type description struct {
 	media.Info
 	tracks []media.TrackTimes // by stream index; nil if only the headers are known
 	tags   []string           // names
+	took   time.Duration      // to read them
 }
 
 // describe completes the probe result of a file, which may be stored in several parts. It starts no
 // process.
 func (r *Runner) describe(info media.Info, paths ...string) (d description, err error) {
 	d.Info = info
+	began := time.Now()
 	f, err := openMultiFile(paths)
 	if err != nil {
 		return d, err
@@ -47,5 +50,6 @@ func (r *Runner) describe(info media.Info, paths ...string) (d description, err 
 		return d, fmt.Errorf("read the times of the tracks: %w", err)
 	}
 	d.tags = media.TagNames(f, f.size, d.Info)
+	d.took = time.Since(began)
 	return d, nil
 }

@@ -27,6 +27,15 @@ type Report struct {
 	Copied  Copying       // what was not encoded
 	Lowered float64       // decibels by which audio above full scale was lowered
 
+
+	// Sounds is set if the audio changed its format midway. It has each converted track of the input
+	// with the most channels and the highest sample rate that it had.
+	Sounds []media.Stream
+
+	// Checking is the time spent on comparing output and input, without probing the output, which
+	// every new file needs.
+	Checking time.Duration
+
 	made *media.Info // probe result of the output, if already known
 }
 

@@ -61,6 +61,7 @@ type part struct {
 
 var parts = []part{
 	{"single", "one job on one node beside the ffmpeg command that a user would type", false, 2 * time.Hour, single},
+	{"check", "the check of a result beside the CPU time of its conversion", false, 30 * time.Minute, checkCost},
 	{"dispatch", "from POST /convert to ffmpeg running, on three idle nodes", false, 10 * time.Minute, dispatch},
 	{"queue", "a thousand short songs at once beside a shell loop of ffmpeg", false, 20 * time.Minute, queue},
 	{"folders", "a folder that malla put brings, and again when nothing has changed, beside rsync", false, 30 * time.Minute, folders},
