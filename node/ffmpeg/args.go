@@ -191,10 +191,7 @@ func prepare(p Params) (Params, Conversion, error) {
 
 // streamMap returns the stream selection for this attempt.
 func (p Params) streamMap(s Conversion) StreamMap {
-	c := s.mapStreams(p.Info)
-	if p.read.coverData != nil {
-		c.Cover = &p.read.cover
-	}
+	c := s.mapStreams(p.read.withCover(p.Info))
 	if p.Bare {
 		c = c.bare()
 	}

@@ -12,11 +12,19 @@ import (
 	"malla/node/nodetest/suite"
 )
 
-// convertedTo converts a file and returns the path of the output.
+// convertedTo converts a file, which must lose nothing, and returns the path of the output.
 func convertedTo(t *testing.T, r *Runner, in, format string, o Options) string {
 	t.Helper()
 	out := filepath.Join(t.TempDir(), "out."+format)
-	convert(t, r, Params{Input: in, Output: out, To: to(format, o), Threads: 1})
+	report, err := r.Convert(t.Context(), Params{Input: in, Output: out, Info: probe(t, r, in), To: to(format, o), Threads: 1}, nil)
+	if err != nil {
+		t.Fatalf("%s to %s: %v%s", filepath.Base(in), format, err, details(err))
+	}
+	for _, note := range report.Notes {
+		if !strings.Contains(note, "copied without encoding") {
+			t.Errorf("%s to %s: got the note %q", filepath.Base(in), format, note)
+		}
+	}
 	return out
 }
 

@@ -68,5 +68,5 @@ func TestCoversOfEveryTypeAreKeptUpright(t *testing.T) {
 		}
 	}
 	damaged := id3Frame(3, "APIC", 0, []byte("\x00image/webp\x00\x03\x00RIFF\x20\x00\x00\x00WEBPVP8 and nothing else"))
-	convertedTo(t, r, writeFile(t, "in", append(id3Tagged(3, 0, damaged), mp3...)), "flac", Options{})
+	convert(t, r, Params{Input: writeFile(t, "in", append(id3Tagged(3, 0, damaged), mp3...)), To: to("flac", Options{})})
 }

@@ -2,6 +2,7 @@ package ffmpeg
 
 import (
 	"context"
+	"slices"
 
 	"malla/node/media"
 )
@@ -32,8 +33,22 @@ func (r *Runner) withSourceData(ctx context.Context, p Params) (Params, error) {
 		p.read.stale = media.StaleTags(in, in.size, p.Info)
 		p.To.gapless = media.ReadGapless(in, in.size, p.Info)
 	}()
-	if p.To.format.Kind == media.Audio && p.To.format.caps.covers != nil {
+	if p.To.format.Kind == media.Audio {
 		p.read.cover, p.read.coverData, err = r.repairCover(ctx, p, in)
 	}
 	return p, err
+}
+
+// withCover returns info with the repaired cover in place of its first picture, so that it is chosen.
+func (d sourceData) withCover(info media.Info) media.Info {
+	if d.coverData == nil {
+		return info
+	}
+	info.Streams = slices.Clone(info.Streams)
+	if i := slices.IndexFunc(info.Streams, func(s media.Stream) bool { return s.Cover }); i >= 0 {
+		info.Streams[i] = d.cover
+	} else {
+		info.Streams = append(info.Streams, d.cover)
+	}
+	return info
 }

@@ -37,6 +37,9 @@ func (p Params) knownTags() string {
 	}
 	for _, name := range names {
 		if value := cmp.Or(p.Info.Tags[name], p.read.tags.Get(name)); value != "" {
+			if total := p.read.tags.Get(name + "_total"); total != "" && p.Info.Kind == media.Audio && !strings.Contains(value, "/") {
+				value += "/" + total
+			}
 			fmt.Fprintf(&b, "%s=%s\n", name, escaped.Replace(value))
 		}
 	}
