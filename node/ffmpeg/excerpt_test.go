@@ -52,7 +52,11 @@ func TestExcerptsFollowEachOther(t *testing.T) {
 				}
 				samples += samplesIn(t, out)
 			}
-			if want := samplesIn(t, path); len(samples) != len(want) || row.exact && samples != want {
+			want := samplesIn(t, path)
+			if !row.exact { // without the encoder's padding, which FFmpeg may decode
+				want = want[:9*44100*2*4]
+			}
+			if len(samples) != len(want) || row.exact && samples != want {
 				t.Errorf("they have %d bytes of samples, the file has %d", len(samples), len(want))
 			}
 		})

@@ -42,6 +42,10 @@ func checkSkim(t testing.TB, r *Runner, path string) bool {
 		t.Errorf("%s: FFmpeg says %v%s\nwe %+v", filepath.Base(path), err, details(err), got)
 		return true
 	}
+	if tools, _ := installed(); got.Container == media.WAV && !strings.HasPrefix(tools.Version, "5.") { // newer releases add the ID3 chunk, as malla does
+		r.completeFile(path, &got)
+		r.completeFile(path, &want)
+	}
 	if like := likeOld(got, want); !reflect.DeepEqual(got, like) {
 		t.Errorf("%s: got  %+v\nFFmpeg says %+v", filepath.Base(path), got, want)
 	}
