@@ -185,6 +185,7 @@ func prepare(p Params) (Params, Conversion, error) {
 		return p, s, err
 	}
 	s = s.withBitDepth(p.Info)
+	s.broadcast = !seeks(p.Info.Container)
 	s.hwEncoder, err = p.hardwareEncoder(s)
 	return p.orDefaults(), s, err
 }

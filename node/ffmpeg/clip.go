@@ -175,6 +175,7 @@ func clipArgs(p Params, x media.Index, s media.Segment, v View) ([]string, Conve
 		if set.deinterlaceFilter(film) != "" {
 			set.segmentFilter = "settb=" + x.TimeBase.String() + "," // the deinterlacer counts in half ticks
 		}
+		set.broadcast = true // a remuxed one looks like any other file
 		set.segmentFilter += segmentTrimFilter(x, s)
 		args = append(args, v.burnIn(film, videoArgs(p, set))...)
 		args = append(args, "-level", number(float64(v.OutputStream(film).AVCLevel())/10), "-bf", "0", "-g", "9999", "-sc_threshold", "0", "-maxrate", strconv.Itoa(v.Rate), "-bufsize", strconv.Itoa(2*v.Rate),

@@ -71,6 +71,9 @@ func (s Conversion) colorFilter(film media.Stream) (options, tags string) {
 		options = inputRange(film)
 	}
 	if c == film.Color && (!film.IsRGB() || s.video.lossless) {
+		if s.broadcast && !s.video.lossless && framesHaveMatrix(film) {
+			options += ":out_color_matrix=" + scaleMatrix(c.Matrix)
+		}
 		return options, ""
 	}
 	if from, to := inputMatrix(film), scaleMatrix(c.Matrix); from != to || film.IsRGB() {
@@ -93,6 +96,12 @@ func inputMatrix(film media.Stream) string {
 		return "bt601"
 	}
 	return scaleMatrix(film.ShownMatrix())
+}
+
+// framesHaveMatrix reports whether each decoded frame names its matrix. Other decoders may ignore
+// the container's tag.
+func framesHaveMatrix(film media.Stream) bool {
+	return slices.Contains(matrices, film.Color.Matrix) && (film.Codec == "h264" || film.Codec == "mpeg2video")
 }
 
 // inputRange returns the scale filter's option for full range input. Without it, FFmpeg 4.4 skips

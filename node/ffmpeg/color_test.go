@@ -83,3 +83,24 @@ func TestColoursLookTheSameInPlayers(t *testing.T) {
 		})
 	}
 }
+
+func TestColoursOfABroadcastThatChangesToHD(t *testing.T) {
+	t.Parallel()
+	suite.Long(t)
+	r := newRunner(t, Limits{})
+	part := func(size, matrix, start string) []byte {
+		return readFile(t, makeMedia(t, "part.ts", "-f", "lavfi", "-i", "color=0x14C83C:rate=5:duration=2:size="+size+",format=rgb24",
+			"-vf", "scale=out_color_matrix="+matrix+",format=yuv420p,setparams=colorspace="+matrix, "-c:v", "libx264", "-preset", "ultrafast", "-output_ts_offset", start))
+	}
+	in := writeFile(t, "in.ts", append(part("64x48", "smpte170m", "0"), part("128x96", "bt709", "2")...))
+	p := Params{Input: in, Output: filepath.Join(t.TempDir(), "remuxed"), Info: probe(t, r, in)}
+	if _, err := r.Remux(t.Context(), p); err != nil {
+		t.Fatal(err)
+	}
+	for _, out := range append(bothWays(t, r, in, to("mp4", Options{})), streamed(t, r, p.Output)) {
+		rgb := readFile(t, makeMedia(t, "rgb", "-i", out, "-pix_fmt", "rgb24", "-f", "rawvideo"))
+		if first, last := rgb[1], rgb[len(rgb)-2]; !near(float64(first), 200, 7) || !near(float64(last), 200, 7) {
+			t.Errorf("%s: green goes from %d to %d, want 200", filepath.Base(out), first, last)
+		}
+	}
+}

@@ -36,6 +36,7 @@ type Conversion struct {
 	verbatim     bool    // audio is copied with its gaps
 	force16Bit   bool    // force 16-bit samples: the input is lossy, so more would waste space
 
+	broadcast     bool             // the video may change its colour matrix midway
 	segmentFilter string           // filter that drops frames outside the segment; may be empty
 	hwEncoder     hardwareEncoder  // zero: encode in software
 	pass          int              // 1 or 2 in two-pass encoding; otherwise 0

@@ -158,6 +158,8 @@ func (g previewPlan) pictures(film media.Stream, apart float64, most, pixels int
 	filter := "fps=1/" + number(apart) + ":start_time=0," + size(fit(film, pixels))
 	if g.toneMaps() {
 		filter += toneFilter(film.Color) + ",format=yuv444p" + toneTags + ",scale=" + strings.TrimPrefix(plainPixels, ":")
+	} else if framesHaveMatrix(film) {
+		filter += plainPixels
 	} else {
 		filter += ":in_color_matrix=" + inputMatrix(film) + plainPixels
 	}
