@@ -162,6 +162,7 @@ var decoders = map[string]func(json.RawMessage) (Command, error){
 	"RemoveSource":   decodeAs[RemoveSource],
 	"MarkMissing":    decodeAs[MarkMissing],
 	"TrashMissing":   decodeAs[TrashMissing],
+	"UpdateContent":  decodeAs[UpdateContent],
 	"SetIndex":       decodeAs[SetIndex],
 	"SetLooks":       decodeAs[SetLooks],
 	"SetFingerprint": decodeAs[SetFingerprint],

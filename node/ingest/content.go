@@ -12,7 +12,7 @@ import (
 func Describe(blob blobs.Blob, info media.Info) state.Content {
 	c := state.Content{
 		Blob: blob, Type: info.Type, Kind: string(info.Kind), Duration: info.Duration, Tags: state.TagsOf(info.Tags),
-		Container: string(info.Container), Estimated: info.Estimated, BitRate: info.BitRate, Chapters: info.Chapters,
+		Container: string(info.Container), Estimated: info.Estimated, Detailed: true, BitRate: info.BitRate, Chapters: info.Chapters,
 	}
 	var streams []state.Stream
 	for _, s := range info.Streams {

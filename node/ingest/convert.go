@@ -24,6 +24,7 @@ func (l *Importer) Convert(ctx context.Context, item state.Media, ask state.Conv
 	if err := l.cfg.State.View().CheckIntact(&item); err != nil {
 		return state.Job{}, 0, err
 	}
+	item = l.Reprobe(ctx, item)
 	item = item.AsFile()
 	c, err := newConversion(item, ask)
 	if err != nil {
@@ -120,6 +121,9 @@ func newConversion(item state.Media, ask state.Conversion) (*conversion, error) 
 		return nil, err
 	}
 	c.recipe, c.needs, c.notes = c.to.Recipe(c.info), c.to.NeedBits(), c.to.Notes(c.info)
+	if c.info.NeedsStream() || slices.ContainsFunc(c.info.Streams, func(s media.Stream) bool { return s.Traits != media.Traits{} }) {
+		c.recipe += " traits" // an output that was made without them cannot be reused
+	}
 	if changes := item.Changes(); changes != "" { // output with different tags cannot be reused
 		c.recipe += fmt.Sprintf(" tags=%x", sha256.Sum256([]byte(changes)))
 	}

@@ -43,7 +43,7 @@ func linkTo(item state.Media, name string) string {
 
 // fetchFromPeer fetches a part from another node, which makes it if necessary.
 func (s *Streams) fetchFromPeer(ctx context.Context, node string, item state.Media, name string, ahead bool) (blobs.Reader, error) {
-	ref, method := item.Content.Blob.Ref, http.MethodGet
+	ref, method := cacheRef(item), http.MethodGet
 	if ahead {
 		method = http.MethodHead
 	}
@@ -193,7 +193,7 @@ func (s *Streams) requestedPart(r *http.Request) (blobs.Reader, error) {
 		return nil, err
 	}
 	name := r.PathValue("part")
-	if body := s.cache.open(keyOf(item.Content.Blob.Ref, name)); body != nil {
+	if body := s.cache.open(keyOf(cacheRef(item), name)); body != nil {
 		return body, nil
 	}
 	if s.maker == nil {

@@ -33,7 +33,7 @@ const maxPlans = 8
 
 // of returns the plan of an item.
 func (s *plans) of(ctx context.Context, item state.Media) (plan, error) {
-	ref := item.Content.Blob.Ref
+	ref := cacheRef(item)
 	if p, ok := s.known(ref); ok {
 		return p, nil
 	}

@@ -18,7 +18,7 @@ const (
 // isSequential reports whether the previous clip is cached, which suggests sequential playback.
 // Nothing is prefetched for guests who seek around: each of their requests would cost three clips.
 func (s *Streams) isSequential(item state.Media, p part) bool {
-	return p.clip > 0 && s.cache.has(keyOf(item.Content.Blob.Ref, p.after(-1).String()))
+	return p.clip > 0 && s.cache.has(keyOf(cacheRef(item), p.after(-1).String()))
 }
 
 // prefetch prefetches the clips after p, up to last, each on its own node. Call it only once p is
@@ -28,7 +28,7 @@ func (s *Streams) prefetch(asked context.Context, item state.Media, p part, last
 	time.AfterFunc(stillWatching, leave)
 	for n := 1; n <= prefetchClips && p.clip+n <= last; n++ {
 		next := p.after(n).String()
-		if s.cache.has(keyOf(item.Content.Blob.Ref, next)) {
+		if s.cache.has(keyOf(cacheRef(item), next)) {
 			continue
 		}
 		s.jobs.spawn(func() {

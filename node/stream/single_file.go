@@ -32,6 +32,7 @@ const MaxSingleFileAudio = 1800
 // H.264 and AAC in MPEG-TS at the initial quality; audio is AAC. The reader has a size and is
 // seekable, although video clips are made as they are read. Errors are as for [Streams.Open].
 func (s *Streams) SingleFile(ctx context.Context, item state.Media) (blobs.Reader, string, error) {
+	item = s.reprobe(ctx, item)
 	p, err := s.plans.of(ctx, item)
 	if err != nil {
 		return nil, "", err

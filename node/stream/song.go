@@ -59,6 +59,7 @@ func (s *Streams) SongAs(ctx context.Context, item state.Media, as string, kilob
 		begin, end := w.Seconds()
 		item, from, to = whole, from+begin, end
 	}
+	item = s.reprobe(ctx, item)
 	info := s.cfg.Recall(item.Content)
 	sound, ok := info.Audio()
 	if !ok {

@@ -84,7 +84,7 @@ func (s *Streams) recordTiming(ref blobs.Ref, p part, from time.Time) {
 // Status reports whether an item's video can be streamed without encoding. It also returns how many
 // seconds of it the mesh encoded per second when this node last streamed it, or 0.
 func (s *Streams) Status(item state.Media) (canCopy bool, speed float64) {
-	ref := item.Content.Blob.Ref
+	ref := cacheRef(item)
 	if known, ok := s.plans.known(ref); ok {
 		return known.copied, s.speeds.of(ref)
 	}

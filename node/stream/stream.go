@@ -33,6 +33,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"malla/blobs"
@@ -55,6 +56,7 @@ type Config struct {
 	FFmpeg  *ffmpeg.Runner                                               // nil if there is none; other nodes then make all parts
 	Recall  func(state.Content) media.Info                               // returns an item's stored probe result
 	Index   func(context.Context, state.Media) (media.Index, error)      // builds and stores a video's index
+	Reprobe func(context.Context, state.Media) state.Media               // updates an old description; may be nil
 	Makers  func() []blobs.Holder                                        // returns the nodes that currently make parts
 	Nearest func(item state.Media, makers []blobs.Holder) []blobs.Holder // selects the makers for an item; nil: all
 	Peers   Peers
@@ -137,6 +139,7 @@ type Streams struct {
 	jobs      jobGroup
 	speeds    speeds
 	end       context.CancelFunc
+	reprobeAt atomic.Int64  // Unix time before which no item is probed again
 	silent    sync.Map      // time of the last timeout, by node id
 	heartbeat time.Duration // heartbeat interval while making a part
 
@@ -224,6 +227,9 @@ func (s *Streams) Open(ctx context.Context, item state.Media, name, burn string)
 		return nil, "", errNoPart
 	}
 	if p.isPlaylist() {
+		if p.track == "" {
+			item = s.reprobe(ctx, item)
+		}
 		text, err := s.writer.write(ctx, item, name, burn)
 		return inMemory{bytes.NewReader(text)}, p.kind(), err
 	}
@@ -234,7 +240,7 @@ func (s *Streams) Open(ctx context.Context, item state.Media, name, burn string)
 	body, err := s.obtain(ctx, item, name, false)
 	if err == nil && p.isClip() && (tracing.GuestOf(ctx) == (tracing.Guest{}) || s.isSequential(item, p)) {
 		last := math.MaxInt
-		if known, ok := s.plans.known(item.Content.Blob.Ref); ok {
+		if known, ok := s.plans.known(cacheRef(item)); ok {
 			last = known.clips() - 1
 		}
 		s.prefetch(ctx, item, p, last)
@@ -245,7 +251,7 @@ func (s *Streams) Open(ctx context.Context, item state.Media, name, burn string)
 // obtain returns a part from the cache, or has a node make it. If ahead is true, it only prefetches
 // the part, and the reader may be nil.
 func (s *Streams) obtain(ctx context.Context, item state.Media, name string, ahead bool) (blobs.Reader, error) {
-	if body := s.cache.open(keyOf(item.Content.Blob.Ref, name)); body != nil {
+	if body := s.cache.open(keyOf(cacheRef(item), name)); body != nil {
 		s.served(FromShelf, ahead)
 		return body, nil
 	}
@@ -261,7 +267,7 @@ func (s *Streams) obtain(ctx context.Context, item state.Media, name string, ahe
 		body, err := get(ctx, node, item, name, ahead)
 		if err == nil {
 			s.served(from, ahead)
-			s.recordTiming(item.Content.Blob.Ref, p, began)
+			s.recordTiming(cacheRef(item), p, began)
 			return body, nil
 		}
 		if told := (*state.Error)(nil); errors.As(err, &told) && told.Kind == lacksCodec {
@@ -332,7 +338,7 @@ func (s *Streams) penalty(node string) int {
 
 // makeHere makes a part on this node.
 func (s *Streams) makeHere(ctx context.Context, _ string, item state.Media, name string, ahead bool) (blobs.Reader, error) {
-	ref := item.Content.Blob.Ref
+	ref := cacheRef(item)
 	lane := s.queueOf(name)
 	data, err := s.jobs.get(ctx, partRequest{jobName: keyOf(ref, runKey(name)), part: name, ahead: ahead, queue: lane, video: ref.String(), guest: tracing.GuestOf(ctx)}, func(ctx context.Context, job *partJob) error {
 		return lane.run(ctx, &job.entry, func(ctx context.Context) error {
@@ -373,14 +379,14 @@ func (s *Streams) queueOf(name string) *queue {
 
 // run makes a part, unless it has been cached in the meantime.
 func (s *Streams) run(ctx context.Context, item state.Media, name string, give func(part string, data []byte)) error {
-	ref := item.Content.Blob.Ref
+	ref := cacheRef(item)
 	if body := s.cache.open(keyOf(ref, name)); body != nil {
 		defer body.Close()
 		data, err := io.ReadAll(body)
 		give(name, data)
 		return err
 	}
-	log := s.log.With("media", item.ID, "ref", ref.Short(), "part", name)
+	log := s.log.With("media", item.ID, "ref", item.Content.Blob.Ref.Short(), "part", name)
 	began := time.Now()
 	ctx, step := tracing.Start(ctx, "part of a stream")
 	err := s.maker.make(ctx, item, name, func(part string, data []byte) error {
@@ -404,7 +410,7 @@ func (s *Streams) run(ctx context.Context, item state.Media, name string, give f
 
 // keep caches a part. A failure is only logged, and the part is still served.
 func (s *Streams) keep(item state.Media, name string, data []byte) {
-	if err := s.cache.put(keyOf(item.Content.Blob.Ref, name), data); err != nil {
+	if err := s.cache.put(keyOf(cacheRef(item), name), data); err != nil {
 		s.log.Warn("cannot cache a stream part", "media", item.ID, "part", name, "err", err)
 	}
 }

@@ -1,0 +1,52 @@
+package ingest
+
+import (
+	"testing"
+
+	"malla/cluster/state"
+)
+
+func TestReprobeCorrectsAnOldItemOnce(t *testing.T) {
+	r := newRig(t)
+	propose := func(cmd state.Command) {
+		t.Helper()
+		if _, err := r.Propose(t.Context(), cmd); err != nil {
+			t.Fatal(err)
+		}
+	}
+	propose(state.RaiseLevel{To: state.DurableLevel - 1})
+	right, _, err := r.examine(t.Context(), r.blob(song(t, "song.flac")))
+	if err != nil {
+		t.Fatal(err)
+	}
+	wrong := right.ForLevel(state.DurableLevel - 1)
+	wrong.Duration, wrong.Tags = 602, state.TagsOf(map[string]string{"album": "Kept"})
+	propose(state.AddMedia{ID: "m1", Owner: "u1", Name: "song.flac", Content: wrong})
+	propose(state.SetIndex{ID: "m1", Blob: wrong.Blob.Ref, Index: wrong.Blob})
+	item, _ := r.View().Media("m1")
+	unread := func(when string) {
+		t.Helper()
+		r.read = 0
+		if r.Reprobe(t.Context(), item); r.read != 0 {
+			t.Errorf("%s: %d bytes were read, want none", when, r.read)
+		}
+	}
+	unread("at the old level")
+	before, _, err := r.Convert(t.Context(), item, state.Conversion{Format: "wav"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	propose(state.RaiseLevel{To: state.DurableLevel})
+	job, _, err := r.Convert(t.Context(), item, state.Conversion{Format: "mp3"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	item, _ = r.View().Media("m1")
+	if c := item.Content; c.Duration != right.Duration || c.Tags != wrong.Tags || !c.Index.Ref.IsZero() {
+		t.Errorf("got %+v, want %.1f s, the same tags and no index", c, right.Duration)
+	}
+	if before, _ = r.View().Job(before.ID); before.Input.Content.Duration != 602 || job.Input.Content.Duration != right.Duration {
+		t.Errorf("the jobs got %.1f s and %.1f s, want the old and the new duration", before.Input.Content.Duration, job.Input.Content.Duration)
+	}
+	unread("the second time")
+}
