@@ -47,6 +47,9 @@ func (p Policy) Check(info media.Info) error {
 		}
 	}
 	for _, s := range info.Streams {
+		if s.Unused == media.Empty { // it has no size, and is never decoded
+			continue
+		}
 		for _, rule := range streamRules[streamType(s)] {
 			if reason := rule(p, s); reason != "" {
 				return &Error{Kind: Refused, Msg: reason}

@@ -205,7 +205,8 @@ func TestTracksThatAreNotTheRecording(t *testing.T) {
 		"slides.mp4":    "V:blue:r=1 V:red A:600 -map 0 -map 1 -map 2",
 		"miniature.mkv": "V:blue V:red:s=320x240 A:600 -map 0 -map 1 -map 2",
 		"empty.mkv":     empty, "empty.ts": empty,
-		"song.mkv": song, "song.mp4": song,
+		"unsent.ts": "V:blue V:red A:600 -map 0 -map 1 -map 2 -bsf:v:0 noise=dropamount=1 -program st=0 -program st=1:st=2",
+		"song.mkv":  song, "song.mp4": song,
 	} {
 		t.Run(name, func(t *testing.T) {
 			suite.Long(t)

@@ -115,6 +115,9 @@ func TestWhatTheContainerSaysIsKnown(t *testing.T) {
 // of the whole. It returns that, and how many bytes were read for it.
 func (r *rig) imported(t *testing.T, path string) (state.Content, int64) {
 	t.Helper()
+	if _, err := r.Propose(t.Context(), state.RaiseLevel{To: state.Level}); err != nil {
+		t.Fatal(err)
+	}
 	r.read = 0
 	blob := r.blob(path)
 	want, err := r.ff.Probe(t.Context(), path)
