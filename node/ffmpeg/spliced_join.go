@@ -26,6 +26,9 @@ func (r *Runner) withJoinedInput(ctx context.Context, p Params) (_ Params, done 
 	}
 	info, err := r.probeFile(ctx, join.Output)
 	info.Tags = p.Info.Tags
+	if want := fullLength(p.Info, media.Audio); err == nil && info.Kind == media.Audio && info.Duration < want*(1-slackShare)-slackSeconds {
+		info.SetMeasuredDuration(want) // so that the check reports what could not be decoded
+	}
 	for _, s := range p.Info.Streams { // the notes must name what joining left out
 		if !s.IsVideo() && !s.IsAudio() && !s.IsBitmap() && !s.Cover {
 			s.Index, s.Start = len(info.Streams), 0
@@ -152,7 +155,7 @@ func (t trackPiece) encodeArgs(p Params, whole media.Stream, length float64) []s
 			samples = "s32"
 		}
 		args = append(args, "-af", filter, "-ac", strconv.Itoa(whole.Channels), "-ar", strconv.Itoa(whole.SampleRate),
-			"-c:a", flac.encoder, "-sample_fmt", samples, "-compression_level", "0")
+			"-c:a", flac.encoder, "-sample_fmt", samples, "-compression_level", "0", "-frame_size", "4096") // one decoder reads all pieces
 	}
 	return append(args, "-map_metadata", "-1", "-map_chapters", "-1", "-t", number(min(p.MaxSeconds, cmp.Or(length, p.MaxSeconds))),
 		"-fs", strconv.FormatInt(p.MaxBytes, 10), "-f", "matroska", "file:"+p.Output)

@@ -44,7 +44,10 @@ func (i *Info) fitDuration(p probeJSON) {
 		i.Duration, i.BitRate = length, 0
 		i.mainTraits().Outlasted = i.Container != MPEGTS || i.hasSubtitles()
 	}
-	if i.Duration > 0 && slices.ContainsFunc(p.Chapters, func(c chapterJSON) bool { return c.End.Seconds() > max(0, i.StartTime())+i.Duration+overhang }) {
+	late := func(second float64) bool { return i.Duration > 0 && second > max(0, i.StartTime())+i.Duration+overhang }
+	// Newer versions of FFmpeg leave subtitles out of the duration of an MP4.
+	if i.Container == MOV && slices.ContainsFunc(i.Streams, func(s Stream) bool { return s.Type == "subtitle" && late(s.Start+s.Duration) }) ||
+		slices.ContainsFunc(p.Chapters, func(c chapterJSON) bool { return late(c.End.Seconds()) }) {
 		i.mainTraits().Outlasted = true
 	}
 }

@@ -158,11 +158,13 @@ func (s *tsSplitter) write(p tsPacket) error {
 
 // advance chooses the offset for a frame, and moves the clock to it.
 func (s *tsSplitter) advance(t *tsTrack, shown, due int64) {
+	with := func(offset int64) int64 { return (due + offset) & (tsWrap - 1) }
 	if t.kind == "subtitle" {
-		t.offset = s.offsets[0]
+		if t.offset = s.offsets[0]; with(t.offset) < s.now-tsSkew || with(t.offset) > s.now+tsPause {
+			t.offset = s.now - due // some stations send them with another clock
+		}
 		return
 	}
-	with := func(offset int64) int64 { return (due + offset) & (tsWrap - 1) }
 	step := with(t.offset) - t.last
 	if t.last == 0 || step < -tsSecond/4 || step > tsSecond {
 		at := slices.IndexFunc(s.offsets, func(offset int64) bool {

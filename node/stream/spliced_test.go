@@ -65,7 +65,7 @@ func TestSplicedBroadcastKeepsItsSubtitles(t *testing.T) {
 	if err := os.WriteFile(text, subtitlePictures(720, 576, 500, 1, 2), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	part := "-f lavfi -i color=c=navy:s=720x576:r=25:d=3 -itsoffset 1 -i " + text + " -map 0 -map 1 -c:s dvbsub -f mpegts"
+	part := "-f lavfi -i color=c=navy:s=720x576:r=25:d=3 -fix_sub_duration -itsoffset 1 -i " + text + " -map 0 -map 1 -c:s dvbsub -f mpegts"
 	m, item, p := opened(t, spliced(t, part, part+" -mpegts_start_pid 512 -tables_version 1"))
 	var got []bool
 	for _, light := range ffmpegOutput(t, "-i "+written(t, m, item, p, "v360s1")+" -vf fps=1,crop=40:4:200:316,scale=1:1,format=gray -f rawvideo") {
