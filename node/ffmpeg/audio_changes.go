@@ -71,7 +71,7 @@ func (c *passes) withAudioSource(m invocation, s Conversion) invocation {
 // derives the start of such a stream, and the jumps of its clock, only from the tracks that it reads.
 func timelineArgs(p Params, s Conversion, c StreamMap) []string {
 	film, ok := p.Info.Video()
-	if !ok || seeks(p.Info.Container) || s.format.Kind == media.Audio && !s.isTrimmed() {
+	if !ok || seeks(p.Info.Container) || p.scan.FalseJumps || s.format.Kind == media.Audio && !s.isTrimmed() {
 		return nil
 	}
 	args := []string{"-map", streamSpec(film)}
@@ -89,6 +89,9 @@ func timelineArgs(p Params, s Conversion, c StreamMap) []string {
 // decodingArgs is like [inputArgs] for an ffmpeg that decodes only audio, in whatever formats.
 func decodingArgs(args []string, p Params, s Conversion) []string {
 	p.Threads, s.hwEncoder, s.fed = 1, hardwareEncoder{}, true
+	if p.scan.FalseJumps {
+		args = append(args, ownTimestampsArgs...)
+	}
 	return inputArgs(args, p, s)
 }
 
@@ -147,4 +150,16 @@ func (seen audioFormats) best(sound media.Stream) media.Stream {
 		sound.Channels, sound.Layout, sound.SampleRate = widest.channels, widest.layout, rate
 	}
 	return sound
+}
+
+// grownSounds returns the kept tracks with the channels that [Runner.Audio] must have found in them,
+// if the joined output has more than their start explains.
+func (c comparison) grownSounds() []media.Stream {
+	in, out := c.streams("audio")
+	for i := range min(len(in), len(out)) {
+		if out[i].Channels > c.to.channelsOf(in[i]) {
+			in[i].Channels, in[i].Layout = out[i].Channels, out[i].Layout
+		}
+	}
+	return in
 }

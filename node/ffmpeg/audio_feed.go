@@ -20,7 +20,11 @@ import (
 // oneFormatArgs holds the input options that make ffmpeg fail when the audio format changes.
 var oneFormatArgs = []string{"-reinit_filter:a", "0"}
 
-// errFormatChanged is that failure.
+// ownTimestampsArgs holds the input options that leave it to the decoder to time the frames between
+// the timestamps of a transport stream. Recent demuxers assume that AAC keeps its first sample rate.
+var ownTimestampsArgs = []string{"-fflags", "+nofillin"}
+
+// errFormatChanged is the failure that [oneFormatArgs] causes.
 var errFormatChanged = &Error{Kind: "format_changed", Msg: "The audio changes its format in a way that FFmpeg cannot convert."}
 
 // formatChanged reports whether an ffmpeg with [oneFormatArgs] met a change.

@@ -99,16 +99,20 @@ func (a audioCodec) inputLayout(sound media.Stream) (layout, filter string) {
 }
 
 // layouts returns the allowed channel layouts of the output, or "" for any. For surround sound, that
-// is the encoder's smallest layout that holds every channel. FFmpeg would prefer one with as many
-// channels, and mix or drop those that do not fit.
+// is the encoder's smallest layout that holds every channel, or else 5.1. FFmpeg would prefer one with
+// as many channels, and mix or drop those that do not fit.
 func (s Conversion) layouts(sound media.Stream) string {
 	switch {
 	case s.channels != 0:
 		return layoutOf[s.channels]
+	case sound.Channels <= 2 && s.loudness != 0: // FFmpeg 5 cannot choose across the filters for that
+		return layoutOf[sound.Channels]
 	case sound.Channels <= 2:
 		return s.audio.layouts
 	case s.audio.maxChannels == 2:
 		return layoutOf[2]
+	case s.audio.layouts == "":
+		return ""
 	}
 	own, _ := s.audio.inputLayout(sound)
 	for layout := range strings.SplitSeq(s.audio.layouts, "|") {
@@ -116,7 +120,7 @@ func (s Conversion) layouts(sound media.Stream) string {
 			return layout
 		}
 	}
-	return s.audio.layouts
+	return layoutOf[6]
 }
 
 // channelsOf returns the number of output channels.

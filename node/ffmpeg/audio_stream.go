@@ -194,6 +194,9 @@ func (l audioJob) rangeArgs(v InputFile, from, to int64) (run audioRun) {
 	before, source := v.input(decodersFor(v.Info))
 	input := slices.Concat(errorToleranceArgs(l.Stream), []string{"-threads", "1", "-flags2", "+skip_manual"},
 		audioSeekArgs(float64(from)/float64(l.rate)), before, []string{"-i", source})
+	if l.container == media.MPEGTS && l.Codec == aac.codec {
+		input = slices.Concat(ownTimestampsArgs, input)
+	}
 	var filter string
 	if l.fed {
 		sound := l.Stream

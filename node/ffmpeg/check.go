@@ -17,6 +17,7 @@ type comparison struct {
 	kept    StreamMap // what the output should have
 	in, out description
 	shift   float64 // seconds that were added to the output's timestamps
+	joined  bool    // the output is that of [Runner.Assemble]
 }
 
 // check compares the output with the input, and adds the differences to the report's notes. It
@@ -38,6 +39,9 @@ func (r *Runner) check(ctx context.Context, p Params, c comparison, report *Repo
 		return err
 	}
 	report.Checking = c.in.took + c.out.took
+	if c.joined {
+		c.kept.Sounds = c.grownSounds()
+	}
 	notes, err := c.judge(*report, !p.skipVideo)
 	for _, note := range append(notes, c.tagNotes(p.Retag)...) {
 		if !slices.Contains(report.Notes, note) {
@@ -56,7 +60,7 @@ func (r *Runner) checkJoined(ctx context.Context, p Params, j Join, report *Repo
 	if err != nil {
 		return err
 	}
-	c.in.tags = rest.tags
+	c.in.tags, c.joined = rest.tags, true
 	return r.check(ctx, p, c, report)
 }
 

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"strconv"
 
 	"malla/node/media"
@@ -68,7 +69,12 @@ func remuxArgs(p Params) ([]string, error) {
 	args := append(globalArgs(1), "-fflags", "+genpts")
 	args = append(args, p.discontinuityArgs()...)
 	args = append(args, p.guardArgs()...)
-	args = append(args, "-i", p.source(), "-map", streamSpec(film), "-c", "copy")
+	args = append(args, "-i", p.source())
+	decoded := "0:" // the input of the tracks that are decoded
+	if p.scan.AACChanges && p.scan.FalseJumps {
+		args, decoded = slices.Concat(args, ownTimestampsArgs, p.discontinuityArgs(), p.guardArgs(), []string{"-i", p.source()}), "1:"
+	}
+	args = append(args, "-map", streamSpec(film), "-c", "copy")
 	if film.Codec == "rv10" || film.Codec == "rv20" { // Matroska cannot store these, and they are small
 		args = append(args, "-c:0", "mpeg4", "-q:v", "2")
 	}
@@ -84,6 +90,7 @@ func remuxArgs(p Params) ([]string, error) {
 			args = append(args, "-c:"+strconv.Itoa(n), flac.encoder)
 		}
 		if rate, channels := s.StreamingFormat(); s.Codec == aac.codec && p.scan.AACChanges {
+			args[len(args)-1] = decoded + strconv.Itoa(s.Index)
 			args = append(args, "-c:"+strconv.Itoa(n), pcm.encoder, "-filter:"+strconv.Itoa(n), formatFilter(rate, layoutOf[channels]))
 		}
 		if languageName.MatchString(s.Language) {

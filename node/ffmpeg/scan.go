@@ -39,10 +39,14 @@ func (s stoppable) Read(b []byte) (int, error) {
 	return s.from.Read(b)
 }
 
-// discontinuityArgs is like the function of that name, but keeps the longest pause of a track. FFmpeg
-// would take it for a jump of the clock, and play the rest of that track early.
+// discontinuityArgs is like the function of that name, but keeps the pauses and overlaps of a track.
+// FFmpeg would take them for jumps of the clock, and shift the rest of that track.
 func (p Params) discontinuityArgs() []string {
 	const usual = 10 // seconds; FFmpeg's default
+	if p.scan.FalseJumps {
+		const nudge = 1e-6 // FFmpeg 5 replaces an offset of exactly the file's start with its own
+		return []string{"-copyts", "-itsoffset", number(micro(nudge - p.Info.StartTime()))}
+	}
 	args := discontinuityArgs(p.Info)
 	if limit := math.Ceil(p.scan.Pause + 1); limit > usual || args != nil && p.scan.Pause > 0 {
 		return []string{"-dts_delta_threshold", number(limit)}

@@ -58,7 +58,7 @@ func TestSoundGetsALayoutThatHoldsEveryChannel(t *testing.T) {
 		{3, "2.1", "5.1", "5.1"}, {3, "", "3.0", "3.0"}, {3, "3.0(back)", "4.0", "quad"},
 		{4, "quad", "5.0", "quad"}, {4, "", "5.0", "quad"}, {4, "4.0", "4.0", "5.0"},
 		{5, "5 channels (FL+FR+LFE+BL+BR)", "5.1", "5.1"}, {6, "5.1(side)", "5.1", "5.1"}, {6, "6.0", "7.1", "6.1"},
-		{7, "6.1", "7.1", "6.1"}, {7, "7.0", "7.1", "7.1"}, {8, "", "7.1", "7.1"},
+		{7, "6.1", "7.1", "6.1"}, {7, "7.0", "7.1", "7.1"}, {8, "", "7.1", "7.1"}, {8, "7.1(wide)", "5.1", "5.1"},
 	} {
 		for format, want := range map[string]string{"m4a": row.aac, "ogg": row.vorbis, "mp3": "stereo", "flac": ""} {
 			if got := to(format, Options{}).layouts(media.Stream{Channels: row.channels, Layout: row.layout}); got != want {
@@ -161,6 +161,18 @@ func TestSoundKeepsItsPlaceAfterAGap(t *testing.T) {
 		p := Params{Input: in, Output: filepath.Join(t.TempDir(), "out"), To: to("flac", Options{}), Threads: 1}
 		if convert(t, r, p); !near(heardFrom(t, p.Output), gap+2, 0.005) {
 			t.Errorf("got sound from %.3f s, want %g s", heardFrom(t, p.Output), gap+2)
+		}
+	}
+}
+
+func TestSoundKeepsItsPlaceAfterAPauseInAnMPEGStream(t *testing.T) {
+	suite.Long(t)
+	r := newRunner(t, Limits{})
+	for name, codec := range map[string]string{"in.ts": "aac", "in.vob": "ac3", "in.mpg": "mp2"} {
+		in := makeMedia(t, name, tiny("25", "18", "-f", "lavfi", "-i", "aevalsrc='gte(t,17)*0.5*sin(6283*t)':s=48000:d=18", "-af", "aselect='not(between(t,2,15))'", "-c:a", codec)...)
+		p := Params{Input: in, Output: filepath.Join(t.TempDir(), "out"), To: to("wav", Options{}), Threads: 1}
+		if convert(t, r, p); !near(heardFrom(t, p.Output), 17, 0.05) {
+			t.Errorf("%s: got sound from %.3f s, want 17 s", name, heardFrom(t, p.Output))
 		}
 	}
 }

@@ -16,6 +16,10 @@ type Scan struct {
 	// AACChanges means that an AAC track changes its channels or its sample rate. MP4 and Matroska
 	// store those only once, so such a track cannot be copied into them.
 	AACChanges bool
+
+	// FalseJumps means that the clock of a transport stream never jumps, although it may seem so: the
+	// audio overlaps, or its packets change their duration.
+	FalseJumps bool
 }
 
 // ScanPackets reads all of an MPEG stream or an ADTS file, and nothing of other files. Its errors are
@@ -34,6 +38,7 @@ func ScanPackets(r io.Reader, i Info) (Scan, error) {
 	if !s.restarts {
 		s.Pause = max(s.Pause, s.outage)
 	}
+	s.FalseJumps = i.Container == MPEGTS && !s.restarts && s.jump <= s.Pause && (s.AACChanges || s.overlaps && i.Kind == Video)
 	return s.Scan, err
 }
 
@@ -42,6 +47,8 @@ type scanner struct {
 	tracks   map[int]*scannedTrack // packet id or stream id -> track
 	outage   float64               // longest time without any track, in seconds
 	restarts bool                  // the clock jumps back
+	overlaps bool                  // an audio track stands still or steps back
+	jump     float64               // longest step of any track, in seconds
 }
 
 type scannedTrack struct {
@@ -70,9 +77,13 @@ func (s *scanner) transport(r io.Reader, programme int) error {
 			if e.pid != p.pid() || e.kind == "subtitle" || len(s.tracks) > MaxStreams {
 				continue
 			}
-			s.advance(s.track(e.pid), readStamp(dts))
+			track, due := s.track(e.pid), readStamp(dts)
+			if track.timed && due < track.last+tsSecond/2000 {
+				s.overlaps, s.restarts = s.overlaps || e.kind == "audio", s.restarts || e.kind == "video"
+			}
+			s.advance(track, due)
 			if b := p.payload(); e.format[0] == adts {
-				s.compareFormat(s.track(e.pid), b[min(len(b), 9+int(b[8])):])
+				s.compareFormat(track, b[min(len(b), 9+int(b[8])):])
 			}
 		}
 		return nil
@@ -97,7 +108,8 @@ func eachUnit(r io.Reader, take func([]byte) int) error {
 	}
 }
 
-// programPacket reads a packet of an MPEG-2 program stream (ISO/IEC 13818-1, section 2.4.3.6).
+// programPacket reads a packet of a program stream (ISO/IEC 13818-1, section 2.4.3.6, and 11172-1,
+// section 2.4.3.3).
 func (s *scanner) programPacket(b []byte) (length int) {
 	const pack, private, firstAudio, lastVideo, firstDVDAudio = 0xba, 0xbd, 0xc0, 0xef, 0x80
 	if len(b) < 10+255 || string(b[:3]) != "\x00\x00\x01" || b[3] <= pack {
@@ -109,8 +121,20 @@ func (s *scanner) programPacket(b []byte) (length int) {
 	} else if id < firstAudio || id > lastVideo {
 		id = 0
 	}
-	if id != 0 && b[6]>>6 == 2 && b[7]&0x80 != 0 {
-		s.advance(s.track(id), readStamp(b[9+5*(b[7]>>6&1):]))
+	stamps, flags := b[9:], b[7]>>6
+	if b[6]>>6 != 2 { // MPEG-1: stuffing and the buffer size come first
+		const mostStuffing = 16
+		stamps = b[6:]
+		for n := 0; n < mostStuffing && stamps[0] == 0xff; n++ {
+			stamps = stamps[1:]
+		}
+		if stamps[0]>>6 == 1 {
+			stamps = stamps[2:]
+		}
+		flags = stamps[0] >> 4
+	}
+	if id != 0 && flags>>1 == 1 {
+		s.advance(s.track(id), readStamp(stamps[5*(flags&1):]))
 	}
 	return 6 + int(binary.BigEndian.Uint16(b[4:]))
 }
@@ -142,17 +166,14 @@ func (s *scanner) advance(t *scannedTrack, due int64) {
 		t.since, s.restarts = due, true
 	case step > slack:
 		for _, other := range s.tracks {
-			if other.since <= t.last+slack && other.last >= due-slack && other.last <= due+tsSkew {
+			if other.since <= t.last+slack && other.last >= due-slack {
 				s.Pause = max(s.Pause, float64(step)/tsSecond)
 			}
 		}
-		if t.since = due; step <= longestOutage {
+		t.since, s.jump = due, max(s.jump, float64(step)/tsSecond)
+		if step <= tsPause { // a longer one is probably a cut, not lost reception
 			s.outage = max(s.outage, float64(step)/tsSecond)
 		}
 	}
 	t.timed, t.last = true, due
 }
-
-// longestOutage is the longest jump of all tracks that counts as lost reception. A longer one is
-// probably a cut.
-const longestOutage = tsPause

@@ -54,8 +54,6 @@ func randomRecording(r *rand.Rand) recording {
 		case i == 0:
 		case n == 0:
 			s.seconds, s.gap = 7, 4.5
-		case n == 1 && broadcast: // in which a longer step back restarts the clock
-			s.gap = -0.04
 		case n == 1:
 			s.gap = -0.4
 		}
@@ -89,7 +87,7 @@ func (rec recording) write(t *testing.T) string {
 		tracks[track] = append(tracks[track], path)
 		label := fmt.Sprintf("[o%d]", len(args))
 		args = append(append(args, "-filter_complex", source+label, "-map", label), codec...)
-		args = append(args, "-threads", "1", "-output_ts_offset", fmt.Sprint(base+start), "-mpegts_copyts", "1", "-pes_payload_size", "0", "-mpegts_flags", "initial_discontinuity", path)
+		args = append(args, "-threads", "1", "-output_ts_offset", fmt.Sprint(base+start), "-mpegts_copyts", "1", "-muxdelay", "0", "-mpegts_flags", "initial_discontinuity", path)
 	}
 	packet := cmp.Or(map[string]int{"aac": 1024, "mp2": 1152}[rec.codec], 1536)
 	start, late, beeps := 0.0, rec.lateVideo, "0"
@@ -118,7 +116,7 @@ func (rec recording) write(t *testing.T) string {
 		outputs = append(outputs, "-map", fmt.Sprint(i))
 	}
 	if rec.container == "ts" {
-		outputs = append(outputs, "-pes_payload_size", "0") // a timestamp for each packet
+		outputs = append(outputs, "-pes_payload_size", "0") // a timestamp for each packet that is not tiny
 	}
 	path := ffmpegMakes(t, "recording."+rec.container, append(inputs, outputs...)...)
 	return path

@@ -144,6 +144,9 @@ func (c syncCase) checkOutput(t *testing.T, p ffmpeg.Params, report ffmpeg.Repor
 	if surround && o.To == 0 && o.Channels == 0 && sound.Codec != "mp3" && sound.Channels != 6 {
 		t.Errorf("got %d channels, want 6", sound.Channels)
 	}
+	if notes := strings.Join(report.Notes, " "); strings.Contains(notes, "layout") || strings.Contains(notes, "ends at") {
+		t.Errorf("got the notes %q", notes)
+	}
 	want := shifted(slices.DeleteFunc(c.marks(), func(at float64) bool { return at < o.From || o.To != 0 && at > o.To }), -o.From)
 	if made.Kind == media.Audio {
 		if o.To == 0 { // it begins with the first sample
