@@ -53,8 +53,9 @@ type scanner struct {
 
 type scannedTrack struct {
 	timed       bool
-	since, last int64  // decoding times of its latest stretch without a jump
-	format      uint32 // see [ADTSFrame]
+	since, last int64    // decoding times of its latest stretch without a jump
+	format      uint32   // see [ADTSFrame]
+	gap         [2]int64 // decoding times before and after its latest jump ahead
 }
 
 func (s *scanner) track(id int) *scannedTrack {
@@ -156,24 +157,26 @@ func (s *scanner) compareFormat(t *scannedTrack, frame []byte) {
 	}
 }
 
-// advance moves a track to a decoding time. A jump is a pause if another track went on meanwhile.
+// advance moves a track to a decoding time. A jump is a pause once another track has played
+// through it.
 func (s *scanner) advance(t *scannedTrack, due int64) {
 	const slack = tsSkew / 2
 	switch step := due - t.last; {
 	case !t.timed:
 		t.since = due
 	case step < -slack:
-		t.since, s.restarts = due, true
+		t.since, t.gap, s.restarts = due, [2]int64{}, true
 	case step > slack:
-		for _, other := range s.tracks {
-			if other.since <= t.last+slack && other.last >= due-slack {
-				s.Pause = max(s.Pause, float64(step)/tsSecond)
-			}
-		}
+		t.gap = [2]int64{t.last, due}
 		t.since, s.jump = due, max(s.jump, float64(step)/tsSecond)
 		if step <= tsPause { // a longer one is probably a cut, not lost reception
 			s.outage = max(s.outage, float64(step)/tsSecond)
 		}
 	}
 	t.timed, t.last = true, due
+	for _, other := range s.tracks {
+		if from, to := other.gap[0], other.gap[1]; t.since <= from+slack && due >= to-slack {
+			s.Pause = max(s.Pause, float64(to-from)/tsSecond)
+		}
+	}
 }

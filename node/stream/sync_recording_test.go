@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -117,6 +118,9 @@ func (rec recording) write(t *testing.T) string {
 	}
 	if rec.container == "ts" {
 		outputs = append(outputs, "-pes_payload_size", "0") // a timestamp for each packet that is not tiny
+		if slices.ContainsFunc(rec.scenes, func(s scene) bool { return s.gap < 0 }) {
+			outputs = append(outputs, "-muxdelay", "0") // and for those too, or the overlap would have none
+		}
 	}
 	path := ffmpegMakes(t, "recording."+rec.container, append(inputs, outputs...)...)
 	return path

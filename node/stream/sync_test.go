@@ -44,7 +44,11 @@ func TestSyncOfRandomRecordings(t *testing.T) {
 			t.Parallel()
 			r := suite.Rand(t)
 			c := newSyncCase(t, randomRecording(r))
-			video := func() string { return oneOf(r, "mp4", "mkv", "mov", "webm", "avi") }
+			formats := []string{"mp4", "mkv", "mov", "webm", "avi"}
+			if slices.ContainsFunc(c.scenes, func(s scene) bool { return s.fps != c.scenes[0].fps }) {
+				formats[4] = "mp4" // AVI has one frame rate, so the flashes move by up to two frames
+			}
+			video := func() string { return oneOf(r, formats...) }
 			audio := func() string { return oneOf(r, "mp3", "flac", "wav", "ogg", "m4a") }
 			marks := c.marks()
 			part := fmt.Sprintf(`{"from":%.1f,"to":%.1f}`, marks[0]+oneOf(r, -1.8, 0.6, 1.2), marks[len(marks)-2]+oneOf(r, 0.6, 1.2))
