@@ -181,3 +181,13 @@ func TestNotesAreEmptyIfLanguagesAreOnlySpelledDifferently(t *testing.T) {
 		}
 	}
 }
+
+func TestNotesNameWhatTheCheckCannotSee(t *testing.T) {
+	song := media.Info{Container: media.Ogg, Kind: media.Audio, Streams: []media.Stream{
+		{Type: "audio", Codec: "vorbis", Channels: 2, SampleRate: 44100, Traits: media.Traits{Spliced: true}},
+		{Index: 1, Type: "audio", Codec: "vorbis", Channels: 2, SampleRate: 44100, Traits: media.Traits{Unused: media.OtherProgramme}},
+	}}
+	s := to("aac", Options{})
+	s.gapless.Samples = 44100
+	checkPhrases(t, "notes", s.Notes(song), "several programmes", "tags of the first", "gapless", "!supports only one")
+}

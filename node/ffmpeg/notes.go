@@ -15,7 +15,7 @@ import (
 // well-formed language codes.
 func notes(info media.Info, s Conversion, c StreamMap) []string {
 	r, name := s.format.caps, strings.ToUpper(s.format.Name)
-	out := droppedProgrammes(info)
+	out := append(droppedProgrammes(info), joinNotes(info)...)
 	info.Streams = slices.DeleteFunc(slices.Clone(info.Streams), func(st media.Stream) bool { return st.Unused != "" && st.Unused != media.Thumbnails })
 	out = append(out, droppedAudio(info, c, r, name)...)
 	if s.format.Kind == media.Video {
@@ -38,6 +38,9 @@ func notes(info media.Info, s Conversion, c StreamMap) []string {
 	}
 	if info.Chapters > 0 && !c.Chapters {
 		out = append(out, fmt.Sprintf("%s left out: %s does not support chapters.", were(info.Chapters, "chapter mark"), name))
+	}
+	if s.gapless.Samples > 0 && s.format.container == media.AAC {
+		out = append(out, "The gapless information was left out: AAC does not support it. M4A keeps it.")
 	}
 	if len(info.Tags) > 0 && !r.tags {
 		out = append(out, fmt.Sprintf("Title and other tags were left out: %s does not support them.", name))
@@ -124,6 +127,17 @@ func (s Conversion) encoded(film media.Stream) media.Stream {
 	out.Width, out.Height = s.size(film)
 	out.Rotation, out.SampleAspect = 0, shownAspect(film)*float64(out.Height)/float64(out.Width)
 	return out
+}
+
+// joinNotes returns the note about a spliced recording. The check sees only its joined copy.
+func joinNotes(info media.Info) []string {
+	switch {
+	case !info.IsSpliced():
+		return nil
+	case info.Container == media.Ogg:
+		return []string{"The file is a chain of several parts. They were joined in one audio format, with the tags of the first."}
+	}
+	return []string{"The tracks change during the recording, so its parts were joined."}
 }
 
 // droppedProgrammes returns the note about the other stations of a TV recording.

@@ -27,7 +27,6 @@ type Report struct {
 	Copied  Copying       // what was not encoded
 	Lowered float64       // decibels by which audio above full scale was lowered
 
-
 	// Sounds is set if the audio changed its format midway. It has each converted track of the input
 	// with the most channels and the highest sample rate that it had.
 	Sounds []media.Stream
