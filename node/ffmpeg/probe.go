@@ -140,11 +140,23 @@ func (r *Runner) runProbe(ctx context.Context, path string) (info media.Info, un
 			return media.Info{}, false, noStreams(info, path, res)
 		}
 	}
+	unread := r.markEmptyTracks(path, &info)
 	if err := r.probeVideo(ctx, path, &info); err != nil {
 		return media.Info{}, false, err
 	}
 	guessed := timedByPackets[container] && strings.Contains(res.stderr, "Estimating duration from bitrate")
-	return info, info.Duration <= 0 || uncounted || guessed || startsLate(info), nil
+	return info, info.Duration <= 0 || uncounted || unread || guessed || startsLate(info), nil
+}
+
+// markEmptyTracks calls [media.MarkEmptyTracks] on the file at path.
+func (r *Runner) markEmptyTracks(path string, info *media.Info) (unsure bool) {
+	defer r.recoverParser()
+	f, err := os.Open(path)
+	if err != nil {
+		return false // a later read will report the error
+	}
+	defer f.Close()
+	return media.MarkEmptyTracks(f, info)
 }
 
 // timedByPackets lists the containers for which a duration estimated from the bitrate is

@@ -44,9 +44,13 @@ func (t *track) descend(a atom, path ...string) atom {
 // handlerTypes maps a track's handler to its stream type.
 var handlerTypes = map[string]string{"vide": "video", "soun": "audio", "sbtl": "subtitle", "text": "subtitle", "subp": "subtitle"}
 
+func (t *track) streamType(trak atom) string {
+	return handlerTypes[string(t.file.read(t.descend(trak, "mdia", "hdlr").from+8, 4))]
+}
+
 // times reads the times of a trak box from its table of durations.
 func (t *track) times(trak atom, frame float64) (times TrackTimes, ok bool) {
-	if times.Type = handlerTypes[string(t.file.read(t.descend(trak, "mdia", "hdlr").from+8, 4))]; times.Type == "" {
+	if times.Type = t.streamType(trak); times.Type == "" {
 		return times, true
 	}
 	if t.timeBase, _, ok = TimeHeader(t.file.readUpTo(t.descend(trak, "mdia", "mdhd").from, 32)); !ok {
