@@ -65,7 +65,7 @@ func (p Params) subtitleDir() string { return p.Output + ".subtitles" }
 func (c *passes) rewriteSubtitles(ctx context.Context, s Conversion, in description) error {
 	source := cueSource{dir: c.p.subtitleDir(), input: append(c.p.guardArgs(), "-i", c.p.source()), info: c.p.Info, names: c.p.inputs(), urgency: c.p.Urgency}
 	for _, sub := range c.streams.Subtitles {
-		if sub.mayNeedRewrite(in) {
+		if sub.mayNeedRewrite(in) || s.mayOverrun(sub, in) {
 			source.tracks = append(source.tracks, sub.Stream)
 		}
 	}
@@ -84,6 +84,7 @@ func (c *passes) rewriteSubtitles(ctx context.Context, s Conversion, in descript
 		cues := cuesOf(tracks[sub.Index])
 		placed := slices.ContainsFunc(cues, func(c Cue) bool { return c.Place != "" })
 		differs := sub.isCaptions() || len(cues) < len(tracks[sub.Index]) || slices.ContainsFunc(tracks[sub.Index], func(s media.Subtitle) bool { return s.Drawn })
+		differs = differs || slices.ContainsFunc(cues, func(c Cue) bool { return s.overruns(in.Info, c.From.Seconds(), c.To.Seconds()) })
 		if cues = s.cuesInRange(cues, c.p.Info); sub.Encoder == "mov_text" {
 			joined := oneAtATime(cues)
 			differs = differs || !slices.EqualFunc(cues, joined, func(a, b Cue) bool { return a.From == b.From && a.To == b.To })

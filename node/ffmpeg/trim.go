@@ -1,6 +1,7 @@
 package ffmpeg
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -88,21 +89,16 @@ func (s Conversion) recordingEnd(info media.Info) float64 {
 // ffmpeg keeps their times, so one that begins earlier would shift the whole output, and one that
 // ends later would lengthen it. Subtitles that outlast the recording are shortened or dropped.
 func partArgs(info media.Info, s Conversion, c StreamMap) []string {
-	const longestSubtitle = 10 // seconds
 	var args []string
 	for i, sub := range c.Subtitles {
 		if sub.file != "" { // see [Conversion.cuesInRange]
 			continue
 		}
 		var filters []string
-		within, end := s, s.recordingEnd(info)
-		if end > 0 && s.to == 0 && sub.Encoder != "copy" { // shortening these makes FFmpeg 5 lose the last one
-			within.to = s.from + end + longestSubtitle
-		}
-		if outside := within.outside(sub); outside != "" {
+		if outside := s.outside(sub); outside != "" {
 			filters = append(filters, "noise=drop="+outside)
 		}
-		if end > 0 && within.to == 0 {
+		if end := s.recordingEnd(info); end > 0 && s.to == 0 && sub.Encoder == "copy" {
 			filters = append(filters, shortenFilter+`clip(`+number(end)+`/TB-PTS\,0\,DURATION)`)
 		}
 		if filters != nil {
@@ -110,6 +106,26 @@ func partArgs(info media.Info, s Conversion, c StreamMap) []string {
 		}
 	}
 	return args
+}
+
+// longCue is the duration in seconds from which [Conversion.outside] may misjudge a subtitle.
+const longCue = 100
+
+// overruns reports whether a subtitle would lengthen the output in spite of [partArgs], unless it is
+// copied. Its track must then be rewritten.
+func (s Conversion) overruns(info media.Info, from, to float64) bool {
+	if s.to != 0 {
+		return to-from >= longCue && from < s.to+boundSlack && to > s.to
+	}
+	end := s.recordingEnd(info)
+	return end > 0 && to > s.from+end
+}
+
+// mayOverrun reports whether a track must be read to look for such a subtitle.
+func (s Conversion) mayOverrun(sub Subtitle, in description) bool {
+	t, exact := in.timesOf(sub.Stream)
+	return sub.Encoder != "copy" && (!exact && in.Main().Outlasted ||
+		slices.ContainsFunc(t.Cues, func(c media.Period) bool { return s.overruns(in.Info, c.From, c.To) }))
 }
 
 // outside returns an ffmpeg expression that matches subtitles not fully inside the range.
@@ -122,7 +138,7 @@ func (s Conversion) outside(sub Subtitle) string {
 		unit := "1/tb"
 		if matroska := s.format.container == media.Matroska || s.format.container == media.WebM; matroska && sub.Encoder != "copy" {
 			// FFmpeg 5 counts microseconds until it has written the file header and milliseconds
-			// after that, but always reports the former. Durations are whole milliseconds, and rarely 100 s.
+			// after that, but always reports the former. Durations are whole milliseconds, and below [longCue].
 			unit = `if(gt(d\,100000)*not(mod(d\,1000))\,1000000\,1000)`
 		}
 		outside = append(outside, `gt(pts+d\,`+end+"*"+unit+")")
