@@ -303,7 +303,7 @@ func (n *Node) uploadChunks(yield func(blobs.Ref) bool) {
 func (n *Node) openWork() error {
 	scratch := filepath.Join(n.cfg.Data, "scratch")
 	lib := ingest.Config{State: n.state, Proposer: n.queue, Blobs: n.replica, Intake: n.uploads, Encoders: n.peers.encoders, Absent: n.peers.absentEncoders, Slots: n.peers.slots, Scratch: filepath.Join(scratch, "probes"), Now: n.cluster.Now, Logger: n.log}
-	runner, err := ffmpeg.New(n.life.ctx, ffmpeg.Config{Tools: n.cfg.FFmpeg, Logger: n.log, Policy: ffmpeg.Policy{MaxDuration: n.cfg.MaxDuration}})
+	runner, err := ffmpeg.New(n.life.ctx, ffmpeg.Config{Tools: n.cfg.FFmpeg, Logger: n.log, Reserve: n.replica.Reserve, Policy: ffmpeg.Policy{MaxDuration: n.cfg.MaxDuration}})
 	switch {
 	case errors.Is(err, ffmpeg.ErrMissing):
 		n.log.Warn("FFmpeg not found: this node cannot convert files or check uploads", "err", err)

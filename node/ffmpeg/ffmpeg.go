@@ -56,6 +56,9 @@ type Config struct {
 	Logger  *slog.Logger
 	Limits  Limits
 	Policy  Policy
+
+	// Reserve sets disk space aside for the pieces of a spliced file and its joined copy. It may be nil.
+	Reserve func(bytes int64) (release func(), err error)
 }
 
 // Limits bound one child process. A zero field takes its default.
@@ -92,6 +95,7 @@ type Runner struct {
 	encoding launch // environment for an ffmpeg that encodes
 	log      *slog.Logger
 	limits   Limits
+	reserve  func(bytes int64) (release func(), err error) // may be nil
 	policy   atomic.Pointer[Policy]
 
 	hardware atomic.Pointer[[]hardwareEncoder] // encoders that were found to work
@@ -111,7 +115,7 @@ func New(ctx context.Context, cfg Config) (*Runner, error) {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
-	r := &Runner{tools: *cfg.Tools, log: cfg.Logger, limits: cfg.Limits.orDefaults()}
+	r := &Runner{tools: *cfg.Tools, log: cfg.Logger, limits: cfg.Limits.orDefaults(), reserve: cfg.Reserve}
 	r.encoding = r.tools.launch()
 	if _, total, err := cgroup.Memory(ctx); err == nil && total >= largePagesMinMemory {
 		r.encoding.env = append(slices.Clone(r.encoding.env), largePages)

@@ -81,12 +81,17 @@ func (r *Runner) describeSpliced(ctx context.Context, path string, info *media.I
 // splitFile splits the concatenation of paths into a new folder in parent, and probes the pieces.
 // The caller removes that folder, also after an error.
 func (r *Runner) splitFile(ctx context.Context, paths []string, parent string, info media.Info) (f splicedFile, err error) {
+	release, err := r.reserveSpace(info.Size)
+	if err != nil {
+		return f, err
+	}
+	defer release()
 	if f.dir, err = os.MkdirTemp(parent, "pieces-"); err != nil {
 		return f, fmt.Errorf("working folder: %w", err)
 	}
 	switch err := r.writePieces(ctx, paths, info, &f); {
 	case errors.Is(err, syscall.ENOSPC):
-		return f, &Error{Kind: DiskFull, Msg: "This node does not have enough free space to read the file."}
+		return f, &Error{Kind: DiskFull, Msg: msgNoSpaceToJoin}
 	case errors.Is(err, media.ErrPieces):
 		return f, &Error{Kind: Damaged, Msg: "The tracks of the file change too often."}
 	case err != nil:
@@ -100,6 +105,19 @@ func (r *Runner) splitFile(ctx context.Context, paths []string, parent string, i
 		return f, &Error{Kind: Damaged, Msg: "Nothing in the file could be decoded."}
 	}
 	return f, nil
+}
+
+const msgNoSpaceToJoin = "This node does not have enough free space to join the parts of the recording."
+
+// reserveSpace sets disk space aside until it has been written to.
+func (r *Runner) reserveSpace(bytes int64) (release func(), err error) {
+	if r.reserve == nil {
+		return func() {}, nil
+	}
+	if release, err = r.reserve(bytes); err != nil {
+		return nil, &Error{Kind: DiskFull, Msg: msgNoSpaceToJoin, Log: err.Error()}
+	}
+	return release, nil
 }
 
 func (f *splicedFile) piecePath(n int) string { return filepath.Join(f.dir, fmt.Sprint("piece", n)) }

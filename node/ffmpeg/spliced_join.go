@@ -73,6 +73,11 @@ func (r *Runner) joinSpliced(ctx context.Context, p Params) (Report, error) {
 	for len(f.tracks) > 1 && f.tracks[1][0].IsVideo() {
 		f.tracks = slices.Delete(f.tracks, 1, 2)
 	}
+	release, err := r.reserveSpace(f.spaceToJoin(p))
+	if err != nil {
+		return Report{}, err
+	}
+	defer release()
 	args, outputs := append(globalArgs(1), "-copyts"), []string{"-c", "copy"}
 	for n, t := range f.tracks {
 		input, err := r.trackInput(ctx, p, f, n)
@@ -85,12 +90,12 @@ func (r *Runner) joinSpliced(ctx context.Context, p Params) (Report, error) {
 	if len(f.tracks) == 1 && p.Info.Kind == media.Audio {
 		muxer = "flac"
 	}
-	if p.Info.Container == media.Ogg { // the first link has the tags and the cover
+	if p.Info.Container == media.Ogg { // the first readable link has the tags and the cover
 		first := strconv.Itoa(len(f.tracks))
-		args = append(append(args, guardArgs(media.Ogg, probeList)...), "-i", "file:"+f.piecePath(0))
-		outputs = append(outputs, "-map_metadata:g", first+":s:"+strconv.Itoa(p.Info.Main().Index))
+		args = append(append(args, guardArgs(media.Ogg, probeList)...), "-i", "file:"+f.tracks[0][0].path)
+		outputs = append(outputs, "-map_metadata:g", first+":s:"+strconv.Itoa(f.tracks[0][0].Index))
 		if cover, ok := p.Info.Cover(); ok && muxer == "flac" {
-			outputs = append(outputs, "-map", first+":"+strconv.Itoa(cover.Index))
+			outputs = append(outputs, "-map", first+":"+strconv.Itoa(cover.Index)+"?")
 		}
 	}
 	m := r.newInvocation(p, slices.Concat(args, outputs, []string{"-fs", strconv.FormatInt(p.MaxBytes, 10), "-t", number(p.MaxSeconds), "-f", muxer, "file:" + p.Output}))
@@ -102,11 +107,36 @@ func (r *Runner) joinSpliced(ctx context.Context, p Params) (Report, error) {
 	return report, err
 }
 
+// isCopied reports whether a track goes into the joined file without encoding.
+func (t splicedTrack) isCopied(from media.Container) bool {
+	return len(t) == 1 && !t[0].IsAudio() && from == media.MPEGTS
+}
+
+// spaceToJoin estimates how many bytes joining writes. Encoded tracks are written twice.
+func (f splicedFile) spaceToJoin(p Params) int64 {
+	const perPixel, perSample, perDeepSample = 0.06, 1.5, 2.5 // bytes
+	total := float64(p.Info.Size)
+	for _, t := range f.tracks {
+		s, perSecond := t.joined(), 0.0
+		switch {
+		case t.isCopied(p.Info.Container):
+		case s.IsVideo():
+			perSecond = perPixel * float64(s.Width*s.Height) * cmp.Or(s.FPS, media.DefaultFPS)
+		case s.Samples > media.Samples16:
+			perSecond = perDeepSample * float64(s.Channels*s.SampleRate)
+		default:
+			perSecond = perSample * float64(s.Channels*s.SampleRate)
+		}
+		total += 2 * min(perSecond*min(s.Duration, p.MaxSeconds), float64(p.MaxBytes))
+	}
+	return int64(total)
+}
+
 // trackInput returns the arguments of an input that has all of the n-th track. If needed, it first
 // encodes the pieces in one format.
 func (r *Runner) trackInput(ctx context.Context, p Params, f splicedFile, n int) ([]string, error) {
 	t := f.tracks[n]
-	if len(t) == 1 && !t[0].IsAudio() && p.Info.Container == media.MPEGTS {
+	if t.isCopied(p.Info.Container) {
 		return append(guardArgs(media.MPEGTS, convertList), "-threads", "1", "-fflags", "+genpts", "-itsoffset", number(-f.origin), "-i", "file:"+t[0].path), nil
 	}
 	list, whole := "", t.joined()

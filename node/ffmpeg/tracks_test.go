@@ -3,6 +3,7 @@ package ffmpeg
 import (
 	"bytes"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"math"
 	"path/filepath"
@@ -174,6 +175,12 @@ func TestTracksOfAChainedOgg(t *testing.T) {
 			}
 		})
 	}
+	t.Run("a first link without sound", func(t *testing.T) {
+		suite.Long(t)
+		link := readFile(t, recorded(t, "in.opus", 2, "A:400"))
+		headers := bytes.Join(bytes.Split(link, []byte("OggS"))[:3], []byte("OggS"))
+		wholeRecording{pitches: []int{400, 400}}.check(t, writeFile(t, "in.opus", append(headers, link...)))
+	})
 	t.Run("video", func(t *testing.T) {
 		suite.Long(t)
 		const codecs = " -c:v libvpx -c:a libvorbis"
@@ -205,6 +212,7 @@ func TestTracksThatAreNotTheRecording(t *testing.T) {
 		"slides.mp4":    "V:blue:r=1 V:red A:600 -map 0 -map 1 -map 2",
 		"miniature.mkv": "V:blue V:red:s=320x240 A:600 -map 0 -map 1 -map 2",
 		"empty.mkv":     empty, "empty.ts": empty,
+		"fragments.mp4": empty + " -c:a aac -movflags empty_moov", "unfinished.mkv": empty + " -live 1",
 		"unsent.ts": "V:blue V:red A:600 -map 0 -map 1 -map 2 -bsf:v:0 noise=dropamount=1 -program st=0 -program st=1:st=2",
 		"song.mkv":  song, "song.mp4": song,
 	} {
@@ -272,13 +280,14 @@ func TestTracksThatOutlastTheRecording(t *testing.T) {
 		early   = "1\n00:00:00,500 --> 00:00:01,000\nEarly\n\n"
 		late    = early + "2\n00:10:00,000 --> 00:10:02,000\nLate\n"
 		long    = early + "2\n00:00:01,500 --> 00:10:02,000\nLong\n"
+		whole   = early + "2\n00:00:01,500 --> 00:10:01,500\nLong\n"
 		chapter = ";FFMETADATA1\n[CHAPTER]\nTIMEBASE=1/1\nSTART=0\nEND=600\ntitle=One\n[CHAPTER]\nTIMEBASE=1/1\nSTART=600\nEND=602\ntitle=Two\n"
 	)
-	for name, text := range map[string]string{"late.mkv": late, "late.mp4": late, "long.mkv": long, "untagged.mkv": late, "chapter.mkv": chapter, "chapter.mp4": chapter} {
+	for name, text := range map[string]string{"late.mkv": late, "late.mp4": late, "long.mkv": long, "whole.mkv": whole, "whole.mp4": whole, "untagged.mkv": late, "chapter.mkv": chapter, "chapter.mp4": chapter} {
 		t.Run(name, func(t *testing.T) {
 			suite.Long(t)
 			r := newRunner(t, Limits{})
-			if text == long && r.tools.dialect.useVsync {
+			if (text == long || text == whole) && r.tools.dialect.useVsync {
 				t.Skip("this FFmpeg cannot shorten a subtitle")
 			}
 			path := recorded(t, name, 2, "V:red A:600 -i "+writeFile(t, "text", []byte(text))+" -c:a aac -c:s "+map[string]string{".mkv": "srt", ".mp4": "mov_text"}[filepath.Ext(name)])
@@ -297,5 +306,41 @@ func TestTracksThatOutlastTheRecording(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestTracksThatOutlastATrimmedPart(t *testing.T) {
+	suite.Long(t)
+	text := writeFile(t, "text", []byte("1\n00:00:09,000 --> 00:01:59,000\nLong\n"))
+	path := recorded(t, "in.mkv", 120, "V:red:r=5 -i "+text+" -c:s srt")
+	if out := convert(t, newRunner(t, Limits{}), Params{Input: path, To: to("webm", Options{To: 10})}); out.Main().Outlasted {
+		t.Errorf("got %+v, want no subtitle after the end", out)
+	}
+}
+
+func TestTracksThatBeginInALaterFragmentAreKept(t *testing.T) {
+	suite.Long(t)
+	path := recorded(t, "in.mp4", 2, "V:red:d=20 -itsoffset 18 A:600 -g 25 -movflags frag_keyframe+empty_moov")
+	if info := probe(t, newRunner(t, Limits{}), path); countAudioTracks(info) != 1 {
+		t.Errorf("got %+v, want an audio track", info)
+	}
+}
+
+func TestTracksAreJoinedInReservedSpace(t *testing.T) {
+	suite.Long(t)
+	r, path := newRunner(t, Limits{}), inARow(t, "in.ogg", "A:400", "A:800")
+	p := Params{Input: path, Info: probe(t, r, path), To: to("mp3", Options{}), Output: filepath.Join(t.TempDir(), "out")}
+	for room, want := range map[int64]error{0: ErrDiskFull, 3 * p.Info.Size: ErrDiskFull, 1 << 20: nil} {
+		left := room
+		r.reserve = func(n int64) (func(), error) {
+			if n > left {
+				return nil, errors.New("full")
+			}
+			left -= n
+			return func() { left += n }, nil
+		}
+		if _, err := r.Convert(t.Context(), p, nil); !errors.Is(err, want) || left != room {
+			t.Errorf("with %d bytes: got %v and %d bytes left, want %v", room, err, left, want)
+		}
 	}
 }
