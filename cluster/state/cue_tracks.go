@@ -255,7 +255,7 @@ type CueSheetTrack struct {
 	Tags Tags   `json:"tags,omitempty"`
 }
 
-func (CutMedia) level() int { return PlaceLevel }
+func (c CutMedia) level() int { return max(PlaceLevel, c.Content.level()) }
 
 func (c CutMedia) apply(t *tx) (string, error) {
 	old, err := t.mediaOf(c.Owner, c.ID)

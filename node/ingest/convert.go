@@ -121,8 +121,8 @@ func newConversion(item state.Media, ask state.Conversion) (*conversion, error) 
 		return nil, err
 	}
 	c.recipe, c.needs, c.notes = c.to.Recipe(c.info), c.to.NeedBits(), c.to.Notes(c.info)
-	if c.info.NeedsStream() || slices.ContainsFunc(c.info.Streams, func(s media.Stream) bool { return s.Traits != media.Traits{} }) {
-		c.recipe += " traits" // an output that was made without them cannot be reused
+	if !item.Content.Detailed {
+		c.recipe += " traits=unknown" // also, an older node may make the output: do not reuse it after the upgrade
 	}
 	if changes := item.Changes(); changes != "" { // output with different tags cannot be reused
 		c.recipe += fmt.Sprintf(" tags=%x", sha256.Sum256([]byte(changes)))

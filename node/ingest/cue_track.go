@@ -15,7 +15,9 @@ import (
 // file.
 func CueTrackContent(file state.Content) (song state.Content, ending string) {
 	info, format := ffmpeg.ExcerptInfo(InfoOf(file))
-	return Describe(file.Blob, info), format.Name
+	song = Describe(file.Blob, info)
+	song.Detailed = file.Detailed // older nodes would drop it
+	return song, format.Name
 }
 
 var errNoCutter = state.Errorf(state.NoLeader, "this node has no FFmpeg and cannot extract a song from its album file: use another node, or install FFmpeg here")

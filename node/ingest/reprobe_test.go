@@ -50,3 +50,25 @@ func TestReprobeCorrectsAnOldItemOnce(t *testing.T) {
 	}
 	unread("the second time")
 }
+
+func TestReprobeLeavesOlderLevelsTheirOwnContentAndOutputs(t *testing.T) {
+	r := newRig(t)
+	file, _, err := r.examine(t.Context(), r.blob(song(t, "song.flac")))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var recipes []string
+	for _, content := range []state.Content{file, file.ForLevel(state.DurableLevel - 1)} {
+		if track, _ := CueTrackContent(content); track.Detailed != content.Detailed {
+			t.Errorf("a cue track is detailed: %t, and its file: %t", track.Detailed, content.Detailed)
+		}
+		c, err := newConversion(state.Media{Content: content}, state.Conversion{Format: "mp3"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		recipes = append(recipes, c.recipe)
+	}
+	if recipes[0] == recipes[1] {
+		t.Errorf("got the recipe %q at both levels, so the output of an older node would be reused", recipes[0])
+	}
+}
