@@ -63,6 +63,17 @@ func (s Conversion) color(film media.Stream) media.Color {
 	return c
 }
 
+// CorrectsColors reports whether the video would look different with FFmpeg's default matrix and tags.
+func (s Conversion) CorrectsColors(info media.Info) bool {
+	film, ok := info.Video()
+	if !ok || s.toneMaps(film) {
+		return false
+	}
+	matrix := s.color(film).Matrix
+	to, guessed := scaleMatrix(matrix), scaleMatrix(media.UsualMatrix(s.size(film)))
+	return to != inputMatrix(film) || matrix != film.Color.Matrix && to != guessed
+}
+
 // colorFilter returns the options of the scale filter and the filter after it that give a video
 // the colours of [Conversion.color], unless it is tone mapped.
 func (s Conversion) colorFilter(film media.Stream) (options, tags string) {

@@ -39,6 +39,15 @@ func (w *Worker) assemble(ctx context.Context, t *taskRun) (taskOutput, error) {
 	return made, err
 }
 
+// checkOlderNodes returns [ffmpeg.ErrMismatch] if a node from below format level 9 may make segments
+// of the job, and would give them other colours.
+func (t *taskRun) checkOlderNodes() error {
+	if t.task.Kind == state.Convert || t.job.Input.Content.Detailed || !t.to.CorrectsColors(t.info) {
+		return nil
+	}
+	return &ffmpeg.Error{Kind: ffmpeg.Mismatch, Msg: "Until the upgrade is finished, segments of this video could differ in colour."}
+}
+
 // errPart means that the output of a finished task cannot be read.
 var errPart = errors.New("read part")
 

@@ -67,3 +67,27 @@ func TestWholeConversionNeedsWhatItsPartsNeeded(t *testing.T) {
 		}
 	})
 }
+
+func TestPartsThatAnOlderNodeWouldColourDifferentlyAreNotJoined(t *testing.T) {
+	for _, row := range []struct {
+		pixels, matrix, options string
+		detailed, whole         bool
+	}{
+		{"gbrp", "gbr", `{}`, false, true},
+		{"gbrp", "gbr", `{}`, true, false},
+		{"yuv420p", "", `{}`, false, false},
+		{"yuv420p", "", `{"resolution": "360p"}`, false, true},
+		{"yuv420p", "bt709", `{"resolution": "360p"}`, false, false},
+	} {
+		to, err := ffmpeg.NewConversion("mp4", []byte(row.options))
+		if err != nil {
+			t.Fatal(err)
+		}
+		run := taskRun{to: to, task: state.Task{Kind: state.Segment}}
+		run.job.Input.Content = &state.Content{Detailed: row.detailed}
+		run.info.Streams = []media.Stream{{Type: "video", Codec: "h264", Width: 1280, Height: 720, PixFmt: row.pixels, Color: media.Color{Matrix: row.matrix}}}
+		if got := run.needsWholeConversion(run.checkOlderNodes()); got != row.whole {
+			t.Errorf("%+v: got %t", row, got)
+		}
+	}
+}

@@ -103,6 +103,9 @@ func (w *Worker) execute(ctx context.Context, t *taskRun) (made taskOutput, err 
 	if t.to, err = ffmpeg.NewConversion(t.job.Format, t.job.Options); err != nil {
 		return taskOutput{}, fmt.Errorf("%w: %w", errTooOld, err) // the node that accepted the job understood it
 	}
+	if err := t.checkOlderNodes(); err != nil {
+		return taskOutput{}, err
+	}
 	release, err := w.cfg.Blobs.Reserve(w.spaceNeeded(t))
 	if err != nil {
 		return taskOutput{}, fmt.Errorf("reserve space for input and output: %w", err)
