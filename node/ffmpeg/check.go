@@ -85,6 +85,7 @@ func (c comparison) nonVideoInfo() media.Info {
 func (c comparison) judge(report Report, whole bool) (notes []string, err error) {
 	copied, short := c.kept.Copied, false
 	if whole {
+		c.out.Streams = c.withEmptySounds()
 		if copied != (Copying{}) {
 			err = c.to.checkCopy(c.in.Info, c.out.Info, copied, report.Frames)
 		} else if err = c.to.CheckOutput(c.in.Info, c.out.Info); errors.Is(err, ErrShort) {
@@ -108,6 +109,18 @@ func (c comparison) judge(report Report, whole bool) (notes []string, err error)
 		}
 	}
 	return notes, nil
+}
+
+// withEmptySounds returns the output's streams, in which an empty audio track counts as present if
+// the input may have nothing for it. [comparison.endFlaws] finds those that should have sound.
+func (c comparison) withEmptySounds() []media.Stream {
+	all := slices.Clone(c.out.Streams)
+	for i, s := range all {
+		if s.Type == "audio" && s.Unused == media.Empty && (len(c.in.tracks) > 0 || c.to.from != 0 || c.to.to != 0) {
+			all[i].Unused = ""
+		}
+	}
+	return all
 }
 
 // A streamPair is a stream of the input and what became of it.
