@@ -23,3 +23,11 @@ func TestTracksHaveSubtitleFlagsAndClosedCaptions(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestTracksKeepTheirNumbersWhenClosedCaptionsAreFound(t *testing.T) {
+	var film state.Media
+	film.Content.Streams = state.StreamsOf(state.Stream{Type: "video", Codec: "h264", Traits: media.Traits{ClosedCaptions: true}.Encode()})
+	if all := listTracks(&film, []library.Subtitle{{}}); len(all) != 3 || all[1].file == nil {
+		t.Errorf("got %+v, want the video, the subtitle file and the captions", all)
+	}
+}

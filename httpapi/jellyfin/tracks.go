@@ -23,14 +23,23 @@ type track struct {
 	file *library.Subtitle // nil if it is embedded
 }
 
-func (c *call) tracksOf(m *state.Media) (all []track) {
+func (c *call) tracksOf(m *state.Media) []track { return listTracks(m, library.Subtitles(c.View(), m)) }
+
+// listTracks puts closed captions last. They may be found only when playback starts, after the app has
+// read the positions of the files.
+func listTracks(m *state.Media, files []library.Subtitle) []track {
+	var all, captions []track
 	for s := range library.Tracks(m) {
-		all = append(all, track{Stream: s})
+		if t := (track{Stream: s}); t.isExternal() {
+			captions = append(captions, t)
+		} else {
+			all = append(all, t)
+		}
 	}
-	for _, s := range library.Subtitles(c.View(), m) { // all formats are sent as SubRip, which every app reads
+	for _, s := range files { // all formats are sent as SubRip, which every app reads
 		all = append(all, track{state.Stream{Type: "subtitle", Codec: "subrip", Language: s.Language, Title: s.Title, Default: s.Default, Traits: s.Traits().Encode()}, &s})
 	}
-	return all
+	return append(all, captions...)
 }
 
 // defaultTrack returns the position of the track of that type that a player starts with, or -1.
