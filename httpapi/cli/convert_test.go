@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/alecthomas/kong"
@@ -130,5 +131,36 @@ func TestTheHelpTellsWhatThereIs(t *testing.T) {
 	}
 	if help := conversion(t).Help(); !strings.Contains(help, "webm") || !strings.Contains(help, "podcast") {
 		t.Error(help)
+	}
+}
+
+func TestConvertSaysOnceWhyAJobWaits(t *testing.T) {
+	t.Parallel()
+	const why = "No available node has the encoder libopus."
+	var polls atomic.Int32
+	mux := http.NewServeMux()
+	mux.HandleFunc("GET /formats", func(w http.ResponseWriter, _ *http.Request) {
+		io.WriteString(w, `{"formats":[{"name":"opus","kind":"audio"}]}`)
+	})
+	mux.HandleFunc("POST /convert", func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, `{"ok":true,"job_id":"J"}`) })
+	mux.HandleFunc("GET /jobs/J", func(w http.ResponseWriter, _ *http.Request) {
+		job := httpapi.Job{ID: "J", InputFile: "a.wav", Status: "pending", Waiting: why}
+		if polls.Add(1) > 2 {
+			job.Status, job.Waiting = "completed", ""
+		}
+		json.NewEncoder(w).Encode(job)
+	})
+	server := httptest.NewServer(mux)
+	defer server.Close()
+	s := newShell(t)
+	login := config{Server: server.URL, Logins: map[string]account{server.URL: {User: "ana", Token: "t"}}, dir: s.env.ConfigDir}
+	if err := login.save(); err != nil {
+		t.Fatal(err)
+	}
+	if said := fmt.Sprint(s.run("", "convert", "a.wav", "opus", "--wait")); strings.Count(said, "a.wav is waiting. "+why) != 1 {
+		t.Errorf("got %q, want the reason once", said)
+	}
+	if got := progressDetails(httpapi.Job{Waiting: why}); len(got) != 1 || got[0] != why {
+		t.Errorf("got the details %q, want the reason", got)
 	}
 }
