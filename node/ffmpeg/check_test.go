@@ -52,6 +52,7 @@ func TestCheckJudgesEachDifference(t *testing.T) {
 		{"the sound is late", "", func(c *comparison) { c.out.tracks[2].End = 52 }, true, "ends at 52.0 s"},
 		{"the sound is a little early", "", func(c *comparison) { c.out.tracks[2].End = 49.7 }, false, "ends at 49.7 s"},
 		{"the sound is damaged", "Invalid data", func(c *comparison) { c.out.tracks[2].End = 48 }, false, "ends at 48.0 s"},
+		{"a timestamp is damaged", "", func(c *comparison) { c.in.tracks[1].End, c.in.tracks[1].Longest = 9060, 9000 }, false, ""},
 		{"a track is empty", "", func(c *comparison) { c.out.tracks[2] = media.TrackTimes{} }, true, "ends at 0.0 s"},
 		{"the picture stops", "", func(c *comparison) { c.out.tracks[0].End = 30 }, false, "The video track ends at 30.0 s"},
 		{"the file is truncated", "", func(c *comparison) { c.in.tracks, c.out.Duration = nil, 6 }, false, "ends at 6.0 s of 60.0 s"},
@@ -190,4 +191,33 @@ func TestNotesNameWhatTheCheckCannotSee(t *testing.T) {
 	s := to("aac", Options{})
 	s.gapless.Samples = 44100
 	checkPhrases(t, "notes", s.Notes(song), "several programmes", "tags of the first", "gapless", "!supports only one")
+}
+
+func TestCheckAcceptsTracksOfUnequalLength(t *testing.T) {
+	const (
+		late  = "V:red:d=30:r=5 -itsoffset 25 A:600"
+		short = "V:red:d=6 A:600:d=6 A:300 -map 0 -map 1 -map 2"
+	)
+	for name, row := range map[string]struct {
+		args    string
+		to      Conversion
+		seconds float64
+		notes   []string
+	}{
+		"late.mkv":   {late, to("flac", Options{}), 2, nil},
+		"short.mp4":  {short, to("mp4", Options{From: 3}), 3, []string{"end before"}},
+		"only.mkv":   {"V:red:d=6 A:600", to("webm", Options{From: 3}), 3, []string{"end before"}},
+		"live.mp4":   {short + " -movflags empty_moov", to("mkv", Options{From: 3}), 3, nil},
+		"longer.mp4": {"V:red A:600 A:300:d=3 -map 0 -map 1 -map 2", to("mkv", Options{}), 3, []string{"video was copied", "audio was copied"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			suite.Long(t)
+			r, in := newRunner(t, Limits{}), recorded(t, name, 2, row.args)
+			report, err := r.Convert(t.Context(), Params{Input: in, Output: filepath.Join(t.TempDir(), "out"), Info: probe(t, r, in), To: row.to}, nil)
+			if err != nil || !near(report.made.Duration, row.seconds, 0.2) || len(report.Notes) != len(row.notes) {
+				t.Fatalf("got %+v, %q, %v, want %.0f s and %q", report.made, report.Notes, err, row.seconds, row.notes)
+			}
+			checkPhrases(t, "notes", report.Notes, row.notes...)
+		})
+	}
 }

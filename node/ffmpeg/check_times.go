@@ -26,12 +26,19 @@ func (d description) hasUnevenAudio(sounds []media.Stream) bool {
 // others it repeats the duration of the file.
 var timedByHeader = []media.Container{media.MPEGTS, media.MPEGPS, media.MXF}
 
-// timesOf returns the times of a stream. If they are not exact, only End and Tail are set, and End
+// strayAfter is how many seconds after the end of a file a timestamp counts as damaged.
+const strayAfter = 2
+
+// timesOf returns the times of a stream. If they are not exact, only End and Tail are set. End
 // is 0 if it is unknown.
 func (d description) timesOf(s media.Stream) (t media.TrackTimes, exact bool) {
 	switch {
 	case s.Index < len(d.tracks):
-		return d.tracks[s.Index], true
+		t = d.tracks[s.Index]
+		if t.Longest > strayAfter && t.End > d.StartTime()+d.Duration+strayAfter { // a damaged timestamp
+			t.End = 0
+		}
+		return t, true
 	case d.Estimated:
 	case d.Kind == media.Audio && countAudioTracks(d.Info) == 1:
 		t.End = s.Start + fullLength(d.Info, media.Audio)
@@ -39,6 +46,25 @@ func (d description) timesOf(s media.Stream) (t media.TrackTimes, exact bool) {
 		t.End, t.Tail = s.Start+s.Duration, slackSeconds
 	}
 	return t, false
+}
+
+// withAudioTimes corrects the audio tracks of an input by their times. ffprobe gives a Matroska track
+// that begins after the probed seconds the times of the file. And a track that ends before the
+// requested range would be empty, so it is left out, with a note.
+func (s Conversion) withAudioTimes(in description) (_ media.Info, notes []string) {
+	info := in.Info
+	info.Streams = slices.Clone(info.Streams)
+	for i, sound := range info.Streams {
+		switch t, exact := in.timesOf(sound); {
+		case !sound.IsAudio() || !exact || t.End == 0:
+		case !s.isTrimmed() && t.Start > sound.Start+slackSeconds:
+			info.Streams[i].Start, info.Streams[i].Duration = t.Start, t.End-t.Start
+		case s.format.Kind == media.Video && s.from > 0 && t.End <= s.from+min(0, in.StartTime()):
+			info.Streams[i].Unused = media.Empty
+			notes = []string{"Audio tracks that end before the selected range were left out."}
+		}
+	}
+	return info, notes
 }
 
 // A flaw is a track of the output that does not play as in the input.

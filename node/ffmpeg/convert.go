@@ -75,8 +75,10 @@ func (r *Runner) convertWithFallback(ctx context.Context, p Params, progress fun
 	p.To.mendsSound = p.scan.AACChanges && !p.To.verbatim
 	defer os.RemoveAll(p.subtitleDir())
 	var retreats []string
+	p.Info, retreats = p.To.withAudioTimes(in)
+	in.Info = p.Info
 	if r.mustMendSound(ctx, p, in) {
-		p.To.mendsSound, retreats = true, []string{noteMended}
+		p.To.mendsSound, retreats = true, append(retreats, noteMended)
 	}
 	for {
 		whole, s, err := prepare(p)

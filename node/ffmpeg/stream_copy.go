@@ -117,7 +117,13 @@ func (s Conversion) checkCopy(in, out media.Info, copied Copying, frames int64) 
 	if copied.Film {
 		slack += frameDuration(film)
 	}
-	if want := expected(in, s); out.Duration > want+slack {
+	want := expected(in, s)
+	for _, sound := range audioTracks(in, s.format.caps) { // another language may last longer
+		if s.format.Kind == media.Video {
+			want = max(want, sound.Start+sound.Duration-in.StartTime())
+		}
+	}
+	if out.Duration > want+slack {
 		return badOutput(fmt.Sprintf("it is %.2f s long instead of %.2f s", out.Duration, want))
 	}
 	return nil

@@ -9,6 +9,7 @@ import (
 type TrackTimes struct {
 	Type    string // video, audio or subtitle; empty for any other
 	Packets int64
+	Start   float64 // set only for Matroska, whose header lacks it
 	End     float64
 	Tail    float64 // duration of the last packet, by which End may be wrong
 	Longest float64 // longest time from one packet to the next

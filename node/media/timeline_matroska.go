@@ -42,7 +42,7 @@ func (w *fileReader) matroskaTimeline(frames map[int]float64) []TrackTimes {
 	}
 	var all []TrackTimes
 	for _, t := range walk.tracks {
-		t.End = t.last + t.Tail
+		t.Start, t.End = t.first, t.last+t.Tail
 		all = append(all, t.TrackTimes)
 	}
 	return all
