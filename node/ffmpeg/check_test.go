@@ -221,3 +221,15 @@ func TestCheckAcceptsTracksOfUnequalLength(t *testing.T) {
 		})
 	}
 }
+
+func TestCheckAcceptsACopyWhoseSubtitleEndsLast(t *testing.T) {
+	suite.Long(t)
+	r := newRunner(t, Limits{})
+	for _, end := range []string{"00:02,700", "10:00,000"} {
+		in := recorded(t, "in.mkv", 2, "V:red A:600 -i "+writeFile(t, "text", []byte("1\n00:00:01,000 --> 00:"+end+"\nLong\n"))+" -c:a aac -c:s srt")
+		report, err := r.Convert(t.Context(), Params{Input: in, Output: filepath.Join(t.TempDir(), "out"), Info: probe(t, r, in), To: to("mp4", Options{})}, nil)
+		if err != nil || report.Copied != both {
+			t.Errorf("until %s: got %q, %v, want a copy", end, report.Notes, err)
+		}
+	}
+}

@@ -118,6 +118,9 @@ func (s Conversion) checkCopy(in, out media.Info, copied Copying, frames int64) 
 		slack += frameDuration(film)
 	}
 	want := expected(in, s)
+	if len(s.mapStreams(in).Subtitles) > 0 { // the last one may end after the video
+		want = max(want, in.Duration, s.recordingEnd(in))
+	}
 	for _, sound := range audioTracks(in, s.format.caps) { // another language may last longer
 		if s.format.Kind == media.Video {
 			want = max(want, sound.Start+sound.Duration-in.StartTime())
