@@ -55,6 +55,11 @@ func (s Conversion) gapFilter(info media.Info, sound media.Stream) string {
 	if info.Duration > 0 && !info.Estimated { // a damaged timestamp may lie hours after the end
 		plausible += fmt.Sprintf("*lt(T,%.0f)", info.Duration+2)
 	}
+	if sound.Index < len(s.times) {
+		for _, ahead := range s.times[sound.Index].Strays {
+			plausible += fmt.Sprintf("*gt(abs(ld(drift)-%.3f),0.2)", ahead)
+		}
+	}
 	if info.Kind == media.Audio { // a clock that restarts; without video, dropping samples gains nothing
 		plausible += "*gt(ld(drift),-1)"
 	}

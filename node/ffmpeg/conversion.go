@@ -44,7 +44,8 @@ type Conversion struct {
 	excess        map[int]float64  // decibels by which streams above full scale are lowered, by stream index
 	fed           bool             // the audio comes from a feeder; see [runFed]
 
-	gapless media.Gapless // of the input
+	gapless media.Gapless      // of the input
+	times   []media.TrackTimes // of the input, by stream index; may be nil
 }
 
 // NewConversion parses a format name and its options. Missing or null options take their defaults,

@@ -76,7 +76,7 @@ func (r *Runner) convertWithFallback(ctx context.Context, p Params, progress fun
 	defer os.RemoveAll(p.subtitleDir())
 	var retreats []string
 	p.Info, retreats = p.To.withAudioTimes(in)
-	in.Info = p.Info
+	in.Info, p.To.times = p.Info, in.tracks
 	if r.mustMendSound(ctx, p, in) {
 		p.To.mendsSound, retreats = true, append(retreats, noteMended)
 	}

@@ -344,3 +344,18 @@ func TestTracksAreJoinedInReservedSpace(t *testing.T) {
 		}
 	}
 }
+
+func TestTracksKeepTheirSoundAfterADamagedTimestamp(t *testing.T) {
+	suite.Long(t)
+	for _, args := range []string{"A:600", "A:600 V:red -map 0 -map 1"} {
+		file := readFile(t, recorded(t, "in.mkv", 4, args+" -c:a mp2"))
+		const afterTime = "\x80\xff\xfd" // the block's flags and the start of its frame
+		blocks := bytes.Split(file, []byte(afterTime))
+		blocks[20][len(blocks[20])-2] += 10 // 2.56 s
+		p := Params{Input: writeFile(t, "in.mkv", bytes.Join(blocks, []byte(afterTime))), Output: filepath.Join(t.TempDir(), "out"), To: to("flac", Options{})}
+		convert(t, newRunner(t, Limits{}), p)
+		if got := pitches(t, p.Output, 0, 0); !slices.Equal(got, []int{600, 600, 600, 600}) {
+			t.Errorf("%s: got the tones %v, want four times 600", args, got)
+		}
+	}
+}

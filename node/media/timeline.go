@@ -18,6 +18,10 @@ type TrackTimes struct {
 	// and overlaps cause it. It is 0 if the codec's frames have no known length.
 	Drift float64
 
+	// Strays lists how far single audio blocks of a Matroska file are ahead of their neighbours. Their
+	// timestamps are damaged.
+	Strays []float64
+
 	Cues   []Period // of subtitles, in the order of the file; at most MaxTimedCues
 	Styled bool     // a subtitle in Matroska starts with an ASS tag, as for its position
 }

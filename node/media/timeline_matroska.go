@@ -29,6 +29,7 @@ type blockTrack struct {
 	opus        bool
 	frame       float64 // seconds; 0: unknown
 	first, last float64 // times of blocks
+	before      float64 // what last was before
 	played      float64 // duration of all frames so far
 }
 
@@ -167,7 +168,12 @@ func (t *blockTrack) add(at float64, frames int) {
 		t.first, t.last = at, at
 	}
 	t.Packets += int64(frames)
+	const leap, mostStrays = 0.5, 16
+	if t.Type == "audio" && at < t.last-leap && at > t.before && at < t.before+leap && len(t.Strays) < mostStrays {
+		t.Strays, t.last = append(t.Strays, t.last-(t.before+at)/2), t.before
+	}
 	if at > t.last {
+		t.before = t.last
 		t.Tail, t.Longest, t.last = at-t.last, max(t.Longest, at-t.last), at
 	}
 	if t.frame > 0 {
