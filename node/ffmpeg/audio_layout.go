@@ -90,6 +90,8 @@ func (a audioCodec) inputLayout(sound media.Stream) (layout, filter string) {
 	case isUnlabelled(sound):
 		return usual, ""
 	case a.layouts == "":
+	case strings.HasPrefix(sound.Layout, "2 channels (") && !strings.Contains(sound.Layout, "FC"): // FFmpeg mixes nothing without a front
+		return "stereo", labelFilter("stereo")
 	case sound.Layout == "6.1(back)": // FFmpeg would mix the back pair and the back centre
 		return "6.1", "channelmap=0|1|2|3|6|4|5:6.1,"
 	case sound.Layout == "hexagonal":
@@ -106,6 +108,8 @@ func (s Conversion) layouts(sound media.Stream) string {
 	case s.channels != 0:
 		return layoutOf[s.channels]
 	case sound.Channels <= 2 && s.loudness != 0: // FFmpeg 5 cannot choose across the filters for that
+		return layoutOf[sound.Channels]
+	case sound.Channels <= 2 && s.audio.layouts != "" && strings.Contains(sound.Layout, "("): // unusual speakers
 		return layoutOf[sound.Channels]
 	case sound.Channels <= 2:
 		return s.audio.layouts

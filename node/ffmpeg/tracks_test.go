@@ -359,3 +359,13 @@ func TestTracksKeepTheirSoundAfterADamagedTimestamp(t *testing.T) {
 		}
 	}
 }
+
+func TestTracksForUnusualSpeakersKeepTheirNumberOfChannels(t *testing.T) {
+	suite.Long(t)
+	for layout, want := range map[string]int{"FL": 1, "FC+LFE": 2, "BL+BR": 2} {
+		in := makeMedia(t, "in.wav", "-f", "lavfi", "-i", "aevalsrc=sin(4000*t)/4:d=1:c="+layout)
+		if out := convert(t, newRunner(t, Limits{}), Params{Input: in, To: to("m4a", Options{})}); out.Main().Channels != want {
+			t.Errorf("%s: got %d channels, want %d", layout, out.Main().Channels, want)
+		}
+	}
+}
