@@ -54,7 +54,7 @@ func counted(seconds string, args ...string) []string {
 // numbers are those of a film's pictures, from 0 to 49 each two seconds.
 func numbers(t *testing.T, path string) []int {
 	t.Helper()
-	out, err := exec.CommandContext(t.Context(), "ffmpeg", "-v", "error", "-i", path, "-fps_mode", "passthrough", "-vf", "extractplanes=y,scale=1:1", "-f", "rawvideo", "-").Output()
+	out, err := exec.CommandContext(t.Context(), "ffmpeg", "-v", "error", "-i", path, "-fps_mode", "passthrough", "-vf", "extractplanes=y,setrange=pc,scale=1:1", "-f", "rawvideo", "-").Output()
 	if err != nil {
 		t.Fatal(err)
 	}
