@@ -239,7 +239,7 @@ func streamMismatch(want, got streamTiming, begin float64, film streamTiming) st
 	if want.kind == "attachment" { // a cover, which becomes a picture stream when joined
 		return ""
 	}
-	if w, g := len(want.times)+want.timeless, len(got.times)+got.timeless; w != g {
+	if w, g := len(want.times)+want.timeless, len(got.times)+got.timeless; w != g && (w != g+1 || !want.endsInSliver()) {
 		return fmt.Sprintf("a stream has %d packets instead of %d", g, w)
 	}
 	if len(want.times) == 0 || len(got.times) == 0 {
@@ -254,4 +254,14 @@ func streamMismatch(want, got streamTiming, begin float64, film streamTiming) st
 		return fmt.Sprintf("its audio is %.4f s late", off)
 	}
 	return ""
+}
+
+// endsInSliver reports whether the last audio packet is so short that the rounded edit list of an
+// MP4 may hide it.
+func (s streamTiming) endsInSliver() bool {
+	if s.kind != "audio" || len(s.times) == 0 {
+		return false
+	}
+	length := s.seconds(s.end - s.times[len(s.times)-1])
+	return length > 0 && length <= trackTick
 }

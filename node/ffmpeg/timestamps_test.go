@@ -36,6 +36,8 @@ func TestTimestampsOfAJoinedVideoAreCompared(t *testing.T) {
 		{"a cover became a stream", func() { rest.streams[1], second.kind = stream("attachment", 1, 0), "video" }, ""},
 		{"a stream is empty in both", func() { rest.streams[1].times, second.times = nil, nil }, ""},
 		{"a packet is missing", func() { second.times = second.times[:2] }, "2 packets instead of 3"},
+		{"the last audio packet is missing", func() { audio.times = audio.times[:1] }, "1 packets instead of 2"},
+		{"the edit list hides a last packet of 0.5 ms", func() { audio.times, rest.streams[0].end = audio.times[:1], 8002 }, ""},
 		{"a packet is surplus", func() { audio.timeless++ }, "3 packets instead of 2"},
 		{"packets lost their times", func() { audio.times, audio.timeless = nil, 2 }, ""},
 		{"packets had no times", func() { rest.streams[0].times, rest.streams[0].timeless = nil, 2 }, ""},
