@@ -63,6 +63,11 @@ func (p Params) outputTags(written media.Tags, copied Copying) media.Tags {
 			tags.Set(name, value)
 		}
 	}
+	for _, name := range []string{"track", "disc"} { // an album in one file may call itself track 1 of 1
+		if p.Retag[name] != "" && media.Text(tags.Get(name)).Number() > media.Text(tags.Get(name+"_total")).Number() {
+			tags.Set(name+"_total", "")
+		}
+	}
 	return tags
 }
 

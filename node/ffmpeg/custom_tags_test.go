@@ -181,3 +181,23 @@ func TestTagsAndTrackNamesOfVideosStayWithoutStatistics(t *testing.T) {
 		}
 	}
 }
+
+func TestTagsLoseATotalBelowTheNewNumber(t *testing.T) {
+	for total, want := range map[string]string{"1": "", "2": "2"} {
+		p := Params{To: to("mp3", Options{}), Retag: map[string]string{"track": "2"}}
+		if got := p.outputTags(media.Tags{{Name: "track_total", Value: total}}, Copying{}).Get("track_total"); got != want {
+			t.Errorf("track 2 of %s: got the total %q, want %q", total, got, want)
+		}
+	}
+}
+
+func TestTagsOfWMAAreWrittenOnce(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	r, in := newRunner(t, Limits{}), makeMedia(t, "a.wma", with(toneArgs, "-metadata", "artist=Ana", "-metadata", "comment=Hello")...)
+	p := Params{Input: in, Output: filepath.Join(t.TempDir(), "out"), Info: probe(t, r, in), To: to("mp3", Options{})}
+	convert(t, r, p)
+	if out := string(readFile(t, p.Output)); strings.Contains(out, "TXXX") || !strings.Contains(out, "Ana") || !strings.Contains(out, "Hello") {
+		t.Errorf("got %q, want only the artist and the comment", out[:200])
+	}
+}

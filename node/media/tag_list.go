@@ -80,7 +80,8 @@ func (t Tags) Names() []string {
 	t.standIn("description", "comment") // a Vorbis comment does not tell them apart
 	names := map[string]bool{}
 	for _, tag := range t {
-		if !privateTag.MatchString(tag.Name) {
+		unset := tag.Value == "0" && numberAtoms[tag.place().atoms] > 0 // as in COMPILATION=0
+		if !unset && !privateTag.MatchString(tag.Name) {
 			names[tag.Name] = true
 		}
 	}

@@ -151,7 +151,7 @@ var (
 
 	// staleTag matches the tags that describe the bytes of one file, and are wrong in any other.
 	staleTag = regexp.MustCompile(`^(major_brand|minor_version|compatible_brands|handler_name|vendor_id|` +
-		`tlen|tle|tsiz|tsi|tflt|tden|coverart(mime|type)?|id3v2_priv\..*|wmfsdk.*|isvbr|deviceconformancetemplate|vbr_peak|buffer_average|aspectratio[xy]|` +
+		`tlen|tle|tsiz|tsi|tflt|tden|coverart(mime|type)?|id3v2_priv\..*|wmfsdk.*|wm/encodingsettings|isvbr|deviceconformancetemplate|vbr_peak|buffer_average|aspectratio[xy]|` +
 		statistics + `)$`)
 	statisticsTag = regexp.MustCompile(`^` + statistics + `$`)
 

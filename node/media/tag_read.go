@@ -41,6 +41,8 @@ func (w *fileReader) allTags(info Info) (tags Tags, complete bool) {
 			}
 		}
 		tags = r.tags
+		tags.standIn("author", "artist")
+		tags.standIn("description", "comment")
 	case MP3, AAC, WavPack, APE, MPC7, MPC8, TTA:
 		tags, _, complete = w.listFrames()
 		var r tagReader
