@@ -60,7 +60,7 @@ func (r *Runner) join(ctx context.Context, p Params, x media.Index, j Join, prog
 		err = &Error{Kind: Mismatch, Msg: "The segments cannot be joined.", Log: told.Log, crashed: told.crashed}
 	}
 	if film, _ := p.Info.Video(); err == nil {
-		err = s.fixVideoHeader(p.Output, StreamMap{Film: &film}, &report)
+		err = r.fixVideoHeader(s, p.Output, StreamMap{Film: &film}, &report)
 	}
 	if err == nil {
 		err = r.completeJoinedTags(p, j.Rest, &report)

@@ -46,8 +46,8 @@ func (r *Runner) Captions(ctx context.Context, v InputFile) (map[int][]Cue, erro
 		return nil, err
 	}
 	all := map[int][]Cue{}
-	for index, track := range tracks {
-		all[index] = cuesOf(track)
+	for _, s := range source.tracks {
+		all[s.Index] = cuesOf(tracks[s.Index])
 	}
 	return all, nil
 }
@@ -68,10 +68,12 @@ func (v InputFile) cueSource() cueSource {
 }
 
 // readSubtitles reads the whole file without decoding video or audio, and returns the tracks by index.
-func (r *Runner) readSubtitles(ctx context.Context, v cueSource) (map[int][]media.Subtitle, error) {
+// Further channels of closed captions have the indexes after that of [media.CaptionTrack].
+func (r *Runner) readSubtitles(ctx context.Context, v cueSource) (_ map[int][]media.Subtitle, err error) {
+	defer r.failOnPanic(&err)
 	limits, closed := r.readLimits(v.info.Size, v.urgency), &media.CaptionReader{}
 	limits.file, limits.files = maxCaptions, MaxInputFiles+maxOpenFiles
-	res, err := runChild(ctx, child{path: r.tools.FFmpeg, launch: r.tools.launch(), dir: v.dir, args: r.tools.dialect.translate(captionArgs(v)), stdout: closed, limits: limits})
+	res, err := runChild(ctx, child{path: r.tools.FFmpeg, launch: r.tools.launch(), dir: v.dir, args: r.tools.dialect.translate(captionArgs(v)), stdout: parserInput{r, closed}, limits: limits})
 	log := logText(res.stderr, v.names...)
 	if err != nil {
 		return nil, stopped(ctx, err, log)
@@ -79,7 +81,9 @@ func (r *Runner) readSubtitles(ctx context.Context, v cueSource) (map[int][]medi
 	all := map[int][]media.Subtitle{}
 	for _, s := range v.tracks {
 		if s == media.CaptionTrack {
-			all[s.Index] = closed.Subtitles()
+			for n, channel := range closed.Channels() {
+				all[s.Index+n] = channel
+			}
 			continue
 		}
 		path := filepath.Join(v.dir, captionFile(s))
@@ -147,6 +151,7 @@ var (
 	unsupportedMarkup = regexp.MustCompile(`</?font[^<>]*>|\{\\[^{}]*\}`)                                          // markup that WebVTT lacks
 	drawing           = regexp.MustCompile(`(?:^|>)m(?: -?\d+(?:\.\d+)?){2}(?: (?:[mnlbspc]|-?\d+(?:\.\d+)?))* ?`) // ASS drawing commands
 	styles            = regexp.MustCompile(`&lt;(/?[ibu])&gt;`)
+	escapedEntity     = regexp.MustCompile(`&amp;#?\w+;`)
 )
 
 // parseSubtitles parses a [captionFormat] as FFmpeg writes it.
@@ -219,8 +224,10 @@ func fillEndTimes(all []Cue) []Cue {
 // cueText converts the text of a SubRip cue to WebVTT.
 func cueText(text string) string {
 	text = drawing.ReplaceAllString(unsupportedMarkup.ReplaceAllString(text, ""), "")
-	text = vttEscaper.Replace(html.UnescapeString(strings.ReplaceAll(text, `\h`, " ")))
-	text = styles.ReplaceAllString(text, "<$1>")
+	text = styles.ReplaceAllString(vttEscaper.Replace(strings.ReplaceAll(text, `\h`, " ")), "<$1>")
+	text = escapedEntity.ReplaceAllStringFunc(text, func(entity string) string {
+		return vttEscaper.Replace(html.UnescapeString("&" + entity[len("&amp;"):]))
+	})
 	var lines []string
 	for line := range strings.Lines(text) {
 		if line = strings.TrimSpace(line); line != "" { // an empty line would end the cue

@@ -133,7 +133,7 @@ func (r *Runner) Clip(ctx context.Context, p Params, x media.Index, s media.Segm
 	}
 	report, err := r.produce(ctx, m, nil)
 	if err == nil {
-		err = set.fixVideoHeader(p.Output, StreamMap{Film: &film, Copied: Copying{Film: v.Short == 0}}, &report)
+		err = r.fixVideoHeader(set, p.Output, StreamMap{Film: &film, Copied: Copying{Film: v.Short == 0}}, &report)
 	}
 	return report, err
 }

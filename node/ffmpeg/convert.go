@@ -5,6 +5,8 @@ import (
 	"errors"
 	"os"
 	"slices"
+
+	"malla/node/media"
 )
 
 // Convert converts p.Input to p.Output, after checking the policy again. If progress is not nil, it
@@ -90,7 +92,7 @@ func (r *Runner) convertWithFallback(ctx context.Context, p Params, progress fun
 			err = work.run(ctx, s)
 		}
 		c, report := work.streams, work.report
-		report.Copied, report.Notes = c.Copied, slices.Concat(c.Notes, c.placeNotes(), retreats, report.Notes)
+		report.Copied, report.Notes = c.Copied, slices.Concat(c.Notes, c.styleNotes(), retreats, report.Notes)
 		if err == nil {
 			err = r.completeTags(p, &report)
 		}
@@ -128,6 +130,10 @@ func fallback(p Params, c StreamMap, err error) (Params, string) {
 	var told *Error
 	if !errors.As(err, &told) || told.unstarted && p.Hardware == "" {
 		return p, ""
+	}
+	if told.Kind == TooLarge && p.To.sizeMB != 0 && p.To.format.Kind == media.Audio && c.Cover != nil && !p.Bare {
+		p.Bare = true
+		return p, "The cover art was left out, because it does not fit in the requested size."
 	}
 	switch told.Kind {
 	case TooLarge, DiskFull, TimeLimit, Stalled, NoEncoder, Memory:

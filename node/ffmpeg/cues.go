@@ -2,7 +2,6 @@ package ffmpeg
 
 import (
 	"fmt"
-	"html"
 	"slices"
 	"strings"
 	"time"
@@ -17,14 +16,14 @@ func WebVTT(cues []Cue) string {
 	return b.String()
 }
 
-// subRipFile formats cues as a SubRip file.
-func subRipFile(cues []Cue) string {
+// subRipFile formats cues as a SubRip file. markUp converts their text.
+func subRipFile(cues []Cue, markUp func(string) string) string {
 	var b strings.Builder
 	for i, c := range cues {
 		if c.Place.Above() {
 			c.Text = `{\an8}` + c.Text
 		}
-		fmt.Fprintf(&b, "%d\n%s --> %s\n%s\n\n", i+1, cueTime(c.From, ","), cueTime(c.To, ","), html.UnescapeString(c.Text))
+		fmt.Fprintf(&b, "%d\n%s --> %s\n%s\n\n", i+1, cueTime(c.From, ","), cueTime(c.To, ","), markUp(c.Text))
 	}
 	return b.String()
 }

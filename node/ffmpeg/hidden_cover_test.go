@@ -70,3 +70,17 @@ func TestCoversOfEveryTypeAreKeptUpright(t *testing.T) {
 	damaged := id3Frame(3, "APIC", 0, []byte("\x00image/webp\x00\x03\x00RIFF\x20\x00\x00\x00WEBPVP8 and nothing else"))
 	convert(t, r, Params{Input: writeFile(t, "in", append(id3Tagged(3, 0, damaged), mp3...)), To: to("flac", Options{})})
 }
+
+func TestCoversGiveWayToTheRequestedSize(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	r, mp3 := newRunner(t, Limits{}), readFile(t, makeMedia(t, "a.mp3", with(toneArgs, "-id3v2_version", "0")...))
+	cover := readFile(t, makeMedia(t, "a.webp", "-f", "lavfi", "-i", "color=gray:size=640x640,noise=alls=100", "-frames:v", "1"))
+	in := writeFile(t, "in", append(id3Tagged(3, 0, id3Frame(3, "APIC", 0, append([]byte("\x00image/webp\x00\x03\x00"), cover...))), mp3...))
+	for _, format := range []string{"mp3", "m4a"} {
+		report, err := r.Convert(t.Context(), Params{Input: in, Output: filepath.Join(t.TempDir(), "out"), Info: probe(t, r, in), To: to(format, Options{SizeMB: 0.2})}, nil)
+		if err != nil || strings.Count(strings.Join(report.Notes, " "), "cover art") != 1 {
+			t.Errorf("%s: got the notes %q, %v", format, report.Notes, err)
+		}
+	}
+}

@@ -105,7 +105,7 @@ func (c *passes) encode(ctx context.Context, s Conversion, begin float64) error 
 		c.report.Bytes, err = finish(m, c.report)
 	}
 	if err == nil {
-		err = s.fixVideoHeader(c.p.Output, c.streams, &c.report)
+		err = c.runner.fixVideoHeader(s, c.p.Output, c.streams, &c.report)
 	}
 	return err
 }

@@ -49,6 +49,25 @@ func (r *Runner) completeFile(path string, info *media.Info) {
 	}
 }
 
+// failOnPanic is like [Runner.recoverParser] for work that must not be skipped silently.
+func (r *Runner) failOnPanic(err *error) {
+	if p := recover(); p != nil {
+		r.log.Error("panic while parsing a file", "panic", p, "stack", string(debug.Stack()))
+		*err = &Error{Kind: BadOutput, Msg: "malla could not process a part of this file. Please report this as a bug."}
+	}
+}
+
+// A parserInput guards a parser of a child's output, which runs in a goroutine of its own.
+type parserInput struct {
+	runner *Runner
+	parser io.Writer
+}
+
+func (p parserInput) Write(b []byte) (n int, err error) {
+	defer p.runner.failOnPanic(&err)
+	return p.parser.Write(b)
+}
+
 // recoverParser recovers from a panic in a tag parser, so that no file can crash the node. It must be
 // deferred.
 func (r *Runner) recoverParser() {

@@ -28,6 +28,7 @@ type Subtitle struct {
 	file  string // replaces the input's track
 	input int    // number of that file among ffmpeg's inputs
 	moved bool   // it loses positions
+	faded bool   // it loses colours
 }
 
 // bare returns c without the optional streams, as a fallback in case one of them is damaged.

@@ -3,6 +3,7 @@ package ffmpeg
 import (
 	"context"
 	"fmt"
+	"html"
 	"os"
 	"path/filepath"
 	"slices"
@@ -12,12 +13,12 @@ import (
 	"malla/node/media"
 )
 
-// When FFmpeg converts subtitles, it drops their positions, prints drawn shapes as text, and cuts
+// When FFmpeg converts subtitles, it drops their positions and colours, prints drawn shapes as text, and cuts
 // short those that overlap in MP4. It cannot convert closed captions either. Such tracks are
 // extracted first, and the conversion reads them from files.
 
 // isCaptions reports whether the track is made from the video's closed captions.
-func (s Subtitle) isCaptions() bool { return s.Index == media.CaptionTrack.Index }
+func (s Subtitle) isCaptions() bool { return s.Index >= media.CaptionTrack.Index }
 
 // encodesCaptions reports whether the encoded video keeps its closed captions. Each frame has a few
 // letters, so none may be dropped or repeated.
@@ -80,14 +81,18 @@ func (c *passes) rewriteSubtitles(ctx context.Context, s Conversion, in descript
 		return err
 	}
 	var kept []Subtitle
-	for _, sub := range c.streams.Subtitles {
-		cues := cuesOf(tracks[sub.Index])
+	for _, sub := range withCaptionChannels(c.streams.Subtitles, tracks) {
+		marked, coloured := markColours(tracks[sub.Index])
+		if sub.Encoder != "mov_text" {
+			marked, sub.faded = tracks[sub.Index], coloured
+		}
+		cues := cuesOf(marked)
 		placed := slices.ContainsFunc(cues, func(c Cue) bool { return c.Place != "" })
 		differs := sub.isCaptions() || len(cues) < len(tracks[sub.Index]) || slices.ContainsFunc(tracks[sub.Index], func(s media.Subtitle) bool { return s.Drawn })
 		differs = differs || slices.ContainsFunc(cues, func(c Cue) bool { return s.overruns(in.Info, c.From.Seconds(), c.To.Seconds()) })
-		if cues = s.cuesInRange(cues, c.p.Info); sub.Encoder == "mov_text" {
+		if cues = s.cuesInRange(cues, sub, c.p.Info); sub.Encoder == "mov_text" {
 			joined := oneAtATime(cues)
-			differs = differs || !slices.EqualFunc(cues, joined, func(a, b Cue) bool { return a.From == b.From && a.To == b.To })
+			differs = differs || coloured || !slices.EqualFunc(cues, joined, func(a, b Cue) bool { return a.From == b.From && a.To == b.To })
 			cues = joined
 		} else {
 			differs = differs || placed
@@ -111,19 +116,35 @@ func (c *passes) rewriteSubtitles(ctx context.Context, s Conversion, in descript
 	return nil
 }
 
-func (s Subtitle) write(cues []Cue) error {
-	if s.Encoder == "webvtt" {
-		return os.WriteFile(s.file, []byte("WEBVTT\n"+WebVTT(cues)), 0o600)
+// withCaptionChannels adds a track for each further channel of closed captions that was read.
+func withCaptionChannels(tracks []Subtitle, read map[int][]media.Subtitle) []Subtitle {
+	for n := 1; len(read[media.CaptionTrack.Index+n]) > 0; n++ {
+		next := tracks[len(tracks)-1]
+		next.Index, next.Title = next.Index+1, media.CaptionTrack.Title+" "+strconv.Itoa(n+1)
+		tracks = append(slices.Clip(tracks), next)
 	}
-	return os.WriteFile(s.file, []byte(subRipFile(cues)), 0o600)
+	return tracks
+}
+
+func (s Subtitle) write(cues []Cue) error {
+	switch s.Encoder {
+	case "webvtt":
+		return os.WriteFile(s.file, []byte("WEBVTT\n"+WebVTT(cues)), 0o600)
+	case "mov_text":
+		return os.WriteFile(s.file, []byte(subRipFile(cues, assText)), 0o600)
+	}
+	return os.WriteFile(s.file, []byte(subRipFile(cues, html.UnescapeString)), 0o600)
 }
 
 // cuesInRange returns the cues inside the requested range, on the clock of the other input.
-func (s Conversion) cuesInRange(cues []Cue, info media.Info) (inside []Cue) {
+func (s Conversion) cuesInRange(cues []Cue, sub Subtitle, info media.Info) (inside []Cue) {
 	at := func(seconds float64) time.Duration { return time.Duration(seconds*1000) * time.Millisecond }
 	skipped, end := at(s.from), s.recordingEnd(info)
 	if seekArgs(info, s) == nil {
 		skipped = 0
+	}
+	if end == 0 && sub.isCaptions() { // the last one may never be erased
+		end = info.Duration - s.from
 	}
 	for _, c := range cues {
 		if end > 0 {
@@ -154,6 +175,9 @@ func withSubtitleInputs(args []string, tracks []Subtitle) ([]string, []Subtitle)
 			format = sub.Encoder
 		}
 		args = append(args, ownGuardArgs(media.Container(format), format)...)
+		if sub.Encoder == "mov_text" {
+			args = append(args, assTextArgs...)
+		}
 		args = append(args, "-seek_timestamp", "1", "-i", "file:"+sub.file)
 	}
 	return args, tracks
@@ -171,10 +195,13 @@ func (s Subtitle) mapArgs(n int) []string {
 	return []string{"-map", strconv.Itoa(s.input) + ":0", "-c" + of, s.Encoder, "-metadata:s" + of, "language=" + s.Language, "-metadata:s" + of, "title=" + s.Title}
 }
 
-// placeNotes returns a note if subtitles have lost their positions. ASS has a note of its own.
-func (c StreamMap) placeNotes() []string {
+// styleNotes says if subtitles have lost their positions or colours. ASS has a note of its own.
+func (c StreamMap) styleNotes() (notes []string) {
 	if slices.ContainsFunc(c.Subtitles, func(s Subtitle) bool { return s.moved && !s.isCaptions() && captionFormat(s.Stream) != "ass" }) {
-		return []string{"Subtitles lost their exact positions. WebM keeps them."}
+		notes = append(notes, "Subtitles lost their exact positions. WebM keeps them.")
 	}
-	return nil
+	if slices.ContainsFunc(c.Subtitles, func(s Subtitle) bool { return s.faded }) {
+		notes = append(notes, "Subtitles lost their colours. MKV and MP4 keep them.")
+	}
+	return notes
 }

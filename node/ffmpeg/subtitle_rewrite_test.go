@@ -104,9 +104,12 @@ func TestSubtitlesKeepTimesPlacesAndFlags(t *testing.T) {
 }
 
 // captionedVideo makes a video that shows HELLO from 1 s to 3 s. It is encoded with B-frames, so
-// the letters are stored out of order.
-func captionedVideo(t *testing.T, name, encoder string) string {
+// the letters are stored out of order. The later pairs of bytes are sent meanwhile.
+func captionedVideo(t *testing.T, name, encoder string, later ...string) string {
 	said := map[int]string{10: "\x94\x20", 11: "\x94\x70", 12: "\xc8\x45", 13: "\x4c\x4c", 14: "\x4f\x80", 30: "\x94\x2f", 31: "\x94\x2f", 90: "\x94\x2c"}
+	for i, pair := range later {
+		said[40+i] = pair
+	}
 	delimiter := []byte("\x00\x00\x00\x01\x09")
 	frames := bytes.Split(readFile(t, makeMedia(t, "plain.h264", "-f", "lavfi", "-i", "color=size=64x48:rate=30:duration=4", "-preset", "ultrafast", "-x264-params", "aud=1")), delimiter)
 	for n, frame := range frames[1:] {
@@ -144,4 +147,66 @@ func TestSubtitlesFromClosedCaptions(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestSubtitlesFromEveryCaptionChannel(t *testing.T) {
+	t.Parallel()
+	suite.Long(t)
+	r, in := newRunner(t, Limits{}), captionedVideo(t, "in.mp4", "libx264", "\x1c\x29", "HO", "LA")
+	for _, c := range []Conversion{to("webm", Options{}), to("mp4", Options{VideoCodec: mpeg4.Name}), to("mkv", Options{VideoCodec: mpeg4.Name})} {
+		for _, out := range bothWays(t, r, in, c) {
+			tracks, data := probe(t, r, out).TextTracks(), string(readFile(t, out))
+			if len(tracks) != 2 || tracks[1].Title != "CC 2" || !strings.Contains(data, "HELLO") || !strings.Contains(data, "HOLA") {
+				t.Errorf("%s: got %+v, want both channels", filepath.Base(out), tracks)
+			}
+			if last := probe(t, r, out); last.Duration > 4.2 || last.Main().Outlasted {
+				t.Errorf("%s: a caption outlasts the film", filepath.Base(out))
+			}
+		}
+	}
+}
+
+func TestSubtitlesKeepTheirTextAndColours(t *testing.T) {
+	t.Parallel()
+	suite.Long(t)
+	r := newRunner(t, Limits{})
+	const event, red = "Dialogue: 0,0:00:05.00,0:00:06.00,Default,,0,0,0,,", "1\n00:00:01,000 --> 00:00:02,000\n<font color=\"#fe1234\">Red</font> white\n\n"
+	for _, row := range []struct{ format, text, to, want string }{
+		{"ass", signs["ass"] + event + "<In French> rock&notroll {\n", "mp4", "<In French> rock&notroll {"},
+		{"ass", signs["ass"] + event + `00:00:01,000 --> 00:00:02,000\N1984` + "\n", "mp4", "00:00:01,000 --> 00:00:02,000\n1984"},
+		{"webvtt", signs["webvtt"] + "\n00:05.000 --> 00:06.000\n&lt;b&gt; &amp;lt;\n", "mp4", "<b> &lt;"},
+		{"webvtt", signs["webvtt"] + "\n00:05.000 --> 00:06.000\n&lt;b&gt; &amp;lt;\n", "webm", "&lt;b&gt; &amp;lt;"},
+		{"srt", red, "mp4", "\xfe\x12\x34\xff"}, {"srt", red, "mov", "Red white"}, {"srt", red, "webm", "lost their colours"},
+	} {
+		in := makeMedia(t, "in.mkv", "-f", "lavfi", "-i", "color=size=64x48:rate=2:duration=6", "-f", row.format, "-i", writeFile(t, "text", []byte(row.text)), "-c:v", "mpeg4", "-c:s", "copy")
+		p := Params{Input: in, Output: filepath.Join(t.TempDir(), "out"), Info: probe(t, r, in), To: to(row.to, Options{})}
+		if report, err := r.Convert(t.Context(), p, nil); err != nil || !strings.Contains(fmt.Sprint(report.Notes, string(readFile(t, p.Output))), row.want) {
+			t.Errorf("%s to %s lacks %q: %q, %v", row.format, row.to, row.want, report.Notes, err)
+		}
+	}
+}
+
+func TestSubtitlesSurviveAPanicOfTheirParser(t *testing.T) {
+	if _, err := (parserInput{newRunner(t, Limits{}), (*media.CaptionReader)(nil)}).Write(nil); err == nil {
+		t.Error("got no error")
+	}
+}
+
+func FuzzCues(f *testing.F) {
+	for _, text := range signs {
+		f.Add(text + `<font color="#ff0000">&lt;a&#10;&#10;</font>`)
+	}
+	allowed := strings.NewReplacer("<i>", "", "</i>", "", "<b>", "", "</b>", "", "<u>", "", "</u>", "")
+	f.Fuzz(func(t *testing.T, text string) {
+		for format := range signs {
+			track, _ := markColours(parseSubtitles(text, format))
+			cues := cuesOf(track)
+			for _, c := range cues {
+				if strings.ContainsAny(allowed.Replace(c.Text)+string(c.Place), "<>\r") || strings.Contains(c.Text, "\n\n") {
+					t.Errorf("the cue %q has markup", c.Text)
+				}
+			}
+			subRipFile(oneAtATime(cues), assText)
+		}
+	})
 }

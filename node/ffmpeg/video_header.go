@@ -28,7 +28,7 @@ func (s Conversion) videoHeader(c StreamMap) (h media.VideoHeader) {
 var webMStereoModes = []string{"left_right", "right_left", "top_bottom", "bottom_top"}
 
 // videoHeaderArgs returns the muxer options that keep the video's traits, or that
-// [Conversion.fixVideoHeader] needs.
+// [Runner.fixVideoHeader] needs.
 func (s Conversion) videoHeaderArgs(c StreamMap) (args []string) {
 	h, to := s.videoHeader(c), s.format.container
 	if to == media.MOV && c.Copied.Film && c.Film.DolbyVision {
@@ -48,7 +48,8 @@ func (s Conversion) videoHeaderArgs(c StreamMap) (args []string) {
 }
 
 // fixVideoHeader corrects the header of the finished output at path, and the size in its report.
-func (s Conversion) fixVideoHeader(path string, c StreamMap, report *Report) error {
+func (r *Runner) fixVideoHeader(s Conversion, path string, c StreamMap, report *Report) (err error) {
+	defer r.failOnPanic(&err)
 	h := s.videoHeader(c)
 	if h == (media.VideoHeader{}) {
 		return nil

@@ -70,7 +70,7 @@ func videoWith(t *testing.T, format string, traits media.Traits) string {
 	s, c := to(format, Options{}), StreamMap{Film: &media.Stream{Traits: traits}}
 	path := makeMedia(t, "in."+format, append(append(plainVideoArgs, s.format.muxArgs...), s.videoHeaderArgs(c)...)...)
 	report := Report{Bytes: int64(len(readFile(t, path)))}
-	if err := s.fixVideoHeader(path, c, &report); err != nil {
+	if err := newRunner(t, Limits{}).fixVideoHeader(s, path, c, &report); err != nil {
 		t.Fatal(err)
 	}
 	if st, err := os.Stat(path); err != nil || st.Size() != report.Bytes {

@@ -101,14 +101,14 @@ func (r *CaptionReader) add(at time.Duration, field byte, b []byte) {
 	}
 }
 
-// Subtitles returns the captions of the first of the channels CC1 to CC4 that has any.
-func (r *CaptionReader) Subtitles() []Subtitle {
+// Channels returns the captions of those of the channels CC1 to CC4 that have any.
+func (r *CaptionReader) Channels() (channels [][]Subtitle) {
 	r.endFrame()
 	slices.SortStableFunc(r.pairs, func(a, b captionPair) int { return cmp.Compare(a.at, b.at) }) // frames are stored out of order
 	for n := range byte(4) {
 		if all := decodeCaptions(r.pairs, n/2, n%2); len(all) > 0 {
-			return all
+			channels = append(channels, all)
 		}
 	}
-	return nil
+	return channels
 }

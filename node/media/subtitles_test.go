@@ -2,6 +2,7 @@ package media
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 )
@@ -30,7 +31,7 @@ func captionsOf(seconds ...string) (text string) {
 			r.add(time.Duration(at)*time.Second, 0, []byte(sent[:2]))
 		}
 	}
-	for _, s := range r.Subtitles() {
+	for _, s := range slices.Concat(r.Channels()...) {
 		text += fmt.Sprintf("%v-%v %s%s;", s.From, s.To, s.Text, s.Place)
 	}
 	return text
@@ -42,7 +43,7 @@ func TestSubtitlesOfClosedCaptions(t *testing.T) {
 		"pop-on with repeated commands": {captionsOf(popOn+popOn+topRow+"HI", swap+swap, erase), "1s-2s HI line:0;"},
 		"roll-up":                       {captionsOf(rollUp, "AA", newLine+"BB", newLine+"CC", erase), "1s-2s AA;2s-3s AA\nBB;3s-4s BB\nCC;"},
 		"paint-on with special letters": {captionsOf(paintOn + "\x11\x37~u\x12\x25"), "0s-5s ♪ñü;"},
-		"two channels are not mixed":    {captionsOf(paintOn+"EN\x1c\x29ES", erase), "0s-1s EN;"},
+		"two channels are not mixed":    {captionsOf(paintOn+"EN\x1c\x29ES", erase), "0s-1s EN;0s-5s ES;"},
 		"only the second channel":       {captionsOf("\x1c\x29ES"), "0s-5s ES;"},
 		"only padding":                  {captionsOf("\x80\x80"), ""},
 	} {
@@ -63,6 +64,6 @@ func FuzzSubtitles(f *testing.F) {
 		framePacking([]byte(data), []byte(packingSignatures["h264"]))
 		r := CaptionReader{frame: []byte(data)}
 		r.Write([]byte(data))
-		r.Subtitles()
+		r.Channels()
 	})
 }

@@ -23,7 +23,7 @@ type TrackTimes struct {
 	Strays []float64
 
 	Cues   []Period // of subtitles, in the order of the file; at most MaxTimedCues
-	Styled bool     // a subtitle in Matroska starts with an ASS tag, as for its position
+	Styled bool     // a subtitle in Matroska starts with a tag for its position or its font
 }
 
 // A Period is a range of time, in seconds.

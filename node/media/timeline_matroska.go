@@ -154,7 +154,7 @@ func (w *blockWalk) addBlock(b []byte) bool {
 		}
 		if t.add(at, frames); t.Type == "subtitle" {
 			t.addCue(at, 0)
-			t.Styled = t.Styled || bytes.Contains(data, []byte(`{\`))
+			t.Styled = t.Styled || bytes.Contains(data, []byte(`{\`)) || bytes.Contains(bytes.ToLower(data), []byte("<font"))
 			w.cue = &t.Cues[len(t.Cues)-1]
 		}
 		return true

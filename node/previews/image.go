@@ -57,8 +57,13 @@ func readPicture(paths []string) (image.Image, error) {
 }
 
 // decodePicture decodes an image unless it has too many pixels. Each call of read passes its bytes.
-func decodePicture(read func(use func(io.Reader) error) error) (image.Image, error) {
-	err := read(func(r io.Reader) error {
+func decodePicture(read func(use func(io.Reader) error) error) (_ image.Image, err error) {
+	defer func() {
+		if p := recover(); p != nil { // no file may crash the node
+			err = fmt.Errorf("decode the image: %v", p)
+		}
+	}()
+	err = read(func(r io.Reader) error {
 		size, _, err := image.DecodeConfig(r)
 		if err == nil && (size.Width < 2 || size.Height < 2 || size.Width > media.MaxPixels/size.Height) {
 			err = fmt.Errorf("it has %d x %d pixels", size.Width, size.Height)
