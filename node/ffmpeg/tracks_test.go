@@ -369,3 +369,12 @@ func TestTracksForUnusualSpeakersKeepTheirNumberOfChannels(t *testing.T) {
 		}
 	}
 }
+
+func TestTracksOfDataAreNotTakenForLateAudio(t *testing.T) {
+	suite.Long(t)
+	path := recorded(t, "in.ts", 2, "V:red A:600 -f data -i "+writeFile(t, "data", []byte("position"))+
+		" -map 0 -map 1 -map 1 -map 2 -c:d copy -bsf:d setts=ts=0 -bsf:a:1 noise=dropamount=1")
+	if info := probe(t, newRunner(t, Limits{}), path); info.IsSpliced() {
+		t.Errorf("got %+v, want an ordinary file", info)
+	}
+}

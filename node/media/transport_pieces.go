@@ -1,6 +1,7 @@
 package media
 
 import (
+	"bytes"
 	"io"
 	"slices"
 )
@@ -32,7 +33,7 @@ func tracksChange(r io.ReaderAt, i Info) bool {
 					continue
 				}
 				changed = changed || !slices.ContainsFunc(first, func(f tsEntry) bool { return f.pid == e.pid && f.format == e.format })
-				if e.kind != "subtitle" {
+				if e.kind != "subtitle" && !e.isData(p) {
 					sent[track{e.pid, e.format}] = true
 				}
 			}
@@ -50,6 +51,15 @@ func tracksChange(r io.ReaderAt, i Info) bool {
 		empty = empty || s.Unused == Empty || s.Unused == "" && s.Codec == ""
 	}
 	return changed || empty && len(sent) > known
+}
+
+// isData reports whether a private track, of which p begins a frame, shows no sign of being audio.
+// Such tracks hold Japanese captions or the position of a drone.
+func (e tsEntry) isData(p tsPacket) bool {
+	const private, audioID = 0x06, 0xc0
+	registered := func(name string) bool { return bytes.Contains(e.raw, []byte(name)) }
+	return e.format == [2]byte{private} && p.payload()[3]&0xe0 != audioID &&
+		!slices.ContainsFunc([]string{"AC-3", "EAC3", "DTS", "Opus", "BSSD"}, registered)
 }
 
 // Times in a transport stream.
