@@ -136,3 +136,22 @@ func TestEncodersOfFedoraConvertAndStream(t *testing.T) {
 		t.Errorf("got %+v, want a new conversion with libx264", job)
 	}
 }
+
+func TestEncodersThatAreMissingAreNamedInABrowser(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	needsChromium(t)
+	m := nodetest.New(t, 3, func(i int, cfg *node.Config) {
+		if i < 2 {
+			withoutEncoders("libx265")(i, cfg)
+		}
+	})
+	_, convert := uploadShortFilm(t, m.Node(0).Admin())
+	page := adminDashboard(t, m.Node(0), "root", "correct horse")
+	m.Node(2).Stop()
+	if _, err := convert("libx265"); err != nil {
+		t.Fatal(err)
+	}
+	do(t, page, "look at the job", to("conversions"), visible("#jobs .job-notes"))
+	mentions(t, page, "#jobs .job-notes", "No available node has the encoder libx265")
+}
