@@ -40,6 +40,9 @@ var absentDecoder = regexp.MustCompile(`no decoder found for: (\w+)|Decoder \(co
 // of its stub.
 var openH264Failure = regexp.MustCompile(`\[libopenh264 @ \w+\] .*(DecodeFrame failed|Unable to create decoder|is missing)`)
 
+// openH264Lines matches all messages of OpenH264. They do not show that a file is damaged.
+var openH264Lines = regexp.MustCompile(`(?m)^\[libopenh264 @ .*\n?(?: +Last message repeated \d+ times\n?)?`)
+
 // missingDecoder returns a message for users if a child failed because this build of FFmpeg lacks a
 // decoder that malla allows, or "".
 func missingDecoder(stderr string) string {

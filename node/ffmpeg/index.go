@@ -76,7 +76,7 @@ func (r *Runner) index(ctx context.Context, path string, info media.Info) (x med
 	if x, err = table.Index(x, f, info.Container); err != nil {
 		return media.Index{}, "", fmt.Errorf("index: %w", err)
 	}
-	return x, res.stderr, nil
+	return x, openH264Lines.ReplaceAllString(res.stderr, ""), nil
 }
 
 // readLimits returns the limits for a child that reads a whole file. They allow for its size and

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"malla/node/media"
 )
 
 func TestOpenH264MayDecode(t *testing.T) {
@@ -28,5 +30,17 @@ func TestOpenH264GetsItsOwnOptions(t *testing.T) {
 		if got := (Tools{Encoders: []string{openH264, x264.Name}}).forEncoders(args); !slices.Equal(got, args) {
 			t.Errorf("with libx264: got %q, want no change", got)
 		}
+	}
+}
+
+func TestOpenH264DoesNotChangeWhatIsStored(t *testing.T) {
+	const unsupported = "[libopenh264 @ 0x55] DecodeFrame failed\n    Last message repeated 3 times\n"
+	if got := openH264Lines.ReplaceAllString(unsupported+"File ended prematurely", ""); got != "File ended prematurely" {
+		t.Errorf("got the signs of damage %q", got)
+	}
+	const probed = `{"format": {"format_name": "matroska,webm", "duration": "1"}, "streams": [
+		{"index": 0, "codec_type": "video", "codec_name": "h264", "profile": "High 10", "pix_fmt": "yuv420p", "width": 64, "height": 64}]}`
+	if info, err := media.ParseProbe([]byte(probed), media.Matroska, 1000); err != nil || info.Main().PixFmt != "yuv420p10le" {
+		t.Errorf("got %+v, %v, want 10 bits", info, err)
 	}
 }

@@ -1,6 +1,7 @@
 package media
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -175,6 +176,9 @@ func (p probeJSON) info(c Container) (Info, error) {
 	return info, nil
 }
 
+// profilePixels maps profiles of H.264 to the simplest pixel format that needs them.
+var profilePixels = map[string]string{"High 10": "yuv420p10le", "High 4:2:2": "yuv422p"}
+
 func (s streamJSON) stream(c Container) Stream {
 	st := Stream{
 		Index:        *s.Index,
@@ -201,6 +205,8 @@ func (s streamJSON) stream(c Container) Stream {
 		st.Codec = Timecode
 	case slices.Contains(encrypted, s.Mark):
 		st.Codec = Protected
+	case st.Codec == "h264" && st.PixFmt == "yuv420p": // OpenH264 reports no other
+		st.PixFmt = cmp.Or(profilePixels[strings.TrimSuffix(st.Profile, " Intra")], st.PixFmt)
 	case st.Type == "audio":
 		st.Samples = samplesOf(st.Codec, s.SampleFmt.word(), s.SampleBits.Count(64))
 	case st.Type == "subtitle":
