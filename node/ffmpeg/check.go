@@ -38,14 +38,6 @@ func (r *Runner) check(ctx context.Context, p Params, c comparison, report *Repo
 	if c.out, err = r.describe(info, p.Output); err != nil {
 		return err
 	}
-	if c.to.isTrimmed() { // a track may have nothing in the range
-		c.out.Streams = slices.Clone(c.out.Streams)
-		for i, s := range c.out.Streams {
-			if s.Type == "audio" && s.Unused == media.Empty {
-				c.out.Streams[i].Unused = ""
-			}
-		}
-	}
 	report.Checking = c.in.took + c.out.took
 	if c.joined {
 		c.kept.Sounds = c.grownSounds()
