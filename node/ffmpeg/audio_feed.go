@@ -40,10 +40,20 @@ const feedOffset = "10"
 func feederArgs(sounds []media.Stream) []string {
 	var args []string
 	for i, sound := range sounds {
-		args = append(args, "-map", streamSpec(sound), "-filter:a:"+strconv.Itoa(i), formatFilter(sound.SampleRate, sound.Layout))
+		args = append(args, "-map", streamSpec(sound), "-filter:a:"+strconv.Itoa(i), mistimedFilter(sound)+formatFilter(sound.SampleRate, sound.Layout))
 	}
 	return append(args, "-c:a", "pcm_f32le", "-vn", "-sn", "-dn", "-map_chapters", "-1", "-output_ts_offset", feedOffset,
 		"-cluster_time_limit", "200", "-write_crc32", "0", "-f", "matroska", "pipe:1")
+}
+
+// mistimedFilter returns the filter, ending with a comma, that drops a frame of MPEG audio whose
+// timestamp leaps ahead. The decoder labels the first frame of a new sample rate with the old one,
+// which scales its timestamp and looks like a long gap. A real gap grows by that one frame.
+func mistimedFilter(sound media.Stream) string {
+	if sound.Codec != "mp2" && sound.Codec != "mp3" {
+		return ""
+	}
+	return "aselect='not(gt(t-prev_t,0.25))',"
 }
 
 // formatFilter returns the filters that convert any audio to a sample rate and a layout.

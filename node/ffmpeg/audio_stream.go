@@ -164,7 +164,8 @@ func (r *Runner) runAudio(ctx context.Context, v InputFile, run audioRun, out io
 	const least, share = 60, 0.05
 	limits := childLimits{wall: r.limits.Wall, stall: r.limits.Stall, memory: r.limits.memoryFor(1), file: headroom, files: MaxInputFiles + maxOpenFiles, urgency: Watched,
 		cpu: time.Duration((least + share*v.Info.Duration) * float64(time.Second))}
-	res, err := runFed(ctx, run.feeder, child{path: r.tools.FFmpeg, launch: r.tools.launch(), dir: v.Dir, args: r.tools.dialect.translate(mergeChannels(v.Info, run.args)), stdout: out, alive: taken.Load, limits: limits})
+	res, err := runFed(ctx, run.feeder, child{path: r.tools.FFmpeg, launch: r.tools.launch(), dir: v.Dir,
+		args: r.tools.dialect.translate(mergeChannels(v.Info, run.args)), stdout: out, alive: taken.Load, limits: limits})
 	log := logText(res.stderr)
 	switch {
 	case err != nil && ctx.Err() == nil && !errors.Is(err, errWall) && !errors.Is(err, errStall):
@@ -206,6 +207,7 @@ func (l audioJob) rangeArgs(v InputFile, from, to int64) (run audioRun) {
 	} else {
 		run.args = slices.Concat(quietArgs("error", 1), oneFormatArgs, input, []string{"-map", streamSpec(l.Stream)})
 		_, filter = aac.inputLayout(l.Stream)
+		filter += mistimedFilter(l.Stream)
 	}
 	// The range may have another format than the start of the track.
 	filter += l.timestampFilter() + "," + formatFilter(l.SampleRate, layoutOf[l.channels]) + "," + l.resampleFilter(from)

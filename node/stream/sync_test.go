@@ -300,3 +300,15 @@ func flashesIn(t *testing.T, path string) (flashes []float64) {
 	}
 	return flashes
 }
+
+func TestSyncOfMP2ThatChangesOnlyItsSampleRate(t *testing.T) {
+	suite.Long(t)
+	rec := recording{container: "ts", codec: "mp2", clock: 2}
+	for _, rate := range []int{48000, 32000, 48000} {
+		rec.scenes = append(rec.scenes, scene{seconds: 3, layout: "stereo", rate: rate, size: "64x48", fps: 25})
+	}
+	c := newSyncCase(t, rec)
+	c.convert(t, "mkv", `{}`)
+	c.song(t, ffmpeg.MP3Frames)
+	c.stream(t)
+}
