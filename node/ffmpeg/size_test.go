@@ -76,9 +76,8 @@ func TestImpossibleSizesNameTheSmallest(t *testing.T) {
 func TestWhatCannotFitIsAnError(t *testing.T) {
 	t.Parallel()
 	r := newRunner(t, Limits{})
-	// The picture of a song is worth more than the size: no bitrate is low enough.
-	cover := makeMedia(t, "c.png", "-f", "lavfi", "-i", "color=size=400x400,noise=alls=100:all_seed=1", "-frames:v", "1")
-	in := makeMedia(t, "in.flac", "-i", song(t), "-i", cover, "-map", "0:a", "-map", "1:v", "-c:v", "copy", "-disposition:v:0", "attached_pic")
+	// The tags of a song are larger than the size: no bitrate is low enough.
+	in := makeMedia(t, "in.flac", "-i", song(t), "-metadata", "comment="+strings.Repeat("x", 110_000))
 	p := Params{Input: in, Info: probe(t, r, in), Output: filepath.Join(t.TempDir(), "out"), To: to("mp3", Options{SizeMB: 0.1}), Threads: 1}
 	_, err := r.Convert(t.Context(), p, nil)
 	if !errors.Is(err, ErrTooLarge) || !strings.Contains(err.Error(), "does not fit in 0.1 MB") {
