@@ -70,7 +70,8 @@ func TestColoursLookTheSameInPlayers(t *testing.T) {
 				if s.Color.Matrix == "bt709" || s.Color.Matrix == "" && s.Height > 576 {
 					matrix = "bt709"
 				}
-				wantGreen(filepath.Base(out), readFile(t, makeMedia(t, "rgb", "-i", out, "-frames:v", "1", "-vf", "crop=16:16,scale=flags=accurate_rnd+full_chroma_int:in_color_matrix="+matrix+",format=rgb24", "-f", "rawvideo"))...)
+				wantGreen(filepath.Base(out), readFile(t, makeMedia(t, "rgb", "-i", out, "-frames:v", "1",
+					"-vf", "crop=16:16,scale=flags=accurate_rnd+full_chroma_int:in_color_matrix="+matrix+",format=rgb24", "-f", "rawvideo"))...)
 			}
 			seen, err := r.Look(t.Context(), InputFile{Dir: filepath.Dir(in), Files: []string{filepath.Base(in)}, Info: probe(t, r, in)})
 			if err != nil {

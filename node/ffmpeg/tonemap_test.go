@@ -68,7 +68,8 @@ func patchFilm(t *testing.T, transfer string) (path string, shown []patch) {
 		plane(side/2, side/2, func(c light) float64 { return 128 + 224*(c[0]-y(c))/1.4746 })
 	}
 	return makeMedia(t, "in.mkv", "-f", "rawvideo", "-pixel_format", "yuv420p10le", "-video_size", fmt.Sprintf("%dx%d", side*len(shown), side), "-framerate", "10",
-		"-i", writeFile(t, "patches.raw", raw), "-vf", "setparams=range=tv:color_primaries=bt2020:colorspace=bt2020nc:color_trc="+transfer, "-c:v", "ffv1", "-g", "1", "-color_range", "tv", "-color_primaries", "bt2020", "-color_trc", transfer, "-colorspace", "bt2020nc"), shown
+		"-i", writeFile(t, "patches.raw", raw), "-vf", "setparams=range=tv:color_primaries=bt2020:colorspace=bt2020nc:color_trc="+transfer,
+		"-c:v", "ffv1", "-g", "1", "-color_range", "tv", "-color_primaries", "bt2020", "-color_trc", transfer, "-colorspace", "bt2020nc"), shown
 }
 
 func TestFilmsForBrightScreensGetTheRightColours(t *testing.T) {

@@ -130,23 +130,24 @@ func TestTracksOfATransportStream(t *testing.T) {
 		parts []string
 		want  wholeRecording
 	}{
-		"several stations":         {[]string{stations}, wholeRecording{hues: "rr", pitches: []int{600, 600}}},
-		"stations with own clocks": {[]string{"A:300 -itsoffset 500 V:red -itsoffset 500 A:600 -map 0 -map 1 -map 2 " + fpsModeFlag + " passthrough -program st=0 -program st=1:st=2"}, wholeRecording{hues: "rr", pitches: []int{600, 600}}},
-		"several stations move":    {[]string{stations, stations + " -mpegts_start_pid 512 -tables_version 1" + later}, wholeRecording{hues: "rrrr", pitches: []int{600, 600, 600, 600}}},
-		"new packet ids":           {[]string{first, moved + later}, both},
-		"and a new clock":          {[]string{first, moved}, both},
-		"and a clock that wraps":   {[]string{first + " -output_ts_offset 95441", moved + " -output_ts_offset 95443"}, both},
-		"and a new programme":      {[]string{first, moved + " -mpegts_service_id 7 -mpegts_pmt_start_pid 99 -output_ts_offset 900"}, both},
-		"and new codecs":           {[]string{first, moved + later + " -c:v libx264 -s 128x72 -c:a ac3 -ac 2"}, both},
-		"on a disc":                {[]string{first + " -c:v libx264 -c:a ac3 -mpegts_m2ts_mode 1", moved + later + " -c:v libx264 -c:a ac3 -mpegts_m2ts_mode 1 -streamid 0:600 -streamid 1:601"}, both},
-		"H.264 and AAC":            {[]string{first + " -c:v libx264 -c:a aac", moved + later + " -c:v libx264 -c:a aac -ar 44100"}, both},
-		"swapped packet ids":       {[]string{first, "V:blue A:1200 -map 1 -map 0 -tables_version 1" + later}, both},
-		"there and back":           {[]string{first, moved + later, first + " -output_ts_offset 4"}, wholeRecording{hues: "rrbbrr", pitches: []int{600, 600, 1200, 1200, 600, 600}}},
-		"radio":                    {[]string{"A:600", "A:1200 -mpegts_start_pid 512" + later}, wholeRecording{pitches: both.pitches}},
-		"audio is added":           {[]string{"V:red", "V:blue A:1200 -tables_version 1" + later}, wholeRecording{hues: "rrbb", pitches: []int{0, 0, 1200, 1200}}},
-		"a track is added":         {[]string{first, "V:blue A:600 A:900 -map 0 -map 1 -map 2 -tables_version 1" + later}, wholeRecording{hues: "rrbb", pitches: []int{0, 0, 900, 900}, track: 1}},
-		"after the probed bytes":   {[]string{first + " -muxrate 60M", moved + later}, both},
-		"declared audio is late":   {[]string{"V:red:d=16 -itsoffset 14 A:600"}, wholeRecording{hues: strings.Repeat("r", 16), pitches: append(make([]int, 14), 600, 600)}},
+		"several stations": {[]string{stations}, wholeRecording{hues: "rr", pitches: []int{600, 600}}},
+		"stations with own clocks": {[]string{"A:300 -itsoffset 500 V:red -itsoffset 500 A:600 -map 0 -map 1 -map 2 " + fpsModeFlag + " passthrough -program st=0 -program st=1:st=2"},
+			wholeRecording{hues: "rr", pitches: []int{600, 600}}},
+		"several stations move":  {[]string{stations, stations + " -mpegts_start_pid 512 -tables_version 1" + later}, wholeRecording{hues: "rrrr", pitches: []int{600, 600, 600, 600}}},
+		"new packet ids":         {[]string{first, moved + later}, both},
+		"and a new clock":        {[]string{first, moved}, both},
+		"and a clock that wraps": {[]string{first + " -output_ts_offset 95441", moved + " -output_ts_offset 95443"}, both},
+		"and a new programme":    {[]string{first, moved + " -mpegts_service_id 7 -mpegts_pmt_start_pid 99 -output_ts_offset 900"}, both},
+		"and new codecs":         {[]string{first, moved + later + " -c:v libx264 -s 128x72 -c:a ac3 -ac 2"}, both},
+		"on a disc":              {[]string{first + " -c:v libx264 -c:a ac3 -mpegts_m2ts_mode 1", moved + later + " -c:v libx264 -c:a ac3 -mpegts_m2ts_mode 1 -streamid 0:600 -streamid 1:601"}, both},
+		"H.264 and AAC":          {[]string{first + " -c:v libx264 -c:a aac", moved + later + " -c:v libx264 -c:a aac -ar 44100"}, both},
+		"swapped packet ids":     {[]string{first, "V:blue A:1200 -map 1 -map 0 -tables_version 1" + later}, both},
+		"there and back":         {[]string{first, moved + later, first + " -output_ts_offset 4"}, wholeRecording{hues: "rrbbrr", pitches: []int{600, 600, 1200, 1200, 600, 600}}},
+		"radio":                  {[]string{"A:600", "A:1200 -mpegts_start_pid 512" + later}, wholeRecording{pitches: both.pitches}},
+		"audio is added":         {[]string{"V:red", "V:blue A:1200 -tables_version 1" + later}, wholeRecording{hues: "rrbb", pitches: []int{0, 0, 1200, 1200}}},
+		"a track is added":       {[]string{first, "V:blue A:600 A:900 -map 0 -map 1 -map 2 -tables_version 1" + later}, wholeRecording{hues: "rrbb", pitches: []int{0, 0, 900, 900}, track: 1}},
+		"after the probed bytes": {[]string{first + " -muxrate 60M", moved + later}, both},
+		"declared audio is late": {[]string{"V:red:d=16 -itsoffset 14 A:600"}, wholeRecording{hues: strings.Repeat("r", 16), pitches: append(make([]int, 14), 600, 600)}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			suite.Long(t)
@@ -283,7 +284,8 @@ func TestTracksThatOutlastTheRecording(t *testing.T) {
 		whole   = early + "2\n00:00:01,500 --> 00:10:01,500\nLong\n"
 		chapter = ";FFMETADATA1\n[CHAPTER]\nTIMEBASE=1/1\nSTART=0\nEND=600\ntitle=One\n[CHAPTER]\nTIMEBASE=1/1\nSTART=600\nEND=602\ntitle=Two\n"
 	)
-	for name, text := range map[string]string{"late.mkv": late, "late.mp4": late, "long.mkv": long, "whole.mkv": whole, "whole.mp4": whole, "untagged.mkv": late, "chapter.mkv": chapter, "chapter.mp4": chapter} {
+	for name, text := range map[string]string{"late.mkv": late, "late.mp4": late, "long.mkv": long, "whole.mkv": whole, "whole.mp4": whole,
+		"untagged.mkv": late, "chapter.mkv": chapter, "chapter.mp4": chapter} {
 		t.Run(name, func(t *testing.T) {
 			suite.Long(t)
 			r := newRunner(t, Limits{})

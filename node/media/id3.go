@@ -256,7 +256,8 @@ func (t *id3Tag) frame(name string, at, n int64) bool {
 
 // pictureTypes maps lower-case MIME types of pictures to codecs, or to "" for those left to FFmpeg.
 // FFmpeg ignores all other types.
-var pictureTypes = map[string]string{"image/jpeg": "mjpeg", "image/jpg": "mjpeg", "jpg": "mjpeg", "image/png": "png", "png": "png", "image/gif": "", "image/tiff": "", "image/bmp": "", "image/webp": ""}
+var pictureTypes = map[string]string{"image/jpeg": "mjpeg", "image/jpg": "mjpeg", "jpg": "mjpeg", "image/png": "png", "png": "png",
+	"image/gif": "", "image/tiff": "", "image/bmp": "", "image/webp": ""}
 
 // frontPicture is the picture type of a front cover in ID3 and FLAC.
 const frontPicture = 3
