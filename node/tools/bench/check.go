@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"io"
 	"log/slog"
 	"os"
 	"os/exec"
@@ -47,6 +48,9 @@ func checkCost(ctx context.Context, s settings, out *report) error {
 		if p.Info, err = runner.Probe(ctx, p.Input); err != nil {
 			return err
 		}
+		if err := readThrough(p.Input); err != nil {
+			return err
+		}
 		done, err := runner.Convert(ctx, p, nil)
 		if err != nil {
 			return fmt.Errorf("%s: %w", c.name, err)
@@ -57,4 +61,15 @@ func checkCost(ctx context.Context, s settings, out *report) error {
 	out.title("The check of a result, at most 2 %% or 0.1 s: %g s of 720p, and 60 times as much", s.seconds)
 	out.table(rows)
 	return nil
+}
+
+// readThrough brings a file into the page cache, so that waiting for the disk does not count as CPU time.
+func readThrough(path string) error {
+	f, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	_, err = io.Copy(io.Discard, f)
+	return err
 }
