@@ -58,7 +58,7 @@ func (s Conversion) asFed(sound media.Stream) media.Stream {
 // timeline of the whole recording.
 func (c *passes) withAudioSource(m invocation, s Conversion) invocation {
 	if s.fed {
-		m.feeder = slices.Concat(decodingArgs(quietArgs("error", 1), c.p, s), feederArgs(c.streams.Sounds), timelineArgs(c.p, s, c.streams))
+		m.feeder = slices.Concat(decodingArgs(quietArgs("error", 1), c.p, s), feederArgs(c.streams.Sounds, 0), timelineArgs(c.p, s, c.streams))
 		m.args = readFeed(m.args, c.streams.Sounds)
 	}
 	if s.fed || s.isTrimmed() && c.streams.Film == nil {

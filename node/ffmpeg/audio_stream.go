@@ -198,16 +198,16 @@ func (l audioJob) rangeArgs(v InputFile, from, to int64) (run audioRun) {
 	if l.container == media.MPEGTS && l.Codec == aac.codec {
 		input = slices.Concat(ownTimestampsArgs, input)
 	}
-	var filter string
+	filter, start := "", l.Begin+float64(from)/float64(l.rate)
 	if l.fed {
 		sound := l.Stream
 		sound.Layout = layoutOf[l.channels]
-		run.feeder = slices.Concat(quietArgs("error", 1), input, feederArgs([]media.Stream{sound}))
+		run.feeder = slices.Concat(quietArgs("error", 1), input, feederArgs([]media.Stream{sound}, start))
 		run.args = slices.Concat(quietArgs("error", 1), []string{"-copyts"}, feedInput, []string{"-map", "0:a"})
 	} else {
 		run.args = slices.Concat(quietArgs("error", 1), oneFormatArgs, input, []string{"-map", streamSpec(l.Stream)})
 		_, filter = aac.inputLayout(l.Stream)
-		filter += mistimedFilter(l.Stream)
+		filter += mistimedFilter(l.Stream, start)
 	}
 	// The range may have another format than the start of the track.
 	filter += l.timestampFilter() + "," + formatFilter(l.SampleRate, layoutOf[l.channels]) + "," + l.resampleFilter(from)

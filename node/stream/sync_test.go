@@ -301,14 +301,36 @@ func flashesIn(t *testing.T, path string) (flashes []float64) {
 	return flashes
 }
 
-func TestSyncOfMP2ThatChangesOnlyItsSampleRate(t *testing.T) {
+func TestSyncOfMP2ThatChangesItsSampleRate(t *testing.T) {
+	suite.Long(t)
+	for _, rates := range [][3]int{{48000, 32000, 48000}, {48000, 48000, 32000}, {32000, 48000, 44100}} {
+		for _, second := range []string{"stereo", "mono"} {
+			t.Run(fmt.Sprint(rates, second), func(t *testing.T) {
+				t.Parallel()
+				rec := recording{container: "ts", codec: "mp2", clock: map[string]float64{"stereo": 2, "mono": 5000}[second]}
+				for i, layout := range []string{"stereo", second, "stereo"} {
+					rec.scenes = append(rec.scenes, scene{seconds: 3, layout: layout, rate: rates[i], size: "64x48", fps: 25})
+				}
+				c := newSyncCase(t, rec)
+				c.convert(t, "mkv", `{}`)
+				c.convert(t, "wav", `{}`)
+				c.convert(t, "mp4", `{"from":0.5,"to":8.6}`)
+				c.convert(t, "wav", `{"from":3.5,"to":8.6}`)
+				c.song(t, ffmpeg.MP3Frames)
+				c.stream(t)
+			})
+		}
+	}
+}
+
+// The first frame at 32 kHz seems to lie after the end of the part.
+func TestSyncOfTrimmedMP2ThatChangesItsSampleRate(t *testing.T) {
 	suite.Long(t)
 	rec := recording{container: "ts", codec: "mp2", clock: 2}
-	for _, rate := range []int{48000, 32000, 48000} {
+	for _, rate := range []int{48000, 48000, 48000, 48000, 32000, 48000} {
 		rec.scenes = append(rec.scenes, scene{seconds: 3, layout: "stereo", rate: rate, size: "64x48", fps: 25})
 	}
 	c := newSyncCase(t, rec)
-	c.convert(t, "mkv", `{}`)
-	c.song(t, ffmpeg.MP3Frames)
-	c.stream(t)
+	c.convert(t, "wav", `{"to":14.6}`)
+	c.convert(t, "mp4", `{"from":9.5,"to":14.6,"copy":"never"}`)
 }
