@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"malla/node/media"
 )
@@ -160,6 +161,18 @@ func (c comparison) grownSounds() []media.Stream {
 		if out[i].Channels > c.to.channelsOf(in[i]) {
 			in[i].Channels, in[i].Layout = out[i].Channels, out[i].Layout
 		}
+	}
+	return in
+}
+
+// trimmedSound returns a track as it must be in the part that was converted. If the encoder takes the
+// layout that it gets, fewer channels mean that the recording changed before that part.
+func (s Conversion) trimmedSound(in, out media.Stream) media.Stream {
+	if s.from == 0 || out.Channels == 0 || out.Channels >= in.Channels {
+		return in
+	}
+	if layouts := s.layouts(in); layouts == "" || strings.Contains(layouts, "|") {
+		in.Channels, in.Layout = out.Channels, out.Layout
 	}
 	return in
 }

@@ -139,7 +139,7 @@ func (c comparison) pairs() (all []streamPair) {
 			if len(in) > 1 {
 				name = fmt.Sprintf("%s track %d", strings.ToUpper(kind[:1])+kind[1:], i+1)
 			}
-			all = append(all, streamPair{name, in[i], out[i]})
+			all = append(all, streamPair{name, c.to.trimmedSound(in[i], out[i]), out[i]})
 		}
 	}
 	return all

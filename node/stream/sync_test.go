@@ -334,3 +334,17 @@ func TestSyncOfTrimmedMP2ThatChangesItsSampleRate(t *testing.T) {
 	c.convert(t, "wav", `{"to":14.6}`)
 	c.convert(t, "mp4", `{"from":9.5,"to":14.6,"copy":"never"}`)
 }
+
+func TestSyncOfATrimmedPartWithFewerChannels(t *testing.T) {
+	suite.Long(t)
+	for _, first := range []string{"stereo", "5.1"} {
+		rec := recording{container: "mkv", codec: "ac3"}
+		for _, layout := range []string{first, "mono", "mono"} {
+			rec.scenes = append(rec.scenes, scene{seconds: 3, layout: layout, rate: 48000, size: "64x48", fps: 25})
+		}
+		c := newSyncCase(t, rec)
+		for _, format := range []string{"ogg", "flac", "mp4"} {
+			c.convert(t, format, `{"from":6.5,"to":8.6}`)
+		}
+	}
+}
