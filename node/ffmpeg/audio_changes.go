@@ -15,15 +15,15 @@ import (
 // run writes the output. If the audio changes its format, it finds the best format of each track and
 // starts again with a feeder.
 func (c *passes) run(ctx context.Context, s Conversion) error {
-	err := c.write(ctx, s)
+	err := c.checkFirstFormat(ctx, s)
+	if err == nil {
+		err = c.write(ctx, s)
+	}
 	if !errors.Is(err, errFormatChanged) {
 		return err
 	}
-	seen := audioFormats{}
-	m := c.runner.newInvocation(c.p, surveyArgs(c.p, s, c.streams))
-	m.output, m.stderr = "", &rowWriter{take: seen.take}
-	c.dir = ""
-	if _, err := c.pass(ctx, s, m, func(Progress) Progress { return Progress{} }); err != nil {
+	seen, err := c.survey(ctx, s)
+	if err != nil {
 		return err
 	}
 	c.p.Info.Streams, c.streams.Sounds = slices.Clone(c.p.Info.Streams), slices.Clone(c.streams.Sounds)
@@ -40,6 +40,44 @@ func (c *passes) run(ctx context.Context, s Conversion) error {
 	c.streams.Sounds = best // with which the check compares the output
 	return err
 }
+
+// changingCodecs lists the audio codecs in which every frame may have another format.
+var changingCodecs = []string{"aac", "aac_latm", "ac3", "eac3", "dts", "mp2", "mp3"}
+
+// checkFirstFormat returns [errFormatChanged] if a trimmed part starts with other channels than probing
+// found, because that looked at another part of the recording.
+func (c *passes) checkFirstFormat(ctx context.Context, s Conversion) error {
+	mayChange := func(sound media.Stream) bool { return slices.Contains(changingCodecs, sound.Codec) }
+	if !s.isTrimmed() || c.streams.Copied.Sound || !slices.ContainsFunc(c.streams.Sounds, mayChange) {
+		return nil
+	}
+	if s.to == 0 || s.to > s.from+1 {
+		s.to = micro(s.from + 1)
+	}
+	seen, err := c.survey(ctx, s)
+	if err == nil && slices.ContainsFunc(c.streams.Sounds, func(sound media.Stream) bool { return seen.best(sound).Channels != sound.Channels }) {
+		return errFormatChanged
+	}
+	return nil // the conversion reports a failure better
+}
+
+// survey decodes the audio, returns its formats, and sets c.leaps.
+func (c *passes) survey(ctx context.Context, s Conversion) (audioFormats, error) {
+	seen, last := audioFormats{}, map[string]float64{}
+	m := c.runner.newInvocation(c.p, surveyArgs(c.p, s, c.streams))
+	m.output, m.stderr = "", &rowWriter{take: func(line []string) error {
+		if frame := frameTime.FindStringSubmatch(line[0]); frame != nil {
+			at, _ := strconv.ParseFloat(frame[2], 64)
+			c.leaps, last[frame[1]] = c.leaps || at-last[frame[1]] > minLeap, at
+		}
+		return seen.take(line)
+	}}
+	c.dir = ""
+	_, err := c.pass(ctx, s, m, func(Progress) Progress { return Progress{} })
+	return seen, err
+}
+
+var frameTime = regexp.MustCompile(`^\[ashowinfo@s(\d{1,3}) .* pts_time:(\S+)`)
 
 // asFed returns a track as the feeder delivers it. A downmix is left to the feeder, so that it lowers
 // only the parts that have more channels.
@@ -59,13 +97,21 @@ func (s Conversion) asFed(sound media.Stream) media.Stream {
 // timeline of the whole recording.
 func (c *passes) withAudioSource(m invocation, s Conversion) invocation {
 	if s.fed {
-		m.feeder = slices.Concat(decodingArgs(quietArgs("error", 1), c.p, s), feederArgs(c.streams.Sounds, 0), timelineArgs(c.p, s, c.streams))
+		m.feeder = slices.Concat(decodingArgs(quietArgs("error", 1), c.p, s), feederArgs(c.streams.Sounds, c.mistimedFilter), timelineArgs(c.p, s, c.streams))
 		m.args = readFeed(m.args, c.streams.Sounds)
 	}
 	if s.fed || s.isTrimmed() && c.streams.Film == nil {
 		m.args = slices.Concat(m.args, timelineArgs(c.p, s, c.streams))
 	}
 	return m
+}
+
+// mistimedFilter is like [mistimedFilter], but keeps all frames if the survey saw no leap.
+func (c *passes) mistimedFilter(sound media.Stream) string {
+	if !c.leaps {
+		return ""
+	}
+	return mistimedFilter(sound, 0)
 }
 
 // timelineArgs returns an extra output that discards the video and audio of an MPEG stream. FFmpeg
@@ -166,9 +212,10 @@ func (c comparison) grownSounds() []media.Stream {
 }
 
 // trimmedSound returns a track as it must be in the part that was converted. If the encoder takes the
-// layout that it gets, fewer channels mean that the recording changed before that part.
+// layout that it gets, fewer channels mean that the recording changes outside that part. A survey
+// cannot tell that for a very short part.
 func (s Conversion) trimmedSound(in, out media.Stream) media.Stream {
-	if s.from == 0 || out.Channels == 0 || out.Channels >= in.Channels {
+	if !s.isTrimmed() || out.Channels == 0 || out.Channels >= in.Channels {
 		return in
 	}
 	if layouts := s.layouts(in); layouts == "" || strings.Contains(layouts, "|") {

@@ -36,15 +36,18 @@ func formatChanged(res outcome) bool {
 const feedOffset = "10"
 
 // feederArgs returns the output options of a feeder that converts each track to its Layout and
-// SampleRate. start is the timestamp in seconds from which its output is needed.
-func feederArgs(sounds []media.Stream, start float64) []string {
+// SampleRate. first returns the filters that come before that.
+func feederArgs(sounds []media.Stream, first func(media.Stream) string) []string {
 	var args []string
 	for i, sound := range sounds {
-		args = append(args, "-map", streamSpec(sound), "-filter:a:"+strconv.Itoa(i), mistimedFilter(sound, start)+formatFilter(sound.SampleRate, sound.Layout))
+		args = append(args, "-map", streamSpec(sound), "-filter:a:"+strconv.Itoa(i), first(sound)+formatFilter(sound.SampleRate, sound.Layout))
 	}
 	return append(args, "-c:a", "pcm_f32le", "-vn", "-sn", "-dn", "-map_chapters", "-1", "-output_ts_offset", feedOffset,
 		"-cluster_time_limit", "200", "-write_crc32", "0", "-f", "matroska", "pipe:1")
 }
+
+// minLeap is the seconds from one audio frame to the next beyond which the second may be mistimed.
+const minLeap = 0.25
 
 // mistimedFilter returns the filter, ending with a comma, that drops a frame of MPEG audio whose
 // timestamp leaps ahead. The decoder labels the first frame of a new sample rate with the old one,
@@ -54,7 +57,7 @@ func mistimedFilter(sound media.Stream, start float64) string {
 	if sound.Codec != "mp2" && sound.Codec != "mp3" {
 		return ""
 	}
-	return "aselect='not(gt(t-if(isnan(prev_t)," + exprSeconds(start) + ",prev_t),0.25))',"
+	return "aselect='not(gt(t-if(isnan(prev_t)," + exprSeconds(start) + ",prev_t)," + number(minLeap) + "))',"
 }
 
 // formatFilter returns the filters that convert any audio to a sample rate and a layout.

@@ -202,7 +202,8 @@ func (l audioJob) rangeArgs(v InputFile, from, to int64) (run audioRun) {
 	if l.fed {
 		sound := l.Stream
 		sound.Layout = layoutOf[l.channels]
-		run.feeder = slices.Concat(quietArgs("error", 1), input, feederArgs([]media.Stream{sound}, start))
+		mistimed := func(sound media.Stream) string { return mistimedFilter(sound, start) }
+		run.feeder = slices.Concat(quietArgs("error", 1), input, feederArgs([]media.Stream{sound}, mistimed))
 		run.args = slices.Concat(quietArgs("error", 1), []string{"-copyts"}, feedInput, []string{"-map", "0:a"})
 	} else {
 		run.args = slices.Concat(quietArgs("error", 1), oneFormatArgs, input, []string{"-map", streamSpec(l.Stream)})

@@ -15,6 +15,7 @@ type passes struct {
 	dir    string   // the children's working directory; may be empty
 	report Report   // of all children so far
 	last   Progress // as last reported
+	leaps  bool     // a survey saw the audio's timestamps leap ahead
 }
 
 // write writes the output, after an analysis pass if needed, and encodes again if it misses the

@@ -217,3 +217,36 @@ func TestSoundFormatsOfDamagedFramesDoNotCount(t *testing.T) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 }
+
+func TestSoundOfMP3KeepsEveryFrameWhenItsChannelsChange(t *testing.T) {
+	suite.Long(t)
+	part := func(channels string) []byte {
+		return readFile(t, makeMedia(t, "part.mp3", "-f", "lavfi", "-i", "sine=d=1:r=48000", "-ac", channels, "-b:a", "128k", "-write_xing", "0", "-id3v2_version", "0"))
+	}
+	in := writeFile(t, "in.mp3", bytes.Repeat(slices.Concat(part("2"), part("1")), 3))
+	_, got := convertedSound(t, newRunner(t, Limits{}), in, "wav", Options{})
+	if want := channelsIn(t, in, 2); len(got[0]) != len(want[0]) {
+		t.Errorf("got %d samples, want %d", len(got[0]), len(want[0]))
+	}
+}
+
+func TestSoundOfATrimmedPartHasItsOwnChannels(t *testing.T) {
+	suite.Long(t)
+	r := newRunner(t, Limits{})
+	for _, channels := range [][2]int{{2, 6}, {6, 2}} {
+		part := func(i int) []byte {
+			return readFile(t, makeMedia(t, "part.ac3", "-f", "lavfi", "-i", "sine=d=3:r=48000", "-ac", fmt.Sprint(channels[i])))
+		}
+		raw := writeFile(t, "in.ac3", slices.Concat(part(0), part(1), part(1)))
+		for _, name := range []string{"in.ts", "in.mka"} {
+			in := makeMedia(t, name, "-i", raw, "-c", "copy")
+			for i, o := range []Options{{To: 2}, {From: 7, Loudness: -16}} {
+				for _, format := range []string{"flac", "ogg"} {
+					if got, _ := convertedSound(t, r, in, format, o); got.Channels != channels[i] {
+						t.Errorf("part %d of %v in %s to %s has %d channels", i+1, channels, name, format, got.Channels)
+					}
+				}
+			}
+		}
+	}
+}
