@@ -218,6 +218,9 @@ func (c chance) ofLevel(v *View, level int) Command {
 		if restore, is := x.Interface().(RestoreMedia); is && media.get(v.records, "id", key(string(restore.ID))) != nil {
 			continue // only these random commands give a new item the ID of one in the trash
 		}
+		if copying, is := x.Interface().(CopyFiles); is && slices.ContainsFunc(copying.Files, func(f Copy) bool { return f.ID == "" }) {
+			continue // nodes give every copy a random ID
+		}
 		return x.Interface().(Command)
 	}
 }
