@@ -54,7 +54,7 @@ func (c *call) run(rt route) error {
 		return err
 	}
 	if c.caller.SignedIn() {
-		c.w.reqBody.setAuthCheck(c.stillSignedIn)
+		c.w.reqBody.setAuthCheck(c.StillSignedIn)
 	}
 	if c.caller.Session.Cookie {
 		if err := c.api.site().origin.Check(c.r); err != nil {
@@ -103,8 +103,8 @@ func (c *call) identify(right auth.Right) error {
 	return nil
 }
 
-// stillSignedIn reports whether the caller's session or token is still valid.
-func (c *call) stillSignedIn() bool {
+// StillSignedIn reports whether the caller's session or token is still valid.
+func (c *call) StillSignedIn() bool {
 	return !c.api.sessions.Ended(c.api.cfg.State.View(), c.caller.User, c.caller.Session)
 }
 

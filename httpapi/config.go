@@ -47,6 +47,8 @@ type Config struct {
 	Imports    func() error               // returns why this node cannot accept uploads; checked before the first byte; nil: it always can
 	Room       func() uint64              // returns the size in bytes of the largest file that currently fits in the mesh; nil: unknown
 
+	CheckConversion func(state.Conversion) error // validates a format and its options without an input; may be nil
+
 	Offline   func() bool                                         // reports whether this node is cut off from the mesh for more than a moment; nil: never
 	MayWait   func() bool                                         // reports whether uploads may wait on this node while it is offline; nil: never
 	Examine   func(context.Context, state.Arrival) error          // returns why the content of such an upload would be refused; nil: that is found out later

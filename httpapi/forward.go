@@ -77,7 +77,7 @@ func (c *call) forward(node string) error {
 		}
 	}
 	c.w.WriteHeader(res.StatusCode)
-	dst := &pacedWriter{ResponseWriter: c.w, call: c, allowed: func(*state.View) bool { return c.stillSignedIn() }}
+	dst := &pacedWriter{ResponseWriter: c.w, call: c, allowed: func(*state.View) bool { return c.StillSignedIn() }}
 	defer dst.release()
 	if _, err := io.Copy(writerOnly{dst}, res.Body); err != nil {
 		return errAborted

@@ -26,7 +26,7 @@ func (a *API) groups() []endpoint.Group {
 	cfg, env := &a.cfg, a.env()
 	a.nodes = &nodes.Server{Env: env, Mesh: cfg.Mesh, History: cfg.History, Look: cfg.Look, NewJoinCode: cfg.NewJoinCode, Shrink: cfg.Shrink}
 	a.jobs = &jobs.Server{
-		Env: env, Progress: cfg.Progress, Missing: cfg.Missing, Extension: a.extension, Queued: func() { a.metrics.jobs.Inc() }, Ready: func() error { return cfg.Mesh.Ready() },
+		Env: env, Progress: cfg.Progress, Missing: cfg.Missing, Check: cfg.CheckConversion, Extension: a.extension, Queued: func() { a.metrics.jobs.Inc() }, Ready: func() error { return cfg.Mesh.Ready() },
 		Formats: Conversions{Formats: cfg.Formats, Purposes: cfg.Purposes, Extensions: cfg.Extensions, Options: cfg.Options},
 		Convert: func(ctx context.Context, m state.Media, ask state.Conversion) (state.Job, uint64, error) {
 			return cfg.Library.Convert(ctx, m, ask)

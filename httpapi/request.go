@@ -52,7 +52,7 @@ func (c *call) Repeat(node string, headers ...string) {
 }
 
 func (c *call) Admit() error {
-	c.w.reqBody.setAuthCheck(c.stillSignedIn)
+	c.w.reqBody.setAuthCheck(c.StillSignedIn)
 	return c.checkRequestLimit()
 }
 

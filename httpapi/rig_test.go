@@ -385,6 +385,11 @@ func (l *plainLibrary) Arrive(ctx context.Context, one state.Arrival) (state.Med
 	if l.log.View().Level() < state.PlaceLevel {
 		one.Guest, one.Path, one.Written = false, "", 0
 	}
+	if one.Temporary {
+		done, err := l.log.Propose(ctx, state.AddTempFile{ID: state.MediaID(rand.Text()), Owner: one.Owner, Name: one.Name, Content: content, Uploads: one.Uploads, At: l.now()})
+		f, _ := l.log.View().TempFile(one.Owner, state.MediaID(done.ID))
+		return f.AsMedia(), done.Index, err
+	}
 	guessed := state.Tags("")
 	if !one.Beside {
 		guessed = library.DeriveTags(l.log.View(), &state.Media{Owner: one.Owner, Name: one.Name, Content: content}, cmp.Or(one.Path, one.Album), l.now().Year()+1)

@@ -61,6 +61,7 @@ func TestRights(t *testing.T) {
 		"GET /waiting-uploads": users, "GET /waiting-uploads/:id": {signIn, ok, none, ok}, "GET /waiting-uploads/:id/file": {signIn, ok, none, denied}, // it was not refused
 		"POST /waiting-uploads/:id/retry": {signIn, 202, none, 202}, "DELETE /waiting-uploads/:id": {signIn, ok, none, ok},
 		"GET /formats": all, "POST /convert": {signIn, ok, none, none},
+		"POST /convert/check": users, "POST /convert/inputs": users, "POST /temp-files": users, "GET /temp-files": users, "GET /temp-files/:id": owned, "DELETE /temp-files/:id": owned,
 		"GET /jobs": all, "GET /jobs/:id": owned, "DELETE /jobs/:id": owned, "PATCH /jobs/:id": owned,
 		"POST /jobs/:id/retry": {signIn, conflict, none, none}, "GET /jobs/:id/log": {signIn, ok, none, ok}, "GET /queue/stats": users, "GET /workers/stats": all, "GET /workers/history": all, "GET /cluster/work": {signIn, denied, denied, ok}, "GET /cluster/lost": {signIn, denied, denied, ok},
 		"POST /share/:ref": owned, "GET /shares": users, "POST /shares": {signIn, ok, wrong, wrong}, "PATCH /shares/:id": owned, "DELETE /shares/:id": owned, "GET /s/:token": all,
@@ -90,6 +91,7 @@ func TestRights(t *testing.T) {
 		"POST /upload", "OPTIONS /files/", "POST /files/", "PATCH /files/:id", "DELETE /files/:id", "POST /convert", "PATCH /jobs/:id", "DELETE /jobs/:id", "POST /jobs/:id/retry",
 		"PUT /dav/*path", "DELETE /dav/*path", "MKCOL /dav/*path", "COPY /dav/*path", "MOVE /dav/*path", "PROPPATCH /dav/*path", "LOCK /dav/*path", "UNLOCK /dav/*path",
 		"PUT /library", "POST /library", "DELETE /library", "PUT /library/*path", "POST /library/*path", "DELETE /library/*path", "PUT /s3/*path", "POST /s3/*path", "DELETE /s3/*path",
+		"POST /convert/check", "POST /temp-files", "DELETE /temp-files/:id",
 		"POST /share/:ref", "POST /shares", "PATCH /shares/:id", "DELETE /shares/:id"} {
 		refused[name] = denied
 	}
@@ -193,6 +195,10 @@ func (r *rig) aRequest(rt route) req {
 		replace(":ref", r.put("ana", "song.mp3", "sound").ID)
 		replace("*part", masterPart)
 		q.body = ConvertRequest{InputFile: "song.mp3", OutputFormat: "mp3"}
+	case strings.HasPrefix(rt.path, "/temp-files"), strings.HasPrefix(rt.path, "/convert/"):
+		r.upgraded()
+		replace(":id", read[api.TempFile](r.do(req{method: "POST", path: "/temp-files?name=song.wav", as: "ana", body: "sound"}).want(200)).ID)
+		q.body = map[string]any{"/temp-files": "sound", "/convert/check": ConvertRequest{OutputFormat: "mp3"}, "/convert/inputs": api.InputSearch{Sizes: []int64{5}}}[rt.path]
 	case strings.HasPrefix(rt.path, "/search"):
 		q.path += "?q=song"
 	case rt.path == "/debug/pprof/*profile":

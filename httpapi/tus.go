@@ -61,7 +61,11 @@ func (a *API) newTus() (http.Handler, error) {
 // resumable handles a tus request, here or on the node that has the upload.
 func (c *call) resumable() error {
 	c.w.reqBody.setPace(partPace)
-	if c.r.Header.Get("Upload-Concat") == "" {
+	if isTemporary(handler.ParseMetadataHeader(c.r.Header.Get("Upload-Metadata"))) {
+		if err := c.view.CheckTempFiles(); err != nil {
+			return err
+		}
+	} else if c.r.Header.Get("Upload-Concat") == "" {
 		c.allowWaiting()
 	}
 	size, _ := strconv.ParseInt(c.r.Header.Get("Upload-Length"), 10, 64) // tusd reports invalid values
@@ -142,7 +146,7 @@ func (c *call) resumeElsewhere(id string) (bool, error) {
 		c.api.Backlog().GiveUp(c.UserID(), id)
 		return true, api.StatusProblem(http.StatusGone, "this upload cannot continue while this node is offline: send the file again, and it will wait here")
 	}
-	c.mayWait = c.mayWait && info.Concat == upload.Whole && info.Generation == 0
+	c.mayWait = c.mayWait && info.Concat == upload.Whole && info.Generation == 0 && !isTemporary(info.Meta)
 	switch {
 	case err != nil:
 		return true, err
@@ -277,6 +281,9 @@ func uploadName(meta map[string]string) string {
 	return library.CleanName(name)
 }
 
+// isTemporary reports whether an upload with this metadata becomes a temporary file.
+func isTemporary(meta map[string]string) bool { return meta["temporary"] == "true" }
+
 // parseUploadMetadata parses the metadata of an upload.
 func parseUploadMetadata(meta map[string]string) (state.Arrival, error) {
 	file := state.Arrival{Name: uploadName(meta), Path: library.PathOf(meta[api.FolderMeta]), Beside: meta["beside"] == "true", Place: meta["place"] == "true"}
@@ -285,6 +292,9 @@ func parseUploadMetadata(meta map[string]string) (state.Arrival, error) {
 	}
 	if state.CheckMediaName(file.Name) != nil {
 		return file, state.InvalidField("Upload-Metadata", "must include filename, in base64")
+	}
+	if isTemporary(meta) {
+		return state.Arrival{Name: file.Name, Temporary: true}, nil
 	}
 	if file.Path != "" {
 		if err := state.CheckPath(file.Path); err != nil {

@@ -311,6 +311,9 @@ func (a *API) addToLibrary(ctx context.Context, one state.Arrival) (state.Media,
 // defaultArrive is the default [Config.Arrive], which uses Library.Import. Import does not know about
 // the reservation, so that is released first; otherwise the file would count twice.
 func (a *API) defaultArrive(ctx context.Context, one state.Arrival) (state.Media, uint64, error) {
+	if one.Temporary {
+		return state.Media{}, 0, state.Errorf(state.Invalid, "this server does not accept temporary files")
+	}
 	a.uploads.Release(ctx, one.Uploads...)
 	return a.cfg.Library.Import(ctx, one.Owner, one.Name, one.Blob, one.Replace)
 }

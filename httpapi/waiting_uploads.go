@@ -181,7 +181,7 @@ func (c *call) downloadWaiting(w uploads.Waiting) error {
 		return err
 	}
 	defer body.Close()
-	file, how := state.Media{ID: w.ID, Name: w.Name}, endpoint.SendOptions{Allowed: func(*state.View) bool { return c.stillSignedIn() }}
+	file, how := state.Media{ID: w.ID, Name: w.Name}, endpoint.SendOptions{Allowed: func(*state.View) bool { return c.StillSignedIn() }}
 	c.mediaHeaders(file, how)
 	return c.serveBytes(file, body, w.Since, how)
 }

@@ -368,6 +368,8 @@ func (n *Node) openAPI() error {
 		Services: n.cfg.Metadata, State: n.state, Proposer: n.cluster, Intake: n.uploads, Used: func() time.Time { return n.api.LastUsed() }, Now: n.cluster.Now, Version: n.cfg.Version, Logger: n.log,
 	})
 	api, err := httpapi.New(httpapi.Config{
+		CheckConversion: ingest.CheckConversion,
+
 		State: n.queue, Proposer: n.queue, Offline: n.cluster.Offline, MayWait: n.mayWait, Examine: n.importer.Examine, Excluded: n.cluster.Excluded, Waiting: n.queue.Waiting, Nearby: n.isNearby, ZonesWith: n.replica.ZonesWith, Now: n.cluster.Now, Library: n.importer, Blobs: n.replica, Uploads: n.uploads, Mesh: n, Peers: n.peers, Progress: n.peers, Missing: n.peers.missingEncoders,
 		Formats: known.Formats, Purposes: known.Purposes, Extensions: known.Extensions, Options: known.Options,
 		Health: n.health, Seated: n.cluster.VoterReady, Backup: n.backup, Imports: n.importer.CanImport, Room: n.freeSpace, Uncopied: n.Uncopied, TooFew: n.replica.Uncopied, Wanted: n.requestPreviews, Streams: n.streams, SongAs: n.streams.SongAs, StreamStatus: n.streams.Status, Codecs: codecs, Tagged: n.importer.Tagged, TaggedBefore: n.importer.TaggedIfCached, TokenKeys: n.secrets.TokenKeys, MeshID: n.secrets.MeshID(), SetupToken: n.setupToken,

@@ -207,6 +207,8 @@ var decoders = map[string]func(json.RawMessage) (Command, error){
 	"GiveLibrary": decodeAs[GiveLibrary],
 	"EraseUser":   decodeAs[EraseUser],
 
+	"AddTempFile":       decodeAs[AddTempFile],
+	"RemoveTempFiles":   decodeAs[RemoveTempFiles],
 	"AddJoinCode":       decodeAs[AddJoinCode],
 	"UseJoinCode":       decodeAs[UseJoinCode],
 	"RevokeJoinCode":    decodeAs[RevokeJoinCode],

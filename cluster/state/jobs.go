@@ -54,6 +54,9 @@ type Conversion struct {
 	Options  json.RawMessage // for the format; they override those of Purpose
 	Priority Priority
 	Name     string // of the output; empty: derived from the input's
+
+	Temporary bool // see [Job]
+	Key       string
 }
 
 // A Job is a conversion that a user requested. Its tasks do the work.
@@ -85,6 +88,10 @@ type Job struct {
 	Request    string          `json:"request,omitempty"` // ID of the request that created it, as in the nodes' logs
 	Created    uint64          `json:"created"`           // log index
 	Modified   uint64          `json:"modified"`          // log index of the last change
+
+	// Since [DurableLevel].
+	Temporary bool   `json:"temporary,omitempty"` // the output is a [TempFile], and the input may be one
+	Key       string `json:"key,omitempty"`       // chosen by the client: a temporary job is only resumed with the same key
 }
 
 // Input is a copy of the item that a job reads, because the item may be renamed or removed while
@@ -96,6 +103,16 @@ type Input struct {
 	Content *Content `json:"content"`        // often shared with the item; never nil, never modified
 	Edited  Tags     `json:"edited,omitempty"`
 	Owner   UserID   `json:"owner,omitempty"` // of the item, if it differs from the job's; since [RevokeLevel]
+}
+
+// AsInput returns the item as a job reads it. A temporary job ignores tags that only the library has,
+// so that its result is the same as for an upload of that file.
+func (m *Media) AsInput(temporary bool) Media {
+	file := m.AsFile()
+	if temporary && m.Within == nil {
+		file.Edited, file.Guessed = "", ""
+	}
+	return file
 }
 
 // Ended reports whether the job is in a final state. Only a retry can change it.
@@ -117,6 +134,12 @@ var jobs = table[Job]{name: "jobs", indexes: map[string]index[Job]{
 			return ""
 		}
 		return key(uint64(j.FinishedAt.Unix()))
+	}},
+	"temporary": {false, func(j *Job) string {
+		if !j.Temporary {
+			return ""
+		}
+		return tempInputKey(j.Owner, j.Input.Content.Blob)
 	}},
 	"recipe": {false, func(j *Job) string {
 		if j.State != Done || j.Recipe == "" || j.OutputRef.IsZero() {
@@ -144,7 +167,7 @@ func recipeKey(input blobs.Ref, recipe string) string {
 
 // AddJob queues a conversion of an item that Owner owns or may read, and creates its tasks. If the
 // mesh still has the output for the same input and recipe, and Output is set, the job is done at
-// once.
+// once. A temporary job that was requested before is resumed instead.
 type AddJob struct {
 	ID       JobID           `json:"id"`
 	Owner    UserID          `json:"owner"`
@@ -163,6 +186,9 @@ type AddJob struct {
 	Least    int64           `json:"least,omitempty"`   // minimum size of the output in bytes; since [OutputLevel]
 	Name     string          `json:"name,omitempty"`    // of the output; since [DurableLevel]
 	At       time.Time       `json:"at"`
+
+	Temporary bool   `json:"temporary,omitempty"` // see [Job]
+	Key       string `json:"key,omitempty"`
 }
 
 // RequestLevel is the first format level at which jobs record the ID of the request that created
@@ -170,7 +196,7 @@ type AddJob struct {
 const RequestLevel = 6
 
 func (c AddJob) level() int {
-	if c.Name != "" {
+	if c.Name != "" || c.Temporary || c.Key != "" {
 		return DurableLevel
 	}
 	if c.Least != 0 {
@@ -184,6 +210,9 @@ func (c AddJob) level() int {
 
 func (c AddJob) apply(t *tx) (string, error) {
 	m, err := t.convertible(c.Owner, c.Media, c.Album)
+	if f, ok := t.view().TempFile(c.Owner, c.Media); ok && c.Temporary {
+		m, err = new(f.AsMedia()), nil
+	}
 	if err != nil {
 		return "", err
 	}
@@ -196,11 +225,17 @@ func (c AddJob) apply(t *tx) (string, error) {
 	if err := CheckMediaName(c.Name); c.Name != "" && err != nil {
 		return "", err
 	}
-	file := m.AsFile()
+	file := m.AsInput(c.Temporary)
+	if c.Temporary {
+		t.renewTempFile(c.Owner, c.Media, c.At)
+		if id, err := t.resumeJob(c, file.Content.Blob); id != "" || err != nil {
+			return id, err
+		}
+	}
 	j := &Job{
 		ID: c.ID, Owner: c.Owner, Priority: c.Priority, Format: c.Format, Options: c.Options, Recipe: c.Recipe, Whole: c.Whole, Notes: c.Notes,
 		State: Queued, CreatedAt: c.At, Input: Input{Media: m.ID, Name: m.Name, Stem: c.Stem, Content: &file.Content, Edited: file.Changes()},
-		Request: c.Request, Least: c.Least, Name: c.Name, Created: t.index, Modified: t.index,
+		Request: c.Request, Least: c.Least, Name: c.Name, Temporary: c.Temporary, Key: c.Key, Created: t.index, Modified: t.index,
 	}
 	if m.Owner != c.Owner && t.view().Level() >= RevokeLevel {
 		j.Input.Owner = m.Owner
@@ -292,7 +327,11 @@ func (c RetryJob) apply(t *tx) (string, error) {
 		return "", errNotShared
 	}
 	m := media.get(t.records, "id", key(string(old.Input.Media)))
-	if m == nil || m.Content.Blob.Ref != old.Input.Content.Blob.Ref {
+	switch {
+	case t.renewTempFile(c.Owner, old.Input.Media, c.At):
+	case m == nil && old.Temporary:
+		return "", Errorf(Conflict, "the temporary input is gone: run malla transcode again")
+	case m == nil || m.Content.Blob.Ref != old.Input.Content.Blob.Ref:
 		return "", Errorf(Conflict, "the file is not in the library any more: restore it from the trash, or upload it again and convert that")
 	}
 	if err := t.checkJobQuota(c.Owner, old.Least); err != nil {
@@ -359,18 +398,30 @@ func (t *tx) endJob(old *Job, to JobState, reason string, at time.Time) {
 	}
 }
 
-// completeJob adds the output to the owner's library and marks the job as done.
+// completeJob adds the output and marks the job as done.
 func (t *tx) completeJob(old *Job, out Content, id MediaID, at time.Time) error {
 	j := *old
-	made, err := AddMedia{ID: id, Owner: j.Owner, Name: j.wantedName(), Content: out, At: at, from: j.ID}.apply(t)
+	m, err := t.addOutput(old, out, id, at)
 	if err != nil {
 		return err
 	}
-	m := media.get(t.records, "id", key(made))
 	j.State, j.FinishedAt, j.Modified = Done, at, t.index
 	j.Output, j.OutputName, j.OutputSize, j.OutputRef = m.ID, m.Name, m.Content.Blob.Size, m.Content.Blob.Ref
 	jobs.put(t, &j)
 	return nil
+}
+
+// addOutput adds a job's output to the owner's library, or to their temporary files.
+func (t *tx) addOutput(j *Job, out Content, id MediaID, at time.Time) (*Media, error) {
+	if !j.Temporary {
+		made, err := AddMedia{ID: id, Owner: j.Owner, Name: j.wantedName(), Content: out, At: at, from: j.ID}.apply(t)
+		return media.get(t.records, "id", key(made)), err
+	}
+	if err := t.view().CheckOutputQuota(j.Owner, out.Blob.Size); err != nil {
+		return nil, err
+	}
+	f := TempFile{ID: id, Owner: j.Owner, Name: j.wantedName(), Content: out, From: j.ID, CreatedAt: at}
+	return new(f.AsMedia()), t.addTempFile(f)
 }
 
 func (j Job) wantedName() string { return cmp.Or(j.Name, convertedName(j.Input, j.Format)) }
@@ -382,7 +433,7 @@ func (v *View) ExpectedName(j Job) string {
 	}
 	name := j.wantedName()
 	for n := 2; ; n++ {
-		if there := v.records.findByName(j.Owner, name); there == nil || there.From == j.ID {
+		if there := v.records.findByName(j.Owner, name); j.Temporary || there == nil || there.From == j.ID {
 			return name
 		}
 		name = numbered(j.wantedName(), "", n)

@@ -63,10 +63,6 @@ func (t *tx) failIfOverQuota(j *Job, at time.Time) bool {
 		return false
 	}
 	t.endJob(j, Failed, err.Error(), at)
-	for _, k := range collect(tasks.each(t.records, "job", key(string(j.ID)))) {
-		if k.Output != nil { // keeping it for a retry would exceed the quota
-			tasks.put(t, k.with(func(k *Task) { k.Output = nil }))
-		}
-	}
+	t.dropParts(j.ID) // keeping them for a retry would exceed the quota
 	return true
 }

@@ -234,6 +234,7 @@ func (c FinishTask) apply(t *tx) (string, error) {
 	}
 	t.updateNode(k.Node, func(n *Node) { n.recordSuccess(c.At) })
 	t.updateRate(k.Class, c.Usage)
+	t.renewTempFile(old.Owner, old.Input.Media, c.At)
 	j := *old
 	j.Modified = t.index
 	j.Notes = slices.Clone(j.Notes)
@@ -254,11 +255,7 @@ func (c FinishTask) apply(t *tx) (string, error) {
 		}
 		return string(k.ID), nil
 	}
-	for _, other := range collect(tasks.each(t.records, "job", key(string(j.ID)))) {
-		if other.Output != nil {
-			tasks.put(t, other.with(func(k *Task) { k.Output = nil }))
-		}
-	}
+	t.dropParts(j.ID)
 	done.Output = nil // the item references the output from now on
 	tasks.put(t, done)
 	if !t.inputReadable(&j, c.Album) {
@@ -267,6 +264,15 @@ func (c FinishTask) apply(t *tx) (string, error) {
 		t.endJob(&j, Failed, err.Error(), c.At)
 	}
 	return string(k.ID), nil
+}
+
+// dropParts releases the outputs of a job's tasks.
+func (t *tx) dropParts(id JobID) {
+	for _, k := range collect(tasks.each(t.records, "job", key(string(id)))) {
+		if k.Output != nil {
+			tasks.put(t, k.with(func(k *Task) { k.Output = nil }))
+		}
+	}
 }
 
 // openAssembly queues the job's assembly task if all other tasks are finished, and blocks it

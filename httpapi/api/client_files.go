@@ -77,13 +77,13 @@ var ErrChanged = errors.New("the file was replaced during the download: start ag
 
 // Open opens an item for reading at the offset from.
 func (c *Client) Open(ctx context.Context, ref string, from int64) (*Content, error) {
-	return c.open(ctx, ref, from, "")
+	return c.open(ctx, mediaPath(ref), from, "")
 }
 
 // open is like Open, but can resume: at an offset above zero it returns ErrChanged if etag is set
 // and no longer matches.
-func (c *Client) open(ctx context.Context, ref string, from int64, etag string) (*Content, error) {
-	a := request{method: http.MethodGet, path: mediaPath(ref), header: http.Header{}}
+func (c *Client) open(ctx context.Context, path string, from int64, etag string) (*Content, error) {
+	a := request{method: http.MethodGet, path: path, header: http.Header{}}
 	if from > 0 {
 		a.header.Set("Range", fmt.Sprintf("bytes=%d-", from))
 		if etag != "" {
@@ -103,7 +103,7 @@ func (c *Client) open(ctx context.Context, ref string, from int64, etag string) 
 		_, whole, _ := strings.Cut(res.Header.Get("Content-Range"), "/")
 		if content.Size, err = strconv.ParseInt(whole, 10, 64); err != nil {
 			res.Body.Close()
-			return nil, fmt.Errorf("download %q: no size in %q", ref, res.Header.Get("Content-Range"))
+			return nil, fmt.Errorf("download %q: no size in %q", path, res.Header.Get("Content-Range"))
 		}
 	}
 	return content, nil
@@ -114,10 +114,20 @@ func (c *Client) open(ctx context.Context, ref string, from int64, etag string) 
 // offset and the total size. Download returns the offset it reached, which on success is the size
 // of the item.
 func (c *Client) Download(ctx context.Context, ref string, dst io.Writer, from int64, progress func(at, size int64)) (int64, error) {
+	at, err := c.download(ctx, mediaPath(ref), dst, from, progress)
+	if hasStatus(err, http.StatusRequestedRangeNotSatisfiable) {
+		if m, infoErr := c.Info(ctx, ref); infoErr == nil && m.Size == at {
+			return at, nil // already complete
+		}
+	}
+	return at, err
+}
+
+func (c *Client) download(ctx context.Context, path string, dst io.Writer, from int64, progress func(at, size int64)) (int64, error) {
 	at, etag := from, ""
 	var tries backoff
 	for {
-		n, err := c.downloadPart(ctx, ref, dst, at, &etag, progress)
+		n, err := c.downloadPart(ctx, path, dst, at, &etag, progress)
 		if at += n; n > 0 {
 			tries.failures = 0
 		}
@@ -149,14 +159,8 @@ func (c *Client) Save(ctx context.Context, ref string, dst io.Writer) error {
 	return err
 }
 
-func (c *Client) downloadPart(ctx context.Context, ref string, dst io.Writer, at int64, etag *string, progress func(at, size int64)) (int64, error) {
-	content, err := c.open(ctx, ref, at, *etag)
-	var p *Problem
-	if errors.As(err, &p) && p.Status == http.StatusRequestedRangeNotSatisfiable {
-		if m, infoErr := c.Info(ctx, ref); infoErr == nil && m.Size == at {
-			return 0, nil // already complete
-		}
-	}
+func (c *Client) downloadPart(ctx context.Context, path string, dst io.Writer, at int64, etag *string, progress func(at, size int64)) (int64, error) {
+	content, err := c.open(ctx, path, at, *etag)
 	if err != nil {
 		return 0, err
 	}

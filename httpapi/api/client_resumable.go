@@ -32,6 +32,8 @@ type File struct {
 	Place   bool      // without Path: give it a path at once, not within a few seconds
 	Seen    string    // hex SHA-256 of the library's version that this file is based on; empty if unknown
 
+	Temporary bool // it becomes a [TempFile]; the result then has only its ID, name and size
+
 	Location string                // URL of an earlier upload to resume; "": start a new one
 	Started  func(location string) // called with the URL at which this upload can be resumed; may be nil
 	Progress func(sent int64)      // called with the number of bytes uploaded; may be nil
@@ -99,6 +101,15 @@ func (c *Client) UploadFile(ctx context.Context, f File) (Media, error) {
 	}
 }
 
+// CancelUpload removes an unfinished upload, and frees its storage.
+func (c *Client) CancelUpload(ctx context.Context, location string) error {
+	res, err := c.tus(ctx, http.MethodDelete, location, nil, nil, 0)
+	if err != nil {
+		return err
+	}
+	return res.Body.Close()
+}
+
 // tryUpload makes one attempt at an upload. A file of at most one chunk is sent with the creation
 // request, so there is nothing to resume. Larger files take several requests.
 func (c *Client) tryUpload(ctx context.Context, f File, location *string, piece int64, tries *backoff) (Media, error) {
@@ -144,7 +155,7 @@ func (f File) creationRequest() request {
 	if f.Seen != "" {
 		meta += ",seen " + base64.StdEncoding.EncodeToString([]byte(f.Seen))
 	}
-	for name, is := range map[string]bool{"beside": f.Beside, "loose": f.Loose, "replace": f.Replace, "place": f.Place} {
+	for name, is := range map[string]bool{"beside": f.Beside, "loose": f.Loose, "replace": f.Replace, "place": f.Place, "temporary": f.Temporary} {
 		if is {
 			meta += "," + name + " " + base64.StdEncoding.EncodeToString([]byte("true"))
 		}

@@ -62,6 +62,9 @@ func (c *Client) uploaded(ctx context.Context, f File, h http.Header) (m Media, 
 		return m, true, nil
 	}
 	if id := h.Get(MediaIDHeader); id != "" {
+		if f.Temporary {
+			return Media{ID: id, Name: f.Name, Size: f.Size}, true, nil
+		}
 		m, err = c.Info(ctx, id)
 		return m, true, err
 	}

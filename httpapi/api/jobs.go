@@ -49,6 +49,10 @@ type Job struct {
 	Reused         bool            `json:"reused,omitempty"`        // an existing output was reused
 	Notes          []string        `json:"notes,omitempty"`         // what the output could not preserve from the input
 	Tasks          []Task          `json:"tasks,omitempty"`         // included only when a single job is requested
+
+	Temporary   bool      `json:"temporary,omitempty"`    // the output is not added to the library
+	InputSHA256 string    `json:"input_sha256,omitempty"` // of a temporary job
+	Result      *TempFile `json:"result,omitempty"`       // the output of a temporary job, until it is deleted or expires
 }
 
 // Ended reports whether the job has completed or failed.
@@ -94,6 +98,9 @@ type ConvertRequest struct {
 	Purpose      string          `json:"purpose,omitempty"`       // a preset such as phone, web or podcast; see GET /formats
 	Options      json.RawMessage `json:"options,omitempty"`       // an object; overrides the options of the preset
 	Priority     string          `json:"priority,omitempty"`      // low, normal (default), high (administrators)
+
+	Temporary bool   `json:"temporary,omitempty"` // the result is a temporary file, and the input may be one; repeating the request resumes the job
+	Key       string `json:"key,omitempty"`       // with temporary: up to 64 bytes; requests with different keys get different jobs
 }
 
 // Converting is the response to a ConvertRequest.

@@ -71,7 +71,8 @@ type Session interface {
 	Caller() auth.Caller
 	UserID() state.UserID
 	CurrentSession() state.Session
-	MayChange() error // fails if the app is read-only
+	StillSignedIn() bool // false once the credential of a long request has ended
+	MayChange() error    // fails if the app is read-only
 }
 
 // State reads and changes the replicated state.

@@ -10,6 +10,7 @@ import (
 
 const (
 	maxBatch       = api.MaxConversions // files per request
+	maxKey         = 64                 // bytes
 	maxConvertJSON = 512 << 10          // maximum size of the request body
 )
 
@@ -53,6 +54,9 @@ func (c call) convert() error {
 	if err := c.ReadLongJSON(&ask, maxConvertJSON); err != nil {
 		return err
 	}
+	if ask.InputFile == "" && ask.InputFiles == nil {
+		return state.InvalidField("input_file", "is missing: specify a file in your library")
+	}
 	conversion, err := c.conversion(ask)
 	if err != nil {
 		return err
@@ -67,6 +71,22 @@ func (c call) convert() error {
 	return c.SendJSON(c.converting(job))
 }
 
+// checkConversion validates a request without its input.
+func (c call) checkConversion() error {
+	var ask api.ConvertRequest
+	if err := c.ReadLongJSON(&ask, maxConvertJSON); err != nil {
+		return err
+	}
+	conversion, err := c.conversion(ask)
+	if err == nil && c.Check != nil {
+		err = c.Check(conversion)
+	}
+	if err != nil {
+		return err
+	}
+	return c.SendJSON(api.Done{OK: true})
+}
+
 // conversion validates the parts of a request that do not depend on the file.
 func (c call) conversion(ask api.ConvertRequest) (state.Conversion, error) {
 	none := state.Conversion{}
@@ -77,12 +97,17 @@ func (c call) conversion(ask api.ConvertRequest) (state.Conversion, error) {
 		return none, state.InvalidField("input_files", "has %d names: the limit is %d per request", len(ask.InputFiles), maxBatch)
 	case ask.InputFile == "" && ask.InputFiles != nil && len(ask.InputFiles) == 0:
 		return none, state.InvalidField("input_files", "is empty: specify files in your library")
-	case ask.InputFile == "" && ask.InputFiles == nil:
-		return none, state.InvalidField("input_file", "is missing: specify a file in your library")
 	case ask.OutputName != "" && len(ask.InputFiles) > 1:
 		return none, state.InvalidField("output_name", "works with one file: leave it out, or send a request for each file")
 	case ask.OutputFormat == "" && ask.Purpose == "":
 		return none, state.InvalidField("output_format", "is missing: specify a format or a purpose")
+	case ask.Key != "" && !ask.Temporary:
+		return none, state.InvalidField("key", "works only with temporary: leave it out")
+	case len(ask.Key) > maxKey:
+		return none, state.InvalidField("key", "is too long: use at most %d bytes", maxKey)
+	}
+	if err := c.View().CheckTempFiles(); ask.Temporary && err != nil {
+		return none, err
 	}
 	options := bytes.TrimSpace(ask.Options)
 	if bytes.Equal(options, []byte("null")) {
@@ -97,11 +122,23 @@ func (c call) conversion(ask api.ConvertRequest) (state.Conversion, error) {
 	}
 	format := strings.ToLower(strings.TrimSpace(ask.OutputFormat))
 	purpose := strings.ToLower(strings.TrimSpace(ask.Purpose))
-	return state.Conversion{Purpose: purpose, Format: format, Options: options, Priority: p, Name: ask.OutputName}, nil
+	return state.Conversion{Purpose: purpose, Format: format, Options: options, Priority: p, Name: ask.OutputName, Temporary: ask.Temporary, Key: ask.Key}, nil
+}
+
+// input finds the file to convert.
+func (c call) input(file string, temporary bool) (state.Media, error) {
+	f, ok := c.View().TempFile(c.UserID(), state.MediaID(file))
+	switch {
+	case !ok:
+		return c.Library().Item(file)
+	case !temporary:
+		return state.Media{}, state.InvalidField("temporary", "must be true, because the input is a temporary file")
+	}
+	return f.AsMedia(), nil
 }
 
 func (c call) convertOne(file string, conversion state.Conversion) (state.Job, error) {
-	m, err := c.Library().Item(file)
+	m, err := c.input(file, conversion.Temporary)
 	if err != nil {
 		return state.Job{}, err
 	}

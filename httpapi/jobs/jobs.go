@@ -1,9 +1,12 @@
 package jobs
 
 import (
+	"cmp"
+	"context"
 	"fmt"
 	"strconv"
 	"strings"
+	"time"
 
 	"malla/cluster/state"
 	"malla/httpapi/api"
@@ -113,6 +116,7 @@ func (s *Server) Masked(j api.Job) api.Job {
 	case j.Error != "":
 		j.Error = "the conversion failed"
 	}
+	j.Result, j.InputSHA256 = nil, ""
 	j.Tasks, j.Notes, j.Whole, j.Redone, j.Waiting, j.Reused = nil, nil, "", "", "", false // these reveal the file's content and whether others have it
 	return j
 }
@@ -120,8 +124,36 @@ func (s *Server) Masked(j api.Job) api.Job {
 // findJob returns the caller's job by ID or unique ID prefix. Jobs of other users are not found.
 func (c call) findJob() (state.Job, error) { return c.Library().Job(c.Param("id")) }
 
-func (c call) showJob() error {
+// maxWait is how many seconds a request may wait for a job.
+const maxWait = 10
+
+// awaitJob is like findJob, but gives the job the time in ?wait= to end.
+func (c call) awaitJob() (state.Job, error) {
+	seconds, err := strconv.Atoi(cmp.Or(c.Query("wait"), "0"))
+	if err != nil || seconds < 0 || seconds > maxWait {
+		return state.Job{}, state.InvalidField("wait", "must be a number of seconds from 0 to %d", maxWait)
+	}
 	j, err := c.findJob()
+	if err != nil || seconds == 0 {
+		return j, err
+	}
+	ctx, cancel := context.WithTimeout(c.R().Context(), time.Duration(seconds)*time.Second)
+	defer cancel()
+	for {
+		view := c.Env.View()
+		if now, ok := view.Job(j.ID); !ok || now.Ended() || ctx.Err() != nil {
+			c.Agreed(view.Index())
+			return c.findJob()
+		}
+		select {
+		case <-view.Changed():
+		case <-ctx.Done():
+		}
+	}
+}
+
+func (c call) showJob() error {
+	j, err := c.awaitJob()
 	if err != nil {
 		return err
 	}

@@ -16,7 +16,8 @@ import (
 type Server struct {
 	Env       endpoint.Env
 	Convert   func(ctx context.Context, item state.Media, ask state.Conversion) (state.Job, uint64, error)
-	Progress  Progress // nil: running jobs show no progress
+	Check     func(state.Conversion) error // validates the format and the options; may be nil
+	Progress  Progress                     // nil: running jobs show no progress
 	Formats   api.Conversions
 	Extension func(name string) string  // of a media file, with the dot
 	Queued    func()                    // counts a new job
@@ -38,7 +39,7 @@ func (s *Server) Routes() endpoint.Group {
 		{Method: "GET", Path: "/jobs", Right: auth.Anyone, Scope: auth.Read | auth.Convert, Handle: s.handle(call.listJobs), // others' jobs are masked
 			Doc: doc{ID: "listJobs", Text: "List conversions, newest first", More: "Without a token you see those of all users, with masked names.", With: with{openapi.Query("status", "Only `pending`, `processing`, `completed` or `failed`", []string{api.Pending, api.Processing, api.Completed, api.Failed}), endpoint.LimitParam, endpoint.CursorParam}, Gives: api.JobList{}, Keys: []string{"", "token", "cookie"}}},
 		{Method: "GET", Path: "/jobs/:id", Right: auth.User, Scope: auth.Read | auth.Convert, Handle: s.handle(call.showJob),
-			Doc: doc{ID: "getJob", Text: "Get a conversion with its tasks", Gives: api.Job{}}},
+			Doc: doc{ID: "getJob", Text: "Get a conversion with its tasks", With: with{openapi.Query("wait", "First wait up to this many seconds, at most 10, for it to end", 0)}, Gives: api.Job{}}},
 		{Method: "PATCH", Path: "/jobs/:id", Right: auth.User, Scope: auth.Convert, Handle: s.handle(call.changeJob),
 			Doc: doc{ID: "changeJob", Text: "Change the priority of a conversion", More: "`low`, `normal`, or `high` for administrators.", Takes: api.JobChange{Priority: "low"}}},
 		{Method: "DELETE", Path: "/jobs/:id", Right: auth.User, Scope: auth.Convert, Handle: s.handle(call.cancelJob),
@@ -47,6 +48,21 @@ func (s *Server) Routes() endpoint.Group {
 			Doc: doc{ID: "retryJob", Text: "Retry a conversion", More: "Fails with 409 if the file belongs to another user and is no longer shared with you."}},
 		{Method: "GET", Path: "/jobs/:id/log", Right: auth.User, Scope: auth.Read | auth.Convert, Handle: s.handle(call.jobLog),
 			Doc: doc{ID: "getJobLog", Text: "Get the log of a conversion as text", More: "Administrators can read the logs of all users.", Gives: openapi.Body{Kind: "text/plain", Value: ""}}},
+		{Method: "POST", Path: "/convert/check", Right: auth.User, Scope: auth.Convert, Handle: s.handle(call.checkConversion),
+			Doc: doc{ID: "checkConversion", Text: "Check a format and its options before you upload", More: "Takes the same request as `/convert`, but needs no input and queues nothing.",
+				Takes: api.ConvertRequest{OutputFormat: "mp3", Options: json.RawMessage(`{"bitrate":"128k"}`)}}},
+		{Method: "POST", Path: "/convert/inputs", Right: auth.User, Scope: auth.Read, Handle: s.handle(call.findInputs),
+			Doc: doc{ID: "findInputs", Text: "Find your files by size", More: "If the `sha256` also matches, convert that file instead of uploading yours.",
+				Takes: api.InputSearch{Sizes: []int64{1764044}}, Gives: api.KnownInputs{}}},
+		{Method: "POST", Path: "/temp-files", Right: auth.User, Scope: auth.Upload, Handle: s.handle(call.addTempFile),
+			Doc: doc{ID: "addTempFile", Text: "Upload the input of a temporary conversion", More: "The body is the file. To resume uploads, use tus with the metadata `temporary` set to `true`.",
+				With: with{openapi.Query("name", "File name to show in the list of conversions", "")}, Takes: openapi.Body{Kind: "application/octet-stream"}, Gives: api.TempFile{}}},
+		{Method: "GET", Path: "/temp-files", Right: auth.User, Scope: auth.Read, Handle: s.handle(call.listTempFiles),
+			Doc: doc{ID: "listTempFiles", Text: "List your temporary files", Gives: api.TempFileList{}}},
+		{Method: "GET", Path: "/temp-files/:id", Right: auth.User, Scope: auth.Read, Handle: s.handle(call.sendTempFile),
+			Doc: doc{ID: "getTempFile", Text: "Download a temporary file", With: with{endpoint.RangeParam}, Gives: openapi.Body{Kind: "*/*"}}},
+		{Method: "DELETE", Path: "/temp-files/:id", Right: auth.User, Scope: auth.Convert, Handle: s.handle(call.deleteTempFile),
+			Doc: doc{ID: "deleteTempFile", Text: "Delete a temporary file", More: "Conversions that have not ended continue."}},
 		{Method: "GET", Path: "/queue/stats", Right: auth.User, Scope: auth.Read | auth.Convert, Handle: s.handle(call.queueStats),
 			Doc: doc{ID: "getQueueStats", Text: "Count your conversions", Gives: api.QueueStats{}}},
 	}}

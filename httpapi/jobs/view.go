@@ -33,13 +33,16 @@ func (l Presenter) Job(j *state.Job) api.Job {
 	wire := api.Job{
 		ID: string(j.ID), InputFile: j.Input.Name, InputID: string(j.Input.Media), OutputFormat: j.Format, Options: j.Options, Status: statuses[j.State],
 		Canceled: j.State == state.Canceled, CreatedAt: api.WireTime(j.CreatedAt), StartedAt: api.WireTime(j.StartedAt), CompletedAt: api.WireTime(j.FinishedAt), Error: j.Error, InputSize: j.Input.Content.Blob.Size,
-		Priority: priorityName(j.Priority), Whole: j.Whole, Redone: j.Redone, Reused: j.Reused, Notes: j.Notes, Waiting: l.waiting(j),
+		Priority: priorityName(j.Priority), Whole: j.Whole, Redone: j.Redone, Reused: j.Reused, Notes: j.Notes, Waiting: l.waiting(j), Temporary: j.Temporary,
 	}
 	if u, ok := l.view.User(j.Owner); ok {
 		wire.Owner = u.Name
 	}
 	if len(wire.Options) == 0 || string(wire.Options) == "null" {
 		wire.Options = json.RawMessage("{}")
+	}
+	if j.Temporary {
+		wire.InputSHA256 = j.Input.Content.Blob.SHA256.String()
 	}
 	if j.Assigned != "" {
 		wire.AssignedWorker = nodeName(l.view, j.Assigned)
@@ -61,7 +64,11 @@ func (l Presenter) Job(j *state.Job) api.Job {
 		}
 	case state.Done:
 		wire.Progress = 100
-		wire.OutputFile, wire.OutputID, wire.OutputSize = j.OutputName, string(j.Output), j.OutputSize
+		if wire.OutputSize = j.OutputSize; !j.Temporary {
+			wire.OutputFile, wire.OutputID = j.OutputName, string(j.Output)
+		} else if f, ok := l.view.TempFile(j.Owner, j.Output); ok {
+			wire.Result = new(tempFileOf(&f))
+		}
 		wire.Duration = new(api.Round2(max(0, j.FinishedAt.Sub(j.StartedAt).Seconds())))
 		wire.SizeReduction = new(0.0)
 		if in := float64(j.Input.Content.Blob.Size); in > 0 {

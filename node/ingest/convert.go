@@ -25,7 +25,7 @@ func (l *Importer) Convert(ctx context.Context, item state.Media, ask state.Conv
 		return state.Job{}, 0, err
 	}
 	item = l.Reprobe(ctx, item)
-	item = item.AsFile()
+	item = item.AsInput(ask.Temporary)
 	c, err := newConversion(item, ask)
 	if err != nil {
 		return state.Job{}, 0, userError(err)
@@ -53,7 +53,7 @@ func (l *Importer) Convert(ctx context.Context, item state.Media, ask state.Conv
 	}
 	made, err := l.cfg.Proposer.Propose(ctx, state.AddJob{
 		ID: state.JobID(rand.Text()), Owner: cmp.Or(ask.For, item.Owner), Media: item.ID, Priority: ask.Priority, Format: c.to.Format().Name, Options: canonical,
-		Recipe: c.recipe, Whole: c.whole, Notes: c.notes, Tasks: c.tasks, Name: name, Output: state.MediaID(rand.Text()),
+		Recipe: c.recipe, Whole: c.whole, Notes: c.notes, Tasks: c.tasks, Name: name, Temporary: ask.Temporary, Key: ask.Key, Output: state.MediaID(rand.Text()),
 		Stem: view.Stem(item.Name, media.Stem(item.Name)), Request: request, Least: least, Album: view.SharedAlbumRef(cmp.Or(ask.For, item.Owner), item.ID), At: l.cfg.Now().UTC(),
 	})
 	if err != nil {
@@ -68,6 +68,12 @@ func (l *Importer) Convert(ctx context.Context, item state.Media, ask state.Conv
 		return state.Job{}, 0, state.Errorf(state.NotFound, "the job was deleted while it was being added")
 	}
 	return job, made.Index, nil
+}
+
+// CheckConversion returns the error that [Importer.Convert] would return for any input.
+func CheckConversion(ask state.Conversion) error {
+	_, err := ffmpeg.ParseRequest(ask.Purpose, strings.ToLower(ask.Format), ask.Options)
+	return userError(err)
 }
 
 // outputName validates the name that a user chose for an output, and adds the format's extension if

@@ -134,6 +134,9 @@ func (l *Importer) ImportUpload(ctx context.Context, one state.Arrival) (state.M
 	if err := state.CheckMediaName(one.Name); err != nil {
 		return state.Media{}, 0, err
 	}
+	if one.Temporary {
+		return l.importTempFile(ctx, one)
+	}
 	var content state.Content
 	var id string
 	var err error

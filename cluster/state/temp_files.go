@@ -1,0 +1,159 @@
+package state
+
+import (
+	"iter"
+	"time"
+
+	"malla/blobs"
+)
+
+// TempFileRetention is how long a temporary file stays after its last use.
+const TempFileRetention = 24 * time.Hour
+
+// A TempFile is the input or the output of a conversion for a client that keeps the files itself.
+// It counts towards its owner's quota, but is in no library, and only its owner can read it.
+type TempFile struct {
+	ID        MediaID   `json:"id"`
+	Owner     UserID    `json:"owner"`
+	Name      string    `json:"name"` // only a label
+	Content   Content   `json:"content"`
+	From      JobID     `json:"from,omitempty"` // the job that made it
+	CreatedAt time.Time `json:"created_at"`
+	ExpiresAt time.Time `json:"expires_at"`
+}
+
+// AsMedia returns the file in the form that conversions and downloads read.
+func (f *TempFile) AsMedia() Media {
+	return Media{ID: f.ID, Owner: f.Owner, Name: f.Name, Content: f.Content, From: f.From, CreatedAt: f.CreatedAt}
+}
+
+var tempFiles = table[TempFile]{name: "temp_files", indexes: map[string]index[TempFile]{
+	"id":      {true, func(f *TempFile) string { return key(string(f.ID)) }},
+	"owner":   {false, func(f *TempFile) string { return key(string(f.Owner)) }},
+	"expires": {false, func(f *TempFile) string { return key(uint64(f.ExpiresAt.Unix())) }},
+}, sums: map[string]func(*TempFile) (string, int64){
+	"bytes": func(f *TempFile) (string, int64) { return key(string(f.Owner)), f.Content.Blob.Size },
+}, blobsOf: func(f *TempFile) blobRefs { return f.Content.referencedBlobs() }}
+
+// ErrNoTempFile is the error for a temporary file that its caller does not have.
+var ErrNoTempFile = Errorf(NotFound, "no such temporary file: it was deleted, or has expired")
+
+// AddTempFile records an upload as a temporary file, and returns its ID.
+type AddTempFile struct {
+	ID      MediaID   `json:"id"`
+	Owner   UserID    `json:"owner"`
+	Name    string    `json:"name"`
+	Content Content   `json:"content"`
+	Uploads []string  `json:"uploads,omitempty"` // whose reserved space it takes over
+	Upload  string    `json:"-"`                 // ID of the upload, which yields only one file
+	At      time.Time `json:"at"`
+}
+
+func (AddTempFile) level() int { return DurableLevel }
+
+func (c AddTempFile) request() string { return AddMedia{Upload: c.Upload}.request() }
+
+func (c AddTempFile) apply(t *tx) (string, error) {
+	t.endUploads(c.Uploads)
+	if err := t.checkByteQuota(c.Owner, c.Content.Blob.Size); err != nil {
+		return "", err
+	}
+	return string(c.ID), t.addTempFile(TempFile{ID: c.ID, Owner: c.Owner, Name: c.Name, Content: c.Content, CreatedAt: c.At})
+}
+
+func (t *tx) addTempFile(f TempFile) error {
+	if err := CheckMediaName(f.Name); err != nil {
+		return err
+	}
+	if err := t.checkMayAddFiles(f.Owner); err != nil {
+		return err
+	}
+	if f.ID == "" || f.Content.Blob.Ref.IsZero() || tempFiles.get(t.records, "id", key(string(f.ID))) != nil {
+		return Errorf(Invalid, "a temporary file needs a new id and bytes")
+	}
+	f.ExpiresAt = f.CreatedAt.Add(TempFileRetention)
+	tempFiles.put(t, &f)
+	return nil
+}
+
+// RemoveTempFiles deletes those of the files that Owner has. Unfinished jobs keep their input.
+type RemoveTempFiles struct {
+	Owner UserID    `json:"owner"`
+	IDs   []MediaID `json:"ids"`
+}
+
+func (RemoveTempFiles) level() int { return DurableLevel }
+
+func (c RemoveTempFiles) apply(t *tx) (string, error) {
+	for _, id := range c.IDs {
+		if f := tempFiles.get(t.records, "id", key(string(id))); f != nil && f.Owner == c.Owner {
+			t.dropTempFile(f)
+		}
+	}
+	return "", nil
+}
+
+// dropTempFile also drops the segments of the file's failed jobs, which cannot be retried without it.
+func (t *tx) dropTempFile(f *TempFile) {
+	for j := range jobs.each(t.records, "temporary", tempInputKey(f.Owner, f.Content.Blob)) {
+		if j.State == Failed && j.Input.Media == f.ID {
+			t.dropParts(j.ID)
+		}
+	}
+	tempFiles.drop(t, f)
+}
+
+// renewTempFile postpones the expiry of a file that was used, and reports whether it exists.
+func (t *tx) renewTempFile(owner UserID, id MediaID, at time.Time) bool {
+	f, ok := t.view().TempFile(owner, id)
+	if until := at.Add(TempFileRetention); ok && until.After(f.ExpiresAt) {
+		f.ExpiresAt = until
+		tempFiles.put(t, &f)
+	}
+	return ok
+}
+
+// tempInputKey is the key of the owner's temporary jobs that have this input.
+func tempInputKey(owner UserID, input blobs.Blob) string {
+	return recipeKey(input.SHA256, string(owner))
+}
+
+// resumeJob returns the ID of an earlier temporary job that c repeats, or "". It retries one that has
+// failed, so that its finished segments are used.
+func (t *tx) resumeJob(c AddJob, input blobs.Blob) (string, error) {
+	var failed *Job
+	for j := range jobs.each(t.records, "temporary", tempInputKey(c.Owner, input)) {
+		switch {
+		case j.Recipe != c.Recipe || j.Key != c.Key:
+		case !j.Ended(), j.State == Done && t.renewTempFile(j.Owner, j.Output, c.At):
+			return string(j.ID), nil
+		case j.State == Failed && j.Input.Media == c.Media:
+			failed = j
+		}
+	}
+	if failed == nil {
+		return "", nil
+	}
+	return RetryJob{ID: failed.ID, Owner: c.Owner, Album: c.Album, At: c.At}.apply(t)
+}
+
+// TempFile returns the owner's temporary file with the given ID.
+func (v *View) TempFile(owner UserID, id MediaID) (TempFile, bool) {
+	if f := tempFiles.get(v.records, "id", key(string(id))); f != nil && f.Owner == owner {
+		return *f, true
+	}
+	return TempFile{}, false
+}
+
+// TempFilesOf yields the owner's temporary files.
+func (v *View) TempFilesOf(owner UserID) iter.Seq[*TempFile] {
+	return tempFiles.each(v.records, "owner", key(string(owner)))
+}
+
+// CheckTempFiles returns an error if the mesh cannot have temporary files yet.
+func (v *View) CheckTempFiles() error {
+	if v.Level() < DurableLevel {
+		return Errorf(Conflict, "temporary conversions work once all nodes are upgraded: until then, use malla put and malla convert")
+	}
+	return nil
+}

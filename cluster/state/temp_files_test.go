@@ -1,0 +1,100 @@
+package state
+
+import (
+	"testing"
+	"time"
+)
+
+func withTempFile(t *testing.T) *story {
+	st := agreed(t)
+	st.ok(AddTempFile{ID: "in", Owner: "u1", Name: "film.mkv", Content: content("input"), At: now})
+	return st
+}
+
+func tempJob(id string) AddJob {
+	job := convert(id)
+	job.Media, job.Temporary = "in", true
+	return job
+}
+
+func (st *story) finishTask(id TaskID, output string, at time.Time) {
+	st.ok(AssignTasks{Assignments: []Assignment{{id, "n1"}}, At: at})
+	st.ok(FinishTask{Task: id, Attempt: 1, Output: content(output), Media: MediaID(output), At: at})
+}
+
+func TestTempFilesCountUntilTheyExpire(t *testing.T) {
+	library := agreed(t).s.View()
+	st := withTempFile(t)
+	st.ok(tempJob("j"))
+	st.finishTask("j-t", "output", now.Add(time.Hour))
+	for _, c := range []struct {
+		hours time.Duration
+		bytes int64
+	}{{25, 11}, {26, 0}} {
+		st.ok(Sweep{Limit: 10, At: now.Add(c.hours * time.Hour)})
+		v := st.s.View()
+		if got := v.UsedBy("u1", now).Bytes - library.UsedBy("u1", now).Bytes; got != c.bytes || v.CountMedia("u1", "") != library.CountMedia("u1", "") {
+			t.Errorf("after %d h: %d bytes and %d items", c.hours, got, v.CountMedia("u1", ""))
+		}
+		for _, file := range []string{"input", "output"} {
+			if kept := named(v, content(file).Blob.Ref); kept != (c.bytes > 0) {
+				t.Errorf("after %d h, the %s is kept: %t", c.hours, file, kept)
+			}
+		}
+	}
+}
+
+func TestTempFileIsOnlyForTemporaryJobsOfItsOwner(t *testing.T) {
+	st := withTempFile(t)
+	other, lasting := tempJob("a"), tempJob("b")
+	other.Owner, lasting.Temporary = "u2", false
+	st.refused(other, NotFound)
+	st.refused(lasting, NotFound)
+	st.ok(RemoveTempFiles{Owner: "u2", IDs: []MediaID{"in"}})
+	st.ok(tempJob("c"))
+}
+
+func TestTempJobIsResumed(t *testing.T) {
+	st := withTempFile(t)
+	want := func(job AddJob, id string) {
+		t.Helper()
+		if got := st.ok(job); got != id {
+			t.Errorf("got job %s, want %s", got, id)
+		}
+	}
+	keyed, other := tempJob("keyed"), tempJob("other")
+	keyed.Key, other.Recipe = "k", "mp3"
+	want(tempJob("a"), "a")
+	want(tempJob("b"), "a")
+	want(keyed, "keyed")
+	want(other, "other")
+	st.finishTask("a-t", "output", now)
+	want(tempJob("c"), "a")
+	st.ok(RemoveTempFiles{Owner: "u1", IDs: []MediaID{"output"}})
+	want(tempJob("d"), "d")
+	st.ok(CancelJob{ID: "d", Owner: "u1", At: now})
+	want(tempJob("e"), "e")
+}
+
+func TestTempJobKeepsItsSegmentsAsLongAsItsInput(t *testing.T) {
+	st := withTempFile(t)
+	job := tempJob("a")
+	job.Tasks = []NewTask{{ID: "s1", Kind: Segment}, {ID: "s2", Kind: Segment}, {ID: "join", Kind: Assembly}}
+	st.ok(job)
+	st.finishTask("s1", "segment", now)
+	fail := func(attempt int) {
+		st.ok(AssignTasks{Assignments: []Assignment{{"s2", "n1"}}, At: now})
+		st.ok(FailTask{Task: "s2", Attempt: attempt, Reason: "broken", Final: true, At: now})
+	}
+	fail(1)
+	id := st.ok(tempJob("b"))
+	if k, _ := st.s.View().Task("s1"); id != "a" || k.Output == nil {
+		t.Errorf("job %s, first segment %+v", id, k)
+	}
+	fail(2)
+	st.ok(RemoveTempFiles{Owner: "u1", IDs: []MediaID{"in"}})
+	st.refused(RetryJob{ID: "a", Owner: "u1", At: now}, Conflict)
+	if named(st.s.View(), content("segment").Blob.Ref) {
+		t.Error("the segment is still kept")
+	}
+}

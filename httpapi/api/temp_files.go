@@ -1,0 +1,83 @@
+package api
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"time"
+)
+
+// TempFile is an input or a result of a temporary conversion. It is not in the library.
+type TempFile struct {
+	ID        string    `json:"id"`
+	Name      string    `json:"name"`
+	Size      int64     `json:"size_bytes"`
+	SHA256    string    `json:"sha256"`
+	JobID     string    `json:"job_id,omitempty"` // of the job that made it
+	URL       string    `json:"url"`              // path from which to download it
+	ExpiresAt time.Time `json:"expires_at"`       // a day after its last use
+}
+
+// TempFileList lists the caller's temporary files.
+type TempFileList struct {
+	Files []TempFile `json:"files"`
+}
+
+// MaxInputSizes is the number of sizes that one InputSearch may have.
+const MaxInputSizes = 10_000
+
+// InputSearch asks which files need no upload. Sizes come first, so that a client only hashes files that may match.
+type InputSearch struct {
+	Sizes []int64 `json:"sizes"` // in bytes, at most 10,000
+}
+
+// KnownInputs is the response to an InputSearch.
+type KnownInputs struct {
+	Files []KnownInput `json:"files"`
+}
+
+// KnownInput is a file of the caller that the mesh stores.
+type KnownInput struct {
+	ID        string `json:"id"` // for input_file
+	Size      int64  `json:"size_bytes"`
+	SHA256    string `json:"sha256"`
+	Temporary bool   `json:"temporary,omitempty"` // it is not in the library
+}
+
+// TempFilePath returns the path of a temporary file.
+func TempFilePath(id string) string { return "/temp-files/" + url.PathEscape(id) }
+
+// TempFiles lists the caller's temporary files.
+func (c *Client) TempFiles(ctx context.Context) ([]TempFile, error) {
+	list, err := get[TempFileList](ctx, c, "/temp-files")
+	return list.Files, err
+}
+
+// FindInputs returns the caller's files that have one of the sizes.
+func (c *Client) FindInputs(ctx context.Context, sizes []int64) ([]KnownInput, error) {
+	var found KnownInputs
+	err := c.call(ctx, http.MethodPost, "/convert/inputs", InputSearch{sizes}, &found)
+	return found.Files, err
+}
+
+// DownloadTempFile is like [Client.Download] for a temporary file.
+func (c *Client) DownloadTempFile(ctx context.Context, id string, dst io.Writer, from int64, progress func(at, size int64)) (int64, error) {
+	return c.download(ctx, TempFilePath(id), dst, from, progress)
+}
+
+// DeleteTempFile deletes a temporary file.
+func (c *Client) DeleteTempFile(ctx context.Context, id string) error {
+	return c.call(ctx, http.MethodDelete, TempFilePath(id), nil, nil)
+}
+
+// AwaitJob is like [Client.Job], but first waits up to the given number of seconds for the job to end.
+func (c *Client) AwaitJob(ctx context.Context, id string, seconds int) (Job, error) {
+	return get[Job](ctx, c, fmt.Sprintf("/jobs/%s?wait=%d", url.PathEscape(id), seconds))
+}
+
+// CheckConversion returns the error that a request would get whatever its input. It queues nothing.
+func (c *Client) CheckConversion(ctx context.Context, ask ConvertRequest) error {
+	return c.call(ctx, http.MethodPost, "/convert/check", ask, nil)
+}

@@ -1,0 +1,32 @@
+package ingest
+
+import (
+	"context"
+	"crypto/rand"
+
+	"malla/cluster/state"
+)
+
+// importTempFile implements [Importer.ImportUpload] for a file that stays out of the library.
+func (l *Importer) importTempFile(ctx context.Context, one state.Arrival) (state.Media, uint64, error) {
+	content, index, err := l.examine(ctx, one.Blob)
+	if err != nil {
+		return state.Media{}, 0, err
+	}
+	defer l.forget(index)
+	made, err := l.cfg.Proposer.Propose(ctx, state.AddTempFile{
+		ID: state.MediaID(rand.Text()), Owner: one.Owner, Name: one.Name, Content: content, Uploads: one.Uploads, Upload: one.Upload, At: l.cfg.Now().UTC(),
+	})
+	if err != nil {
+		return state.Media{}, 0, err
+	}
+	view := l.cfg.State.View()
+	if err := view.Shows(made); err != nil {
+		return state.Media{}, 0, err
+	}
+	f, ok := view.TempFile(one.Owner, state.MediaID(made.ID))
+	if !ok {
+		return state.Media{}, 0, state.ErrNoTempFile
+	}
+	return f.AsMedia(), made.Index, nil
+}
