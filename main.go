@@ -49,7 +49,7 @@ func main() {
 		os.Exit(client.Report(os.Stderr, err))
 	}
 	env := client.NewEnv(ctx)
-	env.Shell, env.LocalURL = local.ShellToken, node.LocalURL
+	env.Shell, env.LocalURL, env.StartNode = local.ShellToken, node.LocalURL, local.StartTempNode
 	err = k.Run(env)
 	env.SaveKnownNodes()
 	os.Exit(client.Report(os.Stderr, err))

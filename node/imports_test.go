@@ -18,8 +18,8 @@ import (
 var mayImport = map[string][]string{
 	"":                      {"node", "node/cli", "httpapi/cli"}, // main; node for Conversions and LocalURL
 	"node":                  {"node/joining", "cluster/joincode", "node/ingest", "node/intros", "node/organizer", "node/cuesheet", "node/metadata", "node/lockout", "node/offline", "node/uploads", "node/library", "node/library/naming", "node/writeback", "node/folders", "httpapi/dlna", "httpapi/jellyfin", "node/ssdp", "blobs/inplace", "node/previews", "node/stream", "node/worker", "node/ffmpeg", "node/media", "node/certs", "cluster", "cluster/spill", "cluster/state", "cluster/raftlog", "cluster/schedule", "cluster/transport", "blobs", "blobs/disk", "blobs/upload", "blobs/replica", "httpapi", "httpapi/backup", "web", "cluster/cgroup", "blobs/files", "cluster/tracing"},
-	"node/cli":              {"node", "node/demo", "cluster/cgroup", "httpapi/cli"}, // httpapi/cli for what all commands share
-	"node/library/sidecar":  {"node/media"},                                         // for texts in old encodings
+	"node/cli":              {"node", "node/demo", "cluster/cgroup", "httpapi/cli", "httpapi/api", "blobs/files", "cluster/state"}, // httpapi/cli for what all commands share; the rest for temporary nodes
+	"node/library/sidecar":  {"node/media"},                                                                                        // for texts in old encodings
 	"node/library/naming":   {},
 	"node/library/classify": {"node/library/naming", "cluster/state", "blobs"},                                                                                                          // blobs only for Ref
 	"node/library":          {"cluster/state", "blobs", "blobs/files", "node/library/sidecar", "node/library/naming", "node/library/classify", "node/media"},                            // media for which subtitles are text; what a user may do, for all protocols: nothing of them

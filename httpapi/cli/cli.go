@@ -70,6 +70,8 @@ type Commands struct {
 	Backup   BackupCmd   `cmd:"" help:"Back up the mesh, with or without its files (administrators)."`
 	Health   HealthCmd   `cmd:"" help:"Check the health of a node and report it in the exit code."`
 
+	Transcode TranscodeCmd `cmd:"" help:"Encode a local file or folder on all your machines."`
+
 	Help       helpCmd       `cmd:"" help:"List the commands, or show the help of one."`
 	Completion CompletionCmd `cmd:"" help:"Print a shell completion script."`
 	Complete   completeCmd   `cmd:"" hidden:"" passthrough:""`
@@ -79,7 +81,7 @@ type Commands struct {
 // New returns the commands. known lists the conversions that this version supports, and is used
 // only for flags and help: the mesh may run another version, and is asked whenever that matters.
 func New(known api.Conversions) Commands {
-	return Commands{Convert: ConvertCmd{Flags: optionFlags(known), known: known}}
+	return Commands{Convert: ConvertCmd{Flags: optionFlags(known), known: known}, Transcode: TranscodeCmd{Flags: optionFlags(known), known: known}}
 }
 
 // Env is the environment in which commands run.
@@ -92,6 +94,8 @@ type Env struct {
 	HTTP     *http.Client                                // for requests to nodes; nil: the default of api.Client
 	Shell    func(data string) (token string, err error) // returns a token to anyone who can read a node's data directory; nil if unsupported
 	LocalURL func(data string) (string, error)           // returns the URL of that node; nil: the default port
+
+	StartNode func(ctx context.Context, key string) (TempNode, error) // for malla transcode without a server; nil if unsupported
 
 	ctx      context.Context // cancels the commands
 	sessions []*session      // opened by commands

@@ -35,7 +35,7 @@ type ConvertCmd struct {
 
 // Help is shown by --help.
 func (c ConvertCmd) Help() string {
-	text := `The results appear in your library as NAME_converted.FORMAT, or under --name. A name
+	return `The results appear in your library as NAME_converted.FORMAT, or under --name. A name
 that is taken gets a number. The command prints the job ids or, with --wait, the final
 names. Ctrl-C stops waiting; the conversions continue. A folder includes its subfolders,
 but not the NAME_converted files that were made from its other files.
@@ -45,14 +45,17 @@ but not the NAME_converted files that were made from its other files.
     malla convert Tapes/ flac --priority low
     malla convert film.mov --purpose phone --size-mb 25
     malla convert film.mkv mp4 --from 0:30 --to 1:30 --profile main
+` + formatsHelp(c.known)
+}
 
-Formats:
-`
-	for _, f := range c.known.Formats {
+// formatsHelp lists the formats and purposes.
+func formatsHelp(known api.Conversions) string {
+	text := "\nFormats:\n"
+	for _, f := range known.Formats {
 		text += fmt.Sprintf("\n    %-13s  %s", f.Name, f.Text)
 	}
 	text += "\n\nPurposes:\n"
-	for _, p := range c.known.Purposes {
+	for _, p := range known.Purposes {
 		text += fmt.Sprintf("\n    %-13s  %s", p.Name, p.Label)
 	}
 	return text
@@ -81,7 +84,7 @@ func (c ConvertCmd) Run(env *Env) error {
 	if err != nil {
 		return err
 	}
-	options, err := c.options()
+	options, err := conversionOptions(c.Flags, c.Option)
 	if err = cmp.Or(err, denied); err != nil {
 		return err
 	}

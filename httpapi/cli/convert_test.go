@@ -45,7 +45,8 @@ func TestOnlyGivenOptionsAreSent(t *testing.T) {
 			"--audio-bitrate 128k --compression 5 --quality 5 --channels 2 --loudness=-16 --from 1 --to 2": `{"audio_bitrate":"128k","bitrate":"192k","channels":"2","compression":"5","copy":"auto","crf":"23",` +
 			`"encoder":"hardware","fps":"25","from":"1","loudness":"-16","preset":"medium","quality":"5","resolution":"720p","size_mb":"25","to":"2","video_bitrate":"2000k","video_codec":"libx264"}`,
 	} {
-		if got, err := conversion(t, strings.Fields(args)...).options(); err != nil || string(got) != want {
+		c := conversion(t, strings.Fields(args)...)
+		if got, err := conversionOptions(c.Flags, c.Option); err != nil || string(got) != want {
 			t.Errorf("%s: %s, %v; want %s", args, got, err, want)
 		}
 	}
@@ -56,7 +57,8 @@ func TestOptionsThatMakeNoSenseAreNotSent(t *testing.T) {
 		"--bitrate 192k --option bitrate=64k": "twice",
 		"--crf good":                          "whole number",
 	} {
-		if _, err := conversion(t, strings.Fields(args)...).options(); err == nil || !strings.Contains(err.Error(), why) {
+		c := conversion(t, strings.Fields(args)...)
+		if _, err := conversionOptions(c.Flags, c.Option); err == nil || !strings.Contains(err.Error(), why) {
 			t.Errorf("%s: %v", args, err)
 		}
 	}

@@ -81,10 +81,10 @@ func joinWords(words []string, last string) string {
 	return strings.Join(words[:len(words)-1], ", ") + " " + last + " " + words[len(words)-1]
 }
 
-// options returns the given conversion options as a JSON object.
-func (c ConvertCmd) options() (json.RawMessage, error) {
+// conversionOptions returns the given conversion options as a JSON object.
+func conversionOptions(own kong.Plugins, others map[string]string) (json.RawMessage, error) {
 	given := map[string]string{}
-	for _, flags := range c.Flags {
+	for _, flags := range own {
 		fields := reflect.ValueOf(flags).Elem()
 		for i := range fields.NumField() {
 			field := fields.Type().Field(i)
@@ -98,7 +98,7 @@ func (c ConvertCmd) options() (json.RawMessage, error) {
 			given[strings.TrimPrefix(field.Name, fieldPrefix)] = value
 		}
 	}
-	for name, value := range c.Option {
+	for name, value := range others {
 		if _, twice := given[name]; twice {
 			return nil, Usage("%s is set twice: use either its own flag or --option", sanitize(name))
 		}

@@ -12,7 +12,7 @@ import (
 // helpGroups lists every command of the program. The overview describes those of the first group,
 // and names the others.
 var helpGroups = []struct{ title, commands string }{
-	{"Get started", "demo serve login put convert get"},
+	{"Get started", "transcode demo serve login put convert get"},
 	{"Library", "ls mv rm trash play playlist share links import keep waiting lost"},
 	{"Jobs", "jobs job log cancel retry priority"},
 	{"Account", "logout password second-factor sessions tokens apps usage"},
@@ -23,6 +23,7 @@ var helpGroups = []struct{ title, commands string }{
 
 const helpFooter = `
 Examples:
+  malla transcode holiday.mov holiday.mp4
   malla login alice --server http://localhost:8000
   malla put holiday.mov
   malla convert holiday.mov mp4 --name small.mp4 --wait
@@ -33,7 +34,7 @@ Run "malla help COMMAND" for details, or "malla help all" for the full list.
 // synonyms maps a command to the words that other programs use for it.
 var synonyms = map[string]string{
 	"put": "upload add push send sync cp copy", "get": "download fetch pull export", "rm": "delete del remove erase",
-	"ls": "list dir search find", "mv": "move rename", "convert": "transcode encode compress", "cancel": "abort stop kill",
+	"ls": "list dir search find", "mv": "move rename", "transcode": "encode compress", "cancel": "abort stop kill",
 	"serve": "start run server up init", "serve --join": "join", "nodes invite": "invite", "nodes": "cluster mesh members peers workers",
 	"login": "signin auth", "login --signup": "signup register", "logout": "signout", "status": "whoami info",
 	"jobs": "ps queue", "job --watch": "watch wait", "settings": "config set", "trash restore": "undelete undo", "usage": "quota df du",

@@ -42,7 +42,7 @@ const (
 	hidden     = "hidden"
 	systemFile = "files of systems and other programs"
 	unfinished = "not finished yet"
-	ignored    = "left out by an .ignore file"
+	Ignored    = "left out by an .ignore file"
 	empty      = "empty"
 	special    = "neither file nor folder"
 
@@ -55,7 +55,7 @@ const (
 )
 
 // IsReported reports whether users should hear about files skipped for the given reason.
-func IsReported(why string) bool { return why != systemFile && why != Bare && why != ignored }
+func IsReported(why string) bool { return why != systemFile && why != Bare && why != Ignored }
 
 // systemPatterns are patterns for the housekeeping files and folders of NAS devices, operating systems and
 // media servers.
@@ -151,7 +151,7 @@ func (s *walker) folder(dir, in string, left []rules, linked bool) (media, films
 		}
 		text, err := os.ReadFile(filepath.Join(dir, name))
 		if err != nil || len(strings.TrimSpace(string(text))) == 0 || name == ".nomedia" {
-			s.skip(ignored, in)
+			s.skip(Ignored, in)
 			return false, false
 		}
 		left = append(slices.Clip(left), rules{ignore.CompileIgnoreLines(strings.Split(string(text), "\n")...), in})
@@ -239,7 +239,7 @@ func (s *walker) skipReason(name, in string, left []rules) string {
 	}
 	for _, r := range left {
 		if r.MatchesPath(strings.TrimPrefix(strings.TrimPrefix(in, r.below), "/")) {
-			return ignored
+			return Ignored
 		}
 	}
 	return ""

@@ -63,7 +63,7 @@ func TestFolder(t *testing.T) {
 	}
 	if want := (Skipped{
 		hidden: {".hidden.mp3", "some/.ignore"}, systemFile: {"._a.mp3", ".git", "@eaDir", "Thumbs.db"}, Locked: {"bought.m4p"}, unfinished: {"film.mkv.part", "~$lock.mkv"},
-		ignored: {"all out", "phone", "some/a.wav", "some/in/a.wav", "some/rough/a.mp3"}, empty: {"cover.jpg"}, Linked: {"deep/round"}, Bare: {"bare"},
+		Ignored: {"all out", "phone", "some/a.wav", "some/in/a.wav", "some/rough/a.mp3"}, empty: {"cover.jpg"}, Linked: {"deep/round"}, Bare: {"bare"},
 	}); !maps.EqualFunc(passed, want, slices.Equal) {
 		t.Errorf("passed %v, want %v", passed, want)
 	}

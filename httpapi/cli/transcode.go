@@ -1,0 +1,155 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/alecthomas/kong"
+
+	"malla/httpapi/api"
+)
+
+// TranscodeCmd converts local files on the mesh, and writes the results to local files.
+type TranscodeCmd struct {
+	Remote
+	Source      string `arg:"" help:"File or folder on this machine. It is never changed."`
+	Destination string `arg:"" help:"File or folder for the results."`
+	Format      string `short:"f" placeholder:"FORMAT" help:"Output format. Default: the extension of the destination."`
+	Purpose     string `short:"p" placeholder:"NAME" help:"Convert for a purpose, which sets the format and options."`
+	Overwrite   bool   `help:"Replace files that were not made from this source with these options."`
+
+	Flags kong.Plugins `embed:"" group:"Options of the conversion:"` // one for each option, see [New]
+
+	Option   map[string]string `short:"o" mapsep:"none" placeholder:"NAME=VALUE" help:"Set any other option that the mesh supports. Can be repeated."`
+	Priority string            `enum:"low,normal,high," default:"" help:"low, normal, or high (administrators)."`
+
+	known api.Conversions // for the help, and for a temporary node
+}
+
+// Help is shown by --help.
+func (c TranscodeCmd) Help() string {
+	return `Sends a file or a folder to the mesh, encodes it on all nodes, and writes the result to
+this machine. Nothing is added to your library. Run the same command again to resume:
+finished files and segments are not encoded twice. If you have not logged in to a mesh,
+the command uses only this machine.
+
+    malla transcode holiday.mov holiday.mp4
+    malla transcode film.mkv small.mkv --resolution 720p
+    malla transcode ~/Music ~/Phone --format mp3
+` + formatsHelp(c.known)
+}
+
+// A TempNode is a node that runs for one command.
+type TempNode struct {
+	URL, Token string
+	Stop       func(keep bool) error // keep: leave its data for the next command with that key
+}
+
+const addMachines = `No server is configured, so only this machine encodes. To add machines:
+  here:        malla serve, create your account, malla login, then malla nodes invite
+  on each one: malla serve --join CODE
+`
+
+// Run converts the source.
+func (c TranscodeCmd) Run(env *Env) (err error) {
+	ask := api.ConvertRequest{Purpose: strings.ToLower(c.Purpose), Priority: c.Priority, Temporary: true}
+	if ask.Options, err = conversionOptions(c.Flags, c.Option); err != nil {
+		return err
+	}
+	plan, err := newTranscodePlan(c.Source, c.Destination)
+	if err != nil {
+		return err
+	}
+	s, err := c.signedIn(env)
+	switch {
+	case err == nil:
+		c.known, err = s.Conversions(env.ctx)
+	case err == errNoServer && env.StartNode != nil:
+		s = &session{}
+		s.config, err = env.config()
+	}
+	if err != nil {
+		return err
+	}
+	if ask.OutputFormat, err = c.format(plan.intoFolder); err != nil {
+		return err
+	}
+	plan.format, plan.extensions = ask.OutputFormat, c.known.Extensions
+	t := newTranscoder(env, s, plan, ask, c)
+	if s.Client == nil {
+		fmt.Fprint(env.Stderr, addMachines)
+		node, failed := env.StartNode(env.ctx, digestOf(cacheKey(c.Source), cacheKey(c.Destination)))
+		if failed != nil {
+			return fmt.Errorf("start a temporary node: %w", failed)
+		}
+		s.Client, t.alone = &api.Client{Base: node.URL, Token: node.Token, HTTP: env.HTTP}, true
+		defer func() { err = errors.Join(err, node.Stop(t.resumable.Load() || env.ctx.Err() != nil)) }()
+	}
+	if err := checkConversion(env.ctx, s, ask); err != nil {
+		return err
+	}
+	return t.run(env.ctx)
+}
+
+// formatAliases maps other common extensions to their formats.
+var formatAliases = map[string]string{"m4v": "mp4", "m4b": "m4a", "oga": "ogg"}
+
+// format returns the output format, from the flags or the name of the destination.
+func (c TranscodeCmd) format(intoFolder bool) (string, error) {
+	var names []string
+	for _, f := range c.known.Formats {
+		names = append(names, f.Name)
+	}
+	flag, ext := strings.ToLower(strings.TrimPrefix(c.Format, ".")), ""
+	if !intoFolder {
+		ext = extensionOf(c.Destination)
+		ext = cmp.Or(formatAliases[ext], ext)
+	}
+	purpose := slices.IndexFunc(c.known.Purposes, func(p api.Purpose) bool { return strings.EqualFold(p.Name, c.Purpose) })
+	switch choices := joinWords(names, "or"); {
+	case c.Purpose != "" && purpose < 0:
+		return "", Usage("--purpose %q is unknown: malla transcode --help lists the purposes", c.Purpose)
+	case flag != "" && !slices.Contains(names, flag):
+		return "", Usage("--format %q: use %s", c.Format, choices)
+	case flag != "" && flag != ext && slices.Contains(names, ext):
+		return "", Usage("%s does not fit --format %s: change one of them", c.Destination, flag)
+	case flag != "" || slices.Contains(names, ext):
+		return cmp.Or(flag, ext), nil
+	case ext != "":
+		return "", Usage("%s: malla cannot write .%s files: use %s", c.Destination, ext, choices)
+	case purpose < 0:
+		return "", Usage("the format is missing: add --format with %s", choices)
+	}
+	return c.known.Purposes[purpose].Format, nil
+}
+
+// extensionOf returns the extension of a file in lower case, without the dot.
+func extensionOf(path string) string {
+	return strings.ToLower(strings.TrimPrefix(filepath.Ext(path), "."))
+}
+
+// checkConversion finds wrong options and missing rights before anything is uploaded.
+func checkConversion(ctx context.Context, s *session, ask api.ConvertRequest) error {
+	err := s.CheckConversion(ctx, ask)
+	switch statusOf(err) {
+	case http.StatusBadRequest:
+		return WithCode(ExitUsage, err)
+	case http.StatusNotFound, http.StatusMethodNotAllowed:
+		return fmt.Errorf("%s is too old for malla transcode: upgrade it, or use malla put and malla convert", s.Answered())
+	}
+	return err
+}
+
+// statusOf returns the HTTP status of an error response, or 0 for any other error.
+func statusOf(err error) int {
+	if p, ok := errors.AsType[*api.Problem](err); ok {
+		return p.Status
+	}
+	return 0
+}

@@ -1,0 +1,209 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"net/http"
+	"os"
+	"path/filepath"
+	"sync"
+	"time"
+
+	"malla/httpapi/api"
+)
+
+// A transcodeFile takes one source through the mesh.
+type transcodeFile struct {
+	*transcoder
+	transcodePair
+	candidates []api.KnownInput // files of the same size in the mesh
+	replaces   fs.FileInfo      // what is at the destination; nil if nothing
+
+	source digest
+	input  api.KnownInput
+	reused bool // the mesh had the input already
+}
+
+var (
+	errSourceChanged = errors.New("it changed during the conversion: run the command again when it is complete")
+	errResultGone    = errors.New("the result was deleted from the mesh: run the command again")
+)
+
+// convert makes the destination. It starts over if the mesh lost a file, or may have lacked storage
+// only because of the other files in progress.
+func (f *transcodeFile) convert(ctx context.Context) (api.Job, error) {
+	f.company.RLock()
+	job, err := f.attempt(ctx)
+	failed := func() bool { return job.Status == api.Failed && !job.Canceled }
+	if statusOf(err) == http.StatusNotFound || errors.Is(err, errResultGone) || failed() && f.reused {
+		f.release(ctx, job)
+		job, err = f.attempt(ctx)
+	}
+	crowded := f.report.files > 1 && (statusOf(err) == http.StatusInsufficientStorage || failed() && f.window.hasQuota)
+	if crowded {
+		f.release(ctx, job)
+	}
+	f.company.RUnlock()
+	if crowded {
+		f.company.Lock()
+		defer f.company.Unlock()
+		job, err = f.attempt(ctx)
+	}
+	_, unsaved := errors.AsType[*saveError](err)
+	if unsaved || err != nil && (ctx.Err() != nil || stopsAll(err)) || failed() && job.SegmentsDone > 0 && !f.window.hasQuota {
+		f.resumable.Store(true)
+	} else {
+		f.release(ctx, job)
+	}
+	return job, err
+}
+
+func (f *transcodeFile) attempt(ctx context.Context) (job api.Job, err error) {
+	if err := f.provideInput(ctx); err != nil {
+		return job, err
+	}
+	ask := f.ask
+	_, ask.Key = f.records.place(f.to)
+	ask.InputFile = f.input.ID
+	queued, err := persist(ctx, func() (api.Converting, error) { return f.session.Convert(ctx, ask) })
+	for err == nil && !job.Ended() {
+		if job, err = persist(ctx, func() (api.Job, error) { return f.session.AwaitJob(ctx, queued.JobID, 1) }); err != nil {
+			break
+		}
+		f.report.encoding(f.transcodePair, job)
+		if err = f.checkSource(ctx); job.InputSHA256 != f.source.SHA256 {
+			err = errSourceChanged
+		}
+	}
+	switch {
+	case err != nil:
+		return job, err
+	case job.Status != api.Completed:
+		return job, jobError(job)
+	case job.Result == nil:
+		return job, errResultGone
+	}
+	return job, f.save(ctx, *job.Result)
+}
+
+// checkSource returns an error if the source is not what the mesh got. One that was only removed, as
+// with a memory card, is no reason to waste the encode.
+func (f *transcodeFile) checkSource(ctx context.Context) error {
+	now, _ := statFile(f.from)
+	if now == (digest{}) {
+		return nil
+	}
+	if !f.source.describes(ctx, f.from) {
+		return cmp.Or(ctx.Err(), errSourceChanged)
+	}
+	f.source.Written, f.source.Changed = now.Written, now.Changed
+	return nil
+}
+
+// provideInput finds the source in the mesh, or uploads it.
+func (f *transcodeFile) provideInput(ctx context.Context) (err error) {
+	lanes := int64(1)
+	if f.size >= 8*largeFile {
+		lanes = uploadLanes
+	}
+	if err := f.sending.Acquire(ctx, lanes); err != nil {
+		return err
+	}
+	defer f.sending.Release(lanes)
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	f.source, _ = statFile(f.from)
+	hash := sync.OnceValues(func() (string, error) { return hashFile(ctx, f.from) })
+	go hash() // during the upload, so that the disk is read once
+	f.report.transferring(f.transcodePair, "reading", 0, 0)
+	for _, known := range f.candidates {
+		if sum, _ := hash(); sum == known.SHA256 && !f.reused {
+			f.input, f.reused = known, true
+		}
+	}
+	if !f.reused {
+		if f.input, err = f.upload(ctx); err != nil {
+			return withoutPath(err)
+		}
+	}
+	f.source.SHA256, err = hash()
+	return withoutPath(err)
+}
+
+func (f *transcodeFile) upload(ctx context.Context) (api.KnownInput, error) {
+	file, err := os.Open(f.from)
+	if err != nil {
+		return api.KnownInput{}, err
+	}
+	defer file.Close()
+	if f.source.Size == 0 {
+		return api.KnownInput{}, errors.New("is empty")
+	}
+	ctx, fail := context.WithCancelCause(ctx)
+	defer fail(nil)
+	up := api.File{Name: filepath.Base(f.from), Body: sourceReader{file, fail}, Size: f.source.Size, Temporary: true}
+	up.Progress = func(sent int64) { f.report.transferring(f.transcodePair, "uploading", sent, up.Size) }
+	if key := fmt.Sprint("transcode ", f.session.server, " ", cacheKey(f.from), " ", cacheKey(f.to), " ", f.source); f.uploads != nil && !f.alone && up.Size >= largeFile {
+		up.Location = f.uploads.location(key)
+		up.Started = func(location string) {
+			up.Location = location
+			_ = f.uploads.remember(key, location) // otherwise it is sent again
+		}
+		defer func() {
+			if !api.Transient(err) && !errors.Is(err, context.Canceled) {
+				_ = f.uploads.remember(key, "")
+			}
+		}()
+	}
+	m, err := persist(ctx, func() (api.Media, error) { return f.session.UploadFile(ctx, up) })
+	if unread, ok := errors.AsType[*readError](context.Cause(ctx)); ok {
+		err = unread.error
+		_ = f.session.CancelUpload(context.WithoutCancel(ctx), up.Location) // otherwise it expires
+	}
+	return api.KnownInput{ID: m.ID, Temporary: err == nil}, err
+}
+
+// A sourceReader ends an upload whose file cannot be read, which would otherwise be repeated as if the
+// network had failed.
+type sourceReader struct {
+	io.ReadSeeker
+	fail context.CancelCauseFunc
+}
+
+type readError struct{ error }
+
+func (r sourceReader) Read(p []byte) (int, error) {
+	n, err := r.ReadSeeker.Read(p)
+	if err == io.EOF { // an upload stops at its size
+		err = errSourceChanged
+	}
+	if err != nil {
+		r.fail(&readError{err})
+	}
+	return n, err
+}
+
+// release cancels the job if it still runs, and deletes its temporary files. If that fails, they expire.
+func (f *transcodeFile) release(ctx context.Context, job api.Job) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 15*time.Second)
+	defer cancel()
+	if job.ID != "" && !job.Ended() && f.session.Cancel(ctx, job.ID) != nil {
+		job, _ = f.session.Job(ctx, job.ID) // it may have finished just now
+	}
+	var deleting sync.WaitGroup
+	remove := func(id string) {
+		deleting.Go(func() { persist(ctx, func() (any, error) { return nil, f.session.DeleteTempFile(ctx, id) }) })
+	}
+	if job.Result != nil {
+		remove(job.Result.ID)
+	}
+	if f.input.Temporary {
+		remove(f.input.ID)
+	}
+	deleting.Wait()
+	f.input, f.reused, f.candidates = api.KnownInput{}, false, nil
+}

@@ -1,0 +1,96 @@
+package cli
+
+import (
+	"bufio"
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+)
+
+// A transcodeRecord says from what, and how, a file was made.
+type transcodeRecord struct {
+	Name   string `json:"name"`   // hash of the file's path
+	Recipe string `json:"recipe"` // hash of the format and the options
+	Source digest `json:"source"`
+	Output digest `json:"output"` // without Changed, which renaming and mounting alter
+}
+
+// transcodeRecords remembers finished files, so that they are skipped and never mistaken for
+// somebody else's. They are kept next to the config, which leaves the destination clean. Each
+// line of their files is a record, and the last for a name counts.
+type transcodeRecords struct {
+	dir string     // empty if there is no place for them
+	mu  sync.Mutex // serializes appends
+}
+
+// digestOf returns a short hash of the texts.
+func digestOf(texts ...string) string {
+	return fmt.Sprintf("%.16x", sha256.Sum256([]byte(strings.Join(texts, "\x00"))))
+}
+
+// place returns the file that has the record of a destination, and its name there. Records are
+// spread by hash, so that a search reads little of them, whatever the shape of the folders.
+func (r *transcodeRecords) place(destination string) (file, name string) {
+	name = digestOf(realPath(filepath.Dir(destination)), filepath.Base(destination))
+	return filepath.Join(r.dir, name[:3]+".jsonl"), name
+}
+
+// find returns the record of a destination, or a zero one.
+func (r *transcodeRecords) find(destination string) (found transcodeRecord) {
+	if r.dir == "" {
+		return found
+	}
+	file, name := r.place(destination)
+	f, err := os.Open(file)
+	if err != nil {
+		return found
+	}
+	defer f.Close()
+	for lines := bufio.NewScanner(f); lines.Scan(); {
+		var one transcodeRecord
+		if strings.Contains(lines.Text(), name) && json.Unmarshal(lines.Bytes(), &one) == nil && one.Name == name {
+			found = one
+		}
+	}
+	return found
+}
+
+func (r *transcodeRecords) add(destination string, record transcodeRecord) error {
+	if r.dir == "" {
+		return errors.New("there is no configuration directory")
+	}
+	var file string
+	file, record.Name = r.place(destination)
+	line, err := json.Marshal(record)
+	if err = errors.Join(err, os.MkdirAll(r.dir, 0o700)); err != nil {
+		return err
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	f, err := os.OpenFile(file, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600)
+	if err != nil {
+		return err
+	}
+	_, err = f.Write(append([]byte("\n"), line...)) // a crash may have cut off the line before
+	return errors.Join(err, f.Close())
+}
+
+// describes reports whether a file still has the content of d. It reads the file only if its times
+// have changed.
+func (d digest) describes(ctx context.Context, path string) bool {
+	now, _ := statFile(path)
+	if d.SHA256 == "" || now.Size != d.Size {
+		return false
+	}
+	if now.Written == d.Written && (d.Changed == 0 || now.Changed == d.Changed) {
+		return true
+	}
+	sum, err := hashFile(ctx, path)
+	return err == nil && sum == d.SHA256
+}

@@ -1,0 +1,198 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sync/semaphore"
+
+	"malla/blobs/files"
+	"malla/httpapi/api"
+)
+
+// A transcoder runs one malla transcode. It works on several files at once, so that their uploads,
+// encodes and downloads overlap.
+type transcoder struct {
+	session   *session
+	plan      *transcodePlan
+	ask       api.ConvertRequest // without the input
+	recipe    string
+	overwrite bool
+	alone     bool // the node ends with the command
+	records   *transcodeRecords
+	uploads   *uploads
+	report    *transcodeReport
+
+	window    transcodeWindow
+	sending   *semaphore.Weighted // of uploadLanes
+	company   sync.RWMutex        // read: a file is in progress; write: one needs all the storage
+	resumable atomic.Bool         // the mesh has work that the same command would use
+}
+
+// uploadLanes is how many small files are uploaded at once. A large one takes all lanes, so that its
+// encode starts early.
+const uploadLanes = 4
+
+// lookAhead is how many sources are looked up in the mesh with one request.
+const lookAhead = 1000
+
+func newTranscoder(env *Env, s *session, plan *transcodePlan, ask api.ConvertRequest, c TranscodeCmd) *transcoder {
+	t := &transcoder{
+		session: s, plan: plan, ask: ask, recipe: digestOf(ask.OutputFormat, ask.Purpose, string(ask.Options)), overwrite: c.Overwrite,
+		records: &transcodeRecords{}, sending: semaphore.NewWeighted(uploadLanes), report: newTranscodeReport(env, c.JSON, plan.sourceInfo.IsDir()),
+	}
+	if s.config.saveErr == nil {
+		t.records.dir, t.uploads = filepath.Join(s.config.dir, "transcoded"), &uploads{file: filepath.Join(s.config.dir, "uploads.json")}
+	}
+	return t
+}
+
+func (t *transcoder) run(ctx context.Context) (err error) {
+	defer t.plan.tidy()
+	if t.report.files, t.report.bytes, err = t.plan.prepare(ctx); err != nil {
+		return err
+	}
+	nodes, _ := t.session.Nodes(ctx) // a token may not be allowed to ask; the window has defaults
+	usage, _ := t.session.Usage(ctx)
+	t.window = newTranscodeWindow(nodes, usage)
+
+	work, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	hide := t.report.showProgress()
+	var running sync.WaitGroup
+	var batch []*transcodeFile
+	leftOut := t.plan.pairs(work, func(pair transcodePair) {
+		f := &transcodeFile{transcoder: t, transcodePair: pair}
+		if finished, err := f.checkDestination(work); finished || err != nil {
+			if work.Err() == nil {
+				t.report.ended(pair, nil, err)
+			}
+		} else if batch = append(batch, f); len(batch) == lookAhead {
+			t.start(work, stop, &running, batch)
+			batch = nil
+		}
+	})
+	t.start(work, stop, &running, batch)
+	running.Wait()
+	hide()
+
+	stopped := context.Cause(work)
+	if ctx.Err() != nil {
+		stopped = ctx.Err()
+	}
+	err = t.report.summary(leftOut, stopped)
+	if stopped != nil || t.resumable.Load() {
+		t.report.notice(t.resumeHint())
+	}
+	return err
+}
+
+func (t *transcoder) resumeHint() string {
+	if t.alone {
+		return "To resume, run the same command again within a day."
+	}
+	return "To resume, run the same command again within a day. Until then, started conversions continue: see malla jobs and malla cancel."
+}
+
+// start starts the files, each as soon as the window has room for it.
+func (t *transcoder) start(ctx context.Context, stop context.CancelCauseFunc, running *sync.WaitGroup, batch []*transcodeFile) {
+	known, err := t.findInputs(ctx, batch)
+	if err != nil {
+		stop(err)
+	}
+	for _, f := range batch {
+		leave, err := t.window.enter(ctx, f.size)
+		if err != nil {
+			return
+		}
+		f.candidates = known[f.size]
+		running.Go(func() {
+			defer leave()
+			switch job, err := f.convert(ctx); {
+			case err != nil && (ctx.Err() != nil || stopsAll(err)):
+				t.resumable.Store(true)
+				stop(fmt.Errorf("%s: %w", sanitize(f.from), err))
+			default:
+				t.report.ended(f.transcodePair, &job, err)
+			}
+		})
+	}
+}
+
+// stopsAll reports whether the other files would fail in the same way.
+func stopsAll(err error) bool {
+	return api.Transient(err) || files.IsDiskFull(err) || statusOf(err) == http.StatusUnauthorized || statusOf(err) == http.StatusForbidden
+}
+
+// findInputs returns the files in the mesh that may be equal to the sources, by size.
+func (t *transcoder) findInputs(ctx context.Context, batch []*transcodeFile) (map[int64][]api.KnownInput, error) {
+	if len(batch) == 0 {
+		return nil, nil
+	}
+	var sizes []int64
+	for _, f := range batch {
+		sizes = append(sizes, f.size)
+	}
+	found, err := persist(ctx, func() ([]api.KnownInput, error) { return t.session.FindInputs(ctx, sizes) })
+	bySize := map[int64][]api.KnownInput{}
+	for _, one := range found {
+		bySize[one.Size] = append(bySize[one.Size], one)
+	}
+	return bySize, err
+}
+
+// persist repeats a request that is safe to repeat while the mesh does not answer.
+func persist[T any](ctx context.Context, request func() (T, error)) (T, error) {
+	var wait outage
+	for {
+		answer, err := request()
+		if wait.answered.IsZero() || statusOf(err) == http.StatusTooManyRequests {
+			wait.answered = time.Now()
+		}
+		if errors.Is(err, context.Canceled) || !wait.retry(ctx, err) {
+			return answer, err
+		}
+	}
+}
+
+// A transcodeWindow limits the files in progress: enough to keep all nodes busy, but within the
+// user's limits, and without copying a whole collection to the mesh.
+type transcodeWindow struct {
+	room        *semaphore.Weighted
+	least, most int64 // weight of a file
+	hasQuota    bool
+}
+
+func newTranscodeWindow(nodes []api.NodeStatus, usage api.Usage) transcodeWindow {
+	const mostFiles = 128
+	bytes, small, large := int64(2<<30), int64(8), int64(2) // two large files are in transit
+	for _, n := range nodes {
+		if n.State == "alive" && n.Slots > 0 {
+			small, large = small+2*int64(n.Slots), large+1
+		}
+	}
+	for _, held := range []api.Held{usage.Jobs, usage.Uploads} {
+		if held.Limit != nil {
+			small = min(small, max(1, *held.Limit-held.Used))
+		}
+	}
+	small = min(small, mostFiles)
+	most := bytes / min(large, small)
+	if limit := usage.Bytes.Limit; limit != nil {
+		bytes = max(1<<16, min(large*bytes, (*limit-usage.Bytes.Used)/2)) // the results need the other half
+		most = bytes
+	}
+	return transcodeWindow{semaphore.NewWeighted(bytes), bytes / small, most, usage.Bytes.Limit != nil}
+}
+
+// enter waits until there is room for a file.
+func (w transcodeWindow) enter(ctx context.Context, size int64) (leave func(), err error) {
+	weight := min(max(size, w.least), w.most)
+	return func() { w.room.Release(weight) }, w.room.Acquire(ctx, weight)
+}

@@ -1,0 +1,144 @@
+package cli
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"syscall"
+
+	"malla/blobs/files"
+	"malla/httpapi/api"
+)
+
+// checkDestination reports whether the file is finished already, or why it must not be written.
+func (f *transcodeFile) checkDestination(ctx context.Context) (finished bool, err error) {
+	if f.err != nil {
+		return false, f.err
+	}
+	f.replaces, err = os.Lstat(f.to)
+	if errors.Is(err, fs.ErrNotExist) {
+		return false, nil
+	}
+	if err != nil {
+		return false, fmt.Errorf("cannot write %s: %w", f.to, withoutPath(err))
+	}
+	record := f.records.find(f.to)
+	ours := record.Output.describes(ctx, f.to)
+	switch source, protected := f.plan.isSource(f.to); {
+	case f.replaces.Mode().Type()&^fs.ModeSymlink != 0:
+		return false, fmt.Errorf("%s exists and is not a file: choose another destination", f.to)
+	case ours && record.Recipe == f.recipe && record.Source.describes(ctx, f.from):
+		return true, nil
+	case source, protected && !ours:
+		return false, fmt.Errorf("%s is among the sources, which malla never changes: choose another destination", f.to)
+	case f.overwrite:
+		return false, nil
+	case ours:
+		return false, fmt.Errorf("%s was made from another source or with other options: add --overwrite to replace it", f.to)
+	}
+	return false, fmt.Errorf("%s exists: add --overwrite to replace it", f.to)
+}
+
+// A saveError is a failure to write a result that the mesh still has.
+type saveError struct{ error }
+
+func (e *saveError) Unwrap() error { return e.error }
+
+// save downloads a result under a temporary name, verifies it, and renames it.
+func (f *transcodeFile) save(ctx context.Context, result api.TempFile) error {
+	err := f.writeResult(ctx, result)
+	switch {
+	case err == nil, errors.Is(err, errSourceChanged), statusOf(err) != 0:
+		return err
+	case files.IsDiskFull(err):
+		return &saveError{fmt.Errorf("cannot write %s: %w: free %s there", f.to, withoutPath(err), size(result.Size))}
+	}
+	return &saveError{fmt.Errorf("cannot write %s: %w", f.to, withoutPath(err))}
+}
+
+func (f *transcodeFile) writeResult(ctx context.Context, result api.TempFile) error {
+	part, err := createPart(f.to)
+	if err != nil {
+		return err
+	}
+	defer part.Close()
+	if err = f.download(ctx, result, part); err == nil {
+		err = f.commit(ctx, result, part)
+	}
+	if err != nil {
+		os.Remove(part.Name())
+	}
+	return err
+}
+
+// createPart creates and locks the temporary file for a destination. Its name is always the same, so
+// that the next run replaces one that a crash has left.
+func createPart(destination string) (*os.File, error) {
+	dir, name := filepath.Split(destination)
+	if err := os.MkdirAll(dir+".", 0o777); err != nil {
+		return nil, err
+	}
+	path := dir + ".malla-" + digestOf(name) + ".part"
+	if old, err := files.OpenFile(path, os.O_RDWR, 0); err == nil {
+		err := files.Lock(old)
+		busy := errors.Is(err, syscall.EWOULDBLOCK) || files.IsResourceShortage(err)
+		if !busy {
+			os.Remove(path)
+		}
+		if old.Close(); busy {
+			return nil, errors.New("another malla transcode is writing it")
+		}
+	}
+	part, err := files.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o666)
+	if err == nil {
+		_ = files.Lock(part) // phones and some network drives have no locks
+	}
+	return part, err
+}
+
+func (f *transcodeFile) download(ctx context.Context, result api.TempFile, part *os.File) error {
+	h, at := sha256.New(), int64(0)
+	progress := func(at, size int64) { f.report.transferring(f.transcodePair, "downloading", at, size) }
+	_, err := persist(ctx, func() (_ any, err error) {
+		at, err = f.session.DownloadTempFile(ctx, result.ID, io.MultiWriter(part, h), at, progress)
+		return nil, err
+	})
+	if err != nil {
+		return err
+	}
+	if err := files.Sync(part); err != nil && !errors.Is(err, errors.ErrUnsupported) {
+		return err
+	}
+	return verify(api.Media{SHA256: result.SHA256}, h)
+}
+
+// commit gives a complete download its name, unless the source or the destination has changed.
+func (f *transcodeFile) commit(ctx context.Context, result api.TempFile, part *os.File) error {
+	if err := f.checkSource(ctx); err != nil {
+		return err
+	}
+	info, err := part.Stat()
+	if err != nil {
+		return err
+	}
+	if now, _ := os.Lstat(part.Name()); !os.SameFile(now, info) {
+		return errors.New("another program has removed its temporary file")
+	}
+	if now, err := os.Lstat(f.to); err == nil && (f.replaces == nil || now.Size() != f.replaces.Size() || !now.ModTime().Equal(f.replaces.ModTime())) {
+		return errors.New("another program has written it meanwhile")
+	}
+	output := digest{Size: info.Size(), Written: info.ModTime().UnixNano(), SHA256: result.SHA256}
+	if err := f.records.add(f.to, transcodeRecord{Recipe: f.recipe, Source: f.source, Output: output}); err != nil {
+		f.report.noticeOnce("The next run will not recognise finished files: " + withoutPath(err).Error())
+	}
+	if err := files.Rename(part.Name(), f.to); err != nil {
+		return err
+	}
+	_ = files.SyncDir(filepath.Dir(f.to)) // not every disk can; the source still exists
+	return nil
+}

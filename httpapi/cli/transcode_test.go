@@ -1,0 +1,323 @@
+package cli
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io/fs"
+	"maps"
+	"net/http"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"malla/httpapi/api"
+	"malla/node/nodetest"
+	"malla/node/nodetest/mount"
+	"malla/node/nodetest/simnet"
+	"malla/node/nodetest/suite"
+)
+
+// A transcodeRig is a user with a mesh and a folder. It sees the requests of their commands.
+type transcodeRig struct {
+	*shell
+	mesh     *nodetest.Mesh
+	dir      string
+	network  http.RoundTripper
+	uploaded atomic.Int64 // bytes
+	hook     func(*http.Request)
+}
+
+func withTranscodeRig(t *testing.T, nodes int, test func(*testing.T, *transcodeRig)) {
+	t.Parallel()
+	simnet.Run(t, func(t *testing.T) {
+		r := &transcodeRig{mesh: nodetest.New(t, nodes), dir: t.TempDir(), hook: func(*http.Request) {}}
+		r.shell = signUpAt(t, r.mesh.Node(0).URL())
+		r.network, r.env.HTTP = r.env.HTTP.Transport, &http.Client{Transport: r}
+		test(t, r)
+	})
+}
+
+func (r *transcodeRig) RoundTrip(req *http.Request) (*http.Response, error) {
+	if r.hook(req); strings.HasPrefix(req.URL.Path, api.FilesPath) {
+		r.uploaded.Add(req.ContentLength)
+	}
+	return r.network.RoundTrip(req)
+}
+
+// before calls do before the next request that starts with a text such as "GET /jobs/".
+func (r *transcodeRig) before(request string, do func()) {
+	once := sync.OnceFunc(do)
+	r.hook = func(req *http.Request) {
+		if strings.HasPrefix(req.Method+" "+req.URL.Path, request) {
+			once()
+		}
+	}
+}
+
+func (r *transcodeRig) at(name string) string { return filepath.Join(r.dir, name) }
+
+// songs writes a different short song under each name.
+func (r *transcodeRig) songs(names ...string) {
+	for i, name := range names {
+		lays(r.t, r.at(name), tone(0.3, float64(300+10*i)))
+	}
+}
+
+func (r *transcodeRig) contents(folder string) map[string]string {
+	r.t.Helper()
+	all := map[string]string{}
+	if err := filepath.WalkDir(r.at(folder), func(path string, e fs.DirEntry, err error) error {
+		if err != nil || !e.Type().IsRegular() {
+			return err
+		}
+		data, err := os.ReadFile(path)
+		all[filepath.ToSlash(path[len(r.at(folder))+1:])] = string(data)
+		return err
+	}); err != nil {
+		r.t.Fatal(err)
+	}
+	return all
+}
+
+func (r *transcodeRig) wantFiles(folder string, want ...string) {
+	r.t.Helper()
+	if got := slices.Sorted(maps.Keys(r.contents(folder))); !slices.Equal(got, slices.Sorted(slices.Values(want))) {
+		r.t.Errorf("%s has %q, want %q", folder, got, want)
+	}
+}
+
+func (r *transcodeRig) wantEmptyMesh() {
+	r.t.Helper()
+	var used api.Usage
+	if out := r.ok("usage", "--json"); json.Unmarshal([]byte(out), &used) != nil || used.Bytes.Used+used.Jobs.Used+used.Uploads.Used != 0 {
+		r.t.Errorf("the mesh still has something: %s", out)
+	}
+}
+
+func (r *transcodeRig) jobs() int { return strings.Count(r.ok("jobs", "--json"), `"input_file"`) }
+
+func TestTranscodeMirrorsAFolder(t *testing.T) {
+	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
+		odd := "-i $(x) 'ü'\n%s\x1b"
+		if runtime.GOOS == "linux" {
+			odd += "\xe9"
+		}
+		long := strings.Repeat("é", 125)
+		r.songs("in/A/"+odd+".wav", "in/"+long+".wav", "in/twice.aiff", "in/twice.wav")
+		lays(t, r.at("in/A/bad.mp3"), []byte("no sound"))
+		lays(t, r.at("in/cover.jpg"), []byte("picture"))
+		sources := r.contents("in")
+		for _, summary := range []string{"Converted 3 files", "Already finished: 3 files"} {
+			out, said, code := r.run("", "transcode", r.at("in"), r.at("out"), "--format", "flac")
+			for _, want := range []string{summary, "bad.mp3: ", "twice.wav: another source also becomes", "2 of 5 files failed", "not audio or video (1)"} {
+				if code != exitFailed || !strings.Contains(said, want) || strings.Contains(out+said, "\x1b") {
+					t.Errorf("got %d, %q, want %q", code, said, want)
+				}
+			}
+		}
+		r.wantFiles("out", "A/"+odd+".flac", long+".flac", "twice.flac")
+		if !strings.HasPrefix(r.contents("out")["twice.flac"], "fLaC") || !maps.Equal(sources, r.contents("in")) || r.jobs() != 3 {
+			t.Errorf("wrong result, changed sources, or not 3 jobs but %d", r.jobs())
+		}
+		r.wantEmptyMesh()
+	})
+}
+
+func TestTranscodeOverwritesOnlyOnRequest(t *testing.T) {
+	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
+		r.songs("a.wav", "a.mp3")
+		command := []string{"transcode", r.at("a.wav"), r.at("a.mp3")}
+		r.fails(exitFailed, "exists: add --overwrite", command...)
+		r.ok(append(command, "--overwrite")...)
+		r.songs("a.wav") // the same content
+		if out := r.ok(append(command, "--overwrite", "--json")...); !strings.Contains(out, `"status":"skipped"`) {
+			t.Errorf("the second run: %s", out)
+		}
+		r.fails(exitFailed, "other options", append(command, "--bitrate", "64k")...)
+		lays(t, r.at("a.wav"), tone(0.3, 999)) // with the same size and time
+		r.fails(exitFailed, "another source", command...)
+
+		r.before("GET /temp-files/", func() { lays(t, r.at("b.mp3"), []byte("mine")) })
+		r.fails(exitFailed, "written it meanwhile", "transcode", r.at("a.wav"), r.at("b.mp3"))
+		if r.wantFiles(".", "a.wav", "a.mp3", "b.mp3"); r.contents(".")["b.mp3"] != "mine" {
+			t.Error("b.mp3 was replaced")
+		}
+	})
+}
+
+func TestTranscodeNeverChangesASource(t *testing.T) {
+	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
+		r.songs("in/a.wav", "in/a.flac", "in/sub/a.flac", "far/x.flac", "links/x.aiff")
+		for link, target := range map[string]string{"alias": "in", "links/y.wav": "../far/x.flac", "same.wav": "in/a.wav"} {
+			if err := os.Symlink(target, r.at(link)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		sources := r.contents(".")
+		for _, c := range [][3]string{
+			{"in/a.wav", "in/a.wav", "wav"}, {"in/a.wav", "alias", "wav"}, {"same.wav", "in/a.wav", "wav"},
+			{"in", "alias", "flac"}, {"in", "in/sub", "flac"}, {"links", "far", "flac"},
+		} {
+			r.fails(exitFailed, "among the sources", "transcode", r.at(c[0]), r.at(c[1]), "-f", c[2], "--overwrite")
+		}
+		now := r.contents(".")
+		if delete(now, "far/y.flac"); !maps.Equal(sources, now) {
+			t.Errorf("the files have changed: %q", slices.Sorted(maps.Keys(now)))
+		}
+	})
+}
+
+func TestTranscodeIntoTheSourceFolder(t *testing.T) {
+	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
+		r.songs("one/a.wav", "two/a.wav")
+		for range 2 {
+			r.ok("transcode", r.at("one"), r.at("one/small"), "-f", "wav")
+			r.ok("transcode", r.at("two"), r.at("two"), "-f", "flac")
+		}
+		r.wantFiles(".", "one/a.wav", "one/small/a.wav", "two/a.wav", "two/a.flac")
+	})
+}
+
+func TestTranscodeRefusesMistakesBeforeTheUpload(t *testing.T) {
+	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
+		r.songs("a.wav")
+		for args, want := range map[string]string{
+			"b.xyz": "cannot write .xyz", "b": "add --format", "b.mp3 -f flac": "does not fit", "b -f xyz": "--format", "b -p xyz": "--purpose",
+			"new/b.mp3 --bitrate loud": "bitrate",
+		} {
+			words := strings.Fields(args)
+			r.fails(ExitUsage, want, append([]string{"transcode", r.at("a.wav"), r.at(words[0])}, words[1:]...)...)
+		}
+		r.fails(exitNotFound, "no such file", "transcode", r.at("none.wav"), r.at("b.mp3"))
+		r.fails(ExitUsage, "choose a folder", "transcode", r.dir, r.at("a.wav"))
+		r.fails(exitFailed, "cannot write to", "transcode", r.at("a.wav"), r.at("a.wav/b.mp3"))
+		if r.wantFiles(".", "a.wav"); r.uploaded.Load() != 0 {
+			t.Error("the file was uploaded")
+		}
+	})
+}
+
+func TestTranscodeNoticesAChangedSource(t *testing.T) {
+	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
+		for _, c := range []struct {
+			request       string
+			before, after float64 // seconds
+		}{{"POST /files/", 1, 0.5}, {"PATCH /files/", 600, 1}, {"GET /jobs/", 1, 2}, {"GET /temp-files/", 1, 1}} {
+			lays(t, r.at("a.wav"), tone(c.before, 440))
+			r.before(c.request, func() { lays(t, r.at("a.wav"), tone(c.after, 220)) })
+			r.fails(exitFailed, "changed during the conversion", "transcode", r.at("a.wav"), r.at("a.flac"))
+			r.wantFiles(".", "a.wav")
+			r.wantEmptyMesh()
+		}
+	})
+}
+
+func TestTranscodeResumes(t *testing.T) {
+	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
+		r.songs("a.wav")
+		for _, request := range []string{"GET /jobs/", "GET /temp-files/"} {
+			ctx, interrupt := context.WithCancel(t.Context())
+			r.before(request, interrupt)
+			r.env.ctx = ctx
+			r.fails(exitInterrupted, "To resume", "transcode", r.at("a.wav"), r.at("a.flac"))
+			r.wantFiles(".", "a.wav")
+		}
+		r.env.ctx = t.Context()
+		if out := r.ok("ls", "-1") + r.ok("trash"); strings.Contains(out, "a.wav") || strings.Contains(out, ".flac") {
+			t.Errorf("the library or the trash has %q", out)
+		}
+		lays(t, r.at(".malla-"+digestOf("a.flac")+".part"), []byte("left by a crash"))
+		r.ok("transcode", r.at("a.wav"), r.at("a.flac"))
+		if got, want := r.uploaded.Load(), int64(len(tone(0.3, 0))); got != want || r.jobs() != 1 {
+			t.Errorf("uploaded %d bytes for %d jobs, want %d for one", got, r.jobs(), want)
+		}
+		r.wantFiles(".", "a.wav", "a.flac")
+		r.wantEmptyMesh()
+	})
+}
+
+func TestTranscodeUsesAFileOfTheLibrary(t *testing.T) {
+	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
+		r.songs("Artist/Album/01 a.wav")
+		r.ok("transcode", r.at("Artist"), r.at("first"), "-f", "flac")
+		r.ok("put", r.at("Artist"))
+		library := r.ok("ls", "-1")
+		r.uploaded.Store(0)
+		r.ok("transcode", r.at("Artist"), r.at("second"), "-f", "flac")
+		if same := maps.Equal(r.contents("first"), r.contents("second")); !same || r.uploaded.Load() != 0 || r.ok("ls", "-1") != library {
+			t.Errorf("same result: %t, uploaded: %d, library: %q", same, r.uploaded.Load(), r.ok("ls", "-1"))
+		}
+	})
+}
+
+func TestTranscodeOntoAFullDisk(t *testing.T) {
+	disk := mount.Temp(t, "-t", "tmpfs", "-o", "size=64k", "tmpfs")
+	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
+		source := nodetest.File(t, "a.wav", tone(2, 440))
+		r.dir = disk
+		lays(t, r.at("b.wav"), []byte("old"))
+		lays(t, r.at("filler"), bytes.Repeat([]byte{1}, 48<<10))
+		r.fails(exitFailed, "no space left", "transcode", source, r.at("b.wav"), "--overwrite")
+		if r.wantFiles(".", "b.wav", "filler"); r.contents(".")["b.wav"] != "old" {
+			t.Error("the old file is lost")
+		}
+		lays(t, r.at("filler"), nil)
+		r.ok("transcode", source, r.at("b.wav"), "--overwrite")
+		if r.wantEmptyMesh(); r.jobs() != 1 {
+			t.Errorf("it was converted %d times", r.jobs())
+		}
+	})
+}
+
+func TestTranscodeAFolderThatExceedsTheQuota(t *testing.T) {
+	suite.Long(t)
+	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
+		nd := r.mesh.Node(0)
+		nd.Set(nd.Admin(), map[string]any{"limit_bytes": 16000, "limit_jobs": 3})
+		r.songs("in/1.wav", "in/2.wav", "in/3.wav", "in/4.wav", "in/5.wav")
+		r.ok("transcode", r.at("in"), r.at("out"), "-f", "wav", "--channels", "2")
+		r.wantFiles("out", "1.wav", "2.wav", "3.wav", "4.wav", "5.wav")
+		r.wantEmptyMesh()
+	})
+}
+
+func TestTranscodeOutlivesItsNode(t *testing.T) {
+	suite.Long(t)
+	for _, request := range []string{"PATCH /files/", "GET /jobs/", "GET /temp-files/", "DELETE /temp-files/"} {
+		t.Run(request, func(t *testing.T) {
+			withTranscodeRig(t, 3, func(t *testing.T, r *transcodeRig) {
+				lays(t, r.at("a.wav"), tone(600, 440))
+				var killed atomic.Bool
+				r.hook = func(req *http.Request) {
+					if strings.HasPrefix(req.Method+" "+req.URL.Path, request) && !killed.Swap(true) {
+						r.mesh.Node(0).Kill()
+					}
+				}
+				r.ok("transcode", r.at("a.wav"), r.at("a.flac"))
+				r.wantFiles(".", "a.wav", "a.flac")
+				r.wantEmptyMesh()
+			})
+		})
+	}
+}
+
+func TestTranscodeProgressShowsEachNode(t *testing.T) {
+	r := newTranscodeReport(&Env{}, false, true)
+	r.files, r.bytes = 2, 200
+	r.encoding(transcodePair{from: "in/a.mkv", size: 100}, api.Job{Progress: 50, Segments: 4, SegmentsDone: 1, Speed: 3, ETA: new(20.0), Tasks: []api.Task{
+		{Kind: "segment", State: "finished", Node: "desk"}, {Kind: "segment", State: "assigned", Node: "desk", Speed: 2},
+		{Kind: "segment", State: "assigned", Node: "laptop", Speed: 1}, {Kind: "segment", State: "waiting", Node: "dead"},
+	}})
+	got := strings.Join(strings.Fields(fmt.Sprintf("%q", r.progressLines(20*time.Second))), " ")
+	if want := `["0 of 2 files, 1:00 left" "a.mkv: 50%, 1 of 4 segments, 3.0x, 0:20 left" " desk 1 done, 1 running, 2.0x" " laptop 0 done, 1 running, 1.0x"]`; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
