@@ -22,7 +22,7 @@ import (
 // pages are those whose commands are run, in the order in which one reader goes
 // through them on one machine.
 var pages = []string{
-	"README.md", "docs/using.md", "docs/transcode.md", "docs/api.md", "docs/install.md", "docs/https.md",
+	"README.md", "docs/using.md", "docs/transcode.md", "docs/codecs.md", "docs/api.md", "docs/install.md", "docs/https.md",
 	"docs/mesh.md", "docs/settings.md", "docs/troubleshooting.md", "docs/backup.md",
 }
 

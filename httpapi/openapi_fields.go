@@ -50,7 +50,7 @@ func fieldSchemas() map[string]*openapi.Schema {
 	set(openapi.Ref("PurposeName"), "ConvertRequest.Purpose", "Purpose.Name")
 	set(openapi.Ref("ConversionOptions"), "ConvertRequest.Options", "Job.Options", "Purpose.Options")
 	set(openapi.Ref("Priority"), "ConvertRequest.Priority", "Job.Priority", "JobChange.Priority")
-	set(openapi.Enum("bitrate", "integer", "number", "choice", "time"), "FormatOption.Type", "OptionText.Type")
+	set(openapi.Enum("bitrate", "integer", "number", "choice", "time", "text"), "FormatOption.Type", "OptionText.Type")
 	set(openapi.Enum(state.Convert, state.Segment, state.Audio, state.Assembly), "Task.Kind")
 	set(openapi.Enum(state.Blocked, state.Waiting, state.Assigned, state.Finished, state.GivenUp, state.Dropped), "Task.State")
 	set(openapi.Enum(state.Errored, state.Crashed, state.Lost, state.Stalled, state.Moved), "Attempt.Cause")
@@ -132,6 +132,8 @@ func optionSchema(o OptionText, formats []Format) *openapi.Schema {
 	switch o.Type {
 	case "bitrate":
 		s.Types = []string{"string", "integer"}
+	case "text":
+		s.Type = "string"
 	case "time":
 		s.Types = []string{"string", "number"}
 	case "integer", "number":

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 
 	"malla/httpapi"
+	"malla/httpapi/api"
 	"malla/node/ffmpeg"
 	"malla/node/media"
 )
@@ -14,9 +15,9 @@ import (
 func Conversions() httpapi.Conversions {
 	all := httpapi.Conversions{Extensions: media.Extensions()}
 	for _, f := range ffmpeg.Formats() {
-		format := httpapi.Format{Name: f.Name, Kind: string(f.Kind), Text: f.Text}
-		for _, o := range f.Options {
-			format.Options = append(format.Options, httpapi.FormatOption{Name: o.Name, Type: o.Type, Default: o.Default, Min: o.Min, Max: o.Max, Values: o.Values})
+		format := httpapi.Format{Name: f.Name, Kind: string(f.Kind), Text: f.Text, Options: formatOptions(f.Options)}
+		for _, c := range f.Codecs() {
+			format.Codecs = append(format.Codecs, api.FormatCodec{Name: c.Name, Label: c.Label, Options: formatOptions(c.Options)})
 		}
 		all.Formats = append(all.Formats, format)
 	}
@@ -31,6 +32,13 @@ func Conversions() httpapi.Conversions {
 			continue // cannot happen: only numbers and strings
 		}
 		all.Purposes = append(all.Purposes, httpapi.Purpose{Name: p.Name, Kind: string(p.Kind), Format: p.Format, Options: options, Text: p.Text, Label: p.Label})
+	}
+	return all
+}
+
+func formatOptions(options []ffmpeg.Option) (all []httpapi.FormatOption) {
+	for _, o := range options {
+		all = append(all, httpapi.FormatOption{Name: o.Name, Type: o.Type, Default: o.Default, Min: o.Min, Max: o.Max, Values: o.Values})
 	}
 	return all
 }

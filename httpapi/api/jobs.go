@@ -161,6 +161,15 @@ type Format struct {
 	Kind    string         `json:"kind"` // audio or video
 	Options []FormatOption `json:"options"`
 	Text    string         `json:"text,omitempty"` // short description
+
+	Codecs []FormatCodec `json:"codecs,omitempty"` // if there is a choice; the default first
+}
+
+// FormatCodec is a codec that a format offers.
+type FormatCodec struct {
+	Name    string         `json:"name"`    // the value for video_codec or audio_codec
+	Label   string         `json:"label"`   // its common name
+	Options []FormatOption `json:"options"` // replace those of the format
 }
 
 // Purpose is a preset: a name for a format and its options.

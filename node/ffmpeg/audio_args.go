@@ -26,18 +26,20 @@ func audioTrackArgs(info media.Info, at string, sound media.Stream, s Conversion
 		args = append(args, "-b"+at, Bitrate(min(s.bitrate, a.ceiling(s.channelsOf(sound)))).String())
 	case a.encoder == flac.encoder:
 		args = append(args, "-compression_level"+at, strconv.Itoa(s.compression))
-		if s.force16Bit {
-			args = append(args, "-sample_fmt"+at, "s16")
-		}
 	case a.encoder == vorbis.encoder && s.format.Kind == media.Audio:
 		args = append(args, "-q"+at, number(s.quality))
 	}
-	if filter := strings.TrimSuffix(audioFilter(info, sound, s), ","); filter != "" {
+	args = append(args, s.bitDepthArgs(at)...)
+	if filter := strings.TrimSuffix(audioFilter(info, sound, s)+s.ditherFilter(sound), ","); filter != "" {
 		args = append(args, "-filter"+at, filter)
 	}
 	switch {
+	case s.sampleRate != 0:
+		args = append(args, "-ar"+at, strconv.Itoa(s.sampleRate))
 	case a.minBitrate == 0 && sound.SampleRate > media.MaxSampleRate: // DSD: no player supports such rates
 		args = append(args, "-ar"+at, strconv.Itoa(lowered(sound.SampleRate)))
+	case s.format.Name == opus.codec: // FFmpeg would choose the nearest rate, even a lower one
+		args = append(args, "-ar"+at, "48000")
 	case a.encoder != vorbis.encoder:
 	case s.bitrate != 0 && (sound.SampleRate < 40_000 || sound.SampleRate > 50_000):
 		args = append(args, "-ar"+at, "44100") // at which every bitrate that we ask for has a mode

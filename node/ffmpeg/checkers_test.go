@@ -23,6 +23,7 @@ type checker struct {
 var checkers = map[string]checker{
 	"flac": {program: "flac", args: []string{"--test", "--silent"}},
 	"ogg":  {program: "oggz-validate"},
+	"opus": {program: "oggz-validate"},
 	"mkv":  {"mkvmerge", []string{"-J"}, judgeMatroska},
 	"webm": {"mkvmerge", []string{"-J"}, judgeMatroska},
 	"mp3":  mediaInfo, "wav": mediaInfo, "aac": mediaInfo, "m4a": mediaInfo,

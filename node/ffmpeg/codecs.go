@@ -1,12 +1,16 @@
 package ffmpeg
 
-import "slices"
+import (
+	"slices"
+	"strconv"
+)
 
 // A VideoCodec is a video encoder and the options that it accepts.
 type VideoCodec struct {
 	Name    string   `json:"name"` // ffmpeg's name of the encoder
 	Options []Option `json:"options"`
 
+	label    string     // its common name
 	codec    string     // what ffprobe calls the result
 	audio    audioCodec // audio codec to pair with; zero: the format's
 	density  float64    // lowest plausible bits per pixel; 0: the size cannot be chosen
@@ -22,6 +26,7 @@ type audioCodec struct {
 	minBitrate  int    // bits/s; 0: it is lossless
 	maxBitrate  int    // bits/s; 0: it is lossless
 	maxChannels int    // channels
+	maxRate     int    // highest sample rate that users can choose, in Hz; 0: it has only one
 }
 
 // qualityOptions returns the options of a video encoder that accepts a quality or a bitrate.
@@ -34,27 +39,41 @@ var sizeOptions = []Option{optionNamed("video_bitrate"), optionNamed("size_mb")}
 
 // Video encoders.
 var (
-	x264  = VideoCodec{Name: "libx264", codec: "h264", Options: qualityOptions(optionNamed("crf"), optionNamed("profile"), optionNamed("encoder")), density: 0.004}
-	x265  = VideoCodec{Name: "libx265", codec: "hevc", Options: qualityOptions(optionNamed("crf"), optionNamed("encoder")), density: 0.003}
-	mpeg4 = VideoCodec{Name: "mpeg4", codec: "mpeg4", Options: sizeOptions, density: 0.02}
-	vp9   = VideoCodec{Name: "libvpx-vp9", codec: "vp9", Options: qualityOptions(optionNamed("crf").within(0, 63), optionNamed("encoder")), density: 0.004}
-	vp8   = VideoCodec{Name: "libvpx", codec: "vp8", Options: qualityOptions(optionNamed("crf").within(4, 63)), density: 0.006}
+	x264 = VideoCodec{Name: "libx264", codec: "h264", label: "H.264",
+		Options: qualityOptions(optionNamed("crf"), optionNamed("profile"), optionNamed("encoder"), optionNamed("video_bit_depth")), density: 0.004}
+	x265 = VideoCodec{Name: "libx265", codec: "hevc", label: "HEVC",
+		Options: qualityOptions(optionNamed("crf"), optionNamed("encoder"), optionNamed("video_bit_depth")), density: 0.003}
+	mpeg4 = VideoCodec{Name: "mpeg4", codec: "mpeg4", label: "MPEG-4", Options: sizeOptions, density: 0.02}
+	vp9   = VideoCodec{Name: "libvpx-vp9", codec: "vp9", label: "VP9",
+		Options: qualityOptions(optionNamed("crf").within(0, 63), optionNamed("encoder"), optionNamed("video_bit_depth")), density: 0.004}
+	vp8 = VideoCodec{Name: "libvpx", codec: "vp8", label: "VP8", Options: qualityOptions(optionNamed("crf").within(4, 63)), density: 0.006}
+
+	svtAV1 = VideoCodec{Name: "libsvtav1", codec: anyAV1, label: "AV1", Options: av1Options, density: 0.002}
+	aomAV1 = VideoCodec{Name: "libaom-av1", codec: anyAV1, label: "AV1", Options: av1Options, density: 0.002}
+
+	// To SVT-AV1, a crf of 0 means its default.
+	av1Options = qualityOptions(optionNamed("crf").within(1, 63).withDefault("32"), optionNamed("video_bit_depth"))
 
 	// FFV1 version 3 (RFC 9043) is the archival codec: lossless for every pixel format and bit
 	// depth, with a checksum in each slice. x264 at crf 0 is smaller, but lossless only for 8 bits,
 	// and hardly more widely supported.
-	ffv1 = VideoCodec{Name: "ffv1", codec: "ffv1", Options: []Option{}, audio: flac, lossless: true}
+	ffv1 = VideoCodec{Name: "ffv1", codec: "ffv1", label: "FFV1", Options: []Option{}, audio: flac, lossless: true}
 )
 
 // Audio encoders.
 var (
-	lame   = audioCodec{encoder: "libmp3lame", codec: "mp3", minBitrate: 8_000, maxBitrate: 320_000, maxChannels: 2}
-	aac    = audioCodec{encoder: "aac", codec: "aac", layouts: "mono|stereo|3.0|4.0|5.0|5.1|7.1", minBitrate: 8_000, maxBitrate: 512_000, maxChannels: 8}
-	adts   = audioCodec{encoder: "aac", codec: "aac", layouts: "mono|stereo|3.0|4.0|5.0|5.1", minBitrate: 8_000, maxBitrate: 512_000, maxChannels: 6} // the ADTS header cannot express 7.1
-	opus   = audioCodec{encoder: "libopus", codec: "opus", layouts: "mono|stereo|3.0|quad|5.0|5.1|6.1|7.1", minBitrate: 6_000, maxBitrate: 512_000, maxChannels: 8}
-	vorbis = audioCodec{encoder: "libvorbis", codec: "vorbis", layouts: "mono|stereo|3.0|quad|5.0|5.1|6.1|7.1", minBitrate: 20_000, maxBitrate: 500_000, maxChannels: 8}
-	flac   = audioCodec{encoder: "flac", codec: "flac", maxChannels: 8}
-	pcm    = audioCodec{encoder: "pcm_s16le", codec: "pcm_s16le", maxChannels: 8}
+	lame = audioCodec{encoder: "libmp3lame", codec: "mp3", minBitrate: 8_000, maxBitrate: 320_000, maxChannels: 2, maxRate: 48_000}
+	aac  = audioCodec{encoder: "aac", codec: "aac", layouts: "mono|stereo|3.0|4.0|5.0|5.1|7.1",
+		minBitrate: 8_000, maxBitrate: 512_000, maxChannels: 8, maxRate: 96_000}
+	adts = audioCodec{encoder: "aac", codec: "aac", layouts: "mono|stereo|3.0|4.0|5.0|5.1",
+		minBitrate: 8_000, maxBitrate: 512_000, maxChannels: 6, maxRate: 96_000} // the ADTS header cannot express 7.1
+	opus = audioCodec{encoder: "libopus", codec: "opus", layouts: "mono|stereo|3.0|quad|5.0|5.1|6.1|7.1",
+		minBitrate: 6_000, maxBitrate: 512_000, maxChannels: 8}
+	vorbis = audioCodec{encoder: "libvorbis", codec: "vorbis", layouts: "mono|stereo|3.0|quad|5.0|5.1|6.1|7.1",
+		minBitrate: 20_000, maxBitrate: 500_000, maxChannels: 8, maxRate: 192_000}
+	flac = audioCodec{encoder: "flac", codec: "flac", maxChannels: 8, maxRate: 192_000}
+	alac = audioCodec{encoder: "alac", codec: "alac", layouts: "mono|stereo|3.0|4.0|5.0|5.1", maxChannels: 6, maxRate: 192_000} // its 7.1 has other speakers
+	pcm  = audioCodec{encoder: "pcm_s16le", codec: "pcm_s16le", maxChannels: 8, maxRate: 192_000}
 )
 
 // encoderTable assigns a bit to each encoder that malla uses, by position. Nodes of different
@@ -65,6 +84,7 @@ var encoderTable = []string{
 	"h264_nvenc", "hevc_nvenc", "h264_qsv", "hevc_qsv", "vp9_qsv", "h264_vaapi", "hevc_vaapi", "vp9_vaapi",
 	"h264_amf", "hevc_amf", "h264_videotoolbox", "hevc_videotoolbox",
 	chromaprint, openH264, softwareH264,
+	"libsvtav1", "libaom-av1", "alac",
 }
 
 // rates maps a [Conversion.CostClass] to CPU nanoseconds per unit on one thread. It applies until
@@ -79,9 +99,13 @@ var rates = map[string]float64{
 	"libvpx-vp9 fast": 180, "libvpx-vp9 medium": 270, "libvpx-vp9 slow": 900, "libvpx-vp9 slower": 900, "libvpx-vp9 veryslow": 900,
 	"libvpx ultrafast": 60, "libvpx superfast": 60, "libvpx veryfast": 65, "libvpx faster": 145, "libvpx fast": 170,
 	"libvpx medium": 250, "libvpx slow": 300, "libvpx slower": 300, "libvpx veryslow": 300,
+	"libsvtav1 ultrafast": 45, "libsvtav1 superfast": 55, "libsvtav1 veryfast": 70, "libsvtav1 faster": 100, "libsvtav1 fast": 140,
+	"libsvtav1 medium": 240, "libsvtav1 slow": 400, "libsvtav1 slower": 1200, "libsvtav1 veryslow": 4500,
+	"libaom-av1 ultrafast": 450, "libaom-av1 superfast": 450, "libaom-av1 veryfast": 450, "libaom-av1 faster": 450, "libaom-av1 fast": 450,
+	"libaom-av1 medium": 700, "libaom-av1 slow": 1200, "libaom-av1 slower": 2000, "libaom-av1 veryslow": 4500,
 	"mpeg4": 30,
 	"ffv1":  40, "h264_hardware": 8, "hevc_hardware": 8, "vp9_hardware": 8, // decoding, mostly
-	"libmp3lame": 12e3, "aac": 15e3, "libvorbis": 12e3, "libopus": 15e3, "flac": 3e3, "pcm_s16le": 1e3,
+	"libmp3lame": 12e3, "aac": 15e3, "libvorbis": 12e3, "libopus": 15e3, "flac": 3e3, "alac": 4e3, "pcm_s16le": 1e3,
 }
 
 // flacCompression is the encoder's own default.
@@ -95,16 +119,32 @@ func (a audioCodec) at(bitrate int) audioCodec {
 // videoFormatOptions returns the audio options of a video format.
 func (a audioCodec) videoFormatOptions() []Option {
 	if a.maxBitrate == 0 {
-		return []Option{a.channels()}
+		return a.sampleOptions()
 	}
 	rate := a.bounded(optionNamed("audio_bitrate"))
-	rate.Default = unlessZero(a.bitrate, Bitrate(a.bitrate).String())
-	return []Option{rate, a.channels()}
+	return append(a.sampleOptions(), rate)
 }
 
-// bounded limits a bitrate option to the codec's range. Other options are returned unchanged.
+// sampleOptions returns the codec's options for channels, sample rate and bit depth.
+func (a audioCodec) sampleOptions() []Option {
+	list := []Option{a.channels()}
+	if rate := optionNamed("sample_rate"); a.maxRate != 0 {
+		rate.Values = rate.Values[:slices.Index(rate.Values, strconv.Itoa(a.maxRate))+1]
+		list = append(list, rate)
+	}
+	if a.maxBitrate == 0 {
+		list = append(list, optionNamed("bit_depth"))
+	}
+	return list
+}
+
+// bounded limits a bitrate option to the codec's range, and gives it the codec's default. Other
+// options are returned unchanged.
 func (a audioCodec) bounded(o Option) Option {
 	if o.Type == "bitrate" {
+		if a.bitrate != 0 {
+			o.Default = Bitrate(a.bitrate).String()
+		}
 		return o.within(float64(a.minBitrate), float64(a.maxBitrate))
 	}
 	return o

@@ -34,7 +34,13 @@ type Conversion struct {
 	copy         string  // whether compatible streams may be copied
 	mendsSound   bool    // the audio has gaps, so it is not copied
 	verbatim     bool    // audio is copied with its gaps
-	force16Bit   bool    // force 16-bit samples: the input is lossy, so more would waste space
+
+	audioCodec        string // if the format has a choice
+	videoBitDepth     int    // 0: see [Conversion.tenBit]
+	sampleRate        int    // Hz; 0: unchanged if the codec allows
+	bitDepth          int    // of lossless audio; 0: unchanged
+	audioLanguages    string // see [parseLanguages]; empty: all
+	subtitleLanguages string // likewise
 
 	broadcast     bool             // the video may change its colour matrix midway
 	segmentFilter string           // filter that drops frames outside the segment; may be empty
@@ -83,9 +89,12 @@ func resolve(format string, o Options) (Conversion, error) {
 			return Conversion{}, err
 		}
 		s.audio = f.audioCodecFor(s.video)
+		if o.VideoCodec != "" && o.VideoCodec != anyAV1 {
+			s.options.VideoCodec = s.video.Name // which nodes of every version know
+		}
 	}
 	s.bitrate = s.audio.bitrate
-	allowed := f.allowed(o.VideoCodec)
+	allowed := f.allowed(o.codec())
 	for _, row := range optionTable {
 		given := row.chosen(&o)
 		opt, ok := option(allowed, row.Name)
@@ -100,6 +109,9 @@ func resolve(format string, o Options) (Conversion, error) {
 			return Conversion{}, err
 		}
 		v.put(row.setting(&s))
+	}
+	if s.audioCodec == alac.codec {
+		s.audio = alac
 	}
 	return s, s.checkConflicts(o)
 }
@@ -119,6 +131,15 @@ func (s *Conversion) checkConflicts(o Options) error {
 	if s.profile != "" && s.profile != "high" && s.crf == 0 && o.CRF != nil {
 		return &OptionError{Field: "options.crf", Reason: "must be 1 or more for the profile " + s.profile + ", which cannot be lossless"}
 	}
+	if s.videoBitDepth == 10 && (s.profile != "" || s.encoder == hardware) {
+		return &OptionError{Field: "options.video_bit_depth", Reason: "cannot be 10 with a profile or a hardware encoder; omit one of them"}
+	}
+	if s.audioLanguages == noTracks && s.format.Kind == media.Audio {
+		return &OptionError{Field: "options.audio_languages", Reason: "cannot be none for an audio format; omit it or name a language"}
+	}
+	if s.audio.encoder == vorbis.encoder && s.sizeMB != 0 && s.sampleRate != 0 && s.sampleRate != 44_100 && s.sampleRate != 48_000 {
+		return &OptionError{Field: "options.sample_rate", Reason: "must be 44100 or 48000 for ogg with size_mb"}
+	}
 	if s.sizeMB != 0 && o.AudioBitrate == 0 {
 		s.bitrate = 0 // derived from the size later
 	}
@@ -128,4 +149,20 @@ func (s *Conversion) checkConflicts(o Options) error {
 // hasTargetRate reports whether the video has a target bitrate or size instead of a target quality.
 func (s Conversion) hasTargetRate() bool {
 	return s.format.Kind == media.Video && (s.videoBitrate != 0 || s.sizeMB != 0)
+}
+
+// Level9Field returns a field of the request that nodes below format level 9 cannot follow, or "".
+func (s Conversion) Level9Field() string {
+	switch {
+	case s.format.Name == opus.codec:
+		return "output_format"
+	case s.video.codec == anyAV1:
+		return "options.video_codec"
+	}
+	for _, row := range optionTable {
+		if row.level9 && row.chosen(&s.options) != "" {
+			return "options." + row.Name
+		}
+	}
+	return ""
 }

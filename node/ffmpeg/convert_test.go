@@ -38,7 +38,7 @@ func TestEveryFormatFromASongAndAFilm(t *testing.T) {
 				if got.Channels != src.Channels {
 					t.Errorf("channels %d, want %d", got.Channels, src.Channels)
 				}
-				if got.SampleRate != src.SampleRate && f.Name != "webm" {
+				if got.SampleRate != src.SampleRate && f.audio.codec != opus.codec {
 					t.Errorf("sample rate %d, want %d", got.SampleRate, src.SampleRate)
 				}
 				if f.Kind == media.Video {

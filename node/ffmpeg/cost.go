@@ -109,7 +109,7 @@ func units(info media.Info, s Conversion, c StreamMap) int64 {
 	case c.Film != nil && c.Copied.Film, c.Film == nil && c.Copied.Sound:
 		return 0
 	case c.Film == nil:
-		sound, _ := info.Audio()
+		sound, _ := s.mainAudio(info)
 		return millis(info, sound, s)
 	}
 	seconds := c.Film.Duration

@@ -33,7 +33,7 @@ var properties = []property{
 	{"video", "Light", ofHDR(lost(func(v media.Stream) bool { return v.Light != media.LightLevel{} }, "The HDR10 light levels were left out."))},
 	{"video", "DolbyVision", ofHDR(lost(func(v media.Stream) bool { return v.DolbyVision }, "The Dolby Vision data was left out."))},
 	{"video", "HDR10Plus", ofHDR(lost(func(v media.Stream) bool { return v.HDR10Plus }, "The HDR10+ data was left out."))},
-	{"video", "ClosedCaptions", lost(func(v media.Stream) bool { return v.ClosedCaptions }, "The closed captions were left out.")},
+	{"video", "ClosedCaptions", captionsNote},
 	{"audio", "Channels Layout", channelsNote},
 	{"audio", "SampleRate", rateNote},
 	{"audio", "Samples", samplesNote},
@@ -86,12 +86,19 @@ func ofFilm(note noteFunc) noteFunc {
 	}
 }
 
-func depthNote(_ Conversion, p streamPair) string {
+func depthNote(s Conversion, p streamPair) string {
 	in, out := p.in.Depth(), p.out.Depth()
-	if media.Text(out).Number() >= media.Text(in).Number() {
+	if s.videoBitDepth != 0 || media.Text(out).Number() >= media.Text(in).Number() {
 		return ""
 	}
 	return in + "-bit colour was reduced to " + out + "-bit."
+}
+
+func captionsNote(s Conversion, p streamPair) string {
+	if !p.in.ClosedCaptions || p.out.ClosedCaptions || s.subtitleLanguages == noTracks {
+		return ""
+	}
+	return "The closed captions were left out."
 }
 
 func colorNote(s Conversion, p streamPair) string {
@@ -147,17 +154,17 @@ func channelsNote(s Conversion, p streamPair) string {
 // layoutName matches FFmpeg's names of layouts that say where the speakers are.
 var layoutName = regexp.MustCompile(`^(\d+\.\d|quad|hexa|octa|cube|\d+ channels \()[\w.()+-]*$`)
 
-func rateNote(_ Conversion, p streamPair) string {
-	if p.in.SampleRate == p.out.SampleRate {
+func rateNote(s Conversion, p streamPair) string {
+	if p.in.SampleRate == p.out.SampleRate || s.sampleRate != 0 || s.format.Name == opus.codec { // Opus has only one rate
 		return ""
 	}
 	return fmt.Sprintf("%s was resampled from %d Hz to %d Hz.", p.name, p.in.SampleRate, p.out.SampleRate)
 }
 
 // samplesNote reports a lossless output that is less exact than its input.
-func samplesNote(_ Conversion, p streamPair) string {
+func samplesNote(s Conversion, p streamPair) string {
 	order := []string{media.Samples16, media.Samples24, media.Samples32, media.SamplesFloat}
-	if p.out.Samples == "" || slices.Index(order, p.out.Samples) >= slices.Index(order, p.in.Samples) {
+	if s.bitDepth != 0 || p.out.Samples == "" || slices.Index(order, p.out.Samples) >= slices.Index(order, p.in.Samples) {
 		return ""
 	}
 	from := p.in.Samples + "-bit"
@@ -219,8 +226,9 @@ func (c comparison) tagNotes(retag map[string]string) []string {
 	}
 	var named []string
 	count, camera := 0, keepsCamera(c.in.Info, c.to, c.kept)
+	newGain := c.to.loudness != 0 || c.to.format.Name == opus.codec // Opus has its own tags, without peaks
 	for _, name := range c.in.tags {
-		if known[name] || c.to.loudness != 0 && slices.Contains(gainTags, name) || !camera && hasCameraTags(c.in.Info) && slices.Contains(cameraTags, name) {
+		if known[name] || newGain && slices.Contains(gainTags, name) || !camera && hasCameraTags(c.in.Info) && slices.Contains(cameraTags, name) {
 			continue
 		}
 		if count++; plainTag.MatchString(name) && len(named) < mostNamed {

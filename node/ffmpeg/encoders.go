@@ -61,7 +61,7 @@ func (s Conversion) leastNeeds(info media.Info) []string {
 			names[0] = softwareH264
 		}
 	}
-	if _, ok := info.Audio(); ok && !copied.Sound {
+	if _, ok := s.mainAudio(info); ok && !copied.Sound {
 		names = append(names, s.audio.encoder)
 	}
 	return names

@@ -8,7 +8,9 @@ import "malla/node/media"
 func Excerpt(info media.Info, from, to float64) (Conversion, error) {
 	sound, _ := info.Audio()
 	s, err := resolve("flac", Options{From: micro(from), To: micro(to)})
-	s.force16Bit = sound.SampleFormat() == ""
+	if sound.SampleFormat() == "" { // the input is lossy, so more would waste space
+		s.bitDepth = 16
+	}
 	return s, err
 }
 

@@ -21,10 +21,10 @@ type Format struct {
 	muxArgs      []string        // its options
 	audio        audioCodec
 	caps         capabilities
-	codecOptions map[string][]Option // options by video codec
+	codecOptions map[string][]Option // options by the value of video_codec or audio_codec
 }
 
-// formats lists the formats and defaults of the legacy API. Their capabilities were tested with
+// formats lists the formats and their defaults. Their capabilities were tested with
 // FFmpeg 5.1: its MOV muxer drops covers, and its Ogg and FLAC muxers write no chapters.
 var formats = []Format{
 	audioFormat(Format{Name: "mp3", Type: "audio/mpeg", Text: "plays everywhere",
@@ -41,22 +41,25 @@ var formats = []Format{
 	audioFormat(Format{Name: "ogg", Type: "audio/ogg", Text: "open, Vorbis",
 		container: media.Ogg, muxer: "ogg", audio: vorbis,
 		caps: capabilities{covers: jpegAndPNG, tags: true, camera: true}}, "quality", "size_mb"),
-	audioFormat(Format{Name: "m4a", Type: "audio/mp4", Text: "AAC for phones",
+	withALAC(audioFormat(Format{Name: "m4a", Type: "audio/mp4", Text: "AAC for phones",
 		container: media.MOV, muxer: "ipod", muxArgs: fastStart, audio: aac,
-		caps: capabilities{covers: jpegAndPNG, chapters: true, tags: true}}, "bitrate", "size_mb"),
+		caps: capabilities{covers: jpegAndPNG, chapters: true, tags: true}}, "bitrate", "size_mb")),
+	audioFormat(Format{Name: "opus", Type: "audio/ogg", Text: "open, smallest",
+		container: media.Ogg, muxer: "opus", audio: opus.at(128_000),
+		caps: capabilities{covers: jpegAndPNG, tags: true, camera: true}}, "bitrate", "size_mb"),
 	videoFormat(Format{Name: "mp4", Type: "video/mp4", Text: "plays everywhere",
 		container: media.MOV, muxer: "mp4", muxArgs: fastStart, audio: aac.at(128_000),
-		caps: capabilities{texts: texts("mov_text", nil), covers: jpegAndPNG, chapters: true, tags: true, camera: true}}, x264, x265, mpeg4),
+		caps: capabilities{texts: texts("mov_text", nil), covers: jpegAndPNG, chapters: true, tags: true, camera: true}}, x264, x265, mpeg4, svtAV1, aomAV1),
 	videoFormat(Format{Name: "avi", Type: "video/x-msvideo", Text: "for old players",
 		container: media.AVI, muxer: "avi", audio: lame.at(128_000),
 		caps: capabilities{tags: true}}, mpeg4, x264),
 	videoFormat(Format{Name: "mkv", Type: "video/x-matroska", Text: "Matroska",
 		container: media.Matroska, muxer: "matroska", audio: aac,
 		caps: capabilities{texts: texts("srt", styled), bitmaps: bitmaps, files: files, covers: jpegAndPNG, chapters: true, tags: true, camera: true}},
-		x264, x265, mpeg4, vp9, vp8, ffv1),
+		x264, x265, mpeg4, vp9, vp8, ffv1, svtAV1, aomAV1),
 	videoFormat(Format{Name: "webm", Type: "video/webm", Text: "open, VP9",
 		container: media.WebM, muxer: "webm", audio: opus,
-		caps: capabilities{texts: texts("webvtt", nil), chapters: true, tags: true, camera: true}}, vp9, vp8),
+		caps: capabilities{texts: texts("webvtt", nil), chapters: true, tags: true, camera: true}}, vp9, vp8, svtAV1, aomAV1),
 	videoFormat(Format{Name: "mov", Type: "video/quicktime", Text: "QuickTime",
 		container: media.MOV, muxer: "mov", muxArgs: fastStart, audio: aac,
 		caps: capabilities{texts: texts("mov_text", nil), chapters: true, tags: true, camera: true}}, x264, x265, mpeg4),
@@ -68,11 +71,19 @@ var fastStart = []string{"-movflags", "+faststart"}
 // audioFormat completes an audio format. options names its format-specific options.
 func audioFormat(f Format, options ...string) Format {
 	f.Kind, f.caps.sounds = media.Audio, 1
-	own := []Option{f.audio.channels()}
+	own := f.audio.sampleOptions()
 	for _, name := range options {
 		own = append(own, f.audio.bounded(optionNamed(name)))
 	}
 	f.Options = f.options(VideoCodec{}, own)
+	return f
+}
+
+// withALAC adds the choice of Apple Lossless to an audio format.
+func withALAC(f Format) Format {
+	choice := optionNamed("audio_codec")
+	f.Options = f.options(VideoCodec{}, append(f.Options, choice))
+	f.codecOptions = map[string][]Option{alac.codec: f.options(VideoCodec{}, append(alac.sampleOptions(), choice))}
 	return f
 }
 
@@ -87,7 +98,13 @@ func videoFormat(f Format, codecs ...VideoCodec) Format {
 		choice.Values = append(choice.Values, c.Name)
 	}
 	for _, c := range codecs {
-		f.codecOptions[c.Name] = f.options(c, slices.Concat(c.Options, f.audioCodecFor(c).videoFormatOptions(), []Option{choice}))
+		if !slices.Contains(choice.Values, c.codec) {
+			choice.Values = append(choice.Values, c.codec)
+		}
+	}
+	for _, name := range choice.Values {
+		c, _ := f.codec(name)
+		f.codecOptions[name] = f.options(c, slices.Concat(c.Options, f.audioCodecFor(c).videoFormatOptions(), []Option{choice}))
 	}
 	f.Options = f.codecOptions[choice.Default]
 	return f
@@ -106,9 +123,9 @@ func (f Format) options(codec VideoCodec, given []Option) []Option {
 	return list
 }
 
-// allowed returns the options accepted with a video codec. An empty name means the default codec.
-func (f Format) allowed(videoCodec string) []Option {
-	if list, ok := f.codecOptions[videoCodec]; ok {
+// allowed returns the options accepted with a codec. An empty name means the default codec.
+func (f Format) allowed(codec string) []Option {
+	if list, ok := f.codecOptions[codec]; ok {
 		return list
 	}
 	return f.Options
@@ -147,14 +164,39 @@ func formatNames(kind media.MediaKind) string {
 	return strings.Join(names, ", ")
 }
 
-// codec finds a video codec of the format; the empty name is the default.
+// codec finds a video codec of the format by its own name or its encoder's. The empty name is the default.
 func (f Format) codec(name string) (VideoCodec, bool) {
 	if name == "" && len(f.VideoCodecs) > 0 {
 		return f.VideoCodecs[0], true
 	}
-	i := slices.IndexFunc(f.VideoCodecs, func(c VideoCodec) bool { return c.Name == name })
+	i := slices.IndexFunc(f.VideoCodecs, func(c VideoCodec) bool { return c.Name == name || c.codec == name })
 	if i < 0 {
 		return VideoCodec{}, false
 	}
 	return f.VideoCodecs[i], true
+}
+
+// A CodecChoice is a value of video_codec or audio_codec, with the options that then apply.
+type CodecChoice struct {
+	Name, Label string
+	Options     []Option
+}
+
+// Codecs returns one choice for each codec, the default first, or nil if there is nothing to choose.
+func (f Format) Codecs() (all []CodecChoice) {
+	offer := func(name, label string) { all = append(all, CodecChoice{name, label, f.allowed(name)}) }
+	for _, c := range f.VideoCodecs {
+		switch c.Name {
+		case aomAV1.Name:
+		case svtAV1.Name:
+			offer(anyAV1, c.label)
+		default:
+			offer(c.Name, c.label)
+		}
+	}
+	choice, _ := option(f.Options, "audio_codec")
+	for _, name := range choice.Values {
+		offer(name, strings.ToUpper(name))
+	}
+	return all
 }

@@ -25,7 +25,7 @@ func (p Params) outputGapless(written media.Gapless, copied Copying) media.Gaple
 	// FFmpeg forgets the padding in the last but one frame of an MP3, which is less than this.
 	const forgotten = 48 // samples
 	in, out := p.To.gapless, written
-	sound, _ := p.Info.Audio()
+	sound, _ := p.To.mainAudio(p.Info)
 	if in.Samples > 0 {
 		sound.Duration = in.Seconds(in.Samples)
 	}

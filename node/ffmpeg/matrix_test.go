@@ -32,7 +32,7 @@ type matrix struct {
 var fixedMatrix = map[string]string{
 	"music with a cover": "mp3", "eight channels": "flac", "no sound": "wav", "damaged tail of MP4": "aac", "several sounds": "ogg",
 	"a start far from zero": "m4a", "reordered pictures": "mp4", "AVI": "avi", "open groups": "mkv", "variable rate without reordering": "webm",
-	"an edit list that begins between keys": "mov",
+	"an edit list that begins between keys": "mov", "a live recording": "opus",
 }
 
 // Each kind of input goes to each format the way a node takes it, in pieces

@@ -31,7 +31,7 @@ func (s Conversion) MinBytes(info media.Info) int64 {
 
 // minAudioRate returns a lower bound of an audio track's bits per second.
 func (s Conversion) minAudioRate(sound media.Stream, copied bool) float64 {
-	samples := 16 * float64(sound.SampleRate*s.channelsOf(sound))
+	samples := 16 * float64(s.sampleRateOf(sound)*s.channelsOf(sound))
 	switch {
 	case copied:
 		return minRateShare * float64(sound.BitRate)

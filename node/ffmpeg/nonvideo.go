@@ -48,7 +48,7 @@ func decodersFor(info media.Info) string {
 // nonVideoArgs returns the arguments that map and encode everything but the video: audio, subtitles,
 // fonts, the cover, chapters and tags. If c.Film is set, a video stream precedes them.
 func nonVideoArgs(p Params, s Conversion, c StreamMap) []string {
-	args := audioMapArgs(p.Info, c)
+	args := audioMapArgs(p.Info, s, c)
 	if c.Copied.Sound {
 		args = append(args, "-c:a", "copy")
 	} else {
@@ -74,18 +74,19 @@ func nonVideoArgs(p Params, s Conversion, c StreamMap) []string {
 
 // audioMapArgs returns the arguments that select the audio tracks. The main track stays the default,
 // whether or not the old container marked it.
-func audioMapArgs(info media.Info, c StreamMap) []string {
+func audioMapArgs(info media.Info, s Conversion, c StreamMap) []string {
 	if len(c.Sounds) == 0 {
 		return []string{"-an"}
 	}
-	heard, _ := info.Audio()
+	heard, _ := s.mainAudio(info)
 	var args, dispositions []string
 	for i, sound := range c.Sounds {
 		args = append(args, "-map", streamSpec(sound))
 		switch at := "-disposition:a:" + strconv.Itoa(i); {
-		case len(c.Sounds) > 1 && sound == heard:
+		case (len(c.Sounds) > 1 || s.audioLanguages != "") && sound == heard:
 			dispositions = append(dispositions, at, "+default")
-		case sound.Default && sound.IsExtra() && !heard.IsExtra(): // or players would pick an audio description
+		case sound.Default && s.audioLanguages != "",
+			sound.Default && sound.IsExtra() && !heard.IsExtra(): // or players would pick an audio description
 			dispositions = append(dispositions, at, "-default")
 		}
 	}

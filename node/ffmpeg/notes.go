@@ -15,8 +15,9 @@ import (
 // well-formed language codes.
 func notes(info media.Info, s Conversion, c StreamMap) []string {
 	r, name := s.format.caps, strings.ToUpper(s.format.Name)
-	out := append(droppedProgrammes(info), joinNotes(info)...)
-	info.Streams = slices.DeleteFunc(slices.Clone(info.Streams), func(st media.Stream) bool { return st.Unused != "" && st.Unused != media.Thumbnails })
+	out := slices.Concat(droppedProgrammes(info), joinNotes(info), s.languageNotes(info))
+	info = s.withChosenTracks(info)
+	info.Streams = slices.DeleteFunc(info.Streams, func(st media.Stream) bool { return st.Unused != "" && st.Unused != media.Thumbnails })
 	out = append(out, droppedAudio(info, c, r, name)...)
 	if s.format.Kind == media.Video {
 		out = append(out, droppedVideo(info, c)...)

@@ -12,7 +12,7 @@ import (
 // An Option describes a conversion setting that a user can choose.
 type Option struct {
 	Name    string   `json:"name"`
-	Type    string   `json:"type"`             // bitrate, integer, number, time or choice
+	Type    string   `json:"type"`             // bitrate, integer, number, time, choice or text
 	Default string   `json:"default"`          // as text; empty: nothing is done unless it is chosen
 	Min     float64  `json:"min"`              // of a number; of a bitrate in bits/s; of a time in seconds
 	Max     float64  `json:"max"`              // of a number; of a bitrate in bits/s; of a time in seconds
@@ -47,6 +47,11 @@ func optionNamed(name string) Option { return row(name).Option }
 // within returns o with the given bounds.
 func (o Option) within(lo, hi float64) Option {
 	o.Min, o.Max = lo, hi
+	return o
+}
+
+func (o Option) withDefault(value string) Option {
+	o.Default = value
 	return o
 }
 
@@ -142,6 +147,12 @@ func (o Option) read(s string) (value, error) {
 			return value{n: numberIn(word), word: word}, nil
 		}
 		return value{}, &OptionError{Field: "options." + o.Name, Reason: "choose one of " + strings.Join(o.Values, ", ")}
+	}
+	if syntax := row(o.Name).syntax; o.Type == "text" {
+		if word, ok := syntax.parse(strings.ToLower(strings.TrimSpace(s))); ok {
+			return value{word: word}, nil
+		}
+		return value{}, &OptionError{Field: "options." + o.Name, Reason: "must be " + syntax.wanted}
 	}
 	n, wanted, ok := o.number(strings.TrimSpace(s))
 	switch {

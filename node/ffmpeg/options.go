@@ -1,6 +1,7 @@
 package ffmpeg
 
 import (
+	"cmp"
 	"strconv"
 
 	"malla/node/media"
@@ -30,7 +31,17 @@ type Options struct {
 	From         float64  `json:"from,omitempty"`
 	To           float64  `json:"to,omitempty"`
 	Copy         string   `json:"copy,omitempty"`
+
+	AudioCodec        string `json:"audio_codec,omitempty"`
+	VideoBitDepth     int    `json:"video_bit_depth,omitempty"`
+	SampleRate        int    `json:"sample_rate,omitempty"`
+	BitDepth          int    `json:"bit_depth,omitempty"`
+	AudioLanguages    string `json:"audio_languages,omitempty"`
+	SubtitleLanguages string `json:"subtitle_languages,omitempty"`
 }
+
+// codec returns the chosen codec on which the other options depend. No format offers both kinds.
+func (o Options) codec() string { return cmp.Or(o.VideoCodec, o.AudioCodec) }
 
 // An optionRow defines an option. Its effect is implemented where the ffmpeg arguments are built.
 type optionRow struct {
@@ -41,7 +52,17 @@ type optionRow struct {
 	unaffected Copying                       // streams that it does not affect
 	conflicts  []string                      // conflicting options
 	inRecipe   bool                          // [Conversion.recipe] writes it explicitly
+	level9     bool                          // nodes below format level 9 do not know it
+	syntax     textSyntax                    // of the type text
 }
+
+// A textSyntax says which values an option of the type text accepts.
+type textSyntax struct {
+	parse  func(string) (canonical string, ok bool)
+	wanted string // for error messages
+}
+
+var languageList = textSyntax{parseLanguages, "language codes such as en,es or eng,spa, or none"}
 
 // Values for optionRow.spares.
 var (
@@ -59,8 +80,12 @@ func lossyVideo(f Format, c VideoCodec) bool { return f.Kind == media.Video && !
 // because it determines which others apply.
 var optionTable = []optionRow{
 	{Option: Option{Name: "video_codec", Type: "choice",
-		Label: "Video codec", Example: "libx265"},
+		Label: "Video codec", Example: "hevc"},
 		choice: func(o *Options) any { return &o.VideoCodec }, setting: func(s *Conversion) any { return nil }, unaffected: both, inRecipe: true},
+	{Option: Option{Name: "audio_codec", Type: "choice", Default: "aac", Values: []string{"aac", "alac"},
+		Label: "Audio codec", Hint: "ALAC (Apple Lossless) keeps the full quality in larger files"},
+		choice: func(o *Options) any { return &o.AudioCodec }, setting: func(s *Conversion) any { return &s.audioCodec },
+		unaffected: both, inRecipe: true, level9: true},
 	{Option: Option{Name: "bitrate", Type: "bitrate", Default: "192k",
 		Label: "Bit rate", Hint: "Higher sounds better and makes larger files"},
 		choice: func(o *Options) any { return &o.Bitrate }, setting: func(s *Conversion) any { return &s.bitrate }, unaffected: videoOnly, inRecipe: true},
@@ -103,6 +128,10 @@ var optionTable = []optionRow{
 		Label: "HDR video", Hint: "HDR from new phones and cameras looks pale on other screens",
 		Meaning: map[string]string{hdrConvert: "convert to SDR", hdrKeep: "keep HDR"}},
 		choice: func(o *Options) any { return &o.HDR }, setting: func(s *Conversion) any { return &s.hdr }, appliesTo: lossyVideo, unaffected: both},
+	{Option: Option{Name: "video_bit_depth", Type: "choice", Values: []string{"8", "10"},
+		Label: "Video bit depth", Hint: "10 bits avoid banding, but few devices play them in H.264", Example: "10"},
+		choice: func(o *Options) any { return &o.VideoBitDepth }, setting: func(s *Conversion) any { return &s.videoBitDepth },
+		unaffected: audioOnly, level9: true},
 	{Option: Option{Name: "audio_bitrate", Type: "bitrate",
 		Label: "Audio bit rate", Hint: "For the audio tracks of the video", Example: "128k"},
 		choice: func(o *Options) any { return &o.AudioBitrate }, setting: func(s *Conversion) any { return &s.bitrate }, unaffected: videoOnly, inRecipe: true},
@@ -110,9 +139,26 @@ var optionTable = []optionRow{
 		Label: "Channels", Hint: "Leave as it is unless the player needs fewer", Example: "2",
 		Meaning: map[string]string{"1": "mono", "2": "stereo", "6": "5.1"}},
 		choice: func(o *Options) any { return &o.Channels }, setting: func(s *Conversion) any { return &s.channels }, unaffected: videoOnly},
+	{Option: Option{Name: "sample_rate", Type: "choice", Unit: "Hz",
+		Values: []string{"8000", "11025", "16000", "22050", "24000", "32000", "44100", "48000", "88200", "96000", "176400", "192000"},
+		Label:  "Sample rate", Hint: "Same as the original by default", Example: "44100"},
+		choice: func(o *Options) any { return &o.SampleRate }, setting: func(s *Conversion) any { return &s.sampleRate },
+		unaffected: videoOnly, level9: true},
+	{Option: Option{Name: "bit_depth", Type: "choice", Values: []string{"16", "24"},
+		Label: "Audio bit depth", Hint: "For lossless audio; CDs have 16 bits", Example: "16"},
+		choice: func(o *Options) any { return &o.BitDepth }, setting: func(s *Conversion) any { return &s.bitDepth },
+		unaffected: videoOnly, level9: true},
 	{Option: Option{Name: "loudness", Type: "number", Min: -31, Max: -9, Unit: "LUFS",
 		Label: "Loudness", Hint: "Normalises the volume (EBU R128): −16 for podcasts, −23 for broadcast", Example: "-16"},
 		choice: func(o *Options) any { return &o.Loudness }, setting: func(s *Conversion) any { return &s.loudness }, appliesTo: everyFormat, unaffected: videoOnly},
+	{Option: Option{Name: "audio_languages", Type: "text",
+		Label: "Audio languages", Hint: "The tracks to keep, such as en,es or none; the first language is the default", Example: "en,es"},
+		choice: func(o *Options) any { return &o.AudioLanguages }, setting: func(s *Conversion) any { return &s.audioLanguages },
+		appliesTo: everyFormat, unaffected: both, syntax: languageList, level9: true},
+	{Option: Option{Name: "subtitle_languages", Type: "text",
+		Label: "Subtitle languages", Hint: "The tracks to keep, such as en,es or none", Example: "en,es"},
+		choice: func(o *Options) any { return &o.SubtitleLanguages }, setting: func(s *Conversion) any { return &s.subtitleLanguages },
+		appliesTo: everyVideo, unaffected: both, syntax: languageList, level9: true},
 	{Option: Option{Name: "from", Type: "time", Max: maxTime,
 		Label: "From", Hint: "Start time, as hours:minutes:seconds or seconds", Example: "0:30"},
 		choice: func(o *Options) any { return &o.From }, setting: func(s *Conversion) any { return &s.from }, appliesTo: everyFormat},

@@ -71,7 +71,7 @@ func readOptions(format string, raw json.RawMessage) (Options, error) {
 		if !ok {
 			continue
 		}
-		opt, ok := option(f.allowed(o.VideoCodec), row.Name)
+		opt, ok := option(f.allowed(o.codec()), row.Name)
 		if !ok {
 			return Options{}, &OptionError{Field: "options." + row.Name, Reason: f.notApplicable(row.Name, o)}
 		}
@@ -110,6 +110,11 @@ func (f Format) notApplicable(name string, o Options) string {
 	for _, other := range f.VideoCodecs {
 		if _, ok := option(f.allowed(other.Name), name); ok {
 			return fmt.Sprintf("does not apply to the codec %s; omit it or choose another video_codec", codec.Name)
+		}
+	}
+	for _, other := range f.Codecs() {
+		if _, ok := option(other.Options, name); ok {
+			return "applies only with the audio_codec " + other.Name + "; omit it or choose that codec"
 		}
 	}
 	return fmt.Sprintf("does not apply to %s; %s", f.Name, f.describeOptions(f.Options))

@@ -88,7 +88,7 @@ func TestParseOptionsNamesTheFieldAndTheCure(t *testing.T) {
 		{"mp3", `{"bitrate": "` + strings.Repeat("1", 5000) + `"}`, "options: must be"},
 		{"mp3", `{"x": NaN}`, "options: must be"},
 		{"mp3", `{"speed": 2}`, "options.speed: there is no such option; mp3 takes bitrate"},
-		{"wav", `{"speed": 2}`, "options.speed: there is no such option; wav takes channels, loudness, from, to, copy"},
+		{"wav", `{"speed": 2}`, "options.speed: there is no such option; wav takes channels, sample_rate, bit_depth, loudness, audio_languages, from, to, copy"},
 		{"mp3", `{"<script>": 2}`, "options.?: there is no such option"},
 		{"mp3", `{"bitrate": "fast"}`, "options.bitrate: must be a bitrate such as 192k in 8k..320k"},
 		{"mp3", `{"bitrate": "<b>"}`, "options.bitrate: must be a bitrate"},

@@ -84,7 +84,7 @@ func runChild(ctx context.Context, c child) (outcome, error) {
 	out := &watchedWriter{to: c.stdout, stop: stop}
 	cmd := exec.CommandContext(limited, c.path, c.args...)
 	cmd.Dir = cmp.Or(c.dir, "/")
-	cmd.Env = append([]string{"PATH=/usr/local/bin:/usr/bin:/bin", "HOME=/nonexistent", "LC_ALL=C"}, c.env...)
+	cmd.Env = append([]string{"PATH=/usr/local/bin:/usr/bin:/bin", "HOME=/nonexistent", "LC_ALL=C", svtQuiet}, c.env...)
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = c.stdin, out, tail
 	if c.stderr != nil {
 		cmd.Stderr = io.MultiWriter(tail, c.stderr)

@@ -111,7 +111,7 @@ func (p Purpose) with(chosen Options) (Conversion, error) {
 	o := chosen
 	for _, row := range optionTable {
 		usual := row.chosen(&p.Options)
-		opt, taken := option(f.allowed(o.VideoCodec), row.Name)
+		opt, taken := option(f.allowed(o.codec()), row.Name)
 		if usual == "" || !taken || o.has(row.Name) || chosen.contradicts(row.Name) {
 			continue
 		}
@@ -129,5 +129,5 @@ func (o Options) contradicts(name string) bool {
 			return true
 		}
 	}
-	return name == "profile" && o.CRF != nil && *o.CRF == 0
+	return name == "profile" && (o.CRF != nil && *o.CRF == 0 || o.VideoBitDepth == 10)
 }

@@ -82,6 +82,9 @@ func (s Conversion) Check(info media.Info) error {
 	if err := s.format.fits(info); err != nil {
 		return err
 	}
+	if err := s.checkSVT(info); err != nil {
+		return err
+	}
 	_, err := s.forFile(info)
 	return err
 }

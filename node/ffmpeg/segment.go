@@ -155,7 +155,7 @@ func segmentSeekArgs(x media.Index, picture, decoded int) []string {
 // every time base; a requested frame rate; and VP8 or VP9 with a target bitrate, which count every
 // tick as a frame and would leave most bits unused.
 func keepTimestampsArgs(s Conversion, film media.Stream) []string {
-	vpx := s.video.Name == vp8.Name || s.video.Name == vp9.Name
+	vpx := s.video.Name == vp8.Name || s.video.Name == vp9.Name || s.video.Name == aomAV1.Name
 	if s.format.container == media.AVI || s.video.Name == mpeg4.Name || s.fps != 0 || vpx && s.hasTargetRate() {
 		return nil
 	}

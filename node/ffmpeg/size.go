@@ -38,16 +38,16 @@ func (s Conversion) forFile(info media.Info) (Conversion, error) {
 // fit chooses the bitrates that fill the requested size.
 func (s Conversion) fit(info media.Info, seconds float64) (Conversion, error) {
 	rate := (s.sizeMB*megabyte*(1-sizeMargin) - s.containerOverhead(info, seconds)) * 8 / seconds
-	sound, _ := info.Audio()
-	tracks := float64(len(audioTracks(info, s.format.caps)))
+	sound, _ := s.mainAudio(info)
+	tracks := float64(len(s.audioTracks(info)))
 	low, high := s.audioBitrateRange(sound)
 	if s.format.Kind == media.Audio {
-		s.bitrate = s.audio.step(min(int(rate), high), sound.SampleRate)
+		s.bitrate = s.audio.step(min(int(rate), high), s.sampleRateOf(sound))
 		return s, s.checkMinRate(rate, float64(low), info, seconds)
 	}
 	film, _ := info.Video()
 	if tracks > 0 && s.bitrate == 0 {
-		s.bitrate = s.audio.step(min(max(int(rate/8/tracks), low), high), sound.SampleRate)
+		s.bitrate = s.audio.step(min(max(int(rate/8/tracks), low), high), s.sampleRateOf(sound))
 	}
 	rate -= tracks * float64(s.bitrate)
 	least := max(leastVideoRate, s.video.density*s.pixelRate(film))
@@ -63,7 +63,7 @@ func (s Conversion) audioBitrateRange(sound media.Stream) (low, high int) {
 		high = min(high, max(96_000, 64_000*n))
 	}
 	switch {
-	case s.audio.encoder == lame.encoder && sound.SampleRate >= 32_000:
+	case s.audio.encoder == lame.encoder && s.sampleRateOf(sound) >= 32_000:
 		low = 32_000
 	case s.audio.encoder == vorbis.encoder: // its modes at 44.1 kHz
 		low, high = max(33_000, 24_000*n), min(high, 240_000*n)
@@ -124,8 +124,8 @@ func (s Conversion) containerOverhead(info media.Info, seconds float64) float64 
 	if film, ok := info.Video(); ok && s.format.Kind == media.Video {
 		count += s.rate(film) * seconds
 	}
-	for _, sound := range audioTracks(info, s.format.caps) {
-		count += float64(max(sound.SampleRate, 44_100)) / 1000 * seconds
+	for _, sound := range s.audioTracks(info) {
+		count += float64(max(s.sampleRateOf(sound), 44_100)) / 1000 * seconds
 	}
 	return 2_000 + frame*count
 }
@@ -148,7 +148,7 @@ func (s Conversion) checkMinRate(rate, least float64, info media.Info, seconds f
 // totalAudioBitrate returns the total audio bitrate of a video output.
 func (s Conversion) totalAudioBitrate(info media.Info) int {
 	if s.format.Kind == media.Video {
-		return s.bitrate * len(audioTracks(info, s.format.caps))
+		return s.bitrate * len(s.audioTracks(info))
 	}
 	return 0
 }
@@ -165,9 +165,9 @@ func (s Conversion) smaller(info media.Info, bytes int64) (Conversion, bool) {
 		s.videoBitrate = max(s.videoBitrate-less, leastVideoRate)
 		return s, s.videoBitrate > leastVideoRate
 	}
-	sound, _ := info.Audio()
+	sound, _ := s.mainAudio(info)
 	before := s.bitrate
-	s.bitrate = s.audio.step(s.bitrate-less, sound.SampleRate)
+	s.bitrate = s.audio.step(s.bitrate-less, s.sampleRateOf(sound))
 	return s, s.bitrate < before
 }
 
@@ -179,10 +179,10 @@ func (s Conversion) larger(info media.Info, bytes int64) (Conversion, bool) {
 	if s.format.Kind != media.Audio || share > 0.9 {
 		return s, false
 	}
-	sound, _ := info.Audio()
+	sound, _ := s.mainAudio(info)
 	_, high := s.audioBitrateRange(sound)
 	before := s.bitrate
-	s.bitrate = s.audio.step(min(int(float64(before)*min(0.97/share, 2)), high), sound.SampleRate)
+	s.bitrate = s.audio.step(min(int(float64(before)*min(0.97/share, 2)), high), s.sampleRateOf(sound))
 	return s, s.bitrate > before
 }
 

@@ -66,7 +66,7 @@ func (s Conversion) takesPixels(film media.Stream) bool {
 func (f Format) keepsAlpha() bool { return f.container == media.WebM || f.container == media.Matroska }
 
 func copiesAudio(info media.Info, s Conversion) bool {
-	sounds := audioTracks(info, s.format.caps)
+	sounds := s.audioTracks(info)
 	if !slices.Contains(timedAudioContainers, info.Container) || len(sounds) == 0 || s.format.container == media.AVI {
 		return false
 	}
@@ -121,7 +121,7 @@ func (s Conversion) checkCopy(in, out media.Info, copied Copying, frames int64) 
 	if len(s.mapStreams(in).Subtitles) > 0 { // the last one may end after the video
 		want = max(want, in.Duration, s.recordingEnd(in))
 	}
-	for _, sound := range audioTracks(in, s.format.caps) { // another language may last longer
+	for _, sound := range s.audioTracks(in) { // another language may last longer
 		if s.format.Kind == media.Video {
 			want = max(want, sound.Start+sound.Duration-in.StartTime())
 		}

@@ -50,14 +50,14 @@ func (s Conversion) Notes(info media.Info) []string { return notes(info, s, s.ma
 func (s Conversion) mapStreams(info media.Info) StreamMap {
 	r := s.format.caps
 	c := StreamMap{
-		Sounds:   audioTracks(info, r),
+		Sounds:   s.audioTracks(info),
 		Chapters: info.Chapters > 0 && r.chapters,
 		Copied:   s.copies(info),
 	}
 	if film, ok := info.Video(); ok && s.format.Kind == media.Video {
 		c.Film = &film
 	}
-	for _, st := range info.Streams {
+	for _, st := range s.withChosenTracks(info).Streams {
 		switch st.Type {
 		case "subtitle":
 			if encoder := r.encoderOf(st.Codec); encoder != "" && st.Unused == "" && len(c.Subtitles) < maxSubtitles {
@@ -77,10 +77,11 @@ func (s Conversion) mapStreams(info media.Info) StreamMap {
 	return c
 }
 
-// audioTracks returns the audio tracks to keep: all decodable ones if the format holds several, and
+// audioTracks returns the audio tracks to keep: all chosen ones if the format holds several, and
 // otherwise the main one.
-func audioTracks(info media.Info, r capabilities) []media.Stream {
-	heard, ok := info.Audio()
+func (s Conversion) audioTracks(info media.Info) []media.Stream {
+	r := s.format.caps
+	heard, ok := s.mainAudio(info)
 	if !ok {
 		return nil
 	}
@@ -88,7 +89,7 @@ func audioTracks(info media.Info, r capabilities) []media.Stream {
 		return []media.Stream{heard}
 	}
 	var all []media.Stream
-	for _, st := range info.Streams {
+	for _, st := range s.withChosenAudio(info).Streams {
 		if st.IsAudio() {
 			all = append(all, st)
 		}

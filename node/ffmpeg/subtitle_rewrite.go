@@ -29,7 +29,7 @@ func (s Conversion) encodesCaptions() bool {
 // captionTracks returns a subtitle track for closed captions that the video itself loses.
 func (s Conversion) captionTracks(c StreamMap) []Subtitle {
 	encoder := s.format.caps.encoderOf(media.CaptionTrack.Codec)
-	if c.Film == nil || !c.Film.ClosedCaptions || c.Copied.Film || s.encodesCaptions() || encoder == "" {
+	if c.Film == nil || !c.Film.ClosedCaptions || c.Copied.Film || s.encodesCaptions() || encoder == "" || s.subtitleLanguages == noTracks {
 		return nil
 	}
 	return []Subtitle{{Stream: media.CaptionTrack, Encoder: encoder}}

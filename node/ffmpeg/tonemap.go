@@ -160,9 +160,15 @@ func (s Conversion) toneMaps(film media.Stream) bool {
 	return s.hdr == hdrConvert && film.Color.HDR() || s.hdr == hdrKeep && film.Color.Dolby()
 }
 
-// tenBit reports whether the encoded video keeps 10 bits, without which HDR shows banding. Only
-// HEVC and VP9 players support that.
+// tenBit reports whether the encoded video has 10 bits. By default AV1 keeps them, since all its
+// players support that. HEVC and VP9 keep them for HDR, which would show banding.
 func (s Conversion) tenBit(film media.Stream) bool {
+	switch {
+	case s.videoBitDepth != 0:
+		return s.videoBitDepth == 10
+	case s.video.codec == anyAV1:
+		return film.Depth() != "8"
+	}
 	return s.hdr == hdrKeep && film.Color.HDR() && !film.Color.Dolby() && film.Depth() != "8" && s.encoder != hardware &&
 		(s.video.Name == x265.Name || s.video.Name == vp9.Name)
 }

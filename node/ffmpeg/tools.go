@@ -81,6 +81,9 @@ func Locate(ctx context.Context, ffmpeg, ffprobe string) (Tools, error) {
 	t.Free = checkSandbox(ctx, t)
 	t.env = startEnv(ctx, t.FFmpeg, t.FFprobe)
 	t.dialect, err = dialectOf(ctx, t)
+	if t.dialect.useVsync { // before 5.1, FFmpeg can set neither its quality nor its threads
+		t.Encoders = slices.DeleteFunc(t.Encoders, func(name string) bool { return name == svtAV1.Name })
+	}
 	return t, err
 }
 

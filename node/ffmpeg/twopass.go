@@ -17,9 +17,10 @@ const verboseLevel = "level+info"
 // isVerbose reports whether a child with these arguments logs more than errors.
 func isVerbose(args []string) bool { return slices.Contains(args, verboseLevel) }
 
-// twoPass reports whether the video is encoded in two passes. Hardware encoders use one.
+// twoPass reports whether the video is encoded in two passes. Hardware encoders use one. So does
+// SVT-AV1, whose passes most releases of FFmpeg do not support.
 func (s Conversion) twoPass(c StreamMap) bool {
-	return s.hasTargetRate() && s.encoder != hardware && c.Film != nil && !c.Copied.Film
+	return s.hasTargetRate() && s.encoder != hardware && s.video.Name != svtAV1.Name && c.Film != nil && !c.Copied.Film
 }
 
 // measuresLoudness reports whether the loudness or the peak is measured before encoding.

@@ -54,6 +54,8 @@ func videoArgs(p Params, s Conversion) []string {
 		if s.format.container == media.MOV {
 			args = append(args, "-tag:v:0", "hvc1") // without which Apple's players refuse it
 		}
+	case svtAV1.Name, aomAV1.Name:
+		args = append(args, s.av1Args(film, p.Threads)...)
 	case ffv1.Name:
 		args = append(args, "-level", "3", "-g", "1", "-slices", "4", "-slicecrc", "1")
 	case vp9.Name:
@@ -80,6 +82,9 @@ const untiled = 1920
 
 // rateArgs returns the rate control arguments: constant quality or a bitrate.
 func rateArgs(s Conversion) []string {
+	if s.videoBitrate != 0 && s.video.Name == svtAV1.Name { // see [Conversion.twoPass]
+		return []string{"-b:v", Bitrate(min(s.videoBitrate, svtMaxBitrate)).String()}
+	}
 	if s.videoBitrate != 0 {
 		args := []string{"-b:v", Bitrate(s.videoBitrate).String()}
 		if s.pass != 0 && s.video.Name != x265.Name {
@@ -88,11 +93,11 @@ func rateArgs(s Conversion) []string {
 		return args
 	}
 	switch s.video.Name {
-	case x264.Name, x265.Name:
+	case x264.Name, x265.Name, svtAV1.Name:
 		return []string{"-crf", strconv.Itoa(s.crf)}
 	case mpeg4.Name:
 		return []string{"-q:v", "5"}
-	case vp9.Name:
+	case vp9.Name, aomAV1.Name:
 		return []string{"-crf", strconv.Itoa(s.crf), "-b:v", "0"}
 	case vp8.Name:
 		// VP8 has no pure constant quality: crf holds below a bit rate, and

@@ -30,6 +30,9 @@ func (l *Importer) Convert(ctx context.Context, item state.Media, ask state.Conv
 	if err != nil {
 		return state.Job{}, 0, userError(err)
 	}
+	if err := l.resolveOptions(&item, c); err != nil {
+		return state.Job{}, 0, err
+	}
 	if err := l.fitEncoders(c); err != nil {
 		return state.Job{}, 0, err
 	}
@@ -123,8 +126,13 @@ func newConversion(item state.Media, ask state.Conversion) (*conversion, error) 
 			return nil, err
 		}
 	}
-	if err = c.to.Check(c.info); err != nil {
-		return nil, err
+	return c, c.describe(item)
+}
+
+// describe checks c.to against the item, and derives the recipe, the encoders and the notes.
+func (c *conversion) describe(item state.Media) error {
+	if err := c.to.Check(c.info); err != nil {
+		return err
 	}
 	c.recipe, c.needs, c.notes = c.to.Recipe(c.info), c.to.NeedBits(), c.to.Notes(c.info)
 	if !item.Content.Detailed {
@@ -133,7 +141,7 @@ func newConversion(item state.Media, ask state.Conversion) (*conversion, error) 
 	if changes := item.Changes(); changes != "" { // output with different tags cannot be reused
 		c.recipe += fmt.Sprintf(" tags=%x", sha256.Sum256([]byte(changes)))
 	}
-	return c, nil
+	return nil
 }
 
 // plan creates the tasks: either a single one, or segments plus audio and assembly. A video that

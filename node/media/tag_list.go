@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -125,6 +126,18 @@ func (t *Tags) convertOpusGain() {
 		}
 		t.Set(opus, "")
 	}
+}
+
+// withOpusGain is the reverse of [Tags.convertOpusGain]. Opus files should have no ReplayGain tags.
+func (t Tags) withOpusGain() Tags {
+	out := slices.DeleteFunc(slices.Clone(t), func(tag Tag) bool { return strings.HasPrefix(tag.Name, "replaygain_") })
+	for _, of := range []string{"track", "album"} {
+		gain, err := strconv.ParseFloat(strings.Trim(t.Get("replaygain_"+of+"_gain"), " dDbB"), 64)
+		if steps := math.Round((gain - 5) * 256); err == nil && math.Abs(steps) <= math.MaxInt16 {
+			out.Set(strings.ToUpper("r128_"+of+"_gain"), strconv.Itoa(int(steps)))
+		}
+	}
+	return out
 }
 
 // StaleTags returns FFmpeg's names of the tags in a video that describe its encoding, such as the

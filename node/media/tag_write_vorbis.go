@@ -74,25 +74,43 @@ func (w *fileReader) patchFLAC(tags Tags) []Patch {
 	return []Patch{{Span{4, at}, blocks}}
 }
 
-// patchOgg replaces the pages with the comment and setup headers of Vorbis. If their number changes,
-// it renumbers all later pages.
-func (w *fileReader) patchOgg(tags Tags) (patches []Patch) {
-	const mark, framing = "\x03vorbis", 1
-	first, ok := w.page(0)
+// oggHeadersWith reads the header packets of Vorbis or Opus, and returns those after the first with
+// other tags. It returns nil if they are damaged.
+func (w *fileReader) oggHeadersWith(stream *oggStream, tags Tags) [][]byte {
+	const vorbis, opus, framing = "\x03vorbis", "OpusTags", 1
 	in, at, n := w.vorbisComment(Ogg)
-	if !ok || in == nil || string(in.read(0, len(mark))) != mark {
+	stream.packet()
+	stream.packet()
+	switch {
+	case in == nil:
+	case string(in.read(0, len(opus))) == opus:
+		if comment := in.commentWith(at, n, tags.withOpusGain()); comment != nil {
+			return [][]byte{slices.Concat([]byte(opus), comment)}
+		}
+	case string(in.read(0, len(vorbis))) == vorbis:
+		spans, ok := stream.packet()
+		spans.from = w.from
+		comment, setup := in.commentWith(at, n, tags), (&fileReader{from: &spans, size: spans.size}).read(0, int(spans.size))
+		if ok && comment != nil && setup != nil {
+			return [][]byte{slices.Concat([]byte(vorbis), comment, []byte{framing}), setup}
+		}
+	}
+	return nil
+}
+
+// patchOgg replaces the header pages after the first. If their number changes, it renumbers all
+// later pages.
+func (w *fileReader) patchOgg(tags Tags) (patches []Patch) {
+	first, ok := w.page(0)
+	if !ok {
 		return nil
 	}
 	stream := &oggStream{file: w, page: first, at: first.body()}
-	stream.packet()
-	stream.packet()
-	spans, ok := stream.packet()
-	spans.from = w.from
-	comment, setup := in.commentWith(at, n, tags), (&fileReader{from: &spans, size: spans.size}).read(0, int(spans.size))
-	if !ok || comment == nil || setup == nil || stream.next < len(stream.page.table) {
+	headers := w.oggHeadersWith(stream, tags)
+	if headers == nil || stream.next < len(stream.page.table) {
 		return nil
 	}
-	pages, next := oggHeaderPages(first.serial, slices.Concat([]byte(mark), comment, []byte{framing}), setup)
+	pages, next := oggHeaderPages(first.serial, headers...)
 	for at := stream.at; at < w.size; next++ {
 		p, ok := w.page(at)
 		b := w.read(at, int(p.size))

@@ -85,6 +85,9 @@ func (c Cell) callFilter(arch uint32) []unix.SockFilter {
 	for call, arg := range signals {
 		steps = append(steps, skipUnless(call, 5), load(argsAt+8*uint32(arg)), skipIf(unix.BPF_JEQ, 0, 2), skipIf(unix.BPF_JEQ, harmless, 1), ret(deny), ret(pass))
 	}
+	// As root, SVT-AV1 would give itself real-time priority and starve the node.
+	steps = append(steps, skipUnless(unix.SYS_SCHED_SETSCHEDULER, 5), load(argsAt+8),
+		skipIf(unix.BPF_JEQ, unix.SCHED_FIFO, 1), skipUnless(unix.SCHED_RR, 1), ret(deny), ret(pass))
 	// Deny access to the limits of other processes.
 	steps = append(steps, skipUnless(unix.SYS_PRLIMIT64, 4), load(argsAt), skipIf(unix.BPF_JEQ, 0, 1), ret(deny), ret(pass))
 	return append(steps, ret(pass))

@@ -111,11 +111,26 @@ function showFormats() {
 
 const chosen = () => known.value.formats.find((format) => format.name === byId('convert-format').value);
 
-function showOptions() {
+// showOptions shows the options of the format and codec. typed has the values to keep, by name.
+function showOptions(typed = {}) {
   const format = chosen();
   if (!format) return;
   const usual = purpose?.format === format.name ? purpose.options ?? {} : {};
-  fields = (format.options ?? []).map((option) => makeField(option, usual[option.name]));
+  const choice = `${format.kind}_codec`;
+  const codecs = format.codecs ?? [];
+  const { options = [] } = codecs.find((codec) => codec.name === (typed[choice] ?? usual[choice])) ?? format;
+  const labels = Object.fromEntries(codecs.map((codec) => [codec.name, codec.label]));
+  const shown = (option) => (option.name === choice && codecs.length ? { ...option, values: Object.keys(labels), labels } : option);
+  fields = options.map((option) => makeField(shown(option), usual[option.name]));
+  for (const { option, input } of fields) {
+    if (option.name in typed) input.value = typed[option.name];
+    input.dispatchEvent(new Event('input'));
+    if (option.name !== choice) continue;
+    input.addEventListener('change', () => {
+      showOptions(request().options);
+      byId(input.id).focus();
+    });
+  }
   byId('convert-fields').replaceChildren(...fields.map((field) => field.el));
   setText(byId('convert-hint'), fields.length ? '' : t('convert.noOptions'));
   byId('convert-hint').hidden = fields.length > 0;

@@ -38,7 +38,7 @@ function makeSelect(option, id, fallback) {
   if (!option.default) values = ['', ...values]; // an option without a default can stay unset
   const name = (value) => {
     if (value === '') return t('convert.unset');
-    const text = valueText(option.name, value, option.type);
+    const text = option.labels?.[value] ?? valueText(option.name, value, option.type);
     return value === fallback ? t('convert.default', { value: text }) : text;
   };
   const select = h('select', { class: 'select', id, name: option.name }, ...values.map((value) => h('option', { value, text: name(value) })));
