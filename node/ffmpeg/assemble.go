@@ -40,6 +40,11 @@ func (r *Runner) join(ctx context.Context, p Params, x media.Index, j Join, prog
 	if err := j.check(x); err != nil {
 		return Report{}, err
 	}
+	if s.windowed(x) {
+		if x, j, err = r.indexWindows(ctx, p, x, j); err != nil {
+			return Report{}, err
+		}
+	}
 	list, err := j.list(x, r.tools.dialect)
 	if err != nil {
 		return Report{}, err

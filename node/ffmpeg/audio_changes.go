@@ -100,7 +100,7 @@ func (c *passes) withAudioSource(m invocation, s Conversion) invocation {
 		m.feeder = slices.Concat(decodingArgs(quietArgs("error", 1), c.p, s), feederArgs(c.streams.Sounds, c.mistimedFilter), timelineArgs(c.p, s, c.streams))
 		m.args = readFeed(m.args, c.streams.Sounds)
 	}
-	if s.fed || s.isTrimmed() && c.streams.Film == nil {
+	if s.fed || c.p.skipVideo || s.isTrimmed() && c.streams.Film == nil {
 		m.args = slices.Concat(m.args, timelineArgs(c.p, s, c.streams))
 	}
 	return m

@@ -57,7 +57,7 @@ func awkwards(t testing.TB) []awkward {
 		{name: "AVI to AVI", file: "in.avi", make: of("-c:v", "mpeg4"), like: "avi"},
 		{name: "AVI without index", file: "in.avi", make: of("-c:v", "mpeg4"), whole: "without an index",
 			spoil: func(b []byte) []byte { return b[:bytes.LastIndex(b, []byte("idx1"))] }},
-		{name: "AVI that reorders", file: "in.avi", make: of(x264...), whole: "no time"},
+		{name: "AVI that reorders", file: "in.avi", make: of(x264...)},
 		{name: "no key picture for long", file: "in.mp4", make: of(with(x264, "-g", "1000", "-sc_threshold", "0")...)},
 		{name: "interlaced", file: "in.mp4", make: of(with(x264, "-flags", "+ildct+ilme", "-x264-params", "tff=1")...)},
 		{name: "rotated", file: "in.mp4", make: copied(t, nil), spoil: turned},
@@ -74,7 +74,7 @@ func awkwards(t testing.TB) []awkward {
 			spoil: func(b []byte) []byte { return b[:len(b)*3/4] }},
 		{name: "fragments", file: "in.mp4", make: of(with(x264, "-movflags", "+frag_keyframe+empty_moov")...)},
 		{name: "a live recording", file: "in.webm", make: of("-c:v", "libvpx", "-deadline", "realtime", "-cpu-used", "8", "-live", "1")},
-		{name: "transport stream", file: "in.ts", make: of(x264...), whole: "transport stream"},
+		{name: "transport stream", file: "in.ts", make: of(x264...)},
 		{name: "every picture is a key", file: "in.mov", make: of("-c:v", "mjpeg", "-pix_fmt", "yuvj420p")},
 		{name: "music with a cover", file: "in.mp3", make: []string{"-f", "lavfi", "-i", tone, "-i", cover, "-map", "0", "-map", "1", "-c:v", "copy", "-disposition:v", "attached_pic"}, whole: "no video"},
 		{name: "music", file: "in.mp3", make: []string{"-f", "lavfi", "-i", tone}, whole: "no video"},
@@ -107,7 +107,7 @@ func TestAwkwardFilmsAreCutExactlyOrNotAtAll(t *testing.T) {
 	for _, row := range awkwards(t) {
 		t.Run(strings.ReplaceAll(row.name, " ", "_"), func(t *testing.T) {
 			t.Parallel()
-			suite.LongExcept(t, "variable_rate_with_reordering", "film_later_than_sound", "AVI_that_reorders")
+			suite.LongExcept(t, "variable_rate_with_reordering", "film_later_than_sound", "transport_stream")
 			if testing.Short() && row.whole == "" {
 				t.Skip("many encodings")
 			}

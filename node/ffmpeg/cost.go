@@ -129,7 +129,7 @@ func units(info media.Info, s Conversion, c StreamMap) int64 {
 // SegmentUnits is like [Conversion.Units] for one video segment.
 func (s Conversion) SegmentUnits(info media.Info, part media.Segment) int64 {
 	film, _ := info.Video()
-	return int64(part.To-part.From) * s.pixels(film)
+	return int64(float64(part.To-part.From)*s.framesPerInput(film)) * s.pixels(film)
 }
 
 // pixels returns the number of pixels in an output frame.

@@ -17,8 +17,15 @@ import (
 // node, the context's, or a system error.
 func (r *Runner) Index(ctx context.Context, path string, info media.Info) (media.Index, error) {
 	x, complaint, err := r.index(ctx, path, info)
-	if complaint != "" && x.Unfit == "" {
-		return media.Index{Size: x.Size, Unfit: "It is damaged."}, err
+	switch {
+	case err != nil:
+	case x.LacksTimes() && !info.IsSpliced():
+		return r.looseIndex(ctx, path, info, x)
+	case complaint != "" && x.Unfit == "":
+		if x = (media.Index{Size: x.Size, Unfit: "It is damaged."}); onlyOfDecoder(complaint, info.Main()) {
+			x, err = r.looseIndex(ctx, path, info, x)
+			x.Head = []media.Span{{To: x.Size}} // its errors would hide those that a hole causes
+		}
 	}
 	return x, err
 }
@@ -44,29 +51,13 @@ func (r *Runner) index(ctx context.Context, path string, info media.Info) (x med
 		return x, "", nil
 	}
 	var table *media.PacketTable
-	limits := r.readLimits(info.Size, Quick)
-	res, err := examine(ctx, path, limits, func() (outcome, error) {
+	lister := child{path: r.tools.FFprobe, args: packetArgs(path, info.Container, film.Index)}
+	x.Unfit, complaint, err = r.listRows(ctx, path, info.Size, lister, func() *rowWriter {
 		table = &media.PacketTable{}
-		return runChild(ctx, child{
-			path:   r.tools.FFprobe,
-			launch: r.tools.launch(),
-			args:   packetArgs(path, info.Container, film.Index),
-			stdout: &rowWriter{take: table.Take},
-			limits: limits,
-		})
+		return &rowWriter{take: table.Take}
 	})
-	switch {
-	case errors.Is(err, media.ErrTooMany):
-		x.Unfit = "It has too many pictures."
-		return x, "", nil
-	case errors.Is(err, errWall):
-		x.Unfit = "Its index takes too long to read."
-		return x, "", nil
-	case err != nil:
-		return media.Index{}, "", fmt.Errorf("index: %w", err)
-	case !res.ok:
-		x.Unfit = "Its packets cannot be read."
-		return x, "", nil
+	if err != nil || x.Unfit != "" {
+		return x, "", err
 	}
 	f, err := os.Open(path)
 	if err != nil {
@@ -76,7 +67,28 @@ func (r *Runner) index(ctx context.Context, path string, info media.Info) (x med
 	if x, err = table.Index(x, f, info.Container); err != nil {
 		return media.Index{}, "", fmt.Errorf("index: %w", err)
 	}
-	return x, openH264Lines.ReplaceAllString(res.stderr, ""), nil
+	return x, complaint, nil
+}
+
+// listRows runs a child that lists the packets of a file. Each try writes to a new result of begin.
+// If the file is to blame for a failure, unfit says so.
+func (r *Runner) listRows(ctx context.Context, path string, size int64, c child, begin func() *rowWriter) (unfit, complaint string, err error) {
+	c.launch, c.limits = r.tools.launch(), r.readLimits(size, Quick)
+	res, err := examine(ctx, path, c.limits, func() (outcome, error) {
+		c.stdout = begin()
+		return runChild(ctx, c)
+	})
+	switch {
+	case errors.Is(err, media.ErrTooMany):
+		return "It has too many pictures.", "", nil
+	case errors.Is(err, errWall):
+		return "Its index takes too long to read.", "", nil
+	case err != nil:
+		return "", "", fmt.Errorf("index: %w", err)
+	case !res.ok:
+		return "Its packets cannot be read.", "", nil
+	}
+	return "", openH264Lines.ReplaceAllString(res.stderr, ""), nil
 }
 
 // readLimits returns the limits for a child that reads a whole file. They allow for its size and
@@ -92,7 +104,7 @@ func packetArgs(path string, c media.Container, stream int) []string {
 	args := []string{"-hide_banner", "-v", "error", "-max_alloc", strconv.Itoa(maxAlloc), "-threads", "1",
 		"-print_format", "compact=nokey=1",
 		"-select_streams", strconv.Itoa(stream),
-		"-show_entries", "packet=pts,size,pos,flags:stream=r_frame_rate,time_base:format=start_time"}
+		"-show_entries", packetEntries}
 	if c == media.MOV {
 		// The sample table has all we need, so the media data may be a hole in a sparse file. A
 		// parser would report that as damage.
@@ -102,4 +114,5 @@ func packetArgs(path string, c media.Container, stream int) []string {
 	return append(args, "-i", "file:"+path)
 }
 
-const ()
+// packetEntries is what a [media.PacketTable] takes.
+const packetEntries = "packet=pts,size,pos,flags:stream=r_frame_rate,time_base:format=start_time"

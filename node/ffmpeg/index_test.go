@@ -22,7 +22,7 @@ func TestIndexSaysWhyAVideoCannotBeCut(t *testing.T) {
 		{"ffprobe complains", listed + "echo 'File ended prematurely' >&2", media.Matroska, "damaged", "", nil},
 		{"ffprobe fails halfway", listed + "exit 1", media.Matroska, "cannot be read", "cannot be read", nil},
 		{"ffprobe runs out of time", listed + "kill -XCPU $$", media.Matroska, "too long", "too long", nil},
-		{"the container has no index", listed, media.MPEGTS, "transport stream", "transport stream", nil},
+		{"the container has no index", listed, media.FLV, "Flash", "Flash", nil},
 		{"the first ffprobe is killed", listed + "if $once; then kill -KILL $$; fi", media.Matroska, "", "", nil},
 		{"the node is busy", "kill -KILL $$", media.Matroska, "", "", ErrBusy},
 	} {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"strconv"
+	"strings"
 
 	"malla/node/media"
 )
@@ -24,6 +25,11 @@ func (r *Runner) Segment(ctx context.Context, p Params, x media.Index, s media.S
 		return Report{}, err
 	}
 	p.Threads = 1
+	defer os.Remove(p.extractFile())
+	defer os.Remove(p.leadInFile())
+	if p, err = p.withExtract(x, s); err != nil {
+		return Report{}, err
+	}
 	args, err := segmentArgs(p, x, s)
 	if err != nil {
 		return Report{}, err
@@ -37,6 +43,9 @@ func (r *Runner) Segment(ctx context.Context, p Params, x media.Index, s media.S
 		defer os.RemoveAll(m.dir)
 	}
 	report, err := r.produce(ctx, m, progress)
+	if p.Info.Container.IsMPEG() {
+		report.Log = strings.Join(damageLines.FindAllString(report.Log, -1), "\n")
+	}
 	if err == nil {
 		err = r.checkSegment(ctx, p, x, s, report)
 	}
@@ -55,7 +64,7 @@ var causedByCutting = map[Kind]bool{Damaged: true, Unexpected: true, BadOutput: 
 
 // checkSegment verifies the frame count and every timestamp of an encoded segment.
 func (r *Runner) checkSegment(ctx context.Context, p Params, x media.Index, s media.Segment, report Report) error {
-	if report.Log != "" {
+	if report.Log != "" && !x.Loose {
 		return &Error{Kind: Starved, Msg: "FFmpeg reported errors in this part of the video.", Log: report.Log}
 	}
 	part, err := r.listPackets(ctx, p.Output, partOf(p).container)
@@ -63,6 +72,9 @@ func (r *Runner) checkSegment(ctx context.Context, p Params, x media.Index, s me
 		return err
 	}
 	film := part.film()
+	if p.To.windowed(x) {
+		return checkWindow(p, x, s, film)
+	}
 	if len(film.times) != s.To-s.From {
 		return &Error{Kind: Starved, Msg: fmt.Sprintf("A segment has %d frames instead of %d.", len(film.times), s.To-s.From)}
 	}
@@ -81,7 +93,7 @@ func secondsOf(x media.Index, s media.Segment) float64 {
 }
 
 func hasSegment(x media.Index, s media.Segment) bool {
-	return s.From >= 0 && s.From < s.To && s.To <= len(x.Pictures) && x.Unfit == ""
+	return s.From >= 0 && s.From < s.To && s.To <= len(x.Pictures) && x.CanSplit()
 }
 
 // A partFormat is the container of an encoded segment. It must keep exact timestamps, unlike
@@ -101,8 +113,29 @@ func partOf(p Params) partFormat {
 	return partFormat{"mp4", media.MOV}
 }
 
-// segmentArgs returns the arguments that encode a segment. They seek to its keyframe and shift the
-// timestamps so that its first frame is at 0, all in whole ticks of the input.
+// A segmentCut holds the arguments that select the frames of a segment.
+type segmentCut struct {
+	zero          int64 // the time of the index that is 0 in the filters, in microseconds
+	input, output []string
+	filter        string
+}
+
+// cutOf returns how a segment is cut. Unless it is a window of time, ffmpeg seeks to its keyframe and
+// shifts the timestamps so that its first frame is at 0, all in whole ticks of the input.
+func cutOf(p Params, x media.Index, s media.Segment) segmentCut {
+	if p.To.windowed(x) {
+		return windowCut(p, x, s)
+	}
+	return segmentCut{
+		zero:   x.Micros(s.From),
+		input:  segmentSeekArgs(x, s.From, x.Around(p.Info, s).From),
+		filter: segmentTrimFilter(x, s),
+		output: []string{fpsModeFlag, "passthrough", timeBaseFlag, x.TimeBase.String(), "-threads", "1", "-t", number(p.MaxSeconds),
+			"-frames:v", strconv.Itoa(s.To - s.From + 1)}, // one extra, to detect surplus frames
+	}
+}
+
+// segmentArgs returns the arguments that encode a segment.
 func segmentArgs(p Params, x media.Index, s media.Segment) ([]string, error) {
 	p.Threads = 1
 	p, set, err := prepare(p)
@@ -113,33 +146,38 @@ func segmentArgs(p Params, x media.Index, s media.Segment) ([]string, error) {
 		return nil, &Error{Kind: Starved, Msg: "The video has no such segment."}
 	}
 	args := append(globalArgs(1), "-threads", "1")
-	args = append(args, segmentSeekArgs(x, s.From, x.Around(p.Info, s).From)...)
+	cut := cutOf(p, x, s)
+	args = append(args, cut.input...)
 	args = append(args, p.guardArgs()...)
 	args = append(args, "-i", p.source())
 	if film, _ := p.Info.Video(); set.deinterlaceFilter(film) != "" {
 		set.segmentFilter = "settb=" + x.TimeBase.String() + "," // the deinterlacer counts in half ticks
 	}
-	set.segmentFilter += segmentTrimFilter(x, s)
+	set.segmentFilter += cut.filter
 	args = append(args, videoArgs(p, set)...)
 	if set.video.Name == x264.Name {
 		args = append(args, "-x264-params", "stitchable=1") // same headers in all segments
 	}
-	args = append(args, "-an", "-sn", "-dn", "-map_chapters", "-1",
-		fpsModeFlag, "passthrough", timeBaseFlag, x.TimeBase.String(),
-		"-threads", "1",
-		"-t", number(p.MaxSeconds),
-		"-frames:v", strconv.Itoa(s.To-s.From+1), // one extra, to detect surplus frames
-		"-fs", strconv.FormatInt(p.MaxBytes, 10))
+	args = append(args, "-an", "-sn", "-dn", "-map_chapters", "-1")
+	args = append(append(args, cut.output...), "-fs", strconv.FormatInt(p.MaxBytes, 10))
 	if part := partOf(p); part.container == media.MOV {
-		args = append(args, "-video_track_timescale", strconv.FormatInt(x.TimeBase.Den, 10))
+		scale := strconv.FormatInt(set.timeBase(x).Den, 10)
+		if args = append(args, "-video_track_timescale", scale); set.windowed(x) {
+			args = append(args, movieScaleFlag, scale)
+		}
 	}
-	return append(args, "-f", partOf(p).muxer, "file:"+p.Output), nil
+	args = append(args, "-f", partOf(p).muxer, "file:"+p.Output)
+	return append(args, leadInArgs(p, x, s)...), nil
 }
 
 // segmentSeekArgs returns the input options that seek to the keyframe at or before frame decoded, and shift
 // the timestamps so that frame picture is at 0.
 func segmentSeekArgs(x media.Index, picture, decoded int) []string {
-	first := x.Micros(picture)
+	return seekArgsFrom(x, x.Micros(picture), decoded)
+}
+
+// seekArgsFrom is like [segmentSeekArgs], but shifts the time first to 0. It is in microseconds.
+func seekArgsFrom(x media.Index, first int64, decoded int) []string {
 	args := []string{"-noaccurate_seek", "-seek_timestamp", "1"}
 	key, ok := x.KeyAt(decoded)
 	if !ok || key.Picture == 0 {

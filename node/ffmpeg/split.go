@@ -48,8 +48,8 @@ func (s Conversion) Split(info media.Info, x media.Index, rate float64, slots []
 	}
 	c := splitter{info: info, index: x, to: s, streams: s.mapStreams(info), slots: slots}
 	c.cost = costOf(info, s, c.streams, rate)
-	if n := len(x.Pictures); n > 0 && c.cost.film > 0 {
-		c.cost.film = float64(n) * float64(s.pixels(*c.streams.Film)) * rateOf(s, rate) / 1e9
+	if from, to := c.frames(); to > from && c.cost.film > 0 {
+		c.cost.film = float64(to-from) * s.framesPerInput(*c.streams.Film) * float64(s.pixels(*c.streams.Film)) * rateOf(s, rate) / 1e9
 	}
 	plan := Plan{Cost: c.cost.all()}
 	if s.format.Kind == media.Audio {
@@ -72,15 +72,30 @@ func (s Conversion) Split(info media.Info, x media.Index, rate float64, slots []
 // packets estimates the number of packets in the output.
 func (c splitter) packets() float64 {
 	const second = 50 // packets per second of typical audio
-	return float64(len(c.index.Pictures)) + second*c.info.Duration*float64(len(c.streams.Sounds))
+	from, to := c.frames()
+	return float64(to-from) + second*c.to.trimmed(c.info.Duration)*float64(len(c.streams.Sounds))
+}
+
+// frames returns the range of frames that is converted.
+func (c splitter) frames() (from, to int) {
+	t := c.to.timeline(c.info, c.index)
+	return t.from, t.to
+}
+
+// longEnough reports whether a range of frames makes a segment.
+func (c splitter) longEnough(from, to int) bool {
+	if to-from < minSegmentFrames || c.index.Loose && to-from < media.LooseMargin {
+		return false
+	}
+	return c.to.fps == 0 || secondsOf(c.index, media.Segment{From: from, To: to})*c.to.fps >= minSegmentFrames
 }
 
 // segments cuts the video into segments; see [minSegmentCost].
 func (c splitter) segments() []media.Segment {
-	all := len(c.index.Pictures)
-	each := c.cost.film / float64(all)
+	first, all := c.frames()
+	each := c.cost.film / float64(all-first)
 	var out []media.Segment
-	for from := 0; from < all; {
+	for from := first; from < all; {
 		wish := c.targetCost(each*float64(all-from)) / each
 		end := all
 		if float64(all-from) > 1.5*wish {
@@ -116,9 +131,12 @@ func (c splitter) targetCost(left float64) float64 {
 // nearby keyframe, then any frame at most lead frames after a keyframe, then the nearest keyframe.
 // The result may be the end of the video.
 func (c splitter) cut(from int, wish, lead float64) int {
-	keys, all := c.index.Keys, len(c.index.Pictures)
+	keys := c.index.Keys
+	_, all := c.frames()
 	end := from + max(minSegmentFrames, int(wish))
-	free := func(at int) bool { return at-from >= minSegmentFrames && all-at >= minSegmentFrames && c.fits(at) }
+	free := func(at int) bool {
+		return at < all && c.longEnough(from, at) && c.longEnough(at, all) && c.fitsAround(at)
+	}
 	next := sort.Search(len(keys), func(i int) bool { return keys[i].Picture >= end })
 	best := 0
 	for i := next - 1; i <= next; i++ {
@@ -144,6 +162,21 @@ func (c splitter) cut(from int, wish, lead float64) int {
 		return all
 	}
 	return best
+}
+
+// fitsAround is like [splitter.fits] for the frames that are encoded. A new frame rate is constant, and
+// a loose index places a pause only roughly.
+func (c splitter) fitsAround(picture int) bool {
+	reach := 0
+	if c.index.Loose {
+		reach = media.LooseMargin / 2
+	}
+	for at := picture - reach; at <= picture+reach && c.to.fps == 0; at++ {
+		if !c.fits(at) {
+			return false
+		}
+	}
+	return true
 }
 
 // fits reports whether decoding timestamps stay in order if segments are joined at this frame. With

@@ -43,6 +43,14 @@ func (s Conversion) WhyUnsplit(info media.Info, rate float64, slots []int) strin
 	return wholeBecause(splitter{info: info, to: s, streams: c, cost: costOf(info, s, c, rate), slots: slots}, earlyRules)
 }
 
+// WhyOlderNodesCannotSplit is like [Conversion.WhyUnsplit] for what only nodes of format level 9 can split.
+func (s Conversion) WhyOlderNodesCannotSplit(info media.Info) string {
+	if s.format.Kind == media.Video && (s.fps != 0 || s.isTrimmed() || info.Container.IsMPEG()) {
+		return inOnePiece + "It can be split once all nodes are upgraded."
+	}
+	return ""
+}
+
 func wholeBecause(c splitter, rules []func(splitter) string) string {
 	for _, rule := range rules {
 		if why := rule(c); why != "" {
@@ -63,10 +71,8 @@ var earlyRules = []func(splitter) string{
 			return "Hardware encodes the video in one piece."
 		case s.hasTargetRate():
 			return "A target size or bitrate needs two passes over the whole video."
-		case s.fps != 0:
-			return "Changing the frame rate needs the whole video."
-		case s.from != 0 || s.to != 0:
-			return "Only a part of the video is converted."
+		case c.info.IsSpliced():
+			return inOnePiece + "Its tracks change midway."
 		case len(c.streams.Sounds) == 0 && len(c.streams.Subtitles) > 0 && c.streams.Subtitles[0].isCaptions(): // they may be empty
 			return inOnePiece + "It has closed captions but no audio."
 		case s.video.Name == ffv1.Name:
@@ -75,7 +81,7 @@ var earlyRules = []func(splitter) string{
 		return ""
 	},
 	func(c splitter) string {
-		if why := c.info.Container.Uncuttable(); why != "" {
+		if why := c.info.Container.Uncuttable(); why != "" && !c.info.Container.IsMPEG() {
 			return inOnePiece + why
 		}
 		return ""
@@ -105,11 +111,17 @@ const inOnePiece = "The film is converted in one piece. "
 // indexRules are rules like [earlyRules] that need the index.
 var indexRules = []func(splitter) string{
 	func(c splitter) string {
-		if c.index.Unfit != "" {
+		if !c.index.CanSplit() {
 			return inOnePiece + c.index.Unfit
 		}
 		if len(c.index.Pictures) == 0 {
 			return "The video has no index yet."
+		}
+		if !c.longEnough(c.frames()) && c.to.windowed(c.index) {
+			return "The output has too few frames to split."
+		}
+		if len(c.index.MPEG.Jumps) > 0 && len(c.streams.Sounds) != countAudioTracks(c.info) { // see [Runner.followClock]
+			return inOnePiece + "Its clock jumps, and some audio tracks are left out."
 		}
 		return ""
 	},
@@ -120,14 +132,17 @@ var indexRules = []func(splitter) string{
 		return ""
 	},
 	func(c splitter) string {
-		if c.to.video.Name == mpeg4.Name && c.index.TimeBase.Den > maxTimeBase {
+		if c.to.video.Name == mpeg4.Name && c.to.timeBase(c.index).Den > maxTimeBase {
 			return "The video's time base is too fine for MPEG-4."
 		}
 		return ""
 	},
 	func(c splitter) string {
-		if c.to.format.container == media.AVI && !steady(c.index) {
+		if c.to.format.container == media.AVI && c.to.fps == 0 && !steady(c.index) {
 			return "AVI needs a constant frame rate, and this video's frame rate varies."
+		}
+		if c.to.format.container == media.AVI && c.to.fps == 0 && c.to.windowed(c.index) {
+			return "An AVI of this video can be split only if you choose a frame rate."
 		}
 		return ""
 	},

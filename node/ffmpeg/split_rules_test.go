@@ -63,8 +63,8 @@ func TestSplitOnlyWhatCanBeJoinedExactly(t *testing.T) {
 		change change
 		want   string
 	}{
-		{"only a start is given", mkv, to("mp4", Options{From: 1}), same, "Only a part"},
-		{"only an end is given", mkv, to("mp4", Options{To: 59}), same, "Only a part"},
+		{"only a start is given", mkv, to("mp4", Options{From: 1}), same, ""},
+		{"only an end is given", mkv, to("mp4", Options{To: 59}), same, ""},
 		{"the first frame is no keyframe", mkv, mp4, lateKey, "cut off"},
 		{"no frame is a keyframe", mkv, mp4, func(x *media.Index) { x.Keys = nil }, "cut off"},
 		{"an MP4 still has the frames before its first", media.MOV, mp4, lateKey, ""},

@@ -10,7 +10,7 @@ import (
 
 // seeks reports whether ffmpeg can seek in the container and decode every frame from there. In MPEG
 // streams it lands where reference frames are missing, so they are decoded from the start.
-func seeks(c media.Container) bool { return c != media.MPEGTS && c != media.MPEGPS }
+func seeks(c media.Container) bool { return !c.IsMPEG() }
 
 // seekArgs returns the input options that seek to the requested start. Frames between the preceding
 // keyframe and the start are decoded and dropped.

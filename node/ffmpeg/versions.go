@@ -17,6 +17,10 @@ const (
 	// inputTimeBase selects the input's time base.
 	inputTimeBase = "-1"
 
+	// movieScaleFlag is the option that sets the precision of a track's start in MP4. FFmpeg 4.4 always
+	// counts milliseconds.
+	movieScaleFlag = "-movie_timescale"
+
 	// queueSizeFlag is the option that sets how many packets a separate thread reads ahead for each of
 	// several inputs. When packets are only copied, that thread costs as much as everything else.
 	queueSizeFlag = "-thread_queue_size"
@@ -67,6 +71,9 @@ func lavfiArgs() []string {
 // translate translates args into the dialect.
 func (d dialect) translate(args []string) []string {
 	args = slices.Clone(args)
+	if at := slices.Index(args, movieScaleFlag); at >= 0 && d.useVsync {
+		args = slices.Delete(args, at, at+2)
+	}
 	for i, arg := range args {
 		if d.useVsync {
 			args[i] = strings.ReplaceAll(arg, asRGB, asRGBOld)

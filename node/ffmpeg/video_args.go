@@ -150,8 +150,8 @@ func videoFilter(film media.Stream, s Conversion) string {
 		}
 	}
 	filter += tags + s.stereoFilter(film) + s.captionsOffFilter(film) + aspect
-	if s.fps != 0 {
-		filter = "fps=" + rateText(s.fps) + "," + filter
+	if s.segmentFilter == "" { // which includes it
+		filter = s.rateFilter() + filter
 	}
 	return s.deinterlaceFilter(film) + s.segmentFilter + filter
 }

@@ -154,6 +154,9 @@ func (l *Importer) plan(ctx context.Context, item *state.Media, c *conversion) e
 	if l.cfg.Slots != nil {
 		slots = l.cfg.Slots()
 	}
+	if l.cfg.State.View().Level() < state.DurableLevel {
+		c.whole = cmp.Or(c.whole, c.to.WhyOlderNodesCannotSplit(c.info))
+	}
 	if c.whole = cmp.Or(c.to.WhyUnsplit(c.info, rate, slots), c.whole); c.whole == "" && c.to.Format().Kind == media.Video {
 		x, err := l.indexOf(ctx, item)
 		switch {

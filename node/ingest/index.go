@@ -30,7 +30,11 @@ func (l *Importer) buildIndex(ctx context.Context, s *probeFile, info media.Info
 		return media.Index{}, err
 	}
 	defer leave()
-	return l.cfg.FFmpeg.Index(ctx, s.Name(), info)
+	x, err := l.cfg.FFmpeg.Index(ctx, s.Name(), info)
+	if x.Loose && l.cfg.State.View().Level() < state.DurableLevel { // older nodes cannot read it
+		x = media.Index{Size: x.Size, Unfit: x.Unfit}
+	}
+	return x, err
 }
 
 func (l *Importer) storeIndex(ctx context.Context, x media.Index) (blobs.Blob, string, error) {
@@ -69,18 +73,26 @@ func (l *Importer) Index(ctx context.Context, item state.Media) (media.Index, er
 // errNotRecorded comes with a valid index.
 var errNotRecorded = errors.New("the index is not recorded")
 
-// indexOf reads the index of the item's video. If none was built on import, it builds one and
-// records it.
+// indexOf reads the index of the item's video. If none was built on import, or a loose one could not
+// be stored then, it builds one and records it.
 func (l *Importer) indexOf(ctx context.Context, item *state.Media) (media.Index, error) {
-	if item.Content.Index.Ref.IsZero() {
-		x, err := l.indexItem(ctx, item)
-		if err != nil {
-			return x, fmt.Errorf("make index: %w", err)
-		}
-		if err := l.recordIndex(ctx, item, x); err != nil {
-			return x, fmt.Errorf("%w: %w", errNotRecorded, err)
+	if !item.Content.Index.Ref.IsZero() {
+		x, err := l.readIndex(ctx, item)
+		if err != nil || !x.LacksTimes() || l.cfg.FFmpeg == nil || l.cfg.State.View().Level() < state.DurableLevel {
+			return x, err
 		}
 	}
+	x, err := l.indexItem(ctx, item)
+	if err != nil {
+		return x, fmt.Errorf("make index: %w", err)
+	}
+	if err := l.recordIndex(ctx, item, x); err != nil {
+		return x, fmt.Errorf("%w: %w", errNotRecorded, err)
+	}
+	return x, nil
+}
+
+func (l *Importer) readIndex(ctx context.Context, item *state.Media) (media.Index, error) {
 	r, err := l.cfg.Blobs.Open(ctx, item.Content.Index.Ref)
 	if err != nil {
 		return media.Index{}, fmt.Errorf("read index: %w", err)
@@ -112,7 +124,7 @@ func (l *Importer) recordIndex(ctx context.Context, item *state.Media, x media.I
 	if err != nil {
 		return err
 	}
-	_, err = l.cfg.Proposer.Propose(ctx, state.SetIndex{ID: item.ID, Blob: item.Content.Blob.Ref, Index: blob})
+	_, err = l.cfg.Proposer.Propose(ctx, state.SetIndex{ID: item.ID, Blob: item.Content.Blob.Ref, Index: blob, Replaces: item.Content.Index.Ref})
 	if err != nil && !errors.Is(err, state.ErrStale) {
 		return err
 	}

@@ -22,7 +22,10 @@ type Index struct {
 	Pictures  []int64  // presentation time of each displayed frame, in ticks, ascending
 	Keys      []Key    // where the video can be cut, ascending
 	Head      []Span   // bytes read when opening the file, besides its first and last MiB
-	Unfit     string   // message for users on why the video cannot be cut; empty if it can
+	Unfit     string   // message for users on why the video cannot be cut at exact frames; empty if it can
+
+	Loose bool      `json:",omitzero"` // although Unfit is set, there are Pictures and Keys, with estimated times
+	MPEG  MPEGTrack `json:",omitzero"` // of a loose index of an MPEG stream
 }
 
 // A Key is a keyframe at which a video can be cut: no later frame depends on earlier ones, and no
@@ -119,6 +122,9 @@ const (
 // Needs returns the byte ranges that encoding a segment reads, sorted and disjoint. A sparse file
 // of the full size with only these ranges encodes to the same output.
 func (x Index) Needs(s Segment) []Span {
+	if x.MPEG.ID != 0 {
+		return []Span{x.extractSpan(s)}
+	}
 	spans := append([]Span{{0, mib}, {x.Size - mib, x.Size}}, x.Head...)
 	from, to := int64(0), x.Size
 	if k, ok := x.KeyAt(s.From); ok {

@@ -9,8 +9,11 @@ import (
 	"io"
 )
 
-// indexVersion is the first byte of an encoded Index. It changes with the format.
-const indexVersion = 1
+// The first byte of an encoded Index.
+const (
+	indexVersion = 1
+	looseVersion = 2 // its [MPEGTrack] follows the keyframes; needs format level 9
+)
 
 // maxIndexBytes bounds an Index before compression.
 const maxIndexBytes = 64 << 20
@@ -44,8 +47,20 @@ func (x Index) MarshalBinary() ([]byte, error) {
 		put(int64(k.Picture-before.Picture), k.Pos-before.Pos, k.Gap-before.Gap)
 		before = k
 	}
+	version := byte(indexVersion)
+	if x.Loose {
+		version = looseVersion
+		falseJumps := int64(0)
+		if x.MPEG.FalseJumps {
+			falseJumps = 1
+		}
+		put(x.MPEG.ID, falseJumps, int64(len(x.MPEG.Jumps)))
+		for _, j := range x.MPEG.Jumps {
+			put(j.Pos, j.Shift)
+		}
+	}
 	var out bytes.Buffer
-	out.WriteByte(indexVersion)
+	out.WriteByte(version)
 	w, err := flate.NewWriter(&out, flate.BestCompression)
 	if err != nil {
 		return nil, err
@@ -72,7 +87,7 @@ func ReadIndex(r io.Reader) (Index, error) {
 // UnmarshalBinary decodes the output of [Index.MarshalBinary]. It rejects values that no real file
 // can have.
 func (x *Index) UnmarshalBinary(data []byte) error {
-	if len(data) == 0 || data[0] != indexVersion {
+	if len(data) == 0 || data[0] != indexVersion && data[0] != looseVersion {
 		return errIndex
 	}
 	r := &indexReader{from: bufio.NewReader(io.LimitReader(flate.NewReader(bytes.NewReader(data[1:])), maxIndexBytes))}
@@ -104,6 +119,12 @@ func (x *Index) UnmarshalBinary(data []byte) error {
 			return r.err
 		}
 	}
+	if y.Loose = data[0] == looseVersion; y.Loose {
+		y.MPEG.ID, y.MPEG.FalseJumps = r.number(), r.count(1) == 1
+		for range r.count(maxSpans) {
+			y.MPEG.Jumps = append(y.MPEG.Jumps, ClockJump{r.number(), r.number()})
+		}
+	}
 	if _, err := r.from.ReadByte(); r.err == nil && !errors.Is(err, io.EOF) {
 		r.err = errIndex
 	}
@@ -126,13 +147,13 @@ func (x Index) valid() bool {
 			return false
 		}
 	}
-	if x.Unfit != "" {
+	if !x.CanSplit() {
 		return len(x.Pictures) == 0
 	}
 	if !fits32(x.TimeBase) || x.Rate != (Rational{}) && !fits32(x.Rate) || len(x.Pictures) == 0 {
 		return false
 	}
-	return x.ascends()
+	return x.ascends() && x.MPEG.valid(x.Size)
 }
 
 func fits32(r Rational) bool {

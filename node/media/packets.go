@@ -87,11 +87,7 @@ func (t *PacketTable) index(x Index, lay layout) Index {
 		x.Unfit = lay.uncuttable
 		return x
 	}
-	x.Head = append(lay.head, t.probedSpans()...)
-	if lay.whole || t.scattered() {
-		x.Head = []Span{{0, x.Size}}
-	}
-	x.Head = joinSpans(x.Head, x.Size)
+	x.Head = t.head(lay, x.Size)
 	x.Pictures, x.Keys = t.cuts(lay)
 	for i, k := range x.Keys {
 		x.Keys[i].Pos = max(0, min(k.Pos, x.Size))
@@ -99,10 +95,16 @@ func (t *PacketTable) index(x Index, lay layout) Index {
 	if !x.separateEqualTimes() {
 		return Index{Size: x.Size, Unfit: "Many of its pictures have the same time."}
 	}
-	if len(x.Head) > maxSpans {
-		x.Head = []Span{{0, x.Size}}
-	}
 	return x
+}
+
+// head returns [Index.Head].
+func (t *PacketTable) head(lay layout, size int64) []Span {
+	head := joinSpans(append(lay.head, t.probedSpans()...), size)
+	if lay.whole || t.scattered() || len(head) > maxSpans {
+		return joinSpans([]Span{{0, size}}, size)
+	}
+	return head
 }
 
 // separateEqualTimes moves frames with equal timestamps one tick apart, as our filter makes FFmpeg do. Videos
@@ -134,8 +136,15 @@ func (t *PacketTable) uncuttable() string {
 	case shown == 0:
 		return "It has no pictures."
 	case t.missingPTS:
-		return "Some of its pictures have no time."
-	case !t.base.Valid() || t.base.compare(minTimeBase) < 0:
+		return unfitTimeless
+	}
+	return t.uncuttableBase()
+}
+
+const unfitTimeless = "Some of its pictures have no time."
+
+func (t *PacketTable) uncuttableBase() string {
+	if !t.base.Valid() || t.base.compare(minTimeBase) < 0 {
 		return "It counts time in too fine a unit."
 	}
 	return ""

@@ -122,20 +122,8 @@ func (s *scanner) programPacket(b []byte) (length int) {
 	} else if id < firstAudio || id > lastVideo {
 		id = 0
 	}
-	stamps, flags := b[9:], b[7]>>6
-	if b[6]>>6 != 2 { // MPEG-1: stuffing and the buffer size come first
-		const mostStuffing = 16
-		stamps = b[6:]
-		for n := 0; n < mostStuffing && stamps[0] == 0xff; n++ {
-			stamps = stamps[1:]
-		}
-		if stamps[0]>>6 == 1 {
-			stamps = stamps[2:]
-		}
-		flags = stamps[0] >> 4
-	}
-	if id != 0 && flags>>1 == 1 {
-		s.advance(s.track(id), readStamp(stamps[5*(flags&1):]))
+	if _, dts := programStamps(b); id != 0 && dts != nil {
+		s.advance(s.track(id), readStamp(dts))
 	}
 	return 6 + int(binary.BigEndian.Uint16(b[4:]))
 }

@@ -41,7 +41,9 @@ func (s *plans) of(ctx context.Context, item state.Media) (plan, error) {
 	x, bytes := media.Index{}, item.Content.Blob
 	if _, ok := info.Video(); ok {
 		var err error
-		if x, err = s.index(ctx, item); err != nil {
+		if info.Container.IsMPEG() { // its index takes long to build, and serves only conversions
+			x.Unfit = info.Container.Uncuttable()
+		} else if x, err = s.index(ctx, item); err != nil {
 			return plan{}, err
 		}
 	}

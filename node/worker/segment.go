@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 
 	"malla/blobs"
 	"malla/node/ffmpeg"
@@ -42,20 +43,22 @@ var errHole = errors.New("bytes outside the range were read")
 // anything else was read, the error is errHole.
 func (w *Worker) fromPart(ctx context.Context, t *taskRun, index media.Index, seg media.Segment) (ffmpeg.Report, string, error) {
 	blob := t.job.Input.Content.Blob
-	if blobs.ChunkCount(blob.Size) == 1 {
-		in, err := w.input(ctx, t, "in") // only links the single chunk, which is fetched in full anyway
+	needs := index.Needs(t.to.Decoded(t.info, index, seg))
+	if blobs.ChunkCount(blob.Size) == 1 || index.Loose && slices.Contains(needs, media.Span{To: blob.Size}) {
+		in, err := w.input(ctx, t, "in") // only links chunks that are fetched in full anyway
 		if err != nil {
 			return ffmpeg.Report{}, "", err
 		}
 		return w.encode(ctx, t, index, seg, in...)
 	}
-	in, err := w.part(ctx, t, filepath.Join(t.dir, "part"), index.Needs(index.Around(t.info, seg)))
+	in, err := w.part(ctx, t, filepath.Join(t.dir, "part"), needs)
 	if err != nil {
 		return ffmpeg.Report{}, "", fmt.Errorf("read input %s: %w", blob.Ref.Short(), err)
 	}
 	defer in.Close()
 	report, out, err := w.encode(ctx, t, index, seg, in.Name())
-	if ctx.Err() == nil && (err != nil || in.Sought()) {
+	// FFmpeg reads only an extract of an MPEG stream. With another loose index, errors are just logged.
+	if ctx.Err() == nil && !t.info.Container.IsMPEG() && (err != nil || in.Sought() || index.Loose && report.Log != "") {
 		return report, out, errors.Join(errHole, err)
 	}
 	return report, out, err

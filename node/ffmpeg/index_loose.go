@@ -1,0 +1,75 @@
+package ffmpeg
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"malla/node/media"
+)
+
+// looseIndex builds the loose index of a video whose exact index is unfit.
+func (r *Runner) looseIndex(ctx context.Context, path string, info media.Info, exact media.Index) (media.Index, error) {
+	var table *media.LooseTable
+	args := packetArgs(path, info.Container, info.Main().Index)
+	args[slices.Index(args, packetEntries)] = "packet=pts,dts,size,pos,flags:stream=id,r_frame_rate,time_base:format=start_time"
+	unfit, _, err := r.listRows(ctx, path, info.Size, child{path: r.tools.FFprobe, args: args}, func() *rowWriter {
+		table = &media.LooseTable{}
+		return &rowWriter{take: table.Take}
+	})
+	p := Params{Input: path, Info: info}
+	if err == nil && unfit == "" && info.Container.IsMPEG() {
+		if err = r.scanInput(ctx, &p); err == nil && table.MayJump() {
+			unfit, err = r.followClock(ctx, p, table)
+		}
+	}
+	if err != nil || unfit != "" {
+		return media.Index{Size: info.Size, Unfit: unfit}, err
+	}
+	f, err := os.Open(path)
+	if err != nil {
+		return media.Index{}, fmt.Errorf("index: %w", err)
+	}
+	defer f.Close()
+	x, err := table.Index(media.Index{Size: info.Size, Unfit: exact.Unfit}, f, info)
+	x.MPEG.FalseJumps = x.Loose && p.scan.FalseJumps
+	return x, err
+}
+
+// followClock asks FFmpeg how it bridges the jumps of an MPEG stream's clock. That depends on the
+// audio, so it reads the same tracks as a conversion.
+func (r *Runner) followClock(ctx context.Context, p Params, table *media.LooseTable) (unfit string, err error) {
+	args := slices.Concat(quietArgs("error", 1), p.discontinuityArgs(), p.guardArgs(), []string{"-i", p.source(), "-map", streamSpec(p.Info.Main())})
+	for _, s := range p.Info.Streams {
+		if s.IsAudio() {
+			args = append(args, "-map", streamSpec(s))
+		}
+	}
+	args = append(args, "-c", "copy", "-copyinkf", "-f", "framecrc", "pipe:1")
+	var times []string
+	unfit, _, err = r.listRows(ctx, p.Input, p.Info.Size, child{path: r.tools.FFmpeg, args: args}, func() *rowWriter {
+		times = nil
+		return &rowWriter{take: func(row []string) error {
+			if f := strings.SplitN(row[0], ",", 3); len(f) == 3 && f[0] == "0" {
+				times = append(times, strings.Clone(f[1]))
+			}
+			return nil
+		}}
+	})
+	for _, dts := range times {
+		table.Retime(dts)
+	}
+	return unfit, err
+}
+
+// onlyOfDecoder reports whether all errors in a log are about frames, and none about the container.
+func onlyOfDecoder(log string, film media.Stream) bool {
+	for line := range strings.Lines(log) {
+		if !strings.HasPrefix(line, "["+film.Codec+" @") && !strings.Contains(line, "Last message repeated") {
+			return false
+		}
+	}
+	return true
+}

@@ -1,0 +1,115 @@
+package ffmpeg
+
+import (
+	"bytes"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"malla/node/media"
+	"malla/node/nodetest/suite"
+)
+
+// blinking makes six seconds of a film in which neighbouring frames differ in brightness.
+func blinking(t *testing.T, name, args string) []byte {
+	const source = "-f lavfi -i testsrc2=size=96x64:rate=25:duration=6,hue=b=mod(n*3\\,7)-3 -f lavfi -i sine=330:b=4:r=48000:d=6 -pix_fmt yuv420p -threads 1 "
+	return readFile(t, makeMedia(t, name, strings.Fields(source+args)...))
+}
+
+// checkSplitEqualsWhole compares the frames, their times and the sound of both ways to convert.
+func checkSplitEqualsWhole(t *testing.T, in, format string, o Options) {
+	r := newRunner(t, Limits{})
+	if o.Copy = copyNever; o.VideoCodec != mpeg4.Name {
+		o.Preset = "superfast"
+	}
+	p := Params{Input: in, Info: probe(t, r, in), To: to(format, o), Threads: 1}
+	var x media.Index
+	if stored, err := index(t, r, in, p.Info).MarshalBinary(); err != nil || x.UnmarshalBinary(stored) != nil {
+		t.Fatalf("got an index that cannot be stored: %v", err)
+	}
+	plan, err := p.To.Split(p.Info, x, 100e9/float64(p.To.Units(p.Info)), []int{1, 1})
+	if err != nil || len(plan.Segments) < 2 {
+		t.Fatalf("got %+v, %v, want segments", plan, err)
+	}
+	joined, err := encodeInPieces(t, r, p, x, plan.Segments)
+	if err != nil {
+		t.Fatalf("%v: %v", plan.Segments, err)
+	}
+	p.Output = filepath.Join(t.TempDir(), "whole."+format)
+	if _, err := r.Convert(t.Context(), p, nil); err != nil {
+		t.Fatal(err)
+	}
+	sameFilm(t, r, p.Output, joined)
+	if _, ok := p.Info.Audio(); ok && !bytes.Equal(decodedSound(t, p.Output), decodedSound(t, joined)) {
+		t.Error("got another sound than in one piece")
+	}
+}
+
+func TestWindowsEqualTheWhole(t *testing.T) {
+	suite.Long(t)
+	const (
+		mpeg2  = "-c:v mpeg2video -g 12 -bf 2 -q:v 3 -sc_threshold 1000000000 "
+		h264   = "-c:v libx264 -preset veryfast -g 20 -sc_threshold 0 "
+		open   = h264 + "-x264-params open-gop=1:b-adapt=0 "
+		fields = "-flags +ildct+ilme -top 1 "
+	)
+	midway := func(b []byte) []byte { return b[len(b)/9:] }
+	twice := func(b []byte) []byte { return slices.Concat(b, b) }
+	cutOut := func(b []byte) []byte { return slices.Concat(b[:len(b)/188*4/5*188], b[len(b)/188/7*188:]) }
+	damaged := func(b []byte) []byte {
+		for _, at := range []int{len(b) / 188 * 3 / 4, len(b) / 188 / 2, len(b) / 188 / 3} {
+			b = slices.Delete(b, at*188, (at+9)*188)
+		}
+		return b
+	}
+	unstamped := func(b []byte) []byte { // two of three frames
+		for n, rest := 0, b; bytes.Contains(rest, []byte{0, 0, 1, 0xe0}); n++ {
+			if _, rest, _ = bytes.Cut(rest, []byte{0, 0, 1, 0xe0}); n%3 != 0 {
+				rest[3] = 0
+				copy(rest[5:], bytes.Repeat([]byte{0xff}, int(rest[4])))
+			}
+		}
+		return b
+	}
+	part := Options{From: 1.23, To: 4.9}
+	for _, row := range []struct {
+		name, file, args string
+		change           func([]byte) []byte
+		format           string
+		options          Options
+	}{
+		{"interlaced MPEG-2 starts midway", "a.ts", mpeg2 + fields, midway, "mp4", Options{}},
+		{"open H.264 starts midway", "a.ts", open + fields, midway, "mkv", Options{}},
+		{"HEVC", "a.ts", "-c:v libx265 -preset ultrafast -x265-params keyint=20:log-level=error", midway, "mp4", Options{}},
+		{"late sound comes first on a disc", "a.m2ts", h264 + "-map 1 -map 0 -c:a ac3 -af asetpts=PTS+0.7/TB", nil, "mp4", Options{}},
+		{"no sound", "a.ts", mpeg2 + "-an", midway, "mkv", Options{}},
+		{"the clock wraps", "a.ts", mpeg2 + "-output_ts_offset 95439", nil, "mp4", Options{}},
+		{"the clock restarts", "a.ts", open, twice, "mp4", Options{}},
+		{"the clock jumps between keyframes", "a.ts", mpeg2, cutOut, "mkv", Options{}},
+		{"MPEG-2 is damaged", "a.ts", mpeg2, damaged, "mp4", Options{}},
+		{"H.264 is damaged", "a.ts", open, damaged, "mp4", Options{}},
+		{"timestamps are missing", "a.ts", mpeg2, unstamped, "mp4", Options{}},
+		{"MPEG-1", "a.mpg", "-bf 2 -q:v 3", nil, "mp4", Options{}},
+		{"the clock of a DVD restarts", "a.vob", mpeg2 + "-c:a ac3", twice, "mkv", Options{}},
+		{"an AVI reorders", "a.avi", "-c:v mpeg4 -bf 2 -q:v 3", nil, "mp4", Options{}},
+		{"trimmed", "a.ts", mpeg2, midway, "mp4", part},
+		{"trimmed", "a.mp4", h264, nil, "mp4", part},
+		{"trimmed", "a.mkv", h264, nil, "webm", Options{From: 1.23, VideoCodec: vp8.Name}},
+		{"slower", "a.mkv", h264, nil, "mp4", Options{FPS: 12.5}},
+		{"slower", "a.mp4", h264, nil, "avi", Options{FPS: 10, VideoCodec: mpeg4.Name}},
+		{"faster", "a.ts", mpeg2 + fields, midway, "mp4", Options{FPS: 29.97}},
+		{"faster and trimmed", "a.mp4", h264, nil, "mkv", Options{FPS: 60, From: 1.21, To: 4.9}},
+		{"slower and trimmed", "a.ts", open, nil, "mp4", Options{FPS: 23.976, From: 1.23, To: 4.9}},
+	} {
+		t.Run(fmt.Sprint(row.name, " ", row.file), func(t *testing.T) {
+			t.Parallel()
+			data := blinking(t, row.file, row.args)
+			if row.change != nil {
+				data = row.change(data)
+			}
+			checkSplitEqualsWhole(t, writeFile(t, row.file, data), row.format, row.options)
+		})
+	}
+}
