@@ -84,6 +84,7 @@ type Node struct {
 	peers     *peers
 	ffmpeg    *ffmpeg.Runner // nil without FFmpeg
 	importer  *ingest.Importer
+	arrivals  ingest.Arrivals
 	worker    *worker.Worker
 	previews  *previews.Generator // nil without FFmpeg
 	streams   *stream.Streams
@@ -275,7 +276,7 @@ func (n *Node) openBlobs() error {
 	n.link.Handle("GET "+sparesPath, http.HandlerFunc(n.serveSpares))
 	n.uploads, err = upload.Open(upload.Config{
 		Dir: filepath.Join(dir, "uploads"), Dest: n.replica, Parallel: n.replica.Parallel, Logger: n.log,
-		Self: string(n.id), Peers: n.peers, BeforeKeep: n.blockDowngrade,
+		Self: string(n.id), Peers: n.peers, BeforeKeep: n.blockDowngrade, Watch: n.arrivals.Watch,
 	})
 	if err != nil {
 		return err
@@ -303,6 +304,7 @@ func (n *Node) uploadChunks(yield func(blobs.Ref) bool) {
 func (n *Node) openWork() error {
 	scratch := filepath.Join(n.cfg.Data, "scratch")
 	lib := ingest.Config{State: n.state, Proposer: n.queue, Blobs: n.replica, Intake: n.uploads, Encoders: n.peers.encoders, Absent: n.peers.absentEncoders, Slots: n.peers.slots, Scratch: filepath.Join(scratch, "probes"), Now: n.cluster.Now, Logger: n.log}
+	lib.Arrivals = &n.arrivals
 	runner, err := ffmpeg.New(n.life.ctx, ffmpeg.Config{Tools: n.cfg.FFmpeg, Logger: n.log, Reserve: n.replica.Reserve, Policy: ffmpeg.Policy{MaxDuration: n.cfg.MaxDuration}})
 	switch {
 	case errors.Is(err, ffmpeg.ErrMissing):

@@ -32,6 +32,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"maps"
 	"os"
@@ -86,6 +87,9 @@ type Config struct {
 	Logger *slog.Logger // nil discards
 
 	Parallel func() int // returns how many chunks of an upload to replicate at once; nil: one
+
+	// Watch wraps the reader of an upload's bytes from an offset on. It may be nil.
+	Watch func(id string, offset int64, r io.Reader) io.Reader
 
 	BeforeKeep func() error // called before [Store.Keep] writes anything; may be nil
 

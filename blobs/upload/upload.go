@@ -309,7 +309,7 @@ func (s *Store) Append(ctx context.Context, id string, offset int64, r io.Reader
 		if before.Size < 0 {
 			limit = blobs.MaxBlobSize - offset
 		}
-		err = s.append(ctx, u, c, r, limit)
+		err = s.append(ctx, u, c, s.watched(id, offset, r), limit)
 		n = max(0, u.info().Offset-offset)
 		return err
 	})

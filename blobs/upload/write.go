@@ -15,7 +15,14 @@ import (
 // After an error nothing of it remains. Until Forget(id) is called, Discard(id) undoes the write.
 // Pass an empty id if that is not needed.
 func (s *Store) Write(ctx context.Context, id string, r io.Reader, limit int64) (blobs.Blob, error) {
-	return s.store(ctx, id, func(c *chunker) error { return c.fill(ctx, r, min(limit, blobs.MaxBlobSize)) })
+	return s.store(ctx, id, func(c *chunker) error { return c.fill(ctx, s.watched(id, 0, r), min(limit, blobs.MaxBlobSize)) })
+}
+
+func (s *Store) watched(id string, offset int64, r io.Reader) io.Reader {
+	if s.cfg.Watch == nil || id == "" {
+		return r
+	}
+	return s.cfg.Watch(id, offset, r)
 }
 
 // store creates a blob from the bytes that fill writes.

@@ -37,6 +37,24 @@ func (r *Runner) IndexCopy(ctx context.Context, path string, info media.Info) (m
 	return x, err
 }
 
+// IndexBlocks is like [Runner.Index] for a Matroska file that was written to blocks. The file at path
+// needs only its [media.Outline]. If ok is false, Index has to read the whole file.
+func (r *Runner) IndexBlocks(ctx context.Context, path string, info media.Info, blocks *media.BlockLister) (x media.Index, ok bool) {
+	if checkPath(path) != nil || blocks.Size() != info.Size {
+		return x, false
+	}
+	var first *media.PacketTable
+	args := append([]string{"-read_intervals", "%+#" + strconv.Itoa(blocks.FirstPackets())}, packetArgs(path, info.Container, info.Main().Index)...)
+	unfit, complaint, err := r.listRows(ctx, path, 0, child{path: r.tools.FFprobe, args: args}, func() *rowWriter {
+		first = &media.PacketTable{}
+		return &rowWriter{take: first.Take}
+	})
+	if err != nil || unfit != "" || complaint != "" {
+		return x, false
+	}
+	return blocks.Index(first)
+}
+
 // index is like [Runner.Index] but also returns FFmpeg's error messages.
 func (r *Runner) index(ctx context.Context, path string, info media.Info) (x media.Index, complaint string, err error) {
 	film, ok := info.Video()

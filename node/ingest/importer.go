@@ -29,6 +29,7 @@ type Config struct {
 	Proposer Proposer
 	Blobs    Blobs
 	Intake   BlobWriter
+	Arrivals *Arrivals                                                                          // may be nil
 	FFmpeg   Prober                                                                             // nil if this node has no FFmpeg
 	Convert  func(context.Context, ffmpeg.Params, func(ffmpeg.Progress)) (ffmpeg.Report, error) // nil if this node has no FFmpeg
 	Absent   func() []uint64                                                                    // like Encoders for the other nodes, which may convert later; may be nil
@@ -78,6 +79,8 @@ type Prober interface {
 	// to determine the duration.
 	Peek(ctx context.Context, path string) (info media.Info, unsure bool, err error)
 	Index(ctx context.Context, path string, info media.Info) (media.Index, error)
+	// IndexBlocks is like Index for a partially filled Matroska file whose blocks are known.
+	IndexBlocks(ctx context.Context, path string, info media.Info, blocks *media.BlockLister) (x media.Index, ok bool)
 	// StreamHash returns a hash that is equal for versions of a recording that differ only in their
 	// tags.
 	StreamHash(ctx context.Context, path string, info media.Info) (string, error)
@@ -144,7 +147,7 @@ func (l *Importer) ImportUpload(ctx context.Context, one state.Arrival) (state.M
 		one.Beside = true
 	}
 	if !one.Beside {
-		content, id, err = l.examine(ctx, one.Blob)
+		content, id, err = l.examine(ctx, one.Blob, l.cfg.Arrivals.take(one.Upload))
 		one.Beside = one.Put != nil && errors.Is(err, state.ErrNotMedia)
 	}
 	if one.Beside {

@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"io"
 
 	"malla/blobs"
 	"malla/cluster/state"
@@ -25,6 +26,9 @@ func (l *Importer) index(ctx context.Context, s *probeFile, info media.Info) (bl
 }
 
 func (l *Importer) buildIndex(ctx context.Context, s *probeFile, info media.Info) (media.Index, error) {
+	if s.listed != nil {
+		return *s.listed, nil
+	}
 	leave, err := l.acquire(ctx, l.indexing)
 	if err != nil {
 		return media.Index{}, err
@@ -35,6 +39,31 @@ func (l *Importer) buildIndex(ctx context.Context, s *probeFile, info media.Info
 		x = media.Index{Size: x.Size, Unfit: x.Unfit}
 	}
 	return x, err
+}
+
+// indexBlocks sets s.listed, if blocks has all that it takes.
+func (l *Importer) indexBlocks(ctx context.Context, s *probeFile, info media.Info, blocks *media.BlockLister) {
+	if blocks == nil {
+		return
+	}
+	leave, err := l.acquire(ctx, l.probing)
+	if err != nil {
+		return
+	}
+	defer leave()
+	if x, ok := l.cfg.FFmpeg.IndexBlocks(ctx, s.Name(), info, blocks); ok {
+		s.listed = &x
+	}
+}
+
+// listBlocks reads a Matroska file that was not listed on arrival, without copying it. It returns
+// nil for other files. If reading fails, the copy that follows reports why.
+func (s *probeFile) listBlocks() *media.BlockLister {
+	blocks := &media.BlockLister{}
+	if _, err := io.CopyBuffer(blocks, io.NewSectionReader(readerAt{s.src}, 0, s.src.Size()), make([]byte, 256<<10)); err != nil {
+		return nil
+	}
+	return blocks
 }
 
 func (l *Importer) storeIndex(ctx context.Context, x media.Index) (blobs.Blob, string, error) {
@@ -111,7 +140,7 @@ func (l *Importer) indexItem(ctx context.Context, item *state.Media) (media.Inde
 		return media.Index{}, err
 	}
 	defer s.drop()
-	if !s.indexed {
+	if l.indexBlocks(ctx, s, InfoOf(item.Content), s.listBlocks()); s.listed == nil && !s.indexed {
 		if err := s.complete(); err != nil {
 			return media.Index{}, err
 		}

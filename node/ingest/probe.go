@@ -34,8 +34,9 @@ type probeFile struct {
 	*sparse.File
 	src     blobs.Reader
 	from    Blobs
-	indexed bool     // the container's own index has been filled
-	release []func() // release the reserved disk space
+	indexed bool         // the container's own index has been filled
+	listed  *media.Index // built from the blocks of a Matroska file; may be nil
+	release []func()     // release the reserved disk space
 }
 
 // open creates a [probeFile] for a blob and fills in the container's metadata, however large. Close
@@ -98,9 +99,10 @@ func (s *probeFile) drop() {
 	}
 }
 
-// examine probes a blob. For a video it also builds the index, if the probe read enough for that.
+// examine probes a blob. For a video it also builds the index, if the probe read enough for that,
+// or its blocks were listed on arrival; blocks may be nil.
 // The index is held under the returned upload id until the caller's record references it.
-func (l *Importer) examine(ctx context.Context, blob blobs.Blob) (state.Content, string, error) {
+func (l *Importer) examine(ctx context.Context, blob blobs.Blob, blocks *media.BlockLister) (state.Content, string, error) {
 	if l.cfg.FFmpeg == nil {
 		return state.Content{}, "", errNoFFmpeg
 	}
@@ -119,7 +121,10 @@ func (l *Importer) examine(ctx context.Context, blob blobs.Blob) (state.Content,
 		}
 	}
 	content := Describe(blob, info)
-	if info.Kind != media.Video || info.Duration < minSplitDuration || !s.indexed && !s.whole() {
+	if info.Kind != media.Video || info.Duration < minSplitDuration {
+		return content, "", nil
+	}
+	if l.indexBlocks(ctx, s, info, blocks); s.listed == nil && !s.indexed && !s.whole() {
 		return content, "", nil
 	}
 	index, id, err := l.index(ctx, s, info)

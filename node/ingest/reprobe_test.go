@@ -15,7 +15,7 @@ func TestReprobeCorrectsAnOldItemOnce(t *testing.T) {
 		}
 	}
 	propose(state.RaiseLevel{To: state.DurableLevel - 1})
-	right, _, err := r.examine(t.Context(), r.blob(song(t, "song.flac")))
+	right, _, err := r.examine(t.Context(), r.blob(song(t, "song.flac")), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -53,7 +53,7 @@ func TestReprobeCorrectsAnOldItemOnce(t *testing.T) {
 
 func TestReprobeLeavesOlderLevelsTheirOwnContentAndOutputs(t *testing.T) {
 	r := newRig(t)
-	file, _, err := r.examine(t.Context(), r.blob(song(t, "song.flac")))
+	file, _, err := r.examine(t.Context(), r.blob(song(t, "song.flac")), nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -48,7 +48,7 @@ func (l *Importer) describeSidecar(ctx context.Context, one state.Arrival) (stat
 // probeAudioTrack adds the duration and streams of an external audio track. A file that turns out not to be
 // audio is still kept.
 func (l *Importer) probeAudioTrack(ctx context.Context, content state.Content) (state.Content, error) {
-	sound, index, err := l.examine(ctx, content.Blob)
+	sound, index, err := l.examine(ctx, content.Blob, nil)
 	l.forget(index)
 	if errors.Is(err, state.ErrNotMedia) || err == nil && sound.Kind != "audio" {
 		return content, nil

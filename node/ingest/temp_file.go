@@ -9,7 +9,7 @@ import (
 
 // importTempFile implements [Importer.ImportUpload] for a file that stays out of the library.
 func (l *Importer) importTempFile(ctx context.Context, one state.Arrival) (state.Media, uint64, error) {
-	content, index, err := l.examine(ctx, one.Blob)
+	content, index, err := l.examine(ctx, one.Blob, l.cfg.Arrivals.take(one.Upload))
 	if err != nil {
 		return state.Media{}, 0, err
 	}

@@ -119,20 +119,26 @@ func matroskaLayout(r io.ReaderAt) (layout, error) {
 			return lay, err
 		case size < 0:
 			return all, nil // unknown size, as in a live recording
-		case id == idCluster:
-			lay.clusters = append(lay.clusters, pos)
-		case id == idVoid:
-			lay.head = append(lay.head, Span{pos, pos + n})
-		default:
-			lay.head = append(lay.head, Span{pos, pos + n + size})
-			lay.whole = lay.whole && id != idCues
 		}
-		if len(lay.head) > maxSpans {
+		if lay.addMatroska(id, Span{pos, pos + n}, size); len(lay.head) > maxSpans {
 			return all, nil
 		}
 		pos += n + size
 	}
 	return all, nil
+}
+
+// addMatroska adds an element of the segment, given its header and the size of its content.
+func (l *layout) addMatroska(id uint64, header Span, size int64) {
+	switch id {
+	case idCluster:
+		l.clusters = append(l.clusters, header.From)
+	case idVoid:
+		l.head = append(l.head, header)
+	default:
+		l.head = append(l.head, Span{header.From, header.To + size})
+		l.whole = l.whole && id != idCues
+	}
 }
 
 // element reads the header of an EBML element (RFC 8794). It returns the ID, the content size (-1
