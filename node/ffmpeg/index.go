@@ -19,7 +19,9 @@ func (r *Runner) Index(ctx context.Context, path string, info media.Info) (media
 	x, complaint, err := r.index(ctx, path, info)
 	switch {
 	case err != nil:
-	case x.LacksTimes() && !info.IsSpliced():
+	case x.LacksTimes() && info.IsSpliced():
+		x.Unfit = unfitSpliced
+	case x.LacksTimes():
 		return r.looseIndex(ctx, path, info, x)
 	case complaint != "" && x.Unfit == "":
 		if x = (media.Index{Size: x.Size, Unfit: "It is damaged."}); onlyOfDecoder(complaint, info.Main()) {
@@ -29,6 +31,8 @@ func (r *Runner) Index(ctx context.Context, path string, info media.Info) (media
 	}
 	return x, err
 }
+
+const unfitSpliced = "Its tracks change midway."
 
 // IndexCopy is like [Runner.Index] for the output of [Runner.Remux], but tolerates damage. A
 // damaged or truncated video stays so in its copy, and the rest of it can still be played.

@@ -55,6 +55,8 @@ type invocation struct {
 
 	feeder []string  // see [runFed]
 	stderr io.Writer // may be nil
+
+	extra []string // arguments of a further output, which only [Runner.produce] writes
 }
 
 // pixelMemory is the extra memory in bytes allowed for each pixel beyond fullHD. Decoder, filters
@@ -84,6 +86,7 @@ func (r *Runner) produce(ctx context.Context, m invocation, progress func(Progre
 	if progress == nil {
 		progress = func(Progress) {}
 	}
+	m.args = slices.Concat(m.args, m.extra)
 	report, _, err := r.run(ctx, m, progress)
 	if err == nil {
 		report.Bytes, err = finish(m, report)

@@ -35,7 +35,7 @@ func (r *Runner) Segment(ctx context.Context, p Params, x media.Index, s media.S
 		return Report{}, err
 	}
 	m := r.newInvocation(p.orDefaults(), args)
-	m.duration = secondsOf(x, s)
+	m.duration, m.extra = secondsOf(x, s), leadInArgs(p, x, s)
 	if film, _ := p.Info.Video(); p.To.toneMaps(film) {
 		if m.dir, err = makeWorkDir(p, p.To); err != nil {
 			return Report{}, err
@@ -166,8 +166,7 @@ func segmentArgs(p Params, x media.Index, s media.Segment) ([]string, error) {
 			args = append(args, movieScaleFlag, scale)
 		}
 	}
-	args = append(args, "-f", partOf(p).muxer, "file:"+p.Output)
-	return append(args, leadInArgs(p, x, s)...), nil
+	return append(args, "-f", partOf(p).muxer, "file:"+p.Output), nil
 }
 
 // segmentSeekArgs returns the input options that seek to the keyframe at or before frame decoded, and shift

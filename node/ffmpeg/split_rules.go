@@ -72,7 +72,7 @@ var earlyRules = []func(splitter) string{
 		case s.hasTargetRate():
 			return "A target size or bitrate needs two passes over the whole video."
 		case c.info.IsSpliced():
-			return inOnePiece + "Its tracks change midway."
+			return inOnePiece + unfitSpliced
 		case len(c.streams.Sounds) == 0 && len(c.streams.Subtitles) > 0 && c.streams.Subtitles[0].isCaptions(): // they may be empty
 			return inOnePiece + "It has closed captions but no audio."
 		case s.video.Name == ffv1.Name:
