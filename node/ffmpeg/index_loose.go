@@ -39,7 +39,7 @@ func (r *Runner) looseIndex(ctx context.Context, path string, info media.Info, e
 }
 
 // followClock asks FFmpeg how it bridges the jumps of an MPEG stream's clock. That depends on the
-// audio, so it reads the same tracks as a conversion.
+// audio, so it decodes the same tracks as a conversion.
 func (r *Runner) followClock(ctx context.Context, p Params, table *media.LooseTable) (unfit string, err error) {
 	args := slices.Concat(quietArgs("error", 1), p.discontinuityArgs(), p.guardArgs(), []string{"-i", p.source(), "-map", streamSpec(p.Info.Main())})
 	for _, s := range p.Info.Streams {
@@ -47,7 +47,7 @@ func (r *Runner) followClock(ctx context.Context, p Params, table *media.LooseTa
 			args = append(args, "-map", streamSpec(s))
 		}
 	}
-	args = append(args, "-c", "copy", "-copyinkf", "-f", "framecrc", "pipe:1")
+	args = append(args, "-c:v", "copy", "-copyinkf", "-c:a", pcm.encoder, "-f", "framecrc", "pipe:1")
 	var times []string
 	unfit, _, err = r.listRows(ctx, p.Input, p.Info.Size, child{path: r.tools.FFmpeg, args: args}, func() *rowWriter {
 		times = nil
