@@ -38,7 +38,7 @@ func split(t *testing.T, info media.Info, x media.Index, format string, o Option
 		}
 		return plan
 	}
-	at, sum := 0, 0.0
+	at, sum := int(o.From*info.Main().FPS), 0.0
 	for _, s := range plan.Segments {
 		if s.From != at || s.To <= s.From || s.Cost <= 0 {
 			t.Fatalf("%+v follows picture %d", s, at)
