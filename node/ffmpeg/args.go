@@ -29,6 +29,8 @@ type Params struct {
 
 	Retag map[string]string // tags to override in the output; an empty value removes the tag
 
+	BurnText []byte // from [Runner.ReadBurnText]; nil: it is read from Input, which must then be complete
+
 	Urgency Urgency
 
 	// Hardware is the encoder for options that ask for hardware, one of those
@@ -99,7 +101,7 @@ func checkPath(path string) error {
 
 // guardArgs returns the arguments that restrict how ffmpeg reads the input.
 func (p Params) guardArgs() []string {
-	args := append(guardArgs(p.Info.Container, decodersFor(p.Info)), largeWAVArgs(p.Info)...)
+	args := append(guardArgs(p.Info.Container, decodersFor(p.Info)+p.To.burnDecoder(p.Info)), largeWAVArgs(p.Info)...)
 	if len(p.More) > 0 {
 		args[1] += ",concat"
 	}
@@ -185,6 +187,10 @@ func prepare(p Params) (Params, Conversion, error) {
 		return p, s, err
 	}
 	s = s.withBitDepth(p.Info)
+	s.burned, _ = s.burnedTrack(p.Info)
+	if seeks(p.Info.Container) {
+		s.filterStart = micros(s.from)
+	}
 	s.broadcast = !seeks(p.Info.Container)
 	s.hwEncoder, err = p.hardwareEncoder(s)
 	return p.orDefaults(), s, err

@@ -55,7 +55,8 @@ func TestAV1AndTenBitsWholeAndInSegments(t *testing.T) {
 			for _, out := range bothWays(t, r, in, s) {
 				film, _ := probe(t, r, out).Video()
 				got, _ := grey(t, r, out)
-				if film.Depth() != fmt.Sprint(row.depth) || !near(film.SampleAspect, 4.0/3, 0.01) || len(got) != len(want) || unlike(got[20], want[20]) > unlike(got[20], want[18]) {
+				if film.Depth() != fmt.Sprint(row.depth) || !near(film.SampleAspect, 4.0/3, 0.01) ||
+					len(got) != len(want) || unlike(got[20], want[20]) > unlike(got[20], want[18]) {
 					t.Errorf("%s: got %d frames of %+v", out, len(got), film)
 				}
 			}
@@ -74,5 +75,22 @@ func TestAV1MeetsASizeLimit(t *testing.T) {
 		if out := convert(t, r, Params{Input: in, To: to("mp4", Options{VideoCodec: codec, SizeMB: 0.06, Preset: "ultrafast"}), Threads: 2}); out.Size < 42_000 {
 			t.Errorf("%s: got %d bytes, want nearly 60,000", codec, out.Size)
 		}
+	}
+}
+
+func TestAV1KeepsHDR(t *testing.T) {
+	suite.Long(t)
+	r := newRunner(t, Limits{})
+	in := makeMedia(t, "hdr.mkv", "-f", "lavfi", "-i", "testsrc2=size=96x64:duration=0.2",
+		"-vf", "format=yuv420p10le,setparams=color_primaries=bt2020:color_trc=smpte2084:colorspace=bt2020nc", "-c:v", "libx265",
+		"-x265-params", "log-level=error:master-display=G(13250,34500)B(7500,3000)R(34000,16000)WP(15635,16450)L(40000000,50):max-cll=3200,450")
+	o := Options{VideoCodec: anyAV1, HDR: hdrKeep, Preset: "ultrafast"}
+	if err := r.CanConvert(to("mp4", o)); err != nil {
+		t.Skip(err)
+	}
+	out := convertedTo(t, r, in, "mp4", o)
+	wantVideoTraits(t, r, hdr10, out)
+	if film, _ := probe(t, r, out).Video(); !film.Color.HDR() || film.Depth() != "10" {
+		t.Errorf("got %+v, want HDR with 10 bits", film)
 	}
 }

@@ -84,7 +84,7 @@ var encoderTable = []string{
 	"h264_nvenc", "hevc_nvenc", "h264_qsv", "hevc_qsv", "vp9_qsv", "h264_vaapi", "hevc_vaapi", "vp9_vaapi",
 	"h264_amf", "hevc_amf", "h264_videotoolbox", "hevc_videotoolbox",
 	chromaprint, openH264, softwareH264,
-	"libsvtav1", "libaom-av1", "alac",
+	"libsvtav1", "libaom-av1", "alac", libass,
 }
 
 // rates maps a [Conversion.CostClass] to CPU nanoseconds per unit on one thread. It applies until

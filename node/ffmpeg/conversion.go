@@ -41,6 +41,11 @@ type Conversion struct {
 	bitDepth          int    // of lossless audio; 0: unchanged
 	audioLanguages    string // see [parseLanguages]; empty: all
 	subtitleLanguages string // likewise
+	crop              string // see [cropSyntax]
+	burnSubtitles     string // see [burnSyntax]
+
+	burned      media.Stream // see [Conversion.burnedTrack]; set by [prepare]
+	filterStart int64        // microseconds from the start of the input to the time 0 of the filters
 
 	broadcast     bool             // the video may change its colour matrix midway
 	segmentFilter string           // filter that drops frames outside the segment; may be empty

@@ -41,6 +41,9 @@ func (r *Runner) encode(ctx context.Context, p Params, progress func(Progress)) 
 	if p, err = r.withSourceData(ctx, p); err != nil {
 		return Report{}, err
 	}
+	if p, err = r.withBurnText(ctx, p); err != nil {
+		return Report{}, err
+	}
 	rising := &risingProgress{to: progress}
 	report, err := r.convertWithFallback(ctx, p, rising.report)
 	if err != nil {

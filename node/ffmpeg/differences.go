@@ -116,7 +116,8 @@ func colorNote(s Conversion, p streamPair) string {
 	return ""
 }
 
-func sizeNote(_ Conversion, p streamPair) string {
+func sizeNote(s Conversion, p streamPair) string {
+	p.in = s.cropped(p.in)
 	w, h := p.in.Size()
 	outW, outH := p.out.Size()
 	switch in, out := shownAspect(p.in), shownAspect(p.out); {

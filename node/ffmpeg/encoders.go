@@ -61,6 +61,9 @@ func (s Conversion) leastNeeds(info media.Info) []string {
 			names[0] = softwareH264
 		}
 	}
+	if s.BurnsText(info) {
+		names = append(names, libass)
+	}
 	if _, ok := s.mainAudio(info); ok && !copied.Sound {
 		names = append(names, s.audio.encoder)
 	}

@@ -89,11 +89,18 @@ func (s Conversion) mainAudio(info media.Info) (media.Stream, bool) {
 	return info.Audio()
 }
 
-// withChosenTracks is like [Conversion.withChosenAudio] for subtitles too.
+// withChosenTracks is like [Conversion.withChosenAudio] for subtitles too. If a track is burned in, it is
+// removed, and the others are off so that players do not draw them over it.
 func (s Conversion) withChosenTracks(info media.Info) media.Info {
+	burned, burns := s.burnedTrack(info)
 	info.Streams = slices.DeleteFunc(slices.Clone(s.withChosenAudio(info).Streams), func(st media.Stream) bool {
-		return st.Type == "subtitle" && !inLanguages(st, s.subtitleLanguages)
+		return st.Type == "subtitle" && (st == burned || !inLanguages(st, s.subtitleLanguages))
 	})
+	for i, st := range info.Streams {
+		if burns && st.Type == "subtitle" {
+			info.Streams[i].Default = false
+		}
+	}
 	return info
 }
 
@@ -102,6 +109,9 @@ func (s Conversion) languageNotes(info media.Info) (notes []string) {
 	named := func(list string) bool { return list != "" && list != noTracks }
 	if _, ok := s.preferredAudio(info); !ok && named(s.audioLanguages) && countAudioTracks(info) > 0 {
 		notes = append(notes, "No main audio track is in the chosen languages ("+s.audioLanguages+"), so the choice was ignored.")
+	}
+	if _, ok := s.burnedTrack(info); !ok && s.burnSubtitles != "" {
+		notes = append(notes, "The file has no matching subtitles to burn in.")
 	}
 	texts := subtitleTracks(info)
 	if named(s.subtitleLanguages) && len(texts) > 0 && !slices.ContainsFunc(texts, func(st media.Stream) bool { return inLanguages(st, s.subtitleLanguages) }) {

@@ -71,7 +71,13 @@ func TestLanguagesSelectTracksWholeAndInSegments(t *testing.T) {
 	} {
 		copied := convertedTo(t, r, in, "mkv", o)
 		o.Preset = "ultrafast"
-		for _, out := range append(bothWays(t, r, in, to("mkv", o)), copied) {
+		outputs := []string{copied}
+		if want != "" {
+			outputs = append(outputs, bothWays(t, r, in, to("mkv", o))...)
+		} else if why := to("mkv", o).WhyUnsplit(probe(t, r, in), 1e9, nil); !strings.Contains(why, "attached files") {
+			t.Errorf("got %q, want one piece because only attachments are left", why)
+		}
+		for _, out := range outputs {
 			got := strings.NewReplacer("v:h264", "", "a:ttf", "", "v:mjpeg(cover)", "").Replace(tracks(probe(t, r, out)))
 			if strings.TrimSpace(got) != want {
 				t.Errorf("%s: got %s, want %s", out, got, want)

@@ -31,6 +31,8 @@ func (s Conversion) letterbox(film media.Stream) (before, behind string) {
 	if w == 0 || h == 0 || !pixel.Valid() {
 		return before, ""
 	}
+	m, _ := parseMargins(s.crop)
+	fromW, fromH = fromW-m[2]-m[3], fromH-m[0]-m[1]
 	of := media.Rational{Num: pixel.Num * int64(h) * int64(fromW), Den: pixel.Den * int64(w) * int64(fromH)}
 	return before, ",setsar=" + reduced(of).String() + ":max=2000000"
 }

@@ -126,7 +126,7 @@ func (s Conversion) encoded(film media.Stream) media.Stream {
 		out.PixFmt = "yuv420p10le"
 	}
 	out.Width, out.Height = s.size(film)
-	out.Rotation, out.SampleAspect = 0, shownAspect(film)*float64(out.Height)/float64(out.Width)
+	out.Rotation, out.SampleAspect = 0, shownAspect(s.cropped(film))*float64(out.Height)/float64(out.Width)
 	return out
 }
 

@@ -38,6 +38,8 @@ type Options struct {
 	BitDepth          int    `json:"bit_depth,omitempty"`
 	AudioLanguages    string `json:"audio_languages,omitempty"`
 	SubtitleLanguages string `json:"subtitle_languages,omitempty"`
+	BurnSubtitles     string `json:"burn_subtitles,omitempty"`
+	Crop              string `json:"crop,omitempty"`
 }
 
 // codec returns the chosen codec on which the other options depend. No format offers both kinds.
@@ -117,6 +119,10 @@ var optionTable = []optionRow{
 	{Option: Option{Name: "resolution", Type: "choice", Values: []string{"2160p", "1440p", "1080p", "720p", "480p", "360p", "240p"},
 		Label: "Resolution", Hint: "Limits the shorter side; never upscales", Example: "720p"},
 		choice: func(o *Options) any { return &o.Resolution }, setting: func(s *Conversion) any { return &s.shortSide }, appliesTo: everyVideo, unaffected: audioOnly},
+	{Option: Option{Name: "crop", Type: "text",
+		Label: "Crop", Hint: "Use auto to remove black bars, or pixels as top:bottom:left:right", Example: "auto"},
+		choice: func(o *Options) any { return &o.Crop }, setting: func(s *Conversion) any { return &s.crop },
+		appliesTo: lossyVideo, unaffected: audioOnly, syntax: cropSyntax, level9: true},
 	{Option: Option{Name: "fps", Type: "number", Min: 1, Max: 120,
 		Label: "Frame rate", Hint: "Same as the original by default", Example: "25"},
 		choice: func(o *Options) any { return &o.FPS }, setting: func(s *Conversion) any { return &s.fps }, appliesTo: everyVideo, unaffected: audioOnly},
@@ -159,6 +165,10 @@ var optionTable = []optionRow{
 		Label: "Subtitle languages", Hint: "The tracks to keep, such as en,es or none", Example: "en,es"},
 		choice: func(o *Options) any { return &o.SubtitleLanguages }, setting: func(s *Conversion) any { return &s.subtitleLanguages },
 		appliesTo: everyVideo, unaffected: both, syntax: languageList, level9: true},
+	{Option: Option{Name: "burn_subtitles", Type: "text",
+		Label: "Burn in subtitles", Hint: "A language such as en, a track number, or forced", Example: "en"},
+		choice: func(o *Options) any { return &o.BurnSubtitles }, setting: func(s *Conversion) any { return &s.burnSubtitles },
+		appliesTo: lossyVideo, unaffected: audioOnly, syntax: burnSyntax, level9: true},
 	{Option: Option{Name: "from", Type: "time", Max: maxTime,
 		Label: "From", Hint: "Start time, as hours:minutes:seconds or seconds", Example: "0:30"},
 		choice: func(o *Options) any { return &o.From }, setting: func(s *Conversion) any { return &s.from }, appliesTo: everyFormat},

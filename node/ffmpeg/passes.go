@@ -29,7 +29,7 @@ func (c *passes) write(ctx context.Context, s Conversion) error {
 	if err := c.runner.extractCover(ctx, c.p, s, c.streams); err != nil {
 		return err
 	}
-	if film := c.streams.Film; film != nil && !c.streams.Copied.Film && (s.toneMaps(*film) || s.twoPass(c.streams)) {
+	if film := c.streams.Film; film != nil && !c.streams.Copied.Film && (s.toneMaps(*film) || c.p.BurnText != nil || s.twoPass(c.streams)) {
 		dir, err := makeWorkDir(c.p, s)
 		if err != nil {
 			return err

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"os/exec"
+	"path/filepath"
 	"runtime"
 	"sync"
 	"sync/atomic"
@@ -85,6 +86,9 @@ func runChild(ctx context.Context, c child) (outcome, error) {
 	cmd := exec.CommandContext(limited, c.path, c.args...)
 	cmd.Dir = cmp.Or(c.dir, "/")
 	cmd.Env = append([]string{"PATH=/usr/local/bin:/usr/bin:/bin", "HOME=/nonexistent", "LC_ALL=C", svtQuiet}, c.env...)
+	if c.own && c.dir != "" {
+		cmd.Env = append(cmd.Env, "FONTCONFIG_FILE="+filepath.Join(c.dir, fontConfigFile))
+	}
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = c.stdin, out, tail
 	if c.stderr != nil {
 		cmd.Stderr = io.MultiWriter(tail, c.stderr)

@@ -1,6 +1,7 @@
 package ffmpeg
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -66,13 +67,17 @@ func extras(o Options) []string {
 
 // needs lists the encoders that a node's ffmpeg must have for the conversion.
 func (s Conversion) needs() []string {
-	if s.format.Kind == media.Video && s.encoder == hardware {
-		return []string{anyHardware(s.video.codec), s.audio.encoder}
+	if s.format.Kind != media.Video {
+		return []string{s.audio.encoder}
 	}
-	if s.format.Kind == media.Video {
-		return []string{s.video.Name, s.audio.encoder}
+	names := []string{s.video.Name, s.audio.encoder}
+	if s.encoder == hardware {
+		names[0] = anyHardware(s.video.codec)
 	}
-	return []string{s.audio.encoder}
+	if s.burnSubtitles != "" {
+		names = append(names, libass)
+	}
+	return names
 }
 
 // Check validates the conversion for a file before any work: the file must suit the format, contain
@@ -82,7 +87,7 @@ func (s Conversion) Check(info media.Info) error {
 	if err := s.format.fits(info); err != nil {
 		return err
 	}
-	if err := s.checkSVT(info); err != nil {
+	if err := cmp.Or(s.checkCrop(info), s.checkBurn(info), s.checkSVT(info)); err != nil {
 		return err
 	}
 	_, err := s.forFile(info)

@@ -119,10 +119,10 @@ func (r *Runner) run(ctx context.Context, m invocation, progress func(Progress))
 		file:    uint64(m.maxBytes) + headroom,
 		urgency: m.urgency,
 	}
-	res, err := runFed(ctx, m.feeder, child{
+	res, err := runFed(ctx, withBitmapGraph(m.feeder), child{
 		path:    r.tools.FFmpeg,
 		launch:  r.encoding,
-		args:    r.tools.dialect.translate(r.tools.forEncoders(m.args)),
+		args:    r.tools.dialect.translate(r.tools.forEncoders(withBitmapGraph(m.args))),
 		dir:     m.dir,
 		own:     true,
 		reads:   m.inputs,

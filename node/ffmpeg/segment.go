@@ -25,6 +25,9 @@ func (r *Runner) Segment(ctx context.Context, p Params, x media.Index, s media.S
 		return Report{}, err
 	}
 	p.Threads = 1
+	if p, err = r.withBurnText(ctx, p); err != nil {
+		return Report{}, err
+	}
 	defer os.Remove(p.extractFile())
 	defer os.Remove(p.leadInFile())
 	if p, err = p.withExtract(x, s); err != nil {
@@ -36,7 +39,7 @@ func (r *Runner) Segment(ctx context.Context, p Params, x media.Index, s media.S
 	}
 	m := r.newInvocation(p.orDefaults(), args)
 	m.duration, m.extra = secondsOf(x, s), leadInArgs(p, x, s)
-	if film, _ := p.Info.Video(); p.To.toneMaps(film) {
+	if film, _ := p.Info.Video(); p.To.toneMaps(film) || p.BurnText != nil {
 		if m.dir, err = makeWorkDir(p, p.To); err != nil {
 			return Report{}, err
 		}
@@ -128,7 +131,7 @@ func cutOf(p Params, x media.Index, s media.Segment) segmentCut {
 	}
 	return segmentCut{
 		zero:   x.Micros(s.From),
-		input:  segmentSeekArgs(x, s.From, x.Around(p.Info, s).From),
+		input:  segmentSeekArgs(x, s.From, p.To.Decoded(p.Info, x, s).From),
 		filter: segmentTrimFilter(x, s),
 		output: []string{fpsModeFlag, "passthrough", timeBaseFlag, x.TimeBase.String(), "-threads", "1", "-t", number(p.MaxSeconds),
 			"-frames:v", strconv.Itoa(s.To - s.From + 1)}, // one extra, to detect surplus frames
@@ -147,6 +150,7 @@ func segmentArgs(p Params, x media.Index, s media.Segment) ([]string, error) {
 	}
 	args := append(globalArgs(1), "-threads", "1")
 	cut := cutOf(p, x, s)
+	set.filterStart = cut.zero - x.FileStart
 	args = append(args, cut.input...)
 	args = append(args, p.guardArgs()...)
 	args = append(args, "-i", p.source())

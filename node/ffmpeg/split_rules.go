@@ -75,6 +75,10 @@ var earlyRules = []func(splitter) string{
 			return inOnePiece + unfitSpliced
 		case len(c.streams.Sounds) == 0 && len(c.streams.Subtitles) > 0 && c.streams.Subtitles[0].isCaptions(): // they may be empty
 			return inOnePiece + "It has closed captions but no audio."
+		case s.burnSubtitles != "" && !seeks(c.info.Container):
+			return inOnePiece + "Segments of an MPEG stream lack the subtitles to burn in."
+		case s.format.container == media.Matroska && c.streams.HasNonVideo() && len(c.streams.Sounds)+len(c.streams.Subtitles) == 0:
+			return inOnePiece + "It has attached files but no audio." // FFmpeg cannot read Matroska without tracks
 		case s.video.Name == ffv1.Name:
 			return "FFV1 keeps the original pixel format, which may change within the video."
 		}

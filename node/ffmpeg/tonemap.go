@@ -174,7 +174,7 @@ func (s Conversion) tenBit(film media.Stream) bool {
 }
 
 // makeWorkDir creates a working directory for video encoding next to the output, with the lookup
-// table if needed. The caller removes it.
+// table and the subtitles if needed. The caller removes it.
 func makeWorkDir(p Params, s Conversion) (string, error) {
 	dir, err := os.MkdirTemp(filepath.Dir(p.Output), "work-")
 	if err != nil {
@@ -184,6 +184,9 @@ func makeWorkDir(p Params, s Conversion) (string, error) {
 		if err := os.WriteFile(filepath.Join(dir, toneFile), tableOf(film.Color), 0o600); err != nil {
 			return "", errors.Join(fmt.Errorf("colour lookup table: %w", err), os.RemoveAll(dir))
 		}
+	}
+	if err := p.writeBurnText(dir); err != nil {
+		return "", errors.Join(fmt.Errorf("write subtitles: %w", err), os.RemoveAll(dir))
 	}
 	return dir, nil
 }

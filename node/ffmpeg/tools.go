@@ -68,13 +68,11 @@ func Locate(ctx context.Context, ffmpeg, ffprobe string) (Tools, error) {
 	if t.Version = parseVersion(out); tooOld(t.Version) {
 		return Tools{}, fmt.Errorf("%w: version %s is too old, install %d.%d or newer", ErrMissing, t.Version, oldestMajor, oldestMinor)
 	}
-	fingerprints := slices.Contains(strings.Fields(out), "--enable-"+chromaprint)
+	libraries := slices.DeleteFunc([]string{chromaprint, libass}, func(name string) bool { return !slices.Contains(strings.Fields(out), "--enable-"+name) })
 	if out, err = query(ctx, t.FFmpeg, "-encoders"); err != nil {
 		return Tools{}, err
 	}
-	if t.Encoders = parseEncoders(out); fingerprints {
-		t.Encoders = slices.Sorted(slices.Values(append(t.Encoders, chromaprint)))
-	}
+	t.Encoders = slices.Sorted(slices.Values(append(parseEncoders(out), libraries...)))
 	if t.usesOpenH264() && !openH264Works(ctx, t) {
 		t.Encoders = slices.DeleteFunc(t.Encoders, func(name string) bool { return name == openH264 })
 	}

@@ -134,7 +134,7 @@ func vpxSpeed(preset string) []string {
 func videoFilter(film media.Stream, s Conversion) string {
 	w, h := s.size(film)
 	bars, aspect := s.letterbox(film)
-	filter := bars + "scale=" + strconv.Itoa(w) + ":" + strconv.Itoa(h)
+	filter := bars + s.cropFilter(film) + "scale=" + strconv.Itoa(w) + ":" + strconv.Itoa(h)
 	if s.keepsFields(film) {
 		filter += ":interl=1"
 	}
@@ -144,17 +144,20 @@ func videoFilter(film media.Stream, s Conversion) string {
 	}
 	filter += colors
 	if !s.video.lossless {
-		filter = "crop=trunc(iw/2)*2:trunc(ih/2)*2:0:0," + filter
+		filter = evenSize + filter
 		if !isPlainYUV420(film) {
 			filter += ":out_range=tv" // this rewrites every frame
 		}
 	}
-	filter += tags + s.stereoFilter(film) + s.captionsOffFilter(film) + aspect
+	filter += tags + s.stereoFilter(film) + s.captionsOffFilter(film) + aspect + s.burnFilter(film)
 	if s.segmentFilter == "" { // which includes it
 		filter = s.rateFilter() + filter
 	}
 	return s.deinterlaceFilter(film) + s.segmentFilter + filter
 }
+
+// evenSize is the filter that crops an odd row or column.
+const evenSize = "crop=trunc(iw/2)*2:trunc(ih/2)*2:0:0,"
 
 // isPlainYUV420 reports whether s is limited-range yuv420p, which most encoders accept.
 func isPlainYUV420(s media.Stream) bool {
@@ -163,8 +166,8 @@ func isPlainYUV420(s media.Stream) bool {
 
 // size returns the output's frame size after rotation.
 func (s Conversion) size(film media.Stream) (w, h int) {
-	w, h = film.Size()
-	short := min(w, h)
+	w, h = s.cropped(film).Size()
+	short := min(film.Size()) // a wide film without its bars is still called 1080p
 	if s.shortSide != 0 && short > s.shortSide {
 		fit := func(n int) int { return max(2, (n*s.shortSide+short)/(2*short)*2) }
 		return fit(w), fit(h)

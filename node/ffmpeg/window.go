@@ -103,7 +103,7 @@ func (s Conversion) Decoded(info media.Info, x media.Index, part media.Segment) 
 		end := x.Micros(part.To) + micros(2/s.fps)
 		part.To = sort.Search(len(x.Pictures), func(i int) bool { return x.Micros(i) > end })
 	}
-	return x.Around(info, part)
+	return x.Around(info, s.withBitmapLead(info, x, part))
 }
 
 // framesPerInput returns the mean number of encoded frames for each frame of the input.

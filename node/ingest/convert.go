@@ -30,7 +30,7 @@ func (l *Importer) Convert(ctx context.Context, item state.Media, ask state.Conv
 	if err != nil {
 		return state.Job{}, 0, userError(err)
 	}
-	if err := l.resolveOptions(&item, c); err != nil {
+	if err := l.resolveOptions(ctx, &item, c); err != nil {
 		return state.Job{}, 0, err
 	}
 	if err := l.fitEncoders(c); err != nil {

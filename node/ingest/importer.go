@@ -81,6 +81,7 @@ type Prober interface {
 	Index(ctx context.Context, path string, info media.Info) (media.Index, error)
 	// IndexBlocks is like Index for a partially filled Matroska file whose blocks are known.
 	IndexBlocks(ctx context.Context, path string, info media.Info, blocks *media.BlockLister) (x media.Index, ok bool)
+	FindBars(ctx context.Context, p ffmpeg.Params) (ffmpeg.Conversion, error)
 	// StreamHash returns a hash that is equal for versions of a recording that differ only in their
 	// tags.
 	StreamHash(ctx context.Context, path string, info media.Info) (string, error)

@@ -37,6 +37,8 @@ func TestCallsThatReachBeyondAProgramAreRefused(t *testing.T) {
 		{"a signal to a process", arch, unix.SYS_KILL, [3]uint32{1, 9}, deny},
 		{"a signal to a thread", arch, unix.SYS_TGKILL, [3]uint32{1, 1, 9}, deny},
 		{"a signal of Go's runtime", arch, unix.SYS_TGKILL, [3]uint32{1, 1, uint32(unix.SIGURG)}, pass},
+		{"real-time priority", arch, unix.SYS_SCHED_SETSCHEDULER, [3]uint32{0, unix.SCHED_FIFO}, deny},
+		{"normal priority", arch, unix.SYS_SCHED_SETSCHEDULER, [3]uint32{0, unix.SCHED_NORMAL}, pass},
 		{"its own limits", arch, unix.SYS_PRLIMIT64, [3]uint32{}, pass},
 		{"limits of another process", arch, unix.SYS_PRLIMIT64, [3]uint32{1}, deny},
 		{"a call of another processor", unix.AUDIT_ARCH_I386, unix.SYS_READ, [3]uint32{}, deny},

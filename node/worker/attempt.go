@@ -26,6 +26,8 @@ type taskRun struct {
 	dir    string     // private scratch folder
 	output string     // upload id of the output
 	began  time.Time  // when the converter was last started
+
+	burnText []byte // see [Worker.loadBurnText]
 }
 
 // A taskOutput is the output of an attempt.

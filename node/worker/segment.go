@@ -89,6 +89,10 @@ func (w *Worker) part(ctx context.Context, t *taskRun, path string, spans []medi
 func (w *Worker) encode(ctx context.Context, t *taskRun, index media.Index, seg media.Segment, in ...string) (ffmpeg.Report, string, error) {
 	p := w.params(t, "segment", in...)
 	p.Threads = 1
+	if err := w.loadBurnText(ctx, t); err != nil {
+		return ffmpeg.Report{}, "", err
+	}
+	p.BurnText = t.burnText
 	report, err := w.run(ctx, t, func(progress func(ffmpeg.Progress)) (ffmpeg.Report, error) {
 		return w.cfg.FFmpeg.Segment(ctx, p, index, seg, progress)
 	})

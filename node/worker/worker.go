@@ -78,6 +78,7 @@ type BlobWriter interface {
 // Converter runs FFmpeg.
 type Converter interface {
 	Convert(ctx context.Context, p ffmpeg.Params, progress func(ffmpeg.Progress)) (ffmpeg.Report, error)
+	ReadBurnText(ctx context.Context, p ffmpeg.Params) ([]byte, error)
 	Segment(ctx context.Context, p ffmpeg.Params, x media.Index, s media.Segment, progress func(ffmpeg.Progress)) (ffmpeg.Report, error)
 	Audio(ctx context.Context, p ffmpeg.Params, progress func(ffmpeg.Progress)) (ffmpeg.Report, error)
 	Assemble(ctx context.Context, p ffmpeg.Params, x media.Index, j ffmpeg.Join, progress func(ffmpeg.Progress)) (ffmpeg.Report, error)
@@ -113,6 +114,8 @@ type Worker struct {
 	log     *slog.Logger
 	queues  taskQueues
 	budgets cpuBudgets
+
+	burnTexts burnTexts
 
 	mu      sync.Mutex           // guards the field below
 	running map[attempt]*running // attempts in progress

@@ -216,6 +216,10 @@ func (m *mesh) Describe(context.Context, ffmpeg.Params, ffmpeg.Report) (media.In
 	return info, nil
 }
 
+func (m *mesh) ReadBurnText(_ context.Context, p ffmpeg.Params) ([]byte, error) {
+	return os.ReadFile(p.Input)
+}
+
 func (m *mesh) Segment(ctx context.Context, p ffmpeg.Params, _ media.Index, s media.Segment, _ func(ffmpeg.Progress)) (ffmpeg.Report, error) {
 	if m.encode != nil {
 		if err := m.encode(p); err != nil {
