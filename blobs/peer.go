@@ -11,6 +11,8 @@ type Peer struct {
 	GivenUp  bool      // its disk has been broken for so long that its copies do not count; it is still a member
 	Gone     time.Time // when it went offline; zero if unknown
 
+	ConvertOnly bool // is always Draining, and never has the only copy of anything
+
 	Distant bool          // reached over the internet
 	Latency time.Duration // shortest round trip from this node; 0 if unknown
 }
@@ -20,3 +22,6 @@ func (p Peer) CopiesCount() bool { return !p.Draining && !p.GivenUp }
 
 // AcceptsChunks reports whether the node currently accepts chunks.
 func (p Peer) AcceptsChunks() bool { return p.Alive && !p.Full && p.CopiesCount() }
+
+// Missing reports whether the node is offline and may have chunks that no other node has.
+func (p Peer) Missing() bool { return !p.Alive && !p.ConvertOnly }

@@ -96,7 +96,7 @@ func (m *membership) endAbsence(ctx context.Context, body []byte) error {
 // negative value means not at all.
 func beginRecovery(st *state.State, but state.NodeID, of logPosition, at time.Time, keep time.Duration) error {
 	r := state.Recovery{At: at, Until: at.Add(cmp.Or(keep, DefaultKeepUnreferenced)), Generation: of.Generation, Term: of.Term, Index: of.Index}
-	for _, n := range st.View().Nodes() {
+	for _, n := range st.View().StorageNodes() {
 		if n.ID != but {
 			r.Away = append(r.Away, state.AbsentNode{ID: n.ID, Name: n.Name})
 		}
@@ -110,6 +110,11 @@ func beginRecovery(st *state.State, but state.NodeID, of logPosition, at time.Ti
 	}
 	if err := forgetNodes(st, but, at); err != nil {
 		return err
+	}
+	if st.View().IsConvertOnly(but) {
+		if err := applyOffline(st, state.SetConvertOnly{ID: but}); err != nil {
+			return fmt.Errorf("let this node store files: %w", err)
+		}
 	}
 	if len(r.Away) == 0 {
 		return nil

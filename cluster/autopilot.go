@@ -171,7 +171,7 @@ func (v *autopilotDelegate) CalculatePromotionsAndDemotions(_ *autopilot.Config,
 		nodes = append(nodes, candidate{
 			id: id, zone: rec.Zone, votes: roles[id] == Voter, leads: id == v.c.cfg.ID,
 			healthy: srv.Health.Healthy, since: now.Sub(srv.Health.StableSince),
-			eligible: known && rec.DrainingAt.IsZero() && mayVote(p.load),
+			eligible: known && rec.DrainingAt.IsZero() && mayVote(p.load), convertOnly: rec.ConvertOnly,
 		})
 	}
 	var changes autopilot.RaftChanges

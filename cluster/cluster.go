@@ -54,6 +54,7 @@ type Config struct {
 	Voters          int      // maximum number of voters, default 5; the leader's value applies; see CheckVoters
 	Hold            bool     // do not raise the format level while this node is the leader, like the setting of that name
 	Rejoin          bool     // once, move the log aside and fetch a new one from the other nodes
+	ConvertOnly     bool     // join as a node that stores no copies and never votes; no effect on a member
 
 	// SecretProven is called once Secrets are known to be those of this node's mesh. It may be nil.
 	SecretProven func() error

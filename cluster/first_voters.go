@@ -34,7 +34,7 @@ func (c *voterManager) promoteFirstVoters(ctx context.Context, look *autopilot.A
 	for ctx.Err() == nil {
 		changed := c.Changed()
 		var again <-chan time.Time
-		if roles := c.raft.roles(); c.policy().needsVoters(roles) && c.hasNewNonvoter(roles) {
+		if roles := c.countedRoles(); c.policy().needsVoters(roles) && c.hasNewNonvoter(roles) {
 			if s, err := look.ComputeState(ctx); err == nil {
 				for _, id := range v.CalculatePromotionsAndDemotions(nil, s).Promotions {
 					if err := (autopilotRaft{c.raft.raft(), c}).AddVoter(id, s.Servers[id].Server.Address, 0, 0).Error(); err != nil {
@@ -110,12 +110,12 @@ func (c *voterManager) awaitVote(ctx context.Context) {
 func (c *voterManager) hasVoteIfNeeded(ctx context.Context) bool {
 	r := c.raft.raft()
 	conf := r.GetConfiguration()
-	roles := c.raft.roles()
+	roles := c.countedRoles()
 	self, _ := c.gossip.table.get(c.cfg.ID)
 	rec, _ := c.cfg.State.View().Node(c.cfg.ID)
 	switch {
 	case roles[c.cfg.ID] == "":
-		return false
+		return rec.ConvertOnly
 	case roles[c.cfg.ID] == Nonvoter:
 		return !c.policy().needsVoters(roles) || !rec.DrainingAt.IsZero() || !mayVote(self.load)
 	}

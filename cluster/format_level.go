@@ -16,7 +16,15 @@ func (s *localNode) targetLevel(view *state.View) int {
 	if view.LevelHeld() || s.cfg.Hold && view.HasAdmin() {
 		return view.Level()
 	}
-	return view.CommonLevel()
+	level := view.CommonLevel()
+	if level > view.Level() {
+		for _, n := range view.Nodes() {
+			if n.ConvertOnly && s.isAlive(n.ID) { // one that is off must be upgraded before it returns
+				level = min(level, n.Level)
+			}
+		}
+	}
+	return level
 }
 
 // LevelCommitted returns an error while a new mesh has not yet committed its format level. Anything

@@ -42,13 +42,17 @@ func (r *idleState) update(index uint64, calm bool, after time.Duration, now tim
 
 // updateIdle checks whether the mesh is idle and adjusts the heartbeat interval.
 func (v *autopilotDelegate) updateIdle(s *autopilot.State) {
-	calm := s.Healthy
+	healthy, view := true, v.c.cfg.State.View()
+	for id, server := range s.Servers {
+		healthy = healthy && (server.Health.Healthy || view.IsConvertOnly(state.NodeID(id)))
+	}
+	calm := healthy
 	for _, p := range v.c.gossip.table.livePeers() {
 		calm = calm && p.load.CPU < idleMaxCPU
 	}
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	v.healthy = s.Healthy
+	v.healthy = healthy
 	if v.idle.update(v.c.cfg.State.Index(), calm, v.c.cfg.Timing.Rest, time.Now()) && v.ctx.Err() == nil {
 		v.c.raft.idle.Store(v.idle.on)
 		v.c.tuneRaft()

@@ -321,14 +321,16 @@ func (e *joiner) serveJoin(ctx context.Context, from state.NodeID, body []byte) 
 // record returns this node's record as it should be in the replicated state.
 func (e *joiner) record() state.RegisterNode {
 	self := peer{meta: e.gossip.localMeta(), gossip: e.gossip.addr()}
-	dir := ""
+	_, member := e.cfg.State.View().Node(e.cfg.ID)
+	dir, offset := "", 0
 	if e.cfg.State.View().Level() >= state.DurableLevel {
 		dir = e.dataDir()
+		_, offset = time.Now().Zone()
 	}
 	return state.RegisterNode{
 		Dir: dir, ID: e.cfg.ID, Name: e.cfg.Name, Zone: e.cfg.Zone, Version: e.cfg.Version, Level: state.Level,
 		HTTP: self.httpAddr(), Peer: self.peerAddr(), Gossip: self.gossip, Key: e.cfg.Link.PublicKey(), At: time.Now().UTC(), Capacity: e.cfg.Capacity,
-		HTTPS: e.cfg.HTTPS && e.cfg.State.View().Level() >= state.HTTPSLevel,
+		HTTPS: e.cfg.HTTPS && e.cfg.State.View().Level() >= state.HTTPSLevel, UTCOffset: offset, ConvertOnly: e.cfg.ConvertOnly && !member,
 	}
 }
 

@@ -64,6 +64,9 @@ func (c *voterManager) logOutage(id state.NodeID, since time.Time) bool {
 	case Alive:
 		why, patience = "a node does not answer although its gossip is heard: can its --peer port be reached from here?", 20*c.electionTimeout()
 	}
+	if p.state != Alive && c.cfg.State.View().IsConvertOnly(id) {
+		level, why = slog.LevelInfo, "a convert-only node is off"
+	}
 	if time.Since(since) < patience {
 		return false
 	}

@@ -17,7 +17,7 @@ import (
 
 // partner returns the other node if the mesh consists of exactly two voters, and otherwise "".
 func (s *localNode) partner() state.NodeID {
-	roles := s.raft.roles()
+	roles := s.countedRoles()
 	if len(roles) == 2 && countVoters(roles) == 2 && roles[s.cfg.ID] == Voter {
 		for id := range roles {
 			if id != s.cfg.ID {
@@ -40,7 +40,9 @@ func (s *localNode) pairAdvice() string {
 // other case the error has kind Conflict.
 func (c *Cluster) LostPartner(ctx context.Context) (state.NodeID, error) {
 	other := c.partner()
-	switch nodes := len(c.raft.roles()); {
+	switch nodes := len(c.countedRoles()); {
+	case c.cfg.State.View().IsConvertOnly(c.cfg.ID):
+		return "", state.Errorf(state.Conflict, "this node only converts and has no files: run this on the storage node that is left")
 	case nodes == 1:
 		return "", state.Errorf(state.Conflict, "this mesh has only one node already")
 	case other == "":

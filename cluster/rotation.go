@@ -52,7 +52,7 @@ func (r *rotation) RotateSecret(ctx context.Context, without []state.NodeID, kee
 	}
 	var silent []string
 	for _, n := range view.Nodes() {
-		if !slices.Contains(without, n.ID) && !r.isAlive(n.ID) {
+		if !slices.Contains(without, n.ID) && !r.isAlive(n.ID) && !n.ConvertOnly {
 			silent = append(silent, n.Name)
 		}
 	}
@@ -188,7 +188,13 @@ func (r *rotation) drive(ctx context.Context) {
 		view := r.cfg.State.View()
 		agreed := view.Rotation()
 		var next state.Command
+		var absent []state.NodeID
+		if agreed.Phase != state.SecretStable {
+			absent = slices.DeleteFunc(r.absentConverters(view), func(id state.NodeID) bool { return slices.Contains(agreed.Without, id) })
+		}
 		switch {
+		case len(absent) > 0:
+			next = state.ExcuseFromRotation{Epoch: agreed.Epoch, Nodes: absent}
 		case agreed.Phase == state.SecretPreparing && len(view.Awaited(agreed, agreed.Prepared)) == 0:
 			next = state.SwitchSecret{Epoch: agreed.Epoch, At: time.Now().UTC()}
 		case agreed.Phase == state.SecretSwitching && len(view.Awaited(agreed, agreed.Switched)) == 0:

@@ -31,6 +31,8 @@ type candidate struct {
 	healthy  bool          // it responds, hears the leader, and its log is nearly current
 	since    time.Duration // how long it has been healthy, or unhealthy
 	eligible bool          // its disk works and it is not draining
+
+	convertOnly bool // it must not vote, even if no node can take its place
 }
 
 // A voterPolicy chooses the voters. It is applied repeatedly and changes as little
@@ -56,6 +58,11 @@ func (e voterPolicy) wanted(nodes int) int {
 // failures. Autopilot demotes before it promotes, so a leader that stops in between leaves an even
 // number with the same majority.
 func (e voterPolicy) changes(nodes []candidate) (promote, demote []state.NodeID) {
+	if i := slices.IndexFunc(nodes, func(n candidate) bool { return n.convertOnly && n.votes }); i >= 0 {
+		voters, _ := e.split(nodes)
+		return nil, demoteIfSafe(voters, nodes[i])
+	}
+	nodes = slices.DeleteFunc(slices.Clone(nodes), func(n candidate) bool { return n.convertOnly })
 	voters, ready := e.split(nodes)
 	want := e.wanted(len(nodes))
 	goal := e.wanted(min(want, len(voters)+len(ready)))
@@ -166,6 +173,11 @@ func surplus(voters []candidate) []state.NodeID {
 	out := slices.MinFunc(voters, func(a, b candidate) int {
 		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(crowd[b.zone], crowd[a.zone]), cmp.Compare(b.id, a.id))
 	})
+	return demoteIfSafe(voters, out)
+}
+
+// demoteIfSafe returns out if the healthy voters are a majority without it.
+func demoteIfSafe(voters []candidate, out candidate) []state.NodeID {
 	well := 0
 	for _, v := range voters {
 		if v.healthy && v.id != out.id {
@@ -189,7 +201,7 @@ type FaultTolerance struct {
 	Voters   int // number of voters
 	Alive    int // voters that respond and can write their log
 	Survives int // how many more of those may fail without losing the quorum; negative if it is lost
-	Nodes    int // all members, including dead ones
+	Nodes    int // members that are not convert-only, including dead ones
 }
 
 // String describes s for users, with advice if the fault tolerance is low.
@@ -214,7 +226,7 @@ func (s FaultTolerance) String() string {
 // Strength returns the current fault tolerance, as seen by this node.
 func (s *localNode) Strength() FaultTolerance {
 	var now FaultTolerance
-	for id, role := range s.raft.roles() {
+	for id, role := range s.countedRoles() {
 		now.Nodes++
 		if role != Voter {
 			continue

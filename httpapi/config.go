@@ -32,7 +32,7 @@ type Config struct {
 	Mesh       Mesh
 	Peers      Peers                      // forwards requests to other nodes; nil: there are none
 	Progress   Progress                   // nil: running jobs show no progress
-	Missing    func(needs uint64) string  // tells users which encoders of a task no node has, or returns ""; nil: unknown
+	Missing    func(needs uint64) string  // tells users why no node takes a task with these needs, or returns ""; nil: unknown
 	Formats    []Format                   // for GET /formats
 	Purposes   []Purpose                  // for GET /formats
 	Extensions []string                   // for GET /formats: media file extensions, in lower case without the dot; nil: any plausible one

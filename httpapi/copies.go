@@ -14,7 +14,7 @@ func (c *call) fileCopies() error {
 		return err
 	}
 	blob := c.view.ParentOf(&m).Content.Blob
-	answer := FileCopies{Wanted: min(c.Settings().Copies, max(1, len(c.view.Nodes()))), External: c.view.InPlace(blob.Ref)}
+	answer := FileCopies{Wanted: min(c.Settings().Copies, max(1, len(c.view.StorageNodes()))), External: c.view.InPlace(blob.Ref)}
 	answer.Enough = !answer.External && (c.api.cfg.TooFew == nil || len(c.api.cfg.TooFew(c.r.Context(), []blobs.Blob{blob})) == 0)
 	return c.SendJSON(api.FileLocations{FileCopies: answer, Zones: c.zonesWith(blob)})
 }
@@ -22,7 +22,7 @@ func (c *call) fileCopies() error {
 // zonesWith returns the zones that have a blob, as far as they can be reached. It returns nil if
 // the mesh does not have several.
 func (c *call) zonesWith(blob blobs.Blob) (zones []string) {
-	nodes := c.view.Nodes()
+	nodes := c.view.StorageNodes()
 	if c.api.cfg.ZonesWith == nil || !slices.ContainsFunc(nodes, func(n state.Node) bool { return n.Zone != nodes[0].Zone }) {
 		return nil
 	}

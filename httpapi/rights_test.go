@@ -68,7 +68,8 @@ func TestRights(t *testing.T) {
 		"GET /w/:token": all, "GET /w/:token/media/:ref": all, "GET /w/:token/media/:ref/poster": all, "GET /w/:token/media/:ref/thumbs.vtt": all,
 		"GET /w/:token/media/:ref/thumbs/:n": all, "GET /w/:token/media/:ref/waveform.json": all, "GET /w/:token/media/:ref/hls/*part": all, "GET /oembed": all,
 		"GET /w/:token/archive": all, "GET /w/:token/feed": all, "GET /w/:token/episodes/:name": all, "GET /w/:token/covers/:name": all, "POST /w/:token/password": all, "POST /w/:token/files": {none, none, none, none}, // the link is no inbox
-		"GET /events": {signIn, ok, ok, ok}, "GET /nodes": users, "POST /nodes/:id/drain": {signIn, denied, denied, ok}, "DELETE /nodes/:id/drain": {signIn, denied, denied, ok},
+		"PATCH /nodes/:id": {signIn, denied, denied, ok},
+		"GET /events":      {signIn, ok, ok, ok}, "GET /nodes": users, "POST /nodes/:id/drain": {signIn, denied, denied, ok}, "DELETE /nodes/:id/drain": {signIn, denied, denied, ok},
 		"POST /cluster/join-codes": {signIn, denied, denied, ok}, "GET /cluster/join-codes": {signIn, denied, denied, ok}, "DELETE /cluster/join-codes/:id": {signIn, denied, denied, none}, "POST /cluster/shrink": {signIn, denied, denied, ok},
 		"DELETE /nodes/:id": {signIn, denied, denied, ok}, "GET /cluster/secret": {signIn, denied, denied, ok}, "POST /cluster/secret/rotate": {signIn, denied, denied, ok},
 		"GET /sources": {signIn, denied, denied, ok}, "GET /sources/:id/uncopied": {signIn, denied, denied, ok}, "POST /sources": {signIn, denied, denied, ok}, "PATCH /sources/:id": {signIn, denied, denied, ok}, "DELETE /sources/:id": {signIn, denied, denied, ok},
@@ -203,6 +204,11 @@ func (r *rig) aRequest(rt route) req {
 		q.path += "?q=song"
 	case rt.path == "/debug/pprof/*profile":
 		replace("*profile", "goroutine")
+	case rt.method == "PATCH" && rt.path == "/nodes/:id":
+		r.upgraded()
+		r.log.Propose(r.t.Context(), state.RegisterNode{ID: "n1", Name: "worker_a", Level: state.Level, At: time.Now()})
+		replace(":id", "worker_a")
+		q.body = api.NodeChange{Paused: new(true)}
 	case strings.HasPrefix(rt.path, "/nodes/"):
 		r.log.Propose(r.t.Context(), state.RegisterNode{ID: "n1", Name: "worker_a", At: time.Now()})
 		r.log.Propose(r.t.Context(), state.RegisterNode{ID: "n2", Name: "worker_b", At: time.Now()})

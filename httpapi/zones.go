@@ -21,6 +21,9 @@ func (c *call) listZones() error {
 	zones, homes := map[string]*api.Zone{}, map[state.NodeID]string{}
 	storing := map[string]bool{} // zones with a node that takes uploads
 	for _, n := range c.api.nodes.All() {
+		if n.ConvertOnly {
+			continue
+		}
 		home, name := homeOf(n)
 		if zones[home] == nil {
 			zones[home] = &api.Zone{Name: name, Named: n.Zone != "", Folders: []string{}, Pins: []api.Pin{}}
@@ -136,11 +139,18 @@ func (c *call) addPin() error {
 
 // findHome returns the zone with the given name as pins name it, or that of this node for "".
 func (c *call) findHome(zone string) (string, error) {
-	if home, _ := homeOf(c.api.cfg.Mesh.Self()); zone == "" {
-		return home, nil
+	if self := c.api.cfg.Mesh.Self(); zone == "" {
+		home, _ := homeOf(self)
+		if !self.ConvertOnly {
+			return home, nil
+		}
+		zone = self.Zone
 	}
 	var names []string
 	for _, n := range c.api.nodes.All() {
+		if n.ConvertOnly {
+			continue
+		}
 		home, name := homeOf(n)
 		if name == zone {
 			return home, nil

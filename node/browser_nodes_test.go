@@ -47,6 +47,9 @@ func TestAnAdministratorEmptiesANode(t *testing.T) {
 			return nil
 		})
 	}
+	do(t, page, "pause and resume it", to("dashboard"), click(press("pause")), click(press("resume")), visible(press("pause")))
+	do(t, page, "set its hours", click(press("hours")), visible(confirm), chromedp.SendKeys(chromedp.CSS("#sheet-hours"), "22:00-07:00"),
+		click(confirm), visible(chromedp.CSS(row+".node-hours")))
 	do(t, page, "ask to empty it", to("dashboard"), click(press("drain")), visible(confirm), absent("#homes")) // nodes without zones are not homes
 	becomes("")                                                                                                // it is only asked
 	usable(t, page, "the question")

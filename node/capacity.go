@@ -36,7 +36,7 @@ type nodeWeights struct{ average float64 }
 func newNodeWeights(nodes []state.Node) nodeWeights {
 	sum, known := 0.0, 0
 	for _, n := range nodes {
-		if n.Capacity > 0 {
+		if n.Capacity > 0 && !n.ConvertOnly {
 			sum += float64(n.Capacity)
 			known++
 		}

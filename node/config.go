@@ -37,6 +37,7 @@ type Config struct {
 	Voters          int      // number of voters, if there are enough nodes: 1, 3, 5 or 7
 	HoldUpgrade     bool     // do not raise the format level while this node leads, so that a downgrade stays possible; for versions without that setting
 	Rejoin          bool     // move the Raft log aside and fetch it from the other nodes again, once
+	ConvertOnly     bool     // store no copies and never vote; remembered, unless Given has "convert-only"
 
 	TLSCert string // file with the HTTPS certificate chain; without it or TLSDomains the node serves plain HTTP
 	TLSKey  string // file with the certificate's private key
@@ -107,7 +108,7 @@ type Network = cluster.Network
 // Timing holds the intervals and timeouts that tests shorten.
 type Timing struct {
 	Raft       time.Duration // Raft heartbeat and election timeout; 0: depends on Network
-	DeadGrace  time.Duration // from a node's death until its tasks are reassigned
+	DeadGrace  time.Duration // how long a dead node must have been silent before its tasks are reassigned
 	RepairWait time.Duration // from a node's death until its chunks are copied elsewhere
 	Network    Network       // selects the Raft and gossip timeouts
 	Probe      time.Duration // between gossip probes; 0: depends on Network

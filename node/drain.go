@@ -27,6 +27,8 @@ func canDrain(nodes []httpapi.NodeStatus, id string, copies int, reserve uint64)
 	}
 	takers, want, room := spaceWithout(nodes, target, copies, reserve)
 	switch {
+	case target.ConvertOnly:
+		return nil
 	case !isAlive(target):
 		return state.Errorf(state.Conflict, "%s does not answer: the other nodes already rebuild its copies automatically", target.Name)
 	case target.Disk == diskBroken:
@@ -47,7 +49,7 @@ func canDrain(nodes []httpapi.NodeStatus, id string, copies int, reserve uint64)
 func spaceWithout(nodes []httpapi.NodeStatus, target httpapi.NodeStatus, copies int, reserve uint64) (takers, want int, room uint64) {
 	keeping := 0
 	for _, n := range nodes {
-		if n.Draining != "" {
+		if n.Draining != "" || n.ConvertOnly {
 			continue
 		}
 		keeping++

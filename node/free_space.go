@@ -31,7 +31,7 @@ func reserveOn(disk, given uint64) uint64 {
 func meshFreeSpace(nodes []httpapi.NodeStatus, copies int, ack Ack, reserve uint64) uint64 {
 	var free []uint64
 	for _, n := range nodes {
-		if !isAlive(n) || n.Draining != "" || n.Disk != "" {
+		if !isAlive(n) || n.Draining != "" || n.ConvertOnly || n.Disk != "" {
 			continue
 		}
 		if n.DiskTotal == 0 {

@@ -93,7 +93,9 @@ func (n *Node) currentStats() httpapi.Moment {
 	answer := 0
 	for _, s := range nodes {
 		if !isAlive(s) {
-			m.Gone++
+			if !s.ConvertOnly {
+				m.Gone++
+			}
 			continue
 		}
 		answer++

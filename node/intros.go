@@ -26,8 +26,8 @@ func (n *Node) detectIntros(ctx context.Context) error {
 func (p *peers) fingerprintMakers() []blobs.Holder {
 	var all []blobs.Holder
 	for _, k := range p.nodeInfos() {
-		if h, ok := k.previewMaker(); ok && ffmpeg.CanFingerprint(k.member.Load.Encoders) {
-			all = append(all, h)
+		if _, ok := k.worker(); ok && k.onDuty() && !k.record.ConvertOnly && ffmpeg.CanFingerprint(k.member.Load.Encoders) {
+			all = append(all, k.peer().Holder)
 		}
 	}
 	return all

@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/time/rate"
@@ -29,9 +30,10 @@ type leader struct {
 	sweepEvery time.Duration // interval between checks for expired records
 	log        *slog.Logger
 
-	turns         schedule.Usage          // scheduling fairness, as far as this leader has seen
-	absence       schedule.OfflineTracker // nodes that this leader has seen go down
-	clockWarnings rate.Sometimes          // limits warnings about the clock
+	turns         schedule.Usage                 // scheduling fairness, as far as this leader has seen
+	absence       schedule.OfflineTracker        // nodes that this leader has seen go down
+	silent        atomic.Pointer[[]state.NodeID] // nodes that did not answer the last poll for progress
+	clockWarnings rate.Sometimes                 // limits warnings about the clock
 }
 
 // An leaderCluster is the part of the cluster that the leader's duties use.
@@ -50,6 +52,7 @@ const tick = 500 * time.Millisecond
 func (l *leader) lead(ctx context.Context) {
 	l.turns, l.absence = schedule.Usage{}, schedule.OfflineTracker{}
 	l.clockWarnings = rate.Sometimes{Interval: time.Hour}
+	l.silent.Store(nil)
 	var watch sync.WaitGroup
 	watch.Go(func() { l.watchProgress(ctx) })
 	defer watch.Wait()
@@ -98,7 +101,7 @@ func (l *leader) mesh() schedule.Mesh {
 	nodes := l.peers.nodeInfos()
 	m := schedule.Mesh{Local: l.locality(nodes), Turns: &l.turns}
 	for _, k := range nodes {
-		if n, able := k.worker(); able {
+		if n, able := k.worker(); able && k.onDuty() {
 			m.Nodes = append(m.Nodes, n)
 		}
 	}

@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"log/slog"
 	"slices"
 	"sync"
 	"time"
@@ -11,25 +12,47 @@ import (
 	"malla/httpapi"
 )
 
-// release takes tasks back from nodes that were stopped or have been dead for the grace period.
+// release takes tasks back from nodes that were stopped or paused, or are dead and have not answered
+// for the grace period.
 func (l *leader) release(ctx context.Context) {
 	nodes := map[state.NodeID]schedule.Presence{}
 	for _, k := range l.peers.nodeInfos() {
 		nodes[k.record.ID] = presences[k.member.State]
+		if k.record.Paused {
+			nodes[k.record.ID] = schedule.Paused
+		}
 	}
-	l.proposeReleases(ctx, "reassigning tasks of offline nodes", l.absence.Lost(l.state.View(), nodes, l.grace, time.Now()))
+	if silent := l.silent.Load(); silent != nil {
+		for _, id := range *silent {
+			if nodes[id] == schedule.Present {
+				nodes[id] = schedule.Silent
+			}
+		}
+	}
+	l.proposeReleases(ctx, "reassigning tasks of offline or paused nodes", l.absence.Lost(l.state.View(), nodes, l.grace, time.Now()))
 }
 
 // proposeReleases proposes the releases in small batches.
 func (l *leader) proposeReleases(ctx context.Context, why string, all []state.Release) {
 	for some := range slices.Chunk(all, schedule.MaxAssignments) {
-		l.log.Warn(why, "tasks", len(some), "task", some[0].Task, "cause", some[0].Cause, "reason", some[0].Reason)
+		l.log.Log(ctx, releaseLevel(l.state.View(), some), why, "tasks", len(some), "task", some[0].Task, "cause", some[0].Cause, "reason", some[0].Reason)
 		c := state.ReleaseTasks{Releases: some, At: time.Now().UTC()}
 		if !l.propose(ctx, c) {
 			return
 		}
 		l.countReleased(c)
 	}
+}
+
+// releaseLevel returns the log level for releases. Those of paused and convert-only nodes are normal.
+func releaseLevel(view *state.View, all []state.Release) slog.Level {
+	for _, r := range all {
+		k, _ := view.Task(r.Task)
+		if n, _ := view.Node(k.Node); !n.Paused && !n.ConvertOnly {
+			return slog.LevelWarn
+		}
+	}
+	return slog.LevelInfo
 }
 
 // countReleased counts the attempts that c ended. Others may have finished first, or an earlier
@@ -40,6 +63,9 @@ func (l *leader) countReleased(c state.ReleaseTasks) {
 		k, _ := view.Task(r.Task)
 		for _, a := range k.Tries {
 			if a.Number == r.Attempt && a.Ended.Equal(c.At) {
+				if a.Cause == state.Lost && view.IsConvertOnly(a.Node) {
+					a.Cause = state.Moved // switching it off must raise no alert
+				}
 				l.countLost(a.Cause)
 			}
 		}
@@ -86,7 +112,8 @@ func (l *leader) watchProgress(ctx context.Context) {
 // are missing from the result.
 func (l *leader) pollProgress(ctx context.Context, view *state.View) schedule.Reports {
 	heard := schedule.Reports{}
-	var mu sync.Mutex // guards heard
+	var silent []state.NodeID
+	var mu sync.Mutex // guards heard and silent
 	var wg sync.WaitGroup
 	free := make(chan struct{}, maxConcurrentPolls)
 	last := state.NodeID("")
@@ -102,15 +129,17 @@ func (l *leader) pollProgress(ctx context.Context, view *state.View) schedule.Re
 			ctx, cancel := context.WithTimeout(ctx, progressTimeout)
 			defer cancel()
 			theirs, err := l.peers.progressOf(ctx, node)
-			if err != nil {
-				return // schedule.Watch handles missing answers
-			}
 			mu.Lock()
 			defer mu.Unlock()
+			if err != nil {
+				silent = append(silent, node)
+				return
+			}
 			heard[node] = toFigures(theirs)
 		})
 	}
 	wg.Wait()
+	l.silent.Store(&silent)
 	return heard
 }
 

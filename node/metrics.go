@@ -81,11 +81,11 @@ func (n *Node) readMetrics() metricValues {
 	}
 }
 
-// countByState counts the nodes, except those that another node has replaced.
+// countByState counts the storage nodes, except those that another node has replaced.
 func countByState(nodes []httpapi.NodeStatus) map[cluster.MemberState]int {
 	counts := map[cluster.MemberState]int{}
 	for _, n := range nodes {
-		if n.Waits != httpapi.WaitsReplaced {
+		if n.Waits != httpapi.WaitsReplaced && !n.ConvertOnly {
 			counts[cluster.MemberState(n.State)]++
 		}
 	}

@@ -228,7 +228,7 @@ func (n *Node) openCluster(addr string) (bound string, err error) {
 		ID: n.id, Name: n.name, HostName: !n.identity.Named, Rename: n.rename, Zone: n.cfg.Zone, Capacity: n.capacity(), Version: n.cfg.Version, Dir: clusterDir(n.cfg.Data), Reserve: n.reserve,
 		Secrets: n.secrets, SecretProven: n.storeSecret, Gossip: addr, Advertise: n.cfg.Advertise, HTTP: n.public.Addr().String(), HTTPS: n.cfg.https(),
 		Join: n.cfg.Join, BootstrapExpect: n.cfg.BootstrapExpect, Voters: n.cfg.Voters, Hold: n.cfg.HoldUpgrade, Rejoin: n.cfg.Rejoin, CheckLog: n.cfg.CheckLog,
-		Link: n.link, Sockets: n.cfg.Sockets, FixedLoad: n.cfg.FixedLoad, State: n.state, Work: n.work, Logger: n.log,
+		Link: n.link, Sockets: n.cfg.Sockets, FixedLoad: n.cfg.FixedLoad, State: n.state, Work: n.work, ConvertOnly: n.cfg.ConvertOnly, Logger: n.log,
 		Timing: cluster.Timing{
 			Raft: n.cfg.Timing.Raft, Network: n.cfg.Timing.Network, Probe: n.cfg.Timing.Probe, Overlap: n.cfg.Timing.Overlap,
 			Vote: n.cfg.Timing.Vote, Stable: n.cfg.Timing.VoteStable, Lost: n.cfg.Timing.VoteLost,
@@ -305,7 +305,9 @@ func (n *Node) openWork() error {
 	scratch := filepath.Join(n.cfg.Data, "scratch")
 	lib := ingest.Config{State: n.state, Proposer: n.queue, Blobs: n.replica, Intake: n.uploads, Encoders: n.peers.encoders, Absent: n.peers.absentEncoders, Slots: n.peers.slots, Scratch: filepath.Join(scratch, "probes"), Now: n.cluster.Now, Logger: n.log}
 	lib.Arrivals = &n.arrivals
-	runner, err := ffmpeg.New(n.life.ctx, ffmpeg.Config{Tools: n.cfg.FFmpeg, Logger: n.log, Reserve: n.replica.Reserve, Policy: ffmpeg.Policy{MaxDuration: n.cfg.MaxDuration}})
+	runner, err := ffmpeg.New(n.life.ctx, ffmpeg.Config{
+		Tools: n.cfg.FFmpeg, LowPriority: n.cfg.ConvertOnly, Logger: n.log, Reserve: n.replica.Reserve, Policy: ffmpeg.Policy{MaxDuration: n.cfg.MaxDuration},
+	})
 	switch {
 	case errors.Is(err, ffmpeg.ErrMissing):
 		n.log.Warn("FFmpeg not found: this node cannot convert files or check uploads", "err", err)
@@ -372,7 +374,7 @@ func (n *Node) openAPI() error {
 	api, err := httpapi.New(httpapi.Config{
 		CheckConversion: ingest.CheckConversion,
 
-		State: n.queue, Proposer: n.queue, Offline: n.cluster.Offline, MayWait: n.mayWait, Examine: n.importer.Examine, Excluded: n.cluster.Excluded, Waiting: n.queue.Waiting, Nearby: n.isNearby, ZonesWith: n.replica.ZonesWith, Now: n.cluster.Now, Library: n.importer, Blobs: n.replica, Uploads: n.uploads, Mesh: n, Peers: n.peers, Progress: n.peers, Missing: n.peers.missingEncoders,
+		State: n.queue, Proposer: n.queue, Offline: n.cluster.Offline, MayWait: n.mayWait, Examine: n.importer.Examine, Excluded: n.cluster.Excluded, Waiting: n.queue.Waiting, Nearby: n.isNearby, ZonesWith: n.replica.ZonesWith, Now: n.cluster.Now, Library: n.importer, Blobs: n.replica, Uploads: n.uploads, Mesh: n, Peers: n.peers, Progress: n.peers, Missing: n.peers.waitingReason,
 		Formats: known.Formats, Purposes: known.Purposes, Extensions: known.Extensions, Options: known.Options,
 		Health: n.health, Seated: n.cluster.VoterReady, Backup: n.backup, Imports: n.importer.CanImport, Room: n.freeSpace, Uncopied: n.Uncopied, TooFew: n.replica.Uncopied, Wanted: n.requestPreviews, Streams: n.streams, SongAs: n.streams.SongAs, StreamStatus: n.streams.Status, Codecs: codecs, Tagged: n.importer.Tagged, TaggedBefore: n.importer.TaggedIfCached, TokenKeys: n.secrets.TokenKeys, MeshID: n.secrets.MeshID(), SetupToken: n.setupToken,
 		Settings: n.cfg.settings(), Apart: n.disconnectedFor, Arrive: n.importer.ImportUpload, Notes: n.writeback, Guesses: counted, Overruled: n.allOverruled, History: &n.history, Look: n.cluster.PingPeers, TrustedProxies: n.cfg.TrustedProxies, MetricsToken: n.cfg.MetricsToken, Version: n.cfg.Version,
@@ -436,6 +438,7 @@ func (n *Node) Start() error {
 	n.life.run("notes", n.writeback.Run)
 	n.life.run("folders", n.folders.Run)
 	n.life.run("folders copied", n.watchFolders)
+	n.life.run("convert only", func(ctx context.Context) error { return n.whenReady(ctx, n.applyConvertOnly) })
 	n.life.run("worker", func(ctx context.Context) error { return n.whenReady(ctx, n.worker.Run) })
 	if n.previews != nil {
 		n.life.run("looks", func(ctx context.Context) error { return n.whenReady(ctx, n.previews.Run) })

@@ -51,7 +51,7 @@ func (k nodeInfo) alive() bool {
 func (k nodeInfo) peer() blobs.Peer {
 	return blobs.Peer{
 		Holder: blobs.Holder{ID: string(k.record.ID), Zone: k.record.Zone, Weight: k.weight},
-		Alive:  k.alive(), Gone: k.member.Since, Draining: !k.record.DrainingAt.IsZero(),
+		Alive:  k.alive(), Gone: k.member.Since, Draining: !k.record.DrainingAt.IsZero() || k.record.ConvertOnly, ConvertOnly: k.record.ConvertOnly,
 		Full: k.member.Load.Full, GivenUp: k.member.Load.GivenUp,
 		Distant: k.member.Connection.Distant && k.pieces, Latency: k.member.Connection.Fastest,
 	}
@@ -72,11 +72,8 @@ func (k nodeInfo) worker() (schedule.Node, bool) {
 	return n, true
 }
 
-// previewMaker returns the node as a candidate for making previews, and whether it is available for that.
-func (k nodeInfo) previewMaker() (blobs.Holder, bool) {
-	_, ok := k.worker()
-	return k.peer().Holder, ok
-}
+// onDuty reports whether the node is neither paused nor outside its hours.
+func (k nodeInfo) onDuty() bool { return !k.record.Paused && !k.record.OffHours(time.Now()) }
 
 // presences maps gossip states to whether a node keeps its tasks. A suspect node keeps them,
 // because high CPU load makes nodes look slow.
@@ -96,6 +93,10 @@ func (k nodeInfo) status() httpapi.NodeStatus {
 		Tasks: l.Tasks, Slots: l.Slots, NoFFmpeg: l.NoFFmpeg, LoadScore: loadScore(l), Damaged: l.Damaged, Stored: l.Stored, UpdatedAt: k.member.LoadAt,
 		ClockOff: k.member.State == cluster.Alive && l.ClockOff, Since: k.member.Since, CertificateEnds: timeOf(l.CertificateEnds), Unjailed: l.Unjailed != 0,
 		WaitingUploads: l.WaitingUploads, RefusedUploads: l.RefusedUploads, WaitingChanges: l.WaitingChanges,
+	}
+	s.ConvertOnly, s.Paused = r.ConvertOnly, r.Paused
+	if r.Hours != "" {
+		s.Hours, s.TimeZone, s.OffHours = string(r.Hours), r.TimeZone(), r.OffHours(time.Now())
 	}
 	switch k.member.State {
 	case "":
@@ -121,7 +122,7 @@ func draining(rec state.Node, l cluster.Load) httpapi.Draining {
 	switch {
 	case rec.DrainingAt.IsZero():
 		return ""
-	case l.Emptied:
+	case l.Emptied, rec.ConvertOnly && l.Tasks == 0:
 		return httpapi.IsEmpty
 	}
 	return httpapi.IsDraining

@@ -32,7 +32,8 @@ func (n *Node) runQueue(ctx context.Context) error {
 func (n *Node) mayWait() bool {
 	view := n.state.View()
 	self, member := view.Node(n.id)
-	return view.OfflineMode() && member && self.DrainingAt.IsZero() && !n.stopping.Load() && n.cluster.Halted() == nil && n.cluster.Excluded() == nil
+	return view.OfflineMode() && member && self.DrainingAt.IsZero() && !self.ConvertOnly &&
+		!n.stopping.Load() && n.cluster.Halted() == nil && n.cluster.Excluded() == nil
 }
 
 // checkWaiting returns an error if a node has reported uploads that only it has.

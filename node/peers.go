@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"net/http"
 	"slices"
 	"sync"
@@ -15,7 +14,6 @@ import (
 	"malla/cluster/state"
 	"malla/cluster/transport"
 	"malla/httpapi"
-	"malla/node/ffmpeg"
 	"malla/node/worker"
 )
 
@@ -66,29 +64,36 @@ func (p *peers) absentEncoders() []uint64 {
 	return all
 }
 
-// workerEncoders returns the encoder bit set of each node that may be given work, by its id.
-func (p *peers) workerEncoders() map[string]uint64 {
-	all := map[string]uint64{}
-	for _, k := range p.nodeInfos() {
-		if w, ok := k.worker(); ok {
-			all[string(w.ID)] = w.Encoders
-		}
+// preferring returns the nodes that pass the filter, or all if none does.
+func preferring(nodes []nodeInfo, pass func(nodeInfo) bool) []nodeInfo {
+	if !slices.ContainsFunc(nodes, pass) {
+		return nodes
 	}
-	return all
+	return slices.DeleteFunc(nodes, func(k nodeInfo) bool { return !pass(k) })
 }
 
-// missingEncoders tells users which of the encoders in needs no worker has, or returns "".
-func (p *peers) missingEncoders(needs uint64) string {
-	return ffmpeg.MissingEncoders(needs, slices.Sorted(maps.Values(p.workerEncoders())))
+// makers returns the nodes that make streams and previews. Playback cannot wait, so paused and
+// convert-only nodes do that if no other can.
+func (p *peers) makers() []nodeInfo {
+	able := slices.DeleteFunc(p.nodeInfos(), func(k nodeInfo) bool { _, ok := k.worker(); return !ok })
+	return preferring(preferring(able, nodeInfo.onDuty), func(k nodeInfo) bool { return !k.record.ConvertOnly })
+}
+
+// makerEncoders returns the encoder bit set of each node that makes streams, by its id.
+func (p *peers) makerEncoders() map[string]uint64 {
+	all := map[string]uint64{}
+	for _, k := range p.makers() {
+		all[string(k.record.ID)] = k.member.Load.Encoders
+	}
+	return all
 }
 
 // slots returns the number of task slots of each node that converts.
 func (p *peers) slots() []int {
 	var all []int
-	for _, k := range p.nodeInfos() {
-		if k.member.Load.Slots > 0 && k.alive() {
-			all = append(all, k.member.Load.Slots)
-		}
+	able := slices.DeleteFunc(p.nodeInfos(), func(k nodeInfo) bool { return k.member.Load.Slots == 0 || !k.alive() })
+	for _, k := range preferring(able, nodeInfo.onDuty) {
+		all = append(all, k.member.Load.Slots)
 	}
 	return all
 }
@@ -96,10 +101,8 @@ func (p *peers) slots() []int {
 // previewMakers returns the nodes that can currently make previews.
 func (p *peers) previewMakers() []blobs.Holder {
 	var all []blobs.Holder
-	for _, k := range p.nodeInfos() {
-		if h, ok := k.previewMaker(); ok {
-			all = append(all, h)
-		}
+	for _, k := range p.makers() {
+		all = append(all, k.peer().Holder)
 	}
 	return all
 }
@@ -108,19 +111,17 @@ func (p *peers) previewMakers() []blobs.Holder {
 // slots.
 func (p *peers) streamMakers() []blobs.Holder {
 	var all []blobs.Holder
-	for _, k := range p.nodeInfos() {
-		if w, ok := k.worker(); ok {
-			all = append(all, blobs.Holder{ID: string(w.ID), Weight: float64(w.Slots)})
-		}
+	for _, k := range p.makers() {
+		all = append(all, blobs.Holder{ID: string(k.record.ID), Weight: float64(k.member.Load.Slots)})
 	}
 	return all
 }
 
-// lockoutNodes returns the nodes that count password attempts for the mesh: all live ones.
+// lockoutNodes returns the nodes that count password attempts for the mesh: all live storage nodes.
 func (p *peers) lockoutNodes() []string {
 	var all []string
 	for _, k := range p.nodeInfos() {
-		if k.self || k.member.State == cluster.Alive {
+		if (k.self || k.member.State == cluster.Alive) && !k.record.ConvertOnly {
 			all = append(all, string(k.record.ID))
 		}
 	}

@@ -56,6 +56,12 @@ func (n *Node) recall() (err error) {
 	}
 	id.HTTPS = c.https()
 	n.cfg.Advertise, n.cfg.Zone = id.Advertise, id.Zone
+	if c.ConvertOnly || slices.Contains(c.Given, "convert-only") {
+		id.ConvertOnly = c.ConvertOnly
+	}
+	if n.cfg.ConvertOnly = id.ConvertOnly; id.ConvertOnly && !n.past.Member && (len(c.Join) == 0 || c.BootstrapExpect > 1) {
+		return InvalidSetting(errors.New("--convert-only cannot create a mesh: pass --join with a code from malla nodes invite, and no --bootstrap-expect"))
+	}
 	return nil
 }
 

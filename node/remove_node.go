@@ -66,6 +66,9 @@ func (n *Node) CanForget(ctx context.Context, id string) error {
 			target = s
 		}
 	}
+	if target.ConvertOnly {
+		return nil
+	}
 	if target.ID == "" {
 		r, _ := n.state.View().Recovery()
 		absent, _ := r.Missing(id)
@@ -90,11 +93,11 @@ func (n *Node) CanForget(ctx context.Context, id string) error {
 }
 
 // storageNodes returns the other nodes that should store files, split into those that can be asked and
-// those that are down or have a broken disk. Draining nodes are left out.
+// those that are down or have a broken disk. Draining and convert-only nodes are left out.
 func storageNodes(nodes []httpapi.NodeStatus, but string) (there, away []httpapi.NodeStatus) {
 	for _, s := range nodes {
 		switch {
-		case s.ID == but || s.Draining != "":
+		case s.ID == but || s.Draining != "" || s.ConvertOnly:
 		case isAlive(s) && s.Disk != diskBroken:
 			there = append(there, s)
 		default:
@@ -276,6 +279,9 @@ func (n *Node) Strength() httpapi.Strength {
 // has started. An error of kind Conflict or Full means that the other nodes cannot take its data,
 // or that one of its served folders has files that are not being copied.
 func (n *Node) Leave(ctx context.Context) error {
+	if n.state.View().IsConvertOnly(n.id) {
+		return n.retryWithoutLeader(ctx, func() error { return n.cluster.Leave(ctx) })
+	}
 	if err := n.retryWithoutLeader(ctx, func() error { return n.checkFolders(ctx, n.id, httpapi.Uncopied.Loss) }); err != nil {
 		return err
 	}

@@ -51,7 +51,7 @@ func (r *Replica) newFailoverReader(ctx context.Context, m members, ref blobs.Re
 	l := &failoverReader{r: r, ctx: ctx, ref: ref, mode: way, size: -1, stallTimeout: r.cfg.SlowAfter, unsure: map[string]bool{}}
 	l.readers = r.slow.moveToEnd(slices.Clone(readers))
 	for _, p := range m.nodes {
-		if !p.Alive {
+		if p.Missing() {
 			l.unsure[p.ID] = true
 		}
 	}

@@ -36,7 +36,7 @@ func (p *repair) gracePeriod(m members) grace {
 
 // allAlive reports whether all members are online.
 func (m members) allAlive() bool {
-	return !slices.ContainsFunc(m.nodes, func(p blobs.Peer) bool { return !p.Alive })
+	return !slices.ContainsFunc(m.nodes, blobs.Peer.Missing)
 }
 
 // refreshUploadChunks refreshes the chunks of this node's long-running uploads on their holders. The holders

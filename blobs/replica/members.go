@@ -35,6 +35,7 @@ func (r *Replica) members() members {
 			m.nodes[i].Alive, m.zone = true, m.nodes[i].Zone
 		}
 		switch p := &m.nodes[i]; {
+		case p.ConvertOnly:
 		case p.Alive:
 			m.liveZones[p.Zone] = true
 		case !p.Gone.IsZero():
@@ -76,6 +77,9 @@ func (m members) acks(ack Ack) int {
 // draining reports whether this node's copies do not count, because it is being drained or its disk
 // was given up.
 func (m members) draining() bool { return !m.nodes[m.index(m.self)].CopiesCount() }
+
+// handsOver reports whether other nodes still need the chunks on this one.
+func (m members) handsOver() bool { return m.draining() && !m.peer(m.self).ConvertOnly }
 
 // emptying reports whether this node is being drained on purpose, not because its disk failed.
 func (m members) emptying() bool {
@@ -181,7 +185,7 @@ func (m members) others(pass func(blobs.Peer) bool) []string {
 // differ reports whether the membership has changed in a way that may affect placement.
 func (m members) differ(before members) bool {
 	return m.copies != before.copies || m.absent != before.absent || !slices.Equal(m.counting, before.counting) || !slices.EqualFunc(m.nodes, before.nodes, func(a, b blobs.Peer) bool {
-		return a.Alive == b.Alive && a.Full == b.Full && placedAlike(a, b)
+		return (a.ConvertOnly || a.Alive == b.Alive && a.Full == b.Full) && placedAlike(a, b)
 	})
 }
 

@@ -10,7 +10,7 @@ import (
 
 // Nowhere returns the blobs with a chunk for which every node has answered that it has no copy.
 func (r *Replica) Nowhere(ctx context.Context, all []blobs.Blob) []blobs.Blob {
-	if slices.ContainsFunc(r.members().nodes, func(p blobs.Peer) bool { return !p.Alive }) {
+	if slices.ContainsFunc(r.members().nodes, blobs.Peer.Missing) {
 		return nil
 	}
 	return slices.DeleteFunc(r.Uncopied(ctx, all), func(b blobs.Blob) bool {

@@ -142,7 +142,7 @@ func (p *repair) updateStatus(m members, start time.Time) {
 		s.Freeing, s.FreeIn = freeing, freeIn
 		s.Lost = len(p.losses.all())
 		s.LastRound = start
-		if m.draining() {
+		if m.handsOver() {
 			p.backlog.update(sum.referenced, sum.referencedBytes, start)
 		} else {
 			p.backlog.update(int64(missing), missingBytes, start)

@@ -13,6 +13,8 @@ const (
 	Gone     Presence = iota // it does not respond or is unknown
 	Departed                 // it announced its shutdown, so its tasks have stopped
 	Present                  // it responds, or is merely slow
+	Paused                   // it must stop its tasks
+	Silent                   // it does not respond, but may be merely slow: the grace period runs, but it keeps its tasks
 )
 
 // An OfflineTracker tracks how long nodes have been gone. The zero value is ready to use.
@@ -20,7 +22,7 @@ type OfflineTracker struct {
 	since map[state.NodeID]time.Time // node -> when it was first found missing
 }
 
-// Lost returns releases for the tasks of nodes that have departed or have been gone for the grace
+// Lost returns releases for the tasks of nodes that are paused, have departed or have been gone for the grace
 // period. It starts when the node is first found missing, so a new leader starts from zero.
 func (a *OfflineTracker) Lost(v *state.View, nodes map[state.NodeID]Presence, grace time.Duration, now time.Time) []state.Release {
 	since := map[state.NodeID]time.Time{}
@@ -28,6 +30,9 @@ func (a *OfflineTracker) Lost(v *state.View, nodes map[state.NodeID]Presence, gr
 	for k := range v.TasksAssigned() {
 		switch nodes[k.Node] {
 		case Present:
+			continue
+		case Paused:
+			lost = append(lost, state.Release{Task: k.ID, Attempt: k.Attempt, Cause: state.Moved, Reason: "its node was paused"})
 			continue
 		case Departed:
 			lost = append(lost, state.Release{Task: k.ID, Attempt: k.Attempt, Cause: state.Moved, Reason: "its node was stopped"})
@@ -38,7 +43,7 @@ func (a *OfflineTracker) Lost(v *state.View, nodes map[state.NodeID]Presence, gr
 			at = now
 		}
 		since[k.Node] = at
-		if now.Sub(at) >= grace {
+		if now.Sub(at) >= grace && nodes[k.Node] != Silent {
 			lost = append(lost, state.Release{Task: k.ID, Attempt: k.Attempt, Cause: state.Lost, Reason: "the node that ran it is gone", Forgive: v.Level() >= state.ForgiveLevel})
 		}
 	}

@@ -16,6 +16,13 @@ func TestLost(t *testing.T) {
 	}{
 		{"the node is there", func(int) Presence { return Present }, "map[]"},
 		{"the node is gone", func(int) Presence { return Gone }, "map[10:lost]"},
+		{"the node is paused", func(int) Presence { return Paused }, "map[0:moved]"},
+		{"the node is silent until it is declared dead", func(s int) Presence {
+			if s < 12 {
+				return Silent
+			}
+			return Gone
+		}, "map[12:lost]"},
 		{"the node goes later", func(s int) Presence {
 			if s < 5 {
 				return Present

@@ -88,7 +88,7 @@ func (p *planner) movable(id state.NodeID) *state.Task {
 
 // Thresholds for treating a segment as a straggler.
 const (
-	stragglerFactor = 4               // multiple of the median time of the job's other segments
+	stragglerFactor = 4               // multiple of the usual time for a segment of its size
 	stragglerLeast  = 5 * time.Second // shorter ones are not worth the move
 	stragglerPeers  = 3               // minimum number of finished segments
 	stragglerWorth  = 1.5             // the remaining time must exceed the median by this factor
@@ -110,11 +110,12 @@ func Stragglers(v *state.View, m Mesh, fraction func(state.TaskID) float64, now 
 		if k.Kind != state.Segment || elapsed < stragglerLeast || len(p.heap.nodes) == 0 || wasMoved(k) {
 			continue
 		}
-		took, known := usual[k.Job]
+		pace, known := usual[k.Job]
 		if !known {
-			took = medianDuration(v, k.Job)
-			usual[k.Job] = took
+			pace = medianPace(v, k.Job)
+			usual[k.Job] = pace
 		}
+		took := time.Duration(float64(pace) * cost(k))
 		if took == 0 || elapsed <= stragglerFactor*took || !worthMoving(elapsed, took, fraction(k.ID)) {
 			continue
 		}
@@ -130,13 +131,13 @@ func wasMoved(k *state.Task) bool {
 	return slices.ContainsFunc(k.Tries, func(a state.Attempt) bool { return a.Cause == state.Moved })
 }
 
-// medianDuration returns the median duration of a job's finished segments, or 0 if there are too
-// few.
-func medianDuration(v *state.View, job state.JobID) time.Duration {
+// medianPace returns the median time per unit of cost of a job's finished segments, or 0 if there
+// are too few.
+func medianPace(v *state.View, job state.JobID) time.Duration {
 	var took []time.Duration
 	for k := range v.TasksOf(job) {
 		if k.Kind == state.Segment && k.State == state.Finished {
-			took = append(took, k.FinishedAt.Sub(k.AssignedAt))
+			took = append(took, time.Duration(float64(k.FinishedAt.Sub(k.AssignedAt))/cost(k)))
 		}
 	}
 	if len(took) < stragglerPeers {

@@ -17,7 +17,7 @@ import (
 const (
 	overhead  = 60 * time.Millisecond // of a task beside its encoding: input, output, report
 	agreement = 10 * time.Millisecond // of a plan: planning, the log, and its worker noticing
-	detection = 10 * time.Second      // of a death: the gossip, then the grace time
+	detection = 5 * time.Second       // of a death, by gossip; the grace time runs meanwhile
 	spread    = 0.25                  // encoding takes so much more or less than expected
 )
 

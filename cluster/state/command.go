@@ -197,6 +197,8 @@ var decoders = map[string]func(json.RawMessage) (Command, error){
 	"RemoveNode":     decodeAs[RemoveNode],
 	"DrainNode":      decodeAs[DrainNode],
 	"UndrainNode":    decodeAs[UndrainNode],
+	"ChangeNode":     decodeAs[ChangeNode],
+	"SetConvertOnly": decodeAs[SetConvertOnly],
 	"Sweep":          decodeAs[Sweep],
 	"RaiseLevel":     decodeAs[RaiseLevel],
 

@@ -256,7 +256,9 @@ func (c AddJob) apply(t *tx) (string, error) {
 	}
 	jobs.put(t, j)
 	for i, n := range c.Tasks {
-		tasks.put(t, n.task(j, i, c.At))
+		k := n.task(j, i, c.At)
+		k.Video = n.Kind == Convert && j.Input.Content.Kind == "video" && t.view().Level() >= DurableLevel
+		tasks.put(t, k)
 	}
 	return string(c.ID), nil
 }

@@ -81,11 +81,13 @@ func (v *View) LevelHeld() bool {
 	return s.Hold
 }
 
-// CommonLevel returns the newest format level that all nodes support, including this one.
+// CommonLevel returns the newest format level that this node and all storage nodes support.
 func (v *View) CommonLevel() int {
 	common := Level
 	for n := range nodes.each(v.records, "id", "") {
-		common = min(common, n.maxLevel())
+		if !n.ConvertOnly {
+			common = min(common, n.maxLevel())
+		}
 	}
 	return common
 }
@@ -94,7 +96,7 @@ func (v *View) CommonLevel() int {
 func (v *View) nodesBelowLevel(level int) string {
 	var names []string
 	for n := range nodes.each(v.records, "name", "") {
-		if n.maxLevel() < level {
+		if n.maxLevel() < level && !n.ConvertOnly {
 			names = append(names, fmt.Sprintf("%s runs %s", n.Name, n.Version))
 		}
 	}

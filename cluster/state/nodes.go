@@ -32,6 +32,11 @@ type Node struct {
 	Capacity   uint64    `json:"capacity,omitempty"`   // disk space for chunks in bytes, coarsely rounded; 0 for old versions
 	DrainingAt time.Time `json:"draining_at,omitzero"` // when draining began; zero if not draining
 
+	ConvertOnly bool  `json:"convert_only,omitempty"` // it stores no copies and never votes
+	Paused      bool  `json:"paused,omitempty"`       // it runs no tasks
+	Hours       Hours `json:"hours,omitempty"`
+	UTCOffset   int   `json:"utc_offset,omitempty"` // of its time zone, in seconds
+
 	Suspicions  int       `json:"suspicions,omitempty"`  // consecutive failed attempts
 	SucceededAt time.Time `json:"succeeded_at,omitzero"` // last successful attempt
 	SuspectedAt time.Time `json:"suspected_at,omitzero"` // first of the consecutive failures
@@ -118,6 +123,9 @@ type RegisterNode struct {
 	HTTPS    bool   `json:"https,omitempty"` // since HTTPSLevel
 	Dir      string `json:"dir,omitempty"`   // since DurableLevel
 
+	UTCOffset   int  `json:"utc_offset,omitempty"`   // since DurableLevel
+	ConvertOnly bool `json:"convert_only,omitempty"` // since DurableLevel; ignored for a member, see [SetConvertOnly]
+
 	// Known means that the node is already a member. If it has been removed in the meantime, the
 	// command fails with NotFound.
 	Known bool `json:"known,omitempty"`
@@ -127,7 +135,7 @@ type RegisterNode struct {
 func (n Node) Registration(at time.Time) RegisterNode {
 	return RegisterNode{
 		ID: n.ID, Name: n.Name, Zone: n.Zone, Version: n.Version, Level: n.Level, HTTP: n.HTTP, Peer: n.Peer, Gossip: n.Gossip,
-		Key: n.Key, Capacity: n.Capacity, HTTPS: n.HTTPS, Dir: n.Dir, At: at, Known: true,
+		Key: n.Key, Capacity: n.Capacity, HTTPS: n.HTTPS, Dir: n.Dir, UTCOffset: n.UTCOffset, At: at, Known: true,
 	}
 }
 
@@ -135,7 +143,7 @@ func (n Node) Registration(at time.Time) RegisterNode {
 const HTTPSLevel = 6
 
 func (c RegisterNode) level() int {
-	if c.Dir != "" {
+	if c.Dir != "" || c.UTCOffset != 0 || c.ConvertOnly {
 		return DurableLevel
 	}
 	if c.HTTPS {
@@ -147,7 +155,7 @@ func (c RegisterNode) level() int {
 // updated returns n updated with the command's values.
 func (c RegisterNode) updated(n Node) Node {
 	n.Name, n.Zone, n.Version, n.Level, n.HTTP, n.Peer, n.Gossip, n.Capacity, n.HTTPS = c.Name, c.Zone, c.Version, c.Level, c.HTTP, c.Peer, c.Gossip, c.Capacity, c.HTTPS
-	n.Dir = c.Dir
+	n.Dir, n.UTCOffset = c.Dir, c.UTCOffset
 	if len(c.Key) > 0 {
 		n.Key = c.Key
 	}
@@ -167,7 +175,7 @@ func (c RegisterNode) apply(t *tx) (string, error) {
 	if agreed := t.view().Level(); max(1, c.Level) < agreed {
 		return "", Errorf(Conflict, "version %s of malla is too old for this mesh, which uses format level %d: upgrade this node", c.Version, agreed)
 	}
-	n := Node{ID: c.ID, JoinedAt: c.At}
+	n := Node{ID: c.ID, JoinedAt: c.At, ConvertOnly: c.ConvertOnly}
 	old := nodes.get(t.records, "id", key(string(c.ID)))
 	if old != nil {
 		n = *old
@@ -202,7 +210,7 @@ func (c DrainNode) apply(t *tx) (string, error) {
 	}
 	others := 0
 	for n := range nodes.each(t.records, "id", "") {
-		if n.ID != c.ID && n.DrainingAt.IsZero() {
+		if n.ID != c.ID && n.DrainingAt.IsZero() && !n.ConvertOnly {
 			others++
 		}
 	}

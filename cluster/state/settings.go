@@ -176,6 +176,9 @@ func (v *View) ImpliesOfflineMode(s Settings) bool {
 
 // MayHoldUploads reports whether a node may have waiting uploads that it has not reported.
 func (v *View) MayHoldUploads(node NodeID) bool {
+	if v.IsConvertOnly(node) {
+		return false
+	}
 	s, _ := v.Settings()
 	s.CutOff = OfflineCutOff // at OfflineLevel, a node may have missed that it was shortened
 	return s.Offline || v.ImpliesOfflineMode(s) || slices.Contains(strings.Fields(s.Unsynced), string(node))

@@ -70,6 +70,8 @@ func (c AddSource) apply(t *tx) (string, error) {
 	switch {
 	case nodes.get(t.records, "id", key(string(s.Node))) == nil:
 		return "", Errorf(NotFound, "no such node")
+	case t.view().IsConvertOnly(s.Node):
+		return "", errServesNoFolders
 	case users.get(t.records, "id", key(string(s.Owner))) == nil:
 		return "", Errorf(NotFound, "no such user")
 	case s.Dir == "" || len(s.Dir) > maxPathLen:
@@ -104,7 +106,7 @@ func (t *tx) checkNoOverlap(node NodeID, dir string) error {
 
 // checkCopies returns an error if the mesh has too few nodes for n copies.
 func (t *tx) checkCopies(n int) error {
-	if all := nodes.len(t.records); n < 0 || n > all {
+	if all := len(t.view().StorageNodes()); n < 0 || n > all {
 		return InvalidField("copies", "must be from 0 to %d, the number of nodes", all)
 	}
 	return nil
@@ -136,6 +138,9 @@ func (c ChangeSource) apply(t *tx) (string, error) {
 	if c.Node != "" {
 		if nodes.get(t.records, "id", key(string(c.Node))) == nil {
 			return "", Errorf(NotFound, "no such node")
+		}
+		if t.view().IsConvertOnly(c.Node) {
+			return "", errServesNoFolders
 		}
 		if err := t.checkNoOverlap(c.Node, s.Dir); err != nil {
 			return "", err

@@ -13,6 +13,7 @@ type TaskQueue uint64
 const (
 	LongQueue  TaskQueue = iota // films, their segments, and other long tasks
 	PartQueue                   // the short tasks of a film: audio and assembly
+	ClipQueue                   // like ShortQueue, for videos, so that a long song does not wait for a folder of them
 	ShortQueue                  // whole conversions up to ShortCost
 	QuickQueue                  // whole conversions up to QuickCost
 
@@ -20,7 +21,7 @@ const (
 )
 
 // TaskQueues lists all queues, most urgent first.
-var TaskQueues = [laneCount]TaskQueue{QuickQueue, ShortQueue, PartQueue, LongQueue}
+var TaskQueues = [laneCount]TaskQueue{QuickQueue, ShortQueue, ClipQueue, PartQueue, LongQueue}
 
 // Queue returns the queue in which the task runs.
 func (k *Task) Queue() TaskQueue {
@@ -29,6 +30,8 @@ func (k *Task) Queue() TaskQueue {
 		return LongQueue
 	case k.Kind != Convert:
 		return PartQueue
+	case k.Cost > QuickCost && k.Video:
+		return ClipQueue
 	case k.Cost > QuickCost:
 		return ShortQueue
 	}
@@ -36,7 +39,7 @@ func (k *Task) Queue() TaskQueue {
 }
 
 // Urgent reports whether the task is a short conversion, whose user expects a quick result.
-func (k *Task) Urgent() bool { return k.Queue() >= ShortQueue }
+func (k *Task) Urgent() bool { return k.Queue() >= ClipQueue }
 
 // waitingKey returns a key that sorts by priority, queue, and then parts: user, age of the job, and
 // position of the task in the job.

@@ -92,3 +92,17 @@ func TestQueueOf(t *testing.T) {
 		}
 	}
 }
+
+func TestClipsDoNotShareAQueueWithSongs(t *testing.T) {
+	st := serverAndLaptop(t)
+	st.ok(AddUser{ID: "u1", Name: "ana", Password: "phc", At: now})
+	for kind, want := range map[string]TaskQueue{"audio": ShortQueue, "video": ClipQueue} {
+		input := content(kind)
+		input.Kind = kind
+		st.ok(AddMedia{ID: MediaID(kind), Owner: "u1", Name: kind + ".mp4", Content: input, At: now})
+		st.ok(AddJob{ID: JobID(kind), Owner: "u1", Media: MediaID(kind), Format: "mp4", Tasks: []NewTask{{ID: TaskID(kind), Kind: Convert, Cost: 10}}, At: now})
+		if k := st.task(kind); k.Queue() != want || !k.Urgent() {
+			t.Errorf("%s: got queue %d, want %d and urgent", kind, k.Queue(), want)
+		}
+	}
+}

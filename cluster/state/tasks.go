@@ -55,6 +55,7 @@ type Task struct {
 	Cost       float64   `json:"cost,omitempty"` // expected CPU seconds; 0 if unknown
 	Class      string    `json:"class,omitempty"`
 	Needs      uint64    `json:"needs,omitempty"` // bit set of the encoders that its node must have
+	Video      bool      `json:"video,omitempty"` // it converts a whole video; since DurableLevel
 	State      TaskState `json:"state"`
 	Attempt    int       `json:"attempt"` // number of the current or last attempt, from 1; reports for other attempts are stale
 	Node       NodeID    `json:"node,omitempty"`

@@ -39,8 +39,11 @@ func (z ZoneSettings) Check() error {
 func (z ZoneSettings) Grace() time.Duration { return cmp.Or(z.Wait, DefaultZoneWait) }
 
 // Paused reports whether now is outside the hours for copying.
-func (z ZoneSettings) Paused(now time.Time) bool {
-	from, until, valid := parseHours(z.Hours)
+func (z ZoneSettings) Paused(now time.Time) bool { return outsideHours(z.Hours, now) }
+
+// outsideHours reports whether period is valid and does not include now.
+func outsideHours(period string, now time.Time) bool {
+	from, until, valid := parseHours(period)
 	const day = 24 * 60
 	return valid && (minuteOfDay(now)-from+day)%day >= (until-from+day)%day
 }

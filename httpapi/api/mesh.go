@@ -25,7 +25,9 @@ type Worker struct {
 	Log         string  `json:"log,omitempty"`           // state of the Raft log. low: little space is left, and the node should not vote; halted: it cannot be written, and the node takes no part in consensus
 	Damaged     uint64  `json:"damaged_chunks,omitzero"` // damaged chunks found on its disk since it started
 
-	CannotConvert bool `json:"cannot_convert,omitempty"` // it gets no tasks: it is not responding or draining, has no FFmpeg or no slots, or its disk accepts no files
+	Availability
+
+	CannotConvert bool `json:"cannot_convert,omitempty"` // it gets no tasks: it is not responding, draining, paused or outside its hours, has no FFmpeg or no slots, or its disk accepts no files
 
 	Draining Draining `json:"draining,omitempty"` // set if the node is draining or drained
 	Waits    Waits    `json:"waits,omitempty"`    // what a draining node is waiting for
@@ -68,7 +70,7 @@ type VersionInfo struct {
 
 // Strength is the fault tolerance of the mesh.
 type Strength struct {
-	Nodes    int    `json:"nodes"`    // number of nodes, including dead ones
+	Nodes    int    `json:"nodes"`    // number of nodes, including dead ones, but not convert-only ones
 	Voters   int    `json:"voters"`   // number of voting nodes
 	Alive    int    `json:"alive"`    // number of reachable voters
 	Survives int    `json:"survives"` // how many more voters can fail without losing quorum; negative if quorum is lost
@@ -88,6 +90,8 @@ type NodeStatus struct {
 	Draining Draining `json:"draining,omitempty"` // set if the node is draining or drained
 
 	AsideUntil time.Time `json:"aside_until,omitzero"` // it gets no tasks until this time, because tasks failed on it but not on other nodes
+
+	Availability
 
 	ClockOff bool `json:"clock_off,omitempty"` // its clock differs too much from the leader's
 

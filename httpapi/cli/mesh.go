@@ -14,6 +14,9 @@ import (
 type NodesCmd struct {
 	List   NodesListCmd   `cmd:"" default:"withargs" help:"List the nodes of the mesh."`
 	Invite NodesInviteCmd `cmd:"" help:"Print the command that adds a node to the mesh."`
+	Pause  PauseCmd       `cmd:"" help:"Stop conversions on a node."`
+	Resume ResumeCmd      `cmd:"" help:"Let a paused node convert again."`
+	Hours  HoursCmd       `cmd:"" help:"Let a node convert only at certain hours."`
 	Drain  DrainCmd       `cmd:"" help:"Move all files off a node, so that you can remove it."`
 	Leave  LeaveCmd       `cmd:"" help:"Drain a running node, then permanently remove it from the mesh."`
 	Forget ForgetCmd      `cmd:"" help:"Remove a dead node from the mesh permanently."`
@@ -53,7 +56,15 @@ func (c NodesListCmd) Run(env *Env, s *session) error {
 		rows[0] = append(rows[0], "ZONE", "CPU", "MEMORY", "DISK FREE", "TASKS", "VERSION")
 	}
 	for _, n := range nodes {
-		how := n.State
+		role, how := n.Role, n.State
+		if n.ConvertOnly {
+			if role = "convert-only"; how == "dead" || how == "left" {
+				how = "off"
+			}
+		}
+		if limits := pauseText(n.Availability); limits != "" {
+			how += ", " + limits
+		}
 		if !n.AsideUntil.IsZero() {
 			how += ", conversions paused until " + n.AsideUntil.Local().Format("15:04:05")
 		}
@@ -78,7 +89,7 @@ func (c NodesListCmd) Run(env *Env, s *session) error {
 		if what := waitReason(n); what != "" {
 			how += ", " + what
 		}
-		row := []string{n.Name, n.Role, how, n.URL}
+		row := []string{n.Name, role, how, n.URL}
 		switch {
 		case detailed && (n.State == "dead" || n.State == "left"): // its last report is out of date
 			row = append(row, n.Zone, "", "", "", "", n.Version)
@@ -155,6 +166,7 @@ func (c StatusCmd) Run(env *Env) error {
 		rows = append(rows, []string{"Your jobs", fmt.Sprintf("%d waiting, %d running, %d done, %d failed or canceled",
 			q.Stats.Pending, q.Stats.Processing, q.Stats.Completed, q.Stats.Failed)})
 	}
+	rows = append(rows, availabilityRows(st.Workers.Workers)...)
 	return table(env.Stdout, append(rows, findings(st.Workers)...))
 }
 

@@ -22,7 +22,7 @@ type Server struct {
 	Extension func(name string) string  // of a media file, with the dot
 	Queued    func()                    // counts a new job
 	Ready     func() error              // why this node cannot commit changes
-	Missing   func(needs uint64) string // which encoders of a task no node has; may be nil
+	Missing   func(needs uint64) string // why no node takes a task with these needs; may be nil
 
 	progress progressCache
 	queue    queueCache

@@ -28,17 +28,35 @@ type healthInput struct {
 	recovery  state.Recovery // the recovery that created this mesh, if any
 	offline   bool           // offline mode is on
 	now       time.Time
+
+	converters []api.NodeStatus // the convert-only nodes, which [healthInput.findings] moves out of nodes
 }
 
 // findings runs all health checks and returns their findings, the most severe first.
 func (s healthInput) findings() []api.Finding {
 	all := []api.Finding{}
+	for _, n := range s.nodes {
+		if n.ConvertOnly {
+			s.converters = append(s.converters, n)
+		}
+	}
+	s.nodes = slices.DeleteFunc(slices.Clone(s.nodes), func(n api.NodeStatus) bool { return n.ConvertOnly && n.Role != "voter" && n.Role != "leader" })
 	for _, look := range []func(healthInput) []api.Finding{healthInput.checkQuorum, healthInput.checkOffline, healthInput.checkLostFiles, healthInput.checkDisks, healthInput.checkWorkers, healthInput.checkStorage, healthInput.checkWaiting, healthInput.checkCertificates, healthInput.checkDraining, healthInput.checkRecovery, healthInput.checkAnomalies, healthInput.checkSize, healthInput.checkZones} {
 		all = append(all, look(s)...)
 	}
 	rank := map[string]int{api.Bad: 0, api.Risk: 1, api.Note: 2}
 	slices.SortStableFunc(all, func(a, b api.Finding) int { return cmp.Compare(rank[a.Level], rank[b.Level]) })
 	return all
+}
+
+// withConverters adds the convert-only nodes that are running.
+func (s healthInput) withConverters() healthInput {
+	for _, n := range s.converters {
+		if IsUp(n) && n.Role == "nonvoter" {
+			s.nodes = append(slices.Clip(s.nodes), n)
+		}
+	}
+	return s
 }
 
 // findingFor returns one finding for the nodes that satisfy so, or nil if none does.
@@ -62,7 +80,7 @@ func (s healthInput) names(so func(api.NodeStatus) bool) (names []string) {
 // IsUp reports whether a node is alive according to gossip and pings.
 func IsUp(n api.NodeStatus) bool { return n.State == "alive" }
 
-// canConvert reports whether the scheduler may give tasks to a node.
+// canConvert reports whether the scheduler may give tasks to a node, apart from its pause and hours.
 func canConvert(n api.NodeStatus) bool {
 	return IsUp(n) && n.Slots > 0 && n.Draining == "" && n.Disk == ""
 }
@@ -211,12 +229,14 @@ func (s healthInput) checkDisks() []api.Finding {
 }
 
 func (s healthInput) checkWorkers() []api.Finding {
+	s = s.withConverters()
 	level := api.Bad
 	if slices.ContainsFunc(s.nodes, func(n api.NodeStatus) bool { return IsUp(n) && !n.NoFFmpeg }) {
 		level = api.Risk
 	}
 	all := s.findingFor(api.FoundNoFFmpeg, level, func(n api.NodeStatus) bool { return IsUp(n) && n.NoFFmpeg })
-	if s.queued > 0 && !slices.ContainsFunc(s.nodes, canConvert) {
+	switchedOff := slices.ContainsFunc(s.converters, func(n api.NodeStatus) bool { return !IsUp(n) }) // the jobs say so
+	if s.queued > 0 && !switchedOff && !slices.ContainsFunc(s.nodes, canConvert) {
 		all = append(all, api.Finding{Kind: api.FoundIdle, Level: api.Bad, Count: s.queued})
 	}
 	return all
@@ -276,6 +296,7 @@ func (s healthInput) checkDraining() []api.Finding {
 }
 
 func (s healthInput) checkAnomalies() []api.Finding {
+	s = s.withConverters()
 	all := s.findingFor(api.FoundClock, api.Risk, func(n api.NodeStatus) bool { return n.ClockOff })
 	run := map[string]bool{}
 	for _, n := range s.nodes {

@@ -28,7 +28,7 @@ func (s *Server) Workers(view *state.View) api.WorkerStats {
 			LoadScore: n.LoadScore, Success: n.Converted, Failed: n.Failed, UpdatedAt: api.WireTime(n.UpdatedAt),
 			Role: n.Role, Slots: n.Slots, MemoryTotal: api.Round2(float64(n.MemoryTotal) / 1e6), DiskFree: n.DiskFree, DiskTotal: n.DiskTotal,
 			Disk: n.Disk, Log: n.Log, Damaged: n.Damaged, Draining: n.Draining, Waits: n.Waits, Repair: n.Repair,
-			AsideUntil: api.WireTime(n.AsideUntil), CannotConvert: !canConvert(n),
+			AsideUntil: api.WireTime(n.AsideUntil), CannotConvert: !canConvert(n) || n.Paused || n.OffHours, Availability: n.Availability,
 		}
 		switch {
 		case n.State == "dead" || n.State == "left":
@@ -40,7 +40,9 @@ func (s *Server) Workers(view *state.View) api.WorkerStats {
 			sum.Active++
 			cpu += n.CPU
 		}
-		sum.Total++
+		if w.Status != api.Offline || !n.ConvertOnly {
+			sum.Total++
+		}
 		stats.Workers = append(stats.Workers, w)
 	}
 	sum.Queued, sum.Processing = view.CountJobs("", state.Queued), view.CountJobs("", state.Running)
@@ -75,7 +77,10 @@ func (c call) listNodes() error {
 
 // ForUsers returns the fields of a node's status that any user may see.
 func ForUsers(n api.NodeStatus) api.NodeStatus {
-	return api.NodeStatus{ID: n.ID, Name: n.Name, Role: n.Role, State: n.State, URL: n.URL, Draining: n.Draining, AsideUntil: n.AsideUntil, ClockOff: n.ClockOff, Since: n.Since}
+	return api.NodeStatus{
+		ID: n.ID, Name: n.Name, Role: n.Role, State: n.State, URL: n.URL, Draining: n.Draining, AsideUntil: n.AsideUntil, ClockOff: n.ClockOff, Since: n.Since,
+		Availability: n.Availability,
+	}
 }
 
 // drainNode starts draining a node. Draining continues across restarts until it is undone; GET

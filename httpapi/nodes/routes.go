@@ -31,6 +31,9 @@ func (s *Server) Routes() []endpoint.Group {
 	}}, {Name: "Nodes", Routes: []endpoint.Route{
 		{Method: "GET", Path: "/nodes", Right: auth.User, Scope: auth.AnyScope, Handle: s.handle(call.listNodes),
 			Doc: doc{ID: "listNodes", Text: "List the nodes of the mesh", More: "Administrators also see load, disks and versions.", Gives: api.NodeList{}}},
+		{Method: "PATCH", Path: "/nodes/:id", Right: auth.Admin, Scope: auth.All, Handle: s.handle(call.changeNode),
+			Doc: doc{ID: "changeNode", Text: "Pause or resume conversions on a node, or limit them to certain hours",
+				Takes: api.NodeChange{Paused: new(false), Hours: new("")}, Gives: api.Availability{}}},
 		{Method: "POST", Path: "/nodes/:id/drain", Right: auth.Admin, Scope: auth.All, Handle: s.handle(call.drainNode),
 			Doc: doc{ID: "drainNode", Text: "Drain a node: move its files to other nodes"}},
 		{Method: "DELETE", Path: "/nodes/:id/drain", Right: auth.Admin, Scope: auth.All, Handle: s.handle(call.undrainNode),

@@ -36,6 +36,7 @@ type serveCmd struct {
 	Advertise       string   `env:"MALLA_ADVERTISE" placeholder:"HOST" help:"Host name or IP address at which other nodes reach this one. If empty, it is detected automatically."`
 	Data            string   `default:"data" env:"MALLA_DATA" placeholder:"DIR" help:"Directory for everything that the node stores."`
 	Join            []string `env:"MALLA_JOIN" placeholder:"CODE" help:"Join code from malla nodes invite. With the mesh secret, gossip addresses of nodes (HOST:PORT) work too."`
+	ConvertOnly     bool     `negatable:"" env:"MALLA_CONVERT_ONLY" help:"Only help with conversions, at low priority. The node stores no copies and never votes, so you can switch it off at any time. It still knows the mesh secret. It remembers this flag. A node that has files first moves them to the others."`
 	BootstrapExpect int      `env:"MALLA_BOOTSTRAP_EXPECT" placeholder:"N" help:"Form one new mesh from N nodes started with the same command line."`
 	Rejoin          bool     `help:"Move the Raft log aside and fetch it from the other nodes again. Use this if it is damaged or the mesh was recovered on another node. The log stays in place until a node with a leader responds. The node keeps its id and its files, and does not vote until it has caught up. Use this flag for one start, and never on all nodes."`
 	SecretFile      string   `env:"MALLA_SECRET_FILE" placeholder:"FILE" help:"File with the mesh secret, readable only by its owner. You can set MALLA_SECRET instead. If neither is set, the node uses DIR/secret, where every node keeps a copy. If malla secret rotate has put a newer secret into the data directory, that one is used."`
@@ -267,7 +268,7 @@ func (c serveCmd) config(version string) (node.Config, error) {
 	case c.Slots > 0:
 		cfg.Slots = c.Slots
 	}
-	cfg.Join, cfg.TrustedProxies = trimmed(c.Join), trimmed(c.TrustedProxies)
+	cfg.Join, cfg.TrustedProxies, cfg.ConvertOnly = trimmed(c.Join), trimmed(c.TrustedProxies), c.ConvertOnly
 	cfg.Secret, cfg.NoStoreSecret = os.Getenv("MALLA_SECRET"), c.NoStoreSecret
 	os.Unsetenv("MALLA_SECRET") // hide it from child processes
 	if err := cfg.Validate(); err != nil {

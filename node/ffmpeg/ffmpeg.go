@@ -57,6 +57,8 @@ type Config struct {
 	Limits  Limits
 	Policy  Policy
 
+	LowPriority bool // conversions give way to the other programs on this machine
+
 	// Reserve sets disk space aside for the pieces of a spliced file and its joined copy. It may be nil.
 	Reserve func(bytes int64) (release func(), err error)
 }
@@ -117,6 +119,7 @@ func New(ctx context.Context, cfg Config) (*Runner, error) {
 	}
 	r := &Runner{tools: *cfg.Tools, log: cfg.Logger, limits: cfg.Limits.orDefaults(), reserve: cfg.Reserve}
 	r.encoding = r.tools.launch()
+	r.encoding.lowPriority = cfg.LowPriority
 	if _, total, err := cgroup.Memory(ctx); err == nil && total >= largePagesMinMemory {
 		r.encoding.env = append(slices.Clone(r.encoding.env), largePages)
 	}

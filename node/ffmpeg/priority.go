@@ -24,3 +24,14 @@ func (u Urgency) niceness() int {
 	}
 	return 12
 }
+
+// priority returns the urgency at which the child runs. At low priority, songs still go ahead of films.
+func (c child) priority() Urgency {
+	switch {
+	case !c.lowPriority:
+		return c.limits.urgency
+	case c.limits.urgency >= Quick:
+		return Film
+	}
+	return Background
+}

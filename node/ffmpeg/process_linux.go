@@ -32,7 +32,7 @@ func killGroup(p *os.Process) error {
 func confine(pid int, c child) {
 	l := c.limits
 	if !c.keepPriority {
-		_ = unix.Setpriority(unix.PRIO_PGRP, pid, l.urgency.niceness())
+		_ = unix.Setpriority(unix.PRIO_PGRP, pid, c.priority().niceness())
 	}
 	limit := func(resource int, soft, hard uint64) {
 		_ = unix.Prlimit(pid, resource, &unix.Rlimit{Cur: soft, Max: hard}, nil)

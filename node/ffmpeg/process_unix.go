@@ -25,7 +25,7 @@ func killGroup(p *os.Process) error {
 // in the arguments, the timeout and the stall watchdog still apply.
 func confine(pid int, c child) {
 	if !c.keepPriority {
-		_ = unix.Setpriority(unix.PRIO_PGRP, pid, c.limits.urgency.niceness())
+		_ = unix.Setpriority(unix.PRIO_PGRP, pid, c.priority().niceness())
 	}
 }
 

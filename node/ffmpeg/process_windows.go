@@ -28,7 +28,7 @@ func confine(pid int, c child) {
 	}
 	defer windows.CloseHandle(child)
 	if !c.keepPriority {
-		_ = windows.SetPriorityClass(child, priorityClass(c.limits.urgency))
+		_ = windows.SetPriorityClass(child, priorityClass(c.priority()))
 	}
 	if job, err := ourJob(); err == nil {
 		_ = windows.AssignProcessToJobObject(job, child)

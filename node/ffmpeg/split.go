@@ -34,6 +34,7 @@ const (
 	defaultSlots      = 8    // assumed if the number is unknown
 
 	alike, mixed = 1.2, 1.5 // parts of the remainder per slot: one small machine, otherwise
+	unequal      = 2.0      // several machines: one at half the average speed still finishes in time
 
 	atKey     = 0.1 // a keyframe within this share of a segment from its end is preferred
 	behindKey = 0.1 // share of a segment's cost allowed for decoding frames before it
@@ -121,6 +122,8 @@ func (c splitter) targetCost(left float64) float64 {
 	slots = cmp.Or(slots, defaultSlots)
 	if c.alone() {
 		parts = alike
+	} else if len(c.slots) > 1 {
+		parts = unequal
 	}
 	longest := max(maxSegmentCost, c.cost.film/maxSegments)
 	least := max(minSegmentCost, min(c.cost.film/(lastParts*float64(slots)), minSegmentCostCap), c.cost.film/segmentLimit)

@@ -41,6 +41,7 @@ func (t Tools) Has(encoder string) bool {
 
 // A launch says how a program of [Tools] is started.
 type launch struct {
+	lowPriority  bool     // see [Config].LowPriority
 	env          []string // added to the common environment
 	unsandboxed  bool     // it runs without a sandbox
 	keepPriority bool     // see [Tools.KeepPriority]

@@ -24,6 +24,8 @@ type Identity struct {
 	Code      string `json:"code,omitempty"`  // ID of the last join code that it used
 	HTTPS     bool   `json:"https,omitempty"` // at the last start
 
+	ConvertOnly bool `json:"convert_only,omitempty"`
+
 	// These are set only until the node has joined.
 	Seeds     []string `json:"seeds,omitempty"`     // gossip addresses that it got for its code
 	Unsettled bool     `json:"unsettled,omitempty"` // its ports may still change

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
-	"time"
 
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
@@ -27,7 +26,7 @@ func (w *Worker) input(ctx context.Context, t *taskRun, name string) ([]string, 
 // params returns the parameters for a conversion to the named output file. If no input files are
 // given, the input is not read.
 func (w *Worker) params(t *taskRun, output string, input ...string) ffmpeg.Params {
-	p := ffmpeg.Params{Output: filepath.Join(t.dir, output), Info: t.info, To: t.to, Threads: w.cfg.Threads, Retag: t.job.Input.Retag(), Urgency: w.budgets.urgency(&t.task, time.Now())}
+	p := ffmpeg.Params{Output: filepath.Join(t.dir, output), Info: t.info, To: t.to, Threads: w.cfg.Threads, Retag: t.job.Input.Retag(), Urgency: w.urgency(t)}
 	if len(input) > 0 {
 		p.Input, p.More = input[0], input[1:]
 	}

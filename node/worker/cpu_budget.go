@@ -6,6 +6,7 @@ import (
 
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
+	"malla/node/media"
 )
 
 // Short tasks run ahead of video conversions. A user who converts a thousand songs would delay
@@ -14,6 +15,19 @@ const (
 	cpuBudget    = 2 * time.Minute  // budget of CPU time
 	budgetRefill = 20 * time.Minute // time for the budget to refill completely
 )
+
+// batchJobs is the number of unfinished jobs from which a user is not waiting for any one video.
+const batchJobs = 3
+
+// urgency returns the priority of a task. A short video in a batch counts as a film, because its
+// many threads would crowd out songs.
+func (w *Worker) urgency(t *taskRun) ffmpeg.Urgency {
+	view, owner := w.cfg.State.View(), t.task.Owner
+	if t.task.Urgent() && t.to.Format().Kind != media.Audio && view.CountJobs(owner, state.Queued)+view.CountJobs(owner, state.Running) >= batchJobs {
+		return ffmpeg.Film
+	}
+	return w.budgets.urgency(&t.task, time.Now())
+}
 
 // cpuBudgets tracks how much CPU time each user recently spent on short tasks on this node.
 type cpuBudgets struct {

@@ -1,16 +1,35 @@
 // @ts-check
-// The buttons with which administrators drain or remove a node. Both ask for confirmation.
+// The buttons with which administrators pause, drain or remove a node, or set its hours.
 //
-// For tests and scripts: [data-action=drain|undrain|forget], then #sheet-submit.
+// For tests and scripts: [data-action=pause|resume|hours|drain|undrain|forget], then #sheet-submit.
 
 import { h } from '../vendor/preact/preact.js';
 import * as api from './api.js';
 import { attempt } from './frame.js';
 import { t } from './i18n.js';
 import { Button } from './components.js';
-import { openSheet } from './dialog.js';
+import { Field, openSheet } from './dialog.js';
 
 /** @typedef {{name: string, done: () => void}} About the node's name, and a callback for after the action */
+
+/** Pauses or resumes conversions on a node. @param {About & {paused?: boolean}} props */
+export function PauseButton({ name, paused, done }) {
+  const text = t(paused ? 'node.resume' : 'node.pause');
+  return h(Button, { class: 'compact', action: paused ? 'resume' : 'pause', label: `${text} ${name}`, run: async () => {
+    await attempt(() => api.changeNode(name, { paused: !paused }), `${name}: ${text}`);
+    done();
+  } }, text);
+}
+
+/** Limits a node's conversions to certain hours. @param {About & {hours?: string}} props */
+export const HoursButton = ({ name, hours, done }) => h(Button, { class: 'compact', action: 'hours', label: `${t('node.hours')} ${name}`, run: () => openSheet({
+  title: t('node.hours.title'), name, confirm: t('node.hours.confirm'),
+  async run(form) {
+    await api.changeNode(name, { hours: form.get('hours') });
+    done();
+  },
+  children: h(Field, { name: 'hours', label: t('node.hours.label'), value: hours, hint: t('node.hours.hint') }),
+}) }, t('node.hours'));
 
 /** Drains a node: moves all files off it, so that it can be removed. @param {About} props */
 export const DrainButton = ({ name, done }) => h(Button, { class: 'compact', action: 'drain', label: `${t('node.drain')} ${name}`, run: () => openSheet({

@@ -11,7 +11,7 @@ import { ago, bytes, decimal, percent, span } from './format.js';
 import { has, t } from './i18n.js';
 import { AddMachineButton } from './joincodes.js';
 import { place } from './meshlayout.js';
-import { DrainButton, ForgetButton, UndrainButton } from './nodeactions.js';
+import { DrainButton, ForgetButton, HoursButton, PauseButton, UndrainButton } from './nodeactions.js';
 import { Button, icon } from './components.js';
 
 /** @typedef {import('./findings.js').Finding} Finding */
@@ -32,6 +32,11 @@ import { Button, icon } from './components.js';
  * @property {number} [disk_free_bytes]
  * @property {number} [disk_total_bytes]
  * @property {number} [damaged_chunks]
+ * @property {boolean} [convert_only]
+ * @property {boolean} [paused]
+ * @property {string} [hours]
+ * @property {string} [time_zone]
+ * @property {boolean} [off_hours]
  * @property {string} [draining]
  * @property {string} [waits] what draining is waiting for
  * @property {{chunks: number, bytes: number, seconds?: number}} [repair]
@@ -53,16 +58,24 @@ const full = 0.9; // CPU load above which a node counts as busy
 /** Whether a node is busy, with conversions or with other CPU load. @param {Worker} node */
 const isBusy = ({ status, cpu_load: cpu }) => status === 'busy' || (status === 'available' && cpu > full);
 
+/** Why a node does not convert although nothing is wrong, as the key of a text, or ''. @param {Worker} node */
+function idleReason({ status, convert_only: convertOnly, paused, off_hours: offHours }) {
+  if (status === 'offline') return convertOnly ? 'node.state.off' : '';
+  if (paused) return 'node.state.paused';
+  return offHours && status !== 'busy' ? 'node.state.offHours' : '';
+}
+
 /** A short status label for a node. @param {Worker} node @param {Finding} [trouble] */
 function stateOf(node, trouble) {
   const status = node.status === 'available' && isBusy(node) ? 'loaded' : node.status;
   const key = 'node.trouble.' + trouble?.kind;
   if (trouble && has(key)) return t(key);
+  if (idleReason(node)) return t(idleReason(node));
   return has('node.state.' + status) ? t('node.state.' + status) : status;
 }
 
 /** @param {Worker} node @param {Finding} [trouble] */
-const levelOf = (node, trouble) => trouble?.level ?? (node.status === 'offline' ? 'bad' : isBusy(node) ? 'busy' : 'good');
+const levelOf = (node, trouble) => trouble?.level ?? (idleReason(node) ? 'note' : node.status === 'offline' ? 'bad' : isBusy(node) ? 'busy' : 'good');
 
 /**
  * The diagram and the cards. In a large mesh, only nodes with problems and the selected node get a card.
@@ -121,17 +134,21 @@ function Card({ node, trouble, isAdmin, canRemove, done, close }) {
   const name = node.worker_id;
   const level = levelOf(node, trouble);
   const isGone = node.status === 'offline';
+  const role = node.convert_only ? 'nodes.role.convertOnly' : 'nodes.role.' + node.role;
   return h('li', { class: 'node-card card', 'data-node': name, 'data-status': node.status, 'data-level': level, 'data-draining': node.draining },
     h('header', null, h('h3', null, h('bdi', null, name)), h('span', { class: `badge ${looks[level] ?? ''}` }, stateOf(node, trouble)),
       close && h(Button, { icon: 'close', label: t('node.close', { name }), run: close }),
-      node.role && has('nodes.role.' + node.role) && h('span', { class: 'small muted node-role' }, t('nodes.role.' + node.role))),
+      has(role) && h('span', { class: 'small muted node-role' }, t(role))),
     h(Moving, { node }),
+    node.hours && h('p', { class: 'small muted node-hours' }, t('node.hours.are', { hours: node.hours, zone: node.time_zone ?? '' })),
     !isGone && h(Meters, { node }),
     h('footer', { class: 'small muted' }, h('span', null, t('node.conversions', { done: decimal(node.conversions_success), failed: decimal(node.conversions_failed) })), node.updated_at && h('span', null, ago(node.updated_at))),
     isAdmin && h('div', { class: 'node-actions' },
-      !isGone && !node.draining && h(DrainButton, { name, done }),
+      !node.draining && h(PauseButton, { name, paused: node.paused, done }),
+      !node.draining && h(HoursButton, { name, hours: node.hours, done }),
+      !isGone && !node.draining && !node.convert_only && h(DrainButton, { name, done }),
       node.draining && h(UndrainButton, { name, done }),
-      canRemove && (isGone || node.draining === 'empty') && h(ForgetButton, { name, done })));
+      canRemove && (isGone || node.convert_only || node.draining === 'empty') && h(ForgetButton, { name, done })));
 }
 
 /** How much a node still has to copy, and what it is waiting for. @param {{node: Worker}} props */

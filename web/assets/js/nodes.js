@@ -113,6 +113,11 @@ function makeNode() {
       state.hidden = !node.state;
       state.className = `badge ${looks[node.state] ?? ''}`;
       setText(state, has('nodes.state.' + node.state) ? t('nodes.state.' + node.state) : node.state ?? '');
+      if (node.convert_only) setText(role, t('nodes.role.convertOnly'));
+      if (node.convert_only && node.state !== 'alive') {
+        state.className = 'badge';
+        setText(state, t('node.state.off'));
+      }
       aside.hidden = !(new Date(node.aside_until) > Date.now());
       setText(aside, t('nodes.aside', { time: time(node.aside_until) }));
       const trouble = [node.log === 'halted' ? 'nodes.log.halted' : 'nodes.disk.' + node.disk, 'nodes.log.' + node.log].find(has);

@@ -1,0 +1,81 @@
+package schedule
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"malla/cluster/state"
+	"malla/node/nodetest/suite"
+)
+
+// shrinkingFilm simulates a film of that many CPU seconds, cut as ffmpeg.Conversion.Split does, on
+// nodes with these speeds. It also returns the work and the longest segment, at speed 1.
+func shrinkingFilm(t *testing.T, job string, total float64, speeds ...float64) (s *simulation, work, longest time.Duration) {
+	s = newSimulation(t, len(speeds), 1)
+	for i, speed := range speeds {
+		s.nodes[i].slow = 1 / speed
+	}
+	slots := float64(len(speeds))
+	var tasks []state.NewTask
+	for left := total; left > 0; {
+		cost := min(max(left/(2*slots), 1, min(total/(24*slots), 4)), 60)
+		if left <= 1.5*cost {
+			cost = left
+		}
+		id := state.TaskID(fmt.Sprint(len(tasks), "-", job))
+		tasks, left = append(tasks, state.NewTask{ID: id, Kind: state.Segment, Cost: cost}), left-cost
+		takes := encoding(&state.Task{ID: id, Cost: cost})
+		work, longest = work+takes, max(longest, takes)
+	}
+	s.add("ana", job, append(tasks, state.NewTask{ID: "join", Kind: state.Assembly, Cost: minCost})...)
+	return s, work, longest
+}
+
+// eachFilm calls check for short and long films, each with several kinds of content.
+func eachFilm(check func(job string, total float64)) {
+	for _, total := range []float64{120, 300, 600, 1500} {
+		for i := range 5 {
+			check(fmt.Sprint("film", i), total)
+		}
+	}
+}
+
+func TestUnequalNodesReachMostOfTheirSum(t *testing.T) {
+	suite.Long(t)
+	eachFilm(func(job string, total float64) {
+		s, work, _ := shrinkingFilm(t, job, total, 1, 1, 2, 4)
+		if share := float64(work) / 8 / float64(s.run(time.Hour)); share < 0.85 {
+			t.Errorf("%s of %v s: got %.2f of their sum, want 0.85", job, total, share)
+		}
+	})
+}
+
+func TestKilledNodeCostsAtMostOneSegment(t *testing.T) {
+	suite.Long(t)
+	eachFilm(func(job string, total float64) {
+		s, _, longest := shrinkingFilm(t, job, total, 1, 1, 1, 1)
+		half := s.run(time.Hour) / 2
+		s, _, _ = shrinkingFilm(t, job, total, 1, 1, 1, 1)
+		s.after(half, func() { s.kill(s.nodes[0]) })
+		// Three nodes do the second half.
+		if got, want := s.run(time.Hour), half+half*4/3+longest+5*time.Second; got > want {
+			t.Errorf("%s of %v s: got %v, want at most %v", job, total, got, want)
+		}
+	})
+}
+
+func TestStragglersAllowForTheSizeOfSegments(t *testing.T) {
+	m := newMesh(t)
+	segment := func(id state.TaskID, cost float64) state.NewTask {
+		return state.NewTask{ID: id, Kind: state.Segment, Cost: cost}
+	}
+	m.add("ana", "f", segment("long", 60), segment("a", 4), segment("b", 4), segment("c", 4))
+	for _, id := range []string{"a", "b", "c"} {
+		m.finish(id, "n2", 4*time.Second, 0)
+	}
+	m.assign(now.Add(-40*time.Second), "long", "n1")
+	if got := Stragglers(m.s.View(), Mesh{Nodes: idle(1, 1)}, func(state.TaskID) float64 { return 0.6 }, now); len(got) > 0 {
+		t.Errorf("got %v, want a segment at its normal speed to stay", got)
+	}
+}
