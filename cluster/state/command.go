@@ -210,6 +210,8 @@ var decoders = map[string]func(json.RawMessage) (Command, error){
 	"EraseUser":   decodeAs[EraseUser],
 
 	"AddTempFile":       decodeAs[AddTempFile],
+	"ChooseCRF":         decodeAs[ChooseCRF],
+	"RefitSegments":     decodeAs[RefitSegments],
 	"RemoveTempFiles":   decodeAs[RemoveTempFiles],
 	"AddJoinCode":       decodeAs[AddJoinCode],
 	"UseJoinCode":       decodeAs[UseJoinCode],

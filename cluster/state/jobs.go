@@ -57,6 +57,7 @@ type Conversion struct {
 
 	Temporary bool // see [Job]
 	Key       string
+	Estimate  bool
 }
 
 // A Job is a conversion that a user requested. Its tasks do the work.
@@ -92,6 +93,10 @@ type Job struct {
 	// Since [DurableLevel].
 	Temporary bool   `json:"temporary,omitempty"` // the output is a [TempFile], and the input may be one
 	Key       string `json:"key,omitempty"`       // chosen by the client: a temporary job is only resumed with the same key
+
+	Estimate bool        `json:"estimate,omitempty"` // it has no output, and Measured is a prediction
+	Measured Measurement `json:"measured,omitzero"`  // of the result
+	Refits   int         `json:"refits,omitempty"`   // see [RefitSegments]
 }
 
 // Input is a copy of the item that a job reads, because the item may be renamed or removed while
@@ -196,7 +201,7 @@ type AddJob struct {
 const RequestLevel = 6
 
 func (c AddJob) level() int {
-	if c.Name != "" || c.Temporary || c.Key != "" {
+	if c.Name != "" || c.Temporary || c.Key != "" || slices.ContainsFunc(c.Tasks, NewTask.needsStages) {
 		return DurableLevel
 	}
 	if c.Least != 0 {
@@ -236,13 +241,14 @@ func (c AddJob) apply(t *tx) (string, error) {
 		ID: c.ID, Owner: c.Owner, Priority: c.Priority, Format: c.Format, Options: c.Options, Recipe: c.Recipe, Whole: c.Whole, Notes: c.Notes,
 		State: Queued, CreatedAt: c.At, Input: Input{Media: m.ID, Name: m.Name, Stem: c.Stem, Content: &file.Content, Edited: file.Changes()},
 		Request: c.Request, Least: c.Least, Name: c.Name, Temporary: c.Temporary, Key: c.Key, Created: t.index, Modified: t.index,
+		Estimate: c.Tasks[len(c.Tasks)-1].Kind == Estimate,
 	}
 	if m.Owner != c.Owner && t.view().Level() >= RevokeLevel {
 		j.Input.Owner = m.Owner
 	}
 	if made, by, there := t.reusableOutput(m.Content.Blob.SHA256, c.Recipe); there && c.Output != "" {
 		// Do not reveal that another user has the same file.
-		j.StartedAt, j.Reused = c.At, by.Owner == c.Owner
+		j.StartedAt, j.Reused, j.Measured = c.At, by.Owner == c.Owner, by.Measured
 		for _, note := range by.Notes {
 			if !slices.Contains(j.Notes, note) {
 				j.Notes = append(j.Notes, note)
@@ -347,12 +353,12 @@ func (c RetryJob) apply(t *tx) (string, error) {
 	}
 	jobs.put(t, &j)
 	for _, k := range collect(tasks.each(t.records, "job", key(string(j.ID)))) {
-		if k.State == Finished && k.Output != nil || k.State == Dropped {
+		if k.State == Finished && (k.Output != nil || k.Kind == FirstPass || k.Kind == Sample) || k.State == Dropped {
 			continue
 		}
 		tasks.put(t, k.with(func(k *Task) { k.State, k.Node, k.NotBefore, k.Priority = Waiting, "", c.At, j.Priority }))
 	}
-	t.openAssembly(j.ID)
+	t.openStage(j.ID)
 	return string(j.ID), nil
 }
 
@@ -430,7 +436,7 @@ func (j Job) wantedName() string { return cmp.Or(j.Name, convertedName(j.Input, 
 
 // ExpectedName returns the name of a job's output, or the one that it would get now.
 func (v *View) ExpectedName(j Job) string {
-	if j.State == Done {
+	if j.State == Done || j.Estimate {
 		return j.OutputName
 	}
 	name := j.wantedName()

@@ -20,7 +20,7 @@ type chance struct{ *rand.Rand }
 var choices = map[string][]any{
 	"Role":       {User{}.Role, Admin, Viewer, Child},
 	"JobState":   {Queued, Running, Done, Failed, Canceled},
-	"TaskKind":   {Convert, Segment, Audio, Assembly},
+	"TaskKind":   {Convert, Segment, Audio, Assembly, Sample, Estimate},
 	"Cause":      {Cause(""), Errored, Crashed, Lost, Stalled, Moved},
 	"Scope":      {WholeLibrary, OneAlbum, OneItem},
 	"Priority":   {Low, Normal, High},

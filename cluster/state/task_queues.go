@@ -26,7 +26,7 @@ var TaskQueues = [laneCount]TaskQueue{QuickQueue, ShortQueue, ClipQueue, PartQue
 // Queue returns the queue in which the task runs.
 func (k *Task) Queue() TaskQueue {
 	switch {
-	case k.Kind == Segment || k.Cost > ShortCost:
+	case k.Kind == Segment || k.Kind == FirstPass || k.Kind == Sample || k.Cost > ShortCost:
 		return LongQueue
 	case k.Kind != Convert:
 		return PartQueue

@@ -17,11 +17,16 @@ const (
 	Segment  TaskKind = "segment"  // encodes a time range of the video
 	Audio    TaskKind = "audio"    // produces everything except the video
 	Assembly TaskKind = "assembly" // joins the outputs of the other tasks and verifies the result
+
+	// Since [DurableLevel].
+	FirstPass TaskKind = "first_pass" // measures the complexity of a segment
+	Sample    TaskKind = "sample"     // measures the size and quality of a few seconds
+	Estimate  TaskKind = "estimate"   // predicts the result from the samples, and ends the job without output
 )
 
 // A TaskState is the stage of a task: Waiting, then Assigned to a node, then Finished. A task
 // returns to Waiting if the attempt fails or its node dies, and is GivenUp if its job ends first.
-// An assembly is Blocked until the job's other tasks are finished. A task is Dropped when its job
+// It is Blocked until the job's earlier stages are finished. A task is Dropped when its job
 // starts over in another way.
 type TaskState string
 
@@ -68,6 +73,13 @@ type Task struct {
 	Usage      Usage     `json:"usage,omitzero"`   // of the successful attempt
 	Log        string    `json:"log,omitempty"`    // FFmpeg's warnings from the successful attempt
 	Created    uint64    `json:"created"`          // log index
+
+	// Since [DurableLevel].
+	Stage    int         `json:"stage,omitempty"`   // it waits for the tasks of earlier stages
+	Start    float64     `json:"start,omitempty"`   // of a sample, in seconds of the output; From and To are set too if there is an index
+	Seconds  float64     `json:"seconds,omitempty"` // length of a sample
+	Slots    int         `json:"slots,omitempty"`   // of an estimate: how many would share the conversion
+	Measured Measurement `json:"measured,omitzero"`
 }
 
 // A Usage is the resource usage of an attempt.
@@ -110,14 +122,20 @@ type NewTask struct {
 	Cost  float64  `json:"cost,omitempty"`
 	Class string   `json:"class,omitempty"`
 	Needs uint64   `json:"needs,omitempty"`
+
+	Stage   int     `json:"stage,omitempty"` // see [Task]
+	Start   float64 `json:"start,omitempty"`
+	Seconds float64 `json:"seconds,omitempty"`
+	Slots   int     `json:"slots,omitempty"`
 }
 
 func (n NewTask) task(j *Job, seq int, at time.Time) *Task {
 	k := &Task{
 		ID: n.ID, Job: j.ID, Owner: j.Owner, Priority: j.Priority, Kind: n.Kind, Seq: seq, From: n.From, To: n.To,
 		Cost: n.Cost, Class: n.Class, Needs: n.Needs, State: Waiting, Created: j.Created, NotBefore: at,
+		Stage: n.Stage, Start: n.Start, Seconds: n.Seconds, Slots: n.Slots,
 	}
-	if n.Kind == Assembly {
+	if n.Kind == Assembly || n.Stage > 0 {
 		k.State = Blocked
 	}
 	return k
@@ -222,9 +240,16 @@ type FinishTask struct {
 	Log     string    `json:"log,omitempty"`
 	Album   string    `json:"album,omitempty"` // from [View.SharedAlbumRef]
 	At      time.Time `json:"at"`
+
+	Measured Measurement `json:"measured,omitzero"` // that of a job's last task describes the whole result
 }
 
-func (c FinishTask) level() int { return max(c.Output.level(), albumLevel(c.Album)) }
+func (c FinishTask) level() int {
+	if c.Measured != (Measurement{}) {
+		return DurableLevel
+	}
+	return max(c.Output.level(), albumLevel(c.Album))
+}
 
 func (c FinishTask) request() string { return fmt.Sprint("finish ", c.Task, " ", c.Attempt) }
 
@@ -246,21 +271,26 @@ func (c FinishTask) apply(t *tx) (string, error) {
 	}
 	done := k.with(func(k *Task) {
 		k.State, k.BeganAt, k.FinishedAt, k.Usage, k.Log = Finished, c.Began, c.At, c.Usage, c.Log
-		k.Output = &c.Output
+		if k.Measured = c.Measured; !k.Kind.Measures() {
+			k.Output = &c.Output
+		}
 	})
-	if k.Kind == Segment || k.Kind == Audio {
+	if !k.Kind.Completes() {
 		tasks.put(t, done)
 		jobs.put(t, &j)
 		if !t.failIfOverQuota(&j, c.At) {
-			t.openAssembly(j.ID)
+			t.openStage(j.ID)
 		}
 		return string(k.ID), nil
 	}
 	t.dropParts(j.ID)
 	done.Output = nil // the item references the output from now on
 	tasks.put(t, done)
+	j.Measured = c.Measured
 	if !t.inputReadable(&j, c.Album) {
 		t.endJob(&j, Failed, errNotShared.Msg, c.At)
+	} else if k.Kind == Estimate {
+		t.endJob(&j, Done, "", c.At)
 	} else if err := t.completeJob(&j, c.Output, c.Media, c.At); err != nil {
 		t.endJob(&j, Failed, err.Error(), c.At)
 	}
@@ -276,34 +306,9 @@ func (t *tx) dropParts(id JobID) {
 	}
 }
 
-// openAssembly queues the job's assembly task if all other tasks are finished, and blocks it
-// otherwise.
-func (t *tx) openAssembly(id JobID) {
-	ready := true
-	var assembly *Task
-	for k := range tasks.each(t.records, "job", key(string(id))) {
-		switch {
-		case k.Kind == Assembly:
-			assembly = k
-		case k.State != Finished && k.State != Dropped:
-			ready = false
-		}
-	}
-	if assembly == nil || assembly.State != Blocked && assembly.State != Waiting {
-		return
-	}
-	want := Blocked
-	if ready {
-		want = Waiting
-	}
-	if assembly.State != want {
-		tasks.put(t, assembly.with(func(k *Task) { k.State = want }))
-	}
-}
-
 // ConvertWhole reports that the joined segments of a job do not match the input. They are dropped,
-// and the task New converts the whole input again. It fails with Stale if the attempt was
-// abandoned.
+// and the task New converts the whole input again. Samples of stages before that of New are kept.
+// It fails with Stale if the attempt was abandoned.
 type ConvertWhole struct {
 	Task    TaskID    `json:"task"` // that found the problem
 	Attempt int       `json:"attempt"`
@@ -311,6 +316,13 @@ type ConvertWhole struct {
 	Log     string    `json:"log,omitempty"`
 	New     NewTask   `json:"new"`
 	At      time.Time `json:"at"`
+}
+
+func (c ConvertWhole) level() int {
+	if c.New.needsStages() {
+		return DurableLevel
+	}
+	return 1
 }
 
 func (c ConvertWhole) apply(t *tx) (string, error) {
@@ -324,6 +336,9 @@ func (c ConvertWhole) apply(t *tx) (string, error) {
 	seq := 0
 	for _, other := range collect(tasks.each(t.records, "job", key(string(k.Job)))) {
 		seq = max(seq, other.Seq+1)
+		if other.Kind == Sample && other.Stage < c.New.Stage && other.ID != k.ID {
+			continue
+		}
 		tasks.put(t, other.with(func(o *Task) {
 			if o.ID == k.ID {
 				o.Tries = o.appendAttempt(Attempt{o.Attempt, o.Node, Errored, c.Reason, c.Log, o.AssignedAt, c.At, false})
@@ -335,6 +350,7 @@ func (c ConvertWhole) apply(t *tx) (string, error) {
 	j.Whole, j.Redone, j.Modified = c.Reason, c.Reason, t.index
 	jobs.put(t, &j)
 	tasks.put(t, c.New.task(&j, seq, c.At))
+	t.openStage(j.ID)
 	return string(c.New.ID), nil
 }
 

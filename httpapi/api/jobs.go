@@ -53,6 +53,19 @@ type Job struct {
 	Temporary   bool      `json:"temporary,omitempty"`    // the output is not added to the library
 	InputSHA256 string    `json:"input_sha256,omitempty"` // of a temporary job
 	Result      *TempFile `json:"result,omitempty"`       // the output of a temporary job, until it is deleted or expires
+
+	CRF      float64   `json:"crf,omitzero"`       // that malla chose for target_ssim; for a split film with a size or bit rate, the mean
+	SSIM     float64   `json:"ssim,omitzero"`      // measured on the result, with target_ssim
+	Estimate bool      `json:"estimate,omitempty"` // the job encodes only samples, and has no output
+	Expected *Expected `json:"expected,omitempty"` // the answer of a completed estimate
+}
+
+// Expected is the prediction for a conversion.
+type Expected struct {
+	Size    int64   `json:"size_bytes"`
+	Seconds float64 `json:"duration_seconds"` // of the conversion, if the nodes have no other work
+	CRF     float64 `json:"crf,omitzero"`
+	SSIM    float64 `json:"ssim,omitzero"` // of the video samples; 1 equals the original
 }
 
 // Ended reports whether the job has completed or failed.
@@ -62,7 +75,7 @@ func (j Job) Ended() bool { return j.Status == Completed || j.Status == Failed }
 type Task struct {
 	ID         string    `json:"task_id"`
 	Seq        int       `json:"seq"`            // position among the job's tasks, starting at 0; segments are in playback order
-	Kind       string    `json:"kind"`           // convert, segment, audio, assembly
+	Kind       string    `json:"kind"`           // convert, segment, audio, assembly, first_pass, sample, estimate
 	State      string    `json:"state"`          // blocked, waiting, assigned, finished, given_up, dropped
 	Attempt    int       `json:"attempt"`        // number of the current or last attempt; 0 before the first
 	Node       string    `json:"node,omitempty"` // node name
@@ -101,6 +114,7 @@ type ConvertRequest struct {
 
 	Temporary bool   `json:"temporary,omitempty"` // the result is a temporary file, and the input may be one; repeating the request resumes the job
 	Key       string `json:"key,omitempty"`       // with temporary: up to 64 bytes; requests with different keys get different jobs
+	Estimate  bool   `json:"estimate,omitempty"`  // encode only samples: the job has no output, and reports the expected size, time and quality
 }
 
 // Converting is the response to a ConvertRequest.

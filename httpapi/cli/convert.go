@@ -28,6 +28,7 @@ type ConvertCmd struct {
 
 	Priority string `enum:"low,normal,high," default:"" help:"low, normal, or high (administrators)."`
 	Wait     bool   `short:"w" help:"Show progress and wait until finished. The exit code reports the result."`
+	Estimate bool   `help:"Only encode samples, and print the expected size, time and quality."`
 
 	known  api.Conversions // for the help
 	single bool            // the result is one job, not a list
@@ -101,7 +102,13 @@ func (c ConvertCmd) Run(env *Env) error {
 		return err
 	}
 	c.single = len(inputs) == 1 && (len(all.folders) == 0 || c.Name != "")
-	asked, err := c.queue(env, s, inputs, api.ConvertRequest{OutputFormat: format, OutputName: c.Name, Purpose: c.Purpose, Options: options, Priority: c.Priority})
+	ask := api.ConvertRequest{OutputFormat: format, OutputName: c.Name, Purpose: c.Purpose, Options: options, Priority: c.Priority, Estimate: c.Estimate}
+	if c.Estimate {
+		if err := checkEstimates(env.ctx, s, ask); err != nil {
+			return err
+		}
+	}
+	asked, err := c.queue(env, s, inputs, ask)
 	if err != nil && !asked.OK {
 		return err
 	}
@@ -112,7 +119,7 @@ func (c ConvertCmd) Run(env *Env) error {
 	if c.single {
 		queued = []api.Queueing{{InputFile: all.refs[0], JobID: asked.JobID, OutputName: asked.OutputName}}
 	}
-	if c.Name != "" && asked.OutputName == "" {
+	if c.Name != "" && asked.OutputName == "" && !c.Estimate {
 		refused = append(refused, errors.New("--name: this node is too old to name the result: rename it with malla mv"))
 	}
 	for _, q := range queued {
@@ -120,7 +127,7 @@ func (c ConvertCmd) Run(env *Env) error {
 			refused = append(refused, fmt.Errorf("%s: %s", sanitize(q.InputFile), sanitize(q.Error)))
 		}
 	}
-	if c.Wait {
+	if c.Wait || c.Estimate {
 		return errors.Join(append(refused, c.waitAll(env, s, queued))...)
 	}
 	return errors.Join(append(refused, c.print(env, asked, queued))...)
@@ -207,6 +214,8 @@ func (c ConvertCmd) waitAll(env *Env, s *session, queued []api.Queueing) error {
 			errs = append(errs, fmt.Errorf("%s: %w", sanitize(q.InputFile), jobError(job)))
 		case job.Status != api.Completed:
 			errs = append(errs, jobError(job))
+		case !c.JSON && job.Estimate:
+			fmt.Fprintln(env.Stdout, sanitize(q.InputFile+": "+estimateText(job)))
 		case !c.JSON:
 			fmt.Fprintln(env.Stdout, sanitize(s.namesakes(env.ctx, api.Media{Name: job.OutputFile}).ref(job.OutputID)))
 		}

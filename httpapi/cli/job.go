@@ -156,6 +156,8 @@ func jobFacts(j api.Job) [][]string {
 	if j.Duration != nil {
 		add("Took", formatSeconds(*j.Duration))
 	}
+	add("Quality", qualityText(j.SSIM, j.CRF))
+	add("Estimate", estimateText(j))
 	add("Output", j.OutputFile)
 	return facts
 }

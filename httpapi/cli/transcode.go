@@ -23,6 +23,7 @@ type TranscodeCmd struct {
 	Format      string `short:"f" placeholder:"FORMAT" help:"Output format. Default: the extension of the destination."`
 	Purpose     string `short:"p" placeholder:"NAME" help:"Convert for a purpose, which sets the format and options."`
 	Overwrite   bool   `help:"Replace files that were not made from this source with these options."`
+	Estimate    bool   `help:"Only encode samples, and print the expected size, time and quality."`
 
 	Flags kong.Plugins `embed:"" group:"Options of the conversion:"` // one for each option, see [New]
 
@@ -58,7 +59,7 @@ const addMachines = `No server is configured, so only this machine encodes. To a
 
 // Run converts the source.
 func (c TranscodeCmd) Run(env *Env) (err error) {
-	ask := api.ConvertRequest{Purpose: strings.ToLower(c.Purpose), Priority: c.Priority, Temporary: true}
+	ask := api.ConvertRequest{Purpose: strings.ToLower(c.Purpose), Priority: c.Priority, Temporary: true, Estimate: c.Estimate}
 	if ask.Options, err = conversionOptions(c.Flags, c.Option); err != nil {
 		return err
 	}

@@ -84,6 +84,8 @@ func (f *transcodeFile) attempt(ctx context.Context) (job api.Job, err error) {
 		return job, err
 	case job.Status != api.Completed:
 		return job, jobError(job)
+	case job.Expected != nil:
+		return job, nil
 	case job.Result == nil:
 		return job, errResultGone
 	}

@@ -34,6 +34,8 @@ func workByNode(job api.Job) map[string]nodeWork {
 		switch {
 		case k.State != "finished" && k.State != "assigned":
 			continue
+		case k.State == "assigned" && (k.Kind == "first_pass" || k.Kind == "sample"):
+			work.running, work.speed = work.running+1, work.speed+k.Speed
 		case k.Kind != "segment" && k.Kind != "convert":
 		case k.State == "finished":
 			work.done++

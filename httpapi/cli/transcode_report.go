@@ -37,7 +37,7 @@ const maxListedFailures = 1000
 type transcodeResult struct {
 	Source      string   `json:"source"`
 	Destination string   `json:"destination"`
-	Status      string   `json:"status"` // converted, skipped or failed
+	Status      string   `json:"status"` // converted, estimated, skipped or failed
 	Error       string   `json:"error,omitempty"`
 	Job         *api.Job `json:"job,omitempty"`
 }
@@ -52,6 +52,10 @@ type transcodeSummary struct {
 	OutputSize int64          `json:"output_size_bytes"`
 	Seconds    float64        `json:"seconds"`
 	Nodes      map[string]int `json:"nodes"` // segments and whole files that each node encoded
+
+	Estimated       int     `json:"estimated,omitzero"`
+	ExpectedSize    int64   `json:"expected_size_bytes,omitzero"`
+	ExpectedSeconds float64 `json:"expected_seconds,omitzero"` // one file after another
 }
 
 func newTranscodeReport(env *Env, json, folder bool) *transcodeReport {
@@ -100,6 +104,9 @@ func (r *transcodeReport) ended(pair transcodePair, job *api.Job, err error) {
 	case job == nil:
 		result.Status = "skipped"
 		r.total.Skipped, r.passed = r.total.Skipped+1, r.passed+pair.size
+	case job.Expected != nil:
+		result.Status = "estimated"
+		r.estimated(pair, job)
 	default:
 		r.converted(pair, job)
 	}
@@ -120,6 +127,9 @@ func (r *transcodeReport) converted(pair transcodePair, job *api.Job) {
 	}
 	r.erase()
 	fmt.Fprintln(r.env.Stdout, sanitize(pair.to))
+	if quality := qualityText(job.SSIM, job.CRF); quality != "" {
+		r.printNotice("  Quality: " + quality)
+	}
 	for _, note := range job.Notes {
 		r.printNotice("  Note: " + note)
 	}
@@ -155,6 +165,10 @@ func (s transcodeSummary) lines() (lines []string) {
 	if s.Converted > 0 {
 		lines = append(lines, fmt.Sprintf("Converted %s in %s: %s to %s (%.0f%%).", fileCount(s.Converted), formatDuration(max(1, s.Seconds)),
 			size(s.InputSize), size(s.OutputSize), 100*float64(s.OutputSize)/float64(s.InputSize)))
+	}
+	if s.Estimated > 1 {
+		lines = append(lines, fmt.Sprintf("Expected for %s: %s to about %s, in up to %s.", fileCount(s.Estimated), size(s.InputSize), size(s.ExpectedSize),
+			formatDuration(max(1, s.ExpectedSeconds))))
 	}
 	if len(s.Nodes) > 0 {
 		lines = append(lines, "Segments per node: "+listCounts(s.Nodes)+".")

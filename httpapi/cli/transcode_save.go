@@ -17,7 +17,7 @@ import (
 
 // checkDestination reports whether the file is finished already, or why it must not be written.
 func (f *transcodeFile) checkDestination(ctx context.Context) (finished bool, err error) {
-	if f.err != nil {
+	if f.err != nil || f.ask.Estimate {
 		return false, f.err
 	}
 	f.replaces, err = os.Lstat(f.to)

@@ -122,7 +122,8 @@ func (c call) conversion(ask api.ConvertRequest) (state.Conversion, error) {
 	}
 	format := strings.ToLower(strings.TrimSpace(ask.OutputFormat))
 	purpose := strings.ToLower(strings.TrimSpace(ask.Purpose))
-	return state.Conversion{Purpose: purpose, Format: format, Options: options, Priority: p, Name: ask.OutputName, Temporary: ask.Temporary, Key: ask.Key}, nil
+	return state.Conversion{Purpose: purpose, Format: format, Options: options, Priority: p, Name: ask.OutputName,
+		Temporary: ask.Temporary, Key: ask.Key, Estimate: ask.Estimate}, nil
 }
 
 // input finds the file to convert.

@@ -34,6 +34,7 @@ func (l Presenter) Job(j *state.Job) api.Job {
 		ID: string(j.ID), InputFile: j.Input.Name, InputID: string(j.Input.Media), OutputFormat: j.Format, Options: j.Options, Status: statuses[j.State],
 		Canceled: j.State == state.Canceled, CreatedAt: api.WireTime(j.CreatedAt), StartedAt: api.WireTime(j.StartedAt), CompletedAt: api.WireTime(j.FinishedAt), Error: j.Error, InputSize: j.Input.Content.Blob.Size,
 		Priority: priorityName(j.Priority), Whole: j.Whole, Redone: j.Redone, Reused: j.Reused, Notes: j.Notes, Waiting: l.waiting(j), Temporary: j.Temporary,
+		Estimate: j.Estimate,
 	}
 	if u, ok := l.view.User(j.Owner); ok {
 		wire.Owner = u.Name
@@ -64,12 +65,17 @@ func (l Presenter) Job(j *state.Job) api.Job {
 		}
 	case state.Done:
 		wire.Progress = 100
+		wire.Duration = new(api.Round2(max(0, j.FinishedAt.Sub(j.StartedAt).Seconds())))
+		if m := j.Measured; j.Estimate {
+			wire.Expected = &api.Expected{Size: m.Bytes, Seconds: api.Round2(m.Seconds), CRF: m.CRF, SSIM: m.SSIM}
+			break
+		}
+		wire.CRF, wire.SSIM = api.Round2(j.Measured.CRF), j.Measured.SSIM
 		if wire.OutputSize = j.OutputSize; !j.Temporary {
 			wire.OutputFile, wire.OutputID = j.OutputName, string(j.Output)
 		} else if f, ok := l.view.TempFile(j.Owner, j.Output); ok {
 			wire.Result = new(tempFileOf(&f))
 		}
-		wire.Duration = new(api.Round2(max(0, j.FinishedAt.Sub(j.StartedAt).Seconds())))
 		wire.SizeReduction = new(0.0)
 		if in := float64(j.Input.Content.Blob.Size); in > 0 {
 			wire.SizeReduction = new(api.Round2(100 * (in - float64(j.OutputSize)) / in))
@@ -124,7 +130,7 @@ func (l Presenter) sum(j *state.Job) workSum {
 func (s *workSum) addSpeed(k *state.Task, speed float64) {
 	switch {
 	case k.State != state.Assigned || speed < 0:
-	case k.Kind == state.Segment || k.Kind == state.Convert:
+	case k.Kind == state.Segment || k.Kind == state.Convert || k.Kind == state.FirstPass || k.Kind == state.Sample:
 		s.videoSpeed += speed
 	default:
 		s.otherSpeed += speed

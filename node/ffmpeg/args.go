@@ -33,6 +33,9 @@ type Params struct {
 
 	Urgency Urgency
 
+	Score   bool           // measure the SSIM of the video, even without a target
+	scoring func(Progress) // from [whileScoring]
+
 	// Hardware is the encoder for options that ask for hardware, one of those
 	// that [Runner.ProbeHardware] found. [Runner.Convert] fills it in.
 	Hardware string

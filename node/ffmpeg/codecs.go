@@ -31,7 +31,7 @@ type audioCodec struct {
 
 // qualityOptions returns the options of a video encoder that accepts a quality or a bitrate.
 func qualityOptions(crf Option, own ...Option) []Option {
-	return slices.Concat([]Option{crf, optionNamed("preset")}, own, sizeOptions)
+	return slices.Concat([]Option{crf, optionNamed("preset")}, own, sizeOptions, []Option{optionNamed("target_ssim")})
 }
 
 // sizeOptions holds the options of encoders that accept a target bitrate or size.

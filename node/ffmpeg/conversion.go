@@ -55,6 +55,10 @@ type Conversion struct {
 	excess        map[int]float64  // decibels by which streams above full scale are lowered, by stream index
 	fed           bool             // the audio comes from a feeder; see [runFed]
 
+	targetSSIM  float64 // the CRF is searched on samples; 0: it is given
+	crfFraction float64 // added to crf; see [Conversion.AtCRF]
+	looksAhead  bool    // a segment has two passes at its CRF: libvpx and libaom need them for their best reference frames
+
 	gapless media.Gapless      // of the input
 	times   []media.TrackTimes // of the input, by stream index; may be nil
 }
@@ -129,6 +133,9 @@ func (s *Conversion) checkConflicts(o Options) error {
 				return &OptionError{Field: "options." + row.Name, Reason: "cannot be combined with " + other + "; omit one of them"}
 			}
 		}
+	}
+	if s.SearchesCRF() && s.encoder == hardware {
+		return &OptionError{Field: "options.target_ssim", Reason: "needs a software encoder; omit it or encoder"}
 	}
 	if s.to != 0 && s.to <= s.from {
 		return &OptionError{Field: "options.to", Reason: "must be later than from"}

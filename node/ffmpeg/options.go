@@ -21,6 +21,7 @@ type Options struct {
 	Encoder      string   `json:"encoder,omitempty"`
 	VideoBitrate Bitrate  `json:"video_bitrate,omitempty"`
 	SizeMB       float64  `json:"size_mb,omitempty"`
+	TargetSSIM   float64  `json:"target_ssim,omitempty"`
 	Resolution   string   `json:"resolution,omitempty"`
 	FPS          float64  `json:"fps,omitempty"`
 	Deinterlace  string   `json:"deinterlace,omitempty"`
@@ -116,6 +117,10 @@ var optionTable = []optionRow{
 	{Option: Option{Name: "size_mb", Type: "number", Min: leastSize, Max: 60_000, Unit: "MB",
 		Label: "Maximum size", Hint: "The bit rate is chosen so that the result fits", Example: "25"},
 		choice: func(o *Options) any { return &o.SizeMB }, setting: func(s *Conversion) any { return &s.sizeMB }, conflicts: []string{"video_bitrate", "crf", "bitrate", "quality"}},
+	{Option: Option{Name: "target_ssim", Type: "number", Min: 0.8, Max: 0.999,
+		Label: "Target quality (SSIM)", Hint: "Finds the CRF on samples; 1 would equal the original", Example: "0.98"},
+		choice: func(o *Options) any { return &o.TargetSSIM }, setting: func(s *Conversion) any { return &s.targetSSIM }, unaffected: audioOnly,
+		conflicts: []string{"crf", "video_bitrate", "size_mb"}},
 	{Option: Option{Name: "resolution", Type: "choice", Values: []string{"2160p", "1440p", "1080p", "720p", "480p", "360p", "240p"},
 		Label: "Resolution", Hint: "Limits the shorter side; never upscales", Example: "720p"},
 		choice: func(o *Options) any { return &o.Resolution }, setting: func(s *Conversion) any { return &s.shortSide }, appliesTo: everyVideo, unaffected: audioOnly},

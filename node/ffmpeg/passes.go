@@ -37,6 +37,9 @@ func (c *passes) write(ctx context.Context, s Conversion) error {
 		defer os.RemoveAll(dir)
 		c.dir = dir
 	}
+	if c.p.scores() && c.p.scoring == nil {
+		c.progress, c.p.scoring = whileScoring(c.progress)
+	}
 	begin := 0.0
 	if look := analysisArgs(c.p, s, c.streams); look != nil {
 		if s.twoPass(c.streams) {
@@ -62,8 +65,14 @@ func (c *passes) write(ctx context.Context, s Conversion) error {
 			}
 		}
 	}
-	if err := c.encode(ctx, s, begin); err != nil || s.sizeMB == 0 {
+	if err := c.encode(ctx, s, begin); err != nil {
 		return err
+	}
+	if c.p.scores() {
+		c.score(ctx, s)
+	}
+	if s.sizeMB == 0 {
+		return nil
 	}
 	return c.fitSize(ctx, s, begin)
 }

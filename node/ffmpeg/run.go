@@ -35,6 +35,10 @@ type Report struct {
 	// every new file needs.
 	Checking time.Duration
 
+	SSIM     float64       // of the video; 0: not measured
+	Scoring  time.Duration // spent on measuring it; not part of Wall
+	keyBytes int64         // size of the first frame, if the SSIM was measured
+
 	made *media.Info // probe result of the output, if already known
 }
 

@@ -45,7 +45,7 @@ func (r *Runner) Segment(ctx context.Context, p Params, x media.Index, s media.S
 		}
 		defer os.RemoveAll(m.dir)
 	}
-	report, err := r.produce(ctx, m, progress)
+	report, err := r.produceSegment(ctx, p, m, progress)
 	if p.Info.Container.IsMPEG() {
 		report.Log = strings.Join(damageLines.FindAllString(report.Log, -1), "\n")
 	}

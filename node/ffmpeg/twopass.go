@@ -1,6 +1,8 @@
 package ffmpeg
 
 import (
+	"context"
+	"os"
 	"slices"
 	"strconv"
 
@@ -78,4 +80,32 @@ func (s Conversion) analysisShare(c StreamMap) float64 {
 		return 0.1
 	}
 	return 0.3
+}
+
+// produceSegment is like [Runner.produce] for a segment, with the passes before and after it.
+func (r *Runner) produceSegment(ctx context.Context, p Params, m invocation, progress func(Progress)) (report Report, err error) {
+	var first Report
+	if p.To.looksAhead {
+		if m.dir == "" {
+			if m.dir, err = makeWorkDir(p, p.To); err != nil {
+				return report, err
+			}
+			defer os.RemoveAll(m.dir)
+		}
+		look, end := m, len(m.args)-3 // before the muxer and the file
+		look.args = slices.Concat(m.args[:end], []string{"-pass", "1", "-passlogfile", passLog, "-f", "null", "-"})
+		m.args = slices.Concat(m.args[:end], []string{"-pass", "2", "-passlogfile", passLog}, m.args[end:])
+		if first, _, err = r.run(ctx, look, func(Progress) {}); err != nil {
+			return first, err
+		}
+	}
+	if p.scores() {
+		progress, p.scoring = whileScoring(progress)
+	}
+	report, err = r.produce(ctx, m, progress)
+	report.CPU, report.Wall = report.CPU+first.CPU, report.Wall+first.Wall
+	if err == nil && p.scores() {
+		r.score(ctx, p, m, partOf(p).container, &report)
+	}
+	return report, err
 }

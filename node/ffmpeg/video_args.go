@@ -94,7 +94,7 @@ func rateArgs(s Conversion) []string {
 	}
 	switch s.video.Name {
 	case x264.Name, x265.Name, svtAV1.Name:
-		return []string{"-crf", strconv.Itoa(s.crf)}
+		return []string{"-crf", number(micro(float64(s.crf) + s.crfFraction))}
 	case mpeg4.Name:
 		return []string{"-q:v", "5"}
 	case vp9.Name, aomAV1.Name:

@@ -40,7 +40,7 @@ func (l *Importer) Convert(ctx context.Context, item state.Media, ask state.Conv
 	if err != nil {
 		return state.Job{}, 0, err
 	}
-	if err := l.plan(ctx, &item, c); err != nil {
+	if err := l.planStages(ctx, &item, c); err != nil {
 		return state.Job{}, 0, err
 	}
 	canonical, err := json.Marshal(c.to.Options())
@@ -51,7 +51,7 @@ func (l *Importer) Convert(ctx context.Context, item state.Media, ask state.Conv
 	if view.Level() >= state.RequestLevel {
 		request = tracing.RequestID(ctx)
 	}
-	if view.Level() >= state.OutputLevel {
+	if view.Level() >= state.OutputLevel && !ask.Estimate {
 		least = c.to.MinBytes(c.info)
 	}
 	made, err := l.cfg.Proposer.Propose(ctx, state.AddJob{
@@ -112,11 +112,13 @@ type conversion struct {
 	notes  []string // what is lost in the output
 	whole  string   // why the video is not split into segments
 	tasks  []state.NewTask
+
+	estimate bool // only samples are encoded
 }
 
 // newConversion validates a conversion request. Its errors come from package ffmpeg.
 func newConversion(item state.Media, ask state.Conversion) (*conversion, error) {
-	c := &conversion{info: InfoOf(item.Content)}
+	c := &conversion{info: InfoOf(item.Content), estimate: ask.Estimate}
 	var err error
 	if c.to, err = ffmpeg.ParseRequest(ask.Purpose, strings.ToLower(ask.Format), ask.Options); err != nil {
 		return nil, err
@@ -148,8 +150,7 @@ func (c *conversion) describe(item state.Media) error {
 // cannot be indexed right now is converted in one piece, which is slower but better than failing.
 func (l *Importer) plan(ctx context.Context, item *state.Media, c *conversion) error {
 	class := c.to.CostClass()
-	learned, _ := l.cfg.State.View().Rate(class)
-	rate := float64(learned.CPU) / 1000 // nanoseconds per unit of work
+	rate := l.rate(class)
 	var slots []int
 	if l.cfg.Slots != nil {
 		slots = l.cfg.Slots()

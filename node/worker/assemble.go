@@ -31,6 +31,9 @@ func (w *Worker) assemble(ctx context.Context, t *taskRun) (taskOutput, error) {
 	report, err := w.run(ctx, t, func(progress func(ffmpeg.Progress)) (ffmpeg.Report, error) {
 		return w.cfg.FFmpeg.Assemble(ctx, p, index, join, progress)
 	})
+	if err == nil {
+		err = w.checkSize(t, report.Bytes)
+	}
 	if err != nil {
 		return taskOutput{}, err
 	}
@@ -42,7 +45,7 @@ func (w *Worker) assemble(ctx context.Context, t *taskRun) (taskOutput, error) {
 // checkOlderNodes returns [ffmpeg.ErrMismatch] if a node from below format level 9 may make segments
 // of the job, and would give them other colours.
 func (t *taskRun) checkOlderNodes() error {
-	if t.task.Kind == state.Convert || t.job.Input.Content.Detailed || !t.to.CorrectsColors(t.info) {
+	if t.task.Kind == state.Convert || t.task.Kind.Measures() || t.job.Input.Content.Detailed || !t.to.CorrectsColors(t.info) {
 		return nil
 	}
 	return &ffmpeg.Error{Kind: ffmpeg.Mismatch, Msg: "Until the upgrade is finished, segments of this video could differ in colour."}

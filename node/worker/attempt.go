@@ -21,11 +21,12 @@ type taskRun struct {
 	attempt
 	task   state.Task
 	job    state.Job
-	to     ffmpeg.Conversion
-	info   media.Info // of the job's input
-	dir    string     // private scratch folder
-	output string     // upload id of the output
-	began  time.Time  // when the converter was last started
+	asked  ffmpeg.Conversion // as the job has it
+	to     ffmpeg.Conversion // with what earlier stages have found
+	info   media.Info        // of the job's input
+	dir    string            // private scratch folder
+	output string            // upload id of the output
+	began  time.Time         // when the converter was last started
 
 	burnText []byte // see [Worker.loadBurnText]
 }
@@ -59,8 +60,13 @@ func (w *Worker) attempt(ctx, run context.Context, a attempt) {
 		log.InfoContext(ctx, "task stopped", "took", time.Since(began))
 		return
 	}
+	if again, ok := errors.AsType[*refitError](err); ok {
+		w.refit(ctx, t, again)
+		log.InfoContext(ctx, "the result missed its size; encoding some segments again", "segments", len(again.segments))
+		return
+	}
 	input := t.job.Input.Content.Blob.Size
-	if t.task.Kind == state.Segment || t.task.Kind == state.Audio {
+	if !t.task.Kind.Completes() || t.job.Estimate {
 		input = 0
 	}
 	w.cfg.Metrics.Ended(err == nil, time.Since(began), input, made.content.Blob.Size)
@@ -105,6 +111,7 @@ func (w *Worker) execute(ctx context.Context, t *taskRun) (made taskOutput, err 
 	if t.to, err = ffmpeg.NewConversion(t.job.Format, t.job.Options); err != nil {
 		return taskOutput{}, fmt.Errorf("%w: %w", errTooOld, err) // the node that accepted the job understood it
 	}
+	t.asked = t.to
 	if err := t.checkOlderNodes(); err != nil {
 		return taskOutput{}, err
 	}
@@ -131,20 +138,22 @@ var runners = map[state.TaskKind]func(*Worker, context.Context, *taskRun) (taskO
 	state.Segment:  (*Worker).segment,
 	state.Audio:    (*Worker).audio,
 	state.Assembly: (*Worker).assemble,
+
+	state.FirstPass: (*Worker).firstPass,
+	state.Sample:    (*Worker).sample,
+	state.Estimate:  (*Worker).estimate,
 }
 
 // spaceNeeded estimates the disk space in bytes that an attempt needs. The size of the output is unknown,
 // but rarely exceeds that of the input.
 func (w *Worker) spaceNeeded(t *taskRun) int64 {
 	size := t.job.Input.Content.Blob.Size
-	if t.task.Kind != state.Segment {
+	if t.task.To == 0 && t.task.Kind != state.Segment {
 		return 2 * size
 	}
 	all := 0
 	for k := range w.cfg.State.View().TasksOf(t.job.ID) {
-		if k.Kind == state.Segment {
-			all = max(all, k.To)
-		}
+		all = max(all, k.To)
 	}
 	part := float64(t.task.To-t.task.From) / float64(max(1, all))
 	return int64(2*part*float64(size)) + 8<<20

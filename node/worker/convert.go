@@ -27,6 +27,7 @@ func (w *Worker) input(ctx context.Context, t *taskRun, name string) ([]string, 
 // given, the input is not read.
 func (w *Worker) params(t *taskRun, output string, input ...string) ffmpeg.Params {
 	p := ffmpeg.Params{Output: filepath.Join(t.dir, output), Info: t.info, To: t.to, Threads: w.cfg.Threads, Retag: t.job.Input.Retag(), Urgency: w.urgency(t)}
+	p.Score = t.job.Estimate
 	if len(input) > 0 {
 		p.Input, p.More = input[0], input[1:]
 	}
@@ -37,6 +38,9 @@ func (w *Worker) params(t *taskRun, output string, input ...string) ffmpeg.Param
 func (w *Worker) convert(ctx context.Context, t *taskRun) (taskOutput, error) {
 	in, err := w.input(ctx, t, "in")
 	if err != nil {
+		return taskOutput{}, err
+	}
+	if err := w.chooseCRF(ctx, t); err != nil {
 		return taskOutput{}, err
 	}
 	p := w.params(t, "out", in...)
@@ -88,8 +92,11 @@ func (w *Worker) audio(ctx context.Context, t *taskRun) (taskOutput, error) {
 	return w.storePart(ctx, t, p.Output, report, 0)
 }
 
-// storePart stores one part of the output.
+// storePart stores one part of the output, unless the task only measures it.
 func (w *Worker) storePart(ctx context.Context, t *taskRun, path string, report ffmpeg.Report, units int64) (taskOutput, error) {
+	if t.task.Kind.Measures() {
+		return taskOutput{report: report}, nil
+	}
 	blob, err := w.store(ctx, t, path)
 	if err != nil {
 		return taskOutput{}, err

@@ -21,9 +21,11 @@ func (w *Worker) finish(ctx context.Context, t *taskRun, made taskOutput) {
 	err := w.report(ctx, state.FinishTask{
 		Task: t.task.ID, Attempt: t.number, Output: made.content.ForLevel(w.cfg.State.View().Level()), Media: state.MediaID(rand.Text()), At: w.cfg.Now().UTC(),
 		Began: t.began.UTC(), Usage: state.Usage{CPU: int64(made.report.CPU), Memory: made.report.PeakRSS, Units: made.units}, Notes: made.report.Notes, Log: made.report.Log,
-		Album: w.cfg.State.View().SharedAlbumRef(t.job.Owner, t.job.Input.Media),
+		Album: w.cfg.State.View().SharedAlbumRef(t.job.Owner, t.job.Input.Media), Measured: state.Measurement(w.measurement(t, made.report)),
 	})
 	switch {
+	case err == nil && t.task.Kind.Measures():
+		return // it stored nothing
 	case err == nil:
 	case errors.Is(err, state.ErrStale) || errors.Is(err, state.ErrNotFound):
 		w.discard(ctx, t.output)
@@ -52,6 +54,9 @@ func refused(err error) bool {
 
 // needsWholeConversion reports whether err means that the job must be redone in one piece.
 func (t *taskRun) needsWholeConversion(err error) bool {
+	if t.task.Kind == state.Sample || t.job.Estimate {
+		return false
+	}
 	if errors.Is(err, ffmpeg.ErrStarved) {
 		return len(t.task.Tries) > 0 // the first time, this node's FFmpeg may be at fault
 	}
@@ -65,13 +70,16 @@ func (t *taskRun) needsWholeConversion(err error) bool {
 // one piece.
 func (w *Worker) convertWhole(ctx context.Context, t *taskRun, why error) {
 	cost, needs := 0.0, uint64(0)
-	class := ""
+	class, stage := "", 0
 	for k := range w.cfg.State.View().TasksOf(t.job.ID) {
 		cost += k.Cost
 		needs |= k.Needs
 		if k.Kind == state.Segment {
-			class = k.Class
+			class, stage = k.Class, k.Stage
 		}
+	}
+	if t.asked.SharesBits() { // it has its own first pass
+		class, stage = t.asked.CostClass(), 0
 	}
 	reason, log := "finished segments were lost with the nodes that stored them", ""
 	var told *ffmpeg.Error
@@ -79,7 +87,7 @@ func (w *Worker) convertWhole(ctx context.Context, t *taskRun, why error) {
 		reason, log = told.Msg, told.Log
 	}
 	err := w.report(ctx, state.ConvertWhole{Task: t.task.ID, Attempt: t.number, Reason: reason, Log: log, At: w.cfg.Now().UTC(),
-		New: state.NewTask{ID: state.TaskID(rand.Text()), Kind: state.Convert, Cost: cost, Class: class, Needs: needs}})
+		New: state.NewTask{ID: state.TaskID(rand.Text()), Kind: state.Convert, Cost: cost, Class: class, Needs: needs, Stage: stage}})
 	if err != nil {
 		w.log.InfoContext(ctx, "task's report was not accepted", "task", t.task.ID, "attempt", t.number, "err", err)
 		return

@@ -94,6 +94,10 @@ func (w *Worker) encode(ctx context.Context, t *taskRun, index media.Index, seg 
 	}
 	p.BurnText = t.burnText
 	report, err := w.run(ctx, t, func(progress func(ffmpeg.Progress)) (ffmpeg.Report, error) {
+		if err := w.chooseCRF(ctx, t); err != nil {
+			return ffmpeg.Report{}, err
+		}
+		p.To = t.to
 		return w.cfg.FFmpeg.Segment(ctx, p, index, seg, progress)
 	})
 	return report, p.Output, err

@@ -82,6 +82,8 @@ type Converter interface {
 	Segment(ctx context.Context, p ffmpeg.Params, x media.Index, s media.Segment, progress func(ffmpeg.Progress)) (ffmpeg.Report, error)
 	Audio(ctx context.Context, p ffmpeg.Params, progress func(ffmpeg.Progress)) (ffmpeg.Report, error)
 	Assemble(ctx context.Context, p ffmpeg.Params, x media.Index, j ffmpeg.Join, progress func(ffmpeg.Progress)) (ffmpeg.Report, error)
+	Sample(ctx context.Context, p ffmpeg.Params, at ffmpeg.Sample, progress func(ffmpeg.Progress)) (ffmpeg.Report, error)
+	SampleAudio(ctx context.Context, p ffmpeg.Params, progress func(ffmpeg.Progress)) (ffmpeg.Report, error)
 	// Describe returns the media information of a conversion's output.
 	Describe(ctx context.Context, p ffmpeg.Params, done ffmpeg.Report) (media.Info, error)
 }

@@ -466,3 +466,11 @@ func TestFailures(t *testing.T) {
 		})
 	}
 }
+
+func (m *mesh) Sample(context.Context, ffmpeg.Params, ffmpeg.Sample, func(ffmpeg.Progress)) (ffmpeg.Report, error) {
+	return ffmpeg.Report{}, errNoFFmpeg
+}
+
+func (m *mesh) SampleAudio(context.Context, ffmpeg.Params, func(ffmpeg.Progress)) (ffmpeg.Report, error) {
+	return ffmpeg.Report{}, errNoFFmpeg
+}

@@ -7,6 +7,7 @@ import pages from './en-pages.js';
 import people from './en-people.js';
 import player from './en-player.js';
 import settings from './en-settings.js';
+import tasks from './en-tasks.js';
 import favourites from './en-favourites.js';
 import zones from './en-zones.js';
 
@@ -18,6 +19,7 @@ export default {
   ...people,
   ...player,
   ...settings,
+  ...tasks,
   ...favourites,
   ...zones,
   'nav.skip': 'Skip to content',
@@ -494,9 +496,6 @@ export default {
   'job.try': 'Attempt {n} on {node} – {cause}: {reason}',
   'job.cpu': 'CPU time: {span}',
   'task.segment': 'Segment {n}',
-  'task.kind.convert': 'Whole file',
-  'task.kind.audio': 'Audio',
-  'task.kind.assembly': 'Merge and verify',
   'task.state.blocked': 'waiting for segments',
   'task.state.waiting': 'queued',
   'task.state.assigned': 'running',

@@ -8,6 +8,7 @@ import pages from './es-pages.js';
 import people from './es-people.js';
 import player from './es-player.js';
 import settings from './es-settings.js';
+import tasks from './es-tasks.js';
 import favourites from './es-favourites.js';
 import zones from './es-zones.js';
 
@@ -20,6 +21,7 @@ export default {
   ...people,
   ...player,
   ...settings,
+  ...tasks,
   ...favourites,
   ...zones,
   'nav.skip': 'Saltar al contenido',
@@ -496,9 +498,6 @@ export default {
   'job.try': 'Intento {n} en {node} – {cause}: {reason}',
   'job.cpu': 'Tiempo de CPU: {span}',
   'task.segment': 'Segmento {n}',
-  'task.kind.convert': 'Archivo completo',
-  'task.kind.audio': 'Audio',
-  'task.kind.assembly': 'Unión y verificación',
   'task.state.blocked': 'esperando segmentos',
   'task.state.waiting': 'en cola',
   'task.state.assigned': 'en curso',

@@ -1,0 +1,152 @@
+package ffmpeg
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"malla/node/media"
+)
+
+// A Measurement is the result of encoding a part of a video.
+type Measurement struct {
+	CRF     float64
+	SSIM    float64 // 0: not measured
+	Bytes   int64
+	Frames  int64
+	Seconds float64 // how long it took
+}
+
+// Total adds up measurements. CRF and SSIM are means over the frames. The SSIM is 0 if a part has none.
+func Total(parts []Measurement) (sum Measurement) {
+	scored := true
+	for _, m := range parts {
+		sum.Bytes, sum.Frames, sum.Seconds = sum.Bytes+m.Bytes, sum.Frames+m.Frames, sum.Seconds+m.Seconds
+		sum.CRF, sum.SSIM = sum.CRF+m.CRF*float64(m.Frames), sum.SSIM+m.SSIM*float64(m.Frames)
+		scored = scored && (m.SSIM != 0 || m.Frames == 0)
+	}
+	frames := float64(max(1, sum.Frames))
+	if sum.CRF, sum.SSIM = micro(sum.CRF/frames), micro(sum.SSIM/frames); !scored {
+		sum.SSIM = 0
+	}
+	return sum
+}
+
+// A crfScale describes the CRF values of an encoder.
+type crfScale struct {
+	least, most, step float64
+	usual             float64 // gives a typical film usualDensity and usualSSIM
+	halving           float64 // how much higher a CRF typically halves the size
+}
+
+const (
+	usualDensity = 0.06 // bits per pixel
+	usualSSIM    = 0.98
+)
+
+// crfScale returns the scale of the encoder. It leaves out 0, which is lossless and has other headers.
+func (s Conversion) crfScale() crfScale {
+	o, _ := option(s.video.Options, "crf")
+	if s.video.Name == x264.Name || s.video.Name == x265.Name {
+		return crfScale{least: 1, most: o.Max, step: 0.1, usual: 25, halving: 5.5}
+	}
+	return crfScale{least: max(1, o.Min), most: o.Max, step: 1, usual: 35, halving: 11}
+}
+
+// nearest returns the valid CRF that is closest to crf.
+func (c crfScale) nearest(crf float64) float64 {
+	return micro(math.Round(min(max(crf, c.least), c.most)/c.step) * c.step)
+}
+
+func (s Conversion) hasCRF() bool {
+	_, ok := option(s.video.Options, "crf")
+	return ok && s.encoder != hardware
+}
+
+// SearchesCRF reports whether the CRF must be found on samples, because the user asked for an SSIM.
+func (s Conversion) SearchesCRF() bool { return s.targetSSIM != 0 }
+
+// SharesBits reports whether the video has a size or bitrate that segments can reach with a [Budget].
+// VP8 cannot: in two passes, its segments ignore their CRF.
+func (s Conversion) SharesBits() bool {
+	return s.hasTargetRate() && s.hasCRF() && s.video.Name != vp8.Name
+}
+
+// AtCRF returns the conversion of the video at a CRF, instead of its size or bitrate.
+func (s Conversion) AtCRF(crf float64) Conversion {
+	s.looksAhead = s.looksAhead || s.hasTargetRate() && (s.video.Name == vp9.Name || s.video.Name == aomAV1.Name)
+	s.sizeMB, s.videoBitrate = 0, 0
+	s.crf, s.crfFraction = int(crf), crf-math.Floor(crf)
+	return s
+}
+
+// CRF returns the CRF of the video, or 0 if it has none.
+func (s Conversion) CRF() float64 {
+	if !s.hasCRF() || s.hasTargetRate() {
+		return 0
+	}
+	return micro(float64(s.crf) + s.crfFraction)
+}
+
+// A curve has measurements of the logarithm of something that falls as the CRF rises.
+type curve []point
+
+type point struct{ crf, log float64 }
+
+// solve returns the CRF at which the curve reaches log, and by how much the CRF rises there for each
+// halving. usual applies while the points cannot tell. The curve must not be empty.
+func (c curve) solve(log, usual float64) (crf, halving float64) {
+	c = slices.Clone(c)
+	slices.SortStableFunc(c, func(a, b point) int { return cmp.Compare(math.Abs(a.log-log), math.Abs(b.log-log)) })
+	near, halving := c[0], usual
+	if i := slices.IndexFunc(c, func(p point) bool { return math.Abs(p.crf-near.crf) > usual/10 }); i > 0 {
+		slope := (near.log - c[i].log) / (c[i].crf - near.crf)
+		halving = 1 / min(max(slope, 0.2/usual), 3/usual)
+	}
+	return near.crf + (near.log-log)*halving, halving
+}
+
+// NextCRF returns the CRF at which the video should reach its SSIM, size or bitrate, given the totals of
+// the rounds of samples so far. settled means that another round would add little.
+func (s Conversion) NextCRF(info media.Info, rounds []Measurement) (crf float64, settled bool) {
+	scale := s.crfScale()
+	fidelity := func(ssim float64) float64 { return -math.Log2(max(1-ssim, 1e-6)) }
+	var c curve
+	for _, m := range rounds {
+		if s.SearchesCRF() {
+			c = append(c, point{m.CRF, fidelity(m.SSIM)})
+		} else {
+			c = append(c, point{m.CRF, math.Log2(max(1, float64(m.Bytes)*s.frames(info)/float64(m.Frames)))})
+		}
+	}
+	switch {
+	case s.SearchesCRF() && c == nil:
+		crf = scale.guess(fidelity(usualSSIM) - fidelity(s.targetSSIM))
+	case s.SearchesCRF():
+		crf, _ = c.solve(fidelity(s.targetSSIM), 1.4*scale.halving)
+		crf -= 0.4 * scale.step // rather too good
+	case c == nil:
+		crf = s.FirstPass(info).CRF()
+	default:
+		crf, _ = c.solve(math.Log2(s.videoBytes(info, 0)), scale.halving)
+	}
+	crf = scale.nearest(crf)
+	return crf, slices.ContainsFunc(c, func(p point) bool { return math.Abs(p.crf-crf) <= scale.halving/10 })
+}
+
+// guess returns a moderate CRF, up to a number of halvings from the usual one.
+func (c crfScale) guess(halvings float64) float64 {
+	return c.nearest(c.usual + c.halving*min(max(halvings, -1.5), 1.5))
+}
+
+// frames returns the expected number of frames in the output.
+func (s Conversion) frames(info media.Info) float64 {
+	film, _ := info.Video()
+	return max(1, s.rate(film)*s.videoSeconds(info))
+}
+
+// videoSeconds returns the duration of the output's video, which the audio may outlast.
+func (s Conversion) videoSeconds(info media.Info) float64 {
+	film, _ := info.Video()
+	return s.trimmed(cmp.Or(film.Duration, info.Duration))
+}

@@ -1,0 +1,63 @@
+package ffmpeg
+
+import (
+	"path/filepath"
+	"strconv"
+	"testing"
+
+	"malla/node/nodetest/suite"
+)
+
+func TestSSIMOfSegmentsWithDifferentCRFsIsThatOfTheResult(t *testing.T) {
+	suite.Long(t)
+	r := newRunner(t, Limits{})
+	in := makeMedia(t, "in.mp4", "-f", "lavfi", "-i", "testsrc2=160x120:d=1.2", "-g", "15", "-preset", "ultrafast")
+	info := probe(t, r, in)
+	x := index(t, r, in, info)
+	for codec, format := range map[string]string{x264.Name: "mkv", x265.Name: "mp4", vp9.Name: "webm", vp8.Name: "webm", svtAV1.Name: "mp4", aomAV1.Name: "mkv"} {
+		t.Run(codec, func(t *testing.T) {
+			t.Parallel()
+			s, dir := to(format, Options{VideoCodec: codec, Preset: "ultrafast", SizeMB: 1}), t.TempDir()
+			if !r.tools.Has(codec) {
+				t.Skip("FFmpeg lacks the encoder")
+			}
+			params := func(name string, s Conversion) Params {
+				return Params{Input: in, Output: filepath.Join(dir, name), Info: info, To: s, Score: true, Urgency: Watched}
+			}
+			must := func(report Report, err error) Report {
+				if t.Helper(); err != nil {
+					t.Fatal(details(err))
+				}
+				return report
+			}
+			join := Join{Segments: everyKey(x), Rest: filepath.Join(dir, "rest")}
+			var parts []Measurement
+			for i, segment := range join.Segments {
+				p := params(strconv.Itoa(i), s.AtCRF(s.crfScale().nearest(18.3+25*float64(i))))
+				parts, join.Parts = append(parts, p.To.Measurement(must(r.Segment(t.Context(), p, x, segment, nil)))), append(join.Parts, p.Output)
+			}
+			must(r.Audio(t.Context(), params("rest", s), nil))
+			must(r.Assemble(t.Context(), params("out", s), x, join, nil))
+			if _, want := quality(t, in, filepath.Join(dir, "out")); !near(Total(parts).SSIM, want, 0.0005) || parts[1].Bytes > parts[0].Bytes*4/5 {
+				t.Errorf("got %+v, want a mean SSIM of %v and a smaller second part", parts, want)
+			}
+			sample := must(r.Sample(t.Context(), params("sample", s.AtCRF(18)), Sample{Start: 0.4, Seconds: 0.4}, nil))
+			if sample.Frames != 10 || !near(sample.SSIM, parts[0].SSIM, 0.01) || sample.keyBytes == 0 || sample.keyBytes >= sample.Bytes {
+				t.Errorf("got the sample %+v, want one like %+v", sample, parts[0])
+			}
+		})
+	}
+}
+
+func FuzzSSIMIsAFraction(f *testing.F) {
+	const line = "[Parsed_ssim_6 @ 0x55d0] [info] SSIM Y:0.97 (15.2) U:0.99 (20.0) V:0.99 (20.0) All:0.976543 (16.3)\n"
+	if got := parseSSIM(line); got != 0.976543 {
+		f.Errorf("got %v", got)
+	}
+	f.Add(line)
+	f.Fuzz(func(t *testing.T, log string) {
+		if got := parseSSIM(log); !(got >= 0 && got <= 1) {
+			t.Errorf("got %v", got)
+		}
+	})
+}

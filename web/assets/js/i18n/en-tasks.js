@@ -1,0 +1,10 @@
+// @ts-check
+// English texts for the kinds of tasks.
+export default {
+  'task.kind.convert': 'Whole file',
+  'task.kind.audio': 'Audio',
+  'task.kind.assembly': 'Merge and verify',
+  'task.kind.first_pass': 'First pass',
+  'task.kind.sample': 'Sample',
+  'task.kind.estimate': 'Estimate',
+};
