@@ -48,7 +48,13 @@ type settings struct {
 
 	peers       []string
 	songSeconds int
+	cases       []string
 }
+
+// allCases are those of the parts transcode and speedup.
+var allCases = strings.Fields("h264 hevc vp9 av1 mp3 folder busy mkv ts size")
+
+func (s settings) wants(name string) bool { return slices.Contains(s.cases, name) }
 
 // part is one measurement.
 type part struct {
@@ -77,18 +83,20 @@ var parts = []part{
 	{"small", "a node with 1 GB of memory and 100,000 songs that converts a film and shows lists meanwhile (needs Linux and the right to make cgroups)", true, 40 * time.Minute, small},
 	{"proposals", "writes a second through a follower of three nodes, beside three members of etcd (needs etcd)", true, 20 * time.Minute, proposals},
 	{"failover", "kill -9 of the leader of three nodes until a write through each survivor (some minutes)", true, time.Hour, failover},
-	{"speedup", "a film of five minutes on one, two and four slow nodes (some minutes)", true, time.Hour, speedup},
+	{"transcode", "malla transcode on one node beside ffmpeg: five codecs, a folder, and a song beside ten films", true, 3 * time.Hour, transcodePart},
+	{"speedup", "malla transcode on one and four slow nodes, on unequal ones, and while one is killed (a quarter of an hour)", true, time.Hour, speedup},
 }
 
 func main() {
 	var s settings
-	var formats, kinds, compared string
+	var formats, kinds, compared, cases string
 	flag.StringVar(&s.program, "program", "bin/malla", "the malla binary to run")
 	flag.StringVar(&s.cache, "cache", ".cache/bench", "folder in which films and songs stay for the next run")
 	flag.StringVar(&formats, "formats", strings.Join(everyFormat(), ","), "single: which formats")
 	flag.StringVar(&kinds, "kinds", strings.Join(testmedia.FilmNames, ","), "single: which films: of one scene, of many, a recorded screen")
-	flag.IntVar(&s.runs, "runs", 5, "single, blobs, proposals, peers: runs of each, of which the median counts")
-	flag.Float64Var(&s.seconds, "seconds", 60, "single: length of the film; the song is five times as long")
+	flag.StringVar(&cases, "cases", strings.Join(allCases, ","), "transcode, speedup: which cases")
+	flag.IntVar(&s.runs, "runs", 5, "single, transcode, blobs, proposals, peers: runs of each, of which the median counts")
+	flag.Float64Var(&s.seconds, "seconds", 60, "single, transcode: length of the film; the song, and the film of speedup, are five times as long")
 	flag.IntVar(&s.count, "count", 1000, "queue: how many songs")
 	flag.IntVar(&s.songs, "songs", 3000, "collection: how many songs")
 	flag.IntVar(&s.films, "films", 6, "fairness: how many films")
@@ -100,11 +108,12 @@ func main() {
 	flag.IntVar(&s.rounds, "rounds", 50, "failover: how many leaders are killed")
 	flag.StringVar(&s.timing, "timing", "auto", "failover: --raft-timing of the nodes")
 	flag.StringVar(&compared, "peers", "music,files", "peers: which kinds of servers")
-	flag.IntVar(&s.songSeconds, "song-seconds", 5, "peers: length of the songs of the library (5,000 of 5 s need 0.5 GB)")
+	flag.IntVar(&s.songSeconds, "song-seconds", 5, "peers, transcode: length of the songs of a folder (5,000 of 5 s need 0.5 GB)")
 	flag.BoolVar(&s.strict, "strict", false, "end with 1 where a limit is missed")
 	flag.Usage = usage
 	flag.Parse()
 	s.formats, s.kinds, s.peers = strings.Split(formats, ","), strings.Split(kinds, ","), strings.Split(compared, ",")
+	s.cases = strings.Split(cases, ",")
 	chosen, err := choose(flag.Args())
 	if err != nil || usageOf(s) != nil {
 		fmt.Fprintln(os.Stderr, "bench:", errors.Join(err, usageOf(s)))
@@ -143,6 +152,11 @@ func usageOf(s settings) error {
 	for _, kind := range s.kinds {
 		if testmedia.Films[kind] == nil {
 			return fmt.Errorf("-kinds: %q is none: they are %s", kind, strings.Join(testmedia.FilmNames, ", "))
+		}
+	}
+	for _, name := range s.cases {
+		if !slices.Contains(allCases, name) {
+			return fmt.Errorf("-cases: %q is unknown: choose from %s", name, strings.Join(allCases, ", "))
 		}
 	}
 	if s.runs < 1 {

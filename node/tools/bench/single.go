@@ -44,10 +44,7 @@ func everyFormat() []string {
 // single compares one job on one node with default settings, from the request
 // until its output is on disk, with ffmpeg on the same file.
 func single(ctx context.Context, s settings, out *report) error {
-	song := filepath.Join(s.cache, fmt.Sprintf("song-%gs.wav", 5*s.seconds))
-	err := testmedia.Cached(ctx, song, func(ctx context.Context, path string) error {
-		return testmedia.Band(ctx, path, 5*s.seconds, 1)
-	})
+	song, err := s.song(ctx)
 	if err != nil {
 		return err
 	}
@@ -88,6 +85,12 @@ func single(ctx context.Context, s settings, out *report) error {
 		out.table(where)
 	}
 	return nil
+}
+
+// song returns a song that is five times as long as the film.
+func (s settings) song(ctx context.Context) (string, error) {
+	path := filepath.Join(s.cache, fmt.Sprintf("song-%gs.wav", 5*s.seconds))
+	return path, testmedia.Cached(ctx, path, func(ctx context.Context, path string) error { return testmedia.Band(ctx, path, 5*s.seconds, 1) })
 }
 
 // footage is a film of that kind.

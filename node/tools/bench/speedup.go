@@ -4,79 +4,166 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
+	"os"
+	"os/exec"
 	"path/filepath"
-	"slices"
+	"regexp"
+	"strconv"
 	"time"
 
-	"malla/httpapi"
 	"malla/node/tools/mesh"
 	"malla/node/tools/testmedia"
 )
 
-// speedups: nodes -> how many times as fast as one they must be.
-var speedups = []struct {
-	nodes int
-	least float64
-}{{1, 0}, {2, 1.9}, {4, 3.6}}
+// A speedupBench runs malla transcode on nodes that are each held to a share of a core, so that all of
+// them together are slower than this machine.
+type speedupBench struct {
+	settings
+	out    *report
+	output string
+	rows   [][]string
+}
 
-// length is that of the film in seconds.
-const length = 300
+var (
+	oneNode    = []float64{1}
+	fourNodes  = []float64{1, 1, 1, 1}
+	mixedNodes = []float64{2, 1, 0.5, 0.5} // as much as fourNodes
+)
 
-// speedup converts one film on one, two and four nodes that are each held to a
-// share of a core, so that four of them are slower than this machine.
+// speedup measures what more nodes gain, and what splitting costs.
 func speedup(ctx context.Context, s settings, out *report) error {
-	scene := testmedia.Scene{Width: 640, Height: 360, Seconds: length, Seed: 3}
+	films, err := s.speedupFilms(ctx)
+	if err != nil {
+		return err
+	}
+	b := &speedupBench{s, out, filepath.Join(s.dir, "split.mp4"), [][]string{{"case", "baseline", "result", "ratio", "limit", "verdict"}}}
+	limit := 5 * s.seconds / 10 // MB, at 800 kb/s
+	for _, c := range []struct {
+		name, film string
+		flags      []string
+	}{{"mkv", films["mkv"], nil}, {"ts", films["ts"], nil}, {"size", films["mkv"], []string{"--size-mb", fmt.Sprint(limit)}}} {
+		if !s.wants(c.name) {
+			continue
+		}
+		one, err := b.run(ctx, oneNode, 0, c.film, c.flags...)
+		four, failed := b.run(ctx, fourNodes, 0, c.film, c.flags...)
+		if err = errors.Join(err, failed); err != nil {
+			return err
+		}
+		b.faster(c.name+": four nodes, against one", one, four, 3.6)
+		switch size := float64(four.job.OutputSize) / 1e6; c.name {
+		case "size":
+			b.rows = append(b.rows, []string{"size: share of the limit", fmt.Sprint(limit, " MB"), fmt.Sprintf("%.2f MB", size), ratio(size / limit),
+				"0.95 to 1", out.atMost(math.Abs(size/limit-0.975), 0.025)})
+		case "mkv":
+			if err := errors.Join(b.compareSize(ctx, c.film), b.uneven(ctx, c.film, one, four)); err != nil {
+				return err
+			}
+		}
+	}
+	out.title("malla transcode on nodes of %g cores (%s): %g s of 360p to MP4, single runs", s.cores, mesh.ThrottleKind(), 5*s.seconds)
+	out.table(b.rows)
+	return nil
+}
+
+// speedupFilms returns one film in several containers, by extension.
+func (s settings) speedupFilms(ctx context.Context) (map[string]string, error) {
+	scene := testmedia.Scene{Width: 640, Height: 360, Seconds: 5 * s.seconds, Seed: 3}
 	switch s.film {
 	case "light":
 	case "full":
 		scene.Grain = 12
 	default:
-		return fmt.Errorf("-film %q: light or full", s.film)
+		return nil, fmt.Errorf("-film %q: light or full", s.film)
 	}
-	film := filepath.Join(s.cache, "film-speedup-"+s.film+".mp4")
-	if err := testmedia.Cached(ctx, film, scene.Write); err != nil {
+	film, films := filepath.Join(s.cache, fmt.Sprintf("film-speedup-%s-%gs.mp4", s.film, scene.Seconds)), map[string]string{}
+	err := testmedia.Cached(ctx, film, scene.Write)
+	for _, ext := range []string{"mkv", "ts"} {
+		if films[ext] = filepath.Join(s.dir, "film."+ext); err == nil {
+			_, err = timedFFmpeg(ctx, film, "-c copy", films[ext])
+		}
+	}
+	return films, err
+}
+
+// run converts the film on a new mesh. Unless killAfter is 0, it kills the last node after that many seconds.
+func (b *speedupBench) run(ctx context.Context, speeds []float64, killAfter float64, film string, flags ...string) (run transcoded, err error) {
+	m, err := startRig(ctx, b.settings, mesh.Config{Nodes: len(speeds), Cores: b.cores, Speeds: speeds, Flags: []string{"--slots", "1"}})
+	if err != nil {
+		return run, err
+	}
+	defer func() { err = errors.Join(err, m.Close()) }()
+	if killAfter > 0 {
+		defer time.AfterFunc(time.Duration(killAfter*float64(time.Second)), func() { m.Kill(len(speeds) - 1) }).Stop()
+	}
+	began := time.Now()
+	if run, err = m.transcode(ctx, b.settings, film, b.output, flags...); err == nil {
+		say("  %s %s on %v: %.1f s, of which %.1f before the job; %d segments, %.1f CPU seconds. %s", filepath.Base(film), flags, speeds,
+			run.seconds, run.job.StartedAt.Sub(began).Seconds(), run.job.Segments, spent(run.job), run.job.Whole)
+	}
+	return run, err
+}
+
+func (b *speedupBench) faster(name string, one, more transcoded, least float64) {
+	gain := one.seconds / more.seconds
+	b.rows = append(b.rows, []string{name, seconds(one.seconds), seconds(more.seconds), ratio(gain), ratio(least), b.out.atLeast(gain, least)})
+}
+
+// uneven measures nodes of different speeds, and the death of one.
+func (b *speedupBench) uneven(ctx context.Context, film string, one, four transcoded) error {
+	mixed, err := b.run(ctx, mixedNodes, 0, film)
+	killed, failed := b.run(ctx, fourNodes, four.seconds/2, film)
+	if err = errors.Join(err, failed); err != nil {
 		return err
 	}
-	took, last := map[int]time.Duration{}, map[int]*duel{}
-	there := slices.Clone(speedups)
-	slices.Reverse(there)
-	for _, step := range slices.Concat(speedups, there) { // there and back: what makes the machine slower meanwhile is shared by all
-		d, t, err := s.held(ctx, film, step.nodes)
-		if err != nil {
-			return fmt.Errorf("%d nodes: %w", step.nodes, err)
+	b.faster("mkv: speeds ½, ½, 1 and 2, against one", one, mixed, 0.85*4)
+	segment := 0.0
+	for _, k := range four.job.Tasks {
+		if k.Kind == "segment" {
+			segment = max(segment, k.CPU/b.cores)
 		}
-		say("  %d nodes: %.1f s", step.nodes, t.Seconds())
-		took[step.nodes] += t / 2
-		last[step.nodes] = d
 	}
-	rows := [][]string{{"nodes", "time", "speed-up", "limit", "verdict", "segments", "CPU a segment", "longest gap", "assembly"}}
-	for _, step := range speedups {
-		faster := took[1].Seconds() / took[step.nodes].Seconds()
-		row := []string{fmt.Sprint(step.nodes), seconds(took[step.nodes].Seconds()), ratio(faster), "", "", "1", "", "", ""}
-		if step.least > 0 {
-			row[3], row[4] = ratio(step.least), out.atLeast(faster, step.least)
-		}
-		if cells := last[step.nodes].where(""); cells != nil {
-			row[5], row[6], row[7], row[8] = cells[1], cells[2], cells[5], cells[6]
-		}
-		rows = append(rows, row)
-	}
-	out.title("One film on nodes of %g of a core each (%s), mp4, means of two runs", s.cores, mesh.ThrottleKind())
-	out.table(rows)
+	limit := four.seconds + segment + 5
+	b.rows = append(b.rows, []string{"mkv: one of four killed halfway", seconds(four.seconds), seconds(killed.seconds), ratio(killed.seconds / four.seconds),
+		seconds(limit), b.out.atMost(killed.seconds, limit)})
 	return nil
 }
 
-// held converts the film on so many nodes.
-func (s settings) held(ctx context.Context, film string, nodes int) (d *duel, took time.Duration, err error) {
-	m, err := startRig(ctx, s, mesh.Config{Nodes: nodes, Cores: s.cores, Flags: []string{"--slots", "1"}})
-	if err != nil {
-		return nil, 0, err
+// compareSize compares the last output with what ffmpeg needs for the same SSIM. It interpolates that
+// between two values of CRF.
+func (b *speedupBench) compareSize(ctx context.Context, film string) error {
+	var bytes, ssim [3]float64
+	for i, options := range []string{"", h264Options, h264Options + " -crf 24"} {
+		if options != "" {
+			if _, err := timedFFmpeg(ctx, film, options, b.output); err != nil {
+				return err
+			}
+		}
+		info, err := os.Stat(b.output)
+		if err == nil {
+			ssim[i], err = ssimOf(ctx, b.output, film)
+		}
+		if err != nil {
+			return err
+		}
+		bytes[i] = float64(info.Size())
 	}
-	defer func() { err = errors.Join(err, m.Close()) }()
-	if err := m.user.putFile(ctx, film); err != nil {
-		return nil, 0, err
+	unsplit := bytes[1] * math.Pow(bytes[2]/bytes[1], (ssim[0]-ssim[1])/(ssim[2]-ssim[1]))
+	b.rows = append(b.rows, []string{"mkv: size, against ffmpeg at the same SSIM", fmt.Sprintf("%.2f MB", unsplit/1e6), fmt.Sprintf("%.2f MB", bytes[0]/1e6),
+		fmt.Sprintf("%.3f", bytes[0]/unsplit), "1.02", b.out.atMost(bytes[0]/unsplit, 1.02)})
+	return nil
+}
+
+var ssimLine = regexp.MustCompile(`All:[0-9.]+ \(([0-9.]+)\)`)
+
+// ssimOf compares two films frame by frame, and returns their SSIM in decibels.
+func ssimOf(ctx context.Context, film, original string) (float64, error) {
+	const graph = "[0:v]settb=1,setpts=N[a];[1:v]settb=1,setpts=N[b];[a][b]ssim"
+	said, err := exec.CommandContext(ctx, "ffmpeg", "-nostdin", "-i", film, "-i", original, "-filter_complex", graph, "-an", "-f", "null", "-").CombinedOutput()
+	found := ssimLine.FindSubmatch(said)
+	if err != nil || found == nil {
+		return 0, fmt.Errorf("measure SSIM: %v: %s", err, said)
 	}
-	d = &duel{asked: time.Now()}
-	d.last, took, err = m.user.convert(ctx, httpapi.ConvertRequest{InputFile: filepath.Base(film), OutputFormat: "mp4", Options: afresh(true)})
-	return d, took, err
+	return strconv.ParseFloat(string(found[1]), 64)
 }

@@ -37,6 +37,7 @@ type Config struct {
 	Dir     string                  // created for data and logs; must not exist yet
 	Flags   []string                // more flags for each `serve`
 	Cores   float64                 // CPU limit for each node and its children; 0: no limit
+	Speeds  []float64               // factor of Cores for each node; nil: 1
 	Memory  int64                   // memory limit in bytes for each node and its children; 0: no limit
 	Prepare func(data string) error // called with each data directory before the node's first start; nil: start with an empty one
 	Apart   bool                    // run each node in its own network namespace, so that it can be disconnected
@@ -160,7 +161,11 @@ func (m *Mesh) place() error {
 		if m.cfg.Cores > 0 {
 			// With the second version, the name is taken where memory is bounded, since a
 			// process is in one cgroup only: then it is signals.
-			n.throttle = newThrottle(group, m.cfg.Cores)
+			cores := m.cfg.Cores
+			if i < len(m.cfg.Speeds) {
+				cores *= m.cfg.Speeds[i]
+			}
+			n.throttle = newThrottle(group, cores)
 		}
 	}
 	if m.cfg.Apart {
