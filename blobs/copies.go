@@ -5,6 +5,8 @@ package blobs
 type Copies struct {
 	N    int    // copies in addition to the original at Home; without a Home, the minimum number of copies
 	Home string // the node that has the original in a served folder; it stores a copy only if there are too few other nodes
+
+	Temporary bool // at most [TempCopies]
 }
 
 // Merge returns the copies needed for a chunk that is shared by two blobs.

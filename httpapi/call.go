@@ -23,16 +23,17 @@ const proposeTime = endpoint.ProposeTime
 
 // A call is one request to a route, with the state needed to handle it.
 type call struct {
-	api      *API
-	w        *response
-	r        *http.Request
-	params   httprouter.Params
-	view     *state.View // the state that the response reflects; nil while it is released
-	caller   auth.Caller
-	refuse   func(endpoint.Request, *Problem) bool // the route's own error writer; may be nil
-	uploadID string                                // id of the upload that this request creates
-	mayWait  bool                                  // its upload may wait on this node
-	waits    *uploads.Waiting                      // set if it does
+	api       *API
+	w         *response
+	r         *http.Request
+	params    httprouter.Params
+	view      *state.View // the state that the response reflects; nil while it is released
+	caller    auth.Caller
+	refuse    func(endpoint.Request, *Problem) bool // the route's own error writer; may be nil
+	uploadID  string                                // id of the upload that this request creates
+	temporary bool                                  // the upload becomes a temporary file
+	mayWait   bool                                  // its upload may wait on this node
+	waits     *uploads.Waiting                      // set if it does
 
 	absences map[state.SourceID]absence // computed on first use
 }

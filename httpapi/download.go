@@ -51,7 +51,7 @@ func (c *call) serveMedia(m state.Media, how endpoint.SendOptions) error {
 		}
 	}
 	saved := c.Query("download") == "1"
-	body, etag, err := c.openContent(c.r.Context(), m, saved)
+	body, etag, err := c.openContent(blobs.Temporary(c.r.Context(), how.Temporary), m, saved)
 	if errors.Is(err, errNotGenerated) {
 		c.mediaHeaders(m, how)
 		c.w.Header().Set("Accept-Ranges", "bytes")

@@ -61,11 +61,13 @@ func (a *API) newTus() (http.Handler, error) {
 // resumable handles a tus request, here or on the node that has the upload.
 func (c *call) resumable() error {
 	c.w.reqBody.setPace(partPace)
+	whole := c.r.Header.Get("Upload-Concat") == "" // a part may also be joined to a file of the library
 	if isTemporary(handler.ParseMetadataHeader(c.r.Header.Get("Upload-Metadata"))) {
+		c.temporary = whole
 		if err := c.view.CheckTempFiles(); err != nil {
 			return err
 		}
-	} else if c.r.Header.Get("Upload-Concat") == "" {
+	} else if whole {
 		c.allowWaiting()
 	}
 	size, _ := strconv.ParseInt(c.r.Header.Get("Upload-Length"), 10, 64) // tusd reports invalid values
@@ -146,7 +148,8 @@ func (c *call) resumeElsewhere(id string) (bool, error) {
 		c.api.Backlog().GiveUp(c.UserID(), id)
 		return true, api.StatusProblem(http.StatusGone, "this upload cannot continue while this node is offline: send the file again, and it will wait here")
 	}
-	c.mayWait = c.mayWait && info.Concat == upload.Whole && info.Generation == 0 && !isTemporary(info.Meta)
+	c.temporary = info.Concat == upload.Whole && isTemporary(info.Meta)
+	c.mayWait = c.mayWait && info.Concat == upload.Whole && info.Generation == 0 && !c.temporary
 	switch {
 	case err != nil:
 		return true, err
@@ -229,7 +232,7 @@ func (a *API) importUpload(ctx context.Context, id string) (upload.Named, uint64
 	if err != nil {
 		return upload.Named{}, 0, err
 	}
-	if file.Blob, err = a.uploads.Finish(ctx, id); err != nil {
+	if file.Blob, err = a.uploads.Finish(blobs.Temporary(ctx, file.Temporary), id); err != nil {
 		return upload.Named{}, 0, err
 	}
 	file.Owner, file.Uploads, file.Replace = state.UserID(info.Owner), append([]string{id}, info.Parts...), info.Meta["replace"] == "true" && !a.superseded(info.Info, file.Path)

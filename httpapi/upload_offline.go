@@ -62,7 +62,7 @@ func (c *call) storeContext() context.Context {
 	if c.mayWait && c.api.cfg.Mesh.Ready() != nil {
 		return upload.Locally(c.r.Context())
 	}
-	return c.r.Context()
+	return blobs.Temporary(c.r.Context(), c.temporary)
 }
 
 // credential returns what is needed to check the caller again later.

@@ -148,6 +148,7 @@ func (a *API) checkCanImport() error {
 // arrives. If the upload waits on this node, m is zero and c.waits is set.
 func (c *call) storeAndImport(file state.Arrival, least int64, src io.Reader, marks endpoint.Marks) (m state.Media, err error) {
 	arrive := c.importer(file)
+	c.temporary = file.Temporary
 	err = c.store(file.Owner, least, src, func(id string, blob blobs.Blob) error {
 		file.Uploads = []string{id}
 		if marks != nil {

@@ -258,3 +258,6 @@ func (m *Memory) Corrupt(ref blobs.Ref) {
 	data[len(data)/2] ^= 4
 	m.chunks[ref].data = data
 }
+
+// IsTemporary returns false, as on a disk after a restart.
+func (m *Memory) IsTemporary(blobs.Ref) bool { return false }

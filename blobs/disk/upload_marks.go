@@ -17,10 +17,12 @@ type uploadMarks struct {
 	mu       sync.Mutex           // guards the fields below
 	now, old map[blobs.Ref]string // chunk -> the upload that created it
 	rotated  time.Time            // when the generations were last rotated
+
+	temporary map[blobs.Ref]struct{} // see [Store.IsTemporary]; entries stay as long as their chunks
 }
 
 func newUploadMarks() *uploadMarks {
-	return &uploadMarks{now: map[blobs.Ref]string{}, rotated: time.Now()}
+	return &uploadMarks{now: map[blobs.Ref]string{}, rotated: time.Now(), temporary: map[blobs.Ref]struct{}{}}
 }
 
 func (m *uploadMarks) create(ref blobs.Ref, upload string) {
@@ -31,7 +33,10 @@ func (m *uploadMarks) create(ref blobs.Ref, upload string) {
 	}
 	delete(m.old, ref)
 	delete(m.now, ref)
-	if upload != "" {
+	delete(m.temporary, ref)
+	if upload == blobs.TempUpload {
+		m.temporary[ref] = struct{}{}
+	} else if upload != "" {
 		m.now[ref] = upload
 	}
 }
@@ -42,9 +47,10 @@ func (m *uploadMarks) created(ref blobs.Ref, upload string) bool {
 	return upload != "" && (m.now[ref] == upload || m.old[ref] == upload)
 }
 
-// touch clears the mark unless it is the upload's own.
+// touch clears the mark unless it is the upload's own. Repair, which has no upload, leaves a chunk temporary.
 func (m *uploadMarks) touch(ref blobs.Ref, upload string) {
-	if !m.created(ref, upload) {
+	stays := m.isTemporary(ref) && (upload == "" || upload == blobs.TempUpload)
+	if !stays && !m.created(ref, upload) {
 		m.clear(ref)
 	}
 }
@@ -54,4 +60,16 @@ func (m *uploadMarks) clear(ref blobs.Ref) {
 	defer m.mu.Unlock()
 	delete(m.now, ref)
 	delete(m.old, ref)
+	delete(m.temporary, ref)
 }
+
+func (m *uploadMarks) isTemporary(ref blobs.Ref) bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	_, is := m.temporary[ref]
+	return is
+}
+
+// IsTemporary reports whether [blobs.TempUpload] created the chunk since the store was opened, and no
+// other upload has used it.
+func (s *Store) IsTemporary(ref blobs.Ref) bool { return s.marks.isTemporary(ref) }

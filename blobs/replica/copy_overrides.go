@@ -8,7 +8,7 @@ import (
 )
 
 // copyOverrides lists the chunks that have a non-default number of copies: those of files in served
-// folders. The map is never modified, only replaced.
+// folders, and temporary ones. The map is never modified, only replaced.
 type copyOverrides struct {
 	atomic.Pointer[map[blobs.Ref]blobs.Copies]
 }
@@ -84,6 +84,9 @@ func (m members) wanted(ref blobs.Ref) (copies, home int) {
 	own, uneven := m.overrides.all()[ref]
 	if !uneven {
 		return m.copies, -1
+	}
+	if own.Temporary {
+		return min(m.copies, blobs.TempCopies), -1
 	}
 	if own.Home == "" {
 		return min(max(own.N, m.copies), m.notDraining), -1

@@ -118,10 +118,11 @@ type earlyRead struct {
 var errLocalStore = errors.New("not stored locally")
 
 // fetch gets the chunk from another node. If this node is one of its holders, the copy is stored
-// durably, which repairs it. Otherwise it goes to the cache.
+// durably, which repairs it. Otherwise it goes to the cache, as does temporary data, whose holders
+// are not known before the next round.
 func (r *Replica) fetch(ctx context.Context, w fetchRequest) (blobs.Chunk, error) {
 	m := r.members()
-	if _, inPlace := originsOf(ctx); m.holds(w.ref) && !inPlace {
+	if _, inPlace := originsOf(ctx); m.holds(w.ref) && !inPlace && !blobs.IsTemporary(ctx) {
 		w.stores = append(w.stores, r.cfg.Local)
 	}
 	if r.cfg.Cache != nil {

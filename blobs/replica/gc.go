@@ -74,10 +74,7 @@ func (p *repair) collect(ctx context.Context, m members, newest bool) {
 	if len(unnamed) > 0 && p.r.broken() {
 		return
 	}
-	held := map[blobs.Ref]bool{}
-	for ref := range p.r.cfg.Held {
-		held[ref] = true
-	}
+	held := p.heldHere()
 	seen := map[blobs.Ref]time.Time{}
 	var ripe []agedRef
 	for _, u := range unnamed {
@@ -98,6 +95,15 @@ func (p *repair) collect(ctx context.Context, m members, newest bool) {
 		ripe = p.unwanted(ctx, m, ripe)
 	}
 	p.remove(ctx, ripe, now.Add(-grace.unused))
+}
+
+// heldHere returns the chunks of the uploads that this node knows.
+func (p *repair) heldHere() map[blobs.Ref]bool {
+	held := map[blobs.Ref]bool{}
+	for ref := range p.r.cfg.Held {
+		held[ref] = true
+	}
+	return held
 }
 
 // remove deletes the chunks unless they were used after the given time.

@@ -65,6 +65,8 @@ type UsageTracker interface {
 	KeepFor(ctx context.Context, upload string, ref blobs.Ref) (int64, error)
 	// Discard deletes the chunk if only the given upload has used it.
 	Discard(ctx context.Context, upload string, ref blobs.Ref) (bool, error)
+	// IsTemporary reports whether [blobs.TempUpload] created the chunk and no other upload has used it.
+	IsTemporary(ref blobs.Ref) bool
 	// Remove deletes the chunk unless it was used after the given time.
 	Remove(ctx context.Context, ref blobs.Ref, after time.Time) (bool, error)
 	// In lists the chunks whose refs begin with first, in ref order.

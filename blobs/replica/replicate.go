@@ -24,6 +24,7 @@ import (
 // The error is [blobs.ErrFull] if this disk or too many others are full, and [blobs.ErrUnavailable]
 // if too few nodes are reachable.
 func (r *Replica) Spread(ctx context.Context, upload string, ref blobs.Ref, path string) error {
+	upload = blobs.UploadName(ctx, upload)
 	if _, err := r.cfg.Local.Adopt(ctx, upload, ref, path); err != nil {
 		return err
 	}
@@ -133,6 +134,9 @@ type replication struct {
 
 func (r *Replica) newReplication(ctx context.Context, upload string, ref blobs.Ref) *replication {
 	m := r.members()
+	if upload == blobs.TempUpload {
+		m.copies = min(m.copies, blobs.TempCopies)
+	}
 	sp := &replication{
 		r: r, upload: upload, ref: ref, m: m, zones: map[string]bool{},
 		here:  1,
@@ -380,7 +384,7 @@ func (r *Replica) Confirm(ctx context.Context, upload string, refs []blobs.Ref) 
 			if failed.Load() {
 				return nil
 			}
-			if err := r.confirm(ctx, upload, ref); err != nil {
+			if err := r.confirm(ctx, blobs.UploadName(ctx, upload), ref); err != nil {
 				failed.Store(true)
 				return fmt.Errorf("confirm %s: %w", ref.Short(), err)
 			}

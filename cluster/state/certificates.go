@@ -157,10 +157,12 @@ func (v *View) CertLock(name string) (CertLock, bool) {
 }
 
 // Backup returns a snapshot for backups. It omits certificates and their keys, which would let
-// anyone with the backup impersonate the mesh. A restored mesh requests new ones.
+// anyone with the backup impersonate the mesh. A restored mesh requests new ones. It also omits
+// temporary files, whose data is not saved.
 func (v *View) Backup() *Snapshot {
 	r := v.records.next()
 	certFiles.create(r)
 	certLocks.create(r)
+	tempFiles.create(r)
 	return &Snapshot{&View{records: r, index: v.index}}
 }

@@ -157,3 +157,12 @@ func (v *View) CheckTempFiles() error {
 	}
 	return nil
 }
+
+// LastingBlobs is like [View.Blobs] without temporary data, which its clients can send again.
+func (v *View) LastingBlobs(yield func(blobs.Blob) bool) {
+	for blob, copies := range v.Blobs() {
+		if !copies.Temporary && !yield(blob) {
+			return
+		}
+	}
+}

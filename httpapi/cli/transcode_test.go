@@ -321,3 +321,29 @@ func TestTranscodeProgressShowsEachNode(t *testing.T) {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
+
+func TestTranscodeFreesTheDisksButKeepsTheLibrary(t *testing.T) {
+	suite.Long(t)
+	withTranscodeRig(t, 3, func(t *testing.T, r *transcodeRig) {
+		chunks := func() (n int) {
+			for i := range r.mesh.Len() {
+				found, _ := filepath.Glob(filepath.Join(r.mesh.Node(i).Data(), "blobs/chunks/*/*"))
+				n += len(found)
+			}
+			return n
+		}
+		r.songs("in/1.wav", "in/2.wav", "in/3.wav")
+		lays(t, r.at("in/long.wav"), tone(600, 440))
+		r.ok("transcode", r.at("in"), r.at("out"), "-f", "flac")
+		time.Sleep(20 * time.Second) // simulated
+		const distinct = 17          // eight manifests, and a chunk more for the long song
+		if n := chunks(); n < 2*distinct || n >= 3*distinct {
+			t.Errorf("%d copies of %d chunks", n, distinct)
+		}
+		r.ok("put", r.at("in/1.wav"))
+		time.Sleep(3 * time.Minute) // simulated
+		if n := chunks(); n != 6 || r.ok("get", "1.wav", "-o", "-") != r.contents("in")["1.wav"] {
+			t.Errorf("%d chunks are left, want three copies of one song and its manifest", n)
+		}
+	})
+}

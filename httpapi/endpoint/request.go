@@ -147,6 +147,8 @@ type SendOptions struct {
 	// Allowed is rechecked while the response is sent. For a protocol, nil checks that the app
 	// still exists and that its user may read the item.
 	Allowed func(*state.View) bool
+
+	Temporary bool // it is a [state.TempFile]
 }
 
 // ArchiveAccess rechecks access while an archive is sent: Any for the whole archive, One for each

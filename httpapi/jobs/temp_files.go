@@ -63,7 +63,7 @@ func (c call) sendTempFile() error {
 	if err != nil {
 		return err
 	}
-	return c.SendFile(f.AsMedia(), endpoint.SendOptions{Allowed: func(view *state.View) bool {
+	return c.SendFile(f.AsMedia(), endpoint.SendOptions{Temporary: true, Allowed: func(view *state.View) bool {
 		_, exists := view.TempFile(f.Owner, f.ID)
 		return exists && c.StillSignedIn()
 	}})

@@ -4,12 +4,13 @@ import (
 	"context"
 	"crypto/rand"
 
+	"malla/blobs"
 	"malla/cluster/state"
 )
 
 // importTempFile implements [Importer.ImportUpload] for a file that stays out of the library.
 func (l *Importer) importTempFile(ctx context.Context, one state.Arrival) (state.Media, uint64, error) {
-	content, index, err := l.examine(ctx, one.Blob, l.cfg.Arrivals.take(one.Upload))
+	content, index, err := l.examine(blobs.Temporary(ctx, true), one.Blob, l.cfg.Arrivals.take(one.Upload))
 	if err != nil {
 		return state.Media{}, 0, err
 	}

@@ -51,7 +51,7 @@ func (w *Worker) attempt(ctx, run context.Context, a attempt) {
 	log := w.log.With("job", t.job.ID, "task", a.task, "kind", t.task.Kind, "attempt", a.number)
 	log.InfoContext(ctx, "task started", "input", t.job.Input.Content.Blob.Ref.Short(), "format", t.job.Format)
 	began := time.Now()
-	made, err := w.execute(run, t)
+	made, err := w.execute(blobs.Temporary(run, t.job.Temporary), t)
 	step.End(err)
 	if run.Err() != nil {
 		if !made.content.Blob.Ref.IsZero() {
