@@ -58,9 +58,8 @@ func (s Conversion) checkSVT(info media.Info) error {
 
 // av1Args returns the options of an AV1 encoder, apart from its rate control.
 func (s Conversion) av1Args(film media.Stream, threads int) []string {
-	const keyframeSeconds = 10 // by default, libaom writes too few keyframes for seeking
 	speed := slices.Index(presets, s.preset)
-	args := []string{"-g:v:0", strconv.Itoa(min(max(int(keyframeSeconds*s.rate(film)), 32), 300))}
+	args := []string{"-g:v:0", strconv.Itoa(s.keyInterval(film))}
 	if s.video.Name == aomAV1.Name {
 		return append(args, "-cpu-used", aomSpeeds[speed], "-row-mt", "1")
 	}

@@ -26,7 +26,7 @@ const (
 	minSegmentCost    = 1.0  // minimum CPU seconds per segment; the minimum rises to
 	lastParts         = 24   // 1/lastParts of a slot's share of the video, but only up to
 	minSegmentCostCap = 4.0  // this many CPU seconds: a new mesh may overestimate several times
-	maxSegmentCost    = 60.0 // maximum CPU seconds per segment, unless there would be too many
+	maxSegmentCost    = 60.0 // maximum CPU seconds per segment, unless there would be too many segments or keyframes
 	segmentLimit      = 500  // for any number of slots: all go into one log entry
 	maxSegments       = 340  // of full size; beyond that, segments grow
 	minSegmentFrames  = 8    // minimum frames per segment
@@ -95,12 +95,21 @@ func (c splitter) longEnough(from, to int) bool {
 func (c splitter) segments() []media.Segment {
 	first, all := c.frames()
 	each := c.cost.film / float64(all-first)
+	natural := c.naturalCuts()
+	c.intervalCost = each * float64(natural.interval)
 	var out []media.Segment
 	for from := first; from < all; {
 		wish := c.targetCost(each*float64(all-from)) / each
 		end := all
 		if float64(all-from) > 1.5*wish {
-			end = c.cut(from, wish, behindKey*wish*each/c.decoding())
+			lead := behindKey * wish * each / c.decoding()
+			end = natural.nearest(from, wish, func(at int) bool {
+				key, ok := c.index.KeyAt(at)
+				return ok && float64(at-key.Picture) <= lead && (at-from)*segmentLimit >= all-first && c.mayEnd(from, at, all)
+			})
+			if end == 0 {
+				end = c.cut(from, wish, lead)
+			}
 		}
 		out = append(out, media.Segment{From: from, To: end, Cost: each * float64(end-from)})
 		from = end
@@ -125,7 +134,7 @@ func (c splitter) targetCost(left float64) float64 {
 	} else if len(c.slots) > 1 {
 		parts = unequal
 	}
-	longest := max(maxSegmentCost, c.cost.film/maxSegments)
+	longest := max(maxSegmentCost, c.cost.film/maxSegments, min(c.intervalCost, maxIntervalCost))
 	least := max(minSegmentCost, min(c.cost.film/(lastParts*float64(slots)), minSegmentCostCap), c.cost.film/segmentLimit)
 	return min(max(left/(parts*float64(slots)), least), longest)
 }
@@ -137,9 +146,7 @@ func (c splitter) cut(from int, wish, lead float64) int {
 	keys := c.index.Keys
 	_, all := c.frames()
 	end := from + max(minSegmentFrames, int(wish))
-	free := func(at int) bool {
-		return at < all && c.longEnough(from, at) && c.longEnough(at, all) && c.fitsAround(at)
-	}
+	free := func(at int) bool { return c.mayEnd(from, at, all) }
 	next := sort.Search(len(keys), func(i int) bool { return keys[i].Picture >= end })
 	best := 0
 	for i := next - 1; i <= next; i++ {
@@ -165,6 +172,11 @@ func (c splitter) cut(from int, wish, lead float64) int {
 		return all
 	}
 	return best
+}
+
+// mayEnd reports whether a segment that starts at from may end at a frame, if the video ends at all.
+func (c splitter) mayEnd(from, at, all int) bool {
+	return at < all && c.longEnough(from, at) && c.longEnough(at, all) && c.fitsAround(at)
 }
 
 // fitsAround is like [splitter.fits] for the frames that are encoded. A new frame rate is constant, and

@@ -26,6 +26,8 @@ type splitter struct {
 	streams StreamMap
 	cost    cost
 	slots   []int // tasks that each machine runs at once; none: unknown
+
+	intervalCost float64 // CPU seconds from one keyframe of the output to the next
 }
 
 // alone reports whether there is only one machine, with so few slots that an encoder's own threads
@@ -102,7 +104,7 @@ var earlyRules = []func(splitter) string{
 	func(c splitter) string {
 		// These encoders share their work among two threads without a loss; each
 		// segment costs a start.
-		threaded := slices.Contains([]string{x264.Name, x265.Name, vp9.Name}, c.to.video.Name)
+		threaded := slices.Contains([]string{x264.Name, x265.Name, vp9.Name, svtAV1.Name}, c.to.video.Name)
 		if threaded && c.alone() && c.cost.film < minSplitCostAlone {
 			return "The video is quick to convert on the only available node."
 		}

@@ -1,0 +1,40 @@
+package ffmpeg
+
+import (
+	"slices"
+	"testing"
+)
+
+func TestSplitAddsFewKeyframesToAFilm(t *testing.T) {
+	for codec, interval := range map[string]int{"libx264": 250, "libvpx-vp9": 128, "libsvtav1": 250} {
+		for _, cost := range []float64{3000, 30_000, 100_000} {
+			info, x := feature720(3600)
+			plan, err := to("mkv", Options{VideoCodec: codec}).Split(info, x, rateForCost(x, cost), []int{2, 2})
+			if err != nil || plan.Whole != "" {
+				t.Fatal(err, plan.Whole)
+			}
+			keyframes, unsplit := 0, len(x.Pictures)/interval
+			for _, s := range plan.Segments {
+				keyframes += (s.To - s.From + interval - 1) / interval
+			}
+			if keyframes > unsplit*105/100 {
+				t.Errorf("%s, %g CPU seconds: %d keyframes, but %d in one piece", codec, cost, keyframes, unsplit)
+			}
+		}
+	}
+}
+
+func TestSplitPrefersSceneChanges(t *testing.T) {
+	info, x := feature720(40)
+	x.Keys = keysAt(0, 50, 100, 130, 180, 229, 279, 300, 350)
+	s := to("mp4", Options{})
+	cuts := splitter{index: x, to: s, streams: s.mapStreams(info)}.naturalCuts()
+	if !slices.Equal(cuts.scenes, []int{130, 300}) {
+		t.Fatalf("scenes start at %v, want 130 and 300", cuts.scenes)
+	}
+	for wish, want := range map[float64]int{50: 0, 110: 130, 200: 130, 250: 300, 500: 550, 790: 550} {
+		if got := cuts.nearest(0, wish, func(end int) bool { return end != 800 }); got != want {
+			t.Errorf("%g frames wanted: got %d, want %d", wish, got, want)
+		}
+	}
+}
