@@ -82,7 +82,7 @@ var transcodeCodecs = []struct {
 	{"h264", "out.mp4", "", h264Options, 1.03},
 	{"hevc", "out.mp4", "--video-codec hevc", "-c:v libx265 -crf 23 -preset medium -c:a aac -b:a 128k", 1},
 	{"vp9", "out.webm", "", "-c:v libvpx-vp9 -crf 23 -b:v 0 -c:a libopus", 0.85},
-	{"av1", "out.mp4", "--video-codec av1 --crf 32", "-c:v libsvtav1 -crf 32 -preset 8 -c:a aac -b:a 128k", 1},
+	{"av1", "out.mp4", "--video-codec av1 --crf 32", "-c:v libsvtav1 -crf 32 -preset 7 -g 250 -c:a aac -b:a 128k", 1},
 	{"mp3", "out.mp3", "", "-c:a libmp3lame -b:a 192k", 1.05},
 }
 

@@ -199,6 +199,7 @@ func show(book *ledger, rows [][]string) {
 	fmt.Fprintf(w, "reads\t%d\t%d\n", book.reads.Load(), book.refusals("read"))
 	if book.changed > 0 {
 		fmt.Fprintf(w, "clips of films\t%d\t%d\n", book.clips.Load(), book.refusals("clip"))
+		fmt.Fprintf(w, "runs of malla transcode\t%d\t%d\n", book.transcodes.Load(), book.refusals("transcode"))
 		fmt.Fprintf(w, "links\t%d\t%d\n", len(book.links), book.refusals("link"))
 		fmt.Fprintf(w, "deleted, and perhaps restored\t%d\t\n", len(book.tidied))
 		fmt.Fprintf(w, "versions of files that may be replaced\t%d\t%d\n", len(book.versions), book.refusals("malla put")+book.refusals("folder")+book.refusals("WebDAV")+book.refusals("S3"))

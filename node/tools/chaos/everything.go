@@ -86,7 +86,7 @@ func (o ordeals) run(ctx context.Context, dir string) (err error) {
 	defer cancel()
 	m, err := mesh.Start(starting, mesh.Config{
 		Program: cmp.Or(o.before, o.program), Nodes: o.nodes, Zones: homes, Dir: filepath.Join(dir, "mesh"), Wired: o.has&wires != 0, Ailing: o.has&ails != 0,
-		Flags: []string{"--slots", "1", "--reserve", "64MB"},
+		Flags: []string{"--slots", "1", "--reserve", "64MB"}, ConvertOnly: true,
 	})
 	if err != nil {
 		return err
@@ -96,6 +96,8 @@ func (o ordeals) run(ctx context.Context, dir string) (err error) {
 	if err != nil {
 		return err
 	}
+	transcoding := &transcoder{load: l}
+	l.acts = append(l.acts, transcoding.act, l.lend)
 	before := make([]remains, m.Len())
 	for i := range before {
 		if before[i], err = remainsOf(ctx, m, i); err != nil {
@@ -133,6 +135,9 @@ func (o ordeals) run(ctx context.Context, dir string) (err error) {
 		return err
 	}
 	if err := l.finishFolder(ctx); err != nil {
+		return err
+	}
+	if err := transcoding.finish(ctx); err != nil {
 		return err
 	}
 	if err := checkCopies(ctx, m, l.ledger); err != nil {

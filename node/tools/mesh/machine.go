@@ -76,7 +76,7 @@ func (m *Mesh) Namesake(ctx context.Context, i int) error {
 	}
 	defer os.RemoveAll(data)
 	args := append([]string{"serve", "--name", name, "--data", data, "--http", addrs[0], "--gossip", addrs[1], "--peer", addrs[2], "--advertise", "127.0.0.1"},
-		append(m.joining(), m.cfg.Flags...)...)
+		append(m.joining(i), m.cfg.Flags...)...)
 	p, err := process.Start(m.nodes[i].program, args, m.environment(i), data+".log")
 	if err != nil {
 		return err

@@ -43,6 +43,8 @@ type Config struct {
 	Apart   bool                    // run each node in its own network namespace, so that it can be disconnected
 	Ailing  bool                    // the binary was built by package faultinject and supports [Mesh.Ail]
 	Wired   bool                    // proxy the traffic between nodes, to cut, delay or drop it; needs Linux and root
+
+	ConvertOnly bool // reserve a place for one more node, which only converts and which Len does not count
 }
 
 // A Mesh is a group of running nodes, indexed from zero. Its methods may be called concurrently,
@@ -168,9 +170,12 @@ func (m *Mesh) place() error {
 			n.throttle = newThrottle(group, cores)
 		}
 	}
+	if m.cfg.ConvertOnly {
+		m.nodes = append(m.nodes, &node{name: "laptop", host: "127.0.0.1", program: m.cfg.Program})
+	}
 	if m.cfg.Apart {
 		var err error
-		if m.network, err = newNetwork(m.cfg.Nodes); err != nil {
+		if m.network, err = newNetwork(len(m.nodes)); err != nil {
 			return errors.Join(err, m.Stop())
 		}
 		for i, n := range m.nodes {
@@ -180,7 +185,7 @@ func (m *Mesh) place() error {
 		}
 		return nil
 	}
-	addrs, err := m.reserved.Addrs(3 * m.cfg.Nodes)
+	addrs, err := m.reserved.Addrs(3 * len(m.nodes))
 	if err != nil {
 		return errors.Join(err, m.Stop())
 	}
@@ -207,7 +212,7 @@ func (m *Mesh) wire() (err error) {
 }
 
 // Len returns the number of nodes, running or not.
-func (m *Mesh) Len() int { return len(m.nodes) }
+func (m *Mesh) Len() int { return m.cfg.Nodes }
 
 // URL returns the base URL of the node's API and web page, without a trailing slash.
 func (m *Mesh) URL(i int) string { return "http://" + m.nodes[i].http }
@@ -285,7 +290,7 @@ func (m *Mesh) Restart(i int) error {
 	args := append([]string{
 		"serve", "--name", n.name, "--data", filepath.Join(m.cfg.Dir, n.name),
 		"--http", n.http, "--gossip", n.gossip, "--peer", n.peer, "--advertise", n.host,
-	}, append(m.joining(), m.cfg.Flags...)...)
+	}, append(m.joining(i), m.cfg.Flags...)...)
 	program := n.program
 	if m.network != nil {
 		program, args = m.network.command(i, program, args)
@@ -310,13 +315,16 @@ func (m *Mesh) Restart(i int) error {
 
 // joining are the flags by which the nodes find each other. One alone makes a
 // mesh of its own only if it is told of no others.
-func (m *Mesh) joining() []string {
+func (m *Mesh) joining(i int) []string {
 	if len(m.nodes) == 1 {
 		return nil
 	}
 	var all []string
-	for _, n := range m.nodes {
+	for _, n := range m.nodes[:m.Len()] {
 		all = append(all, n.seed)
+	}
+	if i == m.ConvertOnly() {
+		return []string{"--convert-only", "--join", strings.Join(all, ",")}
 	}
 	return []string{"--bootstrap-expect", fmt.Sprint(m.first()), "--join", strings.Join(all, ",")}
 }
@@ -333,7 +341,7 @@ func (m *Mesh) environment(i int) []string {
 		env = append(env, faultinject.Variable+"="+m.ailment(i))
 	}
 	if m.cfg.Zones > 0 {
-		env = append(env, fmt.Sprint("MALLA_ZONE=home", 1+i%m.cfg.Zones))
+		env = append(env, fmt.Sprint("MALLA_ZONE=home", 1+i%m.Len()%m.cfg.Zones))
 	}
 	return append(env, "MALLA_SECRET="+m.secret)
 }
