@@ -41,8 +41,8 @@ finished files and segments are not encoded twice. If you have not logged in to 
 the command uses only this machine.
 
     malla transcode holiday.mov holiday.mp4
-    malla transcode film.mkv small.mkv --resolution 720p
-    malla transcode ~/Music ~/Phone --format mp3
+    malla transcode film.mkv small.mkv --video-codec av1 --audio-languages en,es
+    malla transcode ~/Music ~/Phone --format opus
 ` + formatsHelp(c.known)
 }
 
@@ -54,7 +54,7 @@ type TempNode struct {
 
 const addMachines = `No server is configured, so only this machine encodes. To add machines:
   here:        malla serve, create your account, malla login, then malla nodes invite
-  on each one: malla serve --join CODE
+  on each one: malla serve --join CODE --convert-only
 `
 
 // Run converts the source.
