@@ -200,11 +200,11 @@ func (seen audioFormats) best(sound media.Stream) media.Stream {
 }
 
 // grownSounds returns the kept tracks with the channels that [Runner.Audio] must have found in them,
-// if the joined output has more than their start explains.
+// if the joined output has more than their start explains. A trimmed part may also have fewer.
 func (c comparison) grownSounds() []media.Stream {
 	in, out := c.streams("audio")
 	for i := range min(len(in), len(out)) {
-		if out[i].Channels > c.to.channelsOf(in[i]) {
+		if want := c.to.channelsOf(in[i]); out[i].Channels > want || out[i].Channels < want && c.to.isTrimmed() {
 			in[i].Channels, in[i].Layout = out[i].Channels, out[i].Layout
 		}
 	}
