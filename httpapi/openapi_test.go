@@ -242,7 +242,7 @@ func TestTheDocumentHasEveryRoute(t *testing.T) {
 		ids[o.OperationID] = name
 		for _, p := range o.Parameters {
 			if p.Description == "" {
-				t.Errorf("%s: nothing says what %s is: see partTexts", name, p.Name)
+				t.Errorf("%s: nothing says what %s is: see pathParamTexts", name, p.Name)
 			}
 		}
 	}
