@@ -163,6 +163,6 @@ func (v *View) Backup() *Snapshot {
 	r := v.records.next()
 	certFiles.create(r)
 	certLocks.create(r)
-	tempFiles.create(r)
+	(&tx{records: r, index: v.index, draft: true}).dropTemporary()
 	return &Snapshot{&View{records: r, index: v.index}}
 }

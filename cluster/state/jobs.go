@@ -233,6 +233,7 @@ func (c AddJob) apply(t *tx) (string, error) {
 	file := m.AsInput(c.Temporary)
 	if c.Temporary {
 		t.renewTempFile(c.Owner, c.Media, c.At)
+		t.cancelReplacedJobs(c, file.Content.Blob)
 		if id, err := t.resumeJob(c, file.Content.Blob); id != "" || err != nil {
 			return id, err
 		}

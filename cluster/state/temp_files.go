@@ -118,6 +118,30 @@ func tempInputKey(owner UserID, input blobs.Blob) string {
 	return recipeKey(input.SHA256, string(owner))
 }
 
+// cancelReplacedJobs cancels the unfinished jobs with the input and key of c, but other options. They
+// would run first, and nobody waits for them.
+func (t *tx) cancelReplacedJobs(c AddJob, input blobs.Blob) {
+	if c.Key == "" || c.Tasks[len(c.Tasks)-1].Kind == Estimate {
+		return
+	}
+	for _, j := range collect(jobs.each(t.records, "temporary", tempInputKey(c.Owner, input))) {
+		if j.Key == c.Key && j.Recipe != c.Recipe && !j.Ended() {
+			t.endJob(j, Canceled, "replaced by a request with other options", c.At)
+		}
+	}
+}
+
+// dropTemporary removes all references to temporary data.
+func (t *tx) dropTemporary() {
+	tempFiles.create(t.records)
+	for _, j := range collect(jobs.each(t.records, "temporary", "")) {
+		if !j.Ended() {
+			t.endJob(j, Canceled, "backups have no temporary files", j.CreatedAt)
+		}
+		t.dropParts(j.ID)
+	}
+}
+
 // resumeJob returns the ID of an earlier temporary job that c repeats, or "". It retries one that has
 // failed, so that its finished segments are used.
 func (t *tx) resumeJob(c AddJob, input blobs.Blob) (string, error) {

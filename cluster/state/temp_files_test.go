@@ -98,3 +98,33 @@ func TestTempJobKeepsItsSegmentsAsLongAsItsInput(t *testing.T) {
 		t.Error("the segment is still kept")
 	}
 }
+
+func TestTempJobIsReplacedByOtherOptions(t *testing.T) {
+	st := withTempFile(t)
+	for _, c := range [][3]string{{"old", "k", "av1"}, {"elsewhere", "k2", "av1"}, {"new", "k", "h264"}, {"estimate", "k", "vp9"}} {
+		job := tempJob(c[0])
+		if job.Key, job.Recipe = c[1], c[2]; c[0] == "estimate" {
+			job.Tasks[0].Kind = Estimate
+		}
+		st.ok(job)
+	}
+	for id, want := range map[JobID]JobState{"old": Canceled, "elsewhere": Queued, "new": Queued} {
+		if j, _ := st.s.View().Job(id); j.State != want {
+			t.Errorf("job %s is %s, want %s", id, j.State, want)
+		}
+	}
+}
+
+func TestTempDataIsNotInABackup(t *testing.T) {
+	st := withTempFile(t)
+	job := tempJob("a")
+	job.Tasks = []NewTask{{ID: "s1", Kind: Segment}, {ID: "join", Kind: Assembly}}
+	st.ok(job)
+	st.finishTask("s1", "segment", now)
+	backup := st.s.View().Backup().view
+	for _, file := range []string{"input", "segment"} {
+		if ref := content(file).Blob.Ref; named(backup, ref) || !named(st.s.View(), ref) {
+			t.Errorf("the %s is in the backup, or no longer in the state", file)
+		}
+	}
+}

@@ -49,6 +49,7 @@ the command uses only this machine.
 // A TempNode is a node that runs for one command.
 type TempNode struct {
 	URL, Token string
+	Resumed    bool                  // it has the data of an earlier command
 	Stop       func(keep bool) error // keep: leave its data for the next command with that key
 }
 
@@ -90,7 +91,10 @@ func (c TranscodeCmd) Run(env *Env) (err error) {
 			return fmt.Errorf("start a temporary node: %w", failed)
 		}
 		s.Client, t.alone = &api.Client{Base: node.URL, Token: node.Token, HTTP: env.HTTP}, true
-		defer func() { err = errors.Join(err, node.Stop(t.resumable.Load() || env.ctx.Err() != nil)) }()
+		defer func() {
+			unused := node.Resumed && (err != nil || c.Estimate) // this command may not have got to the earlier work
+			err = errors.Join(err, node.Stop(unused || t.resumable.Load() || env.ctx.Err() != nil))
+		}()
 	}
 	if err := checkConversion(env.ctx, s, ask); err != nil {
 		return err

@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync"
 	"time"
 
@@ -30,7 +31,7 @@ type transcodeFile struct {
 
 var (
 	errSourceChanged = errors.New("it changed during the conversion: run the command again when it is complete")
-	errResultGone    = errors.New("the result was deleted from the mesh: run the command again")
+	errResultGone    = errors.New("the mesh no longer has the result: run the command again")
 )
 
 // convert makes the destination. It starts over if the mesh lost a file, or may have lacked storage
@@ -39,11 +40,16 @@ func (f *transcodeFile) convert(ctx context.Context) (api.Job, error) {
 	f.company.RLock()
 	job, err := f.attempt(ctx)
 	failed := func() bool { return job.Status == api.Failed && !job.Canceled }
-	if statusOf(err) == http.StatusNotFound || errors.Is(err, errResultGone) || failed() && f.reused {
+	switch {
+	case failed() && f.reused && job.SegmentsDone > 0:
+		if f.restoreInput(ctx) {
+			job, err = f.attempt(ctx)
+		}
+	case statusOf(err) == http.StatusNotFound, errors.Is(err, errResultGone), failed() && f.reused:
 		f.release(ctx, job)
 		job, err = f.attempt(ctx)
 	}
-	crowded := f.report.files > 1 && (statusOf(err) == http.StatusInsufficientStorage || failed() && f.window.hasQuota)
+	crowded := f.report.files > 1 && (statusOf(err) == http.StatusInsufficientStorage || failed() && (f.window.hasQuota || lacksSpace(job)))
 	if crowded {
 		f.release(ctx, job)
 	}
@@ -51,6 +57,9 @@ func (f *transcodeFile) convert(ctx context.Context) (api.Job, error) {
 	if crowded {
 		f.company.Lock()
 		defer f.company.Unlock()
+		if !f.window.hasQuota || lacksSpace(job) {
+			f.awaitSpace(ctx)
+		}
 		job, err = f.attempt(ctx)
 	}
 	_, unsaved := errors.AsType[*saveError](err)
@@ -60,6 +69,25 @@ func (f *transcodeFile) convert(ctx context.Context) (api.Job, error) {
 		f.release(ctx, job)
 	}
 	return job, err
+}
+
+// restoreInput sends the source again, in case the mesh has lost some of it. The first input stays,
+// because the finished segments belong to it.
+func (f *transcodeFile) restoreInput(ctx context.Context) bool {
+	again, err := f.upload(ctx)
+	return err == nil && f.session.DeleteTempFile(ctx, again.ID) == nil
+}
+
+// lacksSpace reports whether a job failed because the disk of a node was full.
+func lacksSpace(job api.Job) bool { return strings.Contains(job.Error, "free space") }
+
+// awaitSpace waits until the nodes have removed the data of the files that were deleted.
+func (f *transcodeFile) awaitSpace(ctx context.Context) {
+	const collected = 150 * time.Second
+	if wait := collected - time.Since(time.Unix(f.deletedAt.Load(), 0)); wait > 0 {
+		f.report.noticeOnce("The mesh is short of disk space. Waiting until it has removed the finished files.")
+		pause(ctx, wait)
+	}
 }
 
 func (f *transcodeFile) attempt(ctx context.Context) (job api.Job, err error) {
@@ -89,7 +117,11 @@ func (f *transcodeFile) attempt(ctx context.Context) (job api.Job, err error) {
 	case job.Result == nil:
 		return job, errResultGone
 	}
-	return job, f.save(ctx, *job.Result)
+	err = f.save(ctx, *job.Result)
+	if statusOf(err) == http.StatusServiceUnavailable && f.session.DeleteTempFile(ctx, job.Result.ID) == nil {
+		err = errResultGone // the mesh works, but the nodes that have the result stay away
+	}
+	return job, err
 }
 
 // checkSource returns an error if the source is not what the mesh got. One that was only removed, as
@@ -198,6 +230,7 @@ func (f *transcodeFile) release(ctx context.Context, job api.Job) {
 	}
 	var deleting sync.WaitGroup
 	remove := func(id string) {
+		f.deletedAt.Store(time.Now().Unix())
 		deleting.Go(func() { persist(ctx, func() (any, error) { return nil, f.session.DeleteTempFile(ctx, id) }) })
 	}
 	if job.Result != nil {

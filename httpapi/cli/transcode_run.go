@@ -33,6 +33,7 @@ type transcoder struct {
 	sending   *semaphore.Weighted // of uploadLanes
 	company   sync.RWMutex        // read: a file is in progress; write: one needs all the storage
 	resumable atomic.Bool         // the mesh has work that the same command would use
+	deletedAt atomic.Int64        // Unix time at which a temporary file was last deleted
 }
 
 // uploadLanes is how many small files are uploaded at once. A large one takes all lanes, so that its

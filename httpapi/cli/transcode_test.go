@@ -33,6 +33,7 @@ type transcodeRig struct {
 	network  http.RoundTripper
 	uploaded atomic.Int64 // bytes
 	hook     func(*http.Request)
+	refuse   func(request string) int // returns a status to answer with, or 0; may be nil
 }
 
 func withTranscodeRig(t *testing.T, nodes int, test func(*testing.T, *transcodeRig)) {
@@ -48,6 +49,11 @@ func withTranscodeRig(t *testing.T, nodes int, test func(*testing.T, *transcodeR
 func (r *transcodeRig) RoundTrip(req *http.Request) (*http.Response, error) {
 	if r.hook(req); strings.HasPrefix(req.URL.Path, api.FilesPath) {
 		r.uploaded.Add(req.ContentLength)
+	}
+	if r.refuse != nil {
+		if status := r.refuse(req.Method + " " + req.URL.Path); status != 0 {
+			return &http.Response{StatusCode: status, Header: http.Header{}, Body: http.NoBody, Request: req}, nil
+		}
 	}
 	return r.network.RoundTrip(req)
 }
@@ -344,6 +350,62 @@ func TestTranscodeFreesTheDisksButKeepsTheLibrary(t *testing.T) {
 		time.Sleep(3 * time.Minute) // simulated
 		if n := chunks(); n != 6 || r.ok("get", "1.wav", "-o", "-") != r.contents("in")["1.wav"] {
 			t.Errorf("%d chunks are left, want three copies of one song and its manifest", n)
+		}
+	})
+}
+
+func TestTranscodeRepeatsAResultThatCannotBeRead(t *testing.T) {
+	suite.Long(t)
+	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
+		r.songs("a.wav")
+		var first atomic.Value
+		r.refuse = func(request string) int {
+			if strings.HasPrefix(request, "GET /temp-files/") && (first.CompareAndSwap(nil, request) || first.Load() == request) {
+				return http.StatusServiceUnavailable
+			}
+			return 0
+		}
+		r.ok("transcode", r.at("a.wav"), r.at("a.flac"))
+		r.wantFiles(".", "a.wav", "a.flac")
+		r.wantEmptyMesh()
+	})
+}
+
+func TestTranscodeWaitsForTheSpaceOfFinishedFiles(t *testing.T) {
+	suite.Long(t)
+	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
+		r.songs("in/1.wav", "in/2.wav")
+		var uploads atomic.Int64
+		began := time.Now()
+		r.refuse = func(request string) int {
+			if request == "POST /files/" && uploads.Add(1) > 1 && time.Since(began) < 2*time.Minute {
+				return http.StatusInsufficientStorage
+			}
+			return 0
+		}
+		r.ok("transcode", r.at("in"), r.at("out"), "-f", "flac")
+		r.wantFiles("out", "1.flac", "2.flac")
+	})
+}
+
+func TestTranscodeKeepsATemporaryNodeUntilItsWorkIsUsed(t *testing.T) {
+	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
+		r.songs("a.wav", "a.flac")
+		account, err := (&api.Client{Base: r.mesh.Node(0).URL(), HTTP: r.env.HTTP}).Signup(t.Context(), "transcode", "correct horse")
+		if err != nil {
+			t.Fatal(err)
+		}
+		var kept []bool
+		alone := newShell(t)
+		alone.env.HTTP = r.env.HTTP
+		alone.env.StartNode = func(context.Context, string) (TempNode, error) {
+			stop := func(keep bool) error { kept = append(kept, keep); return nil }
+			return TempNode{URL: r.mesh.Node(0).URL(), Token: account.AccessToken, Resumed: true, Stop: stop}, nil
+		}
+		alone.fails(exitFailed, "--overwrite", "transcode", r.at("a.wav"), r.at("a.flac"))
+		alone.ok("transcode", r.at("a.wav"), r.at("a.flac"), "--overwrite")
+		if !slices.Equal(kept, []bool{true, false}) {
+			t.Errorf("kept its data: %v", kept)
 		}
 	})
 }

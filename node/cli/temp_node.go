@@ -32,6 +32,7 @@ func StartTempNode(ctx context.Context, key string) (cli.TempNode, error) {
 		return cli.TempNode{}, err
 	}
 	cfg := tempNodeConfig(filepath.Join(dir, "data"))
+	_, missing := os.Stat(cfg.Data)
 	n, err := node.New(cfg)
 	if err != nil {
 		return cli.TempNode{}, errors.Join(fmt.Errorf("%w; to start over, remove %s", err, dir), lock.Close())
@@ -48,7 +49,7 @@ func StartTempNode(ctx context.Context, key string) (cli.TempNode, error) {
 	if err != nil {
 		return cli.TempNode{}, errors.Join(err, stop(true))
 	}
-	return cli.TempNode{URL: n.URL(), Token: token, Stop: stop}, nil
+	return cli.TempNode{URL: n.URL(), Token: token, Resumed: missing == nil, Stop: stop}, nil
 }
 
 func tempNodeConfig(data string) node.Config {
