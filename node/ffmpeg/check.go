@@ -41,6 +41,7 @@ func (r *Runner) check(ctx context.Context, p Params, c comparison, report *Repo
 	report.Checking = c.in.took + c.out.took
 	if c.joined {
 		c.kept.Sounds = c.grownSounds()
+		c.out.Size = 0 // [Budget.Refit] judges it, and keeps most segments
 	}
 	notes, err := c.judge(*report, !p.skipVideo)
 	for _, note := range append(notes, c.tagNotes(p.Retag)...) {

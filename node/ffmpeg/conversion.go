@@ -45,6 +45,7 @@ type Conversion struct {
 	burnSubtitles     string // see [burnSyntax]
 
 	burned      media.Stream // see [Conversion.burnedTrack]; set by [prepare]
+	roughStart  float64      // seconds of an MPEG stream that are skipped by seeking; from counts after them
 	filterStart int64        // microseconds from the start of the input to the time 0 of the filters
 
 	broadcast     bool             // the video may change its colour matrix midway

@@ -21,6 +21,7 @@ const (
 	minSampleSeconds, maxSampleSeconds = 1.0, 4.0
 	minSamples, maxSamples             = 4, 32
 	sampleSpacing                      = 75 // seconds of video for each sample
+	sampleLead                         = 10 // seconds of an MPEG stream that are decoded before a sample, to find a keyframe
 )
 
 // Cuttable returns the frames that segments would cover if the video were worth splitting, or none. index
@@ -97,6 +98,9 @@ func (r *Runner) encodeSample(ctx context.Context, p Params, c StreamMap, at Sam
 		return Report{}, err
 	}
 	s.from, s.to, s.sizeMB = micro(s.from+at.Start), micro(s.from+at.Start+at.Seconds), 0
+	if skip := s.from - sampleLead; skip > 0 && !seeks(p.Info.Container) { // a sample need not start exactly
+		s.roughStart, s.from, s.to = micro(skip), sampleLead, micro(s.to-skip)
+	}
 	work := passes{runner: r, p: p, streams: c, progress: (&risingProgress{to: progress}).report}
 	err = work.run(ctx, s)
 	return work.report, err

@@ -200,7 +200,7 @@ func keepTimestampsArgs(s Conversion, film media.Stream) []string {
 	if s.format.container == media.AVI || s.video.Name == mpeg4.Name || s.fps != 0 || vpx && s.hasTargetRate() {
 		return nil
 	}
-	if film.Color.Dolby() { // asRGB hides the input's time base from newer versions
+	if film.Color.Dolby() || s.burned.IsBitmap() { // their filters hide the input's time base
 		return []string{fpsModeFlag, "vfr", timeBaseFlag, "1/120000"}
 	}
 	return []string{fpsModeFlag, "vfr", timeBaseFlag, inputTimeBase}

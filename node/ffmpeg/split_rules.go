@@ -66,6 +66,7 @@ func wholeBecause(c splitter, rules []func(splitter) string) string {
 // reason wins.
 var earlyRules = []func(splitter) string{
 	func(c splitter) string {
+		_, burns := c.to.burnedTrack(c.info)
 		switch s := c.to; {
 		case c.streams.Copied.Film:
 			return "The video is copied without encoding."
@@ -77,7 +78,7 @@ var earlyRules = []func(splitter) string{
 			return inOnePiece + unfitSpliced
 		case len(c.streams.Sounds) == 0 && len(c.streams.Subtitles) > 0 && c.streams.Subtitles[0].isCaptions(): // they may be empty
 			return inOnePiece + "It has closed captions but no audio."
-		case s.burnSubtitles != "" && !seeks(c.info.Container):
+		case burns && !seeks(c.info.Container):
 			return inOnePiece + "Segments of an MPEG stream lack the subtitles to burn in."
 		case s.format.container == media.Matroska && c.streams.HasNonVideo() && len(c.streams.Sounds)+len(c.streams.Subtitles) == 0:
 			return inOnePiece + "It has attached files but no audio." // FFmpeg cannot read Matroska without tracks

@@ -49,6 +49,36 @@ func TestSSIMOfSegmentsWithDifferentCRFsIsThatOfTheResult(t *testing.T) {
 	}
 }
 
+func TestSampleLateInATransportStreamHasAnSSIM(t *testing.T) {
+	suite.Long(t)
+	r := newRunner(t, Limits{})
+	in := makeMedia(t, "in.ts", "-f", "lavfi", "-i", "testsrc2=64x64:d=40", "-c:v", "libx264", "-preset", "ultrafast")
+	p := Params{Input: in, Output: filepath.Join(t.TempDir(), "sample"), Info: probe(t, r, in), To: to("mp4", Options{Preset: "ultrafast"}), Score: true}
+	if got, err := r.Sample(t.Context(), p, Sample{Start: 35, Seconds: 1}, nil); err != nil || got.Frames != 25 || got.SSIM < 0.95 {
+		t.Errorf("got %+v, %v", got, err)
+	}
+}
+
+func TestSizeOfJoinedSegmentsIsLeftToTheBudget(t *testing.T) {
+	suite.Long(t)
+	r, dir := newRunner(t, Limits{}), t.TempDir()
+	in := makeMedia(t, "in.mp4", "-f", "lavfi", "-i", "testsrc2=160x120:d=1.2,noise=alls=50:allf=t", "-g", "15", "-preset", "ultrafast")
+	p := Params{Input: in, Output: filepath.Join(dir, "rest"), Info: probe(t, r, in), To: to("mp4", Options{Preset: "ultrafast", SizeMB: 0.1})}
+	x := index(t, r, in, p.Info)
+	join := Join{Segments: everyKey(x), Rest: p.Output}
+	_, err := r.Audio(t.Context(), p, nil)
+	for i := 0; i < len(join.Segments) && err == nil; i++ {
+		part := p
+		part.Output, part.To = filepath.Join(dir, strconv.Itoa(i)), p.To.AtCRF(10)
+		_, err = r.Segment(t.Context(), part, x, join.Segments[i], nil)
+		join.Parts = append(join.Parts, part.Output)
+	}
+	p.Output = filepath.Join(dir, "out")
+	if got, failed := r.Assemble(t.Context(), p, x, join, nil); err != nil || failed != nil || got.Bytes <= 100_000 {
+		t.Errorf("got %d bytes, %v, %v; want a file over the limit", got.Bytes, err, failed)
+	}
+}
+
 func FuzzSSIMIsAFraction(f *testing.F) {
 	const line = "[Parsed_ssim_6 @ 0x55d0] [info] SSIM Y:0.97 (15.2) U:0.99 (20.0) V:0.99 (20.0) All:0.976543 (16.3)\n"
 	if got := parseSSIM(line); got != 0.976543 {

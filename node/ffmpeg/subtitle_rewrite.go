@@ -23,7 +23,7 @@ func (s Subtitle) isCaptions() bool { return s.Index >= media.CaptionTrack.Index
 // encodesCaptions reports whether the encoded video keeps its closed captions. Each frame has a few
 // letters, so none may be dropped or repeated.
 func (s Conversion) encodesCaptions() bool {
-	return s.video.Name == x264.Name && s.encoder != hardware && s.fps == 0
+	return s.video.Name == x264.Name && s.encoder != hardware && s.fps == 0 && s.subtitleLanguages != noTracks
 }
 
 // captionTracks returns a subtitle track for closed captions that the video itself loses.

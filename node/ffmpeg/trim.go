@@ -15,6 +15,9 @@ func seeks(c media.Container) bool { return !c.IsMPEG() }
 // seekArgs returns the input options that seek to the requested start. Frames between the preceding
 // keyframe and the start are decoded and dropped.
 func seekArgs(info media.Info, s Conversion) []string {
+	if s.roughStart != 0 {
+		return []string{"-ss", number(s.roughStart)}
+	}
 	if s.from == 0 || !seeks(info.Container) {
 		return nil
 	}

@@ -58,7 +58,7 @@ func TestIndexOfARecordingIsReplacedAfterTheUpgrade(t *testing.T) {
 		if _, err := r.Propose(t.Context(), raise); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := r.Index(t.Context(), item); err != nil {
+		if _, err := r.indexOf(t.Context(), &item); err != nil {
 			t.Fatal(err)
 		}
 		item, _ = r.View().Media(item.ID)

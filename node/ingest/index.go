@@ -92,6 +92,9 @@ func (l *Importer) forget(id string) {
 // Index returns the index of an item's video, building it if necessary. That also works while the
 // mesh cannot record it.
 func (l *Importer) Index(ctx context.Context, item state.Media) (media.Index, error) {
+	if !item.Content.Index.Ref.IsZero() {
+		return l.readIndex(ctx, &item) // playback gains nothing from a loose one
+	}
 	x, err := l.indexOf(ctx, &item)
 	if errors.Is(err, errNotRecorded) && (errors.Is(err, blobs.ErrUnavailable) || errors.Is(err, state.ErrNoLeader)) {
 		return x, nil

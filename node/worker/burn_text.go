@@ -11,16 +11,20 @@ import (
 // burnTexts caches the subtitles that the segments of a job draw, because finding them means reading
 // the whole input.
 type burnTexts struct {
-	mu    sync.Mutex // guards the field below
+	mu    sync.Mutex // guards the fields below
 	byJob map[state.JobID][]byte
+	idle  *time.Timer // empties byJob
 }
 
-// burnTextKeep is how long subtitles stay in memory.
+// burnTextKeep is how long subtitles stay in memory after the last use of any.
 const burnTextKeep = 15 * time.Minute
 
 func (b *burnTexts) get(job state.JobID) []byte {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	if b.idle != nil {
+		b.idle.Reset(burnTextKeep)
+	}
 	return b.byJob[job]
 }
 
@@ -32,10 +36,13 @@ func (b *burnTexts) put(job state.JobID, text []byte) {
 		b.byJob = map[state.JobID][]byte{}
 	}
 	b.byJob[job] = text
-	time.AfterFunc(burnTextKeep, func() {
+	if b.idle != nil {
+		b.idle.Stop()
+	}
+	b.idle = time.AfterFunc(burnTextKeep, func() {
 		b.mu.Lock()
 		defer b.mu.Unlock()
-		delete(b.byJob, job)
+		clear(b.byJob)
 	})
 }
 

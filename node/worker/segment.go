@@ -87,12 +87,11 @@ func (w *Worker) part(ctx context.Context, t *taskRun, path string, spans []medi
 
 // encode runs the encoder on one segment of the input.
 func (w *Worker) encode(ctx context.Context, t *taskRun, index media.Index, seg media.Segment, in ...string) (ffmpeg.Report, string, error) {
-	p := w.params(t, "segment", in...)
-	p.Threads = 1
 	if err := w.loadBurnText(ctx, t); err != nil {
 		return ffmpeg.Report{}, "", err
 	}
-	p.BurnText = t.burnText
+	p := w.params(t, "segment", in...)
+	p.Threads = 1
 	report, err := w.run(ctx, t, func(progress func(ffmpeg.Progress)) (ffmpeg.Report, error) {
 		if err := w.chooseCRF(ctx, t); err != nil {
 			return ffmpeg.Report{}, err

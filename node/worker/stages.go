@@ -106,6 +106,9 @@ func (w *Worker) encodeSample(ctx context.Context, t *taskRun) (made taskOutput,
 		}
 	}
 	in, err := w.input(ctx, t, "sampled")
+	if err == nil {
+		err = w.loadBurnText(ctx, t)
+	}
 	if err != nil {
 		return made, err
 	}
