@@ -66,7 +66,8 @@ func TestFilmsAreCutByCost(t *testing.T) {
 	}{
 		{"a film on one machine", 180, "mp4", 0, []int{2}, 6, 20, 62},
 		{"a clip on a large mesh", 60, "mp4", 0, []int{8, 8}, 40, 90, 8},
-		{"a clip with slow VP9", 60, "webm", 1000, []int{2}, 8, 40, 80},
+		{"a clip with slow VP9", 60, "webm", 500, []int{2}, 8, 40, 80},
+		{"a clip with VP9 that takes 118 s from keyframe to keyframe", 60, "webm", 1000, []int{2}, 8, 40, 118},
 		{"a film of two hours", 7200, "mp4", 0, nil, 150, 400, 70},
 		{"a film of two hours on a very large mesh", 7200, "mp4", 0, []int{128, 128}, 400, 500, 70},
 		{"a film of two hours on a fast machine", 7200, "mp4", 10, []int{2}, 25, 60, 62},

@@ -97,6 +97,7 @@ func (c splitter) segments() []media.Segment {
 	each := c.cost.film / float64(all-first)
 	natural := c.naturalCuts()
 	c.intervalCost = each * float64(natural.interval)
+	c.fewestFrames = (all - first + segmentLimit - 1) / segmentLimit
 	var out []media.Segment
 	for from := first; from < all; {
 		wish := c.targetCost(each*float64(all-from)) / each
@@ -105,7 +106,7 @@ func (c splitter) segments() []media.Segment {
 			lead := behindKey * wish * each / c.decoding()
 			end = natural.nearest(from, wish, func(at int) bool {
 				key, ok := c.index.KeyAt(at)
-				return ok && float64(at-key.Picture) <= lead && (at-from)*segmentLimit >= all-first && c.mayEnd(from, at, all)
+				return ok && float64(at-key.Picture) <= lead && c.mayEnd(from, at, all)
 			})
 			if end == 0 {
 				end = c.cut(from, wish, lead)
@@ -145,7 +146,7 @@ func (c splitter) targetCost(left float64) float64 {
 func (c splitter) cut(from int, wish, lead float64) int {
 	keys := c.index.Keys
 	_, all := c.frames()
-	end := from + max(minSegmentFrames, int(wish))
+	end := from + max(minSegmentFrames, c.fewestFrames, int(wish))
 	free := func(at int) bool { return c.mayEnd(from, at, all) }
 	next := sort.Search(len(keys), func(i int) bool { return keys[i].Picture >= end })
 	best := 0
@@ -176,7 +177,7 @@ func (c splitter) cut(from int, wish, lead float64) int {
 
 // mayEnd reports whether a segment that starts at from may end at a frame, if the video ends at all.
 func (c splitter) mayEnd(from, at, all int) bool {
-	return at < all && c.longEnough(from, at) && c.longEnough(at, all) && c.fitsAround(at)
+	return at < all && at-from >= c.fewestFrames && c.longEnough(from, at) && c.longEnough(at, all) && c.fitsAround(at)
 }
 
 // fitsAround is like [splitter.fits] for the frames that are encoded. A new frame rate is constant, and

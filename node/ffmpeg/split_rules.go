@@ -28,6 +28,7 @@ type splitter struct {
 	slots   []int // tasks that each machine runs at once; none: unknown
 
 	intervalCost float64 // CPU seconds from one keyframe of the output to the next
+	fewestFrames int     // of a segment, to stay within segmentLimit
 }
 
 // alone reports whether there is only one machine, with so few slots that an encoder's own threads
