@@ -43,6 +43,7 @@ type (
 	FolderName      = api.FolderName
 	Forgetting      = api.Forgetting
 	Format          = api.Format
+	FormatCodec     = api.FormatCodec
 	FormatOption    = api.FormatOption
 	Genre           = api.Genre
 	Grant           = api.Grant

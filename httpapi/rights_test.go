@@ -348,7 +348,7 @@ func TestNodesTellUsersLessThanAdministrators(t *testing.T) {
 // accounts, jobs and nodes. TestEveryWayToASong has rows for each protocol. Jellyfin's API serves no songs.
 var allProtocols = map[string]string{
 	"media": "API", "archive": "API", "folders": "API", "albums": "API", "convert": "API", "share": "API", "search": "API", "rest": "apps", "jellyfin": "", "dav": "WebDAV", "s3": "S3", "library": "S3", "s": "links", "w": "links", "oembed": "links",
-	"upload": "uploads", "files": "uploads",
+	"upload": "uploads", "files": "uploads", "temp-files": "temporary files",
 	"": "", "auth": "", "users": "", "audit": "", "invitations": "", "usage": "", "artists": "", "genres": "", "home": "", "series": "", "playlists": "", "grants": "", "trash": "", "formats": "", "jobs": "", "queue": "", "workers": "", "shares": "",
 	"events": "", "nodes": "", "cluster": "", "sources": "", "zones": "", "pins": "", "waiting-uploads": "", "settings": "", "health": "", "ready": "", "version": "", "metrics": "", "sd": "", "debug": "", "openapi.json": "",
 }
@@ -478,6 +478,8 @@ func TestEveryWayToASong(t *testing.T) {
 			}
 			return !api("GET", "/media/ID", nil)("ana", id)
 		}, "", ""},
+		{"temporary files", "bytes", api("GET", "/temp-files/ID", nil), "", ""},
+		{"temporary files", "delete", api("DELETE", "/temp-files/ID", nil), "", ""},
 		{"uploads", "what ana sends", api("HEAD", "/files/ID", nil), "", ""},
 		{"WebDAV", "delete", func(who, id string) bool { return who != "ana" && dav("DELETE")(who, id) }, "", ""},
 		{"WebDAV", "move", func(who, id string) bool {

@@ -31,7 +31,7 @@ func (n *Node) backup(ctx context.Context, w io.Writer, files bool) error {
 	if files {
 		c := backupCopier{n: n, to: b, done: map[blobs.Ref]struct{}{}, waitLeft: 2 * time.Minute}
 		optional := view.OptionalBlobs()
-		for blob := range view.LastingBlobs {
+		for blob := range view.LastingBlobs() {
 			if optional[blob.Ref] && n.replica.CheckReadable(ctx, blob) != nil && ctx.Err() == nil {
 				continue
 			}

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 
 	"malla/httpapi"
-	"malla/httpapi/api"
 	"malla/node/ffmpeg"
 	"malla/node/media"
 )
@@ -17,7 +16,7 @@ func Conversions() httpapi.Conversions {
 	for _, f := range ffmpeg.Formats() {
 		format := httpapi.Format{Name: f.Name, Kind: string(f.Kind), Text: f.Text, Options: formatOptions(f.Options)}
 		for _, c := range f.Codecs() {
-			format.Codecs = append(format.Codecs, api.FormatCodec{Name: c.Name, Label: c.Label, Options: formatOptions(c.Options)})
+			format.Codecs = append(format.Codecs, httpapi.FormatCodec{Name: c.Name, Label: c.Label, Options: formatOptions(c.Options)})
 		}
 		all.Formats = append(all.Formats, format)
 	}

@@ -102,7 +102,7 @@ func (r Restore) fill(ctx context.Context, site *restoreDir) (*Restored, error) 
 // count counts the blobs, complete blobs, users and active links.
 func (d *Restored) count(ctx context.Context, view *state.View, chunks *disk.Store) error {
 	seen := view.OptionalBlobs() // not counted
-	for blob := range view.LastingBlobs {
+	for blob := range view.LastingBlobs() {
 		if seen[blob.Ref] {
 			continue
 		}

@@ -94,7 +94,7 @@ func (n *Node) absentBlobs(ctx context.Context, view *state.View) (absent int, e
 			}
 		}
 	}
-	for blob := range view.LastingBlobs {
+	for blob := range view.LastingBlobs() {
 		if done[blob.Ref] {
 			continue
 		}

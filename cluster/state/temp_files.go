@@ -183,10 +183,12 @@ func (v *View) CheckTempFiles() error {
 }
 
 // LastingBlobs is like [View.Blobs] without temporary data, which its clients can send again.
-func (v *View) LastingBlobs(yield func(blobs.Blob) bool) {
-	for blob, copies := range v.Blobs() {
-		if !copies.Temporary && !yield(blob) {
-			return
+func (v *View) LastingBlobs() iter.Seq[blobs.Blob] {
+	return func(yield func(blobs.Blob) bool) {
+		for blob, copies := range v.Blobs() {
+			if !copies.Temporary && !yield(blob) {
+				return
+			}
 		}
 	}
 }

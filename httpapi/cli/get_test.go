@@ -92,7 +92,11 @@ func TestWhatMallaReadsAndMakesKeepsItsEnding(t *testing.T) {
 		}
 	}
 	for _, f := range ffmpeg.Formats() {
-		if got := httpapi.FileName("x", f.Type); got != "x."+f.Name {
+		name := "x"
+		if f.Name == "opus" { // it has the media type of Ogg
+			name = "x.opus"
+		}
+		if got := httpapi.FileName(name, f.Type); got != "x."+f.Name {
 			t.Errorf("%s is saved as %s", f.Name, got)
 		}
 	}

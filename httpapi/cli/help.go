@@ -26,7 +26,6 @@ Examples:
   malla transcode holiday.mov holiday.mp4
   malla login alice --server http://localhost:8000
   malla put holiday.mov
-  malla convert holiday.mov mp4 --name small.mp4 --wait
 
 Run "malla help COMMAND" for details, or "malla help all" for the full list.
 `
@@ -93,7 +92,7 @@ func printHelp(options kong.HelpOptions, line *kong.Context) error {
 	}
 	text := "Usage: malla COMMAND [flags]\n\n" + helpGroups[0].title + ":\n"
 	for _, c := range commandsNamed(line.Model.Node, helpGroups[0].commands) {
-		text += fmt.Sprintf("  %-8s %s\n", c.Name, c.Help)
+		text += fmt.Sprintf("  %-10s %s\n", c.Name, c.Help)
 	}
 	text += "\n"
 	for _, group := range helpGroups[1:] {

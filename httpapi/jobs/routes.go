@@ -51,7 +51,7 @@ func (s *Server) Routes() endpoint.Group {
 		{Method: "POST", Path: "/convert/check", Right: auth.User, Scope: auth.Convert, Handle: s.handle(call.checkConversion),
 			Doc: doc{ID: "checkConversion", Text: "Check a format and its options before you upload", More: "Takes the same request as `/convert`, but needs no input and queues nothing.",
 				Takes: api.ConvertRequest{OutputFormat: "mp3", Options: json.RawMessage(`{"bitrate":"128k"}`)}}},
-		{Method: "POST", Path: "/convert/inputs", Right: auth.User, Scope: auth.Read, Handle: s.handle(call.findInputs),
+		{Method: "POST", Path: "/convert/inputs", Right: auth.User, Scope: auth.Convert, Handle: s.handle(call.findInputs),
 			Doc: doc{ID: "findInputs", Text: "Find your files by size", More: "If the `sha256` also matches, convert that file instead of uploading yours.",
 				Takes: api.InputSearch{Sizes: []int64{1764044}}, Gives: api.KnownInputs{}}},
 		{Method: "POST", Path: "/temp-files", Right: auth.User, Scope: auth.Upload, Handle: s.handle(call.addTempFile),

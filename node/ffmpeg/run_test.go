@@ -124,7 +124,7 @@ func checkConfined(t *testing.T, dir string) {
 	t.Helper()
 	env := string(readFile(t, filepath.Join(dir, "environ")))
 	names := regexp.MustCompile(`([A-Z_]+)=[^\x00]*\x00(?:glibc[^\x00]*\x00)*`).ReplaceAllString(env, "$1 ") // glibc puts zeros into the list that it reads
-	if strings.Contains(env, "canary") || strings.NewReplacer("LD_PRELOAD ", "", "GLIBC_TUNABLES ", "").Replace(names) != "PATH HOME LC_ALL " {
+	if strings.Contains(env, "canary") || strings.NewReplacer("LD_PRELOAD ", "", "GLIBC_TUNABLES ", "").Replace(names) != "PATH HOME LC_ALL SVT_LOG " {
 		t.Errorf("environment %q", env)
 	}
 	limits := string(readFile(t, filepath.Join(dir, "limits")))
