@@ -80,6 +80,10 @@ function factsOf(job) {
     if (job.output_size_bytes !== undefined) facts.push(`${bytes(job.input_size_bytes)} → ${bytes(job.output_size_bytes)}`);
     const reduction = reductionText(job);
     if (reduction) facts.push(reduction);
+    if (job.expected) facts.push(t('jobs.expected', { size: bytes(job.expected.size_bytes), span: span(job.expected.duration_seconds) }));
+    const { crf, ssim } = job.expected ?? job;
+    if (crf) facts.push(`CRF ${decimal(crf, 1)}`);
+    if (ssim) facts.push(`SSIM ${decimal(ssim, 4)}`);
   }
   if ((job.attempt ?? 0) > 1) facts.push(tn('jobs.attempts', job.attempt ?? 0));
   minute.value; // redraw every minute

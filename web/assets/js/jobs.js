@@ -38,6 +38,9 @@ import { List } from './store.js';
  * @property {number} [duration_seconds]
  * @property {number} [input_size_bytes]
  * @property {number} [output_size_bytes]
+ * @property {number} [crf]
+ * @property {number} [ssim]
+ * @property {{size_bytes: number, duration_seconds: number, crf?: number, ssim?: number}} [expected] the answer of an estimate
  */
 
 /** @typedef {{queue_length: number, total_jobs: number, stats: Record<string, number>}} Stats */
