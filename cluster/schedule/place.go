@@ -118,6 +118,9 @@ func (p *planner) place(k *state.Task) *candidate {
 		}
 	}
 	shares := p.sharesOf(k)
+	if k.Kind == state.Assembly {
+		shares = p.segmentShares(k.Job, shares)
+	}
 	staysNear := slices.ContainsFunc(shares, func(s Share) bool { return s.Near && p.willServe(p.byID[s.Node], rule, need) })
 	for _, s := range shares {
 		if c := p.byID[s.Node]; c != nil && c.heapIndex >= 0 && (s.Near || !staysNear) {
@@ -165,6 +168,25 @@ func (p *planner) sharesOf(k *state.Task) []Share {
 			shares = p.local(j.Input)
 		}
 		p.shares[k.Job] = shares
+	}
+	return shares
+}
+
+// segmentShares replaces the shares of a job's input by how much each node has encoded. An assembly reads
+// only segments, and the whole job waits for it, so it belongs on the fastest node.
+func (p *planner) segmentShares(job state.JobID, input []Share) (shares []Share) {
+	encoded, near, most := map[state.NodeID]float64{}, map[state.NodeID]bool{}, minCost
+	for k := range p.view.TasksOf(job) {
+		if k.Kind == state.Segment {
+			encoded[k.Node] += cost(k)
+			most = max(most, encoded[k.Node])
+		}
+	}
+	for _, s := range input {
+		near[s.Node] = s.Near
+	}
+	for _, c := range p.nodes {
+		shares = append(shares, Share{c.ID, encoded[c.ID] / most, near[c.ID]})
 	}
 	return shares
 }

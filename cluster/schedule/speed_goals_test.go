@@ -79,3 +79,16 @@ func TestStragglersAllowForTheSizeOfSegments(t *testing.T) {
 		t.Errorf("got %v, want a segment at its normal speed to stay", got)
 	}
 }
+
+func TestAssemblyGoesToTheNodeThatEncodedMost(t *testing.T) {
+	m := newMesh(t)
+	segment := func(id state.TaskID) state.NewTask { return state.NewTask{ID: id, Kind: state.Segment, Cost: 10} }
+	m.add("ana", "f", segment("a"), segment("b"), segment("c"), state.NewTask{ID: "join", Kind: state.Assembly})
+	for task, node := range map[string]string{"a": "n1", "b": "n2", "c": "n2"} {
+		m.finish(task, node, time.Second, 0)
+	}
+	hasInput := func(state.Input) []Share { return []Share{{Node: "n1", Share: 1}} }
+	if got := written(Plan(m.s.View(), Mesh{Nodes: idle(1, 1, 1), Local: hasInput}, now)); got != "join>n2" {
+		t.Errorf("got %s, want join>n2", got)
+	}
+}
