@@ -41,13 +41,14 @@ func (s Conversion) FirstPass(info media.Info) Conversion {
 	film, _ := info.Video()
 	density := 8 * s.videoBytes(info, 0) / (s.frames(info) * float64(max(1, s.pixels(film))))
 	s = s.AtCRF(s.crfScale().guess(math.Log2(usualDensity / density)))
-	fast := "ultrafast"
-	if s.video.Name == x264.Name {
-		fast = "veryfast" // faster ones lack the macroblock tree, and overrate still scenes
-	}
-	s.preset, s.looksAhead = presets[min(slices.Index(presets, fast), max(0, slices.Index(presets, s.preset)))], false
+	s.keepsTree = slices.Index(presets, s.preset) >= slices.Index(presets, "veryfast")
+	s.preset, s.looksAhead = "ultrafast", false
 	return s
 }
+
+// x264TreeArgs give the fastest preset the macroblock tree of the slower ones. Without it, a first pass
+// overrates still scenes.
+var x264TreeArgs = []string{"-mbtree", "1", "-rc-lookahead", "10", "-aq-mode", "1", "-subq", "1", "-sc_threshold", "40"}
 
 // videoBytes returns the size to aim at for the video and its part of the container. rest is as in [Budget].
 func (s Conversion) videoBytes(info media.Info, rest int64) float64 {

@@ -58,6 +58,7 @@ type Conversion struct {
 
 	targetSSIM  float64 // the CRF is searched on samples; 0: it is given
 	crfFraction float64 // added to crf; see [Conversion.AtCRF]
+	keepsTree   bool    // see [x264TreeArgs]
 	looksAhead  bool    // a segment has two passes at its CRF: libvpx and libaom need them for their best reference frames
 
 	gapless media.Gapless      // of the input

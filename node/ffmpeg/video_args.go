@@ -41,6 +41,9 @@ func videoArgs(p Params, s Conversion) []string {
 	switch s.video.Name {
 	case x264.Name:
 		args = append(args, "-preset", s.preset)
+		if s.keepsTree {
+			args = append(args, x264TreeArgs...)
+		}
 		if s.profile != "" {
 			args = append(args, "-profile:v", s.profile)
 		}
