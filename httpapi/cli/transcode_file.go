@@ -37,7 +37,9 @@ var (
 // convert makes the destination. It starts over if the mesh lost a file, or may have lacked storage
 // only because of the other files in progress.
 func (f *transcodeFile) convert(ctx context.Context) (api.Job, error) {
-	f.company.RLock()
+	if err := f.company.Acquire(ctx, 1); err != nil {
+		return api.Job{}, err
+	}
 	job, err := f.attempt(ctx)
 	failed := func() bool { return job.Status == api.Failed && !job.Canceled }
 	switch {
@@ -53,10 +55,12 @@ func (f *transcodeFile) convert(ctx context.Context) (api.Job, error) {
 	if crowded {
 		f.release(ctx, job)
 	}
-	f.company.RUnlock()
+	f.company.Release(1)
 	if crowded {
-		f.company.Lock()
-		defer f.company.Unlock()
+		if err := f.company.Acquire(ctx, mostFiles); err != nil {
+			return job, err
+		}
+		defer f.company.Release(mostFiles)
 		if !f.window.hasQuota || lacksSpace(job) {
 			f.awaitSpace(ctx)
 		}

@@ -31,7 +31,7 @@ type transcoder struct {
 
 	window    transcodeWindow
 	sending   *semaphore.Weighted // of uploadLanes
-	company   sync.RWMutex        // read: a file is in progress; write: one needs all the storage
+	company   *semaphore.Weighted // of mostFiles; a file that needs all the storage takes it all
 	resumable atomic.Bool         // the mesh has work that the same command would use
 	deletedAt atomic.Int64        // Unix time at which a temporary file was last deleted
 }
@@ -40,13 +40,17 @@ type transcoder struct {
 // encode starts early.
 const uploadLanes = 4
 
+// mostFiles is the limit for files in progress.
+const mostFiles = 128
+
 // lookAhead is how many sources are looked up in the mesh with one request.
 const lookAhead = 1000
 
 func newTranscoder(env *Env, s *session, plan *transcodePlan, ask api.ConvertRequest, c TranscodeCmd) *transcoder {
 	t := &transcoder{
 		session: s, plan: plan, ask: ask, recipe: digestOf(ask.OutputFormat, ask.Purpose, string(ask.Options)), overwrite: c.Overwrite,
-		records: &transcodeRecords{}, sending: semaphore.NewWeighted(uploadLanes), report: newTranscodeReport(env, c.JSON, plan.sourceInfo.IsDir()),
+		records: &transcodeRecords{}, sending: semaphore.NewWeighted(uploadLanes), company: semaphore.NewWeighted(mostFiles),
+		report: newTranscodeReport(env, c.JSON, plan.sourceInfo.IsDir()),
 	}
 	if s.config.saveErr == nil {
 		t.records.dir, t.uploads = filepath.Join(s.config.dir, "transcoded"), &uploads{file: filepath.Join(s.config.dir, "uploads.json")}
@@ -171,7 +175,6 @@ type transcodeWindow struct {
 }
 
 func newTranscodeWindow(nodes []api.NodeStatus, usage api.Usage) transcodeWindow {
-	const mostFiles = 128
 	bytes, small, large := int64(2<<30), int64(8), int64(2) // two large files are in transit
 	for _, n := range nodes {
 		if n.State == "alive" && n.Slots > 0 {

@@ -15,12 +15,12 @@ func TestTranscodeSplitsEveryKindOfFilm(t *testing.T) {
 		file, flags string
 		frames      int
 	}{
-		{"a.ts", "", 500}, {"a.mkv", "--from 1 --to 19", 450}, {"a.mkv", "--fps 24", 480},
-		{"a.ts", "--video-bitrate 150k", 500}, {"a.mkv", "--target-ssim 0.96", 500},
+		{"a.ts", "", 600}, {"a.mkv", "--from 1 --to 23", 550}, {"a.mkv", "--fps 24", 576},
+		{"a.ts", "--video-bitrate 150k", 600}, {"a.mkv", "--target-ssim 0.96", 600},
 	} {
 		t.Run(c.file+c.flags, func(t *testing.T) {
 			withTranscodeRig(t, 2, func(t *testing.T, r *transcodeRig) {
-				r.writeScene(c.file, 20)
+				r.writeScene(c.file, 24)
 				job := r.transcodeJob(c.file, "b.mkv", strings.Fields("--preset veryslow "+c.flags)...)
 				frames, err := testmedia.Pictures(t.Context(), r.at("b.mkv"))
 				if err != nil || len(frames) != c.frames || job.Segments < 2 || job.Redone != "" {
