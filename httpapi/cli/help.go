@@ -22,10 +22,9 @@ var helpGroups = []struct{ title, commands string }{
 }
 
 const helpFooter = `
-Examples:
-  malla transcode holiday.mov holiday.mp4
-  malla login alice --server http://localhost:8000
-  malla put holiday.mov
+Examples:  malla transcode holiday.mov holiday.mp4
+           malla login alice --server http://localhost:8000
+           malla put holiday.mov
 
 Run "malla help COMMAND" for details, or "malla help all" for the full list.
 `
