@@ -24,6 +24,7 @@ type transcodePlan struct {
 	intoFolder          bool // the destination is a folder
 	format              string
 	extensions          []string // of media files
+	records             *transcodeRecords
 
 	nested      fs.FileInfo // the destination, if it is a folder below the source
 	ignoresCase bool        // the destination's disk does
@@ -135,6 +136,8 @@ func (p *transcodePlan) sources(ctx context.Context, take func(f filefilter.File
 			leftOut["not audio or video"]++
 		case os.SameFile(results, p.sourceInfo) && extensionOf(f.Path) == p.format:
 			leftOut["already "+p.format]++
+		case p.records.duplicates(ctx, f.Path, p.sourceInfo):
+			leftOut["converted from another source"]++
 		default:
 			if f.Link {
 				p.linked.add(strings.ToLower(realPath(f.Path)))

@@ -19,6 +19,9 @@ type transcodeRecord struct {
 	Recipe string `json:"recipe"` // hash of the format and the options
 	Source digest `json:"source"`
 	Output digest `json:"output"` // without Changed, which renaming and mounting alter
+
+	From     []byte `json:"from"`     // [recordedPath] of the source, which need not be UTF-8
+	Mirrored bool   `json:"mirrored"` // a whole folder was converted, so this is no clip or edit of its own
 }
 
 // transcodeRecords remembers finished files, so that they are skipped and never mistaken for
@@ -34,10 +37,15 @@ func digestOf(texts ...string) string {
 	return fmt.Sprintf("%.16x", sha256.Sum256([]byte(strings.Join(texts, "\x00"))))
 }
 
+// recordedPath returns a path without links to folders. The file itself may be a link.
+func recordedPath(path string) string {
+	return filepath.Join(realPath(filepath.Dir(path)), filepath.Base(path))
+}
+
 // place returns the file that has the record of a destination, and its name there. Records are
 // spread by hash, so that a search reads little of them, whatever the shape of the folders.
 func (r *transcodeRecords) place(destination string) (file, name string) {
-	name = digestOf(realPath(filepath.Dir(destination)), filepath.Base(destination))
+	name = digestOf(recordedPath(destination))
 	return filepath.Join(r.dir, name[:3]+".jsonl"), name
 }
 
@@ -79,6 +87,20 @@ func (r *transcodeRecords) add(destination string, record transcodeRecord) error
 	}
 	_, err = f.Write(append([]byte("\n"), line...)) // a crash may have cut off the line before
 	return errors.Join(err, f.Close())
+}
+
+// duplicates reports whether a file was made by converting a folder, and its original is still in top.
+func (r *transcodeRecords) duplicates(ctx context.Context, path string, top os.FileInfo) bool {
+	record := r.find(path)
+	if !record.Mirrored {
+		return false
+	}
+	original := string(record.From)
+	if _, err := os.Stat(original); err != nil || !isInside(filepath.Dir(original), top) {
+		return false
+	}
+	remade := r.find(original).Output.Written >= record.Output.Written // perhaps from this file
+	return !remade && record.Output.describes(ctx, path)
 }
 
 // describes reports whether a file still has the content of d. It reads the file only if its times

@@ -55,6 +55,7 @@ func newTranscoder(env *Env, s *session, plan *transcodePlan, ask api.ConvertReq
 	if s.config.saveErr == nil {
 		t.records.dir, t.uploads = filepath.Join(s.config.dir, "transcoded"), &uploads{file: filepath.Join(s.config.dir, "uploads.json")}
 	}
+	plan.records = t.records
 	return t
 }
 

@@ -34,7 +34,7 @@ func (f *transcodeFile) checkDestination(ctx context.Context) (finished bool, er
 		return false, fmt.Errorf("%s exists and is not a file: choose another destination", f.to)
 	case ours && record.Recipe == f.recipe && record.Source.describes(ctx, f.from):
 		return true, nil
-	case source, protected && !ours:
+	case source, protected && (!ours || string(record.From) != recordedPath(f.from)):
 		return false, fmt.Errorf("%s is among the sources, which malla never changes: choose another destination", f.to)
 	case f.overwrite:
 		return false, nil
@@ -67,6 +67,9 @@ func (f *transcodeFile) writeResult(ctx context.Context, result api.TempFile) er
 		return err
 	}
 	defer part.Close()
+	if f.replaces != nil && f.replaces.Mode().IsRegular() {
+		_ = part.Chmod(f.replaces.Mode().Perm() | 0o600) // a private file stays private, where the disk has permissions
+	}
 	if err = f.download(ctx, result, part); err == nil {
 		err = f.commit(ctx, result, part)
 	}
@@ -133,7 +136,8 @@ func (f *transcodeFile) commit(ctx context.Context, result api.TempFile, part *o
 		return errors.New("another program has written it meanwhile")
 	}
 	output := digest{Size: info.Size(), Written: info.ModTime().UnixNano(), SHA256: result.SHA256}
-	if err := f.records.add(f.to, transcodeRecord{Recipe: f.recipe, Source: f.source, Output: output}); err != nil {
+	record := transcodeRecord{Recipe: f.recipe, Source: f.source, Output: output, From: []byte(recordedPath(f.from)), Mirrored: f.plan.sourceInfo.IsDir()}
+	if err := f.records.add(f.to, record); err != nil {
 		f.report.noticeOnce("The next run will not recognise finished files: " + withoutPath(err).Error())
 	}
 	if err := files.Rename(part.Name(), f.to); err != nil {

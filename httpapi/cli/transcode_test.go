@@ -142,7 +142,13 @@ func TestTranscodeOverwritesOnlyOnRequest(t *testing.T) {
 		r.songs("a.wav", "a.mp3")
 		command := []string{"transcode", r.at("a.wav"), r.at("a.mp3")}
 		r.fails(exitFailed, "exists: add --overwrite", command...)
+		if err := os.Chmod(r.at("a.mp3"), 0o600); err != nil {
+			t.Fatal(err)
+		}
 		r.ok(append(command, "--overwrite")...)
+		if info, err := os.Stat(r.at("a.mp3")); err != nil || info.Mode().Perm() != 0o600 && runtime.GOOS != "windows" {
+			t.Errorf("got %v, %v, want a private file", info, err)
+		}
 		r.songs("a.wav") // the same content
 		if out := r.ok(append(command, "--overwrite", "--json")...); !strings.Contains(out, `"status":"skipped"`) {
 			t.Errorf("the second run: %s", out)
@@ -189,6 +195,31 @@ func TestTranscodeIntoTheSourceFolder(t *testing.T) {
 			r.ok("transcode", r.at("two"), r.at("two"), "-f", "flac")
 		}
 		r.wantFiles(".", "one/a.wav", "one/small/a.wav", "two/a.wav", "two/a.flac")
+	})
+}
+
+func TestTranscodeMakesNoCopiesOfCopies(t *testing.T) {
+	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
+		r.songs("a.wav")
+		for _, c := range [][2]string{{".", "flac"}, {"Phone", "wav"}, {"Car", "wav"}, {"Phone", "wav"}} {
+			r.ok("transcode", r.dir, r.at(c[0]), "-f", c[1])
+		}
+		r.wantFiles(".", "a.wav", "a.flac", "Phone/a.wav", "Car/a.wav")
+	})
+}
+
+func TestTranscodeKeepsAResultThatBecameTheOriginal(t *testing.T) {
+	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
+		r.songs("a.wav")
+		r.ok("transcode", r.dir, r.dir, "-f", "flac")
+		if err := os.Remove(r.at("a.wav")); err != nil {
+			t.Fatal(err)
+		}
+		r.ok("transcode", r.at("a.flac"), r.at("a.mp3"))
+		before := r.contents(".")
+		if r.fails(exitFailed, "among the sources", "transcode", r.dir, r.dir, "-f", "flac", "--overwrite"); !maps.Equal(before, r.contents(".")) {
+			t.Error("a.flac was replaced")
+		}
 	})
 }
 
