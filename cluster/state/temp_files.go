@@ -118,15 +118,19 @@ func tempInputKey(owner UserID, input blobs.Blob) string {
 	return recipeKey(input.SHA256, string(owner))
 }
 
-// cancelReplacedJobs cancels the unfinished jobs with the input and key of c, but other options. They
-// would run first, and nobody waits for them.
+// cancelReplacedJobs cancels the jobs with the input and key of c, but other options, or drops their
+// results. They would run first or use up the quota, and nobody waits for them.
 func (t *tx) cancelReplacedJobs(c AddJob, input blobs.Blob) {
 	if c.Key == "" || c.Tasks[len(c.Tasks)-1].Kind == Estimate {
 		return
 	}
 	for _, j := range collect(jobs.each(t.records, "temporary", tempInputKey(c.Owner, input))) {
-		if j.Key == c.Key && j.Recipe != c.Recipe && !j.Ended() {
+		switch result, kept := t.view().TempFile(j.Owner, j.Output); {
+		case j.Key != c.Key || j.Recipe == c.Recipe:
+		case !j.Ended():
 			t.endJob(j, Canceled, "replaced by a request with other options", c.At)
+		case kept:
+			t.dropTempFile(&result)
 		}
 	}
 }

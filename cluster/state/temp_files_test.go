@@ -113,6 +113,12 @@ func TestTempJobIsReplacedByOtherOptions(t *testing.T) {
 			t.Errorf("job %s is %s, want %s", id, j.State, want)
 		}
 	}
+	st.finishTask("new-t", "output", now)
+	last := tempJob("last")
+	last.Key = "k"
+	if st.ok(last); named(st.s.View(), content("output").Blob.Ref) {
+		t.Error("the replaced result is still kept")
+	}
 }
 
 func TestTempDataIsNotInABackup(t *testing.T) {

@@ -93,6 +93,9 @@ func (c TranscodeCmd) Run(env *Env) (err error) {
 		s.Client, t.alone = &api.Client{Base: node.URL, Token: node.Token, HTTP: env.HTTP}, true
 		defer func() {
 			unused := node.Resumed && (err != nil || c.Estimate) // this command may not have got to the earlier work
+			if left, failed := s.TempFiles(env.ctx); failed == nil && len(left) == 0 {
+				unused = false
+			}
 			err = errors.Join(err, node.Stop(unused || t.resumable.Load() || env.ctx.Err() != nil))
 		}()
 	}
@@ -147,6 +150,9 @@ func checkConversion(ctx context.Context, s *session, ask api.ConvertRequest) er
 		return WithCode(ExitUsage, err)
 	case http.StatusNotFound, http.StatusMethodNotAllowed:
 		return fmt.Errorf("%s is too old for malla transcode: upgrade it, or use malla put and malla convert", s.Answered())
+	}
+	if err == nil && !ask.Estimate {
+		_, err = s.TempFiles(ctx) // needs the same scope as the download
 	}
 	return err
 }

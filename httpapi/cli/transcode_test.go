@@ -68,6 +68,16 @@ func (r *transcodeRig) before(request string, do func()) {
 	}
 }
 
+// interrupt runs a command, and presses Ctrl-C before a request.
+func (r *transcodeRig) interrupt(s *shell, request string, args ...string) {
+	r.t.Helper()
+	ctx, cancel := context.WithCancel(r.t.Context())
+	r.before(request, cancel)
+	s.env.ctx = ctx
+	s.fails(exitInterrupted, "To resume", args...)
+	s.env.ctx = r.t.Context()
+}
+
 func (r *transcodeRig) at(name string) string { return filepath.Join(r.dir, name) }
 
 // songs writes a different short song under each name.
@@ -261,13 +271,9 @@ func TestTranscodeResumes(t *testing.T) {
 	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
 		r.songs("a.wav")
 		for _, request := range []string{"GET /jobs/", "GET /temp-files/"} {
-			ctx, interrupt := context.WithCancel(t.Context())
-			r.before(request, interrupt)
-			r.env.ctx = ctx
-			r.fails(exitInterrupted, "To resume", "transcode", r.at("a.wav"), r.at("a.flac"))
+			r.interrupt(r.shell, request, "transcode", r.at("a.wav"), r.at("a.flac"))
 			r.wantFiles(".", "a.wav")
 		}
-		r.env.ctx = t.Context()
 		if out := r.ok("ls", "-1") + r.ok("trash"); strings.Contains(out, "a.wav") || strings.Contains(out, ".flac") {
 			t.Errorf("the library or the trash has %q", out)
 		}
@@ -277,6 +283,18 @@ func TestTranscodeResumes(t *testing.T) {
 			t.Errorf("uploaded %d bytes for %d jobs, want %d for one", got, r.jobs(), want)
 		}
 		r.wantFiles(".", "a.wav", "a.flac")
+		r.wantEmptyMesh()
+	})
+}
+
+func TestTranscodeLeavesNothingThatCannotBeDeleted(t *testing.T) {
+	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
+		r.songs("a.wav")
+		r.interrupt(r.shell, "GET /temp-files/", "transcode", r.at("a.wav"), r.at("a.flac"))
+		if out := r.ok("usage"); !strings.Contains(out, "--delete-temporary") {
+			t.Errorf("got %s", out)
+		}
+		r.ok("usage", "--delete-temporary")
 		r.wantEmptyMesh()
 	})
 }
@@ -433,9 +451,11 @@ func TestTranscodeKeepsATemporaryNodeUntilItsWorkIsUsed(t *testing.T) {
 			stop := func(keep bool) error { kept = append(kept, keep); return nil }
 			return TempNode{URL: r.mesh.Node(0).URL(), Token: account.AccessToken, Resumed: true, Stop: stop}, nil
 		}
+		r.interrupt(alone, "GET /jobs/", "transcode", r.at("a.wav"), r.at("a.flac"), "--overwrite")
 		alone.fails(exitFailed, "--overwrite", "transcode", r.at("a.wav"), r.at("a.flac"))
 		alone.ok("transcode", r.at("a.wav"), r.at("a.flac"), "--overwrite")
-		if !slices.Equal(kept, []bool{true, false}) {
+		alone.fails(exitFailed, "--overwrite", "transcode", r.at("a.wav"), r.at("a.flac"), "--channels", "2")
+		if !slices.Equal(kept, []bool{true, true, false, false}) {
 			t.Errorf("kept its data: %v", kept)
 		}
 	})

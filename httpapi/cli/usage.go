@@ -3,6 +3,7 @@ package cli
 import (
 	"encoding/json"
 	"fmt"
+	"net/http"
 	"strconv"
 	"strings"
 
@@ -10,7 +11,10 @@ import (
 )
 
 // UsageCmd shows the user's usage and limits.
-type UsageCmd struct{ Remote }
+type UsageCmd struct {
+	Remote
+	DeleteTemporary bool `help:"First delete the files that malla transcode keeps in order to resume."`
+}
 
 // Help is shown by --help.
 func (UsageCmd) Help() string {
@@ -20,6 +24,10 @@ unfinished uploads.`
 
 // Run prints the usage.
 func (c UsageCmd) Run(env *Env, s *session) error {
+	temporary, err := c.temporaryBytes(env, s)
+	if err != nil && c.DeleteTemporary { // older nodes have no temporary files
+		return err
+	}
 	u, err := s.Usage(env.ctx)
 	if err != nil {
 		return err
@@ -46,7 +54,23 @@ func (c UsageCmd) Run(env *Env, s *session) error {
 	if u.Trash > 0 {
 		fmt.Fprintf(env.Stdout, "\nThis includes %s in the trash. To free it, run: malla trash empty\n", size(u.Trash))
 	}
+	if temporary > 0 {
+		fmt.Fprintf(env.Stdout, "\nThis includes %s for malla transcode. To free it, run: malla usage --delete-temporary\n", size(temporary))
+	}
 	return nil
+}
+
+// temporaryBytes returns the size of the user's temporary files, or deletes them if asked to.
+func (c UsageCmd) temporaryBytes(env *Env, s *session) (sum int64, err error) {
+	all, err := s.TempFiles(env.ctx)
+	for _, f := range all {
+		if !c.DeleteTemporary {
+			sum += f.Size
+		} else if err := s.DeleteTempFile(env.ctx, f.ID); err != nil && statusOf(err) != http.StatusNotFound {
+			return 0, err
+		}
+	}
+	return sum, err
 }
 
 // UsersLimitCmd changes the limits of one user.
