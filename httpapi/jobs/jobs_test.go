@@ -18,3 +18,9 @@ func TestMaskedJobHidesNamesAndContent(t *testing.T) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 }
+
+func TestTimeLeftIgnoresPauses(t *testing.T) {
+	if got := covered([]period{{500, 505}, {0, 10}, {2, 4}, {8, 12}, {-9, -1}}); got != 17 {
+		t.Errorf("got %d, want 17", got)
+	}
+}

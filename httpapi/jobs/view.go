@@ -1,8 +1,10 @@
 package jobs
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
+	"slices"
 	"sync"
 	"time"
 
@@ -61,7 +63,7 @@ func (l Presenter) Job(j *state.Job) api.Job {
 		wire.Progress = api.Round2(min(99, 100*s.fraction()))
 		if s.running && !l.readOnly {
 			wire.Speed = api.Round2(s.speed())
-			wire.ETA = s.eta(l.now.Sub(j.StartedAt).Seconds())
+			wire.ETA = s.eta(covered(s.runs).Seconds())
 		}
 	case state.Done:
 		wire.Progress = 100
@@ -90,10 +92,25 @@ type workSum struct {
 	running                bool // a node has one of the tasks
 	segments               int
 	segmentsDone           int
-	work                   float64 // estimated cost of all tasks
-	done                   float64 // cost of the finished work
-	before                 float64 // cost of the work finished before the job was restarted
-	videoSpeed, otherSpeed float64 // speed, in media seconds per second
+	work                   float64  // estimated cost of all tasks
+	done                   float64  // cost of the finished work
+	before                 float64  // cost of the work finished before the job was restarted
+	videoSpeed, otherSpeed float64  // speed, in media seconds per second
+	runs                   []period // of the finished and running tasks
+}
+
+// A period is a time range, counted from the start of a job.
+type period struct{ from, to time.Duration }
+
+// covered returns how long at least one task ran. That leaves out pauses, and times without a node.
+func covered(runs []period) (sum time.Duration) {
+	slices.SortFunc(runs, func(a, b period) int { return cmp.Compare(a.from, b.from) })
+	var end time.Duration
+	for _, r := range runs {
+		sum += max(0, r.to-max(r.from, end))
+		end = max(end, r.to)
+	}
+	return sum
 }
 
 // sum adds up a job's tasks, except dropped ones. An unknown cost counts as 1.
@@ -113,6 +130,11 @@ func (l Presenter) sum(j *state.Job) workSum {
 		s.done += cost * taskFraction(k, l.progress)
 		if k.State == state.Finished && k.FinishedAt.Before(j.StartedAt) {
 			s.before += cost
+		}
+		if k.State == state.Finished {
+			s.runs = append(s.runs, period{k.AssignedAt.Sub(j.StartedAt), k.FinishedAt.Sub(j.StartedAt)})
+		} else if k.State == state.Assigned {
+			s.runs = append(s.runs, period{k.AssignedAt.Sub(j.StartedAt), l.now.Sub(j.StartedAt)})
 		}
 		if k.Kind == state.Segment {
 			s.segments++
