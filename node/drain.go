@@ -33,7 +33,7 @@ func canDrain(nodes []httpapi.NodeStatus, id string, copies int, reserve uint64)
 		return state.Errorf(state.Conflict, "%s does not answer: the other nodes already rebuild its copies automatically", target.Name)
 	case target.Disk == diskBroken:
 		return state.Errorf(state.Conflict, "the disk of %s is failing or read-only, so nothing can be moved off it: repair it first, or stop the node once the other nodes have rebuilt its copies, which they do automatically", target.Name)
-	case takers < want && len(nodes) == 2:
+	case takers < want && len(nodes) == 2 && !nodes[0].ConvertOnly && !nodes[1].ConvertOnly:
 		return state.Errorf(state.Conflict, "only %d of the other nodes can store files, too few for %d copies of each: add a node first, or, "+
 			"to continue with one node, stop %s and run malla nodes shrink", takers, want, target.Name)
 	case takers < want:

@@ -131,6 +131,9 @@ func (r *transcodeReport) converted(pair transcodePair, job *api.Job) {
 		r.printNotice("  Quality: " + quality)
 	}
 	for _, note := range job.Notes {
+		if r.folder {
+			note = pair.from + ": " + note
+		}
 		r.printNotice("  Note: " + note)
 	}
 	if job.Whole != "" && !r.folder {

@@ -1,6 +1,7 @@
 package jobs
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -71,7 +72,10 @@ func (l Presenter) writeLog(w *strings.Builder, j *state.Job) {
 
 // stateText describes the state of a job.
 func stateText(j api.Job, now time.Time) string {
+	j.OutputFile = cmp.Or(j.OutputFile, "the result")
 	switch {
+	case j.Expected != nil:
+		return fmt.Sprintf("estimated %s: about %d bytes", logTime(j.CompletedAt), j.Expected.Size)
 	case j.Reused:
 		return fmt.Sprintf("done immediately: the mesh already had %s", j.OutputFile)
 	case j.Status == api.Completed:
