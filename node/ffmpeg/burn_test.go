@@ -93,3 +93,18 @@ func TestBurnAcceptsAnEmptyTrack(t *testing.T) {
 		t.Error("got text, want a black video")
 	}
 }
+
+func TestBitmapSubtitlesDoNotPreventSplitting(t *testing.T) {
+	suite.Long(t)
+	r := newRunner(t, Limits{})
+	for _, tracks := range []int{1, 32} {
+		in := makeMedia(t, "in.mkv", slices.Concat(
+			[]string{"-f", "lavfi", "-i", "color=size=160x120:rate=10:duration=2", "-i", writeFile(t, "s.sup", whiteBoxPGS(0, 1500)), "-map", "0"},
+			slices.Repeat([]string{"-map", "1"}, tracks), []string{"-c:v", "mpeg4", "-g", "10", "-c:s", "copy"})...)
+		for _, out := range bothWays(t, r, in, to("mkv", Options{VideoCodec: "h264", Preset: "ultrafast"})) {
+			if got := len(subtitleTracks(probe(t, r, out))); got != tracks {
+				t.Errorf("got %d subtitle tracks, want %d", got, tracks)
+			}
+		}
+	}
+}

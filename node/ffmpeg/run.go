@@ -7,6 +7,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -111,6 +112,10 @@ const largePages = "GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.arena_max
 // largePagesMinMemory is the total memory in bytes from which [largePages] is used.
 const largePagesMinMemory = 4 << 30
 
+// unusedStreamLines matches ffmpeg's messages about streams that it may not decode, such as bitmap subtitles.
+// If it succeeded, it did not need to. Dozens of them fill the log, so the first may be cut off.
+var unusedStreamLines = regexp.MustCompile(`(?m)(?:^.*not on whitelist '.*|\A.*,\w+')\n(?: +Last message repeated \d+ times\n)?`)
+
 // run runs one ffmpeg with limits and progress reports. A bad exit status is an error.
 func (r *Runner) run(ctx context.Context, m invocation, progress func(Progress)) (Report, outcome, error) {
 	reader := &progressReader{duration: m.duration, report: progress}
@@ -140,6 +145,9 @@ func (r *Runner) run(ctx context.Context, m invocation, progress func(Progress))
 	said.stderr = noDecoderLines.ReplaceAllString(res.stderr, "")
 	if isVerbose(m.args) {
 		said.stderr = errorLines(res.stderr)
+	}
+	if res.ok {
+		said.stderr = unusedStreamLines.ReplaceAllString(said.stderr, "")
 	}
 	report := Report{
 		OutTime: reader.last.OutTime,
