@@ -41,6 +41,7 @@ func TestPartsAreDroppedOnlyIfARetryCannotHelp(t *testing.T) {
 		{"a segment has wrong times", state.Segment, ffmpeg.ErrMismatch, 0},
 		{"a segment lacks frames", state.Segment, ffmpeg.ErrStarved, 1},
 		{"there are no parts", state.Convert, ffmpeg.ErrBadOutput, never},
+		{name: "the rest has no packets", kind: state.Audio, err: ffmpeg.ErrBadOutput},
 	} {
 		for tries := range state.MaxAttempts {
 			run := taskRun{task: state.Task{Kind: row.kind, Attempt: tries + 1, Tries: make([]state.Attempt, tries)}}

@@ -60,7 +60,8 @@ func (t *taskRun) needsWholeConversion(err error) bool {
 	if errors.Is(err, ffmpeg.ErrStarved) {
 		return len(t.task.Tries) > 0 // the first time, this node's FFmpeg may be at fault
 	}
-	if errors.Is(err, ffmpeg.ErrMismatch) {
+	// Without audio, the rest of a film may have no packets at all, and FFmpeg cannot read such a file.
+	if errors.Is(err, ffmpeg.ErrMismatch) || t.task.Kind == state.Audio && errors.Is(err, ffmpeg.ErrBadOutput) {
 		return true
 	}
 	return t.task.Kind == state.Assembly && (errors.Is(err, ffmpeg.ErrBadOutput) || t.partsLost(err))
