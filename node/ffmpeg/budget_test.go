@@ -130,3 +130,20 @@ func TestSamplesAreSpreadAndCheap(t *testing.T) {
 		}
 	}
 }
+
+func TestEstimateIgnoresAWrongFrameRate(t *testing.T) {
+	info, _ := feature720(40)
+	for _, frames := range []int64{100, 20} { // in four samples of a second
+		if got := to("mp4", Options{}).estimateVideo(info, []Measurement{{CRF: 23, Bytes: 1000, Frames: frames}}); got.Bytes != 10_000 {
+			t.Errorf("%d frames: got %d bytes, want 10,000", frames, got.Bytes)
+		}
+	}
+}
+
+func TestTargetSSIMThatIsMissedGetsANote(t *testing.T) {
+	for ssim, want := range map[float64]int{0.99: 0, 0.968: 0, 0.959: 1, 0: 0} {
+		if got := to("mp4", Options{TargetSSIM: 0.97}).TargetNotes(Measurement{CRF: 30, SSIM: ssim}); len(got) != want {
+			t.Errorf("%v: got %q", ssim, got)
+		}
+	}
+}

@@ -116,7 +116,7 @@ func (s Conversion) NextCRF(info media.Info, rounds []Measurement) (crf float64,
 		if s.SearchesCRF() {
 			c = append(c, point{m.CRF, fidelity(m.SSIM)})
 		} else {
-			c = append(c, point{m.CRF, math.Log2(max(1, float64(m.Bytes)*s.frames(info)/float64(m.Frames)))})
+			c = append(c, point{m.CRF, math.Log2(max(1, float64(m.Bytes)*s.timesRound(info, m)))})
 		}
 	}
 	switch {

@@ -84,11 +84,14 @@ func (s Conversion) estimateVideo(info media.Info, rounds []Measurement) Measure
 		crf, _ = s.NextCRF(info, rounds)
 	}
 	m := slices.MinFunc(rounds, func(a, b Measurement) int { return cmp.Compare(math.Abs(a.CRF-crf), math.Abs(b.CRF-crf)) })
-	times, larger := s.frames(info)/float64(m.Frames), math.Exp2((m.CRF-crf)/s.crfScale().halving)
+	times, larger := s.timesRound(info, m), math.Exp2((m.CRF-crf)/s.crfScale().halving)
 	all := Measurement{CRF: crf, SSIM: m.SSIM, Bytes: int64(times * larger * float64(m.Bytes)), Seconds: times * m.Seconds}
 	switch {
 	case s.SearchesCRF():
 		all.Seconds += Total(rounds).Seconds
+		if scale := s.crfScale(); crf != m.CRF && crf > scale.least && crf < scale.most {
+			all.SSIM = s.targetSSIM
+		}
 	case s.SharesBits():
 		all.Seconds *= 1 + firstPass
 	}

@@ -44,6 +44,28 @@ func (s Conversion) EncodesVideo(info media.Info) bool {
 	return s.format.Kind == media.Video && !s.copies(info).Film
 }
 
+// sampling returns the number of samples in a round, and the share of the video in each.
+func (s Conversion) sampling(info media.Info) (count, share float64) {
+	seconds, longer := s.videoSeconds(info), 1.0
+	if s.video.codec == anyAV1 { // its first seconds after a keyframe are better than the rest
+		longer = 2
+	}
+	least := longer * minSampleSeconds
+	count = min(minSamples*math.Ceil(seconds/(longer*sampleSpacing)/minSamples), maxSamples, max(1, math.Floor(seconds/least)))
+	share = min(max(sampleShare*seconds/count, least), longer*maxSampleSeconds) / seconds
+	return count, min(max(share, minSegmentFrames/s.frames(info)), 1/count)
+}
+
+// timesRound returns how many times longer the video is than a round of its samples.
+func (s Conversion) timesRound(info media.Info, round Measurement) float64 {
+	count, share := s.sampling(info)
+	byFrames, byShare := s.frames(info)/float64(round.Frames), 1/(count*share)
+	if math.Abs(byFrames/byShare-1) > 0.15 { // the declared frame rate is not the real one
+		return byShare
+	}
+	return byFrames
+}
+
 // Samples spreads samples evenly over the video. x and all come from [Conversion.Cuttable], and rate is as
 // for [Conversion.Split]. It is pure.
 func (s Conversion) Samples(info media.Info, x media.Index, all media.Segment, rate float64) []Sample {
@@ -51,9 +73,7 @@ func (s Conversion) Samples(info media.Info, x media.Index, all media.Segment, r
 	if seconds <= 0 {
 		return nil
 	}
-	count := min(minSamples*math.Ceil(seconds/sampleSpacing/minSamples), maxSamples, max(1, math.Floor(seconds/minSampleSeconds)))
-	share := min(max(sampleShare*seconds/count, minSampleSeconds), maxSampleSeconds) / seconds
-	share = min(max(share, minSegmentFrames/s.frames(info)), 1/count)
+	count, share := s.sampling(info)
 	frames, cost := float64(all.To-all.From), costOf(info, s, s.mapStreams(info), rate).film
 	samples := make([]Sample, int(count))
 	for i := range samples {

@@ -2,6 +2,7 @@ package ffmpeg
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"regexp"
 	"slices"
@@ -11,6 +12,15 @@ import (
 )
 
 const noteUnscored = "The SSIM of the result could not be measured."
+
+// TargetNotes returns a note if the SSIM of the whole result is clearly below the target.
+func (s Conversion) TargetNotes(result Measurement) []string {
+	const tolerated = 1.15 // times the distortion that was asked for
+	if !s.SearchesCRF() || result.SSIM == 0 || 1-result.SSIM <= tolerated*(1-s.targetSSIM) {
+		return nil
+	}
+	return []string{fmt.Sprintf("The SSIM is %.4f, below the target of %s. For more, choose a CRF below %s.", result.SSIM, number(s.targetSSIM), number(result.CRF))}
+}
 
 // score compares the video in p.Output with the frames that its encoder got, and adds the result to
 // report. encoding is the run that wrote it, with the arguments for the video only. A failure only

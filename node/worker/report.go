@@ -18,10 +18,14 @@ const retryProposal = time.Second
 // finish reports the output of an attempt, and discards it if it is no longer wanted.
 func (w *Worker) finish(ctx context.Context, t *taskRun, made taskOutput) {
 	log := w.log.With("job", t.job.ID, "task", t.task.ID, "attempt", t.number)
+	measured := w.measurement(t, made.report)
+	if t.task.Kind.Completes() {
+		made.report.Notes = append(made.report.Notes, t.asked.TargetNotes(measured)...)
+	}
 	err := w.report(ctx, state.FinishTask{
 		Task: t.task.ID, Attempt: t.number, Output: made.content.ForLevel(w.cfg.State.View().Level()), Media: state.MediaID(rand.Text()), At: w.cfg.Now().UTC(),
 		Began: t.began.UTC(), Usage: state.Usage{CPU: int64(made.report.CPU), Memory: made.report.PeakRSS, Units: made.units}, Notes: made.report.Notes, Log: made.report.Log,
-		Album: w.cfg.State.View().SharedAlbumRef(t.job.Owner, t.job.Input.Media), Measured: state.Measurement(w.measurement(t, made.report)),
+		Album: w.cfg.State.View().SharedAlbumRef(t.job.Owner, t.job.Input.Media), Measured: state.Measurement(measured),
 	})
 	switch {
 	case err == nil && t.task.Kind.Measures():
