@@ -78,6 +78,18 @@ func TestAV1MeetsASizeLimit(t *testing.T) {
 	}
 }
 
+func TestAV1UsesASizeLimitAtAVariableFrameRate(t *testing.T) {
+	suite.Long(t)
+	r := newRunner(t, Limits{})
+	if !r.tools.Has(svtAV1.Name) {
+		t.Skip("no SVT-AV1")
+	}
+	in := makeMedia(t, "in.mkv", "-f", "lavfi", "-i", "testsrc2=size=160x120:rate=25:duration=16", "-vf", `select=lt(n\,40)+not(mod(n\,7))`, "-c:v", "mpeg4")
+	if out := convert(t, r, Params{Input: in, To: to("mkv", Options{VideoCodec: anyAV1, SizeMB: 0.15, Preset: "ultrafast"}), Threads: 2}); out.Size < 110_000 {
+		t.Errorf("got %d bytes, want nearly 150,000", out.Size)
+	}
+}
+
 func TestAV1KeepsHDR(t *testing.T) {
 	suite.Long(t)
 	r := newRunner(t, Limits{})

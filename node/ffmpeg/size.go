@@ -161,6 +161,9 @@ func (s Conversion) limit() int64 { return int64(s.sizeMB * megabyte) }
 func (s Conversion) smaller(info media.Info, bytes int64) (Conversion, bool) {
 	over := float64(bytes-s.limit()) + sizeMargin*float64(s.limit())
 	less := int(math.Ceil(over * 8 / expected(info, s)))
+	if s.video.Name == svtAV1.Name {
+		less = s.videoBitrate - s.scaledVideoBitrate(info, bytes)
+	}
 	if s.format.Kind == media.Video {
 		s.videoBitrate = max(s.videoBitrate-less, leastVideoRate)
 		return s, s.videoBitrate > leastVideoRate
@@ -172,10 +175,14 @@ func (s Conversion) smaller(info media.Info, bytes int64) (Conversion, bool) {
 }
 
 // larger raises the bitrate of audio that came out well below the requested size, since Vorbis and
-// AAC only aim at theirs. It reports false if that is unnecessary or impossible. Videos are not
-// encoded again for this: they are slow, and come close.
+// AAC only aim at theirs. It reports false if that is unnecessary or impossible. Videos are slow
+// and come close, so they are not encoded again, except by SVT-AV1.
 func (s Conversion) larger(info media.Info, bytes int64) (Conversion, bool) {
 	share := float64(bytes) / float64(s.limit())
+	if s.video.Name == svtAV1.Name && s.videoBitrate != 0 && share <= 0.9 {
+		s.videoBitrate = s.scaledVideoBitrate(info, bytes)
+		return s, true
+	}
 	if s.format.Kind != media.Audio || share > 0.9 {
 		return s, false
 	}
@@ -184,6 +191,14 @@ func (s Conversion) larger(info media.Info, bytes int64) (Conversion, bool) {
 	before := s.bitrate
 	s.bitrate = s.audio.step(min(int(float64(before)*min(0.97/share, 2)), high), s.sampleRateOf(sound))
 	return s, s.bitrate > before
+}
+
+// scaledVideoBitrate corrects the bitrate of SVT-AV1 by the size of its output. That encoder has only one
+// pass, and gives each frame the bits of the declared frame rate.
+func (s Conversion) scaledVideoBitrate(info media.Info, bytes int64) int {
+	audio := float64(s.totalAudioBitrate(info)) * expected(info, s) / 8
+	factor := (0.95*float64(s.limit()) - audio) / max(1, float64(bytes)-audio)
+	return int(min(float64(s.videoBitrate)*min(max(factor, 0.1), 8), svtMaxBitrate))
 }
 
 // tooLarge returns the error for an output that stayed too large in every attempt.
