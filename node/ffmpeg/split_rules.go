@@ -79,6 +79,8 @@ var earlyRules = []func(splitter) string{
 			return inOnePiece + unfitSpliced
 		case len(c.streams.Sounds) == 0 && len(c.streams.Subtitles) > 0 && c.streams.Subtitles[0].isCaptions(): // they may be empty
 			return inOnePiece + "It has closed captions but no audio."
+		case s.format.container == media.Matroska && len(c.streams.Sounds) == 0 && len(c.streams.Subtitles) > 0 && s.isTrimmed(): // likewise
+			return inOnePiece + "It is trimmed, and has subtitles but no audio."
 		case burns && !seeks(c.info.Container):
 			return inOnePiece + "Segments of an MPEG stream lack the subtitles to burn in."
 		case s.format.container == media.Matroska && c.streams.HasNonVideo() && len(c.streams.Sounds)+len(c.streams.Subtitles) == 0:
