@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 
 	"golang.org/x/text/unicode/norm"
 
@@ -120,6 +121,9 @@ func (p *transcodePlan) pairs(ctx context.Context, take func(transcodePair)) map
 	})
 }
 
+// alreadyConverted, followed by the format, is a reason to leave a file out.
+const alreadyConverted = "already "
+
 // sources calls take with each source and its destination.
 func (p *transcodePlan) sources(ctx context.Context, take func(f filefilter.File, to string)) (leftOut map[string]int) {
 	leftOut = map[string]int{}
@@ -128,15 +132,18 @@ func (p *transcodePlan) sources(ctx context.Context, take func(f filefilter.File
 		return leftOut
 	}
 	results, _ := os.Stat(p.destination)
-	follow := func(dir string) bool { return isInside(p.source, results) || !isInside(dir, results) }
-	skipped := filefilter.Walk(p.source, p.extensions, follow, func(f filefilter.File) {
+	all := sync.OnceValue(func() pathSet {
+		paths := pathSet{}
+		p.walk(ctx, func(f filefilter.File) { paths.add(recordedPath(f.Path)) })
+		return paths
+	})
+	skipped := p.walk(ctx, func(f filefilter.File) {
 		switch to := p.destinationOf(filepath.FromSlash(f.In)); {
-		case ctx.Err() != nil, p.nested != nil && isInside(filepath.Dir(f.Path), p.nested):
 		case f.Beside && !slices.Contains(p.extensions, extensionOf(f.Path)):
 			leftOut["not audio or video"]++
 		case os.SameFile(results, p.sourceInfo) && extensionOf(f.Path) == p.format:
-			leftOut["already "+p.format]++
-		case p.records.duplicates(ctx, f.Path, p.sourceInfo):
+			leftOut[alreadyConverted+p.format]++
+		case p.records.duplicates(ctx, f.Path, all):
 			leftOut["converted from another source"]++
 		default:
 			if f.Link {
@@ -151,6 +158,17 @@ func (p *transcodePlan) sources(ctx context.Context, take func(f filefilter.File
 		}
 	}
 	return leftOut
+}
+
+// walk is [filefilter.Walk] for the source folder, without a destination that lies below it.
+func (p *transcodePlan) walk(ctx context.Context, take func(filefilter.File)) map[string][]string {
+	results, _ := os.Stat(p.destination)
+	follow := func(dir string) bool { return isInside(p.source, results) || !isInside(dir, results) }
+	return filefilter.Walk(p.source, p.extensions, follow, func(f filefilter.File) {
+		if ctx.Err() == nil && (p.nested == nil || !isInside(filepath.Dir(f.Path), p.nested)) {
+			take(f)
+		}
+	})
 }
 
 // destinationOf returns the destination for a path relative to the source.

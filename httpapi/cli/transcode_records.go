@@ -20,8 +20,9 @@ type transcodeRecord struct {
 	Source digest `json:"source"`
 	Output digest `json:"output"` // without Changed, which renaming and mounting alter
 
-	From     []byte `json:"from"`     // [recordedPath] of the source, which need not be UTF-8
-	Mirrored bool   `json:"mirrored"` // a whole folder was converted, so this is no clip or edit of its own
+	// From is the [recordedPath] of the source, which need not be UTF-8. It is set only if a folder was
+	// converted: a single result may be a clip or an edit in its own right.
+	From []byte `json:"from,omitempty"`
 }
 
 // transcodeRecords remembers finished files, so that they are skipped and never mistaken for
@@ -89,18 +90,16 @@ func (r *transcodeRecords) add(destination string, record transcodeRecord) error
 	return errors.Join(err, f.Close())
 }
 
-// duplicates reports whether a file was made by converting a folder, and its original is still in top.
-func (r *transcodeRecords) duplicates(ctx context.Context, path string, top os.FileInfo) bool {
+// duplicates reports whether a file was made by converting a folder, from a file that is unchanged and
+// among the sources.
+func (r *transcodeRecords) duplicates(ctx context.Context, path string, sources func() pathSet) bool {
 	record := r.find(path)
-	if !record.Mirrored {
-		return false
-	}
 	original := string(record.From)
-	if _, err := os.Stat(original); err != nil || !isInside(filepath.Dir(original), top) {
+	if original == "" || !sources().has(original) {
 		return false
 	}
 	remade := r.find(original).Output.Written >= record.Output.Written // perhaps from this file
-	return !remade && record.Output.describes(ctx, path)
+	return !remade && record.Output.describes(ctx, path) && record.Source.describes(ctx, original)
 }
 
 // describes reports whether a file still has the content of d. It reads the file only if its times

@@ -142,7 +142,7 @@ func (r *transcodeReport) converted(pair transcodePair, job *api.Job) {
 }
 
 // summary prints the totals, and returns the failures. stopped is why the command ended early, if it did.
-func (r *transcodeReport) summary(leftOut map[string]int, stopped error) error {
+func (r *transcodeReport) summary(leftOut map[string]int, format string, stopped error) error {
 	r.total.LeftOut, r.total.Seconds = leftOut, api.Round2(time.Since(r.began).Seconds())
 	if r.json {
 		r.env.printJSON(r.total)
@@ -151,7 +151,7 @@ func (r *transcodeReport) summary(leftOut map[string]int, stopped error) error {
 			r.notice(line)
 		}
 	}
-	if r.files == 0 {
+	if r.files+leftOut[alreadyConverted+format] == 0 {
 		return cmp.Or(stopped, WithCode(exitNotFound, errors.New("the source has no audio or video files to convert")))
 	}
 	if r.folder && r.total.Failed > 0 {

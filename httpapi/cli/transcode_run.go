@@ -92,7 +92,7 @@ func (t *transcoder) run(ctx context.Context) (err error) {
 	if ctx.Err() != nil {
 		stopped = ctx.Err()
 	}
-	err = t.report.summary(leftOut, stopped)
+	err = t.report.summary(leftOut, t.plan.format, stopped)
 	if stopped != nil || t.resumable.Load() {
 		t.report.notice(t.resumeHint())
 	}

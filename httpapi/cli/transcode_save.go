@@ -34,8 +34,10 @@ func (f *transcodeFile) checkDestination(ctx context.Context) (finished bool, er
 		return false, fmt.Errorf("%s exists and is not a file: choose another destination", f.to)
 	case ours && record.Recipe == f.recipe && record.Source.describes(ctx, f.from):
 		return true, nil
-	case source, protected && (!ours || string(record.From) != recordedPath(f.from)):
+	case source, protected && !ours:
 		return false, fmt.Errorf("%s is among the sources, which malla never changes: choose another destination", f.to)
+	case protected && !record.Source.describes(ctx, f.from):
+		return false, fmt.Errorf("%s was made from other content, and may be its only copy: move or delete it to convert again", f.to)
 	case f.overwrite:
 		return false, nil
 	case ours:
@@ -136,7 +138,10 @@ func (f *transcodeFile) commit(ctx context.Context, result api.TempFile, part *o
 		return errors.New("another program has written it meanwhile")
 	}
 	output := digest{Size: info.Size(), Written: info.ModTime().UnixNano(), SHA256: result.SHA256}
-	record := transcodeRecord{Recipe: f.recipe, Source: f.source, Output: output, From: []byte(recordedPath(f.from)), Mirrored: f.plan.sourceInfo.IsDir()}
+	record := transcodeRecord{Recipe: f.recipe, Source: f.source, Output: output}
+	if f.plan.sourceInfo.IsDir() {
+		record.From = []byte(recordedPath(f.from))
+	}
 	if err := f.records.add(f.to, record); err != nil {
 		f.report.noticeOnce("The next run will not recognise finished files: " + withoutPath(err).Error())
 	}

@@ -218,6 +218,17 @@ func TestTranscodeMakesNoCopiesOfCopies(t *testing.T) {
 	})
 }
 
+func TestTranscodeConvertsACopyWhoseOriginalIsNoSource(t *testing.T) {
+	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
+		r.songs("in/.raw/a.wav", "in/new/b.wav")
+		r.ok("transcode", r.at("in/.raw"), r.at("in/album"), "-f", "flac")
+		r.ok("transcode", r.at("in/new"), r.at("in/album"), "-f", "flac")
+		lays(t, r.at("in/new/b.wav"), tone(0.2, 999))
+		r.ok("transcode", r.at("in"), r.at("out"), "-f", "wav")
+		r.wantFiles("out", "album/a.wav", "album/b.wav", "new/b.wav")
+	})
+}
+
 func TestTranscodeKeepsAResultThatBecameTheOriginal(t *testing.T) {
 	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
 		r.songs("a.wav")
@@ -225,9 +236,10 @@ func TestTranscodeKeepsAResultThatBecameTheOriginal(t *testing.T) {
 		if err := os.Remove(r.at("a.wav")); err != nil {
 			t.Fatal(err)
 		}
-		r.ok("transcode", r.at("a.flac"), r.at("a.mp3"))
+		r.ok("transcode", r.dir, r.dir, "-f", "flac") // nothing to do
+		r.ok("transcode", r.at("a.flac"), r.at("a.wav"), "--to", "0.1")
 		before := r.contents(".")
-		if r.fails(exitFailed, "among the sources", "transcode", r.dir, r.dir, "-f", "flac", "--overwrite"); !maps.Equal(before, r.contents(".")) {
+		if r.fails(exitFailed, "only copy", "transcode", r.dir, r.dir, "-f", "flac", "--overwrite"); !maps.Equal(before, r.contents(".")) {
 			t.Error("a.flac was replaced")
 		}
 	})
