@@ -40,6 +40,8 @@ func (f *transcodeFile) convert(ctx context.Context) (api.Job, error) {
 	if err := f.company.Acquire(ctx, 1); err != nil {
 		return api.Job{}, err
 	}
+	leave := sync.OnceFunc(func() { f.company.Release(1) })
+	defer leave() // only when its storage is free again
 	job, err := f.attempt(ctx)
 	failed := func() bool { return job.Status == api.Failed && !job.Canceled }
 	switch {
@@ -54,9 +56,7 @@ func (f *transcodeFile) convert(ctx context.Context) (api.Job, error) {
 	crowded := f.report.files > 1 && (statusOf(err) == http.StatusInsufficientStorage || failed() && (f.window.hasQuota || lacksSpace(job)))
 	if crowded {
 		f.release(ctx, job)
-	}
-	f.company.Release(1)
-	if crowded {
+		leave()
 		if err := f.company.Acquire(ctx, mostFiles); err != nil {
 			return job, err
 		}
