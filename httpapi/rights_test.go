@@ -92,7 +92,7 @@ func TestRights(t *testing.T) {
 		"POST /upload", "OPTIONS /files/", "POST /files/", "PATCH /files/:id", "DELETE /files/:id", "POST /convert", "PATCH /jobs/:id", "DELETE /jobs/:id", "POST /jobs/:id/retry",
 		"PUT /dav/*path", "DELETE /dav/*path", "MKCOL /dav/*path", "COPY /dav/*path", "MOVE /dav/*path", "PROPPATCH /dav/*path", "LOCK /dav/*path", "UNLOCK /dav/*path",
 		"PUT /library", "POST /library", "DELETE /library", "PUT /library/*path", "POST /library/*path", "DELETE /library/*path", "PUT /s3/*path", "POST /s3/*path", "DELETE /s3/*path",
-		"POST /convert/check", "POST /temp-files", "DELETE /temp-files/:id",
+		"POST /convert/check", "POST /convert/inputs", "POST /temp-files", "DELETE /temp-files/:id",
 		"POST /share/:ref", "POST /shares", "PATCH /shares/:id", "DELETE /shares/:id"} {
 		refused[name] = denied
 	}
