@@ -101,21 +101,41 @@ func (c splitter) segments() []media.Segment {
 	var out []media.Segment
 	for from := first; from < all; {
 		wish := c.targetCost(each*float64(all-from)) / each
-		end := all
-		if float64(all-from) > 1.5*wish {
-			lead := behindKey * wish * each / c.decoding()
-			end = natural.nearest(from, wish, func(at int) bool {
-				key, ok := c.index.KeyAt(at)
-				return ok && float64(at-key.Picture) <= lead && c.mayEnd(from, at, all)
-			})
-			if end == 0 {
-				end = c.cut(from, wish, lead)
-			}
+		end, free := c.endAfter(from, wish, each, natural)
+		if thrifty := c.thriftyLength(all-from, all-first, natural.interval); !free && thrifty > wish {
+			end, _ = c.endAfter(from, thrifty, each, natural)
 		}
 		out = append(out, media.Segment{From: from, To: end, Cost: each * float64(end-from)})
 		from = end
 	}
 	return out
+}
+
+// endAfter returns the end of a segment that should have wish frames of each CPU seconds, and whether
+// that adds no keyframe.
+func (c splitter) endAfter(from int, wish, each float64, natural naturalCuts) (end int, free bool) {
+	_, all := c.frames()
+	if float64(all-from) <= 1.5*wish {
+		return all, true
+	}
+	lead := behindKey * wish * each / c.decoding()
+	end = natural.nearest(from, wish, func(at int) bool {
+		key, ok := c.index.KeyAt(at)
+		return ok && float64(at-key.Picture) <= lead && c.mayEnd(from, at, all)
+	})
+	if end != 0 {
+		return end, true
+	}
+	return c.cut(from, wish, lead), false
+}
+
+// allSlots returns how many segments are encoded at the same time.
+func (c splitter) allSlots() int {
+	slots := 0
+	for _, n := range c.slots {
+		slots += n
+	}
+	return cmp.Or(slots, defaultSlots)
 }
 
 // decoding returns the CPU seconds needed to decode a frame.
@@ -125,11 +145,7 @@ func (c splitter) decoding() float64 {
 
 // targetCost returns the target CPU seconds of the next segment, given the remaining cost.
 func (c splitter) targetCost(left float64) float64 {
-	slots, parts := 0, mixed
-	for _, n := range c.slots {
-		slots += n
-	}
-	slots = cmp.Or(slots, defaultSlots)
+	slots, parts := c.allSlots(), mixed
 	if c.alone() {
 		parts = alike
 	} else if len(c.slots) > 1 {

@@ -14,7 +14,21 @@ const (
 	naturalEarly, naturalLate = 0.5, 1.3 // factors by which a segment may differ from its target to end there
 	maxIntervalCost           = 600.0    // CPU seconds up to which a segment may grow to fill one interval
 	keyJitter                 = 3        // frames by which regular keyframes move because of B-frames
+	thriftyIntervals          = 6        // per slot, from which whole intervals keep all slots busy
+	extraKeyframes            = 0.08     // share of the intervals that are then halved, at the end
 )
+
+// thriftyLength returns the fewest frames for a segment whose end adds a keyframe, when left of all frames
+// remain. It is 0 if longer segments would cost more time than they save bytes.
+func (c splitter) thriftyLength(left, all, interval int) float64 {
+	switch {
+	case c.alone() || all < thriftyIntervals*interval*c.allSlots() || c.intervalCost > maxIntervalCost:
+		return 0
+	case float64(left) > extraKeyframes*float64(all):
+		return float64(interval)
+	}
+	return float64(interval) / 2
+}
 
 // keyInterval returns the most frames that the encoder writes from one keyframe to the next.
 func (s Conversion) keyInterval(film media.Stream) int {

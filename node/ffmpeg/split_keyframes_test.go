@@ -38,3 +38,22 @@ func TestSplitPrefersSceneChanges(t *testing.T) {
 		}
 	}
 }
+
+func TestSplitAddsFewKeyframesOnManyMachines(t *testing.T) {
+	const interval = 250
+	for _, machines := range []int{2, 4, 16} {
+		info, x := feature720(1200)
+		plan, err := to("mp4", Options{}).Split(info, x, rateForCost(x, 3000), slices.Repeat([]int{1}, machines))
+		if err != nil || plan.Whole != "" {
+			t.Fatal(err, plan.Whole)
+		}
+		keyframes, unsplit := 0, len(x.Pictures)/interval
+		for _, s := range plan.Segments {
+			keyframes += (s.To - s.From + interval - 1) / interval
+		}
+		last := plan.Segments[len(plan.Segments)-1]
+		if keyframes > unsplit*110/100 || last.To-last.From >= interval {
+			t.Errorf("%d machines: %d keyframes, %d in one piece; the last segment is %+v", machines, keyframes, unsplit, last)
+		}
+	}
+}
