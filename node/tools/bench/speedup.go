@@ -130,6 +130,9 @@ func (b *speedupBench) run(ctx context.Context, speeds []float64, killAfter floa
 func (b *speedupBench) faster(name string, one, more transcoded, least float64) {
 	gain := one.seconds / more.seconds
 	b.rows = append(b.rows, []string{name, seconds(one.seconds), seconds(more.seconds), ratio(gain), ratio(least), b.out.atLeast(gain, least)})
+	// The speed of a shared machine drifts. This row cancels that, but also hides work that splitting adds.
+	before, after := spent(one.job), spent(more.job)
+	b.rows = append(b.rows, []string{"  at equal CPU time", seconds(before), seconds(after), ratio(gain * after / before), "", ""})
 }
 
 // uneven measures nodes of different speeds, and the death of one.
