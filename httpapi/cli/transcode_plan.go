@@ -106,9 +106,9 @@ func probeFolder(dir string) (ignoresCase bool, err error) {
 func (p *transcodePlan) pairs(ctx context.Context, take func(transcodePair)) map[string]int {
 	taken := pathSet{}
 	return p.sources(ctx, func(f filefilter.File, to string) {
-		name := to
+		name := recordedPath(to)
 		if p.ignoresCase {
-			name = strings.ToLower(norm.NFC.String(to))
+			name = strings.ToLower(norm.NFC.String(name))
 		}
 		switch {
 		case f.Err != nil:
@@ -138,6 +138,9 @@ func (p *transcodePlan) sources(ctx context.Context, take func(f filefilter.File
 		return paths
 	})
 	skipped := p.walk(ctx, func(f filefilter.File) {
+		if f.Link {
+			p.linked.add(strings.ToLower(realPath(f.Path)))
+		}
 		switch to := p.destinationOf(filepath.FromSlash(f.In)); {
 		case f.Beside && !slices.Contains(p.extensions, extensionOf(f.Path)):
 			leftOut["not audio or video"]++
@@ -146,9 +149,6 @@ func (p *transcodePlan) sources(ctx context.Context, take func(f filefilter.File
 		case p.records.duplicates(ctx, f.Path, all):
 			leftOut["converted from another source"]++
 		default:
-			if f.Link {
-				p.linked.add(strings.ToLower(realPath(f.Path)))
-			}
 			take(f, to)
 		}
 	})
@@ -179,12 +179,10 @@ func (p *transcodePlan) destinationOf(in string) string {
 	return filepath.Join(p.destination, strings.TrimSuffix(in, filepath.Ext(in))+"."+p.format)
 }
 
-// isSource reports whether an existing file is a source, and whether it lies in the source folder. That
-// folder may also hold the results.
-func (p *transcodePlan) isSource(path string) (source, inFolder bool) {
-	inFolder = isInside(path, p.sourceInfo) || isInside(filepath.Dir(path), p.sourceInfo)
-	holdsResults := p.sourceInfo.IsDir() && isInside(p.destination, p.sourceInfo)
-	return p.linked.has(strings.ToLower(realPath(path))) || inFolder && !holdsResults, inFolder
+// isSource reports whether an existing file is the source, lies in the source folder, or is linked from there.
+func (p *transcodePlan) isSource(path string) bool {
+	return p.sourceInfo.IsDir() && isInside(p.destination, p.sourceInfo) || isInside(path, p.sourceInfo) ||
+		isInside(filepath.Dir(path), p.sourceInfo) || p.linked.has(strings.ToLower(realPath(path)))
 }
 
 // isInside reports whether path is the file or folder top, or lies below it, however it is spelled.

@@ -29,15 +29,15 @@ func (f *transcodeFile) checkDestination(ctx context.Context) (finished bool, er
 	}
 	record := f.records.find(f.to)
 	ours := record.Output.describes(ctx, f.to)
-	switch source, protected := f.plan.isSource(f.to); {
+	switch protected := f.plan.isSource(f.to); {
 	case f.replaces.Mode().Type()&^fs.ModeSymlink != 0:
 		return false, fmt.Errorf("%s exists and is not a file: choose another destination", f.to)
 	case ours && record.Recipe == f.recipe && record.Source.describes(ctx, f.from):
 		return true, nil
-	case source, protected && !ours:
+	case protected && !ours:
 		return false, fmt.Errorf("%s is among the sources, which malla never changes: choose another destination", f.to)
-	case protected && !record.Source.describes(ctx, f.from):
-		return false, fmt.Errorf("%s was made from other content, and may be its only copy: move or delete it to convert again", f.to)
+	case protected:
+		return false, fmt.Errorf("%s is an earlier result among the sources, and may be the only copy: move or delete it to convert again", f.to)
 	case f.overwrite:
 		return false, nil
 	case ours:

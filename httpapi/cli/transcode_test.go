@@ -177,8 +177,8 @@ func TestTranscodeOverwritesOnlyOnRequest(t *testing.T) {
 
 func TestTranscodeNeverChangesASource(t *testing.T) {
 	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
-		r.songs("in/a.wav", "in/a.flac", "in/sub/a.flac", "far/x.flac", "links/x.aiff")
-		for link, target := range map[string]string{"alias": "in", "links/y.wav": "../far/x.flac", "same.wav": "in/a.wav"} {
+		r.songs("in/a.wav", "in/a.flac", "in/sub/a.flac", "far/x.flac", "links/x.aiff", "top/b.flac")
+		for link, target := range map[string]string{"alias": "in", "top/album": "../in", "links/y.wav": "../far/x.flac", "same.wav": "in/a.wav"} {
 			if err := os.Symlink(target, r.at(link)); err != nil {
 				t.Fatal(err)
 			}
@@ -186,7 +186,7 @@ func TestTranscodeNeverChangesASource(t *testing.T) {
 		sources := r.contents(".")
 		for _, c := range [][3]string{
 			{"in/a.wav", "in/a.wav", "wav"}, {"in/a.wav", "alias", "wav"}, {"same.wav", "in/a.wav", "wav"},
-			{"in", "alias", "flac"}, {"in", "in/sub", "flac"}, {"links", "far", "flac"},
+			{"in", "alias", "flac"}, {"in", "in/sub", "flac"}, {"links", "far", "flac"}, {"top", "top", "flac"},
 		} {
 			r.fails(exitFailed, "among the sources", "transcode", r.at(c[0]), r.at(c[1]), "-f", c[2], "--overwrite")
 		}
@@ -197,6 +197,16 @@ func TestTranscodeNeverChangesASource(t *testing.T) {
 	})
 }
 
+func TestTranscodeNoticesDestinationsThatALinkJoins(t *testing.T) {
+	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
+		r.songs("in/x/a.wav", "in/y/a.wav", "out/x/b.wav")
+		if err := os.Symlink("x", r.at("out/y")); err != nil {
+			t.Fatal(err)
+		}
+		r.fails(exitFailed, "another source also becomes", "transcode", r.at("in"), r.at("out"), "-f", "flac", "--overwrite")
+	})
+}
+
 func TestTranscodeIntoTheSourceFolder(t *testing.T) {
 	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
 		r.songs("one/a.wav", "two/a.wav")
@@ -204,6 +214,7 @@ func TestTranscodeIntoTheSourceFolder(t *testing.T) {
 			r.ok("transcode", r.at("one"), r.at("one/small"), "-f", "wav")
 			r.ok("transcode", r.at("two"), r.at("two"), "-f", "flac")
 		}
+		r.fails(exitFailed, "move or delete it", "transcode", r.at("two"), r.at("two"), "-f", "flac", "--channels", "2", "--overwrite")
 		r.wantFiles(".", "one/a.wav", "one/small/a.wav", "two/a.wav", "two/a.flac")
 	})
 }
