@@ -95,6 +95,10 @@ func (t *text) findSeasonEpisode() (h marker, found bool) {
 				return t.extendRange(h), true
 			}
 		}
+		if n, ok := t.datedEpisode(at); ok {
+			h.episode, h.last, h.to = n, n, at+2
+			return h, true
+		}
 		if h.episode, h.to, ok = t.episode(at); ok && len(t.gap(at)) <= 4 {
 			return t.extendRange(h), true
 		}
@@ -115,6 +119,13 @@ func (t *text) findSeasonEpisode() (h marker, found bool) {
 		}
 	}
 	return h, false
+}
+
+// datedEpisode parses the episode number at token i that downloaders of channels make of the upload
+// date and an index: e031701, e23031701. It counts only after a season.
+func (t *text) datedEpisode(i int) (n int, ok bool) {
+	n, ok = t.number(i+1, 8)
+	return n, ok && t.word(i) == "e" && t.digits(i+1) >= 6 && t.runEnd(i) == i+2 && len(t.gap(i)) <= 1
 }
 
 // parseNxN parses the form 1x02 at token i.

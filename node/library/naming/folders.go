@@ -17,6 +17,8 @@ type folderInfo struct {
 	season  int
 	library int
 	extra   bool
+	home    bool  // inside a folder of home videos
+	byDate  bool  // inside a folder that is named after the year or month of the file
 	disc    bool  // inside a DVD or Blu-ray structure
 	release bool  // the title comes from a release name
 	folder  Title // the parsed name of the last folder with a title
@@ -28,6 +30,10 @@ var (
 	otherFolders  = set(`video videos media mediathek library download downloads temp tmp incoming complete completed unsorted torrents server home data mnt anime animes アニメ аниме`)
 	// folderQualifiers are words that may accompany those above: 4K Movies.
 	folderQualifiers = set(`my new old hd 4k uhd 3d sd kids foreign classic english german french spanish`)
+
+	// homeFolders hold home videos. They are normalized with [keyOf].
+	homeFolders = set(`homevideo homevideos homemovies familyvideos familymovies personalvideos privatevideos dcim cameraroll camerauploads
+		heimvideos familienvideos privatvideos videoscaseros videosfamiliares videosdefamille filmsdefamille домашнеевидео 家庭视频`)
 
 	specials = set(`special specials especiales sonderfolgen speciali spéciaux specjalne спецвыпуски 特典 ova ovas minisodes webisodes`)
 	extras   = set(`trailer trailers featurette featurettes interview interviews scenes shorts extra extras bonus other sample samples clips
@@ -91,11 +97,16 @@ func parseFolders(names []string, next int) (p folderInfo) {
 	camera := false // a camera's memory card is laid out like a disc
 	for i, name := range names {
 		r.tokenize(name)
+		if p.library != seriesLibrary && homeFolders[keyOf(name)] {
+			p = folderInfo{season: none, home: true}
+			continue
+		}
 		if sort, ok := r.libraryType(); ok && (p.title == "" || sort != mixedLibrary) {
+			home := p.home && sort == mixedLibrary
 			if sort == mixedLibrary {
 				sort = p.library
 			}
-			p = folderInfo{season: none, library: sort}
+			p = folderInfo{season: none, library: sort, home: home}
 			continue
 		}
 		bare := strings.ReplaceAll(r.low, " ", "")
@@ -117,6 +128,7 @@ func parseFolders(names []string, next int) (p folderInfo) {
 			if p.title == "" {
 				p.setTitle(Title{Title: name, Season: None, Episode: None, Last: None})
 			}
+		case p.release && r.isScrambled(): // left by a program that unpacked the release
 		default:
 			read, release := r.folder()
 			if p.season != none && !release {

@@ -76,7 +76,36 @@ func (t *text) isGenerated(p folderInfo) bool {
 	case "film", "movie", "video", "main":
 		return strings.TrimRight(key, "0123456789") == key
 	}
-	return (p.release || p.year != 0) && t.runEnd(0) == len(t.tokens) && isRandom(t.name)
+	if !p.release && p.year == 0 || len(t.tokens) == 0 {
+		return false
+	}
+	return t.runEnd(0) == len(t.tokens) && isRandom(t.name) || t.isScrambled() && !strings.Contains(key, p.key)
+}
+
+// isScrambled reports whether the name has random characters, and nothing that people would write: no
+// space, year, episode or release tag.
+func (t *text) isScrambled() bool {
+	const longestWord = 20 // letters
+	if strings.Contains(t.raw, " ") || t.noiseFrom(0) < len(t.tokens) {
+		return false
+	}
+	mixed := 0 // characters in runs that change between letters and digits more than once
+	for i := 0; i < len(t.tokens); i = t.runEnd(i) {
+		end := t.runEnd(i)
+		run := t.name[t.tokens[i].from:t.tokens[end-1].to]
+		switch n := t.tokens[i].num; {
+		case end == i+1 && n >= 1888 && n <= 2100:
+			return false
+		case end > i+2:
+			mixed += len(run)
+		case len(t.tokens) == 1 && len(run) >= longestWord && strings.Trim(t.run(i), "abcdefghijklmnopqrstuvwxyz") == "":
+			return run == t.run(i) || run == strings.ToUpper(run)
+		}
+	}
+	if _, found := t.findSeasonEpisode(); found {
+		return false
+	}
+	return mixed >= 8 && 2*mixed >= len(keyOf(t.name))
 }
 
 // isRandom reports whether name looks like random letters and digits.

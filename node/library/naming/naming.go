@@ -5,6 +5,7 @@ package naming
 import (
 	"cmp"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -48,16 +49,38 @@ func Parse(path string, next int) Title {
 	if dot := strings.LastIndexByte(file, '.'); dot > 0 && len(file)-dot <= 6 && !strings.Contains(file[dot:], " ") {
 		file, ending = file[:dot], lower(file[dot+1:])
 	}
-	p := parseFolders(names[:len(names)-1], next)
-	if t, own := parseCameraName(file, ending, p); own {
+	folders := names[:len(names)-1]
+	r := parser{text: &text{}, nextYear: next, place: parseFolders(folders, next)}
+	if t, own := parseCameraName(file, ending, r.place); own && !(r.inSeason() && r.startsWithEpisode(file)) {
 		return t
 	}
-	r := parser{text: &text{}, nextYear: next, place: p}
 	t := r.file(file)
+	if at := dateFolder(folders, t); at >= 0 {
+		if above := parseFolders(folders[:at], next); above.library != seriesLibrary || above.title != "" {
+			r.place, r.place.byDate = above, true
+			t = r.file(file)
+		}
+	}
 	if t.Title == "" { // for example, an episode that does not name its series
 		t.Title = file
 	}
 	return t
+}
+
+// startsWithEpisode reports whether name starts with a season and an episode.
+func (t *text) startsWithEpisode(name string) bool {
+	t.tokenize(name)
+	h, found := t.findSeasonEpisode()
+	return found && h.from == 0
+}
+
+// dateFolder returns the index of the folder that is named after the year or month of t's date, or -1. Such
+// a folder is neither a series nor a season.
+func dateFolder(folders []string, t Title) int {
+	if t.Date == "" || t.Episode != None {
+		return -1
+	}
+	return slices.IndexFunc(folders, func(name string) bool { return name == t.Date[:len("2006")] || name == t.Date[:len("2006-01")] })
 }
 
 var (
@@ -115,11 +138,15 @@ func (r *parser) file(name string) Title {
 		r.place.extra = true
 		return r.place.video()
 	}
-	if r.place.title != "" && r.isGenerated(r.place) {
+	if r.place.title != "" && !r.place.home && r.isGenerated(r.place) {
 		return r.place.video()
 	}
 	r.begin()
 	h, found := r.find()
+	if r.place.home && !extra && !r.place.extra && !h.explicit && !r.inSeason() && !r.place.release && r.noise == len(r.tokens) {
+		date, _ := r.findDate()
+		return Title{Kind: HomeVideo, Title: r.raw, Season: None, Episode: None, Last: None, Time: date.date}
+	}
 	var read Title
 	switch {
 	case r.place.extra && !(found && extras[r.place.key]) || extra && !found:
@@ -152,7 +179,7 @@ func (r *parser) file(name string) Title {
 func (r *parser) isDatedHomeVideo(h marker) bool {
 	p := r.place
 	return h.date != "" && h.episode == none && h.from == r.from && r.noise == len(r.tokens) && !r.inSeason() && p.library != seriesLibrary &&
-		(p.title == "" || h.date[:4] == strconv.Itoa(p.year))
+		(p.title == "" || p.byDate || h.date[:4] == strconv.Itoa(p.year))
 }
 
 // episodeOf builds the Title of an episode from the text around its marker.

@@ -69,7 +69,7 @@ func (r *parser) onlyNumber() (h marker, found bool) {
 		return h, false
 	}
 	_, _, parts := splitSeasonEpisode(n, r.digits(r.from), none)
-	if r.inSeason() || r.isZeroPadded(r.from) || r.place.library == seriesLibrary && r.digits(r.from) > 1 || parts && r.place.year == 0 {
+	if r.inSeason() || r.isZeroPadded(r.from) || r.place.library == seriesLibrary || parts && r.place.year == 0 {
 		return r.numberAt(r.from)
 	}
 	return h, false

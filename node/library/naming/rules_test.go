@@ -26,7 +26,7 @@ func testRules(t *testing.T, rules []rule) {
 // rulePaths returns the paths of all rules.
 func rulePaths() (paths []string) {
 	for _, r := range slices.Concat(titleRules, yearRules, releaseRules, versionRules, groupRules, extraRules, homeVideoRules,
-		markerRules, rangeRules, seasonRules, dateRules, episodeTitleRules, numberRules, folderRules, generatedRules) {
+		markerRules, rangeRules, seasonRules, dateRules, episodeTitleRules, numberRules, folderRules, generatedRules, channelRules) {
 		paths = append(paths, r.path)
 	}
 	return paths
