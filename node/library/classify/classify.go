@@ -2,12 +2,17 @@
 // album on one or more discs, an audiobook, a film in several files, a series or home videos. The
 // result is a set of derived tags for each file, which supply what its own tags lack. The package
 // does no I/O.
+//
+// The result depends only on the set of files: not on their order, and not on the tags that an
+// earlier call has derived.
 package classify
 
 import (
+	"cmp"
 	"maps"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 
 	"malla/cluster/state"
@@ -44,6 +49,12 @@ func (f Folder) Tags() []map[string]string {
 			videos = append(videos, i)
 		}
 	}
+	byPath := func(i, j int) int {
+		a, b := f.Files[i], f.Files[j]
+		return cmp.Or(cmp.Compare(a.In, b.In), cmp.Compare(a.Item.ID, b.Item.ID))
+	}
+	slices.SortFunc(songs, byPath) // where two files tie, the first one decides
+	slices.SortFunc(videos, byPath)
 	tell := func(files []int, tags []map[string]string) {
 		for n, i := range files {
 			maps.DeleteFunc(tags[n], func(_, value string) bool { return value == "" })

@@ -27,13 +27,18 @@ type edition struct {
 
 // Editions distinguishes albums with the same title and artist, given their songs by folder. Albums
 // differ if they have different MusicBrainz release IDs, different years, or different files for
-// the same track. It returns an edition name for each song; that of the oldest album is empty.
+// the same track. It returns an edition name for each song; that of the oldest album is empty. The
+// songs must have the tags from [Folder.Tags]. Their order and their present editions do not matter.
 func Editions(songs map[string][]*state.Media) map[state.MediaID]string {
 	var all []*edition
 	for folder, some := range songs {
-		all = append(all, editionsIn(folder, some)...)
+		if len(some) > 0 {
+			all = append(all, editionsIn(folder, inTrackOrder(some))...)
+		}
 	}
-	slices.SortFunc(all, func(a, b *edition) int { return cmp.Or(cmp.Compare(a.oldest, b.oldest), cmp.Compare(a.place, b.place)) })
+	slices.SortFunc(all, func(a, b *edition) int {
+		return cmp.Or(cmp.Compare(a.oldest, b.oldest), cmp.Compare(a.place, b.place), cmp.Compare(a.songs[0].ID, b.songs[0].ID))
+	})
 	var albums []*edition
 	names := map[state.MediaID]string{}
 	for _, now := range all {
@@ -53,6 +58,18 @@ func Editions(songs map[string][]*state.Media) map[state.MediaID]string {
 		}
 	}
 	return names
+}
+
+// inTrackOrder returns the songs sorted by disc, track and name.
+func inTrackOrder(songs []*state.Media) []*state.Media {
+	tags := make(map[*state.Media]state.Song, len(songs))
+	for _, m := range songs {
+		tags[m] = m.Song()
+	}
+	return slices.SortedFunc(slices.Values(songs), func(a, b *state.Media) int {
+		x, y := tags[a], tags[b]
+		return cmp.Or(cmp.Compare(x.Disc, y.Disc), cmp.Compare(x.Track, y.Track), cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID))
+	})
 }
 
 func releaseOf(m *state.Media) string { return m.Content.Tags.Map()[releaseTag] }

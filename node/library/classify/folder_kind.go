@@ -62,7 +62,7 @@ func (f Folder) series() []map[string]string {
 	for i := range order {
 		order[i] = i
 	}
-	slices.SortFunc(order, func(a, b int) int {
+	slices.SortStableFunc(order, func(a, b int) int {
 		return strings.Compare(state.NaturalKey(f.Files[a].In), state.NaturalKey(f.Files[b].In))
 	})
 	last := map[int]int{} // season -> episode
