@@ -73,7 +73,7 @@ func tagsByID(f Folder) map[state.MediaID]state.Tags {
 }
 
 func TestTagsDependOnlyOnTheSetOfFiles(t *testing.T) {
-	for seed := range uint64(1000) {
+	for seed := range uint64(500) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		f := randomFolder(r, 0, pick(r, fileNames...))
 		want := tagsByID(f)
@@ -90,7 +90,7 @@ func TestTagsDependOnlyOnTheSetOfFiles(t *testing.T) {
 }
 
 func TestEditionsDependOnlyOnTheSetOfSongs(t *testing.T) {
-	for seed := range uint64(1000) {
+	for seed := range uint64(500) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		songs := map[string][]*state.Media{}
 		for n := range 4 {

@@ -30,6 +30,11 @@ func (f Folder) songs() []map[string]string {
 	}
 	f.discs(all)
 	albums := byAlbum(all)
+	for _, album := range albums {
+		dropGuests(album)
+		deriveAlbumArtist(album, len(album) == len(all))
+		f.splitCollaboration(album)
+	}
 	loose := f.Path == "" || isGenericFolder(f.Path)
 	switch {
 	case loose:
@@ -38,10 +43,6 @@ func (f Folder) songs() []map[string]string {
 		f.untagged(onDiscs, byAlbum(onDiscs))
 	default:
 		f.untagged(all, albums)
-	}
-	for _, album := range albums {
-		deriveAlbumArtist(album, len(album) == len(all))
-		f.splitCollaboration(album)
 	}
 	tagsFromFileNames(all, f.Mixed || loose)
 	for i, one := range f.Files { // an item's name gets a number if it is taken in another folder: Chapter 1 (16).mp3
@@ -99,7 +100,7 @@ func (f Folder) untagged(all []song, albums map[string][]song) {
 	artist := a.artist
 	if len(albums) == 1 {
 		for _, album := range albums {
-			a.title, artist = album[0].Album, cmp.Or(album[0].By(), artist)
+			a.title, artist = album[0].Album, cmp.Or(album[0].tags["album_artist"], album[0].By(), artist)
 		}
 	}
 	var bare []song
@@ -159,12 +160,16 @@ func albumAt(folder string) albumName {
 var numberedTitle = regexp.MustCompile(`^\d{1,3}(?:\.\d)?\s*[-–.]\s+(.+)$`)
 
 // splitCollaboration lists an album under each of its artists if all songs credit the same collaboration.
+// If the start of the album is not in this folder, its other songs may lack the guest, so the guest is dropped.
 func (f Folder) splitCollaboration(album []song) {
 	by := album[0].Artist
 	if slices.ContainsFunc(album, func(s song) bool { return s.Artist != by || s.AlbumArtist != "" }) {
 		return
 	}
 	each := together.ReplaceAllString(by, "; ")
+	if !slices.ContainsFunc(album, song.mayBeFirst) {
+		each = together.ReplaceAllString(cmp.Or(guests.ReplaceAllString(by, ""), by), "; ")
+	}
 	if belowBooks.MatchString(f.Path+"/") || belowBooks.MatchString(album[0].Genre+"/") {
 		each = authors(each)
 	}
@@ -173,6 +178,58 @@ func (f Folder) splitCollaboration(album []song) {
 			s.tags["album_artist"] = each
 		}
 	}
+}
+
+// mayBeFirst reports whether s may be the first song of its album.
+func (s song) mayBeFirst() bool {
+	disc, _ := strconv.Atoi(s.tags["disc"])
+	return s.Track <= 1 && max(s.Disc, disc) <= 1
+}
+
+// dropGuests gives the songs of an album one album artist if theirs differ only in guests. Repeated track numbers
+// mean two albums.
+func dropGuests(album []song) {
+	var credits []string
+	seen := map[[2]int]bool{}
+	for _, s := range album {
+		at := [2]int{s.Disc, s.Track}
+		if disc, err := strconv.Atoi(s.tags["disc"]); err == nil {
+			at[0] = disc
+		}
+		if s.Track > 0 && seen[at] {
+			return
+		}
+		if seen[at] = true; s.AlbumArtist != "" {
+			credits = append(credits, s.AlbumArtist)
+		}
+	}
+	if !slices.ContainsFunc(credits, func(credit string) bool { return !same(credit, credits[0]) }) {
+		return
+	}
+	lead := leadArtist(credits)
+	for i, s := range album {
+		if lead != "" && s.AlbumArtist != "" && !same(s.AlbumArtist, lead) {
+			album[i].AlbumArtist, s.tags["album_artist"] = lead, lead
+		}
+	}
+}
+
+// joined matches the start of what a credit adds to its first artist.
+var joined = regexp.MustCompile(`^(?:$|\s*[;,&/+]|\s+[(\[]?(?:with|and|x|vs|versus|meets|con|y|mit|und|avec|et)\.?\s)`)
+
+// leadArtist returns the shortest credit without its guests if all others only add artists to it, or else "".
+func leadArtist(credits []string) string {
+	names := make([]string, len(credits))
+	for i, credit := range credits {
+		names[i] = guests.ReplaceAllString(credit, "")
+	}
+	lead := slices.MinFunc(names, func(a, b string) int { return cmp.Compare(len(a), len(b)) })
+	for _, name := range names {
+		if rest, ok := strings.CutPrefix(state.Folded(name), state.Folded(lead)); !ok || !joined.MatchString(rest) {
+			return ""
+		}
+	}
+	return lead
 }
 
 // authors separates the authors of a book with semicolons, if each has a first and a last name. It
@@ -233,12 +290,12 @@ func deriveAlbumArtist(album []song, whole bool) {
 func same(a, b string) bool { return state.Folded(a) == state.Folded(b) }
 
 var (
-	guests = regexp.MustCompile(`(?i)\s*[(\[]?\b(?:feat|ft|featuring)\b\.?\s.*$`)
+	guests = regexp.MustCompile(`(?i)\s*[(\[]?\b(?:feat|ft|featuring)[.\s].*$`)
 	people = regexp.MustCompile(`\s*(?:;|,|&|/)\s*`)
 )
 
 // commonArtist returns the artist of at least two thirds of the songs, ignoring guests, or else the one
-// artist credited on all of them. It returns "" if there is none.
+// artist or group credited on all of them. It returns "" if there is none.
 func commonArtist(by []string) string {
 	count := map[string]int{}
 	spelled := map[string]string{}
@@ -280,7 +337,7 @@ func commonArtist(by []string) string {
 		}
 	}
 	if len(all) != 1 {
-		return ""
+		return leadArtist(by)
 	}
 	return all[0]
 }
