@@ -136,9 +136,11 @@ var genericFolder = regexp.MustCompile(`(?i)^(?:` + musicFolders + `|songs?|down
 	`rock|pop|jazz|blues|metal|folk|country|reggae|electronic|hip[ -]?hop|` + bookFolders + `|` + videoFolders + `|videos?)$`)
 
 const (
-	musicFolders = `(?:my )?(?:music|musik|música|musique|musica)|audio`
-	bookFolders  = `audio ?books?|h(?:ö|oe)rb(?:uch|ücher|uecher)|audiolibros?`
-	videoFolders = `films?|movies?|películas|filme|tv|tv shows?|series|serien|shows?`
+	musicFolders  = `(?:my )?(?:music|musik|música|musique|musica)|audio`
+	bookFolders   = `audio ?books?|h(?:ö|oe)rb(?:uch|ücher|uecher)|audiolibros?`
+	filmFolders   = `films?|movies?|películas|filme`
+	seriesFolders = `tv|tv shows?|series|serien|shows?`
+	videoFolders  = filmFolders + `|` + seriesFolders
 )
 
 // Patterns for paths inside music, audiobook and video folders.

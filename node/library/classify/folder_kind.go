@@ -56,7 +56,7 @@ func (f Folder) album() []map[string]string {
 // series returns tags for episodes. It numbers them by their names, or failing that in sort order.
 func (f Folder) series() []map[string]string {
 	tags := make([]map[string]string, len(f.Files))
-	about := naming.Parse(f.Path, f.Next)
+	about := f.title()
 	var seasons []string // subfolders without a season number
 	order := make([]int, len(f.Files))
 	for i := range order {

@@ -29,6 +29,7 @@ func (f Folder) videos() []map[string]string {
 		all[i] = naming.Parse(path.Join(f.Path, one.In), f.Next)
 	}
 	if len(all) == 0 || f.Path == "" {
+		f.numberedParts(all, tags)
 		return tags
 	}
 	for i, one := range f.Files {
@@ -36,7 +37,9 @@ func (f Folder) videos() []map[string]string {
 			tags[i][kindTag] = naming.Extra
 		}
 	}
-	for _, read := range []func([]naming.Title, []map[string]string) bool{f.disc, f.videoCD, f.discsOfFilm, f.homeVideos, f.numberedSeries} {
+	for _, read := range []func([]naming.Title, []map[string]string) bool{
+		f.disc, f.videoCD, f.discsOfFilm, f.homeVideos, f.numberedParts, f.numberedSeries, f.release,
+	} {
 		if read(all, tags) {
 			break
 		}
@@ -67,9 +70,13 @@ func (f Folder) isExtra(one File) bool {
 		f.Pictures[stem] && MayBeLivePhoto(one.Item)
 }
 
+// title parses the name of the folder. It adds an extension, or the end of Tin.Owl would be taken for one.
+func (f Folder) title() naming.Title { return naming.Parse(f.Path+".mkv", f.Next) }
+
 // film sets the tags of a film named after the folder.
-func (f Folder) film(tags map[string]string) {
-	t := naming.Parse(f.Path, f.Next)
+func (f Folder) film(tags map[string]string) { setFilm(tags, f.title()) }
+
+func setFilm(tags map[string]string, t naming.Title) {
 	tags[kindTag], tags["title"] = naming.Film, t.Title
 	if t.Year > 0 {
 		tags["date"] = strconv.Itoa(t.Year)
@@ -118,7 +125,7 @@ func (f Folder) disc(_ []naming.Title, tags []map[string]string) bool {
 			tags[i][partTag] = m[2]
 		}
 	}
-	return longest != "" || tags[0][kindTag] == naming.HomeVideo
+	return longest != "" || slices.ContainsFunc(tags, func(of map[string]string) bool { return of[kindTag] == naming.HomeVideo })
 }
 
 var ofVideoCD = regexp.MustCompile(`(?i)(?:^|/)MPEGAV/[^/]+\.DAT$`)
@@ -195,30 +202,57 @@ func (f Folder) homeVideos(all []naming.Title, tags []map[string]string) bool {
 
 var number = regexp.MustCompile(`^\D{0,12}?0*(\d{1,3})$`)
 
-// numberedSeries recognizes a series whose files are named only by number. Every file must have a distinct
-// number, and one must be number 1.
+// numberedSeries recognizes a series whose files are named only by number. Every file but the extras must have a
+// distinct number, and one must be number 1. Numbered files in a library of films are sequels.
 func (f Folder) numberedSeries(all []naming.Title, tags []map[string]string) bool {
 	const few = 3
-	episodes := make([]int, len(all))
-	seen := map[int]bool{}
+	files := map[int]int{} // episode -> index
+	needed := false        // the name of some file does not give its episode
 	for i, one := range f.Files {
-		name := strings.TrimSuffix(one.In, path.Ext(one.In))
-		m := number.FindStringSubmatch(name)
-		if m == nil || all[i].Kind == naming.HomeVideo || all[i].Kind == naming.Episode && all[i].Title != "" && all[i].Episode != naming.None {
+		if tags[i][kindTag] == naming.Extra || all[i].Kind == naming.Extra {
+			continue
+		}
+		m := number.FindStringSubmatch(strings.TrimSuffix(one.In, path.Ext(one.In)))
+		if m == nil || all[i].Kind == naming.HomeVideo {
 			return false
 		}
-		episodes[i], _ = strconv.Atoi(m[1])
-		seen[episodes[i]] = true
+		n, _ := strconv.Atoi(m[1])
+		named := all[i].Kind == naming.Episode && all[i].Episode != naming.None
+		if _, twice := files[n]; twice || named && (all[i].Season != naming.None || all[i].Episode != n) {
+			return false
+		}
+		files[n], needed = i, needed || !named
 	}
-	if len(seen) < max(few, len(all)) || !seen[1] || isGenericFolder(f.Path) {
+	if _, first := files[1]; !first || !needed || len(files) < few || isGenericFolder(f.Path) || f.isAmongFilms() {
 		return false
 	}
-	t := naming.Parse(f.Path, f.Next)
-	for i, n := range episodes {
+	t := f.title()
+	for n, i := range files {
 		tags[i][seriesTag], tags[i][seasonTag], tags[i][episodeTag] = t.Title, "1", strconv.Itoa(n)
 		if t.Year > 0 {
 			tags[i]["date"] = strconv.Itoa(t.Year)
 		}
 	}
+	return true
+}
+
+// release names the only film of a folder after that folder, if the folder has a year and a version or ID. The file
+// may then have any name, unless it has a year of its own.
+func (f Folder) release(all []naming.Title, tags []map[string]string) bool {
+	only := -1
+	for i, t := range all {
+		if tags[i][kindTag] == naming.Extra || t.Kind == naming.Extra {
+			continue
+		}
+		if only >= 0 || t.Kind != naming.Film || t.Year > 0 {
+			return false
+		}
+		only = i
+	}
+	t := f.title()
+	if only < 0 || t.Kind != naming.Film || t.Year == 0 || len(t.Versions)+len(t.IDs) == 0 {
+		return false
+	}
+	setFilm(tags[only], t)
 	return true
 }
