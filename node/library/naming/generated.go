@@ -79,14 +79,15 @@ func (t *text) isGenerated(p folderInfo) bool {
 	if !p.release && p.year == 0 || len(t.tokens) == 0 {
 		return false
 	}
-	return t.runEnd(0) == len(t.tokens) && isRandom(t.name) || t.isScrambled() && !strings.Contains(key, p.key)
+	needsNumber := p.season != none && p.folder.Episode == None
+	return t.runEnd(0) == len(t.tokens) && isRandom(t.name) || !needsNumber && t.isScrambled() && !strings.Contains(key, p.key)
 }
 
 // isScrambled reports whether the name has random characters, and nothing that people would write: no
-// space, year, episode or release tag.
+// space, bracket, year, episode or release tag.
 func (t *text) isScrambled() bool {
 	const longestWord = 20 // letters
-	if strings.Contains(t.raw, " ") || t.noiseFrom(0) < len(t.tokens) {
+	if strings.ContainsAny(t.raw, " [(") || t.noiseFrom(0) < len(t.tokens) {
 		return false
 	}
 	mixed := 0 // characters in runs that change between letters and digits more than once
