@@ -72,14 +72,16 @@ var (
 
 // A matcher finds the library items that a playlist refers to.
 type matcher struct {
-	names  map[string][]*state.Media // file name, with or without extension -> candidates
-	titles map[string][]*state.Media // normalized title -> candidates
+	names  map[string][]*state.Media        // file name, with or without extension -> candidates
+	titles map[string][]*state.Media        // normalized title -> candidates
+	tracks map[state.MediaID][]*state.Media // file -> its cue tracks
 }
 
 // match resolves lines to items: by path, then by artist and title, then by file name alone if that
-// is unique. Unknown and ambiguous lines are returned as missing.
+// is unique. Unknown and ambiguous lines are returned as missing. A line that names a file with cue
+// tracks resolves to one of them if it can, otherwise to the file.
 func match(lines []line, items iter.Seq[*state.Media]) (found []state.MediaID, missing []string) {
-	m := matcher{map[string][]*state.Media{}, map[string][]*state.Media{}}
+	m := matcher{map[string][]*state.Media{}, map[string][]*state.Media{}, map[state.MediaID][]*state.Media{}}
 	for _, line := range lines {
 		m.titles[lineTitle(line.title)] = nil
 		for _, path := range line.paths() {
@@ -91,14 +93,57 @@ func match(lines []line, items iter.Seq[*state.Media]) (found []state.MediaID, m
 	for item := range items {
 		m.add(item)
 	}
-	for _, line := range lines {
-		if item := m.find(line); item != nil {
-			found = append(found, item.ID)
-		} else {
-			missing = append(missing, cmp.Or(line.fileName(), line.title))
+	named := make([]*state.Media, len(lines))
+	for i, line := range lines {
+		named[i] = m.find(line)
+	}
+	for i, end := 0, 0; i < len(lines); i = end {
+		if end = i + 1; named[i] == nil {
+			missing = append(missing, cmp.Or(lines[i].fileName(), lines[i].title))
+			continue
 		}
+		for end < len(lines) && named[end] == named[i] {
+			end++
+		}
+		found = append(found, m.songsIn(named[i], lines[i:end])...)
 	}
 	return found, missing
+}
+
+// songsIn returns an item for each of some adjacent lines that name the same file: the cue track with the line's
+// title, or else the file. If titles do not tell and there is a line for each cue track, the lines are those tracks.
+func (x *matcher) songsIn(file *state.Media, lines []line) []state.MediaID {
+	tracks := x.tracks[file.ID]
+	slices.SortFunc(tracks, func(a, b *state.Media) int { return cmp.Compare(a.Within.Number, b.Within.Number) })
+	titled := map[string][]state.MediaID{}
+	for _, track := range tracks {
+		for _, title := range append(titlesOf(track), lineTitle(track.Song().Title)) {
+			if title != "" && !slices.Contains(titled[title], track.ID) {
+				titled[title] = append(titled[title], track.ID)
+			}
+		}
+	}
+	ids := make([]state.MediaID, len(lines))
+	for i, line := range lines {
+		switch same := titled[lineTitle(line.title)]; {
+		case len(same) != 1 && len(lines) == len(tracks):
+			ids[i] = tracks[i].ID
+		case len(same) > 0:
+			ids[i] = same[0]
+		default:
+			ids[i] = file.ID
+		}
+	}
+	return ids
+}
+
+// titlesOf returns the normalized titles that a line may have for m. Apple's players put the artist last.
+func titlesOf(m *state.Media) []string {
+	titles := []string{lineTitle(songTitle(m))}
+	if song := m.Song(); song.Artist != "" && song.Title != "" {
+		titles = append(titles, lineTitle(song.Title+" - "+song.Artist))
+	}
+	return titles
 }
 
 // add records m as a candidate for the lines that may refer to it.
@@ -114,7 +159,12 @@ func (x *matcher) add(m *state.Media) {
 		note(x.names, nameKey(name))
 		note(x.names, stemOf(nameKey(name)))
 	}
-	note(x.titles, lineTitle(songTitle(m)))
+	for _, title := range titlesOf(m) {
+		note(x.titles, title)
+	}
+	if m.Within != nil {
+		x.tracks[m.Within.Media] = append(x.tracks[m.Within.Media], m)
+	}
 }
 
 // find returns the item that line refers to, or nil.
