@@ -1,6 +1,7 @@
 package media
 
 import (
+	"cmp"
 	"io"
 	"strings"
 	"unicode/utf8"
@@ -18,7 +19,11 @@ func AddMissingTags(f io.ReaderAt, size int64, info *Info) {
 	case WAV, DSDIFF: // FFmpeg reads only one of their two kinds of tags, or none
 		if tag := w.tagChunk(info.Container); tag != nil {
 			info.fillTags(tag.id3Texts())
+			info.replaceTags(tag.id3InGBK())
 			(&id3Tag{file: tag, multiValues: people}).read()
+		}
+		if info.Container == WAV {
+			w.decodeInfoChunks(info)
 		}
 	case Matroska, WebM:
 		info.applyTagLevels(w.matroskaTags())
@@ -46,6 +51,41 @@ func (i *Info) fillTags(from map[string]Text) {
 			i.setTag(name, value)
 		}
 	}
+}
+
+// replaceTags replaces the values that are keys of meant.
+func (i *Info) replaceTags(meant map[string]string) {
+	for name, value := range i.Tags {
+		if other := meant[value]; other != "" {
+			i.Tags[name] = Text(other).line(maxTagBytes)
+		}
+	}
+}
+
+// decodeInfoChunks corrects the tags of a WAV file whose INFO list is not in UTF-8, which FFmpeg assumes.
+func (w *fileReader) decodeInfoChunks(info *Info) {
+	var found tagSet
+	w.eachChunk(12, riff, func(c chunk) {
+		if c.kind == "LIST" && found.order == nil && c.to-c.at <= maxListedBytes && string(w.read(c.at, 4)) == "INFO" {
+			found.riff(w, c.at+4, c.to)
+		}
+	})
+	decoded := decodeTogether(found.inOrder())
+	if decoded == nil {
+		return
+	}
+	info.replaceTags(decoded) // those that are valid UTF-8 by chance
+	for id, value := range found.values {
+		found.values[id] = cmp.Or(decoded[value], value)
+	}
+	info.fillTags(found.texts(riffNames))
+}
+
+// id3InGBK returns the corrections of [repairGBK] for the ID3v2 tag.
+func (w *fileReader) id3InGBK() map[string]string {
+	t := &id3Tag{file: w}
+	t.read()
+	return repairGBK(t.labels.inOrder())
 }
 
 func (i *Info) setTag(name, value string) {

@@ -22,6 +22,13 @@ func (w *fileReader) allTags(info Info) (tags Tags, complete bool) {
 	case WAV, AVI, AIFF, DSDIFF:
 		if tag := w.tagChunk(c); tag != nil {
 			tags, _, _ = tag.listFrames()
+			if meant := tag.id3InGBK(); meant != nil {
+				for _, t := range listTexts(tag.id3Texts()) {
+					if value := meant[t.Value]; value != "" && tags.Get(t.Name) != "" {
+						tags.Set(t.Name, value)
+					}
+				}
+			}
 		}
 		if c == WAV || c == AVI {
 			tags.Fill(w.listInfoChunks())
@@ -114,8 +121,10 @@ func (w *fileReader) listInfoChunks() Tags {
 		}
 		var found tagSet
 		found.riff(w, c.at+4, c.to)
+		decoded := decodeTogether(found.inOrder())
 		for _, id := range found.order {
-			r.add(Tag{label: cmp.Or(riffNames[id], moreRIFFNames[id], strings.ToUpper(id)), Value: found.values[id]})
+			value := found.values[id]
+			r.add(Tag{label: cmp.Or(riffNames[id], moreRIFFNames[id], strings.ToUpper(id)), Value: cmp.Or(decoded[value], value)})
 		}
 	})
 	return r.tags

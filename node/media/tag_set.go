@@ -29,6 +29,15 @@ func (l *tagSet) setIfAbsent(name, value string) {
 	l.values[name] = value
 }
 
+// inOrder returns the values in file order.
+func (l *tagSet) inOrder() []string {
+	values := make([]string, len(l.order))
+	for i, name := range l.order {
+		values[i] = l.values[name]
+	}
+	return values
+}
+
 // join appends a value to those that the name already has.
 func (l *tagSet) join(name, value string) {
 	if old, there := l.values[strings.ToLower(name)]; there {
