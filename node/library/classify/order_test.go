@@ -56,7 +56,8 @@ var (
 func randomFolder(r *rand.Rand, firstID int, names []string) Folder {
 	f := Folder{
 		Path: pick(r, "", "Music", "Ida/Kelp", "Ida/kelp", "Ida/Kelp (1993)", "Ida/Kelp (Deluxe)", "Kelp CD2", "Films/Owl (1987) 720p"),
-		Kind: pick(r, "", "", "", pick(r, state.FolderKinds...)), Mixed: r.IntN(5) == 0, Next: 2027, Pictures: map[string]bool{"IMG_0001": true},
+		Kind: pick(r, "", "", "", pick(r, state.FolderKinds...)), Mixed: r.IntN(5) == 0, Next: 2027,
+		Pictures: map[string]bool{"IMG_0001": true},
 	}
 	for i, in := range shuffled(r, names)[:1+r.IntN(len(names))] {
 		f.Files = append(f.Files, randomFile(r, firstID+i, in))

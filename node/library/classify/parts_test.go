@@ -28,7 +28,8 @@ func testVideos(t *testing.T, rules ...rule) {
 				}})
 			}
 			for i, tags := range f.Tags() {
-				got := strings.TrimRight(columns([]any{tags["title"], tags["date"], tags[partTag], tags[seriesTag], tags[episodeTag]}), " |-")
+				values := []any{tags["title"], tags["date"], tags[partTag], tags[seriesTag], tags[episodeTag]}
+				got := strings.TrimRight(columns(values), " |-")
 				if file, want, _ := strings.Cut(r.files[i], " => "); got != want {
 					t.Errorf("%s: got %q, want %q", file, got, want)
 				}
