@@ -2,8 +2,6 @@ package sidecar
 
 import (
 	"cmp"
-	"encoding/xml"
-	"io"
 	"maps"
 	"math"
 	"regexp"
@@ -16,34 +14,38 @@ import (
 const MaxNFO = 1 << 20
 
 const (
-	maxValue    = 1000 // bytes
-	maxPlot     = 8000 // bytes
-	maxPeople   = 30
-	maxGenres   = 12
-	maxRatings  = 6
-	maxNFODepth = 5 // deeper elements are merged into their parent
+	maxValue   = 1000 // bytes
+	maxPlot    = 8000 // bytes
+	maxPeople  = 30
+	maxGenres  = 12
+	maxRatings = 6
 )
 
-// nfoTags maps Kodi's XML elements to FFmpeg's tag names.
-var nfoTags = map[string]string{
-	"title": "title", "year": "date", "premiered": "date", "aired": "date", "showtitle": "show",
-	"season": "season_number", "episode": "episode_sort",
-}
-
-// NFO returns, as tags, the few fields of an .nfo file that listings need. Release notes, which
-// have the same extension, yield none.
+// NFO returns, as tags, the few fields of an .nfo file that listings need. They have FFmpeg's names where it
+// has one. Of a damaged file, it returns the fields that it can read.
+//
+//   - [KindTag] is always set, and [DamagedTag] if an age rating may have been lost.
+//   - age_rating lists the ratings of all episodes in the file, for [Age]. A rating that cannot be read
+//     becomes a text that Age does not understand.
+//   - episode_sort is the first episode, and episode_last the last if there are several.
+//   - date is a year or a day such as 2009-12-17.
+//   - The IDs of the [Sites] may come from URLs outside of the XML, which are never opened.
 func NFO(data []byte) map[string]string {
-	root, tags := parseNFO(data), map[string]string{}
-	for _, e := range root.children {
-		if name, value := nfoTags[e.name], e.value(); name != "" && value != "" && tags[name] == "" {
-			tags[name] = value
-		}
+	f := parseNFO(data)
+	root := f.main()
+	tags := map[string]string{
+		KindTag: f.kind, "title": root.first("title").value(), "show": root.first("showtitle").value(), "date": root.date(),
+		"collection": root.collection(), "age_rating": f.ageRating(),
+	}
+	if f.damaged {
+		tags[DamagedTag] = "1"
 	}
 	if genres := strings.Join(root.genres(), "; "); genres != "" && len(genres) <= maxValue {
 		tags["genre"] = genres
 	}
+	maps.Copy(tags, f.numbers())
+	maps.Copy(tags, f.idsInURLs())
 	maps.Copy(tags, root.ids())
-	tags["collection"], tags["age_rating"] = root.collection(), root.ageRating()
 	if ratings := root.ratings(); len(ratings) > 0 {
 		tags["score"] = strconv.FormatFloat(ratings[0].Value, 'f', -1, 64)
 	}
@@ -73,14 +75,15 @@ type Person struct {
 }
 
 // Describe parses an .nfo file as written by Kodi, Jellyfin and their tools. It ignores URLs in the
-// file.
+// file. Of several episodes it describes the first, with the strictest age rating of all.
 func Describe(data []byte) Description {
-	root := parseNFO(data)
+	f := parseNFO(data)
+	root := f.main()
 	d := Description{Tagline: root.first("tagline").value(), Genres: root.genres(), Ratings: root.ratings()}
 	for _, name := range []string{"plot", "review", "biography", "outline"} {
 		d.Plot = cmp.Or(d.Plot, plot(root.first(name).text.String()))
 	}
-	d.AgeRating = AgeLabel(root.ageRating())
+	d.AgeRating = AgeLabel(f.ageRating())
 	add := func(p Person) {
 		if p.Name != "" && len(d.People) < maxPeople && !slices.Contains(d.People, p) {
 			d.People = append(d.People, p)
@@ -111,113 +114,14 @@ func plot(text string) string {
 	}
 	var lines []string
 	for line := range strings.Lines(kodiBreaks.ReplaceAllString(kodiMarkup.ReplaceAllString(text, ""), "\n")) {
-		if line = strings.Join(strings.Fields(line), " "); line != "" {
+		if line = oneLine(line); line != "" {
 			lines = append(lines, line)
 		}
 	}
 	return strings.Join(lines, "\n")
 }
 
-// An element is an XML element of an .nfo file.
-type element struct {
-	name     string
-	attrs    []xml.Attr
-	text     strings.Builder
-	children []*element
-}
-
-// parseNFO returns the first top-level element that has children, as far as it can be parsed. It
-// ignores the rest: some files end with a bare URL, and some describe a second episode.
-func parseNFO(data []byte) *element {
-	text := strings.TrimSpace(decoded(data, ""))
-	root := &element{}
-	if !strings.HasPrefix(text, "<") {
-		return root
-	}
-	d := xml.NewDecoder(strings.NewReader(text))
-	d.Strict, d.AutoClose, d.Entity = false, xml.HTMLAutoClose, xml.HTMLEntity
-	d.CharsetReader = func(_ string, in io.Reader) (io.Reader, error) { return in, nil } // already decoded to UTF-8
-	var open []*element
-	for {
-		token, err := d.Token()
-		if err != nil {
-			return root
-		}
-		switch one := token.(type) {
-		case xml.StartElement:
-			if len(open) == 0 {
-				root.name, open = strings.ToLower(one.Name.Local), append(open, root)
-				continue
-			}
-			parent, name := open[len(open)-1], strings.ToLower(one.Name.Local)
-			if name == "br" {
-				parent.text.WriteByte('\n')
-			}
-			if len(open) >= maxNFODepth || slices.Contains([]string{"br", "b", "i", "em", "strong", "p"}, name) {
-				open = append(open, parent) // its text goes to the parent
-				continue
-			}
-			e := &element{name: name, attrs: one.Attr}
-			parent.children, open = append(parent.children, e), append(open, e)
-		case xml.EndElement:
-			if open = open[:max(0, len(open)-1)]; len(open) == 0 && len(root.children) > 0 {
-				return root
-			}
-		case xml.CharData:
-			if len(open) > 0 {
-				open[len(open)-1].text.Write(one)
-			}
-		}
-	}
-}
-
-// first returns the first non-empty child with that name, or an empty element.
-func (e *element) first(name string) *element {
-	for _, c := range e.children {
-		if c.name == name && (len(c.children) > 0 || strings.TrimSpace(c.text.String()) != "") {
-			return c
-		}
-	}
-	return &element{}
-}
-
-// value returns the text of e on one line, or "" if it is longer than [maxValue].
-func (e *element) value() string {
-	if text := strings.TrimSpace(e.text.String()); len(text) <= maxValue {
-		return strings.Join(strings.Fields(text), " ")
-	}
-	return ""
-}
-
-func (e *element) attr(name string) string {
-	if i := slices.IndexFunc(e.attrs, func(a xml.Attr) bool { return a.Name.Local == name }); i >= 0 && len(e.attrs[i].Value) <= maxValue {
-		return e.attrs[i].Value
-	}
-	return ""
-}
-
-// values returns up to most distinct texts of the children with that name. A child may list
-// several, separated by " / ".
-func (e *element) values(name string, most int) (all []string) {
-	for _, c := range e.children {
-		if c.name != name {
-			continue
-		}
-		for one := range strings.SplitSeq(c.value(), " / ") {
-			if one != "" && len(all) < most && !slices.Contains(all, one) {
-				all = append(all, one)
-			}
-		}
-	}
-	return all
-}
-
 func (e *element) genres() []string { return e.values("genre", maxGenres) }
-
-// ageRating returns the age rating with its country, which decides what it means.
-func (e *element) ageRating() string {
-	return cmp.Or(e.first("customrating").value(), e.first("mpaa").value(), e.first("certification").value())
-}
 
 // ratings returns the entries of <ratings>, the default first, or else the older single <rating>.
 func (e *element) ratings() (all []Rating) {

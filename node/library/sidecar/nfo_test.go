@@ -11,14 +11,53 @@ import (
 
 func TestNFO(t *testing.T) {
 	for text, want := range map[string]map[string]string{
-		"\ufeff<?xml version=\"1.0\" encoding=\"windows-1252\"?>\n<movie><title>Amélie</title><set><title>No</title></set><year>2001</year></movie>\nhttps://example.invalid/tt0211915": {"title": "Amélie", "date": "2001"},
-		"<episodedetails><title>One &amp; Two</title><season>1</season><episode>1</episode></episodedetails><episodedetails><title>Two</title></episodedetails>":                        {"title": "One & Two", "season_number": "1", "episode_sort": "1"},
-		"<tvshow>\n <title>Dark<br></title>\n <premiered>2017-12-01</premiered>":                                                                                                        {"title": "Dark", "date": "2017-12-01"},
-		"ÜÜ Release notes ÜÜ": {},
-		"":                    {},
+		"\ufeff<?xml version=\"1.0\" encoding=\"windows-1252\"?>\n<movie><title>Amélie</title><set><title>No</title></set>" +
+			"<year>2001</year></movie>\nhttps://example.invalid/tt0211915": {KindTag: MovieNFO, "title": "Amélie", "date": "2001"},
+		"<episodedetails><title>One &amp; Two</title><season>1</season><episode>1</episode></episodedetails><episodedetails>" +
+			"<title>Two</title></episodedetails>": {KindTag: EpisodeNFO, "title": "One & Two", "season_number": "1",
+			"episode_sort": "1"},
+		"<tvshow>\n <title>Dark<br></title>\n <premiered>2017-12-01</premiered>": {KindTag: SeriesNFO, DamagedTag: "1",
+			"title": "Dark", "date": "2017-12-01"},
+		"ÜÜ Release notes ÜÜ": {KindTag: NotesNFO},
+		"":                    {KindTag: NotesNFO},
 	} {
 		if got := NFO([]byte(text)); !maps.Equal(got, want) {
 			t.Errorf("%q has %v, want %v", text, got, want)
+		}
+	}
+}
+
+type nfoTags = map[string]string
+
+func TestNFOFacts(t *testing.T) {
+	for _, c := range []struct {
+		writer, text string
+		want         nfoTags
+	}{
+		{"Jellyfin", "<movie><mpaa>DE-12</mpaa>\n<imdbid>tt0113277</imdbid><tmdbid>949</tmdbid><set>Año</set>" +
+			"<id>tt0113277</id><rating>7.9</rating></movie>",
+			nfoTags{"imdb": "tt0113277", "tmdb": "949", "collection": "Año", "age_rating": "DE-12", "score": "7.9"}},
+		{"Jellyfin, a series", "<tvshow><imdb_id>tt5753856</imdb_id><id>334824</id><mpaa>TV-MA</mpaa>" +
+			"<customrating>12</customrating></tvshow>",
+			nfoTags{"imdb": "tt5753856", "tvdb": "334824", "age_rating": "12"}},
+		{"Kodi, with TMDB as its scraper", `<tvshow><id>70523</id>` +
+			`<uniqueid type="tmdb" default="true">70523</uniqueid></tvshow>`, nfoTags{"tmdb": "70523"}},
+		{"old Kodi", `<movie><uniqueid type="unknown">tt0113277</uniqueid><set/><rating>0.000000</rating></movie>`,
+			nfoTags{"imdb": "tt0113277"}},
+		{"Radarr", "<movie><id>949</id><set>\n<name>A &amp; B</name><overview/></set></movie>", nfoTags{"collection": "A & B"}},
+		{"tinyMediaManager", `<movie><tmdbId> 949 </tmdbId><uniqueid type="tmdbSet">5</uniqueid><mpaa/>` +
+			`<certification>ES:A</certification><actor><tvdbid>7</tvdbid></actor></movie>`,
+			nfoTags{"tmdb": "949", "age_rating": "ES:A"}},
+		{"somebody, with invalid IDs", `<movie><imdbid>https://example.invalid/tt0113277</imdbid><tmdbid>-1</tmdbid>` +
+			`<tvdbid>1/../2</tvdbid><id moviedb="allocine">5</id></movie>`, nfoTags{}},
+	} {
+		c.want[KindTag] = c.text[1:strings.Index(c.text, ">")]
+		wide, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(c.text)
+		for _, text := range []string{c.text, wide, "\ufeff" + strings.ReplaceAll(c.text, "\n", "\r\n"),
+			strings.ReplaceAll(c.text, "ñ", "\xf1")} {
+			if got := NFO([]byte(text)); !maps.Equal(got, c.want) {
+				t.Errorf("%s: %q has %v, want %v", c.writer, text, got, c.want)
+			}
 		}
 	}
 }
@@ -45,11 +84,13 @@ func TestDescribe(t *testing.T) {
 </movie>`
 	want := Description{
 		Plot: "A thief & a\ndetective.\nBoth lose.\nAño", Tagline: "A saga", Genres: []string{"Crime", "Drama"}, AgeRating: "FSK 16",
-		Ratings: []Rating{{"imdb", 8.3}, {"metacritic", 7.6}}, People: []Person{{"Ana", "director", ""}, {"Ana", "writer", ""}, {"Ben", "actor", "Neil"}},
+		Ratings: []Rating{{"imdb", 8.3}, {"metacritic", 7.6}}, People: []Person{{"Ana", "director", ""}, {"Ana", "writer",
+			""}, {"Ben", "actor", "Neil"}},
 	}
 	wide, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(kodi)
 	for how, text := range map[string]string{
-		"clean": kodi, "on Windows": "\ufeff" + strings.ReplaceAll(kodi, "\n", "\r\n"), "in UTF-16": wide, "in Windows-1252": strings.ReplaceAll(kodi, "ñ", "\xf1"),
+		"clean": kodi, "on Windows": "\ufeff" + strings.ReplaceAll(kodi, "\n", "\r\n"), "in UTF-16": wide,
+		"in Windows-1252": strings.ReplaceAll(kodi, "ñ", "\xf1"),
 		"with an address": "\n" + kodi + "\nhttps://example.invalid/?a=1&b=2", "cut off": strings.TrimSuffix(kodi, "</movie>"),
 	} {
 		if got := Describe([]byte(text)); !reflect.DeepEqual(got, want) {
@@ -63,12 +104,4 @@ func TestDescribe(t *testing.T) {
 	if len(large.Plot) != maxPlot+len("…") || len(large.People) > 0 {
 		t.Errorf("a large file has a plot of %d bytes, and %v", len(large.Plot), large.People)
 	}
-}
-
-func FuzzNFO(f *testing.F) {
-	f.Add([]byte("<movie><title>x</title>"))
-	f.Fuzz(func(_ *testing.T, data []byte) {
-		NFO(data)
-		Describe(data)
-	})
 }
