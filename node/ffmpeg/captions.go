@@ -238,7 +238,8 @@ func cueText(text string) string {
 }
 
 // Chapters reads the chapters of the file at the absolute path. The file may be sparse, with only
-// the spans of its [media.Outline] filled. A chapter without a title gets its number.
+// the spans of its [media.Outline] filled. A chapter without a title gets its number, and one without
+// a length lasts until the next.
 func (r *Runner) Chapters(ctx context.Context, path string, info media.Info, begin float64) ([]Cue, error) {
 	if err := checkPath(path); err != nil {
 		return nil, err
@@ -273,6 +274,13 @@ func (r *Runner) Chapters(ctx context.Context, path string, info media.Info, beg
 		all = append(all, Cue{From: at(c.Start), To: at(c.End), Text: cmp.Or(titleText(c.Tags["title"]), strconv.Itoa(i+1))})
 	}
 	slices.SortStableFunc(all, func(a, b Cue) int { return cmp.Compare(a.From, b.From) })
+	next := time.Duration(info.Duration * float64(time.Second))
+	for i, c := range slices.Backward(all) {
+		if c.To <= c.From {
+			all[i].To = next
+		}
+		next = c.From
+	}
 	return fillEndTimes(all), nil
 }
 

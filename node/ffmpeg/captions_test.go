@@ -65,6 +65,26 @@ func TestChaptersAreRead(t *testing.T) {
 	}
 }
 
+func TestChaptersWithoutALengthLastUntilTheNext(t *testing.T) {
+	r := newRunner(t, Limits{})
+	meta := ";FFMETADATA1\n"
+	for _, times := range []string{"START=0\nEND=0", "START=10\nEND=12", "START=20\nEND=20"} {
+		meta += "[CHAPTER]\nTIMEBASE=1/1\n" + times + "\n"
+	}
+	in := makeMedia(t, "film.mkv", "-i", writeFile(t, "meta", []byte(meta)), "-f", "lavfi", "-i", "color=s=32x32:r=1:d=30", "-c:v", "mpeg4")
+	all, err := r.Chapters(t.Context(), in, probe(t, r, in), 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got []float64
+	for _, c := range all {
+		got = append(got, c.To.Seconds())
+	}
+	if want := []float64{10, 12, 30}; !slices.Equal(got, want) {
+		t.Errorf("got the ends %v, want %v", got, want)
+	}
+}
+
 func TestCuesOfOddFiles(t *testing.T) {
 	cues := cuesOf(parseSubtitles("1\n00:00:01,000 --> 00:00:01,000\nuno\n\n2\n00:00:03,000 --> 00:00:03,000\ndos\n\n3\n01:00:00,000 --> 01:00:01,000\n\n\n", "srt"))
 	if len(cues) != 2 || cues[0].To != 3*time.Second || cues[1].To != 8*time.Second {
