@@ -10,7 +10,7 @@ import (
 func (c *call) chaptersOf(m *state.Media) []object {
 	all := []object{}
 	for _, one := range library.Chapters(c, m) {
-		all = append(all, object{"Name": one.Text, "StartPositionTicks": ticks(one.At), "ImageDateModified": dateOf(m.CreatedAt)})
+		all = append(all, object{"Name": one.Title, "StartPositionTicks": ticks(one.Start), "ImageDateModified": dateOf(m.CreatedAt)})
 	}
 	return all
 }

@@ -164,8 +164,12 @@ func parseASS(text string) (cues []cue) {
 // Dialogue returns the plain text of a subtitle file in any format that [VTT] accepts.
 func Dialogue(data []byte, language string, rate float64) (lines []Line) {
 	for _, c := range parse(decoded(data, language), rate) {
-		text := unescaped.Replace(tags.ReplaceAllString(c.text, ""))
-		lines = append(lines, Line{float64(c.from) / 1000, strings.Join(strings.Fields(text), " ")})
+		lines = append(lines, Line{float64(c.from) / 1000, c.plainText()})
 	}
 	return lines
+}
+
+// plainText returns the text in one line, without markup.
+func (c cue) plainText() string {
+	return strings.Join(strings.Fields(unescaped.Replace(tags.ReplaceAllString(c.text, ""))), " ")
 }
