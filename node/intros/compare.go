@@ -33,6 +33,12 @@ const (
 	minIntro = 10  // seconds
 	maxIntro = 180 // seconds
 	second   = 8   // values, roughly
+
+	// A pause or a voice splits an intro into pieces. Two episodes may have the voice at different
+	// places, so a gap can be twice as long as the voice.
+	minPiece  = 3  // seconds; unrelated audio matches for a moment, especially next to silence
+	maxGap    = 12 // seconds between two pieces
+	minShared = 8  // seconds in all pieces together
 )
 
 // A stretch is a range of values of a fingerprint. to is exclusive.
@@ -48,9 +54,10 @@ func (s stretch) seconds() float64 {
 func findIntro(f fingerprint, others []fingerprint) (start, end float64) {
 	votes, voters := make([]int, len(f)), 0
 	for _, other := range others {
-		s, shift := bestMatch(f, other)
+		best, shift := bestMatch(f, other)
+		s, shared := joinPieces(piecesOf(f, other, shift), best)
 		switch {
-		case s.seconds() < minIntro || isSteady(f, other, s, shift):
+		case s.seconds() < minIntro || shared < minShared:
 		case s.seconds() > maxIntro || s.to+second > min(len(f), len(other)-shift):
 			continue // it does not end: this is the same episode under another number
 		default:
@@ -95,22 +102,69 @@ func (f fingerprint) times(s stretch) (start, end float64) {
 }
 
 // bestMatch returns the stretch of a that is most similar to a part of b: a[i] matches b[i+shift].
-// For every shift, it finds the range with the highest sum of scores (Kadane's algorithm), so a
-// short disturbance does not end a match, but silence does. Ten minutes take about 0.1 s.
+// Ten minutes take about 0.1 s.
 func bestMatch(a, b fingerprint) (best stretch, shift int) {
 	highest := 0
 	for by := 1 - len(a); by < len(b); by++ {
-		from, sum := max(0, -by), 0
-		for i, end := from, min(len(a), len(b)-by); i < end; i++ {
-			sum += tolerance - bits.OnesCount32(a[i]^b[i+by])
-			if sum <= 0 || a[i] == silence {
-				from, sum = i+1, 0
-			} else if sum > highest {
-				highest, best, shift = sum, stretch{from, i + 1}, by
-			}
+		if s, score := bestStretch(a, b, by, stretch{0, len(a)}); score > highest {
+			highest, best, shift = score, s, by
 		}
 	}
 	return best, shift
+}
+
+// bestStretch returns the part of within that has the highest sum of scores at one shift (Kadane's
+// algorithm), so a short disturbance does not end a match, but silence does.
+func bestStretch(a, b fingerprint, shift int, within stretch) (best stretch, score int) {
+	from, sum := max(within.from, -shift), 0
+	for i, end := from, min(within.to, len(b)-shift); i < end; i++ {
+		sum += tolerance - bits.OnesCount32(a[i]^b[i+shift])
+		if sum <= 0 || a[i] == silence {
+			from, sum = i+1, 0
+		} else if sum > score {
+			score, best = sum, stretch{from, i + 1}
+		}
+	}
+	return best, score
+}
+
+// piecesOf returns, in order, the stretches of a that match b at one shift and can be a part of an intro.
+func piecesOf(a, b fingerprint, shift int) (pieces []stretch) {
+	var search func(within stretch)
+	search = func(within stretch) {
+		s, score := bestStretch(a, b, shift, within)
+		if score == 0 {
+			return
+		}
+		search(stretch{within.from, s.from})
+		if s.seconds() >= minPiece && !isSteady(a, b, s, shift) {
+			pieces = append(pieces, s)
+		}
+		search(stretch{s.to, within.to})
+	}
+	search(stretch{0, len(a)})
+	return pieces
+}
+
+// joinPieces extends best over the pieces near it, and returns how many seconds of the result are in
+// pieces. That is 0 if best is not one of them.
+func joinPieces(pieces []stretch, best stretch) (whole stretch, shared float64) {
+	first := slices.Index(pieces, best)
+	if first < 0 {
+		return best, 0
+	}
+	areNear := func(a, b stretch) bool { return stretch{a.from, b.to}.seconds()-a.seconds()-b.seconds() <= maxGap }
+	last := first
+	for first > 0 && areNear(pieces[first-1], pieces[first]) {
+		first--
+	}
+	for last+1 < len(pieces) && areNear(pieces[last], pieces[last+1]) {
+		last++
+	}
+	for _, s := range pieces[first : last+1] {
+		shared += s.seconds()
+	}
+	return stretch{pieces[first].from, pieces[last].to}, shared
 }
 
 // isSteady reports whether a match is nearly as good a second later, as that of a hum or a test tone is.
