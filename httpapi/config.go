@@ -69,7 +69,8 @@ type Config struct {
 	// only.
 	SongAs func(ctx context.Context, item state.Media, format string, kilobits int, from float64) (blobs.Reader, error)
 
-	SearchTMDB SearchFunc // nil: searches find nothing
+	SearchTMDBPage SearchPageFunc // nil: searches use SearchTMDB, and have one page
+	SearchTMDB     SearchFunc     // nil: they find nothing
 
 	Notes     Notes                                                             // nil: the API has its own, and Run commits its changes
 	Guesses   Guesses                                                           // nil: the API has its own

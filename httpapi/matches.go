@@ -3,6 +3,7 @@ package httpapi
 import (
 	"cmp"
 	"context"
+	"strconv"
 	"strings"
 
 	"malla/cluster/state"
@@ -14,7 +15,14 @@ import (
 // A SearchFunc searches TMDB for a title. kind is that of a [library.Subject].
 type SearchFunc func(ctx context.Context, kind, title string) ([]library.Candidate, error)
 
-const maxSearchTitle = 300 // bytes
+// A SearchPageFunc searches TMDB for a film or series, and reports whether there is another page.
+// typed is what the user has entered: a title, which a year may follow, or nothing. Pages start at 1.
+type SearchPageFunc func(ctx context.Context, s library.Subject, typed string, page int) (found []library.Candidate, more bool, err error)
+
+const (
+	maxSearchTitle = 300 // bytes
+	maxSearchPage  = 500 // TMDB's limit
+)
 
 // listMatches lists the entries at TMDB that the owner can choose from.
 func (c *call) listMatches() error {
@@ -26,17 +34,33 @@ func (c *call) listMatches() error {
 	if len(title) > maxSearchTitle {
 		return state.InvalidField("q", "is longer than %d bytes: send only the title", maxSearchTitle)
 	}
+	page, err := strconv.Atoi(cmp.Or(c.Query("page"), "1"))
+	if err != nil || page < 1 || page > maxSearchPage {
+		return state.InvalidField("page", "must be a number from 1 to %d", maxSearchPage)
+	}
+	found, more, err := c.searchTMDB(s, title, page)
+	if err != nil {
+		return err
+	}
 	list := api.MatchList{Matches: []api.Match{}}
-	if search := c.api.cfg.SearchTMDB; search != nil {
-		found, err := search(c.r.Context(), s.Kind, cmp.Or(title, s.Title))
-		if err != nil {
-			return err
-		}
-		for _, one := range found {
-			list.Matches = append(list.Matches, api.Match(one))
-		}
+	for _, one := range found {
+		list.Matches = append(list.Matches, api.Match(one))
+	}
+	if more && page < maxSearchPage {
+		list.NextPage = page + 1
 	}
 	return c.SendJSON(list)
+}
+
+// searchTMDB calls the search function that is configured.
+func (c *call) searchTMDB(s library.Subject, typed string, page int) (found []library.Candidate, more bool, err error) {
+	if search := c.api.cfg.SearchTMDBPage; search != nil {
+		return search(c.r.Context(), s, typed, page)
+	}
+	if search := c.api.cfg.SearchTMDB; search != nil && page == 1 {
+		found, err = search(c.r.Context(), s.Kind, cmp.Or(typed, s.Title))
+	}
+	return found, false, err
 }
 
 func (c *call) chooseMatch() error {

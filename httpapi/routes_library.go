@@ -45,7 +45,12 @@ func fileRoutes() routeGroup {
 		{"GET", "/media/:ref/description", auth.User, auth.Read, (*call).describe,
 			doc{ID: "getDescription", Text: "Get plot, genres, people and ratings", More: "From an `.nfo` file, or else from its tags.", With: with{openapi.Query("of", "Describe its `series`, `season`, `album` or `artist`", describable)}, Gives: Description{}}},
 		{"GET", "/media/:ref/matches", auth.User, auth.All, (*call).listMatches,
-			doc{ID: "listMatches", Text: "Search TMDB for a film or an episode's series", More: "Needs the setting `tmdb_key`.", With: with{openapi.Query("q", "Title to search for. The default is that of the file", "")}, Gives: api.MatchList{}}},
+			doc{ID: "listMatches", Text: "Search TMDB for a film or an episode's series", Gives: api.MatchList{},
+				More: "Needs the setting `tmdb_key`. The most likely matches come first. A page may repeat earlier matches.",
+				With: with{
+					openapi.Query("q", "Title, or title and year such as `Home (2008)`. The default is that of the file", ""),
+					openapi.Query("page", "The `next_page` of the previous response. The default is 1", 0),
+				}}},
 		{"PUT", "/media/:ref/match", auth.User, auth.All, (*call).chooseMatch,
 			doc{ID: "chooseMatch", Text: "Choose the TMDB match of a film or an episode's series", More: "The description and images follow shortly. An empty `id` removes the match, and prevents automatic matching.", Takes: api.MatchChoice{ID: "949"}, Gives: api.MatchChoice{}}},
 		{"GET", "/media/:ref/copies", auth.User, auth.Read | auth.Upload, (*call).fileCopies,

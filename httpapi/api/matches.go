@@ -4,11 +4,13 @@ import (
 	"context"
 	"net/http"
 	"net/url"
+	"strconv"
 )
 
 // MatchList is the result of a search at TMDB.
 type MatchList struct {
-	Matches []Match `json:"matches"`
+	Matches  []Match `json:"matches"`
+	NextPage int     `json:"next_page,omitempty"` // absent on the last page
 }
 
 // Match is a film or a series at TMDB.
@@ -25,9 +27,15 @@ type MatchChoice struct {
 	ID string `json:"id"` // empty for no match
 }
 
-// Matches searches TMDB for a film, or for an episode's series. An empty title means the item's own.
+// Matches returns the first page of [Client.MatchesPage].
 func (c *Client) Matches(ctx context.Context, ref, title string) (MatchList, error) {
-	return get[MatchList](ctx, c, mediaPath(ref)+"/matches?"+url.Values{"q": {title}}.Encode())
+	return c.MatchesPage(ctx, ref, title, 1)
+}
+
+// MatchesPage searches TMDB for a film, or for an episode's series. A year may follow the title, and an
+// empty title means the item's own. Pages start at 1, and may repeat matches of earlier pages.
+func (c *Client) MatchesPage(ctx context.Context, ref, title string, page int) (MatchList, error) {
+	return get[MatchList](ctx, c, mediaPath(ref)+"/matches?"+url.Values{"q": {title}, "page": {strconv.Itoa(page)}}.Encode())
 }
 
 // ChooseMatch sets the TMDB id of a film, or of an episode's series. An empty id removes the match.

@@ -72,7 +72,10 @@ func TestFilms(t *testing.T) {
 	equal(t, "choose", h.ana.ChooseMatch(t.Context(), twins, list[1].ID), nil)
 	h.await(about(twins), "About the second")
 	equal(t, "the poster after undoing", h.info(heat).Poster, "")
-	equal(t, "searches for a rejected, an unknown and private titles", []int{len(h.got("Heat")), len(h.got("Unknown")), len(h.got("Secret")), len(h.got("VID"))}, "[1 1 0 0]")
+	equal(t, "searches for a rejected, an unknown and private titles", []int{len(h.got("Heat")), len(h.got("Unknown")), len(h.got("Secret")), len(h.got("VID"))}, "[1 3 0 0]")
+	for i, year := range []string{"2000", "1999", "2001"} {
+		equal(t, "the year of a search for an unknown title", h.got("Unknown")[i].URL.Query().Get("year"), year)
+	}
 }
 
 func TestSeries(t *testing.T) {

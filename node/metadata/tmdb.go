@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"malla/cluster/state"
 	"malla/node/library"
@@ -19,29 +18,10 @@ import (
 	"malla/node/library/sidecar"
 )
 
-const (
-	english       = "en-US"
-	searchTimeout = 15 * time.Second
-)
+const english = "en-US"
 
 // tmdbTypes maps the kind of a subject to its name in TMDB's paths.
 var tmdbTypes = map[string]string{naming.Film: "movie", library.OfSeries: "tv"}
-
-// Search returns the films or series with a title, for the owner to choose from. Its errors are safe
-// to show.
-func (f *Fetcher) Search(ctx context.Context, kind, title string) ([]library.Candidate, error) {
-	ctx, cancel := context.WithTimeout(ctx, searchTimeout)
-	defer cancel()
-	all, err := f.search(ctx, job{Subject: library.Subject{Kind: kind, Title: title}, online: f.cfg.State.View().Online()})
-	switch {
-	case errors.Is(err, errRefused):
-		return nil, state.Errorf(state.Conflict, "TMDB refuses the API key: ask an administrator to correct tmdb_key")
-	case err != nil:
-		f.cfg.Logger.Info("cannot search TMDB", "err", err)
-		return nil, state.Errorf(state.Busy, "TMDB does not answer: try again later")
-	}
-	return all, nil
-}
 
 // askTMDB calls version 3 of TMDB's API. The query may override the language.
 func (f *Fetcher) askTMDB(ctx context.Context, online state.Online, path string, query url.Values, answer any) error {
@@ -56,23 +36,6 @@ func (f *Fetcher) askTMDB(ctx context.Context, online state.Online, path string,
 }
 
 func (f *Fetcher) agent() string { return "malla/" + f.cfg.Version }
-
-func (f *Fetcher) search(ctx context.Context, j job) (all []library.Candidate, err error) {
-	query := url.Values{"query": {j.Title}}
-	if j.Year != 0 {
-		query.Set(map[string]string{naming.Film: "year", library.OfSeries: "first_air_date_year"}[j.Kind], strconv.Itoa(j.Year))
-	}
-	var page struct{ Results []entry }
-	if err := f.askTMDB(ctx, j.online, "search/"+tmdbTypes[j.Kind], query, &page); err != nil && !errors.Is(err, errUnusable) {
-		return nil, err
-	}
-	for _, e := range page.Results {
-		if e.ID > 0 {
-			all = append(all, library.Candidate{ID: strconv.Itoa(e.ID), Title: e.title(), OriginalTitle: e.originalTitle(), Year: yearOf(e.date()), Plot: e.Overview})
-		}
-	}
-	return all, nil
-}
 
 // identify finds the subject's id at TMDB. It searches by title only if no known id leads there.
 func (f *Fetcher) identify(ctx context.Context, j job) (id string, uncertain bool, err error) {
@@ -94,7 +57,7 @@ func (f *Fetcher) identify(ctx context.Context, j job) (id string, uncertain boo
 			return strconv.Itoa(all[0].ID), false, nil
 		}
 	}
-	all, err := f.search(ctx, j)
+	all, err := f.searchAround(ctx, j)
 	id = certainMatch(j.Title, j.Year, all)
 	return id, id == "" && len(all) > 0, err
 }
