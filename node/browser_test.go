@@ -226,7 +226,7 @@ func to(name string) chromedp.Action[chromedp.Void] {
 		"trash":      {link("settings"), `#sections [data-show="trash"]`},
 		"links":      {link("settings"), `#sections [data-show="links"]`},
 	}[name]
-	if slices.Contains([]string{"look", "playing", "account", "storage", "server"}, name) {
+	if slices.Contains([]string{"look", "playing", "account", "about", "storage", "server"}, name) {
 		way = [2]chromedp.CSS{link("settings"), chromedp.CSS(fmt.Sprintf(`#sections [data-part=%q]`, name))}
 	}
 	if way[0] == "" {

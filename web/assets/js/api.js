@@ -205,8 +205,12 @@ export const quickConnect = (code, password) => call('/auth/quick-connect', { me
 export const removeToken = (/** @type {string} */ id) => call(`/auth/tokens/${enc(id)}`, { method: 'DELETE' });
 
 /** @typedef {{id: string, title: string, original_title?: string, year?: number, plot?: string}} Match a film or series at TMDB */
-/** Searches TMDB for a film, or for an episode's series. @type {(id: string, title: string) => Promise<{matches: Match[]}>} */
-export const matches = (id, title) => call(`/media/${enc(id)}/matches?q=${enc(title)}`, { quiet: true, repeats: false });
+/**
+ * Searches TMDB for a film, or for an episode's series. A page may repeat matches of earlier pages.
+ * @type {(id: string, title: string, page: number) => Promise<{matches: Match[], next_page?: number}>}
+ */
+export const matches = (id, title, page) =>
+  call(`/media/${enc(id)}/matches?q=${enc(title)}&page=${page}`, { quiet: true, repeats: false });
 /** An empty match removes it. @param {string} id @param {string} match */
 export const chooseMatch = (id, match) => call(`/media/${enc(id)}/match`, { method: 'PUT', json: { id: match } });
 

@@ -1,11 +1,13 @@
 // @ts-check
-// Matching a film or series with TMDB: the dialog to choose a match, and the notice that TMDB's terms require.
+// Matching a film or series with TMDB: the dialog to choose a match, and the note on a film's page.
 //
-// For tests and scripts: [data-action=match], #match-note, .attribution, #sheet-title, #match-search, #sheet [name=match][value=ID].
+// For tests and scripts: [data-action=match], #match-note, .attribution, #sheet-title, #match-search, #match-more,
+// #sheet [name=match][value=ID].
 
-import { useEffect } from '../vendor/preact/hooks.js';
+import { useEffect, useRef } from '../vendor/preact/hooks.js';
 import { h } from '../vendor/preact/preact.js';
 import { useSignal } from '../vendor/preact/signals.js';
+import { Attribution } from './about.js';
 import * as api from './api.js';
 import { Button, Note } from './components.js';
 import { openSheet } from './dialog.js';
@@ -30,9 +32,6 @@ export function MatchNote(subject) {
     h(Button, { action: 'match', run: () => chooseMatch(subject) }, t('match.title')));
 }
 
-const Attribution = () => h('p', { class: 'attribution small muted' },
-  h('img', { src: '/assets/tmdb.svg', alt: 'TMDB', width: 32, height: 32 }), t('match.notice'));
-
 /** @param {Subject} subject */
 const chooseMatch = ({ item, name }) => openSheet({
   title: t('match.title'), name, confirm: t('match.save'),
@@ -52,15 +51,28 @@ function Matches({ id, name }) {
   const title = useSignal(name);
   const found = useSignal(/** @type {import('./api.js').Match[]} */ ([]));
   const status = useSignal('');
-  const search = async () => {
+  const next = useSignal(/** @type {{typed: string, page: number} | null} */ (null));
+  const requests = useRef(0);
+  /** @param {{typed: string, page: number}} wanted */
+  const load = async ({ typed, page }) => {
+    const request = ++requests.current;
     status.value = t('match.searching');
     try {
-      found.value = (await api.matches(id, title.peek())).matches;
+      const list = await api.matches(id, typed, page);
+      if (request !== requests.current) return; // a newer search has started
+      const shown = page > 1 ? found.peek() : [];
+      found.value = [...shown, ...list.matches.filter((one) => !shown.some((other) => other.id === one.id))];
+      next.value = list.next_page ? { typed, page: list.next_page } : null;
       status.value = found.value.length ? '' : t('match.nothing');
     } catch (error) {
-      status.value = error.message;
+      if (request === requests.current) status.value = error.message;
     }
   };
+  const search = () => {
+    next.value = null;
+    return load({ typed: title.peek(), page: 1 });
+  };
+  const more = next.value;
   useEffect(() => { search(); }, []);
   const onKeyDown = (/** @type {KeyboardEvent} */ event) => {
     if (event.key !== 'Enter') return;
@@ -77,6 +89,7 @@ function Matches({ id, name }) {
     h('p', { key: 'status', class: 'muted', role: 'status' }, status.value),
     h('fieldset', { key: 'list', class: 'choices', 'aria-label': t('match.title') },
       found.value.map((one) => option(one.id, [one.title, one.year, one.original_title !== one.title && one.original_title].filter(Boolean).join(' · '), one.plot ?? '')),
+      more && h(Button, { id: 'match-more', run: () => load(more) }, t('match.more')),
       option('', t('match.none'), t('match.noneHint'))),
     h(Attribution, { key: 'tmdb' }),
   ];

@@ -28,7 +28,10 @@ const all = {
   watch: [inLibrary('films', 'film'), inLibrary('series', 'series'), inLibrary('own', 'camera'), inLibrary('later', 'clock')],
   listen: [inLibrary('albums', 'album'), inLibrary('artists', 'user'), inLibrary('songs', 'music'), inLibrary('books', 'book')],
   yours: [inLibrary('playlists', 'list'), inLibrary('favourites', 'heart'), inLibrary('history', 'history'), inLibrary('folders', 'folder')],
-  you: [inSettings('look', 'sun'), inSettings('playing', 'play'), { name: 'device', icon: 'phone', text: 'device.short' }, inSettings('account', 'user')],
+  you: [
+    inSettings('look', 'sun'), inSettings('playing', 'play'), { name: 'device', icon: 'phone', text: 'device.short' },
+    inSettings('account', 'user'), inSettings('about', 'info'),
+  ],
   library: [inLibrary('links', 'link'), { name: 'conversions', icon: 'convert', text: 'nav.activity' }, inLibrary('trash', 'trash', 'trash.title'), inLibrary('lost', 'alert'), inSettings('storage', 'node')],
   everybody: [{ name: 'people', icon: 'people', text: 'people.title' }, { name: 'dashboard', icon: 'mesh', text: 'nav.machines' }, inSettings('server', 'settings')],
 };
@@ -38,7 +41,7 @@ export const settingsGroups = ['you', 'library', 'everybody'];
 
 /** @param {Page} page */
 function isOffered({ name }) {
-  if (!user.value) return ['look', 'playing', 'dashboard'].includes(name);
+  if (!user.value) return ['look', 'playing', 'about', 'dashboard'].includes(name);
   if (name === 'people' || name === 'server') return user.value.role === 'admin';
   return !(onlyPlays.value && ['conversions', 'links', 'trash', 'lost', 'storage'].includes(name));
 }

@@ -4,6 +4,7 @@
 // For tests and scripts: #settings [data-choice=NAME]; the switches #television #loudness #skip-button #home-NAME; #password-change.
 
 import { h } from '../vendor/preact/preact.js';
+import { About } from './about.js';
 import { Access } from './security.js';
 import { Televisions } from './dlna.js';
 import { homeShelves, isOnHome, setOnHome } from './homeshelves.js';
@@ -51,7 +52,7 @@ const Account = () => user.value && [
 const Server = () => [h(MeshSettings, null), h(Televisions, null)];
 
 /** @type {Record<string, () => import('./components.js').Children>} */
-const parts = { look: Look, playing: Playing, account: Account, storage: OwnUsage, server: Server };
+const parts = { look: Look, playing: Playing, account: Account, about: About, storage: OwnUsage, server: Server };
 
 /** The view. */
 export const Settings = () => [h('h1', { class: 'visually-hidden' }, t('settings.title')), parts[here.value] && h(parts[here.value], null)];
