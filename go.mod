@@ -62,7 +62,10 @@ require (
 	golang.org/x/time v0.16.0
 )
 
-require github.com/coder/websocket v1.8.15
+require (
+	github.com/coder/websocket v1.8.15
+	github.com/hashicorp/golang-lru/v2 v2.0.7
+)
 
 require (
 	github.com/bitfield/gotestdox v0.2.2 // indirect

@@ -6,6 +6,7 @@ import (
 	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/node/library"
+	"malla/node/library/catalog"
 )
 
 // listAlbums lists albums, by default sorted by artist.
@@ -28,11 +29,11 @@ func (c *call) listAlbums() error {
 func (c *call) albumOf(a state.Album) Album {
 	folder := ""
 	if a.Key.Owner == c.UserID() {
-		folder = c.view.PathOfFolder(library.FolderOfAlbum(c.view, a.Cover))
+		folder = c.view.PathOfFolder(catalog.FolderOfAlbum(c.view, a.Cover))
 	}
 	return Album{
-		Folder: folder, ID: a.Key.String(), Title: a.Title, Artist: a.Artist, ArtistID: a.Key.ArtistKey().String(), Year: a.Year, Count: a.Count, Duration: a.Duration, Audiobook: library.IsBook(c.view, a.Cover),
-		Poster: c.posterFor(library.OfAlbum, a.Cover), Owner: c.Library().OtherUserName(a.Key.Owner), CreatedAt: api.WireTime(a.Added), Taste: userDataOf(c.Library().RatingOfAlbum(a.Key)),
+		Folder: folder, ID: a.ID, Title: a.Title, Artist: a.Artist, ArtistID: a.Key.ArtistKey().String(), Year: a.Year, Count: a.Count, Duration: a.Duration, Audiobook: catalog.IsBook(c.view, a.Cover),
+		Poster: posterFor(library.ImagesOf(c.view, a.Cover), catalog.OfAlbum, a.Cover), Owner: c.Library().OtherUserName(a.Key.Owner), CreatedAt: api.WireTime(a.Added), Taste: userDataOf(c.Library().RatingOfAlbum(a.Key)),
 	}
 }
 
@@ -55,7 +56,7 @@ func (c *call) listArtists() error {
 
 func (c *call) artistOf(a state.Album) Artist {
 	return Artist{
-		ID: a.Key.String(), Name: a.Artist, Albums: a.Albums, Songs: a.Count, Poster: c.posterFor(library.OfArtist, a.Cover), Owner: c.Library().OtherUserName(a.Key.Owner), Taste: userDataOf(c.Library().RatingOfAlbum(a.Key)),
+		ID: a.Key.String(), Name: a.Artist, Albums: a.Albums, Songs: a.Count, Poster: posterFor(library.ImagesOf(c.view, a.Cover), catalog.OfArtist, a.Cover), Owner: c.Library().OtherUserName(a.Key.Owner), Taste: userDataOf(c.Library().RatingOfAlbum(a.Key)),
 	}
 }
 
@@ -67,13 +68,13 @@ func (c *call) listGenres() error {
 		c.sendText(text)
 		return nil
 	}
-	genres, err := c.Library().Genres(state.Whose(c.Query("whose")))
+	genres, err := c.Library().Genres("", state.Whose(c.Query("whose")))
 	if err != nil {
 		return err
 	}
 	answer := api.GenreList{Genres: []Genre{}}
 	for _, g := range genres {
-		answer.Genres = append(answer.Genres, Genre(g))
+		answer.Genres = append(answer.Genres, Genre{Name: g.Name, Count: g.Count})
 	}
 	text, err := json.Marshal(answer)
 	if err != nil {

@@ -40,7 +40,7 @@ import (
 	"malla/httpapi/jobs"
 	"malla/httpapi/nodes"
 	"malla/node/library"
-	"malla/node/library/naming"
+	"malla/node/library/catalog"
 	"malla/node/lockout"
 	"malla/node/uploads"
 	"malla/node/writeback"
@@ -48,24 +48,24 @@ import (
 
 // API is the HTTP handler of a node. Create it with New.
 type API struct {
-	cfg            Config
-	proxies        auth.Proxies
-	sessions       *auth.Sessions
-	cookies        *auth.Cookies
-	browsers       *auth.Browsers
-	passwords      *auth.Passwords
-	links          *auth.Links
-	wrongSecrets   auth.Seen // recently seen invalid secrets, by network
-	guests         *guests
-	sited          atomic.Pointer[site]
-	metrics        *metrics
-	lastUsed       atomic.Int64 // when a user last sent a request, in Unix nanoseconds
-	active         *recentSet   // recently used sessions
-	players        *recentSet   // recent pairs of item and reader
-	jobs           *jobs.Server
-	nodes          *nodes.Server
-	texts          mediaJSONCache
-	titles         naming.Cache
+	cfg          Config
+	proxies      auth.Proxies
+	sessions     *auth.Sessions
+	cookies      *auth.Cookies
+	browsers     *auth.Browsers
+	passwords    *auth.Passwords
+	links        *auth.Links
+	wrongSecrets auth.Seen // recently seen invalid secrets, by network
+	guests       *guests
+	sited        atomic.Pointer[site]
+	metrics      *metrics
+	lastUsed     atomic.Int64 // when a user last sent a request, in Unix nanoseconds
+	active       *recentSet   // recently used sessions
+	players      *recentSet   // recent pairs of item and reader
+	jobs         *jobs.Server
+	nodes        *nodes.Server
+	texts        mediaJSONCache
+
 	searched       library.TextCache
 	notes          Notes
 	wrongApps      *auth.Throttle // wrong app passwords, by network
@@ -115,8 +115,10 @@ func New(cfg Config) (*API, error) {
 	if cfg.Arrive == nil {
 		a.cfg.Arrive = a.defaultArrive
 	}
-	a.titles.Now = cfg.Now
-	a.texts.wire, a.texts.folderVersion = a.mediaOf, func() uint64 { return cfg.State.View().PathsChanged() }
+	a.texts.wire, a.texts.folderVersion = a.mediaOf, func() uint64 {
+		v := cfg.State.View()
+		return max(v.PathsChanged(), v.WorksChanged(), catalog.Of(v).Version())
+	}
 	a.openapi = sync.OnceValues(a.describe)
 	a.active, a.players = newRecentSet(5*time.Minute, cfg.Now), newRecentSet(time.Minute, cfg.Now)
 	if a.metrics, err = newMetrics(cfg.Registerer, a.active, a.players); err != nil {

@@ -7,10 +7,11 @@ import (
 
 	"malla/cluster/state"
 	"malla/node/library"
+	"malla/node/library/catalog"
 	"malla/node/library/sidecar"
 )
 
-var describable = []string{library.OfSeries, library.OfSeason, library.OfAlbum, library.OfArtist}
+var describable = []string{catalog.OfSeries, catalog.OfSeason, catalog.OfAlbum, catalog.OfArtist}
 
 // describe sends an item's description.
 func (c *call) describe() error {
@@ -47,9 +48,8 @@ func (c *call) describe() error {
 
 // addVideoDescription adds the artwork and the facts of a video, or of its series or season.
 func (c *call) addVideoDescription(d *Description, m *state.Media, of string) {
-	t := library.TitleOf(c.view, &c.api.titles, m)
-	facts := library.FactsOf(c.view, m, t, of)
-	d.Logo = artworkOf(c.view, m, t, library.Logo)
+	facts, images := catalog.SidecarsOf(c.view, m).Facts(of), library.ImagesOf(c.view, m)
+	d.Logo = artworkOf(images, m, catalog.Logo)
 	d.IDs, d.Collection, d.AgeRating = facts.IDs, facts.Collection, sidecar.AgeLabel(facts.AgeRating)
 	if facts.Score == 0 {
 		d.Ratings = nil
@@ -61,8 +61,8 @@ func (c *call) addVideoDescription(d *Description, m *state.Media, of string) {
 		for _, film := range c.Library().Collection(m) {
 			d.InCollection = append(d.InCollection, c.itemOf(film))
 		}
-	case library.OfSeason:
-		d.Poster, d.Backdrop = seasonArtworkOf(c.view, m, t, ""), seasonArtworkOf(c.view, m, t, library.Backdrop)
+	case catalog.OfSeason:
+		d.Poster, d.Backdrop = seasonArtworkOf(images, m, ""), seasonArtworkOf(images, m, catalog.Backdrop)
 	}
 }
 

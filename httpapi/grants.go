@@ -42,9 +42,7 @@ func (c *call) grantOf(g *state.Grant) Grant {
 		p, _ := c.view.Playlist(state.PlaylistID(g.Ref))
 		wire.Name = p.Name
 	case state.OneAlbum:
-		k, _ := state.ParseAlbumKey(g.Ref)
-		a, _ := c.view.Album(k)
-		wire.Name = a.Title
+		wire.Name, wire.LeftOut = c.Library().SharedAlbumTitle(g), len(library.LeftOut(c.view, g))
 	}
 	return wire
 }

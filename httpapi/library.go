@@ -49,7 +49,7 @@ func (c *call) Library() library.User { return c.LibraryOf(c.UserID()) }
 
 // LibraryOf returns another user's access to the library, for administrators.
 func (c *call) LibraryOf(id state.UserID) library.User {
-	return library.User{ID: id, Visit: libraryRequest{c}, Heard: c.api.notes, Extension: c.api.extension, Titles: &c.api.titles}
+	return library.User{ID: id, Visit: libraryRequest{c}, Heard: c.api.notes, Extension: c.api.extension}
 }
 
 // libraryQuery parses the library query from the request's parameters.
@@ -57,7 +57,8 @@ func (c *call) libraryQuery() (q library.Query, err error) {
 	text := c.r.URL.Query()
 	q = library.Query{
 		Words: text.Get("q"), Kind: text.Get("kind"), Whose: state.Whose(text.Get("whose")), Owner: text.Get("owner"), Sort: text.Get("sort"), Cursor: text.Get("cursor"),
-		Series: text.Get("series"), Season: text.Get("season"), Shelf: text.Get("shelf"),
+		Series: text.Get("series"), Season: text.Get("season"), Shelf: text.Get("shelf"), Film: text.Get("film"),
+		NoVersions: text.Get("versions") == "false", AgeProblems: text.Get("age_problem") == "true",
 		Album: text.Get("album"), Artist: text.Get("artist"), Playlist: text.Get("playlist"), Lost: text.Get("lost") == "true", Begun: text.Get("continue") == "true",
 		Later: text.Get("later") == "true", History: text.Get("history") == "true", Refs: text["ref"],
 		Rules: state.Rules{Favourite: text.Get("favourite") == "true", Genre: text.Get("genre")},

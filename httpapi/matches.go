@@ -9,6 +9,7 @@ import (
 	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/node/library"
+	"malla/node/library/catalog"
 	"malla/node/library/sidecar"
 )
 
@@ -77,7 +78,7 @@ func (c *call) chooseMatch() error {
 // fillFromTMDB completes the description from a local .nfo file, which may have only an id, or be
 // release notes.
 func (c *call) fillFromTMDB(d *sidecar.Description, m *state.Media, of string) error {
-	nfo, ok := library.OnlineNFO(c.view, m, of)
+	nfo, ok := catalog.OnlineNFO(c.view, m, of)
 	if !ok {
 		return nil
 	}

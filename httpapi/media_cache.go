@@ -15,7 +15,7 @@ import (
 // nothing has changed, the whole list is cached too, which takes 0.7 of the remaining time.
 type mediaJSONCache struct {
 	wire          func(*state.Media) Media // converts an item to its API type
-	folderVersion func() uint64            // returns a version that changes when folders may affect the JSON of items
+	folderVersion func() uint64            // returns a version that changes when folders or other items may affect the JSON of an item
 
 	mu    sync.Mutex              // guards the fields below
 	young map[*state.Media][]byte // immutable record -> its JSON

@@ -4,6 +4,7 @@ import (
 	"math"
 	"strings"
 
+	"malla/cluster/state"
 	"malla/node/library"
 )
 
@@ -16,8 +17,16 @@ func (c *call) playback() error {
 	if c.api.cfg.StreamStatus != nil {
 		canCopy, speed = c.api.cfg.StreamStatus(m)
 	}
-	method, reasons := library.Player{Supports: strings.Split(c.Query("supports"), ","), Quality: c.Query("quality")}.Method(&m, canCopy)
+	player := library.Player{Supports: strings.Split(c.Query("supports"), ","), Quality: c.Query("quality")}
+	method, reasons := player.Method(&m, canCopy)
 	answer := Playback{Method: method}
+	best := c.Library().BestVersion(&m, func(version *state.Media) bool {
+		how, _ := player.Method(version, false)
+		return how == library.Direct
+	})
+	if best.ID != m.ID {
+		answer.Version = new(c.itemOf(best))
+	}
 	for _, r := range reasons {
 		answer.Reasons = append(answer.Reasons, PlaybackReason(r))
 	}

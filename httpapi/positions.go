@@ -3,6 +3,7 @@ package httpapi
 import (
 	"malla/cluster/state"
 	"malla/httpapi/api"
+	"malla/node/library"
 )
 
 // setPosition saves the caller's playback position. It reaches all nodes within seconds.
@@ -35,10 +36,21 @@ func (c *call) personal(m *state.Media) Personal {
 	if p.Seconds > 0 || p.Seen {
 		all.WatchedAt = api.WireTime(p.At)
 	}
+	setVersions(&all, c.Library(), m)
 	if m.Owner == c.UserID() {
 		all.Path = c.view.PathOf(m)
 	}
 	return all
+}
+
+// setVersions sets the fields that say how an item relates to the other versions that a user may read.
+func setVersions(p *Personal, u library.User, m *state.Media) {
+	if n := len(u.Versions(m)); n > 1 {
+		p.Versions = n
+	}
+	if id := u.ListedAs(m); id != m.ID {
+		p.VersionOf = string(id)
+	}
 }
 
 // itemOf converts an item to its API type, with the caller's personal fields.

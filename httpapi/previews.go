@@ -14,7 +14,7 @@ import (
 	"malla/cluster/state"
 	"malla/httpapi/endpoint"
 	"malla/node/library"
-	"malla/node/library/naming"
+	"malla/node/library/catalog"
 )
 
 // File names in an item's preview pack.
@@ -26,8 +26,8 @@ const (
 )
 
 // artworkOf returns the URL of a video's artwork of the given kind, or "" if it has none.
-func artworkOf(v *state.View, m *state.Media, t naming.Title, kind string) string {
-	file := library.Artwork(v, m, t, kind)
+func artworkOf(images library.Images, m *state.Media, kind string) string {
+	file := images.Artwork(kind)
 	if file == nil || !file.Looks.Has(state.Poster) {
 		return ""
 	}
@@ -35,12 +35,12 @@ func artworkOf(v *state.View, m *state.Media, t naming.Title, kind string) strin
 }
 
 // seasonArtworkOf is like artworkOf for the season of an episode. An empty kind means the poster.
-func seasonArtworkOf(v *state.View, m *state.Media, t naming.Title, kind string) string {
-	file := library.SeasonArtwork(v, m, t, kind)
+func seasonArtworkOf(images library.Images, m *state.Media, kind string) string {
+	file := images.Season(kind)
 	if file == nil {
 		return ""
 	}
-	address := endpoint.PosterPath(m, file) + "&of=" + library.OfSeason
+	address := endpoint.PosterPath(m, file) + "&of=" + catalog.OfSeason
 	if kind != "" {
 		address += "&type=" + kind
 	}
@@ -49,8 +49,8 @@ func seasonArtworkOf(v *state.View, m *state.Media, t naming.Title, kind string)
 
 // posterFor returns the URL of a collection's cover, by way of an item in it. Anyone who sees the
 // collection may read that item, but perhaps not the image file in its folder.
-func (c *call) posterFor(collection string, m *state.Media) string {
-	address := endpoint.PosterPath(m, c.posterSource(collection, m))
+func posterFor(images library.Images, collection string, m *state.Media) string {
+	address := endpoint.PosterPath(m, posterSource(images, collection))
 	if address != "" {
 		address += "&of=" + collection
 	}
@@ -58,20 +58,18 @@ func (c *call) posterFor(collection string, m *state.Media) string {
 }
 
 // posterSource returns the file whose image represents an item, or the collection that it is in.
-func (c *call) posterSource(collection string, m *state.Media) *state.Media {
-	found := m
+func posterSource(images library.Images, collection string) *state.Media {
+	var found *state.Media
 	switch collection {
-	case library.OfArtist:
-		found = library.PictureOfArtist(c.view, m)
-	case library.OfAlbum:
-		found = library.PictureOfAlbum(c.view, m)
-	case library.OfSeries:
-		found = library.PictureOfSeries(c.view, m)
+	case catalog.OfArtist, catalog.OfAlbum:
+		found = images.Of(collection)
+	case catalog.OfSeries:
+		found = images.Series()
 	}
-	if found.Content.Kind == state.Sidecar {
+	if found != nil && found.Content.Kind == state.Sidecar {
 		return found
 	}
-	return library.ArtworkOf(c.view, m)
+	return images.Poster()
 }
 
 // posterSizes maps the allowed values of ?size= to sizes; "" is the default.
@@ -130,14 +128,15 @@ func (c *call) SendWaveform(m state.Media) error {
 
 // resolvePoster resolves a poster request to a file, a part of its preview pack, and a content type.
 func (c *call) resolvePoster(m *state.Media, part, kind string) (state.Media, string, string) {
-	file, artwork := c.posterSource(c.Query("of"), m), c.Query("type")
+	images := library.ImagesOf(c.view, m)
+	file, artwork := posterSource(images, c.Query("of")), c.Query("type")
 	if library.IsArtworkType(artwork) && m.Content.Kind == "video" {
-		file = cmp.Or(library.Artwork(c.view, m, library.TitleOf(c.view, &c.api.titles, m), artwork), m)
+		file = cmp.Or(images.Artwork(artwork), m)
 	}
-	if c.Query("of") == library.OfSeason {
-		file = cmp.Or(library.SeasonArtwork(c.view, m, library.TitleOf(c.view, &c.api.titles, m), artwork), file)
+	if c.Query("of") == catalog.OfSeason {
+		file = cmp.Or(images.Season(artwork), file)
 	}
-	if artwork == library.Logo {
+	if artwork == catalog.Logo {
 		part, kind = library.LogoPart, "image/png"
 	}
 	if part == library.LargePart(file.FileName()) && !file.Looks.Has(part) {

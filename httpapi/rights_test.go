@@ -47,7 +47,7 @@ func TestRights(t *testing.T) {
 		"GET /users":              {signIn, denied, denied, ok}, "POST /users": {signIn, denied, denied, wrong}, "PATCH /users/:id": {signIn, denied, denied, ok}, "DELETE /users/:id/trash": {signIn, denied, denied, ok}, "GET /usage": users, "DELETE /users/:id": {signIn, denied, denied, ok},
 		"POST /users/:id/reset": {signIn, denied, denied, ok}, "POST /users/:id/restore": {signIn, denied, denied, none}, "POST /users/:id/erase": {signIn, denied, denied, none},
 		"GET /audit": {signIn, denied, denied, ok}, "GET /invitations": {signIn, denied, denied, ok}, "POST /invitations": {signIn, denied, denied, ok}, "DELETE /invitations/:id": {signIn, denied, denied, none},
-		"GET /media": users, "GET /media/:ref": owned, "DELETE /media/:ref": owned, "GET /media/:ref/info": owned, "GET /media/:ref/words": owned, "GET /media/:ref/description": owned, "GET /media/:ref/playback": owned, "GET /media/:ref/copies": owned, "POST /media/:ref/url": owned,
+		"GET /media": users, "GET /media/:ref": owned, "DELETE /media/:ref": owned, "GET /media/:ref/info": owned, "GET /media/:ref/words": owned, "GET /media/:ref/description": owned, "GET /media/:ref/playback": owned, "GET /media/:ref/versions": owned, "GET /media/:ref/copies": owned, "POST /media/:ref/url": owned,
 		"GET /media/:ref/poster": owned, "GET /media/:ref/thumbs.vtt": owned, "GET /media/:ref/thumbs/:n": owned, "GET /media/:ref/waveform.json": owned, "GET /media/:ref/hls/*part": owned, "GET /media/:ref/segments": owned,
 		"GET /media/:ref/matches": owned, "PUT /media/:ref/match": owned,
 		"PATCH /media": {signIn, ok, none, none}, "PATCH /media/:ref": owned, "PUT /media/:ref/position": owned, "PUT /media/:ref/taste": owned, "POST /media/:ref/plays": owned, "PUT /albums/:id/taste": owned, "PUT /artists/:id/taste": owned, "POST /media/:ref/grants": owned,
@@ -80,7 +80,7 @@ func TestRights(t *testing.T) {
 	}
 	// What eve may do beside what any other user may: look, and make a list of it.
 	opened := map[string]int{}
-	for _, name := range []string{"GET /media/:ref", "GET /media/:ref/info", "GET /media/:ref/words", "GET /media/:ref/description", "GET /media/:ref/playback", "GET /media/:ref/copies", "POST /media/:ref/url", "GET /media/:ref/poster", "GET /media/:ref/thumbs.vtt", "GET /media/:ref/thumbs/:n",
+	for _, name := range []string{"GET /media/:ref", "GET /media/:ref/info", "GET /media/:ref/words", "GET /media/:ref/description", "GET /media/:ref/versions", "GET /media/:ref/playback", "GET /media/:ref/copies", "POST /media/:ref/url", "GET /media/:ref/poster", "GET /media/:ref/thumbs.vtt", "GET /media/:ref/thumbs/:n",
 		"GET /media/:ref/waveform.json", "GET /media/:ref/hls/*part", "GET /media/:ref/segments", "PUT /media/:ref/position", "PUT /media/:ref/taste", "POST /media/:ref/plays", "PUT /albums/:id/taste", "PUT /artists/:id/taste", "GET /archive", "POST /archive", "GET /playlists/:id", "GET /playlists/:id/m3u", "POST /playlists"} {
 		opened[name] = ok
 	}

@@ -7,7 +7,7 @@ import (
 	"malla/httpapi/auth"
 	"malla/httpapi/endpoint"
 	"malla/httpapi/openapi"
-	"malla/node/library"
+	"malla/node/library/catalog"
 )
 
 func fileRoutes() routeGroup {
@@ -18,8 +18,11 @@ func fileRoutes() routeGroup {
 				openapi.Query("sort", "`name`, `created`, `size`, `duration`, `title`, `artist` (songs only), `year` (with `shelf`), `plays`, `played` (last played), `rating`, `favourite` (date added) or `random`. A leading `-` reverses the order", mediaSorts),
 				params.whose, endpoint.LimitParam, params.offset, endpoint.CursorParam, openapi.Query("album", "Only songs of the album with this id, in album order. `none`: only files without an album", ""), openapi.Query("artist", "Only the songs of the artist with this id", ""),
 				openapi.Query("playlist", "Only files in the playlist with this id, in playlist order", ""), openapi.Query("continue", "`true`: only files that you started and did not finish, and the next episodes of series, most recent first", false),
-				openapi.Query("series", "Only the episodes of the series with this id, in their order", ""), openapi.Query("season", "With `series`: only this season. `0`: only specials", 0),
-				openapi.Query("shelf", "Only videos of this kind", []string{"film", "episode", "extra", "own"}),
+				openapi.Query("series", "Only the episodes of the series or season with this id, in their order", ""), openapi.Query("season", "With `series`: only this season. `0`: only specials", 0),
+				openapi.Query("shelf", "Only videos of this kind, each once", []string{"film", "episode", "extra", "own"}),
+				openapi.Query("film", "Only the versions and parts of the film with this id", ""),
+				openapi.Query("versions", "`false`: each song and video once, without its conversions, other versions and later parts", true),
+				openapi.Query("age_problem", "`true`: only videos whose age rating cannot be read. Their `problem` says why", false),
 				openapi.Query("later", "`true`: only files that you saved for later and have not watched since", false), openapi.Query("history", "`true`: only files that you started or finished, most recent first", false),
 				openapi.Repeated(openapi.Query("ref", "Only files with this name, file name, path, id or id prefix. Repeat it for several", "")),
 				params.audiobook, params.favourite, params.genre, openapi.Query("lost", "`true`: only damaged files, parts of which are missing from all disks", false),
@@ -31,7 +34,7 @@ func fileRoutes() routeGroup {
 		{"GET", "/media/:ref/info", auth.User, auth.Read | auth.Upload, (*call).mediaInfo,
 			doc{ID: "getMedia", Text: "Get the details of a file", More: "`type` and `codecs` are for `canPlayType`.", Gives: Media{}}},
 		{"GET", "/media/:ref/poster", auth.Link, auth.Read, withItem((*call).poster),
-			doc{ID: "getPoster", Text: "Get the cover of a song or the poster of a video", With: with{params.size, openapi.Query("of", "Get the image of its `album`, `artist`, `series` or `season` instead", []string{library.OfAlbum, library.OfArtist, library.OfSeries, library.OfSeason}), openapi.Query("type", "Other artwork of a video: `backdrop`, `landscape`, or `logo`, which is a PNG", []string{library.Backdrop, library.Landscape, library.Logo})}, Gives: []openapi.Body{{Kind: "image/jpeg"}, {Kind: "image/png"}}}},
+			doc{ID: "getPoster", Text: "Get the cover of a song or the poster of a video", With: with{params.size, openapi.Query("of", "Get the image of its `album`, `artist`, `series` or `season` instead", []string{catalog.OfAlbum, catalog.OfArtist, catalog.OfSeries, catalog.OfSeason}), openapi.Query("type", "Other artwork of a video: `backdrop`, `landscape`, or `logo`, which is a PNG", []string{catalog.Backdrop, catalog.Landscape, catalog.Logo})}, Gives: []openapi.Body{{Kind: "image/jpeg"}, {Kind: "image/png"}}}},
 		{"GET", "/media/:ref/thumbs.vtt", auth.Link, auth.Read, withItem((*call).thumbs),
 			doc{ID: "getThumbs", Text: "Get the thumbnail index of a video", More: "As WebVTT with `#xywh=`.", Gives: openapi.Body{Kind: "text/vtt", Value: ""}}},
 		{"GET", "/media/:ref/thumbs/:n", auth.Link, auth.Read, withItem((*call).thumbs),
@@ -55,6 +58,8 @@ func fileRoutes() routeGroup {
 			doc{ID: "chooseMatch", Text: "Choose the TMDB match of a film or an episode's series", More: "The description and images follow shortly. An empty `id` removes the match, and prevents automatic matching.", Takes: api.MatchChoice{ID: "949"}, Gives: api.MatchChoice{}}},
 		{"GET", "/media/:ref/copies", auth.User, auth.Read | auth.Upload, (*call).fileCopies,
 			doc{ID: "getCopies", Text: "Check whether a file has enough copies", More: "Asks the nodes that should have it. With several zones, `zones` lists those that have it.", Gives: api.FileLocations{}}},
+		{"GET", "/media/:ref/versions", auth.User, auth.Read, (*call).listVersions,
+			doc{ID: "listVersions", Text: "List the versions of a song or video", More: "The one that lists show comes first.", Gives: MediaList{}}},
 		{"GET", "/media/:ref/playback", auth.User, auth.Read, (*call).playback,
 			doc{ID: "getPlayback", Text: "Check whether a file is converted for your player, why, and how fast", More: "`speed` is measured by the node that streams it to you.", With: with{openapi.Query("supports", "Containers and codecs that your player supports, such as `video/mp4,h264,aac`", ""), openapi.Query("quality", "The quality being played, such as `v720`", "")}, Gives: Playback{}}},
 		{"GET", "/media/:ref/segments", auth.User, auth.Read, (*call).listSegments,
@@ -125,7 +130,9 @@ func musicRoutes() routeGroup {
 		{"GET", "/albums", auth.User, auth.Read, (*call).listAlbums,
 			doc{ID: "listAlbums", Text: "List albums", More: "Each has `id`, `title`, `artist`, `year` and `count`.", With: with{params.words, openapi.Query("artist", "Only albums of the artist with this id", ""), openapi.Query("sort", "`artist` (default), `name` or `-created`. `-plays`, `-played`, `-rating` and `-favourite` list only albums that have such a value", []string{"artist", "name", "-created", "-plays", "-played", "-rating", "-favourite"}), params.audiobook, params.favourite, params.genre, params.whose, endpoint.LimitParam, params.offset, endpoint.CursorParam}, Gives: AlbumList{}}},
 		{"GET", "/series", auth.User, auth.Read, (*call).listSeries,
-			doc{ID: "listSeries", Text: "List series", More: "`next` of a series is your next episode to watch.", With: with{params.words, openapi.Query("sort", "`name` (default), or `-created`: the latest episode first", []string{"name", "-created"}), params.whose, endpoint.LimitParam, params.offset, endpoint.CursorParam}, Gives: SeriesList{}}},
+			doc{ID: "listSeries", Text: "List series", More: "`next` of a series is your next episode to watch.", With: with{
+				openapi.Query("series", "Only the series with this id", ""),
+				params.words, openapi.Query("sort", "`name` (default), or `-created`: the latest episode first", []string{"name", "-created"}), params.whose, endpoint.LimitParam, params.offset, endpoint.CursorParam}, Gives: SeriesList{}}},
 		{"GET", "/artists", auth.User, auth.Read, (*call).listArtists,
 			doc{ID: "listArtists", Text: "List artists", More: "Each has `id`, `name`, `albums` and `songs`.", With: with{params.words, params.audiobook, params.favourite, params.whose, endpoint.LimitParam, params.offset, endpoint.CursorParam}, Gives: ArtistList{}}},
 		{"GET", "/genres", auth.User, auth.Read, (*call).listGenres,

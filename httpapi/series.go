@@ -8,6 +8,7 @@ import (
 	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/node/library"
+	"malla/node/library/catalog"
 	"malla/node/library/naming"
 )
 
@@ -30,52 +31,57 @@ func (c *call) listSeries() error {
 
 func (c *call) seriesOf(s *library.Series) Series {
 	one := Series{
-		ID: s.Key.String(), Title: s.Title, Year: s.Key.Year, Seasons: append([]int{}, s.Seasons...), Episodes: len(s.Episodes),
-		Owner: c.Library().OtherUserName(s.Key.Owner), CreatedAt: api.WireTime(s.Added),
+		ID: s.ID, Title: s.Title, Year: s.Year, Seasons: append([]int{}, s.Seasons()...), Episodes: len(s.Episodes), Seen: s.Seen,
+		Owner: c.Library().OtherUserName(s.Owner), CreatedAt: api.WireTime(s.Added()),
 	}
 	for _, e := range s.Episodes {
-		if e.Season <= 0 {
+		if e.Main().Season <= 0 {
 			one.Specials++
-		}
-		if c.Library().Position(e.File.ID).Seen {
-			one.Seen++
 		}
 	}
 	if s.Next != nil {
 		next := c.itemOf(s.Next)
 		one.Next = &next
 	}
-	first := s.Episodes[0].File
-	one.Poster = c.posterFor(library.OfSeries, first)
-	one.Portrait, one.Backdrop = library.PictureOfSeries(c.view, first) != first, artworkOf(c.view, first, s.Episodes[0].Title, library.Backdrop)
+	first, images := s.First, library.ImagesOf(c.view, s.First)
+	one.Poster = posterFor(images, catalog.OfSeries, first)
+	one.Portrait, one.Backdrop = images.Series() != first, artworkOf(images, first, catalog.Backdrop)
 	if one.Owner == "" {
-		one.Folder = c.view.PathOfFolder(library.FolderOfSeries(c.view, first))
+		one.Folder = c.view.PathOfFolder(catalog.FolderOfSeries(c.view, first))
 	}
 	return one
 }
 
 // setVideoFields sets the fields specific to videos: category, title, artwork, parts and episode.
-func (a *API) setVideoFields(item *Media, m *state.Media) {
-	t := library.TitleOf(a.cfg.State.View(), &a.titles, m)
+func setVideoFields(v *state.View, item *Media, m *state.Media, images library.Images) {
+	t, all := catalog.TitleOf(v, m), catalog.Of(v)
 	versions := t.Versions
 	if t.Part > 0 {
 		versions = slices.Concat([]string{fmt.Sprint("part ", t.Part)}, versions)
 	}
 	item.MinAge = m.MinAge
 	item.Shelf, item.Title, item.Version = t.Kind, t.Title, strings.Join(versions, ", ")
-	item.Backdrop, item.Landscape = artworkOf(a.cfg.State.View(), m, t, library.Backdrop), artworkOf(a.cfg.State.View(), m, t, library.Landscape)
+	item.Backdrop, item.Landscape = artworkOf(images, m, catalog.Backdrop), artworkOf(images, m, catalog.Landscape)
 	if t.Year != 0 {
 		item.Year = t.Year
 	}
-	for _, id := range library.PartsOf(a.cfg.State.View(), &a.titles, m, t) {
-		item.Parts = append(item.Parts, string(id))
+	id := ""
+	if e := all.EntryOf(m.ID); e != nil {
+		id = all.IDOf(v, e)
+		for _, part := range e.PartsAfter(all.Video(m.ID)) {
+			item.Parts = append(item.Parts, string(part.ID))
+		}
 	}
 	if t.Kind != naming.Episode {
+		item.FilmID = id
 		return
 	}
-	item.Title, item.Series, item.SeriesID = t.Name, t.Title, library.SeriesOf(m, t).String()
+	item.Title, item.Series, item.SeriesID = t.Name, t.Title, id
 	if t.Season != naming.None {
 		item.Season = &t.Season
+	}
+	if t.Season != naming.None && id != "" {
+		item.SeasonID = catalog.SeasonID(id, t.Season)
 	}
 	item.Episode = max(t.Episode, 0)
 }

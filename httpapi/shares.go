@@ -168,6 +168,16 @@ func (c *call) changeShare() error {
 		if _, err := c.Propose(state.ChangeLink{ID: s.ID, Owner: s.Owner, Terms: changed.Terms, ExpiresAt: changed.ExpiresAt, At: c.api.cfg.Now().UTC()}); err != nil {
 			return err
 		}
+		if ask.AddLeftOut {
+			if err := c.Library().CompleteLink(s); err != nil {
+				return err
+			}
+			for now := range c.view.SharesOf(c.UserID()) {
+				if now.ID == s.ID {
+					changed = *now
+				}
+			}
+		}
 		return c.SendJSON(c.shareOf(&changed))
 	}
 	return state.Errorf(state.NotFound, "no such share")
@@ -185,7 +195,7 @@ func (c *call) shareOf(s *state.Share) Share {
 	told := Share{
 		ID: string(s.ID), Token: string(s.ID), Media: c.Library().LinkTitle(s), MediaID: string(s.Media), CreatedAt: api.WireTime(s.CreatedAt), ExpiresAt: api.WireTime(s.ExpiresAt),
 		Scope: string(s.Scope), Ref: s.Ref, Title: s.Title, Protected: s.Password != "", Downloads: s.Downloads, StartsAt: api.WireTime(s.StartsAt),
-		Used: s.Used, UsedAt: api.WireTime(s.UsedAt), Room: s.Room, Got: s.Got,
+		Used: s.Used, UsedAt: api.WireTime(s.UsedAt), Room: s.Room, Got: s.Got, LeftOut: len(library.LeftOut(c.view, s.AsGrant())),
 	}
 	for m := range c.view.LinkedItems(s) {
 		if told.Items++; s.Scope == "" {

@@ -20,26 +20,28 @@ var mayImport = map[string][]string{
 	"node":                  {"node/joining", "cluster/joincode", "node/ingest", "node/intros", "node/organizer", "node/cuesheet", "node/metadata", "node/lockout", "node/offline", "node/uploads", "node/library", "node/library/naming", "node/writeback", "node/folders", "httpapi/dlna", "httpapi/jellyfin", "node/ssdp", "blobs/inplace", "node/previews", "node/stream", "node/worker", "node/ffmpeg", "node/media", "node/certs", "cluster", "cluster/spill", "cluster/state", "cluster/raftlog", "cluster/schedule", "cluster/transport", "blobs", "blobs/disk", "blobs/upload", "blobs/replica", "httpapi", "httpapi/backup", "web", "cluster/cgroup", "blobs/files", "cluster/tracing"},
 	"node/cli":              {"node", "node/demo", "cluster/cgroup", "httpapi/cli", "httpapi/api", "blobs/files", "cluster/state"}, // httpapi/cli for what all commands share; the rest for temporary nodes
 	"node/library/sidecar":  {"node/media"},                                                                                        // for texts in old encodings
+	"node/library/catalog":  {"cluster/state", "blobs", "node/library/classify", "node/library/naming", "node/library/sidecar"},
+	"node/pipeline":         {"cluster/state"},
 	"node/library/naming":   {},
-	"node/library/classify": {"node/library/naming", "cluster/state", "blobs"},                                                                                                          // blobs only for Ref
-	"node/library":          {"cluster/state", "blobs", "blobs/files", "node/library/sidecar", "node/library/naming", "node/library/classify", "node/media"},                            // media for which subtitles are text; what a user may do, for all protocols: nothing of them
-	"node/filefilter":       {"node/library/classify"},                                                                                                                                  // what of a folder belongs into a library, for commands and nodes
-	"httpapi/dlna":          {"node/library", "node/library/sidecar", "node/library/naming", "cluster/state", "blobs"},                                                                  // it serves the bytes itself: televisions do not come to httpapi
-	"node/library/m3u":      {"node/library", "node/library/classify", "node/media", "cluster/state"},                                                                                   // the first of the ways to it
-	"node/ingest":           {"blobs", "cluster/state", "node/ffmpeg", "node/media", "node/sparse", "cluster/tracing", "node/library", "node/library/classify", "node/library/sidecar"}, // library and classify for what a folder tells, texts for .nfo files
+	"node/library/classify": {"node/library/naming", "cluster/state", "blobs"},                                                                                                                                  // blobs only for Ref
+	"node/library":          {"cluster/state", "blobs", "blobs/files", "node/library/sidecar", "node/library/naming", "node/library/classify", "node/media", "node/library/catalog"},                            // media for which subtitles are text; what a user may do, for all protocols: nothing of them
+	"node/filefilter":       {"node/library/classify"},                                                                                                                                                          // what of a folder belongs into a library, for commands and nodes
+	"httpapi/dlna":          {"node/library", "node/library/sidecar", "node/library/naming", "cluster/state", "blobs", "node/library/catalog"},                                                                  // it serves the bytes itself: televisions do not come to httpapi
+	"node/library/m3u":      {"node/library", "node/library/classify", "node/media", "cluster/state"},                                                                                                           // the first of the ways to it
+	"node/ingest":           {"blobs", "cluster/state", "node/ffmpeg", "node/media", "node/sparse", "cluster/tracing", "node/library", "node/library/classify", "node/library/sidecar", "node/library/catalog"}, // library and classify for what a folder tells, texts for .nfo files
 	"node/worker":           {"blobs", "cluster/state", "node/ffmpeg", "node/media", "node/sparse", "cluster/tracing"},
-	"node/organizer":        {"cluster/state", "node/library", "node/library/naming", "node/library/sidecar", "blobs"},
+	"node/organizer":        {"cluster/state", "node/library", "node/library/naming", "node/library/sidecar", "blobs", "node/library/catalog", "node/library/classify", "node/pipeline"},
 	"node/uploads":          {"blobs", "blobs/upload", "cluster/state"},
-	"node/cuesheet":         {"blobs", "cluster/state", "node/library", "node/library/sidecar", "node/media"}, // library for names of files, media for the tags in one
+	"node/cuesheet":         {"blobs", "cluster/state", "node/library", "node/library/sidecar", "node/media", "node/pipeline"}, // library for names of files, media for the tags in one
 	"node/folders":          {"blobs", "blobs/inplace", "cluster/state", "node/filefilter", "node/media"},
 	"node/joining":          {"cluster/joincode", "cluster/state", "cluster/transport", "cluster/raftlog", "httpapi/auth"},
 	"cluster/joincode":      {},
 	"node/lockout":          {"httpapi/auth"},
 	"node/offline":          {"cluster/state", "blobs", "blobs/files"},
 	"node/writeback":        {"cluster/state"},
-	"node/metadata":         {"blobs", "cluster/state", "node/library", "node/library/naming", "node/library/sidecar", "node/previews"},
-	"node/previews":         {"blobs", "cluster/state", "node/ffmpeg", "node/media", "node/library"}, // library for whose picture a file beside them is
-	"node/intros":           {"blobs", "cluster/state", "node/ffmpeg", "node/media", "node/library", "node/library/naming", "node/previews"},
+	"node/metadata":         {"blobs", "cluster/state", "node/library", "node/library/naming", "node/library/sidecar", "node/previews", "node/library/catalog", "node/pipeline"},
+	"node/previews":         {"blobs", "cluster/state", "node/ffmpeg", "node/media", "node/library", "node/pipeline"}, // library for whose picture a file beside them is
+	"node/intros":           {"blobs", "cluster/state", "node/ffmpeg", "node/media", "node/library", "node/library/naming", "node/previews", "node/library/catalog", "node/pipeline"},
 	"node/stream":           {"blobs", "cluster/state", "node/ffmpeg", "node/media", "node/mpegts", "node/sparse", "blobs/files", "cluster/tracing"},
 	"node/mpegts":           {},             // a form of files
 	"node/ssdp":             {},             // a way to be found in a network
@@ -48,7 +50,7 @@ var mayImport = map[string][]string{
 	"node/ffmpeg":           {"node/media", "cluster/cgroup", "node/sandbox"},
 	"node/media":            {}, // what is in a file, for whoever has its bytes
 	"node/nodetest":         {"node", "httpapi", "cluster", "cluster/state", "cluster/transport", "node/ffmpeg/ffmpegtest", "node/folders", "blobs/inplace", "node/ports", "node/nodetest/logfile", "node/nodetest/poll", "node/nodetest/ramdir", "node/nodetest/simnet"},
-	"httpapi":               {"httpapi/api", "cluster/joincode", "blobs/files", "httpapi/auth", "httpapi/openapi", "cluster/state", "blobs", "blobs/upload", "web", "cluster/tracing", "node/library", "node/library/m3u", "httpapi/podcast", "node/library/sidecar", "node/library/naming", "httpapi/endpoint", "httpapi/accounts", "httpapi/jobs", "httpapi/nodes", "httpapi/links", "httpapi/subsonic", "httpapi/jellyfin", "httpapi/dav", "httpapi/s3", "node/organizer", "node/uploads", "node/lockout", "node/writeback"}, // node/ for programs that have no node; web for texts that go packed and the page of a link
+	"httpapi":               {"httpapi/api", "cluster/joincode", "blobs/files", "httpapi/auth", "httpapi/openapi", "cluster/state", "blobs", "blobs/upload", "web", "cluster/tracing", "node/library", "node/library/m3u", "httpapi/podcast", "node/library/sidecar", "node/library/naming", "httpapi/endpoint", "httpapi/accounts", "httpapi/jobs", "httpapi/nodes", "httpapi/links", "httpapi/subsonic", "httpapi/jellyfin", "httpapi/dav", "httpapi/s3", "node/organizer", "node/uploads", "node/lockout", "node/writeback", "node/library/catalog"}, // node/ for programs that have no node; web for texts that go packed and the page of a link
 	"httpapi/endpoint":      {"httpapi/api", "httpapi/auth", "httpapi/openapi", "node/library", "node/library/sidecar", "cluster/state", "blobs"},
 	"httpapi/accounts":      withRoutes(),
 	"httpapi/jobs":          withRoutes(),
@@ -56,8 +58,8 @@ var mayImport = map[string][]string{
 	"httpapi/dav":           withRoutes(),
 	"httpapi/s3":            withRoutes(),
 	"httpapi/subsonic":      withRoutes("node/media"), // for which subtitles are text
-	"httpapi/jellyfin":      withRoutes("node/media", "node/library/naming"),
-	"httpapi/links":         withRoutes("web"), // for the page of a link
+	"httpapi/jellyfin":      withRoutes("node/media", "node/library/naming", "node/library/catalog"),
+	"httpapi/links":         withRoutes("web", "node/library/catalog"), // for the page of a link
 	"httpapi/podcast":       withRoutes("httpapi/links"),
 	"httpapi/api":           {"cluster/state", "blobs", "blobs/files"}, // no server code: state for Limit and errors, blobs for Ref, files for names
 	"httpapi/auth":          {"cluster/state", "cluster/cgroup"},
@@ -118,7 +120,7 @@ var onlyIn = map[string][]string{
 	"github.com/coreos/go-oidc/v3/oidc":          {"httpapi/auth"},
 	"golang.org/x/oauth2":                        {"httpapi/auth"},
 	"github.com/coder/websocket":                 {"httpapi/jellyfin"},
-	"github.com/tidwall/btree":                   {"cluster/state"},
+	"github.com/tidwall/btree":                   {"cluster/state", "node/library/catalog"},
 	"github.com/caddyserver/certmagic":           {"node/certs"},
 	"github.com/alecthomas/kong":                 {"", "httpapi/cli", "node/cli"}, // main and the commands
 	"github.com/sabhiram/go-gitignore":           {"node/filefilter"},

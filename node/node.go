@@ -253,7 +253,7 @@ func (n *Node) openBlobs() error {
 		return err
 	}
 	n.files = inplace.New(folders.Private(n.cfg.Data))
-	n.pinned.titles.Now = n.cluster.Now
+
 	n.peers = &peers{state: n.state, cluster: n.cluster, link: n.link, self: n.id}
 	n.replica, err = replica.New(replica.Config{
 		Self: string(n.id), Copies: n.cfg.Copies, Ack: n.cfg.Ack, Local: n.chunks, Cache: n.files.Overlay(cache), Peers: n.peers, Logger: n.log,

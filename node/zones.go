@@ -10,7 +10,6 @@ import (
 	"malla/blobs/replica"
 	"malla/cluster/state"
 	"malla/node/library"
-	"malla/node/library/naming"
 )
 
 // zonePolicy returns the current rules for copying between zones.
@@ -88,8 +87,6 @@ func (n *Node) isNearby(blob blobs.Blob) bool {
 
 // pinnedBlobs caches the blobs of which users want a copy in this node's zone.
 type pinnedBlobs struct {
-	titles naming.Cache
-
 	mu      sync.Mutex // guards the fields below
 	version uint64     // see [state.View.PinnedChanged]
 	all     map[blobs.Ref]blobs.Blob
@@ -131,7 +128,7 @@ func (n *Node) findPinned(view *state.View) map[blobs.Ref]blobs.Blob {
 		if pin.Home != home {
 			continue
 		}
-		for m := range library.Reader(view, pin.User, &n.pinned.titles).PinnedFiles(pin) {
+		for m := range library.Reader(view, pin.User).PinnedFiles(pin) {
 			file := view.ParentOf(m).Content.Blob
 			if _, origins := view.Origins(file.Ref); slices.ContainsFunc(origins, isHere) {
 				file = blobs.Blob{}

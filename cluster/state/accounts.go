@@ -310,6 +310,14 @@ func (c GiveLibrary) apply(t *tx) (string, error) {
 		return "more", nil
 	}
 	dropSome(t, c.Limit, &folders, "name", c.From)
+	for _, old := range first(c.Limit, works.each(t.records, "owner", key(numberOf(c.From))), always[Work]) {
+		w := *old
+		w.Owner = c.To
+		works.put(t, &w)
+	}
+	for range works.each(t.records, "owner", key(numberOf(c.From))) {
+		return "more", nil
+	}
 	for _, old := range collect(sources.each(t.records, "owner", key(string(c.From)))) {
 		s := *old
 		s.Owner = c.To
@@ -324,7 +332,7 @@ func (c GiveLibrary) apply(t *tx) (string, error) {
 	for _, old := range first(c.Limit, shares.each(t.records, "owner", key(string(c.From))), always[Share]) { // links to more than one item
 		s := *old
 		s.Owner = c.To
-		if album, ok := ParseAlbumKey(s.Ref); ok && s.Scope == OneAlbum {
+		if album, ok := ParseAlbumKey(s.Ref); ok && s.Scope == OneAlbum && s.Album == nil {
 			album.Owner = c.To
 			s.Ref = album.String()
 		}
@@ -372,6 +380,10 @@ func (t *tx) eraseUserData(u *User, limit int, at time.Time) {
 	}
 	for _, x := range first(limit, trash.each(t.records, "owner", key(string(u.ID))), always[Trashed]) {
 		t.purge(x)
+	}
+	for _, w := range first(limit, works.each(t.records, "owner", key(numberOf(u.ID))), always[Work]) {
+		t.dropRatingsOf(w.ID)
+		works.drop(t, w)
 	}
 	dropSome(t, limit, &sidecars, "place", u.ID)
 	dropSome(t, limit, &folders, "name", u.ID)

@@ -17,8 +17,66 @@ const (
 // A VideoAge is the minimum age that a version of a video is rated for.
 type VideoAge struct {
 	ID       MediaID `json:"id"`
-	Modified uint64  `json:"modified"`      // of the version
-	Age      *int    `json:"age,omitempty"` // years; nil means unrated
+	Modified uint64  `json:"modified"`        // of the version
+	Age      *int    `json:"age,omitempty"`   // years; nil means unrated
+	Rated    *Rated  `json:"rated,omitempty"` // since CatalogLevel
+}
+
+// Rated holds what is needed, besides the present files, to keep a video from children whom it may not suit.
+type Rated struct {
+	// The ages that the .nfo files of the video, its season and its series last gave. Each still counts
+	// while there is no such file any more, as after a rename.
+	Own    int `json:"own,omitempty"`
+	Season int `json:"season,omitempty"`
+	Series int `json:"series,omitempty"`
+
+	// Private is a hash of the place in which the video was taken for a home video or an extra.
+	Private uint32 `json:"private,omitempty"`
+	// Problem says why the video is hidden from children, or has a higher age than its files say. It is
+	// safe to show to those who can see the video.
+	Problem string `json:"problem,omitempty"`
+}
+
+// AgeProblem returns [Rated.Problem].
+func (d *Derived) AgeProblem() string {
+	if d.Rated == nil {
+		return ""
+	}
+	return d.Rated.Problem
+}
+
+func (m *Media) ageProblemKey() string {
+	if m.AgeProblem() == "" {
+		return ""
+	}
+	return key(string(m.Owner), m.Name)
+}
+
+// AgeProblems yields the owner's videos that have an [Derived.AgeProblem], sorted by name.
+func (v *View) AgeProblems(owner UserID) func(yield func(*Media) bool) {
+	return media.each(v.records, "age problem", key(string(owner)))
+}
+
+// CountAgeProblems returns the number of videos with an [Derived.AgeProblem] in the household libraries, or 0
+// if no child has an age limit.
+func (v *View) CountAgeProblems() (n int) {
+	limited := false
+	for u := range v.Users() {
+		if limited = limited || u.MaxAge != nil && u.Goes.IsZero(); v.IsHousehold(u.ID) {
+			n += media.count(v.records, "age problems", key(string(u.ID)))
+		}
+	}
+	if !limited {
+		return 0
+	}
+	return n
+}
+
+func (m *Media) ageProblemOwner() string {
+	if m.AgeProblem() == "" {
+		return ""
+	}
+	return key(string(m.Owner))
 }
 
 // SetAges sets the minimum ages of videos. The proposer derives them, because versions may read
@@ -27,7 +85,12 @@ type SetAges struct {
 	Videos []VideoAge `json:"videos"`
 }
 
-func (SetAges) level() int { return AgeLevel }
+func (c SetAges) level() int {
+	if slices.ContainsFunc(c.Videos, func(one VideoAge) bool { return one.Rated != nil }) {
+		return CatalogLevel
+	}
+	return AgeLevel
+}
 
 func (c SetAges) apply(t *tx) (string, error) {
 	for _, one := range c.Videos {
@@ -36,7 +99,7 @@ func (c SetAges) apply(t *tx) (string, error) {
 			continue
 		}
 		m := *old
-		m.MinAge, m.Modified = one.Age, t.index
+		m.MinAge, m.Rated, m.Modified = one.Age, one.Rated, t.index
 		media.put(t, &m)
 	}
 	return "", nil
@@ -86,16 +149,11 @@ func (v *View) allowedByAge(user UserID, m *Media) bool {
 	return m.suits(maxAge) && slices.Contains(owners, m.Owner)
 }
 
-// itemsByAge returns the items of a query that are [View.allowedByAge], except those in the libraries
-// that it covers as a whole.
-func (v *View) itemsByAge(w Query, whole []UserID) (some []WithCursor[*Media]) {
-	owners, maxAge := v.LibrariesByAge(w.User)
-	fits := w.Fits
-	w.Fits = func(m *Media) bool { return m.suits(maxAge) && (fits == nil || fits(m)) }
-	for _, owner := range owners {
-		if owner != w.User && !slices.Contains(whole, owner) {
-			some = slices.AppendSeq(some, v.library(owner, w))
-		}
+// ownersByAge returns the owners of the libraries that a query covers only as far as [View.allowedByAge].
+func (v *View) ownersByAge(w Query) (owners []UserID, maxAge int) {
+	if w.Whose != Shared && w.Whose != All || w.Kind == "audio" {
+		return nil, 0
 	}
-	return some
+	owners, maxAge = v.LibrariesByAge(w.User)
+	return slices.DeleteFunc(owners, func(owner UserID) bool { return v.readsLibrary(w.User, owner) }), maxAge
 }

@@ -14,7 +14,7 @@ func TestAgeLimit(t *testing.T) {
 	st.ok(AddGrant{Grant{Owner: "u2", Scope: WholeLibrary, CreatedAt: now}})
 	rate := func(id MediaID, age int) SetAges {
 		m, _ := st.s.View().Media(id)
-		return SetAges{[]VideoAge{{id, m.Modified, &age}}}
+		return SetAges{[]VideoAge{{ID: id, Modified: m.Modified, Age: &age}}}
 	}
 	add := func(id string, owner UserID, guest bool) {
 		film := song(id, id+".mp4", id)
@@ -92,7 +92,7 @@ func TestAgeLimitOpensOnlySuitableFamilyVideos(t *testing.T) {
 	st.ok(AddGrant{Grant{Owner: "u1", Scope: WholeLibrary, House: true}})
 	for _, id := range []MediaID{"clip", "red"} {
 		m, _ := st.s.View().Media(id)
-		st.ok(SetAges{[]VideoAge{{id, m.Modified, new(12)}}})
+		st.ok(SetAges{[]VideoAge{{ID: id, Modified: m.Modified, Age: new(12)}}})
 	}
 	after := func(cmd Command, items string) {
 		t.Helper()

@@ -3,12 +3,13 @@ package state
 import (
 	"cmp"
 	"encoding/base64"
+	"iter"
 	"slices"
 	"strings"
 	"time"
 )
 
-// An AlbumKey identifies an album: the songs of one owner that have the same [Folded] album title
+// An AlbumKey says which songs form an album at present: the songs of one owner that have the same [Folded] album title
 // and album artist. A key with an empty Album identifies the artist. If a library has several
 // albums with the same title and artist, all but the first have their edition appended to the
 // title.
@@ -47,6 +48,12 @@ func (s Song) key(owner UserID) AlbumKey {
 		k.Album += editionMark + albumKeyPart(s.edition)
 	}
 	return k
+}
+
+// Title returns the folded title of the album, without its edition.
+func (k AlbumKey) Title() string {
+	title, _, _ := strings.Cut(k.Album, editionMark)
+	return title
 }
 
 // ArtistKey returns the key of the album's artist.
@@ -89,6 +96,7 @@ func ParseAlbumKey(text string) (AlbumKey, bool) {
 
 // An Album summarizes the songs of an album or an artist.
 type Album struct {
+	ID       string // see [View.AlbumID]
 	Key      AlbumKey
 	Title    string
 	Artist   string
@@ -103,11 +111,13 @@ type Album struct {
 
 // Songs yields the songs of an album by disc and track. For an artist it yields their songs album
 // by album, followed by those of albums made with other artists. A file that is in two folders is
-// yielded once.
-func (v *View) Songs(k AlbumKey) func(yield func(*Media) bool) {
+// yielded once, and conversions are left out: see [View.MainVersion].
+func (v *View) Songs(k AlbumKey) func(yield func(*Media) bool) { return withoutDuplicates(v.songs(k)) }
+
+func withoutDuplicates(songs iter.Seq[*Media]) iter.Seq[*Media] {
 	return func(yield func(*Media) bool) {
 		var last *Media
-		for m := range v.songs(k) {
+		for m := range songs {
 			if !m.isDuplicateOf(last) && !yield(m) {
 				return
 			}
@@ -124,7 +134,14 @@ func (m *Media) isDuplicateOf(last *Media) bool {
 }
 
 // songs is like Songs, but includes duplicates.
-func (v *View) songs(k AlbumKey) func(yield func(*Media) bool) {
+func (v *View) songs(k AlbumKey) iter.Seq[*Media] {
+	return func(yield func(*Media) bool) {
+		v.songsAndVersions(k)(func(m *Media) bool { return v.MainVersion(m) != m || yield(m) })
+	}
+}
+
+// songsAndVersions is like songs, but includes conversions.
+func (v *View) songsAndVersions(k AlbumKey) iter.Seq[*Media] {
 	return func(yield func(*Media) bool) {
 		for _, by := range v.withCollaborations(k) {
 			for m := range media.each(v.records, string(ByArtist), by.prefix()) {
@@ -139,11 +156,10 @@ func (v *View) songs(k AlbumKey) func(yield func(*Media) bool) {
 // Editions yields the songs of all albums with the same title and artist as k.
 func (v *View) Editions(k AlbumKey) func(yield func(*Media) bool) {
 	return func(yield func(*Media) bool) {
-		title, _, _ := strings.Cut(k.Album, editionMark)
-		of := key(string(k.Owner), k.Artist) + title
+		of := key(string(k.Owner), k.Artist) + k.Title()
 		for _, prefix := range []string{of + "\x00", of + editionMark} {
 			for m := range media.each(v.records, string(ByArtist), prefix) {
-				if !yield(m) {
+				if v.MainVersion(m) == m && !yield(m) {
 					return
 				}
 			}
@@ -191,13 +207,24 @@ func (v *View) Album(k AlbumKey) (Album, bool) { return v.AlbumFor(k.Owner, k) }
 // AlbumFor is like Album, but returns the summary as user sees it. The user must be allowed to read
 // the album.
 func (v *View) AlbumFor(user UserID, k AlbumKey) (Album, bool) {
-	if user != k.Owner || v.albums == nil {
+	a, ok := v.cachedSummary(user, k)
+	if ok {
+		a.ID = v.AlbumID(k)
+	}
+	return a, ok
+}
+
+func (v *View) cachedSummary(user UserID, k AlbumKey) (Album, bool) {
+	if !v.readsLibrary(user, k.Owner) {
 		return v.summarize(user, k)
+	}
+	if v.albums == nil {
+		return v.summarize(k.Owner, k)
 	}
 	if known, ok := v.albums.Load(k); ok {
 		return *known.(*Album), true
 	}
-	a, ok := v.summarize(user, k)
+	a, ok := v.summarize(k.Owner, k)
 	if ok {
 		v.albums.Store(k, &a)
 	}
@@ -207,8 +234,7 @@ func (v *View) AlbumFor(user UserID, k AlbumKey) (Album, bool) {
 func (v *View) summarize(user UserID, k AlbumKey) (Album, bool) {
 	a := Album{Key: k}
 	var newest, last *Media
-	some := k.Album == "" && user != k.Owner && !v.mayRead(user, k.Owner, OneAlbum, k.String()) // only some of the artist's songs are visible
-	var album AlbumKey                                                                          // of the previous song
+	var album AlbumKey // of the previous song
 	for m := range v.songs(k) {
 		if k.Album == "" {
 			before := album
@@ -216,7 +242,7 @@ func (v *View) summarize(user UserID, k AlbumKey) (Album, bool) {
 				a.Albums++
 			}
 		}
-		if (m.Guest || some) && !v.MayRead(user, m) {
+		if !v.MayRead(user, m) {
 			continue
 		}
 		if a.Count == 0 {

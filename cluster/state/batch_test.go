@@ -207,7 +207,7 @@ func BenchmarkApplyBatch(b *testing.B) {
 	s := New()
 	r := s.View().records.next()
 	levelRecords.put(&tx{records: r}, &levelRecord{batchLevel})
-	s.publish(r, 0)
+	s.publish(r, 0, nil)
 	data, _ := Encode("", AddUser{ID: "u1", Name: "ana", Password: "phc"})
 	s.Apply(1, data)
 	index, n := uint64(1), 0

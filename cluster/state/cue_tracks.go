@@ -303,6 +303,7 @@ func (c CutMedia) apply(t *tx) (string, error) {
 // putCueTrack creates or updates a cue track.
 func (t *tx) putCueTrack(whole *Media, content Content, number int, s CueSheetTrack) {
 	m := &Media{ID: cueTrackID(whole.ID, number), CreatedAt: whole.CreatedAt, Created: t.index}
+	m.Listing.Work = whole.Listing.Work
 	there, trashed := media.get(t.records, "id", key(string(m.ID))), trash.get(t.records, "id", key(string(m.ID)))
 	switch {
 	case there != nil:

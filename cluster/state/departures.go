@@ -1,12 +1,18 @@
 package state
 
+import "strings"
+
 // A Departure says where a file or folder was before it was removed, moved or renamed, or became
-// something else: a file of another type, or a folder of another kind. Records
+// something else: a file of another type, a song on another album, or a folder of another kind. Records
 // only say where things are now, but data that is derived from the old place must change too.
 type Departure struct {
-	Owner  UserID
-	Folder FolderID // that contained it, and may be gone; empty if it was in none
-	Kind   string   // of the file's content; empty for a folder
+	Owner    UserID
+	Folder   FolderID // that contained it, and may be gone; empty if it was in none
+	Kind     string   // of the file's content; empty for a folder
+	File     MediaID  // empty for a folder
+	Name     string   // of the file in that folder
+	Album    AlbumKey // of a song
+	Original MediaID  // see [Derived]
 }
 
 // keepDepartures is how many of the latest departures a node keeps at least. It keeps at most twice
@@ -28,10 +34,7 @@ type departureEntry struct {
 }
 
 func (l *departureLog) add(d Departure, index uint64) {
-	if l.recent != nil && l.recent.Departure == d { // the files of a folder often leave together
-		l.recent = &departureEntry{l.recent.Departure, index, l.recent.next}
-		return
-	}
+
 	if l.length == keepDepartures {
 		if l.older != nil {
 			l.lostUpTo = l.older.index
@@ -42,12 +45,12 @@ func (l *departureLog) add(d Departure, index uint64) {
 	l.length++
 }
 
-// DeparturesSince returns the departures of all users after a log index, newest first. Equal ones
-// may be merged. ok is false if this node does not know all of them, because there were too many or it
-// has restored a snapshot since, and always for index 0. The caller must then check everything.
-func (v *View) DeparturesSince(index uint64) (all []Departure, ok bool) {
+// departuresSince returns the departures of all users after a log index, newest first. ok is false if
+// this node does not know all of them, because there were too many or it has restored a snapshot since,
+// and always for index 0. The caller must then check everything.
+func (v *View) departuresSince(index uint64) (all []Departure, ok bool) {
 	l := v.records.departures
-	if index == 0 || index < l.lostUpTo {
+	if index == 0 || index < l.lostUpTo || index > v.index {
 		return nil, false
 	}
 	for _, e := range []*departureEntry{l.recent, l.older} {
@@ -61,13 +64,22 @@ func (v *View) DeparturesSince(index uint64) (all []Departure, ok bool) {
 // departure returns where m was, and whether it is no longer there in its next version, which is nil
 // if m was removed.
 func (m *Media) departure(next *Media) (Departure, bool) {
-	was := m.whereabouts()
-	return was, next == nil || next.whereabouts() != was || next.FileName() != m.FileName() || next.Content.Type != m.Content.Type
+	if next != nil && next.Owner == m.Owner && next.Folder == m.Folder && next.FileName() == m.FileName() &&
+		next.Content.Kind == m.Content.Kind && next.Content.Type == m.Content.Type && next.albumPrefix() == m.albumPrefix() {
+		return Departure{}, false
+	}
+	// The clones keep the log from holding on to all strings of the record.
+	d := Departure{Owner: m.Owner, Folder: m.Folder, Kind: m.Content.Kind, Original: m.Original}
+	d.File, d.Name = MediaID(strings.Clone(string(m.ID))), strings.Clone(m.FileName())
+	if m.Content.Kind == "audio" {
+		k := m.StoredAlbumKey()
+		d.Album = AlbumKey{k.Owner, strings.Clone(k.Artist), strings.Clone(k.Album)}
+	}
+	return d, true
 }
 
-func (m *Media) whereabouts() Departure {
-	return Departure{Owner: m.Owner, Folder: m.Folder, Kind: m.Content.Kind}
-}
+// albumPrefix returns the part of a song's sort key that names its album.
+func (m *Media) albumPrefix() string { return m.albumSortKey[:max(0, len(m.albumSortKey)-2*8)] }
 
 // departure is like [Media.departure].
 func (f *Folder) departure(next *Folder) (Departure, bool) {

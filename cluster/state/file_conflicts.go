@@ -90,6 +90,7 @@ func (t *tx) addAt(c AddMedia, m *Media) (string, error) {
 		before, stored = t.bytesFreed(there, c), safe && same && !there.storedInMesh()
 		m.ID, m.Name, m.Created, m.From, m.Marks = there.ID, there.Name, there.Created, there.From, cmp.Or(m.Marks, there.Marks)
 		m.Cut = there.Cut
+		m.keepDerived(there)
 		if same || tableOf(there) == tableOf(m) {
 			m.Edited, m.Guessed = there.Edited, cmp.Or(m.Guessed, there.Guessed)
 		}
@@ -98,8 +99,7 @@ func (t *tx) addAt(c AddMedia, m *Media) (string, error) {
 		}
 	}
 	if same {
-		m.Content, m.Looks, m.Intro, m.CreatedAt = there.Content, there.Looks, there.Intro, there.CreatedAt
-		m.MinAge, m.Parsed, m.Recording = there.MinAge, there.Parsed, cmp.Or(m.Recording, there.Recording)
+		m.Content, m.CreatedAt, m.Recording = there.Content, there.CreatedAt, cmp.Or(m.Recording, there.Recording)
 		t.mergeOrigins(m, there)
 	}
 	if from := t.movedFrom(c, m); from != nil {

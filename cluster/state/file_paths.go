@@ -18,13 +18,29 @@ const Sidecar = "file"
 var sidecars = table[Media]{name: "beside", indexes: map[string]index[Media]{
 	"id":       {true, func(m *Media) string { return key(string(m.ID)) }},
 	"place":    {true, (*Media).placeKey},
+	"caseless": {false, (*Media).caselessKey},
 	"modified": {false, func(m *Media) string { return key(string(m.Owner), m.Modified) }},
 	"blob":     {false, func(m *Media) string { return key(m.Content.Blob.Ref) }},
 	"source":   {false, (*Media).sourceKey},
 }, sums: map[string]func(*Media) (string, int64){
 	"bytes": (*Media).quotaUsage,
-}, keyPrefixes: map[string]func(*Media) keyStart{"place": (*Media).placeKeyPrefix}, blobsOf: (*Media).referencedBlobs,
-	departure: (*Media).departure}
+}, keyPrefixes: map[string]func(*Media) keyStart{"place": (*Media).placeKeyPrefix, "caseless": (*Media).placeKeyPrefix},
+	blobsOf: (*Media).referencedBlobs, departure: (*Media).departure}
+
+// Caseless returns the form of a file name in which it equals those that differ only in case, or in how
+// their accents are written.
+func Caseless(name string) string { return strings.ToLower(nfcName(name)) }
+
+func (m *Media) caselessKey() string {
+	return key(string(m.Owner), string(m.Folder), Caseless(m.FileName()))
+}
+
+func (m *Media) videoKey() string {
+	if m.Content.Kind != "video" {
+		return ""
+	}
+	return m.caselessKey()
+}
 
 // FileName returns the name of the file in its folder.
 func (m *Media) FileName() string { return cmp.Or(m.File, m.Name) }
@@ -114,6 +130,16 @@ func (v *View) SidecarNamed(owner UserID, id FolderID, name string) (Media, bool
 // SidecarsWithPrefix yields the sidecar files in a folder whose names start with begin.
 func (v *View) SidecarsWithPrefix(owner UserID, id FolderID, begin string) func(yield func(*Media) bool) {
 	return sidecars.each(v.records, "place", strings.TrimSuffix(placeKey(owner, id, begin), "\x00"))
+}
+
+// SidecarsLike is like SidecarsWithPrefix, but ignores case. begin must be [Caseless].
+func (v *View) SidecarsLike(owner UserID, id FolderID, begin string) func(yield func(*Media) bool) {
+	return sidecars.each(v.records, "caseless", key(string(owner), string(id))+begin)
+}
+
+// VideosLike is like SidecarsLike for videos.
+func (v *View) VideosLike(owner UserID, id FolderID, begin string) func(yield func(*Media) bool) {
+	return media.each(v.records, "video", key(string(owner), string(id))+begin)
 }
 
 // SidecarsIn yields the sidecar files in a folder, sorted by name.

@@ -50,9 +50,7 @@ func (m *Media) intern() {
 	if m.Within != nil && m.Within.File != nil {
 		m.Within.File.intern()
 	}
-	for i := range m.Looks.Parts {
-		intern(&m.Looks.Parts[i])
-	}
+	m.Derived.intern()
 }
 
 func (x *Trashed) intern() { x.Media.intern() }
@@ -103,6 +101,9 @@ func (m *Media) prepareSearch(*records) {
 	m.searchText = Folded(strings.Join(lines, "\n"))
 	m.setSortKeys(tags)
 }
+
+// SearchText returns the item's name and tags, [Folded].
+func (m *Media) SearchText() string { return m.searchText }
 
 // Matches reports whether the item's name and tags contain all the words, which must be [Folded].
 func (m *Media) Matches(words []string) bool {

@@ -14,11 +14,11 @@ type Intro struct {
 }
 
 // Fingerprint returns the item's audio fingerprint, or the zero Blob if it has none.
-func (m *Media) Fingerprint() blobs.Blob {
-	if m.Intro == nil {
+func (d *Derived) Fingerprint() blobs.Blob {
+	if d.Intro == nil {
 		return blobs.Blob{}
 	}
-	return m.Intro.Fingerprint
+	return d.Intro.Fingerprint
 }
 
 // DetectsIntros reports whether nodes should search episodes for intros.
@@ -73,13 +73,4 @@ func (c SetIntro) apply(t *tx) (string, error) {
 	m.Intro = &c.Intro
 	media.put(t, &m)
 	return string(m.ID), nil
-}
-
-// introOf returns the intro of an existing item with the same content. There is none before
-// [IntroLevel].
-func (t *tx) introOf(blob blobs.Ref) *Intro {
-	if same := media.get(t.records, "blob", key(blob)); same != nil {
-		return same.Intro
-	}
-	return nil
 }

@@ -67,7 +67,7 @@ func TestNoNodeGoesBackBehindTheMesh(t *testing.T) {
 	st := begin(t)
 	t2 := &tx{records: st.s.View().records.next(), index: st.index}
 	levelRecords.put(t2, &levelRecord{Level + 1})
-	st.s.publish(t2.records, st.index)
+	st.s.publish(t2.records, st.index, nil)
 	st.refused(RegisterNode{ID: "n3", Name: "node3", Version: "v8", Level: Level, At: now}, Conflict)
 	st.refused(RegisterNode{ID: "n1", Name: "node1", Version: "v8", At: now}, Conflict)
 	st.ok(RegisterNode{ID: "n3", Name: "node3", Version: "v9", Level: Level + 1, At: now})

@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"time"
 )
 
 // An Order is a sort order for which the state has an index of each library.
@@ -31,12 +32,14 @@ const (
 type Query struct {
 	User     UserID
 	Whose    Whose
+	Kind     string // audio or video; empty means both
 	By       Order
 	Backward bool
 	After    string // cursor to start after; empty means the beginning
 	Until    string // last cursor to include; empty means the end
 
-	Fits func(*Media) bool // filter; nil matches all
+	Fits  func(*Media) bool // filter; nil matches all
+	Since time.Time         // for ByAge and Backward: end at the first item that is older
 }
 
 // minItemsPerPart is the minimum number of items per part when a query is split for parallel execution.
@@ -99,7 +102,7 @@ func cursorOf(k string) string {
 // exactly one library.
 func (v *View) Skip(w Query, n int) (rest Query, passed int) {
 	owners := v.libraries(w)
-	if len(owners) != 1 || w.Until != "" || len(v.sharedItems(w)) > 0 {
+	if len(owners) != 1 || w.Until != "" || w.Kind != "" || !v.onlyWholeLibraries(w) {
 		return w, 0
 	}
 	from, end := w.span(owners[0])
@@ -144,13 +147,37 @@ func (v *View) skipItems(by Order, from, end string, n int) (last string, passed
 // Count returns the number of items of a kind in the libraries of a query. known is false if the
 // query includes individually shared items.
 func (v *View) Count(w Query, kind string) (n int, known bool) {
-	if len(v.sharedItems(w)) > 0 {
+	if !v.onlyWholeLibraries(w) {
 		return 0, false
 	}
 	for _, owner := range v.libraries(w) {
 		n += v.CountMedia(owner, kind)
 	}
 	return n, true
+}
+
+func (v *View) onlyWholeLibraries(w Query) bool {
+	byAge, _ := v.ownersByAge(w)
+	return len(byAge) == 0 && len(v.sharedItems(w)) == 0
+}
+
+// A Reach says which items a user may read, in a form that suits an index.
+type Reach struct {
+	Libraries []UserID // whose libraries they may read as a whole
+	ByAge     []UserID // in whose libraries they may read the videos for MaxAge or less, except those of guests
+	MaxAge    int
+	Items     []*Media // the others, which are shared individually
+}
+
+// Reach returns what a query covers. It uses User, Whose and Kind.
+func (v *View) Reach(w Query) Reach {
+	w = Query{User: w.User, Whose: w.Whose, Kind: w.Kind, By: ByName}
+	r := Reach{Libraries: v.libraries(w)}
+	r.ByAge, r.MaxAge = v.ownersByAge(w)
+	for _, x := range v.sharedItems(w) {
+		r.Items = append(r.Items, x.Thing)
+	}
+	return r
 }
 
 // A WithCursor is a value with its cursor: its position in a sort order across all libraries.
@@ -165,10 +192,21 @@ func (v *View) Query(w Query) iter.Seq[WithCursor[*Media]] {
 	for _, owner := range v.libraries(w) {
 		streams = append(streams, v.library(owner, w))
 	}
+	return merge(w.Backward, append(streams, v.partialStreams(w)...))
+}
+
+// partialStreams returns the matching items outside the libraries that a query covers as a whole.
+func (v *View) partialStreams(w Query) (streams []iter.Seq[WithCursor[*Media]]) {
+	byAge, maxAge := v.ownersByAge(w)
+	for _, owner := range byAge {
+		suited := w
+		suited.Fits = func(m *Media) bool { return m.suits(maxAge) && w.fits(m) }
+		streams = append(streams, v.library(owner, suited))
+	}
 	if some := v.sharedItems(w); len(some) > 0 {
 		streams = append(streams, slices.Values(some))
 	}
-	return merge(w.Backward, streams)
+	return streams
 }
 
 // libraries returns the owners of the whole libraries that the query covers.
@@ -187,6 +225,12 @@ func (v *View) libraries(w Query) []UserID {
 	return owners
 }
 
+func (w Query) fits(m *Media) bool {
+	return (w.Kind == "" || m.Content.Kind == w.Kind) && (w.Fits == nil || w.Fits(m))
+}
+
+func (w Query) tooOld(m *Media) bool { return !w.Since.IsZero() && m.CreatedAt.Before(w.Since) }
+
 // beyond reports whether a cursor is past the end of the query.
 func (w Query) beyond(at string) bool {
 	return w.Until != "" && at != w.Until && (at > w.Until) != w.Backward
@@ -195,11 +239,11 @@ func (w Query) beyond(at string) bool {
 // library yields the matching items of one owner.
 func (v *View) library(owner UserID, w Query) iter.Seq[WithCursor[*Media]] {
 	prefix := key(string(owner))
-	way := indexRange[Media]{string(w.By), prefix, w.Fits}
+	way := indexRange[Media]{string(w.By), prefix, func(m *Media) bool { return w.fits(m) || w.tooOld(m) }}
 	return func(yield func(WithCursor[*Media]) bool) {
 		step := func(k string, m *Media) bool {
 			at := k[len(prefix):]
-			return !w.beyond(at) && yield(WithCursor[*Media]{at, m})
+			return !w.beyond(at) && !w.tooOld(m) && yield(WithCursor[*Media]{at, m})
 		}
 		if from, end := w.span(owner); w.Backward {
 			media.walkBack(v.records, way, end, step)
@@ -209,24 +253,25 @@ func (v *View) library(owner UserID, w Query) iter.Seq[WithCursor[*Media]] {
 	}
 }
 
-// sharedItems returns the matching items that are shared individually or allowed by age, in order.
+// sharedItems returns the matching items that are shared individually and not allowed by age, in order.
 func (v *View) sharedItems(w Query) []WithCursor[*Media] {
 	if w.Whose != Shared && w.Whose != All {
 		return nil
 	}
 	whole := v.libraries(w)
 	seen := map[MediaID]bool{}
-	some := v.itemsByAge(w, whole)
-	for _, x := range some {
-		seen[x.Thing.ID] = true
-	}
+	byAge, maxAge := v.ownersByAge(w)
+	var some []WithCursor[*Media]
 	for g := range v.GrantsTo(w.User) {
-		if slices.Contains(whole, g.Owner) {
+		if slices.Contains(whole, g.Owner) || g.Scope == OneAlbum && w.Kind == "video" {
 			continue
 		}
 		for m := range v.sharedItemsFor(w.User, g) {
-			at := m.Cursor(w.By)
-			if w.Fits != nil && !w.Fits(m) || seen[m.ID] || at == "" || w.beyond(at) || w.After != "" && (at == w.After || (at < w.After) != w.Backward) {
+			if !w.fits(m) || w.tooOld(m) || seen[m.ID] || m.suits(maxAge) && slices.Contains(byAge, m.Owner) {
+				continue
+			}
+			at := m.StoredCursor(w.By)
+			if at == "" || w.beyond(at) || w.After != "" && (at == w.After || (at < w.After) != w.Backward) {
 				continue
 			}
 			seen[m.ID] = true
@@ -244,7 +289,8 @@ func (v *View) sharedItems(w Query) []WithCursor[*Media] {
 // playlist, or by age, sorted by name. It omits libraries that are shared as a whole. Cue tracks are replaced
 // by their parent file if that is shared, and omitted otherwise.
 func (v *View) SharedIndividually(user UserID) (all []WithCursor[*Media]) {
-	for _, x := range v.sharedItems(Query{User: user, Whose: Shared, By: ByName}) {
+	w := Query{User: user, Whose: Shared, By: ByName}
+	for x := range merge(false, v.partialStreams(w)) {
 		whole := v.ParentOf(x.Thing)
 		there := func(other WithCursor[*Media]) bool { return other.Thing.ID == whole.ID }
 		if v.MayRead(user, whole) && (whole == x.Thing || !slices.ContainsFunc(all, there)) {
@@ -262,9 +308,17 @@ func (m *Media) Cursor(by Order) string {
 	}
 	x := *m
 	x.setSortKeys(x.Tags())
-	at := media.indexes[string(by)].key(&x)
+	return x.StoredCursor(by)
+}
+
+// StoredCursor is like Cursor for an unchanged record of the state, and much faster.
+func (m *Media) StoredCursor(by Order) string {
+	if m.HasCueTracks() {
+		return ""
+	}
+	at := media.indexes[string(by)].key(m)
 	if m.ID != "" {
-		at = media.keyIn(string(by), &x)
+		at = media.keyIn(string(by), m)
 	}
 	return strings.TrimPrefix(at, key(string(m.Owner)))
 }
@@ -293,8 +347,8 @@ func (v *View) Albums(w Query, artists bool) iter.Seq[WithCursor[AlbumKey]] {
 	var some []WithCursor[AlbumKey]
 	if w.Whose == Shared || w.Whose == All {
 		for g := range v.GrantsTo(w.User) {
-			k, ok := ParseAlbumKey(g.Ref)
-			if !ok || g.Scope != OneAlbum || slices.Contains(whole, g.Owner) || k.Owner != g.Owner {
+			k, ok := v.SharedAlbumKey(g)
+			if !ok || slices.Contains(whole, g.Owner) {
 				continue
 			}
 			keys := []AlbumKey{k}
@@ -375,9 +429,19 @@ func (v *View) albumsByTitle(owner UserID, after string) iter.Seq[AlbumKey] {
 	}
 }
 
+// SharedAlbums returns the albums that are shared with user as such, and not through a whole library.
+func (v *View) SharedAlbums(user UserID) (all []AlbumKey) {
+	for g := range v.GrantsTo(user) {
+		if k, ok := v.SharedAlbumKey(g); ok && !v.readsLibrary(user, g.Owner) && !slices.Contains(all, k) {
+			all = append(all, k)
+		}
+	}
+	return all
+}
+
 // FindAlbums yields the albums in a query that have a song for which fits is true.
 func (v *View) FindAlbums(w Query, fits func(*Media) bool) iter.Seq[AlbumKey] {
-	w.By, w.Fits = ByArtist, fits
+	w.By, w.Kind, w.Fits = ByArtist, "audio", fits
 	return func(yield func(AlbumKey) bool) {
 		seen := map[AlbumKey]bool{} // songs of different libraries are interleaved
 		for x := range v.Query(w) {
@@ -392,15 +456,23 @@ func (v *View) FindAlbums(w Query, fits func(*Media) bool) iter.Seq[AlbumKey] {
 	}
 }
 
-// merge merges sorted sequences into one.
+// merge merges sequences that are sorted by cursor into one.
 func merge[T any](backward bool, streams []iter.Seq[WithCursor[T]]) iter.Seq[WithCursor[T]] {
+	if backward {
+		return Merge(func(a, b WithCursor[T]) int { return cmp.Compare(b.At, a.At) }, streams)
+	}
+	return Merge(func(a, b WithCursor[T]) int { return cmp.Compare(a.At, b.At) }, streams)
+}
+
+// Merge merges sorted sequences into one. Of equal values, that of the earlier sequence comes first.
+func Merge[T any](compare func(a, b T) int, streams []iter.Seq[T]) iter.Seq[T] {
 	if len(streams) == 1 {
 		return streams[0]
 	}
-	return func(yield func(WithCursor[T]) bool) {
+	return func(yield func(T) bool) {
 		type head struct {
-			WithCursor[T]
-			next func() (WithCursor[T], bool)
+			value T
+			next  func() (T, bool)
 		}
 		var heads []head
 		for _, s := range streams {
@@ -413,15 +485,15 @@ func merge[T any](backward bool, streams []iter.Seq[WithCursor[T]]) iter.Seq[Wit
 		for len(heads) > 0 {
 			best := 0
 			for i := range heads {
-				if before := heads[i].At < heads[best].At; heads[i].At != heads[best].At && before != backward {
+				if compare(heads[i].value, heads[best].value) < 0 {
 					best = i
 				}
 			}
-			if !yield(heads[best].WithCursor) {
+			if !yield(heads[best].value) {
 				return
 			}
 			if next, ok := heads[best].next(); ok {
-				heads[best].WithCursor = next
+				heads[best].value = next
 			} else {
 				heads = slices.Delete(heads, best, best+1)
 			}

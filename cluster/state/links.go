@@ -74,7 +74,7 @@ type OpenLink struct {
 	Share Share `json:"share"`
 }
 
-func (OpenLink) level() int { return LinkLevel }
+func (c OpenLink) level() int { return albumListLevel(c.Share.Album, LinkLevel) }
 
 func (c OpenLink) apply(t *tx) (string, error) {
 	s := c.Share
@@ -111,6 +111,9 @@ func (c OpenLink) apply(t *tx) (string, error) {
 	}
 	if err != nil {
 		return "", err
+	}
+	if s.Album != nil {
+		s.Album = t.withSongs(nil, *s.Album)
 	}
 	s.Used, s.UsedAt, s.Visits, s.Got, s.Coming = 0, time.Time{}, nil, 0, nil
 	shares.put(t, &s)
@@ -267,7 +270,7 @@ func (v *View) LinkedItems(s *Share) iter.Seq[*Media] {
 	case "":
 		return v.GrantedItems(&Grant{Owner: s.Owner, Scope: OneItem, Ref: string(s.Media)})
 	case OneAlbum, OnePlaylist:
-		return v.GrantedItems(&Grant{Owner: s.Owner, Scope: s.Scope, Ref: s.Ref})
+		return v.GrantedItems(s.AsGrant())
 	}
 	return func(yield func(*Media) bool) {
 		for _, id := range s.Items {
@@ -291,7 +294,7 @@ func (v *View) LinkedItem(s *Share, id MediaID) (Media, bool) {
 	case SomeItems:
 		opens = slices.Contains(s.Items, id)
 	case OneAlbum, OnePlaylist:
-		opens = v.covers(&Grant{Owner: s.Owner, Scope: s.Scope, Ref: s.Ref}, m)
+		opens = v.covers(s.AsGrant(), m)
 	}
 	if !opens {
 		return Media{}, false

@@ -91,12 +91,7 @@ func (c DropMade) apply(t *tx) (string, error) {
 		if ref == m.Content.Index.Ref {
 			m.Content.Index = blobs.Blob{}
 		}
-		if ref == m.Looks.Pack.Ref {
-			m.Looks = Previews{}
-		}
-		if ref == m.Fingerprint().Ref {
-			m.Intro = nil
-		}
+		m.forget(ref)
 	}
 	m.Modified = t.index
 	media.put(t, &m)

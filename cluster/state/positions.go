@@ -19,8 +19,9 @@ type Position struct {
 }
 
 var positions = table[Position]{name: "positions", indexes: map[string]index[Position]{
-	"id":    {true, func(p *Position) string { return key(string(p.User), string(p.Media)) }},
-	"media": {false, func(p *Position) string { return key(string(p.Media)) }},
+	"id":     {true, func(p *Position) string { return key(string(p.User), string(p.Media)) }},
+	"media":  {false, func(p *Position) string { return key(string(p.Media)) }},
+	"latest": {false, func(p *Position) string { return key(numberOf(p.User), uint64(p.At.UnixNano())) }},
 	"begun": {false, func(p *Position) string {
 		if p.Seconds == 0 {
 			return ""
@@ -94,6 +95,11 @@ func (v *View) Position(user UserID, id MediaID) (Position, bool) {
 // Positions yields all playback positions of a user.
 func (v *View) Positions(user UserID) func(yield func(*Position) bool) {
 	return withoutEmpty(positions.each(v.records, "id", key(string(user))), (*Position).isEmpty)
+}
+
+// LatestPositions is like Positions, but yields the most recent first.
+func (v *View) LatestPositions(user UserID) func(yield func(*Position) bool) {
+	return withoutEmpty(positions.eachBackward(v.records, "latest", key(numberOf(user))), (*Position).isEmpty)
 }
 
 // InProgress yields the positions of the items that the user has started but not finished, most recent

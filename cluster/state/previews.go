@@ -82,12 +82,3 @@ func (c SetLooks) apply(t *tx) (string, error) {
 	}
 	return string(c.ID), nil
 }
-
-// previewsOf returns the previews of an existing item with the same content. There are none before
-// format level 4.
-func (t *tx) previewsOf(blob blobs.Ref) Previews {
-	if same := media.get(t.records, "blob", key(blob)); same != nil {
-		return same.Looks
-	}
-	return Previews{}
-}

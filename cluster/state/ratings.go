@@ -11,7 +11,7 @@ import (
 // "taste".
 type Rating struct {
 	User        UserID    `json:"user"`
-	Of          string    `json:"of"` // item ID, or [AlbumKey.String]
+	Of          string    `json:"of"` // item ID, or [View.AlbumID]
 	FavouriteAt time.Time `json:"favourite_at,omitzero"`
 	Rating      int       `json:"rating,omitempty"` // 1 to 100; 0 if unrated
 	Plays       int       `json:"plays,omitempty"`
@@ -106,7 +106,7 @@ func (c SetTaste) apply(t *tx) (string, error) {
 	if users.get(t.records, "id", key(string(c.User))) == nil {
 		return "", Errorf(NotFound, "no such user")
 	}
-	if media.get(t.records, "id", key(c.Of)) == nil && !t.hasSongs(c.Of, "") {
+	if media.get(t.records, "id", key(c.Of)) == nil && t.workWithID(c.Of) == nil && !t.hasSongs(c.Of, "") {
 		return "", Errorf(NotFound, "there is no such file, album or artist")
 	}
 	x := t.ratingOf(c.User, c.Of)
@@ -193,7 +193,7 @@ func (t *tx) hasSongs(of string, beside MediaID) bool {
 	if !ok {
 		return false
 	}
-	for m := range t.view().songs(k) {
+	for m := range t.view().songsAndVersions(k) {
 		if m.ID != beside {
 			return true
 		}
@@ -217,11 +217,11 @@ func (m *Media) albumAndArtistKeys() []string {
 }
 
 // dropRatings removes all user data for a deleted item, and for its album and artists if it was
-// their last song.
+// their last song. That of an album with a [Work] lasts as long as the work.
 func (t *tx) dropRatings(m *Media) {
 	t.dropRatingsOf(string(m.ID))
 	for _, of := range m.albumAndArtistKeys() {
-		if ratings.get(t.records, "of", key(of)) != nil && !t.hasSongs(of, m.ID) {
+		if ratings.get(t.records, "of", key(of)) != nil && t.workWithID(of) == nil && !t.hasSongs(of, m.ID) {
 			t.dropRatingsOf(of)
 		}
 	}
@@ -234,10 +234,11 @@ func (t *tx) dropRatingsOf(of string) {
 }
 
 // moveRatings moves the user data of an album or artist to the new key when its last song is retagged.
+// An album with a [Work] keeps its ID instead.
 func (t *tx) moveRatings(old, m *Media) {
 	before, now := old.albumAndArtistKeys(), m.albumAndArtistKeys()
 	for i, of := range before[:min(len(before), len(now), 2)] {
-		if of == now[i] || ratings.get(t.records, "of", key(of)) == nil || t.hasSongs(of, "") {
+		if of == now[i] || ratings.get(t.records, "of", key(of)) == nil || t.workWithID(of) != nil || t.hasSongs(of, "") {
 			continue
 		}
 		for _, x := range collect(ratings.each(t.records, "of", key(of))) {
@@ -251,7 +252,7 @@ func (t *tx) moveRatings(old, m *Media) {
 	}
 }
 
-// Rating returns the user's data for an item ID, or for the encoded key of an album or artist.
+// Rating returns the user's data for the ID of an item, an album or an artist.
 func (v *View) Rating(user UserID, of string) Rating {
 	if x := ratings.get(v.records, "id", key(string(user), of)); x != nil && !x.isEmpty() {
 		return *x

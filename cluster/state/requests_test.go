@@ -101,7 +101,7 @@ func BenchmarkAddShare(b *testing.B) {
 			s, at := New(), time.Now()
 			r := s.View().records.next()
 			levelRecords.put(&tx{records: r}, &levelRecord{batchLevel})
-			s.publish(r, 0)
+			s.publish(r, 0, nil)
 			apply := func(entry []byte) {
 				outcomes, err := s.ApplyAll(s.Index()+1, entry)
 				if err != nil || outcomes[0].Refusal != nil {

@@ -42,7 +42,7 @@ func (s *State) Restore(from io.Reader) error {
 	}
 	r.requests.sort()
 	r.departures = departureLog{lostUpTo: header.Index}
-	s.publish(r, header.Index)
+	s.publish(r, header.Index, new(localValues))
 	return nil
 }
 

@@ -104,7 +104,8 @@ func (t *tx) isSharedWith(user UserID, m *Media, album string) bool {
 		return false
 	}
 	for g := range t.view().grantsFor(user, m.Owner) {
-		if g.Scope != OneAlbum && t.view().covers(g, m) || g.Scope == OneAlbum && m.Content.Kind == "audio" && (album == "" || album == g.Ref) {
+		onAlbum := m.Content.Kind == "audio" && (album == "" || album == g.Ref) && (g.Album == nil || g.Album.Lists(m))
+		if g.Scope != OneAlbum && t.view().covers(g, m) || g.Scope == OneAlbum && onAlbum {
 			return true
 		}
 	}
@@ -119,7 +120,15 @@ func (v *View) SharedAlbumRef(user UserID, item MediaID) string {
 	if v.Level() < RevokeLevel || m == nil || m.Owner == user || m.Content.Kind != "audio" {
 		return ""
 	}
-	return m.AlbumKey().String()
+	if v.Level() < CatalogLevel {
+		return m.AlbumKey().String()
+	}
+	for g := range v.grantsFor(user, m.Owner) {
+		if g.Scope == OneAlbum && v.sharesSong(g, m) {
+			return g.Ref
+		}
+	}
+	return "none" // no album has this ID
 }
 
 // albumLevel returns the format level that a command with this Album value requires.

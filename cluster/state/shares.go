@@ -19,9 +19,10 @@ type Share struct {
 
 	// The following fields exist since LinkLevel.
 
-	Scope Scope     `json:"scope,omitempty"` // empty for a link to Media alone
-	Ref   string    `json:"ref,omitempty"`   // ID of the album or playlist
-	Items []MediaID `json:"items,omitempty"` // for SomeItems
+	Scope Scope        `json:"scope,omitempty"` // empty for a link to Media alone
+	Ref   string       `json:"ref,omitempty"`   // ID of the album or playlist
+	Items []MediaID    `json:"items,omitempty"` // for SomeItems
+	Album *SharedAlbum `json:"album,omitempty"` // for OneAlbum; since CatalogLevel
 	Terms
 	Used   int           `json:"used,omitempty"`   // number of counted visitors, or of uploads to an inbox
 	UsedAt time.Time     `json:"used_at,omitzero"` // time of last use

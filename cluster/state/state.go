@@ -67,7 +67,7 @@ type State struct {
 
 // New returns an empty state at index 0.
 func New() *State {
-	return &State{view: &View{records: newRecords(newTrees), changed: make(chan struct{})}}
+	return &State{view: &View{records: newRecords(newTrees), changed: make(chan struct{}), local: new(localValues)}}
 }
 
 // A Result is the result of a successful command.
@@ -107,7 +107,7 @@ func (s *State) ApplyAll(index uint64, data []byte) ([]Outcome, error) {
 	if err != nil {
 		return nil, fmt.Errorf("entry %d: %w", index, err)
 	}
-	s.publish(after, index)
+	s.publish(after, index, s.View().local)
 	return outcomes, nil
 }
 
@@ -142,13 +142,13 @@ func (s *State) read(entry []byte) ([]decodedCommand, error) {
 // new log.
 func (s *State) Skip(n uint64) {
 	v := s.View()
-	s.publish(v.records, v.index+n)
+	s.publish(v.records, v.index+n, v.local)
 }
 
 // publish makes r the current view, at index. r must not be modified afterwards.
-func (s *State) publish(r *records, index uint64) {
+func (s *State) publish(r *records, index uint64, local *localValues) {
 	r.own = nil
-	next := &View{records: r, index: index, changed: make(chan struct{}), albums: new(sync.Map)}
+	next := &View{records: r, index: index, changed: make(chan struct{}), albums: new(sync.Map), local: local}
 	if old := s.View(); media.rows(old.records) == media.rows(r) {
 		next.albums = old.albums
 	}
@@ -203,6 +203,7 @@ type View struct {
 	// albums caches the results of [View.Album] by AlbumKey. Views share it while the media table
 	// stays the same. It is nil in a view whose records still change.
 	albums *sync.Map
+	local  *localValues // see [Local]; nil in a view whose records still change
 
 	committed *records // in a draft, the records without the offline changes; otherwise nil
 }

@@ -296,7 +296,8 @@ func (v *View) Draft(c SyncChanges, changed chan struct{}) (*View, Result) {
 		}
 	}
 	t.own = nil
-	return &View{records: t.records, index: v.index, changed: changed, albums: new(sync.Map), committed: cmp.Or(v.committed, v.records)}, result
+	committed := cmp.Or(v.committed, v.records)
+	return &View{records: t.records, index: v.index, changed: changed, albums: new(sync.Map), local: v.local, committed: committed}, result
 }
 
 // waiting reports whether a record of a draft differs from the committed one.

@@ -47,17 +47,23 @@ func TestAPrefixEndsWhereItEnds(t *testing.T) {
 // TestLeadsOrderLikeKeys: a tree that compares leads must find what one finds that compares keys.
 func TestLeadsOrderLikeKeys(t *testing.T) {
 	parts := []string{"", "a", "ab", "b", "a\x01"}
-	var lines []*rowHandle
-	for _, owner := range []UserID{"the first owner", "the first owner's friend"} {
-		for i, text := range parts {
-			for _, name := range parts[1:] {
-				m := Media{ID: MediaID(text + name), Owner: owner, Name: name, Folder: FolderID(text), Content: Content{Kind: "audio", Tags: TagsOf(map[string]string{"artist": text, "title": parts[i/2]})}}
-				m.prepareSearch(nil)
-				lines = append(lines, (&row[Media]{tb: &media, rec: m}).finalize())
+	linesOf := func(kind string) (lines []*rowHandle) {
+		for _, owner := range []UserID{"the first owner", "the first owner's friend"} {
+			for i, text := range parts {
+				for _, name := range parts[1:] {
+					m := Media{ID: MediaID(text + name), Owner: owner, Name: name, Folder: FolderID(text), Content: Content{Kind: kind, Tags: TagsOf(map[string]string{"artist": text, "title": parts[i/2]})}}
+					m.prepareSearch(nil)
+					lines = append(lines, (&row[Media]{tb: &media, rec: m}).finalize())
+				}
 			}
 		}
+		return lines
 	}
 	for name := range media.keyPrefixes {
+		lines := linesOf("audio")
+		if name == "video" {
+			lines = linesOf("video")
+		}
 		tree := newTree(media.schema().indexNumbers[name])
 		var slots []slot
 		for _, x := range lines {

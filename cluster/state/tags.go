@@ -33,6 +33,14 @@ func (t Tags) Map() map[string]string {
 	return tags
 }
 
+// Get returns the value of one tag, or "".
+func (t Tags) Get(name string) string {
+	if !strings.Contains(string(t), name) && !strings.Contains(string(t), `\`) {
+		return ""
+	}
+	return valueOf(t.list(make([]tag, 0, usualTags)), name)
+}
+
 type tag struct{ name, value string }
 
 const usualTags = 24 // capacity of a tag list that needs no allocation

@@ -37,6 +37,7 @@ func (x *Trashed) quotaUsage() (owner string, bytes int64) {
 var trash = table[Trashed]{name: "trash", indexes: map[string]index[Trashed]{
 	"id":    {true, func(x *Trashed) string { return key(string(x.Media.ID)) }},
 	"owner": {false, func(x *Trashed) string { return key(string(x.Media.Owner), x.Index) }},
+	"work":  {false, func(x *Trashed) string { return x.Media.Listing.Work.indexKey() }},
 	"goes":  {false, func(x *Trashed) string { return key(uint64(x.Goes.Unix())) }},
 }, sums: map[string]func(*Trashed) (string, int64){
 	"bytes": (*Trashed).quotaUsage,
@@ -85,6 +86,7 @@ func (t *tx) remove(m *Media, keep time.Duration, at time.Time) {
 
 func (t *tx) removeOne(m *Media, keep time.Duration, at time.Time) {
 	t.ignoreSourceFile(m)
+	t.passToVersion(m)
 	gone := &Removal{Owner: m.Owner, Media: m.ID, Name: m.Name, At: t.index}
 	if keep > 0 {
 		gone.Goes = at.Add(min(keep, MaxTrashKeep))
@@ -100,6 +102,7 @@ func (t *tx) removeOne(m *Media, keep time.Duration, at time.Time) {
 		t.forgetCueTracks(m)
 	}
 	tableOf(m).drop(t, m)
+	t.releaseWork(m.Listing.Work)
 	removals.put(t, gone)
 }
 
@@ -217,6 +220,7 @@ func (t *tx) purge(x *Trashed) {
 	t.dropRatings(&x.Media)
 	t.forgetCueTracks(&x.Media)
 	trash.drop(t, x)
+	t.releaseWork(x.Media.Listing.Work)
 	removals.put(t, &Removal{Owner: x.Media.Owner, Media: x.Media.ID, Name: x.Media.Name, At: t.index, Purged: true})
 }
 

@@ -118,6 +118,11 @@ func (c *Client) Info(ctx context.Context, ref string) (Media, error) {
 	return get[Media](ctx, c, mediaPath(ref)+"/info")
 }
 
+// Versions returns the files that can be played as the same song or video as an item, the main one first.
+func (c *Client) Versions(ctx context.Context, ref string) (MediaList, error) {
+	return get[MediaList](ctx, c, mediaPath(ref)+"/versions")
+}
+
 // Copies reports whether a file has all its copies.
 func (c *Client) Copies(ctx context.Context, ref string) (FileLocations, error) {
 	return get[FileLocations](ctx, c, mediaPath(ref)+"/copies")

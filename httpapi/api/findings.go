@@ -64,4 +64,5 @@ const (
 	FoundUnjailed = "unjailed" // FFmpeg is not sandboxed: it can open every file that its node can
 	FoundChanges  = "changes"  // favourites, ratings, plays, positions or playlist edits wait to sync
 	FoundZones    = "zones"    // there are several zones, and offline mode is off
+	FoundRatings  = "ratings"  // videos in the family library have age ratings that cannot be read, and are kept from children
 )

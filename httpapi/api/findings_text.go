@@ -67,6 +67,9 @@ func (f Finding) String() string {
 		return numberOf(f.Count, "upload is", "uploads are") + " waiting to sync on " + who + ", without a second copy: keep the originals, and run malla waiting --all for a list"
 	case FoundChanges:
 		return numberOf(f.Count, "change is", "changes are") + " waiting to sync on " + who
+	case FoundRatings:
+		return numberOf(f.Count, "video has", "videos have") + " an age rating that cannot be read, and may be hidden from children: " +
+			"the web page lists them under Settings, Machines"
 	case FoundZones:
 		return "offline mode is off, so a zone that loses its connection may stop serving: if every zone should work on its own, run malla settings offline=true"
 	case FoundFull:

@@ -165,10 +165,11 @@ type FolderChange struct {
 // Grant shares something of the caller's with another user of the mesh, or with everyone.
 type Grant struct {
 	ID        string    `json:"id"`
-	Scope     string    `json:"scope"`          // library, album, playlist or media
-	Ref       string    `json:"ref,omitempty"`  // id of the album, playlist or item
-	Name      string    `json:"name,omitempty"` // name of the album, playlist or item
-	User      string    `json:"user"`           // a username, or everyone
+	Scope     string    `json:"scope"`             // library, album, playlist or media
+	Ref       string    `json:"ref,omitempty"`     // id of the album, playlist or item
+	Name      string    `json:"name,omitempty"`    // name of the album, playlist or item
+	User      string    `json:"user"`              // a username, or everyone
+	LeftOut   int       `json:"left_out,omitzero"` // songs that malla has moved to the album, and that are not shared; share it again to add them
 	CreatedAt time.Time `json:"created_at"`
 }
 
@@ -203,6 +204,7 @@ type Playback struct {
 	Method  string           `json:"method"`            // direct: the original file; remux: the video is copied into a stream; transcode: it is re-encoded
 	Reasons []PlaybackReason `json:"reasons,omitempty"` // why the file cannot be played directly
 	Speed   float64          `json:"speed,omitzero"`    // recent encoding speed in seconds of video per second; below 1, playback stutters
+	Version *Media           `json:"version,omitempty"` // another version to play instead: it needs no conversion, or this file is missing
 }
 
 // MediaSegments lists the parts of a video that players offer to skip, in order.

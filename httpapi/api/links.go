@@ -20,11 +20,12 @@ type Share struct {
 	CreatedAt time.Time `json:"created_at"`
 	ExpiresAt time.Time `json:"expires_at,omitzero"` // omitted if the link never expires
 
-	Scope     string    `json:"scope,omitempty"` // album, playlist, items or inbox; omitted for a single item
-	Ref       string    `json:"ref,omitempty"`   // id of the album or playlist
-	Title     string    `json:"title,omitempty"` // title set by the owner
-	Items     int       `json:"items"`           // current number of items
-	Protected bool      `json:"protected"`       // the link needs a password
+	Scope     string    `json:"scope,omitempty"`   // album, playlist, items or inbox; omitted for a single item
+	Ref       string    `json:"ref,omitempty"`     // id of the album or playlist
+	Title     string    `json:"title,omitempty"`   // title set by the owner
+	Items     int       `json:"items"`             // current number of items
+	LeftOut   int       `json:"left_out,omitzero"` // songs that malla has moved to the album, and that the link does not include
+	Protected bool      `json:"protected"`         // the link needs a password
 	Downloads int       `json:"downloads,omitempty"`
 	StartsAt  time.Time `json:"starts_at,omitzero"`
 	Used      int       `json:"used"` // number of visitors who downloaded or uploaded something
@@ -45,6 +46,8 @@ type ShareTerms struct {
 	StartsAt  *string `json:"starts_at,omitempty"`  // RFC 3339; empty: immediately
 	ExpiresAt *string `json:"expires_at,omitempty"` // RFC 3339, or "never"; a new link lasts one week by default
 	Room      *int64  `json:"room,omitempty"`       // total bytes that an inbox accepts
+
+	AddLeftOut bool `json:"add_left_out,omitempty"` // for a link to an album: add the songs that it leaves out
 }
 
 // NewShare is a request to create a public link to files, an album or a playlist, or an inbox for

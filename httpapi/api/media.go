@@ -28,6 +28,8 @@ type Media struct {
 	Shelf     string            `json:"shelf,omitempty"`     // video category: film, episode, extra (bonus material) or own (home video)
 	Series    string            `json:"series,omitempty"`    // title of the series, for an episode
 	SeriesID  string            `json:"series_id,omitempty"` // for ?series=
+	SeasonID  string            `json:"season_id,omitempty"` // also for ?series=
+	FilmID    string            `json:"film_id,omitempty"`   // the same for all versions and parts of a film, whatever their names; for ?film=
 	Season    *int              `json:"season,omitempty"`    // 0: specials
 	Episode   int               `json:"episode,omitempty"`
 	Version   string            `json:"version,omitempty"`   // version of a film, such as Director's Cut, 2160p or part 1
@@ -42,7 +44,7 @@ type Media struct {
 
 	Songs   int     `json:"songs,omitempty"`   // for an album in one file: the number of tracks in its cue sheet. Lists show the tracks instead of the file
 	Within  *Within `json:"within,omitempty"`  // for a cue track: its position in the album file
-	Problem string  `json:"problem,omitempty"` // why its cue sheet yields no tracks, or why its subtitles are not shown
+	Problem string  `json:"problem,omitempty"` // why its cue sheet yields no tracks, its subtitles are not shown, or its age rating is not used
 
 	// Normalized values of the tags.
 	Title       string `json:"title,omitempty"`
@@ -74,6 +76,9 @@ type Personal struct {
 	Seen     bool    `json:"seen,omitempty"`    // played to the end at least once
 	Path     string  `json:"path,omitempty"`    // path in the library; for a cue track, the path of the album file
 	Waiting  string  `json:"waiting,omitempty"` // what is waiting to sync with the other nodes: upload or changes
+
+	Versions  int    `json:"versions,omitzero"`    // number of files that you can play as this song or video, if there are several
+	VersionOf string `json:"version_of,omitempty"` // id of the version that lists show instead of this one
 
 	AwayAt    time.Time `json:"away_at,omitzero"`    // since when the file's disk or node is disconnected
 	WatchedAt time.Time `json:"watched_at,omitzero"` // when position or seen last changed

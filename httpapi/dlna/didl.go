@@ -7,11 +7,12 @@ import (
 
 	"malla/cluster/state"
 	"malla/node/library"
+	"malla/node/library/catalog"
 )
 
 // A didl builds a list of objects in DIDL-Lite (ContentDirectory:1, section 2.8).
 type didl struct {
-	*catalog
+	*content
 	base    string // base URL at which the TV reaches this node
 	samsung bool   // the client is a Samsung TV
 	b       strings.Builder
@@ -64,7 +65,7 @@ func (d *didl) item(m *state.Media) {
 		if s.Year > 0 {
 			d.tag("dc:date", fmt.Sprintf("%04d-01-01", s.Year))
 		}
-	} else if t := library.TitleOf(d.view, d.titles, m); t.Year > 0 {
+	} else if t := catalog.TitleOf(d.view, m); t.Year > 0 {
 		d.tag("dc:date", fmt.Sprintf("%04d-01-01", t.Year))
 	}
 	d.cover(coverArt{"item", m})
@@ -113,9 +114,9 @@ func (d *didl) cover(p coverArt) {
 func (p coverArt) posterItem(view *state.View) *state.Media {
 	switch p.of {
 	case "album":
-		return library.ArtworkOf(view, library.PictureOfAlbum(view, p.item))
+		return library.ArtworkOf(view, library.ImagesOf(view, p.item).Of(catalog.OfAlbum))
 	case "series":
-		return library.PictureOfSeries(view, p.item)
+		return library.ImagesOf(view, p.item).Series()
 	}
 	return library.ArtworkOf(view, p.item)
 }

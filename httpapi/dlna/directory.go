@@ -33,13 +33,13 @@ func (s *Server) updateID() string {
 
 // browse returns the metadata of an object, or the entries of a folder.
 func (s *Server) browse(r *http.Request, args arguments) ([]string, error) {
-	at := s.catalog()
+	at := s.content()
 	id := args.object("ObjectID")
 	e, err := at.find(id)
 	if err != nil {
 		return nil, err
 	}
-	w := didl{catalog: at, base: baseURL(r), samsung: isSamsung(r)}
+	w := didl{content: at, base: baseURL(r), samsung: isSamsung(r)}
 	switch args["BrowseFlag"] {
 	case "BrowseMetadata":
 		above := "-1"
@@ -79,7 +79,7 @@ var condition = regexp.MustCompile(`([\w:@]+)\s+(contains|=|derivedfrom)\s+"((?:
 // search finds songs and films. It uses only the class and the search terms of the criteria, and
 // matches the terms anywhere in names and tags.
 func (s *Server) search(r *http.Request, args arguments) ([]string, error) {
-	at := s.catalog()
+	at := s.content()
 	if _, err := at.find(args.object("ContainerID")); err != nil {
 		return nil, err
 	}
@@ -87,7 +87,7 @@ func (s *Server) search(r *http.Request, args arguments) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	q := library.Query{}
+	q := library.Query{NoVersions: true}
 	var words []string
 	for _, c := range condition.FindAllStringSubmatch(args["SearchCriteria"], -1) {
 		property, value := c[1], strings.NewReplacer(`\"`, `"`, `\\`, `\`).Replace(c[3])
@@ -107,7 +107,7 @@ func (s *Server) search(r *http.Request, args arguments) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	w := didl{catalog: at, base: baseURL(r), samsung: isSamsung(r)}
+	w := didl{content: at, base: baseURL(r), samsung: isSamsung(r)}
 	part, total := p.apply(found)
 	for i := range part {
 		w.write(rootID+"/"+allName, rootID+"/"+allName+"/"+part[i].name, &part[i])
@@ -116,7 +116,7 @@ func (s *Server) search(r *http.Request, args arguments) ([]string, error) {
 }
 
 // search returns all visible items that match q.
-func (s *catalog) search(q library.Query) (all []entry, err error) {
+func (s *content) search(q library.Query) (all []entry, err error) {
 	if s.Playlist != nil {
 		part, err := s.user(s.Playlist.Owner).Media(library.Query{Playlist: string(s.Playlist.ID), Words: q.Words, Kind: q.Kind})
 		return s.entriesOf(part.Items), err
@@ -133,7 +133,7 @@ func (s *catalog) search(q library.Query) (all []entry, err error) {
 
 // features tells Samsung TVs which folders hold music and films.
 func (s *Server) features(*http.Request, arguments) ([]string, error) {
-	at := s.catalog()
+	at := s.content()
 	songs, films := rootID, rootID
 	if len(at.Owners) == 1 {
 		for _, e := range at.library(at.Owners[0]) {

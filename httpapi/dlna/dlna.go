@@ -20,7 +20,6 @@ import (
 
 	"malla/blobs"
 	"malla/cluster/state"
-	"malla/node/library/naming"
 )
 
 // Config holds what the server needs from its node.
@@ -45,7 +44,6 @@ type Config struct {
 // Server is a DLNA media server.
 type Server struct {
 	Config
-	titles  naming.Cache
 	routes  http.ServeMux
 	events  subscriptions
 	changes changes
@@ -56,7 +54,7 @@ const DescriptionPath = "/device.xml"
 
 // New returns a server with the given configuration.
 func New(cfg Config) *Server {
-	s := &Server{Config: cfg, titles: naming.Cache{Now: cfg.Now}, events: subscriptions{all: map[string]*subscription{}, added: make(chan struct{}, 1)}}
+	s := &Server{Config: cfg, events: subscriptions{all: map[string]*subscription{}, added: make(chan struct{}, 1)}}
 	s.routes.HandleFunc("GET "+DescriptionPath, s.describe)
 	s.routes.HandleFunc("GET /service/{service}/actions.xml", s.describeService)
 	s.routes.HandleFunc("POST /service/{service}/control", s.control)

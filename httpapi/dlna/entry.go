@@ -137,6 +137,24 @@ func encodeName(texts ...string) string {
 	return base64.RawURLEncoding.EncodeToString([]byte("\x00" + strings.Join(texts, "\x00")))
 }
 
+// withoutOwner shortens the ID of an album or a series to an element of an object ID. Such an ID begins with its first owner,
+// and some TVs accept only short object IDs.
+func withoutOwner(owner state.UserID, id string) string {
+	raw, _ := base64.RawURLEncoding.DecodeString(id)
+	if rest, ok := strings.CutPrefix(string(raw), string(owner)+"\x00"); ok {
+		return encodeName(rest)
+	}
+	return id
+}
+
+// withOwner is the inverse of withoutOwner.
+func withOwner(owner state.UserID, name string) string {
+	if texts, err := decodeName(name, 2); err == nil && strings.HasPrefix(name, "A") { // it begins with a zero byte
+		return base64.RawURLEncoding.EncodeToString([]byte(string(owner) + "\x00" + strings.Join(texts, "\x00")))
+	}
+	return name
+}
+
 // decodeName decodes the n strings that [encodeName] encoded.
 func decodeName(name string, n int) ([]string, error) {
 	raw, err := base64.RawURLEncoding.DecodeString(name)

@@ -5,16 +5,17 @@ import (
 
 	"malla/cluster/state"
 	"malla/node/library"
+	"malla/node/library/catalog"
 )
 
 // music returns the subfolders of a user's Music folder.
-func (s *catalog) music(u library.User) []entry {
+func (s *content) music(u library.User) []entry {
 	latest := s.albums(u, "latest", "Latest albums", "-created")
 	return []entry{
 		s.artists(u),
 		s.albums(u, "albums", "Albums", "name"),
 		folder("genres", "Genres", folderClass, func() (all []entry, err error) {
-			genres, err := u.GenresOf("audio", state.Mine)
+			genres, err := u.Genres("audio", state.Mine)
 			for _, g := range genres {
 				all = append(all, s.songs(u, encodeName(state.Folded(g.Name)), g.Name, genreClass, library.Query{Rules: state.Rules{Genre: g.Name}}))
 			}
@@ -26,9 +27,9 @@ func (s *catalog) music(u library.User) []entry {
 }
 
 // songs returns a folder of songs that may be very large, so only the requested page is loaded.
-func (s *catalog) songs(u library.User, name, title, class string, q library.Query) entry {
+func (s *content) songs(u library.User, name, title, class string, q library.Query) entry {
 	return entry{name: name, title: title, class: class, find: s.item, list: func(p page) ([]entry, int, error) {
-		q.Kind, q.Offset, q.Limit = "audio", p.from, p.count
+		q.Kind, q.Offset, q.Limit, q.NoVersions = "audio", p.from, p.count, true
 		if p.sort != "" {
 			q.Sort = p.sort
 		}
@@ -37,8 +38,8 @@ func (s *catalog) songs(u library.User, name, title, class string, q library.Que
 	}}
 }
 
-func (s *catalog) artists(u library.User) entry {
-	walk := state.Query{User: u.ID, Whose: state.Mine}
+func (s *content) artists(u library.User) entry {
+
 	find := func(name string) (entry, error) {
 		texts, err := decodeName(name, 1)
 		if err != nil {
@@ -51,11 +52,7 @@ func (s *catalog) artists(u library.User) entry {
 		return s.artist(u, &a), nil
 	}
 	return entry{name: "artists", title: "Artists", class: folderClass, find: find, list: func(p page) (all []entry, total int, err error) {
-		for x := range s.view.Albums(walk, true) {
-			if x.Thing.Artist != "" {
-				total++
-			}
-		}
+		_, total = catalog.CountAlbums(s.view, u.ID)
 		from, count := p.window(total)
 		if count == 0 {
 			return nil, total, nil
@@ -90,7 +87,7 @@ func (p page) reorder(all []entry) []entry {
 }
 
 // artist returns a folder with the artist's albums, followed by "All songs".
-func (s *catalog) artist(u library.User, a *state.Album) entry {
+func (s *content) artist(u library.User, a *state.Album) entry {
 	key := a.Key
 	e := folder(encodeName(key.Artist), a.Artist, artistClass, func() (all []entry, err error) {
 		albums, _, err := u.Albums(library.Query{Artist: key.String()})
@@ -103,23 +100,17 @@ func (s *catalog) artist(u library.User, a *state.Album) entry {
 	return e
 }
 
-func (s *catalog) albums(u library.User, name, title, sort string) entry {
-	walk := state.Query{User: u.ID, Whose: state.Mine, By: state.ByTitle}
+func (s *content) albums(u library.User, name, title, sort string) entry {
 	find := func(name string) (entry, error) {
-		texts, err := decodeName(name, 2)
-		if err != nil {
-			return entry{}, err
-		}
-		a, ok := s.view.Album(state.AlbumKey{Owner: u.ID, Artist: texts[0], Album: texts[1]})
-		if !ok {
+		k, _ := s.view.AlbumWithID(withOwner(u.ID, name))
+		a, ok := s.view.Album(k)
+		if !ok || k.Owner != u.ID {
 			return entry{}, errNoObject
 		}
 		return s.album(u, &a), nil
 	}
 	return entry{name: name, title: title, class: folderClass, find: find, list: func(p page) (all []entry, total int, err error) {
-		for range s.view.Albums(walk, false) {
-			total++
-		}
+		total, _ = catalog.CountAlbums(s.view, u.ID)
 		if sort == "-created" {
 			total, p.sort = min(total, latestAlbums), ""
 		}
@@ -142,14 +133,14 @@ func (s *catalog) albums(u library.User, name, title, sort string) entry {
 // latestAlbums is the number of albums in the "Latest albums" folder.
 const latestAlbums = 50
 
-func (s *catalog) album(u library.User, a *state.Album) entry {
-	e := s.ordered(encodeName(a.Key.Artist, a.Key.Album), a.Title, albumClass, u, library.Query{Album: a.Key.String()})
+func (s *content) album(u library.User, a *state.Album) entry {
+	e := s.ordered(withoutOwner(u.ID, a.ID), a.Title, albumClass, u, library.Query{Album: a.ID})
 	e.albumArtist, e.cover = a.Artist, coverArt{"album", a.Cover}
 	return e
 }
 
 // ordered returns a folder of songs that have a natural order, such as an album.
-func (s *catalog) ordered(name, title, class string, u library.User, q library.Query) entry {
+func (s *content) ordered(name, title, class string, u library.User, q library.Query) entry {
 	return folder(name, title, class, func() ([]entry, error) {
 		part, err := u.Media(q)
 		return s.entriesOf(part.Items), err

@@ -11,27 +11,27 @@ import (
 
 	"malla/cluster/state"
 	"malla/node/library"
+	"malla/node/library/catalog"
 	"malla/node/library/naming"
 )
 
 // rootID is the object ID of the root folder.
 const rootID = "0"
 
-// A catalog is a snapshot of the content visible to TVs.
-type catalog struct {
+// A content is a snapshot of what is visible to TVs.
+type content struct {
 	state.Televised
-	view   *state.View
-	now    func() time.Time
-	titles *naming.Cache
+	view *state.View
+	now  func() time.Time
 }
 
-func (s *Server) catalog() *catalog {
+func (s *Server) content() *content {
 	view := s.View()
-	return &catalog{Televised: view.Televised(), view: view, now: s.Now, titles: &s.titles}
+	return &content{Televised: view.Televised(), view: view, now: s.Now}
 }
 
 // find returns the object with the given ID, which is its path through the folders.
-func (s *catalog) find(id string) (entry, error) {
+func (s *content) find(id string) (entry, error) {
 	names := strings.Split(id, "/")
 	if names[0] != rootID {
 		return entry{}, errNoObject
@@ -53,7 +53,7 @@ func (s *catalog) find(id string) (entry, error) {
 // allName is the hidden folder that is the parent of search results.
 const allName = "all"
 
-func (s *catalog) root() entry {
+func (s *content) root() entry {
 	root := folder(rootID, "malla", folderClass, func() (all []entry, err error) {
 		switch {
 		case s.Playlist != nil:
@@ -78,7 +78,7 @@ func (s *catalog) root() entry {
 }
 
 // item returns a song or film by its item ID, regardless of the folder.
-func (s *catalog) item(id string) (entry, error) {
+func (s *content) item(id string) (entry, error) {
 	m, ok := s.view.Media(state.MediaID(id))
 	if !ok || !s.Has(&m) {
 		return entry{}, errNoObject
@@ -86,11 +86,11 @@ func (s *catalog) item(id string) (entry, error) {
 	return s.entryOf(&m), nil
 }
 
-func (s *catalog) entryOf(m *state.Media) entry {
+func (s *content) entryOf(m *state.Media) entry {
 	if m.Content.Kind == "audio" {
 		return entry{name: string(m.ID), title: cmp.Or(m.Song().Title, m.Name), class: songClass, item: m}
 	}
-	t := library.TitleOf(s.view, s.titles, m)
+	t := catalog.TitleOf(s.view, m)
 	title := cmp.Or(t.Title, m.Name)
 	switch {
 	case t.Kind == naming.Episode:
@@ -109,7 +109,7 @@ func (s *catalog) entryOf(m *state.Media) entry {
 }
 
 // entriesOf returns entries for those items that are visible.
-func (s *catalog) entriesOf(items []*state.Media) (all []entry) {
+func (s *content) entriesOf(items []*state.Media) (all []entry) {
 	for _, m := range items {
 		if s.Has(m) {
 			all = append(all, s.entryOf(m))
@@ -120,12 +120,12 @@ func (s *catalog) entriesOf(items []*state.Media) (all []entry) {
 
 // user returns a read-only user for an owner whose library is visible. Items that others shared
 // with the owner are not shown.
-func (s *catalog) user(owner state.UserID) library.User {
-	return library.User{ID: owner, Visit: readOnlyVisit{s}, Heard: noNotes{}, Extension: func(string) string { return "" }, Titles: s.titles}
+func (s *content) user(owner state.UserID) library.User {
+	return library.User{ID: owner, Visit: readOnlyVisit{s}, Heard: noNotes{}, Extension: func(string) string { return "" }}
 }
 
 // library returns the top-level folders of a user's library. Empty ones are not listed.
-func (s *catalog) library(owner state.UserID) (all []entry) {
+func (s *content) library(owner state.UserID) (all []entry) {
 	u := s.user(owner)
 	if s.view.CountMedia(owner, "audio") > 0 {
 		all = append(all, folder("music", "Music", folderClass, func() ([]entry, error) { return s.music(u), nil }))
@@ -144,84 +144,113 @@ func (s *catalog) library(owner state.UserID) (all []entry) {
 	return all
 }
 
-func (s *catalog) playlist(u library.User, p *state.Playlist) entry {
+func (s *content) playlist(u library.User, p *state.Playlist) entry {
 	return folder(string(p.ID), p.Name, playlistClass, func() ([]entry, error) {
 		part, err := u.Media(library.Query{Playlist: string(p.ID)})
 		return s.entriesOf(part.Items), err
 	})
 }
 
-// videos returns a folder with the videos of the given kinds, sorted by title.
-func (s *catalog) videos(name, title string, u library.User, kinds ...string) entry {
-	e := folder(name, title, folderClass, func() (all []entry, err error) {
+// videos returns a folder with the videos of the given kinds, sorted by title. TVs do not play one part of a film after
+// another, so each is listed.
+func (s *content) videos(name, title string, u library.User, kinds ...string) entry {
+	videos := u.Videos(state.Mine)
+	files := func() (all []*catalog.Video) {
 		for _, kind := range kinds {
-			part, err := u.Media(library.Query{Shelf: kind})
-			if err != nil {
-				return nil, err
+			for e := range videos.All(catalog.Sort{}, kind) {
+				all = append(append(all, e.Main()), e.PartsAfter(e.Main())...)
 			}
-			all = append(all, s.entriesOf(part.Items)...)
 		}
-		return all, nil
-	})
-	e.empty = func() bool { return !s.hasVideo(u.ID, kinds...) }
+		return all
+	}
+	e := entry{name: name, title: title, class: folderClass, find: s.item}
+	e.empty = func() bool { return !slices.ContainsFunc(kinds, videos.Has) }
+	e.list = func(p page) (some []entry, total int, err error) {
+		all := files()
+		from, count := p.window(len(all))
+		return p.reorder(s.videoEntries(u, all[from:from+count])), len(all), nil
+	}
 	return e
 }
 
-// hasVideo reports whether owner has a video of one of the kinds.
-func (s *catalog) hasVideo(owner state.UserID, kinds ...string) bool {
-	for x := range s.view.Query(state.Query{User: owner, Whose: state.Mine, By: state.ByName}) {
-		if x.Thing.Content.Kind == "video" && slices.Contains(kinds, library.TitleOf(s.view, s.titles, x.Thing).Kind) {
-			return true
-		}
-	}
-	return false
-}
-
-// noLimit is a limit larger than any library.
-const noLimit = 100_000_000
-
-func (s *catalog) series(u library.User) entry {
-	list := folder("series", "Series", folderClass, func() (all []entry, err error) {
-		some, _, err := u.Series(library.Query{Limit: noLimit})
-		for _, one := range some {
-			e := folder(encodeName(one.Key.Title, strconv.Itoa(one.Key.Year)), one.Title, albumClass, func() ([]entry, error) { return s.seasons(one), nil })
-			e.class, e.cover = folderClass, coverArt{"series", one.Episodes[0].File}
+// videoEntries returns an entry for each video. TVs cannot say what they play, so each is the version that most of them do.
+func (s *content) videoEntries(u library.User, videos []*catalog.Video) (all []entry) {
+	for _, video := range videos {
+		if m := u.File(video); m != nil && s.Has(m) {
+			e := s.entryOf(m)
+			e.item = u.BestVersion(m, playsOnMostTVs)
 			all = append(all, e)
 		}
-		return all, err
-	})
-	list.empty = func() bool { return !s.hasVideo(u.ID, naming.Episode) }
+	}
+	return all
+}
+
+func playsOnMostTVs(m *state.Media) bool {
+	tv := library.Player{Supports: []string{"video/mp4", "video/x-matroska", "video/mp2t", "h264", "hevc", "aac", "ac3", "eac3", "mp3"}}
+	method, _ := tv.Method(m, false)
+	return method == library.Direct
+}
+
+func (s *content) series(u library.User) entry {
+	videos := u.Videos(state.Mine)
+	entryOf := func(of *catalog.Entry) entry {
+		e := folder(withoutOwner(u.ID, videos.IDOf(s.view, of)), of.Main().Title.Title, folderClass, func() ([]entry, error) {
+			return s.seasons(u, of), nil
+		})
+		if first := u.File(of.Main()); first != nil {
+			e.cover = coverArt{"series", first}
+		}
+		return e
+	}
+	list := entry{name: "series", title: "Series", class: folderClass, empty: func() bool { return !videos.Has(catalog.Series) }}
+	list.list = func(p page) (some []entry, total int, err error) {
+		all := slices.Collect(videos.All(catalog.Sort{}, catalog.Series))
+		from, count := p.window(len(all))
+		for _, of := range all[from : from+count] {
+			some = append(some, entryOf(of))
+		}
+		return p.reorder(some), len(all), nil
+	}
+	list.find = func(name string) (entry, error) {
+		of := videos.Series(withOwner(u.ID, name))
+		if of == nil {
+			return entry{}, errNoObject
+		}
+		return entryOf(of), nil
+	}
 	return list
 }
 
 // seasons returns the season folders of a series, or its episodes if it has only one season.
-func (s *catalog) seasons(of *library.Series) (all []entry) {
+func (s *content) seasons(u library.User, of *catalog.Entry) (all []entry) {
 	var numbers []int
-	in := map[int][]*state.Media{}
+	in := map[int][]*catalog.Video{}
 	for _, e := range of.Episodes {
-		n := max(e.Season, 0)
+		n := max(e.Main().Season, 0)
 		if in[n] == nil {
 			numbers = append(numbers, n)
 		}
-		in[n] = append(in[n], e.File)
+		in[n] = append(append(in[n], e.Main()), e.PartsAfter(e.Main())...)
 	}
 	if len(numbers) == 1 {
-		return s.entriesOf(in[numbers[0]])
+		return s.videoEntries(u, in[numbers[0]])
 	}
 	for _, n := range numbers {
 		title := fmt.Sprintf("Season %d", n)
 		if n == 0 {
 			title = "Specials"
 		}
-		e := folder(strconv.Itoa(n), title, folderClass, func() ([]entry, error) { return s.entriesOf(in[n]), nil })
-		e.cover = coverArt{"series", in[n][0]}
+		e := folder(strconv.Itoa(n), title, folderClass, func() ([]entry, error) { return s.videoEntries(u, in[n]), nil })
+		if first := u.File(in[n][0]); first != nil {
+			e.cover = coverArt{"series", first}
+		}
 		all = append(all, e)
 	}
 	return all
 }
 
 // glance is a read-only [library.Visit].
-type readOnlyVisit struct{ *catalog }
+type readOnlyVisit struct{ *content }
 
 var errReadOnly = errors.New("TVs have read-only access")
 

@@ -26,13 +26,14 @@ func (c *call) listSegments() error {
 	if err != nil {
 		return err
 	}
+	item, _ := c.login.ref(c.params[0])
 	wanted, segments := c.list("includesegmenttypes"), []object{}
 	for i, s := range library.Segments(c, &m) {
 		if len(wanted) > 0 && !has(wanted, segmentTypes[s.Type]) {
 			continue
 		}
 		segments = append(segments, object{
-			"Id": c.login.id(hashedRef(labelRef, "segment", string(m.ID), strconv.Itoa(i))), "ItemId": c.login.id(refOfVideo(m.ID)),
+			"Id": c.login.id(hashedRef(labelRef, "segment", string(m.ID), strconv.Itoa(i))), "ItemId": c.login.id(item),
 			"Type": segmentTypes[s.Type], "StartTicks": ticks(s.Start), "EndTicks": ticks(s.End),
 		})
 	}

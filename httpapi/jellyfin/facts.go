@@ -1,20 +1,20 @@
 package jellyfin
 
 import (
-	"malla/node/library"
+	"malla/node/library/catalog"
 	"malla/node/library/sidecar"
 )
 
 // groups maps item types to the groups that package library describes by way of an episode.
-var groups = map[string]string{typeSeries: library.OfSeries, typeSeason: library.OfSeason}
+var groups = map[string]string{typeSeries: catalog.OfSeries, typeSeason: catalog.OfSeason}
 
 var providerNames = map[string]string{"imdb": "Imdb", "tmdb": "Tmdb", "tvdb": "Tvdb"}
 
-func (c *call) factsOf(e *entry) library.Facts {
+func (c *call) factsOf(e *entry) catalog.Facts {
 	if e.video.File == nil {
-		return library.Facts{}
+		return catalog.Facts{}
 	}
-	return library.FactsOf(c.View(), e.video.File, e.video.Title, groups[e.itemType])
+	return catalog.SidecarsOf(c.View(), e.video.File).Facts(groups[e.itemType])
 }
 
 // addFacts adds the external IDs, the age rating and the score. It reads no files.

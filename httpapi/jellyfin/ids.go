@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"malla/cluster/state"
+	"malla/node/library/catalog"
 )
 
 // An ID is one AES block under a key of the mesh, written as a UUID. The block holds the number of
@@ -27,20 +28,21 @@ type refKind byte
 
 const (
 	tokenRef  refKind = iota + 1 // the key is zero
-	videoRef                     // the key is the first 16 characters of the item's ID, decoded
+	videoRef                     // a film, or the main version of another video; the key is the first 16 characters of its ID, decoded
 	folderRef                    // a library, series or season; the key is a hash
 	labelRef                     // a genre, person or segment; the key is a hash
+	fileRef                      // like videoRef, for one version or part
 )
 
-// refOfVideo returns the ref of an item. Item IDs are random base32 text.
-func refOfVideo(id state.MediaID) ref {
-	r := ref{kind: videoRef}
-	key, _ := base32.StdEncoding.DecodeString(string(id[:min(len(id), 16)]))
+// refOfFile returns the ref of an item or a film. Their IDs are random base32 text.
+func refOfFile(kind refKind, id string) ref {
+	r := ref{kind: kind}
+	key, _ := base32.StdEncoding.DecodeString(id[:min(len(id), catalog.FilmIDLen)])
 	copy(r.key[:], key)
 	return r
 }
 
-// idPrefix is the inverse of [refOfVideo].
+// idPrefix is the inverse of [refOfFile].
 func (r ref) idPrefix() string { return base32.StdEncoding.EncodeToString(r.key[:]) }
 
 // hashedRef returns the ref of something that has a name, but no ID.

@@ -13,31 +13,36 @@ import (
 
 	"malla/cluster/state"
 	"malla/node/library"
+	"malla/node/library/catalog"
 	"malla/node/library/sidecar"
 )
 
 // seasonImages maps the image types that a season can have of its own to kinds of artwork.
-var seasonImages = map[string]string{"primary": "", "backdrop": library.Backdrop, "thumb": library.Landscape}
+var seasonImages = map[string]string{"primary": "", "backdrop": catalog.Backdrop, "thumb": catalog.Landscape}
 
 // imageOf returns the file whose previews hold an entry's image of the given type, or nil.
 func (c *call) imageOf(e *entry, imageType string) (file *state.Media) {
-	view, m := c.View(), e.video.File
+	if e.video.File == nil {
+		return nil
+	}
+	if e.images == nil {
+		e.images = new(library.ImagesOf(c.View(), e.video.File))
+	}
 	part := state.Poster
 	switch imageType = strings.ToLower(imageType); {
-	case m == nil:
 	case imageType == "primary" && e.isVideo():
-		file = library.ArtworkOf(view, m)
+		file = e.images.Poster()
 	case imageType == "primary":
-		file = library.PictureOfSeries(view, m)
+		file = e.images.Series()
 	case imageType == "thumb" && e.isVideo():
-		file = library.Artwork(view, m, e.video.Title, library.Landscape)
+		file = e.images.Artwork(catalog.Landscape)
 	case imageType == "thumb" || imageType == "backdrop":
-		file = library.Artwork(view, m, e.video.Title, library.Backdrop)
+		file = e.images.Artwork(catalog.Backdrop)
 	case imageType == "logo":
-		file, part = library.Artwork(view, m, e.video.Title, library.Logo), library.LogoPart
+		file, part = e.images.Artwork(catalog.Logo), library.LogoPart
 	}
 	if kind, ok := seasonImages[imageType]; ok && e.itemType == typeSeason {
-		file = cmp.Or(library.SeasonArtwork(view, m, e.video.Title, kind), file)
+		file = cmp.Or(e.images.Season(kind), file)
 	}
 	if file == nil || !file.Looks.Has(part) {
 		return nil
@@ -76,11 +81,8 @@ func (c *call) addImageTags(item object, e *entry) {
 var errNoImage = state.Errorf(state.NotFound, "this item has no such image")
 
 func (c *call) sendImage() error {
-	var e *entry
-	m, err := c.video(c.params[0]) // most images are those of videos, which need no catalog
-	if err == nil {
-		e = c.looseEntry(&m)
-	} else if e, err = c.entry(c.params[0]); err != nil {
+	e, err := c.entry(c.params[0])
+	if err != nil {
 		return err
 	}
 	file := c.imageOf(e, c.params[1])

@@ -27,7 +27,7 @@ func (c *call) showItem() error {
 // are only included if they are wanted.
 func (c *call) itemOf(e *entry, wanted func(field string) bool) object {
 	item := object{
-		"Id": c.login.id(e.ref), "ServerId": serverID(c.env.MeshID), "Type": e.itemType, "Name": e.name, "SortName": state.Folded(e.name),
+		"Id": c.idOf(e), "ServerId": serverID(c.env.MeshID), "Type": e.itemType, "Name": e.name, "SortName": state.Folded(e.name),
 		"IsFolder": !e.isVideo(), "MediaType": "Unknown", "LocationType": "FileSystem", "PlayAccess": "Full", "CanDelete": false, "CanDownload": e.isVideo(),
 		"ImageTags": object{}, "BackdropImageTags": []string{}, "ProviderIds": object{}, "DisplayPreferencesId": publicID("preferences", string(e.ref.key[:])),
 	}
@@ -36,9 +36,10 @@ func (c *call) itemOf(e *entry, wanted func(field string) bool) object {
 			item[name] = value
 		}
 	}
-	set("CollectionType", e.collectionType, e.itemType == typeLibrary)
-	set("ChildCount", len(e.children), !e.isVideo())
-	set("DateCreated", dateOf(e.added), !e.added.IsZero())
+	set("CollectionType", e.section.collectionType, e.itemType == typeLibrary)
+	set("ChildCount", c.childCount(e), !e.isVideo())
+	added := c.addedTo(e)
+	set("DateCreated", dateOf(added), !added.IsZero())
 	if e.video.File == nil { // a library or a genre
 		return item
 	}
@@ -47,20 +48,20 @@ func (c *call) itemOf(e *entry, wanted func(field string) bool) object {
 		item["PremiereDate"] = dateOf(aired)
 	}
 	if e.parent != nil {
-		item["ParentId"] = c.login.id(e.parent.ref)
+		item["ParentId"] = c.idOf(e.parent)
 	}
 	item["UserData"] = c.userDataOf(e)
 	c.addFacts(item, e)
 	if series := e.parent.ancestor(typeSeries); series != nil {
-		item["SeriesId"], item["SeriesName"] = c.login.id(series.ref), series.name
+		item["SeriesId"], item["SeriesName"] = c.idOf(series), series.name
 	}
 	switch v := e.video; e.itemType {
 	case typeSeries:
-		item["RecursiveItemCount"] = len(videosIn(e))
+		item["RecursiveItemCount"] = len(e.episodes())
 	case typeSeason:
 		set("IndexNumber", v.Season, v.Season != naming.None)
 	case typeEpisode:
-		item["SeasonId"], item["SeasonName"] = c.login.id(e.parent.ref), e.parent.name
+		item["SeasonId"], item["SeasonName"] = c.idOf(e.parent), e.parent.name
 		set("ParentIndexNumber", v.Season, v.Season != naming.None)
 		set("IndexNumber", v.Episode, v.Episode != naming.None)
 		set("IndexNumberEnd", v.Last, v.Last > v.Episode)
@@ -88,8 +89,8 @@ func runTime(e *entry) int64 {
 }
 
 func (c *call) addVideoFields(item object, e *entry, wanted func(string) bool) {
-	m := e.video.File
-	maps.Copy(item, object{"MediaType": "Video", "VideoType": "VideoFile", "RunTimeTicks": runTime(e), "Container": containerNames(m)[0], "MediaSourceCount": 1})
+	m, versions := e.video.File, c.Library().Versions(e.video.File)
+	maps.Copy(item, object{"MediaType": "Video", "VideoType": "VideoFile", "RunTimeTicks": runTime(e), "Container": containerNames(m)[0], "MediaSourceCount": len(versions)})
 	if parts := c.partsOf(e); len(parts) > 0 {
 		item["PartCount"] = len(parts) + 1
 	}
@@ -97,12 +98,17 @@ func (c *call) addVideoFields(item object, e *entry, wanted func(string) bool) {
 		item["Path"] = "/" + m.FileName() // other users must not see the owner's folders
 	}
 	if wanted("MediaSources") || wanted("MediaStreams") {
-		source := c.sourceOf(m, c.tracksOf(m), nil)
-		item["MediaSources"], item["MediaStreams"] = []object{source}, source["MediaStreams"]
+		sources := []object{c.sourceOf(c.idOf(e), m, nil)}
+		for _, other := range versions {
+			if other.ID != m.ID {
+				sources = append(sources, c.sourceOf(c.versionID(other), other, nil))
+			}
+		}
+		item["MediaSources"], item["MediaStreams"] = sources, sources[0]["MediaStreams"]
 	}
 	if wanted("Trickplay") {
 		if t, ok := c.trickplayOf(m); ok {
-			item["Trickplay"] = object{c.login.id(e.ref): object{strconv.Itoa(t.Width): t}}
+			item["Trickplay"] = object{c.idOf(e): object{strconv.Itoa(t.Width): t}}
 		}
 	}
 }

@@ -12,6 +12,8 @@ import (
 	"strconv"
 	"strings"
 
+	lru "github.com/hashicorp/golang-lru/v2"
+
 	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/httpapi/endpoint"
@@ -26,12 +28,12 @@ const maxBody = 1 << 20
 
 type server struct {
 	endpoint.Env
-	catalogs catalogCache
+	folders *lru.Cache[ref, folderName]
 }
 
 // New returns the routes of the Jellyfin API.
 func New(env endpoint.Env) endpoint.Group {
-	s := &server{Env: env}
+	s := &server{Env: env, folders: newFolderNames()}
 	g := endpoint.Group{Name: "Apps", Public: true, Foreign: true}
 	doc := openapi.Operation{Text: "Call Jellyfin's API, for video apps"}
 	for _, method := range []string{http.MethodGet, http.MethodPost, http.MethodDelete} {
@@ -47,6 +49,7 @@ type call struct {
 	params []string   // the path segments that matched wildcards
 	query  url.Values // with lower-case names
 	login  login      // zero for public routes
+	tree   *tree      // see [call.videos]
 }
 
 func (s *server) serve(r endpoint.Request) error {

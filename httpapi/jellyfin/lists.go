@@ -6,47 +6,54 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"iter"
 	"maps"
 	"net/http"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"malla/cluster/state"
 	"malla/node/library"
+	"malla/node/library/catalog"
 )
 
 // maxIDs is the maximum number of items that a request may name.
 const maxIDs = 500
 
-func (c *call) listViews() error { return c.sendPage(c.catalog().libraries) }
+func (c *call) listViews() error { return c.sendPage(c.libraries()) }
 
 func (c *call) emptyPage() error { return c.sendPage(nil) }
 
-// children returns the children of the parentId parameter. Without one, it returns the libraries.
-func (c *call) children() ([]*entry, error) {
-	id := c.query.Get("parentid")
-	if id == "" {
-		return slices.Clone(c.catalog().libraries), nil
+// parent returns the entry in the parentId parameter, or nil without one.
+func (c *call) parent() (*entry, error) {
+	if id := c.query.Get("parentid"); id != "" {
+		return c.entry(id)
 	}
-	parent, err := c.entry(id)
-	if err != nil {
-		return nil, err
+	return nil, nil
+}
+
+// below returns the children of an entry, or the libraries for nil.
+func (c *call) below(parent *entry) []*entry {
+	if parent == nil {
+		return c.libraries()
 	}
-	return slices.Clone(parent.children), nil
+	return c.childrenOf(parent)
 }
 
 func (c *call) listItems() error {
-	all, err := c.children()
+	parent, err := c.parent()
 	if err != nil {
 		return err
 	}
+	var all []*entry
 	ids := c.list("ids")
-	switch {
+	recursive := c.is("recursive", "true") || !c.query.Has("recursive") && c.query.Get("includeitemtypes")+c.query.Get("searchterm") != ""
+	switch kinds, indexed := c.kindsBelow(parent, recursive); {
 	case len(ids) > maxIDs:
 		return state.InvalidField("ids", "has %d items: send at most %d at once", len(ids), maxIDs)
 	case len(ids) > 0:
-		all = nil
 		for _, id := range ids {
 			if e, err := c.entry(id); err == nil {
 				all = append(all, e)
@@ -54,15 +61,19 @@ func (c *call) listItems() error {
 				return err
 			}
 		}
-	case c.is("recursive", "true"), !c.query.Has("recursive") && c.query.Get("includeitemtypes")+c.query.Get("searchterm") != "":
-		all = slices.DeleteFunc(appendTree(nil, all), func(e *entry) bool { return e.itemType == typeLibrary })
+	case indexed:
+		return c.sendKinds(kinds)
+	case recursive:
+		all = slices.DeleteFunc(c.appendTree(nil, c.below(parent)), func(e *entry) bool { return e.itemType == typeLibrary })
+	default:
+		all = c.below(parent)
 	}
 	return c.sendPage(c.sorted(c.filtered(all)))
 }
 
 // listLatest lists the newest films and series. Unlike other lists, the response is a bare array.
 func (c *call) listLatest() error {
-	all, err := c.children()
+	parent, err := c.parent()
 	if err != nil {
 		return err
 	}
@@ -70,19 +81,41 @@ func (c *call) listLatest() error {
 	if err != nil {
 		return err
 	}
-	all = c.filtered(videosIn(all...))
-	slices.SortStableFunc(all, func(a, b *entry) int { return b.added.Compare(a.added) })
 	var latest []*entry
-	listed := map[*entry]bool{}
-	for _, e := range all {
-		if !c.is("groupitems", "false") {
-			e = cmp.Or(e.ancestor(typeSeries), e)
+	listed, filters, grouped := map[*catalog.Entry]bool{}, c.filters(), !c.is("groupitems", "false")
+	for of := range c.newestBelow(parent) {
+		if len(latest) == limit {
+			break
 		}
-		if !listed[e] && len(latest) < limit {
-			listed[e], latest = true, append(latest, e)
+		if grouped && listed[of.Series] {
+			continue
 		}
+		e := c.entryOf(of)
+		if e == nil || slices.ContainsFunc(filters, func(wanted func(*entry) bool) bool { return !wanted(e) }) {
+			continue
+		}
+		if grouped && of.Series != nil {
+			listed[of.Series], e = true, e.ancestor(typeSeries)
+		}
+		latest = append(latest, e)
 	}
 	return c.sendItems("[", latest, "]")
+}
+
+// newestBelow yields the videos of the wanted types below an entry, or all for nil, newest first.
+func (c *call) newestBelow(parent *entry) iter.Seq[*catalog.Entry] {
+	newest := catalog.Sort{Order: catalog.ByAdded, Backward: true}
+	var kinds []string
+	for _, s := range sections {
+		itemType := strings.Replace(s.itemType, typeSeries, typeEpisode, 1)
+		if (parent == nil || parent.section == s) && c.wantsType(itemType) {
+			kinds = append(kinds, kindsOfTypes[itemType])
+		}
+	}
+	if parent != nil && (parent.itemType == typeSeries || parent.itemType == typeSeason) && c.wantsType(typeEpisode) {
+		return slices.Values(slices.SortedFunc(slices.Values(parent.episodes()), newest.Compare))
+	}
+	return c.videos().All(newest, kinds...)
 }
 
 // continueList returns the videos of the web page's Continue row that are below the given ID, if any.
@@ -97,7 +130,7 @@ func (c *call) continueList(below string) ([]*entry, error) {
 	}
 	return slices.DeleteFunc(c.entriesOf(page.Items...), func(e *entry) bool {
 		above := e.ancestor(parent.itemType)
-		return above == nil || above.ref != parent.ref
+		return above == nil || c.refOf(above) != c.refOf(parent)
 	}), nil
 }
 
@@ -122,7 +155,7 @@ func (c *call) listNextUp() error {
 		if err != nil {
 			return err
 		}
-		all = slices.DeleteFunc(videosIn(series), c.isPlayed)
+		all = slices.DeleteFunc(c.videosIn(series), c.isPlayed)
 	}
 	listed := map[*entry]bool{nil: true} // nil: not an episode
 	return c.sendPage(slices.DeleteFunc(all, func(e *entry) bool {
@@ -138,7 +171,7 @@ func (c *call) listSeasons() error {
 	if err != nil {
 		return err
 	}
-	return c.sendPage(series.children)
+	return c.sendPage(c.childrenOf(series))
 }
 
 func (c *call) listEpisodes() error {
@@ -146,13 +179,13 @@ func (c *call) listEpisodes() error {
 	if err != nil {
 		return err
 	}
-	all := videosIn(parent)
+	all := c.videosIn(parent)
 	if season := c.query.Get("season"); season != "" {
 		all = slices.DeleteFunc(all, func(e *entry) bool { return strconv.Itoa(e.video.Season) != season })
 	}
 	position := func(name string) int {
 		r, ok := c.login.ref(c.query.Get(name))
-		return slices.IndexFunc(all, func(e *entry) bool { return ok && e.ref == r })
+		return slices.IndexFunc(all, func(e *entry) bool { return ok && c.refOf(e) == r })
 	}
 	if i := position("startitemid"); i >= 0 {
 		all = all[i:]
@@ -195,27 +228,35 @@ func (c *call) listParts() error {
 	return c.sendPage(c.entriesOf(c.partsOf(e)...))
 }
 
-func (c *call) partsOf(e *entry) (all []*state.Media) {
+func (c *call) partsOf(e *entry) []*state.Media {
 	if !e.isVideo() {
 		return nil
 	}
-	for _, id := range library.PartsOf(c.View(), c.Library().Titles, e.video.File, e.video.Title) {
-		if m, ok := c.View().Media(id); ok && c.View().MayRead(c.UserID(), &m) {
-			all = append(all, &m)
-		}
-	}
-	return all
+	return c.Library().Parts(e.video.File)
 }
 
 func (c *call) listGenres() error {
-	all, err := c.children()
+	parent, err := c.parent()
 	if err != nil {
 		return err
 	}
-	names := map[string]string{}
-	for _, e := range appendTree(nil, all) {
-		for _, name := range c.genresOf(e) {
-			names[state.Folded(name)] = name
+	texts, names := map[string]bool{}, map[string]string{}
+	for _, s := range sections {
+		if parent != nil && parent.section != s {
+			continue
+		}
+		for e := range c.videos().All(catalog.Sort{}, kindsOfTypes[s.itemType]) {
+			text := e.Main().Genres
+			if s.itemType == typeSeries {
+				text = e.Main().SeriesGenres
+			}
+			if texts[text] {
+				continue
+			}
+			texts[text] = true
+			for _, name := range state.SplitNames(text) {
+				names[state.Folded(name)] = name
+			}
 		}
 	}
 	var genres []*entry
@@ -229,16 +270,25 @@ func refOfGenre(name string) ref { return hashedRef(labelRef, "genre", state.Fol
 
 // sendPage sends the part of a list that startIndex and limit select.
 func (c *call) sendPage(all []*entry) error {
-	start, err := c.count("startindex", 0)
-	if err != nil {
-		return err
-	}
-	limit, err := c.count("limit", len(all))
+	start, limit, err := c.window(len(all))
 	if err != nil {
 		return err
 	}
 	page := all[min(start, len(all)):]
-	return c.sendItems(fmt.Sprintf(`{"TotalRecordCount":%d,"StartIndex":%d,"Items":[`, len(all), start), page[:min(limit, len(page))], "]}")
+	return c.sendWindow(page[:min(limit, len(page))], start, len(all))
+}
+
+// window returns the parameters startIndex and limit, for a list with the given length.
+func (c *call) window(total int) (start, limit int, err error) {
+	if start, err = c.count("startindex", 0); err != nil {
+		return 0, 0, err
+	}
+	limit, err = c.count("limit", total)
+	return start, limit, err
+}
+
+func (c *call) sendWindow(page []*entry, start, total int) error {
+	return c.sendItems(fmt.Sprintf(`{"TotalRecordCount":%d,"StartIndex":%d,"Items":[`, total, start), page, "]}")
 }
 
 // writeTimeout is how long a client may take to read the next part of a list.

@@ -22,6 +22,7 @@ const maxBitrate = math.MaxInt32
 // A playbackRequest says how a device wants to play a video.
 type playbackRequest struct {
 	DeviceProfile                         deviceProfile
+	MediaSourceID                         string `json:"MediaSourceId"`
 	MaxStreamingBitrate                   *number
 	AudioStreamIndex, SubtitleStreamIndex *number
 	EnableDirectPlay                      *bool
@@ -29,13 +30,6 @@ type playbackRequest struct {
 
 // playbackInfo tells a device whether to play the original file or the HLS stream.
 func (c *call) playbackInfo() error {
-	m, err := c.video(c.params[0])
-	if err != nil {
-		return err
-	}
-	if err := c.View().CheckAvailable(&m); err != nil {
-		return err
-	}
 	var ask playbackRequest
 	if err := c.readJSON(&ask); err != nil {
 		return err
@@ -48,8 +42,37 @@ func (c *call) playbackInfo() error {
 	if c.is("enabledirectplay", "false") {
 		ask.EnableDirectPlay = new(false)
 	}
-	return c.SendJSON(object{"PlaySessionId": publicID(rand.Text()), "MediaSources": []object{c.sourceOf(&m, c.tracksOf(&m), &ask)}})
+	wanted := cmp.Or(c.query.Get("mediasourceid"), ask.MediaSourceID)
+	file, err := c.source(c.params[0], wanted)
+	if err != nil {
+		return err
+	}
+	m := &file
+	choose := wanted == "" && ask.AudioStreamIndex == nil && ask.SubtitleStreamIndex == nil // these would be tracks of the main version
+	if choose {
+		m = c.Library().BestVersion(m, func(version *state.Media) bool { return c.sourceOf("", version, &ask)["SupportsDirectPlay"] == true })
+	}
+	if err := c.View().CheckAvailable(m); err != nil {
+		return err
+	}
+	main, _ := c.video(c.params[0])
+	offer := func(version *state.Media) object {
+		if r, _ := c.login.ref(c.params[0]); main.ID == version.ID {
+			return c.sourceOf(c.login.id(r), version, &ask) // apps expect the main source to have the ID of its item
+		}
+		return c.sourceOf(c.versionID(version), version, &ask)
+	}
+	sources := []object{offer(m)}
+	for _, other := range c.Library().Versions(m) {
+		if choose && other.ID != m.ID && c.View().CheckAvailable(other) == nil {
+			sources = append(sources, offer(other))
+		}
+	}
+	return c.SendJSON(object{"PlaySessionId": publicID(rand.Text()), "MediaSources": sources})
 }
+
+// versionID returns the ID of a media source that is not the main version.
+func (c *call) versionID(m *state.Media) string { return c.login.id(refOfFile(fileRef, string(m.ID))) }
 
 // chosen returns the track at a position that the app chose, or else the one at otherwise. Without
 // such a track of the given type, it returns -1.
@@ -64,9 +87,9 @@ func chosen(tracks []track, trackType string, position *number, otherwise int) (
 }
 
 // sourceOf returns a video as Jellyfin's MediaSourceInfo. ask is nil if no device has asked to play it.
-func (c *call) sourceOf(m *state.Media, tracks []track, ask *playbackRequest) object {
+func (c *call) sourceOf(id string, m *state.Media, ask *playbackRequest) object {
 	ask = cmp.Or(ask, &playbackRequest{})
-	id, profile := c.login.id(refOfVideo(m.ID)), &ask.DeviceProfile
+	tracks, profile := c.tracksOf(m), &ask.DeviceProfile
 	_, video := chosen(tracks, "video", nil, defaultTrack(tracks, "video"))
 	audioAt, audio := chosen(tracks, "audio", ask.AudioStreamIndex, defaultTrack(tracks, "audio"))
 	subtitleAt, subtitle := chosen(tracks, "subtitle", ask.SubtitleStreamIndex, -1)
@@ -116,7 +139,7 @@ func (c *call) sourceOf(m *state.Media, tracks []track, ask *playbackRequest) ob
 }
 
 func (c *call) sendOriginal() error {
-	m, err := c.video(c.params[0])
+	m, err := c.source(c.params[0], c.query.Get("mediasourceid"))
 	if err != nil {
 		return err
 	}
@@ -125,21 +148,25 @@ func (c *call) sendOriginal() error {
 
 // sendStream sends a part of the HLS stream that the web page also plays.
 func (c *call) sendStream() error {
-	m, err := c.video(c.params[0])
+	m, err := c.source(c.params[0], c.query.Get("mediasourceid"))
 	if err != nil {
 		return err
 	}
-	return c.SendStream(m, c.params[1], url.Values{}, endpoint.SendOptions{Embed: true})
+	source := url.Values{}
+	if r, _ := c.login.ref(c.query.Get("mediasourceid")); r.kind == fileRef {
+		source.Set("MediaSourceId", c.versionID(&m))
+	}
+	return c.SendStream(m, c.params[1], source, endpoint.SendOptions{Embed: true})
 }
 
 // sendSubtitles sends a text track as SubRip or WebVTT.
 func (c *call) sendSubtitles() error {
-	m, err := c.video(c.params[0])
+	m, err := c.source(c.params[0], c.params[1])
 	if err != nil {
 		return err
 	}
 	tracks := c.tracksOf(&m)
-	i, err := strconv.Atoi(c.params[1])
+	i, err := strconv.Atoi(c.params[2])
 	if err != nil || i < 0 || i >= len(tracks) || !tracks[i].isText() {
 		return state.Errorf(state.NotFound, "this video has no such text subtitles")
 	}
@@ -147,7 +174,7 @@ func (c *call) sendSubtitles() error {
 	if err != nil {
 		return err
 	}
-	switch strings.ToLower(path.Ext(c.params[2])) {
+	switch strings.ToLower(path.Ext(c.params[3])) {
 	case ".vtt", ".webvtt":
 		c.SendText("text/vtt; charset=utf-8", vtt)
 	case ".srt", ".subrip":

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"malla/cluster/state"
-	"malla/node/library"
 )
 
 // unsupportedFilters are parameters that select by something malla has no index of. They match
@@ -17,9 +16,22 @@ var unsupportedFilters = []string{"personids", "person", "studioids", "studios",
 
 // filtered removes the entries that the request's parameters exclude. It reuses the slice.
 func (c *call) filtered(all []*entry) []*entry {
-	keep := func(wanted func(*entry) bool) {
-		all = slices.DeleteFunc(all, func(e *entry) bool { return !wanted(e) })
-	}
+	filters := c.filters()
+	return slices.DeleteFunc(all, func(e *entry) bool {
+		return !c.wantsType(e.itemType) || slices.ContainsFunc(filters, func(wanted func(*entry) bool) bool { return !wanted(e) })
+	})
+}
+
+// wantsType reports whether the request's parameters allow items of a type.
+func (c *call) wantsType(itemType string) bool {
+	types, media := c.list("includeitemtypes"), c.list("mediatypes")
+	return !has(c.list("excludeitemtypes"), itemType) && (len(types) == 0 || has(types, itemType)) &&
+		(len(media) == 0 || has(media, "Video") && (&entry{itemType: itemType}).isVideo())
+}
+
+// filters returns the conditions in the request's parameters, except those on the type.
+func (c *call) filters() (all []func(*entry) bool) {
+	keep := func(wanted func(*entry) bool) { all = append(all, wanted) }
 	keepAny := func(name string, matches func(e *entry, value string) bool) {
 		if values := c.list(name); len(values) > 0 {
 			keep(func(e *entry) bool { return slices.ContainsFunc(values, func(v string) bool { return matches(e, v) }) })
@@ -28,10 +40,6 @@ func (c *call) filtered(all []*entry) []*entry {
 	for _, name := range unsupportedFilters {
 		keepAny(name, func(*entry, string) bool { return false })
 	}
-	excluded := c.list("excludeitemtypes")
-	keep(func(e *entry) bool { return !has(excluded, e.itemType) })
-	keepAny("includeitemtypes", func(e *entry, v string) bool { return strings.EqualFold(e.itemType, v) })
-	keepAny("mediatypes", func(e *entry, v string) bool { return e.isVideo() && strings.EqualFold(v, "Video") })
 	keepAny("years", func(e *entry, v string) bool { return strconv.Itoa(e.year) == v })
 	keepAny("namestartswith", func(e *entry, v string) bool { return strings.HasPrefix(state.Folded(e.name), state.Folded(v)) })
 	keepAny("namelessthan", func(e *entry, v string) bool { return state.Folded(e.name) < state.Folded(v) })
@@ -72,10 +80,11 @@ func (c *call) filtered(all []*entry) []*entry {
 func (c *call) genresOf(e *entry) []string {
 	switch e.itemType {
 	case typeMovie, typeVideo:
-		return library.GenresOf(c.View(), e.video.File)
+		if v := c.videos().Video(e.video.File.ID); v != nil {
+			return state.SplitNames(v.Genres)
+		}
 	case typeSeries:
-		nfo, _ := library.NFOOf(c.View(), e.video.File, library.OfSeries)
-		return state.SplitNames(nfo.Content.Tags.Map()["genre"])
+		return state.SplitNames(e.of.Main().SeriesGenres)
 	}
 	return nil
 }

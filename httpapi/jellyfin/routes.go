@@ -82,7 +82,7 @@ var routes = []route{
 
 	on(byID, (*call).sendImage, "GET /Items/*/Images/*", "GET /Items/*/Images/*/**"),
 	on(byID, (*call).sendOriginal, "GET /Videos/*/stream*", "GET /Items/*/Download", "GET /Items/*/File"),
-	on(byID, (*call).sendSubtitles, "GET /Videos/*/-/Subtitles/*/**"),
+	on(byID, (*call).sendSubtitles, "GET /Videos/*/*/Subtitles/*/**"),
 	on(byID, (*call).sendTrickplay, "GET /Videos/*/Trickplay/-/*"),
 	on(byID, (*call).sendStream, "GET /Videos/*/**"),
 }

@@ -24,10 +24,10 @@ type userData struct {
 }
 
 func (c *call) userDataOf(e *entry) userData {
-	id, u := c.login.id(e.ref), c.Library()
+	id, u := c.idOf(e), c.Library()
 	data, unplayed := userData{ItemID: id, Key: id}, 0
-	for _, v := range videosIn(e) {
-		p := u.Position(v.video.File.ID)
+	for file := range c.filesIn(e) {
+		p := u.Position(file)
 		if !p.Seen {
 			unplayed++
 		}
@@ -65,13 +65,14 @@ func (c *call) isFavourite(e *entry) bool {
 func (c *call) saveProgress() error {
 	var report struct {
 		ItemID        string `json:"ItemId"`
+		SourceID      string `json:"MediaSourceId"`
 		PositionTicks *number
 		Failed        bool
 	}
 	if err := c.readJSON(&report); err != nil {
 		return err
 	}
-	m, err := c.video(report.ItemID)
+	m, err := c.source(report.ItemID, report.SourceID)
 	if err != nil {
 		return err
 	}
@@ -130,8 +131,8 @@ func (c *call) apply(change userDataChange) error {
 		return state.Errorf(state.Invalid, "a series or season cannot be a favourite: choose a film or an episode")
 	}
 	if change.Played != nil {
-		for _, v := range videosIn(e) {
-			if err := c.Library().SavePosition(string(v.video.File.ID), nil, change.Played); err != nil {
+		for file := range c.filesIn(e) {
+			if err := c.Library().SavePosition(string(file), nil, change.Played); err != nil {
 				return err
 			}
 		}

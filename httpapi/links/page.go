@@ -19,6 +19,7 @@ import (
 	"malla/httpapi/api"
 	"malla/httpapi/endpoint"
 	"malla/node/library"
+	"malla/node/library/catalog"
 	"malla/web"
 )
 
@@ -61,7 +62,7 @@ func (c Call) itemOf(token string, m *state.Media) Item {
 	song, below := m.Song(), endpoint.LinkPath+token
 	item := Item{
 		ID: string(m.ID), Name: m.Name, Kind: m.Content.Kind, Type: m.Content.Type, Codecs: c.Env.Codecs(m.Content), UseHLS: library.NeedsStream(m), Size: m.Size(), Duration: m.Content.Duration,
-		Title: c.Library().Title(m), Artist: song.Artist, Album: song.Album, URL: below + "/media/" + string(m.ID), Audiobook: library.IsBook(c.View(), m),
+		Title: c.Library().Title(m), Artist: song.Artist, Album: song.Album, URL: below + "/media/" + string(m.ID), Audiobook: catalog.IsBook(c.View(), m),
 	}
 	item.Poster = endpoint.PosterPath(m, library.ArtworkOf(c.View(), m))
 	if item.Poster != "" {

@@ -23,6 +23,7 @@ type healthInput struct {
 	queued    int   // queued conversions
 	lost      int   // files with parts that no disk has
 	lostBytes int64 // total size of the lost files
+	ratings   int   // see [state.View.CountAgeProblems]
 	uncopied  bool  // an offline node serves files that no other node has
 	fullIn    time.Duration
 	recovery  state.Recovery // the recovery that created this mesh, if any
@@ -41,7 +42,7 @@ func (s healthInput) findings() []api.Finding {
 		}
 	}
 	s.nodes = slices.DeleteFunc(slices.Clone(s.nodes), func(n api.NodeStatus) bool { return n.ConvertOnly && n.Role != "voter" && n.Role != "leader" })
-	for _, look := range []func(healthInput) []api.Finding{healthInput.checkQuorum, healthInput.checkOffline, healthInput.checkLostFiles, healthInput.checkDisks, healthInput.checkWorkers, healthInput.checkStorage, healthInput.checkWaiting, healthInput.checkCertificates, healthInput.checkDraining, healthInput.checkRecovery, healthInput.checkAnomalies, healthInput.checkSize, healthInput.checkZones} {
+	for _, look := range []func(healthInput) []api.Finding{healthInput.checkQuorum, healthInput.checkOffline, healthInput.checkLostFiles, healthInput.checkDisks, healthInput.checkWorkers, healthInput.checkStorage, healthInput.checkWaiting, healthInput.checkCertificates, healthInput.checkDraining, healthInput.checkRecovery, healthInput.checkAnomalies, healthInput.checkSize, healthInput.checkZones, healthInput.checkRatings} {
 		all = append(all, look(s)...)
 	}
 	rank := map[string]int{api.Bad: 0, api.Risk: 1, api.Note: 2}
@@ -212,6 +213,14 @@ func servedOnlyByOffline(view *state.View, nodes []api.NodeStatus) bool {
 		}
 	}
 	return false
+}
+
+// checkRatings reports videos that are kept from children because their age rating cannot be read.
+func (s healthInput) checkRatings() []api.Finding {
+	if s.ratings == 0 {
+		return nil
+	}
+	return []api.Finding{{Kind: api.FoundRatings, Level: api.Note, Count: s.ratings}}
 }
 
 // checkLostFiles reports lost files.

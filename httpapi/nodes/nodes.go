@@ -53,7 +53,7 @@ func (s *Server) Workers(view *state.View) api.WorkerStats {
 	lost, gone := countLost(view)
 	made, _ := view.Recovery()
 	stats.Findings = healthInput{
-		recovery: made, offline: stats.OfflineMode,
+		recovery: made, offline: stats.OfflineMode, ratings: view.CountAgeProblems(),
 		lost: lost, lostBytes: gone, uncopied: servedOnlyByOffline(view, nodes),
 		nodes: nodes, copies: s.Env.Settings(view).Copies, queued: sum.Queued, fullIn: time.Duration(stats.Storage.FullIn) * time.Second, now: s.Env.Now(),
 	}.findings()

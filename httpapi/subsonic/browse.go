@@ -63,7 +63,7 @@ func (c *Call) getIndexes() (*Element, error) {
 
 // readAlbum returns the album or artist with that ID, if the user may read it.
 func (c *Call) readAlbum(id string) (state.Album, error) {
-	k, ok := state.ParseAlbumKey(id)
+	k, ok := c.User.View().AlbumWithID(id)
 	if !ok {
 		return state.Album{}, &Error{NotFound, "there is no such album or artist"}
 	}
@@ -81,7 +81,7 @@ func (c *Call) readAlbum(id string) (state.Album, error) {
 
 // guestArtist returns an artist who appears on song but has no album of their own.
 func guestArtist(k state.AlbumKey, song *state.Media) state.Album {
-	a := state.Album{Key: k, Artist: k.Artist, Cover: song}
+	a := state.Album{ID: k.String(), Key: k, Artist: k.Artist, Cover: song}
 	for _, name := range state.SplitNames(song.Song().Artist) {
 		if state.Folded(name) == k.Artist {
 			a.Artist = name
@@ -180,30 +180,13 @@ func (c *Call) getMusicDirectory() (*Element, error) {
 }
 
 func (c *Call) getGenres() (*Element, error) {
-	part, err := c.User.Media(library.Query{Whose: state.All, Kind: "audio"})
+	all, err := c.User.Genres("audio", state.All)
 	if err != nil {
 		return nil, err
 	}
-	type genre struct {
-		name   string
-		songs  int
-		albums map[state.AlbumKey]bool
-	}
-	all := map[string]*genre{}
-	for _, m := range part.Items {
-		for _, name := range state.SplitNames(m.Song().Genre) {
-			one := all[state.Folded(name)]
-			if one == nil {
-				one = &genre{name: name, albums: map[state.AlbumKey]bool{}}
-				all[state.Folded(name)] = one
-			}
-			one.songs++
-			one.albums[m.AlbumKey()] = true
-		}
-	}
 	nodes := list{}
 	for _, one := range all {
-		nodes = append(nodes, el("genre", "songCount", one.songs, "albumCount", len(one.albums), "value", text(one.name)))
+		nodes = append(nodes, el("genre", "songCount", one.Count, "albumCount", one.Albums, "value", text(one.Name)))
 	}
 	slices.SortFunc(nodes, func(a, b *Element) int { return cmp.Compare(a.fields[2].value.(text), b.fields[2].value.(text)) })
 	return el("genres", "genre", nodes), nil

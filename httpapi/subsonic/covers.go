@@ -37,7 +37,7 @@ func (c *Call) albumCover(a *state.Album) string {
 	if c.covers == nil {
 		c.covers = map[state.AlbumKey]string{}
 	}
-	id := c.coverID(a.Key.String(), a.Cover)
+	id := c.coverID(a.ID, a.Cover)
 	c.covers[a.Key] = id
 	return id
 }
@@ -60,7 +60,7 @@ func (c *Call) CoverItem() (state.Media, error) {
 	}
 	m, err := c.User.Item(id)
 	if err == nil && library.PictureVersion(c.User.View(), &m) == "" && m.AlbumKey().Album != "" {
-		if a, err := c.readAlbum(m.AlbumKey().String()); err == nil {
+		if a, err := c.readAlbum(c.User.View().AlbumIDOf(&m)); err == nil {
 			return *a.Cover, nil
 		}
 	}

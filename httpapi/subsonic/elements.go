@@ -25,7 +25,7 @@ func (c *Call) song(name string, m *state.Media) *Element {
 		where = path.Join(strings.ReplaceAll(artist, "/", "_"), strings.ReplaceAll(cmp.Or(s.Album, "?"), "/", "_"), m.Name)
 	}
 	artists, albumArtists := artistsOf(k, cmp.Or(s.Artist, s.AlbumArtist), artist), artistsOf(k, s.By(), artist)
-	kind, album, parent, of := "music", cmp.Or(s.Album, "?"), k.String(), artists[0].fields[0].value
+	kind, album, parent, of := "music", cmp.Or(s.Album, "?"), c.User.View().AlbumIDOf(m), artists[0].fields[0].value
 	if m.Content.Kind == "video" {
 		kind, album, artist, parent, of, title = "video", "", s.Artist, "", nil, c.User.Title(m)
 	}
@@ -77,7 +77,7 @@ func firstOf(several string) string {
 func (c *Call) album(name string, a *state.Album) *Element {
 	taste := c.User.RatingOfAlbum(a.Key)
 	artist := cmp.Or(a.Artist, state.VariousArtists)
-	return el(name, "id", a.Key.String(), "parent", a.Key.ArtistKey().String(), "isDir", true, "name", a.Title, "title", a.Title, "album", a.Title, "artist", artist, "artistId", a.Key.ArtistKey().String(),
+	return el(name, "id", a.ID, "parent", a.Key.ArtistKey().String(), "isDir", true, "name", a.Title, "title", a.Title, "album", a.Title, "artist", artist, "artistId", a.Key.ArtistKey().String(),
 		"coverArt", c.albumCover(a), "songCount", a.Count, "duration", int(math.Round(a.Duration)), "created", a.Added, "year", omitZero(a.Year),
 		"artists", jsonOnly{artistsOf(a.Key, a.Artist, artist)}, "displayArtist", jsonOnly{artist},
 		"starred", omitZeroTime(taste.FavouriteAt), "userRating", omitZero(starsOf(taste)), "playCount", omitZero(taste.Plays), "played", omitZeroTime(taste.PlayedAt()))
@@ -86,7 +86,7 @@ func (c *Call) album(name string, a *state.Album) *Element {
 func (c *Call) artist(a *state.Album) *Element {
 	cover := c.coverID(string(a.Cover.ID), a.Cover)
 	if k := a.Cover.StoredAlbumKey(); k.Album != "" && c.User.View().MayReadAlbum(c.User.ID, k) {
-		cover = c.coverID(k.String(), a.Cover) // the artist's first song with a cover is also the first on its album
+		cover = c.coverID(c.User.View().AlbumIDOf(a.Cover), a.Cover) // the artist's first song with a cover is also the first on its album
 	}
 	taste := c.User.View().Rating(c.User.ID, a.Key.String()) // without play counts, which would require visiting every song
 	return el("artist", "id", a.Key.String(), "name", a.Artist, "coverArt", cover, "albumCount", a.Albums, "starred", omitZeroTime(taste.FavouriteAt), "userRating", omitZero(starsOf(taste)))

@@ -14,6 +14,7 @@ func (c *Call) media(q library.Query) ([]*state.Media, error) {
 	if q.Limit == 0 {
 		return nil, nil // to the library, 0 means no limit
 	}
+	q.NoVersions = true
 	part, err := c.User.Media(q)
 	return part.Items[:min(len(part.Items), q.Limit)], err
 }

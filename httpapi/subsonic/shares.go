@@ -86,6 +86,7 @@ func (c *Call) linkTarget(ids []string) library.LinkTarget {
 		case len(ids) == 1 && k.Album != "":
 			return library.LinkTarget{Album: id}
 		default:
+			k, _ = c.User.AlbumKey(id)
 			for m := range c.User.Songs(k) {
 				songs = append(songs, string(m.ID))
 			}

@@ -12,7 +12,7 @@ import (
 const maxVideos = 5_000
 
 func (c *Call) getVideos() (*Element, error) {
-	part, err := c.User.Media(library.Query{Whose: state.All, Kind: "video", Limit: maxVideos})
+	part, err := c.User.Media(library.Query{Whose: state.All, Kind: "video", Limit: maxVideos, NoVersions: true, NoTotal: true})
 	if err != nil {
 		return nil, err
 	}

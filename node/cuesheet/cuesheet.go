@@ -20,25 +20,16 @@ import (
 	"malla/cluster/state"
 	"malla/node/library/sidecar"
 	"malla/node/media"
+	"malla/node/pipeline"
 )
 
 // Config configures [Syncer]. All fields must be set.
 type Config struct {
-	State    States
-	Proposer Proposer
+	State    pipeline.States
+	Proposer pipeline.Proposer
 	Blobs    Blobs
 	Song     func(state.Content) (song state.Content, ending string) // returns the description and extension of a track cut out of such a file
 	Logger   *slog.Logger
-}
-
-// States provides the replicated state.
-type States interface {
-	View() *state.View
-}
-
-// Proposer appends commands to the replicated log.
-type Proposer interface {
-	Propose(ctx context.Context, cmd state.Command) (state.Result, error)
 }
 
 // Blobs reads stored bytes.
@@ -52,11 +43,9 @@ type Syncer struct{ cfg Config }
 // New returns a [Syncer] that does nothing until Run is called.
 func New(cfg Config) *Syncer { return &Syncer{cfg} }
 
-const (
-	minInterval    = 250 * time.Millisecond // minimum time between two checks of a constantly changing state
-	retryInterval  = time.Minute            // retry interval for folders that failed
-	proposeTimeout = 5 * time.Second        // timeout for a commit
-)
+const pause = 250 * time.Millisecond // between a change and its check
+
+var backoff = pipeline.Backoff{First: 5 * time.Second, Max: time.Minute}
 
 // A folderKey identifies a folder in a user's library.
 type folderKey struct {
@@ -67,62 +56,43 @@ type folderKey struct {
 // Run checks all folders, and then those that change, until ctx ends. If two nodes briefly run it
 // at once, they get the same result.
 func (s *Syncer) Run(ctx context.Context) {
-	seen := uint64(0)
-	failed := map[folderKey]bool{}
-	try := func(at folderKey) {
-		err := s.syncFolder(ctx, at)
-		if err != nil && !failed[at] && ctx.Err() == nil {
-			s.cfg.Logger.Info("cannot process a cue sheet; will retry", "folder", at.folder, "err", err)
-		}
-		if failed[at] = err != nil; err == nil {
-			delete(failed, at)
-		}
-	}
-	retry := time.NewTicker(retryInterval)
-	defer retry.Stop()
-	for {
-		view := s.cfg.State.View()
-		newer := view.Changed() // taken now, so that the view is not kept alive while sheets are read
-		if view.Level() >= state.PlaceLevel {
-			due := changed(view, seen)
-			seen = view.Index()
-			for at := range due {
-				try(at)
-			}
-		}
-		select {
-		case <-newer:
-			select {
-			case <-time.After(minInterval):
-			case <-ctx.Done():
-				return
-			}
-		case <-retry.C:
-			for at := range failed {
-				try(at)
-			}
-		case <-ctx.Done():
-			return
-		}
-	}
+	pipeline.Runner{State: s.cfg.State, Pause: pause, Start: func() pipeline.Stage { return &stage{Syncer: s} }}.Run(ctx)
 }
 
-// changed returns the folders in which an audio file or a cue sheet changed after log index since.
-func changed(view *state.View, since uint64) map[folderKey]bool {
-	places := map[folderKey]bool{}
-	for u := range view.Users() {
-		for m := range view.MediaSince(u.ID, since) {
-			if m.Folder != "" && m.Content.Kind == string(media.Audio) {
-				places[folderKey{u.ID, m.Folder}] = true
-			}
-		}
-		for m := range view.SidecarsSince(u.ID, since) {
-			if m.Folder != "" && isSheet(m) {
-				places[folderKey{u.ID, m.Folder}] = true
-			}
+// A stage checks the folders in which an audio file or a cue sheet has changed.
+type stage struct {
+	*Syncer
+	folders pipeline.Queue[folderKey]
+}
+
+func (s *stage) Step(ctx context.Context, v *state.View, changes state.Changes) time.Duration {
+	if v.Level() < state.PlaceLevel {
+		return pipeline.Idle
+	}
+	s.note(v, changes)
+	for at := range s.folders.Due(time.Now()) {
+		if err := s.syncFolder(ctx, at); err == nil {
+			s.folders.Done(at)
+		} else if s.folders.Fail(at, time.Now(), backoff) == 1 && ctx.Err() == nil {
+			s.cfg.Logger.Info("cannot process a cue sheet; will retry", "folder", at.folder, "err", err)
 		}
 	}
-	return places
+	return s.folders.Wait(time.Now())
+}
+
+// note queues the folders that the changes concern.
+func (s *stage) note(v *state.View, changes state.Changes) {
+	for _, m := range changes.Files {
+		if m.Folder != "" && (m.Content.Kind == string(media.Audio) || isSheet(m)) {
+			s.folders.Renew(folderKey{m.Owner, m.Folder})
+		}
+	}
+	for _, left := range changes.Left {
+		// A sheet matches any file that is alone beside it. Below that level, such a file would join a shared album.
+		if left.Folder != "" && left.Kind == string(media.Audio) && v.Level() >= state.CatalogLevel {
+			s.folders.Renew(folderKey{left.Owner, left.Folder})
+		}
+	}
 }
 
 func isSheet(m *state.Media) bool { return strings.EqualFold(path.Ext(m.FileName()), ".cue") }
@@ -139,9 +109,7 @@ func (s *Syncer) syncFolder(ctx context.Context, at folderKey) error {
 		if err != nil {
 			break
 		}
-		proposing, cancel := context.WithTimeout(ctx, proposeTimeout)
-		_, err = s.cfg.Proposer.Propose(proposing, cmd)
-		cancel()
+		err = pipeline.Commit(ctx, s.cfg.Proposer, cmd)
 		if errors.Is(err, state.ErrStale) || errors.Is(err, state.ErrNotFound) {
 			err = nil // it changed meanwhile, which triggers another check
 		}

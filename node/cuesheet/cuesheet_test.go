@@ -37,22 +37,25 @@ func TestReadingSheetsHoldsNoView(t *testing.T) {
 	}
 }
 
-// A sheet matches any audio file that is alone in its folder. That file would join the album, which may be shared.
-func TestChangedLeavesOutFolderThatAudioLeft(t *testing.T) {
+// A sheet matches any audio file that is alone in its folder. That file would join the album, and below
+// [state.CatalogLevel] its shares too.
+func TestSheetsOfFolderThatAudioLeftAreCheckedOnlyWithCatalog(t *testing.T) {
 	for name, leave := range map[string]state.Command{
 		"removed": state.RemoveMedia{Owner: "u1", ID: "b"},
 		"moved":   state.PlaceFiles{Owner: "u1", Files: []state.Placement{{ID: "b", Path: "Other/b"}}},
 	} {
-		log := statetest.New(t)
-		for _, id := range []string{"a", "b"} {
-			audio := state.Content{Blob: blobs.Blob{Ref: blobs.RefOf([]byte(id)), Size: 1}, Kind: "audio"}
-			log.Must(t, state.AddMedia{ID: state.MediaID(id), Owner: "u1", Name: id, Place: "Album/" + id, Content: audio})
-		}
-		since := log.Index()
-		log.Must(t, leave)
-		album, _ := log.View().FolderAt("u1", "Album")
-		if got := changed(log.View(), since); got[folderKey{"u1", album.ID}] {
-			t.Errorf("%s: got %v, want no folder %s", name, got, album.ID)
+		for level, want := range map[int]int{state.CatalogLevel - 1: 0, state.CatalogLevel: 1} {
+			log := statetest.NewAt(t, level)
+			for _, id := range []string{"a", "b"} {
+				audio := state.Content{Blob: blobs.Blob{Ref: blobs.RefOf([]byte(id)), Size: 1}, Kind: "audio"}
+				log.Must(t, state.AddMedia{ID: state.MediaID(id), Owner: "u1", Name: id, Place: "Album/" + id, Content: audio})
+			}
+			since, s := log.Index(), &stage{}
+			log.Must(t, leave)
+			s.note(log.View(), state.Changes{Left: log.View().ChangesSince(since).Left})
+			if got := s.folders.Len(); got != want {
+				t.Errorf("%s at level %d: got %d folders, want %d", name, level, got, want)
+			}
 		}
 	}
 }

@@ -20,6 +20,7 @@ import (
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
 	"malla/node/library"
+	"malla/node/library/catalog"
 	"malla/node/media"
 )
 
@@ -211,7 +212,7 @@ func (l *Importer) correctedTags(one state.Arrival, content state.Content) state
 	if content.Kind != "video" || one.Path == "" || !view.SupportsTagEdits() {
 		return ""
 	}
-	return library.Corrected(view, one.Owner, one.Path)
+	return catalog.Corrected(view, one.Owner, one.Path)
 }
 
 // derivedTags returns the tags that are derived from an item's folder and missing from its file.

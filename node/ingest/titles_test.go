@@ -5,11 +5,9 @@ import (
 	"path"
 	"path/filepath"
 	"testing"
-	"time"
 
 	"malla/cluster/state"
-	"malla/node/library"
-	"malla/node/library/naming"
+	"malla/node/library/catalog"
 )
 
 // TestWhatASeriesIsCalled: a file beside an episode tells it, and what people correct counts
@@ -21,7 +19,7 @@ func TestWhatASeriesIsCalled(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	known := &naming.Cache{Now: time.Now}
+
 	film := made(t, "film.mp4", "-t", "1")
 	arrive := func(where, file string, beside bool) state.Media {
 		t.Helper()
@@ -33,7 +31,7 @@ func TestWhatASeriesIsCalled(t *testing.T) {
 	}
 	title := func(m state.Media) string {
 		now, _ := r.View().Media(m.ID)
-		told := library.TitleOf(r.View(), known, &now)
+		told := catalog.TitleOf(r.View(), &now)
 		return told.Title + ": " + told.Name
 	}
 	first := arrive("TV/Drak/Season 1/S01E01.mp4", film, false)

@@ -23,6 +23,7 @@ import (
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
 	"malla/node/media"
+	"malla/node/pipeline"
 	"malla/node/previews"
 )
 
@@ -52,17 +53,14 @@ type Detector struct {
 	cfg      Config
 	seasons  *seasons // nil while detection is off
 	makers   []blobs.Holder
-	failures map[state.MediaID]failure
+	failed   pipeline.Queue[state.MediaID]
 	reviewed time.Time // of the last review
-	paths    uint64    // [state.View.PathsChanged] when all titles were last read
-	rested   time.Time // when the rest after the last task ends
+
+	rested time.Time // when the rest after the last task ends
 }
 
-// A failure delays the next attempt for an item.
-type failure struct {
-	count   int
-	retryAt time.Time
-}
+// backoff is the delay for an episode whose task has failed.
+var backoff = pipeline.Backoff{First: reviewEvery / 2, Max: 4 * 24 * time.Hour}
 
 // New returns a [Detector] that does nothing until Run is called.
 func New(cfg Config) *Detector { return &Detector{cfg: cfg} }
@@ -70,7 +68,7 @@ func New(cfg Config) *Detector { return &Detector{cfg: cfg} }
 const (
 	// tick is the interval between checks for changes. Nobody waits for an intro.
 	tick = time.Second
-	// reviewEvery is the interval between retries, and between checks for renamed folders.
+	// reviewEvery is the interval between checks for retries.
 	reviewEvery = 10 * time.Minute
 
 	// Until users have been quiet for this long, the node rests after each task, for restFactor times as
@@ -109,14 +107,14 @@ func (d *Detector) next(view *state.View) (task, bool) {
 		return task{}, false
 	}
 	d.update(view)
-	for in := range d.seasons.changed {
-		tasks, mine := tasksOf(d.seasons.episodes(view, in)), previews.AssignedTo(view, d.cfg.Node, d.makers)
+	for in := range d.seasons.changed.Due(time.Now()) {
+		tasks, mine := tasksOf(episodesOf(view, in)), previews.AssignedTo(view, d.cfg.Node, d.makers)
 		for _, t := range tasks {
-			if mine(t.item) && time.Now().After(d.failures[t.item.ID].retryAt) && view.CheckIntact(t.item) == nil {
+			if mine(t.item) && !d.failed.IsDelayed(t.item.ID, time.Now()) && view.CheckIntact(t.item) == nil {
 				return t, true
 			}
 		}
-		delete(d.seasons.changed, in)
+		d.seasons.changed.Done(in)
 		if delete(d.seasons.waiting, in); len(tasks) > 0 {
 			d.seasons.waiting[in] = true
 		}
@@ -127,17 +125,14 @@ func (d *Detector) next(view *state.View) (task, bool) {
 // update finds the seasons that may have work for this node.
 func (d *Detector) update(view *state.View) {
 	if d.seasons == nil {
-		d.seasons, d.failures, d.reviewed, d.paths = newSeasons(), map[state.MediaID]failure{}, time.Now(), view.PathsChanged()
+		d.seasons, d.reviewed = &seasons{waiting: map[season]bool{}}, time.Now()
 	}
 	if time.Since(d.reviewed) > reviewEvery {
-		if d.paths != view.PathsChanged() { // folders and .nfo files change titles without changing items
-			d.seasons, d.paths = newSeasons(), view.PathsChanged()
-		}
 		d.reviewed = time.Now()
 		d.seasons.recheck()
 	}
 	d.seasons.update(view)
-	if len(d.seasons.changed)+len(d.seasons.waiting) == 0 {
+	if d.seasons.changed.Len()+len(d.seasons.waiting) == 0 {
 		return
 	}
 	if now := d.cfg.Makers(); !slices.Equal(now, d.makers) {
@@ -157,11 +152,10 @@ func (d *Detector) process(ctx context.Context, t task) {
 	}
 	d.rested = time.Now().Add(restFactor * time.Since(began))
 	if err == nil || ctx.Err() != nil {
-		delete(d.failures, t.item.ID)
+		d.failed.Done(t.item.ID)
 		return
 	}
-	count := d.failures[t.item.ID].count
-	d.failures[t.item.ID] = failure{count + 1, time.Now().Add(reviewEvery << min(count, 10) / 2)}
+	d.failed.Fail(t.item.ID, time.Now(), backoff)
 	if !errors.Is(err, state.ErrStale) { // the item is gone
 		d.cfg.Logger.Warn("searching for an intro failed; will retry", "media", t.item.ID, "err", err)
 	}

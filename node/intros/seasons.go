@@ -3,12 +3,12 @@ package intros
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	"malla/blobs"
 	"malla/cluster/state"
-	"malla/node/library"
+	"malla/node/library/catalog"
 	"malla/node/library/naming"
+	"malla/node/pipeline"
 )
 
 const (
@@ -20,7 +20,7 @@ const (
 
 // A season identifies a season in one user's library.
 type season struct {
-	series library.SeriesKey // without the year, which not all file names include
+	series string // its key in the catalog
 	number int
 }
 
@@ -37,69 +37,57 @@ type episode struct {
 	place
 }
 
-// seasons groups the episodes of all users by season, and tracks which seasons may need work.
+// seasons tracks which seasons may need work.
 type seasons struct {
-	places   map[season]map[state.MediaID]place
-	seasonOf map[state.MediaID]season
-	changed  map[season]bool // must be checked for work
-	waiting  map[season]bool // have work that this node cannot do at the moment
-	seen     uint64          // log index of the last update
+	feed    pipeline.Feed
+	last    *catalog.Catalog       // at the previous update
+	changed pipeline.Queue[season] // must be checked for work
+	waiting map[season]bool        // have work that this node cannot do at the moment
 }
 
-func newSeasons() *seasons {
-	return &seasons{places: map[season]map[state.MediaID]place{}, seasonOf: map[state.MediaID]season{}, changed: map[season]bool{}, waiting: map[season]bool{}}
-}
-
-// update reads the items that changed since the previous call.
+// update notes the seasons that have gained, lost or changed an episode since the previous call.
 func (s *seasons) update(view *state.View) {
-	if view.Index() == s.seen {
+	changes := s.feed.Next(view)
+	if changes.Empty() {
 		return
 	}
-	titles := &naming.Cache{Now: time.Now}
-	for u := range view.Users() {
-		for m := range view.MediaSince(u.ID, s.seen) {
-			s.remove(m.ID)
-			if m.Content.Kind != "video" || m.Content.Duration < minEpisode {
-				continue
+	now := catalog.Of(view)
+	catalogs := []*catalog.Catalog{cmp.Or(s.last, now), now}
+	s.last = now
+	note := func(id state.MediaID) {
+		for _, c := range catalogs {
+			if e := c.EntryOf(id); e != nil && e.Series != nil && e.Main().Duration >= minEpisode {
+				s.changed.Add(season{e.Series.Key, e.Main().Season})
 			}
-			t := library.TitleOf(view, titles, m)
-			if t.Kind != naming.Episode {
-				continue
-			}
-			in := season{library.SeriesOf(m, t), t.Season}
-			if in.series.Year = 0; s.places[in] == nil {
-				s.places[in] = map[state.MediaID]place{}
-			}
-			s.places[in][m.ID], s.seasonOf[m.ID], s.changed[in] = place{t.Year, t.Episode, t.Date}, in, true
 		}
 	}
-	s.seen = view.Index()
-}
-
-func (s *seasons) remove(id state.MediaID) {
-	if in, ok := s.seasonOf[id]; ok {
-		delete(s.seasonOf, id)
-		if delete(s.places[in], id); len(s.places[in]) == 0 {
-			delete(s.places, in)
+	items, gone := catalog.Affected(view, changes)
+	for _, m := range items {
+		if m.Content.Kind == "video" {
+			note(m.ID)
 		}
+	}
+	for _, left := range gone {
+		note(left.File)
 	}
 }
 
 // recheck marks the waiting seasons as changed.
 func (s *seasons) recheck() {
 	for in := range s.waiting {
-		s.changed[in] = true
+		s.changed.Add(in)
 	}
 	clear(s.waiting)
 }
 
-// episodes returns the episodes of a season in order, and forgets those that were deleted.
-func (s *seasons) episodes(view *state.View, in season) (all []*episode) {
-	for id, at := range s.places[in] {
-		if m, ok := view.Media(id); ok {
-			all = append(all, &episode{m, at})
-		} else {
-			s.remove(id)
+// episodesOf returns the files of a season in order.
+func episodesOf(view *state.View, in season) (all []*episode) {
+	for video := range catalog.Of(view).SeriesWithKey(in.series).AllVideos() {
+		if video.Season != in.number || video.Duration < minEpisode {
+			continue
+		}
+		if m, ok := view.Media(video.ID); ok {
+			all = append(all, &episode{m, place{video.Year, video.Episode, video.Date}})
 		}
 	}
 	slices.SortFunc(all, func(a, b *episode) int {
@@ -117,7 +105,8 @@ type task struct {
 
 // compared returns the value for [state.Intro.Compared].
 func (t task) compared() string {
-	var all []byte
+	const method = 2 // another way of comparing gives other results
+	all := []byte{method}
 	for _, ref := range t.others {
 		all = append(all, ref[:]...)
 	}

@@ -12,7 +12,7 @@ import (
 // fingerprinted returns an episode whose file and fingerprint are both named by the hash of its ID.
 func fingerprinted(id string, at place) *episode {
 	blob := blobs.Blob{Ref: blobs.RefOf([]byte(id))}
-	return &episode{state.Media{ID: state.MediaID(id), Content: state.Content{Blob: blob}, Intro: &state.Intro{Fingerprint: blob}}, at}
+	return &episode{state.Media{ID: state.MediaID(id), Content: state.Content{Blob: blob}, Derived: state.Derived{Intro: &state.Intro{Fingerprint: blob}}}, at}
 }
 
 func TestALateEpisodeCausesFewComparisons(t *testing.T) {

@@ -16,11 +16,14 @@ const (
 	maxArtistAlbums = 1000 // limit for the albums of one artist, which are not paged
 )
 
-// AlbumKey parses the id of an album or an artist.
-func AlbumKey(id string) (state.AlbumKey, error) {
-	k, ok := state.ParseAlbumKey(id)
+// AlbumKey returns the current key of the album or artist with an id. If there is none, the key has no songs.
+func (u User) AlbumKey(id string) (state.AlbumKey, error) {
+	if _, ok := state.ParseAlbumKey(id); !ok {
+		return state.AlbumKey{}, state.InvalidField("album", "must be the id of an album or an artist from GET /albums or GET /artists")
+	}
+	k, ok := u.View().AlbumWithID(id)
 	if !ok {
-		return k, state.InvalidField("album", "must be the id of an album or an artist from GET /albums or GET /artists")
+		return state.AlbumKey{Album: id}, nil // nobody owns it
 	}
 	return k, nil
 }
@@ -77,7 +80,7 @@ func (u User) albumKeys(l *listing) (iter.Seq[state.WithCursor[state.AlbumKey]],
 	}
 	switch {
 	case l.Artist != "":
-		artist, err := AlbumKey(l.Artist)
+		artist, err := u.AlbumKey(l.Artist)
 		if err != nil {
 			return nil, err
 		}
@@ -86,10 +89,37 @@ func (u User) albumKeys(l *listing) (iter.Seq[state.WithCursor[state.AlbumKey]],
 		return itemsAfter(l.after(), numbered(u.ratedAlbums(l))), nil
 	case l.Sort == "-created":
 		return u.latestAlbums(w, l), nil
-	case len(l.words) == 0 && l.passes == nil:
+	}
+	if some, ok := u.indexedAlbums(w, l); ok {
+		return itemsAfter(w.After, slices.Values(some)), nil
+	}
+	if len(l.words) == 0 && l.passes == nil {
 		return u.View().Albums(w, false), nil
 	}
 	return u.albumsWith(w, l), nil
+}
+
+// indexedAlbums returns the matching albums in the requested order, if the index lists them.
+func (u User) indexedAlbums(w state.Query, l *listing) (all []state.WithCursor[state.AlbumKey], ok bool) {
+	found, ok := u.selectSongs(l, u.View().Reach(state.Query{User: u.ID, Whose: l.Whose, Kind: "audio"}))
+	if !ok || !found.Listed {
+		return nil, false
+	}
+	for _, k := range found.Albums {
+		at := k.SortKey(w.By)
+		if l.Sort == "-created" {
+			a, there := u.View().AlbumFor(u.ID, k)
+			if !there {
+				continue
+			}
+			at = u.View().Item(a.Newest).StoredCursor(state.ByAge)
+		}
+		if l.passes == nil || u.hasSong(k, l) {
+			all = append(all, state.WithCursor[state.AlbumKey]{At: at, Thing: k})
+		}
+	}
+	slices.SortStableFunc(all, func(a, b state.WithCursor[state.AlbumKey]) int { return cmp.Compare(a.At, b.At) })
+	return all, true
 }
 
 // albumsBy yields the albums of an artist, all with the same sort key.
@@ -139,11 +169,19 @@ func (u User) albumsWith(w state.Query, l *listing) iter.Seq[state.WithCursor[st
 
 // latestAlbums yields albums in the order of their newest songs.
 func (u User) latestAlbums(w state.Query, l *listing) iter.Seq[state.WithCursor[state.AlbumKey]] {
-	w.By, w.Backward = state.ByAge, true
+	w.By, w.Backward, w.Kind = state.ByAge, true, "audio"
 	return func(yield func(state.WithCursor[state.AlbumKey]) bool) {
+		if some, ok := u.indexedAlbums(w, l); ok {
+			for _, x := range slices.Backward(some) {
+				if (w.After == "" || x.At < w.After) && !yield(x) {
+					return
+				}
+			}
+			return
+		}
 		seen := map[state.MediaID]bool{} // songs of albums already handled
 		for x := range u.View().Query(w) {
-			if x.Thing.Content.Kind != "audio" || seen[x.Thing.ID] {
+			if seen[x.Thing.ID] {
 				continue
 			}
 			k := x.Thing.StoredAlbumKey()
@@ -188,7 +226,7 @@ func (u User) Artists(q Query) (artists []state.Album, next string, err error) {
 		if last = x.At; x.Thing.Artist == "" || !containsAll(x.Thing.Artist, words) || l.Rules.Favourite && u.View().Rating(u.ID, x.Thing.String()).FavouriteAt.IsZero() {
 			continue
 		}
-		if l.passes != nil && !u.hasSong(x.Thing, &l) {
+		if !u.hasSong(x.Thing, &l) { // also if only conversions have that artist, or none of the songs is shared
 			continue
 		}
 		if skip--; skip >= 0 {

@@ -1,14 +1,11 @@
 package library
 
 import (
-	"cmp"
 	"path"
-	"slices"
 	"strings"
 
 	"malla/cluster/state"
 	"malla/node/library/classify"
-	"malla/node/library/naming"
 )
 
 // FolderPath returns the slash-separated path of an uploaded file below the folder that the user
@@ -49,7 +46,7 @@ func folderOf(v *state.View, owner state.UserID, whole string, next int) classif
 	var read func(id state.FolderID, in string)
 	read = func(id state.FolderID, in string) {
 		for m := range v.MediaIn(owner, id) {
-			if m.Within != nil || m.Shelved {
+			if m.Within != nil || m.Shelved || v.MainVersion(m) != m {
 				continue
 			}
 			if len(f.Files) >= maxInFolder {
@@ -131,41 +128,6 @@ func DeriveFolderTags(v *state.View, owner state.UserID, whole string, next int)
 	return news
 }
 
-// MayHaveLivePhotos reports whether a folder has a video that is short enough for a Live Photo.
-func MayHaveLivePhotos(v *state.View, owner state.UserID, folder state.FolderID) bool {
-	for m := range v.MediaIn(owner, folder) {
-		if classify.MayBeLivePhoto(m) {
-			return true
-		}
-	}
-	return false
-}
-
-// DeriveLivePhotoTags is like [DeriveFolderTags], but only for the clips that have become or ceased to be part
-// of a Live Photo. The other videos stay as they are: a film must not lose the match that its owner has chosen,
-// nor a video gain or lose the age rating of a series, just because other files are in the trash. For the same
-// reason it leaves out the clips beside a movie.nfo, where they decide whether that file describes the film,
-// and those that would become episodes, which the age rating of a series can show to children.
-func DeriveLivePhotoTags(v *state.View, known *naming.Cache, owner state.UserID, whole string) (news []state.DerivedTags) {
-	f := folderOf(v, owner, whole, known.Now().Year()+1)
-	f.Files = slices.DeleteFunc(f.Files, func(one classify.File) bool { return one.Item.Content.Kind != "video" })
-	for i, tags := range f.Tags() {
-		m := f.Files[i].Item
-		if _, described := v.SidecarNamed(owner, m.Folder, "movie.nfo"); described || !classify.MayBeLivePhoto(m) {
-			continue
-		}
-		if classify.MarksExtra(tags) == classify.MarksExtra(m.Guessed.Map()) {
-			continue
-		}
-		changed := *m
-		changed.Guessed = encodeStorable(tags)
-		if TitleOf(v, known, &changed).Kind != naming.Episode {
-			news = append(news, state.DerivedTags{ID: m.ID, Tags: changed.Guessed})
-		}
-	}
-	return news
-}
-
 // editionsOf assigns edition names to the songs of albums that share a title and artist.
 func editionsOf(v *state.View, k state.AlbumKey) map[state.MediaID]string {
 	songs := map[string][]*state.Media{}
@@ -175,14 +137,6 @@ func editionsOf(v *state.View, k state.AlbumKey) map[state.MediaID]string {
 			folder = WholeFolder(v, m.Owner, v.PathOfFolder(m.Folder))
 		}
 		songs[folder] = append(songs[folder], m)
-	}
-	// The view sorts by edition first, but songs in no folder never get one. The top folder's songs, which
-	// are in the same group, would take turns with them at being first, and change their edition for ever.
-	if slices.ContainsFunc(songs[""], func(m *state.Media) bool { return m.Folder == "" }) {
-		slices.SortFunc(songs[""], func(a, b *state.Media) int {
-			x, y := a.Song(), b.Song()
-			return cmp.Or(cmp.Compare(x.Disc, y.Disc), cmp.Compare(x.Track, y.Track), cmp.Compare(a.Name, b.Name))
-		})
 	}
 	return classify.Editions(songs)
 }

@@ -1,10 +1,12 @@
 package library
 
 import (
+	"cmp"
 	"errors"
 	"strings"
 
 	"malla/cluster/state"
+	"malla/node/library/catalog"
 )
 
 // Edit renames an item, unless name is empty, and edits its tags. A value overrides the tag in the
@@ -52,6 +54,14 @@ func (u User) EditAll(refs []string, tags map[string]*string) ([]state.Media, er
 	if len(edits) == 0 && gone != nil {
 		return nil, gone
 	}
+	if err := u.registerAll(ids); err != nil {
+		return nil, err
+	}
+	if rating, ok := tags[state.AgeRatingTag]; ok {
+		if err := u.rateWholeSeries(ids, rating); err != nil {
+			return nil, err
+		}
+	}
 	for _, err := range u.ProposeAll(edits) {
 		if err != nil && !errors.Is(err, state.ErrNotFound) {
 			return nil, err
@@ -64,6 +74,39 @@ func (u User) EditAll(refs []string, tags map[string]*string) ([]state.Media, er
 		}
 	}
 	return now, nil
+}
+
+// rateWholeSeries records an age rating for the later episodes of each series that has all its episodes among items.
+func (u User) rateWholeSeries(items []state.MediaID, rating *string) error {
+	if u.View().Level() < state.CatalogLevel {
+		return nil
+	}
+	c, edited := catalog.Of(u.View()), map[*catalog.Entry]map[*catalog.Entry]bool{}
+	for _, id := range items {
+		e := c.EntryOf(id)
+		if e == nil || e.Series == nil || edited[e.Series][e] {
+			continue
+		}
+		if edited[e.Series] == nil {
+			edited[e.Series] = map[*catalog.Entry]bool{}
+		}
+		m := u.View().Item(id)
+		if edited[e.Series][e] = true; m == nil || len(edited[e.Series]) < min(len(e.Series.Episodes), maxEdited) {
+			continue
+		}
+		works, err := u.register(m)
+		if err != nil {
+			return err
+		}
+		rate := state.RateSeries{Owner: u.ID, AgeRating: *cmp.Or(rating, new(""))}
+		for _, w := range works {
+			rate.Works = append(rate.Works, w.Ref())
+		}
+		if _, err := u.Propose(rate); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // normalizeTags validates tags and converts their names to those that the state uses.

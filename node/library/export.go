@@ -39,7 +39,7 @@ func (u User) CollectExport(refs []string, folder string, q Query) (name string,
 		items = append(items, m)
 	}
 	if q.Album != "" {
-		k, err := AlbumKey(q.Album)
+		k, err := u.AlbumKey(q.Album)
 		if err != nil {
 			return "", nil, err
 		}

@@ -3,47 +3,73 @@ package library
 import (
 	"cmp"
 	"maps"
-	"runtime"
 	"slices"
 
 	"malla/cluster/state"
+	"malla/node/library/catalog"
 )
 
 // A Genre is a genre with its number of items.
 type Genre struct {
-	Name  string
-	Count int
+	Name   string
+	Count  int
+	Albums int
 }
 
-// Genres returns the genres of the user's items, sorted by name. It reads the tags of every item.
-func (u User) Genres(whose state.Whose) ([]Genre, error) { return u.GenresOf("", whose) }
-
-// GenresOf is like Genres, but only for the kind "audio" or "video". An empty kind means both.
-func (u User) GenresOf(kind string, whose state.Whose) ([]Genre, error) {
+// Genres returns the genres of the user's items, sorted by name. kind is "audio", "video", or "" for both.
+func (u User) Genres(kind string, whose state.Whose) ([]Genre, error) {
 	l, err := Query{Whose: whose}.validate()
 	if err != nil {
 		return nil, err
 	}
-	w := state.Query{User: u.ID, Whose: l.Whose, By: state.ByName}
 	all := map[string]Genre{} // by case-folded name
-	for _, some := range inParallel(u.View().SplitQuery(w, runtime.GOMAXPROCS(0)), func(w state.Query) map[string]int {
-		texts := map[string]int{} // raw tag values, which most songs share
-		for x := range u.View().Query(w) {
-			if kind != "" && x.Thing.Content.Kind != kind {
-				continue
-			}
-			if genre := genreText(u.View(), x.Thing, x.Thing.Song()); genre != "" {
-				texts[genre]++
-			}
-		}
-		return texts
-	}) {
-		for _, text := range slices.Sorted(maps.Keys(some)) {
-			for _, name := range state.SplitNames(text) {
-				one := all[state.Folded(name)]
-				all[state.Folded(name)] = Genre{cmp.Or(one.Name, name), one.Count + some[text]}
+	add := func(text string, items, albums int) {
+		for _, name := range state.SplitNames(text) {
+			if one := all[state.Folded(name)]; items > 0 {
+				all[state.Folded(name)] = Genre{cmp.Or(one.Name, name), one.Count + items, one.Albums + albums}
 			}
 		}
 	}
-	return slices.SortedFunc(maps.Values(all), func(a, b Genre) int { return cmp.Compare(state.NaturalKey(a.Name), state.NaturalKey(b.Name)) }), nil
+	reach := u.View().Reach(state.Query{User: u.ID, Whose: l.Whose, Kind: kind})
+	for _, owner := range reach.Libraries {
+		for _, g := range catalog.Genres(u.View(), owner) {
+			if kind != "video" {
+				add(g.Text, g.Songs, g.Albums)
+			}
+			if kind != "audio" {
+				add(g.Text, g.Videos, 0)
+			}
+		}
+	}
+	type albumGenre struct {
+		album state.AlbumKey
+		genre string
+	}
+	counts := map[albumGenre]int{}
+	for _, m := range reach.Items {
+		if m.Content.Kind == "audio" && !u.isOtherVersion(m) {
+			counts[albumGenre{m.StoredAlbumKey(), m.Song().Genre}]++
+		}
+	}
+	for _, of := range slices.SortedFunc(maps.Keys(counts), func(a, b albumGenre) int { return cmp.Compare(a.genre, b.genre) }) {
+		add(of.genre, counts[of], 1)
+	}
+	if kind != "audio" {
+		for e := range u.Videos(l.Whose).Partial().All(catalog.Sort{}, videoKinds...) {
+			add(e.Main().Genres, 1, 0)
+		}
+	}
+	return slices.SortedFunc(maps.Values(all), func(a, b Genre) int {
+		return cmp.Compare(state.NaturalKey(a.Name), state.NaturalKey(b.Name))
+	}), nil
+}
+
+// genreText returns the genres of an item, given its parsed tags. Those of a video may come from its description.
+func genreText(v *state.View, m *state.Media, tags state.Song) string {
+	if m.Content.Kind == "video" {
+		if video := catalog.Of(v).Video(m.ID); video != nil {
+			return video.Genres
+		}
+	}
+	return tags.Genre
 }

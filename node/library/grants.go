@@ -17,11 +17,10 @@ func (u User) Share(scope state.Scope, ref, to string) (state.Grant, error) {
 		}
 		g.Ref = string(m.ID)
 	case state.OneAlbum:
-		k, err := u.OwnAlbum(ref)
-		if err != nil {
+		var err error
+		if g.Ref, g.Album, err = u.albumToShare(ref); err != nil {
 			return g, err
 		}
-		g.Ref = k.String()
 	}
 	switch to {
 	case "":
@@ -61,22 +60,11 @@ func (u User) DefaultScope() state.Whose {
 
 // Unshare revokes a grant.
 func (u User) Unshare(g state.Grant) error {
+	g.Album = nil // it may be long, and is not needed
 	remove := state.RemoveGrant{Grant: g}
 	if u.View().Level() >= state.RevokeLevel {
 		remove.At = u.Now().UTC()
 	}
 	_, err := u.Propose(remove)
 	return err
-}
-
-// OwnAlbum returns the key of an album that the user owns.
-func (u User) OwnAlbum(id string) (state.AlbumKey, error) {
-	k, err := AlbumKey(id)
-	if err != nil {
-		return k, err
-	}
-	if _, ok := u.View().Album(k); !ok || k.Owner != u.ID || k.Album == "" {
-		return k, state.Errorf(state.NotFound, "there is no such album in your library")
-	}
-	return k, nil
 }

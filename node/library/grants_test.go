@@ -12,7 +12,7 @@ import (
 
 	"malla/blobs"
 	"malla/cluster/state"
-	"malla/node/library/naming"
+	"malla/node/library/sidecar"
 )
 
 // A neighbourhood is a [Visit] to the state of a mesh with the members ana, bob and eva, and the child leo.
@@ -64,12 +64,15 @@ func (n *neighbourhood) commit(cmds ...state.Command) {
 }
 
 func (n *neighbourhood) user(id state.UserID) User {
-	return User{ID: id, Visit: n, Heard: n, Extension: path.Ext, Titles: &naming.Cache{Now: n.Now}}
+	return User{ID: id, Visit: n, Heard: n, Extension: path.Ext}
 }
 
 func (n *neighbourhood) file(owner state.UserID, id state.MediaID, place string, tags map[string]string) state.AddMedia {
 	sum, kinds := blobs.RefOf([]byte(id)), map[string]string{".mp3": "audio", ".mkv": "video", ".nfo": state.Sidecar}
 	c := state.Content{Blob: blobs.Blob{Ref: sum, SHA256: sum, Size: 9}, Kind: kinds[path.Ext(place)], Duration: 6000}
+	if c.Kind == state.Sidecar && tags != nil {
+		tags[sidecar.KindTag] = "movie"
+	}
 	c.Tags = state.TagsOf(tags)
 	return state.AddMedia{ID: id, Owner: owner, Name: path.Base(place), Place: place, Content: c, At: n.Now()}
 }

@@ -5,10 +5,10 @@ import (
 	"iter"
 	"maps"
 	"slices"
-	"sync"
 	"time"
 
 	"malla/cluster/state"
+	"malla/node/library/catalog"
 	"malla/node/library/naming"
 )
 
@@ -54,20 +54,19 @@ func (u User) Home() []CardRow {
 			all = append(all, CardRow{Name: name, Cards: cards})
 		}
 	}
-	series := sync.OnceValue(u.allSeries)
-	add(ContinueShelf, u.firstCards(u.resumeList(series)))
+	add(ContinueShelf, u.firstCards(u.resumeList()))
 	add(LaterShelf, u.firstCards(u.savedForLater()))
-	episodes := seriesByEpisode(series)
-	if fresh := u.latest(u.DefaultScope(), u.Now().Add(-newPeriod), episodes); len(fresh) > 0 {
+
+	if fresh := u.latest(u.DefaultScope(), u.Now().Add(-newPeriod)); len(fresh) > 0 {
 		add(NewShelf, fresh)
 	} else {
-		add(RecentShelf, u.latest(u.DefaultScope(), time.Time{}, episodes))
+		add(RecentShelf, u.latest(u.DefaultScope(), time.Time{}))
 	}
 	played, forgotten := u.playedAlbums()
 	add(PlayedShelf, played)
 	add(ForgottenShelf, forgotten)
 	if u.DefaultScope() != state.All { // otherwise the rows above include shared items
-		add(SharedShelf, u.latest(state.Shared, time.Time{}, episodes))
+		add(SharedShelf, u.latest(state.Shared, time.Time{}))
 	}
 	return all
 }
@@ -81,57 +80,62 @@ func (u User) firstCards(items iter.Seq[*state.Media]) (cards []Card) {
 	return cards
 }
 
-func (u User) allSeries() []*Series { return u.series(state.All) }
-
-// seriesByEpisode returns a function that finds the series of an episode. The series are loaded on
-// first use.
-func seriesByEpisode(series func() []*Series) func(state.MediaID) *Series {
-	var found map[state.MediaID]*Series
-	return func(id state.MediaID) *Series {
-		if found == nil {
-			found = map[state.MediaID]*Series{}
-			for _, s := range series() {
-				for _, e := range s.Episodes {
-					found[e.File.ID] = s
-				}
-			}
-		}
-		return found[id]
-	}
+// A datedCard is a card with the time when its content was added.
+type datedCard struct {
+	Card
+	added time.Time
 }
 
 // latest returns what was added after the given time, latest first. Each album and each series gets
 // one card.
-func (u User) latest(whose state.Whose, after time.Time, seriesOf func(state.MediaID) *Series) (cards []Card) {
-	albums, series := map[state.AlbumKey]bool{}, map[*Series]bool{}
-	for x := range u.View().Query(state.Query{User: u.ID, Whose: whose, By: state.ByAge, Backward: true}) {
-		m := x.Thing
-		if len(cards) == maxCards || m.CreatedAt.Before(after) {
+func (u User) latest(whose state.Whose, after time.Time) (cards []Card) {
+	var all []datedCard
+	videos := u.Videos(whose)
+	for e := range videos.All(catalog.Sort{Order: catalog.ByAdded, Backward: true}, naming.Film, naming.HomeVideo, catalog.Series) {
+		if e.Added().Before(after) {
 			break
 		}
-		if m.Content.Kind == "audio" {
-			k := m.AlbumKey()
-			if albums[k] {
-				continue
-			}
-			if k.Album != "" && u.View().MayReadAlbum(u.ID, k) {
-				albums[k] = true
-				if a, ok := u.View().AlbumFor(u.ID, k); ok {
-					cards = append(cards, Card{Album: &a})
-				}
-				continue
-			}
-			cards = append(cards, Card{File: m})
-			continue
+		if card, ok := u.cardOf(e); ok {
+			all = append(all, datedCard{card, e.Added()})
 		}
-		switch t := TitleOf(u.View(), u.Titles, m); {
-		case t.Kind == naming.Episode:
-			if s := seriesOf(m.ID); s != nil && !series[s] {
-				series[s] = true
-				cards = append(cards, Card{Series: s})
+		if len(all) == maxCards {
+			after = e.Added() // older songs would not fit
+			break
+		}
+	}
+	all = append(all, u.latestMusic(whose, after)...)
+	slices.SortStableFunc(all, func(a, b datedCard) int { return b.added.Compare(a.added) })
+	for _, one := range all[:min(len(all), maxCards)] {
+		cards = append(cards, one.Card)
+	}
+	return cards
+}
+
+// cardOf returns the card of a video or a series.
+func (u User) cardOf(e *catalog.Entry) (Card, bool) {
+	if e.Kind == catalog.Series {
+		s := u.SeriesOf(e)
+		return Card{Series: s}, s != nil
+	}
+	m := u.File(e.Main())
+	return Card{File: m}, m != nil
+}
+
+func (u User) latestMusic(whose state.Whose, after time.Time) (cards []datedCard) {
+	albums := map[state.AlbumKey]bool{}
+	for x := range u.View().Query(state.Query{User: u.ID, Whose: whose, Kind: "audio", By: state.ByAge, Backward: true, Since: after}) {
+		if len(cards) == maxCards {
+			break
+		}
+		switch m, k := x.Thing, x.Thing.StoredAlbumKey(); {
+		case albums[k] || u.isOtherVersion(m):
+		case k.Album == "" || !u.View().MayReadAlbum(u.ID, k):
+			cards = append(cards, datedCard{Card{File: m}, m.CreatedAt})
+		default:
+			albums[k] = true
+			if a, ok := u.View().AlbumFor(u.ID, k); ok {
+				cards = append(cards, datedCard{Card{Album: &a}, m.CreatedAt})
 			}
-		case t.Kind != naming.Extra && t.Part <= 1:
-			cards = append(cards, Card{File: m})
 		}
 	}
 	return cards
@@ -145,8 +149,8 @@ func (u User) playedAlbums() (played, forgotten []Card) {
 		if x.Plays == 0 {
 			continue
 		}
-		if m, ok := u.View().Media(state.MediaID(x.Of)); ok && m.Content.Kind == "audio" {
-			k := m.AlbumKey()
+		if m := u.View().Item(state.MediaID(x.Of)); m != nil && m.Content.Kind == "audio" {
+			k := m.StoredAlbumKey()
 			if all[k] == nil {
 				all[k] = &state.Rating{}
 			}
@@ -164,7 +168,7 @@ func (u User) playedAlbums() (played, forgotten []Card) {
 		if k.Album == "" || len(*of) == maxCards || !u.View().MayReadAlbum(u.ID, k) {
 			continue
 		}
-		if a, ok := u.View().AlbumFor(u.ID, k); ok && !IsBook(u.View(), a.Cover) {
+		if a, ok := u.View().AlbumFor(u.ID, k); ok && !catalog.IsBook(u.View(), a.Cover) {
 			*of = append(*of, Card{Album: &a})
 		}
 	}

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"malla/cluster/state"
-	"malla/node/library/naming"
 )
 
 // A Visit gives one request access to the replicated state.
@@ -41,7 +40,6 @@ type User struct {
 	Visit
 	Heard     Notes
 	Extension func(name string) string // returns the media extension of a name with its dot, or ""
-	Titles    *naming.Cache
 
 	// LabelUnstored is for path-based clients that take a listed file as proof that its original can
 	// be deleted. They see external and damaged files under another name, and so send the original.

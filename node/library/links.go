@@ -31,11 +31,11 @@ func (u User) Link(s *state.Share, to LinkTarget) error {
 	case to.Inbox:
 		s.Scope = state.Inbox
 	case to.Album != "":
-		k, err := u.OwnAlbum(to.Album)
-		if err != nil {
+		var err error
+		if s.Ref, s.Album, err = u.albumToShare(to.Album); err != nil {
 			return err
 		}
-		s.Scope, s.Ref = state.OneAlbum, k.String()
+		s.Scope = state.OneAlbum
 	case to.Playlist != "":
 		s.Scope, s.Ref = state.OnePlaylist, to.Playlist
 	default:
@@ -71,11 +71,11 @@ func (u User) LinkTitle(link *state.Share) string {
 	case link.Scope == state.OnePlaylist:
 		p, _ := u.View().Playlist(state.PlaylistID(link.Ref))
 		return p.Name
+	case link.Scope == state.OneAlbum:
+		return u.SharedAlbumTitle(link.AsGrant())
 	}
 	for m := range u.View().LinkedItems(link) {
-		if link.Scope == state.OneAlbum {
-			return m.Song().Album
-		}
+
 		return u.Title(m)
 	}
 	return ""

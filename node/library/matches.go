@@ -2,6 +2,7 @@ package library
 
 import (
 	"malla/cluster/state"
+	"malla/node/library/catalog"
 	"malla/node/library/naming"
 )
 
@@ -22,7 +23,7 @@ func (u User) MatchOf(m *state.Media) string {
 		return ""
 	case !l.NFO.Ref.IsZero():
 		return "matched"
-	case !u.View().Online().Uses(state.TMDB) || SubjectOf(u.View(), u.Titles, m).Kind == "":
+	case !u.View().Online().Uses(state.TMDB) || SubjectOf(u.View(), u.View().MainVersion(m)).Kind == "":
 		return ""
 	case l.Uncertain:
 		return "uncertain"
@@ -42,8 +43,8 @@ func (u User) Matchable(ref string) (Subject, error) {
 	if !u.View().Online().Uses(state.TMDB) {
 		return Subject{}, state.Errorf(state.Conflict, "TMDB is turned off: ask an administrator to set tmdb_key")
 	}
-	s := SubjectOf(u.View(), u.Titles, &m)
-	if s.Kind != naming.Film && s.Kind != OfSeries {
+	s := SubjectOf(u.View(), u.View().MainVersion(&m))
+	if s.Kind != naming.Film && s.Kind != catalog.OfSeries {
 		return Subject{}, state.Errorf(state.Conflict, "only films and series can be matched: edit the file to change its type")
 	}
 	return s, nil
@@ -60,15 +61,14 @@ func (u User) ChooseMatch(ref, id string) error {
 		return state.InvalidField("id", "must be the number of a film or series at TMDB, or empty for no match")
 	}
 	choice := state.ChooseMatch{Owner: u.ID, ID: id, Links: []state.LookupLink{s.Link}}
-	if s.Kind == OfSeries { // its episodes may differ in their year or ids, and so in their keys
-		m, _ := u.View().Media(s.Link.Item)
-		episodes, err := u.episodes(SeriesOf(&m, TitleOf(u.View(), u.Titles, &m)).String(), "")
-		if err != nil {
-			return err
+	if s.Kind == catalog.OfSeries { // its episodes may differ in their year or ids, and so in their keys
+		var series *catalog.Entry
+		if e := catalog.Of(u.View()).EntryOf(s.Link.Item); e != nil {
+			series = e.Series
 		}
 		seen := map[string]bool{"": true, s.Link.Key: true}
-		for _, e := range episodes {
-			if link := SubjectOf(u.View(), u.Titles, e).Link; !seen[link.Key] {
+		for e := range u.filesOf(series) {
+			if link := SubjectOf(u.View(), e).Link; !seen[link.Key] {
 				seen[link.Key], choice.Links = true, append(choice.Links, link)
 			}
 		}

@@ -3,10 +3,9 @@ package library
 import (
 	"crypto/rand"
 	"iter"
-	"slices"
 
 	"malla/cluster/state"
-	"malla/node/library/naming"
+	"malla/node/library/catalog"
 )
 
 // A PinTarget names what to keep a copy of. Exactly one of the first three fields is set.
@@ -18,8 +17,8 @@ type PinTarget struct {
 
 // Reader returns a user's handle for looking up items in a view, outside of a request. It cannot
 // make changes, and knows no playback positions.
-func Reader(view *state.View, id state.UserID, titles *naming.Cache) User {
-	return User{ID: id, Visit: fixedView{view: view}, Titles: titles, Heard: noNotes{}}
+func Reader(view *state.View, id state.UserID) User {
+	return User{ID: id, Visit: fixedView{view: view}, Heard: noNotes{}}
 }
 
 // noNotes is a [Notes] without positions.
@@ -61,6 +60,14 @@ func (u User) Pin(home string, what PinTarget) (state.Pin, error) {
 	if _, there := u.PinName(&p); !there {
 		return p, state.Errorf(state.NotFound, "there is no such %s", p.Kind)
 	}
+	if p.Kind != state.PinFolder {
+		for m := range u.pinnedItems(&p) {
+			if _, err := u.register(m); err != nil {
+				return p, err
+			}
+			break
+		}
+	}
 	done, err := u.Propose(state.AddPin{Pin: p})
 	p.ID = done.ID
 	return p, err
@@ -78,18 +85,17 @@ func (u User) PinName(p *state.Pin) (name string, there bool) {
 		if p.Kind == state.PinAlbum {
 			return m.Song().Album, true
 		}
-		return TitleOf(u.View(), u.Titles, m).Title, true
+		return catalog.TitleOf(u.View(), m).Title, true
 	}
 	return "", false
 }
 
 // pinnedItems yields the songs of a pinned album, or the episodes of a pinned series.
 func (u User) pinnedItems(p *state.Pin) iter.Seq[*state.Media] {
-	if k, err := AlbumKey(p.Of); p.Kind == state.PinAlbum && err == nil {
+	if k, err := u.AlbumKey(p.Of); p.Kind == state.PinAlbum && err == nil {
 		return u.Songs(k)
 	}
-	episodes, _ := u.episodes(p.Of, "") // none if the series is gone
-	return slices.Values(episodes)
+	return u.filesOf(u.Videos(state.All).Series(p.Of))
 }
 
 // PinnedFiles yields the files of a pin that the user may read. Albums and series include the

@@ -3,12 +3,12 @@ package library
 import (
 	"cmp"
 	"iter"
-	"maps"
 	"math"
 	"slices"
 	"time"
 
 	"malla/cluster/state"
+	"malla/node/library/catalog"
 )
 
 // SavePosition records the user's playback position in an item, whether they have finished it, or both.
@@ -53,8 +53,30 @@ func (u User) Dismiss(ref string, dismissed bool) error {
 	return err
 }
 
-// Position returns the user's position in an item, including what this node has not committed yet.
+// Position returns the user's position in an item, including what this node has not committed yet. The versions
+// of a video share it.
 func (u User) Position(id state.MediaID) state.Position {
+	c := catalog.Of(u.View())
+	if e := c.EntryOf(id); e != nil {
+		return u.positionIn(e, c.Video(id))
+	}
+	return u.filePosition(id)
+}
+
+// positionIn is like Position for one of an entry's videos. Its Media is the version that was played last.
+func (u User) positionIn(e *catalog.Entry, video *catalog.Video) (last state.Position) {
+	for _, version := range e.VersionsOf(video) {
+		if p := u.filePosition(version.ID); p.At.After(last.At) {
+			if last = p; !state.SameLength(version.Duration, video.Duration) {
+				last.Seconds = 0 // another cut
+			}
+		}
+	}
+	return last
+}
+
+// filePosition is like Position, but ignores other versions.
+func (u User) filePosition(id state.MediaID) state.Position {
 	agreed, _ := u.View().Position(u.ID, id)
 	if heard, ok := u.Heard.Position(u.ID, id); ok && !heard.At.Before(agreed.At) {
 		return heard
@@ -68,7 +90,7 @@ const minResumable = 10 * time.Minute
 // IsResumable reports whether playback of an item resumes where it stopped. That is so for videos,
 // long recordings and audiobooks.
 func IsResumable(v *state.View, m *state.Media) bool {
-	return m.Content.Kind == "video" || m.Content.Duration > minResumable.Seconds() || IsBook(v, m)
+	return m.Content.Kind == "video" || m.Content.Duration > minResumable.Seconds() || catalog.IsBook(v, m)
 }
 
 // maxNextUpAge is how long the next episode of a series, or part of a book, stays in the resume list.
@@ -76,54 +98,63 @@ const maxNextUpAge = 90 * 24 * time.Hour
 
 // resumeList yields the user's resume list, latest first: unfinished items, the next episode of each
 // series, and the next part of each audiobook.
-func (u User) resumeList(series func() []*Series) iter.Seq[*state.Media] {
-	known := u.positions()
+func (u User) resumeList() iter.Seq[*state.Media] {
+	since := u.Now().Add(-maxNextUpAge)
 	var all, heard []state.Position
-	films := false
-	for _, p := range known {
-		m, ok := u.View().Media(p.Media)
-		switch {
-		case !ok:
-			continue
-		case m.Content.Kind == "video":
-			films = true
-		case p.Seen && p.Seconds == 0:
-			heard = append(heard, p)
-		}
+	videos, series := u.Videos(state.All), map[*catalog.Entry]bool{nil: true}
+	for _, p := range u.positionsSince(since) {
 		if p.Seconds > 0 {
 			all = append(all, p)
 		}
-	}
-	all = append(all, u.nextInBooks(heard)...)
-	if films { // without videos, there is no series to continue
-		for _, s := range series() {
-			if s.Next != nil && !s.Last.IsZero() && u.Position(s.Next.ID).Seconds == 0 {
-				all = append(all, state.Position{Media: s.Next.ID, At: s.Last})
-			}
+		e := videos.Catalog.EntryOf(p.Media)
+		if e == nil && p.Seen && p.Seconds == 0 {
+			heard = append(heard, p)
+		}
+		if e == nil || series[e.Series] {
+			continue
+		}
+		series[e.Series] = true
+		if s := u.SeriesOf(videos.SeriesOf(e)); s != nil && s.Next != nil && !s.Last.IsZero() && u.Position(s.Next.ID).Seconds == 0 {
+			all = append(all, state.Position{Media: s.Next.ID, At: s.Last})
 		}
 	}
+	all = append(all, u.nextInBooks(heard)...)
 	return u.latestFirst(slices.DeleteFunc(all, func(p state.Position) bool {
-		own := known[p.Media]
-		return p.Seconds == 0 && u.Now().Sub(p.At) > maxNextUpAge || own.Dismissed && !own.At.Before(p.At)
+		own := u.Position(p.Media)
+		return p.Seconds == 0 && p.At.Before(since) || own.Dismissed && !own.At.Before(p.At)
 	}))
 }
 
-// positions returns all of the user's positions, including those that this node has not committed
-// yet.
-func (u User) positions() map[state.MediaID]state.Position {
-	known := map[state.MediaID]state.Position{}
-	for p := range u.View().Positions(u.ID) {
-		known[p.Media] = u.Position(p.Media)
+// positionsSince returns the user's positions since a time, and all those from which they can resume, including
+// those that this node has not committed yet. Of the versions of a video, it has the one that was played last.
+func (u User) positionsSince(since time.Time) (all []state.Position) {
+	seen := map[state.MediaID]bool{}
+	add := func(id state.MediaID) {
+		if !seen[id] {
+			if p := u.Position(id); p.Media == id {
+				all = append(all, p)
+			}
+		}
+		seen[id] = true
+	}
+	for p := range u.View().LatestPositions(u.ID) {
+		if p.At.Before(since) {
+			break
+		}
+		add(p.Media)
+	}
+	for p := range u.View().InProgress(u.ID) {
+		add(p.Media)
 	}
 	for _, p := range u.Heard.Positions(u.ID) {
-		known[p.Media] = u.Position(p.Media)
+		add(p.Media)
 	}
-	return known
+	return all
 }
 
 // history yields the items that the user has started or finished, latest first.
 func (u User) history() iter.Seq[*state.Media] {
-	return u.latestFirst(slices.DeleteFunc(slices.Collect(maps.Values(u.positions())), func(p state.Position) bool { return p.Seconds == 0 && !p.Seen }))
+	return u.latestFirst(slices.DeleteFunc(u.positionsSince(time.Time{}), func(p state.Position) bool { return p.Seconds == 0 && !p.Seen }))
 }
 
 // savedForLater yields the items that the user saved for later and has not finished since, latest first.
@@ -154,7 +185,7 @@ func (u User) latestFirst(all []state.Position) iter.Seq[*state.Media] {
 	slices.SortFunc(all, func(a, b state.Position) int { return cmp.Or(b.At.Compare(a.At), cmp.Compare(a.Media, b.Media)) })
 	return func(yield func(*state.Media) bool) {
 		for _, p := range all {
-			if m, ok := u.View().Media(p.Media); ok && !yield(&m) {
+			if m := u.View().Item(p.Media); m != nil && !yield(m) {
 				return
 			}
 		}

@@ -2,6 +2,7 @@ package library
 
 import (
 	"cmp"
+	"errors"
 	"hash/maphash"
 	"iter"
 	"maps"
@@ -60,13 +61,20 @@ func (u User) Play(ref string, at time.Time, heard *time.Duration, count int) (s
 	return m, u.Heard.AddPlay(state.Play{User: u.ID, Media: m.ID, At: at.Unix(), Count: count})
 }
 
-// RatingOf returns the user's favourite mark, rating and play count for an item.
-func (u User) RatingOf(m *state.Media) state.Rating { return u.View().Rating(u.ID, string(m.ID)) }
+// RatingOf returns the user's favourite mark, rating and play count for an item. The versions of a video
+// share them.
+func (u User) RatingOf(m *state.Media) state.Rating {
+	x := u.View().Rating(u.ID, string(m.ID))
+	for _, id := range u.otherVideos(m) {
+		x = x.With(u.View().Rating(u.ID, string(id)))
+	}
+	return x
+}
 
 // RatingOfAlbum is like [User.RatingOf] for an album or an artist. The play count is the sum over its
 // songs.
 func (u User) RatingOfAlbum(k state.AlbumKey) state.Rating {
-	all := u.View().Rating(u.ID, k.String())
+	all := u.View().Rating(u.ID, u.View().AlbumID(k))
 	for m := range u.View().Songs(k) {
 		addPlays(&all, u.RatingOf(m))
 	}
@@ -99,6 +107,14 @@ func (u User) Rate(ref string, v RatingChange) (state.Rating, error) {
 	if err := u.rate(string(m.ID), v); err != nil {
 		return state.Rating{}, err
 	}
+	for _, id := range u.otherVideos(&m) {
+		if u.View().Rating(u.ID, string(id)).User == "" {
+			continue
+		}
+		if err := u.rate(string(id), v); err != nil && !errors.Is(err, state.ErrNotFound) { // or its marks would return
+			return state.Rating{}, err
+		}
+	}
 	return u.RatingOf(&m), nil
 }
 
@@ -108,7 +124,7 @@ func (u User) RateAlbum(id string, v RatingChange) (state.Rating, error) {
 		return state.Rating{}, state.InvalidField("later", "is only for files")
 	}
 	k, err := retryOnLatest(u, func() (state.AlbumKey, error) {
-		k, err := AlbumKey(id)
+		k, err := u.AlbumKey(id)
 		if err != nil {
 			return k, err
 		}
@@ -120,7 +136,7 @@ func (u User) RateAlbum(id string, v RatingChange) (state.Rating, error) {
 	if err != nil {
 		return state.Rating{}, err
 	}
-	if err := u.rate(k.String(), v); err != nil {
+	if err := u.rate(u.View().AlbumID(k), v); err != nil {
 		return state.Rating{}, err
 	}
 	return u.RatingOfAlbum(k), nil
@@ -178,9 +194,9 @@ func (u User) ratedAlbums(l *listing) iter.Seq[state.AlbumKey] {
 		return all[k]
 	}
 	for x := range u.View().Ratings(u.ID) {
-		if m, ok := u.View().Media(state.MediaID(x.Of)); ok && m.Content.Kind == "audio" {
-			addPlays(of(m.AlbumKey()), *x)
-		} else if k, is := state.ParseAlbumKey(x.Of); is && !ok {
+		if m := u.View().Item(state.MediaID(x.Of)); m != nil && m.Content.Kind == "audio" {
+			addPlays(of(m.StoredAlbumKey()), *x)
+		} else if k, is := u.View().AlbumWithID(x.Of); is && m == nil && u.View().AlbumID(k) == x.Of {
 			album := of(k)
 			album.FavouriteAt, album.Rating = x.FavouriteAt, x.Rating
 		}

@@ -25,7 +25,7 @@ func (all testChapters) ReadCaptions(state.Media, string) ([]byte, error) {
 }
 
 func (all testChapters) segments(duration float64, detected *state.Intro) []Segment {
-	return Segments(all, &state.Media{Content: state.Content{Kind: "video", Duration: duration, Chapters: len(all)}, Intro: detected})
+	return Segments(all, &state.Media{Content: state.Content{Kind: "video", Duration: duration, Chapters: len(all)}, Derived: state.Derived{Intro: detected}})
 }
 
 func TestSegmentsDoNotSkipTheStory(t *testing.T) {

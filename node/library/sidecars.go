@@ -28,22 +28,20 @@ const maxSidecarScan = 200
 
 // sidecarsOf returns the sidecar files in a folder that may belong to an item with the given stem. In
 // a small folder, these are all. In a large one, they are the first files, plus those whose names
-// start with the stem or with a common artwork name.
+// start with the stem.
 func sidecarsOf(v *state.View, owner state.UserID, folder state.FolderID, stem string) (all []*state.Media) {
 	for m := range v.SidecarsIn(owner, folder) {
 		if len(all) < maxSidecarScan {
 			all = append(all, m)
 			continue
 		}
-		for _, begin := range slices.Concat([]string{stem}, commonCoverNames) {
-			n := 0
-			for m := range v.SidecarsWithPrefix(owner, folder, begin) {
-				if !slices.ContainsFunc(all, func(there *state.Media) bool { return there.ID == m.ID }) {
-					all = append(all, m)
-				}
-				if n++; n == maxSidecarScan {
-					break
-				}
+		n := 0
+		for m := range v.SidecarsWithPrefix(owner, folder, stem) {
+			if !slices.Contains(all, m) {
+				all = append(all, m)
+			}
+			if n++; n == maxSidecarScan {
+				break
 			}
 		}
 		break
@@ -51,8 +49,17 @@ func sidecarsOf(v *state.View, owner state.UserID, folder state.FolderID, stem s
 	return all
 }
 
-// Subtitles lists the subtitle files of a video, in its folder and in subtitle subfolders.
-func Subtitles(v *state.View, film *state.Media) (all []Subtitle) {
+// Subtitles lists the subtitle files of a video, in its folder and in subtitle subfolders. A conversion that has
+// none has those of its original.
+func Subtitles(v *state.View, film *state.Media) []Subtitle {
+	all := subtitlesBeside(v, film)
+	if main := v.MainVersion(film); len(all) == 0 && main != film {
+		return subtitlesBeside(v, main)
+	}
+	return all
+}
+
+func subtitlesBeside(v *state.View, film *state.Media) (all []Subtitle) {
 	if film.Folder == "" || film.Content.Kind != "video" {
 		return nil
 	}

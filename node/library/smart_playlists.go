@@ -15,7 +15,7 @@ func (u User) ruleFilter(r state.Rules) func(*state.Media) bool {
 	genre, artist := state.Folded(strings.TrimSpace(r.Genre)), state.Folded(strings.TrimSpace(r.Artist))
 	words := strings.Fields(genre + " " + artist)
 	bySong := len(words) > 0 || r.FromYear > 0 || r.ToYear > 0
-	byTaste := r.Favourite || r.UnplayedDays > 0 || r.MinRating > 0 || r.MinPlays > 0 || r.MaxPlays != nil
+	byTaste := needsUserData(r) || r.UnplayedDays > 0 || r.MaxPlays != nil
 	if !bySong && !byTaste && r.AddedDays == 0 {
 		return nil
 	}
@@ -41,6 +41,9 @@ func (u User) ruleFilter(r state.Rules) func(*state.Media) bool {
 	}
 }
 
+// needsUserData reports whether the rules select only items that the user has marked, rated or played.
+func needsUserData(r state.Rules) bool { return r.Favourite || r.MinRating > 0 || r.MinPlays > 0 }
+
 // checkOrder validates the sort order of the rules.
 func checkOrder(r *state.Rules) error {
 	_, err := Query{Sort: r.Sort}.validate(mediaOrders...)
@@ -52,11 +55,12 @@ func checkOrder(r *state.Rules) error {
 func (u User) smartPlaylistItems(p *state.Playlist) iter.Seq2[uint64, *state.Media] {
 	r := *p.Rules
 	return func(yield func(uint64, *state.Media) bool) {
-		l, err := Query{Kind: r.Kind, Sort: r.Sort, Limit: cmp.Or(r.Limit, state.MaxPlaylist), Rules: r}.validate(mediaOrders...)
+		l, err := Query{Kind: r.Kind, Sort: r.Sort, Limit: cmp.Or(r.Limit, state.MaxPlaylist), Rules: r, NoVersions: true}.validate(mediaOrders...)
 		if err != nil {
 			return // the rules were validated when they were saved
 		}
-		l.passes, l.library = u.ruleFilter(r), p.Owner
+		l.library = p.Owner
+		l.passes = u.withoutVersions(&l, u.ruleFilter(r))
 		for i, m := range u.sorted(&l).Items {
 			if u.View().MayRead(u.ID, m) && !yield(uint64(i+1), m) {
 				return

@@ -5,10 +5,9 @@ import (
 	"encoding/base64"
 	"fmt"
 	"regexp"
-	"slices"
-	"strings"
 
 	"malla/cluster/state"
+	"malla/node/library/catalog"
 	"malla/node/library/naming"
 )
 
@@ -16,7 +15,7 @@ import (
 // for it. Nothing else about the item is sent.
 type Subject struct {
 	Link   state.LookupLink // its key is empty if there is nothing to look up
-	Kind   string           // [naming.Film], [OfSeries] or [OfAlbum]
+	Kind   string           // [naming.Film], [catalog.OfSeries] or [catalog.OfAlbum]
 	Title  string
 	Artist string
 	Year   int               // 0 if unknown
@@ -25,17 +24,17 @@ type Subject struct {
 
 // SubjectOf returns the subject of an item. Home videos, extras, audiobooks, albums with a cover
 // and files that the owner has not accepted have none.
-func SubjectOf(v *state.View, titles *naming.Cache, m *state.Media) Subject {
+func SubjectOf(v *state.View, m *state.Media) Subject {
 	var s Subject
 	identity := ""
 	switch {
-	case m.Guest:
+	case m.Guest, v.MainVersion(m) != m:
 	case m.Content.Kind == "video":
-		s = videoSubject(v, titles, m)
+		s = videoSubject(v, m)
 		identity = fmt.Sprint(state.Folded(s.Title), "\x00", s.Year, s.IDs)
 	case lacksCover(v, m):
 		song := m.Song()
-		s = Subject{Kind: OfAlbum, Title: song.Album, Artist: song.By(), Year: song.Year, IDs: map[string]string{}}
+		s = Subject{Kind: catalog.OfAlbum, Title: song.Album, Artist: song.By(), Year: song.Year, IDs: map[string]string{}}
 		s.addID("musicbrainz", m.Tags()["musicbrainz_albumid"])
 		identity = m.StoredAlbumKey().String()
 	}
@@ -46,23 +45,23 @@ func SubjectOf(v *state.View, titles *naming.Cache, m *state.Media) Subject {
 	return s
 }
 
-func videoSubject(v *state.View, titles *naming.Cache, m *state.Media) Subject {
-	t := TitleOf(v, titles, m)
+func videoSubject(v *state.View, m *state.Media) Subject {
+	t := catalog.TitleOf(v, m)
 	s := Subject{Kind: t.Kind, Title: t.Title, Year: t.Year, IDs: map[string]string{}}
 	of, in := "", m.Folder
 	switch t.Kind {
 	case naming.Film:
 	case naming.Episode:
-		s.Kind, s.Link.Part = OfSeries, fmt.Sprintf("%d/%d", t.Season, t.Episode)
-		of, in = OfSeries, FolderOfSeries(v, m)
+		s.Kind, s.Link.Part = catalog.OfSeries, fmt.Sprintf("%d/%d", t.Season, t.Episode)
+		of, in = catalog.OfSeries, catalog.FolderOfSeries(v, m)
 	default:
 		return Subject{}
 	}
-	for site, id := range localFacts(v, m, t, of).IDs {
+	for site, id := range catalog.SidecarsOf(v, m).LocalFacts(of).IDs {
 		s.addID(site, id)
 	}
 	folder, _ := v.Folder(in)
-	for site, id := range idsInName(titles.Parse(folder.Name + ".mkv")) {
+	for site, id := range catalog.IDsInName(naming.Parse(folder.Name+".mkv", 0)) {
 		s.addID(site, id)
 	}
 	return s
@@ -86,13 +85,16 @@ func (s *Subject) addID(database, id string) {
 // lacksCover reports whether m is a song on an album that has no local cover, and will not get one
 // when its previews are generated.
 func lacksCover(v *state.View, m *state.Media) bool {
-	if m.Content.Kind != "audio" || m.HasCueTracks() || IsPortrait(v.ParentOf(m)) || localArtworkOf(v, m).Looks.Has(state.Poster) {
+	if m.Content.Kind != "audio" || m.HasCueTracks() || IsPortrait(v.ParentOf(m)) || ImagesOf(v, m).localPoster().Looks.Has(state.Poster) {
 		return false
 	}
-	if k := m.StoredAlbumKey(); k.Album == "" || k.Artist == "" || IsBook(v, m) {
+	if k := m.StoredAlbumKey(); k.Album == "" || k.Artist == "" || catalog.IsBook(v, m) {
 		return false
 	}
-	return !slices.ContainsFunc(sidecarsOf(v, m.Owner, FolderOfAlbum(v, m), ""), func(f *state.Media) bool {
-		return strings.HasPrefix(f.Content.Type, "image/") && f.Looks.Wanted()
-	})
+	for f := range catalog.SidecarsOf(v, m).Assign("", catalog.Poster) {
+		if f.Looks.Wanted() {
+			return false
+		}
+	}
+	return true
 }

@@ -1,185 +1,228 @@
 package library
 
 import (
-	"path"
+	"cmp"
+	"fmt"
+	"iter"
+	"slices"
+	"sort"
 	"strconv"
 	"strings"
-	"time"
 
 	"malla/cluster/state"
+	"malla/node/library/catalog"
 	"malla/node/library/naming"
 )
 
-// TitleOf determines the kind, title and numbers of a video from its path, its tags and its .nfo
-// files. The owner's edits override all of these.
-func TitleOf(v *state.View, known *naming.Cache, m *state.Media) naming.Title {
-	where := v.PathOf(m)
-	if where == "" {
-		where = m.Name
+// videoKinds are the values of Query.Shelf.
+var videoKinds = []string{naming.Film, naming.Episode, naming.Extra, naming.HomeVideo}
+
+// Videos returns the part of the catalog that the user may see.
+func (u User) Videos(whose state.Whose) *catalog.Reader { return catalog.For(u.View(), u.ID, whose) }
+
+// File returns the item of a video from [User.Videos]. It returns nil if the request's view, which may be older than the
+// catalog, does not have it or does not allow it.
+func (u User) File(video *catalog.Video) *state.Media {
+	if m := u.View().Item(video.ID); m != nil && u.View().MayRead(u.ID, m) {
+		return m
 	}
-	t := known.Parse(where)
-	file := namedTags(m.Content.Tags)
-	if t.Kind == naming.Episode && t.Name != "" || t.Kind == naming.Film && (t.Year != 0 || len(t.Versions) > 0) {
-		delete(file, "title") // the tag is often junk, and the name says enough
-	}
-	if t.Year != 0 {
-		delete(file, "date")
-	}
-	if t.Kind == naming.Episode {
-		delete(file, "show")
-	}
-	if t.Kind == naming.Episode && t.Episode != naming.None {
-		delete(file, seasonTag)
-		delete(file, episodeTag)
-	}
-	applyTags(&t, file)
-	applyTags(&t, m.Guessed.Map())
-	if m.Folder != "" {
-		applyNFO(v, m, &t)
-	}
-	applyTags(&t, m.Edited.Map())
-	if t.Kind == naming.Episode && t.Name == "" {
-		t.Name = onlineTag(v, m, "title")
-	}
-	return t
+	return nil
 }
 
-// namedTags returns tags under their canonical names.
-func namedTags(of state.Tags) map[string]string {
-	tags := map[string]string{}
-	for name, value := range of.Map() {
-		tags[state.TagName(name)] = value
-	}
-	return tags
-}
-
-// applyNFO applies the .nfo files of a video to its title. An episode keeps the numbers from its
-// file name, as in the programs that write these files.
-func applyNFO(v *state.View, m *state.Media, t *naming.Title) {
-	tell := func(folder state.FolderID, name string) map[string]string {
-		if f, ok := v.SidecarNamed(m.Owner, folder, name); ok {
-			return f.Content.Tags.Map()
+// filesOf yields all files of an entry or a series, which may be nil.
+func (u User) filesOf(e *catalog.Entry) iter.Seq[*state.Media] {
+	return func(yield func(*state.Media) bool) {
+		for video := range e.AllVideos() {
+			if m := u.File(video); m != nil && !yield(m) {
+				return
+			}
 		}
+	}
+}
+
+// mainFiles returns the main versions of entries.
+func (u User) mainFiles(entries []*catalog.Entry) (all []*state.Media) {
+	for _, e := range entries {
+		if m := u.File(e.Main()); m != nil {
+			all = append(all, m)
+		}
+	}
+	return all
+}
+
+// withAgeProblems yields the videos that have an [state.Derived.AgeProblem], in the libraries that the user may read as a whole.
+func (u User) withAgeProblems(whose state.Whose) iter.Seq[*state.Media] {
+	return func(yield func(*state.Media) bool) {
+		for _, owner := range u.View().Reach(state.Query{User: u.ID, Whose: whose, Kind: "video"}).Libraries {
+			for m := range u.View().AgeProblems(owner) {
+				if !yield(m) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// catalogOrders maps values of Sort to the orders that the catalog has an index for.
+var catalogOrders = map[string]catalog.Order{
+	"": catalog.ByTitle, "name": catalog.ByTitle, "title": catalog.ByTitle, "artist": catalog.ByTitle,
+	"created": catalog.ByAdded, "year": catalog.ByYear, "duration": catalog.ByDuration, "size": catalog.BySize,
+}
+
+// shelf returns a page of the videos of one category, sorted by Sort and then by title.
+func (u User) shelf(l *listing) (p Page, err error) {
+	if !slices.Contains(videoKinds, l.Shelf) {
+		return p, state.InvalidField("shelf", "must be film, episode, extra or own")
+	}
+	passed, err := strconv.Atoi(cmp.Or(l.after(), "0"))
+	if err != nil || passed < 0 {
+		return p, state.InvalidField("cursor", "does not belong to this list")
+	}
+	if l.Kind != "" && l.Kind != "video" {
+		return p, nil
+	}
+	entries, total := u.shelfEntries(l)
+	var page []*catalog.Entry
+	n := 0
+	for e := range entries {
+		if l.Limit > 0 && len(page) == l.Limit {
+			p.Next = CursorAt(fmt.Sprintf("%08d", n))
+			break
+		}
+		if n++; n > passed+l.Offset {
+			page = append(page, e)
+		}
+	}
+	if p.Items = u.mainFiles(page); l.counted {
+		p.Total = total
+	}
+	return p, nil
+}
+
+// shelfEntries returns the matching entries of a category in order, and their number.
+func (u User) shelfEntries(l *listing) (iter.Seq[*catalog.Entry], int) {
+	videos := u.Videos(l.Whose)
+	name, backward := strings.CutPrefix(l.Sort, "-")
+	order, indexed := catalogOrders[name]
+	by := catalog.Sort{Order: order, Backward: backward}
+	if indexed && len(l.words) == 0 && l.passes == nil {
+		return videos.All(by, l.Shelf), videos.Count(l.Shelf)
+	}
+	all := u.shelfCandidates(videos, l)
+	slices.SortFunc(all, by.Compare)
+	if !indexed {
+		compare, files := u.order(name), map[*catalog.Entry]*state.Media{}
+		for _, e := range all {
+			files[e] = cmp.Or(u.View().Item(e.Main().ID), &state.Media{})
+		}
+		slices.SortStableFunc(all, func(a, b *catalog.Entry) int {
+			if backward {
+				a, b = b, a
+			}
+			return compare(files[a], files[b])
+		})
+	}
+	return slices.Values(all), len(all)
+}
+
+// shelfCandidates returns the matching entries of a category, in no particular order.
+func (u User) shelfCandidates(videos *catalog.Reader, l *listing) (all []*catalog.Entry) {
+	switch genre := state.Folded(strings.TrimSpace(l.Rules.Genre)); {
+	case len(l.words) > 0:
+		all = videos.Find(l.words)
+	case needsUserData(l.Rules):
+		seen := map[state.MediaID]bool{}
+		for x := range u.View().Ratings(u.ID) {
+			if e := videos.EntryOf(state.MediaID(x.Of)); e != nil && !seen[e.Main().ID] {
+				seen[e.Main().ID], all = true, append(all, e)
+			}
+		}
+	default:
+		hasGenre := memoize(func(genres string) bool { return genre == "" || hasOne(genre, genres) })
+		for e := range videos.All(catalog.Sort{}, l.Shelf) {
+			if hasGenre(e.Main().Genres) {
+				all = append(all, e)
+			}
+		}
+		if l.Rules == (state.Rules{Genre: l.Rules.Genre}) && l.Audiobook == nil && len(l.Refs) == 0 {
+			return all
+		}
+	}
+	return slices.DeleteFunc(all, func(e *catalog.Entry) bool {
+		return e.Kind != l.Shelf || l.passes != nil && !slices.ContainsFunc(slices.Collect(u.filesOf(e)), l.passes)
+	})
+}
+
+// memoize returns a version of a function that computes each result once.
+func memoize[T any](of func(string) T) func(string) T {
+	known := map[string]T{}
+	return func(text string) T {
+		result, ok := known[text]
+		if !ok {
+			result = of(text)
+			known[text] = result
+		}
+		return result
+	}
+}
+
+// otherFilms yields the films that the user may watch, except one with the given file. It yields nothing if that is
+// not a film.
+func (u User) otherFilms(film *state.Media, by catalog.Order) iter.Seq[*catalog.Entry] {
+	return func(yield func(*catalog.Entry) bool) {
+		videos := u.Videos(state.All)
+		own := videos.Catalog.EntryOf(film.ID)
+		if own == nil || own.Kind != naming.Film {
+			return
+		}
+		for e := range videos.All(catalog.Sort{Order: by}, naming.Film) {
+			if (e.Year != own.Year || e.SortKey() != own.SortKey()) && !yield(e) {
+				return
+			}
+		}
+	}
+}
+
+// Similar returns other films that share some of the genres, sorted by the number of shared genres
+// and then by closeness in year.
+func (u User) Similar(film *state.Media, genres []string) []*state.Media {
+	if len(genres) == 0 || film.Content.Kind != "video" {
 		return nil
 	}
-	own := tell(m.Folder, stemOf(m.FileName())+".nfo")
-	if t.Kind != naming.Episode {
-		if own == nil {
-			own = tell(m.Folder, "movie.nfo")
+	shared := memoize(func(text string) (n int) {
+		for _, genre := range state.SplitNames(text) {
+			if hasOne(state.Folded(genre), genres...) {
+				n++
+			}
 		}
-		applyTags(t, own)
-		return
+		return n
+	})
+	year := catalog.TitleOf(u.View(), film).Year
+	rank := func(e *catalog.Entry) int { return max(e.Year-year, year-e.Year) - 10_000*shared(e.Main().Genres) }
+	var best []*catalog.Entry
+	for e := range u.otherFilms(film, catalog.ByTitle) {
+		if shared(e.Main().Genres) == 0 || len(best) == maxCards && rank(e) >= rank(best[maxCards-1]) {
+			continue
+		}
+		at := sort.Search(len(best), func(i int) bool { return rank(best[i]) > rank(e) })
+		best = slices.Insert(best, at, e)[:min(len(best)+1, maxCards)]
 	}
-	for _, name := range []string{"season_number", "episode_sort", "date"} {
-		delete(own, name)
-	}
-	applyTags(t, own)
-	of := tell(m.Folder, "tvshow.nfo")
-	if folder, ok := v.Folder(m.Folder); ok && of == nil {
-		of = tell(folder.Parent, "tvshow.nfo")
-	}
-	applyTags(t, map[string]string{"show": of["title"], "date": of["date"]})
+	return u.mainFiles(best)
 }
 
-// Tags that identify a video, as FFmpeg writes them. The last two are our own.
-const (
-	seriesTag  = "show"
-	seasonTag  = "season_number"
-	episodeTag = "episode_sort"
-	kindTag    = "video_kind"
-	partTag    = "part"
-)
+const maxCollection = 100 // films
 
-// applyTags overrides the fields of t with tags.
-func applyTags(t *naming.Title, tags map[string]string) {
-	kind := tags[kindTag]
-	switch kind {
-	case naming.Film, naming.HomeVideo, naming.Extra:
-		if t.Kind == naming.Episode && t.Name != "" {
-			t.Title = t.Name
-		}
-		t.Kind, t.Season, t.Episode, t.Last, t.Name = kind, naming.None, naming.None, naming.None, ""
+// Collection returns the other films that the user may read in a film's collection, oldest first.
+func (u User) Collection(film *state.Media) []*state.Media {
+	own := catalog.Of(u.View()).Video(film.ID)
+	if own == nil || own.Collection == "" {
+		return nil
 	}
-	if series := tags[seriesTag]; series != "" && t.Kind != kind {
-		if t.Kind != naming.Episode {
-			t.Kind, t.Name = naming.Episode, t.Title
-		}
-		t.Title = series
-	}
-	if title := tags["title"]; title != "" && t.Kind == naming.Episode {
-		t.Name = title
-	} else if title != "" {
-		t.Title = title
-	}
-	if n, ok := numberIn(tags["date"]); ok && n > 0 {
-		t.Year = n
-	}
-	if n, ok := numberIn(tags[partTag]); ok {
-		t.Part = n
-	}
-	if t.Kind != naming.Episode {
-		return
-	}
-	if n, ok := numberIn(tags[seasonTag]); ok {
-		t.Season = n
-	}
-	if n, ok := numberIn(tags[episodeTag]); ok {
-		t.Episode, t.Last = n, n
-	}
-}
-
-// numberIn returns the number at the start of a text, such as 2012 for 2012-03-02.
-func numberIn(text string) (int, bool) {
-	text = strings.TrimSpace(text)
-	end := 0
-	for end < len(text) && end < 4 && text[end] >= '0' && text[end] <= '9' {
-		end++
-	}
-	n, err := strconv.Atoi(text[:end])
-	return n, err == nil
-}
-
-// Corrected returns the series tags for a new episode, copied from the owner's edits of other
-// episodes whose names give the same series. It searches the episode's folder and those of other
-// seasons.
-func Corrected(v *state.View, owner state.UserID, where string) state.Tags {
-	next := time.Now().Year() + 1
-	t := naming.Parse(where, next)
-	if t.Kind != naming.Episode {
-		return ""
-	}
-	looked := 0
-	in := func(id state.FolderID) (state.Tags, bool) {
-		for m := range v.MediaIn(owner, id) {
-			if looked++; looked > maxSidecarScan {
-				break
-			}
-			edited := m.Edited.Map()
-			if edited[seriesTag] == "" || !strings.EqualFold(naming.Parse(v.PathOf(m), next).Title, t.Title) {
-				continue
-			}
-			told := map[string]string{seriesTag: edited[seriesTag]}
-			if year := edited["date"]; year != "" {
-				told["date"] = year
-			}
-			return state.TagsOf(told), true
-		}
-		return "", false
-	}
-	dir := path.Dir(where)
-	if folder, ok := v.FolderAt(owner, dir); ok {
-		if told, ok := in(folder.ID); ok {
-			return told
+	var all []*catalog.Entry
+	for e := range u.otherFilms(film, catalog.ByYear) {
+		if e.Main().Collection == own.Collection && len(all) < maxCollection {
+			all = append(all, e)
 		}
 	}
-	above, ok := v.FolderAt(owner, path.Dir(dir))
-	if !ok || above.ID == state.Root {
-		return ""
-	}
-	for season := range v.FoldersIn(owner, above.ID) {
-		if told, ok := in(season.ID); ok {
-			return told
-		}
-	}
-	return ""
+	return u.mainFiles(all)
 }

@@ -1,6 +1,7 @@
 package library
 
 import (
+	"cmp"
 	"path"
 	"strings"
 
@@ -36,12 +37,12 @@ func indexOf(v *state.View, m *state.Media) (state.Media, bool) {
 }
 
 // ProblemOf returns a message for users about what is wrong with a file, or "": a cue sheet that
-// yields no songs, or subtitles that cannot be shown. For a video, it only mentions such subtitles
+// yields no songs, an age rating that cannot be read, or subtitles that cannot be shown. For a video, it only mentions such subtitles
 // if there are no others.
 func ProblemOf(v *state.View, m *state.Media) string {
 	switch {
-	case m.Problem != "" || m.Folder == "":
-		return m.Problem
+	case m.Problem != "" || m.AgeProblem() != "" || m.Folder == "":
+		return cmp.Or(m.Problem, m.AgeProblem())
 	case m.Content.Kind == state.Sidecar && isVobSub(v, m):
 		return "These subtitles are images (VobSub). " + vobSubAdvice
 	case m.Content.Kind != "video":

@@ -29,7 +29,7 @@ import (
 
 	"malla/blobs"
 	"malla/cluster/state"
-	"malla/node/library/naming"
+	"malla/node/pipeline"
 	"malla/node/previews"
 )
 
@@ -45,23 +45,13 @@ type Services struct {
 // Config configures a [Fetcher]. All fields but Services must be set.
 type Config struct {
 	Services Services
-	State    States
-	Proposer Proposer
+	State    pipeline.States
+	Proposer pipeline.Proposer
 	Intake   BlobWriter
 	Used     func() time.Time // when a user last sent a request to this node
 	Now      func() time.Time
 	Version  string
 	Logger   *slog.Logger
-}
-
-// States provides the replicated state.
-type States interface {
-	View() *state.View
-}
-
-// Proposer appends commands to the replicated log.
-type Proposer interface {
-	Propose(ctx context.Context, cmd state.Command) (state.Result, error)
 }
 
 // BlobWriter stores bytes on enough nodes.
@@ -92,9 +82,12 @@ func New(cfg Config) *Fetcher {
 // slow or down does not delay the other.
 func (f *Fetcher) Run(ctx context.Context) {
 	var workers sync.WaitGroup
-	for _, w := range []*worker{{service: state.TMDB, kind: "video", fetch: f.fetchVideo}, {service: state.MusicBrainz, kind: "audio", fetch: f.fetchCover}} {
-		w.cfg, w.titles = f.cfg, &naming.Cache{Now: f.cfg.Now}
-		workers.Go(func() { w.run(ctx) })
+	for _, w := range []worker{
+		{cfg: f.cfg, service: state.TMDB, kind: "video", fetch: f.fetchVideo},
+		{cfg: f.cfg, service: state.MusicBrainz, kind: "audio", fetch: f.fetchCover},
+	} {
+		r := pipeline.Runner{State: f.cfg.State, Pause: settleTime, Start: func() pipeline.Stage { return new(w) }}
+		workers.Go(func() { r.Run(ctx) })
 	}
 	workers.Wait()
 }

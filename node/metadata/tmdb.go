@@ -14,6 +14,7 @@ import (
 
 	"malla/cluster/state"
 	"malla/node/library"
+	"malla/node/library/catalog"
 	"malla/node/library/naming"
 	"malla/node/library/sidecar"
 )
@@ -21,7 +22,7 @@ import (
 const english = "en-US"
 
 // tmdbTypes maps the kind of a subject to its name in TMDB's paths.
-var tmdbTypes = map[string]string{naming.Film: "movie", library.OfSeries: "tv"}
+var tmdbTypes = map[string]string{naming.Film: "movie", catalog.OfSeries: "tv"}
 
 // askTMDB calls version 3 of TMDB's API. The query may override the language.
 func (f *Fetcher) askTMDB(ctx context.Context, online state.Online, path string, query url.Values, answer any) error {
@@ -53,7 +54,7 @@ func (f *Fetcher) identify(ctx context.Context, j job) (id string, uncertain boo
 		if err := f.askTMDB(ctx, j.online, "find/"+j.IDs[database], url.Values{"external_source": {database + "_id"}}, &found); err != nil && !errors.Is(err, errUnusable) {
 			return "", false, err
 		}
-		if all := map[string][]entry{naming.Film: found.Films, library.OfSeries: found.Series}[j.Kind]; len(all) == 1 && all[0].ID > 0 {
+		if all := map[string][]entry{naming.Film: found.Films, catalog.OfSeries: found.Series}[j.Kind]; len(all) == 1 && all[0].ID > 0 {
 			return strconv.Itoa(all[0].ID), false, nil
 		}
 	}
@@ -90,7 +91,7 @@ func (f *Fetcher) fetchVideo(ctx context.Context, j job) (found []state.Lookup, 
 		return []state.Lookup{l}, err
 	}
 	root, more := "movie", "credits,release_dates"
-	if j.Kind == library.OfSeries {
+	if j.Kind == catalog.OfSeries {
 		root, more = "tvshow", "credits,content_ratings,external_ids"
 	}
 	e, err := f.details(ctx, j.online, tmdbTypes[j.Kind]+"/"+l.ID, url.Values{"append_to_response": {more}})

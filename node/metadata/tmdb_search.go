@@ -10,6 +10,7 @@ import (
 
 	"malla/cluster/state"
 	"malla/node/library"
+	"malla/node/library/catalog"
 	"malla/node/library/naming"
 )
 
@@ -73,7 +74,7 @@ func (f *Fetcher) search(ctx context.Context, online state.Online, queries []tit
 }
 
 // yearParameters maps the kind of a subject to the parameter that limits a search to one year.
-var yearParameters = map[string]string{naming.Film: "year", library.OfSeries: "first_air_date_year"}
+var yearParameters = map[string]string{naming.Film: "year", catalog.OfSeries: "first_air_date_year"}
 
 // values returns the parameters of the request for a page.
 func (q titleQuery) values(page int) url.Values {

@@ -8,19 +8,28 @@ import (
 
 	"malla/cluster/state"
 	"malla/node/library"
+	"malla/node/library/catalog"
 	"malla/node/library/naming"
+	"malla/node/library/sidecar"
+	"malla/node/pipeline"
 )
 
 const (
 	day = 24 * time.Hour
 
-	refreshAfter   = state.TMDBRetention - 25*day // leaves time for outages
-	retryMissing   = 30 * day                     // services learn new titles
-	settleTime     = time.Second                  // lets the rest of a folder arrive
-	fetchTimeout   = 5 * time.Minute              // including the wait for Retry-After
-	proposeTimeout = 5 * time.Second
-	linkBatch      = 200 // links per log entry
-	backlog        = 100 // items from which the worker slows down while users are active
+	refreshAfter = state.TMDBRetention - 25*day // leaves time for outages
+	retryMissing = 30 * day                     // services learn new titles
+	settleTime   = time.Second                  // lets the rest of a folder arrive
+	fetchTimeout = 5 * time.Minute              // including the wait for Retry-After
+	linkRetry    = 5 * time.Second
+	linkBatch    = 200 // links per log entry
+	backlog      = 100 // items from which the worker slows down while users are active
+)
+
+// Failures delay both the item, so that it cannot block the others, and all items, in case the service is down.
+var (
+	itemBackoff    = pipeline.Backoff{First: 250 * time.Millisecond, Max: day}
+	serviceBackoff = pipeline.Backoff{First: 250 * time.Millisecond, Max: 10 * time.Minute}
 )
 
 // A worker keeps the lookups of one service up to date during one term of a leader.
@@ -29,12 +38,13 @@ type worker struct {
 	service state.Service
 	kind    string // of the items that it handles
 	fetch   func(context.Context, job) ([]state.Lookup, error)
-	titles  *naming.Cache
 
-	online state.Online // the settings that the fields below are based on
-	seen   uint64       // log index up to which changes were examined
-	aged   time.Time    // when old lookups were last queued
-	queue  queue
+	online   state.Online                  // the settings that the fields below are based on
+	aged     time.Time                     // when old lookups were last queued
+	unlinked pipeline.Queue[state.MediaID] // items whose subject may have changed
+	queue    pipeline.Queue[state.MediaID] // items that need a lookup
+	failures int                           // consecutive ones, of any items
+	resume   time.Time                     // when the service may be asked again
 }
 
 // A job is one lookup at a service: of the whole subject, or of some episodes of one season.
@@ -45,32 +55,67 @@ type job struct {
 	episodes []string     // parts of the episodes; empty: the whole
 }
 
-func (w *worker) run(ctx context.Context) {
-	for ctx.Err() == nil {
-		view := w.cfg.State.View()
-		changed := view.Changed()
-		if online := view.Online(); online != w.online {
-			w.online, w.seen, w.queue = online, 0, queue{}
+func (w *worker) Step(ctx context.Context, view *state.View, changes state.Changes) time.Duration {
+	if online := view.Online(); online != w.online {
+		*w = worker{cfg: w.cfg, service: w.service, kind: w.kind, fetch: w.fetch, online: online}
+		changes = view.ChangesSince(0)
+	}
+	if !w.online.Uses(w.service) {
+		return pipeline.Idle
+	}
+	w.note(view, changes)
+	if err := w.examine(ctx, view); err != nil {
+		w.cfg.Logger.Debug("cannot link items to online metadata; will retry", "err", err)
+		return linkRetry
+	}
+	if wait := time.Until(w.resume); wait > 0 {
+		return wait
+	}
+	for id := range w.queue.Due(time.Now()) {
+		w.process(ctx, id)
+		return 0
+	}
+	return w.queue.Wait(time.Now())
+}
+
+// note queues the items whose subject may have changed.
+func (w *worker) note(view *state.View, changes state.Changes) {
+	add := func(m *state.Media) {
+		if m.Content.Kind == w.kind {
+			w.unlinked.Add(m.ID)
 		}
-		var wake <-chan time.Time
-		if w.online.Uses(w.service) {
-			if err := w.examine(ctx, view); err != nil {
-				w.cfg.Logger.Debug("cannot link items to online metadata; will retry", "err", err)
-				pause(ctx, proposeTimeout)
-				continue
-			}
-			id, wait := w.queue.next(time.Now())
-			if id != "" {
-				w.process(ctx, id)
-				continue
-			}
-			wake = time.After(wait)
+	}
+	items, _ := catalog.Affected(view, changes)
+	for _, m := range items {
+		add(m)
+	}
+	if w.kind != "audio" || changes.All {
+		return
+	}
+	done := map[state.FolderID]bool{"": true}
+	covers := func(owner state.UserID, in state.FolderID) { // an album may have got or lost its own cover
+		if f, ok := view.Folder(in); ok && catalog.IsArtFolder(f.Name) {
+			in = f.Parent
 		}
-		select {
-		case <-changed:
-			pause(ctx, settleTime)
-		case <-wake:
-		case <-ctx.Done():
+		if done[in] {
+			return
+		}
+		done[in] = true
+		view.MediaIn(owner, in)(func(m *state.Media) bool { add(m); return true })
+		for sub := range view.FoldersIn(owner, in) {
+			if catalog.IsPart(sub.Name) {
+				view.MediaIn(owner, sub.ID)(func(m *state.Media) bool { add(m); return true })
+			}
+		}
+	}
+	for _, f := range changes.Files {
+		if f.Content.Kind == state.Sidecar {
+			covers(f.Owner, f.Folder)
+		}
+	}
+	for _, left := range changes.Left {
+		if left.Kind == state.Sidecar {
+			covers(left.Owner, left.Folder)
 		}
 	}
 }
@@ -79,21 +124,39 @@ func (w *worker) run(ctx context.Context) {
 // also queues the items of old lookups.
 func (w *worker) examine(ctx context.Context, view *state.View) error {
 	var links []state.LookupLink
-	for _, m := range changedItems(view, w.kind, w.seen) {
-		s := library.SubjectOf(view, w.titles, m)
-		if s.Link != view.LookupLinkOf(m.ID) {
+	var choices []state.ChooseMatch
+	for id := range w.unlinked.Due(time.Now()) {
+		m := view.Item(id)
+		if m == nil {
+			continue
+		}
+		s, old := library.SubjectOf(view, m), view.LookupLinkOf(id)
+		chosen, _ := view.Lookup(old.Key, "")
+		switch {
+		case s.Link == old:
+		case chosen.Chosen != 0 && s.Link.Key == "" && m.Edited.Get("video_kind") == "" && view.MainVersion(m) == m:
+			// Other files in its folder make it look like a home video or an extra, perhaps only for a while.
+		case chosen.Chosen != 0 && keepsChoice(view, m, s, old):
+			if !slices.ContainsFunc(choices, func(c state.ChooseMatch) bool { return c.Links[0].Key == s.Link.Key }) {
+				choices = append(choices, state.ChooseMatch{Owner: m.Owner, ID: chosen.ID, Links: []state.LookupLink{s.Link}})
+			}
+			fallthrough
+		default:
 			links = append(links, s.Link)
 		}
 		if w.wholeIsDue(view, s) || w.episodeIsDue(view, s.Link) {
-			w.queue.add(m.ID)
+			w.queue.Add(m.ID)
 		}
 	}
+	if err := pipeline.Commit(ctx, w.cfg.Proposer, choices...); err != nil {
+		return err
+	}
 	for some := range slices.Chunk(links, linkBatch) {
-		if err := w.propose(ctx, state.LinkLookups{Links: some}); err != nil {
+		if err := pipeline.Commit(ctx, w.cfg.Proposer, state.LinkLookups{Links: some}); err != nil {
 			return err
 		}
 	}
-	w.seen = view.Index()
+	w.unlinked = pipeline.Queue[state.MediaID]{}
 	if now := w.cfg.Now(); now.Sub(w.aged) >= day {
 		w.aged = now
 		queued := ""
@@ -103,54 +166,26 @@ func (w *worker) examine(ctx context.Context, view *state.View) error {
 			}
 			queued = l.Key
 			for link := range view.LookupLinks(l.Key) {
-				w.queue.add(link.Item)
+				w.queue.Add(link.Item)
 			}
 		}
 	}
 	return nil
 }
 
-// changedItems returns the items of a kind whose subject may have changed after log index since.
-func changedItems(view *state.View, kind string, since uint64) (all []*state.Media) {
-	if view.MediaChanged() <= since {
-		return nil
+// keepsChoice reports whether the match that the owner chose for an item moves with it to a new subject. It does if malla
+// only reads the title or the year differently, and nothing else says what the item is.
+func keepsChoice(view *state.View, m *state.Media, s library.Subject, old state.LookupLink) bool {
+	there, _ := view.Lookup(s.Link.Key, "")
+	if s.Link.Key == "" || s.Link.Key == old.Key || there.Chosen != 0 || (old.Part == "") != (s.Link.Part == "") {
+		return false
 	}
-	known := map[state.MediaID]bool{}
-	add := func(m *state.Media) {
-		if m.Content.Kind == kind && !known[m.ID] {
-			known[m.ID], all = true, append(all, m)
-		}
+	if slices.ContainsFunc(sidecar.Sites, func(site string) bool { return m.Edited.Get(site) != "" }) {
+		return false
 	}
-	for u := range view.Users() {
-		if !u.Goes.IsZero() { // deleted
-			continue
-		}
-		for m := range view.MediaSince(u.ID, since) {
-			add(m)
-		}
-		if since == 0 {
-			continue
-		}
-		folders := map[state.FolderID]bool{}
-		for f := range view.FoldersChanged(u.ID, since) {
-			folders[f.ID] = true
-		}
-		for m := range view.SidecarsSince(u.ID, since) {
-			folders[m.Folder] = true
-		}
-		delete(folders, "")
-		for id := range folders {
-			for m := range view.MediaIn(u.ID, id) {
-				add(m)
-			}
-			for sub := range view.FoldersIn(u.ID, id) { // seasons and discs
-				for m := range view.MediaIn(u.ID, sub.ID) {
-					add(m)
-				}
-			}
-		}
-	}
-	return all
+	g := catalog.GroupOf(view, m)
+	_, works := g.Record(view)
+	return m.Listing.Work == 0 || len(works) > 0 && works[0].Ref() == m.Listing.Work
 }
 
 // isDue reports whether the service should be asked again.
@@ -190,7 +225,7 @@ func (w *worker) jobFor(id state.MediaID) (job, bool) {
 	if !ok {
 		return job{}, false
 	}
-	j := job{Subject: library.SubjectOf(view, w.titles, &m), online: w.online}
+	j := job{Subject: library.SubjectOf(view, &m), online: w.online}
 	j.whole, _ = view.Lookup(j.Link.Key, "")
 	switch {
 	case j.Link != view.LookupLinkOf(id): // it has changed, and will be examined again
@@ -213,21 +248,27 @@ func (w *worker) jobFor(id state.MediaID) (job, bool) {
 // process does the next lookup of an item. Saving it marks the item as changed, so an episode is
 // queued again after its series.
 func (w *worker) process(ctx context.Context, id state.MediaID) {
-	if j, ok := w.jobFor(id); ok {
-		err := w.lookUp(ctx, j)
-		if ctx.Err() != nil {
-			return
+	j, ok := w.jobFor(id)
+	if !ok {
+		w.queue.Done(id)
+		return
+	}
+	err := w.lookUp(ctx, j)
+	if ctx.Err() != nil {
+		return
+	}
+	if err != nil && !errors.Is(err, state.ErrStale) {
+		failures := w.queue.Fail(id, time.Now(), itemBackoff)
+		if w.failures++; w.failures == 1 && failures == 1 {
+			w.cfg.Logger.Warn("cannot fetch online metadata; will retry", "service", w.service, "media", id, "err", err)
 		}
-		if err != nil && !errors.Is(err, state.ErrStale) {
-			if w.queue.postpone(id, time.Now()) {
-				w.cfg.Logger.Warn("cannot fetch online metadata; will retry", "service", w.service, "media", id, "err", err)
-			}
-			return
-		}
-		w.queue.succeeded(id)
-		if len(w.queue.ready) > backlog && time.Since(w.cfg.Used()) < time.Second {
-			pause(ctx, time.Second)
-		}
+		w.resume = time.Now().Add(serviceBackoff.After(w.failures))
+		return
+	}
+	w.queue.Done(id)
+	w.failures = 0
+	if w.queue.Len() > backlog && time.Since(w.cfg.Used()) < time.Second {
+		pause(ctx, time.Second)
 	}
 }
 
@@ -242,12 +283,5 @@ func (w *worker) lookUp(ctx context.Context, j job) error {
 		l := &found[i]
 		l.Key, l.Service, l.Chosen, l.At = j.Link.Key, w.service, j.whole.Chosen, w.cfg.Now().UTC()
 	}
-	return w.propose(ctx, state.SaveLookups{Lookups: found})
-}
-
-func (w *worker) propose(ctx context.Context, cmd state.Command) error {
-	ctx, cancel := context.WithTimeout(ctx, proposeTimeout)
-	defer cancel()
-	_, err := w.cfg.Proposer.Propose(ctx, cmd)
-	return err
+	return pipeline.Commit(ctx, w.cfg.Proposer, state.SaveLookups{Lookups: found})
 }

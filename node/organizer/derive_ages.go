@@ -1,130 +1,131 @@
 package organizer
 
 import (
+	"cmp"
 	"context"
-	"maps"
 	"slices"
+	"time"
 
 	"malla/cluster/state"
-	"malla/node/library"
+	"malla/node/library/catalog"
 	"malla/node/library/naming"
+	"malla/node/pipeline"
 )
 
-// A place is a folder in a user's library. The folder is empty for items that are in none.
-type place struct {
-	owner  state.UserID
-	folder state.FolderID
-}
-
-// An ageDeriver keeps [state.Media.MinAge] up to date. It checks whole folders, because a movie.nfo
-// only counts while its film is alone there.
+// An ageDeriver keeps [state.Media.MinAge] up to date.
 type ageDeriver struct {
 	*Organizer
-	upTo   uint64 // log index up to which all ages are derived
-	titles naming.Cache
-
-	// places says where .nfo files and the videos next to a movie.nfo were last seen. The state does
-	// not say which folder a file has left.
-	places map[state.MediaID]place
+	videos pipeline.Queue[state.MediaID]
+	last   *catalog.Catalog          // of the previous step
+	rated  map[*catalog.Entry]uint64 // see [catalog.Ages.RatedSeries]
 }
 
-func (o *Organizer) newAgeDeriver() duty {
-	return &ageDeriver{Organizer: o, titles: naming.Cache{Now: o.cfg.Now}, places: map[state.MediaID]place{}}
+func (o *Organizer) newAgeDeriver() pipeline.Stage { return &ageDeriver{Organizer: o} }
+
+func (d *ageDeriver) Step(ctx context.Context, v *state.View, changes state.Changes) time.Duration {
+	now := catalog.Of(v)
+	if now.Version() > v.Index() { // the ages would mix two states
+		d.note(v, changes, now)
+		return 0
+	}
+	ages := catalog.AgesIn(v)
+	d.note(v, changes, now)
+	d.noteSeries(ages.RatedSeries())
+	var news []state.VideoAge
+	for id := range d.videos.Due(time.Now()) {
+		if m := v.Item(id); m != nil && m.Content.Kind == "video" {
+			if age := ages.Of(m); !equal(age.Age, m.MinAge) || !equal(age.Rated, m.Rated) {
+				news = append(news, age)
+				continue
+			}
+		}
+		d.videos.Done(id)
+	}
+	var err error
+	for some := range slices.Chunk(news, batchSize) {
+		if err == nil {
+			err = pipeline.Commit(ctx, d.cfg.Proposer, state.SetAges{Videos: some})
+		}
+		for _, one := range some {
+			finish(&d.videos, one.ID, err)
+		}
+	}
+	if err != nil {
+		d.cfg.Logger.Info("cannot save age ratings; will retry", "files", len(news), "err", err)
+	}
+	return d.videos.Wait(time.Now())
 }
 
-func (d *ageDeriver) update(ctx context.Context, v *state.View) (more bool) {
-	if v.MediaChanged() <= d.upTo {
-		return false
-	}
-	var ages []state.VideoAge
-	check := func(m *state.Media) {
-		age := library.MinAgeOf(v, &d.titles, m)
-		if (age == nil) != (m.MinAge == nil) || age != nil && *age != *m.MinAge {
-			ages = append(ages, state.VideoAge{ID: m.ID, Modified: m.Modified, Age: age})
+func equal[T comparable](a, b *T) bool { return a == b || a != nil && b != nil && *a == *b }
+
+// note queues the videos whose age may have changed.
+func (d *ageDeriver) note(v *state.View, changes state.Changes, now *catalog.Catalog) {
+	before := cmp.Or(d.last, now)
+	d.last = now
+	noted := map[state.MediaID]bool{}
+	add := func(id state.MediaID) {
+		if noted[id] {
+			return
 		}
-	}
-	due, loose, gone := d.changes(v)
-	for _, m := range loose {
-		check(m)
-	}
-	seen := map[state.MediaID]place{}
-	for at := range due {
-		if ctx.Err() != nil {
-			return false
-		}
-		for f := range v.SidecarsIn(at.owner, at.folder) {
-			if isNFO(f) {
-				seen[f.ID] = at
+		noted[id] = true
+		for _, c := range []*catalog.Catalog{before, now} {
+			for video := range c.Relatives(id) {
+				d.videos.Add(video.ID)
 			}
 		}
-		_, shared := v.SidecarNamed(at.owner, at.folder, "movie.nfo")
-		for m := range v.MediaIn(at.owner, at.folder) {
-			if shared {
-				seen[m.ID] = at
-			}
-			if m.Content.Kind == "video" {
-				check(m)
+		for excerpt := range v.ConversionsOf(id) {
+			d.videos.Add(excerpt.ID)
+		}
+	}
+	// An .nfo file that is named like no video counts for the episode with its numbers.
+	folders := map[place]bool{}
+	items, _ := catalog.Affected(v, changes)
+	for _, m := range items {
+		if m.Content.Kind != "video" {
+			continue
+		}
+		d.videos.Add(m.ID)
+		if changes.All {
+			continue
+		}
+		add(m.ID)
+		if was := before.Video(m.ID); was == nil || was != now.Video(m.ID) {
+			folders[place{m.Owner, m.Folder}] = true
+		}
+	}
+	for _, f := range changes.Files {
+		if !changes.All && f.Content.Kind == state.Sidecar && catalog.IsNFO(f.FileName()) {
+			folders[place{f.Owner, f.Folder}] = true
+		}
+	}
+	for _, left := range changes.Left {
+		if left.Kind == "video" {
+			add(left.File)
+		}
+		if left.Kind == "video" || catalog.IsNFO(left.Name) {
+			folders[place{left.Owner, left.Folder}] = true
+		}
+	}
+	for at := range folders {
+		for m := range v.VideosLike(at.owner, at.folder, "") {
+			if video := now.Video(m.ID); at.folder != "" && video != nil && video.Kind == naming.Episode {
+				add(m.ID)
 			}
 		}
 	}
-	for some := range slices.Chunk(ages, deriveBatch) {
-		if err := d.propose(ctx, state.SetAges{Videos: some}); err != nil {
-			d.cfg.Logger.Info("cannot save age ratings; will retry", "files", len(ages), "err", err)
-			d.upTo = 0 // some may have been saved, and their files may move before the retry
-			return false
-		}
-	}
-	for _, id := range gone {
-		delete(d.places, id)
-	}
-	maps.Copy(d.places, seen)
-	d.upTo = v.Index()
-	return false
 }
 
-// changes returns the folders in which ages may have changed, the changed videos that are in no folder,
-// and the files that may have left their place.
-func (d *ageDeriver) changes(v *state.View) (due map[place]bool, loose []*state.Media, gone []state.MediaID) {
-	due = map[place]bool{}
-	withSeasons := map[place]bool{}
-	left := func(id state.MediaID) {
-		if at, ok := d.places[id]; ok {
-			withSeasons[at], gone = true, append(gone, id)
-		}
-	}
-	for u := range v.Users() {
-		for m := range v.MediaSince(u.ID, d.upTo) {
-			left(m.ID)
-			switch {
-			case m.Content.Kind != "video":
-			case m.Folder == "":
-				loose = append(loose, m)
-			default:
-				due[place{u.ID, m.Folder}] = true
+// noteSeries queues the episodes of the series whose rating by the owner, or whose episodes, have changed.
+func (d *ageDeriver) noteSeries(rated map[*catalog.Entry]uint64) {
+	for _, pair := range [][2]map[*catalog.Entry]uint64{{rated, d.rated}, {d.rated, rated}} {
+		for series, at := range pair[0] {
+			if pair[1][series] == at {
+				continue
 			}
-		}
-		for f := range v.SidecarsSince(u.ID, d.upTo) {
-			if left(f.ID); isNFO(f) && f.Folder != "" {
-				withSeasons[place{u.ID, f.Folder}] = true
-			}
-		}
-		if d.upTo == 0 {
-			continue // all files are covered
-		}
-		for r := range v.RemovalsSince(u.ID, d.upTo) {
-			left(r.Media)
-		}
-		for f := range v.FoldersChanged(u.ID, d.upTo) {
-			visitSubtree(v, f.ID, func(id state.FolderID) { due[place{u.ID, id}] = true })
-		}
-	}
-	for at := range withSeasons {
-		due[at] = true
-		for sub := range v.FoldersIn(at.owner, at.folder) {
-			if naming.IsSeason(sub.Name) {
-				due[place{at.owner, sub.ID}] = true
+			for video := range series.AllVideos() {
+				d.videos.Add(video.ID)
 			}
 		}
 	}
-	return due, loose, gone
+	d.rated = rated
 }

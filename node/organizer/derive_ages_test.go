@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"malla/cluster/state"
 )
 
 func TestAgesFollowChanges(t *testing.T) {
@@ -30,17 +32,82 @@ func TestAgesFollowChanges(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			f := newFixture(t)
-			for step := range strings.SplitSeq(c.steps, "; ") {
-				f.do(step)
-				f.settle()
-			}
-			got := "none"
-			if age := f.file(c.file).MinAge; age != nil {
-				got = fmt.Sprint(*age)
-			}
-			if got != c.want {
-				t.Errorf("got age %s, want %s", got, c.want)
+			f.play(c.steps)
+			f.wantAge(c.file, c.want)
+		})
+	}
+}
+
+func (f *fixture) wantAge(where, want string) {
+	f.t.Helper()
+	got := "none"
+	if age := f.file(where).MinAge; age != nil {
+		got = fmt.Sprint(*age)
+	}
+	if got != want {
+		f.t.Errorf("the age of %s: got %s, want %s", where, got, want)
+	}
+}
+
+func TestAgesFailClosed(t *testing.T) {
+	const (
+		episode = "Sea/Season+1/Sea+S01E01.mkv"
+		own     = "Sea/Season+1/Sea+S01E01.nfo"
+		mild    = "add Sea/tvshow.nfo age_rating=PG; add " + episode + "; "
+		renamed = "Sea/Season+1/Sea+S01E01+Storm.mkv"
+	)
+	for _, c := range []struct {
+		name, steps, file, want string
+		problem                 string // a part of the message for the owner
+	}{
+		{"Australia", mild + "add " + own + " age_rating=MA15+", episode, "15", ""},
+		{"France", mild + "add " + own + " age_rating=FR-16", episode, "16", ""},
+		{"the season", mild + "add Sea/Season+1/season.nfo age_rating=TV-MA", episode, "17", ""},
+		{"another season", mild + "add Sea/Season+2/season.nfo age_rating=TV-MA", episode, "10", ""},
+		{"not rated", mild + "add " + own + " age_rating=NR", episode, "10", ""},
+		{"an unknown rating", mild + "add " + own + " age_rating=Grim", episode, "none", `"Grim" in Sea S01E01.nfo`},
+		{"a damaged file", mild + "add " + own + " nfo_damaged=1", episode, "none", "Sea S01E01.nfo cannot be read"},
+		{"a file that is not read yet", mild + "add " + own + " nfo_kind=", episode, "none", "has been read"},
+		{"a corrected file", mild + "add " + own + " age_rating=Grim; add " + own + " age_rating=12", episode, "12", ""},
+		{"an edit over an unknown rating", mild + "add " + own + " age_rating=Grim; edit " + episode + " age_rating=6", episode, "6", ""},
+		{"a rename leaves the file behind", mild + "add " + own + " age_rating=16; move " + episode + " " + renamed, renamed, "16", ""},
+		{"the file was left behind before", "add Sea/tvshow.nfo age_rating=PG; add " + own + " age_rating=16; add " + renamed, renamed, "16", ""},
+		{"the file is deleted", mild + "add " + own + " age_rating=16; delete " + own, episode, "16", "is gone"},
+		{"another version", mild + "add " + own + " age_rating=16; add Sea/Season+1/Sea+S01E01+720p.mkv", "Sea/Season+1/Sea+S01E01+720p.mkv", "16", ""},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			f := newFixture(t)
+			f.play(c.steps)
+			f.wantAge(c.file, c.want)
+			if got := f.file(c.file).AgeProblem(); !strings.Contains(got, c.problem) || c.problem == "" && got != "" {
+				t.Errorf("got the problem %q, want %q", got, c.problem)
 			}
 		})
 	}
+}
+
+func TestAgesOfEditedSeriesApplyToLaterEpisodes(t *testing.T) {
+	f := newFixture(t)
+	f.play("add Sea/tvshow.nfo age_rating=6; add Sea/Sea+S01E01.mkv; add Sea/Sea+S01E02.mkv")
+	rate := func(rating *string, files ...string) {
+		t.Helper()
+		var ids []string
+		for _, where := range files {
+			ids = append(ids, string(f.file(where).ID))
+		}
+		if _, err := f.user().EditAll(ids, map[string]*string{state.AgeRatingTag: rating}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	rate(new("12"), "Sea/Sea S01E01.mkv")
+	f.play("add Sea/Sea+S01E03.mkv")
+	f.wantAge("Sea/Sea S01E03.mkv", "6")
+
+	rate(new("16"), "Sea/Sea S01E01.mkv", "Sea/Sea S01E02.mkv", "Sea/Sea S01E03.mkv")
+	f.play("add Sea/Season+2/Sea+S02E01.mkv; add Sea/Season+2/Sea+S02E02.nfo age_rating=18; add Sea/Season+2/Sea+S02E02.mkv")
+	f.wantAge("Sea/Season 2/Sea S02E01.mkv", "16")
+	f.wantAge("Sea/Season 2/Sea S02E02.mkv", "18")
+
+	f.play("add Sea/tvshow.nfo age_rating=6 title=Ocean; add Sea/Season+2/Sea+S02E03.mkv")
+	f.wantAge("Sea/Season 2/Sea S02E03.mkv", "16")
 }

@@ -1,13 +1,14 @@
 package organizer
 
 import (
-	"bytes"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
 
 	"malla/cluster/state"
+	"malla/node/library/catalog"
 	"malla/node/library/classify"
 	"malla/node/nodetest/suite"
 )
@@ -57,7 +58,10 @@ func TestDeriveTagsFollowsChanges(t *testing.T) {
 	}
 }
 
-// Links, shares and ratings refer to an album by its key, so they would pass to an album that took over another one's key.
+// beforeCatalog is the level at which links, shares and ratings refer to an album by its key.
+const beforeCatalog = state.CatalogLevel - 1
+
+// They would pass to an album that took over another one's key.
 func TestDeriveTagsKeepsEditionsWhileSongsAreInTheTrash(t *testing.T) {
 	const soup = " artist=Ana album=Soup"
 	for name, songs := range map[string][]string{
@@ -67,7 +71,8 @@ func TestDeriveTagsKeepsEditionsWhileSongsAreInTheTrash(t *testing.T) {
 		"an edition in same folder": {"Old/1.mp3 track=1 date=1999", "Old/1b.mp3 track=1 date=2005"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f, keys := newFixture(t), map[state.MediaID]state.AlbumKey{}
+			f, keys := newFixtureAt(t, beforeCatalog), map[state.MediaID]state.AlbumKey{}
+			f.settle()
 			for _, song := range songs {
 				f.do("add " + song + soup)
 				f.catchUp()
@@ -92,7 +97,7 @@ func TestDeriveTagsKeepsEditionsWhileSongsAreInTheTrash(t *testing.T) {
 	}
 }
 
-// An album's key includes derived tags, so a change would show other songs to those who have a share. Series have keys too.
+// An album's key includes derived tags, so a change would show other songs to those who have a share.
 func TestDeriveTagsLeavesOtherFilesAloneWhileOneIsInTheTrash(t *testing.T) {
 	const (
 		soup     = " artist=Ana album=Soup"
@@ -121,7 +126,8 @@ func TestDeriveTagsLeavesOtherFilesAloneWhileOneIsInTheTrash(t *testing.T) {
 		"videos that are no series":    {"Sea/Heat.mkv; Sea/1.mkv; Sea/2.mkv; Sea/3.mkv", "Sea/Heat.mkv"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := newFixture(t)
+			f := newFixtureAt(t, beforeCatalog)
+			f.settle()
 			for file := range strings.SplitSeq(c.files, "; ") {
 				f.do("add " + file)
 				f.catchUp()
@@ -143,21 +149,23 @@ func TestDeriveTagsLeavesOtherFilesAloneWhileOneIsInTheTrash(t *testing.T) {
 }
 
 // As episodes, they would get the age rating of the series.
-func TestDeriveTagsLeavesHomeVideosAloneWhenPictureReturns(t *testing.T) {
-	f := newFixture(t)
-	f.do("add Sea/1.mkv", "add Sea/2.mkv", "add Sea/3.mkv", "add Sea/4.jpg", "add Sea/4.mov")
-	fromCamera := func(change string) {
-		for i := range 5 {
-			f.do(fmt.Sprintf("%s Sea/VID_000%d.mkv", change, i))
+func TestDeriveTagsGivesHomeVideosNoAgeRatingWhenPictureReturns(t *testing.T) {
+	for _, level := range []int{beforeCatalog, state.Level} {
+		f := newFixtureAt(t, level)
+		f.do("add Sea/tvshow.nfo age_rating=6", "add Sea/1.mkv", "add Sea/2.mkv", "add Sea/3.mkv", "add Sea/4.jpg", "add Sea/4.mov")
+		fromCamera := func(change string) {
+			for i := range 5 {
+				f.do(fmt.Sprintf("%s Sea/VID_000%d.mkv", change, i))
+			}
 		}
-	}
-	fromCamera("add")
-	f.catchUp()
-	fromCamera("trash")
-	for _, change := range []string{"trash", "restore"} {
-		f.do(change + " Sea/4.jpg")
-		f.settle()
-		f.wantTag("Sea/2.mkv", "video_kind", "own")
+		fromCamera("add")
+		f.catchUp()
+		fromCamera("trash")
+		for _, change := range []string{"trash", "restore"} {
+			f.do(change + " Sea/4.jpg")
+			f.settle()
+			f.wantAge("Sea/2.mkv", "none")
+		}
 	}
 }
 
@@ -196,16 +204,16 @@ func (f *fixture) wantTag(where, name, want string) {
 	}
 }
 
-func TestChangedFoldersLeaveOutTheRest(t *testing.T) {
+func TestDeriveTagsLeavesOutUnchangedFolders(t *testing.T) {
 	for change, want := range map[string][]string{
 		"add All/1/Soup/b.mp3":                   {"All", "All/1/Soup"},
 		"add All/1/Soup/cover.jpg":               nil,
-		"add All/2/Soup/clip.jpg":                nil,
+		"add All/2/Soup/clip.jpg":                {"All/2/Soup"},
 		"add All/1/Soup/notes.txt":               nil,
-		"add All/New/Soup/b.mp3":                 {"All", "All/New", "All/New/Soup"},
-		"trash All/1/Soup/a.mp3":                 nil,
-		"move All/1/Soup/a.mp3 All/2/Soup/b.mp3": {"All", "All/2/Soup"},
-		"move-folder All/1/Soup All/2/Stew":      {"All/2/Stew"},
+		"add All/New/Soup/b.mp3":                 {"All", "All/New/Soup"},
+		"trash All/1/Soup/a.mp3":                 {"All", "All/1/Soup"},
+		"move All/1/Soup/a.mp3 All/2/Soup/b.mp3": {"All", "All/1/Soup", "All/2/Soup"},
+		"move-folder All/1/Soup All/2/Stew":      {"All", "All/1", "All/2/Stew"},
 	} {
 		f := newFixture(t)
 		f.do("add top.mp3", "add All/loose.mp3", "add All/2/Soup/clip.mov")
@@ -214,7 +222,11 @@ func TestChangedFoldersLeaveOutTheRest(t *testing.T) {
 		}
 		f.catchUp()
 		f.do(change)
-		if got := changedFolders(f.View(), owner, f.organizer.derivedUpTo, f.organizer.livePhotos.follows); !slices.Equal(got, want) {
+		v, s := f.View(), f.leader.stages[0].(*sorter)
+		changes := f.leader.feeds[0].Next(v)
+		items, _ := catalog.Affected(v, changes)
+		s.noteFolders(v, changes, items)
+		if got := slices.Sorted(maps.Keys(s.wholeFolders(v)[owner])); !slices.Equal(got, want) {
 			t.Errorf("%s: got %q, want %q", change, got, want)
 		}
 	}
@@ -231,7 +243,8 @@ func TestDeriveTagsNamesAnEditionAfterItsFirstTrack(t *testing.T) {
 
 // New tags make other loops change a clip too, for example its age or its online metadata.
 func TestDeriveTagsLeavesSongsAloneWhenClipChangesAgain(t *testing.T) {
-	f := newFixture(t)
+	f := newFixtureAt(t, beforeCatalog)
+	f.settle()
 	f.do("add Ana/Soup/1.mp3", "add Ana/Soup/2.mp3 album=Stew", "add Ana/Soup/IMG_1.mov")
 	f.catchUp()
 	for _, change := range []string{"trash Ana/Soup/2.mp3", "add Ana/Soup/IMG_1.jpg", "edit Ana/Soup/IMG_1.mov title=Beach"} {
@@ -241,14 +254,14 @@ func TestDeriveTagsLeavesSongsAloneWhenClipChangesAgain(t *testing.T) {
 	}
 }
 
-func TestDeriveTagsLeavesClipBesideMovieNFOAloneWhenDiscChanges(t *testing.T) {
+func TestDeriveTagsGivesClipBesideMovieNFONoAgeRatingWhenDiscChanges(t *testing.T) {
 	f := newFixture(t)
-	f.do("add "+clip, "add "+picture, "add Photos/movie.nfo", "add Photos/CD2/IMG_2.mov")
+	f.do("add "+clip, "add "+picture, "add Photos/movie.nfo age_rating=6", "add Photos/CD2/IMG_2.mov")
 	f.catchUp()
 	f.do("trash "+picture, "add Photos/CD2/IMG_2.jpg")
 	f.settle()
 	f.wantTag("Photos/CD2/IMG_2.mov", "video_kind", "extra")
-	f.wantTag(clip, "video_kind", "extra")
+	f.wantAge(clip, "none")
 }
 
 func TestDeriveTagsFollowsClipThatMovesDuringRound(t *testing.T) {
@@ -267,7 +280,7 @@ func TestDeriveTagsRetriesFailedProposal(t *testing.T) {
 	f.catchUp()
 	f.do("delete " + picture)
 	f.offline = true
-	f.round(f.organizer, f.ages)
+	f.round()
 	f.offline = false
 	f.catchUp()
 	f.wantTag(clip, "video_kind", "")
@@ -282,20 +295,7 @@ func TestDeriveTagsFindsRemovalInSnapshot(t *testing.T) {
 	f.restart()
 	f.settle()
 	f.wantTag(clip, "video_kind", "")
-	f.wantTag("Ana/Soup/1.mp3", "album", "Stew")
-}
-
-// restart replaces the state with one that is read from its snapshot. The organizer stays.
-func (f *fixture) restart() {
-	f.t.Helper()
-	var snapshot bytes.Buffer
-	if err := f.Snapshot().Write(&snapshot); err != nil {
-		f.t.Fatal(err)
-	}
-	f.State = state.New()
-	if err := f.Restore(&snapshot); err != nil {
-		f.t.Fatal(err)
-	}
+	f.wantTag("Ana/Soup/1.mp3", "album", "Soup")
 }
 
 func TestDeriveTagsSettlesWithSongsOutsideFolders(t *testing.T) {

@@ -1,5 +1,6 @@
-// Package organizer runs on the leader. It gives a folder to items that have none, and derives tags
-// from the folders that items are in, and minimum ages from the ratings of videos.
+// Package organizer has the stages of the [pipeline] that keep the libraries in order. On the leader, they give a
+// folder to items that have none, derive tags from folders, record albums, films and series with their shares, read
+// .nfo files, and derive minimum ages. On every node, one keeps the indexes of the catalog up to date.
 package organizer
 
 import (
@@ -10,26 +11,18 @@ import (
 
 	"malla/blobs"
 	"malla/cluster/state"
+	"malla/node/library/catalog"
+	"malla/node/pipeline"
 )
 
 // Config is what an Organizer needs. All fields must be set.
 type Config struct {
-	State    States
-	Proposer Proposer
+	State    pipeline.States
+	Proposer pipeline.Proposer
 	Blobs    Blobs
 	Leads    func() bool // whether this node is the leader
 	Now      func() time.Time
 	Logger   *slog.Logger
-}
-
-// States provides the replicated state.
-type States interface {
-	View() *state.View
-}
-
-// Proposer appends commands to the replicated log.
-type Proposer interface {
-	Propose(ctx context.Context, cmd state.Command) (state.Result, error)
 }
 
 // Blobs reads stored bytes.
@@ -38,47 +31,69 @@ type Blobs interface {
 }
 
 // An Organizer maintains the libraries of all users.
-type Organizer struct {
-	cfg         Config
-	derivedUpTo uint64 // log index up to which tags were derived for all folders; see [Organizer.DeriveTags]
-	livePhotos  livePhotos
-}
+type Organizer struct{ cfg Config }
 
 // New returns the Organizer of a node.
-func New(cfg Config) *Organizer {
-	return &Organizer{cfg: cfg, livePhotos: livePhotos{}}
-}
+func New(cfg Config) *Organizer { return &Organizer{cfg} }
 
 const (
-	placeInterval  = 5 * time.Second
-	proposeTimeout = 5 * time.Second // timeout for a commit
+	placeInterval = 5 * time.Second
+	shortPause    = 250 * time.Millisecond
+	sortPause     = 500 * time.Millisecond // lets more of a folder arrive
+	batchSize     = 200                    // items per log entry; a large entry would hold up other commands
 )
 
-// Run calls [Organizer.DeriveTags] and [Organizer.PlaceItems] regularly while this node is the leader. It
-// also reads .nfo files and derives ages, separately, so that slow work cannot delay a stricter rating.
-// It returns ctx.Err() when ctx ends.
+// commitBackoff is the delay after a proposal has failed.
+var commitBackoff = pipeline.Backoff{First: time.Second, Max: 5 * time.Second}
+
+// Run runs all stages, each by itself, so that slow work cannot delay a stricter rating. It returns ctx.Err() when
+// ctx ends.
 func (o *Organizer) Run(ctx context.Context) error {
-	var duties sync.WaitGroup
-	defer duties.Wait()
-	duties.Go(func() { o.follow(ctx, o.newNFOReader) })
-	duties.Go(func() { o.follow(ctx, o.newAgeDeriver) })
-	shelve, guess := time.NewTicker(placeInterval), time.NewTicker(deriveInterval)
+	leads := func(level int) func(*state.View) bool {
+		return func(v *state.View) bool { return o.cfg.Leads() && v.Level() >= level }
+	}
+	var stages sync.WaitGroup
+	defer stages.Wait()
+	for _, r := range []pipeline.Runner{
+		{Start: o.newSorter, Pause: sortPause, Active: leads(state.ArrivalLevel)},
+		{Start: o.newNFOReader, Pause: shortPause, Active: leads(state.AgeLevel)},
+		{Start: o.newAgeDeriver, Pause: shortPause, Active: leads(state.AgeLevel)},
+	} {
+		r.State = o.cfg.State
+		stages.Go(func() { r.Run(ctx) })
+	}
+	stages.Go(func() { o.updateIndexes(ctx) })
+	shelve := time.NewTicker(placeInterval)
 	defer shelve.Stop()
-	defer guess.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-guess.C:
-			if o.cfg.Leads() {
-				o.DeriveTags(ctx)
-			} else {
-				o.derivedUpTo = 0
-			}
 		case <-shelve.C:
 			if o.cfg.Leads() {
 				o.PlaceItems(ctx)
 			}
 		}
+	}
+}
+
+// updateIndexes keeps the catalog up to date, so that a request has to handle only the latest changes.
+func (o *Organizer) updateIndexes(ctx context.Context) {
+	pipeline.Runner{State: o.cfg.State, Pause: time.Second, Start: func() pipeline.Stage { return indexer{} }}.Run(ctx)
+}
+
+type indexer struct{}
+
+func (indexer) Step(_ context.Context, v *state.View, _ state.Changes) time.Duration {
+	catalog.Of(v)
+	return pipeline.Idle
+}
+
+// finish removes a key from a queue if the proposal for it has succeeded, and otherwise delays it.
+func finish[K comparable](q *pipeline.Queue[K], k K, err error) {
+	if err != nil {
+		q.Fail(k, time.Now(), commitBackoff)
+	} else {
+		q.Done(k)
 	}
 }

@@ -1,12 +1,14 @@
 package organizer
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"log/slog"
 	"path"
-	"slices"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -14,10 +16,14 @@ import (
 	"malla/blobs"
 	"malla/cluster/state"
 	"malla/cluster/state/statetest"
-	"malla/node/library/classify"
+	"malla/node/library"
+	"malla/node/library/catalog"
+	"malla/node/library/naming"
+	"malla/node/library/sidecar"
+	"malla/node/pipeline"
 )
 
-const owner state.UserID = "u1"
+const owner, friend state.UserID = "OWNER567890123456789012345", "FRIEND67890123456789012345"
 
 var now = time.Date(2026, 5, 1, 12, 0, 0, 0, time.UTC)
 
@@ -25,24 +31,68 @@ var now = time.Date(2026, 5, 1, 12, 0, 0, 0, time.UTC)
 type fixture struct {
 	statetest.Log
 	t         *testing.T
-	organizer *Organizer
-	ages      duty
-	caughtUp  uint64          // log index of the last catchUp
+	leader    *leader
 	files     int             // number of files made so far
 	proposed  []state.Command // by organizers, since the start of the last round
 	meanwhile string          // a change that comes just before the next proposal of an organizer
 	offline   bool            // the proposals of organizers fail
 }
 
-func newFixture(t *testing.T) *fixture {
-	f := &fixture{Log: statetest.New(t), t: t}
-	f.organizer, f.ages = f.newLeader()
+func newFixture(t *testing.T) *fixture { return newFixtureAt(t, state.Level) }
+
+func newFixtureAt(t *testing.T, level int) *fixture {
+	f := &fixture{Log: statetest.NewAt(t, level), t: t}
+	f.Must(t, state.MakeUser{ID: owner, Name: "eva", Password: "phc", Role: state.Member, At: now})
+	f.Must(t, state.MakeUser{ID: friend, Name: "bob", Password: "phc", Role: state.Member, At: now})
+	f.leader = f.newLeader()
 	return f
 }
 
-func (f *fixture) newLeader() (*Organizer, duty) {
-	o := New(Config{State: f, Proposer: f, Now: func() time.Time { return now }, Logger: slog.New(slog.DiscardHandler)})
-	return o, o.newAgeDeriver()
+// A leader has the stages that derive data from the state alone, each with its position in the feed.
+type leader struct {
+	stages [2]pipeline.Stage
+	feeds  [2]pipeline.Feed
+}
+
+func (f *fixture) organizer() *Organizer {
+	return New(Config{State: f, Proposer: f, Now: func() time.Time { return now }, Logger: slog.New(slog.DiscardHandler)})
+}
+
+func (f *fixture) newLeader() *leader {
+	o := f.organizer()
+	return &leader{stages: [2]pipeline.Stage{o.newSorter(), o.newAgeDeriver()}}
+}
+
+// upgrade raises the format level to the newest, which starts new stages.
+func (f *fixture) upgrade() {
+	f.t.Helper()
+	f.Must(f.t, state.RaiseLevel{To: state.Level})
+	f.leader = f.newLeader()
+}
+
+// ownersVisit is the owner's access to the state.
+type ownersVisit struct{ *fixture }
+
+func (ownersVisit) Renew() error   { return nil }
+func (ownersVisit) Now() time.Time { return now }
+
+func (v ownersVisit) Propose(cmd state.Command) (state.Result, error) {
+	return v.Log.Propose(v.t.Context(), cmd)
+}
+
+func (v ownersVisit) ProposeAll(cmds []state.Command) (errs []error) {
+	for _, cmd := range cmds {
+		_, err := v.Propose(cmd)
+		errs = append(errs, err)
+	}
+	return errs
+}
+
+// user returns the owner's library.
+func (f *fixture) user() library.User {
+	u := library.Reader(f.View(), owner)
+	u.Visit, u.Extension = ownersVisit{f}, path.Ext
+	return u
 }
 
 // Propose records and applies the command of an organizer.
@@ -58,62 +108,106 @@ func (f *fixture) Propose(ctx context.Context, cmd state.Command) (state.Result,
 	return f.Log.Propose(ctx, cmd)
 }
 
-// round derives tags and ages once, and returns the commands that this took.
-func (f *fixture) round(o *Organizer, ages duty) []state.Command {
+// round runs each stage once, and returns the commands that this took.
+func (f *fixture) round() []state.Command {
 	f.proposed = nil
-	o.DeriveTags(f.t.Context())
-	ages.update(f.t.Context(), f.View())
+	for i, stage := range f.leader.stages {
+		v := f.View()
+		stage.Step(f.t.Context(), v, f.leader.feeds[i].Next(v))
+	}
 	return f.proposed
 }
 
 // settle runs rounds until one changes nothing.
 func (f *fixture) settle() {
 	f.t.Helper()
-	const most = 3 // editions and ages depend on the tags of the round before
-	for n := 1; len(f.round(f.organizer, f.ages)) > 0; n++ {
+	const most = 5 // the migration, tags, editions, records and ages each depend on the round before
+	for n := 1; len(f.round()) > 0; n++ {
 		if n > most {
 			f.t.Fatalf("got %+v in round %d, want no more changes", f.proposed, n)
 		}
 	}
 }
 
-// catchUp settles. Then a full pass must change no age, and no clip may become or cease to be part of a Live
-// Photo. Nor may other tags of videos change, unless something other than a song has left its place.
-// Beside a movie.nfo, videos do not follow songs and pictures, so they are exempt.
+// catchUp settles. Then a node that starts from a snapshot must have the same catalog, and as a leader find nothing to change.
 func (f *fixture) catchUp() {
 	f.t.Helper()
 	f.settle()
-	before := f.View()
-	left, known := before.DeparturesSince(f.caughtUp)
-	exact := known && !slices.ContainsFunc(left, func(d state.Departure) bool { return d.Kind != "audio" })
-	fullPass := func(check func(was state.Media, now *state.Media), pass func()) {
-		v := f.View()
-		pass()
-		for m := range f.View().MediaSince(owner, v.Index()) {
-			was, _ := v.Media(m.ID)
-			if _, described := v.SidecarNamed(owner, m.Folder, "movie.nfo"); m.Content.Kind == "video" && !described {
-				check(was, m)
+	other := &fixture{Log: f.Log, t: f.t}
+	other.restart()
+	got, want := strings.Split(f.lists(), "\n"), strings.Split(other.lists(), "\n")
+	for i := range min(len(got), len(want)) {
+		if got[i] != want[i] {
+			f.t.Fatalf("got in the catalog\n%q\nwant, as after a full pass\n%q", got[i], want[i])
+		}
+	}
+	if other.leader = other.newLeader(); f.View().Level() >= state.CatalogLevel && len(other.round()) > 0 {
+		f.t.Fatalf("got %+v from a full pass, want no change", other.proposed)
+	}
+}
+
+// lists describes the owner's videos in each order, and the results of some searches.
+func (f *fixture) lists() string {
+	var text strings.Builder
+	v := f.View()
+	videos := catalog.For(v, owner, state.Mine)
+	for _, by := range []catalog.Order{catalog.ByTitle, catalog.ByAdded, catalog.ByYear, catalog.ByDuration, catalog.BySize} {
+		for e := range videos.All(catalog.Sort{Order: by}, naming.Film, naming.Episode, naming.HomeVideo, naming.Extra, catalog.Series) {
+			fmt.Fprintln(&text, e.Kind, e.Key, videos.IDOf(v, e), e.Year, e.Number(), e.Main().ID)
+			for video := range e.AllVideos() {
+				if by == catalog.ByTitle {
+					fmt.Fprintf(&text, "\t%+v\n", *video)
+				}
 			}
 		}
 	}
-	o, ages := f.newLeader()
-	fullPass(func(_ state.Media, m *state.Media) {
-		f.t.Fatalf("got another age for %s from a full pass, want no change", m.ID)
-	}, func() { ages.update(f.t.Context(), before) })
-	fullPass(func(was state.Media, m *state.Media) {
-		if had, has := was.Guessed.Map(), m.Guessed.Map(); exact || classify.MarksExtra(had) != classify.MarksExtra(has) {
-			f.t.Fatalf("got %v for %s from a full pass, want %v", has, m.ID, had)
+	for _, word := range []string{"soup", "stew", "heat", "sea", "rain", "ana", "cold"} {
+		rows, err := f.user().Search(word)
+		for _, row := range rows {
+			fmt.Fprint(&text, word, " ", row.Name, " ", row.Total, err)
+			for _, card := range row.Cards {
+				switch album := cmp.Or(card.Album, card.Artist); {
+				case album != nil:
+					fmt.Fprint(&text, " ", album.ID)
+				case card.Series != nil:
+					fmt.Fprint(&text, " ", card.Series.ID)
+				default:
+					fmt.Fprint(&text, " ", card.File.ID)
+				}
+			}
+			fmt.Fprintln(&text)
 		}
-	}, func() { o.DeriveTags(f.t.Context()) })
-	f.settle()
-	f.caughtUp = f.View().Index()
+	}
+	return text.String()
+}
+
+// restart replaces the state with one that is read from its snapshot. The leader stays.
+func (f *fixture) restart() {
+	f.t.Helper()
+	var snapshot bytes.Buffer
+	if err := f.Snapshot().Write(&snapshot); err != nil {
+		f.t.Fatal(err)
+	}
+	f.State = state.New()
+	if err := f.Restore(&snapshot); err != nil {
+		f.t.Fatal(err)
+	}
+}
+
+// play applies changes that are separated by semicolons, and catches up after each. Those joined by & come at once.
+func (f *fixture) play(changes string) {
+	f.t.Helper()
+	for change := range strings.SplitSeq(changes, "; ") {
+		f.do(strings.Split(change, " & ")...)
+		f.catchUp()
+	}
 }
 
 // add returns the command that writes a new file to a path. The extension decides its kind, and
 // tags are name=value.
 func (f *fixture) add(where string, tags ...string) state.AddMedia {
 	f.files++
-	id := fmt.Sprint("m", f.files)
+	id := fmt.Sprintf("m%04d", f.files) + strings.Repeat("x", catalog.FilmIDLen)
 	c := map[string]state.Content{
 		".mov": {Kind: "video", Type: "video/quicktime", Duration: 3},
 		".mkv": {Kind: "video", Type: "video/x-matroska", Duration: 5400},
@@ -123,6 +217,9 @@ func (f *fixture) add(where string, tags ...string) state.AddMedia {
 		".txt": {Kind: state.Sidecar, Type: "text/plain"},
 	}[path.Ext(where)]
 	named := map[string]string{}
+	if catalog.IsNFO(where) {
+		named[sidecar.KindTag] = sidecar.MovieNFO
+	}
 	for _, tag := range tags {
 		name, value, _ := strings.Cut(tag, "=")
 		named[name] = value
@@ -136,7 +233,7 @@ func (f *fixture) add(where string, tags ...string) state.AddMedia {
 
 func (f *fixture) file(where string) *state.Media {
 	f.t.Helper()
-	m, ok := f.View().FileAt(owner, where)
+	m, ok := f.View().FileAt(owner, strings.ReplaceAll(where, "+", " "))
 	if !ok {
 		f.t.Fatalf("got no file at %s, want one", where)
 	}
@@ -152,7 +249,7 @@ func (f *fixture) folder(where string) state.FolderID {
 	return found.ID
 }
 
-// do applies changes such as "move a/b.jpg c/b.jpg". Paths have no spaces.
+// do applies changes such as "move a/b.jpg c/b.jpg". In paths, + stands for a space.
 func (f *fixture) do(changes ...string) {
 	f.t.Helper()
 	for _, change := range changes {
@@ -160,8 +257,13 @@ func (f *fixture) do(changes ...string) {
 	}
 }
 
+var spaces = regexp.MustCompile(`\+(.)`)
+
 func (f *fixture) command(words []string) state.Command {
 	f.t.Helper()
+	for i := range words {
+		words[i] = spaces.ReplaceAllString(words[i], " $1")
+	}
 	switch verb, where := words[0], words[1]; verb {
 	case "add":
 		return f.add(where, words[2:]...)

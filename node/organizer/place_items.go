@@ -6,10 +6,8 @@ import (
 
 	"malla/cluster/state"
 	"malla/node/library"
+	"malla/node/pipeline"
 )
-
-// placeBatch is the number of items placed per log entry. A large entry would hold up other commands.
-const placeBatch = 200
 
 // PlaceItems gives a path to the items that have none, because they were uploaded without a folder or
 // before folders existed. Unless an item brings a valid path, one is built from its tags.
@@ -22,7 +20,7 @@ func (o *Organizer) PlaceItems(ctx context.Context) {
 		owners := map[state.UserID]*state.PlaceFiles{}
 		n := 0
 		for m := range view.Unplaced() {
-			if n++; n > placeBatch {
+			if n++; n > batchSize {
 				break
 			}
 			cmd := owners[m.Owner]
@@ -37,15 +35,12 @@ func (o *Organizer) PlaceItems(ctx context.Context) {
 			cmd.Files = append(cmd.Files, state.Placement{ID: m.ID, Path: where})
 		}
 		for _, cmd := range owners {
-			proposing, cancel := context.WithTimeout(ctx, proposeTimeout)
-			_, err := o.cfg.Proposer.Propose(proposing, *cmd)
-			cancel()
-			if err != nil {
+			if err := pipeline.Commit(ctx, o.cfg.Proposer, *cmd); err != nil {
 				o.cfg.Logger.Info("cannot assign paths to items; will retry", "items", len(cmd.Files), "err", err)
 				return
 			}
 		}
-		if n <= placeBatch {
+		if n <= batchSize {
 			return
 		}
 		select {

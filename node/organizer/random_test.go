@@ -2,6 +2,7 @@ package organizer
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"math/rand/v2"
 	"path"
@@ -10,31 +11,138 @@ import (
 	"time"
 
 	"malla/cluster/state"
+	"malla/node/library/catalog"
+	"malla/node/nodetest/suite"
 )
 
-func TestIncrementalRoundsEqualFullPass(t *testing.T) {
-	const seeds, rounds = 12, 60
-	for seed := range uint64(seeds) {
+func TestCatalogEqualsFullPassAndSharesNeverGrowByThemselves(t *testing.T) {
+	const rounds = 60
+	stories, seeds := 5, suite.Rand(t)
+	if suite.All() {
+		stories = 40
+	}
+	for range stories {
+		seed := seeds.Uint64()
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			f, r := newFixture(t), rand.New(rand.NewPCG(seed, 0))
+			shares := &ownersIntent{fixture: f, links: map[state.ShareID]*intent{}, sorted: f.View()}
 			for range rounds {
 				for range 1 + r.IntN(3) {
-					cmd := f.randomChange(r)
+					before, cmd := f.View(), f.randomChange(r)
 					_, err := f.Log.Propose(t.Context(), cmd) // some are refused, such as a move to a name that is taken
-					t.Logf("%T %+[1]v: %v", cmd, err)
+					if err == nil {
+						t.Log(describe(f.View(), cmd))
+					}
+					shares.noteChange(before)
+					shares.check()
+				}
+				if r.IntN(8) == 0 {
+					shares.shareSome(r)
 				}
 				switch r.IntN(20) {
 				case 0:
 					f.restart()
 				case 1:
-					f.organizer, f.ages = f.newLeader()
+					f.leader = f.newLeader()
 				case 2, 3:
-					f.round(f.organizer, f.ages) // more changes arrive before it has caught up
+					f.round() // more changes arrive before it has caught up
+					shares.check()
 					continue
 				}
 				f.catchUp()
+				shares.sorted = f.View()
+				shares.check()
 			}
 		})
+	}
+}
+
+func describe(v *state.View, cmd state.Command) string {
+	if add, ok := cmd.(state.AddMedia); ok {
+		return fmt.Sprint(v.Index(), " add ", add.ID, " ", add.Place, " ", add.Content.Kind, " ", add.Content.Tags)
+	}
+	text, _ := json.Marshal(cmd)
+	return fmt.Sprintf("%d %T %s", v.Index(), cmd, text)
+}
+
+// An ownersIntent knows which songs the owner has put into each shared album. It does not use what malla derives.
+type ownersIntent struct {
+	*fixture
+	links  map[state.ShareID]*intent
+	sorted *state.View // when the leader last caught up
+}
+
+// An intent is the songs that were on an album when it was shared. It also has those that the owner has later added, moved
+// or retagged, if that put them into a folder of such a song, or if their own tags name the album.
+type intent struct {
+	songs   map[state.MediaID]bool
+	folders map[state.FolderID]bool
+	titles  map[string]bool
+}
+
+func ownAlbum(m *state.Media) string {
+	return cmp.Or(m.Edited.Get("album"), m.Content.Tags.Get("album"))
+}
+
+func (in *intent) add(v *state.View, m *state.Media) {
+	in.songs[m.ID], in.folders[catalog.FolderOfAlbum(v, m)] = true, true
+	in.titles[ownAlbum(m)], in.titles[m.Song().Album] = true, true
+	delete(in.titles, "")
+}
+
+func (o *ownersIntent) shareSome(r *rand.Rand) {
+	v := o.View()
+	song := pick(r, slices.DeleteFunc(slices.Collect(v.MediaOf(owner)), func(m *state.Media) bool { return state.AlbumGrouping(v).KeyOf(m) == "" })...)
+	if song == nil {
+		return
+	}
+	id, err := o.shareAlbumOf(song)
+	if err != nil {
+		o.t.Fatal(err)
+	}
+	o.t.Logf("%s is to the album of %s", id, song.ID)
+	o.links[id] = &intent{map[state.MediaID]bool{}, map[state.FolderID]bool{}, map[string]bool{}}
+	for m := range v.MediaOf(owner) {
+		if m.Content.Kind == "audio" && m.AlbumKey() == song.AlbumKey() {
+			o.links[id].add(v, m)
+		}
+	}
+	o.noteChange(o.sorted) // what is just arriving in its folder counts too
+}
+
+func (o *ownersIntent) noteChange(before *state.View) {
+	v := o.View()
+	for _, in := range o.links {
+		for m := range v.MediaOf(owner) {
+			if in.songs[m.ID] {
+				in.add(v, m)
+			}
+		}
+		for m := range v.MediaOf(owner) {
+			was := before.Item(m.ID)
+			touched := was == nil || before.PathOf(was) != v.PathOf(m) || was.Edited != m.Edited || was.Content.Tags != m.Content.Tags
+			if touched && (in.folders[catalog.FolderOfAlbum(v, m)] || in.titles[ownAlbum(m)]) {
+				in.add(v, m)
+			}
+		}
+	}
+}
+
+func (o *ownersIntent) check() {
+	o.t.Helper()
+	v := o.View()
+	for m := range v.MediaOf(owner) {
+		meant := false
+		for id, in := range o.links {
+			link, _ := v.Link(id, now)
+			_, gives := v.LinkedItem(&link, m.ID)
+			if meant = meant || in.songs[m.ID]; !in.songs[m.ID] && (gives || slices.Contains(slices.Collect(v.LinkedItems(&link)), m)) {
+				o.t.Fatalf("%s shows %s at %s, which the owner has not put there", id, m.ID, v.PathOf(m))
+			}
+		}
+		if !meant && v.MayRead(friend, m) {
+			o.t.Fatalf("the friend may read %s at %s, which the owner has not shared", m.ID, v.PathOf(m))
+		}
 	}
 }
 
@@ -57,13 +165,14 @@ func (f *fixture) randomChange(r *rand.Rand) state.Command {
 	trashed := cmp.Or(pick(r, slices.Collect(v.TrashOf(owner))...), &state.Trashed{})
 	folder := cmp.Or(pick(r, slices.Collect(v.FoldersChanged(owner, 0))...), &state.Folder{ID: state.Root})
 	dir := v.PathOfFolder(pick(r, file.Folder, folder.ID))
-	sub := pick(r, "Soup", "Stew", "Music", "CD1", "CD2", "Season 1")
+	sub := pick(r, "Soup", "Stew", "Music", "CD1", "CD2", "Season 1", "Heat (1995)", "Sea")
 	dir = pick(r, dir, dir, path.Join(dir, sub), sub)
 	name := pick(r, "IMG_1.mov", "IMG_1.jpg", "IMG_1.mov", "IMG_1.jpg", "01.mp3", "02.mp3", "Bob - Rain.mp3",
-		"Heat.mkv", "Sea S01E01.mkv", "Heat.nfo", "movie.nfo", "tvshow.nfo")
+		"03.mp3", "Heat.mkv", "Heat (1995).mkv", "Heat (1995) - 720p.mkv", "Heat (1995) cd1.mkv", "Heat (1995) cd2.mkv", "Sea S01E01.mkv",
+		"Sea S01E02.mkv", "Heat.nfo", "Heat (1995).nfo", "Sea S01E01.nfo", "movie.nfo", "season.nfo", "tvshow.nfo")
 	tags := map[string][]string{
 		".mp3": pick(r, nil, []string{"album=Stew"}, []string{"artist=Ana", "album=Soup", "track=1", pick(r, "date=1999", "date=2005")}),
-		".nfo": {pick(r, "age_rating=6", "age_rating=16")},
+		".nfo": {pick(r, "age_rating=6", "age_rating=16", "age_rating=odd"), pick(r, "title=Cold", "date=1995", "genre=Drama")},
 	}[path.Ext(name)]
 	keep := pick(r, 0, time.Hour)
 	move := func(to string) state.Command {
@@ -91,6 +200,11 @@ func (f *fixture) randomChange(r *rand.Rand) state.Command {
 			state.SetFolderKind{Owner: owner, ID: folder.ID, Kind: pick(r, "", pick(r, state.FolderKinds...))})
 	case 10:
 		return state.EditMedia{Owner: owner, ID: file.ID, Tags: map[string]*string{pick(r, "album", "track"): pick(r, nil, new("2"))}}
+	case 12:
+		tag := pick(r, [2]string{"album", "Soup"}, [2]string{"artist", "Bob"}, [2]string{"title", "Cold"}, [2]string{"show", "Sea"})
+		return state.EditMedia{Owner: owner, ID: file.ID, Tags: map[string]*string{tag[0]: pick(r, nil, &tag[1])}}
+	case 13:
+		return state.SetOriginals{Items: []state.Converted{{ID: file.ID, From: cmp.Or(pick(r, files...), file).ID}}}
 	case 11:
 		add.Place = cmp.Or(v.PathOf(file), add.Place)
 	}

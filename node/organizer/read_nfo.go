@@ -3,84 +3,66 @@ package organizer
 import (
 	"context"
 	"io"
-	"path"
-	"strings"
 	"time"
 
 	"malla/cluster/state"
+	"malla/node/library/catalog"
 	"malla/node/library/sidecar"
+	"malla/node/pipeline"
 )
 
 const (
-	readBatch   = 25 // files per update
 	readTimeout = 10 * time.Second
-	readRetry   = 10 * time.Minute // for a file whose disk is not connected, for example
+	readTime    = time.Second // after this, what has been read is committed
 )
 
-// An nfoReader parses each .nfo file once more after its import. A file lacks tags if an older version
-// imported it, or if it arrived under a temporary name.
+// readBackoff is the delay for a file whose disk is not connected, for example.
+var readBackoff = pipeline.Backoff{First: 5 * time.Second, Max: 10 * time.Minute}
+
+// An nfoReader parses the .nfo files that lack tags, because an older version imported them, or because they
+// arrived under a temporary name.
 type nfoReader struct {
 	*Organizer
-	upTo    uint64                      // log index up to which files were added to pending
-	pending map[state.MediaID]time.Time // file -> earliest time to read it
+	files pipeline.Queue[state.MediaID]
 }
 
-func (o *Organizer) newNFOReader() duty {
-	return &nfoReader{Organizer: o, pending: map[state.MediaID]time.Time{}}
-}
+func (o *Organizer) newNFOReader() pipeline.Stage { return &nfoReader{Organizer: o} }
 
-func isNFO(f *state.Media) bool { return strings.EqualFold(path.Ext(f.FileName()), ".nfo") }
-
-func needsParsing(f *state.Media) bool {
-	return !f.Parsed && isNFO(f) && f.Content.Blob.Size > 0 && f.Content.Blob.Size <= sidecar.MaxNFO
-}
-
-func (r *nfoReader) update(ctx context.Context, v *state.View) (more bool) {
-	r.noteChanges(v)
+func (r *nfoReader) Step(ctx context.Context, v *state.View, changes state.Changes) time.Duration {
+	for _, f := range changes.Files {
+		if f.Content.Kind == state.Sidecar && catalog.NeedsParsing(f) {
+			r.files.Renew(f.ID)
+		}
+	}
 	var parsed []state.SidecarTags
-	tried, now := 0, r.cfg.Now()
-	for id, due := range r.pending {
-		if now.Before(due) {
-			continue
+	began := time.Now()
+	for id := range r.files.Due(began) {
+		if len(parsed) == batchSize || time.Since(began) > readTime || ctx.Err() != nil {
+			break
 		}
 		f, ok := v.File(id)
-		if !ok || !needsParsing(&f) {
-			delete(r.pending, id)
+		if !ok || !catalog.NeedsParsing(&f) {
+			r.files.Done(id)
 			continue
-		}
-		if tried++; tried > readBatch || ctx.Err() != nil {
-			break
 		}
 		tags, err := r.parse(ctx, &f)
 		if err != nil {
 			r.cfg.Logger.Debug("cannot read an .nfo file; will retry", "media", id, "err", err)
-			r.pending[id] = now.Add(readRetry)
+			r.files.Fail(id, time.Now(), readBackoff)
 			continue
 		}
 		parsed = append(parsed, state.SidecarTags{ID: id, Blob: f.Content.Blob.Ref, Tags: tags})
 	}
 	if len(parsed) > 0 {
-		if err := r.propose(ctx, state.SetSidecarTags{Files: parsed}); err != nil {
+		err := pipeline.Commit(ctx, r.cfg.Proposer, state.SetSidecarTags{Files: parsed})
+		for _, f := range parsed {
+			finish(&r.files, f.ID, err)
+		}
+		if err != nil {
 			r.cfg.Logger.Info("cannot save the tags of .nfo files; will retry", "files", len(parsed), "err", err)
-			return false
 		}
 	}
-	return tried > readBatch
-}
-
-// noteChanges adds the new and changed files to pending.
-func (r *nfoReader) noteChanges(v *state.View) {
-	if v.PathsChanged() <= r.upTo {
-		return
-	}
-	for u := range v.Users() {
-		for f := range v.SidecarsSince(u.ID, r.upTo) {
-			if needsParsing(f) {
-				r.pending[f.ID] = time.Time{}
-			}
-		}
-	}
-	r.upTo = v.Index()
+	return r.files.Wait(time.Now())
 }
 
 func (r *nfoReader) parse(ctx context.Context, f *state.Media) (state.Tags, error) {

@@ -186,7 +186,7 @@ const (
 )
 
 func (m *Generator) waitsForUsers() bool {
-	return m.cfg.Used != nil && len(m.queue.pending) > backlog && time.Since(m.cfg.Used()) < quiet && time.Since(m.made) < whileUsed
+	return m.cfg.Used != nil && m.queue.pending.Len() > backlog && time.Since(m.cfg.Used()) < quiet && time.Since(m.made) < whileUsed
 }
 
 // Busy reports whether the node has a scan or an urgent task that a user is waiting for.

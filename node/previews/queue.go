@@ -6,6 +6,7 @@ import (
 
 	"malla/blobs"
 	"malla/cluster/state"
+	"malla/node/pipeline"
 )
 
 // maxRequests is the maximum number of pending requests.
@@ -13,18 +14,13 @@ const maxRequests = 100
 
 // A queue decides which item is processed next.
 type queue struct {
-	delay     time.Duration               // delay before a new item is processed
-	requested []state.MediaID             // requested items, oldest first
-	retryAt   map[state.MediaID]time.Time // earliest time for a retry
-	failures  map[state.MediaID]int       // consecutive failures that were not the file's fault
-
-	pending map[state.MediaID]time.Time // items without previews as of log index seen, with their creation times
-	seen    uint64
+	delay     time.Duration   // delay before a new item is processed
+	requested []state.MediaID // requested items, oldest first
+	feed      pipeline.Feed
+	pending   pipeline.Queue[state.MediaID] // items without previews; the failures are those that were not the file's fault
 }
 
-func newQueue(rest time.Duration) queue {
-	return queue{delay: rest, retryAt: map[state.MediaID]time.Time{}, failures: map[state.MediaID]int{}, pending: map[state.MediaID]time.Time{}}
-}
+func newQueue(rest time.Duration) queue { return queue{delay: rest} }
 
 func (q *queue) request(id state.MediaID) {
 	if len(q.requested) < maxRequests && !slices.Contains(q.requested, id) {
@@ -38,8 +34,7 @@ const maxEagerRetries = 2
 
 // postpone delays the item, with exponential backoff.
 func (q *queue) postpone(id state.MediaID, now time.Time, first time.Duration) {
-	q.retryAt[id] = now.Add(min(first<<min(q.failures[id], 16), maxRetryDelay))
-	q.failures[id]++
+	q.pending.Fail(id, now, pipeline.Backoff{First: first, Max: maxRetryDelay})
 }
 
 // nextRequested returns the first requested item that needs previews, or nil.
@@ -53,7 +48,7 @@ func (q *queue) nextRequested(view *state.View, now time.Time, self state.NodeID
 		if at, inPlace := servingNode(view, &m); inPlace && at != self {
 			continue // the whole file would have to be copied from its node
 		}
-		if ok && (m.Looks.Wanted() || lacksLargePart(&m)) && (q.failures[m.ID] < maxEagerRetries || !now.Before(q.retryAt[m.ID])) {
+		if ok && (m.Looks.Wanted() || lacksLargePart(&m)) && (q.pending.Failures(m.ID) < maxEagerRetries || !q.pending.IsDelayed(m.ID, now)) {
 			return &m
 		}
 	}
@@ -63,22 +58,15 @@ func (q *queue) nextRequested(view *state.View, now time.Time, self state.NodeID
 // next returns the newest item without previews that is assigned to this node, or nil.
 func (q *queue) next(view *state.View, now time.Time, d assignment) *state.Media {
 	q.update(view)
-	var next *state.Media
 	mine := AssignedTo(view, state.NodeID(d.self), d.makers)
-	for id, came := range q.pending {
-		if next != nil && !came.After(next.CreatedAt) || now.Before(came.Add(q.delay)) {
-			continue // skip the lookup: there may be very many items
-		}
-		m, ok := view.File(id)
-		switch {
-		case !ok:
-			q.drop(id)
-		case now.Before(q.retryAt[id]):
-		case mine(&m):
-			next = &m
+	for id := range q.pending.Newest(now) {
+		if m, ok := view.File(id); !ok || !needsPreviews(&m) {
+			q.pending.Done(id)
+		} else if !now.Before(m.CreatedAt.Add(q.delay)) && mine(&m) {
+			return &m
 		}
 	}
-	return next
+	return nil
 }
 
 // AssignedTo returns a function that reports whether background work on an item is assigned to node,
@@ -103,32 +91,23 @@ func servingNode(view *state.View, m *state.Media) (node state.NodeID, inPlace b
 	return s.Node, true
 }
 
-// drop removes an item that no longer needs previews.
-func (q *queue) drop(id state.MediaID) {
-	delete(q.pending, id)
-	delete(q.retryAt, id)
-	delete(q.failures, id)
+// needsPreviews reports whether previews should be made for a file without being requested. Cue tracks use those of their
+// file.
+func needsPreviews(m *state.Media) bool {
+	return m.Looks.Wanted() && m.Within == nil && (m.Content.Kind != state.Sidecar || isPicture(m))
 }
 
 // update updates the queue with the items that changed since the previous call.
 func (q *queue) update(view *state.View) {
-	for u := range view.Users() {
-		for m := range view.MediaSince(u.ID, q.seen) {
-			if m.Looks.Wanted() && m.Within == nil { // cue tracks use the previews of their file
-				q.pending[m.ID] = m.CreatedAt
-			} else {
-				q.drop(m.ID)
-			}
-		}
-		for m := range view.SidecarsSince(u.ID, q.seen) {
-			if m.Looks.Wanted() && isPicture(m) {
-				q.pending[m.ID] = m.CreatedAt
-			} else {
-				q.drop(m.ID)
-			}
+	files := q.feed.Next(view).Files
+	slices.SortStableFunc(files, func(a, b *state.Media) int { return a.CreatedAt.Compare(b.CreatedAt) })
+	for _, m := range files {
+		if needsPreviews(m) {
+			q.pending.Add(m.ID)
+		} else {
+			q.pending.Done(m.ID)
 		}
 	}
-	q.seen = view.Index()
 }
 
 // A assignment determines which items are assigned to a node, among the nodes that generate previews.

@@ -62,7 +62,7 @@ func TestTheNewestComesFirstAndWhatIsAskedForBefore(t *testing.T) {
 	s, now := songsOf(t, 4), time.Now()
 	alone := assignment{"a", []blobs.Holder{{ID: "a", Weight: 1}}}
 	q := newQueue(0)
-	q.retryAt["song2"] = now.Add(time.Minute)
+	q.postpone("song2", now, time.Minute)
 	q.request("song1")
 	q.request("gone")
 	made := state.Previews{Pack: blobs.Blob{Ref: blobs.RefOf([]byte("pack")), Size: 1}}
@@ -73,7 +73,7 @@ func TestTheNewestComesFirstAndWhatIsAskedForBefore(t *testing.T) {
 		t.Errorf("later %v", got)
 	}
 	q.request("song1")
-	if got := taken(t, s, &q, now, alone, made); len(got) != 0 || len(q.pending) != 0 {
+	if got := taken(t, s, &q, now, alone, made); len(got) != 0 || q.pending.Len() != 0 {
 		t.Errorf("made again: %v", got)
 	}
 }

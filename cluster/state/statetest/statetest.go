@@ -17,11 +17,14 @@ import (
 type Log struct{ *state.State }
 
 // New returns a log at the newest format level, with one node, n1, and one user, u1.
-func New(t testing.TB) Log {
+func New(t testing.TB) Log { return NewAt(t, state.Level) }
+
+// NewAt is like New, at the given format level.
+func NewAt(t testing.TB, level int) Log {
 	t.Helper()
 	l := Log{state.New()}
 	l.Must(t,
-		state.RegisterNode{ID: "n1", Name: "node1", Level: state.Level, At: time.Now()}, state.RaiseLevel{To: state.Level},
+		state.RegisterNode{ID: "n1", Name: "node1", Level: state.Level, At: time.Now()}, state.RaiseLevel{To: level},
 		state.AddUser{ID: "u1", Name: "ana", Password: "phc", At: time.Now()},
 	)
 	return l

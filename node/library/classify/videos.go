@@ -58,9 +58,6 @@ func MayBeLivePhoto(m *state.Media) bool {
 	return m.Content.Kind == "video" && m.Content.Duration < minHomeVideo
 }
 
-// MarksExtra reports whether derived tags say that a video is only an extra.
-func MarksExtra(tags map[string]string) bool { return tags[kindTag] == naming.Extra }
-
 // isExtra reports whether a video is only an extra: a theme, a sample or the clip of a Live
 // Photo.
 func (f Folder) isExtra(one File) bool {

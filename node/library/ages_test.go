@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"malla/cluster/state"
+	"malla/node/library/catalog"
 )
 
 func TestMinAgeComesOnlyFromTrustedRatings(t *testing.T) {
@@ -39,7 +40,7 @@ func TestMinAgeComesOnlyFromTrustedRatings(t *testing.T) {
 		}
 		m, _ := n.View().Media("video")
 		got := ""
-		if age := MinAgeOf(n.View(), n.user("ana").Titles, &m); age != nil {
+		if age := catalog.AgesIn(n.View()).Of(&m).Age; age != nil {
 			got = fmt.Sprint(*age)
 		}
 		if got != row.want {

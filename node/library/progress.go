@@ -4,29 +4,7 @@ import (
 	"time"
 
 	"malla/cluster/state"
-	"malla/node/library/naming"
 )
-
-// A Catalog holds all videos that a user may read, by category and without extras.
-type Catalog struct {
-	Films, HomeVideos []Episode
-	Series            []*Series
-}
-
-// Catalog returns the user's videos, including shared ones.
-func (u User) Catalog() Catalog {
-	c := Catalog{Series: u.allSeries()}
-	for e := range u.videos(state.All) {
-		switch e.Kind {
-		case naming.Film:
-			c.Films = append(c.Films, e)
-		case naming.HomeVideo:
-			c.HomeVideos = append(c.HomeVideos, e)
-		}
-	}
-	c.Films = firstParts(withoutCopies(c.Films))
-	return c
-}
 
 // minStarted is how much of a video must be played before it can be resumed.
 const minStarted = 5 * time.Second

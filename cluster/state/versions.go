@@ -1,0 +1,187 @@
+package state
+
+import (
+	"cmp"
+	"math"
+)
+
+// SameLength reports whether two durations in seconds can be those of one recording. Encoders pad or trim
+// a little, and some durations are estimates.
+func SameLength(a, b float64) bool { return math.Abs(a-b) <= max(0.5, 0.02*max(a, b)) }
+
+func (m *Media) originalKey() string {
+	if m.Original == "" {
+		return ""
+	}
+	return key(string(m.Original), m.Created)
+}
+
+// ConversionsOf yields the items that were converted from an item, oldest first. It may no longer exist.
+func (v *View) ConversionsOf(id MediaID) func(yield func(*Media) bool) {
+	return media.each(v.records, "original", key(string(id)))
+}
+
+// MainVersion returns the item that stands for m in lists. For a conversion that is its original or, if
+// that is gone, the oldest conversion. For any other item it is m itself. A conversion is an item of its own
+// if it is only an excerpt or only the audio, or if the owner has given it another title or album.
+func (v *View) MainVersion(m *Media) *Media {
+	if m.Original == "" {
+		return m
+	}
+	if original := media.get(v.records, "id", key(string(m.Original))); original != nil && m.isVersionOf(original) {
+		return original
+	}
+	for other := range v.ConversionsOf(m.Original) {
+		if other.ID == m.ID {
+			break
+		}
+		if m.isVersionOf(other) && media.get(v.records, "id", key(string(m.Original))) == nil && v.MainVersion(other) == other {
+			return other
+		}
+	}
+	return m
+}
+
+func (m *Media) isVersionOf(main *Media) bool {
+	if m.Owner != main.Owner || m.Content.Kind != main.Content.Kind || m.Guest != main.Guest || main.HasCueTracks() ||
+		!SameLength(m.Content.Duration, main.Content.Duration) {
+		return false
+	}
+	if m.Edited == "" {
+		return true
+	}
+	edited, tags := m.Edited.Map(), main.Tags()
+	for _, name := range []string{"title", "album", "show", "video_kind"} {
+		if value, set := edited[name]; set && value != tags[name] {
+			return false
+		}
+	}
+	return true
+}
+
+// originalOf returns [Derived.Original] for the output of a job.
+func (t *tx) originalOf(c AddMedia) MediaID {
+	if c.from == "" || t.view().Level() < CatalogLevel {
+		return ""
+	}
+	j := jobs.get(t.records, "id", key(string(c.from)))
+	if j == nil || j.Input.Owner != "" {
+		return ""
+	}
+	return t.records.firstOriginal(j.Input.Media, c.Content)
+}
+
+// firstOriginal skips an input that is itself a conversion of the same recording.
+func (r *records) firstOriginal(input MediaID, output Content) MediaID {
+	m := media.get(r, "id", key(string(input)))
+	if m == nil || m.Original == "" {
+		return input
+	}
+	first := media.get(r, "id", key(string(m.Original)))
+	if first == nil || first.Content.Kind == output.Kind && SameLength(first.Content.Duration, output.Duration) {
+		return m.Original
+	}
+	return input
+}
+
+// SetOriginals sets [Derived.Original] for conversions that were made before [CatalogLevel]. It skips items
+// that are gone or already have one.
+type SetOriginals struct {
+	Items []Converted `json:"items"` // oldest first
+}
+
+// Converted names the input of the conversion that made an item.
+type Converted struct {
+	ID   MediaID `json:"id"`
+	From MediaID `json:"from"`
+}
+
+func (SetOriginals) level() int { return CatalogLevel }
+
+func (c SetOriginals) apply(t *tx) (string, error) {
+	for _, one := range c.Items {
+		m, ok := t.view().Media(one.ID)
+		if !ok || m.Original != "" {
+			continue
+		}
+		if m.Original, m.Modified = t.records.firstOriginal(one.From, m.Content), t.index; m.Original != m.ID {
+			media.put(t, &m)
+		}
+	}
+	return "", nil
+}
+
+// passToVersion gives the favourites, ratings and positions of a file that is being removed to another
+// version of the same film or episode, or to the conversion that now stands for a song.
+func (t *tx) passToVersion(gone *Media) {
+	if gone.Listing.Slot != 0 {
+		for m := range media.each(t.records, "work", gone.Listing.Work.indexKey()) {
+			if m.ID != gone.ID && m.Listing.Slot == gone.Listing.Slot {
+				t.passUserData(gone, m)
+				return
+			}
+		}
+	}
+	for m := range t.view().ConversionsOf(gone.ID) {
+		if m.Content.Kind == gone.Content.Kind && SameLength(m.Content.Duration, gone.Content.Duration) {
+			t.passUserData(gone, m)
+			return
+		}
+	}
+}
+
+// inheritFromTrash gives a new file the user data of the deleted file that it replaces as a film or episode.
+func (t *tx) inheritFromTrash(m *Media) {
+	if m.Listing.Slot == 0 || m.Listing.Work == 0 {
+		return
+	}
+	var last *Trashed
+	for x := range trash.each(t.records, "work", m.Listing.Work.indexKey()) {
+		if x.Media.Listing.Slot == m.Listing.Slot && (last == nil || x.Index > last.Index) {
+			last = x
+		}
+	}
+	for other := range media.each(t.records, "work", m.Listing.Work.indexKey()) {
+		if last == nil || other.ID != m.ID && other.Listing.Slot == m.Listing.Slot {
+			return // that version has newer data
+		}
+	}
+	t.passUserData(&last.Media, m)
+}
+
+func (t *tx) passUserData(from, to *Media) {
+	for _, x := range collect(ratings.each(t.records, "of", key(string(from.ID)))) {
+		t.passRating(x, string(to.ID))
+	}
+	for _, p := range collect(positions.each(t.records, "media", key(string(from.ID)))) {
+		if own := positions.get(t.records, "id", key(string(p.User), string(to.ID))); own != nil && !own.At.Before(p.At) {
+			continue
+		}
+		passed := *p
+		if passed.Media = to.ID; !SameLength(from.Content.Duration, to.Content.Duration) {
+			passed.Seconds = 0
+		}
+		positions.put(t, &passed)
+	}
+}
+
+// passRating completes a user's data for something with that of x.
+func (t *tx) passRating(x *Rating, of string) {
+	merged := t.ratingOf(x.User, of).With(*x)
+	t.saveRating(&merged)
+}
+
+// With returns the user data of two versions of the same thing as one. What is set in x wins.
+func (x Rating) With(other Rating) Rating {
+	if x.FavouriteAt.IsZero() {
+		x.FavouriteAt = other.FavouriteAt
+	}
+	if x.LaterAt.IsZero() {
+		x.LaterAt = other.LaterAt
+	}
+	if other.PlayedAt().After(x.PlayedAt()) {
+		x.Latest = other.Latest
+	}
+	x.Rating, x.Plays = cmp.Or(x.Rating, other.Rating), max(x.Plays, other.Plays)
+	return x
+}

@@ -1,0 +1,42 @@
+package jellyfin_test
+
+import (
+	"bytes"
+	"fmt"
+	"net/http"
+	"testing"
+
+	"malla/httpapi/api"
+	"malla/node/nodetest"
+)
+
+func TestVersionsAreSourcesOfOneFilm(t *testing.T) {
+	t.Parallel()
+	h := newHome(t, 1)
+	files := map[string][]byte{"mkv": clip(t, "a.mkv", 200), "mp4": clip(t, "a.mp4", 250)}
+	h.put("Films/Heat (1995)/Heat (1995) - Remux.mkv", files["mkv"])
+	a := h.app(0, "tv").signIn(h.ana)
+	id := a.id("Heat")
+	h.put("Films/Heat (1995)/Heat (1995) - 720p.mp4", files["mp4"])
+
+	equal(t, "films", names(a.page("/Items?recursive=true&includeItemTypes=Movie")), "Heat")
+	sources := a.call("POST /Items/"+id+"/PlaybackInfo", "play", object{"DeviceProfile": onlyMP4})["MediaSources"].([]any)
+	equal(t, "sources", len(sources), 2)
+	equal(t, "the first source plays as it is", at(sources[0], "SupportsDirectPlay"), true)
+	for i, format := range []string{"mp4", "mkv"} {
+		got := a.want(http.StatusOK, fmt.Sprintf("GET /Videos/%s/stream?static=true&mediaSourceId=%s", id, at(sources[i], "Id")), nil)
+		equal(t, "source is the "+format+" file", bytes.Equal(got, files[format]), true)
+	}
+
+	first, second := h.items["Heat (1995) - Remux.mkv"].ID, h.items["Heat (1995) - 720p.mp4"].ID
+	if err := h.ana.SetPosition(t.Context(), first, api.Progressed{Seen: new(true)}); err != nil {
+		t.Fatal(err)
+	}
+	equal(t, "the other version is seen", must(h.ana.Info(t.Context(), second)).Seen, true)
+	nodetest.Eventually(t, "both versions name each other", func() error {
+		if all := must(h.ana.Versions(t.Context(), second)).Items; len(all) != 2 || all[0].FilmID != all[1].FilmID {
+			return fmt.Errorf("got %+v", all)
+		}
+		return nil
+	})
+}

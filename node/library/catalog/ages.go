@@ -1,0 +1,334 @@
+package catalog
+
+import (
+	"fmt"
+	"hash/crc32"
+	"slices"
+
+	"malla/cluster/state"
+	"malla/node/library/naming"
+	"malla/node/library/sidecar"
+)
+
+// Ages that are not a number of years. Each is ordered by how strict it is.
+const (
+	noAge      = -1
+	unknownAge = 99 // there is a rating, but it cannot be read
+)
+
+func ageOf(rating string) int {
+	if sidecar.IsUnrated(rating) {
+		return noAge
+	}
+	if years, ok := sidecar.Age(rating); ok {
+		return years
+	}
+	return unknownAge
+}
+
+// NeedsParsing reports whether a file is an .nfo file whose tags are missing, or are those of a version that
+// read fewer ratings.
+func NeedsParsing(f *state.Media) bool {
+	size := f.Content.Blob.Size
+	return IsNFO(f.FileName()) && size > 0 && size <= sidecar.MaxNFO && f.Content.Tags.Get(sidecar.KindTag) == ""
+}
+
+// An age is the strictest of some ratings.
+type age struct {
+	years   int
+	problem string // for unknownAge, or for an age whose file is gone
+	waiting bool   // a file has not been read yet
+}
+
+func (a age) or(other age) age {
+	waiting := a.waiting || other.waiting
+	if other.years > a.years || other.years == a.years && a.problem != "" && other.problem == "" && a.years != unknownAge {
+		a = other
+	}
+	a.waiting = waiting
+	return a
+}
+
+const advice = "Correct the file, or set the age rating with Edit."
+
+// ageInFile returns the age that an .nfo file gives.
+func ageInFile(f *state.Media) age {
+	rating := f.Content.Tags.Get(state.AgeRatingTag)
+	switch years := ageOf(rating); {
+	case NeedsParsing(f):
+		return age{unknownAge, fmt.Sprintf("Hidden from children until %s has been read.", state.Shorten(f.FileName())), true}
+	case f.Content.Blob.Size > sidecar.MaxNFO, f.Content.Tags.Get(sidecar.DamagedTag) != "":
+		return age{years: unknownAge, problem: fmt.Sprintf("Hidden from children: %s cannot be read. %s", state.Shorten(f.FileName()), advice)}
+	case years == unknownAge:
+		problem := "Hidden from children: the age rating %q in %s is not understood. %s"
+		return age{years: years, problem: fmt.Sprintf(problem, state.Shorten(rating), state.Shorten(f.FileName()), advice)}
+	default:
+		return age{years: years}
+	}
+}
+
+// Ages derives the minimum ages of videos in one view. It is not safe for concurrent use.
+//
+// The owner's edit of a video overrides everything. Otherwise the strictest rating applies, of the video, its
+// other versions, its season and its series. A rating that cannot be read hides it from all children with an age
+// limit. Files from guests and data from TMDB do not count.
+type Ages struct {
+	view    *state.View
+	catalog *Catalog
+	series  map[*Entry]state.Work // those that the owner has rated as a whole
+	strays  map[state.FolderID]map[[2]int]age
+	own     map[state.MediaID]verdict
+}
+
+// A verdict is the age of one file, without regard to its other versions.
+type verdict struct {
+	age
+	floor  age // it can only make age stricter
+	edited bool
+	rated  state.Rated
+}
+
+// AgesIn returns the ages of the videos in v.
+func AgesIn(v *state.View) *Ages {
+	a := &Ages{
+		view: v, catalog: Of(v), series: map[*Entry]state.Work{},
+		strays: map[state.FolderID]map[[2]int]age{}, own: map[state.MediaID]verdict{},
+	}
+	g := a.catalog.grouping(v, state.SeriesWork)
+	for w := range v.RatedSeries() {
+		s := a.catalog.withKey(state.SeriesWork, g.Key(w.ID))
+		if s != nil && ageOf(w.AgeRating) >= ageOf(a.series[s].AgeRating) {
+			a.series[s] = *w
+		}
+	}
+	return a
+}
+
+// RatedSeries returns the series that the owner has rated as a whole, with the log index of that edit.
+func (a *Ages) RatedSeries() map[*Entry]uint64 {
+	all := map[*Entry]uint64{}
+	for s, w := range a.series {
+		all[s] = w.RatedAt
+	}
+	return all
+}
+
+// Of returns what should be recorded for a video.
+func (a *Ages) Of(m *state.Media) state.VideoAge {
+	v := a.verdictOf(m)
+	if main := a.view.MainVersion(m); main != m && !v.edited {
+		original := a.verdictOf(main)
+		v.age, v.floor, v.edited = original.age, original.floor, original.edited
+	}
+	if !v.edited {
+		v.floor = v.floor.or(a.ofRelatives(m))
+	}
+	if v.years != noAge || v.floor.years == unknownAge {
+		v.age = v.or(v.floor)
+	}
+	result := state.VideoAge{ID: m.ID, Modified: m.Modified}
+	if v.years != noAge && v.years != unknownAge {
+		result.Age = new(v.years)
+	}
+	if v.rated.Problem = v.problem; v.rated != (state.Rated{}) && a.view.Level() >= state.CatalogLevel {
+		result.Rated = new(v.rated)
+	}
+	return result
+}
+
+// ofRelatives returns the strictest age of the other parts and versions of a video, and of the video that it is an
+// excerpt of.
+func (a *Ages) ofRelatives(m *state.Media) age {
+	strictest := age{years: noAge}
+	add := func(id state.MediaID) {
+		if other := a.view.Item(id); other != nil && other.ID != m.ID && other.Content.Kind == "video" && !other.Guest {
+			v := a.verdictOf(other)
+			strictest = strictest.or(v.age).or(v.floor)
+		}
+	}
+	add(m.Original)
+	if e := a.catalog.EntryOf(m.ID); e != nil {
+		for _, other := range e.Videos[:min(len(e.Videos), maxCompared)] {
+			add(other.ID)
+		}
+	}
+	return strictest
+}
+
+func (a *Ages) verdictOf(m *state.Media) verdict {
+	v, ok := a.own[m.ID]
+	if !ok {
+		v = a.judge(m)
+		a.own[m.ID] = v
+	}
+	return v
+}
+
+func (a *Ages) judge(m *state.Media) verdict {
+	v := verdict{age: age{years: noAge}, floor: age{years: noAge}}
+	if m.Rated != nil {
+		v.rated = *m.Rated
+	}
+	if a.view.MainVersion(m) == m {
+		a.judgeByFiles(&v, m)
+	}
+	if rating, ok := m.Edited.Map()[state.AgeRatingTag]; ok {
+		v.age, v.floor, v.edited = editedAge(rating), age{years: noAge}, true
+	}
+	return v
+}
+
+func editedAge(rating string) age {
+	a := age{years: ageOf(rating)}
+	if a.years == unknownAge {
+		a.problem = fmt.Sprintf("Hidden from children: the age rating %q is not understood. Enter a number of years.", state.Shorten(rating))
+	}
+	return a
+}
+
+// level returns the strictest age in some .nfo files. If there is no such file, the age that they last gave becomes a
+// floor.
+func (v *verdict) level(last *int, files []*state.Media) age {
+	found, described := age{years: noAge}, false
+	for _, f := range files {
+		if one := ageInFile(f); !f.Guest && (one.years != noAge || isDescription(f)) {
+			found, described = found.or(one), true
+		}
+	}
+	switch {
+	case found.waiting:
+	case described:
+		*last = max(found.years, 0)
+	case *last == unknownAge:
+		v.floor = v.floor.or(age{years: *last, problem: "Hidden from children: an .nfo file that could not be read is gone. " + goneAdvice})
+	case *last > 0:
+		v.floor = v.floor.or(age{years: *last, problem: fmt.Sprintf("Rated %d by an .nfo file that is gone. %s", *last, goneAdvice)})
+	}
+	return found
+}
+
+const goneAdvice = "To change that, add a new one, or set the age rating with Edit."
+
+func (a *Ages) judgeByFiles(v *verdict, m *state.Media) {
+	s := SidecarsOf(a.view, m)
+	var own, shared, season []*state.Media
+	stems := s.stems()
+	for f := range s.Assign("", NFO) {
+		if slices.Contains(stems, stemOf(state.Caseless(f.FileName()))) {
+			own = append(own, f)
+		} else {
+			shared = append(shared, f)
+		}
+	}
+	if s.title.Kind == naming.Episode {
+		season, shared = slices.Collect(s.Assign(OfSeason, NFO)), slices.Collect(s.Assign(OfSeries, NFO))
+		v.floor = a.ofStrayFiles(m, s)
+	}
+	v.age = v.level(&v.rated.Own, own)
+	inherited := v.level(&v.rated.Season, season)
+	w, edited := a.ratedSeries(m)
+	switch {
+	case edited && m.Created > w.RatedAt:
+		inherited = inherited.or(editedAge(w.AgeRating))
+	case edited: // it has joined the series through a change that the owner may not know about
+		v.floor = v.floor.or(editedAge(w.AgeRating))
+		fallthrough
+	default:
+		inherited = inherited.or(v.level(&v.rated.Series, shared))
+	}
+	if v.rated.Private = a.privatePlace(m, v.rated.Private); v.rated.Private == 0 || m.Guessed.Get(kindTag) == naming.HomeVideo {
+		v.age = v.or(inherited)
+		return
+	}
+	if v.floor = v.floor.or(inherited); v.years == noAge && inherited.years != noAge {
+		v.problem = "Hidden from children: it looked like a home video or an extra before. To show it, set the age rating with Edit."
+	}
+}
+
+func (a *Ages) ratedSeries(m *state.Media) (state.Work, bool) {
+	e := a.catalog.EntryOf(m.ID)
+	if e == nil {
+		return state.Work{}, false
+	}
+	w, ok := a.series[e.Series]
+	return w, ok
+}
+
+// privatePlace returns [state.Rated.Private]. A home video or the clip of a Live Photo can come to look like an
+// episode just because other files come or go. It must not get the rating of the series then, unless the owner
+// has moved it or has said what the folder contains.
+func (a *Ages) privatePlace(m *state.Media, was uint32) uint32 {
+	kind := m.Guessed.Get(kindTag)
+	if was == 0 && kind != naming.HomeVideo && kind != naming.Extra {
+		return 0
+	}
+	for f, ok := a.view.Folder(m.Folder); ok; f, ok = a.view.Folder(f.Parent) {
+		if f.Kind != "" {
+			return 0
+		}
+	}
+	here := max(1, crc32.ChecksumIEEE([]byte(string(m.Folder)+"/"+m.FileName())))
+	if was != here && kind != naming.HomeVideo && kind != naming.Extra {
+		return 0
+	}
+	return here
+}
+
+// ofStrayFiles returns the strictest age in the .nfo files that may be about an episode, although they are not
+// assigned to it: one that has its numbers but not its name, and those of a season or series further up.
+func (a *Ages) ofStrayFiles(m *state.Media, s *Sidecars) age {
+	found := age{years: noAge}
+	strays := a.straysIn(m)
+	for n := s.title.Episode; n != naming.None && n <= min(s.title.Last, s.title.Episode+maxCompared); n++ {
+		if stray, ok := strays[[2]int{s.title.Season, n}]; ok {
+			found = found.or(stray)
+		}
+	}
+	if _, edited := a.ratedSeries(m); edited || s.Description(OfSeries) != nil {
+		return found
+	}
+	f, ok := a.view.Folder(m.Folder)
+	for up := 0; ok && up <= maxSeriesDepth; up++ {
+		for nfo := range a.view.SidecarsLike(m.Owner, f.ID, "tvshow.nfo") {
+			if IsNFO(nfo.FileName()) && !nfo.Guest && seriesNamedBy(f.Name) != "" {
+				found = found.or(ageInFile(nfo))
+			}
+		}
+		f, ok = a.view.Folder(f.Parent)
+	}
+	return found
+}
+
+// straysIn returns the ages in the .nfo files of a video's folder that are named like no video, by season and episode.
+func (a *Ages) straysIn(m *state.Media) map[[2]int]age {
+	in := state.FolderID(m.Owner) + m.Folder
+	strays, ok := a.strays[in]
+	if ok || m.Folder == "" {
+		return strays
+	}
+	strays = map[[2]int]age{}
+	stems := map[string]bool{"tvshow": true, "season": true, "movie": true}
+	for video := range a.view.MediaIn(m.Owner, m.Folder) {
+		stems[stemOf(state.Caseless(video.FileName()))] = true
+	}
+	for f := range a.view.SidecarsIn(m.Owner, m.Folder) {
+		if !IsNFO(f.FileName()) || f.Guest || stems[stemOf(state.Caseless(f.FileName()))] {
+			continue
+		}
+		named := parse(a.view.PathOf(f))
+		stated := named
+		stated.Kind = naming.Episode
+		applyTags(&stated, f.Content.Tags.Map())
+		for _, t := range []naming.Title{named, stated} {
+			for n := t.Episode; n != naming.None && n <= min(t.Last, t.Episode+maxCompared); n++ {
+				strictest, at := ageInFile(f), [2]int{t.Season, n}
+				if before, ok := strays[at]; ok {
+					strictest = before.or(strictest)
+				}
+				strays[at] = strictest
+			}
+		}
+	}
+	a.strays[in] = strays
+	return strays
+}

@@ -1,0 +1,73 @@
+package catalog
+
+import (
+	"iter"
+	"slices"
+	"strings"
+
+	"malla/cluster/state"
+)
+
+// maxListed is the number of sidecar files up to which listing a folder is faster than searching it for each name.
+const maxListed = 64
+
+// A directory finds the sidecar files of a folder by name.
+type directory struct {
+	view   *state.View
+	owner  state.UserID
+	folder state.FolderID
+	large  bool // files is not used
+	files  []namedFile
+}
+
+type namedFile struct {
+	stem string
+	*state.Media
+}
+
+// open returns the directory of a folder, which may be "" for none.
+func (s *Sidecars) open(folder state.FolderID) *directory {
+	if i := slices.IndexFunc(s.opened, func(d *directory) bool { return d.folder == folder }); i >= 0 {
+		return s.opened[i]
+	}
+	d := &directory{view: s.view, owner: s.item.Owner, folder: folder}
+	if s.opened = append(s.opened, d); folder == "" {
+		return d
+	}
+	for f := range s.view.SidecarsLike(d.owner, folder, "") {
+		if d.large = len(d.files) == maxListed; d.large {
+			return d
+		}
+		d.files = append(d.files, namedFile{Media: f})
+	}
+	for i, f := range d.files {
+		d.files[i].stem = stemOf(state.Caseless(f.FileName()))
+	}
+	return d
+}
+
+func (d *directory) isEmpty() bool { return len(d.files) == 0 }
+
+// named yields the files whose names without extension are among stems, in that order.
+func (d *directory) named(stems []string) iter.Seq[*state.Media] {
+	return func(yield func(*state.Media) bool) {
+		for _, stem := range stems {
+			if !d.large {
+				for _, f := range d.files {
+					if f.stem == stem && !yield(f.Media) {
+						return
+					}
+				}
+				continue
+			}
+			if strings.ContainsRune(stem, 0) {
+				continue // it comes from a tag, and would end the key
+			}
+			for f := range d.view.SidecarsLike(d.owner, d.folder, stem+".") {
+				if stemOf(state.Caseless(f.FileName())) == stem && !yield(f) {
+					return
+				}
+			}
+		}
+	}
+}

@@ -1,0 +1,289 @@
+package catalog
+
+import (
+	"cmp"
+	"hash/maphash"
+	"slices"
+	"strings"
+
+	"malla/cluster/state"
+	"malla/node/library/naming"
+)
+
+// A DocKind is the kind of something that a search can find.
+type DocKind uint8
+
+// The kinds.
+const (
+	removed DocKind = iota
+	SongDoc
+	ChapterDoc // a file of an audiobook
+	SongVersionDoc
+	ChapterVersionDoc
+	AlbumDoc
+	noAlbumDoc // the songs of an artist that are on no album
+	ArtistDoc
+	SeriesDoc
+	FilmDoc
+	EpisodeDoc
+	VideoDoc // a home video or an extra
+	docKinds // their number
+)
+
+// A library is the search index of one owner, with the counts of their songs and genres.
+type library struct {
+	wordIndex
+	docs    []document        // by number; 0 is not used
+	kinds   []DocKind         // by number; apart from docs, because a search reads it for each match
+	lengths []uint8           // of the titles, by number
+	ids     []byte            // those of all documents
+	byID    map[uint64]uint32 // hash of an ID -> its document, unless that is removed
+	counts  [docKinds]int
+	genres  []string          // the distinct values of the genre tag; the first is ""
+	genreNo map[string]uint32 // inverse of genres
+	uses    map[genreUse]int32
+}
+
+// A document is something that a search can find. Its ID is that of an item, or else a key.
+type document struct {
+	idEnd  uint32 // in ids
+	parent uint32 // the album of a song or the series of an episode; 0 if it has none
+	genre  uint32
+	check  uint32 // hash of its text; for a parent, the number of its children
+}
+
+// A genreUse counts the documents of a kind that have a genre and a parent.
+type genreUse struct {
+	genre, parent uint32
+	video         bool
+}
+
+func (x *index) library(owner state.UserID) *library {
+	l := x.words[owner]
+	if l == nil {
+		l = &library{
+			docs: make([]document, 1), kinds: make([]DocKind, 1), lengths: make([]uint8, 1), byID: map[uint64]uint32{},
+			genres: []string{""}, genreNo: map[string]uint32{"": 0}, uses: map[genreUse]int32{},
+		}
+		x.words[owner] = l
+	}
+	return l
+}
+
+// needsCompaction reports whether most of the search index is taken by removed documents.
+func (x *index) needsCompaction() bool {
+	const few = 10_000
+	all, live := 0, 0
+	for _, l := range x.words {
+		all, live = all+len(l.docs), live+len(l.byID)
+	}
+	return all > 2*live+few
+}
+
+func (l *library) id(doc uint32) string { return string(l.ids[l.docs[doc-1].idEnd:l.docs[doc].idEnd]) }
+
+func (l *library) lookUp(id string) uint32 { return l.byID[maphash.String(seed, id)] }
+
+// A content is what a document says.
+type content struct {
+	kind        DocKind
+	title, text string // folded
+	genres      string
+	parent      uint32
+}
+
+const (
+	bookLabel = "book"
+	longTitle = 63 // bytes; longer titles count as equally long
+)
+
+func genreLabel(name string) string { return "genre " + state.Folded(name) }
+
+// create adds a document that does not exist.
+func (l *library) create(id string, c content, check uint32) uint32 {
+	doc := uint32(len(l.docs))
+	genre, ok := l.genreNo[c.genres]
+	if !ok {
+		genre, l.genres = uint32(len(l.genres)), append(l.genres, strings.Clone(c.genres))
+		l.genreNo[l.genres[genre]] = genre
+	}
+	l.ids = append(l.ids, id...)
+	l.docs, l.kinds = append(l.docs, document{uint32(len(l.ids)), c.parent, genre, check}), append(l.kinds, c.kind)
+	l.byID[maphash.String(seed, id)], l.lengths = doc, append(l.lengths, uint8(min(len(c.title), longTitle)))
+	var labels []string
+	for _, name := range state.SplitNames(c.genres) {
+		labels = append(labels, genreLabel(name))
+	}
+	if c.kind == ChapterDoc || c.kind == ChapterVersionDoc {
+		labels = append(labels, bookLabel)
+	}
+	l.add(doc, c.title, c.text, labels...)
+	l.count(doc, 1)
+	return doc
+}
+
+func (l *library) count(doc uint32, n int) {
+	d, kind := l.docs[doc], l.kinds[doc]
+	l.counts[kind] += n
+	if d.genre == 0 || kind == SongVersionDoc || kind == ChapterVersionDoc {
+		return
+	}
+	use := genreUse{d.genre, d.parent, kind >= SeriesDoc}
+	if l.uses[use] += int32(n); l.uses[use] == 0 {
+		delete(l.uses, use)
+	}
+}
+
+// put adds or replaces the document of an item. It takes over a hold on the parent.
+func (l *library) put(id state.MediaID, c content) {
+	check := uint32(maphash.Comparable(seed, c))
+	if doc := l.lookUp(string(id)); doc != 0 && l.docs[doc].check == check {
+		l.release(c.parent)
+		return
+	}
+	l.drop(id)
+	l.create(string(id), c, check)
+}
+
+// drop removes the document of an item, if there is one.
+func (l *library) drop(id state.MediaID) {
+	if doc := l.lookUp(string(id)); doc != 0 {
+		l.remove(doc)
+	}
+}
+
+func (l *library) remove(doc uint32) {
+	kind, id := l.kinds[doc], l.id(doc)
+	l.count(doc, -1)
+	l.kinds[doc] = removed
+	delete(l.byID, maphash.String(seed, id))
+	l.release(l.docs[doc].parent)
+	if kind == AlbumDoc || kind == noAlbumDoc {
+		artists, _, _ := strings.Cut(id[1:], "\x00")
+		for _, name := range state.SplitNames(artists) {
+			l.release(l.lookUp(artistPrefix + name))
+		}
+	}
+}
+
+// Prefixes of the IDs of documents that are not items.
+const (
+	albumPrefix  = "\x01"
+	artistPrefix = "\x02"
+	seriesPrefix = "\x03"
+)
+
+// hold returns the document of an album, an artist or a series, which exists until each hold is released.
+func (l *library) hold(id string, c content) (doc uint32, isNew bool) {
+	if doc = l.lookUp(id); doc != 0 {
+		l.docs[doc].check++
+		return doc, false
+	}
+	return l.create(id, c, 1), true
+}
+
+func (l *library) release(doc uint32) {
+	if doc == 0 {
+		return
+	}
+	if l.docs[doc].check--; l.docs[doc].check == 0 {
+		l.remove(doc)
+	}
+}
+
+// holdAlbum also holds the album's artists.
+func (l *library) holdAlbum(k state.AlbumKey) uint32 {
+	c := content{kind: noAlbumDoc}
+	if k.Album != "" {
+		c = content{kind: AlbumDoc, title: k.Title(), text: k.Artist}
+	}
+	doc, isNew := l.hold(albumPrefix+k.Artist+"\x00"+k.Album, c)
+	if isNew {
+		for _, name := range state.SplitNames(k.Artist) {
+			l.hold(artistPrefix+name, content{kind: ArtistDoc, title: name})
+		}
+	}
+	return doc
+}
+
+// updateSongs indexes the given items again, as far as they are songs.
+func (x *index) updateSongs(v *state.View, items []*state.Media, gone []state.Departure) {
+	for _, d := range gone {
+		if d.Kind == "audio" {
+			x.library(d.Owner).dropSong(d.File)
+		}
+	}
+	isBook := BookFinder(v)
+	for _, m := range items {
+		if m.Content.Kind != "audio" {
+			continue
+		}
+		l := x.library(m.Owner)
+		if m.HasCueTracks() {
+			l.drop(m.ID)
+			continue
+		}
+		song := m.Song()
+		c := content{kind: SongDoc, title: state.Folded(cmp.Or(song.Title, stemOf(m.Name))), text: m.SearchText(), genres: song.Genre}
+		if isBook(m) {
+			c.kind = ChapterDoc
+		}
+		if v.MainVersion(m) == m {
+			c.parent = l.holdAlbum(m.StoredAlbumKey())
+		} else {
+			c.kind += SongVersionDoc - SongDoc
+		}
+		l.put(m.ID, c)
+	}
+}
+
+// dropSong is like drop, but leaves a video that has taken over the ID.
+func (l *library) dropSong(id state.MediaID) {
+	if doc := l.lookUp(string(id)); doc != 0 && l.kinds[doc] < AlbumDoc {
+		l.remove(doc)
+	}
+}
+
+// indexFamilies indexes the entries of families that have replaced those in old.
+func (x *index) indexFamilies(v *state.View, old *Catalog, families []*family) {
+	for _, f := range families {
+		for _, e := range f.entries {
+			x.indexEntry(v, old, e)
+		}
+	}
+	for _, f := range families {
+		was, ok := old.families.Get(f.key)
+		if !ok {
+			continue
+		}
+		for _, e := range was.entries {
+			if now := x.current.EntryOf(e.main.ID); now == nil || now.main.ID != e.main.ID || now.Owner != e.Owner {
+				x.library(e.Owner).drop(e.main.ID)
+			}
+		}
+	}
+}
+
+// indexEntry indexes an entry under the ID of its main version.
+func (x *index) indexEntry(v *state.View, old *Catalog, e *Entry) {
+	if was := old.EntryOf(e.main.ID); was != nil && was.Year == e.Year && slices.Equal(was.Videos, e.Videos) {
+		return
+	}
+	l, main := x.library(e.Owner), e.main
+	c := content{kind: VideoDoc, title: state.Folded(main.Title.Title), genres: main.Genres}
+	for _, video := range e.Videos {
+		if m := v.Item(video.ID); m != nil {
+			c.text += m.SearchText() + "\n"
+		}
+	}
+	switch e.Kind {
+	case naming.Film:
+		c.kind = FilmDoc
+	case naming.Episode:
+		c.parent, _ = l.hold(seriesPrefix+e.Series.Key, content{kind: SeriesDoc, title: c.title})
+		c.kind, c.title, c.text = EpisodeDoc, state.Folded(main.Name), c.text+c.title
+	case naming.Extra: // it has the title of its film
+		c.title, c.text = "", c.text+c.title
+	}
+	l.put(main.ID, c)
+}

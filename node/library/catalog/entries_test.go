@@ -1,0 +1,73 @@
+package catalog
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"malla/cluster/state"
+	"malla/node/library/naming"
+)
+
+// entries describes the films and episodes, with the names of their files.
+func (c *collection) entries() string {
+	var all []string
+	for e := range For(c.View(), "u1", state.Mine).All(Sort{}, naming.Film, naming.Episode) {
+		var names []string
+		for _, video := range e.Videos {
+			names = append(names, video.FileName())
+		}
+		all = append(all, strings.Join(names, " + "))
+	}
+	return strings.Join(all, "; ")
+}
+
+func TestEntriesGroupVersionsAndParts(t *testing.T) {
+	for want, files := range map[string][]string{
+		"Up (2001) - 1080p.mkv + Up (2001) - 720p.mkv": {"Up/Up (2001) - 1080p.mkv", "Up/Up (2001) - 720p.mkv"},
+		"Up (2001) cd1.mkv + Up (2001) cd2.mkv":        {"Up/Up (2001) cd2.mkv", "Up/Up (2001) cd1.mkv"},
+		"Up (2001).mkv; Up (2021).mkv":                 {"Up (2021).mkv", "Up (2001).mkv"},
+		"Sea S01E01.mkv + Sea S01E01 720p.mkv":         {"Sea/Sea S01E01.mkv", "Sea/Sea S01E01 720p.mkv"},
+		"Sea S01E01.mkv; Sea S01E02.mkv":               {"Sea/Sea S01E02.mkv", "Sea/Sea S01E01.mkv"},
+		"Talk.mkv; Talk.mkv":                           {"Monday/Talk.mkv", "Friday/Talk.mkv"},
+	} {
+		if got := collect(t, files...).entries(); got != want {
+			t.Errorf("%q: got %q, want %q", files, got, want)
+		}
+	}
+}
+
+func TestEntriesFollowAPartThatComesAndGoes(t *testing.T) {
+	c := collect(t, "Long (1999)/Long (1999) cd1.mkv")
+	alone := c.entries()
+	second := c.add("Long (1999)/Long (1999) cd2.mkv")
+	both := c.entries()
+	c.Must(t, state.RemoveMedia{Owner: "u1", ID: second.ID})
+	if both != alone+" + Long (1999) cd2.mkv" || c.entries() != alone {
+		t.Errorf("got %q, then %q, then %q, want the second part only in between", alone, both, c.entries())
+	}
+}
+
+func TestEntriesOfAChannelFormOneSeries(t *testing.T) {
+	c := collect(t, "Channels/Diary/tvshow.nfo=<tvshow><title>Diary</title></tvshow>")
+	for _, year := range []int{2023, 2024} {
+		stem := fmt.Sprintf("Channels/Diary/Season %d/s%[1]d.e031701 - A bench", year)
+		c.add(stem + ".mp4")
+		c.add(fmt.Sprintf("%s.nfo=<episodedetails><season>%d</season><episode>31701</episode><year>%[2]d</year></episodedetails>", stem, year))
+	}
+	series := slices.Collect(For(c.View(), "u1", state.Mine).All(Sort{}, Series))
+	if len(series) != 1 || !slices.Equal(series[0].Seasons(), []int{2023, 2024}) || series[0].Main().Episode != 31701 {
+		t.Errorf("got %d series, the first with the seasons %v, want one with 2023 and 2024", len(series), series[0].Seasons())
+	}
+}
+
+func TestCatalogStaysWhileNoVideoChanges(t *testing.T) {
+	c := collect(t, "Sea/Sea S01E01.mkv")
+	before := Of(c.View())
+	song := c.add("Soup/1.mp3")
+	c.Must(t, state.EditMedia{Owner: "u1", ID: song.ID, Tags: map[string]*string{"title": new("Rain")}})
+	if Of(c.View()) != before {
+		t.Error("got another catalog, want the same")
+	}
+}

@@ -1,0 +1,191 @@
+package catalog
+
+import (
+	"cmp"
+	"fmt"
+	"hash/crc32"
+	"hash/maphash"
+	"path"
+	"reflect"
+	"strings"
+	"time"
+	"unique"
+
+	"malla/blobs"
+	"malla/cluster/state"
+	"malla/node/library/naming"
+)
+
+// A Video is what lists need to know about one video file.
+type Video struct {
+	ID    state.MediaID
+	Owner state.UserID
+	naming.Title
+	Duration     float64
+	Size         int64
+	Genres       string // separated by semicolons
+	SeriesGenres string // for an episode
+	Collection   string // [state.Folded]
+	Converted    bool   // it is a version of the video that it was converted from
+
+	missing bool
+	minAge  int8 // -1 if children cannot watch it because of their age limit
+	height  int32
+	added   int64  // Unix nanoseconds
+	created uint64 // log index
+	format  uint64 // hash of the container, the codec and the frame size
+	text    uint64 // hash of the search text
+	content uint64 // start of the SHA-256
+
+	family  string         // see [family]
+	follows state.MediaID  // the video of which it is a conversion or a copy
+	name    string         // of the file
+	folder  state.FolderID // of the film, above any folder for a part
+	siteID  string         // at IMDb or TMDB, with the site
+}
+
+var seed = maphash.MakeSeed()
+
+// readVideo returns the Video for an item.
+func readVideo(v *state.View, m *state.Media) *Video {
+	video := &Video{
+		ID: state.MediaID(strings.Clone(string(m.ID))), Owner: m.Owner, Duration: m.Content.Duration, Size: m.Size(),
+		missing: m.MissingAt != 0, minAge: -1, added: m.CreatedAt.UnixNano(), created: m.Created, name: strings.Clone(m.FileName()),
+		text: maphash.String(seed, m.SearchText()), content: maphash.Comparable[blobs.Ref](seed, m.Content.Blob.SHA256),
+	}
+	if m.MinAge != nil && !m.Guest {
+		video.minAge = int8(min(*m.MinAge, 100))
+	}
+	for s := range m.Content.Streams.All() {
+		if s.Type == "video" {
+			video.height, video.format = int32(s.Height), maphash.String(seed, fmt.Sprint(m.Content.Type, s.Codec, s.Width, s.Height))
+			break
+		}
+	}
+	main := v.MainVersion(m)
+	s := describe(v, main)
+	video.Title, video.Converted = s.title, main != m
+	if video.Converted {
+		video.Versions = []string{strings.ToUpper(strings.TrimPrefix(path.Ext(video.name), "."))}
+	}
+	facts := s.Facts("")
+	video.Genres, video.Collection = intern(facts.Genres), intern(state.Folded(facts.Collection))
+	if video.Kind == naming.Episode {
+		video.SeriesGenres = intern(s.Facts(OfSeries).Genres)
+	} else if site := cmp.Or(siteID(s, "imdb"), siteID(s, "tmdb")); site != "" {
+		video.siteID = site
+	}
+	folders := filmFolders(v, main.Folder)
+	video.folder = folders[len(folders)-1].ID
+	named := s.title
+	if named.Kind == naming.Film && named.Year == 0 {
+		main, named = namedCopy(v, main, named)
+	}
+	if main != m {
+		video.follows = state.MediaID(strings.Clone(string(main.ID)))
+	}
+	video.family = intern(familyKey(m.Owner, named.Kind, named.Title))
+	if named.Kind != naming.Film && named.Kind != naming.Episode {
+		video.family = familyKey(m.Owner, named.Kind, string(main.ID))
+	}
+	video.detach()
+	return video
+}
+
+func siteID(s *Sidecars, site string) string {
+	if id := s.LocalFacts("").IDs[site]; id != "" {
+		return site + id
+	}
+	return ""
+}
+
+// namedCopy returns a copy of a film whose name has a year, with its title, or else the film. A file in a
+// downloads folder often has a properly named copy among the films.
+func namedCopy(v *state.View, m *state.Media, t naming.Title) (*state.Media, naming.Title) {
+	for other := range sameContent(v, m) {
+		if named := describe(v, other).title; named.Kind == naming.Film && named.Year != 0 && v.MainVersion(other) == other {
+			return other, named
+		}
+	}
+	return m, t
+}
+
+func intern(text string) string { return unique.Make(text).Value() }
+
+// detach copies the strings of the title, which would otherwise keep whole paths and tags in memory.
+func (v *Video) detach() {
+	t := &v.Title
+	t.Kind, t.Title, t.Name, t.Date, t.Time = intern(t.Kind), intern(t.Title), strings.Clone(t.Name), strings.Clone(t.Date), strings.Clone(t.Time)
+	for _, list := range [][]string{t.Versions, t.IDs} {
+		for i := range list {
+			list[i] = intern(list[i])
+		}
+	}
+}
+
+func (v *Video) equal(other *Video) bool { return reflect.DeepEqual(v, other) }
+
+// Added returns when the file was added.
+func (v *Video) Added() time.Time { return time.Unix(0, v.added).UTC() }
+
+// FileName returns the name of the file in its folder.
+func (v *Video) FileName() string { return v.name }
+
+// label returns what distinguishes the video from other versions.
+func (v *Video) label() string { return strings.Join(v.Versions, ", ") }
+
+// isNumbered reports whether an episode can be recognized in another file.
+func (v *Video) isNumbered() bool { return v.Episode != naming.None || v.Date != "" }
+
+// Slot returns [state.Listing.Slot].
+func (v *Video) Slot() uint32 {
+	switch {
+	case v.Kind == naming.Film:
+		return uint32(1 + v.Part)
+	case v.Kind == naming.Episode && v.isNumbered():
+		return max(1, crc32.ChecksumIEEE(fmt.Append(nil, v.Season, v.Episode, v.Last, v.Part, v.Date)))
+	}
+	return 0
+}
+
+// belongsWith reports whether two videos with the same title and year, or the same episode number, are parts or
+// versions of one. That takes more than the title, which many different clips may have.
+func (v *Video) belongsWith(o *Video) bool {
+	const speedUp = 0.05 // PAL copies of films are 4 % shorter
+	identified := v.Year != 0 || v.Kind == naming.Episode
+	switch {
+	case v.content == o.content:
+		return true
+	case v.siteID != "" && o.siteID != "" && v.siteID[:4] == o.siteID[:4] && v.siteID != o.siteID:
+		return false
+	case v.Part > 0 && o.Part > 0 && v.Part != o.Part:
+		return v.folder == o.folder
+	case v.Name != "" && o.Name != "" && !sameTitle(v.Name, o.Name), !identified && v.folder != o.folder:
+		return false
+	case v.label() != o.label():
+		return true
+	case max(v.Duration-o.Duration, o.Duration-v.Duration) > speedUp*max(v.Duration, o.Duration):
+		return false
+	case !identified:
+		return stemOf(v.name) == stemOf(o.name)
+	}
+	return v.format != o.format || v.folder != o.folder
+}
+
+// compareVersions puts the version first that lists show: the best original that can be played.
+func compareVersions(a, b *Video) int {
+	last := func(condition bool) int {
+		if condition {
+			return 1
+		}
+		return 0
+	}
+	return cmp.Or(
+		cmp.Compare(max(a.Part, 1), max(b.Part, 1)), cmp.Compare(last(a.missing), last(b.missing)),
+		cmp.Compare(last(a.follows != ""), last(b.follows != "")), cmp.Compare(b.height, a.height), compareAge(a, b),
+	)
+}
+
+func compareAge(a, b *Video) int {
+	return cmp.Or(cmp.Compare(a.created, b.created), cmp.Compare(a.ID, b.ID))
+}

@@ -1,0 +1,58 @@
+package library
+
+import (
+	"fmt"
+	"testing"
+
+	"malla/cluster/state"
+)
+
+// The work of a request is counted in allocations, which do not depend on the load of the machine.
+func TestListsDoNotGrowWithTheLibrary(t *testing.T) {
+	n := newNeighbourhood(t)
+	ana, count := n.user("ana"), 0
+	word := func(i int) string { return fmt.Sprintf("%c%c%c", 'a'+i/100, 'a'+i/10%10, 'a'+i%10) }
+	grow := func(upTo int) {
+		for ; count < upTo; count++ {
+			name := "W" + word(count)
+			n.commit(n.file("ana", state.MediaID("film"+name), fmt.Sprintf("Films/%s (2001)/%[1]s (2001).mkv", name), nil))
+			for e := range 5 {
+				id := state.MediaID(fmt.Sprint(name, e))
+				n.commit(n.file("ana", "episode"+id, fmt.Sprintf("TV/%s/%[1]s S01E0%d.mkv", name, e+1), nil))
+				n.commit(n.file("ana", "song"+id, fmt.Sprintf("Music/%s/%d.mp3", name, e), map[string]string{"artist": name, "album": name}))
+			}
+		}
+	}
+	grow(30)
+	series, _, err := ana.Series(Query{Limit: 1})
+	n.must(err)
+	n.must(ana.SavePosition("episodeWaaa0", nil, new(true)))
+	media := func(q Query) func() { return func() { n.must(errorOnly(ana.Media(q))) } }
+	requests := map[string]func(){
+		"home":       func() { ana.Home() },
+		"series":     func() { _, _, _ = ana.Series(Query{Limit: 10}) },
+		"one series": media(Query{Series: series[0].ID}),
+		"films":      media(Query{Shelf: "film", Limit: 10}),
+		"continue":   media(Query{Begun: true, Limit: 10}),
+		"search":     func() { n.must(errorOnly(ana.Search("waab"))) },
+	}
+	edits := 0
+	cost := func(request func()) float64 {
+		request()
+		return testing.AllocsPerRun(3, func() {
+			edits++
+			n.commit(state.EditMedia{Owner: "ana", ID: "episodeWaac1", Tags: map[string]*string{"title": new(fmt.Sprint("Storm ", edits))}})
+			request()
+		})
+	}
+	small := map[string]float64{}
+	for name, request := range requests {
+		small[name] = cost(request)
+	}
+	grow(300)
+	for name, request := range requests {
+		if large := cost(request); large > 1.5*small[name] {
+			t.Errorf("%s: got %.0f allocations, and %.0f with ten times the library, want at most half as many more", name, small[name], large)
+		}
+	}
+}

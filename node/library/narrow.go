@@ -1,0 +1,97 @@
+package library
+
+import (
+	"cmp"
+	"iter"
+	"slices"
+	"strings"
+
+	"malla/cluster/state"
+	"malla/node/library/catalog"
+)
+
+// maxNarrowed is the number of matching songs up to which a list sorts them, instead of looking for them in order.
+const maxNarrowed = 1000
+
+// selectSongs asks the index for the songs that match the words, the genre and the audiobook field of a query. It cannot
+// answer if some songs are shared individually.
+func (u User) selectSongs(l *listing, reach state.Reach) (all catalog.Selection, ok bool) {
+	if len(reach.Items) > 0 {
+		return all, false
+	}
+	f := catalog.Filter{Words: l.words, Genre: strings.TrimSpace(l.Rules.Genre), Audiobook: l.Audiobook, Versions: !l.hidesVersions()}
+	all.Listed = true
+	for _, owner := range reach.Libraries {
+		one := catalog.Select(u.View(), owner, f, maxNarrowed)
+		all.Total, all.Listed = all.Total+one.Total, all.Listed && one.Listed
+		all.Songs, all.Albums = append(all.Songs, one.Songs...), append(all.Albums, one.Albums...)
+	}
+	return all, true
+}
+
+// narrow returns a few items that include all matches of a query, if the user's data or the index yields them. Otherwise it
+// sets l.total if the index knows that.
+func (u User) narrow(l *listing, w state.Query) (few []*state.Media, ok bool) {
+	v := u.View()
+	if len(l.words) == 0 && l.passes == nil {
+		return nil, false
+	}
+	if needsUserData(l.Rules) {
+		for x := range v.Ratings(u.ID) {
+			if m := v.Item(state.MediaID(x.Of)); m != nil && !m.HasCueTracks() && covers(v, w, m) {
+				few = append(few, m)
+			}
+		}
+		return few, true
+	}
+	onlySongs := l.Kind == "audio" || l.Audiobook != nil && *l.Audiobook
+	plain := l.Rules == state.Rules{Genre: l.Rules.Genre} && len(l.Refs) == 0 && l.Album == ""
+	if !onlySongs && (!plain || len(l.words) > 0 || l.Rules.Genre != "" || !l.hidesVersions()) {
+		return nil, false
+	}
+	w.Kind = "audio"
+	songs, ok := u.selectSongs(l, v.Reach(w))
+	switch {
+	case !ok:
+	case onlySongs && songs.Listed:
+		for _, id := range songs.Songs {
+			if m := v.Item(id); m != nil && covers(v, w, m) {
+				few = append(few, m)
+			}
+		}
+		return few, true
+	case plain:
+		if l.Kind != "video" {
+			l.total = songs.Total
+		}
+		if videos := catalog.For(v, w.User, w.Whose); !onlySongs && w.By != state.ByArtist {
+			for _, kind := range videoKinds {
+				l.total += videos.Count(kind)
+			}
+		}
+	}
+	return nil, false
+}
+
+// covers reports whether an item is in the libraries of a query.
+func covers(v *state.View, w state.Query, m *state.Media) bool {
+	if m.Owner == w.User {
+		return w.Whose != state.Shared
+	}
+	return w.Whose != state.Mine && v.MayRead(w.User, m)
+}
+
+// inOrder yields items as the state would for a query.
+func inOrder(items []*state.Media, w state.Query) iter.Seq[state.WithCursor[*state.Media]] {
+	var all []state.WithCursor[*state.Media]
+	for _, m := range items {
+		if at := m.StoredCursor(w.By); at != "" && (w.After == "" || at != w.After && (at < w.After) == w.Backward) {
+			all = append(all, state.WithCursor[*state.Media]{At: at, Thing: m})
+		}
+	}
+	slices.SortFunc(all, func(a, b state.WithCursor[*state.Media]) int { return cmp.Compare(a.At, b.At) })
+	if w.Backward {
+		slices.Reverse(all)
+	}
+	return slices.Values(all)
+}

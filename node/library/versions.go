@@ -1,0 +1,150 @@
+package library
+
+import (
+	"cmp"
+	"slices"
+
+	"malla/cluster/state"
+	"malla/node/library/catalog"
+)
+
+// Versions returns the files that the user may play instead of an item, including it. The main version comes first.
+func (u User) Versions(m *state.Media) (all []*state.Media) {
+	v := u.View()
+	if m.Content.Kind == "video" {
+		if c := catalog.Of(v); c.EntryOf(m.ID) != nil {
+			for _, video := range c.EntryOf(m.ID).VersionsOf(c.Video(m.ID)) {
+				if file := u.File(video); file != nil {
+					all = append(all, file)
+				}
+			}
+		}
+	} else if main := v.MainVersion(m); m.Content.Kind == "audio" {
+		all = append(all, main)
+		for _, of := range []state.MediaID{main.ID, main.Original} {
+			for other := range v.ConversionsOf(of) {
+				if other.ID != main.ID && v.MainVersion(other).ID == main.ID {
+					all = append(all, other)
+				}
+			}
+		}
+		all = slices.Collect(u.readable(slices.Values(all)))
+	}
+	if len(all) == 0 {
+		return []*state.Media{m}
+	}
+	return all
+}
+
+// Parts returns the parts of a video that follow m, in order.
+func (u User) Parts(m *state.Media) (all []*state.Media) {
+	c := catalog.Of(u.View())
+	video := c.Video(m.ID)
+	if video == nil || video.Part == 0 {
+		return nil
+	}
+	e := u.Videos(state.All).Visible(c.EntryOf(m.ID))
+	if e == nil {
+		return nil
+	}
+	for _, part := range e.PartsAfter(video) {
+		if file := u.File(part); file != nil {
+			all = append(all, file)
+		}
+	}
+	return all
+}
+
+// otherVideos returns the other versions of a video, whoever may read them. It returns none for a song.
+func (u User) otherVideos(m *state.Media) (ids []state.MediaID) {
+	if m.Content.Kind != "video" {
+		return nil
+	}
+	if c := catalog.Of(u.View()); c.EntryOf(m.ID) != nil {
+		for _, video := range c.EntryOf(m.ID).VersionsOf(c.Video(m.ID)) {
+			if video.ID != m.ID {
+				ids = append(ids, video.ID)
+			}
+		}
+	}
+	return ids
+}
+
+// ListedAs returns the file that lists show the user for an item: its main version or first part, or else the item.
+func (u User) ListedAs(m *state.Media) state.MediaID {
+	if m.Content.Kind != "video" {
+		if main := u.View().MainVersion(m); main != m && u.View().MayRead(u.ID, main) {
+			return main.ID
+		}
+		return m.ID
+	}
+	for video := range catalog.Of(u.View()).EntryOf(m.ID).AllVideos() {
+		if video.ID == m.ID || u.File(video) != nil {
+			return video.ID
+		}
+	}
+	return m.ID
+}
+
+func (u User) isOtherVersion(m *state.Media) bool { return u.ListedAs(m) != m.ID }
+
+// hidesVersions reports whether a list leaves out other versions. A version that the user has marked is always listed.
+func (l *listing) hidesVersions() bool {
+	return l.NoVersions && !needsUserData(l.Rules) && l.Playlist == ""
+}
+
+// withoutVersions narrows passes, which may be nil, to the main versions if the query asks for that.
+func (u User) withoutVersions(l *listing, passes func(*state.Media) bool) func(*state.Media) bool {
+	if !l.hidesVersions() || l.Begun || l.Later || l.History || l.Film != "" || l.Lost || l.AgeProblems {
+		return passes
+	}
+	return func(m *state.Media) bool { return (passes == nil || passes(m)) && !u.isOtherVersion(m) }
+}
+
+// BestVersion returns the version of an item that suits a player, given which of them it plays without a conversion.
+// That is m if it does, or if no other is better. Another cut is never chosen.
+func (u User) BestVersion(m *state.Media, fits func(*state.Media) bool) *state.Media {
+	available := func(file *state.Media) bool { return u.View().CheckAvailable(file) == nil }
+	if available(m) && fits(m) {
+		return m
+	}
+	others := slices.DeleteFunc(u.Versions(m), func(other *state.Media) bool {
+		return other.ID == m.ID || !available(other) || !state.SameLength(other.Content.Duration, m.Content.Duration)
+	})
+	slices.SortStableFunc(others, func(a, b *state.Media) int { return cmp.Compare(heightOf(b), heightOf(a)) })
+	for _, other := range others {
+		if fits(other) && (!available(m) || keepsEnough(other, m)) {
+			return other
+		}
+	}
+	if !available(m) && len(others) > 0 {
+		return others[0]
+	}
+	return m
+}
+
+// goodHeight is the frame height in pixels from which a version is as good as a live conversion of a larger one.
+const goodHeight = 720
+
+// keepsEnough reports whether playing a version is no worse than converting the main one while it plays.
+func keepsEnough(version, main *state.Media) bool {
+	tracks := func(m *state.Media) (n int) {
+		for s := range Tracks(m) {
+			if s.Type == "audio" {
+				n++
+			}
+		}
+		return n
+	}
+	return heightOf(version) >= min(goodHeight, heightOf(main)) && tracks(version) >= tracks(main)
+}
+
+// heightOf returns the height of a 16:9 frame that has the video's width or height, whichever is more. It is 0 for a song.
+func heightOf(m *state.Media) int {
+	for s := range Tracks(m) {
+		if s.Type == "video" {
+			return max(s.Height, s.Width*9/16)
+		}
+	}
+	return 0
+}

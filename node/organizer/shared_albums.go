@@ -1,0 +1,136 @@
+package organizer
+
+import (
+	"slices"
+	"time"
+
+	"malla/cluster/state"
+	"malla/node/library/catalog"
+)
+
+// An albumShare is a link to an album, or a grant of one.
+type albumShare struct {
+	*state.Grant
+	link    state.ShareID // empty for a grant
+	created time.Time
+}
+
+// albumSharesOf returns the owner's links and grants of albums.
+func albumSharesOf(v *state.View, owner state.UserID) (all []albumShare) {
+	for g := range v.GrantsOf(owner) {
+		if g.Scope == state.OneAlbum {
+			all = append(all, albumShare{g, "", g.CreatedAt})
+		}
+	}
+	for link := range v.SharesOf(owner) {
+		if link.Scope == state.OneAlbum {
+			all = append(all, albumShare{link.AsGrant(), link.ID, link.CreatedAt})
+		}
+	}
+	return all
+}
+
+// add returns the command that adds songs to the share.
+func (s albumShare) add(songs state.SharedAlbum) state.ShareSongs {
+	return state.ShareSongs{Owner: s.Owner, Link: s.link, To: s.To, Ref: s.Ref, Add: songs}
+}
+
+// sharedAlbums finds the shares of albums in one view.
+type sharedAlbums struct {
+	view    *state.View
+	byOwner map[state.UserID]map[string][]albumShare // then by the current key of the album
+}
+
+func (a *sharedAlbums) of(owner state.UserID, key string) []albumShare {
+	if a.byOwner[owner] == nil {
+		byKey := map[string][]albumShare{}
+		for _, s := range albumSharesOf(a.view, owner) {
+			if k, ok := a.view.SharedAlbumKey(s.Grant); ok && s.Album != nil {
+				byKey[k.String()] = append(byKey[k.String()], s)
+			}
+		}
+		if a.byOwner == nil {
+			a.byOwner = map[state.UserID]map[string][]albumShare{}
+		}
+		a.byOwner[owner] = byKey
+	}
+	return a.byOwner[owner][key]
+}
+
+// additions returns the commands that bring the shares of an album up to date with its songs.
+//
+// A song joins a share only right after the owner has added, moved or retagged it, and only if that clearly meant the
+// shared songs: it is in a folder with one of them or, if the share has the whole album, the owner has named the album
+// without choosing a folder, or in an edit. A song that malla moves to the album never joins.
+func (a *sharedAlbums) additions(key string, songs []*state.Media) (all []state.ShareSongs) {
+	if len(songs) == 0 {
+		return nil
+	}
+	v := a.view
+	for _, share := range a.of(songs[0].Owner, key) {
+		folders := map[state.FolderID]bool{}
+		for _, s := range share.Album.Songs {
+			folders[catalog.AlbumFolder(v, s.Folder)] = s.Folder != ""
+		}
+		var add state.SharedAlbum
+		var named []state.SharedSong
+		hasSome, hasAll := false, true
+		for _, m := range songs {
+			now := v.SharedSongOf(m)
+			listed, _ := share.Album.Song(m.ID)
+			isPut := wasPut(v, m, share.Album.Since)
+			switch {
+			case listed == now:
+				hasSome = true
+			case share.Album.Lists(m):
+				hasSome, add.Songs = true, append(add.Songs, now)
+			case isUnplaced(v, m):
+			case isPut && folders[catalog.AlbumFolder(v, now.Folder)]:
+				add.Songs = append(add.Songs, now)
+			case isPut && namesAlbum(m, now) && !wasOn(v, m, key) && !repeatsTrack(m, songs, share.Album):
+				named = append(named, now)
+			default:
+				hasAll = hasAll && m.Guest
+			}
+		}
+		if hasSome && hasAll {
+			add.Songs = append(add.Songs, named...)
+		}
+		if len(add.Songs) > 0 {
+			all = append(all, share.add(add))
+		}
+	}
+	return all
+}
+
+// wasPut reports whether the owner has added, moved or retagged a song since it was last examined, and after a log index.
+// Splitting a file that was examined before is not the owner's doing: a cue sheet matches whatever file is alone beside it.
+func wasPut(v *state.View, m *state.Media, since uint64) bool {
+	if m.Listing.Basis == 0 {
+		m = v.ParentOf(m)
+	}
+	return m.Listing.Basis != v.BasisOf(m) && (m.Listing.Basis != 0 || m.Created > since)
+}
+
+// namesAlbum reports whether the album of a song is all that the owner has said about where it belongs.
+func namesAlbum(m *state.Media, s state.SharedSong) bool {
+	return s.Folder == "" || m.Edited.Get("album")+m.Edited.Get("album_artist")+m.Edited.Get("artist") != ""
+}
+
+// repeatsTrack reports whether a song has the number of a shared one from another year, as on another edition.
+func repeatsTrack(m *state.Media, album []*state.Media, shared *state.SharedAlbum) bool {
+	s := m.Song()
+	return s.Track > 0 && slices.ContainsFunc(album, func(other *state.Media) bool {
+		if !shared.Lists(other) {
+			return false
+		}
+		o := other.Song()
+		return o.Track == s.Track && max(o.Disc, 1) == max(s.Disc, 1) && o.Year != s.Year
+	})
+}
+
+// wasOn reports whether a song was on the album with the given key when it was last examined.
+func wasOn(v *state.View, m *state.Media, key string) bool {
+	w, _ := v.Work(m.Listing.Work)
+	return m.Listing.Basis != 0 && w.Key == key
+}
