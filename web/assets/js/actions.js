@@ -6,6 +6,7 @@ import { addressOf, go } from './router.js';
 import * as api from './api.js';
 import { openConvert } from './convert.js';
 import { openDetails } from './details.js';
+import { suitable } from './versions.js';
 import { attempt, toast } from './frame.js';
 import { openToOthers } from './grants.js';
 import { toggleFavourite } from './favourite.js';
@@ -45,11 +46,30 @@ export async function playAt(items, at, all) {
     /** @type {Item[]} */
     const inOrder = await api.list('media', whole).then((answer) => answer.items, () => []);
     const place = inOrder.findIndex(({ id }) => id === items[at].id);
-    if (place >= 0) return playCollection(inOrder, place);
+    if (place >= 0) return playCollection(await withVersions(inOrder, place), place);
   }
-  if (items[at].parts) return playCollection([items[at], ...await Promise.all(items[at].parts.map(api.media))]);
+  if (items[at].parts) return playCollection(await withVersions([items[at], ...await Promise.all(items[at].parts.map(api.media))], 0));
+  if (items[at].versions && items[at].id !== now.peek().id) {
+    const version = await suitable(items[at]);
+    if (version !== items[at]) return play(items.with(at, version), at);
+  }
   play(items, at, all);
 }
+
+const ahead = 12; // items of a queue for which the version is chosen
+
+/**
+ * Replaces the items that play next with their versions that suit this browser.
+ * @param {Item[]} items
+ * @param {number} from
+ */
+const withVersions = (items, from) => Promise.all(items.map((item, n) => (n >= from && n < from + ahead ? suitable(item) : item)));
+
+/** What the list of an item's versions does with one of them. */
+export const versionActions = {
+  play: async (/** @type {Item} */ version) => playCollection([version, ...await Promise.all((version.parts ?? []).map(api.media))]),
+  download: (/** @type {Item} */ version) => download(version),
+};
 
 /**
  * Plays an item from a position.
@@ -239,7 +259,7 @@ export function offersFor(item) {
     mine && { action: 'open', icon: 'people', text: t('grants.action'), run: () => openToOthers(item.name, [{ kind: 'media', id: item.id }]) },
     { action: 'download', icon: 'download', text: t('action.download'), run: () => save([item]) },
     item.kind === 'audio' && { action: 'words', icon: 'lyrics', text: t('words.title'), run: () => openWords(item) },
-    { action: 'details', icon: 'info', text: t('details.title'), run: () => openDetails(item) },
+    { action: 'details', icon: 'info', text: t('details.title'), run: () => openDetails(item, versionActions) },
     mine && { action: 'delete', icon: 'trash', text: t('delete.confirm'), look: 'danger', run: () => remove([item]) },
   ];
 }

@@ -56,7 +56,7 @@ export function Albums({ books = false }) {
 
 /** Audiobooks that are one file without an album. @param {{none: import('./components.js').Children}} props none: shown if the list is empty */
 function LooseBooks({ none }) {
-  const list = useMedia({ ...filters(), audiobook: 'true', album: 'none', sort: 'title' });
+  const list = useMedia({ ...filters(), audiobook: 'true', album: 'none', versions: 'false', sort: 'title' });
   const items = () => list.things();
   if (!list.ids.value.length) return none;
   return h(Wall, { ...keys, id: 'loose-books', class: 'items', 'aria-label': t('show.books'), ids: list.ids.value, card: (key, at) => h(Card, { key, thing: list.of(key), items: () => [items()[at]], at: 0 }) });
@@ -102,7 +102,7 @@ export function AlbumPage({ id }) {
   const songs = allOf(list);
   const [first] = songs;
   if (!first) return h(Nothing, { list, shape: 'hero', icon: 'album', title: t('state.gone'), hint: t('state.goneHint') });
-  const album = others.find((one) => one.id === id); // may load after the songs
+  const album = others.find((one) => one.id === (first.album_id ?? id)); // may load after the songs
   const name = tag(first, 'album');
   const artist = tag(first, 'album_artist') || tag(first, 'artist');
   const poster = album?.poster ?? first.poster;

@@ -11,6 +11,7 @@ import { gainOf } from './loudness.js';
 import { titleOf } from './media.js';
 import { openSheet } from './dialog.js';
 import { isWaiting } from './sync.js';
+import { Versions } from './versions.js';
 
 /** @typedef {import('./media.js').Stream} Stream */
 /** @typedef {[name: string, text?: string]} Fact */
@@ -49,8 +50,11 @@ function Copies({ item }) {
   ];
 }
 
-/** @param {import('./media.js').Item} item */
-export function openDetails(item) {
+/**
+ * @param {import('./media.js').Item} item
+ * @param {Pick<Parameters<typeof Versions>[0], 'play' | 'download'>} actions for its versions
+ */
+export function openDetails(item, actions) {
   /** @type {Fact[]} */
   const file = [[t('details.file'), item.path || item.name], [t('details.format'), item.type], [t('details.size'), bytes(item.size)]];
   /** @type {Fact[]} */
@@ -62,6 +66,9 @@ export function openDetails(item) {
   if (!Number.isNaN(gain)) facts.push([t('details.loudness'), t('details.louder', { n: `${gain > 0 ? '+' : ''}${decimal(gain, 1)}` })]);
   openSheet({
     title: t('details.title'), name: titleOf(item),
-    children: h('dl', { class: 'job-list' }, file.map(rowOf), h(Copies, { item }), facts.map(rowOf)),
+    children: [
+      h('dl', { key: 'facts', class: 'job-list' }, file.map(rowOf), h(Copies, { item }), facts.map(rowOf)),
+      h(Versions, { key: 'versions', item, ...actions }),
+    ],
   });
 }

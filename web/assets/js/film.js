@@ -1,12 +1,13 @@
 // @ts-check
 // The page of a film: description, scenes, playback method, cast and crew, its collection, and similar films.
 //
-// For tests and scripts: #collection [data-action=play|restart|share|later|more], #scenes button, #in-collection, #similar.
+// For tests and scripts: #collection [data-action=play|restart|share|later|more], #scenes button, #in-collection, #similar,
+// #film-problem.
 
 import { useEffect } from '../vendor/preact/hooks.js';
 import { h } from '../vendor/preact/preact.js';
 import { useSignal } from '../vendor/preact/signals.js';
-import { offersFor, playAt, playFrom } from './actions.js';
+import { offersFor, playAt, playFrom, versionActions } from './actions.js';
 import { addressOf } from './router.js';
 import { textPart } from './segments.js';
 import { ExternalIds } from './externalids.js';
@@ -29,6 +30,7 @@ import { ShelfFrame, ShelfRow } from './shelf.js';
 import { onlyPlays } from './state.js';
 import { Failed, Skeleton } from './placeholders.js';
 import { isWaiting } from './sync.js';
+import { Versions } from './versions.js';
 import { cuesOf } from './vtt.js';
 
 /** @typedef {import('./media.js').Item} Item */
@@ -53,6 +55,8 @@ export function FilmPage({ id }) {
       h(MoreButton, { name, entries: () => [...offersFor(film), matchOffer({ item: film, name, about })] })),
     trouble && h('p', { class: 'notice warn' }, trouble),
     isWaiting(film) && h('p', { class: 'notice', 'data-waiting': '' }, `${t('sync.waiting')}. ${t('sync.hint.changes')}`),
+    film.problem && h('p', { class: 'notice', id: 'film-problem' }, film.problem),
+    h(Versions, { item: film, ...versionActions }),
     film.thumbs && h(Scenes, { film }),
     h('div', { class: 'notes' }, h(HowItPlays, { item: film }), h(People, { about }), h(ExternalIds, { about, kind: 'film' }), h(MatchNote, { item: film, name, about })),
     about.in_collection && h(ShelfRow, { id: 'in-collection', title: about.collection ?? '', cards: about.in_collection.map((media) => ({ media })), sub: ({ media }) => media?.year }),

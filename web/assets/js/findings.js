@@ -80,6 +80,7 @@ function Action({ found: { kind, nodes = [] }, canRemove, done }) {
   if (['full', 'noroom', 'filling'].includes(kind)) return h('a', { class: 'button compact', href: addressOf('people') }, t('people.title'));
   if (['waiting', 'refused'].includes(kind)) return h('a', { class: 'button compact', href: addressOf('conversions') }, t('waiting.show'));
   if (kind === 'zones') return h('a', { class: 'button compact', href: addressOf('settings', { part: 'server' }) }, t('settings.title'));
+  if (kind === 'ratings') return h('a', { class: 'button compact', href: addressOf('library', { show: 'ratings' }) }, t('lost.which'));
   if (kind === 'lost') return h(Button, { class: 'compact', id: 'lost-which', run: openLost }, t('lost.which'));
   if (nodes.length !== 1) return null; // for several nodes, the buttons are on their cards
   if (canRemove && ['gone', 'off', 'empty'].includes(kind)) return h(ForgetButton, { name: nodes[0], done });

@@ -9,12 +9,12 @@ import { h } from '../vendor/preact/preact.js';
 import { useSignal } from '../vendor/preact/signals.js';
 import * as api from './api.js';
 import { toast } from './frame.js';
-import { t } from './i18n.js';
+import { t, tn } from './i18n.js';
 import { Button, icon } from './components.js';
 import { each } from './remove.js';
 import { Field, openSheet } from './dialog.js';
 
-/** @typedef {{id: string, scope: string, ref?: string, name?: string, user: string}} Grant */
+/** @typedef {{id: string, scope: string, ref?: string, name?: string, user: string, left_out?: number}} Grant */
 /** @typedef {{kind: 'media' | 'albums' | 'playlists', id: string}} Thing */
 
 const everyone = 'everyone';
@@ -74,6 +74,10 @@ function Open({ things }) {
     await api.closeGrant(id).catch(tell);
     await load().catch(tell);
   };
+  const complete = async (/** @type {Grant} */ { user, ref }) => {
+    await api.openTo(user, 'albums', ref).catch(tell);
+    await load().catch(tell);
+  };
   return h('section', null,
     h('h3', null, t('grants.now')),
     h('ul', { class: 'grants', id: 'grants' }, grants.value.map((grant) => {
@@ -81,6 +85,7 @@ function Open({ things }) {
       return h('li', { key: grant.id, 'data-grant': grant.id, 'data-user': grant.user },
         icon(grant.user === everyone ? 'people' : 'user'),
         h('span', { class: 'item-text' }, h('strong', { class: 'item-name' }, h('bdi', null, nameOf(grant.user))), h('span', { class: 'item-sub muted small' }, h('bdi', null, name))),
+        grant.left_out && h(Button, { class: 'compact', action: 'complete', run: () => complete(grant) }, tn('links.addLeftOut', grant.left_out)),
         h(Button, { icon: 'close', action: 'close', label: t('grants.close', { name, user: nameOf(grant.user) }), run: () => close(grant) }));
     })));
 }

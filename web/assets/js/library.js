@@ -39,7 +39,7 @@ import { Folders } from './folderview.js';
 const shelves = {
   everything: { question: {}, sorts: ['-created', 'created', 'name', '-name', '-size', '-duration'], look: 'list', begun: true },
   recent: { question: {}, sorts: ['-created'], look: 'grid' },
-  songs: { question: { kind: 'audio', audiobook: 'false' }, sorts: ['title', 'artist', '-created', '-duration', '-plays', '-played'], look: 'list' },
+  songs: { question: { kind: 'audio', audiobook: 'false', versions: 'false' }, sorts: ['title', 'artist', '-created', '-duration', '-plays', '-played'], look: 'list' },
   films: { question: { shelf: 'film' }, sorts: ['-created', 'title', '-year', '-duration', '-size'], look: 'grid', pictures: 'posters', begun: true },
   own: { question: { shelf: 'own' }, sorts: ['-created', 'created', '-duration', '-size'], look: 'grid', pictures: 'wide' },
   favourites: { question: { favourite: 'true' }, sorts: ['-favourite', 'title', 'artist', '-plays'], look: 'list' },
@@ -47,6 +47,7 @@ const shelves = {
   later: { question: { later: 'true' }, sorts: [], look: 'grid', pictures: 'wide', nothing: ['clock', 'later.none', 'later.noneHint'] },
   history: { question: { history: 'true' }, sorts: [], look: 'list', differs: watched, nothing: ['history', 'history.none', 'history.noneHint'] },
   lost: { question: { lost: 'true' }, sorts: [], look: 'list', nothing: ['check', 'lost.none'] },
+  ratings: { question: { age_problem: 'true', whose: 'all' }, sorts: [], look: 'list', nothing: ['check', 'ratings.none'] },
 };
 
 /** A row of the history. @param {Item} item */
@@ -94,7 +95,7 @@ const Shuffle = ({ question }) => h(Button, {
   id: 'library-shuffle', icon: 'shuffle', class: 'quiet', label: t('shuffle.all'),
   run: async () => {
     try {
-      const { items } = await api.list('media', { ...question, ...filters(), kind: 'audio', sort: 'random', limit: 1000 });
+      const { items } = await api.list('media', { ...question, ...filters(), kind: 'audio', versions: 'false', sort: 'random', limit: 1000 });
       if (items.length) playCollection(items);
     } catch (error) {
       toast(error.message, 'bad');

@@ -4,7 +4,7 @@
 import { computed } from '../vendor/preact/signals.js';
 import { asked, view } from './router.js';
 
-const names = ['search', 'everything', 'recent', 'folders', 'albums', 'artists', 'songs', 'books', 'films', 'series', 'own', 'favourites', 'continue', 'later', 'history', 'playlists', 'links', 'lost', 'trash'];
+const names = ['search', 'everything', 'recent', 'folders', 'albums', 'artists', 'songs', 'books', 'films', 'series', 'own', 'favourites', 'continue', 'later', 'history', 'playlists', 'links', 'lost', 'ratings', 'trash'];
 const filters = ['whose', 'favourite', 'genre', 'sort']; // old-style URLs have these without a show parameter
 
 /** @typedef {{show: string, album: string, artist: string, series: string, film: string, playlist: string}} Place */

@@ -37,6 +37,12 @@ async function revoke({ id }) {
   await load();
 }
 
+/** Adds the songs of its album that a link leaves out. @param {Link} link */
+async function complete({ id }) {
+  await api.changeShare(id, { add_left_out: true }).catch((error) => toast(error.message, 'bad'));
+  await load();
+}
+
 /** The view. */
 export function Links() {
   useLayoutEffect(() => { load(); }, []);
@@ -65,6 +71,7 @@ function Row({ link }) {
     icon(icons[link.scope ?? ''] ?? 'link'),
     h('span', { class: 'item-text' }, h('strong', { class: 'item-name' }, h('bdi', null, name)),
       h('span', { class: 'item-sub muted small', title: link.used_at && t('links.last', { when: dateTime(link.used_at) }) }, facts)),
+    link.left_out && h(Button, { class: 'compact', action: 'complete', run: () => complete(link) }, tn('links.addLeftOut', link.left_out)),
     h(Button, { icon: 'edit', action: 'change', label: `${t('links.change')}: ${name}`, run: () => changeLink(link) }),
     h(Button, { icon: 'trash', class: 'danger', action: 'revoke', label: `${t('share.revoke')}: ${name}`, run: () => revoke(link) }));
 }

@@ -173,7 +173,11 @@ function orderOf(path, { sort = 'name', ...question }) {
 }
 
 /** Whether only the server can decide which items match a query. @param {Question} question */
-const isMeshs = ({ album, artist, series, whose, owner, favourite, genre, continue: begun, later, history }) => Boolean(album || artist || series || whose || owner || favourite || genre || begun || later || history);
+const isMeshs = ({ album, artist, series, whose, owner, favourite, genre, continue: begun, later, history, age_problem: problem }) => (
+  Boolean(album || artist || series || whose || owner || favourite || genre || begun || later || history || problem));
+
+/** Whether a list shows a song or video once, and not each of its versions. @param {Question} question */
+const isOnce = ({ shelf, versions }) => Boolean(shelf) || versions === 'false';
 
 /**
  * Drops whose=all from a query. The page can evaluate it, because events also cover items shared by others.
@@ -194,7 +198,8 @@ const isWhole = (path, { album, artist, series, continue: begun }) => isShelves(
 function fitting(question, isThere) {
   if (isMeshs(known(question))) return (item) => isThere(item.id);
   const found = search(question.q ?? '');
-  return (item) => (question.whose === 'all' || !item.owner) && (!question.kind || item.kind === question.kind) && (!question.shelf || item.shelf === question.shelf) && (!question.audiobook || question.audiobook === String(Boolean(item.audiobook))) && (!question.lost || Boolean(item.lost_at)) && found([item.name, ...Object.entries(item.tags).flatMap(([name, text]) => (/^(replaygain|r128)_/.test(name) ? [] : [text]))].join('\n'));
+  return (item) => !(item.version_of && isOnce(question))
+    && (question.whose === 'all' || !item.owner) && (!question.kind || item.kind === question.kind) && (!question.shelf || item.shelf === question.shelf) && (!question.audiobook || question.audiobook === String(Boolean(item.audiobook))) && (!question.lost || Boolean(item.lost_at)) && found([item.name, ...Object.entries(item.tags).flatMap(([name, text]) => (/^(replaygain|r128)_/.test(name) ? [] : [text]))].join('\n'));
 }
 
 /** Refetches the visible lists and drops the others. Used when events may have been missed. */
@@ -207,6 +212,9 @@ export function refresh() {
 
 // Only the server knows how item events affect the other lists, so refetch those, debounced.
 const refreshOthers = calm(() => reload(({ path, question }) => path !== 'media' || isMeshs(question)), 1000, 5000);
+
+// When a version comes or goes, another one may take its place without an event of its own.
+const refreshVersions = calm(() => reload(({ path, question }) => path === 'media' && isOnce(question)), 1000, 5000);
 
 /** @param {(list: List<Item>) => void} change */
 function eachMediaList(change) {
@@ -242,6 +250,7 @@ function take(item) {
     eachMediaList((list) => list.drop(item.id));
     return refreshOthers();
   }
+  if (item.versions || item.version_of || item.parts) refreshVersions();
   if (selected.peek().has(item.id)) mark([item], true);
   eachMediaList((list) => {
     const { position, seen, owner, favourite_at, later_at, watched_at, plays, played_at, path, waiting } = list.of(item.id)?.peek() ?? {}; // events carry no per-user data
@@ -259,7 +268,10 @@ export function forget(items) {
   const ids = items.map(({ id }) => id);
   batch(() => {
     if (ids.some((id) => selected.peek().has(id))) mark(items, false);
-    eachMediaList((list) => list.drop(ids));
+    eachMediaList((list) => {
+      if (ids.some((id) => list.of(id)?.peek().versions || list.of(id)?.peek().parts)) refreshVersions();
+      list.drop(ids);
+    });
     for (const item of items) mediaGone.emit(item);
   });
   refreshOthers();

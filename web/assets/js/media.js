@@ -52,6 +52,8 @@ import { t } from './i18n.js';
  * @property {number} [season] 0: specials
  * @property {number} [episode]
  * @property {string} [version] of a film
+ * @property {number} [versions] how many files can be played as this song or video, if there are several
+ * @property {string} [version_of] id of the file that lists show instead of this one
  * @property {string} [favourite_at] since when it is a favourite
  * @property {number} [rating] 1 to 100
  * @property {number} [plays]
@@ -62,7 +64,7 @@ import { t } from './i18n.js';
  * @property {'changes'} [waiting] the user's changes to it are waiting to sync with the other nodes
  * @property {string} [missing_at] since when its file is missing from an external folder
  * @property {number} [songs] for an album in one file: the number of tracks that replace it in lists
- * @property {string} [problem] why its cue sheet could not be used
+ * @property {string} [problem] why its cue sheet, its subtitles or its age rating could not be used
  * @property {boolean} [guest] uploaded by someone else, and not yet accepted by the owner
  * @property {string} [lost_at] since when it is damaged (parts of the file are missing)
  * @property {string} [owner] set if it belongs to another user

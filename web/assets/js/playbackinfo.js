@@ -28,7 +28,7 @@ const ofAudio = /^(mp4a|ac-3|ec-3|opus|vorbis|flac|mp3|alac|dts|mlp|1$)/i; // co
 const tooSlow = 1.1; // conversion speed relative to real time; less leaves no time for the download
 
 /** The item's container and codecs that this browser supports, using the API's names. @param {Item} item */
-function supportedOf(item) {
+export function supportedOf(item) {
   const [video, audio] = ['video', 'audio'].map((type) => item.streams.find((stream) => stream.type === type)?.codec);
   if (playsFile(probe, item)) return [item.type, video, audio];
   const names = item.codecs?.split(', ') ?? [];

@@ -97,7 +97,7 @@ function SomeSongs({ cards, total = 0 }) {
 }
 
 /** @param {{q: string}} props */
-const AllSongs = ({ q }) => h(Items, { list: useLatest(useMedia({ q, kind: 'audio', audiobook: 'false', whose: 'all', sort: 'title' })), look: 'list', differs: (item) => ({ title: marked(titleOf(item)) }) });
+const AllSongs = ({ q }) => h(Items, { list: useLatest(useMedia({ q, kind: 'audio', audiobook: 'false', versions: 'false', whose: 'all', sort: 'title' })), look: 'list', differs: (item) => ({ title: marked(titleOf(item)) }) });
 
 /** @param {{quotes: Quote[], most: number}} props */
 const Quotes = ({ quotes, most }) => h(ShelfFrame, { id: 'quotes', title: t('search.type.quotes'), all: quotes.length > most ? addressOfType('quotes') : '', allText: t('home.all') },

@@ -54,12 +54,11 @@ export function AllSeries() {
 /** One series. @param {{id: string}} props */
 export function SeriesPage({ id }) {
   const list = useMedia({ series: id });
-  const all = useSeries({ whose: 'all', q: list.of(list.ids.value[0])?.peek().series ?? '' });
+  const [known] = allOf(useSeries({ series: id }));
   const episodes = allOf(list);
   const [first] = episodes;
   if (!first) return h(Nothing, { list, shape: 'hero', icon: 'series', title: t('state.gone'), hint: t('state.goneHint') });
-  const same = allOf(all).filter((one) => one.title === first.series && one.owner === first.owner);
-  return h(OneSeries, { id, episodes, known: same.find((one) => one.id === id) ?? same[0] });
+  return h(OneSeries, { id, episodes, known });
 }
 
 /** @param {{id: string, episodes: Item[], known?: Series}} props */

@@ -50,6 +50,8 @@ export default {
   'links.usedOf': '{n} of {most} downloads',
   'links.got': '{got} of {room} received',
   'links.protected': 'password protected',
+  'links.addLeftOut.one': 'Add {n} missing song',
+  'links.addLeftOut.other': 'Add {n} missing songs',
   'links.last': 'Last used {when}',
   'link.refused': 'Cannot open this link',
   'link.refused.hint': 'Contact the person who shared it.',

@@ -92,6 +92,8 @@ export default {
   'playback.convert': 'Convert a copy',
   'details.format': 'Format',
   'details.copies': 'Copies',
+  'versions.title': 'Versions',
+  'versions.play': 'Play {name}',
   'details.copies.enough.one': 'Stored on {n} machine',
   'details.copies.enough.other': 'Enough, with a target of {n}',
   'details.copies.few': 'Too few at the moment',
@@ -120,4 +122,6 @@ export default {
   'search.type.videos': 'Videos',
   'search.one.videos': 'Video',
   'search.type.quotes': 'Lyrics and subtitles',
+  'show.ratings': 'Age ratings to check',
+  'ratings.none': 'All age ratings could be read',
 };

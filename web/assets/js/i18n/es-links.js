@@ -50,6 +50,8 @@ export default {
   'links.usedOf': '{n} de {most} descargas',
   'links.got': '{got} de {room} recibidos',
   'links.protected': 'con contraseña',
+  'links.addLeftOut.one': 'Añadir {n} canción que falta',
+  'links.addLeftOut.other': 'Añadir {n} canciones que faltan',
   'links.last': 'Último uso: {when}',
   'link.refused': 'No se puede abrir el enlace',
   'link.refused.hint': 'Habla con la persona que lo compartió.',

@@ -92,6 +92,8 @@ export default {
   'playback.convert': 'Convertir una copia',
   'details.format': 'Formato',
   'details.copies': 'Copias',
+  'versions.title': 'Versiones',
+  'versions.play': 'Reproducir {name}',
   'details.copies.enough.one': 'Guardado en {n} equipo',
   'details.copies.enough.other': 'Suficientes, con un objetivo de {n}',
   'details.copies.few': 'Insuficientes en este momento',
@@ -120,4 +122,6 @@ export default {
   'search.type.videos': 'Vídeos',
   'search.one.videos': 'Vídeo',
   'search.type.quotes': 'Letras y subtítulos',
+  'show.ratings': 'Clasificaciones por revisar',
+  'ratings.none': 'Se han podido leer todas las clasificaciones por edad',
 };
