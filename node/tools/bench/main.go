@@ -46,6 +46,8 @@ type settings struct {
 	rounds  int
 	timing  string
 
+	library     int // songs
+	baseline    string
 	peers       []string
 	songSeconds int
 	cases       []string
@@ -74,6 +76,7 @@ var parts = []part{
 	{"webdav", "a folder of 1,000 files that a file manager writes and lists, beside rclone serve webdav", false, 10 * time.Minute, webdav},
 	{"collection", "thousands of songs that come by malla put, beside ffprobe, or lie in a folder that a node serves", false, 30 * time.Minute, collection},
 	{"apps", "a music app that reads a library of 100,000 songs, and begins one", false, 10 * time.Minute, apps},
+	{"catalog", "lists and searches of 100,000 songs and 20,000 videos, beside a tenth of that and an older malla (needs Linux)", false, 2 * time.Hour, catalogPart},
 	{"fairness", "one user's songs, uploads and posters beside another user's films", false, 20 * time.Minute, fairness},
 	{"blobs", "uploads beside dd and SHA-256, downloads beside nginx (needs four times -size of disk)", false, 20 * time.Minute, blobsPart},
 	{"peers", "music apps beside gonic and navidrome, small files beside rclone and minio (those that are on the PATH)", true, 2 * time.Hour, peers},
@@ -105,6 +108,8 @@ func main() {
 	flag.IntVar(&s.size, "size", 2000, "blobs: MB of the file")
 	flag.IntVar(&s.ranges, "ranges", 1000, "blobs: how many random ranges of 1 MB")
 	flag.IntVar(&s.items, "items", 1_000_000, "state: how many items, and as many finished jobs")
+	flag.IntVar(&s.library, "library", 100_000, "catalog: how many songs, and a fifth as many videos")
+	flag.StringVar(&s.baseline, "baseline", "", "catalog: absolute path of an older malla binary to compare with")
 	flag.IntVar(&s.rounds, "rounds", 50, "failover: how many leaders are killed")
 	flag.StringVar(&s.timing, "timing", "auto", "failover: --raft-timing of the nodes")
 	flag.StringVar(&compared, "peers", "music,files", "peers: which kinds of servers")
@@ -167,6 +172,9 @@ func usageOf(s settings) error {
 	}
 	if s.size < 16 || s.size > 4000 || s.ranges < 1 {
 		return errors.New("-size must be 16 to 4000, what a WAV file holds, and -ranges at least 1")
+	}
+	if s.library < 50_000 {
+		return errors.New("-library must be at least 50000")
 	}
 	if s.items < 1000 {
 		return errors.New("-items must be at least 1000")

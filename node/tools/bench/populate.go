@@ -32,6 +32,11 @@ func itemName(n int) string { return fmt.Sprintf("film %07d.mp4", n) }
 // populate gives a node that was never started a mesh of its own, with what fill does
 // there and those chunks. By requests that would take hours.
 func populate(data string, chunks [][]byte, fill func(*population)) error {
+	return populateAt(state.Level, data, chunks, fill)
+}
+
+// populateAt is like populate, at the given format level.
+func populateAt(level int, data string, chunks [][]byte, fill func(*population)) error {
 	if err := os.Mkdir(data, 0o700); err != nil {
 		return err
 	}
@@ -43,8 +48,8 @@ func populate(data string, chunks [][]byte, fill func(*population)) error {
 		return err
 	}
 	p := &population{state: state.New(), at: time.Now().UTC()}
-	p.do(state.RegisterNode{ID: "n1", Name: "somebody", Level: state.Level, At: p.at})
-	p.do(state.RaiseLevel{To: state.Level})
+	p.do(state.RegisterNode{ID: "n1", Name: "somebody", Level: level, At: p.at})
+	p.do(state.RaiseLevel{To: level})
 	fill(p)
 	p.place()
 	p.apply()

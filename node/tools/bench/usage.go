@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"time"
 )
 
 // tick is the unit of CPU time in /proc, which every Linux of today has.
@@ -27,6 +28,18 @@ func cpuOf(pids ...int) (sum float64, err error) {
 		}
 	}
 	return sum, nil
+}
+
+// exactCPU is like cpuOf for one process, to the nanosecond. It leaves out threads that have ended, which is rare in Go.
+func exactCPU(pid int) (sum time.Duration) {
+	threads, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/schedstat", pid)) // the pattern is right
+	for _, file := range threads {
+		text, _ := os.ReadFile(file)
+		first, _, _ := strings.Cut(string(text), " ")
+		n, _ := strconv.ParseInt(first, 10, 64)
+		sum += time.Duration(n)
+	}
+	return sum
 }
 
 // statOf returns the fields of /proc/PID/stat that stand behind the name.

@@ -1,0 +1,229 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	"malla/cluster/state"
+	"malla/httpapi"
+	"malla/node/tools/mesh"
+)
+
+const (
+	listLimit    = 10.0 // ms of CPU time
+	searchLimit  = 30.0
+	growthLimit  = 2.0 // factor for ten times the library
+	noticeable   = 1.0 // ms; below this, a factor is noise
+	memoryLimit  = 1.1 // factor against the baseline
+	catalogTries = 15
+)
+
+// catalogRequests are what the page and apps ask for. SERIES and ALBUM stand for IDs.
+var catalogRequests = []struct {
+	name, path string
+	limit      float64
+}{
+	{"Home", "/home", listLimit},
+	{"50 films", "/media?shelf=film&limit=50", listLimit},
+	{"50 films, newest first", "/media?shelf=film&limit=50&sort=-created", listLimit},
+	{"50 series", "/series?limit=50", listLimit},
+	{"one series", "/media?series=SERIES", listLimit},
+	{"Continue", "/media?begun=true&limit=50", listLimit},
+	{"100 songs", "/media?kind=audio&versions=false&limit=100&sort=title", listLimit},
+	{"50 albums", "/albums?limit=50", listLimit},
+	{"50 albums, newest first", "/albums?limit=50&sort=-created", listLimit},
+	{"50 artists", "/artists?limit=50", listLimit},
+	{"one album", "/media?album=ALBUM", listLimit},
+	{"Jellyfin: Next Up", "/jellyfin/Shows/NextUp?Limit=20", listLimit},
+	{"Jellyfin: Continue Watching", "/jellyfin/UserItems/Resume?Limit=20", listLimit},
+	{"Jellyfin: 50 films", "/jellyfin/Items?Recursive=true&IncludeItemTypes=Movie&SortBy=SortName&Limit=50", listLimit},
+	{"Jellyfin: 50 series", "/jellyfin/Items?Recursive=true&IncludeItemTypes=Series&SortBy=SortName&Limit=50", listLimit},
+	{"search for a film", "/search?q=" + madeUpName(7), searchLimit},
+	{"search for a song", "/search?q=song+000777", searchLimit},
+	{"search for a word that every song has", "/search?q=song", searchLimit},
+}
+
+// catalogFigures are the results for one library.
+type catalogFigures struct {
+	cpu     []float64 // ms for each of catalogRequests, medians
+	memory  float64   // bytes of live heap
+	settled time.Duration
+}
+
+// catalogPart measures the lists of a library and of one that is a tenth as large, each right after a write.
+func catalogPart(ctx context.Context, s settings, out *report) error {
+	small, err := measureCatalog(ctx, s, s.program, s.library/10)
+	if err != nil {
+		return err
+	}
+	large, err := measureCatalog(ctx, s, s.program, s.library)
+	if err != nil {
+		return err
+	}
+	var old catalogFigures
+	if s.baseline != "" {
+		if old, err = measureCatalog(ctx, s, s.baseline, s.library); err != nil {
+			return err
+		}
+	}
+	out.title("CPU time of a request right after a write, with %d songs and %d videos; medians of %d", s.library, s.library/5, catalogTries)
+	rows := [][]string{{"", "time", "limit", "verdict", "with a tenth", "factor", "verdict", "baseline"}}
+	for i, r := range catalogRequests {
+		factor, before := large.cpu[i]/max(small.cpu[i], noticeable), ""
+		if s.baseline != "" {
+			before = ms(old.cpu[i])
+		}
+		rows = append(rows, []string{
+			r.name, ms(large.cpu[i]), ms(r.limit), out.atMost(large.cpu[i], r.limit), ms(small.cpu[i]), ratio(factor), out.atMost(factor, growthLimit), before,
+		})
+	}
+	out.table(rows)
+	out.title("Memory in use after these requests, and the first start with data of format level %d", state.CatalogLevel-1)
+	row := []string{seconds(large.settled.Seconds()), megabytes(large.memory), "", "", ""}
+	if s.baseline != "" {
+		copy(row[2:], []string{megabytes(old.memory), ratio(large.memory / old.memory), out.atMost(large.memory/old.memory, memoryLimit)})
+	}
+	out.table([][]string{{"until idle", "heap", "baseline", "factor", "verdict"}, row})
+	return nil
+}
+
+func measureCatalog(ctx context.Context, s settings, program string, songs int) (f catalogFigures, err error) {
+	m, err := mesh.Start(ctx, mesh.Config{
+		Program: program, Nodes: 1, Dir: filepath.Join(s.dir, fmt.Sprint("catalog-", time.Now().UnixNano())), Flags: []string{"--reserve", "64MB"},
+		Prepare: func(data string) error { // at a level that the baseline can read
+			return populateAt(state.CatalogLevel-1, data, allBytes(), func(p *population) { p.sing(songs); p.film(songs / 5) })
+		},
+	})
+	if err != nil {
+		return f, err
+	}
+	defer func() { err = errors.Join(err, m.Close()) }()
+	began := time.Now()
+	if err := untilIdle(ctx, m.PID(0)); err != nil {
+		return f, err
+	}
+	f.settled = time.Since(began)
+	v, err := newViewer(ctx, m.URL(0))
+	if err != nil {
+		return f, err
+	}
+	for _, r := range catalogRequests {
+		var times []float64
+		for try := range catalogTries {
+			if err := v.write(ctx, try); err != nil {
+				return f, err
+			}
+			before := exactCPU(m.PID(0))
+			if _, err := v.ask(ctx, http.MethodGet, v.ids.Replace(r.path), ""); err != nil {
+				return f, err
+			}
+			times = append(times, float64((exactCPU(m.PID(0))-before).Microseconds())/1e3)
+		}
+		f.cpu = append(f.cpu, median(times))
+	}
+	f.memory, err = v.liveHeap(ctx)
+	return f, err
+}
+
+// untilIdle waits until a process has used under a tenth of a core for longer than a node waits to raise the format level.
+func untilIdle(ctx context.Context, pid int) error {
+	for quiet := 0; quiet < 8 && ctx.Err() == nil; quiet++ {
+		before := exactCPU(pid)
+		if wait(ctx, time.Second); exactCPU(pid)-before > time.Second/10 {
+			quiet = -1
+		}
+	}
+	return ctx.Err()
+}
+
+// A viewer uses the library with the page and with a Jellyfin app.
+type viewer struct {
+	client *httpapi.Client
+	app    string // the app's Authorization header
+	ids    *strings.Replacer
+	writes int
+}
+
+func newViewer(ctx context.Context, base string) (*viewer, error) {
+	v := &viewer{client: &httpapi.Client{Base: base}, app: `MediaBrowser Client="bench", Device="bench", DeviceId="bench", Version="1"`}
+	if _, err := v.client.Login(ctx, stateUser, statePassword); err != nil {
+		return nil, err
+	}
+	made, err := v.client.AddApp(ctx, httpapi.NewApp{Name: "bench"})
+	if err != nil {
+		return nil, err
+	}
+	var told struct {
+		AccessToken    string
+		Series, Albums []struct{ ID string }
+	}
+	for _, step := range [][3]string{
+		{http.MethodPatch, "/settings", `{"jellyfin": true}`},
+		{http.MethodPost, "/jellyfin/Users/AuthenticateByName", fmt.Sprintf(`{"Username": %q, "Pw": %q}`, stateUser, made.Password)},
+		{http.MethodGet, "/series?limit=1"}, {http.MethodGet, "/albums?limit=1"},
+	} {
+		text, err := v.ask(ctx, step[0], step[1], step[2])
+		if err == nil {
+			err = json.Unmarshal(text, &told)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	if len(told.Series) == 0 || len(told.Albums) == 0 {
+		return nil, errors.New("the library has no series or no album")
+	}
+	v.app += fmt.Sprintf(", Token=%q", told.AccessToken)
+	v.ids = strings.NewReplacer("SERIES", told.Series[0].ID, "ALBUM", told.Albums[0].ID)
+	return v, nil
+}
+
+func (v *viewer) ask(ctx context.Context, method, path, body string) ([]byte, error) {
+	req, err := http.NewRequestWithContext(ctx, method, v.client.Base+path, strings.NewReader(body))
+	if err != nil {
+		return nil, err
+	}
+	req.Header = http.Header{"Authorization": {"Bearer " + v.client.Token}, "Content-Type": {"application/json"}}
+	if strings.HasPrefix(path, "/jellyfin/") {
+		req.Header.Set("Authorization", v.app)
+	}
+	res, err := http.DefaultClient.Do(req)
+	if err != nil {
+		return nil, err
+	}
+	defer res.Body.Close()
+	text, err := io.ReadAll(res.Body)
+	if err == nil && res.StatusCode >= http.StatusBadRequest {
+		err = fmt.Errorf("%s %s: %s: %s", method, path, res.Status, text)
+	}
+	return text, err
+}
+
+// write edits a song, a film or an episode, in turn.
+func (v *viewer) write(ctx context.Context, try int) error {
+	v.writes++
+	id := long([]string{"m", "film", "episode"}[try%3], try)
+	_, err := v.ask(ctx, http.MethodPatch, "/media/"+id, fmt.Sprintf(`{"tags": {"title": "Edit %d"}}`, v.writes))
+	return err
+}
+
+var heapInUse = regexp.MustCompile(`# HeapAlloc = (\d+)`)
+
+// liveHeap returns the bytes that the node keeps after a garbage collection.
+func (v *viewer) liveHeap(ctx context.Context) (float64, error) {
+	text, err := v.ask(ctx, http.MethodGet, "/debug/pprof/heap?gc=1&debug=1", "")
+	found := heapInUse.FindSubmatch(text)
+	if err != nil || found == nil {
+		return 0, errors.Join(errors.New("the node does not tell the size of its heap"), err)
+	}
+	return strconv.ParseFloat(string(found[1]), 64)
+}
