@@ -214,23 +214,6 @@ func (v *View) AlbumFor(user UserID, k AlbumKey) (Album, bool) {
 	return a, ok
 }
 
-func (v *View) cachedSummary(user UserID, k AlbumKey) (Album, bool) {
-	if !v.readsLibrary(user, k.Owner) {
-		return v.summarize(user, k)
-	}
-	if v.albums == nil {
-		return v.summarize(k.Owner, k)
-	}
-	if known, ok := v.albums.Load(k); ok {
-		return *known.(*Album), true
-	}
-	a, ok := v.summarize(k.Owner, k)
-	if ok {
-		v.albums.Store(k, &a)
-	}
-	return a, ok
-}
-
 func (v *View) summarize(user UserID, k AlbumKey) (Album, bool) {
 	a := Album{Key: k}
 	var newest, last *Media

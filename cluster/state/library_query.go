@@ -19,6 +19,18 @@ const (
 	ByArtist Order = "album" // artist, album, disc, track; songs only
 )
 
+// newestSongs is the index that is like that of [ByAge] without the videos, so that a list need not step over them.
+const newestSongs = "song created"
+
+func (m *Media) ageKey() string { return m.listPrefix() + key(uint64(m.CreatedAt.UnixNano()), m.Name) }
+
+func (m *Media) songAgeKey() string {
+	if m.Content.Kind != "audio" {
+		return ""
+	}
+	return m.ageKey()
+}
+
 // Whose selects the libraries that a list covers.
 type Whose string
 
@@ -240,6 +252,9 @@ func (w Query) beyond(at string) bool {
 func (v *View) library(owner UserID, w Query) iter.Seq[WithCursor[*Media]] {
 	prefix := key(string(owner))
 	way := indexRange[Media]{string(w.By), prefix, func(m *Media) bool { return w.fits(m) || w.tooOld(m) }}
+	if w.By == ByAge && w.Kind == "audio" {
+		way.index = newestSongs
+	}
 	return func(yield func(WithCursor[*Media]) bool) {
 		step := func(k string, m *Media) bool {
 			at := k[len(prefix):]

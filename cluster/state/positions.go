@@ -28,6 +28,10 @@ var positions = table[Position]{name: "positions", indexes: map[string]index[Pos
 		}
 		return key(string(p.User), uint64(p.At.UnixNano()))
 	}},
+}, counts: map[string]func(*Position) string{
+	"media": func(p *Position) string { return string(p.Media) },
+}, keyPrefixes: map[string]func(*Position) keyStart{
+	"id": func(p *Position) keyStart { return keyStart{string(p.User), string(p.Media)} },
 }}
 
 // SetPositions saves the playback positions that one node has collected, because a log entry for
@@ -86,6 +90,9 @@ func (t *tx) dropPositions(id MediaID) {
 
 // Position returns the user's playback position in an item.
 func (v *View) Position(user UserID, id MediaID) (Position, bool) {
+	if positions.count(v.records, "media", string(id)) == 0 { // see [View.Rating]
+		return Position{}, false
+	}
 	if p := positions.get(v.records, "id", key(string(user), string(id))); p != nil && !p.isEmpty() {
 		return *p, true
 	}

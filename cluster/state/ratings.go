@@ -60,6 +60,8 @@ const (
 var ratings = table[Rating]{name: "tastes", indexes: map[string]index[Rating]{
 	"id": {true, func(x *Rating) string { return key(string(x.User), x.Of) }},
 	"of": {false, func(x *Rating) string { return key(x.Of) }},
+}, counts: map[string]func(*Rating) string{
+	"of": func(x *Rating) string { return x.Of },
 }, keyPrefixes: map[string]func(*Rating) keyStart{
 	"id": func(x *Rating) keyStart { return keyStart{string(x.User), x.Of} },
 }}
@@ -254,6 +256,9 @@ func (t *tx) moveRatings(old, m *Media) {
 
 // Rating returns the user's data for the ID of an item, an album or an artist.
 func (v *View) Rating(user UserID, of string) Rating {
+	if ratings.count(v.records, "of", of) == 0 { // as for most songs, and several times faster than a lookup
+		return Rating{}
+	}
 	if x := ratings.get(v.records, "id", key(string(user), of)); x != nil && !x.isEmpty() {
 		return *x
 	}

@@ -148,10 +148,7 @@ func (s *State) Skip(n uint64) {
 // publish makes r the current view, at index. r must not be modified afterwards.
 func (s *State) publish(r *records, index uint64, local *localValues) {
 	r.own = nil
-	next := &View{records: r, index: index, changed: make(chan struct{}), albums: new(sync.Map), local: local}
-	if old := s.View(); media.rows(old.records) == media.rows(r) {
-		next.albums = old.albums
-	}
+	next := &View{records: r, index: index, changed: make(chan struct{}), local: local}
 	s.mu.Lock()
 	old := s.view
 	s.view = next
@@ -200,10 +197,7 @@ type View struct {
 	index   uint64
 	changed chan struct{} // closed when there is a newer view
 
-	// albums caches the results of [View.Album] by AlbumKey. Views share it while the media table
-	// stays the same. It is nil in a view whose records still change.
-	albums *sync.Map
-	local  *localValues // see [Local]; nil in a view whose records still change
+	local *localValues // see [Local]; nil in a view whose records still change
 
 	committed *records // in a draft, the records without the offline changes; otherwise nil
 }

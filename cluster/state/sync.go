@@ -9,7 +9,6 @@ import (
 	"maps"
 	"reflect"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 )
@@ -297,7 +296,7 @@ func (v *View) Draft(c SyncChanges, changed chan struct{}) (*View, Result) {
 	}
 	t.own = nil
 	committed := cmp.Or(v.committed, v.records)
-	return &View{records: t.records, index: v.index, changed: changed, albums: new(sync.Map), local: v.local, committed: committed}, result
+	return &View{records: t.records, index: v.index, changed: changed, local: v.local, committed: committed}, result
 }
 
 // waiting reports whether a record of a draft differs from the committed one.

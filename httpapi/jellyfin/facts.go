@@ -14,7 +14,7 @@ func (c *call) factsOf(e *entry) catalog.Facts {
 	if e.video.File == nil {
 		return catalog.Facts{}
 	}
-	return catalog.SidecarsOf(c.View(), e.video.File).Facts(groups[e.itemType])
+	return c.imagesOf(e).Sidecars().Facts(groups[e.itemType])
 }
 
 // addFacts adds the external IDs, the age rating and the score. It reads no files.

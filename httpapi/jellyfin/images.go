@@ -25,29 +25,35 @@ func (c *call) imageOf(e *entry, imageType string) (file *state.Media) {
 	if e.video.File == nil {
 		return nil
 	}
-	if e.images == nil {
-		e.images = new(library.ImagesOf(c.View(), e.video.File))
-	}
+	images := c.imagesOf(e)
 	part := state.Poster
 	switch imageType = strings.ToLower(imageType); {
 	case imageType == "primary" && e.isVideo():
-		file = e.images.Poster()
+		file = images.Poster()
 	case imageType == "primary":
-		file = e.images.Series()
+		file = images.Series()
 	case imageType == "thumb" && e.isVideo():
-		file = e.images.Artwork(catalog.Landscape)
+		file = images.Artwork(catalog.Landscape)
 	case imageType == "thumb" || imageType == "backdrop":
-		file = e.images.Artwork(catalog.Backdrop)
+		file = images.Artwork(catalog.Backdrop)
 	case imageType == "logo":
-		file, part = e.images.Artwork(catalog.Logo), library.LogoPart
+		file, part = images.Artwork(catalog.Logo), library.LogoPart
 	}
 	if kind, ok := seasonImages[imageType]; ok && e.itemType == typeSeason {
-		file = cmp.Or(e.images.Season(kind), file)
+		file = cmp.Or(images.Season(kind), file)
 	}
 	if file == nil || !file.Looks.Has(part) {
 		return nil
 	}
 	return file
+}
+
+// imagesOf returns the images of an entry that has a file.
+func (c *call) imagesOf(e *entry) *library.Images {
+	if e.images == nil {
+		e.images = new(library.ImagesOf(c.View(), e.video.File))
+	}
+	return e.images
 }
 
 // imageTag returns a text that changes with the image.

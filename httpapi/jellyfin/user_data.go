@@ -2,6 +2,7 @@ package jellyfin
 
 import (
 	"cmp"
+	"iter"
 	"net/http"
 	"time"
 
@@ -26,8 +27,7 @@ type userData struct {
 func (c *call) userDataOf(e *entry) userData {
 	id, u := c.idOf(e), c.Library()
 	data, unplayed := userData{ItemID: id, Key: id}, 0
-	for file := range c.filesIn(e) {
-		p := u.Position(file)
+	for p := range c.positionsIn(e) {
 		if !p.Seen {
 			unplayed++
 		}
@@ -49,6 +49,26 @@ func (c *call) userDataOf(e *entry) userData {
 		data.PlayedPercentage = 100 * seconds / m.Content.Duration
 	}
 	return data
+}
+
+// positionsIn yields the user's position in each of [call.filesIn].
+func (c *call) positionsIn(e *entry) iter.Seq[state.Position] {
+	return func(yield func(state.Position) bool) {
+		u := c.Library()
+		if e.itemType == typeSeries || e.itemType == typeSeason {
+			for _, episode := range e.episodes() {
+				if !yield(u.PositionOf(episode)) {
+					return
+				}
+			}
+			return
+		}
+		for file := range c.filesIn(e) {
+			if !yield(u.Position(file)) {
+				return
+			}
+		}
+	}
 }
 
 func (c *call) isPlayed(e *entry) bool { return c.userDataOf(e).Played }

@@ -53,6 +53,9 @@ type Images struct {
 // ImagesOf returns the images of an item.
 func ImagesOf(v *state.View, m *state.Media) Images { return Images{v, m, catalog.SidecarsOf(v, m)} }
 
+// Sidecars returns the sidecar files among which the images are found.
+func (im Images) Sidecars() *catalog.Sidecars { return im.sidecars }
+
 // ArtworkOf is short for [Images.Poster].
 func ArtworkOf(v *state.View, m *state.Media) *state.Media { return ImagesOf(v, m).Poster() }
 

@@ -63,6 +63,9 @@ func (u User) Position(id state.MediaID) state.Position {
 	return u.filePosition(id)
 }
 
+// PositionOf is like Position for the main version of a film or an episode.
+func (u User) PositionOf(e *catalog.Entry) state.Position { return u.positionIn(e, e.Main()) }
+
 // positionIn is like Position for one of an entry's videos. Its Media is the version that was played last.
 func (u User) positionIn(e *catalog.Entry, video *catalog.Video) (last state.Position) {
 	for _, version := range e.VersionsOf(video) {

@@ -35,7 +35,7 @@ func (u User) SeriesOf(e *catalog.Entry) *Series {
 		if s.First == nil {
 			s.First = u.File(episode.Main())
 		}
-		p := u.positionIn(episode, episode.Main())
+		p := u.PositionOf(episode)
 		if finished[i] = p.Seen && p.Seconds == 0; p.Seen {
 			s.Seen++
 		}

@@ -18,6 +18,7 @@ type directory struct {
 	folder state.FolderID
 	large  bool // files is not used
 	files  []namedFile
+	below  *[]*state.Folder // see [Sidecars.subfolders]
 }
 
 type namedFile struct {
@@ -44,6 +45,26 @@ func (s *Sidecars) open(folder state.FolderID) *directory {
 		d.files[i].stem = stemOf(state.Caseless(f.FileName()))
 	}
 	return d
+}
+
+// maxSubfolders is the number of subfolders that are examined for artwork or for parts of a film.
+const maxSubfolders = 30
+
+// subfolders returns the folders in a folder. ok is false if it is a folder of albums or films, and not of one.
+func (s *Sidecars) subfolders(in state.FolderID) (all []*state.Folder, ok bool) {
+	d := s.open(in)
+	if d.below == nil {
+		d.below = new([]*state.Folder)
+		for f := range s.view.FoldersIn(d.owner, in) {
+			if *d.below = append(*d.below, f); len(*d.below) > maxSubfolders {
+				break
+			}
+		}
+	}
+	if n := len(*d.below); n > maxSubfolders || n > 0 && in == state.Root {
+		return nil, false
+	}
+	return *d.below, true
 }
 
 func (d *directory) isEmpty() bool { return len(d.files) == 0 }

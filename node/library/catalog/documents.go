@@ -33,11 +33,10 @@ const (
 // A library is the search index of one owner, with the counts of their songs and genres.
 type library struct {
 	wordIndex
-	docs    []document        // by number; 0 is not used
-	kinds   []DocKind         // by number; apart from docs, because a search reads it for each match
-	lengths []uint8           // of the titles, by number
-	ids     []byte            // those of all documents
-	byID    map[uint64]uint32 // hash of an ID -> its document, unless that is removed
+	docs    []document // by number; 0 is not used
+	kinds   []DocKind  // by number; apart from docs, because a search reads it for each match
+	lengths []uint8    // of the titles, by number
+	ids     textTable  // by number
 	counts  [docKinds]int
 	genres  []string          // the distinct values of the genre tag; the first is ""
 	genreNo map[string]uint32 // inverse of genres
@@ -46,7 +45,6 @@ type library struct {
 
 // A document is something that a search can find. Its ID is that of an item, or else a key.
 type document struct {
-	idEnd  uint32 // in ids
 	parent uint32 // the album of a song or the series of an episode; 0 if it has none
 	genre  uint32
 	check  uint32 // hash of its text; for a parent, the number of its children
@@ -62,9 +60,10 @@ func (x *index) library(owner state.UserID) *library {
 	l := x.words[owner]
 	if l == nil {
 		l = &library{
-			docs: make([]document, 1), kinds: make([]DocKind, 1), lengths: make([]uint8, 1), byID: map[uint64]uint32{},
+			docs: make([]document, 1), kinds: make([]DocKind, 1), lengths: make([]uint8, 1), wordIndex: wordIndex{labels: map[string]*postings{}},
 			genres: []string{""}, genreNo: map[string]uint32{"": 0}, uses: map[genreUse]int32{},
 		}
+		l.ids.append("")
 		x.words[owner] = l
 	}
 	return l
@@ -75,14 +74,23 @@ func (x *index) needsCompaction() bool {
 	const few = 10_000
 	all, live := 0, 0
 	for _, l := range x.words {
-		all, live = all+len(l.docs), live+len(l.byID)
+		all += len(l.docs)
+		for _, n := range l.counts {
+			live += n
+		}
 	}
 	return all > 2*live+few
 }
 
-func (l *library) id(doc uint32) string { return string(l.ids[l.docs[doc-1].idEnd:l.docs[doc].idEnd]) }
+func (l *library) id(doc uint32) string { return string(l.ids.text(doc)) }
 
-func (l *library) lookUp(id string) uint32 { return l.byID[maphash.String(seed, id)] }
+// lookUp returns the document with an ID, or 0.
+func (l *library) lookUp(id string) uint32 {
+	if doc, ok := l.ids.find(id); ok && l.kinds[doc] != removed {
+		return doc
+	}
+	return 0
+}
 
 // A content is what a document says.
 type content struct {
@@ -107,9 +115,9 @@ func (l *library) create(id string, c content, check uint32) uint32 {
 		genre, l.genres = uint32(len(l.genres)), append(l.genres, strings.Clone(c.genres))
 		l.genreNo[l.genres[genre]] = genre
 	}
-	l.ids = append(l.ids, id...)
-	l.docs, l.kinds = append(l.docs, document{uint32(len(l.ids)), c.parent, genre, check}), append(l.kinds, c.kind)
-	l.byID[maphash.String(seed, id)], l.lengths = doc, append(l.lengths, uint8(min(len(c.title), longTitle)))
+	l.ids.append(id)
+	l.docs, l.kinds = append(l.docs, document{c.parent, genre, check}), append(l.kinds, c.kind)
+	l.lengths = append(l.lengths, uint8(min(len(c.title), longTitle)))
 	var labels []string
 	for _, name := range state.SplitNames(c.genres) {
 		labels = append(labels, genreLabel(name))
@@ -156,7 +164,7 @@ func (l *library) remove(doc uint32) {
 	kind, id := l.kinds[doc], l.id(doc)
 	l.count(doc, -1)
 	l.kinds[doc] = removed
-	delete(l.byID, maphash.String(seed, id))
+
 	l.release(l.docs[doc].parent)
 	if kind == AlbumDoc || kind == noAlbumDoc {
 		artists, _, _ := strings.Cut(id[1:], "\x00")

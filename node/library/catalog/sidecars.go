@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"malla/cluster/state"
 	"malla/node/library/classify"
@@ -37,7 +38,9 @@ type Sidecars struct {
 	item   *state.Media
 	title  naming.Title // of a video
 	opened []*directory
-	owns   *bool // see ownsFolder
+	// Results of ownsFolder, filmFolders and seriesFolders.
+	owns         *bool
+	film, series []state.Folder
 }
 
 // SidecarsOf returns the sidecar files of an item. Those of a conversion are those of its original.
@@ -210,15 +213,9 @@ func IsArtFolder(name string) bool {
 	return slices.Contains([]string{"artwork", "art", "covers", "scans", "images"}, strings.ToLower(name))
 }
 
-// maxSubfolders is the number of subfolders that are examined for artwork or for parts of a film.
-const maxSubfolders = 30
-
 func (s *Sidecars) artFolders(in state.FolderID) (all []state.FolderID) {
-	looked := 0
-	for f := range s.view.FoldersIn(s.item.Owner, in) {
-		if looked++; looked > maxSubfolders || in == state.Root {
-			return nil // a folder of albums or films, and not of one
-		}
+	below, _ := s.subfolders(in)
+	for _, f := range below {
 		if IsArtFolder(f.Name) {
 			all = append(all, f.ID)
 		}
@@ -302,7 +299,12 @@ func (s *Sidecars) contradicts(nfo *state.Media) bool {
 
 // filmFolders returns the folder of a video and, if that is only a part such as CD1 or VIDEO_TS, those above
 // it up to the folder of the film.
-func (s *Sidecars) filmFolders() []state.Folder { return filmFolders(s.view, s.item.Folder) }
+func (s *Sidecars) filmFolders() []state.Folder {
+	if s.film == nil {
+		s.film = filmFolders(s.view, s.item.Folder)
+	}
+	return s.film
+}
 
 func filmFolders(v *state.View, id state.FolderID) []state.Folder {
 	f, ok := v.Folder(id)
@@ -328,18 +330,19 @@ const maxExtras = 20
 func (s *Sidecars) ownsFolder() bool {
 	if s.owns == nil {
 		folders := s.filmFolders()
-		own := namedTitle(s.view, s.item)
+		own := sync.OnceValue(func() naming.Title { return namedTitle(s.view, s.item) })
 		s.owns = new(s.hasOnly(own, folders[len(folders)-1].ID))
 	}
 	return *s.owns
 }
 
-func (s *Sidecars) hasOnly(own naming.Title, in state.FolderID) bool {
+func (s *Sidecars) hasOnly(title func() naming.Title, in state.FolderID) bool {
 	looked := 0
 	for m := range s.view.MediaIn(s.item.Owner, in) {
 		if m.ID == s.item.ID || m.Guessed.Get(kindTag) == naming.Extra || s.view.MainVersion(m) != m {
 			continue
 		}
+		own := title()
 		if looked++; looked >= maxExtras || m.Content.Kind != "video" || own.Kind != naming.Film {
 			return false
 		}
@@ -348,16 +351,10 @@ func (s *Sidecars) hasOnly(own naming.Title, in state.FolderID) bool {
 			return false
 		}
 	}
-	looked = 0
-	for f := range s.view.FoldersIn(s.item.Owner, in) {
-		if looked++; looked > maxSubfolders || in == state.Root {
-			return false
-		}
-		if len(filmFolders(s.view, f.ID)) > 1 && !s.hasOnly(own, f.ID) {
-			return false
-		}
-	}
-	return true
+	below, ok := s.subfolders(in)
+	return ok && !slices.ContainsFunc(below, func(f *state.Folder) bool {
+		return IsPart(f.Name) && len(filmFolders(s.view, f.ID)) > 1 && !s.hasOnly(title, f.ID)
+	})
 }
 
 func (s *Sidecars) seriesPlaces(role string) (all []place) {
@@ -430,6 +427,13 @@ const maxSeriesDepth = 3
 
 // seriesFolders returns the folder of an episode and those above it, up to the folder of its series.
 func (s *Sidecars) seriesFolders() []state.Folder {
+	if s.series == nil {
+		s.series = s.findSeriesFolders()
+	}
+	return s.series
+}
+
+func (s *Sidecars) findSeriesFolders() []state.Folder {
 	f, ok := s.view.Folder(s.item.Folder)
 	if !ok {
 		return []state.Folder{{ID: s.item.Folder}}
@@ -460,8 +464,10 @@ func (s *Sidecars) isInSeriesFolder(f, above state.Folder) bool {
 }
 
 func (s *Sidecars) hasSeriesNFO(in state.FolderID) bool {
-	for range s.view.SidecarsLike(s.item.Owner, in, "tvshow.nfo") {
-		return true
+	for f := range s.open(in).named([]string{"tvshow"}) {
+		if IsNFO(f.FileName()) {
+			return true
+		}
 	}
 	return false
 }

@@ -1,74 +1,80 @@
 package catalog
 
 import (
-	"bytes"
 	"encoding/binary"
-	"hash/maphash"
 	"math/bits"
 	"slices"
-	"sort"
 	"strings"
 )
 
-// A wordIndex finds documents by any part of their words. Documents have ascending numbers, and are never
+// A wordIndex finds documents by any part of their words. Documents have ascending numbers from 1, and are never
 // changed or removed. It holds few pointers, because it has an entry for each word of each song.
 type wordIndex struct {
-	vocabulary []byte            // all words, each followed by a line break
-	ends       []uint32          // word number -> its end in vocabulary
-	numbers    map[uint64]uint32 // hash of a word -> its number
-	postings   [][]byte          // word number -> its documents; see post
-	last       []uint32          // word number -> its last document
+	vocabulary vocabulary
+	labels     map[string]*postings
+	first      []uint32 // word number -> the posting of its only document, or its position in lists with the bit severalDocs
+	lists      []postings
+}
+
+const severalDocs = 1 << 31
+
+// postings are the documents of a word. Each is twice its distance from the previous one, plus 1 if the word is in its title.
+type postings struct {
+	packed []byte
+	last   uint32 // document
 }
 
 // add adds a document. Its title and the rest of its text must be folded. Labels are words that only
 // withLabel finds.
 func (x *wordIndex) add(doc uint32, title, text string, labels ...string) {
 	for word := range strings.FieldsSeq(title) {
-		x.post(x.number(word, word), doc, 1)
+		x.post(word, doc, 1)
 	}
 	for word := range strings.FieldsSeq(text) {
-		x.post(x.number(word, word), doc, 0)
+		x.post(word, doc, 0)
 	}
 	for _, label := range labels {
-		x.post(x.number("\n"+label, ""), doc, 0)
-	}
-}
-
-// number returns the number of a word, which it adds with the given spelling if it is new.
-func (x *wordIndex) number(word, spelling string) uint32 {
-	hash := maphash.String(seed, word)
-	n, ok := x.numbers[hash]
-	if !ok {
-		if x.numbers == nil {
-			x.numbers = map[uint64]uint32{}
+		if x.labels[label] == nil {
+			x.labels[label] = &postings{}
 		}
-		n = uint32(len(x.ends))
-		x.numbers[hash], x.vocabulary = n, append(append(x.vocabulary, spelling...), '\n')
-		x.ends, x.postings, x.last = append(x.ends, uint32(len(x.vocabulary))), append(x.postings, nil), append(x.last, 0)
+		x.labels[label].add(doc, 0)
 	}
-	return n
 }
 
-// post records that a document has a word: twice its distance from the previous one, plus 1 if the word is in its title.
-func (x *wordIndex) post(word, doc, inTitle uint32) {
-	if x.postings[word] != nil && x.last[word] == doc {
+// post records that a document has a word. Most words are in one document only, and need no list.
+func (x *wordIndex) post(word string, doc, inTitle uint32) {
+	n := x.vocabulary.add(word)
+	if int(n) == len(x.first) {
+		x.first = append(x.first, doc<<1|inTitle)
 		return
 	}
-	x.postings[word] = binary.AppendUvarint(x.postings[word], uint64(doc-x.last[word])<<1|uint64(inTitle))
-	x.last[word] = doc
+	if only := x.first[n]; only&severalDocs == 0 {
+		if only>>1 == doc {
+			return
+		}
+		x.first[n], x.lists = uint32(len(x.lists))|severalDocs, append(x.lists, postings{})
+		x.lists[len(x.lists)-1].add(only>>1, only&1)
+	}
+	x.lists[x.first[n]&^severalDocs].add(doc, inTitle)
 }
 
-// mark adds the documents of a word to anywhere, and to inTitle if that is where they have it.
-func (x *wordIndex) mark(word uint32, anywhere, inTitle docSet) {
+func (p *postings) add(doc, inTitle uint32) {
+	if p.last != doc {
+		p.packed, p.last = binary.AppendUvarint(p.packed, uint64(doc-p.last)<<1|uint64(inTitle)), doc
+	}
+}
+
+// mark adds the documents to anywhere, and to inTitle if that is where they have the word.
+func (p *postings) mark(anywhere, inTitle docSet) {
 	doc := uint64(0)
-	for rest := x.postings[word]; len(rest) > 0; {
+	for rest := p.packed; len(rest) > 0; {
 		value, n := uint64(rest[0]), 1
 		if value >= 0x80 {
 			value, n = binary.Uvarint(rest)
 		}
 		doc, rest = doc+value>>1, rest[n:]
-		anywhere[doc/64] |= 1 << (doc % 64)
-		inTitle[doc/64] |= value & 1 << (doc % 64)
+		anywhere.put(doc, 1)
+		inTitle.put(doc, value&1)
 	}
 }
 
@@ -77,14 +83,13 @@ func (x *wordIndex) mark(word uint32, anywhere, inTitle docSet) {
 func (x *wordIndex) find(words []string, docs int) (anywhere, inTitle docSet) {
 	for _, word := range slices.Compact(slices.Sorted(slices.Values(words))) {
 		found, titled := newDocSet(docs), newDocSet(docs)
-		for from, wanted := 0, []byte(word); ; {
-			at := bytes.Index(x.vocabulary[from:], wanted)
-			if at < 0 {
-				break
+		for n := range x.vocabulary.containing(word) {
+			if first := uint64(x.first[n]); first&severalDocs != 0 {
+				x.lists[first&^severalDocs].mark(found, titled)
+			} else {
+				found.put(first>>1, 1)
+				titled.put(first>>1, first&1)
 			}
-			n := sort.Search(len(x.ends), func(i int) bool { return int(x.ends[i]) > from+at })
-			x.mark(uint32(n), found, titled)
-			from = int(x.ends[n])
 		}
 		anywhere, inTitle = found.and(anywhere), titled.and(inTitle)
 		if !slices.ContainsFunc(anywhere, func(some uint64) bool { return some != 0 }) {
@@ -97,8 +102,8 @@ func (x *wordIndex) find(words []string, docs int) (anywhere, inTitle docSet) {
 // withLabel returns the documents that have a label.
 func (x *wordIndex) withLabel(label string, docs int) docSet {
 	found := newDocSet(docs)
-	if n, ok := x.numbers[maphash.String(seed, "\n"+label)]; ok {
-		x.mark(n, found, found)
+	if p := x.labels[label]; p != nil {
+		p.mark(found, found)
 	}
 	return found
 }
@@ -115,6 +120,9 @@ func (s docSet) and(other docSet) docSet {
 	}
 	return s
 }
+
+// put adds a document if bit is 1.
+func (s docSet) put(doc, bit uint64) { s[doc/64] |= bit << (doc % 64) }
 
 func (s docSet) has(doc uint32) bool { return s[doc/64]>>(doc%64)&1 == 1 }
 
