@@ -29,7 +29,7 @@ func (c *call) addGrant(scope state.Scope, ref string) error {
 }
 
 func (c *call) grantOf(g *state.Grant) Grant {
-	wire := Grant{ID: base64.RawURLEncoding.EncodeToString([]byte(g.ID())), Scope: string(g.Scope), Ref: g.Ref, User: library.Everyone, CreatedAt: api.WireTime(g.CreatedAt)}
+	wire := Grant{ID: base64.RawURLEncoding.EncodeToString([]byte(g.ID())), Scope: string(g.Scope), Ref: library.SharedRef(c.view, g), User: library.Everyone, CreatedAt: api.WireTime(g.CreatedAt)}
 	if g.To != "" {
 		u, _ := c.view.User(g.To)
 		wire.User = u.Name

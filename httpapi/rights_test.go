@@ -51,7 +51,7 @@ func TestRights(t *testing.T) {
 		"GET /media/:ref/poster": owned, "GET /media/:ref/thumbs.vtt": owned, "GET /media/:ref/thumbs/:n": owned, "GET /media/:ref/waveform.json": owned, "GET /media/:ref/hls/*part": owned, "GET /media/:ref/segments": owned,
 		"GET /media/:ref/matches": owned, "PUT /media/:ref/match": owned,
 		"PATCH /media": {signIn, ok, none, none}, "PATCH /media/:ref": owned, "PUT /media/:ref/position": owned, "PUT /media/:ref/taste": owned, "POST /media/:ref/plays": owned, "PUT /albums/:id/taste": owned, "PUT /artists/:id/taste": owned, "POST /media/:ref/grants": owned,
-		"GET /home": users, "GET /search": users, "GET /search/text": users, "GET /albums": users, "POST /albums/:id/grants": owned, "GET /artists": users, "GET /genres": users, "GET /series": users, "GET /archive": owned, "POST /archive": owned,
+		"GET /home": users, "GET /search": users, "GET /search/text": users, "GET /albums": users, "POST /albums/:id/grants": owned, "GET /artists": users, "GET /genres": users, "GET /series": users, "PATCH /series/:id": owned, "GET /archive": owned, "POST /archive": owned,
 		"GET /folders/*path": owned, "POST /folders/*path": users, "PATCH /folders/*path": owned, "DELETE /folders/*path": owned,
 		"GET /playlists": users, "POST /playlists": {signIn, ok, wrong, wrong}, "GET /playlists/:id": owned, "GET /playlists/:id/m3u": owned, "PATCH /playlists/:id": owned, "DELETE /playlists/:id": owned, "POST /playlists/:id/grants": owned,
 		"GET /grants": users, "POST /grants": users, "DELETE /grants/:id": owned,
@@ -88,7 +88,7 @@ func TestRights(t *testing.T) {
 	refused := map[string]int{}
 	for _, name := range []string{"PATCH /media", "PATCH /media/:ref", "DELETE /media/:ref", "POST /media/:ref/grants", "POST /albums/:id/grants", "POST /playlists/:id/grants", "POST /grants", "DELETE /grants/:id",
 		"POST /folders/*path", "PATCH /folders/*path", "DELETE /folders/*path", "DELETE /trash", "DELETE /trash/:id", "POST /trash/:id/restore",
-		"PUT /media/:ref/match", "POST /pins", "DELETE /pins/:id", "POST /waiting-uploads/:id/retry",
+		"PUT /media/:ref/match", "PATCH /series/:id", "POST /pins", "DELETE /pins/:id", "POST /waiting-uploads/:id/retry",
 		"POST /upload", "OPTIONS /files/", "POST /files/", "PATCH /files/:id", "DELETE /files/:id", "POST /convert", "PATCH /jobs/:id", "DELETE /jobs/:id", "POST /jobs/:id/retry",
 		"PUT /dav/*path", "DELETE /dav/*path", "MKCOL /dav/*path", "COPY /dav/*path", "MOVE /dav/*path", "PROPPATCH /dav/*path", "LOCK /dav/*path", "UNLOCK /dav/*path",
 		"PUT /library", "POST /library", "DELETE /library", "PUT /library/*path", "POST /library/*path", "DELETE /library/*path", "PUT /s3/*path", "POST /s3/*path", "DELETE /s3/*path",
@@ -186,6 +186,10 @@ func (r *rig) aRequest(rt route) req {
 		r.do(req{method: "PATCH", path: "/settings", as: "root", body: map[string]any{"tmdb_key": "key"}}).want(200)
 		replace(":ref", r.put("ana", "Heat (1995).mp4", "film").ID)
 		q.body = api.MatchChoice{ID: "949"}
+	case rt.path == "/series/:id":
+		r.upgraded()
+		replace(":id", r.put("ana", "Sea S01E01.mp4", "film").SeriesID)
+		q.body = api.SeriesChange{AgeRating: new("12")}
 	case rt.path != "/convert" && r.aMusicRequest(rt, &q):
 	case strings.Contains(rt.path, ":ref") || rt.path == "/convert":
 		if rt.path == "/media/:ref/words" {

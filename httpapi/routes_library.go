@@ -129,6 +129,8 @@ func musicRoutes() routeGroup {
 			doc{ID: "searchText", Text: "Search lyrics and subtitles", More: "Each request returns after about a second. Continue with `next`, even if there are no matches yet.", With: with{openapi.Query("q", "A phrase of at least three letters", ""), endpoint.CursorParam}, Gives: QuoteList{}}},
 		{"GET", "/albums", auth.User, auth.Read, (*call).listAlbums,
 			doc{ID: "listAlbums", Text: "List albums", More: "Each has `id`, `title`, `artist`, `year` and `count`.", With: with{params.words, openapi.Query("artist", "Only albums of the artist with this id", ""), openapi.Query("sort", "`artist` (default), `name` or `-created`. `-plays`, `-played`, `-rating` and `-favourite` list only albums that have such a value", []string{"artist", "name", "-created", "-plays", "-played", "-rating", "-favourite"}), params.audiobook, params.favourite, params.genre, params.whose, endpoint.LimitParam, params.offset, endpoint.CursorParam}, Gives: AlbumList{}}},
+		{"PATCH", "/series/:id", auth.User, auth.All, (*call).editSeries,
+			doc{ID: "editSeries", Text: "Set the age rating of later episodes", More: "It replaces that of `tvshow.nfo` for episodes that are added to the folder of the series. Edit the present ones with `PATCH /media`.", Takes: api.SeriesChange{AgeRating: new("12")}, Gives: Series{}}},
 		{"GET", "/series", auth.User, auth.Read, (*call).listSeries,
 			doc{ID: "listSeries", Text: "List series", More: "`next` of a series is your next episode to watch.", With: with{
 				openapi.Query("series", "Only the series with this id", ""),

@@ -47,9 +47,22 @@ func (c *call) seriesOf(s *library.Series) Series {
 	one.Poster = posterFor(images, catalog.OfSeries, first)
 	one.Portrait, one.Backdrop = images.Series() != first, artworkOf(images, first, catalog.Backdrop)
 	if one.Owner == "" {
-		one.Folder = c.view.PathOfFolder(catalog.FolderOfSeries(c.view, first))
+		one.Folder, one.AgeRating = c.view.PathOfFolder(catalog.FolderOfSeries(c.view, first)), s.AgeRating(c.view)
 	}
 	return one
+}
+
+// editSeries sets the age rating for the later episodes of a series.
+func (c *call) editSeries() error {
+	var ask api.SeriesChange
+	if err := c.ReadJSON(&ask); err != nil {
+		return err
+	}
+	s, err := c.Library().RateSeries(c.Param("id"), ask.AgeRating)
+	if err != nil {
+		return err
+	}
+	return c.SendJSON(c.seriesOf(s))
 }
 
 // setVideoFields sets the fields specific to videos: category, title, artwork, parts and episode.

@@ -3,6 +3,7 @@ package node_test
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"os"
@@ -103,6 +104,19 @@ func TestARestoreEndsAccess(t *testing.T) {
 		phone, err := ana.AddApp(t.Context(), httpapi.NewApp{Name: "phone", Files: true})
 		if err != nil {
 			t.Fatal(err)
+		}
+		old.Set(admin, map[string]any{"jellyfin": true})
+		for device := range 8 { // their tokens end with the app password, whether they sort before or after it
+			login := fmt.Sprintf(`{"Username": "ana", "Pw": %q}`, phone.Password)
+			req, err := http.NewRequestWithContext(t.Context(), "POST", old.URL()+"/jellyfin/Users/AuthenticateByName", strings.NewReader(login))
+			if err != nil {
+				t.Fatal(err)
+			}
+			req.Header.Set("Authorization", fmt.Sprintf(`MediaBrowser Client="app", Device="tv", DeviceId="%d", Version="1"`, device))
+			res, err := simnet.Client(t).Do(req)
+			if err != nil || res.Body.Close() != nil || res.StatusCode != http.StatusOK {
+				t.Fatalf("a device signs in: got %v, %v", res, err)
+			}
 		}
 		invitation, err := admin.Invite(t.Context(), httpapi.NewInvitation{Role: "admin"})
 		if err != nil {

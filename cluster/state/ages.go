@@ -1,6 +1,9 @@
 package state
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // AgeLevel is the first format level at which videos have a minimum age and children an age limit.
 const AgeLevel = 8
@@ -30,11 +33,33 @@ type Rated struct {
 	Season int `json:"season,omitempty"`
 	Series int `json:"series,omitempty"`
 
+	// Version is the age of a deleted version of the video that was rated by itself. It counts until the owner edits the rating.
+	Version int `json:"version,omitempty"`
+
 	// Private is a hash of the place in which the video was taken for a home video or an extra.
 	Private uint32 `json:"private,omitempty"`
 	// Problem says why the video is hidden from children, or has a higher age than its files say. It is
 	// safe to show to those who can see the video.
 	Problem string `json:"problem,omitempty"`
+}
+
+// UnknownAge stands in [Rated] for a rating that cannot be read.
+const UnknownAge = 99
+
+// inheritAge makes m, a copy of a record, at least as strict as a version that is gone. It reports whether m has changed.
+func (m *Media) inheritAge(gone *Media) bool {
+	own, _ := deref(m.Rated)
+	other, _ := deref(gone.Rated)
+	age := max(other.Own, other.Version)
+	if gone.Edited.Get(AgeRatingTag) != "" {
+		age = *cmp.Or(gone.MinAge, new(0))
+	}
+	if age <= own.Version {
+		return false
+	}
+	own.Version = age
+	m.Rated = &own
+	return true
 }
 
 // AgeProblem returns [Rated.Problem].

@@ -8,18 +8,36 @@ import (
 	lru "github.com/hashicorp/golang-lru/v2"
 )
 
-// An albumCache holds recent summaries of albums and artists, as their owners see them.
-type albumCache struct {
+// A stampedCache holds recent results about albums and artists. Each is valid while its stamp stays the same.
+type stampedCache[V any] struct {
 	once    sync.Once
-	entries *lru.Cache[AlbumKey, cachedAlbum]
+	entries *lru.Cache[albumOfUser, stamped[V]]
 }
 
-const maxCachedAlbums = 4096
+type albumOfUser struct {
+	user UserID
+	AlbumKey
+}
 
-type cachedAlbum struct {
-	Album         // without its Cover, which would keep an old record in memory
-	cover MediaID // of Album
+type stamped[V any] struct {
+	value V
 	stamp int64
+}
+
+// cached returns the result of compute, or an earlier one with the same stamp.
+func cached[V any](v *View, k albumOfUser, stamp int64, compute func() V) V {
+	const size = 2048
+	if v.local == nil {
+		return compute()
+	}
+	c := Local[stampedCache[V]](v)
+	c.once.Do(func() { c.entries, _ = lru.New[albumOfUser, stamped[V]](size) }) // fails only for a size below 1
+	known, ok := c.entries.Get(k)
+	if !ok || known.stamp != stamp {
+		known = stamped[V]{compute(), stamp}
+		c.entries.Add(k, known)
+	}
+	return known.value
 }
 
 var stampSeed = maphash.MakeSeed()
@@ -41,6 +59,14 @@ func (m *Media) conversionKey() (k string) {
 	return k
 }
 
+// playStamp is like [Media.songStamp] for a user's plays.
+func (x *Rating) playStamp() (string, int64) {
+	if x.Plays == 0 {
+		return "", 0
+	}
+	return string(x.User), int64(maphash.String(stampSeed, key(x.Of, uint64(x.Plays), uint64(x.PlayedAt().Unix()))))
+}
+
 // stampOf returns a number that changes whenever the summary of an album or an artist may.
 func (v *View) stampOf(k AlbumKey) (stamp int64) {
 	for _, by := range v.withCollaborations(k) {
@@ -57,20 +83,31 @@ func (v *View) cachedSummary(user UserID, k AlbumKey) (Album, bool) {
 	if !v.readsLibrary(user, k.Owner) {
 		return v.summarize(user, k)
 	}
-	if v.local == nil {
-		return v.summarize(k.Owner, k)
+	type summary struct {
+		Album         // without its Cover, which would keep an old record in memory
+		cover MediaID // of Album
 	}
-	cache, stamp := Local[albumCache](v), v.stampOf(k)
-	cache.once.Do(func() { cache.entries, _ = lru.New[AlbumKey, cachedAlbum](maxCachedAlbums) }) // fails only for a size below 1
-	if known, ok := cache.entries.Get(k); ok && known.stamp == stamp {
-		known.Cover = v.Item(known.cover)
-		return known.Album, true
+	known := cached(v, albumOfUser{k.Owner, k}, v.stampOf(k), func() (s summary) {
+		if a, ok := v.summarize(k.Owner, k); ok {
+			s.Album, s.cover = a, a.Cover.ID
+			s.Cover = nil
+		}
+		return s
+	})
+	known.Cover = v.Item(known.cover)
+	return known.Album, known.Cover != nil
+}
+
+// PlaysOf returns the sum of a user's plays of the songs of an album or an artist, with the time of the last one.
+func (v *View) PlaysOf(user UserID, k AlbumKey) Rating {
+	plays := ratings.sum(v.records, "stamps", string(user))
+	if plays == 0 {
+		return Rating{}
 	}
-	a, ok := v.summarize(k.Owner, k)
-	if ok {
-		known := cachedAlbum{a, a.Cover.ID, stamp}
-		known.Cover = nil
-		cache.entries.Add(k, known)
-	}
-	return a, ok
+	return cached(v, albumOfUser{user, k}, v.stampOf(k)+plays, func() (all Rating) {
+		for m := range v.Songs(k) {
+			all.AddPlays(v.Rating(user, string(m.ID)))
+		}
+		return all
+	})
 }

@@ -19,16 +19,21 @@ func (m *Media) isArriving(since uint64) bool {
 // openingOf returns the opening of the grant of an album that has a list and the given key.
 func (v *View) openingOf(g *Grant, k AlbumKey) opening {
 	o := opening{v, g.Album.Since, k, map[FolderID]bool{}, map[int]bool{}, map[[2]int]bool{}}
-	whole := true
+	var mixed []FolderID // that have songs which are left out
 	for m := range v.songs(k) {
 		if m.Guest || !g.Album.Lists(m) {
-			whole = whole && (m.Guest || m.isArriving(o.since))
+			if !m.Guest && !m.isArriving(o.since) {
+				mixed = append(mixed, "", v.ChosenFolder(m))
+			}
 			continue
 		}
 		s := m.Song()
 		o.folders[v.ChosenFolder(m)], o.years[s.Year], o.taken[[2]int{max(s.Disc, 1), s.Track}] = true, true, s.Track > 0
 	}
-	o.folders[""] = whole
+	o.folders[""] = true
+	for _, id := range mixed {
+		o.folders[id] = false
+	}
 	return o
 }
 

@@ -19,6 +19,9 @@ type Derived struct {
 // ofContent returns the part that applies to every item with the same content.
 func (d Derived) ofContent() Derived { return Derived{Looks: d.Looks, Intro: d.Intro} }
 
+// ofCopy returns the part that a copy of the file gets. Some programs rename a file by copying and deleting it.
+func (d Derived) ofCopy() Derived { return Derived{Looks: d.Looks, Intro: d.Intro, Rated: d.Rated} }
+
 // derivedFrom returns what is already known about some content, from an item that has it.
 func (t *tx) derivedFrom(blob blobs.Ref) Derived {
 	if same := media.get(t.records, "blob", key(blob)); same != nil {

@@ -62,9 +62,19 @@ var ratings = table[Rating]{name: "tastes", indexes: map[string]index[Rating]{
 	"of": {false, func(x *Rating) string { return key(x.Of) }},
 }, counts: map[string]func(*Rating) string{
 	"of": func(x *Rating) string { return x.Of },
+}, sums: map[string]func(*Rating) (string, int64){
+	"stamps": (*Rating).playStamp,
 }, keyPrefixes: map[string]func(*Rating) keyStart{
 	"id": func(x *Rating) keyStart { return keyStart{string(x.User), x.Of} },
 }}
+
+// AddPlays adds the plays of a song to those of its album.
+func (x *Rating) AddPlays(song Rating) {
+	x.Plays += song.Plays
+	if song.PlayedAt().After(x.PlayedAt()) {
+		x.Latest = song.Latest[:1]
+	}
+}
 
 // PlayedAt returns when the last play began, or the zero time.
 func (x Rating) PlayedAt() time.Time {

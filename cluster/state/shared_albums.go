@@ -110,7 +110,8 @@ func (v *View) sharedSongs(g *Grant) iter.Seq[*Media] {
 		all = append(all, WithCursor[*Media]{place + key(naturalSortKey(m.Name), string(m.ID)), m})
 	}
 	add := func(m *Media) {
-		if !seen[m.ID] && m.Owner == g.Owner && !m.HasCueTracks() && v.sharesSong(g, m) {
+		main := v.MainVersion(m)
+		if !seen[m.ID] && m.Owner == g.Owner && !m.HasCueTracks() && v.sharesSong(g, m) && (main == m || !v.sharesSong(g, main)) {
 			include(m)
 		}
 		seen[m.ID] = true
@@ -208,6 +209,45 @@ func (c ShareSongs) apply(t *tx) (string, error) {
 	}
 	grants.put(t, &g)
 	return "", nil
+}
+
+// shareInstead adds a conversion to the album links and grants that have the song that it replaces.
+func (t *tx) shareInstead(conversion, song *Media) {
+	v := t.view()
+	add := SharedAlbum{Songs: []SharedSong{{ID: conversion.ID, Basis: conversion.Listing.Basis}}}
+	for _, g := range collect(v.GrantsOf(song.Owner)) {
+		if now := *g; g.Album != nil && g.Album.Lists(song) && v.sharesSong(g, song) {
+			now.Album = t.withSongs(g.Album, add)
+			grants.put(t, &now)
+		}
+	}
+	for _, s := range collect(v.SharesOf(song.Owner)) {
+		if now := *s; s.Album != nil && s.Album.Lists(song) && v.sharesSong(s.AsGrant(), song) {
+			now.Album = t.withSongs(s.Album, add)
+			shares.put(t, &now)
+		}
+	}
+}
+
+// albumsFor returns the keys of the albums that an owner shares with a user, and of their artists.
+func (v *View) albumsFor(user, owner UserID) map[AlbumKey]bool {
+	if v.sharedAlbums != nil {
+		if known, ok := v.sharedAlbums.Load([2]UserID{user, owner}); ok {
+			return known.(map[AlbumKey]bool)
+		}
+	}
+	all := map[AlbumKey]bool{}
+	for g := range v.grantsFor(user, owner) {
+		if k, ok := v.SharedAlbumKey(g); ok {
+			for _, one := range append(k.artists(), k) {
+				all[one] = true
+			}
+		}
+	}
+	if v.sharedAlbums != nil {
+		v.sharedAlbums.Store([2]UserID{user, owner}, all)
+	}
+	return all
 }
 
 // withSongs returns old, which may be nil, with the songs of add. Of the songs that no longer exist, it keeps

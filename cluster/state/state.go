@@ -148,7 +148,7 @@ func (s *State) Skip(n uint64) {
 // publish makes r the current view, at index. r must not be modified afterwards.
 func (s *State) publish(r *records, index uint64, local *localValues) {
 	r.own = nil
-	next := &View{records: r, index: index, changed: make(chan struct{}), local: local}
+	next := &View{records: r, index: index, changed: make(chan struct{}), local: local, sharedAlbums: new(sync.Map)}
 	s.mu.Lock()
 	old := s.view
 	s.view = next
@@ -197,7 +197,8 @@ type View struct {
 	index   uint64
 	changed chan struct{} // closed when there is a newer view
 
-	local *localValues // see [Local]; nil in a view whose records still change
+	local        *localValues // see [Local]; nil in a view whose records still change
+	sharedAlbums *sync.Map    // results of [View.albumsFor]; may be nil
 
 	committed *records // in a draft, the records without the offline changes; otherwise nil
 }

@@ -296,7 +296,7 @@ func (v *View) Draft(c SyncChanges, changed chan struct{}) (*View, Result) {
 	}
 	t.own = nil
 	committed := cmp.Or(v.committed, v.records)
-	return &View{records: t.records, index: v.index, changed: changed, local: v.local, committed: committed}, result
+	return &View{records: t.records, index: v.index, changed: changed, local: v.local, sharedAlbums: v.sharedAlbums, committed: committed}, result
 }
 
 // waiting reports whether a record of a draft differs from the committed one.

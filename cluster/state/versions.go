@@ -2,6 +2,7 @@ package state
 
 import (
 	"cmp"
+	"maps"
 	"math"
 )
 
@@ -111,42 +112,85 @@ func (c SetOriginals) apply(t *tx) (string, error) {
 	return "", nil
 }
 
-// passToVersion gives the favourites, ratings and positions of a file that is being removed to another
-// version of the same film or episode, or to the conversion that now stands for a song.
-func (t *tx) passToVersion(gone *Media) {
-	if gone.Listing.Slot != 0 {
-		for m := range media.each(t.records, "work", gone.Listing.Work.indexKey()) {
-			if m.ID != gone.ID && m.Listing.Slot == gone.Listing.Slot {
-				t.passUserData(gone, m)
-				return
+// sameSlot returns the other items that are recorded as the same film, part or episode as m.
+func (v *View) sameSlot(m *Media) (all []*Media) {
+	if m.Listing.Slot == 0 || m.Listing.Work == 0 {
+		return nil
+	}
+	for _, ref := range v.mergedWith(m.Listing.Work) {
+		for other := range media.each(v.records, "work", ref.indexKey()) {
+			if other.ID != m.ID && other.Listing.Slot == m.Listing.Slot {
+				all = append(all, other)
 			}
 		}
 	}
-	for m := range t.view().ConversionsOf(gone.ID) {
-		if m.Content.Kind == gone.Content.Kind && SameLength(m.Content.Duration, gone.Content.Duration) {
-			t.passUserData(gone, m)
-			return
+	return all
+}
+
+// passToVersion gives the favourites, ratings and positions of a file that is being removed to another version
+// of the same film, episode or song. No version of a video gets a lower age through the removal.
+func (t *tx) passToVersion(gone *Media) {
+	v := t.view()
+	main, others := v.MainVersion(gone), v.sameSlot(gone)
+	for _, other := range others {
+		if m := *other; m.inheritAge(gone) {
+			m.Modified = t.index
+			media.put(t, &m)
 		}
+	}
+	var heir *Media
+	for _, m := range collect(v.ConversionsOf(cmp.Or(main.Original, main.ID))) {
+		if main == gone && m.ID != gone.ID && m.isVersionOf(gone) {
+			heir = cmp.Or(heir, m)
+			t.succeed(*m, gone)
+		}
+	}
+	switch {
+	case main != gone:
+		t.passUserData(gone, main)
+	case len(others) > 0:
+		t.passUserData(gone, others[0])
+	case heir != nil:
+		t.passUserData(gone, heir)
 	}
 }
 
-// inheritFromTrash gives a new file the user data of the deleted file that it replaces as a film or episode.
-func (t *tx) inheritFromTrash(m *Media) {
+// succeed gives a conversion the edits of the main version that is being removed, and its place on an album and in its shares.
+func (t *tx) succeed(m Media, gone *Media) {
+	if gone.Edited != "" {
+		edited := gone.Edited.Map()
+		maps.Copy(edited, m.Edited.Map())
+		m.Edited = TagsOf(edited)
+	}
+	m.inheritAge(gone)
+	if m.Modified = t.index; m.Content.Kind == "audio" {
+		m.Listing = Listing{Work: gone.Listing.Work, Basis: t.view().BasisOf(&m)}
+		t.shareInstead(&m, gone)
+	}
+	media.put(t, &m)
+}
+
+// inheritFromTrash gives a new file the user data and the age of the deleted file that it replaces as a film or episode.
+func (t *tx) inheritFromTrash(m Media) {
 	if m.Listing.Slot == 0 || m.Listing.Work == 0 {
 		return
 	}
 	var last *Trashed
-	for x := range trash.each(t.records, "work", m.Listing.Work.indexKey()) {
-		if x.Media.Listing.Slot == m.Listing.Slot && (last == nil || x.Index > last.Index) {
-			last = x
+	for _, ref := range t.view().mergedWith(m.Listing.Work) {
+		for x := range trash.each(t.records, "work", ref.indexKey()) {
+			if x.Media.Listing.Slot == m.Listing.Slot && (last == nil || x.Index > last.Index) {
+				last = x
+			}
 		}
 	}
-	for other := range media.each(t.records, "work", m.Listing.Work.indexKey()) {
-		if last == nil || other.ID != m.ID && other.Listing.Slot == m.Listing.Slot {
-			return // that version has newer data
-		}
+	if last == nil || len(t.view().sameSlot(&m)) > 0 { // that version has newer data
+		return
 	}
-	t.passUserData(&last.Media, m)
+	if m.inheritAge(&last.Media) {
+		m.Modified = t.index
+		media.put(t, &m)
+	}
+	t.passUserData(&last.Media, &m)
 }
 
 func (t *tx) passUserData(from, to *Media) {

@@ -32,6 +32,9 @@ type Work struct {
 
 	AgeRating string `json:"age_rating,omitempty"` // that the owner gave a whole series
 	RatedAt   uint64 `json:"rated_at,omitempty"`   // log index of that edit
+	// RatedIn is the folder of the series in which later episodes get that rating. Elsewhere, or if it is empty, the
+	// rating only makes theirs stricter, because another series may have the same title.
+	RatedIn FolderID `json:"rated_in,omitempty"`
 }
 
 // A WorkRef is the short form of a work's ID, for the many records that refer to one.
@@ -95,6 +98,23 @@ func (r *records) work(ref WorkRef) *Work {
 	return works.get(r, "id", ref.indexKey())
 }
 
+// MergedInto returns the work that gives its ID to the one with the given ref, which may be that one.
+func (v *View) MergedInto(ref WorkRef) WorkRef {
+	if w := v.records.work(ref); w != nil && w.Into != 0 {
+		return w.Into
+	}
+	return ref
+}
+
+// mergedWith returns a work and all that it has merged with.
+func (v *View) mergedWith(ref WorkRef) []WorkRef {
+	all := []WorkRef{v.MergedInto(ref)}
+	for w := range works.each(v.records, "into", all[0].indexKey()) {
+		all = append(all, w.Ref())
+	}
+	return all
+}
+
 // workWithID is like work, but takes the whole ID.
 func (r *records) workWithID(id string) *Work {
 	if w := r.work(RefOfWork(id)); w != nil && w.ID == id {
@@ -154,7 +174,7 @@ func (c UpdateCatalog) apply(t *tx) (string, error) {
 		}
 		media.put(t, &m)
 		if old.Listing.Work == 0 {
-			t.inheritFromTrash(&m)
+			t.inheritFromTrash(m)
 		}
 	}
 	slices.Sort(touched)
@@ -168,7 +188,7 @@ func (c UpdateCatalog) apply(t *tx) (string, error) {
 func (t *tx) putWork(owner UserID, w Work) {
 	old := t.work(w.Ref())
 	if w.Owner = owner; old != nil {
-		w.AgeRating, w.RatedAt = old.AgeRating, old.RatedAt
+		w.AgeRating, w.RatedAt, w.RatedIn = old.AgeRating, old.RatedAt, old.RatedIn
 	}
 	w.intern()
 	works.put(t, &w)
@@ -214,6 +234,7 @@ type RateSeries struct {
 	Owner     UserID    `json:"owner"`
 	Works     []WorkRef `json:"works"` // the series, and those that have merged into it
 	AgeRating string    `json:"age_rating,omitempty"`
+	In        FolderID  `json:"in,omitempty"` // see [Work.RatedIn]
 }
 
 func (RateSeries) level() int { return CatalogLevel }
@@ -221,7 +242,7 @@ func (RateSeries) level() int { return CatalogLevel }
 func (c RateSeries) apply(t *tx) (string, error) {
 	for _, ref := range c.Works {
 		if w, ok := deref(t.work(ref)); ok && w.Owner == c.Owner {
-			w.AgeRating, w.RatedAt = c.AgeRating, t.index
+			w.AgeRating, w.RatedAt, w.RatedIn = c.AgeRating, t.index, c.In
 			works.put(t, &w)
 		}
 	}

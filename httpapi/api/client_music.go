@@ -39,6 +39,13 @@ func (c *Client) Edit(ctx context.Context, ref string, change MediaChange) (Medi
 	return m, err
 }
 
+// EditSeries sets the age rating for the later episodes of a series.
+func (c *Client) EditSeries(ctx context.Context, id string, change SeriesChange) (Series, error) {
+	var s Series
+	err := c.call(ctx, http.MethodPatch, "/series/"+url.PathEscape(id), change, &s)
+	return s, err
+}
+
 // Segments returns the parts of a video that players offer to skip.
 func (c *Client) Segments(ctx context.Context, ref string) ([]MediaSegment, error) {
 	var list MediaSegments

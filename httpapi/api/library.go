@@ -319,14 +319,20 @@ type Series struct {
 	Seasons   []int     `json:"seasons"`           // season numbers, except 0; see specials
 	Specials  int       `json:"specials,omitzero"` // number of episodes outside any season
 	Episodes  int       `json:"episodes"`
-	Seen      int       `json:"seen,omitzero"`      // number of episodes that the caller has watched
-	Next      *Media    `json:"next,omitempty"`     // the caller's next episode
-	Poster    string    `json:"poster,omitempty"`   // image URL
-	Portrait  bool      `json:"portrait,omitempty"` // the poster is in portrait format, not a video frame
-	Backdrop  string    `json:"backdrop,omitempty"` // URL of a wide image
-	Folder    string    `json:"folder,omitempty"`   // its folder in your library; a poster.jpg there becomes its poster
-	Owner     string    `json:"owner,omitempty"`    // owner's name, if it is not yours
-	CreatedAt time.Time `json:"created_at"`         // when the newest episode was added
+	Seen      int       `json:"seen,omitzero"`        // number of episodes that the caller has watched
+	Next      *Media    `json:"next,omitempty"`       // the caller's next episode
+	Poster    string    `json:"poster,omitempty"`     // image URL
+	Portrait  bool      `json:"portrait,omitempty"`   // the poster is in portrait format, not a video frame
+	Backdrop  string    `json:"backdrop,omitempty"`   // URL of a wide image
+	Folder    string    `json:"folder,omitempty"`     // its folder in your library; a poster.jpg there becomes its poster
+	Owner     string    `json:"owner,omitempty"`      // owner's name, if it is not yours
+	AgeRating string    `json:"age_rating,omitempty"` // that you have set for its later episodes
+	CreatedAt time.Time `json:"created_at"`           // when the newest episode was added
+}
+
+// SeriesChange is the request to edit a series.
+type SeriesChange struct {
+	AgeRating *string `json:"age_rating"` // such as 12 or TV-MA; "" removes it
 }
 
 // SeriesList is a page of series.

@@ -46,7 +46,9 @@ func (c *call) refOf(e *entry) ref {
 		c.env.folders.Add(e.ref, name)
 	default: // the oldest file, so that a better version does not change it
 		first := slices.MinFunc(e.of.VersionsOf(e.of.Main()), func(a, b *catalog.Video) int { return a.Added().Compare(b.Added()) })
-		e.ref = refOfFile(videoRef, string(first.ID))
+		if e.ref = refOfFile(videoRef, string(first.ID)); c.videos().Film(c.View(), e.ref.idPrefix()) != nil {
+			e.ref.kind = fileRef // the film that this file has left keeps its ID
+		}
 	}
 	return e.ref
 }

@@ -10,6 +10,19 @@ import (
 	"malla/node/nodetest"
 )
 
+func TestVersionThatBecomesAnEpisodeGetsAnotherID(t *testing.T) {
+	t.Parallel()
+	h := newHome(t, 1)
+	h.put("Films/Heat (1995) - 720p.mp4", clip(t, "a.mp4", 200))
+	h.put("Films/Heat (1995) - 1080p.mp4", clip(t, "b.mp4", 250))
+	a := h.app(0, "tv").signIn(h.ana)
+	film, first := a.id("Heat"), h.items["Heat (1995) - 720p.mp4"].ID
+	must(h.ana.Edit(t.Context(), first, api.MediaChange{Tags: map[string]*string{"genre": new("Crime")}})) // this records the film
+	must(h.ana.Edit(t.Context(), first, api.MediaChange{Path: "Sea/Sea S01E01 Ebb.mp4"}))
+	equal(t, "the film's ID", a.id("Heat"), film)
+	equal(t, "the episode's ID opens", a.call("GET /Items/"+a.id("Ebb"), "item", nil)["Name"], "Ebb")
+}
+
 func TestVersionsAreSourcesOfOneFilm(t *testing.T) {
 	t.Parallel()
 	h := newHome(t, 1)

@@ -12,13 +12,15 @@ import (
 const maxVideos = 5_000
 
 func (c *Call) getVideos() (*Element, error) {
-	part, err := c.User.Media(library.Query{Whose: state.All, Kind: "video", Limit: maxVideos, NoVersions: true, NoTotal: true})
+	part, err := c.User.Media(library.Query{Whose: state.All, Kind: "video", Limit: maxVideos, NoTotal: true})
 	if err != nil {
 		return nil, err
 	}
 	all := list{}
 	for _, m := range part.Items {
-		all = append(all, c.song("video", m))
+		if c.User.Versions(m)[0].ID == m.ID { // each part of a film, because Subsonic knows none
+			all = append(all, c.song("video", m))
+		}
 	}
 	return el("videos", "video", all), nil
 }

@@ -1,8 +1,9 @@
 package library
 
 import (
-	"cmp"
 	"errors"
+	"maps"
+	"slices"
 	"strings"
 
 	"malla/cluster/state"
@@ -20,11 +21,57 @@ func (u User) Edit(ref, name string, tags map[string]*string) (state.Media, erro
 	if tags, err = normalizeTags(tags); err != nil {
 		return m, err
 	}
+	if err := u.registerAll([]state.MediaID{m.ID}); err != nil {
+		return m, err
+	}
+	others := u.editsOfVersions(&m, tags)
 	if _, err := u.Propose(state.EditMedia{ID: m.ID, Owner: u.ID, Name: name, Tags: tags}); err != nil {
+		return m, err
+	}
+	if err := u.proposeEdits(others); err != nil {
 		return m, err
 	}
 	m, _ = u.View().Media(m.ID)
 	return m, nil
+}
+
+// workTags are the tags that say which song, film or episode a file is.
+var workTags = []string{"title", "album", "show", "date", "season_number", "episode_sort", "video_kind"}
+
+// editsOfVersions returns the edits that keep the other versions and parts of an item with it, if it is the one that lists show.
+func (u User) editsOfVersions(m *state.Media, tags map[string]*string) (edits []state.Command) {
+	v := u.View()
+	if u.ListedAs(m) != m.ID {
+		return nil
+	}
+	others := u.Versions(m)
+	if e := catalog.Of(v).EntryOf(m.ID); e != nil {
+		others = slices.Collect(u.filesOf(e))
+	}
+	for _, other := range others {
+		same := maps.Clone(tags)
+		maps.DeleteFunc(same, func(name string, _ *string) bool {
+			_, edited := other.Edited.Map()[name]
+			return !slices.Contains(workTags, name) || v.MainVersion(other).ID != other.ID && !edited // a conversion follows anyway
+		})
+		if other.ID != m.ID && len(same) > 0 {
+			edits = append(edits, state.EditMedia{ID: other.ID, Owner: u.ID, Tags: same})
+		}
+	}
+	return edits
+}
+
+// proposeEdits commits edits, except those of items that are gone.
+func (u User) proposeEdits(edits []state.Command) error {
+	if len(edits) == 0 {
+		return nil
+	}
+	for _, err := range u.ProposeAll(edits) {
+		if err != nil && !errors.Is(err, state.ErrNotFound) {
+			return err
+		}
+	}
+	return nil
 }
 
 const maxEdited = 1000 // items per call
@@ -47,6 +94,7 @@ func (u User) EditAll(refs []string, tags map[string]*string) ([]state.Media, er
 	for _, ref := range refs {
 		if m, err := u.Own(ref); err == nil {
 			ids, edits = append(ids, m.ID), append(edits, state.EditMedia{ID: m.ID, Owner: m.Owner, Tags: tags})
+			edits = append(edits, u.editsOfVersions(&m, tags)...)
 		} else if gone = err; !errors.Is(err, state.ErrNotFound) {
 			return nil, err // nothing has been changed yet
 		}
@@ -62,10 +110,8 @@ func (u User) EditAll(refs []string, tags map[string]*string) ([]state.Media, er
 			return nil, err
 		}
 	}
-	for _, err := range u.ProposeAll(edits) {
-		if err != nil && !errors.Is(err, state.ErrNotFound) {
-			return nil, err
-		}
+	if err := u.proposeEdits(edits); err != nil {
+		return nil, err
 	}
 	var now []state.Media
 	for _, id := range ids {
@@ -74,39 +120,6 @@ func (u User) EditAll(refs []string, tags map[string]*string) ([]state.Media, er
 		}
 	}
 	return now, nil
-}
-
-// rateWholeSeries records an age rating for the later episodes of each series that has all its episodes among items.
-func (u User) rateWholeSeries(items []state.MediaID, rating *string) error {
-	if u.View().Level() < state.CatalogLevel {
-		return nil
-	}
-	c, edited := catalog.Of(u.View()), map[*catalog.Entry]map[*catalog.Entry]bool{}
-	for _, id := range items {
-		e := c.EntryOf(id)
-		if e == nil || e.Series == nil || edited[e.Series][e] {
-			continue
-		}
-		if edited[e.Series] == nil {
-			edited[e.Series] = map[*catalog.Entry]bool{}
-		}
-		m := u.View().Item(id)
-		if edited[e.Series][e] = true; m == nil || len(edited[e.Series]) < min(len(e.Series.Episodes), maxEdited) {
-			continue
-		}
-		works, err := u.register(m)
-		if err != nil {
-			return err
-		}
-		rate := state.RateSeries{Owner: u.ID, AgeRating: *cmp.Or(rating, new(""))}
-		for _, w := range works {
-			rate.Works = append(rate.Works, w.Ref())
-		}
-		if _, err := u.Propose(rate); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // normalizeTags validates tags and converts their names to those that the state uses.

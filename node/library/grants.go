@@ -33,6 +33,9 @@ func (u User) Share(scope state.Scope, ref, to string) (state.Grant, error) {
 		}
 		g.To = other.ID
 	}
+	if g.Album != nil {
+		g.Ref = u.refOfGrant(&g)
+	}
 	_, err := u.Propose(state.AddGrant{Grant: g})
 	return g, err
 }

@@ -154,7 +154,7 @@ func (u User) playedAlbums() (played, forgotten []Card) {
 			if all[k] == nil {
 				all[k] = &state.Rating{}
 			}
-			addPlays(all[k], *x)
+			all[k].AddPlays(*x)
 		}
 	}
 	for _, k := range slices.SortedFunc(maps.Keys(all), func(a, b state.AlbumKey) int {

@@ -75,18 +75,8 @@ func (u User) RatingOf(m *state.Media) state.Rating {
 // songs.
 func (u User) RatingOfAlbum(k state.AlbumKey) state.Rating {
 	all := u.View().Rating(u.ID, u.View().AlbumID(k))
-	for m := range u.View().Songs(k) {
-		addPlays(&all, u.RatingOf(m))
-	}
+	all.AddPlays(u.View().PlaysOf(u.ID, k))
 	return all
-}
-
-// addPlays adds the plays of a song to those of its album.
-func addPlays(album *state.Rating, song state.Rating) {
-	album.Plays += song.Plays
-	if song.PlayedAt().After(album.PlayedAt()) {
-		album.Latest = song.Latest[:1]
-	}
 }
 
 // A RatingChange is a change to a user's favourite mark, rating or saved-for-later mark. Nil fields are
@@ -195,7 +185,7 @@ func (u User) ratedAlbums(l *listing) iter.Seq[state.AlbumKey] {
 	}
 	for x := range u.View().Ratings(u.ID) {
 		if m := u.View().Item(state.MediaID(x.Of)); m != nil && m.Content.Kind == "audio" {
-			addPlays(of(m.StoredAlbumKey()), *x)
+			of(m.StoredAlbumKey()).AddPlays(*x)
 		} else if k, is := u.View().AlbumWithID(x.Of); is && m == nil && u.View().AlbumID(k) == x.Of {
 			album := of(k)
 			album.FavouriteAt, album.Rating = x.FavouriteAt, x.Rating

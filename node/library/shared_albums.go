@@ -103,6 +103,27 @@ func songsThatStay(v *state.View, k state.AlbumKey, next int) []*state.Media {
 	return slices.DeleteFunc(songs, func(m *state.Media) bool { return editionOf(m) != first })
 }
 
+// refOfGrant returns the id under which the album of a new grant is already shared with its user, or else the grant's own.
+// They differ after albums have merged.
+func (u User) refOfGrant(g *state.Grant) string {
+	v := u.View()
+	album := v.MergedInto(state.RefOfWork(g.Ref))
+	for old := range v.GrantsOf(u.ID) {
+		if old.Album != nil && old.To == g.To && v.MergedInto(state.RefOfWork(old.Ref)) == album {
+			return old.Ref
+		}
+	}
+	return g.Ref
+}
+
+// SharedRef returns the current id of what a grant or link is for.
+func SharedRef(v *state.View, g *state.Grant) string {
+	if k, ok := v.SharedAlbumKey(g); ok {
+		return v.AlbumID(k)
+	}
+	return g.Ref
+}
+
 // SharedAlbumTitle returns the title of the album that a grant or link is for.
 func (u User) SharedAlbumTitle(g *state.Grant) string {
 	if k, ok := u.View().SharedAlbumKey(g); ok {

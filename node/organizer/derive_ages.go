@@ -16,11 +16,16 @@ import (
 type ageDeriver struct {
 	*Organizer
 	videos pipeline.Queue[state.MediaID]
-	last   *catalog.Catalog          // of the previous step
-	rated  map[*catalog.Entry]uint64 // see [catalog.Ages.RatedSeries]
+	last   *catalog.Catalog              // of the previous step
+	series map[string]string             // key of a series -> its [catalog.Ages.Summary]
+	works  uint64                        // [state.View.WorksChanged] of the previous step
+	rated  []catalog.Group               // the series that had a rating of their owner then
+	stale  pipeline.Queue[catalog.Group] // series whose summary may have changed
 }
 
-func (o *Organizer) newAgeDeriver() pipeline.Stage { return &ageDeriver{Organizer: o} }
+func (o *Organizer) newAgeDeriver() pipeline.Stage {
+	return &ageDeriver{Organizer: o, series: map[string]string{}}
+}
 
 func (d *ageDeriver) Step(ctx context.Context, v *state.View, changes state.Changes) time.Duration {
 	now := catalog.Of(v)
@@ -30,7 +35,7 @@ func (d *ageDeriver) Step(ctx context.Context, v *state.View, changes state.Chan
 	}
 	ages := catalog.AgesIn(v)
 	d.note(v, changes, now)
-	d.noteSeries(ages.RatedSeries())
+	d.noteSeries(v, now, ages)
 	var news []state.VideoAge
 	for id := range d.videos.Due(time.Now()) {
 		if m := v.Item(id); m != nil && m.Content.Kind == "video" {
@@ -79,7 +84,10 @@ func (d *ageDeriver) note(v *state.View, changes state.Changes, now *catalog.Cat
 	}
 	// An .nfo file that is named like no video counts for the episode with its numbers.
 	folders := map[place]bool{}
-	items, _ := catalog.Affected(v, changes)
+	items, gone := catalog.Affected(v, changes)
+	for g := range now.GroupsAround(videosOf(before, now, items, gone)) {
+		d.stale.Add(g)
+	}
 	for _, m := range items {
 		if m.Content.Kind != "video" {
 			continue
@@ -115,17 +123,26 @@ func (d *ageDeriver) note(v *state.View, changes state.Changes, now *catalog.Cat
 	}
 }
 
-// noteSeries queues the episodes of the series whose rating by the owner, or whose episodes, have changed.
-func (d *ageDeriver) noteSeries(rated map[*catalog.Entry]uint64) {
-	for _, pair := range [][2]map[*catalog.Entry]uint64{{rated, d.rated}, {d.rated, rated}} {
-		for series, at := range pair[0] {
-			if pair[1][series] == at {
-				continue
-			}
+// noteSeries queues the episodes of the series in which something has changed that applies to them all.
+func (d *ageDeriver) noteSeries(v *state.View, now *catalog.Catalog, ages *catalog.Ages) {
+	if d.works != v.WorksChanged() {
+		before := d.rated
+		d.works, d.rated = v.WorksChanged(), ages.RatedSeries()
+		for _, g := range slices.Concat(before, d.rated) {
+			d.stale.Add(g)
+		}
+	}
+	for g := range d.stale.Due(time.Now()) {
+		d.stale.Done(g)
+		series := now.SeriesWithKey(g.Key)
+		if series == nil {
+			continue
+		}
+		if summary := ages.Summary(series); summary != d.series[g.Key] {
+			d.series[g.Key] = summary
 			for video := range series.AllVideos() {
 				d.videos.Add(video.ID)
 			}
 		}
 	}
-	d.rated = rated
 }

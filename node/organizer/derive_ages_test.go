@@ -54,6 +54,7 @@ func TestAgesFailClosed(t *testing.T) {
 		episode = "Sea/Season+1/Sea+S01E01.mkv"
 		own     = "Sea/Season+1/Sea+S01E01.nfo"
 		mild    = "add Sea/tvshow.nfo age_rating=PG; add " + episode + "; "
+		better  = "Sea/Season+1/Sea+S01E01+2160p.mkv"
 		renamed = "Sea/Season+1/Sea+S01E01+Storm.mkv"
 	)
 	for _, c := range []struct {
@@ -73,6 +74,11 @@ func TestAgesFailClosed(t *testing.T) {
 		{"a rename leaves the file behind", mild + "add " + own + " age_rating=16; move " + episode + " " + renamed, renamed, "16", ""},
 		{"the file was left behind before", "add Sea/tvshow.nfo age_rating=PG; add " + own + " age_rating=16; add " + renamed, renamed, "16", ""},
 		{"the file is deleted", mild + "add " + own + " age_rating=16; delete " + own, episode, "16", "is gone"},
+		{"the season in another folder", mild + "add Sea/Season+1/season.nfo age_rating=16; add Sea/Sea+S01E02.mkv", "Sea/Sea+S01E02.mkv", "16", ""},
+		{"the series on another disk", mild + "add B/Sea/Sea+S02E01.mkv; add B/Sea/tvshow.nfo age_rating=16", episode, "16", ""},
+		{"the other disk goes", mild + "add B/Sea/Sea+S02E01.mkv; add B/Sea/tvshow.nfo age_rating=16; remove-folder B", episode, "10", ""},
+		{"an edited version is deleted", mild + "edit " + episode + " age_rating=18; add " + better + "; delete " + episode, better, "18", "is gone"},
+		{"an edited version is replaced", mild + "edit " + episode + " age_rating=18; trash " + episode + "; add " + better, better, "18", "is gone"},
 		{"another version", mild + "add " + own + " age_rating=16; add Sea/Season+1/Sea+S01E01+720p.mkv", "Sea/Season+1/Sea+S01E01+720p.mkv", "16", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -84,6 +90,30 @@ func TestAgesFailClosed(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAgesOfRatedSeriesAreLowerOnlyWhereTheOwnerMeantIt(t *testing.T) {
+	f := newFixture(t)
+	f.play("add Kids/Sea/tvshow.nfo age_rating=16; add Kids/Sea/Sea+S01E01.mkv")
+	if _, err := f.user().EditAll([]string{string(f.file("Kids/Sea/Sea S01E01.mkv").ID)}, map[string]*string{state.AgeRatingTag: new("6")}); err != nil {
+		t.Fatal(err)
+	}
+	f.play("add Kids/Sea/Sea+S01E02.mkv")
+	f.wantAge("Kids/Sea/Sea S01E02.mkv", "16")
+
+	rate := func(rating string) {
+		t.Helper()
+		if _, err := f.user().RateSeries(f.idOf("Kids/Sea/Sea S01E01.mkv"), &rating); err != nil {
+			t.Fatal(err)
+		}
+	}
+	rate("6")
+	f.play("add Kids/Sea/Sea+S01E03.mkv; add Adults/Sea+(2024)/Sea+S01E04.mkv")
+	f.wantAge("Kids/Sea/Sea S01E03.mkv", "6")
+	f.wantAge("Adults/Sea (2024)/Sea S01E04.mkv", "none")
+	rate("")
+	f.catchUp()
+	f.wantAge("Kids/Sea/Sea S01E03.mkv", "16")
 }
 
 func TestAgesOfEditedSeriesApplyToLaterEpisodes(t *testing.T) {

@@ -155,7 +155,7 @@ func originalOf(v *state.View, m *state.Media) (found state.MediaID) {
 }
 
 // ratingOfWholeSeries returns the age rating that the owner gave a series before it had a record, or "". That edit has
-// changed all episodes that there were, and no later one.
+// changed all episodes that there were, and no later one. It may have meant only those, so it never lowers an age.
 func ratingOfWholeSeries(v *state.View, g catalog.Group, works []state.Work) string {
 	if g.Kind != state.SeriesWork || len(works) == 0 {
 		return ""

@@ -51,6 +51,16 @@ func TestMigrationRepairsEmptiedLinksIfCertain(t *testing.T) {
 	}
 }
 
+func TestMigrationDoesNotOpenASeriesWhoseFirstEpisodesAreAllowed(t *testing.T) {
+	f := newFixtureAt(t, beforeCatalog)
+	f.play("add Sea/tvshow.nfo age_rating=16; add Sea/Sea+S01E01.mkv; add Sea/Sea+S01E02.mkv")
+	f.play("edit Sea/Sea+S01E01.mkv age_rating=6; edit Sea/Sea+S01E02.mkv age_rating=6")
+	f.upgrade()
+	f.catchUp()
+	f.play("add Sea/Sea+S01E03.mkv")
+	f.wantAge("Sea/Sea S01E03.mkv", "16")
+}
+
 func TestMigrationRecordsTheRatingOfAWholeSeries(t *testing.T) {
 	f := newFixtureAt(t, beforeCatalog)
 	f.play("add Sea/tvshow.nfo age_rating=6; add Sea/Sea+S01E01.mkv; add Sea/Sea+S01E02.mkv")

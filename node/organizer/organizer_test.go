@@ -271,6 +271,11 @@ func (f *fixture) command(words []string) state.Command {
 		add := f.add(words[2])
 		add.Place = where
 		return add
+	case "convert": // to the path that follows
+		from, add := f.file(where), f.add(words[2])
+		add.Content.Tags = state.TagsOf(from.Tags())
+		f.Must(f.t, add)
+		return state.SetOriginals{Items: []state.Converted{{ID: add.ID, From: from.ID}}}
 	case "move":
 		return state.PlaceFiles{Owner: owner, Files: []state.Placement{{ID: f.file(where).ID, Path: words[2]}}}
 	case "edit":

@@ -121,11 +121,28 @@ func (o *ownersIntent) noteChange(before *state.View) {
 		for m := range v.MediaOf(owner) {
 			was := before.Item(m.ID)
 			touched := was == nil || before.PathOf(was) != v.PathOf(m) || was.Edited != m.Edited || was.Content.Tags != m.Content.Tags
-			if touched && (in.folders[catalog.FolderOfAlbum(v, m)] || in.titles[ownAlbum(m)]) {
+			if o.wasLeftOut(in, m.ID) {
+				continue
+			}
+			if heir := o.View().MainVersion(m) == m && was != nil && in.songs[before.MainVersion(was).ID]; heir || touched && (in.folders[catalog.FolderOfAlbum(v, m)] || in.titles[ownAlbum(m)]) {
 				in.add(v, m)
 			}
 		}
 	}
+}
+
+// wasLeftOut reports whether a song was on the shared album without being shared, and has stayed with the same songs since.
+func (o *ownersIntent) wasLeftOut(in *intent, id state.MediaID) bool {
+	together := func(v *state.View, other state.MediaID) bool {
+		a, b, albums := v.Item(id), v.Item(other), state.AlbumGrouping(v)
+		return a != nil && b != nil && albums.KeyOf(a) != "" && albums.KeyOf(a) == albums.KeyOf(b)
+	}
+	for other := range in.songs {
+		if !together(o.sorted, other) || !together(o.View(), other) {
+			return false
+		}
+	}
+	return true
 }
 
 func (o *ownersIntent) check() {

@@ -15,21 +15,30 @@ func (s *sorter) noteItems(v *state.View, items []*state.Media, gone []state.Dep
 	now := catalog.Of(v)
 	before := cmp.Or(s.last, now)
 	s.last = now
-	var videos []*catalog.Video
-	noteVideo := func(id state.MediaID) { videos = append(videos, before.Video(id), now.Video(id)) }
 	for _, m := range items {
-		if s.items.Add(m.ID); m.Content.Kind == "video" {
-			noteVideo(m.ID)
-		}
+		s.items.Add(m.ID)
 	}
 	for _, left := range gone {
-		if noteVideo(left.File); left.Album.Album != "" {
+		if left.Album.Album != "" {
 			s.groups.Add(catalog.Group{Kind: state.AlbumWork, Key: left.Album.String()})
 		}
 	}
-	for g := range now.GroupsAround(videos) {
+	for g := range now.GroupsAround(videosOf(before, now, items, gone)) {
 		s.groups.Add(g)
 	}
+}
+
+// videosOf returns the videos among the results of [catalog.Affected], as they are in two catalogs.
+func videosOf(before, now *catalog.Catalog, items []*state.Media, gone []state.Departure) (all []*catalog.Video) {
+	for _, m := range items {
+		if m.Content.Kind == "video" {
+			all = append(all, before.Video(m.ID), now.Video(m.ID))
+		}
+	}
+	for _, left := range gone {
+		all = append(all, before.Video(left.File), now.Video(left.File))
+	}
+	return all
 }
 
 // record lists the queued items under their works, and adds the songs that the owner has put into shared albums to

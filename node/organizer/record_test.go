@@ -53,6 +53,10 @@ func TestRecordsKeepTheirIDs(t *testing.T) {
 			name: "a new album takes its old name", before: soup, keeps: "A/1.mp3", other: "C/1.mp3",
 			after: "edit A/1.mp3 album=Stew & edit A/2.mp3 album=Stew; add C/1.mp3 artist=Ana album=Soup",
 		},
+		{
+			name: "its conversion replaces a renamed song", before: "add A/1.mp3 artist=Ana album=Soup", keeps: "B/1.mp3",
+			after: "convert A/1.mp3 B/1.mp3; edit A/1.mp3 album=Stew; delete A/1.mp3",
+		},
 		{name: "a film is renamed", before: "add " + film, after: "move " + film + " Cold+(1996).mkv", keeps: "Cold+(1996).mkv"},
 		{name: "a film gets a version", before: "add " + film, after: "add " + better, keeps: better},
 		{name: "a version replaces a film", before: "add " + film, after: "add " + better + "; delete " + film, keeps: better},
@@ -108,6 +112,46 @@ func TestRecordsKeepFavourites(t *testing.T) {
 	}
 	if f.user().RatingOf(f.file("Heat (1995) - 2160p.mkv")).FavouriteAt.IsZero() {
 		t.Error("the file that replaces the film is no favourite")
+	}
+}
+
+func TestRecordsPassFavouritesToAnotherVersion(t *testing.T) {
+	const kept = "Heat+(1995)+-+2160p.mkv"
+	for _, c := range []struct{ steps, marked, left string }{
+		{"add Heat+(1995).mkv; add Haet+(1995).mkv; move Haet+(1995).mkv " + kept, "Heat+(1995).mkv", kept},
+		{"add A/1.mp3; convert A/1.mp3 B/1.mp3", "A/1.mp3", "B/1.mp3"},
+		{"add A/1.mp3; convert A/1.mp3 B/1.mp3", "B/1.mp3", "A/1.mp3"},
+	} {
+		f := newFixture(t)
+		f.play(c.steps)
+		if _, err := f.user().Rate(string(f.file(c.marked).ID), library.RatingChange{Favourite: new(true)}); err != nil {
+			t.Fatal(err)
+		}
+		if f.play("delete " + c.marked); f.user().RatingOf(f.file(c.left)).FavouriteAt.IsZero() {
+			t.Errorf("%s is no favourite after %s was deleted", c.left, c.marked)
+		}
+	}
+}
+
+func TestRecordsKeepVersionsTogetherWhenTheListedOneIsEdited(t *testing.T) {
+	f := newFixture(t)
+	f.play("add Sea/Sea+S01E01.mkv; add Sea/Sea+S01E01+720p.mkv")
+	if _, err := f.user().Edit(string(f.file("Sea/Sea S01E01.mkv").ID), "", map[string]*string{"show": new("Ocean")}); err != nil {
+		t.Fatal(err)
+	}
+	if got := f.user().Versions(f.file("Sea/Sea S01E01 720p.mkv")); len(got) != 2 {
+		t.Errorf("got %d versions, want 2", len(got))
+	}
+}
+
+func TestRecordsKeepTheFileOfAGuestApart(t *testing.T) {
+	f := newFixture(t)
+	f.play("add Heat+(1995).mkv")
+	add := f.add("Heat (1995) - 2160p.mkv")
+	add.Guest = true
+	f.Must(t, add)
+	if f.catchUp(); f.idOf("Heat (1995).mkv") == f.idOf(add.Place) {
+		t.Error("got one film, want two until the owner accepts the file")
 	}
 }
 

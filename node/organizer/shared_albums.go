@@ -61,24 +61,23 @@ func (a *sharedAlbums) of(owner state.UserID, key string) []albumShare {
 //
 // A song joins a share only right after the owner has added, moved or retagged it, and only if that clearly meant the
 // shared songs: it is in a folder with one of them or, if the share has the whole album, the owner has named the album
-// without choosing a folder, or in an edit. A song that malla moves to the album never joins.
+// without choosing a folder, or in an edit. A song that malla moves to the album never joins, and neither does one that
+// was left out before.
 func (a *sharedAlbums) additions(key string, songs []*state.Media) (all []state.ShareSongs) {
 	if len(songs) == 0 {
 		return nil
 	}
 	v := a.view
 	for _, share := range a.of(songs[0].Owner, key) {
-		folders := map[state.FolderID]bool{}
-		for _, s := range share.Album.Songs {
-			folders[catalog.AlbumFolder(v, s.Folder)] = s.Folder != ""
-		}
+		isNew := func(m *state.Media) bool { return wasPut(v, m, share.Album.Since) && !wasOn(v, m, share.Ref) }
+		folders := sharedFolders(v, share, songs, isNew)
 		var add state.SharedAlbum
 		var named []state.SharedSong
 		hasSome, hasAll := false, true
 		for _, m := range songs {
 			now := v.SharedSongOf(m)
 			listed, _ := share.Album.Song(m.ID)
-			isPut := wasPut(v, m, share.Album.Since)
+			isPut := isNew(m)
 			switch {
 			case listed == now:
 				hasSome = true
@@ -87,7 +86,7 @@ func (a *sharedAlbums) additions(key string, songs []*state.Media) (all []state.
 			case isUnplaced(v, m):
 			case isPut && folders[catalog.AlbumFolder(v, now.Folder)]:
 				add.Songs = append(add.Songs, now)
-			case isPut && namesAlbum(m, now) && !wasOn(v, m, key) && !repeatsTrack(m, songs, share.Album):
+			case isPut && namesAlbum(m, now) && !repeatsTrack(m, songs, share.Album):
 				named = append(named, now)
 			default:
 				hasAll = hasAll && m.Guest
@@ -101,6 +100,24 @@ func (a *sharedAlbums) additions(key string, songs []*state.Media) (all []state.
 		}
 	}
 	return all
+}
+
+// sharedFolders returns the folders whose new songs join a share: those that have or had shared songs, and have none that
+// are left out. There are none once the album is gone for good.
+func sharedFolders(v *state.View, share albumShare, songs []*state.Media, isNew func(*state.Media) bool) map[state.FolderID]bool {
+	if _, exists := v.Work(state.RefOfWork(share.Ref)); !exists {
+		return nil
+	}
+	folders := map[state.FolderID]bool{}
+	for _, s := range share.Album.Songs {
+		folders[catalog.AlbumFolder(v, s.Folder)] = s.Folder != ""
+	}
+	for _, m := range songs {
+		if !m.Guest && !share.Album.Lists(m) && !isNew(m) {
+			delete(folders, catalog.FolderOfAlbum(v, m))
+		}
+	}
+	return folders
 }
 
 // wasPut reports whether the owner has added, moved or retagged a song since it was last examined, and after a log index.
@@ -129,8 +146,7 @@ func repeatsTrack(m *state.Media, album []*state.Media, shared *state.SharedAlbu
 	})
 }
 
-// wasOn reports whether a song was on the album with the given key when it was last examined.
-func wasOn(v *state.View, m *state.Media, key string) bool {
-	w, _ := v.Work(m.Listing.Work)
-	return m.Listing.Basis != 0 && w.Key == key
+// wasOn reports whether a song was on the album with the given ID when it was last examined.
+func wasOn(v *state.View, m *state.Media, album string) bool {
+	return m.Listing.Basis != 0 && v.MergedInto(m.Listing.Work) == v.MergedInto(state.RefOfWork(album))
 }

@@ -84,6 +84,19 @@ func TestSharedAlbumHasNewSongsAtOnceButNoOtherEdition(t *testing.T) {
 	}
 }
 
+func TestSharedAlbumHasOneGrantAfterAMerge(t *testing.T) {
+	f := newFixture(t)
+	f.play("add A/1.mp3 track=1 artist=Ana album=Stew; add B/2.mp3 track=2 artist=Ana album=Soup; add B/3.mp3 track=3 artist=Ana album=Soup")
+	f.mustShare("A/1.mp3")
+	f.play("edit A/1.mp3 album=Soup")
+	f.mustShare("A/1.mp3")
+	v := f.View()
+	all := slices.Collect(v.GrantsOf(owner))
+	if len(all) != 1 || library.SharedRef(v, all[0]) != f.idOf("B/2.mp3") || len(library.LeftOut(v, all[0])) > 0 {
+		t.Errorf("got %d grants, the first for %q, want one for all of %q", len(all), library.SharedRef(v, all[0]), f.idOf("B/2.mp3"))
+	}
+}
+
 func TestSharedAlbumKeepsItsMeaning(t *testing.T) {
 	const (
 		soup     = " artist=Ana album=Soup"
@@ -108,6 +121,18 @@ func TestSharedAlbumKeepsItsMeaning(t *testing.T) {
 		{"it is replaced by an album of that name", old, "delete Old/1.mp3; delete Old/2.mp3; " + edition, ""},
 		{"a memo beside it gets its tags", "add In/a.mp3" + soup + "; add In/b.mp3 artist=Bob album=Stew; add In/memo.mp3", "trash In/b.mp3", "In/a.mp3"},
 		{"a subfolder beside a memo goes", "add In/a.mp3" + soup + "; add In/memo.mp3; add In/Bonus/b.mp3", "trash In/Bonus/b.mp3", "In/a.mp3"},
+		{
+			"it is renamed with a song that is left out", old,
+			"add Own/9.mp3 track=9 date=1999" + soup + "; edit Old/1.mp3 album=Stew & edit Old/2.mp3 album=Stew & edit Own/9.mp3 album=Stew", both,
+		},
+		{
+			"it moves into a private album that grows", "add A/1.mp3 track=1 artist=Ana album=Stew; add Own/2.mp3 track=2" + soup,
+			"move A/1.mp3 Own/1.mp3 & edit Own/1.mp3 album=Soup; add Own/3.mp3 track=3" + soup, "Own/1.mp3",
+		},
+		{"its folder is filled again", old, "trash Old/1.mp3; trash Old/2.mp3; add Old/3.mp3" + soup, "Old/3.mp3"},
+		{"its folder gets a new album of that name", old, "delete Old/1.mp3; delete Old/2.mp3; add Old/3.mp3" + soup + "; add Old/4.mp3" + soup, ""},
+		{"a song is converted", old, "convert Old/1.mp3 Out/1.mp3", both},
+		{"a conversion replaces a song", old, "convert Old/1.mp3 Out/1.mp3; delete Old/1.mp3", "Old/2.mp3 Out/1.mp3"},
 		{"it is renamed like a private album", "add A/1.mp3 track=1 artist=Ana album=Stew; add Old/2.mp3 track=2" + soup, "edit A/1.mp3 album=Soup", "A/1.mp3"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

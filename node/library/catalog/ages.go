@@ -13,7 +13,7 @@ import (
 // Ages that are not a number of years. Each is ordered by how strict it is.
 const (
 	noAge      = -1
-	unknownAge = 99 // there is a rating, but it cannot be read
+	unknownAge = state.UnknownAge
 )
 
 func ageOf(rating string) int {
@@ -78,6 +78,7 @@ type Ages struct {
 	series  map[*Entry]state.Work // those that the owner has rated as a whole
 	strays  map[state.FolderID]map[[2]int]age
 	own     map[state.MediaID]verdict
+	groups  map[*Entry]*seriesAges
 }
 
 // A verdict is the age of one file, without regard to its other versions.
@@ -92,7 +93,7 @@ type verdict struct {
 func AgesIn(v *state.View) *Ages {
 	a := &Ages{
 		view: v, catalog: Of(v), series: map[*Entry]state.Work{},
-		strays: map[state.FolderID]map[[2]int]age{}, own: map[state.MediaID]verdict{},
+		strays: map[state.FolderID]map[[2]int]age{}, own: map[state.MediaID]verdict{}, groups: map[*Entry]*seriesAges{},
 	}
 	g := a.catalog.grouping(v, state.SeriesWork)
 	for w := range v.RatedSeries() {
@@ -102,15 +103,6 @@ func AgesIn(v *state.View) *Ages {
 		}
 	}
 	return a
-}
-
-// RatedSeries returns the series that the owner has rated as a whole, with the log index of that edit.
-func (a *Ages) RatedSeries() map[*Entry]uint64 {
-	all := map[*Entry]uint64{}
-	for s, w := range a.series {
-		all[s] = w.RatedAt
-	}
-	return all
 }
 
 // Of returns what should be recorded for a video.
@@ -172,6 +164,9 @@ func (a *Ages) judge(m *state.Media) verdict {
 	if a.view.MainVersion(m) == m {
 		a.judgeByFiles(&v, m)
 	}
+	if years := v.rated.Version; years > 0 {
+		v.floor = v.floor.or(age{years: years, problem: "Keeps the age rating of a version that is gone. To change that, use Edit."})
+	}
 	if rating, ok := m.Edited.Map()[state.AgeRatingTag]; ok {
 		v.age, v.floor, v.edited = editedAge(rating), age{years: noAge}, true
 	}
@@ -226,15 +221,19 @@ func (a *Ages) judgeByFiles(v *verdict, m *state.Media) {
 	}
 	v.age = v.level(&v.rated.Own, own)
 	inherited := v.level(&v.rated.Season, season)
-	w, edited := a.ratedSeries(m)
-	switch {
-	case edited && m.Created > w.RatedAt:
+	w, overrides := a.ownersRating(m)
+	if overrides {
 		inherited = inherited.or(editedAge(w.AgeRating))
-	case edited: // it has joined the series through a change that the owner may not know about
-		v.floor = v.floor.or(editedAge(w.AgeRating))
-		fallthrough
-	default:
-		inherited = inherited.or(v.level(&v.rated.Series, shared))
+		for _, f := range shared {
+			if f.Modified > w.RatedAt && !f.Guest { // the owner has not seen it
+				inherited = inherited.or(ageInFile(f))
+			}
+		}
+	} else {
+		inherited, v.floor = inherited.or(v.level(&v.rated.Series, shared)), v.floor.or(editedAge(w.AgeRating))
+	}
+	if e := a.catalog.EntryOf(m.ID); e != nil && e.Series != nil {
+		v.floor = v.floor.or(a.ofSeries(e.Series).strictest(s.title.Season, !overrides))
 	}
 	if v.rated.Private = a.privatePlace(m, v.rated.Private); v.rated.Private == 0 || m.Guessed.Get(kindTag) == naming.HomeVideo {
 		v.age = v.or(inherited)
@@ -245,13 +244,14 @@ func (a *Ages) judgeByFiles(v *verdict, m *state.Media) {
 	}
 }
 
-func (a *Ages) ratedSeries(m *state.Media) (state.Work, bool) {
-	e := a.catalog.EntryOf(m.ID)
-	if e == nil {
-		return state.Work{}, false
+// ownersRating returns the record with the owner's rating of an episode's series, or the zero value. overrides is true if
+// that rating replaces the one in the files of the series. Otherwise it can only make it stricter: the episode may have joined
+// the series through a change that the owner does not know about.
+func (a *Ages) ownersRating(m *state.Media) (w state.Work, overrides bool) {
+	if e := a.catalog.EntryOf(m.ID); e != nil {
+		w = a.series[e.Series]
 	}
-	w, ok := a.series[e.Series]
-	return w, ok
+	return w, w.RatedIn != "" && m.Created > w.RatedAt && FolderOfSeries(a.view, m) == w.RatedIn
 }
 
 // privatePlace returns [state.Rated.Private]. A home video or the clip of a Live Photo can come to look like an
@@ -284,7 +284,7 @@ func (a *Ages) ofStrayFiles(m *state.Media, s *Sidecars) age {
 			found = found.or(stray)
 		}
 	}
-	if _, edited := a.ratedSeries(m); edited || s.Description(OfSeries) != nil {
+	if _, overrides := a.ownersRating(m); overrides || s.Description(OfSeries) != nil {
 		return found
 	}
 	f, ok := a.view.Folder(m.Folder)

@@ -29,6 +29,7 @@ type Video struct {
 	Converted    bool   // it is a version of the video that it was converted from
 
 	missing bool
+	guest   bool
 	minAge  int8 // -1 if children cannot watch it because of their age limit
 	height  int32
 	added   int64  // Unix nanoseconds
@@ -50,7 +51,7 @@ var seed = maphash.MakeSeed()
 func readVideo(v *state.View, m *state.Media) *Video {
 	video := &Video{
 		ID: state.MediaID(strings.Clone(string(m.ID))), Owner: m.Owner, Duration: m.Content.Duration, Size: m.Size(),
-		missing: m.MissingAt != 0, minAge: -1, added: m.CreatedAt.UnixNano(), created: m.Created, name: strings.Clone(m.FileName()),
+		guest: m.Guest, missing: m.MissingAt != 0, minAge: -1, added: m.CreatedAt.UnixNano(), created: m.Created, name: strings.Clone(m.FileName()),
 		text: maphash.String(seed, m.SearchText()), content: maphash.Comparable[blobs.Ref](seed, m.Content.Blob.SHA256),
 	}
 	if m.MinAge != nil && !m.Guest {
@@ -103,7 +104,7 @@ func siteID(s *Sidecars, site string) string {
 // downloads folder often has a properly named copy among the films.
 func namedCopy(v *state.View, m *state.Media, t naming.Title) (*state.Media, naming.Title) {
 	for other := range sameContent(v, m) {
-		if named := describe(v, other).title; named.Kind == naming.Film && named.Year != 0 && v.MainVersion(other) == other {
+		if named := describe(v, other).title; named.Kind == naming.Film && named.Year != 0 && v.MainVersion(other) == other && other.Guest == m.Guest {
 			return other, named
 		}
 	}
@@ -154,6 +155,8 @@ func (v *Video) belongsWith(o *Video) bool {
 	const speedUp = 0.05 // PAL copies of films are 4 % shorter
 	identified := v.Year != 0 || v.Kind == naming.Episode
 	switch {
+	case v.guest != o.guest: // the owner has not accepted it yet
+		return false
 	case v.content == o.content:
 		return true
 	case v.siteID != "" && o.siteID != "" && v.siteID[:4] == o.siteID[:4] && v.siteID != o.siteID:

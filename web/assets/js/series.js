@@ -82,7 +82,7 @@ function OneSeries({ id, episodes, known }) {
         name,
         entries: () => [
           { action: 'collect', icon: 'plus', text: t('playlists.add'), run: () => collect(episodes) },
-          mine && { action: 'edit', icon: 'edit', text: t('action.edit'), run: () => edit(episodes) },
+          mine && { action: 'edit', icon: 'edit', text: t('action.edit'), run: () => edit(episodes, id) },
           mine && Boolean(known?.folder) && { action: 'picture', icon: 'film', text: t('action.picture'), run: () => choosePicture(`${known?.folder}/poster`) },
           matchOffer({ item: first, name, about }),
         ],
