@@ -10,7 +10,7 @@ type Departure struct {
 	Folder   FolderID // that contained it, and may be gone; empty if it was in none
 	Kind     string   // of the file's content; empty for a folder
 	File     MediaID  // empty for a folder
-	Name     string   // of the file in that folder
+	Name     string   // that it had in that folder
 	Album    AlbumKey // of a song
 	Original MediaID  // see [Derived]
 }
@@ -83,5 +83,6 @@ func (m *Media) albumPrefix() string { return m.albumSortKey[:max(0, len(m.album
 
 // departure is like [Media.departure].
 func (f *Folder) departure(next *Folder) (Departure, bool) {
-	return Departure{Owner: f.Owner, Folder: f.Parent}, next == nil || next.Parent != f.Parent || next.Name != f.Name || next.Kind != f.Kind
+	moves := next == nil || next.Parent != f.Parent || next.Name != f.Name || next.Kind != f.Kind
+	return Departure{Owner: f.Owner, Folder: f.Parent, Name: f.Name}, moves
 }

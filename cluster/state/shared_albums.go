@@ -151,7 +151,8 @@ func (v *View) SharedAlbumKey(g *Grant) (k AlbumKey, ok bool) {
 	case g.Album == nil:
 		k, ok = ParseAlbumKey(g.Ref)
 	default:
-		k, ok = v.AlbumWithID(g.Ref)
+		k = oncePerView(v, g.Ref, func() AlbumKey { found, _ := v.AlbumWithID(g.Ref); return found })
+		ok = k.Owner != ""
 	}
 	return k, ok && k.Owner == g.Owner
 }
@@ -231,23 +232,30 @@ func (t *tx) shareInstead(conversion, song *Media) {
 
 // albumsFor returns the keys of the albums that an owner shares with a user, and of their artists.
 func (v *View) albumsFor(user, owner UserID) map[AlbumKey]bool {
-	if v.sharedAlbums != nil {
-		if known, ok := v.sharedAlbums.Load([2]UserID{user, owner}); ok {
-			return known.(map[AlbumKey]bool)
-		}
-	}
-	all := map[AlbumKey]bool{}
-	for g := range v.grantsFor(user, owner) {
-		if k, ok := v.SharedAlbumKey(g); ok {
-			for _, one := range append(k.artists(), k) {
-				all[one] = true
+	return oncePerView(v, [2]UserID{user, owner}, func() map[AlbumKey]bool {
+		all := map[AlbumKey]bool{}
+		for g := range v.grantsFor(user, owner) {
+			if k, ok := v.SharedAlbumKey(g); ok {
+				for _, one := range append(k.artists(), k) {
+					all[one] = true
+				}
 			}
 		}
+		return all
+	})
+}
+
+// oncePerView returns the result of compute, which it keeps under a key for as long as the view lasts.
+func oncePerView[T any](v *View, k any, compute func() T) T {
+	if v.sharedAlbums == nil {
+		return compute()
 	}
-	if v.sharedAlbums != nil {
-		v.sharedAlbums.Store([2]UserID{user, owner}, all)
+	known, ok := v.sharedAlbums.Load(k)
+	if !ok {
+		known = compute()
+		v.sharedAlbums.Store(k, known)
 	}
-	return all
+	return known.(T)
 }
 
 // withSongs returns old, which may be nil, with the songs of add. Of the songs that no longer exist, it keeps

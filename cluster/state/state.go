@@ -198,7 +198,7 @@ type View struct {
 	changed chan struct{} // closed when there is a newer view
 
 	local        *localValues // see [Local]; nil in a view whose records still change
-	sharedAlbums *sync.Map    // results of [View.albumsFor]; may be nil
+	sharedAlbums *sync.Map    // what the IDs in album grants lead to: see [oncePerView]; may be nil
 
 	committed *records // in a draft, the records without the offline changes; otherwise nil
 }

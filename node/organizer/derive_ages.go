@@ -85,8 +85,11 @@ func (d *ageDeriver) note(v *state.View, changes state.Changes, now *catalog.Cat
 	// An .nfo file that is named like no video counts for the episode with its numbers.
 	folders := map[place]bool{}
 	items, gone := catalog.Affected(v, changes)
-	for g := range now.GroupsAround(videosOf(before, now, items, gone)) {
-		d.stale.Add(g)
+	videos := videosOf(before, now, items, gone)
+	for _, c := range []*catalog.Catalog{before, now} {
+		for g := range c.GroupsAround(videos) {
+			d.stale.Add(g)
+		}
 	}
 	for _, m := range items {
 		if m.Content.Kind != "video" {
@@ -136,6 +139,7 @@ func (d *ageDeriver) noteSeries(v *state.View, now *catalog.Catalog, ages *catal
 		d.stale.Done(g)
 		series := now.SeriesWithKey(g.Key)
 		if series == nil {
+			delete(d.series, g.Key)
 			continue
 		}
 		if summary := ages.Summary(series); summary != d.series[g.Key] {

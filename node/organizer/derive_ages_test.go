@@ -75,6 +75,8 @@ func TestAgesFailClosed(t *testing.T) {
 		{"the file was left behind before", "add Sea/tvshow.nfo age_rating=PG; add " + own + " age_rating=16; add " + renamed, renamed, "16", ""},
 		{"the file is deleted", mild + "add " + own + " age_rating=16; delete " + own, episode, "16", "is gone"},
 		{"the season in another folder", mild + "add Sea/Season+1/season.nfo age_rating=16; add Sea/Sea+S01E02.mkv", "Sea/Sea+S01E02.mkv", "16", ""},
+		{"the folder of the season is empty", "add Sea/tvshow.nfo age_rating=6; add Sea/Sea+S01E02.mkv; add Sea/Season+1/season.nfo age_rating=16",
+			"Sea/Sea+S01E02.mkv", "16", ""},
 		{"the series on another disk", mild + "add B/Sea/Sea+S02E01.mkv; add B/Sea/tvshow.nfo age_rating=16", episode, "16", ""},
 		{"the other disk goes", mild + "add B/Sea/Sea+S02E01.mkv; add B/Sea/tvshow.nfo age_rating=16; remove-folder B", episode, "10", ""},
 		{"an edited version is deleted", mild + "edit " + episode + " age_rating=18; add " + better + "; delete " + episode, better, "18", "is gone"},

@@ -22,7 +22,6 @@ func Affected(v *state.View, c state.Changes) (items []*state.Media, gone []stat
 		}
 		a.add(m)
 		a.neighbours(m.Owner, m.Folder)
-
 	}
 	for _, d := range c.Left {
 		switch d.Kind {
@@ -30,6 +29,7 @@ func Affected(v *state.View, c state.Changes) (items []*state.Media, gone []stat
 			a.sidecar(d.Owner, d.Folder, d.Name)
 		case "":
 			a.neighbours(d.Owner, d.Folder)
+			a.besideSeason(d.Owner, d.Folder, d.Name)
 		default:
 			gone = append(gone, d)
 			a.conversions(d.File)
@@ -40,6 +40,7 @@ func Affected(v *state.View, c state.Changes) (items []*state.Media, gone []stat
 	for _, f := range c.Folders {
 		a.below(f.Owner, f.ID, allLevels)
 		a.neighbours(f.Owner, f.Parent)
+		a.besideSeason(f.Owner, f.Parent, f.Name)
 	}
 	return a.items, gone
 }
@@ -106,6 +107,13 @@ func (a *affected) below(owner state.UserID, folder state.FolderID, levels int) 
 	}
 }
 
+// besideSeason adds the items of a folder if its subfolder with the given name is that of a season.
+func (a *affected) besideSeason(owner state.UserID, folder state.FolderID, subfolder string) {
+	if isSeason(subfolder) {
+		a.below(owner, folder, 0)
+	}
+}
+
 // neighbours adds the items of a film's folder if it has an .nfo file that counts only while the film is alone.
 func (a *affected) neighbours(owner state.UserID, folder state.FolderID) {
 	if !a.first(visit{owner, folder, -1}) {
@@ -158,6 +166,9 @@ func (a *affected) sidecar(owner state.UserID, folder state.FolderID, name strin
 	stem := stemOf(state.Caseless(name))
 	if stem == "tvshow" || strings.HasPrefix(stem, "season") {
 		a.below(owner, folder, maxSeriesDepth+1)
+		if f, ok := a.view.Folder(folder); ok {
+			a.besideSeason(owner, f.Parent, f.Name)
+		}
 		return
 	}
 	if found := partSuffix.FindStringSubmatch(stem); found != nil {

@@ -23,6 +23,13 @@ var (
 	isDisc   = cached(classify.IsDisc)
 
 	isPart = cached(func(name string) bool { return classify.WholeFolder("Title/"+name) == "Title" })
+	// seasonNamedBy returns the number of a season folder, or [naming.None].
+	seasonNamedBy = cached(func(name string) int {
+		if !naming.IsSeason(name) {
+			return naming.None
+		}
+		return parse("Title/" + name + "/Episode 1.mkv").Season
+	})
 	// seriesNamedBy returns the series that a folder is named after, or "" for a name such as TV or Downloads.
 	seriesNamedBy = cached(func(name string) string {
 		const episode = "S01E01"

@@ -413,6 +413,13 @@ func (s *Sidecars) seasonPlaces(role string) (all []place) {
 		for _, f := range folders[:top] {
 			all = append(all, place{folder: f.ID, stems: append([]string{"season"}, numbered...)})
 		}
+		if below, _ := s.subfolders(folders[top].ID); top == 0 { // the episode is beside the folder of its season
+			for _, f := range below {
+				if n != naming.None && seasonNamedBy(f.Name) == n {
+					all = append(all, place{folder: f.ID, stems: []string{"season"}})
+				}
+			}
+		}
 		return append(all, place{folder: folders[top].ID, stems: numbered}, place{folders[top].ID, []string{"season"}, otherSeason})
 	}
 	all = []place{{folder: folders[top].ID, stems: numbered}}
