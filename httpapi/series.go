@@ -39,11 +39,13 @@ func (c *call) seriesOf(s *library.Series) Series {
 			one.Specials++
 		}
 	}
-	if s.Next != nil {
-		next := c.itemOf(s.Next)
-		one.Next = &next
-	}
 	first, images := s.First, library.ImagesOf(c.view, s.First)
+	if s.Next == first {
+		one.Next = new(c.api.mediaWith(c.view, first, images))
+		one.Next.Personal = c.personal(first)
+	} else if s.Next != nil {
+		one.Next = new(c.itemOf(s.Next))
+	}
 	one.Poster = posterFor(images, catalog.OfSeries, first)
 	one.Portrait, one.Backdrop = images.Series() != first, artworkOf(images, first, catalog.Backdrop)
 	if one.Owner == "" {
