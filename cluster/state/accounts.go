@@ -281,6 +281,7 @@ func (c GiveLibrary) apply(t *tx) (string, error) {
 		if err := t.restoreFolder(&m, old); err != nil {
 			return "", err
 		}
+		t.inherit(&m, old)
 		media.put(t, &m)
 		t.moveRatings(old, &m)
 		for _, old := range collect(shares.each(t.records, "media", key(string(m.ID)))) {

@@ -1,8 +1,10 @@
 package state
 
 import (
-	"cmp"
+	"hash/crc32"
 	"slices"
+	"strconv"
+	"strings"
 )
 
 // AgeLevel is the first format level at which videos have a minimum age and children an age limit.
@@ -33,8 +35,8 @@ type Rated struct {
 	Season int `json:"season,omitempty"`
 	Series int `json:"series,omitempty"`
 
-	// Version is the age of a deleted version of the video that was rated by itself. It counts until the owner edits the rating.
-	Version int `json:"version,omitempty"`
+	// Versions are the ratings of deleted versions of the video, one per line. They count until the owner edits its rating.
+	Versions string `json:"versions,omitempty"`
 
 	// Private is a hash of the place in which the video was taken for a home video or an extra.
 	Private uint32 `json:"private,omitempty"`
@@ -47,19 +49,33 @@ type Rated struct {
 const UnknownAge = 99
 
 // inheritAge makes m, a copy of a record, at least as strict as a version that is gone. It reports whether m has changed.
-func (m *Media) inheritAge(gone *Media) bool {
+// The files of a folder count only if m has had its own age derived.
+func (m *Media) inheritAge(gone *Media, derived bool) bool {
 	own, _ := deref(m.Rated)
 	other, _ := deref(gone.Rated)
-	age := max(other.Own, other.Version)
-	if gone.Edited.Get(AgeRatingTag) != "" {
-		age = *cmp.Or(gone.MinAge, new(0))
+	ratings := strings.Split(other.Versions, "\n")
+	levels := [][2]int{{other.Own, own.Own}, {other.Season, own.Season}, {other.Series, own.Series}}
+	for i, ages := range levels {
+		if ages[0] > ages[1] && (i == 0 || derived) {
+			ratings = append(ratings, strconv.Itoa(ages[0]))
+		}
 	}
-	if age <= own.Version {
+	if edited := gone.Edited.Get(AgeRatingTag); edited != "" {
+		ratings = []string{edited}
+	}
+	ratings = slices.Concat(ratings, strings.Split(own.Versions, "\n"))
+	all := strings.TrimPrefix(strings.Join(slices.Compact(slices.Sorted(slices.Values(ratings))), "\n"), "\n")
+	if all == own.Versions {
 		return false
 	}
-	own.Version = age
+	own.Versions = all
 	m.Rated = &own
 	return true
+}
+
+// PlaceHash returns a hash of the file's folder and name, for [Rated.Private]. It is never 0.
+func (m *Media) PlaceHash() uint32 {
+	return max(1, crc32.ChecksumIEEE([]byte(string(m.Folder)+"/"+m.FileName())))
 }
 
 // AgeProblem returns [Rated.Problem].

@@ -38,7 +38,8 @@ func (v *View) ChosenFolder(m *Media) FolderID {
 func (v *View) BasisOf(song *Media) uint32 {
 	own := Media{Content: song.Content, Edited: song.Edited}
 	k := own.AlbumKey()
-	return max(1, crc32.Checksum([]byte(key(string(v.ChosenFolder(song)), k.Artist, k.Album)), castagnoli))
+	sum := crc32.Checksum([]byte(key(string(v.ChosenFolder(song)), k.Artist, k.Album)), castagnoli)
+	return min(max(1, sum), InheritedBasis-1)
 }
 
 // SharedSongOf returns the entry for a song in a [SharedAlbum].
@@ -80,7 +81,10 @@ func (v *View) sharesSong(g *Grant, m *Media) bool {
 		return ok && k == m.StoredAlbumKey() && v.openingOf(g, k).admits(m)
 	case m.HasCueTracks():
 		tracks := v.records.cueTracksOf(m)
-		return len(tracks) > 0 && !slices.ContainsFunc(tracks, func(track *Media) bool { return !v.sharesSong(g, track) })
+		return len(tracks) == m.Cut.Songs && !slices.ContainsFunc(tracks, func(track *Media) bool { return !v.sharesSong(g, track) })
+	}
+	if main := v.MainVersion(m); main != m && g.Album.Lists(main) { // it was listed while its original was in the trash
+		return v.sharesSong(g, main)
 	}
 	if s, ok := g.Album.Song(m.ID); ok && s.Basis == v.BasisOf(m) {
 		return true

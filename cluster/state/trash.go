@@ -168,6 +168,7 @@ func (t *tx) restore(x *Trashed, stem string) error {
 	}
 	trash.drop(t, x)
 	tableOf(&m).put(t, &m)
+	t.takeEditsBack(&m)
 	return nil
 }
 

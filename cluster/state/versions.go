@@ -133,7 +133,7 @@ func (t *tx) passToVersion(gone *Media) {
 	v := t.view()
 	main, others := v.MainVersion(gone), v.sameSlot(gone)
 	for _, other := range others {
-		if m := *other; m.inheritAge(gone) {
+		if m := *other; m.Original != gone.ID && m.inheritAge(gone, true) {
 			m.Modified = t.index
 			media.put(t, &m)
 		}
@@ -162,12 +162,28 @@ func (t *tx) succeed(m Media, gone *Media) {
 		maps.Copy(edited, m.Edited.Map())
 		m.Edited = TagsOf(edited)
 	}
-	m.inheritAge(gone)
+	if gone.Edited.Get(AgeRatingTag) == "" {
+		m.inheritAge(gone, true)
+	}
 	if m.Modified = t.index; m.Content.Kind == "audio" {
 		m.Listing = Listing{Work: gone.Listing.Work, Basis: t.view().BasisOf(&m)}
 		t.shareInstead(&m, gone)
 	}
 	media.put(t, &m)
+}
+
+// takeEditsBack undoes [tx.succeed] for the conversions of a restored item, so that they follow its edits again.
+func (t *tx) takeEditsBack(original *Media) {
+	edits := original.Edited.Map()
+	for _, old := range collect(t.view().ConversionsOf(original.ID)) {
+		own := old.Edited.Map()
+		had := len(own)
+		maps.DeleteFunc(own, func(name, value string) bool { same, ok := edits[name]; return ok && same == value })
+		if m := *old; len(own) < had && old.isVersionOf(original) {
+			m.Edited, m.Modified = TagsOf(own), t.index
+			media.put(t, &m)
+		}
+	}
 }
 
 // inheritFromTrash gives a new file the user data and the age of the deleted file that it replaces as a film or episode.
@@ -186,7 +202,7 @@ func (t *tx) inheritFromTrash(m Media) {
 	if last == nil || len(t.view().sameSlot(&m)) > 0 { // that version has newer data
 		return
 	}
-	if m.inheritAge(&last.Media) {
+	if m.inheritAge(&last.Media, false) {
 		m.Modified = t.index
 		media.put(t, &m)
 	}
@@ -198,10 +214,12 @@ func (t *tx) passUserData(from, to *Media) {
 		t.passRating(x, string(to.ID))
 	}
 	for _, p := range collect(positions.each(t.records, "media", key(string(from.ID)))) {
-		if own := positions.get(t.records, "id", key(string(p.User), string(to.ID))); own != nil && !own.At.Before(p.At) {
+		own, _ := deref(positions.get(t.records, "id", key(string(p.User), string(to.ID))))
+		if !own.At.Before(p.At) {
 			continue
 		}
 		passed := *p
+		passed.Seen = p.Seen || own.Seen
 		if passed.Media = to.ID; !SameLength(from.Content.Duration, to.Content.Duration) {
 			passed.Seconds = 0
 		}

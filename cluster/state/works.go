@@ -108,6 +108,9 @@ func (v *View) MergedInto(ref WorkRef) WorkRef {
 
 // mergedWith returns a work and all that it has merged with.
 func (v *View) mergedWith(ref WorkRef) []WorkRef {
+	if ref == 0 {
+		return nil
+	}
 	all := []WorkRef{v.MergedInto(ref)}
 	for w := range works.each(v.records, "into", all[0].indexKey()) {
 		all = append(all, w.Ref())
@@ -171,6 +174,9 @@ func (c UpdateCatalog) apply(t *tx) (string, error) {
 		m.Listing = one.Listing
 		if old.Listing.Work != 0 && old.Listing.Work != m.Listing.Work {
 			m.Modified, touched = t.index, append(touched, old.Listing.Work)
+		}
+		if old.Listing.Work == 0 && m.Content.Kind == "video" {
+			m.Modified = t.index // its age can be derived now
 		}
 		media.put(t, &m)
 		if old.Listing.Work == 0 {

@@ -50,8 +50,14 @@ func (u User) editsOfVersions(m *state.Media, tags map[string]*string) (edits []
 	}
 	for _, other := range others {
 		same := maps.Clone(tags)
-		maps.DeleteFunc(same, func(name string, _ *string) bool {
-			_, edited := other.Edited.Map()[name]
+		maps.DeleteFunc(same, func(name string, value *string) bool {
+			own, edited := other.Edited.Map()[name]
+			switch {
+			case name == state.AgeRatingTag: // without an edit, it follows a stricter one anyway
+				return !edited || value == nil || !catalog.IsStricter(*value, own)
+			case value == nil && own != m.Edited.Get(name):
+				return true
+			}
 			return !slices.Contains(workTags, name) || v.MainVersion(other).ID != other.ID && !edited // a conversion follows anyway
 		})
 		if other.ID != m.ID && len(same) > 0 {

@@ -38,7 +38,7 @@ func (d *ageDeriver) Step(ctx context.Context, v *state.View, changes state.Chan
 	d.noteSeries(v, now, ages)
 	var news []state.VideoAge
 	for id := range d.videos.Due(time.Now()) {
-		if m := v.Item(id); m != nil && m.Content.Kind == "video" {
+		if m := v.Item(id); m != nil && m.Content.Kind == "video" && !awaitsRecord(v, now, m) {
 			if age := ages.Of(m); !equal(age.Age, m.MinAge) || !equal(age.Rated, m.Rated) {
 				news = append(news, age)
 				continue
@@ -59,6 +59,11 @@ func (d *ageDeriver) Step(ctx context.Context, v *state.View, changes state.Chan
 		d.cfg.Logger.Info("cannot save age ratings; will retry", "files", len(news), "err", err)
 	}
 	return d.videos.Wait(time.Now())
+}
+
+// awaitsRecord reports whether a video that children cannot see yet may still inherit the rating of a file that it replaces.
+func awaitsRecord(v *state.View, c *catalog.Catalog, m *state.Media) bool {
+	return m.MinAge == nil && m.Listing.Work == 0 && v.Level() >= state.CatalogLevel && c.GroupOf(m.ID).Key != ""
 }
 
 func equal[T comparable](a, b *T) bool { return a == b || a != nil && b != nil && *a == *b }

@@ -80,6 +80,17 @@ func TestAgesFailClosed(t *testing.T) {
 		{"the series on another disk", mild + "add B/Sea/Sea+S02E01.mkv; add B/Sea/tvshow.nfo age_rating=16", episode, "16", ""},
 		{"the other disk goes", mild + "add B/Sea/Sea+S02E01.mkv; add B/Sea/tvshow.nfo age_rating=16; remove-folder B", episode, "10", ""},
 		{"an edited version is deleted", mild + "edit " + episode + " age_rating=18; add " + better + "; delete " + episode, better, "18", "is gone"},
+		{"it is deleted at once", mild + "add " + better + "; edit " + episode + " age_rating=18 & delete " + episode, better, "18", "is gone"},
+		{"its rating was unknown", mild + "add " + better + "; edit " + episode + " age_rating=Grim; delete " + episode, better, "none", "is gone"},
+		{"its file was unknown", mild + "add " + better + "; add " + own + " age_rating=Grim; delete " + episode + " & delete " + own, better, "none", "is gone"},
+		{
+			"its folder was rated", "add A/Heat+(1995).mkv; add A/movie.nfo age_rating=16; add B/Heat+(1995)+-+720p.mkv; add B/movie.nfo age_rating=6; " +
+				"remove-folder A", "B/Heat+(1995)+-+720p.mkv", "16", "is gone",
+		},
+		{
+			"the original of a conversion returns", mild + "edit " + episode + " age_rating=6; convert " + episode + " Out/1.mkv; trash " + episode +
+				"; restore " + episode + "; edit " + episode + " age_rating=18", "Out/1.mkv", "18", "",
+		},
 		{"an edited version is replaced", mild + "edit " + episode + " age_rating=18; trash " + episode + "; add " + better, better, "18", "is gone"},
 		{"another version", mild + "add " + own + " age_rating=16; add Sea/Season+1/Sea+S01E01+720p.mkv", "Sea/Season+1/Sea+S01E01+720p.mkv", "16", ""},
 	} {
@@ -91,6 +102,18 @@ func TestAgesFailClosed(t *testing.T) {
 				t.Errorf("got the problem %q, want %q", got, c.problem)
 			}
 		})
+	}
+}
+
+func TestAgesRiseForAllVersionsWithTheListedOne(t *testing.T) {
+	f := newFixture(t)
+	f.play("add Heat+(1995).mkv; add Heat+(1995)+-+720p.mkv; edit Heat+(1995)+-+720p.mkv age_rating=12")
+	for _, step := range [][2]string{{"6", "12"}, {"18", "18"}} {
+		if _, err := f.user().Edit(string(f.file("Heat (1995).mkv").ID), "", map[string]*string{state.AgeRatingTag: &step[0]}); err != nil {
+			t.Fatal(err)
+		}
+		f.catchUp()
+		f.wantAge("Heat (1995) - 720p.mkv", step[1])
 	}
 }
 

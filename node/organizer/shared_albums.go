@@ -69,7 +69,9 @@ func (a *sharedAlbums) additions(key string, songs []*state.Media) (all []state.
 	}
 	v := a.view
 	for _, share := range a.of(songs[0].Owner, key) {
-		isNew := func(m *state.Media) bool { return wasPut(v, m, share.Album.Since) && !wasOn(v, m, share.Ref) }
+		isNew := func(m *state.Media) bool {
+			return wasPut(v, m, share.Album.Since) && !wasOn(v, m, share.Ref) || continuesSharedFile(m, songs, share.Album)
+		}
 		folders := sharedFolders(v, share, songs, isNew)
 		var add state.SharedAlbum
 		var named []state.SharedSong
@@ -126,7 +128,26 @@ func wasPut(v *state.View, m *state.Media, since uint64) bool {
 	if m.Listing.Basis == 0 {
 		m = v.ParentOf(m)
 	}
-	return m.Listing.Basis != v.BasisOf(m) && (m.Listing.Basis != 0 || m.Created > since)
+	was := m.Listing.Basis
+	return was != v.BasisOf(m) && was != state.InheritedBasis && (was != 0 || m.Created > since)
+}
+
+// continuesSharedFile reports whether a song is a new cue track of a file whose earlier tracks are all shared.
+func continuesSharedFile(m *state.Media, album []*state.Media, shared *state.SharedAlbum) bool {
+	if m.Within == nil || m.Listing.Basis != 0 {
+		return false
+	}
+	listed, added := 0, 0
+	for _, other := range album {
+		switch {
+		case other.Within == nil || other.Within.Media != m.Within.Media || other.Within.Number >= m.Within.Number:
+		case shared.Lists(other):
+			listed++
+		case other.Listing.Basis == 0:
+			added++
+		}
+	}
+	return listed > 0 && listed+added == m.Within.Number-1
 }
 
 // namesAlbum reports whether the album of a song is all that the owner has said about where it belongs.

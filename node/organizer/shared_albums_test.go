@@ -84,6 +84,50 @@ func TestSharedAlbumHasNewSongsAtOnceButNoOtherEdition(t *testing.T) {
 	}
 }
 
+func TestSharedAlbumDoesNotGetInheritedSongs(t *testing.T) {
+	f := newFixture(t)
+	f.play("add Demos/1.mp3 track=1 artist=Ana album=Soup")
+	link, add := f.mustShare("Demos/1.mp3"), f.add("Demos/2.mp3", "track=2", "artist=Ana", "album=Soup")
+	add.Owner = "u1"
+	f.Must(t, add)
+	f.catchUp()
+	f.Must(t, state.GiveLibrary{From: "u1", To: owner, Limit: 100})
+	f.catchUp()
+	f.file("Demos/2.mp3")
+	f.wantShared(link, "Demos/1.mp3")
+}
+
+func TestSharedAlbumFollowsItsCueSheet(t *testing.T) {
+	f := newFixture(t)
+	f.play("add Live/all.mp3 artist=Ana album=Soup")
+	whole := f.file("Live/all.mp3")
+	cut := func(tracks int) {
+		cmd := state.CutMedia{Owner: owner, ID: whole.ID, Cut: state.CueSheetResult{Blob: whole.Content.Blob.Ref, By: whole.ID}}
+		cmd.Content = state.Content{Kind: "audio", Type: "audio/flac"}
+		for n := range tracks {
+			tags := state.TagsOf(map[string]string{"artist": "Ana", "album": "Soup", "track": fmt.Sprint(n + 1)})
+			cmd.Songs = append(cmd.Songs, state.CueSheetTrack{Name: fmt.Sprint(n, ".flac"), From: int64(100 * n), To: int64(100*n + 100), Tags: tags})
+		}
+		f.Must(t, cmd)
+		f.catchUp()
+	}
+	cut(2)
+	id, err := f.shareAlbumOf(slices.Collect(f.View().Songs(whole.AlbumKey()))[0])
+	if err != nil {
+		t.Fatal(err)
+	}
+	cut(4)
+	link, _ := f.View().Link(id, now)
+	tracks := slices.Collect(f.View().LinkedItems(&link))
+	if _, ok := f.View().LinkedItem(&link, whole.ID); len(tracks) != 4 || !ok {
+		t.Fatalf("got %d tracks and the whole file: %t, want 4 and true", len(tracks), ok)
+	}
+	f.Must(t, state.RemoveMedia{Owner: owner, ID: tracks[1].ID})
+	if _, ok := f.View().LinkedItem(&link, whole.ID); ok {
+		t.Error("the link gives the whole file, with a deleted track")
+	}
+}
+
 func TestSharedAlbumHasOneGrantAfterAMerge(t *testing.T) {
 	f := newFixture(t)
 	f.play("add A/1.mp3 track=1 artist=Ana album=Stew; add B/2.mp3 track=2 artist=Ana album=Soup; add B/3.mp3 track=3 artist=Ana album=Soup")
@@ -133,6 +177,10 @@ func TestSharedAlbumKeepsItsMeaning(t *testing.T) {
 		{"its folder gets a new album of that name", old, "delete Old/1.mp3; delete Old/2.mp3; add Old/3.mp3" + soup + "; add Old/4.mp3" + soup, ""},
 		{"a song is converted", old, "convert Old/1.mp3 Out/1.mp3", both},
 		{"a conversion replaces a song", old, "convert Old/1.mp3 Out/1.mp3; delete Old/1.mp3", "Old/2.mp3 Out/1.mp3"},
+		{
+			"a converted song is restored and made private", old, "convert Old/1.mp3 Out/1.mp3; trash Old/1.mp3; restore Old/1.mp3; " +
+				"move Old/1.mp3 Own/1.mp3 & edit Own/1.mp3 artist=Eva", "Old/2.mp3",
+		},
 		{"it is renamed like a private album", "add A/1.mp3 track=1 artist=Ana album=Stew; add Old/2.mp3 track=2" + soup, "edit A/1.mp3 album=Soup", "A/1.mp3"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

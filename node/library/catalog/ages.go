@@ -2,8 +2,8 @@ package catalog
 
 import (
 	"fmt"
-	"hash/crc32"
 	"slices"
+	"strings"
 
 	"malla/cluster/state"
 	"malla/node/library/naming"
@@ -164,8 +164,8 @@ func (a *Ages) judge(m *state.Media) verdict {
 	if a.view.MainVersion(m) == m {
 		a.judgeByFiles(&v, m)
 	}
-	if years := v.rated.Version; years > 0 {
-		v.floor = v.floor.or(age{years: years, problem: "Keeps the age rating of a version that is gone. To change that, use Edit."})
+	for rating := range strings.Lines(v.rated.Versions) {
+		v.floor = v.floor.or(age{years: ageOf(strings.TrimSpace(rating)), problem: "Keeps the age rating of a version that is gone. To change that, use Edit."})
 	}
 	if rating, ok := m.Edited.Map()[state.AgeRatingTag]; ok {
 		v.age, v.floor, v.edited = editedAge(rating), age{years: noAge}, true
@@ -267,7 +267,7 @@ func (a *Ages) privatePlace(m *state.Media, was uint32) uint32 {
 			return 0
 		}
 	}
-	here := max(1, crc32.ChecksumIEEE([]byte(string(m.Folder)+"/"+m.FileName())))
+	here := m.PlaceHash()
 	if was != here && kind != naming.HomeVideo && kind != naming.Extra {
 		return 0
 	}

@@ -99,6 +99,9 @@ func IDsInName(t naming.Title) map[string]string {
 	return ids
 }
 
+// IsStricter reports whether an age rating is stricter than another. One that is not understood is the strictest.
+func IsStricter(rating, than string) bool { return ageOf(rating) > ageOf(than) }
+
 // strictest returns the first of the strictest ratings. One that is not understood is stricter than any other.
 func strictest(ratings ...string) (found string) {
 	highest := noAge
