@@ -34,7 +34,9 @@ func TestStoredLinksSharesAndFavouritesKeepTheirMeaning(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	m := nodetest.New(t, 1, func(_ int, cfg *node.Config) { cfg.Data, cfg.Name, cfg.Secret = filepath.Join(dir, "data"), "release", "" })
+	m := nodetest.New(t, 1, func(_ int, cfg *node.Config) {
+		cfg.Data, cfg.Name, cfg.Secret = filepath.Join(dir, "data"), "release", ""
+	})
 	alice, bob := m.Node(0).Client(), m.Node(0).Client()
 	for client, login := range map[*httpapi.Client][2]string{alice: {"alice", "wonderland 1865"}, bob: {"bob", "wonderland 1865 too"}} {
 		if _, err := client.Login(t.Context(), login[0], login[1]); err != nil {
