@@ -167,19 +167,19 @@ export function edit(items, series) {
       if (kind !== (shelf ?? '')) tags.video_kind = kind === 'episode' ? '' : kind; // implied by its series
       if (one && name === first.name && Object.keys(tags).length === 0) return;
       const back = (/** @type {Item} */ item) => ({ ...(one && { name: first.name }), tags: Object.fromEntries(shown.map((field) => [tagOf[field] ?? field, editOf(field, textOf(item, field))]).filter(([field]) => String(field) in tags).concat('video_kind' in tags ? [['video_kind', item.shelf === 'episode' ? '' : item.shelf ?? '']] : [])) });
-      const rate = (/** @type {string} */ rating) => series && 'age_rating' in tags && api.rateSeries(series, rating);
+      const rateSeries = (/** @type {string} */ rating) => series && 'age_rating' in tags && api.rateSeries(series, rating);
       const rated = series && 'age_rating' in tags && (await api.list('series', { series })).series[0]?.age_rating;
       const undo = async () => {
-        await rate('');
+        await rateSeries('');
         await change(items, back);
-        if (rated) await rate(rated);
+        if (rated) await rateSeries(rated);
       };
-      const save = async () => {
-        await rate(tags.age_rating ?? ''); // first, because it refuses a rating that is not understood
+      const apply = async () => {
+        await rateSeries(tags.age_rating ?? ''); // first, because it refuses a rating that is not understood
         await change(items, () => ({ ...(one && name !== first.name && { name }), tags }));
         toast(tn('edit.done', items.length), 'good', { label: t('delete.undo'), run: () => undo().catch(tell) });
       };
-      await finish(items, save());
+      await finish(items, apply());
     },
     children: [
       one && h(Field, { key: 'name', name: 'name', label: t('edit.name'), value: first.name }),
