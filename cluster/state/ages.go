@@ -38,6 +38,11 @@ type Rated struct {
 	// Versions are the ratings of deleted versions of the video, one per line. They count until the owner edits its rating.
 	Versions string `json:"versions,omitempty"`
 
+	// Whole is the last rating that the owner gave the whole series of an episode, and WholeAt its [Work.RatedAt]. It counts
+	// until they rate the series that the episode is in then.
+	Whole   string `json:"whole,omitempty"`
+	WholeAt uint64 `json:"whole_at,omitempty"`
+
 	// Private is a hash of the place in which the video was taken for a home video or an extra.
 	Private uint32 `json:"private,omitempty"`
 	// Problem says why the video is hidden from children, or has a higher age than its files say. It is
@@ -48,9 +53,9 @@ type Rated struct {
 // UnknownAge stands in [Rated] for a rating that cannot be read.
 const UnknownAge = 99
 
-// inheritAge makes m, a copy of a record, at least as strict as a version that is gone. It reports whether m has changed.
+// inheritAge makes m, a copy of a record, at least as strict as a version that is gone.
 // The files of a folder count only if m has had its own age derived.
-func (m *Media) inheritAge(gone *Media, derived bool) bool {
+func (m *Media) inheritAge(gone *Media, derived bool) {
 	own, _ := deref(m.Rated)
 	other, _ := deref(gone.Rated)
 	ratings := strings.Split(other.Versions, "\n")
@@ -65,12 +70,10 @@ func (m *Media) inheritAge(gone *Media, derived bool) bool {
 	}
 	ratings = slices.Concat(ratings, strings.Split(own.Versions, "\n"))
 	all := strings.TrimPrefix(strings.Join(slices.Compact(slices.Sorted(slices.Values(ratings))), "\n"), "\n")
-	if all == own.Versions {
-		return false
+	if all != own.Versions {
+		own.Versions = all
+		m.Rated = &own
 	}
-	own.Versions = all
-	m.Rated = &own
-	return true
 }
 
 // PlaceHash returns a hash of the file's folder and name, for [Rated.Private]. It is never 0.

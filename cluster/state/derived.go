@@ -14,6 +14,8 @@ type Derived struct {
 	Listing  Listing `json:"listing,omitzero"`
 	Original MediaID `json:"original,omitempty"` // the owner's item that this one was converted from
 	Rated    *Rated  `json:"rated,omitempty"`
+
+	OriginalPath *string `json:"original_path,omitempty"` // of a video's original when that was deleted: see [View.NamingPath]
 }
 
 // ofContent returns the part that applies to every item with the same content.
@@ -35,7 +37,7 @@ func (m *Media) keepDerived(old *Media) {
 	if m.Content.Blob.SHA256 == old.Content.Blob.SHA256 {
 		m.Derived, m.MinAge, m.Parsed = old.Derived, old.MinAge, old.Parsed
 	} else if m.Content.Kind == old.Content.Kind {
-		m.Listing, m.Original, m.Rated = old.Listing, old.Original, old.Rated
+		m.Listing, m.Original, m.Rated, m.OriginalPath = old.Listing, old.Original, old.Rated, old.OriginalPath
 	}
 }
 

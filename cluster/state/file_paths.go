@@ -332,6 +332,7 @@ func (c PlaceFiles) apply(t *tx) (string, error) {
 // vacate moves the file at path to the trash, unless it is m.
 func (t *tx) vacate(m *Media, path string, keep time.Duration, at time.Time) {
 	if there, ok := t.view().FileAt(m.Owner, path); ok && there.ID != m.ID {
+		t.replaceVideo(&there, m)
 		t.remove(&there, keep, at)
 	}
 }

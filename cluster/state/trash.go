@@ -35,10 +35,11 @@ func (x *Trashed) quotaUsage() (owner string, bytes int64) {
 }
 
 var trash = table[Trashed]{name: "trash", indexes: map[string]index[Trashed]{
-	"id":    {true, func(x *Trashed) string { return key(string(x.Media.ID)) }},
-	"owner": {false, func(x *Trashed) string { return key(string(x.Media.Owner), x.Index) }},
-	"work":  {false, func(x *Trashed) string { return x.Media.Listing.Work.indexKey() }},
-	"goes":  {false, func(x *Trashed) string { return key(uint64(x.Goes.Unix())) }},
+	"id":       {true, func(x *Trashed) string { return key(string(x.Media.ID)) }},
+	"owner":    {false, func(x *Trashed) string { return key(string(x.Media.Owner), x.Index) }},
+	"work":     {false, func(x *Trashed) string { return x.Media.Listing.Work.indexKey() }},
+	"namesake": {false, func(x *Trashed) string { return x.Media.namesakeKey() }},
+	"goes":     {false, func(x *Trashed) string { return key(uint64(x.Goes.Unix())) }},
 }, sums: map[string]func(*Trashed) (string, int64){
 	"bytes": (*Trashed).quotaUsage,
 }, blobsOf: func(x *Trashed) blobRefs { return x.Media.referencedBlobs() }}

@@ -2,7 +2,6 @@ package state
 
 import (
 	"cmp"
-	"maps"
 	"math"
 )
 
@@ -60,6 +59,18 @@ func (m *Media) isVersionOf(main *Media) bool {
 	return true
 }
 
+// NamingPath returns the path that says which film or episode a video is. A conversion that has replaced its original
+// uses that one's, until the owner moves it.
+func (v *View) NamingPath(m *Media) string {
+	if m.HasOriginalPath() {
+		return *m.OriginalPath
+	}
+	return cmp.Or(v.PathOf(m), m.Name)
+}
+
+// HasOriginalPath reports whether [View.NamingPath] is that of the item's original.
+func (m *Media) HasOriginalPath() bool { return m.OriginalPath != nil && (m.Shelved || m.Folder == "") }
+
 // originalOf returns [Derived.Original] for the output of a job.
 func (t *tx) originalOf(c AddMedia) MediaID {
 	if c.from == "" || t.view().Level() < CatalogLevel {
@@ -110,127 +121,6 @@ func (c SetOriginals) apply(t *tx) (string, error) {
 		}
 	}
 	return "", nil
-}
-
-// sameSlot returns the other items that are recorded as the same film, part or episode as m.
-func (v *View) sameSlot(m *Media) (all []*Media) {
-	if m.Listing.Slot == 0 || m.Listing.Work == 0 {
-		return nil
-	}
-	for _, ref := range v.mergedWith(m.Listing.Work) {
-		for other := range media.each(v.records, "work", ref.indexKey()) {
-			if other.ID != m.ID && other.Listing.Slot == m.Listing.Slot {
-				all = append(all, other)
-			}
-		}
-	}
-	return all
-}
-
-// passToVersion gives the favourites, ratings and positions of a file that is being removed to another version
-// of the same film, episode or song. No version of a video gets a lower age through the removal.
-func (t *tx) passToVersion(gone *Media) {
-	v := t.view()
-	main, others := v.MainVersion(gone), v.sameSlot(gone)
-	for _, other := range others {
-		if m := *other; m.Original != gone.ID && m.inheritAge(gone, true) {
-			m.Modified = t.index
-			media.put(t, &m)
-		}
-	}
-	var heir *Media
-	for _, m := range collect(v.ConversionsOf(cmp.Or(main.Original, main.ID))) {
-		if main == gone && m.ID != gone.ID && m.isVersionOf(gone) {
-			heir = cmp.Or(heir, m)
-			t.succeed(*m, gone)
-		}
-	}
-	switch {
-	case main != gone:
-		t.passUserData(gone, main)
-	case len(others) > 0:
-		t.passUserData(gone, others[0])
-	case heir != nil:
-		t.passUserData(gone, heir)
-	}
-}
-
-// succeed gives a conversion the edits of the main version that is being removed, and its place on an album and in its shares.
-func (t *tx) succeed(m Media, gone *Media) {
-	if gone.Edited != "" {
-		edited := gone.Edited.Map()
-		maps.Copy(edited, m.Edited.Map())
-		m.Edited = TagsOf(edited)
-	}
-	if gone.Edited.Get(AgeRatingTag) == "" {
-		m.inheritAge(gone, true)
-	}
-	if m.Modified = t.index; m.Content.Kind == "audio" {
-		m.Listing = Listing{Work: gone.Listing.Work, Basis: t.view().BasisOf(&m)}
-		t.shareInstead(&m, gone)
-	}
-	media.put(t, &m)
-}
-
-// takeEditsBack undoes [tx.succeed] for the conversions of a restored item, so that they follow its edits again.
-func (t *tx) takeEditsBack(original *Media) {
-	edits := original.Edited.Map()
-	for _, old := range collect(t.view().ConversionsOf(original.ID)) {
-		own := old.Edited.Map()
-		had := len(own)
-		maps.DeleteFunc(own, func(name, value string) bool { same, ok := edits[name]; return ok && same == value })
-		if m := *old; len(own) < had && old.isVersionOf(original) {
-			m.Edited, m.Modified = TagsOf(own), t.index
-			media.put(t, &m)
-		}
-	}
-}
-
-// inheritFromTrash gives a new file the user data and the age of the deleted file that it replaces as a film or episode.
-func (t *tx) inheritFromTrash(m Media) {
-	if m.Listing.Slot == 0 || m.Listing.Work == 0 {
-		return
-	}
-	var last *Trashed
-	for _, ref := range t.view().mergedWith(m.Listing.Work) {
-		for x := range trash.each(t.records, "work", ref.indexKey()) {
-			if x.Media.Listing.Slot == m.Listing.Slot && (last == nil || x.Index > last.Index) {
-				last = x
-			}
-		}
-	}
-	if last == nil || len(t.view().sameSlot(&m)) > 0 { // that version has newer data
-		return
-	}
-	if m.inheritAge(&last.Media, false) {
-		m.Modified = t.index
-		media.put(t, &m)
-	}
-	t.passUserData(&last.Media, &m)
-}
-
-func (t *tx) passUserData(from, to *Media) {
-	for _, x := range collect(ratings.each(t.records, "of", key(string(from.ID)))) {
-		t.passRating(x, string(to.ID))
-	}
-	for _, p := range collect(positions.each(t.records, "media", key(string(from.ID)))) {
-		own, _ := deref(positions.get(t.records, "id", key(string(p.User), string(to.ID))))
-		if !own.At.Before(p.At) {
-			continue
-		}
-		passed := *p
-		passed.Seen = p.Seen || own.Seen
-		if passed.Media = to.ID; !SameLength(from.Content.Duration, to.Content.Duration) {
-			passed.Seconds = 0
-		}
-		positions.put(t, &passed)
-	}
-}
-
-// passRating completes a user's data for something with that of x.
-func (t *tx) passRating(x *Rating, of string) {
-	merged := t.ratingOf(x.User, of).With(*x)
-	t.saveRating(&merged)
 }
 
 // With returns the user data of two versions of the same thing as one. What is set in x wins.

@@ -21,7 +21,7 @@ const (
 
 // A Work is the record of an album, a film or a series. Which files form one is computed from their names
 // and tags, and may change. The record gives them an ID that does not: see [Grouping]. It lasts as long
-// as one of its files does, also in the trash.
+// as one of its files does, also in the trash, or as it has an AgeRating.
 type Work struct {
 	ID    string   `json:"id"`
 	Owner UserID   `json:"owner"`
@@ -71,7 +71,7 @@ var works = table[Work]{name: "works", indexes: map[string]index[Work]{
 	"into":  {false, func(w *Work) string { return w.Into.indexKey() }},
 	"owner": {false, func(w *Work) string { return key(numberOf(w.Owner)) }},
 	"rated": {false, func(w *Work) string {
-		if w.AgeRating == "" {
+		if w.RatedAt == 0 {
 			return ""
 		}
 		return key(w.RatedAt)
@@ -85,6 +85,7 @@ type Listing struct {
 	// other items.
 	Slot uint32 `json:"slot,omitempty"`
 	// Basis is [View.BasisOf] a song at the time when the leader last examined it; 0 if it has not.
+	// For a video it is a hash of its folder, and of the film or episode that its path names.
 	Basis uint32 `json:"basis,omitempty"`
 }
 
@@ -129,7 +130,7 @@ func (r *records) workWithID(id string) *Work {
 // WorksChanged returns the index of the last log entry that changed a work.
 func (v *View) WorksChanged() uint64 { return works.rows(v.records).changed }
 
-// RatedSeries yields the series of all users that have an [Work.AgeRating], oldest edit first.
+// RatedSeries yields the series of all users whose [Work.AgeRating] was set or removed, oldest edit first.
 func (v *View) RatedSeries() func(yield func(*Work) bool) { return works.each(v.records, "rated", "") }
 
 // UpdateCatalog stores works and lists items under them. The proposer groups the items, because
@@ -175,13 +176,11 @@ func (c UpdateCatalog) apply(t *tx) (string, error) {
 		if old.Listing.Work != 0 && old.Listing.Work != m.Listing.Work {
 			m.Modified, touched = t.index, append(touched, old.Listing.Work)
 		}
-		if old.Listing.Work == 0 && m.Content.Kind == "video" {
+		if m.Content.Kind == "video" && (old.Listing.Work == 0 || m.MinAge == nil) {
 			m.Modified = t.index // its age can be derived now
 		}
 		media.put(t, &m)
-		if old.Listing.Work == 0 {
-			t.inheritFromTrash(m)
-		}
+		t.meetRelatives(&m, old.Listing)
 	}
 	slices.Sort(touched)
 	for _, ref := range slices.Compact(touched) {
@@ -220,7 +219,7 @@ func (t *tx) releaseWork(ref WorkRef) {
 		w = into
 	}
 	merged := collect(works.each(t.records, "into", w.Ref().indexKey()))
-	if slices.ContainsFunc(merged, func(other *Work) bool { return t.hasFiles(other.Ref()) }) {
+	if w.AgeRating != "" || slices.ContainsFunc(merged, func(other *Work) bool { return other.AgeRating != "" || t.hasFiles(other.Ref()) }) {
 		return
 	}
 	for _, gone := range append(merged, w) {

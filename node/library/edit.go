@@ -58,7 +58,8 @@ func (u User) editsOfVersions(m *state.Media, tags map[string]*string) (edits []
 			case value == nil && own != m.Edited.Get(name):
 				return true
 			}
-			return !slices.Contains(workTags, name) || v.MainVersion(other).ID != other.ID && !edited // a conversion follows anyway
+			shared := slices.Contains(workTags, name) || m.Content.Kind == "video" && slices.Contains(state.DescriptionTags, name)
+			return !shared || v.MainVersion(other).ID != other.ID && !edited // a conversion follows anyway
 		})
 		if other.ID != m.ID && len(same) > 0 {
 			edits = append(edits, state.EditMedia{ID: other.ID, Owner: u.ID, Tags: same})

@@ -61,8 +61,12 @@ func (u User) rateWholeSeries(items []state.MediaID, rating *string) error {
 		if edited[e.Series][e] = true; len(edited[e.Series]) < min(len(e.Series.Episodes), maxEdited) {
 			continue
 		}
-		if s := u.SeriesOf(e.Series); s != nil && s.record(u.View()).AgeRating != *cmp.Or(rating, new("")) {
-			if err := u.saveSeriesRating(s.First, *cmp.Or(rating, new("")), ""); err != nil {
+		s, now := u.SeriesOf(e.Series), *cmp.Or(rating, new(""))
+		if s == nil || s.record(u.View()).AgeRating == now {
+			continue
+		}
+		if set := s.AgeRating(u.View()); set == "" || catalog.IsStricter(now, set) { // these may be just the last episodes left
+			if err := u.saveSeriesRating(s.First, now, ""); err != nil {
 				return err
 			}
 		}

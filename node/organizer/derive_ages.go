@@ -63,7 +63,7 @@ func (d *ageDeriver) Step(ctx context.Context, v *state.View, changes state.Chan
 
 // awaitsRecord reports whether a video that children cannot see yet may still inherit the rating of a file that it replaces.
 func awaitsRecord(v *state.View, c *catalog.Catalog, m *state.Media) bool {
-	return m.MinAge == nil && m.Listing.Work == 0 && v.Level() >= state.CatalogLevel && c.GroupOf(m.ID).Key != ""
+	return m.MinAge == nil && v.Level() >= state.CatalogLevel && c.GroupOf(m.ID).Key != "" && m.Listing.Basis != c.Video(m.ID).Basis()
 }
 
 func equal[T comparable](a, b *T) bool { return a == b || a != nil && b != nil && *a == *b }

@@ -92,6 +92,12 @@ func TestAgesFailClosed(t *testing.T) {
 				"; restore " + episode + "; edit " + episode + " age_rating=18", "Out/1.mkv", "18", "",
 		},
 		{"an edited version is replaced", mild + "edit " + episode + " age_rating=18; trash " + episode + "; add " + better, better, "18", "is gone"},
+		{"an unrated cut", "add Ted+(2012).nfo age_rating=6; add Ted+(2012)+-+Unrated.mkv", "Ted+(2012)+-+Unrated.mkv", "none", "unrated cut"},
+		{
+			"a cut whose file says so", "add T/movie.nfo age_rating=6; add T/Ted+(2012)+-+Long.nfo age_rating=NR; add T/Ted+(2012)+-+Long.mkv",
+			"T/Ted+(2012)+-+Long.mkv", "none", "unrated cut",
+		},
+		{"a cut with a rating", "add Ted+(2012)+-+Uncut.nfo age_rating=12; add Ted+(2012)+-+Uncut.mkv", "Ted+(2012)+-+Uncut.mkv", "12", ""},
 		{"another version", mild + "add " + own + " age_rating=16; add Sea/Season+1/Sea+S01E01+720p.mkv", "Sea/Season+1/Sea+S01E01+720p.mkv", "16", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -165,4 +171,38 @@ func TestAgesOfEditedSeriesApplyToLaterEpisodes(t *testing.T) {
 
 	f.play("add Sea/tvshow.nfo age_rating=6 title=Ocean; add Sea/Season+2/Sea+S02E03.mkv")
 	f.wantAge("Sea/Season 2/Sea S02E03.mkv", "16")
+}
+
+func TestAgesOfRatedSeriesOutlastItsEpisodes(t *testing.T) {
+	const first, next = "TV/Sea/Sea+S01E01.mkv", "TV/Sea/Sea+S01E02.mkv"
+	for _, c := range []struct{ name, steps, file, want string }{
+		{"all are deleted", "delete " + first + "; add " + next, next, "16"},
+		{"they had another title", "edit " + first + " show=Mar; delete " + first + "; add " + next, next, "16"},
+		{"one gets another title", "add " + next + "; edit " + next + " show=Mar; move " + next + " TV/Sea/Mar+S01E01.mkv", "TV/Sea/Mar+S01E01.mkv", "16"},
+		{
+			"it returns with a year", "remove-folder TV/Sea; add Sea+(2020)/tvshow.nfo age_rating=6; add Sea+(2020)/Sea+(2020)+S01E02.mkv",
+			"Sea+(2020)/Sea+(2020)+S01E02.mkv", "16",
+		},
+		{"another series is in its folder", "add TV/Sea/Pig+S01E01.mkv", "TV/Sea/Pig+S01E01.mkv", "6"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			f := newFixture(t)
+			rate := func(episode, rating string) {
+				t.Helper()
+				if _, err := f.user().RateSeries(f.idOf(episode), &rating); err != nil {
+					t.Fatal(err)
+				}
+				f.catchUp()
+			}
+			f.play("add TV/Sea/tvshow.nfo age_rating=6; add " + first)
+			rate(first, "16")
+			if _, err := f.user().EditAll([]string{string(f.file(first).ID)}, map[string]*string{state.AgeRatingTag: new("0")}); err != nil {
+				t.Fatal(err)
+			}
+			f.play(c.steps)
+			f.wantAge(c.file, c.want)
+			rate(c.file, "")
+			f.wantAge(c.file, "6")
+		})
+	}
 }

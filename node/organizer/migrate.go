@@ -111,7 +111,7 @@ func formerSongs(v *state.View, k state.AlbumKey, shared time.Time) (songs []*st
 		if m.Content.Kind != "audio" || m.Guessed == "" || m.Guest || m.CreatedAt.After(shared) {
 			continue
 		}
-		if own := (state.Media{Owner: m.Owner, Content: m.Content, Edited: m.Edited}); own.AlbumKey() != k {
+		if ownAlbumKey(m) != k {
 			continue
 		}
 		if m.Guessed.Get(state.EditionTag) != "" || len(songs) > 0 && m.StoredAlbumKey() != songs[0].StoredAlbumKey() {
@@ -122,9 +122,28 @@ func formerSongs(v *state.View, k state.AlbumKey, shared time.Time) (songs []*st
 	return songs
 }
 
-// originalOf returns the item that an item without [state.Derived.Original] was converted from, or "". If the job is
+// originalOf returns what should become the [state.Derived.Original] of an item, or "". A song stays on its own album if
+// the owner has retagged it or its input, because that album may be shared or a favourite.
+func originalOf(v *state.View, m *state.Media) state.MediaID {
+	id := inputOf(v, m)
+	if id == "" || m.Content.Kind != "audio" {
+		return id
+	}
+	input, own := v.Item(id), ownAlbumKey(m)
+	if other := ownAlbumKey(input); input.Content.Kind == "audio" && own.Album != "" && other.Album != "" && own != other && own != input.AlbumKey() {
+		return ""
+	}
+	return id
+}
+
+// ownAlbumKey returns the album of a song without its derived tags.
+func ownAlbumKey(m *state.Media) state.AlbumKey {
+	return (&state.Media{Owner: m.Owner, Content: m.Content, Edited: m.Edited}).AlbumKey()
+}
+
+// inputOf returns the item that an item without [state.Derived.Original] was converted from, or "". If the job is
 // forgotten, the name and the length must leave no doubt.
-func originalOf(v *state.View, m *state.Media) (found state.MediaID) {
+func inputOf(v *state.View, m *state.Media) (found state.MediaID) {
 	if m.From == "" || m.Original != "" || m.Guest {
 		return ""
 	}
@@ -165,11 +184,11 @@ func ratingOfWholeSeries(v *state.View, g catalog.Group, works []state.Work) str
 	}
 	episodes := slices.DeleteFunc(g.Items(v), func(m *state.Media) bool { return m.From != "" })
 	slices.SortFunc(episodes, func(a, b *state.Media) int { return cmp.Compare(a.Created, b.Created) })
-	if len(episodes) < 2 {
+	if len(episodes) == 0 {
 		return ""
 	}
 	rating := episodes[0].Edited.Get(state.AgeRatingTag)
-	if episodes[1].Edited.Get(state.AgeRatingTag) != rating {
+	if len(episodes) > 1 && episodes[1].Edited.Get(state.AgeRatingTag) != rating {
 		return ""
 	}
 	return rating

@@ -71,3 +71,17 @@ func TestMigrationRecordsTheRatingOfAWholeSeries(t *testing.T) {
 	f.wantAge("Sea/Sea S01E03.mkv", "16")
 	f.wantAge("Sea/Sea S01E04.mkv", "16")
 }
+
+func TestMigrationKeepsAnAlbumOfConversions(t *testing.T) {
+	f := newFixtureAt(t, beforeCatalog)
+	f.do("add A/1.mp3 artist=Ana album=Soup", "add 1_converted.mp3 artist=Ana album=Soup")
+	conversion := f.file("1_converted.mp3")
+	conversion.From = "forgotten"
+	if got, want := originalOf(f.View(), conversion), f.file("A/1.mp3").ID; got != want {
+		t.Errorf("got the original %q, want %q", got, want)
+	}
+	f.do("edit A/1.mp3 album=Masters")
+	if got := originalOf(f.View(), conversion); got != "" {
+		t.Errorf("got the original %q from another album, want none", got)
+	}
+}

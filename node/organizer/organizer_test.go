@@ -209,12 +209,13 @@ func (f *fixture) add(where string, tags ...string) state.AddMedia {
 	f.files++
 	id := fmt.Sprintf("m%04d", f.files) + strings.Repeat("x", catalog.FilmIDLen)
 	c := map[string]state.Content{
-		".mov": {Kind: "video", Type: "video/quicktime", Duration: 3},
-		".mkv": {Kind: "video", Type: "video/x-matroska", Duration: 5400},
-		".mp3": {Kind: "audio", Type: "audio/mpeg", Duration: 180},
-		".jpg": {Kind: state.Sidecar, Type: "image/jpeg"},
-		".nfo": {Kind: state.Sidecar, Type: "text/plain"},
-		".txt": {Kind: state.Sidecar, Type: "text/plain"},
+		".mov":  {Kind: "video", Type: "video/quicktime", Duration: 3},
+		".mkv":  {Kind: "video", Type: "video/x-matroska", Duration: 5400},
+		".mp3":  {Kind: "audio", Type: "audio/mpeg", Duration: 180},
+		".flac": {Kind: "audio", Type: "audio/flac", Duration: 180},
+		".jpg":  {Kind: state.Sidecar, Type: "image/jpeg"},
+		".nfo":  {Kind: state.Sidecar, Type: "text/plain"},
+		".txt":  {Kind: state.Sidecar, Type: "text/plain"},
 	}[path.Ext(where)]
 	named := map[string]string{}
 	if catalog.IsNFO(where) {
@@ -276,8 +277,12 @@ func (f *fixture) command(words []string) state.Command {
 		add.Content.Tags = state.TagsOf(from.Tags())
 		f.Must(f.t, add)
 		return state.SetOriginals{Items: []state.Converted{{ID: add.ID, From: from.ID}}}
-	case "move":
-		return state.PlaceFiles{Owner: owner, Files: []state.Placement{{ID: f.file(where).ID, Path: words[2]}}}
+	case "replace": // without the trash
+		add := f.add(where)
+		add.Put.Keep = 0
+		return add
+	case "move", "move-over":
+		return state.PlaceFiles{Owner: owner, Files: []state.Placement{{ID: f.file(where).ID, Path: words[2]}}, Over: verb == "move-over"}
 	case "edit":
 		name, value, _ := strings.Cut(words[2], "=")
 		return state.EditMedia{Owner: owner, ID: f.file(where).ID, Tags: map[string]*string{name: &value}}

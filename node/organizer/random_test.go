@@ -218,10 +218,20 @@ func (f *fixture) randomChange(r *rand.Rand) state.Command {
 	case 10:
 		return state.EditMedia{Owner: owner, ID: file.ID, Tags: map[string]*string{pick(r, "album", "track"): pick(r, nil, new("2"))}}
 	case 12:
-		tag := pick(r, [2]string{"album", "Soup"}, [2]string{"artist", "Bob"}, [2]string{"title", "Cold"}, [2]string{"show", "Sea"})
+		tag := pick(r, [2]string{"album", "Soup"}, [2]string{"artist", "Bob"}, [2]string{"title", "Cold"}, [2]string{"show", "Sea"},
+			[2]string{"genre", "Xmas"}, [2]string{"age_rating", "18"})
 		return state.EditMedia{Owner: owner, ID: file.ID, Tags: map[string]*string{tag[0]: pick(r, nil, &tag[1])}}
 	case 13:
 		return state.SetOriginals{Items: []state.Converted{{ID: file.ID, From: cmp.Or(pick(r, files...), file).ID}}}
+	case 14:
+		if g := catalog.Of(v).GroupOf(file.ID); g.Kind == state.SeriesWork {
+			rate := state.RateSeries{Owner: owner, AgeRating: pick(r, "", "6", "17"), In: catalog.FolderOfSeries(v, file)}
+			_, works := g.Record(v)
+			for _, w := range works {
+				rate.Works = append(rate.Works, w.Ref())
+			}
+			return rate
+		}
 	case 11:
 		add.Place = cmp.Or(v.PathOf(file), add.Place)
 	}

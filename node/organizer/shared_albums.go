@@ -86,9 +86,9 @@ func (a *sharedAlbums) additions(key string, songs []*state.Media) (all []state.
 			case share.Album.Lists(m):
 				hasSome, add.Songs = true, append(add.Songs, now)
 			case isUnplaced(v, m):
-			case isPut && folders[catalog.AlbumFolder(v, now.Folder)]:
+			case isPut && (folders[catalog.AlbumFolder(v, now.Folder)] || hasReturned(v, m, share.Album)):
 				add.Songs = append(add.Songs, now)
-			case isPut && namesAlbum(m, now) && !repeatsTrack(m, songs, share.Album):
+			case isPut && namesAlbum(m, now) && !mayBeOtherEdition(m, songs, share.Album):
 				named = append(named, now)
 			default:
 				hasAll = hasAll && m.Guest
@@ -155,15 +155,29 @@ func namesAlbum(m *state.Media, s state.SharedSong) bool {
 	return s.Folder == "" || m.Edited.Get("album")+m.Edited.Get("album_artist")+m.Edited.Get("artist") != ""
 }
 
-// repeatsTrack reports whether a song has the number of a shared one from another year, as on another edition.
-func repeatsTrack(m *state.Media, album []*state.Media, shared *state.SharedAlbum) bool {
+// mayBeOtherEdition reports whether a song has the number of a shared one from another year, or is an unedited file from
+// a year that none of them has.
+func mayBeOtherEdition(m *state.Media, album []*state.Media, shared *state.SharedAlbum) bool {
 	s := m.Song()
-	return s.Track > 0 && slices.ContainsFunc(album, func(other *state.Media) bool {
+	fits := s.Year == 0 || m.Edited != ""
+	for _, other := range album {
 		if !shared.Lists(other) {
-			return false
+			continue
 		}
 		o := other.Song()
-		return o.Track == s.Track && max(o.Disc, 1) == max(s.Disc, 1) && o.Year != s.Year
+		if s.Track > 0 && o.Track == s.Track && max(o.Disc, 1) == max(s.Disc, 1) && o.Year != s.Year {
+			return true
+		}
+		fits = fits || o.Year == s.Year
+	}
+	return !fits
+}
+
+// hasReturned reports whether a song has the content and the path of a shared one in the trash.
+func hasReturned(v *state.View, m *state.Media, shared *state.SharedAlbum) bool {
+	return m.Within == nil && slices.ContainsFunc(shared.Songs, func(s state.SharedSong) bool {
+		x, ok := v.Trashed(s.ID)
+		return ok && x.Media.Content.Blob.SHA256 == m.Content.Blob.SHA256 && x.Media.Path == v.PathOf(m)
 	})
 }
 

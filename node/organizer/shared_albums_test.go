@@ -8,6 +8,7 @@ import (
 
 	"malla/cluster/state"
 	"malla/node/library"
+	"malla/node/library/catalog"
 )
 
 // shareAlbumOf gives the album of a song a public link, and shares it with the friend.
@@ -65,6 +66,7 @@ func TestSharedAlbumHasNewSongsAtOnceButNoOtherEdition(t *testing.T) {
 		{"of another year", "Old/", "track=2 date=2000", "Old/1.mp3", "Old/1.mp3 Old/2.mp3"},
 		{"elsewhere", "New/", "track=2 date=1999", "Old/1.mp3", "Old/1.mp3"},
 		{"without a folder", "", "track=2 date=1999", " Old/1.mp3", "Ana/Soup/2.mp3 Old/1.mp3"},
+		{"a bonus track of another edition", "", "track=2 date=2005", "Old/1.mp3", "Old/1.mp3"},
 		{"another edition without a folder", "", "track=1 date=2005", "Old/1.mp3", "Old/1.mp3"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -190,5 +192,24 @@ func TestSharedAlbumKeepsItsMeaning(t *testing.T) {
 			f.play(c.after)
 			f.wantShared(link, c.want)
 		})
+	}
+}
+
+func TestSharedRecordingShowsNoPrivatePicture(t *testing.T) {
+	for steps, want := range map[string]bool{
+		"add Insurance/call.mp3; add Insurance/Insurance.jpg":             false,
+		"add Papers/01+memo.mp3; add Papers/Scans/front.jpg":              false,
+		"add Passport/VID_20260711_183011.mkv; add Passport/Passport.jpg": false,
+		"add Docs/interview.mkv; add Docs/Scans/cover.jpg":                false,
+		"add Soup/01+A.mp3; add Soup/02+B.mp3; add Soup/Scans/front.jpg":  true,
+		"add Soup/a.mp3 album=Soup; add Soup/Soup.jpg":                    true,
+		"add Heat/Heat.mkv; add Heat/Artwork/poster.jpg":                  true,
+	} {
+		f := newFixture(t)
+		f.play(steps)
+		m := f.file(strings.TrimSuffix(strings.Fields(steps)[1], ";"))
+		if got := len(slices.Collect(catalog.SidecarsOf(f.View(), m).Assign("", catalog.Poster))) > 0; got != want {
+			t.Errorf("a cover after %s: got %t, want %t", steps, got, want)
+		}
 	}
 }

@@ -75,7 +75,7 @@ func ageInFile(f *state.Media) age {
 type Ages struct {
 	view    *state.View
 	catalog *Catalog
-	series  map[*Entry]state.Work // those that the owner has rated as a whole
+	rated   ratedSeries
 	strays  map[state.FolderID]map[[2]int]age
 	own     map[state.MediaID]verdict
 	groups  map[*Entry]*seriesAges
@@ -92,16 +92,10 @@ type verdict struct {
 // AgesIn returns the ages of the videos in v.
 func AgesIn(v *state.View) *Ages {
 	a := &Ages{
-		view: v, catalog: Of(v), series: map[*Entry]state.Work{},
+		view: v, catalog: Of(v),
 		strays: map[state.FolderID]map[[2]int]age{}, own: map[state.MediaID]verdict{}, groups: map[*Entry]*seriesAges{},
 	}
-	g := a.catalog.grouping(v, state.SeriesWork)
-	for w := range v.RatedSeries() {
-		s := a.catalog.withKey(state.SeriesWork, g.Key(w.ID))
-		if s != nil && ageOf(w.AgeRating) >= ageOf(a.series[s].AgeRating) {
-			a.series[s] = *w
-		}
-	}
+	a.rated = a.findRatedSeries()
 	return a
 }
 
@@ -143,6 +137,13 @@ func (a *Ages) ofRelatives(m *state.Media) age {
 		for _, other := range e.Videos[:min(len(e.Videos), maxCompared)] {
 			add(other.ID)
 		}
+		if e.Series != nil && e.main.Episode != naming.None { // another release may give the episode another name
+			for other := range a.catalog.Relatives(m.ID) {
+				if other.basis == a.catalog.Video(m.ID).basis {
+					add(other.ID)
+				}
+			}
+		}
 	}
 	return strictest
 }
@@ -162,15 +163,34 @@ func (a *Ages) judge(m *state.Media) verdict {
 		v.rated = *m.Rated
 	}
 	if a.view.MainVersion(m) == m {
-		a.judgeByFiles(&v, m)
+		s := SidecarsOf(a.view, m)
+		a.judgeByFiles(&v, m, s)
+		if v.years != noAge && v.years != unknownAge && s.isUnratedCut() {
+			v.floor = v.floor.or(v.age)
+			v.age = age{years: noAge, problem: "Hidden from children: it is an unrated cut. To show it, set the age rating with Edit."}
+		}
 	}
 	for rating := range strings.Lines(v.rated.Versions) {
-		v.floor = v.floor.or(age{years: ageOf(strings.TrimSpace(rating)), problem: "Keeps the age rating of a version that is gone. To change that, use Edit."})
+		v.floor = v.floor.or(age{years: ageOf(strings.TrimSpace(rating)), problem: "Keeps the age rating of a version that is gone or is listed separately. To change that, use Edit."})
 	}
 	if rating, ok := m.Edited.Map()[state.AgeRatingTag]; ok {
 		v.age, v.floor, v.edited = editedAge(rating), age{years: noAge}, true
 	}
 	return v
+}
+
+// isUnratedCut reports whether the name of a film, or its own .nfo file, says that the film's rating is not for this version.
+func (s *Sidecars) isUnratedCut() bool {
+	if s.title.Kind != naming.Film || len(s.title.Versions) == 0 {
+		return false
+	}
+	for f := range s.open(s.item.Folder).named(s.stems()[:1]) {
+		if rating := f.Content.Tags.Get(state.AgeRatingTag); IsNFO(f.FileName()) && !f.Guest && rating != "" {
+			return sidecar.IsUnrated(rating)
+		}
+	}
+	label := strings.ToLower(strings.Join(s.title.Versions, " "))
+	return strings.Contains(label, "unrated") || strings.Contains(label, "uncut")
 }
 
 func editedAge(rating string) age {
@@ -204,8 +224,7 @@ func (v *verdict) level(last *int, files []*state.Media) age {
 
 const goneAdvice = "To change that, add a new one, or set the age rating with Edit."
 
-func (a *Ages) judgeByFiles(v *verdict, m *state.Media) {
-	s := SidecarsOf(a.view, m)
+func (a *Ages) judgeByFiles(v *verdict, m *state.Media, s *Sidecars) {
 	var own, shared, season []*state.Media
 	stems := s.stems()
 	for f := range s.Assign("", NFO) {
@@ -232,6 +251,7 @@ func (a *Ages) judgeByFiles(v *verdict, m *state.Media) {
 	} else {
 		inherited, v.floor = inherited.or(v.level(&v.rated.Series, shared)), v.floor.or(editedAge(w.AgeRating))
 	}
+	v.floor = v.floor.or(a.ofFormerSeries(m, &v.rated))
 	if e := a.catalog.EntryOf(m.ID); e != nil && e.Series != nil {
 		v.floor = v.floor.or(a.ofSeries(e.Series).strictest(s.title.Season, !overrides))
 	}
@@ -242,16 +262,6 @@ func (a *Ages) judgeByFiles(v *verdict, m *state.Media) {
 	if v.floor = v.floor.or(inherited); v.years == noAge && inherited.years != noAge {
 		v.problem = "Hidden from children: it looked like a home video or an extra before. To show it, set the age rating with Edit."
 	}
-}
-
-// ownersRating returns the record with the owner's rating of an episode's series, or the zero value. overrides is true if
-// that rating replaces the one in the files of the series. Otherwise it can only make it stricter: the episode may have joined
-// the series through a change that the owner does not know about.
-func (a *Ages) ownersRating(m *state.Media) (w state.Work, overrides bool) {
-	if e := a.catalog.EntryOf(m.ID); e != nil {
-		w = a.series[e.Series]
-	}
-	return w, w.RatedIn != "" && m.Created > w.RatedAt && FolderOfSeries(a.view, m) == w.RatedIn
 }
 
 // privatePlace returns [state.Rated.Private]. A home video or the clip of a Live Photo can come to look like an

@@ -97,7 +97,7 @@ func (g Group) grouping(v *state.View) state.Grouping {
 func (g Group) Items(v *state.View) []*state.Media { return slices.Collect(g.grouping(v).Items(g.Key)) }
 
 // Record returns the change that lists the items of the group under its work. It is empty if they are, and may be
-// too large for one log entry. It leaves [state.Listing.Basis] as it is.
+// too large for one log entry. It leaves the [state.Listing.Basis] of songs as it is.
 func (g Group) Record(v *state.View) (change state.UpdateCatalog, works []state.Work) {
 	items := g.Items(v)
 	if len(items) == 0 {
@@ -118,7 +118,7 @@ func (g Group) Record(v *state.View) (change state.UpdateCatalog, works []state.
 		}
 		if g.Kind != state.AlbumWork {
 			if video := Of(v).Video(m.ID); video != nil {
-				now.Slot = video.Slot()
+				now.Slot, now.Basis = video.Slot(), video.basis
 			}
 		}
 		if now != m.Listing {

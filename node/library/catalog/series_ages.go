@@ -66,13 +66,5 @@ func (a *Ages) nameOf(id state.FolderID) string {
 
 // Summary returns a text that changes with everything that the episodes of a series get from it.
 func (a *Ages) Summary(series *Entry) string {
-	return fmt.Sprint(*a.ofSeries(series), a.series[series].RatedAt)
-}
-
-// RatedSeries returns the series that their owners have rated as a whole.
-func (a *Ages) RatedSeries() (all []Group) {
-	for s := range a.series {
-		all = append(all, Group{state.SeriesWork, s.Key})
-	}
-	return all
+	return fmt.Sprint(*a.ofSeries(series), a.rated.present[series].RatedAt, a.rated.latest[series].RatedAt, a.rated.gone[series.main.family].RatedAt)
 }

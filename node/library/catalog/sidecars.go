@@ -37,6 +37,7 @@ type Sidecars struct {
 	view   *state.View
 	item   *state.Media
 	title  naming.Title // of a video
+	basis  uint32       // see basisOf; only describe sets it
 	opened []*directory
 	// Results of ownsFolder, filmFolders and seriesFolders.
 	owns         *bool
@@ -185,19 +186,34 @@ func (s *Sidecars) coverPlaces(folder state.FolderID) []place {
 		return nil
 	}
 	song, stems := s.item.Song(), slices.Clone(albumCovers)
-	if song.Album != "" {
-		f, _ := s.view.Folder(folder)
-		for _, name := range []string{song.Album, song.By() + " - " + song.Album, f.Name} {
-			stems = append(stems, withSuffixes(state.Caseless(name), "", " cover", " front", "-cover", "-front", " - cover", " - front")...)
-		}
+	if !s.isOnAlbum(song) {
+		return []place{{folder: folder, stems: stems}}
+	}
+	f, _ := s.view.Folder(folder)
+	for _, name := range []string{song.Album, song.By() + " - " + song.Album, f.Name} {
+		stems = append(stems, withSuffixes(state.Caseless(name), "", " cover", " front", "-cover", "-front", " - cover", " - front")...)
 	}
 	all := []place{{folder: folder, stems: stems}}
-	if song.Album != "" && (song.Track > 0 || s.item.Content.Tags.Get("album") != "") { // not just a recording in some folder
-		for _, art := range s.artFolders(folder) {
-			all = append(all, place{folder: art, stems: stems})
-		}
+	for _, art := range s.artFolders(folder) {
+		all = append(all, place{folder: art, stems: stems})
 	}
 	return all
+}
+
+// isOnAlbum reports whether a song is more than a recording in some folder: it names its album, or is one of several tracks.
+func (s *Sidecars) isOnAlbum(song state.Song) bool {
+	if own := (state.Media{Content: s.item.Content, Edited: s.item.Edited}); own.Song().Album != "" {
+		return true
+	}
+	if song.Album == "" || song.Track == 0 {
+		return false
+	}
+	for other := range s.view.Songs(s.item.StoredAlbumKey()) {
+		if other.ID != s.item.ID {
+			return other.Song().Track > 0
+		}
+	}
+	return false
 }
 
 func withSuffixes(stem string, suffixes ...string) []string {
@@ -235,6 +251,9 @@ func (s *Sidecars) videoPlaces(role string) (all []place) {
 		return all
 	}
 	foreign := func(f *state.Media) bool { return !s.ownsFolder() || role == NFO && s.contradicts(f) }
+	top := folders[len(folders)-1]
+	// The folder of any other clip may hold private pictures, and a link shows the poster.
+	published := s.title.Kind == naming.Episode || s.title.Kind == naming.Film && (s.title.Year != 0 || sameTitle(s.title.Title, top.Name))
 	for i, f := range folders {
 		shared := []string{"movie", "video_ts", "index"}
 		if role != NFO {
@@ -243,13 +262,16 @@ func (s *Sidecars) videoPlaces(role string) (all []place) {
 		if role == Poster {
 			shared = append(slices.Clip(shared), "movie")
 		}
-		if shared = slices.Concat(shared, ownNames(state.Caseless(f.Name), role)); i > 0 {
+		if role == NFO || published {
+			shared = slices.Concat(shared, ownNames(state.Caseless(f.Name), role))
+		}
+		if i > 0 {
 			shared = slices.Concat(own, shared)
 		}
 		all = append(all, place{f.ID, shared, foreign})
 	}
-	if role != NFO {
-		for _, art := range s.artFolders(folders[len(folders)-1].ID) {
+	if role != NFO && published {
+		for _, art := range s.artFolders(top.ID) {
 			all = append(all, place{art, imageNames[role], foreign})
 		}
 	}

@@ -1,7 +1,6 @@
 package catalog
 
 import (
-	"cmp"
 	"path"
 	"strconv"
 	"strings"
@@ -21,7 +20,9 @@ func TitleOf(v *state.View, m *state.Media) naming.Title {
 
 // describe works out the title of a video without the catalog.
 func describe(v *state.View, m *state.Media) *Sidecars {
-	s := &Sidecars{view: v, item: m, title: parse(cmp.Or(v.PathOf(m), m.Name))}
+	where := v.NamingPath(m)
+	s := &Sidecars{view: v, item: m, title: parse(where)}
+	s.basis = basisOf(where, s.title)
 	t := &s.title
 	file := NamedTags(m.Content.Tags)
 	if t.Kind == naming.Episode && t.Name != "" || t.Kind == naming.Film && (t.Year != 0 || len(t.Versions) > 0) {
@@ -38,7 +39,9 @@ func describe(v *state.View, m *state.Media) *Sidecars {
 		delete(file, episodeTag)
 	}
 	applyTags(t, file)
-	applyTags(t, m.Guessed.Map())
+	if !m.HasOriginalPath() {
+		applyTags(t, m.Guessed.Map())
+	}
 	s.applyNFO()
 	applyTags(t, m.Edited.Map())
 	if t.Kind == naming.Episode && t.Name == "" {

@@ -32,6 +32,7 @@ type Video struct {
 	guest   bool
 	minAge  int8 // -1 if children cannot watch it because of their age limit
 	height  int32
+	basis   uint32 // see [state.Listing]
 	added   int64  // Unix nanoseconds
 	created uint64 // log index
 	format  uint64 // hash of the container, the codec and the frame size
@@ -65,7 +66,7 @@ func readVideo(v *state.View, m *state.Media) *Video {
 	}
 	main := v.MainVersion(m)
 	s := describe(v, main)
-	video.Title, video.Converted = s.title, main != m
+	video.Title, video.basis, video.Converted = s.title, s.basis, main != m
 	if video.Converted {
 		video.Versions = []string{strings.ToUpper(strings.TrimPrefix(path.Ext(video.name), "."))}
 	}
@@ -144,9 +145,29 @@ func (v *Video) Slot() uint32 {
 	case v.Kind == naming.Film:
 		return uint32(1 + v.Part)
 	case v.Kind == naming.Episode && v.isNumbered():
-		return max(1, crc32.ChecksumIEEE(fmt.Append(nil, v.Season, v.Episode, v.Last, v.Part, v.Date)))
+		return max(1, crc32.ChecksumIEEE(fmt.Append(nil, v.Season, v.Episode, v.Last, v.Part, dayOf(v.Title))))
 	}
 	return 0
+}
+
+// dayOf returns the date of an episode, with its name if it has no number, because one day may have several.
+func dayOf(t naming.Title) string {
+	if t.Episode == naming.None {
+		return t.Date + state.Folded(t.Name)
+	}
+	return t.Date
+}
+
+// Basis returns [state.Listing.Basis].
+func (v *Video) Basis() uint32 { return v.basis }
+
+// basisOf returns [state.Listing.Basis] for a path and the title in it. It ignores parts and versions.
+func basisOf(where string, t naming.Title) uint32 {
+	text := stemOf(where)
+	if t.Kind == naming.Film && t.Year != 0 || t.Kind == naming.Episode && t.Episode != naming.None {
+		text = fmt.Sprintln(path.Dir(where), keyTitle(t.Title), t.Year, t.Season, t.Episode)
+	}
+	return max(1, crc32.ChecksumIEEE([]byte(text)))
 }
 
 // belongsWith reports whether two videos with the same title and year, or the same episode number, are parts or
@@ -163,6 +184,8 @@ func (v *Video) belongsWith(o *Video) bool {
 		return false
 	case v.Part > 0 && o.Part > 0 && v.Part != o.Part:
 		return v.folder == o.folder
+	case (v.missing || o.missing) && v.basis == o.basis: // a program has replaced it with another release
+		return true
 	case v.Name != "" && o.Name != "" && !sameTitle(v.Name, o.Name), !identified && v.folder != o.folder:
 		return false
 	case v.label() != o.label():

@@ -1,0 +1,113 @@
+package state
+
+import (
+	"maps"
+	"path"
+	"slices"
+)
+
+// DescriptionTags are the edits that all versions of a video share, besides those that say which video it is.
+var DescriptionTags = []string{"genre", "collection", "description", "score", "imdb", "tmdb", "tvdb"}
+
+func (m *Media) namesakeKey() string {
+	if m.Content.Kind != "video" || m.Listing.Basis == 0 || m.Guest {
+		return ""
+	}
+	return key(uint64(m.Listing.Basis))
+}
+
+// namesakes returns the videos in the folder of m that are the same film or episode by their paths, but are listed under
+// another work, as after an edit of the title.
+func (v *View) namesakes(m *Media) []*Media {
+	if m.namesakeKey() == "" {
+		return nil
+	}
+	return slices.DeleteFunc(collect(media.each(v.records, "namesake", m.namesakeKey())), func(other *Media) bool {
+		return other.Owner != m.Owner || other.Folder != m.Folder || v.MergedInto(other.Listing.Work) == v.MergedInto(m.Listing.Work)
+	})
+}
+
+// predecessors returns the files in the trash that were the same film or episode as m, by their records or by their paths.
+// A file may occur twice.
+func (v *View) predecessors(m *Media) (all []*Trashed) {
+	for _, ref := range v.mergedWith(m.Listing.Work) {
+		w, _ := v.Work(ref)
+		for x := range trash.each(v.records, "work", ref.indexKey()) {
+			if !x.Media.Guest && (w.Kind == FilmWork || x.Media.Listing.Slot == m.Listing.Slot) {
+				all = append(all, x)
+			}
+		}
+	}
+	if m.namesakeKey() == "" {
+		return all
+	}
+	for x := range trash.each(v.records, "namesake", m.namesakeKey()) {
+		if x.Media.Owner == m.Owner && path.Dir(x.Media.Path) == path.Dir(v.PathOf(m)) {
+			all = append(all, x)
+		}
+	}
+	return all
+}
+
+// meetRelatives is called when a video has got a new listing. It becomes as strict as the other files of its film or episode.
+// If it is new at its path, it also gets their edits and user data: at other times, that would undo the owner's changes.
+func (t *tx) meetRelatives(listed *Media, was Listing) {
+	if listed.Listing.Slot == 0 || listed.Listing.Work == 0 {
+		return
+	}
+	v := t.view()
+	versions, arrived := v.sameSlot(listed), was.Work == 0 || was.Basis != listed.Listing.Basis
+	if arrived {
+		for _, other := range versions {
+			t.revise(other.ID, func(m *Media) { v.shareDescription(listed, m) })
+			t.revise(listed.ID, func(m *Media) { v.shareDescription(other, m) })
+		}
+		for _, other := range v.namesakes(listed) {
+			t.revise(listed.ID, func(m *Media) { m.inheritAge(other, false) })
+		}
+	}
+	if len(versions) > 0 { // they have newer data than the trash
+		return
+	}
+	t.revise(listed.ID, func(m *Media) {
+		var last *Trashed
+		for _, x := range v.predecessors(m) {
+			m.inheritAge(&x.Media, false)
+			if x.Media.Listing.Slot == m.Listing.Slot && (last == nil || x.Index > last.Index) {
+				last = x
+			}
+		}
+		if last != nil && arrived && last.Media.Listing.Work != was.Work { // otherwise it has met that file before
+			t.replaceVideo(&last.Media, m)
+		}
+	})
+}
+
+// replaceVideo gives m, a copy of a record, the edits and the user data of the film or episode that it replaces. The age
+// rating only becomes its minimum, because it may be another cut.
+func (t *tx) replaceVideo(old, m *Media) {
+	if old.Content.Kind != "video" || m.Content.Kind != "video" || t.view().Level() < CatalogLevel {
+		return
+	}
+	if m.inheritAge(old, false); old.Listing.Slot != 0 && !m.Guest && t.view().MainVersion(m) == m {
+		m.completeEdits(old, slices.Concat(DescriptionTags, []string{"title", "show", "date"}))
+		t.passUserData(old, m)
+	}
+}
+
+// shareDescription gives to, a copy of a record, the [DescriptionTags] of another version. A conversion has those of its original.
+func (v *View) shareDescription(from, to *Media) {
+	if from.Edited != "" && !to.Guest && v.MainVersion(to) == to {
+		to.completeEdits(from, DescriptionTags)
+	}
+}
+
+// completeEdits copies those of the named edits that m lacks.
+func (m *Media) completeEdits(from *Media, names []string) {
+	all, own := from.Edited.Map(), m.Edited.Map()
+	maps.DeleteFunc(all, func(name, _ string) bool { return !slices.Contains(names, name) })
+	if len(all) > 0 {
+		maps.Copy(all, own)
+		m.Edited = TagsOf(all)
+	}
+}

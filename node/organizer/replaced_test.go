@@ -1,0 +1,134 @@
+package organizer
+
+import (
+	"strings"
+	"testing"
+
+	"malla/cluster/state"
+	"malla/node/library"
+	"malla/node/library/catalog"
+)
+
+const (
+	oldFilm, newFilm = "Heat/Heat+(1995)+-+720p.mkv", "Heat/Heat+(1995)+-+1080p.mkv"
+	raisedFilm       = "add Heat/movie.nfo age_rating=6; add " + oldFilm + "; edit " + oldFilm + " age_rating=16; "
+	retitledFilm     = raisedFilm + "edit " + oldFilm + " title=Fuego; "
+)
+
+func TestReplacedVideoKeepsTheOwnersRating(t *testing.T) {
+	for _, c := range []struct{ name, steps, file, want string }{
+		{"it had another title", retitledFilm + "trash " + oldFilm + "; add " + newFilm, newFilm, "16"},
+		{"it is still there", retitledFilm + "add " + newFilm, newFilm, "16"},
+		{"it is overwritten", retitledFilm + "add " + oldFilm, oldFilm, "16"},
+		{"it is overwritten for good", raisedFilm + "replace " + oldFilm, oldFilm, "16"},
+		{"a file is moved over it", raisedFilm + "add In/x.mkv; move-over In/x.mkv " + oldFilm, oldFilm, "16"},
+		{"a file is moved in", raisedFilm + "trash " + oldFilm + "; add In/x.mkv; move In/x.mkv " + newFilm, newFilm, "16"},
+		{"another release has the same format", raisedFilm + "add Heat/Heat.1995.720p-B.mkv", "Heat/Heat.1995.720p-B.mkv", "16"},
+		{
+			"its translated title comes late", raisedFilm + "add Heat/movie.nfo title=Fuego; remove-folder Heat; add " + newFilm +
+				"; add Heat/movie.nfo title=Fuego age_rating=6", newFilm, "16",
+		},
+		{
+			"it had parts", "add Heat/movie.nfo age_rating=6; add Heat/CD1/Heat+(1995).mkv; add Heat/CD2/Heat+(1995).mkv; " +
+				"edit Heat/CD1/Heat+(1995).mkv age_rating=16; remove-folder Heat/CD1; remove-folder Heat/CD2; add " + newFilm, newFilm, "16",
+		},
+		{
+			"an episode had another name", "add Sea/tvshow.nfo age_rating=6; add Sea/Sea+S01E01+TBA.mkv; add Sea/Sea+S01E01+Storm.mkv; " +
+				"edit Sea/Sea+S01E01+TBA.mkv age_rating=16", "Sea/Sea+S01E01+Storm.mkv", "16",
+		},
+		{"a remake is no replacement", raisedFilm + "trash " + oldFilm + "; add Heat/Heat+(2025).mkv", "Heat/Heat+(2025).mkv", "6"},
+		{"a mild rating is not passed on", "add " + oldFilm + "; edit " + oldFilm + " age_rating=6; add " + oldFilm, oldFilm, "none"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			f := newFixture(t)
+			f.play(c.steps)
+			f.wantAge(c.file, c.want)
+		})
+	}
+}
+
+func (f *fixture) wantEdit(where, name, want string) {
+	f.t.Helper()
+	if got := f.file(where).Edited.Get(name); got != want {
+		f.t.Errorf("the edited %s of %s: got %q, want %q", name, where, got, want)
+	}
+}
+
+func TestReplacedVideoKeepsEditsAndFavourites(t *testing.T) {
+	for steps, file := range map[string]string{
+		"replace " + oldFilm:                    oldFilm,
+		"trash " + oldFilm + "; add " + newFilm: newFilm,
+	} {
+		f := newFixture(t)
+		f.play(retitledFilm + "edit " + oldFilm + " genre=Xmas")
+		if _, err := f.user().Rate(string(f.file(oldFilm).ID), library.RatingChange{Favourite: new(true)}); err != nil {
+			t.Fatal(err)
+		}
+		f.play(steps)
+		f.wantEdit(file, "title", "Fuego")
+		f.wantEdit(file, "genre", "Xmas")
+		if f.user().RatingOf(f.file(file)).FavouriteAt.IsZero() {
+			t.Errorf("%s: got no favourite, want one", steps)
+		}
+		f.Must(t, state.EditMedia{Owner: owner, ID: f.file(file).ID, Tags: map[string]*string{"title": nil}})
+		f.catchUp()
+		f.wantEdit(file, "title", "")
+	}
+}
+
+func TestVersionsShareTheirDescription(t *testing.T) {
+	for _, c := range []struct {
+		level int
+		steps string
+	}{
+		{state.Level, "add " + oldFilm + "; edit " + oldFilm + " genre=Xmas; add " + newFilm},
+		{beforeCatalog, "add " + newFilm + "; add " + oldFilm + "; edit " + oldFilm + " genre=Xmas"},
+		{state.Level, "add " + oldFilm + "; add " + newFilm + "; edit " + oldFilm + " genre=Xmas; delete " + oldFilm},
+	} {
+		f := newFixtureAt(t, c.level)
+		if f.play(c.steps); c.level == beforeCatalog {
+			f.upgrade()
+			f.catchUp()
+		}
+		f.wantEdit(newFilm, "genre", "Xmas")
+	}
+}
+
+func TestReplacedEpisodeStaysInItsSeriesAsAConversion(t *testing.T) {
+	const episode = "TV/Dark/Season+1/02+-+Lies.mkv"
+	f := newFixture(t)
+	f.play("add " + episode + "; add TV/Dark/Season+1/01+-+Secrets.mkv")
+	series, add := f.idOf(episode), f.add("02 - Lies_converted.mkv")
+	add.Place, add.Put = "", nil
+	f.Must(t, add)
+	f.Must(t, state.SetOriginals{Items: []state.Converted{{ID: add.ID, From: f.file(episode).ID}}})
+	f.organizer().PlaceItems(t.Context())
+	f.play("delete " + episode)
+	m := f.View().Item(add.ID)
+	if got := catalog.TitleOf(f.View(), m); got.Episode != 2 || f.idOf(f.View().PathOf(m)) != series {
+		t.Errorf("got %+v, want the second episode of Dark", got)
+	}
+}
+
+func TestReplacedAlbumKeepsItsLinkAndFavourite(t *testing.T) {
+	const songs = "add Soup/1.mp3 title=A track=1 artist=Ana album=Soup; add Soup/2.mp3 title=B track=2 artist=Ana album=Soup; " +
+		"add Soup/3.mp3 title=C track=3 artist=Ana album=Soup"
+	f := newFixture(t)
+	f.play(songs)
+	link := f.mustShare("Soup/1.mp3")
+	if _, err := f.user().RateAlbum(f.idOf("Soup/1.mp3"), library.RatingChange{Favourite: new(true)}); err != nil {
+		t.Fatal(err)
+	}
+	f.play(strings.NewReplacer(".mp3", ".flac", "; ", " & ").Replace(songs) + "; trash Soup/1.mp3; trash Soup/2.mp3; trash Soup/3.mp3")
+	f.wantShared(link, "Soup/1.flac Soup/2.flac Soup/3.flac")
+	if f.user().RatingOfAlbum(f.file("Soup/1.flac").AlbumKey()).FavouriteAt.IsZero() {
+		t.Error("got no favourite album, want one")
+	}
+
+	again := f.add("Soup/1.flac")
+	again.Content = f.file("Soup/1.flac").Content
+	f.play("remove-folder Soup")
+	f.Must(t, again)
+	f.catchUp()
+	f.wantShared(link, "Soup/1.flac")
+}
