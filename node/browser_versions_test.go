@@ -13,7 +13,7 @@ import (
 
 func TestVersionsInABrowser(t *testing.T) {
 	suite.Long(t)
-	_, page, ana := signedIn(t)
+	nd, page, ana := signedIn(t)
 	const original, converted = "Tide (2020).avi", "Tide (2020)_converted.mp4"
 	film := bring(t, ana, "Films/"+original, made(t, "tide.avi", "-f", "lavfi", "-i", "testsrc2=s=160x90:r=5:d=30", "-c:v", "mpeg4"))
 	queued, err := ana.Convert(t.Context(), httpapi.ConvertRequest{InputFile: film.ID, OutputFormat: "mp4"})
@@ -36,6 +36,15 @@ func TestVersionsInABrowser(t *testing.T) {
 	becomes(t, page, "the version that needs no conversion plays",
 		fmt.Sprintf(`String(document.querySelector('#video-player').currentSrc.includes(%q))`, version.ID), "true")
 	noComplaints(t, page)
+	do(t, page, "open its page", chromedp.Navigate(nd.PageURL()+"/app/library?film="+film.ID),
+		present(chromedp.CSS(`#how-it-plays[data-method="direct"]`)))
+	do(t, page, "delete all versions", click(`#collection [data-action="more"]`), click(`#menu [data-action="delete"]`),
+		click(`#sheet [name="versions"]`), click(confirm), hidden("#sheet"))
+	for _, id := range []string{film.ID, version.ID} {
+		if left, err := ana.Info(t.Context(), id); err == nil {
+			t.Errorf("got %s, want it deleted", left.Name)
+		}
+	}
 }
 
 func TestAlbumKeepsItsPageWhenRenamedInABrowser(t *testing.T) {

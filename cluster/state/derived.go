@@ -15,7 +15,7 @@ type Derived struct {
 	Original MediaID `json:"original,omitempty"` // the owner's item that this one was converted from
 	Rated    *Rated  `json:"rated,omitempty"`
 
-	OriginalPath *string `json:"original_path,omitempty"` // of a video's original when that was deleted: see [View.NamingPath]
+	OriginalPath *string `json:"original_path,omitempty"` // of the deleted original that it has replaced: see [View.NamingPath]
 }
 
 // ofContent returns the part that applies to every item with the same content.

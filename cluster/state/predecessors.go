@@ -77,8 +77,12 @@ func (t *tx) meetRelatives(listed *Media, was Listing) {
 				last = x
 			}
 		}
-		if last != nil && arrived && last.Media.Listing.Work != was.Work { // otherwise it has met that file before
+		switch {
+		case last == nil || !arrived || last.Media.Listing.Work == was.Work: // it has met that file before
+		case last.Media.Listing.Basis == m.Listing.Basis:
 			t.replaceVideo(&last.Media, m)
+		default:
+			t.passUserData(&last.Media, m)
 		}
 	})
 }

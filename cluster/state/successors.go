@@ -55,6 +55,23 @@ func (t *tx) passToVersion(gone *Media) {
 	}
 }
 
+// ItemOrSuccessor returns an item or, if it was deleted, the version that has taken its place, or nil. One that is no
+// conversion is found only while the item is in the trash.
+func (v *View) ItemOrSuccessor(id MediaID) *Media {
+	if m := v.Item(id); m != nil {
+		return m
+	}
+	for m := range v.ConversionsOf(id) {
+		if m.OriginalPath != nil {
+			return m
+		}
+	}
+	if x, ok := v.Trashed(id); ok {
+		return cmp.Or(v.sameSlot(&x.Media)...)
+	}
+	return nil
+}
+
 // revise lets change set the edits and the ratings of an item, and stores it if they differ.
 func (t *tx) revise(id MediaID, change func(*Media)) {
 	old := media.get(t.records, "id", key(string(id)))
@@ -119,9 +136,8 @@ func (t *tx) succeed(m Media, gone *Media) {
 	if m.Modified = t.index; m.Content.Kind == "audio" {
 		m.Listing = Listing{Work: gone.Listing.Work, Basis: t.view().BasisOf(&m)}
 		t.shareInstead(&m, gone)
-	} else {
-		m.OriginalPath = new(t.view().NamingPath(gone))
 	}
+	m.OriginalPath = new(t.view().NamingPath(gone))
 	media.put(t, &m)
 }
 

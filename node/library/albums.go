@@ -181,7 +181,7 @@ func (u User) latestAlbums(w state.Query, l *listing) iter.Seq[state.WithCursor[
 		}
 		seen := map[state.MediaID]bool{} // songs of albums already handled
 		for x := range u.View().Query(w) {
-			if seen[x.Thing.ID] {
+			if seen[x.Thing.ID] || u.View().MainVersion(x.Thing) != x.Thing {
 				continue
 			}
 			k := x.Thing.StoredAlbumKey()

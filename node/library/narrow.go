@@ -37,9 +37,10 @@ func (u User) narrow(l *listing, w state.Query) (few []*state.Media, ok bool) {
 		return nil, false
 	}
 	if needsUserData(l.Rules) {
-		for x := range v.Ratings(u.ID) {
-			if m := v.Item(state.MediaID(x.Of)); m != nil && !m.HasCueTracks() && covers(v, w, m) {
-				few = append(few, m)
+		listed := map[state.MediaID]bool{}
+		for _, m := range u.ratedItems(w) {
+			if as := u.ListedAs(m); l.matches(m) && (!l.NoVersions || m.Content.Kind != "video" || !listed[as]) {
+				few, listed[as] = append(few, m), true
 			}
 		}
 		return few, true
@@ -71,6 +72,17 @@ func (u User) narrow(l *listing, w state.Query) (few []*state.Media, ok bool) {
 		}
 	}
 	return nil, false
+}
+
+// ratedItems returns the items in the libraries of a query that the user has marked, rated or played.
+func (u User) ratedItems(w state.Query) (all []*state.Media) {
+	v := u.View()
+	for x := range v.Ratings(u.ID) {
+		if m := v.Item(state.MediaID(x.Of)); m != nil && !m.HasCueTracks() && covers(v, w, m) {
+			all = append(all, m)
+		}
+	}
+	return all
 }
 
 // covers reports whether an item is in the libraries of a query.

@@ -187,8 +187,16 @@ func (u User) LaterAt(x state.Rating) time.Time {
 func (u User) latestFirst(all []state.Position) iter.Seq[*state.Media] {
 	slices.SortFunc(all, func(a, b state.Position) int { return cmp.Or(b.At.Compare(a.At), cmp.Compare(a.Media, b.Media)) })
 	return func(yield func(*state.Media) bool) {
+		listed := map[state.MediaID]bool{} // through another version
 		for _, p := range all {
-			if m := u.View().Item(p.Media); m != nil && !yield(m) {
+			m := u.View().Item(p.Media)
+			if m == nil || listed[m.ID] {
+				continue
+			}
+			for _, id := range u.otherVideos(m) {
+				listed[id] = listed[id] || u.View().MayRead(u.ID, m)
+			}
+			if !yield(m) {
 				return
 			}
 		}

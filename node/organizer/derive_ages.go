@@ -134,6 +134,11 @@ func (d *ageDeriver) note(v *state.View, changes state.Changes, now *catalog.Cat
 // noteSeries queues the episodes of the series in which something has changed that applies to them all.
 func (d *ageDeriver) noteSeries(v *state.View, now *catalog.Catalog, ages *catalog.Ages) {
 	if d.works != v.WorksChanged() {
+		for w := range v.RatedSeries() { // its folder may have episodes that are listed under another title
+			if f, ok := v.Folder(w.RatedIn); ok && w.RatedAt > d.works {
+				d.note(v, state.Changes{Folders: []*state.Folder{&f}}, now)
+			}
+		}
 		before := d.rated
 		d.works, d.rated = v.WorksChanged(), ages.RatedSeries()
 		for _, g := range slices.Concat(before, d.rated) {

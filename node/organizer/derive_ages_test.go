@@ -178,6 +178,7 @@ func TestAgesOfRatedSeriesOutlastItsEpisodes(t *testing.T) {
 	for _, c := range []struct{ name, steps, file, want string }{
 		{"all are deleted", "delete " + first + "; add " + next, next, "16"},
 		{"they had another title", "edit " + first + " show=Mar; delete " + first + "; add " + next, next, "16"},
+		{"one is moved in", "edit " + first + " show=Mar; add In/Sea+S01E02.mkv; move In/Sea+S01E02.mkv " + next, next, "16"},
 		{"one gets another title", "add " + next + "; edit " + next + " show=Mar; move " + next + " TV/Sea/Mar+S01E01.mkv", "TV/Sea/Mar+S01E01.mkv", "16"},
 		{
 			"it returns with a year", "remove-folder TV/Sea; add Sea+(2020)/tvshow.nfo age_rating=6; add Sea+(2020)/Sea+(2020)+S01E02.mkv",

@@ -137,11 +137,9 @@ func (a *Ages) ofRelatives(m *state.Media) age {
 		for _, other := range e.Videos[:min(len(e.Videos), maxCompared)] {
 			add(other.ID)
 		}
-		if e.Series != nil && e.main.Episode != naming.None { // another release may give the episode another name
+		if e.main.Episode != naming.None || e.Kind == naming.Film && e.Year != 0 { // another release may have another name
 			for other := range a.catalog.Relatives(m.ID) {
-				if other.basis == a.catalog.Video(m.ID).basis {
-					add(other.ID)
-				}
+				add(other.ID)
 			}
 		}
 	}

@@ -25,12 +25,17 @@ func (c *collection) entries() string {
 
 func TestEntriesGroupVersionsAndParts(t *testing.T) {
 	for want, files := range map[string][]string{
-		"Up (2001) - 1080p.mkv + Up (2001) - 720p.mkv": {"Up/Up (2001) - 1080p.mkv", "Up/Up (2001) - 720p.mkv"},
-		"Up (2001) cd1.mkv + Up (2001) cd2.mkv":        {"Up/Up (2001) cd2.mkv", "Up/Up (2001) cd1.mkv"},
-		"Up (2001).mkv; Up (2021).mkv":                 {"Up (2021).mkv", "Up (2001).mkv"},
-		"Sea S01E01.mkv + Sea S01E01 720p.mkv":         {"Sea/Sea S01E01.mkv", "Sea/Sea S01E01 720p.mkv"},
-		"Sea S01E01.mkv; Sea S01E02.mkv":               {"Sea/Sea S01E02.mkv", "Sea/Sea S01E01.mkv"},
-		"Talk.mkv; Talk.mkv":                           {"Monday/Talk.mkv", "Friday/Talk.mkv"},
+		"Up (2001) - 1080p.mkv + Up (2001) - 720p.mkv":     {"Up/Up (2001) - 1080p.mkv", "Up/Up (2001) - 720p.mkv"},
+		"Up (2001) cd1.mkv + Up (2001) cd2.mkv":            {"Up/Up (2001) cd2.mkv", "Up/Up (2001) cd1.mkv"},
+		"Up (2001).mkv; Up (2021).mkv":                     {"Up (2021).mkv", "Up (2001).mkv"},
+		"Sea S01E01.mkv + Sea S01E01 720p.mkv":             {"Sea/Sea S01E01.mkv", "Sea/Sea S01E01 720p.mkv"},
+		"Sea S01E01.mkv; Sea S01E02.mkv":                   {"Sea/Sea S01E02.mkv", "Sea/Sea S01E01.mkv"},
+		"Italy 2019 - Pisa.mkv; Italy 2019 - Rome.mkv":     {"Videos/Italy 2019 - Pisa.mkv", "Videos/Italy 2019 - Rome.mkv"},
+		"Cup 2018 Peru 720p.mkv; Cup 2018 Spain 1080p.mkv": {"Cup 2018 Peru 720p.mkv", "Cup 2018 Spain 1080p.mkv"},
+		"Up (2001).mkv + Up (2001) - Final Cut.mkv":        {"Up (2001).mkv", "Up (2001) - Final Cut.mkv"},
+		"Up (2001).mkv + Up (2001) - Phone.mkv":            {"Up (2001)/Up (2001).mkv", "Up (2001)/Up (2001) - Phone.mkv"},
+		"The Office S01E01.mkv; The Office S01E01.mkv":     {"Office UK/The Office S01E01.mkv", "Office US/The Office S01E01.mkv"},
+		"Talk.mkv; Talk.mkv":                               {"Monday/Talk.mkv", "Friday/Talk.mkv"},
 	} {
 		if got := collect(t, files...).entries(); got != want {
 			t.Errorf("%q: got %q, want %q", files, got, want)
@@ -69,5 +74,31 @@ func TestCatalogStaysWhileNoVideoChanges(t *testing.T) {
 	c.Must(t, state.EditMedia{Owner: "u1", ID: song.ID, Tags: map[string]*string{"title": new("Rain")}})
 	if Of(c.View()) != before {
 		t.Error("got another catalog, want the same")
+	}
+}
+
+func TestEntriesKeepAnExcerptApart(t *testing.T) {
+	c := collect(t)
+	film := c.add("Fly (1986) - Extended.mkv")
+	add := state.AddMedia{ID: "excerpt", Owner: "u1", Name: "Fly (1986) - Extended_converted.mp4", Content: film.Content}
+	add.Content.Duration = 3
+	add.Content.Blob.SHA256[0]++
+	c.Must(t, add)
+	c.Must(t, state.SetOriginals{Items: []state.Converted{{ID: add.ID, From: film.ID}}})
+	if got, want := c.entries(), film.Name+"; "+add.Name; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestCorrectedSeriesAppliesToNewEpisodes(t *testing.T) {
+	c := collect(t)
+	episodes := []*state.Media{c.add("TV/Sea/Season 1/Sea S01E01.mkv"), c.add("TV/Sea/Season 1/Sea S01E02.mkv")}
+	for i, want := range []string{"", "2005"} {
+		c.Must(t, state.EditMedia{Owner: "u1", ID: episodes[i].ID, Tags: map[string]*string{"date": new("2005")}})
+		for _, where := range []string{"TV/Sea/Sea S02E01.mkv", "TV/Sea/Season 2/Sea S02E01.mkv"} {
+			if got := Corrected(c.View(), "u1", where).Get("date"); got != want {
+				t.Errorf("%s after %d edits: got the year %q, want %q", where, i+1, got, want)
+			}
+		}
 	}
 }

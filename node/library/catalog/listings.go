@@ -73,6 +73,9 @@ func (c *Catalog) Relatives(id state.MediaID) iter.Seq[*Video] {
 		if own.Series != nil {
 			near = own.Series.Episodes[max(0, own.Number()-maxCompared):min(len(own.Series.Episodes), own.Number()+maxCompared)]
 		}
+		if own.Series == nil && len(near) > 4*maxCompared { // clips with one title
+			near = []*Entry{own}
+		}
 		for _, e := range near {
 			if e != own && (e.Year != own.Year || e.main.Season != own.main.Season || e.main.Episode != own.main.Episode) {
 				continue
@@ -117,8 +120,8 @@ func (g Group) Record(v *state.View) (change state.UpdateCatalog, works []state.
 			now.Work = works[0].Ref()
 		}
 		if g.Kind != state.AlbumWork {
-			if video := Of(v).Video(m.ID); video != nil {
-				now.Slot, now.Basis = video.Slot(), video.basis
+			if at, ok := Of(v).videos.Get(m.ID); ok {
+				now.Slot, now.Basis = at.entry.slotOf(at.video), at.video.basis
 			}
 		}
 		if now != m.Listing {

@@ -63,12 +63,12 @@ func (a *Ages) ofFormerSeries(m *state.Media, rated *state.Rated) age {
 	return age{years: ageOf(rated.Whole), problem: "Keeps the age rating that its series had before. To change that, use Edit."}
 }
 
-// ratingOfFolder returns the record of a series that was rated in the folder of an episode before that was added. The
+// ratingOfFolder returns the record of a series that was rated in the folder of an episode. The
 // folder must be named after the episode's series, because others hold several.
 func (a *Ages) ratingOfFolder(m *state.Media) state.Work {
 	if len(a.rated.byFolder) > 0 {
 		w, ok := a.rated.byFolder[FolderOfSeries(a.view, m)]
-		if ok && m.Created > w.RatedAt && sameTitle(seriesNamedBy(a.nameOf(w.RatedIn)), namedTitle(a.view, m).Title) {
+		if ok && sameTitle(seriesNamedBy(a.nameOf(w.RatedIn)), namedTitle(a.view, m).Title) {
 			return w
 		}
 	}

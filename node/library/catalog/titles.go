@@ -1,7 +1,9 @@
 package catalog
 
 import (
+	"maps"
 	"path"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -170,44 +172,53 @@ const maxCorrected = 200
 
 // Corrected returns the series tags for a new episode, copied from the owner's edits of other
 // episodes whose names give the same series. It searches the episode's folder and those of other
-// seasons.
+// seasons. A year without a title counts only if all episodes in a folder have it.
 func Corrected(v *state.View, owner state.UserID, where string) state.Tags {
 	t := parse(where)
 	if t.Kind != naming.Episode {
 		return ""
 	}
 	looked := 0
-	in := func(id state.FolderID) (state.Tags, bool) {
-		for m := range v.MediaIn(owner, id) {
+	for _, id := range seasonFolders(v, owner, path.Dir(where)) {
+		years := map[string]bool{}
+		for m := range v.VideosLike(owner, id, "") {
 			if looked++; looked > maxCorrected {
-				break
+				return ""
 			}
-			edited := m.Edited.Map()
-			if edited[seriesTag] == "" || !strings.EqualFold(parse(v.PathOf(m)).Title, t.Title) {
+			told := m.Edited.Map()
+			maps.DeleteFunc(told, func(name, value string) bool { return value == "" || name != seriesTag && name != "date" })
+			if len(told) > 0 && !sameSeries(parse(v.PathOf(m)), t) {
 				continue
 			}
-			told := map[string]string{seriesTag: edited[seriesTag]}
-			if year := edited["date"]; year != "" {
-				told["date"] = year
+			if years[told["date"]] = true; told[seriesTag] != "" {
+				return state.TagsOf(told)
 			}
-			return state.TagsOf(told), true
 		}
-		return "", false
-	}
-	dir := path.Dir(where)
-	if folder, ok := v.FolderAt(owner, dir); ok {
-		if told, ok := in(folder.ID); ok {
-			return told
-		}
-	}
-	above, ok := v.FolderAt(owner, path.Dir(dir))
-	if !ok || above.ID == state.Root {
-		return ""
-	}
-	for season := range v.FoldersIn(owner, above.ID) {
-		if told, ok := in(season.ID); ok {
-			return told
+		if all := slices.Collect(maps.Keys(years)); len(all) == 1 && all[0] != "" {
+			return state.TagsOf(map[string]string{"date": all[0]})
 		}
 	}
 	return ""
+}
+
+func sameSeries(a, b naming.Title) bool {
+	return strings.EqualFold(a.Title, b.Title) && (a.Year == b.Year || a.Year == 0 || b.Year == 0)
+}
+
+// seasonFolders returns the folder at a path, the seasons in it, and the folders beside it.
+func seasonFolders(v *state.View, owner state.UserID, dir string) (all []state.FolderID) {
+	if folder, ok := v.FolderAt(owner, dir); ok {
+		all = append(all, folder.ID)
+		for f := range v.FoldersIn(owner, folder.ID) {
+			if isSeason(f.Name) {
+				all = append(all, f.ID)
+			}
+		}
+	}
+	if above, ok := v.FolderAt(owner, path.Dir(dir)); ok && above.ID != state.Root {
+		for f := range v.FoldersIn(owner, above.ID) {
+			all = append(all, f.ID)
+		}
+	}
+	return all
 }

@@ -7,6 +7,7 @@ import (
 	"hash/maphash"
 	"path"
 	"reflect"
+	"slices"
 	"strings"
 	"time"
 	"unique"
@@ -29,6 +30,7 @@ type Video struct {
 	Converted    bool   // it is a version of the video that it was converted from
 
 	missing bool
+	atHome  bool // its folder is named after it
 	guest   bool
 	minAge  int8 // -1 if children cannot watch it because of their age limit
 	height  int32
@@ -79,6 +81,14 @@ func readVideo(v *state.View, m *state.Media) *Video {
 	}
 	folders := filmFolders(v, main.Folder)
 	video.folder = folders[len(folders)-1].ID
+	video.atHome = sameTitle(seriesNamedBy(folders[len(folders)-1].Name), video.Title.Title)
+	switch {
+	case main.Original != "" && main.OriginalPath == nil: // an excerpt has the name of its original
+		video.Subject = string(main.ID)
+	case video.Kind == naming.Episode:
+		folders = s.seriesFolders()
+		video.Subject = otherName(seriesNamedBy(folders[len(folders)-1].Name), video.Title.Title)
+	}
 	named := s.title
 	if named.Kind == naming.Film && named.Year == 0 {
 		main, named = namedCopy(v, main, named)
@@ -92,6 +102,16 @@ func readVideo(v *state.View, m *state.Media) *Video {
 	}
 	video.detach()
 	return video
+}
+
+// otherName returns the name of a series' folder if that adds something to a word of its title, as in Office UK, or else "".
+func otherName(folder, title string) string {
+	words, known := strings.Fields(state.Folded(folder)), strings.Fields(state.Folded(title))
+	added := slices.DeleteFunc(slices.Clone(words), func(word string) bool { return slices.Contains(known, word) })
+	if len(added) == len(words) || sameTitle(folder, title) {
+		return ""
+	}
+	return strings.Join(added, " ")
 }
 
 func siteID(s *Sidecars, site string) string {
@@ -117,6 +137,7 @@ func intern(text string) string { return unique.Make(text).Value() }
 // detach copies the strings of the title, which would otherwise keep whole paths and tags in memory.
 func (v *Video) detach() {
 	t := &v.Title
+	t.Subject = intern(t.Subject)
 	t.Kind, t.Title, t.Name, t.Date, t.Time = intern(t.Kind), intern(t.Title), strings.Clone(t.Name), strings.Clone(t.Date), strings.Clone(t.Time)
 	for _, list := range [][]string{t.Versions, t.IDs} {
 		for i := range list {
@@ -139,13 +160,13 @@ func (v *Video) label() string { return strings.Join(v.Versions, ", ") }
 // isNumbered reports whether an episode can be recognized in another file.
 func (v *Video) isNumbered() bool { return v.Episode != naming.None || v.Date != "" }
 
-// Slot returns [state.Listing.Slot].
-func (v *Video) Slot() uint32 {
+// slotOf returns the [state.Listing.Slot] of one of the entry's videos.
+func (e *Entry) slotOf(v *Video) uint32 {
 	switch {
 	case v.Kind == naming.Film:
-		return uint32(1 + v.Part)
+		return max(1, crc32.ChecksumIEEE(fmt.Append(nil, v.Part, e.main.Subject)))
 	case v.Kind == naming.Episode && v.isNumbered():
-		return max(1, crc32.ChecksumIEEE(fmt.Append(nil, v.Season, v.Episode, v.Last, v.Part, dayOf(v.Title))))
+		return max(1, crc32.ChecksumIEEE(fmt.Append(nil, v.Season, v.Episode, v.Last, v.Part, dayOf(v.Title), e.main.Subject)))
 	}
 	return 0
 }
@@ -184,6 +205,8 @@ func (v *Video) belongsWith(o *Video) bool {
 		return false
 	case v.Part > 0 && o.Part > 0 && v.Part != o.Part:
 		return v.folder == o.folder
+	case v.Subject != o.Subject:
+		return v.atHome && v.folder == o.folder && state.SameLength(v.Duration, o.Duration)
 	case (v.missing || o.missing) && v.basis == o.basis: // a program has replaced it with another release
 		return true
 	case v.Name != "" && o.Name != "" && !sameTitle(v.Name, o.Name), !identified && v.folder != o.folder:

@@ -31,5 +31,5 @@ var dateRules = []rule{
 	{"a leading date in a season is an episode", "Harbour News/Season 4/2021-04-09.mkv",
 		episode("Harbour News", 4, None).on("2021-04-09")},
 	{"a leading date among series is an episode", "TV/Harbour News (2021)/2021-04-09.mkv", daily("Harbour News", "2021-04-09").of(2021)},
-	{"a date among films is no episode", "Films/Tin Owl 1987-04-09.mkv", film("Tin Owl", 1987)},
+	{"a date among films is no episode", "Films/Tin Owl 1987-04-09.mkv", film("Tin Owl", 1987).about("04 09")},
 }

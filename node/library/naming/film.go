@@ -85,7 +85,24 @@ func (r *parser) film(from, to int) Title {
 		read.Title = read.Title[1 : len(read.Title)-1] // [Group][Title][01]
 	}
 	read.Versions = r.versions(stop, to, year)
+	if year != none {
+		read.Subject = r.subject(year+1, end)
+	}
 	return read
+}
+
+// subject returns [Title.Subject] for the tokens [from, to).
+func (t *text) subject(from, to int) string {
+	var words []string
+	for i := from; i < to; i++ {
+		switch word := t.word(i); {
+		case cuts[word], cutSuffixes[word]:
+			return ""
+		case t.tokens[i].bracket == none && !t.tokens[i].glued && !t.isFlag(i) && !languages[word]:
+			words = append(words, t.run(i))
+		}
+	}
+	return strings.Join(words, " ")
 }
 
 // isOtherTitle reports whether token i starts an alternative title: Die Blecheule (Tin Owl)

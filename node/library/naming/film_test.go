@@ -47,7 +47,7 @@ var titleRules = []rule{
 func TestFilmYears(t *testing.T) { testRules(t, yearRules) }
 
 var yearRules = []rule{
-	{"a year ends the title", "Tin Owl 1987 attic copy.mkv", film("Tin Owl", 1987)},
+	{"a year ends the title", "Tin Owl 1987 attic copy.mkv", film("Tin Owl", 1987).about("attic copy")},
 	{"the earliest year is 1888", "Tin Owl 1888.mkv", film("Tin Owl", 1888)},
 	{"an earlier number belongs to the title", "Tin Owl 1887.mkv", film("Tin Owl 1887", 0)},
 	{"the latest year is next year", "Tin Owl 2027.mkv", film("Tin Owl", 2027)},
@@ -56,10 +56,10 @@ var yearRules = []rule{
 	{"digits before letters are no year", "Owls of the 1980s.mkv", film("Owls of the 1980s", 0)},
 	{"a year at the start belongs to the title", "1961 Owls.mkv", film("1961 Owls", 0)},
 	{"the last of two years counts", "Winter 1961 1987.mkv", film("Winter 1961", 1987)},
-	{"a year in brackets is preferred", "Tin Owl (1987) copy of 2011.mkv", film("Tin Owl", 1987)},
+	{"a year in brackets is preferred", "Tin Owl (1987) copy of 2011.mkv", film("Tin Owl", 1987).about("copy of 2011")},
 	{"a year after other words in brackets does not count", "Tin Owl [bought 2011].mkv", film("Tin Owl", 0)},
-	{"a year before a dash is preferred", "Tin Owl 1987 - Scan 2011.mkv", film("Tin Owl", 1987).in("Scan 2011")},
-	{"the first year of a range counts", "Tin Owl 1987-1991.mkv", film("Tin Owl", 1987)},
+	{"a year before a dash is preferred", "Tin Owl 1987 - Scan 2011.mkv", film("Tin Owl", 1987).in("Scan 2011").about("scan 2011")},
+	{"the first year of a range counts", "Tin Owl 1987-1991.mkv", film("Tin Owl", 1987).about("1991")},
 	{"a year and a dash may precede the title", "1987 - Tin Owl.mkv", film("Tin Owl", 1987)},
 	{"a year in brackets may precede the title", "(1987) Tin Owl.mkv", film("Tin Owl", 1987)},
 	{"a year may follow the release tags", "Tin Owl VHSRip 1987.mkv", film("Tin Owl", 1987)},
@@ -68,7 +68,7 @@ var yearRules = []rule{
 func TestFilmVersionsAndParts(t *testing.T) { testRules(t, versionRules) }
 
 var versionRules = []rule{
-	{"text after the year and a dash is a version", "Tin Owl (1987) - Black and White.mkv", film("Tin Owl", 1987).in("Black and White")},
+	{"text after the year and a dash is a version", "Tin Owl (1987) - Black and White.mkv", film("Tin Owl", 1987).in("Black and White").about("black and white")},
 	{"a release tag after the year and a dash is no version", "Tin Owl (1987) - Remux.mkv", film("Tin Owl", 1987)},
 	{"an edition in curly brackets is a version", "Tin Owl {edition-Silent}.mkv", film("Tin Owl", 0).in("Silent")},
 	{"a cut after the year is a version", "Tin Owl 1987 Theatrical.mkv", film("Tin Owl", 1987).in("Theatrical")},

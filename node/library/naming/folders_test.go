@@ -79,7 +79,7 @@ var generatedRules = []rule{
 	{"a checksum is not a random name", "Attic (2014)/[M]_Owl_-_07_[7C83D206].mkv", episode("Owl", None, 7)},
 	{"in a season a number wins over random characters", "Salt Road (2014)/Season 4/07.k7Qa2Zo9Xu.mkv",
 		episode("Salt Road", 4, 7).of(2014).named("k7Qa2Zo9Xu")},
-	{"a year wins over random characters", "Attic (1987)/Heron.1993.k7Qa2Zo9Xu.mkv", film("Heron", 1993)},
+	{"a year wins over random characters", "Attic (1987)/Heron.1993.k7Qa2Zo9Xu.mkv", film("Heron", 1993).about("k7qa2zo9xu")},
 	{"words with separators are not random", "Attic (1987)/A.Day.At.The.Zoo.2.mkv", film("A Day At The Zoo 2", 0)},
 	{"many consonants among words are not random", "Attic (1987)/Der.Angstschrei.mkv", film("Der Angstschrei", 0)},
 	{"joined words are not random", "Attic (1987)/TheNightingalesOfWinter.mkv", film("TheNightingalesOfWinter", 0)},

@@ -33,6 +33,7 @@ type Title struct {
 	Date     string // air date of an episode: 2012-03-02
 	Part     int    // part number of a film split into several files, or 0
 	Versions []string
+	Subject  string   // the words after the year of a film that name no cut or format, in lower case: "rome" in Italy 2019 - Rome
 	IDs      []string // external IDs: tmdb-194
 	Time     string   // recording time of a home video: 2026-07-11 18:30:11, or just the date
 }

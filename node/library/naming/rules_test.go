@@ -52,6 +52,7 @@ func episode(series string, season, number int) Title {
 func daily(series, date string) Title { return episode(series, None, None).on(date) }
 
 func (t Title) named(name string) Title     { t.Name = name; return t }
+func (t Title) about(subject string) Title  { t.Subject = subject; return t }
 func (t Title) of(year int) Title           { t.Year = year; return t }
 func (t Title) to(last int) Title           { t.Last = last; return t }
 func (t Title) on(date string) Title        { t.Date = date; return t }

@@ -76,9 +76,10 @@ export const versionActions = {
  * @param {Item} item
  * @param {number} seconds
  */
-export function playFrom(item, seconds) {
+export async function playFrom(item, seconds) {
+  const version = item.versions && item.id !== now.peek().id ? await suitable(item) : item;
   beginAt(Math.max(seconds, 0.01)); // 0 is where one stopped
-  return item.id === now.peek().id ? playCollection([item]) : playAt([item], 0);
+  return version.id === now.peek().id ? playCollection([version]) : playAt([item], 0);
 }
 
 /**

@@ -30,7 +30,7 @@ import { ShelfFrame, ShelfRow } from './shelf.js';
 import { onlyPlays } from './state.js';
 import { Failed, Skeleton } from './placeholders.js';
 import { isWaiting } from './sync.js';
-import { Versions } from './versions.js';
+import { useSuitable, Versions } from './versions.js';
 import { cuesOf } from './vtt.js';
 
 /** @typedef {import('./media.js').Item} Item */
@@ -58,12 +58,15 @@ export function FilmPage({ id }) {
     film.problem && h('p', { class: 'notice', id: 'film-problem' }, film.problem),
     h(Versions, { item: film, ...versionActions }),
     film.thumbs && h(Scenes, { film }),
-    h('div', { class: 'notes' }, h(HowItPlays, { item: film }), h(People, { about }), h(ExternalIds, { about, kind: 'film' }), h(MatchNote, { item: film, name, about })),
+    h('div', { class: 'notes' }, h(HowFilmPlays, { film }), h(People, { about }), h(ExternalIds, { about, kind: 'film' }), h(MatchNote, { item: film, name, about })),
     about.in_collection && h(ShelfRow, { id: 'in-collection', title: about.collection ?? '', cards: about.in_collection.map((media) => ({ media })), sub: ({ media }) => media?.year }),
     about.similar && h(ShelfRow, {
       id: 'similar', title: t('film.similar'), all: addressOf('library', { show: 'films' }), allText: t('film.all'), cards: about.similar.map((media) => ({ media })), sub: ({ media }) => media?.year,
     }));
 }
+
+/** @param {{film: Item}} props */
+const HowFilmPlays = ({ film }) => h(HowItPlays, { item: useSuitable(film) });
 
 const scenes = 8; // of a film without chapters
 

@@ -8,6 +8,7 @@ import { t, tn } from './i18n.js';
 import { forget, refresh } from './lists.js';
 import { h } from '../vendor/preact/preact.js';
 import { openSheet } from './dialog.js';
+import { versionsOf } from './versions.js';
 
 /** @typedef {import('./media.js').Item} Item */
 
@@ -83,13 +84,28 @@ export const namesOf = (items) => (items.length === 1 ? items[0].name : tn('libr
  * @param {(ids: string[]) => unknown} undo
  */
 export function openRemove(items, keep, undo) {
-  ask({
+  openSheet({
     title: tn('delete.title', items.length),
     name: namesOf(items),
-    text: keep === null ? t('delete.textUnknown') : keep ? t('delete.text', { span: keep }) : t('delete.textForGood'),
     confirm: t('delete.confirm'),
-    run: () => finish(items, removeAll(items, undo)),
+    danger: true,
+    async run(typed) {
+      const all = typed.has('versions') ? await withOtherFiles(items) : items;
+      await finish(all, removeAll(all, undo));
+    },
+    children: [
+      h('p', { key: 'text' }, keep === null ? t('delete.textUnknown') : keep ? t('delete.text', { span: keep }) : t('delete.textForGood')),
+      items.some((item) => item.versions || item.parts) && h('label', { key: 'versions', class: 'choice' },
+        h('input', { type: 'checkbox', name: 'versions' }), h('span', null, t('delete.versions'))),
+    ],
   });
+}
+
+/** The items with their later parts, and all versions of these. @param {Item[]} items */
+async function withOtherFiles(items) {
+  const parts = [...items, ...await each(items.flatMap((item) => item.parts ?? []), api.media)];
+  const versions = await each(parts.filter((item) => item.versions), versionsOf);
+  return [...new Map([...parts, ...versions.flat()].map((item) => [item.id, item])).values()];
 }
 
 /**

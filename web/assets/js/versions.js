@@ -17,7 +17,7 @@ import { playsFile } from './source.js';
 /** @typedef {import('./media.js').Item} Item */
 
 /** @type {(item: Item) => Promise<Item[]>} */
-const versionsOf = async ({ id }) => (await api.list(`media/${id}/versions`, {})).items;
+export const versionsOf = async ({ id }) => (await api.list(`media/${id}/versions`, {})).items;
 
 /**
  * The version of an item that suits this browser: one that needs no conversion, or whose file is not missing.
@@ -34,6 +34,15 @@ export async function suitable(item) {
   } catch {
     return item; // it is converted while it plays
   }
+}
+
+/** Hook for the result of suitable. @param {Item} item */
+export function useSuitable(item) {
+  const found = useSignal({ of: item.id, version: item });
+  useEffect(() => {
+    suitable(item).then((version) => { found.value = { of: item.id, version }; });
+  }, [item.id, item.versions]);
+  return found.value.of === item.id && found.value.version.id !== item.id ? found.value.version : item;
 }
 
 /** @param {Item} item */
