@@ -2,7 +2,6 @@ package subsonic
 
 import (
 	"cmp"
-	"math/rand/v2"
 	"slices"
 	"strings"
 
@@ -62,8 +61,10 @@ func (c *Call) getAlbumList() (*Element, error) {
 		if q.Limit > 0 {
 			found, _, err = c.User.Albums(q)
 		}
-	case kind == "random" || kind == "byYear":
-		found, err = c.sortedAlbums(kind, q)
+	case kind == "random":
+		found = c.User.RandomAlbums(q.Limit)
+	case kind == "byYear":
+		found, err = c.albumsByYear(q)
 	default:
 		return nil, &Error{Generic, "malla does not support the album list type " + kind}
 	}
@@ -74,21 +75,14 @@ func (c *Call) getAlbumList() (*Element, error) {
 	return el("albumList", "album", c.albums("album", found)), nil
 }
 
-// sortedAlbums loads all albums and sorts them, for the orders that the library does not provide.
-func (c *Call) sortedAlbums(kind string, q library.Query) ([]state.Album, error) {
+// albumsByYear loads all albums of the requested years and sorts them.
+func (c *Call) albumsByYear(q library.Query) ([]state.Album, error) {
 	from, to := c.number("fromYear", 0, 9999), c.number("toYear", 9999, 9999)
-	var all []state.Album
 	ask := library.Query{Whose: state.All, Limit: maxNumber, Sort: "artist"}
-	if kind == "byYear" {
-		ask.Rules.FromYear, ask.Rules.ToYear = min(from, to), max(from, to)
-	}
+	ask.Rules.FromYear, ask.Rules.ToYear = min(from, to), max(from, to)
 	all, _, err := c.User.Albums(ask)
 	if err != nil {
 		return nil, err
-	}
-	if kind == "random" {
-		rand.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
-		return all, nil
 	}
 	slices.SortStableFunc(all, func(a, b state.Album) int {
 		if from > to { // a reversed range asks for the newest first

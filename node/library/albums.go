@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"iter"
 	"math"
+	"math/rand/v2"
 	"runtime"
 	"slices"
 	"strings"
 
 	"malla/cluster/state"
+	"malla/node/library/catalog"
 )
 
 const (
@@ -96,7 +98,39 @@ func (u User) albumKeys(l *listing) (iter.Seq[state.WithCursor[state.AlbumKey]],
 	if len(l.words) == 0 && l.passes == nil {
 		return u.View().Albums(w, false), nil
 	}
+	if w.By == state.ByTitle && l.isIndexed() { // many songs match, so a page fills soon
+		return func(yield func(state.WithCursor[state.AlbumKey]) bool) {
+			u.View().Albums(w, false)(func(x state.WithCursor[state.AlbumKey]) bool { return !u.hasSong(x.Thing, l) || yield(x) })
+		}, nil
+	}
 	return u.albumsWith(w, l), nil
+}
+
+// RandomAlbums returns up to n of the albums that the user may read.
+func (u User) RandomAlbums(n int) (some []state.Album) {
+	v := u.View()
+	owners, shared := v.Reach(state.Query{User: u.ID, Whose: state.All, Kind: "audio"}).Libraries, v.SharedAlbums(u.ID)
+	drawn, left := catalog.RandomAlbums(v, owners, n), 0
+	for _, owner := range owners {
+		albums, _ := catalog.CountAlbums(v, owner)
+		left += albums
+	}
+	for len(some) < n && len(drawn)+len(shared) > 0 {
+		var k state.AlbumKey
+		if len(drawn) == 0 {
+			left = 0
+		}
+		if at := rand.IntN(len(shared) + max(left, len(drawn))); at < len(shared) {
+			k = shared[at]
+			shared = slices.Delete(shared, at, at+1)
+		} else {
+			k, drawn, left = drawn[0], drawn[1:], left-1
+		}
+		if a, ok := v.AlbumFor(u.ID, k); ok {
+			some = append(some, a)
+		}
+	}
+	return some
 }
 
 // indexedAlbums returns the matching albums in the requested order, if the index lists them.

@@ -19,14 +19,23 @@ func (u User) selectSongs(l *listing, reach state.Reach) (all catalog.Selection,
 	if len(reach.Items) > 0 {
 		return all, false
 	}
-	f := catalog.Filter{Words: l.words, Genre: strings.TrimSpace(l.Rules.Genre), Audiobook: l.Audiobook, Versions: !l.hidesVersions()}
 	all.Listed = true
 	for _, owner := range reach.Libraries {
-		one := catalog.Select(u.View(), owner, f, maxNarrowed)
+		one := catalog.Select(u.View(), owner, l.songFilter(), maxNarrowed)
 		all.Total, all.Listed = all.Total+one.Total, all.Listed && one.Listed
 		all.Songs, all.Albums = append(all.Songs, one.Songs...), append(all.Albums, one.Albums...)
 	}
 	return all, true
+}
+
+// songFilter returns a filter that keeps all songs that match the query, and no others if isIndexed.
+func (l *listing) songFilter() catalog.Filter {
+	words := slices.Concat(l.words, strings.Fields(state.Folded(l.Rules.Artist)))
+	return catalog.Filter{Words: words, Genre: strings.TrimSpace(l.Rules.Genre), Audiobook: l.Audiobook, Versions: !l.hidesVersions()}
+}
+
+func (l *listing) isIndexed() bool {
+	return l.Rules == state.Rules{Genre: l.Rules.Genre} && len(l.Refs) == 0 && l.Album == ""
 }
 
 // narrow returns a few items that include all matches of a query, if the user's data or the index yields them. Otherwise it
@@ -46,7 +55,7 @@ func (u User) narrow(l *listing, w state.Query) (few []*state.Media, ok bool) {
 		return few, true
 	}
 	onlySongs := l.Kind == "audio" || l.Audiobook != nil && *l.Audiobook
-	plain := l.Rules == state.Rules{Genre: l.Rules.Genre} && len(l.Refs) == 0 && l.Album == ""
+	plain := l.isIndexed()
 	if !onlySongs && (!plain || len(l.words) > 0 || l.Rules.Genre != "" || !l.hidesVersions()) {
 		return nil, false
 	}

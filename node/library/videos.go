@@ -108,7 +108,7 @@ func (u User) shelfEntries(l *listing) (iter.Seq[*catalog.Entry], int) {
 	if indexed && len(l.words) == 0 && l.passes == nil {
 		return videos.All(by, l.Shelf), videos.Count(l.Shelf)
 	}
-	all := u.shelfCandidates(videos, l)
+	all := u.shelfCandidates(videos, l, by)
 	slices.SortFunc(all, by.Compare)
 	if !indexed {
 		compare, files := u.order(name), map[*catalog.Entry]*state.Media{}
@@ -125,8 +125,8 @@ func (u User) shelfEntries(l *listing) (iter.Seq[*catalog.Entry], int) {
 	return slices.Values(all), len(all)
 }
 
-// shelfCandidates returns the matching entries of a category, in no particular order.
-func (u User) shelfCandidates(videos *catalog.Reader, l *listing) (all []*catalog.Entry) {
+// shelfCandidates returns the matching entries of a category, in the given order if that costs nothing.
+func (u User) shelfCandidates(videos *catalog.Reader, l *listing, by catalog.Sort) (all []*catalog.Entry) {
 	switch genre := state.Folded(strings.TrimSpace(l.Rules.Genre)); {
 	case len(l.words) > 0:
 		all = videos.Find(l.words)
@@ -139,7 +139,7 @@ func (u User) shelfCandidates(videos *catalog.Reader, l *listing) (all []*catalo
 		}
 	default:
 		hasGenre := memoize(func(genres string) bool { return genre == "" || hasOne(genre, genres) })
-		for e := range videos.All(catalog.Sort{}, l.Shelf) {
+		for e := range videos.All(by, l.Shelf) {
 			if hasGenre(e.Main().Genres) {
 				all = append(all, e)
 			}

@@ -38,9 +38,9 @@ type library struct {
 	lengths []uint8    // of the titles, by number
 	ids     textTable  // by number
 	counts  [docKinds]int
-	genres  []string          // the distinct values of the genre tag; the first is ""
-	genreNo map[string]uint32 // inverse of genres
+	genreNo map[string]uint32 // the numbers of the distinct values of the genre tag; that of "" is 0
 	uses    map[genreUse]int32
+	totals  []GenreCount // by genre number
 }
 
 // A document is something that a search can find. Its ID is that of an item, or else a key.
@@ -48,12 +48,12 @@ type document struct {
 	parent uint32 // the album of a song or the series of an episode; 0 if it has none
 	genre  uint32
 	check  uint32 // hash of its text; for a parent, the number of its children
+	extent        // of a song
 }
 
-// A genreUse counts the documents of a kind that have a genre and a parent.
+// A genreUse counts the songs of an album that have a genre.
 type genreUse struct {
 	genre, parent uint32
-	video         bool
 }
 
 func (x *index) library(owner state.UserID) *library {
@@ -61,7 +61,7 @@ func (x *index) library(owner state.UserID) *library {
 	if l == nil {
 		l = &library{
 			docs: make([]document, 1), kinds: make([]DocKind, 1), lengths: make([]uint8, 1), wordIndex: wordIndex{labels: map[string]*postings{}},
-			genres: []string{""}, genreNo: map[string]uint32{"": 0}, uses: map[genreUse]int32{},
+			totals: make([]GenreCount, 1), genreNo: map[string]uint32{"": 0}, uses: map[genreUse]int32{},
 		}
 		l.ids.append("")
 		x.words[owner] = l
@@ -98,6 +98,7 @@ type content struct {
 	title, text string // folded
 	genres      string
 	parent      uint32
+	extent
 }
 
 const (
@@ -112,11 +113,11 @@ func (l *library) create(id string, c content, check uint32) uint32 {
 	doc := uint32(len(l.docs))
 	genre, ok := l.genreNo[c.genres]
 	if !ok {
-		genre, l.genres = uint32(len(l.genres)), append(l.genres, strings.Clone(c.genres))
-		l.genreNo[l.genres[genre]] = genre
+		genre, l.totals = uint32(len(l.totals)), append(l.totals, GenreCount{Text: strings.Clone(c.genres)})
+		l.genreNo[l.totals[genre].Text] = genre
 	}
 	l.ids.append(id)
-	l.docs, l.kinds = append(l.docs, document{c.parent, genre, check}), append(l.kinds, c.kind)
+	l.docs, l.kinds = append(l.docs, document{c.parent, genre, check, c.extent}), append(l.kinds, c.kind)
 	l.lengths = append(l.lengths, uint8(min(len(c.title), longTitle)))
 	var labels []string
 	for _, name := range state.SplitNames(c.genres) {
@@ -136,8 +137,16 @@ func (l *library) count(doc uint32, n int) {
 	if d.genre == 0 || kind == SongVersionDoc || kind == ChapterVersionDoc {
 		return
 	}
-	use := genreUse{d.genre, d.parent, kind >= SeriesDoc}
+	total, use := &l.totals[d.genre], genreUse{d.genre, d.parent}
+	if kind >= SeriesDoc {
+		total.Videos += n
+		return
+	}
+	if total.Songs += n; l.uses[use] == 0 {
+		total.Albums++
+	}
 	if l.uses[use] += int32(n); l.uses[use] == 0 {
+		total.Albums--
 		delete(l.uses, use)
 	}
 }
@@ -233,6 +242,7 @@ func (x *index) updateSongs(v *state.View, items []*state.Media, gone []state.De
 		}
 		song := m.Song()
 		c := content{kind: SongDoc, title: state.Folded(cmp.Or(song.Title, stemOf(m.Name))), text: m.SearchText(), genres: song.Genre}
+		c.extent = extentOf(m.Size(), m.Content.Duration)
 		if isBook(m) {
 			c.kind = ChapterDoc
 		}

@@ -2,7 +2,6 @@ package catalog
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 
@@ -204,16 +203,7 @@ type GenreCount struct {
 func Genres(v *state.View, owner state.UserID) []GenreCount {
 	x := lock(v)
 	defer x.mu.Unlock()
-	l := x.library(owner)
-	all := map[uint32]GenreCount{}
-	for use, n := range l.uses {
-		c := all[use.genre]
-		if c.Text = l.genres[use.genre]; use.video {
-			c.Videos += int(n)
-		} else {
-			c.Songs, c.Albums = c.Songs+int(n), c.Albums+1
-		}
-		all[use.genre] = c
-	}
-	return slices.SortedFunc(maps.Values(all), func(a, b GenreCount) int { return cmp.Compare(a.Text, b.Text) })
+	all := slices.DeleteFunc(slices.Clone(x.library(owner).totals), func(c GenreCount) bool { return c.Songs+c.Videos == 0 })
+	slices.SortFunc(all, func(a, b GenreCount) int { return cmp.Compare(a.Text, b.Text) })
+	return all
 }

@@ -1,0 +1,157 @@
+package catalog
+
+import (
+	"cmp"
+	"math"
+	"math/rand/v2"
+	"slices"
+
+	"malla/cluster/state"
+)
+
+// An extent is the size and the length of a file. Rounding may make two equal, but never reverses their order.
+type extent struct{ size, duration float32 }
+
+func extentOf(size int64, duration float64) extent { return extent{float32(size), float32(duration)} }
+
+// A Window is a page of files in the order [BySize] or [ByDuration].
+type Window struct {
+	Sort
+	After *state.Media // the last file of the previous page, or nil
+	Count int
+}
+
+// A shortlist keeps the values with the lowest ranks in a Window, and those that tie with either of its ends.
+type shortlist[T any] struct {
+	Window
+	from, to float32
+	kept     []ranked[T]
+	ties     []T // with from
+	room     int // length of kept at which it is trimmed
+}
+
+type ranked[T any] struct {
+	rank  float32
+	value T
+}
+
+func newShortlist[T any](w Window) *shortlist[T] {
+	s := &shortlist[T]{Window: w, from: -math.MaxFloat32, to: math.MaxFloat32, room: 2 * w.Count}
+	if w.After != nil {
+		s.from = s.rank(extentOf(w.After.Size(), w.After.Content.Duration))
+	}
+	return s
+}
+
+func (w *Window) rank(e extent) float32 {
+	rank := e.size
+	if w.Order == ByDuration {
+		rank = e.duration
+	}
+	if w.Backward {
+		return -rank
+	}
+	return rank
+}
+
+func (s *shortlist[T]) add(e extent, value T) {
+	if rank := s.rank(e); rank == s.from {
+		s.ties = append(s.ties, value)
+	} else if rank > s.from && rank <= s.to {
+		if s.kept = append(s.kept, ranked[T]{rank, value}); len(s.kept) > s.room {
+			s.trim()
+		}
+	}
+}
+
+func (s *shortlist[T]) trim() {
+	if len(s.kept) > s.Count {
+		slices.SortFunc(s.kept, func(a, b ranked[T]) int { return cmp.Compare(a.rank, b.rank) })
+		s.to = s.kept[s.Count-1].rank
+		s.kept = slices.DeleteFunc(s.kept, func(x ranked[T]) bool { return x.rank > s.to })
+		s.room = 2 * len(s.kept)
+	}
+}
+
+func (s *shortlist[T]) values() []T {
+	s.trim()
+	all := s.ties
+	for _, x := range s.kept {
+		all = append(all, x.value)
+	}
+	return all
+}
+
+// LeadingSongs returns some of the matching songs of one library, which include those in a window. It reads a few
+// adjacent bytes of each song, which takes far less memory than two more trees.
+func LeadingSongs(v *state.View, owner state.UserID, f Filter, w Window) []state.MediaID {
+	x := lock(v)
+	defer x.mu.Unlock()
+	l, wanted, best := x.library(owner), f.kinds(), newShortlist[uint32](w)
+	found := l.selected(f)
+	for doc, kind := range l.kinds {
+		if wanted[kind] && (found == nil || found.has(uint32(doc))) {
+			best.add(l.docs[doc].extent, uint32(doc))
+		}
+	}
+	return l.items(best.values())
+}
+
+// LeadingVideos is like [LeadingSongs] for all video files of one library.
+func (c *Catalog) LeadingVideos(owner state.UserID, w Window) []state.MediaID {
+	best := newShortlist[state.MediaID](w)
+	for id, at := range c.videos.Scan {
+		if at.video.Owner == owner {
+			best.add(extentOf(at.video.Size, at.video.Duration), id)
+		}
+	}
+	return best.values()
+}
+
+func (l *library) items(docs []uint32) []state.MediaID {
+	ids := make([]state.MediaID, len(docs))
+	for i, doc := range docs {
+		ids[i] = state.MediaID(l.id(doc))
+	}
+	return ids
+}
+
+// RandomSongs returns up to n of the matching songs of some libraries.
+func RandomSongs(v *state.View, owners []state.UserID, f Filter, n int) (all []state.MediaID) {
+	for _, hit := range sample(v, owners, f, f.kinds(), n) {
+		all = append(all, hit.Item)
+	}
+	return all
+}
+
+// RandomAlbums returns up to n albums of some libraries.
+func RandomAlbums(v *state.View, owners []state.UserID, n int) (all []state.AlbumKey) {
+	for _, hit := range sample(v, owners, Filter{}, [docKinds]bool{AlbumDoc: true}, n) {
+		all = append(all, hit.Album)
+	}
+	return all
+}
+
+// sample draws from the matching documents, each with the same chance.
+func sample(v *state.View, owners []state.UserID, f Filter, wanted [docKinds]bool, n int) (all []Hit) {
+	x := lock(v)
+	defer x.mu.Unlock()
+	total, found := 0, make([]docSet, len(owners))
+	for i, owner := range owners {
+		found[i], total = x.library(owner).selected(f), total+len(x.library(owner).docs)
+	}
+	moved := map[int]int{} // the part of a Fisher-Yates shuffle that differs from 1, 2, 3 …
+	for left := total; left > 0 && len(all) < n; left-- {
+		at := 1 + rand.IntN(left)
+		doc := cmp.Or(moved[at], at) - 1
+		moved[at] = cmp.Or(moved[left], left)
+		i := 0
+		for ; doc >= len(x.library(owners[i]).docs); i++ {
+			doc -= len(x.library(owners[i]).docs)
+		}
+		if wanted[x.library(owners[i]).kinds[doc]] && (found[i] == nil || found[i].has(uint32(doc))) {
+			all = append(all, x.hit(owners[i], uint32(doc)))
+		}
+	}
+	return all
+}

@@ -1,0 +1,69 @@
+package library
+
+import (
+	"slices"
+	"strings"
+
+	"malla/cluster/state"
+	"malla/node/library/catalog"
+)
+
+// leading returns a few items that include the requested page in an order without an index, and sets l.total. ok is false
+// if all items must be read for that. It must be called after [User.narrow].
+func (u User) leading(l *listing, w state.Query, order func(a, b *state.Media) int) (few []*state.Media, ok bool) {
+	v := u.View()
+	name, backward := strings.CutPrefix(l.Sort, "-")
+	unfiltered := len(l.words) == 0 && l.passes == nil
+	total, whole := v.Count(w, l.Kind)
+	if !whole || l.Limit == 0 || !unfiltered && (l.Kind != "audio" || !l.isIndexed()) || name == random && l.Kind != "audio" {
+		return nil, false
+	}
+	if unfiltered {
+		l.total = total
+	}
+	window := catalog.Window{Sort: catalog.Sort{Order: catalogOrders[name], Backward: backward}, Count: l.needed()}
+	if l.cursor != nil {
+		window.After = l.cursor.media()
+	}
+	var ids []state.MediaID
+	switch owners := v.Reach(w).Libraries; {
+	case ratingOrders[name] != nil:
+		return u.leadingByRating(l, w, window, order), true
+	case name == random:
+		ids = catalog.RandomSongs(v, owners, l.songFilter(), window.Count)
+	default:
+		for _, owner := range owners {
+			if l.Kind != "video" {
+				ids = append(ids, catalog.LeadingSongs(v, owner, l.songFilter(), window)...)
+			}
+			if l.Kind != "audio" {
+				ids = append(ids, catalog.Of(v).LeadingVideos(owner, window)...)
+			}
+		}
+	}
+	for _, id := range ids {
+		few = append(few, v.Item(id))
+	}
+	// The index may be newer than the view. A short page would then look like the last one.
+	return few, !slices.ContainsFunc(few, func(m *state.Media) bool { return m == nil || !covers(v, w, m) || !l.matches(m) })
+}
+
+// leadingByRating returns the items that have user data, and enough of the others, which are in the order of their names.
+func (u User) leadingByRating(l *listing, w state.Query, window catalog.Window, order func(a, b *state.Media) int) []*state.Media {
+	few := u.ratedItems(w)
+	rated := make(map[state.MediaID]bool, len(few))
+	for _, m := range few {
+		rated[m.ID] = true
+	}
+	w.By, w.Backward = state.ByName, window.Backward
+	w.Fits = func(m *state.Media) bool {
+		return !rated[m.ID] && (window.After == nil || order(m, window.After) > 0) && l.matches(m)
+	}
+	for x := range u.View().Query(w) {
+		if len(few) >= len(rated)+window.Count && x.Thing.Name != few[len(few)-1].Name { // two libraries may have one name
+			break
+		}
+		few = append(few, x.Thing)
+	}
+	return few
+}

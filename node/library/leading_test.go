@@ -1,0 +1,69 @@
+package library
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"malla/cluster/state"
+	"malla/node/nodetest/suite"
+)
+
+// mixedLibraries adds songs and videos with many equal sizes and lengths to two libraries that ana may read.
+func mixedLibraries(t *testing.T) *neighbourhood {
+	n, r := newNeighbourhood(t), suite.Rand(t)
+	n.must(errorOnly(n.user("eva").Share(state.WholeLibrary, "", "ana")))
+	for i := range 120 {
+		name := fmt.Sprint(i/2, []string{".mp3", ".mp3", ".mkv"}[r.IntN(3)])
+		c := n.file([]state.UserID{"ana", "eva"}[i%2], state.MediaID(fmt.Sprint("id", i)), name, map[string]string{"album": fmt.Sprint(i % 6)})
+		c.Content.Blob.Size, c.Content.Duration = 1<<30+r.Int64N(2000), float64(r.IntN(30))
+		if n.commit(c); r.IntN(5) == 0 {
+			n.commit(state.SetTaste{User: "ana", Of: string(c.ID), Rating: new(20 * r.IntN(4)), At: n.Now()})
+		}
+	}
+	n.addConversion("small", "red")
+	return n
+}
+
+func TestListPagesAddUpToTheWholeList(t *testing.T) {
+	n := mixedLibraries(t)
+	for _, q := range []Query{{}, {Kind: "video"}, {Kind: "audio"}, {Kind: "audio", NoVersions: true, Audiobook: new(false)}} {
+		for _, q.Sort = range []string{"size", "-size", "duration", "-duration", "rating", "-rating"} {
+			q.Whose, q.Limit, q.Offset = state.All, 0, 0
+			want := n.listed("ana", q)
+			var got []string
+			for q.Limit = 7; got == nil || q.Cursor != ""; {
+				page, err := n.user("ana").Media(q)
+				if n.must(err); got == nil && page.Total != len(want) {
+					t.Fatalf("%+v: got a total of %d, want %d", q, page.Total, len(want))
+				}
+				got, q.Cursor = append(got, itemIDs(slices.Values(page.Items))...), page.Next
+			}
+			if !slices.Equal(got, want) {
+				t.Errorf("%+v: got %v, want %v", q, got, want)
+			}
+			if q.Offset = 9; !slices.Equal(n.listed("ana", q), want[9:16]) {
+				t.Errorf("%+v: got %v, want %v", q, n.listed("ana", q), want[9:16])
+			}
+		}
+	}
+}
+
+func TestListAtRandomHasEverythingOnce(t *testing.T) {
+	n := mixedLibraries(t)
+	q := Query{Kind: "audio", Whose: state.All, NoVersions: true, Limit: 1000}
+	want := slices.Sorted(slices.Values(n.listed("ana", q)))
+	q.Sort = random
+	if got := slices.Sorted(slices.Values(n.listed("ana", q))); !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+	n.must(errorOnly(n.user("ana").Share(state.OneAlbum, n.View().AlbumID(blueAlbum), "eva")))
+	var titles []string
+	for _, a := range n.user("eva").RandomAlbums(100) {
+		titles = append(titles, a.Title)
+	}
+	n.expect("albums", titles, "1 3 5 blue blue")
+	if got := len(n.user("eva").RandomAlbums(2)); got != 2 {
+		t.Errorf("got %d albums, want 2", got)
+	}
+}
