@@ -36,7 +36,7 @@ func (p *population) sing(songs int) {
 	p.do(state.AddUser{ID: user, Name: stateUser, Password: benchHash(), At: p.at})
 	for n := range songs {
 		c := content(n)
-		c.Type, c.Kind, c.Duration, c.Container, c.BitRate = "audio/mpeg", "audio", 215, "mp3", 192_000
+		c.Type, c.Kind, c.Duration, c.Container, c.BitRate = "audio/mpeg", "audio", 120+float64(n*7919%20_000)/100, "mp3", 192_000
 		c.Streams = state.StreamsOf(state.Stream{Type: "audio", Codec: "mp3", Channels: 2, SampleRate: 44100, BitRate: 192_000})
 		c.Tags = state.TagsOf(map[string]string{
 			"title": fmt.Sprintf("Song %06d", n), "artist": fmt.Sprint("Artist ", n/120), "album": fmt.Sprint("Album ", n/12), "track": strconv.Itoa(n%12 + 1), "genre": "Pop", "date": strconv.Itoa(1960 + n%60),

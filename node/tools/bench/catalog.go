@@ -25,9 +25,10 @@ const (
 	noticeable   = 1.0 // ms; below this, a factor is noise
 	memoryLimit  = 1.1 // factor against the baseline
 	catalogTries = 15
+	songsPage    = "/media?kind=audio&audiobook=false&versions=false&limit=100"
 )
 
-// catalogRequests are what the page and apps ask for. SERIES and ALBUM stand for IDs.
+// catalogRequests are what the page and apps ask for. SERIES and ALBUM stand for IDs, and KEY for an app's key.
 var catalogRequests = []struct {
 	name, path string
 	limit      float64
@@ -35,18 +36,29 @@ var catalogRequests = []struct {
 	{"Home", "/home", listLimit},
 	{"50 films", "/media?shelf=film&limit=50", listLimit},
 	{"50 films, newest first", "/media?shelf=film&limit=50&sort=-created", listLimit},
+	{"50 films of a genre", "/media?shelf=film&limit=50&sort=-created&genre=Drama", listLimit},
 	{"50 series", "/series?limit=50", listLimit},
 	{"one series", "/media?series=SERIES", listLimit},
 	{"Continue", "/media?begun=true&limit=50", listLimit},
-	{"100 songs", "/media?kind=audio&versions=false&limit=100&sort=title", listLimit},
+	{"100 files, longest first", "/media?limit=100&sort=-duration", listLimit},
+	{"100 songs", songsPage + "&sort=title", listLimit},
+	{"100 songs, longest first", songsPage + "&sort=-duration", listLimit},
+	{"100 songs, most played first", songsPage + "&sort=-plays", listLimit},
+	{"100 songs at random", songsPage + "&sort=random", listLimit},
+	{"100 songs of a genre", songsPage + "&sort=title&genre=Pop", listLimit},
+	{"genres", "/genres", listLimit},
 	{"50 albums", "/albums?limit=50", listLimit},
 	{"50 albums, newest first", "/albums?limit=50&sort=-created", listLimit},
+	{"50 albums of a genre", "/albums?limit=50&sort=name&audiobook=false&genre=Pop", listLimit},
 	{"50 artists", "/artists?limit=50", listLimit},
 	{"one album", "/media?album=ALBUM", listLimit},
 	{"Jellyfin: Next Up", "/jellyfin/Shows/NextUp?Limit=20", listLimit},
 	{"Jellyfin: Continue Watching", "/jellyfin/UserItems/Resume?Limit=20", listLimit},
 	{"Jellyfin: 50 films", "/jellyfin/Items?Recursive=true&IncludeItemTypes=Movie&SortBy=SortName&Limit=50", listLimit},
 	{"Jellyfin: 50 series", "/jellyfin/Items?Recursive=true&IncludeItemTypes=Series&SortBy=SortName&Limit=50", listLimit},
+	{"Subsonic: 50 albums at random", "/rest/getAlbumList2?apiKey=KEY&type=random&size=50", listLimit},
+	{"Subsonic: 50 albums by year", "/rest/getAlbumList2?apiKey=KEY&type=byYear&fromYear=1980&toYear=1989&size=50", listLimit},
+	{"Subsonic: top songs of an artist", "/rest/getTopSongs?apiKey=KEY&artist=Artist+17", listLimit},
 	{"search for a film", "/search?q=" + madeUpName(7), searchLimit},
 	{"search for a song", "/search?q=song+000777", searchLimit},
 	{"search for a word that every song has", "/search?q=song", searchLimit},
@@ -183,7 +195,7 @@ func newViewer(ctx context.Context, base string) (*viewer, error) {
 		return nil, errors.New("the library has no series or no album")
 	}
 	v.app += fmt.Sprintf(", Token=%q", told.AccessToken)
-	v.ids = strings.NewReplacer("SERIES", told.Series[0].ID, "ALBUM", told.Albums[0].ID)
+	v.ids = strings.NewReplacer("SERIES", told.Series[0].ID, "ALBUM", told.Albums[0].ID, "KEY", made.Key)
 	return v, nil
 }
 

@@ -52,6 +52,9 @@ func populateAt(level int, data string, chunks [][]byte, fill func(*population))
 	p.do(state.RaiseLevel{To: level})
 	fill(p)
 	p.place()
+	if level < state.Level { // a restore that waits for a node raises the level
+		p.do(state.RemoveNode{ID: "n1", At: p.at})
+	}
 	p.apply()
 	if p.err != nil {
 		return p.err

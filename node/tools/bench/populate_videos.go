@@ -33,7 +33,7 @@ func (p *population) film(videos int) {
 		files++
 		c := content(files)
 		c.Blob.SHA256[0]++ // unlike that of any song
-		c.Tags = ""
+		c.Tags, c.Duration = "", c.Duration+float64(files*7919%20_000)/100
 		return c
 	}
 	describe := func(folder, kind string, n int) {
