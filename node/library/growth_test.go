@@ -34,6 +34,7 @@ func TestListsDoNotGrowWithTheLibrary(t *testing.T) {
 		"one series": media(Query{Series: series[0].ID}),
 		"films":      media(Query{Shelf: "film", Limit: 10}),
 		"continue":   media(Query{Begun: true, Limit: 10}),
+		"top songs":  media(Query{Kind: "audio", Sort: "-plays", Rules: state.Rules{Artist: "Waab"}, Limit: 10}),
 		"search":     func() { n.must(errorOnly(ana.Search("waab"))) },
 	}
 	edits := 0

@@ -13,7 +13,7 @@ import (
 // maxNarrowed is the number of matching songs up to which a list sorts them, instead of looking for them in order.
 const maxNarrowed = 1000
 
-// selectSongs asks the index for the songs that match the words, the genre and the audiobook field of a query. It cannot
+// selectSongs asks the index for the songs that match [listing.songFilter]. It cannot
 // answer if some songs are shared individually.
 func (u User) selectSongs(l *listing, reach state.Reach) (all catalog.Selection, ok bool) {
 	if len(reach.Items) > 0 {
@@ -30,8 +30,8 @@ func (u User) selectSongs(l *listing, reach state.Reach) (all catalog.Selection,
 
 // songFilter returns a filter that keeps all songs that match the query, and no others if isIndexed.
 func (l *listing) songFilter() catalog.Filter {
-	words := slices.Concat(l.words, strings.Fields(state.Folded(l.Rules.Artist)))
-	return catalog.Filter{Words: words, Genre: strings.TrimSpace(l.Rules.Genre), Audiobook: l.Audiobook, Versions: !l.hidesVersions()}
+	genre, artist := strings.TrimSpace(l.Rules.Genre), strings.TrimSpace(l.Rules.Artist)
+	return catalog.Filter{Words: l.words, Genre: genre, Artist: artist, Audiobook: l.Audiobook, Versions: !l.hidesVersions()}
 }
 
 func (l *listing) isIndexed() bool {

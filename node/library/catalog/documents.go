@@ -97,6 +97,7 @@ type content struct {
 	kind        DocKind
 	title, text string // folded
 	genres      string
+	artists     [2]string // of a song and of its album
 	parent      uint32
 	extent
 }
@@ -107,6 +108,8 @@ const (
 )
 
 func genreLabel(name string) string { return "genre " + state.Folded(name) }
+
+func artistLabel(name string) string { return "artist " + state.Folded(name) }
 
 // create adds a document that does not exist.
 func (l *library) create(id string, c content, check uint32) uint32 {
@@ -122,6 +125,9 @@ func (l *library) create(id string, c content, check uint32) uint32 {
 	var labels []string
 	for _, name := range state.SplitNames(c.genres) {
 		labels = append(labels, genreLabel(name))
+	}
+	for _, name := range slices.Concat(state.SplitNames(c.artists[0]), state.SplitNames(c.artists[1])) {
+		labels = append(labels, artistLabel(name))
 	}
 	if c.kind == ChapterDoc || c.kind == ChapterVersionDoc {
 		labels = append(labels, bookLabel)
@@ -242,7 +248,7 @@ func (x *index) updateSongs(v *state.View, items []*state.Media, gone []state.De
 		}
 		song := m.Song()
 		c := content{kind: SongDoc, title: state.Folded(cmp.Or(song.Title, stemOf(m.Name))), text: m.SearchText(), genres: song.Genre}
-		c.extent = extentOf(m.Size(), m.Content.Duration)
+		c.artists, c.extent = [2]string{song.Artist, song.AlbumArtist}, extentOf(m.Size(), m.Content.Duration)
 		if isBook(m) {
 			c.kind = ChapterDoc
 		}

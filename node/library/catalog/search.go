@@ -98,8 +98,9 @@ func (l *library) album(owner state.UserID, doc uint32) state.AlbumKey {
 type Filter struct {
 	Words     []string // folded
 	Genre     string
-	Audiobook *bool // true: only audiobooks; false: none
-	Versions  bool  // include conversions
+	Artist    string // of the song or of its album
+	Audiobook *bool  // true: only audiobooks; false: none
+	Versions  bool   // include conversions
 }
 
 func (f Filter) kinds() (wanted [docKinds]bool) {
@@ -113,6 +114,9 @@ func (l *library) selected(f Filter) docSet {
 	found, _ := l.find(f.Words, len(l.docs))
 	if f.Genre != "" {
 		found = l.withLabel(genreLabel(f.Genre), len(l.docs)).and(found)
+	}
+	if f.Artist != "" {
+		found = l.withLabel(artistLabel(f.Artist), len(l.docs)).and(found)
 	}
 	if f.Audiobook != nil && *f.Audiobook {
 		found = l.withLabel(bookLabel, len(l.docs)).and(found)
