@@ -38,6 +38,11 @@ type Rated struct {
 	// Versions are the ratings of deleted versions of the video, one per line. They count until the owner edits its rating.
 	Versions string `json:"versions,omitempty"`
 
+	// Relative is the strictest video that may be a version but is listed separately, and RelativeAge its age. That
+	// joins Versions when it is deleted.
+	Relative    MediaID `json:"relative,omitempty"`
+	RelativeAge int     `json:"relative_age,omitempty"`
+
 	// Whole is the last rating that the owner gave the whole series of an episode, and WholeAt its [Work.RatedAt]. It counts
 	// until they rate the series that the episode is in then.
 	Whole   string `json:"whole,omitempty"`

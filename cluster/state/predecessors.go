@@ -56,7 +56,7 @@ func (t *tx) meetRelatives(listed *Media, was Listing) {
 		return
 	}
 	v := t.view()
-	versions, arrived := v.sameSlot(listed), was.Work == 0 || was.Basis != listed.Listing.Basis
+	versions, arrived := v.recordedVersions(listed), was.Work == 0 || was.Basis != listed.Listing.Basis
 	if arrived {
 		for _, other := range versions {
 			t.revise(other.ID, func(m *Media) { v.shareDescription(listed, m) })
@@ -73,13 +73,13 @@ func (t *tx) meetRelatives(listed *Media, was Listing) {
 		var last *Trashed
 		for _, x := range v.predecessors(m) {
 			m.inheritAge(&x.Media, false)
-			if x.Media.Listing.Slot == m.Listing.Slot && (last == nil || x.Index > last.Index) {
+			if v.mayContinue(&x.Media, m) && (last == nil || x.Index > last.Index) {
 				last = x
 			}
 		}
 		switch {
 		case last == nil || !arrived || last.Media.Listing.Work == was.Work: // it has met that file before
-		case last.Media.Listing.Basis == m.Listing.Basis:
+		case last.Media.Listing.Basis == m.Listing.Basis && last.Media.Listing.Variant == m.Listing.Variant && m.isAsLongAs(&last.Media):
 			t.replaceVideo(&last.Media, m)
 		default:
 			t.passUserData(&last.Media, m)
@@ -87,13 +87,23 @@ func (t *tx) meetRelatives(listed *Media, was Listing) {
 	})
 }
 
+// mayContinue reports whether a video can stand for one of its [View.predecessors] or of its slot in users' lists.
+func (v *View) mayContinue(old, m *Media) bool {
+	a, b := old.Listing, m.Listing
+	return a.Slot == b.Slot && (m.isAsLongAs(old) || a.Variant == b.Variant && v.MergedInto(a.Work) == v.MergedInto(b.Work))
+}
+
+func (m *Media) isAsLongAs(other *Media) bool {
+	return SameLength(m.Content.Duration, other.Content.Duration)
+}
+
 // replaceVideo gives m, a copy of a record, the edits and the user data of the film or episode that it replaces. The age
-// rating only becomes its minimum, because it may be another cut.
+// rating only becomes its minimum, and is all that a video of another length gets: people reuse names such as video.mp4.
 func (t *tx) replaceVideo(old, m *Media) {
 	if old.Content.Kind != "video" || m.Content.Kind != "video" || t.view().Level() < CatalogLevel {
 		return
 	}
-	if m.inheritAge(old, false); old.Listing.Slot != 0 && !m.Guest && t.view().MainVersion(m) == m {
+	if m.inheritAge(old, false); old.Listing.Slot != 0 && m.isAsLongAs(old) && !m.Guest && t.view().MainVersion(m) == m {
 		m.completeEdits(old, slices.Concat(DescriptionTags, []string{"title", "show", "date"}))
 		t.passUserData(old, m)
 	}
@@ -101,7 +111,7 @@ func (t *tx) replaceVideo(old, m *Media) {
 
 // shareDescription gives to, a copy of a record, the [DescriptionTags] of another version. A conversion has those of its original.
 func (v *View) shareDescription(from, to *Media) {
-	if from.Edited != "" && !to.Guest && v.MainVersion(to) == to {
+	if from.Edited != "" && from.Listing.Variant == to.Listing.Variant && !to.Guest && v.MainVersion(to) == to {
 		to.completeEdits(from, DescriptionTags)
 	}
 }

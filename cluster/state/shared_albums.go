@@ -216,22 +216,18 @@ func (c ShareSongs) apply(t *tx) (string, error) {
 	return "", nil
 }
 
-// shareInstead adds a file to the album links and grants that have the song that it replaces. Unless it is a conversion,
-// it must be newer than they are: otherwise the owner has chosen not to share it.
-func (t *tx) shareInstead(heir, song *Media) {
+// shareInstead adds a conversion to the album links and grants that have the song that it replaces.
+func (t *tx) shareInstead(conversion, song *Media) {
 	v := t.view()
-	add := SharedAlbum{Songs: []SharedSong{{ID: heir.ID, Basis: heir.Listing.Basis}}}
-	gets := func(g *Grant) bool {
-		return g.Album != nil && g.Album.Lists(song) && v.sharesSong(g, song) && (heir.Original != "" || heir.Created > g.Album.Since)
-	}
+	add := SharedAlbum{Songs: []SharedSong{{ID: conversion.ID, Basis: conversion.Listing.Basis}}}
 	for _, g := range collect(v.GrantsOf(song.Owner)) {
-		if now := *g; gets(g) {
+		if now := *g; g.Album != nil && g.Album.Lists(song) && v.sharesSong(g, song) {
 			now.Album = t.withSongs(g.Album, add)
 			grants.put(t, &now)
 		}
 	}
 	for _, s := range collect(v.SharesOf(song.Owner)) {
-		if now := *s; gets(s.AsGrant()) {
+		if now := *s; s.Album != nil && s.Album.Lists(song) && v.sharesSong(s.AsGrant(), song) {
 			now.Album = t.withSongs(s.Album, add)
 			shares.put(t, &now)
 		}

@@ -3,6 +3,7 @@ package state
 import (
 	"cmp"
 	"maps"
+	"slices"
 )
 
 // sameSlot returns the other items that are recorded as the same film, part or episode as m.
@@ -18,6 +19,11 @@ func (v *View) sameSlot(m *Media) (all []*Media) {
 		}
 	}
 	return all
+}
+
+// recordedVersions returns the other items that are recorded as versions of a video.
+func (v *View) recordedVersions(m *Media) []*Media {
+	return slices.DeleteFunc(v.sameSlot(m), func(other *Media) bool { return other.Listing.Variant != m.Listing.Variant })
 }
 
 // passToVersion gives the favourites, ratings and positions of a file that is being removed to another version
@@ -36,6 +42,7 @@ func (t *tx) passToVersion(gone *Media) {
 	for _, other := range v.namesakes(gone) {
 		t.revise(other.ID, func(m *Media) { m.inheritAge(gone, false) })
 	}
+	others = slices.DeleteFunc(others, func(m *Media) bool { return !v.mayContinue(gone, m) })
 	var heir *Media
 	for _, m := range collect(v.ConversionsOf(cmp.Or(main.Original, main.ID))) {
 		if main == gone && m.ID != gone.ID && m.isVersionOf(gone) {
@@ -67,7 +74,7 @@ func (v *View) ItemOrSuccessor(id MediaID) *Media {
 		}
 	}
 	if x, ok := v.Trashed(id); ok {
-		return cmp.Or(v.sameSlot(&x.Media)...)
+		return cmp.Or(v.recordedVersions(&x.Media)...)
 	}
 	return nil
 }
@@ -83,7 +90,7 @@ func (t *tx) revise(id MediaID, change func(*Media)) {
 }
 
 // passToOtherFormat gives the place of a song that is being removed to a newer file in its folder that differs only in
-// its format. Until then, the two were on different editions.
+// its format. Until then, the two were on different editions. It is not shared, because the owner may be withdrawing the song.
 func (t *tx) passToOtherFormat(gone *Media) {
 	const maxLooked = 200
 	if gone.Content.Kind != "audio" || gone.Listing.Work == 0 || gone.Within != nil || gone.Guest {
@@ -105,7 +112,6 @@ func (t *tx) passToOtherFormat(gone *Media) {
 	}
 	was := heir.Listing.Work
 	heir.Listing, heir.Modified = Listing{Work: gone.Listing.Work, Basis: v.BasisOf(&heir)}, t.index
-	t.shareInstead(&heir, gone)
 	media.put(t, &heir)
 	t.passUserData(gone, &heir)
 	if w := t.work(was); w != nil && !t.hasFiles(was) && w.Into == 0 && was != v.MergedInto(heir.Listing.Work) {

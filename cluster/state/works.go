@@ -84,6 +84,8 @@ type Listing struct {
 	// Slot is the same for the versions of a film, of one of its parts, or of an episode. It is 0 for
 	// other items.
 	Slot uint32 `json:"slot,omitempty"`
+	// Variant tells apart the videos that have one Slot but are no versions of each other, such as two segments of an episode.
+	Variant uint32 `json:"variant,omitempty"`
 	// Basis is [View.BasisOf] a song at the time when the leader last examined it; 0 if it has not.
 	// For a video it is a hash of its folder, and of the film or episode that its path names.
 	Basis uint32 `json:"basis,omitempty"`

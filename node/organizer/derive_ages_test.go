@@ -184,6 +184,10 @@ func TestAgesOfRatedSeriesOutlastItsEpisodes(t *testing.T) {
 			"it returns with a year", "remove-folder TV/Sea; add Sea+(2020)/tvshow.nfo age_rating=6; add Sea+(2020)/Sea+(2020)+S01E02.mkv",
 			"Sea+(2020)/Sea+(2020)+S01E02.mkv", "16",
 		},
+		{
+			"a remake stays", "edit " + first + " date=2024; add Old/tvshow.nfo age_rating=6 date=2005; add Old/Sea+S01E01.mkv; remove-folder TV",
+			"Old/Sea+S01E01.mkv", "6",
+		},
 		{"another series is in its folder", "add TV/Sea/Pig+S01E01.mkv", "TV/Sea/Pig+S01E01.mkv", "6"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

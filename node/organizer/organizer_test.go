@@ -211,8 +211,8 @@ func (f *fixture) add(where string, tags ...string) state.AddMedia {
 	c := map[string]state.Content{
 		".mov":  {Kind: "video", Type: "video/quicktime", Duration: 3},
 		".mkv":  {Kind: "video", Type: "video/x-matroska", Duration: 5400},
-		".mp3":  {Kind: "audio", Type: "audio/mpeg", Duration: 180},
-		".flac": {Kind: "audio", Type: "audio/flac", Duration: 180},
+		".mp3":  {Kind: "audio", Type: "audio/mpeg", Container: "mp3", Duration: 180},
+		".flac": {Kind: "audio", Type: "audio/flac", Container: "flac", Duration: 180},
 		".jpg":  {Kind: state.Sidecar, Type: "image/jpeg"},
 		".nfo":  {Kind: state.Sidecar, Type: "text/plain"},
 		".txt":  {Kind: state.Sidecar, Type: "text/plain"},
@@ -277,6 +277,10 @@ func (f *fixture) command(words []string) state.Command {
 		add.Content.Tags = state.TagsOf(from.Tags())
 		f.Must(f.t, add)
 		return state.SetOriginals{Items: []state.Converted{{ID: add.ID, From: from.ID}}}
+	case "add-short":
+		add := f.add(where)
+		add.Content.Duration /= 2
+		return add
 	case "replace": // without the trash
 		add := f.add(where)
 		add.Put.Keep = 0

@@ -36,6 +36,22 @@ func TestReplacedVideoKeepsTheOwnersRating(t *testing.T) {
 			"an episode had another name", "add Sea/tvshow.nfo age_rating=6; add Sea/Sea+S01E01+TBA.mkv; add Sea/Sea+S01E01+Storm.mkv; " +
 				"edit Sea/Sea+S01E01+TBA.mkv age_rating=16", "Sea/Sea+S01E01+Storm.mkv", "16",
 		},
+		{
+			"it was listed separately", "add-short In/Heat+(1995)+-+iPad.mkv; edit In/Heat+(1995)+-+iPad.mkv age_rating=16; " +
+				"add Heat/movie.nfo age_rating=6; add " + newFilm + "; remove-folder In", newFilm, "16",
+		},
+		{
+			"a daily episode gets a name", "add News/tvshow.nfo age_rating=6; add News/News+2024-03-02.mkv; edit News/News+2024-03-02.mkv age_rating=16; " +
+				"trash News/News+2024-03-02.mkv; add News/News+2024-03-02+War.mkv", "News/News+2024-03-02+War.mkv", "16",
+		},
+		{
+			"its conversion is moved over it", "add " + oldFilm + "; edit " + oldFilm + " age_rating=6; convert " + oldFilm + " x.mkv; move-over x.mkv " + oldFilm,
+			oldFilm, "6",
+		},
+		{
+			"another short is no replacement", "add T+(1949)+-+Cat.nfo title=Cat age_rating=16; add T+(1949)+-+Cat.mkv; " +
+				"add T+(1949)+-+Dog.nfo title=Dog age_rating=6; add T+(1949)+-+Dog.mkv", "T+(1949)+-+Dog.mkv", "6",
+		},
 		{"a remake is no replacement", raisedFilm + "trash " + oldFilm + "; add Heat/Heat+(2025).mkv", "Heat/Heat+(2025).mkv", "6"},
 		{"a mild rating is not passed on", "add " + oldFilm + "; edit " + oldFilm + " age_rating=6; add " + oldFilm, oldFilm, "none"},
 	} {
@@ -73,6 +89,26 @@ func TestReplacedVideoKeepsEditsAndFavourites(t *testing.T) {
 		f.Must(t, state.EditMedia{Owner: owner, ID: f.file(file).ID, Tags: map[string]*string{"title": nil}})
 		f.catchUp()
 		f.wantEdit(file, "title", "")
+	}
+}
+
+func TestReplacedVideoGivesNoEditsToAnotherVideo(t *testing.T) {
+	for _, steps := range []string{
+		"add In/video.mkv; edit In/video.mkv genre=Own; trash In/video.mkv; add-short In/video.mkv",
+		"add In/video.mkv; edit In/video.mkv genre=Own; add-short In/video.mkv",
+		"add Sea+S01E01+Ebb.mkv; edit Sea+S01E01+Ebb.mkv genre=Own; add Sea+S01E01+Flood.mkv",
+		"add Sea+S01E01.mkv; edit Sea+S01E01.mkv genre=Own; add Sea+S01E02.mkv; move Sea+S01E02.mkv Sea.S01E01.mkv",
+	} {
+		for _, level := range []int{beforeCatalog, state.Level} {
+			f := newFixtureAt(t, level)
+			if level == beforeCatalog && strings.Contains(steps, "add-short") {
+				continue // an overwritten file keeps its record there
+			}
+			f.play(steps)
+			f.upgrade()
+			f.catchUp()
+			f.wantEdit(steps[strings.LastIndex(steps, " ")+1:], "genre", "")
+		}
 	}
 }
 
@@ -119,7 +155,14 @@ func TestReplacedAlbumKeepsItsLinkAndFavourite(t *testing.T) {
 	if _, err := f.user().RateAlbum(f.idOf("Soup/1.mp3"), library.RatingChange{Favourite: new(true)}); err != nil {
 		t.Fatal(err)
 	}
-	f.play(strings.NewReplacer(".mp3", ".flac", "; ", " & ").Replace(songs) + "; trash Soup/1.mp3; trash Soup/2.mp3; trash Soup/3.mp3")
+	f.play(strings.NewReplacer(".mp3", ".flac", "; ", " & ").Replace(songs))
+	f.wantShared(link, "Soup/1.mp3 Soup/2.mp3 Soup/3.mp3")
+	f.play("trash Soup/1.mp3; trash Soup/2.mp3; trash Soup/3.mp3")
+	f.wantShared(link, "")
+	shared, _ := f.View().Link(link, now)
+	if _, err := f.user().Share(state.OneAlbum, shared.Ref, "bob"); err != nil || f.user().CompleteLink(&shared) != nil {
+		t.Fatal("cannot add the songs that are left out", err)
+	}
 	f.wantShared(link, "Soup/1.flac Soup/2.flac Soup/3.flac")
 	if f.user().RatingOfAlbum(f.file("Soup/1.flac").AlbumKey()).FavouriteAt.IsZero() {
 		t.Error("got no favourite album, want one")

@@ -107,7 +107,7 @@ func (a *Ages) Of(m *state.Media) state.VideoAge {
 		v.age, v.floor, v.edited = original.age, original.floor, original.edited
 	}
 	if !v.edited {
-		v.floor = v.floor.or(a.ofRelatives(m))
+		v.floor = v.floor.or(a.ofRelatives(m)).or(a.ofOtherReleases(m, &v.rated))
 	}
 	if v.years != noAge || v.floor.years == unknownAge {
 		v.age = v.or(v.floor)
@@ -137,14 +137,30 @@ func (a *Ages) ofRelatives(m *state.Media) age {
 		for _, other := range e.Videos[:min(len(e.Videos), maxCompared)] {
 			add(other.ID)
 		}
-		if e.main.Episode != naming.None || e.Kind == naming.Film && e.Year != 0 { // another release may have another name
-			for other := range a.catalog.Relatives(m.ID) {
-				add(other.ID)
+	}
+	return strictest
+}
+
+// ofOtherReleases returns the strictest age of the videos that have the title and year or the episode number of a video,
+// but are listed separately. It updates [state.Rated.Relative].
+func (a *Ages) ofOtherReleases(m *state.Media, rated *state.Rated) age {
+	rated.Relative, rated.RelativeAge = "", 0
+	strictest, e := age{years: noAge, problem: keptAge}, a.catalog.EntryOf(m.ID)
+	if e == nil || e.main.Episode == naming.None && (e.Kind != naming.Film || e.Year == 0) {
+		return age{years: noAge}
+	}
+	for video := range a.catalog.Relatives(m.ID) {
+		if other := a.view.Item(video.ID); other != nil && !other.Guest && a.catalog.EntryOf(video.ID) != e {
+			v := a.verdictOf(other)
+			if years := v.or(v.floor).years; years > strictest.years && !v.waiting {
+				strictest.years, rated.Relative, rated.RelativeAge = years, other.ID, years
 			}
 		}
 	}
 	return strictest
 }
+
+const keptAge = "Keeps the age rating of a version that is gone or is listed separately. To change that, use Edit."
 
 func (a *Ages) verdictOf(m *state.Media) verdict {
 	v, ok := a.own[m.ID]
@@ -160,6 +176,9 @@ func (a *Ages) judge(m *state.Media) verdict {
 	if m.Rated != nil {
 		v.rated = *m.Rated
 	}
+	if r := &v.rated; r.Relative != "" && a.view.Item(r.Relative) == nil {
+		r.Versions, r.Relative, r.RelativeAge = strings.TrimSpace(fmt.Sprint(r.Versions, "\n", r.RelativeAge)), "", 0
+	}
 	if a.view.MainVersion(m) == m {
 		s := SidecarsOf(a.view, m)
 		a.judgeByFiles(&v, m, s)
@@ -169,7 +188,7 @@ func (a *Ages) judge(m *state.Media) verdict {
 		}
 	}
 	for rating := range strings.Lines(v.rated.Versions) {
-		v.floor = v.floor.or(age{years: ageOf(strings.TrimSpace(rating)), problem: "Keeps the age rating of a version that is gone or is listed separately. To change that, use Edit."})
+		v.floor = v.floor.or(age{years: ageOf(strings.TrimSpace(rating)), problem: keptAge})
 	}
 	if rating, ok := m.Edited.Map()[state.AgeRatingTag]; ok {
 		v.age, v.floor, v.edited = editedAge(rating), age{years: noAge}, true

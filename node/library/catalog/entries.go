@@ -3,6 +3,7 @@ package catalog
 import (
 	"cmp"
 	"encoding/base64"
+	"hash/crc32"
 	"iter"
 	"slices"
 	"strconv"
@@ -31,6 +32,7 @@ type Entry struct {
 	sortKey string // of the title
 	main    *Video // the main version for all users; for a series, that of its first episode
 	number  int32  // of an episode in the viewing order
+	variant uint32 // see [state.Listing]
 }
 
 // Main returns the version that stands for the entry. For a series, it is that of its first episode.
@@ -204,6 +206,7 @@ func group(videos []*Video, yearOf func(*Video) int) (all []*Entry) {
 			}
 		}
 		e := &Entry{Videos: []*Video{v}, Year: at.year}
+		e.variant = crc32.ChecksumIEEE([]byte(strconv.Itoa(len(near)) + v.Subject + state.Folded(v.Name)))
 		all, candidates[at], entryOf[v.ID] = append(all, e), append(near, e), e
 	}
 	for _, v := range videos {

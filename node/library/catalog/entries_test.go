@@ -35,6 +35,7 @@ func TestEntriesGroupVersionsAndParts(t *testing.T) {
 		"Up (2001).mkv + Up (2001) - Final Cut.mkv":        {"Up (2001).mkv", "Up (2001) - Final Cut.mkv"},
 		"Up (2001).mkv + Up (2001) - Phone.mkv":            {"Up (2001)/Up (2001).mkv", "Up (2001)/Up (2001) - Phone.mkv"},
 		"The Office S01E01.mkv; The Office S01E01.mkv":     {"Office UK/The Office S01E01.mkv", "Office US/The Office S01E01.mkv"},
+		"Up (2001).mkv + Up (2001) - iPad.mkv":             {"Up (2001).mkv", "Tablet/Up (2001) - iPad.mkv"},
 		"Talk.mkv; Talk.mkv":                               {"Monday/Talk.mkv", "Friday/Talk.mkv"},
 	} {
 		if got := collect(t, files...).entries(); got != want {
@@ -92,7 +93,7 @@ func TestEntriesKeepAnExcerptApart(t *testing.T) {
 
 func TestCorrectedSeriesAppliesToNewEpisodes(t *testing.T) {
 	c := collect(t)
-	episodes := []*state.Media{c.add("TV/Sea/Season 1/Sea S01E01.mkv"), c.add("TV/Sea/Season 1/Sea S01E02.mkv")}
+	episodes := []*state.Media{c.add("TV/Sea/Season 1/Sea S01E01.mkv"), c.add("TV/Sea/Season 5/Sea S05E01.mkv")}
 	for i, want := range []string{"", "2005"} {
 		c.Must(t, state.EditMedia{Owner: "u1", ID: episodes[i].ID, Tags: map[string]*string{"date": new("2005")}})
 		for _, where := range []string{"TV/Sea/Sea S02E01.mkv", "TV/Sea/Season 2/Sea S02E01.mkv"} {

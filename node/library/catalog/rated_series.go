@@ -1,6 +1,8 @@
 package catalog
 
 import (
+	"strconv"
+
 	"malla/cluster/state"
 	"malla/node/library/naming"
 )
@@ -49,7 +51,11 @@ func (a *Ages) ofFormerSeries(m *state.Media, rated *state.Rated) age {
 	var own, latest state.Work
 	if e := a.catalog.EntryOf(m.ID); e != nil && e.Series != nil {
 		own, latest = a.rated.present[e.Series], a.rated.latest[e.Series]
-		candidates = append(candidates, a.rated.gone[e.main.family], a.ratingOfFolder(m))
+		candidates = append(candidates, a.ratingOfFolder(m))
+		gone := a.rated.gone[e.main.family]
+		if _, _, year, _ := decodeKey(gone.Key); e.Year == 0 || year == "0" || year == strconv.Itoa(e.Year) { // otherwise it is a remake
+			candidates = append(candidates, gone)
+		}
 	}
 	strictest := own
 	for _, w := range candidates {

@@ -172,33 +172,34 @@ const maxCorrected = 200
 
 // Corrected returns the series tags for a new episode, copied from the owner's edits of other
 // episodes whose names give the same series. It searches the episode's folder and those of other
-// seasons. A year without a title counts only if all episodes in a folder have it.
+// seasons. A year without a title counts only if all episodes have it.
 func Corrected(v *state.View, owner state.UserID, where string) state.Tags {
 	t := parse(where)
 	if t.Kind != naming.Episode {
 		return ""
 	}
-	looked := 0
+	var near []*state.Media
 	for _, id := range seasonFolders(v, owner, path.Dir(where)) {
-		years := map[string]bool{}
-		for m := range v.VideosLike(owner, id, "") {
-			if looked++; looked > maxCorrected {
-				return ""
-			}
-			told := m.Edited.Map()
-			maps.DeleteFunc(told, func(name, value string) bool { return value == "" || name != seriesTag && name != "date" })
-			if len(told) > 0 && !sameSeries(parse(v.PathOf(m)), t) {
-				continue
-			}
-			if years[told["date"]] = true; told[seriesTag] != "" {
-				return state.TagsOf(told)
-			}
-		}
-		if all := slices.Collect(maps.Keys(years)); len(all) == 1 && all[0] != "" {
-			return state.TagsOf(map[string]string{"date": all[0]})
+		v.VideosLike(owner, id, "")(func(m *state.Media) bool { near = append(near, m); return len(near) < maxCorrected })
+		if len(near) == maxCorrected {
+			break
 		}
 	}
-	return ""
+	related, year := func(m *state.Media) bool { return sameSeries(parse(v.PathOf(m)), t) }, ""
+	for _, m := range near {
+		told := m.Edited.Map()
+		maps.DeleteFunc(told, func(name, value string) bool { return value == "" || name != seriesTag && name != "date" })
+		if len(told) == 0 || !related(m) {
+			continue
+		}
+		if year = told["date"]; told[seriesTag] != "" {
+			return state.TagsOf(told)
+		}
+	}
+	if year == "" || slices.ContainsFunc(near, func(m *state.Media) bool { return m.Edited.Get("date") != year && related(m) }) {
+		return ""
+	}
+	return state.TagsOf(map[string]string{"date": year})
 }
 
 func sameSeries(a, b naming.Title) bool {

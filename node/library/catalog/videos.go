@@ -30,6 +30,7 @@ type Video struct {
 	Converted    bool   // it is a version of the video that it was converted from
 
 	missing bool
+	excerpt bool // or another conversion that is no version, although it has the name of its original
 	atHome  bool // its folder is named after it
 	guest   bool
 	minAge  int8 // -1 if children cannot watch it because of their age limit
@@ -82,10 +83,7 @@ func readVideo(v *state.View, m *state.Media) *Video {
 	folders := filmFolders(v, main.Folder)
 	video.folder = folders[len(folders)-1].ID
 	video.atHome = sameTitle(seriesNamedBy(folders[len(folders)-1].Name), video.Title.Title)
-	switch {
-	case main.Original != "" && main.OriginalPath == nil: // an excerpt has the name of its original
-		video.Subject = string(main.ID)
-	case video.Kind == naming.Episode:
+	if video.excerpt = main.Original != "" && main.OriginalPath == nil; video.Kind == naming.Episode {
 		folders = s.seriesFolders()
 		video.Subject = otherName(seriesNamedBy(folders[len(folders)-1].Name), video.Title.Title)
 	}
@@ -160,23 +158,15 @@ func (v *Video) label() string { return strings.Join(v.Versions, ", ") }
 // isNumbered reports whether an episode can be recognized in another file.
 func (v *Video) isNumbered() bool { return v.Episode != naming.None || v.Date != "" }
 
-// slotOf returns the [state.Listing.Slot] of one of the entry's videos.
-func (e *Entry) slotOf(v *Video) uint32 {
+// slot returns [state.Listing.Slot].
+func (v *Video) slot() uint32 {
 	switch {
 	case v.Kind == naming.Film:
-		return max(1, crc32.ChecksumIEEE(fmt.Append(nil, v.Part, e.main.Subject)))
+		return uint32(1 + v.Part)
 	case v.Kind == naming.Episode && v.isNumbered():
-		return max(1, crc32.ChecksumIEEE(fmt.Append(nil, v.Season, v.Episode, v.Last, v.Part, dayOf(v.Title), e.main.Subject)))
+		return max(1, crc32.ChecksumIEEE(fmt.Append(nil, v.Season, v.Episode, v.Last, v.Part, v.Date)))
 	}
 	return 0
-}
-
-// dayOf returns the date of an episode, with its name if it has no number, because one day may have several.
-func dayOf(t naming.Title) string {
-	if t.Episode == naming.None {
-		return t.Date + state.Folded(t.Name)
-	}
-	return t.Date
 }
 
 // Basis returns [state.Listing.Basis].
@@ -186,7 +176,7 @@ func (v *Video) Basis() uint32 { return v.basis }
 func basisOf(where string, t naming.Title) uint32 {
 	text := stemOf(where)
 	if t.Kind == naming.Film && t.Year != 0 || t.Kind == naming.Episode && t.Episode != naming.None {
-		text = fmt.Sprintln(path.Dir(where), keyTitle(t.Title), t.Year, t.Season, t.Episode)
+		text = fmt.Sprintln(path.Dir(where), keyTitle(t.Title), t.Year, t.Subject, t.Season, t.Episode)
 	}
 	return max(1, crc32.ChecksumIEEE([]byte(text)))
 }
@@ -205,8 +195,8 @@ func (v *Video) belongsWith(o *Video) bool {
 		return false
 	case v.Part > 0 && o.Part > 0 && v.Part != o.Part:
 		return v.folder == o.folder
-	case v.Subject != o.Subject:
-		return v.atHome && v.folder == o.folder && state.SameLength(v.Duration, o.Duration)
+	case v.excerpt || o.excerpt, v.hasOtherSubject(o):
+		return false
 	case (v.missing || o.missing) && v.basis == o.basis: // a program has replaced it with another release
 		return true
 	case v.Name != "" && o.Name != "" && !sameTitle(v.Name, o.Name), !identified && v.folder != o.folder:
@@ -219,6 +209,18 @@ func (v *Video) belongsWith(o *Video) bool {
 		return stemOf(v.name) == stemOf(o.name)
 	}
 	return v.format != o.format || v.folder != o.folder
+}
+
+// hasOtherSubject reports whether the words that two videos add to their title make them different videos.
+func (v *Video) hasOtherSubject(o *Video) bool {
+	together, sameLength := v.atHome && v.folder == o.folder, state.SameLength(v.Duration, o.Duration)
+	switch {
+	case v.Subject == o.Subject:
+		return false
+	case v.Subject == "" || o.Subject == "":
+		return !together && !sameLength
+	}
+	return !together || !sameLength
 }
 
 // compareVersions puts the version first that lists show: the best original that can be played.
