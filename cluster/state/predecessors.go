@@ -79,22 +79,29 @@ func (t *tx) meetRelatives(listed *Media, was Listing) {
 		}
 		switch {
 		case last == nil || !arrived || last.Media.Listing.Work == was.Work: // it has met that file before
+			return
 		case last.Media.Listing.Basis == m.Listing.Basis && last.Media.Listing.Variant == m.Listing.Variant && m.isAsLongAs(&last.Media):
 			t.replaceVideo(&last.Media, m)
 		default:
 			t.passUserData(&last.Media, m)
 		}
+		if replaced := *last; !m.Guest {
+			replaced.Successor = m.ID
+			trash.put(t, &replaced)
+		}
 	})
 }
 
-// mayContinue reports whether a video can stand for one of its [View.predecessors] or of its slot in users' lists.
+// mayContinue reports whether a video can stand for one of its [View.predecessors] in users' lists.
 func (v *View) mayContinue(old, m *Media) bool {
 	a, b := old.Listing, m.Listing
 	return a.Slot == b.Slot && (m.isAsLongAs(old) || a.Variant == b.Variant && v.MergedInto(a.Work) == v.MergedInto(b.Work))
 }
 
 func (m *Media) isAsLongAs(other *Media) bool {
-	return SameLength(m.Content.Duration, other.Content.Duration)
+	const speedUp = 0.05 // PAL copies of films are 4 % shorter
+	a, b := m.Content.Duration, other.Content.Duration
+	return max(a-b, b-a) <= speedUp*max(a, b)
 }
 
 // replaceVideo gives m, a copy of a record, the edits and the user data of the film or episode that it replaces. The age

@@ -42,7 +42,7 @@ func (t *tx) passToVersion(gone *Media) {
 	for _, other := range v.namesakes(gone) {
 		t.revise(other.ID, func(m *Media) { m.inheritAge(gone, false) })
 	}
-	others = slices.DeleteFunc(others, func(m *Media) bool { return !v.mayContinue(gone, m) })
+	others = v.recordedVersions(gone)
 	var heir *Media
 	for _, m := range collect(v.ConversionsOf(cmp.Or(main.Original, main.ID))) {
 		if main == gone && m.ID != gone.ID && m.isVersionOf(gone) {
@@ -73,8 +73,8 @@ func (v *View) ItemOrSuccessor(id MediaID) *Media {
 			return m
 		}
 	}
-	if x, ok := v.Trashed(id); ok {
-		return cmp.Or(v.recordedVersions(&x.Media)...)
+	if x, ok := v.Trashed(id); ok && x.Successor != "" {
+		return v.Item(x.Successor)
 	}
 	return nil
 }
@@ -102,7 +102,7 @@ func (t *tx) passToOtherFormat(gone *Media) {
 		if looked++; looked > maxLooked {
 			break
 		}
-		if m.Folder == gone.Folder && m.Created > gone.Created && m.isOtherFormatOf(gone) {
+		if m.Folder == gone.Folder && m.Created > gone.Created && m.IsOtherFormatOf(gone) {
 			heir = *m
 			break
 		}
@@ -121,7 +121,8 @@ func (t *tx) passToOtherFormat(gone *Media) {
 	}
 }
 
-func (m *Media) isOtherFormatOf(song *Media) bool {
+// IsOtherFormatOf reports whether m is the same track as a song, in another format, and no conversion.
+func (m *Media) IsOtherFormatOf(song *Media) bool {
 	if m.Content.Type == song.Content.Type || m.Guest || m.Original != "" || !SameLength(m.Content.Duration, song.Content.Duration) {
 		return false
 	}

@@ -21,6 +21,8 @@ type Trashed struct {
 	Goes  time.Time `json:"goes"`  // kept at least until this time
 	Index uint64    `json:"index"` // log index of the deletion
 
+	Successor MediaID `json:"successor,omitempty"` // the version that has taken the place of a video; since CatalogLevel
+
 	// VersionFrom is the served folder that had this old version of a file, unless it was also
 	// uploaded. Since DurableLevel.
 	VersionFrom SourceID `json:"version_from,omitempty"`
@@ -93,7 +95,11 @@ func (t *tx) removeOne(m *Media, keep time.Duration, at time.Time) {
 		gone.Goes = at.Add(min(keep, MaxTrashKeep))
 		kept := *m
 		t.detachFromFolder(&kept)
-		trash.put(t, &Trashed{Media: kept, At: at, Goes: gone.Goes, Index: t.index})
+		x := &Trashed{Media: kept, At: at, Goes: gone.Goes, Index: t.index}
+		if versions := t.view().recordedVersions(m); len(versions) > 0 {
+			x.Successor = versions[0].ID
+		}
+		trash.put(t, x)
 	} else {
 		t.dropShares(m.ID)
 		t.dropGrants(OneItem, string(m.ID))

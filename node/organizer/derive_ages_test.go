@@ -188,6 +188,10 @@ func TestAgesOfRatedSeriesOutlastItsEpisodes(t *testing.T) {
 			"a remake stays", "edit " + first + " date=2024; add Old/tvshow.nfo age_rating=6 date=2005; add Old/Sea+S01E01.mkv; remove-folder TV",
 			"Old/Sea+S01E01.mkv", "6",
 		},
+		{
+			"its year was corrected", "edit " + first + " date=2004; remove-folder TV; add Sea/tvshow.nfo age_rating=6 date=2003; add Sea/Sea+S01E02.mkv",
+			"Sea/Sea+S01E02.mkv", "16",
+		},
 		{"another series is in its folder", "add TV/Sea/Pig+S01E01.mkv", "TV/Sea/Pig+S01E01.mkv", "6"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

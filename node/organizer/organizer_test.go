@@ -142,7 +142,7 @@ func (f *fixture) catchUp() {
 		}
 	}
 	if other.leader = other.newLeader(); f.View().Level() >= state.CatalogLevel && len(other.round()) > 0 {
-		f.t.Fatalf("got %+v from a full pass, want no change", other.proposed)
+		f.t.Fatalf("got %s from a full pass, want no change", describe(other.View(), other.proposed[0]))
 	}
 }
 

@@ -1,6 +1,7 @@
 package organizer
 
 import (
+	"cmp"
 	"strings"
 	"testing"
 
@@ -18,6 +19,7 @@ const (
 func TestReplacedVideoKeepsTheOwnersRating(t *testing.T) {
 	for _, c := range []struct{ name, steps, file, want string }{
 		{"it had another title", retitledFilm + "trash " + oldFilm + "; add " + newFilm, newFilm, "16"},
+		{"the new one has a label", retitledFilm + "trash " + oldFilm + "; add Heat/Heat+(1995)+-+iPad.mkv", "Heat/Heat+(1995)+-+iPad.mkv", "16"},
 		{"it is still there", retitledFilm + "add " + newFilm, newFilm, "16"},
 		{"it is overwritten", retitledFilm + "add " + oldFilm, oldFilm, "16"},
 		{"it is overwritten for good", raisedFilm + "replace " + oldFilm, oldFilm, "16"},
@@ -96,6 +98,8 @@ func TestReplacedVideoGivesNoEditsToAnotherVideo(t *testing.T) {
 	for _, steps := range []string{
 		"add In/video.mkv; edit In/video.mkv genre=Own; trash In/video.mkv; add-short In/video.mkv",
 		"add In/video.mkv; edit In/video.mkv genre=Own; add-short In/video.mkv",
+		"add Italy/Italy+2019.mkv; edit Italy/Italy+2019.mkv genre=Own; add-short Italy/Italy+2019+-+Rome.mkv",
+		"add Us+(2019)+-+Special+Day.mkv; edit Us+(2019)+-+Special+Day.mkv genre=Own; add Us+(2019)+-+Anniversary+Night.mkv",
 		"add Sea+S01E01+Ebb.mkv; edit Sea+S01E01+Ebb.mkv genre=Own; add Sea+S01E01+Flood.mkv",
 		"add Sea+S01E01.mkv; edit Sea+S01E01.mkv genre=Own; add Sea+S01E02.mkv; move Sea+S01E02.mkv Sea.S01E01.mkv",
 	} {
@@ -108,6 +112,23 @@ func TestReplacedVideoGivesNoEditsToAnotherVideo(t *testing.T) {
 			f.upgrade()
 			f.catchUp()
 			f.wantEdit(steps[strings.LastIndex(steps, " ")+1:], "genre", "")
+		}
+	}
+}
+
+func TestReplacedEpisodeHasASuccessor(t *testing.T) {
+	const old = "Sea+S01E01+Ebb+720p.mkv"
+	for _, c := range []struct{ steps, want string }{
+		{"edit " + old + " title=Low; trash " + old + "; add Sea+S01E01+Ebb+1080p.mkv", "Sea S01E01 Ebb 1080p.mkv"},
+		{"add Sea+S01E01+1080p.mkv; trash " + old, "Sea S01E01 1080p.mkv"},
+		{"add Sea+S01E01+Flood.mkv; trash " + old, ""},
+	} {
+		f := newFixture(t)
+		f.play("add " + old)
+		was := f.file(old).ID
+		f.play(c.steps)
+		if got := cmp.Or(f.View().ItemOrSuccessor(was), &state.Media{}).Name; got != c.want {
+			t.Errorf("%s: got %q, want %q", c.steps, got, c.want)
 		}
 	}
 }
@@ -155,7 +176,7 @@ func TestReplacedAlbumKeepsItsLinkAndFavourite(t *testing.T) {
 	if _, err := f.user().RateAlbum(f.idOf("Soup/1.mp3"), library.RatingChange{Favourite: new(true)}); err != nil {
 		t.Fatal(err)
 	}
-	f.play(strings.NewReplacer(".mp3", ".flac", "; ", " & ").Replace(songs))
+	f.play(strings.ReplaceAll(songs, ".mp3", ".flac"))
 	f.wantShared(link, "Soup/1.mp3 Soup/2.mp3 Soup/3.mp3")
 	f.play("trash Soup/1.mp3; trash Soup/2.mp3; trash Soup/3.mp3")
 	f.wantShared(link, "")

@@ -79,7 +79,9 @@ func (a *sharedAlbums) additions(key string, songs []*state.Media) (all []state.
 		for _, m := range songs {
 			now := v.SharedSongOf(m)
 			listed, _ := share.Album.Song(m.ID)
-			isPut := isNew(m)
+			isPut := isNew(m) && !slices.ContainsFunc(songs, func(other *state.Media) bool { // the first file of another edition
+				return m.IsOtherFormatOf(other) && share.Album.Lists(other)
+			})
 			switch {
 			case listed == now:
 				hasSome = true

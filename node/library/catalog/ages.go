@@ -144,7 +144,6 @@ func (a *Ages) ofRelatives(m *state.Media) age {
 // ofOtherReleases returns the strictest age of the videos that have the title and year or the episode number of a video,
 // but are listed separately. It updates [state.Rated.Relative].
 func (a *Ages) ofOtherReleases(m *state.Media, rated *state.Rated) age {
-	rated.Relative, rated.RelativeAge = "", 0
 	strictest, e := age{years: noAge, problem: keptAge}, a.catalog.EntryOf(m.ID)
 	if e == nil || e.main.Episode == naming.None && (e.Kind != naming.Film || e.Year == 0) {
 		return age{years: noAge}
@@ -177,8 +176,9 @@ func (a *Ages) judge(m *state.Media) verdict {
 		v.rated = *m.Rated
 	}
 	if r := &v.rated; r.Relative != "" && a.view.Item(r.Relative) == nil {
-		r.Versions, r.Relative, r.RelativeAge = strings.TrimSpace(fmt.Sprint(r.Versions, "\n", r.RelativeAge)), "", 0
+		r.Versions = strings.TrimSpace(fmt.Sprint(r.Versions, "\n", r.RelativeAge))
 	}
+	v.rated.Relative, v.rated.RelativeAge = "", 0
 	if a.view.MainVersion(m) == m {
 		s := SidecarsOf(a.view, m)
 		a.judgeByFiles(&v, m, s)

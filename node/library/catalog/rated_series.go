@@ -53,7 +53,8 @@ func (a *Ages) ofFormerSeries(m *state.Media, rated *state.Rated) age {
 		own, latest = a.rated.present[e.Series], a.rated.latest[e.Series]
 		candidates = append(candidates, a.ratingOfFolder(m))
 		gone := a.rated.gone[e.main.family]
-		if _, _, year, _ := decodeKey(gone.Key); e.Year == 0 || year == "0" || year == strconv.Itoa(e.Year) { // otherwise it is a remake
+		_, _, text, _ := decodeKey(gone.Key)
+		if year, _ := strconv.Atoi(text); e.Year == 0 || year == 0 || max(year-e.Year, e.Year-year) <= 2 { // otherwise it is a remake
 			candidates = append(candidates, gone)
 		}
 	}

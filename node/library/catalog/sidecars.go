@@ -37,7 +37,7 @@ type Sidecars struct {
 	view   *state.View
 	item   *state.Media
 	title  naming.Title // of a video
-	basis  uint32       // see basisOf; only describe sets it
+	parsed naming.Title // what the path alone says; only describe sets it
 	opened []*directory
 	// Results of ownsFolder, filmFolders and seriesFolders.
 	owns         *bool

@@ -22,9 +22,8 @@ func TitleOf(v *state.View, m *state.Media) naming.Title {
 
 // describe works out the title of a video without the catalog.
 func describe(v *state.View, m *state.Media) *Sidecars {
-	where := v.NamingPath(m)
-	s := &Sidecars{view: v, item: m, title: parse(where)}
-	s.basis = basisOf(where, s.title)
+	s := &Sidecars{view: v, item: m, title: parse(v.NamingPath(m))}
+	s.parsed = s.title
 	t := &s.title
 	file := NamedTags(m.Content.Tags)
 	if t.Kind == naming.Episode && t.Name != "" || t.Kind == naming.Film && (t.Year != 0 || len(t.Versions) > 0) {

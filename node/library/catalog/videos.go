@@ -35,6 +35,7 @@ type Video struct {
 	guest   bool
 	minAge  int8 // -1 if children cannot watch it because of their age limit
 	height  int32
+	named   uint32 // hash of the name that the path gives an episode
 	basis   uint32 // see [state.Listing]
 	added   int64  // Unix nanoseconds
 	created uint64 // log index
@@ -69,8 +70,8 @@ func readVideo(v *state.View, m *state.Media) *Video {
 	}
 	main := v.MainVersion(m)
 	s := describe(v, main)
-	video.Title, video.basis, video.Converted = s.title, s.basis, main != m
-	if video.Converted {
+	video.Title, video.basis, video.Converted = s.title, basisOf(v.NamingPath(main), s.parsed), main != m
+	if video.named = crc32.ChecksumIEEE([]byte(state.Folded(s.parsed.Name))); video.Converted {
 		video.Versions = []string{strings.ToUpper(strings.TrimPrefix(path.Ext(video.name), "."))}
 	}
 	facts := s.Facts("")
@@ -176,6 +177,9 @@ func (v *Video) Basis() uint32 { return v.basis }
 func basisOf(where string, t naming.Title) uint32 {
 	text := stemOf(where)
 	if t.Kind == naming.Film && t.Year != 0 || t.Kind == naming.Episode && t.Episode != naming.None {
+		if t.Subject != "" && sameTitle(seriesNamedBy(path.Base(path.Dir(where))), t.Title) {
+			t.Subject = "" // in the film's own folder, it may name a version
+		}
 		text = fmt.Sprintln(path.Dir(where), keyTitle(t.Title), t.Year, t.Subject, t.Season, t.Episode)
 	}
 	return max(1, crc32.ChecksumIEEE([]byte(text)))
@@ -213,12 +217,13 @@ func (v *Video) belongsWith(o *Video) bool {
 
 // hasOtherSubject reports whether the words that two videos add to their title make them different videos.
 func (v *Video) hasOtherSubject(o *Video) bool {
+	const shortestCut = 0.75 // of the longest
 	together, sameLength := v.atHome && v.folder == o.folder, state.SameLength(v.Duration, o.Duration)
 	switch {
 	case v.Subject == o.Subject:
 		return false
 	case v.Subject == "" || o.Subject == "":
-		return !together && !sameLength
+		return !sameLength && (!together || min(v.Duration, o.Duration) < shortestCut*max(v.Duration, o.Duration))
 	}
 	return !together || !sameLength
 }

@@ -96,7 +96,7 @@ func (t *text) subject(from, to int) string {
 	var words []string
 	for i := from; i < to; i++ {
 		switch word := t.word(i); {
-		case cuts[word], cutSuffixes[word], cutPrefixes[word], word == "redux", strings.HasSuffix(word, "fassung"):
+		case cuts[word], cutSuffixes[word], cutPrefixes[word] && to == from+1, word == "redux", strings.HasSuffix(word, "fassung"):
 			return ""
 		case t.tokens[i].bracket == none && !t.tokens[i].glued && !t.isFlag(i) && !languages[word]:
 			words = append(words, t.run(i))
