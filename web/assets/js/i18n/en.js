@@ -8,6 +8,7 @@ import people from './en-people.js';
 import player from './en-player.js';
 import settings from './en-settings.js';
 import tasks from './en-tasks.js';
+import trash from './en-trash.js';
 import favourites from './en-favourites.js';
 import zones from './en-zones.js';
 
@@ -20,6 +21,7 @@ export default {
   ...player,
   ...settings,
   ...tasks,
+  ...trash,
   ...favourites,
   ...zones,
   'nav.skip': 'Skip to content',
@@ -516,37 +518,6 @@ export default {
 
   'show.links': 'Shared links',
   'selection.share': 'Share link',
-  'delete.text': 'Deleted files can be restored from the trash for {span}. Their links do not work while they are in the trash.',
-  'delete.confirm': 'Delete',
-  'delete.textForGood': 'Files and their links will be permanently deleted. This cannot be undone.',
-  'delete.textUnknown': 'Links to deleted files stop working. You may not be able to restore the files from the trash.',
-  'delete.trashed': 'Moved to the trash: {name}',
-  'delete.versions': 'Also delete other versions and parts. Otherwise they stay in your library and in shared albums.',
-  'delete.undo': 'Undo',
-  'delete.done': 'Deleted: {name}',
-  'delete.title.one': 'Delete this file?',
-  'delete.title.other': 'Delete these files?',
-
-  'trash.title': 'Trash',
-  'trash.empty': 'The trash is empty',
-  'trash.emptyHint': 'Deleted files stay here for {span}.',
-  'trash.none': 'The trash is turned off: files are deleted permanently right away.',
-  'trash.failed': 'Could not load the trash. Try again. ({detail})',
-  'trash.facts': '{size} · deleted {when}',
-  'trash.left': '{span} left',
-  'trash.goesSoon': 'Less than an hour left',
-  'trash.restore': 'Restore',
-  'trash.restoreName': 'Restore {name}',
-  'trash.restored': 'Restored {name}',
-  'trash.purge': 'Delete permanently',
-  'trash.purgeName': 'Permanently delete {name}',
-  'trash.purgeTitle': 'Permanently delete this file?',
-  'trash.emptyAll': 'Empty trash',
-  'trash.emptyTitle': 'Empty the trash?',
-  'trash.emptied.one': '{n} file permanently deleted',
-  'trash.emptied.other': '{n} files permanently deleted',
-  'trash.restoredAll.one': '{n} item restored',
-  'trash.restoredAll.other': '{n} items restored',
 
   'nodes.title': 'Machines',
   'nodes.lead': 'Your whole library is available on every machine.',

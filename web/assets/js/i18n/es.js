@@ -9,6 +9,7 @@ import people from './es-people.js';
 import player from './es-player.js';
 import settings from './es-settings.js';
 import tasks from './es-tasks.js';
+import trash from './es-trash.js';
 import favourites from './es-favourites.js';
 import zones from './es-zones.js';
 
@@ -22,6 +23,7 @@ export default {
   ...player,
   ...settings,
   ...tasks,
+  ...trash,
   ...favourites,
   ...zones,
   'nav.skip': 'Saltar al contenido',
@@ -518,37 +520,6 @@ export default {
 
   'show.links': 'Enlaces compartidos',
   'selection.share': 'Compartir enlace',
-  'delete.text': 'Los archivos eliminados se pueden restaurar desde la papelera durante {span}. Sus enlaces no funcionan mientras estén allí.',
-  'delete.confirm': 'Eliminar',
-  'delete.textForGood': 'Los archivos y sus enlaces se eliminarán definitivamente. Esta acción no se puede deshacer.',
-  'delete.textUnknown': 'Los enlaces a los archivos eliminados dejan de funcionar. Puede que no puedas restaurar los archivos desde la papelera.',
-  'delete.trashed': 'Movido a la papelera: {name}',
-  'delete.versions': 'Eliminar también las demás versiones y partes. Si no, seguirán en tu biblioteca y en los álbumes compartidos.',
-  'delete.undo': 'Deshacer',
-  'delete.done': 'Eliminado: {name}',
-  'delete.title.one': '¿Eliminar este archivo?',
-  'delete.title.other': '¿Eliminar estos archivos?',
-
-  'trash.title': 'Papelera',
-  'trash.empty': 'La papelera está vacía',
-  'trash.emptyHint': 'Los archivos eliminados se conservan aquí durante {span}.',
-  'trash.none': 'La papelera está desactivada: los archivos se eliminan definitivamente al instante.',
-  'trash.failed': 'No se pudo cargar la papelera. Inténtalo de nuevo. ({detail})',
-  'trash.facts': '{size} · eliminado el {when}',
-  'trash.left': 'se elimina en {span}',
-  'trash.goesSoon': 'Se elimina en menos de una hora',
-  'trash.restore': 'Restaurar',
-  'trash.restoreName': 'Restaurar {name}',
-  'trash.restored': 'Se restauró {name}',
-  'trash.purge': 'Eliminar definitivamente',
-  'trash.purgeName': 'Eliminar {name} definitivamente',
-  'trash.purgeTitle': '¿Eliminar este archivo definitivamente?',
-  'trash.emptyAll': 'Vaciar papelera',
-  'trash.emptyTitle': '¿Vaciar la papelera?',
-  'trash.emptied.one': '{n} archivo eliminado definitivamente',
-  'trash.emptied.other': '{n} archivos eliminados definitivamente',
-  'trash.restoredAll.one': '{n} elemento restaurado',
-  'trash.restoredAll.other': '{n} elementos restaurados',
 
   'nodes.title': 'Equipos',
   'nodes.lead': 'Toda tu biblioteca está disponible en cualquier equipo.',
