@@ -65,6 +65,29 @@ func (t *tx) passToVersion(gone *Media) {
 // ItemOrSuccessor returns an item or, if it was deleted, the version that has taken its place, or nil. One that is no
 // conversion is found only while the item is in the trash.
 func (v *View) ItemOrSuccessor(id MediaID) *Media {
+	const maxReplacements = 32
+	var last *Media
+	for range maxReplacements {
+		if m := v.itemOrConversion(id); m != nil {
+			return m
+		}
+		x, ok := v.Trashed(id)
+		if !ok {
+			break
+		}
+		if last, id = &x.Media, x.Successor; id == "" {
+			break
+		}
+	}
+	if last == nil {
+		return nil
+	}
+	// The successor was deleted for good, or a version was restored later.
+	return cmp.Or(slices.DeleteFunc(v.recordedVersions(last), func(m *Media) bool { return m.Guest || !m.isAsLongAs(last) })...)
+}
+
+// itemOrConversion returns an item or, if it was deleted, the conversion that has taken its place, or nil.
+func (v *View) itemOrConversion(id MediaID) *Media {
 	if m := v.Item(id); m != nil {
 		return m
 	}
@@ -72,9 +95,6 @@ func (v *View) ItemOrSuccessor(id MediaID) *Media {
 		if m.OriginalPath != nil {
 			return m
 		}
-	}
-	if x, ok := v.Trashed(id); ok && x.Successor != "" {
-		return v.Item(x.Successor)
 	}
 	return nil
 }

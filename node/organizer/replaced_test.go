@@ -94,6 +94,17 @@ func TestReplacedVideoKeepsEditsAndFavourites(t *testing.T) {
 	}
 }
 
+func TestReplacedFilmPassesItsRatingAndEditsToAnEdition(t *testing.T) {
+	for _, edition := range []string{"Criterion", "Criterion+Collection", "25th+Anniversary", "Criterion+German", "Criterion+REPACK"} {
+		const old = "Flat/Heat+(1995).mkv"
+		f, stem := newFixture(t), "Flat/Heat+(1995)+"+edition+"+1080p"
+		f.play("add " + old + "; edit " + old + " title=Fuego; edit " + old + " age_rating=16; edit " + old + " genre=Xmas; trash " + old)
+		f.play("add " + stem + ".nfo age_rating=6; add " + stem + ".mkv")
+		f.wantAge(stem+".mkv", "16")
+		f.wantEdit(stem+".mkv", "genre", "Xmas")
+	}
+}
+
 func TestReplacedVideoGivesNoEditsToAnotherVideo(t *testing.T) {
 	for _, steps := range []string{
 		"add In/video.mkv; edit In/video.mkv genre=Own; trash In/video.mkv; add-short In/video.mkv",
@@ -122,6 +133,9 @@ func TestReplacedEpisodeHasASuccessor(t *testing.T) {
 		{"edit " + old + " title=Low; trash " + old + "; add Sea+S01E01+Ebb+1080p.mkv", "Sea S01E01 Ebb 1080p.mkv"},
 		{"add Sea+S01E01+1080p.mkv; trash " + old, "Sea S01E01 1080p.mkv"},
 		{"add Sea+S01E01+Flood.mkv; trash " + old, ""},
+		{"add Sea+S01E01+Ebb+4K.mkv; trash Sea+S01E01+Ebb+4K.mkv; trash " + old + "; restore Sea+S01E01+Ebb+4K.mkv", "Sea S01E01 Ebb 4K.mkv"},
+		{"add Sea+S01E01+1080p.mkv; trash " + old + "; trash Sea+S01E01+1080p.mkv; add Sea+S01E01+2160p.mkv", "Sea S01E01 2160p.mkv"},
+		{"add Sea+S01E01+Ebb+1080p.mkv; trash " + old + "; add Sea+S01E01+Ebb+2160p.mkv; delete Sea+S01E01+Ebb+1080p.mkv", "Sea S01E01 Ebb 2160p.mkv"},
 	} {
 		f := newFixture(t)
 		f.play("add " + old)

@@ -96,13 +96,28 @@ func (t *text) subject(from, to int) string {
 	var words []string
 	for i := from; i < to; i++ {
 		switch word := t.word(i); {
-		case cuts[word], cutSuffixes[word], cutPrefixes[word] && to == from+1, word == "redux", strings.HasSuffix(word, "fassung"):
+		case cuts[word], cutSuffixes[word], word == "redux", strings.HasSuffix(word, "fassung"):
 			return ""
 		case t.tokens[i].bracket == none && !t.tokens[i].glued && !t.isFlag(i) && !languages[word]:
 			words = append(words, t.run(i))
 		}
 	}
+	if isEdition(words) {
+		return ""
+	}
 	return strings.Join(words, " ")
+}
+
+// isEdition reports whether words name only an edition, such as Criterion Collection or 25th Anniversary, but not Special Day.
+func isEdition(words []string) (named bool) {
+	for _, word := range words {
+		if cutPrefixes[word] {
+			named = true
+		} else if word != "the" && word != "collection" && !ordinals[strings.TrimLeft(word, "0123456789")] {
+			return false
+		}
+	}
+	return named
 }
 
 // isOtherTitle reports whether token i starts an alternative title: Die Blecheule (Tin Owl)
