@@ -319,6 +319,9 @@ func (c GiveLibrary) apply(t *tx) (string, error) {
 	for range works.each(t.records, "owner", key(numberOf(c.From))) {
 		return "more", nil
 	}
+	if t.giveKeptRatings(c.From, c.To, c.Limit) {
+		return "more", nil
+	}
 	for _, old := range collect(sources.each(t.records, "owner", key(string(c.From)))) {
 		s := *old
 		s.Owner = c.To
@@ -393,6 +396,7 @@ func (t *tx) eraseUserData(u *User, limit int, at time.Time) {
 			sources.drop(t, s)
 		}
 	}
+	dropSome(t, limit, &keptRatings, "id", u.ID)
 	dropSome(t, limit, &tempFiles, "owner", u.ID)
 	dropSome(t, limit, &fileLocks, "id", u.ID)
 	dropSome(t, limit, &playlists, "owner", u.ID)

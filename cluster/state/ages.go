@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"hash/crc32"
 	"slices"
 	"strconv"
@@ -70,12 +71,24 @@ func (m *Media) inheritAge(gone *Media, derived bool) {
 			ratings = append(ratings, strconv.Itoa(ages[0]))
 		}
 	}
-	if edited := gone.Edited.Get(AgeRatingTag); edited != "" {
+	if edited := gone.EditedRating(); edited != "" {
 		ratings = []string{edited}
 	}
-	ratings = slices.Concat(ratings, strings.Split(own.Versions, "\n"))
-	all := strings.TrimPrefix(strings.Join(slices.Compact(slices.Sorted(slices.Values(ratings))), "\n"), "\n")
-	if all != own.Versions {
+	m.inheritRatings(ratings...)
+}
+
+// EditedRating returns the age rating that the owner gave a video, or "". If they have erased its rating, that is NR.
+func (m *Media) EditedRating() string {
+	if rating, ok := m.Edited.Map()[AgeRatingTag]; ok {
+		return cmp.Or(rating, "NR")
+	}
+	return ""
+}
+
+// inheritRatings adds to [Rated.Versions] of m, a copy of a record.
+func (m *Media) inheritRatings(ratings ...string) {
+	own, _ := deref(m.Rated)
+	if all := joinRatings(own.Versions, joinRatings(ratings...)); all != own.Versions {
 		own.Versions = all
 		m.Rated = &own
 	}

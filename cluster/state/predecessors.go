@@ -13,7 +13,23 @@ func (m *Media) namesakeKey() string {
 	if m.Content.Kind != "video" || m.Listing.Basis == 0 || m.Guest {
 		return ""
 	}
-	return key(uint64(m.Listing.Basis))
+	return m.namedKey() + key(uint64(m.Listing.Basis))
+}
+
+func (m *Media) namedKey() string { return key(numberOf(m.Owner), uint64(m.Listing.Named)) }
+
+// maxNamedAlike bounds the work for thousands of clips with one title.
+const maxNamedAlike = 64
+
+// namedAlike returns the videos of other works that may be releases of m: their paths name the same film or episode, and they are
+// as long. Unlike [View.namesakes], they may be in any folder and have any label.
+func (v *View) namedAlike(m *Media) []*Media {
+	if m.namesakeKey() == "" {
+		return nil
+	}
+	return slices.DeleteFunc(first(maxNamedAlike, media.each(v.records, "namesake", m.namedKey()), always[Media]), func(other *Media) bool {
+		return !m.isAsLongAs(other) || v.MergedInto(other.Listing.Work) == v.MergedInto(m.Listing.Work)
+	})
 }
 
 // namesakes returns the videos in the folder of m that are the same film or episode by their paths, but are listed under
@@ -52,10 +68,14 @@ func (v *View) predecessors(m *Media) (all []*Trashed) {
 // meetRelatives is called when a video has got a new listing. It becomes as strict as the other files of its film or episode.
 // If it is new at its path, it also gets their edits and user data: at other times, that would undo the owner's changes.
 func (t *tx) meetRelatives(listed *Media, was Listing) {
-	if listed.Listing.Slot == 0 || listed.Listing.Work == 0 {
+	if listed.Listing.Named == 0 || listed.Listing.Work == 0 {
 		return
 	}
 	v := t.view()
+	if listed.Listing.Slot == 0 { // an episode without a number, which only its path identifies
+		t.revise(listed.ID, func(m *Media) { m.inheritRatings(v.ratingsOfDeleted(m)...) })
+		return
+	}
 	versions, arrived := v.recordedVersions(listed), was.Work == 0 || was.Basis != listed.Listing.Basis
 	if arrived {
 		for _, other := range versions {
@@ -65,11 +85,17 @@ func (t *tx) meetRelatives(listed *Media, was Listing) {
 		for _, other := range v.namesakes(listed) {
 			t.revise(listed.ID, func(m *Media) { m.inheritAge(other, false) })
 		}
+		for _, other := range v.namedAlike(listed) {
+			if rating := other.lastingRatings(); rating != "" {
+				t.revise(listed.ID, func(m *Media) { m.inheritRatings(rating) })
+			}
+		}
 	}
 	if len(versions) > 0 { // they have newer data than the trash
 		return
 	}
 	t.revise(listed.ID, func(m *Media) {
+		m.inheritRatings(v.ratingsOfDeleted(m)...)
 		var last *Trashed
 		for _, x := range v.predecessors(m) {
 			m.inheritAge(&x.Media, false)

@@ -42,6 +42,11 @@ func (t *tx) passToVersion(gone *Media) {
 	for _, other := range v.namesakes(gone) {
 		t.revise(other.ID, func(m *Media) { m.inheritAge(gone, false) })
 	}
+	if ratings := gone.lastingRatings(); ratings != "" {
+		for _, other := range v.namedAlike(gone) {
+			t.revise(other.ID, func(m *Media) { m.inheritRatings(ratings) })
+		}
+	}
 	others = v.recordedVersions(gone)
 	var heir *Media
 	for _, m := range collect(v.ConversionsOf(cmp.Or(main.Original, main.ID))) {
@@ -157,7 +162,7 @@ func (t *tx) succeed(m Media, gone *Media) {
 		maps.Copy(edited, m.Edited.Map())
 		m.Edited = TagsOf(edited)
 	}
-	if gone.Edited.Get(AgeRatingTag) == "" {
+	if gone.EditedRating() == "" {
 		m.inheritAge(gone, true)
 	}
 	if m.Modified = t.index; m.Content.Kind == "audio" {

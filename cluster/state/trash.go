@@ -101,6 +101,7 @@ func (t *tx) removeOne(m *Media, keep time.Duration, at time.Time) {
 		}
 		trash.put(t, x)
 	} else {
+		t.keepRatingsOf(m)
 		t.dropShares(m.ID)
 		t.dropGrants(OneItem, string(m.ID))
 		t.dropPositions(m.ID)
@@ -221,6 +222,7 @@ func (t *tx) purge(x *Trashed) {
 	if trash.get(t.records, "id", key(string(x.Media.ID))) == nil {
 		return // already purged with its parent file
 	}
+	t.keepRatingsOf(&x.Media)
 	t.dropShares(x.Media.ID)
 	t.dropGrants(OneItem, string(x.Media.ID))
 	t.dropPositions(x.Media.ID)

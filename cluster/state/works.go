@@ -89,6 +89,8 @@ type Listing struct {
 	// Basis is [View.BasisOf] a song at the time when the leader last examined it; 0 if it has not.
 	// For a video it is a hash of its folder, and of the film or episode that its path names.
 	Basis uint32 `json:"basis,omitempty"`
+	// Named is like the Basis of a video, but the same in every folder and with every label.
+	Named uint32 `json:"named,omitempty"`
 }
 
 // Work returns the work with the given ref.

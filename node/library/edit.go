@@ -1,6 +1,7 @@
 package library
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"slices"
@@ -54,7 +55,7 @@ func (u User) editsOfVersions(m *state.Media, tags map[string]*string) (edits []
 			own, edited := other.Edited.Map()[name]
 			switch {
 			case name == state.AgeRatingTag: // without an edit, it follows a stricter one anyway
-				return !edited || value == nil || !catalog.IsStricter(*value, own)
+				return !edited || value == nil || !catalog.IsStricter(cmp.Or(*value, "NR"), other.EditedRating())
 			case value == nil && own != m.Edited.Get(name):
 				return true
 			}

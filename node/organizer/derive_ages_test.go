@@ -215,3 +215,29 @@ func TestAgesOfRatedSeriesOutlastItsEpisodes(t *testing.T) {
 		})
 	}
 }
+
+func TestAgesOfSeriesMarkedAsUnratedHideLaterEpisodes(t *testing.T) {
+	f := newFixture(t)
+	f.play("add Sea/tvshow.nfo age_rating=6; add Sea/Sea+S01E01.mkv")
+	if _, err := f.user().RateSeries(f.idOf("Sea/Sea S01E01.mkv"), new("NR")); err != nil {
+		t.Fatal(err)
+	}
+	f.play("add Sea/Sea+S01E02.nfo age_rating=6; add Sea/Sea+S01E02.mkv")
+	f.wantAge("Sea/Sea S01E02.mkv", "none")
+}
+
+func TestAgesOfDeletedVideosGoToAnHeir(t *testing.T) {
+	f := newFixture(t)
+	add := f.add("Heat (1995).mkv")
+	add.Owner = friend
+	f.Must(t, add)
+	f.catchUp()
+	f.Must(t, state.EditMedia{Owner: friend, ID: add.ID, Tags: map[string]*string{state.AgeRatingTag: new("16")}})
+	f.Must(t, state.RemoveMedia{Owner: friend, ID: add.ID})
+	f.play("add Heat/movie.nfo age_rating=6; add " + oldFilm)
+	f.wantAge(oldFilm, "6")
+	f.Must(t, state.GiveLibrary{From: friend, To: owner, Limit: 100})
+	f.restart()
+	f.play("delete " + oldFilm + "; add " + newFilm)
+	f.wantAge(newFilm, "16")
+}

@@ -300,6 +300,8 @@ func (f *fixture) command(words []string) state.Command {
 				return state.RestoreMedia{Owner: owner, ID: x.Media.ID}
 			}
 		}
+	case "empty": // the trash
+		return state.EmptyTrash{Owner: owner, Index: f.View().Index()}
 	case "move-folder":
 		return state.MoveFolder{Owner: owner, ID: f.folder(where), Path: words[2]}
 	case "remove-folder":

@@ -14,6 +14,10 @@ const (
 	oldFilm, newFilm = "Heat/Heat+(1995)+-+720p.mkv", "Heat/Heat+(1995)+-+1080p.mkv"
 	raisedFilm       = "add Heat/movie.nfo age_rating=6; add " + oldFilm + "; edit " + oldFilm + " age_rating=16; "
 	retitledFilm     = raisedFilm + "edit " + oldFilm + " title=Fuego; "
+
+	flatFilm, labelled = "Flat/Heat+(1995).mkv", "Flat/Heat+(1995)+-+iPad.mkv"
+	retitledFlatFilm   = "add Flat/Heat+(1995)+-+iPad.nfo age_rating=6; add " + flatFilm + "; edit " + flatFilm + " title=Fuego; " +
+		"edit " + flatFilm + " age_rating=16; "
 )
 
 func TestReplacedVideoKeepsTheOwnersRating(t *testing.T) {
@@ -54,6 +58,28 @@ func TestReplacedVideoKeepsTheOwnersRating(t *testing.T) {
 			"another short is no replacement", "add T+(1949)+-+Cat.nfo title=Cat age_rating=16; add T+(1949)+-+Cat.mkv; " +
 				"add T+(1949)+-+Dog.nfo title=Dog age_rating=6; add T+(1949)+-+Dog.mkv", "T+(1949)+-+Dog.mkv", "6",
 		},
+		{"it was deleted for good", raisedFilm + "delete " + oldFilm + "; add " + newFilm, newFilm, "16"},
+		{"it has left the trash", retitledFilm + "trash " + oldFilm + "; empty trash; add " + newFilm, newFilm, "16"},
+		{
+			"only its edits named it", "add x.mkv; edit x.mkv title=Heat & edit x.mkv date=1995 & edit x.mkv age_rating=16; delete x.mkv; " +
+				"add Heat/movie.nfo age_rating=6; add " + newFilm, newFilm, "16",
+		},
+		{
+			"another episode was deleted", "add Sea/tvshow.nfo age_rating=6; add Sea/Sea+S01E01.mkv; edit Sea/Sea+S01E01.mkv age_rating=16; " +
+				"delete Sea/Sea+S01E01.mkv; add Sea/Sea+S01E02.mkv", "Sea/Sea+S01E02.mkv", "6",
+		},
+		{
+			"only a file had rated it", "add Heat/movie.nfo age_rating=16; add " + oldFilm + "; delete " + oldFilm +
+				"; add Heat/movie.nfo age_rating=6; add " + newFilm, newFilm, "6",
+		},
+		{"the owner decides again", raisedFilm + "delete " + oldFilm + "; add " + newFilm + "; edit " + newFilm + " age_rating=12", newFilm, "12"},
+		{"a labelled file follows it", retitledFlatFilm + "trash " + flatFilm + "; add " + labelled, labelled, "16"},
+		{"a labelled file joins it", retitledFlatFilm + "add " + labelled, labelled, "16"},
+		{"a labelled file outlasts it", "add " + labelled + "; " + retitledFlatFilm + "delete " + flatFilm, labelled, "16"},
+		{"it was in another folder", retitledFlatFilm + "trash " + flatFilm + "; add Heat/movie.nfo age_rating=6; add " + newFilm, newFilm, "16"},
+		{"the owner has set NR", raisedFilm + "add " + newFilm + "; edit " + oldFilm + " age_rating=NR", newFilm, "none"},
+		{"the owner had set NR", raisedFilm + "edit " + oldFilm + " age_rating=NR; delete " + oldFilm + "; add " + newFilm, newFilm, "none"},
+		{"the owner had erased the rating", raisedFilm + "edit " + oldFilm + " age_rating=; replace " + oldFilm, oldFilm, "none"},
 		{"a remake is no replacement", raisedFilm + "trash " + oldFilm + "; add Heat/Heat+(2025).mkv", "Heat/Heat+(2025).mkv", "6"},
 		{"a mild rating is not passed on", "add " + oldFilm + "; edit " + oldFilm + " age_rating=6; add " + oldFilm, oldFilm, "none"},
 	} {

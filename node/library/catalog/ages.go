@@ -26,6 +26,14 @@ func ageOf(rating string) int {
 	return unknownAge
 }
 
+// ownersAge is like ageOf for a rating that the owner has given. With NR, they keep a video from all children.
+func ownersAge(rating string) int {
+	if rating != "" && sidecar.IsUnrated(rating) {
+		return unknownAge
+	}
+	return ageOf(rating)
+}
+
 // NeedsParsing reports whether a file is an .nfo file whose tags are missing, or are those of a version that
 // read fewer ratings.
 func NeedsParsing(f *state.Media) bool {
@@ -112,6 +120,9 @@ func (a *Ages) Of(m *state.Media) state.VideoAge {
 	if v.years != noAge || v.floor.years == unknownAge {
 		v.age = v.or(v.floor)
 	}
+	if v.edited && v.problem == markedUnrated {
+		v.problem = "" // it is what the owner has asked for
+	}
 	result := state.VideoAge{ID: m.ID, Modified: m.Modified}
 	if v.years != noAge && v.years != unknownAge {
 		result.Age = new(v.years)
@@ -188,9 +199,9 @@ func (a *Ages) judge(m *state.Media) verdict {
 		}
 	}
 	for rating := range strings.Lines(v.rated.Versions) {
-		v.floor = v.floor.or(age{years: ageOf(strings.TrimSpace(rating)), problem: keptAge})
+		v.floor = v.floor.or(age{years: ownersAge(strings.TrimSpace(rating)), problem: keptAge})
 	}
-	if rating, ok := m.Edited.Map()[state.AgeRatingTag]; ok {
+	if rating := m.EditedRating(); rating != "" {
 		v.age, v.floor, v.edited = editedAge(rating), age{years: noAge}, true
 	}
 	return v
@@ -210,9 +221,13 @@ func (s *Sidecars) isUnratedCut() bool {
 	return strings.Contains(label, "unrated") || strings.Contains(label, "uncut")
 }
 
+const markedUnrated = "Hidden from children: another version or its series is marked as not rated. To show it, set the age rating with Edit."
+
 func editedAge(rating string) age {
-	a := age{years: ageOf(rating)}
-	if a.years == unknownAge {
+	a := age{years: ownersAge(rating)}
+	if a.years == unknownAge && sidecar.IsUnrated(rating) {
+		a.problem = markedUnrated
+	} else if a.years == unknownAge {
 		a.problem = fmt.Sprintf("Hidden from children: the age rating %q is not understood. Enter a number of years.", state.Shorten(rating))
 	}
 	return a

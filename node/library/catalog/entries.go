@@ -206,7 +206,7 @@ func group(videos []*Video, yearOf func(*Video) int) (all []*Entry) {
 			}
 		}
 		e := &Entry{Videos: []*Video{v}, Year: at.year}
-		e.variant = crc32.Update(v.named, crc32.IEEETable, []byte(strconv.Itoa(len(near))+v.Subject))
+		e.variant = crc32.Update(v.called, crc32.IEEETable, []byte(strconv.Itoa(len(near))+v.Subject))
 		all, candidates[at], entryOf[v.ID] = append(all, e), append(near, e), e
 	}
 	for _, v := range videos {

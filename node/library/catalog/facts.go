@@ -99,8 +99,8 @@ func IDsInName(t naming.Title) map[string]string {
 	return ids
 }
 
-// IsStricter reports whether an age rating is stricter than another. One that is not understood is the strictest.
-func IsStricter(rating, than string) bool { return ageOf(rating) > ageOf(than) }
+// IsStricter reports whether an owner's age rating is stricter than another. NR and one that is not understood are the strictest.
+func IsStricter(rating, than string) bool { return ownersAge(rating) > ownersAge(than) }
 
 // strictest returns the first of the strictest ratings. One that is not understood is stricter than any other.
 func strictest(ratings ...string) (found string) {

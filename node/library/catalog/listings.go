@@ -121,7 +121,7 @@ func (g Group) Record(v *state.View) (change state.UpdateCatalog, works []state.
 		}
 		if g.Kind != state.AlbumWork {
 			if at, ok := Of(v).videos.Get(m.ID); ok {
-				now.Slot, now.Variant, now.Basis = at.video.slot(), at.entry.variant, at.video.basis
+				now.Slot, now.Variant, now.Basis, now.Named = at.video.slot(), at.entry.variant, at.video.basis, at.video.named
 			}
 		}
 		if now != m.Listing {

@@ -67,7 +67,7 @@ func (a *Ages) ofFormerSeries(m *state.Media, rated *state.Rated) age {
 	if rated.Whole, rated.WholeAt = strictest.AgeRating, strictest.RatedAt; strictest == own {
 		return age{years: noAge}
 	}
-	return age{years: ageOf(rated.Whole), problem: "Keeps the age rating that its series had before. To change that, use Edit."}
+	return age{years: ownersAge(rated.Whole), problem: "Keeps the age rating that its series had before. To change that, use Edit."}
 }
 
 // ratingOfFolder returns the record of a series that was rated in the folder of an episode. The

@@ -35,7 +35,8 @@ type Video struct {
 	guest   bool
 	minAge  int8 // -1 if children cannot watch it because of their age limit
 	height  int32
-	named   uint32 // hash of the name that the path gives an episode
+	called  uint32 // hash of the name that the path gives an episode
+	named   uint32 // see [state.Listing]
 	basis   uint32 // see [state.Listing]
 	added   int64  // Unix nanoseconds
 	created uint64 // log index
@@ -71,7 +72,8 @@ func readVideo(v *state.View, m *state.Media) *Video {
 	main := v.MainVersion(m)
 	s := describe(v, main)
 	video.Title, video.basis, video.Converted = s.title, basisOf(v.NamingPath(main), s.parsed), main != m
-	if video.named = crc32.ChecksumIEEE([]byte(state.Folded(s.parsed.Name))); video.Converted {
+	video.named = cmp.Or(hashOfName(s.parsed), video.basis)
+	if video.called = crc32.ChecksumIEEE([]byte(state.Folded(s.parsed.Name))); video.Converted {
 		video.Versions = []string{strings.ToUpper(strings.TrimPrefix(path.Ext(video.name), "."))}
 	}
 	facts := s.Facts("")
@@ -183,6 +185,17 @@ func basisOf(where string, t naming.Title) uint32 {
 		text = fmt.Sprintln(path.Dir(where), keyTitle(t.Title), t.Year, t.Subject, t.Season, t.Episode)
 	}
 	return max(1, crc32.ChecksumIEEE([]byte(text)))
+}
+
+// hashOfName returns [state.Listing.Named] for the title in a path, or 0 if many videos may have that title.
+func hashOfName(t naming.Title) uint32 {
+	switch {
+	case t.Kind == naming.Film && t.Year != 0, t.Kind == naming.Episode && t.Episode != naming.None:
+		t.Date = ""
+	case t.Kind != naming.Episode || t.Date == "":
+		return 0
+	}
+	return max(1, crc32.ChecksumIEEE(fmt.Appendln(nil, keyTitle(t.Title), t.Year, t.Season, t.Episode, t.Date)))
 }
 
 // belongsWith reports whether two videos with the same title and year, or the same episode number, are parts or
