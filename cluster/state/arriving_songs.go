@@ -27,6 +27,9 @@ func (v *View) openingOf(g *Grant, k AlbumKey) opening {
 			}
 			continue
 		}
+		if listed, _ := g.Album.Song(m.ID); listed.AmongPrivate {
+			mixed = append(mixed, "", v.ChosenFolder(m))
+		}
 		s := m.Song()
 		o.folders[v.ChosenFolder(m)], o.years[s.Year], o.taken[[2]int{max(s.Disc, 1), s.Track}] = true, true, s.Track > 0
 	}

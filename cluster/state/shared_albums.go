@@ -23,6 +23,9 @@ type SharedSong struct {
 	ID     MediaID  `json:"id"`
 	Folder FolderID `json:"folder,omitempty"` // empty unless the owner has chosen one
 	Basis  uint32   `json:"basis"`
+	// AmongPrivate means that it has joined songs in its folder that are left out. It does not open that folder to
+	// the share, even when those are gone.
+	AmongPrivate bool `json:"among_private,omitempty"`
 }
 
 // ChosenFolder returns the folder that the owner has put an item in, or "" if they have left that to malla.

@@ -163,6 +163,12 @@ func (u User) CompleteLink(link *state.Share) error {
 	if len(add.Add.Songs) == 0 {
 		return nil
 	}
+	for _, s := range link.Album.Songs {
+		if s.AmongPrivate {
+			s.AmongPrivate = false
+			add.Add.Songs = append(add.Add.Songs, s)
+		}
+	}
 	_, err := u.Propose(add)
 	return err
 }

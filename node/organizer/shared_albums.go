@@ -72,7 +72,8 @@ func (a *sharedAlbums) additions(key string, songs []*state.Media) (all []state.
 		isNew := func(m *state.Media) bool {
 			return wasPut(v, m, share.Album.Since) && !wasOn(v, m, share.Ref) || continuesSharedFile(m, songs, share.Album)
 		}
-		folders := sharedFolders(v, share, songs, isNew)
+		private := privateFolders(v, share, songs, isNew)
+		folders := sharedFolders(v, share, private)
 		var add state.SharedAlbum
 		var named []state.SharedSong
 		hasSome, hasAll := false, true
@@ -82,10 +83,12 @@ func (a *sharedAlbums) additions(key string, songs []*state.Media) (all []state.
 			isPut := isNew(m) && !slices.ContainsFunc(songs, func(other *state.Media) bool { // the first file of another edition
 				return m.IsOtherFormatOf(other) && share.Album.Lists(other)
 			})
+			hasAll = hasAll && !listed.AmongPrivate
 			switch {
-			case listed == now:
+			case listed.Folder == now.Folder && listed.Basis == now.Basis:
 				hasSome = true
 			case share.Album.Lists(m):
+				now.AmongPrivate = private[catalog.AlbumFolder(v, now.Folder)]
 				hasSome, add.Songs = true, append(add.Songs, now)
 			case isUnplaced(v, m):
 			case isPut && (folders[catalog.AlbumFolder(v, now.Folder)] || hasReturned(v, m, share.Album)):
@@ -106,19 +109,29 @@ func (a *sharedAlbums) additions(key string, songs []*state.Media) (all []state.
 	return all
 }
 
-// sharedFolders returns the folders whose new songs join a share: those that have or had shared songs, and have none that
-// are left out. There are none once the album is gone for good.
-func sharedFolders(v *state.View, share albumShare, songs []*state.Media, isNew func(*state.Media) bool) map[state.FolderID]bool {
+// privateFolders returns the folders in which an album has songs that a share leaves out, or had when a shared song joined them.
+func privateFolders(v *state.View, share albumShare, songs []*state.Media, isNew func(*state.Media) bool) map[state.FolderID]bool {
+	folders := map[state.FolderID]bool{}
+	for _, m := range songs {
+		if listed, _ := share.Album.Song(m.ID); listed.AmongPrivate {
+			folders[catalog.AlbumFolder(v, listed.Folder)] = true
+		} else if !m.Guest && !share.Album.Lists(m) && !isNew(m) {
+			folders[catalog.FolderOfAlbum(v, m)], folders[catalog.AlbumFolder(v, v.ChosenFolder(m))] = true, true
+		}
+	}
+	return folders
+}
+
+// sharedFolders returns the folders whose new songs join a share: those that have or had shared songs, and are not
+// private. There are none once the album is gone for good.
+func sharedFolders(v *state.View, share albumShare, private map[state.FolderID]bool) map[state.FolderID]bool {
 	if _, exists := v.Work(state.RefOfWork(share.Ref)); !exists {
 		return nil
 	}
 	folders := map[state.FolderID]bool{}
 	for _, s := range share.Album.Songs {
-		folders[catalog.AlbumFolder(v, s.Folder)] = s.Folder != ""
-	}
-	for _, m := range songs {
-		if !m.Guest && !share.Album.Lists(m) && !isNew(m) {
-			delete(folders, catalog.FolderOfAlbum(v, m))
+		if in := catalog.AlbumFolder(v, s.Folder); in != "" && !s.AmongPrivate && !private[in] {
+			folders[in] = true
 		}
 	}
 	return folders

@@ -175,6 +175,10 @@ func TestSharedAlbumKeepsItsMeaning(t *testing.T) {
 			"it moves into a private album that grows", "add A/1.mp3 track=1 artist=Ana album=Stew; add Own/2.mp3 track=2" + soup,
 			"move A/1.mp3 Own/1.mp3 & edit Own/1.mp3 album=Soup; add Own/3.mp3 track=3" + soup, "Own/1.mp3",
 		},
+		{
+			"it moves into a private album whose song is replaced", "add A/1.mp3 track=1 artist=Ana album=Stew; add Own/2.mp3 track=2" + soup,
+			"move A/1.mp3 Own/1.mp3; edit Own/1.mp3 album=Soup; delete Own/2.mp3; add Own/2.mp3 track=2" + soup, "Own/1.mp3",
+		},
 		{"its folder is filled again", old, "trash Old/1.mp3; trash Old/2.mp3; add Old/3.mp3" + soup, "Old/3.mp3"},
 		{"its folder gets a new album of that name", old, "delete Old/1.mp3; delete Old/2.mp3; add Old/3.mp3" + soup + "; add Old/4.mp3" + soup, ""},
 		{"a song is converted", old, "convert Old/1.mp3 Out/1.mp3", both},
@@ -212,4 +216,23 @@ func TestSharedRecordingShowsNoPrivatePicture(t *testing.T) {
 			t.Errorf("a cover after %s: got %t, want %t", steps, got, want)
 		}
 	}
+}
+
+func TestSharedAlbumGrowsInAPrivateFolderOnlyAfterTheOwnerCompletesIt(t *testing.T) {
+	const soup = " artist=Ana album=Soup"
+	f := newFixture(t)
+	f.play("add A/1.mp3 track=1 artist=Ana album=Stew; add Own/2.mp3 track=2" + soup)
+	id := f.mustShare("A/1.mp3")
+	f.play("move A/1.mp3 Own/1.mp3 & edit Own/1.mp3 album=Soup; trash Own/2.mp3")
+	f.do("add Own/3.mp3 track=3" + soup)
+	f.wantShared(id, "Own/1.mp3")
+	f.catchUp()
+	f.wantShared(id, "Own/1.mp3")
+
+	link, _ := f.View().Link(id, now)
+	if _, err := f.user().Share(state.OneAlbum, link.Ref, "bob"); err != nil || f.user().CompleteLink(&link) != nil {
+		t.Fatal("cannot add the song that is left out", err)
+	}
+	f.play("add Own/4.mp3 track=4" + soup)
+	f.wantShared(id, "Own/1.mp3 Own/3.mp3 Own/4.mp3")
 }
