@@ -2,6 +2,7 @@ package naming
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 	"unicode"
 
@@ -86,13 +87,13 @@ func (r *parser) film(from, to int) Title {
 	}
 	read.Versions = r.versions(stop, to, year)
 	if year != none {
-		read.Subject = r.subject(year+1, end)
+		read.Subject = r.subject(year+1, end, r.nextYear-read.Year)
 	}
 	return read
 }
 
-// subject returns [Title.Subject] for the tokens [from, to).
-func (t *text) subject(from, to int) string {
+// subject returns [Title.Subject] for the tokens [from, to) of a film that is at most age years old.
+func (t *text) subject(from, to, age int) string {
 	var words []string
 	for i := from; i < to; i++ {
 		switch word := t.word(i); {
@@ -102,18 +103,23 @@ func (t *text) subject(from, to int) string {
 			words = append(words, t.run(i))
 		}
 	}
-	if isEdition(words) {
+	if isEdition(words, age) {
 		return ""
 	}
 	return strings.Join(words, " ")
 }
 
 // isEdition reports whether words name only an edition, such as Criterion Collection or 25th Anniversary, but not Special Day.
-func isEdition(words []string) (named bool) {
+// An anniversary that the film has not reached is somebody else's.
+func isEdition(words []string, age int) (named bool) {
 	for _, word := range words {
-		if cutPrefixes[word] {
+		suffix := strings.TrimLeft(word, "0123456789")
+		years, _ := strconv.Atoi(strings.TrimSuffix(word, suffix))
+		switch {
+		case cutPrefixes[word]:
 			named = true
-		} else if word != "the" && word != "collection" && !ordinals[strings.TrimLeft(word, "0123456789")] {
+		case word == "collection", word == "the" && len(words) > 2, ordinals[suffix] && years <= age:
+		default:
 			return false
 		}
 	}
