@@ -10,6 +10,7 @@ type Departure struct {
 	Folder   FolderID // that contained it, and may be gone; empty if it was in none
 	Kind     string   // of the file's content; empty for a folder
 	File     MediaID  // empty for a folder
+	Left     FolderID // the folder itself; empty for a file
 	Name     string   // that it had in that folder
 	Album    AlbumKey // of a song
 	Original MediaID  // see [Derived]
@@ -84,5 +85,5 @@ func (m *Media) albumPrefix() string { return m.albumSortKey[:max(0, len(m.album
 // departure is like [Media.departure].
 func (f *Folder) departure(next *Folder) (Departure, bool) {
 	moves := next == nil || next.Parent != f.Parent || next.Name != f.Name || next.Kind != f.Kind
-	return Departure{Owner: f.Owner, Folder: f.Parent, Name: f.Name}, moves
+	return Departure{Owner: f.Owner, Folder: f.Parent, Left: f.ID, Name: f.Name}, moves
 }

@@ -24,7 +24,7 @@ func withAlbum(t *testing.T) (st *story, music, soup FolderID) {
 func TestDeparturesSayWhereThingsWere(t *testing.T) {
 	_, music, soup := withAlbum(t)
 	file := Departure{Owner: "u1", Folder: soup, Kind: "audio", File: "m1", Name: "1.mp3", Album: AlbumKey{"u1", "ana", "soup"}}
-	folder := Departure{Owner: "u1", Folder: music, Name: "Soup"}
+	folder := Departure{Owner: "u1", Folder: music, Left: soup, Name: "Soup"}
 	move := func(to ...Placement) Command { return PlaceFiles{Owner: "u1", Files: to} }
 	for name, c := range map[string]struct {
 		cmd  Command

@@ -15,7 +15,8 @@ type Derived struct {
 	Original MediaID `json:"original,omitempty"` // the owner's item that this one was converted from
 	Rated    *Rated  `json:"rated,omitempty"`
 
-	OriginalPath *string `json:"original_path,omitempty"` // of the deleted original that it has replaced: see [View.NamingPath]
+	OriginalPath *string      `json:"original_path,omitempty"` // of the deleted original that it has replaced: see [View.NamingPath]
+	Former       *FormerPlace `json:"former,omitempty"`        // of that original
 }
 
 // ofContent returns the part that applies to every item with the same content.
@@ -37,7 +38,7 @@ func (m *Media) keepDerived(old *Media) {
 	if m.Content.Blob.SHA256 == old.Content.Blob.SHA256 {
 		m.Derived, m.MinAge, m.Parsed = old.Derived, old.MinAge, old.Parsed
 	} else if m.Content.Kind == old.Content.Kind {
-		m.Listing, m.Original, m.Rated, m.OriginalPath = old.Listing, old.Original, old.Rated, old.OriginalPath
+		m.Listing, m.Original, m.Rated, m.OriginalPath, m.Former = old.Listing, old.Original, old.Rated, old.OriginalPath, old.Former
 	}
 }
 

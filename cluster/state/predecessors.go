@@ -9,6 +9,9 @@ import (
 // DescriptionTags are the edits that all versions of a video share, besides those that say which video it is.
 var DescriptionTags = []string{"genre", "collection", "description", "score", "imdb", "tmdb", "tvdb"}
 
+// replacedTags are the edits that a video gets from the one that it replaces or joins.
+var replacedTags = slices.Concat(DescriptionTags, []string{"title", "show", "date"})
+
 func (m *Media) namesakeKey() string {
 	if m.Content.Kind != "video" || m.Listing.Basis == 0 || m.Guest {
 		return ""
@@ -83,7 +86,11 @@ func (t *tx) meetRelatives(listed *Media, was Listing) {
 			t.revise(listed.ID, func(m *Media) { v.shareDescription(other, m) })
 		}
 		for _, other := range v.namesakes(listed) {
-			t.revise(listed.ID, func(m *Media) { m.inheritAge(other, false) })
+			t.revise(listed.ID, func(m *Media) {
+				if m.inheritAge(other, false); was.Work == 0 && len(versions) == 0 && m.isNewVersionOf(other) {
+					m.completeEdits(other, replacedTags)
+				}
+			})
 		}
 		for _, other := range v.namedAlike(listed) {
 			if rating := other.lastingRatings(); rating != "" {
@@ -118,6 +125,12 @@ func (t *tx) meetRelatives(listed *Media, was Listing) {
 	})
 }
 
+// isNewVersionOf reports whether m has arrived after one of its [View.namesakes] was edited, and would otherwise be a version of it.
+func (m *Media) isNewVersionOf(other *Media) bool {
+	return m.Original == "" && other.Modified < m.Created && m.Listing.Slot == other.Listing.Slot && m.Listing.Variant == other.Listing.Variant &&
+		SameLength(m.Content.Duration, other.Content.Duration)
+}
+
 // mayContinue reports whether a video can stand for one of its [View.predecessors] in users' lists.
 func (v *View) mayContinue(old, m *Media) bool {
 	a, b := old.Listing, m.Listing
@@ -137,7 +150,7 @@ func (t *tx) replaceVideo(old, m *Media) {
 		return
 	}
 	if m.inheritAge(old, false); old.Listing.Slot != 0 && m.isAsLongAs(old) && !m.Guest && t.view().MainVersion(m) == m {
-		m.completeEdits(old, slices.Concat(DescriptionTags, []string{"title", "show", "date"}))
+		m.completeEdits(old, replacedTags)
 		t.passUserData(old, m)
 	}
 }

@@ -169,7 +169,7 @@ func (t *tx) succeed(m Media, gone *Media) {
 		m.Listing = Listing{Work: gone.Listing.Work, Basis: t.view().BasisOf(&m)}
 		t.shareInstead(&m, gone)
 	}
-	m.OriginalPath = new(t.view().NamingPath(gone))
+	m.OriginalPath, m.Former = new(t.view().NamingPath(gone)), t.formerPlaceOf(gone)
 	media.put(t, &m)
 }
 

@@ -53,8 +53,8 @@ func sidecarsOf(v *state.View, owner state.UserID, folder state.FolderID, stem s
 // none has those of its original.
 func Subtitles(v *state.View, film *state.Media) []Subtitle {
 	all := subtitlesBeside(v, film)
-	if main := v.MainVersion(film); len(all) == 0 && main != film {
-		return subtitlesBeside(v, main)
+	if main := v.InFormerPlace(v.MainVersion(film)); len(all) == 0 && main != film {
+		return slices.DeleteFunc(subtitlesBeside(v, main), func(s Subtitle) bool { return main.Predates(&s.File) })
 	}
 	return all
 }
@@ -87,9 +87,8 @@ func subtitlesBeside(v *state.View, film *state.Media) (all []Subtitle) {
 
 // isOnlyItem reports whether a video is the only item in its folder.
 func isOnlyItem(v *state.View, film *state.Media) bool {
-	items := 0
-	for range v.MediaIn(film.Owner, film.Folder) {
-		if items++; items > 1 {
+	for m := range v.MediaIn(film.Owner, film.Folder) {
+		if m.ID != film.ID {
 			return false
 		}
 	}

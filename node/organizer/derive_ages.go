@@ -123,7 +123,7 @@ func (d *ageDeriver) note(v *state.View, changes state.Changes, now *catalog.Cat
 		}
 	}
 	for at := range folders {
-		for m := range v.VideosLike(at.owner, at.folder, "") {
+		for _, m := range slices.AppendSeq(slices.Collect(v.VideosLike(at.owner, at.folder, "")), v.VideosFormerlyLike(at.owner, at.folder, "")) {
 			if video := now.Video(m.ID); at.folder != "" && video != nil && video.Kind == naming.Episode {
 				add(m.ID)
 			}

@@ -215,6 +215,7 @@ func (f *fixture) add(where string, tags ...string) state.AddMedia {
 		".flac": {Kind: "audio", Type: "audio/flac", Container: "flac", Duration: 180},
 		".jpg":  {Kind: state.Sidecar, Type: "image/jpeg"},
 		".nfo":  {Kind: state.Sidecar, Type: "text/plain"},
+		".srt":  {Kind: state.Sidecar, Type: "text/plain"},
 		".txt":  {Kind: state.Sidecar, Type: "text/plain"},
 	}[path.Ext(where)]
 	named := map[string]string{}
@@ -258,6 +259,16 @@ func (f *fixture) do(changes ...string) {
 	}
 }
 
+// convertAway adds a conversion as a job does, and returns the command that gives it a path.
+func (f *fixture) convertAway(from *state.Media, where string) state.Command {
+	f.t.Helper()
+	add := f.add(where)
+	add.Place, add.Put, add.Content.Duration = "", nil, from.Content.Duration
+	f.Must(f.t, add)
+	f.Must(f.t, state.SetOriginals{Items: []state.Converted{{ID: add.ID, From: from.ID}}})
+	return state.PlaceFiles{Owner: owner, Shelve: true, Files: []state.Placement{{ID: add.ID, Path: where}}}
+}
+
 var spaces = regexp.MustCompile(`\+(.)`)
 
 func (f *fixture) command(words []string) state.Command {
@@ -277,6 +288,8 @@ func (f *fixture) command(words []string) state.Command {
 		add.Content.Tags = state.TagsOf(from.Tags())
 		f.Must(f.t, add)
 		return state.SetOriginals{Items: []state.Converted{{ID: add.ID, From: from.ID}}}
+	case "convert-away": // to a path that malla has chosen
+		return f.convertAway(f.file(where), words[2])
 	case "add-short":
 		add := f.add(where)
 		add.Content.Duration /= 2

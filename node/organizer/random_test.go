@@ -232,6 +232,12 @@ func (f *fixture) randomChange(r *rand.Rand) state.Command {
 			}
 			return rate
 		}
+	case 15, 16:
+		if file.Content.Kind == "video" {
+			f.Must(f.t, f.convertAway(file, "Out/converted.mkv"))
+			f.t.Logf("m%04d is a conversion of %s", f.files, file.ID)
+			return state.RemoveMedia{Owner: owner, ID: file.ID, Keep: keep, At: now}
+		}
 	case 11:
 		add.Place = cmp.Or(v.PathOf(file), add.Place)
 	}

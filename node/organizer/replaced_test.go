@@ -2,12 +2,14 @@ package organizer
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"testing"
 
 	"malla/cluster/state"
 	"malla/node/library"
 	"malla/node/library/catalog"
+	"malla/node/library/naming"
 )
 
 const (
@@ -137,6 +139,8 @@ func TestReplacedVideoGivesNoEditsToAnotherVideo(t *testing.T) {
 		"add In/video.mkv; edit In/video.mkv genre=Own; add-short In/video.mkv",
 		"add Italy/Italy+2019.mkv; edit Italy/Italy+2019.mkv genre=Own; add-short Italy/Italy+2019+-+Rome.mkv",
 		"add Us+(2019)+-+Special+Day.mkv; edit Us+(2019)+-+Special+Day.mkv genre=Own; add Us+(2019)+-+Anniversary+Night.mkv",
+		"add Us+(2019)+-+25th+Anniversary.mkv; edit Us+(2019)+-+25th+Anniversary.mkv genre=Own; add Us+(2019)+-+50th+Anniversary.mkv",
+		"add Rio+(2011).mkv; edit Rio+(2011).mkv genre=Own; add-short Rio+(2011)+-+The+Special.mkv",
 		"add Sea+S01E01+Ebb.mkv; edit Sea+S01E01+Ebb.mkv genre=Own; add Sea+S01E01+Flood.mkv",
 		"add Sea+S01E01.mkv; edit Sea+S01E01.mkv genre=Own; add Sea+S01E02.mkv; move Sea+S01E02.mkv Sea.S01E01.mkv",
 	} {
@@ -235,4 +239,64 @@ func TestReplacedAlbumKeepsItsLinkAndFavourite(t *testing.T) {
 	f.Must(t, again)
 	f.catchUp()
 	f.wantShared(link, "Soup/1.flac")
+}
+
+func TestReplacedOriginalLeavesItsSidecarFilesToItsConversion(t *testing.T) {
+	const replaced = "add Heat/v.nfo title=Fuego age_rating=6; add Heat/poster.jpg; add Heat/v.en.srt; add Heat/v.mkv; " +
+		"convert-away Heat/v.mkv Out/c.mkv; delete Heat/v.mkv"
+	for _, c := range []struct {
+		steps, title, age  string
+		posters, subtitles int
+	}{
+		{"", "Fuego", "6", 1, 1},
+		{"; move-folder Heat Films/Hot", "Fuego", "6", 1, 1},
+		{"; convert-away Out/c.mkv Out/d.mkv; delete Out/d.mkv", "Fuego", "6", 1, 1},
+		{"; add Heat/v.jpg; add Heat/v.de.srt", "Fuego", "6", 1, 1},
+		{"; add Heat/Alien+(1979).mkv", "Fuego", "6", 0, 1},
+		{"; add-short Heat/v.mkv", "v", "none", 0, 0},
+		{"; remove-folder Heat", "v", "none", 0, 0},
+	} {
+		t.Run(c.steps, func(t *testing.T) {
+			f := newFixture(t)
+			f.play(replaced + c.steps)
+			v, m := f.View(), f.file("Out/c.mkv")
+			f.wantAge("Out/c.mkv", c.age)
+			title, subtitles := catalog.TitleOf(v, m).Title, len(library.Subtitles(v, m))
+			posters := len(slices.Collect(catalog.SidecarsOf(v, m).Assign("", catalog.Poster)))
+			if title != c.title || posters != c.posters || subtitles != c.subtitles {
+				t.Errorf("got %q with %d posters and %d subtitles, want %+v", title, posters, subtitles, c)
+			}
+		})
+	}
+}
+
+func TestReplacedHomeVideoStaysOneAsAConversion(t *testing.T) {
+	f := newFixture(t)
+	f.play("add Us/Italy+2019.mkv; set-kind Us " + state.VideoFolder + "; convert-away Us/Italy+2019.mkv Out/c.mkv; delete Us/Italy+2019.mkv")
+	if got := catalog.TitleOf(f.View(), f.file("Out/c.mkv")).Kind; got != naming.HomeVideo {
+		t.Errorf("got the kind %s, want a home video", got)
+	}
+}
+
+func TestVersionsJoinAFilmThatHasAnEditedTitle(t *testing.T) {
+	const split = "add " + oldFilm + "; add " + newFilm + "; edit " + oldFilm + " title=Fuego"
+	for _, c := range []struct {
+		level       int
+		steps, want string
+	}{
+		{state.Level, retitledFilm + "add " + newFilm, "Fuego"},
+		{state.Level, retitledFilm + "add-short " + newFilm, ""},
+		{state.Level, split + "; move-folder Heat Hot; move-folder Hot Heat", ""},
+		{beforeCatalog, retitledFilm + "add " + newFilm, ""},
+	} {
+		f := newFixtureAt(t, c.level)
+		if f.play(c.steps); c.level == beforeCatalog {
+			f.upgrade()
+			f.catchUp()
+		}
+		f.wantEdit(newFilm, "title", c.want)
+		if got := f.idOf(oldFilm) == f.idOf(newFilm); got != (c.want != "") {
+			t.Errorf("one film after %s: got %t", c.steps, got)
+		}
+	}
 }

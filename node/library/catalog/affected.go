@@ -22,6 +22,7 @@ func Affected(v *state.View, c state.Changes) (items []*state.Media, gone []stat
 		}
 		a.add(m)
 		a.neighbours(m.Owner, m.Folder)
+		a.formerlyNamed(m.Owner, m.Folder, m.FileName())
 	}
 	for _, d := range c.Left {
 		switch d.Kind {
@@ -30,10 +31,12 @@ func Affected(v *state.View, c state.Changes) (items []*state.Media, gone []stat
 		case "":
 			a.neighbours(d.Owner, d.Folder)
 			a.besideSeason(d.Owner, d.Folder, d.Name)
+			a.formerly(d.Owner, d.Left, "")
 		default:
 			gone = append(gone, d)
 			a.conversions(d.File)
 			a.conversions(d.Original)
+			a.formerlyNamed(d.Owner, d.Folder, d.Name)
 			a.neighbours(d.Owner, d.Folder)
 		}
 	}
@@ -100,11 +103,23 @@ func (a *affected) below(owner state.UserID, folder state.FolderID, levels int) 
 	for m := range a.view.MediaIn(owner, folder) {
 		a.add(m)
 	}
+	a.formerly(owner, folder, "")
 	if levels > 0 && folder != state.Root {
 		for f := range a.view.FoldersIn(owner, folder) {
 			a.below(owner, f.ID, levels-1)
 		}
 	}
+}
+
+// formerly adds the conversions that have replaced the videos of a folder whose names have some beginning.
+func (a *affected) formerly(owner state.UserID, folder state.FolderID, begin string) {
+	for m := range a.view.VideosFormerlyLike(owner, folder, begin) {
+		a.add(m)
+	}
+}
+
+func (a *affected) formerlyNamed(owner state.UserID, folder state.FolderID, name string) {
+	a.formerly(owner, folder, stemOf(state.Caseless(name))+".")
 }
 
 // besideSeason adds the items of a folder if its subfolder with the given name is that of a season.
@@ -139,6 +154,7 @@ func (a *affected) film(owner state.UserID, folder state.FolderID) {
 	for m := range a.view.VideosLike(owner, folder, "") {
 		a.add(m)
 	}
+	a.formerly(owner, folder, "")
 	for _, part := range a.parts(owner, folder) {
 		a.film(owner, part)
 	}
@@ -182,6 +198,7 @@ func (a *affected) sidecar(owner state.UserID, folder state.FolderID, name strin
 	for m := range a.view.VideosLike(owner, folder, stem) {
 		a.add(m)
 	}
+	a.formerly(owner, folder, stem)
 	for _, part := range a.parts(owner, folder) {
 		a.film(owner, part)
 	}

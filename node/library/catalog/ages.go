@@ -192,7 +192,7 @@ func (a *Ages) judge(m *state.Media) verdict {
 	v.rated.Relative, v.rated.RelativeAge = "", 0
 	if a.view.MainVersion(m) == m {
 		s := SidecarsOf(a.view, m)
-		a.judgeByFiles(&v, m, s)
+		a.judgeByFiles(&v, s.item, s)
 		if v.years != noAge && v.years != unknownAge && s.isUnratedCut() {
 			v.floor = v.floor.or(v.age)
 			v.age = age{years: noAge, problem: "Hidden from children: it is an unrated cut. To show it, set the age rating with Edit."}

@@ -44,13 +44,13 @@ type Sidecars struct {
 	film, series []state.Folder
 }
 
-// SidecarsOf returns the sidecar files of an item. Those of a conversion are those of its original.
+// SidecarsOf returns the sidecar files of an item. Those of a conversion are those of its original, even if that is deleted.
 func SidecarsOf(v *state.View, m *state.Media) *Sidecars {
 	m = v.MainVersion(m)
 	if m.Content.Kind != "video" {
 		return &Sidecars{view: v, item: m}
 	}
-	return &Sidecars{view: v, item: m, title: TitleOf(v, m)}
+	return &Sidecars{view: v, item: v.InFormerPlace(m), title: TitleOf(v, m)}
 }
 
 // Assign yields the files that have a role for the item or, if of is not empty, for its album, artist, series
@@ -66,7 +66,7 @@ func (s *Sidecars) Assign(of, role string) iter.Seq[*state.Media] {
 		var found []*state.Media // a file may match several names
 		for _, p := range s.places(of, role) {
 			for f := range s.open(p.folder).named(p.stems) {
-				if !hasRole(f, role) || slices.Contains(found, f) || p.unless != nil && p.unless(f) {
+				if !hasRole(f, role) || slices.Contains(found, f) || of == "" && s.item.Predates(f) || p.unless != nil && p.unless(f) {
 					continue
 				}
 				if found = append(found, f); !yield(f) {
@@ -503,7 +503,7 @@ func (s *Sidecars) hasSeriesNFO(in state.FolderID) bool {
 
 // FolderOfSeries returns the folder of an episode's series.
 func FolderOfSeries(v *state.View, m *state.Media) state.FolderID {
-	folders := (&Sidecars{view: v, item: v.MainVersion(m)}).seriesFolders()
+	folders := (&Sidecars{view: v, item: v.InFormerPlace(v.MainVersion(m))}).seriesFolders()
 	return folders[len(folders)-1].ID
 }
 

@@ -22,7 +22,7 @@ func TitleOf(v *state.View, m *state.Media) naming.Title {
 
 // describe works out the title of a video without the catalog.
 func describe(v *state.View, m *state.Media) *Sidecars {
-	s := &Sidecars{view: v, item: m, title: parse(v.NamingPath(m))}
+	s := &Sidecars{view: v, item: v.InFormerPlace(m), title: parse(v.NamingPath(m))}
 	s.parsed = s.title
 	t := &s.title
 	file := NamedTags(m.Content.Tags)
@@ -40,8 +40,8 @@ func describe(v *state.View, m *state.Media) *Sidecars {
 		delete(file, episodeTag)
 	}
 	applyTags(t, file)
-	if !m.HasOriginalPath() {
-		applyTags(t, m.Guessed.Map())
+	if !m.HasOriginalPath() || m.Former != nil {
+		applyTags(t, s.item.Guessed.Map())
 	}
 	s.applyNFO()
 	applyTags(t, m.Edited.Map())

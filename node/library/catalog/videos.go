@@ -83,7 +83,7 @@ func readVideo(v *state.View, m *state.Media) *Video {
 	} else if site := cmp.Or(siteID(s, "imdb"), siteID(s, "tmdb")); site != "" {
 		video.siteID = site
 	}
-	folders := filmFolders(v, main.Folder)
+	folders := s.filmFolders()
 	video.folder = folders[len(folders)-1].ID
 	video.atHome = sameTitle(seriesNamedBy(folders[len(folders)-1].Name), video.Title.Title)
 	if video.excerpt = main.Original != "" && main.OriginalPath == nil; video.Kind == naming.Episode {
