@@ -21,7 +21,7 @@ func (c *call) addGrant(scope state.Scope, ref string) error {
 	if err := c.ReadJSON(&ask); err != nil {
 		return err
 	}
-	g, err := c.Library().Share(scope, ref, ask.User)
+	g, err := c.Library().Grant(state.Grant{Scope: scope, Ref: ref, AnyVersion: ask.AnyVersion}, ask.User)
 	if err != nil {
 		return err
 	}
@@ -37,7 +37,7 @@ func (c *call) grantOf(g *state.Grant) Grant {
 	switch g.Scope {
 	case state.OneItem:
 		m, _ := c.view.Media(state.MediaID(g.Ref))
-		wire.Name = m.Name
+		wire.Name, wire.AnyVersion = m.Name, g.AnyVersion
 	case state.OnePlaylist:
 		p, _ := c.view.Playlist(state.PlaylistID(g.Ref))
 		wire.Name = p.Name

@@ -110,6 +110,7 @@ func (c *call) applyShareTerms(s *state.Share, ask ShareTerms) error {
 	set(&s.Title, ask.Title)
 	set(&s.Downloads, ask.Downloads)
 	set(&s.Room, ask.Room)
+	set(&s.AnyVersion, ask.AnyVersion)
 	if err := setTime("starts_at", &s.StartsAt, ask.StartsAt, ""); err != nil {
 		return err
 	}
@@ -200,6 +201,9 @@ func (c *call) shareOf(s *state.Share) Share {
 	for m := range c.view.LinkedItems(s) {
 		if told.Items++; s.Scope == "" {
 			told.Media = m.Name
+		}
+		if s.Scope == "" && m.Content.Kind == "video" {
+			told.AnyVersion = new(s.AnyVersion)
 		}
 	}
 	return told

@@ -35,6 +35,8 @@ type Terms struct {
 	Downloads int       `json:"downloads,omitempty"` // maximum number of visitors; 0 means unlimited
 	StartsAt  time.Time `json:"starts_at,omitzero"`  // the link does not work before this time
 	Room      int64     `json:"room,omitempty"`      // total capacity of an inbox, in bytes
+
+	AnyVersion bool `json:"any_version,omitempty"` // see [Grant.AnyVersion]
 }
 
 func (c Terms) check(scope Scope, from, until time.Time) error {
@@ -74,7 +76,9 @@ type OpenLink struct {
 	Share Share `json:"share"`
 }
 
-func (c OpenLink) level() int { return albumListLevel(c.Share.Album, LinkLevel) }
+func (c OpenLink) level() int {
+	return albumListLevel(c.Share.Album, anyVersionLevel(c.Share.AnyVersion, LinkLevel))
+}
 
 func (c OpenLink) apply(t *tx) (string, error) {
 	s := c.Share
@@ -107,6 +111,9 @@ func (c OpenLink) apply(t *tx) (string, error) {
 		err = s.Terms.check(s.Scope, s.CreatedAt, s.ExpiresAt)
 	}
 	if err == nil {
+		err = t.checkAnyVersion(s.AnyVersion, s.Media)
+	}
+	if err == nil {
 		err = t.checkLinkQuota(s.Owner, s.CreatedAt)
 	}
 	if err != nil {
@@ -129,7 +136,7 @@ type ChangeLink struct {
 	At        time.Time `json:"at"`
 }
 
-func (ChangeLink) level() int { return LinkLevel }
+func (c ChangeLink) level() int { return anyVersionLevel(c.Terms.AnyVersion, LinkLevel) }
 
 func (c ChangeLink) apply(t *tx) (string, error) {
 	old := shares.get(t.records, "id", key(string(c.ID)))
@@ -137,6 +144,9 @@ func (c ChangeLink) apply(t *tx) (string, error) {
 		return "", Errorf(NotFound, "no such share")
 	}
 	if err := c.Terms.check(old.Scope, c.At, c.ExpiresAt); err != nil {
+		return "", err
+	}
+	if err := t.checkAnyVersion(c.Terms.AnyVersion && !old.AnyVersion, old.Media); err != nil {
 		return "", err
 	}
 	s := *old

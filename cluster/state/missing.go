@@ -73,7 +73,11 @@ func (c MarkMissing) apply(t *tx) (string, error) {
 			t.records.blobsChanged = t.index
 		}
 		tableOf(&m).put(t, &m)
-		t.syncCueTracks(&m)
+		if t.syncCueTracks(&m); at != 0 {
+			t.passSharesToVersion(&m)
+		} else {
+			t.takeShares(&m)
+		}
 	}
 	return "", nil
 }

@@ -79,6 +79,7 @@ func (t *tx) meetRelatives(listed *Media, was Listing) {
 		t.revise(listed.ID, func(m *Media) { m.inheritRatings(v.ratingsOfDeleted(m)...) })
 		return
 	}
+	t.takeShares(listed)
 	versions, arrived := v.recordedVersions(listed), was.Work == 0 || was.Basis != listed.Listing.Basis
 	if arrived {
 		for _, other := range versions {
@@ -151,7 +152,9 @@ func (t *tx) replaceVideo(old, m *Media) {
 	}
 	if m.inheritAge(old, false); old.Listing.Slot != 0 && m.isAsLongAs(old) && !m.Guest && t.view().MainVersion(m) == m {
 		m.completeEdits(old, replacedTags)
-		t.passUserData(old, m)
+		if t.passUserData(old, m); old.Listing.isIdentified() {
+			t.passShares(old, m)
+		}
 	}
 }
 

@@ -89,6 +89,7 @@ func (t *tx) remove(m *Media, keep time.Duration, at time.Time) {
 
 func (t *tx) removeOne(m *Media, keep time.Duration, at time.Time) {
 	t.ignoreSourceFile(m)
+	t.passSharesToVersion(m)
 	t.passToVersion(m)
 	gone := &Removal{Owner: m.Owner, Media: m.ID, Name: m.Name, At: t.index}
 	if keep > 0 {
@@ -177,6 +178,7 @@ func (t *tx) restore(x *Trashed, stem string) error {
 	trash.drop(t, x)
 	tableOf(&m).put(t, &m)
 	t.takeEditsBack(&m)
+	t.takeShares(&m)
 	return nil
 }
 

@@ -171,11 +171,15 @@ type Grant struct {
 	User      string    `json:"user"`              // a username, or everyone
 	LeftOut   int       `json:"left_out,omitzero"` // songs that malla has moved to the album, and that are not shared; share it again to add them
 	CreatedAt time.Time `json:"created_at"`
+
+	AnyVersion bool `json:"any_version,omitempty"` // it goes on to another version of its video
 }
 
 // Opening names the user to share with.
 type Opening struct {
 	User string `json:"user"` // a username, or everyone
+
+	AnyVersion bool `json:"any_version,omitempty"` // for one video: when its file is deleted or replaced, another version of the same length is shared instead
 }
 
 // Home is the contents of the home page, or the results of a search.

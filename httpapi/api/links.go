@@ -33,6 +33,8 @@ type Share struct {
 	Room      int64     `json:"room,omitempty"` // total bytes that an inbox accepts
 	Got       int64     `json:"got,omitempty"`  // bytes received
 
+	AnyVersion *bool `json:"any_version,omitempty"` // only for one video: whether it goes on to another version
+
 	Page string `json:"page,omitempty"` // URL of the web page; returned only when the link is created
 	URL  string `json:"url,omitempty"`  // URL of the file; returned only when the link is created
 	Feed string `json:"feed,omitempty"` // URL of the podcast feed; returned only when the link is created
@@ -48,6 +50,8 @@ type ShareTerms struct {
 	Room      *int64  `json:"room,omitempty"`       // total bytes that an inbox accepts
 
 	AddLeftOut bool `json:"add_left_out,omitempty"` // for a link to an album: add the songs that it leaves out
+
+	AnyVersion *bool `json:"any_version,omitempty"` // for one video: when its file is deleted or replaced, another version of the same length is shared instead
 }
 
 // NewShare is a request to create a public link to files, an album or a playlist, or an inbox for

@@ -8,8 +8,13 @@ const Everyone = "everyone"
 // Share shares something with another user or with [Everyone]: the whole library, or the item, album
 // or playlist identified by ref.
 func (u User) Share(scope state.Scope, ref, to string) (state.Grant, error) {
-	g := state.Grant{Owner: u.ID, Scope: scope, Ref: ref, CreatedAt: u.Now().UTC()}
-	switch scope {
+	return u.Grant(state.Grant{Scope: scope, Ref: ref}, to)
+}
+
+// Grant is like Share, but takes the scope, the ref and the options from g.
+func (u User) Grant(g state.Grant, to string) (state.Grant, error) {
+	g.Owner, g.CreatedAt = u.ID, u.Now().UTC()
+	switch ref := g.Ref; g.Scope {
 	case state.OneItem:
 		m, err := u.Own(ref)
 		if err != nil {

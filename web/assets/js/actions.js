@@ -269,7 +269,7 @@ export function offersFor(item) {
     mine && item.kind === 'video' && { action: 'picture', icon: 'film', text: t('action.picture'), run: () => choosePoster(item).catch(tell) },
     !onlyPlays.peek() && { action: 'convert', icon: 'convert', text: t('action.convert'), run: () => openConvert([item]) },
     mine && { action: 'share', icon: 'share', text: t('action.share'), run: () => openShare(item) },
-    mine && { action: 'open', icon: 'people', text: t('grants.action'), run: () => openToOthers(item.name, [{ kind: 'media', id: item.id }]) },
+    mine && { action: 'open', icon: 'people', text: t('grants.action'), run: () => openToOthers(item.name, [{ kind: 'media', id: item.id, video: item.kind === 'video' }]) },
     { action: 'download', icon: 'download', text: t('action.download'), run: () => save([item]) },
     item.kind === 'audio' && { action: 'words', icon: 'lyrics', text: t('words.title'), run: () => openWords(item) },
     { action: 'details', icon: 'info', text: t('details.title'), run: () => openDetails(item, versionActions) },

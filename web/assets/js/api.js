@@ -465,8 +465,9 @@ export async function importPlaylist(file) {
  * @param {string} user
  * @param {string} [kind] media, albums or playlists, together with id; omit it to share the whole library
  * @param {string} [id]
+ * @param {boolean} [anyVersion] for a video: go on to another version when its file is replaced
  */
-export const openTo = (user, kind, id = '') => call(`${kind ? `/${kind}/${enc(id)}` : ''}/grants`, { method: 'POST', json: { user } });
+export const openTo = (user, kind, id = '', anyVersion = false) => call(`${kind ? `/${kind}/${enc(id)}` : ''}/grants`, { method: 'POST', json: { user, ...(anyVersion && { any_version: true }) } });
 /** Stops sharing by deleting the grant. */
 export const closeGrant = (/** @type {string} */ id) => call(`/grants/${enc(id)}`, { method: 'DELETE' });
 

@@ -11,11 +11,12 @@ import * as api from './api.js';
 import { toast } from './frame.js';
 import { t, tn } from './i18n.js';
 import { Button, icon } from './components.js';
+import { AnyVersion } from './linkform.js';
 import { each } from './remove.js';
 import { Field, openSheet } from './dialog.js';
 
 /** @typedef {{id: string, scope: string, ref?: string, name?: string, user: string, left_out?: number}} Grant */
-/** @typedef {{kind: 'media' | 'albums' | 'playlists', id: string}} Thing */
+/** @typedef {{kind: 'media' | 'albums' | 'playlists', id: string, video?: boolean}} Thing */
 
 const everyone = 'everyone';
 /** @type {Record<string, string>} */
@@ -40,7 +41,7 @@ export function openToOthers(name, things) {
     async run(typed) {
       const user = typed.get('whom') === everyone ? everyone : String(typed.get('user')).trim();
       /** @type {Grant[]} */
-      const made = await (things.length ? each(things, ({ kind, id }) => api.openTo(user, kind, id)) : Promise.all([api.openTo(user)]));
+      const made = await (things.length ? each(things, ({ kind, id, video }) => api.openTo(user, kind, id, video && typed.has('any_version'))) : Promise.all([api.openTo(user)]));
       toast(t('grants.done', { name, user: nameOf(user) }), 'good', { label: t('delete.undo'), run: () => each(made, ({ id }) => api.closeGrant(id)).catch(tell) });
     },
     children: h(Whom, { things }),
@@ -57,6 +58,7 @@ function Whom({ things }) {
     h('fieldset', { key: 'whom', class: 'choices' }, h('legend', { class: 'label' }, t('grants.whom')),
       h('div', { class: 'choice-list' }, choice('one', t('grants.one')), choice(everyone, t('grants.everyone')))),
     whom.value === 'one' && h(Field, { key: 'user', name: 'user', label: t('auth.user'), autocapitalize: 'none', spellcheck: false }),
+    things.some(({ video }) => video) && h(AnyVersion, { key: 'versions' }),
     h(Open, { key: 'open', things }),
   ];
 }

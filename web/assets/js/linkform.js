@@ -30,6 +30,7 @@ import { Field, openSheet } from './dialog.js';
  * @property {string} [used_at]
  * @property {number} [room]
  * @property {number} [got]
+ * @property {boolean} [any_version] set only if it is for one video
  */
 /** @typedef {{media: string[]} | {album: string} | {playlist: string} | {inbox: true}} What */
 
@@ -45,8 +46,9 @@ const local = (at) => new Date(at.getTime() - at.getTimezoneOffset() * 60_000).t
 /** @param {FormDataEntryValue | null} typed @param {string} none */
 const moment = (typed, none) => (typed ? new Date(String(typed)).toISOString() : none);
 
-/** Converts the form's values to the API's fields. @param {FormData} typed @param {boolean} inbox */
-const termsOf = (typed, inbox) => ({
+/** Converts the form's values to the API's fields. @param {FormData} typed @param {boolean} inbox @param {boolean} video */
+const termsOf = (typed, inbox, video) => ({
+  ...(video && { any_version: typed.has('any_version') }),
   title: String(typed.get('title')).trim(),
   expires_at: moment(typed.get('expires_at'), 'never'),
   starts_at: moment(typed.get('starts_at'), ''),
@@ -54,8 +56,11 @@ const termsOf = (typed, inbox) => ({
   ...(typed.get('open') ? { password: '' } : typed.get('password') && { password: String(typed.get('password')) }),
 });
 
-/** @param {{link?: Link, inbox: boolean}} props */
-const Terms = ({ link, inbox }) => [
+/** The option to share a film or an episode, and not just its file. @param {{on?: boolean}} props */
+export const AnyVersion = ({ on }) => h('label', { class: 'choice' }, h('input', { type: 'checkbox', name: 'any_version', defaultChecked: on }), h('span', null, t('links.anyVersion')));
+
+/** @param {{link?: Link, inbox: boolean, video: boolean}} props */
+const Terms = ({ link, inbox, video }) => [
   h(Field, { key: 'title', name: 'title', label: t('links.title'), value: link?.title, hint: t('links.title.hint') }),
   h(Field, { key: 'end', name: 'expires_at', type: 'datetime-local', label: t('links.until'), value: link ? link.expires_at && local(new Date(link.expires_at)) : local(new Date(Date.now() + week)), hint: t('links.until.hint') }),
   h(Field, { key: 'start', name: 'starts_at', type: 'datetime-local', label: t('links.from'), value: link?.starts_at && local(new Date(link.starts_at)), hint: t('links.from.hint') }),
@@ -64,41 +69,44 @@ const Terms = ({ link, inbox }) => [
     : h(Field, { key: 'downloads', name: 'downloads', type: 'number', min: '0', max: '1000', label: t('links.downloads'), value: link?.downloads ? String(link.downloads) : '', hint: t('links.downloads.hint') }),
   h(Field, { key: 'password', name: 'password', type: 'password', autocomplete: 'new-password', label: t('links.password'), hint: t(link?.protected ? 'links.password.stays' : 'links.password.hint') }),
   link?.protected && h('label', { key: 'open', class: 'choice' }, h('input', { type: 'checkbox', name: 'open' }), h('span', null, t('links.password.none'))),
+  video && h(AnyVersion, { key: 'versions', on: link?.any_version }),
 ];
 
 /**
  * Asks for the settings of a new link, then creates and shows it.
  * @param {string} name display name of what is shared
  * @param {What} what
+ * @param {boolean} [video] it is one video
  */
-export function makeLink(name, what) {
+export function makeLink(name, what, video = false) {
   const inbox = 'inbox' in what;
   openSheet({
     title: t(inbox ? 'links.inbox' : 'share.title'),
     name,
     confirm: t('share.create'),
     async run(typed) {
-      const made = await api.makeShare({ ...what, ...termsOf(typed, inbox) });
+      const made = await api.makeShare({ ...what, ...termsOf(typed, inbox, video) });
       linksChanged.emit();
       setTimeout(() => showLink(name, new URL(made.page, api.apiOrigin).href, made.feed && new URL(made.feed, api.apiOrigin).href)); // after this dialog has closed
     },
-    children: h(Terms, { inbox }),
+    children: h(Terms, { inbox, video }),
   });
 }
 
 /** @param {Link} link */
 export function changeLink(link) {
   const inbox = link.scope === 'inbox';
+  const video = 'any_version' in link;
   openSheet({
     title: t('links.change'),
     name: link.media,
     confirm: t('links.save'),
     async run(typed) {
-      await api.changeShare(link.id, termsOf(typed, inbox));
+      await api.changeShare(link.id, termsOf(typed, inbox, video));
       linksChanged.emit();
       toast(t('links.changed'), 'good');
     },
-    children: h(Terms, { link, inbox }),
+    children: h(Terms, { link, inbox, video }),
   });
 }
 

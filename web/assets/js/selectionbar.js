@@ -55,8 +55,8 @@ export function Selection() {
   /** @type {(false | [action: string, icon: string, run: () => unknown])[]} */
   const table = [
     ['play', 'play', () => playCollection(chosen)],
-    some && ['share', 'share', () => makeLink(namesOf(mine), { media: mine.map(({ id }) => id) })],
-    some && ['open', 'people', () => openToOthers(namesOf(mine), mine.map(({ id }) => ({ kind: 'media', id })))],
+    some && ['share', 'share', () => makeLink(namesOf(mine), { media: mine.map(({ id }) => id) }, mine.length === 1 && mine[0].kind === 'video')],
+    some && ['open', 'people', () => openToOthers(namesOf(mine), mine.map(({ id, kind }) => ({ kind: 'media', id, video: kind === 'video' })))],
     ['download', 'download', () => save(chosen)],
     some && ['edit', 'edit', () => edit(mine)],
     !onlyPlays.value && ['convert', 'convert', () => openConvert(chosen)],

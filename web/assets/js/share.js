@@ -29,7 +29,7 @@ export function startShare() {
     busy(byId('share-create'), create);
   });
   byId('share-copy').addEventListener('click', copy);
-  byId('share-more').addEventListener('click', () => { byId('share-dialog').close(); makeLink(item.name, { media: [item.id] }); });
+  byId('share-more').addEventListener('click', () => { byId('share-dialog').close(); makeLink(item.name, { media: [item.id] }, item.kind === 'video'); });
   for (const id of ['share-link', 'share-file']) byId(id).addEventListener('focus', (event) => event.target.select());
   onLanguage(label);
   label();

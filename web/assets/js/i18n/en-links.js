@@ -32,6 +32,7 @@ export default {
   'links.password.hint': 'Optional, at least 8 characters.',
   'links.password.stays': 'Leave empty to keep the current password.',
   'links.password.none': 'Remove password',
+  'links.anyVersion': 'Keep sharing when another version replaces this file',
   'links.room': 'Upload limit (GB)',
   'links.inbox': 'Request files',
   'links.inbox.name': 'Upload link',

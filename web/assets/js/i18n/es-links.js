@@ -32,6 +32,7 @@ export default {
   'links.password.hint': 'Opcional, con al menos 8 caracteres.',
   'links.password.stays': 'Déjala vacía para mantener la actual.',
   'links.password.none': 'Quitar contraseña',
+  'links.anyVersion': 'Seguir compartiendo si otra versión sustituye a este archivo',
   'links.room': 'Límite de subida (GB)',
   'links.inbox': 'Solicitar archivos',
   'links.inbox.name': 'Enlace de subida',

@@ -1,0 +1,82 @@
+package organizer
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"malla/cluster/state"
+)
+
+func TestSharedFilmFollowsItsVersionsOnlyIfAsked(t *testing.T) {
+	const old, next, clip = "Heat.1995.720p.mkv", "Heat.1995.1080p.mkv", "In/video.mkv"
+	for _, c := range []struct{ name, file, steps, want, otherwise string }{
+		{"a version is added", old, "add " + next, old, old},
+		{"a version is left", old, "add " + next + "; delete " + old, next, ""},
+		{"a version follows", old, "trash " + old + "; add " + next, next, ""},
+		{"it is overwritten", old, "replace " + old, old, ""},
+		{"it had another title", old, "edit " + old + " title=Fuego; trash " + old + "; add " + next, next, ""},
+		{"a conversion is left", clip, "convert-away " + clip + " Out/c.mkv; delete " + clip, "Out/c.mkv", ""},
+		{"all are deleted and it is restored", old, "add " + next + "; trash " + old + "; trash " + next + "; restore " + old, old, old},
+		{"it was deleted for good", old, "delete " + old + "; add " + next, "", ""},
+		{"a shorter cut is left", old, "add-short " + next + "; delete " + old, "", ""},
+		{"a remake follows", old, "trash " + old + "; add Heat.2025.720p.mkv", "", ""},
+		{"another episode follows", "Sea.S01E01.mkv", "trash Sea.S01E01.mkv; add Sea.S01E02.mkv", "", ""},
+		{"another clip follows", "Italy+2019+-+Rome.mkv", "trash Italy+2019+-+Rome.mkv; add Italy+2019+-+Pisa.mkv", "", ""},
+		{"its name is reused", clip, "trash " + clip + "; add " + clip, "", ""},
+		{"another clip overwrites it", clip, "replace " + clip, "", ""},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			for anyVersion, want := range map[bool]string{true: c.want, false: c.otherwise} {
+				f := newFixture(t)
+				f.play("add " + c.file)
+				id := f.file(c.file).ID
+				f.Must(t, state.OpenLink{Share: state.Share{ID: "link", Owner: owner, Media: id, CreatedAt: now, Terms: state.Terms{AnyVersion: anyVersion}}})
+				f.Must(t, state.AddGrant{Grant: state.Grant{Owner: owner, To: friend, Scope: state.OneItem, Ref: string(id), AnyVersion: anyVersion}})
+				f.play(c.steps)
+				f.wantShared("link", want)
+			}
+		})
+	}
+}
+
+func TestSharedFilmOptionIsRefusedForAnythingElse(t *testing.T) {
+	f := newFixture(t)
+	f.play("add a.mp3")
+	id := f.file("a.mp3").ID
+	f.Must(t, state.OpenLink{Share: state.Share{ID: "old", Owner: owner, Media: id, CreatedAt: now}})
+	for _, cmd := range []state.Command{
+		state.OpenLink{Share: state.Share{ID: "new", Owner: owner, Media: id, CreatedAt: now, Terms: state.Terms{AnyVersion: true}}},
+		state.ChangeLink{ID: "old", Owner: owner, At: now, Terms: state.Terms{AnyVersion: true}},
+		state.AddGrant{Grant: state.Grant{Owner: owner, Scope: state.WholeLibrary, AnyVersion: true}},
+	} {
+		if _, err := f.Log.Propose(t.Context(), cmd); err == nil || !strings.Contains(err.Error(), "any_version") {
+			t.Errorf("%T: got %v, want an error that names any_version", cmd, err)
+		}
+	}
+	if all := slices.Collect(f.View().GrantsOf(owner)); len(all) > 0 {
+		t.Errorf("got %d grants, want none", len(all))
+	}
+}
+
+func TestSharedFilmFollowsAnUpgradeInAServedFolder(t *testing.T) {
+	const next = "Heat.1995.1080p.mkv"
+	for _, missingFirst := range []bool{true, false} {
+		f := newFixture(t)
+		f.Must(t, state.AddSource{Source: state.Source{ID: "s1", Node: "n1", Dir: "/disk", Owner: owner, AddedAt: now}})
+		old := f.add("Heat.1995.720p.mkv")
+		old.Source, old.In, old.Put = "s1", old.Place, nil
+		f.Must(t, old)
+		f.Must(t, state.OpenLink{Share: state.Share{ID: "link", Owner: owner, Media: old.ID, CreatedAt: now, Terms: state.Terms{AnyVersion: true}}})
+		f.Must(t, state.AddGrant{Grant: state.Grant{Owner: owner, To: friend, Scope: state.OneItem, Ref: string(old.ID), AnyVersion: true}})
+		changes := []state.Command{f.add(next), state.MarkMissing{Source: "s1", Files: []state.MediaID{old.ID}, At: now}}
+		if missingFirst {
+			slices.Reverse(changes)
+		}
+		for _, cmd := range changes {
+			f.Must(t, cmd)
+			f.catchUp()
+		}
+		f.wantShared("link", next)
+	}
+}
