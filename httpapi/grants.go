@@ -29,7 +29,7 @@ func (c *call) addGrant(scope state.Scope, ref string) error {
 }
 
 func (c *call) grantOf(g *state.Grant) Grant {
-	wire := Grant{ID: base64.RawURLEncoding.EncodeToString([]byte(g.ID())), Scope: string(g.Scope), Ref: library.SharedRef(c.view, g), User: library.Everyone, CreatedAt: api.WireTime(g.CreatedAt)}
+	wire := Grant{ID: base64.RawURLEncoding.EncodeToString([]byte(g.LastingID())), Scope: string(g.Scope), Ref: library.SharedRef(c.view, g), User: library.Everyone, CreatedAt: api.WireTime(g.CreatedAt)}
 	if g.To != "" {
 		u, _ := c.view.User(g.To)
 		wire.User = u.Name
@@ -37,6 +37,9 @@ func (c *call) grantOf(g *state.Grant) Grant {
 	switch g.Scope {
 	case state.OneItem:
 		m, _ := c.view.Media(state.MediaID(g.Ref))
+		if x, ok := c.view.Trashed(state.MediaID(g.Ref)); ok {
+			m = x.Media
+		}
 		wire.Name, wire.AnyVersion = m.Name, g.AnyVersion
 	case state.OnePlaylist:
 		p, _ := c.view.Playlist(state.PlaylistID(g.Ref))
@@ -62,7 +65,7 @@ func (c *call) listGrants() error {
 
 func (c *call) removeGrant() error {
 	for g := range c.view.GrantsOf(c.UserID()) {
-		if base64.RawURLEncoding.EncodeToString([]byte(g.ID())) != c.Param("id") {
+		if base64.RawURLEncoding.EncodeToString([]byte(g.LastingID())) != c.Param("id") {
 			continue
 		}
 		if err := c.Library().Unshare(*g); err != nil {

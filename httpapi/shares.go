@@ -206,6 +206,9 @@ func (c *call) shareOf(s *state.Share) Share {
 			told.AnyVersion = new(s.AnyVersion)
 		}
 	}
+	if x, ok := c.view.Trashed(s.Media); ok && s.AnyVersion {
+		told.Media, told.AnyVersion = x.Media.Name, new(true)
+	}
 	return told
 }
 

@@ -396,7 +396,7 @@ func (t *tx) eraseUserData(u *User, limit int, at time.Time) {
 			sources.drop(t, s)
 		}
 	}
-	dropSome(t, limit, &keptRatings, "id", u.ID)
+	dropSome(t, limit, &keptRatings, "folder", u.ID)
 	dropSome(t, limit, &tempFiles, "owner", u.ID)
 	dropSome(t, limit, &fileLocks, "id", u.ID)
 	dropSome(t, limit, &playlists, "owner", u.ID)

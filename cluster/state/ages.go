@@ -88,7 +88,7 @@ func (m *Media) EditedRating() string {
 // inheritRatings adds to [Rated.Versions] of m, a copy of a record.
 func (m *Media) inheritRatings(ratings ...string) {
 	own, _ := deref(m.Rated)
-	if all := joinRatings(own.Versions, joinRatings(ratings...)); all != own.Versions {
+	if all := JoinRatings(own.Versions, JoinRatings(ratings...)); all != own.Versions {
 		own.Versions = all
 		m.Rated = &own
 	}

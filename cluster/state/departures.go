@@ -14,6 +14,7 @@ type Departure struct {
 	Name     string   // that it had in that folder
 	Album    AlbumKey // of a song
 	Original MediaID  // see [Derived]
+	Former   FolderID // see [FormerPlace]
 }
 
 // keepDepartures is how many of the latest departures a node keeps at least. It keeps at most twice
@@ -66,12 +67,16 @@ func (v *View) departuresSince(index uint64) (all []Departure, ok bool) {
 // if m was removed.
 func (m *Media) departure(next *Media) (Departure, bool) {
 	if next != nil && next.Owner == m.Owner && next.Folder == m.Folder && next.FileName() == m.FileName() &&
-		next.Content.Kind == m.Content.Kind && next.Content.Type == m.Content.Type && next.albumPrefix() == m.albumPrefix() {
+		next.Content.Kind == m.Content.Kind && next.Content.Type == m.Content.Type && next.albumPrefix() == m.albumPrefix() &&
+		(m.formerKey() == "" || next.formerKey() == m.formerKey()) {
 		return Departure{}, false
 	}
 	// The clones keep the log from holding on to all strings of the record.
 	d := Departure{Owner: m.Owner, Folder: m.Folder, Kind: m.Content.Kind, Original: m.Original}
 	d.File, d.Name = MediaID(strings.Clone(string(m.ID))), strings.Clone(m.FileName())
+	if m.Former != nil {
+		d.Former = m.Former.Folder
+	}
 	if m.Content.Kind == "audio" {
 		k := m.StoredAlbumKey()
 		d.Album = AlbumKey{k.Owner, strings.Clone(k.Artist), strings.Clone(k.Album)}

@@ -60,6 +60,7 @@ func (c EditMedia) apply(t *tx) (string, error) {
 	}
 	if _, rated := c.Tags[AgeRatingTag]; rated {
 		m.MinAge = nil // children lose access at once, until the new age is derived
+		t.replaceKeptRatings(&m)
 	}
 	m.Modified, m.Guest = t.index, false
 	media.put(t, &m)

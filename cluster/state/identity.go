@@ -158,6 +158,7 @@ func (t *tx) putMissing(m Media, at time.Time) {
 	}
 	tableOf(&m).put(t, &m)
 	t.syncCueTracks(&m)
+	t.keepRatingsOf(&m)
 	t.passSharesToVersion(&m)
 }
 

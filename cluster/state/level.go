@@ -61,7 +61,10 @@ func (c RaiseLevel) apply(t *tx) (string, error) {
 		t.chooseOfflineMode()
 		t.markServedVersions()
 	}
-	levelRecords.put(t, &levelRecord{c.To})
+	was := t.view().Level()
+	if levelRecords.put(t, &levelRecord{c.To}); was < CatalogLevel && c.To >= CatalogLevel {
+		t.keepEarlierRatings()
+	}
 	return "", nil
 }
 

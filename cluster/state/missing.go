@@ -74,9 +74,10 @@ func (c MarkMissing) apply(t *tx) (string, error) {
 		}
 		tableOf(&m).put(t, &m)
 		if t.syncCueTracks(&m); at != 0 {
+			t.keepRatingsOf(&m)
 			t.passSharesToVersion(&m)
 		} else {
-			t.takeShares(&m)
+			t.takeSharesBack(&m)
 		}
 	}
 	return "", nil

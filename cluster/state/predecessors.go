@@ -1,9 +1,12 @@
 package state
 
 import (
+	"cmp"
 	"maps"
 	"path"
+	"regexp"
 	"slices"
+	"strings"
 )
 
 // DescriptionTags are the edits that all versions of a video share, besides those that say which video it is.
@@ -16,22 +19,23 @@ func (m *Media) namesakeKey() string {
 	if m.Content.Kind != "video" || m.Listing.Basis == 0 || m.Guest {
 		return ""
 	}
-	return m.namedKey() + key(uint64(m.Listing.Basis))
+	return key(numberOf(m.Owner), uint64(m.Listing.Named), uint64(m.Listing.Basis))
 }
 
-func (m *Media) namedKey() string { return key(numberOf(m.Owner), uint64(m.Listing.Named)) }
+// VideosNamed returns the owner's videos with a [Listing.Named]. Of thousands of clips with one title, it returns only some.
+func (v *View) VideosNamed(owner UserID, named uint32) []*Media {
+	const most = 64
+	return first(most, media.each(v.records, "namesake", key(numberOf(owner), uint64(named))), always[Media])
+}
 
-// maxNamedAlike bounds the work for thousands of clips with one title.
-const maxNamedAlike = 64
-
-// namedAlike returns the videos of other works that may be releases of m: their paths name the same film or episode, and they are
+// NamedAlike returns the videos that may be other releases of m: their paths name the same film or episode, and they are
 // as long. Unlike [View.namesakes], they may be in any folder and have any label.
-func (v *View) namedAlike(m *Media) []*Media {
-	if m.namesakeKey() == "" {
+func (v *View) NamedAlike(m *Media) []*Media {
+	if m.namesakeKey() == "" || m.Listing.Named == 0 {
 		return nil
 	}
-	return slices.DeleteFunc(first(maxNamedAlike, media.each(v.records, "namesake", m.namedKey()), always[Media]), func(other *Media) bool {
-		return !m.isAsLongAs(other) || v.MergedInto(other.Listing.Work) == v.MergedInto(m.Listing.Work)
+	return slices.DeleteFunc(v.VideosNamed(m.Owner, m.Listing.Named), func(other *Media) bool {
+		return other.ID == m.ID || other.Original == m.ID || !m.isAsLongAs(other)
 	})
 }
 
@@ -71,15 +75,11 @@ func (v *View) predecessors(m *Media) (all []*Trashed) {
 // meetRelatives is called when a video has got a new listing. It becomes as strict as the other files of its film or episode.
 // If it is new at its path, it also gets their edits and user data: at other times, that would undo the owner's changes.
 func (t *tx) meetRelatives(listed *Media, was Listing) {
-	if listed.Listing.Named == 0 || listed.Listing.Work == 0 {
+	if listed.Listing.Slot == 0 || listed.Listing.Work == 0 {
 		return
 	}
 	v := t.view()
-	if listed.Listing.Slot == 0 { // an episode without a number, which only its path identifies
-		t.revise(listed.ID, func(m *Media) { m.inheritRatings(v.ratingsOfDeleted(m)...) })
-		return
-	}
-	t.takeShares(listed)
+	t.takeShares(listed, was.Named != listed.Listing.Named)
 	versions, arrived := v.recordedVersions(listed), was.Work == 0 || was.Basis != listed.Listing.Basis
 	if arrived {
 		for _, other := range versions {
@@ -87,16 +87,7 @@ func (t *tx) meetRelatives(listed *Media, was Listing) {
 			t.revise(listed.ID, func(m *Media) { v.shareDescription(other, m) })
 		}
 		for _, other := range v.namesakes(listed) {
-			t.revise(listed.ID, func(m *Media) {
-				if m.inheritAge(other, false); was.Work == 0 && len(versions) == 0 && m.isNewVersionOf(other) {
-					m.completeEdits(other, replacedTags)
-				}
-			})
-		}
-		for _, other := range v.namedAlike(listed) {
-			if rating := other.lastingRatings(); rating != "" {
-				t.revise(listed.ID, func(m *Media) { m.inheritRatings(rating) })
-			}
+			t.revise(listed.ID, func(m *Media) { m.inheritAge(other, false) })
 		}
 	}
 	if len(versions) > 0 { // they have newer data than the trash
@@ -126,16 +117,39 @@ func (t *tx) meetRelatives(listed *Media, was Listing) {
 	})
 }
 
-// isNewVersionOf reports whether m has arrived after one of its [View.namesakes] was edited, and would otherwise be a version of it.
-func (m *Media) isNewVersionOf(other *Media) bool {
-	return m.Original == "" && other.Modified < m.Created && m.Listing.Slot == other.Listing.Slot && m.Listing.Variant == other.Listing.Variant &&
-		SameLength(m.Content.Duration, other.Content.Duration)
+// joinRetitled gives a new video the edits of one of its [View.namesakes], if only those keep it from being a version of that.
+func (t *tx) joinRetitled(m *Media) {
+	v := t.view()
+	if m.Listing.Slot == 0 || m.Original != "" || slices.ContainsFunc(v.recordedVersions(m), func(other *Media) bool { return !other.isRetitled() }) {
+		return
+	}
+	for _, other := range v.namesakes(m) {
+		a, b := m.Listing, other.Listing
+		if other.isRetitled() && a.Slot == b.Slot && a.Variant == b.Variant && SameLength(m.Content.Duration, other.Content.Duration) && !other.isNumberedLike(m) {
+			t.revise(m.ID, func(m *Media) { m.completeEdits(other, replacedTags) })
+		}
+	}
 }
+
+func (m *Media) isRetitled() bool {
+	return m.Edited.Get("title")+m.Edited.Get("show")+m.Edited.Get("date") != ""
+}
+
+var clipNumber = regexp.MustCompile(`(?:[ _-]+\d{1,3}|\s*\(\d{1,3}\))$`)
+
+// isNumberedLike reports whether two file names differ only in a last number, as those of the clips of one event do.
+func (m *Media) isNumberedLike(other *Media) bool {
+	stem := func(m *Media) string { return fileStem(cmp.Or(m.File, path.Base(cmp.Or(m.Path, m.Name)))) }
+	a, b := stem(m), stem(other)
+	return a != b && !m.Displaced && clipNumber.ReplaceAllString(a, "") == clipNumber.ReplaceAllString(b, "")
+}
+
+func fileStem(name string) string { return Caseless(strings.TrimSuffix(name, path.Ext(name))) }
 
 // mayContinue reports whether a video can stand for one of its [View.predecessors] in users' lists.
 func (v *View) mayContinue(old, m *Media) bool {
 	a, b := old.Listing, m.Listing
-	return a.Slot == b.Slot && (m.isAsLongAs(old) || a.Variant == b.Variant && v.MergedInto(a.Work) == v.MergedInto(b.Work))
+	return a.Slot == b.Slot && !old.isNumberedLike(m) && (m.isAsLongAs(old) || a.Variant == b.Variant && v.MergedInto(a.Work) == v.MergedInto(b.Work))
 }
 
 func (m *Media) isAsLongAs(other *Media) bool {

@@ -23,6 +23,7 @@ type Share struct {
 	Ref   string       `json:"ref,omitempty"`   // ID of the album or playlist
 	Items []MediaID    `json:"items,omitempty"` // for SomeItems
 	Album *SharedAlbum `json:"album,omitempty"` // for OneAlbum; since CatalogLevel
+	First MediaID      `json:"first,omitempty"` // see [Grant.First]
 	Terms
 	Used   int           `json:"used,omitempty"`   // number of counted visitors, or of uploads to an inbox
 	UsedAt time.Time     `json:"used_at,omitzero"` // time of last use
@@ -39,6 +40,7 @@ var shares = table[Share]{name: "shares", indexes: map[string]index[Share]{
 		}
 		return key(string(s.Media), uint64(s.CreatedAt.UnixNano()))
 	}},
+	"first": {false, func(s *Share) string { return s.First.indexKey() }},
 	"owner": {false, func(s *Share) string { return key(string(s.Owner), uint64(s.CreatedAt.UnixNano())) }},
 	"expires": {false, func(s *Share) string {
 		if s.ExpiresAt.IsZero() {

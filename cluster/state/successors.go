@@ -42,8 +42,8 @@ func (t *tx) passToVersion(gone *Media) {
 	for _, other := range v.namesakes(gone) {
 		t.revise(other.ID, func(m *Media) { m.inheritAge(gone, false) })
 	}
-	if ratings := gone.lastingRatings(); ratings != "" {
-		for _, other := range v.namedAlike(gone) {
+	if ratings := gone.LastingRatings(); ratings != "" {
+		for _, other := range v.NamedAlike(gone) {
 			t.revise(other.ID, func(m *Media) { m.inheritRatings(ratings) })
 		}
 	}

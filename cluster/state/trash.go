@@ -89,6 +89,7 @@ func (t *tx) remove(m *Media, keep time.Duration, at time.Time) {
 
 func (t *tx) removeOne(m *Media, keep time.Duration, at time.Time) {
 	t.ignoreSourceFile(m)
+	t.keepRatingsOf(m)
 	t.passSharesToVersion(m)
 	t.passToVersion(m)
 	gone := &Removal{Owner: m.Owner, Media: m.ID, Name: m.Name, At: t.index}
@@ -102,7 +103,6 @@ func (t *tx) removeOne(m *Media, keep time.Duration, at time.Time) {
 		}
 		trash.put(t, x)
 	} else {
-		t.keepRatingsOf(m)
 		t.dropShares(m.ID)
 		t.dropGrants(OneItem, string(m.ID))
 		t.dropPositions(m.ID)
@@ -178,7 +178,7 @@ func (t *tx) restore(x *Trashed, stem string) error {
 	trash.drop(t, x)
 	tableOf(&m).put(t, &m)
 	t.takeEditsBack(&m)
-	t.takeShares(&m)
+	t.takeSharesBack(&m)
 	return nil
 }
 
@@ -224,7 +224,6 @@ func (t *tx) purge(x *Trashed) {
 	if trash.get(t.records, "id", key(string(x.Media.ID))) == nil {
 		return // already purged with its parent file
 	}
-	t.keepRatingsOf(&x.Media)
 	t.dropShares(x.Media.ID)
 	t.dropGrants(OneItem, string(x.Media.ID))
 	t.dropPositions(x.Media.ID)

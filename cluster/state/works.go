@@ -151,6 +151,7 @@ type ListedItem struct {
 	ID      MediaID `json:"id"`
 	Was     Listing `json:"was,omitzero"`
 	Listing Listing `json:"listing,omitzero"`
+	AsFound bool    `json:"as_found,omitempty"` // it may have been there for long, so it keeps its title
 }
 
 func (UpdateCatalog) level() int { return CatalogLevel }
@@ -180,11 +181,13 @@ func (c UpdateCatalog) apply(t *tx) (string, error) {
 		if old.Listing.Work != 0 && old.Listing.Work != m.Listing.Work {
 			m.Modified, touched = t.index, append(touched, old.Listing.Work)
 		}
-		if m.Content.Kind == "video" && (old.Listing.Work == 0 || m.MinAge == nil) {
+		if m.Content.Kind == "video" && (old.Listing.Work == 0 || old.Listing.Named != m.Listing.Named || m.MinAge == nil) {
 			m.Modified = t.index // its age can be derived now
 		}
 		media.put(t, &m)
-		t.meetRelatives(&m, old.Listing)
+		if t.meetRelatives(&m, old.Listing); old.Listing.Work == 0 && !one.AsFound {
+			t.joinRetitled(&m)
+		}
 	}
 	slices.Sort(touched)
 	for _, ref := range slices.Compact(touched) {

@@ -42,6 +42,11 @@ func (u User) Grant(g state.Grant, to string) (state.Grant, error) {
 		g.Ref = u.refOfGrant(&g)
 	}
 	_, err := u.Propose(state.AddGrant{Grant: g})
+	for stored := range u.View().GrantsOf(u.ID) {
+		if stored.First != "" && stored.ID() == g.ID() {
+			g.First = stored.First
+		}
+	}
 	return g, err
 }
 

@@ -50,13 +50,13 @@ func (u User) Link(s *state.Share, to LinkTarget) error {
 	return nil
 }
 
-// Links yields the user's active public links.
+// Links yields the user's active public links, and those that wait for another version of their video.
 func (u User) Links() iter.Seq[*state.Share] {
 	now := u.Now()
 	return func(yield func(*state.Share) bool) {
 		for s := range u.View().SharesOf(u.ID) {
 			_, there := u.View().LinkedItem(s, s.Media)
-			if (there || s.Scope != "") && (s.ExpiresAt.IsZero() || now.Before(s.ExpiresAt)) && !yield(s) {
+			if (there || s.AnyVersion || s.Scope != "") && (s.ExpiresAt.IsZero() || now.Before(s.ExpiresAt)) && !yield(s) {
 				return
 			}
 		}

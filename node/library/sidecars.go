@@ -54,7 +54,9 @@ func sidecarsOf(v *state.View, owner state.UserID, folder state.FolderID, stem s
 func Subtitles(v *state.View, film *state.Media) []Subtitle {
 	all := subtitlesBeside(v, film)
 	if main := v.InFormerPlace(v.MainVersion(film)); len(all) == 0 && main != film {
-		return slices.DeleteFunc(subtitlesBeside(v, main), func(s Subtitle) bool { return main.Predates(&s.File) })
+		return slices.DeleteFunc(subtitlesBeside(v, main), func(s Subtitle) bool {
+			return main.Predates(&s.File) && (!main.Former.Named || s.File.Folder != main.Folder)
+		})
 	}
 	return all
 }
@@ -87,10 +89,8 @@ func subtitlesBeside(v *state.View, film *state.Media) (all []Subtitle) {
 
 // isOnlyItem reports whether a video is the only item in its folder.
 func isOnlyItem(v *state.View, film *state.Media) bool {
-	for m := range v.MediaIn(film.Owner, film.Folder) {
-		if m.ID != film.ID {
-			return false
-		}
+	for range v.Neighbours(film, film.Folder) {
+		return false
 	}
 	return true
 }

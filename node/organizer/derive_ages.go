@@ -3,6 +3,7 @@ package organizer
 import (
 	"cmp"
 	"context"
+	"path"
 	"slices"
 	"time"
 
@@ -19,6 +20,7 @@ type ageDeriver struct {
 	last   *catalog.Catalog              // of the previous step
 	series map[string]string             // key of a series -> its [catalog.Ages.Summary]
 	works  uint64                        // [state.View.WorksChanged] of the previous step
+	kept   uint64                        // log index of the previous step
 	rated  []catalog.Group               // the series that had a rating of their owner then
 	stale  pipeline.Queue[catalog.Group] // series whose summary may have changed
 }
@@ -36,6 +38,7 @@ func (d *ageDeriver) Step(ctx context.Context, v *state.View, changes state.Chan
 	ages := catalog.AgesIn(v)
 	d.note(v, changes, now)
 	d.noteSeries(v, now, ages)
+	d.noteKeptRatings(v)
 	var news []state.VideoAge
 	for id := range d.videos.Due(time.Now()) {
 		if m := v.Item(id); m != nil && m.Content.Kind == "video" && !awaitsRecord(v, now, m) {
@@ -81,6 +84,11 @@ func (d *ageDeriver) note(v *state.View, changes state.Changes, now *catalog.Cat
 		for _, c := range []*catalog.Catalog{before, now} {
 			for video := range c.Relatives(id) {
 				d.videos.Add(video.ID)
+			}
+			if video := c.Video(id); video != nil {
+				for _, other := range v.VideosNamed(video.Owner, video.Named()) {
+					d.videos.Add(other.ID)
+				}
 			}
 		}
 		for excerpt := range v.ConversionsOf(id) {
@@ -159,4 +167,22 @@ func (d *ageDeriver) noteSeries(v *state.View, now *catalog.Catalog, ages *catal
 			}
 		}
 	}
+}
+
+// noteKeptRatings queues the videos in the folders that a video with the owner's rating has left.
+func (d *ageDeriver) noteKeptRatings(v *state.View) {
+	folders := map[place]bool{}
+	for r := range v.RatingsKeptSince(d.kept) {
+		if dir := path.Dir(r.Path); dir == "." {
+			folders[place{r.Owner, state.Root}] = true
+		} else if f, ok := v.FolderAt(r.Owner, dir); ok {
+			folders[place{r.Owner, f.ID}] = true
+		}
+	}
+	for at := range folders {
+		for m := range v.VideosLike(at.owner, at.folder, "") {
+			d.videos.Add(m.ID)
+		}
+	}
+	d.kept = v.Index()
 }

@@ -82,6 +82,11 @@ func TestReplacedVideoKeepsTheOwnersRating(t *testing.T) {
 		{"the owner has set NR", raisedFilm + "add " + newFilm + "; edit " + oldFilm + " age_rating=NR", newFilm, "none"},
 		{"the owner had set NR", raisedFilm + "edit " + oldFilm + " age_rating=NR; delete " + oldFilm + "; add " + newFilm, newFilm, "none"},
 		{"the owner had erased the rating", raisedFilm + "edit " + oldFilm + " age_rating=; replace " + oldFilm, oldFilm, "none"},
+		{"it is rated later", "add " + labelled + "; " + retitledFlatFilm + "add x.txt", labelled, "16"},
+		{
+			"the owner had corrected it", raisedFilm + "delete " + oldFilm + "; add " + newFilm + "; edit " + newFilm + " age_rating=12; replace " + newFilm,
+			newFilm, "12",
+		},
 		{"a remake is no replacement", raisedFilm + "trash " + oldFilm + "; add Heat/Heat+(2025).mkv", "Heat/Heat+(2025).mkv", "6"},
 		{"a mild rating is not passed on", "add " + oldFilm + "; edit " + oldFilm + " age_rating=6; add " + oldFilm, oldFilm, "none"},
 	} {
@@ -141,6 +146,7 @@ func TestReplacedVideoGivesNoEditsToAnotherVideo(t *testing.T) {
 		"add Us+(2019)+-+Special+Day.mkv; edit Us+(2019)+-+Special+Day.mkv genre=Own; add Us+(2019)+-+Anniversary+Night.mkv",
 		"add Us+(2019)+-+25th+Anniversary.mkv; edit Us+(2019)+-+25th+Anniversary.mkv genre=Own; add Us+(2019)+-+50th+Anniversary.mkv",
 		"add Rio+(2011).mkv; edit Rio+(2011).mkv genre=Own; add-short Rio+(2011)+-+The+Special.mkv",
+		"add Gala+2017+(1).mkv; edit Gala+2017+(1).mkv genre=Own; edit Gala+2017+(1).mkv title=Toast; add Gala+2017+(2).mkv",
 		"add Sea+S01E01+Ebb.mkv; edit Sea+S01E01+Ebb.mkv genre=Own; add Sea+S01E01+Flood.mkv",
 		"add Sea+S01E01.mkv; edit Sea+S01E01.mkv genre=Own; add Sea+S01E02.mkv; move Sea+S01E02.mkv Sea.S01E01.mkv",
 	} {
@@ -254,6 +260,10 @@ func TestReplacedOriginalLeavesItsSidecarFilesToItsConversion(t *testing.T) {
 		{"; add Heat/v.jpg; add Heat/v.de.srt", "Fuego", "6", 1, 1},
 		{"; add Heat/Alien+(1979).mkv", "Fuego", "6", 0, 1},
 		{"; add-short Heat/v.mkv", "v", "none", 0, 0},
+		{"; add Out/c-poster.jpg; add Out/c.nfo title=Hot age_rating=18", "Hot", "18", 2, 1},
+		{"; delete Heat/v.nfo; add Heat/v.nfo title=Other age_rating=18", "v", "none", 1, 1},
+		{"; add Heat/movie.nfo age_rating=18", "Fuego", "18", 1, 1},
+		{"; add Heat/v.mkv; convert-away Heat/v.mkv Out/d.mkv; delete Heat/v.mkv", "v", "none", 0, 0},
 		{"; remove-folder Heat", "v", "none", 0, 0},
 	} {
 		t.Run(c.steps, func(t *testing.T) {
@@ -285,6 +295,7 @@ func TestVersionsJoinAFilmThatHasAnEditedTitle(t *testing.T) {
 		steps, want string
 	}{
 		{state.Level, retitledFilm + "add " + newFilm, "Fuego"},
+		{state.Level, retitledFilm + "add Heat/Heat+(1995)+-+4K.mkv & add " + newFilm, "Fuego"},
 		{state.Level, retitledFilm + "add-short " + newFilm, ""},
 		{state.Level, split + "; move-folder Heat Hot; move-folder Hot Heat", ""},
 		{beforeCatalog, retitledFilm + "add " + newFilm, ""},
@@ -299,4 +310,40 @@ func TestVersionsJoinAFilmThatHasAnEditedTitle(t *testing.T) {
 			t.Errorf("one film after %s: got %t", c.steps, got)
 		}
 	}
+}
+
+func TestReplacedVideoKeepsTheOwnersRatingUnderASimilarName(t *testing.T) {
+	for old, next := range map[string]string{
+		"Sea/Sea.S01E01":            "Sea/Sea.2004.S01E01",
+		"Sea/Sea.S01E02":            "Sea/Sea.S01E01-E02",
+		"Sea/Sea.S01E03-E04":        "Sea/Sea.S01E04",
+		"Films/Heat":                "Films/Heat+(1995)",
+		"Heat+(1995)":               "Heat",
+		"Us/VID_20260711_183011":    "Us/VID_20260711_183011",
+		"Heat+(1995)/Extras/Stunts": "Heat+(1995)/Extras/Stunts",
+	} {
+		for _, level := range []int{beforeCatalog, state.Level} {
+			f := newFixtureAt(t, level)
+			f.play("add " + old + ".mkv; edit " + old + ".mkv age_rating=16; trash " + old + ".mkv")
+			f.upgrade()
+			f.play("empty trash; add " + next + ".nfo age_rating=6; add " + next + ".mkv")
+			f.wantAge(next+".mkv", "16")
+		}
+	}
+}
+
+func TestReplacedOriginalsShareNoDescriptionOfTheirFolder(t *testing.T) {
+	f := newFixture(t)
+	f.play("add F/Fish.mkv; add F/Gore.mkv; add F/movie.nfo title=Fish age_rating=0; convert-away F/Fish.mkv Out/a.mkv; delete F/Fish.mkv")
+	f.wantAge("F/Gore.mkv", "none")
+	f.play("convert-away F/Gore.mkv Out/b.mkv; delete F/Gore.mkv")
+	f.wantAge("Out/b.mkv", "none")
+}
+
+func TestReplacedFilmGetsLaterFilesInItsOwnFolder(t *testing.T) {
+	f := newFixture(t)
+	f.play("add " + oldFilm + "; convert-away " + oldFilm + " Out/c.mkv; delete " + oldFilm + "; add Heat/movie.nfo title=Fuego age_rating=6")
+	f.wantAge("Out/c.mkv", "6")
+	f.play("add " + oldFilm)
+	f.wantAge("Out/c.mkv", "6")
 }

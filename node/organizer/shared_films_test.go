@@ -18,6 +18,11 @@ func TestSharedFilmFollowsItsVersionsOnlyIfAsked(t *testing.T) {
 		{"it had another title", old, "edit " + old + " title=Fuego; trash " + old + "; add " + next, next, ""},
 		{"a conversion is left", clip, "convert-away " + clip + " Out/c.mkv; delete " + clip, "Out/c.mkv", ""},
 		{"all are deleted and it is restored", old, "add " + next + "; trash " + old + "; trash " + next + "; restore " + old, old, old},
+		{"it is restored", old, "add " + next + "; trash " + old + "; restore " + old, old, old},
+		{"an episode gets a name", "Sea.S01E01.mkv", "trash Sea.S01E01.mkv; add Sea.S01E01.Ebb.mkv", "Sea.S01E01.Ebb.mkv", ""},
+		{"a numbered clip is left", "Gala+2019+(1).mkv", "add Gala+2019+(2).mkv; trash Gala+2019+(1).mkv", "", ""},
+		{"a numbered clip follows", "Gala+2019.mkv", "trash Gala+2019.mkv; add Gala+2019+(2).mkv", "", ""},
+		{"another film of that name is left", "Gala+2019+[a].mkv", "add Gala+2019+[b].mkv; trash Gala+2019+[a].mkv", "", ""},
 		{"it was deleted for good", old, "delete " + old + "; add " + next, "", ""},
 		{"a shorter cut is left", old, "add-short " + next + "; delete " + old, "", ""},
 		{"a remake follows", old, "trash " + old + "; add Heat.2025.720p.mkv", "", ""},
@@ -78,5 +83,31 @@ func TestSharedFilmFollowsAnUpgradeInAServedFolder(t *testing.T) {
 			f.catchUp()
 		}
 		f.wantShared("link", next)
+	}
+}
+
+func TestSharedFilmGivesAChildNoOtherCut(t *testing.T) {
+	f := newFixture(t)
+	f.Must(t, state.MakeUser{ID: "child", Name: "leo", Password: "phc", Role: state.Child, At: now})
+	f.play("add " + oldFilm + "; add " + newFilm + "; convert-away " + oldFilm + " Out/c.mkv")
+	made, err := f.user().Grant(state.Grant{Scope: state.OneItem, Ref: string(f.file(oldFilm).ID), AnyVersion: true}, "leo")
+	if err != nil {
+		t.Fatal(err)
+	}
+	f.play("trash " + oldFilm)
+	if got := slices.Collect(f.View().GrantsOf(owner))[0]; got.LastingID() != made.LastingID() || !f.View().MayRead("child", f.file("Out/c.mkv")) {
+		t.Errorf("got %+v, want the same grant for the conversion", got)
+	}
+	if f.play("trash Out/c.mkv"); f.View().MayRead("child", f.file(newFilm)) {
+		t.Error("the child may read the other cut")
+	}
+}
+
+func TestSharedFilmCanBeRevokedWhileItWaitsForAVersion(t *testing.T) {
+	f := newFixture(t)
+	f.play("add " + oldFilm)
+	f.Must(t, state.OpenLink{Share: state.Share{ID: "link", Owner: owner, Media: f.file(oldFilm).ID, CreatedAt: now, Terms: state.Terms{AnyVersion: true}}})
+	if f.play("trash " + oldFilm); len(slices.Collect(f.user().Links())) != 1 {
+		t.Error("the owner's list does not have the link")
 	}
 }

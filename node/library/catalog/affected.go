@@ -37,6 +37,10 @@ func Affected(v *state.View, c state.Changes) (items []*state.Media, gone []stat
 			a.conversions(d.File)
 			a.conversions(d.Original)
 			a.formerlyNamed(d.Owner, d.Folder, d.Name)
+			if d.Former != "" {
+				a.formerly(d.Owner, d.Former, "")
+				a.neighbours(d.Owner, d.Former)
+			}
 			a.neighbours(d.Owner, d.Folder)
 		}
 	}
@@ -79,6 +83,9 @@ func (a *affected) add(m *state.Media) {
 	a.seen[m.ID], a.items = true, append(a.items, m)
 	a.conversions(m.ID)
 	a.conversions(m.Original)
+	if m.Former != nil {
+		a.neighbours(m.Owner, m.Former.Folder)
+	}
 	if m.Content.Kind == "video" {
 		for other := range sameContent(a.view, m) {
 			a.add(other)

@@ -86,6 +86,7 @@ type Ages struct {
 	rated   ratedSeries
 	strays  map[state.FolderID]map[[2]int]age
 	own     map[state.MediaID]verdict
+	kept    map[[2]string][]keptRating // by owner and path of the folder
 	groups  map[*Entry]*seriesAges
 }
 
@@ -100,7 +101,7 @@ type verdict struct {
 // AgesIn returns the ages of the videos in v.
 func AgesIn(v *state.View) *Ages {
 	a := &Ages{
-		view: v, catalog: Of(v),
+		view: v, catalog: Of(v), kept: map[[2]string][]keptRating{},
 		strays: map[state.FolderID]map[[2]int]age{}, own: map[state.MediaID]verdict{}, groups: map[*Entry]*seriesAges{},
 	}
 	a.rated = a.findRatedSeries()
@@ -115,13 +116,16 @@ func (a *Ages) Of(m *state.Media) state.VideoAge {
 		v.age, v.floor, v.edited = original.age, original.floor, original.edited
 	}
 	if !v.edited {
-		v.floor = v.floor.or(a.ofRelatives(m)).or(a.ofOtherReleases(m, &v.rated))
+		v.floor = v.floor.or(a.ofRelatives(m)).or(a.ofOtherReleases(m, &v.rated)).or(a.ofNamedAlike(m))
 	}
 	if v.years != noAge || v.floor.years == unknownAge {
 		v.age = v.or(v.floor)
 	}
 	if v.edited && v.problem == markedUnrated {
 		v.problem = "" // it is what the owner has asked for
+	}
+	if v.years == unknownAge && v.problem == keptAge {
+		v.problem = "Hidden from children, like a version that is gone or is listed separately. To show it, set the age rating with Edit."
 	}
 	result := state.VideoAge{ID: m.ID, Modified: m.Modified}
 	if v.years != noAge && v.years != unknownAge {
@@ -198,9 +202,10 @@ func (a *Ages) judge(m *state.Media) verdict {
 			v.age = age{years: noAge, problem: "Hidden from children: it is an unrated cut. To show it, set the age rating with Edit."}
 		}
 	}
-	for rating := range strings.Lines(v.rated.Versions) {
-		v.floor = v.floor.or(age{years: ownersAge(strings.TrimSpace(rating)), problem: keptAge})
+	if kept := a.keptFor(m); len(kept) > 0 {
+		v.rated.Versions = state.JoinRatings(append(kept, v.rated.Versions)...)
 	}
+	v.floor = v.floor.or(inheritedAge(v.rated.Versions))
 	if rating := m.EditedRating(); rating != "" {
 		v.age, v.floor, v.edited = editedAge(rating), age{years: noAge}, true
 	}
@@ -259,6 +264,9 @@ const goneAdvice = "To change that, add a new one, or set the age rating with Ed
 func (a *Ages) judgeByFiles(v *verdict, m *state.Media, s *Sidecars) {
 	var own, shared, season []*state.Media
 	stems := s.stems()
+	for _, p := range s.placesOfConversion(NFO) {
+		stems = append(stems, p.stems...)
+	}
 	for f := range s.Assign("", NFO) {
 		if slices.Contains(stems, stemOf(state.Caseless(f.FileName()))) {
 			own = append(own, f)
@@ -270,7 +278,7 @@ func (a *Ages) judgeByFiles(v *verdict, m *state.Media, s *Sidecars) {
 		season, shared = slices.Collect(s.Assign(OfSeason, NFO)), slices.Collect(s.Assign(OfSeries, NFO))
 		v.floor = a.ofStrayFiles(m, s)
 	}
-	v.age = v.level(&v.rated.Own, own)
+	v.age, v.floor = v.level(&v.rated.Own, own), v.floor.or(s.ageInLateFiles())
 	inherited := v.level(&v.rated.Season, season)
 	w, overrides := a.ownersRating(m)
 	if overrides {

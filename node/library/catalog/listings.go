@@ -144,6 +144,9 @@ func (g Group) Register(v *state.View) ([]state.UpdateCatalog, []state.Work) {
 		_, recorded := v.Work(one.Was.Work)
 		return recorded && len(change.Works) == 0
 	})
+	for i := range change.Items {
+		change.Items[i].AsFound = true
+	}
 	return Batches([]state.UpdateCatalog{change}), works
 }
 

@@ -39,6 +39,7 @@ type Sidecars struct {
 	title  naming.Title // of a video
 	parsed naming.Title // what the path alone says; only describe sets it
 	opened []*directory
+	late   bool // see isTooLate
 	// Results of ownsFolder, filmFolders and seriesFolders.
 	owns         *bool
 	film, series []state.Folder
@@ -66,7 +67,7 @@ func (s *Sidecars) Assign(of, role string) iter.Seq[*state.Media] {
 		var found []*state.Media // a file may match several names
 		for _, p := range s.places(of, role) {
 			for f := range s.open(p.folder).named(p.stems) {
-				if !hasRole(f, role) || slices.Contains(found, f) || of == "" && s.item.Predates(f) || p.unless != nil && p.unless(f) {
+				if !hasRole(f, role) || slices.Contains(found, f) || of == "" && s.isTooLate(f, p, role) || p.unless != nil && p.unless(f) {
 					continue
 				}
 				if found = append(found, f); !yield(f) {
@@ -163,7 +164,7 @@ func (s *Sidecars) places(of, role string) []place {
 	case of == OfSeason:
 		return s.seasonPlaces(role)
 	}
-	return s.videoPlaces(role)
+	return append(s.placesOfConversion(role), s.videoPlaces(role)...)
 }
 
 func (s *Sidecars) songPlaces(role string) []place {
@@ -360,8 +361,8 @@ func (s *Sidecars) ownsFolder() bool {
 
 func (s *Sidecars) hasOnly(title func() naming.Title, in state.FolderID) bool {
 	looked := 0
-	for m := range s.view.MediaIn(s.item.Owner, in) {
-		if m.ID == s.item.ID || m.Guessed.Get(kindTag) == naming.Extra || s.view.MainVersion(m) != m {
+	for m := range s.view.Neighbours(s.item, in) {
+		if m.Guessed.Get(kindTag) == naming.Extra || s.view.MainVersion(m) != m {
 			continue
 		}
 		own := title()

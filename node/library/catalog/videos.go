@@ -175,6 +175,9 @@ func (v *Video) slot() uint32 {
 // Basis returns [state.Listing.Basis].
 func (v *Video) Basis() uint32 { return v.basis }
 
+// Named returns [state.Listing.Named].
+func (v *Video) Named() uint32 { return v.named }
+
 // basisOf returns [state.Listing.Basis] for a path and the title in it. It ignores parts and versions.
 func basisOf(where string, t naming.Title) uint32 {
 	text := stemOf(where)
