@@ -140,6 +140,7 @@ func (t *tx) addAt(c AddMedia, m *Media) (string, error) {
 	tableOf(m).put(t, m)
 	if there != nil {
 		t.moveRatings(there, m)
+		t.takeSharesBack(m)
 	}
 	if same && c.durable && (m.Source != there.Source || m.Stored != there.Stored || m.MissingAt != there.MissingAt) {
 		t.syncCueTracks(m)

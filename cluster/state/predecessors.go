@@ -127,6 +127,9 @@ func (t *tx) joinRetitled(m *Media) {
 		a, b := m.Listing, other.Listing
 		if other.isRetitled() && a.Slot == b.Slot && a.Variant == b.Variant && SameLength(m.Content.Duration, other.Content.Duration) && !other.isNumberedLike(m) {
 			t.revise(m.ID, func(m *Media) { m.completeEdits(other, replacedTags) })
+			if other.MissingAt != 0 && b.isIdentified() {
+				t.passShares(other, m)
+			}
 		}
 	}
 }

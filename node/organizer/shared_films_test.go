@@ -66,7 +66,7 @@ func TestSharedFilmOptionIsRefusedForAnythingElse(t *testing.T) {
 
 func TestSharedFilmFollowsAnUpgradeInAServedFolder(t *testing.T) {
 	const next = "Heat.1995.1080p.mkv"
-	for _, missingFirst := range []bool{true, false} {
+	for _, c := range []struct{ missingFirst, retitled bool }{{}, {true, false}, {false, true}, {true, true}} {
 		f := newFixture(t)
 		f.Must(t, state.AddSource{Source: state.Source{ID: "s1", Node: "n1", Dir: "/disk", Owner: owner, AddedAt: now}})
 		old := f.add("Heat.1995.720p.mkv")
@@ -75,7 +75,10 @@ func TestSharedFilmFollowsAnUpgradeInAServedFolder(t *testing.T) {
 		f.Must(t, state.OpenLink{Share: state.Share{ID: "link", Owner: owner, Media: old.ID, CreatedAt: now, Terms: state.Terms{AnyVersion: true}}})
 		f.Must(t, state.AddGrant{Grant: state.Grant{Owner: owner, To: friend, Scope: state.OneItem, Ref: string(old.ID), AnyVersion: true}})
 		changes := []state.Command{f.add(next), state.MarkMissing{Source: "s1", Files: []state.MediaID{old.ID}, At: now}}
-		if missingFirst {
+		if c.retitled {
+			f.play("edit " + old.Place + " title=Fuego")
+		}
+		if c.missingFirst {
 			slices.Reverse(changes)
 		}
 		for _, cmd := range changes {
