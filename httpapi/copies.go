@@ -9,7 +9,7 @@ import (
 )
 
 func (c *call) fileCopies() error {
-	m, err := c.itemInScope()
+	m, err := c.itemInScope("")
 	if err != nil {
 		return err
 	}

@@ -32,7 +32,7 @@ func fileRoutes() routeGroup {
 		{"DELETE", "/media/:ref", auth.User, auth.All, (*call).deleteMedia,
 			doc{ID: "deleteMedia", Text: "Delete a file", More: "It stays in the trash until `goes_at`.", Gives: Deleted{}}},
 		{"GET", "/media/:ref/info", auth.User, auth.Read | auth.Upload, (*call).mediaInfo,
-			doc{ID: "getMedia", Text: "Get the details of a file", More: "`type` and `codecs` are for `canPlayType`.", Gives: Media{}}},
+			doc{ID: "getMedia", Text: "Get the details of a file", More: "`type` and `codecs` are for `canPlayType`.", With: with{openapi.Query("film", "If the file is gone, get another version instead. Send its `film_id`, or else its `id`", "")}, Gives: Media{}}},
 		{"GET", "/media/:ref/poster", auth.Link, auth.Read, withItem((*call).poster),
 			doc{ID: "getPoster", Text: "Get the cover of a song or the poster of a video", With: with{params.size, openapi.Query("of", "Get the image of its `album`, `artist`, `series` or `season` instead", []string{catalog.OfAlbum, catalog.OfArtist, catalog.OfSeries, catalog.OfSeason}), openapi.Query("type", "Other artwork of a video: `backdrop`, `landscape`, or `logo`, which is a PNG", []string{catalog.Backdrop, catalog.Landscape, catalog.Logo})}, Gives: []openapi.Body{{Kind: "image/jpeg"}, {Kind: "image/png"}}}},
 		{"GET", "/media/:ref/thumbs.vtt", auth.Link, auth.Read, withItem((*call).thumbs),

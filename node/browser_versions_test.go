@@ -65,3 +65,44 @@ func TestAlbumKeepsItsPageWhenRenamedInABrowser(t *testing.T) {
 	do(t, page, "load its address again", chromedp.Reload())
 	becomes(t, page, "the address still works", title, "Stew")
 }
+
+func TestFilmKeepsItsPageWhenAVersionIsDeletedInABrowser(t *testing.T) {
+	suite.Long(t)
+	nd, page, ana := signedIn(t)
+	add := func(version, size string) httpapi.Media {
+		m := bring(t, ana, "Films/Tide (2020) - "+version+".mp4", made(t, "tide.mp4", "-f", "lavfi", "-i", "testsrc2=r=5:d=30:s="+size))
+		// An edit records the file under its film, which the leader would do a moment later.
+		if _, err := ana.Edit(t.Context(), m.ID, httpapi.MediaChange{Tags: map[string]*string{"genre": new("Drama")}}); err != nil {
+			t.Fatal(err)
+		}
+		return m
+	}
+	remove := func(m httpapi.Media) {
+		if _, err := ana.Delete(t.Context(), m.ID); err != nil {
+			t.Fatal(err)
+		}
+	}
+	const version = `document.querySelector('#collection')?.textContent.match(/(1080|720|480)p/)?.[0] ?? ''`
+	first, second := add("1080p", "160x90"), add("720p", "128x72")
+	do(t, page, "open the address of a file", chromedp.Navigate(nd.PageURL()+"/app/library?film="+first.ID))
+	becomes(t, page, "the page shows that file", version, "1080p")
+	remove(first)
+	becomes(t, page, "the open page shows the other version", version, "720p")
+	do(t, page, "load its address again", chromedp.Reload())
+	becomes(t, page, "the address of the file still works", version, "720p")
+
+	do(t, page, "open the film from the list", click(shelf("films")), click(chromedp.CSS(fmt.Sprintf(`#library [data-name=%q] a`, second.Name))))
+	becomes(t, page, "the page shows the film", version, "720p")
+	remove(second)
+	add("480p", "96x54")
+	becomes(t, page, "the open page shows the replacement", version, "480p")
+	trash, err := ana.Trash(t.Context(), httpapi.TrashQuery{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if n, err := ana.EmptyTrash(t.Context(), trash.Index); n != 2 {
+		t.Fatalf("got %d files deleted, %v, want 2", n, err)
+	}
+	do(t, page, "load its address again", chromedp.Reload())
+	becomes(t, page, "the address works after the trash is emptied", version, "480p")
+}

@@ -36,6 +36,27 @@ func (u User) Versions(m *state.Media) (all []*state.Media) {
 	return all
 }
 
+// ItemOrVersion is like [User.Item]. If the user has no such file, it returns one that they may read instead: its
+// successor, or else the main version of its film. film is the ID of that film or of its first file.
+func (u User) ItemOrVersion(ref, film string) (state.Media, error) {
+	item, err := u.Item(ref)
+	if err == nil || film == "" {
+		return item, err
+	}
+	v := u.View()
+	if m := v.ItemOrSuccessor(state.MediaID(ref)); m != nil && v.MayRead(u.ID, m) {
+		return *m, nil
+	}
+	trashed, _ := v.Trashed(state.MediaID(ref))
+	recorded, _ := v.Work(trashed.Media.Listing.Work)
+	for _, id := range []string{recorded.ID, film[:min(len(film), catalog.FilmIDLen)]} {
+		for m := range u.filesOf(catalog.Of(v).Film(v, id)) {
+			return *m, nil
+		}
+	}
+	return item, err
+}
+
 // Parts returns the parts of a video that follow m, in order.
 func (u User) Parts(m *state.Media) (all []*state.Media) {
 	c := catalog.Of(u.View())

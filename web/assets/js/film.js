@@ -18,7 +18,7 @@ import { Hero, People, useAbout } from './hero.js';
 import { HowItPlays } from './playbackinfo.js';
 import { t } from './i18n.js';
 import { keys } from './listkeys.js';
-import { allOf, keepForLater, useItem } from './lists.js';
+import { allOf, keepForLater, useFilm } from './lists.js';
 import { pictureOf, textOf } from './previews.js';
 import { resolutionOf, titleOf } from './media.js';
 import { MatchNote, matchOffer } from './match.js';
@@ -35,11 +35,11 @@ import { cuesOf } from './vtt.js';
 
 /** @typedef {import('./media.js').Item} Item */
 
-/** @param {{id: string}} props */
-export function FilmPage({ id }) {
-  const list = useItem(id);
-  const about = useAbout(id);
+/** @param {{id: string, file: string}} props id is that of a film or a file; file is the version to show while it exists */
+export function FilmPage({ id, file }) {
+  const list = useFilm(file, id);
   const [film] = allOf(list);
+  const about = useAbout(film?.id ?? file);
   if (list.failure.value) return h(Failed, { list });
   if (!film || !about) return h(Skeleton, { shape: 'hero' });
   const name = titleOf(film);
@@ -57,7 +57,7 @@ export function FilmPage({ id }) {
     isWaiting(film) && h('p', { class: 'notice', 'data-waiting': '' }, `${t('sync.waiting')}. ${t('sync.hint.changes')}`),
     film.problem && h('p', { class: 'notice', id: 'film-problem' }, film.problem),
     h(Versions, { item: film, ...versionActions }),
-    film.thumbs && h(Scenes, { film }),
+    film.thumbs && h(Scenes, { key: film.id, film }),
     h('div', { class: 'notes' }, h(HowFilmPlays, { film }), h(People, { about }), h(ExternalIds, { about, kind: 'film' }), h(MatchNote, { item: film, name, about })),
     about.in_collection && h(ShelfRow, { id: 'in-collection', title: about.collection ?? '', cards: about.in_collection.map((media) => ({ media })), sub: ({ media }) => media?.year }),
     about.similar && h(ShelfRow, {

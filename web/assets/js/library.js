@@ -81,11 +81,11 @@ export function Library() {
 }
 
 function Shown() {
-  const { album, artist, series, film, playlist } = place.value;
+  const { album, artist, series, film, file, playlist } = place.value;
   if (album) return h(AlbumPage, { key: album, id: album });
   if (artist) return h(ArtistPage, { key: artist, id: artist });
   if (series) return h(SeriesPage, { key: series, id: series });
-  if (film) return h(FilmPage, { key: film, id: film });
+  if (film) return h(FilmPage, { key: file || film, id: film, file: file || film });
   if (playlist) return h(PlaylistPage, { key: playlist, id: playlist });
   return shows[shown.value]?.() ?? h(Shelf, { key: shown.value, name: shown.value });
 }

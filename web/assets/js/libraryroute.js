@@ -7,17 +7,17 @@ import { asked, view } from './router.js';
 const names = ['search', 'everything', 'recent', 'folders', 'albums', 'artists', 'songs', 'books', 'films', 'series', 'own', 'favourites', 'continue', 'later', 'history', 'playlists', 'links', 'lost', 'ratings', 'trash'];
 const filters = ['whose', 'favourite', 'genre', 'sort']; // old-style URLs have these without a show parameter
 
-/** @typedef {{show: string, album: string, artist: string, series: string, film: string, playlist: string}} Place */
+/** @typedef {{show: string, album: string, artist: string, series: string, film: string, file: string, playlist: string}} Place */
 
 /** The library page that the URL selects. It keeps its last value while another view is shown. */
 export const place = computed(() => {
   if (view.value !== 'library') return before;
   const show = names.includes(asked('show')) ? asked('show') : filters.some(asked) ? 'everything' : asked('q') ? 'search' : 'home';
-  before = { show, album: asked('album'), artist: asked('artist'), series: asked('series'), film: asked('film'), playlist: asked('playlist') };
+  before = { show, album: asked('album'), artist: asked('artist'), series: asked('series'), film: asked('film'), file: asked('file'), playlist: asked('playlist') };
   return before;
 });
 /** @type {Place} */
-let before = { show: 'home', album: '', artist: '', series: '', film: '', playlist: '' };
+let before = { show: 'home', album: '', artist: '', series: '', film: '', file: '', playlist: '' };
 
 /** The current section of the library. A detail page belongs to the section of its type, unless the URL names another. */
 export const shown = computed(() => {

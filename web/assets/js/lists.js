@@ -79,8 +79,8 @@ export const useGenres = (whose) => useList('genres', { whose });
 export const useHome = () => useList('home', {});
 /** @type {(q: string) => List<Shelf>} */
 export const useSearch = (q) => useList('search', { q });
-/** A list of one item. @type {(id: string) => List<Item>} */
-export const useItem = (id) => useList(`media/${encodeURIComponent(id)}/info`, {});
+/** A list of one video: a file or, if that is gone, another version of its film. @type {(file: string, film: string) => List<Item>} */
+export const useFilm = (file, film) => useList(`media/${encodeURIComponent(file)}/info`, { film });
 /** A list of one description: of an item, or of the series, season, album or artist that it is in. @type {(id: string, of?: string) => List<Description>} */
 export const useDescription = (id, of = '') => useList(`media/${encodeURIComponent(id)}/description`, { of });
 /** @param {string} path */

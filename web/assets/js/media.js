@@ -52,6 +52,7 @@ import { t } from './i18n.js';
  * @property {number} [season] 0: specials
  * @property {number} [episode]
  * @property {string} [version] of a film
+ * @property {string} [film_id] the same for all versions and parts of a film
  * @property {number} [versions] how many files can be played as this song or video, if there are several
  * @property {string} [version_of] id of the file that lists show instead of this one
  * @property {string} [favourite_at] since when it is a favourite
@@ -123,9 +124,9 @@ export function resolutionOf({ streams }) {
 }
 
 /** The address of the page about an item: its own, or that of its series or album; '' for a song without an album. @param {Item} item */
-export function pageOf({ id, kind, series_id: series, season, album_id: album, audiobook, shelf }) {
+export function pageOf({ id, kind, film_id: film, series_id: series, season, album_id: album, audiobook, shelf }) {
   if (series) return addressOf('library', { series, season: String(season ?? '') });
-  if (kind === 'video') return addressOf('library', { show: shelf === 'own' ? 'own' : '', film: id });
+  if (kind === 'video') return addressOf('library', { show: shelf === 'own' ? 'own' : '', film: film ?? id, file: film ? id : '' });
   return album ? addressOf('library', { show: audiobook ? 'books' : '', album }) : '';
 }
 
