@@ -47,6 +47,29 @@ func TestVersionsInABrowser(t *testing.T) {
 	}
 }
 
+func TestVersionsStartOverInABrowser(t *testing.T) {
+	suite.Long(t)
+	for name, buttons := range map[string][]string{"at once": {"restart"}, "after resuming": {"play", "restart"}} {
+		t.Run(name, func(t *testing.T) {
+			nd, page, ana := signedIn(t)
+			const source = "testsrc2=s=160x90:r=5:d=120"
+			film := bring(t, ana, "Films/Tide (2020).avi", made(t, "tide.avi", "-f", "lavfi", "-i", source, "-c:v", "mpeg4"))
+			version := bring(t, ana, "Films/Tide (2020).mp4", made(t, "tide.mp4", "-f", "lavfi", "-i", source))
+			if err := ana.SetPosition(t.Context(), film.ID, httpapi.Progressed{Seconds: new(40.0)}); err != nil {
+				t.Fatal(err)
+			}
+			for _, button := range buttons {
+				do(t, page, "open its page", chromedp.Navigate(nd.PageURL()+"/app/library?film="+film.ID), present(`#collection [data-action="restart"]`))
+				eval[bool](t, page, `addEventListener('playing', ({ target }) => { window.began ??= target.currentTime; }, true), true`)
+				do(t, page, "press "+button, click(chromedp.CSS(fmt.Sprintf(`#collection [data-action=%q]`, button))))
+				from := map[string]string{"play": "40", "restart": "0"}[button]
+				becomes(t, page, "the version that needs no conversion plays from second "+from,
+					fmt.Sprintf(`String(document.querySelector('#video-player')?.currentSrc.includes(%q) && 10 * Math.round(window.began / 10))`, version.ID), from)
+			}
+		})
+	}
+}
+
 func TestAlbumKeepsItsPageWhenRenamedInABrowser(t *testing.T) {
 	suite.Long(t)
 	_, page, ana := signedIn(t)
