@@ -45,7 +45,8 @@ func (c *call) grantOf(g *state.Grant) Grant {
 		p, _ := c.view.Playlist(state.PlaylistID(g.Ref))
 		wire.Name = p.Name
 	case state.OneAlbum:
-		wire.Name, wire.LeftOut = c.Library().SharedAlbumTitle(g), len(library.LeftOut(c.view, g))
+		wire.Name, wire.LeftOutFiles = c.Library().SharedAlbumTitle(g), library.LeftOutPaths(c.view, g)
+		wire.LeftOut = len(wire.LeftOutFiles)
 	}
 	return wire
 }

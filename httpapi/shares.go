@@ -196,8 +196,9 @@ func (c *call) shareOf(s *state.Share) Share {
 	told := Share{
 		ID: string(s.ID), Token: string(s.ID), Media: c.Library().LinkTitle(s), MediaID: string(s.Media), CreatedAt: api.WireTime(s.CreatedAt), ExpiresAt: api.WireTime(s.ExpiresAt),
 		Scope: string(s.Scope), Ref: s.Ref, Title: s.Title, Protected: s.Password != "", Downloads: s.Downloads, StartsAt: api.WireTime(s.StartsAt),
-		Used: s.Used, UsedAt: api.WireTime(s.UsedAt), Room: s.Room, Got: s.Got, LeftOut: len(library.LeftOut(c.view, s.AsGrant())),
+		Used: s.Used, UsedAt: api.WireTime(s.UsedAt), Room: s.Room, Got: s.Got, LeftOutFiles: library.LeftOutPaths(c.view, s.AsGrant()),
 	}
+	told.LeftOut = len(told.LeftOutFiles)
 	for m := range c.view.LinkedItems(s) {
 		if told.Items++; s.Scope == "" {
 			told.Media = m.Name

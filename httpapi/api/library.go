@@ -172,6 +172,8 @@ type Grant struct {
 	LeftOut   int       `json:"left_out,omitzero"` // songs that malla has moved to the album, and that are not shared; share it again to add them
 	CreatedAt time.Time `json:"created_at"`
 
+	LeftOutFiles []string `json:"left_out_files,omitempty"` // the paths of the songs that are left out
+
 	AnyVersion bool `json:"any_version,omitempty"` // it goes on to another version of its video
 }
 

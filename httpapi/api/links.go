@@ -20,12 +20,15 @@ type Share struct {
 	CreatedAt time.Time `json:"created_at"`
 	ExpiresAt time.Time `json:"expires_at,omitzero"` // omitted if the link never expires
 
-	Scope     string    `json:"scope,omitempty"`   // album, playlist, items or inbox; omitted for a single item
-	Ref       string    `json:"ref,omitempty"`     // id of the album or playlist
-	Title     string    `json:"title,omitempty"`   // title set by the owner
-	Items     int       `json:"items"`             // current number of items
-	LeftOut   int       `json:"left_out,omitzero"` // songs that malla has moved to the album, and that the link does not include
-	Protected bool      `json:"protected"`         // the link needs a password
+	Scope   string `json:"scope,omitempty"`   // album, playlist, items or inbox; omitted for a single item
+	Ref     string `json:"ref,omitempty"`     // id of the album or playlist
+	Title   string `json:"title,omitempty"`   // title set by the owner
+	Items   int    `json:"items"`             // current number of items
+	LeftOut int    `json:"left_out,omitzero"` // songs that malla has moved to the album, and that the link does not include
+
+	LeftOutFiles []string `json:"left_out_files,omitempty"` // the paths of those songs
+
+	Protected bool      `json:"protected"` // the link needs a password
 	Downloads int       `json:"downloads,omitempty"`
 	StartsAt  time.Time `json:"starts_at,omitzero"`
 	Used      int       `json:"used"` // number of visitors who downloaded or uploaded something

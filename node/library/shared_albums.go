@@ -154,6 +154,15 @@ func LeftOut(v *state.View, g *state.Grant) (songs []*state.Media) {
 	return songs
 }
 
+// LeftOutPaths returns the paths of the songs that are [LeftOut], or their names if they have none. Titles would not
+// tell a private recording from the published one.
+func LeftOutPaths(v *state.View, g *state.Grant) (paths []string) {
+	for _, m := range LeftOut(v, g) {
+		paths = append(paths, cmp.Or(v.PathOf(m), m.Name))
+	}
+	return paths
+}
+
 // CompleteLink adds the songs that one of the user's links leaves out.
 func (u User) CompleteLink(link *state.Share) error {
 	add := state.ShareSongs{Owner: u.ID, Link: link.ID, Ref: link.Ref}

@@ -9,13 +9,14 @@ import { h } from '../vendor/preact/preact.js';
 import { useSignal } from '../vendor/preact/signals.js';
 import * as api from './api.js';
 import { toast } from './frame.js';
-import { t, tn } from './i18n.js';
+import { t } from './i18n.js';
+import { LeftOut } from './leftout.js';
 import { Button, icon } from './components.js';
 import { AnyVersion } from './linkform.js';
 import { each } from './remove.js';
 import { Field, openSheet } from './dialog.js';
 
-/** @typedef {{id: string, scope: string, ref?: string, name?: string, user: string, left_out?: number}} Grant */
+/** @typedef {{id: string, scope: string, ref?: string, name?: string, user: string, left_out_files?: string[]}} Grant */
 /** @typedef {{kind: 'media' | 'albums' | 'playlists', id: string, video?: boolean}} Thing */
 
 const everyone = 'everyone';
@@ -87,7 +88,7 @@ function Open({ things }) {
       return h('li', { key: grant.id, 'data-grant': grant.id, 'data-user': grant.user },
         icon(grant.user === everyone ? 'people' : 'user'),
         h('span', { class: 'item-text' }, h('strong', { class: 'item-name' }, h('bdi', null, nameOf(grant.user))), h('span', { class: 'item-sub muted small' }, h('bdi', null, name))),
-        grant.left_out && h(Button, { class: 'compact', action: 'complete', run: () => complete(grant) }, tn('links.addLeftOut', grant.left_out)),
-        h(Button, { icon: 'close', action: 'close', label: t('grants.close', { name, user: nameOf(grant.user) }), run: () => close(grant) }));
+        h(Button, { icon: 'close', action: 'close', label: t('grants.close', { name, user: nameOf(grant.user) }), run: () => close(grant) }),
+        grant.left_out_files && h(LeftOut, { files: grant.left_out_files, add: () => complete(grant) }));
     })));
 }

@@ -17,7 +17,7 @@ import { Field, openSheet } from './dialog.js';
 /**
  * A public link, as the API returns it.
  * @typedef {object} Link
- * @property {number} [left_out] songs of its album that it does not include
+ * @property {string[]} [left_out_files] songs of its album that it does not include
  * @property {string} id
  * @property {string} media description of its contents
  * @property {string} [scope]

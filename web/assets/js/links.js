@@ -10,6 +10,7 @@ import * as api from './api.js';
 import { bytes, dateTime } from './format.js';
 import { toast } from './frame.js';
 import { t, tn } from './i18n.js';
+import { LeftOut } from './leftout.js';
 import { changeLink, linksChanged, makeLink } from './linkform.js';
 import { Button, Empty, icon } from './components.js';
 
@@ -71,7 +72,7 @@ function Row({ link }) {
     icon(icons[link.scope ?? ''] ?? 'link'),
     h('span', { class: 'item-text' }, h('strong', { class: 'item-name' }, h('bdi', null, name)),
       h('span', { class: 'item-sub muted small', title: link.used_at && t('links.last', { when: dateTime(link.used_at) }) }, facts)),
-    link.left_out && h(Button, { class: 'compact', action: 'complete', run: () => complete(link) }, tn('links.addLeftOut', link.left_out)),
     h(Button, { icon: 'edit', action: 'change', label: `${t('links.change')}: ${name}`, run: () => changeLink(link) }),
-    h(Button, { icon: 'trash', class: 'danger', action: 'revoke', label: `${t('share.revoke')}: ${name}`, run: () => revoke(link) }));
+    h(Button, { icon: 'trash', class: 'danger', action: 'revoke', label: `${t('share.revoke')}: ${name}`, run: () => revoke(link) }),
+    link.left_out_files && h(LeftOut, { files: link.left_out_files, add: () => complete(link) }));
 }

@@ -51,6 +51,7 @@ export default {
   'links.usedOf': '{n} of {most} downloads',
   'links.got': '{got} of {room} received',
   'links.protected': 'password protected',
+  'links.leftOut': 'On this album, but not shared:',
   'links.addLeftOut.one': 'Add {n} missing song',
   'links.addLeftOut.other': 'Add {n} missing songs',
   'links.last': 'Last used {when}',

@@ -51,6 +51,7 @@ export default {
   'links.usedOf': '{n} de {most} descargas',
   'links.got': '{got} de {room} recibidos',
   'links.protected': 'con contraseña',
+  'links.leftOut': 'En este álbum, pero sin compartir:',
   'links.addLeftOut.one': 'Añadir {n} canción que falta',
   'links.addLeftOut.other': 'Añadir {n} canciones que faltan',
   'links.last': 'Último uso: {when}',
