@@ -170,3 +170,15 @@ func TestStoriesKeepTheirOrderInABrowser(t *testing.T) {
 	becomes(t, page, "all its files play", `[...seen].join()`, "Heat (1995) CD1.mp4,Heat (1995) CD2.mp4,Heat (1995) CD3.mp4")
 	noComplaints(t, page)
 }
+
+func TestSeriesRatingErrorIsTranslatedInABrowser(t *testing.T) {
+	suite.Long(t)
+	nd, page, ana := signedIn(t)
+	episode := bring(t, ana, "Sea/Sea S01E01.mp4", made(t, "sea.mp4", "-f", "lavfi", "-i", "testsrc2=s=160x90:r=5:d=2"))
+	do(t, page, "speak Spanish", click(link("settings")), click(`#settings [data-choice="es"]`), present(`html[lang="es"]`))
+	do(t, page, "enter an unknown rating", chromedp.Navigate(nd.PageURL()+"/app/library?series="+episode.SeriesID),
+		click(`#collection [data-action="more"]`), click(`#menu [data-action="edit"]`),
+		chromedp.SetValue(chromedp.CSS("#sheet-age_rating"), "scary"), click(confirm))
+	becomes(t, page, "the error is in Spanish", `document.querySelector('#sheet [role="alert"]')?.textContent.split('.')[0] ?? ''`,
+		"Clasificación por edad desconocida")
+}

@@ -92,6 +92,7 @@ export default {
   'playback.convert': 'Convert a copy',
   'details.format': 'Format',
   'details.copies': 'Copies',
+  'edit.unknownRating': 'Unknown age rating. Enter an age such as 12, or a rating such as TV-MA.',
   'versions.title': 'Versions',
   'versions.play': 'Play {name}',
   'details.copies.enough.one': 'Stored on {n} machine',

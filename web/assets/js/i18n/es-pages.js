@@ -92,6 +92,7 @@ export default {
   'playback.convert': 'Convertir una copia',
   'details.format': 'Formato',
   'details.copies': 'Copias',
+  'edit.unknownRating': 'Clasificación por edad desconocida. Escribe una edad, como 12, o una clasificación, como TV-MA.',
   'versions.title': 'Versiones',
   'versions.play': 'Reproducir {name}',
   'details.copies.enough.one': 'Guardado en {n} equipo',
