@@ -31,7 +31,7 @@ func (u User) selectSongs(l *listing, reach state.Reach) (all catalog.Selection,
 // songFilter returns a filter that keeps all songs that match the query, and no others if isIndexed.
 func (l *listing) songFilter() catalog.Filter {
 	genre, artist := strings.TrimSpace(l.Rules.Genre), strings.TrimSpace(l.Rules.Artist)
-	return catalog.Filter{Words: l.words, Genre: genre, Artist: artist, Audiobook: l.Audiobook, Versions: !l.hidesVersions()}
+	return catalog.Filter{Words: l.words, Genre: genre, Artist: artist, Audiobook: l.Audiobook, Versions: !l.hidesVersions(), ByConversion: len(l.byConversion) > 0}
 }
 
 func (l *listing) isIndexed() bool {

@@ -195,8 +195,9 @@ func (s *search) inSharedMusic(songs []*state.Media) {
 			s.addAlbum("albums", k)
 		}
 	}
+	found := s.listedMatches(songs, s.words)
 	for _, m := range songs {
-		if !m.Matches(s.words) || s.isOtherVersion(m) {
+		if !found[m.ID] {
 			continue
 		}
 		switch song := m.Song(); {

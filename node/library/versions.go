@@ -122,6 +122,32 @@ func (u User) withoutVersions(l *listing, passes func(*state.Media) bool) func(*
 	return func(m *state.Media) bool { return (passes == nil || passes(m)) && !u.isOtherVersion(m) }
 }
 
+// foundByConversion returns the value for [listing.byConversion].
+func (u User) foundByConversion(l *listing) map[state.MediaID]bool {
+	if len(l.words) == 0 || !l.hidesVersions() || l.Kind == "video" {
+		return nil
+	}
+	reach := u.View().Reach(state.Query{User: u.ID, Whose: l.Whose, Kind: "audio"})
+	found := u.listedMatches(reach.Items, l.words)
+	for _, owner := range reach.Libraries {
+		for _, id := range catalog.FoundByConversion(u.View(), owner, l.words) {
+			found[id] = true
+		}
+	}
+	return found
+}
+
+// listedMatches returns what lists show for those of some songs that contain all the folded words.
+func (u User) listedMatches(songs []*state.Media, words []string) map[state.MediaID]bool {
+	found := map[state.MediaID]bool{}
+	for _, m := range songs {
+		if m.Matches(words) {
+			found[u.ListedAs(m)] = true
+		}
+	}
+	return found
+}
+
 // BestVersion returns the version of an item that suits a player, given which of them it plays without a conversion.
 // That is m if it does, or if no other is better. Another cut is never chosen.
 func (u User) BestVersion(m *state.Media, fits func(*state.Media) bool) *state.Media {

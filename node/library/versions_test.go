@@ -29,6 +29,34 @@ func TestVersionsLeaveTheirAlbumAmongTheNewest(t *testing.T) {
 	}
 }
 
+func TestVersionsLetSearchFindTheirSong(t *testing.T) {
+	n := newNeighbourhood(t)
+	finds := func(user state.UserID, want string) {
+		t.Helper()
+		rows, err := n.user(user).Search("ringtone")
+		n.must(err)
+		n.expect("the search of "+string(user), cardsByRow(rows)["songs"], want)
+		for _, kind := range []string{"", "audio"} {
+			n.expect("the list of "+string(user), n.listed(user, Query{Words: "ringtone", Kind: kind, Whose: state.All, NoVersions: true}), want)
+		}
+	}
+	finds("ana", "")
+	n.addConversion("ringtone1", "red")
+	n.addConversion("ringtone2", "red")
+	finds("ana", "red")
+	n.expect("the list of files", n.listed("ana", Query{Words: "ringtone1", Kind: "audio"}), "ringtone1")
+
+	n.must(errorOnly(n.user("ana").Share(state.OneItem, "red", "bob")))
+	finds("bob", "")
+	n.must(errorOnly(n.user("ana").Share(state.OneItem, "ringtone1", "bob")))
+	finds("bob", "red")
+	n.must(errorOnly(n.user("ana").Share(state.OneItem, "ringtone1", "eva")))
+	finds("eva", "ringtone1")
+
+	n.commit(state.RemoveMedia{Owner: "ana", ID: "ringtone1"}, state.RemoveMedia{Owner: "ana", ID: "ringtone2"})
+	finds("ana", "")
+}
+
 func TestVersionsReplaceADeletedSongInPlaylistsWithoutBeingShared(t *testing.T) {
 	n := newNeighbourhood(t)
 	n.addConversion("small", "red")

@@ -41,6 +41,8 @@ type library struct {
 	genreNo map[string]uint32 // the numbers of the distinct values of the genre tag; that of "" is 0
 	uses    map[genreUse]int32
 	totals  []GenreCount // by genre number
+
+	mainOf map[uint32]state.MediaID // conversion of a song -> its main version
 }
 
 // A document is something that a search can find. Its ID is that of an item, or else a key.
@@ -62,6 +64,7 @@ func (x *index) library(owner state.UserID) *library {
 		l = &library{
 			docs: make([]document, 1), kinds: make([]DocKind, 1), lengths: make([]uint8, 1), wordIndex: wordIndex{labels: map[string]*postings{}},
 			totals: make([]GenreCount, 1), genreNo: map[string]uint32{"": 0}, uses: map[genreUse]int32{},
+			mainOf: map[uint32]state.MediaID{},
 		}
 		l.ids.append("")
 		x.words[owner] = l
@@ -179,6 +182,7 @@ func (l *library) remove(doc uint32) {
 	kind, id := l.kinds[doc], l.id(doc)
 	l.count(doc, -1)
 	l.kinds[doc] = removed
+	delete(l.mainOf, doc)
 
 	l.release(l.docs[doc].parent)
 	if kind == AlbumDoc || kind == noAlbumDoc {
@@ -252,12 +256,15 @@ func (x *index) updateSongs(v *state.View, items []*state.Media, gone []state.De
 		if isBook(m) {
 			c.kind = ChapterDoc
 		}
-		if v.MainVersion(m) == m {
+		main := v.MainVersion(m)
+		if main == m {
 			c.parent = l.holdAlbum(m.StoredAlbumKey())
 		} else {
 			c.kind += SongVersionDoc - SongDoc
 		}
-		l.put(m.ID, c)
+		if l.put(m.ID, c); main != m {
+			l.mainOf[l.lookUp(string(m.ID))] = main.ID
+		}
 	}
 }
 

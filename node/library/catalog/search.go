@@ -29,6 +29,7 @@ func Search(v *state.View, owner state.UserID, words []string, most int) map[Doc
 	defer x.mu.Unlock()
 	l := x.library(owner)
 	found, titled := l.find(words, len(l.docs))
+	l.addMainVersions(found)
 	books := map[uint32]bool{}
 	if l.counts[ChapterDoc] > 0 {
 		for doc := range l.withLabel(bookLabel, len(l.docs)).and(found).all {
@@ -77,6 +78,35 @@ func Search(v *state.View, owner state.UserID, words []string, most int) map[Doc
 	return all
 }
 
+// addMainVersions adds the songs of which only a conversion was found, and returns them.
+func (l *library) addMainVersions(found docSet) (added []state.MediaID) {
+	if len(l.mainOf) == 0 {
+		return nil
+	}
+	for doc := range found.all {
+		if kind := l.kinds[doc]; kind != SongVersionDoc && kind != ChapterVersionDoc {
+			continue
+		}
+		if main := l.lookUp(string(l.mainOf[doc])); main != 0 && !found.has(main) {
+			found.put(uint64(main), 1)
+			added = append(added, l.mainOf[doc])
+		}
+	}
+	return added
+}
+
+// FoundByConversion returns the songs of one library that lack some of the folded words, but have a conversion with all of them.
+func FoundByConversion(v *state.View, owner state.UserID, words []string) []state.MediaID {
+	x := lock(v)
+	defer x.mu.Unlock()
+	l := x.library(owner)
+	if len(l.mainOf) == 0 {
+		return nil
+	}
+	found, _ := l.find(words, len(l.docs))
+	return l.addMainVersions(found)
+}
+
 func (x *index) hit(owner state.UserID, doc uint32) Hit {
 	switch l := x.library(owner); l.kinds[doc] {
 	case AlbumDoc, ArtistDoc:
@@ -101,6 +131,8 @@ type Filter struct {
 	Artist    string // of the song or of its album
 	Audiobook *bool  // true: only audiobooks; false: none
 	Versions  bool   // include conversions
+
+	ByConversion bool // Words also select the songs that are [FoundByConversion]
 }
 
 func (f Filter) kinds() (wanted [docKinds]bool) {
@@ -112,6 +144,9 @@ func (f Filter) kinds() (wanted [docKinds]bool) {
 // selected returns the documents that match the filter, whatever their kind, or nil for all.
 func (l *library) selected(f Filter) docSet {
 	found, _ := l.find(f.Words, len(l.docs))
+	if f.ByConversion {
+		l.addMainVersions(found)
+	}
 	if f.Genre != "" {
 		found = l.withLabel(genreLabel(f.Genre), len(l.docs)).and(found)
 	}
