@@ -105,8 +105,8 @@ func query(ctx context.Context, program, question string) (string, error) {
 }
 
 // queryLimits are generous because a very busy machine takes half a minute to answer, and a node must
-// start there too.
-var queryLimits = childLimits{wall: 2 * time.Minute, memory: 2 << 30, cpu: 20 * time.Second}
+// start there too. It serves nothing until it has the answers, so they do not wait for other programs.
+var queryLimits = childLimits{wall: 2 * time.Minute, memory: 2 << 30, cpu: 20 * time.Second, urgency: Watched}
 
 // retryIfKilled calls run, which starts a program that reads no file, and retries if the system kills it,
 // as in a brief memory shortage. These queries run only at startup, so a failure would leave the
