@@ -94,6 +94,26 @@ func quality(t *testing.T, source, output string) (psnr, ssim float64) {
 	return number("average:"), number("All:")
 }
 
+// sameQuality fails if joined pieces look worse than the whole.
+func sameQuality(t *testing.T, source, whole, joined string) {
+	t.Helper()
+	psnr, ssim := quality(t, source, whole)
+	if p, s := quality(t, source, joined); p < psnr-worsePSNR || s < ssim-worseSSIM {
+		t.Errorf("PSNR %.2f, SSIM %.4f, whole %.2f, %.4f", p, s, psnr, ssim)
+	}
+}
+
+// encodeWithKeyInterval encodes the video in one piece, with the given distance between keyframes.
+func encodeWithKeyInterval(t *testing.T, p Params, frames int) string {
+	t.Helper()
+	p, set, err := prepare(p)
+	if err != nil {
+		t.Fatal(err)
+	}
+	args := append([]string{"-i", p.Input}, videoArgs(p, set)...)
+	return makeMedia(t, "keyed.mkv", append(args, "-g:v:0", strconv.Itoa(frames))...)
+}
+
 // decodedSound is the decoded sound of a file.
 func decodedSound(t *testing.T, path string) []byte {
 	t.Helper()
@@ -140,11 +160,33 @@ func TestPiecesAreTheWhole(t *testing.T) {
 				if !bytes.Equal(decodedSound(t, p.Output), decodedSound(t, joined)) {
 					t.Error("the sound differs")
 				}
-				psnr, ssim := quality(t, in, p.Output)
-				if p, s := quality(t, in, joined); p < psnr-worsePSNR || s < ssim-worseSSIM {
-					t.Errorf("PSNR %.2f, SSIM %.4f, whole %.2f, %.4f", p, s, psnr, ssim)
+				whole := p.Output
+				if c.Name == svtAV1.Name { // its quality moves by tenths of a dB with the positions of keyframes, even in one piece
+					whole = encodeWithKeyInterval(t, p, x.Keys[1].Picture)
 				}
+				sameQuality(t, in, whole, joined)
 			})
 		}
 	}
+}
+
+func TestPiecesOfSVTKeepItsQualityAtItsOwnKeyframes(t *testing.T) {
+	suite.Long(t)
+	r := newRunner(t, Limits{})
+	if !r.tools.Has(svtAV1.Name) {
+		t.Skip("no SVT-AV1")
+	}
+	in := makeMedia(t, "in.mp4", "-f", "lavfi", "-i", "testsrc2=size=160x120:rate=25:duration=20", "-f", "lavfi", "-i", "sine=duration=20",
+		"-g", "250", "-pix_fmt", "yuv420p", "-threads", "1", "-preset", "fast", "-crf", "15")
+	p := Params{Input: in, Info: probe(t, r, in), To: to("mkv", Options{VideoCodec: svtAV1.Name, Preset: "superfast"}), Threads: 1}
+	x, cut := index(t, r, in, p.Info), p.To.keyInterval(p.Info.Main())
+	joined, err := encodeInPieces(t, r, p, x, []media.Segment{{To: cut}, {From: cut, To: len(x.Pictures)}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	p.Output = filepath.Join(t.TempDir(), "whole.mkv")
+	if _, err := r.Convert(t.Context(), p, nil); err != nil {
+		t.Fatal(err)
+	}
+	sameQuality(t, in, p.Output, joined)
 }
