@@ -1,8 +1,6 @@
 package subsonic
 
 import (
-	"cmp"
-	"slices"
 	"strings"
 
 	"malla/cluster/state"
@@ -64,7 +62,7 @@ func (c *Call) getAlbumList() (*Element, error) {
 	case kind == "random":
 		found = c.User.RandomAlbums(q.Limit)
 	case kind == "byYear":
-		found, err = c.albumsByYear(q)
+		found = c.User.AlbumsByYear(c.number("fromYear", 0, 9999), c.number("toYear", 9999, 9999), q.Offset, q.Limit)
 	default:
 		return nil, &Error{Generic, "malla does not support the album list type " + kind}
 	}
@@ -73,24 +71,6 @@ func (c *Call) getAlbumList() (*Element, error) {
 	}
 	found = found[:min(len(found), q.Limit)]
 	return el("albumList", "album", c.albums("album", found)), nil
-}
-
-// albumsByYear loads all albums of the requested years and sorts them.
-func (c *Call) albumsByYear(q library.Query) ([]state.Album, error) {
-	from, to := c.number("fromYear", 0, 9999), c.number("toYear", 9999, 9999)
-	ask := library.Query{Whose: state.All, Limit: maxNumber, Sort: "artist"}
-	ask.Rules.FromYear, ask.Rules.ToYear = min(from, to), max(from, to)
-	all, _, err := c.User.Albums(ask)
-	if err != nil {
-		return nil, err
-	}
-	slices.SortStableFunc(all, func(a, b state.Album) int {
-		if from > to { // a reversed range asks for the newest first
-			return cmp.Compare(b.Year, a.Year)
-		}
-		return cmp.Compare(a.Year, b.Year)
-	})
-	return all[min(q.Offset, len(all)):], nil
 }
 
 // search handles search2 and search3. Apps send an empty query to read the whole library.

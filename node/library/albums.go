@@ -64,7 +64,9 @@ func (u User) Albums(q Query) (albums []state.Album, next string, err error) {
 		if len(albums) >= limit && x.At != last { // albums from two libraries may have the same sort key
 			return albums, CursorAt(last), nil
 		}
-		if a, ok := u.View().AlbumFor(u.ID, x.Thing); ok && (ofType == nil || ofType(a.Cover)) {
+		if skip > 0 && ofType == nil && u.hasSong(x.Thing, &listing{}) { // a summary would read all its songs
+			skip--
+		} else if a, ok := u.View().AlbumFor(u.ID, x.Thing); ok && (ofType == nil || ofType(a.Cover)) {
 			if skip--; skip < 0 {
 				albums = append(albums, a)
 			}
@@ -104,6 +106,38 @@ func (u User) albumKeys(l *listing) (iter.Seq[state.WithCursor[state.AlbumKey]],
 		}, nil
 	}
 	return u.albumsWith(w, l), nil
+}
+
+// AlbumsByYear returns a page of the albums that the user may read and that have a song from a range of years. They are
+// sorted by year, the newest first if from is after to, and then by artist.
+func (u User) AlbumsByYear(from, to, offset, limit int) (page []state.Album) {
+	if limit == 0 {
+		return nil
+	}
+	v, l := u.View(), &listing{Query: Query{Rules: state.Rules{FromYear: min(from, to), ToYear: max(from, to)}}}
+	l.passes = u.ruleFilter(l.Rules)
+	window := catalog.Window{Sort: catalog.Sort{Order: catalog.ByYear, Backward: from > to}, Count: offset + limit}
+	var all []catalog.DatedAlbum
+	for _, owner := range v.Reach(state.Query{User: u.ID, Whose: state.All, Kind: "audio"}).Libraries {
+		all = append(all, catalog.LeadingAlbums(v, owner, l.songFilter(), window)...)
+	}
+	for _, k := range v.SharedAlbums(u.ID) {
+		if a, ok := v.AlbumFor(u.ID, k); ok && u.hasSong(k, l) {
+			all = append(all, catalog.DatedAlbum{AlbumKey: k, Year: a.Year})
+		}
+	}
+	slices.SortFunc(all, func(a, b catalog.DatedAlbum) int {
+		if window.Backward {
+			a.Year, b.Year = b.Year, a.Year
+		}
+		return cmp.Or(cmp.Compare(a.Year, b.Year), cmp.Compare(a.Artist, b.Artist), cmp.Compare(a.Album, b.Album), cmp.Compare(a.Owner, b.Owner))
+	})
+	for _, x := range all[min(offset, len(all)):min(window.Count, len(all))] {
+		if a, ok := v.AlbumFor(u.ID, x.AlbumKey); ok && v.MayReadAlbum(u.ID, x.AlbumKey) {
+			page = append(page, a)
+		}
+	}
+	return page
 }
 
 // RandomAlbums returns up to n of the albums that the user may read.

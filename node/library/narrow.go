@@ -30,12 +30,15 @@ func (u User) selectSongs(l *listing, reach state.Reach) (all catalog.Selection,
 
 // songFilter returns a filter that keeps all songs that match the query, and no others if isIndexed.
 func (l *listing) songFilter() catalog.Filter {
-	genre, artist := strings.TrimSpace(l.Rules.Genre), strings.TrimSpace(l.Rules.Artist)
-	return catalog.Filter{Words: l.words, Genre: genre, Artist: artist, Audiobook: l.Audiobook, Versions: !l.hidesVersions(), ByConversion: len(l.byConversion) > 0}
+	return catalog.Filter{
+		Words: l.words, Genre: strings.TrimSpace(l.Rules.Genre), Artist: strings.TrimSpace(l.Rules.Artist),
+		FromYear: l.Rules.FromYear, ToYear: l.Rules.ToYear, Audiobook: l.Audiobook, Versions: !l.hidesVersions(),
+		ByConversion: len(l.byConversion) > 0,
+	}
 }
 
 func (l *listing) isIndexed() bool {
-	return l.Rules == state.Rules{Genre: l.Rules.Genre} && len(l.Refs) == 0 && l.Album == ""
+	return l.Rules == state.Rules{Genre: l.Rules.Genre, FromYear: l.Rules.FromYear, ToYear: l.Rules.ToYear} && len(l.Refs) == 0 && l.Album == ""
 }
 
 // narrow returns a few items that include all matches of a query, if the user's data or the index yields them. Otherwise it
@@ -56,7 +59,7 @@ func (u User) narrow(l *listing, w state.Query) (few []*state.Media, ok bool) {
 	}
 	onlySongs := l.Kind == "audio" || l.Audiobook != nil && *l.Audiobook
 	plain := l.isIndexed()
-	if !onlySongs && (!plain || len(l.words) > 0 || l.Rules.Genre != "" || !l.hidesVersions()) {
+	if !onlySongs && (!plain || len(l.words) > 0 || l.Rules != state.Rules{} || !l.hidesVersions()) {
 		return nil, false
 	}
 	w.Kind = "audio"

@@ -36,6 +36,7 @@ type library struct {
 	docs    []document // by number; 0 is not used
 	kinds   []DocKind  // by number; apart from docs, because a search reads it for each match
 	lengths []uint8    // of the titles, by number
+	years   []uint16   // of songs and albums, by number; 0 if unknown
 	ids     textTable  // by number
 	counts  [docKinds]int
 	genreNo map[string]uint32 // the numbers of the distinct values of the genre tag; that of "" is 0
@@ -63,7 +64,7 @@ func (x *index) library(owner state.UserID) *library {
 	if l == nil {
 		l = &library{
 			docs: make([]document, 1), kinds: make([]DocKind, 1), lengths: make([]uint8, 1), wordIndex: wordIndex{labels: map[string]*postings{}},
-			totals: make([]GenreCount, 1), genreNo: map[string]uint32{"": 0}, uses: map[genreUse]int32{},
+			years: make([]uint16, 1), totals: make([]GenreCount, 1), genreNo: map[string]uint32{"": 0}, uses: map[genreUse]int32{},
 			mainOf: map[uint32]state.MediaID{},
 		}
 		l.ids.append("")
@@ -102,6 +103,7 @@ type content struct {
 	genres      string
 	artists     [2]string // of a song and of its album
 	parent      uint32
+	year        uint16
 	extent
 }
 
@@ -124,7 +126,7 @@ func (l *library) create(id string, c content, check uint32) uint32 {
 	}
 	l.ids.append(id)
 	l.docs, l.kinds = append(l.docs, document{c.parent, genre, check, c.extent}), append(l.kinds, c.kind)
-	l.lengths = append(l.lengths, uint8(min(len(c.title), longTitle)))
+	l.lengths, l.years = append(l.lengths, uint8(min(len(c.title), longTitle))), append(l.years, c.year)
 	var labels []string
 	for _, name := range state.SplitNames(c.genres) {
 		labels = append(labels, genreLabel(name))
@@ -235,8 +237,18 @@ func (l *library) holdAlbum(k state.AlbumKey) uint32 {
 
 // updateSongs indexes the given items again, as far as they are songs.
 func (x *index) updateSongs(v *state.View, items []*state.Media, gone []state.Departure) {
+	type album struct {
+		owner state.UserID
+		doc   uint32
+	}
+	changed := map[album]bool{}
+	markAlbumOf := func(owner state.UserID, song state.MediaID) {
+		l := x.library(owner)
+		changed[album{owner, l.docs[l.lookUp(string(song))].parent}] = true
+	}
 	for _, d := range gone {
 		if d.Kind == "audio" {
+			markAlbumOf(d.Owner, d.File)
 			x.library(d.Owner).dropSong(d.File)
 		}
 	}
@@ -246,12 +258,13 @@ func (x *index) updateSongs(v *state.View, items []*state.Media, gone []state.De
 			continue
 		}
 		l := x.library(m.Owner)
+		markAlbumOf(m.Owner, m.ID)
 		if m.HasCueTracks() {
 			l.drop(m.ID)
 			continue
 		}
 		song := m.Song()
-		c := content{kind: SongDoc, title: state.Folded(cmp.Or(song.Title, stemOf(m.Name))), text: m.SearchText(), genres: song.Genre}
+		c := content{kind: SongDoc, title: state.Folded(cmp.Or(song.Title, stemOf(m.Name))), text: m.SearchText(), genres: song.Genre, year: uint16(song.Year)}
 		c.artists, c.extent = [2]string{song.Artist, song.AlbumArtist}, extentOf(m.Size(), m.Content.Duration)
 		if isBook(m) {
 			c.kind = ChapterDoc
@@ -265,7 +278,23 @@ func (x *index) updateSongs(v *state.View, items []*state.Media, gone []state.De
 		if l.put(m.ID, c); main != m {
 			l.mainOf[l.lookUp(string(m.ID))] = main.ID
 		}
+		changed[album{m.Owner, c.parent}] = true
 	}
+	for a := range changed {
+		if l := x.library(a.owner); l.kinds[a.doc] == AlbumDoc {
+			l.years[a.doc] = l.yearOf(v, l.album(a.owner, a.doc))
+		}
+	}
+}
+
+// yearOf returns [state.Album.Year] for an album whose songs are indexed.
+func (l *library) yearOf(v *state.View, k state.AlbumKey) uint16 {
+	for m := range state.AlbumGrouping(v).Items(k.String()) {
+		if year := l.years[l.lookUp(string(m.ID))]; year != 0 {
+			return year
+		}
+	}
+	return 0
 }
 
 // dropSong is like drop, but leaves a video that has taken over the ID.

@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"bytes"
 	"cmp"
 	"math"
 	"math/rand/v2"
@@ -14,7 +15,7 @@ type extent struct{ size, duration float32 }
 
 func extentOf(size int64, duration float64) extent { return extent{float32(size), float32(duration)} }
 
-// A Window is a page of files in the order [BySize] or [ByDuration].
+// A Window is a page of files in the order [BySize] or [ByDuration], or of albums in the order [ByYear].
 type Window struct {
 	Sort
 	After *state.Media // the last file of the previous page, or nil
@@ -48,14 +49,18 @@ func (w *Window) rank(e extent) float32 {
 	if w.Order == ByDuration {
 		rank = e.duration
 	}
+	return w.directed(rank)
+}
+
+func (w *Window) directed(rank float32) float32 {
 	if w.Backward {
 		return -rank
 	}
 	return rank
 }
 
-func (s *shortlist[T]) add(e extent, value T) {
-	if rank := s.rank(e); rank == s.from {
+func (s *shortlist[T]) add(rank float32, value T) {
+	if rank == s.from {
 		s.ties = append(s.ties, value)
 	} else if rank > s.from && rank <= s.to {
 		if s.kept = append(s.kept, ranked[T]{rank, value}); len(s.kept) > s.room {
@@ -91,7 +96,7 @@ func LeadingSongs(v *state.View, owner state.UserID, f Filter, w Window) []state
 	found := l.selected(f)
 	for doc, kind := range l.kinds {
 		if wanted[kind] && (found == nil || found.has(uint32(doc))) {
-			best.add(l.docs[doc].extent, uint32(doc))
+			best.add(w.rank(l.docs[doc].extent), uint32(doc))
 		}
 	}
 	return l.items(best.values())
@@ -102,10 +107,47 @@ func (c *Catalog) LeadingVideos(owner state.UserID, w Window) []state.MediaID {
 	best := newShortlist[state.MediaID](w)
 	for id, at := range c.videos.Scan {
 		if at.video.Owner == owner {
-			best.add(extentOf(at.video.Size, at.video.Duration), id)
+			best.add(w.rank(extentOf(at.video.Size, at.video.Duration)), id)
 		}
 	}
 	return best.values()
+}
+
+// A DatedAlbum is an album with its [state.Album.Year].
+type DatedAlbum struct {
+	state.AlbumKey
+	Year int
+}
+
+// LeadingAlbums returns the first albums of one library that have a matching song. Those of one year are in the order
+// of their artists and titles, whatever the direction.
+func LeadingAlbums(v *state.View, owner state.UserID, f Filter, w Window) (all []DatedAlbum) {
+	x := lock(v)
+	defer x.mu.Unlock()
+	l, wanted, best := x.library(owner), f.kinds(), newShortlist[uint32](w)
+	found, albums := l.selected(f), newDocSet(len(l.docs))
+	if found == nil {
+		found = l.inYears(0, math.MaxUint16)
+	}
+	for doc := range found.all {
+		if wanted[l.kinds[doc]] {
+			albums.put(uint64(l.docs[doc].parent), 1)
+		}
+	}
+	rank := func(doc uint32) float32 { return w.directed(float32(l.years[doc])) }
+	for doc := range albums.all {
+		if l.kinds[doc] == AlbumDoc {
+			best.add(rank(doc), doc)
+		}
+	}
+	docs := best.values()
+	slices.SortFunc(docs, func(a, b uint32) int {
+		return cmp.Or(cmp.Compare(rank(a), rank(b)), bytes.Compare(l.ids.text(a), l.ids.text(b)))
+	})
+	for _, doc := range docs[:min(len(docs), w.Count)] {
+		all = append(all, DatedAlbum{l.album(owner, doc), int(l.years[doc])})
+	}
+	return all
 }
 
 func (l *library) items(docs []uint32) []state.MediaID {

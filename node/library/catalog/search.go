@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"strings"
 
@@ -126,11 +127,12 @@ func (l *library) album(owner state.UserID, doc uint32) state.AlbumKey {
 
 // A Filter selects songs. The zero value selects all, without the conversions of others.
 type Filter struct {
-	Words     []string // folded
-	Genre     string
-	Artist    string // of the song or of its album
-	Audiobook *bool  // true: only audiobooks; false: none
-	Versions  bool   // include conversions
+	Words            []string // folded
+	Genre            string
+	Artist           string // of the song or of its album
+	FromYear, ToYear int    // inclusive; 0: no limit. Any limit leaves out songs without a year
+	Audiobook        *bool  // true: only audiobooks; false: none
+	Versions         bool   // include conversions
 
 	ByConversion bool // Words also select the songs that are [FoundByConversion]
 }
@@ -155,6 +157,20 @@ func (l *library) selected(f Filter) docSet {
 	}
 	if f.Audiobook != nil && *f.Audiobook {
 		found = l.withLabel(bookLabel, len(l.docs)).and(found)
+	}
+	if f.FromYear > 0 || f.ToYear > 0 {
+		found = l.inYears(max(f.FromYear, 1), cmp.Or(f.ToYear, math.MaxUint16)).and(found)
+	}
+	return found
+}
+
+// inYears returns the documents from a range of years, including both ends.
+func (l *library) inYears(from, to int) docSet {
+	found := newDocSet(len(l.years))
+	for doc, year := range l.years {
+		if int(year) >= from && int(year) <= to {
+			found.put(uint64(doc), 1)
+		}
 	}
 	return found
 }
