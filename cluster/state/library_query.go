@@ -19,16 +19,23 @@ const (
 	ByArtist Order = "album" // artist, album, disc, track; songs only
 )
 
-// newestSongs is the index that is like that of [ByAge] without the videos, so that a list need not step over them.
-const newestSongs = "song created"
+// songIndexes are like the indexes of some orders without the videos, so that a list need not step over them.
+var songIndexes = map[Order]string{ByName: "song name", ByAge: "song created", ByTitle: "song title"}
+
+func (m *Media) nameKey() string { return m.listPrefix() + key(m.Name) }
+
+func (m *Media) titleKey() string { return m.listPrefix() + key(m.titleSortKey, m.Name) }
 
 func (m *Media) ageKey() string { return m.listPrefix() + key(uint64(m.CreatedAt.UnixNano()), m.Name) }
 
-func (m *Media) songAgeKey() string {
-	if m.Content.Kind != "audio" {
-		return ""
+// onlySongs leaves the videos out of an index.
+func onlySongs(keyOf func(*Media) string) func(*Media) string {
+	return func(m *Media) string {
+		if m.Content.Kind != "audio" {
+			return ""
+		}
+		return keyOf(m)
 	}
-	return m.ageKey()
 }
 
 // Whose selects the libraries that a list covers.
@@ -252,8 +259,8 @@ func (w Query) beyond(at string) bool {
 func (v *View) library(owner UserID, w Query) iter.Seq[WithCursor[*Media]] {
 	prefix := key(string(owner))
 	way := indexRange[Media]{string(w.By), prefix, func(m *Media) bool { return w.fits(m) || w.tooOld(m) }}
-	if w.By == ByAge && w.Kind == "audio" {
-		way.index = newestSongs
+	if w.Kind == "audio" {
+		way.index = cmp.Or(songIndexes[w.By], way.index)
 	}
 	return func(yield func(WithCursor[*Media]) bool) {
 		step := func(k string, m *Media) bool {
