@@ -24,16 +24,22 @@ var sidecars = table[Media]{name: "beside", indexes: map[string]index[Media]{
 	"source":   {false, (*Media).sourceKey},
 }, sums: map[string]func(*Media) (string, int64){
 	"bytes": (*Media).quotaUsage,
-}, keyPrefixes: map[string]func(*Media) keyStart{"place": (*Media).placeKeyPrefix, "caseless": (*Media).placeKeyPrefix},
+}, keyPrefixes: map[string]func(*Media) keyStart{"place": (*Media).placeKeyPrefix, "caseless": (*Media).caselessKeyPrefix},
 	blobsOf: (*Media).referencedBlobs, departure: (*Media).departure}
 
 // Caseless returns the form of a file name in which it equals those that differ only in case, or in how
 // their accents are written.
 func Caseless(name string) string { return strings.ToLower(nfcName(name)) }
 
+// childPrefix starts the keys of a folder's files in indexes that are never read for a whole library. The folder comes
+// first, so that the bytes in a [slot] decide most comparisons.
+func childPrefix(owner UserID, folder FolderID) string { return key(string(folder), string(owner)) }
+
 func (m *Media) caselessKey() string {
-	return key(string(m.Owner), string(m.Folder), Caseless(m.FileName()))
+	return childPrefix(m.Owner, m.Folder) + key(Caseless(m.FileName()))
 }
+
+func (m *Media) caselessKeyPrefix() keyStart { return keyStart{string(m.Folder), string(m.Owner)} }
 
 func (m *Media) videoKey() string {
 	if m.Content.Kind != "video" {
@@ -129,17 +135,20 @@ func (v *View) SidecarNamed(owner UserID, id FolderID, name string) (Media, bool
 
 // SidecarsWithPrefix yields the sidecar files in a folder whose names start with begin.
 func (v *View) SidecarsWithPrefix(owner UserID, id FolderID, begin string) func(yield func(*Media) bool) {
+	if sidecars.get(v.records, "caseless", childPrefix(owner, id)+Caseless(begin)) == nil { // as for most items, and faster
+		return func(func(*Media) bool) {}
+	}
 	return sidecars.each(v.records, "place", strings.TrimSuffix(placeKey(owner, id, begin), "\x00"))
 }
 
 // SidecarsLike is like SidecarsWithPrefix, but ignores case. begin must be [Caseless].
 func (v *View) SidecarsLike(owner UserID, id FolderID, begin string) func(yield func(*Media) bool) {
-	return sidecars.each(v.records, "caseless", key(string(owner), string(id))+begin)
+	return sidecars.each(v.records, "caseless", childPrefix(owner, id)+begin)
 }
 
 // VideosLike is like SidecarsLike for videos.
 func (v *View) VideosLike(owner UserID, id FolderID, begin string) func(yield func(*Media) bool) {
-	return media.each(v.records, "video", key(string(owner), string(id))+begin)
+	return media.each(v.records, "video", childPrefix(owner, id)+begin)
 }
 
 // SidecarsIn yields the sidecar files in a folder, sorted by name.

@@ -40,6 +40,8 @@ var folders = table[Folder]{name: "folders", indexes: map[string]index[Folder]{
 	"id":       {true, func(f *Folder) string { return key(string(f.ID)) }},
 	"name":     {true, func(f *Folder) string { return placeKey(f.Owner, f.Parent, f.Name) }},
 	"modified": {false, func(f *Folder) string { return key(string(f.Owner), f.Modified) }},
+}, counts: map[string]func(*Folder) string{
+	"parent": func(f *Folder) string { return string(f.Parent) },
 }, keyPrefixes: map[string]func(*Folder) keyStart{
 	"name": func(f *Folder) keyStart { return keyStart{string(f.Owner), string(f.Parent)} },
 }, departure: (*Folder).departure}
@@ -122,6 +124,9 @@ func (v *View) PathOfFolder(id FolderID) string {
 
 // FoldersIn yields the subfolders of a folder, sorted by name.
 func (v *View) FoldersIn(owner UserID, id FolderID) func(yield func(*Folder) bool) {
+	if folders.count(v.records, "parent", string(id)) == 0 { // as for most folders, and faster than a search
+		return func(func(*Folder) bool) {}
+	}
 	return folders.each(v.records, "name", key(string(owner), string(id)))
 }
 

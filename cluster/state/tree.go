@@ -214,16 +214,14 @@ func newTree(place int) tree {
 		if a.head != b.head {
 			return a.head < b.head
 		}
-		x, y := a.row.keyPrefix(place), b.row.keyPrefix(place)
-		if order := x.compare(y); order != 0 {
+		if k, ok := a.row.(*searchKey); ok {
+			return k.compare(b.rowHandle, place) < 0
+		}
+		if k, ok := b.row.(*searchKey); ok {
+			return k.compare(a.rowHandle, place) > 0
+		}
+		if order := a.row.keyPrefix(place).compare(b.row.keyPrefix(place)); order != 0 {
 			return order < 0
-		}
-		// A search key is often a prefix of many keys.
-		if _, whole := b.row.(searchKey); whole && x.first != "" && y.first != "" && len(y.rest) <= len(x.rest) {
-			return false
-		}
-		if _, whole := a.row.(searchKey); whole && x.first != "" && y.first != "" && len(x.rest) < len(y.rest) {
-			return true
 		}
 		return a.key(place) < b.key(place)
 	}
@@ -233,16 +231,43 @@ func newTree(place int) tree {
 func (t tree) slot(x *rowHandle) slot { return slot{head(x.key(t.indexNumber)), x} }
 
 // searchSlot returns a slot for looking up k.
-func searchSlot(k string) slot { return slot{head(k), &rowHandle{searchKey(k)}} }
+func searchSlot(k string) slot {
+	x := &searchKey{text: k, start: keyStartOf(k)}
+	x.row = x
+	return slot{head(k), &x.rowHandle}
+}
 
-// searchKey is a search key that belongs to no row.
-type searchKey string
+// searchKey is a search key that belongs to no row. It is not safe for concurrent use.
+type searchKey struct {
+	rowHandle
+	text  string
+	start keyStart
+	// A tree compares twice to find out that two keys are equal.
+	last  *rowHandle
+	order int // against last
+}
 
-func (k searchKey) key(int) string { return string(k) }
+func (k *searchKey) key(int) string { return k.text }
 
-func (k searchKey) keyPrefix(int) keyStart { return keyStartOf(string(k)) }
+func (k *searchKey) keyPrefix(int) keyStart { return k.start }
 
-func (k searchKey) keys() cachedKeys { return cachedKeys{string(k)} }
+func (k *searchKey) keys() cachedKeys { return cachedKeys{k.text} }
+
+// compare compares k with the key of a row.
+func (k *searchKey) compare(x *rowHandle, index int) int {
+	if x == k.last {
+		return k.order
+	}
+	start := x.row.keyPrefix(index)
+	if order := k.start.compare(start); order != 0 {
+		return order
+	}
+	if start.first != "" && k.start.first != "" && len(k.start.rest) < len(start.rest) {
+		return -1 // a search key is often a prefix of many keys
+	}
+	k.last, k.order = x, strings.Compare(k.text, x.key(index))
+	return k.order
+}
 
 const headSize = 8
 
