@@ -72,7 +72,7 @@ func (v *View) SplitQuery(w Query, parts int) []Query {
 	index := all.indexNumbers[string(w.By)]
 	var from, end string // range of the largest library
 	most := 0
-	for _, owner := range v.libraries(w) {
+	for _, owner := range v.Libraries(w) {
 		begin, behind := w.span(owner)
 		if _, n := all.skipRows(index, begin, behind, math.MaxInt); n > most {
 			from, end, most = begin, behind, n
@@ -120,7 +120,7 @@ func cursorOf(k string) string {
 // skipped, which is less than n at the end of the library. It skips none unless the query covers
 // exactly one library.
 func (v *View) Skip(w Query, n int) (rest Query, passed int) {
-	owners := v.libraries(w)
+	owners := v.Libraries(w)
 	if len(owners) != 1 || w.Until != "" || w.Kind != "" || !v.onlyWholeLibraries(w) {
 		return w, 0
 	}
@@ -169,7 +169,7 @@ func (v *View) Count(w Query, kind string) (n int, known bool) {
 	if !v.onlyWholeLibraries(w) {
 		return 0, false
 	}
-	for _, owner := range v.libraries(w) {
+	for _, owner := range v.Libraries(w) {
 		n += v.CountMedia(owner, kind)
 	}
 	return n, true
@@ -191,7 +191,7 @@ type Reach struct {
 // Reach returns what a query covers. It uses User, Whose and Kind.
 func (v *View) Reach(w Query) Reach {
 	w = Query{User: w.User, Whose: w.Whose, Kind: w.Kind, By: ByName}
-	r := Reach{Libraries: v.libraries(w)}
+	r := Reach{Libraries: v.Libraries(w)}
 	r.ByAge, r.MaxAge = v.ownersByAge(w)
 	for _, x := range v.sharedItems(w) {
 		r.Items = append(r.Items, x.Thing)
@@ -208,7 +208,7 @@ type WithCursor[T any] struct {
 // Query yields the items that match a query, with their cursors.
 func (v *View) Query(w Query) iter.Seq[WithCursor[*Media]] {
 	var streams []iter.Seq[WithCursor[*Media]]
-	for _, owner := range v.libraries(w) {
+	for _, owner := range v.Libraries(w) {
 		streams = append(streams, v.library(owner, w))
 	}
 	return merge(w.Backward, append(streams, v.partialStreams(w)...))
@@ -228,8 +228,8 @@ func (v *View) partialStreams(w Query) (streams []iter.Seq[WithCursor[*Media]]) 
 	return streams
 }
 
-// libraries returns the owners of the whole libraries that the query covers.
-func (v *View) libraries(w Query) []UserID {
+// Libraries returns the owners of the whole libraries that the query covers.
+func (v *View) Libraries(w Query) []UserID {
 	var owners []UserID
 	if w.Whose != Shared {
 		owners = append(owners, w.User)
@@ -280,7 +280,7 @@ func (v *View) sharedItems(w Query) []WithCursor[*Media] {
 	if w.Whose != Shared && w.Whose != All {
 		return nil
 	}
-	whole := v.libraries(w)
+	whole := v.Libraries(w)
 	seen := map[MediaID]bool{}
 	byAge, maxAge := v.ownersByAge(w)
 	var some []WithCursor[*Media]
@@ -356,7 +356,7 @@ func (v *View) Albums(w Query, artists bool) iter.Seq[WithCursor[AlbumKey]] {
 		keys = v.albumsByTitle
 	}
 	var streams []iter.Seq[WithCursor[AlbumKey]]
-	whole := v.libraries(w)
+	whole := v.Libraries(w)
 	for _, owner := range whole {
 		streams = append(streams, func(yield func(WithCursor[AlbumKey]) bool) {
 			for k := range keys(owner, w.After) {
@@ -463,9 +463,10 @@ func (v *View) SharedAlbums(user UserID) (all []AlbumKey) {
 
 // FindAlbums yields the albums in a query that have a song for which fits is true.
 func (v *View) FindAlbums(w Query, fits func(*Media) bool) iter.Seq[AlbumKey] {
-	w.By, w.Kind, w.Fits = ByArtist, "audio", fits
+	w.By, w.Kind = ByArtist, "audio"
 	return func(yield func(AlbumKey) bool) {
 		seen := map[AlbumKey]bool{} // songs of different libraries are interleaved
+		w.Fits = func(m *Media) bool { return !seen[m.StoredAlbumKey()] && fits(m) }
 		for x := range v.Query(w) {
 			k := x.Thing.StoredAlbumKey()
 			if k.Album == "" || seen[k] {

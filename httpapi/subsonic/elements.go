@@ -75,7 +75,7 @@ func firstOf(several string) string {
 
 // album returns an album as an element with the given name. It also serves as a directory entry.
 func (c *Call) album(name string, a *state.Album) *Element {
-	taste := c.User.RatingOfAlbum(a.Key)
+	taste := c.User.RatingOfSummary(a)
 	artist := cmp.Or(a.Artist, state.VariousArtists)
 	return el(name, "id", a.ID, "parent", a.Key.ArtistKey().String(), "isDir", true, "name", a.Title, "title", a.Title, "album", a.Title, "artist", artist, "artistId", a.Key.ArtistKey().String(),
 		"coverArt", c.albumCover(a), "songCount", a.Count, "duration", int(math.Round(a.Duration)), "created", a.Added, "year", omitZero(a.Year),

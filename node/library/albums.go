@@ -108,6 +108,11 @@ func (u User) albumKeys(l *listing) (iter.Seq[state.WithCursor[state.AlbumKey]],
 	return u.albumsWith(w, l), nil
 }
 
+// libraries returns the owners of the libraries that the user may read as a whole.
+func (u User) libraries() []state.UserID {
+	return u.View().Libraries(state.Query{User: u.ID, Whose: state.All})
+}
+
 // AlbumsByYear returns a page of the albums that the user may read and that have a song from a range of years. They are
 // sorted by year, the newest first if from is after to, and then by artist.
 func (u User) AlbumsByYear(from, to, offset, limit int) (page []state.Album) {
@@ -118,7 +123,7 @@ func (u User) AlbumsByYear(from, to, offset, limit int) (page []state.Album) {
 	l.passes = u.ruleFilter(l.Rules)
 	window := catalog.Window{Sort: catalog.Sort{Order: catalog.ByYear, Backward: from > to}, Count: offset + limit}
 	var all []catalog.DatedAlbum
-	for _, owner := range v.Reach(state.Query{User: u.ID, Whose: state.All, Kind: "audio"}).Libraries {
+	for _, owner := range u.libraries() {
 		all = append(all, catalog.LeadingAlbums(v, owner, l.songFilter(), window)...)
 	}
 	for _, k := range v.SharedAlbums(u.ID) {
@@ -143,7 +148,7 @@ func (u User) AlbumsByYear(from, to, offset, limit int) (page []state.Album) {
 // RandomAlbums returns up to n of the albums that the user may read.
 func (u User) RandomAlbums(n int) (some []state.Album) {
 	v := u.View()
-	owners, shared := v.Reach(state.Query{User: u.ID, Whose: state.All, Kind: "audio"}).Libraries, v.SharedAlbums(u.ID)
+	owners, shared := u.libraries(), v.SharedAlbums(u.ID)
 	drawn, left := catalog.RandomAlbums(v, owners, n), 0
 	for _, owner := range owners {
 		albums, _ := catalog.CountAlbums(v, owner)
@@ -247,18 +252,14 @@ func (u User) latestAlbums(w state.Query, l *listing) iter.Seq[state.WithCursor[
 			}
 			return
 		}
-		seen := map[state.MediaID]bool{} // songs of albums already handled
+		seen := map[state.AlbumKey]bool{}
+		w.Fits = func(m *state.Media) bool { return !seen[m.StoredAlbumKey()] && u.View().MainVersion(m) == m }
 		for x := range u.View().Query(w) {
-			if seen[x.Thing.ID] || u.View().MainVersion(x.Thing) != x.Thing {
-				continue
-			}
 			k := x.Thing.StoredAlbumKey()
-			if k.Album == "" {
+			if k.Album == "" || seen[k] { // a query may read ahead
 				continue
 			}
-			for m := range u.View().Songs(k) {
-				seen[m.ID] = true
-			}
+			seen[k] = true
 			// An album whose newest song is on an earlier page was returned there.
 			if a, ok := u.View().AlbumFor(u.ID, k); ok && a.Newest == x.Thing.ID && u.hasSong(k, l) && !yield(state.WithCursor[state.AlbumKey]{At: x.At, Thing: k}) {
 				return

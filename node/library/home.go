@@ -144,19 +144,7 @@ func (u User) latestMusic(whose state.Whose, after time.Time) (cards []datedCard
 // playedAlbums returns the albums that the user plays, and those that they no longer play. It omits
 // audiobooks, which people listen to only once.
 func (u User) playedAlbums() (played, forgotten []Card) {
-	all := map[state.AlbumKey]*state.Rating{}
-	for x := range u.View().Ratings(u.ID) {
-		if x.Plays == 0 {
-			continue
-		}
-		if m := u.View().Item(state.MediaID(x.Of)); m != nil && m.Content.Kind == "audio" {
-			k := m.StoredAlbumKey()
-			if all[k] == nil {
-				all[k] = &state.Rating{}
-			}
-			all[k].AddPlays(*x)
-		}
-	}
+	all := catalog.PlaysByAlbum(u.View(), u.ID, u.libraries())
 	for _, k := range slices.SortedFunc(maps.Keys(all), func(a, b state.AlbumKey) int {
 		x, y := all[a], all[b]
 		return cmp.Or(cmp.Compare(y.Plays, x.Plays), y.PlayedAt().Compare(x.PlayedAt()), cmp.Compare(a.Artist, b.Artist), cmp.Compare(a.Album, b.Album))

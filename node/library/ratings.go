@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"malla/cluster/state"
+	"malla/node/library/catalog"
 )
 
 // Thresholds at which an item counts as played.
@@ -74,8 +75,13 @@ func (u User) RatingOf(m *state.Media) state.Rating {
 // RatingOfAlbum is like [User.RatingOf] for an album or an artist. The play count is the sum over its
 // songs.
 func (u User) RatingOfAlbum(k state.AlbumKey) state.Rating {
-	all := u.View().Rating(u.ID, u.View().AlbumID(k))
-	all.AddPlays(u.View().PlaysOf(u.ID, k))
+	return u.RatingOfSummary(&state.Album{ID: u.View().AlbumID(k), Key: k})
+}
+
+// RatingOfSummary is like [User.RatingOfAlbum], but need not look up the ID.
+func (u User) RatingOfSummary(a *state.Album) state.Rating {
+	all := u.View().Rating(u.ID, a.ID)
+	all.AddPlays(u.View().PlaysOf(u.ID, a.Key))
 	return all
 }
 
@@ -176,34 +182,29 @@ func (u User) order(name string) func(a, b *state.Media) int {
 // ratedAlbums yields albums selected by user data: the favourites, or those that have a value for
 // the sort field.
 func (u User) ratedAlbums(l *listing) iter.Seq[state.AlbumKey] {
-	all := map[state.AlbumKey]*state.Rating{}
-	of := func(k state.AlbumKey) *state.Rating {
-		if all[k] == nil {
-			all[k] = &state.Rating{}
-		}
-		return all[k]
-	}
+	all := catalog.PlaysByAlbum(u.View(), u.ID, u.libraries())
 	for x := range u.View().Ratings(u.ID) {
-		if m := u.View().Item(state.MediaID(x.Of)); m != nil && m.Content.Kind == "audio" {
-			of(m.StoredAlbumKey()).AddPlays(*x)
-		} else if k, is := u.View().AlbumWithID(x.Of); is && m == nil && u.View().AlbumID(k) == x.Of {
-			album := of(k)
-			album.FavouriteAt, album.Rating = x.FavouriteAt, x.Rating
+		if k, is := u.View().AlbumWithID(x.Of); is && u.View().AlbumID(k) == x.Of {
+			all[k] = cmp.Or(all[k], &state.Rating{})
+			all[k].FavouriteAt, all[k].Rating = x.FavouriteAt, x.Rating
 		}
 	}
 	by, none := ratingOrders[strings.TrimPrefix(l.Sort, "-")], &state.Rating{}
 	maps.DeleteFunc(all, func(k state.AlbumKey, x *state.Rating) bool {
 		return k.Album == "" || l.Whose == state.Mine && k.Owner != u.ID || l.Whose == state.Shared && k.Owner == u.ID ||
-			l.Rules.Favourite && x.FavouriteAt.IsZero() || by != nil && by(x, none) == 0 || !u.hasSong(k, l)
+			l.Rules.Favourite && x.FavouriteAt.IsZero() || by != nil && by(x, none) == 0
 	})
 	place := state.ByArtist
 	if l.Sort == "name" {
 		place = state.ByTitle
 	}
-	return slices.Values(slices.SortedFunc(maps.Keys(all), func(a, b state.AlbumKey) int {
+	keys := slices.SortedFunc(maps.Keys(all), func(a, b state.AlbumKey) int {
 		if by != nil && by(all[a], all[b]) != 0 {
 			return by(all[b], all[a])
 		}
 		return cmp.Or(cmp.Compare(a.SortKey(place), b.SortKey(place)), cmp.Compare(a.Owner, b.Owner))
-	}))
+	})
+	return func(yield func(state.AlbumKey) bool) {
+		slices.Values(keys)(func(k state.AlbumKey) bool { return !u.hasSong(k, l) || yield(k) })
+	}
 }

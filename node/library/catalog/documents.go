@@ -54,6 +54,12 @@ type document struct {
 	extent        // of a song
 }
 
+// An ownedDoc identifies a document among those of all libraries.
+type ownedDoc struct {
+	owner state.UserID
+	doc   uint32
+}
+
 // A genreUse counts the songs of an album that have a genre.
 type genreUse struct {
 	genre, parent uint32
@@ -237,14 +243,10 @@ func (l *library) holdAlbum(k state.AlbumKey) uint32 {
 
 // updateSongs indexes the given items again, as far as they are songs.
 func (x *index) updateSongs(v *state.View, items []*state.Media, gone []state.Departure) {
-	type album struct {
-		owner state.UserID
-		doc   uint32
-	}
-	changed := map[album]bool{}
+	changed := map[ownedDoc]bool{} // albums
 	markAlbumOf := func(owner state.UserID, song state.MediaID) {
 		l := x.library(owner)
-		changed[album{owner, l.docs[l.lookUp(string(song))].parent}] = true
+		changed[ownedDoc{owner, l.docs[l.lookUp(string(song))].parent}] = true
 	}
 	for _, d := range gone {
 		if d.Kind == "audio" {
@@ -278,7 +280,7 @@ func (x *index) updateSongs(v *state.View, items []*state.Media, gone []state.De
 		if l.put(m.ID, c); main != m {
 			l.mainOf[l.lookUp(string(m.ID))] = main.ID
 		}
-		changed[album{m.Owner, c.parent}] = true
+		changed[ownedDoc{m.Owner, c.parent}] = true
 	}
 	for a := range changed {
 		if l := x.library(a.owner); l.kinds[a.doc] == AlbumDoc {
