@@ -150,13 +150,11 @@ func (t *mediaJSONCache) join(p library.Page, personal func(*state.Media) Person
 		return nil, err
 	}
 	size := len(objects) + len(p.Next) + 64
-	for i, item := range items {
-		if personal != nil {
-			if items[i], err = withPersonal(item, personal(found[i])); err != nil {
-				return nil, err
-			}
-		}
-		size += len(items[i]) + 1
+	for _, item := range items {
+		size += len(item) + 1
+	}
+	if personal != nil {
+		size += len(items) * usualPersonalSize
 	}
 	body := append(make([]byte, 0, size), `{"objects":`...)
 	body = append(append(body, objects...), `,"items":[`...)
@@ -164,7 +162,12 @@ func (t *mediaJSONCache) join(p library.Page, personal func(*state.Media) Person
 		if i > 0 {
 			body = append(body, ',')
 		}
-		body = append(body, item...)
+		if body = append(body, item...); personal == nil {
+			continue
+		}
+		if body, err = appendPersonal(body, personal(found[i])); err != nil {
+			return nil, err
+		}
 	}
 	body = append(body, ']')
 	if p.Next != "" {
@@ -176,15 +179,17 @@ func (t *mediaJSONCache) join(p library.Page, personal func(*state.Media) Person
 	return append(body, "}\n"...), nil
 }
 
-// withPersonal returns an item's JSON with the caller's personal fields added. It does not modify
-// item.
-func withPersonal(item []byte, p Personal) ([]byte, error) {
+// usualPersonalSize is the number of bytes that are reserved for the personal fields of an item.
+const usualPersonalSize = 128
+
+// appendPersonal adds the caller's personal fields to the JSON object at the end of body.
+func appendPersonal(body []byte, p Personal) ([]byte, error) {
 	if p == (Personal{}) {
-		return item, nil
+		return body, nil
 	}
 	more, err := json.Marshal(p)
 	if err != nil {
 		return nil, err
 	}
-	return slices.Concat(item[:len(item)-1], []byte{','}, more[1:]), nil
+	return append(append(body[:len(body)-1], ','), more[1:]...), nil
 }
