@@ -163,12 +163,13 @@ func (v *View) skipItems(by Order, from, end string, n int) (last string, passed
 	return last, passed
 }
 
-// Count returns the number of items of a kind in the libraries of a query. known is false if the
-// query includes individually shared items.
+// Count returns the number of items of a kind that a query covers. known is false if the
+// query includes videos that are allowed by age.
 func (v *View) Count(w Query, kind string) (n int, known bool) {
-	if !v.onlyWholeLibraries(w) {
+	if byAge, _ := v.ownersByAge(w); len(byAge) > 0 {
 		return 0, false
 	}
+	n = len(v.sharedItems(Query{User: w.User, Whose: w.Whose, Kind: kind, By: ByName}))
 	for _, owner := range v.Libraries(w) {
 		n += v.CountMedia(owner, kind)
 	}

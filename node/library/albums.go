@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"iter"
 	"math"
-	"math/rand/v2"
 	"runtime"
 	"slices"
 	"strings"
@@ -154,17 +153,7 @@ func (u User) RandomAlbums(n int) (some []state.Album) {
 		albums, _ := catalog.CountAlbums(v, owner)
 		left += albums
 	}
-	for len(some) < n && len(drawn)+len(shared) > 0 {
-		var k state.AlbumKey
-		if len(drawn) == 0 {
-			left = 0
-		}
-		if at := rand.IntN(len(shared) + max(left, len(drawn))); at < len(shared) {
-			k = shared[at]
-			shared = slices.Delete(shared, at, at+1)
-		} else {
-			k, drawn, left = drawn[0], drawn[1:], left-1
-		}
+	for _, k := range mixIn(drawn, left, shared, n) {
 		if a, ok := v.AlbumFor(u.ID, k); ok {
 			some = append(some, a)
 		}
@@ -174,8 +163,8 @@ func (u User) RandomAlbums(n int) (some []state.Album) {
 
 // indexedAlbums returns the matching albums in the requested order, if the index lists them.
 func (u User) indexedAlbums(w state.Query, l *listing) (all []state.WithCursor[state.AlbumKey], ok bool) {
-	found, ok := u.selectSongs(l, u.View().Reach(state.Query{User: u.ID, Whose: l.Whose, Kind: "audio"}))
-	if !ok || !found.Listed {
+	found := u.selectSongs(l, u.View().Reach(state.Query{User: u.ID, Whose: l.Whose, Kind: "audio"}))
+	if !found.Listed {
 		return nil, false
 	}
 	for _, k := range found.Albums {

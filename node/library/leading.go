@@ -1,6 +1,7 @@
 package library
 
 import (
+	"math/rand/v2"
 	"slices"
 	"strings"
 
@@ -14,8 +15,8 @@ func (u User) leading(l *listing, w state.Query, order func(a, b *state.Media) i
 	v := u.View()
 	name, backward := strings.CutPrefix(l.Sort, "-")
 	unfiltered := len(l.words) == 0 && l.passes == nil
-	total, whole := v.Count(w, l.Kind)
-	if !whole || l.Limit == 0 || !unfiltered && (l.Kind != "audio" || !l.isIndexed()) || name == random && l.Kind != "audio" {
+	total, known := v.Count(w, l.Kind)
+	if !known || l.Limit == 0 || !unfiltered && (l.Kind != "audio" || !l.isIndexed()) || name == random && l.Kind != "audio" {
 		return nil, false
 	}
 	if unfiltered {
@@ -26,11 +27,17 @@ func (u User) leading(l *listing, w state.Query, order func(a, b *state.Media) i
 		window.After = l.cursor.media()
 	}
 	var ids []state.MediaID
-	switch owners := v.Reach(w).Libraries; {
+	reach := v.Reach(w)
+	for _, m := range reach.Items {
+		if l.matches(m) {
+			ids = append(ids, m.ID)
+		}
+	}
+	switch owners := reach.Libraries; {
 	case ratingOrders[name] != nil:
 		return u.leadingByRating(l, w, window, order), true
 	case name == random:
-		ids = catalog.RandomSongs(v, owners, l.songFilter(), window.Count)
+		ids = mixIn(catalog.RandomSongs(v, owners, l.songFilter(), window.Count), l.total-len(ids), ids, window.Count)
 	default:
 		for _, owner := range owners {
 			if l.Kind != "video" {
@@ -48,9 +55,29 @@ func (u User) leading(l *listing, w state.Query, order func(a, b *state.Media) i
 	return few, !slices.ContainsFunc(few, func(m *state.Media) bool { return m == nil || !covers(v, w, m) || !l.matches(m) })
 }
 
-// leadingByRating returns the items that have user data, and enough of the others, which are in the order of their names.
+// mixIn draws up to n values, each with the same chance, from a set of the given size and from others, which it reorders.
+// sample is a random sample of that set.
+func mixIn[T any](sample []T, size int, others []T, n int) (drawn []T) {
+	for len(drawn) < n && len(sample)+len(others) > 0 {
+		if len(sample) == 0 {
+			size = 0
+		}
+		if at := rand.IntN(len(others) + max(size, len(sample))); at < len(others) {
+			others[0], others[at] = others[at], others[0]
+			drawn, others = append(drawn, others[0]), others[1:]
+		} else {
+			drawn, sample, size = append(drawn, sample[0]), sample[1:], size-1
+		}
+	}
+	return drawn
+}
+
+// leadingByRating returns the items that have user data or are shared individually, and enough of the others, which are in
+// the order of their names.
 func (u User) leadingByRating(l *listing, w state.Query, window catalog.Window, order func(a, b *state.Media) int) []*state.Media {
-	few := u.ratedItems(w)
+	reach := u.View().Reach(w)
+	few := slices.DeleteFunc(u.ratedItems(w), func(m *state.Media) bool { return !slices.Contains(reach.Libraries, m.Owner) })
+	few = append(few, reach.Items...)
 	rated := make(map[state.MediaID]bool, len(few))
 	for _, m := range few {
 		rated[m.ID] = true

@@ -9,15 +9,23 @@ import (
 	"malla/node/nodetest/suite"
 )
 
-// mixedLibraries adds songs and videos with many equal sizes and lengths to two libraries that ana may read.
+// mixedLibraries adds songs and videos with many equal sizes and lengths to three libraries. Ana may read two of them,
+// and some files of the third.
 func mixedLibraries(t *testing.T) *neighbourhood {
 	n, r := newNeighbourhood(t), suite.Rand(t)
 	n.must(errorOnly(n.user("eva").Share(state.WholeLibrary, "", "ana")))
-	for i := range 120 {
-		name := fmt.Sprint(i/2, []string{".mp3", ".mp3", ".mkv"}[r.IntN(3)])
-		c := n.file([]state.UserID{"ana", "eva"}[i%2], state.MediaID(fmt.Sprint("id", i)), name, map[string]string{"album": fmt.Sprint(i % 6)})
+	for i := range 180 {
+		name := fmt.Sprint(i/3, []string{".mp3", ".mp3", ".mkv"}[r.IntN(3)])
+		c := n.file([]state.UserID{"ana", "eva", "bob"}[i%3], state.MediaID(fmt.Sprint("id", i)), name, map[string]string{"album": fmt.Sprint(i % 6), "date": fmt.Sprint(1980 + i%7)})
 		c.Content.Blob.Size, c.Content.Duration = 1<<30+r.Int64N(2000), float64(r.IntN(30))
-		if n.commit(c); r.IntN(5) == 0 {
+		c.At = c.At.AddDate(0, 0, -r.IntN(20))
+		if n.commit(c); c.Owner == "bob" {
+			if r.IntN(2) == 0 {
+				continue
+			}
+			n.must(errorOnly(n.user("bob").Share(state.OneItem, string(c.ID), "ana")))
+		}
+		if r.IntN(5) == 0 {
 			n.commit(state.SetTaste{User: "ana", Of: string(c.ID), Rating: new(20 * r.IntN(4)), At: n.Now()})
 		}
 	}
@@ -27,8 +35,8 @@ func mixedLibraries(t *testing.T) *neighbourhood {
 
 func TestListPagesAddUpToTheWholeList(t *testing.T) {
 	n := mixedLibraries(t)
-	for _, q := range []Query{{}, {Kind: "video"}, {Kind: "audio"}, {Kind: "audio", NoVersions: true, Audiobook: new(false)}} {
-		for _, q.Sort = range []string{"size", "-size", "duration", "-duration", "rating", "-rating"} {
+	for _, q := range []Query{{}, {NoVersions: true}, {Kind: "audio", Rules: state.Rules{FromYear: 1982}}, {Kind: "video"}, {Kind: "audio"}, {Kind: "audio", NoVersions: true, Audiobook: new(false)}} {
+		for _, q.Sort = range []string{"name", "-title", "size", "-size", "duration", "-duration", "rating", "-rating"} {
 			q.Whose, q.Limit, q.Offset = state.All, 0, 0
 			want := n.listed("ana", q)
 			var got []string
@@ -42,7 +50,7 @@ func TestListPagesAddUpToTheWholeList(t *testing.T) {
 			if !slices.Equal(got, want) {
 				t.Errorf("%+v: got %v, want %v", q, got, want)
 			}
-			if q.Offset = 9; !slices.Equal(n.listed("ana", q), want[9:16]) {
+			if q.Offset = 9; !slices.Equal(n.listed("ana", q)[:7], want[9:16]) {
 				t.Errorf("%+v: got %v, want %v", q, n.listed("ana", q), want[9:16])
 			}
 		}
@@ -62,7 +70,7 @@ func TestListAtRandomHasEverythingOnce(t *testing.T) {
 	for _, a := range n.user("eva").RandomAlbums(100) {
 		titles = append(titles, a.Title)
 	}
-	n.expect("albums", titles, "1 3 5 blue blue")
+	n.expect("albums", titles, "1 4 blue blue")
 	if got := len(n.user("eva").RandomAlbums(2)); got != 2 {
 		t.Errorf("got %d albums, want 2", got)
 	}

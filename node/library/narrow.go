@@ -13,19 +13,27 @@ import (
 // maxNarrowed is the number of matching songs up to which a list sorts them, instead of looking for them in order.
 const maxNarrowed = 1000
 
-// selectSongs asks the index for the songs that match [listing.songFilter]. It cannot
-// answer if some songs are shared individually.
-func (u User) selectSongs(l *listing, reach state.Reach) (all catalog.Selection, ok bool) {
-	if len(reach.Items) > 0 {
-		return all, false
-	}
+// selectSongs asks the index for the songs that match [listing.songFilter], and adds the matching ones that are shared
+// individually.
+func (u User) selectSongs(l *listing, reach state.Reach) (all catalog.Selection) {
 	all.Listed = true
 	for _, owner := range reach.Libraries {
 		one := catalog.Select(u.View(), owner, l.songFilter(), maxNarrowed)
 		all.Total, all.Listed = all.Total+one.Total, all.Listed && one.Listed
 		all.Songs, all.Albums = append(all.Songs, one.Songs...), append(all.Albums, one.Albums...)
 	}
-	return all, true
+	seen := map[state.AlbumKey]bool{}
+	for _, m := range reach.Items {
+		if !l.matches(m) {
+			continue
+		}
+		all.Total, all.Songs = all.Total+1, append(all.Songs, m.ID)
+		all.Listed = all.Listed && all.Total <= maxNarrowed
+		if k := m.StoredAlbumKey(); k.Album != "" && !seen[k] {
+			seen[k], all.Albums = true, append(all.Albums, k)
+		}
+	}
+	return all
 }
 
 // songFilter returns a filter that keeps all songs that match the query, and no others if isIndexed.
@@ -63,9 +71,8 @@ func (u User) narrow(l *listing, w state.Query) (few []*state.Media, ok bool) {
 		return nil, false
 	}
 	w.Kind = "audio"
-	songs, ok := u.selectSongs(l, v.Reach(w))
+	songs := u.selectSongs(l, v.Reach(w))
 	switch {
-	case !ok:
 	case onlySongs && songs.Listed:
 		for _, id := range songs.Songs {
 			if m := v.Item(id); m != nil && covers(v, w, m) {
@@ -113,9 +120,11 @@ func inOrder(items []*state.Media, w state.Query) iter.Seq[state.WithCursor[*sta
 			all = append(all, state.WithCursor[*state.Media]{At: at, Thing: m})
 		}
 	}
-	slices.SortFunc(all, func(a, b state.WithCursor[*state.Media]) int { return cmp.Compare(a.At, b.At) })
-	if w.Backward {
-		slices.Reverse(all)
-	}
+	slices.SortStableFunc(all, func(a, b state.WithCursor[*state.Media]) int { // two libraries may have one name
+		if w.Backward {
+			a, b = b, a
+		}
+		return cmp.Compare(a.At, b.At)
+	})
 	return slices.Values(all)
 }
