@@ -75,3 +75,18 @@ func TestListAtRandomHasEverythingOnce(t *testing.T) {
 		t.Errorf("got %d albums, want 2", got)
 	}
 }
+
+func TestListByYearOrDateAddedEqualsAScan(t *testing.T) {
+	n := mixedLibraries(t)
+	for _, rules := range []state.Rules{{FromYear: 1984}, {ToYear: 1981}, {FromYear: 1982, ToYear: 1983}, {AddedDays: 5}, {AddedDays: 9, ToYear: 1983}} {
+		for _, kind := range []string{"", "audio", "video"} {
+			q, passes := Query{Whose: state.All, Kind: kind, Sort: "size", NoVersions: true}, n.user("ana").ruleFilter(rules)
+			want := slices.DeleteFunc(n.listed("ana", q), func(id string) bool { return !passes(n.View().Item(state.MediaID(id))) })
+			q.Rules, q.Limit = rules, 1000
+			page, err := n.user("ana").Media(q)
+			if got := itemIDs(slices.Values(page.Items)); err != nil || !slices.Equal(got, want) || page.Total != len(want) {
+				t.Errorf("%+v: got %v of %d, %v, want %v", q, got, page.Total, err, want)
+			}
+		}
+	}
+}

@@ -65,6 +65,9 @@ func (u User) narrow(l *listing, w state.Query) (few []*state.Media, ok bool) {
 		}
 		return few, true
 	}
+	if few, ok := u.recentItems(l, w); ok {
+		return few, true
+	}
 	onlySongs := l.Kind == "audio" || l.Audiobook != nil && *l.Audiobook
 	plain := l.isIndexed()
 	if !onlySongs && (!plain || len(l.words) > 0 || l.Rules != state.Rules{} || !l.hidesVersions()) {
@@ -91,6 +94,20 @@ func (u User) narrow(l *listing, w state.Query) (few []*state.Media, ok bool) {
 		}
 	}
 	return nil, false
+}
+
+// recentItems returns the items that are new enough for the rules of a query, unless those are many more than it needs.
+func (u User) recentItems(l *listing, w state.Query) (few []*state.Media, ok bool) {
+	if l.Rules.AddedDays == 0 {
+		return nil, false
+	}
+	w.By, w.Backward, w.Since = state.ByAge, true, u.Now().AddDate(0, 0, -l.Rules.AddedDays)
+	for x := range u.View().Query(w) {
+		if few = append(few, x.Thing); len(few) > maxNarrowed+l.needed() {
+			return nil, false
+		}
+	}
+	return few, true
 }
 
 // ratedItems returns the items in the libraries of a query that the user has marked, rated or played.
