@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"iter"
 	"slices"
-	"sort"
 	"strconv"
 	"strings"
 
@@ -166,16 +165,16 @@ func memoize[T any](of func(string) T) func(string) T {
 	}
 }
 
-// otherFilms yields the films that the user may watch, except one with the given file. It yields nothing if that is
-// not a film.
-func (u User) otherFilms(film *state.Media, by catalog.Order) iter.Seq[*catalog.Entry] {
+// otherFilms yields the films that the user may watch, oldest first, except one with the given file. It yields nothing
+// if that is not a film.
+func (u User) otherFilms(film *state.Media) iter.Seq[*catalog.Entry] {
 	return func(yield func(*catalog.Entry) bool) {
 		videos := u.Videos(state.All)
 		own := videos.Catalog.EntryOf(film.ID)
 		if own == nil || own.Kind != naming.Film {
 			return
 		}
-		for e := range videos.All(catalog.Sort{Order: by}, naming.Film) {
+		for e := range videos.All(catalog.Sort{Order: catalog.ByYear}, naming.Film) {
 			if (e.Year != own.Year || e.SortKey() != own.SortKey()) && !yield(e) {
 				return
 			}
@@ -186,7 +185,8 @@ func (u User) otherFilms(film *state.Media, by catalog.Order) iter.Seq[*catalog.
 // Similar returns other films that share some of the genres, sorted by the number of shared genres
 // and then by closeness in year.
 func (u User) Similar(film *state.Media, genres []string) []*state.Media {
-	if len(genres) == 0 || film.Content.Kind != "video" {
+	own := catalog.Of(u.View()).EntryOf(film.ID)
+	if len(genres) == 0 || own == nil || own.Kind != naming.Film {
 		return nil
 	}
 	shared := memoize(func(text string) (n int) {
@@ -197,17 +197,7 @@ func (u User) Similar(film *state.Media, genres []string) []*state.Media {
 		}
 		return n
 	})
-	year := catalog.TitleOf(u.View(), film).Year
-	rank := func(e *catalog.Entry) int { return max(e.Year-year, year-e.Year) - 10_000*shared(e.Main().Genres) }
-	var best []*catalog.Entry
-	for e := range u.otherFilms(film, catalog.ByTitle) {
-		if shared(e.Main().Genres) == 0 || len(best) == maxCards && rank(e) >= rank(best[maxCards-1]) {
-			continue
-		}
-		at := sort.Search(len(best), func(i int) bool { return rank(best[i]) > rank(e) })
-		best = slices.Insert(best, at, e)[:min(len(best)+1, maxCards)]
-	}
-	return u.mainFiles(best)
+	return u.mainFiles(u.Videos(state.All).Similar(own, maxCards, shared))
 }
 
 const maxCollection = 100 // films
@@ -219,7 +209,7 @@ func (u User) Collection(film *state.Media) []*state.Media {
 		return nil
 	}
 	var all []*catalog.Entry
-	for e := range u.otherFilms(film, catalog.ByYear) {
+	for e := range u.otherFilms(film) {
 		if e.Main().Collection == own.Collection && len(all) < maxCollection {
 			all = append(all, e)
 		}

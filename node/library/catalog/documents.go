@@ -36,7 +36,7 @@ type library struct {
 	docs    []document // by number; 0 is not used
 	kinds   []DocKind  // by number; apart from docs, because a search reads it for each match
 	lengths []uint8    // of the titles, by number
-	years   []uint16   // of songs and albums, by number; 0 if unknown
+	years   []uint16   // of songs, albums and films, by number; 0 if unknown
 	ids     textTable  // by number
 	counts  [docKinds]int
 	genreNo map[string]uint32 // the numbers of the distinct values of the genre tag; that of "" is 0
@@ -340,7 +340,7 @@ func (x *index) indexEntry(v *state.View, old *Catalog, e *Entry) {
 	}
 	switch e.Kind {
 	case naming.Film:
-		c.kind = FilmDoc
+		c.kind, c.year = FilmDoc, uint16(e.Year)
 	case naming.Episode:
 		c.parent, _ = l.hold(seriesPrefix+e.Series.Key, content{kind: SeriesDoc, title: c.title})
 		c.kind, c.title, c.text = EpisodeDoc, state.Folded(main.Name), c.text+c.title
