@@ -29,8 +29,9 @@ type Catalog struct {
 
 // placed is a video with its entry.
 type placed struct {
-	video *Video
-	entry *Entry
+	video  *Video
+	entry  *Entry
+	extent // of the video, so that a scan need not read it
 }
 
 // An index is what a node keeps for its state.
@@ -194,7 +195,7 @@ func (u *update) add(f *family) {
 	for e := range f.listed() {
 		u.shelf(e.Owner, e.Kind).add(e)
 		for _, video := range e.Videos {
-			u.videos.Set(video.ID, placed{video, e})
+			u.videos.Set(video.ID, placed{video, e, extentOf(video.Size, video.Duration)})
 		}
 	}
 }

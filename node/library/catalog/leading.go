@@ -106,8 +106,8 @@ func LeadingSongs(v *state.View, owner state.UserID, f Filter, w Window) []state
 func (c *Catalog) LeadingVideos(owner state.UserID, w Window) []state.MediaID {
 	best := newShortlist[state.MediaID](w)
 	for id, at := range c.videos.Scan {
-		if at.video.Owner == owner {
-			best.add(w.rank(extentOf(at.video.Size, at.video.Duration)), id)
+		if rank := w.rank(at.extent); rank >= best.from && rank <= best.to && at.video.Owner == owner {
+			best.add(rank, id)
 		}
 	}
 	return best.values()
