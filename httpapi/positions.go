@@ -27,7 +27,7 @@ func (c *call) setPosition() error {
 
 // personal returns the fields of an item that depend on the caller.
 func (c *call) personal(m *state.Media) Personal {
-	p, taste := c.Library().Position(m.ID), c.Library().RatingOf(m)
+	p, taste := c.Library().PositionOfItem(m), c.Library().RatingOf(m)
 	taste.LaterAt = c.Library().LaterAt(taste)
 	all := Personal{Owner: c.Library().OtherUserName(m.Owner), Position: p.Seconds, Seen: p.Seen, AwayAt: api.WireTime(c.absent(m).since), Taste: userDataOf(taste)}
 	if c.view.UserDataWaits(c.UserID(), m.ID) {

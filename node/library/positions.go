@@ -63,6 +63,14 @@ func (u User) Position(id state.MediaID) state.Position {
 	return u.filePosition(id)
 }
 
+// PositionOfItem is like Position, but faster for a song.
+func (u User) PositionOfItem(m *state.Media) state.Position {
+	if m.Content.Kind != "video" {
+		return u.filePosition(m.ID)
+	}
+	return u.Position(m.ID)
+}
+
 // PositionOf is like Position for the main version of a film or an episode.
 func (u User) PositionOf(e *catalog.Entry) state.Position { return u.positionIn(e, e.Main()) }
 

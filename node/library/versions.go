@@ -22,6 +22,9 @@ func (u User) Versions(m *state.Media) (all []*state.Media) {
 	} else if main := v.MainVersion(m); m.Content.Kind == "audio" {
 		all = append(all, main)
 		for _, of := range []state.MediaID{main.ID, main.Original} {
+			if of == "" {
+				continue
+			}
 			for other := range v.ConversionsOf(of) {
 				if other.ID != main.ID && v.MainVersion(other).ID == main.ID {
 					all = append(all, other)

@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"slices"
 	"strings"
 	"time"
 	"unicode"
@@ -15,7 +16,19 @@ import (
 // nextYear returns the latest year that a name can mean as a release year.
 func nextYear() int { return time.Now().Year() + 1 }
 
-func parse(path string) naming.Title { return naming.Parse(path, nextYear()) }
+func parse(path string) naming.Title {
+	t := parsePath(datedPath{path, nextYear()})
+	t.Versions, t.IDs = slices.Clone(t.Versions), slices.Clone(t.IDs)
+	return t
+}
+
+type datedPath struct {
+	path     string
+	nextYear int
+}
+
+// parsePath is cached because lists compare the path of each film with its .nfo file.
+var parsePath = cached(func(p datedPath) naming.Title { return naming.Parse(p.path, p.nextYear) })
 
 // What the names of folders say. Every file in a folder asks the same.
 var (
@@ -44,10 +57,10 @@ var (
 func IsPart(folder string) bool { return isPart(folder) }
 
 // cached returns a version of a pure function that remembers its latest results.
-func cached[T any](of func(string) T) func(string) T {
+func cached[K comparable, T any](of func(K) T) func(K) T {
 	const size = 1024
-	cache, _ := lru.New[string, T](size) // fails only for a size below 1
-	return func(name string) T {
+	cache, _ := lru.New[K, T](size) // fails only for a size below 1
+	return func(name K) T {
 		result, ok := cache.Get(name)
 		if !ok {
 			result = of(name)
