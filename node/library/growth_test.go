@@ -19,7 +19,7 @@ func TestListsDoNotGrowWithTheLibrary(t *testing.T) {
 			for e := range 5 {
 				id := state.MediaID(fmt.Sprint(name, e))
 				n.commit(n.file("ana", "episode"+id, fmt.Sprintf("TV/%s/%[1]s S01E0%d.mkv", name, e+1), nil))
-				n.commit(n.file("ana", "song"+id, fmt.Sprintf("Music/%s/%d.mp3", name, e), map[string]string{"artist": name, "album": name}))
+				n.commit(n.file("ana", "song"+id, fmt.Sprintf("Music/%s/%d.mp3", name, e), map[string]string{"artist": name, "album": name, "date": fmt.Sprint(1700 + count)}))
 			}
 		}
 	}
@@ -27,15 +27,20 @@ func TestListsDoNotGrowWithTheLibrary(t *testing.T) {
 	series, _, err := ana.Series(Query{Limit: 1})
 	n.must(err)
 	n.must(ana.SavePosition("episodeWaaa0", nil, new(true)))
+	n.must(errorOnly(n.user("eva").Share(state.OneItem, "private", "ana")))
 	media := func(q Query) func() { return func() { n.must(errorOnly(ana.Media(q))) } }
 	requests := map[string]func(){
-		"home":       func() { ana.Home() },
-		"series":     func() { _, _, _ = ana.Series(Query{Limit: 10}) },
-		"one series": media(Query{Series: series[0].ID}),
-		"films":      media(Query{Shelf: "film", Limit: 10}),
-		"continue":   media(Query{Begun: true, Limit: 10}),
-		"top songs":  media(Query{Kind: "audio", Sort: "-plays", Rules: state.Rules{Artist: "Waab"}, Limit: 10}),
-		"search":     func() { n.must(errorOnly(ana.Search("waab"))) },
+		"home":                            func() { ana.Home() },
+		"series":                          func() { _, _, _ = ana.Series(Query{Limit: 10}) },
+		"one series":                      media(Query{Series: series[0].ID}),
+		"films":                           media(Query{Shelf: "film", Limit: 10}),
+		"continue":                        media(Query{Begun: true, Limit: 10}),
+		"top songs":                       media(Query{Kind: "audio", Sort: "-plays", Rules: state.Rules{Artist: "Waab"}, Limit: 10}),
+		"albums by year":                  func() { ana.AlbumsByYear(1700, 2000, 0, 10) },
+		"songs of some years":             media(Query{Kind: "audio", Rules: state.Rules{ToYear: 1705}, Limit: 10}),
+		"with a shared file":              media(Query{Whose: state.All, Limit: 10}),
+		"most played, with a shared file": media(Query{Whose: state.All, Kind: "audio", Sort: "-plays", Limit: 10}),
+		"search":                          func() { n.must(errorOnly(ana.Search("waab"))) },
 	}
 	edits := 0
 	cost := func(request func()) float64 {
