@@ -119,7 +119,7 @@ func (t *tx) addAt(c AddMedia, m *Media) (string, error) {
 		return string(there.ID), nil
 	}
 	if other != nil {
-		t.replaceVideo(other, m)
+		t.overwriteVideo(other, m)
 		t.remove(other, t.replacedRetention(other, c), c.At)
 		if tableOf(other) == tableOf(m) {
 			m.Name = other.Name

@@ -342,7 +342,7 @@ func (c PlaceFiles) apply(t *tx) (string, error) {
 func (t *tx) vacate(m *Media, path string, keep time.Duration, at time.Time) {
 	if there, ok := t.view().FileAt(m.Owner, path); ok && there.ID != m.ID {
 		isConversion := t.view().MainVersion(m).ID == there.ID
-		t.replaceVideo(&there, m)
+		t.overwriteVideo(&there, m)
 		t.remove(&there, keep, at)
 		if now := t.view().Item(m.ID); isConversion && now != nil { // see [tx.succeed]
 			m.Edited, m.Derived = now.Edited, now.Derived

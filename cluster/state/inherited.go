@@ -25,6 +25,14 @@ func (t *tx) inherit(m, old *Media) {
 		rated.Private = m.PlaceHash()
 		m.Rated = &rated
 	}
+	if rated, ok := deref(m.Rated); ok && rated.Crowded != "" {
+		rated.Crowded = t.heirsFolder(m.Owner, rated.Crowded)
+		m.Rated = &rated
+	}
+	if former, ok := deref(m.Former); ok {
+		former.Folder = t.heirsFolder(m.Owner, former.Folder)
+		m.Former = &former
+	}
 	for _, ref := range v.mergedWith(m.Listing.Work) {
 		w, _ := v.Work(ref)
 		if f, ok := v.Folder(w.RatedIn); ok && f.Owner == old.Owner {
@@ -34,4 +42,14 @@ func (t *tx) inherit(m, old *Media) {
 			}
 		}
 	}
+}
+
+// heirsFolder returns the heir's folder with the path of another user's folder, and creates it if necessary.
+func (t *tx) heirsFolder(heir UserID, id FolderID) FolderID {
+	if _, ok := t.view().Folder(id); ok {
+		if now, err := t.folder(heir, t.view().PathOfFolder(id)); err == nil {
+			return now
+		}
+	}
+	return id
 }

@@ -14,10 +14,11 @@ type KeptRating struct {
 	Media   MediaID   `json:"media"`
 	Owner   UserID    `json:"owner"`
 	Path    string    `json:"path"`
-	Basis   uint32    `json:"basis,omitempty"` // see [Listing]
-	Names   [2]uint32 `json:"names,omitzero"`  // see [View.namesOf]
-	Ratings string    `json:"ratings"`         // one per line
-	At      uint64    `json:"at"`              // log index
+	Listing Listing   `json:"listing,omitzero"`
+	Seconds float64   `json:"seconds"`        // its length
+	Names   [2]uint32 `json:"names,omitzero"` // see [View.namesOf]
+	Ratings string    `json:"ratings"`        // one per line
+	At      uint64    `json:"at"`             // log index
 }
 
 var keptRatings = table[KeptRating]{name: "kept_ratings", indexes: map[string]index[KeptRating]{
@@ -46,7 +47,7 @@ func (t *tx) keepRatingsOf(gone *Media) {
 		return
 	}
 	if ratings := gone.LastingRatings(); ratings != "" {
-		keptRatings.put(t, &KeptRating{gone.ID, gone.Owner, v.NamingPath(gone), gone.Listing.Basis, v.namesOf(gone), ratings, t.index})
+		keptRatings.put(t, &KeptRating{gone.ID, gone.Owner, v.NamingPath(gone), gone.Listing, gone.Content.Duration, v.namesOf(gone), ratings, t.index})
 	} else if old := keptRatings.get(t.records, "id", key(string(gone.ID))); old != nil {
 		keptRatings.drop(t, old)
 	}
@@ -72,7 +73,8 @@ func (t *tx) replaceKeptRatings(m *Media) {
 	}
 	where := t.view().NamingPath(m)
 	for _, r := range t.view().RatingsKeptIn(m.Owner, path.Dir(where)) {
-		if m.EditedRating() != "" && r.At <= m.Created && (r.Path == where || r.Basis != 0 && r.Basis == m.Listing.Basis) {
+		sameCut := r.Path == where || r.Listing.Basis != 0 && r.Listing.Basis == m.Listing.Basis && r.Listing.Label == m.Listing.Label
+		if m.EditedRating() != "" && sameCut && SameLength(r.Seconds, m.Content.Duration) {
 			keptRatings.drop(t, r)
 		}
 	}

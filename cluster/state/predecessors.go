@@ -127,8 +127,8 @@ func (t *tx) joinRetitled(m *Media) {
 		a, b := m.Listing, other.Listing
 		if other.isRetitled() && a.Slot == b.Slot && a.Variant == b.Variant && SameLength(m.Content.Duration, other.Content.Duration) && !other.isNumberedLike(m) {
 			t.revise(m.ID, func(m *Media) { m.completeEdits(other, replacedTags) })
-			if other.MissingAt != 0 && b.isIdentified() {
-				t.passShares(other, m)
+			if other.MissingAt != 0 {
+				t.passSharesToRelease(other, m)
 			}
 		}
 	}
@@ -169,9 +169,7 @@ func (t *tx) replaceVideo(old, m *Media) {
 	}
 	if m.inheritAge(old, false); old.Listing.Slot != 0 && m.isAsLongAs(old) && !m.Guest && t.view().MainVersion(m) == m {
 		m.completeEdits(old, replacedTags)
-		if t.passUserData(old, m); old.Listing.isIdentified() {
-			t.passShares(old, m)
-		}
+		t.passUserData(old, m)
 	}
 }
 

@@ -3,6 +3,7 @@ package state
 import (
 	"cmp"
 	"path"
+	"time"
 )
 
 // anyVersionLevel returns the format level that a link or grant requires, or else otherwise.
@@ -21,25 +22,47 @@ func (t *tx) checkAnyVersion(anyVersion bool, id MediaID) error {
 	return nil
 }
 
-// passShares moves the links and grants that are for any version of a video to another version, if that can be played instead.
-// A child gets only a conversion, because another cut may not suit them.
+// passShares moves the links and grants that are for any version of a video to its conversion, or to a later release. The owner
+// has decided against the releases that existed when they shared it. A child gets only a conversion, whose age rating is certain.
 func (t *tx) passShares(from, to *Media) {
-	if to.ID == from.ID || to.Owner != from.Owner || to.Guest || to.MissingAt != 0 || to.Content.Kind != "video" || !to.isAsLongAs(from) || from.isNumberedLike(to) {
+	if to.ID == from.ID || to.Owner != from.Owner || to.Guest || to.MissingAt != 0 || to.Content.Kind != "video" || !to.isAsLongAs(from) {
 		return
 	}
-	for _, old := range collect(shares.each(t.records, "media", key(string(from.ID)))) {
-		if s := *old; s.AnyVersion && s.Owner == to.Owner {
-			s.Media, s.First = to.ID, cmp.Or(s.First, from.ID)
+	id := from.ID.indexKey()
+	for _, old := range collect(shares.each(t.records, "media", id)) {
+		s := *old
+		s.Media, s.First = to.ID, cmp.Or(s.First, from.ID)
+		if s.AnyVersion && s.Owner == to.Owner && (to.Original == from.ID || to.Original == s.First || to.isReleasedSince(s.CreatedAt)) {
 			shares.put(t, &s)
 		}
 	}
-	for _, old := range collect(grants.each(t.records, "of", key(string(OneItem), string(from.ID)))) {
+	for _, old := range collect(grants.each(t.records, "of", key(string(OneItem))+id)) {
 		g := *old
 		g.Ref, g.First = string(to.ID), cmp.Or(g.First, from.ID)
-		if g.AnyVersion && g.Owner == to.Owner && grants.get(t.records, "id", g.ID()) == nil && (to.Original == g.First || !t.view().isChild(g.To)) {
+		suits := to.Original == from.ID || to.Original == g.First || to.isReleasedSince(g.CreatedAt) && !t.view().isChild(g.To)
+		if g.AnyVersion && g.Owner == to.Owner && suits && grants.get(t.records, "id", g.ID()) == nil {
 			grants.drop(t, old)
 			grants.put(t, &g)
 		}
+	}
+}
+
+func (m *Media) isReleasedSince(at time.Time) bool {
+	return m.Original == "" && !m.CreatedAt.Before(at)
+}
+
+// passSharesToRelease is like passShares, but requires that the paths name the same cut. One that is labelled differently may be
+// meant for other people.
+func (t *tx) passSharesToRelease(from, to *Media) {
+	if from.Listing.isIdentified() && from.Listing.Label == to.Listing.Label && !from.isNumberedLike(to) {
+		t.passShares(from, to)
+	}
+}
+
+// overwriteVideo is called when m, a copy of a record, is about to take the path of another file.
+func (t *tx) overwriteVideo(old, m *Media) {
+	if t.replaceVideo(old, m); old.Listing.isIdentified() {
+		t.passShares(old, m)
 	}
 }
 
@@ -49,14 +72,13 @@ func (t *tx) passSharesToVersion(gone *Media) {
 		return
 	}
 	v := t.view()
-	t.passShares(gone, v.MainVersion(gone))
 	for _, m := range collect(v.ConversionsOf(gone.ID)) {
 		if m.isVersionOf(gone) {
 			t.passShares(gone, m)
 		}
 	}
 	for _, m := range v.recordedVersions(gone) {
-		t.passShares(gone, m)
+		t.passSharesToRelease(gone, m)
 	}
 }
 
@@ -66,7 +88,7 @@ func (t *tx) takeShares(m *Media, isNew bool) {
 	v := t.view()
 	for _, other := range v.recordedVersions(m) {
 		if other.MissingAt != 0 {
-			t.passShares(other, m)
+			t.passSharesToRelease(other, m)
 		}
 	}
 	if !isNew {
@@ -76,8 +98,8 @@ func (t *tx) takeShares(m *Media, isNew bool) {
 	for _, x := range v.predecessors(m) {
 		was, now := x.Media.Listing, m.Listing
 		sameEpisode := w.Kind == SeriesWork && path.Dir(x.Media.Path) == path.Dir(v.PathOf(m))
-		if was.isIdentified() && was.Slot == now.Slot && (sameEpisode || was.Named == now.Named && was.Variant == now.Variant) {
-			t.passShares(&x.Media, m)
+		if was.Slot == now.Slot && (sameEpisode || was.Named == now.Named && was.Variant == now.Variant) {
+			t.passSharesToRelease(&x.Media, m)
 		}
 	}
 }
@@ -99,6 +121,16 @@ func (t *tx) takeSharesBack(m *Media) {
 		grants.drop(t, old)
 		grants.put(t, &g)
 	}
+}
+
+// replaceGrant stores g instead of old, which has the same ID. If old only stood in for another file, that stays shared.
+func (t *tx) replaceGrant(old, g *Grant) {
+	if _, trashed := t.view().Trashed(old.First); trashed || old.First != "" && t.view().Item(old.First) != nil {
+		first := *old
+		first.Ref, first.First, first.AnyVersion = string(old.First), "", false
+		grants.put(t, &first)
+	}
+	grants.put(t, g)
 }
 
 // indexKey returns "" for no item, which leaves a record out of an index.

@@ -169,6 +169,10 @@ func (t *tx) succeed(m Media, gone *Media) {
 		m.Listing = Listing{Work: gone.Listing.Work, Basis: t.view().BasisOf(&m)}
 		t.shareInstead(&m, gone)
 	}
+	if rated, _ := deref(m.Rated); gone.Rated != nil && gone.Rated.Crowded != "" {
+		rated.Crowded = gone.Rated.Crowded
+		m.Rated = &rated
+	}
 	m.OriginalPath, m.Former = new(t.view().NamingPath(gone)), t.formerPlaceOf(gone)
 	media.put(t, &m)
 }

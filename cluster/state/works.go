@@ -91,6 +91,8 @@ type Listing struct {
 	Basis uint32 `json:"basis,omitempty"`
 	// Named is like the Basis of a video, but the same in every folder and with every label.
 	Named uint32 `json:"named,omitempty"`
+	// Label is a hash of what the path says about the cut or the subject of a video. Its resolution does not count.
+	Label uint32 `json:"label,omitempty"`
 }
 
 // Work returns the work with the given ref.

@@ -241,3 +241,11 @@ func TestAgesOfDeletedVideosGoToAnHeir(t *testing.T) {
 	f.play("delete " + oldFilm + "; add " + newFilm)
 	f.wantAge(newFilm, "16")
 }
+
+func TestAgesOfAFilmThatLeftDoNotOpenItsNeighbour(t *testing.T) {
+	for _, c := range []struct{ gone, left, want string }{{"Fish", "Gore", "none"}, {"Gore", "Fish", "0"}} {
+		f := newFixture(t)
+		f.play("add F/Fish.mkv; add F/Gore.mkv; add F/movie.nfo title=Fish age_rating=0; delete F/" + c.gone + ".mkv")
+		f.wantAge("F/"+c.left+".mkv", c.want)
+	}
+}

@@ -87,6 +87,15 @@ func TestReplacedVideoKeepsTheOwnersRating(t *testing.T) {
 			"the owner had corrected it", raisedFilm + "delete " + oldFilm + "; add " + newFilm + "; edit " + newFilm + " age_rating=12; replace " + newFilm,
 			newFilm, "12",
 		},
+		{
+			"the owner has rated another cut", raisedFilm + "delete " + oldFilm + "; add Heat/Heat+(1995)+-+TV.mkv; " +
+				"edit Heat/Heat+(1995)+-+TV.mkv age_rating=6; add " + oldFilm, oldFilm, "16",
+		},
+		{
+			"the owner has corrected another version", raisedFilm + "add " + newFilm + "; delete " + oldFilm + "; edit " + newFilm +
+				" age_rating=6; add " + oldFilm, oldFilm, "6",
+		},
+		{"a namesake has another year", raisedFilm + "add Heat/Heat.nfo date=2013 age_rating=0; add Heat/Heat.mkv; trash " + oldFilm, "Heat/Heat.mkv", "6"},
 		{"a remake is no replacement", raisedFilm + "trash " + oldFilm + "; add Heat/Heat+(2025).mkv", "Heat/Heat+(2025).mkv", "6"},
 		{"a mild rating is not passed on", "add " + oldFilm + "; edit " + oldFilm + " age_rating=6; add " + oldFilm, oldFilm, "none"},
 	} {
@@ -338,6 +347,8 @@ func TestReplacedOriginalsShareNoDescriptionOfTheirFolder(t *testing.T) {
 	f.wantAge("F/Gore.mkv", "none")
 	f.play("convert-away F/Gore.mkv Out/b.mkv; delete F/Gore.mkv")
 	f.wantAge("Out/b.mkv", "none")
+	f.play("move Out/a.mkv Kids/a.mkv")
+	f.wantAge("Out/b.mkv", "none")
 }
 
 func TestReplacedFilmGetsLaterFilesInItsOwnFolder(t *testing.T) {
@@ -346,4 +357,14 @@ func TestReplacedFilmGetsLaterFilesInItsOwnFolder(t *testing.T) {
 	f.wantAge("Out/c.mkv", "6")
 	f.play("add " + oldFilm)
 	f.wantAge("Out/c.mkv", "6")
+}
+
+func TestReplacedOriginalKeepsItsDescriptionWithAnHeir(t *testing.T) {
+	f := newFixture(t)
+	f.play("add Heat/v.nfo title=Fuego; add Heat/v.mkv; convert-away Heat/v.mkv Out/c.mkv; delete Heat/v.mkv")
+	id := f.file("Out/c.mkv").ID
+	f.Must(t, state.GiveLibrary{From: owner, To: friend, Limit: 100})
+	if f.catchUp(); catalog.TitleOf(f.View(), f.View().Item(id)).Title != "Fuego" {
+		t.Error("the conversion has lost its title")
+	}
 }

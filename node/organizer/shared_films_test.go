@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"malla/cluster/state"
 )
@@ -23,6 +24,8 @@ func TestSharedFilmFollowsItsVersionsOnlyIfAsked(t *testing.T) {
 		{"a numbered clip is left", "Gala+2019+(1).mkv", "add Gala+2019+(2).mkv; trash Gala+2019+(1).mkv", "", ""},
 		{"a numbered clip follows", "Gala+2019.mkv", "trash Gala+2019.mkv; add Gala+2019+(2).mkv", "", ""},
 		{"another film of that name is left", "Gala+2019+[a].mkv", "add Gala+2019+[b].mkv; trash Gala+2019+[a].mkv", "", ""},
+		{"it was blurred", "Act/Act+(2020)+-+blurred.mkv", "add Act/Act+(2020).mkv; trash Act/Act+(2020)+-+blurred.mkv", "", ""},
+		{"another cut follows", old, "trash " + old + "; add Heat.1995.Unrated.720p.mkv", "", ""},
 		{"it was deleted for good", old, "delete " + old + "; add " + next, "", ""},
 		{"a shorter cut is left", old, "add-short " + next + "; delete " + old, "", ""},
 		{"a remake follows", old, "trash " + old + "; add Heat.2025.720p.mkv", "", ""},
@@ -112,5 +115,27 @@ func TestSharedFilmCanBeRevokedWhileItWaitsForAVersion(t *testing.T) {
 	f.Must(t, state.OpenLink{Share: state.Share{ID: "link", Owner: owner, Media: f.file(oldFilm).ID, CreatedAt: now, Terms: state.Terms{AnyVersion: true}}})
 	if f.play("trash " + oldFilm); len(slices.Collect(f.user().Links())) != 1 {
 		t.Error("the owner's list does not have the link")
+	}
+}
+
+func TestSharedFilmGivesNoVersionThatTheOwnerPassedOver(t *testing.T) {
+	f := newFixture(t)
+	f.play("add " + oldFilm + "; add " + newFilm)
+	id, later := f.file(oldFilm).ID, now.Add(time.Second)
+	f.Must(t, state.OpenLink{Share: state.Share{ID: "link", Owner: owner, Media: id, CreatedAt: later, Terms: state.Terms{AnyVersion: true}}})
+	f.Must(t, state.AddGrant{Grant: state.Grant{Owner: owner, To: friend, Scope: state.OneItem, Ref: string(id), CreatedAt: later, AnyVersion: true}})
+	f.play("convert-away " + newFilm + " Out/c.mkv; trash " + oldFilm)
+	f.wantShared("link", "")
+}
+
+func TestSharedFilmStaysSharedWhenItsStandInIsSharedToo(t *testing.T) {
+	f := newFixture(t)
+	f.play("add " + oldFilm)
+	f.Must(t, state.AddGrant{Grant: state.Grant{Owner: owner, To: friend, Scope: state.OneItem, Ref: string(f.file(oldFilm).ID), AnyVersion: true}})
+	f.play("trash " + oldFilm + "; add " + newFilm)
+	f.Must(t, state.AddGrant{Grant: state.Grant{Owner: owner, To: friend, Scope: state.OneItem, Ref: string(f.file(newFilm).ID)}})
+	f.play("restore " + oldFilm)
+	if v := f.View(); !v.MayRead(friend, f.file(oldFilm)) || !v.MayRead(friend, f.file(newFilm)) {
+		t.Error("the friend cannot read both files")
 	}
 }

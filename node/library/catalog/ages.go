@@ -295,6 +295,12 @@ func (a *Ages) judgeByFiles(v *verdict, m *state.Media, s *Sidecars) {
 	if e := a.catalog.EntryOf(m.ID); e != nil && e.Series != nil {
 		v.floor = v.floor.or(a.ofSeries(e.Series).strictest(s.title.Season, !overrides))
 	}
+	if v.rated.Crowded = s.crowdedFolder(v.rated.Crowded); v.rated.Crowded != "" {
+		if v.floor = v.floor.or(inherited); v.years == noAge && inherited.years != noAge {
+			v.problem = "Hidden from children: movie.nfo may be about another film. To show it, set the age rating with Edit."
+		}
+		inherited = age{years: noAge}
+	}
 	if v.rated.Private = a.privatePlace(m, v.rated.Private); v.rated.Private == 0 || m.Guessed.Get(kindTag) == naming.HomeVideo {
 		v.age = v.or(inherited)
 		return
@@ -302,6 +308,20 @@ func (a *Ages) judgeByFiles(v *verdict, m *state.Media, s *Sidecars) {
 	if v.floor = v.floor.or(inherited); v.years == noAge && inherited.years != noAge {
 		v.problem = "Hidden from children: it looked like a home video or an extra before. To show it, set the age rating with Edit."
 	}
+}
+
+// crowdedFolder returns [state.Rated.Crowded]. The last film in a folder must not get the rating of one that has left.
+func (s *Sidecars) crowdedFolder(was state.FolderID) state.FolderID {
+	for nfo := range s.open(s.item.Folder).named([]string{"movie"}) {
+		if s.title.Kind == naming.Episode || !IsNFO(nfo.FileName()) || was != s.item.Folder && s.ownsFolder() {
+			continue
+		}
+		title := parse(s.item.FileName()).Title
+		if !sameTitle(title, nfo.Content.Tags.Get("title")) && !sameTitle(title, seriesNamedBy(s.filmFolders()[0].Name)) {
+			return s.item.Folder
+		}
+	}
+	return ""
 }
 
 // privatePlace returns [state.Rated.Private]. A home video or the clip of a Live Photo can come to look like an

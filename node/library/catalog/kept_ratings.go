@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"path"
 	"strings"
 
@@ -29,6 +30,7 @@ func (a *Ages) keptFor(m *state.Media) (ratings []string) {
 		return nil
 	}
 	own := parse(where)
+	own.Year = cmp.Or(own.Year, TitleOf(a.view, m).Year)
 	for _, r := range all {
 		if r.AppliesTo(m) && (stemOf(r.Path) == stemOf(where) || mayOverlap(&r.title, &own)) {
 			ratings = append(ratings, r.Ratings)

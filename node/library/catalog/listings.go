@@ -121,7 +121,8 @@ func (g Group) Record(v *state.View) (change state.UpdateCatalog, works []state.
 		}
 		if g.Kind != state.AlbumWork {
 			if at, ok := Of(v).videos.Get(m.ID); ok {
-				now.Slot, now.Variant, now.Basis, now.Named = at.video.slot(), at.entry.variant, at.video.basis, at.video.named
+				now.Slot, now.Variant, now.Basis = at.video.slot(), at.entry.variant, at.video.basis
+				now.Named, now.Label = at.video.named, at.video.cut
 			}
 		}
 		if now != m.Listing {

@@ -37,6 +37,7 @@ type Video struct {
 	height  int32
 	called  uint32 // hash of the name that the path gives an episode
 	named   uint32 // see [state.Listing]
+	cut     uint32 // [state.Listing.Label]
 	basis   uint32 // see [state.Listing]
 	added   int64  // Unix nanoseconds
 	created uint64 // log index
@@ -72,7 +73,7 @@ func readVideo(v *state.View, m *state.Media) *Video {
 	main := v.MainVersion(m)
 	s := describe(v, main)
 	video.Title, video.basis, video.Converted = s.title, basisOf(v.NamingPath(main), s.parsed), main != m
-	video.named = cmp.Or(hashOfName(s.parsed), video.basis)
+	video.named, video.cut = cmp.Or(hashOfName(s.parsed), video.basis), hashOfLabel(s.parsed)
 	if video.called = crc32.ChecksumIEEE([]byte(state.Folded(s.parsed.Name))); video.Converted {
 		video.Versions = []string{strings.ToUpper(strings.TrimPrefix(path.Ext(video.name), "."))}
 	}
@@ -199,6 +200,12 @@ func hashOfName(t naming.Title) uint32 {
 		return 0
 	}
 	return max(1, crc32.ChecksumIEEE(fmt.Appendln(nil, keyTitle(t.Title), t.Year, t.Season, t.Episode, t.Date)))
+}
+
+// hashOfLabel returns [state.Listing.Label] for the title in a path.
+func hashOfLabel(t naming.Title) uint32 {
+	words := slices.DeleteFunc(strings.Fields(strings.Join(t.Versions, " ")), func(word string) bool { return strings.ContainsAny(word, "0123456789") })
+	return crc32.ChecksumIEEE([]byte(t.Subject + state.Folded(strings.Join(words, " "))))
 }
 
 // belongsWith reports whether two videos with the same title and year, or the same episode number, are parts or
