@@ -90,3 +90,17 @@ func TestListByYearOrDateAddedEqualsAScan(t *testing.T) {
 		}
 	}
 }
+
+func TestListOfASearchGoesOnAfterEqualNames(t *testing.T) {
+	n := newNeighbourhood(t)
+	n.must(errorOnly(n.user("eva").Share(state.WholeLibrary, "", "ana")))
+	for i := range 12 {
+		n.commit(n.file([]state.UserID{"ana", "eva"}[i%2], state.MediaID(fmt.Sprint("id", i)), fmt.Sprint("waltz ", i/2, ".mp3"), nil))
+	}
+	for limit := 1; limit < 11; limit++ {
+		page, err := n.user("ana").Media(Query{Words: "waltz", Whose: state.All, Sort: "name", Limit: limit})
+		if n.must(err); page.Total != 12 || page.Next == "" {
+			t.Errorf("limit %d: got a total of %d and the cursor %q, want 12 and a cursor", limit, page.Total, page.Next)
+		}
+	}
+}
