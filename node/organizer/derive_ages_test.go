@@ -249,3 +249,16 @@ func TestAgesOfAFilmThatLeftDoNotOpenItsNeighbour(t *testing.T) {
 		f.wantAge("F/"+c.left+".mkv", c.want)
 	}
 }
+
+func TestAgesOfAFolderApplyOnlyToTheFilmThatItNames(t *testing.T) {
+	for _, c := range []struct{ dir, left, want string }{
+		{"F", "Ice+(2010)", "none"}, {"Ice", "Ice+(2010)", "none"}, {"Ice+(2013)", "title_t00", "0"}, {"Ice+(2013)", "Gore+(1987)", "none"},
+	} {
+		f, left := newFixture(t), c.dir+"/"+c.left+".mkv"
+		f.play("add " + left + "; add " + c.dir + "/Sun+(1999).mkv; add " + c.dir + "/movie.nfo title=Ice date=2013 age_rating=0")
+		f.play("delete " + c.dir + "/Sun+(1999).mkv")
+		if f.wantAge(left, c.want); c.left == "Ice+(2010)" && f.file(left).AgeProblem() == "" {
+			t.Errorf("%s: got no reason why it is hidden, want one", left)
+		}
+	}
+}

@@ -299,7 +299,7 @@ func (a *Ages) judgeByFiles(v *verdict, m *state.Media, s *Sidecars) {
 		if v.floor = v.floor.or(inherited); v.years == noAge && inherited.years != noAge {
 			v.problem = "Hidden from children: movie.nfo may be about another film. To show it, set the age rating with Edit."
 		}
-		inherited = age{years: noAge}
+		inherited = v.age
 	}
 	if v.rated.Private = a.privatePlace(m, v.rated.Private); v.rated.Private == 0 || m.Guessed.Get(kindTag) == naming.HomeVideo {
 		v.age = v.or(inherited)
@@ -316,12 +316,20 @@ func (s *Sidecars) crowdedFolder(was state.FolderID) state.FolderID {
 		if s.title.Kind == naming.Episode || !IsNFO(nfo.FileName()) || was != s.item.Folder && s.ownsFolder() {
 			continue
 		}
-		title := parse(s.item.FileName()).Title
-		if !sameTitle(title, nfo.Content.Tags.Get("title")) && !sameTitle(title, seriesNamedBy(s.filmFolders()[0].Name)) {
+		if !s.isNamedBy(nfo) {
 			return s.item.Folder
 		}
 	}
 	return ""
+}
+
+// isNamedBy reports whether the name of a film agrees with a movie.nfo, or with the folder that has it.
+func (s *Sidecars) isNamedBy(nfo *state.Media) bool {
+	own := parse(s.view.PathOf(s.item))
+	if year, ok := numberIn(nfo.Content.Tags.Get("date"), yearDigits); ok && own.Year != 0 && max(year-own.Year, own.Year-year) > 1 {
+		return false
+	}
+	return sameTitle(own.Title, nfo.Content.Tags.Get("title")) || sameTitle(own.Title, seriesNamedBy(s.filmFolders()[0].Name))
 }
 
 // privatePlace returns [state.Rated.Private]. A home video or the clip of a Live Photo can come to look like an
