@@ -33,7 +33,8 @@ func (c *call) albumOf(a state.Album) Album {
 	}
 	return Album{
 		Folder: folder, ID: a.ID, Title: a.Title, Artist: a.Artist, ArtistID: a.Key.ArtistKey().String(), Year: a.Year, Count: a.Count, Duration: a.Duration, Audiobook: catalog.IsBook(c.view, a.Cover),
-		Poster: posterFor(library.ImagesOf(c.view, a.Cover), catalog.OfAlbum, a.Cover), Owner: c.Library().OtherUserName(a.Key.Owner), CreatedAt: api.WireTime(a.Added), Taste: userDataOf(c.Library().RatingOfSummary(&a)),
+		Poster: posterFor(library.ImagesOf(c.view, a.Cover), catalog.OfAlbum, a.Cover), Owner: c.Library().OtherUserName(a.Key.Owner), CreatedAt: api.WireTime(a.Added),
+		Taste: userDataOf(c.Library().RatingOfSummary(&a)),
 	}
 }
 
@@ -56,7 +57,8 @@ func (c *call) listArtists() error {
 
 func (c *call) artistOf(a state.Album) Artist {
 	return Artist{
-		ID: a.Key.String(), Name: a.Artist, Albums: a.Albums, Songs: a.Count, Poster: posterFor(library.ImagesOf(c.view, a.Cover), catalog.OfArtist, a.Cover), Owner: c.Library().OtherUserName(a.Key.Owner), Taste: userDataOf(c.Library().RatingOfSummary(&a)),
+		ID: a.Key.String(), Name: a.Artist, Albums: a.Albums, Songs: a.Count, Poster: posterFor(library.ImagesOf(c.view, a.Cover), catalog.OfArtist, a.Cover),
+		Owner: c.Library().OtherUserName(a.Key.Owner), Taste: userDataOf(c.Library().RatingOfSummary(&a)),
 	}
 }
 

@@ -260,7 +260,8 @@ export const segments = async (/** @type {string} */ id) => (await call(`/media/
 
 /** Changes an item's name and tags: {name, tags}. '' hides a tag; null restores the value from the file. */
 export const editMedia = (/** @type {string} */ ref, /** @type {object} */ to) => call(`/media/${enc(ref)}`, { method: 'PATCH', json: to });
-export const rateSeries = (/** @type {string} */ id, /** @type {string} */ rating) => call(`/series/${enc(id)}`, { method: 'PATCH', json: { age_rating: rating }, meanings: { invalid: 'edit.unknownRating' } });
+export const rateSeries = (/** @type {string} */ id, /** @type {string} */ rating) =>
+  call(`/series/${enc(id)}`, { method: 'PATCH', json: { age_rating: rating }, meanings: { invalid: 'edit.unknownRating' } });
 
 /**
  * Changes the tags of several items, 1000 at most.
