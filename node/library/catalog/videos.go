@@ -73,7 +73,7 @@ func readVideo(v *state.View, m *state.Media) *Video {
 	main := v.MainVersion(m)
 	s := describe(v, main)
 	video.Title, video.basis, video.Converted = s.title, basisOf(v.NamingPath(main), s.parsed), main != m
-	video.named, video.cut = cmp.Or(hashOfName(s.parsed), video.basis), hashOfLabel(s.parsed)
+	video.named, video.cut = cmp.Or(hashOfName(s.parsed), video.basis), hashOfLabel(v.NamingPath(main), s.parsed)
 	if video.called = crc32.ChecksumIEEE([]byte(state.Folded(s.parsed.Name))); video.Converted {
 		video.Versions = []string{strings.ToUpper(strings.TrimPrefix(path.Ext(video.name), "."))}
 	}
@@ -202,10 +202,9 @@ func hashOfName(t naming.Title) uint32 {
 	return max(1, crc32.ChecksumIEEE(fmt.Appendln(nil, keyTitle(t.Title), t.Year, t.Season, t.Episode, t.Date)))
 }
 
-// hashOfLabel returns [state.Listing.Label] for the title in a path.
-func hashOfLabel(t naming.Title) uint32 {
-	words := slices.DeleteFunc(strings.Fields(strings.Join(t.Versions, " ")), func(word string) bool { return strings.ContainsAny(word, "0123456789") })
-	return crc32.ChecksumIEEE([]byte(t.Subject + state.Folded(strings.Join(words, " "))))
+// hashOfLabel returns [state.Listing.Label] for a path and the title in it.
+func hashOfLabel(where string, t naming.Title) uint32 {
+	return crc32.ChecksumIEEE([]byte(t.Subject + naming.Wording(stemOf(path.Base(where)))))
 }
 
 // belongsWith reports whether two videos with the same title and year, or the same episode number, are parts or
