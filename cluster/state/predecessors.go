@@ -79,7 +79,7 @@ func (t *tx) meetRelatives(listed *Media, was Listing) {
 		return
 	}
 	v := t.view()
-	t.takeShares(listed, was.Named != listed.Listing.Named)
+	t.takeShares(listed, was.Named != listed.Listing.Named || was.Label != listed.Listing.Label)
 	versions, arrived := v.recordedVersions(listed), was.Work == 0 || was.Basis != listed.Listing.Basis
 	if arrived {
 		for _, other := range versions {

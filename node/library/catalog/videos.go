@@ -204,7 +204,7 @@ func hashOfName(t naming.Title) uint32 {
 
 // hashOfLabel returns [state.Listing.Label] for a path and the title in it.
 func hashOfLabel(where string, t naming.Title) uint32 {
-	return crc32.ChecksumIEEE([]byte(t.Subject + naming.Wording(stemOf(path.Base(where)))))
+	return crc32.ChecksumIEEE([]byte(t.Subject + naming.Wording(where)))
 }
 
 // belongsWith reports whether two videos with the same title and year, or the same episode number, are parts or
