@@ -74,7 +74,8 @@ func (t *tx) replaceKeptRatings(m *Media) {
 	where := t.view().NamingPath(m)
 	for _, r := range t.view().RatingsKeptIn(m.Owner, path.Dir(where)) {
 		sameCut := r.Path == where || r.Listing.Basis != 0 && r.Listing.Basis == m.Listing.Basis && r.Listing.Label == m.Listing.Label
-		if m.EditedRating() != "" && sameCut && SameLength(r.Seconds, m.Content.Duration) {
+		gone := Media{Path: r.Path}
+		if m.EditedRating() != "" && sameCut && !gone.isNumberedLike(m) && SameLength(r.Seconds, m.Content.Duration) {
 			keptRatings.drop(t, r)
 		}
 	}

@@ -262,3 +262,28 @@ func TestAgesOfAFolderApplyOnlyToTheFilmThatItNames(t *testing.T) {
 		}
 	}
 }
+
+func TestAgesOfAFilmThatLeftDoNotOpenItsNamesake(t *testing.T) {
+	for _, c := range []struct{ dir, date, left string }{{"Ice+(2013)", "", "Ice+(2010)"}, {"Ice", " date=2013", "Ice+(2012)"}} {
+		f, left := newFixture(t), c.dir+"/"+c.left+".mkv"
+		f.play("add " + left + "; add " + c.dir + "/Ice+(2013).mkv; add " + c.dir + "/movie.nfo title=Ice age_rating=0" + c.date)
+		f.play("delete " + c.dir + "/Ice+(2013).mkv")
+		f.wantAge(left, "none")
+	}
+}
+
+func TestAgesOfAFilmThatLeftDoNotOpenALaterOne(t *testing.T) {
+	for later, want := range map[string]string{"Gore": "none", "Gore+(2014)": "none", "Ice+(2014)": "0", "Ice.1080p": "0", "Hielo+(2013)": "0"} {
+		f := newFixture(t)
+		f.play("add My/Ice+(2013).mkv; add My/movie.nfo title=Ice date=2013 age_rating=0; delete My/Ice+(2013).mkv; add My/" + later + ".mkv")
+		f.wantAge("My/"+later+".mkv", want)
+	}
+}
+
+func TestAgesOfANumberedCutDoNotCorrectAnother(t *testing.T) {
+	const strict, mild = "Ice/Ice+(2013)+(18).mkv", "Ice/Ice+(2013)+(6).mkv"
+	f := newFixture(t)
+	f.play("add Ice/movie.nfo title=Ice age_rating=0; add " + strict + "; edit " + strict + " age_rating=18; delete " + strict)
+	f.play("add " + mild + "; edit " + mild + " age_rating=6; delete " + mild + "; add " + strict)
+	f.wantAge(strict, "18")
+}

@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -310,26 +311,47 @@ func (a *Ages) judgeByFiles(v *verdict, m *state.Media, s *Sidecars) {
 	}
 }
 
-// crowdedFolder returns [state.Rated.Crowded]. The last film in a folder must not get the rating of one that has left.
+// crowdedFolder returns [state.Rated.Crowded]. A film must not get the rating of one that has left its folder.
 func (s *Sidecars) crowdedFolder(was state.FolderID) state.FolderID {
 	for nfo := range s.open(s.item.Folder).named([]string{"movie"}) {
-		if s.title.Kind == naming.Episode || !IsNFO(nfo.FileName()) || was != s.item.Folder && s.ownsFolder() {
+		if s.title.Kind == naming.Episode || !IsNFO(nfo.FileName()) || s.isNamedBy(nfo) {
 			continue
 		}
-		if !s.isNamedBy(nfo) {
+		if was == s.item.Folder || !s.ownsFolder() || s.isUnrelatedTo(nfo) {
 			return s.item.Folder
 		}
 	}
 	return ""
 }
 
+// namesFor returns what the path of a film, the name of its folder and a movie.nfo say about its title and year.
+func (s *Sidecars) namesFor(nfo *state.Media) (own, folder, stated naming.Title) {
+	folders := s.filmFolders()
+	stated.Title = nfo.Content.Tags.Get("title")
+	if year, ok := numberIn(nfo.Content.Tags.Get("date"), yearDigits); ok {
+		stated.Year = year
+	}
+	return parse(s.view.PathOf(s.item)), parse(folders[len(folders)-1].Name + ".mkv"), stated
+}
+
 // isNamedBy reports whether the name of a film agrees with a movie.nfo, or with the folder that has it.
 func (s *Sidecars) isNamedBy(nfo *state.Media) bool {
-	own := parse(s.view.PathOf(s.item))
-	if year, ok := numberIn(nfo.Content.Tags.Get("date"), yearDigits); ok && own.Year != 0 && max(year-own.Year, own.Year-year) > 1 {
+	own, folder, stated := s.namesFor(nfo)
+	year, tolerance := cmp.Or(stated.Year, folder.Year), 0
+	if own.Year == folder.Year { // sources differ about the year of a release
+		tolerance = 1
+	}
+	if year != 0 && own.Year != 0 && max(year-own.Year, own.Year-year) > tolerance {
 		return false
 	}
-	return sameTitle(own.Title, nfo.Content.Tags.Get("title")) || sameTitle(own.Title, seriesNamedBy(s.filmFolders()[0].Name))
+	return sameTitle(own.Title, stated.Title) || sameTitle(own.Title, seriesNamedBy(s.filmFolders()[0].Name))
+}
+
+// isUnrelatedTo reports whether a film, its folder and a movie.nfo have three different titles, and no year connects them.
+func (s *Sidecars) isUnrelatedTo(nfo *state.Media) bool {
+	own, folder, stated := s.namesFor(nfo)
+	return stated.Title != "" && (stated.Year == 0 || stated.Year != cmp.Or(own.Year, folder.Year)) &&
+		!sameTitle(own.Title, stated.Title) && !sameTitle(own.Title, folder.Title) && !sameTitle(folder.Title, stated.Title)
 }
 
 // privatePlace returns [state.Rated.Private]. A home video or the clip of a Live Photo can come to look like an
