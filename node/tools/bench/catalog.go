@@ -131,9 +131,9 @@ func measureCatalog(ctx context.Context, s settings, program string, songs int) 
 	if err != nil {
 		return f, err
 	}
-	for _, r := range catalogRequests {
-		var times []float64
-		for try := range catalogTries {
+	times := make([][]float64, len(catalogRequests))
+	for try := range catalogTries { // in rounds, because one garbage collection can outlast all tries of a request
+		for i, r := range catalogRequests {
 			if err := v.write(ctx, try); err != nil {
 				return f, err
 			}
@@ -141,9 +141,11 @@ func measureCatalog(ctx context.Context, s settings, program string, songs int) 
 			if _, err := v.ask(ctx, http.MethodGet, v.ids.Replace(r.path), ""); err != nil {
 				return f, err
 			}
-			times = append(times, float64((exactCPU(m.PID(0))-before).Microseconds())/1e3)
+			times[i] = append(times[i], float64((exactCPU(m.PID(0))-before).Microseconds())/1e3)
 		}
-		f.cpu = append(f.cpu, median(times))
+	}
+	for _, tries := range times {
+		f.cpu = append(f.cpu, median(tries))
 	}
 	f.memory, err = v.liveHeap(ctx)
 	return f, err
