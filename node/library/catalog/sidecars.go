@@ -78,16 +78,6 @@ func (s *Sidecars) Assign(of, role string) iter.Seq[*state.Media] {
 	}
 }
 
-// Image returns the best image of which previews exist, or nil.
-func (s *Sidecars) Image(of, role string) *state.Media {
-	for f := range s.Assign(of, role) {
-		if f.Looks.Has(state.Poster) {
-			return f
-		}
-	}
-	return nil
-}
-
 // Description returns the best .nfo file that is a description and not release notes, or nil.
 func (s *Sidecars) Description(of string) *state.Media {
 	for f := range s.Assign(of, NFO) {
