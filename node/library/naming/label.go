@@ -13,12 +13,11 @@ var (
 
 	// technicalFlags are technical only in a row of release tags. Unlike other flags, none says anything about the content.
 	technicalFlags = set(`web aac dts opus hd ma dv sdr proper nf hmax atvp`)
-	// audiences are labels that must not be taken for the name of a release group.
-	audiences = set(`censored uncensored blurred unblurred clean explicit edit edited cut dc tv raw private public kids family fsk pg nsfw sfw`)
 )
 
 // Wording returns the words in the path of a video that are not known to be technical. Releases of one cut have the same
-// wording. Any other word, also in the name of a folder, may mark a version for another audience.
+// wording. Any other word, also in the name of a folder, may mark a version for another audience. That includes a release
+// group, which cannot be told from a label such as -FamilyEdit.
 func Wording(file string) string {
 	var all []string
 	for name := range strings.SplitSeq(copyNumber.ReplaceAllString(strings.TrimSuffix(file, path.Ext(file)), ""), "/") {
@@ -33,17 +32,13 @@ func wordingOfName(name string) string {
 	var t text
 	t.tokenize(name)
 	var words []string
-	tags, last := 0, none // last is the start of the previous word, if that was technical
+	last := none // the start of the previous word, if that was technical
 	for i := 0; i < len(t.tokens); i = t.runEnd(i) {
-		switch {
-		case t.isNoise(i), last != none && technicalFlags[t.run(i)]:
-			tags++
-		case last != none && (t.continuesTag(last, i) || tags > 1 && t.isReleaseGroup(i)):
-		default:
+		if t.isNoise(i) || last != none && (technicalFlags[t.run(i)] || t.continuesTag(last, i)) {
+			last = i
+		} else {
 			words, last = append(words, t.run(i)), none
-			continue
 		}
-		last = i
 	}
 	for _, r := range name {
 		if unicode.Is(unicode.So, r) {
@@ -60,12 +55,4 @@ func (t *text) continuesTag(tag, i int) bool {
 	}
 	isCodec := (t.word(tag) == "h" || t.word(tag) == "x") && i == tag+1
 	return set(pairs[t.word(tag)])[t.run(i)] || t.runEnd(i) == i+1 && (isCodec || isChannels(i) || isChannels(i-1))
-}
-
-// isReleaseGroup reports whether the word at i ends the name and is written like a group: -FOO or -NTb, but not -Foo.
-func (t *text) isReleaseGroup(i int) bool {
-	if strings.TrimPrefix(t.gap(i), "]") != "-" || t.runEnd(i) != len(t.tokens) || cuts[t.word(i)] || audiences[t.word(i)] {
-		return false
-	}
-	return strings.ContainsFunc(t.name[t.tokens[i].from+1:], unicode.IsUpper)
 }
