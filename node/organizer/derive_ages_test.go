@@ -273,7 +273,9 @@ func TestAgesOfAFilmThatLeftDoNotOpenItsNamesake(t *testing.T) {
 }
 
 func TestAgesOfAFilmThatLeftDoNotOpenALaterOne(t *testing.T) {
-	for later, want := range map[string]string{"Gore": "none", "Gore+(2014)": "none", "Ice+(2014)": "0", "Ice.1080p": "0", "Hielo+(2013)": "0"} {
+	for later, want := range map[string]string{
+		"Gore": "none", "Gore+(2013)": "none", "Gore+(2014)": "none", "Ice+(2010)": "none", "Ice+(2014)": "0", "Ice.1080p": "0",
+	} {
 		f := newFixture(t)
 		f.play("add My/Ice+(2013).mkv; add My/movie.nfo title=Ice date=2013 age_rating=0; delete My/Ice+(2013).mkv; add My/" + later + ".mkv")
 		f.wantAge("My/"+later+".mkv", want)
@@ -286,4 +288,13 @@ func TestAgesOfANumberedCutDoNotCorrectAnother(t *testing.T) {
 	f.play("add Ice/movie.nfo title=Ice age_rating=0; add " + strict + "; edit " + strict + " age_rating=18; delete " + strict)
 	f.play("add " + mild + "; edit " + mild + " age_rating=6; delete " + mild + "; add " + strict)
 	f.wantAge(strict, "18")
+}
+
+func TestAgesOfADoubtfulDescriptionCountOnceItIsCorrected(t *testing.T) {
+	const film, nfo = "Ice+(2013)/Copy.mkv", "Ice+(2013)/movie.nfo"
+	f := newFixture(t)
+	f.play("add " + film + "; add " + nfo + " title=Hielo age_rating=6")
+	f.wantAge(film, "none")
+	f.play("delete " + nfo + "; add " + nfo + " title=Hielo date=2014 age_rating=6")
+	f.wantAge(film, "6")
 }

@@ -1,7 +1,6 @@
 package catalog
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -296,7 +295,8 @@ func (a *Ages) judgeByFiles(v *verdict, m *state.Media, s *Sidecars) {
 	if e := a.catalog.EntryOf(m.ID); e != nil && e.Series != nil {
 		v.floor = v.floor.or(a.ofSeries(e.Series).strictest(s.title.Season, !overrides))
 	}
-	if v.rated.Crowded = s.crowdedFolder(v.rated.Crowded); v.rated.Crowded != "" {
+	var doubtful bool
+	if v.rated.Crowded, doubtful = s.doubtsMovieNFO(v.rated.Crowded); doubtful {
 		if v.floor = v.floor.or(inherited); v.years == noAge && inherited.years != noAge {
 			v.problem = "Hidden from children: movie.nfo may be about another film. To show it, set the age rating with Edit."
 		}
@@ -309,49 +309,6 @@ func (a *Ages) judgeByFiles(v *verdict, m *state.Media, s *Sidecars) {
 	if v.floor = v.floor.or(inherited); v.years == noAge && inherited.years != noAge {
 		v.problem = "Hidden from children: it looked like a home video or an extra before. To show it, set the age rating with Edit."
 	}
-}
-
-// crowdedFolder returns [state.Rated.Crowded]. A film must not get the rating of one that has left its folder.
-func (s *Sidecars) crowdedFolder(was state.FolderID) state.FolderID {
-	for nfo := range s.open(s.item.Folder).named([]string{"movie"}) {
-		if s.title.Kind == naming.Episode || !IsNFO(nfo.FileName()) || s.isNamedBy(nfo) {
-			continue
-		}
-		if was == s.item.Folder || !s.ownsFolder() || s.isUnrelatedTo(nfo) {
-			return s.item.Folder
-		}
-	}
-	return ""
-}
-
-// namesFor returns what the path of a film, the name of its folder and a movie.nfo say about its title and year.
-func (s *Sidecars) namesFor(nfo *state.Media) (own, folder, stated naming.Title) {
-	folders := s.filmFolders()
-	stated.Title = nfo.Content.Tags.Get("title")
-	if year, ok := numberIn(nfo.Content.Tags.Get("date"), yearDigits); ok {
-		stated.Year = year
-	}
-	return parse(s.view.PathOf(s.item)), parse(folders[len(folders)-1].Name + ".mkv"), stated
-}
-
-// isNamedBy reports whether the name of a film agrees with a movie.nfo, or with the folder that has it.
-func (s *Sidecars) isNamedBy(nfo *state.Media) bool {
-	own, folder, stated := s.namesFor(nfo)
-	year, tolerance := cmp.Or(stated.Year, folder.Year), 0
-	if own.Year == folder.Year { // sources differ about the year of a release
-		tolerance = 1
-	}
-	if year != 0 && own.Year != 0 && max(year-own.Year, own.Year-year) > tolerance {
-		return false
-	}
-	return sameTitle(own.Title, stated.Title) || sameTitle(own.Title, seriesNamedBy(s.filmFolders()[0].Name))
-}
-
-// isUnrelatedTo reports whether a film, its folder and a movie.nfo have three different titles, and no year connects them.
-func (s *Sidecars) isUnrelatedTo(nfo *state.Media) bool {
-	own, folder, stated := s.namesFor(nfo)
-	return stated.Title != "" && (stated.Year == 0 || stated.Year != cmp.Or(own.Year, folder.Year)) &&
-		!sameTitle(own.Title, stated.Title) && !sameTitle(own.Title, folder.Title) && !sameTitle(folder.Title, stated.Title)
 }
 
 // privatePlace returns [state.Rated.Private]. A home video or the clip of a Live Photo can come to look like an

@@ -1,0 +1,66 @@
+package catalog
+
+import (
+	"cmp"
+
+	"malla/cluster/state"
+	"malla/node/library/naming"
+)
+
+// doubtsMovieNFO returns [state.Rated.Crowded], and whether the movie.nfo beside a film may be about another. A film must not get the
+// rating of one that has left its folder.
+func (s *Sidecars) doubtsMovieNFO(was state.FolderID) (crowded state.FolderID, doubtful bool) {
+	for nfo := range s.open(s.item.Folder).named([]string{"movie"}) {
+		if s.title.Kind == naming.Episode || !IsNFO(nfo.FileName()) || s.isNamedBy(nfo) {
+			continue
+		}
+		if was == s.item.Folder || !s.ownsFolder() {
+			return s.item.Folder, true
+		}
+		doubtful = doubtful || s.isUnrelatedTo(nfo)
+	}
+	return "", doubtful
+}
+
+// namesFor returns what the path of a film, the name of its folder and a movie.nfo say about its title and year.
+func (s *Sidecars) namesFor(nfo *state.Media) (own, folder, stated naming.Title) {
+	folders := s.filmFolders()
+	stated.Title = nfo.Content.Tags.Get("title")
+	if year, ok := numberIn(nfo.Content.Tags.Get("date"), yearDigits); ok {
+		stated.Year = year
+	}
+	return parse(s.view.PathOf(s.item)), parse(folders[len(folders)-1].Name + ".mkv"), stated
+}
+
+// isNamedBy reports whether the name of a film agrees with a movie.nfo, or with the folder that has it.
+func (s *Sidecars) isNamedBy(nfo *state.Media) bool {
+	own, folder, stated := s.namesFor(nfo)
+	year, tolerance := cmp.Or(stated.Year, folder.Year), 0
+	if own.Year == folder.Year { // sources differ about the year of a release
+		tolerance = 1
+	}
+	if yearsApart(year, own.Year) > tolerance {
+		return false
+	}
+	return sameTitle(own.Title, stated.Title) || sameTitle(own.Title, seriesNamedBy(s.filmFolders()[0].Name))
+}
+
+// isUnrelatedTo reports whether a film is of another year than a movie.nfo, or neither its name nor its folder connects them.
+func (s *Sidecars) isUnrelatedTo(nfo *state.Media) bool {
+	own, folder, stated := s.namesFor(nfo)
+	switch {
+	case yearsApart(own.Year, cmp.Or(stated.Year, folder.Year)) > 1:
+		return true
+	case stated.Title == "", folder.Year != 0 && stated.Year != 0 && yearsApart(folder.Year, stated.Year) <= 1: // the title may be translated
+		return false
+	}
+	return !sameTitle(own.Title, stated.Title) && !sameTitle(own.Title, folder.Title) && !sameTitle(folder.Title, stated.Title)
+}
+
+// yearsApart returns 0 if either year is unknown.
+func yearsApart(a, b int) int {
+	if a == 0 || b == 0 {
+		return 0
+	}
+	return max(a-b, b-a)
+}
