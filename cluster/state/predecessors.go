@@ -189,3 +189,22 @@ func (m *Media) completeEdits(from *Media, names []string) {
 		m.Edited = TagsOf(all)
 	}
 }
+
+func (x *Trashed) folderKey() string {
+	if x.Media.Content.Kind != "video" || x.Media.Guest || x.Media.Original != "" {
+		return ""
+	}
+	return key(string(x.Media.Owner), path.Dir(x.Media.Path), x.Index)
+}
+
+// OtherVideosDeleted returns the videos in the trash that left the folder of m after a log index, and have another length. It looks at
+// the first limit that left.
+func (v *View) OtherVideosDeleted(m *Media, after uint64, limit int) (all []*Media) {
+	dir := key(string(m.Owner), path.Dir(v.PathOf(m)))
+	for _, x := range first(limit, trash.from(v.records, "folder", dir, dir+key(after+1)), always[Trashed]) {
+		if !m.isAsLongAs(&x.Media) {
+			all = append(all, &x.Media)
+		}
+	}
+	return all
+}

@@ -41,6 +41,7 @@ var trash = table[Trashed]{name: "trash", indexes: map[string]index[Trashed]{
 	"owner":    {false, func(x *Trashed) string { return key(string(x.Media.Owner), x.Index) }},
 	"work":     {false, func(x *Trashed) string { return x.Media.Listing.Work.indexKey() }},
 	"namesake": {false, func(x *Trashed) string { return x.Media.namesakeKey() }},
+	"folder":   {false, (*Trashed).folderKey},
 	"goes":     {false, func(x *Trashed) string { return key(uint64(x.Goes.Unix())) }},
 }, sums: map[string]func(*Trashed) (string, int64){
 	"bytes": (*Trashed).quotaUsage,

@@ -298,3 +298,17 @@ func TestAgesOfADoubtfulDescriptionCountOnceItIsCorrected(t *testing.T) {
 	f.play("delete " + nfo + "; add " + nfo + " title=Hielo date=2014 age_rating=6")
 	f.wantAge(film, "6")
 }
+
+func TestAgesOfAFilmInTheTrashDoNotOpenOneOfAnotherLength(t *testing.T) {
+	for _, c := range []struct{ dir, gone, add, later, want string }{
+		{"Ice", "Ice+(2013)", "add-short", "Ice+(2012)", "none"},
+		{"Ice+(2013)", "Ice+(2013)", "add-short", "Gore", "none"},
+		{"Ice+(2013)", "Ice+(2013)", "add", "Copy", "0"},
+		{"Ice+(2013)", "Ice+(2013)", "add-short", "Ice+(2013)+-+Theatrical", "0"},
+		{"Ice+(2013)", "Ice-trailer", "add-short", "Copy", "0"},
+	} {
+		f, gone, later := newFixture(t), c.dir+"/"+c.gone+".mkv", c.dir+"/"+c.later+".mkv"
+		f.play("add " + gone + "; add " + c.dir + "/movie.nfo title=Ice date=2013 age_rating=0; trash " + gone + "; " + c.add + " " + later)
+		f.wantAge(later, c.want)
+	}
+}

@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"cmp"
+	"slices"
 
 	"malla/cluster/state"
 	"malla/node/library/naming"
@@ -14,12 +15,21 @@ func (s *Sidecars) doubtsMovieNFO(was state.FolderID) (crowded state.FolderID, d
 		if s.title.Kind == naming.Episode || !IsNFO(nfo.FileName()) || s.isNamedBy(nfo) {
 			continue
 		}
-		if was == s.item.Folder || !s.ownsFolder() {
+		if was == s.item.Folder || !s.ownsFolder() || s.followsOtherFilm(nfo) {
 			return s.item.Folder, true
 		}
 		doubtful = doubtful || s.isUnrelatedTo(nfo)
 	}
 	return "", doubtful
+}
+
+// followsOtherFilm reports whether the trash has a film of another name and length that was beside a movie.nfo.
+func (s *Sidecars) followsOtherFilm(nfo *state.Media) bool {
+	own := parse(s.view.PathOf(s.item))
+	return slices.ContainsFunc(s.view.OtherVideosDeleted(s.item, nfo.Created, maxExtras), func(gone *state.Media) bool {
+		t := parse(gone.Path)
+		return t.Kind == naming.Film && gone.Guessed.Get(kindTag) != naming.Extra && (t.Year != own.Year || !sameTitle(t.Title, own.Title))
+	})
 }
 
 // namesFor returns what the path of a film, the name of its folder and a movie.nfo say about its title and year.
