@@ -295,15 +295,17 @@ func TestAgesOfADoubtfulDescriptionCountOnceItIsCorrected(t *testing.T) {
 	f := newFixture(t)
 	f.play("add " + film + "; add " + nfo + " title=Hielo age_rating=6")
 	f.wantAge(film, "none")
-	f.play("delete " + nfo + "; add " + nfo + " title=Hielo date=2014 age_rating=6")
+	f.play("delete " + nfo + "; add " + nfo + " title=Hielo date=2013 age_rating=6")
 	f.wantAge(film, "6")
 }
 
-func TestAgesOfAFilmInTheTrashDoNotOpenOneOfAnotherLength(t *testing.T) {
+func TestAgesOfAFilmInTheTrashDoNotOpenAnother(t *testing.T) {
 	for _, c := range []struct{ dir, gone, add, later, want string }{
 		{"Ice", "Ice+(2013)", "add-short", "Ice+(2012)", "none"},
 		{"Ice+(2013)", "Ice+(2013)", "add-short", "Gore", "none"},
 		{"Ice+(2013)", "Ice+(2013)", "add", "Copy", "0"},
+		{"Ice+(2013)", "Ice+(2013)", "add", "Gore+(2013)", "none"},
+		{"Gore+(2014)", "Ice+(2013)", "add", "Copy", "none"},
 		{"Ice+(2013)", "Ice+(2013)", "add-short", "Ice+(2013)+-+Theatrical", "0"},
 		{"Ice+(2013)", "Ice-trailer", "add-short", "Copy", "0"},
 	} {

@@ -61,10 +61,12 @@ func (s *Sidecars) isUnrelatedTo(nfo *state.Media) bool {
 	switch {
 	case yearsApart(own.Year, cmp.Or(stated.Year, folder.Year)) > 1:
 		return true
-	case stated.Title == "", folder.Year != 0 && stated.Year != 0 && yearsApart(folder.Year, stated.Year) <= 1: // the title may be translated
+	case stated.Title == "", sameTitle(own.Title, stated.Title), sameTitle(own.Title, folder.Title):
 		return false
+	case own.Year != 0: // it names a film of its own
+		return true
 	}
-	return !sameTitle(own.Title, stated.Title) && !sameTitle(own.Title, folder.Title) && !sameTitle(folder.Title, stated.Title)
+	return !sameTitle(folder.Title, stated.Title) && (folder.Year == 0 || folder.Year != stated.Year) // the title may be translated
 }
 
 // yearsApart returns 0 if either year is unknown.
