@@ -77,7 +77,7 @@ type OpenLink struct {
 }
 
 func (c OpenLink) level() int {
-	return albumListLevel(c.Share.Album, anyVersionLevel(c.Share.AnyVersion, LinkLevel))
+	return albumListLevel(c.Share.Album, anyVersionLevel(c.Share.AnyVersion || c.Share.First != "", LinkLevel))
 }
 
 func (c OpenLink) apply(t *tx) (string, error) {
