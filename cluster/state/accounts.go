@@ -290,7 +290,7 @@ func (c GiveLibrary) apply(t *tx) (string, error) {
 			shares.put(t, &s)
 		}
 	}
-	for _, old := range first(c.Limit, sidecars.each(t.records, "place", key(string(c.From))), always[Media]) {
+	for _, old := range first(c.Limit, sidecars.each(t.records, "place", placesOf(c.From)), always[Media]) {
 		m := *old
 		t.detachFromFolder(&m)
 		m.Owner, m.Modified = c.To, t.index
@@ -307,10 +307,10 @@ func (c GiveLibrary) apply(t *tx) (string, error) {
 	for range t.view().AllOf(c.From) {
 		return "more", nil
 	}
-	for range sidecars.each(t.records, "place", key(string(c.From))) {
+	for range sidecars.each(t.records, "place", placesOf(c.From)) {
 		return "more", nil
 	}
-	dropSome(t, c.Limit, &folders, "name", c.From)
+	dropWithPrefix(t, c.Limit, &folders, "name", placesOf(c.From))
 	for _, old := range first(c.Limit, works.each(t.records, "owner", key(numberOf(c.From))), always[Work]) {
 		w := *old
 		w.Owner = c.To
@@ -327,7 +327,7 @@ func (c GiveLibrary) apply(t *tx) (string, error) {
 		s.Owner = c.To
 		sources.put(t, &s)
 	}
-	for range folders.each(t.records, "name", key(string(c.From))) {
+	for range folders.each(t.records, "name", placesOf(c.From)) {
 		return "more", nil
 	}
 	for range playlists.each(t.records, "owner", key(string(c.From))) {
@@ -389,8 +389,8 @@ func (t *tx) eraseUserData(u *User, limit int, at time.Time) {
 		t.dropRatingsOf(w.ID)
 		works.drop(t, w)
 	}
-	dropSome(t, limit, &sidecars, "place", u.ID)
-	dropSome(t, limit, &folders, "name", u.ID)
+	dropWithPrefix(t, limit, &sidecars, "place", placesOf(u.ID))
+	dropWithPrefix(t, limit, &folders, "name", placesOf(u.ID))
 	for _, s := range first(limit, sources.each(t.records, "owner", key(string(u.ID))), always[Source]) {
 		if t.dropFiles(s.ID, limit) < limit {
 			sources.drop(t, s)
@@ -418,7 +418,12 @@ func (t *tx) eraseUserData(u *User, limit int, at time.Time) {
 
 // dropSome removes at most limit of the user's records from a table.
 func dropSome[T any](t *tx, limit int, tb *table[T], index string, user UserID) {
-	for _, rec := range first(limit, tb.each(t.records, index, key(string(user))), always[T]) {
+	dropWithPrefix(t, limit, tb, index, key(string(user)))
+}
+
+// dropWithPrefix removes at most limit records whose keys start with prefix.
+func dropWithPrefix[T any](t *tx, limit int, tb *table[T], index, prefix string) {
+	for _, rec := range first(limit, tb.each(t.records, index, prefix), always[T]) {
 		tb.drop(t, rec)
 	}
 }

@@ -226,7 +226,7 @@ func (t *tx) releaseCueSheet(sheet *Media) {
 	if sheet.Content.Kind != Sidecar || sheet.Folder == "" {
 		return
 	}
-	for _, old := range collect(media.each(t.records, "place", key(string(sheet.Owner), string(sheet.Folder)))) {
+	for _, old := range collect(media.each(t.records, "place", placesIn(sheet.Owner, sheet.Folder))) {
 		if old.Cut != nil && old.Cut.By == sheet.ID {
 			m := *old
 			m.Modified = t.index

@@ -24,7 +24,7 @@ var sidecars = table[Media]{name: "beside", indexes: map[string]index[Media]{
 	"source":   {false, (*Media).sourceKey},
 }, sums: map[string]func(*Media) (string, int64){
 	"bytes": (*Media).quotaUsage,
-}, keyPrefixes: map[string]func(*Media) keyStart{"place": (*Media).placeKeyPrefix, "caseless": (*Media).caselessKeyPrefix},
+}, keyPrefixes: map[string]func(*Media) keyStart{"caseless": (*Media).caselessKeyPrefix},
 	blobsOf: (*Media).referencedBlobs, departure: (*Media).departure}
 
 // Caseless returns the form of a file name in which it equals those that differ only in case, or in how
@@ -60,13 +60,6 @@ func (m *Media) placeKey() string {
 		return key("", string(m.Owner), string(m.ID))
 	}
 	return placeKey(m.Owner, m.Folder, m.FileName())
-}
-
-func (m *Media) placeKeyPrefix() keyStart {
-	if m.Folder == "" {
-		return keyStart{}
-	}
-	return keyStart{string(m.Owner), string(m.Folder)}
 }
 
 // tableOf returns the table for m: that of items or that of sidecar files.
@@ -119,7 +112,7 @@ func (v *View) PathOf(m *Media) string {
 
 // MediaIn yields the items in a folder, sorted by file name.
 func (v *View) MediaIn(owner UserID, id FolderID) func(yield func(*Media) bool) {
-	return media.each(v.records, "place", key(string(owner), string(id)))
+	return media.each(v.records, "place", placesIn(owner, id))
 }
 
 // PathsChanged returns the index of the last log entry that may have changed a folder or a sidecar
@@ -135,9 +128,6 @@ func (v *View) SidecarNamed(owner UserID, id FolderID, name string) (Media, bool
 
 // SidecarsWithPrefix yields the sidecar files in a folder whose names start with begin.
 func (v *View) SidecarsWithPrefix(owner UserID, id FolderID, begin string) func(yield func(*Media) bool) {
-	if sidecars.get(v.records, "caseless", childPrefix(owner, id)+Caseless(begin)) == nil { // as for most items, and faster
-		return func(func(*Media) bool) {}
-	}
 	return sidecars.each(v.records, "place", strings.TrimSuffix(placeKey(owner, id, begin), "\x00"))
 }
 
@@ -153,7 +143,7 @@ func (v *View) VideosLike(owner UserID, id FolderID, begin string) func(yield fu
 
 // SidecarsIn yields the sidecar files in a folder, sorted by name.
 func (v *View) SidecarsIn(owner UserID, id FolderID) func(yield func(*Media) bool) {
-	return sidecars.each(v.records, "place", key(string(owner), string(id)))
+	return sidecars.each(v.records, "place", placesIn(owner, id))
 }
 
 // Files yields all files of the owner, starting after the cursor after: items, then sidecar files,
@@ -162,7 +152,7 @@ func (v *View) Files(owner UserID, after string) iter.Seq[WithCursor[*Media]] {
 	return func(yield func(WithCursor[*Media]) bool) {
 		more := true
 		for i, tb := range []*table[Media]{&media, &sidecars, &media} {
-			prefix := key(string(owner))
+			prefix := placesOf(owner)
 			if i == 2 {
 				prefix = key("", string(owner))
 			}

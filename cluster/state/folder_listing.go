@@ -27,7 +27,7 @@ func NormalizePath(path string) string {
 func (v *View) DirEntries(owner UserID, in FolderID, from string) iter.Seq[WithCursor[DirEntry]] {
 	files := func(tb *table[Media]) iter.Seq[WithCursor[DirEntry]] {
 		return func(yield func(WithCursor[DirEntry]) bool) {
-			prefix := key(string(owner), string(in))
+			prefix := placesIn(owner, in)
 			tb.walk(v.records, indexRange[Media]{index: "place", prefix: prefix}, prefix+from, func(k string, m *Media) bool {
 				return yield(WithCursor[DirEntry]{k[len(prefix) : len(k)-1], DirEntry{File: m}})
 			})
@@ -38,7 +38,7 @@ func (v *View) DirEntries(owner UserID, in FolderID, from string) iter.Seq[WithC
 
 func (v *View) foldersBytewise(owner UserID, in FolderID, from string) iter.Seq[WithCursor[DirEntry]] {
 	return func(yield func(WithCursor[DirEntry]) bool) {
-		prefix := key(string(owner), string(in))
+		prefix := placesIn(owner, in)
 		// A stack of folders whose names are prefixes of each other, longest last. The trailing
 		// slash can sort a folder after others that follow it by name.
 		var held []WithCursor[DirEntry]

@@ -42,14 +42,18 @@ var folders = table[Folder]{name: "folders", indexes: map[string]index[Folder]{
 	"modified": {false, func(f *Folder) string { return key(string(f.Owner), f.Modified) }},
 }, counts: map[string]func(*Folder) string{
 	"parent": func(f *Folder) string { return string(f.Parent) },
-}, keyPrefixes: map[string]func(*Folder) keyStart{
-	"name": func(f *Folder) keyStart { return keyStart{string(f.Owner), string(f.Parent)} },
 }, departure: (*Folder).departure}
 
 // placeKey returns the index key of a name in a folder. The name is NFC-normalized.
 func placeKey(owner UserID, folder FolderID, name string) string {
-	return key(string(owner), string(folder), nfcName(name))
+	return key(numberOf(owner), string(folder), nfcName(name))
 }
+
+// placesIn returns the prefix of each [placeKey] in a folder.
+func placesIn(owner UserID, folder FolderID) string { return key(numberOf(owner), string(folder)) }
+
+// placesOf returns the prefix of each [placeKey] in a library.
+func placesOf(owner UserID) string { return key(numberOf(owner)) }
 
 // CheckPath returns an error if path is not valid for a file or folder.
 func CheckPath(path string) error {
@@ -127,7 +131,7 @@ func (v *View) FoldersIn(owner UserID, id FolderID) func(yield func(*Folder) boo
 	if folders.count(v.records, "parent", string(id)) == 0 { // as for most folders, and faster than a search
 		return func(func(*Folder) bool) {}
 	}
-	return folders.each(v.records, "name", key(string(owner), string(id)))
+	return folders.each(v.records, "name", placesIn(owner, id))
 }
 
 // FoldersChanged yields the owner's folders that changed after the log index.
@@ -259,13 +263,13 @@ func (c RemoveFolder) apply(t *tx) (string, error) {
 
 // clearFolder removes at most limit files and folders, and returns the unused rest of limit.
 func (t *tx) clearFolder(f *Folder, c RemoveFolder, limit int) int {
-	for _, in := range collect(folders.each(t.records, "name", key(string(f.Owner), string(f.ID)))) {
+	for _, in := range collect(folders.each(t.records, "name", placesIn(f.Owner, f.ID))) {
 		if limit = t.clearFolder(in, c, limit); limit <= 0 {
 			return 0
 		}
 	}
 	for _, tb := range []*table[Media]{&media, &sidecars} {
-		for _, m := range first(limit, tb.each(t.records, "place", key(string(f.Owner), string(f.ID))), always[Media]) {
+		for _, m := range first(limit, tb.each(t.records, "place", placesIn(f.Owner, f.ID)), always[Media]) {
 			t.remove(m, c.Keep, c.At)
 			limit--
 		}

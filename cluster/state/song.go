@@ -158,18 +158,23 @@ func songOf(tags map[string]string) Song { return songFrom(listOf(tags)) }
 // songFrom parses tags, which must be sorted so that all nodes choose the same of two spellings of
 // a tag.
 func songFrom(tags []tag) Song {
-	known := map[string]string{}
+	common := make([]tag, 0, usualTags)
 	for _, t := range tags {
-		if one := commonName(t.name); one != "" && known[one] == "" {
-			known[one] = strings.TrimSpace(strings.ReplaceAll(t.value, "\x00", " "))
+		if one := commonName(t.name); one != "" {
+			if value := strings.TrimSpace(strings.ReplaceAll(t.value, "\x00", " ")); value != "" {
+				common = append(common, tag{one, value})
+			}
 		}
 	}
+	known := func(name string) string { return valueOf(common, name) }
+	artist, albumArtist := known("artist"), known("album_artist")
 	s := Song{
-		Title: known["title"], Artist: formatNames(known["artist"]), AlbumArtist: formatNames(known["album_artist"]), Album: known["album"], Genre: formatNames(known["genre"]),
-		Disc: number(known["disc"], 1), Year: year(known["date"]), by: cmp.Or(known["album_artist"], known["artist"]), edition: valueOf(tags, EditionTag),
+		Title: known("title"), Artist: formatNames(artist), AlbumArtist: formatNames(albumArtist), Album: known("album"),
+		Genre: formatNames(known("genre")), Disc: number(known("disc"), 1), Year: year(known("date")),
+		by: cmp.Or(albumArtist, artist), edition: valueOf(tags, EditionTag),
 	}
-	s.parseTrack(known["track"])
-	if s.AlbumArtist == "" && number(known["compilation"], 1) > 0 {
+	s.parseTrack(known("track"))
+	if s.AlbumArtist == "" && number(known("compilation"), 1) > 0 {
 		s.AlbumArtist, s.by = VariousArtists, VariousArtists
 	}
 	return s
@@ -186,7 +191,9 @@ var (
 
 // parseTrack parses a track number in its common notations.
 func (s *Song) parseTrack(track string) {
-	s.Track = number(track, 1)
+	if s.Track = number(track, 1); strings.Trim(track, "0123456789/") == "" { // as for most songs, and faster
+		return
+	}
 	if side := sideTrack.FindStringSubmatch(track); side != nil {
 		s.side = int(side[1][0]|0x20-'a') + 1
 	} else if disc := discTrack.FindStringSubmatch(track); disc != nil && number(disc[2], 1) > 0 {

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"sort"
 	"strings"
+	"sync"
 
 	"github.com/tidwall/btree"
 )
@@ -37,16 +38,21 @@ func (t trees) copy() store {
 }
 
 func (t trees) get(index int, k string) *rowHandle {
-	x, _ := t.by[index].Get(searchSlot(k))
+	wanted := searchKeys.Get().(*searchKey)
+	defer searchKeys.Put(wanted)
+	x, _ := t.by[index].Get(wanted.slot(k))
 	return x.rowHandle
 }
 
 func (t trees) ascend(index int, from, end string, step func(*rowHandle) bool) {
 	// Compare the first rows with end. For longer ranges it is cheaper to look up the end once.
 	const compared = 24
-	tree, stop, steps := t.by[index], searchSlot(end), 0
+	first, beyond := searchKeys.Get().(*searchKey), searchKeys.Get().(*searchKey)
+	defer searchKeys.Put(first)
+	defer searchKeys.Put(beyond)
+	tree, stop, steps := t.by[index], beyond.slot(end), 0
 	var last *rowHandle
-	tree.Ascend(searchSlot(from), func(x slot) bool {
+	tree.Ascend(first.slot(from), func(x slot) bool {
 		if steps++; end != "" && steps <= compared && !tree.Less(x, stop) {
 			return false
 		}
@@ -231,10 +237,16 @@ func newTree(place int) tree {
 func (t tree) slot(x *rowHandle) slot { return slot{head(x.key(t.indexNumber)), x} }
 
 // searchSlot returns a slot for looking up k.
-func searchSlot(k string) slot {
-	x := &searchKey{text: k, start: keyStartOf(k)}
-	x.row = x
-	return slot{head(k), &x.rowHandle}
+func searchSlot(k string) slot { return new(searchKey).slot(k) }
+
+// searchKeys serves the most frequent searches. A list makes thousands of them.
+var searchKeys = sync.Pool{New: func() any { return new(searchKey) }}
+
+// slot resets k, and returns a slot for looking up text.
+func (k *searchKey) slot(text string) slot {
+	*k = searchKey{text: text, start: keyStartOf(text)}
+	k.row = k
+	return slot{head(text), &k.rowHandle}
 }
 
 // searchKey is a search key that belongs to no row. It is not safe for concurrent use.

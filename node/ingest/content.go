@@ -1,6 +1,7 @@
 package ingest
 
 import (
+	"slices"
 	"strings"
 
 	"malla/blobs"
@@ -70,6 +71,7 @@ func InfoOf(c state.Content) media.Info {
 		Container: media.Container(c.Container), Type: c.Type, Kind: media.MediaKind(c.Kind), Duration: c.Duration, Estimated: c.Estimated,
 		BitRate: c.BitRate, Size: c.Blob.Size, Tags: c.Tags.Map(), Chapters: c.Chapters,
 	}
+	info.Streams = slices.Grow(info.Streams, len(c.Streams))
 	for s := range c.Streams.All() {
 		st := media.Stream{
 			Index: s.Index, Type: s.Type, Codec: s.Codec, Profile: s.Profile, PixFmt: s.PixFmt, Width: s.Width, Height: s.Height,

@@ -39,14 +39,7 @@ func (u User) leading(l *listing, w state.Query, order func(a, b *state.Media) i
 	case name == random:
 		ids = mixIn(catalog.RandomSongs(v, owners, l.songFilter(), window.Count), l.total-len(ids), ids, window.Count)
 	default:
-		for _, owner := range owners {
-			if l.Kind != "video" {
-				ids = append(ids, catalog.LeadingSongs(v, owner, l.songFilter(), window)...)
-			}
-			if l.Kind != "audio" {
-				ids = append(ids, catalog.Of(v).LeadingVideos(owner, window)...)
-			}
-		}
+		ids = append(ids, catalog.LeadingFiles(v, owners, l.Kind, l.songFilter(), window)...)
 	}
 	for _, id := range ids {
 		few = append(few, v.Item(id))

@@ -97,11 +97,12 @@ func isOnlyItem(v *state.View, film *state.Media) bool {
 
 // LyricsOf returns the lyrics file of a song. It prefers .lrc files, and among those one without a
 // language in its name.
-func LyricsOf(v *state.View, song *state.Media) (found Subtitle, ok bool) {
+func LyricsOf(v *state.View, song *state.Media) (Subtitle, bool) {
 	if song.Folder == "" || song.Content.Kind != "audio" {
-		return found, false
+		return Subtitle{}, false
 	}
 	const none = 3
+	var found *Subtitle
 	best, looked := none, 0
 	for m := range v.SidecarsWithPrefix(song.Owner, song.Folder, stemOf(song.FileName())+".") {
 		if looked++; looked > maxSidecarScan {
@@ -118,8 +119,11 @@ func LyricsOf(v *state.View, song *state.Media) (found Subtitle, ok bool) {
 			place = 1
 		}
 		if place < best {
-			best, found, ok = place, Subtitle{*m, t}, true
+			best, found = place, &Subtitle{*m, t}
 		}
 	}
-	return found, ok
+	if found == nil {
+		return Subtitle{}, false
+	}
+	return *found, true
 }

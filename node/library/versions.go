@@ -12,11 +12,9 @@ import (
 func (u User) Versions(m *state.Media) (all []*state.Media) {
 	v := u.View()
 	if m.Content.Kind == "video" {
-		if c := catalog.Of(v); c.EntryOf(m.ID) != nil {
-			for _, video := range c.EntryOf(m.ID).VersionsOf(c.Video(m.ID)) {
-				if file := u.File(video); file != nil {
-					all = append(all, file)
-				}
+		for _, video := range catalog.Of(v).Versions(m.ID) {
+			if file := u.File(video); file != nil {
+				all = append(all, file)
 			}
 		}
 	} else if main := v.MainVersion(m); m.Content.Kind == "audio" {
@@ -84,11 +82,9 @@ func (u User) otherVideos(m *state.Media) (ids []state.MediaID) {
 	if m.Content.Kind != "video" {
 		return nil
 	}
-	if c := catalog.Of(u.View()); c.EntryOf(m.ID) != nil {
-		for _, video := range c.EntryOf(m.ID).VersionsOf(c.Video(m.ID)) {
-			if video.ID != m.ID {
-				ids = append(ids, video.ID)
-			}
+	for _, video := range catalog.Of(u.View()).Versions(m.ID) {
+		if video.ID != m.ID {
+			ids = append(ids, video.ID)
 		}
 	}
 	return ids

@@ -20,20 +20,20 @@ func isVobSub(v *state.View, m *state.Media) bool {
 	case vobSubIndex:
 		return true
 	case ".sub":
-		_, paired := indexOf(v, m)
-		return paired
+		return indexOf(v, m) != nil
 	}
 	return false
 }
 
-// indexOf returns the .idx file that has the same stem as a video or a .sub file.
-func indexOf(v *state.View, m *state.Media) (state.Media, bool) {
-	for _, ending := range []string{vobSubIndex, ".IDX"} {
-		if index, ok := v.SidecarNamed(m.Owner, m.Folder, stemOf(m.FileName())+ending); ok {
-			return index, true
+// indexOf returns the .idx file that has the same stem as a video or a .sub file, or nil.
+func indexOf(v *state.View, m *state.Media) *state.Media {
+	name := state.Caseless(stemOf(m.FileName())) + vobSubIndex
+	for index := range v.SidecarsLike(m.Owner, m.Folder, name) {
+		if state.Caseless(index.FileName()) == name {
+			return index
 		}
 	}
-	return state.Media{}, false
+	return nil
 }
 
 // ProblemOf returns a message for users about what is wrong with a file, or "": a cue sheet that
@@ -48,8 +48,8 @@ func ProblemOf(v *state.View, m *state.Media) string {
 	case m.Content.Kind != "video":
 		return ""
 	}
-	index, ok := indexOf(v, m)
-	if !ok || len(Subtitles(v, m)) > 0 {
+	index := indexOf(v, m)
+	if index == nil || len(Subtitles(v, m)) > 0 {
 		return ""
 	}
 	for s := range m.Content.Streams.All() {

@@ -33,6 +33,9 @@ var depthOf = regexp.MustCompile(`(?:p|gray|gbrp|p0|x2rgb|x2bgr)(9|10|12|14|16)(
 
 // Depth returns the bit depth of the pixel format, or "8" if its name does not give one.
 func (s Stream) Depth() string {
+	if s.PixFmt == "yuv420p" { // as for most videos, and faster
+		return "8"
+	}
 	if m := depthOf.FindStringSubmatch(s.PixFmt); m != nil {
 		return m[1]
 	}

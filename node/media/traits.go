@@ -41,8 +41,11 @@ func (t Traits) Encode() string {
 
 // DecodeTraits is the inverse of [Traits.Encode]. It ignores the traits of later releases.
 func DecodeTraits(text string) Traits {
+	if text == "" { // as for most streams, which then need no allocation
+		return Traits{}
+	}
 	var t Traits
-	if text == "" || json.Unmarshal([]byte(text), &t) != nil {
+	if json.Unmarshal([]byte(text), &t) != nil {
 		return Traits{}
 	}
 	return t

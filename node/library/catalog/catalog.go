@@ -94,6 +94,14 @@ func (c *Catalog) EntryOf(id state.MediaID) *Entry {
 	return p.entry
 }
 
+// Versions returns the versions of a video, including it, or nil if it has no others.
+func (c *Catalog) Versions(id state.MediaID) []*Video {
+	if p, ok := c.videos.Get(id); ok && len(p.entry.Videos) > 1 {
+		return p.entry.VersionsOf(p.video)
+	}
+	return nil
+}
+
 // updateVideos publishes a catalog in which the given items are read again.
 func (x *index) updateVideos(v *state.View, items []*state.Media, gone []state.Departure) {
 	old := x.current

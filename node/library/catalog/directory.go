@@ -18,6 +18,7 @@ type directory struct {
 	folder state.FolderID
 	large  bool // files is not used
 	files  []namedFile
+	listed bool             // large and files are set
 	below  *[]*state.Folder // see [Sidecars.subfolders]
 }
 
@@ -32,19 +33,25 @@ func (s *Sidecars) open(folder state.FolderID) *directory {
 		return s.opened[i]
 	}
 	d := &directory{view: s.view, owner: s.item.Owner, folder: folder}
-	if s.opened = append(s.opened, d); folder == "" {
-		return d
+	s.opened = append(s.opened, d)
+	return d
+}
+
+// list reads the files, unless that has been done.
+func (d *directory) list() {
+	if d.listed || d.folder == "" {
+		return
 	}
-	for f := range s.view.SidecarsLike(d.owner, folder, "") {
+	d.listed = true
+	for f := range d.view.SidecarsLike(d.owner, d.folder, "") {
 		if d.large = len(d.files) == maxListed; d.large {
-			return d
+			return
 		}
 		d.files = append(d.files, namedFile{Media: f})
 	}
 	for i, f := range d.files {
 		d.files[i].stem = stemOf(state.Caseless(f.FileName()))
 	}
-	return d
 }
 
 // maxSubfolders is the number of subfolders that are examined for artwork or for parts of a film.
@@ -67,11 +74,15 @@ func (s *Sidecars) subfolders(in state.FolderID) (all []*state.Folder, ok bool) 
 	return *d.below, true
 }
 
-func (d *directory) isEmpty() bool { return len(d.files) == 0 }
+func (d *directory) isEmpty() bool {
+	d.list()
+	return len(d.files) == 0
+}
 
 // named yields the files whose names without extension are among stems, in that order.
 func (d *directory) named(stems []string) iter.Seq[*state.Media] {
 	return func(yield func(*state.Media) bool) {
+		d.list()
 		for _, stem := range stems {
 			if !d.large {
 				for _, f := range d.files {

@@ -59,10 +59,13 @@ func (w *Window) directed(rank float32) float32 {
 	return rank
 }
 
+// admits reports whether a value with this rank may be in the window.
+func (s *shortlist[T]) admits(rank float32) bool { return rank >= s.from && rank <= s.to }
+
 func (s *shortlist[T]) add(rank float32, value T) {
 	if rank == s.from {
 		s.ties = append(s.ties, value)
-	} else if rank > s.from && rank <= s.to {
+	} else if s.admits(rank) {
 		if s.kept = append(s.kept, ranked[T]{rank, value}); len(s.kept) > s.room {
 			s.trim()
 		}
@@ -87,30 +90,44 @@ func (s *shortlist[T]) values() []T {
 	return all
 }
 
-// LeadingSongs returns some of the matching songs of one library, which include those in a window. It reads a few
-// adjacent bytes of each song, which takes far less memory than two more trees.
-func LeadingSongs(v *state.View, owner state.UserID, f Filter, w Window) []state.MediaID {
+// LeadingFiles returns some files of the given libraries, which include those in a window. kind is audio, video or "" for
+// both, and f selects the songs. It reads a few adjacent bytes of each file, which takes far less memory than two more trees.
+func LeadingFiles(v *state.View, owners []state.UserID, kind string, f Filter, w Window) (ids []state.MediaID) {
+	type file struct {
+		video *Video // nil for a song
+		in    *library
+		doc   uint32
+	}
 	x := lock(v)
 	defer x.mu.Unlock()
-	l, wanted, best := x.library(owner), f.kinds(), newShortlist[uint32](w)
-	found := l.selected(f)
-	for doc, kind := range l.kinds {
-		if wanted[kind] && (found == nil || found.has(uint32(doc))) {
-			best.add(w.rank(l.docs[doc].extent), uint32(doc))
+	best := newShortlist[file](w)
+	if kind != "audio" {
+		x.current.videos.Scan(func(_ state.MediaID, at placed) bool {
+			if rank := w.rank(at.extent); best.admits(rank) && slices.Contains(owners, at.video.Owner) {
+				best.add(rank, file{video: at.video})
+			}
+			return true
+		})
+	}
+	if kind != "video" {
+		for _, owner := range owners {
+			l, wanted := x.library(owner), f.kinds()
+			found := l.selected(f)
+			for doc := range l.docs {
+				if rank := w.rank(l.docs[doc].extent); best.admits(rank) && wanted[l.kinds[doc]] && (found == nil || found.has(uint32(doc))) {
+					best.add(rank, file{in: l, doc: uint32(doc)})
+				}
+			}
 		}
 	}
-	return l.items(best.values())
-}
-
-// LeadingVideos is like [LeadingSongs] for all video files of one library.
-func (c *Catalog) LeadingVideos(owner state.UserID, w Window) []state.MediaID {
-	best := newShortlist[state.MediaID](w)
-	for id, at := range c.videos.Scan {
-		if rank := w.rank(at.extent); rank >= best.from && rank <= best.to && at.video.Owner == owner {
-			best.add(rank, id)
+	for _, one := range best.values() {
+		if one.video != nil {
+			ids = append(ids, one.video.ID)
+		} else {
+			ids = append(ids, state.MediaID(one.in.id(one.doc)))
 		}
 	}
-	return best.values()
+	return ids
 }
 
 // A DatedAlbum is an album with its [state.Album.Year].
@@ -148,14 +165,6 @@ func LeadingAlbums(v *state.View, owner state.UserID, f Filter, w Window) (all [
 		all = append(all, DatedAlbum{l.album(owner, doc), int(l.years[doc])})
 	}
 	return all
-}
-
-func (l *library) items(docs []uint32) []state.MediaID {
-	ids := make([]state.MediaID, len(docs))
-	for i, doc := range docs {
-		ids[i] = state.MediaID(l.id(doc))
-	}
-	return ids
 }
 
 // RandomSongs returns up to n of the matching songs of some libraries.

@@ -39,7 +39,7 @@ var catalogRequests = []struct {
 	{"50 films of a genre", "/media?shelf=film&limit=50&sort=-created&genre=Drama", listLimit},
 	{"50 series", "/series?limit=50", listLimit},
 	{"one series", "/media?series=SERIES", listLimit},
-	{"Continue", "/media?begun=true&limit=50", listLimit},
+	{"Continue", "/media?continue=true&limit=50", listLimit},
 	{"100 files, longest first", "/media?limit=100&sort=-duration", listLimit},
 	{"100 songs", songsPage + "&sort=title", listLimit},
 	{"100 songs, longest first", songsPage + "&sort=-duration", listLimit},
