@@ -82,7 +82,7 @@ func setVideoFields(v *state.View, item *Media, m *state.Media, images library.I
 	}
 	id := ""
 	if e := all.EntryOf(m.ID); e != nil {
-		id = all.IDOf(v, e)
+		id = all.IDWith(v, e, m)
 		for _, part := range e.PartsAfter(all.Video(m.ID)) {
 			item.Parts = append(item.Parts, string(part.ID))
 		}

@@ -208,7 +208,9 @@ func (v *View) Album(k AlbumKey) (Album, bool) { return v.AlbumFor(k.Owner, k) }
 // the album.
 func (v *View) AlbumFor(user UserID, k AlbumKey) (Album, bool) {
 	a, ok := v.cachedSummary(user, k)
-	if ok {
+	if ok && k.Album != "" {
+		a.ID = AlbumGrouping(v).IDOf(a.Cover, k.String())
+	} else if ok {
 		a.ID = v.AlbumID(k)
 	}
 	return a, ok

@@ -45,7 +45,11 @@ func (u User) leading(l *listing, w state.Query, order func(a, b *state.Media) i
 		few = append(few, v.Item(id))
 	}
 	// The index may be newer than the view. A short page would then look like the last one.
-	return few, !slices.ContainsFunc(few, func(m *state.Media) bool { return m == nil || !covers(v, w, m) || !l.matches(m) })
+	if slices.ContainsFunc(few, func(m *state.Media) bool { return m == nil || !covers(v, w, m) || !l.matches(m) }) {
+		return nil, false
+	}
+	l.passes = nil // they all have passed
+	return few, true
 }
 
 // mixIn draws up to n values, each with the same chance, from a set of the given size and from others, which it reorders.
@@ -65,22 +69,36 @@ func mixIn[T any](sample []T, size int, others []T, n int) (drawn []T) {
 	return drawn
 }
 
-// leadingByRating returns the items that have user data or are shared individually, and enough of the others, which are in
-// the order of their names.
+// leadingByRating returns the items that are shared individually, and enough of those with and without a value for the sort
+// order. The latter are in the order of their names.
 func (u User) leadingByRating(l *listing, w state.Query, window catalog.Window, order func(a, b *state.Media) int) []*state.Media {
-	reach := u.View().Reach(w)
-	few := slices.DeleteFunc(u.ratedItems(w), func(m *state.Media) bool { return !slices.Contains(reach.Libraries, m.Owner) })
+	v, by := u.View(), ratingOrders[strings.TrimPrefix(l.Sort, "-")]
+	reach, none := v.Reach(w), &state.Rating{}
+	fits := func(m *state.Media) bool {
+		return (window.After == nil || order(m, window.After) > 0) && slices.Contains(reach.Libraries, m.Owner) && l.matches(m)
+	}
+	ratings := slices.DeleteFunc(slices.Collect(v.Ratings(u.ID)), func(x *state.Rating) bool { return by(x, none) == 0 })
+	if slices.SortFunc(ratings, by); window.Backward {
+		slices.Reverse(ratings)
+	}
+	var few []*state.Media
+	for i, x := range ratings {
+		if len(few) >= window.Count && by(x, ratings[i-1]) != 0 {
+			break
+		}
+		if m := v.Item(state.MediaID(x.Of)); m != nil && !m.HasCueTracks() && fits(m) {
+			few = append(few, m)
+		}
+	}
+	if window.Backward && len(few) >= window.Count {
+		return append(few, reach.Items...)
+	}
 	few = append(few, reach.Items...)
-	rated := make(map[state.MediaID]bool, len(few))
-	for _, m := range few {
-		rated[m.ID] = true
-	}
+	enough := len(few) + window.Count
 	w.By, w.Backward = state.ByName, window.Backward
-	w.Fits = func(m *state.Media) bool {
-		return !rated[m.ID] && (window.After == nil || order(m, window.After) > 0) && l.matches(m)
-	}
-	for x := range u.View().Query(w) {
-		if len(few) >= len(rated)+window.Count && x.Thing.Name != few[len(few)-1].Name { // two libraries may have one name
+	w.Fits = func(m *state.Media) bool { return by(new(v.Rating(u.ID, string(m.ID))), none) == 0 && fits(m) }
+	for x := range v.Query(w) {
+		if len(few) >= enough && x.Thing.Name != few[len(few)-1].Name { // two libraries may have one name
 			break
 		}
 		few = append(few, x.Thing)

@@ -29,7 +29,7 @@ func (u User) SeriesOf(e *catalog.Entry) *Series {
 	if e == nil {
 		return nil
 	}
-	s := &Series{Entry: e, ID: catalog.Of(u.View()).IDOf(u.View(), e), Title: e.Main().Title.Title}
+	s := &Series{Entry: e, Title: e.Main().Title.Title}
 	latest, finished := 0, make([]bool, len(e.Episodes))
 	for i, episode := range e.Episodes {
 		if s.First == nil {
@@ -51,6 +51,7 @@ func (u User) SeriesOf(e *catalog.Entry) *Series {
 	if s.First == nil {
 		return nil
 	}
+	s.ID = catalog.Of(u.View()).IDWith(u.View(), e, s.First)
 	return s
 }
 

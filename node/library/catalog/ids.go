@@ -141,15 +141,22 @@ func (c *Catalog) newFilmID(key string, attempt int) string {
 
 // IDOf returns the permanent ID of a film or a series, or of the series of an episode. It returns "" for other entries.
 func (c *Catalog) IDOf(v *state.View, e *Entry) string {
-	work, kind := e.workOf()
-	if work == nil {
+	if e == nil {
 		return ""
 	}
-	g := c.grouping(v, kind)
-	if m := v.Item(e.main.ID); m != nil {
-		return g.IDOf(m, work.Key)
+	return c.IDWith(v, e, v.Item(e.main.ID))
+}
+
+// IDWith is like IDOf, but faster for a caller that has one of the entry's files. That may be nil.
+func (c *Catalog) IDWith(v *state.View, e *Entry, file *state.Media) string {
+	switch work, kind := e.workOf(); {
+	case work == nil:
+		return ""
+	case file == nil:
+		return c.grouping(v, kind).ID(work.Key)
+	default:
+		return c.grouping(v, kind).IDOf(file, work.Key)
 	}
-	return g.ID(work.Key)
 }
 
 // SeasonID returns the permanent ID of a season, given that of its series.

@@ -166,11 +166,13 @@ func (l *library) selected(f Filter) docSet {
 
 // inYears returns the documents from a range of years, including both ends.
 func (l *library) inYears(from, to int) docSet {
-	found := newDocSet(len(l.years))
-	for doc, year := range l.years {
-		if int(year) >= from && int(year) <= to {
-			found.put(uint64(doc), 1)
+	found, to := newDocSet(len(l.years)), max(to, 0)
+	for i := range found {
+		var some uint64
+		for bit, year := range l.years[64*i : min(64*i+64, len(l.years))] {
+			some |= uint64(^((int(year)-from)|(to-int(year)))) >> 63 << (bit & 63) // faster than a branch
 		}
+		found[i] = some
 	}
 	return found
 }

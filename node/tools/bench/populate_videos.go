@@ -21,7 +21,7 @@ func madeUpName(n int) string {
 }
 
 // film gives the user of [population.sing] so many videos: a fifth are films, and the others series of 40 episodes.
-// Each film and series has an .nfo file and a poster. The user has begun some of them, and played some songs.
+// Each film and series has an .nfo file and a poster. The user has begun some of them, and played some songs, a few of them often.
 func (p *population) film(videos int) {
 	const perSeason, perSeries, begun, playedSongs = 10, 40, 20, 500
 	user, files := state.UserID(long("u", 0)), 0
@@ -66,7 +66,8 @@ func (p *population) film(videos int) {
 	}
 	var heard state.AddPlays
 	for n := range playedSongs {
-		heard.Plays = append(heard.Plays, state.Play{User: user, Media: state.MediaID(long("m", n)), At: p.at.Unix() - int64(n)*600})
+		play := state.Play{User: user, Media: state.MediaID(long("m", n)), At: p.at.Unix() - int64(n)*600, Count: playedSongs / (n + 1)}
+		heard.Plays = append(heard.Plays, play)
 	}
 	p.do(watched)
 	p.do(heard)
