@@ -75,6 +75,9 @@ func (k AlbumKey) SortKey(by Order) string {
 	return key(k.Artist, k.Album)
 }
 
+// ArtistCursor returns the position of an artist in the list of artists.
+func (k AlbumKey) ArtistCursor() string { return key(k.Artist) }
+
 // String encodes the key so that it can be used in a URL. [ParseAlbumKey] decodes it.
 func (k AlbumKey) String() string {
 	return base64.RawURLEncoding.EncodeToString([]byte(string(k.Owner) + "\x00" + k.Artist + "\x00" + k.Album))

@@ -19,8 +19,11 @@ const (
 	ByArtist Order = "album" // artist, album, disc, track; songs only
 )
 
-// songIndexes are like the indexes of some orders without the videos, so that a list need not step over them.
-var songIndexes = map[Order]string{ByName: "song name", ByAge: "song created", ByTitle: "song title"}
+// kindIndexes are like the indexes of some orders with only one kind of item, so that a list need not step over the others.
+var kindIndexes = map[string]map[Order]string{
+	"audio": {ByName: "song name", ByAge: "song created", ByTitle: "song title"},
+	"video": {ByName: "video name", ByAge: "video created"},
+}
 
 func (m *Media) nameKey() string { return m.listPrefix() + key(m.Name) }
 
@@ -28,10 +31,10 @@ func (m *Media) titleKey() string { return m.listPrefix() + key(m.titleSortKey, 
 
 func (m *Media) ageKey() string { return m.listPrefix() + key(uint64(m.CreatedAt.UnixNano()), m.Name) }
 
-// onlySongs leaves the videos out of an index.
-func onlySongs(keyOf func(*Media) string) func(*Media) string {
+// onlyKind leaves the items of other kinds out of an index.
+func onlyKind(kind string, keyOf func(*Media) string) func(*Media) string {
 	return func(m *Media) string {
-		if m.Content.Kind != "audio" {
+		if m.Content.Kind != kind {
 			return ""
 		}
 		return keyOf(m)
@@ -260,9 +263,7 @@ func (w Query) beyond(at string) bool {
 func (v *View) library(owner UserID, w Query) iter.Seq[WithCursor[*Media]] {
 	prefix := key(string(owner))
 	way := indexRange[Media]{string(w.By), prefix, func(m *Media) bool { return w.fits(m) || w.tooOld(m) }}
-	if w.Kind == "audio" {
-		way.index = cmp.Or(songIndexes[w.By], way.index)
-	}
+	way.index = cmp.Or(kindIndexes[w.Kind][w.By], way.index)
 	return func(yield func(WithCursor[*Media]) bool) {
 		step := func(k string, m *Media) bool {
 			at := k[len(prefix):]
@@ -352,7 +353,7 @@ func (v *View) Albums(w Query, artists bool) iter.Seq[WithCursor[AlbumKey]] {
 	place, keys := func(k AlbumKey) string { return k.SortKey(w.By) }, v.albumsByArtist
 	switch {
 	case artists:
-		place, keys = func(k AlbumKey) string { return key(k.Artist) }, v.artists
+		place, keys = AlbumKey.ArtistCursor, v.artists
 	case w.By == ByTitle:
 		keys = v.albumsByTitle
 	}

@@ -45,6 +45,7 @@ type entry struct {
 	parent        *entry
 	ref           ref             // see [call.refOf]
 	images        *library.Images // see [call.imageOf]
+	isSketch      bool            // see [sketches]
 }
 
 // A video is a file with its title.
@@ -85,6 +86,7 @@ type tree struct {
 	libraries map[string]*entry         // by the type of their items
 	series    map[*catalog.Entry]*entry // by their entry for all users
 	seasons   map[seasonOf]*entry
+	used      *catalog.Set // see [call.used]
 }
 
 type seasonOf struct {
@@ -95,7 +97,7 @@ type seasonOf struct {
 // videos returns what the caller may watch.
 func (c *call) videos() *tree {
 	if c.tree == nil {
-		c.tree = &tree{c.Library().Videos(state.All), map[string]*entry{}, map[*catalog.Entry]*entry{}, map[seasonOf]*entry{}}
+		c.tree = &tree{c.Library().Videos(state.All), map[string]*entry{}, map[*catalog.Entry]*entry{}, map[seasonOf]*entry{}, nil}
 	}
 	return c.tree
 }
@@ -123,6 +125,9 @@ func (c *call) library(itemType string) *entry {
 
 // addedTo returns when the newest video below an entry was added.
 func (c *call) addedTo(e *entry) time.Time {
+	if e.isSketch {
+		return e.of.Added()
+	}
 	if e.itemType == typeLibrary {
 		for newest := range c.videos().All(catalog.Sort{Order: catalog.ByAdded, Backward: true}, kindsOfTypes[e.section.itemType]) {
 			return newest.Added()
@@ -156,7 +161,7 @@ func (c *call) entryOf(of *catalog.Entry) *entry {
 		if t.series[of.Series] == nil {
 			t.series[of.Series] = c.entryOf(t.SeriesOf(of))
 		}
-		e.itemType, e.name, e.sortKey = typeEpisode, episodeName(e.video), viewingKey(of)
+		e.itemType, e.name, e.sortKey = typeEpisode, episodeName(main), viewingKey(of)
 		if e.parent = c.season(t.series[of.Series], main.Season); e.parent == nil {
 			return nil
 		}
@@ -286,11 +291,11 @@ func seasonName(n int) string {
 	return fmt.Sprint("Season ", n)
 }
 
-func episodeName(v video) string {
+func episodeName(v *catalog.Video) string {
 	if v.Name == "" && v.Episode != naming.None {
 		return fmt.Sprint("Episode ", v.Episode)
 	}
-	return cmp.Or(v.Name, v.Date, v.File.FileName())
+	return cmp.Or(v.Name, v.Date, v.FileName())
 }
 
 // entriesOf returns the entries of videos. Those that are not in the tree, such as the second part of a film, have no

@@ -33,12 +33,17 @@ func (c *call) addFacts(item object, e *entry) {
 }
 
 // scoreOrder returns the number that sorts an entry by its score.
-func (c *call) scoreOrder(e *entry) int64 { return int64(c.factsOf(e).Score * 100) }
+func (c *call) scoreOrder(e *entry) int64 { return int64(c.gradesOf(e).Score) }
 
 // ageOrder returns the number that sorts an entry by its age rating. Unrated entries come first.
-func (c *call) ageOrder(e *entry) int64 {
-	if years, ok := sidecar.Age(c.factsOf(e).AgeRating); ok {
-		return int64(years)
+func (c *call) ageOrder(e *entry) int64 { return int64(c.gradesOf(e).Age) }
+
+func (c *call) gradesOf(e *entry) catalog.Grades {
+	switch {
+	case !e.isSketch:
+		return c.factsOf(e).Grades()
+	case e.itemType == typeSeries:
+		return e.of.Main().SeriesGrades
 	}
-	return -1
+	return e.of.Main().Grades
 }

@@ -39,14 +39,15 @@ func (c *call) refOf(e *entry) ref {
 	}
 	switch e.itemType {
 	case typeMovie:
-		e.ref = refOfFile(videoRef, c.videos().IDOf(c.View(), e.of))
+		e.ref = refOfFile(videoRef, c.videos().IDWith(c.View(), e.of, e.video.File))
 	case typeSeries, typeSeason:
-		name := folderName{c.videos().IDOf(c.View(), e.of), e.video.Season, e.itemType == typeSeason}
+		name := folderName{c.videos().IDWith(c.View(), e.of, e.video.File), e.video.Season, e.itemType == typeSeason}
 		e.ref = name.ref()
 		c.env.folders.Add(e.ref, name)
 	default: // the oldest file, so that a better version does not change it
 		first := slices.MinFunc(e.of.VersionsOf(e.of.Main()), func(a, b *catalog.Video) int { return a.Added().Compare(b.Added()) })
-		if e.ref = refOfFile(videoRef, string(first.ID)); c.videos().Film(c.View(), e.ref.idPrefix()) != nil {
+		e.ref = refOfFile(videoRef, string(first.ID))
+		if _, recorded := c.View().Work(state.RefOfWork(e.ref.idPrefix())); recorded && c.videos().Film(c.View(), e.ref.idPrefix()) != nil {
 			e.ref.kind = fileRef // the film that this file has left keeps its ID
 		}
 	}

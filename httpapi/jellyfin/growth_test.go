@@ -52,7 +52,10 @@ func TestRequestsDoNotGrowWithTheLibrary(t *testing.T) {
 	}
 	grow(6)
 	small := map[string]uint64{}
-	for _, request := range []string{"GET /UserItems/Resume?Limit=20", fmt.Sprint("GET /Items/", at(tv.page(firstEpisode), "Items", 0, "Id"))} {
+	for _, request := range []string{
+		"GET /UserItems/Resume?Limit=20", fmt.Sprint("GET /Items/", at(tv.page(firstEpisode), "Items", 0, "Id")),
+		"GET " + firstEpisode + "&Filters=IsUnplayed&SortBy=DatePlayed,CommunityRating", "GET /Items?Recursive=true&Filters=IsFavorite",
+	} {
 		small[request] = cost(request)
 	}
 	grow(60)

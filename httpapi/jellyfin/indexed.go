@@ -1,7 +1,6 @@
 package jellyfin
 
 import (
-	"cmp"
 	"iter"
 	"slices"
 	"strings"
@@ -34,10 +33,11 @@ func (c *call) kindsBelow(parent *entry, recursive bool) (kinds []string, ok boo
 		if !c.wantsType(itemType) {
 			continue
 		}
-		if itemType == typeSeason {
+		if itemType != typeSeason {
+			kinds = append(kinds, kindsOfTypes[itemType])
+		} else if c.query.Get("searchterm") == "" && !c.asksFor("isfavorite", "isfavoriteorlikes", "isresumable") {
 			return nil, false
 		}
-		kinds = append(kinds, kindsOfTypes[itemType])
 	}
 	return kinds, true
 }
@@ -62,7 +62,7 @@ func (c *call) sendKinds(kinds []string) error {
 	videos := c.videos()
 	by, indexed := c.indexedSort(kinds)
 	if !indexed || len(c.filters()) > 0 {
-		return c.sendPage(c.sorted(c.filtered(c.entriesFor(c.candidates(kinds)))))
+		return c.sendMatching(kinds)
 	}
 	total := 0
 	for _, kind := range kinds {
@@ -85,30 +85,45 @@ func (c *call) sendKinds(kinds []string) error {
 	return c.sendWindow(c.entriesFor(slices.Values(page)), start, total)
 }
 
-// candidates yields the entries of the given kinds, kind by kind, or at least those that the filters will keep.
+// sendMatching is like sendKinds for a request with filters or another order. It reads no files but those of the page.
+func (c *call) sendMatching(kinds []string) error {
+	var rows []ranked[*catalog.Entry]
+	filters, fields := c.filters(), c.sortFields()
+	for e := range sketches(c.candidates(kinds)) {
+		if slices.ContainsFunc(filters, func(wanted func(*entry) bool) bool { return !wanted(e) }) {
+			continue
+		}
+		key := c.sortKeyOf(fields, e, len(rows))
+		if fields == nil {
+			key = sortKey{int64(slices.Index(kinds, e.of.Kind)), int64(len(rows))}
+		}
+		rows = append(rows, ranked[*catalog.Entry]{key, e.of})
+	}
+	start, limit, err := c.window(len(rows))
+	if err != nil {
+		return err
+	}
+	first := leading(rows, min(start, len(rows))+min(limit, len(rows)))
+	return c.sendWindow(c.entriesFor(slices.Values(first[min(start, len(first)):])), start, len(rows))
+}
+
+// asksFor reports whether the request has one of some filters.
+func (c *call) asksFor(names ...string) bool {
+	return slices.ContainsFunc(names, func(name string) bool { return has(c.list("filters"), name) || c.is(name, "true") })
+}
+
+// candidates yields the entries of the given kinds by title, or at least those that the filters will keep.
 func (c *call) candidates(kinds []string) iter.Seq[*catalog.Entry] {
-	videos := c.videos()
 	var some []*catalog.Entry
-	words := strings.Fields(state.Folded(c.query.Get("searchterm")))
-	switch filters := c.list("filters"); {
+	switch words := strings.Fields(state.Folded(c.query.Get("searchterm"))); {
 	case len(words) > 0:
-		some = videos.Find(words)
-	case has(filters, "isfavorite") || c.is("isfavorite", "true"):
-		seen := map[state.MediaID]bool{}
-		for x := range c.View().Ratings(c.UserID()) {
-			if e := videos.EntryOf(state.MediaID(x.Of)); e != nil && !x.FavouriteAt.IsZero() && !seen[e.Main().ID] {
-				seen[e.Main().ID], some = true, append(some, e)
-			}
-		}
+		some = c.videos().Find(words)
+	case c.asksFor("isfavorite", "isfavoriteorlikes", "isresumable", "isplayed"):
+		some = c.used().Entries()
 	default:
-		for _, kind := range kinds {
-			some = slices.AppendSeq(some, videos.All(catalog.Sort{}, kind))
-		}
-		return slices.Values(some)
+		return c.videos().All(catalog.Sort{}, kinds...)
 	}
 	some = slices.DeleteFunc(some, func(e *catalog.Entry) bool { return !slices.Contains(kinds, e.Kind) })
-	slices.SortFunc(some, func(a, b *catalog.Entry) int {
-		return cmp.Or(cmp.Compare(slices.Index(kinds, a.Kind), slices.Index(kinds, b.Kind)), catalog.ByTitle.Compare(a, b))
-	})
+	slices.SortFunc(some, catalog.ByTitle.Compare)
 	return slices.Values(some)
 }

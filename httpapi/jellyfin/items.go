@@ -85,6 +85,9 @@ func runTime(e *entry) int64 {
 	if !e.isVideo() {
 		return 0
 	}
+	if e.isSketch {
+		return ticks(e.of.Main().Duration)
+	}
 	return ticks(e.video.File.Content.Duration)
 }
 

@@ -1,8 +1,6 @@
 package jellyfin
 
 import (
-	"cmp"
-	"math/rand/v2"
 	"slices"
 	"strconv"
 	"strings"
@@ -41,16 +39,26 @@ func (c *call) filters() (all []func(*entry) bool) {
 		keepAny(name, func(*entry, string) bool { return false })
 	}
 	keepAny("years", func(e *entry, v string) bool { return strconv.Itoa(e.year) == v })
-	keepAny("namestartswith", func(e *entry, v string) bool { return strings.HasPrefix(state.Folded(e.name), state.Folded(v)) })
-	keepAny("namelessthan", func(e *entry, v string) bool { return state.Folded(e.name) < state.Folded(v) })
-	keepAny("genres", func(e *entry, v string) bool { return has(c.genresOf(e), v) })
-	keepAny("genreids", func(e *entry, v string) bool {
+	keepAny("namestartswith", func(e *entry, v string) bool { return strings.HasPrefix(state.Folded(e.title()), state.Folded(v)) })
+	keepAny("namelessthan", func(e *entry, v string) bool { return state.Folded(e.title()) < state.Folded(v) })
+	keepGenres := func(name string, matches func(genres []string, value string) bool) {
+		known := map[[2]string]bool{}
+		keepAny(name, func(e *entry, v string) bool {
+			asked := [2]string{c.genreText(e), v}
+			if _, ok := known[asked]; !ok {
+				known[asked] = matches(state.SplitNames(asked[0]), v)
+			}
+			return known[asked]
+		})
+	}
+	keepGenres("genres", has)
+	keepGenres("genreids", func(genres []string, v string) bool {
 		r, ok := c.login.ref(v)
-		return ok && slices.ContainsFunc(c.genresOf(e), func(name string) bool { return refOfGenre(name) == r })
+		return ok && slices.ContainsFunc(genres, func(name string) bool { return refOfGenre(name) == r })
 	})
 	if words := strings.Fields(state.Folded(c.query.Get("searchterm"))); len(words) > 0 {
 		keep(func(e *entry) bool {
-			name := state.Folded(e.name)
+			name := state.Folded(e.title())
 			return !slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(name, word) })
 		})
 	}
@@ -77,68 +85,17 @@ func (c *call) filters() (all []func(*entry) bool) {
 }
 
 // genresOf returns the genres of a film, a home video or a series.
-func (c *call) genresOf(e *entry) []string {
-	switch e.itemType {
-	case typeMovie, typeVideo:
-		if v := c.videos().Video(e.video.File.ID); v != nil {
-			return state.SplitNames(v.Genres)
-		}
-	case typeSeries:
-		return state.SplitNames(e.of.Main().SeriesGenres)
-	}
-	return nil
-}
+func (c *call) genresOf(e *entry) []string { return state.SplitNames(c.genreText(e)) }
 
-// sortValues maps the values of sortBy to the numbers that they sort by. Other values are ignored.
-var sortValues = map[string]func(*call, *entry) int64{
-	"datecreated":          func(_ *call, e *entry) int64 { return e.added.UnixMicro() },
-	"datelastcontentadded": func(_ *call, e *entry) int64 { return e.added.UnixMicro() },
-	"premieredate":         func(_ *call, e *entry) int64 { return int64(e.year) },
-	"productionyear":       func(_ *call, e *entry) int64 { return int64(e.year) },
-	"parentindexnumber":    func(_ *call, e *entry) int64 { return int64(e.video.Season) },
-	"indexnumber":          func(_ *call, e *entry) int64 { return int64(e.video.Episode) },
-	"runtime":              func(_ *call, e *entry) int64 { return runTime(e) },
-	"playcount":            func(c *call, e *entry) int64 { return int64(c.userDataOf(e).PlayCount) },
-	"dateplayed":           func(c *call, e *entry) int64 { return c.userDataOf(e).lastPlayed.UnixMicro() },
-	"seriesdateplayed":     func(c *call, e *entry) int64 { return c.userDataOf(e).lastPlayed.UnixMicro() },
-	"communityrating":      (*call).scoreOrder,
-	"officialrating":       (*call).ageOrder,
-	"random":               func(*call, *entry) int64 { return rand.Int64() },
-}
-
-// maxSortFields is how many values of sortBy are used.
-const maxSortFields = 3
-
-// sorted sorts the entries by sortBy and sortOrder, and then by name. Without sortBy, it keeps their
-// order.
-func (c *call) sorted(all []*entry) []*entry {
-	fields, orders := c.list("sortby"), c.list("sortorder")
-	if len(fields) == 0 {
-		return all
+func (c *call) genreText(e *entry) string {
+	switch {
+	case e.itemType == typeSeries:
+		return e.of.Main().SeriesGenres
+	case e.itemType != typeMovie && e.itemType != typeVideo:
+	case e.of != nil:
+		return e.of.Main().Genres
+	case c.videos().Video(e.video.File.ID) != nil:
+		return c.videos().Video(e.video.File.ID).Genres
 	}
-	var comparisons []func(a, b *entry) int
-	for i, field := range append(fields[:min(len(fields), maxSortFields)], "sortname") {
-		sign := 1
-		if len(orders) > 0 && strings.EqualFold(orders[min(i, len(orders)-1)], "Descending") {
-			sign = -1
-		}
-		if value := sortValues[strings.ToLower(field)]; value != nil {
-			values := make(map[*entry]int64, len(all))
-			for _, e := range all {
-				values[e] = value(c, e)
-			}
-			comparisons = append(comparisons, func(a, b *entry) int { return sign * cmp.Compare(values[a], values[b]) })
-		} else if has([]string{"sortname", "name"}, field) {
-			comparisons = append(comparisons, func(a, b *entry) int { return sign * cmp.Compare(a.sortKey, b.sortKey) })
-		}
-	}
-	slices.SortStableFunc(all, func(a, b *entry) int {
-		for _, compare := range comparisons {
-			if n := compare(a, b); n != 0 {
-				return n
-			}
-		}
-		return 0
-	})
-	return all
+	return ""
 }

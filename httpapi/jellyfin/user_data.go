@@ -71,14 +71,24 @@ func (c *call) positionsIn(e *entry) iter.Seq[state.Position] {
 	}
 }
 
-func (c *call) isPlayed(e *entry) bool { return c.userDataOf(e).Played }
+// progressOf is like userDataOf, but takes a sketch too. Only what says how much was watched is certain to be set.
+func (c *call) progressOf(e *entry) userData {
+	if e = c.withUserData(e); e == nil {
+		return userData{}
+	}
+	return c.userDataOf(e)
+}
+
+func (c *call) isPlayed(e *entry) bool { return c.progressOf(e).Played }
 
 func (c *call) isStarted(e *entry) bool {
-	return e.isVideo() && c.Library().Position(e.video.File.ID).Seconds > 0
+	e = c.withUserData(e)
+	return e != nil && e.isVideo() && c.Library().Position(e.video.File.ID).Seconds > 0
 }
 
 func (c *call) isFavourite(e *entry) bool {
-	return e.isVideo() && !c.Library().RatingOf(e.video.File).FavouriteAt.IsZero()
+	e = c.withUserData(e)
+	return e != nil && e.isVideo() && !c.Library().RatingOf(e.video.File).FavouriteAt.IsZero()
 }
 
 // saveProgress saves the position that a player reports.

@@ -277,11 +277,15 @@ func (u User) Artists(q Query) (artists []state.Album, next string, err error) {
 	limit, last, skip := cmp.Or(l.Limit, defaultPageSize), "", l.Offset
 	words := l.words
 	l.words, l.passes = nil, u.ofType(q, nil) // from here on, l filters their songs
-	for x := range u.View().Albums(state.Query{User: u.ID, Whose: l.Whose, After: l.after()}, true) {
+	keys := u.View().Albums(state.Query{User: u.ID, Whose: l.Whose, After: l.after()}, true)
+	if l.Rules.Favourite {
+		keys = itemsAfter(l.after(), slices.Values(u.favouriteArtists(l.Whose)))
+	}
+	for x := range keys {
 		if len(artists) >= limit && x.At != last {
 			return artists, CursorAt(last), nil
 		}
-		if last = x.At; x.Thing.Artist == "" || !containsAll(x.Thing.Artist, words) || l.Rules.Favourite && u.View().Rating(u.ID, x.Thing.String()).FavouriteAt.IsZero() {
+		if last = x.At; x.Thing.Artist == "" || !containsAll(x.Thing.Artist, words) {
 			continue
 		}
 		if !u.hasSong(x.Thing, &l) { // also if only conversions have that artist, or none of the songs is shared
@@ -294,6 +298,20 @@ func (u User) Artists(q Query) (artists []state.Album, next string, err error) {
 		artists = append(artists, all)
 	}
 	return artists, "", nil
+}
+
+// favouriteArtists returns the artists that the user has marked, in the order and with the cursors of [state.View.Albums].
+func (u User) favouriteArtists(whose state.Whose) (all []state.WithCursor[state.AlbumKey]) {
+	for x := range u.View().Ratings(u.ID) {
+		if x.FavouriteAt.IsZero() {
+			continue
+		}
+		if k, ok := state.ParseAlbumKey(x.Of); ok && k.Album == "" && (whose == state.All || (whose == state.Mine) == (k.Owner == u.ID)) {
+			all = append(all, state.WithCursor[state.AlbumKey]{At: k.ArtistCursor(), Thing: k})
+		}
+	}
+	slices.SortStableFunc(all, func(a, b state.WithCursor[state.AlbumKey]) int { return cmp.Compare(a.At, b.At) })
+	return all
 }
 
 func containsAll(text string, words []string) bool {

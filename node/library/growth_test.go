@@ -40,6 +40,9 @@ func TestListsDoNotGrowWithTheLibrary(t *testing.T) {
 		"songs of some years":             media(Query{Kind: "audio", Rules: state.Rules{ToYear: 1705}, Limit: 10}),
 		"with a shared file":              media(Query{Whose: state.All, Limit: 10}),
 		"most played, with a shared file": media(Query{Whose: state.All, Kind: "audio", Sort: "-plays", Limit: 10}),
+		"files with a word":               media(Query{Words: "waab", Limit: 10}),
+		"files of a genre":                media(Query{Rules: state.Rules{Genre: "Polka"}, Limit: 10}),
+		"favourite artists":               func() { _, _, _ = ana.Artists(Query{Rules: state.Rules{Favourite: true}}) },
 		"search":                          func() { n.must(errorOnly(ana.Search("waab"))) },
 	}
 	edits := 0

@@ -3,6 +3,7 @@ package library
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"malla/cluster/state"
@@ -16,7 +17,8 @@ func mixedLibraries(t *testing.T) *neighbourhood {
 	n.must(errorOnly(n.user("eva").Share(state.WholeLibrary, "", "ana")))
 	for i := range 180 {
 		name := fmt.Sprint(i/3, []string{".mp3", ".mp3", ".mkv"}[r.IntN(3)])
-		c := n.file([]state.UserID{"ana", "eva", "bob"}[i%3], state.MediaID(fmt.Sprint("id", i)), name, map[string]string{"album": fmt.Sprint(i % 6), "date": fmt.Sprint(1980 + i%7)})
+		tags := map[string]string{"album": fmt.Sprint(i % 6), "date": fmt.Sprint(1980 + i%7), "genre": []string{"Pop", "Ska; Pop", "Ska", ""}[i%4]}
+		c := n.file([]state.UserID{"ana", "eva", "bob"}[i%3], state.MediaID(fmt.Sprint("id", i)), name, tags)
 		c.Content.Blob.Size, c.Content.Duration = 1<<30+r.Int64N(2000), float64(r.IntN(30))
 		c.At = c.At.AddDate(0, 0, -r.IntN(20))
 		if n.commit(c); c.Owner == "bob" {
@@ -87,6 +89,45 @@ func TestListByYearOrDateAddedEqualsAScan(t *testing.T) {
 			if got := itemIDs(slices.Values(page.Items)); err != nil || !slices.Equal(got, want) || page.Total != len(want) {
 				t.Errorf("%+v: got %v of %d, %v, want %v", q, got, page.Total, err, want)
 			}
+		}
+	}
+}
+
+func TestListByWordsOrGenreEqualsAScan(t *testing.T) {
+	n := mixedLibraries(t)
+	for i := range 2 * (maxNarrowed + 1) { // more than an index lists
+		name, genre := fmt.Sprint("many ", i, []string{".mp3", ".mkv"}[i%2]), []string{"Dub", "Noir"}[i%2]
+		n.commit(n.file("ana", state.MediaID(fmt.Sprint("many", i)), fmt.Sprint(i/20, "/", name), map[string]string{"genre": genre}))
+	}
+	ana := n.user("ana")
+	for _, q := range []Query{{}, {Kind: "video", Sort: "-created"}, {NoVersions: true, Sort: "-size"}} {
+		q.Whose = state.All
+		all := n.listed("ana", q)
+		for _, filter := range [][2]string{{"5 ska"}, {"many"}, {"mp3"}, {"mkv"}, {"", "pop"}, {"", "dub"}, {"", "noir"}, {"7", "noir"}} {
+			q.Words, q.Rules.Genre, q.Limit = filter[0], filter[1], 9
+			passes := ana.ruleFilter(q.Rules)
+			want := slices.DeleteFunc(slices.Clone(all), func(id string) bool {
+				m := n.View().Item(state.MediaID(id))
+				return !m.Matches(strings.Fields(q.Words)) || passes != nil && !passes(m)
+			})
+			page, err := ana.Media(q)
+			got := itemIDs(slices.Values(page.Items))
+			first := want[:min(len(want), max(len(got), q.Limit))] // a page also has what ties with its last item
+			if err != nil || !slices.Equal(got, first) || page.Total != len(want) {
+				t.Errorf("%+v: got %v of %d, %v, want %v of %d", q, got, page.Total, err, first, len(want))
+			}
+		}
+	}
+}
+
+func TestListOfFilmsByRatingEndsWithTheUnrated(t *testing.T) {
+	n := newNeighbourhood(t)
+	for id, rating := range map[string]int{"Arrow": 0, "Mist": 40, "Moss": 80, "Reed": 40, "Zinc": 0} {
+		n.commit(n.file("ana", state.MediaID(id), id+" (2001).mkv", nil), state.SetTaste{User: "ana", Of: id, Rating: &rating, At: n.Now()})
+	}
+	for sort, want := range map[string]string{"-rating": "Moss Reed Mist Zinc Arrow", "rating": "Arrow Zinc Mist Reed Moss"} {
+		if got := strings.Join(n.listed("ana", Query{Shelf: "film", Sort: sort, Words: "2001"}), " "); got != want {
+			t.Errorf("%s: got %s, want %s", sort, got, want)
 		}
 	}
 }

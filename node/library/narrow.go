@@ -58,7 +58,7 @@ func (u User) narrow(l *listing, w state.Query) (few []*state.Media, ok bool) {
 	}
 	if needsUserData(l.Rules) {
 		listed := map[state.MediaID]bool{}
-		for _, m := range u.ratedItems(w) {
+		for _, m := range u.ratedItems(w, l.Rules) {
 			if as := u.ListedAs(m); l.matches(m) && (!l.NoVersions || m.Content.Kind != "video" || !listed[as]) {
 				few, listed[as] = append(few, m), true
 			}
@@ -70,19 +70,17 @@ func (u User) narrow(l *listing, w state.Query) (few []*state.Media, ok bool) {
 	}
 	onlySongs := l.Kind == "audio" || l.Audiobook != nil && *l.Audiobook
 	plain := l.isIndexed()
-	if !onlySongs && (!plain || len(l.words) > 0 || l.Rules != state.Rules{} || !l.hidesVersions()) {
+	if !onlySongs && plain && (len(l.words) > 0 || strings.TrimSpace(l.Rules.Genre) != "") {
+		return u.narrowBoth(l, w)
+	}
+	if !onlySongs && (!plain || l.Rules != state.Rules{} || !l.hidesVersions()) {
 		return nil, false
 	}
 	w.Kind = "audio"
 	songs := u.selectSongs(l, v.Reach(w))
 	switch {
 	case onlySongs && songs.Listed:
-		for _, id := range songs.Songs {
-			if m := v.Item(id); m != nil && covers(v, w, m) {
-				few = append(few, m)
-			}
-		}
-		return few, true
+		return u.coveredItems(w, songs.Songs), true
 	case plain:
 		if l.Kind != "video" {
 			l.total = songs.Total
@@ -94,6 +92,51 @@ func (u User) narrow(l *listing, w state.Query) (few []*state.Media, ok bool) {
 		}
 	}
 	return nil, false
+}
+
+// narrowBoth is like narrow for a search or a genre in songs and videos. If many match, but only of one kind, it sets l.Kind.
+func (u User) narrowBoth(l *listing, w state.Query) (few []*state.Media, ok bool) {
+	v, songs := u.View(), catalog.Selection{Listed: true}
+	if l.Kind != "video" {
+		songs = u.selectSongs(l, v.Reach(state.Query{User: w.User, Whose: w.Whose, Kind: "audio"}))
+	}
+	videos := matchingVideos(catalog.For(v, w.User, w.Whose), l)
+	if songs.Listed && len(videos) <= maxNarrowed {
+		return u.coveredItems(w, append(songs.Songs, videos...)), true
+	}
+	if len(videos) == 0 {
+		l.Kind = "audio"
+	} else if songs.Total == 0 {
+		l.Kind = "video"
+	}
+	onlyGenre := len(l.words) == 0 && l.Rules == state.Rules{Genre: l.Rules.Genre} && !l.hidesVersions()
+	if len(videos) == 0 || onlyGenre && w.By != state.ByArtist {
+		l.total = songs.Total + len(videos)
+	}
+	return nil, false
+}
+
+// matchingVideos returns the files that have the genre of a query, and may have its words.
+func matchingVideos(videos *catalog.Reader, l *listing) (ids []state.MediaID) {
+	hasGenre := genreFilter(l.Rules.Genre)
+	for _, e := range videos.FindInGenre(l.words, strings.TrimSpace(l.Rules.Genre)) {
+		for _, video := range e.Videos {
+			if hasGenre(video.Genres) {
+				ids = append(ids, video.ID)
+			}
+		}
+	}
+	return ids
+}
+
+// coveredItems returns those of some items that are in the libraries of a query.
+func (u User) coveredItems(w state.Query, ids []state.MediaID) (all []*state.Media) {
+	for _, id := range ids {
+		if m := u.View().Item(id); m != nil && covers(u.View(), w, m) {
+			all = append(all, m)
+		}
+	}
+	return all
 }
 
 // recentItems returns the items that are new enough for the rules of a query, unless those are many more than it needs.
@@ -110,10 +153,13 @@ func (u User) recentItems(l *listing, w state.Query) (few []*state.Media, ok boo
 	return few, true
 }
 
-// ratedItems returns the items in the libraries of a query that the user has marked, rated or played.
-func (u User) ratedItems(w state.Query) (all []*state.Media) {
+// ratedItems returns the items in the libraries of a query that the user has marked, rated or played as the rules ask.
+func (u User) ratedItems(w state.Query, rules state.Rules) (all []*state.Media) {
 	v := u.View()
 	for x := range v.Ratings(u.ID) {
+		if !hasUserData(rules, x) {
+			continue
+		}
 		if m := v.Item(state.MediaID(x.Of)); m != nil && !m.HasCueTracks() && covers(v, w, m) {
 			all = append(all, m)
 		}

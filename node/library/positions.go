@@ -163,6 +163,27 @@ func (u User) positionsSince(since time.Time) (all []state.Position) {
 	return all
 }
 
+// Used yields the IDs of the items that the user has played, marked or rated, some of them twice, and those of some albums.
+func (u User) Used() iter.Seq[state.MediaID] {
+	return func(yield func(state.MediaID) bool) {
+		for p := range u.View().LatestPositions(u.ID) {
+			if !yield(p.Media) {
+				return
+			}
+		}
+		for _, p := range u.Heard.Positions(u.ID) {
+			if !yield(p.Media) {
+				return
+			}
+		}
+		for x := range u.View().Ratings(u.ID) {
+			if !yield(state.MediaID(x.Of)) {
+				return
+			}
+		}
+	}
+}
+
 // history yields the items that the user has started or finished, latest first.
 func (u User) history() iter.Seq[*state.Media] {
 	return u.latestFirst(slices.DeleteFunc(u.positionsSince(time.Time{}), func(p state.Position) bool { return p.Seconds == 0 && !p.Seen }))

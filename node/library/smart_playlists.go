@@ -36,13 +36,17 @@ func (u User) ruleFilter(r state.Rules) func(*state.Media) bool {
 			return true
 		}
 		x := view.Rating(u.ID, string(m.ID))
-		return (!r.Favourite || !x.FavouriteAt.IsZero()) && x.Rating >= r.MinRating && x.Plays >= r.MinPlays && (r.MaxPlays == nil || x.Plays <= *r.MaxPlays) &&
-			(r.UnplayedDays == 0 || x.PlayedAt().Before(unplayed))
+		return hasUserData(r, &x) && (r.MaxPlays == nil || x.Plays <= *r.MaxPlays) && (r.UnplayedDays == 0 || x.PlayedAt().Before(unplayed))
 	}
 }
 
 // needsUserData reports whether the rules select only items that the user has marked, rated or played.
 func needsUserData(r state.Rules) bool { return r.Favourite || r.MinRating > 0 || r.MinPlays > 0 }
+
+// hasUserData reports whether x meets the rules for which [needsUserData] is true.
+func hasUserData(r state.Rules, x *state.Rating) bool {
+	return (!r.Favourite || !x.FavouriteAt.IsZero()) && x.Rating >= r.MinRating && x.Plays >= r.MinPlays
+}
 
 // checkOrder validates the sort order of the rules.
 func checkOrder(r *state.Rules) error {

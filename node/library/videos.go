@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"iter"
+	"math/rand/v2"
 	"slices"
 	"strconv"
 	"strings"
@@ -108,25 +109,48 @@ func (u User) shelfEntries(l *listing) (iter.Seq[*catalog.Entry], int) {
 		return videos.All(by, l.Shelf), videos.Count(l.Shelf)
 	}
 	all := u.shelfCandidates(videos, l, by)
-	slices.SortFunc(all, by.Compare)
-	if !indexed {
-		compare, files := u.order(name), map[*catalog.Entry]*state.Media{}
-		for _, e := range all {
-			files[e] = cmp.Or(u.View().Item(e.Main().ID), &state.Media{})
-		}
-		slices.SortStableFunc(all, func(a, b *catalog.Entry) int {
-			if backward {
-				a, b = b, a
-			}
-			return compare(files[a], files[b])
-		})
+	if len(l.words) > 0 || needsUserData(l.Rules) {
+		slices.SortFunc(all, by.Compare)
+	}
+	if name == random {
+		rand.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
+	} else if !indexed {
+		all = u.byUserData(videos, all, ratingOrders[name], backward)
 	}
 	return slices.Values(all), len(all)
 }
 
-// shelfCandidates returns the matching entries of a category, in the given order if that costs nothing.
+// byUserData sorts entries by the user's data for their main versions, and otherwise keeps their order.
+func (u User) byUserData(videos *catalog.Reader, all []*catalog.Entry, by func(a, b *state.Rating) int, backward bool) []*catalog.Entry {
+	ratings := map[*catalog.Video]*state.Rating{nil: {}}
+	for x := range u.View().Ratings(u.ID) {
+		if video := videos.Video(state.MediaID(x.Of)); video != nil && by(x, ratings[nil]) != 0 {
+			ratings[video] = x
+		}
+	}
+	var with, without []*catalog.Entry
+	for _, e := range all {
+		if ratings[e.Main()] != nil {
+			with = append(with, e)
+		} else {
+			without = append(without, e)
+		}
+	}
+	slices.SortStableFunc(with, func(a, b *catalog.Entry) int {
+		if backward {
+			a, b = b, a
+		}
+		return by(ratings[a.Main()], ratings[b.Main()])
+	})
+	if backward {
+		return append(with, without...)
+	}
+	return append(without, with...)
+}
+
+// shelfCandidates returns the matching entries of a category, in the given order unless words or user data select them.
 func (u User) shelfCandidates(videos *catalog.Reader, l *listing, by catalog.Sort) (all []*catalog.Entry) {
-	switch genre := state.Folded(strings.TrimSpace(l.Rules.Genre)); {
+	switch {
 	case len(l.words) > 0:
 		all = videos.Find(l.words)
 	case needsUserData(l.Rules):
@@ -137,7 +161,7 @@ func (u User) shelfCandidates(videos *catalog.Reader, l *listing, by catalog.Sor
 			}
 		}
 	default:
-		hasGenre := memoize(func(genres string) bool { return genre == "" || hasOne(genre, genres) })
+		hasGenre := genreFilter(l.Rules.Genre)
 		for e := range videos.All(by, l.Shelf) {
 			if hasGenre(e.Main().Genres) {
 				all = append(all, e)
@@ -150,6 +174,12 @@ func (u User) shelfCandidates(videos *catalog.Reader, l *listing, by catalog.Sor
 	return slices.DeleteFunc(all, func(e *catalog.Entry) bool {
 		return e.Kind != l.Shelf || l.passes != nil && !slices.ContainsFunc(slices.Collect(u.filesOf(e)), l.passes)
 	})
+}
+
+// genreFilter returns a function that reports whether a list of genres has the given one. Every list has "".
+func genreFilter(genre string) func(genres string) bool {
+	genre = state.Folded(strings.TrimSpace(genre))
+	return memoize(func(genres string) bool { return genre == "" || hasOne(genre, genres) })
 }
 
 // memoize returns a version of a function that computes each result once.

@@ -16,7 +16,8 @@ const (
 	unknownAge = state.UnknownAge
 )
 
-func ageOf(rating string) int {
+// ageOf returns the years that a rating stands for. It is cached because a library has few distinct ratings.
+var ageOf = cached(func(rating string) int {
 	if sidecar.IsUnrated(rating) {
 		return noAge
 	}
@@ -24,7 +25,7 @@ func ageOf(rating string) int {
 		return years
 	}
 	return unknownAge
-}
+})
 
 // ownersAge is like ageOf for a rating that the owner has given. With NR, they keep a video from all children.
 func ownersAge(rating string) int {

@@ -107,6 +107,7 @@ type content struct {
 	kind        DocKind
 	title, text string // folded
 	genres      string
+	otherGenres string    // of the other versions of a video; they are not counted
 	artists     [2]string // of a song and of its album
 	parent      uint32
 	year        uint16
@@ -134,7 +135,7 @@ func (l *library) create(id string, c content, check uint32) uint32 {
 	l.docs, l.kinds = append(l.docs, document{c.parent, genre, check, c.extent}), append(l.kinds, c.kind)
 	l.lengths, l.years = append(l.lengths, uint8(min(len(c.title), longTitle))), append(l.years, c.year)
 	var labels []string
-	for _, name := range state.SplitNames(c.genres) {
+	for _, name := range state.SplitNames(c.genres + ";" + c.otherGenres) {
 		labels = append(labels, genreLabel(name))
 	}
 	for _, name := range slices.Concat(state.SplitNames(c.artists[0]), state.SplitNames(c.artists[1])) {
@@ -336,6 +337,9 @@ func (x *index) indexEntry(v *state.View, old *Catalog, e *Entry) {
 	for _, video := range e.Videos {
 		if m := v.Item(video.ID); m != nil {
 			c.text += m.SearchText() + "\n"
+		}
+		if video.Genres != main.Genres {
+			c.otherGenres += video.Genres + ";"
 		}
 	}
 	switch e.Kind {

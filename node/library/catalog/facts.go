@@ -21,6 +21,21 @@ type Facts struct {
 	Score      float64 // up to 10; 0 if unknown
 }
 
+// Grades are the facts that lists are sorted by.
+type Grades struct {
+	Score uint16 // in hundredths
+	Age   int8   // years; -1 if there is no rating, or it is not understood
+}
+
+// Grades returns the score and the age rating as numbers.
+func (f Facts) Grades() Grades {
+	g := Grades{Score: uint16(f.Score * 100), Age: -1}
+	if years := ageOf(f.AgeRating); years != unknownAge {
+		g.Age = int8(years)
+	}
+	return g
+}
+
 // Facts returns the facts about a video, or about its series or season. The owner's edits override
 // .nfo files, then come IDs in names, and last TMDB. On an episode, an ID in the name or in an edit is
 // that of the series.

@@ -140,7 +140,10 @@ func (r *Reader) Partial() *Reader {
 }
 
 // Find returns the entries and series whose titles, names or tags contain all the folded words, in no particular order.
-func (r *Reader) Find(words []string) (all []*Entry) {
+func (r *Reader) Find(words []string) []*Entry { return r.FindInGenre(words, "") }
+
+// FindInGenre is like Find, but leaves out the entries of which no version has the genre, unless that is empty.
+func (r *Reader) FindInGenre(words []string, genre string) (all []*Entry) {
 	owners := slices.Concat(r.reach.Libraries, r.reach.ByAge)
 	for _, m := range r.reach.Items {
 		if !slices.Contains(owners, m.Owner) {
@@ -148,7 +151,7 @@ func (r *Reader) Find(words []string) (all []*Entry) {
 		}
 	}
 	for _, owner := range owners {
-		for _, e := range findVideos(r.view, owner, words) {
+		for _, e := range findVideos(r.view, owner, Filter{Words: words, Genre: genre}) {
 			if visible := r.Visible(e); visible != nil && (len(visible.Videos) == len(e.Videos) || r.hasWords(visible, words)) {
 				all = append(all, visible)
 			}

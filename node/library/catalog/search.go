@@ -170,7 +170,7 @@ func (l *library) inYears(from, to int) docSet {
 	for i := range found {
 		var some uint64
 		for bit, year := range l.years[64*i : min(64*i+64, len(l.years))] {
-			some |= uint64(^((int(year)-from)|(to-int(year)))) >> 63 << (bit & 63) // faster than a branch
+			some |= uint64(^((int(year) - from) | (to - int(year)))) >> 63 << (bit & 63) // faster than a branch
 		}
 		found[i] = some
 	}
@@ -226,13 +226,12 @@ func Select(v *state.View, owner state.UserID, f Filter, most int) (s Selection)
 	return s
 }
 
-// findVideos returns the entries in one library whose titles, names or tags contain all the folded words.
-func findVideos(v *state.View, owner state.UserID, words []string) (all []*Entry) {
+// findVideos returns the entries in one library that match the words and the genre of a filter.
+func findVideos(v *state.View, owner state.UserID, f Filter) (all []*Entry) {
 	x := lock(v)
 	defer x.mu.Unlock()
 	l := x.library(owner)
-	found, _ := l.find(words, len(l.docs))
-	for doc := range found.all {
+	for doc := range l.selected(f).all {
 		if l.kinds[doc] == SeriesDoc {
 			all = append(all, x.hit(owner, doc).Series)
 		} else if l.kinds[doc] > SeriesDoc {

@@ -43,6 +43,8 @@ func (o Order) Compare(a, b *Entry) (n int) {
 		return cmp.Compare(a.Year, b.Year)
 	case a.Owner != b.Owner:
 		return cmp.Compare(a.Owner, b.Owner)
+	case a.Kind != b.Kind: // a series comes before its episodes
+		return cmp.Compare(b.Kind, a.Kind)
 	case a.number != b.number:
 		return cmp.Compare(a.number, b.number)
 	}

@@ -27,6 +27,8 @@ type Video struct {
 	Genres       string // separated by semicolons
 	SeriesGenres string // for an episode
 	Collection   string // [state.Folded]
+	Grades       Grades
+	SeriesGrades Grades // for an episode
 	Converted    bool   // it is a version of the video that it was converted from
 
 	missing bool
@@ -78,9 +80,10 @@ func readVideo(v *state.View, m *state.Media) *Video {
 		video.Versions = []string{strings.ToUpper(strings.TrimPrefix(path.Ext(video.name), "."))}
 	}
 	facts := s.Facts("")
-	video.Genres, video.Collection = intern(facts.Genres), intern(state.Folded(facts.Collection))
+	video.Genres, video.Collection, video.Grades = intern(facts.Genres), intern(state.Folded(facts.Collection)), facts.Grades()
 	if video.Kind == naming.Episode {
-		video.SeriesGenres = intern(s.Facts(OfSeries).Genres)
+		series := s.Facts(OfSeries)
+		video.SeriesGenres, video.SeriesGrades = intern(series.Genres), series.Grades()
 	} else if site := cmp.Or(siteID(s, "imdb"), siteID(s, "tmdb")); site != "" {
 		video.siteID = site
 	}
