@@ -61,7 +61,7 @@ func TestLeadsOrderLikeKeys(t *testing.T) {
 	}
 	for name := range media.keyPrefixes {
 		lines := linesOf("audio")
-		if name == "video" {
+		if strings.HasPrefix(name, "video") {
 			lines = linesOf("video")
 		}
 		tree := newTree(media.schema().indexNumbers[name])
