@@ -26,6 +26,8 @@ const (
 	memoryLimit  = 1.1 // factor against the baseline
 	catalogTries = 15
 	songsPage    = "/media?kind=audio&audiobook=false&versions=false&limit=100"
+
+	jellyfinFilms = "/jellyfin/Items?Recursive=true&IncludeItemTypes=Movie&Limit=50"
 )
 
 // catalogRequests are what the page and apps ask for. SERIES and ALBUM stand for IDs, and KEY for an app's key.
@@ -54,7 +56,9 @@ var catalogRequests = []struct {
 	{"one album", "/media?album=ALBUM", listLimit},
 	{"Jellyfin: Next Up", "/jellyfin/Shows/NextUp?Limit=20", listLimit},
 	{"Jellyfin: Continue Watching", "/jellyfin/UserItems/Resume?Limit=20", listLimit},
-	{"Jellyfin: 50 films", "/jellyfin/Items?Recursive=true&IncludeItemTypes=Movie&SortBy=SortName&Limit=50", listLimit},
+	{"Jellyfin: 50 films", jellyfinFilms + "&SortBy=SortName", listLimit},
+	{"Jellyfin: 50 unwatched films", jellyfinFilms + "&SortBy=SortName&Filters=IsUnplayed", listLimit},
+	{"Jellyfin: 50 films, last played first", jellyfinFilms + "&SortBy=DatePlayed&SortOrder=Descending", listLimit},
 	{"Jellyfin: 50 series", "/jellyfin/Items?Recursive=true&IncludeItemTypes=Series&SortBy=SortName&Limit=50", listLimit},
 	{"Subsonic: 50 albums at random", "/rest/getAlbumList2?apiKey=KEY&type=random&size=50", listLimit},
 	{"Subsonic: 50 albums by year", "/rest/getAlbumList2?apiKey=KEY&type=byYear&fromYear=1980&toYear=1989&size=50", listLimit},
@@ -64,6 +68,7 @@ var catalogRequests = []struct {
 	{"Subsonic: top songs of an artist", "/rest/getTopSongs?apiKey=KEY&artist=Artist+17", listLimit},
 	{"search for a film", "/search?q=" + madeUpName(7), searchLimit},
 	{"search for a song", "/search?q=song+000777", searchLimit},
+	{"search among all files", "/media?limit=100&sort=-created&q=" + madeUpName(7), searchLimit},
 	{"search for a word that every song has", "/search?q=song", searchLimit},
 }
 
