@@ -51,7 +51,7 @@ type Rated struct {
 
 	// Private is a hash of the place in which the video was taken for a home video or an extra.
 	Private uint32 `json:"private,omitempty"`
-	// Crowded is the folder in which the video was beside a movie.nfo with another title, and with or after other films.
+	// Crowded is the folder in which the video was beside a movie.nfo, or the like, with another title, and with or after other films.
 	Crowded FolderID `json:"crowded,omitempty"`
 	// Problem says why the video is hidden from children, or has a higher age than its files say. It is
 	// safe to show to those who can see the video.

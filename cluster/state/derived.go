@@ -17,13 +17,17 @@ type Derived struct {
 
 	OriginalPath *string      `json:"original_path,omitempty"` // of the deleted original that it has replaced: see [View.NamingPath]
 	Former       *FormerPlace `json:"former,omitempty"`        // of that original
+
+	Left *[]FormerVideo `json:"left,omitempty"` // for an .nfo file, until it is moved or changed; since CatalogLevel
 }
 
 // ofContent returns the part that applies to every item with the same content.
 func (d Derived) ofContent() Derived { return Derived{Looks: d.Looks, Intro: d.Intro} }
 
 // ofCopy returns the part that a copy of the file gets. Some programs rename a file by copying and deleting it.
-func (d Derived) ofCopy() Derived { return Derived{Looks: d.Looks, Intro: d.Intro, Rated: d.Rated} }
+func (d Derived) ofCopy() Derived {
+	return Derived{Looks: d.Looks, Intro: d.Intro, Rated: d.Rated, Left: d.Left}
+}
 
 // derivedFrom returns what is already known about some content, from an item that has it.
 func (t *tx) derivedFrom(blob blobs.Ref) Derived {

@@ -321,7 +321,10 @@ func (c PlaceFiles) apply(t *tx) (string, error) {
 			if err := t.place(&m, to.Path, c.Shelve); err != nil {
 				return "", err
 			}
-			m.Shelved = c.Shelve
+			if m.Shelved = c.Shelve; m.Folder != old.Folder {
+				t.leaveFolder(old, old.Folder, t.index+1)
+				m.Left = nil
+			}
 		}
 		tableOf(&m).put(t, &m)
 	}

@@ -64,6 +64,7 @@ func (c RaiseLevel) apply(t *tx) (string, error) {
 	was := t.view().Level()
 	if levelRecords.put(t, &levelRecord{c.To}); was < CatalogLevel && c.To >= CatalogLevel {
 		t.keepEarlierRatings()
+		t.leaveEarlierFolders()
 	}
 	return "", nil
 }

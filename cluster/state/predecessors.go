@@ -156,8 +156,11 @@ func (v *View) mayContinue(old, m *Media) bool {
 }
 
 func (m *Media) isAsLongAs(other *Media) bool {
+	return isAboutAsLong(m.Content.Duration, other.Content.Duration)
+}
+
+func isAboutAsLong(a, b float64) bool {
 	const speedUp = 0.05 // PAL copies of films are 4 % shorter
-	a, b := m.Content.Duration, other.Content.Duration
 	return max(a-b, b-a) <= speedUp*max(a, b)
 }
 
@@ -188,23 +191,4 @@ func (m *Media) completeEdits(from *Media, names []string) {
 		maps.Copy(all, own)
 		m.Edited = TagsOf(all)
 	}
-}
-
-func (x *Trashed) folderKey() string {
-	if x.Media.Content.Kind != "video" || x.Media.Guest || x.Media.Original != "" {
-		return ""
-	}
-	return key(string(x.Media.Owner), path.Dir(x.Media.Path), x.Index)
-}
-
-// OtherVideosDeleted returns the videos in the trash that left the folder of m after a log index, and have another length. It looks at
-// the first limit that left.
-func (v *View) OtherVideosDeleted(m *Media, after uint64, limit int) (all []*Media) {
-	dir := key(string(m.Owner), path.Dir(v.PathOf(m)))
-	for _, x := range first(limit, trash.from(v.records, "folder", dir, dir+key(after+1)), always[Trashed]) {
-		if !m.isAsLongAs(&x.Media) {
-			all = append(all, &x.Media)
-		}
-	}
-	return all
 }

@@ -41,7 +41,6 @@ var trash = table[Trashed]{name: "trash", indexes: map[string]index[Trashed]{
 	"owner":    {false, func(x *Trashed) string { return key(string(x.Media.Owner), x.Index) }},
 	"work":     {false, func(x *Trashed) string { return x.Media.Listing.Work.indexKey() }},
 	"namesake": {false, func(x *Trashed) string { return x.Media.namesakeKey() }},
-	"folder":   {false, (*Trashed).folderKey},
 	"goes":     {false, func(x *Trashed) string { return key(uint64(x.Goes.Unix())) }},
 }, sums: map[string]func(*Trashed) (string, int64){
 	"bytes": (*Trashed).quotaUsage,
@@ -91,6 +90,7 @@ func (t *tx) remove(m *Media, keep time.Duration, at time.Time) {
 func (t *tx) removeOne(m *Media, keep time.Duration, at time.Time) {
 	t.ignoreSourceFile(m)
 	t.keepRatingsOf(m)
+	t.leaveFolder(m, m.Folder, t.index+1)
 	t.passSharesToVersion(m)
 	t.passToVersion(m)
 	gone := &Removal{Owner: m.Owner, Media: m.ID, Name: m.Name, At: t.index}

@@ -299,6 +299,37 @@ func TestAgesOfADoubtfulDescriptionCountOnceItIsCorrected(t *testing.T) {
 	f.wantAge(film, "6")
 }
 
+func TestAgesOfAFilmThatIsGoneForGoodDoNotOpenAnother(t *testing.T) {
+	const gone, later = "Ice+(2013)/Ice+(2013).mkv", "Ice+(2013)/Gore.mkv"
+	for _, name := range []string{"movie.nfo", "Ice+(2013).nfo", "VIDEO_TS.NFO"} {
+		for _, leave := range []string{"delete " + gone, "trash " + gone + "; empty trash", "move " + gone + " Seen/Ice+(2013).mkv"} {
+			f, nfo := newFixture(t), "Ice+(2013)/"+name
+			describe := "add " + nfo + " title=Ice date=2013 age_rating=0"
+			f.play("add " + gone + "; " + describe + "; " + leave + "; add-short " + later)
+			if f.wantAge(later, "none"); f.file(later).AgeProblem() == "" {
+				t.Errorf("%s, %s: got no reason why it is hidden, want one", name, leave)
+			}
+			f.play("delete " + nfo + "; " + describe) // the owner says that it is this film
+			f.wantAge(later, "0")
+		}
+	}
+}
+
+func TestAgesFollowAFilmThatMovesBeforeItsDescription(t *testing.T) {
+	f := newFixture(t)
+	f.play("add Old/a.mkv; add-short Old/b.mkv; add Old/movie.nfo title=Ice date=2013 age_rating=6; delete Old/b.mkv")
+	f.play("move Old/a.mkv Ice+(2013)/a.mkv; move Old/movie.nfo Ice+(2013)/movie.nfo")
+	f.wantAge("Ice+(2013)/a.mkv", "6")
+}
+
+func TestAgesOfAFilmInTheTrashBeforeTheUpgradeDoNotOpenAnother(t *testing.T) {
+	f := newFixtureAt(t, state.CatalogLevel-1)
+	f.play("add Ice/Ice.mkv; add Ice/movie.nfo title=Ice age_rating=0; trash Ice/Ice.mkv")
+	f.upgrade()
+	f.play("add-short Ice/Gore.mkv")
+	f.wantAge("Ice/Gore.mkv", "none")
+}
+
 func TestAgesOfAFilmInTheTrashDoNotOpenAnother(t *testing.T) {
 	for _, c := range []struct{ dir, gone, add, later, want string }{
 		{"Ice", "Ice+(2013)", "add-short", "Ice+(2012)", "none"},

@@ -217,7 +217,7 @@ func (f *fixture) add(where string, tags ...string) state.AddMedia {
 		".nfo":  {Kind: state.Sidecar, Type: "text/plain"},
 		".srt":  {Kind: state.Sidecar, Type: "text/plain"},
 		".txt":  {Kind: state.Sidecar, Type: "text/plain"},
-	}[path.Ext(where)]
+	}[strings.ToLower(path.Ext(where))]
 	named := map[string]string{}
 	if catalog.IsNFO(where) {
 		named[sidecar.KindTag] = sidecar.MovieNFO

@@ -299,7 +299,7 @@ func (a *Ages) judgeByFiles(v *verdict, m *state.Media, s *Sidecars) {
 	var doubtful bool
 	if v.rated.Crowded, doubtful = s.doubtsMovieNFO(v.rated.Crowded); doubtful {
 		if v.floor = v.floor.or(inherited); v.years == noAge && inherited.years != noAge {
-			v.problem = "Hidden from children: movie.nfo may be about another film. To show it, set the age rating with Edit."
+			v.problem = "Hidden from children: the .nfo file in its folder may be about another film. To show it, set the age rating with Edit."
 		}
 		inherited = v.age
 	}

@@ -6,29 +6,36 @@ import (
 
 	"malla/cluster/state"
 	"malla/node/library/naming"
+	"malla/node/library/sidecar"
 )
 
 // doubtsMovieNFO returns [state.Rated.Crowded], and whether the movie.nfo beside a film may be about another. A film must not get the
-// rating of one that has left its folder.
+// rating of one that has left its folder. The same goes for the other [state.FolderNFONames].
 func (s *Sidecars) doubtsMovieNFO(was state.FolderID) (crowded state.FolderID, doubtful bool) {
-	for nfo := range s.open(s.item.Folder).named([]string{"movie"}) {
-		if s.title.Kind == naming.Episode || !IsNFO(nfo.FileName()) || s.isNamedBy(nfo) {
-			continue
+	if s.title.Kind == naming.Episode {
+		return "", false
+	}
+	for _, in := range s.filmFolders() {
+		for nfo := range s.open(in.ID).named(state.FolderNFONames(in.Name)) {
+			isOwn := slices.Contains(s.stems(), stemOf(state.Caseless(nfo.FileName())))
+			if isOwn || !IsNFO(nfo.FileName()) || nfo.Content.Tags.Get(sidecar.KindTag) == sidecar.NotesNFO || s.isNamedBy(nfo) {
+				continue
+			}
+			if was == s.item.Folder || !s.ownsFolder() || s.followsOtherFilm(nfo) {
+				return s.item.Folder, true
+			}
+			doubtful = doubtful || s.isUnrelatedTo(nfo)
 		}
-		if was == s.item.Folder || !s.ownsFolder() || s.followsOtherFilm(nfo) {
-			return s.item.Folder, true
-		}
-		doubtful = doubtful || s.isUnrelatedTo(nfo)
 	}
 	return "", doubtful
 }
 
-// followsOtherFilm reports whether the trash has a film of another name and length that was beside a movie.nfo.
+// followsOtherFilm reports whether a film of another name and length has left the folder of a movie.nfo.
 func (s *Sidecars) followsOtherFilm(nfo *state.Media) bool {
 	own := parse(s.view.PathOf(s.item))
-	return slices.ContainsFunc(s.view.OtherVideosDeleted(s.item, nfo.Created, maxExtras), func(gone *state.Media) bool {
+	return slices.ContainsFunc(nfo.FormerVideos(s.item), func(gone state.FormerVideo) bool {
 		t := parse(gone.Path)
-		return t.Kind == naming.Film && gone.Guessed.Get(kindTag) != naming.Extra && (t.Year != own.Year || !sameTitle(t.Title, own.Title))
+		return t.Kind == naming.Film && (t.Year != own.Year || !sameTitle(t.Title, own.Title))
 	})
 }
 

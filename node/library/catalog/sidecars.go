@@ -246,14 +246,13 @@ func (s *Sidecars) videoPlaces(role string) (all []place) {
 	// The folder of any other clip may hold private pictures, and a link shows the poster.
 	published := s.title.Kind == naming.Episode || s.title.Kind == naming.Film && (s.title.Year != 0 || sameTitle(s.title.Title, top.Name))
 	for i, f := range folders {
-		shared := []string{"movie", "video_ts", "index"}
-		if role != NFO {
-			shared = imageNames[role]
-		}
+		shared := imageNames[role]
 		if role == Poster {
 			shared = append(slices.Clip(shared), "movie")
 		}
-		if role == NFO || published {
+		if role == NFO {
+			shared = state.FolderNFONames(f.Name)
+		} else if published {
 			shared = slices.Concat(shared, ownNames(state.Caseless(f.Name), role))
 		}
 		if i > 0 {
