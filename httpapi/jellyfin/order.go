@@ -5,6 +5,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
+
+	"malla/node/library/catalog"
 )
 
 // sortValues maps the values of sortBy to the numbers that they sort by. Other values are ignored.
@@ -75,19 +77,7 @@ type ranked[T any] struct {
 
 // leading returns the first n values in the order of their keys, which must all differ. It reorders all.
 func leading[T any](all []ranked[T], n int) (first []T) {
-	compare := func(a, b ranked[T]) int { return slices.Compare(a.key[:], b.key[:]) }
-	kept, trimmed := all[:0], false
-	for _, x := range all {
-		if n == 0 || trimmed && compare(x, kept[n-1]) > 0 {
-			continue
-		}
-		if kept = append(kept, x); len(kept)/2 >= n {
-			slices.SortFunc(kept, compare)
-			kept, trimmed = kept[:n], true
-		}
-	}
-	slices.SortFunc(kept, compare)
-	for _, x := range kept[:min(n, len(kept))] {
+	for _, x := range catalog.Smallest(all, n, func(a, b ranked[T]) int { return slices.Compare(a.key[:], b.key[:]) }) {
 		first = append(first, x.value)
 	}
 	return first

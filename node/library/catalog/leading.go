@@ -90,6 +90,22 @@ func (s *shortlist[T]) values() []T {
 	return all
 }
 
+// Smallest returns the first n values in an order, sorted. It is faster than sorting them all, and reuses their slice.
+func Smallest[T any](all []T, n int, compare func(a, b T) int) []T {
+	kept, trimmed := all[:0], false
+	for _, x := range all {
+		if n == 0 || trimmed && compare(x, kept[n-1]) > 0 {
+			continue
+		}
+		if kept = append(kept, x); len(kept)/2 >= n {
+			slices.SortFunc(kept, compare)
+			kept, trimmed = kept[:n], true
+		}
+	}
+	slices.SortFunc(kept, compare)
+	return kept[:min(n, len(kept))]
+}
+
 // LeadingFiles returns some files of the given libraries, which include those in a window. kind is audio, video or "" for
 // both, and f selects the songs. It reads a few adjacent bytes of each file, which takes far less memory than two more trees.
 func LeadingFiles(v *state.View, owners []state.UserID, kind string, f Filter, w Window) (ids []state.MediaID) {
@@ -157,11 +173,9 @@ func LeadingAlbums(v *state.View, owner state.UserID, f Filter, w Window) (all [
 			best.add(rank(doc), doc)
 		}
 	}
-	docs := best.values()
-	slices.SortFunc(docs, func(a, b uint32) int {
+	for _, doc := range Smallest(best.values(), w.Count, func(a, b uint32) int {
 		return cmp.Or(cmp.Compare(rank(a), rank(b)), bytes.Compare(l.ids.text(a), l.ids.text(b)))
-	})
-	for _, doc := range docs[:min(len(docs), w.Count)] {
+	}) {
 		all = append(all, DatedAlbum{l.album(owner, doc), int(l.years[doc])})
 	}
 	return all

@@ -18,11 +18,15 @@ type wordIndex struct {
 
 const severalDocs = 1 << 31
 
-// postings are the documents of a word. Each is twice its distance from the previous one, plus 1 if the word is in its title.
+// postings are the documents of a word.
 type postings struct {
-	packed []byte
-	last   uint32 // document
+	packed []byte         // for each, twice its distance from the previous one, plus 1 if the word is in its title
+	dense  *densePostings // replaces packed once that is larger
+	last   uint32         // document
 }
+
+// densePostings are the documents of a frequent word. They may be shorter than other sets.
+type densePostings struct{ anywhere, inTitle docSet }
 
 // add adds a document. Its title and the rest of its text must be folded. Labels are words that only
 // withLabel finds.
@@ -59,13 +63,35 @@ func (x *wordIndex) post(word string, doc, inTitle uint32) {
 }
 
 func (p *postings) add(doc, inTitle uint32) {
-	if p.last != doc {
-		p.packed, p.last = binary.AppendUvarint(p.packed, uint64(doc-p.last)<<1|uint64(inTitle)), doc
+	const docsPerByte, few = 4, 256
+	if p.last == doc {
+		return
 	}
+	if p.dense == nil && len(p.packed) > max(few, int(doc/docsPerByte)) {
+		d := &densePostings{newDocSet(int(doc)), newDocSet(int(doc))}
+		p.mark(d.anywhere, d.inTitle)
+		p.packed, p.dense = nil, d
+	}
+	if d := p.dense; d != nil {
+		for len(d.anywhere) <= int(doc/64) {
+			d.anywhere, d.inTitle = append(d.anywhere, 0), append(d.inTitle, 0)
+		}
+		d.anywhere.put(uint64(doc), 1)
+		d.inTitle.put(uint64(doc), uint64(inTitle))
+	} else {
+		p.packed = binary.AppendUvarint(p.packed, uint64(doc-p.last)<<1|uint64(inTitle))
+	}
+	p.last = doc
 }
 
 // mark adds the documents to anywhere, and to inTitle if that is where they have the word.
 func (p *postings) mark(anywhere, inTitle docSet) {
+	if d := p.dense; d != nil {
+		for i := range d.anywhere {
+			anywhere[i] |= d.anywhere[i]
+			inTitle[i] |= d.inTitle[i]
+		}
+	}
 	doc := uint64(0)
 	for rest := p.packed; len(rest) > 0; {
 		value, n := uint64(rest[0]), 1
