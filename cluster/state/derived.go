@@ -18,7 +18,7 @@ type Derived struct {
 	OriginalPath *string      `json:"original_path,omitempty"` // of the deleted original that it has replaced: see [View.NamingPath]
 	Former       *FormerPlace `json:"former,omitempty"`        // of that original
 
-	Left *[]FormerVideo `json:"left,omitempty"` // for an .nfo file, until it is moved or changed; since CatalogLevel
+	Left *[]FormerVideo `json:"left,omitempty"` // for an .nfo file, until it gets another title or year; since CatalogLevel
 }
 
 // ofContent returns the part that applies to every item with the same content.
@@ -43,6 +43,7 @@ func (m *Media) keepDerived(old *Media) {
 		m.Derived, m.MinAge, m.Parsed = old.Derived, old.MinAge, old.Parsed
 	} else if m.Content.Kind == old.Content.Kind {
 		m.Listing, m.Original, m.Rated, m.OriginalPath, m.Former = old.Listing, old.Original, old.Rated, old.OriginalPath, old.Former
+		m.keepFormerVideos(old)
 	}
 }
 

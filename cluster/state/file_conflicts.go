@@ -120,6 +120,7 @@ func (t *tx) addAt(c AddMedia, m *Media) (string, error) {
 	}
 	if other != nil {
 		t.overwriteVideo(other, m)
+		m.keepFormerVideos(other)
 		t.remove(other, t.replacedRetention(other, c), c.At)
 		if tableOf(other) == tableOf(m) {
 			m.Name = other.Name

@@ -323,7 +323,6 @@ func (c PlaceFiles) apply(t *tx) (string, error) {
 			}
 			if m.Shelved = c.Shelve; m.Folder != old.Folder {
 				t.leaveFolder(old, old.Folder, t.index+1)
-				m.Left = nil
 			}
 		}
 		tableOf(&m).put(t, &m)
@@ -336,6 +335,7 @@ func (t *tx) vacate(m *Media, path string, keep time.Duration, at time.Time) {
 	if there, ok := t.view().FileAt(m.Owner, path); ok && there.ID != m.ID {
 		isConversion := t.view().MainVersion(m).ID == there.ID
 		t.overwriteVideo(&there, m)
+		m.keepFormerVideos(&there)
 		t.remove(&there, keep, at)
 		if now := t.view().Item(m.ID); isConversion && now != nil { // see [tx.succeed]
 			m.Edited, m.Derived = now.Edited, now.Derived

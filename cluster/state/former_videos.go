@@ -1,48 +1,88 @@
 package state
 
 import (
+	"cmp"
+	"path"
 	"slices"
 )
 
-// A FormerVideo is a video that has left the folder of an .nfo file whose name does not say what it is about. The file may
-// describe that video, and not the next one in the folder.
+// A FormerVideo is a video that was beside an .nfo file whose name does not say what it is about. The file may describe that
+// video, and not the next one in its folder.
 type FormerVideo struct {
+	ID      MediaID `json:"id"`
 	Path    string  `json:"path"`
-	Seconds float64 `json:"seconds"` // its length
+	Below   string  `json:"below,omitempty"` // the path of its folder from that of the .nfo file, such as CD1
+	Seconds float64 `json:"seconds"`         // its length
 }
 
-// maxFormerVideos is the number of videos that an .nfo file remembers. They are the first that left.
-const maxFormerVideos = 20
+// IsAsLongAs reports whether the video may be the same film as m, by its length.
+func (f FormerVideo) IsAsLongAs(m *Media) bool { return isAboutAsLong(f.Seconds, m.Content.Duration) }
+
+const (
+	maxFormerVideos = 20 // for one .nfo file, which keeps the longest
+	maxFormerDepth  = 2  // folders between a video and the .nfo file, as in BDMV/STREAM
+)
 
 // FolderNFONames returns the [Caseless] names, without extension, of the .nfo files that describe the film of a folder.
 func FolderNFONames(folder string) []string {
 	return []string{"movie", "video_ts", "index", Caseless(folder)}
 }
 
-// FormerVideos returns the videos that have left the folder of an .nfo file since it got there, and that cannot be video
-// because they have another length.
-func (m *Media) FormerVideos(video *Media) []FormerVideo {
+// FormerVideos returns the videos that an .nfo file has been separated from. Some may be back.
+func (m *Media) FormerVideos() []FormerVideo {
 	left, _ := deref(m.Left)
-	return slices.DeleteFunc(slices.Clone(left), func(gone FormerVideo) bool { return isAboutAsLong(gone.Seconds, video.Content.Duration) })
+	return left
+}
+
+// remember adds a video to [Derived.Left] of nfo, a copy of a record.
+func (v *View) remember(nfo, video *Media, below string) {
+	if video.Content.Kind != "video" || video.Guest || video.Original != "" || video.Guessed.Get("video_kind") == "extra" {
+		return
+	}
+	all := slices.DeleteFunc(slices.Clone(nfo.FormerVideos()), func(f FormerVideo) bool { return f.ID == video.ID })
+	all = append(all, FormerVideo{video.ID, v.PathOf(video), below, video.Content.Duration})
+	slices.SortStableFunc(all, func(a, b FormerVideo) int { return cmp.Compare(b.Seconds, a.Seconds) })
+	nfo.Left = new(all[:min(len(all), maxFormerVideos)])
 }
 
 // leaveFolder is called when a file is deleted or moved from a folder. That concerns the .nfo files from before a log index.
 func (t *tx) leaveFolder(gone *Media, in FolderID, before uint64) {
-	v := t.view()
-	if gone.Content.Kind != "video" || gone.Guest || gone.Original != "" || gone.Guessed.Get("video_kind") == "extra" ||
-		in == "" || v.Level() < CatalogLevel {
+	v, below := t.view(), ""
+	if gone.Content.Kind != "video" || v.Level() < CatalogLevel {
 		return
 	}
-	folder, _ := v.Folder(in)
-	video := FormerVideo{v.PathOf(gone), gone.Content.Duration}
-	for _, name := range FolderNFONames(folder.Name) {
-		for _, old := range collect(v.SidecarsLike(gone.Owner, in, key(name+".nfo"))) {
-			if left, _ := deref(old.Left); old.Created < before && len(left) < maxFormerVideos && !slices.Contains(left, video) {
+	for depth := 0; depth <= maxFormerDepth && in != ""; depth++ {
+		folder, _ := v.Folder(in)
+		for _, name := range FolderNFONames(folder.Name) {
+			for _, old := range collect(v.SidecarsLike(gone.Owner, in, key(name+".nfo"))) {
 				nfo := *old
-				nfo.Left = new(append(slices.Clone(left), video))
-				sidecars.put(t, &nfo)
+				if v.remember(&nfo, gone, below); nfo.Left != old.Left && old.Created < before {
+					sidecars.put(t, &nfo)
+				}
 			}
 		}
+		in, below = folder.Parent, path.Join(folder.Name, below)
+	}
+}
+
+// rememberNeighbours is called for m, a copy of a record, before it goes to the trash, where it misses which videos leave.
+func (v *View) rememberNeighbours(m *Media) {
+	folder, _ := v.Folder(m.Folder)
+	name := Caseless(m.FileName())
+	if v.Level() < CatalogLevel || path.Ext(name) != ".nfo" || !slices.Contains(FolderNFONames(folder.Name), fileStem(name)) {
+		return
+	}
+	for _, video := range first(maxFormerVideos, v.VideosLike(m.Owner, m.Folder, ""), always[Media]) {
+		v.remember(m, video, "")
+	}
+}
+
+// keepFormerVideos is called when m, a copy of a record, overwrites a file. Another title or year means that the owner has
+// corrected it.
+func (m *Media) keepFormerVideos(old *Media) {
+	same := func(tag string) bool { return m.Content.Tags.Get(tag) == old.Content.Tags.Get(tag) }
+	if old.Left != nil && (m.Content.Tags == "" || same("title") && same("date")) { // a file under a temporary name is not parsed yet
+		m.Left = old.Left
 	}
 }
 

@@ -97,6 +97,7 @@ func (t *tx) removeOne(m *Media, keep time.Duration, at time.Time) {
 	if keep > 0 {
 		gone.Goes = at.Add(min(keep, MaxTrashKeep))
 		kept := *m
+		t.view().rememberNeighbours(&kept)
 		t.detachFromFolder(&kept)
 		x := &Trashed{Media: kept, At: at, Goes: gone.Goes, Index: t.index}
 		if versions := t.view().recordedVersions(m); len(versions) > 0 {

@@ -317,9 +317,42 @@ func TestAgesOfAFilmThatIsGoneForGoodDoNotOpenAnother(t *testing.T) {
 
 func TestAgesFollowAFilmThatMovesBeforeItsDescription(t *testing.T) {
 	f := newFixture(t)
-	f.play("add Old/a.mkv; add-short Old/b.mkv; add Old/movie.nfo title=Ice date=2013 age_rating=6; delete Old/b.mkv")
-	f.play("move Old/a.mkv Ice+(2013)/a.mkv; move Old/movie.nfo Ice+(2013)/movie.nfo")
-	f.wantAge("Ice+(2013)/a.mkv", "6")
+	f.play("add Old/a+cd1.mkv; add-short Old/a+cd2.mkv; add Old/movie.nfo title=Ice date=2013 age_rating=6")
+	f.play("move Old/a+cd1.mkv Ice/b+cd1.mkv; move Old/a+cd2.mkv Ice/b+cd2.mkv; move Old/movie.nfo Ice/movie.nfo")
+	f.wantAge("Ice/b+cd1.mkv", "6")
+	f.wantAge("Ice/b+cd2.mkv", "6")
+}
+
+func TestAgesOfAFilmThatLeftStayDoubtful(t *testing.T) {
+	const (
+		film, nfo, later = "Ice+(2013)/Ice+(2013).mkv", "Ice+(2013)/movie.nfo", "Ice+(2013)/Gore.mkv"
+		tags             = " title=Ice date=2013 age_rating=0"
+		begin, leave     = "add " + film + "; add " + nfo + tags, "; delete " + film
+		arrive           = "; add-short " + later
+	)
+	for name, c := range map[string]struct{ story, hidden string }{
+		"moved file by file": {begin + leave + arrive + "; move " + later + " B/" + later + "; move " + nfo + " B/" + nfo, "B/" + later},
+		"saved again":        {begin + leave + "; add " + nfo + tags + " genre=Musical" + arrive, later},
+		"saved by a rename":  {begin + leave + "; add Ice+(2013)/new.nfo" + tags + "; move-over Ice+(2013)/new.nfo " + nfo + arrive, later},
+		"restored":           {begin + "; trash " + nfo + leave + "; restore " + nfo + arrive, later},
+		"in a part's folder": {"add Ice+(2013)/CD1/a.mkv; add " + nfo + tags + "; remove-folder Ice+(2013)/CD1" + arrive, later},
+		"folder renamed":     {begin + leave + "; move-folder Ice+(2013) Gore; add-short Gore/Gore.mkv", "Gore/Gore.mkv"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := newFixture(t)
+			f.play(c.story)
+			f.wantAge(c.hidden, "none")
+		})
+	}
+}
+
+func TestAgesApplyToAReleaseOfThatYearUnderAnotherTitle(t *testing.T) {
+	const old, better = "Hielo+(2013)/Ice.2013.720p.mkv", "Hielo+(2013)/Ice.2013.1080p.mkv"
+	f := newFixture(t)
+	f.play("add " + old + "; add Hielo+(2013)/movie.nfo title=Hielo date=2013 age_rating=6")
+	f.wantAge(old, "6")
+	f.play("add-short Hielo+(2013)/Extras/Making+Of.mkv; remove-folder Hielo+(2013)/Extras; delete " + old + "; add " + better)
+	f.wantAge(better, "6")
 }
 
 func TestAgesOfAFilmInTheTrashBeforeTheUpgradeDoNotOpenAnother(t *testing.T) {

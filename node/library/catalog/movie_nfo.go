@@ -2,9 +2,11 @@ package catalog
 
 import (
 	"cmp"
+	"path"
 	"slices"
 
 	"malla/cluster/state"
+	"malla/node/library/classify"
 	"malla/node/library/naming"
 	"malla/node/library/sidecar"
 )
@@ -18,25 +20,49 @@ func (s *Sidecars) doubtsMovieNFO(was state.FolderID) (crowded state.FolderID, d
 	for _, in := range s.filmFolders() {
 		for nfo := range s.open(in.ID).named(state.FolderNFONames(in.Name)) {
 			isOwn := slices.Contains(s.stems(), stemOf(state.Caseless(nfo.FileName())))
-			if isOwn || !IsNFO(nfo.FileName()) || nfo.Content.Tags.Get(sidecar.KindTag) == sidecar.NotesNFO || s.isNamedBy(nfo) {
+			if isOwn || !IsNFO(nfo.FileName()) || nfo.Content.Tags.Get(sidecar.KindTag) == sidecar.NotesNFO {
 				continue
 			}
-			if was == s.item.Folder || !s.ownsFolder() || s.followsOtherFilm(nfo) {
+			others := s.otherFilmsOf(nfo)
+			if s.isNamedBy(nfo) { // perhaps only by a folder that was renamed for it
+				doubtful = doubtful || slices.ContainsFunc(others, func(f formerFilm) bool { return f.described && !f.asLong })
+				continue
+			}
+			if was == s.item.Folder || !s.ownsFolder() || slices.ContainsFunc(others, func(f formerFilm) bool { return !f.asLong }) {
 				return s.item.Folder, true
 			}
-			doubtful = doubtful || s.isUnrelatedTo(nfo)
+			doubtful = doubtful || s.isUnrelatedTo(nfo, others)
 		}
 	}
 	return "", doubtful
 }
 
-// followsOtherFilm reports whether a film of another name and length has left the folder of a movie.nfo.
-func (s *Sidecars) followsOtherFilm(nfo *state.Media) bool {
-	own := parse(s.view.PathOf(s.item))
-	return slices.ContainsFunc(nfo.FormerVideos(s.item), func(gone state.FormerVideo) bool {
-		t := parse(gone.Path)
-		return t.Kind == naming.Film && (t.Year != own.Year || !sameTitle(t.Title, own.Title))
-	})
+// A formerFilm compares a film that was beside a movie.nfo with the present one.
+type formerFilm struct {
+	asLong    bool
+	described bool // its name has the title in the movie.nfo, and that of the present one does not
+}
+
+// otherFilmsOf returns the films of other names that a movie.nfo has been beside.
+func (s *Sidecars) otherFilmsOf(nfo *state.Media) (all []formerFilm) {
+	for _, gone := range nfo.FormerVideos() {
+		inPart := path.Join("Title", gone.Below)
+		if m := s.view.Item(gone.ID); gone.ID == s.item.ID || classify.WholeFolder(inPart) != "Title" || m != nil && s.isPartOfFilm(m) {
+			continue
+		}
+		own, _, stated := s.namesFor(nfo)
+		if t := parse(gone.Path); t.Kind == naming.Film && (t.Year != own.Year || !sameTitle(t.Title, own.Title)) {
+			described := sameTitle(t.Title, stated.Title) && !sameTitle(own.Title, stated.Title)
+			all = append(all, formerFilm{gone.IsAsLongAs(s.item), described})
+		}
+	}
+	return all
+}
+
+// isPartOfFilm reports whether a file is in the folder of the video's film, or in one for a part of that.
+func (s *Sidecars) isPartOfFilm(m *state.Media) bool {
+	own, other := s.filmFolders(), filmFolders(s.view, m.Folder)
+	return own[len(own)-1].ID == other[len(other)-1].ID
 }
 
 // namesFor returns what the path of a film, the name of its folder and a movie.nfo say about its title and year.
@@ -63,15 +89,15 @@ func (s *Sidecars) isNamedBy(nfo *state.Media) bool {
 }
 
 // isUnrelatedTo reports whether a film is of another year than a movie.nfo, or neither its name nor its folder connects them.
-func (s *Sidecars) isUnrelatedTo(nfo *state.Media) bool {
+func (s *Sidecars) isUnrelatedTo(nfo *state.Media, others []formerFilm) bool {
 	own, folder, stated := s.namesFor(nfo)
 	switch {
 	case yearsApart(own.Year, cmp.Or(stated.Year, folder.Year)) > 1:
 		return true
 	case stated.Title == "", sameTitle(own.Title, stated.Title), sameTitle(own.Title, folder.Title):
 		return false
-	case own.Year != 0: // it names a film of its own
-		return true
+	case own.Year != 0 && (len(others) > 0 || own.Year != cmp.Or(stated.Year, folder.Year) && own.Year != folder.Year):
+		return true // otherwise it is more likely the original title, or another spelling, than another film of that very year
 	}
 	return !sameTitle(folder.Title, stated.Title) && (folder.Year == 0 || folder.Year != stated.Year) // the title may be translated
 }
