@@ -18,7 +18,7 @@ type Derived struct {
 	OriginalPath *string      `json:"original_path,omitempty"` // of the deleted original that it has replaced: see [View.NamingPath]
 	Former       *FormerPlace `json:"former,omitempty"`        // of that original
 
-	Left *[]FormerVideo `json:"left,omitempty"` // for an .nfo file, until it gets another title or year; since CatalogLevel
+	Left *[]FormerVideo `json:"left,omitempty"` // for an .nfo file; since CatalogLevel
 }
 
 // ofContent returns the part that applies to every item with the same content.

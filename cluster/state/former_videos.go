@@ -45,7 +45,7 @@ func (v *View) remember(nfo, video *Media, below string) {
 	nfo.Left = new(all[:min(len(all), maxFormerVideos)])
 }
 
-// leaveFolder is called when a file is deleted or moved from a folder. That concerns the .nfo files from before a log index.
+// leaveFolder is called when a file is deleted, moved or missing from a folder. That concerns the .nfo files from before a log index.
 func (t *tx) leaveFolder(gone *Media, in FolderID, before uint64) {
 	v, below := t.view(), ""
 	if gone.Content.Kind != "video" || v.Level() < CatalogLevel {
@@ -77,14 +77,9 @@ func (v *View) rememberNeighbours(m *Media) {
 	}
 }
 
-// keepFormerVideos is called when m, a copy of a record, overwrites a file. Another title or year means that the owner has
-// corrected it.
-func (m *Media) keepFormerVideos(old *Media) {
-	same := func(tag string) bool { return m.Content.Tags.Get(tag) == old.Content.Tags.Get(tag) }
-	if old.Left != nil && (m.Content.Tags == "" || same("title") && same("date")) { // a file under a temporary name is not parsed yet
-		m.Left = old.Left
-	}
-}
+// keepFormerVideos is called when m, a copy of a record, overwrites a file. Its content does not matter: programs save a file
+// by emptying it first, and one that is corrected has the name of the present film.
+func (m *Media) keepFormerVideos(old *Media) { m.Left = cmp.Or(old.Left, m.Left) }
 
 // leaveEarlierFolders is called when the mesh has reached CatalogLevel.
 func (t *tx) leaveEarlierFolders() {

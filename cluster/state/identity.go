@@ -159,6 +159,7 @@ func (t *tx) putMissing(m Media, at time.Time) {
 	tableOf(&m).put(t, &m)
 	t.syncCueTracks(&m)
 	t.keepRatingsOf(&m)
+	t.leaveFolder(&m, m.Folder, t.index+1)
 	t.passSharesToVersion(&m)
 }
 

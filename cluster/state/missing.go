@@ -75,6 +75,7 @@ func (c MarkMissing) apply(t *tx) (string, error) {
 		tableOf(&m).put(t, &m)
 		if t.syncCueTracks(&m); at != 0 {
 			t.keepRatingsOf(&m)
+			t.leaveFolder(&m, m.Folder, t.index+1)
 			t.passSharesToVersion(&m)
 		} else {
 			t.takeSharesBack(&m)

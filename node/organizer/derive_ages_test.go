@@ -334,6 +334,8 @@ func TestAgesOfAFilmThatLeftStayDoubtful(t *testing.T) {
 		"moved file by file": {begin + leave + arrive + "; move " + later + " B/" + later + "; move " + nfo + " B/" + nfo, "B/" + later},
 		"saved again":        {begin + leave + "; add " + nfo + tags + " genre=Musical" + arrive, later},
 		"saved by a rename":  {begin + leave + "; add Ice+(2013)/new.nfo" + tags + "; move-over Ice+(2013)/new.nfo " + nfo + arrive, later},
+		"emptied first":      {begin + leave + arrive + "; add " + nfo + " nfo_kind=notes; add " + nfo + tags, later},
+		"translated":         {begin + leave + "; add " + nfo + tags + " title=Hielo" + arrive, later},
 		"restored":           {begin + "; trash " + nfo + leave + "; restore " + nfo + arrive, later},
 		"in a part's folder": {"add Ice+(2013)/CD1/a.mkv; add " + nfo + tags + "; remove-folder Ice+(2013)/CD1" + arrive, later},
 		"folder renamed":     {begin + leave + "; move-folder Ice+(2013) Gore; add-short Gore/Gore.mkv", "Gore/Gore.mkv"},
@@ -346,12 +348,28 @@ func TestAgesOfAFilmThatLeftStayDoubtful(t *testing.T) {
 	}
 }
 
+func TestAgesOfAMissingFilmDoNotOpenAnother(t *testing.T) {
+	f := newFixture(t)
+	film := f.add("Ice (2013)/Ice (2013).mkv")
+	film.Source, film.In, film.Put = "s1", film.Place, nil
+	f.Must(t, state.AddSource{Source: state.Source{ID: "s1", Node: "n1", Dir: "/disk", Owner: owner, AddedAt: now}})
+	f.Must(t, film)
+	f.play("add Ice+(2013)/movie.nfo title=Ice date=2013 age_rating=0")
+	f.Must(t, state.MarkMissing{Source: "s1", Files: []state.MediaID{film.ID}, At: now})
+	f.play("move Ice+(2013)/movie.nfo B/Ice+(2013)/movie.nfo; add-short B/Ice+(2013)/Gore.mkv")
+	f.wantAge("B/Ice+(2013)/Gore.mkv", "none")
+}
+
 func TestAgesApplyToAReleaseOfThatYearUnderAnotherTitle(t *testing.T) {
 	const old, better = "Hielo+(2013)/Ice.2013.720p.mkv", "Hielo+(2013)/Ice.2013.1080p.mkv"
 	f := newFixture(t)
 	f.play("add " + old + "; add Hielo+(2013)/movie.nfo title=Hielo date=2013 age_rating=6")
 	f.wantAge(old, "6")
-	f.play("add-short Hielo+(2013)/Extras/Making+Of.mkv; remove-folder Hielo+(2013)/Extras; delete " + old + "; add " + better)
+	clip := f.add("Hielo (2013)/Advert.mkv")
+	clip.Content.Duration = 30
+	f.Must(t, clip)
+	f.catchUp()
+	f.play("delete Hielo+(2013)/Advert.mkv; add-short Hielo+(2013)/Extras/Making+Of.mkv; remove-folder Hielo+(2013)/Extras; delete " + old + "; add " + better)
 	f.wantAge(better, "6")
 }
 

@@ -20,21 +20,28 @@ func (s *Sidecars) doubtsMovieNFO(was state.FolderID) (crowded state.FolderID, d
 	for _, in := range s.filmFolders() {
 		for nfo := range s.open(in.ID).named(state.FolderNFONames(in.Name)) {
 			isOwn := slices.Contains(s.stems(), stemOf(state.Caseless(nfo.FileName())))
-			if isOwn || !IsNFO(nfo.FileName()) || nfo.Content.Tags.Get(sidecar.KindTag) == sidecar.NotesNFO {
+			if isOwn || !IsNFO(nfo.FileName()) {
 				continue
 			}
-			others := s.otherFilmsOf(nfo)
+			if nfo.Content.Tags.Get(sidecar.KindTag) == sidecar.NotesNFO { // it may be empty while it is being saved
+				if was == s.item.Folder {
+					crowded = was
+				}
+				continue
+			}
+			others, clips := s.otherFilmsOf(nfo)
 			if s.isNamedBy(nfo) { // perhaps only by a folder that was renamed for it
 				doubtful = doubtful || slices.ContainsFunc(others, func(f formerFilm) bool { return f.described && !f.asLong })
 				continue
 			}
-			if was == s.item.Folder || !s.ownsFolder() || slices.ContainsFunc(others, func(f formerFilm) bool { return !f.asLong }) {
+			wasCrowded := was == s.item.Folder && (len(others) > 0 || clips == 0)
+			if wasCrowded || !s.ownsFolder() || slices.ContainsFunc(others, func(f formerFilm) bool { return !f.asLong }) {
 				return s.item.Folder, true
 			}
 			doubtful = doubtful || s.isUnrelatedTo(nfo, others)
 		}
 	}
-	return "", doubtful
+	return crowded, doubtful
 }
 
 // A formerFilm compares a film that was beside a movie.nfo with the present one.
@@ -43,8 +50,11 @@ type formerFilm struct {
 	described bool // its name has the title in the movie.nfo, and that of the present one does not
 }
 
-// otherFilmsOf returns the films of other names that a movie.nfo has been beside.
-func (s *Sidecars) otherFilmsOf(nfo *state.Media) (all []formerFilm) {
+// longestClip is the length in seconds below which a file beside a much longer one is a sample or an advertisement.
+const longestClip = 3 * 60
+
+// otherFilmsOf returns the films of other names that a movie.nfo has been beside, and the number of those that were only clips.
+func (s *Sidecars) otherFilmsOf(nfo *state.Media) (all []formerFilm, clips int) {
 	for _, gone := range nfo.FormerVideos() {
 		inPart := path.Join("Title", gone.Below)
 		if m := s.view.Item(gone.ID); gone.ID == s.item.ID || classify.WholeFolder(inPart) != "Title" || m != nil && s.isPartOfFilm(m) {
@@ -53,10 +63,14 @@ func (s *Sidecars) otherFilmsOf(nfo *state.Media) (all []formerFilm) {
 		own, _, stated := s.namesFor(nfo)
 		if t := parse(gone.Path); t.Kind == naming.Film && (t.Year != own.Year || !sameTitle(t.Title, own.Title)) {
 			described := sameTitle(t.Title, stated.Title) && !sameTitle(own.Title, stated.Title)
-			all = append(all, formerFilm{gone.IsAsLongAs(s.item), described})
+			if !described && gone.Seconds < min(longestClip, s.item.Content.Duration/3) {
+				clips++
+			} else {
+				all = append(all, formerFilm{gone.IsAsLongAs(s.item), described})
+			}
 		}
 	}
-	return all
+	return all, clips
 }
 
 // isPartOfFilm reports whether a file is in the folder of the video's film, or in one for a part of that.
