@@ -98,6 +98,8 @@ type Node struct {
 	writeback *writeback.Buffer
 	dlna      *dlna.Server
 	server    *http.Server
+	newConns  newConns
+	refusing  atomic.Bool  // the public listener was closed on purpose
 	public    net.Listener // listener of the API
 	plain     net.Listener // listener that redirects to HTTPS; may be nil
 	certs     certificates // nil if the node serves plain HTTP
@@ -523,20 +525,6 @@ func (n *Node) probeHardware(ctx context.Context) error {
 		n.log.Info("hardware encoders are available", "encoders", found)
 	}
 	n.encoders.Store(ffmpeg.EncoderBits(n.ffmpeg.Encoders()))
-	return nil
-}
-
-// stopServer lets short requests finish, then cancels long ones such as event streams, and finally
-// closes the remaining connections.
-func (n *Node) stopServer() error {
-	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Second)
-	defer cancel()
-	long := time.AfterFunc(time.Second, n.endRequests)
-	defer long.Stop()
-	defer n.endRequests()
-	if err := n.server.Shutdown(ctx); err != nil {
-		return n.server.Close()
-	}
 	return nil
 }
 
