@@ -129,11 +129,13 @@ func TestRollingRestart(t *testing.T) {
 			u := user{r, ana, k}
 			users.Go(func() { u.run(ctx, k, stop) })
 		}
+		for i, hold := range holds { // once a node is free again, the others need not get a task
+			if !hold.wait() {
+				t.Fatalf("%s got no task", m.Node(i).Name())
+			}
+		}
 		for i := range m.Len() {
 			nd := m.Node(i)
-			if !holds[i].wait() {
-				t.Fatalf("%s got no task", nd.Name())
-			}
 			nd.Stop() // its clients find out by themselves
 			nd.Restart()
 			r.mu.Lock()
