@@ -305,6 +305,7 @@ func (c PlaceFiles) apply(t *tx) (string, error) {
 		m := *old
 		m.Modified, m.Written = t.index, cmp.Or(to.Written, m.Written)
 		if to.In != "" {
+			t.view().rememberNeighbours(&m) // the scan finds out only later which of them are missing
 			m.In, m.Displaced = to.In, false
 			t.dropFile(m.Source, m.In)
 		}

@@ -39,10 +39,14 @@ func (v *View) remember(nfo, video *Media, below string) {
 	if video.Content.Kind != "video" || video.Guest || video.Original != "" || video.Guessed.Get("video_kind") == "extra" {
 		return
 	}
-	all := slices.DeleteFunc(slices.Clone(nfo.FormerVideos()), func(f FormerVideo) bool { return f.ID == video.ID })
-	all = append(all, FormerVideo{video.ID, v.PathOf(video), below, video.Content.Duration})
+	nfo.addFormerVideo(FormerVideo{video.ID, v.PathOf(video), below, video.Content.Duration})
+}
+
+func (m *Media) addFormerVideo(video FormerVideo) {
+	all := slices.DeleteFunc(slices.Clone(m.FormerVideos()), func(f FormerVideo) bool { return f.ID == video.ID })
+	all = append(all, video)
 	slices.SortStableFunc(all, func(a, b FormerVideo) int { return cmp.Compare(b.Seconds, a.Seconds) })
-	nfo.Left = new(all[:min(len(all), maxFormerVideos)])
+	m.Left = new(all[:min(len(all), maxFormerVideos)])
 }
 
 // leaveFolder is called when a file is deleted, moved or missing from a folder. That concerns the .nfo files from before a log index.
@@ -65,7 +69,7 @@ func (t *tx) leaveFolder(gone *Media, in FolderID, before uint64) {
 	}
 }
 
-// rememberNeighbours is called for m, a copy of a record, before it goes to the trash, where it misses which videos leave.
+// rememberNeighbours is called for m, a copy of a record, before it goes to the trash or a scan moves it, so that it misses which videos leave.
 func (v *View) rememberNeighbours(m *Media) {
 	folder, _ := v.Folder(m.Folder)
 	name := Caseless(m.FileName())
@@ -79,7 +83,11 @@ func (v *View) rememberNeighbours(m *Media) {
 
 // keepFormerVideos is called when m, a copy of a record, overwrites a file. Its content does not matter: programs save a file
 // by emptying it first, and one that is corrected has the name of the present film.
-func (m *Media) keepFormerVideos(old *Media) { m.Left = cmp.Or(old.Left, m.Left) }
+func (m *Media) keepFormerVideos(old *Media) {
+	for _, video := range old.FormerVideos() {
+		m.addFormerVideo(video)
+	}
+}
 
 // leaveEarlierFolders is called when the mesh has reached CatalogLevel.
 func (t *tx) leaveEarlierFolders() {

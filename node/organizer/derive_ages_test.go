@@ -331,14 +331,18 @@ func TestAgesOfAFilmThatLeftStayDoubtful(t *testing.T) {
 		arrive           = "; add-short " + later
 	)
 	for name, c := range map[string]struct{ story, hidden string }{
-		"moved file by file": {begin + leave + arrive + "; move " + later + " B/" + later + "; move " + nfo + " B/" + nfo, "B/" + later},
-		"saved again":        {begin + leave + "; add " + nfo + tags + " genre=Musical" + arrive, later},
-		"saved by a rename":  {begin + leave + "; add Ice+(2013)/new.nfo" + tags + "; move-over Ice+(2013)/new.nfo " + nfo + arrive, later},
-		"emptied first":      {begin + leave + arrive + "; add " + nfo + " nfo_kind=notes; add " + nfo + tags, later},
-		"translated":         {begin + leave + "; add " + nfo + tags + " title=Hielo" + arrive, later},
-		"restored":           {begin + "; trash " + nfo + leave + "; restore " + nfo + arrive, later},
-		"in a part's folder": {"add Ice+(2013)/CD1/a.mkv; add " + nfo + tags + "; remove-folder Ice+(2013)/CD1" + arrive, later},
-		"folder renamed":     {begin + leave + "; move-folder Ice+(2013) Gore; add-short Gore/Gore.mkv", "Gore/Gore.mkv"},
+		"moved file by file":         {begin + leave + arrive + "; move " + later + " B/" + later + "; move " + nfo + " B/" + nfo, "B/" + later},
+		"saved again":                {begin + leave + "; add " + nfo + tags + " genre=Musical" + arrive, later},
+		"saved by a rename":          {begin + leave + "; add Ice+(2013)/new.nfo" + tags + "; move-over Ice+(2013)/new.nfo " + nfo + arrive, later},
+		"emptied first":              {begin + leave + arrive + "; add " + nfo + " nfo_kind=notes; add " + nfo + tags, later},
+		"translated":                 {begin + leave + "; add " + nfo + tags + " title=Hielo" + arrive, later},
+		"restored":                   {begin + "; trash " + nfo + leave + "; restore " + nfo + arrive, later},
+		"in a part's folder":         {"add Ice+(2013)/CD1/a.mkv; add " + nfo + tags + "; remove-folder Ice+(2013)/CD1" + arrive, later},
+		"folder renamed, translated": {begin + leave + "; add " + nfo + tags + " title=Hielo; move-folder Ice+(2013) Gore; add-short Gore/Gore.mkv", "Gore/Gore.mkv"},
+		"folder renamed, as long":    {begin + leave + "; move-folder Ice+(2013) Gore; add Gore/Gore.mkv", "Gore/Gore.mkv"},
+		"moved over another": {begin + leave + "; add B/Ice+(2013)/movie.nfo" + tags + "; add-short B/Ice+(2013)/Sun.mkv; delete B/Ice+(2013)/Sun.mkv" +
+			"; move-over " + nfo + " B/" + nfo + "; add-short B/" + later, "B/" + later},
+		"folder renamed": {begin + leave + "; move-folder Ice+(2013) Gore; add-short Gore/Gore.mkv", "Gore/Gore.mkv"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture(t)
@@ -358,6 +362,16 @@ func TestAgesOfAMissingFilmDoNotOpenAnother(t *testing.T) {
 	f.Must(t, state.MarkMissing{Source: "s1", Files: []state.MediaID{film.ID}, At: now})
 	f.play("move Ice+(2013)/movie.nfo B/Ice+(2013)/movie.nfo; add-short B/Ice+(2013)/Gore.mkv")
 	f.wantAge("B/Ice+(2013)/Gore.mkv", "none")
+}
+
+// A scan moves the files of a renamed folder before it marks the others as missing.
+func TestAgesOfAFilmThatIsMissingFromARenamedFolderDoNotOpenAnother(t *testing.T) {
+	f := newFixture(t)
+	f.play("add Ice+(2013)/Ice+(2013).mkv; add Ice+(2013)/movie.nfo title=Ice date=2013 age_rating=0")
+	moved := state.Placement{ID: f.file("Ice+(2013)/movie.nfo").ID, Path: "Gore/movie.nfo", In: "Gore/movie.nfo"}
+	f.Must(t, state.PlaceFiles{Owner: owner, Files: []state.Placement{moved}})
+	f.play("add-short Gore/Gore.mkv")
+	f.wantAge("Gore/Gore.mkv", "none")
 }
 
 func TestAgesApplyToAReleaseOfThatYearUnderAnotherTitle(t *testing.T) {

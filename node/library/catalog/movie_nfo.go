@@ -31,7 +31,9 @@ func (s *Sidecars) doubtsMovieNFO(was state.FolderID) (crowded state.FolderID, d
 			}
 			others, clips := s.otherFilmsOf(nfo)
 			if s.isNamedBy(nfo) { // perhaps only by a folder that was renamed for it
-				doubtful = doubtful || slices.ContainsFunc(others, func(f formerFilm) bool { return f.described && !f.asLong })
+				own, _, stated := s.namesFor(nfo)
+				doubtful = doubtful || stated.Title != "" && !sameTitle(own.Title, stated.Title) &&
+					slices.ContainsFunc(others, func(f formerFilm) bool { return f.described || !f.asLong })
 				continue
 			}
 			wasCrowded := was == s.item.Folder && (len(others) > 0 || clips == 0)
