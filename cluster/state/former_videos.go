@@ -91,6 +91,11 @@ func (m *Media) keepFormerVideos(old *Media) {
 
 // leaveEarlierFolders is called when the mesh has reached CatalogLevel.
 func (t *tx) leaveEarlierFolders() {
+	for m := range media.each(t.records, "id", "") {
+		if m.MissingAt != 0 {
+			t.leaveFolder(m, m.Folder, t.index+1)
+		}
+	}
 	for x := range trash.each(t.records, "id", "") {
 		if dir, _ := cutPath(x.Media.Path); x.Media.Path != "" {
 			if f, ok := t.view().FolderAt(x.Media.Owner, dir); ok {

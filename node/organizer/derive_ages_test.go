@@ -352,16 +352,99 @@ func TestAgesOfAFilmThatLeftStayDoubtful(t *testing.T) {
 	}
 }
 
-func TestAgesOfAMissingFilmDoNotOpenAnother(t *testing.T) {
-	f := newFixture(t)
+// addMissingFilm leaves a movie.nfo beside a film that is missing from a served folder. The story happens before it goes missing.
+func (f *fixture) addMissingFilm(story string) state.MediaID {
+	f.t.Helper()
 	film := f.add("Ice (2013)/Ice (2013).mkv")
 	film.Source, film.In, film.Put = "s1", film.Place, nil
-	f.Must(t, state.AddSource{Source: state.Source{ID: "s1", Node: "n1", Dir: "/disk", Owner: owner, AddedAt: now}})
-	f.Must(t, film)
-	f.play("add Ice+(2013)/movie.nfo title=Ice date=2013 age_rating=0")
-	f.Must(t, state.MarkMissing{Source: "s1", Files: []state.MediaID{film.ID}, At: now})
-	f.play("move Ice+(2013)/movie.nfo B/Ice+(2013)/movie.nfo; add-short B/Ice+(2013)/Gore.mkv")
-	f.wantAge("B/Ice+(2013)/Gore.mkv", "none")
+	f.Must(f.t, state.AddSource{Source: state.Source{ID: "s1", Node: "n1", Dir: "/disk", Owner: owner, AddedAt: now}})
+	f.Must(f.t, film)
+	f.play("add Ice+(2013)/movie.nfo title=Ice date=2013 age_rating=0" + story)
+	f.Must(f.t, state.MarkMissing{Source: "s1", Files: []state.MediaID{film.ID}, At: now})
+	f.catchUp()
+	return film.ID
+}
+
+func TestAgesOfAMissingFilmDoNotOpenAnother(t *testing.T) {
+	const later = "Ice+(2013)/Gore.mkv"
+	t.Run("in another folder", func(t *testing.T) {
+		f := newFixture(t)
+		f.addMissingFilm("")
+		f.play("move Ice+(2013)/movie.nfo B/Ice+(2013)/movie.nfo; add-short B/" + later)
+		f.wantAge("B/"+later, "none")
+	})
+	for name, level := range map[string]int{"in its folder": state.CatalogLevel, "after the upgrade": state.CatalogLevel - 1} {
+		t.Run(name, func(t *testing.T) {
+			f := newFixtureAt(t, level)
+			if f.addMissingFilm(""); level < state.CatalogLevel {
+				f.upgrade()
+			}
+			f.play("add " + later)
+			if f.wantAge(later, "none"); f.file(later).AgeProblem() == "" {
+				t.Error("got no reason why it is hidden, want one")
+			}
+		})
+	}
+}
+
+func TestAgesApplyToTheSuccessorOfAMissingFilm(t *testing.T) {
+	const successor, story = "Ice+(2013)/Sun+(2008).mkv", "add Ice+(2013)/Sun+(2008).mkv; add Ice+(2013)/movie.nfo title=Sun date=2008 age_rating=6"
+	f := newFixture(t)
+	f.addMissingFilm("")
+	f.play(story)
+	f.wantAge(successor, "6")
+
+	f = newFixture(t)
+	film := f.addMissingFilm("; " + story) // a scan adds files first
+	f.wantAge(successor, "6")
+	f.Must(t, state.MarkMissing{Source: "s1", Files: []state.MediaID{film}})
+	f.catchUp()
+	f.wantAge(successor, "none")
+}
+
+func TestAgesApplyOnceTheDescriptionHasTheYearOfTheNewFilm(t *testing.T) {
+	const later = "Ice+(2013)/Sun+(2008).mkv"
+	f := newFixture(t)
+	f.play("add Ice+(2013)/Ice+(2013).mkv; add Ice+(2013)/movie.nfo title=Ice date=2013 age_rating=0; delete Ice+(2013)/Ice+(2013).mkv; add-short " + later)
+	f.wantAge(later, "none")
+	f.play("add Ice+(2013)/movie.nfo title=Sun+-+El+Sol date=2008 age_rating=6")
+	f.wantAge(later, "6")
+}
+
+func TestAgesOfAShortFilmDoNotOpenAnother(t *testing.T) {
+	for _, c := range []struct{ short, later string }{{"Lamp Junior (1986)", "Gore"}, {"Lamp", "Gore"}, {"Lamp Junior (1986)", "Gore+(1986)"}} {
+		f, later := newFixture(t), "Lamp+Jr+(1986)/"+c.later+".mkv"
+		short := f.add("Lamp Jr (1986)/" + c.short + ".mkv")
+		short.Content.Duration = 130
+		f.Must(t, short)
+		f.play("add Lamp+Jr+(1986)/movie.nfo title=Lamp+Jr date=1986 age_rating=0")
+		f.Must(t, state.RemoveMedia{Owner: owner, ID: short.ID})
+		f.play("add " + later)
+		f.wantAge(later, "none")
+	}
+}
+
+func TestAgesStayDoubtfulWhenAnAdvertisementLeaves(t *testing.T) {
+	const other = "Ice+(2013)/Gore.mkv"
+	f := newFixture(t)
+	clip := f.add("Ice (2013)/Advert.mkv")
+	clip.Content.Duration = 30
+	f.Must(t, clip)
+	f.play("add Ice+(2013)/Ice+(2013).mkv; add " + other + "; add Ice+(2013)/movie.nfo title=Ice date=2013 age_rating=0")
+	f.play("delete Ice+(2013)/Advert.mkv; move Ice+(2013)/Ice+(2013).mkv Ice+(2013)/Ice-featurette.mkv")
+	f.wantAge(other, "none")
+}
+
+func TestAgesOfADescriptionWithoutYearOrTitleStayWithTheirFilm(t *testing.T) {
+	for _, c := range []struct{ story, later string }{
+		{"add Ice/Ice+(2013).mkv; add Ice/movie.nfo title=Ice age_rating=0; delete Ice/Ice+(2013).mkv", "Ice/Ice+(2010).mkv"},
+		{"add Ice/Ice.mkv; add Ice/movie.nfo age_rating=0; delete Ice/Ice.mkv; move-folder Ice Gore", "Gore/Gore.mkv"},
+		{"add Ice/Hielo.mkv; add Ice/movie.nfo title=Ice age_rating=0; delete Ice/Hielo.mkv; move-folder Ice Gore", "Gore/Gore.mkv"},
+	} {
+		f := newFixture(t)
+		f.play(c.story + "; add " + c.later)
+		f.wantAge(c.later, "none")
+	}
 }
 
 // A scan moves the files of a renamed folder before it marks the others as missing.
@@ -399,7 +482,10 @@ func TestAgesOfAFilmInTheTrashDoNotOpenAnother(t *testing.T) {
 	for _, c := range []struct{ dir, gone, add, later, want string }{
 		{"Ice", "Ice+(2013)", "add-short", "Ice+(2012)", "none"},
 		{"Ice+(2013)", "Ice+(2013)", "add-short", "Gore", "none"},
-		{"Ice+(2013)", "Ice+(2013)", "add", "Copy", "0"},
+		{"Ice+(2013)", "Ice+(2013)", "add", "Gore", "none"},
+		{"Ice+(2013)", "Ice+2020-12-24+20-15", "add-short", "Gore", "none"},
+		{"Ice+(2013)", "Hielo+(2013)", "add", "Gore+(2013)", "none"},
+		{"Ice+(2013)", "Hielo+(2013)", "add", "Ice", "0"},
 		{"Ice+(2013)", "Ice+(2013)", "add", "Gore+(2013)", "none"},
 		{"Gore+(2014)", "Ice+(2013)", "add", "Copy", "none"},
 		{"Ice+(2013)", "Ice+(2013)", "add-short", "Ice+(2013)+-+Theatrical", "0"},

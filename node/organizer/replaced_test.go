@@ -96,7 +96,11 @@ func TestReplacedVideoKeepsTheOwnersRating(t *testing.T) {
 				" age_rating=6; add " + oldFilm, oldFilm, "6",
 		},
 		{"a namesake has another year", raisedFilm + "add Heat/Heat.nfo date=2013 age_rating=0; add Heat/Heat.mkv; trash " + oldFilm, "Heat/Heat.mkv", "6"},
-		{"a remake is no replacement", raisedFilm + "trash " + oldFilm + "; add Heat/Heat+(2025).mkv", "Heat/Heat+(2025).mkv", "6"},
+		{"a remake is no replacement", raisedFilm + "trash " + oldFilm + "; add Heat/Heat+(2025).mkv", "Heat/Heat+(2025).mkv", "none"},
+		{
+			"a remake has its own rating", raisedFilm + "trash " + oldFilm + "; add Heat/Heat+(2025).mkv; add Heat/Heat+(2025).nfo age_rating=6",
+			"Heat/Heat+(2025).mkv", "6",
+		},
 		{"a mild rating is not passed on", "add " + oldFilm + "; edit " + oldFilm + " age_rating=6; add " + oldFilm, oldFilm, "none"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -3,6 +3,7 @@ package catalog
 import (
 	"cmp"
 	"path"
+	"regexp"
 	"slices"
 
 	"malla/cluster/state"
@@ -29,50 +30,70 @@ func (s *Sidecars) doubtsMovieNFO(was state.FolderID) (crowded state.FolderID, d
 				}
 				continue
 			}
-			others, clips := s.otherFilmsOf(nfo)
-			if s.isNamedBy(nfo) { // perhaps only by a folder that was renamed for it
-				own, _, stated := s.namesFor(nfo)
-				doubtful = doubtful || stated.Title != "" && !sameTitle(own.Title, stated.Title) &&
-					slices.ContainsFunc(others, func(f formerFilm) bool { return f.described || !f.asLong })
+			others, ruledOut := s.otherFilmsOf(nfo)
+			if s.isNamedBy(nfo) {
+				doubtful = doubtful || slices.ContainsFunc(others, func(f formerFilm) bool { return s.mayBeAbout(nfo, f) })
 				continue
 			}
-			wasCrowded := was == s.item.Folder && (len(others) > 0 || clips == 0)
-			if wasCrowded || !s.ownsFolder() || slices.ContainsFunc(others, func(f formerFilm) bool { return !f.asLong }) {
+			if len(others) > 0 || was == s.item.Folder && ruledOut == 0 || !s.ownsFolder() {
 				return s.item.Folder, true
 			}
-			doubtful = doubtful || s.isUnrelatedTo(nfo, others)
+			doubtful = doubtful || s.isUnrelatedTo(nfo)
 		}
 	}
 	return crowded, doubtful
 }
 
-// A formerFilm compares a film that was beside a movie.nfo with the present one.
+// A formerFilm is a video that was beside a movie.nfo, and has another name than the present one.
 type formerFilm struct {
-	asLong    bool
-	described bool // its name has the title in the movie.nfo, and that of the present one does not
+	state.FormerVideo
+	own, folder naming.Title // what its path and the name of its folder said
 }
 
 // longestClip is the length in seconds below which a file beside a much longer one is a sample or an advertisement.
 const longestClip = 3 * 60
 
-// otherFilmsOf returns the films of other names that a movie.nfo has been beside, and the number of those that were only clips.
-func (s *Sidecars) otherFilmsOf(nfo *state.Media) (all []formerFilm, clips int) {
+// otherFilmsOf returns the former films that a movie.nfo may be about, and the number of those that its year rules out.
+// A similar length does not make one of them the present film: most films take about 100 minutes.
+func (s *Sidecars) otherFilmsOf(nfo *state.Media) (all []formerFilm, ruledOut int) {
 	for _, gone := range nfo.FormerVideos() {
-		inPart := path.Join("Title", gone.Below)
-		if m := s.view.Item(gone.ID); gone.ID == s.item.ID || classify.WholeFolder(inPart) != "Title" || m != nil && s.isPartOfFilm(m) {
+		m, inPart := s.view.Item(gone.ID), path.Join("Title", gone.Below)
+		if gone.ID == s.item.ID || classify.WholeFolder(inPart) != "Title" || m != nil && !s.isGone(m) && s.isPartOfFilm(m) {
 			continue
 		}
 		own, _, stated := s.namesFor(nfo)
-		if t := parse(gone.Path); t.Kind == naming.Film && (t.Year != own.Year || !sameTitle(t.Title, own.Title)) {
-			described := sameTitle(t.Title, stated.Title) && !sameTitle(own.Title, stated.Title)
-			if !described && gone.Seconds < min(longestClip, s.item.Content.Duration/3) {
-				clips++
-			} else {
-				all = append(all, formerFilm{gone.IsAsLongAs(s.item), described})
-			}
+		t := parse(gone.Path)
+		isSameYear := t.Year == own.Year || yearsApart(t.Year, own.Year) == 1 && gone.IsAsLongAs(s.item) // sources differ about it
+		if t.Kind == naming.Extra || t.Kind == own.Kind && isSameYear && sameTitle(t.Title, own.Title) {
+			continue
 		}
+		isClip := t.Year == 0 && gone.Seconds < min(longestClip, s.item.Content.Duration/3)
+		if own.Year != 0 && own.Year == stated.Year && !sameTitle(t.Title, stated.Title) && (isClip || yearsApart(t.Year, own.Year) > 1) {
+			ruledOut++
+			continue
+		}
+		all = append(all, formerFilm{gone, t, parse(path.Base(classify.WholeFolder(path.Dir(gone.Path))) + ".mkv")})
 	}
-	return all, clips
+	return all, ruledOut
+}
+
+// mayBeAbout reports whether a movie.nfo may be about a former film, although [Sidecars.isNamedBy] is true of the present one.
+func (s *Sidecars) mayBeAbout(nfo *state.Media, f formerFilm) bool {
+	own, folder, stated := s.namesFor(nfo)
+	switch {
+	case stated.Year == 0 && sameTitle(f.own.Title, own.Title): // a remake
+		return yearsApart(f.own.Year, own.Year) > 0 && f.folder.Year != own.Year
+	case sameTitle(own.Title, stated.Title):
+		return false
+	case !sameTitle(f.folder.Title, folder.Title): // it was renamed for the present film
+		return true
+	}
+	return stated.Title != "" && (sameTitle(f.own.Title, stated.Title) || !f.IsAsLongAs(s.item))
+}
+
+// isGone reports whether another file is missing from its served folder, while the video is there.
+func (s *Sidecars) isGone(other *state.Media) bool {
+	return other.MissingAt != 0 && s.item.MissingAt == 0 && s.view.Level() >= state.CatalogLevel
 }
 
 // isPartOfFilm reports whether a file is in the folder of the video's film, or in one for a part of that.
@@ -104,15 +125,19 @@ func (s *Sidecars) isNamedBy(nfo *state.Media) bool {
 	return sameTitle(own.Title, stated.Title) || sameTitle(own.Title, seriesNamedBy(s.filmFolders()[0].Name))
 }
 
+var subtitle = regexp.MustCompile(`( [-–]|:) .*`)
+
 // isUnrelatedTo reports whether a film is of another year than a movie.nfo, or neither its name nor its folder connects them.
-func (s *Sidecars) isUnrelatedTo(nfo *state.Media, others []formerFilm) bool {
+func (s *Sidecars) isUnrelatedTo(nfo *state.Media) bool {
 	own, folder, stated := s.namesFor(nfo)
 	switch {
 	case yearsApart(own.Year, cmp.Or(stated.Year, folder.Year)) > 1:
 		return true
 	case stated.Title == "", sameTitle(own.Title, stated.Title), sameTitle(own.Title, folder.Title):
 		return false
-	case own.Year != 0 && (len(others) > 0 || own.Year != cmp.Or(stated.Year, folder.Year) && own.Year != folder.Year):
+	case own.Year != 0 && own.Year == stated.Year && sameTitle(own.Title, subtitle.ReplaceAllString(stated.Title, "")):
+		return false
+	case own.Year != 0 && own.Year != cmp.Or(stated.Year, folder.Year) && own.Year != folder.Year:
 		return true // otherwise it is more likely the original title, or another spelling, than another film of that very year
 	}
 	return !sameTitle(folder.Title, stated.Title) && (folder.Year == 0 || folder.Year != stated.Year) // the title may be translated
