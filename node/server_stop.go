@@ -64,6 +64,7 @@ func (n *Node) stopServer() error {
 	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Second)
 	defer cancel()
 	n.refusing.Store(true)
+	drainBacklog(n.public, time.Second/4)
 	n.public.Close() // the listener's own closer reports errors
 	n.newConns.await(time.Second)
 	long := time.AfterFunc(time.Second, n.endRequests)

@@ -25,7 +25,11 @@ type Sockets interface {
 type System struct{}
 
 // Listen implements [Sockets].
-func (System) Listen(addr string) (net.Listener, error) { return net.Listen("tcp", addr) }
+func (System) Listen(addr string) (net.Listener, error) {
+	var c net.ListenConfig
+	c.SetMultipathTCP(false) // such a listener takes no socket filter, which a node needs to stop without resetting connections
+	return c.Listen(context.Background(), "tcp", addr)
+}
 
 // ListenPacket implements [Sockets].
 func (System) ListenPacket(addr string) (net.PacketConn, error) { return net.ListenPacket("udp", addr) }

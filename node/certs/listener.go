@@ -12,21 +12,19 @@ import (
 // A DualListener accepts HTTPS and plain HTTP on the same port. Connections that do not start with a TLS
 // handshake are passed to [DualListener.Plain], so that an address typed without https works too.
 //
-// It is a [net.Listener] for [net/http.Server.ServeTLS]. Closing either listener closes both.
+// It is a [net.Listener] for [net/http.Server.ServeTLS]. Its plain listener is closed
+// separately, so that it still gets the connections that were accepted before.
 type DualListener struct {
 	net.Listener
 	plain  chan net.Conn
 	closed chan struct{}
-	close  func() error
+	close  func() // closes the plain listener
 }
 
 // NewDualListener wraps l. Closing the result closes l.
 func NewDualListener(l net.Listener) *DualListener {
 	d := &DualListener{Listener: l, plain: make(chan net.Conn), closed: make(chan struct{})}
-	d.close = sync.OnceValue(func() error {
-		close(d.closed)
-		return l.Close()
-	})
+	d.close = sync.OnceFunc(func() { close(d.closed) })
 	return d
 }
 
@@ -38,9 +36,6 @@ func (d *DualListener) Accept() (net.Conn, error) {
 	}
 	return &sniffConn{Conn: conn, listener: d}, nil
 }
-
-// Close implements [net.Listener].
-func (d *DualListener) Close() error { return d.close() }
 
 // Plain returns the listener for connections that do not use TLS.
 func (d *DualListener) Plain() net.Listener { return plainListener{d} }
@@ -55,6 +50,12 @@ func (p plainListener) Accept() (net.Conn, error) {
 	case <-p.closed:
 		return nil, net.ErrClosed
 	}
+}
+
+// Close implements [net.Listener].
+func (p plainListener) Close() error {
+	p.close()
+	return nil
 }
 
 // A sniffConn is a connection that is expected to use TLS. Its first byte decides; the server's

@@ -1,0 +1,11 @@
+//go:build !linux
+
+package node
+
+import (
+	"net"
+	"time"
+)
+
+// drainBacklog has no portable form.
+func drainBacklog(net.Listener, time.Duration) {}
