@@ -84,8 +84,13 @@ func (c *sniffConn) Read(b []byte) (int, error) {
 	}
 	c.handedOff.Store(true)
 	c.Conn.SetDeadline(time.Time{}) // clear the handshake deadline
+	taken := make(chan struct{})
 	select {
-	case c.listener.plain <- &replayConn{Conn: c.Conn, read: slices.Clone(b[:n])}:
+	case c.listener.plain <- &replayConn{Conn: c.Conn, read: slices.Clone(b[:n]), take: sync.OnceFunc(func() { close(taken) })}:
+		select { // so that a server that is about to stop always knows the connection as one or the other
+		case <-taken:
+		case <-c.listener.closed:
+		}
 	case <-c.listener.closed:
 		c.Conn.Close()
 	}
@@ -104,11 +109,12 @@ func (c *sniffConn) Close() error {
 type replayConn struct {
 	net.Conn
 	read []byte
+	take func() // reports that its server has begun to read
 }
 
 // Read implements [io.Reader].
 func (b *replayConn) Read(p []byte) (int, error) {
-	if len(b.read) == 0 {
+	if b.take(); len(b.read) == 0 {
 		return b.Conn.Read(p)
 	}
 	n := copy(p, b.read)
