@@ -76,8 +76,17 @@ func (v *View) rememberNeighbours(m *Media) {
 	if v.Level() < CatalogLevel || path.Ext(name) != ".nfo" || !slices.Contains(FolderNFONames(folder.Name), fileStem(name)) {
 		return
 	}
-	for _, video := range first(maxFormerVideos, v.VideosLike(m.Owner, m.Folder, ""), always[Media]) {
-		v.remember(m, video, "")
+	v.rememberVideosIn(m, m.Folder, "", 0)
+}
+
+func (v *View) rememberVideosIn(nfo *Media, in FolderID, below string, depth int) {
+	for _, video := range first(maxFormerVideos, v.VideosLike(nfo.Owner, in, ""), always[Media]) {
+		v.remember(nfo, video, below)
+	}
+	if depth < maxFormerDepth {
+		for _, f := range first(maxFormerVideos, v.FoldersIn(nfo.Owner, in), always[Folder]) {
+			v.rememberVideosIn(nfo, f.ID, path.Join(below, f.Name), depth+1)
+		}
 	}
 }
 

@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"malla/cluster/state"
+	"malla/node/library/catalog"
 )
 
 func TestAgesFollowChanges(t *testing.T) {
@@ -352,17 +354,72 @@ func TestAgesOfAFilmThatLeftStayDoubtful(t *testing.T) {
 	}
 }
 
+// addServed adds a file of a served folder, and returns the command that marks it as missing.
+func (f *fixture) addServed(where string, tags ...string) state.MarkMissing {
+	f.t.Helper()
+	if _, ok := f.View().Source("s1"); !ok {
+		f.Must(f.t, state.AddSource{Source: state.Source{ID: "s1", Node: "n1", Dir: "/disk", Owner: owner, AddedAt: now}})
+	}
+	file := f.add(where, tags...)
+	file.Source, file.In, file.Put = "s1", file.Place, nil
+	f.Must(f.t, file)
+	return state.MarkMissing{Source: "s1", Files: []state.MediaID{file.ID}, At: now}
+}
+
 // addMissingFilm leaves a movie.nfo beside a film that is missing from a served folder. The story happens before it goes missing.
 func (f *fixture) addMissingFilm(story string) state.MediaID {
 	f.t.Helper()
-	film := f.add("Ice (2013)/Ice (2013).mkv")
-	film.Source, film.In, film.Put = "s1", film.Place, nil
-	f.Must(f.t, state.AddSource{Source: state.Source{ID: "s1", Node: "n1", Dir: "/disk", Owner: owner, AddedAt: now}})
-	f.Must(f.t, film)
+	leave := f.addServed("Ice (2013)/Ice (2013).mkv")
 	f.play("add Ice+(2013)/movie.nfo title=Ice date=2013 age_rating=0" + story)
-	f.Must(f.t, state.MarkMissing{Source: "s1", Files: []state.MediaID{film.ID}, At: now})
+	f.Must(f.t, leave)
 	f.catchUp()
-	return film.ID
+	return leave.Files[0]
+}
+
+func TestAgesDoNotWaitForAMissingDescription(t *testing.T) {
+	const film = "Up+(2009)/Up+(2009)+-+1080p.mkv"
+	for rating, want := range map[string]string{"0": "6", "12": "12"} {
+		f := newFixture(t)
+		f.Must(t, f.addServed("Up (2009)/Up (2009) - 720p.mkv"))
+		f.Must(t, f.addServed("Up (2009)/Up (2009) - 720p.nfo", "nfo_kind=", "age_rating="+rating)) // as release 9fdd3fb has read it
+		f.play("add " + film + "; add Up+(2009)/Up+(2009)+-+1080p.nfo age_rating=6")
+		f.wantAge(film, want)
+	}
+}
+
+func TestAgesStayWhileANeighbourIsMissing(t *testing.T) {
+	const mild = "Films/Pig+(1995).mkv"
+	f := newFixture(t)
+	f.play("add " + mild + "; add Films/Pig+(1995).nfo age_rating=0; add Films/movie.nfo title=Heat date=1995 age_rating=17; add Films/cover.jpg")
+	leave := f.addServed("Films/Heat (1995).mkv")
+	f.catchUp()
+	f.wantAge(mild, "0")
+	leave.At = now.Add(time.Second)
+	f.Must(t, leave)
+	f.catchUp()
+	f.wantAge(mild, "0")
+	for image := range catalog.SidecarsOf(f.View(), f.file(mild)).Assign("", catalog.Poster) {
+		t.Errorf("got the poster %s, which a link would show, want none", image.FileName())
+	}
+}
+
+func TestAgesApplyAfterAFolderIsTidied(t *testing.T) {
+	for _, c := range []struct{ title, gone, stays string }{
+		{"Tom+&+Ann", "Tom+&+Ann+(2013)", "Tom.and.Ann.2013.1080p"},
+		{"Der+König", "Der+König+(2013)", "Der.Koenig.2013.1080p"},
+		{"Ice+II", "Ice.II.2013.720p", "Ice.2.2013.1080p"},
+		{"Ice", "Ice_t01", "Ice_t00"},
+		{"Ice", "ICE_t00", "Ice+T00-1"},
+	} {
+		f, dir := newFixture(t), c.title+"+(2013)/"
+		f.play("add-short " + dir + c.gone + ".mkv; add " + dir + "movie.nfo date=2013 age_rating=6 title=" + c.title)
+		f.play("add " + dir + c.stays + ".mkv; delete " + dir + c.gone + ".mkv")
+		f.wantAge(dir+c.stays+".mkv", "6")
+	}
+	f := newFixture(t)
+	f.play("add Ice+(2013)/Ice+(2013).mkv; add-short Ice+(2013)/Bonus+Of+Snow.mkv; add Ice+(2013)/movie.nfo title=Hielo date=2013 age_rating=6")
+	f.play("delete Ice+(2013)/Bonus+Of+Snow.mkv")
+	f.wantAge("Ice+(2013)/Ice+(2013).mkv", "6")
 }
 
 func TestAgesOfAMissingFilmDoNotOpenAnother(t *testing.T) {
@@ -449,12 +506,14 @@ func TestAgesOfADescriptionWithoutYearOrTitleStayWithTheirFilm(t *testing.T) {
 
 // A scan moves the files of a renamed folder before it marks the others as missing.
 func TestAgesOfAFilmThatIsMissingFromARenamedFolderDoNotOpenAnother(t *testing.T) {
-	f := newFixture(t)
-	f.play("add Ice+(2013)/Ice+(2013).mkv; add Ice+(2013)/movie.nfo title=Ice date=2013 age_rating=0")
-	moved := state.Placement{ID: f.file("Ice+(2013)/movie.nfo").ID, Path: "Gore/movie.nfo", In: "Gore/movie.nfo"}
-	f.Must(t, state.PlaceFiles{Owner: owner, Files: []state.Placement{moved}})
-	f.play("add-short Gore/Gore.mkv")
-	f.wantAge("Gore/Gore.mkv", "none")
+	for _, film := range []string{"Ice+(2013).mkv", "CD1/a.mkv", "BDMV/STREAM/00001.mkv"} {
+		f := newFixture(t)
+		f.play("add Ice+(2013)/" + film + "; add Ice+(2013)/movie.nfo title=Ice date=2013 age_rating=0")
+		moved := state.Placement{ID: f.file("Ice+(2013)/movie.nfo").ID, Path: "Gore/movie.nfo", In: "Gore/movie.nfo"}
+		f.Must(t, state.PlaceFiles{Owner: owner, Files: []state.Placement{moved}})
+		f.play("add-short Gore/Gore.mkv")
+		f.wantAge("Gore/Gore.mkv", "none")
+	}
 }
 
 func TestAgesApplyToAReleaseOfThatYearUnderAnotherTitle(t *testing.T) {
@@ -486,6 +545,7 @@ func TestAgesOfAFilmInTheTrashDoNotOpenAnother(t *testing.T) {
 		{"Ice+(2013)", "Ice+2020-12-24+20-15", "add-short", "Gore", "none"},
 		{"Ice+(2013)", "Hielo+(2013)", "add", "Gore+(2013)", "none"},
 		{"Ice+(2013)", "Hielo+(2013)", "add", "Ice", "0"},
+		{"Ice+(2013)", "Ice+Sing-Along+(2015)", "add", "Gore+(2013)", "none"},
 		{"Ice+(2013)", "Ice+(2013)", "add", "Gore+(2013)", "none"},
 		{"Gore+(2014)", "Ice+(2013)", "add", "Copy", "none"},
 		{"Ice+(2013)", "Ice+(2013)", "add-short", "Ice+(2013)+-+Theatrical", "0"},

@@ -64,7 +64,7 @@ const advice = "Correct the file, or set the age rating with Edit."
 func ageInFile(f *state.Media) age {
 	rating := f.Content.Tags.Get(state.AgeRatingTag)
 	switch years := ageOf(rating); {
-	case NeedsParsing(f):
+	case NeedsParsing(f) && f.MissingAt == 0: // of a missing one, there is only what an earlier version has read
 		return age{unknownAge, fmt.Sprintf("Hidden from children until %s has been read.", state.Shorten(f.FileName())), true}
 	case f.Content.Blob.Size > sidecar.MaxNFO, f.Content.Tags.Get(sidecar.DamagedTag) != "":
 		return age{years: unknownAge, problem: fmt.Sprintf("Hidden from children: %s cannot be read. %s", state.Shorten(f.FileName()), advice)}
@@ -282,6 +282,11 @@ func (a *Ages) judgeByFiles(v *verdict, m *state.Media, s *Sidecars) {
 	v.age, v.floor = v.level(&v.rated.Own, own), v.floor.or(s.ageInLateFiles())
 	inherited := v.level(&v.rated.Season, season)
 	w, overrides := a.ownersRating(m)
+	crowded, doubtful := s.doubtsMovieNFO(v.rated.Crowded)
+	lastShared := &v.rated.Series
+	if v.rated.Crowded = crowded; doubtful && v.years != noAge { // the age of another film must not outlast its file
+		lastShared = new(v.rated.Series)
+	}
 	if overrides {
 		inherited = inherited.or(editedAge(w.AgeRating))
 		for _, f := range shared {
@@ -290,14 +295,16 @@ func (a *Ages) judgeByFiles(v *verdict, m *state.Media, s *Sidecars) {
 			}
 		}
 	} else {
-		inherited, v.floor = inherited.or(v.level(&v.rated.Series, shared)), v.floor.or(editedAge(w.AgeRating))
+		inherited, v.floor = inherited.or(v.level(lastShared, shared)), v.floor.or(editedAge(w.AgeRating))
 	}
 	v.floor = v.floor.or(a.ofFormerSeries(m, &v.rated))
 	if e := a.catalog.EntryOf(m.ID); e != nil && e.Series != nil {
 		v.floor = v.floor.or(a.ofSeries(e.Series).strictest(s.title.Season, !overrides))
 	}
-	var doubtful bool
-	if v.rated.Crowded, doubtful = s.doubtsMovieNFO(v.rated.Crowded); doubtful {
+	if doubtful {
+		if inherited.problem == "" && inherited.years > v.years {
+			inherited.problem = "Has the age rating of the .nfo file in its folder, which may be about another film. To change that, use Edit."
+		}
 		if v.floor = v.floor.or(inherited); v.years == noAge && inherited.years != noAge {
 			v.problem = "Hidden from children: the .nfo file in its folder may be about another film. To show it, set the age rating with Edit."
 		}

@@ -3,8 +3,8 @@ package catalog
 import (
 	"cmp"
 	"path"
-	"regexp"
 	"slices"
+	"time"
 
 	"malla/cluster/state"
 	"malla/node/library/classify"
@@ -58,17 +58,18 @@ const longestClip = 3 * 60
 func (s *Sidecars) otherFilmsOf(nfo *state.Media) (all []formerFilm, ruledOut int) {
 	for _, gone := range nfo.FormerVideos() {
 		m, inPart := s.view.Item(gone.ID), path.Join("Title", gone.Below)
-		if gone.ID == s.item.ID || classify.WholeFolder(inPart) != "Title" || m != nil && !s.isGone(m) && s.isPartOfFilm(m) {
+		if gone.ID == s.item.ID || classify.WholeFolder(inPart) != "Title" || m != nil && !s.succeeds(m) && s.isPartOfFilm(m) {
 			continue
 		}
 		own, _, stated := s.namesFor(nfo)
 		t := parse(gone.Path)
 		isSameYear := t.Year == own.Year || yearsApart(t.Year, own.Year) == 1 && gone.IsAsLongAs(s.item) // sources differ about it
-		if t.Kind == naming.Extra || t.Kind == own.Kind && isSameYear && sameTitle(t.Title, own.Title) {
+		if t.Kind == naming.Extra || t.Kind == own.Kind && isSameYear && alike(t.Title, own.Title) {
 			continue
 		}
 		isClip := t.Year == 0 && gone.Seconds < min(longestClip, s.item.Content.Duration/3)
-		if own.Year != 0 && own.Year == stated.Year && !sameTitle(t.Title, stated.Title) && (isClip || yearsApart(t.Year, own.Year) > 1) {
+		isEarlier := yearsApart(t.Year, own.Year) > 1 && hasMainTitle(own, stated) // the file was corrected
+		if own.Year != 0 && own.Year == stated.Year && !alike(t.Title, stated.Title) && (isClip || isEarlier) {
 			ruledOut++
 			continue
 		}
@@ -81,19 +82,27 @@ func (s *Sidecars) otherFilmsOf(nfo *state.Media) (all []formerFilm, ruledOut in
 func (s *Sidecars) mayBeAbout(nfo *state.Media, f formerFilm) bool {
 	own, folder, stated := s.namesFor(nfo)
 	switch {
-	case stated.Year == 0 && sameTitle(f.own.Title, own.Title): // a remake
+	case stated.Year == 0 && alike(f.own.Title, own.Title): // a remake
 		return yearsApart(f.own.Year, own.Year) > 0 && f.folder.Year != own.Year
-	case sameTitle(own.Title, stated.Title):
+	case alike(own.Title, stated.Title):
 		return false
-	case !sameTitle(f.folder.Title, folder.Title): // it was renamed for the present film
+	case !alike(f.folder.Title, folder.Title): // it was renamed for the present film
 		return true
 	}
-	return stated.Title != "" && (sameTitle(f.own.Title, stated.Title) || !f.IsAsLongAs(s.item))
+	isFoldersYear := folder.Year != 0 && folder.Year == stated.Year // otherwise the folder may have been renamed before the film left
+	return stated.Title != "" && (alike(f.own.Title, stated.Title) || !isFoldersYear && !f.IsAsLongAs(s.item))
 }
 
-// isGone reports whether another file is missing from its served folder, while the video is there.
-func (s *Sidecars) isGone(other *state.Media) bool {
-	return other.MissingAt != 0 && s.item.MissingAt == 0 && s.view.Level() >= state.CatalogLevel
+// longestOverlap is how long a scan may take from listing a new file to noticing that an old one is missing.
+const longestOverlap = 5 * time.Minute
+
+// succeeds reports whether the video came when or after another file went missing from its served folder. A missing file that
+// was its neighbour still is: it may come back, and a link must not get the pictures of their folder meanwhile.
+func (s *Sidecars) succeeds(other *state.Media) bool {
+	if other.MissingAt == 0 || s.item.MissingAt != 0 || s.view.Level() < state.CatalogLevel {
+		return false
+	}
+	return time.UnixMilli(other.MissingAt).Sub(s.item.CreatedAt) <= min(longestOverlap, s.item.CreatedAt.Sub(other.CreatedAt))
 }
 
 // isPartOfFilm reports whether a file is in the folder of the video's film, or in one for a part of that.
@@ -122,10 +131,8 @@ func (s *Sidecars) isNamedBy(nfo *state.Media) bool {
 	if yearsApart(year, own.Year) > tolerance {
 		return false
 	}
-	return sameTitle(own.Title, stated.Title) || sameTitle(own.Title, seriesNamedBy(s.filmFolders()[0].Name))
+	return alike(own.Title, stated.Title) || alike(own.Title, seriesNamedBy(s.filmFolders()[0].Name))
 }
-
-var subtitle = regexp.MustCompile(`( [-–]|:) .*`)
 
 // isUnrelatedTo reports whether a film is of another year than a movie.nfo, or neither its name nor its folder connects them.
 func (s *Sidecars) isUnrelatedTo(nfo *state.Media) bool {
@@ -133,14 +140,14 @@ func (s *Sidecars) isUnrelatedTo(nfo *state.Media) bool {
 	switch {
 	case yearsApart(own.Year, cmp.Or(stated.Year, folder.Year)) > 1:
 		return true
-	case stated.Title == "", sameTitle(own.Title, stated.Title), sameTitle(own.Title, folder.Title):
+	case stated.Title == "", alike(own.Title, stated.Title), alike(own.Title, folder.Title):
 		return false
-	case own.Year != 0 && own.Year == stated.Year && sameTitle(own.Title, subtitle.ReplaceAllString(stated.Title, "")):
+	case own.Year != 0 && own.Year == stated.Year && hasMainTitle(own, stated):
 		return false
 	case own.Year != 0 && own.Year != cmp.Or(stated.Year, folder.Year) && own.Year != folder.Year:
 		return true // otherwise it is more likely the original title, or another spelling, than another film of that very year
 	}
-	return !sameTitle(folder.Title, stated.Title) && (folder.Year == 0 || folder.Year != stated.Year) // the title may be translated
+	return !alike(folder.Title, stated.Title) && (folder.Year == 0 || folder.Year != stated.Year) // the title may be translated
 }
 
 // yearsApart returns 0 if either year is unknown.

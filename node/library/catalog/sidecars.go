@@ -351,7 +351,7 @@ func (s *Sidecars) ownsFolder() bool {
 func (s *Sidecars) hasOnly(title func() naming.Title, in state.FolderID) bool {
 	looked := 0
 	for m := range s.view.Neighbours(s.item, in) {
-		if m.Guessed.Get(kindTag) == naming.Extra || s.view.MainVersion(m) != m || s.isGone(m) {
+		if m.Guessed.Get(kindTag) == naming.Extra || s.view.MainVersion(m) != m || s.succeeds(m) {
 			continue
 		}
 		own := title()
