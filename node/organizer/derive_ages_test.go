@@ -344,6 +344,10 @@ func TestAgesOfAFilmThatLeftStayDoubtful(t *testing.T) {
 		"folder renamed, as long":    {begin + leave + "; move-folder Ice+(2013) Gore; add Gore/Gore.mkv", "Gore/Gore.mkv"},
 		"moved over another": {begin + leave + "; add B/Ice+(2013)/movie.nfo" + tags + "; add-short B/Ice+(2013)/Sun.mkv; delete B/Ice+(2013)/Sun.mkv" +
 			"; move-over " + nfo + " B/" + nfo + "; add-short B/" + later, "B/" + later},
+		"folder renamed first": {
+			"add Ice+(2013)/x-ice.mkv; add " + nfo + tags + "; move-folder Ice+(2013) Gore+(2013); delete Gore+(2013)/x-ice.mkv; " +
+				"add-short Gore+(2013)/Gore+(2013).mkv", "Gore+(2013)/Gore+(2013).mkv",
+		},
 		"folder renamed": {begin + leave + "; move-folder Ice+(2013) Gore; add-short Gore/Gore.mkv", "Gore/Gore.mkv"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -398,8 +402,31 @@ func TestAgesStayWhileANeighbourIsMissing(t *testing.T) {
 	f.Must(t, leave)
 	f.catchUp()
 	f.wantAge(mild, "0")
-	for image := range catalog.SidecarsOf(f.View(), f.file(mild)).Assign("", catalog.Poster) {
-		t.Errorf("got the poster %s, which a link would show, want none", image.FileName())
+	f.wantNoPoster(mild)
+}
+
+func TestAgesApplyToAnotherSpellingOnceTheOldFileIsMissing(t *testing.T) {
+	const better = "T/Tom.and.Ann.2013.1080p.mkv"
+	f := newFixture(t)
+	leave := f.addServed("T/Tom & Ann (2013).mkv")
+	f.play("add T/movie.nfo title=Tom+&+Ann date=2013 age_rating=6; add " + better)
+	leave.At = now.Add(time.Hour)
+	f.Must(t, leave)
+	f.catchUp()
+	f.wantAge(better, "6")
+}
+
+func TestPosterOfAMissingClipIsNotThatOfTheNextOne(t *testing.T) {
+	f := newFixture(t)
+	f.Must(t, f.addServed("Trip/private.mkv"))
+	f.play("add Trip/cover.jpg; add Trip/beach.mkv")
+	f.wantNoPoster("Trip/beach.mkv")
+}
+
+func (f *fixture) wantNoPoster(where string) {
+	f.t.Helper()
+	for image := range catalog.SidecarsOf(f.View(), f.file(where)).Assign("", catalog.Poster) {
+		f.t.Errorf("got the poster %s, which a link would show, want none", image.FileName())
 	}
 }
 
@@ -417,7 +444,7 @@ func TestAgesApplyAfterAFolderIsTidied(t *testing.T) {
 		f.wantAge(dir+c.stays+".mkv", "6")
 	}
 	f := newFixture(t)
-	f.play("add Ice+(2013)/Ice+(2013).mkv; add-short Ice+(2013)/Bonus+Of+Snow.mkv; add Ice+(2013)/movie.nfo title=Hielo date=2013 age_rating=6")
+	f.play("add Ice+(2013)/Ice+(2013).mkv; add-short Ice+(2013)/Bonus+Of+Snow.mkv; add Ice+(2013)/movie.nfo title=Ice:+Part+IV date=2013 age_rating=6")
 	f.play("delete Ice+(2013)/Bonus+Of+Snow.mkv")
 	f.wantAge("Ice+(2013)/Ice+(2013).mkv", "6")
 }

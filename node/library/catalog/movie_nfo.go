@@ -84,13 +84,12 @@ func (s *Sidecars) mayBeAbout(nfo *state.Media, f formerFilm) bool {
 	switch {
 	case stated.Year == 0 && alike(f.own.Title, own.Title): // a remake
 		return yearsApart(f.own.Year, own.Year) > 0 && f.folder.Year != own.Year
-	case alike(own.Title, stated.Title):
+	case alike(own.Title, stated.Title), own.Year != 0 && own.Year == stated.Year && hasMainTitle(own, stated):
 		return false
-	case !alike(f.folder.Title, folder.Title): // it was renamed for the present film
+	case !alike(f.folder.Title, folder.Title): // the folder was renamed for the present film
 		return true
 	}
-	isFoldersYear := folder.Year != 0 && folder.Year == stated.Year // otherwise the folder may have been renamed before the film left
-	return stated.Title != "" && (alike(f.own.Title, stated.Title) || !isFoldersYear && !f.IsAsLongAs(s.item))
+	return stated.Title != "" && (hasMainTitle(f.own, stated) || !f.IsAsLongAs(s.item)) // or before that film left
 }
 
 // longestOverlap is how long a scan may take from listing a new file to noticing that an old one is missing.

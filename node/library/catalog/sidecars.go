@@ -42,6 +42,7 @@ type Sidecars struct {
 	late   bool // see isTooLate
 	// Results of ownsFolder, filmFolders and seriesFolders.
 	owns         *bool
+	isSuccessor  bool // it owns the folder only because another file is missing
 	film, series []state.Folder
 }
 
@@ -241,10 +242,12 @@ func (s *Sidecars) videoPlaces(role string) (all []place) {
 	if s.title.Kind == naming.Extra || s.title.Kind == naming.Episode && role != Poster {
 		return all
 	}
-	foreign := func(f *state.Media) bool { return !s.ownsFolder() || role == NFO && s.contradicts(f) }
 	top := folders[len(folders)-1]
 	// The folder of any other clip may hold private pictures, and a link shows the poster.
 	published := s.title.Kind == naming.Episode || s.title.Kind == naming.Film && (s.title.Year != 0 || sameTitle(s.title.Title, top.Name))
+	foreign := func(f *state.Media) bool {
+		return !s.ownsFolder() || role == NFO && s.contradicts(f) || role != NFO && s.isSuccessor && !published
+	}
 	for i, f := range folders {
 		shared := imageNames[role]
 		if role == Poster {
@@ -351,7 +354,11 @@ func (s *Sidecars) ownsFolder() bool {
 func (s *Sidecars) hasOnly(title func() naming.Title, in state.FolderID) bool {
 	looked := 0
 	for m := range s.view.Neighbours(s.item, in) {
-		if m.Guessed.Get(kindTag) == naming.Extra || s.view.MainVersion(m) != m || s.succeeds(m) {
+		if m.Guessed.Get(kindTag) == naming.Extra || s.view.MainVersion(m) != m {
+			continue
+		}
+		if s.succeeds(m) {
+			s.isSuccessor = true
 			continue
 		}
 		own := title()
@@ -359,7 +366,8 @@ func (s *Sidecars) hasOnly(title func() naming.Title, in state.FolderID) bool {
 			return false
 		}
 		t := namedTitle(s.view, m)
-		if t.Kind != naming.Extra && (t.Kind != own.Kind || !sameTitle(t.Title, own.Title) || t.Year != own.Year) {
+		same := sameTitle(t.Title, own.Title) || m.MissingAt != 0 && alike(t.Title, own.Title)
+		if t.Kind != naming.Extra && (t.Kind != own.Kind || !same || t.Year != own.Year) {
 			return false
 		}
 	}
