@@ -417,10 +417,31 @@ func TestAgesApplyToAnotherSpellingOnceTheOldFileIsMissing(t *testing.T) {
 }
 
 func TestPosterOfAMissingClipIsNotThatOfTheNextOne(t *testing.T) {
+	for _, next := range []string{"Trip/beach.mkv", "Trip/Beach+2019.mkv", "Trip/Trip.mkv"} {
+		f := newFixture(t)
+		f.Must(t, f.addServed("Trip/private.mkv"))
+		f.play("add Trip/cover.jpg; add " + next)
+		f.wantNoPoster(next)
+	}
+}
+
+func TestAgesAndPosterStayWhileAnotherTitleOfADiscIsMissing(t *testing.T) {
+	const second = "Trip/Double_t01.mkv"
 	f := newFixture(t)
-	f.Must(t, f.addServed("Trip/private.mkv"))
-	f.play("add Trip/cover.jpg; add Trip/beach.mkv")
-	f.wantNoPoster("Trip/beach.mkv")
+	leave := f.addServed("Trip/Double_t00.mkv")
+	f.play("add Trip/cover.jpg; add Trip/movie.nfo age_rating=0; add " + second)
+	leave.At = now.Add(time.Hour)
+	f.Must(t, leave)
+	f.catchUp()
+	f.wantNoPoster(second)
+	f.wantAge(second, "none")
+}
+
+func TestAgesOfAFilmWithASubtitleDoNotOpenItsNamesake(t *testing.T) {
+	const gone, later = "Ogre+(2003)/Ogre+-+A+Puppet+Tale+(2003).mkv", "Ogre+(2003)/Ogre+(2003).mkv"
+	f := newFixture(t)
+	f.play("add-short " + gone + "; add Ogre+(2003)/movie.nfo title=Ogre:+A+Puppet+Tale date=2003 age_rating=0; delete " + gone + "; add " + later)
+	f.wantAge(later, "none")
 }
 
 func (f *fixture) wantNoPoster(where string) {

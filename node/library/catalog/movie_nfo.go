@@ -84,8 +84,10 @@ func (s *Sidecars) mayBeAbout(nfo *state.Media, f formerFilm) bool {
 	switch {
 	case stated.Year == 0 && alike(f.own.Title, own.Title): // a remake
 		return yearsApart(f.own.Year, own.Year) > 0 && f.folder.Year != own.Year
-	case alike(own.Title, stated.Title), own.Year != 0 && own.Year == stated.Year && hasMainTitle(own, stated):
+	case alike(own.Title, stated.Title):
 		return false
+	case own.Year != 0 && own.Year == stated.Year && hasMainTitle(own, stated):
+		return alike(f.own.Title, stated.Title)
 	case !alike(f.folder.Title, folder.Title): // the folder was renamed for the present film
 		return true
 	}

@@ -42,7 +42,7 @@ type Sidecars struct {
 	late   bool // see isTooLate
 	// Results of ownsFolder, filmFolders and seriesFolders.
 	owns         *bool
-	isSuccessor  bool // it owns the folder only because another file is missing
+	isSuccessor  bool // it owns the folder only because another film is missing, whose pictures those may be
 	film, series []state.Folder
 }
 
@@ -246,7 +246,7 @@ func (s *Sidecars) videoPlaces(role string) (all []place) {
 	// The folder of any other clip may hold private pictures, and a link shows the poster.
 	published := s.title.Kind == naming.Episode || s.title.Kind == naming.Film && (s.title.Year != 0 || sameTitle(s.title.Title, top.Name))
 	foreign := func(f *state.Media) bool {
-		return !s.ownsFolder() || role == NFO && s.contradicts(f) || role != NFO && s.isSuccessor && !published
+		return !s.ownsFolder() || role == NFO && s.contradicts(f) || role != NFO && s.isSuccessor
 	}
 	for i, f := range folders {
 		shared := imageNames[role]
@@ -357,17 +357,16 @@ func (s *Sidecars) hasOnly(title func() naming.Title, in state.FolderID) bool {
 		if m.Guessed.Get(kindTag) == naming.Extra || s.view.MainVersion(m) != m {
 			continue
 		}
-		if s.succeeds(m) {
-			s.isSuccessor = true
-			continue
-		}
 		own := title()
 		if looked++; looked >= maxExtras || m.Content.Kind != "video" || own.Kind != naming.Film {
 			return false
 		}
 		t := namedTitle(s.view, m)
-		same := sameTitle(t.Title, own.Title) || m.MissingAt != 0 && alike(t.Title, own.Title)
-		if t.Kind != naming.Extra && (t.Kind != own.Kind || !same || t.Year != own.Year) {
+		switch isOfThatYear := t.Kind == own.Kind && t.Year == own.Year; {
+		case t.Kind == naming.Extra, isOfThatYear && sameTitle(t.Title, own.Title):
+		case s.succeeds(m), m.MissingAt != 0 && isOfThatYear && own.Year != 0 && alike(t.Title, own.Title):
+			s.isSuccessor = true
+		default:
 			return false
 		}
 	}
