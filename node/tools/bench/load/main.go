@@ -1,6 +1,6 @@
 // Command load writes as fast as possible, from several clients, to one malla node or one etcd
 // member, and prints the writes per second. It is a separate module, so that malla does not depend
-// on etcd's client.
+// on etcd's client. It imports nothing of malla, or each new dependency would break its go.sum.
 //
 //	load -clients 16 -seconds 5 -malla http://127.0.0.1:8000 -token T -item song.wav
 //	load -clients 16 -seconds 5 -etcd 127.0.0.1:2379 -size 300
@@ -12,7 +12,9 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"io"
 	"net/http"
+	"net/url"
 	"os"
 	"slices"
 	"strings"
@@ -20,8 +22,6 @@ import (
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
-
-	"malla/httpapi"
 )
 
 // result is what is printed, as JSON.
@@ -58,11 +58,8 @@ func writer(node, token, item, member string, size, clients int) (func(client, n
 	ctx := context.Background()
 	switch {
 	case node != "":
-		c := &httpapi.Client{Base: node, Token: token, HTTP: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: clients}}}
-		return func(int, int) error {
-			_, err := c.Share(ctx, item, 60)
-			return err
-		}, nil
+		c := &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: clients}}
+		return func(int, int) error { return post(ctx, c, node+"/share/"+url.PathEscape(item)+"?minutes=60", token) }, nil
 	case member != "":
 		c, err := clientv3.New(clientv3.Config{Endpoints: []string{member}, DialTimeout: 5 * time.Second})
 		if err != nil {
@@ -76,6 +73,25 @@ func writer(node, token, item, member string, size, clients int) (func(client, n
 		}, nil
 	}
 	return nil, errors.New("-malla or -etcd must be given")
+}
+
+// post sends a request without a body, and reads the answer.
+func post(ctx context.Context, c *http.Client, url, token string) error {
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, url, nil)
+	if err != nil {
+		return err
+	}
+	req.Header.Set("Authorization", "Bearer "+token)
+	res, err := c.Do(req)
+	if err != nil {
+		return err
+	}
+	defer res.Body.Close()
+	answer, err := io.ReadAll(res.Body)
+	if err == nil && res.StatusCode >= 300 {
+		err = fmt.Errorf("%s: %s", res.Status, answer)
+	}
+	return err
 }
 
 // run lets the clients write for that long.
