@@ -32,6 +32,8 @@ type chunker struct {
 	path         func(chunk int) string // returns the path of a part
 	onReplicated func(chunkDone) error  // called from another goroutine for each chunk, in order, once it is replicated
 
+	resumable bool // parts may be left from an earlier request
+
 	hashing *asyncHasher // valid during fill
 
 	part    *os.File // nil before the first byte of a chunk
@@ -151,7 +153,11 @@ func (c *chunker) open() error {
 // endChunk starts to replicate the part, once few enough previous chunks are pending.
 func (c *chunker) endChunk(ctx context.Context) error {
 	path, release := c.part.Name(), c.release
-	err := errors.Join(c.part.Truncate(c.partLen), c.part.Close())
+	var err error
+	if c.resumable {
+		err = c.part.Truncate(c.partLen)
+	}
+	err = errors.Join(err, c.part.Close())
 	c.part, c.release = nil, func() {}
 	state, stateErr := c.whole.(encoding.BinaryMarshaler).MarshalBinary()
 	if err := errors.Join(err, stateErr, c.waitUntil(c.maxPending()-1)); err != nil {
@@ -179,7 +185,7 @@ func (c *chunker) endChunk(ctx context.Context) error {
 			// node fails.
 			err = c.onReplicated(f.chunkDone)
 		}
-		if err == nil {
+		if err == nil && c.resumable {
 			os.Remove(backupName(path))
 		}
 		f.err = err

@@ -24,6 +24,7 @@ func (s *Store) resume(u *upload) (*chunker, error) {
 		}
 		return u.stored()
 	})
+	c.resumable = true
 	if err := restoreHash(c.whole, st.whole); err != nil {
 		return nil, fmt.Errorf("resume upload: %w", err)
 	}

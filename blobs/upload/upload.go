@@ -67,6 +67,7 @@ type upload struct {
 	// writer is the name under which chunks are stored and discarded. It changes with each
 	// restart and takeover, so a former handler cannot discard what a later one has confirmed.
 	writer string
+	single bool // it was stored in one call, and has no files
 
 	busy        sync.Mutex   // held while working on the upload; guards the three fields below
 	unconfirmed int          // how many of its refs an earlier writer stored, or were stored [Locally]
@@ -444,6 +445,9 @@ func (s *Store) drop(u *upload) error {
 	u.file.Lock()
 	defer u.file.Unlock()
 	defer s.remove(u.id)
+	if u.single {
+		return nil
+	}
 	var errs []error
 	for _, p := range append(s.partFiles(u.id, len(u.snapshot().Chunks)), s.journal(u.id)) {
 		if err := os.Remove(p); !errors.Is(err, os.ErrNotExist) {

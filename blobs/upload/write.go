@@ -33,7 +33,7 @@ func (s *Store) store(ctx context.Context, id string, fill func(*chunker) error)
 		defer s.Forget(id)
 	}
 	path := func(chunk int) string { return filepath.Join(s.cfg.Dir, fmt.Sprintf("%s.%d.part", work, chunk)) }
-	u := &upload{id: id, writer: id, state: state{updated: time.Now()}}
+	u := &upload{id: id, writer: id, single: true, state: state{updated: time.Now()}}
 	u.busy.Lock() // prevents a Discard during the write
 	defer u.busy.Unlock()
 	u.noteLocal(ctx)

@@ -126,7 +126,7 @@ func (c Recorded) MarshalJSON() ([]byte, error) {
 // UnmarshalJSON decodes the result of MarshalJSON.
 func (c *Recorded) UnmarshalJSON(text []byte) error {
 	var wire recordedWire
-	if err := json.Unmarshal(text, &wire); err != nil {
+	if err := unmarshal(text, &wire); err != nil {
 		return err
 	}
 	decoder := decoders[wire.Name]

@@ -130,6 +130,8 @@ func newReader(t reflect.Type) reader {
 	switch t {
 	case reflect.TypeFor[time.Time]():
 		return readBy[*time.Time]
+	case reflect.TypeFor[Recorded]():
+		return readRecorded
 	case reflect.TypeFor[Tags]():
 		return readTags
 	case reflect.TypeFor[Streams]():
@@ -176,6 +178,11 @@ func readBy[T json.Unmarshaler](from *cursor, x reflect.Value) bool {
 		return false
 	}
 	return x.Addr().Interface().(T).UnmarshalJSON(text[:len(text)-len(from.rest)]) == nil
+}
+
+// readRecorded does not validate the text first, because decoding does.
+func readRecorded(from *cursor, x reflect.Value) bool {
+	return x.Addr().Interface().(json.Unmarshaler).UnmarshalJSON(from.value()) == nil
 }
 
 func readText(from *cursor, x reflect.Value) bool {

@@ -29,7 +29,7 @@ func newTrees(indexes int, counts []string) store {
 func (t trees) copy() store {
 	next := trees{make([]tree, len(t.by)), make(map[string]*btree.Map[string, int64], len(t.counters))}
 	for i, x := range t.by {
-		next.by[i] = tree{x.Copy(), x.indexNumber}
+		next.by[i] = tree{x.Copy(), x.indexNumber, x.lastSet}
 	}
 	for name, x := range t.counters {
 		next.counters[name] = x.Copy()
@@ -110,7 +110,7 @@ func (t trees) skipRows(index int, from, end string, n int) (last string, passed
 }
 
 func (t trees) set(to *rowHandle) *rowHandle {
-	from, _ := t.by[0].Set(t.by[0].slot(to))
+	from, _ := t.by[0].SetHint(t.by[0].slot(to), &t.by[0].lastSet)
 	t.move(from.rowHandle, to)
 	return from.rowHandle
 }
@@ -132,7 +132,7 @@ func (t trees) move(from, to *rowHandle) {
 			tree.Delete(searchSlot(k))
 		}
 		if to.key(i+1) != "" {
-			tree.Set(tree.slot(to))
+			tree.SetHint(tree.slot(to), &t.by[i+1].lastSet)
 		}
 	}
 }
@@ -162,7 +162,8 @@ func (t trees) counts(name, from string, step func(k string, n int64) bool) {
 // because each instantiation would compile thousands of functions.
 type tree struct {
 	*btree.BTreeG[slot]
-	indexNumber int // number of its index
+	indexNumber int            // number of its index
+	lastSet     btree.PathHint // in many indexes the next row belongs beside the last, which saves building keys
 }
 
 // A slot is an element of a tree. It holds the first bytes of the key, which decide most
@@ -231,7 +232,7 @@ func newTree(place int) tree {
 		}
 		return a.key(place) < b.key(place)
 	}
-	return tree{btree.NewBTreeGOptions(less, btree.Options{Degree: degree, NoLocks: true}), place}
+	return tree{btree.NewBTreeGOptions(less, btree.Options{Degree: degree, NoLocks: true}), place, btree.PathHint{}}
 }
 
 func (t tree) slot(x *rowHandle) slot { return slot{head(x.key(t.indexNumber)), x} }
