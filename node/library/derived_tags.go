@@ -85,7 +85,12 @@ func hasMedia(v *state.View, f *state.Folder, levels int) bool {
 	return false
 }
 
-// DeriveTags returns the tags derived from the folder of a new file, before the file is added.
+// maxNeighbors limits how many files of its folder a new file is compared with. Otherwise importing a large folder
+// takes quadratic time.
+const maxNeighbors = 100
+
+// DeriveTags returns the tags derived from the folder of a new file, before the file is added. [DeriveFolderTags]
+// may correct them.
 func DeriveTags(v *state.View, m *state.Media, where string, next int) state.Tags {
 	where = strings.Trim(FolderPath(where), "/")
 	if where == "" || v.Level() < state.ArrivalLevel {
@@ -96,7 +101,7 @@ func DeriveTags(v *state.View, m *state.Media, where string, next int) state.Tag
 		dir = ""
 	}
 	f := folderOf(v, m.Owner, WholeFolder(v, m.Owner, dir), next)
-	f.Files = append(f.Files, classify.File{In: strings.TrimPrefix(strings.TrimPrefix(where, f.Path), "/"), Item: m})
+	f.Files = append(f.Files[max(0, len(f.Files)-maxNeighbors):], classify.File{In: strings.TrimPrefix(strings.TrimPrefix(where, f.Path), "/"), Item: m})
 	return encodeStorable(f.Tags()[len(f.Files)-1])
 }
 

@@ -65,3 +65,17 @@ func TestListsDoNotGrowWithTheLibrary(t *testing.T) {
 		}
 	}
 }
+
+func TestDerivingTagsDoesNotGrowWithTheFolder(t *testing.T) {
+	n, count := newNeighbourhood(t), 0
+	allocations := func(songs int) float64 {
+		for ; count < songs; count++ {
+			n.commit(n.file("ana", state.MediaID(fmt.Sprint("s", count)), fmt.Sprintf("All/Band %d - Song %d.mp3", count%9, count), nil))
+		}
+		m := &state.Media{Owner: "ana", Name: "Tide - Blue.mp3", Content: state.Content{Kind: "audio"}}
+		return testing.AllocsPerRun(3, func() { DeriveTags(n.View(), m, "All/"+m.Name, 2027) })
+	}
+	if few, many := allocations(maxNeighbors), allocations(10*maxNeighbors); many > 4*few {
+		t.Errorf("got %.0f allocations, and %.0f in a tenth of the folder", many, few)
+	}
+}
