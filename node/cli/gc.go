@@ -7,6 +7,7 @@ import (
 	"runtime/debug"
 	"runtime/metrics"
 	"sync/atomic"
+	"time"
 
 	"malla/cluster/cgroup"
 )
@@ -31,7 +32,7 @@ const minGarbageDivisor = 12
 // the heap has reached that size.
 var expectedHeap atomic.Uint64
 
-// tuneGC makes the garbage collector run earlier when the heap is large, unless GOGC is set.
+// tuneGC makes the garbage collector run earlier when the heap is large or the node is idle, unless GOGC is set.
 func tuneGC(ctx context.Context) {
 	if os.Getenv("GOGC") != "" {
 		return
@@ -41,6 +42,44 @@ func tuneGC(ctx context.Context) {
 		free = garbageAllowance(memory)
 	}
 	retuneGC(gcTuning{free, 100})
+	go releaseWhenIdle(ctx)
+}
+
+// A node is idle if it has allocated less than idleBytes in idleTime.
+const (
+	idleTime  = 3 * time.Second
+	idleBytes = 2 << 20
+)
+
+// releaseWhenIdle returns garbage to the system after a burst of work. Go keeps the allowance for ever.
+func releaseWhenIdle(ctx context.Context) {
+	tick := time.NewTicker(idleTime)
+	defer tick.Stop()
+	var before, least uint64
+	for {
+		select {
+		case <-tick.C:
+		case <-ctx.Done():
+			return
+		}
+		allocated, held := memoryUse()
+		if allocated-before < idleBytes && worthReleasing(held, least) {
+			debug.FreeOSMemory()
+			allocated, least = memoryUse()
+		}
+		before, least = allocated, min(least, held)
+	}
+}
+
+// worthReleasing reports whether the process has grown enough, from its least size since the last release, to pay
+// for a collection.
+func worthReleasing(held, least uint64) bool { return held > least+max(32<<20, least/8) }
+
+// memoryUse returns the bytes that were ever allocated, and those that the process holds now.
+func memoryUse() (allocated, held uint64) {
+	of := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}, {Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"}}
+	metrics.Read(of)
+	return of[0].Value.Uint64(), of[1].Value.Uint64() - of[2].Value.Uint64()
 }
 
 // gcTuning holds the garbage allowance in bytes and the current GC percentage.

@@ -1,6 +1,29 @@
 package cli
 
-import "testing"
+import (
+	"context"
+	"runtime"
+	"runtime/debug"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+func TestGarbageIsReleasedWhenIdle(t *testing.T) {
+	const garbage = 128 << 20
+	defer debug.SetGCPercent(debug.SetGCPercent(-1))
+	synctest.Test(t, func(t *testing.T) {
+		ctx, stop := context.WithCancel(t.Context())
+		defer stop()
+		go releaseWhenIdle(ctx)
+		runtime.KeepAlive(make([]byte, garbage))
+		_, busy := memoryUse()
+		<-time.After(5 * idleTime) // no real time passes
+		if _, idle := memoryUse(); idle > busy-garbage/2 {
+			t.Errorf("the process holds %d MiB, and held %d MiB with the garbage", idle>>20, busy>>20)
+		}
+	})
+}
 
 func TestGarbageIsBounded(t *testing.T) {
 	for _, row := range []struct {

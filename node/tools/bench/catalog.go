@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"os"
 	"path/filepath"
 	"regexp"
 	"strconv"
@@ -21,9 +22,10 @@ import (
 const (
 	listLimit    = 10.0 // ms of CPU time
 	searchLimit  = 30.0
-	growthLimit  = 2.0 // factor for ten times the library
-	noticeable   = 1.0 // ms; below this, a factor is noise
-	memoryLimit  = 1.1 // factor against the baseline
+	growthLimit  = 2.0   // factor for ten times the library
+	noticeable   = 1.0   // ms; below this, a factor is noise
+	memoryLimit  = 1.1   // factor against the baseline
+	processLimit = 300e6 // bytes
 	catalogTries = 15
 	songsPage    = "/media?kind=audio&audiobook=false&versions=false&limit=100"
 
@@ -74,9 +76,12 @@ var catalogRequests = []struct {
 
 // catalogFigures are the results for one library.
 type catalogFigures struct {
-	cpu     []float64 // ms for each of catalogRequests, medians
-	memory  float64   // bytes of live heap
-	settled time.Duration
+	cpu       []float64 // ms for each of catalogRequests, medians
+	memory    float64   // bytes of live heap
+	busy      float64   // bytes of the process right after the requests
+	idle      float64   // and some seconds later
+	restarted float64   // and when it is idle after a restart, without what the upgrade has left
+	settled   time.Duration
 }
 
 // catalogPart measures the lists of a library and of one that is a tenth as large, each right after a write.
@@ -108,11 +113,11 @@ func catalogPart(ctx context.Context, s settings, out *report) error {
 	}
 	out.table(rows)
 	out.title("Memory in use after these requests, and the first start with data of format level %d", state.CatalogLevel-1)
-	row := []string{seconds(large.settled.Seconds()), megabytes(large.memory), "", "", ""}
+	row := []string{seconds(large.settled.Seconds()), megabytes(large.busy), megabytes(large.idle), megabytes(large.restarted), megabytes(processLimit), out.atMost(large.restarted, processLimit), megabytes(large.memory), "", "", ""}
 	if s.baseline != "" {
-		copy(row[2:], []string{megabytes(old.memory), ratio(large.memory / old.memory), out.atMost(large.memory/old.memory, memoryLimit)})
+		copy(row[7:], []string{megabytes(old.memory), ratio(large.memory / old.memory), out.atMost(large.memory/old.memory, memoryLimit)})
 	}
-	out.table([][]string{{"until idle", "heap", "baseline", "factor", "verdict"}, row})
+	out.table([][]string{{"until idle", "process, busy", "idle", "after a restart", "limit", "verdict", "heap", "baseline", "factor", "verdict"}, row})
 	return nil
 }
 
@@ -152,7 +157,30 @@ func measureCatalog(ctx context.Context, s settings, program string, songs int) 
 	for _, tries := range times {
 		f.cpu = append(f.cpu, median(tries))
 	}
-	f.memory, err = v.liveHeap(ctx)
+	if f.busy, err = anonymousMemory(m.PID(0)); err != nil {
+		return f, err
+	}
+	if err := untilIdle(ctx, m.PID(0)); err != nil {
+		return f, err
+	}
+	if f.idle, err = anonymousMemory(m.PID(0)); err != nil {
+		return f, err
+	}
+	if f.memory, err = v.liveHeap(ctx); err != nil {
+		return f, err
+	}
+	if err := errors.Join(m.End(0), m.Restart(0), m.Ready(ctx, 0), untilIdle(ctx, m.PID(0))); err != nil {
+		return f, err
+	}
+	for _, r := range catalogRequests { // some indexes are built when they are first needed
+		if _, err := v.ask(ctx, http.MethodGet, v.ids.Replace(r.path), ""); err != nil {
+			return f, err
+		}
+	}
+	if err := untilIdle(ctx, m.PID(0)); err != nil {
+		return f, err
+	}
+	f.restarted, err = anonymousMemory(m.PID(0))
 	return f, err
 }
 
@@ -248,4 +276,17 @@ func (v *viewer) liveHeap(ctx context.Context) (float64, error) {
 		return 0, errors.Join(errors.New("the node does not tell the size of its heap"), err)
 	}
 	return strconv.ParseFloat(string(found[1]), 64)
+}
+
+var anonymousInUse = regexp.MustCompile(`RssAnon:\s+(\d+) kB`)
+
+// anonymousMemory returns the bytes that a process has in memory, except those that are backed by files.
+func anonymousMemory(pid int) (float64, error) {
+	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
+	found := anonymousInUse.FindSubmatch(text)
+	if found == nil {
+		return 0, errors.Join(errors.New("the system does not tell the memory of a process"), err)
+	}
+	kB, err := strconv.ParseFloat(string(found[1]), 64)
+	return kB * 1024, err
 }
