@@ -169,14 +169,14 @@ func clipArgs(p Params, x media.Index, s media.Segment, v View) ([]string, Conve
 	args = append(args, "-i", p.source())
 	if v.Short == 0 {
 		args = append(args, videoCopyArgs(film, set)...)
-		args = append(args, "-copypriorss:v:0", "0", // nothing before the clip, wherever the seek landed
-			"-frames:v", strconv.Itoa(s.To-s.From))
+		args = append(args, "-copypriorss:v:0", "0") // nothing before the clip, wherever the seek landed
+		args = append(args, copyLimit(x, s)...)
 	} else {
 		if set.deinterlaceFilter(film) != "" {
 			set.segmentFilter = "settb=" + x.TimeBase.String() + "," // the deinterlacer counts in half ticks
 		}
 		set.broadcast = true // a remuxed one looks like any other file
-		set.segmentFilter += segmentTrimFilter(x, s)
+		set.segmentFilter += clipTrimFilter(x, s)
 		args = append(args, v.burnIn(film, videoArgs(p, set))...)
 		args = append(args, "-level", number(float64(v.OutputStream(film).AVCLevel())/10), "-bf", "0", "-g", "9999", "-sc_threshold", "0", "-maxrate", strconv.Itoa(v.Rate), "-bufsize", strconv.Itoa(2*v.Rate),
 			"-x264-params", "stitchable=1", // same headers in all clips
@@ -189,6 +189,28 @@ func clipArgs(p Params, x media.Index, s media.Segment, v View) ([]string, Conve
 		"-video_track_timescale", strconv.FormatInt(x.TimeBase.Den, 10),
 		"-movflags", "+frag_keyframe+empty_moov+default_base_moof")
 	return append(args, "-f", "mp4", "file:"+p.Output), set, nil
+}
+
+// copyLimit returns the arguments that end a copied clip. A rough index does not know the number of frames, so
+// its clip includes the next keyframe.
+func copyLimit(x media.Index, s media.Segment) []string {
+	const beyond = 100_000 // microseconds
+	switch {
+	case !x.Rough:
+		return []string{"-frames:v", strconv.Itoa(s.To - s.From)}
+	case s.To < len(x.Pictures):
+		return []string{"-t", timeText(x.Micros(s.To) - x.Micros(s.From) + beyond)}
+	}
+	return nil
+}
+
+// clipTrimFilter is like [segmentTrimFilter]. For a rough index, it repeats or drops frames so that they are the ones
+// that the index expects.
+func clipTrimFilter(x media.Index, s media.Segment) string {
+	if !x.Rough {
+		return segmentTrimFilter(x, s)
+	}
+	return fmt.Sprintf("fps=%s:start_time=0,trim=start_pts=0:end_pts=%d,", x.Rate, s.To-s.From)
 }
 
 // bitmapDecoders maps bitmap subtitle codecs to their decoders, which run only if a user selects such

@@ -47,16 +47,48 @@ func (r *Runner) IndexBlocks(ctx context.Context, path string, info media.Info, 
 	if checkPath(path) != nil || blocks.Size() != info.Size {
 		return x, false
 	}
-	var first *media.PacketTable
-	args := append([]string{"-read_intervals", "%+#" + strconv.Itoa(blocks.FirstPackets())}, packetArgs(path, info.Container, info.Main().Index)...)
+	first := r.firstPackets(ctx, path, info, blocks.FirstPackets())
+	if first == nil {
+		return x, false
+	}
+	return blocks.Index(first)
+}
+
+// IndexSamples is like [Runner.Index] for an MP4 file, but reads only its tables and its first packets. If ok
+// is false, Index has to read the whole file.
+func (r *Runner) IndexSamples(ctx context.Context, path string, info media.Info) (x media.Index, ok bool) {
+	const compared = 48 // packets
+	if checkPath(path) != nil || info.Container != media.MOV {
+		return x, false
+	}
+	first := r.firstPackets(ctx, path, info, compared)
+	f, err := os.Open(path)
+	if err != nil {
+		return x, false
+	}
+	defer f.Close()
+	defer r.recoverParser()
+	if first != nil {
+		first = media.ListSamples(f, info.Size, info.Main().Index, first)
+	}
+	if first == nil {
+		return x, false
+	}
+	x, err = first.Index(media.Index{Size: info.Size}, f, info.Container)
+	return x, err == nil && x.Unfit == ""
+}
+
+// firstPackets lists the first n packets of a video. It returns nil if ffprobe has any complaint.
+func (r *Runner) firstPackets(ctx context.Context, path string, info media.Info, n int) (first *media.PacketTable) {
+	args := append([]string{"-read_intervals", "%+#" + strconv.Itoa(n)}, packetArgs(path, info.Container, info.Main().Index)...)
 	unfit, complaint, err := r.listRows(ctx, path, 0, child{path: r.tools.FFprobe, args: args}, func() *rowWriter {
 		first = &media.PacketTable{}
 		return &rowWriter{take: first.Take}
 	})
 	if err != nil || unfit != "" || complaint != "" {
-		return x, false
+		return nil
 	}
-	return blocks.Index(first)
+	return first
 }
 
 // index is like [Runner.Index] but also returns FFmpeg's error messages.

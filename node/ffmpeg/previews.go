@@ -21,6 +21,7 @@ type InputFile struct {
 	Info  media.Info // of the file
 
 	Urgency Urgency
+	Sparing bool // previews read as little of it as they can, and have no waveform
 }
 
 // MaxInputFiles is the most files that an [InputFile] may be split into. The child keeps all of them open,
@@ -71,7 +72,14 @@ func (r *Runner) Look(ctx context.Context, v InputFile) (PreviewData, error) {
 			covers = nil
 		}
 	}
-	for g := planPreviews(v.Info, covers); ; {
+	g := planPreviews(v.Info, covers)
+	if v.Sparing {
+		if g.sound = nil; g.film == nil && g.cover == nil {
+			return all, nil
+		}
+		v = r.keyframesOnly(v, g)
+	}
+	for {
 		seen, err := r.decodePreviews(ctx, v, g)
 		if ctx.Err() != nil {
 			return PreviewData{}, fmt.Errorf("create previews: %w", ctx.Err())
@@ -82,11 +90,17 @@ func (r *Runner) Look(ctx context.Context, v InputFile) (PreviewData, error) {
 		if all.add(seen); !all.empty() {
 			err = nil
 		}
+		if told := (*Error)(nil); v.Sparing && g.film == nil && errors.As(err, &told) && told.Permanent() {
+			err = nil // a song may do without its cover
+		}
 		if g.cover == nil || seen.Cover != nil {
 			return all, err
 		}
 		covers = covers[1:] // that one is damaged
 		g = planPreviews(v.Info, covers)
+		if v.Sparing {
+			g.sound = nil
+		}
 		if !all.empty() { // otherwise the cover may have made FFmpeg fail altogether
 			g.film, g.sound = nil, nil
 		}
@@ -94,6 +108,30 @@ func (r *Runner) Look(ctx context.Context, v InputFile) (PreviewData, error) {
 			return all, err
 		}
 	}
+}
+
+// keyframesOnly returns a file with only the keyframes that the plan needs, if the cues of v tell where they are.
+// Otherwise it returns v. FFmpeg would read all of a Matroska file to find them.
+func (r *Runner) keyframesOnly(v InputFile, g previewPlan) (result InputFile) {
+	const name = "keyframes"
+	if result = v; !g.keys || len(v.Files) != 1 {
+		return result
+	}
+	defer r.recoverParser()
+	in, err := os.Open(filepath.Join(v.Dir, v.Files[0]))
+	if err != nil {
+		return result // FFmpeg reports it
+	}
+	defer in.Close()
+	out, err := os.Create(filepath.Join(v.Dir, name))
+	if err != nil {
+		return result
+	}
+	ok, _ := media.WriteKeyframes(out, in, v.Info, min(g.every, g.apart))
+	if out.Close() == nil && ok {
+		result.Files = []string{name}
+	}
+	return result
 }
 
 // add fills the empty fields of s from o.

@@ -26,6 +26,9 @@ type Index struct {
 
 	Loose bool      `json:",omitzero"` // although Unfit is set, there are Pictures and Keys, with estimated times
 	MPEG  MPEGTrack `json:",omitzero"` // of a loose index of an MPEG stream
+
+	Rough   bool `json:",omitzero"` // see [RoughIndex]; it is never stored with an item
+	OpenGOP bool `json:",omitzero"` // some Keys of a rough index can be decoded from, but not cut at
 }
 
 // A Key is a keyframe at which a video can be cut: no later frame depends on earlier ones, and no
@@ -205,5 +208,5 @@ func (i Info) CanCopy() bool {
 // show them.
 func (x Index) CanCopy(i Info) bool {
 	hidden := i.Container == MOV && (len(x.Keys) == 0 || x.Keys[0].Picture != 0)
-	return i.CanCopy() && !hidden
+	return i.CanCopy() && !hidden && !x.OpenGOP
 }

@@ -27,6 +27,9 @@ func (x Index) Around(info Info, s Segment) Segment {
 	if film, ok := info.Video(); ok && film.MayBeInterlaced() {
 		s.From, s.To = max(0, s.From-deinterlaceBefore), min(len(x.Pictures), s.To+deinterlaceAfter)
 	}
+	if x.Rough {
+		s.To = min(len(x.Pictures), s.To+LooseMargin)
+	}
 	if x.Loose {
 		s.From, s.To = max(0, s.From-LooseMargin), min(len(x.Pictures), s.To+LooseMargin)
 	}

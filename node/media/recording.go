@@ -2,8 +2,10 @@ package media
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"encoding/binary"
+	"fmt"
 	"io"
 )
 
@@ -23,25 +25,59 @@ var uncompressed = map[Container]bool{WAV: true, AIFF: true, CAF: true, W64: tru
 //
 // The replicated state stores these hashes, so the result for a file must never change.
 func RecordingHash(f io.ReaderAt, size int64) (uint64, error) {
+	hash, _, err := hashRecording(f, size, nil)
+	return hash, err
+}
+
+// SampleRecording is like [RecordingHash], but reads only samples of any file. exact reports that the
+// result is the same. The state stores these hashes too.
+func SampleRecording(f io.ReaderAt, size int64, file FileVersion) (hash uint64, exact bool, err error) {
+	return hashRecording(f, size, &file)
+}
+
+// A FileVersion tells recordings apart where their samples cannot.
+type FileVersion struct {
+	Written int64  // counts for uncompressed audio, whose edits may lie between the samples, and for blank samples
+	Path    string // counts for silence at a constant bit rate: the stems of one song have the same size and time
+}
+
+func (v *FileVersion) writeTo(sum io.Writer, size int64, silent bool) {
+	if fmt.Fprint(sum, size, v.Written); silent {
+		fmt.Fprint(sum, "/", v.Path)
+	}
+}
+
+func hashRecording(f io.ReaderAt, size int64, version *FileVersion) (hash uint64, exact bool, err error) {
 	w := &fileReader{from: f, size: size}
 	at := w.afterID3()
 	c, _, _, err := SniffReader(f)
 	if err != nil {
-		return 0, err
+		return 0, false, err
 	}
-	sum := sha256.New()
-	if c != Ogg || !w.copyOggPackets(sum, at) {
+	sum, exact := sha256.New(), true
+	if c == Ogg && version != nil && size-at > recordingSamples*recordingSampleSize {
+		pages := &fileReader{from: unnumberedPages{f}, size: size}
+		if pages.copySamples(sum, Span{min(w.oggHeaders(at), size), size}) > recordingSamples/2 {
+			version.writeTo(sum, size, false)
+		}
+		exact, w.err = false, cmp.Or(w.err, pages.err)
+	} else if c != Ogg || !w.copyOggPackets(sum, at) {
 		packets := w.packetSpan(c, at)
 		if packets.To = min(packets.To, size); packets.From >= packets.To {
 			packets = Span{0, size}
 		}
-		if uncompressed[c] || w.copySamples(sum, packets) > recordingSamples/2 {
+		switch {
+		case !uncompressed[c] && w.copySamples(sum, packets) <= recordingSamples/2:
+		case version != nil:
+			exact = false
+			version.writeTo(sum, size, c == MP3 || uncompressed[c] && w.copySamples(sum, packets) > recordingSamples/2)
+		default:
 			if _, err := io.Copy(sum, io.NewSectionReader(f, packets.From, packets.To-packets.From)); err != nil {
-				return 0, err
+				return 0, false, err
 			}
 		}
 	}
-	return max(1, binary.BigEndian.Uint64(sum.Sum(nil))), w.err
+	return max(1, binary.BigEndian.Uint64(sum.Sum(nil))), exact, w.err
 }
 
 // copySamples writes the length of a span and evenly spaced parts of it, or all of a short one. It
@@ -65,6 +101,24 @@ func (w *fileReader) copySamples(to io.Writer, s Span) (blank int) {
 		}
 	}
 	return blank
+}
+
+// unnumberedPages reads an Ogg file with zeros for the numbers and checksums of its pages, which longer tags change.
+type unnumberedPages struct{ io.ReaderAt }
+
+func (f unnumberedPages) ReadAt(p []byte, at int64) (int, error) {
+	const numbers, head = 18, 26 // offsets in a page
+	before := int(min(at, head))
+	b := make([]byte, before+len(p))
+	n, err := f.ReaderAt.ReadAt(b, at-int64(before))
+	for rest := b[:n]; ; {
+		i := bytes.Index(rest, []byte("OggS"))
+		if i < 0 || i+numbers > len(rest) {
+			return copy(p, b[min(before, n):n]), err
+		}
+		rest = rest[i+numbers:]
+		clear(rest[:min(len(rest), head-numbers)])
+	}
 }
 
 // copyOggPackets writes the content of the pages after the headers, and reports whether there is
