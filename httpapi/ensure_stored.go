@@ -41,7 +41,16 @@ func (c *call) storeAll(all []blobs.Blob, name func() error) error {
 func (c *call) copyFiles(cmd state.CopyFiles) (done state.Result, err error) {
 	var all []blobs.Blob
 	for _, one := range cmd.Files {
-		if m, ok := c.view.File(one.From); ok && c.view.MayRead(cmd.Owner, &m) && !c.view.InPlace(m.Content.Blob.Ref) { // otherwise the command is rejected
+		m, ok := c.view.File(one.From)
+		if !ok || !c.view.MayRead(cmd.Owner, &m) {
+			continue // the command is rejected
+		}
+		if folder, _ := c.view.Source(m.Source); folder.Copies > 0 {
+			if m, err = c.Hashed(m); err != nil {
+				return done, err
+			}
+		}
+		if !c.api.cfg.State.View().InPlace(m.Content.Blob.Ref) { // otherwise the command is rejected
 			all = append(all, m.Content.Blob)
 		}
 	}

@@ -70,7 +70,7 @@ func below(folder, name string) string { return strings.TrimPrefix(folder+"/"+na
 
 func (c *call) placedFile(m *state.Media, path string) PlacedFile {
 	f := PlacedFile{
-		ID: string(m.ID), Name: m.Name, Path: path, Kind: m.Content.Kind, Size: m.Content.Blob.Size, SHA256: m.Content.Blob.SHA256.String(),
+		ID: string(m.ID), Name: m.Name, Path: path, Kind: m.Content.Kind, Size: m.Content.Blob.Size, SHA256: m.Content.Blob.Checksum(),
 		LostAt: api.WireTime(c.view.LostSince(m)), AwayAt: api.WireTime(c.absent(m).since), InPlace: m.Source != "" && c.view.InPlace(m.Content.Blob.Ref), External: m.External(), Shelved: m.Shelved, Problem: library.ProblemOf(c.view, m),
 	}
 	if m.MissingAt != 0 {

@@ -82,6 +82,9 @@ func (c *call) SendStream(item state.Media, part string, query url.Values, how e
 	leave()
 	defer body.Close()
 	version := source.Content.Blob.Ref.Short()
+	if source.Irregular { // it had other clips before
+		version += "i"
+	}
 	if s, ok := c.api.cfg.Streams.(interface{ Variant() string }); ok {
 		version += s.Variant()
 	}

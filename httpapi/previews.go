@@ -10,6 +10,7 @@ import (
 	"io"
 	"regexp"
 	"strings"
+	"time"
 
 	"malla/cluster/state"
 	"malla/httpapi/endpoint"
@@ -152,8 +153,11 @@ func (c *call) servePreview(m state.Media, part, kind string) error {
 	if strings.HasPrefix(part, "poster") {
 		m, part, kind = c.resolvePoster(&m, part, kind)
 	}
+	if part == waveformPart && m.Looks.Has(state.WaveformLater) {
+		m.Looks = c.awaitWaveform(m)
+	}
 	if !m.Looks.Has(part) {
-		if m.Looks.Wanted() {
+		if m.Looks.Wanted() || part == waveformPart && m.Looks.Has(state.WaveformLater) {
 			c.api.cfg.Wanted(m.ID)
 			return state.Errorf(state.NotFound, "this preview is not ready yet: try again in a moment")
 		}
@@ -184,6 +188,18 @@ func (c *call) servePreview(m state.Media, part, kind string) error {
 	}
 	c.SendContent(data)
 	return nil
+}
+
+// awaitWaveform has the waveform of a served song made, and returns the previews once they have it, or after a while.
+func (c *call) awaitWaveform(m state.Media) state.Previews {
+	const patience = 10 * time.Second
+	c.api.cfg.Wanted(m.ID)
+	view := c.awaitState(patience, func(v *state.View) bool {
+		now, _ := v.File(m.ID)
+		return !now.Looks.Has(state.WaveformLater)
+	})
+	now, _ := view.File(m.ID)
+	return now.Looks
 }
 
 // cueTrackWaveform derives the waveform of a cue track from that of the whole file.

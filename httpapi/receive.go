@@ -43,6 +43,9 @@ func (c *call) Receive(one state.Arrival, size int64, src io.Reader, marks endpo
 
 // AddStored implements [endpoint.Uploads].
 func (c *call) AddStored(one state.Arrival) (m state.Media, err error) {
+	if one.Blob, err = c.hashedBlob(one.Blob); err != nil {
+		return m, err
+	}
 	arrive := c.importer(one)
 	err = c.ensureStored([]blobs.Blob{one.Blob}, func() error {
 		made, index, err := arrive(context.WithoutCancel(c.r.Context()), one)

@@ -36,7 +36,7 @@ func (c *call) openContent(ctx context.Context, m state.Media, saved bool) (blob
 		}
 	}
 	body, err := c.api.cfg.Blobs.Open(ctx, m.Content.Blob.Ref)
-	return body, m.Content.Blob.SHA256.String(), err
+	return body, contentTag(&m, c.r.Header), err
 }
 
 // errNotGenerated means that the retagged file does not exist yet. It is not generated for a HEAD

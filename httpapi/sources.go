@@ -15,7 +15,9 @@ func (c *call) sourceOf(s *state.Source) Source {
 	for _, x := range s.Skipped {
 		skipped = append(skipped, SkippedFile{Path: x.In, Reason: x.Why})
 	}
+	unhashed, bytes := c.view.Unhashed(s.ID)
 	return Source{
+		Unhashed: unhashed, UnhashedBytes: bytes, HashingPaused: unhashed > 0 && c.view.AnalysisPaused(s.Node, c.api.cfg.Now()),
 		ID: string(s.ID), Node: n.Name, Dir: s.Dir, Owner: u.Name, As: s.As, AddedAt: api.WireTime(s.AddedAt), LookedAt: api.WireTime(s.LookedAt), AwayAt: api.WireTime(s.AwayAt),
 		Scanning: s.Scanning(), Read: s.Read, ToRead: s.ToRead, Problem: s.Problem, Skipped: skipped, Files: s.Files, Missing: s.Missing, Copies: s.Copies, Follow: s.Follow, AsksAt: api.WireTime(s.AsksAt), Trashed: s.Trashed, TrashedAt: api.WireTime(s.TrashedAt),
 	}
@@ -135,6 +137,9 @@ func (c *call) removeSource() error {
 	}
 	switch v := c.Query("force"); v {
 	case "", "true":
+		if err := c.hashBeforeRemoval(found.ID); err != nil {
+			return err
+		}
 	case "false":
 		u, err := c.uncopied(found.ID)
 		if err == nil {

@@ -16,6 +16,7 @@ import (
 // whichever nodes have them. Chunks that no node can provide are listed in the backup as missing.
 func (n *Node) backup(ctx context.Context, w io.Writer, files bool) error {
 	if files {
+		n.awaitHashes(ctx)
 		defer n.replica.Hold(ctx)()
 	}
 	view := n.state.View() // after the hold, so that nothing it references is deleted
@@ -30,6 +31,10 @@ func (n *Node) backup(ctx context.Context, w io.Writer, files bool) error {
 	}
 	if files {
 		c := backupCopier{n: n, to: b, done: map[blobs.Ref]struct{}{}, waitLeft: 2 * time.Minute}
+		for _, m := range unhashedWithCopies(view) {
+			n.log.Error("a served file is missing from a backup, because it has not been hashed yet", "media", m.ID)
+			b.Missing(m.Content.Blob.Ref)
+		}
 		optional := view.OptionalBlobs()
 		for blob := range view.LastingBlobs() {
 			if optional[blob.Ref] && n.replica.CheckReadable(ctx, blob) != nil && ctx.Err() == nil {

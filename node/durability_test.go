@@ -20,6 +20,7 @@ import (
 	"github.com/alecthomas/kong"
 	"github.com/chromedp/chromedp"
 
+	"malla/blobs"
 	"malla/cluster/transport"
 	"malla/httpapi"
 	"malla/httpapi/cli"
@@ -42,6 +43,7 @@ type meshCondition struct {
 	full    []int  // nodes with a full disk
 	served  bool   // node 0 serves a folder that has the same files
 	copies  int    // configured for that folder, but not made yet
+	early   bool   // its files are not hashed yet; some of them change, move or disappear during the upload
 
 	want sender.Outcome // Waiting means Failed for clients that do not ask for it
 }
@@ -63,6 +65,7 @@ var meshConditions = []meshCondition{
 	{name: "all other disks full", zones: "abc", offline: true, full: []int{1, 2}, want: sender.Failed},
 	{name: "served folder", served: true, want: sender.Stored},
 	{name: "served folder with copies", served: true, copies: 2, want: sender.Stored},
+	{name: "served folder without hashes", served: true, copies: 2, early: true, want: sender.Stored},
 	{name: "served folder while offline", zones: "abc", offline: true, away: []int{1, 2}, served: true, copies: 2, want: sender.Waiting},
 }
 
@@ -71,7 +74,7 @@ var meshConditions = []meshCondition{
 // mesh of its own. The rows "together" are cheaper: all ways upload at once, and share one loss.
 func TestDurabilityOfConfirmedUploads(t *testing.T) {
 	t.Parallel()
-	fixed := []string{"the other zone down in offline mode", "the majority goes", "offline", "served folder with copies"}
+	fixed := []string{"the other zone down in offline mode", "the majority goes", "offline", "served folder with copies", "served folder without hashes"}
 	for _, c := range meshConditions {
 		simulated := func(name string, ways ...sender.Way) {
 			t.Run(c.name+"/"+name, func(t *testing.T) {
@@ -157,6 +160,9 @@ func (d *durabilityTrial) run(ways ...sender.Way) {
 		}
 		fault = func() {}
 	}
+	if d.early {
+		fault = func() { d.disturbFolder(uploads) }
+	}
 	d.send(uploads, fault)
 	for _, u := range uploads {
 		want := d.want
@@ -196,6 +202,9 @@ func (d *durabilityTrial) prepare(ways []sender.Way) (uploads []*trialUpload) {
 		if len(ways) == 1 { // also exactly one chunk with the header, and two
 			size = []int{size, size + r.IntN(1<<20), chunkSize - 44, chunkSize + size}[r.IntN(4)]
 		}
+		if d.early {
+			size += 512 << 10 // a scan hashes smaller files at once
+		}
 		name := fmt.Sprintf(names[r.IntN(len(names))], 100*i+r.IntN(100))
 		uploads = append(uploads, &trialUpload{way: ways[i], File: sender.File{Folder: folder, Name: name, Data: testmedia.Noise(r.Uint64(), size)}})
 	}
@@ -206,14 +215,40 @@ func (d *durabilityTrial) prepare(ways []sender.Way) (uploads []*trialUpload) {
 	for _, u := range uploads {
 		old(d.t, filepath.Join(d.folder, u.Name), u.Data)
 	}
+	if d.early {
+		d.nodes[0].Set(d.admin, map[string]any{"pause_analysis": true})
+		old(d.t, filepath.Join(d.folder, "stays.txt"), []byte("An empty folder counts as disconnected."))
+	}
 	ok(d.admin.AddSource(ctx, httpapi.NewSource{Dir: d.folder, Node: d.nodes[0].Name(), Owner: "ana", Copies: d.copies}))
 	nodetest.Eventually(d.t, "the folder is read", func() error {
-		if got, err := d.ana.Tree(ctx, folder); err != nil || len(got) != len(uploads) {
+		if got, err := d.ana.Tree(ctx, folder); err != nil || !namesEach(got, uploads) {
 			return fmt.Errorf("%d files, %v", len(got), err)
 		}
 		return nil
 	})
 	return uploads
+}
+
+func namesEach(files []httpapi.PlacedFile, uploads []*trialUpload) bool {
+	return !slices.ContainsFunc(uploads, func(u *trialUpload) bool {
+		return !slices.ContainsFunc(files, func(f httpapi.PlacedFile) bool { return f.Name == u.Name })
+	})
+}
+
+// disturbFolder touches, replaces, moves or removes some of the served files. No scan has seen that when the uploads end.
+func (d *durabilityTrial) disturbFolder(uploads []*trialUpload) {
+	for _, u := range uploads {
+		switch at := filepath.Join(d.folder, u.Name); d.rand.IntN(5) {
+		case 0:
+			must(d.t)(nil, os.Chtimes(at, time.Time{}, time.Now().Add(-time.Minute)))
+		case 1:
+			old(d.t, at, testmedia.Noise(d.rand.Uint64(), len(u.Data)-44))
+		case 2:
+			must(d.t)(nil, os.Rename(at, filepath.Join(d.folder, "moved "+u.Name)))
+		case 3:
+			must(d.t)(nil, os.Remove(at))
+		}
+	}
 }
 
 // send runs the uploads at the same time, and calls fault when only their last steps are left.
@@ -325,6 +360,9 @@ func (d *durabilityTrial) checkSurvivors(uploads []*trialUpload) {
 		})
 		for _, u := range uploads {
 			i := slices.IndexFunc(library, func(f httpapi.PlacedFile) bool { return f.Name == u.Name })
+			if sum := blobs.RefOf(u.Data).String(); d.early { // it has another name if the served file could not be compared with it
+				i = slices.IndexFunc(library, func(f httpapi.PlacedFile) bool { return f.SHA256 == sum && !f.External })
+			}
 			if i < 0 {
 				d.t.Errorf("%v was confirmed, but %s does not list it", u, nd.Name())
 				continue

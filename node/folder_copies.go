@@ -29,6 +29,13 @@ func (n *Node) Uncopied(ctx context.Context, id state.SourceID) (httpapi.Uncopie
 	defer cancel()
 	alone, kept := view.Needed(&s)
 	left, why := n.underReplicated(ctx, view, &s, kept)
+	left = slices.DeleteFunc(left, func(m *state.Media) bool {
+		stuck := m.Unhashed() && !view.AwaitsHash(m)
+		if stuck {
+			alone = append(alone, m)
+		}
+		return stuck
+	})
 	u := httpapi.Uncopied{Why: why, Copying: len(left)}
 	if u.Why != "" { // they cannot be copied
 		alone, u.Copying = append(alone, left...), 0
@@ -47,6 +54,7 @@ func (n *Node) Uncopied(ctx context.Context, id state.SourceID) (httpapi.Uncopie
 // underReplicated returns those of files that have too few copies, and the reason why they cannot be copied
 // now, or "" if they can.
 func (n *Node) underReplicated(ctx context.Context, view *state.View, s *state.Source, files []*state.Media) (some []*state.Media, why string) {
+	n.wantHashes(ctx, view, files) // somebody waits for their copies
 	var all []blobs.Blob
 	for _, m := range files {
 		all = append(all, m.Content.Blob)

@@ -33,7 +33,7 @@ var mayImport = map[string][]string{
 	"node/organizer":        {"cluster/state", "node/library", "node/library/naming", "node/library/sidecar", "blobs", "node/library/catalog", "node/library/classify", "node/pipeline"},
 	"node/uploads":          {"blobs", "blobs/upload", "cluster/state"},
 	"node/cuesheet":         {"blobs", "cluster/state", "node/library", "node/library/sidecar", "node/media", "node/pipeline"}, // library for names of files, media for the tags in one
-	"node/folders":          {"blobs", "blobs/inplace", "cluster/state", "node/filefilter", "node/media"},
+	"node/folders":          {"blobs", "blobs/files", "blobs/inplace", "cluster/state", "node/filefilter", "node/media"},
 	"node/joining":          {"cluster/joincode", "cluster/state", "cluster/transport", "cluster/raftlog", "httpapi/auth"},
 	"cluster/joincode":      {},
 	"node/lockout":          {"httpapi/auth"},
@@ -85,9 +85,9 @@ var mayImport = map[string][]string{
 	"cluster/cgroup":        {}, // what a process may use of a machine, for whoever shares it out
 	"cluster/tracing":       {}, // the id of a request, for whoever passes it on
 	"tools":                 {"httpapi", "tools"},
-	"node/tools/chaos":      {"httpapi", "httpapi/api", "tools", "cluster/state", "blobs"},                          // waits until the mesh has today's level after an upgrade; blobs only for ChunkSize
-	"node/tools/bench":      {"httpapi", "tools", "node/ffmpeg", "node/ports", "cluster", "cluster/state", "blobs"}, // makes a state that no number of requests makes in time
-	"node/tools/sender":     {"httpapi", "httpapi/api", "blobs"},                                                    // blobs only for ChunkSize
+	"node/tools/chaos":      {"httpapi", "httpapi/api", "tools", "cluster/state", "blobs"},                                          // waits until the mesh has today's level after an upgrade; blobs only for ChunkSize
+	"node/tools/bench":      {"httpapi", "tools", "node/ffmpeg", "node/ports", "node/process", "cluster", "cluster/state", "blobs"}, // makes a state that no number of requests makes in time
+	"node/tools/sender":     {"httpapi", "httpapi/api", "blobs"},                                                                    // blobs only for ChunkSize
 
 	"node/tools/mesh": {"httpapi", "tools", "node/ports", "node/process"},
 	"node/demo":       {"httpapi/api", "node/ffmpeg", "node/media", "node/ports", "node/process", "blobs/files", "cluster/cgroup"}, // a client of its nodes

@@ -274,7 +274,9 @@ func (n *Node) openBlobs() error {
 	}
 	n.replica.HoldWhile(n.awaitsReferences)
 	n.life.opened("blobs", n.replica.Close)
-	n.link.Handle("/chunks/", n.replica.Handler())
+	chunks := n.replica.Handler()
+	n.link.Handle("/chunks/", chunks)
+	n.link.Handle(replica.ProvisionalPath, chunks)
 	n.link.Handle("GET "+sparesPath, http.HandlerFunc(n.serveSpares))
 	n.uploads, err = upload.Open(upload.Config{
 		Dir: filepath.Join(dir, "uploads"), Dest: n.replica, Parallel: n.replica.Parallel, Logger: n.log,
@@ -306,7 +308,7 @@ func (n *Node) uploadChunks(yield func(blobs.Ref) bool) {
 func (n *Node) openWork() error {
 	scratch := filepath.Join(n.cfg.Data, "scratch")
 	lib := ingest.Config{State: n.state, Proposer: n.queue, Blobs: n.replica, Intake: n.uploads, Encoders: n.peers.encoders, Absent: n.peers.absentEncoders, Slots: n.peers.slots, Scratch: filepath.Join(scratch, "probes"), Now: n.cluster.Now, Logger: n.log}
-	lib.Arrivals = &n.arrivals
+	lib.Arrivals, lib.Alive = &n.arrivals, n.peers.alive
 	runner, err := ffmpeg.New(n.life.ctx, ffmpeg.Config{
 		Tools: n.cfg.FFmpeg, LowPriority: n.cfg.ConvertOnly, Logger: n.log, Reserve: n.replica.Reserve, Policy: ffmpeg.Policy{MaxDuration: n.cfg.MaxDuration},
 	})
@@ -365,6 +367,9 @@ func (n *Node) pages() http.Handler {
 	return web.Handler()
 }
 
+// playingFor is how long a served file counts as being played after it was read.
+const playingFor = 2 * time.Second
+
 // openAPI creates the server for the API and the web interface.
 func (n *Node) openAPI() error {
 	known := Conversions()
@@ -400,7 +405,8 @@ func (n *Node) openAPI() error {
 	n.folders = folders.New(folders.Config{
 		Node: n.id, State: n.state, Proposer: n.cluster, Arrive: n.importer.ImportUpload, Store: n.files, Uploads: n.uploads, Stored: n.replica.Stored, Nowhere: n.replica.Nowhere, Dir: filepath.Join(n.cfg.Data, "folders"),
 		Never: []string{n.cfg.Data}, Extensions: known.Extensions, Every: n.cfg.Timing.LookEvery, Now: n.cluster.Now, Ready: func() error { return cmp.Or(n.importer.CanImport(), n.Ready()) }, Logger: n.log,
-		Watch: n.cfg.Watch,
+		Watch: n.cfg.Watch, Index: n.importer.IndexListed, Alive: n.peers.alive,
+		Playing: func() bool { return n.streams.InProgress() > 0 || time.Since(n.files.LastRead()) < playingFor },
 	})
 	n.files.Changed = n.folders.Changed
 	if len(n.cfg.TLSDomains) > 0 {

@@ -2,6 +2,7 @@ package node
 
 import (
 	"math"
+	"slices"
 	"time"
 
 	"malla/blobs"
@@ -32,6 +33,11 @@ func (p *peers) nodeInfos() []nodeInfo {
 		all[i] = nodeInfo{record: n, member: members[n.ID], weight: weights.of(n), self: n.ID == p.self, pieces: view.Level() >= state.OfflineLevel}
 	}
 	return all
+}
+
+// alive reports whether a node is believed to be up.
+func (p *peers) alive(id state.NodeID) bool {
+	return slices.ContainsFunc(p.nodeInfos(), func(k nodeInfo) bool { return k.record.ID == id && k.alive() })
 }
 
 func byID(members []cluster.Member) map[state.NodeID]cluster.Member {

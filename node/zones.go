@@ -134,7 +134,7 @@ func (n *Node) findPinned(view *state.View) map[blobs.Ref]blobs.Blob {
 				file = blobs.Blob{}
 			}
 			for _, blob := range []blobs.Blob{file, m.Content.Index, m.Looks.Pack} {
-				if !blob.Ref.IsZero() {
+				if !blob.Ref.IsZero() && !blob.Ref.IsProvisional() {
 					all[blob.Ref] = blob
 				}
 			}

@@ -6,6 +6,9 @@
 // verified when it is opened, and reads fail once the file has changed. The chunk is then available
 // only if another node has a copy.
 //
+// A file with a provisional ref is served as a single chunk of any size. Its timestamps take the
+// place of the hash.
+//
 // # Concurrency
 //
 // All methods are safe for concurrent use.
@@ -14,14 +17,15 @@ package inplace
 import (
 	"bytes"
 	"context"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
 	"os"
-	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
+
+	lru "github.com/hashicorp/golang-lru/v2"
 
 	"malla/blobs"
 )
@@ -31,50 +35,80 @@ type Store struct {
 	// Changed, if not nil, is called when a file is found to have changed. It must not block.
 	Changed func(path string)
 
-	private func(at string) bool
+	private   func(at string) bool
+	manifests *lru.Cache[*file, blobs.Manifest]
+	verified  *lru.Cache[place, verification]
+	lastRead  atomic.Int64 // in Unix nanoseconds
 
-	mu     sync.RWMutex                 // guards the fields below
-	files  map[string]*file             // by path
-	chunks map[blobs.Ref]*chunkLocation // head of the list of each chunk's locations
+	mu     sync.RWMutex // guards the fields below
+	paths  map[string]uint32
+	files  map[uint32]*file
+	lastID uint32
+	index  index
+	stale  int // locations of dropped files in the index
 }
 
-// file describes a file at the time it was read.
+// A Version is a file as it was when it was read. Its results must not change.
+type Version interface {
+	Timestamps() Stamp
+	// Provisional returns the provisional ref, or zero if the version never had one.
+	Provisional() blobs.Ref
+	// Manifest loads the manifest, which need not be in memory. The error is
+	// [blobs.ErrProvisional] if the file has not been hashed.
+	Manifest() (blobs.Manifest, error)
+}
+
 type file struct {
-	path       string
-	stamp      Stamp // its change time is from when the chunks were last hashed
-	manifest   blobs.Manifest
-	verifiedAt []time.Time // chunk index -> when it was last verified
+	Version
+	path      string
+	hashedAt  time.Time
+	locations int
 }
 
-// chunkLocation is the location of a chunk in a file.
-type chunkLocation struct {
-	file  *file
-	index int            // of the chunk; -1 for the manifest, which is only in memory
-	next  *chunkLocation // another location with the same bytes
+// A place is a part of a file: see [location].
+type place struct {
+	*file
+	part int
 }
+
+// A verification says when a chunk had the right hash, and the file's change time then.
+type verification struct{ at, changed time.Time }
+
+const (
+	cachedManifests = 16
+	cachedChunks    = 4096
+)
 
 // New returns an empty store. It does not serve files whose real path is private; see [Open].
 func New(private func(at string) bool) *Store {
-	return &Store{private: private, files: map[string]*file{}, chunks: map[blobs.Ref]*chunkLocation{}}
+	s := &Store{private: private, paths: map[string]uint32{}, files: map[uint32]*file{}}
+	s.manifests, _ = lru.New[*file, blobs.Manifest](cachedManifests) // it fails only without a size
+	s.verified, _ = lru.New[place, verification](cachedChunks)
+	return s
 }
 
-// Keep adds a file with the given manifest to the index, replacing any earlier entry for the path.
-// hashed is when the file was hashed, or zero if that was before this process started.
-func (s *Store) Keep(path string, as Stamp, m blobs.Manifest, hashed time.Time) {
+// Keep adds a file to the index, replacing any earlier entry for the path. m is the version's
+// manifest, or nil if it has none. hashed is when the file was hashed, or zero if that was before
+// this process started.
+func (s *Store) Keep(path string, v Version, m *blobs.Manifest, hashed time.Time) {
+	parts := map[blobs.Ref]int{} // one location is enough for a chunk that the file repeats
+	if ref := v.Provisional(); !ref.IsZero() {
+		parts[ref] = partProvisional
+	}
+	if m != nil {
+		for i, ref := range m.Chunks {
+			parts[ref] = i
+		}
+		parts[m.Blob().Ref] = partManifest
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.drop(path)
-	f := &file{path, as, m, slices.Repeat([]time.Time{hashed}, len(m.Chunks))}
-	s.files[path] = f
-	s.add(m.Blob().Ref, &chunkLocation{file: f, index: -1})
-	for i, ref := range m.Chunks {
-		s.add(ref, &chunkLocation{file: f, index: i})
+	s.lastID++
+	s.paths[path], s.files[s.lastID] = s.lastID, &file{v, path, hashed, len(parts)}
+	for ref, part := range parts {
+		s.index.add(ref, s.lastID, part)
 	}
-}
-
-func (s *Store) add(ref blobs.Ref, p *chunkLocation) {
-	p.next = s.chunks[ref]
-	s.chunks[ref] = p
 }
 
 // Drop removes a file from the index.
@@ -85,219 +119,155 @@ func (s *Store) Drop(path string) {
 }
 
 func (s *Store) drop(path string) {
-	f := s.files[path]
-	if f == nil {
+	id, ok := s.paths[path]
+	if !ok {
 		return
 	}
-	delete(s.files, path)
-	for _, ref := range append([]blobs.Ref{f.manifest.Blob().Ref}, f.manifest.Chunks...) {
-		var left *chunkLocation
-		for p := s.chunks[ref]; p != nil; p = p.next {
-			if p.file != f {
-				left = &chunkLocation{p.file, p.index, left}
-			}
+	s.stale += s.files[id].locations
+	delete(s.paths, path)
+	delete(s.files, id)
+	if s.stale > s.index.len/4 {
+		s.index.sweep(s.files)
+		s.stale = 0
+	}
+}
+
+// places returns the parts of files that may have the ref.
+func (s *Store) places(ref blobs.Ref) (all []place) {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	for _, l := range s.index.find(ref) {
+		if f := s.files[l.file]; f != nil {
+			all = append(all, place{f, int(l.part)})
 		}
-		if left == nil {
-			delete(s.chunks, ref)
-		} else {
-			s.chunks[ref] = left
+	}
+	return all
+}
+
+// confirm returns the manifest of the place's file, if it has one, or an error unless the place has
+// the ref.
+func (s *Store) confirm(p place, ref blobs.Ref) (m blobs.Manifest, err error) {
+	if p.part == partProvisional {
+		if p.Provisional() != ref {
+			return m, errAbsent(ref)
 		}
+		return m, nil
+	}
+	m, cached := s.manifests.Get(p.file)
+	if !cached {
+		if m, err = p.Manifest(); err != nil {
+			s.noteChange(p.path) // so that it is hashed again
+			return m, fmt.Errorf("%w: list the chunks of a served file: %w", blobs.ErrUnavailable, err)
+		}
+		s.manifests.Add(p.file, m)
+	}
+	if p.part == partManifest && m.Blob().Ref != ref || p.part >= 0 && m.Chunks[p.part] != ref {
+		return m, errAbsent(ref)
+	}
+	return m, nil
+}
+
+func errAbsent(ref blobs.Ref) error {
+	return fmt.Errorf("%w: no file on this node contains %s", blobs.ErrNotFound, ref.Short())
+}
+
+func (s *Store) noteChange(path string) {
+	if s.Changed != nil {
+		s.Changed(path)
 	}
 }
 
 // Open returns the verified chunk. The error is [blobs.ErrNotFound] if no file contains it, and
 // [blobs.ErrUnavailable] if a file that contained it cannot be read.
 func (s *Store) Open(ctx context.Context, ref blobs.Ref) (blobs.Chunk, error) {
-	s.mu.RLock()
-	p := s.chunks[ref]
-	s.mu.RUnlock()
-	err := fmt.Errorf("%w: no file on this node contains %s", blobs.ErrNotFound, ref.Short())
-	for ; p != nil; p = p.next {
-		if p.index < 0 {
-			return manifest{bytes.NewReader(p.file.manifest.Encode())}, nil
+	err := errAbsent(ref)
+	for _, p := range s.places(ref) {
+		var m blobs.Manifest
+		if m, err = s.confirm(p, ref); err != nil {
+			continue
+		}
+		if p.part == partManifest {
+			return manifest{bytes.NewReader(m.Encode())}, nil
 		}
 		var c blobs.Chunk
-		if c, err = s.open(ctx, p, ref); err == nil {
+		if c, err = s.open(ctx, p, m, ref); err == nil {
 			return c, nil
 		}
 	}
 	return nil, err
 }
 
-// verifiedFor is how long the verification of a chunk stays valid while its file is unchanged.
-const verifiedFor = 5 * time.Minute
-
-func (s *Store) open(ctx context.Context, p *chunkLocation, ref blobs.Ref) (blobs.Chunk, error) {
-	f, err := Open(p.file.path, s.private)
-	if errors.Is(err, ErrPrivate) && s.Changed != nil {
-		s.Changed(p.file.path)
+func (s *Store) open(ctx context.Context, p place, m blobs.Manifest, ref blobs.Ref) (blobs.Chunk, error) {
+	f, err := Open(p.path, s.private)
+	if errors.Is(err, ErrPrivate) {
+		s.noteChange(p.path)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%w: chunk %s: %w", blobs.ErrUnavailable, ref.Short(), err)
 	}
-	from := int64(p.index) * blobs.ChunkSize
-	c := &chunk{SectionReader: io.NewSectionReader(f, from, p.file.manifest.ChunkLen(p.index)), open: f, indexed: p.file}
+	c := &chunk{open: f, stamp: p.Timestamps(), strict: p.part == partProvisional, lastRead: &s.lastRead}
+	if c.strict {
+		c.SectionReader = io.NewSectionReader(f, 0, c.stamp.Size)
+	} else {
+		c.SectionReader = io.NewSectionReader(f, int64(p.part)*blobs.ChunkSize, m.ChunkLen(p.part))
+	}
 	now, err := c.check()
-	s.mu.RLock()
-	fresh := time.Since(p.file.verifiedAt[p.index]) < verifiedFor && now.Changed.Equal(p.file.stamp.Changed)
-	s.mu.RUnlock()
-	if err == nil && !fresh {
-		err = c.hash(ctx, ref)
+	if err == nil && !c.strict && !s.isVerified(p, now) {
+		if err = c.hash(ctx, ref); err == nil {
+			s.verified.Add(p, verification{time.Now(), now.Changed})
+		}
 	}
 	if err != nil {
-		if errors.Is(err, errChanged) && s.Changed != nil {
-			s.Changed(p.file.path)
+		if errors.Is(err, errChanged) {
+			s.noteChange(p.path)
 		}
 		return nil, errors.Join(err, f.Close())
-	}
-	if !fresh {
-		s.mu.Lock()
-		if !now.Changed.Equal(p.file.stamp.Changed) {
-			clear(p.file.verifiedAt)
-			p.file.stamp.Changed = now.Changed
-		}
-		p.file.verifiedAt[p.index] = time.Now()
-		s.mu.Unlock()
 	}
 	return c, nil
 }
 
-var errChanged = fmt.Errorf("%w: its file has changed", blobs.ErrNotFound)
+// LastRead returns when a chunk was last read.
+func (s *Store) LastRead() time.Time { return time.Unix(0, s.lastRead.Load()) }
 
-// chunk is a byte range of an open file.
-type chunk struct {
-	*io.SectionReader
-	open    *os.File
-	indexed *file
+// verifiedFor is how long the verification of a chunk stays valid while its file is unchanged.
+const verifiedFor = 5 * time.Minute
+
+func (s *Store) isVerified(p place, now Stamp) bool {
+	last, ok := s.verified.Get(p)
+	if !ok {
+		last = verification{p.hashedAt, p.Timestamps().Changed}
+	}
+	return time.Since(last.at) < verifiedFor && now.Changed.Equal(last.changed)
 }
-
-func (c *chunk) Close() error { return c.open.Close() }
-
-// check returns the file's current stamp, and an error if the file has changed since it was
-// indexed.
-func (c *chunk) check() (Stamp, error) {
-	info, err := c.open.Stat()
-	if err != nil {
-		return Stamp{}, fmt.Errorf("%w: %w", blobs.ErrUnavailable, err)
-	}
-	now := StampOf(info)
-	if !now.sameIgnoringCtime(c.indexed.stamp) {
-		return now, errChanged
-	}
-	return now, nil
-}
-
-func (c *chunk) hash(ctx context.Context, ref blobs.Ref) error {
-	h := sha256.New()
-	for {
-		if err := ctx.Err(); err != nil {
-			return err
-		}
-		n, err := io.CopyN(h, c.SectionReader, 1<<20)
-		if n == 0 || err != nil && err != io.EOF {
-			if err != nil && err != io.EOF {
-				return fmt.Errorf("%w: %w", blobs.ErrUnavailable, err)
-			}
-			break
-		}
-	}
-	if _, err := c.Seek(0, io.SeekStart); err != nil {
-		return err
-	}
-	if blobs.Ref(h.Sum(nil)) != ref {
-		return errChanged // despite the unchanged modification time
-	}
-	_, err := c.check()
-	return err
-}
-
-// Read implements [io.Reader].
-func (c *chunk) Read(b []byte) (int, error) { return c.checkRead(c.SectionReader.Read(b)) }
-
-// ReadAt implements [io.ReaderAt].
-func (c *chunk) ReadAt(b []byte, at int64) (int, error) {
-	return c.checkRead(c.SectionReader.ReadAt(b, at))
-}
-
-// checkRead discards the result of a read if the file has changed.
-func (c *chunk) checkRead(n int, err error) (int, error) {
-	if n == 0 {
-		return n, err
-	}
-	if _, changed := c.check(); changed != nil {
-		return 0, changed
-	}
-	return n, err
-}
-
-// manifest is an encoded manifest, served as a chunk from memory.
-type manifest struct{ *bytes.Reader }
-
-func (manifest) Close() error { return nil }
-
-// Overlay returns a store that looks for chunks in the files first and then in cache.
-func (s *Store) Overlay(cache blobs.Store) blobs.Store { return overlay{cache, s} }
 
 // LinkBlob creates dst as a symbolic link to the file that contains the whole blob, so that another
 // program can read it without a copy. The caller must remove dst and must not write to it.
 func (s *Store) LinkBlob(manifest blobs.Ref, dst string) error {
-	s.mu.RLock()
-	p := s.chunks[manifest]
-	s.mu.RUnlock()
-	for ; p != nil; p = p.next {
-		if at, ok := s.wholeFilePath(p); ok {
+	for _, p := range s.places(manifest) {
+		if at, ok := s.wholeFilePath(p, manifest); ok {
 			return os.Symlink(at, dst)
 		}
 	}
 	return blobs.ErrNotFound
 }
 
-// wholeFilePath returns the real path of the file if p is its manifest and the file is unchanged.
-func (s *Store) wholeFilePath(p *chunkLocation) (at string, ok bool) {
-	if p.index >= 0 {
+// wholeFilePath returns the real path of the file if ref names all of it and the file is unchanged.
+func (s *Store) wholeFilePath(p place, ref blobs.Ref) (at string, ok bool) {
+	if p.part >= 0 {
 		return "", false
 	}
-	f, err := Open(p.file.path, s.private)
+	if _, err := s.confirm(p, ref); err != nil {
+		return "", false
+	}
+	f, err := Open(p.path, s.private)
 	if err != nil {
 		return "", false
 	}
 	defer f.Close()
-	info, err := f.Stat()
-	if err != nil || !StampOf(info).sameIgnoringCtime(p.file.stamp) {
+	c := chunk{open: f, stamp: p.Timestamps(), strict: p.part == partProvisional}
+	if _, err := c.check(); err != nil {
 		return "", false
 	}
 	at, err = locate(f)
 	return at, err == nil
-}
-
-type overlay struct {
-	blobs.Store
-	files *Store
-}
-
-// LinkBlob is [Store.LinkBlob].
-func (o overlay) LinkBlob(manifest blobs.Ref, dst string) error {
-	return o.files.LinkBlob(manifest, dst)
-}
-
-// Link creates dst as a hard link to a chunk in the cache.
-func (o overlay) Link(ctx context.Context, ref blobs.Ref, dst string) error {
-	if cache, ok := o.Store.(interface {
-		Link(ctx context.Context, ref blobs.Ref, dst string) error
-	}); ok {
-		return cache.Link(ctx, ref, dst)
-	}
-	return blobs.ErrNotFound
-}
-
-func (o overlay) Open(ctx context.Context, ref blobs.Ref) (blobs.Chunk, error) {
-	c, err := o.files.Open(ctx, ref)
-	if err == nil {
-		return c, nil
-	}
-	cached, none := o.Store.Open(ctx, ref)
-	if errors.Is(none, blobs.ErrNotFound) {
-		return nil, err // the more specific error
-	}
-	return cached, none
 }

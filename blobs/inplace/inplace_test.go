@@ -27,6 +27,21 @@ func made(t *testing.T, name string, size int) (path string, data []byte) {
 	return path, data
 }
 
+type version struct {
+	stamp       Stamp
+	provisional blobs.Ref
+	manifest    *blobs.Manifest
+}
+
+func (v version) Timestamps() Stamp      { return v.stamp }
+func (v version) Provisional() blobs.Ref { return v.provisional }
+func (v version) Manifest() (blobs.Manifest, error) {
+	if v.manifest == nil {
+		return blobs.Manifest{}, blobs.ErrProvisional
+	}
+	return *v.manifest, nil
+}
+
 func keep(t *testing.T, s *Store, path string) blobs.Manifest {
 	t.Helper()
 	f, err := os.Open(path)
@@ -34,11 +49,11 @@ func keep(t *testing.T, s *Store, path string) blobs.Manifest {
 		t.Fatal(err)
 	}
 	defer f.Close()
-	m, as, err := Read(t.Context(), f)
+	m, as, err := Read(t.Context(), f, io.Discard)
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.Keep(path, as, m, time.Time{})
+	s.Keep(path, version{stamp: as, manifest: &m}, &m, time.Time{})
 	return m
 }
 
@@ -78,8 +93,8 @@ func TestChunksLieInFiles(t *testing.T) {
 		t.Errorf("the copy has it, too: %v", err)
 	}
 	s.Drop(again)
-	if _, err := read(t, s, m.Chunks[1]); !errors.Is(err, blobs.ErrNotFound) || len(s.chunks) > 0 {
-		t.Errorf("of no file there is %v, and %d chunks", err, len(s.chunks))
+	if _, err := read(t, s, m.Chunks[1]); !errors.Is(err, blobs.ErrNotFound) || s.index.len > 0 {
+		t.Errorf("of no file there is %v, and %d chunks", err, s.index.len)
 	}
 }
 
@@ -110,7 +125,7 @@ func TestFilesThatChange(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.Keep(path, StampOf(info), m, time.Time{})
+	s.Keep(path, version{stamp: StampOf(info), manifest: &m}, &m, time.Time{})
 	if _, err := read(t, s, m.Chunks[0]); !errors.Is(err, blobs.ErrNotFound) {
 		t.Errorf("of one that changed behind its time there is %v", err)
 	}
@@ -160,7 +175,7 @@ func TestPrivateFilesAreNotServed(t *testing.T) {
 	}
 	m := blobs.Manifest{Size: 1000, SHA256: blobs.RefOf(data), Chunks: []blobs.Ref{blobs.RefOf(data)}}
 	for _, path := range []string{file, filepath.Join(folder, "secret"), own} {
-		s.Keep(path, StampOf(info), m, time.Time{})
+		s.Keep(path, version{stamp: StampOf(info), manifest: &m}, &m, time.Time{})
 		if _, err := read(t, s, m.Chunks[0]); !errors.Is(err, ErrPrivate) || <-told != path {
 			t.Errorf("%s is read: %v", path, err)
 		}

@@ -18,8 +18,9 @@ var ErrChanging = errors.New("the file changed while it was read")
 // buffers avoids allocating a megabyte for each small file.
 var buffers = sync.Pool{New: func() any { return new([1 << 20]byte) }}
 
-// Read hashes a whole file and returns its manifest and the stamp of the version that was read.
-func Read(ctx context.Context, f *os.File) (m blobs.Manifest, as Stamp, err error) {
+// Read hashes a whole file and returns its manifest and the stamp of the version that was read. It
+// also writes the bytes to w, and stops if that fails.
+func Read(ctx context.Context, f *os.File, w io.Writer) (m blobs.Manifest, as Stamp, err error) {
 	info, err := f.Stat()
 	if err != nil {
 		return m, as, err
@@ -37,6 +38,9 @@ func Read(ctx context.Context, f *os.File) (m blobs.Manifest, as Stamp, err erro
 			return m, as, err
 		}
 		n, err := f.Read(buf[:min(len(buf), blobs.ChunkSize-in)])
+		if _, err := w.Write(buf[:n]); err != nil {
+			return m, as, err
+		}
 		whole.Write(buf[:n])
 		if len(m.Chunks) > 0 { // the first chunk's hash comes from whole
 			part.Write(buf[:n])

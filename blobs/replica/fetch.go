@@ -23,6 +23,9 @@ func (r *Replica) OpenChunk(ctx context.Context, ref blobs.Ref) (blobs.Chunk, er
 
 // openChunk is [Replica.OpenChunk] for a request that needs no stores.
 func (r *Replica) openChunk(ctx context.Context, w fetchRequest) (blobs.Chunk, error) {
+	if w.ref.IsProvisional() {
+		return nil, blobs.ErrProvisional
+	}
 	for {
 		c, err := r.openLocal(ctx, w.ref)
 		if err == nil {

@@ -21,11 +21,12 @@ const (
 	maxTransfer = 5 * time.Minute
 )
 
-// Handler serves requests from other nodes under /chunks/. Mount it only on the mutually
-// authenticated link between nodes, never on a public address: any caller can read every chunk.
+// Handler serves requests from other nodes under /chunks/ and [ProvisionalPath]. Mount it only on the
+// mutually authenticated link between nodes, never on a public address: any caller can read every chunk.
 func (r *Replica) Handler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET "+chunksPath+"{ref}", answer(r.serveGet))
+	mux.HandleFunc("GET "+ProvisionalPath+"{ref}", answer(r.serveProvisional))
 	mux.HandleFunc("PUT "+chunksPath+"{ref}", answer(r.servePut))
 	for _, q := range []query{queryKeep, queryOffer, queryDiscard, queryUnwanted} {
 		mux.HandleFunc("POST "+chunksPath+string(q), answer(func(w http.ResponseWriter, req *http.Request) error {
@@ -77,6 +78,9 @@ func answer(h func(http.ResponseWriter, *http.Request) error) http.HandlerFunc {
 // openToSend opens a local chunk for another node. A damaged copy counts as missing; it has been
 // quarantined.
 func (r *Replica) openToSend(ctx context.Context, ref blobs.Ref) (blobs.Chunk, error) {
+	if ref.IsProvisional() {
+		return nil, blobs.ErrNotFound // it is no chunk
+	}
 	c, err := r.openLocal(ctx, ref)
 	if errors.Is(err, blobs.ErrCorrupt) {
 		return nil, fmt.Errorf("%w: %w", blobs.ErrNotFound, err)

@@ -23,6 +23,9 @@ const (
 // Open returns a reader for the blob. The reader also implements [io.WriterTo], with zero-copy
 // transfers for local chunks. It fetches under ctx and is not safe for concurrent use.
 func (r *Replica) Open(ctx context.Context, ref blobs.Ref) (blobs.Reader, error) {
+	if ref.IsProvisional() {
+		return r.openProvisional(ctx, ref)
+	}
 	if r.cfg.InPlace != nil && r.cfg.InPlace(ref) {
 		ctx = context.WithValue(ctx, originsKey{}, func() []string { _, origins := r.cfg.Describe(ref); return origins })
 	}
@@ -160,22 +163,31 @@ func (b *reader) Span(n int64) (io.Reader, int64, error) {
 
 // Seek sets the position. Nothing is fetched until the next read.
 func (b *reader) Seek(off int64, whence int) (int64, error) {
+	off, err := seekPosition(b.pos, b.manifest.Size, off, whence)
+	if err != nil {
+		return 0, err
+	}
+	if off != b.pos {
+		b.sequential = 0
+	}
+	b.pos = off
+	return off, nil
+}
+
+// seekPosition returns where a seek from pos leads.
+func seekPosition(pos, size, off int64, whence int) (int64, error) {
 	switch whence {
 	case io.SeekStart:
 	case io.SeekCurrent:
-		off += b.pos
+		off += pos
 	case io.SeekEnd:
-		off += b.manifest.Size
+		off += size
 	default:
 		return 0, fmt.Errorf("blob reader: seek from %d", whence)
 	}
 	if off < 0 {
 		return 0, errors.New("blob reader: seek to before the beginning")
 	}
-	if off != b.pos {
-		b.sequential = 0
-	}
-	b.pos = off
 	return off, nil
 }
 
@@ -333,20 +345,27 @@ func (r *Replica) Fill(ctx context.Context, ref blobs.Ref, dst string) error {
 // If the blob has no more than most chunks, the files are hard links to them where possible, so
 // nothing is copied. The first file is dst, and the names of the others start with dst.
 func (r *Replica) FillFiles(ctx context.Context, ref blobs.Ref, dst string, most int) (paths []string, err error) {
-	if files, ok := r.cfg.Cache.(interface{ LinkBlob(blobs.Ref, string) error }); ok && files.LinkBlob(ref, dst) == nil {
-		return []string{dst}, nil // the blob is a file in a served folder on this node
+	if r.LinkServed(ref, dst) {
+		return []string{dst}, nil
 	}
 	b, err := r.Open(ctx, ref)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, b.Close()) }()
-	if chunks := b.(*reader).manifest.Chunks; 0 < len(chunks) && len(chunks) <= most {
-		if paths, err := r.link(b.(*reader).ctx, chunks, dst); err == nil {
+	if b, ok := b.(*reader); ok && 0 < len(b.manifest.Chunks) && len(b.manifest.Chunks) <= most {
+		if paths, err := r.link(b.ctx, b.manifest.Chunks, dst); err == nil {
 			return paths, nil
 		}
 	}
-	return []string{dst}, writeFile(dst, ref, b.(*reader))
+	return []string{dst}, writeFile(dst, ref, b)
+}
+
+// LinkServed creates dst as a link to the blob, if that is an unchanged file in a served folder on this node.
+// The caller must not write to it.
+func (r *Replica) LinkServed(ref blobs.Ref, dst string) bool {
+	files, ok := r.cfg.Cache.(interface{ LinkBlob(blobs.Ref, string) error })
+	return ok && files.LinkBlob(ref, dst) == nil
 }
 
 // link creates hard links to all of the chunks, or to none.
@@ -404,12 +423,12 @@ func (r *Replica) linkChunk(ctx context.Context, ref blobs.Ref, dst string) erro
 }
 
 // writeFile copies b to a new file. After an error there is no file.
-func writeFile(dst string, ref blobs.Ref, b *reader) error {
+func writeFile(dst string, ref blobs.Ref, b io.Reader) error {
 	f, err := os.OpenFile(dst, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return err
 	}
-	_, err = b.WriteTo(f)
+	_, err = io.Copy(f, b)
 	if err = errors.Join(err, f.Close()); err != nil {
 		os.Remove(dst)
 		return fmt.Errorf("fill a file with %s: %w", ref.Short(), err)

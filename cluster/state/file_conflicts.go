@@ -5,6 +5,8 @@ import (
 	"iter"
 	"strings"
 	"time"
+
+	"malla/blobs"
 )
 
 // ArrivalLevel is the first format level at which a new file never destroys an existing one. See
@@ -53,6 +55,9 @@ func (t *tx) addAt(c AddMedia, m *Media) (string, error) {
 	if err := c.Put.checkPrecondition(there); err != nil {
 		return "", err
 	}
+	if err := t.checkComparable(c, there); err != nil {
+		return "", err
+	}
 	if there, err = t.restoreEmptied(there, c); err != nil {
 		return "", err
 	}
@@ -90,6 +95,9 @@ func (t *tx) addAt(c AddMedia, m *Media) (string, error) {
 		before, stored = t.bytesFreed(there, c), safe && same && !there.storedInMesh()
 		m.ID, m.Name, m.Created, m.From, m.Marks = there.ID, there.Name, there.Created, there.From, cmp.Or(m.Marks, there.Marks)
 		m.Cut = there.Cut
+		if m.isRelisted(there.Content.Blob) {
+			m.CreatedAt = there.CreatedAt
+		}
 		m.keepDerived(there)
 		if same || tableOf(there) == tableOf(m) {
 			m.Edited, m.Guessed = there.Edited, cmp.Or(m.Guessed, there.Guessed)
@@ -100,6 +108,7 @@ func (t *tx) addAt(c AddMedia, m *Media) (string, error) {
 	}
 	if same {
 		m.Content, m.CreatedAt, m.Recording = there.Content, there.CreatedAt, cmp.Or(m.Recording, there.Recording)
+		m.FirstRef, m.Irregular = there.FirstRef, there.Irregular
 		t.mergeOrigins(m, there)
 	}
 	if from := t.movedFrom(c, m); from != nil {
@@ -142,6 +151,9 @@ func (t *tx) addAt(c AddMedia, m *Media) (string, error) {
 	if there != nil {
 		t.moveRatings(there, m)
 		t.takeSharesBack(m)
+		if m.isRelisted(there.Content.Blob) {
+			t.replaceInputs(map[blobs.Ref]blobs.Blob{there.Content.Blob.Ref: m.Content.Blob})
+		}
 	}
 	if same && c.durable && (m.Source != there.Source || m.Stored != there.Stored || m.MissingAt != there.MissingAt) {
 		t.syncCueTracks(m)

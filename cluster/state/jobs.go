@@ -147,7 +147,7 @@ var jobs = table[Job]{name: "jobs", indexes: map[string]index[Job]{
 		return tempInputKey(j.Owner, j.Input.Content.Blob)
 	}},
 	"recipe": {false, func(j *Job) string {
-		if j.State != Done || j.Recipe == "" || j.OutputRef.IsZero() {
+		if j.State != Done || j.Recipe == "" || j.OutputRef.IsZero() || j.Input.Content.Blob.Ref.IsProvisional() {
 			return ""
 		}
 		return recipeKey(j.Input.Content.Blob.SHA256, j.Recipe)
@@ -231,6 +231,7 @@ func (c AddJob) apply(t *tx) (string, error) {
 		return "", err
 	}
 	file := m.AsInput(c.Temporary)
+	t.wantHash(file.Content.Blob.Ref)
 	if c.Temporary {
 		t.renewTempFile(c.Owner, c.Media, c.At)
 		t.cancelReplacedJobs(c, file.Content.Blob)
@@ -340,7 +341,7 @@ func (c RetryJob) apply(t *tx) (string, error) {
 	case t.renewTempFile(c.Owner, old.Input.Media, c.At):
 	case m == nil && old.Temporary:
 		return "", Errorf(Conflict, "the temporary input is gone: run malla transcode again")
-	case m == nil || m.Content.Blob.Ref != old.Input.Content.Blob.Ref:
+	case m == nil || !m.Had(old.Input.Content.Blob.Ref) && !m.isRelisted(old.Input.Content.Blob):
 		return "", Errorf(Conflict, "the file is not in the library any more: restore it from the trash, or upload it again and convert that")
 	}
 	if err := t.checkJobQuota(c.Owner, old.Least); err != nil {
@@ -349,6 +350,9 @@ func (c RetryJob) apply(t *tx) (string, error) {
 	j := *old
 	j.State, j.Error, j.RetriedAt, j.Modified = Queued, "", c.At, t.index
 	j.StartedAt, j.FinishedAt, j.Assigned = time.Time{}, time.Time{}, ""
+	if m != nil && j.Input.Content.Blob.Ref.IsProvisional() {
+		j.Input.setBlob(m.Content.Blob)
+	}
 	if u := users.get(t.records, "id", key(string(j.Owner))); t.view().Level() >= RevokeLevel && (u == nil || u.Role != Admin) {
 		j.Priority = min(j.Priority, Normal) // the owner may have been an administrator
 	}

@@ -21,6 +21,9 @@ const previewsLevel = 4
 // Poster is the file in a preview pack that shows that the item has a poster.
 const Poster = "poster-320.jpg"
 
+// WaveformLater is the file in a preview pack that says that the waveform is made when somebody asks for it.
+const WaveformLater = "waveform.later"
+
 // Has reports whether the pack contains the named file.
 func (l Previews) Has(part string) bool { return slices.Contains(l.Parts, part) }
 
@@ -57,9 +60,10 @@ func (c SetLooks) apply(t *tx) (string, error) {
 	if old == nil {
 		old = sidecars.get(t.records, "id", key(string(c.ID)))
 	}
-	if old == nil || old.Content.Blob.Ref != c.Blob {
+	if old == nil || !old.Had(c.Blob) {
 		return "", Errorf(Stale, "the file was removed or replaced")
 	}
+	c.Blob = old.Content.Blob.Ref
 	for _, same := range collect(sidecars.each(t.records, "blob", key(c.Blob))) {
 		m := *same
 		m.Looks, m.Modified = c.Looks, t.index

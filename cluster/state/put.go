@@ -33,7 +33,7 @@ func (p *Put) checkPrecondition(there *Media) error {
 	if there != nil {
 		now = there.Content.Blob.SHA256
 	}
-	if now != *p.Over {
+	if now != *p.Over && (there == nil || !p.Over.IsProvisional() || !there.Had(*p.Over)) {
 		return Errorf(Conflict, "somebody else has changed this file in the meantime")
 	}
 	return nil

@@ -44,6 +44,7 @@ type Settings struct {
 	Jellyfin    bool          `json:"jellyfin,omitempty"`   // serve Jellyfin's API; since JellyfinLevel
 	Online      Online        `json:"online,omitzero"`      // metadata services; since OnlineLevel
 	Zones       ZoneSettings  `json:"zones,omitzero"`       // since OfflineLevel
+	Analysis    Analysis      `json:"analysis,omitzero"`    // since UnhashedLevel
 
 	// Unsynced lists the nodes that have not yet reported, since Offline was turned off, that no upload
 	// waits there. It has their IDs between spaces. Since DurableLevel.
@@ -100,7 +101,7 @@ func (s Settings) Check() error {
 	case s.CutOff != 0 && (s.CutOff < MinCutOff || s.CutOff > MaxCutOff):
 		return InvalidField("cut_off", "want a time from 10s to a year (365d), or 0 for never")
 	}
-	if err := cmp.Or(s.Limits.Check(), s.Online.Check(), s.Zones.Check()); err != nil {
+	if err := cmp.Or(s.Limits.Check(), s.Online.Check(), s.Zones.Check(), s.Analysis.check()); err != nil {
 		return err
 	}
 	return s.Provider.Check()
@@ -116,6 +117,9 @@ type SetSettings struct {
 }
 
 func (c SetSettings) level() int {
+	if c.Settings.Analysis != (Analysis{}) {
+		return UnhashedLevel
+	}
 	if c.Settings.Offline || c.Settings.Unsynced != "" {
 		return DurableLevel
 	}

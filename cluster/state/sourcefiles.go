@@ -138,7 +138,7 @@ func (t *tx) putTrashed(x *Trashed) {
 // releaseTrashed does for an item in the trash what [RemoveSource] does for those in the library.
 func (t *tx) releaseTrashed(old *Trashed, s *Source) {
 	m := &old.Media
-	copied := s.Copies > 0 && !m.Uncopied
+	copied := s.Copies > 0 && !m.lacksCopies()
 	switch {
 	case t.view().Level() < DurableLevel:
 		if !copied && !m.Stored && !t.moveTrashedToOtherSource(old, false) {
@@ -249,7 +249,9 @@ func (v *View) Needed(s *Source) (alone, kept []*Media) {
 	for m := range v.FilesFrom(s.ID) {
 		switch {
 		case v.elsewhere(m, s.Node):
-		case m.Uncopied && m.Displaced: // it was overwritten before its copy, so the folder does not have it either
+		case m.lacksCopies() && m.Displaced: // it was overwritten before its copy, so the folder does not have it either
+		case m.Unhashed() && m.MissingAt == 0 && s.Copies > 0:
+			kept = append(kept, m)
 		case v.InPlace(m.Content.Blob.Ref):
 			alone = append(alone, m)
 		case m.MissingAt == 0:

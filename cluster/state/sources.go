@@ -43,6 +43,18 @@ type Source struct {
 	ScanAsked uint64 `json:"scan_asked,omitempty"` // log index of the pending scan request; 0 if none
 	Read      int    `json:"read,omitempty"`       // files that the running scan has read
 	ToRead    int    `json:"to_read,omitempty"`    // new and changed files that it found
+
+	// Since UnhashedLevel.
+	Wanted []blobs.Ref `json:"wanted,omitempty"` // files to hash first: see [WantHashes]
+	Unread []string    `json:"unread,omitempty"` // subfolders and files that are unreadable or unmounted; at most MaxUnread
+}
+
+// MaxUnread is the maximum number of unreadable paths recorded per folder.
+const MaxUnread = 50
+
+// CannotRead reports whether the last scan could not read a path or one of its parents.
+func (s *Source) CannotRead(in string) bool {
+	return slices.ContainsFunc(s.Unread, func(dir string) bool { return dir == "" || in == dir || strings.HasPrefix(in, dir+"/") })
 }
 
 // Scanning reports whether the node is scanning the folder, or is about to.
@@ -181,13 +193,13 @@ func (t *tx) checkCopiesUnneeded(s *Source) error {
 	gone := 0
 	for _, tb := range []*table[Media]{&media, &sidecars} {
 		for m := range tb.each(t.records, "source", key(string(s.ID))) {
-			if m.MissingAt != 0 && !m.Stored && !m.Uncopied {
+			if m.MissingAt != 0 && !m.Stored && !m.lacksCopies() {
 				gone++
 			}
 		}
 	}
 	for x := range trash.each(t.records, "owner", key(string(s.Owner))) {
-		if x.Media.Source == s.ID && x.Media.MissingAt != 0 && !x.Media.Stored && !x.Media.Uncopied {
+		if x.Media.Source == s.ID && x.Media.MissingAt != 0 && !x.Media.Stored && !x.Media.lacksCopies() {
 			gone++
 		}
 	}
@@ -215,6 +227,7 @@ type NoteSource struct {
 	Device   string    `json:"device,omitempty"` // see [Source]
 	Mounts   []string  `json:"mounts,omitempty"`
 	Skipped  []Skipped `json:"skipped,omitempty"`
+	Unread   []string  `json:"unread,omitempty"`
 	Answers  uint64    `json:"answers,omitempty"` // value of ScanAsked when this scan began
 }
 
@@ -247,6 +260,9 @@ type Skipped struct {
 const MaxSkipped = 500
 
 func (c NoteSource) level() int {
+	if len(c.Unread) > 0 {
+		return UnhashedLevel
+	}
 	if c.Device != "" || len(c.Skipped) > 0 || c.Answers != 0 {
 		return ArrivalLevel
 	}
@@ -265,7 +281,7 @@ func (c NoteSource) apply(t *tx) (string, error) {
 	}
 	if c.AwayAt.IsZero() {
 		s.Files, s.Missing, s.Device, s.Mounts = c.Files, c.Missing, c.Device, c.Mounts
-		s.Skipped = c.Skipped[:min(len(c.Skipped), MaxSkipped)]
+		s.Skipped, s.Unread = c.Skipped[:min(len(c.Skipped), MaxSkipped)], c.Unread[:min(len(c.Unread), MaxUnread)]
 		s.noteConnected(c.LookedAt, c.Partly)
 	} else {
 		s.Steady = time.Time{}
@@ -296,7 +312,7 @@ func (c RemoveSource) apply(t *tx) (string, error) {
 	for _, tb := range []*table[Media]{&media, &sidecars} {
 		for _, old := range first(left, tb.each(t.records, "source", key(string(s.ID))), always[Media]) {
 			left--
-			switch copied := s.Copies > 0 && !old.Uncopied; {
+			switch copied := s.Copies > 0 && !old.lacksCopies(); {
 			case t.moveToOtherSource(old, copied):
 			case copied || old.Stored:
 				t.unlink(old)
@@ -362,7 +378,7 @@ func (r *records) storedCopies(m *Media) (all blobs.Copies, kept bool) {
 	if m.storedInMesh() {
 		return blobs.Copies{}, true
 	}
-	if m.Uncopied {
+	if m.lacksCopies() {
 		return blobs.Copies{}, false
 	}
 	some := false
@@ -440,7 +456,7 @@ func (v *View) CheckAvailable(m *Media) error {
 	var gone error
 	for s := range v.SourcesWith(m) {
 		switch {
-		case s.Copies > 0 && !m.Uncopied:
+		case s.Copies > 0 && !m.lacksCopies():
 			return nil
 		case !s.AwayAt.IsZero() && gone == nil:
 			n, _ := v.Node(s.Node)

@@ -11,7 +11,7 @@ type Media struct {
 	Codecs    string            `json:"codecs,omitempty"`  // RFC 6381 codecs, to test browser support, such as avc1.64001f, mp4a.40.2
 	UseHLS    bool              `json:"use_hls,omitempty"` // players would stop early or choose the wrong track of the file itself
 	Size      int64             `json:"size"`              // bytes
-	SHA256    string            `json:"sha256"`            // empty for a cue track, which is extracted from a larger file on demand
+	SHA256    string            `json:"sha256"`            // empty for a cue track, which is extracted from a larger file on demand, and for a served file that is not hashed yet
 	Duration  float64           `json:"duration"`          // seconds
 	Streams   []Stream          `json:"streams"`
 	Tags      map[string]string `json:"tags"`

@@ -26,6 +26,8 @@ type Settings struct {
 	ZoneBandwidth *int64 `json:"zone_bandwidth" group:"zones" unit:"bytes" state:"Zones.Rate" help:"bytes per second that a node sends for copies in other zones; playback is not limited"`
 	ZoneHours     string `json:"zone_hours" group:"zones" state:"Zones.Hours" help:"when copies are made in other zones, such as 22:00-06:00; empty for any time"`
 	DetectIntros  bool   `json:"detect_intros" group:"playback" choices:"true,false" state:"-" help:"compare the audio of episodes to find their intros: true or false"`
+	PauseAnalysis bool   `json:"pause_analysis" group:"playback" choices:"false,true" state:"Analysis.Paused" help:"stop reading served files in the background for hashes, previews and intros: true or false"`
+	AnalysisHours string `json:"analysis_hours" group:"playback" state:"Analysis.Hours" help:"when served files are read in the background, such as 22:00-07:00; empty for any time"`
 	Televisions   string `json:"televisions" state:"-" help:"what TVs on the home network show, without a password: off, house, user:NAME or playlist:NAME"`
 	Jellyfin      bool   `json:"jellyfin" group:"people" choices:"false,true" help:"allow Jellyfin apps to connect at /jellyfin: true or false"`
 	Upgrade       string `json:"upgrade" group:"safety" choices:"finish,hold" state:"-" help:"once all nodes run a new version: finish completes the upgrade, hold waits so that you can downgrade"`

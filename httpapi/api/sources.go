@@ -29,6 +29,10 @@ type Source struct {
 	Read     int  `json:"read,omitzero"`     // files that a scan of more than a second has read so far
 	ToRead   int  `json:"to_read,omitzero"`  // new and changed files that it found
 
+	Unhashed      int   `json:"unhashed,omitzero"`       // files that are listed and play, but have not been read completely
+	UnhashedBytes int64 `json:"unhashed_bytes,omitzero"` // their size
+	HashingPaused bool  `json:"hashing_paused,omitzero"` // they wait, because of the setting pause_analysis or analysis_hours
+
 	Skipped []SkippedFile `json:"skipped,omitempty"` // the first 500 files that were skipped or cannot be played
 
 	AsksAt    time.Time `json:"asks_at,omitzero"`    // since when confirmation is needed because many files vanished at once. None go to the trash until a change with gone confirms it

@@ -139,7 +139,14 @@ func (c GetCmd) fetchTo(env *Env, s *session, m api.Media, dst string) (fetched,
 		return f, c.save(env, s, m, dst)
 	}
 	if _, err := os.Lstat(dst); !c.Force && !errors.Is(err, fs.ErrNotExist) {
-		if sum, err := hashFile(env.ctx, dst); err != nil || sum != m.SHA256 {
+		if f.SHA256 == "" { // a served file that is not hashed yet
+			h := sha256.New()
+			if _, err := s.Download(env.ctx, m.ID, h, 0, func(int64, int64) {}); err != nil {
+				return f, err
+			}
+			f.SHA256 = hex.EncodeToString(h.Sum(nil))
+		}
+		if sum, err := hashFile(env.ctx, dst); err != nil || sum != f.SHA256 {
 			return f, fmt.Errorf("%s exists with different content: add --force to replace it", dst)
 		}
 		c.say(env, "already downloaded: %s\n", dst)
@@ -172,7 +179,11 @@ func (c GetCmd) download(env *Env, s *session, m api.Media, dst string) error {
 			return err
 		}
 	}
-	f, err := os.OpenFile(part, os.O_RDWR|os.O_CREATE, 0o644)
+	flags := os.O_RDWR | os.O_CREATE
+	if m.SHA256 == "" { // nothing tells whether an earlier download had the same version
+		flags |= os.O_TRUNC
+	}
+	f, err := os.OpenFile(part, flags, 0o644)
 	if err != nil {
 		return err
 	}

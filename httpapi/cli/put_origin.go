@@ -45,7 +45,7 @@ func (d *digestCache) history(folders []string, library *libraryIndex) putHistor
 
 // had reports whether the local folders had the library file, or a file with its content that is gone.
 func (h putHistory) had(m api.PlacedFile) bool {
-	return h.items[m.ID] || slices.ContainsFunc(h.paths[m.SHA256], func(at string) bool {
+	return h.items[m.ID] || m.SHA256 != "" && slices.ContainsFunc(h.paths[m.SHA256], func(at string) bool {
 		_, err := os.Lstat(at)
 		return errors.Is(err, fs.ErrNotExist)
 	})

@@ -89,6 +89,10 @@ func stateOf(f api.Source) string {
 	if f.Problem != "" {
 		all = append(all, f.Problem)
 	}
+	if f.Unhashed > 0 {
+		doing := map[bool]string{false: "hashing", true: "hashing is paused"}[f.HashingPaused]
+		all = append(all, fmt.Sprintf("%s: %s left (%s)", doing, fileCount(f.Unhashed), size(f.UnhashedBytes)))
+	}
 	if f.Missing > 0 {
 		all = append(all, fileCount(f.Missing)+" missing")
 	}
@@ -330,5 +334,9 @@ func lossOf(f api.Source, left api.Uncopied) string {
 	if left.Why != "" {
 		return text + "\nother nodes cannot copy them now: " + sanitize(left.Why)
 	}
-	return text + "\nthey would be removed from the library, with their tags, playlists and links; the files on the disk are not deleted\nto keep them, first run: malla folders change " + sanitize(f.Dir) + " --copies 1"
+	text += "\nthey would be removed from the library, with their tags, playlists and links; the files on the disk are not deleted"
+	if f.Copies > 0 {
+		return text + "\nto keep them, first make them readable again: malla folders shows what is wrong"
+	}
+	return text + "\nto keep them, first run: malla folders change " + sanitize(f.Dir) + " --copies 1"
 }

@@ -36,7 +36,7 @@ func PosterPath(m, pictured *state.Media) string {
 // PreviewPath returns the URL path of an item's thumbs.vtt or waveform.json, or "" if it has none. The
 // path changes with the content, so browsers can cache it.
 func PreviewPath(m *state.Media, part string) string {
-	if !m.Looks.Has(part) {
+	if !m.Looks.Has(part) && (part != "waveform.json" || !m.Looks.Has(state.WaveformLater)) {
 		return ""
 	}
 	return "/media/" + string(m.ID) + "/" + part + "?v=" + m.Looks.Pack.Ref.Short()

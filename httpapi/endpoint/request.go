@@ -129,6 +129,8 @@ type Uploads interface {
 	Receive(one state.Arrival, size int64, src io.Reader, marks Marks) (state.Media, error)
 	// AddStored adds a file whose bytes the mesh already has.
 	AddStored(one state.Arrival) (state.Media, error)
+	// Hashed returns the file with its hash. A served file that has none yet is hashed first.
+	Hashed(m state.Media) (state.Media, error)
 	// ReceivePart stores one part of a multipart upload, and Join assembles the parts into a file.
 	// Join calls progress periodically while it runs.
 	ReceivePart(size int64, src io.Reader, part func(blobs.Blob) state.UploadPart) error

@@ -45,7 +45,7 @@ func (l Presenter) Job(j *state.Job) api.Job {
 		wire.Options = json.RawMessage("{}")
 	}
 	if j.Temporary {
-		wire.InputSHA256 = j.Input.Content.Blob.SHA256.String()
+		wire.InputSHA256 = j.Input.Content.Blob.Checksum()
 	}
 	if j.Assigned != "" {
 		wire.AssignedWorker = nodeName(l.view, j.Assigned)

@@ -247,6 +247,11 @@ func (c *Call) copy() error {
 		if marks, err = c.metadata(); err != nil {
 			return err
 		}
+		hashed, err := c.Request.Hashed(*from.File)
+		if err != nil {
+			return err
+		}
+		from.File = &hashed
 		marks[etagKey] = c.etag(from) + " " + from.File.Content.Blob.SHA256.Short()
 	}
 	if from.Path == c.path {

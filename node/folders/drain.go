@@ -52,7 +52,7 @@ func (r *scanner) drain(ctx context.Context) {
 		}
 		readable := false
 		for in, k := range r.cache.Files {
-			if m, err := k.manifest(); err != nil || !needed[k.blob.Ref] || r.cfg.Stored(ctx, m) {
+			if m, err := k.Manifest(); err != nil || !needed[k.blob.Ref] || r.cfg.Stored(ctx, m) {
 				r.forget(in)
 			} else if !readable {
 				info, err := os.Stat(r.at(in))
@@ -61,7 +61,7 @@ func (r *scanner) drain(ctx context.Context) {
 		}
 		r.serve(r.source.ID, readable)
 		if len(r.cache.Files) == 0 {
-			os.Remove(r.file) // on failure, the next start removes it
+			r.cache.remove()
 			return
 		}
 		if n, _ := r.cfg.State.View().Node(r.cfg.Node); !n.DrainingAt.IsZero() {
@@ -90,15 +90,16 @@ func (f *Folders) leftovers() (all []*scanner) {
 
 // removed returns the scan cache files of removed folders, mapped to the folder ids.
 func (f *Folders) removed() map[string]state.SourceID {
-	files, err := filepath.Glob(filepath.Join(f.cfg.Dir, "*.json"))
+	files, err := filepath.Glob(filepath.Join(f.cfg.Dir, "*"))
 	if err != nil {
 		return nil
 	}
 	all := map[string]state.SourceID{}
 	for _, file := range files {
-		id := state.SourceID(strings.TrimSuffix(filepath.Base(file), ".json"))
-		if _, there := f.cfg.State.View().Source(id); !there {
-			all[file] = id
+		ext := filepath.Ext(file)
+		id := state.SourceID(strings.TrimSuffix(filepath.Base(file), ext))
+		if _, there := f.cfg.State.View().Source(id); !there && (ext == journalExt || ext == wholeExt) {
+			all[strings.TrimSuffix(file, ext)+journalExt] = id
 		}
 	}
 	return all

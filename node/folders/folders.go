@@ -3,17 +3,18 @@
 // written, renamed or deleted.
 //
 // A scan lists names, sizes and times. Full scans run regularly, and subfolders that changed are
-// scanned soon after the change. Only new or modified files are read, once. A file that disappears
+// scanned soon after the change. New files are listed from their headers, and hashed later. A file that disappears
 // is marked as missing and may come back. A folder that is empty, unreadable or on a different disk
 // than last time counts as disconnected, and its items are left as they are.
 //
 // # Concurrency
 //
-// Run is called once. It starts one goroutine per folder, which makes all decisions, and more that
-// read files and add them to the library.
+// Run is called once. It starts one goroutine per folder, which makes all decisions, one that
+// hashes files, and more that sample files and add them to the library.
 package folders
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -25,9 +26,10 @@ import (
 	"malla/blobs"
 	"malla/blobs/inplace"
 	"malla/cluster/state"
+	"malla/node/media"
 )
 
-// Config configures [Folders]. All fields except Every, Now and Watch must be set.
+// Config configures [Folders]. All fields must be set unless they have a default or may be nil.
 type Config struct {
 	Node       state.NodeID
 	State      States
@@ -45,6 +47,12 @@ type Config struct {
 	Ready      func() error // why the mesh cannot commit changes now, or nil
 	Watch      WatchFunc    // nil: the system reports changes
 	Logger     *slog.Logger
+
+	HashAtOnce int64                   // size up to which a file is hashed before it is listed; default 512 KiB
+	Playing    func() bool             // whether somebody is playing a served file; may be nil
+	Alive      func(state.NodeID) bool // whether a node is believed to be up; nil: all are
+	// Index records the index of a video whose bytes were written to blocks. It may be nil.
+	Index func(ctx context.Context, item state.Media, blocks *media.BlockLister)
 }
 
 // States provides the replicated state.
@@ -59,7 +67,7 @@ type Proposer interface {
 
 // Store serves chunks directly from the files in a folder.
 type Store interface {
-	Keep(path string, as inplace.Stamp, m blobs.Manifest, hashed time.Time)
+	Keep(path string, v inplace.Version, m *blobs.Manifest, hashed time.Time)
 	Drop(path string)
 }
 
@@ -76,6 +84,7 @@ type Folders struct {
 	cfg     Config
 	private func(at string) bool // see [Private]
 	batch   int                  // number of files imported per batch
+	hasher  *hasher
 
 	mu              sync.Mutex                       // guards the fields below
 	nudge           map[state.SourceID]chan struct{} // holds a value while a scan is due
@@ -93,7 +102,10 @@ func New(cfg Config) *Folders {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
-	return &Folders{cfg: cfg, batch: defaultBatch, private: Private(cfg.Never...), nudge: map[state.SourceID]chan struct{}{}, dirty: map[string]bool{}, served: map[state.SourceID]bool{}}
+	cfg.HashAtOnce = cmp.Or(cfg.HashAtOnce, defaultHashAtOnce)
+	f := &Folders{cfg: cfg, batch: defaultBatch, private: Private(cfg.Never...), nudge: map[state.SourceID]chan struct{}{}, dirty: map[string]bool{}, served: map[state.SourceID]bool{}}
+	f.hasher = &hasher{Folders: f, wake: make(chan struct{}, 1), queues: map[state.SourceID]*hashQueue{}}
+	return f
 }
 
 // Changed marks a file as modified and schedules a scan of its folder.
@@ -163,6 +175,7 @@ func (f *Folders) Run(ctx context.Context) error {
 	running := map[state.SourceID]reading{}
 	var all sync.WaitGroup
 	defer all.Wait()
+	all.Go(func() { f.hasher.run(ctx) })
 	for looked, level := false, 0; ; {
 		view := f.cfg.State.View()
 		upgraded := view.Level() > level
@@ -229,6 +242,9 @@ const (
 	maxBusyInterval = 5 * time.Second
 )
 
+// hashInterval is the least time between two commits of a folder's hashes.
+const hashInterval = 500 * time.Millisecond
+
 // retryDelay is the delay before a failed scan is retried.
 const retryDelay = time.Minute
 
@@ -245,10 +261,12 @@ func retryAfter(err error) time.Duration {
 // parts in between.
 func (f *Folders) scanLoop(ctx context.Context, s state.Source, nudge chan struct{}) *scanner {
 	log := f.cfg.Logger.With("folder", s.Dir)
-	r := &scanner{Folders: f, source: s, log: log, file: filepath.Join(f.cfg.Dir, string(s.ID)+".json")}
+	r := &scanner{Folders: f, source: s, log: log, file: filepath.Join(f.cfg.Dir, string(s.ID)+journalExt)}
 	r.load()
 	r.events = watch(f.cfg.Watch, log)
 	defer r.events.close()
+	r.hashed = f.hasher.ready(s.ID)
+	defer f.hasher.remove(s.ID)
 	var whole time.Time // time of the last full scan
 	level := 0          // format level at that time; a new one may need more about each file
 	for ctx.Err() == nil {
@@ -271,6 +289,7 @@ func (f *Folders) scanLoop(ctx context.Context, s state.Source, nudge chan struc
 			if ctx.Err() != nil {
 				break
 			}
+			r.queueUnhashed()
 			wait = max(time.Until(whole.Add(f.cfg.Every)), 0)
 			if err != nil {
 				log.Warn("folder scan failed; will retry", "err", err)
@@ -298,15 +317,29 @@ func (r *scanner) watched() map[string]bool {
 
 // waitForScan waits until the next scan is due: wait has passed, a scan was requested, or changes were
 // reported and have paused. While changes continue, it waits for at most patience. It returns false
-// if ctx ends.
+// if ctx ends. Meanwhile it records hashes.
 func (r *scanner) waitForScan(ctx context.Context, wait, patience time.Duration, nudge <-chan struct{}) bool {
 	due, latest := time.NewTimer(wait), time.Time{}
 	defer due.Stop()
+	hashes := r.hashed
+	var rested, retry <-chan time.Time
 	for {
 		select {
 		case <-ctx.Done():
 			return false
 		case <-due.C:
+			return true
+		case <-hashes:
+			if err := r.recordHashes(ctx); err != nil && ctx.Err() == nil {
+				r.log.Warn("cannot record hashes; will retry", "err", err)
+				r.dirs, retry = nil, cmp.Or(retry, time.After(retryAfter(err)))
+			}
+			hashes, rested = nil, time.After(hashInterval)
+			continue
+		case <-rested:
+			hashes = r.hashed
+			continue
+		case <-retry:
 			return true
 		case <-r.events.changed:
 		case <-nudge:

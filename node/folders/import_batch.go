@@ -1,9 +1,11 @@
 package folders
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"maps"
 	"path"
@@ -21,7 +23,7 @@ import (
 )
 
 const (
-	defaultBatch = 1000     // files per batch; a long scan can save its progress between batches
+	defaultBatch = 1000     // files per batch
 	maxReaders   = 8        // files read concurrently
 	maxImports   = 16       // files added to the library concurrently; the log writes them together
 	large        = 64 << 20 // files of this size or more are added only [readers] at a time, because probing may copy them
@@ -32,35 +34,23 @@ func readers() int { return min(max(2, runtime.GOMAXPROCS(0)), maxReaders) }
 // A candidate is a new or modified file.
 type candidate struct {
 	filefilter.File
-	known *cacheEntry // nil if the file must be read
+	known   *cacheEntry // nil if the file must be read
+	mayWait bool        // see [scan.mayWait]
 
 	recording string // path of the recording that this sidecar file follows: see [scan.splitSidecars]
 
-	read     chan struct{} // closed when known and the fields below are set
-	manifest blobs.Manifest
-	err      error
+	read chan struct{} // closed when known and the fields below are set
+	err  error
 }
 
 // importFiles imports every file that is not an item yet or has changed.
 func (l *scan) importFiles(ctx context.Context) error {
-	var todo []*candidate
-	var unsettled []string
-	for _, in := range slices.Sorted(maps.Keys(l.files)) {
-		f, k := l.files[in], l.cache.Files[in]
-		if now := inplace.StampOf(f.Info); k == nil || !l.unchanged(f, k, now) {
-			if time.Since(now.Written).Abs() < settleTime && !l.written[f.Path] {
-				l.tryAfter(settleTime, in)
-				unsettled = append(unsettled, in)
-				continue
-			}
-			k = nil
-		}
-		if k == nil || !l.upToDate(f, k) {
-			todo = append(todo, &candidate{File: f, known: k, read: make(chan struct{})})
-		}
+	todo, unsettled := l.candidates()
+	if len(todo) > 0 {
+		defer l.hasher.yield()()
 	}
 	before := len(l.refused)
-	l.toRead, l.reportedAt = len(todo), time.Now()
+	l.toRead, l.reportedAt, l.savedAt = len(todo), time.Now(), time.Now()
 	todo, err := l.matchContent(ctx, todo, unsettled)
 	if err != nil {
 		return err
@@ -84,16 +74,56 @@ func (l *scan) importFiles(ctx context.Context) error {
 	return nil
 }
 
-// inBatches calls do for each batch of files, and saves the cache now and then.
+// candidates returns the files to import, the large ones last, and the changed files that cannot be read yet.
+func (l *scan) candidates() (todo []*candidate, unsettled []string) {
+	var changed []string
+	for _, in := range slices.Sorted(maps.Keys(l.files)) {
+		f, now := l.files[in], inplace.StampOf(l.files[in].Info)
+		if old := l.cache.Files[in]; old != nil {
+			old.unreachable = false
+		}
+		k := l.unchanged(f, now)
+		switch {
+		case k != nil && l.upToDate(f, k):
+			continue
+		case k == nil && time.Since(now.Written).Abs() < settleTime && !l.written[f.Path]:
+			l.tryAfter(settleTime, in)
+			unsettled = append(unsettled, in)
+		case l.awaitsHash(f):
+			l.retryLater(f, state.ErrAwaitsHash.Error())
+		default:
+			todo = append(todo, &candidate{File: f, known: k, read: make(chan struct{})})
+		}
+		changed = append(changed, in)
+	}
+	if slices.ContainsFunc(todo, func(c *candidate) bool { return l.isLong(c.File) }) {
+		l.findLookalikes(changed)
+	}
+	for _, c := range todo {
+		old := l.cache.Files[c.In]
+		hidden := c.known == nil && old != nil && old.Same(inplace.StampOf(c.Info)) // it has changed, but not its identity
+		if c.mayWait = !hidden && l.mayWait(c.File); c.known != nil && c.known.unhashed() && !c.mayWait {
+			c.known = nil
+		}
+	}
+	slices.SortStableFunc(todo, func(a, b *candidate) int { return cmp.Compare(min(a.Size/large, 1), min(b.Size/large, 1)) })
+	return todo, unsettled
+}
+
+// awaitsHash reports whether a new file may be one that another folder has listed, but not hashed yet.
+func (l *scan) awaitsHash(f filefilter.File) bool {
+	if l.items[f.In] != nil {
+		return false
+	}
+	there, _ := l.view.FileAt(l.source.Owner, path.Join(l.source.As, f.In))
+	return there.Source != l.source.ID && there.Content.Blob.Size == f.Size && l.view.GetsHash(&there, l.cfg.Alive)
+}
+
+// inBatches calls do for each batch of files.
 func (l *scan) inBatches(todo []*candidate, do func([]*candidate) error) error {
 	for some := range slices.Chunk(todo, l.batch) {
 		if err := do(some); err != nil {
 			return errors.Join(err, l.save())
-		}
-		if l.unsaved >= max(defaultBatch, len(l.cache.Files)/4) { // each save rewrites the whole cache
-			if err := l.save(); err != nil {
-				return err
-			}
 		}
 	}
 	return nil
@@ -128,9 +158,10 @@ func (l *scan) readBatch(ctx context.Context, some []*candidate, each func(*cand
 			return fmt.Errorf("read %s: %w", c.In, c.err)
 		}
 		if l.cache.Files[c.In] != c.known {
-			l.cfg.Store.Keep(c.Path, c.known.Stamp, c.manifest, time.Now())
-			l.cache.Files[c.In] = c.known
-			l.unsaved++
+			l.keep(c.In, c.known, time.Now())
+			if err := l.saveIfDue(); err != nil {
+				return err
+			}
 			if l.upToDate(c.File, c.known) {
 				continue
 			}
@@ -138,6 +169,17 @@ func (l *scan) readBatch(ctx context.Context, some []*candidate, each func(*cand
 		each(c)
 	}
 	return nil
+}
+
+// saveInterval is how much of a scan a power cut may undo.
+const saveInterval = 5 * time.Second
+
+func (l *scan) saveIfDue() error {
+	if time.Since(l.savedAt) < saveInterval {
+		return nil
+	}
+	l.savedAt = time.Now()
+	return l.save()
 }
 
 // importBatch reads a batch of files and adds them to the library, both in parallel. Files only wait
@@ -209,10 +251,8 @@ func (l *scan) startReaders(ctx context.Context, some []*candidate, all *sync.Wa
 	for range min(readers(), len(unread)) {
 		all.Go(func() {
 			for c := range unread {
-				var as inplace.Stamp
-				if c.manifest, as, c.err = l.read(ctx, c.Path); c.err == nil {
-					c.known = newCacheEntry(as, c.manifest)
-					c.known.Recording = l.recordingOf(c.In, c.known)
+				if c.err = ctx.Err(); c.err == nil {
+					c.err = l.examine(ctx, c)
 				}
 				close(c.read)
 			}
@@ -265,18 +305,25 @@ func (o order) next(concerns ...any) (earlier []chan struct{}, done chan struct{
 // it.
 func (l *scan) upToDate(f filefilter.File, k *cacheEntry) bool {
 	item, other := l.items[f.In], l.others[f.In]
+	has := func(sha blobs.Ref) bool {
+		if k.first != nil && sha == *k.first {
+			l.hashes = append(l.hashes, k.result(f.In))
+			return true
+		}
+		return sha == k.blob.SHA256
+	}
 	switch {
-	case item != nil && item.Content.Blob.SHA256 == k.blob.SHA256:
+	case item != nil && has(item.Content.Blob.SHA256):
 		if item.MissingAt != 0 {
 			l.markReappeared(item.ID)
 		}
 		if item.Recording == 0 && !f.Beside && l.view.Level() >= state.DurableLevel {
-			l.unhashed = append(l.unhashed, f.In)
+			l.unsampled = append(l.unsampled, f.In)
 		}
 		if item.In == "" {
 			l.named = append(l.named, state.Placement{ID: item.ID, In: f.In})
 		}
-	case other != nil && other.SHA256 == k.blob.SHA256:
+	case other != nil && has(other.SHA256):
 	case k.Refused != "":
 		l.refuseFile(f.In, k.Refused)
 	default:
@@ -292,18 +339,26 @@ func (r *scanner) read(ctx context.Context, path string) (m blobs.Manifest, as i
 		return m, as, err
 	}
 	defer f.Close()
-	return inplace.Read(ctx, f)
+	return inplace.Read(ctx, f, io.Discard)
 }
 
-// unchanged reports whether a file is unchanged since it was last read.
-func (l *scan) unchanged(f filefilter.File, k *cacheEntry, now inplace.Stamp) bool {
-	if l.takeDirty(f.Path) || l.written[f.Path] {
-		return false
+// unchanged returns the entry of a file that is unchanged since it was last read, or nil.
+func (l *scan) unchanged(f filefilter.File, now inplace.Stamp) *cacheEntry {
+	k := l.cache.Files[f.In]
+	if k == nil || l.takeDirty(f.Path) || l.written[f.Path] {
+		return nil
 	}
-	if k.Changed.IsZero() { // cache entry written by a version that did not store this time
-		k.Changed = now.Changed
+	if k.Same(now) {
+		return k
 	}
-	return k.Same(now)
+	m, err := k.Manifest()
+	if err != nil || !k.Same(inplace.Stamp{Size: now.Size, Written: now.Written}) {
+		return nil
+	}
+	timed := hashedEntry(now, m) // the entry is from a version that did not store the change time
+	timed.Refused, timed.Recording = k.Refused, k.Recording
+	l.keep(f.In, timed, time.Time{})
+	return timed
 }
 
 // tryAfter schedules another scan of the file's folder after at most wait.

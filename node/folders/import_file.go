@@ -25,6 +25,9 @@ func (l *scan) importFile(ctx context.Context, c *candidate) error {
 		if moved, err := l.followMove(ctx, f, k); moved && l.retagged[f.In].IsZero() || err != nil {
 			return err
 		}
+		if err := l.adoptUnhashed(ctx, f.In, k); err != nil {
+			return err
+		}
 	}
 	to, err := l.followRecording(ctx, c)
 	if err != nil {
@@ -49,10 +52,16 @@ func (l *scan) importFile(ctx context.Context, c *candidate) error {
 	refused := (*state.Error)(nil)
 	switch {
 	case err == nil, errors.Is(err, state.ErrNotFound): // someone has already deleted it
+	case errors.Is(err, blobs.ErrNotFound): // it has just changed
+		l.tryAfter(settleTime, f.In)
 	case !errors.As(err, &refused) || refused.Unsure || refused.Kind == state.NoLeader || refused.Kind == state.Busy:
 		return err
 	case refused.Kind == state.NotMedia, refused.Kind == state.Invalid:
+		if err := l.abandonUnhashed(ctx, f.In); err != nil {
+			return err
+		}
 		k.Refused = refused.Msg
+		l.cache.write(f.In, k)
 		l.refuseFile(f.In, k.Refused)
 		l.log.Info("a file in a served folder was rejected", "file", f.In, "err", err)
 	default:
@@ -84,10 +93,8 @@ func (l *scan) findVanished() {
 	for _, f := range l.left {
 		add(f.SHA256, vanishedFile{other: f, item: l.itemOf(f)})
 	}
-	for x := range l.view.TrashOf(l.source.Owner) {
-		if x.Media.Source == l.source.ID && x.Media.MissingAt != 0 {
-			add(x.Media.Content.Blob.SHA256, vanishedFile{item: &x.Media, trashed: true})
-		}
+	for _, m := range l.trashedMissing() {
+		add(m.Content.Blob.SHA256, vanishedFile{item: m, trashed: true})
 	}
 }
 
@@ -198,8 +205,9 @@ func (l *scan) migrate(ctx context.Context) error {
 			return err
 		}
 	}
-	for _, k := range l.cache.Files {
+	for in, k := range l.cache.Files {
 		k.ID, k.Missing = "", false
+		l.cache.write(in, k)
 	}
 	l.view = l.cfg.State.View()
 	l.compare()

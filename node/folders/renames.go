@@ -24,10 +24,17 @@ func (l *scan) matchContent(ctx context.Context, todo []*candidate, unsettled []
 		slices.ContainsFunc(todo, func(c *candidate) bool { return recorded(c.In) }) ||
 		slices.ContainsFunc(l.gone, func(m *state.Media) bool { return m.MissingAt == 0 }) ||
 		len(l.gone)+len(l.left) > 0 && len(todo) <= l.batch // long-missing files must not delay a large import
-	if l.view.Level() < state.DurableLevel || len(todo) == 0 || !mayHaveMoved {
+	if l.view.Level() < state.DurableLevel || len(todo) == 0 {
+		return todo, nil
+	}
+	ignored := l.findIgnored(todo, unsettled)
+	if !mayHaveMoved && len(ignored.alike) == 0 && !slices.ContainsFunc(slices.Concat(l.gone, l.trashedMissing()), (*state.Media).Unhashed) {
 		return todo, nil
 	}
 	todo, err := l.readAll(ctx, todo)
+	if err == nil {
+		todo, err = l.renewIgnored(ctx, ignored, todo)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -41,7 +48,7 @@ func (l *scan) matchContent(ctx context.Context, todo []*candidate, unsettled []
 		if m == nil && l.others[c.In] != nil {
 			m = l.itemOf(l.others[c.In])
 		}
-		if m == nil || m.Recording == 0 || m.Recording != c.known.Recording {
+		if m == nil || !c.known.isRecordingOf(m) {
 			arrived[c.In] = c.known
 		}
 	}
@@ -73,6 +80,7 @@ func (l *scan) releasePaths(ctx context.Context, arrived map[string]*cacheEntry,
 		}
 	}
 	l.retagged = retagged(items, arrived, left)
+	movedUnhashed(l.retagged, slices.Concat(items, l.trashedMissing()), arrived, left)
 	found := map[blobs.Ref]bool{}
 	for in, k := range arrived {
 		found[l.movedContent(in, k)] = true
@@ -118,7 +126,7 @@ func retagged(items []*state.Media, arrived map[string]*cacheEntry, left map[blo
 		}
 	}
 	for _, m := range items {
-		if m.Recording != 0 && !found[m.Content.Blob.SHA256] {
+		if m.Recording != 0 && !m.Unhashed() && !found[m.Content.Blob.SHA256] {
 			before[m.Recording] = append(before[m.Recording], m.Content.Blob.SHA256)
 		}
 	}
@@ -142,7 +150,7 @@ func (l *scan) movedContent(in string, k *cacheEntry) blobs.Ref {
 // noteRecordings commits the recording hashes of unchanged items that have none. It is too late for
 // that once a file has changed.
 func (l *scan) noteRecordings(ctx context.Context) error {
-	for some := range slices.Chunk(l.unhashed, filesPerEntry) {
+	for some := range slices.Chunk(l.unsampled, filesPerEntry) {
 		cmd := state.NoteRecordings{Source: l.source.ID}
 		for _, in := range some {
 			if ctx.Err() != nil {
@@ -185,7 +193,10 @@ func (l *scan) recordingOf(in string, k *cacheEntry) uint64 {
 func (l *scan) extended(f filefilter.File, k *cacheEntry) blobs.Ref {
 	m, ok := l.cfg.State.View().ItemOfFile(l.source.ID, f.In)
 	old := m.Content.Blob
-	if !ok || f.Beside || old.Size >= k.blob.Size || m.Recording == k.Recording {
+	if ok && m.Unhashed() && l.continuesUnhashed(f, k, &m) {
+		return old.SHA256
+	}
+	if !ok || f.Beside || m.Unhashed() || old.Size >= k.blob.Size || m.Recording == k.Recording {
 		return blobs.Ref{}
 	}
 	file, err := inplace.Open(f.Path, l.private)

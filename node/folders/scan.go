@@ -1,6 +1,7 @@
 package folders
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -25,10 +26,10 @@ type scanner struct {
 	log    *slog.Logger
 	file   string // path of the scan cache
 
-	cache   scanCache
-	unsaved int // number of unsaved changes to the cache
-	events  *changeTracker
-	asked   uint64 // the request that the running scan answers: see [state.Source]
+	cache  scanCache
+	events *changeTracker
+	hashed <-chan struct{} // has a value when the hasher has results
+	asked  uint64          // the request that the running scan answers: see [state.Source]
 
 	// Results of the last scan, by relative path. dirs is nil if there was no scan or it did not
 	// finish.
@@ -63,10 +64,14 @@ type scan struct {
 
 	done, toRead int       // files read so far, and total of new or modified files
 	reportedAt   time.Time // when progress was last reported
+	savedAt      time.Time
 
-	named    []state.Placement    // items that do not record the path of their file yet
-	unhashed []string             // paths of unchanged items without a recording hash
-	retagged map[string]blobs.Ref // see [retagged]
+	named     []state.Placement    // items that do not record the path of their file yet
+	unsampled []string             // paths of unchanged items without a recording hash
+	hashes    []state.HashedFile   // that only the cache has
+	retagged  map[string]blobs.Ref // see [retagged]
+
+	lookalikes lookalikes
 
 	mu       sync.Mutex                   // guards the fields below while files are added
 	vanished map[blobs.Ref][]vanishedFile // files that may have moved within the folder, by SHA-256; nil until first needed
@@ -127,10 +132,8 @@ func (r *scanner) scan(ctx context.Context, p part) (next time.Duration, err err
 			r.forget(in)
 		}
 	}
-	if r.unsaved > 0 {
-		if err := r.save(); err != nil {
-			return l.next, err
-		}
+	if err := cmp.Or(r.save(), r.commitHashes(ctx, l.hashes)); err != nil {
+		return l.next, err
 	}
 	if err := l.place(ctx, l.named); err != nil {
 		return l.next, err
@@ -272,6 +275,11 @@ func (l *scan) report(ctx context.Context, device string, unmounted []string) er
 		note.LookedAt, note.Mounts = l.source.LookedAt, slices.Concat(note.Mounts, l.source.Mounts)
 		slices.Sort(note.Mounts)
 		note.Mounts = slices.Compact(note.Mounts)
+	}
+	if l.view.Level() >= state.UnhashedLevel {
+		elsewhere := slices.DeleteFunc(slices.Clone(l.source.Unread), l.part.has)
+		all := slices.Compact(slices.Sorted(slices.Values(append(elsewhere, l.unread...))))
+		note.Unread = all[:min(len(all), state.MaxUnread)]
 	}
 	if n := len(l.refused); n > 0 {
 		for _, x := range l.refused {

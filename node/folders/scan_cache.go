@@ -1,13 +1,6 @@
 package folders
 
 import (
-	"encoding/base64"
-	"encoding/json"
-	"errors"
-	"fmt"
-	"io/fs"
-	"os"
-	"path/filepath"
 	"time"
 
 	"malla/blobs"
@@ -15,98 +8,154 @@ import (
 	"malla/cluster/state"
 )
 
-// scanCache is the on-disk cache of a folder's scan results, which avoids reading files again. It may
-// be deleted at any time: only the replicated state defines what is in the library.
+// scanCache holds a folder's scan results, which avoids reading files again. Its file may be deleted
+// at any time: only the replicated state defines what is in the library.
 type scanCache struct {
-	Dir   string                 `json:"dir"`   // the folder
-	Files map[string]*cacheEntry `json:"files"` // by slash-separated relative path
+	Files map[string]*cacheEntry // by slash-separated relative path
+	*journal
 }
 
-// A cacheEntry is the cache entry for a file that has been read.
+// A cacheEntry describes a file that has been read, or only sampled. It is the [inplace.Version] that
+// the store serves, so another version of the file, or its hash, needs a new entry.
 type cacheEntry struct {
 	inplace.Stamp
-	Manifest string `json:"manifest"`          // encoded, in base64
-	Refused  string `json:"refused,omitempty"` // why this content cannot be imported
+	Refused string `json:"refused,omitempty"` // why this content cannot be imported
 
 	Recording uint64 `json:"recording,omitempty"` // see [state.Media]
+	Sampled   uint64 `json:"sampled,omitempty"`   // what Recording is before the file is hashed
+	Edges     uint32 `json:"edges,omitempty"`     // checksum of the file's start and end, where its tags are
 
 	// Used before [state.ArrivalLevel], when only this cache knew which files had been deleted.
 	ID      state.MediaID `json:"id,omitempty"`
 	Missing bool          `json:"missing,omitempty"`
 
-	blob blobs.Blob // of the Manifest
+	blob  blobs.Blob // provisional until the file is hashed
+	first *blobs.Ref // the provisional ref of a file that has been hashed since
+
+	unreachable bool // the hasher did not find it, and no scan has found it since
+
+	// The chunks of a large file are listed only on disk. The journal's lock guards at and list.
+	journal *journal
+	at      lineSpan
+	list    *blobs.Manifest // until it is written
 }
 
-func newCacheEntry(as inplace.Stamp, m blobs.Manifest) *cacheEntry {
-	return &cacheEntry{Stamp: as, Manifest: base64.StdEncoding.EncodeToString(m.Encode()), blob: m.Blob()}
-}
-
-func (k *cacheEntry) manifest() (blobs.Manifest, error) {
-	data, err := base64.StdEncoding.DecodeString(k.Manifest)
-	if err != nil {
-		return blobs.Manifest{}, err
+// hashedEntry returns the entry of a file that has been hashed.
+func hashedEntry(as inplace.Stamp, m blobs.Manifest) *cacheEntry {
+	k := &cacheEntry{Stamp: as, blob: m.Blob()}
+	if len(m.Chunks) > 1 {
+		k.list = &m
 	}
-	return blobs.DecodeManifest(data)
+	return k
+}
+
+func (k *cacheEntry) unhashed() bool { return k.blob.Ref.IsProvisional() }
+
+// Timestamps implements [inplace.Version].
+func (k *cacheEntry) Timestamps() inplace.Stamp { return k.Stamp }
+
+// Provisional implements [inplace.Version].
+func (k *cacheEntry) Provisional() blobs.Ref {
+	switch {
+	case k.unhashed():
+		return k.blob.Ref
+	case k.first != nil:
+		return *k.first
+	}
+	return blobs.Ref{}
+}
+
+// Manifest implements [inplace.Version].
+func (k *cacheEntry) Manifest() (blobs.Manifest, error) {
+	if k.journal != nil {
+		k.journal.mu.Lock()
+		defer k.journal.mu.Unlock()
+	}
+	return k.manifest()
+}
+
+// manifest is Manifest for a caller that holds the journal's lock.
+func (k *cacheEntry) manifest() (blobs.Manifest, error) {
+	m := blobs.Manifest{Size: k.blob.Size, SHA256: k.blob.SHA256}
+	switch {
+	case k.unhashed():
+		return blobs.Manifest{}, blobs.ErrProvisional
+	case k.list != nil:
+		return *k.list, nil
+	case m.Size > blobs.ChunkSize:
+		return k.journal.readManifest(k)
+	case m.Size > 0:
+		m.Chunks = []blobs.Ref{m.SHA256}
+	}
+	return m, nil
+}
+
+// isRecordingOf reports whether the file has the recording of an item.
+func (k *cacheEntry) isRecordingOf(m *state.Media) bool {
+	if m.Unhashed() {
+		return m.Recording != 0 && m.Recording == k.Sampled
+	}
+	return m.Recording != 0 && m.Recording == k.Recording
 }
 
 // load reads the cache of an earlier process and serves its files. Without a cache, all files are
 // read again.
 func (r *scanner) load() {
-	r.cache = scanCache{Files: map[string]*cacheEntry{}}
-	data, err := os.ReadFile(r.file)
-	if err == nil {
-		err = json.Unmarshal(data, &r.cache)
-	}
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+	r.cache = scanCache{Files: map[string]*cacheEntry{}, journal: &journal{path: r.file, dir: r.source.Dir}}
+	err := r.cache.read(func(in string, k *cacheEntry, m *blobs.Manifest) {
+		r.source.Dir = r.cache.dir
+		if k == nil {
+			delete(r.cache.Files, in)
+			if !r.servedAgain(in) {
+				r.cfg.Store.Drop(r.at(in))
+			}
+			return
+		}
+		r.cache.Files[in] = k
+		r.cfg.Store.Keep(r.at(in), k, m, time.Time{})
+	})
+	if err != nil {
 		r.log.Warn("cannot read the scan cache; rescanning the folder", "err", err)
 	}
-	if r.cache.Files == nil {
-		r.cache = scanCache{Files: map[string]*cacheEntry{}}
-	}
-	if r.source.Dir == "" {
-		r.source.Dir = r.cache.Dir
-	}
-	r.cache.Dir = r.source.Dir
-	for in, k := range r.cache.Files {
-		m, err := k.manifest()
-		if err != nil {
-			delete(r.cache.Files, in)
-			continue
+	if r.source.Dir = r.cache.dir; r.cache.outdated {
+		if err := r.save(); err != nil {
+			r.log.Warn("cannot convert the scan cache", "err", err)
 		}
-		k.blob = m.Blob()
-		r.cfg.Store.Keep(r.at(in), k.Stamp, m, time.Time{})
 	}
 }
 
-// save writes the cache to disk.
+// keep records a new entry and serves its file. hashed is when that was read.
+func (r *scanner) keep(in string, k *cacheEntry, hashed time.Time) {
+	var list *blobs.Manifest
+	if m, err := k.Manifest(); err == nil {
+		list = &m
+	}
+	r.cache.write(in, k)
+	r.cache.Files[in] = k
+	r.cfg.Store.Keep(r.at(in), k, list, hashed)
+}
+
+// save makes the cache durable.
 func (r *scanner) save() error {
-	data, err := json.Marshal(r.cache)
-	if err == nil {
-		err = os.MkdirAll(filepath.Dir(r.file), 0o700)
-	}
-	if err == nil {
-		err = os.WriteFile(r.file+".new", data, 0o600)
-	}
-	if err == nil {
-		err = os.Rename(r.file+".new", r.file)
-	}
-	if err != nil {
-		return fmt.Errorf("save the scan cache: %w", err)
-	}
-	r.unsaved = 0
-	return nil
+	return r.cache.sync(r.cache.Files, r.cfg.State.View().Level() >= state.UnhashedLevel)
 }
 
-// forget drops a file that no longer exists or need not be served. If the folder was removed and
-// added again, the file stays in the store for the new scanner.
+// forget drops a file that no longer exists or need not be served.
 func (r *scanner) forget(in string) {
-	again := false
-	for s := range r.cfg.State.View().SourcesOf(r.cfg.Node) {
-		again = again || s.ID != r.source.ID && inside(r.at(in), s.Dir)
-	}
-	if !again {
+	if !r.servedAgain(in) {
 		r.cfg.Store.Drop(r.at(in))
 	}
 	delete(r.cache.Files, in)
-	r.unsaved++
+	r.cache.write(in, nil)
+}
+
+// servedAgain reports whether the folder was removed and added again, so that the file must stay in
+// the store for the new scanner.
+func (r *scanner) servedAgain(in string) bool {
+	for s := range r.cfg.State.View().SourcesOf(r.cfg.Node) {
+		if s.ID != r.source.ID && inside(r.at(in), s.Dir) {
+			return true
+		}
+	}
+	return false
 }

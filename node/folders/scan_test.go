@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"maps"
 	"os"
@@ -75,7 +76,7 @@ func reading(t *testing.T, files int, source state.Source) (*scanner, *library, 
 	}
 	now := &clock{time.Now()}
 	f := New(Config{Node: "n1", State: lib, Proposer: lib, Arrive: lib.arrive, Store: inplace.New(Private()), Nowhere: func(context.Context, []blobs.Blob) []blobs.Blob { return nil }, Dir: t.TempDir(), Now: now.now, Logger: slog.New(slog.DiscardHandler)})
-	r := &scanner{Folders: f, source: source, log: f.cfg.Logger, file: filepath.Join(t.TempDir(), "s1.json")}
+	r := &scanner{Folders: f, source: source, log: f.cfg.Logger, file: filepath.Join(t.TempDir(), "s1"+journalExt)}
 	r.load()
 	for i := range files {
 		lay(t, r.at(fmt.Sprintf("%d/%d.txt", i%3, i)), fmt.Sprint("text ", i))
@@ -210,7 +211,7 @@ func TestAFolderIsLeftOnceItsFilesAreCopied(t *testing.T) {
 	known := maps.Clone(r.cache.Files)
 	synctest.Test(t, func(t *testing.T) { r.drain(t.Context()) })
 	for in, k := range known {
-		m, err := k.manifest()
+		m, err := k.Manifest()
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -237,7 +238,7 @@ func TestAFolderThatIsAddedAgainIsServed(t *testing.T) {
 	r.cfg.Stored = func(context.Context, blobs.Manifest) bool { return true }
 	r.drain(t.Context())
 	for in, k := range now.cache.Files {
-		m, err := k.manifest()
+		m, err := k.Manifest()
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -302,7 +303,7 @@ func TestManyFilesGoIntoTheTrashWhenSomebodySaysSo(t *testing.T) {
 
 // again is a reader of the same folder that has no notes of it.
 func (r *scanner) again(t *testing.T) *scanner {
-	n := &scanner{Folders: r.Folders, source: r.source, log: r.log, file: filepath.Join(t.TempDir(), "none.json")}
+	n := &scanner{Folders: r.Folders, source: r.source, log: r.log, file: filepath.Join(t.TempDir(), "none"+journalExt)}
 	n.load()
 	return n
 }
@@ -312,7 +313,7 @@ func beside(t *testing.T, r *scanner, lib *library) *scanner {
 	t.Helper()
 	s := state.Source{ID: "s2", Node: "n1", Owner: "u1", Dir: filepath.Join(t.TempDir(), "usb")}
 	lib.do(t, state.AddSource{Source: s})
-	n := &scanner{Folders: r.Folders, source: s, log: r.log, file: filepath.Join(t.TempDir(), "s2.json")}
+	n := &scanner{Folders: r.Folders, source: s, log: r.log, file: filepath.Join(t.TempDir(), "s2"+journalExt)}
 	n.load()
 	return n
 }
@@ -580,7 +581,7 @@ func blobOf(t *testing.T, path string) blobs.Blob {
 		t.Fatal(err)
 	}
 	defer f.Close()
-	m, _, err := inplace.Read(t.Context(), f)
+	m, _, err := inplace.Read(t.Context(), f, io.Discard)
 	if err != nil {
 		t.Fatal(err)
 	}

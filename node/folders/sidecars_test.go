@@ -74,6 +74,6 @@ type hashingUploads struct{}
 func (hashingUploads) Forget(string) error { return nil }
 
 func (hashingUploads) Write(ctx context.Context, _ string, from io.Reader, _ int64) (blobs.Blob, error) {
-	m, _, err := inplace.Read(ctx, from.(*os.File))
+	m, _, err := inplace.Read(ctx, from.(*os.File), io.Discard)
 	return m.Blob(), err
 }

@@ -36,6 +36,7 @@ type Config struct {
 	Absent   func() []uint64                                                                    // like Encoders for the other nodes, which may convert later; may be nil
 	Encoders func() []uint64                                                                    // encoder bit set of each converting node, 0 if it reports none; nil if unknown
 	Slots    func() []int                                                                       // number of concurrent tasks of each converting node; nil if unknown
+	Alive    func(state.NodeID) bool                                                            // whether a node is believed to be up; nil: all are
 	Scratch  string                                                                             // directory for temporary files; emptied at start
 	Now      func() time.Time                                                                   // the mesh's clock
 	Logger   *slog.Logger
@@ -57,6 +58,8 @@ type Blobs interface {
 	// blobs.ErrFull.
 	Reserve(n int64) (release func(), err error)
 	Open(ctx context.Context, ref blobs.Ref) (blobs.Reader, error)
+	// LinkServed creates a link at path if the blob is an unchanged file in a served folder on this node.
+	LinkServed(ref blobs.Ref, path string) bool
 	// FillFiles creates up to most files, starting with path, whose concatenation is the blob. The
 	// files must not be modified.
 	FillFiles(ctx context.Context, ref blobs.Ref, path string, most int) ([]string, error)
@@ -82,6 +85,8 @@ type Prober interface {
 	Index(ctx context.Context, path string, info media.Info) (media.Index, error)
 	// IndexBlocks is like Index for a partially filled Matroska file whose blocks are known.
 	IndexBlocks(ctx context.Context, path string, info media.Info, blocks *media.BlockLister) (x media.Index, ok bool)
+	// IndexSamples is like Index for an MP4 file, but reads little of it.
+	IndexSamples(ctx context.Context, path string, info media.Info) (x media.Index, ok bool)
 	FindBars(ctx context.Context, p ffmpeg.Params) (ffmpeg.Conversion, error)
 	// StreamHash returns a hash that is equal for versions of a recording that differ only in their
 	// tags.
@@ -142,6 +147,7 @@ func (l *Importer) ImportUpload(ctx context.Context, one state.Arrival) (state.M
 	if one.Temporary {
 		return l.importTempFile(ctx, one)
 	}
+	l.awaitNamesake(ctx, one)
 	var content state.Content
 	var id string
 	var err error

@@ -412,3 +412,5 @@ func TestConvertQueuesTasksOrSaysWhyNot(t *testing.T) {
 		}
 	}
 }
+
+func (*rig) LinkServed(blobs.Ref, string) bool { return false }

@@ -2,6 +2,7 @@ package ingest
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -34,6 +35,11 @@ func (l *Importer) buildIndex(ctx context.Context, s *probeFile, info media.Info
 		return media.Index{}, err
 	}
 	defer leave()
+	if s.linked() { // in a copy the packets are holes, which cost little to read
+		if x, ok := l.cfg.FFmpeg.IndexSamples(ctx, s.Name(), info); ok {
+			return x, nil
+		}
+	}
 	x, err := l.cfg.FFmpeg.Index(ctx, s.Name(), info)
 	if x.Loose && l.cfg.State.View().Level() < state.DurableLevel { // older nodes cannot read it
 		x = media.Index{Size: x.Size, Unfit: x.Unfit}
@@ -60,7 +66,7 @@ func (l *Importer) indexBlocks(ctx context.Context, s *probeFile, info media.Inf
 // nil for other files. If reading fails, the copy that follows reports why.
 func (s *probeFile) listBlocks() *media.BlockLister {
 	blocks := &media.BlockLister{}
-	if _, err := io.CopyBuffer(blocks, io.NewSectionReader(readerAt{s.src}, 0, s.src.Size()), make([]byte, 256<<10)); err != nil {
+	if _, err := io.CopyBuffer(blocks, io.NewSectionReader(readerAt{s.src}, 0, s.blob.Size), make([]byte, 256<<10)); err != nil {
 		return nil
 	}
 	return blocks
@@ -148,7 +154,8 @@ func (l *Importer) indexItem(ctx context.Context, item *state.Media) (media.Inde
 			return media.Index{}, err
 		}
 	}
-	return l.buildIndex(ctx, s, InfoOf(item.Content))
+	x, err := l.buildIndex(ctx, s, InfoOf(item.Content))
+	return x, cmp.Or(s.checkUnchanged(), err)
 }
 
 func (l *Importer) recordIndex(ctx context.Context, item *state.Media, x media.Index) error {

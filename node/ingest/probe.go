@@ -29,33 +29,58 @@ const (
 )
 
 // A probeFile is a sparse copy of a blob for FFmpeg to probe. Usually only the parts that FFmpeg
-// reads are filled.
+// reads are filled. For a file that this node serves, it is a link to that file.
 type probeFile struct {
-	*sparse.File
-	src     blobs.Reader
-	from    Blobs
-	indexed bool         // the container's own index has been filled
-	listed  *media.Index // built from the blocks of a Matroska file; may be nil
-	release []func()     // release the reserved disk space
+	*sparse.File // nil for a link
+	path         string
+	blob         blobs.Blob
+	src          io.ReadSeekCloser
+	from         Blobs
+	indexed      bool         // the container's own index has been filled
+	listed       *media.Index // built from the blocks of a Matroska file; may be nil
+	release      []func()     // release the reserved disk space
 }
 
 // open creates a [probeFile] for a blob and fills in the container's metadata, however large. Close
 // it with [probeFile.drop].
 func (l *Importer) open(ctx context.Context, blob blobs.Blob) (*probeFile, error) {
+	path := filepath.Join(l.cfg.Scratch, "probe-"+rand.Text())
+	if l.cfg.Blobs.LinkServed(blob.Ref, path) {
+		f, err := os.Open(path)
+		if err != nil {
+			return nil, errors.Join(err, os.Remove(path))
+		}
+		return &probeFile{path: path, blob: blob, src: f, from: l.cfg.Blobs}, nil
+	}
 	src, err := l.cfg.Blobs.Open(ctx, blob.Ref)
 	if err != nil {
 		return nil, err
 	}
-	f, err := sparse.Create(filepath.Join(l.cfg.Scratch, "probe-"+rand.Text()), blob.Size)
+	f, err := sparse.Create(path, blob.Size)
 	if err != nil {
 		return nil, errors.Join(err, src.Close())
 	}
-	s := &probeFile{File: f, src: src, from: l.cfg.Blobs}
+	s := &probeFile{File: f, path: path, blob: blob, src: src, from: l.cfg.Blobs}
 	if err := s.fillOutline(blob.Size); err != nil {
 		s.drop()
 		return nil, err
 	}
 	return s, nil
+}
+
+// Name returns the path of the file.
+func (s *probeFile) Name() string { return s.path }
+
+func (s *probeFile) linked() bool { return s.File == nil }
+
+// checkUnchanged returns an error if the file is a link to a served file that has changed.
+func (s *probeFile) checkUnchanged() error {
+	again := s.path + ".again"
+	defer os.Remove(again)
+	if s.linked() && !s.from.LinkServed(s.blob.Ref, again) {
+		return fmt.Errorf("%w: the file changed while it was read", blobs.ErrNotFound)
+	}
+	return nil
 }
 
 // fillOutline fills the spans listed in the file's [media.Outline].
@@ -74,6 +99,9 @@ func (s *probeFile) fillOutline(size int64) error {
 // fill copies parts of the blob. It returns blobs.ErrFull if they would use disk space that the
 // node needs for itself.
 func (s *probeFile) fill(spans ...media.Span) error {
+	if s.linked() {
+		return nil
+	}
 	if n := s.Lacks(spans...); n > small {
 		release, err := s.from.Reserve(n)
 		if err != nil {
@@ -85,14 +113,16 @@ func (s *probeFile) fill(spans ...media.Span) error {
 }
 
 // complete fills in what is missing.
-func (s *probeFile) complete() error { return s.fill(media.Span{To: s.src.Size()}) }
+func (s *probeFile) complete() error { return s.fill(media.Span{To: s.blob.Size}) }
 
 // whole reports whether the file is completely filled.
-func (s *probeFile) whole() bool { return s.Lacks(media.Span{To: s.src.Size()}) == 0 }
+func (s *probeFile) whole() bool { return s.linked() || s.Lacks(media.Span{To: s.blob.Size}) == 0 }
 
 func (s *probeFile) drop() {
 	s.src.Close()
-	s.Close()
+	if !s.linked() {
+		s.Close()
+	}
 	os.Remove(s.Name())
 	for _, release := range s.release {
 		release()
@@ -121,8 +151,8 @@ func (l *Importer) examine(ctx context.Context, blob blobs.Blob, blocks *media.B
 		}
 	}
 	content := Describe(blob, info)
-	if info.Kind != media.Video || info.Duration < minSplitDuration {
-		return content, "", nil
+	if info.Kind != media.Video || info.Duration < minSplitDuration || s.linked() && blob.Size > small && blocks == nil {
+		return content, "", s.checkUnchanged()
 	}
 	if l.indexBlocks(ctx, s, info, blocks); s.listed == nil && !s.indexed && !s.whole() {
 		return content, "", nil
@@ -131,6 +161,10 @@ func (l *Importer) examine(ctx context.Context, blob blobs.Blob, blocks *media.B
 	if err != nil {
 		l.cfg.Logger.WarnContext(ctx, "cannot index a video yet", "blob", blob.Ref.Short(), "err", err)
 		return content, "", nil
+	}
+	if err := s.checkUnchanged(); err != nil {
+		l.forget(id)
+		return state.Content{}, "", err
 	}
 	content.Index = index
 	return content, id, nil
@@ -150,7 +184,7 @@ func (l *Importer) skim(ctx context.Context, blob blobs.Blob) (info media.Info, 
 }
 
 // readerAt adapts a blob reader to [io.ReaderAt].
-type readerAt struct{ src blobs.Reader }
+type readerAt struct{ src io.ReadSeeker }
 
 func (p readerAt) ReadAt(b []byte, at int64) (int, error) {
 	if _, err := p.src.Seek(at, io.SeekStart); err != nil {

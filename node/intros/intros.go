@@ -110,7 +110,8 @@ func (d *Detector) next(view *state.View) (task, bool) {
 	for in := range d.seasons.changed.Due(time.Now()) {
 		tasks, mine := tasksOf(episodesOf(view, in)), previews.AssignedTo(view, d.cfg.Node, d.makers)
 		for _, t := range tasks {
-			if mine(t.item) && !d.failed.IsDelayed(t.item.ID, time.Now()) && view.CheckIntact(t.item) == nil {
+			waits := t.item.Unhashed() || t.item.Source != "" && view.AnalysisPaused(d.cfg.Node, time.Now())
+			if !waits && mine(t.item) && !d.failed.IsDelayed(t.item.ID, time.Now()) && view.CheckIntact(t.item) == nil {
 				return t, true
 			}
 		}

@@ -7,9 +7,11 @@ import (
 	"math/rand/v2"
 	"path"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	"malla/blobs"
 	"malla/cluster/state"
 	"malla/node/library/catalog"
 	"malla/node/nodetest/suite"
@@ -25,6 +27,7 @@ func TestCatalogEqualsFullPassAndSharesNeverGrowByThemselves(t *testing.T) {
 		seed := seeds.Uint64()
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			f, r := newFixture(t), rand.New(rand.NewPCG(seed, 0))
+			f.Must(t, state.AddSource{Source: state.Source{ID: "s1", Node: "n1", Dir: "/disk", Owner: owner, AddedAt: now}})
 			shares := &ownersIntent{fixture: f, links: map[state.ShareID]*intent{}, sorted: f.View()}
 			for range rounds {
 				for range 1 + r.IntN(3) {
@@ -171,6 +174,28 @@ func pick[T any](r *rand.Rand, all ...T) (one T) {
 	return one
 }
 
+// unhashed makes a new file one of a served folder, which is listed before its hash is known.
+func unhashed(add state.AddMedia) state.AddMedia {
+	add.Source, add.In, add.Put = "s1", add.Place, nil
+	if add.Content.Kind != state.Sidecar {
+		add.Content.Blob = blobs.Provisional([]byte(add.ID), add.Content.Blob.Size)
+	}
+	return add
+}
+
+// randomScan returns what a scan or the hasher may find out about a served file.
+func (f *fixture) randomScan(r *rand.Rand, file *state.Media, otherPath string) state.Command {
+	changed, sum := unhashed(f.add(file.In)), blobs.RefOf([]byte(file.ID))
+	changed.Place, changed.Revises = f.View().PathOf(file), pick(r, blobs.Ref{}, file.Content.Blob.SHA256)
+	otherPath = strings.TrimSuffix(otherPath, path.Ext(otherPath)) + path.Ext(file.In)
+	hashed := state.HashedFile{In: file.In, Provisional: file.Content.Blob.Ref, Blob: blobs.Blob{Ref: sum, SHA256: sum, Size: 1}}
+	return pick[state.Command](r,
+		changed,
+		state.SetHashes{Source: "s1", Files: []state.HashedFile{hashed}},
+		state.PlaceFiles{Owner: owner, Files: []state.Placement{{ID: file.ID, Path: otherPath, In: otherPath}}},
+		state.MarkMissing{Source: "s1", Files: []state.MediaID{file.ID}, At: pick(r, now, now, time.Time{})})
+}
+
 // randomChange returns a command that changes files or folders. It uses few names, so that files meet.
 func (f *fixture) randomChange(r *rand.Rand) state.Command {
 	v := f.View()
@@ -196,7 +221,15 @@ func (f *fixture) randomChange(r *rand.Rand) state.Command {
 		return state.PlaceFiles{Owner: owner, Files: []state.Placement{{ID: file.ID, Path: to}}, Over: r.IntN(2) == 0, Keep: keep, At: now}
 	}
 	add := f.add(path.Join(dir, name), tags...)
-	switch r.IntN(20) {
+	switch r.IntN(26) {
+	case 20, 21, 22:
+		return unhashed(add)
+	case 23, 24, 25:
+		served := slices.DeleteFunc(files, func(m *state.Media) bool { return m.Source == "" })
+		if len(served) == 0 {
+			return unhashed(add)
+		}
+		return f.randomScan(r, pick(r, served...), path.Join(dir, name))
 	case 0, 1:
 		return state.RemoveMedia{Owner: owner, ID: file.ID, Keep: keep, At: now}
 	case 2:

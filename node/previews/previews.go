@@ -22,6 +22,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 
@@ -216,6 +217,10 @@ func (m *Generator) process(ctx context.Context, item state.Media, u ffmpeg.Urge
 	if told := (*ffmpeg.Error)(nil); errors.As(err, &told) && !told.Transient() {
 		log.Info("cannot create previews for an item", "err", err, "detail", told.Log)
 		made, err = state.Previews{Failed: item.Looks.Failed + 1}, nil
+		if item.Looks.Has(state.WaveformLater) { // it keeps its cover
+			made = item.Looks
+			made.Parts = slices.DeleteFunc(slices.Clone(made.Parts), func(part string) bool { return part == state.WaveformLater })
+		}
 	}
 	if err == nil {
 		set := state.SetLooks{ID: item.ID, Blob: item.Content.Blob.Ref, Looks: made}
@@ -248,6 +253,9 @@ func (m *Generator) process(ctx context.Context, item state.Media, u ffmpeg.Urge
 func (m *Generator) index(ctx context.Context, item state.Media) {
 	if m.cfg.Index == nil || item.Content.Kind != string(media.Video) || !item.Content.Index.Ref.IsZero() {
 		return
+	}
+	if c := media.Container(item.Content.Container); item.ListedEarly() && !item.Irregular && (c.IsMPEG() || c == media.Matroska || c == media.WebM) {
+		return // playback does without it, and hashing yields it for most Matroska files
 	}
 	ctx, giveWay := context.WithCancel(ctx)
 	defer giveWay()
@@ -295,7 +303,7 @@ func (m *Generator) generate(ctx context.Context, item state.Media, u ffmpeg.Urg
 		}
 		return m.store(ctx, seen, 0, extras)
 	}
-	v := ffmpeg.InputFile{Dir: dir, Info: m.cfg.Recall(item.Content), Urgency: u}
+	v := ffmpeg.InputFile{Dir: dir, Info: m.cfg.Recall(item.Content), Urgency: u, Sparing: item.ListedEarly() && !item.Looks.Has(state.WaveformLater)}
 	for _, path := range paths {
 		v.Files = append(v.Files, filepath.Base(path))
 	}
@@ -303,7 +311,11 @@ func (m *Generator) generate(ctx context.Context, item state.Media, u ffmpeg.Urg
 	if err != nil {
 		return state.Previews{}, "", err
 	}
-	return m.store(ctx, seen, item.Content.Duration, lyricsOf(&item, paths))
+	extras := lyricsOf(&item, paths)
+	if v.Sparing && item.Content.Kind == string(media.Audio) {
+		extras = append(extras, extra{name: state.WaveformLater})
+	}
+	return m.store(ctx, seen, item.Content.Duration, extras)
 }
 
 // store builds a pack from the samples and stores it.

@@ -45,10 +45,11 @@ func (q *queue) nextRequested(view *state.View, now time.Time, self state.NodeID
 			m, ok = view.File(m.Within.Media)
 		}
 		q.requested = q.requested[1:]
-		if at, inPlace := servingNode(view, &m); inPlace && at != self {
+		later := m.Looks.Has(state.WaveformLater)
+		if at, inPlace := servingNode(view, &m); inPlace && at != self && !later {
 			continue // the whole file would have to be copied from its node
 		}
-		if ok && (m.Looks.Wanted() || lacksLargePart(&m)) && (q.pending.Failures(m.ID) < maxEagerRetries || !q.pending.IsDelayed(m.ID, now)) {
+		if ok && (m.Looks.Wanted() || lacksLargePart(&m) || later) && (q.pending.Failures(m.ID) < maxEagerRetries || !q.pending.IsDelayed(m.ID, now)) {
 			return &m
 		}
 	}
@@ -59,10 +60,11 @@ func (q *queue) nextRequested(view *state.View, now time.Time, self state.NodeID
 func (q *queue) next(view *state.View, now time.Time, d assignment) *state.Media {
 	q.update(view)
 	mine := AssignedTo(view, state.NodeID(d.self), d.makers)
+	paused := view.AnalysisPaused(state.NodeID(d.self), now)
 	for id := range q.pending.Newest(now) {
 		if m, ok := view.File(id); !ok || !needsPreviews(&m) {
 			q.pending.Done(id)
-		} else if !now.Before(m.CreatedAt.Add(q.delay)) && mine(&m) {
+		} else if !now.Before(m.CreatedAt.Add(q.delay)) && (!paused || m.Source == "") && mine(&m) {
 			return &m
 		}
 	}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 
-	"malla/blobs"
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
 	"malla/node/media"
@@ -17,8 +16,7 @@ type textMaker struct {
 	FFmpeg  SubtitleExtractor
 	Plan    func(context.Context, state.Media) (plan, error)
 	Recall  func(state.Content) media.Info
-	Scratch string       // directory for temporary files
-	Left    func() int64 // usable disk space in bytes
+	Scratch string // directory for temporary files
 }
 
 // SubtitleExtractor extracts subtitles and chapters with FFmpeg.
@@ -72,9 +70,6 @@ func captionsOf(s media.Stream) string {
 
 // captions extracts all text subtitles.
 func (m *textMaker) captions(ctx context.Context, p *plan) (cues map[int][]ffmpeg.Cue, err error) {
-	if m.Left() < p.blob.Size {
-		return nil, fmt.Errorf("reserve space to read subtitles: %w", blobs.ErrFull)
-	}
 	all := blobSource{from: m.Blobs, scratch: m.Scratch, blob: p.blob, files: ffmpeg.MaxInputFiles}
 	err = all.withInput(ctx, func(in input) error {
 		cues, err = m.FFmpeg.Captions(ctx, ffmpeg.InputFile{Dir: in.dir, Files: in.files, Info: p.info})

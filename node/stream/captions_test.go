@@ -23,7 +23,7 @@ func TestSubtitlesAndChaptersAreOfTheFilmsTime(t *testing.T) {
 	}
 	film, item, p := film(t, "late.mkv", "-i", texts, "-f", "lavfi", "-i", "testsrc2=size=64x48:rate=10:duration=4", "-i", chapters, "-i", texts,
 		"-map", "1", "-map", "0", "-map", "3", "-map_chapters", "2", "-output_ts_offset", "1.5", "-c:v", "mpeg4")
-	m := &textMaker{Blobs: film.Blobs, FFmpeg: film.FFmpeg.(SubtitleExtractor), Plan: film.Plan, Scratch: film.Scratch, Left: func() int64 { return 1 << 30 },
+	m := &textMaker{Blobs: film.Blobs, FFmpeg: film.FFmpeg.(SubtitleExtractor), Plan: film.Plan, Scratch: film.Scratch,
 		Recall: func(state.Content) media.Info { return p.info }}
 	made, first := map[string]string{}, ""
 	keep := func(part string, data []byte) error {

@@ -26,6 +26,8 @@ type input struct {
 	dir   string   // private working directory
 	files []string // names in dir whose concatenation is the file
 	part  *sparse.File
+
+	changed func() bool // whether a served file has changed; nil for other files
 }
 
 func (in input) path() string { return filepath.Join(in.dir, in.files[0]) }
@@ -38,8 +40,10 @@ func (in input) more() (paths []string) {
 	return paths
 }
 
-// hitHole reports whether FFmpeg read from a hole in the sparse file.
-func (in input) hitHole() bool { return in.part != nil && in.part.Sought() }
+// hitHole reports whether FFmpeg read from a hole in the sparse file, or from a file that has changed.
+func (in input) hitHole() bool {
+	return in.part != nil && in.part.Sought() || in.changed != nil && in.changed()
+}
 
 // errHole means that the spans were not enough.
 var errHole = errors.New("bytes outside the expected range were read")
@@ -52,6 +56,9 @@ func (r blobSource) withInput(ctx context.Context, use func(input) error) error 
 		return fmt.Errorf("scratch folder: %w", err)
 	}
 	defer os.RemoveAll(dir)
+	if done, err := r.served(dir, use); done {
+		return err
+	}
 	if len(r.spans) > 0 && blobs.ChunkCount(r.blob.Size) > 1 { // a chunk is fetched as a whole anyway
 		if err := r.part(ctx, dir, use); err == nil || ctx.Err() != nil {
 			return err
@@ -71,6 +78,21 @@ func (r blobSource) withInput(ctx context.Context, use func(input) error) error 
 		in.files = append(in.files, filepath.Base(path))
 	}
 	return use(in)
+}
+
+// served calls use with the file itself, if this node serves it. done is false if it does not, or if the file
+// has changed meanwhile. Its copies may still be readable then.
+func (r blobSource) served(dir string, use func(input) error) (done bool, err error) {
+	in := input{dir: dir, files: []string{"served"}, changed: func() bool {
+		again := filepath.Join(dir, "again")
+		defer os.Remove(again)
+		return !r.from.LinkServed(r.blob.Ref, again)
+	}}
+	if !r.from.LinkServed(r.blob.Ref, in.path()) {
+		return false, nil
+	}
+	err = use(in)
+	return !errors.Is(err, errHole) && !in.changed(), err
 }
 
 // maxUnreserved is how many bytes may be copied without reserving space, so that playback continues on a

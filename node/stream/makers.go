@@ -9,13 +9,15 @@ import (
 )
 
 // makers has a maker for each kind of part.
-type makers struct{ video, audio, song, texts, index, remux maker }
+type makers struct{ video, audio, song, texts, index, rough, remux maker }
 
 func (m *makers) make(ctx context.Context, item state.Media, name string, keep func(part string, data []byte) error) error {
 	maker := m.video
 	switch p, _ := parse(name); {
 	case name == indexPart:
 		maker = m.index
+	case name == roughPart:
+		maker = m.rough
 	case isRemux(name):
 		maker = m.remux
 	case p.isText():

@@ -23,7 +23,7 @@ var songTracks = map[ffmpeg.FrameFormat]string{ffmpeg.MP3Frames: "m", ffmpeg.AAC
 const indexPart = "index"
 
 var (
-	ofStream   = regexp.MustCompile(`^(?:master\.m3u8|chapters\.vtt|index|refit-\d{1,9})$`)
+	ofStream   = regexp.MustCompile(`^(?:master\.m3u8|chapters\.vtt|index|rough|refit-\d{1,9})$`)
 	ofTrack    = regexp.MustCompile(`^(copy|v[1-9]\d{1,3}(?:s\d{1,3})?o?|a\d{1,3})(?:\.(m3u8)|/(init\.mp4)|/(0|[1-9]\d{0,5})\.(m4s))$`)
 	ofSong     = regexp.MustCompile(`^([mco][1-9]\d{1,2}i?)/(0|[1-9]\d{0,5})\.(mp3|opus|aac)$`)
 	ofCaptions = regexp.MustCompile(`^(s\d{1,3})[./](m3u8|captions\.vtt)$`)
@@ -90,6 +90,11 @@ func (p part) kind() string {
 func (p part) after(n int) part {
 	p.clip += n
 	return p
+}
+
+// readsAcrossFile reports whether making a part reads all of a file, or many places in it.
+func readsAcrossFile(name string) bool {
+	return name == indexPart || name == roughPart || isRemux(name) || runKey(name) == "captions"
 }
 
 // audioRunClips is the number of audio clips that one run makes.

@@ -214,7 +214,7 @@ func (s *Streams) itemOf(r *http.Request) (state.Media, error) {
 		return state.Media{}, fmt.Errorf("this node does not know the item yet: %w", err)
 	}
 	item, ok := s.cfg.State.View().File(state.MediaID(r.PathValue("id")))
-	if !ok || item.Content.Blob.Ref.String() != r.PathValue("ref") {
+	if ref, err := blobs.ParseRef(r.PathValue("ref")); !ok || err != nil || !item.Had(ref) {
 		return state.Media{}, errors.New("the item has changed")
 	}
 	return item, nil

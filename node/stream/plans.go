@@ -18,6 +18,7 @@ import (
 type plans struct {
 	recall func(state.Content) media.Info
 	index  func(context.Context, state.Media) (media.Index, error)
+	rough  func(context.Context, state.Media) (media.Index, error)
 	remux  func(context.Context, state.Media) (remuxed, error) // for a video that is not seekable
 
 	mu   sync.Mutex // guards the field below
@@ -41,9 +42,7 @@ func (s *plans) of(ctx context.Context, item state.Media) (plan, error) {
 	x, bytes := media.Index{}, item.Content.Blob
 	if _, ok := info.Video(); ok {
 		var err error
-		if info.Container.IsMPEG() { // its index takes long to build, and serves only conversions
-			x.Unfit = info.Container.Uncuttable()
-		} else if x, err = s.index(ctx, item); err != nil {
+		if x, err = s.indexOf(ctx, item, info); err != nil {
 			return plan{}, err
 		}
 	}
@@ -63,6 +62,19 @@ func (s *plans) of(ctx context.Context, item state.Media) (plan, error) {
 		s.last = slices.Delete(s.last, 0, 1)
 	}
 	return p, nil
+}
+
+// indexOf returns the index from which a video plays.
+func (s *plans) indexOf(ctx context.Context, item state.Media, info media.Info) (media.Index, error) {
+	if info.Container.IsMPEG() { // its index takes long to build, and serves only conversions
+		return media.Index{Unfit: info.Container.Uncuttable()}, nil
+	}
+	if mayPlayRoughly(item) {
+		if x, err := s.rough(ctx, item); err != nil || x.Rough {
+			return x, err
+		}
+	}
+	return s.index(ctx, item)
 }
 
 func (s *plans) known(ref blobs.Ref) (plan, bool) {

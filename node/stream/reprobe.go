@@ -40,6 +40,9 @@ func (s *Streams) tryReprobe(ctx context.Context, item state.Media) state.Media 
 // cacheRef identifies what an item's parts are made from: its bytes and their description.
 func cacheRef(item state.Media) blobs.Ref {
 	ref := item.Content.Blob.Ref
+	if mayPlayRoughly(item) {
+		return blobs.RefOf([]byte(ref.String() + " rough"))
+	}
 	if item.Content.Detailed {
 		return ref
 	}

@@ -53,7 +53,7 @@ func (s *Streams) SongAs(ctx context.Context, item state.Media, as string, kilob
 	from, to := max(from, 0), 0.0
 	if w := item.Within; w != nil { // a cue track shares the clips of its whole file
 		whole, ok := s.cfg.State.View().Media(w.Media)
-		if !ok || whole.Content.Blob.Ref != item.Content.Blob.Ref {
+		if !ok || !whole.Had(item.Content.Blob.Ref) {
 			return nil, state.Errorf(state.Busy, "the file of this song was replaced: try again in a moment")
 		}
 		begin, end := w.Seconds()

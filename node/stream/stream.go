@@ -88,6 +88,8 @@ type Blobs interface {
 	// FillFiles provides the blob as at most most read-only files, to be concatenated. The first is
 	// at path.
 	FillFiles(ctx context.Context, ref blobs.Ref, path string, most int) ([]string, error)
+	// LinkServed creates a link at path if the blob is an unchanged file in a served folder on this node.
+	LinkServed(ref blobs.Ref, path string) bool
 	// Reserve reserves n bytes on this node's disk until release is called, or returns
 	// blobs.ErrFull.
 	Reserve(n int64) (release func(), err error)
@@ -155,7 +157,7 @@ const introsPerSlot = 8
 // New opens the cache and returns a Streams. Nothing runs until a part is requested.
 func New(cfg Config) (*Streams, error) {
 	s := &Streams{cfg: cfg, log: cfg.Logger, heartbeat: heartbeatInterval}
-	s.plans.index, s.plans.remux = s.index, s.remux
+	s.plans.index, s.plans.rough, s.plans.remux = s.index, s.roughIndex, s.remux
 	s.plans.recall = cfg.Recall
 	s.writer = &s.plans
 	if cfg.FFmpeg != nil {
@@ -163,8 +165,9 @@ func New(cfg Config) (*Streams, error) {
 			video: &videoMaker{Blobs: cfg.Blobs, FFmpeg: cfg.FFmpeg, Plan: s.plans.of, Scratch: cfg.Scratch, Threads: cfg.Threads},
 			audio: &audioMaker{Blobs: cfg.Blobs, FFmpeg: cfg.FFmpeg, Plan: s.plans.of, Scratch: cfg.Scratch},
 			song:  &songMaker{Blobs: cfg.Blobs, FFmpeg: cfg.FFmpeg, Recall: cfg.Recall, Plan: s.plans.of, Scratch: cfg.Scratch},
-			texts: &textMaker{Blobs: cfg.Blobs, FFmpeg: cfg.FFmpeg, Plan: s.plans.of, Recall: cfg.Recall, Scratch: cfg.Scratch, Left: cfg.Left},
+			texts: &textMaker{Blobs: cfg.Blobs, FFmpeg: cfg.FFmpeg, Plan: s.plans.of, Recall: cfg.Recall, Scratch: cfg.Scratch},
 			index: indexMaker(cfg.Index),
+			rough: &roughMaker{Blobs: cfg.Blobs, Recall: cfg.Recall, Scratch: cfg.Scratch},
 			remux: &remuxMaker{Blobs: cfg.Blobs, Intake: cfg.Intake, FFmpeg: cfg.FFmpeg, Recall: cfg.Recall, Scratch: cfg.Scratch, Left: cfg.Left},
 		}
 	}
@@ -223,7 +226,7 @@ func (s *Streams) InProgress() int { return s.jobs.inProgress() }
 // make the part and failed. [errors.ErrUnsupported] means that no node can make it.
 func (s *Streams) Open(ctx context.Context, item state.Media, name, burn string) (blobs.Reader, string, error) {
 	p, ok := parse(name)
-	if !ok || name == indexPart || isRemux(name) || p.isSong() || p.usesOpenH264() {
+	if !ok || name == indexPart || name == roughPart || isRemux(name) || p.isSong() || p.usesOpenH264() {
 		return nil, "", errNoPart
 	}
 	if p.isPlaylist() {
@@ -317,6 +320,10 @@ func (s *Streams) nodesFor(item state.Media, name string) []string {
 	for _, h := range blobs.Place(place, makers, 1) {
 		all = append(all, h.ID)
 	}
+	if item.Source != "" && readsAcrossFile(name) { // the node that serves the file needs no copy
+		folder, _ := s.cfg.State.View().Source(item.Source)
+		slices.SortStableFunc(all, func(a, b string) int { return rank(b == string(folder.Node)) - rank(a == string(folder.Node)) })
+	}
 	slices.SortStableFunc(all, func(a, b string) int { return cmp.Compare(s.penalty(a), s.penalty(b)) })
 	if s.maker == nil {
 		return all
@@ -369,7 +376,7 @@ func (s *Streams) queueOf(name string) *queue {
 		return s.prepareQueue
 	case p.isText():
 		return s.textQueue
-	case p.isIntro():
+	case p.isIntro(), name == roughPart:
 		return s.introQueue
 	case p.isSound():
 		return s.audioQueue

@@ -60,7 +60,13 @@ func (m *videoMaker) make(ctx context.Context, item state.Media, part string, ke
 	if err != nil {
 		return err
 	}
-	data, err := videoClip(made, n, made.shown(p.due(n), n == 0), p.index.Clock(), q.name == copyName)
+	var due []int64
+	if p.index.Rough && q.name == copyName {
+		due = made.cutCopy(p.due(n), n == len(p.film)-1)
+	} else {
+		due = made.shown(p.due(n), n == 0)
+	}
+	data, err := videoClip(made, n, due, p.index.Clock(), q.name == copyName)
 	if err != nil {
 		return err
 	}
@@ -94,6 +100,9 @@ func (m *videoMaker) run(ctx context.Context, p *plan, s media.Segment, v ffmpeg
 		defer f.Close()
 		if made, err = readTrack(f); err != nil {
 			return err
+		}
+		if p.index.Rough && v.Short == 0 && len(made.samples) > 0 {
+			return nil // it has as many frames as the file has
 		}
 		if n := len(made.samples); n > s.To-s.From || n < (s.To-s.From+1)/2 {
 			return &ffmpeg.Error{Kind: ffmpeg.Damaged, Msg: fmt.Sprintf("This part of the video is damaged: only %d of %d frames can be shown.", n, s.To-s.From)}

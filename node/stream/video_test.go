@@ -205,3 +205,5 @@ func TestFilmsAsPeopleHaveThem(t *testing.T) {
 		}
 	}
 }
+
+func (disk) LinkServed(blobs.Ref, string) bool { return false }

@@ -107,7 +107,7 @@ export function Dashboard() {
     flags.value.length > 0 && isFirst && h('div', { key: 'flags', class: 'notice warn' }, flags.value.map((one) => h('p', { key: one.node + one.flag }, t('mesh.overruled', { ...one })))),
     user.value && h(Homes, { key: 'homes' }),
     h(Nodes, { key: 'nodes', nodes: workers, findings, isAdmin: isFirst, done: loadStats }),
-    h('div', { key: 'cards', class: 'dash-cards' }, storage && h(Storage, { store: storage, findings }), isFirst && h(ForWhom, { users: work.value }), isFirst && h(Sources, { sources: sources.value, nodes: workers.map((node) => node.worker_id), done: loadSources }), user.value && h(Links, { isAdmin: isFirst })),
+    h('div', { key: 'cards', class: 'dash-cards' }, storage && h(Storage, { store: storage, findings, sources: sources.value }), isFirst && h(ForWhom, { users: work.value }), isFirst && h(Sources, { sources: sources.value, nodes: workers.map((node) => node.worker_id), done: loadSources }), user.value && h(Links, { isAdmin: isFirst })),
     h(Past, { key: 'past', moments: moments.value }),
     h(Recent, { key: 'jobs', jobs: jobs.value, isAdmin: isFirst }),
   ];

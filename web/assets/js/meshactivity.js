@@ -16,10 +16,12 @@ import { Empty, icon } from './components.js';
 
 const grace = 90; // seconds until a missing node's files are reported as lacking copies
 
-/** @param {{store: Store, findings: Finding[]}} props */
-export function Storage({ store: { files_bytes: files, room_bytes: room, full_in_seconds: full = 0 }, findings }) {
+/** @param {{store: Store, findings: Finding[], sources: import('./sources.js').Source[]}} props */
+export function Storage({ store: { files_bytes: files, room_bytes: room, full_in_seconds: full = 0 }, findings, sources }) {
   const lacking = findings.find(({ kind }) => kind === 'copies');
   const isWaiting = !lacking && files > 0 && findings.some(({ kind, for_seconds: since = 0 }) => ['gone', 'off', 'silent'].includes(kind) && since < grace);
+  const isUnread = sources.some(({ copies, unhashed = 0 }) => copies > 0 && unhashed > 0);
+  const why = (isWaiting && t('store.copies.soon')) || (isUnread && t('store.copies.unread'));
   const { bytes: size = 0, left_seconds: left = 0 } = lacking ?? {};
   return h('section', { class: 'card dash-card', id: 'storage', 'aria-labelledby': 'storage-title' },
     h('h2', { id: 'storage-title' }, t('store.title')),
@@ -28,7 +30,7 @@ export function Storage({ store: { files_bytes: files, room_bytes: room, full_in
       h(Fact, { what: 'files', name: t('store.files'), hint: t('store.files.hint') }, bytes(files)),
       room > 0 && h(Fact, { what: 'room', name: t('store.room'), hint: t('store.room.hint') }, bytes(room)),
       room > 0 && h(Fact, { what: 'full', name: t('store.full'), hint: t('store.full.hint') }, full > 0 && full < 400 * 86400 ? long(full) : t('store.never')),
-      h(Fact, { what: 'copies', name: t('store.copies'), hint: lacking ? (left ? t('store.copies.hint', { time: span(left) }) : t('store.copies.now')) : t(isWaiting ? 'store.copies.soon' : 'store.copies.all') }, lacking ? bytes(size) : t(isWaiting ? 'store.copies.some' : 'store.copies.none'))));
+      h(Fact, { what: 'copies', name: t('store.copies'), hint: lacking ? (left ? t('store.copies.hint', { time: span(left) }) : t('store.copies.now')) : why || t('store.copies.all') }, lacking ? bytes(size) : t(why ? 'store.copies.some' : 'store.copies.none'))));
 }
 
 /** @param {{what: string, name: string, hint: string, children?: import('./components.js').Children}} props */

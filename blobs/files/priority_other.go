@@ -1,0 +1,6 @@
+//go:build !linux
+
+package files
+
+// SetIdlePriority does nothing on this system.
+func SetIdlePriority(bool) {}
