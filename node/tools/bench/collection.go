@@ -17,9 +17,22 @@ import (
 
 const collectionLimit = 30 // songs a second for each processor
 
-// collection brings a folder of songs to one node by the command that people type, and
-// has ffprobe read the same files, which is the least that whoever asks it has to do.
+// collection measures how a node takes in the files that people already have.
 func collection(ctx context.Context, s settings, out *report) error {
+	for _, c := range []part{{name: "short", run: shortSongs}, {name: "reads", run: reads}, {name: "terabytes", run: terabytes}} {
+		if !s.wants(c.name) {
+			continue
+		}
+		if err := c.run(ctx, s, out); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// shortSongs brings a folder of songs to one node by the command that people type, and
+// has ffprobe read the same files, which is the least that whoever asks it has to do.
+func shortSongs(ctx context.Context, s settings, out *report) error {
 	songs, err := s.makeCollection(ctx)
 	if err != nil {
 		return err

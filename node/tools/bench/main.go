@@ -53,8 +53,8 @@ type settings struct {
 	cases       []string
 }
 
-// allCases are those of the parts transcode and speedup.
-var allCases = strings.Fields("h264 hevc vp9 av1 mp3 folder busy mkv ts size")
+// allCases are those of the parts transcode, speedup and collection.
+var allCases = strings.Fields("h264 hevc vp9 av1 mp3 folder busy mkv ts size short reads terabytes")
 
 func (s settings) wants(name string) bool { return slices.Contains(s.cases, name) }
 
@@ -74,7 +74,7 @@ var parts = []part{
 	{"queue", "a thousand short songs at once beside a shell loop of ffmpeg", false, 20 * time.Minute, queue},
 	{"folders", "a folder that malla put brings, and again when nothing has changed, beside rsync", false, 30 * time.Minute, folders},
 	{"webdav", "a folder of 1,000 files that a file manager writes and lists, beside rclone serve webdav", false, 10 * time.Minute, webdav},
-	{"collection", "thousands of songs that come by malla put, beside ffprobe, or lie in a folder that a node serves", false, 30 * time.Minute, collection},
+	{"collection", "thousands of songs that come by malla put, beside ffprobe, or lie in a folder that a node serves; the bytes read for served files; 10 TB (needs Linux and 4 GB of disk)", false, 2 * time.Hour, collection},
 	{"apps", "a music app that reads a library of 100,000 songs, and begins one", false, 10 * time.Minute, apps},
 	{"catalog", "lists and searches of 100,000 songs and 20,000 videos, beside a tenth of that and an older malla (needs Linux)", false, 2 * time.Hour, catalogPart},
 	{"fairness", "one user's songs, uploads and posters beside another user's films", false, 20 * time.Minute, fairness},
@@ -97,7 +97,7 @@ func main() {
 	flag.StringVar(&s.cache, "cache", ".cache/bench", "folder in which films and songs stay for the next run")
 	flag.StringVar(&formats, "formats", strings.Join(everyFormat(), ","), "single: which formats")
 	flag.StringVar(&kinds, "kinds", strings.Join(testmedia.FilmNames, ","), "single: which films: of one scene, of many, a recorded screen")
-	flag.StringVar(&cases, "cases", strings.Join(allCases, ","), "transcode, speedup: which cases")
+	flag.StringVar(&cases, "cases", strings.Join(allCases, ","), "transcode, speedup, collection: which cases")
 	flag.IntVar(&s.runs, "runs", 5, "single, transcode, blobs, proposals, peers: runs of each, of which the median counts")
 	flag.Float64Var(&s.seconds, "seconds", 60, "single, transcode: length of the film; the song, and the film of speedup, are five times as long")
 	flag.IntVar(&s.count, "count", 1000, "queue: how many songs")

@@ -29,8 +29,8 @@ var (
 	oneSong      = task{name: "first byte of a song at 128 kb/s", goal: 1}
 	manySongs    = task{name: fmt.Sprintf("%d such songs at once", peerClients), goal: 1}
 	davOne       = task{name: "small files over WebDAV, 1 client", goal: 1.5}
-	davMany      = task{name: fmt.Sprintf("small files over WebDAV, %d clients", peerClients), goal: 1}
-	s3Many       = task{name: fmt.Sprintf("small files over S3, %d clients", peerClients), goal: 0.5, only: "minio"}
+	davMany      = task{name: fmt.Sprintf("small files over WebDAV, %d clients", peerClients), goal: 2}
+	s3Many       = task{name: fmt.Sprintf("small files over S3, %d clients", peerClients), goal: 0.6, only: "minio"}
 
 	tasks = []task{firstScan, changedFiles, allArtists, wordSearch, newestAlbums, allAlbums, oneSong, manySongs, davOne, davMany, s3Many}
 )

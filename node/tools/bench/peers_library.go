@@ -51,18 +51,24 @@ func (s settings) makeLibrary(ctx context.Context) (musicFolder, error) {
 	); err != nil {
 		return "", err
 	}
-	var outputs []string
+	var outputs, paths []string
 	add := func(path, title, artist, album string, track int) error {
 		outputs = append(outputs, "-map", "0:a", "-map", "1:v", "-c", "copy", "-disposition:v", "attached_pic")
 		for _, tag := range []string{"title=" + title, "artist=" + artist, "album_artist=" + artist, "album=" + album, fmt.Sprint("track=", track+1), "date=2001", "genre=Pop"} {
 			outputs = append(outputs, "-metadata", tag)
 		}
-		outputs = append(outputs, path)
+		outputs, paths = append(outputs, path), append(paths, path)
 		return os.MkdirAll(filepath.Dir(path), 0o755)
 	}
 	write := func(sound string) error {
-		defer func() { outputs = nil }()
-		return ffmpeg(ctx, append([]string{"-i", sound, "-i", cover}, outputs...)...)
+		defer func() { outputs, paths = nil, nil }()
+		if sound == long {
+			return ffmpeg(ctx, append([]string{"-i", sound, "-i", cover}, outputs...)...)
+		}
+		if err := ffmpeg(ctx, append([]string{"-t", "1", "-i", sound, "-i", cover}, outputs...)...); err != nil {
+			return err
+		}
+		return replaceAudio(paths, sound) // FFmpeg takes ten times as long for thousands of long songs
 	}
 	for n := range peerAlbums * albumSongs {
 		album, track := n/albumSongs, n%albumSongs
@@ -83,6 +89,36 @@ func (s settings) makeLibrary(ctx context.Context) (musicFolder, error) {
 		return "", err
 	}
 	return musicFolder(dir), os.Rename(string(making), dir)
+}
+
+// replaceAudio gives MP3 files the audio of another one, and keeps their tags.
+func replaceAudio(paths []string, from string) error {
+	split := func(path string) (tag, audio []byte, err error) {
+		const header = 10 // of ID3v2, which ends with the size in four bytes of seven bits
+		data, err := os.ReadFile(path)
+		if err != nil {
+			return nil, nil, err
+		}
+		size := 0
+		for _, b := range data[header-4 : header] {
+			size = size<<7 | int(b)
+		}
+		return data[:header+size], data[header+size:], nil
+	}
+	_, audio, err := split(from)
+	if err != nil {
+		return err
+	}
+	for _, path := range paths {
+		tag, _, err := split(path)
+		if err == nil {
+			err = os.WriteFile(path, append(tag, audio...), 0o644)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // copyTo makes the same folder elsewhere. The files that a run changes are copied, the others are
