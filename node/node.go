@@ -405,7 +405,7 @@ func (n *Node) openAPI() error {
 	n.folders = folders.New(folders.Config{
 		Node: n.id, State: n.state, Proposer: n.cluster, Arrive: n.importer.ImportUpload, Store: n.files, Uploads: n.uploads, Stored: n.replica.Stored, Nowhere: n.replica.Nowhere, Dir: filepath.Join(n.cfg.Data, "folders"),
 		Never: []string{n.cfg.Data}, Extensions: known.Extensions, Every: n.cfg.Timing.LookEvery, Now: n.cluster.Now, Ready: func() error { return cmp.Or(n.importer.CanImport(), n.Ready()) }, Logger: n.log,
-		Watch: n.cfg.Watch, Index: n.importer.IndexListed, Alive: n.peers.alive,
+		Watch: n.cfg.Watch, Index: n.importer.IndexListed,
 		Playing: func() bool { return n.streams.InProgress() > 0 || time.Since(n.files.LastRead()) < playingFor },
 	})
 	n.files.Changed = n.folders.Changed

@@ -48,9 +48,8 @@ type Config struct {
 	Watch      WatchFunc    // nil: the system reports changes
 	Logger     *slog.Logger
 
-	HashAtOnce int64                   // size up to which a file is hashed before it is listed; default 512 KiB
-	Playing    func() bool             // whether somebody is playing a served file; may be nil
-	Alive      func(state.NodeID) bool // whether a node is believed to be up; nil: all are
+	HashAtOnce int64       // size up to which a file is hashed before it is listed; default 512 KiB
+	Playing    func() bool // whether somebody is playing a served file; may be nil
 	// Index records the index of a video whose bytes were written to blocks. It may be nil.
 	Index func(ctx context.Context, item state.Media, blocks *media.BlockLister)
 }

@@ -116,7 +116,7 @@ func (l *scan) awaitsHash(f filefilter.File) bool {
 		return false
 	}
 	there, _ := l.view.FileAt(l.source.Owner, path.Join(l.source.As, f.In))
-	return there.Source != l.source.ID && there.Content.Blob.Size == f.Size && l.view.GetsHash(&there, l.cfg.Alive)
+	return there.Source != l.source.ID && there.Content.Blob.Size == f.Size && l.view.AwaitsHash(&there)
 }
 
 // inBatches calls do for each batch of files.

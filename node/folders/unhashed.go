@@ -205,12 +205,12 @@ func (k *cacheEntry) standingFor(in string, provisional blobs.Ref) state.HashedF
 	return state.HashedFile{In: in, Provisional: provisional, Blob: k.blob, Recording: k.Recording, Alike: true}
 }
 
-// adoptUnhashed gives the hash of a new file to the item at its library path, if another folder had a file that was
-// alike, and cannot hash it any more. The import then merges the two.
+// adoptUnhashed gives the hash of a new file to the item at its library path, if a file that was alike is missing from
+// another folder. The import then merges the two. A file that is only offline may come back with other bytes.
 func (l *scan) adoptUnhashed(ctx context.Context, in string, k *cacheEntry) error {
 	view := l.cfg.State.View()
 	m, _ := view.FileAt(l.source.Owner, path.Join(l.source.As, in))
-	if !m.Unhashed() || k.unhashed() || m.Source == l.source.ID || view.GetsHash(&m, l.cfg.Alive) || m.Content.Blob.Size != k.Size || !k.isRecordingOf(&m) {
+	if !m.Unhashed() || k.unhashed() || m.Source == l.source.ID || m.MissingAt == 0 || m.Content.Blob.Size != k.Size || !k.isRecordingOf(&m) {
 		return nil
 	}
 	_, err := l.cfg.Proposer.Propose(ctx, state.SetHashes{Source: m.Source, Files: []state.HashedFile{k.standingFor(m.In, m.Content.Blob.Ref)}})
@@ -237,6 +237,6 @@ func (l *scan) continuesUnhashed(f filefilter.File, k *cacheEntry, m *state.Medi
 		return false
 	}
 	defer file.Close()
-	hash, _, err := media.SampleRecording(io.NewSectionReader(file, 0, m.Content.Blob.Size), m.Content.Blob.Size, media.FileVersion{Written: m.Written, Path: f.In})
-	return err == nil && hash == m.Recording
+	hash, exact, err := media.SampleRecording(io.NewSectionReader(file, 0, m.Content.Blob.Size), m.Content.Blob.Size, media.FileVersion{})
+	return err == nil && exact && hash == m.Recording
 }

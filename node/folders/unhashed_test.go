@@ -253,18 +253,31 @@ func TestUnhashedItemIsMissingWhenItsFileIsNoLongerMedia(t *testing.T) {
 	}
 }
 
-func TestUnhashedItemOfADeadNodeIsTakenOverByItsMirror(t *testing.T) {
+func TestUnhashedItemOfAnOfflineDiskIsNotMergedWithALookalike(t *testing.T) {
 	r, lib := early(t)
 	mirror := beside(t, r, lib)
-	for _, r := range []*scanner{r, mirror} {
-		lay(t, r.at("1.mp3"), song(1, 0))
-	}
+	lay(t, r.at("1.mp3"), song(1, 0))
+	lay(t, mirror.at("1.mp3"), song(1, 1))
 	looks(t, r)
-	want := idOf(t, lib, "1.mp3")
-	r.cfg.Alive = func(state.NodeID) bool { return false }
+	first := idOf(t, lib, "1.mp3")
+	lib.do(t, state.NoteSource{ID: "s1", AwayAt: time.Now()})
 	looks(t, mirror)
-	if m, _ := lib.View().ItemOfFile("s2", "1.mp3"); m.ID != want || m.Content.Blob != blobOf(t, mirror.at("1.mp3")) {
-		t.Errorf("got %+v, want item %s with the hash of the mirror", m, want)
+	m, _ := lib.View().ItemOfFile("s2", "1.mp3")
+	if got, err := served(t, mirror, m.Content.Blob); m.ID == first || got != song(1, 1) {
+		t.Errorf("got item %s with %q, %v, want a second item", m.ID, got, err)
+	}
+}
+
+func TestUnhashedSilenceIsNotContinuedByALongerOne(t *testing.T) {
+	r, lib := early(t)
+	silence := strings.Repeat("\x00", 1<<20)
+	lay(t, r.at("1.mp3"), silence)
+	looks(t, r)
+	first := idOf(t, lib, "1.mp3")
+	lay(t, r.at("1.mp3"), silence[:20_000]+"x"+silence)
+	looks(t, r)
+	if idOf(t, lib, "1.mp3") == first {
+		t.Error("another recording has taken the item")
 	}
 }
 

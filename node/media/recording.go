@@ -38,7 +38,7 @@ func SampleRecording(f io.ReaderAt, size int64, file FileVersion) (hash uint64, 
 // A FileVersion tells recordings apart where their samples cannot.
 type FileVersion struct {
 	Written int64  // counts for uncompressed audio, whose edits may lie between the samples, and for blank samples
-	Path    string // counts for silence at a constant bit rate: the stems of one song have the same size and time
+	Path    string // counts for blank samples, except in Ogg: the stems of one song have the same size and time
 }
 
 func (v *FileVersion) writeTo(sum io.Writer, size int64, silent bool) {
@@ -70,7 +70,7 @@ func hashRecording(f io.ReaderAt, size int64, version *FileVersion) (hash uint64
 		case !uncompressed[c] && w.copySamples(sum, packets) <= recordingSamples/2:
 		case version != nil:
 			exact = false
-			version.writeTo(sum, size, c == MP3 || uncompressed[c] && w.copySamples(sum, packets) > recordingSamples/2)
+			version.writeTo(sum, size, !uncompressed[c] || w.copySamples(sum, packets, aLawSilence) > recordingSamples/2)
 		default:
 			if _, err := io.Copy(sum, io.NewSectionReader(f, packets.From, packets.To-packets.From)); err != nil {
 				return 0, false, err
@@ -80,9 +80,12 @@ func hashRecording(f io.ReaderAt, size int64, version *FileVersion) (hash uint64
 	return max(1, binary.BigEndian.Uint64(sum.Sum(nil))), exact, w.err
 }
 
+// aLawSilence is not among the usual fillers, because that would change stored hashes.
+const aLawSilence = 0xd5
+
 // copySamples writes the length of a span and evenly spaced parts of it, or all of a short one. It
 // returns how many parts are silence or padding, which other recordings have too.
-func (w *fileReader) copySamples(to io.Writer, s Span) (blank int) {
+func (w *fileReader) copySamples(to io.Writer, s Span, moreFillers ...byte) (blank int) {
 	length := s.To - s.From
 	to.Write(binary.BigEndian.AppendUint64(nil, uint64(length)))
 	if length <= recordingSamples*recordingSampleSize {
@@ -93,7 +96,7 @@ func (w *fileReader) copySamples(to io.Writer, s Span) (blank int) {
 	for i := range int64(recordingSamples) {
 		b := w.readInto(sample, s.From+(length-recordingSampleSize)*i/(recordingSamples-1))
 		to.Write(b)
-		for _, filler := range []byte{0x00, 0x55, 0x80, 0xaa, 0xff} {
+		for _, filler := range append([]byte{0x00, 0x55, 0x80, 0xaa, 0xff}, moreFillers...) {
 			if bytes.Count(b, []byte{filler}) > len(b)/3 {
 				blank++
 				break

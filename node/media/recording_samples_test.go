@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"math/rand/v2"
+	"slices"
 	"testing"
 )
 
@@ -37,14 +38,19 @@ func TestSampleRecordingTellsOggRecordingsApartButNotTheirTags(t *testing.T) {
 }
 
 func TestSampleRecordingTellsSilentFilesApartByPath(t *testing.T) {
-	for _, silent := range []bool{true, false} {
-		const length = 1 << 20
-		sound := make([]byte, length)
-		if !silent {
-			rand.NewChaCha8([32]byte{}).Read(sound)
-		}
-		file := binary.LittleEndian.AppendUint32([]byte("RIFF"), length+12)
-		file = append(binary.LittleEndian.AppendUint32(append(file, "WAVEdata"...), length), sound...)
+	const length = 1 << 20
+	noise := make([]byte, length)
+	rand.NewChaCha8([32]byte{}).Read(noise)
+	wav := binary.LittleEndian.AppendUint32(append(binary.LittleEndian.AppendUint32([]byte("RIFF"), length+12), "WAVEdata"...), length)
+	mov := append(binary.BigEndian.AppendUint32([]byte("\x00\x00\x00\x10ftypqt  \x00\x00\x00\x00"), length+8), "mdat"...)
+	for name, row := range map[string]struct {
+		head, sound []byte
+		silent      bool
+	}{
+		"noise": {wav, noise, false}, "WAV": {wav, make([]byte, length), true}, "MOV": {mov, make([]byte, length), true},
+		"A-law": {wav, bytes.Repeat([]byte{aLawSilence}, length), true},
+	} {
+		file := slices.Concat(row.head, row.sound)
 		sample := func(path string) uint64 {
 			hash, _, err := SampleRecording(bytes.NewReader(file), int64(len(file)), FileVersion{Path: path})
 			if err != nil {
@@ -52,8 +58,8 @@ func TestSampleRecordingTellsSilentFilesApartByPath(t *testing.T) {
 			}
 			return hash
 		}
-		if differ := sample("1/bass.wav") != sample("2/bass.wav"); differ != silent {
-			t.Errorf("silent: %t, but the path counts: %t", silent, differ)
+		if differ := sample("1/bass.wav") != sample("2/bass.wav"); differ != row.silent {
+			t.Errorf("%s: the path counts: %t", name, differ)
 		}
 	}
 }
