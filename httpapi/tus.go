@@ -399,12 +399,14 @@ type tusWriter struct {
 	call    *call
 	id      string // upload id; "" until it is known
 	swallow bool   // another response was sent, so tusd's body is discarded
+	unclear bool   // tusd sent the status 400, and its body will tell why
 }
 
 // tusDetails maps the statuses of tusd's own errors to messages.
 var tusDetails = map[int]string{
 	http.StatusBadRequest:            "this is not a valid tus 1.0.0 request: a header is missing or wrong",
 	http.StatusNotFound:              "there is no such upload: it was cancelled or has expired, or its nodes cannot be reached",
+	http.StatusRequestTimeout:        "the request broke off: get the offset with HEAD, and send the rest",
 	http.StatusConflict:              "the upload is at a different offset: get it with HEAD",
 	http.StatusPreconditionFailed:    "the Tus-Resumable header must be 1.0.0",
 	http.StatusRequestEntityTooLarge: "the upload exceeds its declared length or the size limit",
@@ -434,6 +436,25 @@ func (w *tusWriter) WriteHeader(status int) {
 		w.ResponseWriter.WriteHeader(status)
 		return
 	}
+	if w.unclear = status == http.StatusBadRequest && w.call.r.Method != http.MethodHead; !w.unclear {
+		w.refuse(status)
+	}
+}
+
+// statusOfTusError returns the status for the body of a 400 from tusd. That includes requests that
+// only broke off, although clients give up an upload after 400.
+func statusOfTusError(body string) int {
+	switch code, _, _ := strings.Cut(body, ":"); code {
+	case handler.ErrUploadInterrupted.ErrorCode:
+		return http.StatusLocked
+	case handler.ErrUnexpectedEOF.ErrorCode:
+		return http.StatusRequestTimeout
+	}
+	return http.StatusBadRequest
+}
+
+// refuse sends a problem in place of tusd's error.
+func (w *tusWriter) refuse(status int) {
 	w.swallow = true
 	if isTimeout(w.call.w.reqBody.failed()) {
 		writeProblem(w.ResponseWriter, errTooSlow, instanceOf(w.call.w))
@@ -479,6 +500,9 @@ func (w *tusWriter) amend(h http.Header) {
 }
 
 func (w *tusWriter) Write(b []byte) (int, error) {
+	if w.unclear && !w.swallow {
+		w.refuse(statusOfTusError(string(b)))
+	}
 	if w.swallow {
 		return len(b), nil
 	}
