@@ -181,6 +181,42 @@ func (t *tx) dropFiles(source SourceID, limit int) int {
 	return len(all)
 }
 
+// sharedItem returns the item of another served folder that has the content of f, or nil.
+func (r *records) sharedItem(f *SourceFile) (m *Media, trashed *Trashed) {
+	m = r.file(f.Item)
+	if trashed = trash.get(r, "id", key(string(f.Item))); trashed != nil {
+		m = &trashed.Media
+	}
+	if m == nil || m.Source == "" || m.Source == f.Source || m.Content.Blob.SHA256 != f.SHA256 {
+		return nil, nil
+	}
+	return m, trashed
+}
+
+// releaseFiles is like [tx.dropFiles] for a folder that is being removed. The items of other folders
+// keep the copies that only this one asked for, as if they had also been uploaded.
+func (t *tx) releaseFiles(s *Source, limit int) int {
+	all := first(limit, sourceFiles.each(t.records, "id", key(string(s.ID))), always[SourceFile])
+	for _, f := range all {
+		sourceFiles.drop(t, f)
+		old, trashed := t.sharedItem(f)
+		if s.Copies == 0 || old == nil || old.lacksCopies() || t.view().ExpectsCopies(old) || t.view().Level() < UnhashedLevel {
+			continue
+		}
+		if trashed != nil {
+			x := *trashed
+			x.Media.Stored = true
+			t.putTrashed(&x)
+			continue
+		}
+		m := *old
+		m.Stored, m.Modified = true, t.index
+		tableOf(&m).put(t, &m)
+		t.syncCueTracks(&m)
+	}
+	return len(all)
+}
+
 // NoteFiles records files in a served folder that have no item of their own. See [SourceFile].
 type NoteFiles struct {
 	Source SourceID     `json:"source"`
@@ -263,7 +299,22 @@ func (v *View) Needed(s *Source) (alone, kept []*Media) {
 			kept = append(kept, &x.Media)
 		}
 	}
+	for f := range v.SourceFilesOf(s.ID) {
+		switch m, trashed := v.records.sharedItem(f); {
+		case m == nil || v.elsewhere(m, s.Node) || v.inOwnFolder(m):
+		case s.Copies > 0 || trashed == nil && !v.InPlace(m.Content.Blob.Ref):
+			kept = append(kept, m)
+		case trashed == nil:
+			alone = append(alone, m)
+		}
+	}
 	return alone, kept
+}
+
+// inOwnFolder reports whether the item's served folder is connected and has its file.
+func (v *View) inOwnFolder(m *Media) bool {
+	s, ok := v.Source(m.Source)
+	return ok && s.AwayAt.IsZero() && m.MissingAt == 0 && !s.CannotRead(m.In)
 }
 
 // elsewhere reports whether a connected folder on a node other than but also has the item's file.

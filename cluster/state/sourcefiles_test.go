@@ -112,3 +112,45 @@ func TestAnotherNodeReadsASource(t *testing.T) {
 		}
 	}
 }
+
+// The item belongs to the first of two folders with its file, and the second one is removed.
+func TestSourceWithAFileOfAnotherIsRemoved(t *testing.T) {
+	for _, c := range []struct {
+		name          string
+		away, trashed bool
+		copies        int
+		alone, kept   int
+	}{
+		{name: "no copies"},
+		{name: "copies", copies: 1},
+		{name: "no copies, the first is disconnected", away: true, alone: 1},
+		{name: "copies, the first is disconnected", away: true, copies: 1, kept: 1},
+		{name: "copies, in the trash", away: true, trashed: true, copies: 1, kept: 1},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			st := withDisk(t, 0)
+			st.ok(AddSource{Source{ID: "s2", Node: "n1", Dir: "/other", Owner: "u1", Copies: c.copies, AddedAt: now}})
+			id, other := MediaID(st.ok(ofDisk("a.mp3", "a"))), ofDisk("a.mp3", "a")
+			other.Source = "s2"
+			st.ok(other)
+			if c.away {
+				st.ok(NoteSource{ID: "s1", AwayAt: now})
+			}
+			if c.trashed {
+				st.ok(RemoveMedia{ID: id, Owner: "u1", Keep: time.Hour, At: now})
+			}
+			s, _ := st.s.View().Source("s2")
+			if alone, kept := st.s.View().Needed(&s); len(alone) != c.alone || len(kept) != c.kept {
+				t.Errorf("%d files are only there and %d need copies, want %d and %d", len(alone), len(kept), c.alone, c.kept)
+			}
+			st.repeatUntilDone(RemoveSource{ID: "s2", Limit: 1, At: now})
+			if c.trashed {
+				st.ok(RestoreMedia{ID: id, Owner: "u1"})
+			}
+			st.keeps("after the removal", "a", blobs.Copies{}, c.copies > 0)
+			if m, _ := st.s.View().File(id); m.Source != "s1" || c.copies > 0 && st.s.View().CheckAvailable(&m) != nil {
+				t.Errorf("the item is %+v", m)
+			}
+		})
+	}
+}

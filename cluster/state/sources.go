@@ -329,7 +329,7 @@ func (c RemoveSource) apply(t *tx) (string, error) {
 			t.releaseTrashed(x, s)
 		}
 	}
-	left -= t.dropFiles(s.ID, left)
+	left -= t.releaseFiles(s, left)
 	if left <= 0 {
 		return "more", nil
 	}
