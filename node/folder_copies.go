@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -27,7 +28,7 @@ func (n *Node) Uncopied(ctx context.Context, id state.SourceID) (httpapi.Uncopie
 	}
 	ctx, cancel := context.WithTimeout(ctx, copiesTimeout)
 	defer cancel()
-	alone, kept := view.Needed(&s)
+	alone, kept := view.Needed(&s, n.peers.alive)
 	left, why := n.underReplicated(ctx, view, &s, kept)
 	left = slices.DeleteFunc(left, func(m *state.Media) bool {
 		stuck := m.Unhashed() && !view.AwaitsHash(m)
@@ -47,6 +48,11 @@ func (n *Node) Uncopied(ctx context.Context, id state.SourceID) (httpapi.Uncopie
 	u.Files = len(alone)
 	for _, m := range alone[:min(len(alone), httpapi.UncopiedPaths)] {
 		u.Paths = append(u.Paths, view.PathOf(m))
+	}
+	if waiting := s.Waiting(); s.Copies > 0 && len(waiting) > 0 {
+		u.Files += len(waiting)
+		u.Paths = append(u.Paths, waiting[:min(len(waiting), httpapi.UncopiedPaths-len(u.Paths))]...)
+		u.Why = cmp.Or(u.Why, "they wait until another folder has read its files with the same names")
 	}
 	return u, nil
 }
@@ -165,7 +171,7 @@ func (n *Node) waitForReferenceChange(ctx context.Context, named uint64, drainin
 
 func (n *Node) foldersCopied(ctx context.Context, view *state.View) bool {
 	for s := range view.SourcesOf(n.id) {
-		_, kept := view.Needed(s)
+		_, kept := view.Needed(s, n.peers.alive)
 		if left, _ := n.underReplicated(ctx, view, s, kept); len(left) > 0 {
 			return false
 		}

@@ -215,3 +215,27 @@ func TestUnhashedSongStaysInTheTrashWhenItsCopiedFolderIsRemoved(t *testing.T) {
 		}
 	})
 }
+
+func TestUnhashedSongOfADeadNodeKeepsItsMirrorFromBeingRemoved(t *testing.T) {
+	t.Parallel()
+	simnet.Run(t, func(t *testing.T) {
+		m, admin, _, _ := unhashedMesh(t, 0, sound(10))
+		m.Node(1).Kill()
+		path := filepath.Join(t.TempDir(), "nas", "song.wav")
+		old(t, path, sound(10))
+		var mirror httpapi.Source
+		nodetest.Eventually(t, "the mirror is added", func() (err error) {
+			mirror, err = admin.AddSource(t.Context(), httpapi.NewSource{Dir: filepath.Dir(path), Node: m.Node(0).Name(), Copies: 1})
+			return err
+		})
+		nodetest.Eventually(t, "its song has no copy", func() error {
+			if left, err := admin.Uncopied(t.Context(), mirror.ID); err != nil || left.Files != 1 || len(left.Paths) != 1 || left.Why == "" {
+				return fmt.Errorf("it is %+v, %v", left, err)
+			}
+			return nil
+		})
+		if err := admin.RemoveCopiedSource(t.Context(), mirror.ID); err == nil {
+			t.Error("the mirror was removed")
+		}
+	})
+}

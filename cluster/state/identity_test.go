@@ -175,7 +175,7 @@ func TestUncopiedFilesDoNotHoldTheirFolder(t *testing.T) {
 	st.ok(ofDisk("a.mp3", "two"))
 	st.ok(MarkUncopied{Source: "s1", Files: []FileVersion{{id, song("", "", "one").Content.Blob.SHA256}}, At: now})
 	s, _ := st.s.View().Source("s1")
-	if alone, kept := st.s.View().Needed(&s); len(alone) != 0 || len(kept) != 1 {
+	if alone, kept := st.s.View().Needed(&s, allRunning); len(alone) != 0 || len(kept) != 1 {
 		t.Errorf("got %d files that only the folder has and %d to copy, want 0 and 1", len(alone), len(kept))
 	}
 }

@@ -280,11 +280,12 @@ func (v *View) SourceFilesOf(id SourceID) func(yield func(*SourceFile) bool) {
 // Needed returns the files that depend on a served folder. The files in alone are stored nowhere
 // else and never will be, so they leave the library with the folder. The files in kept should have
 // copies on other nodes, which only those nodes can confirm. Missing files are omitted unless they
-// are stored nowhere else. Files that another node also serves are omitted.
-func (v *View) Needed(s *Source) (alone, kept []*Media) {
+// are stored nowhere else. If the folder has no copies, files that another running node also serves
+// are omitted.
+func (v *View) Needed(s *Source, alive func(NodeID) bool) (alone, kept []*Media) {
 	for m := range v.FilesFrom(s.ID) {
 		switch {
-		case v.elsewhere(m, s.Node):
+		case s.Copies == 0 && v.elsewhere(m, s.Node, alive):
 		case m.lacksCopies() && m.Displaced: // it was overwritten before its copy, so the folder does not have it either
 		case m.Unhashed() && m.MissingAt == 0 && s.Copies > 0:
 			kept = append(kept, m)
@@ -301,26 +302,29 @@ func (v *View) Needed(s *Source) (alone, kept []*Media) {
 	}
 	for f := range v.SourceFilesOf(s.ID) {
 		switch m, trashed := v.records.sharedItem(f); {
-		case m == nil || v.elsewhere(m, s.Node) || v.inOwnFolder(m):
-		case s.Copies > 0 || trashed == nil && !v.InPlace(m.Content.Blob.Ref):
+		case m == nil:
+		case s.Copies > 0:
 			kept = append(kept, m)
-		case trashed == nil:
+		case trashed != nil || v.elsewhere(m, s.Node, alive) || v.inOwnFolder(m, alive):
+		case v.InPlace(m.Content.Blob.Ref):
 			alone = append(alone, m)
+		default:
+			kept = append(kept, m)
 		}
 	}
 	return alone, kept
 }
 
-// inOwnFolder reports whether the item's served folder is connected and has its file.
-func (v *View) inOwnFolder(m *Media) bool {
+// inOwnFolder reports whether the item's served folder is connected to a running node and has its file.
+func (v *View) inOwnFolder(m *Media, alive func(NodeID) bool) bool {
 	s, ok := v.Source(m.Source)
-	return ok && s.AwayAt.IsZero() && m.MissingAt == 0 && !s.CannotRead(m.In)
+	return ok && s.AwayAt.IsZero() && alive(s.Node) && m.MissingAt == 0 && !s.CannotRead(m.In)
 }
 
-// elsewhere reports whether a connected folder on a node other than but also has the item's file.
-func (v *View) elsewhere(m *Media, but NodeID) bool {
+// elsewhere reports whether a connected folder on a running node other than but also has the item's file.
+func (v *View) elsewhere(m *Media, but NodeID, alive func(NodeID) bool) bool {
 	for s := range v.SourcesWith(m) {
-		if s.Node != but && s.AwayAt.IsZero() {
+		if s.Node != but && s.AwayAt.IsZero() && alive(s.Node) {
 			return true
 		}
 	}

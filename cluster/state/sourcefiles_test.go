@@ -8,6 +8,8 @@ import (
 	"malla/blobs"
 )
 
+func allRunning(NodeID) bool { return true }
+
 func TestWhatIsNeededOfASource(t *testing.T) {
 	st := agreed(t)
 	st.ok(AddSource{Source{ID: "s1", Node: "n1", Dir: "/nas", Owner: "u1", AddedAt: now}})
@@ -15,7 +17,7 @@ func TestWhatIsNeededOfASource(t *testing.T) {
 	needs := func(when string, wantAlone, wantKept []MediaID) {
 		t.Helper()
 		s, _ := st.s.View().Source("s1")
-		alone, kept := st.s.View().Needed(&s)
+		alone, kept := st.s.View().Needed(&s, allRunning)
 		ids := func(all []*Media) (ids []MediaID) {
 			for _, m := range all {
 				ids = append(ids, m.ID)
@@ -61,7 +63,7 @@ func TestAFileOfTwoSources(t *testing.T) {
 		}
 	}
 	one, _ := st.s.View().Source("s1")
-	if alone, kept := st.s.View().Needed(&one); len(alone)+len(kept) > 0 {
+	if alone, kept := st.s.View().Needed(&one, allRunning); len(alone)+len(kept) > 0 {
 		t.Errorf("of the first source %d and %d files are needed", len(alone), len(kept))
 	}
 	st.keeps("without copies", "a", blobs.Copies{}, false)
@@ -122,7 +124,7 @@ func TestSourceWithAFileOfAnotherIsRemoved(t *testing.T) {
 		alone, kept   int
 	}{
 		{name: "no copies"},
-		{name: "copies", copies: 1},
+		{name: "copies", copies: 1, kept: 1},
 		{name: "no copies, the first is disconnected", away: true, alone: 1},
 		{name: "copies, the first is disconnected", away: true, copies: 1, kept: 1},
 		{name: "copies, in the trash", away: true, trashed: true, copies: 1, kept: 1},
@@ -140,7 +142,7 @@ func TestSourceWithAFileOfAnotherIsRemoved(t *testing.T) {
 				st.ok(RemoveMedia{ID: id, Owner: "u1", Keep: time.Hour, At: now})
 			}
 			s, _ := st.s.View().Source("s2")
-			if alone, kept := st.s.View().Needed(&s); len(alone) != c.alone || len(kept) != c.kept {
+			if alone, kept := st.s.View().Needed(&s, allRunning); len(alone) != c.alone || len(kept) != c.kept {
 				t.Errorf("%d files are only there and %d need copies, want %d and %d", len(alone), len(kept), c.alone, c.kept)
 			}
 			st.repeatUntilDone(RemoveSource{ID: "s2", Limit: 1, At: now})
@@ -152,5 +154,26 @@ func TestSourceWithAFileOfAnotherIsRemoved(t *testing.T) {
 				t.Errorf("the item is %+v", m)
 			}
 		})
+	}
+}
+
+func TestSourceCannotRelyOnTheFolderOfADeadNode(t *testing.T) {
+	st := withDisk(t, 0)
+	st.ok(AddSource{Source{ID: "s2", Node: "n2", Dir: "/disk", Owner: "u1", AddedAt: now}})
+	other := ofDisk("a.mp3", "a")
+	other.Source = "s2"
+	st.ok(ofDisk("a.mp3", "a"))
+	st.ok(other)
+	for _, id := range []SourceID{"s1", "s2"} {
+		s, _ := st.s.View().Source(id)
+		if alone, kept := st.s.View().Needed(&s, func(n NodeID) bool { return n == s.Node }); len(alone) != 1 || len(kept) != 0 {
+			t.Errorf("%s without copies: %d files are only there and %d need copies", id, len(alone), len(kept))
+		}
+		st.ok(ChangeSource{ID: id, Copies: new(1)})
+		s, _ = st.s.View().Source(id)
+		if alone, kept := st.s.View().Needed(&s, allRunning); len(alone) != 0 || len(kept) != 1 { // the death may not be known yet
+			t.Errorf("%s with copies: %d files are only there and %d need copies", id, len(alone), len(kept))
+		}
+		st.ok(ChangeSource{ID: id, Copies: new(0)})
 	}
 }

@@ -2,6 +2,7 @@ package state
 
 import (
 	"encoding/binary"
+	"path"
 	"slices"
 	"time"
 
@@ -52,6 +53,16 @@ func (t *tx) checkComparable(c AddMedia, there *Media) error {
 
 // ErrAwaitsHash refuses a served file for now.
 var ErrAwaitsHash = Errorf(Conflict, "the library has a file with this name and size, and they are compared when both have been read")
+
+// Waiting returns the library paths of the folder's files that were refused with [ErrAwaitsHash].
+func (s *Source) Waiting() (paths []string) {
+	for _, x := range s.Skipped {
+		if x.Why == ErrAwaitsHash.Error() {
+			paths = append(paths, path.Join(s.As, x.In))
+		}
+	}
+	return paths
+}
 
 // AwaitsHash reports whether a file has no hash, and can get one.
 func (v *View) AwaitsHash(m *Media) bool {
