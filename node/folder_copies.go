@@ -49,12 +49,32 @@ func (n *Node) Uncopied(ctx context.Context, id state.SourceID) (httpapi.Uncopie
 	for _, m := range alone[:min(len(alone), httpapi.UncopiedPaths)] {
 		u.Paths = append(u.Paths, view.PathOf(m))
 	}
-	if waiting := s.Waiting(); s.Copies > 0 && len(waiting) > 0 {
+	switch waiting, stuck := n.waitingFiles(ctx, view, &s); {
+	case stuck || why != "":
 		u.Files += len(waiting)
 		u.Paths = append(u.Paths, waiting[:min(len(waiting), httpapi.UncopiedPaths-len(u.Paths))]...)
-		u.Why = cmp.Or(u.Why, "they wait until another folder has read its files with the same names")
+		u.Why = cmp.Or(why, "they must be compared with files on a node that does not answer")
+	default:
+		u.Copying += len(waiting)
 	}
 	return u, nil
+}
+
+// waitingFiles returns the paths of the files that get no copies until another folder has hashed its own, and asks for those hashes.
+// stuck reports that the node of such a folder is down.
+func (n *Node) waitingFiles(ctx context.Context, view *state.View, s *state.Source) (paths []string, stuck bool) {
+	if s.Copies == 0 {
+		return nil, false
+	}
+	paths = s.Waiting()
+	var others []*state.Media
+	for _, path := range paths {
+		if m, ok := view.FileAt(s.Owner, path); ok && view.AwaitsHash(&m) {
+			others, stuck = append(others, &m), stuck || !view.GetsHash(&m, n.peers.alive)
+		}
+	}
+	n.wantHashes(ctx, view, others)
+	return paths, stuck
 }
 
 // underReplicated returns those of files that have too few copies, and the reason why they cannot be copied
@@ -172,7 +192,8 @@ func (n *Node) waitForReferenceChange(ctx context.Context, named uint64, drainin
 func (n *Node) foldersCopied(ctx context.Context, view *state.View) bool {
 	for s := range view.SourcesOf(n.id) {
 		_, kept := view.Needed(s, n.peers.alive)
-		if left, _ := n.underReplicated(ctx, view, s, kept); len(left) > 0 {
+		waiting, _ := n.waitingFiles(ctx, view, s)
+		if left, _ := n.underReplicated(ctx, view, s, kept); len(left)+len(waiting) > 0 {
 			return false
 		}
 	}

@@ -2,6 +2,7 @@ package node_test
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -216,10 +217,10 @@ func TestUnhashedSongStaysInTheTrashWhenItsCopiedFolderIsRemoved(t *testing.T) {
 	})
 }
 
-func TestUnhashedSongOfADeadNodeKeepsItsMirrorFromBeingRemoved(t *testing.T) {
+func TestUnhashedSongIsHashedBeforeItsMirrorIsRemoved(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
-		m, admin, _, _ := unhashedMesh(t, 0, sound(10))
+		m, admin, nas, item := unhashedMesh(t, 0, sound(10))
 		m.Node(1).Kill()
 		path := filepath.Join(t.TempDir(), "nas", "song.wav")
 		old(t, path, sound(10))
@@ -235,7 +236,24 @@ func TestUnhashedSongOfADeadNodeKeepsItsMirrorFromBeingRemoved(t *testing.T) {
 			return nil
 		})
 		if err := admin.RemoveCopiedSource(t.Context(), mirror.ID); err == nil {
-			t.Error("the mirror was removed")
+			t.Fatal("the mirror was removed")
+		}
+		m.Node(1).Restart()
+		nodetest.Eventually(t, "its song is about to be copied", func() error {
+			if left, err := admin.Uncopied(t.Context(), mirror.ID); err != nil || left.Files != 0 {
+				return fmt.Errorf("it is %+v, %v", left, err)
+			}
+			return nil
+		})
+		awaitHash(t, admin, item.ID, sound(10))
+		if _, err := admin.WaitCopied(t.Context(), mirror.ID, func(httpapi.Uncopied) {}); err != nil {
+			t.Fatal(err)
+		}
+		if err := errors.Join(admin.RemoveCopiedSource(t.Context(), mirror.ID), os.Remove(path), os.Remove(nas)); err != nil {
+			t.Fatal(err)
+		}
+		if !bytes.Equal(bytesAt(t, admin, item.ID), sound(10)) {
+			t.Error("the song has no copy")
 		}
 	})
 }
