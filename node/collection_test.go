@@ -47,6 +47,11 @@ func TestACollectionOnTheDiskOfANode(t *testing.T) {
 			if len(files) != len(kept)+1 {
 				return fmt.Errorf("there are %d", len(files))
 			}
+			for path, f := range files {
+				if f.SHA256 == "" {
+					return fmt.Errorf("%s is not hashed", path)
+				}
+			}
 			return nil
 		})
 		c.openElsewhere(before)
