@@ -404,6 +404,7 @@ func (t *tx) eraseUserData(u *User, limit int, at time.Time) {
 	dropSome(t, limit, &positions, "id", u.ID)
 	dropSome(t, limit, &ratings, "id", u.ID)
 	dropSome(t, limit, &playQueues, "id", u.ID)
+	dropSome(t, limit, &preferences, "id", u.ID)
 	dropSome(t, limit, &pins, "user", u.ID)
 	dropSome(t, limit, &grants, "id", u.ID)
 	dropSome(t, limit, &grants, "to", u.ID)

@@ -186,6 +186,7 @@ var decoders = map[string]func(json.RawMessage) (Command, error){
 	"SetPositions":   decodeAs[SetPositions],
 	"SetTaste":       decodeAs[SetTaste],
 	"SetPlayQueue":   decodeAs[SetPlayQueue],
+	"SetPreferences": decodeAs[SetPreferences],
 	"AddPlays":       decodeAs[AddPlays],
 	"AddJob":         decodeAs[AddJob],
 	"CancelJob":      decodeAs[CancelJob],

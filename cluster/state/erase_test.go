@@ -83,6 +83,7 @@ func TestEraseRemovesEveryKindOfRecordOfOneUser(t *testing.T) {
 		st.ok(AddPlaylist{ID: PlaylistID(id), Owner: u, Name: "Summer", Media: []MediaID{item}, At: now})
 		st.ok(OpenLink{Share{ID: ShareID(id), Owner: u, Scope: OnePlaylist, Ref: id, CreatedAt: now}})
 		st.ok(SetPlayQueue{PlayQueue: PlayQueue{User: u, Items: []MediaID{item}, At: now}})
+		st.ok(SetPreferences{User: u, Values: map[string]string{"a": "b"}})
 		st.ok(AddPin{Pin{ID: id, User: u, Home: "home", Kind: PinFolder, Of: "A"}})
 		st.ok(NoteUses{Sessions: []Session{{ID: SessionID(id), User: u, Number: st.user(u).Session, SeenAt: now, Goes: now.Add(week)}}})
 		st.ok(Connect{Identity{Issuer: "https://id.example", Subject: id, User: u}})
