@@ -1,6 +1,7 @@
 package ffmpeg
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,13 +15,14 @@ import (
 	"malla/node/media"
 )
 
-// An AudioSegment is a range of an audio track to encode for streaming, as AAC-LC. It is counted in
-// packets of [AACPacketSamples] samples from the start of the video. Separately encoded ranges join
+// An AudioSegment is a range of an audio track to encode for streaming, as AAC-LC or AC-3. It is counted in
+// packets of [Surround.PacketSamples] samples from the start of the video. Separately encoded ranges join
 // seamlessly.
 type AudioSegment struct {
 	Track    int     // [media.Stream.Index]
 	From, To int64   // packets; To is exclusive
 	Begin    float64 // start of the video on the file's timeline, in seconds
+	Surround Surround
 }
 
 // AACPacketSamples is the number of samples in an AAC packet.
@@ -39,9 +41,9 @@ func (r *Runner) Listen(ctx context.Context, v InputFile, h AudioSegment, take f
 		return err
 	}
 	if l.seconds(h.To) < l.Start-l.Begin-1 { // the track starts later, and FFmpeg would read on until then
-		return l.padSilence(take, h.From)
+		return r.padSilence(ctx, v, l, take)
 	}
-	if l.copies() {
+	if h.Surround == "" && l.copies() {
 		packets, err := r.copyAudio(ctx, v, l)
 		if err == nil {
 			for _, packet := range packets {
@@ -70,19 +72,26 @@ type audioJob struct {
 
 func (v InputFile) packetsJob(h AudioSegment) (audioJob, error) {
 	for _, s := range v.Info.Streams {
-		if s.Index == h.Track && s.IsAudio() && 0 <= h.From && h.From < h.To && h.To < media.MaxTicks/AACPacketSamples {
+		if s.Index == h.Track && s.IsAudio() && 0 <= h.From && h.From < h.To && h.To < media.MaxTicks/h.Surround.PacketSamples() {
 			l := audioJob{AudioSegment: h, Stream: s, container: v.Info.Container}
-			l.rate, l.channels = s.StreamingFormat()
+			l.rate, l.channels = h.Surround.Format(s)
 			return l, nil
 		}
 	}
 	return audioJob{}, &Error{Kind: Unfit, Msg: "The file has no such audio track."}
 }
 
-// padSilence delivers silent packets for the rest of the range, starting at from.
-func (l audioJob) padSilence(take func([]byte) error, from int64) error {
-	for range l.To - from {
-		if err := take(silentPacket[l.channels]); err != nil {
+// padSilence delivers silent packets for the range.
+func (r *Runner) padSilence(ctx context.Context, v InputFile, l audioJob, take func([]byte) error) error {
+	if l.From == l.To {
+		return nil
+	}
+	silent, err := r.silence(ctx, v, l)
+	if err != nil {
+		return err
+	}
+	for range l.To - l.From {
+		if err := take(silent); err != nil {
 			return err
 		}
 	}
@@ -119,7 +128,7 @@ const (
 
 // seconds returns the time of a packet from the start of the video.
 func (l audioJob) seconds(packet int64) float64 {
-	return float64(packet*AACPacketSamples) / float64(l.rate)
+	return float64(packet*l.Surround.PacketSamples()) / float64(l.rate)
 }
 
 // audioSeekArgs returns the input options that start reading shortly before a time. The file's
@@ -134,26 +143,27 @@ func audioSeekArgs(seconds float64) []string {
 
 // encodeAudio implements [Runner.Listen] for audio that cannot be copied.
 func (r *Runner) encodeAudio(ctx context.Context, v InputFile, l audioJob, take func([]byte) error) error {
-	if !r.tools.Has(aac.encoder) {
-		return &Error{Kind: NoEncoder, Msg: "FFmpeg on this node has no encoder " + aac.encoder + "."}
+	if encoder := cmp.Or(string(l.Surround), aac.encoder); !r.tools.Has(encoder) {
+		return &Error{Kind: NoEncoder, Msg: "FFmpeg on this node has no encoder " + encoder + "."}
 	}
 	due := l.From
 	err := l.withFeeder(func(l audioJob) error {
 		l.From = due
 		run, extra := l.encodeArgs(v)
-		out := &adtsReader{take: func(packet []byte) error {
+		out, taken := l.Surround.splitter(func(packet []byte) error {
 			if extra--; extra >= 0 || due == l.To {
 				return nil
 			}
 			due++
 			return take(packet)
-		}}
-		return r.runAudio(ctx, v, run, out, &out.taken)
+		})
+		return r.runAudio(ctx, v, run, out, taken)
 	})
 	if err != nil {
 		return err
 	}
-	return l.padSilence(take, due)
+	l.From = due
+	return r.padSilence(ctx, v, l, take)
 }
 
 // An audioRun holds the arguments of an ffmpeg that writes audio, and of its feeder if it has one.
@@ -184,9 +194,13 @@ func (r *Runner) runAudio(ctx context.Context, v InputFile, run audioRun, out io
 // discard.
 func (l audioJob) encodeArgs(v InputFile) (run audioRun, extra int64) {
 	lead := min(leadIn, l.From)
-	run = l.rangeArgs(v, (l.From-lead)*AACPacketSamples, (l.To+1)*AACPacketSamples)
-	run.args = append(run.args, "-c:a", aac.encoder, "-q:a", aacQuality, "-f", "adts", "pipe:1")
-	return run, lead + 1
+	size, delay, extra := l.Surround.PacketSamples(), int64(0), lead+1 // AAC is late by a whole packet
+	if l.Surround == SurroundAC3 {
+		delay, extra = ac3Delay, lead
+	}
+	run = l.rangeArgs(v, (l.From-lead)*size+delay, (l.To+1)*size+delay)
+	run.args = append(run.args, l.Surround.encoderArgs()...)
+	return run, extra
 }
 
 // rangeArgs returns the arguments that decode a range of output samples. The caller appends those of

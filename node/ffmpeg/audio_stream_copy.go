@@ -38,7 +38,7 @@ const copyOffset = 10
 // copyAudio returns the packets of a range without encoding. It returns errUnaligned if they need
 // encoding after all.
 func (r *Runner) copyAudio(ctx context.Context, v InputFile, l audioJob) ([][]byte, error) {
-	out := &packetReader{config: l.AACConfig()}
+	out := &packetReader{config: media.AACConfig(l.rate, l.channels)}
 	if err := r.runAudio(ctx, v, audioRun{args: l.copyArgs(v)}, out, &out.taken); err != nil {
 		return nil, err
 	}

@@ -45,7 +45,7 @@ func asADTS(t *testing.T, packets [][]byte, rate, channels int) string {
 	var b bytes.Buffer
 	for _, p := range packets {
 		n, number := len(p)+7, map[int]int{48000: 3, 44100: 4}[rate]
-		b.Write([]byte{0xff, 0xf1, byte(1<<6 | number<<2), byte(channels<<6 | n>>11), byte(n >> 3), byte(n<<5 | 0x1f), 0xfc})
+		b.Write([]byte{0xff, 0xf1, byte(1<<6 | number<<2 | channels>>2), byte(channels<<6 | n>>11), byte(n >> 3), byte(n<<5 | 0x1f), 0xfc})
 		b.Write(p)
 	}
 	return writeFile(t, "sound.aac", b.Bytes())

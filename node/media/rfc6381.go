@@ -132,11 +132,9 @@ func (s Stream) StreamingFormat() (rate, channels int) {
 	return rate, max(1, min(s.Channels, 2))
 }
 
-// AACConfig returns the AAC-LC AudioSpecificConfig (ISO/IEC 14496-3, section 1.6.2.1) for the
-// format of [Stream.StreamingFormat].
-func (s Stream) AACConfig() []byte {
+// AACConfig returns the AAC-LC AudioSpecificConfig (ISO/IEC 14496-3, section 1.6.2.1) for 44.1 or 48 kHz.
+func AACConfig(rate, channels int) []byte {
 	const lc, at48000, at44100 = 2, 3, 4
-	rate, channels := s.StreamingFormat()
 	number := at48000
 	if rate == 44_100 {
 		number = at44100

@@ -21,10 +21,12 @@ const PacketSize = 188
 // A Frame is a video or audio frame with its timestamps.
 type Frame struct {
 	Sound bool
-	Data  []byte // H.264 in Annex B format, or audio with its ADTS header
+	Data  []byte // video in Annex B format, AAC with its ADTS header, or AC-3
 	Shown int64  // presentation time, in 1/90,000 seconds from the start of the video
 	Due   int64  // decoding time
 	Key   bool   // whether it is a keyframe
+
+	isAC3 bool
 }
 
 // Packet identifiers (PIDs).
@@ -45,20 +47,28 @@ const (
 // A Muxer holds the settings shared by all segments of a video.
 type Muxer struct {
 	Sound bool // whether there is an audio track
+	HEVC  bool // instead of H.264
+	AC3   bool // instead of AAC
 }
 
 // ErrFull means that the frames do not fit into a segment. A segment returned with it is valid, but
 // lacks the last frames.
 var ErrFull = errors.New("a video segment is larger than expected")
 
-// Segment returns a segment with the given frames and exactly the given number of packets.
-func (film Muxer) Segment(frames []Frame, packets int) ([]byte, error) {
-	frames = slices.Clone(frames)
-	slices.SortStableFunc(frames, func(a, b Frame) int { return cmp.Compare(a.Due, b.Due) })
+// Packets returns a number of packets that is enough for a segment with the given frames.
+func Packets(frames []Frame) int {
 	needed := 2*tables + 2*cycle // up to one cycle per track brings its counter back to 0
 	for _, f := range frames {
 		needed += f.packets(f.size())
 	}
+	return needed
+}
+
+// Segment returns a segment with the given frames and exactly the given number of packets.
+func (film Muxer) Segment(frames []Frame, packets int) ([]byte, error) {
+	frames = slices.Clone(frames)
+	slices.SortStableFunc(frames, func(a, b Frame) int { return cmp.Compare(a.Due, b.Due) })
+	needed := Packets(frames)
 	var err error
 	for ; needed > packets && len(frames) > 0; frames = frames[:len(frames)-1] {
 		last := frames[len(frames)-1]
@@ -78,6 +88,7 @@ func (film Muxer) Segment(frames []Frame, packets int) ([]byte, error) {
 		if i%every == 0 && w.counts[0] < tables {
 			w.tables()
 		}
+		f.isAC3 = f.Sound && film.AC3
 		w.frame(f, last[f.pid()] == i)
 	}
 	for w.counts[0] < tables {
@@ -117,6 +128,9 @@ func (f *Frame) header() []byte {
 	}
 	if f.Sound {
 		stream, length = 0xc0, 1+len(times)+len(f.Data)
+	}
+	if f.isAC3 {
+		stream = 0xbd // private stream 1 (ATSC A/52, annex A)
 	}
 	return append([]byte{0, 0, 1, stream, byte(length >> 8), byte(length), 0x84}, times...)
 }

@@ -93,8 +93,14 @@ func (w *writer) frame(f Frame, last bool) {
 // tables writes the program association and program map tables (section 2.4.4).
 func (w *writer) tables() {
 	w.table(0, []byte{0x00, 0xb0, 0, 0, 1, 0xc1, 0, 0, 0, 1, 0xe0 | tablePID>>8, tablePID & 0xff})
-	tracks := []byte{0x02, 0xb0, 0, 0, 1, 0xc1, 0, 0, 0xe0 | videoPID>>8, videoPID & 0xff, 0xf0, 0, 0x1b, 0xe0 | videoPID>>8, videoPID & 0xff, 0xf0, 0}
-	if w.film.Sound {
+	video := byte(0x1b)
+	if w.film.HEVC {
+		video = 0x24
+	}
+	tracks := []byte{0x02, 0xb0, 0, 0, 1, 0xc1, 0, 0, 0xe0 | videoPID>>8, videoPID & 0xff, 0xf0, 0, video, 0xe0 | videoPID>>8, videoPID & 0xff, 0xf0, 0}
+	if w.film.Sound && w.film.AC3 {
+		tracks = append(tracks, 0x81, 0xe0|audioPID>>8, audioPID&0xff, 0xf0, 6, 0x05, 4, 'A', 'C', '-', '3') // with its registration descriptor
+	} else if w.film.Sound {
 		tracks = append(tracks, 0x0f, 0xe0|audioPID>>8, audioPID&0xff, 0xf0, 0)
 	}
 	w.table(tablePID, tracks)

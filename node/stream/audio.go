@@ -5,6 +5,7 @@ import (
 	"context"
 	"math"
 	"strconv"
+	"strings"
 
 	"github.com/Eyevinn/mp4ff/mp4"
 
@@ -35,17 +36,18 @@ func (m *audioMaker) make(ctx context.Context, item state.Media, name string, ke
 	}
 	of, _ := parse(name)
 	s, ok := p.audioTrack(of.track)
+	as := of.surround()
 	switch {
 	case !ok || of.clip >= p.clips():
 		return errNoPart
 	case !of.isClip():
-		data, err := audioInit(s)
+		data, err := audioInit(s, as)
 		if err != nil {
 			return err
 		}
 		return keep(name, data)
 	}
-	run := audioClips{plan: &p, sound: s, ends: p.audioEnds(s), next: of.clip, keep: keep}
+	run := audioClips{plan: &p, sound: s, track: of, ends: p.audioEnds(s, as), next: of.clip, keep: keep}
 	for end := min(of.clip-of.clip%audioRunClips+audioRunClips, p.clips()); run.next < end; {
 		if err := m.run(ctx, &run, end); err != nil {
 			return err
@@ -75,7 +77,7 @@ func (m *audioMaker) run(ctx context.Context, run *audioClips, end int) error {
 		if run.packets = nil; run.next >= end {
 			return nil
 		}
-		hearing := ffmpeg.AudioSegment{Track: run.sound.Index, From: run.first(run.next), To: run.ends[end-1], Begin: p.begins()}
+		hearing := ffmpeg.AudioSegment{Track: run.sound.Index, From: run.first(run.next), To: run.ends[end-1], Begin: p.begins(), Surround: run.track.surround()}
 		return m.FFmpeg.Listen(ctx, ffmpeg.InputFile{Dir: in.dir, Files: in.files, Info: p.info}, hearing, func(packet []byte) error {
 			return run.take(packet, in.hitHole)
 		})
@@ -93,6 +95,7 @@ func length(spans []media.Span) (n int64) {
 type audioClips struct {
 	plan    *plan
 	sound   media.Stream
+	track   part    // any part of the track
 	ends    []int64 // end packet of each clip
 	next    int     // clip in progress
 	packets [][]byte
@@ -117,11 +120,11 @@ func (r *audioClips) take(packet []byte, lacking func() bool) error {
 	if lacking() {
 		return errHole
 	}
-	data, err := audioClip(r.packets, r.next, from)
+	data, err := audioClip(r.packets, r.next, from, r.track.surround().PacketSamples())
 	if err != nil {
 		return err
 	}
-	name := part{track: audioName(r.sound), file: "m4s", clip: r.next}.String()
+	name := part{track: r.track.track, file: "m4s", clip: r.next}.String()
 	r.packets, r.next = nil, r.next+1
 	return r.keep(name, data)
 }
@@ -131,7 +134,7 @@ func audioName(s media.Stream) string { return "a" + strconv.Itoa(s.Index) }
 // audioTrack finds an audio track by name.
 func (p *plan) audioTrack(name string) (media.Stream, bool) {
 	for _, s := range p.audioTracks() {
-		if audioName(s) == name {
+		if audioName(s) == strings.TrimRight(name, "sd") {
 			return s, true
 		}
 	}
@@ -148,11 +151,11 @@ func (p *plan) begins() float64 {
 
 // audioEnds returns the end packet of each audio clip: the packet boundary nearest to the end of
 // the plan's clip.
-func (p *plan) audioEnds(s media.Stream) []int64 {
-	rate, _ := s.StreamingFormat()
+func (p *plan) audioEnds(s media.Stream, as ffmpeg.Surround) []int64 {
+	rate, _ := as.Format(s)
 	ends, last := make([]int64, 0, p.clips()), int64(0)
 	for _, at := range p.starts[1:] {
-		last = max(last+1, int64(math.Round(at*float64(rate)/ffmpeg.AACPacketSamples)))
+		last = max(last+1, int64(math.Round(at*float64(rate)/float64(as.PacketSamples()))))
 		ends = append(ends, last)
 	}
 	return ends
@@ -160,39 +163,45 @@ func (p *plan) audioEnds(s media.Stream) []int64 {
 
 // audioList returns the playlist of an audio track. Its durations differ slightly from the video's,
 // and must be exact because players add them up.
-func (p *plan) audioList(s media.Stream) []byte { return p.list(audioName(s), p.audioTimes(s)) }
+func (p *plan) audioList(s media.Stream, of part) []byte {
+	return p.list(of.track, p.audioTimes(s, of.surround()))
+}
 
 // audioTimes returns the end time of each audio clip in seconds.
-func (p *plan) audioTimes(s media.Stream) []float64 {
-	rate, _ := s.StreamingFormat()
+func (p *plan) audioTimes(s media.Stream, as ffmpeg.Surround) []float64 {
+	rate, _ := as.Format(s)
 	ends := make([]float64, 0, p.clips())
-	for _, packet := range p.audioEnds(s) {
-		ends = append(ends, float64(packet*ffmpeg.AACPacketSamples)/float64(rate))
+	for _, packet := range p.audioEnds(s, as) {
+		ends = append(ends, float64(packet*as.PacketSamples())/float64(rate))
 	}
 	return ends
 }
 
 // audioInit returns the init segment of an audio track.
-func audioInit(s media.Stream) ([]byte, error) {
-	rate, channels := s.StreamingFormat()
+func audioInit(s media.Stream, as ffmpeg.Surround) ([]byte, error) {
+	rate, channels := as.Format(s)
 	all := mp4.CreateEmptyInit()
 	track := all.AddEmptyTrack(uint32(rate), "audio", "und")
-	track.Mdia.Minf.Stbl.Stsd.AddChild(mp4.CreateAudioSampleEntryBox("mp4a", uint16(channels), 16, uint16(rate), mp4.CreateEsdsBox(s.AACConfig())))
+	codec, config := "mp4a", mp4.Box(mp4.CreateEsdsBox(media.AACConfig(rate, channels)))
+	if as == ffmpeg.SurroundAC3 {
+		codec, config = "ac-3", &mp4.Dac3Box{BSID: 8, ACMod: 7, LFEOn: 1, BitRateCode: 18} // 48 kHz, 5.1, 640 kbit/s (ETSI TS 102 366, annex F)
+	}
+	track.Mdia.Minf.Stbl.Stsd.AddChild(mp4.CreateAudioSampleEntryBox(codec, uint16(channels), 16, uint16(rate), config))
 	var b bytes.Buffer
 	err := all.Encode(&b)
 	return b.Bytes(), err
 }
 
 // audioClip encodes the n-th audio clip, which starts at packet from, as an MP4 fragment.
-func audioClip(packets [][]byte, n int, from int64) ([]byte, error) {
+func audioClip(packets [][]byte, n int, from, samples int64) ([]byte, error) {
 	out, err := mp4.CreateFragment(uint32(n+1), 1)
 	if err != nil {
 		return nil, err
 	}
 	for i, packet := range packets {
 		out.AddFullSample(mp4.FullSample{
-			Sample:     mp4.Sample{Flags: mp4.SyncSampleFlags, Dur: ffmpeg.AACPacketSamples, Size: uint32(len(packet))},
-			DecodeTime: uint64(from+int64(i)) * ffmpeg.AACPacketSamples,
+			Sample:     mp4.Sample{Flags: mp4.SyncSampleFlags, Dur: uint32(samples), Size: uint32(len(packet))},
+			DecodeTime: uint64((from + int64(i)) * samples),
 			Data:       packet,
 		})
 	}

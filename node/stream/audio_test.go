@@ -57,7 +57,7 @@ func TestSoundIsMadeFromTheClipOnThatSomebodyWaitsFor(t *testing.T) {
 	if err != nil || strings.Count(string(out), "silence_start") > 2 { // at its beginning and its end
 		t.Errorf("%v\n%s", err, out)
 	}
-	if list := string(p.audioList(p.audioTracks()[0])); strings.Count(list, "#EXTINF") != p.clips() {
+	if list := string(p.audioList(p.audioTracks()[0], part{track: "a1"})); strings.Count(list, "#EXTINF") != p.clips() {
 		t.Errorf("%s", list)
 	}
 	for _, part := range []string{"a0/0.m4s", "a1/99.m4s", "a2/init.mp4"} {

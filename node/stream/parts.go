@@ -11,7 +11,7 @@ import (
 
 // A part is the parsed name of a file in a stream.
 type part struct {
-	track string // copy, v720, v720s4 (subtitle track 4 burned in), a1, s3, m128, o128, c128 (see [Streams.SongAs]), m128i (intro), or ""
+	track string // copy, v720, v720s4 (subtitle track 4 burned in), a1, a1s and a1d (see [part.surround]), s3, m128, o128, c128 (see [Streams.SongAs]), m128i (intro), or ""
 	file  string // the name without track and clip number: master.m3u8, chapters.vtt, m3u8, init.mp4, m4s, captions.vtt
 	clip  int    // from 0, if file is m4s, mp3, opus or aac
 }
@@ -24,7 +24,7 @@ const indexPart = "index"
 
 var (
 	ofStream   = regexp.MustCompile(`^(?:master\.m3u8|chapters\.vtt|index|rough|refit-\d{1,9})$`)
-	ofTrack    = regexp.MustCompile(`^(copy|v[1-9]\d{1,3}(?:s\d{1,3})?o?|a\d{1,3})(?:\.(m3u8)|/(init\.mp4)|/(0|[1-9]\d{0,5})\.(m4s))$`)
+	ofTrack    = regexp.MustCompile(`^(copy|v[1-9]\d{1,3}(?:s\d{1,3})?o?|a\d{1,3}[sd]?)(?:\.(m3u8)|/(init\.mp4)|/(0|[1-9]\d{0,5})\.(m4s))$`)
 	ofSong     = regexp.MustCompile(`^([mco][1-9]\d{1,2}i?)/(0|[1-9]\d{0,5})\.(mp3|opus|aac)$`)
 	ofCaptions = regexp.MustCompile(`^(s\d{1,3})[./](m3u8|captions\.vtt)$`)
 )
@@ -68,6 +68,18 @@ func (p part) isSong() bool     { return songTracks[ffmpeg.FrameFormat(p.file)] 
 func (p part) isIntro() bool    { return p.isSong() && strings.HasSuffix(p.track, introMark) }
 func (p part) isSound() bool    { return strings.HasPrefix(p.track, "a") || p.isSong() }
 func (p part) isText() bool     { return strings.HasSuffix(p.file, "vtt") }
+
+// surround returns the codec of an audio track with 5.1 channels, whose name ends with s for AAC or d for AC-3.
+func (p part) surround() ffmpeg.Surround {
+	switch {
+	case !strings.HasPrefix(p.track, "a"):
+	case strings.HasSuffix(p.track, "s"):
+		return ffmpeg.SurroundAAC
+	case strings.HasSuffix(p.track, "d"):
+		return ffmpeg.SurroundAC3
+	}
+	return ""
+}
 
 // MIME types of parts.
 const (

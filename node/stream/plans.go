@@ -113,7 +113,7 @@ func (p *plan) playlist(name, burn string) ([]byte, error) {
 	case film:
 		return p.list(of.track, p.starts[1:]), nil
 	case heard:
-		return p.audioList(sound), nil
+		return p.audioList(sound, of), nil
 	case track(p.textSubtitles(), "s"):
 		return p.textList(of.track), nil
 	}

@@ -130,7 +130,7 @@ func (p *plan) longest() float64 {
 	}
 	for _, s := range p.audioTracks() {
 		last := 0.0
-		for _, end := range p.audioTimes(s) {
+		for _, end := range p.audioTimes(s, "") {
 			longest, last = max(longest, end-last), end
 		}
 	}

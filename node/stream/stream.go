@@ -1,6 +1,7 @@
 // Package stream transcodes items on demand for players that cannot play the original. An item
 // becomes an HLS stream in fragmented MP4, whose parts are made when they are requested. A part is
-// any file of the stream; a clip is a part that HLS calls a media segment.
+// any file of the stream; a clip is a part that HLS calls a media segment. For players that need
+// MPEG-TS, those clips are repackaged.
 //
 // Each part is assigned to one node by hashing the item's blob and the run that makes the part.
 // Other nodes fetch it from there, or from the next node if that one is down or fails. Concurrent
@@ -225,6 +226,9 @@ func (s *Streams) InProgress() int { return s.jobs.inProgress() }
 // A *state.Error is meant for users, except that the kind state.Internal means that nodes tried to
 // make the part and failed. [errors.ErrUnsupported] means that no node can make it.
 func (s *Streams) Open(ctx context.Context, item state.Media, name, burn string) (blobs.Reader, string, error) {
+	if ofTS.MatchString(name) {
+		return s.openTS(ctx, item, name)
+	}
 	p, ok := parse(name)
 	if !ok || name == indexPart || name == roughPart || isRemux(name) || p.isSong() || p.usesOpenH264() {
 		return nil, "", errNoPart
@@ -277,8 +281,8 @@ func (s *Streams) obtain(ctx context.Context, item state.Media, name string, ahe
 			lacking = &state.Error{Kind: state.NotMedia, Msg: told.Msg}
 			continue
 		}
-		// A node on an older release cannot make songs in Opus or AAC.
-		older := node != s.cfg.Node && p.isSong() && errors.Is(err, errNoPart)
+		// A node on an older release cannot make songs in Opus or AAC, or surround sound.
+		older := node != s.cfg.Node && (p.isSong() || p.surround() != "") && errors.Is(err, errNoPart)
 		if final := (*state.Error)(nil); ctx.Err() != nil || errors.As(err, &final) && final.Kind != state.Internal && !older {
 			return nil, err
 		}

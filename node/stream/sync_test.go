@@ -64,6 +64,7 @@ func TestSyncOfRandomRecordings(t *testing.T) {
 			format, frames := oneOf(r, "mp4", "mkv", "webm"), oneOf(r, ffmpeg.MP3Frames, ffmpeg.AACFrames)
 			t.Run("split", func(t *testing.T) { c.split(t, format) })
 			t.Run("stream", c.stream)
+			t.Run("MPEG-TS", c.streamInTS)
 			t.Run("song", func(t *testing.T) { c.song(t, frames) })
 		})
 	}
@@ -194,8 +195,10 @@ func (c syncCase) stream(t *testing.T) {
 		t.Errorf("got %d audio tracks, want %d", got, want)
 	}
 	for _, track := range p.audioTracks() {
-		_, heard := beepsIn(t, play(sound, audioName(track)), 0)
-		coincide(t, "beeps of "+audioName(track), heard, seen)
+		for _, name := range []string{audioName(track), audioName(track) + "s", audioName(track) + "d"} { // also in 5.1
+			_, heard := beepsIn(t, play(sound, name), 0)
+			coincide(t, "beeps of "+name, heard, seen)
+		}
 	}
 }
 

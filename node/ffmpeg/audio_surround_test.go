@@ -1,0 +1,49 @@
+package ffmpeg
+
+import (
+	"bytes"
+	"encoding/binary"
+	"math"
+	"path/filepath"
+	"testing"
+)
+
+// The track starts late and ends early, has a tone only in the left surround channel, and is encoded in several ranges.
+func TestSurroundKeepsChannelsAndTime(t *testing.T) {
+	t.Parallel()
+	r := newRunner(t, Limits{})
+	in := makeMedia(t, "late.mkv", tiny("10", "4", "-itsoffset", "1.5", "-f", "lavfi", "-i", "aevalsrc=0|0|0|0|0.5*sin(2*PI*440*t)|0:c=5.1(side):s=48000:d=1", "-g", "10", "-c:v", "mpeg4", "-c:a", "flac")...)
+	v := InputFile{Dir: filepath.Dir(in), Files: []string{filepath.Base(in)}, Info: probe(t, r, in)}
+	for _, codec := range []Surround{SurroundAAC, SurroundAC3} {
+		var packets [][]byte
+		from := int64(0)
+		for _, seconds := range []float64{0.3, 1.8, 2.1, 4} {
+			to := int64(seconds*surroundRate) / codec.PacketSamples()
+			if err := r.Listen(t.Context(), v, AudioSegment{Track: 1, From: from, To: to, Surround: codec}, func(packet []byte) error {
+				packets = append(packets, packet)
+				return nil
+			}); err != nil || len(packets) != int(to) {
+				t.Fatalf("%s: got %d packets, %v, want %d", codec, len(packets), err, to)
+			}
+			from = to
+		}
+		file := writeFile(t, "sound.ac3", bytes.Join(packets, nil))
+		if codec == SurroundAAC {
+			file = asADTS(t, packets, surroundRate, surroundChannels)
+		}
+		raw := readFile(t, makeMedia(t, "sound.raw", "-i", file, "-f", "f32le"))
+		if want := len(packets) * int(codec.PacketSamples()) * surroundChannels * 4; len(raw) != want {
+			t.Fatalf("%s: got %d bytes of samples, want %d", codec, len(raw), want)
+		}
+		for i := range len(raw) / 4 {
+			at, want := float64(i/surroundChannels)/surroundRate-1.5, 0.0
+			if i%surroundChannels == 4 && at > 0 && at < 1 {
+				want = 0.5 * math.Sin(2*math.Pi*440*at)
+			}
+			got, atEdge := math.Float32frombits(binary.LittleEndian.Uint32(raw[4*i:])), math.Abs(at) < 0.05 || math.Abs(at-1) < 0.05
+			if !atEdge && math.Abs(float64(got)-want) > 0.05 {
+				t.Fatalf("%s: channel %d at %.4f s: got %.3f, want %.3f", codec, i%surroundChannels, at, got, want)
+			}
+		}
+	}
+}
