@@ -138,6 +138,51 @@ func (u User) RateAlbum(id string, v RatingChange) (state.Rating, error) {
 	return u.RatingOfAlbum(k), nil
 }
 
+// MarkSeries is like [User.Rate] for a series.
+func (u User) MarkSeries(id string, v RatingChange) (state.Rating, error) {
+	if v.Later != nil {
+		return state.Rating{}, state.InvalidField("later", "is only for files")
+	}
+	s, err := retryOnLatest(u, func() (*Series, error) {
+		if s := u.SeriesOf(u.Videos(state.All).Series(id)); s != nil {
+			return s, nil
+		}
+		return nil, state.Errorf(state.NotFound, "there is no such series")
+	})
+	if err != nil {
+		return state.Rating{}, err
+	}
+	if u.View().Level() < state.CatalogLevel {
+		return state.Rating{}, state.Errorf(state.Conflict, "series can be favourites once all nodes are upgraded")
+	}
+	if s.record(u.View()).ID == "" {
+		if _, err := u.register(s.First); err != nil {
+			return state.Rating{}, err
+		}
+		s.ID = catalog.Of(u.View()).IDOf(u.View(), s.Entry)
+	}
+	if err := u.rate(s.ID, v); err != nil {
+		return state.Rating{}, err
+	}
+	return u.View().Rating(u.ID, s.ID), nil
+}
+
+// FavouriteSeries returns the user's favourites among some series, in no particular order.
+func (u User) FavouriteSeries(videos *catalog.Reader) (all []*catalog.Entry) {
+	v := u.View()
+	for x := range v.Ratings(u.ID) {
+		if x.FavouriteAt.IsZero() {
+			continue
+		}
+		if w, _ := v.Work(state.RefOfWork(x.Of)); w.Kind == state.SeriesWork {
+			if s := videos.Series(x.Of); s != nil && videos.IDOf(v, s) == x.Of {
+				all = append(all, s)
+			}
+		}
+	}
+	return all
+}
+
 func (u User) rate(of string, v RatingChange) error {
 	if v.Favourite == nil && v.Rating == nil && v.Later == nil {
 		return state.InvalidField("favourite", "is missing: send true or false, or a rating")

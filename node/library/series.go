@@ -56,7 +56,7 @@ func (u User) SeriesOf(e *catalog.Entry) *Series {
 }
 
 // Series returns a page of series sorted by title, or by newest episode if Sort is "-created". It
-// uses the query's Series, Words, Whose and paging fields.
+// uses the query's Series, Words, Whose, Favourite and paging fields.
 func (u User) Series(q Query) (some []*Series, next string, err error) {
 	l, err := q.validate("name", "created")
 	if err != nil {
@@ -98,10 +98,14 @@ func (u User) matchingSeries(l *listing) iter.Seq[*catalog.Entry] {
 		found = []*catalog.Entry{u.Videos(state.All).Series(l.Series)}
 	case len(l.words) > 0:
 		found = u.Videos(l.Whose).Find(l.words)
+	case l.Rules.Favourite:
+		found = u.FavouriteSeries(u.Videos(l.Whose))
 	default:
 		return u.Videos(l.Whose).All(by, catalog.Series)
 	}
-	found = slices.DeleteFunc(found, func(e *catalog.Entry) bool { return e == nil || e.Kind != catalog.Series })
+	found = slices.DeleteFunc(found, func(e *catalog.Entry) bool {
+		return e == nil || e.Kind != catalog.Series || l.Rules.Favourite && u.View().Rating(u.ID, catalog.Of(u.View()).IDOf(u.View(), e)).FavouriteAt.IsZero()
+	})
 	slices.SortFunc(found, by.Compare)
 	return slices.Values(found)
 }

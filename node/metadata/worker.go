@@ -196,8 +196,13 @@ func (w *worker) isDue(l *state.Lookup) bool {
 	case l.NFO.Ref.IsZero() && l.Poster.Pack.Ref.IsZero():
 		return age > retryMissing
 	default:
-		return w.service == state.TMDB && (age > refreshAfter || l.Language != w.online.TMDBLanguage)
+		return w.service == state.TMDB && (age > refreshAfter || l.Language != w.online.TMDBLanguage || lacksPeople(l))
 	}
+}
+
+// lacksPeople reports whether the tags of a description are those of a version that did not list its people.
+func lacksPeople(l *state.Lookup) bool {
+	return !l.NFO.Ref.IsZero() && l.Tags.Get(sidecar.KindTag) == ""
 }
 
 // wholeIsDue reports whether the film, series or album needs a lookup. A film without a year or id

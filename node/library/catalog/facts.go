@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
+	"unique"
 
 	"malla/cluster/state"
 	"malla/node/library/naming"
@@ -19,6 +21,17 @@ type Facts struct {
 	Genres     string  // separated by semicolons
 	AgeRating  string  // as written; see [sidecar.Age] and [sidecar.AgeLabel]
 	Score      float64 // up to 10; 0 if unknown
+	People     string  // separated by semicolons
+	Date       string  // a year or a day, such as 2009-12-17
+}
+
+// details returns the facts that only some lists select by.
+func (f Facts) details() unique.Handle[Details] {
+	d := Details{People: f.People, Collection: f.Collection, AgeRating: sidecar.AgeLabel(f.AgeRating)}
+	if _, err := time.Parse(time.DateOnly, f.Date); err == nil {
+		d.Released = f.Date
+	}
+	return unique.Make(d)
 }
 
 // Grades are the facts that lists are sorted by.
@@ -65,7 +78,7 @@ func (s *Sidecars) factsOver(fallback state.Tags, of string) Facts {
 	}
 	f := Facts{
 		IDs: map[string]string{}, Collection: tags["collection"], Genres: genres,
-		AgeRating: tags[state.AgeRatingTag], Score: sidecar.Score(tags["score"]),
+		AgeRating: tags[state.AgeRatingTag], Score: sidecar.Score(tags["score"]), People: tags[sidecar.PeopleTag], Date: tags["date"],
 	}
 	for _, site := range sidecar.Sites {
 		if sidecar.IsID(site, tags[site]) {

@@ -41,5 +41,8 @@ func (s *Set) Has(e *Entry) bool {
 	return s.videos[e.Main()]
 }
 
+// All yields the entries in no particular order.
+func (s *Set) All() iter.Seq[*Entry] { return slices.Values(s.entries) }
+
 // Entries returns the entries in a new slice, in no particular order.
 func (s *Set) Entries() []*Entry { return slices.Clone(s.entries) }

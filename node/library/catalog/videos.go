@@ -31,6 +31,8 @@ type Video struct {
 	SeriesGrades Grades // for an episode
 	Converted    bool   // it is a version of the video that it was converted from
 
+	details, seriesDetails unique.Handle[Details] // the second only for an episode
+
 	missing bool
 	excerpt bool // or another conversion that is no version, although it has the name of its original
 	atHome  bool // its folder is named after it
@@ -81,9 +83,9 @@ func readVideo(v *state.View, m *state.Media) *Video {
 	}
 	facts := s.Facts("")
 	video.Genres, video.Collection, video.Grades = intern(facts.Genres), intern(state.Folded(facts.Collection)), facts.Grades()
-	if video.Kind == naming.Episode {
+	if video.details = facts.details(); video.Kind == naming.Episode {
 		series := s.Facts(OfSeries)
-		video.SeriesGenres, video.SeriesGrades = intern(series.Genres), series.Grades()
+		video.SeriesGenres, video.SeriesGrades, video.seriesDetails = intern(series.Genres), series.Grades(), series.details()
 	} else if site := cmp.Or(siteID(s, "imdb"), siteID(s, "tmdb")); site != "" {
 		video.siteID = site
 	}

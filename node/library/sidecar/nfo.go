@@ -17,9 +17,18 @@ const (
 	maxValue   = 1000 // bytes
 	maxPlot    = 8000 // bytes
 	maxPeople  = 30
+	maxName    = 100 // bytes, in [PeopleTag]
 	maxGenres  = 12
 	maxRatings = 6
 )
+
+// PeopleTag names the tag that lists directors, writers and actors, separated by semicolons.
+const PeopleTag = "people"
+
+// ListedName returns a person's name as it is in [PeopleTag].
+func ListedName(name string) string {
+	return strings.TrimSpace(strings.ToValidUTF8(strings.ReplaceAll(name[:min(len(name), maxName)], ";", ","), ""))
+}
 
 // NFO returns, as tags, the few fields of an .nfo file that listings need. They have FFmpeg's names where it
 // has one. Of a damaged file, it returns the fields that it can read.
@@ -43,6 +52,13 @@ func NFO(data []byte) map[string]string {
 	if genres := strings.Join(root.genres(), "; "); genres != "" && len(genres) <= maxValue {
 		tags["genre"] = genres
 	}
+	var names []string
+	for _, p := range root.people() {
+		if name := ListedName(p.Name); !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	tags[PeopleTag] = strings.Join(names, ";")
 	maps.Copy(tags, f.numbers())
 	maps.Copy(tags, f.idsInURLs())
 	maps.Copy(tags, root.ids())
@@ -84,22 +100,27 @@ func Describe(data []byte) Description {
 		d.Plot = cmp.Or(d.Plot, plot(root.first(name).text.String()))
 	}
 	d.AgeRating = AgeLabel(f.ageRating())
+	d.People = root.people()
+	return d
+}
+
+func (e *element) people() (all []Person) {
 	add := func(p Person) {
-		if p.Name != "" && len(d.People) < maxPeople && !slices.Contains(d.People, p) {
-			d.People = append(d.People, p)
+		if p.Name != "" && len(all) < maxPeople && !slices.Contains(all, p) {
+			all = append(all, p)
 		}
 	}
 	for _, job := range [][2]string{{"director", "director"}, {"credits", "writer"}, {"writer", "writer"}} {
-		for _, name := range root.values(job[0], maxPeople) {
+		for _, name := range e.values(job[0], maxPeople) {
 			add(Person{Name: name, Job: job[1]})
 		}
 	}
-	for _, e := range root.children {
-		if e.name == "actor" {
-			add(Person{e.first("name").value(), "actor", e.first("role").value()})
+	for _, child := range e.children {
+		if child.name == "actor" {
+			add(Person{child.first("name").value(), "actor", child.first("role").value()})
 		}
 	}
-	return d
+	return all
 }
 
 var (

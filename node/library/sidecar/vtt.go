@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"malla/node/media"
 )
@@ -54,6 +55,20 @@ func SRT(data []byte, language string, rate float64) string {
 			strings.ReplaceAll(unescaped.Replace(c.text), "\n", "\r\n"))
 	}
 	return b.String()
+}
+
+// A Cue is a subtitle with its start and end. Its text has the markup of WebVTT.
+type Cue struct {
+	From, To time.Duration
+	Text     string
+}
+
+// Cues is like [VTT] but returns a list.
+func Cues(data []byte, language string, rate float64) (all []Cue) {
+	for _, c := range cuesOf(data, language, rate) {
+		all = append(all, Cue{time.Duration(c.from) * time.Millisecond, time.Duration(c.to) * time.Millisecond, c.text})
+	}
+	return all
 }
 
 // cuesOf returns the non-empty cues of a file, sorted by start. If there are none and the file is
