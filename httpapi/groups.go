@@ -41,7 +41,7 @@ func (a *API) groups() []endpoint.Group {
 	return slices.Concat(people.Routes(), []endpoint.Group{
 		a.jobs.Routes(),
 		subsonic.New(env),
-		jellyfin.New(env),
+		jellyfin.New(env, cfg.JellyfinDir),
 		dav.New(env),
 		s3.New(env),
 		public.Routes(),

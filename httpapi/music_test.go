@@ -160,6 +160,10 @@ func (r *rig) aMusicRequest(rt route, q *req) bool {
 		q.path, q.body = "/media/"+item()+"/taste", TasteChange{Rating: new(80)}
 	case "/media/:ref/plays":
 		q.path, q.body = "/media/"+item()+"/plays", NewPlay{}
+	case "/preferences":
+		if rt.method == "PATCH" {
+			q.body = map[string]string{"audio_language": "es"}
+		}
 	case "/albums/:id/taste":
 		q.path, q.body = "/albums/"+album()+"/taste", TasteChange{Favourite: new(true)}
 	case "/artists/:id/taste":

@@ -88,6 +88,7 @@ func fieldSchemas() map[string]*openapi.Schema {
 	set(openapi.Enum("safe", "away"), "Finding.Files")
 	set(openapi.Enum("settled", state.SecretPreparing, state.SecretSwitching), "SecretStatus.Phase")
 	set(openapi.Enum("all", "some", "none"), "Zone.Uploads")
+	set(openapi.Enum(library.SubtitleModes...), "Preferences.SubtitleMode", "PreferencesChange.SubtitleMode")
 	set(openapi.Enum(state.PinFolder, state.PinAlbum, state.PinSeries), "Pin.Kind")
 	set(openapi.Enum("text", "number", "boolean", "limit"), "SettingField.Type")
 	return all

@@ -18,6 +18,8 @@ func (c *call) rateMedia() error { return c.rate(c.Param("ref"), library.User.Ra
 // rateAlbum handles both albums and artists.
 func (c *call) rateAlbum() error { return c.rate(c.Param("id"), library.User.RateAlbum) }
 
+func (c *call) rateSeries() error { return c.rate(c.Param("id"), library.User.MarkSeries) }
+
 func (c *call) rate(ref string, judge func(library.User, string, library.RatingChange) (state.Rating, error)) error {
 	var ask TasteChange
 	if err := c.ReadJSON(&ask); err != nil {

@@ -50,7 +50,7 @@ func TestRights(t *testing.T) {
 		"GET /media": users, "GET /media/:ref": owned, "DELETE /media/:ref": owned, "GET /media/:ref/info": owned, "GET /media/:ref/words": owned, "GET /media/:ref/description": owned, "GET /media/:ref/playback": owned, "GET /media/:ref/versions": owned, "GET /media/:ref/copies": owned, "POST /media/:ref/url": owned,
 		"GET /media/:ref/poster": owned, "GET /media/:ref/thumbs.vtt": owned, "GET /media/:ref/thumbs/:n": owned, "GET /media/:ref/waveform.json": owned, "GET /media/:ref/hls/*part": owned, "GET /media/:ref/segments": owned,
 		"GET /media/:ref/matches": owned, "PUT /media/:ref/match": owned,
-		"PATCH /media": {signIn, ok, none, none}, "PATCH /media/:ref": owned, "PUT /media/:ref/position": owned, "PUT /media/:ref/taste": owned, "POST /media/:ref/plays": owned, "PUT /albums/:id/taste": owned, "PUT /artists/:id/taste": owned, "POST /media/:ref/grants": owned,
+		"PATCH /media": {signIn, ok, none, none}, "PATCH /media/:ref": owned, "PUT /media/:ref/position": owned, "PUT /media/:ref/taste": owned, "POST /media/:ref/plays": owned, "PUT /albums/:id/taste": owned, "PUT /artists/:id/taste": owned, "PUT /series/:id/taste": owned, "GET /preferences": users, "PATCH /preferences": users, "POST /media/:ref/grants": owned,
 		"GET /home": users, "GET /search": users, "GET /search/text": users, "GET /albums": users, "POST /albums/:id/grants": owned, "GET /artists": users, "GET /genres": users, "GET /series": users, "PATCH /series/:id": owned, "GET /archive": owned, "POST /archive": owned,
 		"GET /folders/*path": owned, "POST /folders/*path": users, "PATCH /folders/*path": owned, "DELETE /folders/*path": owned,
 		"GET /playlists": users, "POST /playlists": {signIn, ok, wrong, wrong}, "GET /playlists/:id": owned, "GET /playlists/:id/m3u": owned, "PATCH /playlists/:id": owned, "DELETE /playlists/:id": owned, "POST /playlists/:id/grants": owned,
@@ -81,7 +81,7 @@ func TestRights(t *testing.T) {
 	// What eve may do beside what any other user may: look, and make a list of it.
 	opened := map[string]int{}
 	for _, name := range []string{"GET /media/:ref", "GET /media/:ref/info", "GET /media/:ref/words", "GET /media/:ref/description", "GET /media/:ref/versions", "GET /media/:ref/playback", "GET /media/:ref/copies", "POST /media/:ref/url", "GET /media/:ref/poster", "GET /media/:ref/thumbs.vtt", "GET /media/:ref/thumbs/:n",
-		"GET /media/:ref/waveform.json", "GET /media/:ref/hls/*part", "GET /media/:ref/segments", "PUT /media/:ref/position", "PUT /media/:ref/taste", "POST /media/:ref/plays", "PUT /albums/:id/taste", "PUT /artists/:id/taste", "GET /archive", "POST /archive", "GET /playlists/:id", "GET /playlists/:id/m3u", "POST /playlists"} {
+		"GET /media/:ref/waveform.json", "GET /media/:ref/hls/*part", "GET /media/:ref/segments", "PUT /media/:ref/position", "PUT /media/:ref/taste", "POST /media/:ref/plays", "PUT /albums/:id/taste", "PUT /artists/:id/taste", "PUT /series/:id/taste", "GET /archive", "POST /archive", "GET /playlists/:id", "GET /playlists/:id/m3u", "POST /playlists"} {
 		opened[name] = ok
 	}
 	// What vic and kid may not do, with their own things neither.
@@ -186,6 +186,12 @@ func (r *rig) aRequest(rt route) req {
 		r.do(req{method: "PATCH", path: "/settings", as: "root", body: map[string]any{"tmdb_key": "key"}}).want(200)
 		replace(":ref", r.put("ana", "Heat (1995).mp4", "film").ID)
 		q.body = api.MatchChoice{ID: "949"}
+	case rt.path == "/preferences":
+		r.upgraded()
+	case rt.path == "/series/:id/taste":
+		r.upgraded()
+		replace(":id", r.put("ana", "Sea S01E01.mp4", "film").SeriesID)
+		q.body = TasteChange{Favourite: new(true)}
 	case rt.path == "/series/:id":
 		r.upgraded()
 		replace(":id", r.put("ana", "Sea S01E01.mp4", "film").SeriesID)
@@ -353,7 +359,7 @@ func TestNodesTellUsersLessThanAdministrators(t *testing.T) {
 var allProtocols = map[string]string{
 	"media": "API", "archive": "API", "folders": "API", "albums": "API", "convert": "API", "share": "API", "search": "API", "rest": "apps", "jellyfin": "", "dav": "WebDAV", "s3": "S3", "library": "S3", "s": "links", "w": "links", "oembed": "links",
 	"upload": "uploads", "files": "uploads", "temp-files": "temporary files",
-	"": "", "auth": "", "users": "", "audit": "", "invitations": "", "usage": "", "artists": "", "genres": "", "home": "", "series": "", "playlists": "", "grants": "", "trash": "", "formats": "", "jobs": "", "queue": "", "workers": "", "shares": "",
+	"": "", "auth": "", "users": "", "audit": "", "invitations": "", "usage": "", "artists": "", "genres": "", "home": "", "series": "", "preferences": "", "playlists": "", "grants": "", "trash": "", "formats": "", "jobs": "", "queue": "", "workers": "", "shares": "",
 	"events": "", "nodes": "", "cluster": "", "sources": "", "zones": "", "pins": "", "waiting-uploads": "", "settings": "", "health": "", "ready": "", "version": "", "metrics": "", "sd": "", "debug": "", "openapi.json": "",
 }
 

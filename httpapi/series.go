@@ -32,7 +32,7 @@ func (c *call) listSeries() error {
 func (c *call) seriesOf(s *library.Series) Series {
 	one := Series{
 		ID: s.ID, Title: s.Title, Year: s.Year, Seasons: append([]int{}, s.Seasons()...), Episodes: len(s.Episodes), Seen: s.Seen,
-		Owner: c.Library().OtherUserName(s.Owner), CreatedAt: api.WireTime(s.Added()),
+		Owner: c.Library().OtherUserName(s.Owner), CreatedAt: api.WireTime(s.Added()), Taste: userDataOf(c.view.Rating(c.UserID(), s.ID)),
 	}
 	for _, e := range s.Episodes {
 		if e.Main().Season <= 0 {

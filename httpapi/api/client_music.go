@@ -63,6 +63,11 @@ func (c *Client) SetTaste(ctx context.Context, ref string, to TasteChange) (Tast
 	return c.setTaste(ctx, mediaPath(ref), to)
 }
 
+// SetSeriesTaste is SetTaste for a series.
+func (c *Client) SetSeriesTaste(ctx context.Context, id string, to TasteChange) (Taste, error) {
+	return c.setTaste(ctx, "/series/"+url.PathEscape(id), to)
+}
+
 // SetAlbumTaste is SetTaste for an album.
 func (c *Client) SetAlbumTaste(ctx context.Context, id string, to TasteChange) (Taste, error) {
 	return c.setTaste(ctx, "/albums/"+url.PathEscape(id), to)

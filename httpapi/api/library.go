@@ -334,6 +334,7 @@ type Series struct {
 	Owner     string    `json:"owner,omitempty"`      // owner's name, if it is not yours
 	AgeRating string    `json:"age_rating,omitempty"` // that you have set for its later episodes
 	CreatedAt time.Time `json:"created_at"`           // when the newest episode was added
+	Taste
 }
 
 // SeriesChange is the request to edit a series.

@@ -277,6 +277,9 @@ export const deleteMedia = (/** @type {string} */ ref) => call(`/media/${enc(ref
 /** Saves the playback position, or marks an item as watched or dismissed. Also works while the page unloads. */
 export const keepPlace = (/** @type {string} */ ref, /** @type {{seconds: number} | {seen: boolean} | {dismissed: boolean}} */ place) => call(`/media/${enc(ref)}/position`, { method: 'PUT', json: place, quiet: true, keepalive: true, repeats: true });
 
+export const preferences = () => call('/preferences', { quiet: true });
+export const setPreferences = (/** @type {object} */ to) => call('/preferences', { method: 'PATCH', json: to, quiet: true });
+
 /** Sets the favourite, rating or watch-later state, and returns the user's updated data for the item. */
 export const setTaste = (/** @type {string} */ kind, /** @type {string} */ id, /** @type {{favourite?: boolean, rating?: number, later?: boolean}} */ to) => call(`/${kind}/${enc(id)}/taste`, { method: 'PUT', json: to, repeats: true });
 

@@ -66,7 +66,7 @@ export function CollectionCard({ kind, thing, name, sub, from }) {
     h('a', { href: addressOf('library', { show: thing.audiobook ? 'books' : '', [kind]: id }), tabIndex: -1 },
       h(Picture, { kind: thing.audiobook ? 'book' : kind, poster }),
       h('strong', { class: 'item-name', title: name }, h('bdi', null, name)), h('span', { class: 'item-sub muted small' }, h(WaitingMark, { thing }), h(Owner, { name: owner }), h('bdi', null, sub))),
-    kind !== 'playlist' && kind !== 'series' && h(Heart, { kind: `${kind}s`, thing, name, tabIndex: -1 }),
+    kind !== 'playlist' && h(Heart, { kind: kind === 'series' ? kind : `${kind}s`, thing, name, tabIndex: -1 }),
     h('div', { class: 'card-art over' }, h('button', { class: 'card-play', type: 'button', tabIndex: -1, 'data-action': 'play', 'aria-label': label, title: label, onClick: () => playAll(kind, id, from) }, icon('play'))));
 }
 

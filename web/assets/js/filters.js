@@ -79,7 +79,7 @@ export function Tools({ view, title = t('show.' + view), sorts, look, more, chil
     h('div', { key: 'tools', class: 'library-tools', id: 'library-tools', hidden: !isOpen.value },
       h(SearchField, null),
       !onlyPlays.value && h(Whose, null),
-      view !== 'series' && view !== 'favourites' && h(Button, { id: 'library-favourite', icon: asked('favourite') ? 'heart-full' : 'heart', label: t('favourite.only'), pressed: Boolean(asked('favourite')), run: () => ask('favourite', asked('favourite') ? '' : 'true') }),
+      view !== 'favourites' && h(Button, { id: 'library-favourite', icon: asked('favourite') ? 'heart-full' : 'heart', label: t('favourite.only'), pressed: Boolean(asked('favourite')), run: () => ask('favourite', asked('favourite') ? '' : 'true') }),
       more,
       sorts.length > 1 && h(Select, { id: 'library-sort', label: t('library.sort'), value: sortOf(view, sorts), choices: sorts, text: (one) => t('sort.' + one), choose: chooseSort }),
       look && h('div', { class: 'segments looks', role: 'group', 'aria-label': t('library.view') }, ['list', 'grid'].map((one) =>

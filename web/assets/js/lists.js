@@ -14,7 +14,7 @@ import { List } from './store.js';
 /** @typedef {import('./media.js').Item} Item */
 /** @typedef {{id: string, title: string, artist: string, artist_id: string, year?: number, count: number, duration: number, poster?: string, folder?: string, owner?: string, favourite_at?: string, created_at: string, audiobook?: boolean}} Album */
 /** @typedef {{id: string, name: string, albums: number, songs: number, poster?: string, owner?: string, favourite_at?: string}} Artist */
-/** @typedef {{id: string, title: string, year?: number, seasons: number[], specials?: number, episodes: number, seen?: number, next?: Item, poster?: string, portrait?: boolean, backdrop?: string, folder?: string, owner?: string, created_at: string}} Series */
+/** @typedef {{id: string, title: string, year?: number, seasons: number[], specials?: number, episodes: number, seen?: number, next?: Item, poster?: string, portrait?: boolean, backdrop?: string, folder?: string, owner?: string, created_at: string, favourite_at?: string}} Series */
 /** @typedef {{id: string, name: string, count: number, duration: number, poster?: string, owner?: string, rules?: Rules, waiting?: boolean, created_at: string, updated_at: string}} Playlist */
 /** @typedef {Record<string, string | number | boolean>} Rules the rules of a smart playlist, in the API's format */
 /** @typedef {{id: string, item: Item}} Entry a playlist entry; an item may appear more than once */
@@ -323,7 +323,7 @@ export async function keepForLater({ id }, later) {
   refreshBegun();
 }
 
-/** @typedef {'media' | 'albums' | 'artists'} Liked what can be a favourite */
+/** @typedef {'media' | 'albums' | 'artists' | 'series'} Liked what can be a favourite */
 /** @typedef {{favourite_at?: string, later_at?: string, rating?: number, plays?: number, played_at?: string}} Taste the user's own data about an item, album or artist */
 
 /**

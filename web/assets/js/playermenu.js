@@ -37,8 +37,8 @@ function trackText(tracks, name) {
   return isPicture ? t('choices.picture', { name: text }) : text;
 }
 
-/** @param {string} language */
-function languageText(language) {
+/** The name of a language, for a menu. @param {string} language */
+export function languageText(language) {
   const text = new Intl.DisplayNames([currentLanguage()], { type: 'language' }).of(language) ?? language;
   return text[0].toUpperCase() + text.slice(1);
 }

@@ -8,6 +8,7 @@ import { collect, edit, playAt } from './actions.js';
 import { addressOf, asked } from './router.js';
 import { CollectionCard } from './collections.js';
 import { ExternalIds } from './externalids.js';
+import { Heart } from './favourite.js';
 import { minutes } from './format.js';
 import { Hero, People, useAbout } from './hero.js';
 import { t, tn } from './i18n.js';
@@ -23,7 +24,7 @@ import { choosePicture } from './coverpicker.js';
 import { KeepCopy } from './pins.js';
 import { onlyPlays } from './state.js';
 import { Nothing, Skeleton } from './placeholders.js';
-import { sortOf, Tools, whose } from './filters.js';
+import { noFavourites, sortOf, Tools, whose } from './filters.js';
 import { shapeOf, Wall } from './grid.js';
 
 /** @typedef {import('./media.js').Item} Item */
@@ -39,7 +40,7 @@ export const SeriesCard = ({ series, isWide }) => series && h(CollectionCard, {
 
 /** All series. */
 export function AllSeries() {
-  const list = useLatest(useSeries({ q: asked('q'), whose: whose(), sort: sortOf('series', sorts) }));
+  const list = useLatest(useSeries({ q: asked('q'), whose: whose(), favourite: asked('favourite'), sort: sortOf('series', sorts) }));
   const shape = shapeOf(list.things());
   return [
     h(Tools, { key: 'tools', view: 'series', sorts }),
@@ -47,7 +48,7 @@ export function AllSeries() {
       ...keys, key: 'wall', id: 'library', class: 'items', 'aria-label': t('show.series'), ids: list.ids.value, more: () => list.more(), shape,
       card: (key) => h(SeriesCard, { key, series: list.of(key), isWide: shape === 'wide' }),
     }),
-    h(Nothing, { key: 'nothing', list, shape: 'cards', icon: 'series', title: t('series.none'), hint: t('series.noneHint') }),
+    h(Nothing, { key: 'nothing', list, shape: 'cards', icon: 'series', title: t('series.none'), hint: t('series.noneHint'), ...noFavourites() }),
   ];
 }
 
@@ -78,6 +79,7 @@ function OneSeries({ id, episodes, known }) {
   return h('div', { class: 'detail' },
     h(Hero, { kind: 'series', name, backdrop: ofSeason.backdrop ?? first.backdrop, poster: ofSeason.poster, about, facts: [first.year, numbered > 1 ? tn('series.seasons', numbered) : tn('series.episodes', episodes.length)] },
       h(Button, { icon: 'play', class: 'primary', action: 'play', run: () => playAt([next ?? first], 0) }, !isBegun ? t('audio.play') : next.episode ? t('series.continue', { n: next.episode }) : t('home.continue')),
+      known && h(Heart, { kind: 'series', thing: known, name }),
       h(MoreButton, {
         name,
         entries: () => [

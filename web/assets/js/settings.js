@@ -9,6 +9,7 @@ import { Access } from './security.js';
 import { Televisions } from './dlna.js';
 import { homeShelves, isOnHome, setOnHome } from './homeshelves.js';
 import { currentLanguage, setLanguage, t } from './i18n.js';
+import { LanguageSettings } from './languagesettings.js';
 import { evens, setEvens } from './loudness.js';
 import { MeshSettings } from './meshsettings.js';
 import { openNodes } from './nodes.js';
@@ -37,9 +38,12 @@ const Look = () => [
     homeShelves.map((name) => h(SwitchLine, { key: name, id: `home-${name}`, label: t('home.' + name), on: isOnHome(name), set: (on) => setOnHome(name, on) }))),
 ];
 
-const Playing = () => h(Part, { title: t('settings.playing') },
-  h(SwitchLine, { id: 'loudness', label: t('settings.loudness'), hint: t('settings.loudness.hint'), on: evens.value, set: setEvens }),
-  h(SwitchLine, { id: 'skip-button', label: t('settings.skip'), hint: t('settings.skip.hint'), on: offersSkip.value, set: setOffersSkip }));
+const Playing = () => [
+  h(Part, { title: t('settings.playing') },
+    h(SwitchLine, { id: 'loudness', label: t('settings.loudness'), hint: t('settings.loudness.hint'), on: evens.value, set: setEvens }),
+    h(SwitchLine, { id: 'skip-button', label: t('settings.skip'), hint: t('settings.skip.hint'), on: offersSkip.value, set: setOffersSkip })),
+  h(LanguageSettings, null),
+];
 
 const Account = () => user.value && [
   h(Part, { title: t('settings.account') },

@@ -1,9 +1,10 @@
 // @ts-check
-// The available and selected audio track, subtitles and quality of the current item. Languages are remembered; the quality lasts until the
-// page is closed.
+// The available and selected audio track, subtitles and quality of the current item. A choice of language becomes the user's preference;
+// the quality lasts until the page is closed.
 
 import { batch, computed, effect, signal, untracked } from '../vendor/preact/signals.js';
 import { t } from './i18n.js';
+import { languages, preferredCaptions, preferredSound, refreshLanguages, setLanguages } from './languages.js';
 import { forget, heightOf, masterOf, nothing, readOffer } from './masterplaylist.js';
 import { remember, remembered } from './prefs.js';
 import { current, isLong } from './queue.js';
@@ -15,6 +16,9 @@ import { takesPlaylists } from './source.js';
 
 const choosesItself = takesPlaylists(document.createElement('video')); // native HLS picks the quality itself
 const patience = 1500; // ms that a video waits for its track list, to apply the preferred language
+
+/** @param {Promise<unknown>} work */
+const briefly = (work) => Promise.race([work, new Promise((done) => { setTimeout(done, patience); })]);
 
 /** The available qualities and tracks. */
 export const offer = signal(nothing);
@@ -31,18 +35,18 @@ export const captions = computed(() => offer.value.captions.find(({ name }) => n
 /** The default selection, which plays an item unchanged. @type {Wish} */
 const plain = { quality: '', sound: '', burn: '' };
 
-/** The key by which a track is remembered: its language, else its number, which is the same throughout a series. @param {Track} track */
-const languageOf = ({ language, name }) => language || name;
-
 /**
- * The name of the first track in a language, or ''. Forced subtitles are the last choice, since they lack most of the dialogue.
+ * The track that was last chosen, if it has no language. Its number is the same throughout a series.
  * @param {Track[]} tracks
- * @param {string} language
+ * @param {'sound' | 'captions'} kind
  */
-function inLanguage(tracks, language) {
-  const all = tracks.filter((track) => language && languageOf(track) === language);
-  return (all.find(({ isForced }) => !isForced) ?? all[0])?.name ?? '';
-}
+const unlabelled = (tracks, kind) => tracks.find(({ name, language }) => !language && name === remembered(`track of ${kind}`, ''));
+
+/** The language of the audio that is selected. */
+const heardLanguage = () => (offer.peek().sounds.find(({ name }) => name === sound.peek()) ?? offer.peek().sounds[0])?.language ?? '';
+
+/** Saves a choice in the player for later videos. This browser keeps it even if the mesh cannot. @param {Partial<import('./languages.js').Languages>} change */
+const prefer = (change) => { setLanguages(change).catch(() => {}); };
 
 /**
  * The available quality closest to the one chosen for another video, without needing more bandwidth.
@@ -74,13 +78,13 @@ const hasOffer = (item) => item.kind === 'video' || isLong(item);
  * @param {Item} item
  */
 async function learn(item) {
-  const told = await masterOf(item).then(readOffer, () => nothing);
+  const [told] = await Promise.all([masterOf(item).then(readOffer, () => nothing), item.kind === 'video' && briefly(refreshLanguages())]);
   if (id.peek() !== item.id) return;
-  const heard = inLanguage(told.sounds, remembered('sound', ''));
+  const heard = unlabelled(told.sounds, 'sound') ?? preferredSound(told.sounds) ?? told.sounds[0];
   batch(() => {
     offer.value = choosesItself ? { ...told, qualities: [] } : told;
-    sound.value = heard === told.sounds[0]?.name ? '' : heard;
-    caption.value = inLanguage(told.captions, remembered('captions', ''));
+    sound.value = heard === told.sounds[0] ? '' : heard.name;
+    caption.value = (unlabelled(told.captions, 'captions') ?? preferredCaptions(told.captions, heard?.language ?? ''))?.name ?? '';
   });
 }
 
@@ -114,8 +118,9 @@ export async function learnAgain() {
  * @param {Item} item
  */
 export async function ready(item) {
-  const chosen = remembered('sound', '') || remembered('captions', '') || quality.peek();
-  if (chosen && hasOffer(item)) await Promise.race([learning, new Promise((done) => { setTimeout(done, patience); })]);
+  const { audio_language: audio, subtitle_mode: mode } = languages.peek();
+  const chosen = audio || mode === 'always' || mode === 'foreign' || remembered('track of sound', '') || quality.peek();
+  if (chosen && hasOffer(item)) await briefly(learning);
 }
 
 /** The selection for an item. Items other than the current one get the defaults. @param {Item} item */
@@ -125,15 +130,18 @@ export const wishFor = (item) => (id.peek() === item.id ? wish.peek() : plain);
 export function chooseSound(name) {
   const track = offer.peek().sounds.find((one) => one.name === name);
   if (!track) return;
-  remember('sound', languageOf(track));
+  remember('track of sound', track.language ? '' : name);
+  if (track.language) prefer({ audio_language: track.language });
   sound.value = track === offer.peek().sounds[0] ? '' : name;
 }
 
 /** @param {string} name '' turns subtitles off */
 export function chooseCaption(name) {
   const track = offer.peek().captions.find((one) => one.name === name);
-  if (track) remember('language of captions', languageOf(track));
-  remember('captions', track ? languageOf(track) : '');
+  remember('track of captions', track && !track.language ? name : '');
+  if (!track) prefer({ subtitle_mode: captions.peek()?.isForced ? 'never' : 'forced' });
+  else if (track.isForced) prefer({ subtitle_mode: 'forced' });
+  else if (track.language) prefer({ subtitle_language: track.language, subtitle_mode: 'always' });
   caption.value = name;
 }
 
@@ -141,5 +149,5 @@ export function chooseCaption(name) {
 export function toggleCaptions() {
   const all = offer.peek().captions;
   if (!all.length) return; // keep the remembered language for other videos
-  chooseCaption(caption.peek() ? '' : inLanguage(all, remembered('language of captions', '')) || (all[0]?.name ?? ''));
+  chooseCaption(caption.peek() ? '' : (preferredCaptions(all, heardLanguage(), 'always') ?? all[0]).name);
 }

@@ -7,7 +7,7 @@ export default {
   'favourite.remove': 'Remove from favourites',
   'favourite.only': 'Favourites only',
   'favourite.none': 'No favourites yet',
-  'favourite.noneHint': 'Press the heart on a song, film, album or artist to add it here.',
+  'favourite.noneHint': 'Press the heart on a song, film, series, album or artist to add it here.',
   'sort.-favourite': 'Recently favourited',
   'sort.-plays': 'Most played',
   'sort.-played': 'Recently played',

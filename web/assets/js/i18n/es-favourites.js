@@ -7,7 +7,7 @@ export default {
   'favourite.remove': 'Quitar de favoritos',
   'favourite.only': 'Solo favoritos',
   'favourite.none': 'Aún no hay favoritos',
-  'favourite.noneHint': 'Pulsa el corazón de una canción, película, álbum o artista para verlo aquí.',
+  'favourite.noneHint': 'Pulsa el corazón de una canción, película, serie, álbum o artista para verlo aquí.',
   'sort.-favourite': 'Favoritos recientes',
   'sort.-plays': 'Más reproducidos',
   'sort.-played': 'Reproducidos recientemente',
