@@ -68,7 +68,7 @@ test: test-tools ## run the linters and the fixed set of tests: the same ones wi
 	@GO='$(GO)' .ci/test
 
 test-all: test-tools ## run the linters and all tests, with a new seed: also the long ones, Firefox and WebKit, and the race detector in every package
-	@.ci/install browsers
+	@.ci/install browsers vlc
 	@GO='$(GO)' .ci/test all
 	$(GO) test -count=1 -run Crowd ./cluster -args -nodes 100
 

@@ -12,18 +12,19 @@ var variant = regexp.MustCompile(`(?m)^#EXT-X-STREAM-INF:BANDWIDTH=(\d+).*\n.*\n
 // limitBitrate removes the qualities above limit, in bits per second, from a master playlist. It
 // always keeps the lowest.
 func limitBitrate(master []byte, limit int64) []byte {
-	bandwidth := func(lines []byte) int64 {
-		n, _ := strconv.ParseInt(string(variant.FindSubmatch(lines)[1]), 10, 64)
-		return n
-	}
 	lowest := int64(math.MaxInt64)
 	for _, lines := range variant.FindAll(master, -1) {
-		lowest = min(lowest, bandwidth(lines))
+		lowest = min(lowest, bandwidthOf(lines))
 	}
 	return variant.ReplaceAllFunc(master, func(lines []byte) []byte {
-		if bandwidth(lines) > max(limit, lowest) {
+		if bandwidthOf(lines) > max(limit, lowest) {
 			return nil
 		}
 		return lines
 	})
+}
+
+func bandwidthOf(variantLines []byte) int64 {
+	n, _ := strconv.ParseInt(string(variant.FindSubmatch(variantLines)[1]), 10, 64)
+	return n
 }

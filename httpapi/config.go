@@ -103,6 +103,8 @@ type Config struct {
 
 	TrustedProxies []string // addresses and networks whose forwarding headers are trusted; see [CheckProxies]
 
+	JellyfinDir string // keeps what Jellyfin apps were told; empty: in memory
+
 	Pages    http.Handler  // the web pages, served for all paths that match no route; nil: none
 	PagesCSP func() string // returns the Content-Security-Policy of the pages; nil: they set their own
 

@@ -73,8 +73,12 @@ func (c *call) SendStream(item state.Media, part string, query url.Values, how e
 		return err
 	}
 	defer leave()
+	burn := c.Query("burn")
+	if how.Only != nil {
+		burn = how.Only.Burn
+	}
 	back := c.ReleaseView()
-	body, kind, err := c.api.cfg.Streams.Open(c.r.Context(), source, own, c.Query("burn"))
+	body, kind, err := c.api.cfg.Streams.Open(c.r.Context(), source, own, burn)
 	back()
 	if err != nil {
 		return streamProblem(err)
@@ -105,8 +109,11 @@ func (c *call) SendStream(item state.Media, part string, query url.Values, how e
 // sendPartType sends only the content type of a part.
 func (c *call) sendPartType(part string) error {
 	kind := "video/mp4"
-	if path.Ext(part) == ".vtt" {
+	switch path.Ext(part) {
+	case ".vtt":
 		kind = "text/vtt; charset=utf-8"
+	case ".ts":
+		kind = "video/mp2t"
 	}
 	c.w.Header().Set("Content-Type", kind)
 	c.w.WriteHeader(http.StatusOK)
@@ -121,7 +128,9 @@ func (c *call) sendPlaylist(body blobs.Reader, part string, m *streamedItem) err
 	if err != nil {
 		return fmt.Errorf("read a playlist: %w", err)
 	}
-	if part == masterPart {
+	if part == masterPart && m.how.Only != nil {
+		text = narrowMaster(c.withSubtitles(text, &m.Media), m.how.Only)
+	} else if part == masterPart {
 		text = setDefaultTracks(c.withSubtitles(c.withExternalAudio(text, &m.Media), &m.Media), c.Query("sound"), c.Query("captions"))
 		if limit, _ := strconv.ParseInt(c.Query("bitrate"), 10, 64); limit > 0 {
 			text = limitBitrate(text, limit)

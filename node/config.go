@@ -24,13 +24,15 @@ import (
 // check it. A node remembers Name, HTTP, Gossip, Peer, Advertise and Zone for later starts without
 // them. A new node chooses another name or port if the default is taken.
 type Config struct {
-	HTTP      string // address of the API and the web interface, host:port
-	Redirect  string // address that redirects plain HTTP to HTTPS, host:port; none if empty
-	DLNA      string // address of the DLNA server, if DLNA is enabled in the mesh, host:port; [NoTelevisions] disables it on this node
-	Gossip    string // gossip address, host:port, TCP and UDP
-	Peer      string // address for connections between nodes, host:port
-	Advertise string // host at which other nodes reach this one; detected if empty
-	Data      string // directory for everything that the node stores
+	HTTP         string // address of the API and the web interface, host:port
+	Redirect     string // address that redirects plain HTTP to HTTPS, host:port; none if empty
+	JellyfinWeb  string // directory with a build of jellyfin-web; none is served if empty
+	JellyfinHTTP string // address at which it is served, host:port
+	DLNA         string // address of the DLNA server, if DLNA is enabled in the mesh, host:port; [NoTelevisions] disables it on this node
+	Gossip       string // gossip address, host:port, TCP and UDP
+	Peer         string // address for connections between nodes, host:port
+	Advertise    string // host at which other nodes reach this one; detected if empty
+	Data         string // directory for everything that the node stores
 
 	Join            []string // gossip addresses of nodes in the mesh, or one join code
 	BootstrapExpect int      // number of nodes that form the mesh together; 0 or 1: this node alone
@@ -130,7 +132,7 @@ type Timing struct {
 // Defaults returns the configuration of a node that is started without any flag.
 func Defaults() Config {
 	return Config{
-		HTTP: ":8000", DLNA: ":8200", Gossip: ":7946", Peer: ":7947", Data: "data",
+		HTTP: ":8000", DLNA: ":8200", JellyfinHTTP: ":8096", Gossip: ":7946", Peer: ":7947", Data: "data",
 		Voters: 5, Copies: 3, Ack: replica.AckMajority, Slots: cgroup.Processors(), Signup: SignupOpen, StreamCache: 10_000_000_000, TrashKeep: 7 * 24 * time.Hour, JobsKeep: state.DefaultJobRetention, MaxDuration: ffmpeg.MaxDuration, ScrubEvery: 30 * 24 * time.Hour, Version: "dev",
 		Timing: Timing{Network: cluster.Auto, DeadGrace: 2 * time.Second, RepairWait: time.Minute, StallAfter: 3 * time.Minute, Sweep: 10 * time.Minute},
 	}
@@ -141,6 +143,7 @@ func (c Config) withDefaults() Config {
 	d := Defaults()
 	setDefault(&c.HTTP, d.HTTP)
 	setDefault(&c.DLNA, d.DLNA)
+	setDefault(&c.JellyfinHTTP, d.JellyfinHTTP)
 	setDefault(&c.Gossip, d.Gossip)
 	setDefault(&c.Peer, d.Peer)
 	setDefault(&c.Data, d.Data)
@@ -184,6 +187,9 @@ func (c Config) Validate() error {
 	}
 	if err := checkAddress(c.DLNA); err != nil && c.DLNA != NoTelevisions {
 		return fmt.Errorf("--dlna %q: want HOST:PORT or :PORT, or none", c.DLNA)
+	}
+	if err := c.checkJellyfinWeb(); err != nil {
+		return err
 	}
 	if err := c.checkHTTPS(); err != nil {
 		return err

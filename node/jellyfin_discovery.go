@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net"
@@ -71,7 +72,7 @@ func (n *Node) addressFor(device netip.Addr) string {
 	if !device.IsLoopback() && !isLocalNetwork(device) {
 		return ""
 	}
-	if public := n.settings().PublicURL; public != "" {
+	if public := n.settings().PublicURL; public != "" && (n.jellyfinWeb == nil || n.certs != nil) {
 		return strings.TrimSuffix(public, "/")
 	}
 	route, err := net.DialUDP("udp4", nil, net.UDPAddrFromAddrPort(netip.AddrPortFrom(device, 1))) // sends nothing
@@ -80,5 +81,5 @@ func (n *Node) addressFor(device netip.Addr) string {
 	}
 	defer route.Close()
 	own := route.LocalAddr().(*net.UDPAddr).AddrPort().Addr().Unmap()
-	return origin(n.certs != nil, netip.AddrPortFrom(own, uint16(portOf(n.public.Addr()))).String())
+	return origin(n.certs != nil, netip.AddrPortFrom(own, uint16(portOf(cmp.Or(n.jellyfinWeb, n.public).Addr()))).String())
 }

@@ -73,37 +73,38 @@ type Node struct {
 	place      joining.Place                    // of a new node with a join code
 	shrinking  atomic.Pointer[cluster.Recovery] // runs when the node closes
 
-	state     *state.State
-	link      *transport.Link
-	cluster   *cluster.Cluster
-	chunks    *disk.Store
-	replica   *replica.Replica
-	uploads   *upload.Store
-	queue     *offline.Queue // the state as users see it, with their offline changes
-	pinned    pinnedBlobs
-	peers     *peers
-	ffmpeg    *ffmpeg.Runner // nil without FFmpeg
-	importer  *ingest.Importer
-	arrivals  ingest.Arrivals
-	worker    *worker.Worker
-	previews  *previews.Generator // nil without FFmpeg
-	streams   *stream.Streams
-	leader    *leader
-	api       *httpapi.API
-	organizer *organizer.Organizer
-	cueSheets *cuesheet.Syncer
-	metadata  *metadata.Fetcher
-	files     *inplace.Store // files in this node's served folders
-	folders   *folders.Folders
-	writeback *writeback.Buffer
-	dlna      *dlna.Server
-	server    *http.Server
-	newConns  newConns
-	refusing  atomic.Bool  // the public listener was closed on purpose
-	public    net.Listener // listener of the API
-	plain     net.Listener // listener that redirects to HTTPS; may be nil
-	certs     certificates // nil if the node serves plain HTTP
-	metrics   *prometheus.Registry
+	state       *state.State
+	link        *transport.Link
+	cluster     *cluster.Cluster
+	chunks      *disk.Store
+	replica     *replica.Replica
+	uploads     *upload.Store
+	queue       *offline.Queue // the state as users see it, with their offline changes
+	pinned      pinnedBlobs
+	peers       *peers
+	ffmpeg      *ffmpeg.Runner // nil without FFmpeg
+	importer    *ingest.Importer
+	arrivals    ingest.Arrivals
+	worker      *worker.Worker
+	previews    *previews.Generator // nil without FFmpeg
+	streams     *stream.Streams
+	leader      *leader
+	api         *httpapi.API
+	organizer   *organizer.Organizer
+	cueSheets   *cuesheet.Syncer
+	metadata    *metadata.Fetcher
+	files       *inplace.Store // files in this node's served folders
+	folders     *folders.Folders
+	writeback   *writeback.Buffer
+	dlna        *dlna.Server
+	server      *http.Server
+	newConns    newConns
+	refusing    atomic.Bool  // the public listener was closed on purpose
+	public      net.Listener // listener of the API
+	jellyfinWeb net.Listener // listener for jellyfin-web; may be nil
+	plain       net.Listener // listener that redirects to HTTPS; may be nil
+	certs       certificates // nil if the node serves plain HTTP
+	metrics     *prometheus.Registry
 
 	encoders  atomic.Uint64   // bit set of the encoders of this node's FFmpeg
 	stopping  atomic.Bool     // set once the node accepts no more tasks
@@ -385,7 +386,7 @@ func (n *Node) openAPI() error {
 		Formats: known.Formats, Purposes: known.Purposes, Extensions: known.Extensions, Options: known.Options,
 		Health: n.health, Seated: n.cluster.VoterReady, Backup: n.backup, Imports: n.importer.CanImport, Room: n.freeSpace, Uncopied: n.Uncopied, TooFew: n.replica.Uncopied, Wanted: n.requestPreviews, Streams: n.streams, SongAs: n.streams.SongAs, StreamStatus: n.streams.Status, Codecs: codecs, Tagged: n.importer.Tagged, TaggedBefore: n.importer.TaggedIfCached, TokenKeys: n.secrets.TokenKeys, MeshID: n.secrets.MeshID(), SetupToken: n.setupToken,
 		Settings: n.cfg.settings(), Apart: n.disconnectedFor, Arrive: n.importer.ImportUpload, Notes: n.writeback, Guesses: counted, Overruled: n.allOverruled, History: &n.history, Look: n.cluster.PingPeers, TrustedProxies: n.cfg.TrustedProxies, MetricsToken: n.cfg.MetricsToken, Version: n.cfg.Version,
-		NewJoinCode: n.openHost().NewCode, Shrink: n.shrink,
+		NewJoinCode: n.openHost().NewCode, Shrink: n.shrink, JellyfinDir: filepath.Join(n.cfg.Data, "jellyfin"),
 		HTTPS: n.secureHost(), SearchTMDBPage: n.metadata.Search, Pages: n.pages(), PagesCSP: n.pagesCSP, Registerer: n.metrics, Gatherer: n.metrics, Logger: n.log,
 	})
 	if err != nil {
@@ -412,7 +413,7 @@ func (n *Node) openAPI() error {
 	if len(n.cfg.TLSDomains) > 0 {
 		n.certs = n.openACME()
 	}
-	n.server = n.newServer(api.Handler())
+	n.server = n.newServer(n.withJellyfinWeb(api.Handler()))
 	n.requests, n.endRequests = context.WithCancel(context.Background())
 	n.life.opened("loops", n.life.stopLoops)
 	n.life.opened("server", n.stopServer)
@@ -459,6 +460,9 @@ func (n *Node) Start() error {
 	n.life.run("encoders", n.probeHardware)
 	n.serveAPI()
 	n.log.Info("node started", "id", n.id, "version", n.cfg.Version, "http", n.public.Addr(), "gossip", n.cluster.GossipAddr(), "data", n.cfg.Data)
+	if addr := n.JellyfinWebAddr(); addr != "" {
+		n.log.Info("serving jellyfin-web", "address", addr)
+	}
 	return nil
 }
 

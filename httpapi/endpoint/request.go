@@ -151,6 +151,23 @@ type SendOptions struct {
 	Allowed func(*state.View) bool
 
 	Temporary bool // it is a [state.TempFile]
+
+	Only *StreamChoice // for a master playlist; nil offers everything, with the defaults in the request's query
+}
+
+// A StreamChoice narrows an HLS stream for a device that cannot be trusted to choose.
+type StreamChoice struct {
+	Sound     string // the only audio track, such as a2; empty for the default one
+	Surround  string // aac or ac3 for 5.1 channels; empty for stereo
+	Subtitles bool   // offer the text subtitles
+	Captions  string // the default ones, such as s3
+	Burn      string // number of an image-based subtitle track
+	Encode    bool   // do not offer the original video
+	TS        bool   // offer one quality with its sound in MPEG-TS, instead of fragmented MP4
+
+	// Limits, or 0. The smallest quality is offered even if it exceeds them.
+	Bitrate       int64 // bits per second
+	Width, Height int
 }
 
 // ArchiveAccess rechecks access while an archive is sent: Any for the whole archive, One for each

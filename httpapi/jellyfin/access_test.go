@@ -25,7 +25,7 @@ func TestOffByDefault(t *testing.T) {
 func (a *app) opens(id string) bool {
 	a.t.Helper()
 	var opened []string
-	requests := []string{"GET /Videos/" + id + "/stream", "GET /Videos/" + id + "/master.m3u8", "GET /Items/" + id + "/Download", "GET /Videos/" + id + "/x/Subtitles/2/0/Stream.vtt"}
+	requests := []string{"GET /Videos/" + id + "/stream", "GET /Videos/" + id + "/master.m3u8", "GET /Items/" + id + "/Download", "GET /Videos/" + id + "/x/Subtitles/0/0/Stream.vtt"}
 	if a.token != "" {
 		requests = append(requests, "GET /Items/"+id, "GET /Items/"+id+"/PlaybackInfo", "GET /Items?parentId="+id, "GET /MediaSegments/"+id, "POST /UserPlayedItems/"+id)
 	}
@@ -49,12 +49,7 @@ func TestIDsEndWithAccess(t *testing.T) {
 	h.put("Films/Heat (1995).srt", []byte("1\n00:00:01,000 --> 00:00:03,000\nGood evening\n"))
 	nd, ctx, film := h.Node(0), t.Context(), h.items["Heat (1995).mp4"].ID
 	admin := nd.Admin()
-	rest := func(request, body string) object {
-		method, address, _ := strings.Cut(request, " ")
-		req := must(http.NewRequestWithContext(ctx, method, nd.URL()+address, strings.NewReader(body)))
-		req.Header.Set("Authorization", "Bearer "+h.ana.Token)
-		return decode(t, must(http.DefaultClient.Do(req)))
-	}
+	rest := h.rest
 	check := func(err error) {
 		if err != nil {
 			t.Fatal(err)

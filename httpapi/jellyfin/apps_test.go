@@ -72,7 +72,7 @@ func findroid(t *testing.T, h *home, a *app, heat []byte) {
 		t.Error("the stream is not the file")
 	}
 	a.anonymous().want(200, "HEAD /Videos/"+id+"/stream", nil)
-	spanish := at(source, "MediaStreams", 3)
+	spanish := at(source, "MediaStreams", 0)
 	equal(t, "subtitle file", []any{at(spanish, "IsExternal"), at(spanish, "Codec"), at(spanish, "Language")}, "[true subrip spa]")
 	equal(t, "subtitles", strings.Fields(string(a.anonymous().want(200, fmt.Sprint("GET ", at(spanish, "DeliveryUrl")), nil))), "[1 00:00:01,000 --> 00:00:03,000 Buenas noches]")
 	intro := at(a.page("/MediaSegments/"+id), "Items", 0)
@@ -146,7 +146,7 @@ func androidTV(t *testing.T, h *home, a *app, _ []byte) {
 	if frames := bytes.Count(out, []byte("\n0,")); err != nil || frames != 100 {
 		t.Errorf("a player decodes %d of 100 frames: %v: %.500s", frames, err, out)
 	}
-	if text := a.anonymous().want(200, fmt.Sprint("GET ", at(source, "MediaStreams", 2, "DeliveryUrl")), nil); !bytes.Contains(text, []byte("Good evening")) {
+	if text := a.anonymous().want(200, fmt.Sprint("GET ", at(source, "MediaStreams", 3, "DeliveryUrl")), nil); !bytes.Contains(text, []byte("Good evening")) {
 		t.Errorf("embedded subtitles: %s", text)
 	}
 	a.want(204, "DELETE /Videos/ActiveEncodings?deviceId=1&playSessionId=2", nil)
@@ -166,7 +166,6 @@ func swiftfin(t *testing.T, h *home, a *app, _ []byte) {
 	equal(t, "episodes left", at(a.call("GET /Items/"+tide, "Items", nil), "UserData", "UnplayedItemCount"), 1)
 	equal(t, "next episode", names(a.page("/Shows/NextUp?seriesId="+tide)), "Storm")
 	equal(t, "neighbours", names(a.page("/Shows/"+tide+"/Episodes?adjacentTo="+a.id("Ebb"))), "Ebb, Flow")
-	a.want(400, "POST /UserFavoriteItems/"+tide, nil)
 	a.anonymous().want(200, "GET /Items/"+tide+"/Images/Backdrop/0?maxWidth=1920", nil)
 	a.anonymous().want(404, "GET /Items/"+tide+"/Images/Logo", nil)
 	a.page("/Items/" + tide + "/Similar")

@@ -21,6 +21,8 @@ const (
 	typeEpisode = "Episode"
 	typeMovie   = "Movie"
 	typeVideo   = "Video"
+	typeBoxSet  = "BoxSet"
+	typePerson  = "Person"
 )
 
 // kindsOfTypes maps item types to the kinds of entries in the catalog.
@@ -33,6 +35,9 @@ type section struct{ name, collectionType, itemType string }
 
 var sections = []section{{"Films", "movies", typeMovie}, {"Series", "tvshows", typeSeries}, {"Home videos", "homevideos", typeVideo}}
 
+// collectionsSection lists films again, by their collection.
+var collectionsSection = section{"Collections", "boxsets", typeBoxSet}
+
 // An entry is a node in the tree that apps browse. Entries are made from the catalog for one request, as needed.
 type entry struct {
 	itemType      string
@@ -42,6 +47,7 @@ type entry struct {
 	added         time.Time      // for a folder, when its newest video was added
 	video         video          // for a series or a season, its first episode; zero for a library
 	of            *catalog.Entry // for a season, its series; nil if the entry is not in the tree
+	label         *catalog.Label // for a collection, a genre, a year or a person
 	parent        *entry
 	ref           ref             // see [call.refOf]
 	images        *library.Images // see [call.imageOf]
@@ -109,6 +115,9 @@ func (c *call) libraries() (all []*entry) {
 			all = append(all, c.library(s.itemType))
 		}
 	}
+	if c.videos().HasCollections() {
+		all = append(all, c.library(typeBoxSet))
+	}
 	return all
 }
 
@@ -116,7 +125,10 @@ func (c *call) libraries() (all []*entry) {
 func (c *call) library(itemType string) *entry {
 	t := c.videos()
 	if t.libraries[itemType] == nil {
-		s := sections[slices.IndexFunc(sections, func(s section) bool { return s.itemType == itemType })]
+		s := collectionsSection
+		if i := slices.IndexFunc(sections, func(s section) bool { return s.itemType == itemType }); i >= 0 {
+			s = sections[i]
+		}
 		e := &entry{ref: hashedRef(folderRef, s.collectionType), itemType: typeLibrary, section: s, name: s.name, sortKey: state.NaturalKey(s.name)}
 		t.libraries[itemType] = e
 	}
@@ -217,8 +229,14 @@ func seasonNumbers(series *catalog.Entry) (all []int) {
 }
 
 func (c *call) childrenOf(e *entry) (all []*entry) {
+	if e.label != nil {
+		return c.entriesFor(slices.Values(e.label.Entries))
+	}
 	switch e.itemType {
 	case typeLibrary:
+		if e.section == collectionsSection {
+			return c.collections()
+		}
 		return c.entriesFor(c.videos().All(catalog.Sort{}, kindsOfTypes[e.section.itemType]))
 	case typeSeason:
 		return c.entriesFor(slices.Values(e.episodes()))
@@ -234,8 +252,14 @@ func (c *call) childrenOf(e *entry) (all []*entry) {
 
 // childCount is like the length of childrenOf, but faster.
 func (c *call) childCount(e *entry) int {
+	if e.label != nil {
+		return len(e.label.Entries)
+	}
 	switch e.itemType {
 	case typeLibrary:
+		if e.section == collectionsSection {
+			return len(c.collections())
+		}
 		return c.videos().Count(kindsOfTypes[e.section.itemType])
 	case typeSeries:
 		return len(seasonNumbers(e.of))
@@ -265,6 +289,10 @@ func (c *call) filesIn(e *entry) iter.Seq[state.MediaID] {
 		switch {
 		case e.isVideo():
 			yield(e.video.File.ID)
+			return
+		case e.itemType == typeBoxSet:
+			below = slices.Values(e.label.Entries)
+		case e.label != nil:
 			return
 		case e.itemType != typeLibrary:
 			below = slices.Values(e.episodes())

@@ -37,6 +37,10 @@ func (c *call) refOf(e *entry) ref {
 	if e.ref.kind != 0 {
 		return e.ref
 	}
+	if e.label != nil {
+		e.ref = refOfLabel(e.label.Kind, e.name)
+		return e.ref
+	}
 	switch e.itemType {
 	case typeMovie:
 		e.ref = refOfFile(videoRef, c.videos().IDWith(c.View(), e.of, e.video.File))
@@ -66,23 +70,25 @@ func (c *call) video(id string) (state.Media, error) {
 	if !ok || r.kind != videoRef && r.kind != fileRef {
 		return state.Media{}, errNoItem
 	}
-	return retry(c, func() (state.Media, bool) {
-		if r.kind == videoRef {
-			for version := range catalog.Of(c.View()).Film(c.View(), r.idPrefix()).AllVideos() {
-				if m := c.Library().File(version); m != nil {
-					return *m, true
-				}
+	return retry(c, func() (state.Media, bool) { return c.file(r) })
+}
+
+func (c *call) file(r ref) (state.Media, bool) {
+	if r.kind == videoRef {
+		for version := range catalog.Of(c.View()).Film(c.View(), r.idPrefix()).AllVideos() {
+			if m := c.Library().File(version); m != nil {
+				return *m, true
 			}
 		}
-		m, ok := c.View().MediaByIDPrefix(r.idPrefix())
-		if !ok || m.Content.Kind != "video" || !c.View().MayRead(c.UserID(), &m) {
-			return state.Media{}, false
-		}
-		if r.kind == videoRef {
-			m = *c.Library().Versions(&m)[0]
-		}
-		return m, true
-	})
+	}
+	m, ok := c.View().MediaByIDPrefix(r.idPrefix())
+	if !ok || m.Content.Kind != "video" || !c.View().MayRead(c.UserID(), &m) {
+		return state.Media{}, false
+	}
+	if r.kind == videoRef {
+		m = *c.Library().Versions(&m)[0]
+	}
+	return m, true
 }
 
 // source is like video, but returns the version with the given ID of a media source, if that is one.
@@ -100,22 +106,34 @@ func (c *call) source(id, source string) (state.Media, error) {
 
 // entry returns the entry with the given ID.
 func (c *call) entry(id string) (*entry, error) {
-	if r, ok := c.login.ref(id); ok && r.kind == folderRef {
-		return retry(c, func() (*entry, bool) {
-			e := c.folder(r)
-			return e, e != nil
-		})
+	r, ok := c.login.ref(id)
+	if !ok {
+		return nil, errNoItem
 	}
-	m, err := c.video(id)
-	if err != nil {
-		return nil, err
+	return retry(c, func() (*entry, bool) {
+		e := c.find(r)
+		return e, e != nil
+	})
+}
+
+// find returns the entry with the given ref in the call's view, or nil.
+func (c *call) find(r ref) *entry {
+	switch r.kind {
+	case folderRef:
+		return c.folder(r)
+	case labelRef:
+		return c.label(r)
+	case videoRef, fileRef:
+		if m, ok := c.file(r); ok {
+			return c.entriesOf(&m)[0]
+		}
 	}
-	return c.entriesOf(&m)[0], nil
+	return nil
 }
 
 // folder returns the library, series or season with the given ref, or nil.
 func (c *call) folder(r ref) *entry {
-	for _, s := range sections {
+	for _, s := range append([]section{collectionsSection}, sections...) {
 		if hashedRef(folderRef, s.collectionType) == r {
 			return c.library(s.itemType)
 		}

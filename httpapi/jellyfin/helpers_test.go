@@ -50,6 +50,14 @@ func (h *home) put(where string, data []byte) {
 	h.items[name] = must(h.ana.UploadFile(h.t.Context(), api.File{Name: name, Path: where, Body: bytes.NewReader(data), Size: int64(len(data)), Beside: sidecar}))
 }
 
+// rest sends a request such as "POST /grants" to malla's own API, as ana.
+func (h *home) rest(request, body string) object {
+	method, address, _ := strings.Cut(request, " ")
+	req := must(http.NewRequestWithContext(h.t.Context(), method, h.Node(0).URL()+address, strings.NewReader(body)))
+	req.Header.Set("Authorization", "Bearer "+h.ana.Token)
+	return decode(h.t, must(http.DefaultClient.Do(req)))
+}
+
 // ffmpeg returns the file that FFmpeg writes.
 func ffmpeg(t *testing.T, name string, args ...string) []byte {
 	t.Helper()

@@ -30,7 +30,7 @@ const (
 	tokenRef  refKind = iota + 1 // the key is zero
 	videoRef                     // a film, or the main version of another video; the key is the first 16 characters of its ID, decoded
 	folderRef                    // a library, series or season; the key is a hash
-	labelRef                     // a genre, person or segment; the key is a hash
+	labelRef                     // a collection, genre, year, person or segment; the key is a hash
 	fileRef                      // like videoRef, for one version or part
 )
 

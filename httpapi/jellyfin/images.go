@@ -22,7 +22,10 @@ var seasonImages = map[string]string{"primary": "", "backdrop": catalog.Backdrop
 
 // imageOf returns the file whose previews hold an entry's image of the given type, or nil.
 func (c *call) imageOf(e *entry, imageType string) (file *state.Media) {
-	if e.video.File == nil {
+	if e.itemType == typeBoxSet && !strings.EqualFold(imageType, "logo") { // it has those of its first film
+		e = c.entryOf(e.label.Entries[0])
+	}
+	if e == nil || e.video.File == nil {
 		return nil
 	}
 	images := c.imagesOf(e)
@@ -82,6 +85,23 @@ func (c *call) addImageTags(item object, e *entry) {
 			item["ParentBackdropItemId"], item["ParentBackdropImageTags"] = item["SeriesId"], []string{imageTag(file)}
 		}
 	}
+}
+
+// imageTypes are the types of images that an item can have.
+var imageTypes = []string{"Primary", "Thumb", "Logo", "Backdrop"}
+
+func (c *call) listImages() error {
+	e, err := c.entry(c.params[0])
+	if err != nil {
+		return err
+	}
+	all := []object{}
+	for _, imageType := range imageTypes {
+		if file := c.imageOf(e, imageType); file != nil {
+			all = append(all, object{"ImageType": imageType, "ImageIndex": 0, "ImageTag": imageTag(file), "Size": 0})
+		}
+	}
+	return c.SendJSON(all)
 }
 
 var errNoImage = state.Errorf(state.NotFound, "this item has no such image")

@@ -12,7 +12,7 @@ import (
 // indexedOrders maps values of sortBy to the orders that the catalog has an index for.
 var indexedOrders = map[string]catalog.Order{
 	"sortname": catalog.ByTitle, "name": catalog.ByTitle, "datecreated": catalog.ByAdded, "datelastcontentadded": catalog.ByAdded,
-	"premieredate": catalog.ByYear, "productionyear": catalog.ByYear,
+	"productionyear": catalog.ByYear,
 }
 
 // kindsBelow returns the kinds of the catalog's entries that a request for the items below a library, or below all if that is

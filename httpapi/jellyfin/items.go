@@ -7,7 +7,9 @@ import (
 	"time"
 
 	"malla/cluster/state"
+	"malla/node/library/catalog"
 	"malla/node/library/naming"
+	"malla/node/library/sidecar"
 )
 
 // showItem sends one item with all its fields.
@@ -29,7 +31,8 @@ func (c *call) itemOf(e *entry, wanted func(field string) bool) object {
 	item := object{
 		"Id": c.idOf(e), "ServerId": serverID(c.env.MeshID), "Type": e.itemType, "Name": e.name, "SortName": state.Folded(e.name),
 		"IsFolder": !e.isVideo(), "MediaType": "Unknown", "LocationType": "FileSystem", "PlayAccess": "Full", "CanDelete": false, "CanDownload": e.isVideo(),
-		"ImageTags": object{}, "BackdropImageTags": []string{}, "ProviderIds": object{}, "DisplayPreferencesId": publicID("preferences", string(e.ref.key[:])),
+		"ImageTags": object{}, "BackdropImageTags": []string{}, "ProviderIds": object{},
+		"Tags": []string{}, "Studios": []object{}, "ExternalUrls": []object{}, "DisplayPreferencesId": publicID("preferences", string(e.ref.key[:])),
 	}
 	set := func(name string, value any, known bool) {
 		if known {
@@ -40,11 +43,14 @@ func (c *call) itemOf(e *entry, wanted func(field string) bool) object {
 	set("ChildCount", c.childCount(e), !e.isVideo())
 	added := c.addedTo(e)
 	set("DateCreated", dateOf(added), !added.IsZero())
-	if e.video.File == nil { // a library or a genre
+	set("ProductionYear", e.year, e.year != 0)
+	if e.label != nil {
+		c.addLabelFields(item, e)
+	}
+	if e.video.File == nil { // a library or a label
 		return item
 	}
-	set("ProductionYear", e.year, e.year != 0)
-	if aired, err := time.Parse(time.DateOnly, e.video.Date); err == nil && e.isVideo() {
+	if aired, err := time.Parse(time.DateOnly, e.released()); err == nil {
 		item["PremiereDate"] = dateOf(aired)
 	}
 	if e.parent != nil {
@@ -119,7 +125,7 @@ func (c *call) addVideoFields(item object, e *entry, wanted func(string) bool) {
 func (c *call) addGenres(item object, e *entry) {
 	names, genres := []string{}, []object{}
 	for _, name := range c.genresOf(e) {
-		names, genres = append(names, name), append(genres, object{"Name": name, "Id": c.login.id(refOfGenre(name))})
+		names, genres = append(names, name), append(genres, object{"Name": name, "Id": c.login.id(refOfLabel(catalog.Genre, name))})
 	}
 	item["Genres"], item["GenreItems"] = names, genres
 }
@@ -134,7 +140,7 @@ func (c *call) addDescription(item object, e *entry) {
 	}
 	people, taglines := []object{}, []string{}
 	for _, p := range d.People {
-		people = append(people, object{"Id": c.login.id(hashedRef(labelRef, "person", p.Name)), "Name": p.Name, "Role": p.Role, "Type": personTypes[p.Job]})
+		people = append(people, object{"Id": c.login.id(refOfLabel(catalog.Person, sidecar.ListedName(p.Name))), "Name": p.Name, "Role": p.Role, "Type": personTypes[p.Job]})
 	}
 	if d.Tagline != "" {
 		taglines = append(taglines, d.Tagline)

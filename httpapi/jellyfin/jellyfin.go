@@ -6,16 +6,15 @@
 package jellyfin
 
 import (
-	"encoding/json"
 	"net/http"
 	"net/url"
 	"strconv"
 	"strings"
+	"time"
 
 	lru "github.com/hashicorp/golang-lru/v2"
 
 	"malla/cluster/state"
-	"malla/httpapi/api"
 	"malla/httpapi/endpoint"
 	"malla/httpapi/openapi"
 )
@@ -28,12 +27,13 @@ const maxBody = 1 << 20
 
 type server struct {
 	endpoint.Env
-	folders *lru.Cache[ref, folderName]
+	folders  *lru.Cache[ref, folderName]
+	journals journals
 }
 
-// New returns the routes of the Jellyfin API.
-func New(env endpoint.Env) endpoint.Group {
-	s := &server{Env: env, folders: newFolderNames()}
+// New returns the routes of the Jellyfin API. It keeps its journals in dir, or in memory if that is empty.
+func New(env endpoint.Env, dir string) endpoint.Group {
+	s := &server{Env: env, folders: newFolderNames(), journals: journals{dir: dir, open: map[state.UserID]*journal{}}}
 	g := endpoint.Group{Name: "Apps", Public: true, Foreign: true}
 	doc := openapi.Operation{Text: "Call Jellyfin's API, for video apps"}
 	for _, method := range []string{http.MethodGet, http.MethodPost, http.MethodDelete} {
@@ -114,33 +114,13 @@ func (c *call) count(name string, otherwise int) (int, error) {
 	return n, nil
 }
 
-// readJSON decodes the body, if there is one. Names match in any case, and unknown ones are ignored.
-func (c *call) readJSON(v any) error {
-	body, err := c.ReadBody(maxBody)
-	if err != nil || len(body) == 0 {
-		return err
-	}
-	if err := json.Unmarshal(body, v); err != nil {
-		return api.StatusProblem(http.StatusBadRequest, "the body must be a JSON object in Jellyfin's format: %s", state.Shorten(err.Error()))
-	}
-	return nil
-}
-
-// A number is a JSON number that apps may also send as a string.
-type number float64
-
-// UnmarshalJSON implements [json.Unmarshaler].
-func (n *number) UnmarshalJSON(text []byte) error {
-	if string(text) == `""` {
-		return nil
-	}
-	return json.Unmarshal([]byte(strings.Trim(string(text), `"`)), (*float64)(n))
-}
-
 // An object is a JSON object that needs no type of its own.
 type object = map[string]any
 
-// ticksPerSecond converts to Jellyfin's unit of time, 100 ns.
-const ticksPerSecond = 1e7
+// tick is Jellyfin's unit of time.
+const (
+	tick           = 100 * time.Nanosecond
+	ticksPerSecond = float64(time.Second / tick)
+)
 
 func ticks(seconds float64) int64 { return int64(seconds * ticksPerSecond) }

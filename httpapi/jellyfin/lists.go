@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"maps"
 	"net/http"
 	"slices"
 	"strconv"
@@ -22,7 +21,7 @@ import (
 // maxIDs is the maximum number of items that a request may name.
 const maxIDs = 500
 
-func (c *call) listViews() error { return c.sendPage(c.libraries()) }
+func (c *call) listViews() error { return c.sendPage(c.arranged(c.libraries())) }
 
 func (c *call) emptyPage() error { return c.sendPage(nil) }
 
@@ -62,9 +61,14 @@ func (c *call) listItems() error {
 			}
 		}
 	case indexed:
-		return c.sendKinds(kinds)
+		if all = c.besideCatalog(parent, recursive); len(all) == 0 {
+			return c.sendKinds(kinds)
+		}
+		all = append(c.entriesFor(c.candidates(kinds)), all...)
 	case recursive:
-		all = slices.DeleteFunc(c.appendTree(nil, c.below(parent)), func(e *entry) bool { return e.itemType == typeLibrary })
+		top := slices.DeleteFunc(c.below(parent), func(e *entry) bool { return e.section == collectionsSection })
+		all = slices.DeleteFunc(c.appendTree(nil, top), func(e *entry) bool { return e.itemType == typeLibrary })
+		all = append(all, c.besideCatalog(parent, recursive)...)
 	default:
 		all = c.below(parent)
 	}
@@ -235,38 +239,18 @@ func (c *call) partsOf(e *entry) []*state.Media {
 	return c.Library().Parts(e.video.File)
 }
 
-func (c *call) listGenres() error {
-	parent, err := c.parent()
+// listCollectionsOf lists the collection that a film is in.
+func (c *call) listCollectionsOf() error {
+	e, err := c.entry(c.params[0])
 	if err != nil {
 		return err
 	}
-	texts, names := map[string]bool{}, map[string]string{}
-	for _, s := range sections {
-		if parent != nil && parent.section != s {
-			continue
-		}
-		for e := range c.videos().All(catalog.Sort{}, kindsOfTypes[s.itemType]) {
-			text := e.Main().Genres
-			if s.itemType == typeSeries {
-				text = e.Main().SeriesGenres
-			}
-			if texts[text] {
-				continue
-			}
-			texts[text] = true
-			for _, name := range state.SplitNames(text) {
-				names[state.Folded(name)] = name
-			}
-		}
+	name := c.labelText(e, catalog.Collection)
+	if name == "" {
+		return c.emptyPage()
 	}
-	var genres []*entry
-	for _, key := range slices.Sorted(maps.Keys(names)) {
-		genres = append(genres, &entry{ref: refOfGenre(key), itemType: "Genre", name: names[key]})
-	}
-	return c.sendPage(genres)
+	return c.sendPage(c.labels(catalog.Collection, func(key string) bool { return key == catalog.LabelKey(name) }, labelledKinds(catalog.Collection)))
 }
-
-func refOfGenre(name string) ref { return hashedRef(labelRef, "genre", state.Folded(name)) }
 
 // sendPage sends the part of a list that startIndex and limit select.
 func (c *call) sendPage(all []*entry) error {

@@ -87,11 +87,11 @@ func (c *call) authenticate(how access) error {
 // signInByPassword signs a device in with an app password. Revoking that password also ends the
 // login.
 func (c *call) signInByPassword() error {
-	var ask struct{ Username, Pw string }
+	var ask struct{ Username, Pw text }
 	if err := c.readJSON(&ask); err != nil {
 		return err
 	}
-	name, password := strings.TrimSpace(ask.Username), strings.TrimSpace(ask.Pw)
+	name, password := strings.TrimSpace(string(ask.Username)), strings.TrimSpace(string(ask.Pw))
 	ok, err := c.SignIn(name+"\njellyfin "+password, c.env.AppByName(name, func(right string) bool { return auth.ConstantTimeEqual(password, right) }))
 	if !ok {
 		return cmp.Or(err, error(endpoint.Unauthorized("wrong user name or password: use Quick Connect, or an app password from Settings")))
@@ -117,9 +117,10 @@ func (c *call) signInByPassword() error {
 
 func (c *call) sendLogin(x *state.Token) error {
 	u, _ := c.View().User(x.User)
+	c.login = loginOf(c.env.Keys()[0], x.ID)
 	return c.SendJSON(object{
 		"User": c.userOf(u), "SessionInfo": c.sessionOf(u, x.ID), "ServerId": serverID(c.env.MeshID),
-		"AccessToken": loginOf(c.env.Keys()[0], x.ID).id(ref{kind: tokenRef}),
+		"AccessToken": c.login.id(ref{kind: tokenRef}),
 	})
 }
 

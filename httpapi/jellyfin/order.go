@@ -13,7 +13,7 @@ import (
 var sortValues = map[string]func(*call, *entry) int64{
 	"datecreated":          func(c *call, e *entry) int64 { return c.addedTo(e).UnixMicro() },
 	"datelastcontentadded": func(c *call, e *entry) int64 { return c.addedTo(e).UnixMicro() },
-	"premieredate":         func(_ *call, e *entry) int64 { return int64(e.year) },
+	"premieredate":         func(_ *call, e *entry) int64 { return e.releaseOrder() },
 	"productionyear":       func(_ *call, e *entry) int64 { return int64(e.year) },
 	"parentindexnumber":    func(_ *call, e *entry) int64 { return int64(e.described().Season) },
 	"indexnumber":          func(_ *call, e *entry) int64 { return int64(e.described().Episode) },

@@ -100,3 +100,27 @@ func TestDiscovery(t *testing.T) {
 		t.Errorf("the answer is %+v, %v", answer, err)
 	}
 }
+
+func FuzzBody(f *testing.F) {
+	f.Add(`{"DeviceProfile": {"CodecProfiles": [{"Type": 1, "Conditions": [{"Property": 0, "Condition": 2, "Value": [2, true, null]}]}]}, "AudioStreamIndex": " 1e99"}`)
+	f.Add(`{"SortOrder": -1, "CustomPrefs": {"a": []}, "ShowSidebar": "", "OrderedViews": 0}`)
+	f.Fuzz(func(t *testing.T, body string) {
+		var ask playbackRequest
+		if json.Unmarshal([]byte(body), &ask) == nil {
+			t := track{Stream: state.Stream{Codec: "aac", Channels: 6}}
+			ask.DeviceProfile.plays(streamContainer, t, t)
+			ask.DeviceProfile.surroundCodec()
+			tracks{t}.at(ask.AudioStreamIndex.int())
+		}
+		var fields map[string]json.RawMessage
+		for _, f := range []form{displayForm, configurationForm} {
+			if json.Unmarshal([]byte(body), &fields) != nil {
+				return
+			}
+			values, _ := f.read(fields)
+			if _, err := json.Marshal(values); err != nil {
+				t.Error(err)
+			}
+		}
+	})
+}

@@ -3,29 +3,24 @@ package jellyfin
 import (
 	"cmp"
 	"crypto/rand"
-	"fmt"
 	"math"
-	"net/url"
-	"path"
-	"strconv"
-	"strings"
+	"slices"
 
 	"malla/cluster/state"
 	"malla/httpapi/endpoint"
 	"malla/node/library"
-	"malla/node/library/sidecar"
 )
 
-// maxBitrate is the largest bit rate that apps can read.
-const maxBitrate = math.MaxInt32
+// maxInt32 is the largest bit rate that apps can read.
+const maxInt32 = math.MaxInt32
 
 // A playbackRequest says how a device wants to play a video.
 type playbackRequest struct {
-	DeviceProfile                         deviceProfile
-	MediaSourceID                         string `json:"MediaSourceId"`
-	MaxStreamingBitrate                   *number
-	AudioStreamIndex, SubtitleStreamIndex *number
-	EnableDirectPlay                      *bool
+	DeviceProfile                          deviceProfile
+	MediaSourceID                          text `json:"MediaSourceId"`
+	MaxStreamingBitrate, MaxAudioChannels  number
+	AudioStreamIndex, SubtitleStreamIndex  number
+	EnableDirectPlay, AllowVideoStreamCopy flag
 }
 
 // playbackInfo tells a device whether to play the original file or the HLS stream.
@@ -34,23 +29,21 @@ func (c *call) playbackInfo() error {
 	if err := c.readJSON(&ask); err != nil {
 		return err
 	}
-	for name, field := range map[string]**number{"maxstreamingbitrate": &ask.MaxStreamingBitrate, "audiostreamindex": &ask.AudioStreamIndex, "subtitlestreamindex": &ask.SubtitleStreamIndex} {
-		if n, err := strconv.Atoi(c.query.Get(name)); err == nil {
-			*field = new(number(n))
-		}
+	for name, field := range map[string]*number{
+		"maxstreamingbitrate": &ask.MaxStreamingBitrate, "maxaudiochannels": &ask.MaxAudioChannels,
+		"audiostreamindex": &ask.AudioStreamIndex, "subtitlestreamindex": &ask.SubtitleStreamIndex,
+	} {
+		*field = c.number(name, *field)
 	}
-	if c.is("enabledirectplay", "false") {
-		ask.EnableDirectPlay = new(false)
-	}
-	wanted := cmp.Or(c.query.Get("mediasourceid"), ask.MediaSourceID)
+	wanted := cmp.Or(c.query.Get("mediasourceid"), string(ask.MediaSourceID))
 	file, err := c.source(c.params[0], wanted)
 	if err != nil {
 		return err
 	}
 	m := &file
-	choose := wanted == "" && ask.AudioStreamIndex == nil && ask.SubtitleStreamIndex == nil // these would be tracks of the main version
+	choose := wanted == "" && !ask.AudioStreamIndex.given && !ask.SubtitleStreamIndex.given // these would be tracks of the main version
 	if choose {
-		m = c.Library().BestVersion(m, func(version *state.Media) bool { return c.sourceOf("", version, &ask)["SupportsDirectPlay"] == true })
+		m = c.Library().BestVersion(m, func(version *state.Media) bool { return c.decide(version, &ask).direct })
 	}
 	if err := c.View().CheckAvailable(m); err != nil {
 		return err
@@ -74,69 +67,99 @@ func (c *call) playbackInfo() error {
 // versionID returns the ID of a media source that is not the main version.
 func (c *call) versionID(m *state.Media) string { return c.login.id(refOfFile(fileRef, string(m.ID))) }
 
-// chosen returns the track at a position that the app chose, or else the one at otherwise. Without
-// such a track of the given type, it returns -1.
-func chosen(tracks []track, trackType string, position *number, otherwise int) (int, track) {
-	if position != nil && *position >= 0 && *position < number(len(tracks)) && tracks[int(*position)].Type == trackType {
-		otherwise = int(*position)
+// A playback is how a device will play one file.
+type playback struct {
+	tracks
+	audio, subtitle int   // positions in tracks, or -1
+	bitrate         int64 // the device's limit, or 0
+	direct          bool  // it plays the original
+}
+
+// decide chooses the tracks and the method with which a device plays a file.
+func (c *call) decide(m *state.Media, ask *playbackRequest) playback {
+	p, profile, languages := playback{tracks: c.tracksOf(m)}, &ask.DeviceProfile, c.Library().Languages()
+	p.audio = p.chosen("audio", ask.AudioStreamIndex, languages.AudioTrack)
+	p.subtitle = p.chosen("subtitle", ask.SubtitleStreamIndex, func(all []library.TrackChoice) int {
+		if ask.SubtitleStreamIndex.given { // turned off
+			return -1
+		}
+		return languages.SubtitleTrack(all, p.at(p.audio).Language)
+	})
+	if p.bitrate = int64(max(ask.MaxStreamingBitrate.int(), 0)); p.bitrate == 0 {
+		p.bitrate = int64(max(profile.MaxStreamingBitrate.int(), 0))
 	}
-	if otherwise < 0 {
-		return -1, track{}
-	}
-	return otherwise, tracks[otherwise]
+	subtitle := p.at(p.subtitle)
+	shown := p.subtitle < 0 || subtitle.inOriginal() && profile.readsEmbedded(subtitle) || subtitle.isText() && profile.textFormat() != "hls"
+	p.direct = !c.isOff("enabledirectplay", ask.EnableDirectPlay) && (p.bitrate == 0 || m.Content.BitRate <= p.bitrate) &&
+		!library.NeedsStream(m) && profile.plays(containerNames(m), p.video(), p.at(p.audio)) && shown
+	return p
 }
 
 // sourceOf returns a video as Jellyfin's MediaSourceInfo. ask is nil if no device has asked to play it.
 func (c *call) sourceOf(id string, m *state.Media, ask *playbackRequest) object {
 	ask = cmp.Or(ask, &playbackRequest{})
-	tracks, profile := c.tracksOf(m), &ask.DeviceProfile
-	_, video := chosen(tracks, "video", nil, defaultTrack(tracks, "video"))
-	audioAt, audio := chosen(tracks, "audio", ask.AudioStreamIndex, defaultTrack(tracks, "audio"))
-	subtitleAt, subtitle := chosen(tracks, "subtitle", ask.SubtitleStreamIndex, -1)
-	bitmap := subtitleAt >= 0 && !subtitle.isText()
-	limit := int64(min(max(*cmp.Or(ask.MaxStreamingBitrate, &profile.MaxStreamingBitrate), 0), maxBitrate))
-	direct := *cmp.Or(ask.EnableDirectPlay, new(true)) && (limit == 0 || m.Content.BitRate <= limit) &&
-		!library.NeedsStream(m) && profile.plays(containerNames(m), video, audio) && (!bitmap || profile.readsEmbedded(subtitle))
-
-	streams := make([]object, len(tracks))
-	for i, t := range tracks {
-		s := streamOf(t, i)
-		switch {
-		case t.Type != "subtitle":
-		case direct && !t.isExternal() && profile.readsEmbedded(t):
-			s["DeliveryMethod"] = "Embed"
-		case t.isText():
-			s["Codec"], s["DeliveryMethod"], s["DeliveryUrl"] = "subrip", "External", fmt.Sprintf("/Videos/%s/%s/Subtitles/%d/0/Stream.srt", id, id, i)
-		default:
-			s["DeliveryMethod"] = "Encode"
+	p := c.decide(m, ask)
+	streams := make([]object, len(p.tracks))
+	for i, t := range p.tracks {
+		if streams[i] = streamOf(t, i); t.Type == "subtitle" {
+			p.addDelivery(streams[i], i, subtitleSource{id, m, &ask.DeviceProfile})
 		}
-		streams[i] = s
 	}
 	source := object{
 		"Id": id, "Name": m.FileName(), "Path": "/" + m.FileName(), "ETag": m.Content.Blob.Ref.Short(), "Protocol": "File", "Type": "Default", "VideoType": "VideoFile",
-		"Container": containerNames(m)[0], "Size": m.Size(), "Bitrate": min(m.Content.BitRate, maxBitrate), "RunTimeTicks": ticks(m.Content.Duration),
-		"MediaStreams": streams, "MediaAttachments": []object{}, "Formats": []string{}, "RequiredHttpHeaders": object{}, "DefaultSubtitleStreamIndex": subtitleAt,
-		"SupportsDirectPlay": direct, "SupportsDirectStream": direct, "SupportsTranscoding": true, "TranscodingSubProtocol": "http", "HasSegments": library.MayHaveSegments(m),
+		"Container": containerNames(m)[0], "Size": m.Size(), "Bitrate": min(m.Content.BitRate, maxInt32), "RunTimeTicks": ticks(m.Content.Duration),
+		"MediaStreams": streams, "MediaAttachments": []object{}, "Formats": []string{}, "RequiredHttpHeaders": object{}, "DefaultSubtitleStreamIndex": p.subtitle,
+		"SupportsDirectPlay": p.direct, "SupportsDirectStream": p.direct, "SupportsTranscoding": true, "TranscodingSubProtocol": "http", "HasSegments": library.MayHaveSegments(m),
 	}
 	with(source, false, "IsRemote ReadAtNativeFramerate IgnoreDts IgnoreIndex GenPtsInput IsInfiniteStream RequiresOpening RequiresClosing RequiresLooping SupportsProbing")
-	query := url.Values{"MediaSourceId": {id}}
-	if audioAt >= 0 {
-		source["DefaultAudioStreamIndex"] = audioAt
-		query.Set("sound", fmt.Sprint("a", audio.Index))
+	if p.audio >= 0 {
+		source["DefaultAudioStreamIndex"] = p.audio
 	}
-	if direct {
-		return source
+	if !p.direct {
+		source["TranscodingUrl"] = "/Videos/" + id + "/" + endpoint.MasterPart + "?MediaSourceId=" + id + "&" + c.streamQuery(p, ask).Encode()
+		source["TranscodingSubProtocol"], source["TranscodingContainer"] = "hls", ask.DeviceProfile.streamContainer()
 	}
-	if bitmap {
-		query.Set("burn", strconv.Itoa(subtitle.Index))
-	}
-	if limit > 0 {
-		query.Set("bitrate", strconv.FormatInt(limit, 10))
-	}
-	source["TranscodingUrl"] = "/Videos/" + id + "/" + endpoint.MasterPart + "?" + query.Encode()
-	source["TranscodingSubProtocol"], source["TranscodingContainer"] = "hls", "mp4"
 	return source
 }
+
+// chosen returns the position of the track of a type that the app has chosen, or else of the one that otherwise picks among
+// those of that type. It is -1 for none.
+func (all tracks) chosen(trackType string, position number, otherwise func([]library.TrackChoice) int) int {
+	if position.given && all.at(position.int()).Type == trackType {
+		return position.int()
+	}
+	var positions []int
+	var choices []library.TrackChoice
+	for i, t := range all {
+		if t.Type == trackType {
+			traits := library.TraitsOf(t.Stream)
+			positions = append(positions, i)
+			choices = append(choices, library.TrackChoice{Language: t.Language, Default: t.Default, Forced: traits.Forced, Secondary: traits.HearingImpaired})
+		}
+	}
+	if i := otherwise(choices); i >= 0 {
+		return positions[i]
+	}
+	return -1
+}
+
+// at returns the track at a position, or the zero value if there is none.
+func (all tracks) at(position int) track {
+	if position < 0 || position >= len(all) {
+		return track{}
+	}
+	return all[position]
+}
+
+// first returns the position of the track of a type that a player starts with by itself, or -1.
+func (all tracks) first(trackType string) int {
+	if i := slices.IndexFunc(all, func(t track) bool { return t.Type == trackType && t.Default }); i >= 0 {
+		return i
+	}
+	return slices.IndexFunc(all, func(t track) bool { return t.Type == trackType })
+}
+
+func (all tracks) video() track { return all.at(all.first("video")) }
 
 func (c *call) sendOriginal() error {
 	m, err := c.source(c.params[0], c.query.Get("mediasourceid"))
@@ -144,43 +167,4 @@ func (c *call) sendOriginal() error {
 		return err
 	}
 	return c.SendFile(m, endpoint.SendOptions{Embed: true})
-}
-
-// sendStream sends a part of the HLS stream that the web page also plays.
-func (c *call) sendStream() error {
-	m, err := c.source(c.params[0], c.query.Get("mediasourceid"))
-	if err != nil {
-		return err
-	}
-	source := url.Values{}
-	if r, _ := c.login.ref(c.query.Get("mediasourceid")); r.kind == fileRef {
-		source.Set("MediaSourceId", c.versionID(&m))
-	}
-	return c.SendStream(m, c.params[1], source, endpoint.SendOptions{Embed: true})
-}
-
-// sendSubtitles sends a text track as SubRip or WebVTT.
-func (c *call) sendSubtitles() error {
-	m, err := c.source(c.params[0], c.params[1])
-	if err != nil {
-		return err
-	}
-	tracks := c.tracksOf(&m)
-	i, err := strconv.Atoi(c.params[2])
-	if err != nil || i < 0 || i >= len(tracks) || !tracks[i].isText() {
-		return state.Errorf(state.NotFound, "this video has no such text subtitles")
-	}
-	vtt, err := c.ReadCaptions(m, tracks[i].captionsPart())
-	if err != nil {
-		return err
-	}
-	switch strings.ToLower(path.Ext(c.params[3])) {
-	case ".vtt", ".webvtt":
-		c.SendText("text/vtt; charset=utf-8", vtt)
-	case ".srt", ".subrip":
-		c.SendText("application/x-subrip; charset=utf-8", []byte(sidecar.SRT(vtt, "", 0)))
-	default:
-		return state.Errorf(state.NotFound, "subtitles are not available in this format: request Stream.srt or Stream.vtt")
-	}
-	return nil
 }

@@ -6,17 +6,23 @@ import (
 	"strings"
 
 	"malla/cluster/state"
+	"malla/node/library/catalog"
 )
 
 // unsupportedFilters are parameters that select by something malla has no index of. They match
 // nothing, because ignoring them would list everything.
-var unsupportedFilters = []string{"personids", "person", "studioids", "studios", "tags", "artistids", "albumartistids", "contributingartistids", "albumids", "officialratings"}
+var unsupportedFilters = []string{"studioids", "studios", "tags", "artistids", "albumartistids", "contributingartistids", "albumids"}
 
 // filtered removes the entries that the request's parameters exclude. It reuses the slice.
 func (c *call) filtered(all []*entry) []*entry {
+	return c.matching(slices.DeleteFunc(all, func(e *entry) bool { return !c.wantsType(e.itemType) }))
+}
+
+// matching is like filtered, but ignores the parameters on the type.
+func (c *call) matching(all []*entry) []*entry {
 	filters := c.filters()
 	return slices.DeleteFunc(all, func(e *entry) bool {
-		return !c.wantsType(e.itemType) || slices.ContainsFunc(filters, func(wanted func(*entry) bool) bool { return !wanted(e) })
+		return slices.ContainsFunc(filters, func(wanted func(*entry) bool) bool { return !wanted(e) })
 	})
 }
 
@@ -41,26 +47,21 @@ func (c *call) filters() (all []func(*entry) bool) {
 	keepAny("years", func(e *entry, v string) bool { return strconv.Itoa(e.year) == v })
 	keepAny("namestartswith", func(e *entry, v string) bool { return strings.HasPrefix(state.Folded(e.title()), state.Folded(v)) })
 	keepAny("namelessthan", func(e *entry, v string) bool { return state.Folded(e.title()) < state.Folded(v) })
-	keepGenres := func(name string, matches func(genres []string, value string) bool) {
-		known := map[[2]string]bool{}
-		keepAny(name, func(e *entry, v string) bool {
-			asked := [2]string{c.genreText(e), v}
-			if _, ok := known[asked]; !ok {
-				known[asked] = matches(state.SplitNames(asked[0]), v)
-			}
-			return known[asked]
-		})
+	for _, f := range labelFilters {
+		if wanted := c.labelFilter(f.name, f.kind); wanted != nil {
+			keep(wanted)
+		}
 	}
-	keepGenres("genres", has)
-	keepGenres("genreids", func(genres []string, v string) bool {
-		r, ok := c.login.ref(v)
-		return ok && slices.ContainsFunc(genres, func(name string) bool { return refOfGenre(name) == r })
-	})
-	if words := strings.Fields(state.Folded(c.query.Get("searchterm"))); len(words) > 0 {
-		keep(func(e *entry) bool {
-			name := state.Folded(e.title())
-			return !slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(name, word) })
-		})
+	for name, sign := range map[string]int64{"minpremieredate": 1, "maxpremieredate": -1} {
+		day, _, _ := strings.Cut(c.query.Get(name), "T")
+		if limit, err := strconv.ParseInt(strings.ReplaceAll(day, "-", ""), 10, 64); err == nil {
+			keep(func(e *entry) bool {
+				return e.releaseOrder() > 0 && sign*(max(e.releaseOrder(), e.releaseOrder()/1e4*1e4+101)-limit) >= 0
+			})
+		}
+	}
+	if searched := c.searched(); c.query.Get("searchterm") != "" {
+		keep(func(e *entry) bool { return searched(state.Folded(e.title())) })
 	}
 	filters := c.list("filters")
 	for _, f := range []struct {
@@ -84,18 +85,36 @@ func (c *call) filters() (all []func(*entry) bool) {
 	return all
 }
 
-// genresOf returns the genres of a film, a home video or a series.
-func (c *call) genresOf(e *entry) []string { return state.SplitNames(c.genreText(e)) }
+// labelFilters are the parameters that select by a label. Those that end with "ids" have IDs, and the others names.
+var labelFilters = []struct {
+	name string
+	kind catalog.LabelKind
+}{
+	{"genres", catalog.Genre}, {"genreids", catalog.Genre}, {"person", catalog.Person}, {"personids", catalog.Person}, {"officialratings", catalog.AgeRating},
+}
 
-func (c *call) genreText(e *entry) string {
-	switch {
-	case e.itemType == typeSeries:
-		return e.of.Main().SeriesGenres
-	case e.itemType != typeMovie && e.itemType != typeVideo:
-	case e.of != nil:
-		return e.of.Main().Genres
-	case c.videos().Video(e.video.File.ID) != nil:
-		return c.videos().Video(e.video.File.ID).Genres
+// labelFilter returns the condition in one of the labelFilters, or nil if the request has none.
+func (c *call) labelFilter(name string, kind catalog.LabelKind) func(*entry) bool {
+	if len(c.list(name)) == 0 {
+		return nil
 	}
-	return ""
+	wanted, known := map[ref]bool{}, map[string]bool{}
+	for _, value := range slices.Concat(c.list(name), c.query[name]) { // a name may have a comma
+		if r, ok := c.login.ref(value); ok {
+			wanted[r] = true
+		} else if !strings.HasSuffix(name, "ids") {
+			wanted[refOfLabel(kind, value)] = true
+		}
+	}
+	return func(e *entry) bool {
+		for label := range catalog.LabelNames(kind, c.labelText(e, kind)) {
+			if _, ok := known[label]; !ok {
+				known[label] = wanted[refOfLabel(kind, label)]
+			}
+			if known[label] {
+				return true
+			}
+		}
+		return false
+	}
 }

@@ -4,6 +4,8 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+
+	"malla/node/library/catalog"
 )
 
 // An access says how a route authenticates its caller.
@@ -35,10 +37,17 @@ var routes = []route{
 	on(public, constant(productName), "GET /System/Ping", "POST /System/Ping"),
 	on(public, constant(object{"SplashscreenEnabled": false}), "GET /Branding/Configuration"),
 	on(public, constant([]object{}), "GET /Users/Public"), // user names are private
+	on(public, (*call).sendWebClient, "GET /", "GET /web", "GET /web/**"),
+	on(public, noContent, "GET /Branding/Css*"),
+	on(byToken, constant(serverConfiguration), "GET /System/Configuration"),
+	on(byToken, constant(object{"EnableSubtitleExtraction": true, "EnableFallbackFont": false}), "GET /System/Configuration/encoding"),
 	on(byToken, (*call).systemInfo, "GET /System/Info"),
 	on(byToken, constant(object{"IsLocal": false, "IsInNetwork": false}), "GET /System/Endpoint"),
 	on(byToken, (*call).bitrateTest, "GET /Playback/BitrateTest"),
 	on(byToken, (*call).socket, "GET /socket"),
+	on(byToken, constant(object{"IsEnabled": true}), "GET /Jellyfin.Plugin.KodiSyncQueue/GetPluginSettings"),
+	on(byToken, (*call).sendServerTime, "GET /Jellyfin.Plugin.KodiSyncQueue/GetServerDateTime"),
+	on(byToken, (*call).sendSyncQueue, "GET /Jellyfin.Plugin.KodiSyncQueue/-/GetItems"),
 
 	on(public, (*call).signInByPassword, "POST /Users/AuthenticateByName"),
 	on(public, constant(true), "GET /QuickConnect/Enabled"),
@@ -48,16 +57,20 @@ var routes = []route{
 	on(byToken, (*call).signOut, "POST /Sessions/Logout"),
 	on(byToken, (*call).currentUser, "GET /Users/-"),
 	on(byToken, (*call).sessions, "GET /Sessions"),
-	on(byToken, (*call).displayPreferences, "GET /DisplayPreferences/*"),
+	on(byToken, (*call).listUsers, "GET /Users"),
+	on(byToken, (*call).saveConfiguration, "POST /Users/Configuration", "POST /Users/-/Configuration"),
+	on(byToken, (*call).showDisplayPreferences, "GET /DisplayPreferences/*"),
+	on(byToken, (*call).saveDisplayPreferences, "POST /DisplayPreferences/*"),
+	on(byToken, (*call).listCultures, "GET /Localization/Cultures"),
 
-	on(byToken, constant(object{"Genres": []string{}, "Tags": []string{}}), "GET /Items/Filters", "GET /Items/Filters2"),
-	on(byToken, (*call).emptyPage, "GET /Persons", "GET /Studios", "GET /Artists", "GET /Artists/AlbumArtists", "GET /Items/Suggestions", "GET /Shows/Upcoming",
-		"GET /Items/*/Intros", "GET /Users/-/Items/*/Intros", "GET /LiveTv/**"),
-	on(byToken, constant([]object{}), "GET /Plugins", "GET /Library/VirtualFolders", "GET /UserViews/GroupingOptions", "GET /Users/-/GroupingOptions", "GET /Localization/*",
+	on(byToken, (*call).emptyPage, "GET /Studios", "GET /Artists", "GET /Artists/AlbumArtists", "GET /Items/Suggestions", "GET /Shows/Upcoming",
+		"GET /Users/-/Suggestions", "GET /Channels", "GET /Items/*/Intros", "GET /Users/-/Items/*/Intros", "GET /LiveTv/**"),
+	on(byToken, constant([]object{}), "GET /Plugins", "GET /Movies/Recommendations", "GET /SyncPlay/List", "GET /FallbackFont/Fonts",
+		"GET /Library/VirtualFolders", "GET /UserViews/GroupingOptions", "GET /Users/-/GroupingOptions", "GET /Localization/*",
 		"GET /Items/*/LocalTrailers", "GET /Users/-/Items/*/LocalTrailers", "GET /Items/*/SpecialFeatures", "GET /Users/-/Items/*/SpecialFeatures"),
-	on(byToken, constant(object{}), "GET /Items/*/ThemeMedia"),
+	on(byToken, constant(noThemes), "GET /Items/*/ThemeMedia"),
 	on(byToken, noContent, "POST /Sessions/Capabilities", "POST /Sessions/Capabilities/Full", "POST /Sessions/Playing", "POST /Sessions/Playing/Ping",
-		"POST /DisplayPreferences/*", "POST /Devices/Options", "DELETE /Videos/ActiveEncodings"),
+		"POST /Devices/Options", "DELETE /Videos/ActiveEncodings"),
 
 	on(byToken, (*call).listViews, "GET /UserViews", "GET /Users/-/Views", "GET /Library/MediaFolders"),
 	on(byToken, (*call).listItems, "GET /Items", "GET /Users/-/Items"),
@@ -66,15 +79,23 @@ var routes = []route{
 	on(byToken, (*call).listNextUp, "GET /Shows/NextUp"),
 	on(byToken, (*call).listSeasons, "GET /Shows/*/Seasons"),
 	on(byToken, (*call).listEpisodes, "GET /Shows/*/Episodes"),
-	on(byToken, (*call).listGenres, "GET /Genres"),
-	on(byToken, (*call).listSimilar, "GET /Items/*/Similar"),
+	on(byToken, (*call).listFilters, "GET /Items/Filters*"),
+	on(byToken, listLabels(catalog.Genre), "GET /Genres"),
+	on(byToken, listLabels(catalog.Person), "GET /Persons"),
+	on(byToken, listLabels(catalog.Year), "GET /Years"),
+	on(byToken, showLabel(catalog.Genre), "GET /Genres/*"),
+	on(byToken, showLabel(catalog.Person), "GET /Persons/*"),
+	on(byToken, showLabel(catalog.Year), "GET /Years/*"),
+	on(byToken, (*call).listCollectionsOf, "GET /Items/*/Collections"),
+	on(byToken, (*call).listImages, "GET /Items/*/Images"),
+	on(byToken, (*call).listSimilar, "GET /Items/*/Similar", "GET /Movies/*/Similar", "GET /Shows/*/Similar"),
 	on(byToken, (*call).listAncestors, "GET /Items/*/Ancestors"),
 	on(byToken, (*call).listParts, "GET /Videos/*/AdditionalParts"),
 	on(byToken, (*call).showItem, "GET /Items/*", "GET /Users/-/Items/*"),
 
 	on(byToken, (*call).playbackInfo, "GET /Items/*/PlaybackInfo", "POST /Items/*/PlaybackInfo"),
 	on(byToken, (*call).listSegments, "GET /MediaSegments/*"),
-	on(byToken, (*call).saveProgress, "POST /Sessions/Playing/Progress", "POST /Sessions/Playing/Stopped"),
+	on(byToken, (*call).saveProgress, "POST /Sessions/Playing/Progress*", "POST /Sessions/Playing/Stopped*"),
 	on(byToken, (*call).markPlayed, "POST /UserPlayedItems/*", "DELETE /UserPlayedItems/*", "POST /Users/-/PlayedItems/*", "DELETE /Users/-/PlayedItems/*"),
 	on(byToken, (*call).markFavourite, "POST /UserFavoriteItems/*", "DELETE /UserFavoriteItems/*", "POST /Users/-/FavoriteItems/*", "DELETE /Users/-/FavoriteItems/*"),
 	on(byToken, (*call).showUserData, "GET /UserItems/*/UserData"),
@@ -108,7 +129,7 @@ func findRoute(method, path string) (*route, []string) {
 // match returns the segments that the pattern's wildcards match. A segment "-" matches anything, but
 // is not returned.
 func match(pattern string, segments []string) (params []string, ok bool) {
-	for want := range strings.SplitSeq(pattern, "/") {
+	for want := range strings.FieldsFuncSeq(pattern, func(r rune) bool { return r == '/' }) {
 		if len(segments) == 0 {
 			return nil, false
 		}

@@ -2,6 +2,7 @@ package jellyfin
 
 import (
 	"iter"
+	"slices"
 
 	"malla/node/library/catalog"
 	"malla/node/library/naming"
@@ -59,7 +60,11 @@ func (c *call) withUserData(e *entry) *entry {
 func (c *call) used() *catalog.Set {
 	t := c.videos()
 	if t.used == nil {
-		t.used = t.SetOf(c.Library().Used())
+		files := slices.Collect(c.Library().Used())
+		for _, series := range c.Library().FavouriteSeries(t.Reader) {
+			files = append(files, series.Main().ID)
+		}
+		t.used = t.SetOf(slices.Values(files))
 	}
 	return t.used
 }

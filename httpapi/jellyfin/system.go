@@ -37,9 +37,15 @@ func (c *call) publicInfo() error { return c.SendJSON(c.info()) }
 
 func (c *call) systemInfo() error {
 	info := with(c.info(), false, "HasPendingRestart IsShuttingDown SupportsLibraryMonitor CanSelfRestart CanLaunchWebBrowser HasUpdateAvailable")
-	info["WebSocketPortNumber"] = 0
+	info["WebSocketPortNumber"], info["CastReceiverApplications"] = 0, []object{}
 	return c.SendJSON(info)
 }
+
+// serverConfiguration has the settings that apps read although they are no administrator's.
+var serverConfiguration = object{"ServerName": serverName, "MinResumePct": 5, "MaxResumePct": 95, "MinResumeDurationSeconds": 0, "EnableMetrics": false}
+
+// noThemes is the theme songs and videos of any item.
+var noThemes = with(object{}, object{"Items": []object{}, "TotalRecordCount": 0, "StartIndex": 0, "OwnerId": publicID("nobody")}, "ThemeVideosResult ThemeSongsResult SoundtrackSongsResult")
 
 // maxBitrateTest is the maximum size of a speed test, in bytes.
 const maxBitrateTest = 10_000_000
@@ -65,22 +71,21 @@ var noise = sync.OnceValue(func() []byte {
 
 func (c *call) currentUser() error { return c.SendJSON(c.userOf(c.Caller().User)) }
 
+// listUsers lists only the caller.
+func (c *call) listUsers() error { return c.SendJSON([]object{c.userOf(c.Caller().User)}) }
+
 // userOf describes a user. Nobody is an administrator, so that apps hide what malla does not support.
 func (c *call) userOf(u state.User) object {
-	config := object{"SubtitleMode": "Default"}
-	with(config, true, "PlayDefaultAudioTrack RememberAudioSelections RememberSubtitleSelections EnableNextEpisodeAutoPlay")
-	with(config, false, "DisplayMissingEpisodes DisplayCollectionsView EnableLocalPassword HidePlayedInLatest")
-	with(config, []string{}, "GroupedFolders OrderedViews LatestItemsExcludes MyMediaExcludes")
 	policy := object{"SyncPlayAccess": "None", "LoginAttemptsBeforeLockout": -1}
-	with(policy, true, `IsHidden EnableRemoteAccess EnableMediaPlayback EnableAudioPlaybackTranscoding EnableVideoPlaybackTranscoding
+	with(policy, true, `IsHidden EnableUserPreferenceAccess EnableRemoteAccess EnableMediaPlayback EnableAudioPlaybackTranscoding EnableVideoPlaybackTranscoding
 		EnablePlaybackRemuxing EnableContentDownloading EnableAllDevices EnableAllFolders`)
-	with(policy, false, `IsAdministrator IsDisabled EnableUserPreferenceAccess EnableRemoteControlOfOtherUsers EnableSharedDeviceControl
+	with(policy, false, `IsAdministrator IsDisabled EnableRemoteControlOfOtherUsers EnableSharedDeviceControl
 		EnableLiveTvManagement EnableLiveTvAccess ForceRemoteSourceTranscoding EnableContentDeletion EnableSyncTranscoding
 		EnableMediaConversion EnableAllChannels EnablePublicSharing EnableCollectionManagement EnableSubtitleManagement EnableLyricManagement`)
 	with(policy, 0, "InvalidLoginAttemptCount MaxActiveSessions RemoteClientBitrateLimit")
 	with(policy, serverName, "AuthenticationProviderId PasswordResetProviderId")
 	return object{
-		"Id": publicID("user", string(u.ID)), "Name": u.Name, "ServerId": serverID(c.env.MeshID), "Configuration": config, "Policy": policy,
+		"Id": publicID("user", string(u.ID)), "Name": u.Name, "ServerId": serverID(c.env.MeshID), "Configuration": c.configurationOf(u.ID), "Policy": policy,
 		"HasPassword": true, "HasConfiguredPassword": true, "HasConfiguredEasyPassword": false,
 	}
 }
@@ -100,12 +105,4 @@ func (c *call) sessionOf(u state.User, token state.TokenID) object {
 	with(session, dateOf(c.env.Now()), "LastActivityDate LastPlaybackCheckIn")
 	with(session, []string{}, "SupportedCommands AdditionalUsers")
 	return with(session, false, "SupportsMediaControl SupportsRemoteControl HasCustomDeviceName")
-}
-
-// displayPreferences sends the defaults. malla does not store an app's preferences.
-func (c *call) displayPreferences() error {
-	return c.SendJSON(object{
-		"Id": c.params[0], "Client": c.query.Get("client"), "SortBy": "SortName", "SortOrder": "Ascending", "ScrollDirection": "Horizontal", "CustomPrefs": object{},
-		"PrimaryImageHeight": 250, "PrimaryImageWidth": 250, "ShowBackdrop": true, "ShowSidebar": false, "RememberIndexing": false, "RememberSorting": false,
-	})
 }

@@ -19,7 +19,7 @@ func TestTracksHaveSubtitleFlagsAndClosedCaptions(t *testing.T) {
 		o := streamOf(track{Stream: s}, 0)
 		got += fmt.Sprintln(o["Type"], o["IsForced"], o["IsHearingImpaired"], o["IsExternal"])
 	}
-	if want := "Video false false false\nSubtitle true false false\nSubtitle false true true\n"; got != want {
+	if want := "Video false false false\nSubtitle true false false\nSubtitle false true false\n"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
@@ -27,7 +27,7 @@ func TestTracksHaveSubtitleFlagsAndClosedCaptions(t *testing.T) {
 func TestTracksKeepTheirNumbersWhenClosedCaptionsAreFound(t *testing.T) {
 	var film state.Media
 	film.Content.Streams = state.StreamsOf(state.Stream{Type: "video", Codec: "h264", Traits: media.Traits{ClosedCaptions: true}.Encode()})
-	if all := listTracks(&film, []library.Subtitle{{}}); len(all) != 3 || all[1].file == nil {
-		t.Errorf("got %+v, want the video, the subtitle file and the captions", all)
+	if all := listTracks(&film, []library.Subtitle{{}}); len(all) != 3 || all[0].file == nil {
+		t.Errorf("got %+v, want the subtitle file, the video and the captions", all)
 	}
 }

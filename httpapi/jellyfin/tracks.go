@@ -20,42 +20,37 @@ import (
 // tracks.
 type track struct {
 	state.Stream
-	file *library.Subtitle // nil if it is embedded
+	file        *library.Subtitle // nil if it is embedded
+	isSecondary bool              // an audio track that a player does not start with by itself
 }
 
-func (c *call) tracksOf(m *state.Media) []track { return listTracks(m, library.Subtitles(c.View(), m)) }
+// tracks are those of one video, in the order in which apps count them.
+type tracks []track
 
-// listTracks puts closed captions last. They may be found only when playback starts, after the app has
-// read the positions of the files.
-func listTracks(m *state.Media, files []library.Subtitle) []track {
-	var all, captions []track
+func (c *call) tracksOf(m *state.Media) tracks { return listTracks(m, library.Subtitles(c.View(), m)) }
+
+// listTracks puts subtitle files first, as Jellyfin does: Swiftfin subtracts their number to find a track in the video's file.
+// Closed captions are last, because they may be found only after the app has read the positions.
+func listTracks(m *state.Media, files []library.Subtitle) (all tracks) {
+	for _, s := range files { // all formats are sent as SubRip or WebVTT
+		all = append(all, track{Stream: state.Stream{Type: "subtitle", Codec: "subrip", Language: s.Language, Title: s.Title, Default: s.Default, Traits: s.Traits().Encode()}, file: &s})
+	}
 	for s := range library.Tracks(m) {
-		if t := (track{Stream: s}); t.isExternal() {
-			captions = append(captions, t)
-		} else {
-			all = append(all, t)
-		}
+		all = append(all, track{Stream: s})
 	}
-	for _, s := range files { // all formats are sent as SubRip, which every app reads
-		all = append(all, track{state.Stream{Type: "subtitle", Codec: "subrip", Language: s.Language, Title: s.Title, Default: s.Default, Traits: s.Traits().Encode()}, &s})
+	first := all.first("audio")
+	for i := range all {
+		all[i].isSecondary = all[i].Type == "audio" && i != first
 	}
-	return append(all, captions...)
-}
-
-// defaultTrack returns the position of the track of that type that a player starts with, or -1.
-func defaultTrack(tracks []track, trackType string) int {
-	if i := slices.IndexFunc(tracks, func(t track) bool { return t.Type == trackType && t.Default }); i >= 0 {
-		return i
-	}
-	return slices.IndexFunc(tracks, func(t track) bool { return t.Type == trackType })
+	return all
 }
 
 func (t track) isText() bool {
 	return t.Type == "subtitle" && slices.Contains(media.TextCodecs, t.Codec)
 }
 
-// isExternal reports whether a player does not find the track in the video's file.
-func (t track) isExternal() bool { return t.file != nil || t.Index == media.CaptionTrack.Index }
+// inOriginal reports whether a player finds the track in the video's file.
+func (t track) inOriginal() bool { return t.file == nil && t.Index != media.CaptionTrack.Index }
 
 // captionsPart returns the name of a text track's WebVTT file in the video's stream.
 func (t track) captionsPart() string {
@@ -69,6 +64,14 @@ var codecNames = map[string]string{"hdmv_pgs_subtitle": "PGSSUB", "dvd_subtitle"
 
 // codec returns Jellyfin's name for the track's codec.
 func (t track) codec() string { return cmp.Or(codecNames[t.Codec], t.Codec) }
+
+// otherCodecNames has the names that only some apps use for a codec.
+var otherCodecNames = map[string]string{"subrip": "srt", "webvtt": "vtt", "hevc": "h265", "dts": "dca", "hdmv_pgs_subtitle": "pgs"}
+
+// codecNames returns the names that a device profile may have for the track's codec.
+func (t track) codecNames() []string {
+	return []string{t.codec(), cmp.Or(otherCodecNames[t.Codec], t.Codec)}
+}
 
 func (t track) bitDepth() int {
 	n, _ := strconv.Atoi(media.Stream{PixFmt: t.PixFmt}.Depth())
@@ -106,15 +109,17 @@ func streamOf(t track, position int) object {
 	traits := library.TraitsOf(t.Stream)
 	s := object{
 		"Index": position, "Type": cmp.Or(streamTypes[t.Type], "Data"), "Codec": t.codec(), "IsDefault": t.Default, "IsInterlaced": t.Interlaced,
-		"IsExternal": t.isExternal(), "IsForced": traits.Forced, "IsHearingImpaired": traits.HearingImpaired, "IsOriginal": false,
+		"IsExternal": t.file != nil, "IsForced": traits.Forced, "IsHearingImpaired": traits.HearingImpaired, "IsOriginal": false,
 		"IsTextSubtitleStream": t.isText(), "SupportsExternalStream": t.isText(),
 	}
 	label := []string{t.Title, "", strings.ToUpper(t.codec()), t.Layout}
-	if tag, err := language.Parse(t.Language); err == nil && tag != language.Und {
-		base, _ := tag.Base()
-		s["Language"], label[1] = base.ISO3(), display.Self.Name(tag)
+	if code := languageCode(t.Language); code != "" {
+		s["Language"], label[1] = code, display.Self.Name(language.Make(library.LanguageTag(t.Language)))
 	}
-	optional := object{"Title": t.Title, "Profile": t.Profile, "BitRate": int(min(t.BitRate, maxBitrate))}
+	if traits.Forced {
+		label = append(label, "Forced")
+	}
+	optional := object{"Title": t.Title, "Profile": t.Profile, "BitRate": int(min(t.BitRate, maxInt32))}
 	switch t.Type {
 	case "video":
 		label[1] = fmt.Sprintf("%dp", t.Height)

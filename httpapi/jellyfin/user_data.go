@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"iter"
 	"net/http"
+	"strings"
 	"time"
 
 	"malla/cluster/state"
-	"malla/node/library"
 )
 
 // userData is Jellyfin's UserItemDataDto.
@@ -35,13 +35,14 @@ func (c *call) userDataOf(e *entry) userData {
 			data.lastPlayed, data.LastPlayedDate = p.At, dateOf(p.At)
 		}
 	}
-	if data.Played = unplayed == 0; !e.isVideo() {
+	data.Played, data.IsFavorite = unplayed == 0 && (e.label == nil || e.itemType == typeBoxSet), c.isFavourite(e)
+	if !e.isVideo() {
 		data.UnplayedItemCount = &unplayed
 		return data
 	}
 	m := e.video.File
 	seconds := u.Position(m.ID).Seconds
-	data.PlaybackPositionTicks, data.PlayCount, data.IsFavorite = ticks(seconds), u.RatingOf(m).Plays, c.isFavourite(e)
+	data.PlaybackPositionTicks, data.PlayCount = ticks(seconds), u.RatingOf(m).Plays
 	if data.Played {
 		data.PlayCount = max(data.PlayCount, 1) // Kodi takes the count as the watched state
 	}
@@ -86,52 +87,50 @@ func (c *call) isStarted(e *entry) bool {
 	return e != nil && e.isVideo() && c.Library().Position(e.video.File.ID).Seconds > 0
 }
 
-func (c *call) isFavourite(e *entry) bool {
-	e = c.withUserData(e)
-	return e != nil && e.isVideo() && !c.Library().RatingOf(e.video.File).FavouriteAt.IsZero()
-}
-
 // saveProgress saves the position that a player reports.
 func (c *call) saveProgress() error {
 	var report struct {
-		ItemID        string `json:"ItemId"`
-		SourceID      string `json:"MediaSourceId"`
-		PositionTicks *number
-		Failed        bool
+		ItemID        text `json:"ItemId"`
+		SourceID      text `json:"MediaSourceId"`
+		PositionTicks number
+		Failed        flag
 	}
 	if err := c.readJSON(&report); err != nil {
 		return err
 	}
-	m, err := c.source(report.ItemID, report.SourceID)
+	m, err := c.source(string(report.ItemID), string(report.SourceID))
 	if err != nil {
 		return err
 	}
 	// Players report 0 before they have reached the resume position, and when they fail.
-	if report.PositionTicks != nil && *report.PositionTicks != 0 && !report.Failed {
-		if err := c.savePosition(&m, *report.PositionTicks); err != nil {
+	if report.PositionTicks.value != 0 && !report.Failed.value {
+		if err := c.savePosition(&m, report.PositionTicks); err != nil {
 			return err
 		}
+	}
+	if strings.EqualFold(c.params[0], "Stopped") {
+		c.noteStopped(string(report.ItemID))
 	}
 	return noContent(c)
 }
 
 func (c *call) savePosition(m *state.Media, position number) error {
-	seconds := min(max(float64(position)/ticksPerSecond, 0), cmp.Or(m.Content.Duration, state.MaxMaxDuration.Seconds()))
+	seconds := min(max(position.value/ticksPerSecond, 0), cmp.Or(m.Content.Duration, state.MaxMaxDuration.Seconds()))
 	return c.Library().SaveProgress(m, time.Duration(seconds*float64(time.Second)))
 }
 
 // A userDataChange holds the fields to change.
 type userDataChange struct {
-	Played, IsFavorite    *bool
-	PlaybackPositionTicks *number
+	Played, IsFavorite    flag
+	PlaybackPositionTicks number
 }
 
 func (c *call) markPlayed() error {
-	return c.apply(userDataChange{Played: new(c.R().Method == http.MethodPost)})
+	return c.apply(userDataChange{Played: flag{c.R().Method == http.MethodPost, true}})
 }
 
 func (c *call) markFavourite() error {
-	return c.apply(userDataChange{IsFavorite: new(c.R().Method == http.MethodPost)})
+	return c.apply(userDataChange{IsFavorite: flag{c.R().Method == http.MethodPost, true}})
 }
 
 func (c *call) showUserData() error { return c.apply(userDataChange{}) }
@@ -151,26 +150,28 @@ func (c *call) apply(change userDataChange) error {
 	if err != nil {
 		return err
 	}
-	switch {
-	case change.IsFavorite == nil:
-	case e.isVideo():
-		if _, err := c.Library().Rate(string(e.video.File.ID), library.RatingChange{Favourite: change.IsFavorite}); err != nil {
+	// Jellyfin for Android TV ends on any error. The data in the response shows it what was saved.
+	if err := c.change(e, change); err != nil && !strings.Contains(parseClient(c.R().Header).app, "Android TV") {
+		return err
+	}
+	return c.SendJSON(c.userDataOf(e))
+}
+
+func (c *call) change(e *entry, change userDataChange) error {
+	if change.IsFavorite.given {
+		if err := c.setFavourite(e, change.IsFavorite.value); err != nil {
 			return err
 		}
-	case *change.IsFavorite:
-		return state.Errorf(state.Invalid, "a series or season cannot be a favourite: choose a film or an episode")
 	}
-	if change.Played != nil {
+	if change.Played.given {
 		for file := range c.filesIn(e) {
-			if err := c.Library().SavePosition(string(file), nil, change.Played); err != nil {
+			if err := c.Library().SavePosition(string(file), nil, &change.Played.value); err != nil {
 				return err
 			}
 		}
 	}
-	if change.PlaybackPositionTicks != nil && e.isVideo() {
-		if err := c.savePosition(e.video.File, *change.PlaybackPositionTicks); err != nil {
-			return err
-		}
+	if change.PlaybackPositionTicks.given && e.isVideo() {
+		return c.savePosition(e.video.File, change.PlaybackPositionTicks)
 	}
-	return c.SendJSON(c.userDataOf(e))
+	return nil
 }

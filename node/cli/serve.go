@@ -31,6 +31,8 @@ type serveCmd struct {
 	TLSACME         string   `name:"tls-acme-url" env:"MALLA_TLS_ACME_URL" placeholder:"URL" help:"ACME directory URL of a certificate authority other than Let's Encrypt."`
 	Redirect        string   `name:"http-redirect" env:"MALLA_HTTP_REDIRECT" placeholder:"ADDR" help:"Additional listen address that redirects browsers to HTTPS, such as :80."`
 	DLNA            string   `name:"dlna" default:":8200" env:"MALLA_DLNA" placeholder:"ADDR" help:"Listen address for TVs (DLNA), used if malla settings televisions= shares something; none turns DLNA off on this node."`
+	JellyfinWeb     string   `name:"jellyfin-web" env:"MALLA_JELLYFIN_WEB" placeholder:"DIR" help:"Folder with a build of jellyfin-web, which the official Jellyfin apps for phones, desktops and LG need. Anybody can read its files."`
+	JellyfinHTTP    string   `name:"jellyfin-http" default:":8096" env:"MALLA_JELLYFIN_HTTP" placeholder:"ADDR" help:"Listen address for those apps, used with --jellyfin-web."`
 	Gossip          string   `default:":7946" env:"MALLA_GOSSIP" help:"Listen address for gossip (TCP and UDP)."`
 	Peer            string   `default:":7947" env:"MALLA_PEER" help:"Listen address for connections between nodes."`
 	Advertise       string   `env:"MALLA_ADVERTISE" placeholder:"HOST" help:"Host name or IP address at which other nodes reach this one. If empty, it is detected automatically."`
@@ -244,6 +246,7 @@ func (c serveCmd) config(version string) (node.Config, error) {
 	cfg := node.Defaults()
 	cfg.HTTP, cfg.Gossip, cfg.Peer, cfg.Advertise, cfg.Data = c.HTTP, c.Gossip, c.Peer, c.Advertise, c.Data
 	cfg.TLSCert, cfg.TLSKey, cfg.Redirect, cfg.DLNA = c.TLSCert, c.TLSKey, c.Redirect, c.DLNA
+	cfg.JellyfinWeb, cfg.JellyfinHTTP = c.JellyfinWeb, c.JellyfinHTTP
 	cfg.TLSDomains, cfg.TLSEmail, cfg.TLSACME = trimmed(c.TLSDomain), c.TLSEmail, c.TLSACME
 	cfg.Timing.Network = node.Network(c.RaftTiming)
 	cfg.BootstrapExpect, cfg.Voters, cfg.SecretFile, cfg.Copies = c.BootstrapExpect, c.Voters, c.SecretFile, c.Copies
