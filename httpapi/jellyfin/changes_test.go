@@ -78,17 +78,25 @@ func TestSyncQueueHasTheChangesAcrossARestart(t *testing.T) {
 	first := since(time.Time{})["ItemsAdded"].([]any)
 	equal(t, "everything, the series first", []any{len(first), first[0]}, []any{7, a.id("Tide")})
 
+	await := a.listen() // it keeps the journal open
+	h.put("Films/Dune (2002).mp4", clip(t, "a.mp4", 200))
+	dune := a.id("Dune")
+	await("LibraryChanged", "ItemsAdded", dune)
+
 	synced := time.Now()
 	h.Node(0).Kill()
 	h.Node(0).Restart()
 	h.ana, a.url = h.ana.At(h.Node(0).URL()), h.Node(0).URL()+"/jellyfin"
 	nodetest.Eventually(t, "the node is back", h.Node(0).Ready)
 	must(h.ana.Delete(t.Context(), h.items["Sand (1999).mp4"].ID))
+	must(h.ana.Delete(t.Context(), h.items["Dune (2002).mp4"].ID))
 	h.put("Films/Reef (2001).mp4", clip(t, "a.mp4", 200))
 	must(h.ana.Edit(t.Context(), h.items["Pond (2010).mp4"].ID, api.MediaChange{Tags: map[string]*string{"description": new("Frogs.")}}))
 	a.call("DELETE /UserFavoriteItems/"+lake, "UserData", nil)
 	got := since(synced)
-	equal(t, "added, updated, removed", []any{got["ItemsAdded"], got["ItemsUpdated"], got["ItemsRemoved"]}, [][]string{{a.id("Reef")}, {pond}, {sand}})
+	equal(t, "added and updated", []any{got["ItemsAdded"], got["ItemsUpdated"]}, [][]string{{a.id("Reef")}, {pond}})
+	removed := got["ItemsRemoved"].([]any)
+	equal(t, "removed", []any{len(removed), slices.Contains(removed, any(sand)), slices.Contains(removed, any(dune))}, "[2 true true]")
 	equal(t, "user data", []any{len(got["UserDataChanged"].([]any)), at(got, "UserDataChanged", 0, "ItemId")}, []any{1, lake})
 	equal(t, "nothing since", since(time.Now()), "map[ItemsAdded:[] ItemsRemoved:[] ItemsUpdated:[] UserDataChanged:[]]")
 	a.want(400, "GET /Jellyfin.Plugin.KodiSyncQueue/1/GetItems?LastUpdateDT=yesterday", nil)

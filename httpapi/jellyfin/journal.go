@@ -29,6 +29,7 @@ type journal struct {
 	journalFile
 	stopped         map[string]time.Time // item -> when a player of it stopped; see [call.noteStopped]
 	loaded          bool
+	hasNew          bool   // it has items that its file lacks
 	index           uint64 // of the last view that it has seen
 	lists, userData uint64 // log indexes of that view's last changes
 }
@@ -90,17 +91,23 @@ func (c *call) catchUp(j *journal) bool {
 	if !j.loaded {
 		j.journalFile, j.loaded = c.env.journals.load(c.UserID()), true
 	}
-	isNew := j.Latest == 0
+	j.hasNew = j.hasNew || j.Latest == 0
 	for range attempts {
 		c.ReleaseView()() // for the newest one
 		if c.tree = nil; c.update(j) {
-			if isNew {
-				c.env.saveJournal(c.UserID(), j)
-			}
+			c.saveNew(j)
 			return true
 		}
 	}
 	return false
+}
+
+// saveNew saves a journal, whose lock the caller holds, before an app hears of its new items. After a crash, it could otherwise not
+// tell that they are gone.
+func (c *call) saveNew(j *journal) {
+	if j.hasNew {
+		c.env.saveJournal(c.UserID(), j)
+	}
 }
 
 func (s *server) closeJournal(user state.UserID, j *journal) {
@@ -127,7 +134,7 @@ func (all *journals) load(user state.UserID) journalFile {
 // saveJournal writes a journal, whose lock the caller holds, and deletes those of erased users.
 func (s *server) saveJournal(user state.UserID, j *journal) {
 	dir, view := s.journals.dir, s.View()
-	if dir == "" {
+	if j.hasNew = false; dir == "" {
 		return
 	}
 	maps.DeleteFunc(j.Told, func(login state.TokenID, _ int64) bool { _, ok := view.Token(login); return !ok })
@@ -208,7 +215,7 @@ func (c *call) updateItems(j *journal, now int64) {
 		r := j.Items[key]
 		if r == nil || r.Type == "" {
 			r = &record{Added: now}
-			j.Items[key] = r
+			j.Items[key], j.hasNew = r, true
 		}
 		if sum := c.checksum(e); r.Sum != sum || r.Type != e.itemType {
 			r.Type, r.Sum, r.Changed, j.Latest = e.itemType, sum, now, now

@@ -108,7 +108,7 @@ func FuzzBody(f *testing.F) {
 		var ask playbackRequest
 		if json.Unmarshal([]byte(body), &ask) == nil {
 			t := track{Stream: state.Stream{Codec: "aac", Channels: 6}}
-			ask.DeviceProfile.plays(streamContainer, t, t)
+			ask.DeviceProfile.plays(mp4Stream, t, t)
 			ask.DeviceProfile.surroundCodec()
 			tracks{t}.at(ask.AudioStreamIndex.int())
 		}

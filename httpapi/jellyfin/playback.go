@@ -9,6 +9,7 @@ import (
 	"malla/cluster/state"
 	"malla/httpapi/endpoint"
 	"malla/node/library"
+	"malla/node/media"
 )
 
 // maxInt32 is the largest bit rate that apps can read.
@@ -133,8 +134,9 @@ func (all tracks) chosen(trackType string, position number, otherwise func([]lib
 	for i, t := range all {
 		if t.Type == trackType {
 			traits := library.TraitsOf(t.Stream)
+			isExtra := media.Stream{Type: t.Type, Title: t.Title}.IsExtra()
 			positions = append(positions, i)
-			choices = append(choices, library.TrackChoice{Language: t.Language, Default: t.Default, Forced: traits.Forced, Secondary: traits.HearingImpaired})
+			choices = append(choices, library.TrackChoice{Language: t.Language, Default: t.Default, Forced: traits.Forced, Secondary: traits.HearingImpaired || isExtra})
 		}
 	}
 	if i := otherwise(choices); i >= 0 {

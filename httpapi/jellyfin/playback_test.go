@@ -67,6 +67,17 @@ func TestPlayback(t *testing.T) {
 	}
 }
 
+func TestPlaybackDoesNotStartWithACommentary(t *testing.T) {
+	t.Parallel()
+	h := newHome(t, 1)
+	h.put("Films/Pond (2010).mkv", clip(t, "commented.mkv", 200, "-map", "0", "-map", "1", "-map", "1", "-metadata:s:a:0", "language=eng", "-metadata:s:a:1", "language=spa", "-disposition:a:1", "comment"))
+	must(h.ana.SetPreferences(t.Context(), api.PreferencesChange{AudioLanguage: new("es")}))
+	a := h.app(0, "tv").signIn(h.ana)
+	equal(t, "audio", at(a.play(a.id("Pond"), nil), "DefaultAudioStreamIndex"), 1)
+	address := at(a.play(a.id("Pond"), object{"EnableDirectPlay": false, "AudioStreamIndex": 2}), "TranscodingUrl")
+	equal(t, "its mark in the playlist", a.found(`LANGUAGE="es".*CHARACTERISTICS="([^"]*)`, address), "[public.auxiliary-content]")
+}
+
 func playScalars(t *testing.T, _ *home, a *app, id string) {
 	for most, direct := range map[any]bool{2: false, "2": false, 6: true, 6.5: true} {
 		ask := object{"AudioStreamIndex": "3", "SubtitleStreamIndex": "", "EnableDirectPlay": 1, "MaxStreamingBitrate": nil, "DeviceProfile": object{
@@ -159,6 +170,7 @@ func playSurround(t *testing.T, _ *home, a *app, id string) {
 	}{
 		"AC-3": {converting("h264", "aac,ac3", "8"), 3, "ac3,6"}, "AAC": {converting("h264", "aac", 6), 3, "aac,6"},
 		"a stereo device": {converting("h264", "aac,ac3", 2), 3, "aac,2"}, "a mono track": {converting("h264", "aac,ac3", 6), 2, "aac,1"},
+		"a slow connection":  {object{"MaxStreamingBitrate": 720_000, "DeviceProfile": converting("h264", "aac,ac3", 6)["DeviceProfile"]}, 3, "aac,2"},
 		"AAC only in stereo": {converting("h264", "aac", 6, limit("VideoAudio", "aac", "AudioChannels", 2)), 3, "aac,2"},
 	} {
 		row.ask["AudioStreamIndex"] = row.track
@@ -181,8 +193,8 @@ func playTransportStream(t *testing.T, _ *home, a *app, id string) {
 		address := at(source, "TranscodingUrl")
 		equal(t, "container", at(source, "TranscodingContainer"), "ts")
 		equal(t, "playlists", a.found(`([\w-]+)\.m3u8`, address), "["+row.want+"]")
-		out, err := exec.CommandContext(t.Context(), "ffprobe", "-v", "error", "-read_intervals", "151%+3", "-show_entries", "frame=media_type,pts_time", "-of", "csv=p=0", fmt.Sprint(a.url, address)).CombinedOutput()
-		if err != nil || !bytes.Contains(out, []byte("video,15")) || !bytes.Contains(out, []byte("audio,15")) {
+		out, err := exec.CommandContext(t.Context(), "ffprobe", "-v", "error", "-read_intervals", "15%18", "-show_entries", "frame=media_type,pts_time", "-of", "csv=p=0", fmt.Sprint(a.url, address)).CombinedOutput()
+		if err != nil || !bytes.Contains(out, []byte("video,17")) || !bytes.Contains(out, []byte("audio,17")) || bytes.Contains(out, []byte("video,5.")) {
 			t.Errorf("%s after a seek: %v\n%s", row.want, err, out)
 		}
 	}

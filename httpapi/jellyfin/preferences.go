@@ -72,6 +72,12 @@ func (c *call) setPreference(name, value string) error {
 	return err
 }
 
+// canSaveSettings reports whether the mesh's format has preferences. Apps save their settings unasked, so they get no error if not.
+func (c *call) canSaveSettings() bool {
+	c.CatchUp()
+	return c.View().Level() >= state.PreferenceLevel
+}
+
 // A form has the fields of some settings, with their defaults. A default also gives the type of its field.
 type form object
 
@@ -152,7 +158,7 @@ func (c *call) readForm(f form) (object, error) {
 
 var displayForm = form{
 	"SortBy": "SortName", "SortOrder": enumeration{"Ascending", "Descending"}, "ScrollDirection": enumeration{"Horizontal", "Vertical"}, "CustomPrefs": object{},
-	"PrimaryImageHeight": 250, "PrimaryImageWidth": 250, "ShowBackdrop": true, "ShowSidebar": false, "RememberIndexing": false, "RememberSorting": false,
+	"ViewType": "", "IndexBy": "", "PrimaryImageHeight": 250, "PrimaryImageWidth": 250, "ShowBackdrop": true, "ShowSidebar": false, "RememberIndexing": false, "RememberSorting": false,
 }
 
 // displayName returns the name of the preference with an app's settings for the view in the path.
@@ -169,7 +175,7 @@ func (c *call) showDisplayPreferences() error {
 
 func (c *call) saveDisplayPreferences() error {
 	values, err := c.readForm(displayForm)
-	if err == nil {
+	if err == nil && c.canSaveSettings() {
 		err = c.save(c.displayName(), values)
 	}
 	if err != nil {
@@ -212,7 +218,9 @@ func (c *call) saveConfiguration() error {
 	if err != nil {
 		return err
 	}
-	c.CatchUp()
+	if !c.canSaveSettings() {
+		return noContent(c)
+	}
 	old := c.Library().Languages()
 	changed := func(field, was string) *string {
 		code, _ := values[field].(string)

@@ -2,8 +2,14 @@ package jellyfin_test
 
 import (
 	"fmt"
+	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
+
+	"malla/node"
+	"malla/node/nodetest"
+	"malla/node/nodetest/suite"
 )
 
 func TestSettingsReachAnotherDevice(t *testing.T) {
@@ -32,4 +38,22 @@ func TestSettingsReachAnotherDevice(t *testing.T) {
 	tv.want(204, fmt.Sprint("POST /Users/", tv.call("GET /Users/Me", "User", nil)["Id"], "/Configuration"), config)
 	equal(t, "without the hidden one", names(phone.page("/UserViews")), "Films")
 	equal(t, "languages to choose", strings.Contains(string(tv.want(200, "GET /Localization/Cultures", nil)), `"ThreeLetterISOLanguageName":"spa"`), true)
+}
+
+func TestSettingsGetNoErrorDuringAHeldUpgrade(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	dir := t.TempDir()
+	must(exec.CommandContext(t.Context(), "tar", "-xzf", "../../node/testdata/stored/level8.tar.gz", "-C", dir).Output())
+	m := nodetest.New(t, 1, func(_ int, cfg *node.Config) {
+		cfg.Data, cfg.Name, cfg.Secret, cfg.HoldUpgrade = filepath.Join(dir, "data"), "release", "", true
+	})
+	alice := m.Node(0).Client()
+	if _, err := alice.Login(t.Context(), "alice", "wonderland 1865"); err != nil {
+		t.Fatal(err)
+	}
+	m.Node(0).Set(alice, object{"jellyfin": true})
+	tv := (&home{m, t, alice, nil}).app(0, "a new tv").signIn(alice)
+	tv.want(204, "POST /DisplayPreferences/usersettings?client=emby", object{"ShowSidebar": true})
+	tv.want(204, "POST /Users/Configuration", object{"AudioLanguagePreference": "spa"})
 }

@@ -123,6 +123,7 @@ func (f *feed) next() (messages []object, upTo int64) {
 	defer j.mu.Unlock()
 	if began := time.Now(); j.isBehind(f.View()) && !all.isPaused(began) {
 		f.update(j)
+		f.saveNew(j)
 		all.pause(restFactor * time.Since(began))
 	}
 	if j.dateStopped(); j.Latest <= f.told {

@@ -10,6 +10,9 @@ import (
 	"malla/httpapi/endpoint"
 )
 
+// minSurroundBitrate is the lowest limit, in bits per second, that leaves room for a picture beside 5.1 channels.
+const minSurroundBitrate = 2_000_000
+
 // streamQuery returns the parameters of a converted stream. They have Jellyfin's names, because some apps replace them.
 func (c *call) streamQuery(p playback, ask *playbackRequest) url.Values {
 	profile, query := &ask.DeviceProfile, url.Values{}
@@ -29,8 +32,8 @@ func (c *call) streamQuery(p playback, ask *playbackRequest) url.Values {
 	for name, property := range map[string]string{"MaxWidth": "width", "MaxHeight": "height"} {
 		set(name, profile.largestEncoded(property), !copies && profile.largestEncoded(property) > 0)
 	}
-	codec := profile.surroundCodec()
-	set("SurroundCodec", codec, codec != "" && (ask.MaxAudioChannels.int() <= 0 || ask.MaxAudioChannels.int() >= surroundChannels))
+	codec, hasRoom := profile.surroundCodec(), p.bitrate == 0 || p.bitrate >= minSurroundBitrate
+	set("SurroundCodec", codec, codec != "" && hasRoom && (ask.MaxAudioChannels.int() <= 0 || ask.MaxAudioChannels.int() >= surroundChannels))
 	return query
 }
 

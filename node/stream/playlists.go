@@ -24,7 +24,11 @@ func (p *plan) master(burn string) []byte {
 	qualities := p.qualities(burn)
 	if len(qualities) > 0 {
 		for i, s := range sounds {
-			rendition(&b, "AUDIO", "sound", sounds, i, i == 0, fmt.Sprintf("CHANNELS=\"%d\",URI=\"a%d.m3u8\"", min(2, max(1, s.Channels)), s.Index))
+			purpose := ""
+			if s.IsExtra() { // so that a preferred language does not select it
+				purpose = `,CHARACTERISTICS="public.auxiliary-content"`
+			}
+			rendition(&b, "AUDIO", "sound", sounds, i, i == 0, fmt.Sprintf("CHANNELS=\"%d\"%s,URI=\"a%d.m3u8\"", min(2, max(1, s.Channels)), purpose, s.Index))
 		}
 		for i, s := range texts {
 			rendition(&b, "SUBTITLES", "text", texts, i, false, fmt.Sprintf("%s,URI=\"s%d.m3u8\"", s.SubtitleAttributes(), s.Index))

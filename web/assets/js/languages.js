@@ -30,13 +30,15 @@ function keep(change) {
 
 let requests = Promise.resolve(); // one at a time, so that an old answer cannot undo a change
 let changes = 0;
+let isUnsaved = false; // the account has no preferences yet, so this browser's apply
 
 /** Fetches the account's preferences, which another device may have changed. It never fails. */
 export function refreshLanguages() {
   if (!user.peek()) return requests;
   const before = changes;
   requests = requests.then(api.preferences).then((saved) => {
-    if (saved.subtitle_mode && changes === before) keep({ audio_language: '', subtitle_language: '', ...saved });
+    isUnsaved = !saved.subtitle_mode;
+    if (!isUnsaved && changes === before) keep({ audio_language: '', subtitle_language: '', ...saved });
   }, () => {});
   return requests;
 }
@@ -46,12 +48,18 @@ export function setLanguages(change) {
   keep(change);
   changes += 1;
   if (!user.peek()) return Promise.resolve();
-  const saved = requests.then(() => api.setPreferences(change));
+  const saved = requests.then(() => api.setPreferences(isUnsaved ? languages.peek() : change)).then(() => { isUnsaved = false; });
   requests = saved.catch(() => {});
   return saved;
 }
 
-effect(() => { if (user.value) untracked(refreshLanguages); });
+effect(() => {
+  const name = user.value?.username;
+  if (!name) return;
+  if (remembered('languages of', name) !== name) keep({ audio_language: '', subtitle_language: '', subtitle_mode: 'forced' });
+  remember('languages of', name);
+  untracked(refreshLanguages);
+});
 
 /**
  * 2 if two tags name the same language and region, 1 if only the same language, and else 0.
@@ -70,8 +78,8 @@ function best(tracks, score) {
   return highest > 0 ? tracks.find((track) => score(track) === highest) : undefined;
 }
 
-/** The audio track in the preferred language. @param {Track[]} tracks */
-export const preferredSound = (tracks) => best(tracks, ({ language }) => fit(language, languages.peek().audio_language));
+/** The audio track in the preferred language, but no commentary. @param {Track[]} tracks */
+export const preferredSound = (tracks) => best(tracks, ({ language, isExtra }) => (isExtra ? 0 : fit(language, languages.peek().audio_language)));
 
 /**
  * The subtitles to start with, by the rules of the server's library.Languages.

@@ -7,7 +7,7 @@ import { textPart } from './segments.js';
 /**
  * An audio or subtitle track. `name` is the name of its playlist, or the track number for image subtitles, which are burned in. `title` is
  * its title in the file, such as Commentary.
- * @typedef {{name: string, language: string, title: string, isPicture?: boolean, isForced?: boolean}} Track
+ * @typedef {{name: string, language: string, title: string, isPicture?: boolean, isForced?: boolean, isExtra?: boolean}} Track
  */
 /** @typedef {{qualities: string[], height: number, sounds: Track[], captions: Track[], hasChapters: boolean}} Offer qualities: best first; 'copy' is the original, others are v plus the maximum height. height: of the video. sounds: the first is the default */
 
@@ -61,7 +61,10 @@ export function readOffer(master) {
   /** @type {(type: string) => Track[]} */
   const tracks = (type) => all('MEDIA').filter(({ TYPE, URI }) => TYPE === type && URI)
     .toSorted((a, b) => Number(b.DEFAULT === 'YES') - Number(a.DEFAULT === 'YES'))
-    .map((track) => ({ name: nameOf(track.URI), language: languageOf(track.LANGUAGE ?? ''), title: titleOf(track), ...(track.FORCED === 'YES' && { isForced: true }) }));
+    .map((track) => ({
+      name: nameOf(track.URI), language: languageOf(track.LANGUAGE ?? ''), title: titleOf(track),
+      ...(track.FORCED === 'YES' && { isForced: true }), ...(track.CHARACTERISTICS === 'public.auxiliary-content' && { isExtra: true }),
+    }));
   const qualities = lines.filter((line, i) => line && !line.startsWith('#') && isShown(attributesOf(lines[i - 1] ?? ''))).map(nameOf);
   const told = all('SESSION-DATA').map(({ 'DATA-ID': id = '', VALUE = '' }) => ({ id, value: VALUE }));
   return {
