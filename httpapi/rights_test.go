@@ -186,8 +186,9 @@ func (r *rig) aRequest(rt route) req {
 		r.do(req{method: "PATCH", path: "/settings", as: "root", body: map[string]any{"tmdb_key": "key"}}).want(200)
 		replace(":ref", r.put("ana", "Heat (1995).mp4", "film").ID)
 		q.body = api.MatchChoice{ID: "949"}
-	case rt.path == "/preferences":
+	case rt.path == "/preferences" && rt.method == "PATCH":
 		r.upgraded()
+		q.body = api.PreferencesChange{AudioLanguage: new("es")}
 	case rt.path == "/series/:id/taste":
 		r.upgraded()
 		replace(":id", r.put("ana", "Sea S01E01.mp4", "film").SeriesID)
