@@ -167,8 +167,11 @@ func TestPlayingInABrowser(t *testing.T) {
 }
 
 // oldFilm is a film of a kind that browsers do not know, of that many seconds, with two
-// sound tracks and subtitles.
-func oldFilm(t *testing.T, length int) []byte {
+// sound tracks and subtitles. The Spanish one is a commentary.
+func oldFilm(t *testing.T, length int) []byte { return oldFilmWith(t, length, "Commentary") }
+
+// oldFilmWith is like oldFilm, with a title for the Spanish sound track.
+func oldFilmWith(t *testing.T, length int, title string) []byte {
 	t.Helper()
 	dir := t.TempDir()
 	name, text := filepath.Join(dir, "old.mkv"), filepath.Join(dir, "text.srt")
@@ -176,7 +179,7 @@ func oldFilm(t *testing.T, length int) []byte {
 		t.Fatal(err)
 	}
 	if said, err := exec.Command("ffmpeg", "-v", "error", "-f", "lavfi", "-i", fmt.Sprint("testsrc2=size=160x120:rate=10:duration=", length), "-f", "lavfi", "-i", fmt.Sprint("sine=duration=", length), "-i", text,
-		"-map", "0", "-map", "1", "-map", "1", "-map", "2", "-g", "20", "-c:v", "mpeg4", "-c:a", "aac", "-metadata:s:a:0", "language=eng", "-metadata:s:a:1", "language=spa", "-metadata:s:a:1", "title=Commentary", "-metadata:s:s:0", "language=spa", name).CombinedOutput(); err != nil {
+		"-map", "0", "-map", "1", "-map", "1", "-map", "2", "-g", "20", "-c:v", "mpeg4", "-c:a", "aac", "-metadata:s:a:0", "language=eng", "-metadata:s:a:1", "language=spa", "-metadata:s:a:1", "title="+title, "-metadata:s:s:0", "language=spa", name).CombinedOutput(); err != nil {
 		t.Fatalf("make a film: %v: %s", err, said)
 	}
 	data, err := os.ReadFile(name)

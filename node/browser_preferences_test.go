@@ -14,7 +14,7 @@ import (
 func TestPreferencesOfTheAccountInABrowser(t *testing.T) {
 	suite.Long(t)
 	_, page, ana := signedIn(t)
-	film := oldFilm(t, 30)
+	film := oldFilmWith(t, 30, "Castellano")
 	if _, err := ana.UploadFile(t.Context(), httpapi.File{Name: "S01E01.mkv", Path: "TV/Dark/S01E01.mkv", Body: bytes.NewReader(film), Size: int64(len(film))}); err != nil {
 		t.Fatal(err)
 	}

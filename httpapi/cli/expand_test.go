@@ -86,13 +86,14 @@ func TestConvertNamesItsResult(t *testing.T) {
 			t.Errorf("%q: got %q", row, out)
 		}
 	}
-	if _, said, _ := s.run("", "convert", "talk.wav", "mp3", "--name", "Vol. 1"); !strings.Contains(said, "Vol. 1 (3).mp3") {
-		t.Errorf("without --wait: %q", said)
-	}
 	result := s.ok("convert", "Tapes/Monday/", "flac", "--wait")
 	s.ok("mv", strings.TrimSpace(result), "Tapes/Monday/")
 	if again := s.ok("convert", "Tapes/Monday/", "flac", "--wait"); again != result {
 		t.Errorf("a folder with its own results: got %q, want %q", again, result)
+	}
+	// This comes last, because its result lands in that folder at some time.
+	if _, said, _ := s.run("", "convert", "talk.wav", "mp3", "--name", "Vol. 1"); !strings.Contains(said, "Vol. 1 (3).mp3") {
+		t.Errorf("without --wait: %q", said)
 	}
 }
 

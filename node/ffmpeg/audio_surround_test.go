@@ -8,11 +8,12 @@ import (
 	"testing"
 )
 
-// The track starts late and ends early, has a tone only in the left surround channel, and is encoded in several ranges.
+// The track starts late and ends early, has a tone only in the left surround channel, and is encoded in several ranges. The
+// tone fades in and out, because FFmpeg's AAC encoder distorts a sudden one.
 func TestSurroundKeepsChannelsAndTime(t *testing.T) {
 	t.Parallel()
 	r := newRunner(t, Limits{})
-	in := makeMedia(t, "late.mkv", tiny("10", "4", "-itsoffset", "1.5", "-f", "lavfi", "-i", "aevalsrc=0|0|0|0|0.5*sin(2*PI*440*t)|0:c=5.1(side):s=48000:d=1", "-g", "10", "-c:v", "mpeg4", "-c:a", "flac")...)
+	in := makeMedia(t, "late.mkv", tiny("10", "4", "-itsoffset", "1.5", "-f", "lavfi", "-i", "aevalsrc=0|0|0|0|0.5*sin(PI*t)*sin(2*PI*440*t)|0:c=5.1(side):s=48000:d=1", "-g", "10", "-c:v", "mpeg4", "-c:a", "flac")...)
 	v := InputFile{Dir: filepath.Dir(in), Files: []string{filepath.Base(in)}, Info: probe(t, r, in)}
 	for _, codec := range []Surround{SurroundAAC, SurroundAC3} {
 		var packets [][]byte
@@ -38,10 +39,9 @@ func TestSurroundKeepsChannelsAndTime(t *testing.T) {
 		for i := range len(raw) / 4 {
 			at, want := float64(i/surroundChannels)/surroundRate-1.5, 0.0
 			if i%surroundChannels == 4 && at > 0 && at < 1 {
-				want = 0.5 * math.Sin(2*math.Pi*440*at)
+				want = 0.5 * math.Sin(math.Pi*at) * math.Sin(2*math.Pi*440*at)
 			}
-			got, atEdge := math.Float32frombits(binary.LittleEndian.Uint32(raw[4*i:])), math.Abs(at) < 0.05 || math.Abs(at-1) < 0.05
-			if !atEdge && math.Abs(float64(got)-want) > 0.05 {
+			if got := math.Float32frombits(binary.LittleEndian.Uint32(raw[4*i:])); math.Abs(float64(got)-want) > 0.05 {
 				t.Fatalf("%s: channel %d at %.4f s: got %.3f, want %.3f", codec, i%surroundChannels, at, got, want)
 			}
 		}
