@@ -61,7 +61,7 @@ func (m *mesh) occupy(fleet Mesh) {
 
 func (m *mesh) freeSlots(fleet Mesh) int {
 	n := 0
-	for _, c := range newPlanner(m.s.View(), fleet, now).nodes {
+	for _, c := range newPlanner(m.s.View(), fleet, now, state.Idle).nodes {
 		n += c.Slots - c.tasks[state.LongQueue]
 	}
 	return n

@@ -32,6 +32,8 @@ type planner struct {
 	busy  [len(state.TaskQueues)]map[state.UserID]float64 // per queue: user -> weight of the tasks in progress
 	plan  []state.Assignment
 
+	lowest state.Priority
+
 	lane        state.TaskQueue // being filled
 	heap        nodeHeap        // nodes that accept tasks of that queue
 	unplaceable map[need]bool
@@ -43,10 +45,10 @@ type planner struct {
 }
 
 // newPlanner takes the tasks in progress from the replicated state, because the nodes' own reports
-// are older than the last plan.
-func newPlanner(v *state.View, m Mesh, now time.Time) *planner {
+// are older than the last plan. It ignores all tasks below the priority lowest.
+func newPlanner(v *state.View, m Mesh, now time.Time, lowest state.Priority) *planner {
 	p := &planner{
-		view: v, now: now, local: m.Local, turns: m.Turns, byID: make(map[state.NodeID]*candidate, len(m.Nodes)),
+		view: v, now: now, lowest: lowest, local: m.Local, turns: m.Turns, byID: make(map[state.NodeID]*candidate, len(m.Nodes)),
 		memory: map[string]float64{}, capable: map[uint64]int{}, shares: map[state.JobID][]Share{},
 	}
 	for _, n := range m.Nodes {
@@ -65,6 +67,9 @@ func newPlanner(v *state.View, m Mesh, now time.Time) *planner {
 		p.busy[lane] = map[state.UserID]float64{}
 	}
 	for k := range v.TasksAssigned() {
+		if k.Priority < lowest {
+			continue
+		}
 		p.busy[k.Queue()][k.Owner] += weight(k)
 		if c := p.byID[k.Node]; c != nil {
 			memory := 0.0

@@ -28,7 +28,7 @@ func (r *Rebalancer) Releases(v *state.View, m Mesh, now time.Time) []state.Rele
 	if len(ripe) == 0 || !r.last.IsZero() && now.Sub(r.last) < moveInterval {
 		return nil
 	}
-	p := newPlanner(v, m, now)
+	p := newPlanner(v, m, now, state.Idle)
 	p.buildHeap(state.LongQueue)
 	for _, id := range ripe {
 		if k := p.movable(id); k != nil {
@@ -101,7 +101,7 @@ func Stragglers(v *state.View, m Mesh, fraction func(state.TaskID) float64, now 
 	if len(Plan(v, m, now)) > 0 {
 		return nil
 	}
-	p := newPlanner(v, m, now)
+	p := newPlanner(v, m, now, state.Idle)
 	p.buildHeap(state.LongQueue)
 	usual := map[state.JobID]time.Duration{}
 	var moves []state.Release

@@ -15,7 +15,8 @@
 //
 // In each queue, higher priority goes first, then the user with the least work in progress there,
 // then the user with the least recent usage ([Usage]). A user's oldest job goes first, in task
-// order. Tasks that are not due or fit nowhere are skipped.
+// order. Tasks that are not due or fit nowhere are skipped. Only the tasks of rules lose their slot to others:
+// see [Preempt].
 package schedule
 
 import (
@@ -60,7 +61,10 @@ const MaxAssignments = 500
 // number of nodes, assigned tasks, waiting users and new assignments, and jobs that lack an encoder,
 // but not with the number of waiting tasks.
 func Plan(v *state.View, m Mesh, now time.Time) []state.Assignment {
-	p := newPlanner(v, m, now)
+	return newPlanner(v, m, now, state.Idle).fillAll()
+}
+
+func (p *planner) fillAll() []state.Assignment {
 	for _, lane := range state.TaskQueues {
 		most := MaxAssignments - len(p.plan)
 		if lane != state.LongQueue {
@@ -78,7 +82,7 @@ func (p *planner) fill(lane state.TaskQueue, most int) {
 	}
 	p.buildHeap(lane)
 	most += len(p.plan)
-	for priority := state.High; priority >= state.Low; priority-- {
+	for priority := state.High; priority >= p.lowest; priority-- {
 		if len(p.heap.nodes) == 0 {
 			return
 		}
@@ -105,7 +109,7 @@ func (p *planner) fill(lane state.TaskQueue, most int) {
 
 // hasWaiting reports whether any task is waiting in that queue.
 func (p *planner) hasWaiting(lane state.TaskQueue) bool {
-	for priority := state.High; priority >= state.Low; priority-- {
+	for priority := state.High; priority >= p.lowest; priority-- {
 		for range p.view.FirstWaiting(priority, lane) {
 			return true
 		}

@@ -273,6 +273,7 @@ func (c GiveLibrary) apply(t *tx) (string, error) {
 			return "", err
 		}
 	}
+	t.noteRulePaths(c.From)
 	for _, old := range first(c.Limit, t.view().AllOf(c.From), always[Media]) {
 		m := *old
 		t.detachFromFolder(&m)
@@ -283,6 +284,7 @@ func (c GiveLibrary) apply(t *tx) (string, error) {
 		}
 		t.inherit(&m, old)
 		media.put(t, &m)
+		t.giveRuleFiles(&m)
 		t.moveRatings(old, &m)
 		for _, old := range collect(shares.each(t.records, "media", key(string(m.ID)))) {
 			s := *old
@@ -333,6 +335,7 @@ func (c GiveLibrary) apply(t *tx) (string, error) {
 	for range playlists.each(t.records, "owner", key(string(c.From))) {
 		return "more", nil
 	}
+	t.giveRules(c.From, c.To)
 	for _, old := range first(c.Limit, shares.each(t.records, "owner", key(string(c.From))), always[Share]) { // links to more than one item
 		s := *old
 		s.Owner = c.To
@@ -379,6 +382,7 @@ func (t *tx) eraseUserData(u *User, limit int, at time.Time) {
 		t.dropShares(m.ID)
 		t.dropPositions(m.ID)
 		t.dropLookupLink(m.ID)
+		t.forgetRuleFiles(m.ID)
 		t.dropRatings(m)
 		media.drop(t, m)
 	}
@@ -405,6 +409,10 @@ func (t *tx) eraseUserData(u *User, limit int, at time.Time) {
 	dropSome(t, limit, &ratings, "id", u.ID)
 	dropSome(t, limit, &playQueues, "id", u.ID)
 	dropSome(t, limit, &preferences, "id", u.ID)
+	dropSome(t, limit, &presets, "id", u.ID)
+	dropSome(t, limit, &keyedJobs, "id", u.ID)
+	t.eraseRules(u.ID, limit)
+	t.dropWebhooks(u.ID)
 	dropSome(t, limit, &pins, "user", u.ID)
 	dropSome(t, limit, &grants, "id", u.ID)
 	dropSome(t, limit, &grants, "to", u.ID)

@@ -60,6 +60,8 @@ const (
 	JoinCodeRevoked   AuditAction = "join_code_revoked"
 	SecretReplaced    AuditAction = "secret_replaced"
 	BackupDownloaded  AuditAction = "backup_taken"
+	WebhookCreated    AuditAction = "webhook_created"
+	WebhookDeleted    AuditAction = "webhook_deleted"
 	SourceAdded       AuditAction = "folder_added" // a served folder
 	SourceRemoved     AuditAction = "folder_removed"
 )
@@ -70,6 +72,7 @@ var AuditActions = []AuditAction{
 	AccountCreated, AccountApproved, AccountLocked, AccountUnlocked, AccountDeleted, AccountRestored, AccountErased, RoleChanged, LimitsChanged,
 	TokenCreated, TokenRevoked, SharingStarted, SharingStopped, LinkCreated, LinkChanged, LinkRevoked,
 	SettingsChanged, NodeRemoved, JoinCodeCreated, JoinCodeUsed, JoinCodeRevoked, SecretReplaced, BackupDownloaded, SourceAdded, SourceRemoved,
+	WebhookCreated, WebhookDeleted,
 }
 
 // An AuditEntry is an entry of the audit log: who did what, when, from where and to whom. Commands and

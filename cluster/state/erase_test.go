@@ -41,6 +41,13 @@ func TestErasingLeavesNoRecordOfTheUser(t *testing.T) {
 	for _, file := range [][2]string{{"Soup/1.mp3", "sound"}, {"Soup/1.mp3", "other sound"}, {"Soup/notes.txt", "text"}} {
 		st.ok(put(file[0], file[1])) // the second one moves the first to the trash
 	}
+	st.ok(song("m1", "a.mp3", "a"))
+	st.ok(SavePreset{Preset{Owner: "u1", Name: "car"}})
+	st.ok(AddWebhook{Webhook{ID: "w", Owner: "u1", Events: EventTypes, Secret: []byte("s")}})
+	st.ok(AddRule{ConversionRule{ID: "r1", Owner: "u1", Folder: Root, Preset: Preset{Name: "car"}}})
+	job := ruleJob("j1", "m1")
+	job.Idempotency = &IdempotencyKey{Key: "k"}
+	st.ok(job)
 	st.ok(RemoveUser{User: "u1", Keep: time.Hour, At: now})
 	for n := 0; st.ok(EraseUser{User: "u1", Limit: 1, At: now}) != ""; n++ {
 		if n > 10 {

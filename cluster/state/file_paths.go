@@ -314,6 +314,7 @@ func (c PlaceFiles) apply(t *tx) (string, error) {
 				return "", err
 			}
 			if c.Over {
+				t.adopt(old)
 				t.vacate(&m, to.Path, c.Keep, c.At)
 			}
 			if _, name := cutPath(to.Path); !c.Shelve && name != m.FileName() {

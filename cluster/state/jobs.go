@@ -41,6 +41,7 @@ const (
 type Priority int
 
 const (
+	Idle   Priority = -2 // of the jobs of rules, which give way to all others
 	Low    Priority = -1
 	Normal Priority = 0
 	High   Priority = 1
@@ -58,6 +59,11 @@ type Conversion struct {
 	Temporary bool // see [Job]
 	Key       string
 	Estimate  bool
+
+	Preset      *Preset         // saved by a user; instead of Purpose
+	Metadata    json.RawMessage // see [Job]
+	Idempotency *IdempotencyKey
+	Rule        RuleID
 }
 
 // A Job is a conversion that a user requested. Its tasks do the work.
@@ -97,6 +103,11 @@ type Job struct {
 	Estimate bool        `json:"estimate,omitempty"` // it has no output, and Measured is a prediction
 	Measured Measurement `json:"measured,omitzero"`  // of the result
 	Refits   int         `json:"refits,omitempty"`   // see [RefitSegments]
+
+	// Since [AutomationLevel].
+	Metadata json.RawMessage `json:"metadata,omitempty"` // an object that the client gets back
+	Rule     RuleID          `json:"rule,omitempty"`     // that has started it
+	Replaces bool            `json:"replaces,omitempty"` // its output may replace the input, so its quality is measured
 }
 
 // Input is a copy of the item that a job reads, because the item may be renamed or removed while
@@ -146,6 +157,12 @@ var jobs = table[Job]{name: "jobs", indexes: map[string]index[Job]{
 		}
 		return tempInputKey(j.Owner, j.Input.Content.Blob)
 	}},
+	"rule": {false, func(j *Job) string {
+		if j.Rule == "" {
+			return ""
+		}
+		return key(string(j.Rule), j.Created)
+	}},
 	"recipe": {false, func(j *Job) string {
 		if j.State != Done || j.Recipe == "" || j.OutputRef.IsZero() || j.Input.Content.Blob.Ref.IsProvisional() {
 			return ""
@@ -155,6 +172,12 @@ var jobs = table[Job]{name: "jobs", indexes: map[string]index[Job]{
 }, counts: map[string]func(*Job) string{
 	"state": func(j *Job) string { return key(string(j.State)) },
 	"owner": func(j *Job) string { return key(string(j.Owner), string(j.State)) },
+	"of rules": func(j *Job) string {
+		if j.Rule == "" || j.Ended() {
+			return ""
+		}
+		return key(string(j.Owner))
+	},
 }, sums: map[string]func(*Job) (string, int64){
 	"least": func(j *Job) (string, int64) { return key(string(j.Owner), string(j.State)), j.Least },
 }, blobsOf: func(j *Job) blobRefs {
@@ -194,6 +217,11 @@ type AddJob struct {
 
 	Temporary bool   `json:"temporary,omitempty"` // see [Job]
 	Key       string `json:"key,omitempty"`
+
+	// Since [AutomationLevel].
+	Metadata    json.RawMessage `json:"metadata,omitempty"`
+	Idempotency *IdempotencyKey `json:"idempotency,omitempty"`
+	Rule        RuleID          `json:"rule,omitempty"`
 }
 
 // RequestLevel is the first format level at which jobs record the ID of the request that created
@@ -201,6 +229,9 @@ type AddJob struct {
 const RequestLevel = 6
 
 func (c AddJob) level() int {
+	if c.Metadata != nil || c.Idempotency != nil || c.Rule != "" {
+		return AutomationLevel
+	}
 	if c.Name != "" || c.Temporary || c.Key != "" || slices.ContainsFunc(c.Tasks, NewTask.needsStages) {
 		return DurableLevel
 	}
@@ -213,7 +244,9 @@ func (c AddJob) level() int {
 	return max(stemLevel(c.Stem), albumLevel(c.Album))
 }
 
-func (c AddJob) apply(t *tx) (string, error) {
+func (c AddJob) apply(t *tx) (string, error) { return t.once(c.Owner, c.Idempotency, c.At, c.add) }
+
+func (c AddJob) add(t *tx) (string, error) {
 	m, err := t.convertible(c.Owner, c.Media, c.Album)
 	if f, ok := t.view().TempFile(c.Owner, c.Media); ok && c.Temporary {
 		m, err = new(f.AsMedia()), nil
@@ -243,12 +276,21 @@ func (c AddJob) apply(t *tx) (string, error) {
 		ID: c.ID, Owner: c.Owner, Priority: c.Priority, Format: c.Format, Options: c.Options, Recipe: c.Recipe, Whole: c.Whole, Notes: c.Notes,
 		State: Queued, CreatedAt: c.At, Input: Input{Media: m.ID, Name: m.Name, Stem: c.Stem, Content: &file.Content, Edited: file.Changes()},
 		Request: c.Request, Least: c.Least, Name: c.Name, Temporary: c.Temporary, Key: c.Key, Created: t.index, Modified: t.index,
-		Estimate: c.Tasks[len(c.Tasks)-1].Kind == Estimate,
+		Estimate: c.Tasks[len(c.Tasks)-1].Kind == Estimate, Metadata: c.Metadata, Rule: c.Rule,
+	}
+	if c.Rule != "" {
+		if err := t.startRuleJob(j, m); err != nil {
+			return "", err
+		}
 	}
 	if m.Owner != c.Owner && t.view().Level() >= RevokeLevel {
 		j.Input.Owner = m.Owner
 	}
-	if made, by, there := t.reusableOutput(m.Content.Blob.SHA256, c.Recipe); there && c.Output != "" {
+	if made, there := t.versionOfCopy(j, m); there && c.Output != "" {
+		j.StartedAt, j.Reused = c.At, true
+		return string(c.ID), t.completeJob(j, made, c.Output, c.At)
+	}
+	if made, by, there := t.reusableOutput(m.Content.Blob.SHA256, c.Recipe); there && c.Output != "" && !j.Replaces {
 		// Do not reveal that another user has the same file.
 		j.StartedAt, j.Reused, j.Measured = c.At, by.Owner == c.Owner, by.Measured
 		for _, note := range by.Notes {
@@ -259,7 +301,7 @@ func (c AddJob) apply(t *tx) (string, error) {
 		jobs.put(t, j)
 		return string(c.ID), t.completeJob(j, made, c.Output, c.At)
 	}
-	if err := t.checkJobQuota(c.Owner, c.Least); err != nil {
+	if err := t.checkJobQuota(j); err != nil {
 		return "", err
 	}
 	jobs.put(t, j)
@@ -333,6 +375,9 @@ func (c RetryJob) apply(t *tx) (string, error) {
 	if old.State != Failed && old.State != Canceled {
 		return "", Errorf(Conflict, "only a job that failed or was canceled can be tried again")
 	}
+	if old.Rule != "" {
+		return "", Errorf(Conflict, "this job belongs to a rule: retry the rule instead")
+	}
 	if !t.inputReadable(old, c.Album) {
 		return "", errNotShared
 	}
@@ -344,7 +389,7 @@ func (c RetryJob) apply(t *tx) (string, error) {
 	case m == nil || !m.Had(old.Input.Content.Blob.Ref) && !m.isRelisted(old.Input.Content.Blob):
 		return "", Errorf(Conflict, "the file is not in the library any more: restore it from the trash, or upload it again and convert that")
 	}
-	if err := t.checkJobQuota(c.Owner, old.Least); err != nil {
+	if err := t.checkJobQuota(old); err != nil {
 		return "", err
 	}
 	j := *old
@@ -409,18 +454,36 @@ func (t *tx) endJob(old *Job, to JobState, reason string, at time.Time) {
 		}
 		tasks.put(t, task)
 	}
+	t.jobEnded(&j)
+}
+
+// jobEnded tells the job's rule and the owner's webhooks.
+func (t *tx) jobEnded(j *Job) {
+	if j.Rule != "" {
+		t.ruleJobEnded(j)
+	}
+	if j.Rule == "" || j.State != Canceled {
+		t.emitJobEnded(j)
+	}
 }
 
 // completeJob adds the output and marks the job as done.
 func (t *tx) completeJob(old *Job, out Content, id MediaID, at time.Time) error {
 	j := *old
-	m, err := t.addOutput(old, out, id, at)
-	if err != nil {
-		return err
+	if j.Rule != "" {
+		if err := t.completeRuleJob(&j, out, id, at); err != nil {
+			return err
+		}
+	} else {
+		m, err := t.addOutput(old, out, id, at)
+		if err != nil {
+			return err
+		}
+		j.Output, j.OutputName, j.OutputSize, j.OutputRef = m.ID, m.Name, m.Content.Blob.Size, m.Content.Blob.Ref
 	}
 	j.State, j.FinishedAt, j.Modified = Done, at, t.index
-	j.Output, j.OutputName, j.OutputSize, j.OutputRef = m.ID, m.Name, m.Content.Blob.Size, m.Content.Blob.Ref
 	jobs.put(t, &j)
+	t.jobEnded(&j)
 	return nil
 }
 
@@ -478,6 +541,11 @@ func (v *View) CountJobs(owner UserID, s JobState) int {
 	return jobs.count(v.records, "owner", key(string(owner), string(s)))
 }
 
+// CountRuleJobs returns the number of the owner's jobs for rules that have not ended.
+func (v *View) CountRuleJobs(owner UserID) int {
+	return jobs.count(v.records, "of rules", key(string(owner)))
+}
+
 // JobsSince yields the owner's jobs that changed after index, oldest change first.
 func (v *View) JobsSince(owner UserID, index uint64) func(yield func(*Job) bool) {
 	return jobs.from(v.records, "modified", key(numberOf(owner)), key(numberOf(owner), varUint(index+1)))
@@ -487,7 +555,7 @@ func (v *View) JobsSince(owner UserID, index uint64) func(yield func(*Job) bool)
 // then older jobs. It ignores that the scheduler alternates between users.
 func (v *View) QueuePositions() map[JobID]int {
 	places := make(map[JobID]int, v.CountJobs("", Queued))
-	for p := High; p >= Low; p-- {
+	for p := High; p >= Idle; p-- {
 		for j := range v.JobsIn(Queued) {
 			if j.Priority == p {
 				places[j.ID] = len(places) + 1

@@ -68,7 +68,7 @@ var tables = [][]anyTable{
 	6: {&certFiles, &certLocks},
 	7: {&losses, &recoveries, &auditLog, &folders, &sidecars, &sources, &ratings, &playQueues, &multipartUploads, &multipartParts},
 	8: {&sourceFiles, &fileLocks, &pairings, &lookups, &lookupLinks, &syncs, &pins},
-	9: {&tempFiles, &works, &keptRatings, &preferences},
+	9: {&tempFiles, &works, &keptRatings, &preferences, &presets, &keyedJobs, &conversionRules, &ruleFiles, &webhooks, &deliveries},
 }
 
 func (tb *table[T]) tableName() string { return tb.name }

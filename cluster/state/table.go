@@ -24,6 +24,7 @@ type table[T any] struct {
 	prepare     func(*T, *records)                   // completes a record before it is published; may be nil
 	shouldPack  func(*T) bool                        // selects the records that are stored packed; may be nil
 	departure   func(old, next *T) (Departure, bool) // where a record was, and whether it has left; may be nil
+	added       func(*tx, *T)                        // is called after a command has added a record; may be nil
 
 	once    sync.Once // guards the field below
 	derived schema[T]
@@ -434,7 +435,9 @@ func (tb *table[T]) total(r *records, name string) (all int64) {
 // put inserts rec, replacing the record with the same ID.
 func (tb *table[T]) put(t *tx, rec *T) {
 	t.writes++
-	tb.change(t.records, t.index, tb.keyIn("id", rec), rec)
+	if tb.change(t.records, t.index, tb.keyIn("id", rec), rec) == nil && tb.added != nil {
+		tb.added(t, rec)
+	}
 }
 
 // drop removes rec.
@@ -443,8 +446,8 @@ func (tb *table[T]) drop(t *tx, rec *T) {
 	tb.change(t.records, t.index, tb.keyIn("id", rec), nil)
 }
 
-// change inserts or replaces the record whose key in the "id" index is id. A nil rec removes it.
-func (tb *table[T]) change(r *records, index uint64, id string, rec *T) {
+// change inserts or replaces the record whose key in the "id" index is id. A nil rec removes it. It returns the old record, or nil.
+func (tb *table[T]) change(r *records, index uint64, id string, rec *T) (old *T) {
 	if rec != nil && tb.prepare != nil {
 		tb.prepare(rec, r)
 	}
@@ -460,7 +463,6 @@ func (tb *table[T]) change(r *records, index uint64, id string, rec *T) {
 	} else {
 		from = all.remove(id)
 	}
-	var old *T
 	if from != nil {
 		old = tb.recordOf(from)
 	}
@@ -478,6 +480,7 @@ func (tb *table[T]) change(r *records, index uint64, id string, rec *T) {
 			r.departures.add(d, index)
 		}
 	}
+	return old
 }
 
 // tally adds n times the record's contribution to each counter and sum.

@@ -83,3 +83,15 @@ func TestLeadsOrderLikeKeys(t *testing.T) {
 		}
 	}
 }
+
+func TestTablesHaveDifferentNames(t *testing.T) {
+	seen := map[string]bool{}
+	for _, ofLevel := range tables {
+		for _, tb := range ofLevel {
+			if seen[tb.tableName()] {
+				t.Errorf("two tables are called %s", tb.tableName())
+			}
+			seen[tb.tableName()] = true
+		}
+	}
+}

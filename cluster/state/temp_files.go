@@ -152,7 +152,7 @@ func (t *tx) resumeJob(c AddJob, input blobs.Blob) (string, error) {
 	var failed *Job
 	for j := range jobs.each(t.records, "temporary", tempInputKey(c.Owner, input)) {
 		switch {
-		case j.Recipe != c.Recipe || j.Key != c.Key:
+		case j.Recipe != c.Recipe || j.Key != c.Key || string(j.Metadata) != string(c.Metadata):
 		case !j.Ended(), j.State == Done && t.renewTempFile(j.Owner, j.Output, c.At):
 			return string(j.ID), nil
 		case j.State == Failed && j.Input.Media == c.Media:

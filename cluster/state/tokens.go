@@ -158,7 +158,9 @@ func (c RemoveToken) apply(t *tx) (string, error) {
 	return string(x.ID), nil
 }
 
+// dropTokens revokes all of a user's tokens, and also the webhooks, which whoever had their access could have added.
 func (t *tx) dropTokens(user UserID) {
+	t.dropWebhooks(user)
 	for _, x := range collect(tokens.each(t.records, "user", key(string(user)))) {
 		tokens.drop(t, x)
 	}

@@ -88,6 +88,9 @@ func (t *tx) remove(m *Media, keep time.Duration, at time.Time) {
 }
 
 func (t *tx) removeOne(m *Media, keep time.Duration, at time.Time) {
+	if t.leaveRules(m, at) {
+		keep = 0
+	}
 	t.ignoreSourceFile(m)
 	t.keepRatingsOf(m)
 	t.leaveFolder(m, m.Folder, t.index+1)
@@ -109,6 +112,7 @@ func (t *tx) removeOne(m *Media, keep time.Duration, at time.Time) {
 		t.dropGrants(OneItem, string(m.ID))
 		t.dropPositions(m.ID)
 		t.dropLookupLink(m.ID)
+		t.forgetRuleFiles(m.ID)
 		t.dropRatings(m)
 		t.forgetCueTracks(m)
 	}
@@ -133,6 +137,7 @@ func (t *tx) trashedOf(owner UserID, id MediaID) (*Trashed, error) {
 
 // RestoreMedia moves an item from the trash back to the library, with its ID and its unexpired
 // links. If its name has been taken, even by the same content, it gets a number as in AddMedia.
+// An original that a rule has replaced returns to its item. The result is the ID in the library.
 type RestoreMedia struct {
 	ID    MediaID `json:"id"`
 	Owner UserID  `json:"owner"`
@@ -145,6 +150,10 @@ func (c RestoreMedia) apply(t *tx) (string, error) {
 	x, err := t.trashedOf(c.Owner, c.ID)
 	if err != nil {
 		return "", err
+	}
+	x = new(*x)
+	if m := t.undoReplacement(x); m != nil {
+		return string(m.ID), nil
 	}
 	if err := t.restoreParent(x); err != nil {
 		return "", err
@@ -230,6 +239,7 @@ func (t *tx) purge(x *Trashed) {
 	t.dropGrants(OneItem, string(x.Media.ID))
 	t.dropPositions(x.Media.ID)
 	t.dropLookupLink(x.Media.ID)
+	t.forgetRuleFiles(x.Media.ID)
 	t.dropRatings(&x.Media)
 	t.forgetCueTracks(&x.Media)
 	trash.drop(t, x)

@@ -1,0 +1,242 @@
+package state
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+	"time"
+)
+
+// VersionsFolder is the folder for the versions that rules make. It has a subfolder for each preset.
+const VersionsFolder = "Versions"
+
+const (
+	// MinSavedPercent is how much smaller a result must be to replace its original.
+	MinSavedPercent = 20
+	// MinReplacedKeep is how long a replaced original stays in the trash at least, whatever the settings say.
+	MinReplacedKeep = 7 * 24 * time.Hour
+)
+
+// completeRuleJob stores the output of a job, a private copy, as its rule says. If it must not, the job gets a note instead.
+func (t *tx) completeRuleJob(j *Job, out Content, id MediaID, at time.Time) error {
+	f, waits := t.view().fileOfJob(j)
+	r, err := t.ruleOf(j.Owner, f.Rule)
+	m := t.view().Item(j.Input.Media)
+	if !waits || err != nil || m == nil || m.Owner != j.Owner || !m.Had(f.Input) {
+		return Errorf(Conflict, "the file has changed during the conversion")
+	}
+	if err := t.checkMayAddFiles(j.Owner); err != nil {
+		return err
+	}
+	j.OutputSize, f.At = out.Blob.Size, at
+	if r.Replace {
+		f.Reason = t.whyNotReplace(&r, m, j, &out)
+	} else if r.Full = r.MaxBytes > 0 && t.view().RuleBytes(r.ID)+out.Blob.Size > r.MaxBytes; r.Full {
+		conversionRules.put(t, &r)
+		f.Needs, f.Reason = out.Blob.Size, "The result does not fit within the rule's storage limit."
+	}
+	if f.Reason != "" {
+		f.State, j.Notes = ConversionSkipped, append(slices.Clip(j.Notes), f.Reason)
+		t.putRuleFile(f)
+		return nil
+	}
+	if err := t.view().CheckOutputQuota(j.Owner, out.Blob.Size); err != nil {
+		return err
+	}
+	t.markFound(out.Blob.Ref)
+	if r.Replace {
+		m = t.replaceOriginal(r, f, m, out, id)
+	} else {
+		m = t.addVersion(&r, f, m, j, out, id)
+	}
+	j.Output, j.OutputName, j.OutputRef = m.ID, m.Name, out.Blob.Ref
+	return nil
+}
+
+// addVersion adds the output of a job to the library, below [VersionsFolder].
+func (t *tx) addVersion(r *ConversionRule, f RuleFile, of *Media, j *Job, out Content, id MediaID) *Media {
+	out.ByRule = true
+	m := &Media{ID: id, Owner: r.Owner, Content: out, CreatedAt: f.At, Created: t.index, Modified: t.index, From: j.ID, Shelved: true}
+	m.Derived = t.derivedFrom(out.Blob.Ref)
+	m.Original = t.records.firstOriginal(of.ID, out)
+	tail := "_" + r.Preset.Name + "." + r.Preset.Format
+	name := truncateUTF8(stemOf(j.Input.Name, j.Input.Stem), MaxNameLen-len(tail)) + tail
+	t.nameAfterFile(m, name)
+	dir, _ := cutPath(t.view().PathOf(t.view().ParentOf(of)))
+	if where := path.Join(VersionsFolder, r.Preset.Name, dir, name); CheckPath(where) == nil {
+		_ = t.place(m, where, true) // without a path, it is placed like any other conversion
+	}
+	f.State, f.Version, f.Output, f.Size, f.Failures = HasVersion, m.ID, out.Blob.Ref, out.Blob.Size, 0
+	t.putRuleFile(f)
+	media.put(t, m)
+	return m
+}
+
+// isReplaceable reports whether an item is an uploaded file of its own. A cue sheet names its file.
+func (m *Media) isReplaceable() bool {
+	return m.Source == "" && m.Within == nil && !m.HasCueTracks() && !m.Guest
+}
+
+const maxExtension = len(".webm")
+
+// extensionOf returns the extension of a file with its dot, or "" if what follows the last dot is part of its title.
+func extensionOf(name string) string {
+	if ext := path.Ext(name); len(ext) <= maxExtension && !strings.Contains(ext, " ") {
+		return ext
+	}
+	return ""
+}
+
+func withExtension(name, ext string) string {
+	return truncateUTF8(strings.TrimSuffix(name, extensionOf(name)), MaxNameLen-maxExtension) + ext
+}
+
+// isNameTaken reports whether an item cannot get an extension, because of another file in its folder.
+func (t *tx) isNameTaken(m *Media, ext string) bool {
+	return m.Folder != "" && t.taken(m, m.Folder, withExtension(m.FileName(), ext))
+}
+
+// copiedNote ends the only notes of a job that do not describe a change.
+const copiedNote = " was copied without encoding."
+
+// whyNotReplace returns why the output of a job must not replace an item, or "".
+func (t *tx) whyNotReplace(r *ConversionRule, m *Media, j *Job, out *Content) string {
+	const kept = "The original was kept: "
+	in, ext := &m.Content, "."+r.Preset.Format
+	differences := slices.DeleteFunc(slices.Clone(j.Notes), func(note string) bool { return strings.HasSuffix(note, copiedNote) })
+	switch loss := lossOf(in, out); {
+	case !t.view().MayTake(r, m) || in.Blob.Ref != j.Input.Content.Blob.Ref || !t.view().IsBelow(m, t.view().RuleFolder(r)):
+		return kept + "it has changed or moved."
+	case 100*out.Blob.Size > (100-MinSavedPercent)*in.Blob.Size:
+		return fmt.Sprintf("%sthe result has %d %% of its size, and may have at most %d %%.", kept, 100*out.Blob.Size/max(1, in.Blob.Size), 100-MinSavedPercent)
+	case loss != "":
+		return kept + "the result " + loss + "."
+	case len(differences) > 0:
+		return kept + "the result differs. " + differences[0]
+	case in.Kind == "video" && j.Measured.SSIM == 0:
+		return kept + "the quality of the result could not be measured."
+	case in.Kind == "video" && j.Measured.SSIM < r.MinSSIM:
+		return fmt.Sprintf("%sthe SSIM of the result is %.4f, below the limit of %g.", kept, j.Measured.SSIM, r.MinSSIM)
+	case t.isNameTaken(m, ext):
+		return fmt.Sprintf("%sits folder already has a file named %s.", kept, withExtension(m.FileName(), ext))
+	}
+	return ""
+}
+
+// lossOf describes what an output lacks, or returns "".
+func lossOf(in, out *Content) string {
+	if out.Kind != in.Kind || !SameLength(in.Duration, out.Duration) {
+		return "has another length"
+	}
+	if out.Chapters < in.Chapters {
+		return "has fewer chapters"
+	}
+	left := slices.Collect(out.Streams.All())
+	for s := range in.Streams.All() {
+		i := slices.IndexFunc(left, func(made Stream) bool {
+			return made.Type == s.Type && made.Channels >= s.Channels && made.Height >= s.Height && (made.Width >= s.Width || made.SampleAspect != s.SampleAspect)
+		})
+		if i < 0 {
+			return fmt.Sprintf("lacks the %s track %d, or has less of it", s.Type, s.Index)
+		}
+		if s.isLosslessAudio() && !left[i].isLosslessAudio() {
+			return fmt.Sprintf("has the lossless audio track %d in a lossy codec", s.Index)
+		}
+		left = slices.Delete(left, i, i+1)
+	}
+	return ""
+}
+
+// isLosslessAudio also looks at the codec, because older records have no sample depth.
+func (s Stream) isLosslessAudio() bool {
+	return s.Type == "audio" && (s.PixFmt != "" || strings.HasPrefix(s.Codec, "pcm_") || strings.HasPrefix(s.Profile, "DTS-HD MA") ||
+		slices.Contains([]string{"flac", "alac", "truehd", "mlp"}, s.Codec))
+}
+
+// replaceOriginal gives an item the output of a job as its content. The original goes to the trash under the given ID.
+func (t *tx) replaceOriginal(r ConversionRule, f RuleFile, old *Media, out Content, id MediaID) *Media {
+	settings, _ := t.view().Settings()
+	ruleFiles.drop(t, &f)
+	next := Media{Content: out, Derived: t.derivedFrom(out.Blob.Ref)}
+	m := t.swapContent(old, &next, "."+r.Preset.Format, Trashed{Media: Media{ID: id}, At: f.At, Goes: f.At.Add(max(settings.TrashKeep, MinReplacedKeep))})
+	t.putRuleFile(RuleFile{Media: id, Target: finalTarget, Owner: m.Owner, State: Final, Input: old.Content.Blob.Ref, At: f.At, ReplacedIn: m.ID, ReplacedBy: r.ID})
+	r.Replaced, r.Saved = r.Replaced+1, r.Saved+old.Content.Blob.Size-out.Blob.Size
+	conversionRules.put(t, &r)
+	return m
+}
+
+// undoReplacement is called before a file is restored. If it is a replaced original, it becomes the content of its item again, and
+// the smaller file takes its place in the trash. It returns that item, or nil if x, a private copy, must be restored like any other file.
+func (t *tx) undoReplacement(x *Trashed) *Media {
+	f, _ := t.view().RuleFile(x.Media.ID, finalTarget)
+	if f.ReplacedIn == "" {
+		return nil
+	}
+	m, ext := t.view().Item(f.ReplacedIn), extensionOf(cmp.Or(x.Media.Path, x.Media.Name))
+	made, _ := t.view().RuleFile(f.ReplacedIn, finalTarget)
+	if m == nil || f.ReplacedBy == "" || m.Owner != f.Owner || m.Content.Blob.Ref != made.Output || !m.isReplaceable() || t.isNameTaken(m, ext) {
+		t.markFinal(&x.Media, x.At)
+		t.view().renewEdits(&x.Media, f.ReplacedIn)
+		return nil
+	}
+	if r, ok := t.view().Rule(f.ReplacedBy); ok {
+		r.Replaced, r.Saved = r.Replaced-1, r.Saved-x.Media.Size()+m.Size()
+		conversionRules.put(t, &r)
+	}
+	f.Input, f.Output, f.ReplacedBy = made.Output, made.Output, ""
+	t.putRuleFile(f)
+	return t.swapContent(m, &x.Media, ext, *x)
+}
+
+// renewEdits gives a former content of an item the item's edits, because the owner may have corrected its age rating since. If
+// the item is gone for good, the edited rating no longer counts.
+func (v *View) renewEdits(former *Media, of MediaID) {
+	item := v.Item(of)
+	if x, ok := v.Trashed(of); ok {
+		item = &x.Media
+	}
+	if item != nil && item.Owner == former.Owner {
+		former.Edited = item.Edited
+		return
+	}
+	edits := former.Edited.Map()
+	delete(edits, AgeRatingTag)
+	former.Edited = TagsOf(edits)
+}
+
+// markFinal keeps rules from replacing an item, or another one with its content.
+func (t *tx) markFinal(m *Media, at time.Time) {
+	ref := m.Content.Blob.Ref
+	t.putRuleFile(RuleFile{Media: m.ID, Target: finalTarget, Owner: m.Owner, State: Final, Input: ref, Output: ref, At: at})
+}
+
+// swapContent gives an item the content of next, and another extension. It keeps its ID, and with that its links, playlists and
+// positions. Its old content goes to the trash, with the ID and the times of x.
+func (t *tx) swapContent(old, next *Media, ext string, x Trashed) *Media {
+	id := x.Media.ID
+	x.Media, x.Index = *old, t.index
+	t.detachFromFolder(&x.Media)
+	x.Media.ID = id
+	trash.put(t, &x)
+
+	m := *old
+	m.Content, m.Modified, m.Marks, m.Recording, m.Irregular, m.Looks = next.Content, t.index, next.Marks, next.Recording, next.Irregular, next.Looks
+	t.nameAfterFile(&m, withExtension(old.Name, ext))
+	if name := withExtension(old.FileName(), ext); m.Folder != "" && name != m.Name {
+		m.File = name
+	} else {
+		m.File = ""
+	}
+	media.put(t, &m)
+	t.moveRatings(old, &m)
+	for _, other := range slices.Collect(t.view().RuleFilesOf(m.ID)) { // its versions are as good as before
+		if same := *other; old.Had(same.Input) {
+			same.Input = m.Content.Blob.Ref
+			t.putRuleFile(same)
+		}
+	}
+	t.markFinal(&m, x.At)
+	return &m
+}
