@@ -63,8 +63,10 @@ require (
 )
 
 require (
+	code.dny.dev/ssrf v0.3.0
 	github.com/coder/websocket v1.8.15
 	github.com/hashicorp/golang-lru/v2 v2.0.7
+	github.com/standard-webhooks/standard-webhooks/libraries v1.4.2
 )
 
 require (

@@ -3,6 +3,7 @@ package httpapi
 import (
 	"cmp"
 	"fmt"
+	"net/url"
 	"slices"
 	"strconv"
 	"strings"
@@ -67,6 +68,11 @@ func auditEntriesOf(view *state.View, cmd state.Command) []state.AuditEntry {
 		return one(state.JoinCodeCreated, "", fmt.Sprintf("%.8s", x.ID))
 	case state.RevokeJoinCode:
 		return one(state.JoinCodeRevoked, "", fmt.Sprintf("%.8s", x.ID))
+	case state.AddWebhook:
+		to, _ := url.Parse(x.Webhook.URL) // it was checked; its path may be a secret
+		return one(state.WebhookCreated, "", to.Host)
+	case state.RemoveWebhook:
+		return one(state.WebhookDeleted, "")
 	case state.AddToken:
 		var scopes []string
 		for _, s := range x.Scopes {

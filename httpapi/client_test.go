@@ -173,7 +173,8 @@ func TestWhatIsSentAgain(t *testing.T) {
 		{"a read after 503", 503, func(c *Client) error { _, err := c.Me(t.Context()); return err }, true},
 		{"a read after 500", 500, func(c *Client) error { _, err := c.Me(t.Context()); return err }, false},
 		{"a change after 503", 503, func(c *Client) error { _, err := c.Convert(t.Context(), ConvertRequest{}); return err }, true},
-		{"a change after a break", 0, func(c *Client) error { _, err := c.Convert(t.Context(), ConvertRequest{}); return err }, false},
+		{"a change after a break", 0, func(c *Client) error { return c.MakeFolder(t.Context(), "a") }, false},
+		{"a conversion after a break, which has a key", 0, func(c *Client) error { _, err := c.Convert(t.Context(), ConvertRequest{}); return err }, true},
 		{"an upload that was sent", 503, func(c *Client) error {
 			_, err := c.Upload(t.Context(), "a", strings.NewReader("x"), 1, nil)
 			return err

@@ -49,6 +49,11 @@ type Config struct {
 
 	CheckConversion func(state.Conversion) error // validates a format and its options without an input; may be nil
 
+	// Without these three, there are no presets or rules.
+	AsPreset    func(state.Conversion) (state.Preset, error)
+	CheckRule   func(*state.ConversionRule) error
+	PreviewRule func(*state.View, state.ConversionRule) api.RulePreview
+
 	Offline   func() bool                                         // reports whether this node is cut off from the mesh for more than a moment; nil: never
 	MayWait   func() bool                                         // reports whether uploads may wait on this node while it is offline; nil: never
 	Examine   func(context.Context, state.Arrival) error          // returns why the content of such an upload would be refused; nil: that is found out later

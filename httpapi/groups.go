@@ -18,6 +18,7 @@ import (
 	"malla/httpapi/podcast"
 	"malla/httpapi/s3"
 	"malla/httpapi/subsonic"
+	"malla/httpapi/webhooks"
 )
 
 // groups creates the servers of the other packages and returns their routes. DLNA is not included:
@@ -27,6 +28,7 @@ func (a *API) groups() []endpoint.Group {
 	a.nodes = &nodes.Server{Env: env, Mesh: cfg.Mesh, History: cfg.History, Look: cfg.Look, NewJoinCode: cfg.NewJoinCode, Shrink: cfg.Shrink}
 	a.jobs = &jobs.Server{
 		Env: env, Progress: cfg.Progress, Missing: cfg.Missing, Check: cfg.CheckConversion, Extension: a.extension, Queued: func() { a.metrics.jobs.Inc() }, Ready: func() error { return cfg.Mesh.Ready() },
+		AsPreset: cfg.AsPreset, CheckRule: cfg.CheckRule, PreviewRule: cfg.PreviewRule,
 		Formats: Conversions{Formats: cfg.Formats, Purposes: cfg.Purposes, Extensions: cfg.Extensions, Options: cfg.Options},
 		Convert: func(ctx context.Context, m state.Media, ask state.Conversion) (state.Job, uint64, error) {
 			return cfg.Library.Convert(ctx, m, ask)
@@ -40,6 +42,8 @@ func (a *API) groups() []endpoint.Group {
 	public := &links.Server{Env: env}
 	return slices.Concat(people.Routes(), []endpoint.Group{
 		a.jobs.Routes(),
+		a.jobs.AutomationRoutes(),
+		webhooks.New(env),
 		subsonic.New(env),
 		jellyfin.New(env, cfg.JellyfinDir),
 		dav.New(env),

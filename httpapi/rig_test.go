@@ -82,6 +82,16 @@ func newRig(t testing.TB, change ...func(*Config)) *rig {
 		Formats:    []Format{{Name: "mp3", Kind: "audio", Options: []FormatOption{{Name: "bitrate", Type: "bitrate", Default: "192k"}}}, {Name: "wav", Kind: "audio"}},
 		Extensions: []string{"mp3", "wav"},
 		Purposes:   []Purpose{{Name: "phone", Kind: "video", Format: "webm", Options: json.RawMessage(`{"crf":33}`), Text: "for a phone"}},
+		AsPreset: func(ask state.Conversion) (state.Preset, error) {
+			if ask.Purpose == "phone" {
+				return state.Preset{Kind: "video", Format: "mp3", Options: json.RawMessage(`{}`)}, nil
+			}
+			return state.Preset{Kind: "audio", Format: ask.Format, Options: json.RawMessage(`{"bitrate":"128k"}`)}, nil
+		},
+		CheckRule: func(*state.ConversionRule) error { return nil },
+		PreviewRule: func(*state.View, state.ConversionRule) api.RulePreview {
+			return api.RulePreview{Files: 12, InputBytes: 48e9, Bytes: 9e9, Seconds: 5400}
+		},
 		NewJoinCode: func() joincode.Code {
 			return joincode.Code{Token: joincode.Token{1}, Addresses: []netip.AddrPort{netip.MustParseAddrPort("192.0.2.1:7947")}}
 		},

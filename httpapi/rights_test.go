@@ -73,6 +73,9 @@ func TestRights(t *testing.T) {
 		"POST /cluster/join-codes": {signIn, denied, denied, ok}, "GET /cluster/join-codes": {signIn, denied, denied, ok}, "DELETE /cluster/join-codes/:id": {signIn, denied, denied, none}, "POST /cluster/shrink": {signIn, denied, denied, ok},
 		"DELETE /nodes/:id": {signIn, denied, denied, ok}, "GET /cluster/secret": {signIn, denied, denied, ok}, "POST /cluster/secret/rotate": {signIn, denied, denied, ok},
 		"GET /sources": {signIn, denied, denied, ok}, "GET /sources/:id/uncopied": {signIn, denied, denied, ok}, "POST /sources": {signIn, denied, denied, ok}, "PATCH /sources/:id": {signIn, denied, denied, ok}, "DELETE /sources/:id": {signIn, denied, denied, ok},
+		"GET /presets": users, "POST /presets": users, "DELETE /presets/:name": owned, "GET /rules": users, "POST /rules": users, "POST /rule-previews": users,
+		"GET /rules/:id": owned, "PATCH /rules/:id": owned, "DELETE /rules/:id": owned, "POST /rules/:id/retry": owned, "GET /webhooks": users, "POST /webhooks": users,
+		"DELETE /webhooks/:id": owned, "POST /webhooks/:id/test": owned, "GET /webhooks/:id/deliveries": owned, "POST /webhooks/:id/deliveries/:n/repeat": owned,
 		"GET /zones": users, "GET /pins": users, "POST /pins": {signIn, ok, none, none}, "DELETE /pins/:id": {signIn, ok, none, ok},
 		"GET /settings": users, "PATCH /settings": {signIn, denied, denied, ok},
 		"GET /health": all, "GET /ready": all, "GET /version": all, "GET /metrics": all, "GET /sd": all, "GET /debug/pprof/*profile": {signIn, denied, denied, ok}, "GET /openapi.json": all,
@@ -92,6 +95,8 @@ func TestRights(t *testing.T) {
 		"POST /upload", "OPTIONS /files/", "POST /files/", "PATCH /files/:id", "DELETE /files/:id", "POST /convert", "PATCH /jobs/:id", "DELETE /jobs/:id", "POST /jobs/:id/retry",
 		"PUT /dav/*path", "DELETE /dav/*path", "MKCOL /dav/*path", "COPY /dav/*path", "MOVE /dav/*path", "PROPPATCH /dav/*path", "LOCK /dav/*path", "UNLOCK /dav/*path",
 		"PUT /library", "POST /library", "DELETE /library", "PUT /library/*path", "POST /library/*path", "DELETE /library/*path", "PUT /s3/*path", "POST /s3/*path", "DELETE /s3/*path",
+		"POST /presets", "DELETE /presets/:name", "POST /rules", "POST /rule-previews", "PATCH /rules/:id", "DELETE /rules/:id", "POST /rules/:id/retry",
+		"POST /webhooks", "DELETE /webhooks/:id", "POST /webhooks/:id/test", "POST /webhooks/:id/deliveries/:n/repeat",
 		"POST /convert/check", "POST /convert/inputs", "POST /temp-files", "DELETE /temp-files/:id",
 		"POST /share/:ref", "POST /shares", "PATCH /shares/:id", "DELETE /shares/:id"} {
 		refused[name] = denied
@@ -173,13 +178,38 @@ func (r *rig) only(who, role string) {
 	r.again(who)
 }
 
+// anAutomationRequest completes a request about a preset, a rule or a webhook of ana's, and reports whether the route is for those.
+func (r *rig) anAutomationRequest(rt route, q *req) bool {
+	first, _, _ := strings.Cut(rt.path[1:], "/")
+	rule := api.NewRule{Folder: new("/"), Preset: "phone"}
+	body, ok := map[string]any{
+		"presets": api.NewPreset{Name: "car", Format: "mp3"}, "rules": rule, "rule-previews": rule,
+		"webhooks": api.NewWebhook{URL: "https://example.com/", Events: []string{"job.failed"}},
+	}[first]
+	if !ok {
+		return false
+	}
+	r.upgraded()
+	id := read[struct{ ID string }](r.do(req{method: "POST", path: "/" + first, as: "ana", body: body}).want(200)).ID
+	q.path = strings.NewReplacer(":id", id, ":name", "car", ":n", "1").Replace(q.path)
+	switch {
+	case first == "webhooks" && rt.path != "/webhooks":
+		r.do(req{method: "POST", path: "/webhooks/" + id + "/test", as: "ana"}).want(200)
+	case rt.method == "PATCH":
+		q.body = api.RuleChange{}
+	case rt.method == "POST" && rt.path == "/"+first:
+		q.body = body
+	}
+	return true
+}
+
 // aRequest is a request to a route about something of ana's.
 func (r *rig) aRequest(rt route) req {
 	r.t.Helper()
 	q := req{method: rt.method, path: rt.path}
 	replace := func(param, value string) { q.path = strings.Replace(q.path, param, value, 1) }
 	switch {
-	case r.aLinkRequest(rt, &q), r.aDavRequest(rt, &q), r.anS3Request(rt, &q):
+	case r.aLinkRequest(rt, &q), r.aDavRequest(rt, &q), r.anS3Request(rt, &q), r.anAutomationRequest(rt, &q):
 	case strings.HasPrefix(rt.path, "/media/:ref/match"):
 		r.upgraded()
 		r.token("root")
@@ -360,7 +390,7 @@ func TestNodesTellUsersLessThanAdministrators(t *testing.T) {
 var allProtocols = map[string]string{
 	"media": "API", "archive": "API", "folders": "API", "albums": "API", "convert": "API", "share": "API", "search": "API", "rest": "apps", "jellyfin": "", "dav": "WebDAV", "s3": "S3", "library": "S3", "s": "links", "w": "links", "oembed": "links",
 	"upload": "uploads", "files": "uploads", "temp-files": "temporary files",
-	"": "", "auth": "", "users": "", "audit": "", "invitations": "", "usage": "", "artists": "", "genres": "", "home": "", "series": "", "preferences": "", "playlists": "", "grants": "", "trash": "", "formats": "", "jobs": "", "queue": "", "workers": "", "shares": "",
+	"": "", "auth": "", "users": "", "audit": "", "invitations": "", "usage": "", "artists": "", "genres": "", "home": "", "series": "", "preferences": "", "presets": "", "rules": "", "rule-previews": "", "webhooks": "", "playlists": "", "grants": "", "trash": "", "formats": "", "jobs": "", "queue": "", "workers": "", "shares": "",
 	"events": "", "nodes": "", "cluster": "", "sources": "", "zones": "", "pins": "", "waiting-uploads": "", "settings": "", "health": "", "ready": "", "version": "", "metrics": "", "sd": "", "debug": "", "openapi.json": "",
 }
 

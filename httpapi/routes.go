@@ -35,6 +35,7 @@ func routeGroups() []routeGroup {
 		fileRoutes(), folderRoutes(), uploadRoutes(),
 		{name: "Apps", text: "Music apps, file managers, players, and programs for sync and backups"},
 		musicRoutes(), grantRoutes(), trashRoutes(), {name: "Conversions", text: "Files in other formats"},
+		{name: "Automation", text: "Presets, rules and webhooks"},
 		linkRoutes(), eventRoutes(), meshRoutes(), nodeRoutes(),
 	}
 }
@@ -87,7 +88,7 @@ var pathParamTexts = map[string]string{
 	"media": "Name, path, id or id prefix of a file", "share": "Name, path, id or id prefix of a file", "thumbs": "Number of a sprite sheet, from the WebVTT index", "hls": "`master.m3u8`, or a file that it refers to",
 	"rest": "Name of a call, such as `getAlbum.view`", "albums": "Id of an album", "series": "Id of a series", "artists": "Id of an artist", "playlists": "Id of a playlist", "sources": "Id of a served folder", "pins": "Id of a pin", "folders": "Path of a folder, such as `Films/Heat (1995)`", "grants": "Id of a grant", "trash": "Id or former path of a file in the trash", "files": "Id of an upload, from the `Location` header of the first response",
 	"waiting-uploads": "Id from the response with status 202", "jobs": "Id or id prefix of a conversion", "shares": "Id of a link", "s": "Secret part of a link", "w": "Secret part of a link", "episodes": "File name from the podcast feed", "covers": "Image name from the podcast feed", "nodes": "Name or id of a node", "pprof": "`profile`, `trace`, `heap`, `goroutine` … Without a name: a page that lists them",
-	"temp-files": "Id of a temporary file",
+	"temp-files": "Id of a temporary file", "presets": "Name of a preset", "rules": "Id of a rule", "webhooks": "Id of a webhook", "deliveries": "Number of a delivery",
 }
 
 // mediaSorts lists the sort orders of GET /media.

@@ -17,7 +17,7 @@ import (
 // import more. A new arrow is a decision to argue for in its commit.
 var mayImport = map[string][]string{
 	"":                      {"node", "node/cli", "httpapi/cli"}, // main; node for Conversions and LocalURL
-	"node":                  {"node/joining", "cluster/joincode", "node/ingest", "node/intros", "node/organizer", "node/cuesheet", "node/metadata", "node/lockout", "node/offline", "node/uploads", "node/library", "node/library/naming", "node/writeback", "node/folders", "httpapi/dlna", "httpapi/jellyfin", "node/ssdp", "blobs/inplace", "node/previews", "node/stream", "node/worker", "node/ffmpeg", "node/media", "node/certs", "cluster", "cluster/spill", "cluster/state", "cluster/raftlog", "cluster/schedule", "cluster/transport", "blobs", "blobs/disk", "blobs/upload", "blobs/replica", "httpapi", "httpapi/backup", "web", "cluster/cgroup", "blobs/files", "cluster/tracing"},
+	"node":                  {"node/rules", "node/webhooks", "httpapi/api", "node/joining", "cluster/joincode", "node/ingest", "node/intros", "node/organizer", "node/cuesheet", "node/metadata", "node/lockout", "node/offline", "node/uploads", "node/library", "node/library/naming", "node/writeback", "node/folders", "httpapi/dlna", "httpapi/jellyfin", "node/ssdp", "blobs/inplace", "node/previews", "node/stream", "node/worker", "node/ffmpeg", "node/media", "node/certs", "cluster", "cluster/spill", "cluster/state", "cluster/raftlog", "cluster/schedule", "cluster/transport", "blobs", "blobs/disk", "blobs/upload", "blobs/replica", "httpapi", "httpapi/backup", "web", "cluster/cgroup", "blobs/files", "cluster/tracing"},
 	"node/cli":              {"node", "node/demo", "cluster/cgroup", "httpapi/cli", "httpapi/api", "blobs/files", "cluster/state"}, // httpapi/cli for what all commands share; the rest for temporary nodes
 	"node/library/sidecar":  {"node/media"},                                                                                        // for texts in old encodings
 	"node/library/catalog":  {"cluster/state", "blobs", "node/library/classify", "node/library/naming", "node/library/sidecar"},
@@ -31,6 +31,9 @@ var mayImport = map[string][]string{
 	"node/ingest":           {"blobs", "cluster/state", "node/ffmpeg", "node/media", "node/sparse", "cluster/tracing", "node/library", "node/library/classify", "node/library/sidecar", "node/library/catalog"}, // library and classify for what a folder tells, texts for .nfo files
 	"node/worker":           {"blobs", "cluster/state", "node/ffmpeg", "node/media", "node/sparse", "cluster/tracing"},
 	"node/organizer":        {"cluster/state", "node/library", "node/library/naming", "node/library/sidecar", "blobs", "node/library/catalog", "node/library/classify", "node/pipeline"},
+	"node/rules":            {"cluster/state", "node/library", "node/ingest", "node/pipeline"},
+	"node/webhooks":         {"cluster/state", "node/pipeline", "httpapi/api"}, // api for the form of events
+	"httpapi/webhooks":      withRoutes("node/webhooks"),                       // for which addresses are allowed
 	"node/uploads":          {"blobs", "blobs/upload", "cluster/state"},
 	"node/cuesheet":         {"blobs", "cluster/state", "node/library", "node/library/sidecar", "node/media", "node/pipeline"}, // library for names of files, media for the tags in one
 	"node/folders":          {"blobs", "blobs/files", "blobs/inplace", "cluster/state", "node/filefilter", "node/media"},
@@ -50,7 +53,7 @@ var mayImport = map[string][]string{
 	"node/ffmpeg":           {"node/media", "cluster/cgroup", "node/sandbox"},
 	"node/media":            {}, // what is in a file, for whoever has its bytes
 	"node/nodetest":         {"node", "httpapi", "cluster", "cluster/state", "cluster/transport", "node/ffmpeg/ffmpegtest", "node/folders", "blobs/inplace", "node/ports", "node/nodetest/logfile", "node/nodetest/poll", "node/nodetest/ramdir", "node/nodetest/simnet"},
-	"httpapi":               {"httpapi/api", "cluster/joincode", "blobs/files", "httpapi/auth", "httpapi/openapi", "cluster/state", "blobs", "blobs/upload", "web", "cluster/tracing", "node/library", "node/library/m3u", "httpapi/podcast", "node/library/sidecar", "node/library/naming", "httpapi/endpoint", "httpapi/accounts", "httpapi/jobs", "httpapi/nodes", "httpapi/links", "httpapi/subsonic", "httpapi/jellyfin", "httpapi/dav", "httpapi/s3", "node/organizer", "node/uploads", "node/lockout", "node/writeback", "node/library/catalog"}, // node/ for programs that have no node; web for texts that go packed and the page of a link
+	"httpapi":               {"httpapi/api", "cluster/joincode", "blobs/files", "httpapi/auth", "httpapi/openapi", "cluster/state", "blobs", "blobs/upload", "web", "cluster/tracing", "node/library", "node/library/m3u", "httpapi/podcast", "node/library/sidecar", "node/library/naming", "httpapi/endpoint", "httpapi/accounts", "httpapi/jobs", "httpapi/webhooks", "httpapi/nodes", "httpapi/links", "httpapi/subsonic", "httpapi/jellyfin", "httpapi/dav", "httpapi/s3", "node/organizer", "node/uploads", "node/lockout", "node/writeback", "node/library/catalog"}, // node/ for programs that have no node; web for texts that go packed and the page of a link
 	"httpapi/endpoint":      {"httpapi/api", "httpapi/auth", "httpapi/openapi", "node/library", "node/library/sidecar", "cluster/state", "blobs"},
 	"httpapi/accounts":      withRoutes(),
 	"httpapi/jobs":          withRoutes(),
@@ -85,9 +88,10 @@ var mayImport = map[string][]string{
 	"cluster/cgroup":        {}, // what a process may use of a machine, for whoever shares it out
 	"cluster/tracing":       {}, // the id of a request, for whoever passes it on
 	"tools":                 {"httpapi", "tools"},
-	"node/tools/chaos":      {"httpapi", "httpapi/api", "tools", "cluster/state", "blobs"},                                          // waits until the mesh has today's level after an upgrade; blobs only for ChunkSize
-	"node/tools/bench":      {"httpapi", "tools", "node/ffmpeg", "node/ports", "node/process", "cluster", "cluster/state", "blobs"}, // makes a state that no number of requests makes in time
-	"node/tools/sender":     {"httpapi", "httpapi/api", "blobs"},                                                                    // blobs only for ChunkSize
+	"node/tools/chaos":      {"httpapi", "httpapi/api", "tools", "cluster/state", "blobs"}, // waits until the mesh has today's level after an upgrade; blobs only for ChunkSize
+	"examples/rest/webhook": {"httpapi/api", "tools"},
+	"node/tools/bench":      {"httpapi", "httpapi/api", "tools", "node/ffmpeg", "node/ports", "node/process", "cluster", "cluster/state", "blobs"}, // makes a state that no number of requests makes in time
+	"node/tools/sender":     {"httpapi", "httpapi/api", "blobs"},                                                                                   // blobs only for ChunkSize
 
 	"node/tools/mesh": {"httpapi", "tools", "node/ports", "node/process"},
 	"node/demo":       {"httpapi/api", "node/ffmpeg", "node/media", "node/ports", "node/process", "blobs/files", "cluster/cgroup"}, // a client of its nodes
@@ -119,6 +123,7 @@ var onlyIn = map[string][]string{
 	"github.com/pquerna/otp":                     {"httpapi/auth"},
 	"github.com/coreos/go-oidc/v3/oidc":          {"httpapi/auth"},
 	"golang.org/x/oauth2":                        {"httpapi/auth"},
+	"code.dny.dev/ssrf":                          {"node/webhooks"},
 	"github.com/coder/websocket":                 {"httpapi/jellyfin"},
 	"github.com/tidwall/btree":                   {"cluster/state", "node/library/catalog"},
 	"github.com/caddyserver/certmagic":           {"node/certs"},

@@ -90,8 +90,11 @@ func (l *leader) assign(ctx context.Context, view *state.View) {
 		return
 	}
 	now := time.Now().UTC()
-	plan := schedule.Plan(view, l.mesh(), now)
-	if len(plan) > 0 && l.propose(ctx, state.AssignTasks{Assignments: plan, At: now}) {
+	mesh := l.mesh()
+	plan := schedule.Plan(view, mesh, now)
+	if len(plan) == 0 {
+		l.proposeReleases(ctx, "pausing the conversions of rules for others", schedule.Preempt(view, mesh, now))
+	} else if l.propose(ctx, state.AssignTasks{Assignments: plan, At: now}) {
 		l.turns.Record(view, plan, now)
 	}
 }

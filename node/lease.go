@@ -44,11 +44,11 @@ func (l *leader) proposeReleases(ctx context.Context, why string, all []state.Re
 	}
 }
 
-// releaseLevel returns the log level for releases. Those of paused and convert-only nodes are normal.
+// releaseLevel returns the log level for releases. Those of paused and convert-only nodes are normal, and so is that a rule gives way.
 func releaseLevel(view *state.View, all []state.Release) slog.Level {
 	for _, r := range all {
 		k, _ := view.Task(r.Task)
-		if n, _ := view.Node(k.Node); !n.Paused && !n.ConvertOnly {
+		if n, _ := view.Node(k.Node); !n.Paused && !n.ConvertOnly && (k.Priority != state.Idle || r.Cause != state.Moved) {
 			return slog.LevelWarn
 		}
 	}

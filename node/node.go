@@ -380,7 +380,7 @@ func (n *Node) openAPI() error {
 		Services: n.cfg.Metadata, State: n.state, Proposer: n.cluster, Intake: n.uploads, Used: func() time.Time { return n.api.LastUsed() }, Now: n.cluster.Now, Version: n.cfg.Version, Logger: n.log,
 	})
 	api, err := httpapi.New(httpapi.Config{
-		CheckConversion: ingest.CheckConversion,
+		CheckConversion: ingest.CheckConversion, AsPreset: ingest.AsPreset, CheckRule: ingest.CheckRule, PreviewRule: n.previewRule,
 
 		State: n.queue, Proposer: n.queue, Offline: n.cluster.Offline, MayWait: n.mayWait, Examine: n.importer.Examine, Excluded: n.cluster.Excluded, Waiting: n.queue.Waiting, Nearby: n.isNearby, ZonesWith: n.replica.ZonesWith, Now: n.cluster.Now, Library: n.importer, Blobs: n.replica, Uploads: n.uploads, Mesh: n, Peers: n.peers, Progress: n.peers, Missing: n.peers.waitingReason,
 		Formats: known.Formats, Purposes: known.Purposes, Extensions: known.Extensions, Options: known.Options,
@@ -443,6 +443,8 @@ func (n *Node) Start() error {
 	n.life.run("organizer", n.organizer.Run)
 	n.life.run("sheets", func(ctx context.Context) error { n.cluster.RunAsLeader(ctx, n.cueSheets.Run); return ctx.Err() })
 	n.life.run("metadata", func(ctx context.Context) error { n.cluster.RunAsLeader(ctx, n.metadata.Run); return ctx.Err() })
+	n.life.run("rules", n.runRules)
+	n.life.run("webhooks", n.runWebhooks)
 	n.life.run("offline changes", n.runQueue)
 	n.life.run("notes", n.writeback.Run)
 	n.life.run("folders", n.folders.Run)

@@ -6,7 +6,6 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"slices"
 	"strconv"
 	"time"
 
@@ -138,17 +137,6 @@ func (c *Client) SignURL(ctx context.Context, ref string, minutes int) (SignedUR
 	var s SignedURL
 	err := c.call(ctx, http.MethodPost, path, nil, &s)
 	return s, err
-}
-
-// Convert queues a conversion.
-func (c *Client) Convert(ctx context.Context, ask ConvertRequest) (Converting, error) {
-	var answer Converting
-	ask.InputFile, ask.InputFiles = files.ReadableName(ask.InputFile), slices.Clone(ask.InputFiles)
-	for i, name := range ask.InputFiles {
-		ask.InputFiles[i] = files.ReadableName(name)
-	}
-	err := c.call(ctx, http.MethodPost, "/convert", ask, &answer)
-	return answer, err
 }
 
 // ConvertAll queues the same conversion for several files and returns one result per file, in

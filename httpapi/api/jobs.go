@@ -58,6 +58,9 @@ type Job struct {
 	SSIM     float64   `json:"ssim,omitzero"`      // measured on the result, with target_ssim
 	Estimate bool      `json:"estimate,omitempty"` // the job encodes only samples, and has no output
 	Expected *Expected `json:"expected,omitempty"` // the answer of a completed estimate
+
+	Metadata json.RawMessage `json:"metadata,omitempty"` // the object from the request
+	RuleID   string          `json:"rule_id,omitempty"`  // the rule that has started the job
 }
 
 // Expected is the prediction for a conversion.
@@ -99,22 +102,37 @@ type Attempt struct {
 	Ended  time.Time `json:"ended_at,omitzero"`
 }
 
-// MaxConversions is the number of files that one ConvertRequest may have.
+// MaxConversions is the number of jobs that one ConvertRequest may ask for.
 const MaxConversions = 500
 
 // ConvertRequest is a request to convert one file, or several files in the same way.
 type ConvertRequest struct {
 	InputFile    string          `json:"input_file,omitempty"`    // name, path or id
 	InputFiles   []string        `json:"input_files,omitempty"`   // names, paths or ids, instead of input_file
-	OutputFormat string          `json:"output_format,omitempty"` // optional if purpose is set
+	OutputFormat string          `json:"output_format,omitempty"` // optional if preset is set
 	OutputName   string          `json:"output_name,omitempty"`   // file name of the result, only with input_file; default: NAME_converted.FORMAT
-	Purpose      string          `json:"purpose,omitempty"`       // a preset such as phone, web or podcast; see GET /formats
+	Purpose      string          `json:"purpose,omitempty"`       // another name for preset
 	Options      json.RawMessage `json:"options,omitempty"`       // an object; overrides the options of the preset
 	Priority     string          `json:"priority,omitempty"`      // low, normal (default), high (administrators)
 
 	Temporary bool   `json:"temporary,omitempty"` // the result is a temporary file, and the input may be one; repeating the request resumes the job
 	Key       string `json:"key,omitempty"`       // with temporary: up to 64 bytes; requests with different keys get different jobs
 	Estimate  bool   `json:"estimate,omitempty"`  // encode only samples: the job has no output, and reports the expected size, time and quality
+
+	Preset   string          `json:"preset,omitempty"`   // such as phone, web or podcast; see GET /presets
+	Outputs  []Output        `json:"outputs,omitempty"`  // up to 10, instead of output_format, preset, options and output_name; each becomes a job
+	Metadata json.RawMessage `json:"metadata,omitempty"` // an object of up to 2048 bytes, which returns in the jobs and their events
+	Repeated bool            `json:"repeated,omitempty"` // fail if the mesh cannot remember the Idempotency-Key yet, instead of ignoring it
+
+	IdempotencyKey string `json:"-"` // for the header; empty: a random one
+}
+
+// Output is one result that a ConvertRequest asks for.
+type Output struct {
+	OutputFormat string          `json:"output_format,omitempty"` // optional if preset is set
+	Preset       string          `json:"preset,omitempty"`
+	Options      json.RawMessage `json:"options,omitempty"`     // an object; overrides the options of the preset
+	OutputName   string          `json:"output_name,omitempty"` // only with input_file
 }
 
 // Converting is the response to a ConvertRequest.
@@ -124,7 +142,9 @@ type Converting struct {
 	OutputName     string  `json:"output_name,omitempty"` // expected name of the result; output_file of the completed job has the final one
 	AssignedWorker *string `json:"assigned_worker"`       // name of a node; null if none is assigned yet
 
-	Jobs []Queueing `json:"jobs,omitempty"` // one result for each of input_files, in order
+	Jobs []Queueing `json:"jobs,omitempty"` // one result for each file and each of its outputs, in order
+
+	Incomplete bool `json:"incomplete,omitempty"` // the mesh failed before all `jobs` were queued: repeat the request with the same Idempotency-Key
 }
 
 // JobChange updates an unfinished job.

@@ -54,10 +54,14 @@ type Commands struct {
 	Convert  ConvertCmd  `cmd:"" help:"Convert files to another format, or for a purpose such as phone."`
 	Jobs     JobsCmd     `cmd:"" help:"List your conversions."`
 	Job      JobCmd      `cmd:"" help:"Show one conversion with its tasks."`
+	Wait     WaitCmd     `cmd:"" help:"Wait until conversions have ended."`
 	Log      LogCmd      `cmd:"" help:"Print the log of a conversion."`
 	Cancel   CancelCmd   `cmd:"" help:"Cancel conversions."`
 	Retry    RetryCmd    `cmd:"" help:"Retry failed or canceled conversions."`
 	Priority PriorityCmd `cmd:"" help:"Change the priority of a conversion."`
+	Presets  PresetsCmd  `cmd:"" help:"Save formats with options under a name."`
+	Rules    RulesCmd    `cmd:"" help:"Convert folders, playlists or episodes automatically."`
+	Webhooks WebhooksCmd `cmd:"" help:"Have events sent to your programs."`
 	Share    ShareCmd    `cmd:"" help:"Create a public link that expires."`
 	Links    LinksCmd    `cmd:"" help:"List, create and change public links of any kind."`
 	Users    UsersCmd    `cmd:"" help:"Manage accounts (administrators)."`
@@ -81,7 +85,10 @@ type Commands struct {
 // New returns the commands. known lists the conversions that this version supports, and is used
 // only for flags and help: the mesh may run another version, and is asked whenever that matters.
 func New(known api.Conversions) Commands {
-	return Commands{Convert: ConvertCmd{Flags: optionFlags(known), known: known}, Transcode: TranscodeCmd{Flags: optionFlags(known), known: known}}
+	return Commands{
+		Convert: ConvertCmd{Flags: optionFlags(known), known: known}, Transcode: TranscodeCmd{Flags: optionFlags(known), known: known},
+		Presets: PresetsCmd{Save: PresetsSaveCmd{Flags: optionFlags(known)}},
+	}
 }
 
 // Env is the environment in which commands run.

@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -20,7 +21,8 @@ type ConvertCmd struct {
 	Words   []string `arg:"" name:"name" help:"Names, paths or ids of files in your library, or folders, then the format. With --purpose you can leave the format out."`
 	Format  string   `short:"f" placeholder:"FORMAT" help:"Output format, if it is not the last argument."`
 	Name    string   `short:"n" placeholder:"NAME" help:"File name of the result, if you convert one file."`
-	Purpose string   `short:"p" placeholder:"NAME" help:"Convert for a purpose, which sets the format and options."`
+	Purpose string   `short:"p" placeholder:"NAME" help:"Use a preset from malla presets, which sets the format and options."`
+	Also    []string `placeholder:"NAME" help:"Also convert to this format or with this preset, without the other options. Can be repeated."`
 
 	Flags kong.Plugins `embed:"" group:"Options of the conversion:"` // one for each option, see [New]
 
@@ -29,6 +31,9 @@ type ConvertCmd struct {
 	Priority string `enum:"low,normal,high," default:"" help:"low, normal, or high (administrators)."`
 	Wait     bool   `short:"w" help:"Show progress and wait until finished. The exit code reports the result."`
 	Estimate bool   `help:"Only encode samples, and print the expected size, time and quality."`
+
+	Metadata       string `placeholder:"JSON" help:"An object that returns in the jobs and their events."`
+	IdempotencyKey string `placeholder:"KEY" help:"For 24 hours, the same command with this key starts nothing new, once all nodes are upgraded."`
 
 	known  api.Conversions // for the help
 	single bool            // the result is one job, not a list
@@ -45,6 +50,7 @@ but not the NAME_converted files that were made from its other files.
     malla convert film.avi webm --name small.webm --wait | xargs malla get
     malla convert Tapes/ flac --priority low
     malla convert film.mov --purpose phone --size-mb 25
+    malla convert talk.mov --purpose web --also podcast
     malla convert film.mkv mp4 --from 0:30 --to 1:30 --profile main
 ` + formatsHelp(c.known)
 }
@@ -101,8 +107,11 @@ func (c ConvertCmd) Run(env *Env) error {
 	if err != nil {
 		return err
 	}
-	c.single = len(inputs) == 1 && (len(all.folders) == 0 || c.Name != "")
-	ask := api.ConvertRequest{OutputFormat: format, OutputName: c.Name, Purpose: c.Purpose, Options: options, Priority: c.Priority, Estimate: c.Estimate}
+	c.single = len(inputs) == 1 && (len(all.folders) == 0 || c.Name != "") && len(c.Also) == 0
+	ask, err := c.request(env, s, format, options)
+	if err != nil {
+		return err
+	}
 	if c.Estimate {
 		if err := checkEstimates(env.ctx, s, ask); err != nil {
 			return err
@@ -112,8 +121,8 @@ func (c ConvertCmd) Run(env *Env) error {
 	if err != nil && !asked.OK {
 		return err
 	}
-	for i := range min(len(asked.Jobs), len(inputs)) {
-		asked.Jobs[i].InputFile = all.refs[i]
+	for i := range min(len(asked.Jobs), len(inputs)*c.outputs()) {
+		asked.Jobs[i].InputFile = all.refs[i/c.outputs()]
 	}
 	queued, refused := asked.Jobs, []error{err}
 	if c.single {
@@ -133,6 +142,31 @@ func (c ConvertCmd) Run(env *Env) error {
 	return errors.Join(append(refused, c.print(env, asked, queued))...)
 }
 
+func (c ConvertCmd) outputs() int { return 1 + len(c.Also) }
+
+// request returns the request without its inputs.
+func (c ConvertCmd) request(env *Env, s *session, format string, options json.RawMessage) (api.ConvertRequest, error) {
+	ask := api.ConvertRequest{Priority: c.Priority, Estimate: c.Estimate, IdempotencyKey: c.IdempotencyKey}
+	if c.Metadata != "" {
+		if ask.Metadata = json.RawMessage(c.Metadata); !json.Valid(ask.Metadata) {
+			return ask, Usage(`--metadata must be a JSON object, such as '{"order": 17}'`)
+		}
+	}
+	if len(c.Also) == 0 {
+		ask.OutputFormat, ask.OutputName, ask.Purpose, ask.Options = format, c.Name, c.Purpose, options
+		return ask, nil
+	}
+	ask.Outputs = []api.Output{{OutputFormat: format, OutputName: c.Name, Preset: c.Purpose, Options: options}}
+	for _, name := range c.Also {
+		if s.hasFormat(env.ctx, name) {
+			ask.Outputs = append(ask.Outputs, api.Output{OutputFormat: name})
+		} else {
+			ask.Outputs = append(ask.Outputs, api.Output{Preset: name})
+		}
+	}
+	return ask, nil
+}
+
 // queue requests the conversions, in as many requests as needed. After an error, it also returns
 // those that were queued.
 func (c ConvertCmd) queue(env *Env, s *session, inputs []string, ask api.ConvertRequest) (all api.Converting, failed error) {
@@ -141,13 +175,16 @@ func (c ConvertCmd) queue(env *Env, s *session, inputs []string, ask api.Convert
 		return s.Convert(env.ctx, ask)
 	}
 	var jobs []api.Queueing
-	for ask.InputFiles = range slices.Chunk(inputs, api.MaxConversions) {
+	for ask.InputFiles = range slices.Chunk(inputs, max(1, api.MaxConversions/c.outputs())) {
+		if c.IdempotencyKey != "" && len(jobs) > 0 {
+			ask.IdempotencyKey = fmt.Sprint(c.IdempotencyKey, "+", len(jobs))
+		}
 		part, err := api.Converting{}, failed
 		if !api.Transient(failed) {
 			part, err = s.Convert(env.ctx, ask)
 		}
 		if err != nil {
-			failed, part.Jobs = err, slices.Repeat([]api.Queueing{{Error: err.Error()}}, len(ask.InputFiles))
+			failed, part.Jobs = err, slices.Repeat([]api.Queueing{{Error: err.Error()}}, len(ask.InputFiles)*c.outputs())
 		}
 		if jobs = append(jobs, part.Jobs...); !all.OK {
 			all = part

@@ -14,7 +14,7 @@ import (
 var helpGroups = []struct{ title, commands string }{
 	{"Get started", "transcode demo serve login put convert get"},
 	{"Library", "ls mv rm trash play playlist share links import keep waiting lost"},
-	{"Jobs", "jobs job log cancel retry priority"},
+	{"Jobs", "jobs job wait log cancel retry priority presets rules webhooks"},
 	{"Account", "logout password second-factor sessions tokens apps usage"},
 	{"Mesh", "status health nodes zones settings users folders audit secret"},
 	{"Recovery", "backup restore recover fsck"},
@@ -35,7 +35,7 @@ var synonyms = map[string]string{
 	"ls": "list dir search find", "mv": "move rename", "transcode": "encode compress", "cancel": "abort stop kill",
 	"serve": "start run server up init", "serve --join": "join", "nodes invite": "invite", "nodes": "cluster mesh members peers workers",
 	"login": "signin auth", "login --signup": "signup register", "logout": "signout", "status": "whoami info",
-	"jobs": "ps queue", "job --watch": "watch wait", "settings": "config set", "trash restore": "undelete undo", "usage": "quota df du",
+	"jobs": "ps queue", "job --watch": "watch", "settings": "config set", "trash restore": "undelete undo", "usage": "quota df du",
 }
 
 // Parse parses the arguments of the program. Without any, it selects the help.

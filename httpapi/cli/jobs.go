@@ -17,7 +17,8 @@ import (
 type JobsCmd struct {
 	Remote
 	Status string `enum:"pending,processing,completed,failed," default:"" help:"Show only jobs that are pending, processing, completed or failed."`
-	Limit  int    `default:"20" help:"Maximum number of jobs, 1 to 200."`
+	Limit  int    `default:"20" help:"Maximum number of jobs."`
+	All    bool   `short:"a" help:"List all jobs, however many there are."`
 	Watch  bool   `short:"w" help:"Watch the jobs until you press Ctrl-C. With --json, print a line for every change."`
 }
 
@@ -26,19 +27,20 @@ func (JobsCmd) Help() string {
 	return `Lists your conversions, newest first.
 
     malla jobs
+    malla jobs --all --status failed
     malla jobs --watch --status processing
     malla jobs --watch --json | jq .status`
 }
 
 // Run prints the list once or until interrupted.
 func (c JobsCmd) Run(env *Env, s *session) error {
-	if c.Limit < 1 || c.Limit > 200 {
-		return Usage("--limit %d: must be between 1 and 200", c.Limit)
+	if c.Limit < 1 {
+		return Usage("--limit %d: must be at least 1", c.Limit)
 	}
 	if c.Watch {
 		return c.watch(env, s)
 	}
-	jobs, err := s.Jobs(env.ctx, c.Status, c.Limit)
+	jobs, err := c.list(env, s)
 	if err != nil {
 		return err
 	}
@@ -50,6 +52,24 @@ func (c JobsCmd) Run(env *Env, s *session) error {
 		return nil
 	}
 	return table(env.Stdout, jobRows(s.withRefs(env.ctx, jobs...)))
+}
+
+// list returns the newest jobs, from as many pages as needed.
+func (c JobsCmd) list(env *Env, s *session) ([]api.Job, error) {
+	const onePage = 200
+	if !c.All && c.Limit <= onePage {
+		return s.Jobs(env.ctx, c.Status, c.Limit)
+	}
+	jobs := []api.Job{}
+	for j, err := range s.AllJobs(env.ctx, c.Status) {
+		if err != nil {
+			return nil, err
+		}
+		if jobs = append(jobs, j); !c.All && len(jobs) == c.Limit {
+			break
+		}
+	}
+	return jobs, nil
 }
 
 // withRefs returns copies of jobs whose file names mean exactly their files in other commands. A job
@@ -140,7 +160,7 @@ func (c JobsCmd) watch(env *Env, s *session) error {
 	redraw := isTerminal(env.Stdout) && !c.JSON
 	var outage outage
 	for first := true; ; first = false {
-		jobs, err := s.Jobs(env.ctx, c.Status, c.Limit)
+		jobs, err := c.list(env, s)
 		if outage.retry(env.ctx, err) {
 			continue
 		}

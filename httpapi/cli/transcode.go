@@ -21,7 +21,7 @@ type TranscodeCmd struct {
 	Source      string `arg:"" help:"File or folder on this machine. It is never changed."`
 	Destination string `arg:"" help:"File or folder for the results."`
 	Format      string `short:"f" placeholder:"FORMAT" help:"Output format. Default: the extension of the destination."`
-	Purpose     string `short:"p" placeholder:"NAME" help:"Convert for a purpose, which sets the format and options."`
+	Purpose     string `short:"p" placeholder:"NAME" help:"Use a preset, which sets the format and options."`
 	Overwrite   bool   `help:"Replace files that were not made from this source with these options."`
 	Estimate    bool   `help:"Only encode samples, and print the expected size, time and quality."`
 
@@ -30,7 +30,8 @@ type TranscodeCmd struct {
 	Option   map[string]string `short:"o" mapsep:"none" placeholder:"NAME=VALUE" help:"Set any other option that the mesh supports. Can be repeated."`
 	Priority string            `enum:"low,normal,high," default:"" help:"low, normal, or high (administrators)."`
 
-	known api.Conversions // for the help, and for a temporary node
+	known        api.Conversions // for the help, and for a temporary node
+	savedOptions string          // of a preset that is not built in, and so can change
 }
 
 // Help is shown by --help.
@@ -71,7 +72,9 @@ func (c TranscodeCmd) Run(env *Env) (err error) {
 	s, err := c.signedIn(env)
 	switch {
 	case err == nil:
-		c.known, err = s.Conversions(env.ctx)
+		if c.known, err = s.Conversions(env.ctx); err == nil {
+			err = c.learnPreset(env, s)
+		}
 	case err == errNoServer && env.StartNode != nil:
 		s = &session{}
 		s.config, err = env.config()
@@ -103,6 +106,23 @@ func (c TranscodeCmd) Run(env *Env) (err error) {
 		return err
 	}
 	return t.run(env.ctx)
+}
+
+// learnPreset adds the saved preset that --purpose names, if there is one, to the known purposes.
+func (c *TranscodeCmd) learnPreset(env *Env, s *session) error {
+	if c.Purpose == "" || slices.ContainsFunc(c.known.Purposes, func(p api.Purpose) bool { return strings.EqualFold(p.Name, c.Purpose) }) {
+		return nil
+	}
+	all, err := s.Presets(env.ctx)
+	if api.Transient(err) { // an older mesh has no presets
+		return err
+	}
+	for _, p := range all {
+		if strings.EqualFold(p.Name, c.Purpose) {
+			c.known.Purposes, c.savedOptions = append(c.known.Purposes, api.Purpose{Name: p.Name, Format: p.Format}), string(p.Options)
+		}
+	}
+	return nil
 }
 
 // formatAliases maps other common extensions to their formats.

@@ -48,7 +48,7 @@ const lookAhead = 1000
 
 func newTranscoder(env *Env, s *session, plan *transcodePlan, ask api.ConvertRequest, c TranscodeCmd) *transcoder {
 	t := &transcoder{
-		session: s, plan: plan, ask: ask, recipe: digestOf(ask.OutputFormat, ask.Purpose, string(ask.Options)), overwrite: c.Overwrite,
+		session: s, plan: plan, ask: ask, recipe: digestOf(ask.OutputFormat, ask.Purpose+c.savedOptions, string(ask.Options)), overwrite: c.Overwrite,
 		records: &transcodeRecords{}, sending: semaphore.NewWeighted(uploadLanes), company: semaphore.NewWeighted(mostFiles),
 		report: newTranscodeReport(env, c.JSON, plan.sourceInfo.IsDir()),
 	}

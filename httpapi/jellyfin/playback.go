@@ -43,13 +43,15 @@ func (c *call) playbackInfo() error {
 	}
 	m := &file
 	choose := wanted == "" && !ask.AudioStreamIndex.given && !ask.SubtitleStreamIndex.given // these would be tracks of the main version
+	main, _ := c.video(c.params[0])
 	if choose {
 		m = c.Library().BestVersion(m, func(version *state.Media) bool { return c.decide(version, &ask).direct })
+	} else if m.ID == main.ID {
+		m = c.ruleVersionFor(m, &ask)
 	}
 	if err := c.View().CheckAvailable(m); err != nil {
 		return err
 	}
-	main, _ := c.video(c.params[0])
 	offer := func(version *state.Media) object {
 		if r, _ := c.login.ref(c.params[0]); main.ID == version.ID {
 			return c.sourceOf(c.login.id(r), version, &ask) // apps expect the main source to have the ID of its item
@@ -63,6 +65,26 @@ func (c *call) playbackInfo() error {
 		}
 	}
 	return c.SendJSON(object{"PlaySessionId": publicID(rand.Text()), "MediaSources": sources})
+}
+
+// ruleVersionFor returns a version that a rule has made, if that saves converting m live, and otherwise m. Apps name the main source and
+// its default tracks even if the user has chosen nothing. For a version, it takes those tracks out of ask.
+func (c *call) ruleVersionFor(m *state.Media, ask *playbackRequest) *state.Media {
+	asked, plain := c.decide(m, ask), *ask
+	if plain.AudioStreamIndex = (number{}); asked.subtitle >= 0 {
+		plain.SubtitleStreamIndex = number{}
+	}
+	if usual := c.decide(m, &plain); usual.audio != asked.audio || usual.subtitle != asked.subtitle {
+		return m
+	}
+	best := c.Library().BestVersion(m, func(version *state.Media) bool {
+		return c.decide(version, &plain).direct && (version.ID == m.ID || c.View().IsRuleVersion(version))
+	})
+	if !c.View().IsRuleVersion(best) {
+		return m
+	}
+	*ask = plain
+	return best
 }
 
 // versionID returns the ID of a media source that is not the main version.

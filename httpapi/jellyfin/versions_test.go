@@ -53,3 +53,22 @@ func TestVersionsAreSourcesOfOneFilm(t *testing.T) {
 		return nil
 	})
 }
+
+func TestVersionOfARuleSavesALiveConversion(t *testing.T) {
+	t.Parallel()
+	h := newHome(t, 1)
+	h.put("Films/Heat (1995).mkv", clip(t, "a.mkv", 200))
+	a := h.app(0, "tv").signIn(h.ana)
+	id := a.id("Heat")
+	must(h.ana.SavePreset(t.Context(), api.NewPreset{Name: "tv", Format: "mp4"}))
+	must(h.ana.AddRule(t.Context(), api.NewRule{Folder: new("Films"), Preset: "tv"}))
+	ask := object{"DeviceProfile": onlyMP4, "MediaSourceId": id, "AudioStreamIndex": 1, "SubtitleStreamIndex": -1} // as jellyfin-web does
+	nodetest.Eventually(t, "the app gets the version", func() error {
+		if source := a.play(id, ask); at(source, "SupportsDirectPlay") != true || at(source, "Name") != "Heat (1995)_tv.mp4" {
+			return fmt.Errorf("got %v", source)
+		}
+		return nil
+	})
+	ask["EnableDirectPlay"] = false
+	equal(t, "the source of a stream", at(a.play(id, ask), "Id"), any(id))
+}

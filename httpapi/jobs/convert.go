@@ -2,16 +2,23 @@ package jobs
 
 import (
 	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
 	"strings"
+	"unicode/utf8"
 
 	"malla/cluster/state"
 	"malla/httpapi/api"
 )
 
 const (
-	maxBatch       = api.MaxConversions // files per request
-	maxKey         = 64                 // bytes
-	maxConvertJSON = 512 << 10          // maximum size of the request body
+	maxBatch       = api.MaxConversions // jobs per request
+	maxOutputs     = 10
+	maxMetadata    = 2048      // bytes
+	maxKey         = 64        // bytes
+	maxConvertJSON = 512 << 10 // maximum size of the request body
 )
 
 // priorities maps API names to priorities.
@@ -57,14 +64,25 @@ func (c call) convert() error {
 	if ask.InputFile == "" && ask.InputFiles == nil {
 		return state.InvalidField("input_file", "is missing: specify a file in your library")
 	}
-	conversion, err := c.conversion(ask)
+	key, err := c.idempotencyKey(ask)
+	if err != nil {
+		return err
+	}
+	outputs, err := c.conversions(ask)
+	if _, repeated, _ := c.repeatedJob(key); err != nil && repeated { // its preset was deleted, for example
+		outputs, err = make([]state.Conversion, max(1, len(ask.Outputs))), nil
+	}
 	if err != nil {
 		return err
 	}
 	if len(ask.InputFiles) > 0 {
-		return c.convertAll(ask.InputFiles, conversion)
+		return c.convertAll(ask.InputFiles, outputs, key)
 	}
-	job, err := c.convertOne(ask.InputFile, conversion)
+	if ask.Outputs != nil {
+		return c.convertAll([]string{ask.InputFile}, outputs, key)
+	}
+	outputs[0].Idempotency = key
+	job, err := c.convertOne(ask.InputFile, outputs[0])
 	if err != nil {
 		return err
 	}
@@ -77,9 +95,9 @@ func (c call) checkConversion() error {
 	if err := c.ReadLongJSON(&ask, maxConvertJSON); err != nil {
 		return err
 	}
-	conversion, err := c.conversion(ask)
+	outputs, err := c.conversions(ask)
 	if err == nil && c.Check != nil {
-		err = c.Check(conversion)
+		err = c.Check(outputs[0])
 	}
 	if err != nil {
 		return err
@@ -87,43 +105,125 @@ func (c call) checkConversion() error {
 	return c.SendJSON(api.Done{OK: true})
 }
 
-// conversion validates the parts of a request that do not depend on the file.
-func (c call) conversion(ask api.ConvertRequest) (state.Conversion, error) {
-	none := state.Conversion{}
+// checkFields validates the fields of a request that all its outputs share.
+func checkFields(ask *api.ConvertRequest) error {
+	hasOwn := ask.OutputFormat != "" || ask.Purpose != "" || ask.Preset != "" || ask.OutputName != "" || isObject(ask.Options)
 	switch {
 	case ask.InputFile != "" && ask.InputFiles != nil:
-		return none, state.InvalidField("input_files", "cannot be combined with input_file: send only one of them")
+		return state.InvalidField("input_files", "cannot be combined with input_file: send only one of them")
 	case len(ask.InputFiles) > maxBatch:
-		return none, state.InvalidField("input_files", "has %d names: the limit is %d per request", len(ask.InputFiles), maxBatch)
+		return state.InvalidField("input_files", "has %d names: the limit is %d per request", len(ask.InputFiles), maxBatch)
 	case ask.InputFile == "" && ask.InputFiles != nil && len(ask.InputFiles) == 0:
-		return none, state.InvalidField("input_files", "is empty: specify files in your library")
-	case ask.OutputName != "" && len(ask.InputFiles) > 1:
-		return none, state.InvalidField("output_name", "works with one file: leave it out, or send a request for each file")
-	case ask.OutputFormat == "" && ask.Purpose == "":
-		return none, state.InvalidField("output_format", "is missing: specify a format or a purpose")
+		return state.InvalidField("input_files", "is empty: specify files in your library")
+	case ask.Purpose != "" && ask.Preset != "":
+		return state.InvalidField("purpose", "is another name for preset: send only one of them")
+	case ask.Outputs != nil && hasOwn:
+		return state.InvalidField("outputs", "cannot be combined with output_format, preset, options or output_name: move them into each output")
+	case ask.Outputs != nil && (len(ask.Outputs) == 0 || len(ask.Outputs) > maxOutputs):
+		return state.InvalidField("outputs", "must have 1 to %d entries", maxOutputs)
+	case len(ask.Outputs)*len(ask.InputFiles) > maxBatch:
+		return state.InvalidField("outputs", "would make %d jobs: the limit is %d per request", len(ask.Outputs)*len(ask.InputFiles), maxBatch)
+	case ask.Key != "" && len(ask.Outputs) > 1:
+		return state.InvalidField("key", "works with one output: leave it out")
 	case ask.Key != "" && !ask.Temporary:
-		return none, state.InvalidField("key", "works only with temporary: leave it out")
+		return state.InvalidField("key", "works only with temporary: leave it out")
 	case len(ask.Key) > maxKey:
-		return none, state.InvalidField("key", "is too long: use at most %d bytes", maxKey)
+		return state.InvalidField("key", "is too long: use at most %d bytes", maxKey)
+	}
+	return nil
+}
+
+func isObject(value json.RawMessage) bool {
+	return bytes.HasPrefix(bytes.TrimSpace(value), []byte("{"))
+}
+
+// object returns the value of a field that must be an object, or nil if it is missing or null.
+func object(field string, value json.RawMessage) (json.RawMessage, error) {
+	switch value = bytes.TrimSpace(value); {
+	case len(value) == 0 || string(value) == "null":
+		return nil, nil
+	case !isObject(value):
+		return nil, state.InvalidField(field, "must be an object")
+	}
+	return value, nil
+}
+
+// metadataOf validates the metadata of a request.
+func metadataOf(sent json.RawMessage) (json.RawMessage, error) {
+	sent, err := object("metadata", sent)
+	if sent == nil {
+		return nil, err
+	}
+	var short bytes.Buffer
+	if json.Compact(&short, sent) != nil || short.Len() > maxMetadata || !utf8.Valid(sent) {
+		return nil, state.InvalidField("metadata", "must be UTF-8 text of at most %d bytes: keep the rest yourself, and send its id", maxMetadata)
+	}
+	return short.Bytes(), nil
+}
+
+// conversions validates the parts of a request that do not depend on the file, and returns one conversion for each output.
+func (c call) conversions(ask api.ConvertRequest) (all []state.Conversion, err error) {
+	if err := checkFields(&ask); err != nil {
+		return nil, err
 	}
 	if err := c.View().CheckTempFiles(); ask.Temporary && err != nil {
-		return none, err
+		return nil, err
 	}
-	options := bytes.TrimSpace(ask.Options)
-	if bytes.Equal(options, []byte("null")) {
-		options = nil
+	common := state.Conversion{Temporary: ask.Temporary, Key: ask.Key, Estimate: ask.Estimate}
+	if common.Priority, err = c.priority(ask.Priority); err != nil {
+		return nil, err
 	}
-	if len(options) > 0 && options[0] != '{' {
-		return none, state.InvalidField("options", "must be an object")
+	if common.Metadata, err = metadataOf(ask.Metadata); err != nil {
+		return nil, err
 	}
-	p, err := c.priority(ask.Priority)
-	if err != nil {
-		return none, err
+	outputs, field := ask.Outputs, "preset"
+	if outputs == nil {
+		outputs = []api.Output{{OutputFormat: ask.OutputFormat, Preset: cmp.Or(ask.Preset, ask.Purpose), Options: ask.Options, OutputName: ask.OutputName}}
 	}
-	format := strings.ToLower(strings.TrimSpace(ask.OutputFormat))
-	purpose := strings.ToLower(strings.TrimSpace(ask.Purpose))
-	return state.Conversion{Purpose: purpose, Format: format, Options: options, Priority: p, Name: ask.OutputName,
-		Temporary: ask.Temporary, Key: ask.Key, Estimate: ask.Estimate}, nil
+	if ask.Purpose != "" {
+		field = "purpose"
+	}
+	for i, out := range outputs {
+		one, err := c.withOutput(common, field, out)
+		if out.OutputName != "" && len(ask.InputFiles) > 1 {
+			err = state.InvalidField("output_name", "works with one file: leave it out, or send a request for each file")
+		}
+		if err == nil && ask.Outputs != nil && c.Check != nil { // before any of them is queued
+			err = c.Check(one)
+		}
+		if err != nil && ask.Outputs != nil {
+			err = renamed(err, func(field string) string { return fmt.Sprintf("outputs[%d].%s", i, field) })
+		}
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, one)
+	}
+	return all, nil
+}
+
+// withOutput completes a conversion. field names where the request has the name of the preset.
+func (c call) withOutput(to state.Conversion, field string, out api.Output) (_ state.Conversion, err error) {
+	if out.OutputFormat == "" && out.Preset == "" {
+		return to, state.InvalidField("output_format", "is missing: specify a format or a preset")
+	}
+	if to.Options, err = object("options", out.Options); err != nil {
+		return to, err
+	}
+	to.Format, to.Name = normalName(out.OutputFormat), out.OutputName
+	err = c.usePreset(&to, field, out.Preset)
+	return to, err
+}
+
+// renamed returns an error about a field with another name for that field.
+func renamed(err error, name func(field string) string) error {
+	var refusal *state.Error
+	if !errors.As(err, &refusal) || refusal.Field == "" {
+		return err
+	}
+	other := *refusal
+	other.Field = name(refusal.Field)
+	return &other
 }
 
 // input finds the file to convert.
@@ -138,7 +238,22 @@ func (c call) input(file string, temporary bool) (state.Media, error) {
 	return f.AsMedia(), nil
 }
 
+// convertOne queues a job, unless an earlier request with the same idempotency key has.
 func (c call) convertOne(file string, conversion state.Conversion) (state.Job, error) {
+	if job, found, err := c.repeatedJob(conversion.Idempotency); found || err != nil {
+		return job, err
+	}
+	job, err := c.queueJob(file, conversion)
+	if err != nil && conversion.Idempotency != nil { // the input may be gone since the first request
+		c.CatchUp()
+		if job, found, differs := c.repeatedJob(conversion.Idempotency); found || differs != nil {
+			return job, differs
+		}
+	}
+	return job, err
+}
+
+func (c call) queueJob(file string, conversion state.Conversion) (state.Job, error) {
 	m, err := c.input(file, conversion.Temporary)
 	if err != nil {
 		return state.Job{}, err
@@ -161,13 +276,17 @@ func (c call) converting(job state.Job) api.Converting {
 	return answer
 }
 
-// convertAll queues a conversion for each file that can be converted. If none can, it returns the
-// first file's error.
-func (c call) convertAll(files []string, conversion state.Conversion) error {
+// convertAll queues a conversion for each file and output that can be converted. If none can, it returns the
+// first error.
+func (c call) convertAll(files []string, outputs []state.Conversion, key *state.IdempotencyKey) error {
 	var answer api.Converting
 	var refused, stopped error // the first error; an error that stops all further files
 	var list []api.Queueing
-	for _, file := range files {
+	for i := range len(files) * len(outputs) {
+		file, conversion := files[i/len(outputs)], outputs[i%len(outputs)]
+		if key != nil {
+			conversion.Idempotency = &state.IdempotencyKey{Key: key.Key, Body: key.Body, Seq: i}
+		}
 		var job state.Job
 		err := stopped
 		if err == nil {
@@ -192,7 +311,7 @@ func (c call) convertAll(files []string, conversion state.Conversion) error {
 	if !answer.OK {
 		return refused
 	}
-	answer.Jobs = list
+	answer.Jobs, answer.Incomplete = list, stopped != nil && key != nil
 	return c.SendJSON(answer)
 }
 

@@ -116,7 +116,7 @@ func (s *Server) Masked(j api.Job) api.Job {
 	case j.Error != "":
 		j.Error = "the conversion failed"
 	}
-	j.Result, j.InputSHA256 = nil, ""
+	j.Result, j.InputSHA256, j.Metadata, j.RuleID = nil, "", nil, ""
 	j.Tasks, j.Notes, j.Whole, j.Redone, j.Waiting, j.Reused = nil, nil, "", "", "", false // these reveal the file's content and whether others have it
 	return j
 }

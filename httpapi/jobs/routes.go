@@ -1,4 +1,4 @@
-// Package jobs queues conversions, and shows their progress and their logs.
+// Package jobs queues conversions, shows their progress and their logs, and manages presets and rules.
 package jobs
 
 import (
@@ -24,6 +24,11 @@ type Server struct {
 	Ready     func() error              // why this node cannot commit changes
 	Missing   func(needs uint64) string // why no node takes a task with these needs; may be nil
 
+	// These may be nil.
+	AsPreset    func(state.Conversion) (state.Preset, error)
+	CheckRule   func(*state.ConversionRule) error
+	PreviewRule func(*state.View, state.ConversionRule) api.RulePreview
+
 	progress progressCache
 	queue    queueCache
 }
@@ -35,7 +40,9 @@ func (s *Server) Routes() endpoint.Group {
 		{Method: "GET", Path: "/formats", Right: auth.Anyone, Scope: auth.AnyScope, Handle: s.handle(call.formats),
 			Doc: doc{ID: "listFormats", Text: "List formats and their options", More: "Also returns `purposes`, the file `extensions` that malla accepts, and descriptions of the `options`.", Gives: api.Conversions{}}},
 		{Method: "POST", Path: "/convert", Right: auth.User, Scope: auth.Convert, Handle: s.handle(call.convert),
-			Doc: doc{ID: "convert", Text: "Convert one or more files", More: "Choose an `output_format` or a `purpose`. For several files, the response has `jobs`.", Takes: api.ConvertRequest{InputFile: "song.wav", OutputFormat: "mp3", Options: json.RawMessage(`{"bitrate":"128k"}`)}, Gives: api.Converting{}}},
+			Doc: doc{ID: "convert", Text: "Convert one or more files", More: "Choose an `output_format` or a `preset`, or several `outputs`. For several files or outputs, the response has `jobs`.",
+				With:  with{openapi.Header(api.IdempotencyHeader, "For 24 hours, the same request with this key returns the same jobs")},
+				Takes: api.ConvertRequest{InputFile: "song.wav", OutputFormat: "mp3", Options: json.RawMessage(`{"bitrate":"128k"}`)}, Gives: api.Converting{}}},
 		{Method: "GET", Path: "/jobs", Right: auth.Anyone, Scope: auth.Read | auth.Convert, Handle: s.handle(call.listJobs), // others' jobs are masked
 			Doc: doc{ID: "listJobs", Text: "List conversions, newest first", More: "Without a token you see those of all users, with masked names.", With: with{openapi.Query("status", "Only `pending`, `processing`, `completed` or `failed`", []string{api.Pending, api.Processing, api.Completed, api.Failed}), endpoint.LimitParam, endpoint.CursorParam}, Gives: api.JobList{}, Keys: []string{"", "token", "cookie"}}},
 		{Method: "GET", Path: "/jobs/:id", Right: auth.User, Scope: auth.Read | auth.Convert, Handle: s.handle(call.showJob),

@@ -36,7 +36,7 @@ func (l Presenter) Job(j *state.Job) api.Job {
 		ID: string(j.ID), InputFile: j.Input.Name, InputID: string(j.Input.Media), OutputFormat: j.Format, Options: j.Options, Status: statuses[j.State],
 		Canceled: j.State == state.Canceled, CreatedAt: api.WireTime(j.CreatedAt), StartedAt: api.WireTime(j.StartedAt), CompletedAt: api.WireTime(j.FinishedAt), Error: j.Error, InputSize: j.Input.Content.Blob.Size,
 		Priority: priorityName(j.Priority), Whole: j.Whole, Redone: j.Redone, Reused: j.Reused, Notes: j.Notes, Waiting: l.waiting(j), Temporary: j.Temporary,
-		Estimate: j.Estimate,
+		Estimate: j.Estimate, Metadata: j.Metadata, RuleID: string(j.Rule),
 	}
 	if u, ok := l.view.User(j.Owner); ok {
 		wire.Owner = u.Name

@@ -65,6 +65,20 @@ func ParseRequest(purpose, format string, options json.RawMessage) (Conversion, 
 	if err != nil {
 		return Conversion{}, err
 	}
+	return p.parse(format, options)
+}
+
+// ParseWithPreset is like [ParseRequest] for a purpose that a user has defined.
+func ParseWithPreset(name, itsFormat string, itsOptions json.RawMessage, format string, options json.RawMessage) (Conversion, error) {
+	saved, err := NewConversion(itsFormat, itsOptions)
+	if err != nil {
+		return Conversion{}, err
+	}
+	return Purpose{Name: name, Kind: saved.format.Kind, Format: saved.format.Name, Options: saved.Options()}.parse(format, options)
+}
+
+// parse applies a user's format, which may be empty, and options.
+func (p Purpose) parse(format string, options json.RawMessage) (_ Conversion, err error) {
 	if format != "" {
 		if p, err = p.in(format); err != nil {
 			return Conversion{}, err

@@ -58,6 +58,7 @@ func (l *Importer) Convert(ctx context.Context, item state.Media, ask state.Conv
 		ID: state.JobID(rand.Text()), Owner: cmp.Or(ask.For, item.Owner), Media: item.ID, Priority: ask.Priority, Format: c.to.Format().Name, Options: canonical,
 		Recipe: c.recipe, Whole: c.whole, Notes: c.notes, Tasks: c.tasks, Name: name, Temporary: ask.Temporary, Key: ask.Key, Output: state.MediaID(rand.Text()),
 		Stem: view.Stem(item.Name, media.Stem(item.Name)), Request: request, Least: least, Album: view.SharedAlbumRef(cmp.Or(ask.For, item.Owner), item.ID), At: l.cfg.Now().UTC(),
+		Metadata: ask.Metadata, Idempotency: ask.Idempotency, Rule: ask.Rule,
 	})
 	if err != nil {
 		return state.Job{}, 0, err
@@ -71,12 +72,6 @@ func (l *Importer) Convert(ctx context.Context, item state.Media, ask state.Conv
 		return state.Job{}, 0, state.Errorf(state.NotFound, "the job was deleted while it was being added")
 	}
 	return job, made.Index, nil
-}
-
-// CheckConversion returns the error that [Importer.Convert] would return for any input.
-func CheckConversion(ask state.Conversion) error {
-	_, err := ffmpeg.ParseRequest(ask.Purpose, strings.ToLower(ask.Format), ask.Options)
-	return userError(err)
 }
 
 // outputName validates the name that a user chose for an output, and adds the format's extension if
@@ -120,7 +115,7 @@ type conversion struct {
 func newConversion(item state.Media, ask state.Conversion) (*conversion, error) {
 	c := &conversion{info: InfoOf(item.Content), estimate: ask.Estimate}
 	var err error
-	if c.to, err = ffmpeg.ParseRequest(ask.Purpose, strings.ToLower(ask.Format), ask.Options); err != nil {
+	if c.to, err = parseRequest(ask); err != nil {
 		return nil, err
 	}
 	if item.Within != nil {

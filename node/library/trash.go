@@ -25,10 +25,11 @@ func (u User) Delete(ref string, keep time.Duration) (m state.Media, until time.
 
 // Restore puts an item back into the library, where it may get another name.
 func (u User) Restore(id state.MediaID) (state.Media, error) {
-	if _, err := u.Propose(state.RestoreMedia{ID: id, Owner: u.ID, Stem: u.stemInTrash(id)}); err != nil {
+	back, err := u.Propose(state.RestoreMedia{ID: id, Owner: u.ID, Stem: u.stemInTrash(id)})
+	if err != nil {
 		return state.Media{}, err
 	}
-	m, ok := u.View().File(id)
+	m, ok := u.View().File(state.MediaID(back.ID))
 	if !ok {
 		return m, state.Errorf(state.NotFound, "the file was deleted while it was being restored")
 	}

@@ -27,7 +27,7 @@ func (w *Worker) input(ctx context.Context, t *taskRun, name string) ([]string, 
 // given, the input is not read.
 func (w *Worker) params(t *taskRun, output string, input ...string) ffmpeg.Params {
 	p := ffmpeg.Params{Output: filepath.Join(t.dir, output), Info: t.info, To: t.to, Threads: w.cfg.Threads, Retag: t.job.Input.Retag(), Urgency: w.urgency(t)}
-	p.Score, p.BurnText = t.job.Estimate, t.burnText
+	p.Score, p.BurnText = t.job.Estimate || t.job.Replaces, t.burnText
 	if len(input) > 0 {
 		p.Input, p.More = input[0], input[1:]
 	}

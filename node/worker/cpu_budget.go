@@ -23,7 +23,8 @@ const batchJobs = 3
 // many threads would crowd out songs.
 func (w *Worker) urgency(t *taskRun) ffmpeg.Urgency {
 	view, owner := w.cfg.State.View(), t.task.Owner
-	if t.task.Urgent() && t.to.Format().Kind != media.Audio && view.CountJobs(owner, state.Queued)+view.CountJobs(owner, state.Running) >= batchJobs {
+	asked := view.CountJobs(owner, state.Queued) + view.CountJobs(owner, state.Running) - view.CountRuleJobs(owner)
+	if t.task.Urgent() && t.to.Format().Kind != media.Audio && asked >= batchJobs && t.task.Priority != state.Idle {
 		return ffmpeg.Film
 	}
 	return w.budgets.urgency(&t.task, time.Now())
@@ -49,6 +50,9 @@ func (u cpuUsage) left(now time.Time) time.Duration {
 func (c *cpuBudgets) urgency(k *state.Task, now time.Time) ffmpeg.Urgency {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if k.Priority == state.Idle {
+		return ffmpeg.Background
+	}
 	if k.Urgent() && c.used[k.Owner].left(now) < cpuBudget {
 		return ffmpeg.Quick
 	}
@@ -57,7 +61,7 @@ func (c *cpuBudgets) urgency(k *state.Task, now time.Time) ffmpeg.Urgency {
 
 // spend charges the CPU time of a task to its owner.
 func (c *cpuBudgets) spend(k *state.Task, took time.Duration, now time.Time) {
-	if !k.Urgent() {
+	if !k.Urgent() || k.Priority == state.Idle {
 		return
 	}
 	c.mu.Lock()

@@ -27,6 +27,7 @@ func TestAThousandSongsDoNotHoldUpFilms(t *testing.T) {
 		{"and used again", 0, 10 * time.Second, song("ana"), ffmpeg.Film},
 		{"in the end all is", budgetRefill, cpuBudget - time.Second, song("ana"), ffmpeg.Quick},
 		{"the sound of a film belongs to it", 0, 0, &state.Task{Kind: state.Audio, Owner: "eva", Cost: 2}, ffmpeg.Film},
+		{"that of a rule gets what is left", 0, 0, &state.Task{Kind: state.Convert, Owner: "eva", Cost: 2, Priority: state.Idle}, ffmpeg.Background},
 		{"what takes long goes as films do", 0, 0, &state.Task{Kind: state.Convert, Owner: "eva", Cost: 100}, ffmpeg.Film},
 	} {
 		at = at.Add(row.after)

@@ -136,12 +136,13 @@ func (w *Worker) estimate(ctx context.Context, t *taskRun) (made taskOutput, err
 	return made, err
 }
 
-// measurement returns what a successful task tells later ones, or the user. Jobs without stages have none.
+// measurement returns what a successful task tells later ones, or the user. Jobs without stages have none,
+// unless they replace their input.
 func (w *Worker) measurement(t *taskRun, report ffmpeg.Report) ffmpeg.Measurement {
 	switch {
 	case t.task.Kind == state.Estimate:
 		return t.asked.Estimate(t.info, w.findings(t).Rounds, report, t.task.Slots)
-	case t.task.Stage == 0 && !t.task.Kind.Measures(), t.task.Kind == state.Sample && report.Frames == 0:
+	case t.task.Stage == 0 && !t.task.Kind.Measures() && !t.job.Replaces, t.task.Kind == state.Sample && report.Frames == 0:
 		return ffmpeg.Measurement{}
 	case t.task.Kind == state.Assembly:
 		var parts []ffmpeg.Measurement

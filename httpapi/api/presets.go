@@ -1,0 +1,60 @@
+package api
+
+import (
+	"context"
+	"encoding/json"
+	"net/http"
+	"net/url"
+)
+
+// Values of Preset.Source.
+const (
+	BuiltInPreset = "built_in"
+	SharedPreset  = "everybody"
+	OwnPreset     = "own"
+)
+
+// Preset is a format with options, under a name.
+type Preset struct {
+	Name    string          `json:"name"`
+	Source  string          `json:"source"` // built_in, everybody (from an administrator) or own
+	Kind    string          `json:"kind"`   // audio or video
+	Format  string          `json:"format"`
+	Options json.RawMessage `json:"options"`         // an object, as in POST /convert
+	Label   string          `json:"label,omitempty"` // short description of a built-in preset
+}
+
+// PresetList has the built-in presets, those for everybody, and the caller's own.
+type PresetList struct {
+	Presets []Preset `json:"presets"`
+}
+
+// NewPreset saves a preset. It replaces one of the same name.
+type NewPreset struct {
+	Name      string          `json:"name"`                // up to 40 letters from a to z, digits, - and _
+	Format    string          `json:"format,omitempty"`    // optional with based_on
+	Options   json.RawMessage `json:"options,omitempty"`   // an object, as in POST /convert
+	BasedOn   string          `json:"based_on,omitempty"`  // another preset, whose format and options are copied
+	Everybody bool            `json:"everybody,omitempty"` // offer it to all users (administrators)
+}
+
+// Presets lists the presets that the user can use.
+func (c *Client) Presets(ctx context.Context) ([]Preset, error) {
+	list, err := get[PresetList](ctx, c, "/presets")
+	return list.Presets, err
+}
+
+// SavePreset adds or replaces a preset.
+func (c *Client) SavePreset(ctx context.Context, ask NewPreset) (saved Preset, err error) {
+	err = c.call(ctx, http.MethodPost, "/presets", ask, &saved)
+	return saved, err
+}
+
+// DeletePreset deletes one of the user's presets, or one for everybody.
+func (c *Client) DeletePreset(ctx context.Context, name string, everybody bool) error {
+	path := "/presets/" + url.PathEscape(name)
+	if everybody {
+		path += "?everybody=true"
+	}
+	return c.call(ctx, http.MethodDelete, path, nil, nil)
+}

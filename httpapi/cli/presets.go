@@ -1,0 +1,101 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/alecthomas/kong"
+
+	"malla/httpapi/api"
+)
+
+// PresetsCmd manages presets.
+type PresetsCmd struct {
+	List PresetsListCmd `cmd:"" default:"1" help:"List the presets that you can use."`
+	Save PresetsSaveCmd `cmd:"" help:"Save a format with options under a name."`
+	Rm   PresetsRmCmd   `cmd:"" help:"Delete presets."`
+}
+
+// Help is shown by --help.
+func (PresetsCmd) Help() string {
+	return `A preset is a format with options. Use it with malla convert --purpose, or in a rule.
+
+    malla presets save car mp3 --bitrate 128k
+    malla presets save tablet --based-on phone --resolution 1080p
+    malla convert song.flac --purpose car`
+}
+
+// PresetsListCmd lists presets.
+type PresetsListCmd struct{ Remote }
+
+// Run prints the list.
+func (c PresetsListCmd) Run(env *Env, s *session) error {
+	all, err := s.Presets(env.ctx)
+	if err != nil {
+		return err
+	}
+	sources := map[string]string{api.BuiltInPreset: "built in", api.SharedPreset: "administrator", api.OwnPreset: "you"}
+	rows := [][]string{{"NAME", "FROM", "FORMAT", "OPTIONS"}}
+	for _, p := range all {
+		rows = append(rows, []string{p.Name, sources[p.Source], p.Format, string(p.Options)})
+	}
+	return c.printList(env, all, rows, "No presets.")
+}
+
+// PresetsSaveCmd adds or replaces a preset.
+type PresetsSaveCmd struct {
+	Remote
+	Name      string `arg:"" help:"Name of the preset. It replaces yours of that name."`
+	Format    string `arg:"" optional:"" help:"Output format."`
+	BasedOn   string `placeholder:"PRESET" help:"Start from the format and options of another preset."`
+	Everybody bool   `help:"Offer it to all users (administrators)."`
+
+	Flags kong.Plugins `embed:"" group:"Options of the conversion:"` // one for each option, see [New]
+
+	Option map[string]string `short:"o" mapsep:"none" placeholder:"NAME=VALUE" help:"Set any other option that the mesh supports. Can be repeated."`
+}
+
+// Run saves the preset.
+func (c PresetsSaveCmd) Run(env *Env, s *session) error {
+	if c.Format == "" && c.BasedOn == "" {
+		return Usage("the format is missing: add one, such as mp3, or --based-on")
+	}
+	options, err := conversionOptions(c.Flags, c.Option)
+	if err != nil {
+		return err
+	}
+	p, err := s.SavePreset(env.ctx, api.NewPreset{Name: c.Name, Format: c.Format, Options: options, BasedOn: c.BasedOn, Everybody: c.Everybody})
+	if err != nil {
+		return err
+	}
+	return c.print(env, p, "saved %s: %s %s\n", sanitize(p.Name), sanitize(p.Format), sanitize(string(p.Options)))
+}
+
+// PresetsRmCmd deletes presets.
+type PresetsRmCmd struct {
+	Remote
+	Names     []string `arg:"" name:"name" help:"Names of presets. Rules that use them continue."`
+	Everybody bool     `help:"Delete those for all users (administrators)."`
+}
+
+// Run deletes the presets, continuing after errors.
+func (c PresetsRmCmd) Run(env *Env, s *session) error {
+	return c.deleteEach(env, c.Names, func(name string) error { return s.DeletePreset(env.ctx, name, c.Everybody) })
+}
+
+// deleteEach calls remove for each name, continuing after errors, and prints those for which it succeeded.
+func (r Remote) deleteEach(env *Env, names []string, remove func(string) error) error {
+	deleted := []string{}
+	var errs []error
+	for _, name := range names {
+		if err := remove(name); err != nil {
+			errs = append(errs, fmt.Errorf("%s: %w", sanitize(name), err))
+		} else if deleted = append(deleted, name); !r.JSON {
+			fmt.Fprintln(env.Stdout, "deleted", sanitize(name))
+		}
+	}
+	if r.JSON {
+		errs = append(errs, env.printJSON(map[string][]string{"deleted": deleted}))
+	}
+	return errors.Join(errs...)
+}

@@ -1,0 +1,134 @@
+package jobs
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+	"strings"
+
+	"malla/cluster/state"
+	"malla/httpapi/api"
+	"malla/httpapi/auth"
+)
+
+var errNoAutomation = api.StatusProblem(http.StatusNotImplemented, "this server has no presets or rules")
+
+func presetOf(p *state.Preset) api.Preset {
+	source := api.OwnPreset
+	if p.Owner == "" {
+		source = api.SharedPreset
+	}
+	return api.Preset{Name: p.Name, Source: source, Kind: p.Kind, Format: p.Format, Options: p.Options}
+}
+
+// allPresets returns the presets that the caller can use. Their own hide those for everybody.
+func (c call) allPresets() (all []api.Preset) {
+	all = []api.Preset{}
+	for _, p := range c.Formats.Purposes {
+		all = append(all, api.Preset{Name: p.Name, Source: api.BuiltInPreset, Kind: p.Kind, Format: p.Format, Options: p.Options, Label: p.Label})
+	}
+	for _, owner := range []state.UserID{"", c.UserID()} {
+		for p := range c.View().PresetsOf(owner) {
+			if used, _ := c.View().Preset(c.UserID(), p.Name); used.Owner == owner {
+				all = append(all, presetOf(p))
+			}
+		}
+	}
+	return all
+}
+
+func (c call) listPresets() error { return c.SendJSON(api.PresetList{Presets: c.allPresets()}) }
+
+func (c call) isBuiltIn(name string) bool {
+	return slices.ContainsFunc(c.Formats.Purposes, func(p api.Purpose) bool { return p.Name == name })
+}
+
+func normalName(name string) string { return strings.ToLower(strings.TrimSpace(name)) }
+
+// usePreset sets the preset of a conversion. field names where the request has its name, which may be empty.
+func (c call) usePreset(to *state.Conversion, field, name string) error {
+	if name = normalName(name); name == "" || c.isBuiltIn(name) {
+		to.Purpose = name
+		return nil
+	}
+	c.CatchUp() // it may just have been saved on another node
+	if p, ok := c.View().Preset(c.UserID(), name); ok {
+		to.Preset = &p
+		return nil
+	}
+	var names []string
+	for _, p := range c.allPresets() {
+		names = append(names, p.Name)
+	}
+	return state.InvalidField(field, "choose one of %s", strings.Join(names, ", "))
+}
+
+// resolved returns a preset with another format and further options, which may both be empty.
+func (c call) resolved(field string, ask api.Output) (state.Preset, error) {
+	if c.AsPreset == nil {
+		return state.Preset{}, errNoAutomation
+	}
+	conversion, err := c.withOutput(state.Conversion{}, field, ask)
+	if err != nil {
+		return state.Preset{}, err
+	}
+	return c.AsPreset(conversion)
+}
+
+func (c call) savePreset() error {
+	var ask api.NewPreset
+	if err := c.ReadJSON(&ask); err != nil {
+		return err
+	}
+	name := normalName(ask.Name)
+	switch {
+	case c.isBuiltIn(name):
+		return state.InvalidField("name", "is that of a built-in preset: choose another, such as my-%s", name)
+	case ask.Format == "" && ask.BasedOn == "":
+		return state.InvalidField("format", "is missing: specify a format, or another preset in based_on")
+	}
+	p, err := c.resolved("based_on", api.Output{OutputFormat: ask.Format, Preset: ask.BasedOn, Options: ask.Options})
+	if err != nil {
+		return renamed(err, func(field string) string { return cmp.Or(map[string]string{"output_format": "format"}[field], field) })
+	}
+	if p.Owner, err = c.presetOwner(ask.Everybody); err != nil {
+		return err
+	}
+	p.Name = name
+	if _, err := c.Propose(state.SavePreset{Preset: p}); err != nil {
+		return err
+	}
+	return c.SendJSON(presetOf(&p))
+}
+
+// presetOwner returns the owner of a preset that the caller saves or deletes.
+func (c call) presetOwner(everybody bool) (state.UserID, error) {
+	if !everybody {
+		return c.UserID(), nil
+	}
+	if c.Caller().User.Role != state.Admin {
+		return "", &state.Error{Kind: state.Denied, Field: "everybody", Msg: "only administrators can change the presets for everybody: leave this out"}
+	}
+	return "", c.Caller().CheckScope(auth.All)
+}
+
+func (c call) deletePreset() error {
+	name, everybody := normalName(c.Param("name")), c.Query("everybody")
+	if everybody != "" && everybody != "true" && everybody != "false" {
+		return state.InvalidField("everybody", "must be true or false")
+	}
+	if c.isBuiltIn(name) {
+		return state.Errorf(state.Conflict, "a built-in preset cannot be deleted")
+	}
+	owner, err := c.presetOwner(everybody == "true")
+	if err != nil {
+		return err
+	}
+	if p, ok := c.View().Preset(c.UserID(), name); ok && p.Owner == "" && owner != "" {
+		return state.InvalidField("everybody", "must be set to delete this preset, because it is offered to all users")
+	}
+	if _, err := c.Propose(state.RemovePreset{Owner: owner, Name: name}); err != nil {
+		return err
+	}
+	return c.SendJSON(api.Done{OK: true})
+}

@@ -1,0 +1,147 @@
+// Package webhooks has the routes that manage webhooks and show their deliveries. Package malla/node/webhooks sends them.
+package webhooks
+
+import (
+	"crypto/rand"
+	"encoding/base64"
+	"slices"
+	"strconv"
+
+	"malla/cluster/state"
+	"malla/httpapi/api"
+	"malla/httpapi/auth"
+	"malla/httpapi/endpoint"
+	"malla/httpapi/openapi"
+	sender "malla/node/webhooks"
+)
+
+// New returns the routes. A token needs full access for all of them: a webhook outlasts it, and its URL may hold a password.
+func New(env endpoint.Env) endpoint.Group {
+	route := func(method, path string, serve func(call) error, doc openapi.Operation) endpoint.Route {
+		return endpoint.Route{Method: method, Path: path, Right: auth.User, Scope: auth.All, Doc: doc, Handle: func(r endpoint.Request) error { return serve(call{r, env}) }}
+	}
+	type doc = openapi.Operation
+	return endpoint.Group{Name: "Automation", Routes: []endpoint.Route{
+		route("GET", "/webhooks", call.list, doc{ID: "listWebhooks", Text: "List your webhooks", Gives: api.WebhookList{}}),
+		route("POST", "/webhooks", call.add, doc{ID: "addWebhook", Text: "Have events sent to an address", More: "Only this response has the `secret`. Requests follow the Standard Webhooks specification.",
+			Takes: api.NewWebhook{URL: "https://example.com/malla", Events: []string{"job.completed", "job.failed"}}, Gives: api.Webhook{}}),
+		route("DELETE", "/webhooks/:id", call.remove, doc{ID: "deleteWebhook", Text: "Delete a webhook"}),
+		route("POST", "/webhooks/:id/test", call.send, doc{ID: "testWebhook", Text: "Send a test event", Gives: api.Delivery{}}),
+		route("GET", "/webhooks/:id/deliveries", call.listDeliveries, doc{ID: "listDeliveries", Text: "List the newest deliveries of a webhook", Gives: api.DeliveryList{}}),
+		route("POST", "/webhooks/:id/deliveries/:n/repeat", call.send, doc{ID: "repeatDelivery", Text: "Send a delivery again", More: "It keeps its `webhook-id`.", Gives: api.Delivery{}}),
+	}}
+}
+
+// A call is one request to a route of this package.
+type call struct {
+	endpoint.Request
+	env endpoint.Env
+}
+
+func (c call) webhookOf(w *state.Webhook) api.Webhook {
+	wire := api.Webhook{ID: string(w.ID), NewWebhook: api.NewWebhook{URL: w.URL}, CreatedAt: api.WireTime(w.CreatedAt), Pending: c.View().Backlog(w.ID), Dropped: w.Dropped}
+	for _, e := range w.Events {
+		wire.Events = append(wire.Events, string(e))
+	}
+	return wire
+}
+
+func (c call) list() error {
+	list := api.WebhookList{Webhooks: []api.Webhook{}}
+	for w := range c.View().WebhooksOf(c.UserID()) {
+		list.Webhooks = append(list.Webhooks, c.webhookOf(w))
+	}
+	return c.SendJSON(list)
+}
+
+func (c call) add() error {
+	const secretSize = 32 // bytes
+	var ask api.NewWebhook
+	if err := c.ReadJSON(&ask); err != nil {
+		return err
+	}
+	isAdmin := c.Caller().User.Role == state.Admin
+	if err := sender.CheckURL(ask.URL, isAdmin); err != nil {
+		return err
+	}
+	events, err := eventsOf(ask.Events, isAdmin)
+	if err != nil {
+		return err
+	}
+	w := state.Webhook{ID: state.WebhookID(rand.Text()), Owner: c.UserID(), URL: ask.URL, Events: events, Secret: make([]byte, secretSize), CreatedAt: c.env.Now().UTC()}
+	rand.Read(w.Secret)
+	if _, err := c.Propose(state.AddWebhook{Webhook: w}); err != nil {
+		return err
+	}
+	wire := c.webhookOf(&w)
+	wire.Secret = "whsec_" + base64.StdEncoding.EncodeToString(w.Secret)
+	return c.SendJSON(wire)
+}
+
+func eventsOf(names []string, isAdmin bool) (events []state.EventType, err error) {
+	const choices = "job.completed, job.failed, media.added, node.down and node.up"
+	for _, name := range names {
+		switch e := state.EventType(name); {
+		case !slices.Contains(state.EventTypes, e):
+			return nil, state.InvalidField("events", "has %q: choose among %s", state.Shorten(name), choices)
+		case e.ForAdmins() && !isAdmin:
+			return nil, &state.Error{Kind: state.Denied, Field: "events", Msg: "only administrators get " + name + ": leave it out"}
+		case !slices.Contains(events, e):
+			events = append(events, e)
+		}
+	}
+	if len(events) == 0 {
+		return nil, state.InvalidField("events", "is missing: choose among %s", choices)
+	}
+	return events, nil
+}
+
+func (c call) id() state.WebhookID { return state.WebhookID(c.Param("id")) }
+
+func (c call) remove() error {
+	if _, err := c.Propose(state.RemoveWebhook{ID: c.id(), Owner: c.UserID()}); err != nil {
+		return err
+	}
+	return c.SendJSON(api.Done{OK: true})
+}
+
+func deliveryOf(d *state.Delivery) api.Delivery {
+	return api.Delivery{
+		Number: d.Number, MessageID: d.MessageID(), Event: string(d.Event.Type), Status: string(d.State), CreatedAt: api.WireTime(d.Event.At),
+		Attempts: d.Attempts, TriedAt: api.WireTime(d.TriedAt), NextAt: api.WireTime(d.Due), Response: d.Status, Error: d.Error,
+	}
+}
+
+func (c call) listDeliveries() error {
+	c.CatchUp()
+	if w, ok := c.View().Webhook(c.id()); !ok || w.Owner != c.UserID() {
+		return state.Errorf(state.NotFound, "no such webhook")
+	}
+	list := api.DeliveryList{Deliveries: []api.Delivery{}}
+	for d := range c.View().Deliveries(c.id()) {
+		if list.Deliveries = append(list.Deliveries, deliveryOf(d)); len(list.Deliveries) == state.KeptDeliveries {
+			break
+		}
+	}
+	return c.SendJSON(list)
+}
+
+// send queues the delivery in the path, or a test if there is none.
+func (c call) send() error {
+	cmd := state.SendDelivery{Webhook: c.id(), Owner: c.UserID(), At: c.env.Now().UTC()}
+	if text := c.Param("n"); text != "" {
+		if cmd.Number, _ = strconv.ParseUint(text, 10, 64); cmd.Number == 0 {
+			return state.Errorf(state.NotFound, "no such delivery: specify its number")
+		}
+	}
+	queued, err := c.Propose(cmd)
+	if err != nil {
+		return err
+	}
+	number, _ := strconv.ParseUint(queued.ID, 10, 64) // the command has written it
+	d, ok := c.View().Delivery(c.id(), number)
+	if !ok {
+		return state.Errorf(state.NotFound, "the webhook was deleted meanwhile")
+	}
+	return c.SendJSON(deliveryOf(&d))
+}

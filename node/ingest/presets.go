@@ -1,0 +1,82 @@
+package ingest
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+
+	"malla/cluster/state"
+	"malla/node/ffmpeg"
+	"malla/node/media"
+)
+
+// parseRequest returns the format and the options of a request. Its errors come from package ffmpeg.
+func parseRequest(ask state.Conversion) (ffmpeg.Conversion, error) {
+	format := strings.ToLower(ask.Format)
+	if p := ask.Preset; p != nil {
+		return ffmpeg.ParseWithPreset(p.Name, p.Format, p.Options, format, ask.Options)
+	}
+	return ffmpeg.ParseRequest(ask.Purpose, format, ask.Options)
+}
+
+// CheckConversion returns the error that [Importer.Convert] would return for any input.
+func CheckConversion(ask state.Conversion) error {
+	p, err := AsPreset(ask)
+	if err == nil {
+		_, err = outputName(ask.Name, p.Format)
+	}
+	return err
+}
+
+// AsPreset returns the format and all the options of a request, as a preset without an owner or a name.
+func AsPreset(ask state.Conversion) (state.Preset, error) {
+	to, err := parseRequest(ask)
+	if err != nil {
+		return state.Preset{}, userError(err)
+	}
+	options, err := json.Marshal(to.Options())
+	if err != nil {
+		return state.Preset{}, fmt.Errorf("write options: %w", err)
+	}
+	return state.Preset{Kind: string(to.Format().Kind), Format: to.Format().Name, Options: options}, nil
+}
+
+// CheckRule returns an error if the results of a rule's preset cannot be versions of their files, or cannot replace them.
+func CheckRule(r *state.ConversionRule) error {
+	to, err := ffmpeg.NewConversion(r.Preset.Format, r.Preset.Options)
+	if err != nil {
+		return userError(err)
+	}
+	o := to.Options()
+	harmless := ffmpeg.Options{VideoCodec: o.VideoCodec, CRF: o.CRF, Preset: o.Preset, Profile: o.Profile, TargetSSIM: o.TargetSSIM, Copy: o.Copy, Compression: o.Compression}
+	switch {
+	case o.From != 0 || o.To != 0:
+		return state.InvalidField("preset", "has the option from or to, but a rule converts whole files: choose another")
+	case !r.Replace:
+	case to.Format().Kind == media.Audio && to.Format().Name != "flac":
+		return state.InvalidField("preset", "must have the format flac to replace audio files, because malla cannot measure their quality")
+	case o != harmless:
+		return state.InvalidField("preset", "would lose something, or cannot be measured. To replace files, use only the options "+
+			"video_codec, crf, target_ssim, preset, profile, copy and compression")
+	}
+	return nil
+}
+
+// A Guess is what a conversion would take for typical content.
+type Guess struct {
+	Bytes int64
+	CPU   float64 // seconds
+}
+
+// Guesser returns a function that guesses the conversion of an item with a preset, without reading the file.
+func Guesser(v *state.View, p state.Preset) func(*state.Media) Guess {
+	to, err := ffmpeg.NewConversion(p.Format, p.Options)
+	if err != nil {
+		return func(*state.Media) Guess { return Guess{} }
+	}
+	learned, _ := v.Rate(to.CostClass())
+	return func(m *state.Media) Guess {
+		info := InfoOf(m.Content)
+		return Guess{to.GuessBytes(info), to.Cost(info, float64(learned.CPU)/1000)}
+	}
+}

@@ -1,0 +1,38 @@
+package rules
+
+import (
+	"time"
+
+	"malla/cluster/state"
+	"malla/node/ingest"
+)
+
+// A Preview says what a rule has yet to do. Its expectations are rough: see [ingest.Guess].
+type Preview struct {
+	Files      int
+	OverLimit  int // further files, which do not fit within the storage limit
+	InputBytes int64
+	Expected   ingest.Guess
+}
+
+// PreviewOf returns the preview of a rule, which need not be stored.
+func PreviewOf(v *state.View, r state.ConversionRule, now time.Time) (p Preview) {
+	selection, guess := userOf(v, r.Owner, now).Select(r.WithTarget()), ingest.Guesser(v, r.Preset)
+	room := r.MaxBytes
+	if r.ID != "" {
+		room -= v.RuleBytes(r.ID)
+	}
+	for m := range v.MediaOf(r.Owner) {
+		if open, _ := isOpen(v, selection, m, now); !open {
+			continue
+		}
+		one := guess(m)
+		if r.MaxBytes > 0 && p.Expected.Bytes+one.Bytes > room {
+			p.OverLimit++
+			continue
+		}
+		p.Files, p.InputBytes = p.Files+1, p.InputBytes+m.Size()
+		p.Expected.Bytes, p.Expected.CPU = p.Expected.Bytes+one.Bytes, p.Expected.CPU+one.CPU
+	}
+	return p
+}

@@ -1,0 +1,92 @@
+package rules
+
+import (
+	"context"
+	"time"
+
+	"malla/cluster/state"
+	"malla/node/pipeline"
+)
+
+// maxReleases is how many records one log entry releases.
+const maxReleases = 200
+
+// A cleanPass goes over the records of a rule.
+type cleanPass struct{ last *state.RuleFile }
+
+// release lets go of some of the records that their rules no longer need. It returns the time until it has more to do.
+func (s *stage) release(ctx context.Context, v *state.View, now time.Time) time.Duration {
+	wait := pipeline.Idle
+	for _, r := range s.order {
+		if r.clean != nil && s.check.Len() < stepSize {
+			s.continueCleaning(v, r, now)
+		}
+		if r.clean != nil {
+			wait = 0
+		}
+	}
+	cmd := state.ReleaseRuleFiles{At: now.UTC()}
+	var released []state.MediaID
+	for id := range s.check.Due(now) {
+		before := len(cmd.Files)
+		for f := range v.RuleFilesOf(id) {
+			if release, ok := s.judge(v, f, now); ok {
+				cmd.Files = append(cmd.Files, release)
+			}
+		}
+		if len(cmd.Files) == before {
+			s.check.Done(id)
+		} else if released = append(released, id); len(cmd.Files) >= maxReleases {
+			break
+		}
+	}
+	if len(released) == 0 {
+		return wait
+	}
+	if err := pipeline.Commit(ctx, s.Proposer, cmd); err != nil {
+		s.Logger.Info("cannot delete the versions that no rule needs; will retry", "err", err)
+		return time.Second
+	}
+	for _, id := range released { // the next step checks them again, and may convert them anew
+		if m := v.Item(id); m != nil {
+			s.noteItem(v, m.Owner, id)
+		}
+	}
+	return pause
+}
+
+func (s *stage) continueCleaning(v *state.View, r *rule, now time.Time) {
+	seen := 0
+	for f := range v.RuleFilesAfter(r.Rule.ID, r.clean.last) {
+		if _, ok := s.judge(v, f, now); ok {
+			s.check.Add(f.Media)
+		}
+		if seen++; seen == stepSize {
+			r.clean.last = f
+			return
+		}
+	}
+	r.clean = nil
+}
+
+// judge reports whether a record must leave its rule, and where to.
+func (s *stage) judge(v *state.View, f *state.RuleFile, now time.Time) (release state.RuleFileRelease, ok bool) {
+	own := s.rules[f.Rule]
+	if own == nil { // it belongs to no rule, or its owner is locked
+		return release, false
+	}
+	release = state.RuleFileRelease{Media: f.Media, Target: f.Target, Modified: f.Modified}
+	m := v.Item(f.Media)
+	if m == nil || !m.Had(f.Input) || f.State == state.HasVersion && v.VersionOf(f) == nil {
+		return release, true
+	}
+	if has, _ := own.Has(v, m, now); has {
+		return release, false
+	}
+	for _, other := range s.order {
+		if has, _ := other.Has(v, m, now); has && other.Rule.Target == f.Target {
+			release.To = other.Rule.ID
+		}
+	}
+	return release, true
+}
