@@ -478,6 +478,22 @@ export const closeGrant = (/** @type {string} */ id) => call(`/grants/${enc(id)}
 // Conversions
 
 export const formats = () => call('/formats');
+export const presets = async () => (await call('/presets')).presets;
+export const savePreset = (/** @type {object} */ preset) => call('/presets', { method: 'POST', json: preset, repeats: true });
+export const deletePreset = (/** @type {string} */ name, /** @type {boolean} */ everybody) => call(`/presets/${enc(name)}?everybody=${everybody}`, { method: 'DELETE' });
+export const rules = async () => (await call('/rules', { quiet: true })).rules;
+export const rule = (/** @type {string} */ id) => call(`/rules/${enc(id)}`);
+export const previewRule = (/** @type {object} */ wish) => call('/rule-previews', { method: 'POST', json: wish, repeats: true });
+export const addRule = (/** @type {object} */ wish) => call('/rules', { method: 'POST', json: wish, repeats: true });
+export const changeRule = (/** @type {string} */ id, /** @type {object} */ change) => call(`/rules/${enc(id)}`, { method: 'PATCH', json: change, repeats: true });
+export const retryRule = (/** @type {string} */ id) => call(`/rules/${enc(id)}/retry`, { method: 'POST', repeats: true });
+export const deleteRule = (/** @type {string} */ id) => call(`/rules/${enc(id)}`, { method: 'DELETE' });
+export const webhooks = async () => (await call('/webhooks', { quiet: true })).webhooks;
+export const addWebhook = (/** @type {object} */ wish) => call('/webhooks', { method: 'POST', json: wish });
+export const deleteWebhook = (/** @type {string} */ id) => call(`/webhooks/${enc(id)}`, { method: 'DELETE' });
+export const testWebhook = (/** @type {string} */ id) => call(`/webhooks/${enc(id)}/test`, { method: 'POST' });
+export const deliveries = async (/** @type {string} */ id) => (await call(`/webhooks/${enc(id)}/deliveries`, { quiet: true })).deliveries;
+export const repeatDelivery = (/** @type {string} */ id, /** @type {number} */ n) => call(`/webhooks/${enc(id)}/deliveries/${n}/repeat`, { method: 'POST', repeats: true });
 /** Requests a conversion. wish is the request body. */
 export const convert = (/** @type {object} */ wish) => call('/convert', { method: 'POST', json: wish });
 /** One page of jobs, newest first: {jobs, next}. status '' matches any; cursor '' is the first page. */

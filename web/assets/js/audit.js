@@ -21,7 +21,7 @@ const icons = {
   key: ['password_changed', 'second_factor_changed', 'provider_changed', 'password_link_made', 'role_changed', 'token_made', 'token_ended', 'secret_replaced'],
   user: ['account_made', 'account_let_in', 'account_locked', 'account_unlocked', 'account_deleted', 'account_restored', 'account_erased'],
   people: ['opened', 'closed'],
-  link: ['invitation_made', 'invitation_ended', 'link_made', 'link_changed', 'link_ended'],
+  link: ['invitation_made', 'invitation_ended', 'link_made', 'link_changed', 'link_ended', 'webhook_created', 'webhook_deleted'],
   settings: ['limits_changed', 'settings_changed'],
   node: ['join_code_created', 'join_code_used', 'join_code_revoked', 'node_removed', 'backup_taken'],
   folder: ['folder_added', 'folder_removed'],

@@ -99,7 +99,8 @@ function Marks({ job }) {
   /** @type {[look: string, text: string][]} */
   const marks = [];
   if (isOver(job) && job.priority === 'high') marks.push(['warn', t('priority.badge.high')]);
-  if (isOver(job) && job.priority === 'low') marks.push(['', t('priority.badge.low')]);
+  if (isOver(job) && job.priority === 'low' && !job.rule_id) marks.push(['', t('priority.badge.low')]);
+  if (job.rule_id) marks.push(['', t('rules.badge')]);
   if (job.reused) marks.push(['good', t('jobs.reused')]);
   if (job.redone_reason) marks.push(['warn', t('jobs.redone')]);
   return marks.length > 0 && h('div', { class: 'job-marks' }, marks.map(([look, text]) => h('span', { key: text, class: `badge ${look}` }, text)));
@@ -112,7 +113,7 @@ function Actions({ job }) {
   return h('div', { class: 'job-actions' },
     output && h(Button, { key: 'play', icon: 'play', action: 'play', class: 'compact', run: () => outputAction.emit('play', job) }, t('jobs.play')),
     output && h(Button, { key: 'download', icon: 'download', action: 'download', class: 'compact', run: () => outputAction.emit('download', job) }, t('action.download')),
-    job.status === 'failed' && h(Button, { key: 'retry', icon: 'refresh', action: 'retry', class: 'compact', run: () => retry(job) }, t('jobs.again')),
+    job.status === 'failed' && !job.rule_id && h(Button, { key: 'retry', icon: 'refresh', action: 'retry', class: 'compact', run: () => retry(job) }, t('jobs.again')),
     !over && h(Button, { key: 'cancel', icon: 'close', action: 'cancel', class: 'compact', run: () => cancel(job) }, t('jobs.cancel')),
     h(Button, { key: 'details', icon: 'info', action: 'details', class: 'compact', label: t('jobs.detailsName', { name: job.input_file }), run: () => openJob(job) }, t('jobs.details')),
     !over && job.priority && h(Select, { key: 'priority', class: 'job-priority', label: t('priority.label'), value: job.priority, choices: offered(job.priority), text: (name) => t('priority.' + name), choose: (name) => setPriority(job, name) }));

@@ -9,6 +9,7 @@ import { onLanguage, t, tn } from './i18n.js';
 import { extension } from './media.js';
 import { makeField, valueText } from './options.js';
 import { remember, remembered } from './prefs.js';
+import { loadPresets, openSavePreset, presets } from './presets.js';
 import { showPriorities } from './priority.js';
 
 /** Emitted when conversions have been accepted. */
@@ -26,11 +27,12 @@ export function startConvert() {
     if (purpose && purpose.format !== byId('convert-format').value) choosePurpose(null);
     showOptions();
   });
-  byId('convert-purposes').addEventListener('change', (event) => choosePurpose(known.value.purposes.find((p) => p.name === event.target.value) ?? null));
+  byId('convert-purposes').addEventListener('change', (event) => choosePurpose(presets.value.find((p) => p.name === event.target.value) ?? null));
   byId('convert-form').addEventListener('submit', (event) => {
     event.preventDefault();
     busy(byId('convert-submit'), submit);
   });
+  byId('convert-save').addEventListener('click', () => openSavePreset(request(), (saved) => { purpose = saved; showAll(); }));
   onLanguage(() => { if (byId('convert-dialog').open && known.value.formats.length) showAll(); });
 }
 
@@ -45,9 +47,10 @@ export async function openConvert(next, wanted = '') {
   byId('convert-submit').disabled = true;
   try {
     await learn();
+    await loadPresets().catch(() => { presets.value = known.value.purposes; }); // an older node has only these
     showPriorities(byId('convert-priority'), 'normal');
     byId('convert-priority').value = 'normal';
-    purpose = known.value.purposes.find((p) => p.name === wanted) ?? null;
+    purpose = presets.value.find((p) => p.name === wanted) ?? null;
     showAll();
     byId('convert-submit').disabled = false;
     (byId('convert-purposes').querySelector('input:checked') ?? byId('convert-format')).focus();
@@ -72,7 +75,7 @@ function showAll() {
 
 // showPurposes offers the presets that suit the items: video presets need at least one video.
 function showPurposes() {
-  const offered = known.value.purposes.filter((p) => p.kind === 'audio' || someVideo());
+  const offered = presets.value.filter((p) => p.kind === 'audio' || someVideo());
   const box = byId('convert-purposes');
   box.hidden = offered.length === 0;
   const choice = (value, text) => h('label', { class: 'choice' },

@@ -1,5 +1,5 @@
 // @ts-check
-// The view of the downloads on this device, and the download button of albums and playlists.
+// The view of the downloads on this device, and the button that saves one.
 //
 // For tests and scripts: #device [data-kept=NAME] with [data-action=play|drop]; #device-room #device-back; #collection [data-action=keep].
 
@@ -27,10 +27,10 @@ async function remove(one) {
 }
 
 /**
- * The button that downloads an album or playlist for offline use, or links to the finished download.
- * @param {{kind: import('./downloads.js').Kind, id: string, name: string}} props
+ * The button that downloads an album, a playlist, a film or a season for offline use, or links to the finished download.
+ * @param {{kind: import('./downloads.js').Kind, id: string, name: string, class?: string}} props
  */
-export function Keep({ kind, id, name }) {
+export function Keep({ kind, id, name, class: look = 'quiet compact' }) {
   if (!canKeep || !id) return null;
   const there = kept.value.find((one) => one.kind === kind && one.id === id);
   const here = coming.value?.id === id ? coming.value : null;
@@ -44,8 +44,8 @@ export function Keep({ kind, id, name }) {
       toast(error.name === 'QuotaExceededError' ? t('device.full') : error.message, 'bad');
     }
   };
-  if (there && !here) return h(Button, { key: 'kept', icon: 'check', class: 'quiet compact', action: 'kept', label: t('device.kept'), run: () => go(addressOf('device')) }, t('device.kept'));
-  return h(Button, { key: 'keep', icon: 'download', class: 'quiet compact', action: 'keep', label: t('device.keep'), run }, here ? t('device.coming', here) : t('device.keep'));
+  if (there && !here) return h(Button, { key: 'kept', icon: 'check', class: look, action: 'kept', label: t('device.kept'), run: () => go(addressOf('device')) }, t('device.kept'));
+  return h(Button, { key: 'keep', icon: 'download', class: look, action: 'keep', label: t('device.keep'), run }, here ? t('device.coming', here) : t('device.keep'));
 }
 
 /** The storage used by downloads, and the browser's quota. */
@@ -62,7 +62,7 @@ function Room() {
 /** @param {{one: One}} props */
 const Card = ({ one }) => h('li', { class: 'card kept', 'data-kept': one.name },
   h('div', { class: 'kept-head' },
-    h(Cover, { item: { ...one.items[0], kind: one.kind === 'playlist' ? 'mix' : 'album' }, size: 320 }),
+    h(Cover, { item: { ...one.items[0], kind: { playlist: 'mix', album: 'album', film: 'video', season: 'video' }[one.kind] }, size: 320 }),
     h('div', { class: 'kept-text' }, h('strong', null, h('bdi', null, one.name)), h('span', { class: 'muted small' }, `${tn('library.count', one.items.length)} · ${bytes(one.bytes)}`)),
     h(Button, { icon: 'play', class: 'primary', action: 'play', label: t('action.playName', { name: one.name }), run: () => playCollection(one.items) }, t('audio.play')),
     h(Button, { icon: 'trash', action: 'drop', label: t('device.drop', { name: one.name }), run: () => remove(one) })),

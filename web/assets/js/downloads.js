@@ -1,5 +1,5 @@
 // @ts-check
-// Offline downloads of albums and playlists. Their files, covers and an index are stored in the browser's Cache Storage, which is available
+// Offline downloads of albums, playlists, films and seasons. Their files, covers and an index are stored in the browser's Cache Storage, which is available
 // only over HTTPS or on localhost.
 
 import { signal } from '../vendor/preact/signals.js';
@@ -7,7 +7,7 @@ import * as api from './api.js';
 import { posterOf, titleOf } from './media.js';
 
 /** @typedef {import('./media.js').Item} Item */
-/** @typedef {'album' | 'playlist'} Kind */
+/** @typedef {'album' | 'playlist' | 'film' | 'season'} Kind the id of a season is that of its series, a slash, and its number */
 /** @typedef {{kind: Kind, id: string, name: string, items: Item[], bytes: number}} Kept */
 
 export const canKeep = 'caches' in window && 'serviceWorker' in navigator;
@@ -60,7 +60,43 @@ export async function clear() {
 }
 
 /** @type {(kind: Kind, id: string) => Promise<Item[]>} */
-const itemsOf = async (kind, id) => (kind === 'playlist' ? (await api.playlist(id)).entries.map((/** @type {{item: Item}} */ { item }) => item) : (await api.list('media', { album: id })).items);
+async function itemsOf(kind, id) {
+  if (kind === 'playlist') return (await api.playlist(id)).entries.map((/** @type {{item: Item}} */ { item }) => item);
+  if (kind === 'film') return [await api.list(`media/${encodeURIComponent(id)}/info`, {})];
+  const [series, season] = id.split('/');
+  return (await api.list('media', kind === 'season' ? { series, season } : { album: id })).items;
+}
+
+const leastWidth = 480; // pixels; a narrower version is a preview
+
+/** @type {(item: Item) => boolean} */
+const hasSound = ({ streams = [] }) => streams.some(({ type }) => type === 'audio');
+
+/** @type {(item: Item) => number} */
+const widthOf = ({ streams = [] }) => streams.find(({ type }) => type === 'video')?.width ?? 0;
+
+/**
+ * The file of an item to save: for a video its smallest version that this browser plays, and for a song one only if it must.
+ * @param {Item} item
+ * @param {(item: Item) => boolean} plays
+ * @returns {Promise<Item[]>} empty if there is none
+ */
+async function fileFor(item, plays) {
+  if (!item.versions || (item.kind !== 'video' && plays(item))) return plays(item) ? [item] : [];
+  /** @type {Item[]} */
+  const versions = (await api.list(`media/${encodeURIComponent(item.id)}/versions`, {})).items;
+  const isSameCut = (/** @type {Item} */ { duration }) => Math.abs(duration - item.duration) <= Math.max(0.5, 0.02 * duration);
+  const keepsEnough = (/** @type {Item} */ one) => hasSound(one) >= hasSound(item) && widthOf(one) >= Math.min(leastWidth, widthOf(item));
+  const usable = versions.filter((one) => plays(one) && isSameCut(one) && keepsEnough(one) && !one.missing_at && !one.lost_at);
+  return usable.toSorted((a, b) => a.size - b.size).slice(0, 1).map((one) => ({ ...one, title: titleOf(item) }));
+}
+
+/** @type {(all: Item[], plays: (item: Item) => boolean) => Promise<Item[]>} */
+async function filesFor(all, plays) {
+  const files = [];
+  for (const item of all) files.push(...await fileFor(item, plays));
+  return files;
+}
 
 /** @param {Cache} cache @param {Item} item */
 async function fetchItem(cache, item) {
@@ -74,7 +110,7 @@ async function fetchItem(cache, item) {
 }
 
 /**
- * Downloads an album or playlist, skipping files that are already stored. Returns the number of items left out because this browser cannot
+ * Downloads the items, skipping files that are already stored. Returns the number of items left out because this browser cannot
  * play them directly. Throws if storage is full or the network fails.
  * @param {Kind} kind
  * @param {string} id
@@ -83,7 +119,7 @@ async function fetchItem(cache, item) {
  */
 export async function keep(kind, id, name, plays) {
   const all = await itemsOf(kind, id);
-  const items = all.filter(plays);
+  const items = await filesFor(all, plays);
   const mine = { kind, id, done: 0, of: items.length };
   coming.value = mine;
   try {
@@ -124,7 +160,7 @@ async function sweep() {
 export async function renew(plays) {
   for (const one of kept.peek()) {
     try {
-      const ids = (await itemsOf(one.kind, one.id)).filter(plays).map(({ id }) => id);
+      const ids = (await filesFor(await itemsOf(one.kind, one.id), plays)).map(({ id }) => id);
       if (ids.join() !== one.items.map(({ id }) => id).join()) await keep(one.kind, one.id, one.name, plays);
     } catch (error) {
       if (error.status === 404) await drop(one); // deleted, or no longer shared with this user

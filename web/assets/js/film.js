@@ -18,6 +18,7 @@ import { Hero, People, useAbout } from './hero.js';
 import { HowItPlays } from './playbackinfo.js';
 import { t } from './i18n.js';
 import { keys } from './listkeys.js';
+import { Keep } from './device.js';
 import { allOf, keepForLater, useFilm } from './lists.js';
 import { pictureOf, textOf } from './previews.js';
 import { resolutionOf, titleOf } from './media.js';
@@ -51,6 +52,7 @@ export function FilmPage({ id, file }) {
       position ? h(Button, { icon: 'previous', action: 'restart', label: t('play.fromStart'), run: () => playFrom(film, 0) }) : null,
       !film.owner && !onlyPlays.value && h(Button, { icon: 'share', action: 'share', run: () => openShare(film) }, t('film.share')),
       h(Button, { icon: later ? 'check' : 'clock', action: 'later', label: t('show.later'), pressed: Boolean(later), run: () => attempt(() => keepForLater(film, !later), t(later ? 'later.removed' : 'later.added')) }),
+      !film.parts && h(Keep, { kind: 'film', id: film.id, name, class: '' }),
       h(Heart, { kind: 'media', thing: film, name }),
       h(MoreButton, { name, entries: () => [...offersFor(film), matchOffer({ item: film, name, about })] })),
     trouble && h('p', { class: 'notice warn' }, trouble),

@@ -19,6 +19,7 @@ import { PageHead } from './pagehead.js';
 import { Button, icon } from './components.js';
 import { Field, openSheet } from './dialog.js';
 import { KeepCopy, PinMark, pinOffer } from './pins.js';
+import { openNewRule } from './ruleform.js';
 import { onlyPlays } from './state.js';
 
 /** @typedef {{name: string, path: string, kind?: string}} Folder */
@@ -75,6 +76,7 @@ function Row({ folder: { name, path, kind = '' } }) {
         mayChange() && { action: 'move', icon: 'edit', text: t('folder.move'), run: () => move(path) },
         !api.remoteAPI && { action: 'download', icon: 'download', text: t('folder.save'), run: () => saveFrom(archiveOf(path)) },
         pinOffer(pinTarget(path)),
+        mayChange() && { action: 'rule', icon: 'convert', text: t('rules.forFolder'), run: () => openNewRule(path) },
         mayChange() && { action: 'kind', icon: 'info', text: t('folder.kind'), run: () => chooseKind(path, kind) },
         mayChange() && { action: 'delete', icon: 'trash', text: t('delete.confirm'), look: 'danger', run: () => remove(path) },
       ],

@@ -7,7 +7,7 @@ import * as api from './api.js';
 import { has, t } from './i18n.js';
 
 /** @typedef {{name: string, kind: string, text?: string, options: object[]}} Format */
-/** @typedef {{name: string, kind: string, format: string, options: Record<string, unknown>, text: string, label?: string}} Purpose */
+/** @typedef {{name: string, kind: string, format: string, options: Record<string, unknown>, text?: string, label?: string, source?: string}} Purpose */
 /** @typedef {{name: string, label: string, hint?: string, unit?: string, meaning?: Record<string, string>}} OptionText */
 /** @typedef {{formats: Format[], purposes: Purpose[], extensions: string[], options: OptionText[]}} Conversions */
 

@@ -29,6 +29,7 @@ import { List } from './store.js';
  * @property {string} [error]
  * @property {boolean} [canceled]
  * @property {boolean} [reused]
+ * @property {string} [rule_id]
  * @property {string} [redone_reason]
  * @property {number} [progress] of 100
  * @property {number} [attempt]

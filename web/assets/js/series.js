@@ -21,6 +21,7 @@ import { MatchNote, matchOffer } from './match.js';
 import { MoreButton } from './menu.js';
 import { Button, Note } from './components.js';
 import { choosePicture } from './coverpicker.js';
+import { Keep } from './device.js';
 import { KeepCopy } from './pins.js';
 import { onlyPlays } from './state.js';
 import { Nothing, Skeleton } from './placeholders.js';
@@ -89,6 +90,7 @@ function OneSeries({ id, episodes, known }) {
           matchOffer({ item: first, name, about }),
         ],
       }),
+      h(Keep, { kind: 'season', id: `${known?.id ?? id}/${chosen}`, name: `${name} · ${chosen > 0 ? t('series.seasonN', { n: chosen }) : t('series.specials')}`, class: '' }),
       h(KeepCopy, { target: { series: known?.id ?? id }, class: '' })),
     h('section', { class: 'episodes', 'aria-label': t('home.episodes') },
       seasons.length > 1 && h('nav', { id: 'seasons', class: 'chips', 'aria-label': t('series.season') }, seasons.map((one) => h('a', {

@@ -6,7 +6,7 @@
 import { h, render } from '../vendor/preact/preact.js';
 import { effect } from '../vendor/preact/signals.js';
 import { follow, view } from './router.js';
-import { Conversions } from './conversions.js';
+import { ConversionParts } from './automation.js';
 import { Dashboard } from './dashboard.js';
 import { Device } from './device.js';
 import { byId, setText } from './dom.js';
@@ -44,7 +44,7 @@ render(h(Sections, null), byId('sections'));
 render(h(ChooseFiles, null), byId('add'));
 render(h(Uploads, null), byId('transfers'));
 render(h(Library, null), byId('shelves'));
-render([h(WaitingUploads, { key: 'waiting' }), h(Conversions, { key: 'jobs' })], byId('conversions'));
+render([h(WaitingUploads, { key: 'waiting' }), h(ConversionParts, { key: 'jobs' })], byId('conversions'));
 render(h(Dashboard, null), byId('dashboard'));
 render(h(People, null), byId('people'));
 render(h(Settings, null), byId('settings'));

@@ -207,6 +207,8 @@ export default {
   'audit.kind.settings_changed': 'Settings changed',
   'audit.kind.join_code_created': 'Join code created',
   'audit.kind.join_code_used': 'Join code used',
+  'audit.kind.webhook_created': 'Webhook created',
+  'audit.kind.webhook_deleted': 'Webhook deleted',
   'audit.kind.join_code_revoked': 'Join code revoked',
   'audit.kind.node_removed': 'Node removed',
   'audit.kind.backup_taken': 'Backup created',

@@ -1,5 +1,6 @@
 // @ts-check
 // English. Keys are the same as in es.js; a test compares them.
+import automation from './en-automation.js';
 import dashboard from './en-dashboard.js';
 import home from './en-home.js';
 import links from './en-links.js';
@@ -13,6 +14,7 @@ import favourites from './en-favourites.js';
 import zones from './en-zones.js';
 
 export default {
+  ...automation,
   ...dashboard,
   ...home,
   ...links,

@@ -207,6 +207,8 @@ export default {
   'audit.kind.settings_changed': 'Ajustes modificados',
   'audit.kind.join_code_created': 'Código de unión creado',
   'audit.kind.join_code_used': 'Código de unión usado',
+  'audit.kind.webhook_created': 'Webhook creado',
+  'audit.kind.webhook_deleted': 'Webhook eliminado',
   'audit.kind.join_code_revoked': 'Código de unión revocado',
   'audit.kind.node_removed': 'Nodo quitado',
   'audit.kind.backup_taken': 'Copia de seguridad creada',

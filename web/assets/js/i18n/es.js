@@ -1,6 +1,7 @@
 // @ts-check
 // Spanish. Keys are the same as in en.js; a test compares them.
 import formats from './es-formats.js';
+import automation from './es-automation.js';
 import dashboard from './es-dashboard.js';
 import home from './es-home.js';
 import links from './es-links.js';
@@ -15,6 +16,7 @@ import zones from './es-zones.js';
 
 export default {
   ...formats,
+  ...automation,
   ...dashboard,
   ...home,
   ...links,
