@@ -77,6 +77,7 @@ var parts = []part{
 	{"collection", "thousands of songs that come by malla put, beside ffprobe, or lie in a folder that a node serves; the bytes read for served files; 10 TB (needs Linux and 4 GB of disk)", false, 2 * time.Hour, collection},
 	{"apps", "a music app that reads a library of 100,000 songs, and begins one", false, 10 * time.Minute, apps},
 	{"catalog", "lists and searches of 100,000 songs and 20,000 videos, beside a tenth of that and an older malla (needs Linux)", false, 2 * time.Hour, catalogPart},
+	{"rules", "ten rules for 100,000 songs: idle CPU time, and the time until a new file is converted (needs Linux)", false, 30 * time.Minute, rulesPart},
 	{"fairness", "one user's songs, uploads and posters beside another user's films", false, 20 * time.Minute, fairness},
 	{"blobs", "uploads beside dd and SHA-256, downloads beside nginx (needs four times -size of disk)", false, 20 * time.Minute, blobsPart},
 	{"peers", "music apps beside gonic and navidrome, small files beside rclone and minio (those that are on the PATH)", true, 2 * time.Hour, peers},
@@ -108,7 +109,7 @@ func main() {
 	flag.IntVar(&s.size, "size", 2000, "blobs: MB of the file")
 	flag.IntVar(&s.ranges, "ranges", 1000, "blobs: how many random ranges of 1 MB")
 	flag.IntVar(&s.items, "items", 1_000_000, "state: how many items, and as many finished jobs")
-	flag.IntVar(&s.library, "library", 100_000, "catalog: how many songs, and a fifth as many videos")
+	flag.IntVar(&s.library, "library", 100_000, "catalog, rules: how many songs, and a fifth as many videos")
 	flag.StringVar(&s.baseline, "baseline", "", "catalog: absolute path of an older malla binary to compare with")
 	flag.IntVar(&s.rounds, "rounds", 50, "failover: how many leaders are killed")
 	flag.StringVar(&s.timing, "timing", "auto", "failover: --raft-timing of the nodes")
