@@ -5,7 +5,10 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/chromedp/chromedp"
+
 	"malla/httpapi"
+	"malla/node/nodetest"
 	"malla/node/nodetest/suite"
 )
 
@@ -33,6 +36,21 @@ func TestAutomationInABrowser(t *testing.T) {
 	enter("url", "https://receiver.invalid/")
 	do(t, page, "add it", click("#sheet-submit"), visible("#webhook-secret"), click("#sheet .button[data-close]"), visible("#webhooks [data-webhook]"))
 
-	do(t, page, "save the film offline", to("library"), click(shelf("films")), click("#library a"), click(`.detail [data-action="keep"]`), visible(`.detail [data-action="kept"]`))
-	isTrue(t, page, "the version is saved", `(await import('/assets/js/downloads.js')).kept.value[0].items[0].name === 'Pond (2010)_phone.mp4'`)
+	do(t, page, "save the film offline", click(shelf("films")), click("#library a"), click(`.detail [data-action="keep"]`), visible(`.detail [data-action="kept"]`))
+	eval[bool](t, page, `Boolean(caches.match('/kept/list').then((list) => list.json()).then((list) => { window.saved = list; }))`)
+	isTrue(t, page, "the version is saved", `window.saved?.kept[0].items[0].name === 'Pond (2010)_phone.mp4'`)
+}
+
+func TestPresetInABrowser(t *testing.T) {
+	suite.Long(t)
+	_, page, ana := signedIn(t)
+	do(t, page, "upload", chromedp.SetUploadFiles(chromedp.CSS("#file-input"), []string{nodetest.File(t, "one.mp3", generated(t, "song.mp3"))}),
+		visible(row("one.mp3", "done")), visible(in("one.mp3", "play")))
+	do(t, page, "choose a format", click("#select-all"), click("#selection-convert"), present(offered("flac")), chromedp.SetValue(chromedp.CSS("#convert-format"), "flac"))
+	do(t, page, "save it as a preset", click("#convert-save"), visible("#sheet-name"), chromedp.SendKeys(chromedp.CSS("#sheet-name"), "Mine"), click("#sheet-submit"), hidden("#sheet"))
+	do(t, page, "convert with it", click("#convert-submit"), hidden("#convert-dialog"), to("conversions"), click(`[data-part="presets"]`))
+	mentions(t, page, "#presets", "mine")
+	if jobs, err := ana.Jobs(t.Context(), "", 0); err != nil || len(jobs) != 1 || jobs[0].OutputFormat != "flac" {
+		t.Errorf("got %+v, %v", jobs, err)
+	}
 }

@@ -18,7 +18,8 @@ const (
 	benchRules     = 10
 	ruleStartLimit = 2.0 // seconds from an upload to its job
 	idleLimit      = 1.1 // factor against the CPU time without rules
-	idleTime       = 30 * time.Second
+	idleTime       = 10 * time.Second
+	idleSamples    = 5
 	startSamples   = 5
 )
 
@@ -55,7 +56,7 @@ func rulesPart(ctx context.Context, s settings, out *report) (err error) {
 	out.title("%d rules for %d songs; the slowest of %d uploads", benchRules, s.library, startSamples)
 	out.table([][]string{
 		{"", "", "limit", "verdict"},
-		{"idle CPU time in " + idleTime.String() + ", without rules", ms(without), "", ""},
+		{"idle CPU time in " + idleTime.String() + ", without rules (median)", ms(without), "", ""},
 		{"with rules", ms(with), ms(idleLimit * without), out.atMost(with, idleLimit*without)},
 		{"from an upload to its first job", seconds(idle), seconds(ruleStartLimit), out.atMost(idle, ruleStartLimit)},
 		{"beside a rule that has all songs yet to convert", seconds(busy), seconds(ruleStartLimit), out.atMost(busy, ruleStartLimit)},
@@ -70,12 +71,17 @@ type ruleBench struct {
 	uploads uint64
 }
 
-// idleCPU returns the node's CPU time in ms during idleTime, once it has settled.
+// idleCPU returns the node's CPU time in ms during idleTime, once it has settled. It is a median, because Go collects garbage
+// every two minutes.
 func (b *ruleBench) idleCPU(ctx context.Context) float64 {
 	_ = untilIdle(ctx, b.pid) // the next request reports that ctx has ended
-	before := exactCPU(b.pid)
-	wait(ctx, idleTime)
-	return 1000 * (exactCPU(b.pid) - before).Seconds()
+	var spent []float64
+	for range idleSamples {
+		before := exactCPU(b.pid)
+		wait(ctx, idleTime)
+		spent = append(spent, 1000*(exactCPU(b.pid)-before).Seconds())
+	}
+	return median(spent)
 }
 
 func (b *ruleBench) add(ctx context.Context, n int, codecs ...string) error {
