@@ -20,7 +20,11 @@ func (c call) sendSong(args url.Values, saved bool) error {
 		return err
 	}
 	if sound := TranscodingOf(&m, args); !saved && sound.Kilobits > 0 {
-		return c.sendTranscoded(m, sound)
+		version := c.Library().BestVersion(&m, func(version *state.Media) bool { return c.View().IsRuleVersion(version) && sound.isMetBy(version) })
+		if !c.View().IsRuleVersion(version) || !sound.isMetBy(version) {
+			return c.sendTranscoded(m, sound)
+		}
+		m = *version
 	}
 	if saved {
 		c.W().Header().Set("Content-Disposition", "attachment")

@@ -51,6 +51,13 @@ func TranscodingOf(m *state.Media, args url.Values) Transcoding {
 	return Transcoding{cmp.Or(formats[format], "mp3"), min(cmp.Or(limit, defaultBitRate), maxBitRate), from}
 }
 
+// isMetBy reports whether a file can be sent instead of transcoding. It must not sound much worse than what was asked for.
+func (t Transcoding) isMetBy(m *state.Media) bool {
+	const tolerated = 1.1 // the rate of an encoder varies, and may include the container
+	rate := float64(kilobits(m))
+	return t.From == 0 && codecOf(m) == t.Format && path.Ext(m.FileName()) == "."+t.Format && rate <= tolerated*float64(t.Kilobits) && 2*rate >= float64(t.Kilobits)
+}
+
 func codecOf(m *state.Media) string {
 	for s := range library.Tracks(m) {
 		if s.Type == "audio" {

@@ -1,16 +1,19 @@
 package rules_test
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
+	"net/url"
 	"strings"
 	"testing"
 
 	"malla/httpapi/api"
 	"malla/node/nodetest"
 	"malla/node/nodetest/suite"
+	"malla/node/tools/testmedia"
 )
 
 func TestRuleFollowsItsFolder(t *testing.T) {
@@ -131,6 +134,23 @@ func TestRuleNamesTheFieldThatIsWrong(t *testing.T) {
 		_, err := h.AddRule(t.Context(), ask)
 		if p := new(api.Problem); !errors.As(err, &p) || p.Field != row[0] {
 			t.Errorf("%s: got %v, want an error for %s", row[1], err, row[0])
+		}
+	}
+}
+
+func TestRuleVersionGoesToAMusicAppThatAsksForItsFormat(t *testing.T) {
+	t.Parallel()
+	h, ctx := newHome(t, 1), t.Context()
+	id := h.put("Music/a.wav", testmedia.Noise(1, 3*testmedia.NoiseRate))
+	h.add(api.NewRule{Folder: new("Music"), Preset: "car"})
+	version := nodetest.Read(t, must(h.Open(ctx, h.versions("a_car.mp3")["a_car.mp3"], 0)).Body)
+	app := must(h.AddApp(ctx, api.NewApp{Name: "phone"}))
+	who := url.Values{"u": {app.Username}, "p": {app.Password}, "c": {"test"}, "v": {"1.16.1"}, "id": {id}}
+	for ask, want := range map[string]bool{
+		"maxBitRate=192": true, "format=mp3&maxBitRate=320": true, "maxBitRate=96": false, "format=opus": false, "format=mp3&timeOffset=1": false, "format=raw": false,
+	} {
+		if got := must(nodetest.Get(ctx, h.Base+"/rest/stream.view?"+ask+"&"+who.Encode())); bytes.Equal(got, version) != want {
+			t.Errorf("%s: got %d bytes; the version has %d", ask, len(got), len(version))
 		}
 	}
 }
