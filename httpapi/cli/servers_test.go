@@ -124,7 +124,8 @@ func TestFailoverFromAFrozenNode(t *testing.T) {
 		if out := s.ok("get", "long.wav", "-o", "-", "-s", at("GET /media/{id}")); out != string(long) {
 			t.Errorf("got %d bytes, want %d", len(out), len(long))
 		}
-		s.fails(exitUnavailable, "may have been made", "convert", "short.wav", "mp3", "-s", at("POST /convert"))
+		s.fails(exitUnavailable, "may have been made", "presets", "save", "car", "mp3", "-s", at("POST /presets"))
+		s.ok("convert", "short.wav", "mp3", "-s", at("POST /convert"))
 		jobs := strings.Split(strings.TrimSpace(user.ok("jobs")), "\n")[1:]
 		if len(jobs) != 1 {
 			t.Fatalf("got the jobs %q, want one", jobs)
