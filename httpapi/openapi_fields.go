@@ -49,7 +49,7 @@ func fieldSchemas() map[string]*openapi.Schema {
 	set(openapi.Ref("FormatName"), "ConvertRequest.OutputFormat", "Job.OutputFormat", "Format.Name", "Purpose.Format", "Output.OutputFormat", "NewPreset.Format")
 	set(openapi.Ref("PurposeName"), "ConvertRequest.Purpose", "Purpose.Name")
 	set(openapi.Ref("ConversionOptions"), "ConvertRequest.Options", "Job.Options", "Purpose.Options", "Output.Options", "NewPreset.Options", "Preset.Options", "Rule.Options")
-	set(&openapi.Schema{Type: "object"}, "ConvertRequest.Metadata", "Job.Metadata")
+	set(&openapi.Schema{Type: "object", AdditionalProperties: &openapi.Schema{}}, "ConvertRequest.Metadata", "Job.Metadata")
 	set(openapi.Ref("Priority"), "ConvertRequest.Priority", "Job.Priority", "JobChange.Priority")
 	set(openapi.Enum("bitrate", "integer", "number", "choice", "time", "text"), "FormatOption.Type", "OptionText.Type")
 	set(openapi.Enum(state.Convert, state.Segment, state.Audio, state.Assembly, state.FirstPass, state.Sample, state.Estimate), "Task.Kind")

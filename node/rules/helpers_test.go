@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"malla/httpapi/api"
+	"malla/node"
 	"malla/node/nodetest"
 	"malla/node/tools/testmedia"
 )
@@ -25,7 +26,9 @@ type home struct {
 }
 
 func newHome(t *testing.T, nodes int) *home {
-	m := nodetest.New(t, nodes)
+	m := nodetest.New(t, nodes, func(_ int, cfg *node.Config) { // like real nodes, they restart at the same addresses
+		cfg.Gossip, cfg.Peer = nodetest.ReserveAddr(t), nodetest.ReserveAddr(t)
+	})
 	h := &home{m.Node(0).User("ana"), t, m}
 	must(h.SavePreset(t.Context(), api.NewPreset{Name: "car", Format: "mp3"}))
 	return h
