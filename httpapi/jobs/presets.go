@@ -124,6 +124,7 @@ func (c call) deletePreset() error {
 	if err != nil {
 		return err
 	}
+	c.CatchUp() // the caller's own may just have been saved on another node
 	if p, ok := c.View().Preset(c.UserID(), name); ok && p.Owner == "" && owner != "" {
 		return state.InvalidField("everybody", "must be set to delete this preset, because it is offered to all users")
 	}
