@@ -89,7 +89,7 @@ func pagePart(ctx context.Context, s settings, out *report) (err error) {
 	if _, err := client.Login(ctx, stateUser, statePassword); err != nil {
 		return err
 	}
-	if err := mesh.Looked(ctx, client, httpapi.MediaQuery{Limit: pageJingles}, func(m httpapi.Media) bool { return m.Waveform != "" }); err != nil {
+	if err := mesh.Looked(ctx, client, httpapi.MediaQuery{Kind: "audio", Limit: pageJingles}, func(m httpapi.Media) bool { return m.Waveform != "" }); err != nil {
 		return err
 	}
 	var first []float64

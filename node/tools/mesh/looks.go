@@ -26,7 +26,7 @@ func Looked(ctx context.Context, c *httpapi.Client, q httpapi.MediaQuery, has fu
 			return nil
 		}
 		select {
-		case <-time.After(time.Second):
+		case <-time.After(3 * time.Second): // a node with a backlog hurries only while nobody uses it
 		case <-ctx.Done():
 			return fmt.Errorf("%d items have no picture or waveform yet: %w", without, ctx.Err())
 		}
