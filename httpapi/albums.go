@@ -65,12 +65,12 @@ func (c *call) artistOf(a state.Album) Artist {
 // listGenres lists genres by name. That reads all tags, so the response is cached until an item
 // changes.
 func (c *call) listGenres() error {
-	asked, changed := mediaQuery{c.UserID(), "genres " + c.Query("whose")}, c.view.MediaChanged()
+	asked, changed := mediaQuery{c.UserID(), "genres " + c.Query("whose") + " " + c.Query("kind")}, c.view.MediaChanged()
 	if text := c.api.texts.cachedList(asked, changed); text != nil {
 		c.sendText(text)
 		return nil
 	}
-	genres, err := c.Library().Genres("", state.Whose(c.Query("whose")))
+	genres, err := c.Library().Genres(c.Query("kind"), state.Whose(c.Query("whose")))
 	if err != nil {
 		return err
 	}

@@ -55,10 +55,13 @@ func (c *call) Audit(kind state.AuditAction, what string) {
 }
 
 // auditBackup records that a backup was downloaded, even partly.
-func (c *call) auditBackup(files bool) {
-	what := "without files"
+func (c *call) auditBackup(files, complete bool) {
+	what := backupWithoutFiles
 	if files {
-		what = "with files"
+		what = backupWithFiles
+	}
+	if !complete {
+		what += ", incomplete"
 	}
 	if c.w.bytes > 0 {
 		c.Audit(state.BackupDownloaded, what)

@@ -24,11 +24,12 @@ func auditEntriesOf(view *state.View, cmd state.Command) []state.AuditEntry {
 		return one(state.AccountCreated, x.ID, string(state.Admin))
 	case state.UseInvitation:
 		by, _ := view.Ticket(x.Ticket, x.At)
-		return one(state.AccountCreated, x.ID, string(by.Role), "by an invitation")
+		return one(state.AccountCreated, x.ID, string(by.Role), "by an invitation", withLibrary(by.Library))
 	case state.MakeUser:
 		return one(state.AccountCreated, x.ID, string(x.Role), waits(x.Waiting))
 	case state.JoinBy:
-		return one(state.AccountCreated, x.MakeUser.ID, string(x.Role), "by "+x.Identity.Issuer, waits(x.Waiting))
+		by, _ := view.Ticket(x.Ticket, x.MakeUser.At)
+		return one(state.AccountCreated, x.MakeUser.ID, string(x.Role), "by "+x.Identity.Issuer, waits(x.Waiting), withLibrary(by.Library))
 	case state.ChangeUser:
 		return accountAuditEntries(view, x)
 	case state.FollowClaim:
@@ -59,7 +60,7 @@ func auditEntriesOf(view *state.View, cmd state.Command) []state.AuditEntry {
 		return one(state.ProviderChanged, x.User, "disconnected")
 	case state.AddTicket:
 		if x.User == "" {
-			return one(state.InvitationCreated, "", string(x.Role))
+			return one(state.InvitationCreated, "", string(x.Role), withLibrary(x.Library))
 		}
 		return one(state.ResetLinkCreated, x.User)
 	case state.RemoveTicket:
@@ -153,6 +154,13 @@ func deref[T any](p *T) (v T) {
 func waits(waiting bool) string {
 	if waiting {
 		return "waits to be let in"
+	}
+	return ""
+}
+
+func withLibrary(shared bool) string {
+	if shared {
+		return "with a shared library"
 	}
 	return ""
 }

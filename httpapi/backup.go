@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"malla/cluster/state"
+	"malla/httpapi/api"
 )
 
 // backup sends a backup of the replicated state, with all files if ?files=true. If it fails midway,
@@ -35,7 +36,8 @@ func (c *call) backup() error {
 		return ok && u.Role == state.Admin && !c.api.sessions.Ended(view, who, session)
 	}}
 	defer dst.release()
-	defer c.auditBackup(files)
+	complete := false
+	defer func() { c.auditBackup(files, complete) }()
 	defer c.ReleaseView()()
 	began := time.Now()
 	log := c.api.cfg.Logger.With("req", c.w.id, "user", who.Name, "files", files)
@@ -45,6 +47,32 @@ func (c *call) backup() error {
 		h.Del("Content-Disposition")
 		return err
 	}
+	complete = true
 	log.Info("backup finished", "bytes", c.w.bytes, "took", time.Since(began))
 	return nil
+}
+
+// The details of a complete backup in the audit log.
+const (
+	backupWithFiles    = "with files"
+	backupWithoutFiles = "without files"
+)
+
+// backupInterval is the time after which a backup is overdue.
+const backupInterval = 14 * 24 * time.Hour
+
+// backupStatus reports the last complete backup.
+func (c *call) backupStatus() error {
+	var status api.BackupStatus
+	for d := range c.view.AuditEntriesOf(state.BackupDownloaded) {
+		if d.What == backupWithFiles || d.What == backupWithoutFiles {
+			status.LastAt, status.WithFiles = api.WireTime(d.At), d.What == backupWithFiles
+		}
+	}
+	if due := c.api.cfg.Now().Add(-backupInterval); status.LastAt.Before(due) {
+		for u := range c.view.Accounts("") {
+			status.Overdue = status.Overdue || u.CreatedAt.Before(due)
+		}
+	}
+	return c.SendJSON(status)
 }

@@ -66,6 +66,9 @@ type Config struct {
 	Uncopied func(ctx context.Context, folder state.SourceID) (Uncopied, error)
 	TooFew   func(ctx context.Context, all []blobs.Blob) []blobs.Blob // returns the blobs that have too few copies; nil: unknown
 
+	// Browse lists a folder on a node's machine, or the usual places if dir is empty. Nil: refused.
+	Browse func(ctx context.Context, node state.NodeID, dir string) (api.Directory, error)
+
 	// StreamStatus reports whether an item's video can be streamed without re-encoding, and its
 	// recent encoding speed in seconds of video per second. Nil: unknown.
 	StreamStatus func(state.Media) (canCopy bool, speed float64)

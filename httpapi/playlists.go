@@ -7,6 +7,8 @@ import (
 
 	"malla/cluster/state"
 	"malla/httpapi/api"
+	"malla/httpapi/endpoint"
+	"malla/node/library"
 )
 
 const maxPlaylistBody = 1 << 20 // bytes
@@ -124,6 +126,7 @@ func (c *call) playlistOf(p *state.Playlist, whole bool) Playlist {
 			return wire
 		}
 	}
+	pictured := map[state.AlbumKey]bool{}
 	for n, m := range c.Library().Entries(p) {
 		wire.Count++
 		wire.Duration += m.Content.Duration
@@ -133,9 +136,20 @@ func (c *call) playlistOf(p *state.Playlist, whole bool) Playlist {
 		if wire.Poster == "" && m.Looks.Has(state.Poster) {
 			wire.Poster = c.api.mediaOf(m).Poster
 		}
+		if k := m.StoredAlbumKey(); len(wire.Posters) < mosaicSize && wire.Count <= mosaicEntries && !pictured[k] {
+			if poster := endpoint.PosterPath(m, library.ImagesOf(c.view, m).Poster()); poster != "" {
+				wire.Posters, pictured[k] = append(wire.Posters, poster), k.Album != ""
+			}
+		}
 	}
 	return wire
 }
+
+// The cover of a playlist has the images of several albums or videos, from among its first entries.
+const (
+	mosaicSize    = 4
+	mosaicEntries = 50
+)
 
 func entryNumbers(field string, ids []string) ([]uint64, error) {
 	var numbers []uint64

@@ -92,7 +92,7 @@ var pathParamTexts = map[string]string{
 }
 
 // mediaSorts lists the sort orders of GET /media.
-var mediaSorts = []string{"name", "created", "size", "duration", "title", "artist", "year", "plays", "played", "rating", "favourite", "random", "-name", "-created", "-size", "-duration", "-title", "-artist", "-year", "-plays", "-played", "-rating", "-favourite"}
+var mediaSorts = []string{"name", "created", "size", "duration", "title", "artist", "year", "recorded", "plays", "played", "rating", "favourite", "random", "-name", "-created", "-size", "-duration", "-title", "-artist", "-year", "-recorded", "-plays", "-played", "-rating", "-favourite"}
 
 const introduction = `You can send any request to any node of a mesh.
 
@@ -112,6 +112,7 @@ const events = `Each event has a name and JSON data. Without a token, you need `
 | ` + "`ready`, `reset`" + ` | the stream starts. After ` + "`reset`" + `, fetch everything again |
 | ` + "`media`, `trash`" + ` | a file was added, changed or removed |
 | ` + "`folders`" + ` | a folder or a non-media file changed |
+| ` + "`shared`" + ` | others have started or stopped sharing something with you; only with ` + "`?whose=all`" + ` |
 | ` + "`job`, `queue`" + ` | a conversion changed, or its place in the queue |
 | ` + "`node`, `stats`" + ` | a node joined, left or changed its role; load of all nodes |
 | ` + "`mesh`" + ` | this node cannot commit changes (the reason is in ` + "`stale`" + `), is ` + "`offline`" + `, has changes ` + "`waiting`" + ` or ` + "`uploads`" + ` to sync, or works normally again |`

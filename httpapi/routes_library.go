@@ -10,16 +10,19 @@ import (
 	"malla/node/library/catalog"
 )
 
+var letterParam = openapi.Query("letter", "Start at this letter, from `a` to `z`. The order must be by title or artist", "")
+
 func fileRoutes() routeGroup {
 	return routeGroup{"Files", "The files in your library", []route{
 		{"GET", "/media", auth.User, auth.AnyScope, (*call).listMedia,
 			doc{ID: "listMedia", Text: "List files in the library", More: "`objects` has only the names.", With: with{
 				params.words, openapi.Query("kind", "Only `audio` or only `video`", []string{"audio", "video"}),
-				openapi.Query("sort", "`name`, `created`, `size`, `duration`, `title`, `artist` (songs only), `year` (with `shelf`), `plays`, `played` (last played), `rating`, `favourite` (date added) or `random`. A leading `-` reverses the order", mediaSorts),
+				openapi.Query("sort", "`name`, `created`, `size`, `duration`, `title`, `artist` (songs only), `year` and `recorded` (with `shelf`), `plays`, `played` (last played), `rating`, `favourite` (date added) or `random`. A leading `-` reverses the order", mediaSorts),
 				params.whose, endpoint.LimitParam, params.offset, endpoint.CursorParam, openapi.Query("album", "Only songs of the album with this id, in album order. `none`: only files without an album", ""), openapi.Query("artist", "Only the songs of the artist with this id", ""),
 				openapi.Query("playlist", "Only files in the playlist with this id, in playlist order", ""), openapi.Query("continue", "`true`: only files that you started and did not finish, and the next episodes of series, most recent first", false),
 				openapi.Query("series", "Only the episodes of the series or season with this id, in their order", ""), openapi.Query("season", "With `series`: only this season. `0`: only specials", 0),
 				openapi.Query("shelf", "Only videos of this kind, each once", []string{"film", "episode", "extra", "own"}),
+				openapi.Query("unwatched", "With `shelf`, `true`: only videos that you have not watched to the end", false), letterParam,
 				openapi.Query("film", "Only the versions and parts of the film with this id", ""),
 				openapi.Query("versions", "`false`: each song and video once, without its conversions, other versions and later parts", true),
 				openapi.Query("age_problem", "`true`: only videos whose age rating cannot be read. Their `problem` says why", false),
@@ -127,25 +130,31 @@ func musicRoutes() routeGroup {
 		{"PUT", "/artists/:id/taste", auth.User, auth.All | auth.Play, (*call).rateAlbum,
 			doc{ID: "setArtistTaste", Text: "Mark an artist as a favourite, or rate them", Takes: TasteChange{Favourite: new(true)}, Gives: Taste{}}},
 		{"GET", "/home", auth.User, auth.Read, (*call).showHome,
-			doc{ID: "getHome", Text: "Get the shelves of the home page", More: "Each has a `name` and its `cards`: `continue` (started, and next episodes), `later`, `new` (added this week; if nothing was, `recent`), `played` (albums you play), `forgotten` (albums you have not played for a while) and `shared`. Empty shelves are left out.", Gives: Home{}}},
+			doc{ID: "getHome", Text: "Get the shelves of the home page", More: "Each has a `name` and its `cards`: `continue` (started, and next episodes), `later`, `new` (added this week; if nothing was, `recent`), `played` (albums you play), " +
+				"`films`, `series` and `albums` (the newest of each), `forgotten` (albums you have not played for a while) and `shared`. Empty shelves are left out.", Gives: Home{}}},
 		{"GET", "/search", auth.User, auth.Read, (*call).search,
 			doc{ID: "search", Text: "Search everything", More: "The shelf `best` has the best match. `artists`, `series`, `films`, `albums`, `books`, `playlists`, `songs`, `episodes` and `videos` have up to 18 results each, and their `total`.", With: with{openapi.Query("q", "Words", "")}, Gives: Home{}}},
 		{"GET", "/search/text", auth.User, auth.Read, (*call).searchTexts,
 			doc{ID: "searchText", Text: "Search lyrics and subtitles", More: "Each request returns after about a second. Continue with `next`, even if there are no matches yet.", With: with{openapi.Query("q", "A phrase of at least three letters", ""), endpoint.CursorParam}, Gives: QuoteList{}}},
 		{"GET", "/albums", auth.User, auth.Read, (*call).listAlbums,
-			doc{ID: "listAlbums", Text: "List albums", More: "Each has `id`, `title`, `artist`, `year` and `count`.", With: with{params.words, openapi.Query("artist", "Only albums of the artist with this id", ""), openapi.Query("sort", "`artist` (default), `name` or `-created`. `-plays`, `-played`, `-rating` and `-favourite` list only albums that have such a value", []string{"artist", "name", "-created", "-plays", "-played", "-rating", "-favourite"}), params.audiobook, params.favourite, params.genre, params.whose, endpoint.LimitParam, params.offset, endpoint.CursorParam}, Gives: AlbumList{}}},
+			doc{ID: "listAlbums", Text: "List albums", More: "Each has `id`, `title`, `artist`, `year` and `count`.", With: with{params.words, openapi.Query("artist", "Only albums of the artist with this id", ""), openapi.Query("sort", "`artist` (default), `name` or `-created`. `-plays`, `-played`, `-rating` and `-favourite` list only albums that have such a value", []string{"artist", "name", "-created", "-plays", "-played", "-rating", "-favourite"}),
+				letterParam, params.audiobook, params.favourite, params.genre, params.whose, endpoint.LimitParam, params.offset, endpoint.CursorParam}, Gives: AlbumList{}}},
 		{"PATCH", "/series/:id", auth.User, auth.All, (*call).editSeries,
 			doc{ID: "editSeries", Text: "Set the age rating of later episodes", More: "It replaces that of `tvshow.nfo` for episodes that are added to the folder of the series. Edit the present ones with `PATCH /media`.", Takes: api.SeriesChange{AgeRating: new("12")}, Gives: Series{}}},
 		{"PUT", "/series/:id/taste", auth.User, auth.All | auth.Play, (*call).rateSeries,
 			doc{ID: "setSeriesTaste", Text: "Mark a series as a favourite, or rate it", Takes: TasteChange{Favourite: new(true)}, Gives: Taste{}}},
 		{"GET", "/series", auth.User, auth.Read, (*call).listSeries,
 			doc{ID: "listSeries", Text: "List series", More: "`next` of a series is your next episode to watch.", With: with{
-				openapi.Query("series", "Only the series with this id", ""),
+				openapi.Query("series", "Only the series with this id", ""), letterParam,
 				params.words, openapi.Query("sort", "`name` (default), or `-created`: the latest episode first", []string{"name", "-created"}), params.favourite, params.whose, endpoint.LimitParam, params.offset, endpoint.CursorParam}, Gives: SeriesList{}}},
 		{"GET", "/artists", auth.User, auth.Read, (*call).listArtists,
-			doc{ID: "listArtists", Text: "List artists", More: "Each has `id`, `name`, `albums` and `songs`.", With: with{params.words, params.audiobook, params.favourite, params.whose, endpoint.LimitParam, params.offset, endpoint.CursorParam}, Gives: ArtistList{}}},
+			doc{ID: "listArtists", Text: "List artists", More: "Each has `id`, `name`, `albums` and `songs`.", With: with{
+				params.words, letterParam, params.audiobook, params.favourite, params.whose, endpoint.LimitParam, params.offset, endpoint.CursorParam,
+			}, Gives: ArtistList{}}},
 		{"GET", "/genres", auth.User, auth.Read, (*call).listGenres,
-			doc{ID: "listGenres", Text: "List genres", More: "Each has `name` and `count`.", With: with{params.whose}, Gives: api.GenreList{}}},
+			doc{ID: "listGenres", Text: "List genres", More: "Each has `name` and `count`.", With: with{
+				params.whose, openapi.Query("kind", "Only genres of `audio`, of `video`, or of a `film`", []string{"audio", "video", "film"}),
+			}, Gives: api.GenreList{}}},
 		{"GET", "/playlists", auth.User, auth.Read, (*call).listPlaylists,
 			doc{ID: "listPlaylists", Text: "List playlists", Gives: api.PlaylistList{}}},
 		{"POST", "/playlists", auth.User, auth.All | auth.Play, (*call).addPlaylist,

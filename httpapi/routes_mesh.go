@@ -30,6 +30,11 @@ func meshRoutes() routeGroup {
 			doc{ID: "listUncopied", Text: "List files that exist only in a served folder", More: "`files` have no other copy. `copying` are being copied to other nodes: repeat the request until there are none.", Gives: Uncopied{}}},
 		{"DELETE", "/sources/:id", auth.Admin, auth.Person | auth.Shell, (*call).removeSource,
 			doc{ID: "removeSource", Text: "Stop serving a folder", More: "Its files are removed from the library. With `copies`, they stay, as if you had uploaded them.", With: with{openapi.Query("force", "`false`: fail with 409 while some files have no other copy. Otherwise those files are lost", false)}}},
+		{"GET", "/directories", auth.Admin, auth.Person | auth.Shell, (*call).listDirectory,
+			doc{ID: "listDirectory", Text: "List the subfolders of a folder on a node's machine", More: "Hidden folders and those of the system are left out.", With: with{
+				openapi.Query("node", "Name or id of the node. The default is the one that receives the request", ""),
+				openapi.Query("path", "Full path of the folder. Without it, you get the places where media usually is", ""),
+			}, Gives: api.Directory{}}},
 		{"GET", "/zones", auth.User, auth.Read, (*call).listZones,
 			doc{ID: "listZones", Text: "List the zones, what each of them stores, and the connections to them", More: "`latency` and `loss` are measured by the node that answers. Only administrators see the folders and pins of other users.", Gives: api.ZoneList{}}},
 		{"GET", "/pins", auth.User, auth.Read, (*call).listPins,
@@ -40,6 +45,8 @@ func meshRoutes() routeGroup {
 			doc{ID: "removePin", Text: "Stop keeping a copy in a zone", More: "The files stay in the library."}},
 		{"GET", "/cluster/backup", auth.Admin, auth.Backup, (*call).backup,
 			doc{ID: "downloadBackup", Text: "Download a backup as a tar file", More: "It contains password hashes and two-factor authentication secrets. An API token needs the scope `backup`.", With: with{openapi.Query("files", "`true`: include all files", false)}, Gives: openapi.Body{Kind: "application/x-tar"}}},
+		{"GET", "/cluster/backup/status", auth.Admin, auth.All | auth.Backup, (*call).backupStatus,
+			doc{ID: "getBackupStatus", Text: "Get the time of the last complete backup", More: "It comes from the audit log, which is kept for 90 days.", Gives: api.BackupStatus{}}},
 	}}
 }
 

@@ -80,6 +80,9 @@ func setVideoFields(v *state.View, item *Media, m *state.Media, images library.I
 	if t.Year != 0 {
 		item.Year = t.Year
 	}
+	if video := all.Video(m.ID); video != nil && t.Kind == naming.HomeVideo {
+		item.Recorded = video.Recorded().Format("2006-01-02T15:04:05")
+	}
 	id := ""
 	if e := all.EntryOf(m.ID); e != nil {
 		id = all.IDWith(v, e, m)

@@ -38,6 +38,9 @@ func (c *call) addSource() error {
 		return err
 	}
 	s := state.Source{ID: state.SourceID(rand.Text()), Node: state.NodeID(c.api.cfg.Mesh.Self().ID), Dir: strings.TrimSpace(ask.Dir), Owner: c.UserID(), Copies: ask.Copies, Follow: ask.Follow, AddedAt: c.api.cfg.Now().UTC()}
+	if err := api.CheckSourceDir("dir", s.Dir); err != nil {
+		return err
+	}
 	if len(s.Dir) > 1 {
 		s.Dir = strings.TrimRight(s.Dir, `/\`)
 	}

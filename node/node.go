@@ -384,7 +384,8 @@ func (n *Node) openAPI() error {
 
 		State: n.queue, Proposer: n.queue, Offline: n.cluster.Offline, MayWait: n.mayWait, Examine: n.importer.Examine, Excluded: n.cluster.Excluded, Waiting: n.queue.Waiting, Nearby: n.isNearby, ZonesWith: n.replica.ZonesWith, Now: n.cluster.Now, Library: n.importer, Blobs: n.replica, Uploads: n.uploads, Mesh: n, Peers: n.peers, Progress: n.peers, Missing: n.peers.waitingReason,
 		Formats: known.Formats, Purposes: known.Purposes, Extensions: known.Extensions, Options: known.Options,
-		Health: n.health, Seated: n.cluster.VoterReady, Backup: n.backup, Imports: n.importer.CanImport, Room: n.freeSpace, Uncopied: n.Uncopied, TooFew: n.replica.Uncopied, Wanted: n.requestPreviews, Streams: n.streams, SongAs: n.streams.SongAs, StreamStatus: n.streams.Status, Codecs: codecs, Tagged: n.importer.Tagged, TaggedBefore: n.importer.TaggedIfCached, TokenKeys: n.secrets.TokenKeys, MeshID: n.secrets.MeshID(), SetupToken: n.setupToken,
+		Health: n.health, Seated: n.cluster.VoterReady, Backup: n.backup, Imports: n.importer.CanImport, Room: n.freeSpace, Uncopied: n.Uncopied,
+		Browse: n.browse, TooFew: n.replica.Uncopied, Wanted: n.requestPreviews, Streams: n.streams, SongAs: n.streams.SongAs, StreamStatus: n.streams.Status, Codecs: codecs, Tagged: n.importer.Tagged, TaggedBefore: n.importer.TaggedIfCached, TokenKeys: n.secrets.TokenKeys, MeshID: n.secrets.MeshID(), SetupToken: n.setupToken,
 		Settings: n.cfg.settings(), Apart: n.disconnectedFor, Arrive: n.importer.ImportUpload, Notes: n.writeback, Guesses: counted, Overruled: n.allOverruled, History: &n.history, Look: n.cluster.PingPeers, TrustedProxies: n.cfg.TrustedProxies, MetricsToken: n.cfg.MetricsToken, Version: n.cfg.Version,
 		NewJoinCode: n.openHost().NewCode, Shrink: n.shrink, JellyfinDir: filepath.Join(n.cfg.Data, "jellyfin"),
 		HTTPS: n.secureHost(), SearchTMDBPage: n.metadata.Search, Pages: n.pages(), PagesCSP: n.pagesCSP, Registerer: n.metrics, Gatherer: n.metrics, Logger: n.log,
@@ -400,6 +401,7 @@ func (n *Node) openAPI() error {
 	n.link.Handle("POST "+lockout.Path, counted.Handler())
 	n.link.Handle("GET "+overruledPath, http.HandlerFunc(n.serveOverruled))
 	n.link.Handle("GET "+historyPath, http.HandlerFunc(n.serveHistory))
+	n.link.Handle("GET "+directoryPath, http.HandlerFunc(n.serveDirectory))
 	n.api = api
 	n.organizer = organizer.New(organizer.Config{State: n.state, Proposer: n.cluster, Blobs: n.replica, Leads: n.Leads, Now: n.cluster.Now, Logger: n.log})
 	n.cueSheets = cuesheet.New(cuesheet.Config{State: n.state, Proposer: n.cluster, Blobs: n.replica, Song: ingest.CueTrackContent, Logger: n.log})

@@ -236,5 +236,10 @@ func (v *View) AuditLog(after string) iter.Seq[WithCursor[*AuditEntry]] {
 	}
 }
 
+// AuditEntriesOf yields the audit entries of one kind, oldest first.
+func (v *View) AuditEntriesOf(kind AuditAction) iter.Seq[*AuditEntry] {
+	return auditLog.each(v.records, "kind", key(string(kind)))
+}
+
 // Deed is another name for [AuditEntry], for programs that implement httpapi.Notes with it.
 type Deed = AuditEntry

@@ -94,7 +94,7 @@ func (m *Media) prepareSearch(*records) {
 	tags := m.Tags()
 	lines := []string{m.Name}
 	for _, name := range slices.Sorted(maps.Keys(tags)) {
-		if !strings.HasPrefix(name, "replaygain_") && !strings.HasPrefix(name, "r128_") { // nobody searches for these numbers
+		if !strings.HasPrefix(name, "replaygain_") && !strings.HasPrefix(name, "r128_") && name != CreatedTag { // nobody searches for these numbers
 			lines = append(lines, tags[name])
 		}
 	}

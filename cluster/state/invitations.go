@@ -1,6 +1,9 @@
 package state
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // TicketID is the hash of an invitation or reset token, in hex. Only the link contains the token
 // itself.
@@ -9,7 +12,13 @@ type TicketID string
 // MaxTicketTime is the longest lifetime of an invitation or reset token.
 const MaxTicketTime = 30 * 24 * time.Hour
 
-// A Ticket is a single-use token: a password reset token if User is set, and otherwise an
+// InvitationLevel is the first format level with invitations that share a library or are for several people.
+const InvitationLevel = 9
+
+// MaxInvited is the number of accounts that one invitation may create.
+const MaxInvited = 100
+
+// A Ticket is a token that is used up: a password reset token if User is set, and otherwise an
 // invitation to create an account. It becomes invalid when its creator is no longer an
 // administrator. Join codes are tickets too; see [AddJoinCode].
 type Ticket struct {
@@ -21,6 +30,10 @@ type Ticket struct {
 	CreatedAt time.Time `json:"created_at"`
 	ExpiresAt time.Time `json:"expires_at"`
 	Uses      int       `json:"uses,omitempty"` // of a join code
+
+	// For an invitation, since [InvitationLevel].
+	Library bool `json:"library,omitempty"` // the new user gets access to the creator's whole library
+	More    int  `json:"more,omitempty"`    // how many accounts it may create after the next one
 }
 
 var tickets = table[Ticket]{name: "tickets", indexes: map[string]index[Ticket]{
@@ -39,9 +52,17 @@ type AddTicket struct {
 	By   UserID        `json:"by"`
 	For  time.Duration `json:"for"`
 	At   time.Time     `json:"at"`
+
+	Library bool `json:"library,omitempty"` // see [Ticket]
+	More    int  `json:"more,omitempty"`
 }
 
-func (c AddTicket) level() int { return roleLevel(c.Role, accountsLevel) }
+func (c AddTicket) level() int {
+	if c.Library || c.More != 0 {
+		return InvitationLevel
+	}
+	return roleLevel(c.Role, accountsLevel)
+}
 
 func (c AddTicket) apply(t *tx) (string, error) {
 	if c.For < time.Minute || c.For > MaxTicketTime {
@@ -54,7 +75,7 @@ func (c AddTicket) apply(t *tx) (string, error) {
 		return "", Errorf(Denied, "only an administrator may do that")
 	}
 	if c.User == "" {
-		if err := t.checkRole(c.Role); err != nil {
+		if err := cmp.Or(t.checkRole(c.Role), c.checkInvitation()); err != nil {
 			return "", err
 		}
 	} else {
@@ -63,8 +84,35 @@ func (c AddTicket) apply(t *tx) (string, error) {
 		}
 		t.dropTickets(c.User)
 	}
-	tickets.put(t, &Ticket{ID: c.ID, User: c.User, Role: c.Role, Note: c.Note, By: c.By, CreatedAt: c.At, ExpiresAt: c.At.Add(c.For)})
+	tickets.put(t, &Ticket{ID: c.ID, User: c.User, Role: c.Role, Note: c.Note, By: c.By, CreatedAt: c.At, ExpiresAt: c.At.Add(c.For), Library: c.Library, More: c.More})
 	return string(c.ID), nil
+}
+
+func (c AddTicket) checkInvitation() error {
+	switch {
+	case c.More < 0 || c.More >= MaxInvited:
+		return InvalidField("people", "must be from 1 to %d", MaxInvited)
+	case c.Library && c.By == Shell:
+		return InvalidField("library", "needs an account whose library is shared: sign in as an administrator")
+	case c.Library && c.Role == Child:
+		return InvalidField("library", "would show a child everything: leave it out, and set an age limit later")
+	}
+	return nil
+}
+
+// useInvitation counts an invitation as used by a new user, and shares its creator's library if it includes that.
+func (t *tx) useInvitation(x *Ticket, user UserID, at time.Time) error {
+	if rest := *x; x.More > 0 {
+		rest.More--
+		tickets.put(t, &rest)
+	} else {
+		tickets.drop(t, x)
+	}
+	if !x.Library {
+		return nil
+	}
+	_, err := AddGrant{Grant{Owner: x.By, To: user, Scope: WholeLibrary, CreatedAt: at}}.apply(t)
+	return err
 }
 
 func (t *tx) dropTickets(user UserID) {
@@ -144,8 +192,7 @@ func (c UseInvitation) apply(t *tx) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	tickets.drop(t, x)
-	return id, nil
+	return id, t.useInvitation(x, UserID(id), c.At)
 }
 
 // Ticket returns the invitation or reset token with the given ID, if it is valid.

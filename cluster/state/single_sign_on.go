@@ -135,9 +135,10 @@ type JoinBy struct {
 func (JoinBy) level() int { return SettingsLevel }
 
 func (c JoinBy) apply(t *tx) (string, error) {
+	var x *Ticket
 	if c.Ticket != "" {
-		x, err := t.ticket(c.Ticket, true, c.MakeUser.At)
-		if err != nil {
+		var err error
+		if x, err = t.ticket(c.Ticket, true, c.MakeUser.At); err != nil {
 			return "", err
 		}
 		if x.Role == Admin {
@@ -145,7 +146,6 @@ func (c JoinBy) apply(t *tx) (string, error) {
 		} else if x.Role.PlaybackOnly() && c.Role != Admin {
 			c.Role = x.Role
 		}
-		tickets.drop(t, x)
 	}
 	wish := c.MakeUser.Name
 	for n := 2; users.get(t.records, "name", key(strings.ToLower(c.MakeUser.Name))) != nil; n++ {
@@ -155,6 +155,11 @@ func (c JoinBy) apply(t *tx) (string, error) {
 	c.Identity.User, c.Identity.At = c.ID, c.MakeUser.At
 	if _, err := c.MakeUser.apply(t); err != nil {
 		return "", err
+	}
+	if x != nil {
+		if err := t.useInvitation(x, c.ID, c.MakeUser.At); err != nil {
+			return "", err
+		}
 	}
 	return t.connect(c.Identity)
 }

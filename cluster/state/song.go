@@ -116,6 +116,9 @@ func (in Input) Retag() map[string]string {
 	return tags
 }
 
+// CreatedTag holds the time at which a video file was written, according to its container. It is internal, like [EditionTag].
+const CreatedTag = "malla_created"
+
 // EditionTag distinguishes albums with the same title and artist. It is internal and not shown to
 // users: see [GuessTags].
 const EditionTag = "malla_edition"

@@ -1,6 +1,7 @@
 package accounts
 
 import (
+	"cmp"
 	"net/url"
 	"time"
 
@@ -128,7 +129,10 @@ func (c call) listInvitations() error {
 
 func (c call) invitationOf(x *state.Ticket) api.Invitation {
 	by, _ := c.View().User(x.By)
-	return api.Invitation{ID: string(x.ID), Role: string(x.Role), Note: x.Note, By: by.Name, CreatedAt: api.WireTime(x.CreatedAt), ExpiresAt: api.WireTime(x.ExpiresAt)}
+	return api.Invitation{
+		ID: string(x.ID), Role: string(x.Role), Note: x.Note, By: by.Name, CreatedAt: api.WireTime(x.CreatedAt), ExpiresAt: api.WireTime(x.ExpiresAt),
+		Library: x.Library, People: x.More + 1,
+	}
 }
 
 func (c call) invite() error {
@@ -139,7 +143,8 @@ func (c call) invite() error {
 	if by := c.Settings().Provider; c.signupMode() == state.SignupClosed && (by.Issuer == "" || by.Signup == state.SignupClosed) {
 		return state.Errorf(state.Conflict, "sign-up is closed, even with an invitation: set signup to invite first")
 	}
-	link, id, err := c.oneTimeLink(state.AddTicket{Role: state.Role(ask.Role), Note: ask.Note, For: hours(ask.Hours, firstPasswordTime)}, "invite", url.Values{})
+	add := state.AddTicket{Role: state.Role(ask.Role), Note: ask.Note, For: hours(ask.Hours, firstPasswordTime), Library: ask.Library, More: cmp.Or(ask.People, 1) - 1}
+	link, id, err := c.oneTimeLink(add, "invite", url.Values{})
 	if err != nil {
 		return err
 	}

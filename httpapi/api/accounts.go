@@ -204,6 +204,9 @@ type Invitation struct {
 	CreatedAt time.Time `json:"created_at"`
 	ExpiresAt time.Time `json:"expires_at"`
 	URL       string    `json:"url,omitempty"` // returned only when the invitation is created
+
+	Library bool `json:"library,omitempty"` // it includes access to its creator's library
+	People  int  `json:"people,omitzero"`   // how many accounts it can still create
 }
 
 // NewInvitation is a request to create an invitation.
@@ -211,6 +214,9 @@ type NewInvitation struct {
 	Role  string `json:"role,omitempty"`  // empty: user
 	Note  string `json:"note,omitempty"`  // who the invitation is for
 	Hours int    `json:"hours,omitempty"` // how long it is valid; 0: one week
+
+	Library bool `json:"library,omitempty"` // share your whole library with those who accept it; not for a child
+	People  int  `json:"people,omitzero"`   // how many accounts it can create, at most 100; 0: one
 }
 
 // ResetPassword sets a new password with the token from a reset link.
@@ -275,4 +281,11 @@ type Usage struct {
 type MadeAccount struct {
 	Account
 	*Link
+}
+
+// RecipientList lists the users that the caller can choose from when sharing.
+type RecipientList struct {
+	Users      []string `json:"users"`          // names, at most 200
+	More       bool     `json:"more,omitempty"` // there are more
+	SignupOpen bool     `json:"signup_open"`    // strangers can create an account, and then see what is shared with everyone
 }

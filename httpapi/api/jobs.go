@@ -171,6 +171,7 @@ type QueueStats struct {
 		Failed     int `json:"failed"`
 	} `json:"stats"`
 	TotalJobs int `json:"total_jobs"`
+	Canceled  int `json:"canceled,omitzero"` // how many of the failed jobs were canceled
 }
 
 // JobList is a page of jobs, newest first. Next is the cursor of the next page, and empty on the

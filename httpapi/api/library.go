@@ -242,6 +242,7 @@ type Playlist struct {
 	CreatedAt time.Time `json:"created_at"`
 	UpdatedAt time.Time `json:"updated_at"`
 	Waiting   bool      `json:"waiting,omitempty"` // changes are waiting to sync with the other nodes
+	Posters   []string  `json:"posters,omitempty"` // URLs of the images of its first four albums or videos
 
 	Rules   *Rules   `json:"rules,omitempty"`   // rules of a smart playlist. They are evaluated when it is opened, so lists of playlists do not count its entries
 	Entries []Entry  `json:"entries,omitempty"` // included only when a single playlist is requested

@@ -34,6 +34,7 @@ type Media struct {
 	Episode   int               `json:"episode,omitempty"`
 	Version   string            `json:"version,omitempty"`   // version of a film, such as Director's Cut, 2160p or part 1
 	Parts     []string          `json:"parts,omitempty"`     // for a film in several files: ids of the following parts
+	Recorded  string            `json:"recorded,omitempty"`  // for home videos: the time on the camera's clock, such as 2019-07-11T18:30:00
 	Thumbs    string            `json:"thumbs,omitempty"`    // URL of a WebVTT file with seek thumbnails
 	Waveform  string            `json:"waveform,omitempty"`  // URL of a JSON file with 800 peaks from 0 to 255
 	LostAt    time.Time         `json:"lost_at,omitzero"`    // since when parts of the file are missing from all disks
@@ -52,6 +53,7 @@ type Media struct {
 	AlbumArtist string `json:"album_artist,omitempty"`
 	Album       string `json:"album,omitempty"`
 	AlbumID     string `json:"album_id,omitempty"`
+	ArtistID    string `json:"artist_id,omitempty"` // for ?artist=; omitted if the song is listed under another artist
 	Genre       string `json:"genre,omitempty"`
 	Track       int    `json:"track,omitzero"`
 	Disc        int    `json:"disc,omitzero"`

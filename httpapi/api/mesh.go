@@ -273,3 +273,10 @@ type UserWork struct {
 type WorkList struct {
 	Users []UserWork `json:"users"`
 }
+
+// BackupStatus describes the last backup that was downloaded completely.
+type BackupStatus struct {
+	LastAt    time.Time `json:"last_at,omitzero"`     // omitted if the audit log has none
+	WithFiles bool      `json:"with_files,omitempty"` // it included the files
+	Overdue   bool      `json:"overdue"`              // there has been none for 14 days, and the mesh is older than that
+}

@@ -110,3 +110,28 @@ type SkippedFile struct {
 type SourceList struct {
 	Sources []Source `json:"sources"`
 }
+
+// Directory is a folder on a node's machine.
+type Directory struct {
+	Node    string         `json:"node"`             // node name
+	Path    string         `json:"path"`             // empty for the list of usual places
+	Parent  string         `json:"parent,omitempty"` // path of the folder above
+	Folders []Subdirectory `json:"folders"`
+	Media   int            `json:"media"`             // number of media files directly in it
+	More    bool           `json:"more,omitempty"`    // it is too large, and some subfolders are left out
+	Refusal string         `json:"refusal,omitempty"` // why it cannot be served, although some subfolders can
+}
+
+// Subdirectory is a folder in a Directory.
+type Subdirectory struct {
+	Name string `json:"name"`
+	Path string `json:"path"`
+}
+
+// CheckSourceDir returns an error for a field if dir is a network address, which no node can open.
+func CheckSourceDir(field, dir string) error {
+	if scheme, _, found := strings.Cut(dir, "://"); found && len(scheme) > 1 && !strings.ContainsAny(scheme, `/\`) {
+		return state.InvalidField(field, "%q is a network address: mount it on the node's machine, and choose the mounted folder", state.Shorten(dir))
+	}
+	return nil
+}

@@ -230,9 +230,11 @@ type UsersInviteCmd struct {
 	AtNode
 	Note string `arg:"" optional:"" help:"Note for the list, such as the name of the invited person."`
 	NewRole
-	Hours int    `default:"168" help:"Hours until the link expires."`
-	List  bool   `help:"List unused invitations."`
-	End   string `placeholder:"ID" help:"Cancel an invitation from the list."`
+	Hours   int    `default:"168" help:"Hours until the link expires."`
+	People  int    `default:"1" help:"Number of accounts that the link can create."`
+	Library bool   `help:"Share your whole library with those who use the link."`
+	List    bool   `help:"List unused invitations."`
+	End     string `placeholder:"ID" help:"Cancel an invitation from the list."`
 }
 
 // Run creates, lists or cancels invitations, depending on the flags.
@@ -243,7 +245,11 @@ func (c UsersInviteCmd) Run(env *Env, s *session) error {
 	case c.End != "":
 		return c.end(env, s)
 	}
-	made, err := s.Invite(env.ctx, api.NewInvitation{Role: c.role(), Note: c.Note, Hours: c.Hours})
+	ask := api.NewInvitation{Role: c.role(), Note: c.Note, Hours: c.Hours, Library: c.Library}
+	if c.People != 1 { // older nodes do not know the field
+		ask.People = c.People
+	}
+	made, err := s.Invite(env.ctx, ask)
 	if err != nil {
 		return err
 	}

@@ -42,9 +42,13 @@ func (c call) listJobs() error {
 	if err != nil {
 		return err
 	}
+	canceled := c.Query("canceled")
+	if canceled != "" && canceled != "true" && canceled != "false" {
+		return state.InvalidField("canceled", "must be true or false, or be left out")
+	}
 	var found []*state.Job
 	for j := range all {
-		if !behind(j) || status != "" && statuses[j.State] != status {
+		if !behind(j) || status != "" && statuses[j.State] != status || canceled != "" && (j.State == state.Canceled) != (canceled == "true") {
 			continue
 		}
 		if found = append(found, j); len(found) > limit {
@@ -221,6 +225,7 @@ func (c call) queueStats() error {
 		q.TotalJobs += jobs
 		*n += jobs
 	}
+	q.Canceled = c.View().CountJobs(c.UserID(), state.Canceled)
 	q.QueueLength = q.Stats.Pending + q.Stats.Processing
 	return c.SendJSON(q)
 }

@@ -1,6 +1,7 @@
 package ingest
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -12,7 +13,7 @@ import (
 // Describe converts the probe result for a blob to the form stored in the replicated state.
 func Describe(blob blobs.Blob, info media.Info) state.Content {
 	c := state.Content{
-		Blob: blob, Type: info.Type, Kind: string(info.Kind), Duration: info.Duration, Tags: state.TagsOf(info.Tags),
+		Blob: blob, Type: info.Type, Kind: string(info.Kind), Duration: info.Duration, Tags: storedTags(info),
 		Container: string(info.Container), Estimated: info.Estimated, Detailed: true, BitRate: info.BitRate, Chapters: info.Chapters,
 	}
 	var streams []state.Stream
@@ -32,6 +33,16 @@ func Describe(blob blobs.Blob, info media.Info) state.Content {
 	}
 	c.Streams = state.StreamsOf(streams...)
 	return c
+}
+
+// storedTags returns the tags of a file, with [state.CreatedTag].
+func storedTags(info media.Info) state.Tags {
+	if info.Created == "" {
+		return state.TagsOf(info.Tags)
+	}
+	tags := map[string]string{state.CreatedTag: info.Created}
+	maps.Copy(tags, info.Tags)
+	return state.TagsOf(tags)
 }
 
 const coverStream = "cover"
@@ -71,6 +82,8 @@ func InfoOf(c state.Content) media.Info {
 		Container: media.Container(c.Container), Type: c.Type, Kind: media.MediaKind(c.Kind), Duration: c.Duration, Estimated: c.Estimated,
 		BitRate: c.BitRate, Size: c.Blob.Size, Tags: c.Tags.Map(), Chapters: c.Chapters,
 	}
+	info.Created = info.Tags[state.CreatedTag]
+	delete(info.Tags, state.CreatedTag)
 	info.Streams = slices.Grow(info.Streams, len(c.Streams))
 	for s := range c.Streams.All() {
 		st := media.Stream{

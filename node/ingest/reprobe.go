@@ -42,7 +42,7 @@ func (l *Importer) reprobe(ctx context.Context, old state.Content) error {
 			return err
 		}
 	}
-	info.Tags = nil
+	info.Tags, info.Created = nil, ""
 	reset := info.NeedsStream() || info.Main().Index != InfoOf(old).Main().Index || math.Abs(info.Duration-old.Duration) > 1
 	ctx, cancel := context.WithTimeout(ctx, reprobeCommit)
 	defer cancel()

@@ -44,6 +44,13 @@ func (u User) Albums(q Query) (albums []state.Album, next string, err error) {
 	if err != nil {
 		return nil, "", err
 	}
+	alphabetical := []string{"artist", "name", ""}
+	if q.Artist != "" || q.Rules.Favourite {
+		alphabetical = nil
+	}
+	if err := l.startAtLetter(alphabetical...); err != nil {
+		return nil, "", err
+	}
 	ofSongs := q.Rules
 	ofSongs.Favourite = false
 	l.passes = u.ruleFilter(ofSongs)
@@ -271,6 +278,9 @@ func (u User) hasSong(k state.AlbumKey, l *listing) bool {
 // the query's Words, Whose, Audiobook, Rules.Favourite and paging fields.
 func (u User) Artists(q Query) (artists []state.Album, next string, err error) {
 	l, err := q.validate("name")
+	if err == nil {
+		err = l.startAtLetter("name", "")
+	}
 	if err != nil {
 		return nil, "", err
 	}

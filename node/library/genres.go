@@ -7,6 +7,7 @@ import (
 
 	"malla/cluster/state"
 	"malla/node/library/catalog"
+	"malla/node/library/naming"
 )
 
 // A Genre is a genre with its number of items.
@@ -16,11 +17,18 @@ type Genre struct {
 	Albums int
 }
 
-// Genres returns the genres of the user's items, sorted by name. kind is "audio", "video", or "" for both.
+// Genres returns the genres of the user's items, sorted by name. kind is "audio", "video", "film", or "" for all.
 func (u User) Genres(kind string, whose state.Whose) ([]Genre, error) {
 	l, err := Query{Whose: whose}.validate()
 	if err != nil {
 		return nil, err
+	}
+	switch kind {
+	case "", "audio", "video":
+	case naming.Film:
+		return u.filmGenres(l.Whose), nil
+	default:
+		return nil, state.InvalidField("kind", "must be audio, video or film, or be left out")
 	}
 	all := map[string]Genre{} // by case-folded name
 	add := func(text string, items, albums int) {
@@ -62,6 +70,13 @@ func (u User) Genres(kind string, whose state.Whose) ([]Genre, error) {
 	return slices.SortedFunc(maps.Values(all), func(a, b Genre) int {
 		return cmp.Compare(state.NaturalKey(a.Name), state.NaturalKey(b.Name))
 	}), nil
+}
+
+func (u User) filmGenres(whose state.Whose) (all []Genre) {
+	for _, l := range u.Videos(whose).Labels(catalog.Genre, nil, naming.Film) {
+		all = append(all, Genre{Name: l.Name, Count: len(l.Entries)})
+	}
+	return all
 }
 
 // genreText returns the genres of an item, given its parsed tags. Those of a video may come from its description.

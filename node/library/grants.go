@@ -61,14 +61,13 @@ func (u User) SetHousehold(open bool) error {
 	return err
 }
 
-// DefaultScope returns the default scope of the user's pages. It is [state.All] if there is a household
-// library or the user may only play, and otherwise "", meaning their own items.
+// DefaultScope returns the default scope of the user's pages. It is [state.All] if anything is shared
+// with the user or they may only play, and otherwise "", meaning their own items.
 func (u User) DefaultScope() state.Whose {
-	who, _ := u.View().User(u.ID)
-	if who.Role.PlaybackOnly() || u.View().HasHousehold(u.ID) {
+	for range u.View().GrantsTo(u.ID) {
 		return state.All
 	}
-	return ""
+	return u.homeScope()
 }
 
 // Unshare revokes a grant.

@@ -26,6 +26,9 @@ const (
 	NewShelf       = "new"       // added this week
 	RecentShelf    = "recent"    // most recently added, if nothing was added this week
 	PlayedShelf    = "played"    // albums that the user plays, the most played first
+	FilmsShelf     = "films"     // the newest films
+	SeriesShelf    = "series"    // the series with the newest episodes
+	AlbumsShelf    = "albums"    // the newest albums
 	ForgottenShelf = "forgotten" // albums that the user played often, but not for a while
 	SharedShelf    = "shared"    // shared with the user, latest first
 )
@@ -57,18 +60,51 @@ func (u User) Home() []CardRow {
 	add(ContinueShelf, u.firstCards(u.resumeList()))
 	add(LaterShelf, u.firstCards(u.savedForLater()))
 
-	if fresh := u.latest(u.DefaultScope(), u.Now().Add(-newPeriod)); len(fresh) > 0 {
+	whose := u.homeScope()
+	if fresh := u.latest(whose, u.Now().Add(-newPeriod)); len(fresh) > 0 {
 		add(NewShelf, fresh)
 	} else {
-		add(RecentShelf, u.latest(u.DefaultScope(), time.Time{}))
+		add(RecentShelf, u.latest(whose, time.Time{}))
 	}
 	played, forgotten := u.playedAlbums()
 	add(PlayedShelf, played)
+	add(FilmsShelf, u.latestVideos(naming.Film))
+	add(SeriesShelf, u.latestVideos(catalog.Series))
+	add(AlbumsShelf, u.latestAlbumCards())
 	add(ForgottenShelf, forgotten)
-	if u.DefaultScope() != state.All { // otherwise the rows above include shared items
+	if whose != state.All { // otherwise the rows above include shared items
 		add(SharedShelf, u.latest(state.Shared, time.Time{}))
 	}
 	return all
+}
+
+// homeScope returns [state.All] if the user's home page should mix shared items with their own, and otherwise "".
+func (u User) homeScope() state.Whose {
+	who, _ := u.View().User(u.ID)
+	if who.Role.PlaybackOnly() || u.View().HasHousehold(u.ID) || len(u.View().LibrariesSharedWith(u.ID)) > 0 {
+		return state.All
+	}
+	return ""
+}
+
+func (u User) latestVideos(kind string) (cards []Card) {
+	for e := range u.Videos(u.homeScope()).All(catalog.Sort{Order: catalog.ByAdded, Backward: true}, kind) {
+		if card, ok := u.cardOf(e); ok {
+			cards = append(cards, card)
+		}
+		if len(cards) == maxCards {
+			break
+		}
+	}
+	return cards
+}
+
+func (u User) latestAlbumCards() (cards []Card) {
+	albums, _, _ := u.Albums(Query{Whose: u.homeScope(), Sort: "-created", Audiobook: new(false), Limit: maxCards}) // the query is valid
+	for i := range albums {
+		cards = append(cards, Card{Album: &albums[i]})
+	}
+	return cards
 }
 
 func (u User) firstCards(items iter.Seq[*state.Media]) (cards []Card) {
@@ -163,7 +199,7 @@ func (u User) playedAlbums() (played, forgotten []Card) {
 	return played, forgotten
 }
 
-// RowNames returns the names of all rows of the home page and of search results.
+// RowNames returns the names of all rows of the home page and of search results. Both have films, series and albums.
 func RowNames() []string {
 	return append([]string{ContinueShelf, LaterShelf, NewShelf, RecentShelf, PlayedShelf, ForgottenShelf, SharedShelf, BestRow}, resultRows...)
 }

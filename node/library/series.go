@@ -65,6 +65,9 @@ func (u User) Series(q Query) (some []*Series, next string, err error) {
 	if l.Sort == "-name" || l.Sort == "created" {
 		return nil, "", state.InvalidField("sort", "must be name or -created")
 	}
+	if err := l.checkLetter("name", ""); err != nil {
+		return nil, "", err
+	}
 	limit, from := cmp.Or(l.Limit, defaultPageSize), l.Offset
 	if l.cursor != nil {
 		if from, err = strconv.Atoi(l.after()); err != nil || from < 0 {
@@ -72,7 +75,7 @@ func (u User) Series(q Query) (some []*Series, next string, err error) {
 		}
 	}
 	at := -1
-	for e := range u.matchingSeries(&l) {
+	for e := range l.fromLetter(u.matchingSeries(&l)) {
 		if at++; at < from {
 			continue
 		}

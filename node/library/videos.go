@@ -66,7 +66,7 @@ func (u User) withAgeProblems(whose state.Whose) iter.Seq[*state.Media] {
 // catalogOrders maps values of Sort to the orders that the catalog has an index for.
 var catalogOrders = map[string]catalog.Order{
 	"": catalog.ByTitle, "name": catalog.ByTitle, "title": catalog.ByTitle, "artist": catalog.ByTitle,
-	"created": catalog.ByAdded, "year": catalog.ByYear, "duration": catalog.ByDuration, "size": catalog.BySize,
+	"created": catalog.ByAdded, "year": catalog.ByYear, "duration": catalog.ByDuration, "size": catalog.BySize, "recorded": catalog.ByRecorded,
 }
 
 // shelf returns a page of the videos of one category, sorted by Sort and then by title.
@@ -84,7 +84,7 @@ func (u User) shelf(l *listing) (p Page, err error) {
 	entries, total := u.shelfEntries(l)
 	var page []*catalog.Entry
 	n := 0
-	for e := range entries {
+	for e := range l.fromLetter(entries) {
 		if l.Limit > 0 && len(page) == l.Limit {
 			p.Next = CursorAt(fmt.Sprintf("%08d", n))
 			break
@@ -105,10 +105,13 @@ func (u User) shelfEntries(l *listing) (iter.Seq[*catalog.Entry], int) {
 	name, backward := strings.CutPrefix(l.Sort, "-")
 	order, indexed := catalogOrders[name]
 	by := catalog.Sort{Order: order, Backward: backward}
-	if indexed && len(l.words) == 0 && l.passes == nil {
+	if indexed && len(l.words) == 0 && l.passes == nil && !l.Unwatched {
 		return videos.All(by, l.Shelf), videos.Count(l.Shelf)
 	}
 	all := u.shelfCandidates(videos, l, by)
+	if l.Unwatched {
+		all = slices.DeleteFunc(all, func(e *catalog.Entry) bool { return u.PositionOf(e).Seen })
+	}
 	if len(l.words) > 0 || needsUserData(l.Rules) {
 		slices.SortFunc(all, by.Compare)
 	}

@@ -42,6 +42,7 @@ type Info struct {
 	Streams   []Stream          `json:"streams"`
 	Tags      map[string]string `json:"tags,omitempty"` // lower-case name -> value, see keptTags
 	Chapters  int               `json:"chapters,omitempty"`
+	Created   string            `json:"-"` // when a video was written, as its container says; muxers replace it, so it is not among the tags
 }
 
 // A Stream is one stream of a file. Fields are zero if they do not apply to its type or the file

@@ -165,7 +165,7 @@ func (p probeJSON) info(c Container) (Info, error) {
 		info.Tags = nil
 	}
 	if _, ok := info.Video(); ok {
-		info.Kind = Video
+		info.Kind, info.Created = Video, lowered(p.Format.Tags)["creation_time"].line(maxTagBytes)
 	}
 	if info.Duration == 0 {
 		for _, s := range info.Streams {

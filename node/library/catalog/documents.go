@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"cmp"
+	"fmt"
 	"hash/maphash"
 	"slices"
 	"strings"
@@ -329,14 +330,14 @@ func (x *index) indexFamilies(v *state.View, old *Catalog, families []*family) {
 
 // indexEntry indexes an entry under the ID of its main version.
 func (x *index) indexEntry(v *state.View, old *Catalog, e *Entry) {
-	if was := old.EntryOf(e.main.ID); was != nil && was.Year == e.Year && slices.Equal(was.Videos, e.Videos) {
+	if was := old.EntryOf(e.main.ID); was != nil && was.Year == e.Year && slices.Equal(was.Videos, e.Videos) && seriesPeople(was) == seriesPeople(e) {
 		return
 	}
 	l, main := x.library(e.Owner), e.main
 	c := content{kind: VideoDoc, title: state.Folded(main.Title.Title), genres: main.Genres}
 	for _, video := range e.Videos {
 		if m := v.Item(video.ID); m != nil {
-			c.text += m.SearchText() + "\n"
+			c.text += m.SearchText() + "\n" + searchable(video.details.Value().People)
 		}
 		if video.Genres != main.Genres {
 			c.otherGenres += video.Genres + ";"
@@ -346,10 +347,25 @@ func (x *index) indexEntry(v *state.View, old *Catalog, e *Entry) {
 	case naming.Film:
 		c.kind, c.year = FilmDoc, uint16(e.Year)
 	case naming.Episode:
-		c.parent, _ = l.hold(seriesPrefix+e.Series.Key, content{kind: SeriesDoc, title: c.title})
+		people := searchable(seriesPeople(e)) // they are part of the ID, because documents do not change
+		id := fmt.Sprint(seriesPrefix, e.Series.Key, " ", maphash.String(seed, people))
+		c.parent, _ = l.hold(id, content{kind: SeriesDoc, title: c.title, text: people})
 		c.kind, c.title, c.text = EpisodeDoc, state.Folded(main.Name), c.text+c.title
 	case naming.Extra: // it has the title of its film
 		c.title, c.text = "", c.text+c.title
 	}
 	l.put(main.ID, c)
+}
+
+// seriesPeople returns the cast and crew of an episode's series, or "" for other entries.
+func seriesPeople(e *Entry) string {
+	if e.Series == nil {
+		return ""
+	}
+	return e.Series.Details().People
+}
+
+// searchable returns a list of people as a line of a document's text.
+func searchable(people string) string {
+	return state.Folded(strings.ReplaceAll(people, ";", " ")) + "\n"
 }

@@ -139,7 +139,7 @@ func (r *Reader) Partial() *Reader {
 	return &part
 }
 
-// Find returns the entries and series whose titles, names or tags contain all the folded words, in no particular order.
+// Find returns the entries and series whose titles, names, tags or people contain all the folded words, in no particular order.
 func (r *Reader) Find(words []string) []*Entry { return r.FindInGenre(words, "") }
 
 // FindInGenre is like Find, but leaves out the entries of which no version has the genre, unless that is empty.
@@ -165,7 +165,7 @@ func (r *Reader) hasWords(e *Entry, words []string) bool {
 	text := state.Folded(e.Main().Title.Title + " " + e.Main().Name)
 	for _, v := range e.Videos {
 		if m := r.File(v); m != nil {
-			text += "\n" + m.SearchText()
+			text += "\n" + m.SearchText() + "\n" + searchable(v.details.Value().People)
 		}
 	}
 	return !slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(text, word) })

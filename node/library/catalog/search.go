@@ -113,7 +113,8 @@ func (x *index) hit(owner state.UserID, doc uint32) Hit {
 	case AlbumDoc, ArtistDoc:
 		return Hit{Album: l.album(owner, doc)}
 	case SeriesDoc:
-		return Hit{Series: x.current.withKey(state.SeriesWork, l.id(doc)[1:])}
+		key, _, _ := strings.Cut(l.id(doc)[1:], " ")
+		return Hit{Series: x.current.withKey(state.SeriesWork, key)}
 	default:
 		return Hit{Item: state.MediaID(l.id(doc))}
 	}

@@ -19,7 +19,8 @@ const (
 	ByYear
 	ByDuration
 	BySize
-	orders // their number
+	ByRecorded // for home videos
+	orders     // their number
 )
 
 // Compare compares two entries.
@@ -33,6 +34,8 @@ func (o Order) Compare(a, b *Entry) (n int) {
 		n = cmp.Compare(a.main.Duration, b.main.Duration)
 	case BySize:
 		n = cmp.Compare(a.main.Size, b.main.Size)
+	case ByRecorded:
+		n = cmp.Compare(a.main.recorded, b.main.recorded)
 	}
 	switch {
 	case n != 0:

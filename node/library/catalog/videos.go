@@ -49,6 +49,8 @@ type Video struct {
 	text    uint64 // hash of the search text
 	content uint64 // start of the SHA-256
 
+	recorded int64 // Unix seconds; see [Video.Recorded]
+
 	family  string         // see [family]
 	follows state.MediaID  // the video of which it is a conversion or a copy
 	name    string         // of the file
@@ -80,6 +82,9 @@ func readVideo(v *state.View, m *state.Media) *Video {
 	video.named, video.cut = cmp.Or(hashOfName(s.parsed), video.basis), hashOfLabel(v.NamingPath(main), s.parsed)
 	if video.called = crc32.ChecksumIEEE([]byte(state.Folded(s.parsed.Name))); video.Converted {
 		video.Versions = []string{strings.ToUpper(strings.TrimPrefix(path.Ext(video.name), "."))}
+	}
+	if video.Kind == naming.HomeVideo {
+		video.recorded = recordedAt(main, v.NamingPath(main), s.title).Unix()
 	}
 	facts := s.Facts("")
 	video.Genres, video.Collection, video.Grades = intern(facts.Genres), intern(state.Folded(facts.Collection)), facts.Grades()
