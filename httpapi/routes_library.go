@@ -97,7 +97,9 @@ func folderRoutes() routeGroup {
 	return routeGroup{"Folders", "The folders of your library. Paths are separated by slashes; an empty path is the top folder", []route{
 		{"GET", "/folders/*path", auth.User, auth.AnyScope, (*call).listFolder,
 			doc{ID: "listFolder", Text: "List the contents of a folder", More: "`items` are media files, and `files` are all others, such as covers, subtitles and booklets. `GET /media/:ref` downloads both.", With: with{
-				openapi.Query("tree", "`true`: `files` has all files in this folder and its subfolders, including media, 10,000 at a time", false), openapi.Query("owner", "Name of another user who shares their whole library with you, to list their folders. In your top folder, `libraries` lists these users", ""), endpoint.LimitParam, endpoint.CursorParam,
+				openapi.Query("tree", "`true`: `files` has all files in this folder and its subfolders, including media, 10,000 at a time", false),
+				openapi.Query("versions", "With `tree`, `false`: leave out conversions and other versions of the files that are listed", true),
+				openapi.Query("owner", "Name of another user who shares their whole library with you, to list their folders. In your top folder, `libraries` lists these users", ""), endpoint.LimitParam, endpoint.CursorParam,
 			}, Gives: FolderList{}}},
 		{"POST", "/folders/*path", auth.User, auth.All, (*call).makeFolder,
 			doc{ID: "makeFolder", Text: "Create a folder", More: "Also creates missing parent folders.", Gives: FolderChange{}}},

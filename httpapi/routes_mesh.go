@@ -45,7 +45,7 @@ func meshRoutes() routeGroup {
 			doc{ID: "removePin", Text: "Stop keeping a copy in a zone", More: "The files stay in the library."}},
 		{"GET", "/cluster/backup", auth.Admin, auth.Backup, (*call).backup,
 			doc{ID: "downloadBackup", Text: "Download a backup as a tar file", More: "It contains password hashes and two-factor authentication secrets. An API token needs the scope `backup`.", With: with{openapi.Query("files", "`true`: include all files", false)}, Gives: openapi.Body{Kind: "application/x-tar"}}},
-		{"GET", "/cluster/backup/status", auth.Admin, auth.All | auth.Backup, (*call).backupStatus,
+		{"GET", "/cluster/backup/status", auth.Admin, auth.All, (*call).backupStatus,
 			doc{ID: "getBackupStatus", Text: "Get the time of the last complete backup", More: "It comes from the audit log, which is kept for 90 days.", Gives: api.BackupStatus{}}},
 	}}
 }

@@ -67,7 +67,7 @@ func (u User) DefaultScope() state.Whose {
 	for range u.View().GrantsTo(u.ID) {
 		return state.All
 	}
-	return u.homeScope()
+	return u.householdScope()
 }
 
 // Unshare revokes a grant.

@@ -60,7 +60,7 @@ func (u User) Home() []CardRow {
 	add(ContinueShelf, u.firstCards(u.resumeList()))
 	add(LaterShelf, u.firstCards(u.savedForLater()))
 
-	whose := u.homeScope()
+	whose := u.householdScope()
 	if fresh := u.latest(whose, u.Now().Add(-newPeriod)); len(fresh) > 0 {
 		add(NewShelf, fresh)
 	} else {
@@ -78,17 +78,25 @@ func (u User) Home() []CardRow {
 	return all
 }
 
-// homeScope returns [state.All] if the user's home page should mix shared items with their own, and otherwise "".
-func (u User) homeScope() state.Whose {
+// householdScope returns [state.All] if there is a household library or the user may only play, and otherwise "".
+func (u User) householdScope() state.Whose {
 	who, _ := u.View().User(u.ID)
-	if who.Role.PlaybackOnly() || u.View().HasHousehold(u.ID) || len(u.View().LibrariesSharedWith(u.ID)) > 0 {
+	if who.Role.PlaybackOnly() || u.View().HasHousehold(u.ID) {
 		return state.All
 	}
 	return ""
 }
 
+// kindsScope returns the scope of the rows of films, series and albums, which also include libraries that are shared as a whole.
+func (u User) kindsScope() state.Whose {
+	if len(u.View().LibrariesSharedWith(u.ID)) > 0 {
+		return state.All
+	}
+	return u.householdScope()
+}
+
 func (u User) latestVideos(kind string) (cards []Card) {
-	for e := range u.Videos(u.homeScope()).All(catalog.Sort{Order: catalog.ByAdded, Backward: true}, kind) {
+	for e := range u.Videos(u.kindsScope()).All(catalog.Sort{Order: catalog.ByAdded, Backward: true}, kind) {
 		if card, ok := u.cardOf(e); ok {
 			cards = append(cards, card)
 		}
@@ -100,7 +108,7 @@ func (u User) latestVideos(kind string) (cards []Card) {
 }
 
 func (u User) latestAlbumCards() (cards []Card) {
-	albums, _, _ := u.Albums(Query{Whose: u.homeScope(), Sort: "-created", Audiobook: new(false), Limit: maxCards}) // the query is valid
+	albums, _, _ := u.Albums(Query{Whose: u.kindsScope(), Sort: "-created", Audiobook: new(false), Limit: maxCards}) // the query is valid
 	for i := range albums {
 		cards = append(cards, Card{Album: &albums[i]})
 	}

@@ -12,7 +12,7 @@ import { openToOthers } from './grants.js';
 import { toggleFavourite } from './favourite.js';
 import { t, tn } from './i18n.js';
 import { applyMediaEvent, dismiss, keepForLater, markSeen, refreshPlaylists } from './lists.js';
-import { download, pageOf, tag, titleOf } from './media.js';
+import { artistPageOf, download, pageOf, tag, titleOf } from './media.js';
 import { choosePoster } from './coverpicker.js';
 import { beginAt } from './playback.js';
 import { begin, enqueue, now, paused, play, playNext } from './queue.js';
@@ -261,6 +261,7 @@ export function offersFor(item) {
     { action: 'like', icon: 'heart', text: t(item.favourite_at ? 'favourite.remove' : 'favourite.add'), run: () => toggleFavourite('media', item) },
     item.kind === 'video' && { action: 'later', icon: 'clock', text: t(item.later_at ? 'later.remove' : 'show.later'), run: () => attempt(() => keepForLater(item, !item.later_at), t(item.later_at ? 'later.removed' : 'later.added')) },
     item.album_id && { action: 'album', icon: 'album', text: t('action.album'), run: () => go(pageOf(item)) },
+    artistPageOf(item) && { action: 'artist', icon: 'user', text: t('action.artist'), run: () => go(artistPageOf(item)) },
     item.series_id && { action: 'series', icon: 'series', text: t('home.episodes'), run: () => go(pageOf(item)) },
     item.kind === 'video' && { action: 'seen', icon: 'eye', text: t(item.seen ? 'action.unseen' : 'action.seen'), run: () => markSeen(item, !item.seen).catch(tell) },
     mine && item.guest && { action: 'takeIn', icon: 'check', text: t('action.takeIn'), run: () => attempt(() => api.editMedia(item.id, { guest: false }), t('action.takenIn')) },
@@ -275,6 +276,32 @@ export function offersFor(item) {
     { action: 'details', icon: 'info', text: t('details.title'), run: () => openDetails(item, versionActions) },
     mine && { action: 'delete', icon: 'trash', text: t('delete.confirm'), look: 'danger', run: () => remove([item]) },
   ];
+}
+
+/**
+ * The entries of the menu of an album, an artist, a series or a playlist that apply to all its items.
+ * @param {() => Promise<Item[]>} all fetches them
+ * @param {boolean} [isMusic]
+ * @returns {(Entry | false)[]}
+ */
+export function offersForAll(all, isMusic = true) {
+  const onAll = (/** @type {(items: Item[]) => unknown} */ act) => () => all().then((items) => items.length && act(items)).catch(tell);
+  const queued = (/** @type {(items: Item[]) => void} */ add) => onAll((items) => {
+    add(items);
+    toast(tn('action.queued', items.length), 'good');
+  });
+  return [
+    isMusic && { action: 'next', icon: 'next', text: t('action.next'), run: queued(playNext) },
+    isMusic && { action: 'enqueue', icon: 'queue', text: t('action.enqueue'), run: queued(enqueue) },
+    { action: 'collect', icon: 'plus', text: t('playlists.add'), run: onAll(collect) },
+    !onlyPlays.peek() && { action: 'convert', icon: 'convert', text: t('action.convert'), run: onAll(convertAll) },
+  ];
+}
+
+/** Opens the Convert dialog for items, each of them once and with its later parts. @param {Item[]} items */
+export async function convertAll(items) {
+  const parts = await each(items.flatMap((item) => item.parts ?? []), api.media);
+  return openConvert([...new Map([...items, ...parts].map((item) => [item.id, item])).values()]);
 }
 
 /**

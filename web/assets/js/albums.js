@@ -2,7 +2,7 @@
 // The lists of albums, audiobooks and artists, and their detail pages.
 
 import { h } from '../vendor/preact/preact.js';
-import { collect, edit, saveCollection } from './actions.js';
+import { edit, offersForAll, saveCollection } from './actions.js';
 import { addressOf } from './router.js';
 import { CollectionCard, CollectionPage, Heading, nextPartOf } from './collections.js';
 import { minutes } from './format.js';
@@ -10,11 +10,12 @@ import { openToOthers } from './grants.js';
 import { Heart } from './favourite.js';
 import { t, tn } from './i18n.js';
 import { Items } from './itemlist.js';
-import { Card, Row } from './items.js';
+import { Card, nameLink, Row } from './items.js';
+import { letterOf, Letters } from './letters.js';
 import { keys } from './listkeys.js';
 import { makeLink } from './linkform.js';
 import { allOf, useAlbums, useArtists, useDescription, useLatest, useMedia } from './lists.js';
-import { tag } from './media.js';
+import { artistPageOf, pageOf, tag } from './media.js';
 import { choosePicture } from './coverpicker.js';
 import { ShelfRow } from './shelf.js';
 import { onlyPlays } from './state.js';
@@ -44,11 +45,13 @@ const albumSorts = ['artist', 'name', '-created', '-plays', '-played'];
 /** All albums, or all audiobooks. @param {{books?: boolean}} props */
 export function Albums({ books = false }) {
   const name = books ? 'books' : 'albums';
-  const list = useLatest(useAlbums({ ...filters(), audiobook: String(books), sort: sortOf(name, albumSorts) }));
+  const sort = sortOf(name, albumSorts);
+  const list = useLatest(useAlbums({ ...filters(), audiobook: String(books), sort, letter: letterOf(sort) }));
   const nothing = books ? { icon: 'book', title: t('books.none'), hint: t('books.noneHint') } : { icon: 'album', title: t('albums.none'), hint: t('albums.noneHint') };
   const none = h(Nothing, { key: 'nothing', list, shape: 'cards', ...nothing, ...noFavourites() });
   return [
-    h(Tools, { key: 'tools', view: name, sorts: albumSorts, more: !books && h(Genres, null) }),
+    h(Tools, { key: 'tools', view: name, sorts: albumSorts, more: !books && h(Genres, { kind: 'audio' }) }),
+    h(Letters, { key: 'letters', list, sort, sorts: albumSorts }),
     h(Wall, { ...keys, key: 'wall', id: 'library', class: 'items', 'aria-label': t('show.' + name), ids: list.ids.value, more: () => list.more(), card: (key) => h(AlbumCard, { key, album: list.of(key) }) }),
     books ? h(LooseBooks, { key: 'loose', none }) : none,
   ];
@@ -64,9 +67,10 @@ function LooseBooks({ none }) {
 
 /** All artists. */
 export function Artists() {
-  const list = useLatest(useArtists({ ...filters(), audiobook: 'false' }));
+  const list = useLatest(useArtists({ ...filters(), audiobook: 'false', letter: letterOf('name') }));
   return [
     h(Tools, { key: 'tools', view: 'artists', sorts: [] }),
+    h(Letters, { key: 'letters', list, sort: 'name', sorts: ['name'] }),
     h(Wall, {
       ...keys, key: 'wall', id: 'library', class: 'items', 'aria-label': t('show.artists'), ids: list.ids.value, more: () => list.more(),
       card: (key) => h(ArtistCard, { key, artist: list.of(key) }),
@@ -82,7 +86,7 @@ export function Artists() {
  * @returns {(import('./menu.js').Entry | false)[]}
  */
 const offers = (all, mine) => [
-  { action: 'collect', icon: 'plus', text: t('playlists.add'), run: async () => collect(await all()) },
+  ...offersForAll(all),
   mine && { action: 'edit', icon: 'edit', text: t('action.edit'), run: async () => edit(await all()) },
 ];
 
@@ -110,7 +114,7 @@ export function AlbumPage({ id }) {
   const all = () => list.all();
   const seconds = songs.reduce((sum, item) => sum + item.duration, 0);
   const heading = h(Heading, {
-    kind: 'album', name, poster, owner: first.owner, all, heart: album && h(Heart, { kind: 'albums', thing: album, name }),
+    kind: 'album', name, poster, owner: first.owner, items: songs, heart: album && h(Heart, { kind: 'albums', thing: album, name }),
     ...(first.audiobook && { from: nextPartOf, start: t(songs.some(({ seen, position }) => seen || position) ? 'home.continue' : 'audio.play') }),
     by: album && artist ? h('a', { href: addressOf('library', { artist: album.artist_id }) }, h('bdi', null, artist)) : h('bdi', null, artist),
     sub: [album?.year ?? first.year, first.audiobook ? tn('books.parts', songs.length) : tn('songs.count', songs.length), minutes(seconds)].filter(Boolean).join(' · '),
@@ -127,7 +131,7 @@ export function AlbumPage({ id }) {
     others.length > 1 && h(ShelfRow, { key: 'others', id: 'albums', title: t('albums.moreBy', { name: artist }), cards: others.filter((one) => one !== album).map((one) => ({ album: one })), sub: (card) => card.album?.year }),
   ];
   return h(CollectionPage, { poster, heading, below },
-    h(Items, { list, look: 'list', counted: false, differs: (item) => ({ lead: trackOf(item), by: tag(item, 'artist') === artist ? '' : tag(item, 'artist') }) }));
+    h(Items, { list, look: 'list', counted: false, differs: (item) => ({ lead: trackOf(item), by: tag(item, 'artist') === artist ? '' : nameLink(tag(item, 'artist'), artistPageOf(item)) }) }));
 }
 
 const mostPlayed = 5; // songs
@@ -150,10 +154,10 @@ function OneArtist({ id, list, first, albums }) {
   const all = () => list.all();
   const top = list.things().filter(({ plays }) => plays).sort((a, b) => (b.plays ?? 0) - (a.plays ?? 0)).slice(0, mostPlayed);
   const heading = h(Heading, {
-    kind: 'artist', name, poster, owner: first.owner, all, heart: artist && h(Heart, { kind: 'artists', thing: artist, name }), more: offers(all, !first.owner && !onlyPlays.value),
+    kind: 'artist', name, poster, owner: first.owner, items: list.things(), heart: artist && h(Heart, { kind: 'artists', thing: artist, name }), more: offers(all, !first.owner && !onlyPlays.value),
     sub: counted(albums.length, list.ids.value.length),
   });
-  const differs = (/** @type {Item} */ item) => ({ by: tag(item, 'album') });
+  const differs = (/** @type {Item} */ item) => ({ by: nameLink(tag(item, 'album'), pageOf(item)) });
   return h(CollectionPage, { poster, heading },
     top.length > 0 && list.ids.value.length > mostPlayed && h('section', { key: 'top' }, h('h2', { id: 'top-title' }, t('artist.top')),
       h('ul', { ...keys, id: 'top', class: 'items', 'aria-labelledby': 'top-title' }, top.map((item, at) => h(Row, { key: item.id, thing: list.of(item.id), items: () => top, at, differs })))),

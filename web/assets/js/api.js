@@ -233,7 +233,8 @@ export const eraseUser = (/** @type {string} */ id) => call(`/users/${enc(id)}/e
 export const restoreUser = (/** @type {string} */ id, /** @type {string} */ username) => call(`/users/${enc(id)}/restore`, { method: 'POST', json: { username } });
 /** Creates a password reset link for a user. */
 export const resetUser = (/** @type {string} */ id) => call(`/users/${enc(id)}/reset`, { method: 'POST' });
-export const invite = (/** @type {string} */ note, /** @type {string} */ role, /** @type {number} */ hours) => call('/invitations', { method: 'POST', json: { note, role, hours } });
+/** @type {(wish: {note?: string, role?: string, hours?: number, library?: boolean, people?: number}) => Promise<{url: string, expires_at: string, people?: number}>} */
+export const invite = (wish) => call('/invitations', { method: 'POST', json: wish });
 export const uninvite = (/** @type {string} */ id) => call(`/invitations/${enc(id)}`, { method: 'DELETE' });
 
 // Media
@@ -330,16 +331,20 @@ export const isElsewhere = (status) => nodeOffline.peek() && (status === 503 || 
  */
 export async function checkMedia(url) {
   if (url.startsWith('blob:')) return; // it is on this device
+  const send = (/** @type {RequestInit} */ how) => fetch(url, { ...how, credentials: remoteAPI ? 'omit' : 'same-origin', signal: lost() });
   let response;
   try {
-    response = await fetch(url, { method: 'HEAD', credentials: remoteAPI ? 'omit' : 'same-origin', signal: lost() });
+    response = await send({ method: 'HEAD' });
   } catch {
     findNode();
     throw new ApiError(0, t('error.network'));
   }
   if (response.status === 401 && !remoteAPI) unauthorized.emit();
   if (isElsewhere(response.status)) throw new ApiError(response.status, t('sync.elsewhere'));
-  if (!response.ok) throw new ApiError(response.status, response.status === 404 ? t('error.gone') : t('error.status', { status: response.status }));
+  if (response.status === 404) throw new ApiError(response.status, t('error.gone'));
+  if (response.ok) return;
+  const problem = await send({ headers: { Range: 'bytes=0-0' } }).then(readJSON, () => null); // the answer to HEAD gives no reason
+  throw new ApiError(response.status, problemText(response.status, problem));
 }
 
 const silence = 3000; // ms without data before checking that the node is alive
@@ -496,8 +501,6 @@ export const deliveries = async (/** @type {string} */ id) => (await call(`/webh
 export const repeatDelivery = (/** @type {string} */ id, /** @type {number} */ n) => call(`/webhooks/${enc(id)}/deliveries/${n}/repeat`, { method: 'POST', repeats: true });
 /** Requests a conversion. wish is the request body. */
 export const convert = (/** @type {object} */ wish) => call('/convert', { method: 'POST', json: wish });
-/** One page of jobs, newest first: {jobs, next}. status '' matches any; cursor '' is the first page. */
-export const listJobs = (/** @type {string} */ status, /** @type {string} */ cursor) => call(`/jobs?${new URLSearchParams({ limit: '100', ...(status && { status }), ...(cursor && { cursor }) })}`);
 /** One job with its tasks. */
 export const job = (/** @type {string} */ id) => call(`/jobs/${enc(id)}`);
 /** A job's log as plain text. */
@@ -546,6 +549,8 @@ export const settings = (query = '') => call(`/settings${query}`);
 export const changeSettings = (/** @type {object} */ to) => call('/settings', { method: 'PATCH', json: to });
 /** Running and queued work per user, for administrators. */
 export const work = async () => (await call('/cluster/work', { quiet: true })).users;
+/** @type {() => Promise<{last_at?: string, with_files?: boolean, overdue: boolean}>} */
+export const backupStatus = () => call('/cluster/backup/status', { quiet: true });
 export const lostFiles = () => call('/cluster/lost');
 const aboutJoining = { no_leader: 'join.noMajority', unavailable: 'join.noMajority' };
 export const joinCodes = async () => (await call('/cluster/join-codes', { quiet: true })).codes;

@@ -10,6 +10,8 @@ import { Presets } from './presets.js';
 import { addressOf, asked, view } from './router.js';
 import { Rules } from './rules.js';
 import { onlyPlays, user } from './state.js';
+import { Tray } from './tray.js';
+import { WaitingUploads } from './waitinglist.js';
 import { Webhooks } from './webhooks.js';
 
 /** @type {Record<string, () => import('./components.js').Children>} */
@@ -18,11 +20,15 @@ const parts = { jobs: Conversions, rules: Rules, presets: Presets, webhooks: Web
 /** The view. */
 export function ConversionParts() {
   const mayAutomate = Boolean(user.value) && !onlyPlays.value;
-  const chosen = mayAutomate && view.value === 'conversions' && Object.hasOwn(parts, asked('part')) ? asked('part') : 'jobs';
+  const chosen = mayAutomate && Object.hasOwn(parts, asked('part')) ? asked('part') : 'jobs';
+  if (view.value !== 'conversions') return null;
   return [
+    h('h2', { key: 'title', class: 'page-title' }, t('jobs.title')),
+    h(WaitingUploads, { key: 'waiting' }),
     mayAutomate && h('nav', { key: 'parts', id: 'conversion-parts', class: 'chips', 'aria-label': t('automation.parts') }, Object.keys(parts).map((name) => h('a', {
       key: name, href: addressOf('conversions', name === 'jobs' ? {} : { part: name }), 'data-part': name, 'aria-current': name === chosen ? 'page' : undefined,
     }, t(name === 'jobs' ? 'automation.jobs' : `${name}.title`)))),
+    mayAutomate && chosen === 'jobs' && h(Tray, { key: 'tray' }),
     h(parts[chosen], { key: chosen }),
   ];
 }

@@ -19,8 +19,11 @@ let element = null;
 let shown = /** @type {Track | undefined} */ (undefined);
 
 function hide() {
-  if (element) URL.revokeObjectURL(element.src);
-  element?.remove();
+  if (!element) return;
+  element.track.mode = 'disabled'; // Chromium keeps drawing the current cue of a track that is only removed
+  element.removeEventListener('load', appear);
+  URL.revokeObjectURL(element.src);
+  element.remove();
   element = null;
   moved = 0;
 }

@@ -4,7 +4,7 @@
 // For tests and scripts: #library [data-collection=NAME], #collection with [data-action=play|shuffle|more].
 
 import { h } from '../vendor/preact/preact.js';
-import { playCollection } from './actions.js';
+import { offersForAll, playAt, playCollection } from './actions.js';
 import { addressOf, asked } from './router.js';
 import * as api from './api.js';
 import { Cover } from './cover.js';
@@ -14,10 +14,11 @@ import { Heart } from './favourite.js';
 import { t } from './i18n.js';
 import { Owner } from './items.js';
 import { lastPlayed } from './media.js';
-import { MoreButton } from './menu.js';
+import { contextMenu, MoreButton } from './menu.js';
 import { Button, icon } from './components.js';
 import { KeepCopy } from './pins.js';
-import { shuffled, toggleShuffle } from './queue.js';
+import { hasEnded } from './playback.js';
+import { current, isQueued, paused, shuffled, toggle, toggleShuffle } from './queue.js';
 import { useTone } from './covercolour.js';
 import { WaitingMark } from './sync.js';
 
@@ -25,8 +26,8 @@ import { WaitingMark } from './sync.js';
 /** @typedef {import('./components.js').Children} Children */
 /** @typedef {'album' | 'artist' | 'series' | 'playlist'} Kind */
 
-/** @param {{kind: Kind | 'book', poster?: string, size?: 320 | 640}} props */
-const Picture = ({ kind, poster, size = 320 }) => h(Cover, { item: { kind: kind === 'playlist' ? 'mix' : kind, poster }, size });
+/** @param {{kind: Kind | 'book', poster?: string, posters?: string[], size?: 320 | 640}} props */
+const Picture = ({ kind, poster, posters, size = 320 }) => h(Cover, { item: { kind: kind === 'playlist' ? 'mix' : kind, poster, posters }, size });
 
 /** The index of the part where an audiobook resumes: the one played last, or the next one if that was finished. @param {Item[]} parts */
 export function nextPartOf(parts) {
@@ -34,17 +35,33 @@ export function nextPartOf(parts) {
   return parts[last]?.position ? last : (last + 1) % parts.length;
 }
 
+/** Fetches the items of a collection. @type {(kind: Kind, id: string) => Promise<Item[]>} */
+async function itemsOf(kind, id) {
+  const answer = await (kind === 'playlist' ? api.playlist(id) : api.list('media', { [kind]: id }));
+  return answer.items ?? (answer.entries ?? []).map((/** @type {{item: Item}} */ entry) => entry.item);
+}
+
+/** Whether playback is within these items, so that Play must not start them again. @param {Item[]} items */
+const isUnderWay = (items) => isQueued(items) && !hasEnded();
+
+/** The contextmenu handler for the card of a collection. @type {(kind: Kind, id: string, from?: string) => (event: MouseEvent) => void} */
+export const collectionMenu = (kind, id, from) => contextMenu(() => [
+  { action: 'play', icon: 'play', text: t('audio.play'), run: () => playAll(kind, id, from) },
+  ...offersForAll(() => itemsOf(kind, id), kind !== 'series'),
+]);
+
 /**
- * Plays all of a collection.
+ * Plays all of a collection, or goes on with it if it is under way.
  * @param {Kind} kind
  * @param {string} id
  * @param {string} [from] id of the item to start with
  */
 export async function playAll(kind, id, from) {
   try {
-    const answer = await (kind === 'playlist' ? api.playlist(id) : api.list('media', { [kind]: id }));
-    const items = answer.items ?? (answer.entries ?? []).map((/** @type {{item: Item}} */ entry) => entry.item);
-    if (items.length) playCollection(items, items[0].audiobook ? nextPartOf(items) : Math.max(0, items.findIndex((/** @type {Item} */ item) => item.id === from)));
+    const items = await itemsOf(kind, id);
+    const playing = current.peek();
+    if (playing && isUnderWay(items)) await ((paused.peek() || playing.kind === 'video') && playAt([playing], 0));
+    else if (items.length) playCollection(items, items[0].audiobook ? nextPartOf(items) : Math.max(0, items.findIndex((item) => item.id === from)));
   } catch (error) {
     toast(error.message, 'bad');
   }
@@ -54,17 +71,17 @@ export async function playAll(kind, id, from) {
  * A card that links to a collection and has a play button.
  * @param {object} props
  * @param {Kind} props.kind
- * @param {{id: string, poster?: string, owner?: string, favourite_at?: string, audiobook?: boolean, waiting?: boolean}} props.thing
+ * @param {{id: string, poster?: string, posters?: string[], owner?: string, favourite_at?: string, audiobook?: boolean, waiting?: boolean}} props.thing
  * @param {string} props.name
  * @param {string} props.sub
  * @param {string} [props.from] id of the item to start with
  */
 export function CollectionCard({ kind, thing, name, sub, from }) {
-  const { id, poster, owner } = thing;
+  const { id, poster, posters, owner } = thing;
   const label = t('action.playName', { name });
-  return h('div', { class: 'card-item collection', role: 'listitem', 'data-collection': name, 'data-kind': kind },
+  return h('div', { class: 'card-item collection', role: 'listitem', 'data-collection': name, 'data-kind': kind, onContextMenu: collectionMenu(kind, id, from) },
     h('a', { href: addressOf('library', { show: thing.audiobook ? 'books' : '', [kind]: id }), tabIndex: -1 },
-      h(Picture, { kind: thing.audiobook ? 'book' : kind, poster }),
+      h(Picture, { kind: thing.audiobook ? 'book' : kind, poster, posters }),
       h('strong', { class: 'item-name', title: name }, h('bdi', null, name)), h('span', { class: 'item-sub muted small' }, h(WaitingMark, { thing }), h(Owner, { name: owner }), h('bdi', null, sub))),
     kind !== 'playlist' && h(Heart, { kind: kind === 'series' ? kind : `${kind}s`, thing, name, tabIndex: -1 }),
     h('div', { class: 'card-art over' }, h('button', { class: 'card-play', type: 'button', tabIndex: -1, 'data-action': 'play', 'aria-label': label, title: label, onClick: () => playAll(kind, id, from) }, icon('play'))));
@@ -85,28 +102,30 @@ export const CollectionPage = ({ poster, heading, below, children }) => h('div',
  * @param {Children} props.sub
  * @param {Children} [props.by] the artist
  * @param {string} [props.poster]
+ * @param {string[]} [props.posters]
  * @param {string} [props.owner]
  * @param {boolean} [props.waiting] changes are waiting to sync
- * @param {() => Promise<Item[]>} props.all fetches its items
+ * @param {Item[]} props.items
  * @param {(items: Item[]) => number} [props.from] index to start at; 0 by default
  * @param {string} [props.start] label to use instead of Play; also hides the shuffle button
  * @param {(import('./menu.js').Entry | false)[]} props.more
  * @param {Children} [props.heart]
  */
-export function Heading({ kind, name, sub, by, poster, owner, waiting, all, from = () => 0, start, more, heart }) {
-  const play = async (/** @type {boolean} */ mixed) => {
-    const items = await all();
+export function Heading({ kind, name, sub, by, poster, posters, owner, waiting, items, from = () => 0, start, more, heart }) {
+  const isOn = !paused.value && isQueued(items);
+  const play = (/** @type {boolean} */ mixed) => {
+    if (!mixed && isUnderWay(items)) return toggle();
     if (mixed !== shuffled.peek()) toggleShuffle();
     if (items.length) playCollection(items, mixed ? Math.floor(Math.random() * items.length) : from(items));
   };
   return h('div', { class: 'heading', id: 'collection', 'data-kind': kind },
-    h(Picture, { kind, poster, size: 640 }),
+    h(Picture, { kind, poster, posters, size: 640 }),
     h('div', { class: 'heading-text' },
       h('h2', null, h('bdi', null, name)),
       by && h('p', { class: 'heading-by' }, by),
       h('p', { class: 'muted' }, h(WaitingMark, { thing: { waiting } }), h(Owner, { name: owner }), h('span', null, sub)),
       h('div', { class: 'heading-actions' },
-        h(Button, { icon: 'play', class: 'primary', action: 'play', run: () => play(false) }, start ?? t('audio.play')),
+        h(Button, { icon: isOn ? 'pause' : 'play', class: 'primary', action: 'play', run: () => play(false) }, isOn ? t('audio.pause') : start ?? t('audio.play')),
         !start && h(Button, { icon: 'shuffle', action: 'shuffle', run: () => play(true) }, t('action.shuffle')),
         heart,
         h(MoreButton, { name, entries: () => more })),

@@ -14,6 +14,13 @@ import { useSignal } from '../vendor/preact/signals.js';
 export const icon = (name, look = '') => h('svg', { class: `icon ${look}`.trim(), 'aria-hidden': 'true' }, h('use', { href: `#icon-${name}` }));
 
 /**
+ * Replaces the {name} placeholders in a text with elements.
+ * @param {string} text
+ * @param {Record<string, Children>} parts
+ */
+export const filled = (text, parts) => text.split(/\{(\w+)\}/).map((word, i) => (i % 2 ? parts[word] : word));
+
+/**
  * A button that is disabled until its action has finished. Without children it shows only its `icon`, and `label` is its accessible name.
  * @param {object} props
  * @param {() => unknown} props.run
@@ -84,6 +91,9 @@ export const Note = ({ icon: name, title, text, look = '', id, role, children })
 
 /** @param {{label: string, on: boolean, set: (on: boolean) => void, id?: string}} props */
 export const Switch = ({ label, on, set, id }) => h('button', { id, class: 'switch', type: 'button', role: 'switch', 'aria-checked': on, 'aria-label': label, onClick: () => set(!on) });
+
+/** A checkbox for a form. All other props are attributes of the input. @param {{name: string, children?: Children} & Record<string, unknown>} props */
+export const Checkbox = ({ children, ...attributes }) => h('label', { class: 'checkbox' }, h('input', { type: 'checkbox', ...attributes }), h('span', null, children));
 
 /** A section of the settings. @param {{title: string, children?: Children}} props */
 export const Part = ({ title, children }) => h('section', { class: 'setting-part' }, h('h2', null, title), children);

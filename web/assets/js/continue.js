@@ -10,6 +10,7 @@ import { minutes } from './format.js';
 import { t } from './i18n.js';
 import { allOf, useMedia } from './lists.js';
 import { titleOf, wide } from './media.js';
+import { RowArrows } from './rowarrows.js';
 
 const most = 12; // items; the Continue page has them all
 
@@ -25,5 +26,6 @@ export function Begun({ shelf }) {
         h('button', { type: 'button', onClick: () => playAt(items, at) },
           h(Cover, { item: wide(item) }, h('progress', { value: (item.position ?? 0) / item.duration, 'aria-hidden': 'true' })),
           h('span', { class: 'item-text' }, h('strong', { class: 'item-name' }, h('bdi', null, titleOf(item))), h('span', { class: 'item-sub muted small' }, left))));
-    })));
+    })),
+    h(RowArrows, { of: 'begun' }));
 }

@@ -1,7 +1,7 @@
 // @ts-check
 // The Conversions view: queue statistics, the job list and job actions.
 //
-// For tests and scripts: #jobs [data-job=ID][data-status] with [data-action=play|download|retry|cancel|details] and a
+// For tests and scripts: #jobs [data-job=ID][data-status] with [data-action=play|download|share|retry|cancel|details] and a
 // select.job-priority; #jobs-filter #jobs-refresh.
 
 import { h } from '../vendor/preact/preact.js';
@@ -11,15 +11,16 @@ import { kindOf } from './formats.js';
 import { t, tn } from './i18n.js';
 import { openJob } from './jobdetails.js';
 import { cancel, jobs, loadStats, outputAction, retry, setPriority, stats, wanted } from './jobs.js';
-import { headway, isOver, reductionText, remarks, statusLook, statusText } from './jobtext.js';
+import { failureText, headway, isOver, reductionText, remarks, statusLook, statusText } from './jobtext.js';
 import { Button, Empty, icon, Select } from './components.js';
 import { offered } from './priority.js';
 import { Rows } from './virtuallist.js';
+import { Spread } from './spread.js';
 import { minute } from './state.js';
 
 /** @typedef {import('./jobs.js').Job} Job */
 
-const statuses = ['pending', 'processing', 'completed', 'failed'];
+const statuses = ['pending', 'processing', 'completed', 'failed', 'cancelled'];
 /** @type {Record<string, string>} */
 const icons = { audio: 'music', video: 'film' }; // kind of output -> icon
 const rowHeight = 130; // estimated, in pixels
@@ -31,7 +32,7 @@ export function Conversions() {
   const nothing = jobs.ready.value && ids.length === 0;
   return h('section', { class: 'card' },
     h('div', { class: 'card-head jobs-head' },
-      h('h2', { id: 'jobs-title' }, t('jobs.title')),
+      h('h2', { id: 'jobs-title' }, t('automation.jobs')),
       h(Select, { id: 'jobs-filter', class: 'push jobs-filter', label: t('jobs.filter'), value: wanted.value, choices: ['', ...statuses], text: (status) => t(status ? 'jobs.status.' + status : 'jobs.all'), choose: (status) => ask('status', status) }),
       h(Button, { id: 'jobs-refresh', icon: 'refresh', label: t('jobs.refresh'), run: () => Promise.all([jobs.load(), loadStats()]) })),
     h(Figures, null),
@@ -42,7 +43,9 @@ export function Conversions() {
 
 function Figures() {
   const now = stats.value;
-  const figures = { queue: now?.stats.pending, processing: now?.stats.processing, completed: now?.stats.completed, failed: now?.stats.failed, total: now?.total_jobs };
+  const cancelled = now?.canceled ?? 0;
+  const { pending: queue, processing, completed } = now?.stats ?? {};
+  const figures = { queue, processing, completed, failed: now ? now.stats.failed - cancelled : undefined, ...(cancelled && { cancelled }), total: now?.total_jobs };
   return h('dl', { class: 'queue-stats', id: 'queue-stats' }, Object.entries(figures).map(([name, n]) =>
     h('div', { key: name }, h('dt', null, t('stats.' + name)), h('dd', { class: 'number' }, n === undefined ? '–' : decimal(n)))));
 }
@@ -64,9 +67,10 @@ function Row({ job: thing, ...place }) {
       job.status === 'processing' && h('div', { class: 'job-progress' },
         h('progress', { max: 100, value: job.progress ?? 0, 'aria-label': t('jobs.progressName', { name: job.input_file }) }),
         h('span', { class: 'number small' }, percent((job.progress ?? 0) / 100))),
+      (job.segments ?? 0) > 1 && h(Spread, { job }),
       h('p', { class: 'small muted job-facts', title: dateTime(job.created_at) }, factsOf(job).join(' · ')),
       notes.length > 0 && h('ul', { class: 'small muted job-notes' }, notes.map((text) => h('li', { key: text }, text))),
-      job.status === 'failed' && !job.canceled && h('p', { class: 'notice bad job-error' }, job.error || t('jobs.noReason')),
+      failureText(job) && h('p', { class: 'notice bad job-error' }, failureText(job)),
       h(Actions, { job })));
 }
 
@@ -111,8 +115,9 @@ function Actions({ job }) {
   const output = job.status === 'completed' && job.output_file;
   const over = isOver(job);
   return h('div', { class: 'job-actions' },
-    output && h(Button, { key: 'play', icon: 'play', action: 'play', class: 'compact', run: () => outputAction.emit('play', job) }, t('jobs.play')),
-    output && h(Button, { key: 'download', icon: 'download', action: 'download', class: 'compact', run: () => outputAction.emit('download', job) }, t('action.download')),
+    output && [['download', 'action.download'], ['share', 'action.share'], ['play', 'jobs.play']].map(([action, text]) => h(Button, {
+      key: action, icon: action, action, class: 'compact', run: () => outputAction.emit(action, job),
+    }, t(text))),
     job.status === 'failed' && !job.rule_id && h(Button, { key: 'retry', icon: 'refresh', action: 'retry', class: 'compact', run: () => retry(job) }, t('jobs.again')),
     !over && h(Button, { key: 'cancel', icon: 'close', action: 'cancel', class: 'compact', run: () => cancel(job) }, t('jobs.cancel')),
     h(Button, { key: 'details', icon: 'info', action: 'details', class: 'compact', label: t('jobs.detailsName', { name: job.input_file }), run: () => openJob(job) }, t('jobs.details')),

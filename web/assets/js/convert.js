@@ -7,12 +7,13 @@ import { busy, toast } from './frame.js';
 import { formatText, known, learn, optionText, purposeText } from './formats.js';
 import { onLanguage, t, tn } from './i18n.js';
 import { extension } from './media.js';
+import { localised } from './nodetext.js';
 import { makeField, valueText } from './options.js';
 import { remember, remembered } from './prefs.js';
 import { loadPresets, openSavePreset, presets } from './presets.js';
 import { showPriorities } from './priority.js';
 
-/** Emitted when conversions have been accepted. */
+/** Emitted when conversions have been accepted, with the ids of the jobs and of their files. */
 export const converted = channel();
 
 const most = 500; // files per API call
@@ -193,28 +194,40 @@ async function convertOne(ask) {
   const answer = await api.convert({ input_file: item.id ?? item.name, ...ask });
   byId('convert-dialog').close();
   toast(t(answer.assigned_worker ? 'convert.acceptedOn' : 'convert.accepted', { name: item.name, format: ask.output_format.toUpperCase(), node: answer.assigned_worker }), 'good');
-  converted.emit();
+  converted.emit([answer.job_id], [item.id]);
 }
 
-// convertAll submits all items. Rejected ones stay in the dialog with the reason, so that the user can try other settings.
-async function convertAll(ask) {
-  const refused = [];
-  let accepted = 0;
+/**
+ * Requests the conversion of many items. Never rejects: wrong is the last error that refused a whole request.
+ * @returns {Promise<{refused: {item: {id: string, name: string}, why: string}[], wrong: Error | null}>}
+ */
+export async function convertMany(all, ask) {
+  const [refused, accepted, files] = [[], [], []];
   let wrong = null;
-  for (let from = 0; from < items.length; from += most) {
-    const part = items.slice(from, from + most);
+  for (let from = 0; from < all.length; from += most) {
+    const part = all.slice(from, from + most);
     try {
       const { jobs } = await api.convert({ input_files: part.map((item) => item.id ?? item.name), ...ask });
-      jobs.forEach((job, i) => (job.error ? refused.push({ item: part[i], why: job.error }) : accepted++));
+      jobs.forEach((job, i) => {
+        if (job.error) return refused.push({ item: part[i], why: localised(job.error) });
+        accepted.push(job.job_id);
+        return files.push(part[i].id);
+      });
     } catch (error) {
       wrong = error;
       refused.push(...part.map((item) => ({ item, why: error.message })));
     }
   }
-  if (accepted) {
-    toast(tn('convert.acceptedAll', accepted, { format: ask.output_format.toUpperCase() }), 'good');
-    converted.emit();
-  }
+  if (accepted.length) converted.emit(accepted, files);
+  return { refused, wrong };
+}
+
+// convertAll submits all items. Rejected ones stay in the dialog with the reason, so that the user can try other settings.
+async function convertAll(ask) {
+  const all = items;
+  const { refused, wrong } = await convertMany(all, ask);
+  const accepted = all.length - refused.length;
+  if (accepted) toast(tn('convert.acceptedAll', accepted, { format: ask.output_format.toUpperCase() }), 'good');
   if (!refused.length) return byId('convert-dialog').close();
   items = refused.map(({ item }) => item);
   showItems();

@@ -18,7 +18,7 @@ import { Nodes } from './nodecards.js';
 import { Button, icon } from './components.js';
 import { Past } from './charts.js';
 import { openSecret } from './secret.js';
-import { Sources } from './sources.js';
+import { loadSources, Sources, sources } from './sources.js';
 import { user } from './state.js';
 import { Homes } from './zonecards.js';
 import { hasHomes, loadZones } from './zones.js';
@@ -37,7 +37,6 @@ const failure = signal('');
 const jobs = signal(/** @type {import('./jobs.js').Job[]} */ ([]));
 const moments = signal(/** @type {import('./charts.js').Moment[]} */ ([]));
 const work = signal(/** @type {import('./meshactivity.js').Work[]} */ ([]));
-const sources = signal(/** @type {import('./sources.js').Source[]} */ ([]));
 const flags = signal(/** @type {import('./meshsettings.js').Overruled[]} */ ([]));
 
 /** @param {Stats} now */
@@ -53,7 +52,7 @@ const loadJobs = () => api.publicJobs(recent).then((all) => { jobs.value = all; 
 const loadPast = () => api.history().then((all) => { moments.value = all; }, () => {});
 const isAdmin = () => user.peek()?.role === 'admin';
 const loadWork = () => isAdmin() && api.work().then((all) => { work.value = all; }, () => {});
-const loadSources = () => isAdmin() && api.sources().then((all) => { sources.value = all; }, () => {});
+const loadFolders = () => isAdmin() && loadSources();
 const loadHomes = () => user.peek() && hasHomes.peek() && loadZones();
 const loadFlags = () => isAdmin() && api.settings().then(({ overruled = [] }) => { flags.value = overruled; }, () => {});
 
@@ -62,7 +61,7 @@ function load() {
   loadJobs();
   loadPast();
   loadWork();
-  loadSources();
+  loadFolders();
   loadHomes();
   loadFlags();
 }
@@ -77,7 +76,7 @@ function watch() {
   });
   live.resync.on(load);
   const seen = (/** @type {() => void} */ run) => () => { if (!document.hidden) run(); };
-  const timers = [setInterval(() => { second.value += 1; }, 1000), setInterval(seen(loadPast), pastEvery), setInterval(seen(loadWork), workEvery), setInterval(seen(loadSources), workEvery), setInterval(seen(loadHomes), workEvery)];
+  const timers = [setInterval(() => { second.value += 1; }, 1000), setInterval(seen(loadPast), pastEvery), setInterval(seen(loadWork), workEvery), setInterval(seen(loadFolders), workEvery), setInterval(seen(loadHomes), workEvery)];
   load();
   return () => {
     live.stop();
@@ -107,7 +106,7 @@ export function Dashboard() {
     flags.value.length > 0 && isFirst && h('div', { key: 'flags', class: 'notice warn' }, flags.value.map((one) => h('p', { key: one.node + one.flag }, t('mesh.overruled', { ...one })))),
     user.value && h(Homes, { key: 'homes' }),
     h(Nodes, { key: 'nodes', nodes: workers, findings, isAdmin: isFirst, done: loadStats }),
-    h('div', { key: 'cards', class: 'dash-cards' }, storage && h(Storage, { store: storage, findings, sources: sources.value }), isFirst && h(ForWhom, { users: work.value }), isFirst && h(Sources, { sources: sources.value, nodes: workers.map((node) => node.worker_id), done: loadSources }), user.value && h(Links, { isAdmin: isFirst })),
+    h('div', { key: 'cards', class: 'dash-cards' }, storage && h(Storage, { store: storage, findings, sources: sources.value }), isFirst && h(ForWhom, { users: work.value }), isFirst && h(Sources, { nodes: workers.length }), user.value && h(Links, { isAdmin: isFirst })),
     h(Past, { key: 'past', moments: moments.value }),
     h(Recent, { key: 'jobs', jobs: jobs.value, isAdmin: isFirst }),
   ];

@@ -3,12 +3,16 @@
 
 import { h, render } from '../vendor/preact/preact.js';
 import { useSignal } from '../vendor/preact/signals.js';
+import { channel } from './channel.js';
 import { byId } from './dom.js';
 import { toast } from './frame.js';
 import { t } from './i18n.js';
 import { icon } from './components.js';
 
 /** @typedef {import('./components.js').Children} Children */
+
+/** Emitted when the action of a dialog has succeeded. */
+export const confirmed = channel();
 
 let opened = /** @type {object | null} */ (null); // the options of the current dialog
 
@@ -44,6 +48,7 @@ function Sheet({ title, name, confirm, run, danger, children, isOpen, close }) {
     try {
       await run?.(fields);
       if (isOpen()) close();
+      if (run) confirmed.emit();
     } catch (error) {
       if (isOpen()) failure.value = error.message;
       else if (error.status !== 401) toast(error.message, 'bad'); // an expired session is reported for the whole page

@@ -31,6 +31,7 @@ import { ShelfFrame, ShelfRow } from './shelf.js';
 import { onlyPlays } from './state.js';
 import { Failed, Skeleton } from './placeholders.js';
 import { isWaiting } from './sync.js';
+import { recordedText } from './timeline.js';
 import { useSuitable, Versions } from './versions.js';
 import { cuesOf } from './vtt.js';
 
@@ -45,9 +46,10 @@ export function FilmPage({ id, file }) {
   if (!film || !about) return h(Skeleton, { shape: 'hero' });
   const name = titleOf(film);
   const { position, later_at: later } = film;
+  const facts = [film.recorded ? recordedText(film.recorded) : film.year, !film.parts && minutes(film.duration), !film.parts && film.version, film.seen && t('item.seen')];
   const trouble = (film.away_at && t('film.away')) || (film.missing_at && t('item.missing')) || (film.lost_at && t('item.lost'));
   return h('div', { class: 'detail' },
-    h(Hero, { kind: 'video', name, backdrop: film.backdrop, about, badge: resolutionOf(film), facts: [film.year, !film.parts && minutes(film.duration), !film.parts && film.version, film.seen && t('item.seen')] },
+    h(Hero, { kind: 'video', name, backdrop: film.backdrop, about, badge: resolutionOf(film), facts },
       h(Button, { icon: 'play', class: 'primary', action: 'play', run: () => playAt([film], 0) }, position ? `${t('home.continue')} · ${t('begun.left', { span: minutes(film.duration - position) })}` : t('audio.play')),
       position ? h(Button, { icon: 'previous', action: 'restart', label: t('play.fromStart'), run: () => playFrom(film, 0) }) : null,
       !film.owner && !onlyPlays.value && h(Button, { icon: 'share', action: 'share', run: () => openShare(film) }, t('film.share')),

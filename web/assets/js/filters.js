@@ -1,7 +1,8 @@
 // @ts-check
 // The header of a library list: its title, and a collapsible filter bar.
 //
-// For tests and scripts: #library-filter, which shows #library-search #library-whose #library-favourite #library-genre #library-sort, #view-list #view-grid.
+// For tests and scripts: #library-filter, which shows #library-search #library-whose #library-favourite #library-unwatched
+// #library-genre #library-sort, #view-list #view-grid.
 
 import { useLayoutEffect } from '../vendor/preact/hooks.js';
 import { h } from '../vendor/preact/preact.js';
@@ -31,7 +32,7 @@ export const sortOf = (view, sorts) => sorts.find((one) => one === (asked('sort'
  */
 export const lookOf = (view, usual) => looks.value[view] ?? remembered(`look.${view}`, usual);
 
-const usualWhose = () => user.value?.whose || 'mine'; // 'all' if there is a household library
+const usualWhose = () => user.value?.whose || 'mine'; // 'all' if anything is shared with the user
 
 /** The owner filter as the API expects it; '' means the user's own items. */
 export const whose = () => (asked('whose') || usualWhose()).replace('mine', '');
@@ -48,9 +49,17 @@ export const filters = () => ({ q: asked('q'), whose: whose(), favourite: asked(
 /** The message for an empty list when the favourites filter is on. */
 export const noFavourites = (only = Boolean(asked('favourite'))) => (only ? { icon: 'heart', title: t('favourite.none'), hint: t('favourite.noneHint') } : undefined);
 
-/** The genre filter, hidden if there are no genres. */
-export function Genres() {
-  const names = useGenres(whose()).ids.value;
+/** Whether a filter is set. */
+export const isFiltered = () => ['q', 'whose', 'favourite', 'genre', 'unwatched'].some(asked);
+
+/** The filter for videos that were not watched to the end. */
+export const Unwatched = () => h(Button, {
+  id: 'library-unwatched', icon: asked('unwatched') ? 'check' : 'eye', class: 'compact quiet', pressed: Boolean(asked('unwatched')), run: () => ask('unwatched', asked('unwatched') ? '' : 'true'),
+}, t('library.unwatched'));
+
+/** The genre filter, hidden if there are no genres. @param {{kind?: string}} props kind: as in GET /genres */
+export function Genres({ kind = '' }) {
+  const names = useGenres(whose(), kind).ids.value;
   const chosen = asked('genre');
   if (!names.length && !chosen) return null;
   const choices = ['', ...(names.includes(chosen) || !chosen ? names : [chosen, ...names])];
@@ -71,8 +80,8 @@ const isOpen = signal(false); // the filters
 export function Tools({ view, title = t('show.' + view), sorts, look, more, children }) {
   const chooseSort = (/** @type {string} */ next) => { remember(`sort.${view}`, next); ask('sort', next); };
   const chooseLook = (/** @type {string} */ next) => { remember(`look.${view}`, next); looks.value = { ...looks.value, [view]: next }; };
-  const isFiltered = ['q', 'whose', 'favourite', 'genre'].some(asked);
-  useLayoutEffect(() => { if (isFiltered) isOpen.value = true; }, [isFiltered]);
+  const hasFilter = isFiltered();
+  useLayoutEffect(() => { if (hasFilter) isOpen.value = true; }, [hasFilter]);
   return [
     h(PageHead, { key: 'head', title }, children,
       h('button', { class: 'button quiet', type: 'button', id: 'library-filter', 'aria-expanded': isOpen.value, 'aria-controls': 'library-tools', onClick: () => { isOpen.value = !isOpen.peek(); } }, icon('filter', 'icon-small'), h('span', null, t('library.filter')))),
@@ -80,7 +89,7 @@ export function Tools({ view, title = t('show.' + view), sorts, look, more, chil
       h(SearchField, null),
       !onlyPlays.value && h(Whose, null),
       view !== 'favourites' && h(Button, { id: 'library-favourite', icon: asked('favourite') ? 'heart-full' : 'heart', label: t('favourite.only'), pressed: Boolean(asked('favourite')), run: () => ask('favourite', asked('favourite') ? '' : 'true') }),
-      more,
+      isOpen.value && more,
       sorts.length > 1 && h(Select, { id: 'library-sort', label: t('library.sort'), value: sortOf(view, sorts), choices: sorts, text: (one) => t('sort.' + one), choose: chooseSort }),
       look && h('div', { class: 'segments looks', role: 'group', 'aria-label': t('library.view') }, ['list', 'grid'].map((one) =>
         h('button', { key: one, id: `view-${one}`, type: 'button', 'aria-pressed': one === look, 'aria-label': t('look.' + one), title: t('look.' + one), onClick: () => chooseLook(one) }, icon(one, 'icon-small'))))),

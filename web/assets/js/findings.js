@@ -11,7 +11,7 @@ import { has, t, tn } from './i18n.js';
 import { AddMachineButton } from './joincodes.js';
 import { ForgetButton, UndrainButton } from './nodeactions.js';
 import { openLost } from './damaged.js';
-import { Button, icon } from './components.js';
+import { Button, filled, icon } from './components.js';
 
 /** @typedef {import('./components.js').Children} Children */
 /** @typedef {{kind: string, level: string, nodes?: string[], for_seconds?: number, left_seconds?: number, bytes?: number, count?: number, of?: number, files?: string, edge?: boolean, cure?: string, waits?: string, versions?: string[]}} Finding */
@@ -37,18 +37,11 @@ function Since({ from, heard }) {
 }
 
 /**
- * Replaces the {name} placeholders in a text with elements.
- * @param {string} text
- * @param {Record<string, Children>} parts
- */
-const filled = (text, parts) => text.split(/\{(\w+)\}/).map((word, i) => (i % 2 ? parts[word] : word));
-
-/**
  * Describes a finding.
  * @param {Finding} found
  * @param {number} heard when it arrived, in ms
  */
-function sentence(found, heard) {
+export function sentence(found, heard) {
   const { kind, nodes = [], for_seconds: from = 0, left_seconds: left = 0, bytes: size = 0, count = 0, of = 0, versions = [] } = found;
   const key = 'found.' + kind;
   if (!has(`${key}.one`)) return `${kind} ${named(nodes)}`; // of a newer node
@@ -64,7 +57,7 @@ function risks({ files = '', edge }) {
 }
 
 /** The recommended action for a finding. @param {Finding} found */
-function cure({ kind, nodes = [], waits, cure: instead }) {
+export function cure({ kind, nodes = [], waits, cure: instead }) {
   if (waits === 'uploads') return t('cure.stuck.uploads');
   const one = 'cure.' + (instead ?? kind);
   const key = nodes.length > 1 && has(`${one}.many`) ? `${one}.many` : one;

@@ -1,20 +1,21 @@
 // @ts-check
 // The Folders view, which browses the library by folder.
 //
-// For tests and scripts: #folder-path, #folder-new, #folder-save, #libraries [data-library=NAME], #folders [data-folder=NAME] with [data-action=more], #folder-files
-// [data-file=NAME].
+// For tests and scripts: #folder-path, #folder-new, #folder-save, #folder-convert, #libraries [data-library=NAME], #folders [data-folder=NAME] with [data-action=more],
+// #folder-files [data-file=NAME].
 
 import { h } from '../vendor/preact/preact.js';
 import { saveFrom } from './actions.js';
 import { addressOf, asked } from './router.js';
 import * as api from './api.js';
+import { openConvert } from './convert.js';
 import { bytes } from './format.js';
 import { toast } from './frame.js';
 import { t } from './i18n.js';
 import { Items } from './itemlist.js';
-import { asideOf, refresh, useFolder, useLatest } from './lists.js';
+import { asideOf, folderList, refresh, useFolder, useLatest } from './lists.js';
 import { download } from './media.js';
-import { MoreButton } from './menu.js';
+import { contextMenu, MoreButton } from './menu.js';
 import { PageHead } from './pagehead.js';
 import { Button, icon } from './components.js';
 import { Field, openSheet } from './dialog.js';
@@ -42,6 +43,7 @@ export function Folders() {
     h('div', { key: 'path', class: 'folder-head' },
       h(Path, { path }),
       mayChange() && h(Button, { id: 'folder-new', icon: 'plus', label: t('folder.new'), run: () => make(path) }),
+      path && !onlyPlays.value && h(Button, { id: 'folder-convert', icon: 'convert', label: t('folder.convert'), run: () => convert(path) }),
       path && !api.remoteAPI && h(Button, { id: 'folder-save', icon: 'download', label: t('folder.save'), run: () => saveFrom(archiveOf(path)) }),
       h('a', { class: 'button quiet', href: addressOf('library', { show: 'everything' }), 'data-show': 'everything' }, t('folder.everything'))),
     h('div', { key: 'pin', class: 'folder-pin' }, h(KeepCopy, { target: pinTarget(path) })),
@@ -67,20 +69,35 @@ function Path({ path }) {
 
 /** @param {{folder: Folder}} props */
 function Row({ folder: { name, path, kind = '' } }) {
-  return h('li', { class: 'folder', 'data-folder': name },
+  const entries = () => [
+    mayChange() && { action: 'move', icon: 'edit', text: t('folder.move'), run: () => move(path) },
+    !api.remoteAPI && { action: 'download', icon: 'download', text: t('folder.save'), run: () => saveFrom(archiveOf(path)) },
+    pinOffer(pinTarget(path)),
+    !onlyPlays.value && { action: 'convert', icon: 'convert', text: t('action.convert'), run: () => convert(path) },
+    mayChange() && { action: 'rule', icon: 'convert', text: t('rules.forFolder'), run: () => openNewRule(path) },
+    mayChange() && { action: 'kind', icon: 'info', text: t('folder.kind'), run: () => chooseKind(path, kind) },
+    mayChange() && { action: 'delete', icon: 'trash', text: t('delete.confirm'), look: 'danger', run: () => remove(path) },
+  ];
+  return h('li', { class: 'folder', 'data-folder': name, onContextMenu: contextMenu(entries) },
     h('a', { href: addressOfFolder(path) }, icon('folder'), h('bdi', null, name)),
     h(PinMark, { target: pinTarget(path) }),
-    h(MoreButton, {
-      name,
-      entries: () => [
-        mayChange() && { action: 'move', icon: 'edit', text: t('folder.move'), run: () => move(path) },
-        !api.remoteAPI && { action: 'download', icon: 'download', text: t('folder.save'), run: () => saveFrom(archiveOf(path)) },
-        pinOffer(pinTarget(path)),
-        mayChange() && { action: 'rule', icon: 'convert', text: t('rules.forFolder'), run: () => openNewRule(path) },
-        mayChange() && { action: 'kind', icon: 'info', text: t('folder.kind'), run: () => chooseKind(path, kind) },
-        mayChange() && { action: 'delete', icon: 'trash', text: t('delete.confirm'), look: 'danger', run: () => remove(path) },
-      ],
-    }));
+    h(MoreButton, { name, entries }));
+}
+
+/** Opens the Convert dialog for the audio and video files in a folder and below it. @param {string} path */
+async function convert(path) {
+  const [owner, files] = [asked('of'), /** @type {(PlacedFile & {kind: string})[]} */ ([])];
+  try {
+    let cursor = '';
+    do {
+      const part = await api.list(folderList(path), { tree: 'true', versions: 'false', owner, cursor });
+      files.push(...part.files.filter((/** @type {{kind: string}} */ { kind }) => kind !== 'file'));
+      cursor = part.next;
+    } while (cursor);
+  } catch (error) {
+    return toast(error.message, 'bad');
+  }
+  return files.length ? openConvert(files) : toast(t('folder.convertNone'));
 }
 
 /**

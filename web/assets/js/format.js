@@ -106,6 +106,16 @@ export function day(value) {
   return name.charAt(0).toUpperCase() + name.slice(1);
 }
 
+/** A date with its year: "11 Jul 2019". @param {string} value */
+export function fullDate(value) {
+  return writer(Intl.DateTimeFormat, { dateStyle: 'medium' }).format(new Date(value));
+}
+
+/** A month with its year: "July 2019". @param {string} value */
+export function month(value) {
+  return writer(Intl.DateTimeFormat, { month: 'long', year: 'numeric' }).format(new Date(value));
+}
+
 /** A time of day, to the minute. */
 export function hour(value) {
   return writer(Intl.DateTimeFormat, { hour: 'numeric', minute: '2-digit' }).format(new Date(value));

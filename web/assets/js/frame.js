@@ -36,26 +36,26 @@ function wireDialog(dialog) {
 }
 
 /**
- * Shows a toast. kind is '', 'good' or 'bad'; action, {label, run}, adds a button. Errors and toasts with a button stay longer, and no
+ * Shows a toast. kind is '', 'good' or 'bad'; each action adds a button. Errors and toasts with a button stay longer, and no
  * toast times out while it is hovered or focused.
  * @param {string} text
  * @param {string} [kind]
- * @param {{label: string, run: () => unknown} | null} [action]
+ * @param {...{label: string, run: () => unknown}} actions
  */
-export function toast(text, kind = '', action = null) {
+export function toast(text, kind = '', ...actions) {
   const close = iconButton('close', 'dismiss');
   setLabel(close, t('dialog.close'));
   const names = { good: 'check', bad: 'alert' };
-  const el = h('div', { class: `toast ${kind}` }, icon(names[kind] ?? 'info'), h('p', { text }), action && h('button', {
+  const el = h('div', { class: `toast ${kind}` }, icon(names[kind] ?? 'info'), h('p', { text }), ...actions.map((action) => h('button', {
     class: 'button compact', type: 'button', text: action.label, data: { action: 'toast' }, on: { click: () => { el.remove(); action.run(); } },
-  }), close);
+  })), close);
   close.addEventListener('click', () => el.remove());
   const toasts = byId('toasts');
   for (const old of [...toasts.children]) if (old.querySelector('p').textContent === text) old.remove();
   while (toasts.children.length > 3) toasts.firstElementChild.remove();
   toasts.append(el);
   const leave = () => (el.matches(':hover, :focus-within') ? setTimeout(leave, 1000) : el.remove());
-  setTimeout(leave, kind === 'bad' || action ? 9000 : 5000);
+  setTimeout(leave, kind === 'bad' || actions.length ? 9000 : 5000);
 }
 
 /** Runs an action and shows a success or error toast. @param {() => Promise<unknown>} what @param {string} done */

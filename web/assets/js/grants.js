@@ -1,20 +1,23 @@
 // @ts-check
 // The dialog for sharing items, albums, playlists or the whole library with other users, and for revoking that access.
 //
-// For tests and scripts: #library-open, [data-action=open] of menus; #sheet [name=whom][value=everyone|one] #sheet-user, #grants
+// For tests and scripts: #library-open, [data-action=open] of menus; #sheet [name=whom][value=everyone|NAME] #sheet-user, #grants
 // [data-grant][data-user] with [data-action=close].
 
 import { useLayoutEffect } from '../vendor/preact/hooks.js';
 import { h } from '../vendor/preact/preact.js';
 import { useSignal } from '../vendor/preact/signals.js';
 import * as api from './api.js';
+import { listed } from './format.js';
 import { toast } from './frame.js';
 import { t } from './i18n.js';
 import { LeftOut } from './leftout.js';
-import { Button, icon } from './components.js';
+import { Button, Checkbox, icon } from './components.js';
 import { AnyVersion } from './linkform.js';
 import { each } from './remove.js';
 import { Field, openSheet } from './dialog.js';
+import { closeSignup, OpenSignup } from './signup.js';
+import { user as account } from './state.js';
 
 /** @typedef {{id: string, scope: string, ref?: string, name?: string, user: string, left_out_files?: string[]}} Grant */
 /** @typedef {{kind: 'media' | 'albums' | 'playlists', id: string, video?: boolean}} Thing */
@@ -40,27 +43,56 @@ export function openToOthers(name, things) {
     name,
     confirm: t('grants.confirm'),
     async run(typed) {
-      const user = typed.get('whom') === everyone ? everyone : String(typed.get('user')).trim();
+      const users = recipientsOf(typed);
+      if (!users.length) throw new Error(t('grants.nobody'));
+      await closeSignup(typed);
+      const grant = (/** @type {string} */ user) => (things.length
+        ? each(things, ({ kind, id, video }) => api.openTo(user, kind, id, video && typed.has('any_version')))
+        : Promise.all([api.openTo(user)]));
       /** @type {Grant[]} */
-      const made = await (things.length ? each(things, ({ kind, id, video }) => api.openTo(user, kind, id, video && typed.has('any_version'))) : Promise.all([api.openTo(user)]));
-      toast(t('grants.done', { name, user: nameOf(user) }), 'good', { label: t('delete.undo'), run: () => each(made, ({ id }) => api.closeGrant(id)).catch(tell) });
+      const made = [];
+      for (const user of users) made.push(...await grant(user));
+      const undo = () => each(made, ({ id }) => api.closeGrant(id)).catch(tell);
+      toast(t('grants.done', { name, user: listed(users.map(nameOf)) }), 'good', { label: t('delete.undo'), run: undo });
     },
-    children: h(Whom, { things }),
+    children: [
+      h('p', { key: 'text', class: 'muted small' }, t('grants.text')),
+      h(Recipients, { key: 'whom' }),
+      things.some(({ video }) => video) && h(AnyVersion, { key: 'versions' }),
+      h(Open, { key: 'open', things }),
+    ],
   });
 }
 
-/** The choice of recipient, followed by the existing grants. @param {{things: Thing[]}} props */
-function Whom({ things }) {
-  const whom = useSignal('one');
-  const choice = (/** @type {string} */ value, /** @type {string} */ text) => h('label', { class: 'choice' },
-    h('input', { type: 'radio', name: 'whom', value, checked: whom.value === value, onChange: () => { whom.value = value; } }), h('span', null, text));
+/** The names that are ticked, or else the one that is typed. @param {FormData} typed */
+function recipientsOf(typed) {
+  const ticked = typed.getAll('whom').map(String);
+  const name = String(typed.get('user')).trim();
+  return ticked.length || !name || name.toLowerCase() === everyone ? ticked : [name]; // sharing with all needs its warning
+}
+
+/** The list of names, with a field that searches it. A name that it does not list can be typed in full. */
+function Recipients() {
+  const typed = useSignal('');
+  const ticked = useSignal(/** @type {string[]} */ ([]));
+  const found = useSignal({ users: /** @type {string[]} */ ([]), more: false, signup_open: true });
+  useLayoutEffect(() => {
+    let isWanted = true;
+    api.list('recipients', { q: typed.value }).then((answer) => { if (isWanted) found.value = answer; }, () => {}); // a name can still be typed
+    return () => { isWanted = false; };
+  }, [typed.value]);
+  const { users, more, signup_open: isOpen } = found.value;
+  const names = new Set([everyone, ...ticked.value.filter((name) => !users.includes(name)), ...users]);
+  const flip = (/** @type {string} */ name) => { ticked.value = ticked.peek().includes(name) ? ticked.peek().filter((other) => other !== name) : [...ticked.peek(), name]; };
+  const isPartial = more || (isOpen && account.value?.role !== 'admin');
   return [
-    h('p', { key: 'text', class: 'muted small' }, t('grants.text')),
-    h('fieldset', { key: 'whom', class: 'choices' }, h('legend', { class: 'label' }, t('grants.whom')),
-      h('div', { class: 'choice-list' }, choice('one', t('grants.one')), choice(everyone, t('grants.everyone')))),
-    whom.value === 'one' && h(Field, { key: 'user', name: 'user', label: t('auth.user'), autocapitalize: 'none', spellcheck: false }),
-    things.some(({ video }) => video) && h(AnyVersion, { key: 'versions' }),
-    h(Open, { key: 'open', things }),
+    h(Field, {
+      key: 'user', name: 'user', type: 'search', label: t('grants.whom'), placeholder: t('auth.user'), hint: isPartial ? t('grants.typeName') : '', autocapitalize: 'none', spellcheck: false,
+      onInput: (/** @type {{currentTarget: HTMLInputElement}} */ { currentTarget }) => { typed.value = currentTarget.value.trim(); },
+    }),
+    h('ul', { key: 'names', id: 'recipients', class: 'recipients', 'aria-label': t('grants.whom') }, [...names].map((name) => h('li', { key: name },
+      h(Checkbox, { name: 'whom', value: name, checked: ticked.value.includes(name), onChange: () => flip(name) }, icon(name === everyone ? 'people' : 'user'), h('bdi', null, nameOf(name)))))),
+    isOpen && ticked.value.includes(everyone) && h(OpenSignup, { key: 'signup' }),
   ];
 }
 

@@ -15,13 +15,28 @@ import { isFar } from './television.js';
 export const shapeOf = (things) => (things.slice(0, 100).filter(({ portrait }) => portrait).length * 2 >= Math.min(things.length, 100) ? 'tall' : 'wide');
 
 /**
+ * Divides the cards into lines. The id of a line is COLUMNS/FROM/TO.
+ * @type {(cards: number, columns: number, headings?: Map<number, string>) => string[]}
+ */
+function linesOf(cards, columns, headings) {
+  const lines = [];
+  for (let from = 0, to = 1; from < cards; to += 1) {
+    if (to < cards && to - from < columns && !headings?.has(to)) continue;
+    lines.push(`${columns}/${from}/${to}`);
+    from = to;
+  }
+  return lines;
+}
+
+/**
  * @param {object} props all others are attributes of the list
  * @param {string[]} props.ids
  * @param {(id: string, at: number) => Children} props.card its key must be the id
  * @param {'square' | 'wide' | 'tall'} [props.shape] of the pictures
+ * @param {Map<number, string>} [props.headings] by the index of the card that they are above; that card starts a new line
  * @param {() => void} [props.more] called when the end comes near
  */
-export function Wall({ ids, card, shape = 'square', more, ...attributes }) {
+export function Wall({ ids, card, shape = 'square', headings, more, ...attributes }) {
   const least = (shape === 'wide' ? 250 : 176) * (isFar.value ? 1.6 : 1);
   const box = useRef(/** @type {HTMLDivElement | null} */ (null));
   const [columns, setColumns] = useState(0);
@@ -32,13 +47,15 @@ export function Wall({ ids, card, shape = 'square', more, ...attributes }) {
     look();
     return () => size.disconnect();
   }, [least]);
-  const lines = useMemo(() => Array.from({ length: columns && Math.ceil(ids.length / columns) }, (_, line) => `${columns}/${line * columns}`), [ids.length, columns]);
+  const lines = useMemo(() => (columns ? linesOf(ids.length, columns, headings) : []), [ids.length, columns, headings]);
   return h('div', { ref: box, class: 'wall', 'data-shape': shape, style: { '--columns': columns } },
     columns > 0 && h(Rows, {
       ...attributes, role: 'list', ids: lines, height: least * 1.4, more,
       row: (line) => {
-        const from = Number(line.split('/')[1]);
-        return h('li', { key: line, class: 'wall-line', role: 'none' }, ids.slice(from, from + columns).map((id, i) => card(id, from + i)));
+        const [, from, to] = line.split('/').map(Number);
+        return h('li', { key: `${columns}/${from}`, class: 'wall-line', role: 'none' },
+          headings?.has(from) && h('div', { class: 'wall-heading', role: 'listitem' }, h('h3', null, headings.get(from))),
+          ids.slice(from, to).map((id, i) => card(id, from + i)));
       },
     }));
 }

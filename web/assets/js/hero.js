@@ -10,8 +10,9 @@ import { Cover } from './cover.js';
 import { decimal, listed } from './format.js';
 import { t } from './i18n.js';
 import { allOf, useDescription } from './lists.js';
+import { searchFor } from './media.js';
 import { pictureOf } from './previews.js';
-import { icon, Note } from './components.js';
+import { filled, icon, Note } from './components.js';
 import { openSheet } from './dialog.js';
 
 /** @typedef {import('./lists.js').Description} Description */
@@ -74,13 +75,17 @@ export function Hero({ kind, name, backdrop, poster, facts, badge, about, childr
 
 const mostActors = 6;
 
+/** A sentence with names, each of which links to the search for it. @type {(key: string, names: string[]) => Children} */
+const linked = (key, names) => filled(t(key, { names: listed(names.map((_, n) => `{${n}}`)) }),
+  Object.fromEntries(names.map((name, n) => [n, h('a', { key: n, href: searchFor(name) }, h('bdi', null, name))])));
+
 /** Cast and crew. @param {{about: Description}} props */
 export function People({ about: { people = [] } }) {
   const [actors, directors, writers] = ['actor', 'director', 'writer'].map((job) => people.filter((one) => one.job === job).map(({ name }) => name));
   const lines = [
-    actors.length > 0 && t('about.cast', { names: listed(actors.slice(0, mostActors)) }),
-    directors.length > 0 && t('about.directors', { names: listed(directors) }),
-    writers.length > 0 && t('about.writers', { names: listed(writers) }),
+    actors.length > 0 && linked('about.cast', actors.slice(0, mostActors)),
+    directors.length > 0 && linked('about.directors', directors),
+    writers.length > 0 && linked('about.writers', writers),
   ].filter(Boolean);
-  return lines.length > 0 && h(Note, { id: 'people-of', icon: 'people', title: lines[0], text: lines.slice(1).join(' · ') });
+  return lines.length > 0 && h(Note, { id: 'people-of', icon: 'people', title: lines[0], text: lines.length > 1 && [lines[1], lines[2] && ' · ', lines[2]] });
 }

@@ -5,18 +5,21 @@
 
 import { h } from '../vendor/preact/preact.js';
 import { dismissal, offersFor, playAt } from './actions.js';
-import { addressOf } from './router.js';
+import { addressOf, view } from './router.js';
 import { Cover } from './cover.js';
 import { day, minutes } from './format.js';
+import { Guide, isGuided } from './guide.js';
+import { HomeNotes, isScanning } from './homenotes.js';
 import { isOnHome } from './homeshelves.js';
 import { t, tn } from './i18n.js';
 import { allOf, useHome } from './lists.js';
 import { pageOf, tag, titleOf, titleOfEpisode, wide } from './media.js';
-import { MoreButton } from './menu.js';
-import { Empty, icon } from './components.js';
+import { contextMenu, MoreButton } from './menu.js';
+import { Button, Empty, icon } from './components.js';
 import { now } from './queue.js';
 import { ShelfRow } from './shelf.js';
-import { onlyPlays } from './state.js';
+import { addSource } from './sources.js';
+import { onlyPlays, user } from './state.js';
 import { Failed, Skeleton } from './placeholders.js';
 
 /** @typedef {import('./media.js').Item} Item */
@@ -39,8 +42,11 @@ function partOf(item) {
 /** @param {{item: Item}} props */
 const Progress = ({ item }) => h('progress', { value: (item.position ?? 0) / item.duration, 'aria-hidden': 'true' });
 
+/** @param {Item} item */
+const entriesOf = (item) => () => [dismissal(item), ...offersFor(item)];
+
 /** @param {{item: Item}} props */
-const More = ({ item }) => h(MoreButton, { name: nameOf(item), entries: () => [dismissal(item), ...offersFor(item)] });
+const More = ({ item }) => h(MoreButton, { name: nameOf(item), entries: entriesOf(item) });
 
 /** The large card for the most recently played item. @param {{item: Item}} props */
 function Latest({ item }) {
@@ -48,7 +54,7 @@ function Latest({ item }) {
   const page = pageOf(item);
   const above = item.series || (item.kind === 'audio' ? tag(item, 'artist') : '');
   const isVideo = item.kind === 'video';
-  return h('div', { class: 'latest on-picture', 'data-name': item.name, 'data-shape': isVideo ? 'wide' : 'square' },
+  return h('div', { class: 'latest on-picture', 'data-name': item.name, 'data-shape': isVideo ? 'wide' : 'square', onContextMenu: contextMenu(entriesOf(item)) },
     h(Cover, isVideo ? { item: { kind: item.kind, poster: item.backdrop }, size: 1280 } : { item, size: 640 }),
     h('div', { class: 'latest-text' },
       above && h('p', null, h('bdi', null, above)),
@@ -62,7 +68,7 @@ function Latest({ item }) {
 }
 
 /** @param {{item: Item}} props */
-const Started = ({ item }) => h('li', { 'data-name': item.name },
+const Started = ({ item }) => h('li', { 'data-name': item.name, onContextMenu: contextMenu(entriesOf(item)) },
   h('button', { type: 'button', 'data-action': 'play', onClick: () => playAt([item], 0) },
     h('span', { class: 'started-art', 'data-shape': item.kind === 'audio' ? 'square' : 'wide' }, h(Cover, { item: wide(item), size: 320 }), item.position ? h(Progress, { item }) : null),
     h('span', { class: 'started-text' }, h('strong', null, h('bdi', null, nameOf(item))), h('span', { class: 'muted' }, [partOf(item), leftOf(item)].filter(Boolean).join(' · ')))),
@@ -84,7 +90,7 @@ const subOf = (shelf) => ({ album, series, media }) => {
   const thing = album ?? series ?? media;
   if (shelf === 'new' || shelf === 'recent') return thing && day(thing.created_at);
   if (shelf === 'shared' && thing?.owner) return t('home.from', { name: thing.owner });
-  return album?.artist ?? media?.year;
+  return series ? tn('series.episodes', series.episodes) : album?.artist ?? media?.year;
 };
 
 /** The "see all" link of each shelf. @type {Record<string, [question: Record<string, string>, text: string]>} */
@@ -93,6 +99,9 @@ const wholes = {
   new: [{ show: 'recent' }, 'home.allNew'],
   recent: [{ show: 'recent' }, 'home.allNew'],
   played: [{ show: 'albums' }, 'home.allAlbums'],
+  films: [{ show: 'films' }, 'film.all'],
+  series: [{ show: 'series' }, 'home.allSeries'],
+  albums: [{ show: 'albums' }, 'home.allAlbums'],
   shared: [{ show: 'everything', whose: 'shared' }, 'home.allShared'],
 };
 
@@ -109,7 +118,24 @@ const Welcome = () => h('div', { class: 'welcome', id: 'home-empty' },
   h('p', { class: 'muted' }, t(onlyPlays.value ? 'home.emptyForViewersHint' : 'home.emptyHint')),
   !onlyPlays.value && h('div', { class: 'welcome-actions' },
     h('label', { class: 'button primary', for: 'file-input' }, icon('upload', 'icon-small'), h('span', null, t('upload.choose'))),
-    h('label', { class: 'button', for: 'folder-input' }, icon('folder', 'icon-small'), h('span', null, t('upload.folder')))));
+    h('label', { class: 'button', for: 'folder-input' }, icon('folder', 'icon-small'), h('span', null, t('upload.folder'))),
+    user.value?.role === 'admin' && h(Button, { id: 'home-source', icon: 'node', run: addSource }, t('guide.folder'))));
+
+const kinds = ['films', 'series', 'albums'];
+
+/**
+ * Leaves out shelves that would repeat others. While a library is first filled everything is new, and a single kind is all that is new.
+ * @param {import('./lists.js').Shelf[]} shelves
+ * @param {boolean} isFilling
+ */
+function withoutRepeats(shelves, isFilling) {
+  const ofKinds = shelves.filter(({ name }) => kinds.includes(name));
+  const mixed = shelves.filter(({ name }) => ['new', 'recent', 'shared'].includes(name));
+  if (!isFilling) return ofKinds.length === 1 && mixed.length > 0 ? shelves.filter((shelf) => shelf !== ofKinds[0]) : shelves;
+  const isOther = (/** @type {Card} */ { media }) => media && media.shelf !== 'film';
+  const others = mixed.map((shelf) => ({ ...shelf, cards: shelf.cards.filter(isOther) })).filter(({ cards }) => cards.length);
+  return [...shelves.filter((shelf) => !mixed.includes(shelf)), ...others];
+}
 
 /** The view. */
 export function Home() {
@@ -117,9 +143,12 @@ export function Home() {
   const shelves = allOf(list);
   if (list.failure.value && !shelves.length) return h(Failed, { list });
   if (!list.ready.value) return h(Skeleton, { shape: 'hero' });
-  const shown = shelves.filter(({ name }) => isOnHome(name));
+  const isFilling = isGuided() || isScanning();
+  const shown = withoutRepeats(shelves.filter(({ name }) => isOnHome(name)), isFilling);
   return h('div', { id: 'home', class: 'home' },
-    !shelves.length && h(Welcome, null),
+    user.value?.role === 'admin' && view.value === 'library' && h(HomeNotes, null),
+    isGuided() && h(Guide, null),
+    !shelves.length && !isFilling && h(Welcome, null),
     shelves.length > 0 && !shown.length && h(Empty, { icon: 'home', title: t('home.hidden'), hint: t('home.hiddenHint') }),
     shown.map(({ name, cards }) => (name === 'continue' ? h(Continue, { key: name, cards }) : h(Shelf, { key: name, name, cards }))));
 }

@@ -4,7 +4,7 @@
 import { signal } from '../vendor/preact/signals.js';
 import { remember, remembered } from './prefs.js';
 
-export const homeShelves = ['continue', 'later', 'new', 'played', 'forgotten', 'shared'];
+export const homeShelves = ['continue', 'later', 'new', 'played', 'films', 'series', 'albums', 'forgotten', 'shared'];
 
 const hidden = signal(remembered('hidden shelves', '').split(' '));
 

@@ -7,6 +7,9 @@ import { remember } from './prefs.js';
 
 /** The dictionaries loaded so far. Most users need only one. @type {Record<string, Record<string, string>>} */
 const dictionaries = {};
+/** @typedef {{messages?: Record<string, string>, fields?: Record<string, string>}} NodeTexts translations of what the nodes say in English */
+/** @type {Record<string, NodeTexts>} */
+const ofNodes = {};
 const changed = channel();
 const tries = 5;
 
@@ -20,7 +23,8 @@ async function load(name) {
   for (let turn = 1; !dictionaries[name]; turn++) {
     const address = `./i18n/${name}.js${turn > 1 ? `?again=${Date.now()}` : ''}`;
     try {
-      dictionaries[name] = (await import(address)).default;
+      const loaded = await import(address);
+      [dictionaries[name], ofNodes[name]] = [loaded.default, loaded];
     } catch (error) {
       if (turn === tries) {
         document.getElementById('unloaded')?.removeAttribute('hidden');
@@ -37,6 +41,9 @@ export const onLanguage = changed.on;
 export function currentLanguage() {
   return language.value;
 }
+
+/** See nodetext.js. */
+export const nodeTexts = () => ofNodes[language.value];
 
 /**
  * The text of a key with {name} replaced by params.name.

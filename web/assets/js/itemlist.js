@@ -11,6 +11,7 @@ import { Rows } from './virtuallist.js';
 import { Count, useSelectable } from './selectionbar.js';
 import { Nothing } from './placeholders.js';
 import { shapeOf, Wall } from './grid.js';
+import { periodsOf } from './timeline.js';
 
 /** @typedef {import('./media.js').Item} Item */
 
@@ -23,10 +24,11 @@ const longest = 10_000; // maximum number of songs to queue from a list
  * @param {string} props.look list or grid
  * @param {'wide' | 'posters'} [props.pictures] image shape in a grid, if not square; posters: portrait if most films have a poster
  * @param {boolean} [props.counted] whether to show the item count; false if a heading shows it
+ * @param {boolean} [props.isTimeline] a grid has headings with the times of recording
  * @param {(item: Item) => import('./items.js').RowLook} [props.differs]
  * @param {{icon: string, title: string, hint: string}} [props.nothing] the message for an empty list
  */
-export function Items({ list, look, pictures, counted = true, differs, nothing }) {
+export function Items({ list, look, pictures, counted = true, isTimeline, differs, nothing }) {
   const ids = list.ids.value;
   const items = () => list.things();
   const all = () => list.all(longest);
@@ -34,10 +36,11 @@ export function Items({ list, look, pictures, counted = true, differs, nothing }
   const selection = { ids, total: list.total.value, items, all: () => list.all() };
   useSelectable(selection.all);
   const shape = pictures === 'posters' ? shapeOf(items()) : pictures;
+  const headings = isTimeline ? periodsOf(items()) : undefined;
   return [
     counted && ids.length > 0 && h(Count, { key: 'count', ...selection }),
     look === 'grid'
-      ? h(Wall, { key: 'wall', shape, ...attributes, card: (id, at) => h(Card, { key: id, thing: list.of(id), items, at, all, differs, isWide: shape === 'wide' }) })
+      ? h(Wall, { key: 'wall', shape, headings, ...attributes, card: (id, at) => h(Card, { key: id, thing: list.of(id), items, at, all, differs, isWide: shape === 'wide' }) })
       : h(Rows, { key: 'rows', ...attributes, height: rowHeight, row: (id, place) => h(Row, { key: id, thing: list.of(id), items, at: place['aria-posinset'] - 1, all, place, differs }) }),
     h(Nothing, { key: 'nothing', list, shape: look === 'grid' ? 'cards' : 'rows', icon: 'music', ...nothing }),
   ];

@@ -11,12 +11,14 @@ import { clock, dateTime, minutes } from './format.js';
 import { Heart } from './favourite.js';
 import { t, tn } from './i18n.js';
 import { longPress } from './longpress.js';
-import { pageOf, tag, titleOf, wide } from './media.js';
-import { MoreButton } from './menu.js';
+import { artistPageOf, pageOf, tag, titleOf, wide } from './media.js';
+import { contextMenu, MoreButton } from './menu.js';
 import { icon } from './components.js';
 import { now } from './queue.js';
 import { select, selected } from './selection.js';
+import { selectionOffers } from './selectionbar.js';
 import { isWaiting, WaitingMark } from './sync.js';
+import { recordedText } from './timeline.js';
 
 /** @typedef {import('./media.js').Item} Item */
 /** @typedef {import('./components.js').Children} Children */
@@ -62,8 +64,14 @@ export const Owner = ({ name }) => (name ? h('span', { class: 'owner', title: t(
 /** The badge for an item that someone else uploaded. @param {{item: Item}} props */
 const Guest = ({ item }) => (item.guest ? h('span', { class: 'owner', title: t('item.guest.hint') }, icon('upload', 'icon-small'), t('item.guest')) : null);
 
-/** @param {{item: Item, more?: false | import('./menu.js').Entry[]}} props */
-const More = ({ item, more }) => h(MoreButton, { name: item.name, tabIndex: -1, entries: () => [...(more || []), ...offersFor(item)] });
+/** @type {(item: Item, more: RowLook['more']) => ReturnType<typeof offersFor>} */
+const entriesOf = (item, more) => [...(more || []), ...offersFor(item)];
+
+/** @param {{item: Item, more: RowLook['more']}} props */
+const More = ({ item, more }) => h(MoreButton, { name: item.name, tabIndex: -1, entries: () => entriesOf(item, more) });
+
+/** A name in a row, as a link if it has a page. @type {(name: Children, page: string) => Children} */
+export const nameLink = (name, page) => (page ? h('a', { class: 'name-link', href: page, tabIndex: -1 }, name) : name);
 
 /** @param {Item} item */
 const lookOf = (item) => `${now.value.id === item.id ? 'playing' : ''} ${selected.value.has(item.id) ? 'selected' : ''} ${item.away_at || item.missing_at ? 'absent' : ''}`;
@@ -72,17 +80,25 @@ const lookOf = (item) => `${now.value.id === item.id ? 'playing' : ''} ${selecte
  * The data attributes and selection handlers of a row or card. Once an item of the list is selected, every click toggles the selection.
  * @param {Item} item
  * @param {() => Item[]} items
+ * @param {RowLook['more']} more
  */
-function attributesOf(item, items) {
+function attributesOf(item, items, more) {
   const flip = (/** @type {boolean} */ range) => select(items(), item, range || !selected.peek().has(item.id), range);
+  const held = longPress(() => flip(false));
+  const menu = contextMenu(() => (selected.peek().size > 1 && selected.peek().has(item.id) ? selectionOffers() : entriesOf(item, more)));
   return {
     'data-name': item.name, 'data-id': item.id, 'data-kind': item.kind,
-    ...longPress(() => flip(false)),
+    ...held,
+    /** @param {MouseEvent} event */
+    onContextMenu(event) {
+      held.onContextMenu(event);
+      menu(event);
+    },
     /** @param {MouseEvent} event */
     onClickCapture(event) {
       const { target, ctrlKey, metaKey, shiftKey, detail } = event;
       const hasKey = ctrlKey || metaKey || shiftKey;
-      if (!(target instanceof Element) || target.closest(hasKey ? '.item-check, .icon-button, a' : '.item-check, .icon-button')) return;
+      if (!(target instanceof Element) || target.closest(hasKey ? '.item-check, .icon-button, a:not(.name-link)' : '.item-check, .icon-button')) return;
       if (!hasKey && !(detail && items().some(({ id }) => selected.peek().has(id)))) return;
       event.preventDefault();
       event.stopPropagation();
@@ -118,13 +134,13 @@ export function Row({ thing, items, at, all, place, differs, ...attributes }) {
   const isPlain = by === undefined;
   const isWide = look.includes('wide');
   const label = t('action.collectName', { name: item.name });
-  return h('li', { ...attributes, ...place, ...attributesOf(item, items), class: `item ${lookOf(item)} ${lead ? 'led' : ''} ${look}` },
+  return h('li', { ...attributes, ...place, ...attributesOf(item, items, more), class: `item ${lookOf(item)} ${lead ? 'led' : ''} ${look}` },
     lead, h(Check, { item, items }), h(Play, { item, play, picture: isWide ? wide(item) : item, size: isWide ? 320 : 160 }),
-    h('div', { class: 'item-text', onClick: play },
+    h('div', { class: 'item-text', onClick: (/** @type {{target: Element}} */ { target }) => target.closest('a') || play() },
       h('strong', { class: 'item-name' }, h('bdi', null, title)),
       (isPlain || by || isWaiting(item)) && h('span', { class: 'item-sub muted small' }, h(WaitingMark, { thing: item }), isPlain && h(Owner, { name: item.owner }), h(Guest, { item }), h('bdi', null, isPlain ? subOf(item) : by)),
       note),
-    h('span', { class: 'item-album muted' }, isPlain && item.kind === 'audio' && h('bdi', null, tag(item, 'album'))),
+    h('span', { class: 'item-album muted' }, isPlain && item.kind === 'audio' && h('bdi', null, nameLink(tag(item, 'album'), pageOf(item)))),
     h('div', { class: 'item-actions' },
       h(Heart, { kind: 'media', thing: item, name: item.name, tabIndex: -1 }),
       h('button', { class: 'icon-button', type: 'button', tabIndex: -1, 'data-action': 'collect', 'aria-label': label, title: label, onClick: () => collect([item]) }, icon('plus')),
@@ -144,7 +160,7 @@ export function Card({ thing, items, at, all, isWide, differs }) {
   const page = item.kind === 'video' && pageOf(item);
   const name = h('strong', { class: 'item-name', title: titleOf(item) }, h('bdi', null, titleOf(item)));
   const label = playLabel(item);
-  return h('div', { ...attributesOf(item, items), class: `card-item ${lookOf(item)}`, role: 'listitem' },
+  return h('div', { ...attributesOf(item, items, more), class: `card-item ${lookOf(item)}`, role: 'listitem' },
     page ? h('div', { class: 'card-art' },
       h('a', { href: page, tabIndex: -1, 'data-action': 'open', 'aria-label': titleOf(item) }, h(Cover, { item: isWide ? wide(item) : item, size: isWide ? 640 : 320 }, h(Place, { item }))),
       h('button', { class: 'card-play', type: 'button', tabIndex: -1, 'data-action': 'play', 'aria-label': label, title: label, onClick: play }, icon(isOn(item) ? 'pause' : 'play')))
@@ -163,6 +179,7 @@ function subOf(item) {
   if (item.problem) return item.problem;
   if (item.songs) return tn('songs.count', item.songs);
   const by = tag(item, 'artist');
-  if (by || item.kind === 'audio') return by;
+  if (item.recorded) return recordedText(item.recorded);
+  if (by || item.kind === 'audio') return nameLink(by, artistPageOf(item));
   return [item.year, item.version].filter(Boolean).join(' · ') || minutes(item.duration);
 }

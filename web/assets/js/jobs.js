@@ -44,10 +44,13 @@ import { List } from './store.js';
  * @property {{size_bytes: number, duration_seconds: number, crf?: number, ssim?: number}} [expected] the answer of an estimate
  */
 
-/** @typedef {{queue_length: number, total_jobs: number, stats: Record<string, number>}} Stats */
+/** @typedef {{queue_length: number, total_jobs: number, canceled?: number, stats: Record<string, number>}} Stats */
 
-/** Emitted with (action, job) when the user wants to play or download a job's output. */
+/** Emitted with (action, job) when the user wants to play, download or share a job's output. */
 export const outputAction = channel();
+
+/** The status of a job as the page shows it. The API counts cancelled jobs as failed. @param {Job} job */
+const statusOf = ({ status, canceled }) => (canceled ? 'cancelled' : status);
 
 /** The status filter of the list; '' matches any. */
 export const wanted = computed(() => asked('status'));
@@ -57,10 +60,12 @@ export const jobs = new List({
   id: (job) => job.job_id,
   order: (a, b) => b.created_at.localeCompare(a.created_at),
   async fetch(cursor) {
-    const { jobs: items = [], next } = await api.listJobs(wanted.peek(), cursor);
+    const status = wanted.peek();
+    const filter = status === 'cancelled' ? { canceled: 'true' } : { status, canceled: status === 'failed' ? 'false' : '' };
+    const { jobs: items = [], next } = await api.list('jobs', { limit: 100, cursor, ...filter });
     return { items, next };
   },
-  fits: (job) => !wanted.peek() || job.status === wanted.peek(),
+  fits: (job) => !wanted.peek() || statusOf(job) === wanted.peek(),
 });
 
 effect(() => {

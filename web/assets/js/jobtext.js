@@ -2,6 +2,7 @@
 
 import { decimal, percent, span } from './format.js';
 import { has, t } from './i18n.js';
+import { localised } from './nodetext.js';
 
 const looks = { pending: 'warn', processing: 'info', completed: 'good', failed: 'bad' }; // status -> badge
 
@@ -14,6 +15,9 @@ export function statusText(job) {
 
 /** The class of a status badge. A cancelled job has the status failed, but is not shown as an error. */
 export const statusLook = (job) => (job.canceled ? '' : looks[job.status] ?? '');
+
+/** Why a job failed; '' if it did not, or was cancelled. */
+export const failureText = (job) => (job.status !== 'failed' || job.canceled ? '' : job.error ? localised(job.error) : t('jobs.noReason'));
 
 /** "38 % smaller" or "12 % larger"; '' where it is not known. */
 export function reductionText(job) {
@@ -40,7 +44,7 @@ export function headway(job) {
 /** Notes on a job: why it waits, was redone or was not split into segments, and what its output lacks. */
 export function remarks(job) {
   const said = job.waiting_reason ? [job.waiting_reason] : [];
-  if (job.redone_reason) said.push(t('jobs.redoneWhy', { reason: job.redone_reason }));
-  else if (job.whole_reason) said.push(t('jobs.wholeWhy', { reason: job.whole_reason }));
-  return [...said, ...(job.notes ?? [])];
+  if (job.redone_reason) said.push(t('jobs.redoneWhy', { reason: localised(job.redone_reason) }));
+  else if (job.whole_reason) said.push(t('jobs.wholeWhy', { reason: localised(job.whole_reason) }));
+  return [...said, ...(job.notes ?? []).map(localised)];
 }

@@ -22,8 +22,8 @@ import { Secret } from './people.js';
 const pollEvery = 2000;
 const shownID = 8; // characters, as in malla nodes invite --list and the audit log
 
-/** Opens the dialog. */
-export const AddMachineButton = () => h(Button, { class: 'compact', icon: 'plus', action: 'add-machine',
+/** Opens the dialog. @param {{look?: string}} props */
+export const AddMachineButton = ({ look = 'compact' }) => h(Button, { class: look, icon: 'plus', action: 'add-machine',
   run: () => openSheet({ title: t('join.title'), children: h(AddMachine, { model: new Joining() }) }) }, t('join.title'));
 
 /** The state of one dialog. */

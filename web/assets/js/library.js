@@ -16,9 +16,11 @@ import { attempt, toast } from './frame.js';
 import { Home } from './home.js';
 import { t } from './i18n.js';
 import { Items } from './itemlist.js';
+import { letterOf, Letters } from './letters.js';
 import { Links } from './links.js';
 import { markSeen, useLatest, useMedia } from './lists.js';
 import { PageHead } from './pagehead.js';
+import { Unknown } from './placeholders.js';
 import { Button } from './components.js';
 import { PlaylistPage, Playlists } from './playlists.js';
 import { Recent } from './recent.js';
@@ -27,7 +29,7 @@ import { Selection } from './selectionbar.js';
 import { AllSeries, SeriesPage } from './series.js';
 import { place, shown } from './libraryroute.js';
 import { onlyPlays, user } from './state.js';
-import { filters, Genres, lookOf, noFavourites, sortOf, Tools } from './filters.js';
+import { filters, Genres, isFiltered, lookOf, noFavourites, sortOf, Tools, Unwatched } from './filters.js';
 import { Trash } from './trash.js';
 import { Folders } from './folderview.js';
 
@@ -41,7 +43,7 @@ const shelves = {
   recent: { question: {}, sorts: ['-created'], look: 'grid' },
   songs: { question: { kind: 'audio', audiobook: 'false', versions: 'false' }, sorts: ['title', 'artist', '-created', '-duration', '-plays', '-played'], look: 'list' },
   films: { question: { shelf: 'film' }, sorts: ['-created', 'title', '-year', '-duration', '-size'], look: 'grid', pictures: 'posters', begun: true },
-  own: { question: { shelf: 'own' }, sorts: ['-created', 'created', '-duration', '-size'], look: 'grid', pictures: 'wide' },
+  own: { question: { shelf: 'own' }, sorts: ['-recorded', 'recorded', '-created', 'created', '-duration', '-size'], look: 'grid', pictures: 'wide' },
   favourites: { question: { favourite: 'true' }, sorts: ['-favourite', 'title', 'artist', '-plays'], look: 'list' },
   continue: { question: { continue: 'true' }, sorts: [], look: 'grid', pictures: 'wide', differs: (item) => ({ more: [dismissal(item)] }), nothing: ['play', 'begun.none', 'begun.noneHint'] },
   later: { question: { later: 'true' }, sorts: [], look: 'grid', pictures: 'wide', nothing: ['clock', 'later.none', 'later.noneHint'] },
@@ -69,6 +71,7 @@ const shows = {
   playlists: () => h(Playlists, null),
   links: () => h(Links, null),
   trash: () => h(Trash, null),
+  unknown: () => h(Unknown, null),
 };
 
 /** The view. */
@@ -107,15 +110,20 @@ const Shuffle = ({ question }) => h(Button, {
 function Shelf({ name }) {
   const { question, sorts, look: usual, pictures, begun, differs, nothing: [icon, title, hint] = [] } = shelves[name];
   const look = lookOf(name, usual);
-  const isWhole = !['q', 'whose', 'favourite', 'genre'].some(asked);
   const given = sorts.length === 0; // the server decides the order
-  const list = useLatest(useMedia(given ? question : { ...filters(), ...question, sort: sortOf(name, sorts) }));
+  const sort = sortOf(name, sorts);
+  const hasLetters = name === 'songs' || name === 'films';
+  const chosen = { sort, letter: hasLetters ? letterOf(sort) : '', unwatched: question.shelf && asked('unwatched') };
+  const list = useLatest(useMedia(given ? question : { ...filters(), ...question, ...chosen }));
+  const genres = question.shelf === 'film' ? 'film' : question.shelf ? 'video' : question.kind;
+  const more = [question.shelf && h(Unwatched, { key: 'unwatched' }), h(Genres, { key: 'genres', kind: genres })];
   const nothing = (icon && title && { icon, title: t(title), hint: hint ? t(hint) : '' })
     || noFavourites(name === 'favourites' || undefined) || (asked('whose') === 'shared' && { icon: 'people', title: t('whose.none'), hint: t('whose.noneHint') })
     || (onlyPlays.value && { icon: 'music', title: t('whose.none'), hint: t('whose.askHint') }) || undefined;
   return [
-    given ? h(PageHead, { key: 'head', title: t('show.' + name) }) : h(Tools, { key: 'tools', view: name, title: name === 'recent' ? t('folder.everything') : t('show.' + name), sorts, look, more: h(Genres, null) }, !question.shelf && h(Shuffle, { question })),
-    begun && isWhole && h(Begun, { key: 'begun', shelf: question.shelf }),
-    h(Items, { key: 'items', list, look, pictures, differs, nothing }),
+    given ? h(PageHead, { key: 'head', title: t('show.' + name) }) : h(Tools, { key: 'tools', view: name, title: name === 'recent' ? t('folder.everything') : t('show.' + name), sorts, look, more }, !question.shelf && h(Shuffle, { question })),
+    begun && !isFiltered() && h(Begun, { key: 'begun', shelf: question.shelf }),
+    hasLetters && h(Letters, { key: 'letters', list, sort, sorts }),
+    h(Items, { key: 'items', list, look, pictures, differs, nothing, isTimeline: sort?.endsWith('recorded') }),
   ];
 }

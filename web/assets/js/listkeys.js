@@ -1,7 +1,7 @@
 // @ts-check
 // Keyboard navigation in lists: a list is a single tab stop, and arrow keys move to the nearest button within it.
 
-const stops = '[tabindex="-1"]:not([disabled])';
+const stops = '[tabindex="-1"]:not([disabled], .name-link)'; // the menu of a row has what its links lead to
 
 /** @type {WeakMap<Element, HTMLElement>} */
 const left = new WeakMap(); // list -> its last focused element

@@ -15,7 +15,7 @@ import { List } from './store.js';
 /** @typedef {{id: string, title: string, artist: string, artist_id: string, year?: number, count: number, duration: number, poster?: string, folder?: string, owner?: string, favourite_at?: string, created_at: string, audiobook?: boolean}} Album */
 /** @typedef {{id: string, name: string, albums: number, songs: number, poster?: string, owner?: string, favourite_at?: string}} Artist */
 /** @typedef {{id: string, title: string, year?: number, seasons: number[], specials?: number, episodes: number, seen?: number, next?: Item, poster?: string, portrait?: boolean, backdrop?: string, folder?: string, owner?: string, created_at: string, favourite_at?: string}} Series */
-/** @typedef {{id: string, name: string, count: number, duration: number, poster?: string, owner?: string, rules?: Rules, waiting?: boolean, created_at: string, updated_at: string}} Playlist */
+/** @typedef {{id: string, name: string, count: number, duration: number, poster?: string, posters?: string[], owner?: string, rules?: Rules, waiting?: boolean, created_at: string, updated_at: string}} Playlist */
 /** @typedef {Record<string, string | number | boolean>} Rules the rules of a smart playlist, in the API's format */
 /** @typedef {{id: string, item: Item}} Entry a playlist entry; an item may appear more than once */
 /** @typedef {{album?: Album, series?: Series, media?: Item, artist?: Artist, playlist?: Playlist}} Card a card on a shelf; exactly one field is set */
@@ -73,8 +73,8 @@ export const useArtists = (question) => useList('artists', question);
 export const useSeries = (question) => useList('series', question);
 /** @type {() => List<Playlist>} */
 export const usePlaylists = () => useList('playlists', {});
-/** @type {(whose: string) => List<{name: string, count: number}>} */
-export const useGenres = (whose) => useList('genres', { whose });
+/** @type {(whose: string, kind: string) => List<{name: string, count: number}>} */
+export const useGenres = (whose, kind) => useList('genres', { whose, kind });
 /** The shelves of the home page. @type {() => List<Shelf>} */
 export const useHome = () => useList('home', {});
 /** @type {(q: string) => List<Shelf>} */
@@ -97,8 +97,10 @@ export const allOf = (list) => list.ids.value.map((id) => list.of(id)?.value).fi
 /** @type {(id: string) => List<Entry>} */
 export const usePlaylist = (id) => useList(`playlists/${id}`, {});
 
+/** The API path of a folder's list. @param {string} path */
+export const folderList = (path) => `folders/${path.split('/').map(encodeURIComponent).join('/')}`;
 /** @type {(path: string, owner: string) => List<Item>} */
-export const useFolder = (path, owner) => useList(`folders/${path.split('/').map(encodeURIComponent).join('/')}`, { owner });
+export const useFolder = (path, owner) => useList(folderList(path), { owner });
 
 /** @typedef {{folders: import('./folderview.js').Folder[], files: import('./folderview.js').PlacedFile[], libraries?: string[]}} Aside a folder's contents other than media items */
 /** @type {Map<string, import('./store.js').Signal<Aside>>} */
@@ -157,6 +159,7 @@ const orders = { // the same as the server's
   duration: by((item) => item.duration),
   title: by((item) => folded(item.title || item.name)),
   year: by((item) => item.year ?? 0),
+  recorded: by((item) => item.recorded ?? ''),
   artist: (a, b) => compare(folded(a.album_artist || a.artist || ''), folded(b.album_artist || b.artist || '')) || compare(folded(a.album ?? ''), folded(b.album ?? '')) || byTrack(a, b),
 };
 
@@ -172,9 +175,9 @@ function orderOf(path, { sort = 'name', ...question }) {
   return sort.startsWith('-') ? (a, b) => order(b, a) : order;
 }
 
-/** Whether only the server can decide which items match a query. @param {Question} question */
-const isMeshs = ({ album, artist, series, whose, owner, favourite, genre, continue: begun, later, history, age_problem: problem }) => (
-  Boolean(album || artist || series || whose || owner || favourite || genre || begun || later || history || problem));
+/** Whether only the server can decide which items match a query. It also finds films by their people. @param {Question} question */
+const isMeshs = ({ q, shelf, album, artist, series, whose, owner, favourite, genre, continue: begun, later, history, age_problem: problem, letter, unwatched }) => (
+  Boolean((q && shelf) || album || artist || series || whose || owner || favourite || genre || begun || later || history || problem || letter || unwatched));
 
 /** Whether a list shows a song or video once, and not each of its versions. @param {Question} question */
 const isOnce = ({ shelf, versions }) => Boolean(shelf) || versions === 'false';
@@ -291,7 +294,7 @@ function place(id, { position, seen, waiting }) {
   refreshBegun();
 }
 
-const refreshBegun = () => reload(({ path, question }) => isShelves(path) || path === 'series' || path.endsWith('/info') || Boolean(question.continue || question.later || question.history));
+const refreshBegun = () => reload(({ path, question }) => isShelves(path) || path === 'series' || path.endsWith('/info') || Boolean(question.continue || question.later || question.history || question.unwatched));
 
 /**
  * Marks an item as watched or unwatched.

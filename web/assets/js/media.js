@@ -27,6 +27,7 @@ import { t } from './i18n.js';
  * @property {Record<string, string>} tags
  * @property {string} [title]
  * @property {string} [artist]
+ * @property {string} [artist_id] set if the artist has a page
  * @property {string} [album_artist]
  * @property {string} [album]
  * @property {string} [album_id]
@@ -34,6 +35,7 @@ import { t } from './i18n.js';
  * @property {number} [track]
  * @property {number} [disc]
  * @property {number} [year]
+ * @property {string} [recorded] of a home video: the time on the camera's clock
  * @property {string[]} [parts] of a film in several files: ids of those that follow this one
  * @property {string} [poster] URL of its cover
  * @property {boolean} [portrait] that picture is a film's poster, not a scene
@@ -129,6 +131,12 @@ export function pageOf({ id, kind, film_id: film, series_id: series, season, alb
   if (kind === 'video') return addressOf('library', { show: shelf === 'own' ? 'own' : '', film: film ?? id, file: film ? id : '' });
   return album ? addressOf('library', { show: audiobook ? 'books' : '', album }) : '';
 }
+
+/** The address of the search for a name. @param {string} q */
+export const searchFor = (q) => addressOf('library', { show: 'search', q });
+
+/** The address of the page of a song's artist, or of the search for a guest on another's album; '' if it names none. @param {Item} item */
+export const artistPageOf = ({ kind, artist, artist_id: id, url }) => (kind !== 'audio' || !artist || url ? '' : id ? addressOf('library', { artist: id }) : searchFor(artist));
 
 /** Props for Cover that prefer an item's landscape image to its poster. @param {Item} item */
 export const wide = (item) => ({ kind: item.kind, poster: item.landscape ?? item.poster });

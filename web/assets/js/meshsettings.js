@@ -1,12 +1,13 @@
 // @ts-check
 // The mesh-wide settings, for administrators.
 //
-// For tests and scripts: #mesh-settings [name=NAME], where NAME is one of the API's; #mesh-save; #overruled.
+// For tests and scripts: #mesh-settings [name=NAME], where NAME is one of the API's; #overruled.
 
-import { useEffect } from '../vendor/preact/hooks.js';
+import { useEffect, useMemo } from '../vendor/preact/hooks.js';
 import { h } from '../vendor/preact/preact.js';
-import { useSignal } from '../vendor/preact/signals.js';
+import { computed, signal } from '../vendor/preact/signals.js';
 import * as api from './api.js';
+import { openSheet } from './dialog.js';
 import { minutes, span } from './format.js';
 import { toast } from './frame.js';
 import { has, t } from './i18n.js';
@@ -53,57 +54,117 @@ function read({ type, unit = '' }, text) {
   return text.trim() === '' && type === 'limit' ? null : Math.round(Number(text) * (units[unit] ?? 1));
 }
 
-/** The form for the mesh-wide settings. */
-export function MeshSettings() {
-  const now = useSignal(/** @type {(Values & {agreed: boolean, overruled?: Overruled[]}) | null} */ (null));
-  const described = useSignal(/** @type {Field[]} */ ([]));
-  const failure = useSignal('');
-  const busy = useSignal(false);
-  const attempt = async (/** @type {() => Promise<void>} */ what) => {
-    busy.value = true;
-    failure.value = '';
-    await what().catch((error) => { failure.value = error.message; });
-    busy.value = false;
-  };
-  useEffect(() => {
-    attempt(async () => {
+/** Settings that delete something, or keep it less safe, when they are lowered. */
+const isRisky = ['trash_keep', 'jobs_keep', 'copies'];
+
+/** @typedef {Values & {agreed: boolean, overruled?: Overruled[]}} Answer */
+
+/** The state of the form. Each setting is saved when it changes. */
+class Editing {
+  saved = signal(/** @type {Answer | null} */ (null));
+  described = signal(/** @type {Field[]} */ ([]));
+  /** The texts of the inputs that are not saved, by name. */
+  drafts = signal(/** @type {Record<string, string>} */ ({}));
+  /** Why they are not, by name; '' is for loading. */
+  failures = signal(/** @type {Record<string, string>} */ ({}));
+  #saving = Promise.resolve(); // changes are saved in order
+
+  fields = computed(() => this.described.value.filter((field) => field.group).map((field) => ({ ...field, unit: unitOf(field, this.saved.value?.[field.name]) })));
+
+  async load() {
+    try {
       const answer = await api.settings('?fields=true');
-      described.value = answer.fields ?? []; // an older node has none
-      now.value = answer;
+      this.described.value = answer.fields ?? []; // an older node has none
+      this.saved.value = answer;
+    } catch (error) {
+      this.failures.value = { '': error.message };
+    }
+  }
+
+  /** @param {string} name @param {string} text */
+  type(name, text) {
+    this.drafts.value = { ...this.drafts.peek(), [name]: text };
+  }
+
+  /** Saves a changed input, after asking if that can delete something. @param {Field} field @param {HTMLInputElement} input */
+  change(field, input) {
+    const { name } = field;
+    const text = input.value;
+    this.type(name, text);
+    if (!input.validity.valid) return this.#fail(name, input.validationMessage);
+    if (!isRisky.includes(name) || Number(read(field, text)) >= Number(this.saved.peek()?.[name])) return this.#save(field, text);
+    this.#forget({ [name]: text }); // it shows the saved value until this is confirmed
+    return openSheet({
+      title: said(name, name), name: `${text} ${field.unit ? said(field.unit, '') : ''}`.trim(), confirm: t('mesh.save'), danger: true,
+      run: () => this.#save(field, text), children: h('p', null, t('mesh.lower.' + name)),
     });
-  }, []);
-  const values = now.value;
-  const fields = described.value.filter((field) => field.group).map((field) => ({ ...field, unit: unitOf(field, values?.[field.name]) }));
-  const usable = Boolean(values?.agreed) && fields.length > 0;
-  const save = (/** @type {SubmitEvent & {currentTarget: HTMLFormElement}} */ event) => {
-    event.preventDefault();
-    const typed = new FormData(event.currentTarget);
-    const changed = fields.filter((field) => values && String(typed.get(field.name)) !== written(field, values[field.name]));
-    if (changed.length === 0) return;
-    attempt(async () => {
-      now.value = await api.changeSettings(Object.fromEntries(changed.map((field) => [field.name, read(field, String(typed.get(field.name)))])));
-      toast(t('mesh.saved'), 'good');
+  }
+
+  /** @param {Field} field @param {string} text */
+  #save(field, text) {
+    const drafts = { ...this.drafts.peek(), [field.name]: text };
+    const together = field.group === 'provider' ? this.fields.peek().filter(({ group, name }) => group === field.group && name in drafts) : [field]; // those of a provider need each other
+    const sent = Object.fromEntries(together.map(({ name }) => [name, drafts[name]]));
+    const change = Object.fromEntries(together.map((one) => [one.name, read(one, sent[one.name])]));
+    this.#saving = this.#saving.then(async () => {
+      try {
+        this.saved.value = await api.changeSettings(change);
+        this.#forget(sent);
+        toast(t('mesh.saved'), 'good');
+      } catch (error) {
+        this.#fail(field.name, error.message);
+      }
     });
-  };
-  return h('form', { class: 'setting-part', id: 'mesh-settings', onSubmit: save },
-    h('h2', null, t('mesh.title')), h('p', { class: 'small muted' }, t(values && !usable ? 'mesh.old' : 'mesh.text')),
-    values && fields.length > 0 && [...new Set([...groups, ...fields.map((field) => String(field.group))])].map((title) => h('fieldset', { key: title, class: 'setting-group', disabled: !values.agreed },
-      h('legend', null, said(title, title)), fields.filter((field) => field.group === title).map((field) => h(Row, { key: field.name, field, value: written(field, values[field.name]) })))),
-    values?.overruled && h('div', { class: 'notice warn', id: 'overruled' }, values.overruled.map((one) => h('p', { key: one.node + one.flag }, t('mesh.overruled', { ...one })))),
-    failure.value && h('p', { class: 'notice bad', role: 'alert' }, failure.value),
-    usable && h('div', { class: 'setting-foot' }, h('button', { class: 'button primary', id: 'mesh-save', disabled: busy.value, 'aria-busy': busy.value ? 'true' : undefined }, t('mesh.save'))));
+    return this.#saving;
+  }
+
+  /** Drops the drafts that are not typed on since, and their failures. @param {Record<string, string>} texts */
+  #forget(texts) {
+    this.drafts.value = Object.fromEntries(Object.entries(this.drafts.peek()).filter(([name, text]) => texts[name] !== text));
+    this.failures.value = Object.fromEntries(Object.entries(this.failures.peek()).filter(([name]) => !(name in texts)));
+  }
+
+  /** @param {string} name @param {string} detail */
+  #fail(name, detail) {
+    const text = t('mesh.notSaved', { detail });
+    this.failures.value = { ...this.failures.peek(), [name]: text };
+    requestAnimationFrame(() => { if (!document.getElementById('mesh-settings')) toast(text, 'bad'); }); // leaving the page also saves
+  }
 }
 
-/** @param {{field: Field, value: string}} props */
-function Row({ field: { name, help, choices, unit = '', type }, value }) {
+/** The form for the mesh-wide settings. */
+export function MeshSettings() {
+  const model = useMemo(() => new Editing(), []);
+  useEffect(() => { model.load(); }, []);
+  const [values, fields, failure] = [model.saved.value, model.fields.value, model.failures.value['']];
+  const usable = Boolean(values?.agreed) && fields.length > 0;
+  const titles = values && fields.length > 0 ? [...new Set([...groups, ...fields.map((field) => String(field.group))])] : [];
+  return h('form', { class: 'setting-part', id: 'mesh-settings', onSubmit: (/** @type {Event} */ event) => event.preventDefault() },
+    h('h2', null, t('mesh.title')), h('p', { class: 'small muted' }, t(values && !usable ? 'mesh.old' : 'mesh.text')),
+    titles.map((title) => h('fieldset', { key: title, class: 'setting-group', disabled: !usable },
+      h('legend', null, said(title, title)), fields.filter((field) => field.group === title).map((field) => h(Row, { key: field.name, field, model })))),
+    values?.overruled && h('div', { class: 'notice warn', id: 'overruled' }, values.overruled.map((one) => h('p', { key: one.node + one.flag }, t('mesh.overruled', { ...one })))),
+    failure && h('p', { class: 'notice bad', role: 'alert' }, failure));
+}
+
+/** @param {{field: Field, model: Editing}} props */
+function Row({ field, model }) {
+  const { name, help, choices, unit = '', type } = field;
   const id = `mesh-${name}`;
-  const about = { id, name, key: value + unit, 'aria-describedby': `${id}-hint` }; // the key resets the input when the saved value changes
+  const value = model.drafts.value[name] ?? written(field, model.saved.value?.[name] ?? null);
+  const failure = model.failures.value[name];
+  const about = {
+    id, name, value, 'aria-describedby': `${id}-hint`, 'aria-invalid': failure ? 'true' : undefined,
+    onInput: (/** @type {{currentTarget: HTMLInputElement}} */ { currentTarget }) => model.type(name, currentTarget.value),
+    onChange: (/** @type {{currentTarget: HTMLInputElement}} */ { currentTarget }) => model.change(field, currentTarget),
+  };
   const text = { type: { url: 'url', secret: 'password' }[unit] ?? 'text', placeholder: unit === 'url' ? 'https://' : '', spellcheck: false };
   const number = { type: 'number', min: 0, step: 'any', ...(type === 'limit' ? { placeholder: t('mesh.unlimited') } : { required: true }) };
   return h('div', { class: 'setting' },
     h('div', null, h('label', { for: id }, said(name, name)), h('p', { class: 'small muted', id: `${id}-hint` }, said(`${name}.hint`, help))),
     h('span', { class: 'setting-value' },
-      choices ? h('select', { class: 'select compact', ...about }, choices.map((choice) => h('option', { key: choice, value: choice, selected: choice === value }, said(`${name.replace('oidc_', '')}.${choice}`, choice))))
-        : h('input', { class: 'input compact', ...about, defaultValue: value, autocomplete: 'off', ...(type === 'text' ? text : number) }),
-      unit in units && h('span', { class: 'muted small' }, said(unit, 'GB'), shortTime(unit, value))));
+      choices ? h('select', { class: 'select compact', ...about }, choices.map((choice) => h('option', { key: choice, value: choice }, said(`${name.replace('oidc_', '')}.${choice}`, choice))))
+        : h('input', { class: 'input compact', ...about, autocomplete: 'off', ...(type === 'text' ? text : number) }),
+      unit in units && h('span', { class: 'muted small' }, said(unit, 'GB'), shortTime(unit, value))),
+    failure && h('p', { class: 'notice bad', role: 'alert' }, failure));
 }

@@ -16,7 +16,7 @@ import { alone, onlyPlays, user } from './state.js';
  * @property {string} [show] in the library
  * @property {string} [part] of the settings
  */
-/** @typedef {'watch' | 'listen' | 'yours' | 'you' | 'library' | 'everybody'} Group the last three are those of the settings */
+/** @typedef {'watch' | 'listen' | 'yours' | 'mesh' | 'you' | 'library' | 'everybody'} Group the last three are those of the settings */
 
 /** @type {(show: string, icon: string, text?: string) => Page} */
 const inLibrary = (show, icon, text = `show.${show}`) => ({ name: show, show, icon, text });
@@ -28,12 +28,13 @@ const all = {
   watch: [inLibrary('films', 'film'), inLibrary('series', 'series'), inLibrary('own', 'camera'), inLibrary('later', 'clock')],
   listen: [inLibrary('albums', 'album'), inLibrary('artists', 'user'), inLibrary('songs', 'music'), inLibrary('books', 'book')],
   yours: [inLibrary('playlists', 'list'), inLibrary('favourites', 'heart'), inLibrary('history', 'history'), inLibrary('folders', 'folder')],
+  mesh: [{ name: 'conversions', icon: 'convert', text: 'jobs.title' }, { name: 'dashboard', icon: 'mesh', text: 'nav.machines' }],
   you: [
     inSettings('look', 'sun'), inSettings('playing', 'play'), { name: 'device', icon: 'phone', text: 'device.short' },
     inSettings('account', 'user'), inSettings('about', 'info'),
   ],
-  library: [inLibrary('links', 'link'), { name: 'conversions', icon: 'convert', text: 'nav.activity' }, inLibrary('trash', 'trash', 'trash.title'), inLibrary('lost', 'alert'), inSettings('storage', 'node')],
-  everybody: [{ name: 'people', icon: 'people', text: 'people.title' }, { name: 'dashboard', icon: 'mesh', text: 'nav.machines' }, inSettings('server', 'settings')],
+  library: [inLibrary('links', 'link'), inLibrary('trash', 'trash', 'trash.title'), inLibrary('lost', 'alert'), inSettings('storage', 'node')],
+  everybody: [{ name: 'people', icon: 'people', text: 'people.title' }, inSettings('server', 'settings'), inSettings('backup', 'download')],
 };
 
 /** @type {Group[]} */
@@ -42,7 +43,7 @@ export const settingsGroups = ['you', 'library', 'everybody'];
 /** @param {Page} page */
 function isOffered({ name }) {
   if (!user.value) return ['look', 'playing', 'about', 'dashboard'].includes(name);
-  if (name === 'people' || name === 'server') return user.value.role === 'admin';
+  if (['people', 'server', 'backup'].includes(name)) return user.value.role === 'admin';
   return !(onlyPlays.value && ['conversions', 'links', 'trash', 'lost', 'storage'].includes(name));
 }
 
@@ -58,7 +59,10 @@ export const here = computed(() => {
 /** The group of the current page; undefined for the home and search pages. */
 export const groupHere = computed(() => /** @type {Group[]} */ (Object.keys(all)).find((group) => all[group].some(({ name }) => name === here.value)));
 
-export const isInSettings = computed(() => settingsGroups.some((group) => group === groupHere.value));
+/** Whether the side bar links to Conversions and Machines. Otherwise the settings do. */
+export const showsMesh = computed(() => Boolean(user.value) && !onlyPlays.value);
+
+export const isInSettings = computed(() => settingsGroups.some((group) => group === groupHere.value) || (groupHere.value === 'mesh' && !showsMesh.value));
 
 /** @param {Page} page */
 function addressOfPage({ name, show, part }) {

@@ -15,14 +15,15 @@ import { bytes, date, dateTime } from './format.js';
 import { attempt, toast } from './frame.js';
 import { t, tn } from './i18n.js';
 import { openMenu } from './menu.js';
-import { Button, Choice, Empty, icon } from './components.js';
+import { Button, Checkbox, Choice, Empty, icon } from './components.js';
 import { Field, openSheet } from './dialog.js';
+import { closeSignup, OpenSignup } from './signup.js';
 import { user } from './state.js';
 import { openLimits } from './usage.js';
 
 /** @typedef {{id: string, username: string, role: string, house?: boolean, max_age?: number, locked?: boolean, waiting?: boolean, no_password?: boolean, second_factor?: boolean, files: number, usage: import('./usage.js').Usage, limits: import('./usage.js').Limits, created_at: string, goes_at?: string}} Account */
-/** @typedef {{id: string, role: string, note?: string, by?: string, expires_at: string, url?: string}} Invitation */
-/** @typedef {{url: string, expires_at: string}} Link */
+/** @typedef {{id: string, role: string, note?: string, by?: string, expires_at: string, library?: boolean, people?: number}} Invitation */
+/** @typedef {{url: string, expires_at: string, people?: number}} Link */
 
 const groups = ['all', 'waiting', 'locked', 'deleted'];
 const many = 100; // accounts per page
@@ -134,10 +135,7 @@ function actions(who) {
     ...(who.second_factor ? [{ action: 'second', icon: 'key', text: t('people.noCode'), run: to({ second_factor: false }, 'people.noCode.done') }] : []),
     { action: 'role', icon: 'key', text: t('people.role.change'), run: () => changeRole(who) },
     ...(who.role === 'child' ? [{ action: 'age', icon: 'film', text: t('people.age'), run: () => openAgeLimit(who, reload) }] : []),
-    { action: 'house', icon: 'people', text: t(who.house ? 'people.house.end' : 'people.house'), run: async () => {
-      await to({ house: !who.house }, who.house ? 'people.house.ended' : 'people.house.done')();
-      user.value = await api.me().catch(() => user.peek()); // this changes what the library shows
-    } },
+    { action: 'house', icon: 'people', text: t(who.house ? 'people.house.end' : 'people.house'), run: who.house ? to({ house: false }, 'people.house.ended') : () => makeHouse(who) },
     who.locked ? { action: 'unlock', icon: 'check', text: t('people.unlock'), run: to({ locked: false }, 'people.unlocked') }
       : { action: 'lock', icon: 'close', text: t('people.lock'), run: to({ locked: true }, 'people.locked') },
     { action: 'audit', icon: 'clock', text: t('audit.of'), run: () => showDeedsOf(name) },
@@ -148,6 +146,21 @@ function actions(who) {
     ...(who.usage.trash > 0 ? [{ action: 'free', icon: 'trash', text: t('people.free', { size: bytes(who.usage.trash) }), look: 'danger', run: () => free(who) }] : []),
     { action: 'delete', icon: 'trash', text: t('people.delete'), look: 'danger', run: () => remove(who) },
   ];
+}
+
+/** Asks whether to share a user's library with everyone. @param {Account} who */
+async function makeHouse(who) {
+  const { signup_open: isOpen } = await api.list('recipients', {}).catch(() => ({ signup_open: true })); // if in doubt, warn
+  openSheet({
+    title: t('people.house'), name: who.username, confirm: t('grants.confirm'),
+    async run(typed) {
+      await closeSignup(typed);
+      await api.changeUser(who.id, { house: true });
+      toast(t('people.house.done', { name: who.username }), 'good');
+      await reload();
+    },
+    children: [h('p', { key: 'text' }, t('people.house.text', { name: who.username })), isOpen && h(OpenSignup, { key: 'signup' })],
+  });
 }
 
 /** @param {Account} who */
@@ -232,12 +245,17 @@ function invite() {
     title: t('people.invite'), confirm: t('people.invite.confirm'),
     async run(typed) {
       const note = String(typed.get('note')).trim();
-      const made = await api.invite(note, String(typed.get('role')), Number(typed.get('days')) * 24);
+      const made = await api.invite({
+        note, role: String(typed.get('role')), hours: Number(typed.get('days')) * 24, library: typed.has('library'), people: Number(typed.get('people')),
+      });
       await reload();
       setTimeout(() => showLink(t('people.invite'), note, made, t('people.invite.text')));
     },
     children: [h(Field, { key: 'note', name: 'note', label: t('people.invite.note'), hint: t('people.invite.hint') }),
-      h(Field, { key: 'days', name: 'days', type: 'number', required: true, min: 1, max: 30, value: '7', label: t('people.invite.days') }), h(Role, { key: 'role' })],
+      h('div', { key: 'numbers', class: 'fields' },
+        h(Field, { name: 'people', type: 'number', required: true, min: 1, max: 100, value: '1', label: t('invite.people') }),
+        h(Field, { name: 'days', type: 'number', required: true, min: 1, max: 30, value: '7', label: t('people.invite.days') })),
+      h(Role, { key: 'role' }), h(Checkbox, { key: 'library', name: 'library' }, t('invite.library'))],
   });
 }
 
@@ -254,7 +272,10 @@ const Invited = ({ one }) => h('li', { 'data-invitation': one.id },
   h('span', { class: 'person-icon' }, icon('link')),
   h('div', { class: 'person' },
     h('strong', null, one.note ? h('bdi', null, one.note) : t('people.invitation')),
-    h('span', { class: 'muted small' }, [one.role !== 'user' && roleName(one.role), t('people.invitation.ends', { date: dateTime(one.expires_at) })].filter(Boolean).join(' · '))),
+    h('span', { class: 'muted small' }, [
+      one.role !== 'user' && roleName(one.role), (one.people ?? 1) > 1 && tn('invite.crowd', one.people ?? 1), one.library && t('invite.withLibrary', { name: one.by }),
+      t('people.invitation.ends', { date: dateTime(one.expires_at) }),
+    ].filter(Boolean).join(' · '))),
   h(Button, { icon: 'trash', class: 'danger', action: 'uninvite', label: t('people.uninvite'), run: () => change(() => api.uninvite(one.id), t('people.uninvited')) }));
 
 /**
@@ -264,7 +285,13 @@ const Invited = ({ one }) => h('li', { 'data-invitation': one.id },
  * @param {Link} link
  * @param {string} what
  */
-const showLink = (title, name, link, what) => openSheet({ title, name, children: [h('p', { key: 'what' }, what), h(Secret, { key: 'link', id: 'one-time-link', value: link.url }), h('p', { key: 'until', class: 'small muted' }, t('people.link.until', { date: dateTime(link.expires_at) }))] });
+const showLink = (title, name, link, what) => openSheet({ title, name, children: [h('p', { key: 'what' }, what), h(Secret, { key: 'link', id: 'one-time-link', value: link.url }), h(LinkNotes, { key: 'notes', link })] });
+
+/** How long and for whom a link works. @param {{link: Link}} props */
+export const LinkNotes = ({ link: { url, expires_at: end, people: times = 1 } }) => [
+  h('p', { key: 'until', class: 'small muted' }, tn('people.link.until', times, { date: dateTime(end) })),
+  /^(localhost|127\.[\d.]+|\[::1\])$/.test(new URL(url).hostname) && h('p', { key: 'local', class: 'notice warn' }, t('people.link.local')),
+];
 
 /**
  * A text to be copied, which is shown once.

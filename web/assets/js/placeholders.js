@@ -1,7 +1,7 @@
 // @ts-check
 // Placeholders for a list that is loading, has failed to load, or is empty.
 //
-// For tests and scripts: .skeleton, #failed with [data-action=retry], .empty.
+// For tests and scripts: .skeleton, #failed with [data-action=retry], .empty, #unknown.
 
 import { h } from '../vendor/preact/preact.js';
 import { addressOf, asked } from './router.js';
@@ -30,8 +30,13 @@ export function Nothing({ list, shape = 'rows', icon: name, title, hint }) {
   if (!list.ready.value) return h(Skeleton, { shape });
   if (list.ids.value.length > 0) return null;
   if (asked('q')) return h(Empty, { icon: 'search', title: t('library.noMatch'), hint: t('library.noMatchHint') });
+  if (asked('letter') || asked('unwatched')) return h(Empty, { icon: 'filter', title: t('library.noMatch'), hint: t('library.noMatchFilters') });
   return [h(Empty, { key: 'empty', icon: name, title: title ?? t('library.empty'), hint: hint ?? t('library.emptyHint') }), !title && h(OfOthers, { key: 'others' })];
 }
+
+/** The page for an address that the app does not have. */
+export const Unknown = () => h('div', { id: 'unknown' }, h(Empty, { icon: 'search', title: t('state.unknown'), hint: t('state.unknownHint') }),
+  h('p', { class: 'of-others' }, h('a', { class: 'button primary', href: addressOf('library') }, icon('home', 'icon-small'), t('show.home'))));
 
 /** Links from an empty library to the items that others have shared. */
 function OfOthers() {

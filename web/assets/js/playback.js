@@ -36,6 +36,9 @@ const lendAfter = 3; // seconds of playback before looking for cast devices; ski
  */
 export const failed = channel();
 
+/** Why the current entry could not be played, until it is tried again; '' if nothing is wrong. */
+export const failure = signal('');
+
 export const position = signal(0);
 export const duration = signal(0);
 export const volume = signal(Math.min(1, Math.max(0, Number(remembered('volume', '0.8')) || 0)));
@@ -77,7 +80,7 @@ let brokenAt = 0; // where the retry resumes
 
 for (const one of decks) watch(one);
 setInterval(() => { if (deck && isStuck(deck)) mend(deck); }, 2000);
-addEventListener('pagehide', keep);
+addEventListener('pagehide', () => keep());
 nodeChanged.on((/** @type {{lost: boolean}} */ { lost }) => { if (lost) decks.filter(({ media }) => left(media) > 0 && !isWhole(media)).forEach((one) => mend(one)); });
 effect(() => {
   const key = playingKey.value;
@@ -112,13 +115,14 @@ function setLevel({ media, entry }) {
 /** @param {string} key */
 function follow(key) {
   if (deck && deck.entry?.key === key) return obey();
-  keep();
-  const entry = entries.peek().find((one) => one.key === key);
+  const at = entries.peek().findIndex((one) => one.key === key);
+  const entry = at < 0 ? undefined : entries.peek()[at];
+  keep(deck?.entry?.item.kind === 'video' && entries.peek()[at - 1]?.key === deck.entry.key);
   if (entry && key === broken) {
     if (paused.peek()) return;
     from ||= brokenAt;
   }
-  broken = '';
+  broken = failure.value = '';
   stalls.value = 0;
   if (entry) take(entry);
   else {
@@ -301,10 +305,11 @@ function showPlace() {
   duration.value = media && media.duration > 0 && Number.isFinite(media.duration) ? media.duration : entry?.item.duration ?? 0;
 }
 
-function keep() {
+/** @param {boolean} [isLeft] the next video of the queue follows */
+function keep(isLeft = false) {
   if (!deck?.entry || deck.media.readyState === HTMLMediaElement.HAVE_NOTHING) return;
   keptAt = deck.source.place();
-  keepPlace(deck.entry.item, keptAt, deck.media.duration);
+  keepPlace(deck.entry.item, keptAt, deck.media.duration, isLeft);
 }
 
 /** @param {HTMLMediaElement} media seconds to its end */
@@ -387,11 +392,15 @@ function fail(why) {
   release(deck);
   deck = null;
   waits.value = false;
+  failure.value = why === 'format' ? '' : why;
   failed.emit(entry, why, chosen);
   if (!chosen && why === 'format' && failures < entries.peek().length) step(1, false);
   else if (entry.item.kind === 'video' && why === 'format') stop();
   else paused.value = true;
 }
+
+/** Whether the queue has played to its end. */
+export const hasEnded = () => Boolean(deck?.media.ended) && paused.peek() && !following.peek();
 
 /** @param {number} seconds from the beginning */
 export function seek(seconds) {

@@ -26,6 +26,7 @@ import { startCast } from './cast.js';
 import { calm } from './channel.js';
 import { converted, openConvert, startConvert } from './convert.js';
 import { byId } from './dom.js';
+import './finished.js';
 import { startFrame, toast } from './frame.js';
 import { openPlayback } from './playbackinfo.js';
 import { t } from './i18n.js';
@@ -46,7 +47,7 @@ import { signedIn, signedOut, startSession } from './session.js';
 import { openShare, startShare } from './share.js';
 import './shortcuts.js';
 import './skipintro.js';
-import { waitingChanges } from './state.js';
+import { user, waitingChanges } from './state.js';
 import { actions, explain } from './videoplayer.js';
 import './failoversetup.js';
 import './mediasession.js';
@@ -58,6 +59,7 @@ import { loadZones } from './zones.js';
 
 let live = /** @type {ReturnType<typeof follow> | null} */ (null); // the stream of events while somebody is signed in
 const loadZonesSoon = calm(loadZones, 1000, 5000);
+const refreshShared = calm(() => Promise.all([loadScope(), refresh()]), 200, 2000);
 
 actions.value = [
   { icon: 'convert', label: 'action.convert', run: (item) => openConvert([item]) },
@@ -101,12 +103,13 @@ function refreshWhileSyncing() {
 
 function begin() {
   live?.stop();
-  live = follow(['job', 'queue', 'media', 'folders', 'trash', 'node', 'mesh']);
+  live = follow(['job', 'queue', 'media', 'folders', 'shared', 'trash', 'node', 'mesh']);
   live.event.on((/** @type {string} */ name, /** @type {any} */ data) => {
     if (name === 'job') applyJobEvent(data);
     if (name === 'queue') applyQueueEvent(data);
     if (name === 'media') applyMediaEvent(data);
     if (name === 'folders') refreshFolders();
+    if (name === 'shared') refreshShared();
     if (name === 'media' && data.size !== undefined) changed(data);
     if (name === 'media' || name === 'trash') applyTrashEvent(name, data);
     if (name === 'mesh') applyMeshEvent(data);
@@ -120,11 +123,18 @@ function begin() {
 // fetchAll refetches everything after events may have been missed.
 async function fetchAll() {
   loadWaitingSoon();
-  await Promise.all([refresh(), trash.load(), jobs.load(), loadStats()]);
+  await Promise.all([loadScope(), refresh(), trash.load(), jobs.load(), loadStats()]);
+}
+
+/** Finds out whether the lists should include the items of others, which depends on what is shared. */
+async function loadScope() {
+  const now = await api.me().catch(() => null); // the next event tries again
+  const before = user.peek();
+  if (now && before && now.username === before.username && now.whose !== before.whose) user.value = { ...before, whose: now.whose };
 }
 
 /**
- * Plays or downloads the output of a job.
+ * Plays, shares or downloads the output of a job.
  * @param {string} action
  * @param {import('./jobs.js').Job} job
  */
@@ -132,6 +142,7 @@ async function useOutput(action, { output_id: id, output_file: name = '' }) {
   try {
     const item = await api.media(id || name); // it may have been renamed
     if (action === 'play') playAt([item], 0);
+    else if (action === 'share') openShare(item);
     else download(item);
   } catch (error) {
     toast(error.status === 404 ? t('jobs.outputGone', { name }) : error.message, 'bad');

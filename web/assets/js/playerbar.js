@@ -15,7 +15,7 @@ import { muted, previous, seekBy, setVolume, volume } from './playback.js';
 import { current, entries, isLong, nextRepeat, paused, repeat, shuffled, start, step, toggle, toggleShuffle } from './queue.js';
 import { Seek } from './seek.js';
 import { film, isShown, toggleFull } from './videoplayer.js';
-import { Title } from './title.js';
+import { Artist, Title } from './title.js';
 import { useTone } from './covercolour.js';
 
 /** @typedef {import('./components.js').Children} Children */
@@ -62,7 +62,7 @@ export function Bar({ children, heart, side }) {
     h(Cover, { item, size: large ? 640 : 160 }),
     h('div', { class: 'bar-names' },
       h(large ? 'h2' : 'strong', { id: 'audio-title', title: item?.name }, item ? h(Title, { item }) : h('bdi', null, t('audio.nothing'))),
-      h('span', { class: 'muted small', id: 'audio-artist' }, h('bdi', null, item ? tag(item, 'artist') || tag(item, 'album') : t('audio.nothingHint')))),
+      h('span', { class: 'muted small', id: 'audio-artist' }, item ? h(Artist, { item }) : h('bdi', null, t('audio.nothingHint')))),
     heart),
   large && side,
   h('div', { class: 'bar-middle' }, h(Buttons, null), h(Seek, null)),

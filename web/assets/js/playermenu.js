@@ -1,8 +1,8 @@
 // @ts-check
-// The player's settings menu: subtitles, audio track, quality, speed, chapter and sleep timer. Each appears only if there is a choice.
+// The player's menus: "Subtitles and sound", and the settings for quality, speed, chapter and sleep timer. Each appears only if there is a choice.
 //
-// For tests and scripts: #choices-toggle, #choices with the selects #choice-captions #choice-sound #choice-quality #choice-speed #choice-chapter
-// #choice-sleep.
+// For tests and scripts: #languages-toggle, #languages with the selects #choice-captions #choice-sound; #choices-toggle, #choices with
+// #choice-quality #choice-speed #choice-chapter #choice-sleep.
 
 import { h } from '../vendor/preact/preact.js';
 import { Press } from './playerbar.js';
@@ -53,9 +53,10 @@ function sleepText(choice) {
 /** @param {{name: string, value: string, choices: string[], text: (value: string) => string, choose: (value: string) => void}} props */
 const Choice = ({ name, ...select }) => h('label', { class: 'play-choice' }, h('span', null, t('choices.' + name)), h(Select, { id: `choice-${name}`, label: t('choices.' + name), ...select }));
 
-function All() {
-  const { captions, sounds, qualities } = offer.value;
+function Tracks() {
+  const { captions, sounds } = offer.value;
   return [
+    film.value && captions.length === 0 && h('p', { key: 'none', class: 'muted' }, t(sounds.length > 1 ? 'choices.noCaptions' : 'choices.noTracks')),
     captions.length > 0 && h(Choice, {
       key: 'captions', name: 'captions', value: caption.value, choices: ['', ...captions.map(({ name }) => name)], choose: chooseCaption,
       text: (name) => (name ? trackText(captions, name) : t('choices.none')),
@@ -68,6 +69,13 @@ function All() {
       }),
     ],
     sounds.length > 1 && h(Choice, { key: 'sound', name: 'sound', value: sound.value || sounds[0].name, choices: sounds.map(({ name }) => name), choose: chooseSound, text: (name) => trackText(sounds, name) }),
+  ];
+}
+
+function All() {
+  const { qualities } = offer.value;
+  return [
+    !film.value && h(Tracks, { key: 'tracks' }),
     film.value && qualities.length > 0 && h(Choice, {
       key: 'quality', name: 'quality', value: wish.value.quality, choices: ['', ...qualities], choose: (name) => { quality.value = name; },
       text: (name) => (name ? qualityText(name) : shown.value ? t('choices.auto.now', { now: qualityText(shown.value) }) : t('choices.auto')),
@@ -84,10 +92,16 @@ function All() {
   ];
 }
 
-/** The settings button and its menu. */
+/** The buttons and their menus. */
 export function Choices() {
   if (!current.value) return null;
+  const tracks = t('choices.tracks');
   return [
+    film.value && [
+      h('button', { key: 'toggle', id: 'languages-toggle', class: 'button compact quiet', type: 'button', title: tracks, 'aria-label': tracks, popovertarget: 'languages' },
+        icon('captions'), h('span', null, tracks)),
+      h('div', { key: 'tracks', id: 'languages', class: 'play-choices', popover: 'auto', role: 'group', 'aria-label': tracks }, h(Tracks, null)),
+    ],
     h(Press, { key: 'toggle', id: 'choices-toggle', icon: sleep.value ? 'moon' : 'settings', label: t('choices.title'), popovertarget: 'choices', run: () => {} }),
     h('div', { key: 'choices', id: 'choices', class: 'play-choices', popover: 'auto', role: 'group', 'aria-label': t('choices.title') }, duration.value > 0 && h(All, null)),
   ];

@@ -4,7 +4,7 @@
 // For tests and scripts: #playlist-new #playlist-import (a file input); #library [data-entry=ID] with [data-action=move].
 
 import { h } from '../vendor/preact/preact.js';
-import { collect, saveCollection, saveFrom } from './actions.js';
+import { offersForAll, saveCollection, saveFrom } from './actions.js';
 import { addressOf, go } from './router.js';
 import * as api from './api.js';
 import { CollectionCard, CollectionPage, Heading } from './collections.js';
@@ -73,6 +73,9 @@ export function Playlists() {
   ];
 }
 
+/** The images of the first four albums or videos. @param {Item[]} items */
+const postersOf = (items) => [...new Map(items.slice(0, 50).flatMap(({ id, album_id: album, poster }) => (poster ? [[album ?? id, poster]] : []))).values()].slice(0, 4);
+
 /** One playlist. @param {{id: string}} props */
 export function PlaylistPage({ id }) {
   const playlists = usePlaylists();
@@ -114,11 +117,12 @@ export function PlaylistPage({ id }) {
   };
 
   return h(CollectionPage, { poster, heading: playlist && h(Heading, {
-      key: 'heading', kind: 'playlist', name: playlist.name, sub: about(playlist.rules ? { ...playlist, count: ids.length, duration: items().reduce((sum, item) => sum + item.duration, 0) } : playlist), poster, owner: playlist.owner, waiting: playlist.waiting, all: async () => items(),
+      key: 'heading', kind: 'playlist', name: playlist.name, sub: about(playlist.rules ? { ...playlist, count: ids.length, duration: items().reduce((sum, item) => sum + item.duration, 0) } : playlist),
+      poster, posters: postersOf(items()), owner: playlist.owner, waiting: playlist.waiting, items: items(),
       more: [
         mine && { action: 'rename', icon: 'edit', text: t('playlists.rename'), run: () => rename(playlist) },
         mine && Boolean(playlist.rules) && { action: 'rules', icon: 'settings', text: t('rules.change'), run: () => changeRules(playlist) },
-        { action: 'collect', icon: 'plus', text: t('playlists.add'), run: () => collect(items()) },
+        ...offersForAll(async () => items()),
         { action: 'download', icon: 'download', text: t('action.download'), run: () => saveCollection('playlist', id, async () => items()) },
         !api.remoteAPI && { action: 'export', icon: 'file', text: t('playlists.export'), run: () => saveFrom(`/playlists/${id}/m3u`) },
         byHand && !onlyPlays.value && { action: 'share', icon: 'share', text: t('action.share'), run: () => makeLink(playlist.name, { playlist: id }) },

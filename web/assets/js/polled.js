@@ -4,8 +4,6 @@
 import { useEffect, useMemo } from '../vendor/preact/hooks.js';
 import { signal } from '../vendor/preact/signals.js';
 
-const every = 2000; // ms
-
 /** @template T */
 export class Polled {
   /** Null until the first answer. */
@@ -37,9 +35,10 @@ export class Polled {
  * @template T
  * @param {() => Promise<T[]>} fetchAll
  * @param {() => boolean} [isShown] for a component that stays mounted while it is hidden
+ * @param {number} [every] ms between requests
  * @returns {Polled<T>}
  */
-export function usePolled(fetchAll, isShown = () => true) {
+export function usePolled(fetchAll, isShown = () => true, every = 2000) {
   const list = useMemo(() => new Polled(fetchAll), []);
   useEffect(() => {
     let timer = 0;

@@ -10,6 +10,8 @@ import { alone } from './state.js';
 /** @typedef {import('./queue.js').Item} Item */
 
 const nearEnd = 0.95; // share of the duration that counts as watched; the rest is credits
+const nearEndIfLeft = 0.9; // the same, for someone who goes on to the next video
+const earliestCredits = 0.75; // share of the duration; earlier credits are opening credits
 const least = 5; // seconds; less counts as not started
 
 const known = /** @type {Map<string, number>} */ (new Map()); // item id -> position that the mesh has, in seconds, or atEnd
@@ -74,15 +76,30 @@ export async function placeOf(item) {
   return position;
 }
 
+const credits = /** @type {Map<string, number>} */ (new Map()); // item id -> start of its closing credits, in seconds
+
+/**
+ * Notes where the credits of a video start. From its closing credits on, it counts as watched.
+ * @param {Item} item
+ * @param {number[]} starts in seconds
+ * @returns {number} the start of the closing credits; Infinity if it has none
+ */
+export function noteCredits({ id, duration }, starts) {
+  const closing = Math.min(...starts.filter((start) => start >= duration * earliestCredits));
+  credits.set(id, closing);
+  return closing;
+}
+
 /**
  * Saves the position of a video or long recording, if it has changed.
  * @param {Item} item
  * @param {number} seconds
  * @param {number} whole length in seconds
+ * @param {boolean} [isLeft] the user goes on to the next video
  */
-export function keepPlace(item, seconds, whole) {
+export function keepPlace(item, seconds, whole, isLeft = false) {
   if (!isKept(item) || !(whole > 0)) return;
-  const isSeen = seconds >= whole * nearEnd;
+  const isSeen = seconds >= Math.min(whole * (isLeft ? nearEndIfLeft : nearEnd), credits.get(item.id) ?? Infinity);
   const place = isSeen ? atEnd : seconds < least ? 0 : seconds;
   if (Math.abs(place - (known.get(item.id) ?? 0)) < 1) return;
   known.set(item.id, place);

@@ -2,9 +2,10 @@
 // Turns an API error into a message in the language of the page. Nodes send errors in English, with a kind (RFC 9457).
 
 import { currentLanguage, has, t } from './i18n.js';
+import { fieldText, translated } from './nodetext.js';
 import { nodeOffline } from './state.js';
 
-/** @typedef {{type?: string, title?: string, detail?: string | {msg?: string}[]}} Problem */
+/** @typedef {{type?: string, title?: string, field?: string, detail?: string | {msg?: string}[]}} Problem */
 
 /** Error kinds whose translation is too vague without the node's detail. */
 const isVague = ['invalid', 'denied', 'not_found', 'conflict', 'stale', 'not_media', 'full', 'busy'];
@@ -19,11 +20,20 @@ export function problemText(status, problem, meanings = {}) {
   if (kind in meanings) return t(meanings[kind]);
   if (kind === 'no_leader' && nodeOffline.peek()) return t('sync.refused');
   const detail = detailOf(problem);
+  const said = translatedDetail(detail, problem?.field);
+  if (said) return said;
   const key = 'problem.' + kind;
   if (has(key) && (currentLanguage() !== 'en' || !detail)) return detail && isVague.includes(kind) ? `${t(key)} (${detail})` : t(key);
   if (detail || problem?.title) return detail || String(problem?.title);
   if (status === 413) return t('problem.proxy_limit'); // a node's own 413 has a detail
   return status ? t('error.status', { status }) : t('error.network');
+}
+
+/** The detail as a sentence in the language of the page; '' if there is no translation. @param {string} detail @param {string} [field] */
+function translatedDetail(detail, field) {
+  const hasField = field && detail.startsWith(`${field}: `);
+  const text = translated(hasField ? detail.slice(field.length + 2) : detail);
+  return text && `${hasField ? `${fieldText(field)}: ${text}` : text[0].toUpperCase() + text.slice(1)}${/[.?]$/.test(text) ? '' : '.'}`;
 }
 
 /** @param {Problem | null | undefined} problem */

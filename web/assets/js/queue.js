@@ -135,6 +135,17 @@ export function begin(items, from) {
 }
 
 /**
+ * Whether the queue plays these items, such as an album: it began with them, has most of them, and is at one of them.
+ * @param {Item[]} items
+ */
+export function isQueued(items) {
+  const ids = new Set(items.filter(({ kind }) => kind === current.value?.kind).map(({ id }) => id));
+  if (!ids.has(current.value?.id ?? '')) return false;
+  const oldest = entries.value.reduce((one, other) => (Number(other.key) < Number(one.key) ? other : one));
+  return ids.has(oldest.item.id) && entries.value.filter(({ item }) => ids.has(item.id)).length * 2 > ids.size;
+}
+
+/**
  * Inserts items after the current one.
  * @param {Item[]} items
  */

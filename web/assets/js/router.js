@@ -10,16 +10,22 @@ export const views = /** @type {const} */ (['library', 'conversions', 'dashboard
 /** @typedef {typeof views[number]} View */
 
 /** @type {Record<string, View>} */
-const older = { '/admin.html': 'dashboard' }; // any other unknown path shows the library
+const older = { '/admin.html': 'dashboard' }; // any other unknown path shows the library, see isUnknown
 
 if (location.pathname === '/app/search') history.replaceState(history.state, '', `/app/library?show=search${location.search.replace('?', '&')}`);
 
 export const view = signal(viewAt(location.pathname));
+/** Whether the path is below /app/, but is not that of a view. */
+export const isUnknown = signal(isUnknownPath(location.pathname));
 const query = signal(location.search);
 let here = location.pathname + location.search;
+const first = here;
 
 /** Changes whenever the view or its query string does. */
 export const address = computed(() => view.value + query.value);
+
+/** Whether this is the address at which the page was opened, so that Back may leave the app. */
+export const isAtFirst = () => here === first;
 
 /** @param {string} path */
 function viewAt(path) {
@@ -27,11 +33,25 @@ function viewAt(path) {
   return (app === 'app' && views.find((one) => one === name)) || older[path] || 'library';
 }
 
+/** @param {string} path */
+function isUnknownPath(path) {
+  const [, name = ''] = /^\/app\/(.*?)\/?$/.exec(path) ?? [];
+  return name !== '' && !views.some((one) => one === name);
+}
+
+const parameters = computed(() => new URLSearchParams(query.value));
+/** @type {Map<string, {readonly value: string}>} */
+const byName = new Map();
+
 /**
- * Returns a query parameter of the current URL, or '' if it is missing.
+ * Returns a query parameter of the current URL, or '' if it is missing. A component redraws only for the parameters that it reads.
  * @param {string} name
  */
-export const asked = (name) => new URLSearchParams(query.value).get(name) ?? '';
+export function asked(name) {
+  const parameter = byName.get(name) ?? computed(() => parameters.value.get(name) ?? '');
+  byName.set(name, parameter);
+  return parameter.value;
+}
 
 const api = asked('api'); // kept across navigation, see api.js
 
@@ -86,7 +106,7 @@ export function go(to) {
   if (later(() => go(to))) return;
   const url = new URL(to, location.href);
   if (api) url.searchParams.set('api', api);
-  if (viewAt(url.pathname) === view.value && url.search === location.search) return;
+  if (viewAt(url.pathname) === view.value && url.search === location.search && !isUnknown.peek()) return;
   history.pushState({ open: history.state?.open }, '', url); // overlays stay open, see backbutton.js
   read();
   scrollTo(0, 0);
@@ -124,6 +144,7 @@ function read() {
   batch(() => {
     query.value = location.search;
     view.value = viewAt(location.pathname);
+    isUnknown.value = isUnknownPath(location.pathname);
   });
 }
 

@@ -3,11 +3,11 @@
 //
 // For tests and scripts: #library-search, #found-types [data-type=NAME], #best, #library (songs), #quotes, #found-NAME.
 
-import { useEffect } from '../vendor/preact/hooks.js';
+import { useEffect, useLayoutEffect } from '../vendor/preact/hooks.js';
 import { h } from '../vendor/preact/preact.js';
 import { useSignal } from '../vendor/preact/signals.js';
 import { playFrom } from './actions.js';
-import { addressOf, asked } from './router.js';
+import { addressOf, asked, view } from './router.js';
 import * as api from './api.js';
 import { Cover } from './cover.js';
 import { clock, minutes } from './format.js';
@@ -135,6 +135,8 @@ function Found({ q }) {
 /** The view. */
 export function SearchPage() {
   const q = asked('q').trim();
+  const isShown = view.value === 'library';
+  useLayoutEffect(() => { if (isShown && !q) document.getElementById('library-search')?.focus(); }, [isShown]); // on phones, a keyboard would cover results
   return [
     h('div', { key: 'field', class: 'search-field' }, h(SearchField, null)),
     q ? h(Found, { key: 'found', q }) : h(Empty, { key: 'hint', icon: 'search', title: t('search.title'), hint: t('search.hint') }),

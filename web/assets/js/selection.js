@@ -1,7 +1,8 @@
 // @ts-check
-// Which items are selected, across all lists.
+// Which items are selected. A selection ends when the address changes, so that no action reaches files that are not shown.
 
-import { signal } from '../vendor/preact/signals.js';
+import { effect, signal } from '../vendor/preact/signals.js';
+import { address } from './router.js';
 
 /** @typedef {import('./media.js').Item} Item */
 
@@ -36,4 +37,11 @@ export function mark(items, on) {
   selected.value = next;
 }
 
-export const clear = () => { selected.value = new Map(); };
+export function clear() {
+  if (selected.peek().size) selected.value = new Map();
+}
+
+effect(() => {
+  address.value;
+  clear();
+});

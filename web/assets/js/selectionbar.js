@@ -7,7 +7,8 @@
 import { useLayoutEffect } from '../vendor/preact/hooks.js';
 import { h } from '../vendor/preact/preact.js';
 import { collect, edit, playCollection, remove, save } from './actions.js';
-import { openConvert } from './convert.js';
+import { converted, openConvert } from './convert.js';
+import { confirmed } from './dialog.js';
 import { openToOthers } from './grants.js';
 import { t, tn } from './i18n.js';
 import { makeLink } from './linkform.js';
@@ -46,26 +47,36 @@ export function useSelectable(all) {
   });
 }
 
-/** The bar. It is on every page of the library, since the selection stays while one browses. */
-export function Selection() {
+// An action with a dialog ends the selection only once it is confirmed.
+confirmed.on(clear);
+converted.on(clear);
+
+/** The actions on the selected items. @returns {import('./menu.js').Entry[]} */
+export function selectionOffers() {
   const chosen = [...selected.value.values()];
-  if (!chosen.length) return null;
   const mine = onlyPlays.value ? [] : chosen.filter(({ owner }) => !owner); // only owners can change their items
   const some = mine.length > 0;
   /** @type {(false | [action: string, icon: string, run: () => unknown])[]} */
   const table = [
-    ['play', 'play', () => playCollection(chosen)],
+    ['collect', 'plus', () => collect(chosen)],
+    ['play', 'play', () => { playCollection(chosen); clear(); }],
     some && ['share', 'share', () => makeLink(namesOf(mine), { media: mine.map(({ id }) => id) }, mine.length === 1 && mine[0].kind === 'video')],
     some && ['open', 'people', () => openToOthers(namesOf(mine), mine.map(({ id, kind }) => ({ kind: 'media', id, video: kind === 'video' })))],
-    ['download', 'download', () => save(chosen)],
+    ['download', 'download', () => { save(chosen); clear(); }],
     some && ['edit', 'edit', () => edit(mine)],
     !onlyPlays.value && ['convert', 'convert', () => openConvert(chosen)],
     some && ['delete', 'trash', () => remove(mine)],
   ];
-  const others = table.filter((row) => row !== false).map(([action, icon, run]) => ({ action, icon, run, text: t('selection.' + action) }));
+  return table.filter((row) => row !== false).map(([action, icon, run]) => ({ action, icon, run, text: t('selection.' + action) }));
+}
+
+/** The bar. */
+export function Selection() {
+  if (!selected.value.size) return null;
+  const [first, ...others] = selectionOffers();
   return h('div', { class: 'selection', role: 'group', 'aria-label': t('selection.label') },
-    h('span', { id: 'selection-count', role: 'status' }, tn('selection.count', chosen.length)),
-    h(Button, { id: 'selection-collect', icon: 'plus', class: 'compact first', run: () => collect(chosen) }, t('selection.collect')),
+    h('span', { id: 'selection-count', role: 'status' }, tn('selection.count', selected.value.size)),
+    h(Button, { id: 'selection-collect', icon: first.icon, class: 'compact first', run: first.run }, first.text),
     others.map(({ action, icon, run, text }) => h(Button, { key: action, id: `selection-${action}`, icon, class: 'compact other', label: text, run }, text)),
     h(MoreButton, { name: t('selection.label'), entries: () => [Boolean(listed) && { action: 'all', icon: 'check', text: t('selection.all'), run: async () => mark(await listed?.() ?? [], true) }, ...others] }),
     h(Button, { id: 'selection-clear', icon: 'close', label: t('selection.clear'), run: clear }));

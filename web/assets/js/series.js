@@ -4,7 +4,7 @@
 // For tests and scripts: #library [data-kind=series], #seasons [data-season=NUMBER].
 
 import { h } from '../vendor/preact/preact.js';
-import { collect, edit, playAt } from './actions.js';
+import { convertAll, edit, offersForAll, playAt } from './actions.js';
 import { addressOf, asked } from './router.js';
 import { CollectionCard } from './collections.js';
 import { ExternalIds } from './externalids.js';
@@ -13,6 +13,7 @@ import { minutes } from './format.js';
 import { Hero, People, useAbout } from './hero.js';
 import { t, tn } from './i18n.js';
 import { Items } from './itemlist.js';
+import { letterOf, Letters } from './letters.js';
 import { keys } from './listkeys.js';
 import { allOf, useDescription, useLatest, useMedia, useSeries } from './lists.js';
 import { textOf } from './previews.js';
@@ -33,6 +34,9 @@ import { shapeOf, Wall } from './grid.js';
 
 const sorts = ['name', '-created'];
 
+/** @param {number} n */
+const seasonText = (n) => (n > 0 ? t('series.seasonN', { n }) : t('series.specials'));
+
 /** @param {{series?: import('./store.js').Signal<Series>, isWide?: boolean}} props */
 export const SeriesCard = ({ series, isWide }) => series && h(CollectionCard, {
   kind: 'series', thing: isWide ? { ...series.value, poster: series.value.backdrop } : series.value, name: series.value.title, from: series.value.next?.id,
@@ -41,10 +45,12 @@ export const SeriesCard = ({ series, isWide }) => series && h(CollectionCard, {
 
 /** All series. */
 export function AllSeries() {
-  const list = useLatest(useSeries({ q: asked('q'), whose: whose(), favourite: asked('favourite'), sort: sortOf('series', sorts) }));
+  const sort = sortOf('series', sorts);
+  const list = useLatest(useSeries({ q: asked('q'), whose: whose(), favourite: asked('favourite'), sort, letter: letterOf(sort) }));
   const shape = shapeOf(list.things());
   return [
     h(Tools, { key: 'tools', view: 'series', sorts }),
+    h(Letters, { key: 'letters', list, sort, sorts }),
     h(Wall, {
       ...keys, key: 'wall', id: 'library', class: 'items', 'aria-label': t('show.series'), ids: list.ids.value, more: () => list.more(), shape,
       card: (key) => h(SeriesCard, { key, series: list.of(key), isWide: shape === 'wide' }),
@@ -84,25 +90,28 @@ function OneSeries({ id, episodes, known }) {
       h(MoreButton, {
         name,
         entries: () => [
-          { action: 'collect', icon: 'plus', text: t('playlists.add'), run: () => collect(episodes) },
+          ...offersForAll(async () => episodes, false),
+          seasons.length > 1 && !onlyPlays.value && {
+            action: 'convert-season', icon: 'convert', text: t('series.convert', { season: seasonText(chosen) }), run: () => convertAll(episodes.filter((one) => (one.season ?? 0) === chosen)),
+          },
           mine && { action: 'edit', icon: 'edit', text: t('action.edit'), run: () => edit(episodes, id) },
           mine && Boolean(known?.folder) && { action: 'picture', icon: 'film', text: t('action.picture'), run: () => choosePicture(`${known?.folder}/poster`) },
           matchOffer({ item: first, name, about }),
         ],
       }),
-      h(Keep, { kind: 'season', id: `${known?.id ?? id}/${chosen}`, name: `${name} · ${chosen > 0 ? t('series.seasonN', { n: chosen }) : t('series.specials')}`, class: '' }),
+      h(Keep, { kind: 'season', id: `${known?.id ?? id}/${chosen}`, name: `${name} · ${seasonText(chosen)}`, class: '' }),
       h(KeepCopy, { target: { series: known?.id ?? id }, class: '' })),
     h('section', { class: 'episodes', 'aria-label': t('home.episodes') },
       seasons.length > 1 && h('nav', { id: 'seasons', class: 'chips', 'aria-label': t('series.season') }, seasons.map((one) => h('a', {
         key: one, href: addressOf('library', { series: id, season: String(one) }), 'data-season': one, 'aria-current': one === chosen ? 'page' : undefined,
-      }, one > 0 ? t('series.seasonN', { n: one }) : t('series.specials')))),
+      }, seasonText(one)))),
       h(Items, { list: season, look: 'list', counted: false, differs: (item) => episodeLook(item, Boolean(isBegun) && item.id === next?.id) })),
     h('div', { class: 'notes' }, h(SeasonNote, { season: chosen, plot: ofSeason.plot }), h(People, { about }), h(ExternalIds, { about, kind: 'series' }), h(MatchNote, { item: first, name, about })));
 }
 
 /** @param {{season: number, plot?: string}} props */
 function SeasonNote({ season, plot }) {
-  return plot ? h(Note, { icon: 'series', title: season ? t('series.seasonN', { n: season }) : t('series.specials'), text: plot }) : null;
+  return plot ? h(Note, { icon: 'series', title: seasonText(season), text: plot }) : null;
 }
 
 /** @param {{id: string}} props */

@@ -12,6 +12,8 @@ import { home, isAway } from './failover.js';
 
 /** Emitted with {username, role} when a user is signed in, on page load or after an expired session. */
 export const signedIn = channel();
+/** Emitted when the first administrator's account has been created. */
+export const setUp = channel();
 /** Emitted when the session ends. The page keeps its state in case the same user signs in again. */
 export const signedOut = channel();
 
@@ -290,6 +292,7 @@ function wireForm(kind, isNew, send) {
         if (answer?.waiting) return showWaiting(username);
         api.keepToken(answer?.access_token);
         const who = await identify(username, pass.value, isNew);
+        if (kind === 'setup' && link()?.kind === 'setup') setUp.emit();
         if (kind === 'setup') dropLink();
         enter(who);
       } catch (error) {

@@ -1,12 +1,14 @@
 // @ts-check
 // The settings sections that are not separate views: browser preferences, the account, and the mesh settings for administrators.
 //
-// For tests and scripts: #settings [data-choice=NAME]; the switches #television #loudness #skip-button #home-NAME; #password-change.
+// For tests and scripts: #settings [data-choice=NAME]; the switches #television #loudness #skip-button #home-NAME; #password-change; #guide-open.
 
 import { h } from '../vendor/preact/preact.js';
 import { About } from './about.js';
+import { Backup } from './backup.js';
 import { Access } from './security.js';
 import { Televisions } from './dlna.js';
+import { openGuide } from './guide.js';
 import { homeShelves, isOnHome, setOnHome } from './homeshelves.js';
 import { currentLanguage, setLanguage, t } from './i18n.js';
 import { LanguageSettings } from './languagesettings.js';
@@ -35,7 +37,8 @@ const Look = () => [
     h(Line, { name: t('settings.language') }, h(Choice, { label: t('settings.language'), value: currentLanguage(), choices: Object.keys(languages), text: (name) => languages[name], choose: setLanguage })),
     h(SwitchLine, { id: 'television', label: t('settings.television'), hint: t('settings.television.hint'), on: isFar.value, set: setFar })),
   user.value && h(Part, { title: t('settings.home') },
-    homeShelves.map((name) => h(SwitchLine, { key: name, id: `home-${name}`, label: t('home.' + name), on: isOnHome(name), set: (on) => setOnHome(name, on) }))),
+    homeShelves.map((name) => h(SwitchLine, { key: name, id: `home-${name}`, label: t('home.' + name), on: isOnHome(name), set: (on) => setOnHome(name, on) })),
+    user.value.role === 'admin' && h(Line, { name: t('guide.title'), hint: t('guide.hint') }, h(Button, { id: 'guide-open', run: openGuide }, t('jobs.show')))),
 ];
 
 const Playing = () => [
@@ -56,7 +59,7 @@ const Account = () => user.value && [
 const Server = () => [h(MeshSettings, null), h(Televisions, null)];
 
 /** @type {Record<string, () => import('./components.js').Children>} */
-const parts = { look: Look, playing: Playing, account: Account, about: About, storage: OwnUsage, server: Server };
+const parts = { look: Look, playing: Playing, account: Account, about: About, storage: OwnUsage, server: Server, backup: Backup };
 
 /** The view. */
 export const Settings = () => [h('h1', { class: 'visually-hidden' }, t('settings.title')), parts[here.value] && h(parts[here.value], null)];

@@ -4,15 +4,17 @@
 // For tests and scripts: [data-name=NAME] or [data-collection=NAME], each with a link and [data-action=play].
 
 import { h } from '../vendor/preact/preact.js';
-import { playAt } from './actions.js';
+import { offersFor, playAt } from './actions.js';
 import { addressOf } from './router.js';
-import { playAll } from './collections.js';
+import { collectionMenu, playAll } from './collections.js';
 import { Cover } from './cover.js';
 import { t } from './i18n.js';
 import { Place } from './items.js';
 import { keys } from './listkeys.js';
 import { pageOf, titleOf, wide } from './media.js';
+import { contextMenu } from './menu.js';
 import { icon } from './components.js';
+import { RowArrows } from './rowarrows.js';
 import { WaitingMark } from './sync.js';
 
 /** @typedef {import('./components.js').Children} Children */
@@ -23,9 +25,10 @@ import { WaitingMark } from './sync.js';
  * @property {string} id
  * @property {string} name
  * @property {string} page its address; '' for a song
- * @property {{kind: string, poster?: string}} picture
+ * @property {{kind: string, poster?: string, posters?: string[]}} picture
  * @property {'square' | 'round' | 'wide' | 'tall'} shape of that
  * @property {() => unknown} play
+ * @property {(event: MouseEvent) => void} menu handles a right click
  */
 
 /**
@@ -35,11 +38,15 @@ import { WaitingMark } from './sync.js';
 export function faceOf({ album, series, media, artist, playlist }) {
   if (media) {
     const shape = media.kind === 'audio' ? 'square' : media.portrait ? 'tall' : 'wide';
-    return { id: media.id, name: titleOf(media), page: media.kind === 'video' ? pageOf(media) : '', picture: shape === 'wide' ? wide(media) : media, shape, play: () => playAt([media], 0) };
+    return {
+      id: media.id, name: titleOf(media), page: media.kind === 'video' ? pageOf(media) : '', picture: shape === 'wide' ? wide(media) : media, shape,
+      play: () => playAt([media], 0), menu: contextMenu(() => offersFor(media)),
+    };
   }
-  /** @type {(kind: import('./collections.js').Kind, thing: {id: string, poster?: string}, name: string) => Face} */
-  const of = (kind, { id, poster }, name) => ({
-    id, name, page: addressOf('library', { show: album?.audiobook ? 'books' : '', [kind]: id }), picture: { kind: kind === 'playlist' ? 'mix' : kind, poster }, shape: 'square', play: () => playAll(kind, id, series?.next?.id),
+  /** @type {(kind: import('./collections.js').Kind, thing: {id: string, poster?: string, posters?: string[]}, name: string) => Face} */
+  const of = (kind, { id, poster, posters }, name) => ({
+    id, name, page: addressOf('library', { show: album?.audiobook ? 'books' : '', [kind]: id }), picture: { kind: kind === 'playlist' ? 'mix' : kind, poster, posters }, shape: 'square',
+    play: () => playAll(kind, id, series?.next?.id), menu: collectionMenu(kind, id, series?.next?.id),
   });
   if (series) return { ...of('series', { id: series.id, poster: series.portrait ? series.poster : series.backdrop }, series.title), shape: series.portrait ? 'tall' : 'wide' };
   if (artist) return { ...of('artist', artist, artist.name), shape: 'round' };
@@ -48,13 +55,13 @@ export function faceOf({ album, series, media, artist, playlist }) {
 
 /** @param {{card: Card, sub: Children, named: (name: string) => Children}} props */
 function ShelfCard({ card, sub, named }) {
-  const { name, page, picture, shape, play } = faceOf(card);
+  const { name, page, picture, shape, play, menu } = faceOf(card);
   const label = t('action.playName', { name });
   const face = [
     h('span', { key: 'art', class: 'shelf-art' }, h(Cover, { item: picture, size: shape === 'wide' ? 640 : 320 }, card.media && h(Place, { item: card.media }))),
     h('strong', { key: 'name', title: name }, h('bdi', null, named(name))), h('span', { key: 'sub', class: 'muted' }, h(WaitingMark, { thing: card.media ?? card.playlist }), h('bdi', null, sub || '\u00a0')),
   ];
-  return h('li', { class: 'shelf-card', 'data-shape': shape, 'data-name': card.media?.name, 'data-collection': card.media ? undefined : name },
+  return h('li', { class: 'shelf-card', 'data-shape': shape, 'data-name': card.media?.name, 'data-collection': card.media ? undefined : name, onContextMenu: menu },
     page ? h('a', { href: page, tabIndex: -1 }, face) : h('button', { type: 'button', tabIndex: -1, onClick: play }, face),
     h('button', { class: 'card-play', type: 'button', tabIndex: -1, 'data-action': 'play', 'aria-label': label, title: label, onClick: play }, icon('play')));
 }
@@ -64,7 +71,7 @@ function ShelfCard({ card, sub, named }) {
  * @param {{id: string, title: string, all?: string, allText?: string, children?: Children}} props all: address of the whole list
  */
 export const ShelfFrame = ({ id, title, all, allText, children }) => h('section', { class: 'shelf-row', 'aria-labelledby': `${id}-title` },
-  h('div', { class: 'shelf-head' }, h('h2', { id: `${id}-title` }, h('bdi', null, title)), all && h('a', { href: all }, allText)),
+  h('div', { class: 'shelf-head' }, h('h2', { id: `${id}-title` }, h('bdi', null, title)), all && h('a', { href: all }, allText), h(RowArrows, { of: id })),
   children);
 
 /**

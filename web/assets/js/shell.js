@@ -22,10 +22,9 @@ import { actions } from './videoplayer.js';
 import { onlyPlays, playing, user } from './state.js';
 import { SyncBanners } from './sync.js';
 import { ChooseFiles, Uploads } from './uploads.js';
-import { WaitingUploads } from './waitinglist.js';
 
 /** The i18n keys of the views' names. @type {Record<import('./router.js').View, string>} */
-const names = { library: 'library.title', conversions: 'nav.activity', dashboard: 'nav.machines', people: 'people.title', device: 'device.short', settings: 'settings.title' };
+const names = { library: 'library.title', conversions: 'jobs.title', dashboard: 'nav.machines', people: 'people.title', device: 'device.short', settings: 'settings.title' };
 
 /** @param {import('./router.js').View} name */
 const nameOf = (name) => t(names[name]);
@@ -44,7 +43,7 @@ render(h(Sections, null), byId('sections'));
 render(h(ChooseFiles, null), byId('add'));
 render(h(Uploads, null), byId('transfers'));
 render(h(Library, null), byId('shelves'));
-render([h(WaitingUploads, { key: 'waiting' }), h(ConversionParts, { key: 'jobs' })], byId('conversions'));
+render(h(ConversionParts, null), byId('conversions'));
 render(h(Dashboard, null), byId('dashboard'));
 render(h(People, null), byId('people'));
 render(h(Settings, null), byId('settings'));

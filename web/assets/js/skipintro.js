@@ -10,7 +10,9 @@ import * as api from './api.js';
 import { icon } from './components.js';
 import { byId } from './dom.js';
 import { has, t } from './i18n.js';
+import { NextEpisode } from './nextepisode.js';
 import { position, seek } from './playback.js';
+import { noteCredits } from './positions.js';
 import { remember, remembered } from './prefs.js';
 import { film, isShown } from './videoplayer.js';
 
@@ -28,9 +30,10 @@ export function setOffersSkip(to) {
 const stage = byId('stage');
 const margin = 1; // seconds before the end at which the button goes, because a seek may land slightly early
 
-const filmID = computed(() => (offersSkip.value && film.value?.id) || '');
+const filmID = computed(() => film.value?.id);
 const segments = signal(/** @type {Segment[]} */ ([]));
-const playing = computed(() => (isShown.value ? segments.value.find(({ start, end }) => start <= position.value && position.value < end - margin) : undefined));
+const credits = signal(Infinity); // start of the closing credits, in seconds
+const playing = computed(() => (isShown.value && offersSkip.value ? segments.value.find(({ start, end }) => start <= position.value && position.value < end - margin) : undefined));
 
 function skip() {
   const segment = playing.peek();
@@ -44,10 +47,14 @@ const SkipButton = () => playing.value && h('button', { class: 'button', type: '
 
 effect(() => {
   const id = filmID.value;
+  const item = film.peek();
   segments.value = [];
-  if (!id) return;
-  api.segments(id).then((/** @type {Segment[]} */ all) => {
-    if (filmID.peek() === id) segments.value = all.filter(({ type }) => has('skip.' + type));
+  credits.value = Infinity;
+  if (!item) return;
+  api.segments(item.id).then((/** @type {Segment[]} */ all) => {
+    if (filmID.peek() !== id) return;
+    segments.value = all.filter(({ type }) => has('skip.' + type));
+    credits.value = noteCredits(item, all.filter(({ type }) => type === 'credits').map(({ start }) => start));
   }, () => {}); // the video plays without the button
 });
 
@@ -57,4 +64,4 @@ document.addEventListener('keydown', (event) => {
   skip();
 });
 
-render(h(SkipButton, null), byId('stage-skip'));
+render([h(NextEpisode, { key: 'next', credits }), h(SkipButton, { key: 'skip' })], byId('stage-skip'));

@@ -5,6 +5,7 @@
 
 import { h } from '../vendor/preact/preact.js';
 import { tn } from './i18n.js';
+import { localised } from './nodetext.js';
 import { openSheet } from './dialog.js';
 
 /** @typedef {{path: string, reason: string}} Skipped */
@@ -13,6 +14,6 @@ import { openSheet } from './dialog.js';
 export const showSkipped = (files) => openSheet({
   title: tn('skipped.count', files.length),
   children: h('div', { id: 'skipped', class: 'skipped' }, [...new Set(files.map(({ reason }) => reason))].map((why) => h('section', { key: why },
-    h('h3', null, why),
+    h('h3', null, localised(why)),
     h('ul', { class: 'muted small' }, files.filter(({ reason }) => reason === why).map(({ path }) => h('li', { key: path }, h('bdi', null, path))))))),
 });

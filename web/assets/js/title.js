@@ -1,9 +1,9 @@
 // @ts-check
-// The title of the current item, as a link to it in the library.
+// The title and the artist of the current item, as links into the library.
 
 import { h } from '../vendor/preact/preact.js';
 import { addressOf } from './router.js';
-import { pageOf, titleOf } from './media.js';
+import { artistPageOf, pageOf, tag, titleOf } from './media.js';
 import { alone } from './state.js';
 
 /** @typedef {import('./media.js').Item} Item */
@@ -23,4 +23,11 @@ export function Title({ item }) {
   const home = homeOf(item);
   const name = h('bdi', null, titleOf(item));
   return home ? h('a', { href: home, class: 'title-link' }, name) : name;
+}
+
+/** The artist, or else the album. @param {{item: Item}} props */
+export function Artist({ item }) {
+  const page = !alone.value && artistPageOf(item);
+  const name = h('bdi', null, tag(item, 'artist') || tag(item, 'album'));
+  return page ? h('a', { href: page, class: 'title-link' }, name) : name;
 }

@@ -9,6 +9,7 @@ import { download } from './media.js';
 import { refusalOf } from './masterplaylist.js';
 import { failed } from './playback.js';
 import { start } from './queue.js';
+import { isShown } from './videoplayer.js';
 
 let item = /** @type {import('./queue.js').Item | null} */ (null); // what the dialog is about
 
@@ -18,6 +19,7 @@ byId('unplayable-download').addEventListener('click', () => { dialog.close(); if
 
 failed.on((/** @type {import('./queue.js').Entry} */ entry, /** @type {string} */ why, /** @type {boolean} */ chosen) => {
   const { name } = entry.item;
+  if (why !== 'format' && isShown.peek()) return; // the video player says why
   if (why !== 'format') return toast(t('play.failed', { name, detail: why }), 'bad', { label: t('play.again'), run: () => start(entry.key) });
   const reason = refusalOf(entry.item) || t('unplayable.format');
   if (!chosen) return toast(t('unplayable.skipped', { name, reason }));

@@ -9,6 +9,7 @@
 import { h } from '../vendor/preact/preact.js';
 import { batch, computed, effect, signal, untracked } from '../vendor/preact/signals.js';
 import * as api from './api.js';
+import { channel } from './channel.js';
 import { byId } from './dom.js';
 import { filesOf, isMedia, isPlaylist, skippedByName } from './localfiles.js';
 import { bytes, percent, span } from './format.js';
@@ -42,7 +43,7 @@ let maySend = false; // somebody is signed in
 let toldOfLimit = false; // the proxy's size limit was reported
 
 /** The upload of one file. Update it with change(), which redraws its row. */
-class Upload {
+export class Upload {
   key = String(++counter);
   changes = signal(0);
   state = /** @type {State} */ ('waiting');
@@ -52,6 +53,7 @@ class Upload {
   offline = false; // it is retried when the device or the node is back online
   broken = false; // the connection broke and is being retried
   savedAs = '';
+  media = ''; // id of its item, once it is in the library
   id = ''; // of its waiting upload
   file = /** @type {File | null} */ (null);
   path = ''; // in the folder that was chosen
@@ -93,7 +95,10 @@ class Upload {
 
 const uploads = signal(/** @type {Upload[]} */ ([])); // the oldest first
 const isFolded = signal(matchMedia('(max-width: 47.5em)').matches); // the panel would cover most of the library on a phone
-const states = signal(0); // counts state changes of all uploads
+/** Counts the state changes of all uploads. */
+export const states = signal(0);
+/** Emitted with new uploads of media files, and an object that is the same for all of one drop. */
+export const queued = channel();
 
 /** How many there are in each state. */
 const counts = computed(() => {
@@ -133,7 +138,8 @@ async function checkUnsynced(listed) {
   for (const upload of uploads.peek().filter(({ state, id }) => state === 'unsynced' && !listed.has(id))) {
     if (!user.peek() || listed !== ownWaiting.peek()) return; // a newer list is being checked
     try {
-      if ((await api.waitingUpload(upload.id)).state === 'done') finish(upload);
+      const { state, media = '' } = await api.waitingUpload(upload.id);
+      if (state === 'done') finish(upload, media);
     } catch (error) {
       if (error.status === 404) forgetUnsynced(upload.id);
     }
@@ -180,6 +186,7 @@ async function add(chosen) {
       else if (!(await goesOn(found))) fresh.push(new Upload(file.name, file.size, { file, path, beside, ...(file.size === 0 && { state: 'failed', error: t('upload.error.empty'), lasting: true }) }));
     }
     uploads.value = [...uploads.peek(), ...fresh];
+    if (fresh.length) queued.emit(fresh.filter(({ beside }) => !beside), chosen);
     pump();
   }
   if (skipped.length === 1) toast(t('skipped.file', { name: skipped[0].path, reason: skipped[0].reason }));
@@ -247,10 +254,10 @@ const hearsFor = (upload) => ({
     upload.change({ state: 'sending', broken: true, marks: [] });
   },
   /** @param {api.Uploaded} result */
-  done({ name, waiting }) {
+  done({ name, media, waiting }) {
     upload.change({ savedAs: name, id: waiting, sending: null, before: null, ...(waiting && { state: 'unsynced' }) });
     if (waiting) loadWaitingSoon();
-    else finish(upload);
+    else finish(upload, media);
     pump();
   },
   /** @type {(error: import('./api.js').ApiError, how: {lasting: boolean, signIn: boolean}) => void} */
@@ -261,9 +268,9 @@ const hearsFor = (upload) => ({
   },
 });
 
-/** Marks an upload as done, and removes it from the list after a delay. @param {Upload} upload */
-function finish(upload) {
-  upload.change({ state: 'done' });
+/** Marks an upload as done, and removes it from the list after a delay. @param {Upload} upload @param {string} media */
+function finish(upload, media) {
+  upload.change({ state: 'done', media });
   if (upload.beside) showText(upload.path);
   setTimeout(() => keep((other) => other !== upload), uploads.peek().length > many ? 0 : doneStays);
 }

@@ -1,8 +1,8 @@
 // @ts-check
 // The video player. It fills the window, or plays in a corner while the user browses. Its controls are in the player bar, as for songs.
 //
-// For tests and scripts: #stage #video-player (the <video>) #video-close #video-size, #video-on of a film that waits, and #video-why
-// of one that stutters.
+// For tests and scripts: #stage #video-player (the <video>) #video-close #video-size, #video-on of a film that waits, #video-why
+// of one that stutters, and #video-failed with [data-action=retry].
 
 import { h, render } from '../vendor/preact/preact.js';
 import { useEffect } from '../vendor/preact/hooks.js';
@@ -12,8 +12,8 @@ import { isCast } from './cast.js';
 import { byId } from './dom.js';
 import { clock } from './format.js';
 import { t } from './i18n.js';
-import { icon } from './components.js';
-import { noteLongWait, position, stutters, waits } from './playback.js';
+import { Button, icon } from './components.js';
+import { failure, noteLongWait, position, stutters, waits } from './playback.js';
 import { current, paused, picked, playingKey, stop, toggle } from './queue.js';
 import { Title } from './title.js';
 import { lower, quality, qualityText } from './tracks.js';
@@ -71,10 +71,14 @@ export async function toggleSmallWindow() {
 
 const late = 6000; // ms of buffering before an explanation is shown
 
-/** The overlay shown while the video is buffering, casting, or waiting to be resumed. */
+/** The overlay shown while the video is buffering, casting, waiting to be resumed, or cannot be played. */
 function Over() {
   if (!film.value) return null;
   if (rests.value) return h('button', { class: 'button primary compact', type: 'button', id: 'video-on', onClick: toggle }, icon('play', 'icon-small'), h('span', null, t('play.goOn', { at: clock(position.value) })));
+  if (failure.value && isShown.value) {
+    return h('div', { class: 'stage-wait', id: 'video-failed', role: 'alert' }, icon('alert'), h('strong', null, t('play.cannot')), h('p', null, failure.value),
+      h(Button, { icon: 'refresh', class: 'compact', action: 'retry', run: toggle }, t('play.again')));
+  }
   if (isCast.value) return h('p', { class: 'stage-wait', id: 'video-cast', role: 'status' }, icon('cast'), h('span', null, t('cast.there')));
   const item = film.value;
   return [

@@ -1,5 +1,5 @@
 // @ts-check
-// The list of waiting uploads in the Activity view, with the reason for each, and buttons to download, retry or discard it.
+// The list of waiting uploads in the Conversions view, with the reason for each, and buttons to download, retry or discard it.
 //
 // For tests and scripts: #waiting-uploads [data-name=NAME][data-state=waiting|refused] with [data-action=download|retry|discard].
 
@@ -12,7 +12,6 @@ import { openSheet } from './dialog.js';
 import { ago, bytes, dateTime, listed } from './format.js';
 import { attempt, toast } from './frame.js';
 import { has, t } from './i18n.js';
-import { view } from './router.js';
 import { minute, nodeOffline, user } from './state.js';
 import { forgetUnsynced } from './uploads.js';
 import { Rows } from './virtuallist.js';
@@ -25,9 +24,8 @@ const blobStays = 60_000; // ms that the browser gets to start a download
 
 /** The list. Refused uploads come first, because they need the user. */
 export function WaitingUploads() {
-  const isShown = view.value === 'conversions';
-  useEffect(() => { if (isShown) loadWaitingSoon(); }, [isShown]);
-  if (!isShown || waiting.value.length === 0) return null;
+  useEffect(() => { loadWaitingSoon(); }, []);
+  if (waiting.value.length === 0) return null;
   const refused = waiting.value.filter(({ state }) => state === 'refused');
   const own = refused.filter(({ id }) => ownWaiting.value.has(id)); // retrying vouches for a file
   const all = new Map([...refused, ...waiting.value].map((one) => [one.id, one]));

@@ -83,4 +83,9 @@ export default {
   'device.alone': 'Cannot reach your library. You can still play what you saved offline.',
   'device.back': 'You are back online.',
   'device.open': 'Open library',
+  'choices.tracks': 'Subtitles and sound',
+  'choices.noCaptions': 'This video has no subtitles.',
+  'choices.noTracks': 'This video has no subtitles and no other audio track.',
+  'series.nextEpisode': 'Next episode',
+  'play.cannot': 'This video cannot be played right now',
 };

@@ -2,7 +2,7 @@
 // English texts for the mesh settings.
 export default {
   'mesh.title': 'Server settings',
-  'mesh.text': 'Changes apply to all nodes immediately.',
+  'mesh.text': 'Each change is saved at once, and applies to all nodes.',
   'mesh.old': 'Upgrade all nodes to use these settings. Until then, each node uses its own flags.',
   'mesh.save': 'Save',
   'mesh.saved': 'Settings saved',
@@ -118,4 +118,8 @@ export default {
   'people.free': 'Empty trash ({size})',
   'people.free.confirm': 'Delete permanently',
   'people.free.text': 'Everything in this user’s trash will be permanently deleted. This cannot be undone.',
+  'mesh.notSaved': 'Not saved. {detail}',
+  'mesh.lower.trash_keep': 'Files that have been in any user’s trash for longer are deleted permanently.',
+  'mesh.lower.jobs_keep': 'Older conversions are removed from the history. Their files stay.',
+  'mesh.lower.copies': 'Extra copies are deleted, so files survive fewer disk failures.',
 };

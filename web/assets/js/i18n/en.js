@@ -3,6 +3,7 @@
 import automation from './en-automation.js';
 import dashboard from './en-dashboard.js';
 import home from './en-home.js';
+import guide from './en-guide.js';
 import links from './en-links.js';
 import pages from './en-pages.js';
 import people from './en-people.js';
@@ -17,6 +18,7 @@ export default {
   ...automation,
   ...dashboard,
   ...home,
+  ...guide,
   ...links,
   ...pages,
   ...people,
@@ -270,7 +272,6 @@ export default {
   'grants.whole': 'Entire library',
   'grants.text': 'They can play it, download it and save converted copies to their own library.',
   'grants.whom': 'Share with',
-  'grants.one': 'One person',
   'grants.everyone': 'All users',
   'grants.confirm': 'Share',
   'grants.done': 'Shared with {user}: {name}',
@@ -344,7 +345,7 @@ export default {
   'rate.none': 'No rating',
   'words.title': 'Lyrics',
   'words.none': 'This song has no lyrics.',
-  'item.away': 'Disk not connected since {when}. Reconnect it to play this file.',
+  'item.away': 'Its disk or machine has been offline since {when}. Reconnect it to play this file.',
   'item.missing': 'File missing. Put it back in its folder to play it.',
   'show.folders': 'Folders',
   'folder.top': 'Library',
@@ -458,7 +459,7 @@ export default {
   'jobs.status.cancelled': 'Cancelled',
   'jobs.failedToLoad': 'Could not load conversions. Try again. ({detail})',
   'jobs.empty': 'No conversions yet',
-  'jobs.emptyHint': 'Choose Convert in the menu of a file to change its format.',
+  'jobs.emptyHint': 'They appear here, with their progress on each machine.',
   'jobs.noMatch': 'No matching conversions',
   'jobs.noMatchHint': 'Try another status.',
   'jobs.onNode': 'on {node}',

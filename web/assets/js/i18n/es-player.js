@@ -83,4 +83,9 @@ export default {
   'device.alone': 'No se puede conectar con tu biblioteca. Puedes reproducir el contenido guardado.',
   'device.back': 'Vuelves a tener conexión.',
   'device.open': 'Abrir biblioteca',
+  'choices.tracks': 'Subtítulos y audio',
+  'choices.noCaptions': 'Este vídeo no tiene subtítulos.',
+  'choices.noTracks': 'Este vídeo no tiene subtítulos ni otra pista de audio.',
+  'series.nextEpisode': 'Siguiente episodio',
+  'play.cannot': 'Este vídeo no se puede reproducir ahora',
 };

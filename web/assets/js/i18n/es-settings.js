@@ -2,7 +2,7 @@
 // Spanish texts for the mesh settings.
 export default {
   'mesh.title': 'Ajustes del servidor',
-  'mesh.text': 'Los cambios se aplican de inmediato en todos los nodos.',
+  'mesh.text': 'Cada cambio se guarda al instante y se aplica a todos los nodos.',
   'mesh.old': 'Actualiza todos los nodos para usar estos ajustes. Hasta entonces, cada uno usa sus opciones de arranque.',
   'mesh.save': 'Guardar',
   'mesh.saved': 'Ajustes guardados',
@@ -118,4 +118,8 @@ export default {
   'people.free': 'Vaciar papelera ({size})',
   'people.free.confirm': 'Eliminar definitivamente',
   'people.free.text': 'Todo el contenido de la papelera de este usuario se eliminará definitivamente. Esta acción no se puede deshacer.',
+  'mesh.notSaved': 'No se guardó. {detail}',
+  'mesh.lower.trash_keep': 'Los archivos que lleven más tiempo en la papelera de cualquier usuario se eliminan para siempre.',
+  'mesh.lower.jobs_keep': 'Las conversiones más antiguas se quitan del historial. Sus archivos se conservan.',
+  'mesh.lower.copies': 'Se eliminan las copias sobrantes, así que los archivos resisten menos fallos de disco.',
 };

@@ -4,6 +4,7 @@ import formats from './es-formats.js';
 import automation from './es-automation.js';
 import dashboard from './es-dashboard.js';
 import home from './es-home.js';
+import guide from './es-guide.js';
 import links from './es-links.js';
 import pages from './es-pages.js';
 import people from './es-people.js';
@@ -14,11 +15,14 @@ import trash from './es-trash.js';
 import favourites from './es-favourites.js';
 import zones from './es-zones.js';
 
+export { fields, messages } from './messages-es.js';
+
 export default {
   ...formats,
   ...automation,
   ...dashboard,
   ...home,
+  ...guide,
   ...links,
   ...pages,
   ...people,
@@ -272,7 +276,6 @@ export default {
   'grants.whole': 'Toda la biblioteca',
   'grants.text': 'Podrán reproducirlo, descargarlo y guardar copias convertidas en su biblioteca.',
   'grants.whom': 'Compartir con',
-  'grants.one': 'Una persona',
   'grants.everyone': 'Todos los usuarios',
   'grants.confirm': 'Compartir',
   'grants.done': 'Compartido con {user}: {name}',
@@ -346,7 +349,7 @@ export default {
   'rate.none': 'Sin valoración',
   'words.title': 'Letra',
   'words.none': 'Esta canción no tiene letra.',
-  'item.away': 'Disco desconectado desde el {when}. Conéctalo para reproducir este archivo.',
+  'item.away': 'Su disco o su máquina no está disponible desde {when}. Vuelve a conectarlo para reproducir este archivo.',
   'item.missing': 'Archivo no encontrado. Devuélvelo a su carpeta para reproducirlo.',
   'show.folders': 'Carpetas',
   'folder.top': 'Biblioteca',
@@ -460,7 +463,7 @@ export default {
   'jobs.status.cancelled': 'Cancelada',
   'jobs.failedToLoad': 'No se pudieron cargar las conversiones. Inténtalo de nuevo. ({detail})',
   'jobs.empty': 'Aún no hay conversiones',
-  'jobs.emptyHint': 'Elige Convertir en el menú de un archivo para cambiar su formato.',
+  'jobs.emptyHint': 'Aparecerán aquí, con su progreso en cada máquina.',
   'jobs.noMatch': 'Sin resultados',
   'jobs.noMatchHint': 'Prueba con otro estado.',
   'jobs.onNode': 'en {node}',

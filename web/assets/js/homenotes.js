@@ -1,0 +1,89 @@
+// @ts-check
+// What administrators see at the top of Home: nodes that are down, an overdue backup, and the progress of scans.
+//
+// For tests and scripts: #mesh-warning, #backup-warning with [data-action=later], #scans [data-source=DIR].
+
+import { useEffect } from '../vendor/preact/hooks.js';
+import { h } from '../vendor/preact/preact.js';
+import { signal, useSignal } from '../vendor/preact/signals.js';
+import * as api from './api.js';
+import { backupText, useBackupStatus } from './backup.js';
+import { Button, Note } from './components.js';
+import { cure, second, sentence } from './findings.js';
+import { decimal } from './format.js';
+import { t } from './i18n.js';
+import { follow } from './live.js';
+import { localised } from './nodetext.js';
+import { remember, remembered } from './prefs.js';
+import { addressOf } from './router.js';
+import { loadSources, sources } from './sources.js';
+
+/** @typedef {import('./findings.js').Finding} Finding */
+/** @typedef {import('./sources.js').Source} Source */
+
+const week = 7 * 24 * 3600 * 1000; // ms
+const whileScanning = 1000; // ms between polls
+const otherwise = 15_000;
+
+/** @param {Finding} found */
+const isUrgent = ({ kind, level }) => level === 'bad' || kind === 'gone' || kind === 'off';
+
+function MeshWarning() {
+  const worst = useSignal(/** @type {{found: Finding, heard: number} | null} */ (null));
+  useEffect(() => {
+    const take = (/** @type {{findings?: Finding[]}} */ { findings = [] }) => {
+      const found = findings.find(isUrgent);
+      worst.value = found ? { found, heard: Date.now() } : null;
+      second.value += 1;
+    };
+    const load = () => api.workerStats().then(take, () => {}); // the next event says it too
+    const live = follow(['stats']);
+    live.event.on((_, stats) => take(stats));
+    live.resync.on(load);
+    load();
+    return live.stop;
+  }, []);
+  if (!worst.value) return null;
+  const { found, heard } = worst.value;
+  return h(Note, { id: 'mesh-warning', icon: 'alert', look: found.level === 'bad' ? 'bad' : 'warn', title: sentence(found, heard), text: cure(found) },
+    h('a', { class: 'button compact', href: addressOf('dashboard') }, t('settings.nodes')));
+}
+
+const putOff = signal(Number(remembered('backup reminder', '0'))); // when the reminder was put off, in ms
+
+function BackupWarning() {
+  const { status } = useBackupStatus();
+  if (!status?.overdue || Date.now() < putOff.value + week) return null;
+  const later = () => remember('backup reminder', String(putOff.value = Date.now()));
+  return h(Note, { id: 'backup-warning', icon: 'download', look: 'warn', title: t('backup.overdue'), text: backupText(status) },
+    h('a', { class: 'button compact', href: addressOf('settings', { part: 'backup' }) }, t('backup.make')),
+    h(Button, { class: 'compact quiet', action: 'later', run: later }, t('backup.later')));
+}
+
+/** Whether a folder is scanned for the first time, or has new files to read. @param {Source} source */
+const isFilling = ({ away_at: away, looked_at: looked, to_read: toRead }) => !away && (!looked || Boolean(toRead));
+
+/** Whether the files of a folder are arriving. */
+export const isScanning = () => sources.value.some(isFilling);
+
+/** @param {{source: Source}} props */
+function Scan({ source: { dir, read = 0, to_read: all, away_at: away, problem = '' } }) {
+  const text = away ? localised(problem) || t('scan.away') : all ? t('scan.progress', { read: decimal(read), all: decimal(all) }) : t('scan.looking');
+  return h('li', { 'data-source': dir },
+    h('strong', null, h('bdi', null, away ? dir : t('scan.title', { dir }))), h('span', { class: away ? 'bad' : 'muted number' }, text),
+    !away && h('progress', { key: Boolean(all), ...(all && { max: all, value: read }), 'aria-label': t('scan.title', { dir }) }));
+}
+
+function Scans() {
+  const isBusy = isScanning();
+  useEffect(() => {
+    const timer = setInterval(() => document.hidden || loadSources(), isBusy ? whileScanning : otherwise);
+    loadSources();
+    return () => clearInterval(timer);
+  }, [isBusy]);
+  const shown = sources.value.filter((source) => isFilling(source) || !source.looked_at);
+  return shown.length > 0 && h('ul', { id: 'scans', class: 'scans' }, shown.map((source) => h(Scan, { key: source.id, source })));
+}
+
+/** The notes that apply. */
+export const HomeNotes = () => h('div', { class: 'home-notes' }, h(MeshWarning, null), h(BackupWarning, null), h(Scans, null));

@@ -1,0 +1,43 @@
+// @ts-check
+// Translates the English messages of the nodes, such as the details of errors.
+
+import { has, nodeTexts, t } from './i18n.js';
+
+const verb = /%(?:\.\d)?[sqdf]/g; // of a Go format
+const longest = 2000; // characters of a message
+
+/** @type {Map<string, RegExp>} */
+const patterns = new Map(); // by format
+
+/** @param {string} format */
+function patternOf(format) {
+  const pattern = patterns.get(format) ?? new RegExp(`^${format.split(verb).map((part) => part.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')).join('(.+?)')}$`, 's');
+  patterns.set(format, pattern);
+  return pattern;
+}
+
+/**
+ * A message in the language of the page; '' if there is no translation.
+ * @param {string} message
+ * @returns {string}
+ */
+export function translated(message) {
+  const { messages = {} } = nodeTexts();
+  if (message.length > longest) return '';
+  if (Object.hasOwn(messages, message)) return messages[message];
+  for (const [format, text] of Object.entries(messages)) {
+    const found = format.includes('%') && patternOf(format).exec(message);
+    if (found) return text.replace(/\{(\d)\}/g, (_, n) => localised(found[n]));
+  }
+  return '';
+}
+
+/** A message in the language of the page, or else as it is. @type {(message: string) => string} */
+export const localised = (message) => translated(message) || message;
+
+/** The name of a field of the API in the language of the page. @param {string} field */
+export function fieldText(field) {
+  const { fields = {} } = nodeTexts();
+  const key = [field.replace('options.', 'option.'), field.replace('tags.', 'tag.'), 'mesh.' + field].find(has);
+  return Object.hasOwn(fields, field) ? fields[field] : key ? t(key) : field;
+}

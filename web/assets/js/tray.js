@@ -1,0 +1,106 @@
+// @ts-check
+// The top of the Conversions view: the files that were uploaded last, and what to convert them to. A file that is still uploading is
+// converted when it arrives.
+//
+// For tests and scripts: #tray with [data-name=NAME] [data-action=remove], [data-preset=NAME], [data-format=NAME], #tray-more, #tray-clear.
+
+import { useEffect } from '../vendor/preact/hooks.js';
+import { h } from '../vendor/preact/preact.js';
+import { signal } from '../vendor/preact/signals.js';
+import { calm } from './channel.js';
+import { Button, icon } from './components.js';
+import { converted, convertMany, openConvert } from './convert.js';
+import { formatText, kindOf, known, learn, purposeText } from './formats.js';
+import { toast } from './frame.js';
+import { t, tn } from './i18n.js';
+import { loadPresets, presetFacts, presets } from './presets.js';
+import { view } from './router.js';
+import { queued, states } from './uploads.js';
+
+/** @typedef {import('./uploads.js').Upload} Upload */
+/** @typedef {{output_format: string, purpose?: string}} Wish */
+/** @typedef {{upload: Upload, batch: object, isDropped: boolean, wish?: Wish, why?: string}} Slot isDropped: on this view; why: the reason of a refusal */
+
+const listed = 5; // files
+
+const slots = signal(/** @type {Slot[]} */ ([]));
+const unchosen = () => slots.value.filter(({ wish }) => !wish);
+
+// Files that are dropped on this view add up. Any other upload starts anew, so that one click never converts an earlier import.
+queued.on((/** @type {Upload[]} */ uploads, /** @type {object} */ batch) => {
+  const isDropped = view.peek() === 'conversions';
+  const kept = slots.peek().filter((slot) => slot.wish || slot.batch === batch || (isDropped && slot.isDropped));
+  slots.value = [...kept, ...uploads.map((upload) => ({ upload, batch, isDropped }))];
+});
+converted.on((/** @type {string[]} */ _, /** @type {string[]} */ files) => {
+  const done = new Set(files);
+  slots.value = slots.peek().filter(({ upload, wish }) => wish || !done.has(upload.media));
+});
+states.subscribe(calm(convertArrived, 50, 500));
+
+/** @param {Upload} upload */
+const kindOfUpload = ({ name, file }) => kindOf(name.slice(name.lastIndexOf('.') + 1).toLowerCase()) || (file?.type.startsWith('audio/') ? 'audio' : 'video');
+
+/** @param {Slot} slot */
+const itemOf = ({ upload }) => ({ id: upload.media, name: upload.savedAs || upload.name, kind: kindOfUpload(upload) });
+
+/** Converts the chosen files that have arrived, and forgets the cancelled ones. */
+async function convertArrived() {
+  const arrived = new Set(slots.peek().filter(({ wish, upload }) => wish && upload.media));
+  slots.value = slots.peek().filter((slot) => !arrived.has(slot) && slot.upload.state !== 'cancelled');
+  for (const [wish, some] of Map.groupBy(arrived, (slot) => slot.wish)) {
+    const { refused } = await convertMany(some.map(itemOf), wish);
+    if (!refused.length) continue;
+    const reasons = new Map(refused.map(({ item, why }) => [item.id, why]));
+    const back = some.filter(({ upload }) => reasons.has(upload.media)).map((slot) => ({ ...slot, wish: undefined, why: reasons.get(slot.upload.media) }));
+    slots.value = [...back, ...slots.peek()];
+    if (view.peek() !== 'conversions') toast(`${tn('convert.refused', refused.length)} ${refused[0].why}`, 'bad');
+  }
+}
+
+/** @param {Wish} wish */
+function choose(wish) {
+  slots.value = slots.peek().map((slot) => (slot.wish ? slot : { ...slot, wish, why: '' }));
+  return convertArrived();
+}
+
+/** @param {{slot: Slot}} props */
+function File({ slot }) {
+  const { upload, wish, why } = slot;
+  upload.changes.value; // redraw on any change
+  const { name, kind } = itemOf(slot);
+  const failure = why || (upload.state === 'failed' && upload.error);
+  const status = failure || (wish ? t('tray.then', { format: wish.output_format.toUpperCase() }) : !upload.media && t('tray.uploading'));
+  return h('li', { 'data-name': upload.name }, icon(kind === 'audio' ? 'music' : 'film'),
+    h('span', { class: 'item-text' }, h('bdi', { class: 'item-name' }, name), status && h('span', { class: `small ${failure ? 'bad' : 'muted'}` }, status)),
+    h(Button, { icon: 'close', action: 'remove', label: t('tray.remove', { name }), run: () => { slots.value = slots.peek().filter((other) => other !== slot); } }));
+}
+
+/** The presets and formats that suit some files. @param {{waiting: Slot[]}} props */
+function Targets({ waiting }) {
+  useEffect(() => { learn().then(loadPresets).catch((error) => toast(error.message, 'bad')); }, []);
+  states.value; // redraw when files arrive
+  const hasVideo = waiting.some(({ upload }) => kindOfUpload(upload) === 'video');
+  /** @type {<T extends {kind: string}>(all: T[]) => T[]} */
+  const suited = (all) => (hasVideo ? ['video', 'audio'] : ['audio']).flatMap((kind) => all.filter((one) => one.kind === kind));
+  /** @type {(data: object, title: string, text: string, wish: Wish) => import('./components.js').Children} */
+  const target = (data, title, text, wish) => h('button', { ...data, key: text, class: 'button compact', type: 'button', title, onClick: () => choose(wish) }, text);
+  return h('div', { class: 'tray-targets', role: 'group', 'aria-labelledby': 'tray-title' },
+    h('h3', { id: 'tray-title' }, tn('tray.choose', waiting.length)),
+    h('div', null, suited(known.value.formats).map((one) => target({ 'data-format': one.name }, formatText(one), one.name.toUpperCase(), { output_format: one.name }))),
+    h('div', null, suited(presets.value).map((one) => target({ 'data-preset': one.name }, presetFacts(one), purposeText(one), { output_format: one.format, purpose: one.name })),
+      waiting.every(({ upload }) => upload.media) && h(Button, { id: 'tray-more', class: 'compact quiet', run: () => openConvert(waiting.map(itemOf)) }, `${t('convert.options')}…`),
+      h(Button, { id: 'tray-clear', class: 'compact quiet', run: () => { slots.value = slots.peek().filter(({ wish }) => wish); } }, t('tray.clear'))));
+}
+
+/** The drop zone with its files. */
+export function Tray() {
+  const [all, waiting] = [slots.value, unchosen()];
+  return h('section', { id: 'tray', class: 'tray', 'aria-label': t('tray.drop') },
+    h('div', { class: 'tray-drop' }, icon('upload'),
+      h('div', null, h('strong', null, t('tray.drop')), h('p', { class: 'muted' }, t('tray.hint'))),
+      h('label', { class: `button ${all.length ? '' : 'primary'}`, for: 'file-input' }, t('tray.pick'))),
+    all.length > 0 && h('ul', { class: 'tray-files' }, all.slice(0, listed).map((slot) => h(File, { key: slot.upload.key, slot })),
+      all.length > listed && h('li', { class: 'muted' }, tn('tray.others', all.length - listed))),
+    waiting.length > 0 && h(Targets, { waiting }));
+}
