@@ -169,7 +169,7 @@ func TestABackupIsRecordedOnceBytesLeave(t *testing.T) {
 		io.Copy(io.Discard, res.Body) // it breaks off
 		res.Body.Close()
 	}
-	if got := r.deedsAs("root", "kind=backup_taken"); got != "backup_taken root> with files" {
+	if got := r.deedsAs("root", "kind=backup_taken"); got != "backup_taken root> with files, incomplete" {
 		t.Errorf("a part of one left, and the record has %q", got)
 	}
 }

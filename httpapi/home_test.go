@@ -67,7 +67,8 @@ func TestHome(t *testing.T) {
 		r.putAt("ana", path, path)
 		r.clock.pass(time.Minute)
 	}
-	is("ana", "albums and series are one card each, without trailers", "new: Heat (1995).mp4, series Dark, album Blue Hour, album Old")
+	const kinds = "films: Heat (1995).mp4\nseries: series Dark\nalbums: album Blue Hour, album Old"
+	is("ana", "albums and series are one card each, without trailers", "new: Heat (1995).mp4, series Dark, album Blue Hour, album Old\n"+kinds)
 
 	play := func(song string) {
 		r.do(req{method: "POST", path: "/media/" + song + "/plays", as: "ana", body: NewPlay{}}).want(200)
@@ -82,11 +83,12 @@ func TestHome(t *testing.T) {
 	is("ana", "after some weeks", `continue: Heat (1995).mp4, S01E02.mp4
 recent: Heat (1995).mp4, series Dark, album Blue Hour, album Old
 played: album Blue Hour
+`+kinds+`
 forgotten: album Old`)
 
 	r.user("ben")
 	r.do(req{method: "POST", path: "/grants", as: "ana", body: Opening{User: "ben"}}).want(200)
-	is("ben", "what ana shares", "shared: Heat (1995).mp4, series Dark, album Blue Hour, album Old")
+	is("ben", "what ana shares", kinds+"\nshared: Heat (1995).mp4, series Dark, album Blue Hour, album Old")
 }
 
 func TestContinueLaterAndHistory(t *testing.T) {

@@ -81,7 +81,10 @@ func newRig(t testing.TB, change ...func(*Config)) *rig {
 		State: r.log, Proposer: r.log, Library: r.library, Arrive: r.library.Arrive, Blobs: r.disk, Uploads: uploads, Mesh: r.mesh, Progress: r.progress, Streams: shortStreams{}, Uncopied: r.mesh.Uncopied,
 		Formats:    []Format{{Name: "mp3", Kind: "audio", Options: []FormatOption{{Name: "bitrate", Type: "bitrate", Default: "192k"}}}, {Name: "wav", Kind: "audio"}},
 		Extensions: []string{"mp3", "wav"},
-		Purposes:   []Purpose{{Name: "phone", Kind: "video", Format: "webm", Options: json.RawMessage(`{"crf":33}`), Text: "for a phone"}},
+		Browse: func(context.Context, state.NodeID, string) (api.Directory, error) {
+			return api.Directory{Path: "/mnt/nas", Parent: "/mnt", Folders: []api.Subdirectory{{Name: "films", Path: "/mnt/nas/films"}}}, nil
+		},
+		Purposes: []Purpose{{Name: "phone", Kind: "video", Format: "webm", Options: json.RawMessage(`{"crf":33}`), Text: "for a phone"}},
 		AsPreset: func(ask state.Conversion) (state.Preset, error) {
 			if ask.Purpose == "phone" {
 				return state.Preset{Kind: "video", Format: "mp3", Options: json.RawMessage(`{}`)}, nil

@@ -79,6 +79,7 @@ func TestRights(t *testing.T) {
 		"GET /zones": users, "GET /pins": users, "POST /pins": {signIn, ok, none, none}, "DELETE /pins/:id": {signIn, ok, none, ok},
 		"GET /settings": users, "PATCH /settings": {signIn, denied, denied, ok},
 		"GET /health": all, "GET /ready": all, "GET /version": all, "GET /metrics": all, "GET /sd": all, "GET /debug/pprof/*profile": {signIn, denied, denied, ok}, "GET /openapi.json": all,
+		"GET /recipients": users, "GET /directories": {signIn, denied, denied, ok}, "GET /cluster/backup/status": {signIn, denied, denied, ok},
 		"GET /cluster/backup": {signIn, denied, denied, 404}, // the rig makes none
 	}
 	// What eve may do beside what any other user may: look, and make a list of it.
@@ -392,6 +393,7 @@ var allProtocols = map[string]string{
 	"upload": "uploads", "files": "uploads", "temp-files": "temporary files",
 	"": "", "auth": "", "users": "", "audit": "", "invitations": "", "usage": "", "artists": "", "genres": "", "home": "", "series": "", "preferences": "", "presets": "", "rules": "", "rule-previews": "", "webhooks": "", "playlists": "", "grants": "", "trash": "", "formats": "", "jobs": "", "queue": "", "workers": "", "shares": "",
 	"events": "", "nodes": "", "cluster": "", "sources": "", "zones": "", "pins": "", "waiting-uploads": "", "settings": "", "health": "", "ready": "", "version": "", "metrics": "", "sd": "", "debug": "", "openapi.json": "",
+	"recipients": "", "directories": "",
 }
 
 // TestEveryWayToASong asks for a song of ana's by each protocol, as everybody to whom some of her library is open, and as

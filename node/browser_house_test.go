@@ -32,7 +32,7 @@ func TestTheHouseInABrowser(t *testing.T) {
 			click(chromedp.CSS(`#sheet [name="role"][value="`+name+`"]`)), click(confirm), hidden("#sheet"))
 	}
 	signIn("root")
-	do(t, page, "make the library that of the house", to("people"), click(`[data-user="root"] [data-action="more"]`), click(`#menu [data-action="house"]`))
+	do(t, page, "make the library that of the house", to("people"), click(`[data-user="root"] [data-action="more"]`), click(`#menu [data-action="house"]`), click(confirm))
 	becomes(t, page, "it is marked", `String(document.querySelector('[data-user="root"]').innerText.includes('Family library'))`, "true")
 	role("viewer")
 	noComplaints(t, page)

@@ -74,10 +74,10 @@ func changesSettings(t *testing.T, page context.Context, m *nodetest.Mesh) {
 	m.Node(1).Set(admin, map[string]any{"jobs_keep": 86400, "cut_off": 3601}) // there are some now
 	field := func(name string) chromedp.CSS { return chromedp.CSS(fmt.Sprintf(`#mesh-settings [name=%q]`, name)) }
 	do(t, page, "empty what cannot be without a number", to("server"), visible(field("trash_keep")), chromedp.SetValue(field("trash_keep"), ""),
-		click("#mesh-save"), visible(field("trash_keep")+":invalid:focus"))
-	do(t, page, "change settings", chromedp.SetValue(field("trash_keep"), "3"),
-		chromedp.SetValue(field("jellyfin"), "true"), chromedp.SendKeys(field("limit_bytes"), "1.5"), chromedp.SendKeys(field("zone_bandwidth"), "8"),
-		click("#mesh-save"), visible(".toast"))
+		visible(field("trash_keep")+`[aria-invalid="true"]`))
+	do(t, page, "change settings", chromedp.SetValue(field("trash_keep"), "3"), click(confirm), hidden("#sheet"),
+		chromedp.SetValue(field("jellyfin"), "true"), chromedp.SendKeys(field("limit_bytes"), "1.5"), chromedp.SendKeys(field("zone_bandwidth"), "8\t"))
+	isTrue(t, page, "all four are saved", `said.filter((text) => text === 'Settings saved').length === 4`)
 	reads(t, page, "#mesh-cut_off + span", "days (1 h 0 min)")
 	if s, err := admin.Settings(t.Context()); err != nil || s.TrashKeep != 3*86400 || s.LimitBytes == nil || *s.LimitBytes != 1_500_000_000 || s.JobsKeep != 86400 || !s.Jellyfin ||
 		s.CutOff != 3601 || s.ZoneBandwidth == nil || *s.ZoneBandwidth != 1_000_000 {

@@ -104,7 +104,7 @@ func TestOnesOwnSubtitlesInABrowser(t *testing.T) {
 		})
 	}
 	says(`[[0,"Bonjour"]]`)
-	do(t, page, "have them later", click("#choices-toggle"), chromedp.SetValue(chromedp.CSS("#choice-delay"), "2"))
+	do(t, page, "have them later", click("#languages-toggle"), chromedp.SetValue(chromedp.CSS("#choice-delay"), "2"))
 	eval[bool](t, page, `document.querySelector('#choice-delay').dispatchEvent(new Event('change', {bubbles: true}))`)
 	says(`[[2,"Bonjour"]]`)
 	if files, err := ana.Tree(t.Context(), "Films"); err != nil || len(files) != 2 || files[0].Path != "Films/Heat.fr.srt" && files[1].Path != "Films/Heat.fr.srt" {
@@ -122,7 +122,7 @@ func TestAnAudioTrackBesideAFilmInABrowser(t *testing.T) {
 	eval[bool](t, page, `performance.setResourceTimingBufferSize(5000), addEventListener('playing', ({target}) => { target.loop = true; }, true), true`) // it is short
 	do(t, page, "play the film", click(shelf("films")), click(in("Heat.mp4", "play")))
 	moves(t, page, "#video-player")
-	do(t, page, "open its choices", click("#choices-toggle"), visible("#choice-sound"))
+	do(t, page, "open its choices", click("#languages-toggle"), visible("#choice-sound"))
 	becomes(t, page, "German is offered", `document.querySelector('#choice-sound option:last-child').textContent`, "German")
 	eval[bool](t, page, `(list => { list.selectedIndex = 1; return list.dispatchEvent(new Event('change', {bubbles: true})); })(document.querySelector('#choice-sound'))`)
 	isTrue(t, page, "it is loaded", `performance.getEntriesByType('resource').some(({name, responseStatus}) => /hls\/d-\w+\/.*m4s/.test(name) && responseStatus === 200)`)

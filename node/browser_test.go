@@ -226,8 +226,11 @@ func to(name string) chromedp.Action[chromedp.Void] {
 		"trash":      {link("settings"), `#sections [data-show="trash"]`},
 		"links":      {link("settings"), `#sections [data-show="links"]`},
 	}[name]
-	if slices.Contains([]string{"look", "playing", "account", "about", "storage", "server"}, name) {
+	if slices.Contains([]string{"look", "playing", "account", "about", "storage", "server", "backup"}, name) {
 		way = [2]chromedp.CSS{link("settings"), chromedp.CSS(fmt.Sprintf(`#sections [data-part=%q]`, name))}
+	}
+	if name == "conversions" || name == "dashboard" {
+		return click(link(name))
 	}
 	if way[0] == "" {
 		way = [2]chromedp.CSS{link("settings"), chromedp.CSS(fmt.Sprintf(`#sections [href="/app/%s"]`, name))}

@@ -30,10 +30,10 @@ func TestWaitingUploadsInABrowser(t *testing.T) {
 	const cutOff = `document.querySelector('#mesh-cut_off')?.value + ' ' + document.querySelector('#mesh-cut_off + span')?.textContent`
 	do(t, page, "follow the dashboard's advice", to("dashboard"), click(`#condition[data-level="good"] [data-found="zones"] a`))
 	becomes(t, page, "the cut-off", cutOff, "1 min")
-	do(t, page, "save minutes", chromedp.SetValue(chromedp.CSS("#mesh-cut_off"), "120"), click("#mesh-save"))
+	do(t, page, "save minutes", chromedp.SetValue(chromedp.CSS("#mesh-cut_off"), "120"))
 	reads(t, page, "#mesh-cut_off + span", "days (2 h 0 min)")
 	m.Node(0).Set(root, map[string]any{"cut_off": 60})
-	do(t, page, "turn on offline mode", chromedp.SetValue(chromedp.CSS("#mesh-offline"), "true"), click("#mesh-save"))
+	do(t, page, "turn on offline mode", chromedp.SetValue(chromedp.CSS("#mesh-offline"), "true"))
 	becomes(t, page, "the cut-off", cutOff, "30 days")
 
 	m.Node(1).Kill()

@@ -160,10 +160,10 @@ func TestBrowsersKeepWhatThePageLoads(t *testing.T) {
 	for _, page := range []struct {
 		address     string
 		least, most int // files that it names
-	}{{"/app/library", 5, 10}, {"/app/library?modules", 50, 200}} {
+	}{{"/app/library", 5, 10}, {"/app/library?modules", 50, len(theSite().files)}} {
 		names := regexp.MustCompile(`"(/assets/[^"]+)"`).FindAllStringSubmatch(body(t, get(t, http.MethodGet, page.address, nil)), -1)
 		if len(names) < page.least || len(names) > page.most {
-			t.Fatalf("%s names %d files: %q", page.address, len(names), names)
+			t.Fatalf("%s names %d files, want %d to %d", page.address, len(names), page.least, page.most)
 		}
 		for _, name := range names {
 			if res := get(t, http.MethodGet, name[1], nil); res.StatusCode != http.StatusOK || !strings.Contains(res.Header.Get("Cache-Control"), "immutable") {

@@ -135,7 +135,7 @@ func quietArgs(level string, threads int) []string {
 // probeEntries lists the only entries requested from ffprobe, which keeps its output small.
 var probeEntries = strings.Join([]string{
 	"format=duration,bit_rate,start_time",
-	"format_tags=major_brand,encoder," + strings.Join(media.TagAliases(), ","),
+	"format_tags=major_brand,encoder,creation_time," + strings.Join(media.TagAliases(), ","),
 	"stream=index,codec_type,codec_name,codec_tag_string,profile,pix_fmt,width,height,sample_aspect_ratio,field_order,avg_frame_rate,r_frame_rate,nb_frames," +
 		"color_range,color_space,color_transfer,color_primaries," +
 		"channels,channel_layout,sample_rate,sample_fmt,bits_per_raw_sample,bit_rate,duration,start_time",

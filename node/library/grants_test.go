@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -220,7 +221,11 @@ func TestShareLimitsEveryList(t *testing.T) {
 			}
 			found, err := bob.Search("tide")
 			n.must(err)
-			cards := cardsByRow(append(found, bob.Home()...))
+			cards := cardsByRow(bob.Home())
+			if len(cards[AlbumsShelf]) > 0 {
+				n.expect("albums on Home", cards[AlbumsShelf], row.albums)
+			}
+			maps.Copy(cards, cardsByRow(found))
 			for name, want := range map[string]string{
 				"songs": row.songs, "albums": row.albums, "artists": row.artists, "playlists": row.playlists,
 				ContinueShelf: row.songs, LaterShelf: row.songs, PlayedShelf: row.albums, SharedShelf: row.latest, NewShelf: "",

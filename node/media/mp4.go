@@ -1,6 +1,9 @@
 package media
 
-import "encoding/binary"
+import (
+	"encoding/binary"
+	"time"
+)
 
 // An atom is the location of an MP4 box (ISO/IEC 14496-12, section 4.2).
 type atom struct {
@@ -109,6 +112,9 @@ func (m *movie) readMoov(index atom) bool {
 			b := m.file.readUpTo(a.from, 96)
 			m.timeBase, length, ok = TimeHeader(b)
 			ok = ok && length > 0
+			if created := creationTime(b); ok && created != "" {
+				m.info.tags["creation_time"] = created
+			}
 			m.transformed = !ok || isTransformed(b, 36)
 			m.info.duration = Rescale(length, m.timeBase, Microseconds)
 		case "trak":
@@ -127,6 +133,25 @@ func (m *movie) readMoov(index atom) bool {
 		}
 	}
 	return ok && len(m.tracks) > 0 && m.info.duration > 0
+}
+
+// creationTime returns the time in an mvhd box as ffprobe prints it, or "" if there is none.
+func creationTime(mvhd []byte) Text {
+	const epoch, latest = 2082844800, 253402300799 // seconds from 1904 to 1970, and from 1970 to the end of 9999
+	if len(mvhd) < 12 {
+		return ""
+	}
+	seconds := uint64(binary.BigEndian.Uint32(mvhd[4:]))
+	if mvhd[0] == 1 {
+		seconds = binary.BigEndian.Uint64(mvhd[4:])
+	}
+	if seconds == 0 || seconds > epoch+latest {
+		return ""
+	}
+	if seconds >= epoch { // some cameras count from 1970
+		seconds -= epoch
+	}
+	return Text(time.Unix(int64(seconds), 0).UTC().Format("2006-01-02T15:04:05.000000Z"))
 }
 
 // userData reads the iTunes tags in a udta box.

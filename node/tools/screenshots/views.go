@@ -18,14 +18,18 @@ import (
 	"malla/node/tools/browser"
 )
 
-// A look is a screen and its colours.
+// A look is a screen, its colours and a language.
 type look struct {
 	name          string
 	width, height int
 	theme         string
+	language      string
 }
 
-var looks = []look{{"desktop", 1440, 900, "light"}, {"dark", 1440, 900, "dark"}, {"phone", 390, 844, "light"}, {"phone-dark", 390, 844, "dark"}}
+var looks = []look{
+	{"desktop", 1440, 900, "light", "en"}, {"dark", 1440, 900, "dark", "en"}, {"phone", 390, 844, "light", "en"}, {"phone-dark", 390, 844, "dark", "en"},
+	{"desktop-es", 1440, 900, "light", "es"}, {"dark-es", 1440, 900, "dark", "es"}, {"phone-es", 390, 844, "light", "es"}, {"phone-dark-es", 390, 844, "dark", "es"},
+}
 
 // A view is an address of the page, and what is done there before it is looked at.
 type view struct {
@@ -62,7 +66,14 @@ var views = []view{
 	{"everything", library + "everything", nil, `#library .art`},
 	{"search", "/app/search?q=masque", nil, `#quotes`},
 	{"states", library + "later", nil, `.empty`},
-	{"activity", "/app/conversions", nil, `#jobs [data-job]`},
+	{"conversions", "/app/conversions", nil, `#jobs [data-job]`},
+	{"guide", "/app/settings", []string{`#guide-open`}, `#guide-folder`},
+	{"guide-folder", "/app/settings", []string{`#guide-open`, `#guide-folder`, `[data-directory="/"]`}, `[data-action=up]`},
+	{"guide-people", "/app/settings", []string{`#guide-open`, `#guide-next`}, `#guide-signup`},
+	{"guide-machine", "/app/settings", []string{`#guide-open`, `button[data-step=machine]`}, `#guide [data-action=add-machine]`},
+	{"share", library + "films", []string{`#library-more`, `#menu [data-action=open]`, `#recipients [value=everyone]`}, `#signup-open`},
+	{"backup", "/app/settings?part=backup", nil, `#backup-all`},
+	{"unknown", "/app/flims", nil, `#unknown`},
 	{"settings", "/app/settings", nil, `#home-new`},
 	{"account", "/app/settings?part=account", nil, `#password-change`},
 	{"dashboard", "/app/dashboard", nil, `#node-cards [data-node]:nth-child(3)`},
@@ -87,6 +98,9 @@ func (l look) write(ctx context.Context, url string, o options, views []view) er
 		screen = chromedp.EmulateViewport(int64(l.width), int64(l.height), chromedp.EmulateScale(2), chromedp.EmulateMobile, chromedp.EmulateTouch)
 	}
 	if err := p.Do(screen, l.colours); err != nil {
+		return err
+	}
+	if _, err := browser.Tell[bool](p, fmt.Sprintf(`localStorage.setItem('malla.language', %q), true`, l.language)); err != nil {
 		return err
 	}
 	for _, v := range views {
@@ -124,7 +138,7 @@ func (v view) picture(p *browser.Page, url string) ([]byte, error) {
 	if err := p.Go(url + v.address); err != nil {
 		return nil, err
 	}
-	if _, err := browser.Tell[bool](p, `addEventListener('pagehide', () => sessionStorage.clear()), true`); err != nil { // the next view plays nothing
+	if _, err := browser.Tell[bool](p, `addEventListener('pagehide', () => { sessionStorage.clear(); localStorage.removeItem('malla.guide'); }), true`); err != nil { // the next view starts afresh
 		return nil, err
 	}
 	for _, selector := range v.presses {

@@ -5,6 +5,7 @@ import * as api from './api.js';
 import { toast } from './frame.js';
 import { t } from './i18n.js';
 import { signedIn } from './session.js';
+import { afterDrawing } from './startup.js';
 import { user } from './state.js';
 import { isAway, keepNodes, keepPass, nodeChanged } from './failover.js';
 
@@ -22,7 +23,7 @@ export async function prepare() {
 }
 
 setInterval(prepare, often);
-signedIn.on(() => queueMicrotask(prepare));
+signedIn.on(() => afterDrawing().then(prepare));
 nodeChanged.on(() => {
   toast(t(isAway() ? 'nodes.away' : 'nodes.back', { address: new URL(api.apiOrigin).host }), isAway() ? '' : 'good');
   prepare();

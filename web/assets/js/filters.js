@@ -8,7 +8,6 @@ import { useLayoutEffect } from '../vendor/preact/hooks.js';
 import { h } from '../vendor/preact/preact.js';
 import { signal } from '../vendor/preact/signals.js';
 import { ask, asked } from './router.js';
-import { calm } from './channel.js';
 import { t } from './i18n.js';
 import { useGenres } from './lists.js';
 import { Button, icon, Select } from './components.js';
@@ -96,12 +95,20 @@ export function Tools({ view, title = t('show.' + view), sorts, look, more, chil
   ];
 }
 
-const typed = signal(''); // copied to the URL after a short delay
+const typed = signal(''); // copied to the URL
 let askedFor = ''; // the last query copied to the URL; the user may have typed more since
-const askTyped = calm(() => {
+const gap = 30; // ms between two copies; browsers limit how often a URL may change
+let askedAt = -gap;
+let timer = 0;
+
+function askTyped() {
+  clearTimeout(timer);
+  const wait = askedAt + gap - performance.now();
+  if (wait > 0) return void (timer = setTimeout(askTyped, wait));
+  askedAt = performance.now();
   askedFor = typed.peek().trim();
   ask('q', askedFor);
-}, 30, 150);
+}
 
 /** The search field. Lists update as the user types. */
 export function SearchField() {

@@ -1,7 +1,7 @@
 // @ts-check
 // The folder browser, in which an administrator chooses a folder on a node's machine.
 //
-// For tests and scripts: #sheet-dir #sheet-node, #directories[aria-busy] [data-directory=NAME], [data-action=up], #directory-about.
+// For tests and scripts: #sheet-dir #sheet-node, #directories[data-path] [data-directory=NAME], [data-action=up], #directory-about.
 
 import { useEffect, useMemo, useRef } from '../vendor/preact/hooks.js';
 import { h } from '../vendor/preact/preact.js';
@@ -83,7 +83,7 @@ export function FolderBrowser({ nodes }) {
       h('span', { class: 'hint' }, t('sources.dirHint'))),
     h('div', { class: 'field', hidden: nodes.length < 2 }, h('label', { for: 'sheet-node' }, t('sources.node')),
       h('select', { class: 'select', id: 'sheet-node', name: 'node', value: node, onChange: chooseNode }, nodes.map((name) => h('option', { key: name, value: name }, name)))),
-    h('ul', { ...keys, ref: list, id: 'directories', 'aria-label': t('show.folders'), 'aria-busy': model.isBusy.value },
+    h('ul', { ...keys, ref: list, id: 'directories', 'aria-label': t('show.folders'), 'aria-busy': model.isBusy.value, 'data-path': shown?.path },
       (shown ? shown.path : model.typed.value) && row(shown?.parent ?? '', 'back', t(shown?.parent ? 'browse.up' : 'browse.start'), { 'data-action': 'up' }),
       shown?.folders.map(({ name, path }) => row(path, 'folder', shown.path ? name : path, { 'data-directory': name }))),
     h('p', { id: 'directory-about', class: `small ${failure ? 'bad' : 'muted'}`, role: 'status' }, failure || (shown ? aboutText(shown) : t('state.loading'))));

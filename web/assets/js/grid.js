@@ -8,6 +8,9 @@ import { isFar } from './television.js';
 
 /** @typedef {import('./components.js').Children} Children */
 
+const heights = { square: 1, wide: 9 / 16, tall: 3 / 2 }; // of a picture, relative to its width
+const caption = 64; // pixels below a picture, estimated
+
 /**
  * The card shape for films or series: portrait if at least half of the first 100 have a poster.
  * @type {(things: {portrait?: boolean}[]) => 'tall' | 'wide'}
@@ -39,18 +42,21 @@ function linesOf(cards, columns, headings) {
 export function Wall({ ids, card, shape = 'square', headings, more, ...attributes }) {
   const least = (shape === 'wide' ? 250 : 176) * (isFar.value ? 1.6 : 1);
   const box = useRef(/** @type {HTMLDivElement | null} */ (null));
-  const [columns, setColumns] = useState(0);
+  const [width, setWidth] = useState(0);
+  const columns = width && Math.max(2, Math.floor(width / least));
+  const isEmpty = ids.length === 0;
   useLayoutEffect(() => {
-    const look = () => { if (box.current?.clientWidth) setColumns(Math.max(2, Math.floor(box.current.clientWidth / least))); };
+    if (isEmpty) return undefined; // measuring would lay out the page once more
+    const look = () => { if (box.current?.clientWidth) setWidth(box.current.clientWidth); };
     const size = new ResizeObserver(() => requestAnimationFrame(look));
     if (box.current) size.observe(box.current);
     look();
     return () => size.disconnect();
-  }, [least]);
+  }, [isEmpty]);
   const lines = useMemo(() => (columns ? linesOf(ids.length, columns, headings) : []), [ids.length, columns, headings]);
   return h('div', { ref: box, class: 'wall', 'data-shape': shape, style: { '--columns': columns } },
-    columns > 0 && h(Rows, {
-      ...attributes, role: 'list', ids: lines, height: least * 1.4, more,
+    (isEmpty || columns > 0) && h(Rows, {
+      ...attributes, key: String(isEmpty), role: 'list', ids: lines, height: (width / (columns || 1)) * heights[shape] + caption, more,
       row: (line) => {
         const [, from, to] = line.split('/').map(Number);
         return h('li', { key: `${columns}/${from}`, class: 'wall-line', role: 'none' },

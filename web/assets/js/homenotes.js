@@ -5,14 +5,12 @@
 
 import { useEffect } from '../vendor/preact/hooks.js';
 import { h } from '../vendor/preact/preact.js';
-import { signal, useSignal } from '../vendor/preact/signals.js';
-import * as api from './api.js';
+import { signal } from '../vendor/preact/signals.js';
 import { backupText, useBackupStatus } from './backup.js';
 import { Button, Note } from './components.js';
-import { cure, second, sentence } from './findings.js';
+import { cure, sentence } from './findings.js';
 import { decimal } from './format.js';
 import { t } from './i18n.js';
-import { follow } from './live.js';
 import { localised } from './nodetext.js';
 import { remember, remembered } from './prefs.js';
 import { addressOf } from './router.js';
@@ -28,21 +26,15 @@ const otherwise = 15_000;
 /** @param {Finding} found */
 const isUrgent = ({ kind, level }) => level === 'bad' || kind === 'gone' || kind === 'off';
 
+const worst = signal(/** @type {{found: Finding, heard: number} | null} */ (null));
+
+/** Takes the findings from a stats event. @param {{findings?: Finding[]}} stats */
+export function applyStatsEvent({ findings = [] }) {
+  const found = findings.find(isUrgent);
+  worst.value = found ? { found, heard: Date.now() } : null;
+}
+
 function MeshWarning() {
-  const worst = useSignal(/** @type {{found: Finding, heard: number} | null} */ (null));
-  useEffect(() => {
-    const take = (/** @type {{findings?: Finding[]}} */ { findings = [] }) => {
-      const found = findings.find(isUrgent);
-      worst.value = found ? { found, heard: Date.now() } : null;
-      second.value += 1;
-    };
-    const load = () => api.workerStats().then(take, () => {}); // the next event says it too
-    const live = follow(['stats']);
-    live.event.on((_, stats) => take(stats));
-    live.resync.on(load);
-    load();
-    return live.stop;
-  }, []);
   if (!worst.value) return null;
   const { found, heard } = worst.value;
   return h(Note, { id: 'mesh-warning', icon: 'alert', look: found.level === 'bad' ? 'bad' : 'warn', title: sentence(found, heard), text: cure(found) },

@@ -9,6 +9,7 @@ import { mediaGone } from './media.js';
 import { changed, current, isLong, paused } from './queue.js';
 import { folded, search } from './search.js';
 import { mark, selected } from './selection.js';
+import { waitsFor } from './startup.js';
 import { List } from './store.js';
 
 /** @typedef {import('./media.js').Item} Item */
@@ -44,7 +45,7 @@ function useList(path, question) {
     entries.delete(key);
     entries.set(key, entry);
     entry.users += 1;
-    if (!entry.asked || isMeshs(question) || isShelves(path) || isOne(path) || path.startsWith('playlists/')) entry.list.load(); // events do not cover other users' actions or smart playlists
+    if (!entry.asked || isMeshs(question) || isShelves(path) || isOne(path) || path.startsWith('playlists/')) waitsFor(entry.list.load()); // events do not cover other users' actions or smart playlists
     entry.asked = true;
     for (const [old, { users }] of entries) if (entries.size > most && users === 0) entries.delete(old);
     return () => { entry.users -= 1; };

@@ -52,13 +52,14 @@ function connect(use) {
  * @param {string[]} names
  * @param {object} [options]
  * @param {boolean} [options.everybody] subscribes to public events instead of the user's own
+ * @param {number} [options.from] state index after which the events begin; by default the newest one seen
  * @param {number} [options.pollMs] how often resync is called while there is no stream
  */
-export function follow(names, { everybody = false, pollMs = 5000 } = {}) {
+export function follow(names, { everybody = false, from = api.newestIndex(), pollMs = 5000 } = {}) {
   const event = channel();
   const resync = channel();
   let port = /** @type {MessagePort | undefined} */ (undefined);
-  let last = everybody ? 0 : api.newestIndex(); // index up to which the state is known
+  let last = everybody ? 0 : from; // index up to which the state is known
   let retry = 0;
   let poll = 0;
 

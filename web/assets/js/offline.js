@@ -9,6 +9,7 @@ import { tellPlaces } from './positions.js';
 import { entries, paused } from './queue.js';
 import { signedIn } from './session.js';
 import { playsFile } from './source.js';
+import { afterDrawing } from './startup.js';
 import { alone, user } from './state.js';
 
 const patience = 4000; // timeout of a health check, in ms
@@ -50,5 +51,5 @@ signedIn.on(async (/** @type {{username: string}} */ { username }) => {
   await tellPlaces();
   await renew(plays);
 });
-signedIn.on(() => { navigator.serviceWorker?.register('/worker.js').catch(() => {}); }); // without it, the page only opens online
+signedIn.on(() => afterDrawing().then(() => navigator.serviceWorker?.register('/worker.js')).catch(() => {})); // without it, the page only opens online
 look();

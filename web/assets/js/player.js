@@ -28,6 +28,7 @@ import { converted, openConvert, startConvert } from './convert.js';
 import { byId } from './dom.js';
 import './finished.js';
 import { startFrame, toast } from './frame.js';
+import { applyStatsEvent } from './homenotes.js';
 import { openPlayback } from './playbackinfo.js';
 import { t } from './i18n.js';
 import { startJobDetails } from './jobdetails.js';
@@ -47,6 +48,7 @@ import { signedIn, signedOut, startSession } from './session.js';
 import { openShare, startShare } from './share.js';
 import './shortcuts.js';
 import './skipintro.js';
+import { afterDrawing } from './startup.js';
 import { user, waitingChanges } from './state.js';
 import { actions, explain } from './videoplayer.js';
 import './failoversetup.js';
@@ -101,9 +103,13 @@ function refreshWhileSyncing() {
   });
 }
 
-function begin() {
+/** @param {{role: string}} who */
+async function begin({ role }) {
+  const from = api.newestIndex(); // the lists are at least this new
+  await afterDrawing();
+  if (!user.peek()) return;
   live?.stop();
-  live = follow(['job', 'queue', 'media', 'folders', 'shared', 'trash', 'node', 'mesh']);
+  live = follow(['job', 'queue', 'media', 'folders', 'shared', 'trash', 'node', 'mesh', ...(role === 'admin' ? ['stats'] : [])], { from });
   live.event.on((/** @type {string} */ name, /** @type {any} */ data) => {
     if (name === 'job') applyJobEvent(data);
     if (name === 'queue') applyQueueEvent(data);
@@ -113,6 +119,7 @@ function begin() {
     if (name === 'media' && data.size !== undefined) changed(data);
     if (name === 'media' || name === 'trash') applyTrashEvent(name, data);
     if (name === 'mesh') applyMeshEvent(data);
+    if (name === 'stats') applyStatsEvent(data);
     if (name === 'node') loadZonesSoon();
     if (name === 'mesh' || name === 'node') loadWaitingSoon();
   });
@@ -123,6 +130,7 @@ function begin() {
 // fetchAll refetches everything after events may have been missed.
 async function fetchAll() {
   loadWaitingSoon();
+  if (user.peek()?.role === 'admin') api.workerStats().then(applyStatsEvent, () => {}); // the next event says it too
   await Promise.all([loadScope(), refresh(), trash.load(), jobs.load(), loadStats()]);
 }
 

@@ -21,7 +21,19 @@ import { nodeOffline } from './state.js';
 /** @typedef {{uploadUrl: string, urlStorageKey: string, metadata?: {filename?: string}, size: number, creationTime: string}} Kept the same, as the tus library stores it */
 
 /** @type {any} */
-const { tus } = globalThis; // tus-js-client, which the page loads
+let tus; // tus-js-client
+let loads = 0;
+let loading = /** @type {Promise<void> | null} */ (null);
+
+/** Loads the tus library, which everything else here needs. After a failure it uses another URL, because browsers cache a failed module. */
+export function loadLibrary() {
+  const address = `../vendor/tus-js-client/tus.min.js${loads ? `?again=${Date.now()}` : ''}`;
+  loading ??= import(address).then(() => { tus = Reflect.get(globalThis, 'tus'); }, () => {
+    [loading, loads] = [null, loads + 1];
+    throw new api.ApiError(0, api.problemText(0));
+  });
+  return loading;
+}
 
 // Proxies limit the request size without announcing the limit, so chunks grow until one is refused.
 const mostOfPiece = 64 << 20; // bytes

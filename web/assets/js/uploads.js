@@ -20,12 +20,13 @@ import { keys } from './listkeys.js';
 import { Button, icon } from './components.js';
 import { placeOfText, showText } from './captionsettings.js';
 import { importFile } from './playlistfile.js';
-import { giveUp, needsMesh, Sending, unfinished, waitForName } from './resumable.js';
+import { giveUp, loadLibrary, needsMesh, Sending, unfinished, waitForName } from './resumable.js';
 import { Rows } from './virtuallist.js';
 import { currentUser, signedIn, signedOut } from './session.js';
 import { openSheet } from './dialog.js';
 import { shownFolder } from './libraryroute.js';
 import { showSkipped } from './skipped.js';
+import { afterDrawing } from './startup.js';
 import { nodeOffline, onlyPlays, uploading, user } from './state.js';
 import { loadWaitingSoon, ownWaiting } from './waiting.js';
 
@@ -120,7 +121,13 @@ const keep = (stays) => { uploads.value = uploads.peek().filter(stays); };
 /** Sets up drag and drop, and the session and network listeners. */
 export function startUploads() {
   wireDrop();
-  signedIn.on(() => { maySend = true; findUnfinished(); pump(); learn().catch(() => {}); });
+  signedIn.on(() => {
+    maySend = true;
+    listing = null;
+    pump();
+    learn().catch(() => {});
+    afterDrawing().then(prepare).catch(() => {}); // choosing a file tries again
+  });
   signedOut.on(() => { maySend = false; });
   addEventListener('online', retryOffline);
   effect(() => { if (!nodeOffline.value) untracked(retryOffline); });
@@ -149,10 +156,18 @@ async function checkUnsynced(listed) {
 /** Removes the row of a waiting upload that was discarded. @param {string} id */
 export const forgetUnsynced = (id) => keep((upload) => upload.id !== id);
 
+let listing = /** @type {Promise<void> | null} */ (null); // of the unfinished uploads
+
+/** Loads the library for uploads, and lists the unfinished ones. */
+async function prepare() {
+  await loadLibrary();
+  await (listing ??= findUnfinished());
+}
+
 // findUnfinished lists the uploads started by earlier page loads.
 async function findUnfinished() {
-  const found = await unfinished(currentUser().username);
-  for (const before of found.sort((a, b) => a.begun - b.begun)) {
+  const all = await unfinished(currentUser().username);
+  for (const before of all.sort((a, b) => a.begun - b.begun)) {
     if (uploads.peek().some((upload) => upload.before?.url === before.url)) continue;
     const upload = new Upload(before.name, before.size, { state: before.result || before.saving ? 'saving' : 'unfinished', sent: before.sent, before });
     uploads.value = [...uploads.peek(), upload];
@@ -171,8 +186,8 @@ async function add(chosen) {
   /** @type {(path: string, reason: import('./localfiles.js').Reason) => unknown} */
   const skip = (path, reason) => reason !== 'system' && skipped.push({ path, reason: t('skipped.why.' + reason) });
   const parts = filesOf(chosen, (path) => skip(path, 'unreadable'));
-  await learn().catch(() => {}); // on failure, only types that the browser knows count as media
   const above = shownFolder(); // uploads go into the folder that is shown
+  await Promise.allSettled([learn(), prepare()]); // without the formats, only types that the browser knows count as media
   for await (const part of parts) {
     const fresh = [];
     for (const found of part) {
@@ -222,9 +237,12 @@ function pump() {
 }
 
 /** @param {Upload} upload */
-function send(upload) {
+async function send(upload) {
   upload.change({ state: 'sending', error: '', lasting: false, offline: false, broken: false, marks: [] });
   if (!upload.sending) {
+    const error = await loadLibrary().catch((failure) => failure);
+    if (upload.state !== 'sending' || upload.sending) return; // it was paused or cancelled meanwhile
+    if (error) return hearsFor(upload).failed(error, { lasting: false, signIn: false });
     upload.sending = new Sending(upload.file, currentUser().username, hearsFor(upload), upload.path, upload);
     if (upload.before) upload.sending.goOnWith(upload.before);
   }

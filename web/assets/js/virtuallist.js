@@ -1,7 +1,7 @@
 // @ts-check
 // A virtual list: only the rows near the viewport are in the document.
 
-import { useLayoutEffect, useMemo, useRef, useState } from '../vendor/preact/hooks.js';
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from '../vendor/preact/hooks.js';
 import { h } from '../vendor/preact/preact.js';
 
 /** @typedef {import('../vendor/preact/preact.js').ComponentChildren} Children */
@@ -24,7 +24,7 @@ export function Rows({ ids, row, height, more, ...attributes }) {
   const [heights, setHeights] = useState({ usual: height, width: 0, others: /** @type {Map<string, number>} */ (new Map()) });
   const tops = useMemo(() => topsOf(ids, heights), [ids, heights]);
   // The drawn range is in pixels, not row indexes, so that a row stays drawn when others are inserted before it.
-  const [shown, setShown] = useState({ top: 0, bottom: innerHeight + beyond });
+  const [shown, setShown] = useState({ top: 0, bottom: innerHeight });
   const rowsIn = (/** @type {{top: number, bottom: number}} */ { top, bottom }) => ({ from: rowAt(tops, ids.length, top), to: Math.min(ids.length, rowAt(tops, ids.length, bottom) + 1) });
   const { from, to } = rowsIn(shown);
 
@@ -33,25 +33,26 @@ export function Rows({ ids, row, height, more, ...attributes }) {
    * @param {number} least pixels above and below the window that must be drawn
    */
   const look = (least) => {
-    if (!list.current?.clientWidth) return; // hidden
+    if (!ids.length || !list.current?.clientWidth) return; // empty or hidden
     const { top } = /** @type {Element} */ (list.current.firstElementChild).getBoundingClientRect();
     const reach = (/** @type {number} */ margin) => ({ top: -margin - top, bottom: innerHeight + margin - top });
     const wanted = rowsIn(reach(least));
-    if (wanted.from < from || wanted.to > to) setShown(reach(beyond));
-    if (wanted.to + ahead >= ids.length) more?.();
+    if (wanted.from < from || wanted.to > to) setShown(reach(least && beyond));
+    if (least && wanted.to + ahead >= ids.length) more?.();
   };
-  /** Measures the drawn rows, whose heights may differ from the estimate. */
-  const learn = () => {
-    if (!list.current?.clientWidth) return;
+  /** Measures the drawn rows, whose heights may differ from the estimate. @param {number} least see look */
+  const learn = (least) => {
+    if (!ids.length || !list.current?.clientWidth) return;
     const measured = measure(heights, list.current.clientWidth, [...list.current.children].slice(1, -1).map((el, i) => [ids[from + i], el.getBoundingClientRect().height]));
     if (measured !== heights) setHeights(measured);
-    else look(beyond);
+    else look(least);
   };
   const latest = useRef({ look, learn });
   latest.current = { look, learn };
-  useLayoutEffect(learn);
+  useLayoutEffect(() => learn(0));
+  useEffect(() => look(beyond)); // the margin follows once the visible rows are on the screen
   useLayoutEffect(() => {
-    const again = () => latest.current.learn();
+    const again = () => latest.current.learn(beyond);
     const scrolled = () => latest.current.look(beyond / 4);
     const size = new ResizeObserver(() => requestAnimationFrame(again)); // also when a view that was hidden is shown
     if (list.current) size.observe(list.current);

@@ -71,8 +71,15 @@ async function part(event) {
   return answer;
 }
 
-scope.addEventListener('install', (/** @type {Lasting} */ event) => {
+/** Lets browsers that can do so send API calls and media requests past this worker, which is faster. */
+const routes = [
+  { condition: { or: [{ requestMode: 'navigate' }, { urlPattern: '/assets/*' }] }, source: 'fetch-event' },
+  { condition: { urlPattern: '/*' }, source: 'network' },
+];
+
+scope.addEventListener('install', (/** @type {Lasting & {addRoutes?: (all: object[]) => Promise<void>}} */ event) => {
   scope.skipWaiting();
+  event.addRoutes?.(routes).catch(() => {}); // the worker passes them on too
   event.waitUntil(fetch(start, { cache: 'no-cache' }).then((answer) => (answer.ok ? keep(answer) : undefined)));
 });
 scope.addEventListener('activate', (/** @type {Lasting} */ event) => event.waitUntil(scope.clients.claim()));

@@ -1,0 +1,152 @@
+package httpapi
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"malla/cluster/state"
+	"malla/httpapi/api"
+)
+
+// wantNames checks the names in one of ana's lists of media.
+func (r *rig) wantNames(path, want string) {
+	r.t.Helper()
+	if got := strings.Join(read[MediaList](r.get(path).want(200)).Objects, ","); got != want {
+		r.t.Errorf("%s: got %q, want %q", path, got, want)
+	}
+}
+
+// addTagged adds a file of ana's with tags, without uploading it.
+func (r *rig) addTagged(name, kind string, tags map[string]string) {
+	r.t.Helper()
+	content := r.disk.content(r.t, name)
+	content.Kind, content.Tags = kind, state.TagsOf(tags)
+	r.log.must(r.t, state.AddMedia{ID: state.MediaID("id-" + name), Owner: r.user("ana").ID, Name: name, Content: content, At: r.clock.Now()})
+}
+
+func TestLetterStartsEveryAlphabeticalList(t *testing.T) {
+	r := newRig(t)
+	r.upgraded()
+	for _, name := range []string{"1984", "Alien", "Élite", "heat", "Zulu"} {
+		r.addTagged(name+".mp3", "audio", map[string]string{"title": name, "artist": name, "album": name})
+		r.putAt("ana", "Films/"+name+" (2000).mp4", "film "+name)
+		r.putAt("ana", "Series/"+name+"/S01E01.mp4", "episode "+name)
+	}
+	r.wantNames("/media?kind=audio&sort=title&letter=E", "Élite.mp3,heat.mp3,Zulu.mp3")
+	r.wantNames("/media?kind=audio&sort=artist&letter=f", "heat.mp3,Zulu.mp3")
+	r.wantNames("/media?shelf=film&sort=title&letter=e", "Élite (2000).mp4,heat (2000).mp4,Zulu (2000).mp4")
+	for _, list := range []string{"/media?kind=audio&sort=title", "/media?shelf=film&sort=title", "/albums?sort=name", "/albums?sort=artist", "/artists?", "/series?sort=name"} {
+		var got []string
+		for cursor := ""; ; {
+			page := read[struct {
+				Items, Albums, Artists, Series []struct{ Title, Name string }
+				Next                           string
+			}](r.get(list + "&letter=e&limit=2&cursor=" + cursor).want(200))
+			for _, one := range slices.Concat(page.Items, page.Albums, page.Artists, page.Series) {
+				got = append(got, strings.ToLower(string([]rune(one.Title + one.Name)[:2])))
+			}
+			if cursor = page.Next; cursor == "" {
+				break
+			}
+		}
+		if want := []string{"él", "he", "zu"}; !slices.Equal(got, want) {
+			t.Errorf("%s: got %q, want %q", list, got, want)
+		}
+	}
+	for _, path := range []string{"/media?sort=title&letter=ab", "/media?sort=-created&letter=a", "/albums?sort=-created&letter=a", "/series?letter=1", "/media?history=true&letter=a"} {
+		r.get(path).refused(400, "letter")
+	}
+}
+
+func TestUnwatchedLeavesOutWhatWasWatchedToTheEnd(t *testing.T) {
+	r := newRig(t)
+	r.upgraded()
+	for _, name := range []string{"Alien", "Heat", "Up"} {
+		r.putAt("ana", "Films/"+name+".mp4", name)
+	}
+	r.wantNames("/media?shelf=film&unwatched=true", "Alien.mp4,Heat.mp4,Up.mp4")
+	asked("PUT", "/media/Alien.mp4/position", "ana", Progressed{Seen: new(true)})(r)
+	asked("PUT", "/media/Heat.mp4/position", "ana", Progressed{Seconds: new(1.0)})(r)
+	r.wantNames("/media?shelf=film&unwatched=true", "Heat.mp4,Up.mp4")
+	r.get("/media?unwatched=true").refused(400, "unwatched")
+}
+
+func TestRecordedComesFromTheBestSource(t *testing.T) {
+	r := newRig(t)
+	r.upgraded()
+	copied := "2025-01-02T03:04:05.000000Z"
+	rows := []struct {
+		name, want string
+		tags       map[string]string
+	}{
+		{"IMG_0001.mp4", "2019-07-11T12:00:00", map[string]string{state.CreatedTag: "2019-07-11T12:00:00.000000Z"}},
+		{"IMG_0002.mp4", "2020-03-01T18:30:00", map[string]string{"recorded": "2020-03-01T18:30:00+0200", state.CreatedTag: copied}},
+		{"VID_20210711_183011.mp4", "2021-07-11T18:30:11", map[string]string{state.CreatedTag: copied}},
+		{"IMG_0003.mp4", r.clock.Now().UTC().Format("2006-01-02T15:04:05"), map[string]string{state.CreatedTag: "1970-01-01T00:00:00.000000Z"}},
+	}
+	for _, row := range slices.Backward(rows) {
+		r.addTagged(row.name, "video", row.tags)
+	}
+	items := read[MediaList](r.get("/media?shelf=own&sort=recorded").want(200)).Items
+	if len(items) != len(rows) {
+		t.Fatalf("got %d videos, want %d", len(items), len(rows))
+	}
+	for i, row := range rows {
+		if m := items[i]; m.Name != row.name || m.Recorded != row.want || m.Tags[state.CreatedTag] != "" {
+			t.Errorf("got %s of %s with %v, want %s of %s without internal tags", m.Name, m.Recorded, m.Tags, row.name, row.want)
+		}
+	}
+}
+
+func TestGenresHaveAKind(t *testing.T) {
+	r := newRig(t)
+	r.upgraded()
+	r.addTagged("one.mp3", "audio", map[string]string{"genre": "Jazz"})
+	r.addTagged("IMG_0001.mp4", "video", map[string]string{"genre": "Holiday"})
+	r.addTagged("Heat (1995).mp4", "video", map[string]string{"genre": "Crime"})
+	for kind, want := range map[string]string{"": "Crime Holiday Jazz", "audio": "Jazz", "video": "Crime Holiday", "film": "Crime"} {
+		var got []string
+		for _, g := range read[api.GenreList](r.get("/genres?kind=" + kind).want(200)).Genres {
+			got = append(got, g.Name)
+		}
+		if strings.Join(got, " ") != want {
+			t.Errorf("genres of %q: got %q, want %s", kind, got, want)
+		}
+	}
+	r.get("/genres?kind=song").refused(400, "kind")
+}
+
+func TestArtistIDLeadsToTheSong(t *testing.T) {
+	r := newRig(t)
+	r.upgraded()
+	r.addTagged("album.mp3", "audio", map[string]string{"artist": "Tide", "album": "Blue Hour"})
+	r.addTagged("single.mp3", "audio", map[string]string{"artist": "Solo"})
+	r.addTagged("guest.mp3", "audio", map[string]string{"artist": "Guest", "album_artist": "Host", "album": "Duets"})
+	for _, name := range []string{"album.mp3", "single.mp3"} {
+		r.wantNames("/media?artist="+read[Media](r.get("/media/"+name+"/info")).ArtistID, name)
+	}
+	if id := read[Media](r.get("/media/guest.mp3/info")).ArtistID; id != "" {
+		t.Errorf("got the artist %q for a guest, want none", id)
+	}
+}
+
+func TestPlaylistHasThePostersOfFourAlbums(t *testing.T) {
+	r := newRig(t)
+	r.upgraded()
+	var ids []string
+	for n := range 10 {
+		album := fmt.Sprint("Album ", n/2)
+		content := r.disk.content(t, fmt.Sprint("sound ", n))
+		content.Tags = state.TagsOf(map[string]string{"artist": "Tide", "album": album})
+		ids = append(ids, fmt.Sprint("m", n))
+		r.log.must(t, state.AddMedia{ID: state.MediaID(ids[n]), Owner: r.user("ana").ID, Name: ids[n] + ".mp3", Path: album + "/" + ids[n] + ".mp3", Content: content, At: r.clock.Now()})
+		r.log.must(t, state.SetLooks{Of: content.Blob.Ref, Looks: state.Looks{}})
+	}
+	asked("POST", "/playlists", "ana", NewPlaylist{Name: "Mix", Media: ids})(r)
+	got := read[api.PlaylistList](r.get("/playlists").want(200)).Playlists[0].Posters
+	if len(slices.Compact(slices.Clone(got))) != 4 {
+		t.Errorf("got the posters %q, want four different ones", got)
+	}
+}

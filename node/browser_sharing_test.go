@@ -1,0 +1,95 @@
+package node_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"malla/httpapi"
+	"malla/node/nodetest"
+	"malla/node/nodetest/suite"
+)
+
+// signupBecomes waits until the setting signup has a value.
+func signupBecomes(t *testing.T, admin *httpapi.Client, want string) {
+	t.Helper()
+	nodetest.Eventually(t, "signup is "+want, func() error {
+		if s, err := admin.Settings(t.Context()); err != nil || string(s.Signup) != want {
+			return fmt.Errorf("got %q, %v", s.Signup, err)
+		}
+		return nil
+	})
+}
+
+func TestFamilyLibraryAsksAndClosesSignUp(t *testing.T) {
+	suite.Long(t)
+	nd, page, root := signedInAsAdmin(t)
+	upload(t, root, "VID_20260711_183011.mp4", generated(t, "film.mp4"))
+	ben := nd.User("ben")
+	seenByBen := func(want int) {
+		t.Helper()
+		if list, err := ben.Media(t.Context(), httpapi.MediaQuery{Whose: "all"}); err != nil || len(list.Items) != want {
+			t.Errorf("ben sees %d files, %v, want %d", len(list.Items), err, want)
+		}
+	}
+	do(t, page, "choose it", to("people"), click(`[data-user="root"] [data-action="more"]`), click(of("house")), visible(`#signup-open [name="close_signup"]:checked`))
+	usable(t, page, "the question")
+	seenByBen(0)
+	do(t, page, "confirm", click(confirm), hidden("#sheet"))
+	signupBecomes(t, root, "invite")
+	seenByBen(1)
+	noComplaints(t, page)
+}
+
+func TestSettingsAreSavedWhenTheyChange(t *testing.T) {
+	suite.Long(t)
+	_, page, root := signedInAsAdmin(t)
+	set := func(name, value string) chromedp.Action[chromedp.Void] {
+		return chromedp.SetValue(chromedp.CSS("#mesh-"+name), value)
+	}
+	do(t, page, "enter a wrong value, and then close sign-up", to("server"), visible("#mesh-signup"), set("zone_hours", "night"),
+		visible(`#mesh-zone_hours[aria-invalid="true"]`), set("signup", "closed"))
+	signupBecomes(t, root, "closed")
+	mentions(t, page, `#mesh-settings [role="alert"]`, `Not saved. zone_hours: "night": want two different times`)
+	do(t, page, "correct it", set("zone_hours", "22:00-06:00"), absent(`#mesh-settings [role="alert"]`))
+
+	do(t, page, "decline to empty the trash at once", set("trash_keep", "0"), visible(confirm), click("#sheet [data-close]"), hidden("#sheet"))
+	becomes(t, page, "the old value is back", `document.querySelector('#mesh-trash_keep').value`, "7")
+	do(t, page, "name a provider in two steps", set("oidc_issuer", "https://sso.example.org"), visible(`#mesh-oidc_issuer[aria-invalid="true"]`),
+		set("oidc_client", "malla"), absent(`#mesh-settings [role="alert"]`))
+	do(t, page, "type, and leave the page", chromedp.SendKeys(chromedp.CSS("#mesh-limit_jobs"), "9"), click(link("library")))
+	nodetest.Eventually(t, "all of it is saved", func() error {
+		s, err := root.Settings(t.Context())
+		if err != nil || s.ZoneHours != "22:00-06:00" || s.TrashKeep != 7*86400 || s.LimitJobs == nil || *s.LimitJobs != 9 {
+			return fmt.Errorf("got %+v, %v", s, err)
+		}
+		return nil
+	})
+	noComplaints(t, page)
+}
+
+func TestSharedLibraryFillsTheListsOfThoseOnTheListOfNames(t *testing.T) {
+	suite.Long(t)
+	nd, page, root := signedInAsAdmin(t)
+	upload(t, root, "Heat (1995).mp4", generated(t, "film.mp4"))
+	upload(t, root, "dusk.wav", tune("Dusk", "Tide", "Blue Hour", "1"))
+	nd.User("ben")
+	benita, eve, bens := nd.User("benita"), nd.User("eve"), browser(t)
+	signIn(t, bens, nd.PageURL()+"/app/library?show=films", "ben")
+	do(t, bens, "see no films", visible(".empty"))
+	name := func(user string) chromedp.CSS { return chromedp.CSS(fmt.Sprintf(`#recipients [value=%q]`, user)) }
+	do(t, page, "choose nobody", click(shelf("films")), click("#library-more"), click(of("open")), visible(name("eve")), click(confirm))
+	mentions(t, page, `#sheet [role="alert"]`, "Tick a name")
+	do(t, page, "be warned of all users", click(name("everyone")), visible("#signup-open"), click(name("everyone")), absent("#signup-open"))
+	do(t, page, "search, and choose two", chromedp.SendKeys(chromedp.CSS("#sheet-user"), "be"), absent(name("eve")), click(name("ben")), click(name("benita")), click(confirm), hidden("#sheet"))
+	do(t, bens, "get the films and albums without reloading", visible(in("Heat (1995).mp4", "open")), click(shelf("albums")), visible(collection("Blue Hour")))
+	for c, want := range map[*httpapi.Client]int{benita: 2, eve: 0} {
+		if list, err := c.Media(t.Context(), httpapi.MediaQuery{Whose: "all"}); err != nil || len(list.Items) != want {
+			t.Errorf("got %d files, %v, want %d", len(list.Items), err, want)
+		}
+	}
+	signupBecomes(t, root, "open")
+	noComplaints(t, page)
+	noComplaints(t, bens)
+}

@@ -1,0 +1,50 @@
+package web
+
+import (
+	"io/fs"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// goSource returns the text of the nodes' Go files, without tests.
+func goSource(t *testing.T) string {
+	t.Helper()
+	var all strings.Builder
+	for _, dir := range []string{"../cluster", "../httpapi", "../node"} {
+		tree := os.DirFS(dir)
+		err := fs.WalkDir(tree, ".", func(name string, _ fs.DirEntry, err error) error {
+			if err != nil || !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") {
+				return err
+			}
+			text, err := fs.ReadFile(tree, name)
+			all.Write(text)
+			return err
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	return all.String()
+}
+
+// A message that is reworded in Go would silently stay English on the page.
+func TestTranslatedMessagesAreThoseOfTheNodes(t *testing.T) {
+	source, verb := goSource(t), regexp.MustCompile(`%(\.\d)?[sqdf]`)
+	entries := regexp.MustCompile(`(?m)^  '((?:[^'\\]|\\.)*)':\s+'((?:[^'\\]|\\.)*)',$`).FindAllStringSubmatch(sources(t, ".js")["assets/js/i18n/messages-es.js"], -1)
+	if len(entries) < 100 {
+		t.Fatalf("got %d messages, want at least 100", len(entries))
+	}
+	for _, entry := range entries {
+		format := strings.ReplaceAll(entry[1], `\'`, `'`)
+		if !strings.Contains(source, `"`+format+`"`) && !strings.Contains(source, `"`+strings.TrimSuffix(format, "%s")+`"`) {
+			t.Errorf("no node says %q", format)
+		}
+		for _, n := range references(entry[2], `\{(\d)\}`) {
+			if values := len(verb.FindAllString(format, -1)); int(n[0]-'0') > values {
+				t.Errorf("the translation of %q has {%s}, want at most {%d}", format, n, values)
+			}
+		}
+	}
+}
