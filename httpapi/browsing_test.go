@@ -142,7 +142,7 @@ func TestPlaylistHasThePostersOfFourAlbums(t *testing.T) {
 		content.Tags = state.TagsOf(map[string]string{"artist": "Tide", "album": album})
 		ids = append(ids, fmt.Sprint("m", n))
 		r.log.must(t, state.AddMedia{ID: state.MediaID(ids[n]), Owner: r.user("ana").ID, Name: ids[n] + ".mp3", Path: album + "/" + ids[n] + ".mp3", Content: content, At: r.clock.Now()})
-		r.log.must(t, state.SetLooks{Of: content.Blob.Ref, Looks: state.Looks{}})
+		r.pack(ids[n], map[string]string{state.Poster: album})
 	}
 	asked("POST", "/playlists", "ana", NewPlaylist{Name: "Mix", Media: ids})(r)
 	got := read[api.PlaylistList](r.get("/playlists").want(200)).Playlists[0].Posters

@@ -69,7 +69,7 @@ func (f Finding) String() string {
 		return numberOf(f.Count, "change is", "changes are") + " waiting to sync on " + who
 	case FoundRatings:
 		return numberOf(f.Count, "video has", "videos have") + " an age rating that cannot be read, and may be hidden from children: " +
-			"the web page lists them under Settings, Machines"
+			"the web page lists them under Machines"
 	case FoundZones:
 		return "offline mode is off, so a zone that loses its connection may stop serving: if every zone should work on its own, run malla settings offline=true"
 	case FoundFull:
