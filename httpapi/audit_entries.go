@@ -60,7 +60,7 @@ func auditEntriesOf(view *state.View, cmd state.Command) []state.AuditEntry {
 		return one(state.ProviderChanged, x.User, "disconnected")
 	case state.AddTicket:
 		if x.User == "" {
-			return one(state.InvitationCreated, "", string(x.Role), withLibrary(x.Library))
+			return one(state.InvitationCreated, "", string(x.Role), forSeveral(x.More), withLibrary(x.Library))
 		}
 		return one(state.ResetLinkCreated, x.User)
 	case state.RemoveTicket:
@@ -154,6 +154,13 @@ func deref[T any](p *T) (v T) {
 func waits(waiting bool) string {
 	if waiting {
 		return "waits to be let in"
+	}
+	return ""
+}
+
+func forSeveral(more int) string {
+	if more > 0 {
+		return "for several people"
 	}
 	return ""
 }

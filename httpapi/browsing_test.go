@@ -100,6 +100,26 @@ func TestRecordedComesFromTheBestSource(t *testing.T) {
 	}
 }
 
+func TestRecordedFollowsADatedFolder(t *testing.T) {
+	r := newRig(t)
+	r.upgraded()
+	for i, row := range []struct{ folder, header, want string }{
+		{"2016-05-06 Party", "2016-05-07T01:00:00Z", "2016-05-07T01:00:00"}, {"2016-05-06 Party", "2016-11-20T12:00:00Z", "2016-05-06T00:00:00"},
+		{"2012/07/14", "", "2012-07-14T00:00:00"}, {"2019-07 Rome", "2025-01-01T12:00:00Z", "2019-07-01T00:00:00"},
+	} {
+		name := fmt.Sprintf("IMG_000%d.mp4", i)
+		content := r.disk.content(t, name)
+		content.Kind, content.Tags = "video", state.TagsOf(map[string]string{state.CreatedTag: row.header})
+		r.log.must(t, state.AddMedia{ID: state.MediaID(name), Owner: r.user("ana").ID, Name: name, Path: row.folder + "/" + name, Content: content, At: r.clock.Now()})
+		if got := read[Media](r.get("/media/" + name + "/info").want(200)).Recorded; got != row.want {
+			t.Errorf("%+v: got %s", row, got)
+		}
+		if old := content.ForLevel(8).Tags; old != "" && row.header != "" {
+			t.Errorf("got the tags %s at level 8, want none", old)
+		}
+	}
+}
+
 func TestGenresHaveAKind(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()

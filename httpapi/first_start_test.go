@@ -8,13 +8,14 @@ import (
 	"testing"
 	"time"
 
+	"malla/cluster/state"
 	"malla/httpapi/api"
 )
 
 func TestInvitationSharesTheLibraryWithSoManyPeople(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
-	r.put("root", "song.mp3", "sound")
+	song := r.put("root", "song.mp3", "sound")
 	invite := func(ask api.NewInvitation) *reply {
 		return r.do(req{method: "POST", path: "/invitations", as: "root", body: ask})
 	}
@@ -33,6 +34,11 @@ func TestInvitationSharesTheLibraryWithSoManyPeople(t *testing.T) {
 			t.Errorf("%s sees %d files, want %d", name, len(got), want)
 		}
 	}
+	patched(string(r.user("ben").ID), map[string]any{"role": "child"})(r)
+	if r.log.View().MayRead(r.user("ben").ID, r.log.View().Item(state.MediaID(song.ID))) || !r.log.View().MayRead(r.user("eva").ID, r.log.View().Item(state.MediaID(song.ID))) {
+		t.Error("want that the library ends for a child, and for nobody else")
+	}
+	invite(api.NewInvitation{People: 2, Role: "admin"}).refused(400, "people")
 	invite(api.NewInvitation{People: 101}).refused(400, "people")
 	invite(api.NewInvitation{People: -1}).refused(400, "people")
 	invite(api.NewInvitation{Library: true, Role: "child"}).refused(400, "library")
@@ -81,6 +87,10 @@ func TestSharingChangesTheScopeAndSendsAnEvent(t *testing.T) {
 	asked("DELETE", "/grants/"+grant.ID, "ana", nil)(r)
 	e.next("shared")
 	scope("")
+	asked("POST", "/grants", "ana", Opening{User: "everyone"})(r)
+	scope("") // she may be a stranger
+	asked("PATCH", "/settings", "root", map[string]any{"signup": "invite"})(r)
+	scope("all")
 }
 
 func TestBackupIsOverdueTwoWeeksAfterTheLastCompleteOne(t *testing.T) {

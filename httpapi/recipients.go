@@ -14,7 +14,10 @@ const maxRecipients = 200
 func (c *call) listRecipients() error {
 	settings := c.Settings()
 	list := api.RecipientList{Users: []string{}}
-	list.SignupOpen = settings.Signup == state.SignupOpen || settings.Provider.Issuer != "" && settings.Provider.Signup == state.SignupOpen
+	list.SignupOpen = settings.AdmitsStrangers()
+	if c.caller.User.Role.PlaybackOnly() { // they share nothing
+		return c.SendJSON(list)
+	}
 	known := map[state.UserID]bool{}
 	for g := range c.view.GrantsOf(c.UserID()) {
 		known[g.To] = true

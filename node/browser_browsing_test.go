@@ -90,6 +90,8 @@ func TestFilmsAreFoundByActorGenreLetterAndWhetherTheyWereWatched(t *testing.T) 
 	}
 	do(t, page, "ask for the unwatched", click(shelf("films")), click("#library-unwatched"))
 	becomes(t, page, "one is left", namesIn("#library"), "Zulu (1964).mp4")
+	const zulu = `#library [data-name^="Zulu"] .item-text`
+	do(t, page, "select it, and let it leave the list", withControl(zulu), visible("#selection-count"), rightClick(zulu), click(of("seen")), absent(zulu), absent("#selection-count"))
 
 	do(t, page, "see no index above a short list", click(shelf("songs")), visible(`#library [data-name="one.mp3"]`), absent("#letters"))
 	for n := range 30 {
@@ -133,6 +135,15 @@ func TestAlbumPausesQueuesAndLinksToItsArtist(t *testing.T) {
 	do(t, page, "press it again", click(play))
 	becomes(t, page, "it goes on", playing, "Song 2, Pause")
 
+	songs, err := ana.Media(t.Context(), httpapi.MediaQuery{Sort: "-name"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := ana.AddPlaylist(t.Context(), httpapi.NewPlaylist{Name: "Backwards", Media: []string{songs.Items[1].ID, songs.Items[2].ID}}); err != nil {
+		t.Fatal(err)
+	}
+	do(t, page, "open a playlist of the same songs", click(shelf("playlists")), click(collection("Backwards")))
+	mentions(t, page, play, "Play")
 	do(t, page, "queue another album by a right click", click(shelf("albums")), rightClick(collection("Colours")), click(of("enqueue")), click("#playlist-toggle"),
 		visible(`#tracks [data-track="red.wav"]`), click("#playlist-close"))
 	do(t, page, "follow an artist in a row", click(shelf("songs")), click(`#library [data-name="red.wav"] .item-sub a`))
@@ -143,14 +154,16 @@ func TestAlbumPausesQueuesAndLinksToItsArtist(t *testing.T) {
 
 	do(t, page, "go back on a phone", chromedp.EmulateViewport(390, 844), click("#back"))
 	mentions(t, page, `#collection[data-kind="artist"] h2`, "Others")
-	do(t, page, "open a page directly, and go back to its list", chromedp.Reload(), click("#back"), visible(collection("Tide")), absent("#back"))
+	direct := browser(t)
+	signIn(t, direct, eval[string](t, page, `location.href`), "ana")
+	do(t, direct, "go back to the list from a page that was opened directly", chromedp.EmulateViewport(390, 844), click("#back"), visible(collection("Tide")), absent("#back"))
 	do(t, page, "search", click(`#tabs [data-tab="search"]`), visible("#library-search:focus"))
 }
 
 func TestUnknownAddressSaysSo(t *testing.T) {
 	suite.Long(t)
 	nd, page, _ := signedIn(t)
-	for _, address := range []string{"/app/flims", "/app/library/more", "/app/library?show=flims"} {
+	for _, address := range []string{"/app/flims", "/app/settings/users", "/app/library?show=flims"} {
 		do(t, page, "open "+address, chromedp.Navigate(nd.PageURL()+address), click("#unknown a"), visible("#home"))
 	}
 	for _, address := range []string{"/app/", "/app/library/"} {

@@ -120,7 +120,7 @@ func inPlaylists(t *testing.T, page context.Context, ana *httpapi.Client) {
 		chromedp.SendKeys(chromedp.CSS("#sheet-name"), "Evening"), click(confirm), hidden("#sheet"))
 	becomes(t, page, "songs stand by their titles", rowsOf, "dusk.wav night.wav noon.wav red.wav")
 	do(t, page, "and all songs, that one again", click("#select-all"), click("#selection-collect"), present("#sheet-playlist"),
-		click(confirm), hidden("#sheet"), click("#selection-clear"))
+		click(confirm), hidden("#sheet"), absent("#selection-clear"))
 	do(t, page, "open it", click(shelf("playlists")), click(collection("Evening")))
 	becomes(t, page, "it has one song twice", rowsOf, "noon.wav dusk.wav night.wav noon.wav red.wav")
 

@@ -32,6 +32,7 @@ func TestAnAdministratorEmptiesANode(t *testing.T) {
 	do(t, page, "sign in", chromedp.Navigate(m.Node(0).PageURL()), visible("#login-user"),
 		chromedp.SendKeys(chromedp.CSS("#login-user"), "root"), chromedp.SendKeys(chromedp.CSS("#login-pass"), "correct horse"),
 		click("#login-submit"), visible("#app-view"))
+	eval[bool](t, page, listen)
 	changesSettings(t, page, m)
 	looksAfterPeople(t, page, m.Node(0))
 	readsALog(t, page, m.Node(0))

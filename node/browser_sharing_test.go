@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
 
 	"malla/httpapi"
 	"malla/node/nodetest"
@@ -56,12 +57,13 @@ func TestSettingsAreSavedWhenTheyChange(t *testing.T) {
 
 	do(t, page, "decline to empty the trash at once", set("trash_keep", "0"), visible(confirm), click("#sheet [data-close]"), hidden("#sheet"))
 	becomes(t, page, "the old value is back", `document.querySelector('#mesh-trash_keep').value`, "7")
-	do(t, page, "name a provider in two steps", set("oidc_issuer", "https://sso.example.org"), visible(`#mesh-oidc_issuer[aria-invalid="true"]`),
+	do(t, page, "decline to open sign-up", set("signup", "open"), visible(confirm), click("#sheet [data-close]"), hidden("#sheet"))
+	do(t, page, "name a provider in three steps", set("oidc_secret", "hush"), set("oidc_issuer", "https://sso.example.org"), visible(`#mesh-oidc_issuer[aria-invalid="true"]`),
 		set("oidc_client", "malla"), absent(`#mesh-settings [role="alert"]`))
 	do(t, page, "type, and leave the page", chromedp.SendKeys(chromedp.CSS("#mesh-limit_jobs"), "9"), click(link("library")))
 	nodetest.Eventually(t, "all of it is saved", func() error {
 		s, err := root.Settings(t.Context())
-		if err != nil || s.ZoneHours != "22:00-06:00" || s.TrashKeep != 7*86400 || s.LimitJobs == nil || *s.LimitJobs != 9 {
+		if err != nil || s.Signup != "closed" || s.ZoneHours != "22:00-06:00" || s.TrashKeep != 7*86400 || s.LimitJobs == nil || *s.LimitJobs != 9 {
 			return fmt.Errorf("got %+v, %v", s, err)
 		}
 		return nil
@@ -89,6 +91,12 @@ func TestSharedLibraryFillsTheListsOfThoseOnTheListOfNames(t *testing.T) {
 			t.Errorf("got %d files, %v, want %d", len(list.Items), err, want)
 		}
 	}
+	do(t, page, "type a name without ticking it", click("#library-more"), click(of("open")), click(name("benita")), chromedp.SendKeys(chromedp.CSS("#sheet-user"), "eve"), click(confirm))
+	mentions(t, page, `#sheet [role="alert"]`, "Tick eve")
+	do(t, page, "tick it with Enter, share, and undo that", chromedp.SendKeys(chromedp.CSS("#sheet-user"), kb.Enter), visible(name("eve")+":checked"), click(confirm), hidden("#sheet"),
+		click(`#toasts > :last-child [data-action="toast"]`))
+	isTrue(t, page, "only the new share has ended", `(fetch('/grants').then((answer) => answer.json()).then(({grants}) => { window.users = grants.map(({user}) => user).sort().join(); }),
+		window.users === 'ben,benita')`)
 	signupBecomes(t, root, "open")
 	noComplaints(t, page)
 	noComplaints(t, bens)

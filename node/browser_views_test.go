@@ -101,7 +101,7 @@ func TestLookingAroundInABrowser(t *testing.T) {
 	road.mu.Unlock()
 	road.CloseClientConnections() // what is stuck breaks, and is sent from there
 	do(t, page, "the upload arrives meanwhile", present(row("long.wav", "done")))
-	for _, view := range []string{"settings", "conversions", "settings", "library"} { // through which one came
+	for _, view := range []string{"conversions", "library"} { // through which one came
 		eval[bool](t, page, `history.back(), true`)
 		do(t, page, "go back to "+view, visible(seen(view)))
 	}
@@ -288,7 +288,7 @@ func tryHistory(t *testing.T, page context.Context) {
 		return true;
 	})()`)
 	do(t, page, "close a dialog, and open it in another view", click("#api-badge"), visible(nodes), click(closed), hidden(nodes),
-		to("dashboard"), visible(seen("dashboard")), click("#api-badge"), visible(nodes))
+		click(link("settings")), click(`#sections [href="/app/dashboard"]`), visible(seen("dashboard")), click("#api-badge"), visible(nodes))
 	eval[bool](t, page, `goBack(), true`)
 	isTrue(t, page, "the browser has gone back", `window.isBack === true`)
 	do(t, page, "see both", visible(seen("dashboard")), visible(nodes))

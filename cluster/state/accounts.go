@@ -145,6 +145,9 @@ func (c ChangeUser) apply(t *tx) (string, error) {
 		t.revokeTicketsBy(u.ID)
 	}
 	users.put(t, &u)
+	if u.Role == Child {
+		t.dropInvitedGrants(u.ID)
+	}
 	if (old.Role == Child) != (u.Role == Child) {
 		t.markSharingChanged()
 	}

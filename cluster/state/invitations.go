@@ -92,6 +92,8 @@ func (c AddTicket) checkInvitation() error {
 	switch {
 	case c.More < 0 || c.More >= MaxInvited:
 		return InvalidField("people", "must be from 1 to %d", MaxInvited)
+	case c.More > 0 && c.Role == Admin:
+		return InvalidField("people", "must be 1 for an administrator: create a link for each")
 	case c.Library && c.By == Shell:
 		return InvalidField("library", "needs an account whose library is shared: sign in as an administrator")
 	case c.Library && c.Role == Child:
@@ -111,8 +113,17 @@ func (t *tx) useInvitation(x *Ticket, user UserID, at time.Time) error {
 	if !x.Library {
 		return nil
 	}
-	_, err := AddGrant{Grant{Owner: x.By, To: user, Scope: WholeLibrary, CreatedAt: at}}.apply(t)
+	_, err := AddGrant{Grant{Owner: x.By, To: user, Scope: WholeLibrary, CreatedAt: at, Invited: true}}.apply(t)
 	return err
+}
+
+// dropInvitedGrants ends a user's access to the libraries that came with their invitation. Nobody has chosen those for a child.
+func (t *tx) dropInvitedGrants(user UserID) {
+	for _, g := range collect(grants.each(t.records, "to", key(string(user)))) {
+		if g.Invited {
+			grants.drop(t, g)
+		}
+	}
 }
 
 func (t *tx) dropTickets(user UserID) {

@@ -212,3 +212,8 @@ func (t *tx) chooseOfflineMode() {
 	s.Changed = t.index
 	settings.put(t, &s)
 }
+
+// AdmitsStrangers reports whether anyone can get an account without an invitation or approval.
+func (s Settings) AdmitsStrangers() bool {
+	return s.Signup == SignupOpen || s.Provider.Issuer != "" && s.Provider.Signup == SignupOpen
+}

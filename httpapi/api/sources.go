@@ -118,7 +118,7 @@ type Directory struct {
 	Parent  string         `json:"parent,omitempty"` // path of the folder above
 	Folders []Subdirectory `json:"folders"`
 	Media   int            `json:"media"`             // number of media files directly in it
-	More    bool           `json:"more,omitempty"`    // it is too large, and some subfolders are left out
+	More    bool           `json:"more,omitempty"`    // some subfolders are left out
 	Refusal string         `json:"refusal,omitempty"` // why it cannot be served, although some subfolders can
 }
 

@@ -201,7 +201,7 @@ func (c UsersAddCmd) Run(env *Env, s *session) error {
 		_, err = fmt.Fprintf(env.Stdout, "%s can log in.\n", made.Username)
 		return err
 	}
-	return env.printLink(*made.Link, made.Username+" can set a password with this link")
+	return env.printLink(*made.Link, made.Username+" can set a password with this link", 1)
 }
 
 // NewRole holds the flags for the role of a new user.
@@ -219,8 +219,12 @@ func (r NewRole) role() string {
 
 // printLink prints only the URL to standard output, for scripts, and its description to standard
 // error.
-func (e *Env) printLink(link api.Link, what string) error {
-	fmt.Fprintf(e.Stderr, "%s. It works once and expires at %s:\n", sanitize(what), link.ExpiresAt.Local().Format("2006-01-02 15:04"))
+func (e *Env) printLink(link api.Link, what string, uses int) error {
+	times := "once"
+	if uses > 1 {
+		times = fmt.Sprint(uses, " times")
+	}
+	fmt.Fprintf(e.Stderr, "%s. It works %s and expires at %s:\n", sanitize(what), times, link.ExpiresAt.Local().Format("2006-01-02 15:04"))
 	_, err := fmt.Fprintln(e.Stdout, link.URL)
 	return err
 }
@@ -256,7 +260,11 @@ func (c UsersInviteCmd) Run(env *Env, s *session) error {
 	if c.JSON {
 		return env.printJSON(made)
 	}
-	return env.printLink(api.Link{URL: made.URL, ExpiresAt: made.ExpiresAt}, "Anyone with this link can create an account")
+	what := "Anyone with this link can create an account"
+	if made.Library {
+		what += ", and then sees your whole library"
+	}
+	return env.printLink(api.Link{URL: made.URL, ExpiresAt: made.ExpiresAt}, what, made.People)
 }
 
 const shownID = 8 // characters of an invitation's id in lists
@@ -266,9 +274,13 @@ func (c UsersInviteCmd) list(env *Env, s *session) error {
 	if err != nil {
 		return err
 	}
-	rows := [][]string{{"ID", "NOTE", "ROLE", "BY", "ENDS"}}
+	rows := [][]string{{"ID", "NOTE", "ROLE", "BY", "ENDS", "PEOPLE", "SHARES"}}
 	for _, x := range all {
-		rows = append(rows, []string{x.ID[:min(shownID, len(x.ID))], x.Note, x.Role, x.By, formatTime(x.ExpiresAt)})
+		shares := ""
+		if x.Library {
+			shares = "library"
+		}
+		rows = append(rows, []string{x.ID[:min(shownID, len(x.ID))], x.Note, x.Role, x.By, formatTime(x.ExpiresAt), fmt.Sprint(max(x.People, 1)), shares})
 	}
 	return c.printList(env, all, rows, "No invitations.")
 }
@@ -450,7 +462,7 @@ func (c UsersResetCmd) Run(env *Env, s *session) error {
 	if c.JSON {
 		return env.printJSON(link)
 	}
-	return env.printLink(link, c.Name+" can set a new password with this link")
+	return env.printLink(link, c.Name+" can set a new password with this link", 1)
 }
 
 // UsersRmCmd deletes accounts.

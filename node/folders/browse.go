@@ -10,6 +10,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"malla/cluster/state"
 )
@@ -26,7 +27,7 @@ type Directory struct {
 	Parent  string   // empty at the top
 	Folders []string // full paths, sorted by name
 	Media   int      // number of media files directly in it
-	More    bool     // it has too many entries, and some are left out
+	More    bool     // some subfolders are left out: there are too many, or their names cannot be sent
 	Refusal string   // why it cannot be served, although some of its subfolders can
 }
 
@@ -86,7 +87,7 @@ func (f *Folders) list(d *Directory, entries []fs.DirEntry) {
 		case slices.Contains(f.cfg.Extensions, strings.TrimPrefix(extensionOf(e.Name()), ".")) && !e.IsDir():
 			d.Media++
 		case !e.IsDir() && e.Type()&fs.ModeSymlink == 0:
-		case len(d.Folders) == maxSubfolders:
+		case len(d.Folders) == maxSubfolders, !utf8.ValidString(at), strings.TrimSpace(at) != at: // the API cannot name these
 			d.More = true
 		case f.mayBrowse(at):
 			d.Folders, keys[at] = append(d.Folders, at), state.NaturalKey(e.Name())

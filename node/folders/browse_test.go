@@ -12,7 +12,7 @@ import (
 func TestBrowseListsOnlyFoldersThatMayBeServed(t *testing.T) {
 	top := t.TempDir()
 	at := func(name string) string { return filepath.Join(top, name) }
-	for _, name := range []string{"Season 10", "Season 2", ".hidden", "data/blobs"} {
+	for _, name := range []string{"Season 10", "Season 2", "Season 2 ", ".hidden", "data/blobs"} {
 		if err := os.MkdirAll(at(name), 0o700); err != nil {
 			t.Fatal(err)
 		}
@@ -26,8 +26,8 @@ func TestBrowseListsOnlyFoldersThatMayBeServed(t *testing.T) {
 	if want := []string{at("Season 2"), at("Season 10"), at("to season")}; err != nil || !slices.Equal(got.Folders, want) {
 		t.Fatalf("got %q, %v, want %q", got.Folders, err, want)
 	}
-	if got.Path != top || got.Parent != filepath.Dir(top) || got.Media != 1 || got.Refusal == "" {
-		t.Errorf("got %+v, want one media file, and a refusal because the data directory is in it", got)
+	if got.Path != top || got.Parent != filepath.Dir(top) || got.Media != 1 || !got.More || got.Refusal == "" {
+		t.Errorf("got %+v, want one media file, a note that a name with a final space is left out, and a refusal because the data directory is in it", got)
 	}
 	for dir, want := range map[string]string{
 		"films": "not a full path", at("flims"): "no folder", at("Heat.MP4"): "no folder", at("data/blobs"): "belongs to", at("to data"): "belongs to", at("Season 2/../data"): "belongs to",

@@ -64,8 +64,18 @@ func (u User) SetHousehold(open bool) error {
 // DefaultScope returns the default scope of the user's pages. It is [state.All] if anything is shared
 // with the user or they may only play, and otherwise "", meaning their own items.
 func (u User) DefaultScope() state.Whose {
-	for range u.View().GrantsTo(u.ID) {
-		return state.All
+	return u.scopeWith(func(*state.Grant) bool { return true })
+}
+
+// scopeWith returns [state.All] if a grant that counts applies to the user, and otherwise the scope of the household. What a user
+// shares with everyone does not count while strangers can sign up, or any of them could fill everybody's lists.
+func (u User) scopeWith(counts func(*state.Grant) bool) state.Whose {
+	settings, stored := u.View().Settings()
+	for g := range u.View().GrantsTo(u.ID) {
+		owner, _ := u.View().User(g.Owner)
+		if counts(g) && (g.To != "" || owner.Role == state.Admin || stored && !settings.AdmitsStrangers()) {
+			return state.All
+		}
 	}
 	return u.householdScope()
 }

@@ -89,10 +89,7 @@ func (u User) householdScope() state.Whose {
 
 // kindsScope returns the scope of the rows of films, series and albums, which also include libraries that are shared as a whole.
 func (u User) kindsScope() state.Whose {
-	if len(u.View().LibrariesSharedWith(u.ID)) > 0 {
-		return state.All
-	}
-	return u.householdScope()
+	return u.scopeWith(func(g *state.Grant) bool { return g.Scope == state.WholeLibrary })
 }
 
 func (u User) latestVideos(kind string) (cards []Card) {

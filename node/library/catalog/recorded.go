@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"malla/cluster/state"
@@ -13,15 +14,18 @@ import (
 // timeLayouts are the ways in which cameras, names and people write the time of a recording.
 var timeLayouts = []string{"2006-01-02T15:04:05Z0700", time.RFC3339Nano, time.DateTime, time.DateOnly, "2006-01", time.ANSIC}
 
-// datedFolder matches the last folder of a path whose name starts with a year, a month or a day.
-var datedFolder = regexp.MustCompile(`^(?:.*/)?(((?:19|20)\d\d)(?:-\d\d){0,2})(?:[ _][^/]*)?/`)
+// datedFolder matches the last folder of a path whose name starts with a year, a month or a day, or folders such as 2019/07/11.
+var datedFolder = regexp.MustCompile(`^(?:.*/)?(((?:19|20)\d\d)(?:[-/]\d\d){0,2})(?:[ _][^/]*)?/`)
+
+// tripLength is how long after the month or day of its folder a video may have been recorded.
+const tripLength = 62 * 24 * time.Hour
 
 // recordedAt returns when a home video was recorded, as the time on the camera's clock, in UTC. If the owner or the folder
-// names a year, times from other years are those of a copy, and do not count.
+// names a year, times from other years are those of a copy, and do not count. Neither do times long after the folder's month or day.
 func recordedAt(m *state.Media, where string, t naming.Title) time.Time {
 	year, folderDate := t.Year, ""
 	if found := datedFolder.FindStringSubmatch(where); found != nil {
-		if folderDate = found[1]; year == 0 {
+		if folderDate = strings.ReplaceAll(found[1], "/", "-"); year == 0 {
 			year, _ = strconv.Atoi(found[2])
 		}
 	}
@@ -32,7 +36,11 @@ func recordedAt(m *state.Media, where string, t naming.Title) time.Time {
 			return exact[i]
 		}
 	}
-	all := append(exact, clockTime(tags.Get(state.CreatedTag)), clockTime(tags.Get("date")), clockTime(folderDate))
+	written, folder := clockTime(tags.Get(state.CreatedTag)), clockTime(folderDate)
+	if isSet(folder) && written.Sub(folder) > tripLength {
+		written = time.Time{}
+	}
+	all := append(exact, written, clockTime(tags.Get("date")), folder)
 	for _, at := range append(all, time.UnixMilli(m.Written).UTC(), m.CreatedAt.UTC()) {
 		if isSet(at) && (year == 0 || at.Year() == year) {
 			return at

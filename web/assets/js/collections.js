@@ -4,6 +4,7 @@
 // For tests and scripts: #library [data-collection=NAME], #collection with [data-action=play|shuffle|more].
 
 import { h } from '../vendor/preact/preact.js';
+import { useComputed } from '../vendor/preact/signals.js';
 import { offersForAll, playAt, playCollection } from './actions.js';
 import { addressOf, asked } from './router.js';
 import * as api from './api.js';
@@ -18,7 +19,7 @@ import { contextMenu, MoreButton } from './menu.js';
 import { Button, icon } from './components.js';
 import { KeepCopy } from './pins.js';
 import { hasEnded } from './playback.js';
-import { current, isQueued, paused, shuffled, toggle, toggleShuffle } from './queue.js';
+import { current, isQueued, paused, queuedAlbum, shuffled, toggle, toggleShuffle } from './queue.js';
 import { useTone } from './covercolour.js';
 import { WaitingMark } from './sync.js';
 
@@ -41,8 +42,15 @@ async function itemsOf(kind, id) {
   return answer.items ?? (answer.entries ?? []).map((/** @type {{item: Item}} */ entry) => entry.item);
 }
 
-/** Whether playback is within these items, so that Play must not start them again. @param {Item[]} items */
-const isUnderWay = (items) => isQueued(items) && !hasEnded();
+/** Whether playback is within the items of a collection, so that Play must not start them again. @type {(kind: Kind, items: Item[]) => boolean} */
+const isUnderWay = (kind, items) => ((kind === 'album' && items[0]?.album_id === queuedAlbum.value) || isQueued(items)) && !hasEnded();
+
+/** The play button on a card. It pauses an album that plays. @param {{id: string, name: string, play: () => unknown}} props id: of what the card shows */
+export function CardPlay({ id, name, play }) {
+  const isOn = useComputed(() => queuedAlbum.value === id && !paused.value).value;
+  const label = t(isOn ? 'action.pauseName' : 'action.playName', { name });
+  return h('button', { class: 'card-play', type: 'button', tabIndex: -1, 'data-action': 'play', 'aria-label': label, title: label, onClick: play }, icon(isOn ? 'pause' : 'play'));
+}
 
 /** The contextmenu handler for the card of a collection. @type {(kind: Kind, id: string, from?: string) => (event: MouseEvent) => void} */
 export const collectionMenu = (kind, id, from) => contextMenu(() => [
@@ -51,7 +59,7 @@ export const collectionMenu = (kind, id, from) => contextMenu(() => [
 ]);
 
 /**
- * Plays all of a collection, or goes on with it if it is under way.
+ * Plays all of a collection, or pauses or resumes it if it is under way.
  * @param {Kind} kind
  * @param {string} id
  * @param {string} [from] id of the item to start with
@@ -60,7 +68,7 @@ export async function playAll(kind, id, from) {
   try {
     const items = await itemsOf(kind, id);
     const playing = current.peek();
-    if (playing && isUnderWay(items)) await ((paused.peek() || playing.kind === 'video') && playAt([playing], 0));
+    if (playing && isUnderWay(kind, items)) await playAt([playing], 0);
     else if (items.length) playCollection(items, items[0].audiobook ? nextPartOf(items) : Math.max(0, items.findIndex((item) => item.id === from)));
   } catch (error) {
     toast(error.message, 'bad');
@@ -78,13 +86,12 @@ export async function playAll(kind, id, from) {
  */
 export function CollectionCard({ kind, thing, name, sub, from }) {
   const { id, poster, posters, owner } = thing;
-  const label = t('action.playName', { name });
   return h('div', { class: 'card-item collection', role: 'listitem', 'data-collection': name, 'data-kind': kind, onContextMenu: collectionMenu(kind, id, from) },
     h('a', { href: addressOf('library', { show: thing.audiobook ? 'books' : '', [kind]: id }), tabIndex: -1 },
       h(Picture, { kind: thing.audiobook ? 'book' : kind, poster, posters }),
       h('strong', { class: 'item-name', title: name }, h('bdi', null, name)), h('span', { class: 'item-sub muted small' }, h(WaitingMark, { thing }), h(Owner, { name: owner }), h('bdi', null, sub))),
     kind !== 'playlist' && h(Heart, { kind: kind === 'series' ? kind : `${kind}s`, thing, name, tabIndex: -1 }),
-    h('div', { class: 'card-art over' }, h('button', { class: 'card-play', type: 'button', tabIndex: -1, 'data-action': 'play', 'aria-label': label, title: label, onClick: () => playAll(kind, id, from) }, icon('play'))));
+    h('div', { class: 'card-art over' }, h(CardPlay, { id, name, play: () => playAll(kind, id, from) })));
 }
 
 /**
@@ -112,9 +119,9 @@ export const CollectionPage = ({ poster, heading, below, children }) => h('div',
  * @param {Children} [props.heart]
  */
 export function Heading({ kind, name, sub, by, poster, posters, owner, waiting, items, from = () => 0, start, more, heart }) {
-  const isOn = !paused.value && isQueued(items);
+  const isOn = !paused.value && isUnderWay(kind, items);
   const play = (/** @type {boolean} */ mixed) => {
-    if (!mixed && isUnderWay(items)) return toggle();
+    if (!mixed && isUnderWay(kind, items)) return toggle();
     if (mixed !== shuffled.peek()) toggleShuffle();
     if (items.length) playCollection(items, mixed ? Math.floor(Math.random() * items.length) : from(items));
   };

@@ -7,7 +7,7 @@ import { busy, toast } from './frame.js';
 import { formatText, known, learn, optionText, purposeText } from './formats.js';
 import { onLanguage, t, tn } from './i18n.js';
 import { extension } from './media.js';
-import { localised } from './nodetext.js';
+import { refusalText } from './nodetext.js';
 import { makeField, valueText } from './options.js';
 import { remember, remembered } from './prefs.js';
 import { loadPresets, openSavePreset, presets } from './presets.js';
@@ -209,7 +209,7 @@ export async function convertMany(all, ask) {
     try {
       const { jobs } = await api.convert({ input_files: part.map((item) => item.id ?? item.name), ...ask });
       jobs.forEach((job, i) => {
-        if (job.error) return refused.push({ item: part[i], why: localised(job.error) });
+        if (job.error) return refused.push({ item: part[i], why: refusalText(job.error) });
         accepted.push(job.job_id);
         return files.push(part[i].id);
       });

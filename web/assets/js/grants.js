@@ -44,7 +44,7 @@ export function openToOthers(name, things) {
     confirm: t('grants.confirm'),
     async run(typed) {
       const users = recipientsOf(typed);
-      if (!users.length) throw new Error(t('grants.nobody'));
+      const before = new Set((await api.list('grants', {})).grants.map((/** @type {Grant} */ { id }) => id));
       await closeSignup(typed);
       const grant = (/** @type {string} */ user) => (things.length
         ? each(things, ({ kind, id, video }) => api.openTo(user, kind, id, video && typed.has('any_version')))
@@ -52,7 +52,7 @@ export function openToOthers(name, things) {
       /** @type {Grant[]} */
       const made = [];
       for (const user of users) made.push(...await grant(user));
-      const undo = () => each(made, ({ id }) => api.closeGrant(id)).catch(tell);
+      const undo = () => each(made.filter(({ id }) => !before.has(id)), ({ id }) => api.closeGrant(id)).catch(tell);
       toast(t('grants.done', { name, user: listed(users.map(nameOf)) }), 'good', { label: t('delete.undo'), run: undo });
     },
     children: [
@@ -64,14 +64,16 @@ export function openToOthers(name, things) {
   });
 }
 
-/** The names that are ticked, or else the one that is typed. @param {FormData} typed */
+/** The names that are ticked. Throws if there is none, or if one was typed but not ticked. @param {FormData} typed */
 function recipientsOf(typed) {
   const ticked = typed.getAll('whom').map(String);
   const name = String(typed.get('user')).trim();
-  return ticked.length || !name || name.toLowerCase() === everyone ? ticked : [name]; // sharing with all needs its warning
+  if (name && !ticked.some((one) => one.toLowerCase().includes(name.toLowerCase()))) throw new Error(t('grants.unticked', { name }));
+  if (!ticked.length) throw new Error(t('grants.nobody'));
+  return ticked;
 }
 
-/** The list of names, with a field that searches it. A name that it does not list can be typed in full. */
+/** The list of names, with a field that searches it. If the list may be incomplete, it also offers the name that is typed. */
 function Recipients() {
   const typed = useSignal('');
   const ticked = useSignal(/** @type {string[]} */ ([]));
@@ -82,13 +84,19 @@ function Recipients() {
     return () => { isWanted = false; };
   }, [typed.value]);
   const { users, more, signup_open: isOpen } = found.value;
-  const names = new Set([everyone, ...ticked.value.filter((name) => !users.includes(name)), ...users]);
-  const flip = (/** @type {string} */ name) => { ticked.value = ticked.peek().includes(name) ? ticked.peek().filter((other) => other !== name) : [...ticked.peek(), name]; };
   const isPartial = more || (isOpen && account.value?.role !== 'admin');
+  const exact = users.find((name) => name.toLowerCase() === typed.value.toLowerCase()) ?? typed.value;
+  const names = new Set([everyone, ...ticked.value.filter((name) => !users.includes(name)), ...users, ...(isPartial && exact ? [exact] : [])]);
+  const flip = (/** @type {string} */ name) => { ticked.value = ticked.peek().includes(name) ? ticked.peek().filter((other) => other !== name) : [...ticked.peek(), name]; };
   return [
     h(Field, {
       key: 'user', name: 'user', type: 'search', label: t('grants.whom'), placeholder: t('auth.user'), hint: isPartial ? t('grants.typeName') : '', autocapitalize: 'none', spellcheck: false,
       onInput: (/** @type {{currentTarget: HTMLInputElement}} */ { currentTarget }) => { typed.value = currentTarget.value.trim(); },
+      onKeyDown(/** @type {KeyboardEvent} */ event) { // Enter ticks a name; only the button shares
+        if (event.key !== 'Enter' || !exact) return;
+        event.preventDefault();
+        if (names.has(exact) && !ticked.peek().includes(exact)) flip(exact);
+      },
     }),
     h('ul', { key: 'names', id: 'recipients', class: 'recipients', 'aria-label': t('grants.whom') }, [...names].map((name) => h('li', { key: name },
       h(Checkbox, { name: 'whom', value: name, checked: ticked.value.includes(name), onChange: () => flip(name) }, icon(name === everyone ? 'people' : 'user'), h('bdi', null, nameOf(name)))))),

@@ -32,6 +32,7 @@ export const isGuided = () => user.value?.role === 'admin' && steps.includes(ste
 /** @param {string} name of a step; '' closes the guide */
 function show(name) {
   step.value = name;
+  if (!name) invitation.value = null;
   remember('guide', name);
 }
 

@@ -34,7 +34,7 @@ export function Items({ list, look, pictures, counted = true, isTimeline, differ
   const all = () => list.all(longest);
   const attributes = { ...keys, id: 'library', class: 'items', 'aria-label': t('library.title'), ids, more: () => list.more() };
   const selection = { ids, total: list.total.value, items, all: () => list.all() };
-  useSelectable(selection.all);
+  useSelectable(selection.all, ids);
   const shape = pictures === 'posters' ? shapeOf(items()) : pictures;
   const headings = isTimeline ? periodsOf(items()) : undefined;
   return [

@@ -34,6 +34,9 @@ function unitOf({ name, unit = '' }, value) {
 /** The translation if there is one, else the node's English text. @param {string} key @param {string} otherwise */
 const said = (key, otherwise) => (has('mesh.' + key) ? t('mesh.' + key) : otherwise);
 
+/** @type {(name: string, choice: string) => string} */
+const choiceText = (name, choice) => said(`${name.replace('oidc_', '')}.${choice}`, choice);
+
 /** Rounds a number for display, but never to 0, which often means "no limit". @param {number} n */
 const rounded = (n) => Number(n < 1 ? n.toPrecision(3) : n.toFixed(3));
 
@@ -54,8 +57,11 @@ function read({ type, unit = '' }, text) {
   return text.trim() === '' && type === 'limit' ? null : Math.round(Number(text) * (units[unit] ?? 1));
 }
 
-/** Settings that delete something, or keep it less safe, when they are lowered. */
-const isRisky = ['trash_keep', 'jobs_keep', 'copies'];
+/** @type {(to: unknown, from: unknown) => boolean} */
+const isLower = (to, from) => Number(to) < Number(from);
+
+/** The changes that need a confirmation, because they delete something, cannot be undone, or let strangers in. @type {Record<string, typeof isLower>} */
+const risks = { trash_keep: isLower, jobs_keep: isLower, copies: isLower, upgrade: (to) => to === 'finish', signup: (to) => to === 'open', oidc_signup: (to) => to === 'open' };
 
 /** @typedef {Values & {agreed: boolean, overruled?: Overruled[]}} Answer */
 
@@ -81,22 +87,30 @@ class Editing {
     }
   }
 
+  /** Whether an input has text that was neither saved nor refused yet. */
+  get isTyping() {
+    return Object.keys(this.drafts.peek()).some((name) => !this.failures.peek()[name]);
+  }
+
   /** @param {string} name @param {string} text */
   type(name, text) {
     this.drafts.value = { ...this.drafts.peek(), [name]: text };
   }
 
-  /** Saves a changed input, after asking if that can delete something. @param {Field} field @param {HTMLInputElement} input */
-  change(field, input) {
+  /** Saves a changed input, after asking if that is risky. @param {Field} field @param {HTMLInputElement} input */
+  async change(field, input) {
     const { name } = field;
     const text = input.value;
     this.type(name, text);
     if (!input.validity.valid) return this.#fail(name, input.validationMessage);
-    if (!isRisky.includes(name) || Number(read(field, text)) >= Number(this.saved.peek()?.[name])) return this.#save(field, text);
+    if (name === 'oidc_secret' && text && !(this.drafts.peek().oidc_issuer ?? this.saved.peek()?.oidc_issuer)) return this.#fail(name, t('mesh.needsIssuer'));
+    const isRisky = risks[name]?.(read(field, text), await this.#saving.then(() => api.settings()).then((now) => now[name], () => Infinity)); // others may have changed it
+    if (!isRisky) return this.#save(field, text);
     this.#forget({ [name]: text }); // it shows the saved value until this is confirmed
     return openSheet({
-      title: said(name, name), name: `${text} ${field.unit ? said(field.unit, '') : ''}`.trim(), confirm: t('mesh.save'), danger: true,
-      run: () => this.#save(field, text), children: h('p', null, t('mesh.lower.' + name)),
+      title: said(name, name), confirm: t('mesh.save'), danger: true,
+      name: field.choices ? choiceText(name, text) : `${text} ${field.unit ? said(field.unit, '') : ''}`.trim(),
+      run: () => this.#save(field, text), children: h('p', null, t('mesh.risk.' + name.replace('oidc_', ''))),
     });
   }
 
@@ -135,7 +149,12 @@ class Editing {
 /** The form for the mesh-wide settings. */
 export function MeshSettings() {
   const model = useMemo(() => new Editing(), []);
-  useEffect(() => { model.load(); }, []);
+  useEffect(() => {
+    const warn = (/** @type {Event} */ event) => { if (model.isTyping) event.preventDefault(); };
+    addEventListener('beforeunload', warn);
+    model.load();
+    return () => removeEventListener('beforeunload', warn);
+  }, []);
   const [values, fields, failure] = [model.saved.value, model.fields.value, model.failures.value['']];
   const usable = Boolean(values?.agreed) && fields.length > 0;
   const titles = values && fields.length > 0 ? [...new Set([...groups, ...fields.map((field) => String(field.group))])] : [];
@@ -163,7 +182,7 @@ function Row({ field, model }) {
   return h('div', { class: 'setting' },
     h('div', null, h('label', { for: id }, said(name, name)), h('p', { class: 'small muted', id: `${id}-hint` }, said(`${name}.hint`, help))),
     h('span', { class: 'setting-value' },
-      choices ? h('select', { class: 'select compact', ...about }, choices.map((choice) => h('option', { key: choice, value: choice }, said(`${name.replace('oidc_', '')}.${choice}`, choice))))
+      choices ? h('select', { class: 'select compact', ...about }, choices.map((choice) => h('option', { key: choice, value: choice }, choiceText(name, choice))))
         : h('input', { class: 'input compact', ...about, autocomplete: 'off', ...(type === 'text' ? text : number) }),
       unit in units && h('span', { class: 'muted small' }, said(unit, 'GB'), shortTime(unit, value))),
     failure && h('p', { class: 'notice bad', role: 'alert' }, failure));

@@ -35,6 +35,13 @@ export function translated(message) {
 /** A message in the language of the page, or else as it is. @type {(message: string) => string} */
 export const localised = (message) => translated(message) || message;
 
+/** The reason why one of several files was refused, which may start with the name of a field. @param {string} message */
+export function refusalText(message) {
+  const [, field, rest] = /^([a-z_.]+): (.+)$/s.exec(message) ?? [];
+  if (!field) return localised(message);
+  return /^[A-Z]/.test(rest) ? localised(rest) : `${fieldText(field)}: ${localised(rest)}`;
+}
+
 /** The name of a field of the API in the language of the page. @param {string} field */
 export function fieldText(field) {
   const { fields = {} } = nodeTexts();

@@ -115,9 +115,8 @@ function setLevel({ media, entry }) {
 /** @param {string} key */
 function follow(key) {
   if (deck && deck.entry?.key === key) return obey();
-  const at = entries.peek().findIndex((one) => one.key === key);
-  const entry = at < 0 ? undefined : entries.peek()[at];
-  keep(deck?.entry?.item.kind === 'video' && entries.peek()[at - 1]?.key === deck.entry.key);
+  const entry = entries.peek().find((one) => one.key === key);
+  keep(deck?.entry?.item.kind === 'video' && entries.peek().some((one) => one.key === deck?.entry?.key));
   if (entry && key === broken) {
     if (paused.peek()) return;
     from ||= brokenAt;
@@ -305,7 +304,7 @@ function showPlace() {
   duration.value = media && media.duration > 0 && Number.isFinite(media.duration) ? media.duration : entry?.item.duration ?? 0;
 }
 
-/** @param {boolean} [isLeft] the next video of the queue follows */
+/** @param {boolean} [isLeft] another video of the same queue follows */
 function keep(isLeft = false) {
   if (!deck?.entry || deck.media.readyState === HTMLMediaElement.HAVE_NOTHING) return;
   keptAt = deck.source.place();

@@ -83,7 +83,7 @@ export function PlaylistPage({ id }) {
   const playlist = playlists.ids.value.includes(id) ? playlists.of(id)?.value : undefined;
   const ids = list.ids.value;
   const items = () => list.things().map(({ item }) => item);
-  useSelectable(async () => items());
+  useSelectable(async () => items(), items().map((item) => item.id));
   const mine = !playlist?.owner;
   const poster = playlist?.poster ?? items().find((item) => item.poster)?.poster;
   const byHand = mine && !playlist?.rules;

@@ -135,15 +135,20 @@ export function begin(items, from) {
 }
 
 /**
- * Whether the queue plays these items, such as an album: it began with them, has most of them, and is at one of them.
+ * Whether the queue began as exactly these items, and is at one of them.
  * @param {Item[]} items
  */
 export function isQueued(items) {
-  const ids = new Set(items.filter(({ kind }) => kind === current.value?.kind).map(({ id }) => id));
-  if (!ids.has(current.value?.id ?? '')) return false;
-  const oldest = entries.value.reduce((one, other) => (Number(other.key) < Number(one.key) ? other : one));
-  return ids.has(oldest.item.id) && entries.value.filter(({ item }) => ids.has(item.id)).length * 2 > ids.size;
+  const ids = items.filter(({ kind }) => kind === current.value?.kind).map(({ id }) => id);
+  const first = entries.value.toSorted((a, b) => Number(a.key) - Number(b.key)).slice(0, ids.length);
+  return first.length === ids.length && first.every(({ item }, n) => item.id === ids[n]) && first.some(({ key }) => key === playingKey.value);
 }
+
+/** The id of the album that the queue is playing, as opposed to one of its songs among others; '' if there is none. */
+export const queuedAlbum = computed(() => {
+  const album = current.value?.album_id ?? '';
+  return [-1, 1].some((by) => entries.value[at.value + by]?.item.album_id === album) ? album : '';
+});
 
 /**
  * Inserts items after the current one.

@@ -24,13 +24,13 @@ const first = here;
 /** Changes whenever the view or its query string does. */
 export const address = computed(() => view.value + query.value);
 
-/** Whether this is the address at which the page was opened, so that Back may leave the app. */
-export const isAtFirst = () => here === first;
+/** Whether Back would leave the app. Browsers that cannot tell assume it at the address at which the page was opened. */
+export const isAtFirst = () => !(Reflect.get(window, 'navigation')?.canGoBack ?? here !== first);
 
 /** @param {string} path */
 function viewAt(path) {
   const [, app, name] = path.split('/');
-  return (app === 'app' && views.find((one) => one === name)) || older[path] || 'library';
+  return (app === 'app' && !isUnknownPath(path) && views.find((one) => one === name)) || older[path] || 'library';
 }
 
 /** @param {string} path */

@@ -89,7 +89,7 @@ function Best({ card, type }) {
 function SomeSongs({ cards, total = 0 }) {
   const songs = cards.map(({ media }) => /** @type {Item} */ (media));
   const items = () => songs;
-  useSelectable(async () => songs);
+  useSelectable(async () => songs.slice(0, few), songs.slice(0, few).map(({ id }) => id));
   return h(ShelfFrame, { id: 'songs', title: t('show.songs'), all: total > few ? addressOfType('songs') : '', allText: tn('home.allStarted', total) },
     h('ul', { ...keys, id: 'library', class: 'items', 'aria-labelledby': 'songs-title' }, songs.slice(0, few).map((item, at) => h(Row, {
       key: item.id, thing: { value: item }, items, at, differs: () => ({ title: marked(titleOf(item)), by: marked(tag(item, 'artist')) }),

@@ -4,7 +4,7 @@
 // For tests and scripts: #select-all #selection-count #selection-NAME, where NAME is collect, play, share, download, edit, convert, open,
 // delete or clear.
 
-import { useLayoutEffect } from '../vendor/preact/hooks.js';
+import { useLayoutEffect, useRef } from '../vendor/preact/hooks.js';
 import { h } from '../vendor/preact/preact.js';
 import { collect, edit, playCollection, remove, save } from './actions.js';
 import { converted, openConvert } from './convert.js';
@@ -39,8 +39,20 @@ export function Count({ ids, total, items, all }) {
 /** Fetches all items of the list that is shown, if there is one. @type {Listed['all'] | null} */
 let listed = null;
 
-/** Registers a list as the target of "Select all". @param {Listed['all']} all */
-export function useSelectable(all) {
+/**
+ * Registers a list as the target of "Select all". An item that leaves it is no longer selected.
+ * @param {Listed['all']} all
+ * @param {string[]} ids of its loaded items
+ */
+export function useSelectable(all, ids) {
+  const before = useRef(ids);
+  useLayoutEffect(() => {
+    const chosen = selected.peek();
+    const there = new Set(chosen.size ? ids : []);
+    const gone = before.current.flatMap((id) => (there.has(id) ? [] : chosen.get(id) ?? []));
+    before.current = ids;
+    if (gone.length) mark(gone, false);
+  }, [ids]);
   useLayoutEffect(() => {
     listed = all;
     return () => { if (listed === all) listed = null; };

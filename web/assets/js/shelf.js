@@ -6,14 +6,12 @@
 import { h } from '../vendor/preact/preact.js';
 import { offersFor, playAt } from './actions.js';
 import { addressOf } from './router.js';
-import { collectionMenu, playAll } from './collections.js';
+import { CardPlay, collectionMenu, playAll } from './collections.js';
 import { Cover } from './cover.js';
-import { t } from './i18n.js';
 import { Place } from './items.js';
 import { keys } from './listkeys.js';
 import { pageOf, titleOf, wide } from './media.js';
 import { contextMenu } from './menu.js';
-import { icon } from './components.js';
 import { RowArrows } from './rowarrows.js';
 import { WaitingMark } from './sync.js';
 
@@ -55,15 +53,14 @@ export function faceOf({ album, series, media, artist, playlist }) {
 
 /** @param {{card: Card, sub: Children, named: (name: string) => Children}} props */
 function ShelfCard({ card, sub, named }) {
-  const { name, page, picture, shape, play, menu } = faceOf(card);
-  const label = t('action.playName', { name });
+  const { id, name, page, picture, shape, play, menu } = faceOf(card);
   const face = [
     h('span', { key: 'art', class: 'shelf-art' }, h(Cover, { item: picture, size: shape === 'wide' ? 640 : 320 }, card.media && h(Place, { item: card.media }))),
     h('strong', { key: 'name', title: name }, h('bdi', null, named(name))), h('span', { key: 'sub', class: 'muted' }, h(WaitingMark, { thing: card.media ?? card.playlist }), h('bdi', null, sub || '\u00a0')),
   ];
   return h('li', { class: 'shelf-card', 'data-shape': shape, 'data-name': card.media?.name, 'data-collection': card.media ? undefined : name, onContextMenu: menu },
     page ? h('a', { href: page, tabIndex: -1 }, face) : h('button', { type: 'button', tabIndex: -1, onClick: play }, face),
-    h('button', { class: 'card-play', type: 'button', tabIndex: -1, 'data-action': 'play', 'aria-label': label, title: label, onClick: play }, icon('play')));
+    h(CardPlay, { id, name, play }));
 }
 
 /**

@@ -5,8 +5,11 @@ import { fullDate, month } from './format.js';
 
 const perMonth = 3; // with fewer videos in a month, on average, the headings are years
 
-/** The date of a recording, or its year if no more is known. @param {string} recorded */
-export const recordedText = (recorded) => (recorded.endsWith('-01-01T00:00:00') ? recorded.slice(0, 4) : fullDate(recorded));
+/** The date of a recording, or its month or year if no more is known. @param {string} recorded */
+export function recordedText(recorded) {
+  if (!recorded.endsWith('-01T00:00:00')) return fullDate(recorded);
+  return recorded.endsWith('-01-01T00:00:00') ? recorded.slice(0, 4) : month(recorded);
+}
 
 /**
  * The headings for videos in the order of their recording, by the index of the first video below each.

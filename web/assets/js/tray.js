@@ -13,6 +13,7 @@ import { converted, convertMany, openConvert } from './convert.js';
 import { formatText, kindOf, known, learn, purposeText } from './formats.js';
 import { toast } from './frame.js';
 import { t, tn } from './i18n.js';
+import { mediaGone } from './media.js';
 import { loadPresets, presetFacts, presets } from './presets.js';
 import { view } from './router.js';
 import { queued, states } from './uploads.js';
@@ -24,17 +25,25 @@ import { queued, states } from './uploads.js';
 const listed = 5; // files
 
 const slots = signal(/** @type {Slot[]} */ ([]));
-const unchosen = () => slots.value.filter(({ wish }) => !wish);
+
+/** The files that can be converted, and wait for a choice. */
+function unchosen() {
+  states.value; // uploads may fail
+  return slots.value.filter(({ wish, upload }) => !wish && !upload.lasting);
+}
 
 // Files that are dropped on this view add up. Any other upload starts anew, so that one click never converts an earlier import.
 queued.on((/** @type {Upload[]} */ uploads, /** @type {object} */ batch) => {
   const isDropped = view.peek() === 'conversions';
-  const kept = slots.peek().filter((slot) => slot.wish || slot.batch === batch || (isDropped && slot.isDropped));
+  const kept = slots.peek().filter((slot) => slot.batch === batch || (!slot.upload.lasting && (slot.wish || (isDropped && slot.isDropped))));
   slots.value = [...kept, ...uploads.map((upload) => ({ upload, batch, isDropped }))];
 });
 converted.on((/** @type {string[]} */ _, /** @type {string[]} */ files) => {
   const done = new Set(files);
   slots.value = slots.peek().filter(({ upload, wish }) => wish || !done.has(upload.media));
+});
+mediaGone.on((/** @type {{id: string}} */ { id }) => {
+  if (slots.peek().some(({ upload }) => upload.media === id)) slots.value = slots.peek().filter(({ upload }) => upload.media !== id);
 });
 states.subscribe(calm(convertArrived, 50, 500));
 
@@ -60,7 +69,7 @@ async function convertArrived() {
 
 /** @param {Wish} wish */
 function choose(wish) {
-  slots.value = slots.peek().map((slot) => (slot.wish ? slot : { ...slot, wish, why: '' }));
+  slots.value = slots.peek().filter(({ upload }) => !upload.lasting).map((slot) => (slot.wish ? slot : { ...slot, wish, why: '' }));
   return convertArrived();
 }
 
@@ -79,7 +88,6 @@ function File({ slot }) {
 /** The presets and formats that suit some files. @param {{waiting: Slot[]}} props */
 function Targets({ waiting }) {
   useEffect(() => { learn().then(loadPresets).catch((error) => toast(error.message, 'bad')); }, []);
-  states.value; // redraw when files arrive
   const hasVideo = waiting.some(({ upload }) => kindOfUpload(upload) === 'video');
   /** @type {<T extends {kind: string}>(all: T[]) => T[]} */
   const suited = (all) => (hasVideo ? ['video', 'audio'] : ['audio']).flatMap((kind) => all.filter((one) => one.kind === kind));

@@ -189,7 +189,7 @@ async function add(chosen) {
   const above = shownFolder(); // uploads go into the folder that is shown
   await Promise.allSettled([learn(), prepare()]); // without the formats, only types that the browser knows count as media
   for await (const part of parts) {
-    const fresh = [];
+    const [fresh, resumed] = /** @type {Upload[][]} */ ([[], []]);
     for (const found of part) {
       const { file } = found;
       const text = placeOfText(found);
@@ -198,10 +198,10 @@ async function add(chosen) {
       const reason = skippedByName(found) || (beside && !path && 'noMedia') || (beside && !file.size && 'empty');
       if (isPlaylist(found)) importFile(file);
       else if (reason) skip(found.path || file.name, reason);
-      else if (!(await goesOn(found))) fresh.push(new Upload(file.name, file.size, { file, path, beside, ...(file.size === 0 && { state: 'failed', error: t('upload.error.empty'), lasting: true }) }));
+      else if (!(await goesOn(found, resumed))) fresh.push(new Upload(file.name, file.size, { file, path, beside, ...(file.size === 0 && { state: 'failed', error: t('upload.error.empty'), lasting: true }) }));
     }
     uploads.value = [...uploads.peek(), ...fresh];
-    if (fresh.length) queued.emit(fresh.filter(({ beside }) => !beside), chosen);
+    if (fresh.length + resumed.length > 0) queued.emit([...resumed, ...fresh.filter(({ beside }) => !beside)], chosen);
     pump();
   }
   if (skipped.length === 1) toast(t('skipped.file', { name: skipped[0].path, reason: skipped[0].reason }));
@@ -221,11 +221,14 @@ export function sendBeside(file, path) {
 /**
  * Resumes an unfinished upload if the file matches it. Returns whether it did.
  * @param {Found} found
+ * @param {Upload[]} resumed gets the upload, if it is of a media file
  */
-async function goesOn({ file }) {
+async function goesOn(found, resumed) {
+  const { file } = found;
   const begun = uploads.peek().filter((upload) => upload.state === 'unfinished' && upload.name === file.name);
   const same = (await Promise.all(begun.map((upload) => upload.before.is(file)))).map((is, i) => is && begun[i]).find(Boolean);
   same?.change({ file, state: 'waiting' });
+  if (same && isMedia(found)) resumed.push(same);
   if (!same && begun.length) toast(t('upload.otherFile', { name: file.name }));
   return Boolean(same);
 }

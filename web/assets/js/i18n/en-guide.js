@@ -32,8 +32,10 @@ export default {
   'people.house.text': 'All users will see {name}’s whole library, including home videos and files added later.',
   'signup.warning': 'Sign-up is open: anyone who reaches this page can create an account, and would see this.',
   'signup.close': 'From now on, only invited people can sign up',
-  'grants.nobody': 'Tick a name, or type one.',
-  'grants.typeName': 'If someone is not listed, type their full username.',
+  'grants.unticked': 'Tick {name} in the list, or clear the field.',
+  'grants.nobody': 'Tick a name in the list.',
+  'grants.typeName': 'If someone is not listed, type their full username and tick it.',
+  'audit.what.for_several_people': 'for several people',
   'audit.what.with_a_shared_library': 'with a shared library',
   'audit.what.incomplete': 'incomplete',
 

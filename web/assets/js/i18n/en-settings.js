@@ -119,7 +119,10 @@ export default {
   'people.free.confirm': 'Delete permanently',
   'people.free.text': 'Everything in this user’s trash will be permanently deleted. This cannot be undone.',
   'mesh.notSaved': 'Not saved. {detail}',
-  'mesh.lower.trash_keep': 'Files that have been in any user’s trash for longer are deleted permanently.',
-  'mesh.lower.jobs_keep': 'Older conversions are removed from the history. Their files stay.',
-  'mesh.lower.copies': 'Extra copies are deleted, so files survive fewer disk failures.',
+  'mesh.risk.trash_keep': 'Files that have been in any user’s trash for longer are deleted permanently.',
+  'mesh.risk.jobs_keep': 'Older conversions are removed from the history. Their files stay.',
+  'mesh.risk.copies': 'Extra copies are deleted, so files survive fewer disk failures.',
+  'mesh.risk.upgrade': 'Once the upgrade is finished, nodes cannot go back to the previous version.',
+  'mesh.risk.signup': 'Anyone who reaches this page can create an account, and then sees what is shared with all users.',
+  'mesh.needsIssuer': 'Enter the issuer URL too.',
 };

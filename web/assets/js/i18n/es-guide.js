@@ -32,8 +32,10 @@ export default {
   'people.house.text': 'Todos los usuarios verán toda la biblioteca de {name}, incluidos los vídeos caseros y lo que se añada después.',
   'signup.warning': 'El registro está abierto: cualquiera que llegue a esta página puede crear una cuenta, y vería esto.',
   'signup.close': 'A partir de ahora, solo pueden registrarse los invitados',
-  'grants.nobody': 'Marca un nombre, o escribe uno.',
-  'grants.typeName': 'Si alguien no aparece, escribe su nombre de usuario completo.',
+  'grants.unticked': 'Marca {name} en la lista, o vacía el campo.',
+  'grants.nobody': 'Marca un nombre de la lista.',
+  'grants.typeName': 'Si alguien no aparece, escribe su nombre de usuario completo y márcalo.',
+  'audit.what.for_several_people': 'para varias personas',
   'audit.what.with_a_shared_library': 'con una biblioteca compartida',
   'audit.what.incomplete': 'incompleta',
 

@@ -119,7 +119,10 @@ export default {
   'people.free.confirm': 'Eliminar definitivamente',
   'people.free.text': 'Todo el contenido de la papelera de este usuario se eliminará definitivamente. Esta acción no se puede deshacer.',
   'mesh.notSaved': 'No se guardó. {detail}',
-  'mesh.lower.trash_keep': 'Los archivos que lleven más tiempo en la papelera de cualquier usuario se eliminan para siempre.',
-  'mesh.lower.jobs_keep': 'Las conversiones más antiguas se quitan del historial. Sus archivos se conservan.',
-  'mesh.lower.copies': 'Se eliminan las copias sobrantes, así que los archivos resisten menos fallos de disco.',
+  'mesh.risk.trash_keep': 'Los archivos que lleven más tiempo en la papelera de cualquier usuario se eliminan para siempre.',
+  'mesh.risk.jobs_keep': 'Las conversiones más antiguas se quitan del historial. Sus archivos se conservan.',
+  'mesh.risk.copies': 'Se eliminan las copias sobrantes, así que los archivos resisten menos fallos de disco.',
+  'mesh.risk.upgrade': 'Una vez terminada la actualización, los nodos no pueden volver a la versión anterior.',
+  'mesh.risk.signup': 'Cualquiera que llegue a esta página podrá crear una cuenta, y verá lo que se comparte con todos.',
+  'mesh.needsIssuer': 'Escribe también la URL del emisor.',
 };

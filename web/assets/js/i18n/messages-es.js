@@ -35,6 +35,7 @@ export const messages = {
   'this link is invalid or has expired: ask for a new one': 'este enlace no es válido o ha caducado: pide uno nuevo',
   'there is no such invitation: it was used, or has expired': 'esa invitación no existe: se usó o ha caducado',
   'would show a child everything: leave it out, and set an age limit later': 'mostraría todo a un menor: no la incluyas, y fija después un límite de edad',
+  'must be 1 for an administrator: create a link for each': 'debe ser 1 para un administrador: crea un enlace para cada uno',
   'there is no user named %q': 'no hay ningún usuario llamado {1}',
   'there is no other user named %q': 'no hay otro usuario llamado {1}',
   'there is no deleted user named %q, or the account has already been erased': 'no hay ningún usuario eliminado llamado {1}, o la cuenta ya se borró',
