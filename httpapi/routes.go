@@ -92,7 +92,8 @@ var pathParamTexts = map[string]string{
 }
 
 // mediaSorts lists the sort orders of GET /media.
-var mediaSorts = []string{"name", "created", "size", "duration", "title", "artist", "year", "recorded", "plays", "played", "rating", "favourite", "random", "-name", "-created", "-size", "-duration", "-title", "-artist", "-year", "-recorded", "-plays", "-played", "-rating", "-favourite"}
+var mediaSorts = []string{"name", "created", "size", "duration", "title", "artist", "year", "recorded", "plays", "played", "rating", "favourite", "random", "-name", "-created", "-size",
+	"-duration", "-title", "-artist", "-year", "-recorded", "-plays", "-played", "-rating", "-favourite"}
 
 const introduction = `You can send any request to any node of a mesh.
 

@@ -17,7 +17,8 @@ func fileRoutes() routeGroup {
 		{"GET", "/media", auth.User, auth.AnyScope, (*call).listMedia,
 			doc{ID: "listMedia", Text: "List files in the library", More: "`objects` has only the names.", With: with{
 				params.words, openapi.Query("kind", "Only `audio` or only `video`", []string{"audio", "video"}),
-				openapi.Query("sort", "`name`, `created`, `size`, `duration`, `title`, `artist` (songs only), `year` and `recorded` (with `shelf`), `plays`, `played` (last played), `rating`, `favourite` (date added) or `random`. A leading `-` reverses the order", mediaSorts),
+				openapi.Query("sort", "`name`, `created`, `size`, `duration`, `title`, `artist` (songs only), `year` and `recorded` (with `shelf`), "+
+					"`plays`, `played` (last played), `rating`, `favourite` (date added) or `random`. A leading `-` reverses the order", mediaSorts),
 				params.whose, endpoint.LimitParam, params.offset, endpoint.CursorParam, openapi.Query("album", "Only songs of the album with this id, in album order. `none`: only files without an album", ""), openapi.Query("artist", "Only the songs of the artist with this id", ""),
 				openapi.Query("playlist", "Only files in the playlist with this id, in playlist order", ""), openapi.Query("continue", "`true`: only files that you started and did not finish, and the next episodes of series, most recent first", false),
 				openapi.Query("series", "Only the episodes of the series or season with this id, in their order", ""), openapi.Query("season", "With `series`: only this season. `0`: only specials", 0),
@@ -99,7 +100,8 @@ func folderRoutes() routeGroup {
 			doc{ID: "listFolder", Text: "List the contents of a folder", More: "`items` are media files, and `files` are all others, such as covers, subtitles and booklets. `GET /media/:ref` downloads both.", With: with{
 				openapi.Query("tree", "`true`: `files` has all files in this folder and its subfolders, including media, 10,000 at a time", false),
 				openapi.Query("versions", "With `tree`, `false`: leave out conversions and other versions of the files that are listed", true),
-				openapi.Query("owner", "Name of another user who shares their whole library with you, to list their folders. In your top folder, `libraries` lists these users", ""), endpoint.LimitParam, endpoint.CursorParam,
+				openapi.Query("owner", "Name of another user who shares their whole library with you, to list their folders. In your top folder, `libraries` lists these users", ""),
+				endpoint.LimitParam, endpoint.CursorParam,
 			}, Gives: FolderList{}}},
 		{"POST", "/folders/*path", auth.User, auth.All, (*call).makeFolder,
 			doc{ID: "makeFolder", Text: "Create a folder", More: "Also creates missing parent folders.", Gives: FolderChange{}}},
@@ -132,15 +134,18 @@ func musicRoutes() routeGroup {
 		{"PUT", "/artists/:id/taste", auth.User, auth.All | auth.Play, (*call).rateAlbum,
 			doc{ID: "setArtistTaste", Text: "Mark an artist as a favourite, or rate them", Takes: TasteChange{Favourite: new(true)}, Gives: Taste{}}},
 		{"GET", "/home", auth.User, auth.Read, (*call).showHome,
-			doc{ID: "getHome", Text: "Get the shelves of the home page", More: "Each has a `name` and its `cards`: `continue` (started, and next episodes), `later`, `new` (added this week; if nothing was, `recent`), `played` (albums you play), " +
+			doc{ID: "getHome", Text: "Get the shelves of the home page", More: "Each has a `name` and its `cards`: `continue` (started, and next episodes), " +
+				"`later`, `new` (added this week; if nothing was, `recent`), `played` (albums you play), " +
 				"`films`, `series` and `albums` (the newest of each), `forgotten` (albums you have not played for a while) and `shared`. Empty shelves are left out.", Gives: Home{}}},
 		{"GET", "/search", auth.User, auth.Read, (*call).search,
 			doc{ID: "search", Text: "Search everything", More: "The shelf `best` has the best match. `artists`, `series`, `films`, `albums`, `books`, `playlists`, `songs`, `episodes` and `videos` have up to 18 results each, and their `total`.", With: with{openapi.Query("q", "Words", "")}, Gives: Home{}}},
 		{"GET", "/search/text", auth.User, auth.Read, (*call).searchTexts,
 			doc{ID: "searchText", Text: "Search lyrics and subtitles", More: "Each request returns after about a second. Continue with `next`, even if there are no matches yet.", With: with{openapi.Query("q", "A phrase of at least three letters", ""), endpoint.CursorParam}, Gives: QuoteList{}}},
 		{"GET", "/albums", auth.User, auth.Read, (*call).listAlbums,
-			doc{ID: "listAlbums", Text: "List albums", More: "Each has `id`, `title`, `artist`, `year` and `count`.", With: with{params.words, openapi.Query("artist", "Only albums of the artist with this id", ""), openapi.Query("sort", "`artist` (default), `name` or `-created`. `-plays`, `-played`, `-rating` and `-favourite` list only albums that have such a value", []string{"artist", "name", "-created", "-plays", "-played", "-rating", "-favourite"}),
-				letterParam, params.audiobook, params.favourite, params.genre, params.whose, endpoint.LimitParam, params.offset, endpoint.CursorParam}, Gives: AlbumList{}}},
+			doc{ID: "listAlbums", Text: "List albums", More: "Each has `id`, `title`, `artist`, `year` and `count`.",
+				With: with{params.words, openapi.Query("artist", "Only albums of the artist with this id", ""), openapi.Query("sort", "`artist` (default), `name` or `-created`. "+
+					"`-plays`, `-played`, `-rating` and `-favourite` list only albums that have such a value", []string{"artist", "name", "-created", "-plays", "-played", "-rating", "-favourite"}),
+					letterParam, params.audiobook, params.favourite, params.genre, params.whose, endpoint.LimitParam, params.offset, endpoint.CursorParam}, Gives: AlbumList{}}},
 		{"PATCH", "/series/:id", auth.User, auth.All, (*call).editSeries,
 			doc{ID: "editSeries", Text: "Set the age rating of later episodes", More: "It replaces that of `tvshow.nfo` for episodes that are added to the folder of the series. Edit the present ones with `PATCH /media`.", Takes: api.SeriesChange{AgeRating: new("12")}, Gives: Series{}}},
 		{"PUT", "/series/:id/taste", auth.User, auth.All | auth.Play, (*call).rateSeries,

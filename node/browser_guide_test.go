@@ -58,7 +58,8 @@ func TestGuideLeadsToAPlayingFilmAndAGuestInFewClicks(t *testing.T) {
 	setup, _ := nd.SetupURL()
 	createAccount(t, page, setup, "root", "correct horse")
 	do(t, page, "add a folder that is three levels down", click("#guide-folder"), visible(directory("/")), visible("#sheet-dir:focus"), chromedp.KeyEvent(top),
-		visible(chromedp.CSS(fmt.Sprintf(`#directories[data-path=%q]`, top))), click(directory("mnt")), click(directory("nas")), click(directory("media")), visible(directory("Films")), click(confirm), hidden("#sheet"))
+		visible(chromedp.CSS(fmt.Sprintf(`#directories[data-path=%q]`, top))), click(directory("mnt")), click(directory("nas")), click(directory("media")), visible(directory("Films")),
+		click(confirm), hidden("#sheet"))
 	const heat = `#shelf-films [data-name="Heat (1995).mp4"]`
 	do(t, page, "see Home fill, and play the film", present(`#shelf-series [data-collection="Dark"]`), present(`#shelf-albums [data-collection="Blue Hour"]`), click(heat+` [data-action="play"]`))
 	moves(t, page, "#video-player")

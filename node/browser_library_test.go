@@ -181,12 +181,12 @@ func manyAtOnce(t *testing.T, page context.Context, ana *httpapi.Client) {
 	})
 	do(t, page, "rename one", click(in("red.wav", "more")), click(of("edit")), chromedp.SetValue(chromedp.CSS("#sheet-name"), "rouge.wav"), click(confirm), visible(in("rouge.wav", "more")))
 
-	do(t, page, "download all", click("#selection-download"))
+	do(t, page, "download all", click("#select-all"), click("#selection-download"))
 	archive, err := chromedp.Run(page, chromedp.Evaluate[string](saved+`.then((bytes) => bytes.match(/\w+\.wav/g).join(' '))`, chromedp.EvalAwaitPromise))
 	if err != nil || archive != "dusk.wav night.wav noon.wav rouge.wav dusk.wav night.wav noon.wav rouge.wav" { // each stands before its bytes and at the end
 		t.Errorf("the archive has %q, %v", archive, err)
 	}
-	do(t, page, "delete all", click("#selection-delete"), click(confirm), absent(in("dusk.wav", "play")))
+	do(t, page, "delete all", absent("#selection-delete"), click("#select-all"), click("#selection-delete"), click(confirm), absent(in("dusk.wav", "play")))
 	becomes(t, page, "the page says so", `document.querySelector('#toasts > :last-child')?.innerText.split('\n')[0] ?? ''`, "Moved to the trash: 4 items") // below what it said before
 	do(t, page, "take them back", click(undo), visible(in("dusk.wav", "play")), visible(in("rouge.wav", "play")))
 }

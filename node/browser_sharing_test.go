@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/chromedp"
-	"github.com/chromedp/chromedp/kb"
 
 	"malla/httpapi"
 	"malla/node/nodetest"
@@ -93,7 +93,12 @@ func TestSharedLibraryFillsTheListsOfThoseOnTheListOfNames(t *testing.T) {
 	}
 	do(t, page, "type a name without ticking it", click("#library-more"), click(of("open")), click(name("benita")), chromedp.SendKeys(chromedp.CSS("#sheet-user"), "eve"), click(confirm))
 	mentions(t, page, `#sheet [role="alert"]`, "Tick eve")
-	do(t, page, "tick it with Enter, share, and undo that", chromedp.SendKeys(chromedp.CSS("#sheet-user"), kb.Enter), visible(name("eve")+":checked"), click(confirm), hidden("#sheet"),
+	do(t, page, "return to the name", click("#sheet-user"))
+	// KeyEvent would submit the form although the page has prevented that.
+	if _, err := chromedp.Call(page, input.DispatchKeyEvent, input.DispatchKeyEventParams{Type: "keyDown", Key: "Enter", Text: "\r"}); err != nil {
+		t.Fatal(err)
+	}
+	do(t, page, "share with the name that Enter has ticked, and undo that", visible(name("eve")+":checked"), click(confirm), hidden("#sheet"),
 		click(`#toasts > :last-child [data-action="toast"]`))
 	isTrue(t, page, "only the new share has ended", `(fetch('/grants').then((answer) => answer.json()).then(({grants}) => { window.users = grants.map(({user}) => user).sort().join(); }),
 		window.users === 'ben,benita')`)

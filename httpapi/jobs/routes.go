@@ -44,8 +44,10 @@ func (s *Server) Routes() endpoint.Group {
 				With:  with{openapi.Header(api.IdempotencyHeader, "For 24 hours, the same request with this key returns the same jobs")},
 				Takes: api.ConvertRequest{InputFile: "song.wav", OutputFormat: "mp3", Options: json.RawMessage(`{"bitrate":"128k"}`)}, Gives: api.Converting{}}},
 		{Method: "GET", Path: "/jobs", Right: auth.Anyone, Scope: auth.Read | auth.Convert, Handle: s.handle(call.listJobs), // others' jobs are masked
-			Doc: doc{ID: "listJobs", Text: "List conversions, newest first", More: "Without a token you see those of all users, with masked names.", With: with{openapi.Query("status", "Only `pending`, `processing`, `completed` or `failed`", []string{api.Pending, api.Processing, api.Completed, api.Failed}),
-				openapi.Query("canceled", "`true`: only canceled jobs, whose status is `failed`. `false`: none of them", false), endpoint.LimitParam, endpoint.CursorParam}, Gives: api.JobList{}, Keys: []string{"", "token", "cookie"}}},
+			Doc: doc{ID: "listJobs", Text: "List conversions, newest first", More: "Without a token you see those of all users, with masked names.",
+				With: with{openapi.Query("status", "Only `pending`, `processing`, `completed` or `failed`", []string{api.Pending, api.Processing, api.Completed, api.Failed}),
+					openapi.Query("canceled", "`true`: only canceled jobs, whose status is `failed`. `false`: none of them", false), endpoint.LimitParam, endpoint.CursorParam}, Gives: api.JobList{},
+				Keys: []string{"", "token", "cookie"}}},
 		{Method: "GET", Path: "/jobs/:id", Right: auth.User, Scope: auth.Read | auth.Convert, Handle: s.handle(call.showJob),
 			Doc: doc{ID: "getJob", Text: "Get a conversion with its tasks", With: with{openapi.Query("wait", "First wait up to this many seconds, at most 10, for it to end", 0)}, Gives: api.Job{}}},
 		{Method: "PATCH", Path: "/jobs/:id", Right: auth.User, Scope: auth.Convert, Handle: s.handle(call.changeJob),

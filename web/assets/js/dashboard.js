@@ -76,7 +76,8 @@ function watch() {
   });
   live.resync.on(load);
   const seen = (/** @type {() => void} */ run) => () => { if (!document.hidden) run(); };
-  const timers = [setInterval(() => { second.value += 1; }, 1000), setInterval(seen(loadPast), pastEvery), setInterval(seen(loadWork), workEvery), setInterval(seen(loadFolders), workEvery), setInterval(seen(loadHomes), workEvery)];
+  const timers = [setInterval(() => { second.value += 1; }, 1000), setInterval(seen(loadPast), pastEvery), setInterval(seen(loadWork), workEvery),
+    setInterval(seen(loadFolders), workEvery), setInterval(seen(loadHomes), workEvery)];
   load();
   return () => {
     live.stop();
@@ -106,7 +107,8 @@ export function Dashboard() {
     flags.value.length > 0 && isFirst && h('div', { key: 'flags', class: 'notice warn' }, flags.value.map((one) => h('p', { key: one.node + one.flag }, t('mesh.overruled', { ...one })))),
     user.value && h(Homes, { key: 'homes' }),
     h(Nodes, { key: 'nodes', nodes: workers, findings, isAdmin: isFirst, done: loadStats }),
-    h('div', { key: 'cards', class: 'dash-cards' }, storage && h(Storage, { store: storage, findings, sources: sources.value }), isFirst && h(ForWhom, { users: work.value }), isFirst && h(Sources, { nodes: workers.length }), user.value && h(Links, { isAdmin: isFirst })),
+    h('div', { key: 'cards', class: 'dash-cards' }, storage && h(Storage, { store: storage, findings, sources: sources.value }), isFirst && h(ForWhom, { users: work.value }),
+      isFirst && h(Sources, { nodes: workers.length }), user.value && h(Links, { isAdmin: isFirst })),
     h(Past, { key: 'past', moments: moments.value }),
     h(Recent, { key: 'jobs', jobs: jobs.value, isAdmin: isFirst }),
   ];

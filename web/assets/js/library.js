@@ -121,7 +121,8 @@ function Shelf({ name }) {
     || noFavourites(name === 'favourites' || undefined) || (asked('whose') === 'shared' && { icon: 'people', title: t('whose.none'), hint: t('whose.noneHint') })
     || (onlyPlays.value && { icon: 'music', title: t('whose.none'), hint: t('whose.askHint') }) || undefined;
   return [
-    given ? h(PageHead, { key: 'head', title: t('show.' + name) }) : h(Tools, { key: 'tools', view: name, title: name === 'recent' ? t('folder.everything') : t('show.' + name), sorts, look, more }, !question.shelf && h(Shuffle, { question })),
+    given ? h(PageHead, { key: 'head', title: t('show.' + name) }) : h(Tools,
+      { key: 'tools', view: name, title: name === 'recent' ? t('folder.everything') : t('show.' + name), sorts, look, more }, !question.shelf && h(Shuffle, { question })),
     begun && !isFiltered() && h(Begun, { key: 'begun', shelf: question.shelf }),
     hasLetters && h(Letters, { key: 'letters', list, sort, sorts }),
     h(Items, { key: 'items', list, look, pictures, differs, nothing, isTimeline: sort?.endsWith('recorded') }),

@@ -4,7 +4,8 @@
 import { computed } from '../vendor/preact/signals.js';
 import { asked, isUnknown, view } from './router.js';
 
-const names = ['home', 'search', 'everything', 'recent', 'folders', 'albums', 'artists', 'songs', 'books', 'films', 'series', 'own', 'favourites', 'continue', 'later', 'history', 'playlists', 'links', 'lost', 'ratings', 'trash'];
+const names = ['home', 'search', 'everything', 'recent', 'folders', 'albums', 'artists', 'songs', 'books', 'films', 'series', 'own', 'favourites', 'continue', 'later', 'history',
+  'playlists', 'links', 'lost', 'ratings', 'trash'];
 const filters = ['whose', 'favourite', 'genre', 'sort']; // old-style URLs have these without a show parameter
 
 /** @typedef {{show: string, album: string, artist: string, series: string, film: string, file: string, playlist: string}} Place */

@@ -16,7 +16,10 @@ import { List } from './store.js';
 /** @typedef {{id: string, title: string, artist: string, artist_id: string, year?: number, count: number, duration: number, poster?: string, folder?: string, owner?: string, favourite_at?: string, created_at: string, audiobook?: boolean}} Album */
 /** @typedef {{id: string, name: string, albums: number, songs: number, poster?: string, owner?: string, favourite_at?: string}} Artist */
 /** @typedef {{id: string, title: string, year?: number, seasons: number[], specials?: number, episodes: number, seen?: number, next?: Item, poster?: string, portrait?: boolean, backdrop?: string, folder?: string, owner?: string, created_at: string, favourite_at?: string}} Series */
-/** @typedef {{id: string, name: string, count: number, duration: number, poster?: string, posters?: string[], owner?: string, rules?: Rules, waiting?: boolean, created_at: string, updated_at: string}} Playlist */
+/**
+ * @typedef {{id: string, name: string, count: number, duration: number, poster?: string, posters?: string[], owner?: string, rules?: Rules, waiting?: boolean,
+ *   created_at: string, updated_at: string}} Playlist
+ */
 /** @typedef {Record<string, string | number | boolean>} Rules the rules of a smart playlist, in the API's format */
 /** @typedef {{id: string, item: Item}} Entry a playlist entry; an item may appear more than once */
 /** @typedef {{album?: Album, series?: Series, media?: Item, artist?: Artist, playlist?: Playlist}} Card a card on a shelf; exactly one field is set */
@@ -45,7 +48,8 @@ function useList(path, question) {
     entries.delete(key);
     entries.set(key, entry);
     entry.users += 1;
-    if (!entry.asked || isMeshs(question) || isShelves(path) || isOne(path) || path.startsWith('playlists/')) waitsFor(entry.list.load()); // events do not cover other users' actions or smart playlists
+    // Events do not cover other users' actions or smart playlists.
+    if (!entry.asked || isMeshs(question) || isShelves(path) || isOne(path) || path.startsWith('playlists/')) waitsFor(entry.list.load());
     entry.asked = true;
     for (const [old, { users }] of entries) if (entries.size > most && users === 0) entries.delete(old);
     return () => { entry.users -= 1; };
@@ -295,7 +299,8 @@ function place(id, { position, seen, waiting }) {
   refreshBegun();
 }
 
-const refreshBegun = () => reload(({ path, question }) => isShelves(path) || path === 'series' || path.endsWith('/info') || Boolean(question.continue || question.later || question.history || question.unwatched));
+const refreshBegun = () => reload(({ path, question }) => isShelves(path) || path === 'series' || path.endsWith('/info') ||
+  Boolean(question.continue || question.later || question.history || question.unwatched));
 
 /**
  * Marks an item as watched or unwatched.

@@ -285,7 +285,8 @@ const Invited = ({ one }) => h('li', { 'data-invitation': one.id },
  * @param {Link} link
  * @param {string} what
  */
-const showLink = (title, name, link, what) => openSheet({ title, name, children: [h('p', { key: 'what' }, what), h(Secret, { key: 'link', id: 'one-time-link', value: link.url }), h(LinkNotes, { key: 'notes', link })] });
+const showLink = (title, name, link, what) => openSheet({ title, name, children: [h('p', { key: 'what' }, what), h(Secret, { key: 'link', id: 'one-time-link', value: link.url }),
+  h(LinkNotes, { key: 'notes', link })] });
 
 /** How long and for whom a link works. @param {{link: Link}} props */
 export const LinkNotes = ({ link: { url, expires_at: end, people: times = 1 } }) => [

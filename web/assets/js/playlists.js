@@ -117,7 +117,8 @@ export function PlaylistPage({ id }) {
   };
 
   return h(CollectionPage, { poster, heading: playlist && h(Heading, {
-      key: 'heading', kind: 'playlist', name: playlist.name, sub: about(playlist.rules ? { ...playlist, count: ids.length, duration: items().reduce((sum, item) => sum + item.duration, 0) } : playlist),
+      key: 'heading', kind: 'playlist', name: playlist.name, sub: about(playlist.rules ? { ...playlist, count: ids.length,
+        duration: items().reduce((sum, item) => sum + item.duration, 0) } : playlist),
       poster, posters: postersOf(items()), owner: playlist.owner, waiting: playlist.waiting, items: items(),
       more: [
         mine && { action: 'rename', icon: 'edit', text: t('playlists.rename'), run: () => rename(playlist) },

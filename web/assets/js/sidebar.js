@@ -53,7 +53,8 @@ export function SideBar() {
   const settings = h('a', { key: 'settings', class: 'to-settings', href: addressOf('settings'), 'aria-current': isInSettings.value ? 'page' : undefined, title: t('settings.title') }, icon('settings'), h('span', null, t('settings.title')));
   if (!user.value) return settings;
   return [
-    h('button', { key: 'search', class: 'find', type: 'button', id: 'find', title: t('search.title'), 'aria-pressed': here.value === 'search', onClick: openSearch }, icon('search'), h('span', null, t('search.title')), h('kbd', { 'aria-hidden': 'true' }, '/')),
+    h('button', { key: 'search', class: 'find', type: 'button', id: 'find', title: t('search.title'), 'aria-pressed': here.value === 'search', onClick: openSearch }, icon('search'),
+      h('span', null, t('search.title')), h('kbd', { 'aria-hidden': 'true' }, '/')),
     h('a', { key: 'home', href: addressOf('library'), 'aria-current': here.value === 'home' ? 'page' : undefined, title: t('show.home') }, icon('home'), h('span', null, t('show.home'))),
     h('div', { key: 'library', id: 'library-views' }, /** @type {Group[]} */ (['watch', 'listen', 'yours']).map((group) => [
       h('h2', { key: group }, t('nav.' + group)),

@@ -198,7 +198,8 @@ async function add(chosen) {
       const reason = skippedByName(found) || (beside && !path && 'noMedia') || (beside && !file.size && 'empty');
       if (isPlaylist(found)) importFile(file);
       else if (reason) skip(found.path || file.name, reason);
-      else if (!(await goesOn(found, resumed))) fresh.push(new Upload(file.name, file.size, { file, path, beside, ...(file.size === 0 && { state: 'failed', error: t('upload.error.empty'), lasting: true }) }));
+      else if (!(await goesOn(found, resumed))) fresh.push(new Upload(file.name, file.size,
+        { file, path, beside, ...(file.size === 0 && { state: 'failed', error: t('upload.error.empty'), lasting: true }) }));
     }
     uploads.value = [...uploads.peek(), ...fresh];
     if (fresh.length + resumed.length > 0) queued.emit([...resumed, ...fresh.filter(({ beside }) => !beside)], chosen);

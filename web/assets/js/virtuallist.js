@@ -50,7 +50,7 @@ export function Rows({ ids, row, height, more, ...attributes }) {
   const latest = useRef({ look, learn });
   latest.current = { look, learn };
   useLayoutEffect(() => learn(0));
-  useEffect(() => look(beyond)); // the margin follows once the visible rows are on the screen
+  useEffect(() => latest.current.look(beyond), [ids, heights]); // the margin follows once the visible rows are on the screen
   useLayoutEffect(() => {
     const again = () => latest.current.learn(beyond);
     const scrolled = () => latest.current.look(beyond / 4);

@@ -4,10 +4,10 @@
 export default {
   // The guided start
   'guide.title': 'Primeros pasos',
-  'guide.hint': 'Añade contenido, invita a gente y añade una máquina.',
+  'guide.hint': 'Añade contenido, invita a gente y añade un equipo.',
   'guide.step.media': 'Añadir contenido',
   'guide.step.people': 'Invitar a gente',
-  'guide.step.machine': 'Añadir una máquina',
+  'guide.step.machine': 'Añadir un equipo',
   'guide.text.media': 'Las películas, series y música del servidor o de un NAS se reproducen desde donde están. También puedes subir archivos desde este dispositivo.',
   'guide.text.people': 'Envía un solo enlace. Cada persona que lo abra elige un nombre y una contraseña.',
   'guide.text.machine': 'Cada ordenador que se une acelera las conversiones. Con tres, uno puede fallar y todo sigue funcionando.',
@@ -42,7 +42,7 @@ export default {
   // Folders on the server
   'browse.places': 'Elige una carpeta, o escribe su ruta.',
   'browse.below': 'Elige una de estas carpetas.',
-  'browse.up': 'Subir una carpeta',
+  'browse.up': 'Carpeta superior',
   'browse.start': 'Lugares habituales',
   'browse.folders.one': '{n} carpeta',
   'browse.folders.other': '{n} carpetas',

@@ -133,13 +133,13 @@ export const messages = {
 
   // External folders
   '%q is a network address: mount it on the node\'s machine, and choose the mounted folder':
-    '{1} es una dirección de red: móntala en la máquina del nodo y elige la carpeta montada',
+    '{1} es una dirección de red: móntala en el equipo del nodo y elige la carpeta montada',
   '%q is not a full path: start at the top, as in /mnt/nas/films': '{1} no es una ruta completa: empieza por la raíz, como en /mnt/nas/peliculas',
-  'must be the absolute path of a folder on the node\'s machine': 'debe ser la ruta completa de una carpeta en la máquina del nodo',
+  'must be the absolute path of a folder on the node\'s machine': 'debe ser la ruta completa de una carpeta en el equipo del nodo',
   '%s belongs to the system or to malla itself: choose a folder with media': '{1} pertenece al sistema o a malla: elige una carpeta con música o vídeos',
   'malla may not read %s: give the user that runs malla access to it': 'malla no puede leer {1}: da acceso al usuario que ejecuta malla',
   'there is no folder %s on this machine: check the spelling, and that its disk is mounted':
-    'no hay ninguna carpeta {1} en esta máquina: revisa el nombre y que su disco esté montado',
+    'no hay ninguna carpeta {1} en este equipo: revisa el nombre y que su disco esté montado',
   'that node does not answer, or is not upgraded yet: start or upgrade it': 'ese nodo no responde o aún no está actualizado: inícialo o actualízalo',
   '%s serves no folders: choose another node': '{1} no sirve carpetas: elige otro nodo',
   'this node already serves %q': 'este nodo ya sirve {1}',
@@ -181,7 +181,7 @@ export const messages = {
     '{1}: escribe un periodo como 22:00-07:00, o varios con comas; en blanco, a cualquier hora',
   '%q: must be a period such as 22:00-07:00, or up to %d of them with commas': '{1}: debe ser un periodo como 22:00-07:00, o hasta {2} con comas',
   '%q: want the provider\'s issuer URL, https://…; http:// is allowed only for a provider on this machine':
-    '{1}: escribe la URL del emisor, https://…; http:// solo vale para un proveedor en esta máquina',
+    '{1}: escribe la URL del emisor, https://…; http:// solo vale para un proveedor en este equipo',
   'is missing: the provider gives it to you when you register malla': 'falta: el proveedor te lo da al registrar malla',
   'belongs to the previous provider: send the new provider\'s secret, or an empty one': 'es del proveedor anterior: escribe el del nuevo, o déjalo en blanco',
   'want CLAIM=VALUE, as in groups=admins, or nothing': 'escribe CLAVE=VALOR, como groups=admins, o nada',
