@@ -144,7 +144,8 @@ func TestAlbumPausesQueuesAndLinksToItsArtist(t *testing.T) {
 	}
 	do(t, page, "open a playlist of the same songs", click(shelf("playlists")), click(collection("Backwards")))
 	mentions(t, page, play, "Play")
-	do(t, page, "queue another album by a right click", click(shelf("albums")), rightClick(collection("Colours")), click(of("enqueue")), click("#playlist-toggle"),
+	do(t, page, "choose Play in the menu of the album that plays", click(shelf("albums")), rightClick(collection("Blue Hour")), click(`#menu [data-action="play"]`), hidden("#menu"))
+	do(t, page, "queue another album by a right click", rightClick(collection("Colours")), click(of("enqueue")), click("#playlist-toggle"),
 		visible(`#tracks [data-track="red.wav"]`), click("#playlist-close"))
 	do(t, page, "follow an artist in a row", click(shelf("songs")), click(`#library [data-name="red.wav"] .item-sub a`))
 	mentions(t, page, `#collection[data-kind="artist"] h2`, "Others")

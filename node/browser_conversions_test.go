@@ -32,6 +32,18 @@ func TestConversionOfAnUploadIsSharedInFourClicks(t *testing.T) {
 	noComplaints(t, page)
 }
 
+func TestConversionOfAFileThatIsDroppedTwiceRunsOnce(t *testing.T) {
+	suite.Long(t)
+	_, page, _ := signedIn(t)
+	song := nodetest.File(t, "dusk.wav", tune("Dusk", "", "", ""))
+	do(t, page, "drop a song", click(link("conversions")), chooseFiles(song), visible("#tray-more"))
+	do(t, page, "drop it again, with another", chooseFiles(song, nodetest.File(t, "noon.wav", tune("Noon", "", "", ""))), visible(`#tray [data-name="noon.wav"]`), visible("#tray-more"))
+	becomes(t, page, "each waits once", `String(document.querySelectorAll('#tray [data-name]').length)`, "2")
+	do(t, page, "convert them", click(`#tray [data-format="flac"]`))
+	becomes(t, page, "each has one job", `['#jobs [data-job]', '#jobs [data-action="share"]'].map((one) => document.querySelectorAll(one).length).join()`, "2,2")
+	noComplaints(t, page)
+}
+
 func TestConversionThatIsCancelledIsNoFailure(t *testing.T) {
 	suite.Long(t)
 	nd, page, root := signedInAsAdmin(t)

@@ -80,6 +80,9 @@ func TestGuideLeadsToAPlayingFilmAndAGuestInFewClicks(t *testing.T) {
 
 	do(t, page, "let only invited people sign up", chromedp.SetValue(chromedp.CSS("#guide-signup"), "invite"))
 	isTrue(t, page, "that is saved", `said.includes('Settings saved')`)
+	eval[bool](t, page, `(list => { list.value = 'open'; return list.dispatchEvent(new Event('change')); })(document.querySelector('#guide-signup'))`)
+	do(t, page, "decline to open it again", visible(confirm), click("#sheet [data-close]"), hidden("#sheet"))
+	becomes(t, page, "the saved value is back", `document.querySelector('#guide-signup').value`, "invite")
 	if _, err := nd.Client().Login(t.Context(), "maria", "correct horse"); err != nil {
 		t.Errorf("maria cannot sign in: %v", err)
 	}

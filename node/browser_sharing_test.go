@@ -60,10 +60,14 @@ func TestSettingsAreSavedWhenTheyChange(t *testing.T) {
 	do(t, page, "decline to open sign-up", set("signup", "open"), visible(confirm), click("#sheet [data-close]"), hidden("#sheet"))
 	do(t, page, "name a provider in three steps", set("oidc_secret", "hush"), set("oidc_issuer", "https://sso.example.org"), visible(`#mesh-oidc_issuer[aria-invalid="true"]`),
 		set("oidc_client", "malla"), absent(`#mesh-settings [role="alert"]`))
+	eval[bool](t, page, `(field => { field.value = ''; return field.dispatchEvent(new Event('change')); })(document.querySelector('#mesh-oidc_issuer'))`)
+	do(t, page, "decline to delete the provider's secret", visible(confirm), click("#sheet [data-close]"), hidden("#sheet"))
+	do(t, page, "close the provider's sign-up beside a refused issuer", set("oidc_issuer", "https://other.example.org"), visible(`#mesh-oidc_issuer[aria-invalid="true"]`),
+		set("oidc_signup", "closed"))
 	do(t, page, "type, and leave the page", chromedp.SendKeys(chromedp.CSS("#mesh-limit_jobs"), "9"), click(link("library")))
 	nodetest.Eventually(t, "all of it is saved", func() error {
 		s, err := root.Settings(t.Context())
-		if err != nil || s.Signup != "closed" || s.ZoneHours != "22:00-06:00" || s.TrashKeep != 7*86400 || s.LimitJobs == nil || *s.LimitJobs != 9 {
+		if err != nil || s.Signup != "closed" || s.OIDCSignup != "closed" || s.OIDCSecret == "" || s.ZoneHours != "22:00-06:00" || s.TrashKeep != 7*86400 || s.LimitJobs == nil || *s.LimitJobs != 9 {
 			return fmt.Errorf("got %+v, %v", s, err)
 		}
 		return nil
@@ -105,4 +109,18 @@ func TestSharedLibraryFillsTheListsOfThoseOnTheListOfNames(t *testing.T) {
 	signupBecomes(t, root, "open")
 	noComplaints(t, page)
 	noComplaints(t, bens)
+}
+
+func TestSharingWithAnUnknownNameSharesNothing(t *testing.T) {
+	suite.Long(t)
+	nd, page, ana := signedIn(t)
+	upload(t, ana, "dusk.wav", tune("Dusk", "Tide", "Blue Hour", "1"))
+	ben := nd.User("ben")
+	do(t, page, "open the dialog", click(shelf("songs")), click("#library-more"), click(of("open")))
+	do(t, page, "tick a name", chromedp.SendKeys(chromedp.CSS("#sheet-user"), "ben"), click(`#recipients [value="ben"]`))
+	do(t, page, "and a typo", chromedp.SendKeys(chromedp.CSS("#sheet-user"), "x"), click(`#recipients [value="benx"]`), click(confirm))
+	mentions(t, page, `#sheet [role="alert"]`, "has no account here")
+	if list, err := ben.Media(t.Context(), httpapi.MediaQuery{Whose: "all"}); err != nil || len(list.Items) != 0 {
+		t.Errorf("got %d files, %v, want none", len(list.Items), err)
+	}
 }

@@ -93,6 +93,8 @@ func TestEpisodeCountsAsWatchedFromItsCreditsOn(t *testing.T) {
 	do(t, page, "press Next in credits that are not marked", chromedp.MouseClickXY(5, 400), click("#audio-next"))
 	goTo(3, 600)
 	do(t, page, "press Next in the middle", chromedp.MouseClickXY(5, 400), click("#audio-next"))
+	goTo(4, 600)
+	do(t, page, "find that nothing follows the last episode", present("#audio-next:disabled"))
 	nodetest.Eventually(t, "two are watched", func() error {
 		for n, want := range []bool{true, true, false} {
 			if m, err := ana.Info(t.Context(), fmt.Sprintf("Dark S01E0%d.mp4", n+1)); err != nil || m.Seen != want || (m.Position > 0) == want {

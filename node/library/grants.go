@@ -68,7 +68,7 @@ func (u User) DefaultScope() state.Whose {
 }
 
 // scopeWith returns [state.All] if a grant that counts applies to the user, and otherwise the scope of the household. What a user
-// shares with everyone does not count while strangers can sign up, or any of them could fill everybody's lists.
+// shares with everyone does not count while strangers can sign up, or any of them could switch everybody's lists.
 func (u User) scopeWith(counts func(*state.Grant) bool) state.Whose {
 	settings, stored := u.View().Settings()
 	for g := range u.View().GrantsTo(u.ID) {

@@ -19,7 +19,7 @@ import { contextMenu, MoreButton } from './menu.js';
 import { Button, icon } from './components.js';
 import { KeepCopy } from './pins.js';
 import { hasEnded } from './playback.js';
-import { current, isQueued, paused, queuedAlbum, shuffled, toggle, toggleShuffle } from './queue.js';
+import { current, entries, isQueued, paused, queuedAlbum, shuffled, toggle, toggleShuffle } from './queue.js';
 import { useTone } from './covercolour.js';
 import { WaitingMark } from './sync.js';
 
@@ -43,13 +43,17 @@ async function itemsOf(kind, id) {
 }
 
 /** Whether playback is within the items of a collection, so that Play must not start them again. @type {(kind: Kind, items: Item[]) => boolean} */
-const isUnderWay = (kind, items) => ((kind === 'album' && items[0]?.album_id === queuedAlbum.value) || isQueued(items)) && !hasEnded();
+function isUnderWay(kind, items) {
+  const album = kind === 'album' && items[0]?.album_id;
+  const hasMost = album === queuedAlbum.value && entries.value.filter(({ item }) => item.album_id === album).length * 2 > items.length;
+  return (hasMost || isQueued(items)) && !hasEnded();
+}
 
 /** The play button on a card. It pauses an album that plays. @param {{id: string, name: string, play: () => unknown}} props id: of what the card shows */
 export function CardPlay({ id, name, play }) {
   const isOn = useComputed(() => queuedAlbum.value === id && !paused.value).value;
   const label = t(isOn ? 'action.pauseName' : 'action.playName', { name });
-  return h('button', { class: 'card-play', type: 'button', tabIndex: -1, 'data-action': 'play', 'aria-label': label, title: label, onClick: play }, icon(isOn ? 'pause' : 'play'));
+  return h('button', { class: 'card-play', type: 'button', tabIndex: -1, 'data-action': 'play', 'aria-label': label, title: label, onClick: isOn ? toggle : play }, icon(isOn ? 'pause' : 'play'));
 }
 
 /** The contextmenu handler for the card of a collection. @type {(kind: Kind, id: string, from?: string) => (event: MouseEvent) => void} */
@@ -59,7 +63,7 @@ export const collectionMenu = (kind, id, from) => contextMenu(() => [
 ]);
 
 /**
- * Plays all of a collection, or pauses or resumes it if it is under way.
+ * Plays all of a collection, or resumes it if it is under way.
  * @param {Kind} kind
  * @param {string} id
  * @param {string} [from] id of the item to start with
@@ -68,8 +72,11 @@ export async function playAll(kind, id, from) {
   try {
     const items = await itemsOf(kind, id);
     const playing = current.peek();
-    if (playing && isUnderWay(kind, items)) await playAt([playing], 0);
-    else if (items.length) playCollection(items, items[0].audiobook ? nextPartOf(items) : Math.max(0, items.findIndex((item) => item.id === from)));
+    if (playing && isUnderWay(kind, items)) {
+      if (paused.peek() || playing.kind === 'video') await playAt([playing], 0); // which also enlarges a minimised video
+    } else if (items.length) {
+      playCollection(items, items[0].audiobook ? nextPartOf(items) : Math.max(0, items.findIndex((item) => item.id === from)));
+    }
   } catch (error) {
     toast(error.message, 'bad');
   }

@@ -29,6 +29,9 @@ const scopes = { media: 'media', albums: 'album', playlists: 'playlist' }; // ki
 /** @param {string} user */
 const nameOf = (user) => (user === everyone ? t('grants.everyone') : user);
 
+/** @type {() => Promise<Grant[]>} */
+const ownGrants = async () => (await api.list('grants', {})).grants;
+
 /** @param {unknown} error */
 const tell = (error) => toast(/** @type {Error} */ (error).message, 'bad');
 
@@ -44,16 +47,22 @@ export function openToOthers(name, things) {
     confirm: t('grants.confirm'),
     async run(typed) {
       const users = recipientsOf(typed);
-      const before = new Set((await api.list('grants', {})).grants.map((/** @type {Grant} */ { id }) => id));
+      const before = new Set((await ownGrants()).map(({ id }) => id));
+      const revoke = (/** @type {Grant[]} */ some) => each(some.filter(({ id }) => !before.has(id)), ({ id }) => api.closeGrant(id)).catch(tell);
       await closeSignup(typed);
       const grant = (/** @type {string} */ user) => (things.length
         ? each(things, ({ kind, id, video }) => api.openTo(user, kind, id, video && typed.has('any_version')))
         : Promise.all([api.openTo(user)]));
       /** @type {Grant[]} */
       const made = [];
-      for (const user of users) made.push(...await grant(user));
-      const undo = () => each(made.filter(({ id }) => !before.has(id)), ({ id }) => api.closeGrant(id)).catch(tell);
-      toast(t('grants.done', { name, user: listed(users.map(nameOf)) }), 'good', { label: t('delete.undo'), run: undo });
+      try {
+        for (const user of users) made.push(...await grant(user));
+      } catch (error) { // the dialog reports a failure, so nothing may stay shared
+        const names = users.map((user) => user.toLowerCase());
+        await revoke((await ownGrants().catch(() => made)).filter(({ user }) => names.includes(user.toLowerCase())));
+        throw error;
+      }
+      toast(t('grants.done', { name, user: listed(users.map(nameOf)) }), 'good', { label: t('delete.undo'), run: () => revoke(made) });
     },
     children: [
       h('p', { key: 'text', class: 'muted small' }, t('grants.text')),
@@ -108,7 +117,7 @@ function Recipients() {
 function Open({ things }) {
   const grants = useSignal(/** @type {Grant[]} */ ([]));
   const load = async () => {
-    const { grants: all } = await api.list('grants', {});
+    const all = await ownGrants();
     grants.value = things.length ? all.filter((/** @type {Grant} */ { scope, ref }) => things.some(({ kind, id }) => scopes[kind] === scope && id === ref)) : all;
   };
   useLayoutEffect(() => { load().catch(tell); }, []);

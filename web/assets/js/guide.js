@@ -9,6 +9,7 @@ import { h } from '../vendor/preact/preact.js';
 import { signal, useSignal } from '../vendor/preact/signals.js';
 import * as api from './api.js';
 import { Button, Checkbox, icon, Line, Select } from './components.js';
+import { openSheet } from './dialog.js';
 import { toast } from './frame.js';
 import { t, tn } from './i18n.js';
 import { AddMachineButton } from './joincodes.js';
@@ -60,7 +61,14 @@ function People() {
   const attempt = (/** @type {Promise<unknown>} */ work) => work.then(() => { failure.value = ''; }, (error) => { failure.value = error.message; });
   const take = (/** @type {{signup: string}} */ settings) => { signup.value = settings.signup; };
   useEffect(() => { attempt(api.settings().then(take)); }, []);
-  const chooseSignup = (/** @type {string} */ to) => attempt(api.changeSettings({ signup: to }).then(take).then(() => toast(t('mesh.saved'), 'good')));
+  const saveSignup = (/** @type {string} */ to) => attempt(api.changeSettings({ signup: to }).then(take).then(() => toast(t('mesh.saved'), 'good')));
+  const chooseSignup = (/** @type {string} */ to) => {
+    if (to !== 'open') return saveSignup(to);
+    /** @type {HTMLSelectElement} */ (document.getElementById('guide-signup')).value = signup.peek(); // until this is confirmed
+    return openSheet({
+      title: t('guide.signup'), name: t('mesh.signup.open'), confirm: t('mesh.save'), danger: true, run: () => saveSignup(to), children: h('p', null, t('mesh.risk.signup')),
+    });
+  };
   const invite = () => attempt(api.invite({ library: withLibrary.peek(), people: Number(people.peek()) }).then((made) => {
     invitation.value = made;
     navigator.clipboard?.writeText(made.url).then(() => toast(t('guide.copied'), 'good'), () => {}); // the link has a button too

@@ -5,7 +5,7 @@ import { effect } from '../vendor/preact/signals.js';
 import { pictureOf } from './previews.js';
 import { posterOf, tag, titleOf } from './media.js';
 import { duration, position, previous, seek, seekBy } from './playback.js';
-import { current, isLong, paused, step } from './queue.js';
+import { current, hasNext, isLong, paused, step } from './queue.js';
 import { playing } from './state.js';
 
 effect(() => {
@@ -25,7 +25,7 @@ if (session) {
     play: () => { paused.value = false; },
     pause: () => { paused.value = true; },
     previoustrack: previous,
-    nexttrack: () => step(),
+    nexttrack: () => hasNext.peek() && step(),
     seekbackward: ({ seekOffset }) => seekBy(-(seekOffset ?? leap())),
     seekforward: ({ seekOffset }) => seekBy(seekOffset ?? leap()),
     seekto: ({ seekTime }) => seek(seekTime ?? 0),

@@ -61,7 +61,13 @@ function read({ type, unit = '' }, text) {
 const isLower = (to, from) => Number(to) < Number(from);
 
 /** The changes that need a confirmation, because they delete something, cannot be undone, or let strangers in. @type {Record<string, typeof isLower>} */
-const risks = { trash_keep: isLower, jobs_keep: isLower, copies: isLower, upgrade: (to) => to === 'finish', signup: (to) => to === 'open', oidc_signup: (to) => to === 'open' };
+const risks = {
+  trash_keep: isLower, jobs_keep: isLower, copies: isLower, upgrade: (to) => to === 'finish', signup: (to) => to === 'open',
+  oidc_signup: (to) => to === 'open', oidc_issuer: (to, from) => !to && Boolean(from), oidc_admin: (to, from) => to !== from,
+};
+
+/** The settings that name a provider of single sign-on. The node accepts them only together. */
+const provider = ['oidc_issuer', 'oidc_client', 'oidc_secret'];
 
 /** @typedef {Values & {agreed: boolean, overruled?: Overruled[]}} Answer */
 
@@ -117,7 +123,8 @@ class Editing {
   /** @param {Field} field @param {string} text */
   #save(field, text) {
     const drafts = { ...this.drafts.peek(), [field.name]: text };
-    const together = field.group === 'provider' ? this.fields.peek().filter(({ group, name }) => group === field.group && name in drafts) : [field]; // those of a provider need each other
+    const needsOthers = provider.includes(field.name) || (field.group === 'provider' && !this.saved.peek()?.oidc_issuer);
+    const together = needsOthers ? this.fields.peek().filter(({ group, name }) => group === field.group && name in drafts) : [field];
     const sent = Object.fromEntries(together.map(({ name }) => [name, drafts[name]]));
     const change = Object.fromEntries(together.map((one) => [one.name, read(one, sent[one.name])]));
     this.#saving = this.#saving.then(async () => {
@@ -177,7 +184,9 @@ function Row({ field, model }) {
     onInput: (/** @type {{currentTarget: HTMLInputElement}} */ { currentTarget }) => model.type(name, currentTarget.value),
     onChange: (/** @type {{currentTarget: HTMLInputElement}} */ { currentTarget }) => model.change(field, currentTarget),
   };
-  const text = { type: { url: 'url', secret: 'password' }[unit] ?? 'text', placeholder: unit === 'url' ? 'https://' : '', spellcheck: false };
+  /** A saved secret shows as a stand-in, which typing must replace. @param {{currentTarget: HTMLInputElement}} event */
+  const replace = ({ currentTarget }) => { if (unit === 'secret' && !(name in model.drafts.peek())) currentTarget.select(); };
+  const text = { type: { url: 'url', secret: 'password' }[unit] ?? 'text', placeholder: unit === 'url' ? 'https://' : '', spellcheck: false, onKeyDown: replace, onPaste: replace };
   const number = { type: 'number', min: 0, step: 'any', ...(type === 'limit' ? { placeholder: t('mesh.unlimited') } : { required: true }) };
   return h('div', { class: 'setting' },
     h('div', null, h('label', { for: id }, said(name, name)), h('p', { class: 'small muted', id: `${id}-hint` }, said(`${name}.hint`, help))),

@@ -12,7 +12,7 @@ import { tag } from './media.js';
 import { Cover } from './cover.js';
 import { icon } from './components.js';
 import { muted, previous, seekBy, setVolume, volume } from './playback.js';
-import { current, entries, isLong, nextRepeat, paused, repeat, shuffled, start, step, toggle, toggleShuffle } from './queue.js';
+import { current, entries, hasNext, isLong, nextRepeat, paused, repeat, shuffled, start, step, toggle, toggleShuffle } from './queue.js';
 import { Seek } from './seek.js';
 import { film, isShown, toggleFull } from './videoplayer.js';
 import { Artist, Title } from './title.js';
@@ -82,7 +82,7 @@ const Buttons = () => h('div', { class: 'bar-buttons' },
   h(Leap, { by: -30 }),
   h(Press, { id: 'audio-play', class: 'bar-play', icon: paused.value ? 'play' : 'pause', label: t(paused.value ? 'audio.play' : 'audio.pause'), run: () => (current.peek() ? toggle() : start(entries.peek()[0].key)) }),
   h(Leap, { by: 30 }),
-  h(Press, { id: 'audio-next', icon: 'next', label: t('audio.next'), run: () => step() }),
+  h(Press, { id: 'audio-next', icon: 'next', label: t('audio.next'), disabled: !hasNext.value, run: () => step() }),
   h(Press, { id: 'audio-repeat', class: repeat.value === 'off' ? '' : 'on', icon: repeat.value === 'track' ? 'repeat-one' : 'repeat', label: t('audio.repeat.' + repeat.value), 'data-mode': repeat.value, run: nextRepeat }));
 
 function Volume() {

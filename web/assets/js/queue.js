@@ -214,6 +214,9 @@ export function step(by = 1, byHand = true) {
   if (all.length) start(all[(at.peek() + by + all.length) % all.length].key, byHand);
 }
 
+/** Whether Next leads anywhere. Songs go round, but the first episode does not follow the last. */
+export const hasNext = computed(() => current.value?.kind !== 'video' || repeat.value !== 'off' || at.value < entries.value.length - 1);
+
 /**
  * Removes an entry. If it is the current one, the next one takes over.
  * @param {string} key

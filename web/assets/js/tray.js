@@ -55,8 +55,10 @@ const itemOf = ({ upload }) => ({ id: upload.media, name: upload.savedAs || uplo
 
 /** Converts the chosen files that have arrived, and forgets the cancelled ones. */
 async function convertArrived() {
-  const arrived = new Set(slots.peek().filter(({ wish, upload }) => wish && upload.media));
-  slots.value = slots.peek().filter((slot) => !arrived.has(slot) && slot.upload.state !== 'cancelled');
+  const keyOf = (/** @type {Slot} */ slot) => (slot.upload.media ? JSON.stringify([slot.upload.media, slot.wish]) : slot);
+  const distinct = [...new Map(slots.peek().map((slot) => [keyOf(slot), slot])).values()]; // a file may have been dropped twice
+  const arrived = new Set(distinct.filter(({ wish, upload }) => wish && upload.media));
+  slots.value = distinct.filter((slot) => !arrived.has(slot) && slot.upload.state !== 'cancelled');
   for (const [wish, some] of Map.groupBy(arrived, (slot) => slot.wish)) {
     const { refused } = await convertMany(some.map(itemOf), wish);
     if (!refused.length) continue;

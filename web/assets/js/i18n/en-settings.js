@@ -123,6 +123,8 @@ export default {
   'mesh.risk.jobs_keep': 'Older conversions are removed from the history. Their files stay.',
   'mesh.risk.copies': 'Extra copies are deleted, so files survive fewer disk failures.',
   'mesh.risk.upgrade': 'Once the upgrade is finished, nodes cannot go back to the previous version.',
+  'mesh.risk.issuer': 'Single sign-on is turned off, and the client secret is deleted.',
+  'mesh.risk.admin': 'This decides who is an administrator after their next single sign-on.',
   'mesh.risk.signup': 'Anyone who reaches this page can create an account, and then sees what is shared with all users.',
   'mesh.needsIssuer': 'Enter the issuer URL too.',
 };

@@ -123,6 +123,8 @@ export default {
   'mesh.risk.jobs_keep': 'Las conversiones más antiguas se quitan del historial. Sus archivos se conservan.',
   'mesh.risk.copies': 'Se eliminan las copias sobrantes, así que los archivos resisten menos fallos de disco.',
   'mesh.risk.upgrade': 'Una vez terminada la actualización, los nodos no pueden volver a la versión anterior.',
+  'mesh.risk.issuer': 'Se desactiva el inicio de sesión único y se elimina el secreto del cliente.',
+  'mesh.risk.admin': 'Esto decide quién es administrador tras su próximo inicio de sesión único.',
   'mesh.risk.signup': 'Cualquiera que llegue a esta página podrá crear una cuenta, y verá lo que se comparte con todos.',
   'mesh.needsIssuer': 'Escribe también la URL del emisor.',
 };
