@@ -1,7 +1,9 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 
@@ -58,13 +60,26 @@ func (c LeaveCmd) Run(env *Env, s *session) error {
 			return err
 		}
 	}
-	if err := s.waitDrained(env, c.Node, c.JSON); err != nil {
-		return err
-	}
-	if err := s.ForgetNode(env.ctx, c.Node, api.Safely); err != nil {
+	if err := s.forgetOnceDrained(env, c.Node, c.JSON); err != nil {
 		return err
 	}
 	return printForgotten(env, c.Node, c.JSON, "left the mesh")
+}
+
+// forgetOnceDrained waits until a node is empty, and removes it. The report that it is empty may be left from an earlier drain.
+// The mesh refuses the removal when a newer one has arrived, so a refusal is a reason to wait again.
+func (s *session) forgetOnceDrained(env *Env, node string, quiet bool) (err error) {
+	const attempts = 3
+	for range attempts {
+		if err := s.waitDrained(env, node, quiet); err != nil {
+			return err
+		}
+		err = s.ForgetNode(env.ctx, node, api.Safely)
+		if refusal := (*api.Problem)(nil); !errors.As(err, &refusal) || refusal.Status != http.StatusConflict {
+			break
+		}
+	}
+	return err
 }
 
 // foldersOf returns the folders that a node serves.
