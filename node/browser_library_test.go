@@ -231,11 +231,12 @@ func withOthers(t *testing.T, page context.Context, ana, ben *httpapi.Client) {
 		do(t, page, "choose whose", chromedp.SetValue(chromedp.CSS("#library-whose"), whose))
 		eval[bool](t, page, `document.querySelector('#library-whose').dispatchEvent(new Event('change', {bubbles: true}))`)
 	}
+	becomes(t, page, "the list turns to everything", `document.querySelector('#library-whose').value`, "all")
 	choose("shared")
 	becomes(t, page, "what ben opened is there, and says so", `[...document.querySelectorAll('#library [data-name]')].map((row) => row.dataset.name + ' of ' + row.querySelector('.owner bdi')?.textContent).join()`, "bens.wav of ben")
 	choose("all")
 	becomes(t, page, "beside one's own", rowsOf, "dusk.wav night.wav noon.wav bens.wav rouge.wav")
-	choose("")
+	choose("mine")
 	becomes(t, page, "and no longer", rowsOf, "dusk.wav night.wav noon.wav rouge.wav")
 }
 

@@ -38,8 +38,8 @@ export const whose = () => (asked('whose') || usualWhose()).replace('mine', '');
 
 /** The owner filter: mine, shared with me, or everything. */
 const Whose = () => h(Select, {
-  id: 'library-whose', label: t('library.whose'), value: asked('whose'), choices: ['', ...['mine', 'shared', 'all'].filter((one) => one !== usualWhose())],
-  text: (one) => t('whose.' + (one || usualWhose())), choose: (next) => ask('whose', next),
+  id: 'library-whose', label: t('library.whose'), value: asked('whose') || usualWhose(), choices: ['mine', 'shared', 'all'],
+  text: (one) => t('whose.' + one), choose: (next) => ask('whose', next === usualWhose() ? '' : next),
 });
 
 /** The current filters as API query parameters, without the sort order. */
