@@ -9,7 +9,7 @@ export default {
   'people.add.text': 'Send them this link to set a password and sign in.',
   'people.invite': 'Invite',
   'people.invite.confirm': 'Create link',
-  'people.invite.text': 'Whoever has this link can create an account.',
+  'people.invite.text': 'Anyone with this link can create an account.',
   'people.invite.note': 'Note',
   'people.invite.hint': 'Who it is for; only administrators see this.',
   'people.invite.days': 'Expires in (days)',

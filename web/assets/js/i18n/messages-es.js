@@ -230,7 +230,7 @@ export const messages = {
     'debe ser FLAC para reemplazar audio, porque malla no puede medir su calidad',
   'you have %d webhooks already: delete one': 'ya tienes {1} webhooks: elimina uno',
 
-  // What is wrong with a file, or happened in its conversion
+  // File problems and conversion warnings
   'The file is empty.': 'El archivo está vacío.',
   'The file is not audio or video in a format that malla supports.': 'El archivo no es audio ni vídeo en un formato que malla admita.',
   'The file is %s: unpack it first, and upload the songs and videos in it.':
