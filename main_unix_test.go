@@ -124,9 +124,9 @@ func (p process) hold(t *testing.T) {
 	}
 }
 
-// TestASecondSignalIsImmediate: the first one lets requests come to their end,
+// TestSignalStopsAtOnceTheSecondTime: the first one lets requests come to their end,
 // the second one waits for nothing.
-func TestASecondSignalIsImmediate(t *testing.T) {
+func TestSignalStopsAtOnceTheSecondTime(t *testing.T) {
 	t.Parallel()
 	p := serve(t)
 	p.hold(t)
@@ -150,7 +150,7 @@ func TestSignalRepeatedEndsABackgroundNodeAtOnce(t *testing.T) {
 	}
 }
 
-func TestASignalEndsItInOrder(t *testing.T) {
+func TestSignalStopsInOrder(t *testing.T) {
 	t.Parallel()
 	p := serve(t)
 	p.Process.Signal(syscall.SIGTERM)
@@ -160,9 +160,9 @@ func TestASignalEndsItInOrder(t *testing.T) {
 	}
 }
 
-// TestTheLastNodeDoesNotLeave: with --leave-on-stop it says why it stays a
+// TestLeaveRefusesTheLastNode: with --leave-on-stop it says why it stays a
 // member.
-func TestTheLastNodeDoesNotLeave(t *testing.T) {
+func TestLeaveRefusesTheLastNode(t *testing.T) {
 	t.Parallel()
 	p := serve(t, "--leave-on-stop")
 	p.Process.Signal(syscall.SIGTERM)
@@ -172,8 +172,8 @@ func TestTheLastNodeDoesNotLeave(t *testing.T) {
 	}
 }
 
-// TestWhoWentEndsWithItsOwnCode, so that a supervisor need not try again.
-func TestWhoWentEndsWithItsOwnCode(t *testing.T) {
+// TestLeaveHasItsOwnExitCode, so that a supervisor need not try again.
+func TestLeaveHasItsOwnExitCode(t *testing.T) {
 	t.Parallel()
 	data := t.TempDir()
 	if err := os.Mkdir(filepath.Join(data, "raft"), 0o700); err != nil {

@@ -50,9 +50,9 @@ func TestAnotherRecoveryWaitsForAllOfBefore(t *testing.T) {
 	waits("", time.Hour, "node-b", "node-d") // as for a backup; the time of the others is over
 }
 
-// TestARecoveredMeshHearsWhoKnewMore: while some node may bring names that the mesh lacks,
+// TestRecoveredMeshHearsFromNodesThatKnewMore: while some node may bring names that the mesh lacks,
 // it says so. Once all are back, and none had more, it waits for nobody.
-func TestARecoveredMeshHearsWhoKnewMore(t *testing.T) {
+func TestRecoveredMeshHearsFromNodesThatKnewMore(t *testing.T) {
 	t.Parallel()
 	for _, row := range []struct {
 		name string

@@ -8,9 +8,9 @@ import (
 	"malla/node/nodetest/simnet"
 )
 
-// TestADiskThatIsNotMounted: the node finds an empty directory and makes a new mesh. The
+// TestAccidentalMeshOnAnUnmountedDisk: the node finds an empty directory and makes a new mesh. The
 // others find it where the one with its data was.
-func TestADiskThatIsNotMounted(t *testing.T) {
+func TestAccidentalMeshOnAnUnmountedDisk(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -43,8 +43,8 @@ func TestADiskThatIsNotMounted(t *testing.T) {
 	})
 }
 
-// TestAMeshWithAccountsEndsForNobody, also where it has fewer nodes.
-func TestAMeshWithAccountsEndsForNobody(t *testing.T) {
+// TestAccidentalMeshWithAccountsIsNeverEnded, also where it has fewer nodes.
+func TestAccidentalMeshWithAccountsIsNeverEnded(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		ours, theirs := newMesh(t), newMesh(t)

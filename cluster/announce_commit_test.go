@@ -12,8 +12,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// TestWhatIsAnnounced goes through what a leader may say, and when.
-func TestWhatIsAnnounced(t *testing.T) {
+// TestCommitAnnouncements goes through what a leader may say, and when.
+func TestCommitAnnouncements(t *testing.T) {
 	took := func(term uint64, indexes ...uint64) *raft.AppendEntriesRequest {
 		req := &raft.AppendEntriesRequest{RPCHeader: raft.RPCHeader{ID: []byte("a")}, Term: term}
 		for _, i := range indexes {
@@ -103,9 +103,9 @@ func all[T any](from <-chan T) func(yield func(T) bool) {
 	}
 }
 
-// TestAFollowerHearsOfCommitsAtOnce writes through a follower whose leader would
+// TestCommitReachesAFollowerAtOnce writes through a follower whose leader would
 // tell it only in an hour what is committed.
-func TestAFollowerHearsOfCommitsAtOnce(t *testing.T) {
+func TestCommitReachesAFollowerAtOnce(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)

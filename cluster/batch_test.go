@@ -13,7 +13,7 @@ import (
 	"malla/node/nodetest/simnet"
 )
 
-func TestWhatGoesIntoABatch(t *testing.T) {
+func TestBatchContents(t *testing.T) {
 	waiting := func(size int) *proposal {
 		return &proposal{ctx: context.Background(), entry: make([]byte, size), done: make(chan struct{})}
 	}
@@ -170,9 +170,9 @@ func (m *mesh) joins(n *node) {
 	})
 }
 
-// TestWhatWasGivenUpIsNotOffered: whoever was told that a command is in no log
+// TestBatchOmitsCanceledProposals: whoever was told that a command is in no log
 // must be right, also when the batch with it was filled before.
-func TestWhatWasGivenUpIsNotOffered(t *testing.T) {
+func TestBatchOmitsCanceledProposals(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		n := newMesh(t).up(1)[0]

@@ -12,9 +12,9 @@ import (
 	"malla/node/nodetest/simnet"
 )
 
-// TestALeadersClockIsDoubted: by itself where it jumps, and by the others where it
+// TestClockOfALeaderIsDoubted: by itself where it jumps, and by the others where it
 // was wrong from the start.
-func TestALeadersClockIsDoubted(t *testing.T) {
+func TestClockOfALeaderIsDoubted(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -53,9 +53,9 @@ func TestALeadersClockIsDoubted(t *testing.T) {
 	})
 }
 
-// TestTheLeadersTimeCounts where a node's clock is far off, unless most clocks differ
+// TestClockOfTheLeaderCounts where a node's clock is far off, unless most clocks differ
 // from the leader's.
-func TestTheLeadersTimeCounts(t *testing.T) {
+func TestClockOfTheLeaderCounts(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -89,7 +89,7 @@ func TestTheLeadersTimeCounts(t *testing.T) {
 	})
 }
 
-func TestAClockThatJumps(t *testing.T) {
+func TestClockJump(t *testing.T) {
 	var c clock
 	start := time.Now()
 	for _, look := range []struct {
@@ -114,7 +114,7 @@ func TestAClockThatJumps(t *testing.T) {
 	}
 }
 
-func TestAClockAmongOthers(t *testing.T) {
+func TestClockComparedWithOthers(t *testing.T) {
 	for _, c := range []struct {
 		name  string
 		ahead []time.Duration

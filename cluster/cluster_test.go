@@ -134,9 +134,9 @@ func TestProposeEndsWithItsContext(t *testing.T) {
 	})
 }
 
-// TestWhoGivesUpMayHaveProposed cuts the only follower off, so that the leader's log
+// TestProposalMayCommitAfterItsCallerGaveUp cuts the only follower off, so that the leader's log
 // takes what cannot be agreed on, and gives up waiting.
-func TestWhoGivesUpMayHaveProposed(t *testing.T) {
+func TestProposalMayCommitAfterItsCallerGaveUp(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -172,10 +172,10 @@ func TestWhoGivesUpMayHaveProposed(t *testing.T) {
 	})
 }
 
-// TestACommandThatIsDoneShowsToACallerThatGaveUp has a follower hear that its command was
+// TestProposalThatIsDoneShowsToACallerThatGaveUp has a follower hear that its command was
 // agreed on, and not yet the entry itself, when the caller gives up. If Propose says that
 // the command is done, the node's state must show it: the caller looks there next.
-func TestACommandThatIsDoneShowsToACallerThatGaveUp(t *testing.T) {
+func TestProposalThatIsDoneShowsToACallerThatGaveUp(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -219,8 +219,8 @@ func TestACommandThatIsDoneShowsToACallerThatGaveUp(t *testing.T) {
 	})
 }
 
-// TestTheLeaderIsLost is the promise that users notice most.
-func TestTheLeaderIsLost(t *testing.T) {
+// TestLeaderLoss checks the promise that users notice most.
+func TestLeaderLoss(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -274,7 +274,7 @@ func TestLeadershipIsHandedOver(t *testing.T) {
 	})
 }
 
-func TestAPartition(t *testing.T) {
+func TestPartition(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -421,7 +421,7 @@ func TestLoadsAreKnownToAll(t *testing.T) {
 	})
 }
 
-func TestNothingIsLeftRunning(t *testing.T) {
+func TestCloseLeavesNothingRunning(t *testing.T) {
 	m := newMesh(t)
 	nodes := m.up(3)
 	nodes[0].kill()
@@ -443,9 +443,9 @@ func TestNothingIsLeftRunning(t *testing.T) {
 	})
 }
 
-// TestWhoWasReadyHasAState to show, with the mesh or without. Who was started
+// TestReadyNodeHasAState to show, with the mesh or without. Who was started
 // without the mesh has none until it has loaded its log.
-func TestWhoWasReadyHasAState(t *testing.T) {
+func TestReadyNodeHasAState(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)

@@ -68,10 +68,10 @@ func (m *mesh) onFaultyDisks() map[*node]*faultyDisk {
 	return disks
 }
 
-// TestAStalledDiskEndsLeadership: the mesh goes on under another leader while
+// TestDiskStallEndsLeadership: the mesh goes on under another leader while
 // the old one's disk does not answer, and the old one follows when it does.
 // That node is told of writes like any other later: it was not restarted.
-func TestAStalledDiskEndsLeadership(t *testing.T) {
+func TestDiskStallEndsLeadership(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -125,9 +125,9 @@ func TestWithoutSilenceAStalledLeaderLeadsOn(t *testing.T) {
 	})
 }
 
-// TestANodeWhoseLogFailsServesOn: it stops agreeing, says so, keeps its state,
+// TestDiskFailureOfTheLogKeepsTheNodeServing: it stops agreeing, says so, keeps its state,
 // and asks to be started again when its disk works. The mesh goes on.
-func TestANodeWhoseLogFailsServesOn(t *testing.T) {
+func TestDiskFailureOfTheLogKeepsTheNodeServing(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -180,8 +180,8 @@ func TestANodeWhoseLogFailsServesOn(t *testing.T) {
 	})
 }
 
-// TestADiskThatFailsAtTheStart: raft writes its term before anything else.
-func TestADiskThatFailsAtTheStart(t *testing.T) {
+// TestDiskFailureAtStartup: raft writes its term before anything else.
+func TestDiskFailureAtStartup(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)

@@ -14,7 +14,7 @@ import (
 	"malla/node/nodetest/simnet"
 )
 
-func TestWhichNodeIsDistant(t *testing.T) {
+func TestDistanceOfNodes(t *testing.T) {
 	const ms = time.Millisecond
 	for _, c := range []struct {
 		name    string
@@ -88,7 +88,7 @@ func TestTimingFollowsTheDistance(t *testing.T) {
 	})
 }
 
-func TestThePacerSendsFewHeartbeats(t *testing.T) {
+func TestPacerSendsFewHeartbeats(t *testing.T) {
 	var sent atomic.Int32
 	accept := true
 	p := &pacer{patience: func(state.NodeID) time.Duration { return time.Hour }, followers: map[raft.ServerID]*pacedFollower{}}
@@ -123,7 +123,7 @@ func TestThePacerSendsFewHeartbeats(t *testing.T) {
 	want("a heartbeat after a refusal", heartbeat, false, 0)
 }
 
-func TestARestartedNodeLoadsOnlyWhatWasCommitted(t *testing.T) {
+func TestRestartedNodeLoadsOnlyWhatWasCommitted(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)

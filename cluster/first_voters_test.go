@@ -49,8 +49,8 @@ func TestThreeNodesThatAreReadyBearTheLossOfAny(t *testing.T) {
 	}
 }
 
-// TestANodeWithoutAVoteIsReady where enough others vote.
-func TestANodeWithoutAVoteIsReady(t *testing.T) {
+// TestNonvoterIsReady where enough others vote.
+func TestNonvoterIsReady(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)

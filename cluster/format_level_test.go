@@ -11,8 +11,8 @@ import (
 	"malla/node/nodetest/simnet"
 )
 
-// TestANewMeshAgreesOnItsLevelAtOnce: whoever made it may go on with any command.
-func TestANewMeshAgreesOnItsLevelAtOnce(t *testing.T) {
+// TestLevelOfANewMeshIsAgreedAtOnce: whoever made it may go on with any command.
+func TestLevelOfANewMeshIsAgreedAtOnce(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -28,9 +28,9 @@ func TestANewMeshAgreesOnItsLevelAtOnce(t *testing.T) {
 	})
 }
 
-// TestANewMeshIsUsedOnceItHasItsLevel: what people bring in its first moments keeps all that
+// TestLevelIsAgreedBeforeANewMeshIsUsed: what people bring in its first moments keeps all that
 // came with it.
-func TestANewMeshIsUsedOnceItHasItsLevel(t *testing.T) {
+func TestLevelIsAgreedBeforeANewMeshIsUsed(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -43,9 +43,9 @@ func TestANewMeshIsUsedOnceItHasItsLevel(t *testing.T) {
 	})
 }
 
-// TestTheFlagHoldsAnUpgrade: for meshes whose level has no setting for that yet. A new
+// TestLevelIsHeldByTheFlag: for meshes whose level has no setting for that yet. A new
 // mesh has nothing to go back to.
-func TestTheFlagHoldsAnUpgrade(t *testing.T) {
+func TestLevelIsHeldByTheFlag(t *testing.T) {
 	t.Parallel()
 	st := state.New()
 	apply := func(cmd state.Command) {

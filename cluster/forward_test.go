@@ -12,9 +12,9 @@ import (
 	"malla/node/nodetest/simnet"
 )
 
-// TestALeaderThatDiesWithTheAnswer has read an entry from a connection that was
+// TestForwardSurvivesALeaderThatDiesWithTheAnswer: it has read an entry from a connection that was
 // kept, and is gone: nobody knows what became of it.
-func TestALeaderThatDiesWithTheAnswer(t *testing.T) {
+func TestForwardSurvivesALeaderThatDiesWithTheAnswer(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)

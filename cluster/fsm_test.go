@@ -11,7 +11,7 @@ import (
 	"malla/node/nodetest/simnet"
 )
 
-func TestADamagedEntryStopsTheNode(t *testing.T) {
+func TestFSMStopsOnADamagedEntry(t *testing.T) {
 	st := state.New()
 	var reported error
 	m := &fsm{state: st, committed: func(uint64, uint64) {}, configured: func() {}, fail: func(err error) { reported = err }}
@@ -68,8 +68,8 @@ func TestDamageIsReportedToTheOwner(t *testing.T) {
 	})
 }
 
-// TestASnapshotThatNeedsTheMemoryOfTheState has the owner start again, which reads it.
-func TestASnapshotThatNeedsTheMemoryOfTheState(t *testing.T) {
+// TestFSMDropsTheStateForALargeSnapshot, and has the owner start again, which reads it.
+func TestFSMDropsTheStateForALargeSnapshot(t *testing.T) {
 	var reported error
 	m := &fsm{fail: func(err error) { reported = err }}
 	m.stopAt(state.ErrNeedsEmptyState)

@@ -39,7 +39,7 @@ func TestNodeIDIsKept(t *testing.T) {
 	}
 }
 
-func TestTheMarkIsReadCarefully(t *testing.T) {
+func TestGossipMarkIsParsedStrictly(t *testing.T) {
 	dir := t.TempDir()
 	if m, err := readJoinStatus(dir); m != neverJoined || err != nil {
 		t.Errorf("%q, %v", m, err)

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-func TestAMeshRestsWhileNothingHappens(t *testing.T) {
+func TestIdleMeshRests(t *testing.T) {
 	var r idleState
 	now := time.Now()
 	for _, look := range []struct {

@@ -79,9 +79,9 @@ func TestTooFewNodesMakeNoMesh(t *testing.T) {
 	})
 }
 
-// TestAPromiseIsGivenOnce: a node that promised itself to one maker of a mesh
+// TestJoinPromiseIsGivenOnce: a node that promised itself to one maker of a mesh
 // is not to be had for another.
-func TestAPromiseIsGivenOnce(t *testing.T) {
+func TestJoinPromiseIsGivenOnce(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		var f bootstrapPromise
@@ -103,7 +103,7 @@ func TestAPromiseIsGivenOnce(t *testing.T) {
 	})
 }
 
-func TestAWholeMeshComesBackElsewhere(t *testing.T) {
+func TestJoinAfterTheWholeMeshMoved(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -148,7 +148,7 @@ func TestKnownPeersAreEnough(t *testing.T) {
 	})
 }
 
-func TestNoSecondMeshByAccident(t *testing.T) {
+func TestJoinCreatesNoSecondMeshByAccident(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -198,7 +198,7 @@ func TestAnotherSecretIsKeptOut(t *testing.T) {
 	})
 }
 
-func TestANameThatIsTaken(t *testing.T) {
+func TestJoinWithATakenName(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -235,9 +235,9 @@ func TestTwoNodesInOneDirectory(t *testing.T) {
 	})
 }
 
-// TestAMeshOfItsOwnDoesNotSlipIn: who forgot --join once must not end up with
+// TestJoinRefusesANodeWithAMeshOfItsOwn: who forgot --join once must not end up with
 // two meshes under one secret.
-func TestAMeshOfItsOwnDoesNotSlipIn(t *testing.T) {
+func TestJoinRefusesANodeWithAMeshOfItsOwn(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -260,7 +260,7 @@ func TestAMeshOfItsOwnDoesNotSlipIn(t *testing.T) {
 	})
 }
 
-func TestWhoVotes(t *testing.T) {
+func TestJoinChoosesVoters(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)

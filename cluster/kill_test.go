@@ -14,11 +14,11 @@ import (
 	"malla/node/nodetest/suite"
 )
 
-// TestAKilledNodeComesToTheSameState kills two of three nodes in turn with SIGKILL, at random
+// TestKilledNodeReachesTheSameState kills two of three nodes in turn with SIGKILL, at random
 // moments: every second time while entries are applied, else while a snapshot is written. The
 // third one is never killed. In the end the states of all are the same, byte for byte, as they
 // were at every index at which more than one of them looked.
-func TestAKilledNodeComesToTheSameState(t *testing.T) {
+func TestKilledNodeReachesTheSameState(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
 	o := newOverlay(t)

@@ -26,9 +26,9 @@ import (
 	"malla/node/nodetest/suite"
 )
 
-var crowdLimits = flag.Bool("limits", false, "TestACrowdGossips has a hundred nodes, keeps all processors busy and judges its figures: on a machine that has nothing else to do")
+var crowdLimits = flag.Bool("limits", false, "TestCrowdGossips has a hundred nodes, keeps all processors busy and judges its figures: on a machine that has nothing else to do")
 
-var crowdSize = flag.Int("nodes", 0, "so many nodes in TestACrowdGossips, whose figures are then printed and not judged")
+var crowdSize = flag.Int("nodes", 0, "so many nodes in TestCrowdGossips, whose figures are then printed and not judged")
 
 // Gossipers are nodes of which only the gossip runs, in one process.
 type gossipers struct {
@@ -201,9 +201,9 @@ func busy(ctx context.Context) {
 	wg.Wait()
 }
 
-// TestACrowdGossips starts many nodes at once, and kills one. Nobody may be taken for dead who is
+// TestCrowdGossips starts many nodes at once, and kills one. Nobody may be taken for dead who is
 // not. It runs in simulated time, unless -limits or -nodes asks for real sockets.
-func TestACrowdGossips(t *testing.T) {
+func TestCrowdGossips(t *testing.T) {
 	if *crowdSize > 0 || *crowdLimits {
 		crowdGossips(t, cmp.Or(*crowdSize, 100))
 		return
@@ -264,9 +264,9 @@ func crowdGossips(t *testing.T, size int) {
 	}
 }
 
-// TestTheGossipKeepsItsProportions: tests and people may change the pause
+// TestGossipKeepsItsProportions: tests and people may change the pause
 // between probes alone.
-func TestTheGossipKeepsItsProportions(t *testing.T) {
+func TestGossipKeepsItsProportions(t *testing.T) {
 	for _, network := range []Network{"", Local, LAN, WAN} {
 		whole := Timing{Network: network}.gossipConfig()
 		half := Timing{Network: network, Probe: whole.ProbeInterval / 2}.gossipConfig()

@@ -19,9 +19,9 @@ func (w network) shut(n *node, from ...*node) {
 	}
 }
 
-// TestALeaderThatNobodyReachesIsReplaced: its heartbeats go out and are answered,
+// TestLeaderThatIsUnreachableIsReplaced: its heartbeats go out and are answered,
 // so raft alone would keep it.
-func TestALeaderThatNobodyReachesIsReplaced(t *testing.T) {
+func TestLeaderThatIsUnreachableIsReplaced(t *testing.T) {
 	t.Parallel()
 	for name, cut := range map[string]func(w network, old *node, others []*node){
 		"its port for nodes is closed": func(w network, old *node, others []*node) { w.shut(old, others...) },
@@ -74,7 +74,7 @@ func replaced(t *testing.T, cut func(w network, old *node, others []*node)) {
 	}
 }
 
-func TestWhichLeaderIsCutOff(t *testing.T) {
+func TestLeaderIsolationIsDetected(t *testing.T) {
 	const patience = time.Second
 	for _, c := range []struct {
 		name      string
@@ -103,8 +103,8 @@ func TestWhichLeaderIsCutOff(t *testing.T) {
 	}
 }
 
-// TestARetreat goes through the life of one.
-func TestARetreat(t *testing.T) {
+// TestLeaderRetreat goes through a retreat from start to end.
+func TestLeaderRetreat(t *testing.T) {
 	r := stepDown{patience: time.Hour, cooldown: time.Hour}
 	if !r.acceptPreVote(true) || r.acceptPreVote(false) || r.muted(3) {
 		t.Error("a node that did not give way holds itself back")

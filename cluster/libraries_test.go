@@ -154,11 +154,11 @@ func (l *slowLine) AppendEntriesPipeline(raft.ServerID, raft.ServerAddress) (raf
 	return nil, raft.ErrPipelineReplicationNotSupported
 }
 
-// TestATransferCanEndALeadersWork: one that was given up leaves its request with
+// TestRaftTransferCanEndALeadersWork: one that was given up leaves its request with
 // a follower's goroutine that waits for an answer; the next waits behind it, and
 // for ever once the leadership was lost. Led by this node again, the mesh takes
 // no writes (raft issue #696).
-func TestATransferCanEndALeadersWork(t *testing.T) {
+func TestRaftTransferCanEndALeadersWork(t *testing.T) {
 	suite.Long(t) // it tries in real time until it meets the fault, which leaks goroutines
 	t.Parallel()
 	_, near := raft.NewInmemTransport("a")
@@ -243,13 +243,13 @@ func TestLeadershipIsTransferredAtTheEndOnly(t *testing.T) {
 	}
 }
 
-// TestASnapshotIntoAConflictIsNoUse: a follower whose own entries, which were
+// TestRaftSnapshotIntoAConflictIsUseless: a follower whose own entries, which were
 // never agreed on, reach beyond a snapshot keeps the one where it ends, and takes
 // nothing behind it: the leader sends the snapshot again, for ever (raft issue
 // #697). So a leader must not need snapshots for nodes with such entries. It
 // needs one only for what is more than Trailing behind its own; and a deposed
 // leader has at most one batch of each node, and what it began itself.
-func TestASnapshotIntoAConflictIsNoUse(t *testing.T) {
+func TestRaftSnapshotIntoAConflictIsUseless(t *testing.T) {
 	t.Parallel()
 	_, leader := raft.NewInmemTransport("a")
 	_, follower := raft.NewInmemTransport("b")
@@ -319,9 +319,9 @@ func (l cutLine) DialTimeout(addr string, timeout time.Duration) (net.Conn, erro
 	return l.DialAddressTimeout(memberlist.Address{Addr: addr}, timeout)
 }
 
-// TestTheDeadAreMetAgain cuts two nodes apart for longer than memberlist asks a
+// TestMemberlistMeetsDeadNodesAgain cuts two nodes apart for longer than memberlist asks a
 // dead one: it forgets it and never asks again, but gossip.meet does.
-func TestTheDeadAreMetAgain(t *testing.T) {
+func TestMemberlistMeetsDeadNodesAgain(t *testing.T) {
 	met := func(meet time.Duration) (again bool) {
 		simnet.Run(t, func(t *testing.T) {
 			var network memberlist.MockNetwork

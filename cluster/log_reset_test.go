@@ -67,8 +67,8 @@ func TestEveryNodeRejoinsAtOnce(t *testing.T) {
 	})
 }
 
-// TestALogIsTakenBack that was put aside, by a node that found nobody to get another one from.
-func TestALogIsTakenBack(t *testing.T) {
+// TestLogResetTakesBackALog that was put aside, by a node that found nobody to get another one from.
+func TestLogResetTakesBackALog(t *testing.T) {
 	t.Parallel()
 	for _, row := range []struct {
 		name  string
@@ -122,8 +122,8 @@ func TestALogIsTakenBack(t *testing.T) {
 	}
 }
 
-// TestAHalfLogIsNoSurvivor, nor is one that cannot be read.
-func TestAHalfLogIsNoSurvivor(t *testing.T) {
+// TestLogResetIgnoresAPartialLog, and one that cannot be read.
+func TestLogResetIgnoresAPartialLog(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)

@@ -48,8 +48,8 @@ func (m *mesh) split(nodes []*node) (leader *node, rest []*node) {
 
 func (n *node) term() string { return n.c.raft.raft().Stats()["term"] }
 
-// TestAForgottenNodeComesBack with the log in which it is still a member.
-func TestAForgottenNodeComesBack(t *testing.T) {
+// TestRemovedNodeComesBack with the log in which it is still a member.
+func TestRemovedNodeComesBack(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -73,10 +73,10 @@ func TestAForgottenNodeComesBack(t *testing.T) {
 	})
 }
 
-// TestAForgottenNodeIsStartedAgain by its supervisor: it ran when it was
+// TestRemovedNodeIsRestarted by its supervisor: it ran when it was
 // forgotten, and its log says so. Also where it had no time to write down that it
 // was removed it must not become a member again.
-func TestAForgottenNodeIsStartedAgain(t *testing.T) {
+func TestRemovedNodeIsRestarted(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -107,7 +107,7 @@ func TestAForgottenNodeIsStartedAgain(t *testing.T) {
 	})
 }
 
-func TestTheLeaderIsRemoved(t *testing.T) {
+func TestRemovalOfTheLeader(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -124,7 +124,7 @@ func TestTheLeaderIsRemoved(t *testing.T) {
 	})
 }
 
-func TestANodeLeavesForGood(t *testing.T) {
+func TestLeaveIsPermanent(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -144,9 +144,9 @@ func TestANodeLeavesForGood(t *testing.T) {
 	})
 }
 
-// TestWhoCannotBeSpared: three vote, one is dead. Without another one nothing
+// TestRemovalRefusesIndispensableNodes: three vote, one is dead. Without another one nothing
 // could be agreed on any more, not even that.
-func TestWhoCannotBeSpared(t *testing.T) {
+func TestRemovalRefusesIndispensableNodes(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -190,9 +190,9 @@ func TestWhoCannotBeSpared(t *testing.T) {
 	})
 }
 
-// TestANodeOfAnotherMesh is started with the addresses of this one. It says so, and
+// TestMemberOfAnotherMesh: it is started with the addresses of this one. It says so, and
 // waits for its own.
-func TestANodeOfAnotherMesh(t *testing.T) {
+func TestMemberOfAnotherMesh(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		ours, theirs := newMesh(t), newMesh(t)
@@ -241,8 +241,8 @@ func (m *mesh) stray(n *node) *node {
 	return s
 }
 
-// TestAStrayMeshSendsNobodyAway that has lost its leader.
-func TestAStrayMeshSendsNobodyAway(t *testing.T) {
+// TestStrayMeshRemovesNoNode that has lost its leader.
+func TestStrayMeshRemovesNoNode(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -261,9 +261,9 @@ func TestAStrayMeshSendsNobodyAway(t *testing.T) {
 	})
 }
 
-// TestAStrayMeshTakesNobodyIn who was removed from another one, and had no time to
+// TestStrayMeshAdmitsNoNode that was removed from another one, and had no time to
 // write that down.
-func TestAStrayMeshTakesNobodyIn(t *testing.T) {
+func TestStrayMeshAdmitsNoNode(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -311,9 +311,9 @@ func TestTwoMeshesUnderOneSecret(t *testing.T) {
 	})
 }
 
-// TestACopiedDataDirectory runs under one id in two places. The copy ends, and
+// TestMemberWithACopiedDataDirectory: it runs under one id in two places. The copy ends, and
 // what it said of itself does no harm.
-func TestACopiedDataDirectory(t *testing.T) {
+func TestMemberWithACopiedDataDirectory(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -362,7 +362,7 @@ func TestACopiedDataDirectory(t *testing.T) {
 	})
 }
 
-func TestAClockThatIsFarOff(t *testing.T) {
+func TestMemberWithAWrongClock(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)

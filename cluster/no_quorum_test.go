@@ -34,9 +34,9 @@ func (n *node) told(words ...string) {
 	})
 }
 
-// TestALeaderThatDoesNotKnowUs answers 403. The mesh agrees all the while, so
+// TestQuorumWithALeaderThatDoesNotKnowUs: the leader answers 403. The mesh agrees all the while, so
 // this node must not tell its user that it cannot.
-func TestALeaderThatDoesNotKnowUs(t *testing.T) {
+func TestQuorumWithALeaderThatDoesNotKnowUs(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)

@@ -15,9 +15,9 @@ func (n *node) infos(words string) []string {
 	return slices.DeleteFunc(n.log.Lines(words), func(line string) bool { return strings.Contains(line, "level=DEBUG") })
 }
 
-// TestADeadNodeIsToldOnce, and once that it is back, however often the leader
+// TestOutageOfANodeIsReportedOnce, and once that it is back, however often the leader
 // tries to reach it.
-func TestADeadNodeIsToldOnce(t *testing.T) {
+func TestOutageOfANodeIsReportedOnce(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)

@@ -13,10 +13,10 @@ import (
 	"malla/node/nodetest/simnet"
 )
 
-// TestWhoHasNotCaughtUpForgetsNobody: a node that reads its log after a restart has
+// TestPeersAreKeptUntilTheNodeHasCaughtUp: a node that reads its log after a restart has
 // heard of the first nodes only. One that then forgot where the others are would never
 // find its mesh again.
-func TestWhoHasNotCaughtUpForgetsNobody(t *testing.T) {
+func TestPeersAreKeptUntilTheNodeHasCaughtUp(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -45,9 +45,9 @@ func TestWhoHasNotCaughtUpForgetsNobody(t *testing.T) {
 	})
 }
 
-// TestANodeRemembersTheFirstOneItMeetsAtOnce: it may be killed right after, and started
+// TestPeersAreSavedAtTheFirstContact: it may be killed right after, and started
 // again where nobody looks for it.
-func TestANodeRemembersTheFirstOneItMeetsAtOnce(t *testing.T) {
+func TestPeersAreSavedAtTheFirstContact(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)

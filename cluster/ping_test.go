@@ -11,7 +11,7 @@ import (
 	"malla/node/nodetest/simnet"
 )
 
-func TestWhoIsSilent(t *testing.T) {
+func TestPingFindsSilentNodes(t *testing.T) {
 	start := time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)
 	at := func(seconds int) time.Time { return start.Add(time.Duration(seconds) * time.Second) }
 	living := []peer{{meta: meta{id: "a"}, since: at(-100)}, {meta: meta{id: "b"}, since: at(-100)}, {meta: meta{id: "new"}, since: at(8)}}
@@ -31,8 +31,8 @@ func TestWhoIsSilent(t *testing.T) {
 	}
 }
 
-// TestANodeThatDiesIsSilent before the gossip has given it up.
-func TestANodeThatDiesIsSilent(t *testing.T) {
+// TestPingFindsADeadNode before the gossip has given it up.
+func TestPingFindsADeadNode(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)

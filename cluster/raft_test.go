@@ -11,9 +11,9 @@ import (
 	"malla/cluster/state"
 )
 
-// TestAFollowersWordWaitsForTheLeadersDisk sends an entry to a follower that
+// TestRaftFollowerAckWaitsForTheLeadersDisk sends an entry to a follower that
 // takes it at once.
-func TestAFollowersWordWaitsForTheLeadersDisk(t *testing.T) {
+func TestRaftFollowerAckWaitsForTheLeadersDisk(t *testing.T) {
 	t.Parallel()
 	follower, err := raft.NewTCPTransport("127.0.0.1:0", nil, 1, rpcTimeout, nil)
 	if err != nil {

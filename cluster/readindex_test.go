@@ -16,9 +16,9 @@ import (
 	"malla/node/nodetest/simnet"
 )
 
-// TestOnlyVotersConfirmALeader cuts the leader of four nodes off with the one
+// TestReadIndexIsConfirmedOnlyByVoters cuts the leader of four nodes off with the one
 // that has no vote. Raft's VerifyLeader takes that one's answer for a majority.
-func TestOnlyVotersConfirmALeader(t *testing.T) {
+func TestReadIndexIsConfirmedOnlyByVoters(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)

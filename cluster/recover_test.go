@@ -21,8 +21,8 @@ func (n *node) recovery() Recovery {
 	return Recovery{ID: id, Dir: filepath.Join(n.dir, "cluster")}
 }
 
-// TestWhichLogHasMore: a long log may consist of entries that no majority ever had.
-func TestWhichLogHasMore(t *testing.T) {
+// TestRecoverComparesLogs: a long log may consist of entries that no majority ever had.
+func TestRecoverComparesLogs(t *testing.T) {
 	rising := []logPosition{
 		{Generation: 1, Term: 3, Index: 10},
 		{Generation: 1, Term: 3, Index: 20},
@@ -39,9 +39,9 @@ func TestWhichLogHasMore(t *testing.T) {
 	}
 }
 
-// TestARecoveredMeshIsNotOutvoted makes a mesh of one of three nodes, while the
+// TestRecoveredMeshIsNotOutvoted makes a mesh of one of three nodes, while the
 // other two go on as the majority of the old one, and then meet it.
-func TestARecoveredMeshIsNotOutvoted(t *testing.T) {
+func TestRecoveredMeshIsNotOutvoted(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)

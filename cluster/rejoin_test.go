@@ -45,8 +45,8 @@ func asides(t *testing.T, n *node) []string {
 	return all
 }
 
-// TestADamagedVoterComesBack flips a bit in the log of one of three voters.
-func TestADamagedVoterComesBack(t *testing.T) {
+// TestRejoinOfADamagedVoter flips a bit in the log of one of three voters.
+func TestRejoinOfADamagedVoter(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -110,9 +110,9 @@ func TestADamagedVoterComesBack(t *testing.T) {
 	})
 }
 
-// TestALostVoteIsNotGivenAgain: two of three lost their logs, which is no
+// TestRejoinDoesNotVoteTwice: two of three lost their logs, which is no
 // majority that knows what was agreed on.
-func TestALostVoteIsNotGivenAgain(t *testing.T) {
+func TestRejoinDoesNotVoteTwice(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -160,9 +160,9 @@ func TestALostVoteIsNotGivenAgain(t *testing.T) {
 	})
 }
 
-// TestAStrayMeshGivesNoLog: a node that lost its log must not take the empty state of
+// TestRejoinTakesNoLogFromAStrayMesh: a node that lost its log must not take the empty state of
 // another mesh for that of its own.
-func TestAStrayMeshGivesNoLog(t *testing.T) {
+func TestRejoinTakesNoLogFromAStrayMesh(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -219,7 +219,7 @@ func TestRejoinOfANodeThatWasNeverLetIn(t *testing.T) {
 	})
 }
 
-func TestTheGate(t *testing.T) {
+func TestRejoinGate(t *testing.T) {
 	header := func(addr string) raft.RPCHeader { return raft.RPCHeader{Addr: []byte(addr)} }
 	const id = "0123456789abcdef0123456789abcdef"
 	for _, c := range []struct {

@@ -17,10 +17,10 @@ func (n *node) renamed(name string, seed *node) {
 	n.change = func(c *Config) { join(c); c.Name = name }
 }
 
-// TestANodeWithANewDiskTakesItsPlace: it has the name of a dead one, and an empty
+// TestReplaceANodeWithANewDisk: it has the name of a dead one, and an empty
 // data directory. When the old disk turns up again, and the new one is gone, the
 // node of before is itself again.
-func TestANodeWithANewDiskTakesItsPlace(t *testing.T) {
+func TestReplaceANodeWithANewDisk(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -73,9 +73,9 @@ func TestANodeWithANewDiskTakesItsPlace(t *testing.T) {
 	})
 }
 
-// TestAMachineOfTheSameNameIsNoReplacement: two laptops are called alike, and one is
+// TestReplaceIgnoresAnotherMachineWithTheSameName: two laptops are called alike, and one is
 // off.
-func TestAMachineOfTheSameNameIsNoReplacement(t *testing.T) {
+func TestReplaceIgnoresAnotherMachineWithTheSameName(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -96,7 +96,7 @@ func TestAMachineOfTheSameNameIsNoReplacement(t *testing.T) {
 	})
 }
 
-func TestWhoTakesThePlaceOfADeadNode(t *testing.T) {
+func TestReplaceChoosesTheSuccessorOfADeadNode(t *testing.T) {
 	t.Parallel()
 	dead := state.Node{ID: "0123456789abcdef0123456789abcdef", Name: "ubuntu", Peer: "10.0.0.7:7947"}
 	back := state.Node{ID: "fedcba9876543210fedcba9876543210", Name: "ubuntu.replaced-fedcba98"}
@@ -127,8 +127,8 @@ func TestWhoTakesThePlaceOfADeadNode(t *testing.T) {
 	}
 }
 
-// TestALongNameIsReplacedToo: names have 63 letters at most.
-func TestALongNameIsReplacedToo(t *testing.T) {
+// TestReplaceANodeWithALongName: names have 63 letters at most.
+func TestReplaceANodeWithALongName(t *testing.T) {
 	t.Parallel()
 	n := state.Node{ID: "0123456789abcdef0123456789abcdef", Name: strings.Repeat("n", 63)}
 	n.Name = replacedName(n)

@@ -212,9 +212,9 @@ func TestRotationWhereNodesDie(t *testing.T) {
 	})
 }
 
-// TestANodeThatWasAway is refused before it, and after it needs the secret by
+// TestRotationWithANodeThatWasAway: it is refused before it, and after it needs the secret by
 // hand.
-func TestANodeThatWasAway(t *testing.T) {
+func TestRotationWithANodeThatWasAway(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -258,9 +258,9 @@ func TestANodeThatWasAway(t *testing.T) {
 	})
 }
 
-// TestANodeReturnsInTime is given the new secret as long as the old one is
+// TestRotationWithANodeThatReturnsInTime: it is given the new secret as long as the old one is
 // accepted, though it was not waited for.
-func TestANodeReturnsInTime(t *testing.T) {
+func TestRotationWithANodeThatReturnsInTime(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -289,9 +289,9 @@ func TestANodeReturnsInTime(t *testing.T) {
 	})
 }
 
-// TestARemovedNodeIsShutOut: it has the old secret, the id of a member, and the
+// TestRotationLocksOutARemovedNode: it has the old secret, the id of a member, and the
 // will to get the new one.
-func TestARemovedNodeIsShutOut(t *testing.T) {
+func TestRotationLocksOutARemovedNode(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -341,9 +341,9 @@ func TestARemovedNodeIsShutOut(t *testing.T) {
 	})
 }
 
-// TestASecretIsKeptUntilTheStateIsNew: the node has not seen yet that the others agreed
+// TestRotationKeepsASecretUntilTheStateIsCurrent: the node has not seen yet that the others agreed
 // on the secret that it drew.
-func TestASecretIsKeptUntilTheStateIsNew(t *testing.T) {
+func TestRotationKeepsASecretUntilTheStateIsCurrent(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -365,8 +365,8 @@ func TestASecretIsKeptUntilTheStateIsNew(t *testing.T) {
 	})
 }
 
-// TestASecretThatNobodyHas came into force after the node that drew it had given it up.
-func TestASecretThatNobodyHas(t *testing.T) {
+// TestRotationToASecretThatNoNodeHas: it came into force after the node that drew it had given it up.
+func TestRotationToASecretThatNoNodeHas(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)

@@ -31,8 +31,8 @@ func ask(t *testing.T, l *transport.Link, id state.NodeID, path string) (int, er
 	return resp.StatusCode, nil
 }
 
-// TestARemovedNodeGetsNothing: it has the secret still, and runs on.
-func TestARemovedNodeGetsNothing(t *testing.T) {
+// TestSecretIsNotSentToARemovedNode: it has the secret still, and runs on.
+func TestSecretIsNotSentToARemovedNode(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)

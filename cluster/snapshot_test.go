@@ -72,9 +72,9 @@ func rewritten(snapshot []byte) ([]byte, error) {
 	return again.Bytes(), err
 }
 
-// TestALargeStateIsWrittenLessOften: else a mesh with millions of records that
+// TestSnapshotOfALargeStateIsWrittenLessOften: else a mesh with millions of records that
 // is written to would write them again and again.
-func TestALargeStateIsWrittenLessOften(t *testing.T) {
+func TestSnapshotOfALargeStateIsWrittenLessOften(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)

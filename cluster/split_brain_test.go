@@ -20,9 +20,9 @@ func (n *node) goesOn() {
 	}
 }
 
-// TestAMajorityOutlivesARecoveredNode: malla recover ran on a node whose mesh only
+// TestSplitBrainMajorityOutlivesARecoveredNode: malla recover ran on a node whose mesh only
 // seemed to be gone.
-func TestAMajorityOutlivesARecoveredNode(t *testing.T) {
+func TestSplitBrainMajorityOutlivesARecoveredNode(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -75,9 +75,9 @@ func (m *mesh) restored(name string, of *node) *node {
 	return n
 }
 
-// TestARestoredMeshEndsNobody: a backup is tried out with the secret of the mesh that
+// TestSplitBrainRestoredMeshStopsNoNode: a backup is tried out with the secret of the mesh that
 // runs, and with its address.
-func TestARestoredMeshEndsNobody(t *testing.T) {
+func TestSplitBrainRestoredMeshStopsNoNode(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -126,9 +126,9 @@ func TestTwoMeshesThatRunMeet(t *testing.T) {
 	})
 }
 
-// TestASurvivorIsToldToKeepItsFiles: its disk may have the only copy of something, so
+// TestSplitBrainSurvivorKeepsItsFiles: its disk may have the only copy of something, so
 // nobody may advise an empty one after a recovery.
-func TestASurvivorIsToldToKeepItsFiles(t *testing.T) {
+func TestSplitBrainSurvivorKeepsItsFiles(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)

@@ -49,7 +49,7 @@ func ballot(t *testing.T, text string) (nodes []candidate) {
 	return nodes
 }
 
-func TestWhoGetsAVoteAndWhoLosesIt(t *testing.T) {
+func TestVoterSelection(t *testing.T) {
 	for _, c := range []struct {
 		name, nodes     string
 		most            int
@@ -177,7 +177,7 @@ func TestCheckVoters(t *testing.T) {
 	}
 }
 
-func TestALostVoterIsReplacedAndTheQuorumStays(t *testing.T) {
+func TestVoterThatIsLostIsReplaced(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -226,9 +226,9 @@ func countRoles(roles map[state.NodeID]Role, role Role) (n int) {
 	return n
 }
 
-// TestADiskThatFailsCostsTheVote has the leader say that its disk is broken:
+// TestVoterLosesItsVoteWithItsDisk has the leader say that its disk is broken:
 // its vote goes to the node that stands by, and it leads no more.
-func TestADiskThatFailsCostsTheVote(t *testing.T) {
+func TestVoterLosesItsVoteWithItsDisk(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -297,9 +297,9 @@ func TestVotersStandInDifferentZones(t *testing.T) {
 	})
 }
 
-// TestARemovedNodeGetsNoVote: autopilot decides by a picture that may be older
+// TestVoterIsNeverARemovedNode: autopilot decides by a picture that may be older
 // than a removal.
-func TestARemovedNodeGetsNoVote(t *testing.T) {
+func TestVoterIsNeverARemovedNode(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)

@@ -115,7 +115,7 @@ func TestReplayedReportsAreNoNews(t *testing.T) {
 	}
 }
 
-func TestWhatOthersShouldHearOf(t *testing.T) {
+func TestWireGossipsSignificantChanges(t *testing.T) {
 	base := Load{CPU: 0.5, MemoryUsed: 50, MemoryTotal: 100, DiskFree: 500, DiskTotal: 1000, NetRx: 10 * mebi}
 	base.Stored, base.LeftBytes, base.Rate = 5*mebi, 5*mebi, 5*mebi
 	for name, tc := range map[string]struct {

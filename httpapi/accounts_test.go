@@ -252,7 +252,7 @@ func (w *recorder) WriteHeader(status int)      { w.status = status }
 func (w *recorder) Write(b []byte) (int, error) { return w.body.Write(b) }
 
 // Somebody who signed up at one node signs in at the next, which has not heard of it.
-func TestAnAccountThatWasMadeAMomentAgo(t *testing.T) {
+func TestSignInFindsABrandNewAccount(t *testing.T) {
 	var r *rig
 	r = newRig(t, func(c *Config) {
 		c.Proposer = leads{c.Proposer.(*oneNode), func() uint64 {

@@ -35,7 +35,7 @@ func (r *rig) deedsAs(as, query string) string {
 	return strings.Join(all, "\n")
 }
 
-func TestWhatMattersIsRecorded(t *testing.T) {
+func TestAuditRecordsChangesOfRights(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	r.token("root")
@@ -91,7 +91,7 @@ func TestWhatMattersIsRecorded(t *testing.T) {
 	r.do(req{method: "GET", path: "/audit?since=yesterday", as: "root"}).refused(400, "since")
 }
 
-func TestWhatWasRefusedIsNotRecorded(t *testing.T) {
+func TestAuditOmitsRefusedRequests(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	before := r.deedsAs("root", "")
@@ -142,8 +142,8 @@ func TestGuessesAreGathered(t *testing.T) {
 	}
 }
 
-// TestABackupIsRecordedOnceBytesLeave: also where it ends halfway, and not where none is made.
-func TestABackupIsRecordedOnceBytesLeave(t *testing.T) {
+// TestAuditRecordsABackupOnceBytesLeave: also where it ends halfway, and not where none is made.
+func TestAuditRecordsABackupOnceBytesLeave(t *testing.T) {
 	sent := ""
 	r := newRig(t, func(cfg *Config) {
 		cfg.Backup = func(_ context.Context, w io.Writer, _ bool) error {
@@ -174,8 +174,8 @@ func TestABackupIsRecordedOnceBytesLeave(t *testing.T) {
 	}
 }
 
-// TestTheRecordOfAnOlderMesh: the log of each node has it, and nothing is refused.
-func TestTheRecordOfAnOlderMesh(t *testing.T) {
+// TestAuditOnAnOlderMesh: the log of each node has it, and nothing is refused.
+func TestAuditOnAnOlderMesh(t *testing.T) {
 	r := newRig(t)
 	for _, n := range []state.NodeID{"n1", "n2"} {
 		r.log.must(t, state.RegisterNode{ID: n, Name: string(n), Level: state.Level, At: r.clock.Now()})
@@ -195,7 +195,7 @@ func TestTheRecordOfAnOlderMesh(t *testing.T) {
 	}
 }
 
-func TestTheRecordWaitsForALeader(t *testing.T) {
+func TestAuditWaitsForALeader(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	r.token("ana")

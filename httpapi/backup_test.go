@@ -36,9 +36,9 @@ func TestBackupIsForAdministrators(t *testing.T) {
 	}
 }
 
-// TestABackupThatFailsIsNotTakenForWhole: before its first byte it is a problem,
+// TestBackupThatFailsDoesNotLookComplete: before its first byte it is a problem,
 // after it a broken connection.
-func TestABackupThatFailsIsNotTakenForWhole(t *testing.T) {
+func TestBackupThatFailsDoesNotLookComplete(t *testing.T) {
 	first := ""
 	r := newRig(t, func(cfg *Config) {
 		cfg.Backup = func(_ context.Context, w io.Writer, _ bool) error {
@@ -61,7 +61,7 @@ func TestABackupThatFailsIsNotTakenForWhole(t *testing.T) {
 }
 
 // A token for backups lies on a machine that nobody watches.
-func TestATokenForBackupsOpensNothingElse(t *testing.T) {
+func TestBackupTokenOpensNothingElse(t *testing.T) {
 	asked := NewScriptToken{Name: "nightly", Scopes: []string{"backup"}}
 	for _, rt := range routes() {
 		if rt.right == auth.Scraper {

@@ -34,8 +34,8 @@ func (r *rig) send(q req, announced string) net.Conn {
 	return conn
 }
 
-// TestABodyThatNeverComes announces a body to every address, and sends none.
-func TestABodyThatNeverComes(t *testing.T) {
+// TestBodyThatNeverComes announces a body to every address, and sends none.
+func TestBodyThatNeverComes(t *testing.T) {
 	const soon = readStall / 2 // the machine may be busy, but nobody gets the time of those who began to send
 	r := newRig(t)
 	all := []req{
@@ -106,8 +106,8 @@ func TestPace(t *testing.T) {
 	}
 }
 
-// TestARefusalComesAtOnce sends nothing, or goes on sending after it was refused.
-func TestARefusalComesAtOnce(t *testing.T) {
+// TestBodyIsNotAwaitedForARefusal sends nothing, or goes on sending after it was refused.
+func TestBodyIsNotAwaitedForARefusal(t *testing.T) {
 	r := newRig(t, func(c *Config) { c.Room = func() uint64 { return 73e9 } })
 	r.token("ana")
 	answer := func(conn net.Conn) *http.Response {
@@ -153,8 +153,8 @@ func (zeros) Read(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// TestAConnectionIsUsedAgain sends bodies that nobody asked for.
-func TestAConnectionIsUsedAgain(t *testing.T) {
+// TestBodyIsDrainedSoThatTheConnectionIsReused sends bodies that nobody asked for.
+func TestBodyIsDrainedSoThatTheConnectionIsReused(t *testing.T) {
 	r := newRig(t)
 	r.put("ana", "song.mp3", "sound")
 	conn := r.send(req{method: "GET", path: "/media", as: "ana"}, "Content-Length: 2")

@@ -25,7 +25,7 @@ func nowhere(t *testing.T) string {
 	return s.URL
 }
 
-func TestTheWholeLifeOfAFile(t *testing.T) {
+func TestClientFileLifecycle(t *testing.T) {
 	r := newRig(t)
 	ctx := t.Context()
 	c := &Client{Base: nowhere(t), Others: []string{nowhere(t), r.url + "/"}}
@@ -149,7 +149,7 @@ func TestClientCarriesTheIndex(t *testing.T) {
 	}
 }
 
-func TestWhatIsSentAgain(t *testing.T) {
+func TestClientRetries(t *testing.T) {
 	status := func(code int, count *atomic.Int32) string {
 		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			count.Add(1)
@@ -190,7 +190,7 @@ func TestWhatIsSentAgain(t *testing.T) {
 }
 
 // What a node said is told, not that others, whom nobody named, are gone.
-func TestARefusalGoesBeforeSilence(t *testing.T) {
+func TestClientPrefersARefusalToSilence(t *testing.T) {
 	refusing := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		writeProblem(w, outcomes[state.NoLeader].problem("this node reaches 1 of the 3 nodes that have a vote"), "")
 	}))

@@ -25,9 +25,9 @@ func (l leads) ReadIndex(ctx context.Context) (uint64, error) {
 	return index, l.WaitIndex(ctx, index)
 }
 
-// TestANewAccountIsKnownEverywhere: somebody signs up, and the next request goes to a node
+// TestConsistencyOfANewAccount: somebody signs up, and the next request goes to a node
 // that has not heard of them yet.
-func TestANewAccountIsKnownEverywhere(t *testing.T) {
+func TestConsistencyOfANewAccount(t *testing.T) {
 	there := newRig(t)
 	eve, token := there.user("eve"), there.token("eve")
 	var here *rig
@@ -52,8 +52,8 @@ func TestANewAccountIsKnownEverywhere(t *testing.T) {
 	}
 }
 
-// TestWhatOtherNodesMadeIsFound asks a node for what it has not heard of yet.
-func TestWhatOtherNodesMadeIsFound(t *testing.T) {
+// TestConsistencyOfRecordsFromOtherNodes asks a node for what it has not heard of yet.
+func TestConsistencyOfRecordsFromOtherNodes(t *testing.T) {
 	var r *rig
 	unheard := func() {}
 	r = newRig(t, func(c *Config) {
@@ -77,7 +77,7 @@ func TestWhatOtherNodesMadeIsFound(t *testing.T) {
 	r.do(req{method: "GET", path: "/media/song.mp3", as: "ana"}).want(200)
 }
 
-func TestAReadIsAsNewAsItAsksFor(t *testing.T) {
+func TestConsistencyLevelsOfReads(t *testing.T) {
 	asked := make(chan struct{}, 9)
 	newest := make(chan uint64, 9)
 	r := newRig(t, func(c *Config) {
@@ -228,7 +228,7 @@ func TestUncertainChangesAreNotRepeated(t *testing.T) {
 	}
 }
 
-func TestTheClientSaysHowNew(t *testing.T) {
+func TestClientSendsItsConsistency(t *testing.T) {
 	var got []string
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		got = append(got, r.URL.RequestURI())

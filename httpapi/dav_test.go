@@ -152,7 +152,7 @@ func TestNamesMayHaveMarksOfAddresses(t *testing.T) {
 }
 
 // Another program writes a file after this one has looked, and before it changes something.
-func TestWhatComesMeanwhileStays(t *testing.T) {
+func TestWebDAVKeepsConcurrentWrites(t *testing.T) {
 	var meanwhile func()
 	r := newRig(t, func(cfg *Config) {
 		arrive := cfg.Arrive
@@ -241,7 +241,7 @@ func TestWebDAVTrashesAnOverwrittenFolder(t *testing.T) {
 	}
 }
 
-func TestWhatSystemsLeaveIsNotKept(t *testing.T) {
+func TestWebDAVDropsSystemFiles(t *testing.T) {
 	r := newRig(t)
 	key := r.appKey("ana", true)
 	r.dav(key, "GET", "._song.mp3", "").want(404)
@@ -261,7 +261,7 @@ func TestWhatSystemsLeaveIsNotKept(t *testing.T) {
 	r.dav(key, "PROPFIND", ".metadata_never_index", "", "Depth", "0").want(207)
 }
 
-func TestWhoMayChangeFiles(t *testing.T) {
+func TestWebDAVWriteAccess(t *testing.T) {
 	r := newRig(t)
 	writer, reader := r.appKey("ana", true), r.appKey("ana", false)
 	r.dav(writer, "PUT", "a.txt", "text").want(201)
@@ -384,7 +384,7 @@ func (r *rig) aDavRequest(rt route, q *req) bool {
 
 // A program that hears nothing for long hangs up and writes the file again, and later a newer one.
 // What comes of the first request then must not replace that.
-func TestWhoHungUpReplacesNothingNewer(t *testing.T) {
+func TestWebDAVDisconnectedClientReplacesNothingNewer(t *testing.T) {
 	for _, row := range []struct {
 		name   string
 		hangUp bool

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestWhereDevicesFindAFile(t *testing.T) {
+func TestSignedURLForDevices(t *testing.T) {
 	for _, row := range []struct{ name, public, host, want string }{
 		{"a page on the node's own machine", "", "localhost:8000", "http://10.0.0.1:8000"},
 		{"the same by its number", "", "127.0.0.1:8000", "http://10.0.0.1:8000"},
@@ -22,7 +22,7 @@ func TestWhereDevicesFindAFile(t *testing.T) {
 }
 
 // A television's player is a page of another origin, without our cookies.
-func TestAStreamIsForPlayersOfAllOrigins(t *testing.T) {
+func TestStreamAllowsAllOrigins(t *testing.T) {
 	r := newRig(t)
 	r.put("ana", "film.mp4", "film")
 	link := read[SignedURL](r.do(req{method: "POST", path: "/media/film.mp4/url", as: "ana"}).want(200))
@@ -53,7 +53,7 @@ func TestAStreamIsForPlayersOfAllOrigins(t *testing.T) {
 	}
 }
 
-func TestAPlayerBeginsWithWhatWasChosen(t *testing.T) {
+func TestStreamStartsWithTheChosenTracks(t *testing.T) {
 	master := "#EXTM3U\n" +
 		"#EXT-X-MEDIA:TYPE=AUDIO,GROUP-ID=\"sound\",NAME=\"English\",DEFAULT=YES,AUTOSELECT=YES,URI=\"a1.m3u8\"\n" +
 		"#EXT-X-MEDIA:TYPE=AUDIO,GROUP-ID=\"sound\",NAME=\"Spanish, DEFAULT=NO\",DEFAULT=NO,AUTOSELECT=YES,URI=\"a2.m3u8\"\n" +

@@ -338,7 +338,7 @@ func TestClientFollowsEvents(t *testing.T) {
 	}
 }
 
-func TestNoStreamIsLeftBehind(t *testing.T) {
+func TestEventsLeaveNoStreamOpen(t *testing.T) {
 	r := newRig(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	c := &Client{Base: r.url, Token: r.token("ana")}

@@ -31,9 +31,9 @@ func pathOf(t testing.TB, address string) string {
 	return u.RequestURI()
 }
 
-// TestAPlaylistAsAPodcast subscribes to a playlist, to which a song is added later, and
+// TestPodcastOfAPlaylist subscribes to a playlist, to which a song is added later, and
 // loads its episodes.
-func TestAPlaylistAsAPodcast(t *testing.T) {
+func TestPodcastOfAPlaylist(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	one, two := r.song("ana", "b.mp3", map[string]string{"title": "One & only"}), r.song("ana", "a.flac", map[string]string{"title": "Two"})
@@ -83,7 +83,7 @@ func TestAPlaylistAsAPodcast(t *testing.T) {
 }
 
 // A podcast app that loads an episode in parts, as it does after each break, uses one download for it.
-func TestAnEpisodeIsResumed(t *testing.T) {
+func TestPodcastEpisodeIsResumed(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	r.song("ana", "a.mp3", nil)
@@ -115,7 +115,7 @@ func TestAnEpisodeIsResumed(t *testing.T) {
 	load(1, "bytes=0-").want(404)
 }
 
-func TestAPodcastWithAPassword(t *testing.T) {
+func TestPodcastWithAPassword(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	r.song("ana", "a.mp3", nil)

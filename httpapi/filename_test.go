@@ -38,8 +38,8 @@ func TestAllWaysOutHaveTheSameNames(t *testing.T) {
 	}
 }
 
-// TestAFolderIsPackedForEverySystem: Windows takes none of these names, and some of them are one there.
-func TestAFolderIsPackedForEverySystem(t *testing.T) {
+// TestArchiveNamesWorkOnEverySystem: Windows takes none of these names, and some of them are one there.
+func TestArchiveNamesWorkOnEverySystem(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	const top = `AC:DC "Live" <3`

@@ -58,7 +58,7 @@ func (r *rig) jobLog(id string) string {
 	return string(p.body)
 }
 
-func TestAFilmOnTheWire(t *testing.T) {
+func TestJobOfAFilmOnTheWire(t *testing.T) {
 	r := newRig(t)
 	r.film("f", 4) // costs 4 × 2 and 2 × 1
 	r.clock.pass(5 * time.Second)
@@ -118,7 +118,7 @@ func TestAFilmOnTheWire(t *testing.T) {
 	r.do(req{method: "PATCH", path: "/jobs/f", as: "ana", body: JobChange{Priority: "low"}}).want(409)
 }
 
-func TestThePartsOfALongFilm(t *testing.T) {
+func TestJobOfALongFilmListsItsParts(t *testing.T) {
 	r := newRig(t)
 	e := r.open("/events", "ana")
 	e.next("stats")
@@ -142,7 +142,7 @@ func TestThePartsOfALongFilm(t *testing.T) {
 	}
 }
 
-func TestTheQueue(t *testing.T) {
+func TestQueuePositions(t *testing.T) {
 	r := newRig(t)
 	first, second := r.queue("ana", "one.mp3"), r.queue("ana", "two.mp3")
 	places := func() [2]int { return [2]int{r.job(first).QueuePosition, r.job(second).QueuePosition} }
@@ -170,7 +170,7 @@ func TestTheQueue(t *testing.T) {
 	}
 }
 
-func TestAFilmIsMasked(t *testing.T) {
+func TestJobOfAFilmIsMasked(t *testing.T) {
 	r := newRig(t)
 	r.film("f", 2)
 	body := string(r.do(req{method: "GET", path: "/jobs"}).want(200).body)
@@ -216,7 +216,7 @@ func TestSeveralFilesAtOnce(t *testing.T) {
 	}
 }
 
-func TestANodeThatIsSetAside(t *testing.T) {
+func TestWorkerStatsShowASuspendedNode(t *testing.T) {
 	r := newRig(t)
 	until := r.clock.Now().Add(time.Minute)
 	nodes := r.mesh.Nodes()

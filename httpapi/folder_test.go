@@ -7,7 +7,7 @@ import (
 	"malla/httpapi/api"
 )
 
-func TestAFolderBecomesAnAlbum(t *testing.T) {
+func TestFolderBecomesAnAlbum(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	for _, name := range []string{"one.mp3", "two.mp3"} {

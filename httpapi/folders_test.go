@@ -95,7 +95,7 @@ func TestFolders(t *testing.T) {
 	r.do(req{method: "DELETE", path: "/folders/", as: "ana"}).want(400)
 }
 
-func TestAnUploadTakesThePlaceOfTheOldFile(t *testing.T) {
+func TestFolderUploadReplacesTheOldFile(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	old := r.putAt("ana", "A/song.mp3", "wrong")

@@ -96,7 +96,7 @@ func (r *rig) play(master string, header ...string) string {
 	return said
 }
 
-func TestTheAddressOfAStreamIsAllThatAPlayerNeeds(t *testing.T) {
+func TestStreamURLIsAllThatAPlayerNeeds(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	film := r.put("ana", "film.mp4", "pictures")
@@ -125,7 +125,7 @@ func TestTheAddressOfAStreamIsAllThatAPlayerNeeds(t *testing.T) {
 }
 
 // A program without cookies asks for each clip by itself, and is one visitor.
-func TestAStreamOfALinkIsOneDownload(t *testing.T) {
+func TestStreamOfALinkCountsAsOneDownload(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	film := r.put("ana", "film.mp4", "pictures")
@@ -147,7 +147,7 @@ func TestAStreamOfALinkIsOneDownload(t *testing.T) {
 }
 
 // An address that says who visits is good for that visitor, wherever it is sent.
-func TestAVisitIsNotPassedOn(t *testing.T) {
+func TestStreamVisitIsNotTransferable(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	film := r.put("ana", "film.mp4", "pictures")
@@ -173,8 +173,8 @@ func TestAVisitIsNotPassedOn(t *testing.T) {
 	ask(clip, home, 404)
 }
 
-// TestWhoHasALinkTakesNoMoreThanTheirShare asks for more clips at once than a visitor may.
-func TestWhoHasALinkTakesNoMoreThanTheirShare(t *testing.T) {
+// TestStreamLimitsGuests asks for more clips at once than a visitor may.
+func TestStreamLimitsGuests(t *testing.T) {
 	g := newGuests()
 	var all []func()
 	enter := func(link, visitor string) error {
@@ -207,7 +207,7 @@ func TestWhoHasALinkTakesNoMoreThanTheirShare(t *testing.T) {
 	}
 }
 
-func TestAHeadMakesNoPart(t *testing.T) {
+func TestStreamHeadEncodesNothing(t *testing.T) {
 	r := newRig(t)
 	r.put("ana", "film.mp4", "pictures")
 	for part, kind := range map[string]string{"v720/8.m4s": "video/mp4", "s4/captions.vtt": "text/vtt; charset=utf-8"} { // which nobody can make

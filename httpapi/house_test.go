@@ -18,7 +18,7 @@ func (r *rig) names(as, path string) (all []string) {
 	return all
 }
 
-func TestEverybodySeesTheLibraryOfTheHouse(t *testing.T) {
+func TestHouseholdLibraryIsVisibleToAll(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	r.token("root")
@@ -73,7 +73,7 @@ func TestEverybodySeesTheLibraryOfTheHouse(t *testing.T) {
 	}
 }
 
-func TestAChildSeesWhatWasChosen(t *testing.T) {
+func TestHouseholdChildSeesOnlyChosenItems(t *testing.T) {
 	r := newRig(t)
 	r.house("root")
 	one := r.put("root", "one.mp3", "one")

@@ -10,8 +10,8 @@ import (
 	"malla/httpapi/endpoint"
 )
 
-// TestAnInboxDoesNotTellWhatIsThere: by no answer, be there room or not.
-func TestAnInboxDoesNotTellWhatIsThere(t *testing.T) {
+// TestInboxRevealsNoFiles: by no answer, be there room or not.
+func TestInboxRevealsNoFiles(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	r.put("ana", "aaaa.mp3", "sound")
@@ -44,7 +44,7 @@ func TestAnInboxDoesNotTellWhatIsThere(t *testing.T) {
 	same("without room", 507)
 }
 
-func TestTheOwnerTakesIn(t *testing.T) {
+func TestInboxFilesAreAcceptedByTheOwner(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	_, token := r.made("ana", NewShare{Inbox: true, ShareTerms: ShareTerms{Room: new(int64(1000))}})

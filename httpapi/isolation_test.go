@@ -8,7 +8,7 @@ import (
 	"malla/cluster/state"
 )
 
-func TestANodeThatIsCutOffOpensNothing(t *testing.T) {
+func TestIsolatedNodeOpensNothing(t *testing.T) {
 	apart := time.Duration(0)
 	r := newRig(t, func(c *Config) { c.Apart = func() time.Duration { return apart } })
 	r.put("ana", "song.mp3", "sound")

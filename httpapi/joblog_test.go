@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestWhoReadsTheLogOfAJob(t *testing.T) {
+func TestJobLogAccess(t *testing.T) {
 	r := newRig(t)
 	r.token("root")
 	job := r.queue("ana", "holiday.mp3")

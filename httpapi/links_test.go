@@ -65,7 +65,7 @@ func openingIn(t *testing.T, page *reply) links.Page {
 	return o
 }
 
-func TestThePageOfALink(t *testing.T) {
+func TestLinkPage(t *testing.T) {
 	r := newRig(t, func(c *Config) { c.PublicURL = "https://media.example.org" })
 	r.upgraded()
 	title := `"><script>alert(1)</script> & <b>`
@@ -169,7 +169,7 @@ func TestRightsOfALinkWithAPassword(t *testing.T) {
 	}
 }
 
-func TestWhatCountsAsADownload(t *testing.T) {
+func TestLinkCountsDownloads(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	r.song("ana", "song.mp3", nil)
@@ -228,7 +228,7 @@ func (b meanwhile) Open(ctx context.Context, ref blobs.Ref) (blobs.Reader, error
 	return b.Blobs.Open(ctx, ref)
 }
 
-func TestALinkToAnAlbumAndIntoALibrary(t *testing.T) {
+func TestLinkToAnAlbumAndToAnInbox(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	tags := map[string]string{"album": "Sea", "artist": "Waves", "title": "One"}
@@ -286,7 +286,7 @@ func (b during) Read(p []byte) (int, error) {
 	return n, err
 }
 
-func TestAnInboxTakesWhatItMay(t *testing.T) {
+func TestInboxKeepsToItsLimits(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	room := int64(100)

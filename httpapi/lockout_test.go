@@ -125,7 +125,7 @@ func TestNodesCountGuessesTogether(t *testing.T) {
 
 // A program that goes on with an old password is counted once, at whichever node it asks, also when somebody else of
 // its user signs in meanwhile. Its second try, broken off, does not take back the first.
-func TestTheSameGuessIsCountedOnce(t *testing.T) {
+func TestLockoutCountsTheSameGuessOnce(t *testing.T) {
 	mesh, _ := three(t)
 	mesh[0].token("ana")
 	mesh[0].token("bob")
@@ -202,7 +202,7 @@ func TestGuessingPasswordsOfAppsIsSlowedDown(t *testing.T) {
 
 // Somebody guesses the passwords of many. Who has signed in from the same address before still gets in, and has no more
 // guesses than others.
-func TestAHouseholdIsNotLockedOut(t *testing.T) {
+func TestLockoutSparesAHousehold(t *testing.T) {
 	mesh, _ := three(t)
 	for _, who := range []string{"ana", "bob", "carl"} {
 		mesh[0].token(who)

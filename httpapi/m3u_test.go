@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-func TestAPlaylistComesAndGoesAsAFile(t *testing.T) {
+func TestPlaylistImportAndExport(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	for name, tags := range map[string]map[string]string{"one.mp3": nil, "two.flac": nil, "x.mp3": {"title": "Three", "artist": "Ana"}} {

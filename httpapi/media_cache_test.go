@@ -38,7 +38,7 @@ func TestItemsAreToldAsTheyAre(t *testing.T) {
 }
 
 // A long list is remembered: it must be told anew as soon as it is another.
-func TestALongListIsTheNewestOne(t *testing.T) {
+func TestMediaCacheRefreshesALongList(t *testing.T) {
 	texts := mediaJSONCache{wire: wired, folderVersion: func() uint64 { return 0 }}
 	found := make([]*state.Media, api.MaxPage+1)
 	for i := range found {

@@ -305,8 +305,8 @@ func TestPartsOfAListAreTheList(t *testing.T) {
 	}
 }
 
-// TestNothingIsBehindTheEndOfAList, however far somebody jumps.
-func TestNothingIsBehindTheEndOfAList(t *testing.T) {
+// TestListEndsAfterItsLastPage, however far somebody jumps.
+func TestListEndsAfterItsLastPage(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	r.song("ana", "song.mp3", nil)
@@ -405,7 +405,7 @@ func TestPlaylists(t *testing.T) {
 }
 
 // The log takes entries of a bounded size.
-func TestWhatIsTooMuchForOneEntry(t *testing.T) {
+func TestPlaylistThatExceedsOneLogEntry(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	first, last, long := r.song("ana", "first.mp3", nil), r.song("ana", "last.mp3", nil), state.MediaID(strings.Repeat("x", 26))
@@ -478,7 +478,7 @@ func TestGoingOnWhereOneStopped(t *testing.T) {
 }
 
 // What is opened can be read and converted, and stays the owner's.
-func TestALibraryOfTheHouse(t *testing.T) {
+func TestGrantOfAFamilyLibrary(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	one, two := r.song("ana", "one.mp3", map[string]string{"album": "A", "artist": "X"}), r.song("ana", "two.mp3", map[string]string{"album": "B", "artist": "X"})

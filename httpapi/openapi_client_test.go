@@ -31,8 +31,8 @@ async function main() {
 main();
 `
 
-// TestAClientCanBeMadeOfTheDocument has a client for another language made, compiled and used.
-func TestAClientCanBeMadeOfTheDocument(t *testing.T) {
+// TestOpenAPIGeneratesAClient has a client for another language made, compiled and used.
+func TestOpenAPIGeneratesAClient(t *testing.T) {
 	suite.Long(t)
 	tools, err := filepath.Abs("../.ci/node_modules/.bin")
 	if err != nil {

@@ -219,8 +219,8 @@ func withoutNull(asked any) []byte {
 	return all
 }
 
-// TestTheDocumentHasEveryRoute also sees to it that the document is worth reading.
-func TestTheDocumentHasEveryRoute(t *testing.T) {
+// TestOpenAPIHasEveryRoute also sees to it that the document is worth reading.
+func TestOpenAPIHasEveryRoute(t *testing.T) {
 	d, err := theDocument()
 	if err != nil {
 		t.Fatal(err)

@@ -97,7 +97,7 @@ func TestAdministratorsLookAfterPeople(t *testing.T) {
 	r.do(req{method: "GET", path: "/media/" + song.ID, as: "carl"}).want(200)
 }
 
-func TestWhoMaySignUp(t *testing.T) {
+func TestSignUpModes(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	r.token("root")

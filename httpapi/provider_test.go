@@ -165,7 +165,7 @@ func TestSigningInByAProvider(t *testing.T) {
 	f.do(req{method: "POST", path: "/auth/login", body: api.Credentials{Username: "ana", Password: password}}).want(200)
 }
 
-func TestWhoMayComeByAProvider(t *testing.T) {
+func TestProviderAdmission(t *testing.T) {
 	f := newFamily(t, map[string]any{"signup": "closed"})
 	eva := mockoidc.MockUser{Subject: "s-2", Email: "eva.maría@example.org"}
 	b := browser(t)
@@ -289,7 +289,7 @@ func TestSigningInByAProviderBehindAProxy(t *testing.T) {
 	}
 }
 
-func TestAProviderThatCannotBeReached(t *testing.T) {
+func TestProviderThatIsUnreachable(t *testing.T) {
 	f := newFamily(t, nil)
 	f.provider.Shutdown()
 	if status, text := f.ask(browser(t), "POST", "/auth/provider", nil); status != 502 || !strings.Contains(string(text), "Family cannot be reached") {
@@ -298,7 +298,7 @@ func TestAProviderThatCannotBeReached(t *testing.T) {
 	f.do(req{method: "POST", path: "/auth/login", body: api.Credentials{Username: "root", Password: password}}).want(200)
 }
 
-func TestTheSecretOfAProviderIsNotTold(t *testing.T) {
+func TestProviderSecretIsHidden(t *testing.T) {
 	f := newFamily(t, nil)
 	told := f.do(req{method: "GET", path: "/settings", as: "root"}).want(200)
 	if s := read[MeshSettings](told); s.OIDCSecret != HiddenSecret || strings.Contains(string(told.body), f.provider.ClientSecret) || strings.Contains(f.logged.String(), f.provider.ClientSecret) {

@@ -65,9 +65,9 @@ func TestOneVisitorSlowsDownNobodyElse(t *testing.T) {
 	try("203.0.113.8", "bob", password).want(200)
 }
 
-// TestAKnownBrowserIsNotSlowedDown has somebody at the same address guess ana's
+// TestLockoutSparesAKnownBrowser has somebody at the same address guess ana's
 // password, and many others.
-func TestAKnownBrowserIsNotSlowedDown(t *testing.T) {
+func TestLockoutSparesAKnownBrowser(t *testing.T) {
 	r := newRig(t)
 	r.token("bob")
 	kept := []string{"Cookie", ""}

@@ -127,7 +127,7 @@ func TestPlaysAreCounted(t *testing.T) {
 	r.do(req{method: "POST", path: "/media/" + a + "/plays", as: "ana", body: map[string]any{"seconds": -1}}).refused(400, "seconds")
 }
 
-func TestWhatIsAPlay(t *testing.T) {
+func TestPlayThreshold(t *testing.T) {
 	for _, test := range []struct {
 		name   string
 		kind   string

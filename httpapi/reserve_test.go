@@ -33,7 +33,7 @@ func (r *rig) held(want int64, refused *reply, limit string) {
 	}
 }
 
-func TestAnUploadOfUnknownLengthStaysWithinItsLimit(t *testing.T) {
+func TestReserveLimitsAnUploadOfUnknownLength(t *testing.T) {
 	r := limited(t, 10)
 	begin := func() string {
 		t.Helper()
@@ -65,7 +65,7 @@ func TestAnUploadOfUnknownLengthStaysWithinItsLimit(t *testing.T) {
 	r.held(4, refused.want(507), "10 bytes")
 }
 
-func TestAKnownLengthIsNotToldAgain(t *testing.T) {
+func TestReserveRefusesASecondLength(t *testing.T) {
 	r := limited(t, 10)
 	at := r.tus("ana", "POST", "/files/", nil, "Upload-Length", "9", "Upload-Metadata", meta("a.mp3")).want(201).header.Get("Location")
 	r.tus("ana", "PATCH", at, "t", "Content-Type", api.OffsetType, "Upload-Offset", "0", "Upload-Length", "1").want(400)
@@ -73,7 +73,7 @@ func TestAKnownLengthIsNotToldAgain(t *testing.T) {
 	r.held(9, nil, "")
 }
 
-func TestAPartIsJoinedOnceForItsRoom(t *testing.T) {
+func TestReserveCountsAJoinedPartOnce(t *testing.T) {
 	r := limited(t, 10)
 	part := r.tus("ana", "POST", "/files/", "tune", "Upload-Length", "4", "Upload-Concat", "partial", "Content-Type", api.OffsetType).want(201).header.Get("Location")
 	join := func(n int) *reply {
@@ -84,7 +84,7 @@ func TestAPartIsJoinedOnceForItsRoom(t *testing.T) {
 	r.held(8, nil, "")
 }
 
-func TestAFormOfUnknownLengthStaysWithinItsLimit(t *testing.T) {
+func TestReserveLimitsAFormOfUnknownLength(t *testing.T) {
 	r := limited(t, 1000)
 	body, kind := form(t, "a.mp3", strings.Repeat("tune", 1<<18))
 	send := func(data []byte) *reply {
@@ -96,8 +96,8 @@ func TestAFormOfUnknownLengthStaysWithinItsLimit(t *testing.T) {
 	r.held(4, nil, "")
 }
 
-// TestAProgramThatSetsOnlyALibrary counts the room of an upload once, too.
-func TestAProgramThatSetsOnlyALibrary(t *testing.T) {
+// TestReserveWorksWithOnlyALibraryInTheConfig: it counts the room of an upload once, too.
+func TestReserveWorksWithOnlyALibraryInTheConfig(t *testing.T) {
 	r := limited(t, 10, func(c *Config) { c.Arrive = nil })
 	r.tus("ana", "POST", "/files/", "tunes!", "Upload-Length", "6", "Upload-Metadata", meta("a.mp3"), "Content-Type", api.OffsetType).want(201)
 	at := r.tus("ana", "POST", "/files/", nil, "Upload-Length", "4", "Upload-Metadata", meta("b.mp3")).want(201).header.Get("Location")

@@ -153,7 +153,7 @@ type behind struct{ States }
 
 func (behind) WaitIndex(context.Context, uint64) error { return context.DeadlineExceeded }
 
-func TestANodeThatIsBehindSaysSo(t *testing.T) {
+func TestConsistencyLaggingNodeSaysSo(t *testing.T) {
 	r := newRig(t, func(c *Config) { c.State = behind{c.State} })
 	p := r.do(req{method: "GET", path: "/health", header: []string{"X-Malla-Index", "99"}}).want(503)
 	if p.header.Get("Retry-After") == "" {

@@ -13,7 +13,7 @@ import (
 )
 
 // A download goes on only with bytes of the file that it began with.
-func TestWhatIsSavedIsNamed(t *testing.T) {
+func TestDownloadHasANameAndTags(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "tagged")
 	r := newRig(t, func(c *Config) {
 		c.Tagged = func(context.Context, state.Media) (*os.File, error) { return os.Open(path) }
@@ -37,7 +37,7 @@ func TestWhatIsSavedIsNamed(t *testing.T) {
 	save("Range", "bytes=4-", "If-Range", name).want(200)
 }
 
-func TestAHeadWritesNoFileAnew(t *testing.T) {
+func TestDownloadHeadRetagsNothing(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "tagged")
 	written := 0
 	r := newRig(t, func(c *Config) {

@@ -19,10 +19,10 @@ import (
 	"malla/httpapi/endpoint"
 )
 
-// TestWhatIsLeftOfARight asks of every way in which somebody gets a right what is left of
+// TestRightsLeaveNothingWhenTheyEnd asks of every way in which somebody gets a right what is left of
 // it a second after that has ended: nothing. Each row is tried without its end, too, so
 // that none is refused for another reason. What each user may do is in TestRights.
-func TestWhatIsLeftOfARight(t *testing.T) {
+func TestRightsLeaveNothingWhenTheyEnd(t *testing.T) {
 	var (
 		locked  = func(who string) func(*rig) { return patched(who, map[string]any{"locked": true}) }
 		demoted = func(who string) func(*rig) { return patched(who, map[string]any{"role": "user"}) }
@@ -228,9 +228,9 @@ func (r *rig) shared() string {
 
 func (r *rig) unlink() { asked("DELETE", "/shares/"+r.shared(), "ana", nil)(r) }
 
-// TestAFileEndsWithTheRightToSendIt ends a session when all but the last bytes of a file
+// TestRightsEndRunningUploads ends a session when all but the last bytes of a file
 // have come.
-func TestAFileEndsWithTheRightToSendIt(t *testing.T) {
+func TestRightsEndRunningUploads(t *testing.T) {
 	for how, end := range map[string]func(*rig){
 		"nothing": func(*rig) {}, "signed out": asked("DELETE", "/auth/sessions/current", "ana", nil), "locked": patched("ana", map[string]any{"locked": true}),
 	} {
@@ -282,9 +282,9 @@ func (l *lazily) Read(p []byte) (int, error) {
 	return l.src.Read(p)
 }
 
-// TestWhatRunsEndsWithItsRight begins an answer that has no end of its own, and takes away
+// TestRightsEndRunningWork begins an answer that has no end of its own, and takes away
 // by what it was asked for.
-func TestWhatRunsEndsWithItsRight(t *testing.T) {
+func TestRightsEndRunningWork(t *testing.T) {
 	for how, end := range map[string]func(*rig){
 		"its token is removed": asked("DELETE", "/auth/tokens/runs", "root", nil),
 		"its user is demoted":  func(r *rig) { r.boss(); asked("PATCH", "/users/root", "boss", map[string]any{"role": "user"})(r) },
@@ -326,9 +326,9 @@ func TestWhatRunsEndsWithItsRight(t *testing.T) {
 	}
 }
 
-// TestADownloadEndsWithItsRight ends a right when the first bytes of a file have come: the
+// TestRightsEndRunningDownloads ends a right when the first bytes of a file have come: the
 // last ones must not.
-func TestADownloadEndsWithItsRight(t *testing.T) {
+func TestRightsEndRunningDownloads(t *testing.T) {
 	var (
 		signOut = asked("DELETE", "/auth/sessions/current", "ana", nil)
 		closed  = func(r *rig) { r.closeGrants("ana") }

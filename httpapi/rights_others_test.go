@@ -7,12 +7,12 @@ import (
 	"malla/httpapi/auth"
 )
 
-// TestWhoIsRefused asks every route with tokens for scripts that are not good for it,
+// TestRightsOfRefusedCallers asks every route with tokens for scripts that are not good for it,
 // then with a session and a token that have ended, as somebody who is locked out, and then
 // at a node that is cut off. What each
 // user may do is in TestRights, and what opens a link with a password in
 // TestRightsOfALinkWithAPassword.
-func TestWhoIsRefused(t *testing.T) {
+func TestRightsOfRefusedCallers(t *testing.T) {
 	tokens := map[string]auth.Scope{"read": auth.Read, "upload": auth.Upload, "convert": auth.Convert, "everything": auth.AnyScope}
 	for _, rt := range routes() {
 		t.Run(rt.method+" "+rt.path, func(t *testing.T) {

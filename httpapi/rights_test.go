@@ -23,7 +23,7 @@ import (
 // to other people's files than anybody, eve, to whom the owner opened the
 // library, and closes it again: then eve is like any other user; and when that library is the
 // house's vic, who only watches and listens, and kid, a child. What is left of other
-// rights when they end is in TestWhoIsRefused and TestWhatIsLeftOfARight. A route without a
+// rights when they end is in TestRightsOfRefusedCallers and TestRightsLeaveNothingWhenTheyEnd. A route without a
 // row fails.
 func TestRights(t *testing.T) {
 	const ok, signIn, none, denied, wrong, conflict = 200, 401, 404, 403, 400, 409

@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// TestAProgramThatHasNoNode sets neither Notes nor Guesses: Run tells the mesh.
-func TestAProgramThatHasNoNode(t *testing.T) {
+// TestRunWithoutANode sets neither Notes nor Guesses: Run tells the mesh.
+func TestRunWithoutANode(t *testing.T) {
 	r := newRig(t, func(c *Config) { c.Notes = nil })
 	r.upgraded()
 	song := r.song("ana", "a.mp3", nil)

@@ -429,7 +429,7 @@ func TestSignaturesOfS3OpenOneAddress(t *testing.T) {
 	r.do(short).want(200)
 }
 
-func TestWhoMayUseS3(t *testing.T) {
+func TestS3Access(t *testing.T) {
 	r := newRig(t)
 	writer, reader, bob := r.s3App("ana", true), r.s3App("ana", false), r.s3App("bob", true)
 	r.s3(writer, "PUT", "/backup/a.txt", "text").want(200)
@@ -469,7 +469,7 @@ func TestWhoMayUseS3(t *testing.T) {
 
 // A program that does not hear in time that a file was put together asks again. Both requests are
 // answered, also after somebody has written a newer file, which stays.
-func TestAnUploadInPartsIsCompletedOnce(t *testing.T) {
+func TestS3MultipartUploadIsCompletedOnce(t *testing.T) {
 	r := newRig(t)
 	var waits atomic.Bool
 	reached, release := make(chan struct{}), make(chan struct{})

@@ -62,7 +62,7 @@ func TestFilesGoToTheSocketByTheKernel(t *testing.T) {
 }
 
 // A file that cannot be read to its end is not taken for the whole.
-func TestAFileThatBecameShorter(t *testing.T) {
+func TestSendfileOfATruncatedFile(t *testing.T) {
 	const size = 200_000
 	r := newRig(t)
 	content := strings.Repeat("0123456789", size/10)

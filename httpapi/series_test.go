@@ -94,8 +94,8 @@ func TestFilmsAndSeries(t *testing.T) {
 	}
 }
 
-// TestWhatPeopleSayOfAVideoCounts: over its name, and over a file that lies beside it.
-func TestWhatPeopleSayOfAVideoCounts(t *testing.T) {
+// TestVideoEditsOverrideTheName: over its name, and over a file that lies beside it.
+func TestVideoEditsOverrideTheName(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	if half := r.putAt("bob", "Gone with the Wind (1939) cd1.mp4", "half"); half.Title != "Gone with the Wind" || half.Version != "part 1" {
@@ -120,7 +120,7 @@ func TestWhatPeopleSayOfAVideoCounts(t *testing.T) {
 	}
 }
 
-func TestASeriesWithoutSeasonsHasAnEmptyListOfThem(t *testing.T) {
+func TestSeriesWithoutSeasonsHasAnEmptyList(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	r.putAt("ana", "Dark/Specials/Dark S00E01.mp4", "a special")
@@ -129,7 +129,7 @@ func TestASeriesWithoutSeasonsHasAnEmptyListOfThem(t *testing.T) {
 	}
 }
 
-func TestAFilmInTwoPlacesIsListedOnce(t *testing.T) {
+func TestFilmInTwoPlacesIsListedOnce(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	for _, path := range []string{"Downloads/Heat.1995.1080p.BluRay.x264-ABC/abc-ht1080.mp4", "Films/Heat (1995)/Heat (1995).mp4", "Films/copy.mp4", "Films/Arrival (2016).mp4"} {
@@ -140,7 +140,7 @@ func TestAFilmInTwoPlacesIsListedOnce(t *testing.T) {
 	}
 }
 
-func TestAConvertedEpisodeIsNotTheNextOne(t *testing.T) {
+func TestSeriesSkipsAConvertedEpisode(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	r.putAt("ana", "Dark/Dark S01E01.mp4", "one")
@@ -181,8 +181,8 @@ func TestPodcastsHaveTheNewestFirst(t *testing.T) {
 	}
 }
 
-// TestABookGoesOnWithItsNextPart, and an album does not.
-func TestABookGoesOnWithItsNextPart(t *testing.T) {
+// TestAudiobookContinuesWithItsNextPart, and an album does not.
+func TestAudiobookContinuesWithItsNextPart(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	for _, genre := range []string{"Audiobook", "Pop"} {

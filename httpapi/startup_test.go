@@ -8,9 +8,9 @@ import (
 	"malla/httpapi/endpoint"
 )
 
-// TestANodeThatHasJustStarted does not answer from a state that it has not
+// TestStartupRefusesRequests: a node does not answer from a state that it has not
 // read yet; once it was ready, it goes on answering reads whatever happens.
-func TestANodeThatHasJustStarted(t *testing.T) {
+func TestStartupRefusesRequests(t *testing.T) {
 	r := newRig(t)
 	r.token("ana")
 	r.api.startupWait = 0
@@ -42,16 +42,16 @@ func TestANodeThatHasJustStarted(t *testing.T) {
 	r.do(req{method: "GET", path: "/media", as: "ana"}).want(200)
 }
 
-// TestWhoComesTooEarlyWaits for a node that has just started, and is not refused.
-func TestWhoComesTooEarlyWaits(t *testing.T) {
+// TestStartupDelaysEarlyRequests: a node that has just started does not refuse them.
+func TestStartupDelaysEarlyRequests(t *testing.T) {
 	r := newRig(t)
 	r.token("ana")
 	r.mesh.begun, r.mesh.late = errBoom, 3
 	r.do(req{method: "GET", path: "/media", as: "ana"}).want(200)
 }
 
-// TestANodeWithoutItsVoteIsNotCalledReady, though its answers are not stale.
-func TestANodeWithoutItsVoteIsNotCalledReady(t *testing.T) {
+// TestStartupIsNotReadyWithoutAVote, though the node's answers are not stale.
+func TestStartupIsNotReadyWithoutAVote(t *testing.T) {
 	seated := errBoom
 	r := newRig(t, func(cfg *Config) { cfg.Seated = func() error { return seated } })
 	r.do(req{method: "GET", path: "/ready"}).want(503)

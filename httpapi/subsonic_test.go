@@ -156,7 +156,7 @@ func songsOfApps(t *testing.T, names ...string) (r *rig, ids []string, ask func(
 	return r, ids, func(call string, args ...string) map[string]any { return r.app("ana", password, call, args...) }
 }
 
-func TestAPlayQueueGoesOnElsewhere(t *testing.T) {
+func TestPlayQueueContinuesOnAnotherDevice(t *testing.T) {
 	r, ids, ask := songsOfApps(t, "one", "two", "three")
 	ask("savePlayQueueByIndex", "id", ids[0], "id", ids[1], "id", ids[0], "id", "gone", "id", ids[2], "currentIndex", "2", "position", "61500")
 	if got := ask("getPlayQueueByIndex"); at(got, "playQueueByIndex.currentIndex") != 2.0 || at(got, "playQueueByIndex.position") != 61500.0 || at(got, "playQueueByIndex.changedBy") != "test" || at(got, "playQueueByIndex.entry.3.id") != ids[2] {
@@ -245,7 +245,7 @@ func TestAppsTellWhatTheyPlay(t *testing.T) {
 	}
 }
 
-func TestAKeyLetsAnAppInAlone(t *testing.T) {
+func TestAPIKeyAloneSignsInAnApp(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	app := read[App](r.do(req{method: "POST", path: "/auth/apps", as: "ana", body: NewApp{Name: "phone"}}).want(200))

@@ -129,8 +129,8 @@ func TestEmbeddedLyrics(t *testing.T) {
 	}
 }
 
-// TestAFolderOfThousands: a film far behind finds its subtitles and its poster, too.
-func TestAFolderOfThousands(t *testing.T) {
+// TestSidecarsInAFolderOfThousands: a film far behind finds its subtitles and its poster, too.
+func TestSidecarsInAFolderOfThousands(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	for i := range 250 {

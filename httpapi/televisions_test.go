@@ -17,7 +17,7 @@ import (
 	"malla/httpapi/dlna"
 )
 
-func TestAnAdministratorChoosesWhatTelevisionsShow(t *testing.T) {
+func TestTelevisionsSettingIsForAdministrators(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	song := r.put("root", "song.mp3", "sound")

@@ -10,7 +10,7 @@ import (
 	"go.opentelemetry.io/otel/sdk/trace/tracetest"
 )
 
-func TestOnlyAdministratorsHaveTracesKept(t *testing.T) {
+func TestTracesAreKeptOnlyForAdministrators(t *testing.T) {
 	kept := tracetest.NewInMemoryExporter()
 	traces := trace.NewTracerProvider(trace.WithSyncer(kept), trace.WithSampler(trace.ParentBased(trace.NeverSample())))
 	t.Cleanup(func() { traces.Shutdown(context.Background()) })

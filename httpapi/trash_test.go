@@ -21,8 +21,8 @@ func (r *rig) trash(as string) TrashList {
 	return read[TrashList](r.do(req{method: "GET", path: "/trash", as: as}).want(200))
 }
 
-// TestTheTrash is the contract of deleting and of having it back.
-func TestTheTrash(t *testing.T) {
+// TestTrashDeleteRestoreAndPurge is the contract of deleting and of having it back.
+func TestTrashDeleteRestoreAndPurge(t *testing.T) {
 	r := newRig(t)
 	item := r.put("ana", "song.mp3", "sound")
 	link := read[Shared](r.do(req{method: "POST", path: "/share/song.mp3?minutes=600", as: "ana"}).want(200))

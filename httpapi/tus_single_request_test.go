@@ -54,7 +54,7 @@ func (c *counted) RoundTrip(r *http.Request) (*http.Response, error) {
 	return http.DefaultTransport.RoundTrip(r)
 }
 
-func TestTheClientSendsSmallFilesInOneRequest(t *testing.T) {
+func TestClientSendsSmallFilesInOneRequest(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	wire := &counted{}

@@ -9,7 +9,7 @@ import (
 	"malla/cluster/state"
 )
 
-func TestASecondFactor(t *testing.T) {
+func TestTwoFactorSignIn(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	r.token("ana")

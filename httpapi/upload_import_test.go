@@ -42,7 +42,7 @@ func (r *rig) items() int {
 	return len(read[MediaList](r.do(req{method: "GET", path: "/media", as: "ana"})).Objects)
 }
 
-func TestAnUploadIsImportedOnce(t *testing.T) {
+func TestImportHappensOnce(t *testing.T) {
 	r := newRig(t)
 	at := r.complete()
 	slow := &slowLibrary{plainLibrary: r.library, begun: make(chan struct{}), release: make(chan struct{})}
@@ -93,7 +93,7 @@ func restarted(t *testing.T, change ...func(*Config)) (*rig, string) {
 	return r, at
 }
 
-func TestACompleteUploadIsNamedAfterARestart(t *testing.T) {
+func TestImportOfACompleteUploadAfterARestart(t *testing.T) {
 	r, at := restarted(t)
 	r.api.uploads.Maintain(t.Context(), time.Hour)
 	if n := r.items(); n != 0 {
@@ -108,9 +108,9 @@ func TestACompleteUploadIsNamedAfterARestart(t *testing.T) {
 	}
 }
 
-// TestAnOldUploadReplacesNothingNewer has a node back that was away with a complete
+// TestImportOfAnOldUploadReplacesNothingNewer has a node back that was away with a complete
 // upload.
-func TestAnOldUploadReplacesNothingNewer(t *testing.T) {
+func TestImportOfAnOldUploadReplacesNothingNewer(t *testing.T) {
 	r := newRig(t)
 	at := r.tus("ana", "POST", "/files/", nil, "Upload-Length", "4", "Upload-Metadata", meta("a.mp3")+",replace dHJ1ZQ==").want(201).header.Get("Location")
 	r.log.lead(false)
@@ -128,7 +128,7 @@ func TestAnOldUploadReplacesNothingNewer(t *testing.T) {
 	}
 }
 
-func TestANodeWithoutFFmpegTakesNoUpload(t *testing.T) {
+func TestImportNeedsFFmpeg(t *testing.T) {
 	var without atomic.Bool
 	r, at := restarted(t, func(c *Config) {
 		c.Imports = func() error {

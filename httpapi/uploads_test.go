@@ -242,8 +242,8 @@ func resumableRefusals(t *testing.T, r *rig) {
 	r.tus("ana", "HEAD", at, nil).want(404)
 }
 
-// TestAnUploadWaitsForALeader: without one, no node can know whether it still handles the upload.
-func TestAnUploadWaitsForALeader(t *testing.T) {
+// TestUploadWaitsForALeader: without one, no node can know whether it still handles the upload.
+func TestUploadWaitsForALeader(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	at := r.tus("ana", "POST", "/files/", "tu", "Upload-Length", "4", "Upload-Metadata", meta("a.mp3"), "Content-Type", api.OffsetType).want(201).header.Get("Location")
@@ -256,9 +256,9 @@ func TestAnUploadWaitsForALeader(t *testing.T) {
 	}
 }
 
-// TestTheNextPatchNamesACompleteUpload: all bytes came while the mesh could not agree, and a HEAD
+// TestTusNextPatchImportsACompleteUpload: all bytes came while the mesh could not agree, and a HEAD
 // must not look like success.
-func TestTheNextPatchNamesACompleteUpload(t *testing.T) {
+func TestTusNextPatchImportsACompleteUpload(t *testing.T) {
 	r := newRig(t)
 	at := r.tus("ana", "POST", "/files/", nil, "Upload-Length", "4", "Upload-Metadata", meta("a.mp3")).want(201).header.Get("Location")
 	r.log.lead(false)
@@ -364,8 +364,8 @@ func concatenation(t *testing.T, r *rig) {
 	}
 }
 
-// TestAPartIsFinishedByALaterRequest: its last chunk could not be stored when it came.
-func TestAPartIsFinishedByALaterRequest(t *testing.T) {
+// TestTusPartIsFinishedByALaterRequest: its last chunk could not be stored when it came.
+func TestTusPartIsFinishedByALaterRequest(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	at := r.tus("ana", "POST", "/files/", nil, "Upload-Concat", "partial", "Upload-Length", "4").want(201).header.Get("Location")

@@ -19,9 +19,9 @@ import (
 	"malla/node/nodetest/simnet"
 )
 
-// TestAMusicAppGoesOnWhenANodeDies has an app read a library of three nodes, of which one dies
+// TestMusicAppSurvivesTheDeathOfANode has an app read a library of three nodes, of which one dies
 // before it plays.
-func TestAMusicAppGoesOnWhenANodeDies(t *testing.T) {
+func TestMusicAppSurvivesTheDeathOfANode(t *testing.T) {
 	t.Parallel()
 	library, err := filepath.Abs("../.ci/node_modules/subsonic-api/lib/index.js")
 	if err != nil {

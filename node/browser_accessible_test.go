@@ -77,9 +77,9 @@ const tooSmall = `[...document.querySelectorAll('.icon-button, .card-play, .swit
 	return el.checkVisibility({visibilityProperty: true}) && Math.min(width, height) < 39.5;
 }).map((el) => el.id || el.ariaLabel || el.textContent).join(', ')`
 
-// TestEverybodyCanUseThePages looks at all screens: with axe-core in both themes,
+// TestAccessibilityOfThePages looks at all screens: with axe-core in both themes,
 // as a screen reader does, on the narrowest phone, and with text of twice the size.
-func TestEverybodyCanUseThePages(t *testing.T) {
+func TestAccessibilityOfThePages(t *testing.T) {
 	suite.Long(t)
 	h := newHousehold(t)
 	page, screens := h.page, h.screens()
@@ -179,8 +179,8 @@ func readableOnPictures(t *testing.T, page context.Context, where string) {
 	}
 }
 
-// TestTheKeyboardIsEnough searches, plays, selects and opens a page without a pointer.
-func TestTheKeyboardIsEnough(t *testing.T) {
+// TestAccessibilityByKeyboard searches, plays, selects and opens a page without a pointer.
+func TestAccessibilityByKeyboard(t *testing.T) {
 	suite.Long(t)
 	h := newHousehold(t)
 	page := h.page

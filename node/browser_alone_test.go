@@ -32,8 +32,8 @@ func soon(t *testing.T, page context.Context, what, expression string) {
 // pageIsKept is true once the service worker has all of the page.
 const pageIsKept = `caches.match('/app/library').then((page) => Boolean(page && navigator.serviceWorker.controller))`
 
-// TestAnAlbumPlaysWithoutANetwork keeps a book on the device and hears it while its node is gone, which then learns how far that was.
-func TestAnAlbumPlaysWithoutANetwork(t *testing.T) {
+// TestOfflineAlbumPlaysWithoutANetwork keeps a book on the device and hears it while its node is gone, which then learns how far that was.
+func TestOfflineAlbumPlaysWithoutANetwork(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
 	needsChromium(t)
@@ -68,8 +68,8 @@ func TestAnAlbumPlaysWithoutANetwork(t *testing.T) {
 	soon(t, page, "nothing is left on the device", `caches.keys().then((names) => !names.includes('malla.kept'))`)
 }
 
-// TestThePageThatIsKeptIsNeverOld upgrades a page that the browser keeps, and opens it without its node.
-func TestThePageThatIsKeptIsNeverOld(t *testing.T) {
+// TestOfflinePageIsNeverOutdated upgrades a page that the browser keeps, and opens it without its node.
+func TestOfflinePageIsNeverOutdated(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
 	needsChromium(t)

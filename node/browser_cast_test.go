@@ -81,8 +81,8 @@ func stands(t *testing.T, television context.Context, what, expression string) {
 	isTrue(t, television, what, `(screen => `+expression+`)(document.querySelector('#screen'))`)
 }
 
-// TestASongOnATelevision has a television play a song's file, and takes it back.
-func TestASongOnATelevision(t *testing.T) {
+// TestCastASong has a television play a song's file, and takes it back.
+func TestCastASong(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
 	needsChromium(t)
@@ -97,9 +97,9 @@ func TestASongOnATelevision(t *testing.T) {
 	noComplaints(t, browsing)
 }
 
-// TestAFilmOnATelevision has a television play a film that browsers get in pieces by a
+// TestCastAFilm has a television play a film that browsers get in pieces by a
 // script, and takes it back. Meanwhile the page's node dies.
-func TestAFilmOnATelevision(t *testing.T) {
+func TestCastAFilm(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
 	needsChromium(t)

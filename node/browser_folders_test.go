@@ -51,7 +51,7 @@ func TestFoldersInABrowser(t *testing.T) {
 }
 
 // An album in one file is its songs on the page, as soon as its cue sheet is there.
-func TestAnAlbumInOneFileInABrowser(t *testing.T) {
+func TestCueTracksInABrowser(t *testing.T) {
 	suite.Long(t)
 	_, page, ana := signedIn(t)
 	bring(t, ana, "Live/live.wav", sound(6))

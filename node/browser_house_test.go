@@ -9,10 +9,10 @@ import (
 	"malla/node/nodetest/suite"
 )
 
-// TestTheHouseInABrowser has an administrator show their library to everybody, and makes ana
+// TestHouseholdInABrowser has an administrator show their library to everybody, and makes ana
 // somebody who only watches and listens: she finds its songs without choosing whose, and
 // is offered nothing that she may not do. A child sees nothing of it.
-func TestTheHouseInABrowser(t *testing.T) {
+func TestHouseholdInABrowser(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
 	needsChromium(t)

@@ -92,9 +92,9 @@ func usable(t *testing.T, page context.Context, where string) {
 	}
 }
 
-// TestALibraryInABrowser plays an album, changes tags, makes playlists, and looks
+// TestLibraryInABrowser plays an album, changes tags, makes playlists, and looks
 // at what others opened.
-func TestALibraryInABrowser(t *testing.T) {
+func TestLibraryInABrowser(t *testing.T) {
 	nd, page, ana := signedIn(t)
 	for _, song := range [][5]string{{"dusk.wav", "Dusk", "Tide", "Blue Hour", "2"}, {"night.wav", "Night", "Tide", "Blue Hour", "10"}, {"noon.wav", "Noon", "Tide", "Blue Hour", "1"}, {"red.wav", "Red", "Others", "Colours", "1"}} {
 		upload(t, ana, song[0], tune(song[1], song[2], song[3], song[4]))
@@ -240,9 +240,9 @@ func withOthers(t *testing.T, page context.Context, ana, ben *httpapi.Client) {
 	becomes(t, page, "and no longer", rowsOf, "dusk.wav night.wav noon.wav rouge.wav")
 }
 
-// TestAFolderAndAPhoneInABrowser uploads a folder, goes on with a film, and looks at
+// TestFolderOnAPhoneInABrowser uploads a folder, goes on with a film, and looks at
 // all that on a phone.
-func TestAFolderAndAPhoneInABrowser(t *testing.T) {
+func TestFolderOnAPhoneInABrowser(t *testing.T) {
 	suite.Long(t)
 	_, page, ana := signedIn(t)
 	folder := filepath.Join(t.TempDir(), "Music")

@@ -77,8 +77,8 @@ func TestListeningInABrowser(t *testing.T) {
 	noComplaints(t, page)
 }
 
-// TestATelevisionInABrowser plays a song with nothing but the arrows and the OK of a remote control.
-func TestATelevisionInABrowser(t *testing.T) {
+// TestTelevisionInABrowser plays a song with nothing but the arrows and the OK of a remote control.
+func TestTelevisionInABrowser(t *testing.T) {
 	suite.Long(t)
 	_, page, ana := signedIn(t)
 	upload(t, ana, "song.mp3", taped(t, "song.mp3", 60))

@@ -58,9 +58,9 @@ func fullChunks(t *testing.T, dir string) int {
 	return n
 }
 
-// TestThePagesNodeDies opens eight tabs, more than a browser has connections to a node, and kills that node while a song plays and a
+// TestFailoverWhenThePagesNodeDies opens eight tabs, more than a browser has connections to a node, and kills that node while a song plays and a
 // file is on its way: all goes on at another node.
-func TestThePagesNodeDies(t *testing.T) {
+func TestFailoverWhenThePagesNodeDies(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
 	needsChromium(t)

@@ -16,9 +16,9 @@ import (
 	"malla/node/nodetest/suite"
 )
 
-// TestAnAdministratorEmptiesANode is a node being emptied, and taken back, by
+// TestDrainInABrowser is a node being emptied, and taken back, by
 // whoever looks after the mesh, and after its people.
-func TestAnAdministratorEmptiesANode(t *testing.T) {
+func TestDrainInABrowser(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
 	needsChromium(t)

@@ -114,7 +114,7 @@ func TestOnesOwnSubtitlesInABrowser(t *testing.T) {
 }
 
 // An audio file named after a film is one of the film's languages.
-func TestAnAudioTrackBesideAFilmInABrowser(t *testing.T) {
+func TestExternalAudioInABrowser(t *testing.T) {
 	suite.Long(t)
 	_, page, ana := signedIn(t)
 	bring(t, ana, "Films/Heat.mp4", generated(t, "long.mp4"))

@@ -19,7 +19,7 @@ import (
 
 // An administrator adds a folder of a node on the dashboard. When its disk goes, the library
 // shows its songs in grey, without a question.
-func TestAFolderOfANodeInABrowser(t *testing.T) {
+func TestServedFolderInABrowser(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
 	needsChromium(t)

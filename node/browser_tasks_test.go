@@ -211,9 +211,9 @@ func TestEverydayTasksTakeFewClicks(t *testing.T) {
 	})
 }
 
-// TestAFilmAndItsPagesInABrowser reads about a film, keeps it for later, watches some of it beside
+// TestFilmConversionInABrowser reads about a film, keeps it for later, watches some of it beside
 // other pages, and removes it from Continue and the history.
-func TestAFilmAndItsPagesInABrowser(t *testing.T) {
+func TestFilmConversionInABrowser(t *testing.T) {
 	suite.Long(t)
 	h := newHousehold(t)
 	page := h.page

@@ -257,8 +257,8 @@ func offered(format string) chromedp.CSS {
 	return chromedp.CSS(fmt.Sprintf(`#convert-format option[value=%q]`, format))
 }
 
-// TestAPersonInABrowser is the life of a film as a person sees it, in Chromium.
-func TestAPersonInABrowser(t *testing.T) {
+// TestUserJourneyInABrowser is the life of a film as a person sees it, in Chromium.
+func TestUserJourneyInABrowser(t *testing.T) {
 	suite.Long(t)
 	_, page, _ := signedIn(t)
 	film := nodetest.File(t, "film.mp4", generated(t, "film.mp4"))
@@ -299,9 +299,9 @@ func TestAPersonInABrowser(t *testing.T) {
 	moves(t, stranger, "video")
 }
 
-// TestTheDashboard says that all is well to whoever opens it, signed in or not, and
+// TestDashboardInABrowser says that all is well to whoever opens it, signed in or not, and
 // what is wrong once a node dies.
-func TestTheDashboard(t *testing.T) {
+func TestDashboardInABrowser(t *testing.T) {
 	t.Parallel()
 	needsChromium(t)
 	m := nodetest.New(t, 3)

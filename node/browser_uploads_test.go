@@ -244,11 +244,11 @@ func TestUploadsInABrowser(t *testing.T) {
 	noComplaints(t, page)
 }
 
-// TestWhatIsNotNamedIsNotDoneInABrowser loses the last answer of an upload: as long
+// TestUploadIsNotDoneUntilImportedInABrowser loses the last answer of an upload: as long
 // as nobody says what it became, the page says that it is being saved, after it
 // was loaded anew too. Before that the page lacks a module, as when the network
 // changes meanwhile, and loads by itself again.
-func TestWhatIsNotNamedIsNotDoneInABrowser(t *testing.T) {
+func TestUploadIsNotDoneUntilImportedInABrowser(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
 	needsChromium(t)
@@ -278,9 +278,9 @@ func TestWhatIsNotNamedIsNotDoneInABrowser(t *testing.T) {
 	}
 }
 
-// TestTheTrashInABrowser deletes and takes it back, then deletes again and finds
+// TestTrashInABrowser deletes and takes it back, then deletes again and finds
 // the file in the trash, and at last deletes it for good.
-func TestTheTrashInABrowser(t *testing.T) {
+func TestTrashInABrowser(t *testing.T) {
 	_, page, ana := signedIn(t)
 	do(t, page, "upload", chromedp.SetUploadFiles(chromedp.CSS("#file-input"), []string{nodetest.File(t, "song.mp3", generated(t, "song.mp3"))}),
 		visible(row("song.mp3", "done")), visible(in("song.mp3", "play")))

@@ -16,7 +16,7 @@ func TestCapacityComesInCoarseSteps(t *testing.T) {
 	}
 }
 
-func TestANodeWithoutACapacityCountsAsAnAverageOne(t *testing.T) {
+func TestCapacityDefaultsToTheAverage(t *testing.T) {
 	known := []state.Node{{Capacity: 1e12}, {Capacity: 3e12}, {}}
 	if w := newNodeWeights(known).of(known[2]); w != 2e12 {
 		t.Errorf("its weight is %v, want the average", w)

@@ -24,7 +24,7 @@ import (
 
 // A collection with every kind of file that people have lies on the disk of one node. Nothing
 // of it is copied, all of it opens at the other nodes, and it follows what happens on the disk.
-func TestACollectionOnTheDiskOfANode(t *testing.T) {
+func TestCollectionInAServedFolder(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {

@@ -54,7 +54,7 @@ func TestValidateNamesTheSettingAndTheCure(t *testing.T) {
 	}
 }
 
-func TestWhereTheSecretComesFrom(t *testing.T) {
+func TestSecretSources(t *testing.T) {
 	dir := t.TempDir()
 	given := transport.Generate()
 	file := filepath.Join(dir, "given")

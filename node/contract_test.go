@@ -16,10 +16,10 @@ import (
 	"malla/node/nodetest"
 )
 
-// TestTheLegacyAPI calls it on a running node, in the way in which the pages and
+// TestLegacyAPI calls it on a running node, in the way in which the pages and
 // scripts of the platform do that malla replaces: with nothing but HTTP. What each
 // rule is in detail is tested in package httpapi.
-func TestTheLegacyAPI(t *testing.T) {
+func TestLegacyAPI(t *testing.T) {
 	t.Parallel()
 	m := nodetest.New(t, 1, func(_ int, cfg *node.Config) { cfg.Name = "worker_a" })
 	base := m.Node(0).URL()

@@ -69,7 +69,7 @@ func TestCopiesOfAFolderOfANode(t *testing.T) {
 }
 
 // A dead node is not forgotten while nobody else has the files of its folder.
-func TestTheNodeOfAFolderIsForgottenByForce(t *testing.T) {
+func TestServedFolderNodeIsRemovedByForce(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 3, func(_ int, cfg *node.Config) { cfg.Timing.LookEvery = 300 * time.Millisecond })
@@ -91,7 +91,7 @@ func TestTheNodeOfAFolderIsForgottenByForce(t *testing.T) {
 
 // A folder that is read no more leaves its files in the library where there should be copies
 // of them, also if there were none yet.
-func TestAFolderIsCopiedBeforeItsNodeLeavesIt(t *testing.T) {
+func TestServedFolderIsCopiedBeforeRemoval(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 3, func(_ int, cfg *node.Config) { cfg.Timing.LookEvery = 300 * time.Millisecond })

@@ -71,7 +71,7 @@ const liveSheet = "\ufeffPERFORMER \"The Quartet\"\r\nTITLE \"Live\"\r\nREM DATE
 
 // An album in one file has its songs, in whatever order it and its sheet come. Each is exact to
 // the sample, and the file and its sheet stay as they are.
-func TestAnAlbumInOneFileHasItsSongs(t *testing.T) {
+func TestCueSheetSplitsAnAlbumIntoSongs(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		nd := nodetest.New(t, 1, nodetest.Looks).Node(0)

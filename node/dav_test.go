@@ -73,7 +73,7 @@ func run(t *testing.T, home, input, name string, args ...string) string {
 
 // Programs write a folder of anything while a node dies, each request to another node, and
 // read it back as it was.
-func TestAFolderGoesThereAndBackWhileANodeDies(t *testing.T) {
+func TestWebDAVRoundTripSurvivesTheDeathOfANode(t *testing.T) {
 	t.Parallel()
 	for _, program := range []string{"rclone", "cadaver"} {
 		if _, err := exec.LookPath(program); err != nil {
@@ -144,7 +144,7 @@ func TestAFolderGoesThereAndBackWhileANodeDies(t *testing.T) {
 }
 
 // A lock holds at all nodes, also when the one that made it is gone.
-func TestALockOutlivesItsNode(t *testing.T) {
+func TestWebDAVLockOutlivesItsNode(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 3)

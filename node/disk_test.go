@@ -61,7 +61,7 @@ func metrics(t *testing.T, nd *nodetest.Node) string {
 	return string(nodetest.Read(t, resp.Body))
 }
 
-func TestAReadOnlyDiskIsPassedByUntilItWorks(t *testing.T) {
+func TestDiskThatIsReadOnlyIsSkippedUntilItWorks(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		var remount func(string)

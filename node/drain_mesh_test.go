@@ -34,7 +34,7 @@ func stored(t *testing.T, nd *nodetest.Node) []string {
 	return files
 }
 
-func TestANodeIsEmptiedAndMayGo(t *testing.T) {
+func TestDrainEmptiesANode(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 3, func(_ int, cfg *node.Config) { cfg.Copies, cfg.Timing.RepairEvery = 2, time.Second })

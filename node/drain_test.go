@@ -9,7 +9,7 @@ import (
 	"malla/httpapi"
 )
 
-func TestWhichNodesCanBeDrained(t *testing.T) {
+func TestDrainConditions(t *testing.T) {
 	const gb = 1_000_000_000
 	mesh := func(n int, change func(nodes []httpapi.NodeStatus)) []httpapi.NodeStatus {
 		var nodes []httpapi.NodeStatus

@@ -17,9 +17,9 @@ import (
 	"malla/node/nodetest/suite"
 )
 
-// TestAPodcastOfAMesh subscribes to a playlist with a song that apps play, one that is made
+// TestPodcastOfAMesh subscribes to a playlist with a song that apps play, one that is made
 // for them, and a film, and goes on at another node when the first one dies.
-func TestAPodcastOfAMesh(t *testing.T) {
+func TestPodcastOfAMesh(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {

@@ -56,7 +56,7 @@ func chunksOf(t *testing.T, nd *nodetest.Node) (sum int64) {
 
 // A folder of a node's disk is in a library where it lies: what is there plays at every
 // node, and nothing is copied. What changes there changes in the library.
-func TestAFolderOfANode(t *testing.T) {
+func TestServedFolder(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 3, func(_ int, cfg *node.Config) { cfg.Timing.LookEvery = 300 * time.Millisecond })

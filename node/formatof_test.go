@@ -5,9 +5,9 @@ import (
 	"testing"
 )
 
-// TestTheFormatOfTheDataIsClaimed by the first version that writes another one, before
+// TestDataFormatIsClaimed by the first version that writes another one, before
 // it writes anything else.
-func TestTheFormatOfTheDataIsClaimed(t *testing.T) {
+func TestDataFormatIsClaimed(t *testing.T) {
 	t.Parallel()
 	data := t.TempDir()
 	for _, step := range []struct {

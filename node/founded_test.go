@@ -12,7 +12,7 @@ import (
 
 // What somebody brings as soon as a new mesh answers is in the folder that it came with, and
 // so is what is no media.
-func TestTheFirstFilesOfAMeshHaveTheirPlace(t *testing.T) {
+func TestNewMeshPlacesItsFirstFiles(t *testing.T) {
 	t.Parallel()
 	cfg := nodetest.Config(t, "first")
 	cfg.Logger = logfile.New(t, "first").Logger()

@@ -74,11 +74,11 @@ func lists(c *httpapi.Client, ids []string) error {
 	return nil
 }
 
-// TestANodeWithoutRoomForItsLog fills the disk on which one node of four keeps
+// TestFreeSpaceRunsOutForTheLog fills the disk on which one node of four keeps
 // its log, while all the time something is written: first a little room is made
 // by throwing off the ballast, then there is none. Nothing that was confirmed is
 // lost, and with room the node votes again, and its vote counts.
-func TestANodeWithoutRoomForItsLog(t *testing.T) {
+func TestFreeSpaceRunsOutForTheLog(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {

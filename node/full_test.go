@@ -6,7 +6,7 @@ import (
 	"malla/blobs"
 )
 
-func TestADiskAtItsLimitDoesNotComeAndGo(t *testing.T) {
+func TestDiskAtItsLimitDoesNotFlap(t *testing.T) {
 	full, changes := false, 0
 	look := func(chunks int64) {
 		if now := countsAsFull(full, chunks*blobs.ChunkSize); now != full {

@@ -10,10 +10,10 @@ import (
 	"malla/node/nodetest/simnet"
 )
 
-// TestWhatAnOlderStateDoesNotNameIsKept: a song was confirmed while the node was away of
+// TestGCKeepsChunksThatAnOlderStateLacks: a song was confirmed while the node was away of
 // which the mesh was made anew. The one that has it is back, and the log that it put aside
 // still names it.
-func TestWhatAnOlderStateDoesNotNameIsKept(t *testing.T) {
+func TestGCKeepsChunksThatAnOlderStateLacks(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		const keep = 15 * time.Second

@@ -20,9 +20,9 @@ import (
 	"malla/node/nodetest/suite"
 )
 
-// TestWhatIsListedCanBeRead has people hang up as their uploads end, at a node that
+// TestHangupLeavesListedFilesReadable has people hang up as their uploads end, at a node that
 // does not lead: whether they were told or not, no name may stand without its bytes.
-func TestWhatIsListedCanBeRead(t *testing.T) {
+func TestHangupLeavesListedFilesReadable(t *testing.T) {
 	t.Parallel()
 	m := nodetest.New(t, 3)
 	nd := m.Node((m.Leader() + 1) % 3)

@@ -9,8 +9,8 @@ import (
 	"malla/node/nodetest/simnet"
 )
 
-// TestANodeThatWasStartedKnowsThePast, from the others.
-func TestANodeThatWasStartedKnowsThePast(t *testing.T) {
+// TestHistoryReachesARestartedNode: it comes from the others.
+func TestHistoryReachesARestartedNode(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 2)

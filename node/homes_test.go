@@ -79,8 +79,8 @@ func davPut(t *testing.T, nd *nodetest.Node, user, password, path string, data [
 	}
 }
 
-// TestAHomeWorksOffline uses one of three homes without the others, also after a power cut.
-func TestAHomeWorksOffline(t *testing.T) {
+// TestHomeWorksOffline uses one of three homes without the others, also after a power cut.
+func TestHomeWorksOffline(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		ctx, ok := t.Context(), must(t)
@@ -161,8 +161,8 @@ func TestAHomeWorksOffline(t *testing.T) {
 	})
 }
 
-// TestAnUploadIsConfirmedByTwoZones uploads in a home that has enough nodes for all confirmations.
-func TestAnUploadIsConfirmedByTwoZones(t *testing.T) {
+// TestHomesBothConfirmAnUpload uploads in a home that has enough nodes for all confirmations.
+func TestHomesBothConfirmAnUpload(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 3, inZones("madrid", "madrid", "lima"))

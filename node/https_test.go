@@ -116,8 +116,8 @@ func TestHTTPS(t *testing.T) {
 	})
 }
 
-// TestAPageByHTTPS plays on when the node that served the page dies.
-func TestAPageByHTTPS(t *testing.T) {
+// TestHTTPSServesThePage, which plays on when the node that served the page dies.
+func TestHTTPSServesThePage(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
 	needsChromium(t)

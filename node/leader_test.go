@@ -27,8 +27,8 @@ func (d *doubtful) Propose(_ context.Context, cmd state.Command) (state.Result, 
 	return d.Apply(d.Index()+1, entry)
 }
 
-// TestNothingIsSweptByAClockInDoubt: what it takes out of the trash is lost.
-func TestNothingIsSweptByAClockInDoubt(t *testing.T) {
+// TestSweepWaitsWhileTheClockIsInDoubt: what it takes out of the trash is lost.
+func TestSweepWaitsWhileTheClockIsInDoubt(t *testing.T) {
 	d := &doubtful{State: state.New()}
 	at := time.Now().Add(-48 * time.Hour)
 	for _, cmd := range []state.Command{

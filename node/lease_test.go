@@ -12,7 +12,7 @@ import (
 	"malla/node/nodetest/simnet"
 )
 
-func TestAStoppedNodeHandsItsWorkOver(t *testing.T) {
+func TestLeaseOfAStoppedNodeIsHandedOver(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		hold := newTaskHold("convert")

@@ -87,9 +87,9 @@ func TestLostFilesAreNamedAndComeBack(t *testing.T) {
 	})
 }
 
-// TestNothingIsLostThatANodeMayBringBack: a mesh is recovered of one node. Another one has the only
+// TestLossWaitsForANodeThatMayReturn: a mesh is recovered of one node. Another one has the only
 // copy of a song and comes back later, and a third does not come back.
-func TestNothingIsLostThatANodeMayBringBack(t *testing.T) {
+func TestLossWaitsForANodeThatMayReturn(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 3, func(_ int, cfg *node.Config) { cfg.Timing.RepairEvery = 100 * time.Millisecond })

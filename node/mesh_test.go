@@ -166,7 +166,7 @@ func TestOneNodeDoesEverything(t *testing.T) {
 	}
 }
 
-func TestWhatOneNodeTakesTheOthersGive(t *testing.T) {
+func TestMeshServesAnUploadOnEveryNode(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 3)

@@ -170,9 +170,9 @@ func TestBehindNginx(t *testing.T) {
 	}
 }
 
-// TestASimpleProxyInABrowser has a proxy in front that was told nothing but where
+// TestProxyWithASimpleSetupInABrowser has a proxy in front that was told nothing but where
 // the node is: it changes the host, and takes 1 MB of a request.
-func TestASimpleProxyInABrowser(t *testing.T) {
+func TestProxyWithASimpleSetupInABrowser(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
 	needsChromium(t)

@@ -50,10 +50,10 @@ func caddy(t *testing.T, addr string, nodes []string) {
 	listens(t, "caddy", addr)
 }
 
-// TestAProxyHidesAnUpgrade restarts three nodes one after the other behind nginx and
+// TestProxyHidesAnUpgrade restarts three nodes one after the other behind nginx and
 // Caddy, set up as examples/deploy says, while people read and write who try nothing
 // twice.
-func TestAProxyHidesAnUpgrade(t *testing.T) {
+func TestProxyHidesAnUpgrade(t *testing.T) {
 	suite.Long(t)
 	nginxProgram(t)
 	nodes := []string{nodetest.ReserveAddr(t), nodetest.ReserveAddr(t), nodetest.ReserveAddr(t)}

@@ -7,7 +7,7 @@ import (
 	"malla/cluster/state"
 )
 
-func TestWhoCanAgreeWithoutANode(t *testing.T) {
+func TestQuorumWithoutANode(t *testing.T) {
 	type roles = map[state.NodeID]cluster.Role
 	for _, row := range []struct {
 		name  string

@@ -36,9 +36,9 @@ func chunksOn(t *testing.T, nd *nodetest.Node) (n int) {
 	return n
 }
 
-// TestADownloadOutlivesTheNodeThatFeedsIt reads a large file at a node that has
+// TestDownloadOutlivesTheNodeThatFeedsIt reads a large file at a node that has
 // none of it, and kills one of the two that have while it is read.
-func TestADownloadOutlivesTheNodeThatFeedsIt(t *testing.T) {
+func TestDownloadOutlivesTheNodeThatFeedsIt(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {

@@ -175,7 +175,7 @@ func TestOthersThingsAreNotThere(t *testing.T) {
 	})
 }
 
-func TestAFullDiskIsSaidBeforeTrouble(t *testing.T) {
+func TestRefusalNamesAFullDiskFirst(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 1, func(_ int, cfg *node.Config) { cfg.Reserve = 1 << 60 })

@@ -106,9 +106,9 @@ func waitDead(t *testing.T, at *nodetest.Node, names ...string) {
 	})
 }
 
-// TestAnAbsentNodeIsNotTakenForOneThatHasAll: the only copy of a file is on the dead
+// TestRemoveDoesNotCountCopiesOnAnAbsentNode: the only copy of a file is on the dead
 // node, and the one that should take it over is away for a moment.
-func TestAnAbsentNodeIsNotTakenForOneThatHasAll(t *testing.T) {
+func TestRemoveDoesNotCountCopiesOnAnAbsentNode(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 1, weighed(1, 1)) // keeps nothing

@@ -17,9 +17,9 @@ import (
 	"malla/node/nodetest/simnet"
 )
 
-// TestADiskIsReplaced: the node is started again as before, with an empty data
+// TestDiskReplacement: the node is started again as before, with an empty data
 // directory, and nobody does anything else.
-func TestADiskIsReplaced(t *testing.T) {
+func TestDiskReplacement(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 3, func(_ int, cfg *node.Config) {

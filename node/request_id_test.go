@@ -18,9 +18,9 @@ import (
 	"malla/node/nodetest/simnet"
 )
 
-// TestARequestIsFollowed finds the id of a request in the log of a node that another one
+// TestRequestIDIsFollowedAcrossNodes finds the id of a request in the log of a node that another one
 // asked for its sake, and in those of the tasks that it began.
-func TestARequestIsFollowed(t *testing.T) {
+func TestRequestIDIsFollowedAcrossNodes(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		collected := tracetest.NewInMemoryExporter()

@@ -41,7 +41,7 @@ func names(t *testing.T, dir string) (all []string) {
 	return all
 }
 
-func TestARestoreThatFailsRemovesOnlyWhatItMade(t *testing.T) {
+func TestRestoreThatFailsRemovesOnlyWhatItMade(t *testing.T) {
 	for _, row := range []struct {
 		name  string
 		taken string // the directory below the given one in whose place there is another one by then, as after a mount
@@ -88,9 +88,9 @@ func TestARestoreThatFailsRemovesOnlyWhatItMade(t *testing.T) {
 	}
 }
 
-// TestARestoreEndsAccess: what lets people and programs in may have been revoked after the backup,
+// TestRestoreEndsAccess: what lets people and programs in may have been revoked after the backup,
 // for example because a phone was stolen. The secret is the old one.
-func TestARestoreEndsAccess(t *testing.T) {
+func TestRestoreEndsAccess(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		old := nodetest.New(t, 1).Node(0)

@@ -14,7 +14,7 @@ import (
 
 // A music app starts a scan through any node. When it has ended, the library has a change that the
 // system did not report, as with a network share.
-func TestAMusicAppStartsAScan(t *testing.T) {
+func TestScanIsStartedByAMusicApp(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 2)

@@ -16,9 +16,9 @@ import (
 	"malla/node/nodetest/simnet"
 )
 
-// TestWhatHoldsOnAllNodes changes settings at one node of three and asks the others,
+// TestSettingsApplyOnAllNodes changes settings at one node of three and asks the others,
 // one of which was started with other flags.
-func TestWhatHoldsOnAllNodes(t *testing.T) {
+func TestSettingsApplyOnAllNodes(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 3, func(i int, cfg *node.Config) {

@@ -102,7 +102,7 @@ func TestUploadsThatAFolderHasToo(t *testing.T) {
 }
 
 // A program replaces a file of which the mesh has only the copy of a folder's.
-func TestAReplacedCopyOfAFolderGoesToTheTrash(t *testing.T) {
+func TestServedCopyGoesToTheTrashWhenReplaced(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		nd := nodetest.New(t, 1, func(_ int, cfg *node.Config) { cfg.Timing.LookEvery = 300 * time.Millisecond }).Node(0)
@@ -148,7 +148,7 @@ func TestAReplacedCopyOfAFolderGoesToTheTrash(t *testing.T) {
 }
 
 // A program copies a file of a folder before other nodes have its bytes. Then the file changes.
-func TestACopyOfAFolderStays(t *testing.T) {
+func TestServedCopyStays(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		nd := nodetest.New(t, 1, func(_ int, cfg *node.Config) { // nobody makes copies in this time

@@ -7,7 +7,7 @@ import (
 )
 
 // A node that is gone copies nothing, whatever it said last.
-func TestWhatIsToldOfNodesThatAreGone(t *testing.T) {
+func TestStatusOfNodesThatAreGone(t *testing.T) {
 	last := cluster.Load{Work: cluster.Work{Broken: true, Left: 3, LeftBytes: 3000, Rate: 1000, Stored: 9000}}
 	for _, state := range []cluster.MemberState{cluster.Alive, cluster.Suspect, cluster.Dead, cluster.Left} {
 		s := nodeInfo{member: cluster.Member{State: state, Load: last}}.status()

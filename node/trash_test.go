@@ -12,9 +12,9 @@ import (
 	"malla/node/nodetest/simnet"
 )
 
-// TestTheTrashKeepsBytes deletes two files, one for a week and one for a second:
+// TestTrashKeepsBytes deletes two files, one for a week and one for a second:
 // the nodes collect the chunks of the second, and none of the first.
-func TestTheTrashKeepsBytes(t *testing.T) {
+func TestTrashKeepsBytes(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 2, nodetest.Looks, func(_ int, cfg *node.Config) {

@@ -74,7 +74,7 @@ func offsetOf(t *testing.T, c *httpapi.Client, nd *nodetest.Node, path string) i
 	return offset
 }
 
-func TestAnUploadGoesOnAtAnotherNode(t *testing.T) {
+func TestUploadResumesOnAnotherNode(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 3)
@@ -141,10 +141,10 @@ func TestAnUploadGoesOnAtAnotherNode(t *testing.T) {
 	})
 }
 
-// TestTheClientGoesOnAtAnotherNode kills the node in the middle of a request. One
+// TestUploadClientResumesOnAnotherNode kills the node in the middle of a request. One
 // chunk is being spread and one filled then, and more is in the sockets: when
 // nine tenths are sent, the record has been updated.
-func TestTheClientGoesOnAtAnotherNode(t *testing.T) {
+func TestUploadClientResumesOnAnotherNode(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 3)
@@ -189,7 +189,7 @@ func TestTheClientGoesOnAtAnotherNode(t *testing.T) {
 	})
 }
 
-func TestATerminatedUploadLeavesNoRecord(t *testing.T) {
+func TestUploadThatIsTerminatedLeavesNoRecord(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 3)

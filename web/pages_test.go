@@ -193,7 +193,7 @@ func reachable(scripts map[string]string, module string, seen []string) []string
 }
 
 // A circle of imports makes it depend on the first import which module runs first.
-func TestNoModuleImportsItself(t *testing.T) {
+func TestModulesHaveNoImportCycles(t *testing.T) {
 	scripts, site := sources(t, ".js"), theSite()
 	for name := range scripts {
 		module := strings.TrimPrefix(name, "assets/js/")
@@ -354,7 +354,7 @@ func TestVendoredLibrariesHaveLicenceAndVersion(t *testing.T) {
 	}
 }
 
-func TestNoFileIsTooLong(t *testing.T) {
+func TestFilesAreNotTooLong(t *testing.T) {
 	for _, ext := range []string{".js", ".css", ".html"} {
 		for name, text := range sources(t, ext) {
 			if n := strings.Count(text, "\n"); n > 600 {

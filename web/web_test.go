@@ -90,7 +90,7 @@ func TestHeadHasTheHeadersOfGetAndNoBody(t *testing.T) {
 	}
 }
 
-func TestAnUnchangedFileIsNotSentAgain(t *testing.T) {
+func TestCachingSkipsAnUnchangedFile(t *testing.T) {
 	for _, encoding := range []string{"", "gzip"} {
 		header := http.Header{"Accept-Encoding": {encoding}}
 		first := get(t, http.MethodGet, "/player.html", header)
@@ -146,7 +146,7 @@ func TestCSPNamesOnlyRealOrigins(t *testing.T) {
 	}
 }
 
-func TestTheCallersPolicyIsKept(t *testing.T) {
+func TestCSPOfTheCallerIsKept(t *testing.T) {
 	w := httptest.NewRecorder()
 	w.Header().Set("Content-Security-Policy", CSP("http://b:8000"))
 	Handler().ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/", nil))
@@ -177,8 +177,8 @@ func TestBrowsersKeepWhatThePageLoads(t *testing.T) {
 	}
 }
 
-// TestWhatIsJoinedFindsTheRest: what modules load later, and what style sheets name, is where the joined file looks for it.
-func TestWhatIsJoinedFindsTheRest(t *testing.T) {
+// TestBundleFindsItsDynamicImports: what modules load later, and what style sheets name, is where the joined file looks for it.
+func TestBundleFindsItsDynamicImports(t *testing.T) {
 	for name, least := range map[string]int{"/assets/js/shell.all.js": 2, "/assets/js/link.all.js": 1, "/assets/css/views.all.css": 1, "/assets/css/link.all.css": 0} {
 		text := body(t, get(t, http.MethodGet, name, nil))
 		found := references(text, `import\("([^"]+)"\)`, `new URL\("([^"]+)",import\.meta\.url\)`, `url\("?([^")$]+)"?\)`)

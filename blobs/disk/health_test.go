@@ -47,7 +47,7 @@ func openMoody(t *testing.T) (*Store, *moody) {
 	return s, m
 }
 
-func TestAFailedSyncIsNeverAcknowledgedAndBreaksTheDisk(t *testing.T) {
+func TestHealthFailedSyncIsNotAcknowledgedAndBreaksTheDisk(t *testing.T) {
 	data := blobstest.Bytes(300_000, 1)
 	ref := blobs.RefOf(data)
 	for _, c := range []struct {
@@ -109,7 +109,7 @@ func TestKeepOnABrokenDiskPromisesNothing(t *testing.T) {
 	}
 }
 
-func TestAFullDiskIsNotABrokenOne(t *testing.T) {
+func TestHealthFullDiskIsNotBroken(t *testing.T) {
 	s, disk := openMoody(t)
 	disk.set(syscall.ENOSPC)
 	data := blobstest.Bytes(1000, 1)
@@ -124,7 +124,7 @@ func TestAFullDiskIsNotABrokenOne(t *testing.T) {
 	}
 }
 
-func TestAFolderThatWentAwayIsABrokenDisk(t *testing.T) {
+func TestHealthMissingFolderIsABrokenDisk(t *testing.T) {
 	s := openStore(t, Config{})
 	if err := os.RemoveAll(s.staging()); err != nil { // as where it is unmounted
 		t.Fatal(err)
@@ -138,7 +138,7 @@ func TestAFolderThatWentAwayIsABrokenDisk(t *testing.T) {
 	}
 }
 
-func TestADiskThatWentAwayIsNotAnEmptyOne(t *testing.T) {
+func TestHealthUnmountedDiskIsNotEmpty(t *testing.T) {
 	ref := blobs.RefOf([]byte("never here"))
 	some := func(err error) error { // an empty disk has no chunk
 		if errors.Is(err, blobs.ErrNotFound) {
@@ -171,7 +171,7 @@ func TestADiskThatWentAwayIsNotAnEmptyOne(t *testing.T) {
 	}
 }
 
-func TestABrokenDiskIsTriedAgainByItself(t *testing.T) {
+func TestHealthBrokenDiskIsRetried(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) { // Sleep moves the bubble's clock on: no time passes
 		s, disk := openMoody(t)
 		disk.set(syscall.EIO)
@@ -216,7 +216,7 @@ func TestWatchFindsWhatNobodyMeets(t *testing.T) {
 	})
 }
 
-func TestADiskOnWhichNobodyWritesMaySleep(t *testing.T) {
+func TestHealthIdleDiskMaySleep(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) { // Sleep moves the bubble's clock on: no time passes
 		s, disk := openMoody(t)
 		ctx, cancel := context.WithCancel(t.Context())
@@ -240,7 +240,7 @@ func TestADiskOnWhichNobodyWritesMaySleep(t *testing.T) {
 	})
 }
 
-func TestWhatTheProcessLacksIsNoNewsOfTheDisk(t *testing.T) {
+func TestHealthIgnoresLimitsOfTheProcess(t *testing.T) {
 	s, disk := openMoody(t)
 	for _, broken := range []bool{false, true} {
 		if broken {
@@ -259,7 +259,7 @@ func TestWhatTheProcessLacksIsNoNewsOfTheDisk(t *testing.T) {
 	}
 }
 
-func TestAChunkThatWasAcknowledgedOutlivesAFailedUpload(t *testing.T) {
+func TestHealthAcknowledgedChunkOutlivesAFailedUpload(t *testing.T) {
 	s, disk := openMoody(t)
 	data := blobstest.Bytes(1000, 1)
 	ref := put(t, s, data)

@@ -125,7 +125,7 @@ func stop(t *testing.T, pid int) {
 	}
 }
 
-func TestARealDiskFillsUp(t *testing.T) {
+func TestMountedDiskFillsUp(t *testing.T) {
 	dir := mount.Temp(t, "-t", "tmpfs", "-o", "size=40m", "malla-test")
 	const reserve = 8 << 20
 	s := openStore(t, Config{Dir: filepath.Join(dir, "blobs"), Reserve: reserve})
@@ -170,7 +170,7 @@ func TestARealDiskFillsUp(t *testing.T) {
 	}
 }
 
-func TestARealDiskBecomesReadOnlyAndWritableAgain(t *testing.T) {
+func TestMountedDiskBecomesReadOnlyAndWritableAgain(t *testing.T) {
 	dir := mount.Temp(t, "-t", "tmpfs", "-o", "size=40m", "malla-test")
 	s := openStore(t, Config{Dir: filepath.Join(dir, "blobs")})
 	data := blobstest.Bytes(300_000, 1)

@@ -25,8 +25,8 @@ func condemn(t *testing.T, s *Store, data []byte) blobs.Ref {
 	return ref
 }
 
-// TestTheQuarantineIsCleared of what is old, but never of what may be the only copy.
-func TestTheQuarantineIsCleared(t *testing.T) {
+// TestQuarantineIsCleared of what is old, but never of what may be the only copy.
+func TestQuarantineIsCleared(t *testing.T) {
 	s := openStore(t, Config{})
 	healed, lost, newest := blobstest.Bytes(1000, 1), blobstest.Bytes(1000, 2), blobstest.Bytes(1000, 3)
 	gone := condemn(t, s, healed)
@@ -53,9 +53,9 @@ func TestTheQuarantineIsCleared(t *testing.T) {
 	}
 }
 
-// TestWhatIsGivenUpLeavesTheQuarantine: else a file that its owner deleted lies there
+// TestQuarantineDropsAbandonedChunks: else a file that its owner deleted lies there
 // for ever.
-func TestWhatIsGivenUpLeavesTheQuarantine(t *testing.T) {
+func TestQuarantineDropsAbandonedChunks(t *testing.T) {
 	s := openStore(t, Config{})
 	data := blobstest.Bytes(1000, 1)
 	ref := condemn(t, s, data)

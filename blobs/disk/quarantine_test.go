@@ -18,7 +18,7 @@ import (
 // What cannot be read on a disk that works is a bad sector: the chunk is moved
 // away. On one that does not, all chunks may come back with it. What is wrong only
 // once was no fault of the chunk.
-func TestOnlyWhatIsWrongTwiceGoesToQuarantine(t *testing.T) {
+func TestQuarantineNeedsTwoBadReads(t *testing.T) {
 	fails := func(err error) func(int, []byte) error { return func(int, []byte) error { return err } }
 	for _, row := range []struct {
 		name   string
@@ -85,7 +85,7 @@ func TestOnlyWhatIsWrongTwiceGoesToQuarantine(t *testing.T) {
 	}
 }
 
-func TestAWholeChunkComesBackFromQuarantine(t *testing.T) {
+func TestQuarantineReturnsAnIntactChunk(t *testing.T) {
 	data := blobstest.Bytes(300_000, 1)
 	ref := blobs.RefOf(data)
 	for _, row := range []struct {

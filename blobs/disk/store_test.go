@@ -144,7 +144,7 @@ func TestOpenCleansUpAfterACrash(t *testing.T) {
 	}
 }
 
-func TestADeletionThatFailsIsNone(t *testing.T) {
+func TestStoreKeepsAChunkIfDeletionFails(t *testing.T) {
 	s := openStore(t, Config{})
 	data := blobstest.Bytes(1000, 1)
 	ref := blobs.RefOf(data)
@@ -236,7 +236,7 @@ func TestRepeatedOpensHashOnce(t *testing.T) {
 	}
 }
 
-func TestOnlyWhatWasHashedLatelyOpensFresh(t *testing.T) {
+func TestStoreOpensFreshOnlyRecentlyHashedChunks(t *testing.T) {
 	s := openStore(t, Config{})
 	data := blobstest.Bytes(1000, 1)
 	ref := blobs.RefOf(data)

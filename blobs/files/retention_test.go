@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-func TestWhatIsKeptForPeopleHasBounds(t *testing.T) {
+func TestRetentionHasBounds(t *testing.T) {
 	now := time.Date(2026, 11, 23, 12, 0, 0, 0, time.UTC)
 	day := 24 * time.Hour
 	kept := func(path string, age time.Duration, bytes int64) Kept { return Kept{path, now.Add(-age), bytes} }

@@ -137,7 +137,7 @@ func TestFilesThatChange(t *testing.T) {
 	}
 }
 
-func TestTheCacheStandsBehindTheFiles(t *testing.T) {
+func TestCacheIsReadAfterTheFiles(t *testing.T) {
 	s, cache := New(none), new(blobstest.Memory)
 	path, data := made(t, "song", 1000)
 	m := keep(t, s, path)

@@ -142,7 +142,7 @@ func (p *paper) lose(ctx context.Context) blobs.Ref {
 	return blobs.Ref{}
 }
 
-func TestAQuietMeshCostsNextToNothing(t *testing.T) {
+func TestRepairOfAQuietMeshIsCheap(t *testing.T) {
 	p := newPaper(t, 20_000)
 	for _, r := range p.nodes {
 		r.repair.round(t.Context(), r.members(), true)
@@ -170,7 +170,7 @@ func TestAQuietMeshCostsNextToNothing(t *testing.T) {
 	}
 }
 
-func TestADiskThatFillsUpMakesNobodyListEverything(t *testing.T) {
+func TestRepairOfAFillingDiskListsNotEverything(t *testing.T) {
 	p := newPaper(t, 20_000)
 	for _, r := range p.nodes {
 		r.repair.round(t.Context(), r.members(), true)

@@ -48,7 +48,7 @@ func failsSlowly(ctx context.Context, _ *http.Request) (*http.Response, error) {
 
 // A round must not hold up the next one for as long as everything takes that
 // cannot be done: who is to be asked may be known long since.
-func TestARoundThatGetsNothingEndsAllTheSame(t *testing.T) {
+func TestRepairRoundEndsWithoutProgress(t *testing.T) {
 	const chunks = 500 // each fails after a second
 	refs := make([]blobs.Ref, chunks)
 	for i := range refs {
@@ -114,7 +114,7 @@ func manyChunks(n int) (all [][]byte) {
 	return all
 }
 
-func TestWhatIsCopiedAwayKeepsToTheRate(t *testing.T) {
+func TestDrainKeepsToTheRate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) { // Sleep moves the bubble's clock on: no time passes
 		local := new(blobstest.Memory)
 		for i := range 20 {

@@ -71,7 +71,7 @@ func (g *gets) all() []int64 {
 	return append([]int64(nil), g.from...)
 }
 
-func TestAChunkGoesOnAtTheNextHolder(t *testing.T) {
+func TestFailoverContinuesAChunkAtTheNextHolder(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		data := blobstest.Bytes(blobs.ChunkSize, 1)
 		m, outside, _, refs := readers(t, data, nil)
@@ -136,7 +136,7 @@ func (l *lying) Write(p []byte) (int, error) {
 	return l.ResponseWriter.Write(p)
 }
 
-func TestASecondHolderIsAskedBesideASlowOne(t *testing.T) {
+func TestFailoverAsksASecondHolderBesideASlowOne(t *testing.T) {
 	for _, c := range []struct {
 		name  string
 		after int // bytes
@@ -210,7 +210,7 @@ func (s *stalling) Write(p []byte) (int, error) {
 	return s.ResponseWriter.Write(p)
 }
 
-func TestASlowMeshIsNotAskedTwice(t *testing.T) {
+func TestFailoverDoesNotAskASlowMeshTwice(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		const small = 30
 		m := newMesh(t, 4, func(cfg *replica.Config) {

@@ -105,7 +105,7 @@ func (m *mesh) wantAnswers(refs []blobs.Ref, data map[blobs.Ref][]byte) {
 	}
 }
 
-func TestADiskWipedUnderARunningNodeComesBackFull(t *testing.T) {
+func TestRepairRefillsADiskWipedUnderARunningNode(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 5, quick)
 		data := testData(3, 1)
@@ -136,7 +136,7 @@ func TestADiskWipedUnderARunningNodeComesBackFull(t *testing.T) {
 	})
 }
 
-func TestABitThatFlippedIsHealedWhenTheChunkIsRead(t *testing.T) {
+func TestReadHealsAFlippedBitOnFiveNodes(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 5, quick)
 		data := testData(2, 1)
@@ -179,7 +179,7 @@ func (c *counted) Write(p []byte) (int, error) {
 	return n, err
 }
 
-func TestANewNodeTakesItsShareAndNoMoreMoves(t *testing.T) {
+func TestRebalanceMovesOnlyTheShareOfANewNode(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		const songs, copies = 400, 3
 		stores := map[string]*blobstest.Memory{}
@@ -257,7 +257,7 @@ func TestANewNodeTakesItsShareAndNoMoreMoves(t *testing.T) {
 	})
 }
 
-func TestANodeThatIsEmptiedSaysWhenItMayGo(t *testing.T) {
+func TestDrainReportsWhenTheNodeMayGo(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 5, quick)
 		ref, refs := m.nodes[0].store(testData(3, 1))
@@ -295,9 +295,9 @@ func TestANodeThatIsEmptiedSaysWhenItMayGo(t *testing.T) {
 	})
 }
 
-// TestANodeIsEmptiedWhileItLooksAround: what changes during a round is seen soon
+// TestDrainStartsDuringARound: what changes during a round is seen soon
 // after it, not when the next one is due.
-func TestANodeIsEmptiedWhileItLooksAround(t *testing.T) {
+func TestDrainStartsDuringARound(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		var leaving atomic.Pointer[node]
 		m := newMesh(t, 4, func(cfg *replica.Config) {
@@ -324,9 +324,9 @@ func TestANodeIsEmptiedWhileItLooksAround(t *testing.T) {
 	})
 }
 
-// TestWhatIsYoungLeavesANodeThatIsEmptied: elsewhere a copy must be of some age
+// TestDrainMovesYoungChunks: elsewhere a copy must be of some age
 // before it is taken for surplus.
-func TestWhatIsYoungLeavesANodeThatIsEmptied(t *testing.T) {
+func TestDrainMovesYoungChunks(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 4, nil) // where that age is an hour
 		ref, refs := m.nodes[0].store(testData(2, 1))
@@ -350,7 +350,7 @@ func TestWhatIsYoungLeavesANodeThatIsEmptied(t *testing.T) {
 	})
 }
 
-func TestANodeWhoseDiskWentAwayIsNotEmpty(t *testing.T) {
+func TestDrainDoesNotCallAnUnmountedDiskEmpty(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 4, nil)
 		ref, refs := m.nodes[0].store(testData(1, 1))
@@ -375,7 +375,7 @@ func TestANodeWhoseDiskWentAwayIsNotEmpty(t *testing.T) {
 	})
 }
 
-func TestAChunkOfAnUploadUnderWayIsCopiedAwayBeforeTheNodeGoes(t *testing.T) {
+func TestDrainCopiesChunksOfRunningUploads(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 5, func(cfg *replica.Config) { cfg.SurplusAfter = time.Nanosecond })
 		data := blobstest.Bytes(2000, 7)
@@ -399,9 +399,9 @@ func TestAChunkOfAnUploadUnderWayIsCopiedAwayBeforeTheNodeGoes(t *testing.T) {
 	})
 }
 
-// TestAnEmptiedNodeHandsOnWhatAnUnreadManifestMayName: the chunk is old, and no record seems to
+// TestDrainCopiesChunksOfUnreadManifests: the chunk is old, and no record seems to
 // name it, but there is no other copy.
-func TestAnEmptiedNodeHandsOnWhatAnUnreadManifestMayName(t *testing.T) {
+func TestDrainCopiesChunksOfUnreadManifests(t *testing.T) {
 	simulate(t, 4, nil, func(t *testing.T, m *mesh) {
 		data := blobstest.Bytes(5000, 1)
 		chunk, leaving := blobs.RefOf(data), m.nodes[0]

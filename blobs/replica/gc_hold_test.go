@@ -12,8 +12,8 @@ import (
 	"malla/node/nodetest/simnet"
 )
 
-// TestAHoldKeepsWhatNobodyNames on all nodes, while one reads by an older state.
-func TestAHoldKeepsWhatNobodyNames(t *testing.T) {
+// TestGCHoldKeepsUnreferencedChunks on all nodes, while one reads by an older state.
+func TestGCHoldKeepsUnreferencedChunks(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 3, func(cfg *replica.Config) { cfg.CollectAfter = 50 * time.Millisecond })
 		gone := m.nodes[0].put(blobstest.Bytes(1000, 2))

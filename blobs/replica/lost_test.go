@@ -147,7 +147,7 @@ func TestLostBlobsAreNamedAndBlockNothing(t *testing.T) {
 	})
 }
 
-func TestNothingIsLostThatANodeWhichIsAwayMayHave(t *testing.T) {
+func TestLossWaitsForAnAbsentNode(t *testing.T) {
 	var lost noted
 	simulate(t, 4, func(cfg *replica.Config) { cfg.Losses = &lost }, func(t *testing.T, m *mesh) {
 		film, chunks := m.nodes[0].store(blobstest.Bytes(5000, 1))
@@ -172,9 +172,9 @@ func TestNothingIsLostThatANodeWhichIsAwayMayHave(t *testing.T) {
 	})
 }
 
-// TestNothingIsLostThatAFormerNodeMayHave: a mesh that was recovered waits for the nodes of before,
+// TestLossWaitsForAFormerNode: a mesh that was recovered waits for the nodes of before,
 // which are no members of it yet.
-func TestNothingIsLostThatAFormerNodeMayHave(t *testing.T) {
+func TestLossWaitsForAFormerNode(t *testing.T) {
 	var lost noted
 	var absent atomic.Bool
 	absent.Store(true)
@@ -203,7 +203,7 @@ func TestNothingIsLostThatAFormerNodeMayHave(t *testing.T) {
 	})
 }
 
-func TestALostManifestIsMadeAgain(t *testing.T) {
+func TestLostManifestIsRebuilt(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		var lost noted
 		m := newMesh(t, 3, func(cfg *replica.Config) { cfg.Losses = &lost })
@@ -221,9 +221,9 @@ func TestALostManifestIsMadeAgain(t *testing.T) {
 	})
 }
 
-// TestNothingIsCollectedThatALostManifestMayName: where no node remembers the list of a
+// TestLostManifestStopsCollection: where no node remembers the list of a
 // film's chunks, they look as if nobody named them.
-func TestNothingIsCollectedThatALostManifestMayName(t *testing.T) {
+func TestLostManifestStopsCollection(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		var lost noted
 		m := newMesh(t, 3, func(cfg *replica.Config) { cfg.Losses, cfg.CollectAfter = &lost, 100*time.Millisecond })

@@ -232,7 +232,7 @@ func TestReadingGoesOnWhenHoldersFail(t *testing.T) {
 	}
 }
 
-func TestAHolderDiesWhileItIsReadFrom(t *testing.T) {
+func TestReadSurvivesTheDeathOfAHolder(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 4, nil)
 		m.nodes[3].set(func(p *blobs.Peer) { p.Weight = 0 })
@@ -263,7 +263,7 @@ func TestAHolderDiesWhileItIsReadFrom(t *testing.T) {
 	})
 }
 
-func TestWhatIsNowhere(t *testing.T) {
+func TestReadOfAMissingChunk(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 3, nil)
 		ref := blobs.RefOf([]byte("nobody has this"))
@@ -277,7 +277,7 @@ func TestWhatIsNowhere(t *testing.T) {
 	})
 }
 
-func TestAFlippedBitIsHealed(t *testing.T) {
+func TestReadHealsAFlippedBit(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 3, nil)
 		data := blobstest.Bytes(1<<20, 1)
@@ -336,7 +336,7 @@ func (s *badSectors) Scrub(ctx context.Context, ref blobs.Ref, paced func(int) e
 	return s.Store.Scrub(ctx, ref, paced)
 }
 
-func TestAReaderGoesOnWhereItsOpenChunkGoesBad(t *testing.T) {
+func TestReadContinuesWhenItsOpenChunkGoesBad(t *testing.T) {
 	data := blobstest.Bytes(100_000, 1)
 	truncate := func(t *testing.T, path string) {
 		if err := errors.Join(os.Chmod(path, 0o600), os.Truncate(path, 1000)); err != nil {

@@ -45,9 +45,9 @@ func (d *watchedDisk) reset() {
 	d.opened, d.fresh = map[blobs.Ref]int{}, map[blobs.Ref]int{}
 }
 
-// TestWhatIsOpenedForAReader reads two megabytes of a blob, by which the next
+// TestReaderOpensOnlyWhatItNeeds reads two megabytes of a blob, by which the next
 // chunk is opened ahead.
-func TestWhatIsOpenedForAReader(t *testing.T) {
+func TestReaderOpensOnlyWhatItNeeds(t *testing.T) {
 	var watched watchedDisk
 	m := newMesh(t, 1, func(cfg *replica.Config) {
 		cfg.Copies = 1

@@ -25,7 +25,7 @@ func quick(cfg *replica.Config) {
 	cfg.SurplusAfter, cfg.CollectAfter = time.Nanosecond, time.Nanosecond
 }
 
-func TestAWipedDiskComesBackFull(t *testing.T) {
+func TestRepairRefillsAWipedDisk(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 4, nil)
 		ref, refs := m.nodes[0].store(testData(2, 1))
@@ -96,7 +96,7 @@ func refsOn(nd *node, refs []blobs.Ref) []blobs.Ref {
 	return on
 }
 
-func TestAVanishedNodeHasItsGraceTime(t *testing.T) {
+func TestRepairGivesAVanishedNodeItsGraceTime(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 4, func(cfg *replica.Config) { cfg.Grace, cfg.SlowAfter = time.Hour, time.Hour })
 		ref, refs := m.nodes[0].store(testData(2, 1))
@@ -142,7 +142,7 @@ func (m *mesh) waitRounds(n int) {
 	}
 }
 
-func TestAFullHolderKeepsWhatItHasAndIsStoodInFor(t *testing.T) {
+func TestRepairFindsAStandInForAFullHolder(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 4, quick)
 		oldRef, old := m.nodes[0].store(testData(2, 1))
@@ -233,7 +233,7 @@ func (nd *node) breakDisk() (mend func()) {
 	}
 }
 
-func TestAChunkIsNotMissingWhileItsDisksAreAway(t *testing.T) {
+func TestRepairDoesNotMissChunksOnAbsentDisks(t *testing.T) {
 	for _, nodes := range []int{1, 3} {
 		t.Run(fmt.Sprint(nodes, " nodes"), func(t *testing.T) {
 			simnet.Run(t, func(t *testing.T) {
@@ -261,7 +261,7 @@ func TestAChunkIsNotMissingWhileItsDisksAreAway(t *testing.T) {
 	}
 }
 
-func TestABrokenDiskAsksForNoHashesForWhatItCannotDelete(t *testing.T) {
+func TestRepairOnABrokenDiskAsksForNoHashes(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 4, quick)
 		data := blobstest.Bytes(5000, 1)
@@ -365,7 +365,7 @@ func TestCollectTakesWhatNobodyNames(t *testing.T) {
 	})
 }
 
-func TestTheChunksOfALongUploadAreKeptOnTheirHolders(t *testing.T) {
+func TestRepairKeepsChunksOfALongUploadOnTheirHolders(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 3, func(cfg *replica.Config) {
 			cfg.CollectAfter, cfg.Ack = 2*time.Second, replica.AckAll

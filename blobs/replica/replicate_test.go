@@ -248,7 +248,7 @@ func TestAckAllCountsBrokenDisks(t *testing.T) {
 	})
 }
 
-func TestACopyOnANodeThatIsEmptiedIsNone(t *testing.T) {
+func TestReplicateIgnoresCopiesOnADrainingNode(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 3, nil)
 		leaving := m.nodes[0]

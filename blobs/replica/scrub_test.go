@@ -125,7 +125,7 @@ func TestDamageFoundWhileTheDiskDoesNotWorkIsHealedThen(t *testing.T) {
 	})
 }
 
-func TestAStandInHealsItsCopyToo(t *testing.T) {
+func TestScrubHealsTheCopyOfAStandIn(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 4, func(cfg *replica.Config) { cfg.Every = time.Hour })
 		data := blobstest.Bytes(5000, 1)

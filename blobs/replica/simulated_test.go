@@ -49,9 +49,9 @@ func simulate(t *testing.T, n int, change func(cfg *replica.Config), f func(t *t
 	})
 }
 
-// TestAGraceTimeMayEndDuringARound: the next round must not wait until it is due, since that is
+// TestRepairGraceTimeMayEndDuringARound: the next round must not wait until it is due, since that is
 // long, and files have too few copies meanwhile.
-func TestAGraceTimeMayEndDuringARound(t *testing.T) {
+func TestRepairGraceTimeMayEndDuringARound(t *testing.T) {
 	var slow atomic.Bool
 	simulate(t, 4, func(cfg *replica.Config) {
 		names := cfg.Referenced
@@ -75,9 +75,9 @@ func TestAGraceTimeMayEndDuringARound(t *testing.T) {
 	})
 }
 
-// TestAFailedFetchIsRepeatedSoon: a damaged copy is made again though no other node could send
+// TestRepairRetriesAFailedFetchSoon: a damaged copy is made again though no other node could send
 // the chunk when the damage was found.
-func TestAFailedFetchIsRepeatedSoon(t *testing.T) {
+func TestRepairRetriesAFailedFetchSoon(t *testing.T) {
 	simulate(t, 3, nil, func(t *testing.T, m *mesh) {
 		data := blobstest.Bytes(5000, 1)
 		ref, refs := m.nodes[0].store(data)

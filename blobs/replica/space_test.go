@@ -17,9 +17,9 @@ import (
 	"malla/node/nodetest/simnet"
 )
 
-// TestAFullDiskIsFreedSoon: what nobody names waits two days, but not where people
+// TestSpaceOfAFullDiskIsFreedSoon: what nobody names waits two days, but not where people
 // deleted it to make room.
-func TestAFullDiskIsFreedSoon(t *testing.T) {
+func TestSpaceOfAFullDiskIsFreedSoon(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 3, func(cfg *replica.Config) {
 			cfg.CollectAfter, cfg.ShortAfter, cfg.Every = 48*time.Hour, 50*time.Millisecond, 20*time.Millisecond
@@ -56,8 +56,8 @@ func TestAFullDiskIsFreedSoon(t *testing.T) {
 	})
 }
 
-// TestANodeIsEmptiedOfWhatIsUsed: a copy that was used after it had been listed.
-func TestANodeIsEmptiedOfWhatIsUsed(t *testing.T) {
+// TestDrainMovesUsedChunks: a copy that was used after it had been listed.
+func TestDrainMovesUsedChunks(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 4, nil)
 		ref, refs := m.nodes[0].store(blobstest.Bytes(5000, 1))

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-func TestTheRateIsThatOfTheLastMinute(t *testing.T) {
+func TestStatusRateCoversTheLastMinute(t *testing.T) {
 	const mb = 1_000_000
 	start := time.Now()
 	var b backlog

@@ -10,7 +10,7 @@ import (
 	"malla/node/nodetest/simnet"
 )
 
-func TestWhichBlobsLackCopies(t *testing.T) {
+func TestUncopiedFindsBlobsThatLackCopies(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 3, func(cfg *replica.Config) { cfg.Copies = 2 })
 		half := blobstest.Bytes(blobs.ChunkSize, 1)

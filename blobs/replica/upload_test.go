@@ -39,7 +39,7 @@ func (nd *node) uploads() *upload.Store {
 	return s
 }
 
-func TestWhatIsUploadedHereIsReadEverywhere(t *testing.T) {
+func TestUploadIsReadableOnEveryNode(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 4, nil)
 		data := testData(2, 1)
@@ -57,7 +57,7 @@ func TestWhatIsUploadedHereIsReadEverywhere(t *testing.T) {
 	})
 }
 
-func TestARefusedUploadLeavesNothingOnAnyNode(t *testing.T) {
+func TestUploadThatIsRefusedLeavesNothing(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		// Copies on their way have that long to arrive: what comes later is the collector's.
 		m := newMesh(t, 3, nil)
@@ -106,7 +106,7 @@ func TestWhatARecordNamesIsNotDiscarded(t *testing.T) {
 	})
 }
 
-func TestAHolderDiesDuringAnUpload(t *testing.T) {
+func TestUploadSurvivesTheDeathOfAHolder(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 4, nil)
 		data := testData(4, 1)

@@ -136,7 +136,7 @@ func (h *homes) wantZones(ref blobs.Ref, want string) {
 	})
 }
 
-func TestAnUploadLeavesItsHomeOnce(t *testing.T) {
+func TestZoneUploadLeavesItsHomeOnce(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		for _, zones := range []string{"abc", "aabbc"} {
 			h := newHomes(t, zones, 3)
@@ -157,7 +157,7 @@ func TestAnUploadLeavesItsHomeOnce(t *testing.T) {
 	})
 }
 
-func TestAZoneThatCannotBeReachedGetsItsCopyLater(t *testing.T) {
+func TestZoneThatIsUnreachableGetsItsCopyLater(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		h := newHomes(t, "aab", 3)
 		here, there := h.nodes[0], h.nodes[2]
@@ -194,7 +194,7 @@ func TestAZoneThatCannotBeReachedGetsItsCopyLater(t *testing.T) {
 }
 
 // An upload that is waiting to sync is refused if its chunks are not found.
-func TestAnUnreadableChunkIsNotMissing(t *testing.T) {
+func TestZoneUnreadableChunkIsNotMissing(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		h := newHomes(t, "ab", 2)
 		here := h.nodes[0]
@@ -235,7 +235,7 @@ func TestReadersAskTheNearestNode(t *testing.T) {
 	})
 }
 
-func TestADistantChunkPlaysWhileItArrives(t *testing.T) {
+func TestZoneDistantChunkPlaysWhileItArrives(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		h := newHomes(t, "ab", 1)
 		data := blobstest.Bytes(2_000_000, 2)
@@ -271,7 +271,7 @@ func TestADistantChunkPlaysWhileItArrives(t *testing.T) {
 	})
 }
 
-func TestABadPieceIsNeverPlayed(t *testing.T) {
+func TestZoneBadPieceIsNeverPlayed(t *testing.T) {
 	for name, spoil := range map[string]func(*httptest.ResponseRecorder){
 		"a flipped bit":  func(a *httptest.ResponseRecorder) { a.Body.Bytes()[7] ^= 1 },
 		"cut off":        func(a *httptest.ResponseRecorder) { a.Body.Truncate(100) },
@@ -300,7 +300,7 @@ func TestABadPieceIsNeverPlayed(t *testing.T) {
 	}
 }
 
-func TestAnOfflineHomeIsWaitedFor(t *testing.T) {
+func TestZoneThatIsOfflineIsWaitedFor(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		h := newHomes(t, "aabc", 3)
 		blob := h.place([]byte("a song"), h.nodes...)
@@ -353,7 +353,7 @@ func TestCopiesBetweenZonesWaitForTheirHours(t *testing.T) {
 	})
 }
 
-func TestTheBandwidthLimitSparesPlayback(t *testing.T) {
+func TestZoneBandwidthLimitSparesPlayback(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		h := newHomes(t, "ab", 2)
 		const rate = 1_000_000
@@ -369,7 +369,7 @@ func TestTheBandwidthLimitSparesPlayback(t *testing.T) {
 	})
 }
 
-func TestAZoneKeepsWhatIsPinned(t *testing.T) {
+func TestZoneKeepsPinnedFiles(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		h := newHomes(t, "abb", 1)
 		pin := func(all ...blobs.Blob) {

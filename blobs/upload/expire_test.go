@@ -64,7 +64,7 @@ func TestExpire(t *testing.T) {
 	}
 }
 
-func TestWhatExpiresAfterAMeshWasOff(t *testing.T) {
+func TestExpiryAfterTheMeshWasOff(t *testing.T) {
 	for _, row := range []struct {
 		name string
 		sent int // of 1000 bytes

@@ -54,7 +54,7 @@ func TestOpenRemovesOnlyWhatBelongsToNothing(t *testing.T) {
 	wantEmpty(t, dir)
 }
 
-func TestAJournalThatCannotBeReadNowIsReadLater(t *testing.T) {
+func TestJournalThatIsUnreadableNowIsReadLater(t *testing.T) {
 	const sent = 500_000
 	data := blobstest.Bytes(2*sent, 1)
 	d, dir := newFolder(t), t.TempDir()
@@ -80,7 +80,7 @@ func TestAJournalThatCannotBeReadNowIsReadLater(t *testing.T) {
 	}
 }
 
-func TestWhatCanNeverBeReadIsRemoved(t *testing.T) {
+func TestJournalThatCanNeverBeReadIsRemoved(t *testing.T) {
 	d, dir := newFolder(t), t.TempDir()
 	s := openStore(t, d, dir)
 	id := create(t, s, 1000)
@@ -96,8 +96,8 @@ func TestWhatCanNeverBeReadIsRemoved(t *testing.T) {
 	wantEmpty(t, dir)
 }
 
-// TestAnUploadOfTheLastReleaseContinues reads what release 6828c17 left when it was killed.
-func TestAnUploadOfTheLastReleaseContinues(t *testing.T) {
+// TestUploadOfTheLastReleaseContinues reads what release 6828c17 left when it was killed.
+func TestUploadOfTheLastReleaseContinues(t *testing.T) {
 	d, dir := newFolder(t), t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS("testdata/level7")); err != nil {
 		t.Fatal(err)

@@ -20,7 +20,7 @@ func openStoreOn(t *testing.T, root string) (*Store, *folder) {
 
 // A power cut keeps what the disk was given and forgets the memory of the kernel. The disk
 // is a file here: a copy of it is what would be found after a cut at that moment.
-func TestAPowerCutLosesNothingAcknowledged(t *testing.T) {
+func TestPowerCutLosesNothingAcknowledged(t *testing.T) {
 	if _, err := exec.LookPath("mkfs.ext4"); err != nil {
 		t.Skip("needs mkfs.ext4: ", err)
 	}

@@ -11,7 +11,7 @@ import (
 	"malla/blobs/blobstest"
 )
 
-func TestAPartThatCannotBeReadNowIsNotLost(t *testing.T) {
+func TestResumeKeepsAPartThatIsUnreadableNow(t *testing.T) {
 	const size, sent = 1_000_000, 400_000
 	data := blobstest.Bytes(size, 1)
 	for _, row := range []struct {

@@ -80,7 +80,7 @@ func TestUploadGoesOnAfterEachRestart(t *testing.T) {
 	wantNothingReserved(t, d)
 }
 
-func TestABrokenLineLosesNothing(t *testing.T) {
+func TestUploadLosesNothingWhenTheConnectionBreaks(t *testing.T) {
 	const size = blobs.ChunkSize + 500_000
 	data := blobstest.Bytes(size, 1)
 	d := newFolder(t)
@@ -100,7 +100,7 @@ func TestABrokenLineLosesNothing(t *testing.T) {
 	}
 }
 
-func TestWhatWasNotSyncedIsNotTrusted(t *testing.T) {
+func TestUploadDistrustsUnsyncedBytes(t *testing.T) {
 	const size = 1_000_000
 	data := blobstest.Bytes(size, 1)
 	for _, c := range []struct {
@@ -141,7 +141,7 @@ func TestWhatWasNotSyncedIsNotTrusted(t *testing.T) {
 	}
 }
 
-func TestATornJournalLineDidNotHappen(t *testing.T) {
+func TestJournalIgnoresATornLine(t *testing.T) {
 	const size = 1_000_000
 	data := blobstest.Bytes(size, 1)
 	d, dir := newFolder(t), t.TempDir()
@@ -168,7 +168,7 @@ func TestATornJournalLineDidNotHappen(t *testing.T) {
 	}
 }
 
-func TestAFailedSpreadMovesTheOffsetBack(t *testing.T) {
+func TestOffsetMovesBackAfterAFailedSpread(t *testing.T) {
 	const size = 2*blobs.ChunkSize + 1000
 	data := blobstest.Bytes(size, 1)
 	for fail := 1; fail <= 4; fail++ {
@@ -206,7 +206,7 @@ func TestAFailedSpreadMovesTheOffsetBack(t *testing.T) {
 	}
 }
 
-func TestWhatWasAcknowledgedDoesNotMoveBack(t *testing.T) {
+func TestOffsetKeepsAcknowledgedBytes(t *testing.T) {
 	const size = blobs.ChunkSize + 1000
 	data := blobstest.Bytes(size, 1)
 	for _, restart := range []bool{false, true} {
@@ -340,7 +340,7 @@ func TestDiscardLeavesNothing(t *testing.T) {
 	}
 }
 
-func TestAnOldUploadIsConfirmedBeforeItIsFinished(t *testing.T) {
+func TestUploadThatIsOldIsConfirmedBeforeFinish(t *testing.T) {
 	d := newFolder(t)
 	s := openStore(t, d, t.TempDir())
 	s.cfg.ConfirmAfter = time.Nanosecond
@@ -392,8 +392,8 @@ func TestAnotherNodeRestoresASnapshot(t *testing.T) {
 	}
 }
 
-// TestARestoredJournalThatLacksItsEndIsDamaged: only its last chunk has the state of the hash.
-func TestARestoredJournalThatLacksItsEndIsDamaged(t *testing.T) {
+// TestJournalRestoredWithoutItsEndIsDamaged: only its last chunk has the state of the hash.
+func TestJournalRestoredWithoutItsEndIsDamaged(t *testing.T) {
 	d, dir := newFolder(t), t.TempDir()
 	s := openStore(t, d, dir)
 	from := Snapshot{Info: Info{ID: "a", Size: -1, Generation: 2}, Chunks: make([]blobs.Ref, 2), Stored: 2 * blobs.ChunkSize, Hash: []byte("state")}

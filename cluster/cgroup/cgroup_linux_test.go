@@ -58,7 +58,7 @@ const (
 `
 )
 
-func TestTheBoundsOfCgroups(t *testing.T) {
+func TestCgroupLimits(t *testing.T) {
 	for _, c := range []struct {
 		name, files string
 		processors  int // of 8
@@ -142,8 +142,8 @@ func TestTheBoundsOfCgroups(t *testing.T) {
 	}
 }
 
-// TestAShareOfABoundedProcessor measures for a second on a machine of eight.
-func TestAShareOfABoundedProcessor(t *testing.T) {
+// TestCgroupShareOfALimitedCPU measures for a second on a machine of eight.
+func TestCgroupShareOfALimitedCPU(t *testing.T) {
 	begin := time.Unix(1e9, 0)
 	for _, c := range []struct {
 		name  string
@@ -180,8 +180,8 @@ func TestAShareOfABoundedProcessor(t *testing.T) {
 	}
 }
 
-// TestARealCgroup has another process look from inside one whose parent is bounded.
-func TestARealCgroup(t *testing.T) {
+// TestCgroupOfTheSystem has another process look from inside one whose parent is bounded.
+func TestCgroupOfTheSystem(t *testing.T) {
 	if runtime.NumCPU() < 2 {
 		t.Skip("needs a second processor that can be taken away")
 	}

@@ -46,7 +46,7 @@ func later(f func() error) func() string {
 	}
 }
 
-func TestALeaderDoesNotWaitForItsDisk(t *testing.T) {
+func TestAsyncLeaderDoesNotWaitForItsDisk(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		disk := slowDisk{raft.NewInmemStore(), make(chan error)}
 		s := newAsyncLog(disk, func() bool { return true })
@@ -82,7 +82,7 @@ func TestALeaderDoesNotWaitForItsDisk(t *testing.T) {
 	})
 }
 
-func TestWhatNeedsNoFollowerIsOnDiskAtOnce(t *testing.T) {
+func TestAsyncWritesAtOnceWithoutFollowers(t *testing.T) {
 	for name, row := range map[string]struct {
 		followed bool
 		log      raft.Log
@@ -115,7 +115,7 @@ func TestWhatNeedsNoFollowerIsOnDiskAtOnce(t *testing.T) {
 	}
 }
 
-func TestALeaderWhoseDiskFailsConfirmsNothing(t *testing.T) {
+func TestAsyncLeaderConfirmsNothingIfItsDiskFails(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		disk := slowDisk{raft.NewInmemStore(), make(chan error)}
 		s := newAsyncLog(disk, func() bool { return true })
@@ -137,7 +137,7 @@ func TestALeaderWhoseDiskFailsConfirmsNothing(t *testing.T) {
 	})
 }
 
-func TestADiskMayLagBehindOnlySoFar(t *testing.T) {
+func TestAsyncLagIsBounded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		disk := slowDisk{raft.NewInmemStore(), make(chan error)}
 		s := newAsyncLog(disk, func() bool { return true })

@@ -13,9 +13,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// TestNoPowerCutCostsTheLog cuts the power in each commit of bolt: while it writes
+// TestBoltSurvivesPowerCuts cuts the power in each commit of bolt: while it writes
 // pages that nothing speaks of yet, and while it writes the one that does.
-func TestNoPowerCutCostsTheLog(t *testing.T) {
+func TestBoltSurvivesPowerCuts(t *testing.T) {
 	dir := t.TempDir()
 	file, torn := File(dir), filepath.Join(dir, "torn")
 	a := openLog(t, dir)
@@ -118,7 +118,7 @@ func (d *deletions) DeleteRange(first, last uint64) error {
 	return d.LogStore.DeleteRange(first, last)
 }
 
-func TestTheBeginningOfTheLogGoesInSteps(t *testing.T) {
+func TestBoltTruncatesInSteps(t *testing.T) {
 	const entries = 3*deleteStep + 10
 	for name, c := range map[string]struct {
 		first, last uint64
@@ -150,8 +150,8 @@ func TestTheBeginningOfTheLogGoesInSteps(t *testing.T) {
 	}
 }
 
-// TestALogThatCannotBeSeen is not taken for one that is not there.
-func TestALogThatCannotBeSeen(t *testing.T) {
+// TestBoltLogThatIsInaccessible is not taken for one that is not there.
+func TestBoltLogThatIsInaccessible(t *testing.T) {
 	for name, what := range map[string]func(dir string) string{"its folder": raftDir, "its file": File} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()

@@ -11,9 +11,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// TestAnUnfinishedSnapshotGoes: a node that was killed while it wrote one would keep
+// TestCleanupRemovesAnUnfinishedSnapshot: a node that was killed while it wrote one would keep
 // what there is of it for ever, as large as its state.
-func TestAnUnfinishedSnapshotGoes(t *testing.T) {
+func TestCleanupRemovesAnUnfinishedSnapshot(t *testing.T) {
 	dir := t.TempDir()
 	snaps, err := Snapshots(dir, hclog.NewNullLogger())
 	if err != nil {

@@ -20,7 +20,7 @@ func patient() *guard {
 	return &guard{slow: time.Second, timeout: time.Minute, failed: make(chan struct{})}
 }
 
-func TestAStuckDiskIsGivenUp(t *testing.T) {
+func TestDiskThatIsStuckIsGivenUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		disk, g := slowDisk{raft.NewInmemStore(), make(chan error)}, patient()
 		log := guardedLog{disk, g}
@@ -45,9 +45,9 @@ func TestAStuckDiskIsGivenUp(t *testing.T) {
 	})
 }
 
-// TestTheBallastKeepsRoomForTheLog fills a small file system. The same log
+// TestBallastKeepsRoomForTheLog fills a small file system. The same log
 // without a ballast shows that the disk was full.
-func TestTheBallastKeepsRoomForTheLog(t *testing.T) {
+func TestBallastKeepsRoomForTheLog(t *testing.T) {
 	dir := t.TempDir()
 	mountSmall(t, dir, "16m")
 	stored := func(keep bool) (entries int, last error) {

@@ -62,10 +62,10 @@ func (l deadLog) StoreLogs(logs []*raft.Log) error {
 	return syscall.EIO
 }
 
-// TestWhoCannotWriteIsElectedOnce gives two nodes a minute in which only the one
+// TestGuardElectsANodeThatCannotWriteOnce gives two nodes a minute in which only the one
 // whose log takes nothing asks for votes. Raft steps down after each write that
 // failed, and is elected again and again (raft issue #614).
-func TestWhoCannotWriteIsElectedOnce(t *testing.T) {
+func TestGuardElectsANodeThatCannotWriteOnce(t *testing.T) {
 	elected := func(wrap func(raft.LogStore, *guard) raft.LogStore) (times int32) {
 		bubble(t, func(t *testing.T) {
 			_, near := raft.NewInmemTransport("a")
@@ -112,9 +112,9 @@ func (s firstTerm) SetUint64(key []byte, n uint64) error {
 	return s.InmemStore.SetUint64(key, n)
 }
 
-// TestATermThatCannotBeWritten ends the whole process as raft is, which is seen
+// TestGuardWithATermThatCannotBeWritten: that ends the whole process as raft is, which is seen
 // in another one, and only raft's main loop with a guard.
-func TestATermThatCannotBeWritten(t *testing.T) {
+func TestGuardWithATermThatCannotBeWritten(t *testing.T) {
 	const bare = "MALLA_TEST_BARE_TERM"
 	campaign := func(wrap func(raft.StableStore, *guard) raft.StableStore) {
 		bubble(t, func(t *testing.T) {

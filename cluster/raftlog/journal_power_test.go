@@ -239,8 +239,8 @@ func (r *powerRig) more(from uint64, entries, bytes int) []*raft.Log {
 	return logs
 }
 
-// TestNoPowerCutCostsAnEntry cuts the power in each write of a run.
-func TestNoPowerCutCostsAnEntry(t *testing.T) {
+// TestJournalSurvivesPowerCuts cuts the power in each write of a run.
+func TestJournalSurvivesPowerCuts(t *testing.T) {
 	for _, block := range []int{blockSize, 4 * blockSize} {
 		t.Run(fmt.Sprint("blocks of ", block), func(t *testing.T) {
 			t.Parallel()

@@ -85,7 +85,7 @@ func sized(from, to uint64, bytes int) []*raft.Log {
 	return logs
 }
 
-func TestAJournalKeepsWhatWasStored(t *testing.T) {
+func TestJournalKeepsStoredEntries(t *testing.T) {
 	for name, do := range map[string]func(r *journalRig){
 		"through a crash": func(r *journalRig) {
 			r.store(commands(1, 3))
@@ -155,9 +155,9 @@ func TestAJournalKeepsWhatWasStored(t *testing.T) {
 	}
 }
 
-// TestAJournalThatCannotBeWritten confirms nothing from then on, and keeps what it
+// TestJournalThatCannotBeWritten confirms nothing from then on, and keeps what it
 // has confirmed.
-func TestAJournalThatCannotBeWritten(t *testing.T) {
+func TestJournalThatCannotBeWritten(t *testing.T) {
 	r := newJournalRig(t)
 	r.store(commands(1, 4))
 	r.file.Close()
@@ -171,9 +171,9 @@ func TestAJournalThatCannotBeWritten(t *testing.T) {
 	r.has(1, 4)
 }
 
-// TestWhatRotsInAJournal: any block may, and costs nothing. Of two in one record the
+// TestJournalCorruption: any block may rot, and costs nothing. Of two in one record the
 // loss is noticed.
-func TestWhatRotsInAJournal(t *testing.T) {
+func TestJournalCorruption(t *testing.T) {
 	r := &journalRig{t: t, dir: t.TempDir(), block: blockSize, log: raft.NewInmemStore()}
 	path := journalFile(r.dir)
 	if err := createJournal(path, smallHalf, nil); err != nil {
@@ -238,8 +238,8 @@ func openLog(t testing.TB, dir string) *Log {
 	return l
 }
 
-// TestTheJournalIsPartOfTheCheck has a log whose last entries are in the journal.
-func TestTheJournalIsPartOfTheCheck(t *testing.T) {
+// TestJournalIsVerified has a log whose last entries are in the journal.
+func TestJournalIsVerified(t *testing.T) {
 	dir := t.TempDir()
 	writeLog(t, dir, 100)
 	where := filepath.Dir(File(dir))

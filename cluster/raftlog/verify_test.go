@@ -151,9 +151,9 @@ func checkFlips(dir string, begin int) {
 	}
 }
 
-// TestNoFlippedBitIsBelieved: whatever bit rots, the log is found damaged, or
+// TestVerifyFindsEveryFlippedBit: whatever bit rots, the log is found damaged, or
 // the check crashes, or what is read is what was written.
-func TestNoFlippedBitIsBelieved(t *testing.T) {
+func TestVerifyFindsEveryFlippedBit(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	writeLog(t, dir, 300)
@@ -189,7 +189,7 @@ func TestNoFlippedBitIsBelieved(t *testing.T) {
 	}
 }
 
-func TestACutLogIsDamaged(t *testing.T) {
+func TestVerifyFindsATruncatedLog(t *testing.T) {
 	dir := t.TempDir()
 	writeLog(t, dir, 300)
 	info, err := os.Stat(File(dir))
@@ -279,8 +279,8 @@ func BenchmarkCheck(b *testing.B) {
 	}
 }
 
-// TestASnapshotThatCannotBeOpened is not damaged, and stays where it is.
-func TestASnapshotThatCannotBeOpened(t *testing.T) {
+// TestVerifyWithAnUnreadableSnapshot: it is not damaged, and stays where it is.
+func TestVerifyWithAnUnreadableSnapshot(t *testing.T) {
 	dir := t.TempDir()
 	_, trans := raft.NewInmemTransport("a")
 	store, err := raft.NewFileSnapshotStore(dir, keptSnapshots, io.Discard)

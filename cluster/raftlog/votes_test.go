@@ -40,9 +40,9 @@ func persistVote(s raft.StableStore, term uint64, candidate string) error {
 	return s.Set([]byte(voteCandKey), []byte(candidate))
 }
 
-// TestAVoteIsOneRecord crashes at each write of a vote. Raft's own way of
+// TestVoteIsOneRecord crashes at each write of a vote. Raft's own way of
 // writing is run too, to show that the test can fail (raft issue #661).
-func TestAVoteIsOneRecord(t *testing.T) {
+func TestVoteIsOneRecord(t *testing.T) {
 	torn := func(wrap func(raft.StableStore) raft.StableStore) bool {
 		for crash := range 3 {
 			bolt, err := raftboltdb.NewBoltStore(filepath.Join(t.TempDir(), "db"))
@@ -79,7 +79,7 @@ func TestAVoteIsOneRecord(t *testing.T) {
 	}
 }
 
-func TestAStoreWithoutAVote(t *testing.T) {
+func TestVoteIsMissingFromANewStore(t *testing.T) {
 	bolt, err := raftboltdb.NewBoltStore(filepath.Join(t.TempDir(), "db"))
 	if err != nil {
 		t.Fatal(err)

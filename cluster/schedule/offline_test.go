@@ -63,7 +63,7 @@ func TestLost(t *testing.T) {
 	}
 }
 
-func TestANodeThatNobodyKnowsIsGone(t *testing.T) {
+func TestOfflineIncludesUnknownNodes(t *testing.T) {
 	m := newMesh(t)
 	m.long("ana", "t")
 	m.assign(now, "t", "n1")

@@ -42,7 +42,7 @@ func TestSpeedUp(t *testing.T) {
 	}
 }
 
-func TestANodeThatDiesCostsWhatItHadInHand(t *testing.T) {
+func TestSimulationDeadNodeCostsOnlyItsTasks(t *testing.T) {
 	for _, row := range []struct{ nodes, dies int }{{4, 1}, {64, 8}} {
 		if row.nodes > 4 && !suite.All() {
 			continue
@@ -70,7 +70,7 @@ func TestANodeThatDiesCostsWhatItHadInHand(t *testing.T) {
 	}
 }
 
-func TestASlowNodeDoesNotHoldUpAFilm(t *testing.T) {
+func TestSimulationSlowNodeDoesNotHoldUpAFilm(t *testing.T) {
 	for _, slow := range []float64{4, 20} {
 		_, even := filmOn(t, 16, pieces, nil)
 		s, took := filmOn(t, 16, pieces, func(s *simulation) { s.nodes[3].slow = slow })
@@ -86,7 +86,7 @@ func TestASlowNodeDoesNotHoldUpAFilm(t *testing.T) {
 	}
 }
 
-func TestASongDoesNotWaitForFilms(t *testing.T) {
+func TestSimulationSongDoesNotWaitForFilms(t *testing.T) {
 	s := newSimulation(t, 8, 2)
 	for i := range 20 {
 		s.twoHours("ana", fmt.Sprint("film", i), pieces)

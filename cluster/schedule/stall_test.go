@@ -63,7 +63,7 @@ func TestStalled(t *testing.T) {
 	}
 }
 
-func TestAWatchThatWasAwayBeginsAnew(t *testing.T) {
+func TestStallWatchRestartsAfterAPause(t *testing.T) {
 	m := newMesh(t)
 	m.long("ana", "t")
 	m.assign(now, "t", "n1")
@@ -78,7 +78,7 @@ func TestAWatchThatWasAwayBeginsAnew(t *testing.T) {
 	}
 }
 
-func TestANewAttemptHasItsOwnTime(t *testing.T) {
+func TestStallTimeIsPerAttempt(t *testing.T) {
 	m := newMesh(t)
 	m.long("ana", "t")
 	m.moved("t")

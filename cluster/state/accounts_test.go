@@ -42,7 +42,7 @@ func TestAdministratorsLookAfterAccounts(t *testing.T) {
 	st.refused(ChangeUser{User: "nobody", Locked: &yes}, NotFound)
 }
 
-func TestADeletedUserComesBackWhole(t *testing.T) {
+func TestAccountRestoreKeepsEverything(t *testing.T) {
 	st := upgraded(t)
 	st.ok(song("m1", "song.mp3", "sound"))
 	st.ok(AddGrant{Grant{Owner: "u1", Scope: WholeLibrary}})
@@ -84,7 +84,7 @@ func TestADeletedUserComesBackWhole(t *testing.T) {
 	}
 }
 
-func TestALibraryGoesToAnother(t *testing.T) {
+func TestAccountLibraryGoesToAnotherUser(t *testing.T) {
 	st := upgraded(t)
 	for i := range 3 {
 		one := song(fmt.Sprint("m", i), fmt.Sprintf("song%d.mp3", i), fmt.Sprint("sound", i))

@@ -13,7 +13,7 @@ func TestAlbumKeysAreNoIDs(t *testing.T) {
 }
 
 // Uploads with the same bytes and different names are different songs, wherever malla puts them.
-func TestOnlyFilesInTwoFoldersAreCopies(t *testing.T) {
+func TestAlbumCopiesNeedTwoFolders(t *testing.T) {
 	st := agreed(t)
 	add := func(c AddMedia, album string) {
 		c.Content.Tags = TagsOf(map[string]string{"artist": "Tide", "album": album})

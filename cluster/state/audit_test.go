@@ -17,7 +17,7 @@ func recordOf(v *View) string {
 	return strings.Join(all, ", ")
 }
 
-func TestADeedIsNotedWithItsCommandAlone(t *testing.T) {
+func TestAuditEntryIsAddedOnlyWithItsCommand(t *testing.T) {
 	st := upgraded(t)
 	admin, nobody := Admin, Role("king")
 	deed := AuditEntry{Kind: RoleChanged, By: "u1", To: "u2", From: "10.0.0.7", At: now}
@@ -37,7 +37,7 @@ func TestADeedIsNotedWithItsCommandAlone(t *testing.T) {
 	}
 }
 
-func TestTheRecordSurvivesItsPeopleButNotTheirErasure(t *testing.T) {
+func TestAuditLogSurvivesDeletionButNotErasure(t *testing.T) {
 	st := upgraded(t)
 	st.ok(Recorded{[]AuditEntry{{Kind: AccountCreated, By: "u9", From: "10.0.0.9", At: now}}, MakeUser{ID: "u9", Name: "eve", Role: Member, At: now}})
 	st.ok(Recorded{[]AuditEntry{{Kind: AccountDeleted, By: "u1", To: "u9", From: "10.0.0.1", At: now}}, RemoveUser{User: "u9", At: now}})
@@ -53,7 +53,7 @@ func TestTheRecordSurvivesItsPeopleButNotTheirErasure(t *testing.T) {
 	}
 }
 
-func TestTheRecordIsBounded(t *testing.T) {
+func TestAuditLogIsBounded(t *testing.T) {
 	st := upgraded(t)
 	st.ok(NoteDeeds{[]AuditEntry{{Kind: RoleChanged, To: "u1", At: now}}})
 	some := make([]AuditEntry, MaxAuditBatch+1)
@@ -90,7 +90,7 @@ func nameIn(v *View, id UserID) string {
 	return u.Name
 }
 
-func TestTheRecordGoesOnWhereItEnded(t *testing.T) {
+func TestAuditLogPages(t *testing.T) {
 	st := upgraded(t)
 	for i := range 5 {
 		st.ok(NoteDeeds{[]AuditEntry{{Kind: TokenCreated, What: fmt.Sprint(i), At: now}, {Kind: TokenRevoked, What: fmt.Sprint(i), At: now}}}) // all at the same time
@@ -110,7 +110,7 @@ func TestTheRecordGoesOnWhereItEnded(t *testing.T) {
 	}
 }
 
-func TestTheRecordWaitsForTheWholeMesh(t *testing.T) {
+func TestAuditLogWaitsForItsLevel(t *testing.T) {
 	st := begin(t)
 	st.refused(NoteDeeds{[]AuditEntry{{Kind: TokenCreated, At: now}}}, Busy)
 	st.refused(Recorded{nil, EndSessions{User: "u1"}}, Busy)

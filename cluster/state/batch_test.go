@@ -103,7 +103,7 @@ func (c scribble) apply(t *tx) (string, error) {
 	return "", Errorf(Conflict, "no")
 }
 
-func TestWhatIsRefusedInABatchLeavesNoTrace(t *testing.T) {
+func TestBatchRefusalLeavesNoTrace(t *testing.T) {
 	st := batches(t)
 	proposed := func(cmd Command, request string) decodedCommand {
 		return decodedCommand{envelope{Level: 1, Request: request}, cmd}
@@ -126,7 +126,7 @@ func TestWhatIsRefusedInABatchLeavesNoTrace(t *testing.T) {
 	}
 }
 
-func TestABatchWaitsForAllNodes(t *testing.T) {
+func TestBatchWaitsForAllNodes(t *testing.T) {
 	st := begin(t)
 	if st.s.View().SupportsBatches() {
 		t.Error("nodes that say nothing know batches")
@@ -140,7 +140,7 @@ func TestABatchWaitsForAllNodes(t *testing.T) {
 	}
 }
 
-func TestADamagedBatchIsNotAppliedInPart(t *testing.T) {
+func TestBatchThatIsDamagedIsNotAppliedInPart(t *testing.T) {
 	st := batches(t)
 	good, _ := Encode("a", signup("u3", "cleo"))
 	for name, data := range map[string][]byte{

@@ -48,7 +48,7 @@ func expectListed(t *testing.T, v *View, want ...string) {
 	}
 }
 
-func TestAFileWithASheetIsItsSongs(t *testing.T) {
+func TestCueTracksReplaceTheirFile(t *testing.T) {
 	st, c := cutAlbum(t, "One", "Two", "Three")
 	v := st.s.View()
 	expectListed(t, v, "01 One.flac", "02 Two.flac", "03 Three.flac")
@@ -99,7 +99,7 @@ func TestAFileWithASheetIsItsSongs(t *testing.T) {
 	st.refused(other, Stale)
 }
 
-func TestASongWithinAFileIsDeletedByItself(t *testing.T) {
+func TestCueTrackIsDeletedByItself(t *testing.T) {
 	st, c := cutAlbum(t, "One", "Two")
 	one, _ := st.s.View().MediaByName("u1", "01 One.flac")
 	two, _ := st.s.View().MediaByName("u1", "02 Two.flac")
@@ -147,7 +147,7 @@ func TestSongsGoWithTheirFile(t *testing.T) {
 	expectListed(t, st.s.View(), "01 One.flac", "02 Two.flac")
 }
 
-func TestASharedFileOpensItsSongs(t *testing.T) {
+func TestCueTracksAreSharedWithTheirFile(t *testing.T) {
 	st, _ := cutAlbum(t, "One", "Two")
 	st.ok(AddGrant{Grant: Grant{Owner: "u1", To: "u2", Scope: OneItem, Ref: "album"}})
 	v := st.s.View()

@@ -81,7 +81,7 @@ func TestOfTwoVersionsTheNewerOneStays(t *testing.T) {
 	st.expect("after a late one", "A/1 (2).mp3=1 (2).mp3 A/1.mp3=1.mp3")
 }
 
-func TestWhatIsReplacedByNameGoesIntoTheTrash(t *testing.T) {
+func TestConflictReplacedByNameGoesToTheTrash(t *testing.T) {
 	st := agreed(t)
 	id := st.ok(song("m1", "x.mp3", "one"))
 	other := versionOf("one", song("m2", "x.mp3", "two"))
@@ -95,7 +95,7 @@ func TestWhatIsReplacedByNameGoesIntoTheTrash(t *testing.T) {
 }
 
 // What people upload is in the mesh, also where a folder of a node has it.
-func TestAnUploadOfWhatAFolderHasIsKept(t *testing.T) {
+func TestConflictUploadOfAServedFileIsKept(t *testing.T) {
 	for name, upload := range map[string]AddMedia{"by its path": songAt("Disk/a.mp3", "a"), "by its name": song("m9", "a.mp3", "a")} {
 		st := withDisk(t, 0)
 		id := MediaID(st.ok(ofDisk("a.mp3", "a")))
@@ -119,7 +119,7 @@ func TestAnUploadOfWhatAFolderHasIsKept(t *testing.T) {
 	}
 }
 
-func TestAFolderChangesOnlyItsOwnItems(t *testing.T) {
+func TestConflictServedFolderChangesOnlyItsOwnItems(t *testing.T) {
 	st := withDisk(t, 0)
 	mine := st.ok(songAt("Disk/live.mp3", "my recording"))
 	same := st.ok(songAt("Disk/same.mp3", "same"))
@@ -152,7 +152,7 @@ func TestAFolderChangesOnlyItsOwnItems(t *testing.T) {
 }
 
 // Items from before ArrivalLevel do not say what their files are called in the folder.
-func TestAFolderKnowsItsItemsFromBefore(t *testing.T) {
+func TestConflictServedFolderKnowsItsEarlierItems(t *testing.T) {
 	st := withDisk(t, 0)
 	old := ofDisk("a.mp3", "a")
 	old.In = ""
@@ -171,7 +171,7 @@ func TestAFolderKnowsItsItemsFromBefore(t *testing.T) {
 }
 
 // Copies of a folder's files are the last ones once the file there is gone.
-func TestAWriteOverACopyOfAFolderKeepsIt(t *testing.T) {
+func TestConflictWriteOverAServedCopyKeepsIt(t *testing.T) {
 	st := withDisk(t, 1)
 	id := MediaID(st.ok(ofDisk("letter.mp3", "old")))
 	st.ok(MarkMissing{Source: "s1", Files: []MediaID{id}, At: now})
@@ -182,7 +182,7 @@ func TestAWriteOverACopyOfAFolderKeepsIt(t *testing.T) {
 	}
 }
 
-func TestAMoveTakesOnlyWhatItMoved(t *testing.T) {
+func TestConflictMoveTakesOnlyTheMovedFile(t *testing.T) {
 	for _, c := range []struct{ now, want string }{{"song", "A/x.mp3=x.mp3"}, {"newer", "A/x.mp3=x.mp3 A/x.tmp"}} {
 		st := agreed(t)
 		id := MediaID(st.ok(put("A/x.tmp", "song")))
@@ -195,7 +195,7 @@ func TestAMoveTakesOnlyWhatItMoved(t *testing.T) {
 }
 
 // A program writes a file under another name and renames it once it is whole.
-func TestAMovedFileCountsOnce(t *testing.T) {
+func TestConflictMovedFileCountsOnce(t *testing.T) {
 	st := agreed(t)
 	st.ok(SetLimits{User: "u1", Limits: Limits{Bytes: AtMost(1000)}})
 	sized := func(path, text string, size int64) AddMedia {
@@ -222,7 +222,7 @@ func TestAMovedFileCountsOnce(t *testing.T) {
 	st.refused(other, Full)
 }
 
-func TestWhatIsReplacedCountsAsLongAsItIsInTheTrash(t *testing.T) {
+func TestConflictReplacedFileCountsWhileInTheTrash(t *testing.T) {
 	st := agreed(t)
 	st.ok(SetLimits{User: "u1", Limits: Limits{Bytes: AtMost(2500)}})
 	one, two := songAt("A/1.mp3", "one"), songAt("A/1.mp3", "two")

@@ -46,7 +46,7 @@ func TestFileLocks(t *testing.T) {
 	st.refused(nobody, NotFound)
 }
 
-func TestAUserHasOnlySoManyLocks(t *testing.T) {
+func TestFileLocksPerUserAreLimited(t *testing.T) {
 	st := agreed(t)
 	for i := range maxFileLocks {
 		st.ok(locking(fmt.Sprint(i), fmt.Sprint("file ", i)))

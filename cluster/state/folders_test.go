@@ -105,7 +105,7 @@ func TestFoldersMoveWithAllThatIsInThem(t *testing.T) {
 	st.expect("after it was renamed", "new/Place/C/1.mp3=1.mp3 new/x.mp3=x.mp3")
 }
 
-func TestADeletedFolderComesBack(t *testing.T) {
+func TestFolderIsRestoredFromTheTrash(t *testing.T) {
 	st := agreed(t)
 	for n := range 5 {
 		st.ok(songAt(fmt.Sprintf("A/%d/x.mp3", n), fmt.Sprint(n)))
@@ -145,7 +145,7 @@ func TestItemsWithoutAPlace(t *testing.T) {
 	st.expect("when their folder came", "Artist/x (2).mp3=two.mp3 Copy/01.mp3=01.mp3 Music/01.mp3=one.mp3")
 }
 
-func TestALibraryIsGivenAwayWithItsFolders(t *testing.T) {
+func TestFoldersMoveWithTheirLibrary(t *testing.T) {
 	st := agreed(t)
 	st.ok(songAt("A/1.mp3", "a"))
 	cover := songAt("A/cover.jpg", "c")

@@ -23,7 +23,7 @@ func onTheAlbum(t *testing.T, v *View, album AlbumKey) (names []string) {
 	return names
 }
 
-func TestAnOpenAlbumHasWhatItsOwnerPutThere(t *testing.T) {
+func TestGuestFilesStayOutOfSharedAlbums(t *testing.T) {
 	st := upgraded(t)
 	tagged := func(id MediaID, owner UserID, name string) AddMedia {
 		c := content("sound of " + name)
@@ -71,9 +71,9 @@ func TestAnOpenAlbumHasWhatItsOwnerPutThere(t *testing.T) {
 	check("after a song of another user was converted,", "again.mp3", "first.mp3", "later.mp3", "sent.mp3")
 }
 
-// TestARefusalDoesNotTellWhatIsThere: a file that comes by a link is refused for want of
+// TestGuestRefusalRevealsNoFiles: a file that comes by a link is refused for want of
 // room whether its owner has it or not.
-func TestARefusalDoesNotTellWhatIsThere(t *testing.T) {
+func TestGuestRefusalRevealsNoFiles(t *testing.T) {
 	st := upgraded(t)
 	st.ok(AddMedia{ID: "m1", Owner: "u1", Name: "there.mp3", Content: content("sound"), At: now})
 	st.ok(SetLimits{User: "u1", Limits: Limits{Bytes: AtMost(1)}})

@@ -38,7 +38,7 @@ func (st *story) sees(user UserID) (ids []MediaID) {
 	return ids
 }
 
-func TestTheLibraryOfTheHouse(t *testing.T) {
+func TestHouseholdLibrary(t *testing.T) {
 	st := household(t)
 	check := func(when string, want map[UserID][]MediaID) {
 		t.Helper()
@@ -78,7 +78,7 @@ func TestTheLibraryOfTheHouse(t *testing.T) {
 	st.refused(AddGrant{Grant{Owner: "u2", Scope: OneItem, Ref: "m3", House: true}}, Invalid)
 }
 
-func TestWhoOnlyPlaysKeepsNothingOfMoreRights(t *testing.T) {
+func TestHouseholdViewerLosesOtherRights(t *testing.T) {
 	st := household(t)
 	role := Viewer
 	st.ok(AddShare{ID: "s1", Owner: "u2", Media: "m3", For: time.Hour, At: now})
@@ -101,7 +101,7 @@ func TestWhoOnlyPlaysKeepsNothingOfMoreRights(t *testing.T) {
 	}
 }
 
-func TestAnInvitationGivesItsRoleToWhoComesByAProvider(t *testing.T) {
+func TestHouseholdInvitationGivesItsRoleWithSingleSignOn(t *testing.T) {
 	st := household(t)
 	st.ok(AddTicket{ID: "t", Role: Child, By: Shell, For: time.Hour, At: now})
 	st.ok(JoinBy{MakeUser: MakeUser{ID: "u6", Name: "leo", Role: Member, At: now}, Identity: Identity{Issuer: "https://id", Subject: "6"}, Ticket: "t"})

@@ -14,7 +14,7 @@ func later() []byte {
 	return frame(fmt.Appendf(nil, `{"v":%d,"req":"r","cmd":"Later","body":{}}`, Level+1))
 }
 
-func TestWhatCameInLaterWaitsForAllNodes(t *testing.T) {
+func TestLevelOfNewCommandsWaitsForAllNodes(t *testing.T) {
 	st := begin(t)
 	st.ok(RegisterNode{ID: "n1", Name: "node1", Version: "v9", Level: Level + 1, At: now})
 	st.ok(RegisterNode{ID: "n2", Name: "node2", Version: "v8", Level: Level, At: now})
@@ -33,7 +33,7 @@ func TestWhatCameInLaterWaitsForAllNodes(t *testing.T) {
 	}
 }
 
-func TestAnOldVersionStops(t *testing.T) {
+func TestLevelStopsAnOldVersion(t *testing.T) {
 	st := begin(t)
 	st.ok(RegisterNode{ID: "n1", Name: "node1", Level: Level + 1, At: now})
 	st.ok(RegisterNode{ID: "n2", Name: "node2", Level: Level + 1, At: now})
@@ -55,7 +55,7 @@ func TestAnOldVersionStops(t *testing.T) {
 	}
 }
 
-func TestACommandThatNobodyKnowsStopsTheNode(t *testing.T) {
+func TestLevelUnknownCommandStopsTheNode(t *testing.T) {
 	st := begin(t)
 	entry := frame([]byte(`{"v":1,"cmd":"Never","body":{}}`))
 	if _, err := st.s.Apply(st.index+1, entry); !errors.Is(err, ErrTooOld) {
@@ -63,7 +63,7 @@ func TestACommandThatNobodyKnowsStopsTheNode(t *testing.T) {
 	}
 }
 
-func TestNoNodeGoesBackBehindTheMesh(t *testing.T) {
+func TestLevelOfANodeCannotFallBelowTheMesh(t *testing.T) {
 	st := begin(t)
 	t2 := &tx{records: st.s.View().records.next(), index: st.index}
 	levelRecords.put(t2, &levelRecord{Level + 1})
@@ -77,16 +77,16 @@ func TestNoNodeGoesBackBehindTheMesh(t *testing.T) {
 	}
 }
 
-// TestASnapshotOfALaterFormatIsNotDamaged: this version cannot even read its header.
-func TestASnapshotOfALaterFormatIsNotDamaged(t *testing.T) {
+// TestLevelOfANewerSnapshotIsNotDamage: this version cannot even read its header.
+func TestLevelOfANewerSnapshotIsNotDamage(t *testing.T) {
 	later := "{\"format\":\"" + snapshotFormats + "2\",\"rest\":true}\n\x00\x01"
 	if err := New().Restore(strings.NewReader(later)); !errors.Is(err, ErrTooOld) {
 		t.Error(err)
 	}
 }
 
-// TestTheSettingsHoldAnUpgrade: whichever version leads, and though all nodes know more.
-func TestTheSettingsHoldAnUpgrade(t *testing.T) {
+// TestLevelIsHeldByTheSettings: whichever version leads, and though all nodes know more.
+func TestLevelIsHeldByTheSettings(t *testing.T) {
 	st := begin(t)
 	for _, id := range []NodeID{"n1", "n2"} {
 		st.ok(RegisterNode{ID: id, Name: string(id), Level: Level, At: now})

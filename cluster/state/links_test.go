@@ -74,7 +74,7 @@ func TestWhatALinkOpens(t *testing.T) {
 	st.link("s0")
 }
 
-func TestALinkCountsVisitors(t *testing.T) {
+func TestLinkCountsVisitors(t *testing.T) {
 	st := upgraded(t)
 	st.ok(song("m1", "one.mp3", "one"))
 	st.ok(OpenLink{Share{ID: "s1", Owner: "u1", Media: "m1", CreatedAt: now, Terms: Terms{Downloads: 2, StartsAt: now.Add(time.Minute)}}})
@@ -101,7 +101,7 @@ func TestALinkCountsVisitors(t *testing.T) {
 	}
 }
 
-func TestAnInboxTakesWhatItHasRoomFor(t *testing.T) {
+func TestInboxKeepsToItsSpace(t *testing.T) {
 	st := upgraded(t)
 	st.ok(OpenLink{Share{ID: "s1", Owner: "u1", Scope: Inbox, CreatedAt: now, ExpiresAt: now.Add(time.Hour), Terms: Terms{Room: 10}}})
 	st.ok(FillInbox{ID: "s1", File: "a", Bytes: 6, At: now})
@@ -137,7 +137,7 @@ func TestLinksOfOlderVersions(t *testing.T) {
 }
 
 // What is gone is open to nobody, and counts among nobody's links and grants.
-func TestWhatIsDeletedTakesItsLinksAndGrantsAlong(t *testing.T) {
+func TestLinksAndGrantsEndWithTheirItem(t *testing.T) {
 	for level, left := range map[int]int{LinkLevel - 1: 2, LinkLevel: 0} {
 		st := begin(t)
 		for _, n := range []string{"n1", "n2"} {

@@ -24,7 +24,7 @@ func matched(t *testing.T) (*story, Lookup) {
 	return st, l
 }
 
-func TestWhenOnlineMetadataIsRemoved(t *testing.T) {
+func TestLookupRemoval(t *testing.T) {
 	for name, steps := range map[string]func(*story) Command{
 		"with its last item": func(st *story) Command {
 			st.ok(RemoveMedia{ID: "m1", Owner: "u1", At: now})
@@ -61,7 +61,7 @@ func TestWhenOnlineMetadataIsRemoved(t *testing.T) {
 	}
 }
 
-func TestTheOwnersMatchStays(t *testing.T) {
+func TestLookupKeepsTheOwnersMatch(t *testing.T) {
 	st, l := matched(t)
 	choice := ChooseMatch{Owner: "u2", Links: []LookupLink{{Item: "m1", Key: "k"}}, ID: "7"}
 	st.refused(choice, NotFound)

@@ -49,7 +49,7 @@ func (st *story) isNow(id string, want JobState) {
 	}
 }
 
-func TestWhatConversionsMakeStaysWithinTheLimit(t *testing.T) {
+func TestOutputQuotaLimitsConversions(t *testing.T) {
 	st := limitedTo(t, upgraded(t), 100)
 	for _, id := range []string{"a", "b", "c", "d"} { // each fits alone
 		st.queue(id, 0)
@@ -75,7 +75,7 @@ func TestWhatConversionsMakeStaysWithinTheLimit(t *testing.T) {
 	st.isNow("d", Done)
 }
 
-func TestWhatConversionsWillMakeTakesRoom(t *testing.T) {
+func TestOutputQuotaCountsPendingConversions(t *testing.T) {
 	st := limitedTo(t, upgraded(t), 100)
 	st.queue("a", 50)
 	st.queue("b", 40)
@@ -92,7 +92,7 @@ func TestWhatConversionsWillMakeTakesRoom(t *testing.T) {
 
 func (st *story) partsOf(id string) { st.queue(id, 0, Audio, Segment, Segment, Assembly) }
 
-func TestAFilmThatOutgrowsItsRoomIsNotEncodedToItsEnd(t *testing.T) {
+func TestOutputQuotaStopsAFilmThatOutgrowsIt(t *testing.T) {
 	st := limitedTo(t, upgraded(t), 100)
 	st.partsOf("a")
 	st.makes("a-0", 50)

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-func TestAPlayQueueIsThatOfTheLastDevice(t *testing.T) {
+func TestPlayQueueComesFromTheLastDevice(t *testing.T) {
 	st := agreed(t)
 	st.ok(SetPlayQueue{PlayQueue: PlayQueue{User: "u1", Items: []MediaID{"m1", "m2", "m1"}, Current: 2, Seconds: 7, At: now, By: "phone"}})
 	st.ok(SetPlayQueue{PlayQueue: PlayQueue{User: "u1", Current: 1, Seconds: 9, At: now.Add(time.Minute), By: "car"}, Same: true})

@@ -108,7 +108,7 @@ func TestCopyFiles(t *testing.T) {
 	}
 }
 
-func TestAMoveOverAFileLeavesItInTheTrash(t *testing.T) {
+func TestMoveOverAFileTrashesIt(t *testing.T) {
 	st := agreed(t)
 	id := MediaID(st.ok(put("A/new.mp3", "new")))
 	st.ok(put("A/old.mp3", "old"))

@@ -187,7 +187,7 @@ func TestLaterAndDismissedWaitForTheirLevel(t *testing.T) {
 	}
 }
 
-func TestAWatchedFilmLeavesWatchLaterForGood(t *testing.T) {
+func TestWatchLaterDropsAWatchedFilmForGood(t *testing.T) {
 	st := agreed(t)
 	st.ok(song("m1", "one.mp3", "one"))
 	st.ok(SetTaste{User: "u1", Of: "m1", Later: new(true), At: now})

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-func TestARecoveryWaitsForWhoMayKnowMore(t *testing.T) {
+func TestRecoveryWaitsForNodesThatMayKnowMore(t *testing.T) {
 	s := New()
 	at := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	index := uint64(0)

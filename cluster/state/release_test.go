@@ -93,13 +93,13 @@ func (r *release) apply(restore []byte, index uint64, entry []byte) ([]Outcome, 
 	return answer.Outcomes, answer.Snapshot
 }
 
-// TestTheLastReleaseComesToTheSame applies the same random commands with the code of the last
+// TestReleaseLastReachesTheSameState applies the same random commands with the code of the last
 // release and with today's, as in a mesh that is upgraded. What they answer, and the snapshots
 // after each entry, must be the same; now and then each goes on from the snapshot of the other.
-func TestTheLastReleaseComesToTheSame(t *testing.T) { compareRelease(t, lastRelease, lastLevel) }
+func TestReleaseLastReachesTheSameState(t *testing.T) { compareRelease(t, lastRelease, lastLevel) }
 
-// TestTheReleaseBeforeLastComesToTheSame does the same for a mesh that skips a release.
-func TestTheReleaseBeforeLastComesToTheSame(t *testing.T) {
+// TestReleaseBeforeLastReachesTheSameState does the same for a mesh that skips a release.
+func TestReleaseBeforeLastReachesTheSameState(t *testing.T) {
 	suite.Long(t)
 	compareRelease(t, "6828c17", 7)
 }

@@ -100,7 +100,7 @@ func TestOwnFilesAreConvertedToTheEnd(t *testing.T) {
 	}
 }
 
-func TestWhatWasAnAdministrators(t *testing.T) {
+func TestRevokeWhatAnAdministratorCreated(t *testing.T) {
 	member, yes := Member, true
 	for _, row := range []struct {
 		what string

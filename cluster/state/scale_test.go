@@ -79,9 +79,9 @@ func (l *large) grow(tb testing.TB, items, jobs int) {
 	}
 }
 
-// TestALargeState: what was written while it grew on is what was there, and comes
+// TestScaleOfALargeState: what was written while it grew on is what was there, and comes
 // back the same, with all that is found by indexes.
-func TestALargeState(t *testing.T) {
+func TestScaleOfALargeState(t *testing.T) {
 	l := grow(t, 1000, 1000)
 	snapshot, index := l.s.Snapshot(), l.s.Index()
 	var before, after, again bytes.Buffer

@@ -125,9 +125,9 @@ func TestRemovalDuringARotation(t *testing.T) {
 	}
 }
 
-// TestNobodyHasTheNextSecret: the nodes of a backup are not those of the mesh
+// TestRotationWhenNoNodeHasTheNextSecret: the nodes of a backup are not those of the mesh
 // that is made from it.
-func TestNobodyHasTheNextSecret(t *testing.T) {
+func TestRotationWhenNoNodeHasTheNextSecret(t *testing.T) {
 	for _, phase := range []SecretPhase{SecretPreparing, SecretSwitching} {
 		l := secretMesh(t)
 		l.ok(BeginRotation{Current: "s0", Next: "s1", By: "a", Without: []NodeID{"b", "c"}, At: now})

@@ -47,7 +47,7 @@ func (st *story) job(id string) Job {
 	return j
 }
 
-func TestAFilmIsAssembledWhenItsPartsAreThere(t *testing.T) {
+func TestSegmentsAreAssembledWhenComplete(t *testing.T) {
 	st := begin(t)
 	st.ok(song("m1", "a.mp3", "one"))
 	st.film("j1")
@@ -117,7 +117,7 @@ func TestPartsThatDoNotFitAreDoneAgainWhole(t *testing.T) {
 	}
 }
 
-func TestARetryGoesOnWithWhatIsThere(t *testing.T) {
+func TestSegmentsAreReusedByARetry(t *testing.T) {
 	st := begin(t)
 	st.ok(song("m1", "a.mp3", "one"))
 	st.film("j1")
@@ -174,7 +174,7 @@ func TestPartsOfAFailedJobAreKeptForADay(t *testing.T) {
 	}
 }
 
-func TestTheSameConversionAgainIsDoneAtOnce(t *testing.T) {
+func TestConversionThatIsRepeatedIsDoneAtOnce(t *testing.T) {
 	st := begin(t)
 	st.ok(song("m1", "a.mp3", "one"))
 	st.ok(AddMedia{ID: "mb", Owner: "u2", Name: "theirs.mp3", Content: content("one"), At: now})
@@ -206,7 +206,7 @@ func TestTheSameConversionAgainIsDoneAtOnce(t *testing.T) {
 	}
 }
 
-func TestAnInputThatKillsItsWorkersDoesNotTourTheMesh(t *testing.T) {
+func TestInputThatCrashesWorkersIsGivenUp(t *testing.T) {
 	for _, row := range []struct {
 		name    string
 		cause   Cause
@@ -267,7 +267,7 @@ func TestKilledNodesAreNotHeldAgainstAFile(t *testing.T) {
 	}
 }
 
-func TestANodeThatFailsWhereOthersSucceedIsSetAside(t *testing.T) {
+func TestNodeThatFailsAloneIsSuspended(t *testing.T) {
 	st := begin(t)
 	st.ok(song("m1", "a.mp3", "one"))
 	fail := func(n int, at time.Time) {
@@ -305,7 +305,7 @@ func TestANodeThatFailsWhereOthersSucceedIsSetAside(t *testing.T) {
 	}
 }
 
-func TestTheMeshLearnsWhatWorkCosts(t *testing.T) {
+func TestRatesAreLearnedFromTasks(t *testing.T) {
 	st := begin(t)
 	st.ok(song("m1", "a.mp3", "one"))
 	st.film("j1")
@@ -347,7 +347,7 @@ func TestWaitingTasksAreInOrder(t *testing.T) {
 	st.refused(SetPriority{ID: "j3", Owner: "u1", Priority: Low}, Conflict)
 }
 
-func TestAnIndexBelongsToItsBytes(t *testing.T) {
+func TestIndexBelongsToItsBytes(t *testing.T) {
 	st := begin(t)
 	st.ok(song("m1", "a.mp3", "one"))
 	index := blobs.Blob{Ref: blobs.RefOf([]byte("index")), Size: 5}

@@ -60,7 +60,7 @@ func TestSettingsChangeOneAfterTheOther(t *testing.T) {
 	}
 }
 
-func TestAUsersOwnLimitsGoFirst(t *testing.T) {
+func TestLimitsOfAUserOverrideTheSettings(t *testing.T) {
 	st := upgraded(t)
 	all := usual
 	all.Limits = Limits{Bytes: AtMost(100), Jobs: AtMost(3)}

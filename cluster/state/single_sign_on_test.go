@@ -48,7 +48,7 @@ func TestPeopleWhoComeByAProvider(t *testing.T) {
 	st.refused(Disconnect{"nobody"}, NotFound)
 }
 
-func TestTheRoleThatAProviderSays(t *testing.T) {
+func TestSingleSignOnRoleFollowsTheProvider(t *testing.T) {
 	st := upgraded(t)
 	st.ok(AddFirstAdmin{AddUser{ID: "root", Name: "root", Password: "x", At: now}})
 	st.ok(Connect{Identity{Issuer: family, Subject: "root", User: "root"}})

@@ -10,7 +10,7 @@ import (
 
 func allRunning(NodeID) bool { return true }
 
-func TestWhatIsNeededOfASource(t *testing.T) {
+func TestSourceFilesThatAreNeeded(t *testing.T) {
 	st := agreed(t)
 	st.ok(AddSource{Source{ID: "s1", Node: "n1", Dir: "/nas", Owner: "u1", AddedAt: now}})
 	a, b := MediaID(st.ok(inFolder("a.mp3", "a"))), MediaID(st.ok(inFolder("b.mp3", "b")))
@@ -43,7 +43,7 @@ func TestWhatIsNeededOfASource(t *testing.T) {
 }
 
 // Two nodes have the same file, at the same place in the library.
-func TestAFileOfTwoSources(t *testing.T) {
+func TestSourceFileInTwoSources(t *testing.T) {
 	st := withDisk(t, 0)
 	st.ok(AddSource{Source{ID: "s2", Node: "n2", Dir: "/disk", Owner: "u1", AddedAt: now}})
 	other := ofDisk("a.mp3", "a")

@@ -66,7 +66,7 @@ func TestCopiesOfFilesOfANode(t *testing.T) {
 
 // What is gone from a folder for 30 days goes into the trash, if its owner wants that and the
 // folder was there all the time.
-func TestWhatIsMissingForLongGoesIntoTheTrash(t *testing.T) {
+func TestSourceTrashesFilesThatAreMissingForLong(t *testing.T) {
 	day := 24 * time.Hour
 	start := func(follow bool) (*story, MediaID) {
 		st := agreed(t)
@@ -153,7 +153,7 @@ func TestMissingFileThatWasAlsoUploadedStays(t *testing.T) {
 	st.keeps("after the served file has gone", "a", blobs.Copies{}, true)
 }
 
-func TestAScanAnswersOnlyRequestsFromBeforeIt(t *testing.T) {
+func TestSourceScanAnswersOnlyEarlierRequests(t *testing.T) {
 	st := agreed(t)
 	st.ok(AddSource{Source{ID: "s1", Node: "n1", Dir: "/nas", Owner: "u1", AddedAt: now}})
 	is := func(when string, scanning bool) Source {

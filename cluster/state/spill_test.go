@@ -40,8 +40,8 @@ func TestJobsStayInMemoryWhileTheDiskTakesNone(t *testing.T) {
 	}
 }
 
-// TestADamagedJobIsNotAnswered: the node stops instead.
-func TestADamagedJobIsNotAnswered(t *testing.T) {
+// TestSpillStopsOnADamagedJob: the node stops instead.
+func TestSpillStopsOnADamagedJob(t *testing.T) {
 	smallBlocks(t)
 	for what, read := range map[string]func(*View){
 		"one":        func(v *View) { v.Job(JobID(id("j", 1))) },

@@ -216,7 +216,7 @@ func TestShares(t *testing.T) {
 	st.refused(RemoveShare{ID: "s1", Owner: "u1"}, NotFound)
 }
 
-func TestALifeOfAJob(t *testing.T) {
+func TestJobLifecycle(t *testing.T) {
 	st := begin(t)
 	st.ok(song("m1", "a.mp3", "one"))
 	bad := convert("j1")
@@ -256,7 +256,7 @@ func named(v *View, ref blobs.Ref) bool {
 	return false
 }
 
-func TestAConversionKeepsItsInput(t *testing.T) {
+func TestJobKeepsItsInput(t *testing.T) {
 	st := begin(t)
 	st.ok(song("m1", "a.mp3", "one"))
 	st.ok(convert("j1"))
@@ -390,7 +390,7 @@ func TestListsAreInOrder(t *testing.T) {
 	}
 }
 
-func TestARequestIsAppliedOnce(t *testing.T) {
+func TestRequestIsAppliedOnce(t *testing.T) {
 	s := New()
 	data, _ := Encode("r1", AddUser{ID: "u1", Name: "ana", Password: "phc"})
 	for index := uint64(1); index <= 2; index++ {
@@ -633,7 +633,7 @@ func TestChangesOfBlobsAndItemsAreNoticed(t *testing.T) {
 	}
 }
 
-func TestATryThatComesTooLateDoesNothing(t *testing.T) {
+func TestRequestRetryThatComesTooLateDoesNothing(t *testing.T) {
 	s := New()
 	entry, _ := EncodeSince(1, "r1", AddUser{ID: "u1", Name: "ana", Password: "phc"})
 	if _, err := s.Apply(2, entry); err != nil {

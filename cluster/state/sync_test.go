@@ -274,7 +274,7 @@ func TestOfflineConflictsLoseNothing(t *testing.T) {
 	}
 }
 
-func TestAChangeThatReachedTheLeaderIsNotSyncedAgain(t *testing.T) {
+func TestSyncSkipsAChangeThatReachedTheLeader(t *testing.T) {
 	s := beforeOutage(t)
 	home := goOffline(t, s, "fir")
 	add := EditPlaylist{ID: "p", Owner: "ana", Add: []MediaID{"s3"}, At: outageStart.Add(time.Hour)}

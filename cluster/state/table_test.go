@@ -6,9 +6,9 @@ import (
 	"testing"
 )
 
-// TestAPrefixEndsWhereItEnds: who asks for one owner's records, or for those with
+// TestPrefixRangeHasExactBounds: who asks for one owner's records, or for those with
 // one blob, gets no other's, whatever bytes come at the edges.
-func TestAPrefixEndsWhereItEnds(t *testing.T) {
+func TestPrefixRangeHasExactBounds(t *testing.T) {
 	tb := table[string]{name: "texts", indexes: map[string]index[string]{
 		"id": {true, func(s *string) string { return *s }},
 	}}

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-func TestWhatTelevisionsAreShown(t *testing.T) {
+func TestTelevisionsShowOnlyTheChosenItems(t *testing.T) {
 	st := household(t)
 	st.ok(AddPlaylist{ID: "p1", Owner: "u2", Name: "Both", Media: []MediaID{"m2", "m3"}, At: now})
 	st.ok(AddPlaylist{ID: "p2", Owner: "u1", Name: "One of another", Media: []MediaID{"m1", "m3"}, At: now})

@@ -204,7 +204,7 @@ func TestJobsGoOnWhenTheirInputIsTrashed(t *testing.T) {
 	st.ok(RetryJob{ID: "j2", Owner: "u1", At: now})
 }
 
-func TestTheTrashSurvivesSnapshots(t *testing.T) {
+func TestTrashSurvivesSnapshots(t *testing.T) {
 	st := begin(t)
 	st.ok(song("m1", "a.mp3", "one"))
 	var old bytes.Buffer // as a version without a trash writes it: not a line of that table

@@ -7,7 +7,7 @@ import (
 	"malla/blobs"
 )
 
-func TestOnlyOneNodeHandlesAnUpload(t *testing.T) {
+func TestUploadHasOneHandler(t *testing.T) {
 	st := at(t, Level)
 	one, two, blob := blobs.RefOf([]byte("1")), blobs.RefOf([]byte("2")), blobs.Blob{Ref: blobs.RefOf([]byte("manifest"))}
 	save := func(node NodeID, generation uint64, keep int, chunks ...blobs.Ref) SaveUpload {

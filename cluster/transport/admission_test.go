@@ -11,8 +11,8 @@ import (
 	"time"
 )
 
-// TestOnlyMembersAreAnswered: the secret alone opens nothing but the way in.
-func TestOnlyMembersAreAnswered(t *testing.T) {
+// TestAdmissionAnswersOnlyMembers: the secret alone opens nothing but the way in.
+func TestAdmissionAnswersOnlyMembers(t *testing.T) {
 	m := newMesh(t)
 	a, b := m.listen("a", nil), m.listen("b", nil)
 	var removed atomic.Bool
@@ -82,9 +82,9 @@ func TestAnotherKeyIsAnotherNode(t *testing.T) {
 	}
 }
 
-// TestTheSecretIsReplacedUnderRequests: what is under way comes to its end, and
+// TestSecretIsReplacedDuringRequests: what is under way comes to its end, and
 // only then is the old secret worth nothing.
-func TestTheSecretIsReplacedUnderRequests(t *testing.T) {
+func TestSecretIsReplacedDuringRequests(t *testing.T) {
 	m := newMesh(t)
 	next := m.secret.Successor()
 	a, b := m.listen("a", nil), m.listen("b", nil)

@@ -75,9 +75,9 @@ func TestKeyring(t *testing.T) {
 	}
 }
 
-// TestTheSecretGiven: which of the secret on the command line and those in the
+// TestKeyringTakesTheGivenSecret: which of the secret on the command line and those in the
 // data directory counts.
-func TestTheSecretGiven(t *testing.T) {
+func TestKeyringTakesTheGivenSecret(t *testing.T) {
 	dir := t.TempDir()
 	first := Generate()
 	next := first.Successor()
@@ -113,7 +113,7 @@ func TestTheSecretGiven(t *testing.T) {
 	}
 }
 
-func TestASuccessorBelongsToTheSameMesh(t *testing.T) {
+func TestKeyringSuccessorBelongsToTheSameMesh(t *testing.T) {
 	first := Generate()
 	second := first.Successor()
 	third := second.Successor()

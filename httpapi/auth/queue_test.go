@@ -65,7 +65,7 @@ func TestNetworksTakeTurns(t *testing.T) {
 }
 
 // Where one network fills the queue, people elsewhere sign in nevertheless.
-func TestAFloodKeepsNobodyOut(t *testing.T) {
+func TestPasswordQueueSurvivesAFlood(t *testing.T) {
 	p, err := NewPasswords(cheap)
 	if err != nil {
 		t.Fatal(err)
@@ -96,7 +96,7 @@ func TestAFloodKeepsNobodyOut(t *testing.T) {
 }
 
 // A right password is hashed once a minute. Another hash, as after a change, is not taken for it.
-func TestARightPasswordIsRecalled(t *testing.T) {
+func TestPasswordThatWasRightIsCached(t *testing.T) {
 	p, err := NewPasswords(cheap)
 	if err != nil {
 		t.Fatal(err)

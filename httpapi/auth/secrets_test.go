@@ -239,7 +239,7 @@ func TestLinks(t *testing.T) {
 	}
 }
 
-func TestALinkOutlivesTheFilm(t *testing.T) {
+func TestSignedLinkOutlivesTheFilm(t *testing.T) {
 	for seconds, want := range map[float64]time.Duration{
 		0: 4 * time.Hour, 200: 4 * time.Hour, 3 * 3600: 7 * time.Hour, 20 * 3600: 41 * time.Hour, 1e300: MaxLinkTime, math.Inf(1): MaxLinkTime,
 	} {

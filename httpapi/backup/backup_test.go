@@ -40,7 +40,7 @@ func written(t testing.TB) (data []byte, state string, chunks [][]byte) {
 	return out.Bytes(), state, chunks
 }
 
-func TestWhatIsReadIsWhatWasWritten(t *testing.T) {
+func TestBackupRoundTrip(t *testing.T) {
 	data, state, chunks := written(t)
 	var gotState strings.Builder
 	var got [][]byte
@@ -108,8 +108,8 @@ func TestPackedBackups(t *testing.T) {
 	}
 }
 
-// TestNothingDamagedIsTakenForWhole cuts a backup off and flips bits in it.
-func TestNothingDamagedIsTakenForWhole(t *testing.T) {
+// TestBackupDamageIsDetected cuts a backup off and flips bits in it.
+func TestBackupDamageIsDetected(t *testing.T) {
 	data, _, _ := written(t)
 	end := bytes.LastIndex(data, []byte(trailerName))
 	for _, size := range []int{0, 1, 511, 512, 513, 1024, 1536, len(data) / 2, end - 1, end, end + 512, end + 700} {

@@ -88,7 +88,7 @@ func tone(seconds float64, pitch float64) []byte {
 	return data
 }
 
-func TestTheWholeLifeOfAFile(t *testing.T) {
+func TestFileLifecycle(t *testing.T) {
 	t.Parallel()
 	node := nodetest.New(t, 1).Node(0)
 	s := newShell(t)
@@ -248,8 +248,8 @@ func TestTheWholeLifeOfAFile(t *testing.T) {
 	}
 }
 
-// TestTheTrash deletes and restores as a person types it.
-func TestTheTrash(t *testing.T) {
+// TestTrashCommands deletes and restores as a person types it.
+func TestTrashCommands(t *testing.T) {
 	t.Parallel()
 	node := nodetest.New(t, 1).Node(0)
 	s := newShell(t)

@@ -31,7 +31,7 @@ func conversion(t *testing.T, args ...string) ConvertCmd {
 	return commands.Convert
 }
 
-func TestOnlyGivenOptionsAreSent(t *testing.T) {
+func TestConvertSendsOnlyGivenOptions(t *testing.T) {
 	for args, want := range map[string]string{
 		"":                            `{}`,
 		"--crf 0 --video-codec copy":  `{"crf":"0","video_codec":"copy"}`,
@@ -125,7 +125,7 @@ func TestConvertingOnANodeOfAnotherVersion(t *testing.T) {
 	}
 }
 
-func TestTheHelpTellsWhatThereIs(t *testing.T) {
+func TestConvertHelpListsTheChoices(t *testing.T) {
 	for _, flag := range conversion(t).known.Options {
 		if help := optionHelp(flag, node.Conversions().Formats); help == "" {
 			t.Errorf("nothing about %s", flag.Name)

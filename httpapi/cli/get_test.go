@@ -84,8 +84,8 @@ func TestGetRefusesOtherBytes(t *testing.T) {
 	}
 }
 
-// TestWhatMallaReadsAndMakesKeepsItsEnding: when it is saved.
-func TestWhatMallaReadsAndMakesKeepsItsEnding(t *testing.T) {
+// TestGetKeepsKnownExtensions: when it is saved.
+func TestGetKeepsKnownExtensions(t *testing.T) {
 	for _, ending := range media.Extensions() {
 		if got := httpapi.FileName("x."+ending, ""); got != "x."+ending {
 			t.Errorf("x.%s is saved as %s", ending, got)

@@ -79,7 +79,7 @@ func TestAddingAMissingFolderFails(t *testing.T) {
 
 // The commands wait for the copies that there should be: then the disk may be disconnected, and
 // the node may go.
-func TestAFolderIsCopiedBeforeItGoes(t *testing.T) {
+func TestServedFolderIsCopiedBeforeRemoval(t *testing.T) {
 	t.Parallel()
 	f := newServed(t)
 	dir := f.add("a.wav", 220, 2)
@@ -106,7 +106,7 @@ func TestAFolderIsCopiedBeforeItGoes(t *testing.T) {
 
 // Files that nobody copies are listed first, and lost only by force. What should have copies
 // gets them even then.
-func TestTheLastCopyGoesOnlyByForce(t *testing.T) {
+func TestServedFolderLastCopyNeedsForce(t *testing.T) {
 	t.Parallel()
 	f := newServed(t)
 	dir, name := f.add("alone.wav", 440, 0), f.node.Name()

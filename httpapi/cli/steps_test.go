@@ -279,7 +279,7 @@ func (k *keeper) check() {
 
 // Whatever people and programs do with files of the same names, in whichever order: every version
 // that the mesh has confirmed is in the library or in the trash, byte for byte.
-func TestNoConfirmedVersionIsLost(t *testing.T) {
+func TestSyncLosesNoConfirmedVersion(t *testing.T) {
 	t.Parallel()
 	k := &keeper{served: newServed(t), chance: suite.Rand(t), card: filepath.Join(t.TempDir(), "card"), disk: filepath.Join(t.TempDir(), "disk"), confirmed: map[string]string{}}
 	var err error

@@ -17,7 +17,7 @@ import (
 
 // A folder that is put again and again is in the library as it is on the disk: what is
 // new, corrected, renamed or deleted.
-func TestAFolderStaysInStep(t *testing.T) {
+func TestSyncKeepsAFolderInStep(t *testing.T) {
 	t.Parallel()
 	node := nodetest.New(t, 1).Node(0)
 	s := newShell(t)
@@ -214,7 +214,7 @@ func TestAnotherMemoryCardReplacesNothing(t *testing.T) {
 }
 
 // What put does not read says nothing of what was in it.
-func TestOnlyWhatHasGoneMayGoToTheTrash(t *testing.T) {
+func TestSyncTrashesOnlyDeletedFiles(t *testing.T) {
 	t.Parallel()
 	node := nodetest.New(t, 1).Node(0)
 	s := newShell(t)

@@ -46,7 +46,7 @@ func contents(t *testing.T, dir string) []string {
 
 // What came in goes out as it was, and what somebody did with it goes along: into another
 // mesh, and out of that again.
-func TestALibraryLeavesAsItCame(t *testing.T) {
+func TestTakeoutOfALibraryIsUnchanged(t *testing.T) {
 	t.Parallel()
 	in := t.TempDir()
 	for name, data := range map[string][]byte{
@@ -67,7 +67,7 @@ func lays(t *testing.T, path string, data []byte) {
 }
 
 // The same of a collection with every kind of file that people have.
-func TestACollectionLeavesAsItCame(t *testing.T) {
+func TestTakeoutOfACollectionIsUnchanged(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
 	in := t.TempDir()

@@ -25,7 +25,7 @@ func TestCallsOfTelevisions(t *testing.T) {
 	}
 }
 
-func TestOnlyTheSameNetworkIsAnswered(t *testing.T) {
+func TestControlAnswersOnlyTheSameNetwork(t *testing.T) {
 	s := New(Config{
 		View: state.New().View, Cut: func() bool { return false }, Icon: http.NotFoundHandler(),
 		Near: func(a netip.Addr) bool { return netip.MustParsePrefix("192.168.1.0/24").Contains(a) },

@@ -42,7 +42,7 @@ func TestFilesAreFoundAgain(t *testing.T) {
 	}
 }
 
-func TestWhatJellyfinKnows(t *testing.T) {
+func TestJellyfinData(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch r.URL.Path {
 		case "/System/Info/Public":
@@ -73,7 +73,7 @@ func TestWhatJellyfinKnows(t *testing.T) {
 	}
 }
 
-func TestWhatLiesBesideFilms(t *testing.T) {
+func TestJellyfinSidecarFiles(t *testing.T) {
 	dir := t.TempDir()
 	for name, text := range map[string]string{
 		"Heat (1995).nfo": "\ufeff<movie><title>Heat</title><userrating>8</userrating><playcount>2</playcount><lastplayed>2024-05-06 20:15:00</lastplayed></movie>\nhttps://example.invalid/",

@@ -25,7 +25,7 @@ func read(t *testing.T, f Feed) *gofeed.Feed {
 	return got
 }
 
-func TestAParserReadsWhatWasWritten(t *testing.T) {
+func TestFeedIsReadByAParser(t *testing.T) {
 	const odd = `Tom & "Jerry" </title><script>alert(1)</script> 日本`
 	got := read(t, Feed{Title: odd, Author: "ana", Text: odd, Page: "https://m.example/w/x", Address: "https://m.example/w/x/feed", Cover: "https://m.example/w/x/covers/feed.jpg", Entries: []Entry{
 		{ID: "m1", Title: odd, Author: "A\x00B", Came: now.Add(-time.Hour), Seconds: 61.6, Address: "https://m.example/e/m1.mp3?a=1&b=2", Type: "audio/mpeg", Bytes: 1 << 40, Cover: "https://m.example/c.jpg"},

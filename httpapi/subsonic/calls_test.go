@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// TestTheSchemaHasEveryCall keeps the list whole by which the answers are tested.
-func TestTheSchemaHasEveryCall(t *testing.T) {
+// TestSchemaHasEveryCall keeps the list whole by which the answers are tested.
+func TestSchemaHasEveryCall(t *testing.T) {
 	schema, err := os.ReadFile("testdata/opensubsonic.txt")
 	if err != nil {
 		t.Fatal(err)

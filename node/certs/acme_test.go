@@ -292,7 +292,7 @@ func (g *gate) port() int { return g.Addr().(*net.TCPAddr).Port }
 
 // One node asks for all, any of them answers the authority, and when that node is dead
 // another one renews.
-func TestTheMeshAsksForACertificate(t *testing.T) {
+func TestACMEGetsACertificate(t *testing.T) {
 	byTLS, byHTTP := newGate(t), newGate(t)
 	ca, trusts := newAuthority(t, byHTTP.port(), byTLS.port())
 	var nodes []*process

@@ -37,7 +37,7 @@ func TestFilesThatCannotBeUsed(t *testing.T) {
 	}
 }
 
-func TestAKeyThatOthersCanRead(t *testing.T) {
+func TestFilesWithAKeyThatOthersCanRead(t *testing.T) {
 	cert, key := certstest.New(t, "a.test").Write(t, t.TempDir())
 	if _, said := open(t, cert, key); said.Len() > 0 {
 		t.Errorf("of a key that is kept well: %s", said)
@@ -79,7 +79,7 @@ func TestLinksThatLeadElsewhere(t *testing.T) {
 	}
 }
 
-func TestABrokenPairLeavesTheOldOne(t *testing.T) {
+func TestFilesKeepTheOldPairIfTheNewIsBroken(t *testing.T) {
 	dir := t.TempDir()
 	cert, key := certstest.New(t, "old.test").Write(t, dir)
 	f, said := open(t, cert, key)
@@ -102,7 +102,7 @@ func TestABrokenPairLeavesTheOldOne(t *testing.T) {
 	}
 }
 
-func TestTheNameOfACertificate(t *testing.T) {
+func TestFilesGiveTheCertificateName(t *testing.T) {
 	for want, names := range map[string][]string{
 		"a.test": {"*.test", "a.test", "b.test"}, "b.test": {"a.test", "b.test", "10.0.0.9"}, "10.0.0.7": {"10.0.0.7"}, "": {"*.lan"},
 	} {

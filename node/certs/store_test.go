@@ -141,9 +141,9 @@ func TestLocksOfTheProcessBefore(t *testing.T) {
 	})
 }
 
-// TestALockShowsWhatOthersDid: a node that gets one looks whether there is a certificate
+// TestStoreLockShowsChangesOfOthers: a node that gets one looks whether there is a certificate
 // by now, and its state may lag.
-func TestALockShowsWhatOthersDid(t *testing.T) {
+func TestStoreLockShowsChangesOfOthers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		mesh := &late{newAgreement(t), state.New()}
 		if err := mesh.storeOf(t, "n2").Store(t.Context(), "ca/a.test/a.crt", nil); err != nil {

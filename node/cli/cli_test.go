@@ -55,9 +55,9 @@ func TestScrubEvery(t *testing.T) {
 	}
 }
 
-// TestAPodIsNamedByKubernetes: the name of a machine does not tell which node it is, that of
+// TestKubernetesNamesThePod: the name of a machine does not tell which node it is, that of
 // a pod does.
-func TestAPodIsNamedByKubernetes(t *testing.T) {
+func TestKubernetesNamesThePod(t *testing.T) {
 	host, _ := os.Hostname()
 	host, _, _ = strings.Cut(host, ".")
 	for _, row := range []struct{ what, given, kubernetes, want string }{

@@ -27,7 +27,7 @@ func TestLogFile(t *testing.T) {
 	}
 }
 
-func TestTheJournalIsToldHowBadItIs(t *testing.T) {
+func TestLogGivesTheJournalItsPriority(t *testing.T) {
 	var said bytes.Buffer
 	log := slog.New(slog.NewTextHandler(journalWriter{&said}, &slog.HandlerOptions{ReplaceAttr: withoutTime}))
 	log.Warn("a disk is full")

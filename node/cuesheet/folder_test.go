@@ -65,7 +65,7 @@ func told(all []state.Command) string {
 
 func asItIs(c state.Content) (state.Content, string) { return c, "flac" }
 
-func TestWhichSheetMakesSongsOfWhichFile(t *testing.T) {
+func TestSheetIsMatchedToItsFile(t *testing.T) {
 	for name, row := range map[string]struct {
 		sounds map[string]float64
 		sheets map[string]string
@@ -90,7 +90,7 @@ func TestWhichSheetMakesSongsOfWhichFile(t *testing.T) {
 	}
 }
 
-func TestWhoseTagsMayHaveASheet(t *testing.T) {
+func TestSheetInTags(t *testing.T) {
 	for format, want := range map[media.Container]bool{media.FLAC: true, media.Ogg: true, media.WavPack: true, media.APE: true, media.TTA: true, media.MPC8: true, media.MP3: false, media.WAV: false} {
 		for _, length := range []float64{60, 1200} { // a song beside others, and what may be an album
 			m := put("a", "")
@@ -102,7 +102,7 @@ func TestWhoseTagsMayHaveASheet(t *testing.T) {
 	}
 }
 
-func TestWhatTheSongsOfASheetAreCalled(t *testing.T) {
+func TestSheetNamesItsSongs(t *testing.T) {
 	file := put("Best of (CD 2).flac", "")
 	file.Content.Tags = state.TagsOf(map[string]string{"title": "Best of", "genre": "Pop", "comment": "ripped"})
 	sheet, err := sidecar.ParseCueSheet([]byte("FILE x WAVE\nTRACK 01 AUDIO\nTITLE \"A/B: ?\"\nPERFORMER Ana\nINDEX 01 00:00:00\nTRACK 02 AUDIO\nPERFORMER Bob\nINDEX 01 01:00:00\nTRACK 03 MODE1/2352\nINDEX 01 02:00:00"))

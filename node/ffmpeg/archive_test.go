@@ -11,7 +11,7 @@ import (
 	"malla/node/nodetest/suite"
 )
 
-func TestWhatIsPackedIsToBeUnpacked(t *testing.T) {
+func TestArchiveFilesMustBeUnpacked(t *testing.T) {
 	suite.Long(t)
 	var packed, zipped bytes.Buffer
 	w := tar.NewWriter(&packed)

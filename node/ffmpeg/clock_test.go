@@ -7,8 +7,8 @@ import (
 	"malla/node/nodetest/suite"
 )
 
-// TestAClockThatStartsAnew measures recordings that were put one behind the other.
-func TestAClockThatStartsAnew(t *testing.T) {
+// TestClockThatRestarts measures recordings that were put one behind the other.
+func TestClockThatRestarts(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})

@@ -30,7 +30,7 @@ func covered(t *testing.T, name string) string {
 		"-metadata:s:v:0", "comment=Cover (back)", "-metadata:s:v:1", "comment=Cover (front)")...)
 }
 
-func TestTheFrontCoverIsKeptFromEachToEach(t *testing.T) {
+func TestCoverIsKeptBetweenAllFormats(t *testing.T) {
 	suite.Long(t)
 	r := newRunner(t, Limits{})
 	for _, from := range []string{"a.mp3", "a.flac", "a.ogg", "a.opus", "a.m4a", "a.mka"} {
@@ -54,7 +54,7 @@ func TestTheFrontCoverIsKeptFromEachToEach(t *testing.T) {
 }
 
 // A picture of some hundred kilobytes is a long tag.
-func TestALargeCoverFitsIntoOgg(t *testing.T) {
+func TestCoverThatIsLargeFitsIntoOgg(t *testing.T) {
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	picture := makeMedia(t, "large.png", "-f", "lavfi", "-i", "nullsrc=size=600x600,geq=random(1)*255:128:128", "-frames:v", "1")

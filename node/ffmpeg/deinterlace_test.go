@@ -130,7 +130,7 @@ func TestWholePicturesThatAreCalledInterlacedStayAsTheyAre(t *testing.T) {
 	}
 }
 
-func TestWhatBecomesOfFieldsIsSaid(t *testing.T) {
+func TestDeinterlaceIsReported(t *testing.T) {
 	film := media.Info{Container: media.MOV, Kind: media.Video, Duration: 1, Streams: []media.Stream{{Type: "video", Codec: "h264", PixFmt: "yuv420p", Width: 720, Height: 576, FPS: 25, Interlaced: true}}}
 	for _, row := range []struct {
 		format string

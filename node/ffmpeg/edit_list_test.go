@@ -7,9 +7,9 @@ import (
 	"malla/node/nodetest/suite"
 )
 
-// TestWhatWasCutAwayOnAPhoneIsNeverShown: its film still has all from the key picture
+// TestEditListHidesTrimmedFrames: a film that was trimmed on a phone still has all from the key picture
 // before the cut on, and tells players to begin later. Here that part is dark.
-func TestWhatWasCutAwayOnAPhoneIsNeverShown(t *testing.T) {
+func TestEditListHidesTrimmedFrames(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})

@@ -33,7 +33,7 @@ func withProbe(t *testing.T, script string) *Runner {
 	return r
 }
 
-func TestAFaultOfTheNodeIsNoJudgementOnTheFile(t *testing.T) {
+func TestFaultOfTheNodeDoesNotBlameTheFile(t *testing.T) {
 	film := makeMedia(t, "a.mkv", filmArgs...)
 	last := `for file; do :; done; `
 	for _, row := range []struct {
@@ -65,7 +65,7 @@ func TestAFaultOfTheNodeIsNoJudgementOnTheFile(t *testing.T) {
 	}
 }
 
-func TestAProbeThatWaitsForTheMachineIsNoJudgementOnTheFile(t *testing.T) {
+func TestFaultOfAWaitingProbeDoesNotBlameTheFile(t *testing.T) {
 	r := withProbe(t, `exec sleep 60`)
 	r.limits.Probe = 300 * time.Millisecond
 	if _, err := r.Probe(t.Context(), makeMedia(t, "a.mkv", filmArgs...)); !errors.Is(err, ErrBusy) {
@@ -73,7 +73,7 @@ func TestAProbeThatWaitsForTheMachineIsNoJudgementOnTheFile(t *testing.T) {
 	}
 }
 
-func TestAnIndexThatTheSystemKeepsFromBeingReadIsMadeLater(t *testing.T) {
+func TestFaultPostponesAnIndex(t *testing.T) {
 	path := makeMedia(t, "a.mkv", filmArgs...)
 	info := probe(t, newRunner(t, Limits{}), path)
 	if x, err := withProbe(t, `kill -KILL $$`).Index(t.Context(), path, info); !errors.Is(err, ErrBusy) {
@@ -87,7 +87,7 @@ func TestAnIndexThatTheSystemKeepsFromBeingReadIsMadeLater(t *testing.T) {
 	}
 }
 
-func TestADurationIsNotGuessedSinceTheSystemKilledFFmpeg(t *testing.T) {
+func TestFaultOfAKilledFFmpegGuessesNoDuration(t *testing.T) {
 	r := newRunner(t, Limits{})
 	r.tools.Free = errScript
 	live := makeMedia(t, "live.mkv", with(filmArgs, "-live", "1")...)
@@ -97,7 +97,7 @@ func TestADurationIsNotGuessedSinceTheSystemKilledFFmpeg(t *testing.T) {
 	}
 }
 
-func TestAMemoryThatAFileEatsIsItsOwnDoing(t *testing.T) {
+func TestFaultBlamesAFileThatExhaustsMemory(t *testing.T) {
 	killed := outcome{state: "signal: killed"}
 	if !killed.nodeAtFault(t.Context(), "/x") {
 		t.Error("a small ffprobe that was killed is to blame")
@@ -111,7 +111,7 @@ func TestAMemoryThatAFileEatsIsItsOwnDoing(t *testing.T) {
 	}
 }
 
-func TestADiskThatFailsIsNotTheEndOfTheFile(t *testing.T) {
+func TestFaultOfTheDiskIsNotTheEndOfTheFile(t *testing.T) {
 	if err := readThrough(t.Context(), io.MultiReader(strings.NewReader("film"), iotest.ErrReader(syscall.EIO))); !errors.Is(err, syscall.EIO) {
 		t.Errorf("got %v", err)
 	}
@@ -120,7 +120,7 @@ func TestADiskThatFailsIsNotTheEndOfTheFile(t *testing.T) {
 	}
 }
 
-func TestAFilmThatCannotBeCheckedNowIsNotEncodedAgain(t *testing.T) {
+func TestFaultDuringACheckDoesNotEncodeAgain(t *testing.T) {
 	path := makeMedia(t, "a.mkv", filmArgs...)
 	r := newRunner(t, Limits{})
 	info := probe(t, r, path)
@@ -148,7 +148,7 @@ func TestSubtitlesDoNotEndWhereTheSystemKilledFFmpeg(t *testing.T) {
 	}
 }
 
-func TestAnOutputThatCannotBeReadIsNoJudgementOnTheInput(t *testing.T) {
+func TestFaultOfAnUnreadableOutputDoesNotBlameTheInput(t *testing.T) {
 	r := newRunner(t, Limits{})
 	out := writeFile(t, "out", readFile(t, makeMedia(t, "a.mp4", filmArgs...))[:5000])
 	_, err := r.Describe(t.Context(), Params{Output: out}, Report{})

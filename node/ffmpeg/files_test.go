@@ -32,7 +32,7 @@ func scattered(t *testing.T, p Params, files int) Params {
 	return p
 }
 
-func TestAnInputInSeveralFilesIsOneFile(t *testing.T) {
+func TestInputInSeveralFilesIsOneFile(t *testing.T) {
 	suite.Long(t)
 	r := newRunner(t, Limits{})
 	for name, c := range map[string]struct{ input, format, options string }{
@@ -64,7 +64,7 @@ func packetsOf(t *testing.T, path string) string {
 	return say(t, "-v", "error", "-i", path, "-map", "0", "-c", "copy", "-f", "framemd5", "-")
 }
 
-func TestASegmentOfSeveralFiles(t *testing.T) {
+func TestInputInSeveralFilesGivesASegment(t *testing.T) {
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	p := Params{Input: makeMedia(t, "keys.mp4", append(filmArgs, "-g", "10")...), To: to("mp4", Options{}), Threads: 1}
@@ -107,7 +107,7 @@ func TestFilesOfAnInputAreChecked(t *testing.T) {
 	}
 }
 
-func TestNoFileOfAnInputIsInTheLog(t *testing.T) {
+func TestInputFileNamesStayOutOfTheLog(t *testing.T) {
 	r := newRunner(t, Limits{})
 	p := Params{Input: song(t), To: to("wav", Options{}), Threads: 1}
 	p.Info = probe(t, r, p.Input)

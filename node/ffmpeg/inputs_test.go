@@ -50,7 +50,7 @@ func dsf(times uint32) []byte {
 	return append(b, sound...)
 }
 
-func TestWhatPeopleHaveIsTaken(t *testing.T) {
+func TestInputsThatPeopleHaveAreAccepted(t *testing.T) {
 	r := newRunner(t, Limits{})
 	tone := []string{"-f", "lavfi", "-i", "sine=sample_rate=48000:duration=0.5"}
 	picture := []string{"-f", "lavfi", "-i", "testsrc2=size=64x48:rate=25:duration=0.5"}

@@ -10,9 +10,9 @@ import (
 	"malla/node/nodetest/suite"
 )
 
-// TestAPictureThatChangesItsShapeGetsBars converts television that goes from one form to
+// TestLetterboxForAPictureThatChangesShape converts television that goes from one form to
 // another: of other pixels, and of another number of them.
-func TestAPictureThatChangesItsShapeGetsBars(t *testing.T) {
+func TestLetterboxForAPictureThatChangesShape(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})

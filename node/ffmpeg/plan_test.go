@@ -93,9 +93,9 @@ func TestFilmsAreCutByCost(t *testing.T) {
 	}
 }
 
-// TestAClipStaysWholeOnOneMachine: its encoder keeps both processors busy by itself. More
+// TestPlanKeepsAClipWholeOnOneMachine: its encoder keeps both processors busy by itself. More
 // machines share it, and what takes long is cut also for one.
-func TestAClipStaysWholeOnOneMachine(t *testing.T) {
+func TestPlanKeepsAClipWholeOnOneMachine(t *testing.T) {
 	for _, row := range []struct {
 		format  string
 		seconds int
@@ -128,7 +128,7 @@ func TestFilmsAreCutBesideKeyPictures(t *testing.T) {
 	}
 }
 
-func TestWhatStaysWholeSaysWhy(t *testing.T) {
+func TestPlanSaysWhyAFileStaysWhole(t *testing.T) {
 	info, x := feature720(60)
 	cheap, few := feature720(3)
 	uneven := x

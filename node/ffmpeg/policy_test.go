@@ -9,7 +9,7 @@ import (
 	"malla/node/media"
 )
 
-func TestWhatOneNodeTookInAllConvert(t *testing.T) {
+func TestPolicyIsTheSameForImportAndConversion(t *testing.T) {
 	info := func(hours float64) media.Info {
 		return media.Info{Container: media.MP3, Kind: media.Audio, Duration: hours * 3600, Streams: []media.Stream{{Type: "audio", Codec: "mp3", Channels: 1, SampleRate: 22050}}}
 	}

@@ -40,7 +40,7 @@ func isRed(p *image.YCbCr) bool {
 	return near(float64(c[0]), 76, 8) && near(float64(c[1]), 85, 8) && near(float64(c[2]), 255, 8)
 }
 
-func TestASongShowsItsFrontCoverAndItsSound(t *testing.T) {
+func TestPreviewsOfASong(t *testing.T) {
 	suite.Long(t)
 	r := newRunner(t, Limits{})
 	for _, name := range []string{"a.mp3", "a.flac", "a.ogg", "a.m4a", "a.mka"} {
@@ -58,7 +58,7 @@ func TestASongShowsItsFrontCoverAndItsSound(t *testing.T) {
 	}
 }
 
-func TestADamagedCoverCostsNothingElse(t *testing.T) {
+func TestPreviewsSurviveADamagedCover(t *testing.T) {
 	r := newRunner(t, Limits{})
 	for _, name := range []string{"a.mp3", "a.flac"} {
 		song := readFile(t, covered(t, name))
@@ -72,7 +72,7 @@ func TestADamagedCoverCostsNothingElse(t *testing.T) {
 	}
 }
 
-func TestAFilmShowsWhatItIsLike(t *testing.T) {
+func TestPreviewsOfAFilm(t *testing.T) {
 	suite.Long(t)
 	r := newRunner(t, Limits{})
 	film := []string{"-f", "lavfi", "-i", "color=black:size=320x180:rate=10:duration=2[a];testsrc2=size=320x180:rate=10:duration=4[b];[a][b]concat", "-pix_fmt", "yuv420p", "-threads", "1"}

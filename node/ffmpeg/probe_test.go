@@ -310,7 +310,7 @@ func TestVersions(t *testing.T) {
 	}
 }
 
-func TestASlowProbeIsStopped(t *testing.T) {
+func TestProbeThatIsSlowIsStopped(t *testing.T) {
 	r, err := New(t.Context(), Config{Logger: slog.New(slog.DiscardHandler), Limits: Limits{Probe: time.Nanosecond}})
 	if err != nil {
 		t.Fatal(err)

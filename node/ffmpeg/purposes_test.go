@@ -79,7 +79,7 @@ func TestPurposesConvert(t *testing.T) {
 	}
 }
 
-func TestTheArchiveIsExact(t *testing.T) {
+func TestPurposeArchiveIsLossless(t *testing.T) {
 	t.Parallel()
 	suite.Long(t)
 	r := newRunner(t, Limits{})

@@ -91,7 +91,7 @@ func cancelKills(t *testing.T, r *Runner, p Params) {
 	}
 }
 
-func TestTheChildIsConfined(t *testing.T) {
+func TestRunConfinesTheChild(t *testing.T) {
 	r := newRunner(t, Limits{})
 	p := slowFilm(t, r)
 	r.encoding.keepPriority = false
@@ -153,7 +153,7 @@ func checkConfined(t *testing.T, dir string) {
 }
 
 // The test program runs itself as a node that is killed while it converts.
-func TestAChildDiesWithItsNode(t *testing.T) {
+func TestRunEndsTheChildWithItsNode(t *testing.T) {
 	if in := os.Getenv("MALLA_TEST_NODE_INPUT"); in != "" {
 		r := newRunner(t, Limits{})
 		p := Params{Input: in, Output: os.Getenv("MALLA_TEST_NODE_OUTPUT"), Info: probe(t, r, in), To: to("webm", Options{}), Threads: 1}
@@ -161,7 +161,7 @@ func TestAChildDiesWithItsNode(t *testing.T) {
 		t.Fatalf("it ended by itself: %v", err)
 	}
 	p := slowFilm(t, newRunner(t, Limits{}))
-	node := exec.Command(os.Args[0], "-test.run=^TestAChildDiesWithItsNode$")
+	node := exec.Command(os.Args[0], "-test.run=^TestRunEndsTheChildWithItsNode$")
 	node.Env = append(os.Environ(), "MALLA_TEST_NODE_INPUT="+p.Input, "MALLA_TEST_NODE_OUTPUT="+p.Output)
 	out, err := node.StdoutPipe()
 	if err != nil {
@@ -234,7 +234,7 @@ func TestProgressRisesToOne(t *testing.T) {
 	}
 }
 
-func TestAStalledConversionIsKilled(t *testing.T) {
+func TestRunKillsAStalledConversion(t *testing.T) {
 	r := newRunner(t, Limits{Stall: 300 * time.Millisecond})
 	fifo := filepath.Join(t.TempDir(), "fifo")
 	if err := syscall.Mkfifo(fifo, 0o600); err != nil {
@@ -337,7 +337,7 @@ func TestConvertTellsWhatIsWrongWithTheFile(t *testing.T) {
 	}
 }
 
-func TestAFileCutShortConvertsAndSaysSo(t *testing.T) {
+func TestRunConvertsATruncatedFileAndSaysSo(t *testing.T) {
 	suite.Long(t)
 	r := newRunner(t, Limits{})
 	data := readFile(t, film(t))

@@ -7,7 +7,7 @@ import (
 	"malla/node/sandbox"
 )
 
-func TestAChildGetsTheFilesOfItsArguments(t *testing.T) {
+func TestSandboxAllowsTheFilesOfTheArguments(t *testing.T) {
 	for name, c := range map[string]struct {
 		child child
 		want  sandbox.Cell

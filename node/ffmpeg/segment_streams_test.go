@@ -92,7 +92,7 @@ func TestPiecesKeepEveryStream(t *testing.T) {
 	}
 }
 
-func TestWhatCannotBeJoinedIsAMismatch(t *testing.T) {
+func TestSegmentsThatCannotBeJoinedAreAMismatch(t *testing.T) {
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "in.mp4", keyedArgs...)
 	info := probe(t, r, in)

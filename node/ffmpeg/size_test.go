@@ -73,7 +73,7 @@ func TestImpossibleSizesNameTheSmallest(t *testing.T) {
 	}
 }
 
-func TestWhatCannotFitIsAnError(t *testing.T) {
+func TestSizeThatCannotFitIsAnError(t *testing.T) {
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	// The tags of a song are larger than the size: no bitrate is low enough.
@@ -130,7 +130,7 @@ func TestVideoBitrateInTwoPasses(t *testing.T) {
 	}
 }
 
-func TestACancelledPassLeavesNothing(t *testing.T) {
+func TestSizePassLeavesNothingWhenCanceled(t *testing.T) {
 	r := newRunner(t, Limits{})
 	p := slowFilm(t, r)
 	p.To = to(p.To.format.Name, Options{VideoBitrate: 500_000})

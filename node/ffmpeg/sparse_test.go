@@ -46,7 +46,7 @@ func length(spans []media.Span) (n int64) {
 	return n
 }
 
-func TestASegmentNeedsOnlyItsBytes(t *testing.T) {
+func TestSegmentNeedsOnlyItsBytes(t *testing.T) {
 	r := newRunner(t, Limits{})
 	rows := []struct{ file, codec string }{{"in.mp4", "libx264"}, {"in.mkv", "libx264"}, {"in.webm", "libvpx"}, {"in.avi", "mpeg4"}}
 	codecs := map[string][]string{

@@ -101,7 +101,7 @@ func h264Film(t *testing.T) string {
 		"-c:v", "libx264", "-preset", "ultrafast", "-g", "10", "-pix_fmt", "yuv420p", "-c:a", "aac", "-threads", "1")
 }
 
-func TestACopyHasTheSamePackets(t *testing.T) {
+func TestStreamCopyHasTheSamePackets(t *testing.T) {
 	t.Parallel()
 	suite.Long(t)
 	r := newRunner(t, Limits{})
@@ -166,7 +166,7 @@ func TestFilmCopiedAndSoundEncoded(t *testing.T) {
 }
 
 // A clip that was cut without encoding hides pictures behind an edit list.
-func TestACopyThatShowsHiddenPicturesIsEncoded(t *testing.T) {
+func TestStreamCopyThatWouldShowHiddenFramesIsEncoded(t *testing.T) {
 	t.Parallel()
 	suite.Long(t)
 	r := newRunner(t, Limits{})

@@ -197,7 +197,7 @@ func TestTooManyTracksAreBounded(t *testing.T) {
 	}
 }
 
-func TestTheRestIsEverythingButTheFilm(t *testing.T) {
+func TestStreamsRestIsEverythingButTheVideo(t *testing.T) {
 	t.Parallel()
 	suite.Long(t)
 	r := newRunner(t, Limits{})

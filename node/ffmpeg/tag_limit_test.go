@@ -50,7 +50,7 @@ func crowdedFiles(t *testing.T, tags int) map[string][]byte {
 	}
 }
 
-func TestASongWithThousandsOfTagsIsRefusedAtOnce(t *testing.T) {
+func TestTagLimitRefusesThousandsOfTagsAtOnce(t *testing.T) {
 	r := newRunner(t, Limits{})
 	for name, data := range crowdedFiles(t, 20_000) {
 		begin := time.Now()

@@ -109,7 +109,7 @@ func TestSongsAreReadBetweenTheirTags(t *testing.T) {
 }
 
 // A picture in an APE tag has bytes that look like frames, which FFmpeg takes for some.
-func TestTheTagBehindASongIsNoneOfIt(t *testing.T) {
+func TestTaggedTrailerIsNotPartOfTheSong(t *testing.T) {
 	t.Parallel()
 	frame := append([]byte{0xff, 0xfb, 0x90, 0x64}, make([]byte, 413)...)
 	sound := bytes.Repeat(frame, 50)
@@ -120,7 +120,7 @@ func TestTheTagBehindASongIsNoneOfIt(t *testing.T) {
 }
 
 // Taggers leave out of which type a picture is, or write one of their own.
-func TestAPictureIsToldByItsBytes(t *testing.T) {
+func TestTaggedPictureTypeComesFromItsBytes(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})

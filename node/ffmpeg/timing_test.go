@@ -49,7 +49,7 @@ func heardFrom(t *testing.T, path string) float64 {
 	return 0
 }
 
-func TestASoundThatStartsLateKeepsItsPlace(t *testing.T) {
+func TestTimingOfAudioThatStartsLate(t *testing.T) {
 	suite.Long(t)
 	r := newRunner(t, Limits{})
 	// Matroska by FFmpeg tells when a stream ends, not how long it is.
@@ -76,7 +76,7 @@ func TestASoundThatStartsLateKeepsItsPlace(t *testing.T) {
 	})
 }
 
-func TestAPictureThatStaysLongIsNoDamage(t *testing.T) {
+func TestTimingOfALongStillFrameIsNotDamage(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
@@ -92,7 +92,7 @@ func TestAnAVIOfKeyPicturesIsCutRight(t *testing.T) {
 	inPieces(t, r, in, "mp4")
 }
 
-func TestATimecodeIsKept(t *testing.T) {
+func TestTimingKeepsATimecode(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
@@ -109,7 +109,7 @@ func TestATimecodeIsKept(t *testing.T) {
 	}
 }
 
-func TestTheClockOfACameraIsNotExact(t *testing.T) {
+func TestTimingOfAnInexactCameraClock(t *testing.T) {
 	film := func(fps float64) media.Info {
 		return media.Info{Container: media.MOV, Kind: media.Video, Duration: 1, Streams: []media.Stream{{Type: "video", Codec: "h264", Width: 64, Height: 48, FPS: fps}}}
 	}

@@ -89,7 +89,7 @@ func TestFilesAreAddedInParallelAsIfInOrder(t *testing.T) {
 	})
 }
 
-func TestALookAtWhatHasChangedFindsTheSame(t *testing.T) {
+func TestScanOfChangesFindsTheSameAsAFullOne(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		want := outcome(t, 1000, 0, false)
 		if got := outcome(t, 1000, 0, true); got != want {
@@ -110,7 +110,7 @@ func (s *lockedSource) Uint64() uint64 {
 	return s.src.Uint64()
 }
 
-func TestALongScanReportsItsProgress(t *testing.T) {
+func TestScanReportsItsProgress(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, lib, _ := reading(t, 0, state.Source{})
 		for i := range 100 {

@@ -12,7 +12,7 @@ import (
 )
 
 // A disk that is mounted in a folder and goes away takes none of its files along.
-func TestADiskInAFolderGoesAway(t *testing.T) {
+func TestMountInAFolderGoesAway(t *testing.T) {
 	r, lib, now := reading(t, 3, state.Source{Follow: true})
 	disk := r.at("disk")
 	mount := func() {

@@ -12,7 +12,7 @@ import (
 	"malla/cluster/state"
 )
 
-func TestWhatIsLookedAtAfterAChange(t *testing.T) {
+func TestPartialScanScope(t *testing.T) {
 	r, _, _ := reading(t, 0, state.Source{})
 	for _, in := range []string{"one/album/a", "one/other/a", "two/a", "left out/.ignore", "left out/in/a", "show/theme-music/a"} {
 		lay(t, r.at(in), in)
@@ -49,7 +49,7 @@ func TestWhatIsLookedAtAfterAChange(t *testing.T) {
 	}
 }
 
-func TestAFileIsReadOnceItIsWritten(t *testing.T) {
+func TestPartialScanReadsAFileOnceItIsWritten(t *testing.T) {
 	r, lib, _ := reading(t, 0, state.Source{})
 	lay(t, r.at("b"), "b")
 	lay(t, r.at("in/a"), "a")
@@ -109,7 +109,7 @@ func TestNewFilesAreAddedSoon(t *testing.T) {
 	}
 }
 
-func TestALookIsRepeated(t *testing.T) {
+func TestPartialScanIsRepeated(t *testing.T) {
 	for name, row := range map[string]struct {
 		err  error
 		want time.Duration

@@ -126,7 +126,7 @@ func standing(lib *library, path string) string {
 	return "gone"
 }
 
-func TestADeletedFileGoesIntoTheTrashAndComesBack(t *testing.T) {
+func TestScanTrashesAndRestoresADeletedFile(t *testing.T) {
 	r, lib, now := reading(t, 9, state.Source{Follow: true})
 	want := func(when, path, want string) {
 		t.Helper()
@@ -164,7 +164,7 @@ func TestADeletedFileGoesIntoTheTrashAndComesBack(t *testing.T) {
 	want("when it is back after the trash was emptied", "2/5.txt", "there")
 }
 
-func TestNothingGoesIntoTheTrashBecauseADiskWasAway(t *testing.T) {
+func TestScanTrashesNothingAfterADiskWasAway(t *testing.T) {
 	r, lib, now := reading(t, 9, state.Source{Follow: true})
 	away := r.source.Dir + " away"
 	if err := errors.Join(os.Rename(r.source.Dir, away), os.Mkdir(r.source.Dir, 0o700)); err != nil {
@@ -192,7 +192,7 @@ func TestNothingGoesIntoTheTrashBecauseADiskWasAway(t *testing.T) {
 }
 
 // Who reads a folder no more serves its files until others have copied them.
-func TestAFolderIsLeftOnceItsFilesAreCopied(t *testing.T) {
+func TestFolderIsLeftOnceItsFilesAreCopied(t *testing.T) {
 	r, lib, _ := reading(t, 3, state.Source{Copies: 1})
 	if _, err := lib.Propose(t.Context(), state.RemoveSource{ID: "s1", Limit: 99}); err != nil {
 		t.Fatal(err)
@@ -228,7 +228,7 @@ func TestAFolderIsLeftOnceItsFilesAreCopied(t *testing.T) {
 }
 
 // Somebody removes a folder and adds it again: its old reader ends after the new one has begun.
-func TestAFolderThatIsAddedAgainIsServed(t *testing.T) {
+func TestFolderThatIsAddedAgainIsServed(t *testing.T) {
 	r, lib, _ := reading(t, 3, state.Source{Copies: 1})
 	lib.do(t, state.RemoveSource{ID: "s1", Limit: 99})
 	lib.do(t, state.AddSource{Source: state.Source{ID: "s2", Node: "n1", Owner: "u1", Dir: r.source.Dir}})
@@ -251,7 +251,7 @@ func TestAFolderThatIsAddedAgainIsServed(t *testing.T) {
 	}
 }
 
-func TestAFolderIsLookedAtAlthoughItNeverRests(t *testing.T) {
+func TestScanRunsInAFolderThatNeverRests(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		events, began := make(chan struct{}), time.Now()
 		ctx, stop := context.WithCancel(t.Context())
@@ -491,7 +491,7 @@ func TestTwoFoldersOfTheSameFiles(t *testing.T) {
 }
 
 // Some programs keep size and time when they write tags.
-func TestAFileThatKeepsItsTime(t *testing.T) {
+func TestScanOfAFileThatKeepsItsTime(t *testing.T) {
 	r, lib, _ := reading(t, 0, state.Source{})
 	lay(t, r.at("a"), "a")
 	looks(t, r)
@@ -618,7 +618,7 @@ func TestAnotherFileIsNotTheOneThatIsGone(t *testing.T) {
 }
 
 // Somebody moves a folder to another disk, and leaves a link.
-func TestNothingIsMissingBehindALink(t *testing.T) {
+func TestScanMissesNothingBehindASymlink(t *testing.T) {
 	r, lib, _ := reading(t, 9, state.Source{Follow: true})
 	elsewhere := filepath.Join(t.TempDir(), "0")
 	if err := errors.Join(os.Rename(r.at("0"), elsewhere), os.Symlink(elsewhere, r.at("0"))); err != nil {

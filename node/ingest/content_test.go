@@ -33,7 +33,7 @@ func full(v reflect.Value) {
 	}
 }
 
-func TestTheStateKeepsAllThatAProbeTold(t *testing.T) {
+func TestContentKeepsAllOfAProbe(t *testing.T) {
 	var info media.Info
 	full(reflect.ValueOf(&info).Elem())
 	info.Measured = false // only of interest to whoever probes

@@ -150,7 +150,7 @@ func made(t *testing.T, name string, args ...string) string {
 	return path
 }
 
-func TestAFullDiskKeepsAFilmWhole(t *testing.T) {
+func TestImportOnAFullDiskKeepsAFilmWhole(t *testing.T) {
 	r := newRig(t)
 	film, _, err := r.Import(t.Context(), "u1", "film.mkv", r.blob(made(t, "film.mkv")), false)
 	if err != nil {
@@ -176,7 +176,7 @@ func TestAFullDiskKeepsAFilmWhole(t *testing.T) {
 	}
 }
 
-func TestWhatIsNoMediaIsNotNamed(t *testing.T) {
+func TestImportRefusesWhatIsNotMedia(t *testing.T) {
 	r := newRig(t)
 	path := filepath.Join(t.TempDir(), "text.mp4")
 	if err := os.WriteFile(path, []byte(strings.Repeat("only text ", 1000)), 0o600); err != nil {
@@ -231,8 +231,8 @@ func (busyProber) Probe(context.Context, string) (media.Info, error) {
 	return media.Info{}, ffmpeg.ErrBusy
 }
 
-// TestAFaultOfTheNodeRefusesNoUpload for good: its bytes would be discarded.
-func TestAFaultOfTheNodeRefusesNoUpload(t *testing.T) {
+// TestImportRefusesNothingForAFaultOfTheNode, not for good: its bytes would be discarded.
+func TestImportRefusesNothingForAFaultOfTheNode(t *testing.T) {
 	r := newRig(t)
 	r.Importer.cfg.FFmpeg = busyProber{r.ff}
 	if _, _, err := r.Import(t.Context(), "u1", "song.wav", r.blob(song(t, "song.wav")), false); !errors.Is(err, state.ErrNoLeader) {
@@ -240,9 +240,9 @@ func TestAFaultOfTheNodeRefusesNoUpload(t *testing.T) {
 	}
 }
 
-// TestAnUploadBecomesOneItem has a node import an upload again that died before it
+// TestImportCreatesOneItem has a node import an upload again that died before it
 // wrote down what became of it.
-func TestAnUploadBecomesOneItem(t *testing.T) {
+func TestImportCreatesOneItem(t *testing.T) {
 	r := newRig(t)
 	one := state.Arrival{Upload: "up1", Owner: "u1", Name: "song.wav", Blob: r.blob(song(t, "song.wav"))}
 	first, _, err := r.ImportUpload(t.Context(), one)
@@ -278,11 +278,11 @@ func TestAnUploadBecomesOneItem(t *testing.T) {
 	}
 }
 
-// TestALaggingNodeDoesNotMissWhatItMade has commands agreed on that this node's state
+// TestImportOnALaggingNodeFindsItsItem has commands agreed on that this node's state
 // does not show yet.
-// TestAReplacedFileStaysInTheTrash: also where a node took the new one whose clock is a month behind.
+// TestImportTrashesAReplacedFile: also where a node took the new one whose clock is a month behind.
 // The leader empties the trash by its own.
-func TestAReplacedFileStaysInTheTrash(t *testing.T) {
+func TestImportTrashesAReplacedFile(t *testing.T) {
 	r := newRig(t)
 	r.ahead = 30 * 24 * time.Hour
 	for _, cmd := range []state.Command{
@@ -312,7 +312,7 @@ func TestAReplacedFileStaysInTheTrash(t *testing.T) {
 	t.Error("what was replaced is gone for good")
 }
 
-func TestALaggingNodeDoesNotMissWhatItMade(t *testing.T) {
+func TestImportOnALaggingNodeFindsItsItem(t *testing.T) {
 	r := newRig(t)
 	item, _, err := r.Import(t.Context(), "u1", "song.wav", r.blob(song(t, "song.wav")), false)
 	if err != nil {
@@ -335,7 +335,7 @@ func (ahead) Propose(context.Context, state.Command) (state.Result, error) {
 	return state.Result{Index: 1 << 40, ID: "new"}, nil
 }
 
-func TestAFilmIsIndexedWhenItComesIn(t *testing.T) {
+func TestImportIndexesAFilm(t *testing.T) {
 	for name, indexed := range map[string]bool{"film.mp4": true, "film.mkv": false} { // which is read whole only when it must be
 		r := newRig(t)
 		path := made(t, name, "-t", "6")

@@ -119,7 +119,7 @@ func (asking) Propose(context.Context, state.Command) (state.Result, error) {
 // maxEntry is what the log takes as one entry (cluster.Propose), in bytes.
 const maxEntry = 256 << 10
 
-func TestTheLargestJobFitsIntoTheLog(t *testing.T) {
+func TestJobOfTheLargestSizeFitsIntoTheLog(t *testing.T) {
 	const hours, rate, every = 12, 60, 30 // a key each half second
 	n := hours * 3600 * rate
 	x := media.Index{TimeBase: media.Rational{Num: 1, Den: rate}, Rate: media.Rational{Num: rate, Den: 1}, Size: 1 << 40, Pictures: make([]int64, n)}

@@ -61,7 +61,7 @@ func write(t *testing.T, dir, name string, data []byte) {
 
 // Headers, covers, fonts and tags of any size are known wherever they stand,
 // though most of the file is never copied.
-func TestWhatTheContainerSaysIsKnown(t *testing.T) {
+func TestProbeReadsTheContainer(t *testing.T) {
 	dir := t.TempDir()
 	ffmpegs(t, dir, "-f lavfi -i color=gray:s=640x480:r=10:d=6,noise=alls=100:allf=t -f lavfi -i sine=d=6 -c:v mjpeg -q:v 1 -c:a pcm_s16le film.mov") // 25 MB
 	ffmpegs(t, dir, "-f lavfi -i anoisesrc=d=110:seed=1 -ac 2 -c:a pcm_s16le sound.wav")                                                              // 19 MB
@@ -188,7 +188,7 @@ func TestChunksBehindTheSoundAreRead(t *testing.T) {
 }
 
 // An Ogg comment with a cover spans pages, before the sound's own header ends.
-func TestALongCommentOfOggIsRead(t *testing.T) {
+func TestProbeReadsALongOggComment(t *testing.T) {
 	dir := t.TempDir()
 	comment := bytes.Repeat([]byte("A long story. "), 400_000) // 5.6 MB
 	write(t, dir, "tags.txt", slices.Concat([]byte(";FFMETADATA1\ntitle=T\nstory="), comment, []byte("\n")))
@@ -198,7 +198,7 @@ func TestALongCommentOfOggIsRead(t *testing.T) {
 	}
 }
 
-func TestALongAudiobookHasItsChapters(t *testing.T) {
+func TestProbeReadsTheChaptersOfALongAudiobook(t *testing.T) {
 	suite.Long(t)
 	dir := t.TempDir()
 	chapters := []byte(";FFMETADATA1\ntitle=A long book\n")

@@ -13,7 +13,7 @@ import (
 	"malla/cluster/state"
 )
 
-func TestWhatIsWrittenOutlastsWhoLeaves(t *testing.T) {
+func TestTaggedCopyOutlastsAReaderThatLeaves(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		asked, leave := context.WithCancel(t.Context())
 		ctx, end := withGracePeriod(asked, retagGrace)
@@ -30,7 +30,7 @@ func TestWhatIsWrittenOutlastsWhoLeaves(t *testing.T) {
 	})
 }
 
-func TestACopyIsMadeOnceForAllWhoReadIt(t *testing.T) {
+func TestTaggedCopyIsMadeOnceForAllReaders(t *testing.T) {
 	dir := t.TempDir()
 	synctest.Test(t, func(t *testing.T) {
 		copies := taggedCopies{keep: keepCopy, files: map[copyKey]*taggedCopy{}}

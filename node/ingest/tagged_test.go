@@ -23,7 +23,7 @@ func soundOf(t *testing.T, path string) string {
 	return string(sum)
 }
 
-func TestWhatIsSavedHasTheEditedTags(t *testing.T) {
+func TestTaggedDownloadHasTheEditedTags(t *testing.T) {
 	dir := t.TempDir()
 	r := newRig(t)
 	r.tagged.keep = 0

@@ -15,7 +15,7 @@ func fingerprinted(id string, at place) *episode {
 	return &episode{state.Media{ID: state.MediaID(id), Content: state.Content{Blob: blob}, Derived: state.Derived{Intro: &state.Intro{Fingerprint: blob}}}, at}
 }
 
-func TestALateEpisodeCausesFewComparisons(t *testing.T) {
+func TestSeasonWithALateEpisodeNeedsFewComparisons(t *testing.T) {
 	var all []*episode
 	for i := range 1000 {
 		all = append(all, fingerprinted(fmt.Sprint(i), place{number: 2 * i}))
@@ -37,7 +37,7 @@ func TestALateEpisodeCausesFewComparisons(t *testing.T) {
 	}
 }
 
-func TestOnlyOtherEpisodesOfTheSeriesAreCompared(t *testing.T) {
+func TestSeasonComparesOnlyEpisodesOfItsSeries(t *testing.T) {
 	one := place{year: 2005, number: 1}
 	for name, c := range map[string]struct {
 		other *episode

@@ -52,7 +52,7 @@ func FuzzSavedNames(f *testing.F) {
 	})
 }
 
-func TestWhatTurnsTextEndsWithIt(t *testing.T) {
+func TestFileNameClosesDirectionMarks(t *testing.T) {
 	for text, want := range map[string]string{
 		"plain שלום": "plain שלום", "a\u202eb": "\u2068a\u202eb\u2069", "a\u2069b": "\u2068ab\u2069", "a\u2067b": "\u2068a\u2067b\u2069\u2069",
 	} {

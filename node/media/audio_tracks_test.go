@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestTheMainTrackIsHeard(t *testing.T) {
+func TestAudioTrackChoicePrefersTheMainOne(t *testing.T) {
 	type track struct{ title, flags string }
 	for _, row := range []struct {
 		what   string

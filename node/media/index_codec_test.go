@@ -24,7 +24,7 @@ func feature(fps Rational) Index {
 	return x
 }
 
-func TestAnIndexIsReadAsItWasWritten(t *testing.T) {
+func TestIndexRoundTrip(t *testing.T) {
 	for name, x := range map[string]Index{
 		"film":     feature(Rational{30000, 1001}),
 		"unfit":    {Size: 10, Unfit: "It is damaged."},
@@ -48,7 +48,7 @@ func TestAnIndexIsReadAsItWasWritten(t *testing.T) {
 	}
 }
 
-func TestAnIndexThatNoFileHasIsRefused(t *testing.T) {
+func TestIndexThatIsImpossibleIsRefused(t *testing.T) {
 	good := func() Index {
 		return Index{TimeBase: Rational{1, 25}, Size: 100, Pictures: []int64{0, 1, 2}, Keys: []Key{{0, 5, 2}, {2, 50, 0}}, Head: []Span{{0, 9}}}
 	}

@@ -2,7 +2,7 @@ package media
 
 import "testing"
 
-func TestATruncatedChunkOffsetTableIsRefused(t *testing.T) {
+func TestTagWriteRefusesATruncatedChunkOffsetTable(t *testing.T) {
 	for _, kind := range []string{"stco", "co64"} {
 		moov := tagBox("moov", tagBox("trak", tagBox("mdia", tagBox("minf", tagBox("stbl", tagBox(kind, []byte{0, 0}))))))
 		if shiftChunkOffsets(moov, 100) {

@@ -36,7 +36,7 @@ func TestRetryAfter(t *testing.T) {
 	}
 }
 
-func TestWhatIsRenewed(t *testing.T) {
+func TestRenewalOfLookups(t *testing.T) {
 	now := time.Now()
 	for _, row := range []struct {
 		service state.Service

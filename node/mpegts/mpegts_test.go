@@ -53,7 +53,7 @@ func TestAnyPieceFollowsAnother(t *testing.T) {
 	}
 }
 
-func TestWhatDoesNotFitIsLeftOutAtTheEnd(t *testing.T) {
+func TestPacketsThatDoNotFitAreDroppedAtTheEnd(t *testing.T) {
 	const packets = 200
 	data, err := Muxer{Sound: true}.Segment(clip(20, 3000, 500), packets)
 	if !errors.Is(err, ErrFull) || len(data) != packets*PacketSize {

@@ -57,7 +57,7 @@ func afterRestart(t testing.TB, text []byte) (rated string, err error) {
 	return rated, err
 }
 
-func TestTheJournalSurvivesPowerCutsAndDamage(t *testing.T) {
+func TestJournalSurvivesPowerCutsAndDamage(t *testing.T) {
 	text := written(t)
 	flipped := slices.Clone(text)
 	flipped[len(text)/2] ^= 1
@@ -77,7 +77,7 @@ func TestTheJournalSurvivesPowerCutsAndDamage(t *testing.T) {
 	}
 }
 
-func TestAChangeThatCouldNeverSyncIsRefused(t *testing.T) {
+func TestJournalRefusesAChangeThatCouldNeverSync(t *testing.T) {
 	j, _, _ := openJournal(filepath.Join(t.TempDir(), "changes"), quiet)
 	if err := j.append(rating(string(bytes.Repeat([]byte("x"), maxBatchBytes)))); !errors.Is(err, state.ErrNoLeader) || j.last != 0 {
 		t.Errorf("a change larger than a log entry: %v", err)

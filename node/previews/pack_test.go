@@ -26,7 +26,7 @@ func drawn(w, h int, light func(x, y int) uint8) *image.YCbCr {
 	return p
 }
 
-func TestThePosterTellsSomething(t *testing.T) {
+func TestPosterIsInformative(t *testing.T) {
 	flat := func(v uint8) *image.YCbCr { return drawn(64, 36, func(int, int) uint8 { return v }) }
 	letters := drawn(64, 36, func(x, y int) uint8 { return uint8(255 * (x / 3 % 2) * (y / 12 % 2)) })
 	scene := drawn(64, 36, func(x, y int) uint8 { return uint8(x*3 + y) })
@@ -49,7 +49,7 @@ func TestThePosterTellsSomething(t *testing.T) {
 	}
 }
 
-func TestAPackHasWhatIsNeeded(t *testing.T) {
+func TestPackHasAllParts(t *testing.T) {
 	seen := ffmpeg.PreviewData{Every: 10, Scenes: []*image.YCbCr{drawn(640, 360, func(x, y int) uint8 { return uint8(x + y) })}, Peaks: []uint16{0, 100, 16000, 32000}}
 	for i := range 203 {
 		seen.Thumbs = append(seen.Thumbs, drawn(16, 8, func(int, int) uint8 { return uint8(i) }))

@@ -62,7 +62,7 @@ func (d desk) maker(dir string) *Generator {
 		}})
 }
 
-func TestAFilmGetsTheIndexThatItLacks(t *testing.T) {
+func TestPreviewsAddTheMissingIndexOfAFilm(t *testing.T) {
 	made := ""
 	m := New(Config{Logger: slog.New(slog.DiscardHandler), Index: func(_ context.Context, item state.Media) (media.Index, error) {
 		made += string(item.ID)
@@ -108,7 +108,7 @@ func TestWhoeverWaitsForAPictureGetsItNext(t *testing.T) {
 	})
 }
 
-func TestOnlyWhatLiesInTheFileEndsItsLooks(t *testing.T) {
+func TestPreviewsAreGivenUpOnlyForFaultsOfTheFile(t *testing.T) {
 	for _, row := range []struct {
 		name  string
 		err   error
@@ -151,7 +151,7 @@ func TestOnlyWhatLiesInTheFileEndsItsLooks(t *testing.T) {
 	}
 }
 
-func TestABacklogWaitsForUsersAndScans(t *testing.T) {
+func TestPreviewsBacklogWaitsForUsersAndScans(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := desk{State: songsOf(t, backlog+5)}
 		m, used := d.maker(t.TempDir()), time.Now()

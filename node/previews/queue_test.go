@@ -58,7 +58,7 @@ func taken(t *testing.T, s *state.State, q *queue, now time.Time, d assignment, 
 	return ids
 }
 
-func TestTheNewestComesFirstAndWhatIsAskedForBefore(t *testing.T) {
+func TestQueuePutsRequestedBeforeNewest(t *testing.T) {
 	s, now := songsOf(t, 4), time.Now()
 	alone := assignment{"a", []blobs.Holder{{ID: "a", Weight: 1}}}
 	q := newQueue(0)
@@ -78,7 +78,7 @@ func TestTheNewestComesFirstAndWhatIsAskedForBefore(t *testing.T) {
 	}
 }
 
-func TestAPictureCostsNoLookAtAllThatWait(t *testing.T) {
+func TestQueueDoesNotScanAllItemsForAPicture(t *testing.T) {
 	s, q := songsOf(t, 500), newQueue(0)
 	alone := assignment{"a", []blobs.Holder{{ID: "a", Weight: 1}}}
 	if allocs := testing.AllocsPerRun(5, func() { q.next(s.View(), time.Now(), alone) }); allocs > 250 {
@@ -86,7 +86,7 @@ func TestAPictureCostsNoLookAtAllThatWait(t *testing.T) {
 	}
 }
 
-func TestWhatJustCameRests(t *testing.T) {
+func TestQueueDelaysNewItems(t *testing.T) {
 	s, q := songsOf(t, 2), newQueue(30*time.Minute)
 	alone := assignment{"a", []blobs.Holder{{ID: "a", Weight: 1}}}
 	last, _ := s.View().Media("song1")
@@ -118,7 +118,7 @@ func TestWhoeverAsksAgainAndAgainDoesNotHaveItTriedEachTime(t *testing.T) {
 	}
 }
 
-func TestWhatFailsTwiceIsLeft(t *testing.T) {
+func TestQueueDropsAnItemThatFailsTwice(t *testing.T) {
 	s, q := songsOf(t, 1), newQueue(0)
 	tries := 0
 	for m := q.next(s.View(), time.Now(), assignment{"a", []blobs.Holder{{ID: "a", Weight: 1}}}); m != nil && tries < 9; tries++ {

@@ -99,8 +99,8 @@ func try(name, arg string) error {
 	return errors.New("what is that?")
 }
 
-// TestAProgramGetsWhatItWasGiven: and nothing beyond that, of what is this test's own.
-func TestAProgramGetsWhatItWasGiven(t *testing.T) {
+// TestSandboxAllowsOnlyTheGivenFiles: a program gets nothing else of what is this test's own.
+func TestSandboxAllowsOnlyTheGivenFiles(t *testing.T) {
 	if err := Check(); err != nil {
 		t.Skip(err)
 	}

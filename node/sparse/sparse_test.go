@@ -64,7 +64,7 @@ func read(t *testing.T, path string, from, to int64) []byte {
 	return got
 }
 
-func TestAFileKnowsWhoReadsItsHoles(t *testing.T) {
+func TestHoleReadsAreDetected(t *testing.T) {
 	data := numbered(40 << 20)
 	src := bytes.NewReader(data)
 	f, err := Create(filepath.Join(t.TempDir(), "part"), src.Size())

@@ -54,7 +54,7 @@ func put(t *testing.T, s *diskCache, clips ...int) {
 	}
 }
 
-func TestAShelfHasItsBound(t *testing.T) {
+func TestCacheIsBounded(t *testing.T) {
 	left, dir := int64(1e6), t.TempDir()
 	s := aShelf(t, dir, 300, &left, 1)
 	put(t, s, 0, 1, 2)
@@ -82,7 +82,7 @@ func TestAShelfHasItsBound(t *testing.T) {
 	}
 }
 
-func TestWhatTheDiskDoesNotTakeIsInMemoryForAWhile(t *testing.T) {
+func TestCacheFallsBackToMemory(t *testing.T) {
 	left := int64(1e6)
 	s := aShelf(t, t.TempDir(), -1, &left, 1)
 	put(t, s, 0, 1, 1)
@@ -94,7 +94,7 @@ func TestWhatTheDiskDoesNotTakeIsInMemoryForAWhile(t *testing.T) {
 	}
 }
 
-func TestAShelfAfterACrash(t *testing.T) {
+func TestCacheAfterACrash(t *testing.T) {
 	left, dir := int64(1e6), t.TempDir()
 	s := aShelf(t, dir, 1000, &left, 1)
 	put(t, s, 0, 1, 2, 3)

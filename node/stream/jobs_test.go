@@ -8,9 +8,9 @@ import (
 	"time"
 )
 
-// TestASlowWorkIsThereWhenSomebodyComesAgain has a player that gives up each time after
+// TestJobResultWaitsForARepeatedRequest has a player that gives up each time after
 // some seconds.
-func TestASlowWorkIsThereWhenSomebodyComesAgain(t *testing.T) {
+func TestJobResultWaitsForARepeatedRequest(t *testing.T) {
 	for name, row := range map[string]struct {
 		patience time.Duration
 		tries    int // until the clip is there, which takes 20 s to make; 0: never

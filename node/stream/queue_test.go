@@ -12,9 +12,9 @@ import (
 	"malla/cluster/tracing"
 )
 
-// TestWhoWaitsGoesFirst begins runs in a lane, of which those in capitals are waited for,
+// TestQueuePutsAwaitedClipsFirst begins runs in a lane, of which those in capitals are waited for,
 // and looks which are under way.
-func TestWhoWaitsGoesFirst(t *testing.T) {
+func TestQueuePutsAwaitedClipsFirst(t *testing.T) {
 	for _, row := range []struct {
 		name   string
 		places int
@@ -96,7 +96,7 @@ func TestFilmsTakeTurns(t *testing.T) {
 	}
 }
 
-func TestARunThatGaveWayBeginsAgain(t *testing.T) {
+func TestQueueRestartsAPreemptedRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := &queue{slots: 1}
 		begun, ended := 0, errors.New("not ended")

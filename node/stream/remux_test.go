@@ -25,8 +25,8 @@ func (i intake) Write(_ context.Context, _ string, r io.Reader, _ int64) (blobs.
 	return blobs.Blob{Ref: blobs.RefOf(data), Size: int64(len(data))}, os.WriteFile(i.path, data, 0o600)
 }
 
-// TestATransportStreamIsWatched copies one and makes clips of the copy.
-func TestATransportStreamIsWatched(t *testing.T) {
+// TestRemuxOfATransportStream copies one and makes clips of the copy.
+func TestRemuxOfATransportStream(t *testing.T) {
 	dir := t.TempDir()
 	in, copied := filepath.Join(dir, "in.ts"), filepath.Join(dir, "copy")
 	if out, err := exec.CommandContext(t.Context(), "ffmpeg", "-v", "error", "-f", "lavfi", "-i", "testsrc2=size=320x180:rate=25:duration=7", "-c:v", "libx264", "-preset", "veryfast", "-g", "50", in).CombinedOutput(); err != nil {

@@ -97,7 +97,7 @@ func TestSongsInOpusAndAACAreWhole(t *testing.T) {
 	}
 }
 
-func TestASongIsReadFromAnywhereBeforeItIsMade(t *testing.T) {
+func TestSongIsSeekableBeforeItIsEncoded(t *testing.T) {
 	t.Parallel()
 	m, n := aSong(t, 200)
 	song := func(kilobits int, from float64) blobs.Reader {
@@ -160,7 +160,7 @@ func TestASongIsReadFromAnywhereBeforeItIsMade(t *testing.T) {
 	}
 }
 
-func TestASongIsMadeWhereANodeIsOlder(t *testing.T) {
+func TestSongIsEncodedWithAnOlderNode(t *testing.T) {
 	const part = "o128/0.opus"
 	m := newMesh(t, 3)
 	placed := m.placed(part)
@@ -182,7 +182,7 @@ func (f makerFunc) make(ctx context.Context, item state.Media, part string, keep
 	return f(ctx, item, part, keep)
 }
 
-func TestASongStartsBeforeItsFirstSecondIsMade(t *testing.T) {
+func TestSongStartsBeforeItsFirstSecondIsEncoded(t *testing.T) {
 	t.Parallel()
 	m, n := aSong(t, 8)
 	usual, started := n.maker, make(chan struct{})
@@ -206,7 +206,7 @@ func TestASongStartsBeforeItsFirstSecondIsMade(t *testing.T) {
 	}
 }
 
-func TestASongIsWholeWhereNoNodeMakesIntros(t *testing.T) {
+func TestSongIsWholeIfNoNodeMakesIntros(t *testing.T) {
 	t.Parallel()
 	m, n := aSong(t, 8)
 	usual := n.maker

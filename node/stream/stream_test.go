@@ -178,7 +178,7 @@ func eventually(t *testing.T, what string, is func() bool) {
 	}
 }
 
-func TestAClipIsMadeOnceForAThousand(t *testing.T) {
+func TestClipIsEncodedOnceForAThousandReaders(t *testing.T) {
 	m := newMesh(t, 3).signing(10 * time.Second) // a thousand at once keep a small machine busy
 	var wait sync.WaitGroup
 	for i := range 1000 {
@@ -232,7 +232,7 @@ func TestAnotherNodeMakesWhatTheFirstDoesNot(t *testing.T) {
 	}
 }
 
-func TestASlowNodeIsWaitedFor(t *testing.T) {
+func TestClipWaitsForASlowNode(t *testing.T) {
 	m := newMesh(t, 2).signing(often)
 	order := m.placed("v720/init.mp4")
 	order[0].will(func(context.Context, string) error {
@@ -244,7 +244,7 @@ func TestASlowNodeIsWaitedFor(t *testing.T) {
 	}
 }
 
-func TestARefusalIsToldAndNobodyElseAsked(t *testing.T) {
+func TestClipRefusalIsReportedWithoutAskingOthers(t *testing.T) {
 	m := newMesh(t, 3)
 	order := m.placed("v720/init.mp4")
 	order[0].will(func(context.Context, string) error { return state.Errorf(state.NotMedia, "The film is damaged.") })
@@ -261,7 +261,7 @@ func TestARefusalIsToldAndNobodyElseAsked(t *testing.T) {
 	}
 }
 
-func TestWhatNobodyWaitsForEnds(t *testing.T) {
+func TestClipThatNobodyAwaitsIsCanceled(t *testing.T) {
 	m := newMesh(t, 2)
 	const part = "v720/5.m4s"
 	for _, n := range m.nodes {

@@ -4,7 +4,7 @@ import (
 	"testing"
 )
 
-func TestARequestIsInterruptedOnceItReads(t *testing.T) {
+func TestLockInterruptsARequestOnceItReads(t *testing.T) {
 	l := newLocker()
 	first, _ := l.NewLock("a")
 	interrupted := make(chan struct{})

@@ -79,7 +79,7 @@ func TestAnotherNodeTakesOver(t *testing.T) {
 	}
 }
 
-func TestARestartedNodeKeepsTheUnfinishedEnd(t *testing.T) {
+func TestRestartKeepsTheUnfinishedEnd(t *testing.T) {
 	for _, level := range []int{state.PlaceLevel, state.Level} {
 		_, a, _, _, id := begun(t, level)
 		a.restart()
@@ -89,7 +89,7 @@ func TestARestartedNodeKeepsTheUnfinishedEnd(t *testing.T) {
 	}
 }
 
-func TestANodeThatLostItsJournalContinuesFromTheRecord(t *testing.T) {
+func TestResumeUsesTheRecordIfTheJournalIsLost(t *testing.T) {
 	_, a, _, _, id := begun(t, state.Level)
 	a.dir = t.TempDir()
 	a.restart()
@@ -103,7 +103,7 @@ type readerFunc func()
 
 func (f readerFunc) Read([]byte) (int, error) { f(); return 0, io.EOF }
 
-func TestALongRequestIsRecordedEvery64MiB(t *testing.T) {
+func TestRecordIsSavedEvery64MiB(t *testing.T) {
 	m := newMesh(t, 2, state.Level)
 	a, b := m.nodes[0], m.nodes[1]
 	id := a.create(100 * chunk)
@@ -120,7 +120,7 @@ func TestALongRequestIsRecordedEvery64MiB(t *testing.T) {
 	}
 }
 
-func TestASlowRequestIsRecordedSooner(t *testing.T) {
+func TestRecordOfASlowRequestIsSavedSooner(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var saves atomic.Int32
 		s := &saver{save: func() error { saves.Add(1); return upload.ErrMoved }}
@@ -156,7 +156,7 @@ func TestWithoutALeaderNothingIsLostOrCalledUnknown(t *testing.T) {
 	a.mesh.nodes[1].wantHere(id, 2*chunk)
 }
 
-func TestAnUploadGetsItsRecordLater(t *testing.T) {
+func TestRecordIsCreatedLater(t *testing.T) {
 	for name, begin := range map[string]func(t *testing.T) (*mesh, string){
 		"during an upgrade": func(t *testing.T) (*mesh, string) {
 			m, a, b, _, id := begun(t, state.PlaceLevel)
@@ -199,7 +199,7 @@ func TestAnUploadGetsItsRecordLater(t *testing.T) {
 	}
 }
 
-func TestAHugeUploadIsRecordedInSeveralCommands(t *testing.T) {
+func TestRecordOfAHugeUploadTakesSeveralCommands(t *testing.T) {
 	m := newMesh(t, 2, state.Level)
 	a, b := m.nodes[0], m.nodes[1]
 	id := a.create(5000 * chunk)
@@ -221,7 +221,7 @@ func TestAHugeUploadIsRecordedInSeveralCommands(t *testing.T) {
 	}
 }
 
-func TestAFormerHandlerRemovesNoChunks(t *testing.T) {
+func TestTakeoverLeavesChunksToTheNewHandler(t *testing.T) {
 	for _, forgotten := range []bool{false, true} {
 		m, a, b, _, id := begun(t, state.Level)
 		a.die()
@@ -246,7 +246,7 @@ func TestAFormerHandlerRemovesNoChunks(t *testing.T) {
 	}
 }
 
-func TestADiscardedUploadLeavesNothing(t *testing.T) {
+func TestDiscardLeavesNothing(t *testing.T) {
 	for _, level := range []int{state.PlaceLevel, state.Level} {
 		m, a, b, _, id := begun(t, level)
 		a.Discard(t.Context(), id)
@@ -258,7 +258,7 @@ func TestADiscardedUploadLeavesNothing(t *testing.T) {
 	}
 }
 
-func TestAnUploadThatLostAChunkStartsAgain(t *testing.T) {
+func TestResumeStartsOverAfterALostChunk(t *testing.T) {
 	m, a, b, _, id := begun(t, state.Level)
 	a.die()
 	clear(m.chunks.data)
@@ -270,7 +270,7 @@ func TestAnUploadThatLostAChunkStartsAgain(t *testing.T) {
 	b.wantFind(id, "", upload.ErrNotFound)
 }
 
-func TestANodeThatCannotImportTakesNothingOver(t *testing.T) {
+func TestTakeoverNeedsANodeThatCanImport(t *testing.T) {
 	_, a, b, c, id := begun(t, state.Level)
 	b.noFFmpeg = true
 	b.wantFind(id, a.id, nil)
@@ -299,7 +299,7 @@ func TestSeveralNodesTakeOverAtOnce(t *testing.T) {
 	}
 }
 
-func TestACompleteUploadIsImportedWithoutItsClient(t *testing.T) {
+func TestImportNeedsNoClient(t *testing.T) {
 	for name, then := range map[string]func(m *mesh){
 		"by its node":          func(*mesh) {},
 		"after a restart":      func(m *mesh) { m.nodes[0].restart() },
@@ -325,8 +325,8 @@ func TestACompleteUploadIsImportedWithoutItsClient(t *testing.T) {
 	}
 }
 
-// TestAnUploadWaitsForAHandlerThatHasAllBytes: its client may have heard that it is complete.
-func TestAnUploadWaitsForAHandlerThatHasAllBytes(t *testing.T) {
+// TestTakeoverWaitsForAHandlerThatHasAllBytes: its client may have heard that it is complete.
+func TestTakeoverWaitsForAHandlerThatHasAllBytes(t *testing.T) {
 	m := newMesh(t, 2, state.Level)
 	a := m.nodes[0]
 	id := a.create(100)
@@ -342,7 +342,7 @@ func TestAnUploadWaitsForAHandlerThatHasAllBytes(t *testing.T) {
 	}
 }
 
-func TestAClientThatHangsUpCausesNoTakeover(t *testing.T) {
+func TestTakeoverIsNotCausedByAHangup(t *testing.T) {
 	_, a, b, _, id := begun(t, state.Level)
 	a.disconnect()
 	gone, cancel := context.WithCancel(t.Context())
@@ -352,8 +352,8 @@ func TestAClientThatHangsUpCausesNoTakeover(t *testing.T) {
 	a.wantHere(id, chunk+100)
 }
 
-// TestACopyOfAnEarlierLevelStaysACopy: nodes of level 7 left one on other nodes.
-func TestACopyOfAnEarlierLevelStaysACopy(t *testing.T) {
+// TestCopyOfAnEarlierLevelStaysACopy: nodes of level 7 left one on other nodes.
+func TestCopyOfAnEarlierLevelStaysACopy(t *testing.T) {
 	m := newMesh(t, 2, state.PlaceLevel)
 	a, b := m.nodes[0], m.nodes[1]
 	id := a.create(len(film))

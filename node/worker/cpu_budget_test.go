@@ -8,7 +8,7 @@ import (
 	"malla/node/ffmpeg"
 )
 
-func TestAThousandSongsDoNotHoldUpFilms(t *testing.T) {
+func TestBudgetKeepsAThousandSongsFromDelayingFilms(t *testing.T) {
 	song := func(owner state.UserID) *state.Task { return &state.Task{Kind: state.Convert, Owner: owner, Cost: 2} }
 	var c cpuBudgets
 	at := time.Date(2026, 5, 6, 7, 8, 9, 0, time.UTC)

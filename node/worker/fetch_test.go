@@ -10,7 +10,7 @@ import (
 	"malla/cluster/state"
 )
 
-func TestATaskWaitsForTheNodesThatHaveItsInput(t *testing.T) {
+func TestFetchWaitsForTheNodesThatHaveTheInput(t *testing.T) {
 	for name, size := range map[string]int{"of one chunk": 100, "of which a segment reads a part": blobs.ChunkSize + 1<<20} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -46,7 +46,7 @@ func parted(t *testing.T) (*mesh, *Worker) {
 	return m, w
 }
 
-func TestAnAssemblyWaitsForTheNodesThatHaveItsParts(t *testing.T) {
+func TestFetchWaitsForTheNodesThatHaveTheSegments(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m, _ := parted(t)
 		m.leave(fetchTimeout - time.Minute)
@@ -80,7 +80,7 @@ func TestPartsAreGivenUpOnlyWhereTheJobWouldFail(t *testing.T) {
 	})
 }
 
-func TestATaskThatWaitsForNodesStopsWhenItIsTakenAway(t *testing.T) {
+func TestFetchStopsWhenTheTaskIsTakenAway(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m, w := parted(t)
 		m.leave(24 * time.Hour)

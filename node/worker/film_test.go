@@ -55,7 +55,7 @@ func (m *mesh) untilTask(id string, want state.TaskState) {
 	}
 }
 
-func TestAFilmIsMadeOfItsParts(t *testing.T) {
+func TestFilmIsAssembledFromSegments(t *testing.T) {
 	m := newMesh(t)
 	m.run()
 	m.film("f", 100)
@@ -123,7 +123,7 @@ func TestPartsThatAreLostMakeAWholeConversion(t *testing.T) {
 	}
 }
 
-func TestAnAssemblyThatIsNotWhatWasAskedForMakesAWholeConversion(t *testing.T) {
+func TestFilmIsConvertedWholeAfterAWrongAssembly(t *testing.T) {
 	m := newMesh(t)
 	m.misshapen = 1
 	m.run()
@@ -140,7 +140,7 @@ func TestAnAssemblyThatIsNotWhatWasAskedForMakesAWholeConversion(t *testing.T) {
 	m.until("f", state.Done)
 }
 
-func TestASegmentThatStarvesGetsTheWholeInput(t *testing.T) {
+func TestSegmentThatStarvesGetsTheWholeInput(t *testing.T) {
 	m := newMesh(t)
 	size := blobs.ChunkSize + 1<<20
 	tries := 0
@@ -166,7 +166,7 @@ func TestASegmentThatStarvesGetsTheWholeInput(t *testing.T) {
 	}
 }
 
-func TestASegmentThatStarvesTwiceMakesAWholeConversion(t *testing.T) {
+func TestSegmentThatStarvesTwiceCausesAWholeConversion(t *testing.T) {
 	m := newMesh(t)
 	m.encode = func(ffmpeg.Params) error { return &ffmpeg.Error{Kind: ffmpeg.Starved, Msg: "pictures are missing"} }
 	m.run()
@@ -183,7 +183,7 @@ func TestASegmentThatStarvesTwiceMakesAWholeConversion(t *testing.T) {
 	}
 }
 
-func TestASongDoesNotWaitForFilms(t *testing.T) {
+func TestSongDoesNotWaitForFilms(t *testing.T) {
 	m := newMesh(t)
 	hold := make(chan struct{})
 	begun := make(chan struct{}, 8)

@@ -9,7 +9,7 @@ import (
 	"malla/cluster/state"
 )
 
-func TestALaneIsFair(t *testing.T) {
+func TestQueueLaneIsFair(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newTaskQueues(1)
 		var order []state.TaskID
@@ -42,7 +42,7 @@ func TestALaneIsFair(t *testing.T) {
 	})
 }
 
-func TestAUserWithMuchUnderWayWaitsForTheOthers(t *testing.T) {
+func TestQueueMakesABusyUserWait(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newTaskQueues(2)
 		quick := func(owner state.UserID) state.Task { return state.Task{Kind: state.Convert, Owner: owner, Cost: 1} }
@@ -65,7 +65,7 @@ func TestAUserWithMuchUnderWayWaitsForTheOthers(t *testing.T) {
 	})
 }
 
-func TestWhoGivesUpLeavesNoHole(t *testing.T) {
+func TestQueueHasNoHoleAfterACancel(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newTaskQueues(1)
 		long := state.Task{Kind: state.Segment}

@@ -302,7 +302,7 @@ func (m *mesh) Redone() {
 	m.redone++
 }
 
-func TestATaskOfThisNodeIsRunAndReported(t *testing.T) {
+func TestTaskIsRunAndReported(t *testing.T) {
 	m := newMesh(t)
 	m.run()
 	m.assign("j1")
@@ -314,7 +314,7 @@ func TestATaskOfThisNodeIsRunAndReported(t *testing.T) {
 	}
 }
 
-func TestAnOutputWithoutRoomIsNotMadeToItsEnd(t *testing.T) {
+func TestTaskStopsWhenItsOutputHasNoSpace(t *testing.T) {
 	m := newMesh(t)
 	m.must(state.RegisterNode{ID: "n1", Name: "node1", Level: state.Level})
 	m.must(state.RaiseLevel{To: state.Level})
@@ -327,7 +327,7 @@ func TestAnOutputWithoutRoomIsNotMadeToItsEnd(t *testing.T) {
 	}
 }
 
-func TestAReportWaitsForALeader(t *testing.T) {
+func TestReportWaitsForALeader(t *testing.T) {
 	m := newMesh(t)
 	m.leaderless = 2
 	m.run()
@@ -338,9 +338,9 @@ func TestAReportWaitsForALeader(t *testing.T) {
 	}
 }
 
-// TestAReportThatWasAgreedOnUnheard has the answer to a report lost: the item in the
+// TestReportThatWasCommittedWithoutAnAnswer has the answer to a report lost: the item in the
 // library names the output by then.
-func TestAReportThatWasAgreedOnUnheard(t *testing.T) {
+func TestReportThatWasCommittedWithoutAnAnswer(t *testing.T) {
 	m := newMesh(t)
 	m.unheard = 1
 	w, stop := m.start()
@@ -359,7 +359,7 @@ func TestAReportThatWasAgreedOnUnheard(t *testing.T) {
 	}
 }
 
-func TestATaskThatIsTakenAwayIsStopped(t *testing.T) {
+func TestTaskThatIsTakenAwayIsStopped(t *testing.T) {
 	m := newMesh(t)
 	stopped := make(chan struct{})
 	m.convert = func(ctx context.Context) error {
@@ -377,7 +377,7 @@ func TestATaskThatIsTakenAwayIsStopped(t *testing.T) {
 	}
 }
 
-func TestAResultThatCameTooLateIsDropped(t *testing.T) {
+func TestTaskResultThatIsLateIsDropped(t *testing.T) {
 	m := newMesh(t)
 	release := make(chan struct{})
 	m.convert = func(context.Context) error { <-release; return nil }
@@ -394,7 +394,7 @@ func TestAResultThatCameTooLateIsDropped(t *testing.T) {
 	}
 }
 
-func TestANodeWithoutFFmpegGivesItsTasksBack(t *testing.T) {
+func TestTaskIsReleasedByANodeWithoutFFmpeg(t *testing.T) {
 	m := newMesh(t)
 	w := New(Config{Node: "n1", State: m.state, Proposer: m, Blobs: m, Intake: m, Metrics: m, Recall: recall, Scratch: filepath.Join(t.TempDir(), "tasks"), Now: time.Now, Logger: slog.New(slog.DiscardHandler)})
 	ctx, cancel := context.WithCancel(t.Context())
@@ -415,7 +415,7 @@ func TestANodeWithoutFFmpegGivesItsTasksBack(t *testing.T) {
 	<-done
 }
 
-func TestAnOptionOfANewerVersionIsForANewerNode(t *testing.T) {
+func TestTaskWithANewerOptionIsLeftToANewerNode(t *testing.T) {
 	m := newMesh(t)
 	m.run()
 	m.must(state.AddJob{ID: "j1", Owner: "u1", Media: "m1", Format: "flac", Options: []byte(`{"polish":2}`), Tasks: []state.NewTask{{ID: "j1", Kind: state.Convert}}})

@@ -43,7 +43,7 @@ func read(t *testing.T, data []byte) Sheet {
 	return s
 }
 
-func TestACueSheetTellsOfSongs(t *testing.T) {
+func TestCueSheetListsSongs(t *testing.T) {
 	for name, data := range map[string][]byte{
 		"plain":               []byte(ripped),
 		"of Windows":          []byte("\ufeff" + strings.ReplaceAll(ripped, "\n", "\r\n")),
@@ -71,7 +71,7 @@ func TestACueSheetTellsOfSongs(t *testing.T) {
 	}
 }
 
-func TestASongIsInTheFileWhereItBegins(t *testing.T) {
+func TestCueSongIsInTheFileWhereItBegins(t *testing.T) {
 	s := read(t, []byte("FILE a.wav WAVE\nTRACK 1 AUDIO\nINDEX 01 00:00:00\nTRACK 2 AUDIO\nINDEX 00 04:00:00\nFILE \"b side.wav\" WAVE\nINDEX 01 00:00:00\nTRACK 3 AUDIO\nINDEX 01 02:00:00"))
 	var found []string
 	for _, f := range s.Files {
@@ -102,7 +102,7 @@ func TestSheetsInOldLetters(t *testing.T) {
 	}
 }
 
-func TestABrokenSheetSaysWhatIsWrong(t *testing.T) {
+func TestCueSheetThatIsBrokenSaysWhy(t *testing.T) {
 	const begin = "FILE x.wav WAVE\nTRACK 01 AUDIO\n"
 	for text, want := range map[string]string{
 		"":                                      "it lists no songs",

@@ -59,7 +59,7 @@ func TestChoose(t *testing.T) {
 	}
 }
 
-func TestWhereTheTimeGoes(t *testing.T) {
+func TestReportShowsWhereTheTimeGoes(t *testing.T) {
 	asked := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	task := func(kind string, from, to int, cpu float64) httpapi.Task {
 		at := func(ms int) time.Time { return asked.Add(time.Duration(ms) * time.Millisecond) }

@@ -8,7 +8,7 @@ import (
 	"malla/httpapi"
 )
 
-func TestAWholeHomeGoesOffline(t *testing.T) {
+func TestOutageOfAWholeHome(t *testing.T) {
 	const length = 30 * time.Minute
 	o := ordeals{settings: settings{seed: 1, nodes: 5, seconds: int(length.Seconds())}, outage: longestOutage}
 	rounds := o.withOutages(schedule(o.seed, o.nodes, length, 5*time.Second, nemeses))

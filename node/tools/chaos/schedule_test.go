@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-func TestASeedHasOneSchedule(t *testing.T) {
+func TestScheduleDependsOnlyOnTheSeed(t *testing.T) {
 	long := 10 * time.Minute
 	one, same, another := schedule(7, 5, long, 5*time.Second, nemeses), schedule(7, 5, long, 5*time.Second, nemeses), schedule(8, 5, long, 5*time.Second, nemeses)
 	if fmt.Sprint(one) != fmt.Sprint(same) {
@@ -40,7 +40,7 @@ func TestASeedHasOneSchedule(t *testing.T) {
 	}
 }
 
-func TestARareNemesisRests(t *testing.T) {
+func TestScheduleRestsARareNemesis(t *testing.T) {
 	at, last := time.Duration(0), -time.Hour
 	for _, r := range schedule(1, 5, time.Hour, 5*time.Second, []nemesis{{name: "often"}, {name: "rare", rare: 5 * time.Minute}}) {
 		at += r.quiet
@@ -60,7 +60,7 @@ func TestARareNemesisRests(t *testing.T) {
 	}
 }
 
-func TestTheLeaderIsAimedAt(t *testing.T) {
+func TestScheduleAimsAtTheLeader(t *testing.T) {
 	r := round{blows: []strikes{{victims: []int{3, 1}}, {victims: []int{0}}}}
 	for _, row := range []struct {
 		leader        int

@@ -107,11 +107,11 @@ func buildRelease(t *testing.T, commit, dir string) (program string) {
 	return program
 }
 
-// TestAnUpgradeKeepsWhatPeopleHave replaces the nodes of a mesh of the first
+// TestUpgradeKeepsUserData replaces the nodes of a mesh of the first
 // commit by new ones, one after the other. At every step people who signed in
 // before work at each node, links open, and nobody has to do anything; after the
 // last one the mesh takes what only new nodes know.
-func TestAnUpgradeKeepsWhatPeopleHave(t *testing.T) {
+func TestUpgradeKeepsUserData(t *testing.T) {
 	needsRelease(t, first)
 	ctx, cancel := context.WithTimeout(t.Context(), 8*time.Minute)
 	defer cancel()

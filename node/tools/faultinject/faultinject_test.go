@@ -51,8 +51,8 @@ func put(name, text string, sync bool) error {
 }
 `
 
-// TestAProgramAils builds a small program with the hooks and has its machine fail.
-func TestAProgramAils(t *testing.T) {
+// TestFaultsReachAProgram builds a small program with the hooks and has its machine fail.
+func TestFaultsReachAProgram(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("the hooks are in files for Linux")
 	}

@@ -63,7 +63,7 @@ func hears(c net.Conn, within time.Duration) error {
 	return err
 }
 
-func TestWhatIsSentDuringACutArrivesAfterIt(t *testing.T) {
+func TestWireDeliversAfterACut(t *testing.T) {
 	w, at, near, far := line(t)
 	w.lose(0, 1)
 	io.WriteString(near, "to the far end\n")
@@ -95,7 +95,7 @@ func TestWhatIsSentDuringACutArrivesAfterIt(t *testing.T) {
 	}
 }
 
-func TestALongLineTakesItsTime(t *testing.T) {
+func TestWireAddsLatency(t *testing.T) {
 	w, _, near, far := line(t)
 	const delay = 100 * time.Millisecond
 	w.set([]int{0}, []int{1}, Line{Delay: delay})
@@ -106,7 +106,7 @@ func TestALongLineTakesItsTime(t *testing.T) {
 	}
 }
 
-func TestWhoHasMadeAConnection(t *testing.T) {
+func TestWireKnowsWhoConnected(t *testing.T) {
 	if err := CanBeWired(); err != nil {
 		t.Skip(err)
 	}
@@ -138,9 +138,9 @@ func TestWhoHasMadeAConnection(t *testing.T) {
 	}
 }
 
-// TestAFaultHasAllConnectionsAsk looks up who has made all open connections at once, as the
+// TestWireFaultAffectsAllConnections looks up who has made all open connections at once, as the
 // first bad line does. When each of them read the whole table for itself, that took gigabytes.
-func TestAFaultHasAllConnectionsAsk(t *testing.T) {
+func TestWireFaultAffectsAllConnections(t *testing.T) {
 	if err := CanBeWired(); err != nil {
 		t.Skip(err)
 	}

@@ -7,9 +7,9 @@ import (
 	"malla/node/tools/browser"
 )
 
-// TestTheMissingOneOfAHundred is found at a glance: it is named first, marked in the
+// TestCrowdShowsTheMissingOneOfAHundred at a glance: it is named first, marked in the
 // picture, and shown with what can be done.
-func TestTheMissingOneOfAHundred(t *testing.T) {
+func TestCrowdShowsTheMissingOneOfAHundred(t *testing.T) {
 	suite.Long(t)
 	server := crowded()
 	defer server.Close()
