@@ -34,7 +34,7 @@ func TestSessionByCookie(t *testing.T) {
 		t.Fatalf("cookie %q", p.header.Get("Set-Cookie"))
 	}
 	same := []string{"Cookie", cookie, "Sec-Fetch-Site", "same-origin"}
-	if me := read[Me](r.do(req{method: "GET", path: "/auth/me", header: same}).want(200)); me.Username != "ana" || me.Role != "user" {
+	if me := read[api.Me](r.do(req{method: "GET", path: "/auth/me", header: same}).want(200)); me.Username != "ana" || me.Role != "user" {
 		t.Errorf("me is %+v", me)
 	}
 	r.do(req{method: "GET", path: "/media/song.mp3", header: same}).want(200)
@@ -47,7 +47,7 @@ func TestSessionByCookie(t *testing.T) {
 		"plain text": {"Cookie", cookie, "Origin", "https://evil.example", "Content-Type", "text/plain"},
 	} {
 		for _, q := range []req{{method: "POST", path: "/share/song.mp3"}, {method: "DELETE", path: "/media/song.mp3"}, {method: "POST", path: "/auth/logout"},
-			{method: "POST", path: "/convert", body: ConvertRequest{InputFile: "song.mp3", OutputFormat: "mp3"}}} {
+			{method: "POST", path: "/convert", body: api.ConvertRequest{InputFile: "song.mp3", OutputFormat: "mp3"}}} {
 			q.header = foreign
 			if p := r.do(q); p.status != 403 {
 				t.Errorf("%s: %s: %d", name, p.what, p.status)
@@ -73,7 +73,7 @@ func TestForeignLoginSetsNoCookie(t *testing.T) {
 	r.token("ana")
 	for _, origin := range []string{"null", "https://other.example"} {
 		p := r.do(req{method: "POST", path: "/auth/login", header: []string{"Origin", origin, "Content-Type", "application/x-www-form-urlencoded"}, body: "username=ana&password=correct+horse"}).want(200)
-		if p.sessionCookie() != "" || read[Token](p).AccessToken == "" || p.header.Get("Access-Control-Allow-Origin") != "*" {
+		if p.sessionCookie() != "" || read[api.Token](p).AccessToken == "" || p.header.Get("Access-Control-Allow-Origin") != "*" {
 			t.Errorf("%s: %v", origin, p.header)
 		}
 	}
@@ -102,7 +102,7 @@ func TestCookieIsRenewedPastHalfItsLife(t *testing.T) {
 func TestPasses(t *testing.T) {
 	r := newRig(t)
 	pass := func(token string) string {
-		return read[Token](r.do(req{method: "POST", path: "/auth/pass", header: []string{"Authorization", "Bearer " + token}}).want(200)).AccessToken
+		return read[api.Token](r.do(req{method: "POST", path: "/auth/pass", header: []string{"Authorization", "Bearer " + token}}).want(200)).AccessToken
 	}
 	asks := func(token string, want int) {
 		t.Helper()
@@ -119,7 +119,7 @@ func TestPasses(t *testing.T) {
 	asks(last, 401)
 
 	cookie := r.do(req{method: "POST", path: "/auth/login", body: api.Credentials{Username: "ana", Password: password}}).want(200).sessionCookie()
-	mine := read[Token](r.do(req{method: "POST", path: "/auth/pass", header: []string{"Cookie", cookie, "Sec-Fetch-Site", "same-origin"}}).want(200)).AccessToken
+	mine := read[api.Token](r.do(req{method: "POST", path: "/auth/pass", header: []string{"Cookie", cookie, "Sec-Fetch-Site", "same-origin"}}).want(200)).AccessToken
 	r.do(req{method: "POST", path: "/auth/pass", header: []string{"Cookie", cookie, "Sec-Fetch-Site", "same-site", "Origin", "http://127.0.0.1:1"}}).want(403)
 	r.do(req{method: "POST", path: "/auth/logout", header: []string{"Cookie", cookie, "Sec-Fetch-Site", "same-origin"}}).want(200)
 	asks(mine, 401)
@@ -130,21 +130,21 @@ func TestFirstAdministrator(t *testing.T) {
 	setup := func(token string) *reply {
 		return r.do(req{method: "POST", path: "/auth/setup", body: map[string]string{"token": token, "username": "root", "password": password}})
 	}
-	if p := read[Problem](r.do(req{method: "GET", path: "/auth/me"}).want(401)); !p.SetupNeeded {
+	if p := read[api.Problem](r.do(req{method: "GET", path: "/auth/me"}).want(401)); !p.SetupNeeded {
 		t.Error("nobody is told that the mesh needs an administrator")
 	}
-	if v := read[VersionInfo](r.do(req{method: "GET", path: "/version"})); !v.SetupNeed || v.Node != "worker_a" || v.Version != "test" || !v.SignupOpen {
+	if v := read[api.VersionInfo](r.do(req{method: "GET", path: "/version"})); !v.SetupNeed || v.Node != "worker_a" || v.Version != "test" || !v.SignupOpen {
 		t.Errorf("version is %+v", v)
 	}
 	setup("wrong").want(403)
 	setup("").want(403)
 	p := setup(setupToken).want(200)
-	r.tokens["root"] = read[Token](p).AccessToken
+	r.tokens["root"] = read[api.Token](p).AccessToken
 	if p.sessionCookie() == "" || r.user("root").Role != "admin" {
 		t.Error("the administrator is none, or not signed in")
 	}
 	setup(setupToken).want(409)
-	if p := read[Problem](r.do(req{method: "GET", path: "/auth/me"}).want(401)); p.SetupNeeded {
+	if p := read[api.Problem](r.do(req{method: "GET", path: "/auth/me"}).want(401)); p.SetupNeeded {
 		t.Error("the mesh still asks for an administrator")
 	}
 	closed := newRig(t, func(c *Config) { c.SetupToken = nil })
@@ -273,11 +273,11 @@ func TestAnotherPassword(t *testing.T) {
 	r.upgraded()
 	old := r.token("ana")
 	change := func(from, to string) *reply {
-		return r.do(req{method: "PUT", path: "/auth/password", as: "ana", body: NewPassword{Password: from, New: to}})
+		return r.do(req{method: "PUT", path: "/auth/password", as: "ana", body: api.NewPassword{Password: from, New: to}})
 	}
 	change("wrong horse", "battery staple").refused(400, "password")
 	change(password, "short").refused(400, "new_password")
-	r.tokens["ana"] = read[Token](change(password, "battery staple").want(200)).AccessToken
+	r.tokens["ana"] = read[api.Token](change(password, "battery staple").want(200)).AccessToken
 	r.do(req{method: "GET", path: "/auth/me", as: "ana"}).want(200)
 	r.do(req{method: "GET", path: "/auth/me", header: []string{"Authorization", "Bearer " + old}}).want(401)
 	r.do(req{method: "POST", path: "/auth/login", body: api.Credentials{Username: "ana", Password: password}}).want(400)
@@ -294,18 +294,18 @@ func TestCommonPasswordsAreNotTaken(t *testing.T) {
 		t.Fatal(err)
 	}
 	r.log.must(t, state.AddUser{ID: "eve", Name: "eve", Password: hash, At: r.clock.Now()})
-	r.tokens["eve"] = read[Token](r.login("eve", "password").want(200)).AccessToken
+	r.tokens["eve"] = read[api.Token](r.login("eve", "password").want(200)).AccessToken
 
-	r.do(req{method: "PUT", path: "/auth/password", as: "eve", body: NewPassword{Password: "password", New: "Password1!"}}).refused(400, "new_password")
-	r.do(req{method: "POST", path: "/users", as: "root", body: NewAccount{Username: "bob", Password: "qwertyuiop"}}).refused(400, "password")
-	link := read[Link](r.do(req{method: "POST", path: "/users/eve/reset", as: "root"}).want(200))
-	reset := ResetPassword{Token: secretOf(t, link.URL, "reset"), Password: "eve-malla-2026"}
+	r.do(req{method: "PUT", path: "/auth/password", as: "eve", body: api.NewPassword{Password: "password", New: "Password1!"}}).refused(400, "new_password")
+	r.do(req{method: "POST", path: "/users", as: "root", body: api.NewAccount{Username: "bob", Password: "qwertyuiop"}}).refused(400, "password")
+	link := read[api.Link](r.do(req{method: "POST", path: "/users/eve/reset", as: "root"}).want(200))
+	reset := api.ResetPassword{Token: secretOf(t, link.URL, "reset"), Password: "eve-malla-2026"}
 	r.do(req{method: "POST", path: "/auth/reset", body: reset}).refused(400, "password")
 	reset.Password = "battery staple"
 	r.do(req{method: "POST", path: "/auth/reset", body: reset}).want(200)
 	r.login("eve", "password").want(400) // though it was right a moment ago
 	r.login("eve", "battery staple").want(200)
 	yes := true
-	r.do(req{method: "PATCH", path: "/users/eve", as: "root", body: AccountChange{Locked: &yes}}).want(200)
+	r.do(req{method: "PATCH", path: "/users/eve", as: "root", body: api.AccountChange{Locked: &yes}}).want(200)
 	r.login("eve", "battery staple").want(403)
 }

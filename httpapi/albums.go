@@ -19,19 +19,19 @@ func (c *call) listAlbums() error {
 	if err != nil {
 		return err
 	}
-	answer := AlbumList{Albums: []Album{}, Next: next}
+	answer := api.AlbumList{Albums: []api.Album{}, Next: next}
 	for _, a := range albums {
 		answer.Albums = append(answer.Albums, c.albumOf(a))
 	}
 	return c.SendJSON(answer)
 }
 
-func (c *call) albumOf(a state.Album) Album {
+func (c *call) albumOf(a state.Album) api.Album {
 	folder := ""
 	if a.Key.Owner == c.UserID() {
 		folder = c.view.PathOfFolder(catalog.FolderOfAlbum(c.view, a.Cover))
 	}
-	return Album{
+	return api.Album{
 		Folder: folder, ID: a.ID, Title: a.Title, Artist: a.Artist, ArtistID: a.Key.ArtistKey().String(), Year: a.Year, Count: a.Count, Duration: a.Duration, Audiobook: catalog.IsBook(c.view, a.Cover),
 		Poster: posterFor(library.ImagesOf(c.view, a.Cover), catalog.OfAlbum, a.Cover), Owner: c.Library().OtherUserName(a.Key.Owner), CreatedAt: api.WireTime(a.Added),
 		Taste: userDataOf(c.Library().RatingOfSummary(&a)),
@@ -48,15 +48,15 @@ func (c *call) listArtists() error {
 	if err != nil {
 		return err
 	}
-	answer := ArtistList{Artists: []Artist{}, Next: next}
+	answer := api.ArtistList{Artists: []api.Artist{}, Next: next}
 	for _, a := range artists {
 		answer.Artists = append(answer.Artists, c.artistOf(a))
 	}
 	return c.SendJSON(answer)
 }
 
-func (c *call) artistOf(a state.Album) Artist {
-	return Artist{
+func (c *call) artistOf(a state.Album) api.Artist {
+	return api.Artist{
 		ID: a.Key.String(), Name: a.Artist, Albums: a.Albums, Songs: a.Count, Poster: posterFor(library.ImagesOf(c.view, a.Cover), catalog.OfArtist, a.Cover),
 		Owner: c.Library().OtherUserName(a.Key.Owner), Taste: userDataOf(c.Library().RatingOfSummary(&a)),
 	}
@@ -74,9 +74,9 @@ func (c *call) listGenres() error {
 	if err != nil {
 		return err
 	}
-	answer := api.GenreList{Genres: []Genre{}}
+	answer := api.GenreList{Genres: []api.Genre{}}
 	for _, g := range genres {
-		answer.Genres = append(answer.Genres, Genre{Name: g.Name, Count: g.Count})
+		answer.Genres = append(answer.Genres, api.Genre{Name: g.Name, Count: g.Count})
 	}
 	text, err := json.Marshal(answer)
 	if err != nil {

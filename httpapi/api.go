@@ -39,6 +39,7 @@ import (
 	"malla/httpapi/auth"
 	"malla/httpapi/jobs"
 	"malla/httpapi/nodes"
+	"malla/httpapi/problem"
 	"malla/node/library"
 	"malla/node/library/catalog"
 	"malla/node/lockout"
@@ -157,7 +158,7 @@ func (a *API) mount() error {
 	}
 	r.NotFound = http.HandlerFunc(a.page)
 	r.MethodNotAllowed = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		writeProblem(w, api.StatusProblem(http.StatusMethodNotAllowed, "this address only accepts %s", w.Header().Get("Allow")), instanceOf(w))
+		problem.Write(w, api.StatusProblem(http.StatusMethodNotAllowed, "this address only accepts %s", w.Header().Get("Allow")), requestID(w))
 	})
 	a.router = r
 	return nil
@@ -217,7 +218,7 @@ func (a *API) waitStarted(ctx context.Context, rt route) error {
 // page handles requests that match no route: it serves the web pages, or 404.
 func (a *API) page(w http.ResponseWriter, r *http.Request) {
 	if a.cfg.Pages == nil {
-		writeProblem(w, api.StatusProblem(http.StatusNotFound, "there is nothing at this address"), instanceOf(w))
+		problem.Write(w, api.StatusProblem(http.StatusNotFound, "there is nothing at this address"), requestID(w))
 		return
 	}
 	if ans, ok := w.(*response); ok {
@@ -226,7 +227,7 @@ func (a *API) page(w http.ResponseWriter, r *http.Request) {
 	if a.cfg.PagesCSP != nil {
 		w.Header().Set("Content-Security-Policy", a.cfg.PagesCSP())
 	}
-	a.cfg.Pages.ServeHTTP(&problemWriter{ResponseWriter: w, instance: instanceOf(w)}, r)
+	a.cfg.Pages.ServeHTTP(&problem.Writer{ResponseWriter: w, RequestID: requestID(w)}, r)
 }
 
 // errAborted ends a call whose response has started and cannot be completed. The connection is

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"malla/cluster/state"
+	"malla/httpapi/api"
 )
 
 // auditEntriesOf returns the audit entries for a command, leaving out what the state shows to be
@@ -136,10 +137,10 @@ func settingsAuditText(view *state.View, now state.Settings) string {
 	before.Televisions, after.Televisions = formatTelevisions(view, old.Televisions), formatTelevisions(view, now.Televisions)
 	what := changed(before, after)
 	if secret := now.Provider.Secret; secret != old.Provider.Secret && secret != "" && old.Provider.Secret != "" {
-		what = strings.TrimSpace(what + " oidc_secret=" + HiddenSecret)
+		what = strings.TrimSpace(what + " oidc_secret=" + api.HiddenSecret)
 	}
 	if key := now.Online.TMDBKey; key != old.Online.TMDBKey && key != "" && old.Online.TMDBKey != "" {
-		what = strings.TrimSpace(what + " tmdb_key=" + HiddenSecret)
+		what = strings.TrimSpace(what + " tmdb_key=" + api.HiddenSecret)
 	}
 	return what
 }

@@ -19,7 +19,7 @@ func (r *rig) deedsAs(as, query string) string {
 	r.t.Helper()
 	r.notes.Flush(r.t.Context())
 	var all []string
-	for _, d := range read[DeedList](r.do(req{method: "GET", path: "/audit?" + query, as: as}).want(200)).Deeds {
+	for _, d := range read[api.DeedList](r.do(req{method: "GET", path: "/audit?" + query, as: as}).want(200)).Deeds {
 		one := fmt.Sprintf("%s %s>%s", d.Kind, d.User, d.To)
 		if d.What != "" {
 			one += " " + d.What
@@ -51,20 +51,20 @@ func TestAuditRecordsChangesOfRights(t *testing.T) {
 		{"root", "PATCH", "/users/zoe", map[string]any{"role": "user", "limits": map[string]int{"jobs": 3}}, "limits_changed root>zoe jobs=3\nrole_changed root>zoe user"},
 		{"root", "POST", "/users/zoe/reset", struct{}{}, "password_link_made root>zoe"},
 		{"root", "POST", "/invitations", map[string]any{"role": "admin", "note": "for Carl"}, "invitation_made root> admin"},
-		{"root", "POST", "/users", NewAccount{Username: "bob", Password: "battery staple"}, "account_made root>bob user"},
-		{"ana", "POST", "/auth/tokens", NewScriptToken{Name: "phone", Scopes: []string{"read"}}, "token_made ana>ana read"},
+		{"root", "POST", "/users", api.NewAccount{Username: "bob", Password: "battery staple"}, "account_made root>bob user"},
+		{"ana", "POST", "/auth/tokens", api.NewScriptToken{Name: "phone", Scopes: []string{"read"}}, "token_made ana>ana read"},
 		{"ana", "DELETE", "/auth/tokens/phone", nil, "token_ended ana>ana"},
-		{"ana", "POST", "/media/" + id + "/grants", Opening{User: "bob"}, "opened ana>bob media"},
-		{"ana", "POST", "/grants", Opening{User: "everyone"}, "opened ana> library, to everyone"},
-		{"ana", "POST", "/shares", NewShare{Media: []string{id}, ShareTerms: ShareTerms{Password: new("battery staple")}}, "link_made ana> media, with a password"},
+		{"ana", "POST", "/media/" + id + "/grants", api.Opening{User: "bob"}, "opened ana>bob media"},
+		{"ana", "POST", "/grants", api.Opening{User: "everyone"}, "opened ana> library, to everyone"},
+		{"ana", "POST", "/shares", api.NewShare{Media: []string{id}, ShareTerms: api.ShareTerms{Password: new("battery staple")}}, "link_made ana> media, with a password"},
 		{"root", "PATCH", "/settings", map[string]any{"copies": 2, "oidc_issuer": "https://id.example.org", "oidc_client": "malla", "oidc_secret": "hush"}, ""},
-		{"root", "PATCH", "/settings", map[string]any{"copies": 1, "oidc_secret": "hush hush"}, "settings_changed root> copies=1 oidc_secret=" + HiddenSecret},
+		{"root", "PATCH", "/settings", map[string]any{"copies": 1, "oidc_secret": "hush hush"}, "settings_changed root> copies=1 oidc_secret=" + api.HiddenSecret},
 		{"root", "PATCH", "/settings", map[string]any{"televisions": "user:root"}, "settings_changed root> televisions=user:root"},
 		{"root", "PATCH", "/users/bob", map[string]any{"locked": true}, "account_locked root>bob"},
 		{"root", "DELETE", "/users/bob", nil, "account_deleted root>bob"},
 		{"root", "POST", "/users/bob/restore", struct{}{}, "account_restored root>bob"},
 		{"root", "DELETE", "/nodes/worker_b?force=true", nil, "node_removed root> worker_b"},
-		{"root", "POST", "/cluster/secret/rotate", RotateRequest{}, "secret_replaced root> sessions keep"},
+		{"root", "POST", "/cluster/secret/rotate", api.RotateRequest{}, "secret_replaced root> sessions keep"},
 	}
 	before := r.deedsAs("root", "")
 	for _, s := range steps {
@@ -128,7 +128,7 @@ func TestGuessesAreGathered(t *testing.T) {
 	if n := r.log.Index() - at; n != 1 {
 		t.Errorf("%d entries of the log", n)
 	}
-	list := read[DeedList](r.do(req{method: "GET", path: "/audit?kind=sign_in_failed", as: "root"}).want(200)).Deeds
+	list := read[api.DeedList](r.do(req{method: "GET", path: "/audit?kind=sign_in_failed", as: "root"}).want(200)).Deeds
 	total, found := 0, false
 	for _, d := range list {
 		total += d.Count

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"malla/cluster/state"
+	"malla/httpapi/api"
 	"malla/httpapi/auth"
 )
 
@@ -48,7 +49,7 @@ func TestBackupThatFailsDoesNotLookComplete(t *testing.T) {
 			return state.Errorf(state.Internal, "the disk is gone")
 		}
 	})
-	c := &Client{Base: r.url, Token: r.token("root")}
+	c := &api.Client{Base: r.url, Token: r.token("root")}
 	first = strings.Repeat("half of it", 10_000)
 	body, err := c.Backup(t.Context(), true)
 	if err != nil {
@@ -62,7 +63,7 @@ func TestBackupThatFailsDoesNotLookComplete(t *testing.T) {
 
 // A token for backups lies on a machine that nobody watches.
 func TestBackupTokenOpensNothingElse(t *testing.T) {
-	asked := NewScriptToken{Name: "nightly", Scopes: []string{"backup"}}
+	asked := api.NewScriptToken{Name: "nightly", Scopes: []string{"backup"}}
 	for _, rt := range routes() {
 		if rt.right == auth.Scraper {
 			continue // no user's token counts there

@@ -12,6 +12,7 @@ import (
 
 	"malla/blobs"
 	"malla/cluster/state"
+	"malla/httpapi/api"
 )
 
 // BenchmarkRequests asks the whole handler, without a network. The library has 50 files.
@@ -58,7 +59,7 @@ func BenchmarkLargeLibrary(b *testing.B) {
 		r.log.must(b, state.AddMedia{ID: state.MediaID(fmt.Sprint("m", i)), Owner: r.user("ana").ID, Name: fmt.Sprintf("song %d.mp3", i), Content: content, At: r.clock.Now()})
 	}
 	album := state.AlbumKey{Owner: r.user("ana").ID, Artist: "artist 7", Album: "album 37"}.String()
-	key := read[App](r.do(req{method: "POST", path: "/auth/apps", as: "ana", body: NewApp{Name: "phone"}}).want(200)).Key
+	key := read[api.App](r.do(req{method: "POST", path: "/auth/apps", as: "ana", body: api.NewApp{Name: "phone"}}).want(200)).Key
 	for name, path := range map[string]string{
 		"app-songs": "/rest/search3?f=json&songCount=500&songOffset=50000&albumCount=0&artistCount=0&apiKey=" + key, "app-albums": "/rest/getAlbumList2?f=json&type=alphabeticalByArtist&size=500&offset=5000&apiKey=" + key,
 		"albums": "/albums?limit=100", "albums-new": "/albums?sort=-created&limit=100", "albums-title": "/albums?sort=name&limit=100", "artists": "/artists?limit=100",
@@ -106,7 +107,7 @@ func BenchmarkMusicApps(b *testing.B) {
 			Place: fmt.Sprintf("Artist %d/Album %d/%s", album/2, album, name),
 		})
 	}
-	key := read[App](r.do(req{method: "POST", path: "/auth/apps", as: "ana", body: NewApp{Name: "phone"}}).want(200)).Key
+	key := read[api.App](r.do(req{method: "POST", path: "/auth/apps", as: "ana", body: api.NewApp{Name: "phone"}}).want(200)).Key
 	for name, call := range map[string]string{
 		"artists": "getArtists?", "search": "search3?query=499&", "newest": "getAlbumList2?type=newest&size=50&", "albums": "getAlbumList2?type=alphabeticalByName&size=500&",
 	} {

@@ -130,7 +130,7 @@ func TestBodyIsNotAwaitedForARefusal(t *testing.T) {
 	if res := answer(r.send(req{method: "POST", path: "/upload", as: "ana", header: []string{"Content-Type", "multipart/form-data; boundary=x"}}, "Content-Length: "+tib)); res.StatusCode != 507 {
 		t.Errorf("with a file that does not fit: %s", res.Status)
 	}
-	if p := read[Problem](r.tus("ana", "POST", "/files/", nil, "Upload-Length", tib, "Upload-Metadata", meta("a.mp4")).want(507)); !strings.Contains(p.Detail, "1.1 TB") || !strings.Contains(p.Detail, "73 GB") {
+	if p := read[api.Problem](r.tus("ana", "POST", "/files/", nil, "Upload-Length", tib, "Upload-Metadata", meta("a.mp4")).want(507)); !strings.Contains(p.Detail, "1.1 TB") || !strings.Contains(p.Detail, "73 GB") {
 		t.Errorf("the refusal is %q", p.Detail)
 	}
 	at := r.tus("ana", "POST", "/files/", nil, "Upload-Defer-Length", "1", "Upload-Metadata", meta("a.mp4")).want(201).header.Get("Location")

@@ -13,7 +13,7 @@ import (
 // wantNames checks the names in one of ana's lists of media.
 func (r *rig) wantNames(path, want string) {
 	r.t.Helper()
-	if got := strings.Join(read[MediaList](r.get(path).want(200)).Objects, ","); got != want {
+	if got := strings.Join(read[api.MediaList](r.get(path).want(200)).Objects, ","); got != want {
 		r.t.Errorf("%s: got %q, want %q", path, got, want)
 	}
 }
@@ -67,8 +67,8 @@ func TestUnwatchedLeavesOutWhatWasWatchedToTheEnd(t *testing.T) {
 		r.putAt("ana", "Films/"+name+".mp4", name)
 	}
 	r.wantNames("/media?shelf=film&unwatched=true", "Alien.mp4,Heat.mp4,Up.mp4")
-	asked("PUT", "/media/Alien.mp4/position", "ana", Progressed{Seen: new(true)})(r)
-	asked("PUT", "/media/Heat.mp4/position", "ana", Progressed{Seconds: new(1.0)})(r)
+	asked("PUT", "/media/Alien.mp4/position", "ana", api.Progressed{Seen: new(true)})(r)
+	asked("PUT", "/media/Heat.mp4/position", "ana", api.Progressed{Seconds: new(1.0)})(r)
 	r.wantNames("/media?shelf=film&unwatched=true", "Heat.mp4,Up.mp4")
 	r.get("/media?unwatched=true").refused(400, "unwatched")
 }
@@ -89,7 +89,7 @@ func TestRecordedComesFromTheBestSource(t *testing.T) {
 	for _, row := range slices.Backward(rows) {
 		r.addTagged(row.name, "video", row.tags)
 	}
-	items := read[MediaList](r.get("/media?shelf=own&sort=recorded").want(200)).Items
+	items := read[api.MediaList](r.get("/media?shelf=own&sort=recorded").want(200)).Items
 	if len(items) != len(rows) {
 		t.Fatalf("got %d videos, want %d", len(items), len(rows))
 	}
@@ -111,7 +111,7 @@ func TestRecordedFollowsADatedFolder(t *testing.T) {
 		content := r.disk.content(t, name)
 		content.Kind, content.Tags = "video", state.TagsOf(map[string]string{state.CreatedTag: row.header})
 		r.log.must(t, state.AddMedia{ID: state.MediaID(name), Owner: r.user("ana").ID, Name: name, Path: row.folder + "/" + name, Content: content, At: r.clock.Now()})
-		if got := read[Media](r.get("/media/" + name + "/info").want(200)).Recorded; got != row.want {
+		if got := read[api.Media](r.get("/media/" + name + "/info").want(200)).Recorded; got != row.want {
 			t.Errorf("%+v: got %s", row, got)
 		}
 		if old := content.ForLevel(8).Tags; old != "" && row.header != "" {
@@ -145,9 +145,9 @@ func TestArtistIDLeadsToTheSong(t *testing.T) {
 	r.addTagged("single.mp3", "audio", map[string]string{"artist": "Solo"})
 	r.addTagged("guest.mp3", "audio", map[string]string{"artist": "Guest", "album_artist": "Host", "album": "Duets"})
 	for _, name := range []string{"album.mp3", "single.mp3"} {
-		r.wantNames("/media?artist="+read[Media](r.get("/media/"+name+"/info")).ArtistID, name)
+		r.wantNames("/media?artist="+read[api.Media](r.get("/media/"+name+"/info")).ArtistID, name)
 	}
-	if id := read[Media](r.get("/media/guest.mp3/info")).ArtistID; id != "" {
+	if id := read[api.Media](r.get("/media/guest.mp3/info")).ArtistID; id != "" {
 		t.Errorf("got the artist %q for a guest, want none", id)
 	}
 }
@@ -164,7 +164,7 @@ func TestPlaylistHasThePostersOfFourAlbums(t *testing.T) {
 		r.log.must(t, state.AddMedia{ID: state.MediaID(ids[n]), Owner: r.user("ana").ID, Name: ids[n] + ".mp3", Path: album + "/" + ids[n] + ".mp3", Content: content, At: r.clock.Now()})
 		r.pack(ids[n], map[string]string{state.Poster: album})
 	}
-	asked("POST", "/playlists", "ana", NewPlaylist{Name: "Mix", Media: ids})(r)
+	asked("POST", "/playlists", "ana", api.NewPlaylist{Name: "Mix", Media: ids})(r)
 	got := read[api.PlaylistList](r.get("/playlists").want(200)).Playlists[0].Posters
 	if len(slices.Compact(slices.Clone(got))) != 4 {
 		t.Errorf("got the posters %q, want four different ones", got)

@@ -29,11 +29,11 @@ type call struct {
 	params    httprouter.Params
 	view      *state.View // the state that the response reflects; nil while it is released
 	caller    auth.Caller
-	refuse    func(endpoint.Request, *Problem) bool // the route's own error writer; may be nil
-	uploadID  string                                // id of the upload that this request creates
-	temporary bool                                  // the upload becomes a temporary file
-	mayWait   bool                                  // its upload may wait on this node
-	waits     *uploads.Waiting                      // set if it does
+	refuse    func(endpoint.Request, *api.Problem) bool // the route's own error writer; may be nil
+	uploadID  string                                    // id of the upload that this request creates
+	temporary bool                                      // the upload becomes a temporary file
+	mayWait   bool                                      // its upload may wait on this node
+	waits     *uploads.Waiting                          // set if it does
 
 	absences map[state.SourceID]absence // computed on first use
 }
@@ -88,7 +88,7 @@ func (c *call) identify(right auth.Right) error {
 		return nil
 	}
 	u, session, err := c.api.sessions.Check(c.view, token)
-	if level, _ := consistencyOf(c.r); errors.Is(err, auth.ErrUnknown) && level == Session {
+	if level, _ := consistencyOf(c.r); errors.Is(err, auth.ErrUnknown) && level == api.Session {
 		if err := c.Refresh(); err != nil {
 			return err
 		}

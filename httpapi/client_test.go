@@ -15,6 +15,8 @@ import (
 
 	"malla/blobs"
 	"malla/cluster/state"
+	"malla/httpapi/api"
+	"malla/httpapi/problem"
 )
 
 // nowhere is the address of a node that is gone.
@@ -28,7 +30,7 @@ func nowhere(t *testing.T) string {
 func TestClientFileLifecycle(t *testing.T) {
 	r := newRig(t)
 	ctx := t.Context()
-	c := &Client{Base: nowhere(t), Others: []string{nowhere(t), r.url + "/"}}
+	c := &api.Client{Base: nowhere(t), Others: []string{nowhere(t), r.url + "/"}}
 	if err := c.Health(ctx); err != nil {
 		t.Fatal(err)
 	}
@@ -48,7 +50,7 @@ func TestClientFileLifecycle(t *testing.T) {
 	check("upload", err)
 	endless, err := c.Upload(ctx, "endless.mp3", io.MultiReader(strings.NewReader("of no known size")), -1, nil)
 	check("upload of no known size", err)
-	list, err := c.Media(ctx, MediaQuery{Query: "my", Sort: "-created", Limit: 5})
+	list, err := c.Media(ctx, api.MediaQuery{Query: "my", Sort: "-created", Limit: 5})
 	check("media", err)
 	info, err := c.Info(ctx, "my song.mp3")
 	check("info", err)
@@ -61,10 +63,10 @@ func TestClientFileLifecycle(t *testing.T) {
 	}
 	formats, err := c.Formats(ctx)
 	check("formats", err)
-	asked, err := c.Convert(ctx, ConvertRequest{InputFile: up.ID, OutputFormat: formats[0].Name})
+	asked, err := c.Convert(ctx, api.ConvertRequest{InputFile: up.ID, OutputFormat: formats[0].Name})
 	check("convert", err)
 	var seen []string
-	job, err := c.WaitJob(ctx, asked.JobID, func(j Job) {
+	job, err := c.WaitJob(ctx, asked.JobID, func(j api.Job) {
 		seen = append(seen, j.Status)
 		switch len(seen) {
 		case 1:
@@ -74,10 +76,10 @@ func TestClientFileLifecycle(t *testing.T) {
 		}
 	})
 	check("wait", err)
-	if job.Status != Completed || strings.Join(seen, " ") != "pending processing completed" {
+	if job.Status != api.Completed || strings.Join(seen, " ") != "pending processing completed" {
 		t.Errorf("%+v %v", job, seen)
 	}
-	jobs, err := c.Jobs(ctx, Completed, 3)
+	jobs, err := c.Jobs(ctx, api.Completed, 3)
 	check("jobs", err)
 	queue, err := c.QueueStats(ctx)
 	check("queue", err)
@@ -104,7 +106,7 @@ func TestClientFileLifecycle(t *testing.T) {
 	if link.ExpiresIn != 5 {
 		t.Errorf("%+v", link)
 	}
-	var p *Problem
+	var p *api.Problem
 	if err := c.Cancel(ctx, job.ID); !errors.As(err, &p) || p.Status != 409 {
 		t.Errorf("cancel: %v", err)
 	}
@@ -120,10 +122,10 @@ func TestClientFileLifecycle(t *testing.T) {
 	if _, err := c.Me(ctx); !errors.As(err, &p) || p.Status != 401 {
 		t.Errorf("me: %v", err)
 	}
-	admin := &Client{Base: r.url}
+	admin := &api.Client{Base: r.url}
 	_, err = admin.Setup(ctx, setupToken, "root", password)
 	check("setup", err)
-	if _, err := (&Client{Base: nowhere(t)}).Login(ctx, "ana", password); !errors.As(err, new(*url.Error)) || !Transient(err) {
+	if _, err := (&api.Client{Base: nowhere(t)}).Login(ctx, "ana", password); !errors.As(err, new(*url.Error)) || !api.Transient(err) {
 		t.Errorf("login nowhere: %v", err)
 	}
 }
@@ -138,7 +140,7 @@ func TestClientCarriesTheIndex(t *testing.T) {
 		w.Write([]byte(`{"jobs":[]}`))
 	}))
 	defer node.Close()
-	c := &Client{Base: node.URL}
+	c := &api.Client{Base: node.URL}
 	for _, limit := range []int{42, 7, 9} {
 		if _, err := c.Jobs(t.Context(), "", limit); err != nil {
 			t.Fatal(err)
@@ -166,22 +168,22 @@ func TestClientRetries(t *testing.T) {
 	for _, row := range []struct {
 		name      string
 		first     int // status of the first node; 0: it breaks
-		call      func(*Client) error
+		call      func(*api.Client) error
 		elsewhere bool // the second node is asked
 	}{
-		{"a read after a break", 0, func(c *Client) error { _, err := c.Me(t.Context()); return err }, true},
-		{"a read after 503", 503, func(c *Client) error { _, err := c.Me(t.Context()); return err }, true},
-		{"a read after 500", 500, func(c *Client) error { _, err := c.Me(t.Context()); return err }, false},
-		{"a change after 503", 503, func(c *Client) error { _, err := c.Convert(t.Context(), ConvertRequest{}); return err }, true},
-		{"a change after a break", 0, func(c *Client) error { return c.MakeFolder(t.Context(), "a") }, false},
-		{"a conversion after a break, which has a key", 0, func(c *Client) error { _, err := c.Convert(t.Context(), ConvertRequest{}); return err }, true},
-		{"an upload that was sent", 503, func(c *Client) error {
+		{"a read after a break", 0, func(c *api.Client) error { _, err := c.Me(t.Context()); return err }, true},
+		{"a read after 503", 503, func(c *api.Client) error { _, err := c.Me(t.Context()); return err }, true},
+		{"a read after 500", 500, func(c *api.Client) error { _, err := c.Me(t.Context()); return err }, false},
+		{"a change after 503", 503, func(c *api.Client) error { _, err := c.Convert(t.Context(), api.ConvertRequest{}); return err }, true},
+		{"a change after a break", 0, func(c *api.Client) error { return c.MakeFolder(t.Context(), "a") }, false},
+		{"a conversion after a break, which has a key", 0, func(c *api.Client) error { _, err := c.Convert(t.Context(), api.ConvertRequest{}); return err }, true},
+		{"an upload that was sent", 503, func(c *api.Client) error {
 			_, err := c.Upload(t.Context(), "a", strings.NewReader("x"), 1, nil)
 			return err
 		}, false},
 	} {
 		var first, second atomic.Int32
-		c := &Client{Base: status(row.first, &first), Others: []string{status(200, &second)}}
+		c := &api.Client{Base: status(row.first, &first), Others: []string{status(200, &second)}}
 		err := row.call(c)
 		if (second.Load() == 1) != row.elsewhere || (err == nil) != row.elsewhere {
 			t.Errorf("%s: the nodes were asked %d and %d times; %v", row.name, first.Load(), second.Load(), err)
@@ -192,11 +194,11 @@ func TestClientRetries(t *testing.T) {
 // What a node said is told, not that others, whom nobody named, are gone.
 func TestClientPrefersARefusalToSilence(t *testing.T) {
 	refusing := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		writeProblem(w, outcomes[state.NoLeader].problem("this node reaches 1 of the 3 nodes that have a vote"), "")
+		problem.Write(w, problem.Of(state.Errorf(state.NoLeader, "this node reaches 1 of the 3 nodes that have a vote")), "")
 	}))
 	defer refusing.Close()
 	for _, nodes := range [][]string{{refusing.URL, nowhere(t), nowhere(t)}, {nowhere(t), refusing.URL, nowhere(t)}} {
-		c := &Client{Base: nodes[0], Others: nodes[1:]}
+		c := &api.Client{Base: nodes[0], Others: nodes[1:]}
 		for what, err := range map[string]error{"read": c.Ready(t.Context()), "change": c.Cancel(t.Context(), "x")} {
 			if err == nil || !strings.Contains(err.Error(), "1 of the 3 nodes") {
 				t.Errorf("%s: %v", what, err)
@@ -205,7 +207,7 @@ func TestClientPrefersARefusalToSilence(t *testing.T) {
 	}
 	named := nowhere(t)
 	var silence *url.Error
-	if err := (&Client{Base: named, Others: []string{nowhere(t)}}).Ready(t.Context()); !errors.As(err, &silence) || !strings.HasPrefix(silence.URL, named) {
+	if err := (&api.Client{Base: named, Others: []string{nowhere(t)}}).Ready(t.Context()); !errors.As(err, &silence) || !strings.HasPrefix(silence.URL, named) {
 		t.Errorf("where all are gone: %v, want the one that was named, %s", err, named)
 	}
 }
@@ -226,7 +228,7 @@ func TestDownloadGoesOn(t *testing.T) {
 		http.ServeContent(&cutWriter{ResponseWriter: w, left: 300_000}, r, "", time.Time{}, strings.NewReader(content))
 	}))
 	defer node.Close()
-	c := &Client{Base: node.URL}
+	c := &api.Client{Base: node.URL}
 	var got bytes.Buffer
 	n, err := c.Download(t.Context(), "a", &got, 0, nil)
 	if err != nil || n != int64(len(content)) || got.String() != content || len(asked) < 4 || asked[0] != "" || !strings.HasPrefix(asked[1], "bytes=") {
@@ -241,7 +243,7 @@ func TestDownloadGoesOn(t *testing.T) {
 		t.Error(err)
 	}
 	_, err = c.Download(t.Context(), "a", io.Discard, 0, func(at, size int64) { replaced = true })
-	if !errors.Is(err, ErrChanged) {
+	if !errors.Is(err, api.ErrChanged) {
 		t.Errorf("a replaced file: %v", err)
 	}
 }
@@ -266,11 +268,11 @@ func (w *cutWriter) Write(b []byte) (int, error) {
 func TestDownloadThatIsCompleteAlready(t *testing.T) {
 	r := newRig(t)
 	r.put("ana", "song.mp3", "sound")
-	c := &Client{Base: r.url, Token: r.token("ana")}
+	c := &api.Client{Base: r.url, Token: r.token("ana")}
 	if n, err := c.Download(t.Context(), "song.mp3", io.Discard, 5, nil); n != 5 || err != nil {
 		t.Errorf("%d %v", n, err)
 	}
-	var p *Problem
+	var p *api.Problem
 	if _, err := c.Download(t.Context(), "song.mp3", io.Discard, 6, nil); !errors.As(err, &p) || p.Status != 416 {
 		t.Errorf("%v", err)
 	}
@@ -279,16 +281,16 @@ func TestDownloadThatIsCompleteAlready(t *testing.T) {
 func TestWaitingEndsWithItsContext(t *testing.T) {
 	r := newRig(t)
 	id := r.queue("ana", "song.mp3")
-	c := &Client{Base: r.url, Token: r.token("ana")}
+	c := &api.Client{Base: r.url, Token: r.token("ana")}
 	ctx, cancel := context.WithCancel(t.Context())
-	_, err := c.WaitJob(ctx, id, func(Job) { cancel() })
+	_, err := c.WaitJob(ctx, id, func(api.Job) { cancel() })
 	if !errors.Is(err, context.Canceled) {
 		t.Error(err)
 	}
-	if _, err := c.WaitJob(t.Context(), "none", nil); !errors.As(err, new(*Problem)) {
+	if _, err := c.WaitJob(t.Context(), "none", nil); !errors.As(err, new(*api.Problem)) {
 		t.Error(err)
 	}
-	if !Transient(problemOf(state.Errorf(state.NoLeader, "x"))) || Transient(problemOf(state.Errorf(state.Invalid, "x"))) || Transient(nil) {
+	if !api.Transient(problem.Of(state.Errorf(state.NoLeader, "x"))) || api.Transient(problem.Of(state.Errorf(state.Invalid, "x"))) || api.Transient(nil) {
 		t.Error("what passes by itself is told wrongly")
 	}
 }
@@ -300,8 +302,8 @@ func TestRefusalsThatAreNotOurs(t *testing.T) {
 		http.Error(w, "<html>bad gateway", http.StatusBadGateway)
 	}))
 	defer node.Close()
-	var p *Problem
-	_, err := (&Client{Base: node.URL}).Me(t.Context())
+	var p *api.Problem
+	_, err := (&api.Client{Base: node.URL}).Me(t.Context())
 	if !errors.As(err, &p) || p.Status != 502 || p.RetryAfter != 3*time.Second || !strings.Contains(p.Error(), "502") {
 		t.Errorf("%+v", err)
 	}

@@ -33,10 +33,10 @@ type Config struct {
 	Peers      Peers                      // forwards requests to other nodes; nil: there are none
 	Progress   Progress                   // nil: running jobs show no progress
 	Missing    func(needs uint64) string  // tells users why no node takes a task with these needs, or returns ""; nil: unknown
-	Formats    []Format                   // for GET /formats
-	Purposes   []Purpose                  // for GET /formats
+	Formats    []api.Format               // for GET /formats
+	Purposes   []api.Purpose              // for GET /formats
 	Extensions []string                   // for GET /formats: media file extensions, in lower case without the dot; nil: any plausible one
-	Options    []OptionText               // for GET /formats
+	Options    []api.OptionText           // for GET /formats
 	Health     func() error               // returns why this node cannot serve at all; nil: always healthy
 	Seated     func() error               // returns why this node is not ready yet, although it accepts writes; nil: always ready
 	Backup     BackupFunc                 // nil: no backups
@@ -63,7 +63,7 @@ type Config struct {
 	ZonesWith func(context.Context, blobs.Blob) ([]string, error) // returns the zones that store a blob; nil: unknown
 
 	// Uncopied returns the files of a served folder that other nodes lack. Nil: unknown.
-	Uncopied func(ctx context.Context, folder state.SourceID) (Uncopied, error)
+	Uncopied func(ctx context.Context, folder state.SourceID) (api.Uncopied, error)
 	TooFew   func(ctx context.Context, all []blobs.Blob) []blobs.Blob // returns the blobs that have too few copies; nil: unknown
 
 	// Browse lists a folder on a node's machine, or the usual places if dir is empty. Nil: refused.

@@ -10,25 +10,26 @@ import (
 
 	"malla/cluster/state"
 	"malla/httpapi/api"
+	"malla/httpapi/problem"
 )
 
 const maxIndexLag = 5 * time.Second // longest wait for the requested state
 
 // consistencyOf returns the consistency level of a request.
-func consistencyOf(r *http.Request) (Consistency, error) {
+func consistencyOf(r *http.Request) (api.Consistency, error) {
 	if !strings.Contains(r.URL.RawQuery, "consistency") {
-		return Session, nil
+		return api.Session, nil
 	}
 	asked := r.URL.Query()
 	if !asked.Has("consistency") {
-		return Session, nil
+		return api.Session, nil
 	}
-	level := Consistency(asked.Get("consistency"))
+	level := api.Consistency(asked.Get("consistency"))
 	switch level {
-	case Stale, Session, Strong:
+	case api.Stale, api.Session, api.Strong:
 		return level, nil
 	}
-	return "", state.InvalidField("consistency", "%q must be one of %s, %s, %s", state.Shorten(string(level)), Stale, Session, Strong)
+	return "", state.InvalidField("consistency", "%q must be one of %s, %s, %s", state.Shorten(string(level)), api.Stale, api.Session, api.Strong)
 }
 
 // catchUp waits until this node's state is as new as the request demands, and sets the index and
@@ -39,7 +40,7 @@ func (a *API) catchUp(w http.ResponseWriter, r *http.Request) error {
 		err = a.waitAs(level, r)
 	}
 	a.setIndex(w.Header(), a.cfg.State.View().Index())
-	if err == nil && level == Strong {
+	if err == nil && level == api.Strong {
 		return nil // a strong read is never stale
 	}
 	if unready := a.cfg.Mesh.Ready(); unready != nil {
@@ -48,11 +49,11 @@ func (a *API) catchUp(w http.ResponseWriter, r *http.Request) error {
 	return err
 }
 
-func (a *API) waitAs(level Consistency, r *http.Request) error {
-	if level == Stale {
+func (a *API) waitAs(level api.Consistency, r *http.Request) error {
+	if level == api.Stale {
 		return nil
 	}
-	if level == Strong {
+	if level == api.Strong {
 		if err := a.readIndex(r.Context()); err != nil {
 			return err
 		}
@@ -77,9 +78,9 @@ func (c *call) Refresh() error {
 	defer cancel()
 	if _, err := c.api.cfg.Proposer.ReadIndex(ctx); err != nil {
 		if c.api.cfg.Offline() {
-			return unavailable.problem("this node is offline and cannot check whether the others have this: try again when they are back")
+			return problem.Unavailable.With("this node is offline and cannot check whether the others have this: try again when they are back")
 		}
-		return unavailable.problem("this node may be behind the mesh and cannot check right now: try again in a moment")
+		return problem.Unavailable.With("this node may be behind the mesh and cannot check right now: try again in a moment")
 	}
 	c.view = c.api.cfg.State.View()
 	return nil
@@ -100,7 +101,7 @@ func (a *API) waitFor(ctx context.Context, index uint64) error {
 	ctx, cancel := context.WithTimeout(ctx, maxIndexLag)
 	defer cancel()
 	if err := a.cfg.State.WaitIndex(ctx, index); err != nil {
-		return unavailable.problem("this node is behind the others: try again in a moment, use another node, or accept older data with ?consistency=stale")
+		return problem.Unavailable.With("this node is behind the others: try again in a moment, use another node, or accept older data with ?consistency=stale")
 	}
 	return nil
 }

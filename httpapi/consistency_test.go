@@ -12,6 +12,7 @@ import (
 
 	"malla/cluster/state"
 	"malla/httpapi/api"
+	"malla/httpapi/problem"
 )
 
 // leads is a mesh whose newest index is asked for.
@@ -108,7 +109,7 @@ func TestConsistencyLevelsOfReads(t *testing.T) {
 	}
 	for _, bad := range []string{"", "linearizable", "Strong"} {
 		p := r.do(req{method: "GET", path: "/media?consistency=" + bad, as: "ana"}).refused(400, "consistency")
-		if detail := read[Problem](p).Detail; !strings.Contains(detail, "stale, session, strong") {
+		if detail := read[api.Problem](p).Detail; !strings.Contains(detail, "stale, session, strong") {
 			t.Errorf("%q: %s", bad, detail)
 		}
 	}
@@ -135,7 +136,7 @@ func TestReadsWithoutAQuorum(t *testing.T) {
 		{method: "DELETE", path: "/media/song.mp3", as: "ana"},
 	} {
 		p := r.do(q).want(503)
-		if p.header.Get("Retry-After") == "" || p.header.Get("X-Malla-Stale") == "" || !strings.Contains(read[Problem](p).Detail, "no leader") {
+		if p.header.Get("Retry-After") == "" || p.header.Get("X-Malla-Stale") == "" || !strings.Contains(read[api.Problem](p).Detail, "no leader") {
 			t.Errorf("%s: %v %s", p.what, p.header, p.body)
 		}
 	}
@@ -205,7 +206,7 @@ func TestUncertainChangesAreNotRepeated(t *testing.T) {
 			s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 				calls = append(calls, name)
 				if err != nil {
-					writeProblem(w, problemOf(err), "urn:x")
+					problem.Write(w, problem.Of(err), "urn:x")
 					return
 				}
 				fmt.Fprint(w, "{}")
@@ -213,7 +214,7 @@ func TestUncertainChangesAreNotRepeated(t *testing.T) {
 			t.Cleanup(s.Close)
 			return s.URL
 		}
-		c := &Client{Base: node("first", row.err), Others: []string{node("second", nil)}, Consistency: Strong}
+		c := &api.Client{Base: node("first", row.err), Others: []string{node("second", nil)}, Consistency: api.Strong}
 		_, err := c.Share(t.Context(), "song.mp3", 5)
 		if !slices.Equal(calls, row.want) || (err == nil) != (len(row.want) == 2) {
 			t.Errorf("%+v: asked %v: %v", row.err, calls, err)
@@ -235,9 +236,9 @@ func TestClientSendsItsConsistency(t *testing.T) {
 		fmt.Fprint(w, "{}")
 	}))
 	defer s.Close()
-	for level, want := range map[Consistency]string{"": "/jobs?limit=3", Stale: "/jobs?limit=3&consistency=stale"} {
+	for level, want := range map[api.Consistency]string{"": "/jobs?limit=3", api.Stale: "/jobs?limit=3&consistency=stale"} {
 		got = nil
-		c := (&Client{Base: "http://127.0.0.1:1", Consistency: level}).At(s.URL)
+		c := (&api.Client{Base: "http://127.0.0.1:1", Consistency: level}).At(s.URL)
 		if _, err := c.Jobs(t.Context(), "", 3); err != nil || len(got) != 1 || got[0] != want {
 			t.Errorf("%q: %v, %v", level, got, err)
 		}

@@ -28,7 +28,7 @@ func TestContract(t *testing.T) {
 	formBody, formKind := form(t, "new.mp3", "new sound")
 	textBody, textKind := form(t, "page.mp3", "text only")
 	emptyBody, emptyKind := form(t, "empty.mp3", "")
-	share := read[Shared](r.do(req{method: "POST", path: "/share/song.mp3", as: "ana"}).want(200))
+	share := read[api.Shared](r.do(req{method: "POST", path: "/share/song.mp3", as: "ana"}).want(200))
 	sharePath := share.URL[strings.Index(share.URL, "/s/"):]
 	asForm := []string{"Content-Type", "application/x-www-form-urlencoded"}
 	asJSON := []string{"Content-Type", "application/json"}
@@ -108,7 +108,7 @@ func TestContract(t *testing.T) {
 		{"convert several to a strange format", req{method: "POST", path: "/convert", as: "carl", body: `{"input_files":["of carl.mp4"],"output_format":"xyz"}`}, 400, "output_format", "output_format"},
 		{"convert one and several", req{method: "POST", path: "/convert", as: "carl", body: `{"input_file":"of carl.mp4","input_files":["of carl.mp4"],"output_format":"mp3"}`}, 400, "input_file", "input_files"},
 		{"convert several of none", req{method: "POST", path: "/convert", as: "carl", body: `{"input_files":[],"output_format":"mp3"}`}, 400, "empty", "input_files"},
-		{"convert too many", req{method: "POST", path: "/convert", as: "carl", body: ConvertRequest{InputFiles: make([]string, 501), OutputFormat: "mp3"}}, 400, "500", "input_files"},
+		{"convert too many", req{method: "POST", path: "/convert", as: "carl", body: api.ConvertRequest{InputFiles: make([]string, 501), OutputFormat: "mp3"}}, 400, "500", "input_files"},
 
 		{"jobs", req{method: "GET", path: "/jobs", as: "ana"}, 200, `"input_file":"song.mp3"`, ""},
 		{"jobs of somebody without any", req{method: "GET", path: "/jobs", as: "bob"}, 200, `{"jobs":[]}`, ""},
@@ -279,7 +279,7 @@ func TestJobOnTheWire(t *testing.T) {
 		ended["input_size_bytes"] != in || ended["output_size_bytes"] != 3.0 || ended["size_reduction_percent"] != api.Round2(100*(in-3)/in) {
 		t.Errorf("ended: %v", ended)
 	}
-	one := read[Job](r.do(req{method: "GET", path: "/jobs/" + job, as: "ana"}).want(200))
+	one := read[api.Job](r.do(req{method: "GET", path: "/jobs/" + job, as: "ana"}).want(200))
 	if len(one.Tasks) != 1 || one.Tasks[0].Node != "worker_a" || one.Tasks[0].State != "finished" || one.Tasks[0].Progress != 100 || one.Attempt != 1 {
 		t.Errorf("tasks: %+v", one.Tasks)
 	}
@@ -308,7 +308,7 @@ func TestJobsInParts(t *testing.T) {
 		all = append([]string{r.queue("ana", name)}, all...)
 	}
 	type part struct {
-		Jobs []Job
+		Jobs []api.Job
 		Next string
 	}
 	for _, query := range []string{"", "&status=pending"} {

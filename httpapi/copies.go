@@ -14,7 +14,7 @@ func (c *call) fileCopies() error {
 		return err
 	}
 	blob := c.view.ParentOf(&m).Content.Blob
-	answer := FileCopies{Wanted: min(c.Settings().Copies, max(1, len(c.view.StorageNodes()))), External: c.view.InPlace(blob.Ref)}
+	answer := api.FileCopies{Wanted: min(c.Settings().Copies, max(1, len(c.view.StorageNodes()))), External: c.view.InPlace(blob.Ref)}
 	answer.Enough = !answer.External && (c.api.cfg.TooFew == nil || len(c.api.cfg.TooFew(c.r.Context(), []blobs.Blob{blob})) == 0)
 	return c.SendJSON(api.FileLocations{FileCopies: answer, Zones: c.zonesWith(blob)})
 }

@@ -35,7 +35,7 @@ func (r *rig) appKey(user string, files bool) []string {
 	if files {
 		name = "writer " + rand.Text()
 	}
-	made := read[App](r.do(req{method: "POST", path: "/auth/apps", as: user, body: NewApp{Name: name, Files: files}}).want(200))
+	made := read[api.App](r.do(req{method: "POST", path: "/auth/apps", as: user, body: api.NewApp{Name: name, Files: files}}).want(200))
 	return []string{"Authorization", "Basic " + base64.StdEncoding.EncodeToString([]byte(user+":"+made.Password))}
 }
 
@@ -47,7 +47,7 @@ func TestLitmus(t *testing.T) {
 	}
 	r := newRig(t)
 	r.upgraded()
-	made := read[App](r.do(req{method: "POST", path: "/auth/apps", as: "ana", body: NewApp{Name: "litmus", Files: true}}).want(200))
+	made := read[api.App](r.do(req{method: "POST", path: "/auth/apps", as: "ana", body: api.NewApp{Name: "litmus", Files: true}}).want(200))
 	cmd := exec.CommandContext(t.Context(), program, "-k", r.url+"/dav/", "ana", made.Password)
 	cmd.Dir = t.TempDir() // it writes a log
 	out, err := cmd.CombinedOutput()
@@ -77,7 +77,7 @@ func TestProgramsWriteAnyFile(t *testing.T) {
 		t.Errorf("an empty file is not listed: %s", list.body)
 	}
 	filled := r.dav(key, "PUT", "Music/one.mp3", "sound", "X-OC-Mtime", "1700000000").want(204)
-	if m := read[Media](r.do(req{method: "GET", path: "/media/one.mp3/info", as: "ana"}).want(200)); m.Kind != "audio" {
+	if m := read[api.Media](r.do(req{method: "GET", path: "/media/one.mp3/info", as: "ana"}).want(200)); m.Kind != "audio" {
 		t.Errorf("the song is %+v", m)
 	}
 	got := r.dav(key, "GET", "Music/one.mp3", "", "Range", "bytes=1-3").want(206)
@@ -90,14 +90,14 @@ func TestProgramsWriteAnyFile(t *testing.T) {
 	r.dav(key, "MOVE", "Music/new.part", "", "Destination", "https://elsewhere/dav/Music/new.mp3").want(201)
 	r.do(req{method: "GET", path: "/media/new.mp3/info", as: "ana"}).want(200)
 	r.dav(key, "GET", "Music/new.part", "").want(404)
-	if all := read[FolderList](r.do(req{method: "GET", path: "/folders/Music", as: "ana"}).want(200)); len(all.Items) != 2 || len(all.Files) != 2 {
+	if all := read[api.FolderList](r.do(req{method: "GET", path: "/folders/Music", as: "ana"}).want(200)); len(all.Items) != 2 || len(all.Files) != 2 {
 		t.Errorf("the folder has %+v", all)
 	}
 
 	// What is replaced or deleted can be had back.
 	r.dav(key, "PUT", "Music/list.txt", "text three").want(204)
 	r.dav(key, "DELETE", "Music", "").want(204)
-	if trash := read[TrashList](r.do(req{method: "GET", path: "/trash", as: "ana"}).want(200)); trash.Total != 5 {
+	if trash := read[api.TrashList](r.do(req{method: "GET", path: "/trash", as: "ana"}).want(200)); trash.Total != 5 {
 		t.Errorf("the trash has %+v", trash)
 	}
 }
@@ -141,7 +141,7 @@ func TestNamesMayHaveMarksOfAddresses(t *testing.T) {
 			t.Errorf("%s is listed at %s, which reads %q", name, href, got.body)
 		}
 	}
-	ana := &Client{Base: r.url, Token: r.token("ana")}
+	ana := &api.Client{Base: r.url, Token: r.token("ana")}
 	if all, err := ana.Folder(t.Context(), "C#"); err != nil || len(all.Files) != len(names) {
 		t.Errorf("the client finds %+v, %v", all, err)
 	}
@@ -251,7 +251,7 @@ func TestWebDAVDropsSystemFiles(t *testing.T) {
 			t.Errorf("%s reads %q", name, got.body)
 		}
 	}
-	if all := read[FolderList](r.do(req{method: "GET", path: "/folders/", as: "ana"}).want(200)); len(all.Files)+len(all.Items) != 0 {
+	if all := read[api.FolderList](r.do(req{method: "GET", path: "/folders/", as: "ana"}).want(200)); len(all.Files)+len(all.Items) != 0 {
 		t.Errorf("the library has %+v", all)
 	}
 	r.dav(key, "DELETE", "._song.mp3", "").want(204)
@@ -278,7 +278,7 @@ func TestWebDAVWriteAccess(t *testing.T) {
 	// What others opened is there, to read.
 	bob := r.appKey("bob", true)
 	r.dav(bob, "GET", "@ana/a.txt", "").want(404)
-	r.do(req{method: "POST", path: "/grants", as: "ana", body: Opening{User: "bob"}}).want(200)
+	r.do(req{method: "POST", path: "/grants", as: "ana", body: api.Opening{User: "bob"}}).want(200)
 	if top := string(r.dav(bob, "PROPFIND", "", "", "Depth", "1").want(207).body); !strings.Contains(top, "/dav/@ana/<") {
 		t.Errorf("the top has %s", top)
 	}
@@ -307,7 +307,7 @@ func TestSingleItemsOfOthersLieInOneFolder(t *testing.T) {
 	key := r.appKey("bob", false)
 	r.put("ana", "song.mp3", "sound")
 	r.put("ana", "other.mp3", "other sound")
-	r.do(req{method: "POST", path: "/media/song.mp3/grants", as: "ana", body: Opening{User: "bob"}}).want(200)
+	r.do(req{method: "POST", path: "/media/song.mp3/grants", as: "ana", body: api.Opening{User: "bob"}}).want(200)
 	r.dav(key, "GET", "@ana/song.mp3", "").want(200)
 	r.dav(key, "GET", "@ana/other.mp3", "").want(404)
 	if page := string(r.dav(key, "GET", "@ana", "").want(200).body); !strings.Contains(page, `href="/dav/@ana/song.mp3"`) || strings.Contains(page, "other") {

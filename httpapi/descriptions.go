@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"malla/cluster/state"
+	"malla/httpapi/api"
 	"malla/node/library"
 	"malla/node/library/catalog"
 	"malla/node/library/sidecar"
@@ -27,12 +28,12 @@ func (c *call) describe() error {
 	if err != nil {
 		return err
 	}
-	d := Description{Plot: told.Plot, Tagline: told.Tagline, Genres: told.Genres, AgeRating: told.AgeRating}
+	d := api.Description{Plot: told.Plot, Tagline: told.Tagline, Genres: told.Genres, AgeRating: told.AgeRating}
 	for _, r := range told.Ratings {
-		d.Ratings = append(d.Ratings, Rating(r))
+		d.Ratings = append(d.Ratings, api.Rating(r))
 	}
 	for _, p := range told.People {
-		d.People = append(d.People, Credit(p))
+		d.People = append(d.People, api.Credit(p))
 	}
 	if of == "" {
 		for _, film := range c.Library().Similar(&m, d.Genres) {
@@ -47,14 +48,14 @@ func (c *call) describe() error {
 }
 
 // addVideoDescription adds the artwork and the facts of a video, or of its series or season.
-func (c *call) addVideoDescription(d *Description, m *state.Media, of string) {
+func (c *call) addVideoDescription(d *api.Description, m *state.Media, of string) {
 	facts, images := catalog.SidecarsOf(c.view, m).Facts(of), library.ImagesOf(c.view, m)
 	d.Logo = artworkOf(images, m, catalog.Logo)
 	d.IDs, d.Collection, d.AgeRating = facts.IDs, facts.Collection, sidecar.AgeLabel(facts.AgeRating)
 	if facts.Score == 0 {
 		d.Ratings = nil
 	} else if len(d.Ratings) == 0 || d.Ratings[0].Value != facts.Score { // the owner has edited it
-		d.Ratings = slices.Insert(d.Ratings, 0, Rating{Value: facts.Score})
+		d.Ratings = slices.Insert(d.Ratings, 0, api.Rating{Value: facts.Score})
 	}
 	switch of {
 	case "":

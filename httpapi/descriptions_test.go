@@ -10,6 +10,7 @@ import (
 
 	"malla/blobs"
 	"malla/cluster/state"
+	"malla/httpapi/api"
 	"malla/node/library"
 )
 
@@ -26,22 +27,22 @@ func TestDescriptions(t *testing.T) {
 		<director>Ana</director><actor><name>Ben</name><role>Neil</role></actor></movie>`, "beside", "true")
 	for name, genre := range map[string]string{"Thief (1981)": "crime", "Up (2009)": "Family"} {
 		other := r.putAt("ana", "Films/"+name+".mp4", name)
-		r.do(req{method: "PATCH", path: "/media/" + other.ID, as: "ana", body: MediaChange{Tags: map[string]*string{"genre": &genre}}}).want(200)
+		r.do(req{method: "PATCH", path: "/media/" + other.ID, as: "ana", body: api.MediaChange{Tags: map[string]*string{"genre": &genre}}}).want(200)
 	}
-	got := read[Description](r.get("/media/" + film.ID + "/description").want(200))
+	got := read[api.Description](r.get("/media/" + film.ID + "/description").want(200))
 	if len(got.Similar) != 1 || got.Similar[0].Title != "Thief" {
 		t.Errorf("similar films: %+v", got.Similar)
 	}
 	got.Similar = nil
-	want := Description{Plot: "A thief & a detective.", Genres: []string{"Crime"}, AgeRating: "R", Ratings: []Rating{{Value: 8.3}}, People: []Credit{{Name: "Ana", Job: "director", Role: ""}, {Name: "Ben", Job: "actor", Role: "Neil"}}}
+	want := api.Description{Plot: "A thief & a detective.", Genres: []string{"Crime"}, AgeRating: "R", Ratings: []api.Rating{{Value: 8.3}}, People: []api.Credit{{Name: "Ana", Job: "director", Role: ""}, {Name: "Ben", Job: "actor", Role: "Neil"}}}
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 
 	// Who got one film learns nothing of the others.
 	r.user("ben")
-	r.do(req{method: "POST", path: "/media/" + film.ID + "/grants", as: "ana", body: Opening{User: "ben"}}).want(200)
-	if got := read[Description](r.do(req{method: "GET", path: "/media/" + film.ID + "/description", as: "ben"}).want(200)); got.Plot != want.Plot || len(got.Similar) > 0 {
+	r.do(req{method: "POST", path: "/media/" + film.ID + "/grants", as: "ana", body: api.Opening{User: "ben"}}).want(200)
+	if got := read[api.Description](r.do(req{method: "GET", path: "/media/" + film.ID + "/description", as: "ben"}).want(200)); got.Plot != want.Plot || len(got.Similar) > 0 {
 		t.Errorf("ben gets %+v", got)
 	}
 
@@ -50,7 +51,7 @@ func TestDescriptions(t *testing.T) {
 		r.putAt("ana", path, "<x><plot>"+text+"</plot></x>", "beside", "true")
 	}
 	for of, want := range map[string]string{"series": "series", "season": "season", "": "episode", "album": ""} {
-		if got := read[Description](r.get("/media/" + episode.ID + "/description?of=" + of).want(200)); got.Plot != want {
+		if got := read[api.Description](r.get("/media/" + episode.ID + "/description?of=" + of).want(200)); got.Plot != want {
 			t.Errorf("of %q: %q, want %q", of, got.Plot, want)
 		}
 	}
@@ -82,7 +83,7 @@ func TestArtwork(t *testing.T) {
 	picture("Heat (1995)/clearlogo.png", library.LogoPart)
 	picture("Films/fanart.jpg", library.WidePart)
 	picture("Dark/backdrop.jpg", library.WidePart)
-	info := func(id string) Media { return read[Media](r.get("/media/" + id + "/info").want(200)) }
+	info := func(id string) api.Media { return read[api.Media](r.get("/media/" + id + "/info").want(200)) }
 	for address, want := range map[string]string{
 		info(film).Poster:                     "Heat (1995)/poster.jpg poster-320.jpg", // although a trailer is there
 		info(film).Backdrop + "&size=1280":    "Heat (1995)/fanart.jpg poster-1280.jpg",
@@ -91,7 +92,7 @@ func TestArtwork(t *testing.T) {
 		info(episode).Backdrop + "&size=1280": "Dark/backdrop.jpg poster-1280.jpg",
 		info(episode).Landscape:               "Dark/Season 1/S01E01.mp4 scene",
 
-		read[Description](r.get("/media/" + film + "/description")).Logo: "Heat (1995)/clearlogo.png logo.png",
+		read[api.Description](r.get("/media/" + film + "/description")).Logo: "Heat (1995)/clearlogo.png logo.png",
 	} {
 		if got := string(r.get(address).want(200).body); got != want {
 			t.Errorf("%s is %q, want %q", address, got, want)
@@ -110,20 +111,20 @@ func TestPlayback(t *testing.T) {
 	content := r.disk.content(t, "film")
 	content.Kind, content.Type, content.Streams = "video", "video/x-matroska", state.StreamsOf(state.Stream{Type: "video", Codec: "hevc"}, state.Stream{Type: "audio", Codec: "ac3"}, state.Stream{Type: "audio", Codec: "dts"})
 	r.log.must(t, state.AddMedia{ID: "film", Owner: r.user("ana").ID, Name: "film.mkv", Content: content, At: r.clock.Now()})
-	is := func(supports, quality string, want Playback) {
+	is := func(supports, quality string, want api.Playback) {
 		t.Helper()
 		query := url.Values{"supports": {supports}, "quality": {quality}}
-		if got := read[Playback](r.get("/media/film/playback?" + query.Encode()).want(200)); !reflect.DeepEqual(got, want) {
+		if got := read[api.Playback](r.get("/media/film/playback?" + query.Encode()).want(200)); !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: %+v, want %+v", query, got, want)
 		}
 	}
 	all := "video/x-matroska, HEVC,ac3"
-	is(all, "", Playback{Method: "direct"})
-	is(all, "v480", Playback{Method: "transcode", Reasons: []PlaybackReason{{Part: "quality", Format: "v480"}}, Speed: 1.4})
-	is("hevc", "copy", Playback{Method: "remux", Reasons: []PlaybackReason{{Part: "audio", Format: "ac3"}, {Part: "container", Format: "video/x-matroska"}}, Speed: 0})
-	is(strings.Replace(all, "HEVC", "h264", 1), "v720", Playback{Method: "transcode", Reasons: []PlaybackReason{{Part: "video", Format: "hevc"}}, Speed: 1.4})
+	is(all, "", api.Playback{Method: "direct"})
+	is(all, "v480", api.Playback{Method: "transcode", Reasons: []api.PlaybackReason{{Part: "quality", Format: "v480"}}, Speed: 1.4})
+	is("hevc", "copy", api.Playback{Method: "remux", Reasons: []api.PlaybackReason{{Part: "audio", Format: "ac3"}, {Part: "container", Format: "video/x-matroska"}}, Speed: 0})
+	is(strings.Replace(all, "HEVC", "h264", 1), "v720", api.Playback{Method: "transcode", Reasons: []api.PlaybackReason{{Part: "video", Format: "hevc"}}, Speed: 1.4})
 	canCopy = false
-	is("hevc,ac3", "", Playback{Method: "transcode", Reasons: []PlaybackReason{{Part: "container", Format: "video/x-matroska"}}, Speed: 1.4})
+	is("hevc,ac3", "", api.Playback{Method: "transcode", Reasons: []api.PlaybackReason{{Part: "container", Format: "video/x-matroska"}}, Speed: 1.4})
 }
 
 func TestCopiesOfAFile(t *testing.T) {
@@ -136,7 +137,7 @@ func TestCopiesOfAFile(t *testing.T) {
 	r.upgraded()
 	path := "/media/" + r.song("ana", "song.mp3", nil) + "/copies"
 	for _, lacking = range []bool{false, true} {
-		if got, want := read[FileCopies](r.get(path).want(200)), (FileCopies{Wanted: 2, Enough: !lacking}); got != want {
+		if got, want := read[api.FileCopies](r.get(path).want(200)), (api.FileCopies{Wanted: 2, Enough: !lacking}); got != want {
 			t.Errorf("with two nodes: %+v, want %+v", got, want)
 		}
 	}

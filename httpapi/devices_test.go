@@ -3,6 +3,8 @@ package httpapi
 import (
 	"strings"
 	"testing"
+
+	"malla/httpapi/api"
 )
 
 func TestSignedURLForDevices(t *testing.T) {
@@ -14,7 +16,7 @@ func TestSignedURLForDevices(t *testing.T) {
 	} {
 		r := newRig(t, func(c *Config) { c.PublicURL = row.public })
 		r.put("ana", "song.mp3", "sound")
-		link := read[SignedURL](r.do(req{method: "POST", path: "/media/song.mp3/url", as: "ana", header: []string{"Host", row.host}}).want(200))
+		link := read[api.SignedURL](r.do(req{method: "POST", path: "/media/song.mp3/url", as: "ana", header: []string{"Host", row.host}}).want(200))
 		if link.DeviceURL != row.want+link.URL {
 			t.Errorf("%s: %s", row.name, link.DeviceURL)
 		}
@@ -25,7 +27,7 @@ func TestSignedURLForDevices(t *testing.T) {
 func TestStreamAllowsAllOrigins(t *testing.T) {
 	r := newRig(t)
 	r.put("ana", "film.mp4", "film")
-	link := read[SignedURL](r.do(req{method: "POST", path: "/media/film.mp4/url", as: "ana"}).want(200))
+	link := read[api.SignedURL](r.do(req{method: "POST", path: "/media/film.mp4/url", as: "ana"}).want(200))
 	header := []string{"Origin", "https://television.example"}
 	allows := func(path, as string) bool {
 		t.Helper()

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"malla/cluster/state"
+	"malla/httpapi/api"
 )
 
 // An absence explains why the files of a served folder cannot be read: its disk or node is
@@ -18,14 +19,14 @@ type absence struct {
 
 // absences returns the disconnected served folders that have no copies in the mesh.
 func (a *API) absences(view *state.View) map[state.SourceID]absence {
-	var off map[string]NodeStatus
+	var off map[string]api.NodeStatus
 	all := map[state.SourceID]absence{}
 	for s := range view.Sources() {
 		if s.Copies > 0 {
 			continue
 		}
 		if off == nil {
-			off = map[string]NodeStatus{}
+			off = map[string]api.NodeStatus{}
 			for _, n := range a.cfg.Mesh.Nodes() {
 				if n.State == "dead" || n.State == "left" {
 					off[n.ID] = n

@@ -1,13 +1,17 @@
 package httpapi
 
-import "testing"
+import (
+	"testing"
+
+	"malla/httpapi/api"
+)
 
 func TestPrometheusFindsTheNodes(t *testing.T) {
 	r := newRig(t)
 	r.mesh.set(
-		NodeStatus{Name: "b", URL: "http://10.0.0.2:8000", State: "dead"},
-		NodeStatus{Name: "a", URL: "https://a.example.org", State: "alive", Zone: "cellar"},
-		NodeStatus{Name: "b-replaced", URL: "http://10.0.0.2:8000", State: "dead", Waits: WaitsReplaced},
+		api.NodeStatus{Name: "b", URL: "http://10.0.0.2:8000", State: "dead"},
+		api.NodeStatus{Name: "a", URL: "https://a.example.org", State: "alive", Zone: "cellar"},
+		api.NodeStatus{Name: "b-replaced", URL: "http://10.0.0.2:8000", State: "dead", Waits: api.WaitsReplaced},
 	)
 	got := string(r.do(req{method: "GET", path: "/sd"}).want(200).body)
 	want := `[{"targets":["a.example.org"],"labels":{"__scheme__":"https","node":"a","zone":"cellar"}},` +

@@ -15,6 +15,7 @@ import (
 	"malla/blobs"
 	"malla/cluster/state"
 	"malla/httpapi/endpoint"
+	"malla/httpapi/problem"
 	"malla/node/library"
 )
 
@@ -87,7 +88,7 @@ func (c *call) serveBytes(m state.Media, body blobs.Reader, changed time.Time, h
 	dst := &pacedWriter{ResponseWriter: c.w, call: c, allowed: how.Allowed}
 	defer dst.release()
 	c.api.players.add(string(m.ID) + " " + cmp.Or(c.caller.Session.ID, c.Network()))
-	http.ServeContent(&problemWriter{ResponseWriter: dst, instance: instanceOf(c.w), custom: c.writeProtocolError}, endpoint.OneRange(c.r), "", changed, src)
+	http.ServeContent(&problem.Writer{ResponseWriter: dst, RequestID: c.ID(), Custom: c.writeProtocolError}, endpoint.OneRange(c.r), "", changed, src)
 	switch {
 	case dst.revoked:
 		return errAborted

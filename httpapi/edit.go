@@ -2,10 +2,11 @@ package httpapi
 
 import (
 	"malla/cluster/state"
+	"malla/httpapi/api"
 )
 
 func (c *call) editMedia() error {
-	var ask MediaChange
+	var ask api.MediaChange
 	if err := c.ReadJSON(&ask); err != nil {
 		return err
 	}
@@ -35,7 +36,7 @@ func (c *call) editMedia() error {
 
 // editMany edits the listed items that still exist, and returns them.
 func (c *call) editMany() error {
-	var ask MediaChanges
+	var ask api.MediaChanges
 	if err := c.ReadLongJSON(&ask, maxPlaylistBody); err != nil {
 		return err
 	}
@@ -43,7 +44,7 @@ func (c *call) editMany() error {
 	if err != nil {
 		return err
 	}
-	list := MediaList{Objects: []string{}, Items: []Media{}}
+	list := api.MediaList{Objects: []string{}, Items: []api.Media{}}
 	for _, m := range items {
 		list.Objects, list.Items = append(list.Objects, m.Name), append(list.Items, c.itemOf(&m))
 	}

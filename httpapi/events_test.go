@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"malla/httpapi/api"
 )
 
 // reader is one open stream of events.
@@ -181,7 +183,7 @@ func TestEventsOfOthersTellOfWhatIsOpen(t *testing.T) {
 	r.token("bob")
 	open := r.put("ana", "open.mp3", "sound")
 	r.put("ana", "closed.mp3", "another sound")
-	asked("POST", "/media/open.mp3/grants", "ana", Opening{User: "bob"})(r)
+	asked("POST", "/media/open.mp3/grants", "ana", api.Opening{User: "bob"})(r)
 	e := r.open("/events?whose=all", "bob")
 	e.next("ready")
 	r.put("ana", "new.mp3", "a new sound")
@@ -196,8 +198,8 @@ func TestEventsOfOthersTellOfWhatIsOpen(t *testing.T) {
 func TestEventsForTokens(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
-	r.script("ana", NewScriptToken{Name: "upload", Scopes: []string{"upload"}})
-	r.script("ana", NewScriptToken{Name: "convert", Scopes: []string{"convert"}})
+	r.script("ana", api.NewScriptToken{Name: "upload", Scopes: []string{"upload"}})
+	r.script("ana", api.NewScriptToken{Name: "convert", Scopes: []string{"convert"}})
 	upload, convert := r.open("/events", "upload"), r.open("/events", "convert")
 	upload.next("ready")
 	convert.next("ready")
@@ -308,10 +310,10 @@ func TestStreamsOfOneUserAreBounded(t *testing.T) {
 
 func TestClientFollowsEvents(t *testing.T) {
 	r := newRig(t)
-	c := &Client{Base: r.url, Token: r.token("ana")}
+	c := &api.Client{Base: r.url, Token: r.token("ana")}
 	stop := errors.New("enough")
 	added := false
-	err := c.Events(t.Context(), "", func(e Event) error {
+	err := c.Events(t.Context(), "", func(e api.Event) error {
 		switch e.Name {
 		case "ready":
 			r.put("ana", "song.mp3", "sound")
@@ -326,7 +328,7 @@ func TestClientFollowsEvents(t *testing.T) {
 			added = true
 			r.queue("ana", "song.mp3")
 		case "job":
-			if j, err := e.Job(); err != nil || j.Status != Pending {
+			if j, err := e.Job(); err != nil || j.Status != api.Pending {
 				t.Errorf("%+v %v", j, err)
 			}
 			return stop
@@ -341,8 +343,8 @@ func TestClientFollowsEvents(t *testing.T) {
 func TestEventsLeaveNoStreamOpen(t *testing.T) {
 	r := newRig(t)
 	ctx, cancel := context.WithCancel(t.Context())
-	c := &Client{Base: r.url, Token: r.token("ana")}
-	err := c.Events(ctx, "", func(e Event) error {
+	c := &api.Client{Base: r.url, Token: r.token("ana")}
+	err := c.Events(ctx, "", func(e api.Event) error {
 		cancel()
 		return nil
 	})
@@ -390,7 +392,7 @@ func TestEventsShowProgressOnlyOfOwnJobs(t *testing.T) {
 func TestEventsOfTheTrashNeedTheReadScope(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
-	r.script("ana", NewScriptToken{Name: "camera", Scopes: []string{"upload", "convert"}})
+	r.script("ana", api.NewScriptToken{Name: "camera", Scopes: []string{"upload", "convert"}})
 	id := r.song("ana", "old.mp3", nil)
 	e := r.open("/events", "camera")
 	e.next("ready")

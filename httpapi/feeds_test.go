@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/mmcdole/gofeed"
+
+	"malla/httpapi/api"
 )
 
 // feed reads the feed at an address, as a podcast app does.
@@ -37,8 +39,8 @@ func TestPodcastOfAPlaylist(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	one, two := r.song("ana", "b.mp3", map[string]string{"title": "One & only"}), r.song("ana", "a.flac", map[string]string{"title": "Two"})
-	list := read[Playlist](r.do(req{method: "POST", path: "/playlists", as: "ana", body: NewPlaylist{Name: "<Talks>", Media: []string{two, one, two}}}).want(200))
-	made := read[Share](r.do(req{method: "POST", path: "/shares", as: "ana", body: NewShare{Playlist: list.ID}}).want(200))
+	list := read[api.Playlist](r.do(req{method: "POST", path: "/playlists", as: "ana", body: api.NewPlaylist{Name: "<Talks>", Media: []string{two, one, two}}}).want(200))
+	made := read[api.Share](r.do(req{method: "POST", path: "/shares", as: "ana", body: api.NewShare{Playlist: list.ID}}).want(200))
 	f := r.feed(made.Feed)
 	if f.Title != "<Talks>" || f.Authors[0].Name != "ana" || len(f.Items) != 2 || f.Items[0].Title != "One & only" || f.Items[1].Title != "Two" {
 		t.Fatalf("%+v", f)
@@ -65,7 +67,7 @@ func TestPodcastOfAPlaylist(t *testing.T) {
 
 	r.clock.pass(time.Hour)
 	three := r.song("ana", "c.mp3", map[string]string{"title": "Three"})
-	r.do(req{method: "PATCH", path: "/playlists/" + list.ID, as: "ana", body: PlaylistChange{Add: []string{three}}}).want(200)
+	r.do(req{method: "PATCH", path: "/playlists/" + list.ID, as: "ana", body: api.PlaylistChange{Add: []string{three}}}).want(200)
 	r.do(req{method: "PATCH", path: "/media/" + one, as: "ana", body: map[string]any{"name": "other.mp3", "tags": map[string]string{"title": "Another title"}}}).want(200)
 	later := r.feed(made.Feed)
 	if len(later.Items) != 3 || later.Items[0].Title != "Three" || later.Items[1].GUID != f.Items[0].GUID || later.Items[1].Published != f.Items[0].Published || later.Items[1].Title != "Another title" {
@@ -88,10 +90,10 @@ func TestPodcastEpisodeIsResumed(t *testing.T) {
 	r.upgraded()
 	r.song("ana", "a.mp3", nil)
 	r.song("ana", "b.flac", nil) // which is encoded for apps
-	made := read[Share](r.do(req{method: "POST", path: "/shares", as: "ana", body: NewShare{Media: []string{"a.mp3", "b.flac"}, ShareTerms: ShareTerms{Downloads: new(3)}}}).want(200))
+	made := read[api.Share](r.do(req{method: "POST", path: "/shares", as: "ana", body: api.NewShare{Media: []string{"a.mp3", "b.flac"}, ShareTerms: api.ShareTerms{Downloads: new(3)}}}).want(200))
 	used := func(want int) {
 		t.Helper()
-		if got := read[struct{ Shares []Share }](r.do(req{method: "GET", path: "/shares", as: "ana"}).want(200)).Shares[0].Used; got != want {
+		if got := read[struct{ Shares []api.Share }](r.do(req{method: "GET", path: "/shares", as: "ana"}).want(200)).Shares[0].Used; got != want {
 			t.Errorf("%d downloads, want %d", got, want)
 		}
 	}
@@ -119,7 +121,7 @@ func TestPodcastWithAPassword(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	r.song("ana", "a.mp3", nil)
-	made := read[Share](r.do(req{method: "POST", path: "/shares", as: "ana", body: NewShare{Media: []string{"a.mp3"}, ShareTerms: ShareTerms{Password: new("open sesame")}}}).want(200))
+	made := read[api.Share](r.do(req{method: "POST", path: "/shares", as: "ana", body: api.NewShare{Media: []string{"a.mp3"}, ShareTerms: api.ShareTerms{Password: new("open sesame")}}}).want(200))
 	if h := r.do(req{method: "GET", path: pathOf(t, made.Feed)}).want(401).header; !strings.HasPrefix(h.Get("WWW-Authenticate"), "Basic") {
 		t.Errorf("an app is asked by %v", h)
 	}
@@ -129,7 +131,7 @@ func TestPodcastWithAPassword(t *testing.T) {
 	r.do(req{method: "GET", path: episode}).want(401)
 	r.do(req{method: "GET", path: episode, header: given}).want(200)
 
-	inbox := read[Share](r.do(req{method: "POST", path: "/shares", as: "ana", body: NewShare{Inbox: true, ShareTerms: ShareTerms{Room: new(int64(1000))}}}).want(200))
+	inbox := read[api.Share](r.do(req{method: "POST", path: "/shares", as: "ana", body: api.NewShare{Inbox: true, ShareTerms: api.ShareTerms{Room: new(int64(1000))}}}).want(200))
 	if inbox.Feed != "" {
 		t.Errorf("an inbox has the feed %s", inbox.Feed)
 	}

@@ -6,12 +6,13 @@ import (
 	"time"
 
 	"malla/cluster/state"
+	"malla/httpapi/api"
 )
 
 // fewNodes is the picture of a mesh.
 type fewNodes struct {
 	mu    sync.Mutex
-	nodes []NodeStatus
+	nodes []api.NodeStatus
 	ready error
 	begun error
 	late  int // questions until it has begun; 0: it is as begun says
@@ -21,7 +22,7 @@ type fewNodes struct {
 	keepSessions time.Duration
 }
 
-func (m *fewNodes) set(nodes ...NodeStatus) {
+func (m *fewNodes) set(nodes ...api.NodeStatus) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.nodes = nodes
@@ -33,12 +34,12 @@ func (m *fewNodes) unready(why error) {
 	m.ready = why
 }
 
-func (m *fewNodes) Self() NodeStatus { return m.Nodes()[0] }
+func (m *fewNodes) Self() api.NodeStatus { return m.Nodes()[0] }
 
-func (m *fewNodes) Nodes() []NodeStatus {
+func (m *fewNodes) Nodes() []api.NodeStatus {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return append([]NodeStatus(nil), m.nodes...)
+	return append([]api.NodeStatus(nil), m.nodes...)
 }
 
 func (m *fewNodes) CanDrain(id string) error {
@@ -57,12 +58,12 @@ func (m *fewNodes) Forget(_ context.Context, id string) error {
 	return nil
 }
 
-func (m *fewNodes) Uncopied(context.Context, state.SourceID) (Uncopied, error) {
-	return Uncopied{Copying: 3, CopyingBytes: 7_000_000_000}, nil
+func (m *fewNodes) Uncopied(context.Context, state.SourceID) (api.Uncopied, error) {
+	return api.Uncopied{Copying: 3, CopyingBytes: 7_000_000_000}, nil
 }
 
-func (m *fewNodes) Strength() Strength {
-	return Strength{Nodes: 2, Voters: 2, Alive: 2, Text: "survives the loss of no node"}
+func (m *fewNodes) Strength() api.Strength {
+	return api.Strength{Nodes: 2, Voters: 2, Alive: 2, Text: "survives the loss of no node"}
 }
 
 func (m *fewNodes) RotateSecret(_ context.Context, without []state.NodeID, keepSessions time.Duration) error {

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"malla/httpapi/api"
 )
 
 // TestAllWaysOutHaveTheSameNames: what is downloaded, packed and listed.
@@ -24,16 +26,16 @@ func TestAllWaysOutHaveTheSameNames(t *testing.T) {
 	if packed, err := zip.NewReader(bytes.NewReader(body), int64(len(body))); err != nil || packed.File[0].Name != want {
 		t.Errorf("it is packed as %q, %v", packed.File[0].Name, err)
 	}
-	list := read[Playlist](r.do(req{method: "POST", path: "/playlists", as: "ana", body: NewPlaylist{Name: "a/b", Media: []string{id}}}).want(200))
+	list := read[api.Playlist](r.do(req{method: "POST", path: "/playlists", as: "ana", body: api.NewPlaylist{Name: "a/b", Media: []string{id}}}).want(200))
 	file := r.do(req{method: "GET", path: "/playlists/" + list.ID + "/m3u", as: "ana"}).want(200)
 	if text := string(file.body); !strings.Contains(text, "\n./"+want+"\n") || !strings.Contains(text, "Ana - \u2068Fees\u202e!\u2069\n") {
 		t.Errorf("it is listed in %q", text)
 	}
-	again := read[Playlist](r.do(req{method: "POST", path: "/playlists?name=again", as: "ana", header: []string{"Content-Type", "audio/x-mpegurl"}, body: file.body}).want(200))
+	again := read[api.Playlist](r.do(req{method: "POST", path: "/playlists?name=again", as: "ana", header: []string{"Content-Type", "audio/x-mpegurl"}, body: file.body}).want(200))
 	if len(again.Entries) != 1 || len(again.Missing) > 0 {
 		t.Errorf("our own file does not find it: %+v", again)
 	}
-	if now := read[Media](r.do(req{method: "GET", path: "/media/" + id + "/info", as: "ana"}).want(200)); now.Name != "fees\u202e3pm.exe" {
+	if now := read[api.Media](r.do(req{method: "GET", path: "/media/" + id + "/info", as: "ana"}).want(200)); now.Name != "fees\u202e3pm.exe" {
 		t.Errorf("its owner sees %q", now.Name)
 	}
 }

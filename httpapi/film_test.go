@@ -44,9 +44,9 @@ func (r *rig) end(tasks ...string) {
 	}
 }
 
-func (r *rig) job(id string) Job {
+func (r *rig) job(id string) api.Job {
 	r.t.Helper()
-	return read[Job](r.do(req{method: "GET", path: "/jobs/" + id, as: "ana"}).want(200))
+	return read[api.Job](r.do(req{method: "GET", path: "/jobs/" + id, as: "ana"}).want(200))
 }
 
 func (r *rig) jobLog(id string) string {
@@ -83,14 +83,14 @@ func TestJobOfAFilmOnTheWire(t *testing.T) {
 	// A failure, a retry: what was done is not counted as done since then.
 	r.log.must(t, state.FailTask{Task: "f-1", Attempt: 1, Cause: state.Crashed, Reason: "the decoder crashed", Log: "[mp4 @ 0x1] bad\x1b[2J\n\nSegmentation fault\n", Final: true, At: r.clock.Now()})
 	failed := r.job("f")
-	if failed.Status != Failed || failed.ETA != nil || failed.Tasks[1].Attempts[0].Cause != "crashed" {
+	if failed.Status != api.Failed || failed.ETA != nil || failed.Tasks[1].Attempts[0].Cause != "crashed" {
 		t.Errorf("failed: %+v", failed)
 	}
 	want(t, r.jobLog("f"), "f.mp4 to webm\n", "priority normal", "v1 webm", "failed 2026-11-23 12:00:15Z: the decoder crashed", "into 4 segments, 1 of them done", "Note       the cover is left out",
 		"   1 segment   done on worker_a, attempt 1, in 10.0 s, 3.0 s of CPU time, 200 MB of memory\n",
 		"     attempt 1 on worker_a: crashed 2026-11-23 12:00:15Z, after 10.0 s: the decoder crashed\n       | [mp4 @ 0x1] bad[2J\n       | Segmentation fault\n")
 	r.do(req{method: "POST", path: "/jobs/f/retry", as: "ana"}).want(200)
-	if j := r.job("f"); j.Status != Pending || j.QueuePosition != 1 || j.Progress != 20 || j.SegmentsDone != 1 || j.Error != "" {
+	if j := r.job("f"); j.Status != api.Pending || j.QueuePosition != 1 || j.Progress != 20 || j.SegmentsDone != 1 || j.Error != "" {
 		t.Errorf("again: %+v", j)
 	}
 	r.do(req{method: "POST", path: "/jobs/f/retry", as: "ana"}).want(409)
@@ -112,10 +112,10 @@ func TestJobOfAFilmOnTheWire(t *testing.T) {
 	want(t, r.jobLog("f"), "converted again in one piece", "discarded", "   7 convert   waiting for a node")
 	r.begin("f-whole")
 	r.end("f-whole")
-	if j := r.job("f"); j.Status != Completed || j.Progress != 100 || j.OutputFile != "f_converted.webm" {
+	if j := r.job("f"); j.Status != api.Completed || j.Progress != 100 || j.OutputFile != "f_converted.webm" {
 		t.Errorf("done: %+v", j)
 	}
-	r.do(req{method: "PATCH", path: "/jobs/f", as: "ana", body: JobChange{Priority: "low"}}).want(409)
+	r.do(req{method: "PATCH", path: "/jobs/f", as: "ana", body: api.JobChange{Priority: "low"}}).want(409)
 }
 
 func TestJobOfALongFilmListsItsParts(t *testing.T) {
@@ -152,10 +152,10 @@ func TestQueuePositions(t *testing.T) {
 	e := r.open("/events", "ana")
 	_, told := e.next("queue")
 	want(t, told, quoted(first)+":1", quoted(second)+":2")
-	r.do(req{method: "PATCH", path: "/jobs/" + first, as: "ana", body: JobChange{Priority: "high"}}).refused(403, "priority")
+	r.do(req{method: "PATCH", path: "/jobs/" + first, as: "ana", body: api.JobChange{Priority: "high"}}).refused(403, "priority")
 	r.do(req{method: "PATCH", path: "/jobs/" + first, as: "ana", body: `{}`}).refused(400, "priority")
 	r.do(req{method: "PATCH", path: "/jobs/" + first, as: "ana", body: `{"priority":"soon"}`}).refused(400, "priority")
-	r.do(req{method: "PATCH", path: "/jobs/" + first, as: "ana", body: JobChange{Priority: "low"}}).want(200)
+	r.do(req{method: "PATCH", path: "/jobs/" + first, as: "ana", body: api.JobChange{Priority: "low"}}).want(200)
 	r.clock.pass(jobs.PositionsTTL)
 	if got := places(); got != [2]int{2, 1} || r.job(first).Priority != "low" {
 		t.Errorf("places %v, priority %s", got, r.job(first).Priority)
@@ -163,7 +163,7 @@ func TestQueuePositions(t *testing.T) {
 	_, told = e.next("queue")
 	want(t, told, quoted(first)+":2", quoted(second)+":1")
 	root := r.queue("root", "mine.mp3")
-	r.do(req{method: "PATCH", path: "/jobs/" + root, as: "root", body: JobChange{Priority: "high"}}).want(200)
+	r.do(req{method: "PATCH", path: "/jobs/" + root, as: "root", body: api.JobChange{Priority: "high"}}).want(200)
 	r.clock.pass(jobs.PositionsTTL)
 	if got := places(); got != [2]int{3, 2} {
 		t.Errorf("behind an administrator's: places %v", got)
@@ -184,8 +184,8 @@ func TestSeveralFilesAtOnce(t *testing.T) {
 	r := newRig(t)
 	r.put("ana", "one.mp3", "1")
 	r.put("ana", "two.mp3", "2")
-	c := &Client{Base: r.url, Token: r.token("ana")}
-	list, err := c.ConvertAll(t.Context(), []string{"one.mp3", "none", "two.mp3"}, ConvertRequest{OutputFormat: "mp3", Priority: "low"})
+	c := &api.Client{Base: r.url, Token: r.token("ana")}
+	list, err := c.ConvertAll(t.Context(), []string{"one.mp3", "none", "two.mp3"}, api.ConvertRequest{OutputFormat: "mp3", Priority: "low"})
 	if err != nil || len(list) != 3 || list[0].JobID == "" || list[1].Error == "" || list[1].JobID != "" || list[2].InputFile != "two.mp3" || list[2].JobID == "" {
 		t.Fatalf("%v %+v", err, list)
 	}
@@ -210,7 +210,7 @@ func TestSeveralFilesAtOnce(t *testing.T) {
 	}
 	// Without a leader the first refusal stands for all.
 	r.log.lead(false)
-	p := r.do(req{method: "POST", path: "/convert", as: "ana", body: ConvertRequest{InputFiles: []string{"one.mp3", "two.mp3"}, OutputFormat: "mp3"}}).want(503)
+	p := r.do(req{method: "POST", path: "/convert", as: "ana", body: api.ConvertRequest{InputFiles: []string{"one.mp3", "two.mp3"}, OutputFormat: "mp3"}}).want(503)
 	if p.header.Get("Retry-After") == "" {
 		t.Error("503 without Retry-After")
 	}
@@ -260,7 +260,7 @@ func TestWorkerStatsCountARunningFilmOnce(t *testing.T) {
 	r.film("f", 4)
 	r.begin("f-0", "f-1", "f-2")
 	r.end("f-0")
-	sum := read[WorkerStats](r.do(req{method: "GET", path: "/workers/stats"}).want(200)).Summary
+	sum := read[api.WorkerStats](r.do(req{method: "GET", path: "/workers/stats"}).want(200)).Summary
 	if sum.Processing != 1 || sum.Success != 0 || sum.Failed != 0 {
 		t.Errorf("got %+v, want one running conversion", sum)
 	}

@@ -22,15 +22,15 @@ func TestInvitationSharesTheLibraryWithSoManyPeople(t *testing.T) {
 	signUp := func(name, link string) *reply {
 		return r.do(req{method: "POST", path: "/auth/signup", body: api.Newcomer{Username: name, Password: password, Invitation: behindHash(link, "invite")}})
 	}
-	family, plain := read[Link](invite(api.NewInvitation{Library: true, People: 2}).want(200)).URL, read[Link](invite(api.NewInvitation{}).want(200)).URL
-	join := func(name, link string) { r.tokens[name] = read[Token](signUp(name, link).want(200)).AccessToken }
+	family, plain := read[api.Link](invite(api.NewInvitation{Library: true, People: 2}).want(200)).URL, read[api.Link](invite(api.NewInvitation{}).want(200)).URL
+	join := func(name, link string) { r.tokens[name] = read[api.Token](signUp(name, link).want(200)).AccessToken }
 	join("ben", family)
 	signUp("ben", family).want(409) // this uses nothing up
 	join("eva", family)
 	signUp("max", family).want(404)
 	join("max", plain)
 	for name, want := range map[string]int{"ben": 1, "eva": 1, "max": 0} {
-		if got := read[MediaList](r.do(req{method: "GET", path: "/media?whose=all", as: name}).want(200)).Items; len(got) != want {
+		if got := read[api.MediaList](r.do(req{method: "GET", path: "/media?whose=all", as: name}).want(200)).Items; len(got) != want {
 			t.Errorf("%s sees %d files, want %d", name, len(got), want)
 		}
 	}
@@ -51,7 +51,7 @@ func TestRecipientsAreHiddenFromStrangersWhileSignUpIsOpen(t *testing.T) {
 		r.token(name)
 	}
 	patched(string(r.user("locked").ID), map[string]any{"locked": true})(r)
-	asked("POST", "/grants", "ana", Opening{User: "ben"})(r)
+	asked("POST", "/grants", "ana", api.Opening{User: "ben"})(r)
 	want := func(who, words string, want ...string) {
 		t.Helper()
 		if got := read[api.RecipientList](r.do(req{method: "GET", path: "/recipients?q=" + words, as: who}).want(200)).Users; !slices.Equal(got, want) {
@@ -81,13 +81,13 @@ func TestSharingChangesTheScopeAndSendsAnEvent(t *testing.T) {
 	e := r.open("/events?whose=all", "ben")
 	e.next("ready")
 	scope("")
-	grant := read[Grant](r.do(req{method: "POST", path: "/grants", as: "ana", body: Opening{User: "ben"}}).want(200))
+	grant := read[api.Grant](r.do(req{method: "POST", path: "/grants", as: "ana", body: api.Opening{User: "ben"}}).want(200))
 	e.next("shared")
 	scope("all")
 	asked("DELETE", "/grants/"+grant.ID, "ana", nil)(r)
 	e.next("shared")
 	scope("")
-	asked("POST", "/grants", "ana", Opening{User: "everyone"})(r)
+	asked("POST", "/grants", "ana", api.Opening{User: "everyone"})(r)
 	scope("") // she may be a stranger
 	asked("PATCH", "/settings", "root", map[string]any{"signup": "invite"})(r)
 	scope("all")
@@ -110,7 +110,7 @@ func TestBackupIsOverdueTwoWeeksAfterTheLastCompleteOne(t *testing.T) {
 		t.Helper()
 		r.notes.Flush(t.Context())
 		r.clock.pass(days * 24 * time.Hour)
-		r.tokens["root"] = read[Token](r.do(req{method: "POST", path: "/auth/login", body: api.Credentials{Username: "root", Password: password}}).want(200)).AccessToken
+		r.tokens["root"] = read[api.Token](r.do(req{method: "POST", path: "/auth/login", body: api.Credentials{Username: "root", Password: password}}).want(200)).AccessToken
 		got := read[api.BackupStatus](r.do(req{method: "GET", path: "/cluster/backup/status", as: "root"}).want(200))
 		if got.Overdue != wantOverdue || got.LastAt.IsZero() == wantLast {
 			t.Errorf("after %d more days: got %+v, want overdue %v, and a last one %v", days, got, wantOverdue, wantLast)

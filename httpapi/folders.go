@@ -24,7 +24,7 @@ func (c *call) listFolder() error {
 	if owner, _ := c.view.UserByName(q.Owner); sharedErr != nil && q.Owner != "" && owner.ID != c.UserID() {
 		return sharedErr
 	}
-	answer := FolderList{Folders: []FolderName{}, Items: []Media{}, Files: []PlacedFile{}}
+	answer := api.FolderList{Folders: []api.FolderName{}, Items: []api.Media{}, Files: []api.PlacedFile{}}
 	if c.Query("tree") == "true" {
 		if sidecarErr != nil {
 			return sidecarErr
@@ -54,7 +54,7 @@ func (c *call) listFolder() error {
 		}
 	}
 	for _, in := range f.Folders {
-		answer.Folders = append(answer.Folders, FolderName{Name: in.Name, Path: below(f.Path, in.Name), Kind: in.Kind})
+		answer.Folders = append(answer.Folders, api.FolderName{Name: in.Name, Path: below(f.Path, in.Name), Kind: in.Kind})
 	}
 	for _, m := range f.Files {
 		if m.Content.Kind == state.Sidecar {
@@ -68,8 +68,8 @@ func (c *call) listFolder() error {
 
 func below(folder, name string) string { return strings.TrimPrefix(folder+"/"+name, "/") }
 
-func (c *call) placedFile(m *state.Media, path string) PlacedFile {
-	f := PlacedFile{
+func (c *call) placedFile(m *state.Media, path string) api.PlacedFile {
+	f := api.PlacedFile{
 		ID: string(m.ID), Name: m.Name, Path: path, Kind: m.Content.Kind, Size: m.Content.Blob.Size, SHA256: m.Content.Blob.Checksum(),
 		LostAt: api.WireTime(c.view.LostSince(m)), AwayAt: api.WireTime(c.absent(m).since), InPlace: m.Source != "" && c.view.InPlace(m.Content.Blob.Ref), External: m.External(), Shelved: m.Shelved, Problem: library.ProblemOf(c.view, m),
 	}
@@ -87,11 +87,11 @@ func (c *call) makeFolder() error {
 	if err != nil {
 		return err
 	}
-	return c.SendJSON(FolderChange{Path: path})
+	return c.SendJSON(api.FolderChange{Path: path})
 }
 
 func (c *call) moveFolder() error {
-	var ask FolderChange
+	var ask api.FolderChange
 	if err := c.ReadJSON(&ask); err != nil {
 		return err
 	}
@@ -107,7 +107,7 @@ func (c *call) moveFolder() error {
 			return err
 		}
 	}
-	return c.SendJSON(FolderChange{Path: path, Kind: ask.Kind})
+	return c.SendJSON(api.FolderChange{Path: path, Kind: ask.Kind})
 }
 
 // removeFolder moves a folder to the trash, or deletes it if the trash is turned off.

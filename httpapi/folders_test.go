@@ -12,19 +12,19 @@ import (
 )
 
 // putAt uploads a file as a folder's upload does.
-func (r *rig) putAt(as, path, content string, more ...string) Media {
+func (r *rig) putAt(as, path, content string, more ...string) api.Media {
 	r.t.Helper()
 	name := path[strings.LastIndexByte(path, '/')+1:]
 	all := meta(name) + ",relativePath " + base64.StdEncoding.EncodeToString([]byte(path))
 	for i := 0; i < len(more); i += 2 {
 		all += "," + more[i] + " " + base64.StdEncoding.EncodeToString([]byte(more[i+1]))
 	}
-	return read[Media](r.tus(as, "POST", "/files/", content, "Upload-Length", fmt.Sprint(len(content)), "Content-Type", api.OffsetType, "Upload-Metadata", all).want(201))
+	return read[api.Media](r.tus(as, "POST", "/files/", content, "Upload-Length", fmt.Sprint(len(content)), "Content-Type", api.OffsetType, "Upload-Metadata", all).want(201))
 }
 
-func (r *rig) folder(path string) FolderList {
+func (r *rig) folder(path string) api.FolderList {
 	r.t.Helper()
-	return read[FolderList](r.do(req{method: "GET", path: "/folders/" + path, as: "ana"}).want(200))
+	return read[api.FolderList](r.do(req{method: "GET", path: "/folders/" + path, as: "ana"}).want(200))
 }
 
 // namesIn lists what is in a folder, folders with a slash behind them.
@@ -64,12 +64,12 @@ func TestFolders(t *testing.T) {
 	if bytes := r.do(req{method: "GET", path: "/media/" + cover.ID, as: "ana"}).want(200); string(bytes.body) != "picture" || bytes.header.Get("Content-Type") != "image/jpeg" {
 		t.Errorf("the cover is %s of %s", bytes.body, bytes.header)
 	}
-	r.do(req{method: "POST", path: "/convert", as: "ana", body: ConvertRequest{InputFile: cover.ID, OutputFormat: "mp3"}}).want(404)
+	r.do(req{method: "POST", path: "/convert", as: "ana", body: api.ConvertRequest{InputFile: cover.ID, OutputFormat: "mp3"}}).want(404)
 
-	r.do(req{method: "PATCH", path: "/folders/Series/S1", as: "ana", body: FolderChange{Path: "Done/First"}}).want(200)
-	r.do(req{method: "PATCH", path: "/media/" + song.ID, as: "ana", body: MediaChange{Path: "Done/ten.mp3"}}).want(200)
-	tree := read[FolderList](r.do(req{method: "GET", path: "/folders/Done?tree=true&limit=2", as: "ana"}).want(200))
-	rest := read[FolderList](r.do(req{method: "GET", path: "/folders/Done?tree=true&limit=2&cursor=" + tree.Next, as: "ana"}).want(200))
+	r.do(req{method: "PATCH", path: "/folders/Series/S1", as: "ana", body: api.FolderChange{Path: "Done/First"}}).want(200)
+	r.do(req{method: "PATCH", path: "/media/" + song.ID, as: "ana", body: api.MediaChange{Path: "Done/ten.mp3"}}).want(200)
+	tree := read[api.FolderList](r.do(req{method: "GET", path: "/folders/Done?tree=true&limit=2", as: "ana"}).want(200))
+	rest := read[api.FolderList](r.do(req{method: "GET", path: "/folders/Done?tree=true&limit=2&cursor=" + tree.Next, as: "ana"}).want(200))
 	var paths []string
 	for _, f := range slices.Concat(tree.Files, rest.Files) {
 		paths = append(paths, f.Path)
@@ -80,7 +80,7 @@ func TestFolders(t *testing.T) {
 	}
 
 	r.do(req{method: "DELETE", path: "/folders/Done", as: "ana"}).want(200)
-	trash := read[TrashList](r.do(req{method: "GET", path: "/trash?limit=2", as: "ana"}).want(200))
+	trash := read[api.TrashList](r.do(req{method: "GET", path: "/trash?limit=2", as: "ana"}).want(200))
 	if len(trash.Items) != 3 || trash.Next != "" {
 		t.Fatalf("of 3 files that were deleted at once a part of the trash has %d", len(trash.Items))
 	}

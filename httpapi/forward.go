@@ -13,6 +13,7 @@ import (
 	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/httpapi/auth"
+	"malla/httpapi/problem"
 )
 
 // Peers sends requests to other nodes.
@@ -67,7 +68,7 @@ func (c *call) forward(node string) error {
 		return errors.Join(blobs.ErrUnavailable, err) // the sender is gone
 	case err != nil:
 		c.api.cfg.Logger.Warn("forwarding an upload failed", "req", c.w.id, "to", node, "err", err)
-		return unavailable.problem("the node that has this upload is not responding: try again in a moment")
+		return problem.Unavailable.With("the node that has this upload is not responding: try again in a moment")
 	}
 	defer res.Body.Close()
 	h := c.w.Header()

@@ -17,7 +17,7 @@ func (c *call) grantPlaylist() error { return c.addGrant(state.OnePlaylist, c.Pa
 func (c *call) grantLibrary() error { return c.addGrant(state.WholeLibrary, "") }
 
 func (c *call) addGrant(scope state.Scope, ref string) error {
-	var ask Opening
+	var ask api.Opening
 	if err := c.ReadJSON(&ask); err != nil {
 		return err
 	}
@@ -28,8 +28,8 @@ func (c *call) addGrant(scope state.Scope, ref string) error {
 	return c.SendJSON(c.grantOf(&g))
 }
 
-func (c *call) grantOf(g *state.Grant) Grant {
-	wire := Grant{ID: base64.RawURLEncoding.EncodeToString([]byte(g.LastingID())), Scope: string(g.Scope), Ref: library.SharedRef(c.view, g), User: library.Everyone, CreatedAt: api.WireTime(g.CreatedAt)}
+func (c *call) grantOf(g *state.Grant) api.Grant {
+	wire := api.Grant{ID: base64.RawURLEncoding.EncodeToString([]byte(g.LastingID())), Scope: string(g.Scope), Ref: library.SharedRef(c.view, g), User: library.Everyone, CreatedAt: api.WireTime(g.CreatedAt)}
 	if g.To != "" {
 		u, _ := c.view.User(g.To)
 		wire.User = u.Name
@@ -53,11 +53,11 @@ func (c *call) grantOf(g *state.Grant) Grant {
 
 // grantList lists what the caller shares with other users.
 type grantList struct {
-	Grants []Grant `json:"grants"`
+	Grants []api.Grant `json:"grants"`
 }
 
 func (c *call) listGrants() error {
-	list := grantList{[]Grant{}}
+	list := grantList{[]api.Grant{}}
 	for g := range c.view.GrantsOf(c.UserID()) {
 		list.Grants = append(list.Grants, c.grantOf(g))
 	}

@@ -8,6 +8,7 @@ import (
 
 	"malla/cluster/state"
 	"malla/httpapi/accounts"
+	"malla/httpapi/api"
 	"malla/httpapi/auth"
 	"malla/httpapi/dav"
 	"malla/httpapi/endpoint"
@@ -16,6 +17,7 @@ import (
 	"malla/httpapi/links"
 	"malla/httpapi/nodes"
 	"malla/httpapi/podcast"
+	"malla/httpapi/problem"
 	"malla/httpapi/s3"
 	"malla/httpapi/subsonic"
 	"malla/httpapi/webhooks"
@@ -29,7 +31,7 @@ func (a *API) groups() []endpoint.Group {
 	a.jobs = &jobs.Server{
 		Env: env, Progress: cfg.Progress, Missing: cfg.Missing, Check: cfg.CheckConversion, Extension: a.extension, Queued: func() { a.metrics.jobs.Inc() }, Ready: func() error { return cfg.Mesh.Ready() },
 		AsPreset: cfg.AsPreset, CheckRule: cfg.CheckRule, PreviewRule: cfg.PreviewRule,
-		Formats: Conversions{Formats: cfg.Formats, Purposes: cfg.Purposes, Extensions: cfg.Extensions, Options: cfg.Options},
+		Formats: api.Conversions{Formats: cfg.Formats, Purposes: cfg.Purposes, Extensions: cfg.Extensions, Options: cfg.Options},
 		Convert: func(ctx context.Context, m state.Media, ask state.Conversion) (state.Job, uint64, error) {
 			return cfg.Library.Convert(ctx, m, ask)
 		},
@@ -91,14 +93,14 @@ func (c *call) bodyError(err error) error {
 }
 
 // writeProtocolError lets the route write p in its own protocol's format, and reports whether it did.
-func (c *call) writeProtocolError(p *Problem) bool {
+func (c *call) writeProtocolError(p *api.Problem) bool {
 	if c.refuse == nil {
 		return false
 	}
 	h := c.w.Header()
-	dropSuccessHeaders(h)
+	problem.DropSuccessHeaders(h)
 	h.Set("Cache-Control", "no-store")
-	if after := problemHeaders(p)["Retry-After"]; after != "" {
+	if after := problem.Headers(p)["Retry-After"]; after != "" {
 		h.Set("Retry-After", after)
 	}
 	return c.refuse(c, p)

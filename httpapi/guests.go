@@ -6,6 +6,7 @@ import (
 
 	"malla/cluster/state"
 	"malla/cluster/tracing"
+	"malla/httpapi/problem"
 )
 
 // Limits on concurrent work for guests, who have a public link but no account. A browser sends six
@@ -17,7 +18,7 @@ const (
 )
 
 // errGuests is returned when a guest exceeds these limits. Players retry.
-var errGuests = unavailable.problem("this link is getting too many requests: try again in a moment")
+var errGuests = problem.Unavailable.With("this link is getting too many requests: try again in a moment")
 
 // guests counts the work in progress for guests.
 type guests struct {

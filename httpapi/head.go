@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"malla/httpapi/api"
+	"malla/httpapi/problem"
 )
 
 // A head is the kind of a HEAD request, or "" for other requests. GET handlers serve both. For
@@ -61,7 +62,7 @@ func (w *response) sendHead() {
 		h.Set("Content-Length", strconv.FormatInt(w.bytes, 10))
 	}
 	if w.status == http.StatusLocked {
-		h.Set("Retry-After", strconv.Itoa(int(locked.retry.Seconds())))
+		h.Set("Retry-After", strconv.Itoa(int(problem.Locked.Retry.Seconds())))
 	}
 	w.bytes = 0
 	w.sendHeader()

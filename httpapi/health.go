@@ -6,6 +6,7 @@ import (
 	"malla/cluster/state"
 	"malla/httpapi/accounts"
 	"malla/httpapi/api"
+	"malla/httpapi/problem"
 )
 
 // health reports whether this node can serve at all. In contrast, ready reports whether it can
@@ -14,7 +15,7 @@ func (c *call) health() error {
 	if c.api.cfg.Health != nil {
 		if err := c.api.cfg.Health(); err != nil {
 			c.api.cfg.Logger.Warn("node is not healthy", "req", c.w.id, "err", err)
-			return unavailable.problem("this node cannot serve requests: check its log")
+			return problem.Unavailable.With("this node cannot serve requests: check its log")
 		}
 	}
 	return c.SendJSON(api.Done{OK: true})
@@ -26,14 +27,14 @@ func (c *call) ready() error {
 		err = c.api.cfg.Seated()
 	}
 	if err != nil {
-		return outcomes[state.NoLeader].problem("this node is not ready: " + err.Error())
+		return problem.Of(state.Errorf(state.NoLeader, "this node is not ready: %s", err))
 	}
 	return c.SendJSON(api.Done{OK: true})
 }
 
 func (c *call) version() error {
 	mode := c.Settings().Signup
-	return c.SendJSON(VersionInfo{Version: c.api.cfg.Version, Node: c.api.cfg.Mesh.Self().Name, Mesh: c.api.cfg.MeshID, SignupOpen: mode == state.SignupOpen || mode == state.SignupApproval, Signup: string(mode), SetupNeed: c.api.setupOpen(c.view), Provider: accounts.ProviderName(c.Settings().Provider)})
+	return c.SendJSON(api.VersionInfo{Version: c.api.cfg.Version, Node: c.api.cfg.Mesh.Self().Name, Mesh: c.api.cfg.MeshID, SignupOpen: mode == state.SignupOpen || mode == state.SignupApproval, Signup: string(mode), SetupNeed: c.api.setupOpen(c.view), Provider: accounts.ProviderName(c.Settings().Provider)})
 }
 
 // scrape serves the Prometheus metrics.

@@ -17,6 +17,7 @@ import (
 	"malla/httpapi/api"
 	"malla/httpapi/auth"
 	"malla/httpapi/endpoint"
+	"malla/httpapi/problem"
 )
 
 const (
@@ -158,11 +159,11 @@ func streamProblem(err error) error {
 	if errors.Is(err, errors.ErrUnsupported) {
 		return errNoStreams
 	}
-	if p := problemOf(err); p.Status != http.StatusInternalServerError {
+	if p := problem.Of(err); p.Status != http.StatusInternalServerError {
 		return p
 	}
 	if errors.Is(err, state.ErrInternal) {
-		return internal.problem("this segment cannot be converted: choose another quality, or convert the video")
+		return problem.Internal.With("this segment cannot be converted: choose another quality, or convert the video")
 	}
-	return unavailable.problem("this segment cannot be converted at the moment: try again, or choose another quality")
+	return problem.Unavailable.With("this segment cannot be converted at the moment: try again, or choose another quality")
 }

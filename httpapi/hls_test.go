@@ -14,7 +14,9 @@ import (
 	"malla/blobs"
 	"malla/cluster/state"
 	"malla/cluster/tracing"
+	"malla/httpapi/api"
 	"malla/httpapi/endpoint"
+	"malla/httpapi/problem"
 )
 
 // shortStreams have one quality, one sound, and clips that say what they are of.
@@ -100,7 +102,7 @@ func TestStreamURLIsAllThatAPlayerNeeds(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	film := r.put("ana", "film.mp4", "pictures")
-	signed := read[SignedURL](r.do(req{method: "POST", path: "/media/film.mp4/url", as: "ana"}).want(200)).URL
+	signed := read[api.SignedURL](r.do(req{method: "POST", path: "/media/film.mp4/url", as: "ana"}).want(200)).URL
 	_, query, _ := strings.Cut(signed, "?")
 	master := "/media/" + film.ID + "/hls/" + masterPart
 	if said := r.play(master + "?" + query + "&junk=1"); said != "v720/1.m4s of film.mp4" {
@@ -130,7 +132,7 @@ func TestStreamOfALinkCountsAsOneDownload(t *testing.T) {
 	r.upgraded()
 	film := r.put("ana", "film.mp4", "pictures")
 	one, password := 1, "correct horse"
-	_, token := r.made("ana", NewShare{Media: []string{"film.mp4"}, ShareTerms: ShareTerms{Downloads: &one, Password: &password}})
+	_, token := r.made("ana", api.NewShare{Media: []string{"film.mp4"}, ShareTerms: api.ShareTerms{Downloads: &one, Password: &password}})
 	master := endpoint.LinkPath + token + "/media/" + film.ID + "/hls/" + masterPart
 	r.do(req{method: "GET", path: master}).want(401)
 	request, err := http.NewRequest("GET", r.url, nil)
@@ -152,7 +154,7 @@ func TestStreamVisitIsNotTransferable(t *testing.T) {
 	r.upgraded()
 	film := r.put("ana", "film.mp4", "pictures")
 	one := 1
-	_, token := r.made("ana", NewShare{Media: []string{"film.mp4"}, ShareTerms: ShareTerms{Downloads: &one}})
+	_, token := r.made("ana", api.NewShare{Media: []string{"film.mp4"}, ShareTerms: api.ShareTerms{Downloads: &one}})
 	master := endpoint.LinkPath + token + "/media/" + film.ID + "/hls/" + masterPart
 	ask := func(path, from string, status int) *reply {
 		t.Helper()
@@ -189,10 +191,10 @@ func TestStreamLimitsGuests(t *testing.T) {
 			t.Fatal(i, err)
 		}
 	}
-	if err := enter("film", "another"); problemHeaders(problemOf(err))["Retry-After"] == "" {
+	if err := enter("film", "another"); problem.Headers(problem.Of(err))["Retry-After"] == "" {
 		t.Errorf("one wish too many for a link: %v", err)
 	}
-	if err := enter("song", "visitor 0"); problemOf(err).Status != 503 {
+	if err := enter("song", "visitor 0"); problem.Of(err).Status != 503 {
 		t.Errorf("one wish too many for a visitor: %v", err)
 	}
 	if err := enter("song", "another"); err != nil {

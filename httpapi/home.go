@@ -1,13 +1,16 @@
 package httpapi
 
-import "malla/node/library"
+import (
+	"malla/httpapi/api"
+	"malla/node/library"
+)
 
 func (c *call) showHome() error { return c.sendRows(c.Library().Home()) }
 
 func (c *call) sendRows(shelves []library.CardRow) error {
-	home := Home{Shelves: []HomeShelf{}}
+	home := api.Home{Shelves: []api.HomeShelf{}}
 	for _, s := range shelves {
-		shelf := HomeShelf{Name: s.Name, Total: s.Total}
+		shelf := api.HomeShelf{Name: s.Name, Total: s.Total}
 		for _, card := range s.Cards {
 			shelf.Cards = append(shelf.Cards, c.cardOf(card))
 		}
@@ -16,7 +19,7 @@ func (c *call) sendRows(shelves []library.CardRow) error {
 	return c.SendJSON(home)
 }
 
-func (c *call) cardOf(card library.Card) (h HomeCard) {
+func (c *call) cardOf(card library.Card) (h api.HomeCard) {
 	switch {
 	case card.Album != nil:
 		h.Album = new(c.albumOf(*card.Album))

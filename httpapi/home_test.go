@@ -17,7 +17,7 @@ func (r *rig) shelvesOf(who string) string { return r.shelves(who, "/home") }
 func (r *rig) shelves(who, path string) string {
 	r.t.Helper()
 	var lines []string
-	for _, s := range read[Home](r.do(req{method: "GET", path: path, as: who}).want(200)).Shelves {
+	for _, s := range read[api.Home](r.do(req{method: "GET", path: path, as: who}).want(200)).Shelves {
 		var names []string
 		for _, c := range s.Cards {
 			switch {
@@ -71,15 +71,15 @@ func TestHome(t *testing.T) {
 	is("ana", "albums and series are one card each, without trailers", "new: Heat (1995).mp4, series Dark, album Blue Hour, album Old\n"+kinds)
 
 	play := func(song string) {
-		r.do(req{method: "POST", path: "/media/" + song + "/plays", as: "ana", body: NewPlay{}}).want(200)
+		r.do(req{method: "POST", path: "/media/" + song + "/plays", as: "ana", body: api.NewPlay{}}).want(200)
 	}
 	play("ana-Old0.mp3")
 	r.clock.pass(70 * 24 * time.Hour)
-	r.tokens["ana"] = read[Token](r.do(req{method: "POST", path: "/auth/login", body: api.Credentials{Username: "ana", Password: password}}).want(200)).AccessToken
+	r.tokens["ana"] = read[api.Token](r.do(req{method: "POST", path: "/auth/login", body: api.Credentials{Username: "ana", Password: password}}).want(200)).AccessToken
 	play("ana-Blue Hour1.mp3")
-	r.do(req{method: "PUT", path: "/media/S01E01.mp4/position", as: "ana", body: Progressed{Seen: new(true)}}).want(200)
+	r.do(req{method: "PUT", path: "/media/S01E01.mp4/position", as: "ana", body: api.Progressed{Seen: new(true)}}).want(200)
 	r.clock.pass(time.Minute)
-	r.do(req{method: "PUT", path: "/media/Heat (1995).mp4/position", as: "ana", body: Progressed{Seconds: new(1.0)}}).want(200)
+	r.do(req{method: "PUT", path: "/media/Heat (1995).mp4/position", as: "ana", body: api.Progressed{Seconds: new(1.0)}}).want(200)
 	is("ana", "after some weeks", `continue: Heat (1995).mp4, S01E02.mp4
 recent: Heat (1995).mp4, series Dark, album Blue Hour, album Old
 played: album Blue Hour
@@ -87,7 +87,7 @@ played: album Blue Hour
 forgotten: album Old`)
 
 	r.user("ben")
-	r.do(req{method: "POST", path: "/grants", as: "ana", body: Opening{User: "ben"}}).want(200)
+	r.do(req{method: "POST", path: "/grants", as: "ana", body: api.Opening{User: "ben"}}).want(200)
 	is("ben", "what ana shares", kinds+"\nshared: Heat (1995).mp4, series Dark, album Blue Hour, album Old")
 }
 
@@ -103,33 +103,33 @@ func TestContinueLaterAndHistory(t *testing.T) {
 	}
 	is := func(list, want string) {
 		t.Helper()
-		if got := strings.Join(read[MediaList](r.get("/media?"+list+"=true").want(200)).Objects, " "); got != want {
+		if got := strings.Join(read[api.MediaList](r.get("/media?"+list+"=true").want(200)).Objects, " "); got != want {
 			t.Errorf("%s has %q, want %q", list, got, want)
 		}
 	}
-	put("S01E01.mp4/position", Progressed{Seen: new(true)})
-	put("Heat.mp4/position", Progressed{Seconds: new(1.0)})
+	put("S01E01.mp4/position", api.Progressed{Seen: new(true)})
+	put("Heat.mp4/position", api.Progressed{Seconds: new(1.0)})
 	is("continue", "Heat.mp4 S01E02.mp4")
-	put("Heat.mp4/position", Progressed{Dismissed: new(true)})
-	put("S01E02.mp4/position", Progressed{Dismissed: new(true)})
+	put("Heat.mp4/position", api.Progressed{Dismissed: new(true)})
+	put("S01E02.mp4/position", api.Progressed{Dismissed: new(true)})
 	is("continue", "")
 	is("history", "Heat.mp4 S01E01.mp4")
-	if m := read[Media](r.get("/media/Heat.mp4/info")); m.Position != 1 || m.WatchedAt.IsZero() {
+	if m := read[api.Media](r.get("/media/Heat.mp4/info")); m.Position != 1 || m.WatchedAt.IsZero() {
 		t.Errorf("a dismissed film is at %v since %v", m.Position, m.WatchedAt)
 	}
-	put("S01E02.mp4/position", Progressed{Dismissed: new(false)})
+	put("S01E02.mp4/position", api.Progressed{Dismissed: new(false)})
 	is("continue", "S01E02.mp4")
-	put("Heat.mp4/position", Progressed{Seconds: new(0.5)})
+	put("Heat.mp4/position", api.Progressed{Seconds: new(0.5)})
 	is("continue", "Heat.mp4 S01E02.mp4")
-	put("Heat.mp4/position", Progressed{Seen: new(false)})
+	put("Heat.mp4/position", api.Progressed{Seen: new(false)})
 	is("history", "S01E01.mp4")
 
 	for _, name := range []string{"Up.mp4", "S01E01.mp4", "Heat.mp4"} {
-		put(name+"/taste", TasteChange{Later: new(true)})
+		put(name+"/taste", api.TasteChange{Later: new(true)})
 	}
 	is("later", "Heat.mp4 S01E01.mp4 Up.mp4") // also what was seen before
-	put("Up.mp4/position", Progressed{Seen: new(true)})
-	put("S01E01.mp4/taste", TasteChange{Later: new(false)})
+	put("Up.mp4/position", api.Progressed{Seen: new(true)})
+	put("S01E01.mp4/taste", api.TasteChange{Later: new(false)})
 	is("later", "Heat.mp4")
 	if home := r.shelvesOf("ana"); !strings.Contains(home, "\nlater: Heat.mp4\n") {
 		t.Errorf("the home page has %s", home)
@@ -144,21 +144,21 @@ func TestAudiobooksAreATypeOfTheirOwn(t *testing.T) {
 	r.song("ana", "single.m4b", nil)
 	r.putAt("ana", "Hörbücher/loose.mp3", "sound")
 	for genre, isBook := range map[string]bool{"Hörbuch": true, "Audiolibro": true, "Books": false} {
-		if id := r.song("ben", "Audiobook "+genre+".mp3", map[string]string{"genre": genre}); read[Media](r.do(req{method: "GET", path: "/media/" + id + "/info", as: "ben"})).Audiobook != isBook {
+		if id := r.song("ben", "Audiobook "+genre+".mp3", map[string]string{"genre": genre}); read[api.Media](r.do(req{method: "GET", path: "/media/" + id + "/info", as: "ben"})).Audiobook != isBook {
 			t.Errorf("the genre %s is taken for the wrong type", genre)
 		}
 	}
 	for query, want := range map[string]string{
 		"audiobook=true": "loose.mp3 part.mp3 single.m4b", "audiobook=false": "song.mp3", "audiobook=true&album=none": "loose.mp3 single.m4b", "": "loose.mp3 part.mp3 single.m4b song.mp3",
 	} {
-		if got := strings.Join(read[MediaList](r.get("/media?"+query).want(200)).Objects, " "); got != want {
+		if got := strings.Join(read[api.MediaList](r.get("/media?"+query).want(200)).Objects, " "); got != want {
 			t.Errorf("%s: %q, want %q", query, got, want)
 		}
 	}
-	if got := read[AlbumList](r.get("/albums?audiobook=true").want(200)).Albums; len(got) != 1 || got[0].Title != "Salt" || !got[0].Audiobook {
+	if got := read[api.AlbumList](r.get("/albums?audiobook=true").want(200)).Albums; len(got) != 1 || got[0].Title != "Salt" || !got[0].Audiobook {
 		t.Errorf("books: %+v", got)
 	}
-	if got := read[ArtistList](r.get("/artists?audiobook=false").want(200)).Artists; len(got) != 1 || got[0].Name != "Tide" {
+	if got := read[api.ArtistList](r.get("/artists?audiobook=false").want(200)).Artists; len(got) != 1 || got[0].Name != "Tide" {
 		t.Errorf("artists without authors: %+v", got)
 	}
 	r.get("/albums?audiobook=yes").want(400)
@@ -186,7 +186,7 @@ func BenchmarkHome(b *testing.B) {
 	for some := range slices.Chunk(plays, 1000) {
 		r.log.must(b, state.AddPlays{Plays: some})
 	}
-	r.do(req{method: "PUT", path: "/media/Show%203%20S01E04.mp4/position", as: "ana", body: Progressed{Seen: new(true)}}).want(200)
+	r.do(req{method: "PUT", path: "/media/Show%203%20S01E04.mp4/position", as: "ana", body: api.Progressed{Seen: new(true)}}).want(200)
 	for b.Loop() {
 		r.do(req{method: "GET", path: "/home", as: "ana"}).want(200)
 	}

@@ -5,13 +5,14 @@ import (
 	"strings"
 	"testing"
 
+	"malla/httpapi/api"
 	"malla/node/library"
 )
 
 // names are what a list of the user's has, in order.
 func (r *rig) names(as, path string) (all []string) {
 	r.t.Helper()
-	for _, m := range read[MediaList](r.do(req{method: "GET", path: path, as: as}).want(200)).Items {
+	for _, m := range read[api.MediaList](r.do(req{method: "GET", path: path, as: as}).want(200)).Items {
 		all = append(all, m.Name)
 	}
 	slices.Sort(all)
@@ -26,7 +27,7 @@ func TestHouseholdLibraryIsVisibleToAll(t *testing.T) {
 	r.song("root", "blue.mp3", map[string]string{"artist": "Tide", "album": "Blue Hour"})
 	r.put("bob", "own.mp3", "own")
 	whose := func(as string) string {
-		return read[Me](r.do(req{method: "GET", path: "/auth/me", as: as}).want(200)).Whose
+		return read[api.Me](r.do(req{method: "GET", path: "/auth/me", as: as}).want(200)).Whose
 	}
 	if whose("bob") != "" {
 		t.Error("a page shows more than one's own things where there is no house")
@@ -36,7 +37,7 @@ func TestHouseholdLibraryIsVisibleToAll(t *testing.T) {
 	if got := r.names("bob", "/media?whose=all&limit=10"); !slices.Equal(got, all) || whose("bob") != "all" {
 		t.Errorf("bob sees %q, at first %q", got, whose("bob"))
 	}
-	if got := read[MediaList](r.do(req{method: "GET", path: "/media?whose=all&limit=1", as: "bob"}).want(200)); got.Total != 3 || got.Next == "" {
+	if got := read[api.MediaList](r.do(req{method: "GET", path: "/media?whose=all&limit=1", as: "bob"}).want(200)); got.Total != 3 || got.Next == "" {
 		t.Errorf("the first part says %d, %q", got.Total, got.Next)
 	}
 	if got := r.names("bob", "/media"); !slices.Equal(got, all[2:]) {
@@ -46,8 +47,8 @@ func TestHouseholdLibraryIsVisibleToAll(t *testing.T) {
 		t.Errorf("who comes later finds %q", got)
 	}
 
-	top := read[FolderList](r.do(req{method: "GET", path: "/folders/", as: "bob"}).want(200))
-	in := read[FolderList](r.do(req{method: "GET", path: "/folders/Films?owner=root", as: "bob"}).want(200))
+	top := read[api.FolderList](r.do(req{method: "GET", path: "/folders/", as: "bob"}).want(200))
+	in := read[api.FolderList](r.do(req{method: "GET", path: "/folders/Films?owner=root", as: "bob"}).want(200))
 	if !slices.Equal(top.Libraries, []string{"root"}) || len(in.Items) != 1 || in.Items[0].Owner != "root" {
 		t.Errorf("the folders are %+v, and %+v", top, in)
 	}
@@ -55,7 +56,7 @@ func TestHouseholdLibraryIsVisibleToAll(t *testing.T) {
 	r.do(req{method: "GET", path: "/folders/?owner=bob", as: "root"}).want(404)
 	r.do(req{method: "GET", path: "/archive?folder=Films", as: "bob"}).want(404)
 
-	if who := read[Account](r.do(req{method: "PATCH", path: "/users/root", as: "root", body: map[string]any{"house": false}}).want(200)); who.House || whose("bob") != "" {
+	if who := read[api.Account](r.do(req{method: "PATCH", path: "/users/root", as: "root", body: map[string]any{"house": false}}).want(200)); who.House || whose("bob") != "" {
 		t.Errorf("when it is undone: %+v", who)
 	}
 	r.do(req{method: "GET", path: "/folders/Films?owner=root", as: "bob"}).want(404)
@@ -63,7 +64,7 @@ func TestHouseholdLibraryIsVisibleToAll(t *testing.T) {
 		t.Errorf("then bob sees %q", got)
 	}
 	var deeds []string
-	for _, d := range read[DeedList](r.do(req{method: "GET", path: "/audit", as: "root"}).want(200)).Deeds {
+	for _, d := range read[api.DeedList](r.do(req{method: "GET", path: "/audit", as: "root"}).want(200)).Deeds {
 		if d.Kind == "opened" || d.Kind == "closed" {
 			deeds = append(deeds, d.Kind+" "+d.To+" "+d.What)
 		}
@@ -88,18 +89,18 @@ func TestHouseholdChildSeesOnlyChosenItems(t *testing.T) {
 	}
 	sees("at first")
 	r.do(req{method: "GET", path: "/folders/?owner=root", as: "leo"}).want(404)
-	r.do(req{method: "POST", path: "/media/one.mp3/grants", as: "root", body: Opening{User: "leo"}}).want(200)
-	r.do(req{method: "POST", path: "/media/two.mp3/grants", as: "root", body: Opening{User: library.Everyone}}).want(200)
+	r.do(req{method: "POST", path: "/media/one.mp3/grants", as: "root", body: api.Opening{User: "leo"}}).want(200)
+	r.do(req{method: "POST", path: "/media/two.mp3/grants", as: "root", body: api.Opening{User: library.Everyone}}).want(200)
 	sees("with a song of his own,", "one.mp3")
 	r.do(req{method: "GET", path: "/media/" + one.ID, as: "leo"}).want(200)
 	r.do(req{method: "GET", path: "/media/" + three.ID, as: "leo"}).want(404)
 	r.do(req{method: "POST", path: "/playlists", as: "leo", body: map[string]any{"name": "Mine", "media": []string{three.ID}}}).want(400)
 
-	list := read[Playlist](r.do(req{method: "POST", path: "/playlists", as: "mum", body: map[string]any{"name": "For Leo", "media": []string{three.ID}}}).want(200))
-	r.do(req{method: "POST", path: "/playlists/" + list.ID + "/grants", as: "mum", body: Opening{User: "leo"}}).want(200)
+	list := read[api.Playlist](r.do(req{method: "POST", path: "/playlists", as: "mum", body: map[string]any{"name": "For Leo", "media": []string{three.ID}}}).want(200))
+	r.do(req{method: "POST", path: "/playlists/" + list.ID + "/grants", as: "mum", body: api.Opening{User: "leo"}}).want(200)
 	sees("with a playlist that mum made of the house's songs,", "one.mp3", "three.mp3")
 	r.do(req{method: "GET", path: "/media/" + three.ID, as: "leo"}).want(200)
-	if in := read[Playlist](r.do(req{method: "GET", path: "/playlists/" + list.ID, as: "leo"}).want(200)); len(in.Entries) != 1 {
+	if in := read[api.Playlist](r.do(req{method: "GET", path: "/playlists/" + list.ID, as: "leo"}).want(200)); len(in.Entries) != 1 {
 		t.Errorf("the playlist shows %+v", in)
 	}
 	if no := r.do(req{method: "DELETE", path: "/media/" + one.ID, as: "leo"}).want(403); !strings.Contains(string(no.body), "only watch and listen") {

@@ -8,6 +8,7 @@ import (
 
 	"malla/cluster/state"
 	"malla/httpapi/auth"
+	"malla/httpapi/problem"
 )
 
 // toHTTPS sends plain HTTP clients to this node's HTTPS address, if it has one. GET and HEAD are
@@ -23,7 +24,7 @@ func (a *API) toHTTPS(w http.ResponseWriter, r *http.Request) (answered bool) {
 		http.Redirect(w, r, address+r.URL.RequestURI(), http.StatusFound) // not permanent: HTTPS may be turned off again
 		return true
 	}
-	writeProblem(w, problemOf(state.Errorf(state.Invalid, "this node requires HTTPS: use %s", address)), instanceOf(w))
+	problem.Write(w, problem.Of(state.Errorf(state.Invalid, "this node requires HTTPS: use %s", address)), requestID(w))
 	return true
 }
 

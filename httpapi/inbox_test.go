@@ -15,7 +15,7 @@ func TestInboxRevealsNoFiles(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	r.put("ana", "aaaa.mp3", "sound")
-	_, token := r.made("ana", NewShare{Inbox: true, ShareTerms: ShareTerms{Room: new(int64(1000))}})
+	_, token := r.made("ana", api.NewShare{Inbox: true, ShareTerms: api.ShareTerms{Room: new(int64(1000))}})
 	type answer struct {
 		status  int
 		headers []string
@@ -47,14 +47,14 @@ func TestInboxRevealsNoFiles(t *testing.T) {
 func TestInboxFilesAreAcceptedByTheOwner(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
-	_, token := r.made("ana", NewShare{Inbox: true, ShareTerms: ShareTerms{Room: new(int64(1000))}})
+	_, token := r.made("ana", api.NewShare{Inbox: true, ShareTerms: api.ShareTerms{Room: new(int64(1000))}})
 	r.do(req{method: "POST", path: endpoint.LinkPath + token + "/files?name=sent.mp3", body: "sound"}).want(200)
 	path := "/media/sent.mp3"
-	if !read[Media](r.do(req{method: "GET", path: path + "/info", as: "ana"}).want(200)).Guest {
+	if !read[api.Media](r.do(req{method: "GET", path: path + "/info", as: "ana"}).want(200)).Guest {
 		t.Error("nothing tells that somebody else has sent it")
 	}
 	r.do(req{method: "PATCH", path: path, as: "ana", body: map[string]any{"guest": true}}).refused(400, "guest")
-	if read[Media](r.do(req{method: "PATCH", path: path, as: "ana", body: map[string]any{"guest": false}}).want(200)).Guest {
+	if read[api.Media](r.do(req{method: "PATCH", path: path, as: "ana", body: map[string]any{"guest": false}}).want(200)).Guest {
 		t.Error("its owner cannot take it in")
 	}
 }

@@ -6,13 +6,14 @@ import (
 	"time"
 
 	"malla/cluster/state"
+	"malla/httpapi/api"
 )
 
 func TestIsolatedNodeOpensNothing(t *testing.T) {
 	apart := time.Duration(0)
 	r := newRig(t, func(c *Config) { c.Apart = func() time.Duration { return apart } })
 	r.put("ana", "song.mp3", "sound")
-	link := read[Shared](r.do(req{method: "POST", path: "/share/song.mp3", as: "ana"}).want(200)).URL
+	link := read[api.Shared](r.do(req{method: "POST", path: "/share/song.mp3", as: "ana"}).want(200)).URL
 	share := link[strings.Index(link, "/s/"):]
 	asked := func(song, page int) {
 		t.Helper()
@@ -29,7 +30,7 @@ func TestIsolatedNodeOpensNothing(t *testing.T) {
 	asked(200, 200)
 	apart = 75 * time.Second
 	asked(503, 503)
-	if p := read[Problem](r.do(req{method: "GET", path: "/media/song.mp3", as: "ana"})); p.RetryAfter == 0 && p.Detail == "" {
+	if p := read[api.Problem](r.do(req{method: "GET", path: "/media/song.mp3", as: "ana"})); p.RetryAfter == 0 && p.Detail == "" {
 		t.Errorf("it says no cause: %+v", p)
 	}
 	w := &pacedWriter{call: &call{api: r.api}, allowed: func(*state.View) bool { return true }}

@@ -3,6 +3,8 @@ package httpapi
 import (
 	"strings"
 	"testing"
+
+	"malla/httpapi/api"
 )
 
 func TestJobLogAccess(t *testing.T) {
@@ -19,7 +21,7 @@ func TestJobLogAccess(t *testing.T) {
 		r.do(q).want(404)
 	}
 	for scope, status := range map[string]int{"read": 404, "everything": 200} {
-		r.script("root", NewScriptToken{Name: scope, Scopes: []string{scope}})
+		r.script("root", api.NewScriptToken{Name: scope, Scopes: []string{scope}})
 		r.do(req{method: "GET", path: "/jobs/" + job + "/log", as: scope}).want(status)
 	}
 	r.do(req{method: "GET", path: "/jobs/" + job, as: "root"}).want(404)

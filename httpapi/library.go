@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"malla/cluster/state"
+	"malla/httpapi/api"
 	"malla/node/library"
 )
 
@@ -17,7 +18,7 @@ type libraryRequest struct{ c *call }
 func (v libraryRequest) View() *state.View { return v.c.view }
 
 func (v libraryRequest) Renew() error {
-	if level, _ := consistencyOf(v.c.r); level != Session {
+	if level, _ := consistencyOf(v.c.r); level != api.Session {
 		return nil // strong is already fresh, and stale accepts the local state
 	}
 	return v.c.Refresh()

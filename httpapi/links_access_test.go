@@ -24,7 +24,7 @@ func TestLinkRoutesCheckThePasswordAndTheItem(t *testing.T) {
 	for _, below := range []string{
 		"/archive", "/feed", "/media/ID", "/media/ID/poster", "/media/ID/hls/v720/0.m4s", "/episodes/ID.mp3", "/covers/ID.jpg",
 	} {
-		page := r.linked(NewShare{Media: []string{id}, ShareTerms: ShareTerms{Password: new(password)}})
+		page := r.linked(api.NewShare{Media: []string{id}, ShareTerms: api.ShareTerms{Password: new(password)}})
 		path := page + strings.Replace(below, "ID", id, 1)
 		r.do(req{method: "GET", path: path}).want(401)
 		r.do(req{method: "GET", path: path, header: linkPassword("wrong horse")}).want(401)
@@ -39,7 +39,7 @@ func TestLinkForUploadsChecksItsPasswordAndShowsNothing(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	id := r.song("ana", "song.mp3", nil)
-	page := r.linked(NewShare{Inbox: true, ShareTerms: ShareTerms{Room: new(int64(100)), Password: new(password)}})
+	page := r.linked(api.NewShare{Inbox: true, ShareTerms: api.ShareTerms{Room: new(int64(100)), Password: new(password)}})
 	r.do(req{method: "POST", path: page + "/files?name=a.mp3", body: "sound"}).want(401)
 	r.do(req{method: "POST", path: page + "/files?name=a.mp3", body: "sound", header: linkPassword(password)}).want(200)
 	for _, below := range []string{"/archive", "/feed", "/media/" + id} {
@@ -51,7 +51,7 @@ func TestLinkPasswordIsAskedOncePerStream(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	id := r.put("ana", "film.mp4", "pictures").ID
-	master := r.linked(NewShare{Media: []string{id}, ShareTerms: ShareTerms{Password: new(password)}}) + "/media/" + id + "/hls/" + masterPart
+	master := r.linked(api.NewShare{Media: []string{id}, ShareTerms: api.ShareTerms{Password: new(password)}}) + "/media/" + id + "/hls/" + masterPart
 	list := addressesIn(t, master, r.do(req{method: "GET", path: master, header: linkPassword(password)}).want(200).body)[1]
 	r.clock.pass(state.VisitDuration)
 	r.do(req{method: "GET", path: list}).want(200)
@@ -63,7 +63,7 @@ func TestLinkPasswordIsAskedOncePerStream(t *testing.T) {
 func TestLinkPasswordsAreThrottledPerLinkAndNetwork(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
-	ask := NewShare{Media: []string{r.song("ana", "song.mp3", nil)}, ShareTerms: ShareTerms{Password: new(password)}}
+	ask := api.NewShare{Media: []string{r.song("ana", "song.mp3", nil)}, ShareTerms: api.ShareTerms{Password: new(password)}}
 	page, other := r.linked(ask), r.linked(ask)
 	enter := func(page, text string, header ...string) *reply {
 		return r.do(req{method: "POST", path: page + "/password", header: header, body: api.ShownPassword{Password: text}})
@@ -80,7 +80,7 @@ func TestLinkLimitCountsEveryKindOfDownload(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	mp3, flac := r.song("ana", "a.mp3", nil), r.song("ana", "b.flac", nil)
-	ask := NewShare{Media: []string{mp3, flac}, ShareTerms: ShareTerms{Downloads: new(1)}}
+	ask := api.NewShare{Media: []string{mp3, flac}, ShareTerms: api.ShareTerms{Downloads: new(1)}}
 	file := "/media/" + mp3
 	for _, below := range []string{
 		"/archive", file, file + "/hls/v720/0.m4s", file + "/hls/v720/init.mp4", "/episodes/" + mp3 + ".mp3", "/episodes/" + flac + ".mp3",
@@ -108,16 +108,16 @@ func TestLinkLimitCountsEveryKindOfDownload(t *testing.T) {
 func TestLinkChangesKeepTheOtherTerms(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
-	terms := ShareTerms{Password: new(password), StartsAt: new(r.clock.Now().Add(time.Hour).Format(time.RFC3339))}
-	link, token := r.made("ana", NewShare{Media: []string{r.song("ana", "song.mp3", nil)}, ShareTerms: terms})
+	terms := api.ShareTerms{Password: new(password), StartsAt: new(r.clock.Now().Add(time.Hour).Format(time.RFC3339))}
+	link, token := r.made("ana", api.NewShare{Media: []string{r.song("ana", "song.mp3", nil)}, ShareTerms: terms})
 	download := req{method: "GET", path: "/s/" + token}
-	r.do(req{method: "PATCH", path: "/shares/another", as: "ana", body: ShareTerms{Password: new("")}}).want(404)
-	asked("PATCH", "/shares/"+link.ID, "ana", ShareTerms{Title: new("New")})(r)
+	r.do(req{method: "PATCH", path: "/shares/another", as: "ana", body: api.ShareTerms{Password: new("")}}).want(404)
+	asked("PATCH", "/shares/"+link.ID, "ana", api.ShareTerms{Title: new("New")})(r)
 	r.app("ana", r.appPassword("ana").Get("p"), "updateShare", "id", link.ID, "description", "Newer")
 	r.do(download).want(404)
 	r.clock.pass(time.Hour)
 	r.do(download).want(401)
-	asked("PATCH", "/shares/"+link.ID, "ana", ShareTerms{Password: new("")})(r)
+	asked("PATCH", "/shares/"+link.ID, "ana", api.ShareTerms{Password: new("")})(r)
 	r.do(download).want(200)
 	r.clock.pass(7 * 24 * time.Hour)
 	r.do(download).want(404)

@@ -45,7 +45,7 @@ func (r *rig) aLinkRequest(rt route, q *req) bool {
 // link makes a public link and returns its token.
 func (r *rig) link(as, ref string) string {
 	r.t.Helper()
-	made := read[Shared](r.do(req{method: "POST", path: "/share/" + ref, as: as}).want(200))
+	made := read[api.Shared](r.do(req{method: "POST", path: "/share/" + ref, as: as}).want(200))
 	return made.URL[len(made.URL)-32:]
 }
 
@@ -124,9 +124,9 @@ func TestLinksThatOpenNothingLookAlike(t *testing.T) {
 }
 
 // made makes a link with those terms, and returns it and its token.
-func (r *rig) made(as string, ask NewShare) (Share, string) {
+func (r *rig) made(as string, ask api.NewShare) (api.Share, string) {
 	r.t.Helper()
-	s := read[Share](r.do(req{method: "POST", path: "/shares", as: as, body: ask}).want(200))
+	s := read[api.Share](r.do(req{method: "POST", path: "/shares", as: as, body: ask}).want(200))
 	return s, s.Page[len(s.Page)-32:]
 }
 
@@ -142,7 +142,7 @@ func TestRightsOfALinkWithAPassword(t *testing.T) {
 	id := r.song("ana", "song.mp3", map[string]string{"title": "Secret"})
 	r.look(id)
 	password := "correct horse"
-	_, token := r.made("ana", NewShare{Media: []string{"song.mp3"}, ShareTerms: ShareTerms{Password: &password}})
+	_, token := r.made("ana", api.NewShare{Media: []string{"song.mp3"}, ShareTerms: api.ShareTerms{Password: &password}})
 	page := r.do(req{method: "GET", path: endpoint.LinkPath + token})
 	if page.status != 401 || strings.Contains(string(page.body), "Secret") || page.header.Get("WWW-Authenticate") != "" {
 		t.Errorf("without the password the page is %d %s", page.status, page.body)
@@ -174,10 +174,10 @@ func TestLinkCountsDownloads(t *testing.T) {
 	r.upgraded()
 	r.song("ana", "song.mp3", nil)
 	three := 3
-	link, token := r.made("ana", NewShare{Media: []string{"song.mp3"}, ShareTerms: ShareTerms{Downloads: &three}})
+	link, token := r.made("ana", api.NewShare{Media: []string{"song.mp3"}, ShareTerms: api.ShareTerms{Downloads: &three}})
 	used := func(want int) {
 		t.Helper()
-		if got := read[struct{ Shares []Share }](r.do(req{method: "GET", path: "/shares", as: "ana"}).want(200)).Shares; len(got) != 1 || got[0].Used != want {
+		if got := read[struct{ Shares []api.Share }](r.do(req{method: "GET", path: "/shares", as: "ana"}).want(200)).Shares; len(got) != 1 || got[0].Used != want {
 			t.Errorf("want %d downloads, got %+v", want, got)
 		}
 	}
@@ -208,7 +208,7 @@ func TestLinkCountsDownloads(t *testing.T) {
 		r.do(req{method: "GET", path: "/s/" + token, header: whole}).want(404)
 	}
 	four, never := 4, "never"
-	changed := read[Share](r.do(req{method: "PATCH", path: "/shares/" + link.ID, as: "ana", body: ShareTerms{Downloads: &four, ExpiresAt: &never}}).want(200))
+	changed := read[api.Share](r.do(req{method: "PATCH", path: "/shares/" + link.ID, as: "ana", body: api.ShareTerms{Downloads: &four, ExpiresAt: &never}}).want(200))
 	if !changed.ExpiresAt.IsZero() || changed.Downloads != 4 {
 		t.Errorf("changed to %+v", changed)
 	}
@@ -235,7 +235,7 @@ func TestLinkToAnAlbumAndToAnInbox(t *testing.T) {
 	one := r.song("ana", "one.mp3", tags)
 	r.song("ana", "other.mp3", nil)
 	album := read[struct{ Albums []struct{ ID string } }](r.do(req{method: "GET", path: "/albums", as: "ana"}).want(200)).Albums[0].ID
-	_, token := r.made("ana", NewShare{Album: album})
+	_, token := r.made("ana", api.NewShare{Album: album})
 	o := openingIn(t, r.do(req{method: "GET", path: endpoint.LinkPath + token}).want(200))
 	if o.Title != "Sea" || len(o.Items) != 1 || o.Items[0].ID != one || o.All == "" {
 		t.Errorf("it opens %+v", o)
@@ -253,12 +253,12 @@ func TestLinkToAnAlbumAndToAnInbox(t *testing.T) {
 		t.Errorf("after three.mp3 was deleted while one.mp3 was read there is %+v, %v", packed, err)
 	}
 	r.api.cfg.Blobs = r.disk
-	r.do(req{method: "POST", path: "/shares", as: "bob", body: NewShare{Album: album}}).want(404)
-	r.do(req{method: "POST", path: "/shares", as: "ana", body: NewShare{Album: album, Inbox: true}}).refused(400, "media")
+	r.do(req{method: "POST", path: "/shares", as: "bob", body: api.NewShare{Album: album}}).want(404)
+	r.do(req{method: "POST", path: "/shares", as: "ana", body: api.NewShare{Album: album, Inbox: true}}).refused(400, "media")
 
 	room := int64(10)
-	r.do(req{method: "POST", path: "/shares", as: "ana", body: NewShare{Inbox: true}}).refused(400, "room")
-	_, token = r.made("ana", NewShare{Inbox: true, ShareTerms: ShareTerms{Room: &room}})
+	r.do(req{method: "POST", path: "/shares", as: "ana", body: api.NewShare{Inbox: true}}).refused(400, "room")
+	_, token = r.made("ana", api.NewShare{Inbox: true, ShareTerms: api.ShareTerms{Room: &room}})
 	if o := openingIn(t, r.do(req{method: "GET", path: endpoint.LinkPath + token}).want(200)); !o.Inbox || o.Room != 10 || len(o.Items) != 0 {
 		t.Errorf("an inbox shows %+v", o)
 	}
@@ -290,7 +290,7 @@ func TestInboxKeepsToItsLimits(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	room := int64(100)
-	link, token := r.made("ana", NewShare{Inbox: true, ShareTerms: ShareTerms{Room: &room}})
+	link, token := r.made("ana", api.NewShare{Inbox: true, ShareTerms: api.ShareTerms{Room: &room}})
 	inboxIn := func(view *state.View) state.Share {
 		for s := range view.SharesOf(r.user("ana").ID) {
 			return *s

@@ -48,14 +48,14 @@ func TestGuessesAtOnceAreCounted(t *testing.T) {
 	r.upgraded()
 	r.put("ana", "song.mp3", "sound")
 	secret := "a secret of ours"
-	_, link := r.made("ana", NewShare{Media: []string{"song.mp3"}, ShareTerms: ShareTerms{Password: &secret}})
+	_, link := r.made("ana", api.NewShare{Media: []string{"song.mp3"}, ShareTerms: api.ShareTerms{Password: &secret}})
 	for name, ask := range map[string]func(i int) *reply{
 		"login": func(i int) *reply { return r.login("ana", fmt.Sprint("wrong horse ", i)) },
 		"password of a link": func(i int) *reply {
 			return r.do(req{method: "POST", path: endpoint.LinkPath + link + "/password", body: api.ShownPassword{Password: fmt.Sprint("wrong horse ", i)}})
 		},
 		"own password": func(i int) *reply {
-			return r.do(req{method: "PUT", path: "/auth/password", as: "ana", body: NewPassword{Password: fmt.Sprint("wrong horse ", i), New: "battery staple"}})
+			return r.do(req{method: "PUT", path: "/auth/password", as: "ana", body: api.NewPassword{Password: fmt.Sprint("wrong horse ", i), New: "battery staple"}})
 		},
 	} {
 		got := together(45, ask)
@@ -154,10 +154,10 @@ func TestEndedSecretsLockNobodyOut(t *testing.T) {
 	r.upgraded()
 	r.put("ana", "song.mp3", "sound")
 	old, mine, files := r.appPassword("ana"), r.appPassword("bob"), r.s3App("bob", true)
-	changed := r.do(req{method: "PUT", path: "/auth/password", as: "ana", body: NewPassword{Password: password, New: "battery staple"}}).want(200)
-	r.tokens["ana"] = read[Token](changed).AccessToken
-	ended, ends := r.made("ana", NewShare{Media: []string{"song.mp3"}})
-	_, link := r.made("ana", NewShare{Media: []string{"song.mp3"}})
+	changed := r.do(req{method: "PUT", path: "/auth/password", as: "ana", body: api.NewPassword{Password: password, New: "battery staple"}}).want(200)
+	r.tokens["ana"] = read[api.Token](changed).AccessToken
+	ended, ends := r.made("ana", api.NewShare{Media: []string{"song.mp3"}})
+	_, link := r.made("ana", api.NewShare{Media: []string{"song.mp3"}})
 	r.do(req{method: "DELETE", path: "/shares/" + ended.ID, as: "ana"}).want(200)
 	wrong := files
 	wrong.Password = "wrong"
@@ -228,7 +228,7 @@ func TestWrongCodesLockNobodyOut(t *testing.T) {
 	r.upgraded()
 	r.token("root")
 	r.token("ana")
-	begun := read[SecondFactor](r.do(req{method: "POST", path: "/auth/second-factor", as: "ana"}).want(200))
+	begun := read[api.SecondFactor](r.do(req{method: "POST", path: "/auth/second-factor", as: "ana"}).want(200))
 	code := func() string {
 		t.Helper()
 		r.clock.pass(30 * time.Second) // each is good once
@@ -238,7 +238,7 @@ func TestWrongCodesLockNobodyOut(t *testing.T) {
 		}
 		return code
 	}
-	r.do(req{method: "PUT", path: "/auth/second-factor", as: "ana", body: NewSecondFactor{Password: password, Secret: begun.Secret, Code: code()}}).want(200)
+	r.do(req{method: "PUT", path: "/auth/second-factor", as: "ana", body: api.NewSecondFactor{Password: password, Secret: begun.Secret, Code: code()}}).want(200)
 	login := func(password, code, from string, header ...string) *reply {
 		return r.do(req{method: "POST", path: "/auth/login", header: append(header, "X-Forwarded-For", from), body: api.SignIn{Username: "ana", Password: password, Code: code}})
 	}
@@ -265,8 +265,8 @@ func TestWrongCodesLockNobodyOut(t *testing.T) {
 		t.Errorf("nobody is told what helps: %s", p.body)
 	}
 	login(password, code(), "203.0.113.9", kept...).want(200)
-	link := read[Link](r.do(req{method: "POST", path: "/users/ana/reset", as: "root"}).want(200))
-	reset := ResetPassword{Token: secretOf(t, link.URL, "reset"), Password: "battery staple", Code: "000000"}
+	link := read[api.Link](r.do(req{method: "POST", path: "/users/ana/reset", as: "root"}).want(200))
+	reset := api.ResetPassword{Token: secretOf(t, link.URL, "reset"), Password: "battery staple", Code: "000000"}
 	for i := range 40 { // somebody behind the same address guesses, too
 		r.login(fmt.Sprint("user", i), "wrong horse")
 	}

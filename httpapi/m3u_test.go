@@ -6,6 +6,8 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+
+	"malla/httpapi/api"
 )
 
 func TestPlaylistImportAndExport(t *testing.T) {
@@ -17,7 +19,7 @@ func TestPlaylistImportAndExport(t *testing.T) {
 	add := func(file string) req {
 		return req{method: "POST", path: "/playlists?name=mine", as: "ana", header: []string{"Content-Type", "audio/x-mpegurl"}, body: []byte(file)}
 	}
-	made := read[Playlist](r.do(add("http://host/a/one.mp3?x=1\nD:\\two.mp3\n#EXTINF:3,ana - three\n3.mp3\nfour.mp3\none.mp3")).want(200))
+	made := read[api.Playlist](r.do(add("http://host/a/one.mp3?x=1\nD:\\two.mp3\n#EXTINF:3,ana - three\n3.mp3\nfour.mp3\none.mp3")).want(200))
 	var names []string
 	for _, e := range made.Entries {
 		names = append(names, e.Item.Name)
@@ -32,8 +34,8 @@ func TestPlaylistImportAndExport(t *testing.T) {
 	r.do(add("four.mp3")).want(404)
 
 	hers, his := r.song("ana", "#1 Song.mp3", nil), r.song("bob", "#1 song.mp3", nil)
-	r.do(req{method: "POST", path: "/grants", as: "bob", body: Opening{User: "ana"}}).want(200)
-	both := read[Playlist](r.do(req{method: "POST", path: "/playlists", as: "ana", body: NewPlaylist{Name: "both", Media: []string{hers, his, hers}}}).want(200))
+	r.do(req{method: "POST", path: "/grants", as: "bob", body: api.Opening{User: "ana"}}).want(200)
+	both := read[api.Playlist](r.do(req{method: "POST", path: "/playlists", as: "ana", body: api.NewPlaylist{Name: "both", Media: []string{hers, his, hers}}}).want(200))
 	file = string(r.do(req{method: "GET", path: "/playlists/" + both.ID + "/m3u", as: "ana"}).want(200).body)
 	var in []string
 	for line := range strings.Lines(file) {
@@ -49,7 +51,7 @@ func TestPlaylistImportAndExport(t *testing.T) {
 	r.do(add("#EXTM3U")).want(400)
 
 	winamp := req{method: "POST", path: "/playlists", as: "ana", header: []string{"Content-Type", "audio/x-scpls"}, body: []byte("[playlist]\nFile1=D:\\two.mp3\nTitle2=Ana - Three\n")}
-	if made := read[Playlist](r.do(winamp).want(200)); len(made.Entries) != 2 || made.Entries[1].Item.Name != "x.mp3" {
+	if made := read[api.Playlist](r.do(winamp).want(200)); len(made.Entries) != 2 || made.Entries[1].Item.Name != "x.mp3" {
 		t.Errorf("a playlist of Winamp has %+v", made.Entries)
 	}
 }

@@ -14,8 +14,8 @@ import (
 // mediaJSONCache caches the JSON of items. Without it, a list of ten thousand takes 6 times as long. If
 // nothing has changed, the whole list is cached too, which takes 0.7 of the remaining time.
 type mediaJSONCache struct {
-	wire          func(*state.Media) Media // converts an item to its API type
-	folderVersion func() uint64            // returns a version that changes when folders or other items may affect the JSON of an item
+	wire          func(*state.Media) api.Media // converts an item to its API type
+	folderVersion func() uint64                // returns a version that changes when folders or other items may affect the JSON of an item
 
 	mu    sync.Mutex              // guards the fields below
 	young map[*state.Media][]byte // immutable record -> its JSON
@@ -101,7 +101,7 @@ func (t *mediaJSONCache) cachedList(q mediaQuery, changed uint64) []byte {
 // list returns the JSON of the [MediaList] for a query. The caller must not modify it. A long list
 // is cached until it changes. A list that fits in one page includes the caller's personal fields
 // instead.
-func (t *mediaJSONCache) list(q mediaQuery, changed uint64, p library.Page, personal func(*state.Media) Personal) ([]byte, error) {
+func (t *mediaJSONCache) list(q mediaQuery, changed uint64, p library.Page, personal func(*state.Media) api.Personal) ([]byte, error) {
 	found := p.Items
 	if len(found) <= api.MaxPage {
 		return t.join(p, personal)
@@ -135,7 +135,7 @@ func (t *mediaJSONCache) putList(q mediaQuery, list mediaList, isNew bool) {
 
 // join builds the JSON of a list by hand, because encoding/json would scan every byte of the items
 // again.
-func (t *mediaJSONCache) join(p library.Page, personal func(*state.Media) Personal) ([]byte, error) {
+func (t *mediaJSONCache) join(p library.Page, personal func(*state.Media) api.Personal) ([]byte, error) {
 	found := p.Items
 	names := make([]string, len(found))
 	for i, m := range found {
@@ -183,8 +183,8 @@ func (t *mediaJSONCache) join(p library.Page, personal func(*state.Media) Person
 const usualPersonalSize = 128
 
 // appendPersonal adds the caller's personal fields to the JSON object at the end of body.
-func appendPersonal(body []byte, p Personal) ([]byte, error) {
-	if p == (Personal{}) {
+func appendPersonal(body []byte, p api.Personal) ([]byte, error) {
+	if p == (api.Personal{}) {
 		return body, nil
 	}
 	more, err := json.Marshal(p)

@@ -53,7 +53,7 @@ func TestMediaCacheRefreshesALongList(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		var got MediaList
+		var got api.MediaList
 		if err := json.Unmarshal(text, &got); err != nil {
 			t.Fatal(err)
 		}

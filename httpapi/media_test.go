@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"malla/cluster/state"
+	"malla/httpapi/api"
+	"malla/node/library"
 )
 
 func TestRanges(t *testing.T) {
@@ -101,17 +103,17 @@ func TestNames(t *testing.T) {
 			if want == "" {
 				want = row.sent
 			}
-			got := read[Uploaded](p.want(200)).Name
+			got := read[api.Uploaded](p.want(200)).Name
 			if got != want {
 				t.Fatalf("kept as %q, want %q", got, want)
 			}
 			path := "/media/" + url.PathEscape(got)
 			file := r.do(req{method: "GET", path: path, as: "ana"}).want(200)
 			_, params, err := mime.ParseMediaType(file.header.Get("Content-Disposition"))
-			if err != nil || params["filename"] != FileName(got, "audio/mpeg") || string(file.body) != fmt.Sprint("sound ", i) {
+			if err != nil || params["filename"] != library.FileName(got, "audio/mpeg") || string(file.body) != fmt.Sprint("sound ", i) {
 				t.Errorf("%v: %q in %q", err, params["filename"], file.header.Get("Content-Disposition"))
 			}
-			shared := read[Shared](r.do(req{method: "POST", path: "/share/" + url.PathEscape(got), as: "ana"}).want(200))
+			shared := read[api.Shared](r.do(req{method: "POST", path: "/share/" + url.PathEscape(got), as: "ana"}).want(200))
 			r.do(req{method: "GET", path: shared.URL[strings.Index(shared.URL, "/s/"):]}).want(200)
 			r.do(req{method: "DELETE", path: path, as: "ana"}).want(200)
 		})
@@ -145,7 +147,7 @@ func TestUploadingANameAgain(t *testing.T) {
 		t.Errorf("other bytes became %q", other.Name)
 	}
 	body, kind := form(t, "song.mp3", "three")
-	replaced := read[Uploaded](r.do(req{method: "POST", path: "/upload?replace=true", as: "ana", header: []string{"Content-Type", kind}, body: body}).want(200))
+	replaced := read[api.Uploaded](r.do(req{method: "POST", path: "/upload?replace=true", as: "ana", header: []string{"Content-Type", kind}, body: body}).want(200))
 	if replaced.ID != first.ID || replaced.Name != "song.mp3" {
 		t.Errorf("replaced %+v", replaced)
 	}
@@ -164,7 +166,7 @@ func TestLibraryInParts(t *testing.T) {
 		var names []string
 		cursor := ""
 		for range 10 {
-			list := read[MediaList](r.do(req{method: "GET", path: "/media?limit=2" + query + "&cursor=" + cursor, as: "ana"}).want(200))
+			list := read[api.MediaList](r.do(req{method: "GET", path: "/media?limit=2" + query + "&cursor=" + cursor, as: "ana"}).want(200))
 			if len(list.Items) != len(list.Objects) || len(list.Items) > 2 {
 				t.Errorf("a part of %d and %d", len(list.Items), len(list.Objects))
 			}
@@ -184,14 +186,14 @@ func TestLibraryInParts(t *testing.T) {
 			t.Errorf("%s: %s, want %s", query, got, want)
 		}
 	}
-	whole := read[MediaList](r.do(req{method: "GET", path: "/media", as: "ana"}).want(200))
+	whole := read[api.MediaList](r.do(req{method: "GET", path: "/media", as: "ana"}).want(200))
 	if len(whole.Items) != 5 || whole.Next != "" || whole.Items[0].SHA256 == "" || whole.Items[0].Streams == nil || whole.Items[0].Tags == nil {
 		t.Errorf("the whole: %+v", whole)
 	}
 	// An item that goes between two parts does not stop the next one.
-	part := read[MediaList](r.do(req{method: "GET", path: "/media?limit=2", as: "ana"}).want(200))
+	part := read[api.MediaList](r.do(req{method: "GET", path: "/media?limit=2", as: "ana"}).want(200))
 	r.do(req{method: "DELETE", path: "/media/" + part.Items[1].ID, as: "ana"}).want(200)
-	rest := read[MediaList](r.do(req{method: "GET", path: "/media?limit=2&cursor=" + part.Next, as: "ana"}).want(200))
+	rest := read[api.MediaList](r.do(req{method: "GET", path: "/media?limit=2&cursor=" + part.Next, as: "ana"}).want(200))
 	if len(rest.Objects) != 2 || rest.Objects[0] != "c.mp3" {
 		t.Errorf("the rest is %v", rest.Objects)
 	}
@@ -204,7 +206,7 @@ func TestSignedLinks(t *testing.T) {
 	r := newRig(t)
 	item := r.put("ana", "song.mp3", "sound")
 	other := r.put("ana", "other.mp3", "other")
-	link := read[SignedURL](r.do(req{method: "POST", path: "/media/song.mp3/url", as: "ana"}).want(200))
+	link := read[api.SignedURL](r.do(req{method: "POST", path: "/media/song.mp3/url", as: "ana"}).want(200))
 	if !strings.HasPrefix(link.URL, "/media/"+item.ID+"?") || link.ExpiresIn != 240 {
 		t.Errorf("%+v", link)
 	}
@@ -219,7 +221,7 @@ func TestSignedLinks(t *testing.T) {
 	r.do(req{method: "GET", path: strings.Replace(link.URL, "e=", "e=9", 1)}).want(403)
 	r.do(req{method: "DELETE", path: link.URL}).want(401)
 	r.do(req{method: "POST", path: "/media/song.mp3/url?minutes=999", as: "ana"}).refused(400, "minutes")
-	short := read[SignedURL](r.do(req{method: "POST", path: "/media/song.mp3/url?minutes=5", as: "ana"}).want(200))
+	short := read[api.SignedURL](r.do(req{method: "POST", path: "/media/song.mp3/url?minutes=5", as: "ana"}).want(200))
 	r.clock.pass(6 * time.Minute)
 	r.do(req{method: "GET", path: short.URL}).want(403)
 	r.do(req{method: "GET", path: link.URL}).want(200)
@@ -232,8 +234,8 @@ func TestSignedLinksToWhatOthersOpened(t *testing.T) {
 	r.upgraded()
 	item := r.put("ana", "song.mp3", "sound")
 	r.token("ben")
-	opened := read[Grant](r.do(req{method: "POST", path: "/media/song.mp3/grants", as: "ana", body: Opening{User: "ben"}}).want(200))
-	link := read[SignedURL](r.do(req{method: "POST", path: "/media/" + item.ID + "/url", as: "ben"}).want(200))
+	opened := read[api.Grant](r.do(req{method: "POST", path: "/media/song.mp3/grants", as: "ana", body: api.Opening{User: "ben"}}).want(200))
+	link := read[api.SignedURL](r.do(req{method: "POST", path: "/media/" + item.ID + "/url", as: "ben"}).want(200))
 	r.do(req{method: "GET", path: link.URL}).want(200)
 	r.do(req{method: "GET", path: strings.Replace(link.URL, "u=", "u=x", 1)}).want(403)
 	r.do(req{method: "DELETE", path: "/grants/" + opened.ID, as: "ana"}).want(200)
@@ -243,7 +245,7 @@ func TestSignedLinksToWhatOthersOpened(t *testing.T) {
 func TestShares(t *testing.T) {
 	r := newRig(t, func(c *Config) { c.PublicURL = "https://media.example.org/" })
 	r.put("ana", "song.mp3", "sound")
-	made := read[Shared](r.do(req{method: "POST", path: "/share/song.mp3?minutes=10", as: "ana"}).want(200))
+	made := read[api.Shared](r.do(req{method: "POST", path: "/share/song.mp3?minutes=10", as: "ana"}).want(200))
 	if !strings.HasPrefix(made.URL, "https://media.example.org/s/") || !made.ExpiresAt.Equal(r.clock.Now().Add(10*time.Minute)) {
 		t.Errorf("%+v", made)
 	}
@@ -252,21 +254,21 @@ func TestShares(t *testing.T) {
 	if h.Get("Access-Control-Allow-Origin") != "*" || h.Get("X-Robots-Tag") != "noindex" || h.Get("Cross-Origin-Resource-Policy") != "cross-origin" || !strings.HasPrefix(h.Get("Content-Disposition"), "inline") {
 		t.Errorf("headers %v", h)
 	}
-	list := read[struct{ Shares []Share }](r.do(req{method: "GET", path: "/shares", as: "ana"}).want(200)).Shares
+	list := read[struct{ Shares []api.Share }](r.do(req{method: "GET", path: "/shares", as: "ana"}).want(200)).Shares
 	if len(list) != 1 || list[0].ID != made.ID || list[0].Media != "song.mp3" || strings.Contains(fmt.Sprint(list), path[3:]) {
 		t.Errorf("shares %+v", list)
 	}
-	if bob := read[struct{ Shares []Share }](r.do(req{method: "GET", path: "/shares", as: "bob"}).want(200)).Shares; len(bob) != 0 {
+	if bob := read[struct{ Shares []api.Share }](r.do(req{method: "GET", path: "/shares", as: "bob"}).want(200)).Shares; len(bob) != 0 {
 		t.Errorf("bob sees %v", bob)
 	}
 	r.do(req{method: "DELETE", path: "/shares/" + made.ID, as: "bob"}).want(404)
 	unknown := r.do(req{method: "GET", path: "/s/" + strings.Repeat("x", 32)}).want(404)
 	r.clock.pass(10 * time.Minute)
 	expired := r.do(req{method: "GET", path: path}).want(404)
-	if a, b := read[Problem](unknown), read[Problem](expired); a.Detail != b.Detail || a.Type != b.Type {
+	if a, b := read[api.Problem](unknown), read[api.Problem](expired); a.Detail != b.Detail || a.Type != b.Type {
 		t.Errorf("an expired link (%v) and an unknown one (%v) differ", b, a)
 	}
-	again := read[Shared](r.do(req{method: "POST", path: "/share/song.mp3", as: "ana"}).want(200))
+	again := read[api.Shared](r.do(req{method: "POST", path: "/share/song.mp3", as: "ana"}).want(200))
 	token := again.URL[len(again.URL)-32:]
 	r.do(req{method: "GET", path: "/s/" + token}).want(200)
 	r.do(req{method: "DELETE", path: "/shares/" + token, as: "ana"}).want(200)
@@ -282,7 +284,7 @@ func TestLinksBeginWithAKnownAddress(t *testing.T) {
 		"evil.example": "http://10.0.0.1:8000/s/", "10.0.0.2:8000": "http://10.0.0.2:8000/s/", "192.168.1.7:8000": "http://192.168.1.7:8000/s/",
 		"[2001:db8::1]:8000": "http://[2001:db8::1]:8000/s/", "localhost:8000": "http://localhost:8000/s/",
 	} {
-		made := read[Shared](r.do(req{method: "POST", path: "/share/song.mp3", as: "ana", header: []string{"Host", host}}).want(200))
+		made := read[api.Shared](r.do(req{method: "POST", path: "/share/song.mp3", as: "ana", header: []string{"Host", host}}).want(200))
 		if !strings.HasPrefix(made.URL, want) {
 			t.Errorf("%s: %s", host, made.URL)
 		}
@@ -319,11 +321,11 @@ func TestAccents(t *testing.T) {
 		t.Errorf("spelled otherwise it is another item: %+v", same)
 	}
 	path := "/media/" + url.PathEscape("\u00daltima Canci\u00f3n.mp3")
-	if found := read[Media](r.do(req{method: "GET", path: path + "/info", as: "ana"}).want(200)); found.ID != item.ID {
+	if found := read[api.Media](r.do(req{method: "GET", path: path + "/info", as: "ana"}).want(200)); found.ID != item.ID {
 		t.Errorf("%s is %+v", path, found)
 	}
 	for query, want := range map[string]int{"ultima": 1, "cancion+ULTIMA": 1, "U%CC%81LTIMA": 1, "%C3%BAltima+canci%C3%B3n": 1, "ultimo": 0} {
-		if list := read[MediaList](r.do(req{method: "GET", path: "/media?q=" + query, as: "ana"}).want(200)); len(list.Items) != want {
+		if list := read[api.MediaList](r.do(req{method: "GET", path: "/media?q=" + query, as: "ana"}).want(200)); len(list.Items) != want {
 			t.Errorf("?q=%s finds %v", query, list.Objects)
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"malla/cluster/state"
+	"malla/httpapi/api"
 	"malla/httpapi/auth"
 	"malla/httpapi/endpoint"
 	"malla/node/library"
@@ -91,14 +92,14 @@ func TestWhatAChildSeesOfAnAlbum(t *testing.T) {
 	episode := r.putAt("ana", "Dark/Season 1/Dark S01E01.mp4", "film")
 	r.look(episode.ID)
 	r.look(r.putAt("ana", "Dark/poster.jpg", "poster", "beside", "true").ID)
-	albums := func(as string) []Album {
-		return read[AlbumList](r.do(req{method: "GET", path: "/albums?whose=all", as: as}).want(200)).Albums
+	albums := func(as string) []api.Album {
+		return read[api.AlbumList](r.do(req{method: "GET", path: "/albums?whose=all", as: as}).want(200)).Albums
 	}
-	waves := albums("ana")[slices.IndexFunc(albums("ana"), func(a Album) bool { return a.Title == "Waves" })]
-	r.do(req{method: "POST", path: "/albums/" + waves.ID + "/grants", as: "ana", body: Opening{User: "leo"}}).want(200)
-	r.do(req{method: "POST", path: "/media/" + episode.ID + "/grants", as: "ana", body: Opening{User: "leo"}}).want(200)
+	waves := albums("ana")[slices.IndexFunc(albums("ana"), func(a api.Album) bool { return a.Title == "Waves" })]
+	r.do(req{method: "POST", path: "/albums/" + waves.ID + "/grants", as: "ana", body: api.Opening{User: "leo"}}).want(200)
+	r.do(req{method: "POST", path: "/media/" + episode.ID + "/grants", as: "ana", body: api.Opening{User: "leo"}}).want(200)
 
-	seen, series := albums("leo"), read[SeriesList](r.do(req{method: "GET", path: "/series?whose=all", as: "leo"}).want(200)).Series
+	seen, series := albums("leo"), read[api.SeriesList](r.do(req{method: "GET", path: "/series?whose=all", as: "leo"}).want(200)).Series
 	if len(seen) != 1 || len(series) != 1 || seen[0].Poster == "" || seen[0].Poster != waves.Poster || series[0].Poster != r.series()[0].Poster {
 		t.Fatalf("leo sees %+v and %+v", seen, series)
 	}
@@ -108,14 +109,14 @@ func TestWhatAChildSeesOfAnAlbum(t *testing.T) {
 			t.Errorf("%s is another picture: %v", poster, got.header)
 		}
 	}
-	_, link := r.made("ana", NewShare{Album: waves.ID})
+	_, link := r.made("ana", api.NewShare{Album: waves.ID})
 	if items := openingIn(t, r.do(req{method: "GET", path: endpoint.LinkPath + link}).want(200)).Items; len(items) != 1 || items[0].Poster == "" {
 		t.Errorf("a link opens %+v", items)
 	} else {
 		r.do(req{method: "GET", path: items[0].Poster}).want(200)
 	}
 
-	artists := read[ArtistList](r.do(req{method: "GET", path: "/artists?whose=all", as: "leo"}).want(200)).Artists
+	artists := read[api.ArtistList](r.do(req{method: "GET", path: "/artists?whose=all", as: "leo"}).want(200)).Artists
 	if len(artists) != 2 || artists[0].Name != "Sea" || artists[0].Albums != 1 || artists[0].Songs != 1 || artists[1].Name != "Wind" {
 		t.Fatalf("leo sees %+v", artists)
 	}
@@ -141,10 +142,10 @@ func (r *rig) aMusicRequest(rt route, q *req) bool {
 		return r.song("ana", "song.mp3", map[string]string{"album": "One", "artist": "Ana"})
 	}
 	album := func() string {
-		return read[Media](r.do(req{method: "GET", path: "/media/" + item() + "/info", as: "ana"})).AlbumID
+		return read[api.Media](r.do(req{method: "GET", path: "/media/" + item() + "/info", as: "ana"})).AlbumID
 	}
 	list := func() string {
-		return read[Playlist](r.do(req{method: "POST", path: "/playlists", as: "ana", body: NewPlaylist{Name: "mix", Media: []string{item()}}}).want(200)).ID
+		return read[api.Playlist](r.do(req{method: "POST", path: "/playlists", as: "ana", body: api.NewPlaylist{Name: "mix", Media: []string{item()}}}).want(200)).ID
 	}
 	switch rt.path {
 	case "/media/:ref/poster", "/media/:ref/thumbs.vtt", "/media/:ref/thumbs/:n", "/media/:ref/waveform.json":
@@ -157,28 +158,28 @@ func (r *rig) aMusicRequest(rt route, q *req) bool {
 	case "/media/:ref/position":
 		q.path, q.body = "/media/"+item()+"/position", map[string]any{"seconds": 1}
 	case "/media/:ref/taste":
-		q.path, q.body = "/media/"+item()+"/taste", TasteChange{Rating: new(80)}
+		q.path, q.body = "/media/"+item()+"/taste", api.TasteChange{Rating: new(80)}
 	case "/media/:ref/plays":
-		q.path, q.body = "/media/"+item()+"/plays", NewPlay{}
+		q.path, q.body = "/media/"+item()+"/plays", api.NewPlay{}
 	case "/preferences":
 		if rt.method == "PATCH" {
 			q.body = map[string]string{"audio_language": "es"}
 		}
 	case "/albums/:id/taste":
-		q.path, q.body = "/albums/"+album()+"/taste", TasteChange{Favourite: new(true)}
+		q.path, q.body = "/albums/"+album()+"/taste", api.TasteChange{Favourite: new(true)}
 	case "/artists/:id/taste":
 		k, _ := state.ParseAlbumKey(album())
-		q.path, q.body = "/artists/"+k.ArtistKey().String()+"/taste", TasteChange{Favourite: new(true)}
+		q.path, q.body = "/artists/"+k.ArtistKey().String()+"/taste", api.TasteChange{Favourite: new(true)}
 	case "/media/:ref/grants":
 		r.token("eve")
-		q.path, q.body = "/media/"+item()+"/grants", Opening{User: "eve"}
+		q.path, q.body = "/media/"+item()+"/grants", api.Opening{User: "eve"}
 	case "/media/:ref":
-		q.path, q.body = "/media/"+item(), MediaChange{Name: "other.mp3"}
+		q.path, q.body = "/media/"+item(), api.MediaChange{Name: "other.mp3"}
 		return rt.method == "PATCH"
 	case "/albums/:id/grants":
-		q.path, q.body = "/albums/"+album()+"/grants", Opening{User: library.Everyone}
+		q.path, q.body = "/albums/"+album()+"/grants", api.Opening{User: library.Everyone}
 	case "/playlists":
-		q.body = NewPlaylist{Name: "mix", Media: []string{item()}}
+		q.body = api.NewPlaylist{Name: "mix", Media: []string{item()}}
 		return rt.method == "POST"
 	case "/playlists/:id":
 		if q.path = "/playlists/" + list(); rt.method == "PATCH" {
@@ -187,7 +188,7 @@ func (r *rig) aMusicRequest(rt route, q *req) bool {
 	case "/playlists/:id/m3u":
 		q.path = "/playlists/" + list() + "/m3u"
 	case "/playlists/:id/grants":
-		q.path, q.body = "/playlists/"+list()+"/grants", Opening{User: library.Everyone}
+		q.path, q.body = "/playlists/"+list()+"/grants", api.Opening{User: library.Everyone}
 	case "/archive":
 		if q.path = "/archive?media=" + item(); rt.method == "POST" {
 			q.header = []string{"Content-Type", "application/x-www-form-urlencoded"}
@@ -195,18 +196,18 @@ func (r *rig) aMusicRequest(rt route, q *req) bool {
 		}
 	case "/grants":
 		r.upgraded()
-		q.body = Opening{User: library.Everyone}
+		q.body = api.Opening{User: library.Everyone}
 	case "/grants/:id":
 		r.upgraded()
 		r.token("ana")
-		q.path = "/grants/" + read[Grant](r.do(req{method: "POST", path: "/grants", as: "ana", body: Opening{User: library.Everyone}}).want(200)).ID
+		q.path = "/grants/" + read[api.Grant](r.do(req{method: "POST", path: "/grants", as: "ana", body: api.Opening{User: library.Everyone}}).want(200)).ID
 	default:
 		return false
 	}
 	return true
 }
 
-func names(list MediaList) []string { return list.Objects }
+func names(list api.MediaList) []string { return list.Objects }
 
 func TestMusicIsAlbums(t *testing.T) {
 	r := newRig(t)
@@ -218,35 +219,35 @@ func TestMusicIsAlbums(t *testing.T) {
 	r.song("ana", "f.ogg", map[string]string{"artist": "Zoe"})
 	r.song("ana", "plain.mp3", nil)
 	get := func(path string) *reply { return r.do(req{method: "GET", path: path, as: "ana"}).want(200) }
-	if all := names(read[MediaList](get("/media?sort=artist"))); len(all) != 7 || all[0] != "plain.mp3" {
+	if all := names(read[api.MediaList](get("/media?sort=artist"))); len(all) != 7 || all[0] != "plain.mp3" {
 		t.Errorf("by artist there are %q", all)
 	}
-	albums := read[AlbumList](get("/albums")).Albums
+	albums := read[api.AlbumList](get("/albums")).Albums
 	if len(albums) != 2 || albums[0].Title != "Blue" || albums[0].Count != 3 || albums[0].Artist != "Müller" || albums[1].Artist != "Various Artists" || albums[1].Count != 2 {
 		t.Fatalf("albums: %+v", albums)
 	}
-	if songs := names(read[MediaList](get("/media?album=" + albums[0].ID))); !slices.Equal(songs, []string{"c.mp3", "b.mp3", "a.flac"}) {
+	if songs := names(read[api.MediaList](get("/media?album=" + albums[0].ID))); !slices.Equal(songs, []string{"c.mp3", "b.mp3", "a.flac"}) {
 		t.Errorf("the songs of an album are in the order %q", songs)
 	}
 	for sort, want := range map[string]string{"artist": "Blue Hits", "name": "Blue Hits", "-created": "Hits Blue", "artist&q=o": "Blue Hits", "name&q=o": "Blue Hits", "-created&q=o": "Hits Blue"} {
-		first := read[AlbumList](get("/albums?limit=1&sort=" + sort))
-		second := read[AlbumList](get("/albums?limit=1&sort=" + sort + "&cursor=" + first.Next))
-		if got := first.Albums[0].Title + " " + second.Albums[0].Title; got != want || second.Next != "" && len(read[AlbumList](get("/albums?limit=1&sort="+sort+"&cursor="+second.Next)).Albums) > 0 {
+		first := read[api.AlbumList](get("/albums?limit=1&sort=" + sort))
+		second := read[api.AlbumList](get("/albums?limit=1&sort=" + sort + "&cursor=" + first.Next))
+		if got := first.Albums[0].Title + " " + second.Albums[0].Title; got != want || second.Next != "" && len(read[api.AlbumList](get("/albums?limit=1&sort="+sort+"&cursor="+second.Next)).Albums) > 0 {
 			t.Errorf("by %s: %s", sort, got)
 		}
 	}
-	first := read[MediaList](get("/media?limit=2&album=" + albums[0].ID))
-	if rest := read[MediaList](get("/media?limit=2&album=" + albums[0].ID + "&cursor=" + first.Next)); !slices.Equal(names(rest), []string{"a.flac"}) || rest.Next != "" || first.Total != 3 {
+	first := read[api.MediaList](get("/media?limit=2&album=" + albums[0].ID))
+	if rest := read[api.MediaList](get("/media?limit=2&album=" + albums[0].ID + "&cursor=" + first.Next)); !slices.Equal(names(rest), []string{"a.flac"}) || rest.Next != "" || first.Total != 3 {
 		t.Errorf("the rest of an album of %d is %q", first.Total, names(rest))
 	}
-	if found := read[AlbumList](get("/albums?q=guest")).Albums; len(found) != 1 || found[0].Title != "Blue" || found[0].Count != 3 {
+	if found := read[api.AlbumList](get("/albums?q=guest")).Albums; len(found) != 1 || found[0].Title != "Blue" || found[0].Count != 3 {
 		t.Errorf("albums with a guest: %+v", found)
 	}
-	artists := read[ArtistList](get("/artists")).Artists
+	artists := read[api.ArtistList](get("/artists")).Artists
 	if len(artists) != 3 || artists[0].Name != "Müller" || artists[0].Albums != 1 || artists[2].Name != "Zoe" || artists[2].Albums != 0 || artists[2].Songs != 1 {
 		t.Errorf("artists: %+v", artists)
 	}
-	if by := read[AlbumList](get("/albums?artist=" + artists[1].ID)).Albums; len(by) != 1 || by[0].Title != "Hits" {
+	if by := read[api.AlbumList](get("/albums?artist=" + artists[1].ID)).Albums; len(by) != 1 || by[0].Title != "Hits" {
 		t.Errorf("albums of an artist: %+v", by)
 	}
 	r.do(req{method: "GET", path: "/media?album=nonsense", as: "ana"}).refused(400, "album")
@@ -265,19 +266,19 @@ func TestPartsOfAListAreTheList(t *testing.T) {
 		r.token(as)
 		r.log.must(t, state.AddMedia{ID: state.MediaID(fmt.Sprint("id", i)), Owner: r.user(as).ID, Name: fmt.Sprintf("song %02d.mp3", i/2), Content: content, At: r.clock.Now().Add(time.Duration(dice.IntN(20)) * time.Minute)})
 	}
-	r.do(req{method: "POST", path: "/grants", as: "bob", body: Opening{User: "ana"}}).want(200)
-	keys := map[string]func(a, b Media) int{
-		"name": func(a, b Media) int { return strings.Compare(a.Name, b.Name) }, "created": func(a, b Media) int { return a.CreatedAt.Compare(b.CreatedAt) },
-		"size": func(a, b Media) int { return int(a.Size - b.Size) }, "duration": func(a, b Media) int { return int(a.Duration - b.Duration) },
-		"title": func(a, b Media) int { return strings.Compare(a.Title, b.Title) }, "artist": func(a, b Media) int { return strings.Compare(a.Artist+a.Album, b.Artist+b.Album) },
+	r.do(req{method: "POST", path: "/grants", as: "bob", body: api.Opening{User: "ana"}}).want(200)
+	keys := map[string]func(a, b api.Media) int{
+		"name": func(a, b api.Media) int { return strings.Compare(a.Name, b.Name) }, "created": func(a, b api.Media) int { return a.CreatedAt.Compare(b.CreatedAt) },
+		"size": func(a, b api.Media) int { return int(a.Size - b.Size) }, "duration": func(a, b api.Media) int { return int(a.Duration - b.Duration) },
+		"title": func(a, b api.Media) int { return strings.Compare(a.Title, b.Title) }, "artist": func(a, b api.Media) int { return strings.Compare(a.Artist+a.Album, b.Artist+b.Album) },
 	}
 	for whose, total := range map[string]int{"mine": 30, "shared": 30, "all": 60} {
 		for sort, compare := range keys {
 			for _, way := range []string{"", "-"} {
 				q := url.Values{"whose": {whose}, "sort": {way + sort}, "limit": {"7"}}
-				var all []Media
+				var all []api.Media
 				for first := true; first || q.Get("cursor") != ""; first = false {
-					list := read[MediaList](r.do(req{method: "GET", path: "/media?" + q.Encode(), as: "ana"}).want(200))
+					list := read[api.MediaList](r.do(req{method: "GET", path: "/media?" + q.Encode(), as: "ana"}).want(200))
 					if first && list.Total != total {
 						t.Errorf("%v: %d in all", q, list.Total)
 					}
@@ -295,9 +296,9 @@ func TestPartsOfAListAreTheList(t *testing.T) {
 				}
 				from := dice.IntN(total + 5)
 				q.Set("offset", fmt.Sprint(from))
-				jumped := read[MediaList](r.do(req{method: "GET", path: "/media?" + q.Encode(), as: "ana"}).want(200))
+				jumped := read[api.MediaList](r.do(req{method: "GET", path: "/media?" + q.Encode(), as: "ana"}).want(200))
 				want := all[min(from, total):min(from+7, total)]
-				if len(jumped.Items) < len(want) || !slices.EqualFunc(want, jumped.Items[:len(want)], func(a, b Media) bool { return a.ID == b.ID }) || jumped.Total != total {
+				if len(jumped.Items) < len(want) || !slices.EqualFunc(want, jumped.Items[:len(want)], func(a, b api.Media) bool { return a.ID == b.ID }) || jumped.Total != total {
 					t.Errorf("%s by %s%s from %d on: %d items of %d, not those of the list", whose, way, sort, from, len(jumped.Items), jumped.Total)
 				}
 			}
@@ -311,7 +312,7 @@ func TestListEndsAfterItsLastPage(t *testing.T) {
 	r.upgraded()
 	r.song("ana", "song.mp3", nil)
 	for _, query := range []string{"", "&q=song", "&sort=size", "&kind=audio"} {
-		list := read[MediaList](r.do(req{method: "GET", path: "/media?limit=7&offset=9223372036854775807" + query, as: "ana"}).want(200))
+		list := read[api.MediaList](r.do(req{method: "GET", path: "/media?limit=7&offset=9223372036854775807" + query, as: "ana"}).want(200))
 		if len(list.Items) > 0 || list.Total != 1 {
 			t.Errorf("%s: %d items of %d", query, len(list.Items), list.Total)
 		}
@@ -335,11 +336,11 @@ func TestTidyingUp(t *testing.T) {
 	edit := func(ref string, body any) *reply {
 		return r.do(req{method: "PATCH", path: "/media/" + ref, as: "ana", body: body})
 	}
-	item := read[Media](edit(a, map[string]any{"name": "one.mp3", "tags": map[string]any{"Title": "Right", "Comment": ""}}).want(200))
+	item := read[api.Media](edit(a, map[string]any{"name": "one.mp3", "tags": map[string]any{"Title": "Right", "Comment": ""}}).want(200))
 	if item.Name != "one.mp3" || item.Title != "Right" || len(item.Tags) != 1 {
 		t.Errorf("edited: %+v", item)
 	}
-	if item = read[Media](edit(a, map[string]any{"tags": map[string]any{"title": nil}}).want(200)); item.Title != "Wrong" {
+	if item = read[api.Media](edit(a, map[string]any{"tags": map[string]any{"title": nil}}).want(200)); item.Title != "Wrong" {
 		t.Errorf("given back: %+v", item)
 	}
 	edit(b, map[string]any{"name": "one.mp3"}).want(409)
@@ -347,17 +348,17 @@ func TestTidyingUp(t *testing.T) {
 	edit(b, map[string]any{"tags": map[string]any{"ti\x00tle": "x"}}).refused(400, "tags")
 	edit(b, map[string]any{"tags": map[string]any{"year": "1997", "date": "1998"}}).refused(400, "tags")
 	edit(b, map[string]any{}).refused(400, "name")
-	list := read[MediaList](r.do(req{method: "PATCH", path: "/media", as: "ana", body: map[string]any{"media": []string{a, b}, "tags": map[string]any{"album": "Both"}}}).want(200))
+	list := read[api.MediaList](r.do(req{method: "PATCH", path: "/media", as: "ana", body: map[string]any{"media": []string{a, b}, "tags": map[string]any{"album": "Both"}}}).want(200))
 	if len(list.Items) != 2 || list.Items[0].AlbumID != list.Items[1].AlbumID {
 		t.Errorf("%+v", list.Items)
 	}
 	r.do(req{method: "PATCH", path: "/media", as: "ana", body: map[string]any{"media": []string{"none"}, "tags": map[string]any{"album": "Both"}}}).want(404)
 	r.song("ana", "c.mp3", nil)
-	list = read[MediaList](r.do(req{method: "PATCH", path: "/media", as: "ana", body: map[string]any{"media": []string{"none", a, "c.mp3", b}, "tags": map[string]any{"album": "Both"}}}).want(200))
+	list = read[api.MediaList](r.do(req{method: "PATCH", path: "/media", as: "ana", body: map[string]any{"media": []string{"none", a, "c.mp3", b}, "tags": map[string]any{"album": "Both"}}}).want(200))
 	if !slices.Equal(names(list), []string{"one.mp3", "b.mp3"}) {
 		t.Errorf("of two that are there, one that is being deleted and one that is not there, %q were changed", names(list))
 	}
-	if found := read[MediaList](r.do(req{method: "GET", path: "/media?q=both", as: "ana"})); len(found.Items) != 2 {
+	if found := read[api.MediaList](r.do(req{method: "GET", path: "/media?q=both", as: "ana"})); len(found.Items) != 2 {
 		t.Errorf("a search for what was typed finds %q", found.Objects)
 	}
 }
@@ -366,8 +367,8 @@ func TestPlaylists(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	a, b := r.song("ana", "a.mp3", nil), r.song("ana", "b.mp3", nil)
-	p := read[Playlist](r.do(req{method: "POST", path: "/playlists", as: "ana", body: NewPlaylist{Name: " Mix ", Media: []string{a, b, a}}}).want(200))
-	order := func(p Playlist) (ids string) {
+	p := read[api.Playlist](r.do(req{method: "POST", path: "/playlists", as: "ana", body: api.NewPlaylist{Name: " Mix ", Media: []string{a, b, a}}}).want(200))
+	order := func(p api.Playlist) (ids string) {
 		for _, e := range p.Entries {
 			ids += e.ID + e.Item.Name[:1] + " "
 		}
@@ -389,7 +390,7 @@ func TestPlaylists(t *testing.T) {
 		{map[string]any{"move": []string{"4", "3"}, "after": "4"}, "4b 3a 2b "}, // behind itself
 		{map[string]any{"media": []string{a}, "name": "Other"}, "5a "},
 	} {
-		if got := order(read[Playlist](change(step.body).want(200))); got != step.want {
+		if got := order(read[api.Playlist](change(step.body).want(200))); got != step.want {
 			t.Errorf("%v: %s, want %s", step.body, got, step.want)
 		}
 	}
@@ -397,7 +398,7 @@ func TestPlaylists(t *testing.T) {
 	change(map[string]any{"add": []string{"none.mp3"}}).refused(400, "add")
 	change(map[string]any{"name": " "}).refused(400, "name")
 	r.do(req{method: "DELETE", path: "/media/" + a, as: "ana"}).want(200)
-	if got := read[Playlist](r.do(req{method: "GET", path: "/playlists/" + p.ID, as: "ana"}).want(200)); got.Count != 0 {
+	if got := read[api.Playlist](r.do(req{method: "GET", path: "/playlists/" + p.ID, as: "ana"}).want(200)); got.Count != 0 {
 		t.Errorf("what is in the trash is in the list: %+v", got)
 	}
 	r.do(req{method: "DELETE", path: "/playlists/" + p.ID, as: "ana"}).want(200)
@@ -412,21 +413,21 @@ func TestPlaylistThatExceedsOneLogEntry(t *testing.T) {
 	r.log.must(t, state.AddMedia{ID: long, Owner: r.user("ana").ID, Name: "x.mp3", Content: r.disk.content(t, "x"), At: r.clock.Now()})
 	many := slices.Repeat([]string{string(long)}, state.MaxPlaylist)
 	many[0], many[len(many)-1] = first, last
-	ends := func(p Playlist, want int) {
+	ends := func(p api.Playlist, want int) {
 		t.Helper()
 		if len(p.Entries) != want || p.Entries[0].Item.ID != first || p.Entries[want-1].Item.ID != last {
 			t.Errorf("the playlist has %d entries", len(p.Entries))
 		}
 	}
-	p := read[Playlist](r.do(req{method: "POST", path: "/playlists", as: "ana", body: NewPlaylist{Name: "all", Media: many}}).want(200))
+	p := read[api.Playlist](r.do(req{method: "POST", path: "/playlists", as: "ana", body: api.NewPlaylist{Name: "all", Media: many}}).want(200))
 	ends(p, len(many))
 	change := func(body any) *reply {
 		return r.do(req{method: "PATCH", path: "/playlists/" + p.ID, as: "ana", body: body})
 	}
 	change(map[string]any{"add": many[1:]}).refused(400, "add")
-	ends(read[Playlist](change(map[string]any{"media": []string{first, last}}).want(200)), 2)
+	ends(read[api.Playlist](change(map[string]any{"media": []string{first, last}}).want(200)), 2)
 	const portion = 5_000 // that one entry of the log adds
-	ends(read[Playlist](change(map[string]any{"add": many[1 : portion+2], "after": "10001"}).want(200)), portion+3)
+	ends(read[api.Playlist](change(map[string]any{"add": many[1 : portion+2], "after": "10001"}).want(200)), portion+3)
 
 	for i := range 2_000 {
 		r.notes.SetPosition(state.Position{User: state.UserID(long), Media: state.MediaID(fmt.Sprintf("%026d", i)), Seconds: 1234.5, Seen: true, At: r.clock.Now().Add(time.Nanosecond)})
@@ -444,8 +445,8 @@ func TestGoingOnWhereOneStopped(t *testing.T) {
 	set := func(id string, body any) *reply {
 		return r.do(req{method: "PUT", path: "/media/" + id + "/position", as: "ana", body: body})
 	}
-	begun := func() []Media {
-		return read[MediaList](r.do(req{method: "GET", path: "/media?continue=true", as: "ana"}).want(200)).Items
+	begun := func() []api.Media {
+		return read[api.MediaList](r.do(req{method: "GET", path: "/media?continue=true", as: "ana"}).want(200)).Items
 	}
 	begun()
 	r.notes.Flush(t.Context()) // that ana was here
@@ -469,7 +470,7 @@ func TestGoingOnWhereOneStopped(t *testing.T) {
 	if items := begun(); len(items) != 1 || items[0].ID != a {
 		t.Errorf("after one was seen: %+v", items)
 	}
-	if m := read[Media](r.do(req{method: "GET", path: "/media/" + b + "/info", as: "ana"})); !m.Seen || m.Position != 0 {
+	if m := read[api.Media](r.do(req{method: "GET", path: "/media/" + b + "/info", as: "ana"})); !m.Seen || m.Position != 0 {
 		t.Errorf("%+v", m.Personal)
 	}
 	set(a, map[string]any{"seconds": 99}).refused(400, "seconds")
@@ -486,19 +487,19 @@ func TestGrantOfAFamilyLibrary(t *testing.T) {
 	r.token("eve")
 	sees := func(as, id string) bool { return r.do(req{method: "GET", path: "/media/" + id, as: as}).status == 200 }
 	shared := func(as string) int {
-		return len(read[MediaList](r.do(req{method: "GET", path: "/media?whose=shared", as: as}).want(200)).Items)
+		return len(read[api.MediaList](r.do(req{method: "GET", path: "/media?whose=shared", as: as}).want(200)).Items)
 	}
-	open := func(path, to string) Grant {
-		return read[Grant](r.do(req{method: "POST", path: path, as: "ana", body: Opening{User: to}}).want(200))
+	open := func(path, to string) api.Grant {
+		return read[api.Grant](r.do(req{method: "POST", path: path, as: "ana", body: api.Opening{User: to}}).want(200))
 	}
-	shut := func(g Grant) { r.do(req{method: "DELETE", path: "/grants/" + g.ID, as: "ana"}).want(200) }
-	album := read[Media](r.do(req{method: "GET", path: "/media/" + one + "/info", as: "ana"})).AlbumID
-	list := read[Playlist](r.do(req{method: "POST", path: "/playlists", as: "ana", body: NewPlaylist{Name: "mix", Media: []string{one}}}))
-	artist := read[ArtistList](r.do(req{method: "GET", path: "/artists", as: "ana"})).Artists[0].ID
+	shut := func(g api.Grant) { r.do(req{method: "DELETE", path: "/grants/" + g.ID, as: "ana"}).want(200) }
+	album := read[api.Media](r.do(req{method: "GET", path: "/media/" + one + "/info", as: "ana"})).AlbumID
+	list := read[api.Playlist](r.do(req{method: "POST", path: "/playlists", as: "ana", body: api.NewPlaylist{Name: "mix", Media: []string{one}}}))
+	artist := read[api.ArtistList](r.do(req{method: "GET", path: "/artists", as: "ana"})).Artists[0].ID
 	for path, albums := range map[string]int{"/media/" + one + "/grants": 0, "/albums/" + album + "/grants": 1, "/playlists/" + list.ID + "/grants": 0} {
 		g := open(path, "bob")
 		for _, query := range []string{"?whose=shared", "?whose=shared&sort=-created", "?whose=shared&sort=name", "?whose=all&q=one", "?artist=" + artist} {
-			if got := read[AlbumList](r.do(req{method: "GET", path: "/albums" + query, as: "bob"}).want(200)).Albums; len(got) != albums {
+			if got := read[api.AlbumList](r.do(req{method: "GET", path: "/albums" + query, as: "bob"}).want(200)).Albums; len(got) != albums {
 				t.Errorf("with %s, /albums%s tells %+v", path, query, got)
 			}
 		}
@@ -513,23 +514,23 @@ func TestGrantOfAFamilyLibrary(t *testing.T) {
 	g := open("/grants", library.Everyone)
 	r.song("bob", "his.mp3", map[string]string{"album": "A", "artist": "X", "track": "2"}) // stands between ana's
 	r.song("ana", "three.mp3", map[string]string{"album": "A", "artist": "X", "track": "3"})
-	if both := read[AlbumList](r.do(req{method: "GET", path: "/albums?whose=all&q=mp3", as: "bob"})).Albums; len(both) != 3 {
+	if both := read[api.AlbumList](r.do(req{method: "GET", path: "/albums?whose=all&q=mp3", as: "bob"})).Albums; len(both) != 3 {
 		t.Errorf("two albums of ana's and one of bob's are %+v", both)
 	}
 	if !sees("bob", two) || !sees("eve", one) || shared("bob") != 3 {
 		t.Error("the whole library is not open")
 	}
-	if all := read[struct{ Playlists []Playlist }](r.do(req{method: "GET", path: "/playlists", as: "bob"})).Playlists; len(all) != 1 || all[0].Owner != "ana" {
+	if all := read[struct{ Playlists []api.Playlist }](r.do(req{method: "GET", path: "/playlists", as: "bob"})).Playlists; len(all) != 1 || all[0].Owner != "ana" {
 		t.Errorf("its playlists are %+v", all)
 	}
-	if m := read[Media](r.do(req{method: "GET", path: "/media/" + one + "/info", as: "bob"})); m.Owner != "ana" {
+	if m := read[api.Media](r.do(req{method: "GET", path: "/media/" + one + "/info", as: "bob"})); m.Owner != "ana" {
 		t.Errorf("it belongs to %q", m.Owner)
 	}
-	job := read[Converting](r.do(req{method: "POST", path: "/convert", as: "bob", body: ConvertRequest{InputFile: one, OutputFormat: "mp3"}}).want(200)).JobID
+	job := read[api.Converting](r.do(req{method: "POST", path: "/convert", as: "bob", body: api.ConvertRequest{InputFile: one, OutputFormat: "mp3"}}).want(200)).JobID
 	if j, _ := r.log.View().Job(state.JobID(job)); j.Owner != r.user("bob").ID {
 		t.Error("what bob converts is not his")
 	}
-	for _, q := range []req{{method: "DELETE", path: "/media/" + one}, {method: "PATCH", path: "/media/" + one, body: MediaChange{Name: "x.mp3"}}, {method: "POST", path: "/share/" + one}, {method: "POST", path: "/media/" + one + "/grants", body: Opening{User: library.Everyone}}} {
+	for _, q := range []req{{method: "DELETE", path: "/media/" + one}, {method: "PATCH", path: "/media/" + one, body: api.MediaChange{Name: "x.mp3"}}, {method: "POST", path: "/share/" + one}, {method: "POST", path: "/media/" + one + "/grants", body: api.Opening{User: library.Everyone}}} {
 		q.as = "bob"
 		r.do(q).want(404)
 	}
@@ -543,14 +544,14 @@ func TestGrantOfAFamilyLibrary(t *testing.T) {
 	if _, data := events.next("media"); !strings.Contains(data, `"deleted":true`) {
 		t.Errorf("bob hears %s", data)
 	}
-	r.do(req{method: "POST", path: "/grants", as: "zoe", body: Opening{User: "bob"}}).want(200) // she signs up only now
+	r.do(req{method: "POST", path: "/grants", as: "zoe", body: api.Opening{User: "bob"}}).want(200) // she signs up only now
 	r.song("zoe", "zoes.mp3", nil)
 	if _, data := events.next("media"); !strings.Contains(data, `"owner":"zoe"`) {
 		t.Errorf("bob hears %s", data)
 	}
 	shut(g)
-	r.do(req{method: "POST", path: "/grants", as: "ana", body: Opening{User: "nobody.here"}}).refused(400, "user")
-	r.do(req{method: "POST", path: "/grants", as: "ana", body: Opening{User: "ana"}}).refused(400, "user")
+	r.do(req{method: "POST", path: "/grants", as: "ana", body: api.Opening{User: "nobody.here"}}).refused(400, "user")
+	r.do(req{method: "POST", path: "/grants", as: "ana", body: api.Opening{User: "ana"}}).refused(400, "user")
 }
 
 // TestListsShowOnlyWhatIsOpen opens one song of an album to eve, and a playlist that has both
@@ -562,17 +563,17 @@ func TestListsShowOnlyWhatIsOpen(t *testing.T) {
 	songs := []string{r.song("ana", "open.mp3", tags), r.song("ana", "closed.mp3", tags)}
 	r.token("bob")
 	r.token("eve")
-	asked("POST", "/grants", "ana", Opening{User: "eve"})(r)
+	asked("POST", "/grants", "ana", api.Opening{User: "eve"})(r)
 	for _, id := range songs {
 		asked("PUT", "/media/"+id+"/position", "eve", map[string]any{"seconds": 1})(r)
 	}
 	r.closeGrants("ana")
-	asked("POST", "/grants", "ana", Opening{User: "bob"})(r)
-	asked("POST", "/media/open.mp3/grants", "ana", Opening{User: "eve"})(r)
-	list := read[Playlist](r.do(req{method: "POST", path: "/playlists", as: "bob", body: NewPlaylist{Name: "mix", Media: songs}}).want(200))
-	asked("POST", "/playlists/"+list.ID+"/grants", "bob", Opening{User: "eve"})(r)
-	album := read[AlbumList](r.do(req{method: "GET", path: "/albums", as: "ana"}).want(200)).Albums[0].ID
-	artist := read[ArtistList](r.do(req{method: "GET", path: "/artists", as: "ana"}).want(200)).Artists[0].ID
+	asked("POST", "/grants", "ana", api.Opening{User: "bob"})(r)
+	asked("POST", "/media/open.mp3/grants", "ana", api.Opening{User: "eve"})(r)
+	list := read[api.Playlist](r.do(req{method: "POST", path: "/playlists", as: "bob", body: api.NewPlaylist{Name: "mix", Media: songs}}).want(200))
+	asked("POST", "/playlists/"+list.ID+"/grants", "bob", api.Opening{User: "eve"})(r)
+	album := read[api.AlbumList](r.do(req{method: "GET", path: "/albums", as: "ana"}).want(200)).Albums[0].ID
+	artist := read[api.ArtistList](r.do(req{method: "GET", path: "/artists", as: "ana"}).want(200)).Artists[0].ID
 	for _, query := range []string{"album=" + album, "artist=" + artist, "playlist=" + list.ID, "continue=true", "whose=shared", "whose=all&q=mp3"} {
 		if got := r.names("eve", "/media?"+query); !slices.Equal(got, []string{"open.mp3"}) {
 			t.Errorf("with %s eve sees %q", query, got)

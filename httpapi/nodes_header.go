@@ -17,14 +17,14 @@ func (c *call) setNodesHeader() {
 		return
 	}
 	self := c.api.cfg.Mesh.Self().ID
-	others := slices.DeleteFunc(c.api.nodes.All(), func(n NodeStatus) bool { return n.ID == self || n.URL == "" })
-	rank := func(n NodeStatus) int {
+	others := slices.DeleteFunc(c.api.nodes.All(), func(n api.NodeStatus) bool { return n.ID == self || n.URL == "" })
+	rank := func(n api.NodeStatus) int {
 		if nodes.IsUp(n) {
 			return 0
 		}
 		return 1
 	}
-	slices.SortFunc(others, func(a, b NodeStatus) int { return cmp.Or(rank(a)-rank(b), cmp.Compare(a.Name, b.Name)) })
+	slices.SortFunc(others, func(a, b api.NodeStatus) int { return cmp.Or(rank(a)-rank(b), cmp.Compare(a.Name, b.Name)) })
 	addresses := make([]string, len(others))
 	for i, n := range others {
 		addresses[i] = n.URL

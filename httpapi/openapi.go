@@ -4,7 +4,6 @@ import (
 	"embed"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"malla/httpapi/api"
 	"malla/httpapi/auth"
 	"malla/httpapi/openapi"
+	"malla/httpapi/problem"
 	"malla/web"
 )
 
@@ -49,7 +49,7 @@ func (a *API) describe() (http.Handler, error) {
 			"signed": {In: "query", Name: "s", Text: "The signature in an address from `POST /media/{ref}/url`. Use that address unchanged."},
 		},
 		Headers: map[string]string{api.IndexHeader: "Index of the mesh state that the response reflects"},
-		Refusal: Problem{}, Like: map[any]any{state.Limit{}: new(int64)}, Sources: sources,
+		Refusal: api.Problem{}, Like: map[any]any{state.Limit{}: new(int64)}, Sources: sources,
 		Fields: fieldSchemas(), Schemas: a.sharedSchemas(),
 	}
 	for _, g := range routeGroups() {
@@ -123,13 +123,13 @@ func accessText(rt route) string {
 
 // problemTable returns a Markdown table of the problem types.
 func problemTable() string {
-	known := append(slices.Collect(maps.Values(outcomes)), unauthorized, tooLarge, proxyLimit, unavailable, uncertain)
-	slices.SortFunc(known, func(a, b outcome) int {
-		return strings.Compare(fmt.Sprint(a.status, a.kind), fmt.Sprint(b.status, b.kind))
+	known := problem.Kinds()
+	slices.SortFunc(known, func(a, b problem.Kind) int {
+		return strings.Compare(fmt.Sprint(a.Status, a.Name), fmt.Sprint(b.Status, b.Name))
 	})
 	text := "\n\n| status | `type` | |\n|---|---|---|\n"
 	for _, o := range known {
-		text += fmt.Sprintf("| %d | `%s%s` | %s |\n", o.status, api.ProblemType, o.kind, o.title)
+		text += fmt.Sprintf("| %d | `%s%s` | %s |\n", o.Status, api.ProblemType, o.Name, o.Title)
 	}
 	return text
 }

@@ -26,9 +26,9 @@ var update = flag.Bool("update", false, "keep the answers to the examples as tho
 var beforehand = map[string]func(r *rig, q *req){
 	"POST /auth/setup": func(_ *rig, q *req) { q.as = "" },
 	"POST /auth/reset": func(r *rig, q *req) {
-		link := read[Link](r.do(req{method: "POST", path: "/users/ana/reset", as: "root", body: struct{}{}}).want(200)).URL
+		link := read[api.Link](r.do(req{method: "POST", path: "/users/ana/reset", as: "root", body: struct{}{}}).want(200)).URL
 		words, _ := url.ParseQuery(link[strings.Index(link, "#")+1:])
-		q.body = ResetPassword{Token: words.Get("reset"), Password: "battery staple"}
+		q.body = api.ResetPassword{Token: words.Get("reset"), Password: "battery staple"}
 	},
 	"POST /users/:id/restore": func(r *rig, _ *req) { r.do(req{method: "DELETE", path: "/users/ana", as: "root"}).want(200) },
 	"POST /users/:id/erase":   func(r *rig, _ *req) { r.do(req{method: "DELETE", path: "/users/ana", as: "root"}).want(200) },
@@ -36,7 +36,7 @@ var beforehand = map[string]func(r *rig, q *req){
 		q.path = "/cluster/join-codes/" + read[api.JoinCode](r.do(req{method: "POST", path: "/cluster/join-codes", as: "root"}).want(200)).ID
 	},
 	"DELETE /invitations/:id": func(r *rig, q *req) {
-		q.path = "/invitations/" + read[Invitation](r.do(req{method: "POST", path: "/invitations", as: "root", body: struct{}{}}).want(200)).ID
+		q.path = "/invitations/" + read[api.Invitation](r.do(req{method: "POST", path: "/invitations", as: "root", body: struct{}{}}).want(200)).ID
 	},
 	"POST /convert": func(r *rig, _ *req) { r.put("ana", "song.wav", "sound") },
 	"POST /jobs/:id/retry": func(r *rig, q *req) {
@@ -54,7 +54,7 @@ var beforehand = map[string]func(r *rig, q *req){
 		q.body, q.header = "0123456789", []string{"Tus-Resumable", "1.0.0", "Content-Type", api.OffsetType, "Upload-Offset", "0"}
 	},
 	"POST /w/:token/files": func(r *rig, q *req) {
-		_, token := r.made("ana", NewShare{Inbox: true, ShareTerms: ShareTerms{Room: new(int64(1000))}})
+		_, token := r.made("ana", api.NewShare{Inbox: true, ShareTerms: api.ShareTerms{Room: new(int64(1000))}})
 		q.path, q.body = "/w/"+token+"/files?name=song.mp3", "sound"
 	},
 	"GET /events": func(_ *rig, q *req) { q.method = "HEAD" }, // a stream would not end

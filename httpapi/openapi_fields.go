@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"malla/cluster/state"
+	"malla/httpapi/api"
 	"malla/httpapi/auth"
 	"malla/httpapi/jobs"
 	"malla/httpapi/openapi"
@@ -107,7 +108,7 @@ func limitsChangeSchema() *openapi.Schema {
 
 // optionsSchema describes the options of all formats. It has no defaults, because they depend on the
 // format, and because generators make a field with a default mandatory.
-func optionsSchema(options []OptionText, formats []Format) *openapi.Schema {
+func optionsSchema(options []api.OptionText, formats []api.Format) *openapi.Schema {
 	if len(options) == 0 {
 		return &openapi.Schema{Type: "object", AdditionalProperties: &openapi.Schema{}}
 	}
@@ -120,7 +121,7 @@ func optionsSchema(options []OptionText, formats []Format) *openapi.Schema {
 }
 
 // optionSchema allows the values that at least one format accepts.
-func optionSchema(o OptionText, formats []Format) *openapi.Schema {
+func optionSchema(o api.OptionText, formats []api.Format) *openapi.Schema {
 	var values []string
 	var bounds []float64
 	for _, f := range formats {
@@ -150,7 +151,7 @@ func optionSchema(o OptionText, formats []Format) *openapi.Schema {
 	return s
 }
 
-func optionDescription(o OptionText) string {
+func optionDescription(o api.OptionText) string {
 	text := o.Label
 	if o.Unit != "" {
 		text += " in " + o.Unit

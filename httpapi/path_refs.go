@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"malla/httpapi/api"
+	"malla/httpapi/problem"
 )
 
 // refRoots is the set of first path segments that are followed by a reference to a file.
@@ -28,7 +29,7 @@ func (a *API) servePathRef(w http.ResponseWriter, r *http.Request) bool {
 	root := "/" + parts[1] + "/"
 	handle, params, _ := a.router.Lookup(r.Method, root+"ref"+strings.TrimPrefix(r.URL.Path, root+ref))
 	if handle == nil {
-		writeProblem(w, api.StatusProblem(http.StatusNotFound, "there is nothing at this address"), instanceOf(w))
+		problem.Write(w, api.StatusProblem(http.StatusNotFound, "there is nothing at this address"), requestID(w))
 		return true
 	}
 	params[0].Value = ref

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"malla/cluster/state"
+	"malla/httpapi/api"
 )
 
 func TestPathsNameFilesInEveryRoute(t *testing.T) {
@@ -45,18 +46,18 @@ func TestPathsNameFilesInEveryRoute(t *testing.T) {
 		do(rt.method, with("Public%2F01.mp3")).want(do(rt.method, with("PUBLIC")).status)
 	}
 	do("GET", "/archive?media=Public/01.mp3").want(200)
-	p := read[Playlist](r.do(req{method: "POST", path: "/playlists", as: "ana", body: NewPlaylist{Name: "Mix", Media: []string{"Public/01.mp3"}}}).want(200))
+	p := read[api.Playlist](r.do(req{method: "POST", path: "/playlists", as: "ana", body: api.NewPlaylist{Name: "Mix", Media: []string{"Public/01.mp3"}}}).want(200))
 	if got := p.Entries[0].Item.ID; got != "PUBLIC" {
 		t.Errorf("the playlist has %s", got)
 	}
 	for query, want := range map[string][]string{"ref=01.mp3": {"01 (2).mp3", "01 (3).mp3", "01.mp3"}, "ref=/01.mp3&ref=IMPOST": {"01 (3).mp3", "PUBLIC"}, "ref=/": nil} {
-		if got := read[MediaList](do("GET", "/media?"+query).want(200)).Objects; !slices.Equal(got, want) {
+		if got := read[api.MediaList](do("GET", "/media?"+query).want(200)).Objects; !slices.Equal(got, want) {
 			t.Errorf("%s: got %q, want %q", query, got, want)
 		}
 	}
 
 	do("DELETE", "/media/Public%2F01.mp3").want(200)
-	if got := read[Restored](do("POST", "/trash/Public%2F01.mp3/restore").want(200)).ID; got != "PUBLIC" {
+	if got := read[api.Restored](do("POST", "/trash/Public%2F01.mp3/restore").want(200)).ID; got != "PUBLIC" {
 		t.Errorf("restored %s", got)
 	}
 	do("DELETE", "/media/Public%2F01.mp3").want(200)

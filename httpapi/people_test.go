@@ -38,38 +38,38 @@ func TestAdministratorsLookAfterPeople(t *testing.T) {
 	r.do(req{method: "GET", path: "/auth/me", as: "ana"}).want(401)
 	r.do(req{method: "GET", path: signed}).want(403)
 	r.signIn("ana", "wrong horse").want(400)
-	if p := read[Problem](r.signIn("ana", password).want(403)); !strings.Contains(p.Detail, "locked") {
+	if p := read[api.Problem](r.signIn("ana", password).want(403)); !strings.Contains(p.Detail, "locked") {
 		t.Errorf("who is locked out hears %q", p.Detail)
 	}
-	if locked := read[AccountList](r.do(req{method: "GET", path: "/users?state=locked", as: "root"}).want(200)).Users; len(locked) != 1 || locked[0].Username != "ana" || locked[0].Files != 1 {
+	if locked := read[api.AccountList](r.do(req{method: "GET", path: "/users?state=locked", as: "root"}).want(200)).Users; len(locked) != 1 || locked[0].Username != "ana" || locked[0].Files != 1 {
 		t.Errorf("locked are %+v", locked)
 	}
 	r.do(req{method: "PATCH", path: "/users/ana", as: "root", body: map[string]any{"locked": false, "role": "admin"}}).want(200)
-	r.tokens["ana"] = read[Token](r.signIn("ana", password).want(200)).AccessToken
+	r.tokens["ana"] = read[api.Token](r.signIn("ana", password).want(200)).AccessToken
 	r.do(req{method: "GET", path: "/users", as: "ana"}).want(200)
 
 	made := read[struct {
-		Account
-		Link
-	}](r.do(req{method: "POST", path: "/users", as: "root", body: NewAccount{Username: "carl"}}).want(200))
+		api.Account
+		api.Link
+	}](r.do(req{method: "POST", path: "/users", as: "root", body: api.NewAccount{Username: "carl"}}).want(200))
 	if !made.NoPassword || made.Role != "user" {
 		t.Errorf("made %+v", made)
 	}
 	r.signIn("carl", "").want(400)
 	choose := func(link, password string) *reply {
-		return r.do(req{method: "POST", path: "/auth/reset", body: ResetPassword{Token: secretOf(t, link, "reset"), Password: password}})
+		return r.do(req{method: "POST", path: "/auth/reset", body: api.ResetPassword{Token: secretOf(t, link, "reset"), Password: password}})
 	}
 	choose(made.URL, "short").want(400)
-	r.tokens["carl"] = read[Token](choose(made.URL, "battery staple").want(200)).AccessToken
+	r.tokens["carl"] = read[api.Token](choose(made.URL, "battery staple").want(200)).AccessToken
 	choose(made.URL, "battery staple").want(404)
 	r.signIn("carl", "battery staple").want(200)
-	link := read[Link](r.do(req{method: "POST", path: "/users/carl/reset", as: "root", body: LinkWish{Hours: 1}}).want(200))
+	link := read[api.Link](r.do(req{method: "POST", path: "/users/carl/reset", as: "root", body: api.LinkWish{Hours: 1}}).want(200))
 	r.do(req{method: "GET", path: "/auth/me", as: "carl"}).want(200) // nothing ends before it is used
 	r.clock.pass(2 * time.Hour)
 	choose(link.URL, "another staple").want(404)
 
-	one := read[AccountList](r.do(req{method: "GET", path: "/users?limit=1", as: "root"}).want(200))
-	two := read[AccountList](r.do(req{method: "GET", path: "/users?cursor=" + one.Next, as: "root"}).want(200))
+	one := read[api.AccountList](r.do(req{method: "GET", path: "/users?limit=1", as: "root"}).want(200))
+	two := read[api.AccountList](r.do(req{method: "GET", path: "/users?cursor=" + one.Next, as: "root"}).want(200))
 	if len(one.Users) != 1 || one.Users[0].Username != "ana" || len(two.Users) != 2 || two.Users[0].Username != "carl" || two.Next != "" {
 		t.Errorf("parts of the list: %+v, %+v", one, two)
 	}
@@ -80,20 +80,20 @@ func TestAdministratorsLookAfterPeople(t *testing.T) {
 	r.do(req{method: "DELETE", path: "/users/ana?to=carl", as: "root"}).want(200)
 	r.do(req{method: "GET", path: "/media/" + song.ID, as: "carl"}).want(200)
 	r.signIn("ana", password).want(400)
-	if back := read[Account](r.do(req{method: "POST", path: "/users/ana/restore", as: "root"}).want(200)); back.Locked {
+	if back := read[api.Account](r.do(req{method: "POST", path: "/users/ana/restore", as: "root"}).want(200)); back.Locked {
 		t.Error("whose library went to another comes back locked")
 	}
 	r.do(req{method: "PATCH", path: "/settings", as: "root", body: map[string]any{"trash_keep": testTrashKeep / time.Second}}).want(200)
 	r.do(req{method: "DELETE", path: "/users/ana", as: "root"}).want(200)
 	r.do(req{method: "DELETE", path: "/users/carl", as: "root"}).want(200)
-	if gone := read[AccountList](r.do(req{method: "GET", path: "/users?state=deleted", as: "root"}).want(200)).Users; len(gone) != 2 || !gone[0].GoesAt.Equal(r.clock.Now().Add(testTrashKeep)) {
+	if gone := read[api.AccountList](r.do(req{method: "GET", path: "/users?state=deleted", as: "root"}).want(200)).Users; len(gone) != 2 || !gone[0].GoesAt.Equal(r.clock.Now().Add(testTrashKeep)) {
 		t.Errorf("deleted are %+v", gone)
 	}
 	r.do(req{method: "POST", path: "/users/carl/restore", as: "root"}).want(200)
 	r.do(req{method: "POST", path: "/users/carl/erase", as: "root"}).want(404) // who is there must be deleted first
 	r.do(req{method: "POST", path: "/users/ana/erase", as: "root"}).want(200)
 	r.do(req{method: "POST", path: "/users/ana/restore", as: "root"}).want(404)
-	r.tokens["carl"] = read[Token](r.signIn("carl", "battery staple").want(200)).AccessToken
+	r.tokens["carl"] = read[api.Token](r.signIn("carl", "battery staple").want(200)).AccessToken
 	r.do(req{method: "GET", path: "/media/" + song.ID, as: "carl"}).want(200)
 }
 
@@ -105,7 +105,7 @@ func TestSignUpModes(t *testing.T) {
 		t.Helper()
 		now, _ := r.log.View().Settings()
 		r.log.must(t, state.SetSettings{Before: now.Changed, Settings: state.Settings{Signup: m, Copies: 3, Ack: "majority", Voters: 5, TrashKeep: time.Hour, JobsKeep: time.Hour, MaxDuration: time.Hour}, At: r.clock.Now()})
-		if v := read[VersionInfo](r.do(req{method: "GET", path: "/version"}).want(200)); v.Signup != string(m) {
+		if v := read[api.VersionInfo](r.do(req{method: "GET", path: "/version"}).want(200)); v.Signup != string(m) {
 			t.Errorf("it is told as %q", v.Signup)
 		}
 	}
@@ -113,7 +113,7 @@ func TestSignUpModes(t *testing.T) {
 		return r.do(req{method: "POST", path: "/auth/signup", body: api.Newcomer{Username: name, Password: password, Invitation: invitation}})
 	}
 	mode(state.SignupApproval)
-	if token := read[Token](signup("ana", "").want(200)); !token.Waiting || token.AccessToken != "" {
+	if token := read[api.Token](signup("ana", "").want(200)); !token.Waiting || token.AccessToken != "" {
 		t.Errorf("who must wait gets %+v", token)
 	}
 	r.signIn("ana", password).want(403)
@@ -122,30 +122,30 @@ func TestSignUpModes(t *testing.T) {
 
 	mode(state.SignupInvite)
 	signup("bob", "").want(403)
-	made := read[Invitation](r.do(req{method: "POST", path: "/invitations", as: "root", body: NewInvitation{Note: "for Bob", Role: "admin"}}).want(200))
-	other := read[Invitation](r.do(req{method: "POST", path: "/invitations", as: "root", body: NewInvitation{}}).want(200))
-	if list := read[struct{ Invitations []Invitation }](r.do(req{method: "GET", path: "/invitations", as: "root"}).want(200)).Invitations; len(list) != 2 || list[0].URL != "" || list[0].By != "root" {
+	made := read[api.Invitation](r.do(req{method: "POST", path: "/invitations", as: "root", body: api.NewInvitation{Note: "for Bob", Role: "admin"}}).want(200))
+	other := read[api.Invitation](r.do(req{method: "POST", path: "/invitations", as: "root", body: api.NewInvitation{}}).want(200))
+	if list := read[struct{ Invitations []api.Invitation }](r.do(req{method: "GET", path: "/invitations", as: "root"}).want(200)).Invitations; len(list) != 2 || list[0].URL != "" || list[0].By != "root" {
 		t.Errorf("invitations: %+v", list)
 	}
 	token := secretOf(t, made.URL, "invite")
 	signup("ana", token).want(409) // the name is taken: the invitation is still good
-	r.tokens["bob"] = read[Token](signup("bob", token).want(200)).AccessToken
+	r.tokens["bob"] = read[api.Token](signup("bob", token).want(200)).AccessToken
 	r.do(req{method: "GET", path: "/users", as: "bob"}).want(200)
 	signup("eve", token).want(404)
-	r.do(req{method: "POST", path: "/auth/reset", body: ResetPassword{Token: secretOf(t, other.URL, "invite"), Password: password}}).want(404)
+	r.do(req{method: "POST", path: "/auth/reset", body: api.ResetPassword{Token: secretOf(t, other.URL, "invite"), Password: password}}).want(404)
 	r.do(req{method: "DELETE", path: "/invitations/" + other.ID, as: "root"}).want(200)
 	signup("eve", secretOf(t, other.URL, "invite")).want(404)
 
 	mode(state.SignupClosed)
 	signup("eve", "").want(403)
-	r.do(req{method: "POST", path: "/invitations", as: "root", body: NewInvitation{}}).want(409)
+	r.do(req{method: "POST", path: "/invitations", as: "root", body: api.NewInvitation{}}).want(409)
 }
 
 // resetToken returns the token of a new password reset link.
 func (r *rig) resetToken(user string) string {
 	r.t.Helper()
 	made := r.do(req{method: "POST", path: "/users/" + user + "/reset", as: "root"}).want(200)
-	return behindHash(read[Link](made).URL, "reset")
+	return behindHash(read[api.Link](made).URL, "reset")
 }
 
 func TestOneTimeLinksExpire(t *testing.T) {
@@ -158,12 +158,12 @@ func TestOneTimeLinksExpire(t *testing.T) {
 		want time.Duration
 	}{
 		{"/users/ana/reset", nil, 24 * time.Hour},
-		{"/users/ana/reset", LinkWish{Hours: 3}, 3 * time.Hour},
-		{"/users", NewAccount{Username: "carl"}, 7 * 24 * time.Hour},
-		{"/invitations", NewInvitation{}, 7 * 24 * time.Hour},
-		{"/invitations", NewInvitation{Hours: 5}, 5 * time.Hour},
+		{"/users/ana/reset", api.LinkWish{Hours: 3}, 3 * time.Hour},
+		{"/users", api.NewAccount{Username: "carl"}, 7 * 24 * time.Hour},
+		{"/invitations", api.NewInvitation{}, 7 * 24 * time.Hour},
+		{"/invitations", api.NewInvitation{Hours: 5}, 5 * time.Hour},
 	} {
-		link := read[Link](r.do(req{method: "POST", path: row.path, as: "root", body: row.body}).want(200))
+		link := read[api.Link](r.do(req{method: "POST", path: row.path, as: "root", body: row.body}).want(200))
 		if got := link.ExpiresAt.Sub(r.clock.Now()); got != row.want {
 			t.Errorf("%s with %+v: got %s, want %s", row.path, row.body, got, row.want)
 		}
@@ -177,7 +177,7 @@ func TestInvitationsGiveTheirRole(t *testing.T) {
 		return r.do(req{method: "POST", path: "/auth/signup", body: api.Newcomer{Username: name, Password: password, Invitation: invitation}})
 	}
 	invite := func(body string) string {
-		return behindHash(read[Link](r.do(req{method: "POST", path: "/invitations", as: "root", body: body}).want(200)).URL, "invite")
+		return behindHash(read[api.Link](r.do(req{method: "POST", path: "/invitations", as: "root", body: body}).want(200)).URL, "invite")
 	}
 	asked("PATCH", "/settings", "root", map[string]any{"signup": "approval"})(r)
 	for _, row := range []struct{ name, invitation, role string }{
@@ -198,7 +198,7 @@ func TestPasswordResetDoesNotSignInALockedUser(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	patched(string(r.user("ana").ID), map[string]any{"locked": true})(r)
-	r.do(req{method: "POST", path: "/auth/reset", body: ResetPassword{Token: r.resetToken("ana"), Password: "another horse"}}).want(403)
+	r.do(req{method: "POST", path: "/auth/reset", body: api.ResetPassword{Token: r.resetToken("ana"), Password: "another horse"}}).want(403)
 }
 
 func TestAccountNameDoesNotShadowAnID(t *testing.T) {

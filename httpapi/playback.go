@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"malla/cluster/state"
+	"malla/httpapi/api"
 	"malla/node/library"
 )
 
@@ -19,7 +20,7 @@ func (c *call) playback() error {
 	}
 	player := library.Player{Supports: strings.Split(c.Query("supports"), ","), Quality: c.Query("quality")}
 	method, reasons := player.Method(&m, canCopy)
-	answer := Playback{Method: method}
+	answer := api.Playback{Method: method}
 	best := c.Library().BestVersion(&m, func(version *state.Media) bool {
 		how, _ := player.Method(version, false)
 		return how == library.Direct
@@ -28,7 +29,7 @@ func (c *call) playback() error {
 		answer.Version = new(c.itemOf(best))
 	}
 	for _, r := range reasons {
-		answer.Reasons = append(answer.Reasons, PlaybackReason(r))
+		answer.Reasons = append(answer.Reasons, api.PlaybackReason(r))
 	}
 	if method == library.Transcode {
 		answer.Speed = math.Ceil(speed*100) / 100

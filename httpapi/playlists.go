@@ -14,7 +14,7 @@ import (
 const maxPlaylistBody = 1 << 20 // bytes
 
 func (c *call) listPlaylists() error {
-	list := api.PlaylistList{Playlists: []Playlist{}}
+	list := api.PlaylistList{Playlists: []api.Playlist{}}
 	for p := range c.Library().Playlists() {
 		list.Playlists = append(list.Playlists, c.playlistOf(p, false))
 	}
@@ -33,7 +33,7 @@ func (c *call) addPlaylist() error {
 	if c.isPlaylistFile() {
 		return c.importPlaylist()
 	}
-	var ask NewPlaylist
+	var ask api.NewPlaylist
 	if err := c.ReadLongJSON(&ask, maxPlaylistBody); err != nil {
 		return err
 	}
@@ -44,7 +44,7 @@ func (c *call) addPlaylist() error {
 	return c.sendPlaylistJSON(&p, nil)
 }
 
-func (c *call) newPlaylist(ask NewPlaylist) (state.Playlist, error) {
+func (c *call) newPlaylist(ask api.NewPlaylist) (state.Playlist, error) {
 	name := strings.TrimSpace(ask.Name)
 	if ask.Rules != nil {
 		if len(ask.Media) > 0 {
@@ -66,7 +66,7 @@ func (c *call) sendPlaylistJSON(p *state.Playlist, missing []string) error {
 }
 
 func (c *call) changePlaylist() error {
-	var ask PlaylistChange
+	var ask api.PlaylistChange
 	if err := c.ReadLongJSON(&ask, maxPlaylistBody); err != nil {
 		return err
 	}
@@ -119,10 +119,10 @@ func (c *call) removePlaylist() error {
 	return c.SendJSON(api.Done{OK: true})
 }
 
-func (c *call) playlistOf(p *state.Playlist, whole bool) Playlist {
-	wire := Playlist{ID: string(p.ID), Name: p.Name, Owner: c.Library().OtherUserName(p.Owner), CreatedAt: api.WireTime(p.CreatedAt), UpdatedAt: api.WireTime(p.ChangedAt), Waiting: c.view.PlaylistWaits(p.ID)}
+func (c *call) playlistOf(p *state.Playlist, whole bool) api.Playlist {
+	wire := api.Playlist{ID: string(p.ID), Name: p.Name, Owner: c.Library().OtherUserName(p.Owner), CreatedAt: api.WireTime(p.CreatedAt), UpdatedAt: api.WireTime(p.ChangedAt), Waiting: c.view.PlaylistWaits(p.ID)}
 	if p.Rules != nil {
-		if wire.Rules = new(Rules(*p.Rules)); !whole {
+		if wire.Rules = new(api.Rules(*p.Rules)); !whole {
 			return wire
 		}
 	}
@@ -131,7 +131,7 @@ func (c *call) playlistOf(p *state.Playlist, whole bool) Playlist {
 		wire.Count++
 		wire.Duration += m.Content.Duration
 		if whole {
-			wire.Entries = append(wire.Entries, Entry{ID: strconv.FormatUint(n, 10), Item: c.itemOf(m)})
+			wire.Entries = append(wire.Entries, api.Entry{ID: strconv.FormatUint(n, 10), Item: c.itemOf(m)})
 		}
 		if wire.Poster == "" && m.Looks.Has(state.Poster) {
 			wire.Poster = c.api.mediaOf(m).Poster

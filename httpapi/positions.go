@@ -8,7 +8,7 @@ import (
 
 // setPosition saves the caller's playback position. It reaches all nodes within seconds.
 func (c *call) setPosition() error {
-	var ask Progressed
+	var ask api.Progressed
 	if err := c.ReadJSON(&ask); err != nil {
 		return err
 	}
@@ -26,10 +26,10 @@ func (c *call) setPosition() error {
 }
 
 // personal returns the fields of an item that depend on the caller.
-func (c *call) personal(m *state.Media) Personal {
+func (c *call) personal(m *state.Media) api.Personal {
 	p, taste := c.Library().PositionOfItem(m), c.Library().RatingOf(m)
 	taste.LaterAt = c.Library().LaterAt(taste)
-	all := Personal{Owner: c.Library().OtherUserName(m.Owner), Position: p.Seconds, Seen: p.Seen, AwayAt: api.WireTime(c.absent(m).since), Taste: userDataOf(taste)}
+	all := api.Personal{Owner: c.Library().OtherUserName(m.Owner), Position: p.Seconds, Seen: p.Seen, AwayAt: api.WireTime(c.absent(m).since), Taste: userDataOf(taste)}
 	if c.view.UserDataWaits(c.UserID(), m.ID) {
 		all.Waiting = api.WaitingChanges
 	}
@@ -44,7 +44,7 @@ func (c *call) personal(m *state.Media) Personal {
 }
 
 // setVersions sets the fields that say how an item relates to the other versions that a user may read.
-func setVersions(p *Personal, u library.User, m *state.Media) {
+func setVersions(p *api.Personal, u library.User, m *state.Media) {
 	if n := len(u.Versions(m)); n > 1 {
 		p.Versions = n
 	}
@@ -54,7 +54,7 @@ func setVersions(p *Personal, u library.User, m *state.Media) {
 }
 
 // itemOf converts an item to its API type, with the caller's personal fields.
-func (c *call) itemOf(m *state.Media) Media {
+func (c *call) itemOf(m *state.Media) api.Media {
 	item := c.api.mediaOf(m)
 	item.Personal = c.personal(m)
 	return item

@@ -80,7 +80,7 @@ func (f *family) ask(b *http.Client, method, path string, body any) (int, []byte
 func (f *family) begin(b *http.Client, method string, body any) string {
 	f.t.Helper()
 	status, text := f.ask(b, method, "/auth/provider", body)
-	var page ProviderPage
+	var page api.ProviderPage
 	if json.Unmarshal(text, &page); status != 200 || page.URL == "" {
 		f.t.Fatalf("begin: %d %s", status, text)
 	}
@@ -119,9 +119,9 @@ func (f *family) told(address string) string {
 	return strings.TrimPrefix(rest, "#provider=")
 }
 
-func (f *family) me(b *http.Client) Me {
+func (f *family) me(b *http.Client) api.Me {
 	f.t.Helper()
-	var me Me
+	var me api.Me
 	_, text := f.ask(b, "GET", "/auth/me", nil)
 	json.Unmarshal(text, &me)
 	return me
@@ -130,7 +130,7 @@ func (f *family) me(b *http.Client) Me {
 func TestSigningInByAProvider(t *testing.T) {
 	f := newFamily(t, map[string]any{"oidc_signup": "open", "oidc_admin": "groups=parents"})
 	f.token("ana")
-	if v := read[VersionInfo](f.do(req{method: "GET", path: "/version"})); v.Provider != "Family" {
+	if v := read[api.VersionInfo](f.do(req{method: "GET", path: "/version"})); v.Provider != "Family" {
 		t.Errorf("the page names %q", v.Provider)
 	}
 	b := browser(t)
@@ -138,12 +138,12 @@ func TestSigningInByAProvider(t *testing.T) {
 	if told := f.arrive(b, ana, "POST", nil); told != "" {
 		t.Fatalf("somebody new is told %q", told)
 	}
-	if me := f.me(b); me != (Me{Username: "Ana2", Role: "user", Connected: true, NoPassword: true}) { // the name alone makes nobody the ana who is here
+	if me := f.me(b); me != (api.Me{Username: "Ana2", Role: "user", Connected: true, NoPassword: true}) { // the name alone makes nobody the ana who is here
 		t.Errorf("she is %+v", me)
 	}
 	ana.PreferredUsername, ana.Groups = "renamed", []string{"family", "parents"}
 	other := browser(t)
-	if told := f.arrive(other, ana, "POST", nil); told != "" || f.me(other) != (Me{Username: "Ana2", Role: "admin", Connected: true, NoPassword: true}) {
+	if told := f.arrive(other, ana, "POST", nil); told != "" || f.me(other) != (api.Me{Username: "Ana2", Role: "admin", Connected: true, NoPassword: true}) {
 		t.Errorf("the second time, as an administrator: %q, %+v", told, f.me(other))
 	}
 	ana.Groups = nil
@@ -172,7 +172,7 @@ func TestProviderAdmission(t *testing.T) {
 	if told := f.arrive(b, eva, "POST", nil); told != "unknown" {
 		t.Errorf("without an invitation: %q", told)
 	}
-	invitation := read[Invitation](f.do(req{method: "POST", path: "/invitations", as: "root", body: NewInvitation{}}).want(200)).URL
+	invitation := read[api.Invitation](f.do(req{method: "POST", path: "/invitations", as: "root", body: api.NewInvitation{}}).want(200)).URL
 	_, token, _ := strings.Cut(invitation, "#invite=")
 	if told := f.arrive(b, eva, "POST", map[string]string{"invitation": token}); told != "" || f.me(b).Username != "eva.maria" {
 		t.Errorf("with an invitation: %q, %+v", told, f.me(b))
@@ -275,7 +275,7 @@ func TestSigningInByAProviderBehindAProxy(t *testing.T) {
 	f := newFamily(t, map[string]any{"public_url": "https://media.example.org"})
 	f.do(req{method: "POST", path: "/auth/provider"}).want(409)
 	begun := f.do(req{method: "POST", path: "/auth/provider", header: []string{"Origin", "https://media.example.org"}}).want(200)
-	page, _ := url.Parse(read[ProviderPage](begun).URL)
+	page, _ := url.Parse(read[api.ProviderPage](begun).URL)
 	if back := page.Query().Get("redirect_uri"); back != "https://media.example.org/auth/provider/callback" {
 		t.Errorf("the browser comes back to %s", back)
 	}
@@ -301,10 +301,10 @@ func TestProviderThatIsUnreachable(t *testing.T) {
 func TestProviderSecretIsHidden(t *testing.T) {
 	f := newFamily(t, nil)
 	told := f.do(req{method: "GET", path: "/settings", as: "root"}).want(200)
-	if s := read[MeshSettings](told); s.OIDCSecret != HiddenSecret || strings.Contains(string(told.body), f.provider.ClientSecret) || strings.Contains(f.logged.String(), f.provider.ClientSecret) {
+	if s := read[api.MeshSettings](told); s.OIDCSecret != api.HiddenSecret || strings.Contains(string(told.body), f.provider.ClientSecret) || strings.Contains(f.logged.String(), f.provider.ClientSecret) {
 		t.Errorf("it is told: %s", told.body)
 	}
-	f.set(map[string]any{"oidc_secret": HiddenSecret, "oidc_name": "Home"}).want(200)
+	f.set(map[string]any{"oidc_secret": api.HiddenSecret, "oidc_name": "Home"}).want(200)
 	if s, _ := f.log.View().Settings(); s.Provider.Secret != f.provider.ClientSecret || s.Provider.Name != "Home" {
 		t.Errorf("written back it becomes %+v", s.Provider)
 	}
@@ -333,8 +333,8 @@ func TestProviderSignUpFollowsTheSettings(t *testing.T) {
 		f.set(map[string]any{"oidc_signup": row.signup}).want(200)
 		var ask api.Joining
 		if row.invitedAs != "" {
-			made := f.do(req{method: "POST", path: "/invitations", as: "root", body: NewInvitation{Role: row.invitedAs}}).want(200)
-			ask.Invitation = secretOf(t, read[Invitation](made).URL, "invite")
+			made := f.do(req{method: "POST", path: "/invitations", as: "root", body: api.NewInvitation{Role: row.invitedAs}}).want(200)
+			ask.Invitation = secretOf(t, read[api.Invitation](made).URL, "invite")
 		}
 		b := browser(t)
 		told := f.arrive(b, mockoidc.MockUser{Subject: row.name, PreferredUsername: "leo", Groups: []string{row.group}}, "POST", ask)
@@ -344,7 +344,7 @@ func TestProviderSignUpFollowsTheSettings(t *testing.T) {
 	}
 	f.do(req{method: "POST", path: "/auth/provider", body: api.Joining{Invitation: f.resetToken("root")}}).want(404)
 	f.set(map[string]any{"signup": "closed"}).want(200)
-	f.do(req{method: "POST", path: "/invitations", as: "root", body: NewInvitation{}}).want(409)
+	f.do(req{method: "POST", path: "/invitations", as: "root", body: api.NewInvitation{}}).want(409)
 }
 
 func TestProviderAnswersCountOnlyForTheirAttempt(t *testing.T) {
@@ -364,7 +364,7 @@ func TestProviderUsersNeedARecentSignInForTokens(t *testing.T) {
 	f, b := newFamily(t, map[string]any{"oidc_signup": "open"}), browser(t)
 	f.arrive(b, mockoidc.MockUser{Subject: "s-1"}, "POST", nil)
 	for _, want := range []int{200, 403} {
-		if got, text := f.ask(b, "POST", "/auth/apps", NewApp{Name: "phone"}); got != want {
+		if got, text := f.ask(b, "POST", "/auth/apps", api.NewApp{Name: "phone"}); got != want {
 			t.Errorf("got %d %s, want %d", got, text, want)
 		}
 		f.clock.pass(15 * time.Minute)

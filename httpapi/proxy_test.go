@@ -102,7 +102,7 @@ func TestLinksBehindAProxy(t *testing.T) {
 		"https://kept.example/s/":       {"X-Forwarded-For", "203.0.113.7", "X-Forwarded-Proto", "https", "Host", "kept.example"},
 		"http://10.0.0.1:8000/s/":       {"Host", "evil.example"},
 	} {
-		if link := read[Shared](r.do(req{method: "POST", path: "/share/song.mp3", as: "ana", header: header}).want(200)).URL; !strings.HasPrefix(link, want) {
+		if link := read[api.Shared](r.do(req{method: "POST", path: "/share/song.mp3", as: "ana", header: header}).want(200)).URL; !strings.HasPrefix(link, want) {
 			t.Errorf("%v: the link is %s", header, link)
 		}
 	}

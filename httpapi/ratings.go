@@ -9,8 +9,8 @@ import (
 	"malla/node/library"
 )
 
-func userDataOf(x state.Rating) Taste {
-	return Taste{FavouriteAt: api.WireTime(x.FavouriteAt), Rating: x.Rating, Plays: x.Plays, PlayedAt: x.PlayedAt(), LaterAt: api.WireTime(x.LaterAt)}
+func userDataOf(x state.Rating) api.Taste {
+	return api.Taste{FavouriteAt: api.WireTime(x.FavouriteAt), Rating: x.Rating, Plays: x.Plays, PlayedAt: x.PlayedAt(), LaterAt: api.WireTime(x.LaterAt)}
 }
 
 func (c *call) rateMedia() error { return c.rate(c.Param("ref"), library.User.Rate) }
@@ -21,7 +21,7 @@ func (c *call) rateAlbum() error { return c.rate(c.Param("id"), library.User.Rat
 func (c *call) rateSeries() error { return c.rate(c.Param("id"), library.User.MarkSeries) }
 
 func (c *call) rate(ref string, judge func(library.User, string, library.RatingChange) (state.Rating, error)) error {
-	var ask TasteChange
+	var ask api.TasteChange
 	if err := c.ReadJSON(&ask); err != nil {
 		return err
 	}
@@ -34,7 +34,7 @@ func (c *call) rate(ref string, judge func(library.User, string, library.RatingC
 
 // addPlay counts a play. It responds after the play is committed.
 func (c *call) addPlay() error {
-	var ask NewPlay
+	var ask api.NewPlay
 	if err := c.ReadJSON(&ask); err != nil {
 		return err
 	}

@@ -16,7 +16,7 @@ import (
 func (r *rig) rows(as, query string) string {
 	r.t.Helper()
 	var names []string
-	for _, name := range read[MediaList](r.do(req{method: "GET", path: "/media?" + query, as: as}).want(200)).Objects {
+	for _, name := range read[api.MediaList](r.do(req{method: "GET", path: "/media?" + query, as: as}).want(200)).Objects {
 		names = append(names, strings.TrimSuffix(name, ".mp3"))
 	}
 	return strings.Join(names, " ")
@@ -35,7 +35,7 @@ func TestFavouritesAndRatings(t *testing.T) {
 		r.clock.pass(time.Second)
 		return r.do(req{method: "PUT", path: path + "/taste", as: "ana", body: body})
 	}
-	if x := read[Taste](judge("/media/c.mp3", map[string]any{"favourite": true, "rating": 40}).want(200)); x.Rating != 40 || !x.FavouriteAt.Equal(r.clock.Now()) {
+	if x := read[api.Taste](judge("/media/c.mp3", map[string]any{"favourite": true, "rating": 40}).want(200)); x.Rating != 40 || !x.FavouriteAt.Equal(r.clock.Now()) {
 		t.Errorf("it is %+v", x)
 	}
 	judge("/media/"+ids["a"], map[string]any{"favourite": true}).want(200)
@@ -48,7 +48,7 @@ func TestFavouritesAndRatings(t *testing.T) {
 			t.Errorf("%s: %q, want %q", test.query, got, test.want)
 		}
 	}
-	first := read[MediaList](r.do(req{method: "GET", path: "/media?sort=-rating&limit=3", as: "ana"}).want(200))
+	first := read[api.MediaList](r.do(req{method: "GET", path: "/media?sort=-rating&limit=3", as: "ana"}).want(200))
 	if first.Total != 4 || r.rows("ana", "sort=-rating&limit=3&cursor="+first.Next) != "a" {
 		t.Errorf("the first part is %v of %d", first.Objects, first.Total)
 	}
@@ -58,12 +58,12 @@ func TestFavouritesAndRatings(t *testing.T) {
 
 	albums := func(query string) string {
 		var all []string
-		for _, a := range read[AlbumList](r.do(req{method: "GET", path: "/albums?" + query, as: "ana"}).want(200)).Albums {
+		for _, a := range read[api.AlbumList](r.do(req{method: "GET", path: "/albums?" + query, as: "ana"}).want(200)).Albums {
 			all = append(all, a.Title)
 		}
 		return strings.Join(all, ", ")
 	}
-	list := read[AlbumList](r.do(req{method: "GET", path: "/albums", as: "ana"}).want(200)).Albums
+	list := read[api.AlbumList](r.do(req{method: "GET", path: "/albums", as: "ana"}).want(200)).Albums
 	judge("/albums/"+list[1].ID, map[string]any{"favourite": true}).want(200)
 	judge("/artists/"+list[1].ArtistID, map[string]any{"rating": 7, "favourite": true}).want(200)
 	for query, want := range map[string]string{"favourite=true": "Album 1", "sort=-rating": "", "genre=jazz": "Album 0", "sort=-favourite": "Album 1", "favourite=true&q=none": ""} {
@@ -71,7 +71,7 @@ func TestFavouritesAndRatings(t *testing.T) {
 			t.Errorf("albums of %s: %q, want %q", query, got, want)
 		}
 	}
-	if artists := read[ArtistList](r.do(req{method: "GET", path: "/artists?favourite=true", as: "ana"}).want(200)).Artists; len(artists) != 1 || artists[0].Rating != 7 {
+	if artists := read[api.ArtistList](r.do(req{method: "GET", path: "/artists?favourite=true", as: "ana"}).want(200)).Artists; len(artists) != 1 || artists[0].Rating != 7 {
 		t.Errorf("artists: %+v", artists)
 	}
 
@@ -96,16 +96,16 @@ func TestPlaysAreCounted(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	a, b := r.song("ana", "a.mp3", map[string]string{"album": "One"}), r.song("ana", "b.mp3", map[string]string{"album": "One"})
-	play := func(id string, at time.Time, seconds any) Taste {
+	play := func(id string, at time.Time, seconds any) api.Taste {
 		t.Helper()
 		body := map[string]any{"at": at}
 		if seconds != nil {
 			body["seconds"] = seconds
 		}
-		return read[Taste](r.do(req{method: "POST", path: "/media/" + id + "/plays", as: "ana", body: body}).want(200))
+		return read[api.Taste](r.do(req{method: "POST", path: "/media/" + id + "/plays", as: "ana", body: body}).want(200))
 	}
 	now := r.clock.Now()
-	length := read[Media](r.do(req{method: "GET", path: "/media/" + a + "/info", as: "ana"})).Duration
+	length := read[api.Media](r.do(req{method: "GET", path: "/media/" + a + "/info", as: "ana"})).Duration
 	if x := play(a, now, length*0.4); x.Plays != 0 {
 		t.Errorf("less than half of it is a play: %+v", x)
 	}
@@ -120,7 +120,7 @@ func TestPlaysAreCounted(t *testing.T) {
 	if got := r.rows("ana", "sort=-played"); got != "a b" {
 		t.Errorf("played last: %s", got)
 	}
-	if albums := read[AlbumList](r.do(req{method: "GET", path: "/albums?sort=-plays", as: "ana"}).want(200)).Albums; len(albums) != 1 || albums[0].Plays != 2 || !albums[0].PlayedAt.Equal(now.Truncate(time.Second)) {
+	if albums := read[api.AlbumList](r.do(req{method: "GET", path: "/albums?sort=-plays", as: "ana"}).want(200)).Albums; len(albums) != 1 || albums[0].Plays != 2 || !albums[0].PlayedAt.Equal(now.Truncate(time.Second)) {
 		t.Errorf("the albums are %+v", albums)
 	}
 	r.do(req{method: "POST", path: "/media/" + a + "/plays", as: "ana", body: map[string]any{"at": now.Add(48 * time.Hour)}}).refused(400, "at")
@@ -158,12 +158,12 @@ func TestPlaylistsThatRulesChoose(t *testing.T) {
 		r.clock.pass(24 * time.Hour)
 	}
 	r.token("bob")
-	r.do(req{method: "PUT", path: "/media/a.mp3/taste", as: "ana", body: TasteChange{Favourite: new(true), Rating: new(80)}}).want(200)
-	r.do(req{method: "POST", path: "/media/c.mp3/plays", as: "ana", body: NewPlay{At: r.clock.Now().AddDate(0, 0, -9)}}).want(200)
+	r.do(req{method: "PUT", path: "/media/a.mp3/taste", as: "ana", body: api.TasteChange{Favourite: new(true), Rating: new(80)}}).want(200)
+	r.do(req{method: "POST", path: "/media/c.mp3/plays", as: "ana", body: api.NewPlay{At: r.clock.Now().AddDate(0, 0, -9)}}).want(200)
 	post := func(body any) *reply {
 		return r.do(req{method: "POST", path: "/playlists", as: "ana", body: body})
 	}
-	inside := func(p Playlist) string {
+	inside := func(p api.Playlist) string {
 		var names []string
 		for _, e := range p.Entries {
 			names = append(names, strings.TrimSuffix(e.Item.Name, ".mp3"))
@@ -172,35 +172,35 @@ func TestPlaylistsThatRulesChoose(t *testing.T) {
 	}
 	for _, test := range []struct {
 		name  string
-		rules Rules
+		rules api.Rules
 		want  string
 	}{
-		{"all", Rules{}, "a b c d"},
-		{"a genre", Rules{Genre: "Jazz"}, "a c"},
-		{"an artist, also with others", Rules{Artist: "tide"}, "a b"},
-		{"the nineties", Rules{FromYear: 1990, ToYear: 1999}, "b c"},
-		{"until a year", Rules{ToYear: 1990}, "a"},
-		{"new ones", Rules{AddedDays: 3}, "c d"},
-		{"not heard for a week", Rules{UnplayedDays: 7}, "a b c d"},
-		{"not heard for ten days", Rules{UnplayedDays: 10}, "a b d"},
-		{"never heard", Rules{MaxPlays: new(0)}, "a b d"},
-		{"heard", Rules{MinPlays: 1}, "c"},
-		{"favourites", Rules{Favourite: true}, "a"},
-		{"good ones", Rules{MinRating: 80}, "a"},
-		{"best", Rules{Sort: "-rating", Limit: 1}, "a"},
-		{"the last two", Rules{Sort: "-created", Limit: 2}, "d c"},
-		{"films", Rules{Kind: "video"}, ""},
+		{"all", api.Rules{}, "a b c d"},
+		{"a genre", api.Rules{Genre: "Jazz"}, "a c"},
+		{"an artist, also with others", api.Rules{Artist: "tide"}, "a b"},
+		{"the nineties", api.Rules{FromYear: 1990, ToYear: 1999}, "b c"},
+		{"until a year", api.Rules{ToYear: 1990}, "a"},
+		{"new ones", api.Rules{AddedDays: 3}, "c d"},
+		{"not heard for a week", api.Rules{UnplayedDays: 7}, "a b c d"},
+		{"not heard for ten days", api.Rules{UnplayedDays: 10}, "a b d"},
+		{"never heard", api.Rules{MaxPlays: new(0)}, "a b d"},
+		{"heard", api.Rules{MinPlays: 1}, "c"},
+		{"favourites", api.Rules{Favourite: true}, "a"},
+		{"good ones", api.Rules{MinRating: 80}, "a"},
+		{"best", api.Rules{Sort: "-rating", Limit: 1}, "a"},
+		{"the last two", api.Rules{Sort: "-created", Limit: 2}, "d c"},
+		{"films", api.Rules{Kind: "video"}, ""},
 	} {
-		if got := inside(read[Playlist](post(NewPlaylist{Name: test.name, Rules: &test.rules}).want(200))); got != test.want {
+		if got := inside(read[api.Playlist](post(api.NewPlaylist{Name: test.name, Rules: &test.rules}).want(200))); got != test.want {
 			t.Errorf("%s: %q, want %q", test.name, got, test.want)
 		}
 	}
 
-	p := read[Playlist](post(NewPlaylist{Name: "Jazz", Rules: &Rules{Genre: "jazz"}}).want(200))
+	p := read[api.Playlist](post(api.NewPlaylist{Name: "Jazz", Rules: &api.Rules{Genre: "jazz"}}).want(200))
 	change := func(body any) *reply {
 		return r.do(req{method: "PATCH", path: "/playlists/" + p.ID, as: "ana", body: body})
 	}
-	if got := inside(read[Playlist](change(map[string]any{"rules": map[string]any{"genre": "rock"}, "name": "Rock"}).want(200))); got != "b" {
+	if got := inside(read[api.Playlist](change(map[string]any{"rules": map[string]any{"genre": "rock"}, "name": "Rock"}).want(200))); got != "b" {
 		t.Errorf("after a change it has %q", got)
 	}
 	r.song("ana", "e.mp3", map[string]string{"genre": "Rock", "title": "New"})
@@ -213,17 +213,17 @@ func TestPlaylistsThatRulesChoose(t *testing.T) {
 	change(map[string]any{"add": []string{"a.mp3"}}).refused(400, "media")
 	change(map[string]any{"rules": map[string]any{"sort": "colour"}}).refused(400, "sort")
 	change(map[string]any{"rules": map[string]any{"limit": -1}}).refused(400, "rules.limit")
-	post(NewPlaylist{Name: "x", Media: []string{"a.mp3"}, Rules: &Rules{}}).refused(400, "media")
-	r.do(req{method: "POST", path: "/playlists/" + p.ID + "/grants", as: "ana", body: Opening{User: "bob"}}).refused(400, "playlist")
-	r.do(req{method: "POST", path: "/shares", as: "ana", body: NewShare{Playlist: p.ID}}).refused(400, "playlist")
-	p = read[Playlist](post(NewPlaylist{Name: "By hand", Media: []string{"a.mp3"}}).want(200))
+	post(api.NewPlaylist{Name: "x", Media: []string{"a.mp3"}, Rules: &api.Rules{}}).refused(400, "media")
+	r.do(req{method: "POST", path: "/playlists/" + p.ID + "/grants", as: "ana", body: api.Opening{User: "bob"}}).refused(400, "playlist")
+	r.do(req{method: "POST", path: "/shares", as: "ana", body: api.NewShare{Playlist: p.ID}}).refused(400, "playlist")
+	p = read[api.Playlist](post(api.NewPlaylist{Name: "By hand", Media: []string{"a.mp3"}}).want(200))
 	change(map[string]any{"rules": map[string]any{}}).refused(400, "rules")
 
-	r.do(req{method: "POST", path: "/grants", as: "ana", body: Opening{User: "bob"}}).want(200)
-	r.do(req{method: "PUT", path: "/media/ana-d.mp3/taste", as: "bob", body: TasteChange{Favourite: new(true), Rating: new(90)}}).want(200)
+	r.do(req{method: "POST", path: "/grants", as: "ana", body: api.Opening{User: "bob"}}).want(200)
+	r.do(req{method: "PUT", path: "/media/ana-d.mp3/taste", as: "bob", body: api.TasteChange{Favourite: new(true), Rating: new(90)}}).want(200)
 	seen := map[string]string{} // by bob, to whom the library is open
 	for _, list := range read[api.PlaylistList](r.do(req{method: "GET", path: "/playlists", as: "bob"}).want(200)).Playlists {
-		seen[list.Name] = inside(read[Playlist](r.do(req{method: "GET", path: "/playlists/" + list.ID, as: "bob"}).want(200)))
+		seen[list.Name] = inside(read[api.Playlist](r.do(req{method: "GET", path: "/playlists/" + list.ID, as: "bob"}).want(200)))
 	}
 	for name, want := range map[string]string{"favourites": "d", "good ones": "d", "heard": "", "never heard": "a b d c e", "best": "d", "a genre": "a c"} {
 		if got := strings.Fields(seen[name]); !slices.Equal(slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(strings.Fields(want)))) {

@@ -82,9 +82,9 @@ func TestLongRequestsHoldNoView(t *testing.T) {
 			return req{method: "GET", path: "/rest/stream?id=" + id + more + "&" + r.appPassword("ana").Encode()}
 		}
 	}
-	link := func(path string, terms ShareTerms) func(*rig, string) req {
+	link := func(path string, terms api.ShareTerms) func(*rig, string) req {
 		return func(r *rig, id string) req {
-			_, token := r.made("ana", NewShare{Media: []string{id}, ShareTerms: terms})
+			_, token := r.made("ana", api.NewShare{Media: []string{id}, ShareTerms: terms})
 			return req{method: "GET", path: endpoint.LinkPath + token + strings.ReplaceAll(path, "ID", id)}
 		}
 	}
@@ -97,10 +97,10 @@ func TestLongRequestsHoldNoView(t *testing.T) {
 		"events for everybody":    of("/events?public=1"),
 		"a song for an app":       app(""),
 		"a smaller song":          app("&maxBitRate=64"),
-		"a file by a link":        link("/media/ID", ShareTerms{}),
-		"a counted file":          link("/media/ID", ShareTerms{Downloads: new(3)}),
-		"all files of a link":     link("/archive", ShareTerms{}),
-		"an episode of a podcast": link("/episodes/ID.mp3", ShareTerms{}),
+		"a file by a link":        link("/media/ID", api.ShareTerms{}),
+		"a counted file":          link("/media/ID", api.ShareTerms{Downloads: new(3)}),
+		"all files of a link":     link("/archive", api.ShareTerms{}),
+		"an episode of a podcast": link("/episodes/ID.mp3", api.ShareTerms{}),
 		"a file by WebDAV": func(r *rig, _ string) req {
 			return req{method: "GET", path: "/dav/" + place, header: r.appKey("ana", true)}
 		},
@@ -120,7 +120,7 @@ func TestLongRequestsHoldNoView(t *testing.T) {
 			return r.signedS3(r.s3App("ana", true), req{method: "PUT", path: s3api.Prefix + "/Songs/new.mp3"})
 		},
 		"an upload by a link": func(r *rig, _ string) req {
-			_, token := r.made("ana", NewShare{Inbox: true, ShareTerms: ShareTerms{Room: new(int64(1 << 30))}})
+			_, token := r.made("ana", api.NewShare{Inbox: true, ShareTerms: api.ShareTerms{Room: new(int64(1 << 30))}})
 			return req{method: "POST", path: endpoint.LinkPath + token + "/files?name=new.mp3"}
 		},
 		"a resumable upload": func(r *rig, _ string) req {

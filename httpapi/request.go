@@ -9,25 +9,27 @@ import (
 
 	"malla/blobs"
 	"malla/cluster/state"
+	"malla/httpapi/api"
 	"malla/httpapi/auth"
 	"malla/httpapi/endpoint"
+	"malla/httpapi/problem"
 )
 
 // The methods in this file, and the other exported ones of call, implement [endpoint.Request].
 
-func (c *call) W() http.ResponseWriter     { return c.w }
-func (c *call) R() *http.Request           { return c.r }
-func (c *call) ID() string                 { return c.w.id }
-func (c *call) Status() int                { return c.w.status }
-func (c *call) Body() io.Reader            { return bodyReader{c.r.Body} }
-func (c *call) Problem(err error) *Problem { return problemOf(c.bodyError(err)) }
-func (c *call) Caller() auth.Caller        { return c.caller }
-func (c *call) View() *state.View          { return c.view }
-func (c *call) SameOrigin() bool           { return c.api.site().origin.Check(c.r) == nil }
-func (c *call) TakeTurn() (func(), error)  { return c.api.guests.tag(c.r.Context(), c.guest()) }
+func (c *call) W() http.ResponseWriter         { return c.w }
+func (c *call) R() *http.Request               { return c.r }
+func (c *call) ID() string                     { return c.w.id }
+func (c *call) Status() int                    { return c.w.status }
+func (c *call) Body() io.Reader                { return bodyReader{c.r.Body} }
+func (c *call) Problem(err error) *api.Problem { return problem.Of(c.bodyError(err)) }
+func (c *call) Caller() auth.Caller            { return c.caller }
+func (c *call) View() *state.View              { return c.view }
+func (c *call) SameOrigin() bool               { return c.api.site().origin.Check(c.r) == nil }
+func (c *call) TakeTurn() (func(), error)      { return c.api.guests.tag(c.r.Context(), c.guest()) }
 
 func (c *call) SendContent(data []byte) {
-	http.ServeContent(&problemWriter{ResponseWriter: c.w, instance: instanceOf(c.w)}, endpoint.OneRange(c.r), "", time.Time{}, bytes.NewReader(data))
+	http.ServeContent(&problem.Writer{ResponseWriter: c.w, RequestID: c.ID()}, endpoint.OneRange(c.r), "", time.Time{}, bytes.NewReader(data))
 }
 
 func (c *call) Repeat(node string, headers ...string) {

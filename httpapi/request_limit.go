@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"malla/cluster/state"
+	"malla/httpapi/problem"
 )
 
 // requestLimit counts each user's requests to this node per minute.
@@ -47,7 +48,7 @@ func (c *call) checkRequestLimit() error {
 	if wait <= 0 {
 		return nil
 	}
-	p := problemOf(state.Errorf(state.Busy, "you have reached your limit of %s requests per minute: wait %s", strconv.FormatInt(most, 10), wait.Round(time.Second)))
+	p := problem.Of(state.Errorf(state.Busy, "you have reached your limit of %s requests per minute: wait %s", strconv.FormatInt(most, 10), wait.Round(time.Second)))
 	p.RetryAfter = wait
 	return p
 }

@@ -17,7 +17,7 @@ func TestRoomIsSetAsideForUploads(t *testing.T) {
 	r.do(req{method: "PATCH", path: "/settings", as: "root", body: map[string]any{"limit_bytes": 10, "limit_uploads": 1}}).want(200)
 	holds := func(bytes, uploads int64) {
 		t.Helper()
-		if u := read[Usage](r.do(req{method: "GET", path: "/usage", as: "ana"}).want(200)); u.Bytes.Used != bytes || *u.Bytes.Left != 10-bytes || u.Uploads.Used != uploads || u.Jobs.Limit != nil {
+		if u := read[api.Usage](r.do(req{method: "GET", path: "/usage", as: "ana"}).want(200)); u.Bytes.Used != bytes || *u.Bytes.Left != 10-bytes || u.Uploads.Used != uploads || u.Jobs.Limit != nil {
 			t.Errorf("there is %+v, want %d bytes and %d uploads", u, bytes, uploads)
 		}
 	}

@@ -28,7 +28,7 @@ func (r *rig) held(want int64, refused *reply, limit string) {
 	if refused != nil && !strings.Contains(string(refused.body), limit) {
 		r.t.Errorf("the refusal does not name the limit: %s", refused.body)
 	}
-	if got := read[Usage](r.do(req{method: "GET", path: "/usage", as: "ana"}).want(200)).Bytes.Used; got != want {
+	if got := read[api.Usage](r.do(req{method: "GET", path: "/usage", as: "ana"}).want(200)).Bytes.Used; got != want {
 		r.t.Errorf("%d bytes are taken, want %d", got, want)
 	}
 }

@@ -13,8 +13,10 @@ import (
 
 	"malla/cluster/state"
 	"malla/cluster/tracing"
+	"malla/httpapi/api"
 	"malla/httpapi/auth"
 	"malla/httpapi/jellyfin"
+	"malla/httpapi/problem"
 )
 
 // response wraps a ResponseWriter and records what the log and the metrics need.
@@ -88,10 +90,10 @@ func (w *response) SetReadDeadline(t time.Time) error {
 // Unwrap lets [http.ResponseController] reach the connection.
 func (w *response) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
-// instanceOf returns the request's URN, for problem responses.
-func instanceOf(w http.ResponseWriter) string {
-	if ans, ok := w.(*response); ok && ans.id != "" {
-		return "urn:malla:request:" + ans.id
+// requestID returns the id of the request that w answers, or "".
+func requestID(w http.ResponseWriter) string {
+	if ans, ok := w.(*response); ok {
+		return ans.id
 	}
 	return ""
 }
@@ -132,7 +134,7 @@ func (a *API) respond(ans *response, r *http.Request, began time.Time) {
 		return
 	}
 	if err := a.catchUp(ans, r); err != nil {
-		writeProblem(ans, problemOf(err), instanceOf(ans))
+		problem.Write(ans, problem.Of(err), requestID(ans))
 		return
 	}
 	if a.roots[r.URL.Path] {
@@ -150,7 +152,7 @@ func (a *API) finish(ans *response, r *http.Request, began time.Time) {
 	if fault != nil && fault != http.ErrAbortHandler {
 		a.cfg.Logger.Error("request panicked", "req", ans.id, "route", ans.route, "err", fmt.Sprint(fault), "stack", string(debug.Stack()))
 		if ans.status == 0 {
-			writeProblem(ans, internal.problem("something went wrong on our side: search the node's log for the id of this request"), instanceOf(ans))
+			problem.Write(ans, problem.Internal.With("something went wrong on our side: search the node's log for the id of this request"), requestID(ans))
 			fault = nil
 		} else {
 			fault = http.ErrAbortHandler
@@ -219,8 +221,8 @@ func (c *call) fail(err error) {
 	}
 	// The error may be based on a state newer than the call's view.
 	c.api.setIndex(c.w.Header(), c.api.cfg.State.View().Index())
-	p := problemOf(err)
-	var known *Problem
+	p := problem.Of(err)
+	var known *api.Problem
 	if p.Status >= 500 && !errors.As(err, &known) && c.r.Context().Err() == nil {
 		log := c.api.cfg.Logger.Warn
 		if p.Status == http.StatusInternalServerError {
@@ -233,6 +235,6 @@ func (c *call) fail(err error) {
 		needed.SetupNeeded, p = true, &needed
 	}
 	if !c.writeProtocolError(p) {
-		writeProblem(c.w, p, instanceOf(c.w))
+		problem.Write(c.w, p, c.ID())
 	}
 }

@@ -3,17 +3,14 @@ package httpapi
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"strings"
 	"testing"
 	"time"
 
-	"malla/blobs"
 	"malla/cluster/state"
 	"malla/httpapi/api"
-	"malla/httpapi/auth"
 )
 
 func TestForeignPagesMayCall(t *testing.T) {
@@ -69,44 +66,6 @@ func TestHeadersOfEveryAnswer(t *testing.T) {
 	}
 	if id := r.do(req{method: "GET", path: "/health", header: []string{"X-Request-Id", "a b\"<"}}).header.Get("X-Request-Id"); id == "a b\"<" {
 		t.Error("any text is a request id")
-	}
-}
-
-func TestProblemsOfErrors(t *testing.T) {
-	for _, row := range []struct {
-		err    error
-		status int
-		retry  bool
-	}{
-		{state.InvalidField("x", "wrong"), 400, false},
-		{state.Errorf(state.Denied, ""), 403, false},
-		{state.Errorf(state.NotFound, ""), 404, false},
-		{state.Errorf(state.Conflict, ""), 409, false},
-		{state.Errorf(state.Stale, ""), 409, false},
-		{state.Errorf(state.NoLeader, ""), 503, true},
-		{state.Errorf(state.Busy, ""), 429, true},
-		{state.Errorf(state.Full, ""), 507, false},
-		{state.Errorf(state.NotMedia, ""), 422, false},
-		{state.Errorf(state.Internal, "secret"), 500, false},
-		{state.Errorf("unheard of", "secret"), 500, false},
-		{fmt.Errorf("import: %w", state.Errorf(state.NotMedia, "no")), 422, false},
-		{auth.ErrSignIn, 401, false},
-		{blobs.ErrFull, 507, false},
-		{blobs.ErrTooLarge, 413, false},
-		{blobs.ErrUnavailable, 503, true},
-		{&http.MaxBytesError{Limit: 1}, 413, false},
-		{context.DeadlineExceeded, 503, true},
-		{errors.New("secret"), 500, false},
-	} {
-		p := problemOf(row.err)
-		if p.Status != row.status || p.Detail == "" || p.Title == "" || (p.RetryAfter > 0) != row.retry || strings.Contains(p.Detail, "secret") {
-			t.Errorf("%v: %+v", row.err, p)
-		}
-	}
-	for kind := range outcomes {
-		if outcomes[kind].kind != string(kind) {
-			t.Errorf("%s is told as %s", kind, outcomes[kind].kind)
-		}
 	}
 }
 
@@ -183,7 +142,7 @@ func TestMetrics(t *testing.T) {
 	r.do(req{method: "POST", path: "/auth/login", body: api.Credentials{Username: "ana", Password: password}}).want(200)
 	r.do(req{method: "GET", path: "/media/song.mp3", as: "ana"}).want(200)
 	r.do(req{method: "GET", path: "/media/song.mp3", as: "ana", header: []string{"Range", "bytes=2-"}}).want(206)
-	r.do(req{method: "POST", path: "/convert", as: "ana", body: ConvertRequest{InputFile: "song.mp3", OutputFormat: "mp3"}}).want(200)
+	r.do(req{method: "POST", path: "/convert", as: "ana", body: api.ConvertRequest{InputFile: "song.mp3", OutputFormat: "mp3"}}).want(200)
 	r.do(req{method: "DELETE", path: "/media/song.mp3", as: "ana"}).want(200)
 	r.do(req{method: "BREW", path: "/x" + strings.Repeat("y", 100)})
 	text := string(r.do(req{method: "GET", path: "/metrics"}).want(200).body)

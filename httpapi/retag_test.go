@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"malla/cluster/state"
+	"malla/httpapi/api"
 	"malla/httpapi/endpoint"
 )
 
@@ -53,7 +54,7 @@ func TestDownloadHeadRetagsNothing(t *testing.T) {
 	r.upgraded()
 	id := r.song("ana", "song.mp3", nil)
 	r.do(req{method: "PATCH", path: "/media/" + id, as: "ana", body: map[string]any{"tags": map[string]any{"title": "New"}}}).want(200)
-	_, token := r.made("ana", NewShare{Media: []string{id}})
+	_, token := r.made("ana", api.NewShare{Media: []string{id}})
 	head := func() *reply {
 		t.Helper()
 		return r.do(req{method: "HEAD", path: endpoint.LinkPath + token + "/media/" + id + "?download=1"}).want(200)

@@ -71,20 +71,20 @@ func newRig(t testing.TB, change ...func(*Config)) *rig {
 	r.library = &plainLibrary{log: r.log, disk: r.disk, now: r.clock.Now}
 	r.mesh = &fewNodes{}
 	r.mesh.set(
-		NodeStatus{ID: "n1", Name: "worker_a", Role: "leader", State: "alive", URL: "http://10.0.0.1:8000", CPU: 0.5, MemoryUsed: 2e6, Tasks: 1, Slots: 2, LoadScore: 40, Converted: 7},
-		NodeStatus{ID: "n2", Name: "worker_b", Role: "voter", State: "dead", URL: "http://10.0.0.2:8000", CPU: 0.9, Failed: 2},
+		api.NodeStatus{ID: "n1", Name: "worker_a", Role: "leader", State: "alive", URL: "http://10.0.0.1:8000", CPU: 0.5, MemoryUsed: 2e6, Tasks: 1, Slots: 2, LoadScore: 40, Converted: 7},
+		api.NodeStatus{ID: "n2", Name: "worker_b", Role: "voter", State: "dead", URL: "http://10.0.0.2:8000", CPU: 0.9, Failed: 2},
 	)
 	r.log.must(t, state.RegisterNode{ID: "n1", Name: "worker_a", At: r.clock.Now()}, state.RegisterNode{ID: "n2", Name: "worker_b", At: r.clock.Now()})
 	r.progress = &figures{}
 	registry := prometheus.NewRegistry()
 	cfg := Config{
 		State: r.log, Proposer: r.log, Library: r.library, Arrive: r.library.Arrive, Blobs: r.disk, Uploads: uploads, Mesh: r.mesh, Progress: r.progress, Streams: shortStreams{}, Uncopied: r.mesh.Uncopied,
-		Formats:    []Format{{Name: "mp3", Kind: "audio", Options: []FormatOption{{Name: "bitrate", Type: "bitrate", Default: "192k"}}}, {Name: "wav", Kind: "audio"}},
+		Formats:    []api.Format{{Name: "mp3", Kind: "audio", Options: []api.FormatOption{{Name: "bitrate", Type: "bitrate", Default: "192k"}}}, {Name: "wav", Kind: "audio"}},
 		Extensions: []string{"mp3", "wav"},
 		Browse: func(context.Context, state.NodeID, string) (api.Directory, error) {
 			return api.Directory{Path: "/mnt/nas", Parent: "/mnt", Folders: []api.Subdirectory{{Name: "films", Path: "/mnt/nas/films"}}}, nil
 		},
-		Purposes: []Purpose{{Name: "phone", Kind: "video", Format: "webm", Options: json.RawMessage(`{"crf":33}`), Text: "for a phone"}},
+		Purposes: []api.Purpose{{Name: "phone", Kind: "video", Format: "webm", Options: json.RawMessage(`{"crf":33}`), Text: "for a phone"}},
 		AsPreset: func(ask state.Conversion) (state.Preset, error) {
 			if ask.Purpose == "phone" {
 				return state.Preset{Kind: "video", Format: "mp3", Options: json.RawMessage(`{}`)}, nil
@@ -208,7 +208,7 @@ func (p *reply) want(status int) *reply {
 		}
 		return p
 	}
-	var problem Problem
+	var problem api.Problem
 	p.read(&problem)
 	if p.header.Get("Content-Type") != "application/problem+json" || problem.Status != status || problem.Type == "" || problem.Title == "" || problem.Detail == "" || problem.Instance == "" {
 		p.t.Errorf("%s: not a whole problem: %s %s", p.what, p.header.Get("Content-Type"), p.body)
@@ -220,7 +220,7 @@ func (p *reply) want(status int) *reply {
 func (p *reply) refused(status int, field string) *reply {
 	p.t.Helper()
 	p.want(status)
-	if got := read[Problem](p).Field; got != field {
+	if got := read[api.Problem](p).Field; got != field {
 		p.t.Errorf("%s: field %q, want %q: %s", p.what, got, field, p.body)
 	}
 	return p
@@ -250,7 +250,7 @@ func (r *rig) token(name string) string {
 		if name == "root" {
 			q = req{method: "POST", path: "/auth/setup", body: map[string]string{"token": setupToken, "username": name, "password": password}}
 		}
-		r.tokens[name] = read[Token](r.do(q).want(200)).AccessToken
+		r.tokens[name] = read[api.Token](r.do(q).want(200)).AccessToken
 	}
 	return r.tokens[name]
 }
@@ -266,10 +266,10 @@ func (r *rig) user(name string) state.User {
 }
 
 // put uploads a file for the user.
-func (r *rig) put(as, name, content string) Media {
+func (r *rig) put(as, name, content string) api.Media {
 	r.t.Helper()
 	body, kind := form(r.t, name, content)
-	return read[Uploaded](r.do(req{method: "POST", path: "/upload", as: as, header: []string{"Content-Type", kind}, body: body}).want(200)).Item
+	return read[api.Uploaded](r.do(req{method: "POST", path: "/upload", as: as, header: []string{"Content-Type", kind}, body: body}).want(200)).Item
 }
 
 func form(t testing.TB, name, content string) ([]byte, string) {
@@ -289,7 +289,7 @@ func form(t testing.TB, name, content string) ([]byte, string) {
 func (r *rig) queue(as, name string) string {
 	r.t.Helper()
 	r.put(as, name, "sound of "+name)
-	return read[Converting](r.do(req{method: "POST", path: "/convert", as: as, body: map[string]string{"input_file": name, "output_format": "mp3"}}).want(200)).JobID
+	return read[api.Converting](r.do(req{method: "POST", path: "/convert", as: as, body: map[string]string{"input_file": name, "output_format": "mp3"}}).want(200)).JobID
 }
 
 // assign gives the job's task to the first node; finish makes it end well.

@@ -29,7 +29,7 @@ func TestRightsLeaveNothingWhenTheyEnd(t *testing.T) {
 		deleted = func(who string) func(*rig) { return asked("DELETE", "/users/"+who, "root", nil) }
 		signOut = asked("DELETE", "/auth/sessions/current", "ana", nil)
 		logout  = asked("POST", "/auth/logout", "ana", nil)
-		changed = asked("PUT", "/auth/password", "ana", NewPassword{Password: password, New: "another horse"})
+		changed = asked("PUT", "/auth/password", "ana", api.NewPassword{Password: password, New: "another horse"})
 		closed  = func(r *rig) { r.closeGrants("ana") }
 	)
 	for _, row := range []struct {
@@ -40,28 +40,28 @@ func TestRightsLeaveNothingWhenTheyEnd(t *testing.T) {
 	}{
 		{"a session", getting("/media", "ana"), ends{"signed out": signOut, "signed out everywhere": logout, "locked": locked("ana"), "deleted": deleted("ana")}, 401},
 		{"a pass", func(r *rig) req {
-			r.tokens["pass"] = read[Token](r.do(req{method: "POST", path: "/auth/pass", as: "ana"}).want(200)).AccessToken
+			r.tokens["pass"] = read[api.Token](r.do(req{method: "POST", path: "/auth/pass", as: "ana"}).want(200)).AccessToken
 			return req{method: "GET", path: "/media", as: "pass"}
 		}, ends{"signed out": signOut, "locked": locked("ana"), "another password": changed}, 401},
 		{"an administrator's session", getting("/users", "boss"), ends{"demoted": demoted("boss"), "locked": locked("boss")}, 401},
 		{"a token", func(r *rig) req {
-			r.script("ana", NewScriptToken{Name: "cron", Scopes: []string{"read"}, Days: 1})
+			r.script("ana", api.NewScriptToken{Name: "cron", Scopes: []string{"read"}, Days: 1})
 			return req{method: "GET", path: "/media", as: "cron"}
 		}, ends{"removed": asked("DELETE", "/auth/tokens/cron", "ana", nil), "locked": locked("ana"), "another password": changed, "over": func(r *rig) { r.clock.pass(25 * time.Hour) }}, 401},
 
 		{"an invitation", func(r *rig) req {
-			made := read[Invitation](r.do(req{method: "POST", path: "/invitations", as: "boss", body: NewInvitation{Role: "admin"}}).want(200))
+			made := read[api.Invitation](r.do(req{method: "POST", path: "/invitations", as: "boss", body: api.NewInvitation{Role: "admin"}}).want(200))
 			return req{method: "POST", path: "/auth/signup", body: api.Newcomer{Username: "carol", Password: password, Invitation: behindHash(made.URL, "invite")}}
 		}, ends{"maker locked": locked("boss"), "maker demoted": demoted("boss"), "maker deleted": deleted("boss")}, 404},
 		{"a link for another password", func(r *rig) req {
-			made := read[Link](r.do(req{method: "POST", path: "/users/root/reset", as: "boss"}).want(200))
-			return req{method: "POST", path: "/auth/reset", body: ResetPassword{Token: behindHash(made.URL, "reset"), Password: "a stranger's horse"}}
+			made := read[api.Link](r.do(req{method: "POST", path: "/users/root/reset", as: "boss"}).want(200))
+			return req{method: "POST", path: "/auth/reset", body: api.ResetPassword{Token: behindHash(made.URL, "reset"), Password: "a stranger's horse"}}
 		}, ends{"maker locked": locked("boss"), "maker demoted": demoted("boss"), "maker deleted": deleted("boss"),
-			"its user has another password": asked("PUT", "/auth/password", "root", NewPassword{Password: password, New: "another horse"})}, 404},
+			"its user has another password": asked("PUT", "/auth/password", "root", api.NewPassword{Password: password, New: "another horse"})}, 404},
 
 		{"a signed address", func(r *rig) req { return r.signed("ana") }, ends{"signed out": signOut, "signed out everywhere": logout, "locked": locked("ana"), "item deleted": asked("DELETE", "/media/song.mp3", "ana", nil)}, 403},
 		{"a signed address of a token", func(r *rig) req {
-			r.script("ana", NewScriptToken{Name: "tv", Scopes: []string{"read"}, Days: 1})
+			r.script("ana", api.NewScriptToken{Name: "tv", Scopes: []string{"read"}, Days: 1})
 			return r.signed("tv")
 		}, ends{"token removed": asked("DELETE", "/auth/tokens/tv", "ana", nil), "another password": changed, "locked": locked("ana")}, 403},
 		{"a stream by a signed address", func(r *rig) req {
@@ -96,18 +96,18 @@ func TestRightsLeaveNothingWhenTheyEnd(t *testing.T) {
 			return req{method: "FINISH", path: job, as: "ana"}
 		}, ends{"locked": func(r *rig) { locked("ana")(r); patched("ana", map[string]any{"locked": false})(r); r.again("ana") }}, 404},
 
-		{"a public link", func(r *rig) req { return req{method: "GET", path: r.linked(NewShare{Media: []string{"song.mp3"}})} },
+		{"a public link", func(r *rig) req { return req{method: "GET", path: r.linked(api.NewShare{Media: []string{"song.mp3"}})} },
 			ends{"ended": func(r *rig) { r.unlink() }, "owner locked": locked("ana"), "owner deleted": deleted("ana"), "item deleted": asked("DELETE", "/media/song.mp3", "ana", nil)}, 404},
 		{"an inbox", func(r *rig) req {
-			return req{method: "POST", path: r.linked(NewShare{Inbox: true, ShareTerms: ShareTerms{Room: new(int64(1000))}}) + "/files?name=new.mp3", body: "sound"}
+			return req{method: "POST", path: r.linked(api.NewShare{Inbox: true, ShareTerms: api.ShareTerms{Room: new(int64(1000))}}) + "/files?name=new.mp3", body: "sound"}
 		}, ends{"ended": func(r *rig) { r.unlink() }, "owner locked": locked("ana")}, 404},
 		{"the mark of a visitor who knew the password", func(r *rig) req {
-			path := r.linked(NewShare{Media: []string{"song.mp3"}, ShareTerms: ShareTerms{Password: new("open sesame")}})
+			path := r.linked(api.NewShare{Media: []string{"song.mp3"}, ShareTerms: api.ShareTerms{Password: new("open sesame")}})
 			set := r.do(req{method: "POST", path: path + "/password", body: api.ShownPassword{Password: "open sesame"}}).want(200).header.Get("Set-Cookie")
 			mark, _, _ := strings.Cut(set, ";")
 			return req{method: "GET", path: path, header: []string{"Cookie", mark}}
 		}, ends{"another password": func(r *rig) {
-			r.do(req{method: "PATCH", path: "/shares/" + r.shared(), as: "ana", body: ShareTerms{Password: new("close sesame")}}).want(200)
+			r.do(req{method: "PATCH", path: "/shares/" + r.shared(), as: "ana", body: api.ShareTerms{Password: new("close sesame")}}).want(200)
 		}}, 401},
 	} {
 		row.ends["nothing"] = func(*rig) {}
@@ -164,20 +164,20 @@ func (r *rig) boss() {
 // again signs the user in anew.
 func (r *rig) again(who string) {
 	r.t.Helper()
-	r.tokens[who] = read[Token](r.signIn(who, password).want(200)).AccessToken
+	r.tokens[who] = read[api.Token](r.signIn(who, password).want(200)).AccessToken
 }
 
 // signed is a request by a signed address to ana's song.
 func (r *rig) signed(as string) req {
 	r.t.Helper()
 	m, _ := r.log.View().MediaByName(r.user("ana").ID, "song.mp3")
-	return req{method: "GET", path: read[SignedURL](r.do(req{method: "POST", path: "/media/" + string(m.ID) + "/url", as: as}).want(200)).URL}
+	return req{method: "GET", path: read[api.SignedURL](r.do(req{method: "POST", path: "/media/" + string(m.ID) + "/url", as: as}).want(200)).URL}
 }
 
 // opened opens ana's library to somebody, and returns the id of her song.
 func (r *rig) opened(to string) string {
 	r.t.Helper()
-	asked("POST", "/grants", "ana", Opening{User: to})(r)
+	asked("POST", "/grants", "ana", api.Opening{User: to})(r)
 	m, _ := r.log.View().MediaByName(r.user("ana").ID, "song.mp3")
 	return string(m.ID)
 }
@@ -199,7 +199,7 @@ func (r *rig) closeGrants(owner string) {
 
 func (r *rig) converting(as, item string) string {
 	r.t.Helper()
-	return read[Converting](r.do(req{method: "POST", path: "/convert", as: as, body: ConvertRequest{InputFile: item, OutputFormat: "mp3"}}).want(200)).JobID
+	return read[api.Converting](r.do(req{method: "POST", path: "/convert", as: as, body: api.ConvertRequest{InputFile: item, OutputFormat: "mp3"}}).want(200)).JobID
 }
 
 // finishOr does the request, or where that is to FINISH a job does that, and then asks
@@ -214,9 +214,9 @@ func (r *rig) finishOr(q req) *reply {
 }
 
 // linked makes a public link of ana's, and returns the path of its page.
-func (r *rig) linked(ask NewShare) string {
+func (r *rig) linked(ask api.NewShare) string {
 	r.t.Helper()
-	page := read[Share](r.do(req{method: "POST", path: "/shares", as: "ana", body: ask}).want(200)).Page
+	page := read[api.Share](r.do(req{method: "POST", path: "/shares", as: "ana", body: ask}).want(200)).Page
 	return page[strings.Index(page, endpoint.LinkPath):]
 }
 
@@ -303,7 +303,7 @@ func TestRightsEndRunningWork(t *testing.T) {
 					}
 				})
 				r.upgraded()
-				r.script("root", NewScriptToken{Name: "runs", Scopes: []string{"backup", "everything"}})
+				r.script("root", api.NewScriptToken{Name: "runs", Scopes: []string{"backup", "everything"}})
 				ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 				defer cancel()
 				ask, _ := http.NewRequestWithContext(ctx, "GET", r.url+path, nil)
@@ -351,15 +351,15 @@ func TestRightsEndRunningDownloads(t *testing.T) {
 		}, ends{"app removed": asked("DELETE", "/auth/tokens/reader", "ana", nil)}},
 		{"a signed address", func(r *rig, _ string) req { return r.signed("ana") }, ends{"signed out": signOut}},
 		{"a public link", func(r *rig, id string) req {
-			return req{method: "GET", path: r.linked(NewShare{Media: []string{id}}) + "/media/" + id}
+			return req{method: "GET", path: r.linked(api.NewShare{Media: []string{id}}) + "/media/" + id}
 		}, ends{"ended": (*rig).unlink}},
 		{"several files", func(_ *rig, id string) req { return req{method: "GET", path: "/archive?media=" + id, as: "eve"} },
 			ends{"closed": closed, "signed out": asked("DELETE", "/auth/sessions/current", "eve", nil)}},
 		{"the archive of a public link", func(r *rig, id string) req {
-			return req{method: "GET", path: r.linked(NewShare{Media: []string{id}}) + "/archive"}
+			return req{method: "GET", path: r.linked(api.NewShare{Media: []string{id}}) + "/archive"}
 		}, ends{"ended": (*rig).unlink}},
 		{"one of the files of a public link", func(r *rig, id string) req {
-			return req{method: "GET", path: r.linked(NewShare{Media: []string{id, r.song("ana", "other.mp3", nil)}}) + "/media/" + id}
+			return req{method: "GET", path: r.linked(api.NewShare{Media: []string{id, r.song("ana", "other.mp3", nil)}}) + "/media/" + id}
 		}, ends{"deleted": asked("DELETE", "/media/song.mp3", "ana", nil), "expired": func(r *rig) { r.clock.pass(8 * 24 * time.Hour) }}},
 	} {
 		row.ends["nothing"] = func(*rig) {}
@@ -424,9 +424,9 @@ func (l *lateReader) Write(p []byte) (int, error) {
 func TestRevokingFailsWithoutALeader(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
-	link, _ := r.made("root", NewShare{Media: []string{r.song("root", "song.mp3", nil)}})
-	r.script("root", NewScriptToken{Name: "cron", Scopes: []string{"read"}})
-	grant := read[Grant](r.do(req{method: "POST", path: "/grants", as: "root", body: Opening{User: r.user("ana").Name}}).want(200))
+	link, _ := r.made("root", api.NewShare{Media: []string{r.song("root", "song.mp3", nil)}})
+	r.script("root", api.NewScriptToken{Name: "cron", Scopes: []string{"read"}})
+	grant := read[api.Grant](r.do(req{method: "POST", path: "/grants", as: "root", body: api.Opening{User: r.user("ana").Name}}).want(200))
 	r.log.lead(false)
 	for _, path := range []string{
 		"/auth/tokens/cron", "/auth/sessions", "/auth/sessions/current", "/grants/" + grant.ID, "/shares/" + link.ID,
@@ -434,7 +434,7 @@ func TestRevokingFailsWithoutALeader(t *testing.T) {
 		r.do(req{method: "DELETE", path: path, as: "root"}).want(503)
 	}
 	r.do(req{method: "POST", path: "/auth/logout", as: "root"}).want(503)
-	r.do(req{method: "PUT", path: "/auth/second-factor", as: "root", body: NewSecondFactor{Password: password}}).want(503)
+	r.do(req{method: "PUT", path: "/auth/second-factor", as: "root", body: api.NewSecondFactor{Password: password}}).want(503)
 }
 
 func TestRevokingAGrantKeepsTheOthers(t *testing.T) {
@@ -444,7 +444,7 @@ func TestRevokingAGrantKeepsTheOthers(t *testing.T) {
 	grants := map[string]string{}
 	for _, name := range []string{"a.mp3", "b.mp3", "c.mp3"} {
 		path := "/media/" + r.song("ana", name, nil) + "/grants"
-		grants[name] = read[Grant](r.do(req{method: "POST", path: path, as: "ana", body: Opening{User: "bob"}}).want(200)).ID
+		grants[name] = read[api.Grant](r.do(req{method: "POST", path: path, as: "ana", body: api.Opening{User: "bob"}}).want(200)).ID
 	}
 	asked("DELETE", "/grants/"+grants["b.mp3"], "ana", nil)(r)
 	for name, status := range map[string]int{"a.mp3": 200, "b.mp3": 404, "c.mp3": 200} {

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"malla/httpapi/api"
 	"malla/httpapi/auth"
 )
 
@@ -30,12 +31,12 @@ func TestRightsOfRefusedCallers(t *testing.T) {
 			}
 			for name, scope := range tokens {
 				if rt.scope&scope == 0 {
-					r.script("ana", NewScriptToken{Name: name, Scopes: []string{name}})
+					r.script("ana", api.NewScriptToken{Name: name, Scopes: []string{name}})
 					refused(name, 403)
 				}
 			}
 			if rt.right != auth.Anyone && rt.right != auth.Scraper {
-				r.script("ana", NewScriptToken{Name: "ended", Scopes: []string{"everything"}})
+				r.script("ana", api.NewScriptToken{Name: "ended", Scopes: []string{"everything"}})
 				asked("DELETE", "/auth/tokens/ended", "ana", nil)(r)
 				asked("DELETE", "/auth/sessions/current", "ana", nil)(r)
 				refused("ended", 401)

@@ -128,7 +128,7 @@ func TestRights(t *testing.T) {
 				if as == "eve" {
 					r.upgraded()
 					r.token("eve")
-					r.do(req{method: "POST", path: "/grants", as: "ana", body: Opening{User: "eve"}}).want(200)
+					r.do(req{method: "POST", path: "/grants", as: "ana", body: api.Opening{User: "eve"}}).want(200)
 				}
 				if role := map[string]string{"vic": "viewer", "kid": "child"}[as]; role != "" {
 					r.house("ana")
@@ -223,7 +223,7 @@ func (r *rig) aRequest(rt route) req {
 	case rt.path == "/series/:id/taste":
 		r.upgraded()
 		replace(":id", r.put("ana", "Sea S01E01.mp4", "film").SeriesID)
-		q.body = TasteChange{Favourite: new(true)}
+		q.body = api.TasteChange{Favourite: new(true)}
 	case rt.path == "/series/:id":
 		r.upgraded()
 		replace(":id", r.put("ana", "Sea S01E01.mp4", "film").SeriesID)
@@ -237,11 +237,11 @@ func (r *rig) aRequest(rt route) req {
 		}
 		replace(":ref", r.put("ana", "song.mp3", "sound").ID)
 		replace("*part", masterPart)
-		q.body = ConvertRequest{InputFile: "song.mp3", OutputFormat: "mp3"}
+		q.body = api.ConvertRequest{InputFile: "song.mp3", OutputFormat: "mp3"}
 	case strings.HasPrefix(rt.path, "/temp-files"), strings.HasPrefix(rt.path, "/convert/"):
 		r.upgraded()
 		replace(":id", read[api.TempFile](r.do(req{method: "POST", path: "/temp-files?name=song.wav", as: "ana", body: "sound"}).want(200)).ID)
-		q.body = map[string]any{"/temp-files": "sound", "/convert/check": ConvertRequest{OutputFormat: "mp3"}, "/convert/inputs": api.InputSearch{Sizes: []int64{5}}}[rt.path]
+		q.body = map[string]any{"/temp-files": "sound", "/convert/check": api.ConvertRequest{OutputFormat: "mp3"}, "/convert/inputs": api.InputSearch{Sizes: []int64{5}}}[rt.path]
 	case strings.HasPrefix(rt.path, "/search"):
 		q.path += "?q=song"
 	case rt.path == "/debug/pprof/*profile":
@@ -262,7 +262,7 @@ func (r *rig) aRequest(rt route) req {
 	case strings.HasPrefix(rt.path, "/cluster/join-codes"):
 		r.upgraded()
 	case rt.path == "/cluster/secret/rotate":
-		q.body = RotateRequest{}
+		q.body = api.RotateRequest{}
 		r.token("ana")
 	case strings.HasPrefix(rt.path, "/sources"):
 		r.upgraded()
@@ -270,15 +270,15 @@ func (r *rig) aRequest(rt route) req {
 		r.log.Propose(r.t.Context(), state.RegisterNode{ID: "n1", Name: "worker_a", Level: state.Level, At: time.Now()})
 		r.log.Propose(r.t.Context(), state.AddSource{Source: state.Source{ID: "s", Node: "n1", Dir: "/mnt/a", Owner: r.user("root").ID}})
 		replace(":id", "s")
-		q.body = NewSource{Dir: "/mnt/b", Node: "n1"}
+		q.body = api.NewSource{Dir: "/mnt/b", Node: "n1"}
 		if rt.method == "PATCH" {
-			q.body = SourceChange{Copies: new(1)}
+			q.body = api.SourceChange{Copies: new(1)}
 		}
 	case strings.HasPrefix(rt.path, "/folders/"):
 		r.upgraded()
 		r.putAt("ana", "Songs/song.mp3", "sound")
 		replace("*path", "Songs")
-		q.body = FolderChange{Path: "Old/Songs"}
+		q.body = api.FolderChange{Path: "Old/Songs"}
 	case strings.HasPrefix(rt.path, api.WaitingPath):
 		replace(":id", r.waitingUpload("ana"))
 	case strings.HasPrefix(rt.path, "/pins"):
@@ -293,7 +293,7 @@ func (r *rig) aRequest(rt route) req {
 		replace(":id", item.ID)
 	case strings.HasPrefix(rt.path, "/jobs/"):
 		replace(":id", r.queue("ana", "song.mp3"))
-		q.body = JobChange{Priority: "low"}
+		q.body = api.JobChange{Priority: "low"}
 	case strings.HasPrefix(rt.path, "/files/"):
 		q.header = []string{"Tus-Resumable", "1.0.0"}
 		if rt.path == "/files/:id" {
@@ -319,9 +319,9 @@ func (r *rig) aRequest(rt route) req {
 		q.body = struct{}{}
 	case strings.HasPrefix(rt.path, "/auth/sessions") || strings.HasPrefix(rt.path, "/auth/tokens") || rt.path == "/auth/apps":
 		r.upgraded()
-		q.body = NewScriptToken{Name: "cron", Scopes: []string{"read"}}
+		q.body = api.NewScriptToken{Name: "cron", Scopes: []string{"read"}}
 		if rt.path == "/auth/apps" {
-			q.body = NewApp{Name: "phone"}
+			q.body = api.NewApp{Name: "phone"}
 		}
 		if rt.path == "/auth/tokens/:id" {
 			r.do(req{method: "POST", path: "/auth/tokens", as: "ana", body: q.body}).want(200)
@@ -332,9 +332,9 @@ func (r *rig) aRequest(rt route) req {
 		r.upgraded()
 		r.put("ana", "song.mp3", "sound")
 		if q.body = struct{}{}; rt.path == "/shares" {
-			q.body = NewShare{Media: []string{"song.mp3"}}
+			q.body = api.NewShare{Media: []string{"song.mp3"}}
 		}
-		made := read[Shared](r.do(req{method: "POST", path: "/share/song.mp3", as: "ana"}).want(200))
+		made := read[api.Shared](r.do(req{method: "POST", path: "/share/song.mp3", as: "ana"}).want(200))
 		replace(":id", made.ID)
 		replace(":token", made.URL[len(made.URL)-32:])
 	default:
@@ -379,7 +379,7 @@ func TestForgettingANode(t *testing.T) {
 func TestNodesTellUsersLessThanAdministrators(t *testing.T) {
 	r := newRig(t)
 	for as, detailed := range map[string]bool{"ana": false, "root": true} {
-		list := read[struct{ Nodes []NodeStatus }](r.do(req{method: "GET", path: "/nodes", as: as}).want(200)).Nodes
+		list := read[struct{ Nodes []api.NodeStatus }](r.do(req{method: "GET", path: "/nodes", as: as}).want(200)).Nodes
 		if len(list) != 2 || list[0].Name != "worker_a" || !list[0].Self || list[1].Self || list[0].URL == "" || list[0].Role != "leader" || (list[0].CPU != 0) != detailed {
 			t.Errorf("%s sees %+v", as, list)
 		}
@@ -403,13 +403,13 @@ func TestEveryWayToASong(t *testing.T) {
 	r.upgraded()
 	add := func(path, album string) string {
 		id := r.putAt("ana", path, "sound of "+path).ID
-		r.do(req{method: "PATCH", path: "/media/" + id, as: "ana", body: MediaChange{Tags: map[string]*string{"album": &album, "artist": new("Sea")}}}).want(200)
+		r.do(req{method: "PATCH", path: "/media/" + id, as: "ana", body: api.MediaChange{Tags: map[string]*string{"album": &album, "artist": new("Sea")}}}).want(200)
 		r.look(id)
 		return id
 	}
 	song, secret := add("Sea/1.mp3", "Waves"), add("Sea/2.mp3", "Secret")
-	album := read[Media](r.do(req{method: "GET", path: "/media/" + song + "/info", as: "ana"}).want(200)).AlbumID
-	list := read[Playlist](r.do(req{method: "POST", path: "/playlists", as: "ana", body: NewPlaylist{Name: "Mix", Media: []string{song}}}).want(200)).ID
+	album := read[api.Media](r.do(req{method: "GET", path: "/media/" + song + "/info", as: "ana"}).want(200)).AlbumID
+	list := read[api.Playlist](r.do(req{method: "POST", path: "/playlists", as: "ana", body: api.NewPlaylist{Name: "Mix", Media: []string{song}}}).want(200)).ID
 	people := strings.Fields("ana eve song album list kid viewer bob root locked deleted")
 	for _, who := range people {
 		r.token(who)
@@ -419,16 +419,16 @@ func TestEveryWayToASong(t *testing.T) {
 	for to, path := range map[string]string{
 		"eve": "/grants", "song": "/media/" + song + "/grants", "album": "/albums/" + album + "/grants", "list": "/playlists/" + list + "/grants", "kid": "/albums/" + album + "/grants", "viewer": "/media/" + song + "/grants",
 	} {
-		asked("POST", path, "ana", Opening{User: to})(r)
+		asked("POST", path, "ana", api.Opening{User: to})(r)
 	}
-	apps, keys := map[string]App{"": {}}, map[string][]string{}
+	apps, keys := map[string]api.App{"": {}}, map[string][]string{}
 	for _, who := range people {
 		apps[who], keys[who] = r.s3App(who, true), r.appKey(who, true)
 	}
 	patched("locked", map[string]any{"locked": true})(r)
 	asked("DELETE", "/users/deleted", "root", nil)(r)
 
-	api := func(method, path string, body any) func(who, id string) bool {
+	viaAPI := func(method, path string, body any) func(who, id string) bool {
 		return func(who, id string) bool {
 			return r.do(req{method: method, path: strings.ReplaceAll(path, "ID", id), as: who, body: body}).status < 300
 		}
@@ -462,7 +462,7 @@ func TestEveryWayToASong(t *testing.T) {
 	}
 	shared := map[string]string{}
 	for _, id := range []string{song, secret} {
-		_, shared[id] = r.made("ana", NewShare{Media: []string{id}})
+		_, shared[id] = r.made("ana", api.NewShare{Media: []string{id}})
 	}
 	link := func(path string) func(who, id string) bool {
 		return func(who, id string) bool {
@@ -480,23 +480,23 @@ func TestEveryWayToASong(t *testing.T) {
 		ask            func(who, id string) bool
 		song, secret   string // who gets in
 	}{
-		{"API", "bytes", api("GET", "/media/ID", nil), open, whole},
-		{"API", "details", api("GET", "/media/ID/info", nil), open, whole},
-		{"API", "cover", api("GET", "/media/ID/poster", nil), open, whole},
-		{"API", "waveform", api("GET", "/media/ID/waveform.json", nil), open, whole},
-		{"API", "stream", api("GET", "/media/ID/hls/"+masterPart, nil), open, whole},
-		{"API", "signed address", api("POST", "/media/ID/url", nil), open, whole},
+		{"API", "bytes", viaAPI("GET", "/media/ID", nil), open, whole},
+		{"API", "details", viaAPI("GET", "/media/ID/info", nil), open, whole},
+		{"API", "cover", viaAPI("GET", "/media/ID/poster", nil), open, whole},
+		{"API", "waveform", viaAPI("GET", "/media/ID/waveform.json", nil), open, whole},
+		{"API", "stream", viaAPI("GET", "/media/ID/hls/"+masterPart, nil), open, whole},
+		{"API", "signed address", viaAPI("POST", "/media/ID/url", nil), open, whole},
 		{"API", "search", func(who, id string) bool {
 			return strings.Contains(string(r.do(req{method: "GET", path: "/search?q=sea", as: who}).body), `"id":"`+id+`"`)
 		}, open, whole},
-		{"API", "zip", api("GET", "/archive?media=ID", nil), open, whole},
-		{"API", "folder as zip", api("GET", "/archive?folder=Sea&owner=ana", nil), whole, whole},
-		{"API", "edit", api("PATCH", "/media/ID", MediaChange{Tags: map[string]*string{"genre": new("Salt")}}), own, own},
-		{"API", "open to others", api("POST", "/media/ID/grants", Opening{User: "eve"}), own, own},
+		{"API", "zip", viaAPI("GET", "/archive?media=ID", nil), open, whole},
+		{"API", "folder as zip", viaAPI("GET", "/archive?folder=Sea&owner=ana", nil), whole, whole},
+		{"API", "edit", viaAPI("PATCH", "/media/ID", api.MediaChange{Tags: map[string]*string{"genre": new("Salt")}}), own, own},
+		{"API", "open to others", viaAPI("POST", "/media/ID/grants", api.Opening{User: "eve"}), own, own},
 		{"API", "convert", func(who, id string) bool {
-			return api("POST", "/convert", ConvertRequest{InputFile: id, OutputFormat: "mp3"})(who, id)
+			return viaAPI("POST", "/convert", api.ConvertRequest{InputFile: id, OutputFormat: "mp3"})(who, id)
 		}, "ana eve song album list", whole}, // into their own library
-		{"API", "link", api("POST", "/share/ID", nil), own, own},
+		{"API", "link", viaAPI("POST", "/share/ID", nil), own, own},
 		{"apps", "details", rest("getSong"), open, whole},
 		{"apps", "bytes", rest("stream"), open, whole},
 		{"apps", "download", rest("download"), open, whole},
@@ -519,17 +519,17 @@ func TestEveryWayToASong(t *testing.T) {
 			if who != "ana" {
 				r.s3(apps[who], "DELETE", "/Sea/"+name[id], "")
 			}
-			return !api("GET", "/media/ID", nil)("ana", id)
+			return !viaAPI("GET", "/media/ID", nil)("ana", id)
 		}, "", ""},
-		{"temporary files", "bytes", api("GET", "/temp-files/ID", nil), "", ""},
-		{"temporary files", "delete", api("DELETE", "/temp-files/ID", nil), "", ""},
-		{"uploads", "what ana sends", api("HEAD", "/files/ID", nil), "", ""},
+		{"temporary files", "bytes", viaAPI("GET", "/temp-files/ID", nil), "", ""},
+		{"temporary files", "delete", viaAPI("DELETE", "/temp-files/ID", nil), "", ""},
+		{"uploads", "what ana sends", viaAPI("HEAD", "/files/ID", nil), "", ""},
 		{"WebDAV", "delete", func(who, id string) bool { return who != "ana" && dav("DELETE")(who, id) }, "", ""},
 		{"WebDAV", "move", func(who, id string) bool {
 			return who != "ana" && dav("MOVE", "Destination", "/dav/mine.mp3")(who, id)
 		}, "", ""},
-		{"API", "delete", func(who, id string) bool { return who != "ana" && api("DELETE", "/media/ID", nil)(who, id) }, "", ""},
-		{"API", "bytes afterwards", api("GET", "/media/ID", nil), open, whole},
+		{"API", "delete", func(who, id string) bool { return who != "ana" && viaAPI("DELETE", "/media/ID", nil)(who, id) }, "", ""},
+		{"API", "bytes afterwards", viaAPI("GET", "/media/ID", nil), open, whole},
 	} {
 		seen[row.protocol] = true
 		for id, want := range map[string]string{song: row.song, secret: row.secret} {

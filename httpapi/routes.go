@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"malla/httpapi/api"
 	"malla/httpapi/auth"
 	"malla/httpapi/endpoint"
 	"malla/httpapi/openapi"
@@ -62,8 +63,8 @@ func allRoutes(others []endpoint.Group) (all []mounted) {
 // A mounted route is a route of this or another package.
 type mounted struct {
 	route
-	foreign bool                                  // see [endpoint.Group]
-	refuse  func(endpoint.Request, *Problem) bool // see [endpoint.Route]
+	foreign bool                                      // see [endpoint.Group]
+	refuse  func(endpoint.Request, *api.Problem) bool // see [endpoint.Route]
 }
 
 // params holds the parameters shared by several routes.
@@ -77,7 +78,7 @@ var params = struct{ bytes, save, size, words, favourite, audiobook, genre, whos
 	genre:     openapi.Query("genre", "Only songs and films of this genre", ""),
 	whose:     openapi.Query("whose", "`shared`: files shared with you. `all`: those and your own", []string{"mine", "shared", "all"}),
 	offset:    openapi.Query("offset", "Number of results to skip", 0),
-	newest:    openapi.Query("consistency", "How up to date the response must be. `stale`: the node's current state, without waiting. `session`: at least as new as the `X-Malla-Index` that you send. `strong`: includes every change that any node has confirmed", []string{string(Stale), string(Session), string(Strong)}),
+	newest:    openapi.Query("consistency", "How up to date the response must be. `stale`: the node's current state, without waiting. `session`: at least as new as the `X-Malla-Index` that you send. `strong`: includes every change that any node has confirmed", []string{string(api.Stale), string(api.Session), string(api.Strong)}),
 	prefer:    openapi.Header("Prefer", "`respond-async`: in offline mode, a node without a majority may keep the upload for later, and answer 202"),
 	tus:       openapi.Header("Tus-Resumable", "Protocol version", "1.0.0"),
 }

@@ -3,12 +3,13 @@ package httpapi
 import (
 	"bytes"
 	"context"
-	"crypto/md5" //nolint:gosec // the protocol wants it
+	"crypto/md5"
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"github.com/aws/smithy-go"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -21,26 +22,25 @@ import (
 	"testing"
 	"time"
 
-	s3api "malla/httpapi/s3"
-
 	"github.com/aws/aws-sdk-go-v2/aws"
 	v4 "github.com/aws/aws-sdk-go-v2/aws/signer/v4"
 	"github.com/aws/aws-sdk-go-v2/service/s3"
 	"github.com/aws/aws-sdk-go-v2/service/s3/types"
-	"github.com/aws/smithy-go"
 
 	"malla/blobs"
+	"malla/httpapi/api"
+	s3api "malla/httpapi/s3"
 )
 
 // s3App is an app of the user's that may change files, or only read.
-func (r *rig) s3App(user string, files bool) App {
+func (r *rig) s3App(user string, files bool) api.App {
 	r.t.Helper()
 	r.upgraded()
-	return read[App](r.do(req{method: "POST", path: "/auth/apps", as: user, body: NewApp{Name: "s3 " + rand.Text(), Files: files}}).want(200))
+	return read[api.App](r.do(req{method: "POST", path: "/auth/apps", as: user, body: api.NewApp{Name: "s3 " + rand.Text(), Files: files}}).want(200))
 }
 
 // signedS3 is a request with the signature of an app. Its body is a text, or nothing.
-func (r *rig) signedS3(app App, q req) req {
+func (r *rig) signedS3(app api.App, q req) req {
 	r.t.Helper()
 	text, _ := q.body.(string)
 	request, err := http.NewRequest(q.method, r.url+q.path, nil)
@@ -65,7 +65,7 @@ func (r *rig) signedS3(app App, q req) req {
 }
 
 // s3 asks as a program does.
-func (r *rig) s3(app App, method, path, body string, header ...string) *reply {
+func (r *rig) s3(app api.App, method, path, body string, header ...string) *reply {
 	r.t.Helper()
 	return r.do(r.signedS3(app, req{method: method, path: s3api.Prefix + path, body: body, header: header}))
 }
@@ -101,7 +101,7 @@ func (r *rig) anS3Request(rt route, q *req) bool {
 }
 
 // sdk is Amazon's own library for an app.
-func sdk(address string, app App, client *http.Client) *s3.Client {
+func sdk(address string, app api.App, client *http.Client) *s3.Client {
 	return s3.New(s3.Options{
 		BaseEndpoint: aws.String(address + s3api.Prefix), UsePathStyle: true, Region: "us-east-1", HTTPClient: client,
 		RetryMaxAttempts: 1, Credentials: aws.CredentialsProviderFunc(func(context.Context) (aws.Credentials, error) {
@@ -111,7 +111,7 @@ func sdk(address string, app App, client *http.Client) *s3.Client {
 }
 
 // sdkRig is a rig whose clock is right: the library signs with the real time.
-func sdkRig(t *testing.T) (*rig, App) {
+func sdkRig(t *testing.T) (*rig, api.App) {
 	r := newRig(t)
 	r.clock.pass(time.Since(r.clock.Now()))
 	return r, r.s3App("ana", true)
@@ -378,7 +378,7 @@ func TestS3CopiesAndDeletes(t *testing.T) {
 	}
 	r.s3(app, "DELETE", "/backup", "").want(204)
 	r.s3(app, "HEAD", "/backup", "").want(404)
-	if trash := read[TrashList](r.do(req{method: "GET", path: "/trash", as: "ana"}).want(200)); trash.Total != 3 {
+	if trash := read[api.TrashList](r.do(req{method: "GET", path: "/trash", as: "ana"}).want(200)); trash.Total != 3 {
 		t.Errorf("the trash has %+v", trash)
 	}
 	r.s3(app, "PUT", "/x", "").want(400)
@@ -436,7 +436,7 @@ func TestS3Access(t *testing.T) {
 	r.s3(reader, "GET", "/backup/a.txt", "").want(200)
 	r.s3(reader, "PUT", "/backup/b.txt", "text").want(403)
 	r.s3(reader, "DELETE", "/backup/a.txt", "").want(403)
-	r.do(req{method: "POST", path: "/grants", as: "ana", body: Opening{User: "bob"}}).want(200)
+	r.do(req{method: "POST", path: "/grants", as: "ana", body: api.Opening{User: "bob"}}).want(200)
 	r.s3(bob, "GET", "/backup/a.txt", "").want(404)
 	r.s3(bob, "GET", "/%40ana/backup/a.txt", "").want(404) // programs see only what is their user's
 	r.s3(bob, "DELETE", "/backup/a.txt", "").want(204)

@@ -46,7 +46,7 @@ func TestAccountsAreMadeOnOwnPages(t *testing.T) {
 	}
 	foreign := []string{"Origin", "https://evil.example"}
 	r.do(req{method: "POST", path: "/auth/setup", header: foreign, body: api.Founder{Token: setupToken, Username: "root", Password: password}}).want(403)
-	r.do(req{method: "POST", path: "/auth/reset", header: foreign, body: ResetPassword{Token: "x", Password: password}}).want(403)
+	r.do(req{method: "POST", path: "/auth/reset", header: foreign, body: api.ResetPassword{Token: "x", Password: password}}).want(403)
 }
 
 // Whoever adds a call that changes something without a sign-in says what keeps pages of others from it.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"malla/cluster/state"
+	"malla/httpapi/api"
 	"malla/node/library"
 )
 
@@ -38,9 +39,9 @@ func (c *call) searchTexts() error {
 	if err != nil {
 		return err
 	}
-	answer := QuoteList{Quotes: []Quote{}, Next: found.Next, Skipped: found.Skipped}
+	answer := api.QuoteList{Quotes: []api.Quote{}, Next: found.Next, Skipped: found.Skipped}
 	for _, q := range found.Found {
-		answer.Quotes = append(answer.Quotes, Quote{Media: c.itemOf(q.Item), Line: Line(q.Line)})
+		answer.Quotes = append(answer.Quotes, api.Quote{Media: c.itemOf(q.Item), Line: api.Line(q.Line)})
 	}
 	return c.SendJSON(answer)
 }

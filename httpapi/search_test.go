@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"malla/httpapi/api"
 	"malla/node/library"
 )
 
@@ -20,7 +21,7 @@ func TestSearch(t *testing.T) {
 	for _, path := range []string{"Last Train to Lisbon (2020)/movie.mp4", "Last Train to Lisbon (2020)/Extras/Interview.mp4", "Dark/S01E01 - The Train.mp4", "Dark/S01E02 - Rust.mp4"} {
 		r.putAt("ana", path, path)
 	}
-	r.do(req{method: "POST", path: "/playlists", as: "ana", body: NewPlaylist{Name: "For the train"}}).want(200)
+	r.do(req{method: "POST", path: "/playlists", as: "ana", body: api.NewPlaylist{Name: "For the train"}}).want(200)
 	for words, want := range map[string]string{
 		"TRAIN": `best: Train.mp3
 films: movie.mp4
@@ -55,7 +56,7 @@ func TestSearchInLyricsAndSubtitles(t *testing.T) {
 	search := func(phrase string) string {
 		var all []string
 		for cursor := ""; ; {
-			part := read[QuoteList](r.get("/search/text?" + url.Values{"q": {phrase}, "cursor": {cursor}}.Encode()).want(200))
+			part := read[api.QuoteList](r.get("/search/text?" + url.Values{"q": {phrase}, "cursor": {cursor}}.Encode()).want(200))
 			for _, q := range part.Quotes {
 				all = append(all, fmt.Sprint(q.Media.Name, " ", q.At, " ", q.Text))
 			}

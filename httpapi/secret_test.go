@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"malla/cluster/state"
+	"malla/httpapi/api"
 	"malla/httpapi/auth"
 )
 
@@ -16,29 +17,29 @@ func TestRotateSecret(t *testing.T) {
 	for _, name := range []string{"alpha", "beta", "attic"} {
 		r.log.Propose(t.Context(), state.RegisterNode{ID: state.NodeID("id-" + name), Name: name, Key: []byte("key"), At: time.Now()})
 	}
-	rotate := func(ask RotateRequest) *reply {
+	rotate := func(ask api.RotateRequest) *reply {
 		return r.do(req{method: "POST", path: "/cluster/secret/rotate", as: "root", body: ask})
 	}
-	rotate(RotateRequest{}).want(200)
+	rotate(api.RotateRequest{}).want(200)
 	if mesh.keepSessions != auth.SessionTime {
 		t.Errorf("sessions go on for %v", mesh.keepSessions)
 	}
-	rotate(RotateRequest{Sessions: EndSessions, Without: []string{"attic", "id-beta"}}).want(200)
+	rotate(api.RotateRequest{Sessions: api.EndSessions, Without: []string{"attic", "id-beta"}}).want(200)
 	if mesh.keepSessions != 0 || !slices.Equal(mesh.without, []state.NodeID{"id-attic", "id-beta"}) {
 		t.Errorf("kept for %v, without %v", mesh.keepSessions, mesh.without)
 	}
-	for field, ask := range map[string]RotateRequest{"without": {Without: []string{"nobody"}}, "sessions": {Sessions: "some"}} {
-		if p := read[Problem](rotate(ask).want(400)); p.Field != field {
+	for field, ask := range map[string]api.RotateRequest{"without": {Without: []string{"nobody"}}, "sessions": {Sessions: "some"}} {
+		if p := read[api.Problem](rotate(ask).want(400)); p.Field != field {
 			t.Errorf("%+v: the problem names %q", ask, p.Field)
 		}
 	}
 
 	r.log.Propose(t.Context(), state.RemoveNode{ID: "id-attic", At: time.Now()})
-	p := read[Problem](rotate(RotateRequest{}).want(400))
+	p := read[api.Problem](rotate(api.RotateRequest{}).want(400))
 	if p.Field != "sessions" || !strings.Contains(p.Detail, "attic") {
 		t.Errorf("a removed node knows the secret, and the problem is %+v", p)
 	}
-	rotate(RotateRequest{Sessions: KeepSessions}).want(200)
+	rotate(api.RotateRequest{Sessions: api.KeepSessions}).want(200)
 
 	var without []state.NodeID // the rig's own nodes, which have no key
 	for _, n := range r.log.View().Nodes() {
@@ -48,9 +49,9 @@ func TestRotateSecret(t *testing.T) {
 	}
 	r.log.Propose(t.Context(), state.BeginRotation{Current: "s0", Next: "s1", By: "id-alpha", Without: without, At: time.Now()})
 	r.log.Propose(t.Context(), state.AdvanceRotation{Epoch: 1, Node: "id-alpha", Phase: state.SecretPreparing})
-	s := read[SecretStatus](r.do(req{method: "GET", path: "/cluster/secret", as: "root"}).want(200))
-	want := []SecretNode{{Name: "alpha", Prepared: true, Switched: false, Excused: false}, {Name: "beta", Prepared: false, Switched: false, Excused: false}}
-	s.Nodes = slices.DeleteFunc(s.Nodes, func(n SecretNode) bool { return n.Excused })
+	s := read[api.SecretStatus](r.do(req{method: "GET", path: "/cluster/secret", as: "root"}).want(200))
+	want := []api.SecretNode{{Name: "alpha", Prepared: true, Switched: false, Excused: false}, {Name: "beta", Prepared: false, Switched: false, Excused: false}}
+	s.Nodes = slices.DeleteFunc(s.Nodes, func(n api.SecretNode) bool { return n.Excused })
 	if s.Phase != "preparing" || !slices.Equal(s.Nodes, want) || !slices.Equal(s.KnownTo, []string{"attic"}) {
 		t.Errorf("status %+v", s)
 	}

@@ -22,15 +22,15 @@ func (c *call) listSeries() error {
 	if err != nil {
 		return err
 	}
-	answer := SeriesList{Series: []Series{}, Next: next}
+	answer := api.SeriesList{Series: []api.Series{}, Next: next}
 	for _, s := range some {
 		answer.Series = append(answer.Series, c.seriesOf(s))
 	}
 	return c.SendJSON(answer)
 }
 
-func (c *call) seriesOf(s *library.Series) Series {
-	one := Series{
+func (c *call) seriesOf(s *library.Series) api.Series {
+	one := api.Series{
 		ID: s.ID, Title: s.Title, Year: s.Year, Seasons: append([]int{}, s.Seasons()...), Episodes: len(s.Episodes), Seen: s.Seen,
 		Owner: c.Library().OtherUserName(s.Owner), CreatedAt: api.WireTime(s.Added()), Taste: userDataOf(c.view.Rating(c.UserID(), s.ID)),
 	}
@@ -68,7 +68,7 @@ func (c *call) editSeries() error {
 }
 
 // setVideoFields sets the fields specific to videos: category, title, artwork, parts and episode.
-func setVideoFields(v *state.View, item *Media, m *state.Media, images library.Images) {
+func setVideoFields(v *state.View, item *api.Media, m *state.Media, images library.Images) {
 	t, all := catalog.TitleOf(v, m), catalog.Of(v)
 	versions := t.Versions
 	if t.Part > 0 {

@@ -10,10 +10,11 @@ import (
 	"time"
 
 	"malla/cluster/state"
+	"malla/httpapi/api"
 )
 
 // told lists videos as people would: Title (year) or Series 1x02 Title.
-func told(items []Media) string {
+func told(items []api.Media) string {
 	var all []string
 	for _, m := range items {
 		switch {
@@ -28,14 +29,14 @@ func told(items []Media) string {
 	return strings.Join(all, ", ")
 }
 
-func (r *rig) videos(query string) []Media {
+func (r *rig) videos(query string) []api.Media {
 	r.t.Helper()
-	return read[MediaList](r.do(req{method: "GET", path: "/media?" + query, as: "ana"}).want(200)).Items
+	return read[api.MediaList](r.do(req{method: "GET", path: "/media?" + query, as: "ana"}).want(200)).Items
 }
 
-func (r *rig) series() []Series {
+func (r *rig) series() []api.Series {
 	r.t.Helper()
-	return read[SeriesList](r.do(req{method: "GET", path: "/series", as: "ana"}).want(200)).Series
+	return read[api.SeriesList](r.do(req{method: "GET", path: "/series", as: "ana"}).want(200)).Series
 }
 
 func TestFilmsAndSeries(t *testing.T) {
@@ -85,7 +86,7 @@ func TestFilmsAndSeries(t *testing.T) {
 	}
 
 	// Whoever has seen one goes on with the next, also where that is in another season.
-	r.do(req{method: "PUT", path: "/media/" + dark[1].ID + "/position", as: "ana", body: Progressed{Seen: new(true)}}).want(200)
+	r.do(req{method: "PUT", path: "/media/" + dark[1].ID + "/position", as: "ana", body: api.Progressed{Seen: new(true)}}).want(200)
 	if next := r.series()[0].Next; next == nil || next.ID != dark[2].ID {
 		t.Errorf("next is %+v, want %s", next, dark[2].Name)
 	}
@@ -103,7 +104,7 @@ func TestVideoEditsOverrideTheName(t *testing.T) {
 	}
 	film := r.putAt("ana", "Films/hat.mp4", "film")
 	edit := func(tags map[string]*string) string {
-		return told([]Media{read[Media](r.do(req{method: http.MethodPatch, path: "/media/" + film.ID, as: "ana", body: MediaChange{Tags: tags}}).want(200))})
+		return told([]api.Media{read[api.Media](r.do(req{method: http.MethodPatch, path: "/media/" + film.ID, as: "ana", body: api.MediaChange{Tags: tags}}).want(200))})
 	}
 	if got := edit(map[string]*string{"title": new("Heat"), "date": new("1995")}); got != "Heat (1995)" {
 		t.Errorf("the film is %s", got)
@@ -145,7 +146,7 @@ func TestSeriesSkipsAConvertedEpisode(t *testing.T) {
 	r.upgraded()
 	r.putAt("ana", "Dark/Dark S01E01.mp4", "one")
 	r.putAt("ana", "Dark/Dark S01E02.mp4", "two")
-	job := read[Converting](r.do(req{method: "POST", path: "/convert", as: "ana", body: ConvertRequest{InputFile: "Dark S01E01.mp4", OutputFormat: "webm"}}).want(200)).JobID
+	job := read[api.Converting](r.do(req{method: "POST", path: "/convert", as: "ana", body: api.ConvertRequest{InputFile: "Dark S01E01.mp4", OutputFormat: "webm"}}).want(200)).JobID
 	r.assign(job)
 	smaller := r.disk.content(t, "smaller")
 	smaller.Kind = "video"
@@ -190,7 +191,7 @@ func TestAudiobookContinuesWithItsNextPart(t *testing.T) {
 		for track := range 3 {
 			ids = append(ids, r.song("ana", fmt.Sprint(genre, track, ".mp3"), map[string]string{"album": genre, "artist": "Somebody", "track": fmt.Sprint(track + 1), "genre": genre}))
 		}
-		r.do(req{method: "PUT", path: "/media/" + ids[0] + "/position", as: "ana", body: Progressed{Seen: new(true)}}).want(200)
+		r.do(req{method: "PUT", path: "/media/" + ids[0] + "/position", as: "ana", body: api.Progressed{Seen: new(true)}}).want(200)
 	}
 	if all := r.videos("continue=true"); len(all) != 1 || all[0].Name != "Audiobook1.mp3" {
 		t.Errorf("ana goes on with %+v", all)

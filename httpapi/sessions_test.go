@@ -12,9 +12,9 @@ import (
 	"malla/httpapi/auth"
 )
 
-func (r *rig) script(as string, ask NewScriptToken) ScriptToken {
+func (r *rig) script(as string, ask api.NewScriptToken) api.ScriptToken {
 	r.t.Helper()
-	made := read[ScriptToken](r.do(req{method: "POST", path: "/auth/tokens", as: as, body: ask}).want(200))
+	made := read[api.ScriptToken](r.do(req{method: "POST", path: "/auth/tokens", as: as, body: ask}).want(200))
 	r.tokens[ask.Name] = made.Token
 	return made
 }
@@ -24,11 +24,11 @@ func TestTokensForScripts(t *testing.T) {
 	r.upgraded()
 	r.put("ana", "song.mp3", "sound")
 	for _, scope := range []string{"read", "upload", "convert", "everything"} {
-		r.script("ana", NewScriptToken{Name: scope, Scopes: []string{scope}, Days: 1})
+		r.script("ana", api.NewScriptToken{Name: scope, Scopes: []string{scope}, Days: 1})
 	}
 	body, kind := form(t, "other.mp3", "other sound")
 	upload := req{method: "POST", path: "/upload", header: []string{"Content-Type", kind}, body: body}
-	convert := req{method: "POST", path: "/convert", body: ConvertRequest{InputFile: "song.mp3", OutputFormat: "mp3"}}
+	convert := req{method: "POST", path: "/convert", body: api.ConvertRequest{InputFile: "song.mp3", OutputFormat: "mp3"}}
 	for _, row := range []struct {
 		what  req
 		opens string
@@ -54,7 +54,7 @@ func TestTokensForScripts(t *testing.T) {
 	}
 
 	r.notes.Flush(t.Context())
-	list := read[struct{ Tokens []ScriptToken }](r.do(req{method: "GET", path: "/auth/tokens", as: "ana"}).want(200)).Tokens
+	list := read[struct{ Tokens []api.ScriptToken }](r.do(req{method: "GET", path: "/auth/tokens", as: "ana"}).want(200)).Tokens
 	if len(list) != 4 || list[2].Name != "read" || list[2].Token != "" || list[2].UsedAt.IsZero() {
 		t.Errorf("tokens are %+v", list)
 	}
@@ -64,11 +64,11 @@ func TestTokensForScripts(t *testing.T) {
 	r.do(req{method: "GET", path: "/media", as: "upload"}).want(401)
 
 	r.again("ana")
-	for field, ask := range map[string]NewScriptToken{"name": {Scopes: []string{"read"}}, "scopes": {Name: "x", Scopes: []string{"admin"}}, "days": {Name: "x", Scopes: []string{"read"}, Days: -1}} {
+	for field, ask := range map[string]api.NewScriptToken{"name": {Scopes: []string{"read"}}, "scopes": {Name: "x", Scopes: []string{"admin"}}, "days": {Name: "x", Scopes: []string{"read"}, Days: -1}} {
 		r.do(req{method: "POST", path: "/auth/tokens", as: "ana", body: ask}).refused(400, field)
 	}
-	r.script("ana", NewScriptToken{Name: "cron", Scopes: []string{"read"}})
-	r.do(req{method: "POST", path: "/auth/tokens", as: "ana", body: NewScriptToken{Name: "Cron", Scopes: []string{"read"}}}).want(409)
+	r.script("ana", api.NewScriptToken{Name: "cron", Scopes: []string{"read"}})
+	r.do(req{method: "POST", path: "/auth/tokens", as: "ana", body: api.NewScriptToken{Name: "Cron", Scopes: []string{"read"}}}).want(409)
 	r.do(req{method: "PATCH", path: "/users/ana", as: "root", body: map[string]any{"locked": true}}).want(200)
 	r.do(req{method: "GET", path: "/media", as: "cron"}).want(401)
 	r.do(req{method: "PATCH", path: "/users/ana", as: "root", body: map[string]any{"locked": false}}).want(200)
@@ -97,18 +97,18 @@ func TestHowATokenIsMade(t *testing.T) {
 		if row.days > 0 {
 			want = r.clock.Now().AddDate(0, 0, row.days)
 		}
-		if made := read[ScriptToken](add("ana", row.more, "User-Agent", row.agent).want(200)); !made.ExpiresAt.Equal(want) {
+		if made := read[api.ScriptToken](add("ana", row.more, "User-Agent", row.agent).want(200)); !made.ExpiresAt.Equal(want) {
 			t.Errorf("%v by %s ends %s, not %s", row.more, row.agent, made.ExpiresAt, want)
 		}
 	}
 
-	r.tokens["pass"] = read[Token](r.do(req{method: "POST", path: "/auth/pass", as: "ana"}).want(200)).AccessToken
+	r.tokens["pass"] = read[api.Token](r.do(req{method: "POST", path: "/auth/pass", as: "ana"}).want(200)).AccessToken
 	add("pass", nil).refused(400, "password")
 	r.clock.pass(16 * time.Minute)
 	add("ana", nil).refused(400, "password")
 	add("ana", map[string]any{"password": "wrong horse"}).refused(400, "password")
 	add("ana", map[string]any{"password": password}).want(200)
-	r.tokens["ana"] = read[Token](r.do(req{method: "DELETE", path: "/auth/sessions", as: "ana"}).want(200)).AccessToken
+	r.tokens["ana"] = read[api.Token](r.do(req{method: "DELETE", path: "/auth/sessions", as: "ana"}).want(200)).AccessToken
 	add("ana", nil).refused(400, "password") // that was no sign-in
 	r.again("ana")
 	add("ana", nil).want(200)
@@ -119,13 +119,13 @@ func TestSessionsEndOneByOne(t *testing.T) {
 	r.upgraded()
 	r.token("ana")
 	const phone = "Mozilla/5.0 (Linux; Android 16; Pixel) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/150.0 Mobile Safari/537.36"
-	r.tokens["phone"] = read[Token](r.signIn("ana", password).want(200)).AccessToken
+	r.tokens["phone"] = read[api.Token](r.signIn("ana", password).want(200)).AccessToken
 	r.do(req{method: "GET", path: "/auth/me", as: "phone", header: []string{"User-Agent", phone}}).want(200)
-	r.tokens["pass"] = read[Token](r.do(req{method: "POST", path: "/auth/pass", as: "phone"}).want(200)).AccessToken
-	list := func() []SignedIn {
+	r.tokens["pass"] = read[api.Token](r.do(req{method: "POST", path: "/auth/pass", as: "phone"}).want(200)).AccessToken
+	list := func() []api.SignedIn {
 		t.Helper()
 		r.notes.Flush(t.Context())
-		return read[struct{ Sessions []SignedIn }](r.do(req{method: "GET", path: "/auth/sessions", as: "ana"}).want(200)).Sessions
+		return read[struct{ Sessions []api.SignedIn }](r.do(req{method: "GET", path: "/auth/sessions", as: "ana"}).want(200)).Sessions
 	}
 	all := list()
 	if len(all) != 2 || !all[0].Current || all[1].Current || all[1].Client != "Chrome, Android" || all[1].From == "" {
@@ -139,9 +139,9 @@ func TestSessionsEndOneByOne(t *testing.T) {
 		t.Errorf("after one has ended there are %+v", all)
 	}
 
-	r.tokens["phone"] = read[Token](r.signIn("ana", password).want(200)).AccessToken
+	r.tokens["phone"] = read[api.Token](r.signIn("ana", password).want(200)).AccessToken
 	old := r.tokens["ana"]
-	r.tokens["ana"] = read[Token](r.do(req{method: "DELETE", path: "/auth/sessions", as: "ana"}).want(200)).AccessToken
+	r.tokens["ana"] = read[api.Token](r.do(req{method: "DELETE", path: "/auth/sessions", as: "ana"}).want(200)).AccessToken
 	r.tokens["old"] = old
 	for _, as := range []string{"phone", "old"} {
 		r.do(req{method: "GET", path: "/auth/me", as: as}).want(401)
@@ -172,7 +172,7 @@ func TestSessionEndsWithItsRenewedCookie(t *testing.T) {
 	first := []string{"Cookie", cookieOf(r.signIn("ana", password).want(200))}
 	r.clock.pass(4 * 24 * time.Hour)
 	renewed := []string{"Cookie", cookieOf(r.do(req{method: "GET", path: "/auth/me", header: first}).want(200))}
-	r.do(req{method: "POST", path: "/auth/apps", header: renewed, body: NewApp{Name: "phone"}}).refused(400, "password")
+	r.do(req{method: "POST", path: "/auth/apps", header: renewed, body: api.NewApp{Name: "phone"}}).refused(400, "password")
 	r.do(req{method: "DELETE", path: "/auth/sessions/current", header: renewed}).want(200)
 	r.do(req{method: "GET", path: "/auth/me", header: first}).want(401)
 }

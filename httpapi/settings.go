@@ -39,7 +39,7 @@ func (c *call) Settings() state.Settings { return c.api.settings(c.view) }
 func (c *call) showSettings() error {
 	_, agreed := c.view.Settings()
 	s := c.Settings()
-	answer := MeshSettings{Settings: settingsOf(s), Agreed: agreed, ChangedAt: api.WireTime(s.ChangedAt)}
+	answer := api.MeshSettings{Settings: settingsOf(s), Agreed: agreed, ChangedAt: api.WireTime(s.ChangedAt)}
 	answer.Offline = c.view.OfflineMode()
 	answer.Televisions = formatTelevisions(c.view, s.Televisions)
 	if c.Query("fields") == "true" {
@@ -52,7 +52,7 @@ func (c *call) showSettings() error {
 }
 
 // settingsChange holds the settings to change.
-type settingsChange struct{ *Settings }
+type settingsChange struct{ *api.Settings }
 
 // settingsTries is how often a change is attempted when concurrent changes interfere.
 const settingsTries = 5
@@ -98,7 +98,7 @@ func (c *call) changeSettings() error {
 
 // eachSetting calls f with the API field and the stored field of each setting that is not converted
 // by hand.
-func eachSetting(wire *Settings, stored *state.Settings, f func(name string, wire, stored reflect.Value)) {
+func eachSetting(wire *api.Settings, stored *state.Settings, f func(name string, wire, stored reflect.Value)) {
 	for i, field := range api.SettingFields() {
 		if field.State == "-" {
 			continue
@@ -112,7 +112,7 @@ func eachSetting(wire *Settings, stored *state.Settings, f func(name string, wir
 }
 
 // settingsOf converts settings to their API type.
-func settingsOf(s state.Settings) (out Settings) {
+func settingsOf(s state.Settings) (out api.Settings) {
 	eachSetting(&out, &s, func(_ string, wire, stored reflect.Value) {
 		switch v := stored.Interface().(type) {
 		case time.Duration:
@@ -125,19 +125,19 @@ func settingsOf(s state.Settings) (out Settings) {
 			wire.Set(stored.Convert(wire.Type()))
 		}
 	})
-	out.Upgrade, out.OIDCSignup = FinishUpgrade, cmp.Or(out.OIDCSignup, string(state.SignupInvite))
+	out.Upgrade, out.OIDCSignup = api.FinishUpgrade, cmp.Or(out.OIDCSignup, string(state.SignupInvite))
 	out.DetectIntros, out.ZoneWait = !s.NoIntros, int64(s.Zones.Grace()/time.Second)
 	if s.Hold {
-		out.Upgrade = HoldUpgrade
+		out.Upgrade = api.HoldUpgrade
 	}
 	if by := s.Provider; by.AdminClaim != "" {
 		out.OIDCAdmin = by.AdminClaim + "=" + by.AdminValue
 	}
 	if out.TMDBKey != "" {
-		out.TMDBKey = HiddenSecret
+		out.TMDBKey = api.HiddenSecret
 	}
 	if out.OIDCSecret != "" {
-		out.OIDCSecret = HiddenSecret
+		out.OIDCSecret = api.HiddenSecret
 	}
 	return out
 }
@@ -146,10 +146,10 @@ func settingsOf(s state.Settings) (out Settings) {
 const maxSettingSeconds = 100 * 365 * 24 * 3600
 
 // readSettings converts settings from their API type, and validates them.
-func readSettings(s Settings, old state.Settings) (now state.Settings, err error) {
+func readSettings(s api.Settings, old state.Settings) (now state.Settings, err error) {
 	now = old
 	now.NoIntros = !s.DetectIntros
-	if now.Hold = s.Upgrade == HoldUpgrade; !now.Hold && s.Upgrade != FinishUpgrade {
+	if now.Hold = s.Upgrade == api.HoldUpgrade; !now.Hold && s.Upgrade != api.FinishUpgrade {
 		return now, state.InvalidField("upgrade", "%q: must be finish or hold", state.Shorten(s.Upgrade))
 	}
 	eachSetting(&s, &now, func(name string, wire, stored reflect.Value) {
@@ -173,7 +173,7 @@ func readSettings(s Settings, old state.Settings) (now state.Settings, err error
 	case state.DefaultZoneWait:
 		now.Zones.Wait = 0 // so that a mesh below OfflineLevel can change other settings
 	}
-	if s.TMDBKey == HiddenSecret {
+	if s.TMDBKey == api.HiddenSecret {
 		now.Online.TMDBKey = old.Online.TMDBKey
 	}
 	if err = cmp.Or(err, readProvider(&now.Provider, s.OIDCAdmin, old.Provider)); err != nil {
@@ -190,7 +190,7 @@ func readProvider(now *state.Provider, admin string, old state.Provider) error {
 	now.AdminClaim, now.AdminValue, _ = strings.Cut(admin, "=")
 	now.Issuer, now.Client, now.Name = strings.TrimSpace(now.Issuer), strings.TrimSpace(now.Client), strings.TrimSpace(now.Name)
 	switch {
-	case now.Secret != HiddenSecret:
+	case now.Secret != api.HiddenSecret:
 	case now.Issuer == old.Issuer:
 		now.Secret = old.Secret
 	case now.Issuer == "":
@@ -205,4 +205,4 @@ func readProvider(now *state.Provider, admin string, old state.Provider) error {
 }
 
 // An OverruledFunc asks the nodes for flags that differ from the mesh's settings.
-type OverruledFunc func(context.Context) []Overruled
+type OverruledFunc func(context.Context) []api.Overruled

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"malla/cluster/state"
+	"malla/httpapi/api"
 )
 
 func TestSettingsShowOfflineModeDuringTheUpgrade(t *testing.T) {
@@ -21,7 +22,7 @@ func TestSettingsShowOfflineModeDuringTheUpgrade(t *testing.T) {
 		{map[string]any{"offline": false}, false},
 		{map[string]any{"offline": true}, true},
 	} {
-		got := read[MeshSettings](r.do(req{method: "PATCH", path: "/settings", as: "root", body: step.change}).want(200))
+		got := read[api.MeshSettings](r.do(req{method: "PATCH", path: "/settings", as: "root", body: step.change}).want(200))
 		if active := r.log.View().OfflineMode(); got.Offline != step.want || active != step.want {
 			t.Errorf("after %v: shown %t, active %t, want %t", step.change, got.Offline, active, step.want)
 		}

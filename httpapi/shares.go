@@ -36,7 +36,7 @@ func (c *call) share() error {
 		return err
 	}
 	base := c.BaseURL()
-	return c.SendJSON(Shared{URL: base + "/s/" + token, ExpiresIn: minutes, ID: string(id), ExpiresAt: api.WireTime(now.Add(ttl)), Page: base + endpoint.LinkPath + token})
+	return c.SendJSON(api.Shared{URL: base + "/s/" + token, ExpiresIn: minutes, ID: string(id), ExpiresAt: api.WireTime(now.Add(ttl)), Page: base + endpoint.LinkPath + token})
 }
 
 // BaseURL returns the prefix for links. That is the public URL, if set. Otherwise it is the address
@@ -80,7 +80,7 @@ func (c *call) deviceBase() string {
 
 // makeShare creates a public link of any kind.
 func (c *call) makeShare() error {
-	var ask NewShare
+	var ask api.NewShare
 	if err := c.ReadJSON(&ask); err != nil {
 		return err
 	}
@@ -106,7 +106,7 @@ func (c *call) makeShare() error {
 }
 
 // applyShareTerms applies the requested options to a link.
-func (c *call) applyShareTerms(s *state.Share, ask ShareTerms) error {
+func (c *call) applyShareTerms(s *state.Share, ask api.ShareTerms) error {
 	set(&s.Title, ask.Title)
 	set(&s.Downloads, ask.Downloads)
 	set(&s.Room, ask.Room)
@@ -154,7 +154,7 @@ func setTime(field string, to *time.Time, text *string, none string) error {
 
 // changeShare changes the options of a link.
 func (c *call) changeShare() error {
-	var ask ShareTerms
+	var ask api.ShareTerms
 	if err := c.ReadJSON(&ask); err != nil {
 		return err
 	}
@@ -185,15 +185,15 @@ func (c *call) changeShare() error {
 }
 
 func (c *call) listShares() error {
-	list := api.ShareList{Shares: []Share{}}
+	list := api.ShareList{Shares: []api.Share{}}
 	for s := range c.Library().Links() {
 		list.Shares = append(list.Shares, c.shareOf(s))
 	}
 	return c.SendJSON(list)
 }
 
-func (c *call) shareOf(s *state.Share) Share {
-	told := Share{
+func (c *call) shareOf(s *state.Share) api.Share {
+	told := api.Share{
 		ID: string(s.ID), Token: string(s.ID), Media: c.Library().LinkTitle(s), MediaID: string(s.Media), CreatedAt: api.WireTime(s.CreatedAt), ExpiresAt: api.WireTime(s.ExpiresAt),
 		Scope: string(s.Scope), Ref: s.Ref, Title: s.Title, Protected: s.Password != "", Downloads: s.Downloads, StartsAt: api.WireTime(s.StartsAt),
 		Used: s.Used, UsedAt: api.WireTime(s.UsedAt), Room: s.Room, Got: s.Got, LeftOutFiles: library.LeftOutPaths(c.view, s.AsGrant()),

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"malla/cluster/state"
+	"malla/httpapi/api"
 )
 
 // An id may be shortened as long as it tells one from all others of the caller.
@@ -18,18 +19,18 @@ func TestShortIDs(t *testing.T) {
 	add("ana", "ABCDEFH3", "two.mp3")
 	add("bob", "ABCDEFG7", "other.mp3")
 	for ref, want := range map[string]string{"ABCDEFG": "one.mp3", "ABCDEFG2": "one.mp3", "ABCDEFH": "two.mp3"} {
-		if m := read[Media](r.do(req{method: "GET", path: "/media/" + ref + "/info", as: "ana"}).want(200)); m.Name != want {
+		if m := read[api.Media](r.do(req{method: "GET", path: "/media/" + ref + "/info", as: "ana"}).want(200)); m.Name != want {
 			t.Errorf("%s is %s, want %s", ref, m.Name, want)
 		}
 	}
-	if p := read[Problem](r.do(req{method: "DELETE", path: "/media/ABCDEF", as: "ana"}).want(409)).Detail; p != "several ids begin with ABCDEF: ABCDEFG2 (one.mp3), ABCDEFH3 (two.mp3). Give more characters of the id" {
+	if p := read[api.Problem](r.do(req{method: "DELETE", path: "/media/ABCDEF", as: "ana"}).want(409)).Detail; p != "several ids begin with ABCDEF: ABCDEFG2 (one.mp3), ABCDEFH3 (two.mp3). Give more characters of the id" {
 		t.Errorf("the answer is %q", p)
 	}
 	for _, ref := range []string{"ABCDE", "ABCDEFG7", "ABCDEFG2%00", "abcdefg2"} {
 		r.do(req{method: "DELETE", path: "/media/" + ref, as: "ana"}).want(404)
 	}
 	add("ana", "ZZZZZZZZ", "ABCDEFG")
-	if m := read[Media](r.do(req{method: "GET", path: "/media/ABCDEFG/info", as: "ana"}).want(200)); m.ID != "ZZZZZZZZ" {
+	if m := read[api.Media](r.do(req{method: "GET", path: "/media/ABCDEFG/info", as: "ana"}).want(200)); m.ID != "ZZZZZZZZ" {
 		t.Errorf("a name goes before the beginning of an id: %+v", m)
 	}
 
@@ -38,13 +39,13 @@ func TestShortIDs(t *testing.T) {
 		r.log.must(t, state.AddJob{ID: state.JobID(id), Owner: r.user(owner).ID, Media: file, Format: "flac", Recipe: id, At: r.clock.Now(),
 			Tasks: []state.NewTask{{ID: state.TaskID(id + "-t"), Kind: state.Convert}}})
 	}
-	if j := read[Job](r.do(req{method: "GET", path: "/jobs/4KZ7QJ", as: "ana"}).want(200)); j.ID != "4KZ7QJAA" {
+	if j := read[api.Job](r.do(req{method: "GET", path: "/jobs/4KZ7QJ", as: "ana"}).want(200)); j.ID != "4KZ7QJAA" {
 		t.Errorf("4KZ7QJ is %s", j.ID)
 	}
 	r.do(req{method: "GET", path: "/jobs/4KZ", as: "ana"}).want(409)
 	r.do(req{method: "GET", path: "/jobs/4KZ7QJB", as: "ana"}).want(404)
 	r.do(req{method: "DELETE", path: "/jobs/4KZ7QJ", as: "ana"}).want(200)
-	if j := read[Job](r.do(req{method: "GET", path: "/jobs/4KZ7QJAA", as: "ana"}).want(200)); !j.Canceled {
+	if j := read[api.Job](r.do(req{method: "GET", path: "/jobs/4KZ7QJAA", as: "ana"}).want(200)); !j.Canceled {
 		t.Errorf("the job is %+v", j)
 	}
 }

@@ -8,15 +8,15 @@ import (
 	"malla/httpapi/api"
 )
 
-func (c *call) sourceOf(s *state.Source) Source {
+func (c *call) sourceOf(s *state.Source) api.Source {
 	n, _ := c.view.Node(s.Node)
 	u, _ := c.view.User(s.Owner)
-	var skipped []SkippedFile
+	var skipped []api.SkippedFile
 	for _, x := range s.Skipped {
-		skipped = append(skipped, SkippedFile{Path: x.In, Reason: x.Why})
+		skipped = append(skipped, api.SkippedFile{Path: x.In, Reason: x.Why})
 	}
 	unhashed, bytes := c.view.Unhashed(s.ID)
-	return Source{
+	return api.Source{
 		Unhashed: unhashed, UnhashedBytes: bytes, HashingPaused: unhashed > 0 && c.view.AnalysisPaused(s.Node, c.api.cfg.Now()),
 		ID: string(s.ID), Node: n.Name, Dir: s.Dir, Owner: u.Name, As: s.As, AddedAt: api.WireTime(s.AddedAt), LookedAt: api.WireTime(s.LookedAt), AwayAt: api.WireTime(s.AwayAt),
 		Scanning: s.Scanning(), Read: s.Read, ToRead: s.ToRead, Problem: s.Problem, Skipped: skipped, Files: s.Files, Missing: s.Missing, Copies: s.Copies, Follow: s.Follow, AsksAt: api.WireTime(s.AsksAt), Trashed: s.Trashed, TrashedAt: api.WireTime(s.TrashedAt),
@@ -24,7 +24,7 @@ func (c *call) sourceOf(s *state.Source) Source {
 }
 
 func (c *call) listSources() error {
-	list := api.SourceList{Sources: []Source{}}
+	list := api.SourceList{Sources: []api.Source{}}
 	for s := range c.view.Sources() {
 		list.Sources = append(list.Sources, c.sourceOf(s))
 	}
@@ -33,7 +33,7 @@ func (c *call) listSources() error {
 
 // addSource makes a node serve a folder. That node checks later whether it exists.
 func (c *call) addSource() error {
-	var ask NewSource
+	var ask api.NewSource
 	if err := c.ReadJSON(&ask); err != nil {
 		return err
 	}
@@ -93,7 +93,7 @@ func (c *call) sourceNamed() (found state.Source, err error) {
 
 // changeSource changes the options of a served folder.
 func (c *call) changeSource() error {
-	var ask SourceChange
+	var ask api.SourceChange
 	if err := c.ReadJSON(&ask); err != nil {
 		return err
 	}
@@ -124,9 +124,9 @@ func (c *call) uncopiedOf() error {
 	return c.SendJSON(u)
 }
 
-func (c *call) uncopied(id state.SourceID) (Uncopied, error) {
+func (c *call) uncopied(id state.SourceID) (api.Uncopied, error) {
 	if c.api.cfg.Uncopied == nil {
-		return Uncopied{}, state.Errorf(state.Conflict, "this node cannot check which files the other nodes have")
+		return api.Uncopied{}, state.Errorf(state.Conflict, "this node cannot check which files the other nodes have")
 	}
 	return c.api.cfg.Uncopied(c.r.Context(), id)
 }

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"malla/cluster/state"
+	"malla/httpapi/api"
 )
 
 // mark is in all names and tags of what ana has in her library for apps.
@@ -39,7 +40,7 @@ func (r *rig) appCalls() map[string]url.Values {
 	r.log.must(r.t, state.AddMedia{ID: "ana-film", Owner: r.user("ana").ID, Name: mark + ".mkv", Content: film, At: r.clock.Now()})
 	item, _ := r.log.View().Media(state.MediaID(song))
 	album, artist := item.AlbumKey().String(), item.AlbumKey().ArtistKey().String()
-	list := read[Playlist](r.do(req{method: "POST", path: "/playlists", as: "ana", body: map[string]any{"name": mark, "media": []string{song}}}).want(200)).ID
+	list := read[api.Playlist](r.do(req{method: "POST", path: "/playlists", as: "ana", body: map[string]any{"name": mark, "media": []string{song}}}).want(200)).ID
 
 	of := func(pairs ...string) url.Values {
 		q := url.Values{}
@@ -77,7 +78,7 @@ func inOrder(calls map[string]url.Values) []string {
 // appPassword makes an app for somebody, who may have none.
 func (r *rig) appPassword(who string) url.Values {
 	r.t.Helper()
-	made := read[App](r.do(req{method: "POST", path: "/auth/apps", as: who, body: NewApp{Name: "app of " + who}}).want(200))
+	made := read[api.App](r.do(req{method: "POST", path: "/auth/apps", as: who, body: api.NewApp{Name: "app of " + who}}).want(200))
 	return url.Values{"u": {who}, "p": {made.Password}, "c": {"test"}, "v": {"1.16.1"}}
 }
 
@@ -211,7 +212,7 @@ func TestRightsOfApps(t *testing.T) {
 			r.token(as)
 			switch as {
 			case "eve":
-				r.do(req{method: "POST", path: "/grants", as: "ana", body: Opening{User: "eve"}}).want(200)
+				r.do(req{method: "POST", path: "/grants", as: "ana", body: api.Opening{User: "eve"}}).want(200)
 			case "vic":
 				r.house("ana")
 				r.only(as, "viewer")

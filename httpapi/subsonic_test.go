@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"malla/cluster/state"
+	"malla/httpapi/api"
 )
 
 // app asks as a music app does, which proves by a hash that it has the password.
@@ -57,7 +58,7 @@ func TestMusicApps(t *testing.T) {
 	first := r.song("ana", "one.mp3", map[string]string{"title": "One", "artist": "Niños", "album": "Luz", "track": "1", "genre": "Pop"})
 	second := r.song("ana", "two.mp3", map[string]string{"title": "Two", "artist": "Niños", "album": "Luz", "track": "2", "genre": "Pop"})
 	r.token("eve")
-	password := read[App](r.do(req{method: "POST", path: "/auth/apps", as: "ana", body: NewApp{Name: "phone"}}).want(200)).Password
+	password := read[api.App](r.do(req{method: "POST", path: "/auth/apps", as: "ana", body: api.NewApp{Name: "phone"}}).want(200)).Password
 	ask := func(call string, args ...string) map[string]any { return r.app("ana", password, call, args...) }
 
 	if got := at(ask("ping"), "status"); got != "ok" {
@@ -113,7 +114,7 @@ func TestMusicApps(t *testing.T) {
 	for range 2 {
 		ask("scrobble", "id", first, "time", fmt.Sprint(began))
 	}
-	if m := read[Media](r.do(req{method: "GET", path: "/media/" + first + "/info", as: "ana"}).want(200)); m.FavouriteAt.IsZero() || m.Rating != 80 || m.Plays != 1 {
+	if m := read[api.Media](r.do(req{method: "GET", path: "/media/" + first + "/info", as: "ana"}).want(200)); m.FavouriteAt.IsZero() || m.Rating != 80 || m.Plays != 1 {
 		t.Errorf("the song is %+v", m.Taste)
 	}
 	if got := ask("getStarred2"); at(got, "starred2.song.0.id") != first || at(got, "starred2.album.0.id") != album {
@@ -152,7 +153,7 @@ func songsOfApps(t *testing.T, names ...string) (r *rig, ids []string, ask func(
 	for _, name := range names {
 		ids = append(ids, r.song("ana", name+".mp3", map[string]string{"title": name, "artist": "Niños", "album": "Luz"}))
 	}
-	password := read[App](r.do(req{method: "POST", path: "/auth/apps", as: "ana", body: NewApp{Name: "phone"}}).want(200)).Password
+	password := read[api.App](r.do(req{method: "POST", path: "/auth/apps", as: "ana", body: api.NewApp{Name: "phone"}}).want(200)).Password
 	return r, ids, func(call string, args ...string) map[string]any { return r.app("ana", password, call, args...) }
 }
 
@@ -248,8 +249,8 @@ func TestAppsTellWhatTheyPlay(t *testing.T) {
 func TestAPIKeyAloneSignsInAnApp(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
-	app := read[App](r.do(req{method: "POST", path: "/auth/apps", as: "ana", body: NewApp{Name: "phone"}}).want(200))
-	script := r.script("ana", NewScriptToken{Name: "cron", Scopes: []string{"everything"}})
+	app := read[api.App](r.do(req{method: "POST", path: "/auth/apps", as: "ana", body: api.NewApp{Name: "phone"}}).want(200))
+	script := r.script("ana", api.NewScriptToken{Name: "cron", Scopes: []string{"everything"}})
 	for name, row := range map[string]struct{ query, want string }{
 		"the key":                {"apiKey=" + app.Key, `<tokenInfo username="ana">`},
 		"with a name, too":       {"apiKey=" + app.Key + "&u=ana", `code="43"`},

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"malla/cluster/state"
+	"malla/httpapi/api"
 	"malla/node/library"
 	"malla/node/library/sidecar"
 )
@@ -115,9 +116,9 @@ func (c *call) songLyrics() error {
 	if len(lines) == 0 {
 		return state.Errorf(state.NotFound, "this song has no lyrics: add an .lrc file with the same name to its folder")
 	}
-	w := Words{Timed: timed, Lines: make([]Line, len(lines))}
+	w := api.Words{Timed: timed, Lines: make([]api.Line, len(lines))}
 	for i, l := range lines {
-		w.Lines[i] = Line(l)
+		w.Lines[i] = api.Line(l)
 	}
 	return c.SendJSON(w)
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"malla/httpapi/api"
 )
 
 const twoLines = "1\n00:00:01,000 --> 00:00:02,500\n<i>\xbfQu\xe9?</i>\n\n2\n00:01:00,000 --> 00:01:02,000\nNada\n" // in Windows-1252
@@ -20,7 +22,7 @@ func TestSubtitlesBesideAFilm(t *testing.T) {
 	r.putAt("ana", "Films/Heat/Subs/2_English.srt", twoLines, "beside", "true")
 	r.putAt("ana", "Films/Heat/Casino.en.srt", twoLines, "beside", "true")
 	r.putAt("ana", "Films/Heat/poster.jpg", "picture", "beside", "true")
-	signed := read[SignedURL](r.do(req{method: "POST", path: "/media/" + film.ID + "/url", as: "ana"}).want(200)).URL
+	signed := read[api.SignedURL](r.do(req{method: "POST", path: "/media/" + film.ID + "/url", as: "ana"}).want(200)).URL
 	_, query, _ := strings.Cut(signed, "?")
 	address := "/media/" + film.ID + "/hls/" + masterPart + "?" + query
 	master := string(r.do(req{method: "GET", path: address}).want(200).body)
@@ -67,7 +69,7 @@ func TestOldSubtitlesBesideAFilm(t *testing.T) {
 	if master := string(r.do(req{method: "GET", path: "/media/" + disc.ID + "/hls/" + masterPart, as: "ana"}).want(200).body); strings.Contains(master, "TYPE=SUBTITLES") {
 		t.Errorf("pictures are offered as text:\n%s", master)
 	}
-	in := read[FolderList](r.do(req{method: "GET", path: "/folders/Films/Disc", as: "ana"}).want(200))
+	in := read[api.FolderList](r.do(req{method: "GET", path: "/folders/Films/Disc", as: "ana"}).want(200))
 	problems := []string{in.Items[0].Problem}
 	for _, f := range in.Files {
 		problems = append(problems, f.Problem)
@@ -84,21 +86,21 @@ func TestWordsOfASong(t *testing.T) {
 	r.upgraded()
 	song := r.putAt("ana", "Music/One.mp3", "song")
 	listed := func() string {
-		return read[MediaList](r.do(req{method: "GET", path: "/media", as: "ana"}).want(200)).Items[0].Words
+		return read[api.MediaList](r.do(req{method: "GET", path: "/media", as: "ana"}).want(200)).Items[0].Words
 	}
 	if at := listed(); at != "" {
 		t.Errorf("a song without words has them at %s", at)
 	}
 	r.do(req{method: "GET", path: "/media/" + song.ID + "/words", as: "ana"}).want(404)
 	r.putAt("ana", "Music/One.lrc", "[ar:Somebody]\n[00:01.50]La\n[00:03]la la\n", "beside", "true")
-	words := read[Words](r.do(req{method: "GET", path: listed(), as: "ana"}).want(200))
+	words := read[api.Words](r.do(req{method: "GET", path: listed(), as: "ana"}).want(200))
 	if !words.Timed || len(words.Lines) != 2 || words.Lines[0].At != 1.5 || words.Lines[1].Text != "la la" {
 		t.Errorf("the words are %+v", words)
 	}
 	song = r.putAt("ana", "Music/Two.mp3", "another song")
 	r.putAt("ana", "Music/Two.txt", "Notes", "beside", "true")
 	r.putAt("ana", "Music/Two.zh-TW.lrc", "[00:01.50]\xa9P\xaaN\xad\xdb\n", "beside", "true") // in Big5
-	if words = read[Words](r.do(req{method: "GET", path: "/media/" + song.ID + "/words", as: "ana"}).want(200)); len(words.Lines) != 1 || words.Lines[0].Text != "周杰倫" {
+	if words = read[api.Words](r.do(req{method: "GET", path: "/media/" + song.ID + "/words", as: "ana"}).want(200)); len(words.Lines) != 1 || words.Lines[0].Text != "周杰倫" {
 		t.Errorf("the words in Chinese are %+v", words)
 	}
 }
@@ -110,10 +112,10 @@ func TestEmbeddedLyrics(t *testing.T) {
 	r.upgraded()
 	const frame = "USLT\x00\x00\x00\x28\x00\x00\x00eng\x00[00:12.30]First\n[00:15.00]Second <3"
 	song := r.putAt("ana", "Music/One.mp3", "ID3\x03\x00\x00\x00\x00\x00\x32"+frame+strings.Repeat("\xff\xfb\x90\x64"+strings.Repeat("\x00", 413), 5))
-	words := func() Words {
-		return read[Words](r.do(req{method: "GET", path: "/media/" + song.ID + "/words", as: "ana"}).want(200))
+	words := func() api.Words {
+		return read[api.Words](r.do(req{method: "GET", path: "/media/" + song.ID + "/words", as: "ana"}).want(200))
 	}
-	if w := words(); !w.Timed || len(w.Lines) != 2 || w.Lines[0] != (Line{At: 12.3, Text: "First"}) || w.Lines[1] != (Line{At: 15, Text: "Second <3"}) {
+	if w := words(); !w.Timed || len(w.Lines) != 2 || w.Lines[0] != (api.Line{At: 12.3, Text: "First"}) || w.Lines[1] != (api.Line{At: 15, Text: "Second <3"}) {
 		t.Errorf("the page gets %+v", w)
 	}
 	ana := r.appPassword("ana")

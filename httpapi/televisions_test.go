@@ -14,6 +14,7 @@ import (
 
 	"malla/blobs"
 	"malla/cluster/state"
+	"malla/httpapi/api"
 	"malla/httpapi/dlna"
 )
 
@@ -25,14 +26,14 @@ func TestTelevisionsSettingIsForAdministrators(t *testing.T) {
 	set := func(what string) *reply {
 		return r.do(req{method: "PATCH", path: "/settings", as: "root", body: map[string]any{"televisions": what}})
 	}
-	list := func() Playlist {
-		return read[Playlist](r.do(req{method: "POST", path: "/playlists", as: "root", body: map[string]any{"name": "Party", "media": []string{song.ID}}}).want(200))
+	list := func() api.Playlist {
+		return read[api.Playlist](r.do(req{method: "POST", path: "/playlists", as: "root", body: map[string]any{"name": "Party", "media": []string{song.ID}}}).want(200))
 	}
 	first := list()
 	for _, row := range []struct{ what, told string }{
 		{"user:BOB", "user:bob"}, {"playlist:Party", "playlist:" + first.ID}, {"playlist:" + first.ID, "playlist:" + first.ID}, {"off", "off"},
 	} {
-		if s := read[MeshSettings](set(row.what).want(200)); s.Televisions != row.told {
+		if s := read[api.MeshSettings](set(row.what).want(200)); s.Televisions != row.told {
 			t.Errorf("%s becomes %s, want %s", row.what, s.Televisions, row.told)
 		}
 	}
@@ -45,7 +46,7 @@ func TestTelevisionsSettingIsForAdministrators(t *testing.T) {
 	}
 	r.house("root")
 	set("house").want(200)
-	if s := read[MeshSettings](r.do(req{method: "PATCH", path: "/settings", as: "root", body: map[string]any{"copies": 2}}).want(200)); s.Televisions != "house" {
+	if s := read[api.MeshSettings](r.do(req{method: "PATCH", path: "/settings", as: "root", body: map[string]any{"copies": 2}}).want(200)); s.Televisions != "house" {
 		t.Errorf("another change makes it %s", s.Televisions)
 	}
 }

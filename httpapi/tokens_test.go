@@ -17,7 +17,7 @@ func (r *rig) awaitQuickConnect() {
 	r.log.must(r.t, state.BeginPairing{Pairing: state.Pairing{Code: "123456", Secret: "s", Login: login}, At: r.clock.Now()})
 }
 
-func (r *rig) listedTokens(as string) []ScriptToken {
+func (r *rig) listedTokens(as string) []api.ScriptToken {
 	r.t.Helper()
 	return read[api.TokenList](r.do(req{method: "GET", path: "/auth/tokens", as: as}).want(200)).Tokens
 }
@@ -40,8 +40,8 @@ func TestTokensNeedThePasswordOrARecentSignIn(t *testing.T) {
 			r.clock.pass(row.after)
 			r.awaitQuickConnect()
 			for path, body := range map[string]any{
-				"/auth/tokens":        NewScriptToken{Name: "cron", Scopes: []string{"read"}, Password: row.password},
-				"/auth/apps":          NewApp{Name: "phone", Password: row.password},
+				"/auth/tokens":        api.NewScriptToken{Name: "cron", Scopes: []string{"read"}, Password: row.password},
+				"/auth/apps":          api.NewApp{Name: "phone", Password: row.password},
 				"/auth/quick-connect": api.QuickConnect{Code: "123 456", Password: row.password},
 			} {
 				r.do(req{method: "POST", path: path, as: "ana", body: body}).want(row.status)
@@ -71,14 +71,14 @@ func TestTokensHaveLimitedScopesAndLifetimes(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	add := func(days int, scopes ...string) *reply {
-		return r.do(req{method: "POST", path: "/auth/tokens", as: "ana", body: NewScriptToken{Name: "long", Scopes: scopes, Days: days}})
+		return r.do(req{method: "POST", path: "/auth/tokens", as: "ana", body: api.NewScriptToken{Name: "long", Scopes: scopes, Days: days}})
 	}
 	for _, scope := range []state.TokenScope{state.TokenApps, state.TokenFiles, state.TokenBackup} {
 		add(1, string(scope)).refused(400, "scopes")
 	}
 	add(3651, "read").refused(400, "days")
-	long := read[ScriptToken](add(3650, "read").want(200))
-	r.script("ana", NewScriptToken{Name: "short", Scopes: []string{"read"}, Days: 1})
+	long := read[api.ScriptToken](add(3650, "read").want(200))
+	r.script("ana", api.NewScriptToken{Name: "short", Scopes: []string{"read"}, Days: 1})
 	r.do(req{method: "DELETE", path: "/auth/tokens/" + long.ID, as: "ana"}).want(200)
 	r.clock.pass(24*time.Hour - time.Second)
 	r.do(req{method: "GET", path: "/media", as: "short"}).want(200)
@@ -93,12 +93,12 @@ func TestTokensEndWithThePasswordUnlessKept(t *testing.T) {
 	for keep, status := range map[bool]int{true: 200, false: 401} {
 		r := newRig(t)
 		r.upgraded()
-		r.script("ana", NewScriptToken{Name: "changed", Scopes: []string{"read"}})
-		asked("PUT", "/auth/password", "ana", NewPassword{Password: password, New: "another horse", KeepTokens: keep})(r)
+		r.script("ana", api.NewScriptToken{Name: "changed", Scopes: []string{"read"}})
+		asked("PUT", "/auth/password", "ana", api.NewPassword{Password: password, New: "another horse", KeepTokens: keep})(r)
 		r.do(req{method: "GET", path: "/media", as: "changed"}).want(status)
 
-		r.script("bob", NewScriptToken{Name: "reset", Scopes: []string{"read"}})
-		asked("POST", "/auth/reset", "", ResetPassword{Token: r.resetToken("bob"), Password: "another horse", KeepTokens: keep})(r)
+		r.script("bob", api.NewScriptToken{Name: "reset", Scopes: []string{"read"}})
+		asked("POST", "/auth/reset", "", api.ResetPassword{Token: r.resetToken("bob"), Password: "another horse", KeepTokens: keep})(r)
 		r.do(req{method: "GET", path: "/media", as: "reset"}).want(status)
 		r.do(req{method: "GET", path: "/media", as: "bob"}).want(401)
 	}
@@ -108,8 +108,8 @@ func TestTokensEndWithThePasswordUnlessKept(t *testing.T) {
 func TestTokensCannotManageAccounts(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
-	r.script("root", NewScriptToken{Name: "full", Scopes: []string{"everything", "backup"}})
-	r.script("root", NewScriptToken{Name: "limited", Scopes: []string{"read", "upload", "convert"}})
+	r.script("root", api.NewScriptToken{Name: "full", Scopes: []string{"everything", "backup"}})
+	r.script("root", api.NewScriptToken{Name: "limited", Scopes: []string{"read", "upload", "convert"}})
 	r.do(req{method: "POST", path: "/cluster/join-codes", as: "full"}).want(403)
 	for _, rt := range routes() {
 		area := strings.Split(rt.path, "/")[1]

@@ -23,7 +23,7 @@ func (c *call) deleteMedia() error {
 		return err
 	}
 	c.api.metrics.deletes.Inc()
-	return c.SendJSON(Deleted{OK: true, ID: string(m.ID), Name: m.Name, GoesAt: api.WireTime(until)})
+	return c.SendJSON(api.Deleted{OK: true, ID: string(m.ID), Name: m.Name, GoesAt: api.WireTime(until)})
 }
 
 // TrashKeep returns how long newly deleted items can be restored. Before returning zero it
@@ -50,7 +50,7 @@ func (c *call) listTrash() error {
 	if err != nil {
 		return err
 	}
-	list := TrashList{Items: []Trashed{}, Index: c.view.Index(), Keep: int64(c.Settings().TrashKeep / time.Second)}
+	list := api.TrashList{Items: []api.Trashed{}, Index: c.view.Index(), Keep: int64(c.Settings().TrashKeep / time.Second)}
 	last := uint64(0)
 	for x := range c.view.TrashOf(c.UserID()) {
 		if w := x.Media.Within; w != nil {
@@ -67,7 +67,7 @@ func (c *call) listTrash() error {
 			item := c.api.mediaOf(&x.Media)
 			item.Path = x.Media.Path
 			item.Poster, item.Thumbs, item.Waveform = "", "", "" // previews are unavailable until it is restored
-			list.Items = append(list.Items, Trashed{Media: item, DeletedAt: api.WireTime(x.At), GoesAt: api.WireTime(x.Goes)})
+			list.Items = append(list.Items, api.Trashed{Media: item, DeletedAt: api.WireTime(x.At), GoesAt: api.WireTime(x.Goes)})
 			last = x.Index
 		}
 	}
@@ -97,7 +97,7 @@ func (c *call) restoreMedia() error {
 	if err != nil {
 		return err
 	}
-	return c.SendJSON(Restored{OK: true, Name: m.Name, ID: string(m.ID), Item: c.itemOf(&m)})
+	return c.SendJSON(api.Restored{OK: true, Name: m.Name, ID: string(m.ID), Item: c.itemOf(&m)})
 }
 
 // purgeMedia permanently deletes an item in the trash.
@@ -127,5 +127,5 @@ func (c *call) emptyTrash() error {
 	if err != nil {
 		return err
 	}
-	return c.SendJSON(Emptied{OK: true, Deleted: gone})
+	return c.SendJSON(api.Emptied{OK: true, Deleted: gone})
 }

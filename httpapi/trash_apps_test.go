@@ -10,12 +10,12 @@ import (
 func TestTrashIsSkippedByAppsThatChooseSo(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
-	r.do(req{method: "POST", path: "/auth/apps", as: "ana", body: NewApp{Name: "reader", NoTrash: true}}).refused(400, "no_trash")
+	r.do(req{method: "POST", path: "/auth/apps", as: "ana", body: api.NewApp{Name: "reader", NoTrash: true}}).refused(400, "no_trash")
 	for _, row := range []struct {
-		ask     NewApp
+		ask     api.NewApp
 		trashed int
-	}{{NewApp{Name: "restic", Files: true, NoTrash: true}, 0}, {NewApp{Name: "laptop", Files: true}, 9}} {
-		app := read[App](r.do(req{method: "POST", path: "/auth/apps", as: "ana", body: row.ask}).want(200))
+	}{{api.NewApp{Name: "restic", Files: true, NoTrash: true}, 0}, {api.NewApp{Name: "laptop", Files: true}, 9}} {
+		app := read[api.App](r.do(req{method: "POST", path: "/auth/apps", as: "ana", body: row.ask}).want(200))
 		key := []string{"Authorization", "Basic " + base64.StdEncoding.EncodeToString([]byte("ana:"+app.Password))}
 		for _, name := range []string{"a", "b", "c", "d", "e"} {
 			r.s3(app, "PUT", "/Backup/"+name, "text "+name).want(200)
@@ -29,7 +29,7 @@ func TestTrashIsSkippedByAppsThatChooseSo(t *testing.T) {
 		r.s3(app, "POST", "/Backup?delete", "<Delete><Object><Key>c</Key></Object></Delete>").want(200)
 		r.dav(key, "DELETE", "Backup/d", "").want(204)
 		r.dav(key, "DELETE", "Backup", "").want(204)
-		if got := read[TrashList](r.do(req{method: "GET", path: "/trash", as: "ana"}).want(200)).Total; got != row.trashed {
+		if got := read[api.TrashList](r.do(req{method: "GET", path: "/trash", as: "ana"}).want(200)).Total; got != row.trashed {
 			t.Errorf("%s: got %d files in the trash, want %d", row.ask.Name, got, row.trashed)
 		}
 		if row.ask.NoTrash {

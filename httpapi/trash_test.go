@@ -14,21 +14,22 @@ import (
 	"time"
 
 	"malla/cluster/state"
+	"malla/httpapi/api"
 )
 
-func (r *rig) trash(as string) TrashList {
+func (r *rig) trash(as string) api.TrashList {
 	r.t.Helper()
-	return read[TrashList](r.do(req{method: "GET", path: "/trash", as: as}).want(200))
+	return read[api.TrashList](r.do(req{method: "GET", path: "/trash", as: as}).want(200))
 }
 
 // TestTrashDeleteRestoreAndPurge is the contract of deleting and of having it back.
 func TestTrashDeleteRestoreAndPurge(t *testing.T) {
 	r := newRig(t)
 	item := r.put("ana", "song.mp3", "sound")
-	link := read[Shared](r.do(req{method: "POST", path: "/share/song.mp3?minutes=600", as: "ana"}).want(200))
+	link := read[api.Shared](r.do(req{method: "POST", path: "/share/song.mp3?minutes=600", as: "ana"}).want(200))
 	share := link.URL[strings.Index(link.URL, "/s/"):]
 	deleted := r.clock.Now()
-	gone := read[Deleted](r.do(req{method: "DELETE", path: "/media/song.mp3", as: "ana"}).want(200))
+	gone := read[api.Deleted](r.do(req{method: "DELETE", path: "/media/song.mp3", as: "ana"}).want(200))
 	if goes := deleted.Add(testTrashKeep); !gone.OK || gone.ID != item.ID || gone.Name != "song.mp3" || !gone.GoesAt.Equal(goes) {
 		t.Errorf("deleted: %+v, want until %s", gone, goes)
 	}
@@ -36,7 +37,7 @@ func TestTrashDeleteRestoreAndPurge(t *testing.T) {
 		r.do(req{method: "GET", path: path, as: "ana"}).want(404)
 	}
 	r.do(req{method: "GET", path: share}).want(404)
-	if list := read[MediaList](r.do(req{method: "GET", path: "/media", as: "ana"}).want(200)); len(list.Objects) != 0 {
+	if list := read[api.MediaList](r.do(req{method: "GET", path: "/media", as: "ana"}).want(200)); len(list.Objects) != 0 {
 		t.Errorf("the library still shows %q", list.Objects)
 	}
 	r.clock.pass(time.Hour)
@@ -52,7 +53,7 @@ func TestTrashDeleteRestoreAndPurge(t *testing.T) {
 	}
 
 	other := r.put("ana", "song.mp3", "other sound")
-	back := read[Restored](r.do(req{method: "POST", path: "/trash/" + item.ID + "/restore", as: "ana"}).want(200))
+	back := read[api.Restored](r.do(req{method: "POST", path: "/trash/" + item.ID + "/restore", as: "ana"}).want(200))
 	if !back.OK || back.ID != item.ID || back.Name != "song (2).mp3" || back.Item.Name != back.Name {
 		t.Errorf("restored: %+v", back)
 	}
@@ -75,7 +76,7 @@ func TestTrashDeleteRestoreAndPurge(t *testing.T) {
 	if n := len(r.trash("ana").Items); n != 1 {
 		t.Fatalf("%d items after an emptying that was not confirmed", n)
 	}
-	if e := read[Emptied](r.do(req{method: "DELETE", path: "/trash?confirm=true", as: "ana"}).want(200)); !e.OK || e.Deleted != 1 {
+	if e := read[api.Emptied](r.do(req{method: "DELETE", path: "/trash?confirm=true", as: "ana"}).want(200)); !e.OK || e.Deleted != 1 {
 		t.Errorf("emptied: %+v", e)
 	}
 	if n := len(r.trash("ana").Items); n != 0 {
@@ -100,16 +101,16 @@ func TestEmptyingTakesWhatWasShown(t *testing.T) {
 	r.do(req{method: "DELETE", path: "/media/late.mp3", as: "ana"}).want(200)
 	r.do(req{method: "DELETE", path: "/trash?confirm=true&index=x", as: "ana"}).refused(400, "index")
 	empty := fmt.Sprintf("/trash?confirm=true&index=%d", shown.Index)
-	if e := read[Emptied](r.do(req{method: "DELETE", path: empty, as: "ana"}).want(200)); e.Deleted != len(shown.Items) {
+	if e := read[api.Emptied](r.do(req{method: "DELETE", path: empty, as: "ana"}).want(200)); e.Deleted != len(shown.Items) {
 		t.Errorf("%d were deleted, want the %d that were shown", e.Deleted, len(shown.Items))
 	}
 	if left := r.trash("ana"); left.Total != 1 || left.Items[0].ID != late.ID {
 		t.Errorf("left: %+v, want what was deleted after the look", left)
 	}
-	if e := read[Emptied](r.do(req{method: "DELETE", path: empty, as: "ana"}).want(200)); e.Deleted != 0 {
+	if e := read[api.Emptied](r.do(req{method: "DELETE", path: empty, as: "ana"}).want(200)); e.Deleted != 0 {
 		t.Errorf("a second time %d were deleted", e.Deleted)
 	}
-	if e := read[Emptied](r.do(req{method: "DELETE", path: "/trash?confirm=true&index=18446744073709551615", as: "ana"}).want(200)); e.Deleted != 1 {
+	if e := read[api.Emptied](r.do(req{method: "DELETE", path: "/trash?confirm=true&index=18446744073709551615", as: "ana"}).want(200)); e.Deleted != 1 {
 		t.Errorf("%d were deleted, want what is there now", e.Deleted)
 	}
 }
@@ -120,9 +121,9 @@ func TestPagesOfTheTrash(t *testing.T) {
 		r.put("ana", name, name)
 		r.do(req{method: "DELETE", path: "/media/" + name, as: "ana"}).want(200)
 	}
-	c := &Client{Base: r.url, Token: r.token("ana")}
+	c := &api.Client{Base: r.url, Token: r.token("ana")}
 	var got []string
-	for q := (TrashQuery{Limit: 2}); ; {
+	for q := (api.TrashQuery{Limit: 2}); ; {
 		part, err := c.Trash(t.Context(), q)
 		if err != nil {
 			t.Fatal(err)
@@ -183,14 +184,14 @@ func TestEventsOfTheTrash(t *testing.T) {
 
 func TestClientOfTheTrash(t *testing.T) {
 	r := newRig(t)
-	c := &Client{Base: r.url, Token: r.token("ana")}
+	c := &api.Client{Base: r.url, Token: r.token("ana")}
 	one, two := r.put("ana", "one.mp3", "1"), r.put("ana", "two.mp3", "2")
 	for _, name := range []string{"one.mp3", "two.mp3"} {
 		if gone, err := c.Delete(t.Context(), name); err != nil || gone.GoesAt.IsZero() {
 			t.Fatalf("delete: %+v, %v", gone, err)
 		}
 	}
-	if list, err := c.Trash(t.Context(), TrashQuery{}); err != nil || len(list.Items) != 2 {
+	if list, err := c.Trash(t.Context(), api.TrashQuery{}); err != nil || len(list.Items) != 2 {
 		t.Errorf("trash: %+v, %v", list, err)
 	}
 	if back, err := c.Restore(t.Context(), one.ID); err != nil || back.Name != "one.mp3" {
@@ -199,7 +200,7 @@ func TestClientOfTheTrash(t *testing.T) {
 	if err := c.Purge(t.Context(), two.ID); err != nil {
 		t.Errorf("purge: %v", err)
 	}
-	var p *Problem
+	var p *api.Problem
 	if err := c.Purge(t.Context(), one.ID); !errors.As(err, &p) || p.Status != 404 {
 		t.Errorf("purge of what was restored: %v", err)
 	}
@@ -258,7 +259,7 @@ func TestDeletionHandlesMoreFilesThanOneLogEntry(t *testing.T) {
 	}
 	r.do(req{method: "DELETE", path: "/users/ana?to=bob", as: "root"}).want(200)
 	r.do(req{method: "DELETE", path: "/folders/A", as: "bob"}).want(200)
-	page := read[TrashList](r.do(req{method: "GET", path: "/trash?limit=2", as: "bob"}).want(200))
+	page := read[api.TrashList](r.do(req{method: "GET", path: "/trash?limit=2", as: "bob"}).want(200))
 	if got := len(page.Items); got != files { // a page does not split the files of one log entry
 		t.Errorf("got %d files in the new owner's trash, want %d", got, files)
 	}

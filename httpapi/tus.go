@@ -18,6 +18,7 @@ import (
 	"malla/blobs/upload"
 	"malla/cluster/state"
 	"malla/httpapi/api"
+	"malla/httpapi/problem"
 	"malla/node/library"
 	"malla/node/uploads"
 )
@@ -382,13 +383,13 @@ func finishUpload(hook handler.HookEvent) (handler.HTTPResponse, error) {
 
 // refuseTus converts err to an error that tusd sends unchanged.
 func refuseTus(c *call, err error) (handler.HTTPResponse, handler.FileInfoChanges, error) {
-	p := problemOf(err)
+	p := problem.Of(err)
 	if p.Status >= 500 {
 		c.api.cfg.Logger.Warn("upload failed", "req", c.w.id, "status", p.Status, "err", err)
 	}
 	return handler.HTTPResponse{}, handler.FileInfoChanges{}, handler.Error{
 		ErrorCode: p.Type, Message: p.Detail,
-		HTTPResponse: handler.HTTPResponse{StatusCode: p.Status, Body: string(problemBody(p, instanceOf(c.w))), Header: problemHeaders(p)},
+		HTTPResponse: handler.HTTPResponse{StatusCode: p.Status, Body: string(problem.Body(p, c.ID())), Header: problem.Headers(p)},
 	}
 }
 
@@ -405,12 +406,12 @@ type tusWriter struct {
 // tusDetails maps the statuses of tusd's own errors to messages.
 var tusDetails = map[int]string{
 	http.StatusBadRequest:            "this is not a valid tus 1.0.0 request: a header is missing or wrong",
-	http.StatusNotFound:              "there is no such upload: it was cancelled or has expired, or its nodes cannot be reached",
+	http.StatusNotFound:              problem.Of(upload.ErrNotFound).Detail,
 	http.StatusRequestTimeout:        "the request broke off: get the offset with HEAD, and send the rest",
 	http.StatusConflict:              "the upload is at a different offset: get it with HEAD",
 	http.StatusPreconditionFailed:    "the Tus-Resumable header must be 1.0.0",
 	http.StatusRequestEntityTooLarge: "the upload exceeds its declared length or the size limit",
-	http.StatusLocked:                "another request is sending or finishing this upload: try again in a moment",
+	http.StatusLocked:                problem.Of(upload.ErrBusy).Detail,
 	http.StatusInsufficientStorage:   "the mesh does not have enough storage for this file",
 	http.StatusServiceUnavailable:    "too few nodes can be reached: try again in a moment",
 }
@@ -457,11 +458,11 @@ func statusOfTusError(body string) int {
 func (w *tusWriter) refuse(status int) {
 	w.swallow = true
 	if isTimeout(w.call.w.reqBody.failed()) {
-		writeProblem(w.ResponseWriter, errTooSlow, instanceOf(w.call.w))
+		problem.Write(w.ResponseWriter, errTooSlow, w.call.ID())
 		return
 	}
 	if errors.Is(w.call.w.reqBody.failed(), errUploadRevoked) {
-		writeProblem(w.ResponseWriter, problemOf(errUploadRevoked), instanceOf(w.call.w))
+		problem.Write(w.ResponseWriter, problem.Of(errUploadRevoked), w.call.ID())
 		return
 	}
 	detail := tusDetails[status]
@@ -470,9 +471,9 @@ func (w *tusWriter) refuse(status int) {
 	}
 	p := api.StatusProblem(status, "%s", detail)
 	if status == http.StatusServiceUnavailable || status == http.StatusLocked {
-		p.RetryAfter = unavailable.retry
+		p.RetryAfter = problem.Unavailable.Retry
 	}
-	writeProblem(w.ResponseWriter, p, instanceOf(w.call.w))
+	problem.Write(w.ResponseWriter, p, w.call.ID())
 }
 
 // feignsSuccess reports whether a response has the full offset of an upload that is not in the

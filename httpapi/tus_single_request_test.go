@@ -18,13 +18,13 @@ func TestSmallFilesComeInOneRequest(t *testing.T) {
 	r := newRig(t)
 	announced := []string{"Upload-Length", "5", "Upload-Metadata", meta("a ñ.mp3"), "Content-Type", api.OffsetType}
 	made := r.tus("ana", "POST", "/files/", "sound", announced...).want(201)
-	item := read[Media](made)
+	item := read[api.Media](made)
 	if item.Name != "a ñ.mp3" || item.ID == "" || item.ID != made.header.Get("Malla-Media-Id") || made.header.Get("Upload-Offset") != "5" || made.header.Get("X-Malla-Index") == "" {
 		t.Errorf("headers %v, item %+v", made.header, item)
 	}
 	r.tus("ana", "HEAD", made.header.Get("Location"), nil).want(404)
 	// Whoever missed the answer sends it again.
-	if again := read[Media](r.tus("ana", "POST", "/files/", "sound", announced...).want(201)); again.ID != item.ID {
+	if again := read[api.Media](r.tus("ana", "POST", "/files/", "sound", announced...).want(201)); again.ID != item.ID {
 		t.Errorf("it is there twice: %s and %s", item.ID, again.ID)
 	}
 	r.tus("ana", "POST", "/files/", "sound", "Upload-Length", "5", "Content-Type", api.OffsetType).refused(400, "Upload-Metadata")
@@ -58,9 +58,9 @@ func TestClientSendsSmallFilesInOneRequest(t *testing.T) {
 	r := newRig(t)
 	r.upgraded()
 	wire := &counted{}
-	c := &Client{Base: r.url, Token: r.token("ana"), HTTP: &http.Client{Transport: wire}}
+	c := &api.Client{Base: r.url, Token: r.token("ana"), HTTP: &http.Client{Transport: wire}}
 	var sent int64
-	m, err := c.UploadFile(t.Context(), File{Name: "one.mp3", Body: bytes.NewReader([]byte("sound")), Size: 5, Path: "Ana/One/one.mp3", Progress: func(n int64) { sent = n }})
+	m, err := c.UploadFile(t.Context(), api.File{Name: "one.mp3", Body: bytes.NewReader([]byte("sound")), Size: 5, Path: "Ana/One/one.mp3", Progress: func(n int64) { sent = n }})
 	if err != nil || m.Name != "one.mp3" || m.Tags["album"] != "One" || sent != 5 || wire.requests != 1 {
 		t.Errorf("%+v, %v, after %d bytes in %d requests", m, err, sent, wire.requests)
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/pquerna/otp/totp"
 
 	"malla/cluster/state"
+	"malla/httpapi/api"
 )
 
 func TestTwoFactorSignIn(t *testing.T) {
@@ -14,7 +15,7 @@ func TestTwoFactorSignIn(t *testing.T) {
 	r.upgraded()
 	r.token("ana")
 	r.token("root")
-	begun := read[SecondFactor](r.do(req{method: "POST", path: "/auth/second-factor", as: "ana"}).want(200))
+	begun := read[api.SecondFactor](r.do(req{method: "POST", path: "/auth/second-factor", as: "ana"}).want(200))
 	shown := func() string {
 		code, err := totp.GenerateCode(begun.Secret, r.clock.Now())
 		if err != nil {
@@ -23,7 +24,7 @@ func TestTwoFactorSignIn(t *testing.T) {
 		return code
 	}
 	set := func(password, secret, code string) *reply {
-		return r.do(req{method: "PUT", path: "/auth/second-factor", as: "ana", body: NewSecondFactor{Password: password, Secret: secret, Code: code}})
+		return r.do(req{method: "PUT", path: "/auth/second-factor", as: "ana", body: api.NewSecondFactor{Password: password, Secret: secret, Code: code}})
 	}
 	login := func(code string) *reply {
 		return r.do(req{method: "POST", path: "/auth/login", body: map[string]string{"username": "ana", "password": password, "code": code}})
@@ -32,11 +33,11 @@ func TestTwoFactorSignIn(t *testing.T) {
 	set(password, "SHORT", shown()).refused(400, "secret")
 	set(password, begun.Secret, "12345").refused(400, "code")
 	login("").want(200)
-	codes := read[RecoveryCodes](set(password, begun.Secret, shown()).want(200)).Codes
+	codes := read[api.RecoveryCodes](set(password, begun.Secret, shown()).want(200)).Codes
 	if len(codes) != 10 {
 		t.Fatalf("recovery codes are %q", codes)
 	}
-	if me := read[Me](r.do(req{method: "GET", path: "/auth/me", as: "ana"}).want(200)); !me.Second {
+	if me := read[api.Me](r.do(req{method: "GET", path: "/auth/me", as: "ana"}).want(200)); !me.Second {
 		t.Error("it is not on")
 	}
 
@@ -47,11 +48,11 @@ func TestTwoFactorSignIn(t *testing.T) {
 	login(codes[0]).want(200)
 	login(codes[0]).refused(400, "code")
 
-	link := read[Link](r.do(req{method: "POST", path: "/users/ana/reset", as: "root"}).want(200))
-	reset := ResetPassword{Token: secretOf(t, link.URL, "reset"), Password: password}
+	link := read[api.Link](r.do(req{method: "POST", path: "/users/ana/reset", as: "root"}).want(200))
+	reset := api.ResetPassword{Token: secretOf(t, link.URL, "reset"), Password: password}
 	r.do(req{method: "POST", path: "/auth/reset", body: reset}).refused(400, "code") // a link that was read by others lets nobody in
 	reset.Code = codes[1]
-	r.tokens["ana"] = read[Token](r.do(req{method: "POST", path: "/auth/reset", body: reset}).want(200)).AccessToken
+	r.tokens["ana"] = read[api.Token](r.do(req{method: "POST", path: "/auth/reset", body: reset}).want(200)).AccessToken
 
 	for range 10 {
 		login("000000")
@@ -70,8 +71,8 @@ func TestTwoFactorStaysOnUntilTurnedOff(t *testing.T) {
 	r.upgraded()
 	r.log.must(t, state.SetSecondFactor{User: r.user("ana").ID, Second: state.SecondFactor{Secret: "GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ"}})
 	patched("ana", map[string]any{"limits": map[string]any{"jobs": 3}})(r)
-	r.do(req{method: "PUT", path: "/auth/second-factor", as: "ana", body: NewSecondFactor{}}).refused(400, "password")
+	r.do(req{method: "PUT", path: "/auth/second-factor", as: "ana", body: api.NewSecondFactor{}}).refused(400, "password")
 	r.signIn("ana", password).refused(400, "code")
-	asked("PUT", "/auth/second-factor", "ana", NewSecondFactor{Password: password})(r)
+	asked("PUT", "/auth/second-factor", "ana", api.NewSecondFactor{Password: password})(r)
 	r.signIn("ana", password).want(200)
 }

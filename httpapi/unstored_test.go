@@ -6,6 +6,7 @@ import (
 
 	"malla/blobs"
 	"malla/cluster/state"
+	"malla/httpapi/api"
 )
 
 // externalRig returns a rig in which ana has Tapes/a.mp3 in a served folder that should have a copy.
@@ -40,7 +41,7 @@ func TestUnstoredFilesAreLabelledForRclone(t *testing.T) {
 	sees("WebDAVFS/3.0.0", true, plain, labelled)
 
 	bob := append(r.appKey("bob", true), "User-Agent", "rclone/v1.60.1")
-	r.do(req{method: "POST", path: "/grants", as: "ana", body: Opening{User: "bob"}}).want(200)
+	r.do(req{method: "POST", path: "/grants", as: "ana", body: api.Opening{User: "bob"}}).want(200)
 	if list := r.dav(bob, "PROPFIND", "@ana/Tapes", "", "Depth", "1").want(207); !strings.Contains(string(list.body), labelled) {
 		t.Errorf("bob got %s, want %s", list.body, labelled)
 	}
@@ -83,7 +84,7 @@ func TestUnstoredFilesAreStoredBeforeSuccess(t *testing.T) {
 			r, blob := externalRig(t)
 			r.disk.set(true, false)
 			send(r).want(507)
-			if files := read[FolderList](r.do(req{method: "GET", path: "/folders/?tree=true", as: "ana"}).want(200)).Files; len(files) != 1 || !files[0].External {
+			if files := read[api.FolderList](r.do(req{method: "GET", path: "/folders/?tree=true", as: "ana"}).want(200)).Files; len(files) != 1 || !files[0].External {
 				t.Errorf("after the refusal: got %+v, want one external file", files)
 			}
 			r.disk.set(false, false)

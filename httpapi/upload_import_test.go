@@ -39,7 +39,7 @@ func (r *rig) complete() (at string) {
 
 func (r *rig) items() int {
 	r.t.Helper()
-	return len(read[MediaList](r.do(req{method: "GET", path: "/media", as: "ana"})).Objects)
+	return len(read[api.MediaList](r.do(req{method: "GET", path: "/media", as: "ana"})).Objects)
 }
 
 func TestImportHappensOnce(t *testing.T) {
@@ -120,7 +120,7 @@ func TestImportOfAnOldUploadReplacesNothingNewer(t *testing.T) {
 	r.put("ana", "a.mp3", "a newer tune")
 	r.clock.pass(-2 * time.Hour) // the clock of this machine, by which the upload began, stands still
 	r.api.uploads.Maintain(t.Context(), 0)
-	if list := read[MediaList](r.do(req{method: "GET", path: "/media", as: "ana"})); len(list.Objects) != 2 {
+	if list := read[api.MediaList](r.do(req{method: "GET", path: "/media", as: "ana"})); len(list.Objects) != 2 {
 		t.Errorf("the library has %v", list.Objects)
 	}
 	if got := r.do(req{method: "GET", path: "/media/a.mp3", as: "ana"}).want(200); string(got.body) != "a newer tune" {

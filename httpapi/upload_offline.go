@@ -13,6 +13,7 @@ import (
 	"malla/blobs/upload"
 	"malla/cluster/state"
 	"malla/httpapi/api"
+	"malla/httpapi/problem"
 	"malla/node/uploads"
 )
 
@@ -143,7 +144,7 @@ func (c *call) resumeWaiting(info upload.Info) error {
 		c.w.WriteHeader(http.StatusNoContent)
 		return nil
 	case !prefersAsync(c.r.Header):
-		return unavailable.problem("only one node has this upload so far: keep the original, and try again later")
+		return problem.Unavailable.With("only one node has this upload so far: keep the original, and try again later")
 	}
 	if now, known := c.api.Backlog().Get(w.ID); known {
 		w = now

@@ -23,6 +23,7 @@ import (
 	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/httpapi/endpoint"
+	"malla/httpapi/problem"
 	"malla/node/library"
 	"malla/node/uploads"
 )
@@ -72,7 +73,7 @@ func (c *call) upload() error {
 	if c.waits != nil {
 		return c.sendWaiting()
 	}
-	return c.SendJSON(Uploaded{OK: true, Name: m.Name, ID: string(m.ID), Item: c.api.mediaOf(&m)})
+	return c.SendJSON(api.Uploaded{OK: true, Name: m.Name, ID: string(m.ID), Item: c.api.mediaOf(&m)})
 }
 
 // openFile finds the file in the form, and returns it with its name.
@@ -320,7 +321,7 @@ func (a *API) defaultArrive(ctx context.Context, one state.Arrival) (state.Media
 }
 
 func (c *call) tooLarge() error {
-	return tooLarge.problem(fmt.Sprintf("the file is larger than the limit of %d bytes", c.api.cfg.MaxUpload))
+	return problem.TooLarge.With(fmt.Sprintf("the file is larger than the limit of %d bytes", c.api.cfg.MaxUpload))
 }
 
 // truncatedBody returns the client error for a body that ended early or could not be read.

@@ -70,7 +70,7 @@ func TestForms(t *testing.T) {
 				}
 				return
 			}
-			if got := read[Uploaded](p.want(200)).Name; got != row.kept {
+			if got := read[api.Uploaded](p.want(200)).Name; got != row.kept {
 				t.Errorf("kept as %q, want %q", got, row.kept)
 			}
 		})
@@ -106,7 +106,7 @@ func TestCutUploads(t *testing.T) {
 			t.Errorf("after %d bytes: %d chunks were left", sent, n)
 		}
 	}
-	if list := read[MediaList](r.do(req{method: "GET", path: "/media", as: "ana"})); len(list.Objects) != 0 {
+	if list := read[api.MediaList](r.do(req{method: "GET", path: "/media", as: "ana"})); len(list.Objects) != 0 {
 		t.Errorf("the library has %v", list.Objects)
 	}
 }
@@ -133,14 +133,14 @@ func TestManyUploadsAtOnce(t *testing.T) {
 	var all sync.WaitGroup
 	for i := range 20 {
 		all.Go(func() {
-			c := &Client{Base: r.url, Token: r.tokens["ana"]}
+			c := &api.Client{Base: r.url, Token: r.tokens["ana"]}
 			if _, err := c.Upload(t.Context(), fmt.Sprintf("%d.mp3", i), strings.NewReader(strings.Repeat("x", 1000+i)), int64(1000+i), nil); err != nil {
 				t.Error(err)
 			}
 		})
 	}
 	all.Wait()
-	if list := read[MediaList](r.do(req{method: "GET", path: "/media", as: "ana"})); len(list.Objects) != 20 {
+	if list := read[api.MediaList](r.do(req{method: "GET", path: "/media", as: "ana"})); len(list.Objects) != 20 {
 		t.Errorf("%d files are there", len(list.Objects))
 	}
 }
@@ -233,7 +233,7 @@ func resumableRefusals(t *testing.T, r *rig) {
 	r.tus("ana", "HEAD", at, nil).want(404)
 
 	at = begin()
-	if p := read[Problem](r.tus("ana", "PATCH", at, "text", "Content-Type", api.OffsetType, "Upload-Offset", "0").want(422)); !strings.HasSuffix(p.Type, "not_media") {
+	if p := read[api.Problem](r.tus("ana", "PATCH", at, "text", "Content-Type", api.OffsetType, "Upload-Offset", "0").want(422)); !strings.HasSuffix(p.Type, "not_media") {
 		t.Errorf("problem %+v", p)
 	}
 	if n := r.disk.chunks(t); n != 0 {
@@ -278,7 +278,7 @@ func TestTusNextPatchImportsACompleteUpload(t *testing.T) {
 	if id := r.tus("ana", "HEAD", at, nil).want(200).header.Get("Malla-Media-Id"); id == "" {
 		t.Error("HEAD does not tell what the upload became")
 	}
-	if list := read[MediaList](r.do(req{method: "GET", path: "/media", as: "ana"})); len(list.Objects) != 1 {
+	if list := read[api.MediaList](r.do(req{method: "GET", path: "/media", as: "ana"})); len(list.Objects) != 1 {
 		t.Errorf("the library has %v", list.Objects)
 	}
 }
@@ -309,7 +309,7 @@ func TestCompleteUploadsAreNamedUnasked(t *testing.T) {
 	r.log.lead(true)
 	for range 2 {
 		r.api.uploads.Maintain(t.Context(), 0)
-		if list := read[MediaList](r.do(req{method: "GET", path: "/media", as: "ana"})); len(list.Objects) != 1 {
+		if list := read[api.MediaList](r.do(req{method: "GET", path: "/media", as: "ana"})); len(list.Objects) != 1 {
 			t.Errorf("the library has %v", list.Objects)
 		}
 	}
@@ -340,7 +340,7 @@ func concatenation(t *testing.T, r *rig) {
 		r.tus("ana", "PATCH", at, piece[1000:], "Content-Type", api.OffsetType, "Upload-Offset", "1000").want(204)
 		parts = append(parts, at)
 	}
-	if list := read[MediaList](r.do(req{method: "GET", path: "/media", as: "ana"})); len(list.Objects) != 0 {
+	if list := read[api.MediaList](r.do(req{method: "GET", path: "/media", as: "ana"})); len(list.Objects) != 0 {
 		t.Errorf("pieces are in the library: %v", list.Objects)
 	}
 	r.api.uploads.Maintain(t.Context(), 0)
@@ -450,10 +450,10 @@ func TestClientResumesUploads(t *testing.T) {
 	content := make([]byte, 10<<20)
 	source := rand.NewChaCha8([32]byte{1})
 	source.Read(content)
-	c := &Client{Base: r.url, Token: r.token("ana"), HTTP: &http.Client{Transport: &breaking{next: http.DefaultTransport, after: 4 << 20, cuts: 2}}}
+	c := &api.Client{Base: r.url, Token: r.token("ana"), HTTP: &http.Client{Transport: &breaking{next: http.DefaultTransport, after: 4 << 20, cuts: 2}}}
 	var location string
 	var most int64
-	f := File{Name: "film.mp4", Body: bytes.NewReader(content), Size: int64(len(content)),
+	f := api.File{Name: "film.mp4", Body: bytes.NewReader(content), Size: int64(len(content)),
 		Started: func(at string) { location = at }, Progress: func(n int64) { most = max(most, n) }}
 	m, err := c.UploadFile(t.Context(), f)
 	if err != nil {
@@ -478,9 +478,9 @@ func TestClientGoesOnWhereItGaveUp(t *testing.T) {
 	r := newRig(t)
 	content := []byte(strings.Repeat("0123456789", 1<<20))
 	broken := &breaking{next: http.DefaultTransport, after: 9 << 20, cuts: 100}
-	c := &Client{Base: r.url, Token: r.token("ana"), HTTP: &http.Client{Transport: &stubborn{broken}}}
+	c := &api.Client{Base: r.url, Token: r.token("ana"), HTTP: &http.Client{Transport: &stubborn{broken}}}
 	var location string
-	f := File{Name: "a.mp4", Body: bytes.NewReader(content), Size: int64(len(content)), Started: func(at string) { location = at }}
+	f := api.File{Name: "a.mp4", Body: bytes.NewReader(content), Size: int64(len(content)), Started: func(at string) { location = at }}
 	if _, err := c.UploadFile(t.Context(), f); err == nil || location == "" {
 		t.Fatal("nothing broke")
 	}

@@ -16,6 +16,7 @@ import (
 	"malla/httpapi/auth"
 	"malla/httpapi/endpoint"
 	"malla/httpapi/openapi"
+	"malla/httpapi/problem"
 	"malla/node/uploads"
 )
 
@@ -30,7 +31,7 @@ func waitingRoutes() []route {
 		{"POST", api.WaitingPath + "/:id/retry", auth.User, auth.All, onWaiting((*call).retryWaiting),
 			doc{ID: "retryWaitingUpload", Text: "Sync a waiting upload again", More: "Your session or token takes the place of the one that sent the file.", Gives: api.OfflineUpload{}, Status: http.StatusAccepted}},
 		{"DELETE", api.WaitingPath + "/:id", auth.User, auth.All | auth.Play, onWaiting((*call).discardWaiting),
-			doc{ID: "discardWaitingUpload", Text: "Delete a waiting upload permanently", Gives: Deleted{}}},
+			doc{ID: "discardWaitingUpload", Text: "Delete a waiting upload permanently", Gives: api.Deleted{}}},
 	}
 }
 
@@ -119,7 +120,7 @@ func askHolders[T any](c *call, path string, found func(node string, answer T)) 
 }
 
 // askNode gets path from another node as the caller. The answer is nil for 404.
-func askNode[T any](ctx context.Context, c *call, n NodeStatus, path string) (*T, error) {
+func askNode[T any](ctx context.Context, c *call, n api.NodeStatus, path string) (*T, error) {
 	if n.State != "alive" {
 		return nil, fmt.Errorf("%s is %s", n.Name, n.State)
 	}
@@ -159,7 +160,7 @@ func onWaiting(handle func(*call, uploads.Waiting) error) func(*call) error {
 		case holder != "":
 			return c.forward(holder)
 		case len(unreachable) > 0:
-			return unavailable.problem("this upload may wait on a node that cannot be reached: " + strings.Join(unreachable, ", "))
+			return problem.Unavailable.With("this upload may wait on a node that cannot be reached: " + strings.Join(unreachable, ", "))
 		}
 		return state.Errorf(state.NotFound, "no such waiting upload: it was discarded, or synced more than an hour ago")
 	}
@@ -202,5 +203,5 @@ func (c *call) discardWaiting(w uploads.Waiting) error {
 		return err
 	}
 	c.api.cfg.Logger.Info("a waiting upload was discarded", "req", c.w.id, "upload", w.ID, "user", c.caller.User.Name)
-	return c.SendJSON(Deleted{OK: true, ID: string(w.ID), Name: w.Name})
+	return c.SendJSON(api.Deleted{OK: true, ID: string(w.ID), Name: w.Name})
 }

@@ -12,7 +12,9 @@ import (
 )
 
 // homeOf returns a node's zone as pins name it, and as users see it.
-func homeOf(n NodeStatus) (home, name string) { return cmp.Or(n.Zone, n.ID), cmp.Or(n.Zone, n.Name) }
+func homeOf(n api.NodeStatus) (home, name string) {
+	return cmp.Or(n.Zone, n.ID), cmp.Or(n.Zone, n.Name)
+}
 
 // listZones lists the zones with what each of them stores. Only administrators see other users'
 // folders and pins.
@@ -60,7 +62,7 @@ func (c *call) listZones() error {
 }
 
 // addNode adds a node's figures to those of its zone. The connection is that to its nearest node.
-func addNode(z *api.Zone, n NodeStatus) {
+func addNode(z *api.Zone, n api.NodeStatus) {
 	z.Nodes, z.Here, z.Stored = append(z.Nodes, n.Name), z.Here || n.Self, z.Stored+n.Stored
 	if n.State == "dead" || n.State == "left" {
 		if z.Online == 0 && n.Since.After(z.Since) {
