@@ -24,7 +24,6 @@ package httpapi
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -67,23 +66,19 @@ type API struct {
 	nodes        *nodes.Server
 	texts        mediaJSONCache
 
-	searched       library.TextCache
-	notes          Notes
-	wrongApps      *auth.Throttle // wrong app passwords, by network
-	guesses        Guesses
-	ownNotes       *writeback.Buffer // nil if Config.Notes is set
-	streams        *streamLimit
-	requests       requestLimit
-	tus            http.Handler // handles resumable uploads
-	uploads        *uploads.Manager
-	importing      sync.Map        // set of the ids of uploads that are being imported, or whose parts are being hashed
-	roots          map[string]bool // see [endpoint.Group]
-	router         *httprouter.Router
-	tick           time.Duration // how often event streams poll what is not in the state; tests shorten it
-	stall          time.Duration // write stall timeout; tests shorten it
-	startupWait    time.Duration // how long requests wait for startup; tests shorten it
-	uploadTimeStep time.Duration // see [endpoint.Env.EvenTime]; tests turn it off
-	openapi        func() (http.Handler, error)
+	searched  library.TextCache
+	notes     Notes
+	wrongApps *auth.Throttle // wrong app passwords, by network
+	guesses   Guesses
+	ownNotes  *writeback.Buffer // nil if Config.Notes is set
+	streams   *streamLimit
+	requests  requestLimit
+	tus       http.Handler // handles resumable uploads
+	uploads   *uploads.Manager
+	importing sync.Map        // set of the ids of uploads that are being imported, or whose parts are being hashed
+	roots     map[string]bool // see [endpoint.Group]
+	router    *httprouter.Router
+	openapi   func() (http.Handler, error)
 }
 
 // New returns the API of a node. It registers its metrics.
@@ -92,7 +87,7 @@ func New(cfg Config) (*API, error) {
 		return nil, err
 	}
 	var err error
-	a := &API{cfg: cfg, tick: time.Second, stall: stallTime, startupWait: startupTimeout, uploadTimeStep: defaultUploadTimeStep, streams: newStreamLimit(), guests: newGuests()}
+	a := &API{cfg: cfg, streams: newStreamLimit(), guests: newGuests()}
 	if a.proxies, err = auth.ParseProxies(cfg.TrustedProxies); err != nil {
 		return nil, fmt.Errorf("httpapi: Config.TrustedProxies %w", err)
 	}
@@ -190,10 +185,6 @@ func (a *API) serve(rt mounted) httprouter.Handle {
 // statelessRoutes is the set of routes that describe the node and do not read the state.
 var statelessRoutes = map[string]bool{"/health": true, "/ready": true, "/metrics": true, "/version": true, "/openapi.json": true}
 
-// startupTimeout is how long a request waits for a starting node; it equals the commit timeout. This
-// way a restart fails no requests, however they are routed to the node.
-const startupTimeout = proposeTime
-
 // waitStarted waits until a starting node has loaded its state. Before that, it would tell users that
 // they do not exist. A node that loses contact with the mesh later keeps serving reads.
 func (a *API) waitStarted(ctx context.Context, rt route) error {
@@ -204,7 +195,7 @@ func (a *API) waitStarted(ctx context.Context, rt route) error {
 	if err == nil {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, a.startupWait)
+	ctx, cancel := context.WithTimeout(ctx, a.cfg.Timing.StartupWait)
 	defer cancel()
 	for err != nil && pause(ctx.Done(), 20*time.Millisecond) {
 		err = a.cfg.Mesh.Begun()
@@ -229,7 +220,3 @@ func (a *API) page(w http.ResponseWriter, r *http.Request) {
 	}
 	a.cfg.Pages.ServeHTTP(&problem.Writer{ResponseWriter: w, RequestID: requestID(w)}, r)
 }
-
-// errAborted ends a call whose response has started and cannot be completed. The connection is
-// closed, so that the client does not take a partial response for a complete one.
-var errAborted = errors.New("response aborted")

@@ -10,6 +10,7 @@ import (
 
 	"malla/cluster/state"
 	"malla/httpapi/endpoint"
+	"malla/httpapi/transfer"
 	"malla/node/library"
 )
 
@@ -57,7 +58,7 @@ func (c *call) SendArchive(name string, items []library.ExportItem, may endpoint
 	defer c.ReleaseView()()
 	if err := c.writeZip(items, may); err != nil {
 		c.api.cfg.Logger.Warn("archive download interrupted", "req", c.w.id, "err", err)
-		return errAborted
+		return transfer.ErrAborted
 	}
 	return nil
 }
@@ -65,14 +66,14 @@ func (c *call) SendArchive(name string, items []library.ExportItem, may endpoint
 // writeZip writes the items to a zip stream, uncompressed because media does not compress.
 func (c *call) writeZip(items []library.ExportItem, may endpoint.ArchiveAccess) error {
 	var under state.Media // the item being written
-	to := &pacedWriter{ResponseWriter: c.w, call: c, allowed: func(view *state.View) bool { return may.Any(view) && may.One(view, &under) }}
-	defer to.release()
+	to := c.PacedWriter(func(view *state.View) bool { return may.Any(view) && may.One(view, &under) })
+	defer to.Release()
 	out := zip.NewWriter(to)
 	for _, x := range items {
 		m, name := x.Item, x.Name
 		view := c.api.cfg.State.View()
 		if !may.Any(view) {
-			return errRevoked
+			return transfer.ErrRevoked
 		}
 		if under = m; !may.One(view, &m) {
 			continue

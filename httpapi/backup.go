@@ -7,6 +7,7 @@ import (
 
 	"malla/cluster/state"
 	"malla/httpapi/api"
+	"malla/httpapi/transfer"
 )
 
 // backup sends a backup of the replicated state, with all files if ?files=true. If it fails midway,
@@ -31,18 +32,18 @@ func (c *call) backup() error {
 		return nil
 	}
 	who, session := c.caller.User, c.caller.Session
-	dst := &pacedWriter{ResponseWriter: c.w, call: c, allowed: func(view *state.View) bool {
+	dst := c.PacedWriter(func(view *state.View) bool {
 		u, ok := view.User(who.ID)
 		return ok && u.Role == state.Admin && !c.api.sessions.Ended(view, who, session)
-	}}
-	defer dst.release()
+	})
+	defer dst.Release()
 	complete := false
 	defer func() { c.auditBackup(files, complete) }()
 	defer c.ReleaseView()()
 	began := time.Now()
 	log := c.api.cfg.Logger.With("req", c.w.id, "user", who.Name, "files", files)
 	log.Info("backup started")
-	if err := c.api.cfg.Backup(c.r.Context(), writerOnly{dst}, files); err != nil {
+	if err := c.api.cfg.Backup(c.r.Context(), transfer.WriteOnly(dst), files); err != nil {
 		log.Warn("backup failed", "bytes", c.w.bytes, "err", err)
 		h.Del("Content-Disposition")
 		return err

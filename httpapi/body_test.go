@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"malla/httpapi/api"
+	"malla/httpapi/transfer"
 )
 
 // send writes a request by hand, with a header that announces a body, and returns
@@ -36,7 +37,7 @@ func (r *rig) send(q req, announced string) net.Conn {
 
 // TestBodyThatNeverComes announces a body to every address, and sends none.
 func TestBodyThatNeverComes(t *testing.T) {
-	const soon = readStall / 2 // the machine may be busy, but nobody gets the time of those who began to send
+	const soon = transfer.ReadStall / 2 // the machine may be busy, but nobody gets the time of those who began to send
 	r := newRig(t)
 	all := []req{
 		{method: "GET", path: "/"}, {method: "GET", path: "/none"}, {method: "PUT", path: "/media"}, {method: "POST", path: "/share/song.mp3"},
@@ -71,7 +72,7 @@ func TestBodyThatNeverComes(t *testing.T) {
 				if q.path == "/events" {
 					return // goes on
 				}
-				conn.SetReadDeadline(time.Now().Add(soon + lingerTime))
+				conn.SetReadDeadline(time.Now().Add(soon + transfer.LingerTime))
 				if _, err := io.Copy(io.Discard, res.Body); err != nil {
 					t.Errorf("%s: after %s: %v", what, res.Status, err)
 				}
@@ -84,35 +85,13 @@ func TestBodyThatNeverComes(t *testing.T) {
 	wg.Wait()
 }
 
-func TestPace(t *testing.T) {
-	for _, row := range []struct {
-		what   string
-		pace   pace
-		got    int64
-		waited time.Duration
-		want   time.Duration
-	}{
-		{"the first byte of a file", filePace, 0, 0, firstByteTimeout},
-		{"in the middle of a file", filePace, 1 << 20, time.Second, readStall},
-		{"a file that hardly comes", filePace, 160 << 10, 39 * time.Second, time.Second},
-		{"and is too slow", filePace, 160 << 10, 41 * time.Second, 0},
-		{"a file of a terabyte", filePace, 1 << 40, time.Hour, readStall},
-		{"what can go on", partPace, 1, time.Hour, readStall},
-		{"a form that drips", shortPace, 5, 14 * time.Second, time.Second},
-	} {
-		if got := row.pace.wait(row.got, row.waited); got != row.want {
-			t.Errorf("%s: %s, want %s", row.what, got, row.want)
-		}
-	}
-}
-
 // TestBodyIsNotAwaitedForARefusal sends nothing, or goes on sending after it was refused.
 func TestBodyIsNotAwaitedForARefusal(t *testing.T) {
 	r := newRig(t, func(c *Config) { c.Room = func() uint64 { return 73e9 } })
 	r.token("ana")
 	answer := func(conn net.Conn) *http.Response {
 		t.Helper()
-		conn.SetReadDeadline(time.Now().Add(firstByteTimeout))
+		conn.SetReadDeadline(time.Now().Add(transfer.FirstByteTimeout))
 		res, err := http.ReadResponse(bufio.NewReader(conn), nil)
 		if err != nil {
 			t.Fatal(err)

@@ -16,6 +16,7 @@ import (
 	"malla/httpapi/api"
 	"malla/httpapi/auth"
 	"malla/httpapi/endpoint"
+	"malla/httpapi/transfer"
 	"malla/node/uploads"
 )
 
@@ -55,7 +56,7 @@ func (c *call) run(rt route) error {
 		return err
 	}
 	if c.caller.SignedIn() {
-		c.w.reqBody.setAuthCheck(c.StillSignedIn)
+		c.w.reqBody.SetAuthCheck(c.StillSignedIn)
 	}
 	if c.caller.Session.Cookie {
 		if err := c.api.site().origin.Check(c.r); err != nil {
@@ -192,8 +193,8 @@ func (c *call) ReadBody(limit int64) ([]byte, error) {
 	switch {
 	case errors.As(err, &tooMuch):
 		return nil, err
-	case isTimeout(err):
-		return nil, errTooSlow
+	case transfer.IsTimeout(err):
+		return nil, transfer.ErrTooSlow
 	}
 	return nil, state.Errorf(state.Invalid, "the request body is incomplete")
 }

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -19,6 +20,7 @@ import (
 	"malla/httpapi/auth"
 	"malla/httpapi/jobs"
 	"malla/httpapi/nodes"
+	"malla/httpapi/transfer"
 )
 
 // Config holds what the API needs from the rest of the node. A field is required unless its comment
@@ -122,6 +124,27 @@ type Config struct {
 	MaxUpload  int64            // bytes; 0: the maximum size of a blob
 	Passwords  auth.Cost        // cost of password hashing; zero: the default
 	Now        func() time.Time // nil: time.Now
+	Timing     Timing
+}
+
+// Timing holds the intervals and timeouts of the API. A zero field gets its default.
+type Timing struct {
+	EventTick  time.Duration // how often event streams poll what is not in the state; a second
+	WriteStall time.Duration // how long a client may read nothing; a minute
+	Recheck    time.Duration // how often a long response checks that its client still has access; two seconds
+	UploadStep time.Duration // to what the time of an upload through a link is rounded up; half a second
+
+	// StartupWait is how long a request waits for a starting node. The default is the commit timeout.
+	// This way a restart fails no requests, however they are routed to the node.
+	StartupWait time.Duration
+}
+
+func (t *Timing) setDefaults() {
+	t.EventTick = cmp.Or(t.EventTick, time.Second)
+	t.WriteStall = cmp.Or(t.WriteStall, time.Minute)
+	t.Recheck = cmp.Or(t.Recheck, transfer.RecheckEvery)
+	t.UploadStep = cmp.Or(t.UploadStep, 500*time.Millisecond)
+	t.StartupWait = cmp.Or(t.StartupWait, proposeTime)
 }
 
 // States provides the replicated state.
@@ -190,6 +213,7 @@ func (c *Config) validate() error {
 			return fmt.Errorf("httpapi: Config.%s is missing", name)
 		}
 	}
+	c.Timing.setDefaults()
 	if c.Now == nil {
 		c.Now = time.Now
 	}

@@ -8,7 +8,6 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
-	"os"
 	"strings"
 	"time"
 
@@ -16,6 +15,7 @@ import (
 	"malla/cluster/state"
 	"malla/httpapi/endpoint"
 	"malla/httpapi/problem"
+	"malla/httpapi/transfer"
 	"malla/node/library"
 )
 
@@ -29,14 +29,6 @@ func inline(kind string) bool {
 	}
 	return strings.HasPrefix(kind, "audio/") || strings.HasPrefix(kind, "video/")
 }
-
-const (
-	stallTime = time.Minute // how long a client may read nothing
-	firstSpan = 1 << 20     // bytes sent before the first check of the client's speed; about what a player requests at once
-	minSpan   = 256 << 10   // span size for a slow client
-	maxSpan   = 4 << 20     // span size for a client that reads each span quickly
-	quickSpan = 100 * time.Millisecond
-)
 
 // serveMedia sends the content of an item, or the requested range.
 func (c *call) serveMedia(m state.Media, how endpoint.SendOptions) error {
@@ -84,17 +76,17 @@ func (c *call) serveMedia(m state.Media, how endpoint.SendOptions) error {
 // authorized. The caller sets the content headers first.
 func (c *call) serveBytes(m state.Media, body blobs.Reader, changed time.Time, how endpoint.SendOptions) error {
 	defer c.ReleaseView()()
-	src := &watchedReader{Reader: body}
-	dst := &pacedWriter{ResponseWriter: c.w, call: c, allowed: how.Allowed}
-	defer dst.release()
+	src := &transfer.Source{Reader: body}
+	dst := c.PacedWriter(how.Allowed)
+	defer dst.Release()
 	c.api.players.add(string(m.ID) + " " + cmp.Or(c.caller.Session.ID, c.Network()))
 	http.ServeContent(&problem.Writer{ResponseWriter: dst, RequestID: c.ID(), Custom: c.writeProtocolError}, endpoint.OneRange(c.r), "", changed, src)
 	switch {
-	case dst.revoked:
-		return errAborted
-	case src.err != nil:
-		c.api.cfg.Logger.Warn("reading media failed", "req", c.w.id, "media", m.ID, "ref", m.Content.Blob.Ref.Short(), "err", src.err)
-		return errAborted
+	case dst.Revoked():
+		return transfer.ErrAborted
+	case src.Err() != nil:
+		c.api.cfg.Logger.Warn("reading media failed", "req", c.w.id, "media", m.ID, "ref", m.Content.Blob.Ref.Short(), "err", src.Err())
+		return transfer.ErrAborted
 	}
 	return nil
 }
@@ -138,182 +130,3 @@ func readsFromStart(r *http.Request) bool {
 	text := r.Header.Get("Range")
 	return r.Method == http.MethodGet && (text == "" || strings.HasPrefix(text, "bytes=0-"))
 }
-
-// A spanReader returns its content in spans that can be sent with sendfile when they are in local
-// files. The reader of blobs/replica implements it.
-type spanReader interface {
-	// Span returns a reader for the next 1 to n bytes and advances past them. It returns io.EOF at
-	// the end.
-	Span(n int64) (io.Reader, int64, error)
-}
-
-// watchedReader records the last read error.
-type watchedReader struct {
-	blobs.Reader
-	taken int64 // bytes returned by Read
-	err   error
-}
-
-func (r *watchedReader) Read(b []byte) (int, error) {
-	n, err := r.Reader.Read(b)
-	r.taken += int64(n)
-	return n, r.watch(err)
-}
-
-func (r *watchedReader) watch(err error) error {
-	if err != nil && !errors.Is(err, io.EOF) {
-		r.err = err
-	}
-	return err
-}
-
-// send writes one span of at most n bytes to dst, and leaves the reader positioned after the bytes
-// written. If the copy fails, it retries the rest of the span with Read. That distinguishes a
-// broken disk, for which another node takes over, from a disconnected client. A client that is only
-// slow shows up as a deadline error.
-func (r *watchedReader) send(dst io.Writer, n int64) (int64, error) {
-	from, ok := r.Reader.(spanReader)
-	if !ok {
-		return r.copy(dst, n)
-	}
-	span, n, err := from.Span(n)
-	if err != nil {
-		return 0, r.watch(err)
-	}
-	sent, late := io.Copy(dst, span) // which side failed is determined below
-	if sent == n {
-		return sent, nil
-	}
-	if _, err := r.Seek(sent-n, io.SeekCurrent); err != nil {
-		return sent, r.watch(err)
-	}
-	if errors.Is(late, os.ErrDeadlineExceeded) { // files have no deadline, so this is the connection's
-		return sent, late
-	}
-	rest, err := r.copy(dst, n-sent)
-	return sent + rest, err
-}
-
-// copy is like send, but uses Read.
-func (r *watchedReader) copy(dst io.Writer, n int64) (int64, error) {
-	before := r.taken
-	sent, err := io.CopyN(dst, r, n)
-	if ahead := r.taken - before - sent; ahead > 0 { // read, but not written to dst
-		if _, err := r.Seek(-ahead, io.SeekCurrent); err != nil {
-			return sent, r.watch(err)
-		}
-	}
-	return sent, err
-}
-
-// pacedWriter aborts a response if the client stalls or loses access. Revoking a link therefore
-// also ends downloads in progress.
-type pacedWriter struct {
-	http.ResponseWriter
-	call    *call
-	allowed func(*state.View) bool
-	revoked bool
-
-	moved, checked time.Time // when the deadline was last extended, and when access was last checked
-	span           int64     // size of the next span; 0 before the first
-}
-
-var errRevoked = errors.New("access was revoked")
-
-func (w *pacedWriter) Write(b []byte) (int, error) {
-	if err := w.pace(); err != nil {
-		return 0, err
-	}
-	return w.ResponseWriter.Write(b)
-}
-
-// ReadFrom implements [io.ReaderFrom]. When [http.ServeContent] copies an item, it is sent in
-// spans, and the client's speed and access are checked between them.
-func (w *pacedWriter) ReadFrom(src io.Reader) (sent int64, err error) {
-	limited, _ := src.(*io.LimitedReader)
-	if limited == nil {
-		return io.Copy(writerOnly{w}, src)
-	}
-	body, ok := limited.R.(*watchedReader)
-	if !ok {
-		return io.Copy(writerOnly{w}, src)
-	}
-	for limited.N > 0 {
-		if err := w.pace(); err != nil {
-			return sent, err
-		}
-		n, err := w.sendSpan(body, limited.N)
-		limited.N -= n
-		sent += n
-		switch {
-		case err == io.EOF:
-			return sent, nil // like io.Copy; ServeContent knows the length
-		case n > 0 && errors.Is(err, os.ErrDeadlineExceeded):
-			w.slow()
-		case err != nil:
-			return sent, err
-		}
-	}
-	return sent, nil
-}
-
-// sendSpan sends one span of at most n bytes. The faster the client, the larger the span.
-func (w *pacedWriter) sendSpan(body *watchedReader, n int64) (int64, error) {
-	began := time.Now()
-	if w.span == 0 {
-		w.span = firstSpan
-	}
-	n, err := body.send(w.ResponseWriter, min(n, w.span))
-	if time.Since(began) > quickSpan {
-		w.span = minSpan
-	} else {
-		w.span = min(2*w.span, maxSpan)
-	}
-	return n, err
-}
-
-// slow handles a client that read only part of a span before the deadline, typically a player with
-// a full buffer. It gets small spans and a new deadline.
-func (w *pacedWriter) slow() {
-	w.span, w.moved = minSpan, time.Time{}
-}
-
-// writerOnly hides all methods of a writer except Write.
-type writerOnly struct{ io.Writer }
-
-// pace extends the write deadline, and returns an error if the client has lost access.
-func (w *pacedWriter) pace() error {
-	now := time.Now()
-	stall := w.call.api.stall
-	if every := stall / 6; now.Sub(w.moved) > every {
-		w.moved = now
-		http.NewResponseController(w.ResponseWriter).SetWriteDeadline(now.Add(every + stall)) // not supported by every connection
-	}
-	if w.checked.IsZero() {
-		w.checked = now
-	}
-	if now.Sub(w.checked) > endpoint.RecheckEvery {
-		w.checked = now
-		if !w.hasAccess() {
-			w.revoked = true
-			return errRevoked
-		}
-	}
-	return nil
-}
-
-// hasAccess reports whether the client still has access, as far as this node knows.
-func (w *pacedWriter) hasAccess() bool {
-	view := w.call.api.cfg.State.View()
-	return w.call.api.checkIsolation(view) == nil && w.allowed(view)
-}
-
-// release clears the deadline for the next request on the connection.
-func (w *pacedWriter) release() {
-	if !w.moved.IsZero() {
-		http.NewResponseController(w.ResponseWriter).SetWriteDeadline(time.Time{})
-	}
-}
-
-// Unwrap lets [http.ResponseController] reach the connection.
-func (w *pacedWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }

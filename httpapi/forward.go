@@ -14,6 +14,7 @@ import (
 	"malla/httpapi/api"
 	"malla/httpapi/auth"
 	"malla/httpapi/problem"
+	"malla/httpapi/transfer"
 )
 
 // Peers sends requests to other nodes.
@@ -62,9 +63,9 @@ func (c *call) forward(node string) error {
 	defer c.ReleaseView()()
 	res, err := c.api.cfg.Peers.Do(c.r.Context(), node, req)
 	switch {
-	case err != nil && isTimeout(c.w.reqBody.failed()):
-		return errTooSlow
-	case err != nil && c.w.reqBody.failed() != nil:
+	case err != nil && transfer.IsTimeout(c.w.reqBody.Failed()):
+		return transfer.ErrTooSlow
+	case err != nil && c.w.reqBody.Failed() != nil:
 		return errors.Join(blobs.ErrUnavailable, err) // the sender is gone
 	case err != nil:
 		c.api.cfg.Logger.Warn("forwarding an upload failed", "req", c.w.id, "to", node, "err", err)
@@ -78,10 +79,10 @@ func (c *call) forward(node string) error {
 		}
 	}
 	c.w.WriteHeader(res.StatusCode)
-	dst := &pacedWriter{ResponseWriter: c.w, call: c, allowed: func(*state.View) bool { return c.StillSignedIn() }}
-	defer dst.release()
-	if _, err := io.Copy(writerOnly{dst}, res.Body); err != nil {
-		return errAborted
+	dst := c.PacedWriter(func(*state.View) bool { return c.StillSignedIn() })
+	defer dst.Release()
+	if _, err := io.Copy(transfer.WriteOnly(dst), res.Body); err != nil {
+		return transfer.ErrAborted
 	}
 	return nil
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"time"
 
 	"malla/cluster/state"
 	"malla/httpapi/accounts"
@@ -20,6 +19,7 @@ import (
 	"malla/httpapi/problem"
 	"malla/httpapi/s3"
 	"malla/httpapi/subsonic"
+	"malla/httpapi/transfer"
 	"malla/httpapi/webhooks"
 )
 
@@ -55,9 +55,6 @@ func (a *API) groups() []endpoint.Group {
 	}, a.nodes.Routes())
 }
 
-// defaultUploadTimeStep is the value of [endpoint.Env.EvenTime].
-const defaultUploadTimeStep = 500 * time.Millisecond
-
 func (a *API) env() endpoint.Env {
 	cfg := &a.cfg
 	return endpoint.Env{
@@ -69,7 +66,7 @@ func (a *API) env() endpoint.Env {
 		},
 		Self:       func() string { return cfg.Mesh.Self().ID },
 		CountLater: func(file state.FillInbox) { a.notes.Brought(file) },
-		EvenTime:   func() time.Duration { return a.uploadTimeStep },
+		EvenTime:   cfg.Timing.UploadStep,
 	}
 }
 
@@ -86,7 +83,7 @@ func routesOf(g endpoint.Group) (all []mounted) {
 
 // bodyError converts an error from reading the request body to a client error.
 func (c *call) bodyError(err error) error {
-	if errors.Is(err, errBody) {
+	if errors.Is(err, transfer.ErrBody) {
 		return c.truncatedBody(err)
 	}
 	return err

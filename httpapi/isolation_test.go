@@ -33,8 +33,7 @@ func TestIsolatedNodeOpensNothing(t *testing.T) {
 	if p := read[api.Problem](r.do(req{method: "GET", path: "/media/song.mp3", as: "ana"})); p.RetryAfter == 0 && p.Detail == "" {
 		t.Errorf("it says no cause: %+v", p)
 	}
-	w := &pacedWriter{call: &call{api: r.api}, allowed: func(*state.View) bool { return true }}
-	if w.hasAccess() {
+	if r.api.PacedWriter(func(*state.View) bool { return true }).Allowed() {
 		t.Error("a download that began before goes on")
 	}
 	apart = 0

@@ -4,7 +4,6 @@ import (
 	"encoding/base64"
 	"fmt"
 	"mime"
-	"net/http"
 	"net/url"
 	"strings"
 	"testing"
@@ -289,25 +288,6 @@ func TestLinksBeginWithAKnownAddress(t *testing.T) {
 			t.Errorf("%s: %s", host, made.URL)
 		}
 	}
-}
-
-// A link that is revoked ends also in the middle of an answer.
-func TestRevokedInTheMiddle(t *testing.T) {
-	allowed := true
-	r := newRig(t)
-	w := &pacedWriter{ResponseWriter: &recorder{header: http.Header{}}, call: &call{api: r.api}, allowed: allowedIf(&allowed)}
-	if _, err := w.Write([]byte("first")); err != nil {
-		t.Fatal(err)
-	}
-	w.checked = time.Now().Add(-time.Minute)
-	allowed = false
-	if _, err := w.Write([]byte("second")); err == nil || !w.revoked {
-		t.Error("what may not be read any more was written")
-	}
-}
-
-func allowedIf(allowed *bool) func(*state.View) bool {
-	return func(*state.View) bool { return *allowed }
 }
 
 // An accent may be a character of its own, as a Mac writes it, and a search asks

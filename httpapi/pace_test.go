@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"golang.org/x/time/rate"
+
+	"malla/httpapi/transfer"
 )
 
 // TestReadersThatFillTheirCacheFirst are players: they read as fast as they can
@@ -22,7 +24,7 @@ import (
 func TestReadersThatFillTheirCacheFirst(t *testing.T) {
 	const (
 		cache = 8 << 20 // read at once: the spans have become as long as they can
-		size  = cache + maxSpan + 1<<20
+		size  = cache + transfer.MaxSpan + 1<<20
 		speed = 2 << 20 // bytes a second then: a span takes longer than a reader may take nothing
 	)
 	content := bytes.Repeat([]byte("malla "), size/6+1)[:size]
@@ -33,8 +35,7 @@ func TestReadersThatFillTheirCacheFirst(t *testing.T) {
 	for _, files := range []bool{true, false} {
 		t.Run(fmt.Sprintf("in files: %t", files), func(t *testing.T) {
 			t.Parallel()
-			r := newRig(t)
-			r.api.stall = time.Second
+			r := newRig(t, func(c *Config) { c.Timing.WriteStall = time.Second })
 			item := r.put("ana", "song.mp3", string(content))
 			if files {
 				r.api.cfg.Blobs = &fileBlob{paths: []string{path}}

@@ -9,6 +9,7 @@ import (
 	"malla/blobs/upload"
 	"malla/cluster/state"
 	"malla/httpapi/endpoint"
+	"malla/httpapi/transfer"
 )
 
 // Free implements [endpoint.Uploads].
@@ -37,7 +38,7 @@ func (c *call) Receive(one state.Arrival, size int64, src io.Reader, marks endpo
 	if err := c.CheckUpload(one, size); err != nil {
 		return state.Media{}, err
 	}
-	c.w.reqBody.setPace(filePace)
+	c.w.reqBody.SetPace(transfer.FilePace)
 	return c.storeAndImport(one, size, src, marks)
 }
 
@@ -64,7 +65,7 @@ func (c *call) ReceivePart(size int64, src io.Reader, piece func(blobs.Blob) sta
 	if err := c.CheckUpload(state.Arrival{Beside: true}, size); err != nil {
 		return err
 	}
-	c.w.reqBody.setPace(filePace)
+	c.w.reqBody.SetPace(transfer.FilePace)
 	return c.store(c.UserID(), size, src, func(id string, blob blobs.Blob) error {
 		add := state.AddPiece{UploadPart: piece(blob)}
 		add.Uploads, _ = c.api.uploads.Reserved(id)

@@ -13,6 +13,7 @@ import (
 	"malla/httpapi/auth"
 	"malla/httpapi/endpoint"
 	"malla/httpapi/problem"
+	"malla/httpapi/transfer"
 )
 
 // The methods in this file, and the other exported ones of call, implement [endpoint.Request].
@@ -21,7 +22,7 @@ func (c *call) W() http.ResponseWriter         { return c.w }
 func (c *call) R() *http.Request               { return c.r }
 func (c *call) ID() string                     { return c.w.id }
 func (c *call) Status() int                    { return c.w.status }
-func (c *call) Body() io.Reader                { return bodyReader{c.r.Body} }
+func (c *call) Body() io.Reader                { return transfer.MarkErrors(c.r.Body) }
 func (c *call) Problem(err error) *api.Problem { return problem.Of(c.bodyError(err)) }
 func (c *call) Caller() auth.Caller            { return c.caller }
 func (c *call) View() *state.View              { return c.view }
@@ -54,7 +55,7 @@ func (c *call) Repeat(node string, headers ...string) {
 }
 
 func (c *call) Admit() error {
-	c.w.reqBody.setAuthCheck(c.StillSignedIn)
+	c.w.reqBody.SetAuthCheck(c.StillSignedIn)
 	return c.checkRequestLimit()
 }
 
@@ -123,4 +124,12 @@ func (c *call) SendAudio(m state.Media, audio blobs.Reader, how endpoint.SendOpt
 		c.api.metrics.streams.Inc()
 	}
 	return err
+}
+
+func (c *call) PacedWriter(allowed func(*state.View) bool) *transfer.Writer {
+	a := c.api
+	return &transfer.Writer{ResponseWriter: c.w, Stall: a.cfg.Timing.WriteStall, Recheck: a.cfg.Timing.Recheck, Allowed: func() bool {
+		view := a.cfg.State.View()
+		return a.checkIsolation(view) == nil && allowed(view)
+	}}
 }

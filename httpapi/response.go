@@ -17,6 +17,7 @@ import (
 	"malla/httpapi/auth"
 	"malla/httpapi/jellyfin"
 	"malla/httpapi/problem"
+	"malla/httpapi/transfer"
 )
 
 // response wraps a ResponseWriter and records what the log and the metrics need.
@@ -27,8 +28,8 @@ type response struct {
 	status int    // 0 until the header is written
 	bytes  int64  // body bytes written
 
-	reqBody *requestBody // the request body; nil if there is none
-	head    head         // set for HEAD requests
+	reqBody *transfer.Body // the request body; nil if there is none
+	head    head           // set for HEAD requests
 }
 
 func (w *response) WriteHeader(status int) {
@@ -46,7 +47,7 @@ func (w *response) WriteHeader(status int) {
 }
 
 func (w *response) sendHeader() {
-	if !w.reqBody.drain() {
+	if !w.reqBody.Drain() {
 		w.Header().Set("Connection", "close")
 	}
 	w.ResponseWriter.WriteHeader(w.status)
@@ -71,7 +72,7 @@ func (w *response) ReadFrom(src io.Reader) (int64, error) {
 		w.WriteHeader(http.StatusOK)
 	}
 	if w.head != "" {
-		return io.Copy(writerOnly{w}, src)
+		return io.Copy(transfer.WriteOnly(w), src)
 	}
 	n, err := io.Copy(w.ResponseWriter, src)
 	w.bytes += n
@@ -79,10 +80,10 @@ func (w *response) ReadFrom(src io.Reader) (int64, error) {
 }
 
 // SetReadDeadline is called by third-party handlers through [http.ResponseController]. A deadline
-// in the past interrupts reading. Other deadlines are ignored, because the body's [pace] sets them.
+// in the past interrupts reading. Other deadlines are ignored, because the body's [transfer.Pace] sets them.
 func (w *response) SetReadDeadline(t time.Time) error {
 	if w.reqBody != nil && !t.IsZero() && !t.After(time.Now()) {
-		w.reqBody.interrupt()
+		w.reqBody.Interrupt()
 	}
 	return nil
 }
@@ -103,7 +104,7 @@ func requestID(w http.ResponseWriter) string {
 func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	began := time.Now()
 	r = a.proxies.Visitor(r).With(r)
-	ans := &response{ResponseWriter: w, id: cmp.Or(tracing.HeaderRequestID(r), rand.Text()[:16]), reqBody: wrapBody(w, r), head: applyMethodOverride(r)}
+	ans := &response{ResponseWriter: w, id: cmp.Or(tracing.HeaderRequestID(r), rand.Text()[:16]), reqBody: transfer.WrapBody(w, r), head: applyMethodOverride(r)}
 	arrive := tracing.StartUntrusted
 	if tracing.Traced(r) && a.mayTrace(r) {
 		arrive = tracing.StartTrusted
@@ -111,7 +112,7 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	r, step := arrive(r, ans.id)
 	defer func() { step.EndRequest(r.Method, ans.route, ans.status) }()
 	a.respond(ans, r, began)
-	ans.reqBody.linger(r.Context(), http.NewResponseController(w).Flush)
+	ans.reqBody.Linger(r.Context(), http.NewResponseController(w).Flush)
 }
 
 // mayTrace reports whether a request may choose its trace and force it to be sampled. Only
@@ -216,7 +217,7 @@ func cors(w http.ResponseWriter, r *http.Request) bool {
 // fail sends err as an error response. It logs server errors, unless the handler returned a
 // *Problem: those have already been logged where necessary.
 func (c *call) fail(err error) {
-	if errors.Is(err, errAborted) || c.w.status != 0 {
+	if errors.Is(err, transfer.ErrAborted) || c.w.status != 0 {
 		panic(http.ErrAbortHandler)
 	}
 	// The error may be based on a state newer than the call's view.

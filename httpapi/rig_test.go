@@ -102,6 +102,7 @@ func newRig(t testing.TB, change ...func(*Config)) *rig {
 		TokenKeys: func() [][]byte { return [][]byte{bytes.Repeat([]byte("k"), 32)} }, MeshID: "00ff00ff00ff00ff", SetupToken: func() string { return setupToken }, SignupOpen: true, TrashKeep: testTrashKeep, Version: "test",
 		Registerer: registry, Gatherer: registry, Logger: slog.New(slog.NewTextHandler(r.logged, &slog.HandlerOptions{Level: slog.LevelDebug})),
 		Passwords: auth.Cost{Memory: 64, Passes: 1, Lanes: 1}, Now: r.clock.Now,
+		Timing: Timing{EventTick: 10 * time.Millisecond, UploadStep: time.Nanosecond},
 	}
 	r.notes = writeback.New(writeback.Config{State: r.log, Proposer: r.log, Now: r.clock.Now, Logger: cfg.Logger})
 	cfg.Notes = r.notes
@@ -111,7 +112,6 @@ func newRig(t testing.TB, change ...func(*Config)) *rig {
 	if r.api, err = New(cfg); err != nil {
 		t.Fatal(err)
 	}
-	r.api.tick, r.api.uploadTimeStep = 10*time.Millisecond, 0
 	server := httptest.NewServer(r.api.Handler())
 	t.Cleanup(func() {
 		server.CloseClientConnections()

@@ -17,6 +17,7 @@ import (
 	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/httpapi/endpoint"
+	"malla/httpapi/transfer"
 )
 
 // TestRightsLeaveNothingWhenTheyEnd asks of every way in which somebody gets a right what is left of
@@ -293,12 +294,12 @@ func TestRightsEndRunningWork(t *testing.T) {
 			t.Run(path+" when "+how, func(t *testing.T) {
 				t.Parallel()
 				r := newRig(t, func(c *Config) {
+					c.Timing.Recheck = time.Nanosecond
 					c.Backup = func(ctx context.Context, w io.Writer, _ bool) error {
 						for {
 							if _, err := io.WriteString(w, strings.Repeat("saved", 1000)); err != nil {
 								return err
 							}
-							w.(writerOnly).Writer.(*pacedWriter).checked = time.Now().Add(-time.Hour) // it looks every other second
 						}
 					}
 				})
@@ -369,7 +370,7 @@ func TestRightsEndRunningDownloads(t *testing.T) {
 				r := newRig(t)
 				r.upgraded()
 				r.token("root")
-				item := r.putAt("ana", "Songs/song.mp3", strings.Repeat("sound", firstSpan/4))
+				item := r.putAt("ana", "Songs/song.mp3", strings.Repeat("sound", transfer.FirstSpan/4))
 				r.token("eve")
 				r.opened("eve")
 				if came := r.halfway(row.ask(r, item.ID), end); (came >= int(item.Size)) != (how == "nothing") {
@@ -404,7 +405,7 @@ func (r *rig) halfway(q req, then func(*rig)) int {
 		r.api.Handler().ServeHTTP(&lateReader{got, sync.OnceFunc(func() {
 			begun <- true
 			<-over
-			time.Sleep(endpoint.RecheckEvery + 1) // takes no time in a bubble
+			time.Sleep(transfer.RecheckEvery + 1) // takes no time in a bubble
 		})}, ask.WithContext(t.Context()))
 	})
 	close(begun)

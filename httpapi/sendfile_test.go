@@ -15,13 +15,14 @@ import (
 	"testing"
 
 	"malla/blobs"
+	"malla/httpapi/transfer"
 )
 
 // TestFilesGoToTheSocketByTheKernel serves an item that lies in files, as
 // chunks do, through everything that a request goes through, and looks at what
 // the connection is given: a file, which it sends with sendfile(2).
 func TestFilesGoToTheSocketByTheKernel(t *testing.T) {
-	const size = 3*maxSpan + 1000
+	const size = 3*transfer.MaxSpan + 1000
 	content := bytes.Repeat([]byte("malla "), size/6+1)[:size]
 	files := &fileBlob{}
 	for i, part := range [][]byte{content[:size/2], content[size/2:]} {

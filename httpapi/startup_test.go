@@ -3,6 +3,7 @@ package httpapi
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"malla/httpapi/api"
 	"malla/httpapi/endpoint"
@@ -11,9 +12,8 @@ import (
 // TestStartupRefusesRequests: a node does not answer from a state that it has not
 // read yet; once it was ready, it goes on answering reads whatever happens.
 func TestStartupRefusesRequests(t *testing.T) {
-	r := newRig(t)
+	r := newRig(t, func(c *Config) { c.Timing.StartupWait = time.Nanosecond })
 	r.token("ana")
-	r.api.startupWait = 0
 	r.mesh.ready, r.mesh.begun = errBoom, errBoom
 	for _, row := range []struct {
 		req    req

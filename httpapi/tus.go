@@ -19,6 +19,7 @@ import (
 	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/httpapi/problem"
+	"malla/httpapi/transfer"
 	"malla/node/library"
 	"malla/node/uploads"
 )
@@ -42,7 +43,7 @@ func (a *API) newTus() (http.Handler, error) {
 		StoreComposer: composer, BasePath: api.FilesPath, MaxSize: a.cfg.MaxUpload, DisableDownload: true,
 		Cors:                      &handler.CorsConfig{Disable: true}, // CORS is handled by this package
 		Logger:                    xslog.New(xslog.NewTextHandler(io.Discard, nil)),
-		NetworkTimeout:            readStall,
+		NetworkTimeout:            transfer.ReadStall,
 		PreUploadCreateCallback:   beginUpload,
 		PreFinishResponseCallback: finishUpload,
 	})
@@ -61,7 +62,7 @@ func (a *API) newTus() (http.Handler, error) {
 
 // resumable handles a tus request, here or on the node that has the upload.
 func (c *call) resumable() error {
-	c.w.reqBody.setPace(partPace)
+	c.w.reqBody.SetPace(transfer.PartPace)
 	whole := c.r.Header.Get("Upload-Concat") == "" // a part may also be joined to a file of the library
 	if isTemporary(handler.ParseMetadataHeader(c.r.Header.Get("Upload-Metadata"))) {
 		c.temporary = whole
@@ -457,12 +458,12 @@ func statusOfTusError(body string) int {
 // refuse sends a problem in place of tusd's error.
 func (w *tusWriter) refuse(status int) {
 	w.swallow = true
-	if isTimeout(w.call.w.reqBody.failed()) {
-		problem.Write(w.ResponseWriter, errTooSlow, w.call.ID())
+	if transfer.IsTimeout(w.call.w.reqBody.Failed()) {
+		problem.Write(w.ResponseWriter, transfer.ErrTooSlow, w.call.ID())
 		return
 	}
-	if errors.Is(w.call.w.reqBody.failed(), errUploadRevoked) {
-		problem.Write(w.ResponseWriter, problem.Of(errUploadRevoked), w.call.ID())
+	if errors.Is(w.call.w.reqBody.Failed(), transfer.ErrUploadRevoked) {
+		problem.Write(w.ResponseWriter, problem.Of(transfer.ErrUploadRevoked), w.call.ID())
 		return
 	}
 	detail := tusDetails[status]

@@ -10,6 +10,7 @@ import (
 	"malla/blobs"
 	"malla/blobs/upload"
 	"malla/httpapi/api"
+	"malla/httpapi/transfer"
 )
 
 // isSingleRequestUpload reports whether a tus creation request contains all of a small file (the
@@ -32,7 +33,7 @@ func (c *call) importSingleRequest(size int64) error {
 		return err
 	}
 	file.Owner, file.Replace = c.UserID(), meta["replace"] == "true"
-	m, err := c.storeAndImport(file, size, bodyReader{c.r.Body}, nil)
+	m, err := c.storeAndImport(file, size, transfer.MarkErrors(c.r.Body), nil)
 	if err != nil {
 		return err
 	}

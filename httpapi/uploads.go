@@ -24,6 +24,7 @@ import (
 	"malla/httpapi/api"
 	"malla/httpapi/endpoint"
 	"malla/httpapi/problem"
+	"malla/httpapi/transfer"
 	"malla/node/library"
 	"malla/node/uploads"
 )
@@ -55,7 +56,7 @@ func (c *call) upload() error {
 	if err := c.api.checkSpace(c.r.ContentLength - formOverhead); err != nil {
 		return err
 	}
-	c.w.reqBody.setPace(filePace)
+	c.w.reqBody.SetPace(transfer.FilePace)
 	file, name, err := c.openFile()
 	if err != nil {
 		return err
@@ -107,7 +108,7 @@ func (c *call) openFile() (io.Reader, string, error) {
 		if err := state.CheckMediaName(name); err != nil {
 			return nil, "", state.InvalidField(api.FilePart, "needs a filename")
 		}
-		return bodyReader{part}, name, nil
+		return transfer.MarkErrors(part), name, nil
 	}
 	return nil, "", state.InvalidField(api.FilePart, "is missing: send the file in a part with this name")
 }
@@ -213,7 +214,7 @@ func (c *call) finishWrite(id string, blob blobs.Blob, err error, name func(id s
 	switch {
 	case errors.Is(err, blobs.ErrTooLarge):
 		return c.tooLarge()
-	case errors.Is(err, errBody):
+	case errors.Is(err, transfer.ErrBody):
 		return c.truncatedBody(err)
 	case err != nil:
 		return fmt.Errorf("store an upload: %w", err)
@@ -327,13 +328,7 @@ func (c *call) tooLarge() error {
 // truncatedBody returns the client error for a body that ended early or could not be read.
 func (c *call) truncatedBody(err error) error {
 	c.api.cfg.Logger.Debug("upload interrupted", "req", c.w.id, "err", err)
-	if isTimeout(err) {
-		return errTooSlow
-	}
-	if errors.Is(err, errUploadRevoked) {
-		return errUploadRevoked
-	}
-	return state.Errorf(state.Invalid, "the upload was interrupted, and nothing was saved")
+	return transfer.Interrupted(err)
 }
 
 // unescapeName undoes how browsers escape file names (WHATWG, multipart/form-data).
@@ -346,18 +341,4 @@ func cleanName(part *multipart.Part) string {
 		return ""
 	}
 	return library.CleanName(unescapeName.Replace(params["filename"]))
-}
-
-// errBody marks an error from reading the request body.
-var errBody = errors.New("request body interrupted")
-
-// bodyReader wraps read errors in errBody, to distinguish them from storage errors.
-type bodyReader struct{ src io.Reader }
-
-func (b bodyReader) Read(p []byte) (int, error) {
-	n, err := b.src.Read(p)
-	if err != nil && err != io.EOF {
-		err = fmt.Errorf("%w: %w", errBody, err)
-	}
-	return n, err
 }

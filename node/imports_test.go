@@ -53,7 +53,7 @@ var mayImport = map[string][]string{
 	"node/ffmpeg":           {"node/media", "cluster/cgroup", "node/sandbox"},
 	"node/media":            {}, // what is in a file, for whoever has its bytes
 	"node/nodetest":         {"node", "httpapi", "cluster", "cluster/state", "cluster/transport", "node/ffmpeg/ffmpegtest", "node/folders", "blobs/inplace", "node/ports", "node/nodetest/logfile", "node/nodetest/poll", "node/nodetest/ramdir", "node/nodetest/simnet"},
-	"httpapi":               {"httpapi/api", "httpapi/problem", "cluster/joincode", "blobs/files", "httpapi/auth", "httpapi/openapi", "cluster/state", "blobs", "blobs/upload", "web", "cluster/tracing", "node/library", "node/library/m3u", "httpapi/podcast", "node/library/sidecar", "node/library/naming", "httpapi/endpoint", "httpapi/accounts", "httpapi/jobs", "httpapi/webhooks", "httpapi/nodes", "httpapi/links", "httpapi/subsonic", "httpapi/jellyfin", "httpapi/dav", "httpapi/s3", "node/organizer", "node/uploads", "node/lockout", "node/writeback", "node/library/catalog"}, // node/ for programs that have no node; web for texts that go packed and the page of a link
+	"httpapi":               {"httpapi/api", "httpapi/problem", "httpapi/transfer", "cluster/joincode", "blobs/files", "httpapi/auth", "httpapi/openapi", "cluster/state", "blobs", "blobs/upload", "web", "cluster/tracing", "node/library", "node/library/m3u", "httpapi/podcast", "node/library/sidecar", "node/library/naming", "httpapi/endpoint", "httpapi/accounts", "httpapi/jobs", "httpapi/webhooks", "httpapi/nodes", "httpapi/links", "httpapi/subsonic", "httpapi/jellyfin", "httpapi/dav", "httpapi/s3", "node/organizer", "node/uploads", "node/lockout", "node/writeback", "node/library/catalog"}, // node/ for programs that have no node; web for texts that go packed and the page of a link
 	"httpapi/endpoint":      {"httpapi/api", "httpapi/auth", "httpapi/openapi", "node/library", "node/library/sidecar", "cluster/state", "blobs"},
 	"httpapi/accounts":      withRoutes(),
 	"httpapi/jobs":          withRoutes(),
@@ -67,6 +67,7 @@ var mayImport = map[string][]string{
 	"httpapi/api":           {"cluster/state", "blobs", "blobs/files"}, // no server code: state for Limit and errors, blobs for Ref, files for names
 	"httpapi/auth":          {"cluster/state", "cluster/cgroup"},
 	"httpapi/openapi":       {},
+	"httpapi/transfer":      {"httpapi/api", "httpapi/auth", "cluster/state", "blobs"},
 	"httpapi/problem":       {"httpapi/api", "httpapi/auth", "cluster/state", "blobs", "blobs/upload"},                                                                            // for their errors
 	"httpapi/backup":        {"blobs"},                                                                                                                                            // only for Ref and ChunkSize
 	"httpapi/migrate":       {"cluster/state"},                                                                                                                                    // only for names without case and accents
@@ -110,7 +111,7 @@ var mayImport = map[string][]string{
 
 // withRoutes is what every package with routes may import, and more. None may import httpapi itself.
 func withRoutes(more ...string) []string {
-	return append(more, "httpapi/endpoint", "httpapi/api", "httpapi/auth", "httpapi/openapi", "node/library", "node/library/sidecar", "cluster/state", "blobs")
+	return append(more, "httpapi/endpoint", "httpapi/problem", "httpapi/transfer", "httpapi/api", "httpapi/auth", "httpapi/openapi", "node/library", "node/library/sidecar", "cluster/state", "blobs")
 }
 
 // onlyIn: library -> the folders that alone may import it.

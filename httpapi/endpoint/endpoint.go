@@ -64,8 +64,8 @@ type Env struct {
 	Isolated func(*state.View) error
 	// CountLater records an upload through a link as soon as the mesh can commit it.
 	CountLater func(state.FillInbox)
-	// EvenTime returns the interval to which the time of an upload through a link is rounded up.
-	EvenTime func() time.Duration
+	// EvenTime is the interval to which the time of an upload through a link is rounded up.
+	EvenTime time.Duration
 }
 
 // Parameters shared by routes of several packages.

@@ -20,8 +20,6 @@ const (
 	MasterPart   = "master.m3u8"
 	// ProposeTime is how long a request waits for a commit.
 	ProposeTime = 5 * time.Second
-	// RecheckEvery is how often a long request is rechecked against the latest state.
-	RecheckEvery = 2 * time.Second
 )
 
 // PosterPath returns the URL path of m's poster, or "" if it has none. The image belongs to

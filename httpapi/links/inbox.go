@@ -11,6 +11,7 @@ import (
 	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/httpapi/endpoint"
+	"malla/httpapi/transfer"
 	"malla/node/library"
 )
 
@@ -60,7 +61,7 @@ func (c Call) receiveFile() error {
 	}
 	// Data that the mesh already has is stored faster. Round up the response time so that the
 	// sender cannot tell.
-	if even := c.Env.EvenTime(); even > 0 && !body.ended.IsZero() {
+	if even := c.Env.EvenTime; even > 0 && !body.ended.IsZero() {
 		select {
 		case <-c.R().Context().Done():
 		case <-time.After(even - time.Since(body.ended)%even):
@@ -102,7 +103,7 @@ type inboxReader struct {
 
 func (r *inboxReader) Read(p []byte) (int, error) {
 	n, err := r.src.Read(p)
-	if now := time.Now(); errors.Is(err, io.EOF) || now.Sub(r.checked) > endpoint.RecheckEvery {
+	if now := time.Now(); errors.Is(err, io.EOF) || now.Sub(r.checked) > transfer.RecheckEvery {
 		r.checked = now
 		if err != nil {
 			r.ended = now
