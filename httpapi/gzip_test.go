@@ -1,4 +1,4 @@
-package httpapi
+package httpapi_test
 
 import (
 	"compress/gzip"
@@ -6,20 +6,22 @@ import (
 	"io"
 	"net/http"
 	"testing"
+
+	"malla/httpapi/apitest"
 )
 
 func TestLongAnswersArePackedForWhoTakesThat(t *testing.T) {
-	r := newRig(t)
+	r := apitest.New(t)
 	for i := range 20 {
-		r.put("ana", fmt.Sprintf("song %d.mp3", i), "sound")
+		r.Put("ana", fmt.Sprintf("song %d.mp3", i), "sound")
 	}
 	ask := func(method, accept string) *http.Response {
 		t.Helper()
-		q, err := http.NewRequest(method, r.url+"/media", nil)
+		q, err := http.NewRequest(method, r.URL+"/media", nil)
 		if err != nil {
 			t.Fatal(err)
 		}
-		q.Header.Set("Authorization", "Bearer "+r.token("ana"))
+		q.Header.Set("Authorization", "Bearer "+r.Token("ana"))
 		q.Header.Set("Accept-Encoding", accept)
 		res, err := http.DefaultClient.Do(q)
 		if err != nil {

@@ -1,12 +1,16 @@
-package httpapi
+package httpapi_test
 
 import (
 	"net/http"
+	"net/http/httptest"
 	"testing"
+
+	"malla/httpapi"
+	"malla/httpapi/apitest"
 )
 
 func TestPlainHTTPGoesToHTTPS(t *testing.T) {
-	r := newRig(t, func(c *Config) { c.HTTPS = func(*http.Request) string { return "media.test" } })
+	r := apitest.New(t, func(c *httpapi.Config) { c.HTTPS = func(*http.Request) string { return "media.test" } })
 	for _, row := range []struct {
 		from, method, host string
 		header             http.Header
@@ -28,10 +32,10 @@ func TestPlainHTTPGoesToHTTPS(t *testing.T) {
 		for name, values := range row.header {
 			request.Header[name] = values
 		}
-		w := &recorder{header: http.Header{}}
-		r.api.Handler().ServeHTTP(w, request)
-		if w.status != row.want || row.want == 302 && w.header.Get("Location") != "https://media.test/health" {
-			t.Errorf("%+v: %d, to %q", row, w.status, w.header.Get("Location"))
+		w := httptest.NewRecorder()
+		r.API.Handler().ServeHTTP(w, request)
+		if w.Code != row.want || row.want == 302 && w.Header().Get("Location") != "https://media.test/health" {
+			t.Errorf("%+v: %d, to %q", row, w.Code, w.Header().Get("Location"))
 		}
 	}
 }

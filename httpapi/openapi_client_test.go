@@ -1,4 +1,4 @@
-package httpapi
+package httpapi_test
 
 import (
 	"os"
@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"malla/httpapi/apitest"
 	"malla/node/nodetest/suite"
 )
 
@@ -41,11 +42,11 @@ func TestOpenAPIGeneratesAClient(t *testing.T) {
 	if _, err := os.Stat(filepath.Join(tools, "openapi")); err != nil {
 		t.Skip("what makes clients is not here: .ci/install pagetools")
 	}
-	r := newRig(t)
-	r.put("ana", "song.mp3", "sound")
+	r := apitest.New(t)
+	r.Put("ana", "song.mp3", "sound")
 	dir := t.TempDir()
 	for name, text := range map[string]string{
-		"openapi.json": string(r.do(req{method: "GET", path: "/openapi.json"}).want(200).body),
+		"openapi.json": string(r.Do(apitest.Request{Method: "GET", Path: "/openapi.json"}).Want(200).Body),
 		"main.ts":      usesClient,
 		"package.json": "{}",
 	} {
@@ -64,8 +65,9 @@ func TestOpenAPIGeneratesAClient(t *testing.T) {
 		return strings.TrimSpace(string(said))
 	}
 	run(filepath.Join(tools, "openapi"), "--input", "openapi.json", "--output", "client", "--useOptions", "--useUnionTypes")
-	run(filepath.Join(tools, "tsc"), "--strict", "--target", "es2022", "--lib", "es2022,dom,dom.iterable", "--types", "", "--module", "commonjs", "--moduleResolution", "bundler", "main.ts")
-	if said := run("node", "main.js", r.url); said != "song.mp3 5 pending 404" {
+	run(filepath.Join(tools, "tsc"), "--strict", "--target", "es2022", "--lib", "es2022,dom,dom.iterable",
+		"--types", "", "--module", "commonjs", "--moduleResolution", "bundler", "main.ts")
+	if said := run("node", "main.js", r.URL); said != "song.mp3 5 pending 404" {
 		t.Errorf("it says %q", said)
 	}
 }

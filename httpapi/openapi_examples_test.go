@@ -1,4 +1,4 @@
-package httpapi
+package httpapi_test
 
 import (
 	"context"
@@ -15,75 +15,83 @@ import (
 
 	"github.com/google/jsonschema-go/jsonschema"
 
+	"malla/httpapi"
 	"malla/httpapi/api"
+	"malla/httpapi/apitest"
 	"malla/httpapi/auth"
+	"malla/httpapi/endpoint"
 	"malla/httpapi/openapi"
 )
 
 var update = flag.Bool("update", false, "keep the answers to the examples as those that the document shows")
 
 // beforehand is what has to happen before some examples, or what they need besides.
-var beforehand = map[string]func(r *rig, q *req){
-	"POST /auth/setup": func(_ *rig, q *req) { q.as = "" },
-	"POST /auth/reset": func(r *rig, q *req) {
-		link := read[api.Link](r.do(req{method: "POST", path: "/users/ana/reset", as: "root", body: struct{}{}}).want(200)).URL
+var beforehand = map[string]func(r *apitest.Rig, q *apitest.Request){
+	"POST /auth/setup": func(_ *apitest.Rig, q *apitest.Request) { q.As = "" },
+	"POST /auth/reset": func(r *apitest.Rig, q *apitest.Request) {
+		link := apitest.Read[api.Link](r.Do(apitest.Request{Method: "POST", Path: "/users/ana/reset", As: "root", Body: struct{}{}}).Want(200)).URL
 		words, _ := url.ParseQuery(link[strings.Index(link, "#")+1:])
-		q.body = api.ResetPassword{Token: words.Get("reset"), Password: "battery staple"}
+		q.Body = api.ResetPassword{Token: words.Get("reset"), Password: "battery staple"}
 	},
-	"POST /users/:id/restore": func(r *rig, _ *req) { r.do(req{method: "DELETE", path: "/users/ana", as: "root"}).want(200) },
-	"POST /users/:id/erase":   func(r *rig, _ *req) { r.do(req{method: "DELETE", path: "/users/ana", as: "root"}).want(200) },
-	"DELETE /cluster/join-codes/:id": func(r *rig, q *req) {
-		q.path = "/cluster/join-codes/" + read[api.JoinCode](r.do(req{method: "POST", path: "/cluster/join-codes", as: "root"}).want(200)).ID
+	"POST /users/:id/restore": func(r *apitest.Rig, _ *apitest.Request) {
+		r.Do(apitest.Request{Method: "DELETE", Path: "/users/ana", As: "root"}).Want(200)
 	},
-	"DELETE /invitations/:id": func(r *rig, q *req) {
-		q.path = "/invitations/" + read[api.Invitation](r.do(req{method: "POST", path: "/invitations", as: "root", body: struct{}{}}).want(200)).ID
+	"POST /users/:id/erase": func(r *apitest.Rig, _ *apitest.Request) {
+		r.Do(apitest.Request{Method: "DELETE", Path: "/users/ana", As: "root"}).Want(200)
 	},
-	"POST /convert": func(r *rig, _ *req) { r.put("ana", "song.wav", "sound") },
-	"POST /jobs/:id/retry": func(r *rig, q *req) {
-		r.do(req{method: "DELETE", path: strings.TrimSuffix(q.path, "/retry"), as: "ana"}).want(200)
+	"DELETE /cluster/join-codes/:id": func(r *apitest.Rig, q *apitest.Request) {
+		q.Path = "/cluster/join-codes/" +
+			apitest.Read[api.JoinCode](r.Do(apitest.Request{Method: "POST", Path: "/cluster/join-codes", As: "root"}).Want(200)).ID
 	},
-	"DELETE /trash": func(_ *rig, q *req) { q.path += "?confirm=true" },
-	"POST /upload": func(r *rig, q *req) {
-		body, kind := form(r.t, "song.mp3", "sound")
-		q.body, q.header = body, []string{"Content-Type", kind}
+	"DELETE /invitations/:id": func(r *apitest.Rig, q *apitest.Request) {
+		q.Path = "/invitations/" +
+			apitest.Read[api.Invitation](r.Do(apitest.Request{Method: "POST", Path: "/invitations", As: "root", Body: struct{}{}}).Want(200)).ID
 	},
-	"POST /files/": func(_ *rig, q *req) {
-		q.body, q.header = "sound", []string{"Tus-Resumable", "1.0.0", "Content-Type", api.OffsetType, "Upload-Length", "5", "Upload-Metadata", "filename YS5tcDM="}
+	"POST /convert": func(r *apitest.Rig, _ *apitest.Request) { r.Put("ana", "song.wav", "sound") },
+	"POST /jobs/:id/retry": func(r *apitest.Rig, q *apitest.Request) {
+		r.Do(apitest.Request{Method: "DELETE", Path: strings.TrimSuffix(q.Path, "/retry"), As: "ana"}).Want(200)
 	},
-	"PATCH /files/:id": func(_ *rig, q *req) {
-		q.body, q.header = "0123456789", []string{"Tus-Resumable", "1.0.0", "Content-Type", api.OffsetType, "Upload-Offset", "0"}
+	"DELETE /trash": func(_ *apitest.Rig, q *apitest.Request) { q.Path += "?confirm=true" },
+	"POST /upload": func(r *apitest.Rig, q *apitest.Request) {
+		body, kind := apitest.Form(r.T, "song.mp3", "sound")
+		q.Body, q.Header = body, []string{"Content-Type", kind}
 	},
-	"POST /w/:token/files": func(r *rig, q *req) {
-		_, token := r.made("ana", api.NewShare{Inbox: true, ShareTerms: api.ShareTerms{Room: new(int64(1000))}})
-		q.path, q.body = "/w/"+token+"/files?name=song.mp3", "sound"
+	"POST /files/": func(_ *apitest.Rig, q *apitest.Request) {
+		q.Body, q.Header =
+			"sound", []string{"Tus-Resumable", "1.0.0", "Content-Type", api.OffsetType, "Upload-Length", "5", "Upload-Metadata", "filename YS5tcDM="}
 	},
-	"GET /events": func(_ *rig, q *req) { q.method = "HEAD" }, // a stream would not end
+	"PATCH /files/:id": func(_ *apitest.Rig, q *apitest.Request) {
+		q.Body, q.Header = "0123456789", []string{"Tus-Resumable", "1.0.0", "Content-Type", api.OffsetType, "Upload-Offset", "0"}
+	},
+	"POST /w/:token/files": func(r *apitest.Rig, q *apitest.Request) {
+		_, token := r.AddShare("ana", api.NewShare{Inbox: true, ShareTerms: api.ShareTerms{Room: new(int64(1000))}})
+		q.Path, q.Body = "/w/"+token+"/files?name=song.mp3", "sound"
+	},
+	"GET /events": func(_ *apitest.Rig, q *apitest.Request) { q.Method = "HEAD" }, // a stream would not end
 }
 
 // unanswered are routes that need another service (see provider_test.go), are off by default, or always refuse.
-var unanswered = []string{"POST /auth/provider", "PUT /auth/provider", "DELETE /library", "GET /jellyfin/*path", "POST /jellyfin/*path", "DELETE /jellyfin/*path"}
+var unanswered = []string{"POST /auth/provider", "PUT /auth/provider", "DELETE /library",
+	"GET /jellyfin/*path", "POST /jellyfin/*path", "DELETE /jellyfin/*path"}
 
 // TestExamples asks every route of a real API for what its example in the document says.
 // That the answers are those of the document, documented looks at.
 func TestExamples(t *testing.T) {
-	d, err := theDocument()
-	if err != nil {
-		t.Fatal(err)
-	}
+	d := apitest.OpenAPI(t)
 	answers := map[string]json.RawMessage{}
-	for _, rt := range routes() {
-		name := rt.method + " " + rt.path
+	for _, rt := range httpapi.AllRoutes() {
+		name := rt.Method + " " + rt.Path
 		if slices.Contains(unanswered, name) {
 			continue
 		}
-		bodies := d.Paths[openapi.PathTemplate(rt.path)][strings.ToLower(rt.method)].RequestBody.Content
+		bodies := d.Paths[openapi.PathTemplate(rt.Path)][strings.ToLower(rt.Method)].RequestBody.Content
 		for _, kind := range append(slices.Sorted(maps.Keys(bodies)), "")[:max(1, len(bodies))] {
 			t.Run(name+" "+kind, func(t *testing.T) {
 				p := example(t, rt, kind, bodies[kind].Examples.Example.Value)
-				if p.status >= 400 {
-					t.Fatalf("%s: %d %s", p.what, p.status, p.body)
+				if p.Status >= 400 {
+					t.Fatalf("%s: %d %s", p.What, p.Status, p.Body)
 				}
-				if rt.method != "HEAD" && strings.HasPrefix(p.header.Get("Content-Type"), "application/json") && rt.path != "/openapi.json" {
+				if rt.Method != "HEAD" && strings.HasPrefix(p.Header.Get("Content-Type"), "application/json") && rt.Path != "/openapi.json" {
 					answers[name] = short(t, p)
 				}
 			})
@@ -101,47 +109,47 @@ func TestExamples(t *testing.T) {
 }
 
 // example asks a route for what an example says.
-func example(t *testing.T, rt route, kind string, body json.RawMessage) *reply {
-	r := newRig(t, func(c *Config) {
+func example(t *testing.T, rt endpoint.Route, kind string, body json.RawMessage) *apitest.Reply {
+	r := apitest.New(t, func(c *httpapi.Config) {
 		c.Backup = func(_ context.Context, w io.Writer, _ bool) error {
 			_, err := io.WriteString(w, "a backup")
 			return err
 		}
 	})
-	q := r.aRequest(rt)
-	if q.as = "ana"; rt.right == auth.Admin {
-		q.as = "root"
+	q := aRequest(r, rt)
+	if q.As = "ana"; rt.Right == auth.Admin {
+		q.As = "root"
 	}
-	r.upgraded()
+	r.Upgrade()
 	if body != nil {
 		var v any
 		if err := json.Unmarshal(body, &v); err != nil {
 			t.Fatal(err)
 		}
-		q.header = []string{"Content-Type", kind}
+		q.Header = []string{"Content-Type", kind}
 		switch fields, _ := v.(map[string]any); {
 		case kind == "application/x-www-form-urlencoded":
 			words := url.Values{}
 			for name, value := range fields {
 				words.Set(name, strings.Trim(fmt.Sprint(value), "[]"))
 			}
-			q.body = words.Encode()
+			q.Body = words.Encode()
 		case fields == nil:
-			q.body = v
+			q.Body = v
 		default:
-			q.body, q.header = string(body), nil
+			q.Body, q.Header = string(body), nil
 		}
 	}
-	if f := beforehand[rt.method+" "+rt.path]; f != nil {
+	if f := beforehand[rt.Method+" "+rt.Path]; f != nil {
 		f(r, &q)
 	}
-	return r.do(r.signedFor(rt, q))
+	return r.Do(signedFor(r, rt, q))
 }
 
 // short is an answer as the document shows it: tokens are long.
-func short(t *testing.T, p *reply) json.RawMessage {
+func short(t *testing.T, p *apitest.Reply) json.RawMessage {
 	var v any
-	p.read(&v)
+	p.Read(&v)
 	text, err := json.Marshal(shorter(v))
 	if err != nil {
 		t.Fatal(err)
@@ -170,11 +178,8 @@ func shorter(v any) any {
 // TestAnswersInTheDocument holds the answers that it shows to what is answered today. They
 // may lack what came since.
 func TestAnswersInTheDocument(t *testing.T) {
-	d, err := theDocument()
-	if err != nil {
-		t.Fatal(err)
-	}
-	some := &described{resolved: map[string]*jsonschema.Resolved{}}
+	d := apitest.OpenAPI(t)
+	some := &apitest.Document{Resolved: map[string]*jsonschema.Resolved{}}
 	some.Components.Schemas = map[string]*jsonschema.Schema{}
 	for name, s := range d.Components.Schemas {
 		loose := *s
@@ -188,8 +193,9 @@ func TestAnswersInTheDocument(t *testing.T) {
 				if body.Examples.Example.Value == nil {
 					continue
 				}
-				if err := some.check(body.Schema, body.Examples.Example.Value); err != nil {
-					t.Errorf("%s %s shows another answer (%s) than there is: %v. Make them anew: go test ./httpapi -run TestExamples -args -update", method, address, status, err)
+				if err := some.Check(body.Schema, body.Examples.Example.Value); err != nil {
+					t.Errorf("%s %s shows another answer (%s) than there is: %v. Make them anew: go test ./httpapi -run TestExamples -args -update",
+						method, address, status, err)
 				}
 			}
 		}

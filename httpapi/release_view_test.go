@@ -1,4 +1,4 @@
-package httpapi
+package httpapi_test
 
 import (
 	"context"
@@ -10,13 +10,14 @@ import (
 	"sync"
 	"testing"
 
-	"malla/httpapi/endpoint"
-	s3api "malla/httpapi/s3"
-
 	"malla/blobs"
 	"malla/cluster/state"
 	"malla/cluster/state/statetest"
+	"malla/httpapi"
 	"malla/httpapi/api"
+	"malla/httpapi/apitest"
+	"malla/httpapi/endpoint"
+	s3api "malla/httpapi/s3"
 )
 
 // A stillLine is a connection on which nothing moves any more: it takes no answer, and
@@ -49,7 +50,7 @@ func (l *stillLine) stand() (int, error) {
 // Slow makers never come to an end with a clip, nor with a file that is written anew or
 // read to its end.
 type slowMakers struct {
-	shortStreams
+	apitest.Streams
 	*stillLine
 }
 
@@ -60,7 +61,7 @@ func (s slowMakers) Open(ctx context.Context, item state.Media, part, burn strin
 		_, err := s.stand()
 		return nil, "", err
 	}
-	return s.shortStreams.Open(ctx, item, part, burn)
+	return s.Streams.Open(ctx, item, part, burn)
 }
 
 func (s slowMakers) tag(context.Context, state.Media) (*os.File, error) {
@@ -72,23 +73,23 @@ func (s slowMakers) tag(context.Context, state.Media) (*os.File, error) {
 // long as a download or an upload lasts.
 func TestLongRequestsHoldNoView(t *testing.T) {
 	const place = "Songs/song.mp3"
-	of := func(path string) func(*rig, string) req {
-		return func(_ *rig, id string) req {
-			return req{method: "GET", path: strings.ReplaceAll(path, "ID", id), as: "ana"}
+	of := func(path string) func(*apitest.Rig, string) apitest.Request {
+		return func(_ *apitest.Rig, id string) apitest.Request {
+			return apitest.Request{Method: "GET", Path: strings.ReplaceAll(path, "ID", id), As: "ana"}
 		}
 	}
-	app := func(more string) func(*rig, string) req {
-		return func(r *rig, id string) req {
-			return req{method: "GET", path: "/rest/stream?id=" + id + more + "&" + r.appPassword("ana").Encode()}
+	app := func(more string) func(*apitest.Rig, string) apitest.Request {
+		return func(r *apitest.Rig, id string) apitest.Request {
+			return apitest.Request{Method: "GET", Path: "/rest/stream?id=" + id + more + "&" + r.AppPassword("ana").Encode()}
 		}
 	}
-	link := func(path string, terms api.ShareTerms) func(*rig, string) req {
-		return func(r *rig, id string) req {
-			_, token := r.made("ana", api.NewShare{Media: []string{id}, ShareTerms: terms})
-			return req{method: "GET", path: endpoint.LinkPath + token + strings.ReplaceAll(path, "ID", id)}
+	link := func(path string, terms api.ShareTerms) func(*apitest.Rig, string) apitest.Request {
+		return func(r *apitest.Rig, id string) apitest.Request {
+			_, token := r.AddShare("ana", api.NewShare{Media: []string{id}, ShareTerms: terms})
+			return apitest.Request{Method: "GET", Path: endpoint.LinkPath + token + strings.ReplaceAll(path, "ID", id)}
 		}
 	}
-	for name, ask := range map[string]func(r *rig, id string) req{
+	for name, ask := range map[string]func(r *apitest.Rig, id string) apitest.Request{
 		"a file":                  of("/media/ID"),
 		"a clip of a film":        of("/media/ID/hls/v720/0.m4s"),
 		"a clip that is made":     of("/media/ID/hls/v720/2.m4s"),
@@ -101,37 +102,47 @@ func TestLongRequestsHoldNoView(t *testing.T) {
 		"a counted file":          link("/media/ID", api.ShareTerms{Downloads: new(3)}),
 		"all files of a link":     link("/archive", api.ShareTerms{}),
 		"an episode of a podcast": link("/episodes/ID.mp3", api.ShareTerms{}),
-		"a file by WebDAV": func(r *rig, _ string) req {
-			return req{method: "GET", path: "/dav/" + place, header: r.appKey("ana", true)}
+		"a file by WebDAV": func(r *apitest.Rig, _ string) apitest.Request {
+			return apitest.Request{Method: "GET", Path: "/dav/" + place, Header: r.AppKey("ana", true)}
 		},
-		"a file by S3": func(r *rig, _ string) req {
-			return r.signedS3(r.s3App("ana", true), req{method: "GET", path: s3api.Prefix + "/" + place})
+		"a file by S3": func(r *apitest.Rig, _ string) apitest.Request {
+			return r.SignedS3(r.S3App("ana", true), apitest.Request{Method: "GET", Path: s3api.Prefix + "/" + place})
 		},
-		"a file with new tags": func(r *rig, id string) req {
-			r.do(req{method: "PATCH", path: "/media/" + id, as: "ana", body: map[string]any{"tags": map[string]string{"title": "Another"}}}).want(200)
-			return req{method: "GET", path: "/media/" + id + "?download=1", as: "ana"}
+		"a file with new tags": func(r *apitest.Rig, id string) apitest.Request {
+			r.Do(apitest.Request{
+				Method: "PATCH", Path: "/media/" + id, As: "ana",
+				Body: map[string]any{"tags": map[string]string{"title": "Another"}},
+			}).Want(200)
+			return apitest.Request{Method: "GET", Path: "/media/" + id + "?download=1", As: "ana"}
 		},
-		"a backup": func(r *rig, _ string) req { return req{method: "GET", path: "/cluster/backup", as: "root"} },
+		"a backup": func(r *apitest.Rig, _ string) apitest.Request {
+			return apitest.Request{Method: "GET", Path: "/cluster/backup", As: "root"}
+		},
 
-		"an upload by WebDAV": func(r *rig, _ string) req {
-			return req{method: "PUT", path: "/dav/new.mp3", header: r.appKey("ana", true)}
+		"an upload by WebDAV": func(r *apitest.Rig, _ string) apitest.Request {
+			return apitest.Request{Method: "PUT", Path: "/dav/new.mp3", Header: r.AppKey("ana", true)}
 		},
-		"an upload by S3": func(r *rig, _ string) req {
-			return r.signedS3(r.s3App("ana", true), req{method: "PUT", path: s3api.Prefix + "/Songs/new.mp3"})
+		"an upload by S3": func(r *apitest.Rig, _ string) apitest.Request {
+			return r.SignedS3(r.S3App("ana", true), apitest.Request{Method: "PUT", Path: s3api.Prefix + "/Songs/new.mp3"})
 		},
-		"an upload by a link": func(r *rig, _ string) req {
-			_, token := r.made("ana", api.NewShare{Inbox: true, ShareTerms: api.ShareTerms{Room: new(int64(1 << 30))}})
-			return req{method: "POST", path: endpoint.LinkPath + token + "/files?name=new.mp3"}
+		"an upload by a link": func(r *apitest.Rig, _ string) apitest.Request {
+			_, token := r.AddShare("ana", api.NewShare{Inbox: true, ShareTerms: api.ShareTerms{Room: new(int64(1 << 30))}})
+			return apitest.Request{Method: "POST", Path: endpoint.LinkPath + token + "/files?name=new.mp3"}
 		},
-		"a resumable upload": func(r *rig, _ string) req {
-			made := r.tus("ana", "POST", "/files/", nil, "Upload-Length", "100000000", "Upload-Metadata", meta("new.mp3")).want(201)
-			return req{method: "PATCH", path: made.header.Get("Location"), as: "ana", header: []string{"Tus-Resumable", "1.0.0", "Upload-Offset", "0", "Content-Type", api.OffsetType}}
+		"a resumable upload": func(r *apitest.Rig, _ string) apitest.Request {
+			made := r.Tus("ana", "POST", "/files/", nil, "Upload-Length", "100000000", "Upload-Metadata", apitest.UploadMetadata("new.mp3")).Want(201)
+			return apitest.Request{
+				Method: "PATCH", Path: made.Header.Get("Location"), As: "ana",
+				Header: []string{"Tus-Resumable", "1.0.0", "Upload-Offset", "0", "Content-Type", api.OffsetType},
+			}
 		},
-		"a resumable upload that begins": func(r *rig, _ string) req {
-			return req{method: "POST", path: "/files/", as: "ana", header: []string{"Tus-Resumable", "1.0.0", "Upload-Length", "100000000", "Upload-Metadata", meta("new.mp3"), "Content-Type", api.OffsetType}}
+		"a resumable upload that begins": func(r *apitest.Rig, _ string) apitest.Request {
+			return apitest.Request{Method: "POST", Path: "/files/", As: "ana", Header: []string{"Tus-Resumable", "1.0.0", "Upload-Length",
+				"100000000", "Upload-Metadata", apitest.UploadMetadata("new.mp3"), "Content-Type", api.OffsetType}}
 		},
-		"an upload that is read": func(*rig, string) req {
-			return req{method: "POST", path: "/files/", as: "ana", body: "sound", header: []string{"Tus-Resumable", "1.0.0", "Upload-Length", "5", "Upload-Metadata", meta(slowName), "Content-Type", api.OffsetType}}
+		"an upload that is read": func(*apitest.Rig, string) apitest.Request {
+			return apitest.Request{Method: "POST", Path: "/files/", As: "ana", Body: "sound", Header: []string{"Tus-Resumable", "1.0.0",
+				"Upload-Length", "5", "Upload-Metadata", apitest.UploadMetadata(slowName), "Content-Type", api.OffsetType}}
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -139,7 +150,7 @@ func TestLongRequestsHoldNoView(t *testing.T) {
 			standing := make(chan struct{})
 			line := &stillLine{httptest.NewRecorder(), ctx, sync.OnceFunc(func() { close(standing) }), false}
 			makers := slowMakers{stillLine: line}
-			r := newRig(t, func(cfg *Config) {
+			r := apitest.New(t, func(cfg *httpapi.Config) {
 				cfg.Streams, cfg.Tagged = makers, makers.tag
 				arrive := cfg.Arrive
 				cfg.Arrive = func(ctx context.Context, one state.Arrival) (state.Media, uint64, error) {
@@ -154,27 +165,27 @@ func TestLongRequestsHoldNoView(t *testing.T) {
 					return err
 				}
 			})
-			r.token("root")
-			r.upgraded()
-			q := ask(r, r.putAt("ana", place, "the sound of a song").ID)
+			r.Token("root")
+			r.Upgrade()
+			q := ask(r, r.PutAt("ana", place, "the sound of a song").ID)
 
-			request := httptest.NewRequestWithContext(ctx, q.method, r.url+q.path, nil)
-			if text, whole := q.body.(string); whole {
+			request := httptest.NewRequestWithContext(ctx, q.Method, r.URL+q.Path, nil)
+			if text, whole := q.Body.(string); whole {
 				request.Body, request.ContentLength = io.NopCloser(strings.NewReader(text)), int64(len(text))
-			} else if q.method != "GET" {
+			} else if q.Method != "GET" {
 				request.Body, request.ContentLength = line, 100_000_000
 			}
-			for i := 0; i < len(q.header); i += 2 {
-				request.Header.Set(q.header[i], q.header[i+1])
+			for i := 0; i < len(q.Header); i += 2 {
+				request.Header.Set(q.Header[i], q.Header[i+1])
 			}
-			if q.as != "" {
-				request.Header.Set("Authorization", "Bearer "+r.token(q.as))
+			if q.As != "" {
+				request.Header.Set("Authorization", "Bearer "+r.Token(q.As))
 			}
 			ended := make(chan struct{})
 			go func() {
 				defer close(ended)
 				defer func() { _ = recover() }() // as a server does: the answer breaks off
-				r.api.Handler().ServeHTTP(line, request)
+				r.API.Handler().ServeHTTP(line, request)
 			}()
 			defer func() { end(); <-ended }()
 			select {
@@ -183,7 +194,7 @@ func TestLongRequestsHoldNoView(t *testing.T) {
 				t.Fatalf("it did not begin: %+v", line.ResponseWriter)
 			}
 
-			statetest.LetsGo(t, r.log.View, r.log.must)
+			statetest.LetsGo(t, r.Log.View, r.Log.Must)
 			select {
 			case <-ended:
 				t.Error("it has ended")

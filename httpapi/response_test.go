@@ -1,4 +1,4 @@
-package httpapi
+package httpapi_test
 
 import (
 	"bytes"
@@ -10,24 +10,32 @@ import (
 	"time"
 
 	"malla/cluster/state"
+	"malla/httpapi"
 	"malla/httpapi/api"
+	"malla/httpapi/apitest"
 )
 
 func TestForeignPagesMayCall(t *testing.T) {
-	r := newRig(t)
-	r.put("ana", "song.mp3", "sound")
+	r := apitest.New(t)
+	r.Put("ana", "song.mp3", "sound")
 	for _, origin := range []string{"null", "http://localhost:5500", "https://other.example"} {
-		preflight := r.do(req{method: "OPTIONS", path: "/media/song.mp3", header: []string{"Origin", origin,
-			"Access-Control-Request-Method", "DELETE", "Access-Control-Request-Headers", "authorization,content-type,ngrok-skip-browser-warning,x-anything"}}).want(204).header
+		preflight := r.Do(apitest.Request{Method: "OPTIONS", Path: "/media/song.mp3", Header: []string{"Origin", origin,
+			"Access-Control-Request-Method", "DELETE", "Access-Control-Request-Headers",
+			"authorization,content-type,ngrok-skip-browser-warning,x-anything"}}).Want(204).Header
 		for name, part := range map[string]string{
-			"Access-Control-Allow-Origin": "*", "Access-Control-Allow-Methods": "DELETE", "Access-Control-Allow-Headers": "ngrok-skip-browser-warning", "Access-Control-Max-Age": "600",
+			"Access-Control-Allow-Origin": "*", "Access-Control-Allow-Methods": "DELETE",
+			"Access-Control-Allow-Headers": "ngrok-skip-browser-warning", "Access-Control-Max-Age": "600",
 		} {
 			if !strings.Contains(preflight.Get(name), part) {
 				t.Errorf("%s: %s is %q", origin, name, preflight.Get(name))
 			}
 		}
-		h := r.do(req{method: "GET", path: "/media/song.mp3", as: "ana", header: []string{"Origin", origin, "Range", "bytes=0-1", "ngrok-skip-browser-warning", "true"}}).want(206).header
-		for _, name := range []string{"Content-Range", "Accept-Ranges", "Content-Length", "ETag", "X-Malla-Index", "Location", "Upload-Offset", "Tus-Resumable"} {
+		h := r.Do(apitest.Request{
+			Method: "GET", Path: "/media/song.mp3", As: "ana",
+			Header: []string{"Origin", origin, "Range", "bytes=0-1", "ngrok-skip-browser-warning", "true"},
+		}).Want(206).Header
+		for _, name := range []string{"Content-Range", "Accept-Ranges", "Content-Length",
+			"ETag", "X-Malla-Index", "Location", "Upload-Offset", "Tus-Resumable"} {
 			if !strings.Contains(h.Get("Access-Control-Expose-Headers"), name) {
 				t.Errorf("%s is not exposed", name)
 			}
@@ -36,86 +44,91 @@ func TestForeignPagesMayCall(t *testing.T) {
 			t.Errorf("%s: %v", origin, h)
 		}
 		// Refusals can be read there too.
-		for _, q := range []req{{method: "GET", path: "/media"}, {method: "GET", path: "/nothing"}, {method: "PUT", path: "/media"}} {
-			q.header = []string{"Origin", origin}
-			if p := r.do(q); p.status < 400 || p.header.Get("Access-Control-Allow-Origin") != "*" {
-				t.Errorf("%s: %d without CORS", p.what, p.status)
+		for _, q := range []apitest.Request{{Method: "GET", Path: "/media"}, {Method: "GET", Path: "/nothing"}, {Method: "PUT", Path: "/media"}} {
+			q.Header = []string{"Origin", origin}
+			if p := r.Do(q); p.Status < 400 || p.Header.Get("Access-Control-Allow-Origin") != "*" {
+				t.Errorf("%s: %d without CORS", p.What, p.Status)
 			}
 		}
 	}
-	if h := r.do(req{method: "GET", path: "/health"}).header; h.Get("Access-Control-Allow-Origin") != "" {
+	if h := r.Do(apitest.Request{Method: "GET", Path: "/health"}).Header; h.Get("Access-Control-Allow-Origin") != "" {
 		t.Error("CORS where no page asked")
 	}
 }
 
 func TestHeadersOfEveryAnswer(t *testing.T) {
-	r := newRig(t)
-	for _, q := range []req{{method: "GET", path: "/health"}, {method: "GET", path: "/nothing"}, {method: "POST", path: "/health"}, {method: "GET", path: "/media"}, {method: "OPTIONS", path: "/media"}} {
-		h := r.do(q).header
-		for name, value := range map[string]string{"X-Content-Type-Options": "nosniff", "Referrer-Policy": "no-referrer", "Cross-Origin-Opener-Policy": "same-origin"} {
+	r := apitest.New(t)
+	for _, q := range []apitest.Request{
+		{Method: "GET", Path: "/health"}, {Method: "GET", Path: "/nothing"}, {Method: "POST", Path: "/health"},
+		{Method: "GET", Path: "/media"}, {Method: "OPTIONS", Path: "/media"},
+	} {
+		h := r.Do(q).Header
+		for name, value := range map[string]string{
+			"X-Content-Type-Options": "nosniff", "Referrer-Policy": "no-referrer", "Cross-Origin-Opener-Policy": "same-origin",
+		} {
 			if h.Get(name) != value {
-				t.Errorf("%s %s: %s is %q", q.method, q.path, name, h.Get(name))
+				t.Errorf("%s %s: %s is %q", q.Method, q.Path, name, h.Get(name))
 			}
 		}
 		if h.Get("Permissions-Policy") == "" || h.Get("X-Malla-Index") == "" || h.Get("X-Request-Id") == "" {
-			t.Errorf("%s %s: %v", q.method, q.path, h)
+			t.Errorf("%s %s: %v", q.Method, q.Path, h)
 		}
 	}
-	if id := r.do(req{method: "GET", path: "/health", header: []string{"X-Request-Id", "mine-1"}}).header.Get("X-Request-Id"); id != "mine-1" {
+	if id := r.Do(apitest.Request{Method: "GET", Path: "/health", Header: []string{"X-Request-Id", "mine-1"}}).Header.Get("X-Request-Id"); id != "mine-1" {
 		t.Errorf("request id %q", id)
 	}
-	if id := r.do(req{method: "GET", path: "/health", header: []string{"X-Request-Id", "a b\"<"}}).header.Get("X-Request-Id"); id == "a b\"<" {
+	if id := r.Do(apitest.Request{Method: "GET", Path: "/health", Header: []string{"X-Request-Id", "a b\"<"}}).Header.Get("X-Request-Id"); id == "a b\"<" {
 		t.Error("any text is a request id")
 	}
 }
 
 func TestPanicsAreFaultsOfOurs(t *testing.T) {
-	r := newRig(t, func(c *Config) { c.Arrive = (*plainLibrary)(nil).Arrive })
-	r.token("ana")
-	body, kind := form(t, "a.mp3", "sound")
-	p := r.do(req{method: "POST", path: "/upload", as: "ana", header: []string{"Content-Type", kind}, body: body}).want(500)
-	if bytes.Contains(p.body, []byte("nil pointer")) || !strings.Contains(r.logged.String(), "nil pointer") {
-		t.Errorf("told %s", p.body)
+	r := apitest.New(t, func(c *httpapi.Config) { c.Arrive = (*apitest.Library)(nil).Arrive })
+	r.Token("ana")
+	body, kind := apitest.Form(t, "a.mp3", "sound")
+	p := r.Do(apitest.Request{Method: "POST", Path: "/upload", As: "ana", Header: []string{"Content-Type", kind}, Body: body}).Want(500)
+	if bytes.Contains(p.Body, []byte("nil pointer")) || !strings.Contains(r.Logged.String(), "nil pointer") {
+		t.Errorf("told %s", p.Body)
 	}
-	r.do(req{method: "GET", path: "/health"}).want(200)
+	r.Do(apitest.Request{Method: "GET", Path: "/health"}).Want(200)
 }
 
 func TestAnswersAreAsNewAsWhatWasSeen(t *testing.T) {
-	r := newRig(t)
-	r.token("ana")
-	before := r.log.View().Index()
-	r.put("ana", "song.mp3", "sound")
-	made := r.do(req{method: "POST", path: "/share/song.mp3", as: "ana"}).want(200).header.Get("X-Malla-Index")
+	r := apitest.New(t)
+	r.Token("ana")
+	before := r.Log.View().Index()
+	r.Put("ana", "song.mp3", "sound")
+	made := r.Do(apitest.Request{Method: "POST", Path: "/share/song.mp3", As: "ana"}).Want(200).Header.Get("X-Malla-Index")
 	if made != fmt.Sprint(before+2) {
 		t.Errorf("a change at %d is told as %s", before+2, made)
 	}
 	// A request that has seen more than this node waits for it.
-	done := make(chan *reply)
+	done := make(chan *apitest.Reply)
 	go func() {
-		done <- r.do(req{method: "GET", path: "/media", as: "ana", header: []string{"X-Malla-Index", fmt.Sprint(before + 3)}})
+		done <- r.Do(apitest.Request{Method: "GET", Path: "/media", As: "ana", Header: []string{"X-Malla-Index", fmt.Sprint(before + 3)}})
 	}()
 	select {
 	case p := <-done:
-		t.Fatalf("it did not wait: %d %s", p.status, p.body)
+		t.Fatalf("it did not wait: %d %s", p.Status, p.Body)
 	case <-time.After(50 * time.Millisecond):
 	}
-	other := r.disk.content(t, "other")
-	r.log.must(t, state.AddMedia{ID: "other", Owner: r.user("ana").ID, Name: "other.mp3", Content: other, At: r.clock.Now()})
-	if p := <-done; p.status != 200 || !bytes.Contains(p.body, []byte("other.mp3")) {
-		t.Errorf("%d %s", p.status, p.body)
+	other := r.Disk.Content(t, "other")
+	r.Log.Must(t, state.AddMedia{ID: "other", Owner: r.User("ana").ID, Name: "other.mp3", Content: other, At: r.Clock.Now()})
+	if p := <-done; p.Status != 200 || !bytes.Contains(p.Body, []byte("other.mp3")) {
+		t.Errorf("%d %s", p.Status, p.Body)
 	}
-	r.do(req{method: "GET", path: "/media", as: "ana", header: []string{"X-Malla-Index", "soon"}}).refused(400, "X-Malla-Index")
+	r.Do(apitest.Request{Method: "GET", Path: "/media", As: "ana", Header: []string{"X-Malla-Index", "soon"}}).Refused(400, "X-Malla-Index")
 }
 
 // behind never gets to what is asked for.
-type behind struct{ States }
+type behind struct{ httpapi.States }
 
 func (behind) WaitIndex(context.Context, uint64) error { return context.DeadlineExceeded }
 
 func TestConsistencyLaggingNodeSaysSo(t *testing.T) {
-	r := newRig(t, func(c *Config) { c.State = behind{c.State} })
-	p := r.do(req{method: "GET", path: "/health", header: []string{"X-Malla-Index", "99"}}).want(503)
-	if p.header.Get("Retry-After") == "" {
+	r := apitest.New(t, func(c *httpapi.Config) { c.State = behind{c.State} })
+	p := r.Do(apitest.Request{Method: "GET", Path: "/health", Header: []string{"X-Malla-Index", "99"}}).Want(503)
+	if p.Header.Get("Retry-After") == "" {
 		t.Error("503 without Retry-After")
 	}
 }
@@ -128,26 +141,27 @@ func TestPages(t *testing.T) {
 		}
 		http.NotFound(w, r)
 	})
-	r := newRig(t, func(c *Config) { c.Pages, c.PagesCSP = pages, func() string { return "default-src 'none'" } })
-	if p := r.do(req{method: "GET", path: "/"}).want(200); string(p.body) != "page default-src 'none'" {
-		t.Errorf("%s", p.body)
+	r := apitest.New(t, func(c *httpapi.Config) { c.Pages, c.PagesCSP = pages, func() string { return "default-src 'none'" } })
+	if p := r.Do(apitest.Request{Method: "GET", Path: "/"}).Want(200); string(p.Body) != "page default-src 'none'" {
+		t.Errorf("%s", p.Body)
 	}
-	r.do(req{method: "GET", path: "/nothing.js"}).want(404)
-	r.do(req{method: "GET", path: "/auth/login"}).want(405)
+	r.Do(apitest.Request{Method: "GET", Path: "/nothing.js"}).Want(404)
+	r.Do(apitest.Request{Method: "GET", Path: "/auth/login"}).Want(405)
 }
 
 func TestMetrics(t *testing.T) {
-	r := newRig(t)
-	r.put("ana", "song.mp3", "sound")
-	r.do(req{method: "POST", path: "/auth/login", body: api.Credentials{Username: "ana", Password: password}}).want(200)
-	r.do(req{method: "GET", path: "/media/song.mp3", as: "ana"}).want(200)
-	r.do(req{method: "GET", path: "/media/song.mp3", as: "ana", header: []string{"Range", "bytes=2-"}}).want(206)
-	r.do(req{method: "POST", path: "/convert", as: "ana", body: api.ConvertRequest{InputFile: "song.mp3", OutputFormat: "mp3"}}).want(200)
-	r.do(req{method: "DELETE", path: "/media/song.mp3", as: "ana"}).want(200)
-	r.do(req{method: "BREW", path: "/x" + strings.Repeat("y", 100)})
-	text := string(r.do(req{method: "GET", path: "/metrics"}).want(200).body)
+	r := apitest.New(t)
+	r.Put("ana", "song.mp3", "sound")
+	r.Do(apitest.Request{Method: "POST", Path: "/auth/login", Body: api.Credentials{Username: "ana", Password: apitest.Password}}).Want(200)
+	r.Do(apitest.Request{Method: "GET", Path: "/media/song.mp3", As: "ana"}).Want(200)
+	r.Do(apitest.Request{Method: "GET", Path: "/media/song.mp3", As: "ana", Header: []string{"Range", "bytes=2-"}}).Want(206)
+	r.Do(apitest.Request{Method: "POST", Path: "/convert", As: "ana", Body: api.ConvertRequest{InputFile: "song.mp3", OutputFormat: "mp3"}}).Want(200)
+	r.Do(apitest.Request{Method: "DELETE", Path: "/media/song.mp3", As: "ana"}).Want(200)
+	r.Do(apitest.Request{Method: "BREW", Path: "/x" + strings.Repeat("y", 100)})
+	text := string(r.Do(apitest.Request{Method: "GET", Path: "/metrics"}).Want(200).Body)
 	for _, line := range []string{
-		"api_requests_total 8", "active_sessions 1", "malla_players 1", "api_uploads_total 1", "api_streams_total 1", "api_logins_total 1", "api_deletes_total 1", "api_jobs_enqueued_total 1",
+		"api_requests_total 8", "active_sessions 1", "malla_players 1", "api_uploads_total 1", "api_streams_total 1",
+		"api_logins_total 1", "api_deletes_total 1", "api_jobs_enqueued_total 1",
 		`malla_http_request_duration_seconds_count{code="206",method="GET",route="/media/:ref"} 1`,
 	} {
 		if !strings.Contains(text, line+"\n") {
@@ -159,22 +173,22 @@ func TestMetrics(t *testing.T) {
 			t.Errorf("%q is in the metrics", private)
 		}
 	}
-	r.clock.pass(6 * time.Minute)
-	if text := string(r.do(req{method: "GET", path: "/metrics"}).want(200).body); !strings.Contains(text, "active_sessions 0\n") {
+	r.Clock.Advance(6 * time.Minute)
+	if text := string(r.Do(apitest.Request{Method: "GET", Path: "/metrics"}).Want(200).Body); !strings.Contains(text, "active_sessions 0\n") {
 		t.Error("a session of six minutes ago is active")
 	}
 }
 
 func TestConfigIsChecked(t *testing.T) {
-	if _, err := New(Config{}); err == nil {
+	if _, err := httpapi.New(httpapi.Config{}); err == nil {
 		t.Error("an empty configuration is taken")
 	}
 	for _, public := range []string{"media.example.org", "ftp://x", "http://", "http://x?y"} {
-		c := Config{PublicURL: public}
-		r := newRig(t)
-		c.State, c.Proposer, c.Library, c.Blobs, c.Uploads, c.Mesh = r.log, r.log, r.library, r.disk, r.api.cfg.Uploads, r.mesh
-		c.Registerer, c.Gatherer, c.Logger, c.MeshID, c.TokenKeys = r.api.cfg.Registerer, r.api.cfg.Gatherer, r.api.cfg.Logger, "ff", r.api.cfg.TokenKeys
-		if _, err := New(c); err == nil || !strings.Contains(err.Error(), "public URL") {
+		c := httpapi.Config{PublicURL: public}
+		r := apitest.New(t)
+		c.State, c.Proposer, c.Library, c.Blobs, c.Uploads, c.Mesh = r.Log, r.Log, r.Library, r.Disk, r.Config.Uploads, r.Mesh
+		c.Registerer, c.Gatherer, c.Logger, c.MeshID, c.TokenKeys = r.Config.Registerer, r.Config.Gatherer, r.Config.Logger, "ff", r.Config.TokenKeys
+		if _, err := httpapi.New(c); err == nil || !strings.Contains(err.Error(), "public URL") {
 			t.Errorf("%q: %v", public, err)
 		}
 	}
@@ -182,10 +196,10 @@ func TestConfigIsChecked(t *testing.T) {
 
 // An endless Range header costs nothing (Go before 1.26.9 parsed it all).
 func TestEndlessRangeHeader(t *testing.T) {
-	r := newRig(t)
-	r.put("ana", "song.mp3", "sound")
+	r := apitest.New(t)
+	r.Put("ana", "song.mp3", "sound")
 	header := "bytes=" + strings.Repeat("0-0,", 50_000) + "0-0"
-	if p := r.do(req{method: "GET", path: "/media/song.mp3", as: "ana", header: []string{"Range", header}}).want(200); string(p.body) != "sound" {
-		t.Errorf("%q", p.body)
+	if p := r.Do(apitest.Request{Method: "GET", Path: "/media/song.mp3", As: "ana", Header: []string{"Range", header}}).Want(200); string(p.Body) != "sound" {
+		t.Errorf("%q", p.Body)
 	}
 }

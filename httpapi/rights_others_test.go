@@ -1,10 +1,12 @@
-package httpapi
+package httpapi_test
 
 import (
 	"testing"
 	"time"
 
+	"malla/httpapi"
 	"malla/httpapi/api"
+	"malla/httpapi/apitest"
 	"malla/httpapi/auth"
 )
 
@@ -15,41 +17,41 @@ import (
 // TestRightsOfALinkWithAPassword.
 func TestRightsOfRefusedCallers(t *testing.T) {
 	tokens := map[string]auth.Scope{"read": auth.Read, "upload": auth.Upload, "convert": auth.Convert, "everything": auth.AnyScope}
-	for _, rt := range routes() {
-		t.Run(rt.method+" "+rt.path, func(t *testing.T) {
+	for _, rt := range httpapi.AllRoutes() {
+		t.Run(rt.Method+" "+rt.Path, func(t *testing.T) {
 			t.Parallel()
 			apart := time.Duration(0)
-			r := newRig(t, func(c *Config) { c.Apart = func() time.Duration { return apart } })
-			q := r.aRequest(rt).withoutApp()
-			r.upgraded()
+			r := apitest.New(t, func(c *httpapi.Config) { c.Apart = func() time.Duration { return apart } })
+			q := withoutApp(aRequest(r, rt))
+			r.Upgrade()
 			refused := func(as string, want int) {
 				t.Helper()
-				q.as = as
-				if got := r.do(q); got.status != want {
-					t.Errorf("%s gets %d, not %d: %s", as, got.status, want, got.body)
+				q.As = as
+				if got := r.Do(q); got.Status != want {
+					t.Errorf("%s gets %d, not %d: %s", as, got.Status, want, got.Body)
 				}
 			}
 			for name, scope := range tokens {
-				if rt.scope&scope == 0 {
-					r.script("ana", api.NewScriptToken{Name: name, Scopes: []string{name}})
+				if rt.Scope&scope == 0 {
+					r.AddScriptToken("ana", api.NewScriptToken{Name: name, Scopes: []string{name}})
 					refused(name, 403)
 				}
 			}
-			if rt.right != auth.Anyone && rt.right != auth.Scraper {
-				r.script("ana", api.NewScriptToken{Name: "ended", Scopes: []string{"everything"}})
-				asked("DELETE", "/auth/tokens/ended", "ana", nil)(r)
-				asked("DELETE", "/auth/sessions/current", "ana", nil)(r)
+			if rt.Right != auth.Anyone && rt.Right != auth.Scraper {
+				r.AddScriptToken("ana", api.NewScriptToken{Name: "ended", Scopes: []string{"everything"}})
+				apitest.Step("DELETE", "/auth/tokens/ended", "ana", nil)(r)
+				apitest.Step("DELETE", "/auth/sessions/current", "ana", nil)(r)
 				refused("ended", 401)
 				refused("ana", 401)
-				r.again("ana")
-				r.do(req{method: "PATCH", path: "/users/ana", as: "root", body: map[string]any{"locked": true}}).want(200)
+				r.SignInAgain("ana")
+				r.Do(apitest.Request{Method: "PATCH", Path: "/users/ana", As: "root", Body: map[string]any{"locked": true}}).Want(200)
 				refused("ana", 401)
 			}
-			if !servedWhenIsolated[rt.path] {
-				r.do(req{method: "PATCH", path: "/settings", as: "root", body: map[string]any{"cut_off": 60}}).want(200)
+			if !httpapi.ServedWhenIsolated[rt.Path] {
+				r.Do(apitest.Request{Method: "PATCH", Path: "/settings", As: "root", Body: map[string]any{"cut_off": 60}}).Want(200)
 				apart = time.Hour
 				want := 503
-				if rt.method == "HEAD" {
+				if rt.Method == "HEAD" {
 					want = 423 // by which programs that upload know that it may pass
 				}
 				refused("root", want)

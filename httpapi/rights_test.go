@@ -1,8 +1,7 @@
-package httpapi
+package httpapi_test
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"net/url"
 	"slices"
@@ -10,12 +9,13 @@ import (
 	"testing"
 	"time"
 
+	"malla/httpapi"
 	"malla/httpapi/api"
-	"malla/httpapi/dav"
-	s3api "malla/httpapi/s3"
-
-	"malla/cluster/state"
+	"malla/httpapi/apitest"
 	"malla/httpapi/auth"
+	"malla/httpapi/dav"
+	"malla/httpapi/endpoint"
+	s3api "malla/httpapi/s3"
 )
 
 // TestRights asks every route of the table as everybody: nobody, the owner of
@@ -33,81 +33,132 @@ func TestRights(t *testing.T) {
 		"POST /auth/signup": {wrong, wrong, wrong, wrong}, "POST /auth/login": {wrong, wrong, wrong, wrong}, "POST /auth/setup": {wrong, wrong, wrong, wrong},
 		"POST /auth/logout": users, "GET /auth/me": users, "POST /auth/pass": users, "PUT /auth/password": {signIn, wrong, wrong, wrong},
 		"POST /auth/reset":    {none, none, none, none},
-		"POST /auth/provider": {none, none, none, none}, "PUT /auth/provider": {signIn, wrong, wrong, wrong}, "DELETE /auth/provider": users, "GET /auth/provider/callback": {303, 303, 303, 303}, // the rig has none
+		"POST /auth/provider": {none, none, none, none}, "PUT /auth/provider": {signIn, wrong, wrong, wrong},
+		"DELETE /auth/provider": users, "GET /auth/provider/callback": {303, 303, 303, 303}, // the rig has none
 		"POST /auth/second-factor": users, "PUT /auth/second-factor": {signIn, wrong, wrong, wrong},
-		"GET /auth/sessions": users, "DELETE /auth/sessions": users, "DELETE /auth/sessions/:id": users, "GET /auth/tokens": users, "POST /auth/tokens": users, "POST /auth/apps": users, "POST /auth/quick-connect": users, "GET /rest/*method": all, "POST /rest/*method": all,
-		"GET /jellyfin/*path": {none, none, none, none}, "POST /jellyfin/*path": {none, none, none, none}, "DELETE /jellyfin/*path": {none, none, none, none}, // off by default; package jellyfin tests access
-		"OPTIONS /": all, "PROPFIND /": {207, 207, 207, 207}, "OPTIONS /dav/*path": all, "GET /dav/*path": owned, "PROPFIND /dav/*path": {signIn, 207, none, none}, "PROPPATCH /dav/*path": {signIn, 207, none, none},
-		"PUT /dav/*path": {signIn, 201, conflict, conflict}, "DELETE /dav/*path": {signIn, 204, none, none}, "MKCOL /dav/*path": {signIn, 201, conflict, conflict}, "COPY /dav/*path": {signIn, 201, none, none}, "MOVE /dav/*path": {signIn, 201, none, none},
+		"GET /auth/sessions": users, "DELETE /auth/sessions": users, "DELETE /auth/sessions/:id": users,
+		"GET /auth/tokens": users, "POST /auth/tokens": users, "POST /auth/apps": users, "POST /auth/quick-connect": users,
+		"GET /rest/*method": all, "POST /rest/*method": all,
+		// off by default; package jellyfin tests access
+		"GET /jellyfin/*path": {none, none, none, none}, "POST /jellyfin/*path": {none, none, none, none}, "DELETE /jellyfin/*path": {none, none, none, none},
+		"OPTIONS /": all, "PROPFIND /": {207, 207, 207, 207}, "OPTIONS /dav/*path": all, "GET /dav/*path": owned,
+		"PROPFIND /dav/*path": {signIn, 207, none, none}, "PROPPATCH /dav/*path": {signIn, 207, none, none},
+		"PUT /dav/*path": {signIn, 201, conflict, conflict}, "DELETE /dav/*path": {signIn, 204, none, none},
+		"MKCOL /dav/*path": {signIn, 201, conflict, conflict}, "COPY /dav/*path": {signIn, 201, none, none},
+		"MOVE /dav/*path": {signIn, 201, none, none},
 		"LOCK /dav/*path": {signIn, 200, conflict, conflict}, "UNLOCK /dav/*path": {signIn, 204, conflict, conflict},
-		"GET /s3": {denied, ok, ok, ok}, "GET /library": {denied, ok, ok, ok}, "PUT /library": {denied, ok, ok, ok}, "POST /library": {denied, ok, ok, ok}, "DELETE /library": {denied, denied, denied, denied},
-		"GET /library/*path": {denied, ok, none, none}, "PUT /library/*path": {denied, ok, ok, ok}, "POST /library/*path": {denied, ok, ok, ok}, "DELETE /library/*path": {denied, 204, 204, 204},
-		"GET /s3/*path": {denied, ok, none, none}, "PUT /s3/*path": {denied, ok, ok, ok}, "POST /s3/*path": {denied, ok, ok, ok}, "DELETE /s3/*path": {denied, 204, 204, 204}, // what is not there is as good as deleted
+		"GET /s3": {denied, ok, ok, ok}, "GET /library": {denied, ok, ok, ok}, "PUT /library": {denied, ok, ok, ok},
+		"POST /library": {denied, ok, ok, ok}, "DELETE /library": {denied, denied, denied, denied},
+		"GET /library/*path": {denied, ok, none, none}, "PUT /library/*path": {denied, ok, ok, ok},
+		"POST /library/*path": {denied, ok, ok, ok}, "DELETE /library/*path": {denied, 204, 204, 204},
+		"GET /s3/*path": {denied, ok, none, none}, "PUT /s3/*path": {denied, ok, ok, ok},
+		"POST /s3/*path": {denied, ok, ok, ok}, "DELETE /s3/*path": {denied, 204, 204, 204}, // what is not there is as good as deleted
 		"DELETE /auth/tokens/:id": owned,
-		"GET /users":              {signIn, denied, denied, ok}, "POST /users": {signIn, denied, denied, wrong}, "PATCH /users/:id": {signIn, denied, denied, ok}, "DELETE /users/:id/trash": {signIn, denied, denied, ok}, "GET /usage": users, "DELETE /users/:id": {signIn, denied, denied, ok},
-		"POST /users/:id/reset": {signIn, denied, denied, ok}, "POST /users/:id/restore": {signIn, denied, denied, none}, "POST /users/:id/erase": {signIn, denied, denied, none},
-		"GET /audit": {signIn, denied, denied, ok}, "GET /invitations": {signIn, denied, denied, ok}, "POST /invitations": {signIn, denied, denied, ok}, "DELETE /invitations/:id": {signIn, denied, denied, none},
-		"GET /media": users, "GET /media/:ref": owned, "DELETE /media/:ref": owned, "GET /media/:ref/info": owned, "GET /media/:ref/words": owned, "GET /media/:ref/description": owned, "GET /media/:ref/playback": owned, "GET /media/:ref/versions": owned, "GET /media/:ref/copies": owned, "POST /media/:ref/url": owned,
-		"GET /media/:ref/poster": owned, "GET /media/:ref/thumbs.vtt": owned, "GET /media/:ref/thumbs/:n": owned, "GET /media/:ref/waveform.json": owned, "GET /media/:ref/hls/*part": owned, "GET /media/:ref/segments": owned,
+		"GET /users":              {signIn, denied, denied, ok}, "POST /users": {signIn, denied, denied, wrong},
+		"PATCH /users/:id": {signIn, denied, denied, ok}, "DELETE /users/:id/trash": {signIn, denied, denied, ok},
+		"GET /usage": users, "DELETE /users/:id": {signIn, denied, denied, ok},
+		"POST /users/:id/reset": {signIn, denied, denied, ok}, "POST /users/:id/restore": {signIn, denied, denied, none},
+		"POST /users/:id/erase": {signIn, denied, denied, none},
+		"GET /audit":            {signIn, denied, denied, ok}, "GET /invitations": {signIn, denied, denied, ok},
+		"POST /invitations": {signIn, denied, denied, ok}, "DELETE /invitations/:id": {signIn, denied, denied, none},
+		"GET /media": users, "GET /media/:ref": owned, "DELETE /media/:ref": owned, "GET /media/:ref/info": owned,
+		"GET /media/:ref/words": owned, "GET /media/:ref/description": owned, "GET /media/:ref/playback": owned,
+		"GET /media/:ref/versions": owned, "GET /media/:ref/copies": owned, "POST /media/:ref/url": owned,
+		"GET /media/:ref/poster": owned, "GET /media/:ref/thumbs.vtt": owned, "GET /media/:ref/thumbs/:n": owned,
+		"GET /media/:ref/waveform.json": owned, "GET /media/:ref/hls/*part": owned, "GET /media/:ref/segments": owned,
 		"GET /media/:ref/matches": owned, "PUT /media/:ref/match": owned,
-		"PATCH /media": {signIn, ok, none, none}, "PATCH /media/:ref": owned, "PUT /media/:ref/position": owned, "PUT /media/:ref/taste": owned, "POST /media/:ref/plays": owned, "PUT /albums/:id/taste": owned, "PUT /artists/:id/taste": owned, "PUT /series/:id/taste": owned, "GET /preferences": users, "PATCH /preferences": users, "POST /media/:ref/grants": owned,
-		"GET /home": users, "GET /search": users, "GET /search/text": users, "GET /albums": users, "POST /albums/:id/grants": owned, "GET /artists": users, "GET /genres": users, "GET /series": users, "PATCH /series/:id": owned, "GET /archive": owned, "POST /archive": owned,
+		"PATCH /media": {signIn, ok, none, none}, "PATCH /media/:ref": owned, "PUT /media/:ref/position": owned,
+		"PUT /media/:ref/taste": owned, "POST /media/:ref/plays": owned, "PUT /albums/:id/taste": owned,
+		"PUT /artists/:id/taste": owned, "PUT /series/:id/taste": owned, "GET /preferences": users,
+		"PATCH /preferences": users, "POST /media/:ref/grants": owned,
+		"GET /home": users, "GET /search": users, "GET /search/text": users, "GET /albums": users,
+		"POST /albums/:id/grants": owned, "GET /artists": users, "GET /genres": users, "GET /series": users,
+		"PATCH /series/:id": owned, "GET /archive": owned, "POST /archive": owned,
 		"GET /folders/*path": owned, "POST /folders/*path": users, "PATCH /folders/*path": owned, "DELETE /folders/*path": owned,
-		"GET /playlists": users, "POST /playlists": {signIn, ok, wrong, wrong}, "GET /playlists/:id": owned, "GET /playlists/:id/m3u": owned, "PATCH /playlists/:id": owned, "DELETE /playlists/:id": owned, "POST /playlists/:id/grants": owned,
-		"GET /grants": users, "POST /grants": users, "DELETE /grants/:id": owned,
+		"GET /playlists": users, "POST /playlists": {signIn, ok, wrong, wrong}, "GET /playlists/:id": owned,
+		"GET /playlists/:id/m3u": owned, "PATCH /playlists/:id": owned, "DELETE /playlists/:id": owned,
+		"POST /playlists/:id/grants": owned,
+		"GET /grants":                users, "POST /grants": users, "DELETE /grants/:id": owned,
 		"GET /trash": users, "DELETE /trash": {signIn, wrong, wrong, wrong}, "DELETE /trash/:id": owned, "POST /trash/:id/restore": owned,
 		"POST /upload": {signIn, 415, 415, 415}, "OPTIONS /files/": all, "POST /files/": {signIn, wrong, wrong, wrong},
 		"HEAD /files/:id": owned, "PATCH /files/:id": {signIn, wrong, none, none}, "DELETE /files/:id": {signIn, 204, none, none},
-		"GET /waiting-uploads": users, "GET /waiting-uploads/:id": {signIn, ok, none, ok}, "GET /waiting-uploads/:id/file": {signIn, ok, none, denied}, // it was not refused
+		// it was not refused
+		"GET /waiting-uploads": users, "GET /waiting-uploads/:id": {signIn, ok, none, ok}, "GET /waiting-uploads/:id/file": {signIn, ok, none, denied},
 		"POST /waiting-uploads/:id/retry": {signIn, 202, none, 202}, "DELETE /waiting-uploads/:id": {signIn, ok, none, ok},
 		"GET /formats": all, "POST /convert": {signIn, ok, none, none},
-		"POST /convert/check": users, "POST /convert/inputs": users, "POST /temp-files": users, "GET /temp-files": users, "GET /temp-files/:id": owned, "DELETE /temp-files/:id": owned,
+		"POST /convert/check": users, "POST /convert/inputs": users, "POST /temp-files": users, "GET /temp-files": users,
+		"GET /temp-files/:id": owned, "DELETE /temp-files/:id": owned,
 		"GET /jobs": all, "GET /jobs/:id": owned, "DELETE /jobs/:id": owned, "PATCH /jobs/:id": owned,
-		"POST /jobs/:id/retry": {signIn, conflict, none, none}, "GET /jobs/:id/log": {signIn, ok, none, ok}, "GET /queue/stats": users, "GET /workers/stats": all, "GET /workers/history": all, "GET /cluster/work": {signIn, denied, denied, ok}, "GET /cluster/lost": {signIn, denied, denied, ok},
-		"POST /share/:ref": owned, "GET /shares": users, "POST /shares": {signIn, ok, wrong, wrong}, "PATCH /shares/:id": owned, "DELETE /shares/:id": owned, "GET /s/:token": all,
+		"POST /jobs/:id/retry": {signIn, conflict, none, none}, "GET /jobs/:id/log": {signIn, ok, none, ok},
+		"GET /queue/stats": users, "GET /workers/stats": all, "GET /workers/history": all,
+		"GET /cluster/work": {signIn, denied, denied, ok}, "GET /cluster/lost": {signIn, denied, denied, ok},
+		"POST /share/:ref": owned, "GET /shares": users, "POST /shares": {signIn, ok, wrong, wrong},
+		"PATCH /shares/:id": owned, "DELETE /shares/:id": owned, "GET /s/:token": all,
 		"GET /w/:token": all, "GET /w/:token/media/:ref": all, "GET /w/:token/media/:ref/poster": all, "GET /w/:token/media/:ref/thumbs.vtt": all,
 		"GET /w/:token/media/:ref/thumbs/:n": all, "GET /w/:token/media/:ref/waveform.json": all, "GET /w/:token/media/:ref/hls/*part": all, "GET /oembed": all,
-		"GET /w/:token/archive": all, "GET /w/:token/feed": all, "GET /w/:token/episodes/:name": all, "GET /w/:token/covers/:name": all, "POST /w/:token/password": all, "POST /w/:token/files": {none, none, none, none}, // the link is no inbox
+		"GET /w/:token/archive": all, "GET /w/:token/feed": all, "GET /w/:token/episodes/:name": all,
+		"GET /w/:token/covers/:name": all, "POST /w/:token/password": all, "POST /w/:token/files": {none, none, none, none}, // the link is no inbox
 		"PATCH /nodes/:id": {signIn, denied, denied, ok},
-		"GET /events":      {signIn, ok, ok, ok}, "GET /nodes": users, "POST /nodes/:id/drain": {signIn, denied, denied, ok}, "DELETE /nodes/:id/drain": {signIn, denied, denied, ok},
-		"POST /cluster/join-codes": {signIn, denied, denied, ok}, "GET /cluster/join-codes": {signIn, denied, denied, ok}, "DELETE /cluster/join-codes/:id": {signIn, denied, denied, none}, "POST /cluster/shrink": {signIn, denied, denied, ok},
-		"DELETE /nodes/:id": {signIn, denied, denied, ok}, "GET /cluster/secret": {signIn, denied, denied, ok}, "POST /cluster/secret/rotate": {signIn, denied, denied, ok},
-		"GET /sources": {signIn, denied, denied, ok}, "GET /sources/:id/uncopied": {signIn, denied, denied, ok}, "POST /sources": {signIn, denied, denied, ok}, "PATCH /sources/:id": {signIn, denied, denied, ok}, "DELETE /sources/:id": {signIn, denied, denied, ok},
-		"GET /presets": users, "POST /presets": users, "DELETE /presets/:name": owned, "GET /rules": users, "POST /rules": users, "POST /rule-previews": users,
-		"GET /rules/:id": owned, "PATCH /rules/:id": owned, "DELETE /rules/:id": owned, "POST /rules/:id/retry": owned, "GET /webhooks": users, "POST /webhooks": users,
-		"DELETE /webhooks/:id": owned, "POST /webhooks/:id/test": owned, "GET /webhooks/:id/deliveries": owned, "POST /webhooks/:id/deliveries/:n/repeat": owned,
+		"GET /events":      {signIn, ok, ok, ok}, "GET /nodes": users, "POST /nodes/:id/drain": {signIn, denied, denied, ok},
+		"DELETE /nodes/:id/drain":  {signIn, denied, denied, ok},
+		"POST /cluster/join-codes": {signIn, denied, denied, ok}, "GET /cluster/join-codes": {signIn, denied, denied, ok},
+		"DELETE /cluster/join-codes/:id": {signIn, denied, denied, none},
+		"POST /cluster/shrink":           {signIn, denied, denied, ok},
+		"DELETE /nodes/:id":              {signIn, denied, denied, ok}, "GET /cluster/secret": {signIn, denied, denied, ok},
+		"POST /cluster/secret/rotate": {signIn, denied, denied, ok},
+		"GET /sources":                {signIn, denied, denied, ok}, "GET /sources/:id/uncopied": {signIn, denied, denied, ok},
+		"POST /sources": {signIn, denied, denied, ok}, "PATCH /sources/:id": {signIn, denied, denied, ok},
+		"DELETE /sources/:id": {signIn, denied, denied, ok},
+		"GET /presets":        users, "POST /presets": users, "DELETE /presets/:name": owned, "GET /rules": users,
+		"POST /rules": users, "POST /rule-previews": users,
+		"GET /rules/:id": owned, "PATCH /rules/:id": owned, "DELETE /rules/:id": owned, "POST /rules/:id/retry": owned,
+		"GET /webhooks": users, "POST /webhooks": users,
+		"DELETE /webhooks/:id": owned, "POST /webhooks/:id/test": owned, "GET /webhooks/:id/deliveries": owned,
+		"POST /webhooks/:id/deliveries/:n/repeat": owned,
 		"GET /zones": users, "GET /pins": users, "POST /pins": {signIn, ok, none, none}, "DELETE /pins/:id": {signIn, ok, none, ok},
 		"GET /settings": users, "PATCH /settings": {signIn, denied, denied, ok},
-		"GET /health": all, "GET /ready": all, "GET /version": all, "GET /metrics": all, "GET /sd": all, "GET /debug/pprof/*profile": {signIn, denied, denied, ok}, "GET /openapi.json": all,
+		"GET /health": all, "GET /ready": all, "GET /version": all, "GET /metrics": all, "GET /sd": all,
+		"GET /debug/pprof/*profile": {signIn, denied, denied, ok}, "GET /openapi.json": all,
 		"GET /recipients": users, "GET /directories": {signIn, denied, denied, ok}, "GET /cluster/backup/status": {signIn, denied, denied, ok},
 		"GET /cluster/backup": {signIn, denied, denied, 404}, // the rig makes none
 	}
 	// What eve may do beside what any other user may: look, and make a list of it.
 	opened := map[string]int{}
-	for _, name := range []string{"GET /media/:ref", "GET /media/:ref/info", "GET /media/:ref/words", "GET /media/:ref/description", "GET /media/:ref/versions", "GET /media/:ref/playback", "GET /media/:ref/copies", "POST /media/:ref/url", "GET /media/:ref/poster", "GET /media/:ref/thumbs.vtt", "GET /media/:ref/thumbs/:n",
-		"GET /media/:ref/waveform.json", "GET /media/:ref/hls/*part", "GET /media/:ref/segments", "PUT /media/:ref/position", "PUT /media/:ref/taste", "POST /media/:ref/plays", "PUT /albums/:id/taste", "PUT /artists/:id/taste", "PUT /series/:id/taste", "GET /archive", "POST /archive", "GET /playlists/:id", "GET /playlists/:id/m3u", "POST /playlists"} {
+	for _, name := range []string{
+		"GET /media/:ref", "GET /media/:ref/info", "GET /media/:ref/words", "GET /media/:ref/description",
+		"GET /media/:ref/versions", "GET /media/:ref/playback", "GET /media/:ref/copies", "POST /media/:ref/url",
+		"GET /media/:ref/poster", "GET /media/:ref/thumbs.vtt", "GET /media/:ref/thumbs/:n",
+		"GET /media/:ref/waveform.json",
+		"GET /media/:ref/hls/*part", "GET /media/:ref/segments", "PUT /media/:ref/position", "PUT /media/:ref/taste",
+		"POST /media/:ref/plays", "PUT /albums/:id/taste", "PUT /artists/:id/taste", "PUT /series/:id/taste", "GET /archive",
+		"POST /archive", "GET /playlists/:id", "GET /playlists/:id/m3u", "POST /playlists",
+	} {
 		opened[name] = ok
 	}
 	// What vic and kid may not do, with their own things neither.
 	refused := map[string]int{}
-	for _, name := range []string{"PATCH /media", "PATCH /media/:ref", "DELETE /media/:ref", "POST /media/:ref/grants", "POST /albums/:id/grants", "POST /playlists/:id/grants", "POST /grants", "DELETE /grants/:id",
+	for _, name := range []string{"PATCH /media", "PATCH /media/:ref", "DELETE /media/:ref", "POST /media/:ref/grants",
+		"POST /albums/:id/grants", "POST /playlists/:id/grants", "POST /grants", "DELETE /grants/:id",
 		"POST /folders/*path", "PATCH /folders/*path", "DELETE /folders/*path", "DELETE /trash", "DELETE /trash/:id", "POST /trash/:id/restore",
 		"PUT /media/:ref/match", "PATCH /series/:id", "POST /pins", "DELETE /pins/:id", "POST /waiting-uploads/:id/retry",
-		"POST /upload", "OPTIONS /files/", "POST /files/", "PATCH /files/:id", "DELETE /files/:id", "POST /convert", "PATCH /jobs/:id", "DELETE /jobs/:id", "POST /jobs/:id/retry",
-		"PUT /dav/*path", "DELETE /dav/*path", "MKCOL /dav/*path", "COPY /dav/*path", "MOVE /dav/*path", "PROPPATCH /dav/*path", "LOCK /dav/*path", "UNLOCK /dav/*path",
-		"PUT /library", "POST /library", "DELETE /library", "PUT /library/*path", "POST /library/*path", "DELETE /library/*path", "PUT /s3/*path", "POST /s3/*path", "DELETE /s3/*path",
+		"POST /upload", "OPTIONS /files/", "POST /files/", "PATCH /files/:id", "DELETE /files/:id", "POST /convert",
+		"PATCH /jobs/:id", "DELETE /jobs/:id", "POST /jobs/:id/retry",
+		"PUT /dav/*path", "DELETE /dav/*path", "MKCOL /dav/*path", "COPY /dav/*path", "MOVE /dav/*path",
+		"PROPPATCH /dav/*path", "LOCK /dav/*path", "UNLOCK /dav/*path",
+		"PUT /library", "POST /library", "DELETE /library", "PUT /library/*path", "POST /library/*path",
+		"DELETE /library/*path", "PUT /s3/*path", "POST /s3/*path", "DELETE /s3/*path",
 		"POST /presets", "DELETE /presets/:name", "POST /rules", "POST /rule-previews", "PATCH /rules/:id", "DELETE /rules/:id", "POST /rules/:id/retry",
 		"POST /webhooks", "DELETE /webhooks/:id", "POST /webhooks/:id/test", "POST /webhooks/:id/deliveries/:n/repeat",
 		"POST /convert/check", "POST /convert/inputs", "POST /temp-files", "DELETE /temp-files/:id",
 		"POST /share/:ref", "POST /shares", "PATCH /shares/:id", "DELETE /shares/:id"} {
 		refused[name] = denied
 	}
-	for _, rt := range routes() {
-		name := rt.method + " " + rt.path
-		if rt.right == auth.Unset {
+	for _, rt := range httpapi.AllRoutes() {
+		name := rt.Method + " " + rt.Path
+		if rt.Right == auth.Unset {
 			t.Errorf("%s names no right", name)
 		}
-		if rt.scope == 0 {
+		if rt.Scope == 0 {
 			t.Errorf("%s names no scope of the tokens that open it", name)
 		}
 		expected, there := want[name]
@@ -120,39 +171,39 @@ func TestRights(t *testing.T) {
 			cmp.Or(refused[name], opened[name], expected.other), cmp.Or(refused[name], expected.other)} {
 			as := []string{"", "ana", "bob", "root", "eve", "vic", "kid"}[i]
 			t.Run(name+" as "+as, func(t *testing.T) {
-				r := newRig(t)
-				r.token("root")
-				r.token("bob")
-				q := r.aRequest(rt)
-				q.as = as
+				r := apitest.New(t)
+				r.Token("root")
+				r.Token("bob")
+				q := aRequest(r, rt)
+				q.As = as
 				if as == "eve" {
-					r.upgraded()
-					r.token("eve")
-					r.do(req{method: "POST", path: "/grants", as: "ana", body: api.Opening{User: "eve"}}).want(200)
+					r.Upgrade()
+					r.Token("eve")
+					r.Do(apitest.Request{Method: "POST", Path: "/grants", As: "ana", Body: api.Opening{User: "eve"}}).Want(200)
 				}
 				if role := map[string]string{"vic": "viewer", "kid": "child"}[as]; role != "" {
-					r.house("ana")
-					r.only(as, role)
+					r.MakeHousehold("ana")
+					r.SetRole(as, role)
 				}
-				if rt.path == dav.Prefix+"/*path" && rt.method != "OPTIONS" {
-					q = q.withoutApp()
-					q.as = ""
+				if rt.Path == dav.Prefix+"/*path" && rt.Method != "OPTIONS" {
+					q = withoutApp(q)
+					q.As = ""
 					if as != "" {
-						q.header = append(q.header, r.appKey(as, true)...)
+						q.Header = append(q.Header, r.AppKey(as, true)...)
 					}
 				}
 				if as != "" {
-					q = r.signedFor(rt, q)
+					q = signedFor(r, rt, q)
 				}
-				if rt.path == "/events" && status == 200 {
-					q.header = append(q.header, "Last-Event-ID", "not a number") // a stream would not end
+				if rt.Path == "/events" && status == 200 {
+					q.Header = append(q.Header, "Last-Event-ID", "not a number") // a stream would not end
 					status = 400
 				}
-				r.do(q).want(status)
+				r.Do(q).Want(status)
 				if as == "eve" && opened[name] != 0 {
-					r.closeGrants("ana")
-					r.clock.pass(time.Second)
-					r.do(q).want(expected.other)
+					r.RemoveGrants("ana")
+					r.Clock.Advance(time.Second)
+					r.Do(q).Want(expected.other)
 				}
 			})
 		}
@@ -162,283 +213,72 @@ func TestRights(t *testing.T) {
 	}
 }
 
-// house makes somebody's library that of the house.
-func (r *rig) house(owner string) {
-	r.t.Helper()
-	r.upgraded()
-	r.token(owner)
-	patched(owner, map[string]any{"house": true})(r)
-}
-
-// only gives somebody a role, and signs them in.
-func (r *rig) only(who, role string) {
-	r.t.Helper()
-	r.upgraded()
-	r.token(who)
-	patched(who, map[string]any{"role": role})(r)
-	r.again(who)
-}
-
-// anAutomationRequest completes a request about a preset, a rule or a webhook of ana's, and reports whether the route is for those.
-func (r *rig) anAutomationRequest(rt route, q *req) bool {
-	first, _, _ := strings.Cut(rt.path[1:], "/")
-	rule := api.NewRule{Folder: new("/"), Preset: "phone"}
-	body, ok := map[string]any{
-		"presets": api.NewPreset{Name: "car", Format: "mp3"}, "rules": rule, "rule-previews": rule,
-		"webhooks": api.NewWebhook{URL: "https://example.com/", Events: []string{"job.failed"}},
-	}[first]
-	if !ok {
-		return false
-	}
-	r.upgraded()
-	id := read[struct{ ID string }](r.do(req{method: "POST", path: "/" + first, as: "ana", body: body}).want(200)).ID
-	q.path = strings.NewReplacer(":id", id, ":name", "car", ":n", "1").Replace(q.path)
-	switch {
-	case first == "webhooks" && rt.path != "/webhooks":
-		r.do(req{method: "POST", path: "/webhooks/" + id + "/test", as: "ana"}).want(200)
-	case rt.method == "PATCH":
-		q.body = api.RuleChange{}
-	case rt.method == "POST" && rt.path == "/"+first:
-		q.body = body
-	}
-	return true
-}
-
-// aRequest is a request to a route about something of ana's.
-func (r *rig) aRequest(rt route) req {
-	r.t.Helper()
-	q := req{method: rt.method, path: rt.path}
-	replace := func(param, value string) { q.path = strings.Replace(q.path, param, value, 1) }
-	switch {
-	case r.aLinkRequest(rt, &q), r.aDavRequest(rt, &q), r.anS3Request(rt, &q), r.anAutomationRequest(rt, &q):
-	case strings.HasPrefix(rt.path, "/media/:ref/match"):
-		r.upgraded()
-		r.token("root")
-		r.do(req{method: "PATCH", path: "/settings", as: "root", body: map[string]any{"tmdb_key": "key"}}).want(200)
-		replace(":ref", r.put("ana", "Heat (1995).mp4", "film").ID)
-		q.body = api.MatchChoice{ID: "949"}
-	case rt.path == "/preferences" && rt.method == "PATCH":
-		r.upgraded()
-		q.body = api.PreferencesChange{AudioLanguage: new("es")}
-	case rt.path == "/series/:id/taste":
-		r.upgraded()
-		replace(":id", r.put("ana", "Sea S01E01.mp4", "film").SeriesID)
-		q.body = api.TasteChange{Favourite: new(true)}
-	case rt.path == "/series/:id":
-		r.upgraded()
-		replace(":id", r.put("ana", "Sea S01E01.mp4", "film").SeriesID)
-		q.body = api.SeriesChange{AgeRating: new("12")}
-	case rt.path != "/convert" && r.aMusicRequest(rt, &q):
-	case strings.Contains(rt.path, ":ref") || rt.path == "/convert":
-		if rt.path == "/media/:ref/words" {
-			r.upgraded()
-			r.putAt("ana", "A/song.lrc", "la", "beside", "true")
-			r.putAt("ana", "A/song.mp3", "sound")
-		}
-		replace(":ref", r.put("ana", "song.mp3", "sound").ID)
-		replace("*part", masterPart)
-		q.body = api.ConvertRequest{InputFile: "song.mp3", OutputFormat: "mp3"}
-	case strings.HasPrefix(rt.path, "/temp-files"), strings.HasPrefix(rt.path, "/convert/"):
-		r.upgraded()
-		replace(":id", read[api.TempFile](r.do(req{method: "POST", path: "/temp-files?name=song.wav", as: "ana", body: "sound"}).want(200)).ID)
-		q.body = map[string]any{"/temp-files": "sound", "/convert/check": api.ConvertRequest{OutputFormat: "mp3"}, "/convert/inputs": api.InputSearch{Sizes: []int64{5}}}[rt.path]
-	case strings.HasPrefix(rt.path, "/search"):
-		q.path += "?q=song"
-	case rt.path == "/debug/pprof/*profile":
-		replace("*profile", "goroutine")
-	case rt.method == "PATCH" && rt.path == "/nodes/:id":
-		r.upgraded()
-		r.log.Propose(r.t.Context(), state.RegisterNode{ID: "n1", Name: "worker_a", Level: state.Level, At: time.Now()})
-		replace(":id", "worker_a")
-		q.body = api.NodeChange{Paused: new(true)}
-	case strings.HasPrefix(rt.path, "/nodes/"):
-		r.log.Propose(r.t.Context(), state.RegisterNode{ID: "n1", Name: "worker_a", At: time.Now()})
-		r.log.Propose(r.t.Context(), state.RegisterNode{ID: "n2", Name: "worker_b", At: time.Now()})
-		replace(":id", "worker_a")
-	case rt.path == "/settings":
-		r.upgraded()
-		q.body = struct{}{}
-		r.token("ana")
-	case strings.HasPrefix(rt.path, "/cluster/join-codes"):
-		r.upgraded()
-	case rt.path == "/cluster/secret/rotate":
-		q.body = api.RotateRequest{}
-		r.token("ana")
-	case strings.HasPrefix(rt.path, "/sources"):
-		r.upgraded()
-		r.token("root")
-		r.log.Propose(r.t.Context(), state.RegisterNode{ID: "n1", Name: "worker_a", Level: state.Level, At: time.Now()})
-		r.log.Propose(r.t.Context(), state.AddSource{Source: state.Source{ID: "s", Node: "n1", Dir: "/mnt/a", Owner: r.user("root").ID}})
-		replace(":id", "s")
-		q.body = api.NewSource{Dir: "/mnt/b", Node: "n1"}
-		if rt.method == "PATCH" {
-			q.body = api.SourceChange{Copies: new(1)}
-		}
-	case strings.HasPrefix(rt.path, "/folders/"):
-		r.upgraded()
-		r.putAt("ana", "Songs/song.mp3", "sound")
-		replace("*path", "Songs")
-		q.body = api.FolderChange{Path: "Old/Songs"}
-	case strings.HasPrefix(rt.path, api.WaitingPath):
-		replace(":id", r.waitingUpload("ana"))
-	case strings.HasPrefix(rt.path, "/pins"):
-		r.upgraded()
-		r.putAt("ana", "Songs/song.mp3", "sound")
-		r.log.Propose(r.t.Context(), state.RegisterNode{ID: "n1", Name: "worker_a", Level: state.Level, At: time.Now()})
-		q.body = api.NewPin{Folder: new("Songs")}
-		replace(":id", read[api.Pin](r.do(req{method: "POST", path: "/pins", as: "ana", body: q.body}).want(200)).ID)
-	case strings.HasPrefix(rt.path, "/trash/"):
-		item := r.put("ana", "song.mp3", "sound")
-		r.do(req{method: "DELETE", path: "/media/song.mp3", as: "ana"}).want(200)
-		replace(":id", item.ID)
-	case strings.HasPrefix(rt.path, "/jobs/"):
-		replace(":id", r.queue("ana", "song.mp3"))
-		q.body = api.JobChange{Priority: "low"}
-	case strings.HasPrefix(rt.path, "/files/"):
-		q.header = []string{"Tus-Resumable", "1.0.0"}
-		if rt.path == "/files/:id" {
-			replace("/files/:id", r.do(req{method: "POST", path: "/files/", as: "ana",
-				header: []string{"Tus-Resumable", "1.0.0", "Upload-Length", "10", "Upload-Metadata", "filename YS5tcDM="}}).want(201).header.Get("Location"))
-		}
-	case strings.HasPrefix(rt.path, "/users") || strings.HasPrefix(rt.path, "/invitations") || rt.path == "/auth/reset":
-		r.upgraded()
-		r.token("ana")
-		replace(":id", "ana")
-		q.body = struct{}{}
-	case rt.path == "/auth/quick-connect":
-		r.upgraded()
-		r.token("ana")
-		login := state.Token{ID: "tv", Name: "TV", Scopes: []state.TokenScope{state.TokenApps}, Device: "tv"}
-		if _, err := r.log.Propose(r.t.Context(), state.BeginPairing{Pairing: state.Pairing{Code: "123456", Secret: "s", Login: login}, At: r.clock.Now()}); err != nil {
-			r.t.Fatal(err)
-		}
-		q.body = api.QuickConnect{Code: "123456"}
-	case rt.path == "/auth/provider":
-		r.upgraded()
-		r.token("ana")
-		q.body = struct{}{}
-	case strings.HasPrefix(rt.path, "/auth/sessions") || strings.HasPrefix(rt.path, "/auth/tokens") || rt.path == "/auth/apps":
-		r.upgraded()
-		q.body = api.NewScriptToken{Name: "cron", Scopes: []string{"read"}}
-		if rt.path == "/auth/apps" {
-			q.body = api.NewApp{Name: "phone"}
-		}
-		if rt.path == "/auth/tokens/:id" {
-			r.do(req{method: "POST", path: "/auth/tokens", as: "ana", body: q.body}).want(200)
-			replace(":id", "cron")
-		}
-		replace(":id", "current")
-	case strings.HasPrefix(rt.path, "/shares") || rt.path == "/s/:token":
-		r.upgraded()
-		r.put("ana", "song.mp3", "sound")
-		if q.body = struct{}{}; rt.path == "/shares" {
-			q.body = api.NewShare{Media: []string{"song.mp3"}}
-		}
-		made := read[api.Shared](r.do(req{method: "POST", path: "/share/song.mp3", as: "ana"}).want(200))
-		replace(":id", made.ID)
-		replace(":token", made.URL[len(made.URL)-32:])
-	default:
-		r.token("ana")
-	}
-	return q
-}
-
-func TestDrainSaysWhyNot(t *testing.T) {
-	r := newRig(t)
-	r.log.Propose(r.t.Context(), state.RegisterNode{ID: "n1", Name: "worker_a", At: time.Now()})
-	r.log.Propose(r.t.Context(), state.RegisterNode{ID: "n2", Name: "worker_b", At: time.Now()})
-	r.do(req{method: "POST", path: "/nodes/nobody/drain", as: "root"}).want(404)
-	r.do(req{method: "POST", path: "/nodes/n2/drain", as: "root"}).want(409)
-	r.do(req{method: "POST", path: "/nodes/n1/drain", as: "root"}).want(200)
-	if n, _ := r.log.View().Node("n1"); n.DrainingAt.IsZero() {
-		t.Error("it is not agreed on")
-	}
-	r.do(req{method: "DELETE", path: "/nodes/n1/drain", as: "root"}).want(200)
-	if n, _ := r.log.View().Node("n1"); !n.DrainingAt.IsZero() {
-		t.Error("it was not taken back")
-	}
-}
-
-func TestForgettingANode(t *testing.T) {
-	r := newRig(t)
-	r.log.Propose(r.t.Context(), state.RegisterNode{ID: "n1", Name: "worker_a", At: time.Now()})
-	r.log.Propose(r.t.Context(), state.RegisterNode{ID: "n2", Name: "worker_b", At: time.Now()})
-	r.do(req{method: "DELETE", path: "/nodes/nobody", as: "root"}).want(404)
-	r.do(req{method: "DELETE", path: "/nodes/worker_b", as: "root"}).want(409)
-	r.do(req{method: "DELETE", path: "/nodes/worker_b?force=perhaps", as: "root"}).want(400)
-	if len(r.mesh.forgotten) > 0 {
-		t.Errorf("it forgot %v", r.mesh.forgotten)
-	}
-	r.do(req{method: "DELETE", path: "/nodes/worker_b?force=true", as: "root"}).want(200)
-	r.do(req{method: "DELETE", path: "/nodes/n1", as: "root"}).want(200)
-	if fmt.Sprint(r.mesh.forgotten) != "[n2 n1]" {
-		t.Errorf("it forgot %v", r.mesh.forgotten)
-	}
-}
-
-func TestNodesTellUsersLessThanAdministrators(t *testing.T) {
-	r := newRig(t)
-	for as, detailed := range map[string]bool{"ana": false, "root": true} {
-		list := read[struct{ Nodes []api.NodeStatus }](r.do(req{method: "GET", path: "/nodes", as: as}).want(200)).Nodes
-		if len(list) != 2 || list[0].Name != "worker_a" || !list[0].Self || list[1].Self || list[0].URL == "" || list[0].Role != "leader" || (list[0].CPU != 0) != detailed {
-			t.Errorf("%s sees %+v", as, list)
-		}
-	}
-}
-
 // protocols are the first words of the addresses by which files leave the mesh, or come in. The other addresses are about
 // accounts, jobs and nodes. TestEveryWayToASong has rows for each protocol. Jellyfin's API serves no songs.
 var allProtocols = map[string]string{
-	"media": "API", "archive": "API", "folders": "API", "albums": "API", "convert": "API", "share": "API", "search": "API", "rest": "apps", "jellyfin": "", "dav": "WebDAV", "s3": "S3", "library": "S3", "s": "links", "w": "links", "oembed": "links",
+	"media": "API", "archive": "API", "folders": "API", "albums": "API", "convert": "API", "share": "API", "search": "API",
+	"rest": "apps", "jellyfin": "", "dav": "WebDAV", "s3": "S3", "library": "S3", "s": "links", "w": "links",
+	"oembed": "links",
 	"upload": "uploads", "files": "uploads", "temp-files": "temporary files",
-	"": "", "auth": "", "users": "", "audit": "", "invitations": "", "usage": "", "artists": "", "genres": "", "home": "", "series": "", "preferences": "", "presets": "", "rules": "", "rule-previews": "", "webhooks": "", "playlists": "", "grants": "", "trash": "", "formats": "", "jobs": "", "queue": "", "workers": "", "shares": "",
-	"events": "", "nodes": "", "cluster": "", "sources": "", "zones": "", "pins": "", "waiting-uploads": "", "settings": "", "health": "", "ready": "", "version": "", "metrics": "", "sd": "", "debug": "", "openapi.json": "",
+	"": "", "auth": "", "users": "", "audit": "", "invitations": "", "usage": "", "artists": "", "genres": "", "home": "",
+	"series": "", "preferences": "", "presets": "", "rules": "", "rule-previews": "", "webhooks": "", "playlists": "",
+	"grants": "", "trash": "", "formats": "", "jobs": "", "queue": "", "workers": "", "shares": "",
+	"events": "", "nodes": "", "cluster": "", "sources": "", "zones": "", "pins": "", "waiting-uploads": "", "settings": "",
+	"health": "", "ready": "", "version": "", "metrics": "", "sd": "", "debug": "", "openapi.json": "",
 	"recipients": "", "directories": "",
 }
 
 // TestEveryWayToASong asks for a song of ana's by each protocol, as everybody to whom some of her library is open, and as
 // others. What nobody may change is still there afterwards.
 func TestEveryWayToASong(t *testing.T) {
-	r := newRig(t)
-	r.upgraded()
+	r := apitest.New(t)
+	r.Upgrade()
 	add := func(path, album string) string {
-		id := r.putAt("ana", path, "sound of "+path).ID
-		r.do(req{method: "PATCH", path: "/media/" + id, as: "ana", body: api.MediaChange{Tags: map[string]*string{"album": &album, "artist": new("Sea")}}}).want(200)
-		r.look(id)
+		id := r.PutAt("ana", path, "sound of "+path).ID
+		r.Do(apitest.Request{
+			Method: "PATCH", Path: "/media/" + id, As: "ana",
+			Body: api.MediaChange{Tags: map[string]*string{"album": &album, "artist": new("Sea")}},
+		}).Want(200)
+		r.AddPreviews(id)
 		return id
 	}
 	song, secret := add("Sea/1.mp3", "Waves"), add("Sea/2.mp3", "Secret")
-	album := read[api.Media](r.do(req{method: "GET", path: "/media/" + song + "/info", as: "ana"}).want(200)).AlbumID
-	list := read[api.Playlist](r.do(req{method: "POST", path: "/playlists", as: "ana", body: api.NewPlaylist{Name: "Mix", Media: []string{song}}}).want(200)).ID
+	album := apitest.Read[api.Media](r.Do(apitest.Request{Method: "GET", Path: "/media/" + song + "/info", As: "ana"}).Want(200)).AlbumID
+	list := apitest.Read[api.Playlist](r.Do(apitest.Request{
+		Method: "POST", Path: "/playlists", As: "ana", Body: api.NewPlaylist{Name: "Mix", Media: []string{song}},
+	}).Want(200)).ID
 	people := strings.Fields("ana eve song album list kid viewer bob root locked deleted")
 	for _, who := range people {
-		r.token(who)
+		r.Token(who)
 	}
-	r.only("kid", "child")
-	r.only("viewer", "viewer")
+	r.SetRole("kid", "child")
+	r.SetRole("viewer", "viewer")
 	for to, path := range map[string]string{
-		"eve": "/grants", "song": "/media/" + song + "/grants", "album": "/albums/" + album + "/grants", "list": "/playlists/" + list + "/grants", "kid": "/albums/" + album + "/grants", "viewer": "/media/" + song + "/grants",
+		"eve": "/grants", "song": "/media/" + song + "/grants", "album": "/albums/" + album + "/grants",
+		"list": "/playlists/" + list + "/grants", "kid": "/albums/" + album + "/grants",
+		"viewer": "/media/" + song + "/grants",
 	} {
-		asked("POST", path, "ana", api.Opening{User: to})(r)
+		apitest.Step("POST", path, "ana", api.Opening{User: to})(r)
 	}
 	apps, keys := map[string]api.App{"": {}}, map[string][]string{}
 	for _, who := range people {
-		apps[who], keys[who] = r.s3App(who, true), r.appKey(who, true)
+		apps[who], keys[who] = r.S3App(who, true), r.AppKey(who, true)
 	}
-	patched("locked", map[string]any{"locked": true})(r)
-	asked("DELETE", "/users/deleted", "root", nil)(r)
+	apitest.PatchUser("locked", map[string]any{"locked": true})(r)
+	apitest.Step("DELETE", "/users/deleted", "root", nil)(r)
 
 	viaAPI := func(method, path string, body any) func(who, id string) bool {
 		return func(who, id string) bool {
-			return r.do(req{method: method, path: strings.ReplaceAll(path, "ID", id), as: who, body: body}).status < 300
+			return r.Do(apitest.Request{Method: method, Path: strings.ReplaceAll(path, "ID", id), As: who, Body: body}).Status < 300
 		}
 	}
 	rest := func(call string) func(who, id string) bool {
 		return func(who, id string) bool {
 			q := url.Values{"u": {who}, "p": {apps[who].Password}, "id": {id}, "size": {"320"}, "f": {"json"}}
-			r.clock.pass(time.Millisecond) // links that apps make at the same time are one
-			got := r.do(req{method: "GET", path: "/rest/" + call + "?" + q.Encode()})
-			return got.status < 300 && !strings.Contains(string(got.body), `"failed"`) && got.header.Get("Content-Type") != "image/png" // which is in the place of a cover
+			r.Clock.Advance(time.Millisecond) // links that apps make at the same time are one
+			got := r.Do(apitest.Request{Method: "GET", Path: "/rest/" + call + "?" + q.Encode()})
+			// Which is in the place of a cover.
+			return got.Status < 300 && !strings.Contains(string(got.Body), `"failed"`) && got.Header.Get("Content-Type") != "image/png"
 		}
 	}
 	name := map[string]string{song: "1.mp3", secret: "2.mp3"}
@@ -448,7 +288,7 @@ func TestEveryWayToASong(t *testing.T) {
 				if who == "ana" {
 					at = "Sea/"
 				}
-				if r.dav(keys[who], method, at+name[id], "", header...).status < 300 {
+				if r.DAV(keys[who], method, at+name[id], "", header...).Status < 300 {
 					return true
 				}
 			}
@@ -457,20 +297,20 @@ func TestEveryWayToASong(t *testing.T) {
 	}
 	s3 := func(prefix string) func(who, id string) bool {
 		return func(who, id string) bool {
-			return r.do(r.signedS3(apps[who], req{method: "GET", path: prefix + "/Sea/" + name[id]})).status < 300
+			return r.Do(r.SignedS3(apps[who], apitest.Request{Method: "GET", Path: prefix + "/Sea/" + name[id]})).Status < 300
 		}
 	}
 	shared := map[string]string{}
 	for _, id := range []string{song, secret} {
-		_, shared[id] = r.made("ana", api.NewShare{Media: []string{id}})
+		_, shared[id] = r.AddShare("ana", api.NewShare{Media: []string{id}})
 	}
 	link := func(path string) func(who, id string) bool {
 		return func(who, id string) bool {
-			return r.do(req{method: "GET", path: strings.NewReplacer("TOKEN", shared[id], "ID", id).Replace(path), as: who}).status < 300
+			return r.Do(apitest.Request{Method: "GET", Path: strings.NewReplacer("TOKEN", shared[id], "ID", id).Replace(path), As: who}).Status < 300
 		}
 	}
 	other := func(path, who string) bool { // not with link, since the random token may contain "ID"
-		return r.do(req{method: "GET", path: "/w/" + shared[song] + path, as: who}).status < 300
+		return r.Do(apitest.Request{Method: "GET", Path: "/w/" + shared[song] + path, As: who}).Status < 300
 	}
 	const open, whole, own = "ana eve song album list kid viewer", "ana eve", "ana"
 	everybody := strings.Join(people, " ") + " nobody"
@@ -484,10 +324,10 @@ func TestEveryWayToASong(t *testing.T) {
 		{"API", "details", viaAPI("GET", "/media/ID/info", nil), open, whole},
 		{"API", "cover", viaAPI("GET", "/media/ID/poster", nil), open, whole},
 		{"API", "waveform", viaAPI("GET", "/media/ID/waveform.json", nil), open, whole},
-		{"API", "stream", viaAPI("GET", "/media/ID/hls/"+masterPart, nil), open, whole},
+		{"API", "stream", viaAPI("GET", "/media/ID/hls/"+endpoint.MasterPart, nil), open, whole},
 		{"API", "signed address", viaAPI("POST", "/media/ID/url", nil), open, whole},
 		{"API", "search", func(who, id string) bool {
-			return strings.Contains(string(r.do(req{method: "GET", path: "/search?q=sea", as: who}).body), `"id":"`+id+`"`)
+			return strings.Contains(string(r.Do(apitest.Request{Method: "GET", Path: "/search?q=sea", As: who}).Body), `"id":"`+id+`"`)
 		}, open, whole},
 		{"API", "zip", viaAPI("GET", "/archive?media=ID", nil), open, whole},
 		{"API", "folder as zip", viaAPI("GET", "/archive?folder=Sea&owner=ana", nil), whole, whole},
@@ -517,7 +357,7 @@ func TestEveryWayToASong(t *testing.T) {
 		{"WebDAV", "lock", func(who, id string) bool { return who != "ana" && dav("LOCK")(who, id) }, "", ""},
 		{"S3", "delete", func(who, id string) bool { // which says yes to a key that is not there
 			if who != "ana" {
-				r.s3(apps[who], "DELETE", "/Sea/"+name[id], "")
+				r.S3(apps[who], "DELETE", "/Sea/"+name[id], "")
 			}
 			return !viaAPI("GET", "/media/ID", nil)("ana", id)
 		}, "", ""},
@@ -541,10 +381,10 @@ func TestEveryWayToASong(t *testing.T) {
 			}
 		}
 	}
-	for _, rt := range routes() {
-		first, _, _ := strings.Cut(strings.TrimPrefix(rt.path, "/"), "/")
+	for _, rt := range httpapi.AllRoutes() {
+		first, _, _ := strings.Cut(strings.TrimPrefix(rt.Path, "/"), "/")
 		if protocol, known := allProtocols[first]; !known || !seen[protocol] {
-			t.Errorf("%s: add the protocol of /%s to this test", rt.path, first)
+			t.Errorf("%s: add the protocol of /%s to this test", rt.Path, first)
 		}
 	}
 }

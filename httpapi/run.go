@@ -43,6 +43,9 @@ func (a *API) Run(ctx context.Context) error {
 	return a.RunUploads(ctx)
 }
 
+// Uploads returns the manager of this node's uploads.
+func (a *API) Uploads() *uploads.Manager { return a.uploads }
+
 // RunUploads runs only the upload-related part of Run.
 func (a *API) RunUploads(ctx context.Context) error { return a.uploads.Run(ctx) }
 

@@ -1,23 +1,26 @@
-package httpapi
+package httpapi_test
 
 import (
 	"context"
 	"errors"
 	"testing"
+
+	"malla/httpapi"
+	"malla/httpapi/apitest"
 )
 
 // TestRunWithoutANode sets neither Notes nor Guesses: Run tells the mesh.
 func TestRunWithoutANode(t *testing.T) {
-	r := newRig(t, func(c *Config) { c.Notes = nil })
-	r.upgraded()
-	song := r.song("ana", "a.mp3", nil)
-	r.do(req{method: "PUT", path: "/media/" + song + "/position", as: "ana", body: map[string]any{"seconds": 2}}).want(200)
+	r := apitest.New(t, func(c *httpapi.Config) { c.Notes = nil })
+	r.Upgrade()
+	song := r.AddSong("ana", "a.mp3", nil)
+	r.Do(apitest.Request{Method: "PUT", Path: "/media/" + song + "/position", As: "ana", Body: map[string]any{"seconds": 2}}).Want(200)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if err := r.api.Run(ctx); !errors.Is(err, context.Canceled) {
+	if err := r.API.Run(ctx); !errors.Is(err, context.Canceled) {
 		t.Errorf("it ended with %v", err)
 	}
-	for m := range r.log.View().InProgress(r.user("ana").ID) {
+	for m := range r.Log.View().InProgress(r.User("ana").ID) {
 		if m.Seconds == 2 {
 			return
 		}

@@ -67,6 +67,8 @@ var mayImport = map[string][]string{
 	"httpapi/api":           {"cluster/state", "blobs", "blobs/files"}, // no server code: state for Limit and errors, blobs for Ref, files for names
 	"httpapi/auth":          {"cluster/state", "cluster/cgroup"},
 	"httpapi/openapi":       {},
+	"httpapi/s3/s3test":     {"httpapi/apitest", "httpapi/api", "httpapi/s3"},
+	"httpapi/apitest":       withRoutes("httpapi", "httpapi/links", "httpapi/s3", "blobs/upload", "cluster/joincode", "node/writeback"),
 	"httpapi/transfer":      {"httpapi/api", "httpapi/auth", "cluster/state", "blobs"},
 	"httpapi/problem":       {"httpapi/api", "httpapi/auth", "cluster/state", "blobs", "blobs/upload"},                                                                            // for their errors
 	"httpapi/backup":        {"blobs"},                                                                                                                                            // only for Ref and ChunkSize
@@ -121,7 +123,7 @@ var onlyIn = map[string][]string{
 	"github.com/hashicorp/memberlist":            {"cluster"},
 	"github.com/julienschmidt/httprouter":        {"httpapi"},
 	"github.com/golang-jwt/jwt/v5":               {"httpapi/auth"},
-	"github.com/google/jsonschema-go/jsonschema": {"httpapi/openapi"},
+	"github.com/google/jsonschema-go/jsonschema": {"httpapi/openapi", "httpapi/apitest"},
 	"github.com/pquerna/otp":                     {"httpapi/auth"},
 	"github.com/coreos/go-oidc/v3/oidc":          {"httpapi/auth"},
 	"golang.org/x/oauth2":                        {"httpapi/auth"},
