@@ -36,6 +36,7 @@ import (
 	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/httpapi/auth"
+	"malla/httpapi/endpoint"
 	"malla/httpapi/jobs"
 	"malla/httpapi/nodes"
 	"malla/httpapi/problem"
@@ -49,6 +50,7 @@ import (
 // API is the HTTP handler of a node. Create it with New.
 type API struct {
 	cfg          Config
+	env          endpoint.Env
 	proxies      auth.Proxies
 	sessions     *auth.Sessions
 	cookies      *auth.Cookies
@@ -75,8 +77,8 @@ type API struct {
 	requests  requestLimit
 	tus       http.Handler // handles resumable uploads
 	uploads   *uploads.Manager
-	importing sync.Map        // set of the ids of uploads that are being imported, or whose parts are being hashed
-	roots     map[string]bool // see [endpoint.Group]
+	importing sync.Map // set of the ids of uploads that are being imported, or whose parts are being hashed
+	table     routeTable
 	router    *httprouter.Router
 	openapi   func() (http.Handler, error)
 }
@@ -115,6 +117,7 @@ func New(cfg Config) (*API, error) {
 		v := cfg.State.View()
 		return max(v.PathsChanged(), v.WorksChanged(), catalog.Of(v).Version())
 	}
+	a.env = a.newEnv()
 	a.openapi = sync.OnceValues(a.describe)
 	a.active, a.players = newRecentSet(5*time.Minute, cfg.Now), newRecentSet(time.Minute, cfg.Now)
 	if a.metrics, err = newMetrics(cfg.Registerer, a.active, a.players); err != nil {
@@ -124,28 +127,24 @@ func New(cfg Config) (*API, error) {
 	if a.tus, err = a.newTus(); err != nil {
 		return nil, fmt.Errorf("httpapi: resumable uploads: %w", err)
 	}
-	return a, a.mount()
+	if a.table, err = newRouteTable(a.groups()); err != nil {
+		return nil, err
+	}
+	a.mount()
+	return a, nil
 }
 
 // Handler returns the handler of all routes and pages.
 func (a *API) Handler() http.Handler { return a }
 
 // mount builds the router from the route table.
-func (a *API) mount() error {
+func (a *API) mount() {
 	r := httprouter.New()
 	r.RedirectFixedPath = false // paths must match exactly
-	others := a.groups()
-	a.roots = map[string]bool{}
-	for _, p := range others {
-		a.roots[p.Root] = p.Root != ""
-	}
-	for _, rt := range allRoutes(others) {
-		if rt.right == auth.Unset || rt.scope == 0 {
-			return fmt.Errorf("httpapi: %s %s has no right or no scope", rt.method, rt.path)
-		}
-		r.Handle(rt.method, rt.path, a.serve(rt))
-		if rt.method == http.MethodGet {
-			r.Handle(http.MethodHead, rt.path, a.serve(rt))
+	for _, rt := range a.table.routes {
+		r.Handle(rt.Method, rt.Path, a.serve(rt.Route))
+		if rt.Method == http.MethodGet {
+			r.Handle(http.MethodHead, rt.Path, a.serve(rt.Route))
 		}
 	}
 	for _, method := range []string{http.MethodGet, http.MethodHead} {
@@ -156,25 +155,24 @@ func (a *API) mount() error {
 		problem.Write(w, api.StatusProblem(http.StatusMethodNotAllowed, "this address only accepts %s", w.Header().Get("Allow")), requestID(w))
 	})
 	a.router = r
-	return nil
 }
 
 // serve wraps a route's handler with authentication, authorization and error handling.
-func (a *API) serve(rt mounted) httprouter.Handle {
+func (a *API) serve(rt endpoint.Route) httprouter.Handle {
 	return func(w http.ResponseWriter, r *http.Request, params httprouter.Params) {
 		ans, ok := w.(*response)
 		if !ok {
 			ans = &response{ResponseWriter: w}
 		}
-		ans.route = rt.path
-		err := a.waitStarted(r.Context(), rt.route)
-		c := &call{api: a, w: ans, r: r, params: params, refuse: rt.refuse, view: a.cfg.State.View()}
+		ans.route = rt.Path
+		err := a.waitStarted(r.Context(), rt)
+		c := &call{api: a, w: ans, r: r, params: params, refuse: rt.Refuse, view: a.cfg.State.View()}
 		a.setIndex(w.Header(), c.view.Index())
-		if err == nil && !servedWhenIsolated[rt.path] {
+		if err == nil && !servedWhenIsolated[rt.Path] {
 			err = a.checkIsolation(c.view)
 		}
 		if err == nil {
-			err = c.run(rt.route)
+			err = c.run(rt)
 		}
 		if err != nil {
 			c.fail(err)
@@ -187,8 +185,8 @@ var statelessRoutes = map[string]bool{"/health": true, "/ready": true, "/metrics
 
 // waitStarted waits until a starting node has loaded its state. Before that, it would tell users that
 // they do not exist. A node that loses contact with the mesh later keeps serving reads.
-func (a *API) waitStarted(ctx context.Context, rt route) error {
-	if statelessRoutes[rt.path] || rt.path == api.ShrinkPath { // without shrinking, the node may never be ready
+func (a *API) waitStarted(ctx context.Context, rt endpoint.Route) error {
+	if statelessRoutes[rt.Path] || rt.Path == api.ShrinkPath { // without shrinking, the node may never be ready
 		return nil
 	}
 	err := a.cfg.Mesh.Begun()

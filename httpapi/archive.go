@@ -50,7 +50,7 @@ func (c *call) archive() error {
 func (c *call) SendArchive(name string, items []library.ExportItem, may endpoint.ArchiveAccess) error {
 	h := c.w.Header()
 	h.Set("Content-Type", "application/zip")
-	h.Set("Content-Disposition", contentDisposition("attachment", library.FileNamed(name, "zip")))
+	h.Set("Content-Disposition", endpoint.ContentDisposition("attachment", library.FileNamed(name, "zip")))
 	h.Set("Cache-Control", "no-store")
 	if c.r.Method == "HEAD" {
 		return nil

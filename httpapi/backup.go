@@ -7,6 +7,7 @@ import (
 
 	"malla/cluster/state"
 	"malla/httpapi/api"
+	"malla/httpapi/endpoint"
 	"malla/httpapi/transfer"
 )
 
@@ -26,7 +27,7 @@ func (c *call) backup() error {
 	}
 	h := c.w.Header()
 	h.Set("Content-Type", "application/x-tar")
-	h.Set("Content-Disposition", contentDisposition("attachment", fmt.Sprintf("malla-%s-%s.tar", c.api.cfg.MeshID, c.api.cfg.Now().UTC().Format("20060102-150405"))))
+	h.Set("Content-Disposition", endpoint.ContentDisposition("attachment", fmt.Sprintf("malla-%s-%s.tar", c.api.cfg.MeshID, c.api.cfg.Now().UTC().Format("20060102-150405"))))
 	h.Set("Cache-Control", "no-store")
 	if c.r.Method == http.MethodHead {
 		return nil

@@ -28,7 +28,7 @@ func TestBodyThatNeverComes(t *testing.T) {
 		{Method: "POST", Path: "/upload", As: "ana", Header: []string{"Content-Type", "multipart/form-data; boundary=x"}},
 		{Method: "POST", Path: "/auth/login", Header: []string{"Content-Type", "application/x-www-form-urlencoded"}},
 	}
-	for _, rt := range httpapi.AllRoutes() {
+	for _, rt := range routes(t) {
 		q := aRequest(r, rt)
 		if q.As = "ana"; rt.Path == "/files/:id" {
 			q.Header = append(q.Header, "Content-Type", "application/offset+octet-stream", "Upload-Offset", "0")

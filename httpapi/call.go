@@ -40,19 +40,19 @@ type call struct {
 }
 
 // run authenticates and authorizes the caller, then runs the handler.
-func (c *call) run(rt route) error {
-	unsure := c.identify(rt.right)
-	if err := auth.Authorize(c.caller, rt.right); err != nil {
+func (c *call) run(rt endpoint.Route) error {
+	unsure := c.identify(rt.Right)
+	if err := auth.Authorize(c.caller, rt.Right); err != nil {
 		return cmp.Or(unsure, err)
 	}
-	if err := cmp.Or(c.caller.CheckScope(rt.scope), c.caller.CheckPlaybackOnly(rt.method, rt.scope)); err != nil {
+	if err := cmp.Or(c.caller.CheckScope(rt.Scope), c.caller.CheckPlaybackOnly(rt.Method, rt.Scope)); err != nil {
 		return err
 	}
 	if err := c.checkRequestLimit(); err != nil {
 		return err
 	}
 	c.setNodesHeader()
-	if err := c.checkOrigin(rt.path); err != nil {
+	if err := c.checkOrigin(rt.Path); err != nil {
 		return err
 	}
 	if c.caller.SignedIn() {
@@ -68,7 +68,7 @@ func (c *call) run(rt route) error {
 			}
 		}
 	}
-	return rt.handle(c)
+	return c.bodyError(rt.Handle(c))
 }
 
 // identify authenticates the caller. Invalid credentials count as none, so public routes still

@@ -377,7 +377,7 @@ func TestHeadWhereverGet(t *testing.T) {
 		}
 	})
 	r.Token("root")
-	for _, rt := range httpapi.AllRoutes() {
+	for _, rt := range routes(t) {
 		if rt.Method != "GET" || rt.Path == "/auth/provider/callback" || rt.Path == "/jellyfin/*path" { // leads back to the page; is off by default
 			continue
 		}

@@ -7,7 +7,6 @@ import (
 	"io"
 	"maps"
 	"net/http"
-	"net/url"
 	"strings"
 	"time"
 
@@ -80,7 +79,7 @@ func (c *call) serveBytes(m state.Media, body blobs.Reader, changed time.Time, h
 	dst := c.PacedWriter(how.Allowed)
 	defer dst.Release()
 	c.api.players.add(string(m.ID) + " " + cmp.Or(c.caller.Session.ID, c.Network()))
-	http.ServeContent(&problem.Writer{ResponseWriter: dst, RequestID: c.ID(), Custom: c.writeProtocolError}, endpoint.OneRange(c.r), "", changed, src)
+	http.ServeContent(&problem.Writer{ResponseWriter: dst, RequestID: c.ID(), Custom: c.Refuse}, endpoint.OneRange(c.r), "", changed, src)
 	switch {
 	case dst.Revoked():
 		return transfer.ErrAborted
@@ -103,25 +102,13 @@ func (c *call) mediaHeaders(m state.Media, how endpoint.SendOptions) {
 		disposition = "attachment"
 	}
 	h.Set("Content-Type", kind)
-	h.Set("Content-Disposition", contentDisposition(disposition, library.NameOf(&m)))
+	h.Set("Content-Disposition", endpoint.ContentDisposition(disposition, library.NameOf(&m)))
 	h.Set("Content-Security-Policy", "default-src 'none'; media-src 'self'; sandbox")
 	h.Set("Cache-Control", "private, no-cache")
 	if how.Embed {
 		endpoint.AllowAllOrigins(c.w.Header())
 	}
 	maps.Copy(h, how.Header)
-}
-
-// contentDisposition formats a Content-Disposition header (RFC 6266) with an ASCII file name for
-// old browsers and a UTF-8 one (RFC 5987) for new ones.
-func contentDisposition(disposition, name string) string {
-	plain := strings.Map(func(r rune) rune {
-		if r < ' ' || r > '~' || strings.ContainsRune(`"\%;`, r) {
-			return '_'
-		}
-		return r
-	}, name)
-	return fmt.Sprintf(`%s; filename="%s"; filename*=UTF-8''%s`, disposition, plain, strings.ReplaceAll(url.QueryEscape(name), "+", "%20"))
 }
 
 // readsFromStart reports whether a request reads an item from the beginning. That happens once per

@@ -13,14 +13,6 @@ func (a *API) PacedWriter(allowed func(*state.View) bool) *transfer.Writer {
 	return (&call{api: a}).PacedWriter(allowed)
 }
 
-// AllRoutes returns the routes of a node.
-func AllRoutes() (all []endpoint.Route) {
-	for _, rt := range allRoutes(new(API).groups()) {
-		all = append(all, endpoint.Route{Method: rt.method, Path: rt.path, Right: rt.right, Scope: rt.scope, Doc: rt.doc})
-	}
-	return all
-}
-
 // Sets of routes that get special treatment.
 var (
 	ServedWhenIsolated = servedWhenIsolated
@@ -30,4 +22,13 @@ var (
 // PlaylistOf returns a playlist as the list of a user's playlists has it.
 func (a *API) PlaylistOf(user state.UserID, p *state.Playlist) api.Playlist {
 	return (&call{api: a, view: a.cfg.State.View(), caller: auth.Caller{User: state.User{ID: user}}}).playlistOf(p, false)
+}
+
+// Routes returns all routes. foreign has the names, such as "GET /s3", of those that the OpenAPI document leaves out.
+func (a *API) Routes() (all []endpoint.Route, foreign map[string]bool) {
+	foreign = map[string]bool{}
+	for _, rt := range a.table.routes {
+		all, foreign[rt.Method+" "+rt.Path] = append(all, rt.Route), rt.foreign
+	}
+	return all, foreign
 }

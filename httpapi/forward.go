@@ -44,7 +44,7 @@ var forwardedHeaders = []string{
 // forward forwards the request to the node that has the upload. The caller was authorized here, and
 // is checked again there.
 func (c *call) forward(node string) error {
-	if c.r.Context().Value(forwardedKey{}) != nil || c.api.cfg.Peers == nil {
+	if c.Forwarded() || c.api.cfg.Peers == nil {
 		return upload.ErrMoved
 	}
 	req, err := http.NewRequestWithContext(c.r.Context(), c.r.Method, c.r.URL.EscapedPath(), c.r.Body)
@@ -59,7 +59,7 @@ func (c *call) forward(node string) error {
 			req.Header[name] = values
 		}
 	}
-	c.actAsCaller(req)
+	c.ActAsCaller(req)
 	defer c.ReleaseView()()
 	res, err := c.api.cfg.Peers.Do(c.r.Context(), node, req)
 	switch {
@@ -87,8 +87,8 @@ func (c *call) forward(node string) error {
 	return nil
 }
 
-// actAsCaller gives a request to another node the caller's credential.
-func (c *call) actAsCaller(req *http.Request) {
+// ActAsCaller gives a request to another node the caller's credential.
+func (c *call) ActAsCaller(req *http.Request) {
 	token, given := auth.Bearer(c.r)
 	if !given {
 		token = c.api.cookies.Token(c.r)
@@ -98,3 +98,6 @@ func (c *call) actAsCaller(req *http.Request) {
 		req.Header.Set(api.IndexHeader, strconv.FormatUint(c.view.Index(), 10)) // so that it knows the same users as this node
 	}
 }
+
+// Forwarded reports whether the request comes from another node.
+func (c *call) Forwarded() bool { return c.r.Context().Value(forwardedKey{}) != nil }

@@ -2,6 +2,9 @@ package httpapi
 
 import (
 	"context"
+	"path"
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -81,4 +84,29 @@ func (c *call) libraryQuery() (q library.Query, err error) {
 		}
 	}
 	return q, nil
+}
+
+var plainExtension = regexp.MustCompile(`^\.[a-zA-Z0-9]{1,5}$`)
+
+// extension returns the media extension of name, with the dot. It returns "" if the suffix is just
+// part of the name.
+func (a *API) extension(name string) string {
+	ext := path.Ext(name)
+	if !plainExtension.MatchString(ext) || a.cfg.Extensions != nil && !slices.Contains(a.cfg.Extensions, strings.ToLower(ext[1:])) {
+		return ""
+	}
+	return ext
+}
+
+// TrashKeep returns how long newly deleted items can be restored. Before returning zero it
+// refreshes the view, so that stale settings never cause a permanent deletion.
+func (c *call) TrashKeep() (time.Duration, error) {
+	if app, _ := c.view.Token(c.caller.Session.Token); app.NoTrash {
+		return 0, nil // a token never changes this option
+	}
+	if keep := c.Settings().TrashKeep; keep > 0 {
+		return keep, nil
+	}
+	err := c.Refresh()
+	return c.Settings().TrashKeep, err
 }

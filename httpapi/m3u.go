@@ -4,6 +4,7 @@ import (
 	"mime"
 	"slices"
 
+	"malla/httpapi/endpoint"
 	"malla/node/library/m3u"
 )
 
@@ -41,7 +42,7 @@ func (c *call) exportPlaylist() error {
 	}
 	h := c.w.Header()
 	h.Set("Content-Type", "audio/x-mpegurl; charset=utf-8")
-	h.Set("Content-Disposition", contentDisposition("attachment", name))
+	h.Set("Content-Disposition", endpoint.ContentDisposition("attachment", name))
 	h.Set("Cache-Control", "no-store")
 	c.w.Write(data) // an error only means that the client is gone
 	return nil

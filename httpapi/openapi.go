@@ -11,6 +11,7 @@ import (
 	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/httpapi/auth"
+	"malla/httpapi/endpoint"
 	"malla/httpapi/openapi"
 	"malla/httpapi/problem"
 	"malla/web"
@@ -50,21 +51,18 @@ func (a *API) describe() (http.Handler, error) {
 		},
 		Headers: map[string]string{api.IndexHeader: "Index of the mesh state that the response reflects"},
 		Refusal: api.Problem{}, Like: map[any]any{state.Limit{}: new(int64)}, Sources: sources,
-		Fields: fieldSchemas(), Schemas: a.sharedSchemas(),
-	}
-	for _, g := range routeGroups() {
-		d.Groups = append(d.Groups, openapi.Group{Name: g.name, Text: g.text})
+		Groups: headings, Fields: fieldSchemas(), Schemas: a.sharedSchemas(),
 	}
 	var shown map[string]json.RawMessage // route -> example response
 	if err := json.Unmarshal(answers, &shown); err != nil {
 		return nil, fmt.Errorf("read example responses: %w", err)
 	}
-	for _, rt := range allRoutes(new(API).groups()) {
+	for _, rt := range a.table.routes {
 		if rt.foreign {
 			continue
 		}
-		o := operationOf(rt.route)
-		o.Answer = shown[rt.method+" "+rt.path]
+		o := a.operationOf(rt.Route)
+		o.Answer = shown[rt.Method+" "+rt.Path]
 		d.Operations = append(d.Operations, o)
 	}
 	text, err := d.JSON()
@@ -75,11 +73,11 @@ func (a *API) describe() (http.Handler, error) {
 }
 
 // operationOf returns the OpenAPI operation of a route.
-func operationOf(rt route) openapi.Operation {
-	o := rt.doc
-	o.Method, o.Path = rt.method, rt.path
-	o.With = append(pathParams(rt.path), o.With...)
-	if rt.method == http.MethodGet && !statelessRoutes[rt.path] {
+func (a *API) operationOf(rt endpoint.Route) openapi.Operation {
+	o := rt.Doc
+	o.Method, o.Path = rt.Method, rt.Path
+	o.With = append(a.pathParams(rt.Path), o.With...)
+	if rt.Method == http.MethodGet && !statelessRoutes[rt.Path] {
 		o.With = append(o.With, params.newest)
 	}
 	if o.Gives == nil {
@@ -88,37 +86,37 @@ func operationOf(rt route) openapi.Operation {
 	if o.Keys == nil {
 		o.Keys = map[auth.Right][]string{
 			auth.User: {"token", "cookie"}, auth.Admin: {"token", "cookie"}, auth.Link: {"token", "cookie", "signed"}, auth.Scraper: {"", "token"},
-		}[rt.right]
+		}[rt.Right]
 	}
 	o.More = strings.TrimSpace(o.More + "\n\n" + accessText(rt))
 	return o
 }
 
 // pathParams returns the path parameters of a route pattern.
-func pathParams(pattern string) []openapi.Parameter {
+func (a *API) pathParams(pattern string) []openapi.Parameter {
 	var open []openapi.Parameter
 	parts := strings.Split(pattern, "/")
 	for i, part := range parts {
 		if name := strings.TrimLeft(part, ":*"); name != part {
-			open = append(open, openapi.PathParam(name, pathParamTexts[parts[i-1]]))
+			open = append(open, openapi.PathParam(name, a.table.pathParams[parts[i-1]]))
 		}
 	}
 	return open
 }
 
 // accessText describes who may call a route.
-func accessText(rt route) string {
+func accessText(rt endpoint.Route) string {
 	who := map[auth.Right]string{
 		auth.User: "For signed-in users.", auth.Admin: "For administrators.", auth.Link: "For signed-in users, or with a signed address.",
 		auth.Scraper: "Requires the token of `--metrics-token`, if one is set.",
-	}[rt.right]
-	switch scope := rt.scope & auth.AnyScope; {
-	case who == "", rt.right == auth.Scraper, scope == auth.AnyScope:
+	}[rt.Right]
+	switch scope := rt.Scope & auth.AnyScope; {
+	case who == "", rt.Right == auth.Scraper, scope == auth.AnyScope:
 		return who
 	case scope == 0:
 		return who + " API tokens are not accepted."
 	}
-	return who + " An API token needs the scope " + rt.scope.String() + "."
+	return who + " An API token needs the scope " + rt.Scope.String() + "."
 }
 
 // problemTable returns a Markdown table of the problem types.

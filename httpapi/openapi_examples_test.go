@@ -79,7 +79,7 @@ var unanswered = []string{"POST /auth/provider", "PUT /auth/provider", "DELETE /
 func TestExamples(t *testing.T) {
 	d := apitest.OpenAPI(t)
 	answers := map[string]json.RawMessage{}
-	for _, rt := range httpapi.AllRoutes() {
+	for _, rt := range routes(t) {
 		name := rt.Method + " " + rt.Path
 		if slices.Contains(unanswered, name) {
 			continue

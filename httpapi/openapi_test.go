@@ -4,23 +4,22 @@ import (
 	"strings"
 	"testing"
 
-	"malla/httpapi"
 	"malla/httpapi/apitest"
 	"malla/httpapi/openapi"
-	s3api "malla/httpapi/s3"
 )
 
 // TestOpenAPIHasEveryRoute also sees to it that the document is worth reading.
 func TestOpenAPIHasEveryRoute(t *testing.T) {
 	d := apitest.OpenAPI(t)
 	ids := map[string]string{}
-	for _, rt := range httpapi.AllRoutes() {
+	all, foreign := apitest.New(t).API.Routes()
+	for _, rt := range all {
 		name := rt.Method + " " + rt.Path
 		if rt.Doc.Text == "" {
 			t.Errorf("%s has no doc: say what it does, takes and gives", name)
 			continue
 		}
-		if ofDav(rt) || s3api.Serves(rt.Path) || strings.HasPrefix(rt.Path, "/jellyfin/") {
+		if foreign[name] {
 			continue
 		}
 		o := d.Paths[openapi.PathTemplate(rt.Path)][strings.ToLower(rt.Method)]
@@ -30,7 +29,7 @@ func TestOpenAPIHasEveryRoute(t *testing.T) {
 		ids[o.OperationID] = name
 		for _, p := range o.Parameters {
 			if p.Description == "" {
-				t.Errorf("%s: nothing says what %s is: see pathParamTexts", name, p.Name)
+				t.Errorf("%s: nothing says what %s is: add it to the PathParams of its group", name, p.Name)
 			}
 		}
 	}

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"malla/cluster/state"
-	"malla/httpapi"
 	"malla/httpapi/api"
 	"malla/httpapi/apitest"
 )
@@ -43,7 +42,7 @@ func TestPathsNameFilesInEveryRoute(t *testing.T) {
 	for _, ref := range []string{"Public/", "/", "Other/01.mp3", "Public/../Private/01.mp3", "//01.mp3", "01.mp3/info"} {
 		do("GET", "/media/"+url.PathEscape(ref)).Want(404)
 	}
-	for _, rt := range httpapi.AllRoutes() {
+	for _, rt := range routes(t) {
 		if rt.Method == "DELETE" || !strings.HasPrefix(rt.Path, "/media/:ref") && rt.Path != "/share/:ref" {
 			continue
 		}

@@ -194,7 +194,7 @@ func (c *call) servePreview(m state.Media, part, kind string) error {
 func (c *call) awaitWaveform(m state.Media) state.Previews {
 	const patience = 10 * time.Second
 	c.api.cfg.Wanted(m.ID)
-	view := c.awaitState(patience, func(v *state.View) bool {
+	view := c.api.env.Await(c.r.Context(), patience, func(v *state.View) bool {
 		now, _ := v.File(m.ID)
 		return !now.Looks.Has(state.WaveformLater)
 	})

@@ -5,6 +5,7 @@ import (
 	"context"
 	"io"
 	"net/http"
+	"strconv"
 	"time"
 
 	"malla/blobs"
@@ -22,6 +23,8 @@ func (c *call) W() http.ResponseWriter         { return c.w }
 func (c *call) R() *http.Request               { return c.r }
 func (c *call) ID() string                     { return c.w.id }
 func (c *call) Status() int                    { return c.w.status }
+func (c *call) Sent() int64                    { return c.w.bytes }
+func (c *call) RequestBody() *transfer.Body    { return c.w.reqBody }
 func (c *call) Body() io.Reader                { return transfer.MarkErrors(c.r.Body) }
 func (c *call) Problem(err error) *api.Problem { return problem.Of(c.bodyError(err)) }
 func (c *call) Caller() auth.Caller            { return c.caller }
@@ -34,7 +37,7 @@ func (c *call) SendContent(data []byte) {
 }
 
 func (c *call) Repeat(node string, headers ...string) {
-	if c.r.Context().Value(forwardedKey{}) != nil || c.api.cfg.Peers == nil {
+	if c.Forwarded() || c.api.cfg.Peers == nil {
 		return
 	}
 	ctx, cancel := context.WithTimeout(c.r.Context(), time.Second)
@@ -132,4 +135,17 @@ func (c *call) PacedWriter(allowed func(*state.View) bool) *transfer.Writer {
 		view := a.cfg.State.View()
 		return a.checkIsolation(view) == nil && allowed(view)
 	}}
+}
+
+// Limit returns the requested page size; 0 means all.
+func (c *call) Limit() (int, error) {
+	text := c.Query("limit")
+	if text == "" {
+		return 0, nil
+	}
+	n, err := strconv.Atoi(text)
+	if err != nil {
+		return 0, state.InvalidField("limit", "must be a number")
+	}
+	return min(max(n, 1), api.MaxPage), nil
 }

@@ -15,7 +15,6 @@ import (
 	"malla/cluster/tracing"
 	"malla/httpapi/api"
 	"malla/httpapi/auth"
-	"malla/httpapi/jellyfin"
 	"malla/httpapi/problem"
 	"malla/httpapi/transfer"
 )
@@ -138,7 +137,7 @@ func (a *API) respond(ans *response, r *http.Request, began time.Time) {
 		problem.Write(ans, problem.Of(err), requestID(ans))
 		return
 	}
-	if a.roots[r.URL.Path] {
+	if a.table.roots[r.URL.Path] {
 		r.URL.Path += "/"
 	}
 	if !a.servePathRef(ans, r) {
@@ -168,7 +167,7 @@ func (a *API) finish(ans *response, r *http.Request, began time.Time) {
 	took := time.Since(began)
 	a.metrics.request(ans.route, r.Method, ans.status, took)
 	path := r.URL.Path
-	for _, prefix := range []string{"/s/", "/w/", jellyfin.Prefix + "/"} {
+	for _, prefix := range a.table.secretPaths {
 		if strings.HasPrefix(path, prefix) {
 			path = prefix // the rest grants access
 		}
@@ -235,7 +234,30 @@ func (c *call) fail(err error) {
 		needed := *p
 		needed.SetupNeeded, p = true, &needed
 	}
-	if !c.writeProtocolError(p) {
+	if !c.Refuse(p) {
 		problem.Write(c.w, p, c.ID())
 	}
+}
+
+// Refuse lets the route write p in its own protocol's format, and reports whether it did.
+func (c *call) Refuse(p *api.Problem) bool {
+	if c.refuse == nil {
+		return false
+	}
+	h := c.w.Header()
+	problem.DropSuccessHeaders(h)
+	h.Set("Cache-Control", "no-store")
+	if after := problem.Headers(p)["Retry-After"]; after != "" {
+		h.Set("Retry-After", after)
+	}
+	return c.refuse(c, p)
+}
+
+// bodyError converts an error from reading the request body to a client error.
+func (c *call) bodyError(err error) error {
+	if errors.Is(err, transfer.ErrBody) {
+		c.api.cfg.Logger.Debug("upload interrupted", "req", c.w.id, "err", err)
+		return transfer.Interrupted(err)
+	}
+	return err
 }

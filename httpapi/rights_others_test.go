@@ -17,7 +17,7 @@ import (
 // TestRightsOfALinkWithAPassword.
 func TestRightsOfRefusedCallers(t *testing.T) {
 	tokens := map[string]auth.Scope{"read": auth.Read, "upload": auth.Upload, "convert": auth.Convert, "everything": auth.AnyScope}
-	for _, rt := range httpapi.AllRoutes() {
+	for _, rt := range routes(t) {
 		t.Run(rt.Method+" "+rt.Path, func(t *testing.T) {
 			t.Parallel()
 			apart := time.Duration(0)

@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"malla/httpapi"
 	"malla/httpapi/api"
 	"malla/httpapi/apitest"
 	"malla/httpapi/auth"
@@ -153,7 +152,7 @@ func TestRights(t *testing.T) {
 		"POST /share/:ref", "POST /shares", "PATCH /shares/:id", "DELETE /shares/:id"} {
 		refused[name] = denied
 	}
-	for _, rt := range httpapi.AllRoutes() {
+	for _, rt := range routes(t) {
 		name := rt.Method + " " + rt.Path
 		if rt.Right == auth.Unset {
 			t.Errorf("%s names no right", name)
@@ -381,7 +380,7 @@ func TestEveryWayToASong(t *testing.T) {
 			}
 		}
 	}
-	for _, rt := range httpapi.AllRoutes() {
+	for _, rt := range routes(t) {
 		first, _, _ := strings.Cut(strings.TrimPrefix(rt.Path, "/"), "/")
 		if protocol, known := allProtocols[first]; !known || !seen[protocol] {
 			t.Errorf("%s: add the protocol of /%s to this test", rt.Path, first)

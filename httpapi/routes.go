@@ -1,70 +1,85 @@
 package httpapi
 
 import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
 	"malla/httpapi/api"
 	"malla/httpapi/auth"
 	"malla/httpapi/endpoint"
 	"malla/httpapi/openapi"
 )
 
-// A route is one method at one path, with everything that the router, the checks of rights
-// and /openapi.json need to know. Every GET route also answers HEAD.
-type route struct {
-	method string
-	path   string     // pattern of httprouter
-	right  auth.Right // who may call it; handlers check access to individual items
-	scope  auth.Scope // API token scopes that allow it
-	handle func(*call) error
-	doc    doc
-}
-
 type (
 	doc  = openapi.Operation
 	with = []openapi.Parameter
 )
 
-// A routeGroup holds the routes of one topic.
-type routeGroup struct {
-	name, text string
-	routes     []route
+// headings lists the groups of the OpenAPI document, in order.
+var headings = []openapi.Group{
+	{Name: "Accounts", Text: "Signing in, and your own account"},
+	{Name: "Users", Text: "All accounts, for administrators"},
+	{Name: "Files", Text: "The files in your library"},
+	{Name: "Folders", Text: "The folders of your library. Paths are separated by slashes; an empty path is the top folder"},
+	{Name: "Uploads", Text: "Resumable uploads: [tus 1.0.0](https://tus.io/protocols/resumable-upload)"},
+	{Name: "Apps", Text: "Music apps, file managers, players, and programs for sync and backups"},
+	{Name: "Music", Text: "Albums, artists and playlists"},
+	{Name: "Grants", Text: "Sharing with other users, who can then view, play, download and convert the files"},
+	{Name: "Trash", Text: "Deleted files that can be restored"},
+	{Name: "Conversions", Text: "Files in other formats"},
+	{Name: "Automation", Text: "Presets, rules and webhooks"},
+	{Name: "Links", Text: "Public links, for people without an account"},
+	{Name: "Events", Text: "Live updates"},
+	{Name: "Nodes", Text: "The mesh"},
+	{Name: "Node", Text: "The node that receives the request"},
 }
 
-// routeGroups returns all groups in documentation order, with the routes of this package.
-func routeGroups() []routeGroup {
-	return []routeGroup{
-		{name: "Accounts", text: "Signing in, and your own account"}, {name: "Users", text: "All accounts, for administrators"},
-		fileRoutes(), folderRoutes(), uploadRoutes(),
-		{name: "Apps", text: "Music apps, file managers, players, and programs for sync and backups"},
-		musicRoutes(), grantRoutes(), trashRoutes(), {name: "Conversions", text: "Files in other formats"},
-		{name: "Automation", text: "Presets, rules and webhooks"},
-		linkRoutes(), eventRoutes(), meshRoutes(), nodeRoutes(),
-	}
+// A routeTable holds the routes of all packages.
+type routeTable struct {
+	routes      []mounted         // in the order of the headings
+	roots       map[string]bool   // the paths of [endpoint.Group.Root]
+	secretPaths []string          // see [endpoint.Group]
+	pathParams  map[string]string // see [endpoint.Group]
 }
 
-// allRoutes returns the routes of all groups. In each group, those of other packages come last.
-func allRoutes(others []endpoint.Group) (all []mounted) {
-	for _, g := range routeGroups() {
-		first := len(all)
-		for _, rt := range g.routes {
-			all = append(all, mounted{route: rt})
-		}
-		for _, other := range others {
-			if other.Name == g.name {
-				all = append(all, routesOf(other)...)
-			}
-		}
-		for i := range all[first:] {
-			all[first+i].doc.Group = g.name
-		}
-	}
-	return all
-}
-
-// A mounted route is a route of this or another package.
+// A mounted route is a route with what its group says about it.
 type mounted struct {
-	route
-	foreign bool                                      // see [endpoint.Group]
-	refuse  func(endpoint.Request, *api.Problem) bool // see [endpoint.Route]
+	endpoint.Route
+	foreign bool // see [endpoint.Group]
+}
+
+func newRouteTable(groups []endpoint.Group) (routeTable, error) {
+	t := routeTable{roots: map[string]bool{}, pathParams: maps.Clone(pathParamTexts)}
+	place := func(g endpoint.Group) int {
+		return slices.IndexFunc(headings, func(h openapi.Group) bool { return h.Name == g.Name })
+	}
+	slices.SortStableFunc(groups, func(a, b endpoint.Group) int { return cmp.Compare(place(a), place(b)) })
+	for _, g := range groups {
+		if place(g) < 0 {
+			return t, fmt.Errorf("httpapi: the group %q is not among the headings", g.Name)
+		}
+		t.roots[g.Root] = g.Root != ""
+		t.secretPaths = append(t.secretPaths, g.SecretPaths...)
+		maps.Copy(t.pathParams, g.PathParams)
+		for _, rt := range g.Routes {
+			if g.Public {
+				rt.Right, rt.Scope = auth.Anyone, auth.AnyScope
+			}
+			if rt.Right == auth.Unset || rt.Scope == 0 {
+				return t, fmt.Errorf("httpapi: %s %s has no right or no scope", rt.Method, rt.Path)
+			}
+			rt.Doc.Group = g.Name
+			t.routes = append(t.routes, mounted{rt, g.Foreign})
+		}
+	}
+	return t, nil
+}
+
+// handle adapts a handler of this package, which needs more of a request than other packages get.
+func handle(serve func(*call) error) func(endpoint.Request) error {
+	return func(c endpoint.Request) error { return serve(c.(*call)) }
 }
 
 // params holds the parameters shared by several routes.
@@ -83,13 +98,12 @@ var params = struct{ bytes, save, size, words, favourite, audiobook, genre, whos
 	tus:       openapi.Header("Tus-Resumable", "Protocol version", "1.0.0"),
 }
 
-// pathParamTexts describes path parameters, keyed by the preceding path segment.
+// pathParamTexts describes the path parameters that several packages have: see [endpoint.Group].
 var pathParamTexts = map[string]string{
-	"sessions": "Id of a session, or `current`", "tokens": "Name or id of a token", "users": "Name or id of a user", "invitations": "Id of an invitation", "join-codes": "Id of a join code",
+
 	"media": "Name, path, id or id prefix of a file", "share": "Name, path, id or id prefix of a file", "thumbs": "Number of a sprite sheet, from the WebVTT index", "hls": "`master.m3u8`, or a file that it refers to",
-	"rest": "Name of a call, such as `getAlbum.view`", "albums": "Id of an album", "series": "Id of a series", "artists": "Id of an artist", "playlists": "Id of a playlist", "sources": "Id of a served folder", "pins": "Id of a pin", "folders": "Path of a folder, such as `Films/Heat (1995)`", "grants": "Id of a grant", "trash": "Id or former path of a file in the trash", "files": "Id of an upload, from the `Location` header of the first response",
-	"waiting-uploads": "Id from the response with status 202", "jobs": "Id or id prefix of a conversion", "shares": "Id of a link", "s": "Secret part of a link", "w": "Secret part of a link", "episodes": "File name from the podcast feed", "covers": "Image name from the podcast feed", "nodes": "Name or id of a node", "pprof": "`profile`, `trace`, `heap`, `goroutine` … Without a name: a page that lists them",
-	"temp-files": "Id of a temporary file", "presets": "Name of a preset", "rules": "Id of a rule", "webhooks": "Id of a webhook", "deliveries": "Number of a delivery",
+	"albums": "Id of an album", "series": "Id of a series", "artists": "Id of an artist", "playlists": "Id of a playlist", "sources": "Id of a served folder", "pins": "Id of a pin", "folders": "Path of a folder, such as `Films/Heat (1995)`", "grants": "Id of a grant", "trash": "Id or former path of a file in the trash", "files": "Id of an upload, from the `Location` header of the first response",
+	"waiting-uploads": "Id from the response with status 202", "shares": "Id of a link", "pprof": "`profile`, `trace`, `heap`, `goroutine` … Without a name: a page that lists them",
 }
 
 // mediaSorts lists the sort orders of GET /media.

@@ -3,66 +3,67 @@ package httpapi
 import (
 	"malla/httpapi/api"
 	"malla/httpapi/auth"
+	"malla/httpapi/endpoint"
 	"malla/httpapi/openapi"
 )
 
-func eventRoutes() routeGroup {
-	return routeGroup{"Events", "Live updates", []route{
-		{"GET", "/events", auth.Anyone, auth.AnyScope, (*call).events, // a user's own, or the public ones
-			doc{ID: "listen", Text: "Subscribe to server-sent events", More: events, With: with{openapi.Query("public", "`1`: conversions of all users, with masked names", []string{"1"}), openapi.Query("whose", "`all`: also events for files shared with you", []string{"all"}),
+func eventRoutes() endpoint.Group {
+	return endpoint.Group{Name: "Events", Routes: []endpoint.Route{
+		{Method: "GET", Path: "/events", Right: auth.Anyone, Scope: auth.AnyScope, Handle: handle((*call).events), // a user's own, or the public ones
+			Doc: doc{ID: "listen", Text: "Subscribe to server-sent events", More: events, With: with{openapi.Query("public", "`1`: conversions of all users, with masked names", []string{"1"}), openapi.Query("whose", "`all`: also events for files shared with you", []string{"all"}),
 				openapi.Header("Last-Event-ID", "Id of the last event that you received: the stream resumes after it")}, Gives: openapi.Body{Kind: "text/event-stream", Value: ""}, Keys: []string{"", "token", "cookie"}}},
 	}}
 }
 
-func meshRoutes() routeGroup {
-	return routeGroup{"Nodes", "The mesh", []route{
-		{"GET", "/settings", auth.User, auth.All, (*call).showSettings,
-			doc{ID: "getSettings", Text: "Get the settings of the mesh", More: "The names are those of `malla settings`, with underscores. Times are in seconds, and `null` means no limit. A secret is shown as `(hidden)`, and stays unchanged if you send that back. Administrators also see `overruled`: node flags that differ from the settings.", With: with{openapi.Query("fields", "`true`: also describe each setting, for a form", false)}, Gives: api.MeshSettings{}}},
-		{"PATCH", "/settings", auth.Admin, auth.Person, (*call).changeSettings,
-			doc{ID: "changeSettings", Text: "Change settings for all nodes", More: "Send only the ones to change.", Takes: openapi.Body{Kind: "application/json", Value: settingsChange{}, Example: map[string]any{"trash_keep": 604800, "limit_jobs": nil}}, Gives: api.MeshSettings{}}},
-		{"GET", "/sources", auth.Admin, auth.All | auth.Shell, (*call).listSources,
-			doc{ID: "listSources", Text: "List served folders", More: "`away_at` is when the folder was disconnected, and `looked_at` is the time of the last scan.", Gives: api.SourceList{}}},
-		{"POST", "/sources", auth.Admin, auth.Person | auth.Shell, (*call).addSource,
-			doc{ID: "addSource", Text: "Serve an existing folder from a node", More: "Nothing is copied, unless `copies` says how many other nodes also store the files. With `follow`, files that have been missing from the folder for 30 days go to the trash. malla never writes to the folder.", Takes: api.NewSource{Dir: "/mnt/nas/music", As: new("Music")}, Gives: api.Source{}}},
-		{"PATCH", "/sources/:id", auth.Admin, auth.Person | auth.Shell, (*call).changeSource,
-			doc{ID: "changeSource", Text: "Change a served folder's number of copies, or what happens to files deleted from it", More: "With `follow`, files that have been missing from the folder for 30 days go to the trash. If many files disappear at once (`asks_at`), malla waits until you confirm the deletion with `gone`: `true`.", Takes: api.SourceChange{Copies: new(1)}, Gives: api.Source{}}},
-		{"GET", "/sources/:id/uncopied", auth.Admin, auth.All | auth.Shell, (*call).uncopiedOf,
-			doc{ID: "listUncopied", Text: "List files that exist only in a served folder", More: "`files` have no other copy. `copying` are being copied to other nodes: repeat the request until there are none.", Gives: api.Uncopied{}}},
-		{"DELETE", "/sources/:id", auth.Admin, auth.Person | auth.Shell, (*call).removeSource,
-			doc{ID: "removeSource", Text: "Stop serving a folder", More: "Its files are removed from the library. With `copies`, they stay, as if you had uploaded them.", With: with{openapi.Query("force", "`false`: fail with 409 while some files have no other copy. Otherwise those files are lost", false)}}},
-		{"GET", "/directories", auth.Admin, auth.Person | auth.Shell, (*call).listDirectory,
-			doc{ID: "listDirectory", Text: "List the subfolders of a folder on a node's machine", More: "Hidden folders and those of the system are left out.", With: with{
+func meshRoutes() endpoint.Group {
+	return endpoint.Group{Name: "Nodes", Routes: []endpoint.Route{
+		{Method: "GET", Path: "/settings", Right: auth.User, Scope: auth.All, Handle: handle((*call).showSettings),
+			Doc: doc{ID: "getSettings", Text: "Get the settings of the mesh", More: "The names are those of `malla settings`, with underscores. Times are in seconds, and `null` means no limit. A secret is shown as `(hidden)`, and stays unchanged if you send that back. Administrators also see `overruled`: node flags that differ from the settings.", With: with{openapi.Query("fields", "`true`: also describe each setting, for a form", false)}, Gives: api.MeshSettings{}}},
+		{Method: "PATCH", Path: "/settings", Right: auth.Admin, Scope: auth.Person, Handle: handle((*call).changeSettings),
+			Doc: doc{ID: "changeSettings", Text: "Change settings for all nodes", More: "Send only the ones to change.", Takes: openapi.Body{Kind: "application/json", Value: settingsChange{}, Example: map[string]any{"trash_keep": 604800, "limit_jobs": nil}}, Gives: api.MeshSettings{}}},
+		{Method: "GET", Path: "/sources", Right: auth.Admin, Scope: auth.All | auth.Shell, Handle: handle((*call).listSources),
+			Doc: doc{ID: "listSources", Text: "List served folders", More: "`away_at` is when the folder was disconnected, and `looked_at` is the time of the last scan.", Gives: api.SourceList{}}},
+		{Method: "POST", Path: "/sources", Right: auth.Admin, Scope: auth.Person | auth.Shell, Handle: handle((*call).addSource),
+			Doc: doc{ID: "addSource", Text: "Serve an existing folder from a node", More: "Nothing is copied, unless `copies` says how many other nodes also store the files. With `follow`, files that have been missing from the folder for 30 days go to the trash. malla never writes to the folder.", Takes: api.NewSource{Dir: "/mnt/nas/music", As: new("Music")}, Gives: api.Source{}}},
+		{Method: "PATCH", Path: "/sources/:id", Right: auth.Admin, Scope: auth.Person | auth.Shell, Handle: handle((*call).changeSource),
+			Doc: doc{ID: "changeSource", Text: "Change a served folder's number of copies, or what happens to files deleted from it", More: "With `follow`, files that have been missing from the folder for 30 days go to the trash. If many files disappear at once (`asks_at`), malla waits until you confirm the deletion with `gone`: `true`.", Takes: api.SourceChange{Copies: new(1)}, Gives: api.Source{}}},
+		{Method: "GET", Path: "/sources/:id/uncopied", Right: auth.Admin, Scope: auth.All | auth.Shell, Handle: handle((*call).uncopiedOf),
+			Doc: doc{ID: "listUncopied", Text: "List files that exist only in a served folder", More: "`files` have no other copy. `copying` are being copied to other nodes: repeat the request until there are none.", Gives: api.Uncopied{}}},
+		{Method: "DELETE", Path: "/sources/:id", Right: auth.Admin, Scope: auth.Person | auth.Shell, Handle: handle((*call).removeSource),
+			Doc: doc{ID: "removeSource", Text: "Stop serving a folder", More: "Its files are removed from the library. With `copies`, they stay, as if you had uploaded them.", With: with{openapi.Query("force", "`false`: fail with 409 while some files have no other copy. Otherwise those files are lost", false)}}},
+		{Method: "GET", Path: "/directories", Right: auth.Admin, Scope: auth.Person | auth.Shell, Handle: handle((*call).listDirectory),
+			Doc: doc{ID: "listDirectory", Text: "List the subfolders of a folder on a node's machine", More: "Hidden folders and those of the system are left out.", With: with{
 				openapi.Query("node", "Name or id of the node. The default is the one that receives the request", ""),
 				openapi.Query("path", "Full path of the folder. Without it, you get the places where media usually is", ""),
 			}, Gives: api.Directory{}}},
-		{"GET", "/zones", auth.User, auth.Read, (*call).listZones,
-			doc{ID: "listZones", Text: "List the zones, what each of them stores, and the connections to them", More: "`latency` and `loss` are measured by the node that answers. Only administrators see the folders and pins of other users.", Gives: api.ZoneList{}}},
-		{"GET", "/pins", auth.User, auth.Read, (*call).listPins,
-			doc{ID: "listPins", Text: "List the folders, albums and series of which a zone keeps a copy", More: "Administrators see those of all users.", Gives: api.PinList{}}},
-		{"POST", "/pins", auth.User, auth.All, (*call).addPin,
-			doc{ID: "addPin", Text: "Keep a copy of a folder, an album or a series in a zone", More: "Send one of `folder`, `album` and `series`. Files that are added later are copied too. `copying` in `GET /zones` says how much is left.", Takes: api.NewPin{Folder: new("")}, Gives: api.Pin{}}},
-		{"DELETE", "/pins/:id", auth.User, auth.All, (*call).removePin,
-			doc{ID: "removePin", Text: "Stop keeping a copy in a zone", More: "The files stay in the library."}},
-		{"GET", "/cluster/backup", auth.Admin, auth.Backup, (*call).backup,
-			doc{ID: "downloadBackup", Text: "Download a backup as a tar file", More: "It contains password hashes and two-factor authentication secrets. An API token needs the scope `backup`.", With: with{openapi.Query("files", "`true`: include all files", false)}, Gives: openapi.Body{Kind: "application/x-tar"}}},
-		{"GET", "/cluster/backup/status", auth.Admin, auth.All, (*call).backupStatus,
-			doc{ID: "getBackupStatus", Text: "Get the time of the last complete backup", More: "It comes from the audit log, which is kept for 90 days.", Gives: api.BackupStatus{}}},
+		{Method: "GET", Path: "/zones", Right: auth.User, Scope: auth.Read, Handle: handle((*call).listZones),
+			Doc: doc{ID: "listZones", Text: "List the zones, what each of them stores, and the connections to them", More: "`latency` and `loss` are measured by the node that answers. Only administrators see the folders and pins of other users.", Gives: api.ZoneList{}}},
+		{Method: "GET", Path: "/pins", Right: auth.User, Scope: auth.Read, Handle: handle((*call).listPins),
+			Doc: doc{ID: "listPins", Text: "List the folders, albums and series of which a zone keeps a copy", More: "Administrators see those of all users.", Gives: api.PinList{}}},
+		{Method: "POST", Path: "/pins", Right: auth.User, Scope: auth.All, Handle: handle((*call).addPin),
+			Doc: doc{ID: "addPin", Text: "Keep a copy of a folder, an album or a series in a zone", More: "Send one of `folder`, `album` and `series`. Files that are added later are copied too. `copying` in `GET /zones` says how much is left.", Takes: api.NewPin{Folder: new("")}, Gives: api.Pin{}}},
+		{Method: "DELETE", Path: "/pins/:id", Right: auth.User, Scope: auth.All, Handle: handle((*call).removePin),
+			Doc: doc{ID: "removePin", Text: "Stop keeping a copy in a zone", More: "The files stay in the library."}},
+		{Method: "GET", Path: "/cluster/backup", Right: auth.Admin, Scope: auth.Backup, Handle: handle((*call).backup),
+			Doc: doc{ID: "downloadBackup", Text: "Download a backup as a tar file", More: "It contains password hashes and two-factor authentication secrets. An API token needs the scope `backup`.", With: with{openapi.Query("files", "`true`: include all files", false)}, Gives: openapi.Body{Kind: "application/x-tar"}}},
+		{Method: "GET", Path: "/cluster/backup/status", Right: auth.Admin, Scope: auth.All, Handle: handle((*call).backupStatus),
+			Doc: doc{ID: "getBackupStatus", Text: "Get the time of the last complete backup", More: "It comes from the audit log, which is kept for 90 days.", Gives: api.BackupStatus{}}},
 	}}
 }
 
-func nodeRoutes() routeGroup {
-	return routeGroup{"Node", "The node that receives the request", []route{
-		{"GET", "/health", auth.Anyone, auth.AnyScope, (*call).health,
-			doc{ID: "getHealth", Text: "Check whether this node can serve requests"}},
-		{"GET", "/ready", auth.Anyone, auth.AnyScope, (*call).ready,
-			doc{ID: "getReady", Text: "Check whether this node can also accept changes"}},
-		{"GET", "/version", auth.Anyone, auth.AnyScope, (*call).version,
-			doc{ID: "getVersion", Text: "Get the version and name of this node", More: "`mesh` is an id that all nodes of the mesh share. `signup_open` and `setup_needed` say whether people can create an account, and whether the first administrator is missing. `provider` is the name of the single sign-on provider.", Gives: api.VersionInfo{}}},
-		{"GET", "/metrics", auth.Scraper, auth.AnyScope, (*call).scrape,
-			doc{ID: "getMetrics", Text: "Get Prometheus metrics", More: "They contain no user names or file names.", Gives: openapi.Body{Kind: "text/plain", Value: ""}}},
-		{"GET", "/debug/pprof/*profile", auth.Admin, auth.All, (*call).profile,
-			doc{ID: "getProfile", Text: "Get a Go runtime profile (pprof)", More: "Without a name: a page that lists them.", With: with{openapi.Query("seconds", "How long to measure, for profiles over time", 0), openapi.Query("debug", "`1` or `2`: as text", 0)}, Gives: openapi.Body{Kind: "*/*"}}},
-		{"GET", "/openapi.json", auth.Anyone, auth.AnyScope, (*call).openAPI,
-			doc{ID: "getOpenAPI", Text: "Get this API description as OpenAPI 3.1", Gives: map[string]any{}}},
+func nodeRoutes() endpoint.Group {
+	return endpoint.Group{Name: "Node", Routes: []endpoint.Route{
+		{Method: "GET", Path: "/health", Right: auth.Anyone, Scope: auth.AnyScope, Handle: handle((*call).health),
+			Doc: doc{ID: "getHealth", Text: "Check whether this node can serve requests"}},
+		{Method: "GET", Path: "/ready", Right: auth.Anyone, Scope: auth.AnyScope, Handle: handle((*call).ready),
+			Doc: doc{ID: "getReady", Text: "Check whether this node can also accept changes"}},
+		{Method: "GET", Path: "/version", Right: auth.Anyone, Scope: auth.AnyScope, Handle: handle((*call).version),
+			Doc: doc{ID: "getVersion", Text: "Get the version and name of this node", More: "`mesh` is an id that all nodes of the mesh share. `signup_open` and `setup_needed` say whether people can create an account, and whether the first administrator is missing. `provider` is the name of the single sign-on provider.", Gives: api.VersionInfo{}}},
+		{Method: "GET", Path: "/metrics", Right: auth.Scraper, Scope: auth.AnyScope, Handle: handle((*call).scrape),
+			Doc: doc{ID: "getMetrics", Text: "Get Prometheus metrics", More: "They contain no user names or file names.", Gives: openapi.Body{Kind: "text/plain", Value: ""}}},
+		{Method: "GET", Path: "/debug/pprof/*profile", Right: auth.Admin, Scope: auth.All, Handle: handle((*call).profile),
+			Doc: doc{ID: "getProfile", Text: "Get a Go runtime profile (pprof)", More: "Without a name: a page that lists them.", With: with{openapi.Query("seconds", "How long to measure, for profiles over time", 0), openapi.Query("debug", "`1` or `2`: as text", 0)}, Gives: openapi.Body{Kind: "*/*"}}},
+		{Method: "GET", Path: "/openapi.json", Right: auth.Anyone, Scope: auth.AnyScope, Handle: handle((*call).openAPI),
+			Doc: doc{ID: "getOpenAPI", Text: "Get this API description as OpenAPI 3.1", Gives: map[string]any{}}},
 	}}
 }

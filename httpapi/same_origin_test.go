@@ -71,7 +71,7 @@ func TestCallsWithoutASignInAreOwnPages(t *testing.T) {
 		"PUT /library/*path", "POST /library/*path", "DELETE /library/*path", // each is signed with the password of an app
 		"POST /w/:token/password", "POST /w/:token/files", // take the secret of a link
 	}
-	for _, rt := range httpapi.AllRoutes() {
+	for _, rt := range routes(t) {
 		name := rt.Method + " " + rt.Path
 		if rt.Right == auth.Anyone && rt.Method != "GET" && rt.Method != "OPTIONS" && httpapi.SameOriginRoutes[rt.Path] == slices.Contains(secret, name) {
 			t.Errorf("%s: any page of the internet may call it in a browser at home: name it in fromOwnPages, or here with a reason", name)

@@ -1,10 +1,7 @@
 package httpapi
 
 import (
-	"net"
-	"net/url"
 	"strconv"
-	"strings"
 	"time"
 
 	"malla/cluster/state"
@@ -37,45 +34,6 @@ func (c *call) share() error {
 	}
 	base := c.BaseURL()
 	return c.SendJSON(api.Shared{URL: base + "/s/" + token, ExpiresIn: minutes, ID: string(id), ExpiresAt: api.WireTime(now.Add(ttl)), Page: base + endpoint.LinkPath + token})
-}
-
-// BaseURL returns the prefix for links. That is the public URL, if set. Otherwise it is the address
-// that the caller used, if a trusted proxy reports it or it is an IP address, localhost or a node's
-// address. Otherwise it is this node's advertised URL. The Host header alone is not trusted.
-func (c *call) BaseURL() string {
-	if public := c.api.site().public; public != nil {
-		return public.String()
-	}
-	scheme, visitor := "http", auth.VisitorOf(c.r)
-	if visitor.Secure {
-		scheme = "https"
-	}
-	if visitor.Proxied {
-		return scheme + "://" + visitor.Host
-	}
-	name := c.r.Host
-	if host, _, err := net.SplitHostPort(c.r.Host); err == nil {
-		name = host
-	}
-	if name = strings.Trim(name, "[]"); net.ParseIP(name) != nil || name == "localhost" {
-		return scheme + "://" + c.r.Host
-	}
-	for _, n := range c.api.cfg.Mesh.Nodes() {
-		if u, err := url.Parse(n.URL); err == nil && u.Host != "" && u.Host == c.r.Host {
-			return strings.TrimRight(n.URL, "/")
-		}
-	}
-	return strings.TrimRight(c.api.cfg.Mesh.Self().URL, "/")
-}
-
-// deviceBase returns the URL prefix for other devices, on which "localhost" would be the wrong
-// machine.
-func (c *call) deviceBase() string {
-	base := c.BaseURL()
-	if u, err := url.Parse(base); err != nil || isLocalHost(u.Hostname()) {
-		return strings.TrimRight(c.api.cfg.Mesh.Self().URL, "/")
-	}
-	return base
 }
 
 // makeShare creates a public link of any kind.

@@ -2,9 +2,12 @@ package httpapi
 
 import (
 	"errors"
+	"net"
 	"net/http"
 	"net/url"
 	"strings"
+
+	"malla/httpapi/auth"
 )
 
 // A site is the public URL of the mesh and the cross-origin policy derived from it.
@@ -52,4 +55,43 @@ func publicURL(text string) (*url.URL, error) {
 		public.Host = strings.TrimSuffix(public.Host, usual)
 	}
 	return public, nil
+}
+
+// BaseURL returns the prefix for links. That is the public URL, if set. Otherwise it is the address
+// that the caller used, if a trusted proxy reports it or it is an IP address, localhost or a node's
+// address. Otherwise it is this node's advertised URL. The Host header alone is not trusted.
+func (c *call) BaseURL() string {
+	if public := c.api.site().public; public != nil {
+		return public.String()
+	}
+	scheme, visitor := "http", auth.VisitorOf(c.r)
+	if visitor.Secure {
+		scheme = "https"
+	}
+	if visitor.Proxied {
+		return scheme + "://" + visitor.Host
+	}
+	name := c.r.Host
+	if host, _, err := net.SplitHostPort(c.r.Host); err == nil {
+		name = host
+	}
+	if name = strings.Trim(name, "[]"); net.ParseIP(name) != nil || name == "localhost" {
+		return scheme + "://" + c.r.Host
+	}
+	for _, n := range c.api.cfg.Mesh.Nodes() {
+		if u, err := url.Parse(n.URL); err == nil && u.Host != "" && u.Host == c.r.Host {
+			return strings.TrimRight(n.URL, "/")
+		}
+	}
+	return strings.TrimRight(c.api.cfg.Mesh.Self().URL, "/")
+}
+
+// DeviceURL returns the URL prefix for other devices, on which "localhost" would be the wrong
+// machine.
+func (c *call) DeviceURL() string {
+	base := c.BaseURL()
+	if u, err := url.Parse(base); err != nil || isLocalHost(u.Hostname()) {
+		return strings.TrimRight(c.api.cfg.Mesh.Self().URL, "/")
+	}
+	return base
 }

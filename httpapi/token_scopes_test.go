@@ -17,7 +17,7 @@ import (
 // A token for backups lies on a machine that nobody watches.
 func TestBackupTokenOpensNothingElse(t *testing.T) {
 	asked := api.NewScriptToken{Name: "nightly", Scopes: []string{"backup"}}
-	for _, rt := range httpapi.AllRoutes() {
+	for _, rt := range routes(t) {
 		if rt.Right == auth.Scraper {
 			continue // no user's token counts there
 		}
@@ -83,7 +83,7 @@ func TestTokensForScripts(t *testing.T) {
 			}
 		}
 	}
-	for _, rt := range httpapi.AllRoutes() { // whoever finds a token for reading changes nothing with it
+	for _, rt := range routes(t) { // whoever finds a token for reading changes nothing with it
 		if changes := rt.Method != "GET" && rt.Right != auth.Anyone; changes &&
 			rt.Scope&auth.Read != 0 && rt.Path != "/archive" && rt.Path != "/media/:ref/url" {
 			t.Errorf("a token for reading opens %s %s", rt.Method, rt.Path)
@@ -122,7 +122,7 @@ func TestTokensCannotManageAccounts(t *testing.T) {
 	r.AddScriptToken("root", api.NewScriptToken{Name: "full", Scopes: []string{"everything", "backup"}})
 	r.AddScriptToken("root", api.NewScriptToken{Name: "limited", Scopes: []string{"read", "upload", "convert"}})
 	r.Do(apitest.Request{Method: "POST", Path: "/cluster/join-codes", As: "full"}).Want(403)
-	for _, rt := range httpapi.AllRoutes() {
+	for _, rt := range routes(t) {
 		area := strings.Split(rt.Path, "/")[1]
 		if rt.Right == auth.Anyone || rt.Path == "/auth/me" || area != "auth" && area != "users" && area != "invitations" && area != "audit" {
 			continue

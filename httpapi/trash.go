@@ -26,19 +26,6 @@ func (c *call) deleteMedia() error {
 	return c.SendJSON(api.Deleted{OK: true, ID: string(m.ID), Name: m.Name, GoesAt: api.WireTime(until)})
 }
 
-// TrashKeep returns how long newly deleted items can be restored. Before returning zero it
-// refreshes the view, so that stale settings never cause a permanent deletion.
-func (c *call) TrashKeep() (time.Duration, error) {
-	if app, _ := c.view.Token(c.caller.Session.Token); app.NoTrash {
-		return 0, nil // a token never changes this option
-	}
-	if keep := c.Settings().TrashKeep; keep > 0 {
-		return keep, nil
-	}
-	err := c.Refresh()
-	return c.Settings().TrashKeep, err
-}
-
 // listTrash lists the caller's trash, most recently deleted first, paginated by ?limit= and
 // ?cursor=. A cursor is the log index of the last deletion returned.
 func (c *call) listTrash() error {

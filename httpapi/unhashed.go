@@ -1,7 +1,6 @@
 package httpapi
 
 import (
-	"context"
 	"net/http"
 	"slices"
 	"strings"
@@ -23,7 +22,7 @@ func (c *call) Hashed(m state.Media) (state.Media, error) {
 	if _, err := c.Propose(state.WantHashes{Refs: []blobs.Ref{ref}}); err != nil {
 		return m, err
 	}
-	view := c.awaitState(hashWait, func(v *state.View) bool {
+	view := c.api.env.Await(c.r.Context(), hashWait, func(v *state.View) bool {
 		now, _ := v.File(m.ID)
 		return !v.AwaitsHash(&now) || !now.Had(ref)
 	})
@@ -69,29 +68,12 @@ func (c *call) hashBeforeRemoval(id state.SourceID) error {
 		if time.Now().After(end) || c.r.Context().Err() != nil {
 			return state.Errorf(state.Conflict, "files of this folder have not been read yet (%d), and would leave the library: wait until they are copied, or set its copies to 0 first", len(waiting))
 		}
-		c.awaitState(time.Second, func(v *state.View) bool {
+		c.api.env.Await(c.r.Context(), time.Second, func(v *state.View) bool {
 			return !slices.ContainsFunc(waiting, func(m *state.Media) bool {
 				now, ok := v.File(m.ID)
 				return !ok || now.Unhashed() // one in the trash costs the whole second
 			})
 		})
-	}
-}
-
-// awaitState returns the first view for which done is true, or the current one after the time limit or when the
-// client has left.
-func (c *call) awaitState(limit time.Duration, done func(*state.View) bool) *state.View {
-	ctx, cancel := context.WithTimeout(c.r.Context(), limit)
-	defer cancel()
-	for {
-		view := c.api.cfg.State.View()
-		if done(view) || ctx.Err() != nil {
-			return view
-		}
-		select {
-		case <-view.Changed():
-		case <-ctx.Done():
-		}
 	}
 }
 

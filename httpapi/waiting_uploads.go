@@ -20,18 +20,18 @@ import (
 	"malla/node/uploads"
 )
 
-func waitingRoutes() []route {
-	return []route{
-		{"GET", api.WaitingPath, auth.User, auth.Read | auth.Upload, (*call).listWaiting,
-			doc{ID: "listWaitingUploads", Text: "List uploads that wait on one node", More: "These uploads got status 202. They are not in the library, and have only one copy.", With: with{openapi.Query("all", "`true`: those of all users. For administrators", false)}, Gives: api.OfflineUploads{}}},
-		{"GET", api.WaitingPath + "/:id", auth.User, auth.Read | auth.Upload, onWaiting((*call).showWaiting),
-			doc{ID: "getWaitingUpload", Text: "Get the state of a waiting upload", More: "You can delete the original once `state` is `done`. That answer is available for at least an hour.", Gives: api.OfflineUpload{}}},
-		{"GET", api.WaitingPath + "/:id/file", auth.User, auth.Read, onWaiting((*call).downloadWaiting),
-			doc{ID: "downloadWaitingUpload", Text: "Download a waiting upload", More: "Administrators can download the refused uploads of other users.", With: with{params.bytes}, Gives: openapi.Body{Kind: "application/octet-stream"}, Ranges: true}},
-		{"POST", api.WaitingPath + "/:id/retry", auth.User, auth.All, onWaiting((*call).retryWaiting),
-			doc{ID: "retryWaitingUpload", Text: "Sync a waiting upload again", More: "Your session or token takes the place of the one that sent the file.", Gives: api.OfflineUpload{}, Status: http.StatusAccepted}},
-		{"DELETE", api.WaitingPath + "/:id", auth.User, auth.All | auth.Play, onWaiting((*call).discardWaiting),
-			doc{ID: "discardWaitingUpload", Text: "Delete a waiting upload permanently", Gives: api.Deleted{}}},
+func waitingRoutes() []endpoint.Route {
+	return []endpoint.Route{
+		{Method: "GET", Path: api.WaitingPath, Right: auth.User, Scope: auth.Read | auth.Upload, Handle: handle((*call).listWaiting),
+			Doc: doc{ID: "listWaitingUploads", Text: "List uploads that wait on one node", More: "These uploads got status 202. They are not in the library, and have only one copy.", With: with{openapi.Query("all", "`true`: those of all users. For administrators", false)}, Gives: api.OfflineUploads{}}},
+		{Method: "GET", Path: api.WaitingPath + "/:id", Right: auth.User, Scope: auth.Read | auth.Upload, Handle: handle(onWaiting((*call).showWaiting)),
+			Doc: doc{ID: "getWaitingUpload", Text: "Get the state of a waiting upload", More: "You can delete the original once `state` is `done`. That answer is available for at least an hour.", Gives: api.OfflineUpload{}}},
+		{Method: "GET", Path: api.WaitingPath + "/:id/file", Right: auth.User, Scope: auth.Read, Handle: handle(onWaiting((*call).downloadWaiting)),
+			Doc: doc{ID: "downloadWaitingUpload", Text: "Download a waiting upload", More: "Administrators can download the refused uploads of other users.", With: with{params.bytes}, Gives: openapi.Body{Kind: "application/octet-stream"}, Ranges: true}},
+		{Method: "POST", Path: api.WaitingPath + "/:id/retry", Right: auth.User, Scope: auth.All, Handle: handle(onWaiting((*call).retryWaiting)),
+			Doc: doc{ID: "retryWaitingUpload", Text: "Sync a waiting upload again", More: "Your session or token takes the place of the one that sent the file.", Gives: api.OfflineUpload{}, Status: http.StatusAccepted}},
+		{Method: "DELETE", Path: api.WaitingPath + "/:id", Right: auth.User, Scope: auth.All | auth.Play, Handle: handle(onWaiting((*call).discardWaiting)),
+			Doc: doc{ID: "discardWaitingUpload", Text: "Delete a waiting upload permanently", Gives: api.Deleted{}}},
 	}
 }
 
@@ -92,7 +92,7 @@ const askTimeout = 3 * time.Second
 // askHolders gets path as the caller from the other nodes that may have waiting uploads. It calls
 // found with each answer but 404, and returns the names of the nodes that gave none.
 func askHolders[T any](c *call, path string, found func(node string, answer T)) (unreachable []string) {
-	if c.r.Context().Value(forwardedKey{}) != nil || c.api.cfg.Peers == nil {
+	if c.Forwarded() || c.api.cfg.Peers == nil {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(c.r.Context(), askTimeout)
@@ -128,7 +128,7 @@ func askNode[T any](ctx context.Context, c *call, n api.NodeStatus, path string)
 	if err != nil {
 		return nil, err
 	}
-	c.actAsCaller(req)
+	c.ActAsCaller(req)
 	res, err := c.api.cfg.Peers.Do(ctx, n.ID, req)
 	if err != nil {
 		return nil, err

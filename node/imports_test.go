@@ -53,16 +53,14 @@ var mayImport = map[string][]string{
 	"node/ffmpeg":           {"node/media", "cluster/cgroup", "node/sandbox"},
 	"node/media":            {}, // what is in a file, for whoever has its bytes
 	"node/nodetest":         {"node", "httpapi", "cluster", "cluster/state", "cluster/transport", "node/ffmpeg/ffmpegtest", "node/folders", "blobs/inplace", "node/ports", "node/nodetest/logfile", "node/nodetest/poll", "node/nodetest/ramdir", "node/nodetest/simnet"},
-	"httpapi":               {"httpapi/api", "httpapi/problem", "httpapi/transfer", "cluster/joincode", "blobs/files", "httpapi/auth", "httpapi/openapi", "cluster/state", "blobs", "blobs/upload", "web", "cluster/tracing", "node/library", "node/library/m3u", "httpapi/podcast", "node/library/sidecar", "node/library/naming", "httpapi/endpoint", "httpapi/accounts", "httpapi/jobs", "httpapi/webhooks", "httpapi/nodes", "httpapi/links", "httpapi/subsonic", "httpapi/jellyfin", "httpapi/dav", "httpapi/s3", "node/organizer", "node/uploads", "node/lockout", "node/writeback", "node/library/catalog"}, // node/ for programs that have no node; web for texts that go packed and the page of a link
-	"httpapi/endpoint":      {"httpapi/api", "httpapi/auth", "httpapi/openapi", "node/library", "node/library/sidecar", "cluster/state", "blobs"},
+	"httpapi": withRoutes("httpapi/*", "cluster/joincode", "blobs/files", "blobs/upload", "web", "cluster/tracing", "node/library/m3u",
+		"node/organizer", "node/uploads", "node/lockout", "node/writeback"), // node/ for programs that have no node; web for texts that go packed and the page of a link
+	"httpapi/endpoint":      {"httpapi/api", "httpapi/auth", "httpapi/openapi", "httpapi/transfer", "node/library", "node/library/sidecar", "cluster/state", "blobs"},
 	"httpapi/accounts":      withRoutes(),
-	"httpapi/jobs":          withRoutes(),
 	"httpapi/nodes":         withRoutes("cluster/joincode"),
-	"httpapi/dav":           withRoutes(),
-	"httpapi/s3":            withRoutes(),
 	"httpapi/subsonic":      withRoutes("node/media"), // for which subtitles are text
-	"httpapi/jellyfin":      withRoutes("node/media", "node/library/naming", "node/library/catalog"),
-	"httpapi/links":         withRoutes("web", "node/library/catalog"), // for the page of a link
+	"httpapi/jellyfin":      withRoutes("node/media"),
+	"httpapi/links":         withRoutes("web"), // for the page of a link
 	"httpapi/podcast":       withRoutes("httpapi/links"),
 	"httpapi/api":           {"cluster/state", "blobs", "blobs/files"}, // no server code: state for Limit and errors, blobs for Ref, files for names
 	"httpapi/auth":          {"cluster/state", "cluster/cgroup"},
@@ -111,9 +109,11 @@ var mayImport = map[string][]string{
 	"cluster/state/testdata/release": {"cluster/state"}, // likewise
 }
 
-// withRoutes is what every package with routes may import, and more. None may import httpapi itself.
+// withRoutes is what every package with routes may import, and more. A package below httpapi that needs no more has no
+// entry in the map. None may import httpapi itself.
 func withRoutes(more ...string) []string {
-	return append(more, "httpapi/endpoint", "httpapi/problem", "httpapi/transfer", "httpapi/api", "httpapi/auth", "httpapi/openapi", "node/library", "node/library/sidecar", "cluster/state", "blobs")
+	return append(more, "httpapi/endpoint", "httpapi/problem", "httpapi/transfer", "httpapi/api", "httpapi/auth", "httpapi/openapi",
+		"node/library", "node/library/catalog", "node/library/naming", "node/library/sidecar", "cluster/state", "blobs")
 }
 
 // onlyIn: library -> the folders that alone may import it.
@@ -202,10 +202,13 @@ func refuse(from, target string) string {
 		}
 	}
 	allowed, known := mayImport[rule]
+	if !known && path.Dir(from) == "httpapi" {
+		allowed, known = withRoutes(), true
+	}
 	switch {
 	case !known:
 		return "the folder is not in the map of node/imports_test.go"
-	case !slices.Contains(allowed, ours):
+	case !slices.Contains(allowed, ours) && !slices.Contains(allowed, path.Dir(ours)+"/*"):
 		return "that arrow is not in the map of node/imports_test.go"
 	}
 	return ""

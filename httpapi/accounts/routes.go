@@ -36,7 +36,7 @@ func (s *Server) Routes() []endpoint.Group {
 }
 
 func (s *Server) ownRoutes() endpoint.Group {
-	return endpoint.Group{Name: "Accounts", Routes: []endpoint.Route{
+	return endpoint.Group{Name: "Accounts", PathParams: pathParams, Routes: []endpoint.Route{
 		{Method: "POST", Path: "/auth/signup", Right: auth.Anyone, Scope: auth.AnyScope, Handle: s.handle(call.signup),
 			Doc: doc{ID: "signup", Text: "Create an account", More: "The setting `signup` decides who can sign up. `invitation` is the token from an invitation link. If an administrator has to approve the account, the response has `waiting` and no token.", Takes: api.Newcomer{Username: "carl", Password: "correct horse"}, Gives: api.Token{}}},
 		{Method: "POST", Path: "/auth/login", Right: auth.Anyone, Scope: auth.AnyScope, Handle: s.handle(call.login),
@@ -130,4 +130,12 @@ type call struct {
 
 func (s *Server) handle(serve func(call) error) func(endpoint.Request) error {
 	return func(c endpoint.Request) error { return serve(call{c, s}) }
+}
+
+// pathParams describes the path parameters of these routes: see [endpoint.Group].
+var pathParams = map[string]string{
+	"sessions":    "Id of a session, or `current`",
+	"tokens":      "Name or id of a token",
+	"users":       "Name or id of a user",
+	"invitations": "Id of an invitation",
 }

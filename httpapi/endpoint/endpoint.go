@@ -28,6 +28,10 @@ type Group struct {
 	Foreign bool
 	// Root is a path that is also served with a trailing slash, without a redirect.
 	Root string
+	// SecretPaths lists path prefixes after which a path grants access. Only the prefix is logged.
+	SecretPaths []string
+	// PathParams describes path parameters for /openapi.json. Its keys are the path segments before them.
+	PathParams map[string]string
 }
 
 // A Route is one method at one path. Every GET route also answers HEAD.
@@ -45,14 +49,15 @@ type Route struct {
 
 // Env gives a package access to its node.
 type Env struct {
-	Version string
-	MeshID  string
-	Self    func() string // ID of this node
-	Now     func() time.Time
-	Keys    func() [][]byte // secrets of the mesh; the first one signs
-	Links   *auth.Links
-	Codecs  func(state.Content) string // RFC 6381 codec string
-	Logger  *slog.Logger
+	Version  string
+	MeshID   string
+	Self     func() string // ID of this node
+	Now      func() time.Time
+	Keys     func() [][]byte // secrets of the mesh; the first one signs
+	Links    *auth.Links
+	Sessions *auth.Sessions
+	Codecs   func(state.Content) string // RFC 6381 codec string
+	Logger   *slog.Logger
 
 	// Settings returns the mesh's settings, or this node's flags if the view has none.
 	Settings func(*state.View) state.Settings
@@ -62,6 +67,8 @@ type Env struct {
 	Propose func(context.Context, state.Command) (state.Result, error)
 	// Isolated returns an error if this node has been cut off for too long to trust the view.
 	Isolated func(*state.View) error
+	// Offline reports whether this node is cut off from the mesh for more than a moment.
+	Offline func() bool
 	// CountLater records an upload through a link as soon as the mesh can commit it.
 	CountLater func(state.FillInbox)
 	// EvenTime is the interval to which the time of an upload through a link is rounded up.
@@ -84,3 +91,19 @@ var (
 	// StreamBodies are the parts of an HLS stream.
 	StreamBodies = []openapi.Body{{Kind: PlaylistType, Value: ""}, {Kind: "*/*"}}
 )
+
+// Await returns the first view for which done is true, or the current one after the time limit or when ctx ends.
+func (e Env) Await(ctx context.Context, limit time.Duration, done func(*state.View) bool) *state.View {
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	for {
+		view := e.View()
+		if done(view) || ctx.Err() != nil {
+			return view
+		}
+		select {
+		case <-view.Changed():
+		case <-ctx.Done():
+		}
+	}
+}

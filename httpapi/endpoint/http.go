@@ -3,6 +3,7 @@ package endpoint
 import (
 	"fmt"
 	"net/http"
+	"net/url"
 	"regexp"
 	"strings"
 	"time"
@@ -91,4 +92,16 @@ func reversed(from, to string) bool {
 func ResumesDownload(r *http.Request) bool {
 	parts := rangeHeader.FindStringSubmatch(OneRange(r).Header.Get("Range"))
 	return parts != nil && strings.Trim(parts[1], "0") != "" && r.Header.Get("If-Range") == ""
+}
+
+// ContentDisposition formats a Content-Disposition header (RFC 6266) with an ASCII file name for
+// old browsers and a UTF-8 one (RFC 5987) for new ones.
+func ContentDisposition(disposition, name string) string {
+	plain := strings.Map(func(r rune) rune {
+		if r < ' ' || r > '~' || strings.ContainsRune(`"\%;`, r) {
+			return '_'
+		}
+		return r
+	}, name)
+	return fmt.Sprintf(`%s; filename="%s"; filename*=UTF-8''%s`, disposition, plain, strings.ReplaceAll(url.QueryEscape(name), "+", "%20"))
 }

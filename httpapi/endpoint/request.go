@@ -10,17 +10,23 @@ import (
 	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/httpapi/auth"
+	"malla/httpapi/transfer"
 	"malla/node/library"
 	"malla/node/library/sidecar"
 )
 
 // A Request is one request to a route.
 type Request interface {
+	Core
+	Downloads
+	Uploads
+}
+
+// Core is the part of a request that httpapi implements itself. The packages playback and uploads build the rest on it.
+type Core interface {
 	Exchange
 	Session
 	State
-	Downloads
-	Uploads
 }
 
 // Exchange reads the HTTP request and writes the response.
@@ -34,6 +40,8 @@ type Exchange interface {
 	SameOrigin() bool    // false for requests from another site's page
 	Network() string     // of the client, behind trusted proxies
 	BaseURL() string     // public URL of the mesh
+	DeviceURL() string   // like BaseURL, but never localhost
+	Sent() int64         // bytes of the response body so far
 	Status() int         // 0 until the response has started
 
 	Body() io.Reader // for [Uploads]: its errors are blamed on the client
@@ -45,6 +53,16 @@ type Exchange interface {
 	SendContent(data []byte)           // supports range and conditional requests
 	// Problem returns the part of an error that is safe to show to the client.
 	Problem(err error) *api.Problem
+	// Refuse lets the route write p in its own protocol's format, and reports whether it did.
+	Refuse(p *api.Problem) bool
+
+	RequestBody() *transfer.Body // nil if there is none
+	// PacedWriter returns the writer for a long response. It fails once allowed returns false. The caller releases it.
+	PacedWriter(allowed func(*state.View) bool) *transfer.Writer
+
+	Forwarded() bool // the request comes from another node
+	// ActAsCaller gives a request to another node the caller's credential.
+	ActAsCaller(*http.Request)
 	// Repeat also sends the request to another node, with only the given headers. Failures are
 	// ignored.
 	Repeat(node string, headers ...string)

@@ -34,7 +34,7 @@ type server struct {
 // New returns the routes of the Jellyfin API. It keeps its journals in dir, or in memory if that is empty.
 func New(env endpoint.Env, dir string) endpoint.Group {
 	s := &server{Env: env, folders: newFolderNames(), journals: journals{dir: dir, open: map[state.UserID]*journal{}}}
-	g := endpoint.Group{Name: "Apps", Public: true, Foreign: true}
+	g := endpoint.Group{Name: "Apps", Public: true, Foreign: true, SecretPaths: []string{Prefix + "/"}}
 	doc := openapi.Operation{Text: "Call Jellyfin's API, for video apps"}
 	for _, method := range []string{http.MethodGet, http.MethodPost, http.MethodDelete} {
 		g.Routes = append(g.Routes, endpoint.Route{Method: method, Path: Prefix + "/*path", Handle: s.serve, Doc: doc})

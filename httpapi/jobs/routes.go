@@ -36,7 +36,7 @@ type Server struct {
 // Routes returns the routes of conversions.
 func (s *Server) Routes() endpoint.Group {
 	s.progress.source, s.progress.now, s.queue.now = s.Progress, s.Env.Now, s.Env.Now
-	return endpoint.Group{Name: "Conversions", Routes: []endpoint.Route{
+	return endpoint.Group{Name: "Conversions", PathParams: pathParams, Routes: []endpoint.Route{
 		{Method: "GET", Path: "/formats", Right: auth.Anyone, Scope: auth.AnyScope, Handle: s.handle(call.formats),
 			Doc: doc{ID: "listFormats", Text: "List formats and their options", More: "Also returns `purposes`, the file `extensions` that malla accepts, and descriptions of the `options`.", Gives: api.Conversions{}}},
 		{Method: "POST", Path: "/convert", Right: auth.User, Scope: auth.Convert, Handle: s.handle(call.convert),
@@ -91,4 +91,12 @@ type call struct {
 
 func (s *Server) handle(serve func(call) error) func(endpoint.Request) error {
 	return func(c endpoint.Request) error { return serve(call{c, s}) }
+}
+
+// pathParams describes the path parameters of these routes: see [endpoint.Group].
+var pathParams = map[string]string{
+	"jobs":       "Id or id prefix of a conversion",
+	"temp-files": "Id of a temporary file",
+	"presets":    "Name of a preset",
+	"rules":      "Id of a rule",
 }

@@ -33,7 +33,7 @@ func (s *Server) handle(serve func(Call) error) func(endpoint.Request) error {
 
 // Routes returns the routes of public links.
 func (s *Server) Routes() endpoint.Group {
-	return endpoint.Group{Name: "Links", Public: true, Routes: []endpoint.Route{
+	return endpoint.Group{Name: "Links", PathParams: pathParams, Public: true, SecretPaths: []string{"/s/", endpoint.LinkPath}, Routes: []endpoint.Route{
 		{Method: "GET", Path: "/s/:token", Handle: s.handle(Call.serveDownload),
 			Doc: doc{ID: "downloadShared", Text: "Download the contents of a link", More: "Several files come as one zip file. Send the link's password with HTTP Basic authentication and any user name.", With: with{endpoint.RangeParam, endpoint.SaveParam}, Gives: openapi.Body{Kind: "*/*"}, Ranges: true}},
 		{Method: "GET", Path: "/w/:token", Handle: s.handle(Call.linkPage), Refuse: errorPage,
@@ -59,4 +59,10 @@ func (s *Server) Routes() endpoint.Group {
 		{Method: "GET", Path: "/oembed", Handle: s.handle(Call.oEmbed),
 			Doc: doc{ID: "getEmbed", Text: "Get embed data for a link ([oEmbed](https://oembed.com))", With: with{openapi.Required(openapi.Query("url", "Address of the link's page", "")), openapi.Query("format", "`json`", []string{"json"}), openapi.Query("maxwidth", "Maximum width", 0), openapi.Query("maxheight", "Maximum height", 0)}, Gives: api.Embedded{}}},
 	}}
+}
+
+// pathParams describes the path parameters of these routes: see [endpoint.Group].
+var pathParams = map[string]string{
+	"s": "Secret part of a link",
+	"w": "Secret part of a link",
 }

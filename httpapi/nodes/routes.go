@@ -28,7 +28,7 @@ func (s *Server) Routes() []endpoint.Group {
 			Doc: doc{ID: "getWorkerStats", Text: "Get the status of the mesh and each node's conversions", More: "`strength` says how many nodes can fail, `findings` lists problems, and `storage` says how full the disks are.", Gives: api.WorkerStats{}}},
 		{Method: "GET", Path: "/workers/history", Right: auth.Anyone, Scope: auth.AnyScope, Handle: s.handle(call.workerHistory),
 			Doc: doc{ID: "getHistory", Text: "Get statistics for the last twelve hours", More: "At most 361 `moments`.", Gives: api.MomentList{}}},
-	}}, {Name: "Nodes", Routes: []endpoint.Route{
+	}}, {Name: "Nodes", PathParams: pathParams, Routes: []endpoint.Route{
 		{Method: "GET", Path: "/nodes", Right: auth.User, Scope: auth.AnyScope, Handle: s.handle(call.listNodes),
 			Doc: doc{ID: "listNodes", Text: "List the nodes of the mesh", More: "Administrators also see load, disks and versions.", Gives: api.NodeList{}}},
 		{Method: "PATCH", Path: "/nodes/:id", Right: auth.Admin, Scope: auth.All, Handle: s.handle(call.changeNode),
@@ -77,4 +77,10 @@ type call struct {
 
 func (s *Server) handle(serve func(call) error) func(endpoint.Request) error {
 	return func(c endpoint.Request) error { return serve(call{c, s}) }
+}
+
+// pathParams describes the path parameters of these routes: see [endpoint.Group].
+var pathParams = map[string]string{
+	"join-codes": "Id of a join code",
+	"nodes":      "Name or id of a node",
 }

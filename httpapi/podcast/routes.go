@@ -18,7 +18,7 @@ func New(s *links.Server) endpoint.Group {
 	handle := func(serve func(call) error) func(endpoint.Request) error {
 		return func(c endpoint.Request) error { return serve(call{links.Call{Request: c, Server: s}}) }
 	}
-	return endpoint.Group{Name: "Links", Public: true, Routes: []endpoint.Route{
+	return endpoint.Group{Name: "Links", PathParams: pathParams, Public: true, Routes: []endpoint.Route{
 		{Method: "GET", Path: "/w/:token/feed", Handle: handle(call.serveFeed),
 			Doc: doc{ID: "getFeed", Text: "Get a link as a podcast feed (RSS)", More: "Send the link's password with HTTP Basic authentication and any user name.", With: with{endpoint.RangeParam}, Gives: openapi.Body{Kind: "application/rss+xml", Value: ""}, Ranges: true}},
 		{Method: "GET", Path: "/w/:token/episodes/:name", Handle: handle(call.serveEpisode),
@@ -26,4 +26,10 @@ func New(s *links.Server) endpoint.Group {
 		{Method: "GET", Path: "/w/:token/covers/:name", Handle: handle(call.serveCover),
 			Doc: doc{ID: "getCover", Text: "Get a podcast cover, 1400 by 1400 pixels", Gives: openapi.Body{Kind: "image/jpeg"}}},
 	}}
+}
+
+// pathParams describes the path parameters of these routes: see [endpoint.Group].
+var pathParams = map[string]string{
+	"episodes": "File name from the podcast feed",
+	"covers":   "Image name from the podcast feed",
 }

@@ -21,7 +21,7 @@ import (
 func New(env endpoint.Env) endpoint.Group {
 	type doc = openapi.Operation
 	serve := func(c endpoint.Request) error { return call{c, env}.serve() }
-	return endpoint.Group{Name: "Apps", Public: true, Routes: []endpoint.Route{
+	return endpoint.Group{Name: "Apps", PathParams: pathParams, Public: true, Routes: []endpoint.Route{
 		{Method: "GET", Path: "/rest/*method", Handle: serve,
 			Doc: doc{ID: "askAsApp", Text: "Call the Subsonic API 1.16.1, for music apps", More: "Errors also have status 200. See `docs/apps.md` in the manual.", Gives: openapi.Body{Kind: "text/xml"}}},
 		{Method: "POST", Path: "/rest/*method", Handle: serve,
@@ -180,4 +180,9 @@ func (c call) respond(args url.Values, answer *Element, failed *Error) error {
 		c.SendText(XMLType, root.XML())
 	}
 	return nil
+}
+
+// pathParams describes the path parameters of these routes: see [endpoint.Group].
+var pathParams = map[string]string{
+	"rest": "Name of a call, such as `getAlbum.view`",
 }

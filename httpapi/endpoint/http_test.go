@@ -1,4 +1,4 @@
-package httpapi
+package endpoint
 
 import (
 	"strings"
@@ -17,7 +17,7 @@ func FuzzFileNames(f *testing.F) {
 		if err := state.CheckMediaName(clean); err != nil && clean != "" && clean != "." && clean != ".." {
 			t.Errorf("%q became %q: %v", name, clean, err)
 		}
-		if strings.ContainsAny(contentDisposition("inline", clean), "\r\n") {
+		if strings.ContainsAny(ContentDisposition("inline", clean), "\r\n") {
 			t.Errorf("%q breaks a header", clean)
 		}
 	})
