@@ -5,6 +5,7 @@ import (
 
 	"malla/cluster/state"
 	"malla/httpapi/api"
+	"malla/httpapi/items"
 	"malla/node/library"
 	"malla/node/library/catalog"
 )
@@ -33,8 +34,8 @@ func (c *call) albumOf(a state.Album) api.Album {
 	}
 	return api.Album{
 		Folder: folder, ID: a.ID, Title: a.Title, Artist: a.Artist, ArtistID: a.Key.ArtistKey().String(), Year: a.Year, Count: a.Count, Duration: a.Duration, Audiobook: catalog.IsBook(c.view, a.Cover),
-		Poster: posterFor(library.ImagesOf(c.view, a.Cover), catalog.OfAlbum, a.Cover), Owner: c.Library().OtherUserName(a.Key.Owner), CreatedAt: api.WireTime(a.Added),
-		Taste: userDataOf(c.Library().RatingOfSummary(&a)),
+		Poster: items.Poster(library.ImagesOf(c.view, a.Cover), catalog.OfAlbum, a.Cover), Owner: c.Library().OtherUserName(a.Key.Owner), CreatedAt: api.WireTime(a.Added),
+		Taste: items.UserData(c.Library().RatingOfSummary(&a)),
 	}
 }
 
@@ -57,8 +58,8 @@ func (c *call) listArtists() error {
 
 func (c *call) artistOf(a state.Album) api.Artist {
 	return api.Artist{
-		ID: a.Key.String(), Name: a.Artist, Albums: a.Albums, Songs: a.Count, Poster: posterFor(library.ImagesOf(c.view, a.Cover), catalog.OfArtist, a.Cover),
-		Owner: c.Library().OtherUserName(a.Key.Owner), Taste: userDataOf(c.Library().RatingOfSummary(&a)),
+		ID: a.Key.String(), Name: a.Artist, Albums: a.Albums, Songs: a.Count, Poster: items.Poster(library.ImagesOf(c.view, a.Cover), catalog.OfArtist, a.Cover),
+		Owner: c.Library().OtherUserName(a.Key.Owner), Taste: items.UserData(c.Library().RatingOfSummary(&a)),
 	}
 }
 

@@ -37,6 +37,7 @@ import (
 	"malla/httpapi/api"
 	"malla/httpapi/auth"
 	"malla/httpapi/endpoint"
+	"malla/httpapi/items"
 	"malla/httpapi/jobs"
 	"malla/httpapi/nodes"
 	"malla/httpapi/problem"
@@ -64,6 +65,7 @@ type API struct {
 	lastUsed     atomic.Int64 // when a user last sent a request, in Unix nanoseconds
 	active       *recentSet   // recently used sessions
 	players      *recentSet   // recent pairs of item and reader
+	items        *items.Presenter
 	jobs         *jobs.Server
 	nodes        *nodes.Server
 	texts        mediaJSONCache
@@ -113,7 +115,8 @@ func New(cfg Config) (*API, error) {
 	if cfg.Arrive == nil {
 		a.cfg.Arrive = a.defaultArrive
 	}
-	a.texts.wire, a.texts.folderVersion = a.mediaOf, func() uint64 {
+	a.items = &items.Presenter{View: cfg.State.View, Codecs: cfg.Codecs, Nodes: cfg.Mesh.Nodes, Nearby: cfg.Nearby, Now: cfg.Now}
+	a.texts.wire, a.texts.folderVersion = a.items.Media, func() uint64 {
 		v := cfg.State.View()
 		return max(v.PathsChanged(), v.WorksChanged(), catalog.Of(v).Version())
 	}

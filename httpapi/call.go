@@ -16,6 +16,7 @@ import (
 	"malla/httpapi/api"
 	"malla/httpapi/auth"
 	"malla/httpapi/endpoint"
+	"malla/httpapi/items"
 	"malla/httpapi/transfer"
 	"malla/node/uploads"
 )
@@ -36,7 +37,7 @@ type call struct {
 	mayWait   bool                                      // its upload may wait on this node
 	waits     *uploads.Waiting                          // set if it does
 
-	absences map[state.SourceID]absence // computed on first use
+	viewer *items.Viewer // created on first use
 }
 
 // run authenticates and authorizes the caller, then runs the handler.
@@ -197,4 +198,11 @@ func (c *call) ReadBody(limit int64) ([]byte, error) {
 		return nil, transfer.ErrTooSlow
 	}
 	return nil, state.Errorf(state.Invalid, "the request body is incomplete")
+}
+
+func (c *call) items() *items.Viewer {
+	if c.viewer == nil {
+		c.viewer = c.api.items.For(c)
+	}
+	return c.viewer
 }

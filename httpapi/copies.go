@@ -9,7 +9,7 @@ import (
 )
 
 func (c *call) fileCopies() error {
-	m, err := c.itemInScope("")
+	m, err := c.items().InScope("")
 	if err != nil {
 		return err
 	}

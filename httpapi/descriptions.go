@@ -7,6 +7,7 @@ import (
 
 	"malla/cluster/state"
 	"malla/httpapi/api"
+	"malla/httpapi/items"
 	"malla/node/library"
 	"malla/node/library/catalog"
 	"malla/node/library/sidecar"
@@ -37,7 +38,7 @@ func (c *call) describe() error {
 	}
 	if of == "" {
 		for _, film := range c.Library().Similar(&m, d.Genres) {
-			d.Similar = append(d.Similar, c.itemOf(film))
+			d.Similar = append(d.Similar, c.items().Item(film))
 		}
 	}
 	if m.Content.Kind == "video" {
@@ -50,7 +51,7 @@ func (c *call) describe() error {
 // addVideoDescription adds the artwork and the facts of a video, or of its series or season.
 func (c *call) addVideoDescription(d *api.Description, m *state.Media, of string) {
 	facts, images := catalog.SidecarsOf(c.view, m).Facts(of), library.ImagesOf(c.view, m)
-	d.Logo = artworkOf(images, m, catalog.Logo)
+	d.Logo = items.Artwork(images, m, catalog.Logo)
 	d.IDs, d.Collection, d.AgeRating = facts.IDs, facts.Collection, sidecar.AgeLabel(facts.AgeRating)
 	if facts.Score == 0 {
 		d.Ratings = nil
@@ -60,10 +61,10 @@ func (c *call) addVideoDescription(d *api.Description, m *state.Media, of string
 	switch of {
 	case "":
 		for _, film := range c.Library().Collection(m) {
-			d.InCollection = append(d.InCollection, c.itemOf(film))
+			d.InCollection = append(d.InCollection, c.items().Item(film))
 		}
 	case catalog.OfSeason:
-		d.Poster, d.Backdrop = seasonArtworkOf(images, m, ""), seasonArtworkOf(images, m, catalog.Backdrop)
+		d.Poster, d.Backdrop = items.SeasonArtwork(images, m, ""), items.SeasonArtwork(images, m, catalog.Backdrop)
 	}
 }
 

@@ -31,7 +31,7 @@ func inline(kind string) bool {
 
 // serveMedia sends the content of an item, or the requested range.
 func (c *call) serveMedia(m state.Media, how endpoint.SendOptions) error {
-	if err := c.checkAvailable(&m); err != nil {
+	if err := c.items().CheckAvailable(&m); err != nil {
 		return err
 	}
 	if m.Content.Blob.Size == 0 {

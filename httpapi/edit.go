@@ -31,7 +31,7 @@ func (c *call) editMedia() error {
 			return err
 		}
 	}
-	return c.SendJSON(c.itemOf(&m))
+	return c.SendJSON(c.items().Item(&m))
 }
 
 // editMany edits the listed items that still exist, and returns them.
@@ -46,7 +46,7 @@ func (c *call) editMany() error {
 	}
 	list := api.MediaList{Objects: []string{}, Items: []api.Media{}}
 	for _, m := range items {
-		list.Objects, list.Items = append(list.Objects, m.Name), append(list.Items, c.itemOf(&m))
+		list.Objects, list.Items = append(list.Objects, m.Name), append(list.Items, c.items().Item(&m))
 	}
 	return c.SendJSON(list)
 }

@@ -60,7 +60,7 @@ func (c *call) listFolder() error {
 		if m.Content.Kind == state.Sidecar {
 			answer.Files = append(answer.Files, c.placedFile(&m, below(f.Path, m.FileName())))
 		} else {
-			answer.Items = append(answer.Items, c.itemOf(&m))
+			answer.Items = append(answer.Items, c.items().Item(&m))
 		}
 	}
 	return c.SendJSON(answer)
@@ -71,7 +71,7 @@ func below(folder, name string) string { return strings.TrimPrefix(folder+"/"+na
 func (c *call) placedFile(m *state.Media, path string) api.PlacedFile {
 	f := api.PlacedFile{
 		ID: string(m.ID), Name: m.Name, Path: path, Kind: m.Content.Kind, Size: m.Content.Blob.Size, SHA256: m.Content.Blob.Checksum(),
-		LostAt: api.WireTime(c.view.LostSince(m)), AwayAt: api.WireTime(c.absent(m).since), InPlace: m.Source != "" && c.view.InPlace(m.Content.Blob.Ref), External: m.External(), Shelved: m.Shelved, Problem: library.ProblemOf(c.view, m),
+		LostAt: api.WireTime(c.view.LostSince(m)), AwayAt: api.WireTime(c.items().Absent(m).Since), InPlace: m.Source != "" && c.view.InPlace(m.Content.Blob.Ref), External: m.External(), Shelved: m.Shelved, Problem: library.ProblemOf(c.view, m),
 	}
 	if m.MissingAt != 0 {
 		f.MissingAt = api.WireTime(time.UnixMilli(m.MissingAt))

@@ -30,7 +30,7 @@ func (c *call) cardOf(card library.Card) (h api.HomeCard) {
 	case card.Playlist != nil:
 		h.Playlist = new(c.playlistOf(card.Playlist, false))
 	default:
-		h.Media = new(c.itemOf(card.File))
+		h.Media = new(c.items().Item(card.File))
 	}
 	return h
 }

@@ -9,11 +9,12 @@ import (
 
 	"malla/cluster/state"
 	"malla/httpapi/api"
+	"malla/httpapi/items"
 	"malla/node/library"
 )
 
 // wired tells items as an API does.
-var wired = (&API{cfg: Config{State: state.New(), Codecs: func(c state.Content) string { return c.Kind }}}).mediaOf
+var wired = (&items.Presenter{View: state.New().View, Codecs: func(c state.Content) string { return c.Kind }}).Media
 
 func TestItemsAreToldAsTheyAre(t *testing.T) {
 	texts := mediaJSONCache{wire: wired, folderVersion: func() uint64 { return 0 }}

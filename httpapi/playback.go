@@ -26,7 +26,7 @@ func (c *call) playback() error {
 		return how == library.Direct
 	})
 	if best.ID != m.ID {
-		answer.Version = new(c.itemOf(best))
+		answer.Version = new(c.items().Item(best))
 	}
 	for _, r := range reasons {
 		answer.Reasons = append(answer.Reasons, api.PlaybackReason(r))

@@ -131,10 +131,10 @@ func (c *call) playlistOf(p *state.Playlist, whole bool) api.Playlist {
 		wire.Count++
 		wire.Duration += m.Content.Duration
 		if whole {
-			wire.Entries = append(wire.Entries, api.Entry{ID: strconv.FormatUint(n, 10), Item: c.itemOf(m)})
+			wire.Entries = append(wire.Entries, api.Entry{ID: strconv.FormatUint(n, 10), Item: c.items().Item(m)})
 		}
 		if wire.Poster == "" && m.Looks.Has(state.Poster) {
-			wire.Poster = c.api.mediaOf(m).Poster
+			wire.Poster = c.api.items.Media(m).Poster
 		}
 		if k := m.StoredAlbumKey(); len(wire.Posters) < mosaicSize && wire.Count <= mosaicEntries && !pictured[k] {
 			if poster := endpoint.PosterPath(m, library.ImagesOf(c.view, m).Poster()); poster != "" {

@@ -14,64 +14,16 @@ import (
 
 	"malla/cluster/state"
 	"malla/httpapi/endpoint"
+	"malla/httpapi/items"
 	"malla/node/library"
 	"malla/node/library/catalog"
 )
 
 // File names in an item's preview pack.
 const (
-	posterPart   = "poster-%s.jpg"
-	thumbsPart   = "thumbs.vtt"
-	thumbPart    = "thumbs-%s.jpg"
-	waveformPart = "waveform.json"
+	posterPart = "poster-%s.jpg"
+	thumbPart  = "thumbs-%s.jpg"
 )
-
-// artworkOf returns the URL of a video's artwork of the given kind, or "" if it has none.
-func artworkOf(images library.Images, m *state.Media, kind string) string {
-	file := images.Artwork(kind)
-	if file == nil || !file.Looks.Has(state.Poster) {
-		return ""
-	}
-	return endpoint.PosterPath(m, file) + "&type=" + kind
-}
-
-// seasonArtworkOf is like artworkOf for the season of an episode. An empty kind means the poster.
-func seasonArtworkOf(images library.Images, m *state.Media, kind string) string {
-	file := images.Season(kind)
-	if file == nil {
-		return ""
-	}
-	address := endpoint.PosterPath(m, file) + "&of=" + catalog.OfSeason
-	if kind != "" {
-		address += "&type=" + kind
-	}
-	return address
-}
-
-// posterFor returns the URL of a collection's cover, by way of an item in it. Anyone who sees the
-// collection may read that item, but perhaps not the image file in its folder.
-func posterFor(images library.Images, collection string, m *state.Media) string {
-	address := endpoint.PosterPath(m, posterSource(images, collection))
-	if address != "" {
-		address += "&of=" + collection
-	}
-	return address
-}
-
-// posterSource returns the file whose image represents an item, or the collection that it is in.
-func posterSource(images library.Images, collection string) *state.Media {
-	var found *state.Media
-	switch collection {
-	case catalog.OfArtist, catalog.OfAlbum:
-		found = images.Of(collection)
-	case catalog.OfSeries:
-		found = images.Series()
-	}
-	if found != nil && found.Content.Kind == state.Sidecar {
-		return found
-	}
-	return images.Poster()
-}
 
 // posterSizes maps the allowed values of ?size= to sizes; "" is the default.
 var posterSizes = map[string]string{"": "320", "160": "160", "320": "320", "640": "640", "1280": "1280"}
@@ -117,20 +69,20 @@ func (c *call) ReadPoster(m *state.Media, size string) ([]byte, error) {
 // SendThumbs implements [endpoint.Downloads].
 func (c *call) SendThumbs(m state.Media, page string) error {
 	if page == "" {
-		return c.servePreview(m, thumbsPart, "text/vtt; charset=utf-8")
+		return c.servePreview(m, items.ThumbsPart, "text/vtt; charset=utf-8")
 	}
 	return c.servePreview(m, fmt.Sprintf(thumbPart, page), "image/jpeg")
 }
 
 // SendWaveform implements [endpoint.Downloads].
 func (c *call) SendWaveform(m state.Media) error {
-	return c.servePreview(m, waveformPart, "application/json")
+	return c.servePreview(m, items.WaveformPart, "application/json")
 }
 
 // resolvePoster resolves a poster request to a file, a part of its preview pack, and a content type.
 func (c *call) resolvePoster(m *state.Media, part, kind string) (state.Media, string, string) {
 	images := library.ImagesOf(c.view, m)
-	file, artwork := posterSource(images, c.Query("of")), c.Query("type")
+	file, artwork := items.PosterSource(images, c.Query("of")), c.Query("type")
 	if library.IsArtworkType(artwork) && m.Content.Kind == "video" {
 		file = cmp.Or(images.Artwork(artwork), m)
 	}
@@ -153,11 +105,11 @@ func (c *call) servePreview(m state.Media, part, kind string) error {
 	if strings.HasPrefix(part, "poster") {
 		m, part, kind = c.resolvePoster(&m, part, kind)
 	}
-	if part == waveformPart && m.Looks.Has(state.WaveformLater) {
+	if part == items.WaveformPart && m.Looks.Has(state.WaveformLater) {
 		m.Looks = c.awaitWaveform(m)
 	}
 	if !m.Looks.Has(part) {
-		if m.Looks.Wanted() || part == waveformPart && m.Looks.Has(state.WaveformLater) {
+		if m.Looks.Wanted() || part == items.WaveformPart && m.Looks.Has(state.WaveformLater) {
 			c.api.cfg.Wanted(m.ID)
 			return state.Errorf(state.NotFound, "this preview is not ready yet: try again in a moment")
 		}
@@ -168,9 +120,9 @@ func (c *call) servePreview(m state.Media, part, kind string) error {
 		return fmt.Errorf("read previews of %s: %w", m.ID, err)
 	}
 	switch {
-	case part == thumbsPart:
+	case part == items.ThumbsPart:
 		data = c.withThumbURLs(data)
-	case part == waveformPart && m.Within != nil:
+	case part == items.WaveformPart && m.Within != nil:
 		if data, err = cueTrackWaveform(data, m.Within); err != nil {
 			return fmt.Errorf("read the waveform of %s: %w", m.ID, err)
 		}

@@ -6,12 +6,9 @@ import (
 
 	"malla/cluster/state"
 	"malla/httpapi/api"
+	"malla/httpapi/items"
 	"malla/node/library"
 )
-
-func userDataOf(x state.Rating) api.Taste {
-	return api.Taste{FavouriteAt: api.WireTime(x.FavouriteAt), Rating: x.Rating, Plays: x.Plays, PlayedAt: x.PlayedAt(), LaterAt: api.WireTime(x.LaterAt)}
-}
 
 func (c *call) rateMedia() error { return c.rate(c.Param("ref"), library.User.Rate) }
 
@@ -29,7 +26,7 @@ func (c *call) rate(ref string, judge func(library.User, string, library.RatingC
 	if err != nil {
 		return err
 	}
-	return c.SendJSON(userDataOf(x))
+	return c.SendJSON(items.UserData(x))
 }
 
 // addPlay counts a play. It responds after the play is committed.
@@ -50,7 +47,7 @@ func (c *call) addPlay() error {
 		return err
 	}
 	c.Agreed(0)
-	return c.SendJSON(userDataOf(c.Library().RatingOf(&m)))
+	return c.SendJSON(items.UserData(c.Library().RatingOf(&m)))
 }
 
 const maxPlayedSeconds = 1e9 // seconds

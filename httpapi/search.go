@@ -41,7 +41,7 @@ func (c *call) searchTexts() error {
 	}
 	answer := api.QuoteList{Quotes: []api.Quote{}, Next: found.Next, Skipped: found.Skipped}
 	for _, q := range found.Found {
-		answer.Quotes = append(answer.Quotes, api.Quote{Media: c.itemOf(q.Item), Line: api.Line(q.Line)})
+		answer.Quotes = append(answer.Quotes, api.Quote{Media: c.items().Item(q.Item), Line: api.Line(q.Line)})
 	}
 	return c.SendJSON(answer)
 }

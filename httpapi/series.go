@@ -1,15 +1,10 @@
 package httpapi
 
 import (
-	"fmt"
-	"slices"
-	"strings"
-
-	"malla/cluster/state"
 	"malla/httpapi/api"
+	"malla/httpapi/items"
 	"malla/node/library"
 	"malla/node/library/catalog"
-	"malla/node/library/naming"
 )
 
 // listSeries lists series by title, or with ?sort=-created by newest episode.
@@ -32,7 +27,7 @@ func (c *call) listSeries() error {
 func (c *call) seriesOf(s *library.Series) api.Series {
 	one := api.Series{
 		ID: s.ID, Title: s.Title, Year: s.Year, Seasons: append([]int{}, s.Seasons()...), Episodes: len(s.Episodes), Seen: s.Seen,
-		Owner: c.Library().OtherUserName(s.Owner), CreatedAt: api.WireTime(s.Added()), Taste: userDataOf(c.view.Rating(c.UserID(), s.ID)),
+		Owner: c.Library().OtherUserName(s.Owner), CreatedAt: api.WireTime(s.Added()), Taste: items.UserData(c.view.Rating(c.UserID(), s.ID)),
 	}
 	for _, e := range s.Episodes {
 		if e.Main().Season <= 0 {
@@ -41,13 +36,13 @@ func (c *call) seriesOf(s *library.Series) api.Series {
 	}
 	first, images := s.First, library.ImagesOf(c.view, s.First)
 	if s.Next == first {
-		one.Next = new(c.api.mediaWith(c.view, first, images))
-		one.Next.Personal = c.personal(first)
+		one.Next = new(c.api.items.MediaWith(c.view, first, images))
+		one.Next.Personal = c.items().Personal(first)
 	} else if s.Next != nil {
-		one.Next = new(c.itemOf(s.Next))
+		one.Next = new(c.items().Item(s.Next))
 	}
-	one.Poster = posterFor(images, catalog.OfSeries, first)
-	one.Portrait, one.Backdrop = images.Series() != first, artworkOf(images, first, catalog.Backdrop)
+	one.Poster = items.Poster(images, catalog.OfSeries, first)
+	one.Portrait, one.Backdrop = images.Series() != first, items.Artwork(images, first, catalog.Backdrop)
 	if one.Owner == "" {
 		one.Folder, one.AgeRating = c.view.PathOfFolder(catalog.FolderOfSeries(c.view, first)), s.AgeRating(c.view)
 	}
@@ -65,41 +60,4 @@ func (c *call) editSeries() error {
 		return err
 	}
 	return c.SendJSON(c.seriesOf(s))
-}
-
-// setVideoFields sets the fields specific to videos: category, title, artwork, parts and episode.
-func setVideoFields(v *state.View, item *api.Media, m *state.Media, images library.Images) {
-	t, all := catalog.TitleOf(v, m), catalog.Of(v)
-	versions := t.Versions
-	if t.Part > 0 {
-		versions = slices.Concat([]string{fmt.Sprint("part ", t.Part)}, versions)
-	}
-	item.MinAge = m.MinAge
-	item.Shelf, item.Title, item.Version = t.Kind, t.Title, strings.Join(versions, ", ")
-	item.Backdrop, item.Landscape = artworkOf(images, m, catalog.Backdrop), artworkOf(images, m, catalog.Landscape)
-	if t.Year != 0 {
-		item.Year = t.Year
-	}
-	if video := all.Video(m.ID); video != nil && t.Kind == naming.HomeVideo {
-		item.Recorded = video.Recorded().Format("2006-01-02T15:04:05")
-	}
-	id := ""
-	if e := all.EntryOf(m.ID); e != nil {
-		id = all.IDWith(v, e, m)
-		for _, part := range e.PartsAfter(all.Video(m.ID)) {
-			item.Parts = append(item.Parts, string(part.ID))
-		}
-	}
-	if t.Kind != naming.Episode {
-		item.FilmID = id
-		return
-	}
-	item.Title, item.Series, item.SeriesID = t.Name, t.Title, id
-	if t.Season != naming.None {
-		item.Season = &t.Season
-	}
-	if t.Season != naming.None && id != "" {
-		item.SeasonID = catalog.SeasonID(id, t.Season)
-	}
-	item.Episode = max(t.Episode, 0)
 }

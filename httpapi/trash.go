@@ -51,7 +51,7 @@ func (c *call) listTrash() error {
 		case limit > 0 && len(list.Items) >= limit && x.Index != last: // keep the files of a folder, which share one log entry, on one page
 			list.Next = strconv.FormatUint(last, 10)
 		default:
-			item := c.api.mediaOf(&x.Media)
+			item := c.api.items.Media(&x.Media)
 			item.Path = x.Media.Path
 			item.Poster, item.Thumbs, item.Waveform = "", "", "" // previews are unavailable until it is restored
 			list.Items = append(list.Items, api.Trashed{Media: item, DeletedAt: api.WireTime(x.At), GoesAt: api.WireTime(x.Goes)})
@@ -84,7 +84,7 @@ func (c *call) restoreMedia() error {
 	if err != nil {
 		return err
 	}
-	return c.SendJSON(api.Restored{OK: true, Name: m.Name, ID: string(m.ID), Item: c.itemOf(&m)})
+	return c.SendJSON(api.Restored{OK: true, Name: m.Name, ID: string(m.ID), Item: c.items().Item(&m)})
 }
 
 // purgeMedia permanently deletes an item in the trash.

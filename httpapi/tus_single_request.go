@@ -43,7 +43,7 @@ func (c *call) importSingleRequest(size int64) error {
 	if now, there := c.view.File(m.ID); there {
 		m = now
 	}
-	body, err := json.Marshal(c.itemOf(&m))
+	body, err := json.Marshal(c.items().Item(&m))
 	if err != nil {
 		return err
 	}

@@ -74,7 +74,7 @@ func (c *call) upload() error {
 	if c.waits != nil {
 		return c.sendWaiting()
 	}
-	return c.SendJSON(api.Uploaded{OK: true, Name: m.Name, ID: string(m.ID), Item: c.api.mediaOf(&m)})
+	return c.SendJSON(api.Uploaded{OK: true, Name: m.Name, ID: string(m.ID), Item: c.api.items.Media(&m)})
 }
 
 // openFile finds the file in the form, and returns it with its name.
