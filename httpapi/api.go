@@ -40,6 +40,7 @@ import (
 	"malla/httpapi/items"
 	"malla/httpapi/jobs"
 	"malla/httpapi/nodes"
+	"malla/httpapi/playback"
 	"malla/httpapi/problem"
 	"malla/node/library"
 	"malla/node/library/catalog"
@@ -59,13 +60,13 @@ type API struct {
 	passwords    *auth.Passwords
 	links        *auth.Links
 	wrongSecrets auth.Seen // recently seen invalid secrets, by network
-	guests       *guests
 	sited        atomic.Pointer[site]
 	metrics      *metrics
 	lastUsed     atomic.Int64 // when a user last sent a request, in Unix nanoseconds
 	active       *recentSet   // recently used sessions
 	players      *recentSet   // recent pairs of item and reader
 	items        *items.Presenter
+	playback     *playback.Server
 	jobs         *jobs.Server
 	nodes        *nodes.Server
 	texts        mediaJSONCache
@@ -91,7 +92,7 @@ func New(cfg Config) (*API, error) {
 		return nil, err
 	}
 	var err error
-	a := &API{cfg: cfg, streams: newStreamLimit(), guests: newGuests()}
+	a := &API{cfg: cfg, streams: newStreamLimit()}
 	if a.proxies, err = auth.ParseProxies(cfg.TrustedProxies); err != nil {
 		return nil, fmt.Errorf("httpapi: Config.TrustedProxies %w", err)
 	}
@@ -170,6 +171,7 @@ func (a *API) serve(rt endpoint.Route) httprouter.Handle {
 		ans.route = rt.Path
 		err := a.waitStarted(r.Context(), rt)
 		c := &call{api: a, w: ans, r: r, params: params, refuse: rt.Refuse, view: a.cfg.State.View()}
+		c.Downloads = a.playback.For(c)
 		a.setIndex(w.Header(), c.view.Index())
 		if err == nil && !servedWhenIsolated[rt.Path] {
 			err = a.checkIsolation(c.view)

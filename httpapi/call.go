@@ -25,6 +25,8 @@ const proposeTime = endpoint.ProposeTime
 
 // A call is one request to a route, with the state needed to handle it.
 type call struct {
+	endpoint.Downloads
+
 	api       *API
 	w         *response
 	r         *http.Request

@@ -20,6 +20,7 @@ import (
 	"malla/httpapi/auth"
 	"malla/httpapi/jobs"
 	"malla/httpapi/nodes"
+	"malla/httpapi/playback"
 	"malla/httpapi/transfer"
 )
 
@@ -175,18 +176,6 @@ type Blobs interface {
 	Open(ctx context.Context, ref blobs.Ref) (blobs.Reader, error)
 }
 
-// Streams converts items that a player cannot play directly, to HLS or to a lower bit rate.
-type Streams interface {
-	// Open returns a part of the item's stream and its content type, as soon as the part is
-	// complete. The part is master.m3u8 or something that it references. burn is the image subtitle
-	// track to burn into the video, if any. A *state.Error can be shown to users;
-	// errors.ErrUnsupported means that no node can produce the part. The caller closes body.
-	Open(ctx context.Context, item state.Media, part, burn string) (body blobs.Reader, kind string, err error)
-	// Song returns an item's audio from the given second on, as MP3 of at most kilobits per second.
-	// Reading stops when ctx is done. Errors, including read errors, are as for Open.
-	Song(ctx context.Context, item state.Media, kilobits int, from float64) (blobs.Reader, error)
-}
-
 // A BackupFunc writes a backup of the current state and, if files is true, of the files that it
 // references. After an error, the output is not a valid backup.
 type BackupFunc func(ctx context.Context, w io.Writer, files bool) error
@@ -258,6 +247,7 @@ func ShellToken(tokenKey []byte, now time.Time) string { return auth.ShellToken(
 // Types used in Config that are defined in other packages.
 type (
 	Mesh         = nodes.Mesh
+	Streams      = playback.Streams
 	History      = nodes.History
 	Progress     = jobs.Progress
 	TaskProgress = api.TaskProgress

@@ -1,7 +1,6 @@
 package httpapi
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -66,28 +65,4 @@ func (c *call) addVideoDescription(d *api.Description, m *state.Media, of string
 	case catalog.OfSeason:
 		d.Poster, d.Backdrop = items.SeasonArtwork(images, m, ""), items.SeasonArtwork(images, m, catalog.Backdrop)
 	}
-}
-
-// Describe implements [endpoint.Downloads]. The owner's edits override the .nfo file, and that
-// overrides the item's tags.
-func (c *call) Describe(m *state.Media, of string) (d sidecar.Description, err error) {
-	if nfo, ok := library.NFOOf(c.view, m, of); ok {
-		data, err := c.readText(&nfo)
-		if err != nil {
-			return d, err
-		}
-		d = sidecar.Describe(data)
-		if nfo.Folder != "" {
-			if err := c.fillFromTMDB(&d, m, of); err != nil {
-				return d, err
-			}
-		}
-	}
-	if edited := m.Edited.Map()["genre"]; len(d.Genres) == 0 || edited != "" && of == "" {
-		d.Genres = state.SplitNames(m.Song().Genre)
-	}
-	if of == "" {
-		d.Plot = cmp.Or(m.Edited.Map()["description"], d.Plot, m.Tags()["description"])
-	}
-	return d, nil
 }

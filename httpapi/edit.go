@@ -3,6 +3,7 @@ package httpapi
 import (
 	"malla/cluster/state"
 	"malla/httpapi/api"
+	"malla/httpapi/endpoint"
 )
 
 func (c *call) editMedia() error {
@@ -37,7 +38,7 @@ func (c *call) editMedia() error {
 // editMany edits the listed items that still exist, and returns them.
 func (c *call) editMany() error {
 	var ask api.MediaChanges
-	if err := c.ReadLongJSON(&ask, maxPlaylistBody); err != nil {
+	if err := c.ReadLongJSON(&ask, endpoint.MaxListBody); err != nil {
 		return err
 	}
 	items, err := c.Library().EditAll(ask.Media, ask.Tags)

@@ -13,6 +13,7 @@ import (
 	"malla/httpapi/jobs"
 	"malla/httpapi/links"
 	"malla/httpapi/nodes"
+	"malla/httpapi/playback"
 	"malla/httpapi/podcast"
 	"malla/httpapi/s3"
 	"malla/httpapi/subsonic"
@@ -32,6 +33,10 @@ func (a *API) groups() []endpoint.Group {
 			return cfg.Library.Convert(ctx, m, ask)
 		},
 	}
+	a.playback = playback.New(playback.Config{
+		Env: env, Items: a.items, OpenBlob: cfg.Blobs.Open, Streams: cfg.Streams, SongAs: cfg.SongAs, StreamStatus: cfg.StreamStatus,
+		Tagged: cfg.Tagged, TaggedBefore: cfg.TaggedBefore, Wanted: cfg.Wanted, Started: a.metrics.streams.Inc, Playing: a.players.add,
+	})
 	people := &accounts.Server{
 		Env: env, Sessions: a.sessions, Cookies: a.cookies, Browsers: a.browsers, Passwords: a.passwords, SetupToken: cfg.SetupToken,
 		SignedIn:     func() { a.metrics.logins.Inc() },
@@ -49,6 +54,7 @@ func (a *API) groups() []endpoint.Group {
 		eventRoutes(),
 		meshRoutes(),
 		nodeRoutes(),
+		a.playback.Routes(),
 		a.jobs.Routes(),
 		a.jobs.AutomationRoutes(),
 		webhooks.New(env),

@@ -110,3 +110,8 @@ func (c *call) TrashKeep() (time.Duration, error) {
 	err := c.Refresh()
 	return c.Settings().TrashKeep, err
 }
+
+// Look reads a part of an item's preview pack, such as [state.Poster].
+func (a *API) Look(ctx context.Context, m *state.Media, part string) ([]byte, error) {
+	return a.playback.Preview(ctx, m, part)
+}

@@ -23,7 +23,7 @@ func (c *call) isPlaylistFile() bool {
 // importPlaylist creates a playlist from a file, and reports the entries that are not in the
 // library.
 func (c *call) importPlaylist() error {
-	data, err := c.ReadBody(maxPlaylistBody)
+	data, err := c.ReadBody(endpoint.MaxListBody)
 	if err != nil {
 		return err
 	}

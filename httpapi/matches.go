@@ -9,8 +9,6 @@ import (
 	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/node/library"
-	"malla/node/library/catalog"
-	"malla/node/library/sidecar"
 )
 
 // A SearchFunc searches TMDB for a title. kind is that of a [library.Subject].
@@ -73,28 +71,4 @@ func (c *call) chooseMatch() error {
 		return err
 	}
 	return c.SendJSON(ask)
-}
-
-// fillFromTMDB completes the description from a local .nfo file, which may have only an id, or be
-// release notes.
-func (c *call) fillFromTMDB(d *sidecar.Description, m *state.Media, of string) error {
-	nfo, ok := catalog.OnlineNFO(c.view, m, of)
-	if !ok {
-		return nil
-	}
-	data, err := c.readText(&nfo)
-	if err != nil {
-		return err
-	}
-	online := sidecar.Describe(data)
-	d.Plot, d.Tagline, d.AgeRating = cmp.Or(d.Plot, online.Plot), cmp.Or(d.Tagline, online.Tagline), cmp.Or(d.AgeRating, online.AgeRating)
-	d.Genres, d.Ratings, d.People = orList(d.Genres, online.Genres), orList(d.Ratings, online.Ratings), orList(d.People, online.People)
-	return nil
-}
-
-func orList[T any](list, fallback []T) []T {
-	if len(list) > 0 {
-		return list
-	}
-	return fallback
 }

@@ -11,8 +11,6 @@ import (
 	"malla/node/library"
 )
 
-const maxPlaylistBody = 1 << 20 // bytes
-
 func (c *call) listPlaylists() error {
 	list := api.PlaylistList{Playlists: []api.Playlist{}}
 	for p := range c.Library().Playlists() {
@@ -34,7 +32,7 @@ func (c *call) addPlaylist() error {
 		return c.importPlaylist()
 	}
 	var ask api.NewPlaylist
-	if err := c.ReadLongJSON(&ask, maxPlaylistBody); err != nil {
+	if err := c.ReadLongJSON(&ask, endpoint.MaxListBody); err != nil {
 		return err
 	}
 	p, err := c.newPlaylist(ask)
@@ -67,7 +65,7 @@ func (c *call) sendPlaylistJSON(p *state.Playlist, missing []string) error {
 
 func (c *call) changePlaylist() error {
 	var ask api.PlaylistChange
-	if err := c.ReadLongJSON(&ask, maxPlaylistBody); err != nil {
+	if err := c.ReadLongJSON(&ask, endpoint.MaxListBody); err != nil {
 		return err
 	}
 	change := state.EditPlaylist{ID: state.PlaylistID(c.Param("id")), Owner: c.UserID(), At: c.api.cfg.Now().UTC()}

@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"time"
 
-	"malla/blobs"
 	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/httpapi/auth"
@@ -30,7 +29,6 @@ func (c *call) Problem(err error) *api.Problem { return problem.Of(c.bodyError(e
 func (c *call) Caller() auth.Caller            { return c.caller }
 func (c *call) View() *state.View              { return c.view }
 func (c *call) SameOrigin() bool               { return c.api.site().origin.Check(c.r) == nil }
-func (c *call) TakeTurn() (func(), error)      { return c.api.guests.tag(c.r.Context(), c.guest()) }
 
 func (c *call) SendContent(data []byte) {
 	http.ServeContent(&problem.Writer{ResponseWriter: c.w, RequestID: c.ID()}, endpoint.OneRange(c.r), "", time.Time{}, bytes.NewReader(data))
@@ -76,57 +74,6 @@ func (c *call) MayChange() error {
 		return state.Errorf(state.Denied, "this app has read-only access: create another app password that can change files")
 	}
 	return nil
-}
-
-func (c *call) Open(ref blobs.Ref) (blobs.Reader, error) {
-	return c.api.cfg.Blobs.Open(c.r.Context(), ref)
-}
-
-// orApp fills in the access check for an app, if how has none.
-func (c *call) orApp(m *state.Media, how endpoint.SendOptions) endpoint.SendOptions {
-	if how.Allowed == nil {
-		how.Allowed = c.appMay(m.ID)
-	}
-	return how
-}
-
-func (c *call) SendFile(m state.Media, how endpoint.SendOptions) error {
-	return c.serveMedia(m, c.orApp(&m, how))
-}
-
-func (c *call) OpenAudio(m state.Media, format *string, kilobits int, from float64) (audio blobs.Reader, err error) {
-	switch cfg := &c.api.cfg; {
-	case cfg.SongAs != nil:
-		audio, err = cfg.SongAs(c.r.Context(), m, *format, kilobits, from)
-	case cfg.Streams != nil:
-		*format = "mp3"
-		audio, err = cfg.Streams.Song(c.r.Context(), m, kilobits, from)
-	default:
-		return nil, errNoStreams
-	}
-	if err != nil {
-		return nil, streamProblem(err)
-	}
-	return audio, nil
-}
-
-func (c *call) SendAudio(m state.Media, audio blobs.Reader, how endpoint.SendOptions) error {
-	first := readsFromStart(endpoint.OneRange(c.r))
-	if first { // read one byte first: once the headers are sent, the app cannot be told about an error
-		if _, err := io.ReadFull(audio, make([]byte, 1)); err != nil {
-			return streamProblem(err)
-		}
-		if _, err := audio.Seek(0, io.SeekStart); err != nil {
-			return err
-		}
-	}
-	c.mediaHeaders(m, how)
-	c.w.Header().Set("ETag", `"`+how.ETag+`"`)
-	err := c.serveBytes(m, audio, m.CreatedAt, c.orApp(&m, how))
-	if first && err == nil {
-		c.api.metrics.streams.Inc()
-	}
-	return err
 }
 
 func (c *call) PacedWriter(allowed func(*state.View) bool) *transfer.Writer {

@@ -7,7 +7,6 @@ import (
 	"malla/httpapi/auth"
 	"malla/httpapi/endpoint"
 	"malla/httpapi/openapi"
-	"malla/node/library/catalog"
 )
 
 var letterParam = openapi.Query("letter", "Start at this letter, from `a` to `z`. The order must be by title or artist", "")
@@ -31,25 +30,11 @@ func fileRoutes() endpoint.Group {
 				openapi.Repeated(openapi.Query("ref", "Only files with this name, file name, path, id or id prefix. Repeat it for several", "")),
 				params.audiobook, params.favourite, params.genre, openapi.Query("lost", "`true`: only damaged files, parts of which are missing from all disks", false),
 			}, Gives: api.MediaList{}}},
-		{Method: "GET", Path: "/media/:ref", Right: auth.Link, Scope: auth.Read, Handle: handle((*call).readMedia),
-			Doc: doc{ID: "downloadMedia", Text: "Download a file", With: with{params.bytes, params.save}, Gives: openapi.Body{Kind: "*/*"}, Ranges: true}},
 		{Method: "DELETE", Path: "/media/:ref", Right: auth.User, Scope: auth.All, Handle: handle((*call).deleteMedia),
 			Doc: doc{ID: "deleteMedia", Text: "Delete a file", More: "It stays in the trash until `goes_at`.", Gives: api.Deleted{}}},
 		{Method: "GET", Path: "/media/:ref/info", Right: auth.User, Scope: auth.Read | auth.Upload, Handle: handle((*call).mediaInfo),
 			Doc: doc{ID: "getMedia", Text: "Get the details of a file", More: "`type` and `codecs` are for `canPlayType`.",
 				With: with{openapi.Query("film", "If the file is gone, get another version instead. Send its `film_id`, or else its `id`", "")}, Gives: api.Media{}}},
-		{Method: "GET", Path: "/media/:ref/poster", Right: auth.Link, Scope: auth.Read, Handle: handle(withItem((*call).poster)),
-			Doc: doc{ID: "getPoster", Text: "Get the cover of a song or the poster of a video", With: with{params.size, openapi.Query("of", "Get the image of its `album`, `artist`, `series` or `season` instead", []string{catalog.OfAlbum, catalog.OfArtist, catalog.OfSeries, catalog.OfSeason}), openapi.Query("type", "Other artwork of a video: `backdrop`, `landscape`, or `logo`, which is a PNG", []string{catalog.Backdrop, catalog.Landscape, catalog.Logo})}, Gives: []openapi.Body{{Kind: "image/jpeg"}, {Kind: "image/png"}}}},
-		{Method: "GET", Path: "/media/:ref/thumbs.vtt", Right: auth.Link, Scope: auth.Read, Handle: handle(withItem((*call).thumbs)),
-			Doc: doc{ID: "getThumbs", Text: "Get the thumbnail index of a video", More: "As WebVTT with `#xywh=`.", Gives: openapi.Body{Kind: "text/vtt", Value: ""}}},
-		{Method: "GET", Path: "/media/:ref/thumbs/:n", Right: auth.Link, Scope: auth.Read, Handle: handle(withItem((*call).thumbs)),
-			Doc: doc{ID: "getThumb", Text: "Get a sprite sheet of up to 100 thumbnails", Gives: openapi.Body{Kind: "image/jpeg"}}},
-		{Method: "GET", Path: "/media/:ref/waveform.json", Right: auth.Link, Scope: auth.Read, Handle: handle(withItem((*call).SendWaveform)),
-			Doc: doc{ID: "getWaveform", Text: "Get the waveform of a file", More: "`peaks` always has 800 numbers, from 0 to 255 (the loudest).", Gives: api.Waveform{}}},
-		{Method: "GET", Path: "/media/:ref/hls/*part", Right: auth.Link, Scope: auth.Read, Handle: handle((*call).hls),
-			Doc: doc{ID: "streamMedia", Text: "Stream a file as HLS", More: "For players that cannot play the file itself. Start with `master.m3u8`.", With: append(endpoint.StreamParams, params.bytes), Gives: endpoint.StreamBodies, Ranges: true}},
-		{Method: "GET", Path: "/media/:ref/words", Right: auth.User, Scope: auth.Read, Handle: handle((*call).songLyrics),
-			Doc: doc{ID: "getWords", Text: "Get the lyrics of a song", More: "From a sidecar file, `song.lrc` or `song.txt`, or else from the song's tags.", Gives: api.Words{}}},
 		{Method: "GET", Path: "/media/:ref/description", Right: auth.User, Scope: auth.Read, Handle: handle((*call).describe),
 			Doc: doc{ID: "getDescription", Text: "Get plot, genres, people and ratings", More: "From an `.nfo` file, or else from its tags.", With: with{openapi.Query("of", "Describe its `series`, `season`, `album` or `artist`", describable)}, Gives: api.Description{}}},
 		{Method: "GET", Path: "/media/:ref/matches", Right: auth.User, Scope: auth.All, Handle: handle((*call).listMatches),
@@ -65,12 +50,6 @@ func fileRoutes() endpoint.Group {
 			Doc: doc{ID: "getCopies", Text: "Check whether a file has enough copies", More: "Asks the nodes that should have it. With several zones, `zones` lists those that have it.", Gives: api.FileLocations{}}},
 		{Method: "GET", Path: "/media/:ref/versions", Right: auth.User, Scope: auth.Read, Handle: handle((*call).listVersions),
 			Doc: doc{ID: "listVersions", Text: "List the versions of a song or video", More: "The one that lists show comes first.", Gives: api.MediaList{}}},
-		{Method: "GET", Path: "/media/:ref/playback", Right: auth.User, Scope: auth.Read, Handle: handle((*call).playback),
-			Doc: doc{ID: "getPlayback", Text: "Check whether a file is converted for your player, why, and how fast", More: "`speed` is measured by the node that streams it to you.", With: with{openapi.Query("supports", "Containers and codecs that your player supports, such as `video/mp4,h264,aac`", ""), openapi.Query("quality", "The quality being played, such as `v720`", "")}, Gives: api.Playback{}}},
-		{Method: "GET", Path: "/media/:ref/segments", Right: auth.User, Scope: auth.Read, Handle: handle((*call).listSegments),
-			Doc: doc{ID: "listSegments", Text: "List the intro and credits of a video", More: "They come from chapter titles. Intros are also detected in the background, by comparing the episodes of a season.", Gives: api.MediaSegments{}}},
-		{Method: "POST", Path: "/media/:ref/url", Right: auth.User, Scope: auth.Read, Handle: handle((*call).signMedia),
-			Doc: doc{ID: "signMedia", Text: "Create a signed address", More: "The address gives access to the file without a token, until `expires_at` or until the session or token that created it ends. `device_url` is the same address for a TV or a speaker, which cannot use `localhost`.", With: with{openapi.Query("minutes", "Minutes until it expires: up to 240, or for long items twice their length plus an hour. The default is the maximum", 0)}, Gives: api.SignedURL{}}},
 		{Method: "PATCH", Path: "/media", Right: auth.User, Scope: auth.All, Handle: handle((*call).editMany),
 			Doc: doc{ID: "editManyMedia", Text: "Edit the tags of several files", More: "`media` is a list of names, paths or ids. The response lists the files that exist.", Takes: api.MediaChanges{Media: []string{"song.mp3"}, Tags: map[string]*string{"album": new("One")}}, Gives: api.MediaList{}}},
 		{Method: "PATCH", Path: "/media/:ref", Right: auth.User, Scope: auth.All, Handle: handle((*call).editMedia),
@@ -85,10 +64,6 @@ func fileRoutes() endpoint.Group {
 			Doc: doc{ID: "setTaste", Text: "Mark a file as a favourite, or rate it", More: "`rating` is from 1 to 100; 0 removes it. `later` saves the file for later.", Takes: api.TasteChange{Favourite: new(true), Rating: new(80)}, Gives: api.Taste{}}},
 		{Method: "POST", Path: "/media/:ref/plays", Right: auth.User, Scope: auth.All | auth.Play, Handle: handle((*call).addPlay),
 			Doc: doc{ID: "addPlay", Text: "Record a play", More: "`at` is when playback started. Repeats of a request count once, so you can safely retry until you get a response. `seconds` is how much you played: a song counts after half its length or four minutes, and a film at its credits. Without `seconds`, the play always counts.", Takes: api.NewPlay{Seconds: new(180.0)}, Gives: api.Taste{}}},
-		{Method: "GET", Path: "/archive", Right: auth.User, Scope: auth.Read, Handle: handle((*call).archive),
-			Doc: doc{ID: "downloadArchive", Text: "Download several files as one zip file", With: with{openapi.Repeated(openapi.Query("media", "Name, path or id of a file. Repeat it for several", "")), openapi.Query("album", "Id of an album", ""), openapi.Query("playlist", "Id of a playlist", ""), openapi.Query("folder", "Path of a folder, with everything in it", ""), openapi.Query("owner", "Name of the folder's owner, if it is not yours", "")}, Gives: openapi.Body{Kind: "application/zip"}}},
-		{Method: "POST", Path: "/archive", Right: auth.User, Scope: auth.Read, Handle: handle((*call).archive),
-			Doc: doc{ID: "downloadLongArchive", Text: "Download a zip file, with a long list of files sent as a form", Takes: openapi.Body{Kind: "application/x-www-form-urlencoded", Value: archiveForm{Media: []string{"song.mp3"}}}, Gives: openapi.Body{Kind: "application/zip"}}},
 		{Method: "POST", Path: "/upload", Right: auth.User, Scope: auth.Upload, Handle: handle((*call).upload),
 			Doc: doc{ID: "uploadMedia", Text: "Upload a file", More: "Send a form with the part `file`. If the name is taken, the file is saved as `name (2).ext`. If you already have an identical file, the response is that file.", Accepted: api.OfflineUpload{}, With: with{params.prefer, openapi.Query("replace", "`true`: replace the file with the same name and move it to the trash. A different recording gets a new id", false)}, Takes: openapi.Body{Kind: "multipart/form-data", Value: uploadForm{}}, Gives: api.Uploaded{}}},
 	}}

@@ -33,7 +33,7 @@ func (c *call) searchTexts() error {
 			if part != "" {
 				return c.api.Look(ctx, m, part)
 			}
-			return c.api.readText(ctx, m)
+			return c.api.playback.Text(ctx, m)
 		},
 	})
 	if err != nil {

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"malla/cluster/state"
+	"malla/cluster/tracing"
 	"malla/httpapi/auth"
 	"malla/httpapi/endpoint"
 )
@@ -52,4 +53,10 @@ func (c *call) checkThrottle(t interface {
 // setupOpen reports whether the mesh is waiting for its first administrator.
 func (a *API) setupOpen(view *state.View) bool {
 	return a.cfg.SetupToken != nil && !view.HasAdmin()
+}
+
+// AsGuest marks the rest of the call as work for a guest.
+func (c *call) AsGuest(link *state.Share) {
+	who := tracing.Guest{Link: string(link.ID), Visitor: c.api.links.NetworkPseudonym(&state.Share{}, c.Network())}
+	c.r = c.r.WithContext(tracing.WithGuest(c.r.Context(), who))
 }

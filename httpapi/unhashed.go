@@ -1,9 +1,7 @@
 package httpapi
 
 import (
-	"net/http"
 	"slices"
-	"strings"
 	"time"
 
 	"malla/blobs"
@@ -75,14 +73,4 @@ func (c *call) hashBeforeRemoval(id state.SourceID) error {
 			})
 		})
 	}
-}
-
-// contentTag returns the ETag of a file's own bytes. A download that began before the file was hashed keeps its tag.
-func contentTag(m *state.Media, h http.Header) string {
-	for _, sent := range slices.Concat(h.Values("If-Range"), h.Values("If-Match")) {
-		if ref, err := blobs.ParseRef(strings.Trim(sent, `"`)); err == nil && ref.IsProvisional() && m.Had(ref) {
-			return ref.String()
-		}
-	}
-	return m.Content.Blob.SHA256.String()
 }

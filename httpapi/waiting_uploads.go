@@ -182,9 +182,8 @@ func (c *call) downloadWaiting(w uploads.Waiting) error {
 		return err
 	}
 	defer body.Close()
-	file, how := state.Media{ID: w.ID, Name: w.Name}, endpoint.SendOptions{Allowed: func(*state.View) bool { return c.StillSignedIn() }}
-	c.mediaHeaders(file, how)
-	return c.serveBytes(file, body, w.Since, how)
+	file, how := state.Media{ID: w.ID, Name: w.Name}, endpoint.SendOptions{Changed: w.Since, Allowed: func(*state.View) bool { return c.StillSignedIn() }}
+	return c.SendBlob(file, body, how)
 }
 
 func (c *call) retryWaiting(w uploads.Waiting) error {

@@ -19,6 +19,8 @@ const (
 	// playlist.
 	PlaylistType = "application/vnd.apple.mpegurl"
 	MasterPart   = "master.m3u8"
+	// MaxListBody is the size limit of a request that lists files, in bytes.
+	MaxListBody = 1 << 20
 	// ProposeTime is how long a request waits for a commit.
 	ProposeTime = 5 * time.Second
 )

@@ -83,8 +83,6 @@ type Session interface {
 	Try(g Guess, recalled func() bool, check func() (bool, error)) (bool, error)
 	// AsGuest applies the limits of a public link to the rest of the request.
 	AsGuest(link *state.Share)
-	// TakeTurn waits until a guest may start CPU-heavy work.
-	TakeTurn() (done func(), err error)
 
 	Caller() auth.Caller
 	UserID() state.UserID
@@ -119,6 +117,8 @@ type State interface {
 // Downloads reads and sends files. The protocol must have checked the caller's access.
 type Downloads interface {
 	SendFile(m state.Media, how SendOptions) error
+	// SendBlob sends content that is not in the library under the name of file. how must have Allowed.
+	SendBlob(file state.Media, body blobs.Reader, how SendOptions) error
 	// OpenAudio transcodes an item's audio as it is read. It sets format to MP3 if this node cannot
 	// encode another. SendAudio sends the result.
 	OpenAudio(m state.Media, format *string, kilobits int, from float64) (blobs.Reader, error)
@@ -136,6 +136,8 @@ type Downloads interface {
 	Describe(m *state.Media, of string) (sidecar.Description, error)
 	Lyrics(m *state.Media) (lines []sidecar.Line, timed bool, err error)
 	Open(ref blobs.Ref) (blobs.Reader, error)
+	// TakeTurn waits until a guest may start CPU-heavy work.
+	TakeTurn() (done func(), err error)
 }
 
 // Uploads adds files to a library.

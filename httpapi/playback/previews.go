@@ -1,4 +1,4 @@
-package httpapi
+package playback
 
 import (
 	"archive/zip"
@@ -30,11 +30,11 @@ var posterSizes = map[string]string{"": "320", "160": "160", "320": "320", "640"
 
 // withItem wraps a handler that shows something about an item. The caller must have access to the
 // item by token or by signed URL.
-func withItem(show func(*call, state.Media) error) func(*call) error {
-	return func(c *call) (err error) {
+func withItem(show func(call, state.Media) error) func(call) error {
+	return func(c call) (err error) {
 		var m state.Media
-		if c.caller.Linked {
-			m, err = c.api.links.Verify(c.view, state.MediaID(c.Param("ref")), c.r.URL.Query())
+		if c.Caller().Linked {
+			m, err = c.Env.Links.Verify(c.View(), state.MediaID(c.Param("ref")), c.R().URL.Query())
 		} else {
 			m, err = c.Library().Item(c.Param("ref"))
 		}
@@ -45,12 +45,12 @@ func withItem(show func(*call, state.Media) error) func(*call) error {
 	}
 }
 
-func (c *call) poster(m state.Media) error { return c.SendPoster(m, c.Query("size")) }
+func (c call) poster(m state.Media) error { return c.SendPoster(m, c.Query("size")) }
 
-func (c *call) thumbs(m state.Media) error { return c.SendThumbs(m, c.Param("n")) }
+func (c call) thumbs(m state.Media) error { return c.SendThumbs(m, c.Param("n")) }
 
 // SendPoster implements [endpoint.Downloads].
-func (c *call) SendPoster(m state.Media, size string) error {
+func (c call) SendPoster(m state.Media, size string) error {
 	size, ok := posterSizes[size]
 	if !ok {
 		return state.InvalidField("size", "must be 160, 320, 640 or 1280")
@@ -62,12 +62,12 @@ func (c *call) SendPoster(m state.Media, size string) error {
 }
 
 // ReadPoster implements [endpoint.Downloads].
-func (c *call) ReadPoster(m *state.Media, size string) ([]byte, error) {
-	return c.ReadPreview(library.ArtworkOf(c.view, m), fmt.Sprintf(posterPart, size))
+func (c call) ReadPoster(m *state.Media, size string) ([]byte, error) {
+	return c.ReadPreview(library.ArtworkOf(c.View(), m), fmt.Sprintf(posterPart, size))
 }
 
 // SendThumbs implements [endpoint.Downloads].
-func (c *call) SendThumbs(m state.Media, page string) error {
+func (c call) SendThumbs(m state.Media, page string) error {
 	if page == "" {
 		return c.servePreview(m, items.ThumbsPart, "text/vtt; charset=utf-8")
 	}
@@ -75,13 +75,13 @@ func (c *call) SendThumbs(m state.Media, page string) error {
 }
 
 // SendWaveform implements [endpoint.Downloads].
-func (c *call) SendWaveform(m state.Media) error {
+func (c call) SendWaveform(m state.Media) error {
 	return c.servePreview(m, items.WaveformPart, "application/json")
 }
 
 // resolvePoster resolves a poster request to a file, a part of its preview pack, and a content type.
-func (c *call) resolvePoster(m *state.Media, part, kind string) (state.Media, string, string) {
-	images := library.ImagesOf(c.view, m)
+func (c call) resolvePoster(m *state.Media, part, kind string) (state.Media, string, string) {
+	images := library.ImagesOf(c.View(), m)
 	file, artwork := items.PosterSource(images, c.Query("of")), c.Query("type")
 	if library.IsArtworkType(artwork) && m.Content.Kind == "video" {
 		file = cmp.Or(images.Artwork(artwork), m)
@@ -93,7 +93,7 @@ func (c *call) resolvePoster(m *state.Media, part, kind string) (state.Media, st
 		part, kind = library.LogoPart, "image/png"
 	}
 	if part == library.LargePart(file.FileName()) && !file.Looks.Has(part) {
-		c.api.cfg.Wanted(file.ID) // its previews were generated before it was renamed
+		c.Wanted(file.ID) // its previews were generated before it was renamed
 	}
 	if part == library.WidePart && !file.Looks.Has(part) {
 		part = fmt.Sprintf(posterPart, "640")
@@ -101,7 +101,7 @@ func (c *call) resolvePoster(m *state.Media, part, kind string) (state.Media, st
 	return *file, part, kind
 }
 
-func (c *call) servePreview(m state.Media, part, kind string) error {
+func (c call) servePreview(m state.Media, part, kind string) error {
 	if strings.HasPrefix(part, "poster") {
 		m, part, kind = c.resolvePoster(&m, part, kind)
 	}
@@ -110,7 +110,7 @@ func (c *call) servePreview(m state.Media, part, kind string) error {
 	}
 	if !m.Looks.Has(part) {
 		if m.Looks.Wanted() || part == items.WaveformPart && m.Looks.Has(state.WaveformLater) {
-			c.api.cfg.Wanted(m.ID)
+			c.Wanted(m.ID)
 			return state.Errorf(state.NotFound, "this preview is not ready yet: try again in a moment")
 		}
 		return state.Errorf(state.NotFound, "the file has no such image or waveform")
@@ -127,7 +127,7 @@ func (c *call) servePreview(m state.Media, part, kind string) error {
 			return fmt.Errorf("read the waveform of %s: %w", m.ID, err)
 		}
 	}
-	h := c.w.Header()
+	h := c.W().Header()
 	h.Set("Content-Type", kind)
 	h.Set("Content-Security-Policy", "default-src 'none'; sandbox")
 	h.Set("ETag", `"`+m.Looks.Pack.Ref.Short()+"-"+part+`"`)
@@ -135,18 +135,18 @@ func (c *call) servePreview(m state.Media, part, kind string) error {
 	if c.Query("v") == m.Looks.Pack.Ref.Short() {
 		h.Set("Cache-Control", "private, max-age=31536000, immutable")
 	}
-	if c.caller.Linked {
-		endpoint.AllowAllOrigins(c.w.Header())
+	if c.Caller().Linked {
+		endpoint.AllowAllOrigins(c.W().Header())
 	}
 	c.SendContent(data)
 	return nil
 }
 
 // awaitWaveform has the waveform of a served song made, and returns the previews once they have it, or after a while.
-func (c *call) awaitWaveform(m state.Media) state.Previews {
+func (c call) awaitWaveform(m state.Media) state.Previews {
 	const patience = 10 * time.Second
-	c.api.cfg.Wanted(m.ID)
-	view := c.api.env.Await(c.r.Context(), patience, func(v *state.View) bool {
+	c.Wanted(m.ID)
+	view := c.Env.Await(c.R().Context(), patience, func(v *state.View) bool {
 		now, _ := v.File(m.ID)
 		return !now.Looks.Has(state.WaveformLater)
 	})
@@ -181,13 +181,13 @@ func cueTrackWaveform(whole []byte, w *state.CueTrack) ([]byte, error) {
 const maxPreviewSize = 8 << 20
 
 // ReadPreview implements [endpoint.Downloads].
-func (c *call) ReadPreview(m *state.Media, part string) ([]byte, error) {
-	return c.api.Look(c.r.Context(), m, part)
+func (c call) ReadPreview(m *state.Media, part string) ([]byte, error) {
+	return c.Preview(c.R().Context(), m, part)
 }
 
-// Look reads a part of an item's preview pack, such as [state.Poster].
-func (a *API) Look(ctx context.Context, m *state.Media, part string) ([]byte, error) {
-	pack, err := a.cfg.Blobs.Open(ctx, m.Looks.Pack.Ref)
+// Preview reads a part of an item's preview pack, such as [state.Poster].
+func (s *Server) Preview(ctx context.Context, m *state.Media, part string) ([]byte, error) {
+	pack, err := s.OpenBlob(ctx, m.Looks.Pack.Ref)
 	if err != nil {
 		return nil, err
 	}
@@ -227,9 +227,9 @@ var thumbName = regexp.MustCompile(`(?m)^thumbs-(\d+)\.jpg`)
 
 // withThumbURLs replaces the image names in a thumbnail list with URLs. They repeat the request's
 // query, because a client with a signed URL needs it for the images too.
-func (c *call) withThumbURLs(list []byte) []byte {
+func (c call) withThumbURLs(list []byte) []byte {
 	query := ""
-	if q := c.r.URL.Query().Encode(); q != "" {
+	if q := c.R().URL.Query().Encode(); q != "" {
 		query = "?" + q
 	}
 	return thumbName.ReplaceAllFunc(list, func(name []byte) []byte {

@@ -1,4 +1,4 @@
-package httpapi
+package playback
 
 import (
 	"bytes"
@@ -15,13 +15,13 @@ import (
 const externalAudioPrefix = "d-"
 
 // withExternalAudio adds external audio tracks to the master playlist of a video that has its own audio.
-func (c *call) withExternalAudio(master []byte, film *state.Media) []byte {
+func (c call) withExternalAudio(master []byte, film *state.Media) []byte {
 	first := bytes.Index(master, []byte("#EXT-X-STREAM-INF"))
 	if first < 0 || !bytes.Contains(master, []byte(`AUDIO="sound"`)) {
 		return master
 	}
 	out := bytes.Clone(master[:first])
-	for _, d := range library.AudioTracks(c.view, film) {
+	for _, d := range library.AudioTracks(c.View(), film) {
 		language := ""
 		if d.Language != "" {
 			language = fmt.Sprintf(`,LANGUAGE="%s"`, d.Language)
@@ -34,11 +34,11 @@ func (c *call) withExternalAudio(master []byte, film *state.Media) []byte {
 
 // fileOfPart maps a part of a video's stream to its source file and to the part's name in that
 // file's own stream. Access to the video includes its external audio tracks.
-func (c *call) fileOfPart(film *state.Media, part string) (file state.Media, own string, err error) {
+func (c call) fileOfPart(film *state.Media, part string) (file state.Media, own string, err error) {
 	if !strings.HasPrefix(part, externalAudioPrefix) {
 		return *film, part, nil
 	}
-	for _, d := range library.AudioTracks(c.view, film) {
+	for _, d := range library.AudioTracks(c.View(), film) {
 		name, track := externalAudioPrefix+string(d.File.ID), fmt.Sprint("a", d.Stream.Index)
 		if part == name+".m3u8" {
 			return d.File, track + ".m3u8", nil

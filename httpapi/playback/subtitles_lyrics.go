@@ -1,4 +1,4 @@
-package httpapi
+package playback
 
 import (
 	"bytes"
@@ -17,8 +17,8 @@ import (
 const sidecarPart = library.SidecarPart
 
 // withSubtitles adds a video's sidecar subtitles to its master playlist.
-func (c *call) withSubtitles(master []byte, film *state.Media) []byte {
-	all := library.Subtitles(c.view, film)
+func (c call) withSubtitles(master []byte, film *state.Media) []byte {
+	all := library.Subtitles(c.View(), film)
 	first := bytes.Index(master, []byte("#EXT-X-STREAM-INF"))
 	if len(all) == 0 || first < 0 {
 		return master
@@ -51,8 +51,8 @@ func (c *call) withSubtitles(master []byte, film *state.Media) []byte {
 
 // subtitles serves sidecar subtitles as a part of a video's stream: either their playlist or the
 // WebVTT text. Access to the video includes its subtitles.
-func (c *call) subtitles(film *streamedItem, part string) error {
-	for _, s := range library.Subtitles(c.view, &film.Media) {
+func (c call) subtitles(film *streamedItem, part string) error {
+	for _, s := range library.Subtitles(c.View(), &film.Media) {
 		if part == sidecarPart+string(s.File.ID)+".m3u8" {
 			length := max(1, film.Content.Duration)
 			c.SendText(playlistType, fmt.Appendf(nil, "#EXTM3U\n#EXT-X-VERSION:6\n#EXT-X-TARGETDURATION:%.0f\n#EXT-X-PLAYLIST-TYPE:VOD\n#EXTINF:%.3f,\n%s%s/captions.vtt?%s\n#EXT-X-ENDLIST\n",
@@ -64,15 +64,15 @@ func (c *call) subtitles(film *streamedItem, part string) error {
 	if err != nil {
 		return err
 	}
-	c.w.Header().Set("Cache-Control", "private, no-cache")
+	c.W().Header().Set("Cache-Control", "private, no-cache")
 	c.SendText("text/vtt; charset=utf-8", vtt)
 	return nil
 }
 
 // ReadCaptions implements [endpoint.Downloads].
-func (c *call) ReadCaptions(film state.Media, part string) ([]byte, error) {
+func (c call) ReadCaptions(film state.Media, part string) ([]byte, error) {
 	if strings.HasPrefix(part, sidecarPart) {
-		for _, s := range library.Subtitles(c.view, &film) {
+		for _, s := range library.Subtitles(c.View(), &film) {
 			if part == sidecarPart+string(s.File.ID)+"/captions.vtt" {
 				data, err := c.readText(&s.File)
 				return []byte(sidecar.VTT(data, s.Language, library.FrameRate(&film))), err
@@ -80,10 +80,10 @@ func (c *call) ReadCaptions(film state.Media, part string) ([]byte, error) {
 		}
 		return nil, state.Errorf(state.NotFound, "this video has no such subtitle file")
 	}
-	if c.api.cfg.Streams == nil {
+	if c.Streams == nil {
 		return nil, errNoStreams
 	}
-	body, _, err := c.api.cfg.Streams.Open(c.r.Context(), film, part, "")
+	body, _, err := c.Streams.Open(c.R().Context(), film, part, "")
 	if err != nil {
 		return nil, streamProblem(err)
 	}
@@ -92,10 +92,11 @@ func (c *call) ReadCaptions(film state.Media, part string) ([]byte, error) {
 }
 
 // readText reads a small sidecar file.
-func (c *call) readText(m *state.Media) ([]byte, error) { return c.api.readText(c.r.Context(), m) }
+func (c call) readText(m *state.Media) ([]byte, error) { return c.Text(c.R().Context(), m) }
 
-func (a *API) readText(ctx context.Context, m *state.Media) ([]byte, error) {
-	body, err := a.cfg.Blobs.Open(ctx, m.Content.Blob.Ref)
+// Text reads a small sidecar file.
+func (s *Server) Text(ctx context.Context, m *state.Media) ([]byte, error) {
+	body, err := s.OpenBlob(ctx, m.Content.Blob.Ref)
 	if err != nil {
 		return nil, fmt.Errorf("open %s: %w", m.ID, err)
 	}
@@ -104,7 +105,7 @@ func (a *API) readText(ctx context.Context, m *state.Media) ([]byte, error) {
 }
 
 // songLyrics sends the lyrics of a song.
-func (c *call) songLyrics() error {
+func (c call) songLyrics() error {
 	m, err := c.Library().Item(c.Param("ref"))
 	if err != nil {
 		return err
@@ -125,8 +126,8 @@ func (c *call) songLyrics() error {
 
 // Lyrics reads a song's lyrics from a sidecar file, or else from its tags. It returns no lines if
 // there are none.
-func (c *call) Lyrics(m *state.Media) (lines []sidecar.Line, timed bool, err error) {
-	if file, ok := library.LyricsOf(c.view, m); ok {
+func (c call) Lyrics(m *state.Media) (lines []sidecar.Line, timed bool, err error) {
+	if file, ok := library.LyricsOf(c.View(), m); ok {
 		data, err := c.readText(&file.File)
 		if err != nil {
 			return nil, false, err
@@ -137,7 +138,7 @@ func (c *call) Lyrics(m *state.Media) (lines []sidecar.Line, timed bool, err err
 	if m.Content.Kind != "audio" || m.Within != nil { // the tags of an album file do not apply to its cue tracks
 		return nil, false, nil
 	}
-	song, err := c.api.cfg.Blobs.Open(c.r.Context(), m.Content.Blob.Ref)
+	song, err := c.OpenBlob(c.R().Context(), m.Content.Blob.Ref)
 	if err != nil {
 		return nil, false, fmt.Errorf("open %s: %w", m.ID, err)
 	}

@@ -1,11 +1,11 @@
-package httpapi
+package playback
 
 import (
 	"malla/httpapi/api"
 	"malla/node/library"
 )
 
-func (c *call) listSegments() error {
+func (c call) listSegments() error {
 	m, err := c.Library().Item(c.Param("ref"))
 	if err != nil {
 		return err

@@ -1,4 +1,4 @@
-package httpapi
+package playback
 
 import (
 	"errors"
@@ -35,31 +35,31 @@ type streamedItem struct {
 
 // hls serves a part of an item's HLS stream (RFC 8216). Every URL in a playlist repeats the query
 // that authorized the playlist, because a player knows only the master URL.
-func (c *call) hls() error {
+func (c call) hls() error {
 	m, how, err := c.readableItem()
 	if err != nil {
 		return err
 	}
 	opens := url.Values{}
-	if c.caller.Linked {
-		opens = auth.LinkParams(c.r.URL.Query())
+	if c.Caller().Linked {
+		opens = auth.LinkParams(c.R().URL.Query())
 	}
 	return c.SendStream(m, strings.TrimPrefix(c.Param("part"), "/"), opens, how)
 }
 
 // SendStream implements [endpoint.Downloads].
-func (c *call) SendStream(item state.Media, part string, query url.Values, how endpoint.SendOptions) error {
+func (c call) SendStream(item state.Media, part string, query url.Values, how endpoint.SendOptions) error {
 	m := streamedItem{item, c.orApp(&item, how), query}
 	if m.how.Embed {
-		endpoint.AllowAllOrigins(c.w.Header())
+		endpoint.AllowAllOrigins(c.W().Header())
 	}
-	if c.api.cfg.Streams == nil {
+	if c.Streams == nil {
 		return errNoStreams
 	}
 	if m.Within != nil {
 		return errCueTrack
 	}
-	if c.r.Method == http.MethodHead && path.Ext(part) != ".m3u8" {
+	if c.R().Method == http.MethodHead && path.Ext(part) != ".m3u8" {
 		return c.sendPartType(part) // do not encode anything for a HEAD request
 	}
 	if strings.HasPrefix(part, sidecarPart) {
@@ -69,7 +69,7 @@ func (c *call) SendStream(item state.Media, part string, query url.Values, how e
 	if err != nil {
 		return err
 	}
-	leave, err := c.api.guests.enter(c.guest())
+	leave, err := c.guests.enter(c.guest())
 	if err != nil {
 		return err
 	}
@@ -79,7 +79,7 @@ func (c *call) SendStream(item state.Media, part string, query url.Values, how e
 		burn = how.Only.Burn
 	}
 	back := c.ReleaseView()
-	body, kind, err := c.api.cfg.Streams.Open(c.r.Context(), source, own, burn)
+	body, kind, err := c.Streams.Open(c.R().Context(), source, own, burn)
 	back()
 	if err != nil {
 		return streamProblem(err)
@@ -90,14 +90,14 @@ func (c *call) SendStream(item state.Media, part string, query url.Values, how e
 	if source.Irregular { // it had other clips before
 		version += "i"
 	}
-	if s, ok := c.api.cfg.Streams.(interface{ Variant() string }); ok {
+	if s, ok := c.Streams.(interface{ Variant() string }); ok {
 		version += s.Variant()
 	}
 	if kind == playlistType {
 		m.authQuery.Set("v", version)
 		return c.sendPlaylist(body, part, &m)
 	}
-	h := c.w.Header()
+	h := c.W().Header()
 	h.Set("Content-Type", kind)
 	h.Set("Content-Security-Policy", "default-src 'none'; media-src 'self'; sandbox")
 	h.Set("Cache-Control", "private, no-cache")
@@ -108,7 +108,7 @@ func (c *call) SendStream(item state.Media, part string, query url.Values, how e
 }
 
 // sendPartType sends only the content type of a part.
-func (c *call) sendPartType(part string) error {
+func (c call) sendPartType(part string) error {
 	kind := "video/mp4"
 	switch path.Ext(part) {
 	case ".vtt":
@@ -116,15 +116,15 @@ func (c *call) sendPartType(part string) error {
 	case ".ts":
 		kind = "video/mp2t"
 	}
-	c.w.Header().Set("Content-Type", kind)
-	c.w.WriteHeader(http.StatusOK)
+	c.W().Header().Set("Content-Type", kind)
+	c.W().WriteHeader(http.StatusOK)
 	return nil
 }
 
 // playlistURL matches the URLs in a playlist: whole lines, and URI attributes of tags.
 var playlistURL = regexp.MustCompile(`(?m)^[^#\r\n][^\r\n]*|\bURI="[^"]*`)
 
-func (c *call) sendPlaylist(body blobs.Reader, part string, m *streamedItem) error {
+func (c call) sendPlaylist(body blobs.Reader, part string, m *streamedItem) error {
 	text, err := io.ReadAll(io.LimitReader(body, maxPlaylist))
 	if err != nil {
 		return fmt.Errorf("read a playlist: %w", err)
@@ -141,8 +141,8 @@ func (c *call) sendPlaylist(body blobs.Reader, part string, m *streamedItem) err
 		below := strings.TrimSuffix(part, ".m3u8") + "/"
 		text = []byte(strings.NewReplacer("\na", "\n"+below+"a", `URI="`, `URI="`+below).Replace(string(text)))
 	}
-	if part == masterPart && c.r.Method == http.MethodGet {
-		c.api.metrics.streams.Inc()
+	if part == masterPart && c.R().Method == http.MethodGet {
+		c.Started()
 	}
 	query := "?" + m.authQuery.Encode()
 	c.SendText(playlistType, playlistURL.ReplaceAllFunc(text, func(found []byte) []byte { return append(found[:len(found):len(found)], query...) }))

@@ -1,4 +1,4 @@
-package httpapi
+package playback
 
 import (
 	"archive/zip"
@@ -17,10 +17,10 @@ import (
 // archive streams several items as one zip file. They are selected by ?media= (repeatable),
 // ?album=, ?playlist= or ?folder=. A POST form takes the same fields, for lists that are too long
 // for a URL.
-func (c *call) archive() error {
-	q := c.r.URL.Query()
-	if kind, _, _ := mime.ParseMediaType(c.r.Header.Get("Content-Type")); c.r.Method == "POST" && kind == "application/x-www-form-urlencoded" {
-		body, err := c.ReadBody(maxPlaylistBody)
+func (c call) archive() error {
+	q := c.R().URL.Query()
+	if kind, _, _ := mime.ParseMediaType(c.R().Header.Get("Content-Type")); c.R().Method == "POST" && kind == "application/x-www-form-urlencoded" {
+		body, err := c.ReadBody(endpoint.MaxListBody)
 		if err != nil {
 			return err
 		}
@@ -35,9 +35,9 @@ func (c *call) archive() error {
 	if len(items) == 0 {
 		return state.InvalidField("media", "is missing: specify files in your library, an album, a playlist or a folder")
 	}
-	u, session := c.caller.User, c.caller.Session
+	u, session := c.Caller().User, c.Caller().Session
 	return c.SendArchive(name, items, endpoint.ArchiveAccess{
-		Any: func(view *state.View) bool { return !c.api.sessions.Ended(view, u, session) },
+		Any: func(view *state.View) bool { return !c.Env.Sessions.Ended(view, u, session) },
 		One: func(view *state.View, m *state.Media) bool {
 			now, there := view.File(m.ID)
 			return m.Owner == u.ID || there && view.MayRead(u.ID, &now) // an own item deleted meanwhile is still intact in the trash
@@ -47,31 +47,31 @@ func (c *call) archive() error {
 
 // SendArchive sends items as a zip file. It skips items that the caller may no longer read when
 // their turn comes.
-func (c *call) SendArchive(name string, items []library.ExportItem, may endpoint.ArchiveAccess) error {
-	h := c.w.Header()
+func (c call) SendArchive(name string, items []library.ExportItem, may endpoint.ArchiveAccess) error {
+	h := c.W().Header()
 	h.Set("Content-Type", "application/zip")
 	h.Set("Content-Disposition", endpoint.ContentDisposition("attachment", library.FileNamed(name, "zip")))
 	h.Set("Cache-Control", "no-store")
-	if c.r.Method == "HEAD" {
+	if c.R().Method == "HEAD" {
 		return nil
 	}
 	defer c.ReleaseView()()
 	if err := c.writeZip(items, may); err != nil {
-		c.api.cfg.Logger.Warn("archive download interrupted", "req", c.w.id, "err", err)
+		c.Env.Logger.Warn("archive download interrupted", "req", c.ID(), "err", err)
 		return transfer.ErrAborted
 	}
 	return nil
 }
 
 // writeZip writes the items to a zip stream, uncompressed because media does not compress.
-func (c *call) writeZip(items []library.ExportItem, may endpoint.ArchiveAccess) error {
+func (c call) writeZip(items []library.ExportItem, may endpoint.ArchiveAccess) error {
 	var under state.Media // the item being written
 	to := c.PacedWriter(func(view *state.View) bool { return may.Any(view) && may.One(view, &under) })
 	defer to.Release()
 	out := zip.NewWriter(to)
 	for _, x := range items {
 		m, name := x.Item, x.Name
-		view := c.api.cfg.State.View()
+		view := c.Env.View()
 		if !may.Any(view) {
 			return transfer.ErrRevoked
 		}
@@ -85,8 +85,8 @@ func (c *call) writeZip(items []library.ExportItem, may endpoint.ArchiveAccess) 
 	return out.Close()
 }
 
-func (c *call) writeZipEntry(out *zip.Writer, m state.Media, name string) error {
-	ctx, done := context.WithCancel(c.r.Context())
+func (c call) writeZipEntry(out *zip.Writer, m state.Media, name string) error {
+	ctx, done := context.WithCancel(c.R().Context())
 	defer done()
 	body, _, err := c.openContent(ctx, m, true)
 	if err != nil {
@@ -99,4 +99,12 @@ func (c *call) writeZipEntry(out *zip.Writer, m state.Media, name string) error 
 	}
 	_, err = io.Copy(file, body)
 	return err
+}
+
+// archiveForm selects the files of a zip archive.
+type archiveForm struct {
+	Media    []string `json:"media,omitempty"`    // names, paths or ids
+	Album    string   `json:"album,omitempty"`    // id
+	Playlist string   `json:"playlist,omitempty"` // id
+	Folder   string   `json:"folder,omitempty"`   // path
 }

@@ -1,4 +1,4 @@
-package httpapi
+package playback
 
 import (
 	"math"
@@ -9,14 +9,14 @@ import (
 	"malla/node/library"
 )
 
-func (c *call) playback() error {
+func (c call) playback() error {
 	m, err := c.Library().Item(c.Param("ref"))
 	if err != nil {
 		return err
 	}
 	canCopy, speed := false, 0.0
-	if c.api.cfg.StreamStatus != nil {
-		canCopy, speed = c.api.cfg.StreamStatus(m)
+	if c.StreamStatus != nil {
+		canCopy, speed = c.StreamStatus(m)
 	}
 	player := library.Player{Supports: strings.Split(c.Query("supports"), ","), Quality: c.Query("quality")}
 	method, reasons := player.Method(&m, canCopy)
@@ -26,7 +26,7 @@ func (c *call) playback() error {
 		return how == library.Direct
 	})
 	if best.ID != m.ID {
-		answer.Version = new(c.items().Item(best))
+		answer.Version = new(c.viewer.Item(best))
 	}
 	for _, r := range reasons {
 		answer.Reasons = append(answer.Reasons, api.PlaybackReason(r))

@@ -1,10 +1,9 @@
-package httpapi
+package playback
 
 import (
 	"context"
 	"sync"
 
-	"malla/cluster/state"
 	"malla/cluster/tracing"
 	"malla/httpapi/problem"
 )
@@ -72,11 +71,8 @@ func (g *guests) tag(ctx context.Context, who tracing.Guest) (leave func(), err 
 	}
 }
 
-// AsGuest marks the rest of the call as work for a guest.
-func (c *call) AsGuest(link *state.Share) {
-	who := tracing.Guest{Link: string(link.ID), Visitor: c.api.links.NetworkPseudonym(&state.Share{}, c.Network())}
-	c.r = c.r.WithContext(tracing.WithGuest(c.r.Context(), who))
-}
-
 // guest returns the guest of the call, or the zero value for a user of the mesh.
-func (c *call) guest() tracing.Guest { return tracing.GuestOf(c.r.Context()) }
+func (c call) guest() tracing.Guest { return tracing.GuestOf(c.R().Context()) }
+
+// TakeTurn implements [endpoint.Downloads].
+func (c call) TakeTurn() (func(), error) { return c.guests.tag(c.R().Context(), c.guest()) }
