@@ -42,10 +42,10 @@ import (
 	"malla/httpapi/nodes"
 	"malla/httpapi/playback"
 	"malla/httpapi/problem"
+	uploadsapi "malla/httpapi/uploads"
 	"malla/node/library"
 	"malla/node/library/catalog"
 	"malla/node/lockout"
-	"malla/node/uploads"
 	"malla/node/writeback"
 )
 
@@ -78,9 +78,7 @@ type API struct {
 	ownNotes  *writeback.Buffer // nil if Config.Notes is set
 	streams   *streamLimit
 	requests  requestLimit
-	tus       http.Handler // handles resumable uploads
-	uploads   *uploads.Manager
-	importing sync.Map // set of the ids of uploads that are being imported, or whose parts are being hashed
+	uploads   *uploadsapi.Server
 	table     routeTable
 	router    *httprouter.Router
 	openapi   func() (http.Handler, error)
@@ -113,9 +111,6 @@ func New(cfg Config) (*API, error) {
 		a.ownNotes = writeback.New(writeback.Config{State: cfg.State, Proposer: cfg.Proposer, Now: cfg.Now, Logger: cfg.Logger})
 		a.notes = a.ownNotes
 	}
-	if cfg.Arrive == nil {
-		a.cfg.Arrive = a.defaultArrive
-	}
 	a.items = &items.Presenter{View: cfg.State.View, Codecs: cfg.Codecs, Nodes: cfg.Mesh.Nodes, Nearby: cfg.Nearby, Now: cfg.Now}
 	a.texts.wire, a.texts.folderVersion = a.items.Media, func() uint64 {
 		v := cfg.State.View()
@@ -127,11 +122,11 @@ func New(cfg Config) (*API, error) {
 	if a.metrics, err = newMetrics(cfg.Registerer, a.active, a.players); err != nil {
 		return nil, fmt.Errorf("httpapi: register metrics: %w", err)
 	}
-	a.uploads = a.newUploads()
-	if a.tus, err = a.newTus(); err != nil {
-		return nil, fmt.Errorf("httpapi: resumable uploads: %w", err)
+	groups, err := a.groups()
+	if err != nil {
+		return nil, fmt.Errorf("httpapi: %w", err)
 	}
-	if a.table, err = newRouteTable(a.groups()); err != nil {
+	if a.table, err = newRouteTable(groups); err != nil {
 		return nil, err
 	}
 	a.mount()
@@ -171,7 +166,7 @@ func (a *API) serve(rt endpoint.Route) httprouter.Handle {
 		ans.route = rt.Path
 		err := a.waitStarted(r.Context(), rt)
 		c := &call{api: a, w: ans, r: r, params: params, refuse: rt.Refuse, view: a.cfg.State.View()}
-		c.Downloads = a.playback.For(c)
+		c.Downloads, c.Uploads = a.playback.For(c), a.uploads.For(c)
 		a.setIndex(w.Header(), c.view.Index())
 		if err == nil && !servedWhenIsolated[rt.Path] {
 			err = a.checkIsolation(c.view)

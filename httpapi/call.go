@@ -26,18 +26,15 @@ const proposeTime = endpoint.ProposeTime
 // A call is one request to a route, with the state needed to handle it.
 type call struct {
 	endpoint.Downloads
+	endpoint.Uploads
 
-	api       *API
-	w         *response
-	r         *http.Request
-	params    httprouter.Params
-	view      *state.View // the state that the response reflects; nil while it is released
-	caller    auth.Caller
-	refuse    func(endpoint.Request, *api.Problem) bool // the route's own error writer; may be nil
-	uploadID  string                                    // id of the upload that this request creates
-	temporary bool                                      // the upload becomes a temporary file
-	mayWait   bool                                      // its upload may wait on this node
-	waits     *uploads.Waiting                          // set if it does
+	api    *API
+	w      *response
+	r      *http.Request
+	params httprouter.Params
+	view   *state.View // the state that the response reflects; nil while it is released
+	caller auth.Caller
+	refuse func(endpoint.Request, *api.Problem) bool // the route's own error writer; may be nil
 
 	viewer *items.Viewer // created on first use
 }
@@ -125,7 +122,7 @@ func (c *call) Propose(cmd state.Command) (state.Result, error) {
 	ctx, cancel := context.WithTimeout(c.r.Context(), proposeTime)
 	defer cancel()
 	if _, is := cmd.(state.EditPlaylist); is {
-		ctx = uploads.WithSender(ctx, c.credential())
+		ctx = uploads.WithSender(ctx, c.api.uploads.Credential(c))
 	}
 	cmd, tell := c.withAudit(cmd)
 	done, err := c.api.cfg.Proposer.Propose(ctx, cmd)

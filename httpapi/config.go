@@ -22,6 +22,7 @@ import (
 	"malla/httpapi/nodes"
 	"malla/httpapi/playback"
 	"malla/httpapi/transfer"
+	uploadsapi "malla/httpapi/uploads"
 )
 
 // Config holds what the API needs from the rest of the node. A field is required unless its comment
@@ -249,6 +250,7 @@ type (
 	Mesh         = nodes.Mesh
 	Streams      = playback.Streams
 	History      = nodes.History
+	Peers        = uploadsapi.Peers
 	Progress     = jobs.Progress
 	TaskProgress = api.TaskProgress
 )

@@ -17,12 +17,13 @@ import (
 	"malla/httpapi/podcast"
 	"malla/httpapi/s3"
 	"malla/httpapi/subsonic"
+	uploadsapi "malla/httpapi/uploads"
 	"malla/httpapi/webhooks"
 )
 
 // groups creates the servers of the other packages and returns all routes. DLNA is not included:
 // it has its own port and no users.
-func (a *API) groups() []endpoint.Group {
+func (a *API) groups() (_ []endpoint.Group, err error) {
 	cfg, env := &a.cfg, a.env
 	a.nodes = &nodes.Server{Env: env, Mesh: cfg.Mesh, History: cfg.History, Look: cfg.Look, NewJoinCode: cfg.NewJoinCode, Shrink: cfg.Shrink}
 	a.jobs = &jobs.Server{
@@ -37,6 +38,15 @@ func (a *API) groups() []endpoint.Group {
 		Env: env, Items: a.items, OpenBlob: cfg.Blobs.Open, Streams: cfg.Streams, SongAs: cfg.SongAs, StreamStatus: cfg.StreamStatus,
 		Tagged: cfg.Tagged, TaggedBefore: cfg.TaggedBefore, Wanted: cfg.Wanted, Started: a.metrics.streams.Inc, Playing: a.players.add,
 	})
+	a.uploads, err = uploadsapi.New(uploadsapi.Config{
+		Env: env, Items: a.items, Downloads: a.playback.For, State: cfg.State, Proposer: cfg.Proposer, Mesh: cfg.Mesh, Peers: cfg.Peers,
+		Store: cfg.Uploads, OpenBlob: cfg.Blobs.Open, MaxUpload: cfg.MaxUpload, Room: cfg.Room, Imports: cfg.Imports,
+		Apart: cfg.Apart, MayWait: cfg.MayWait, Examine: cfg.Examine, Leads: a.isLeader, Imported: a.metrics.uploads.Inc,
+		Arrive: cfg.Arrive, Import: cfg.Library.Import,
+	})
+	if err != nil {
+		return nil, err
+	}
 	people := &accounts.Server{
 		Env: env, Sessions: a.sessions, Cookies: a.cookies, Browsers: a.browsers, Passwords: a.passwords, SetupToken: cfg.SetupToken,
 		SignedIn:     func() { a.metrics.logins.Inc() },
@@ -46,7 +56,6 @@ func (a *API) groups() []endpoint.Group {
 	return slices.Concat(people.Routes(), []endpoint.Group{
 		fileRoutes(),
 		folderRoutes(),
-		uploadRoutes(),
 		musicRoutes(),
 		grantRoutes(),
 		trashRoutes(),
@@ -64,7 +73,7 @@ func (a *API) groups() []endpoint.Group {
 		s3.New(env),
 		public.Routes(),
 		podcast.New(public),
-	}, a.nodes.Routes())
+	}, a.uploads.Routes(), a.nodes.Routes()), nil
 }
 
 func (a *API) newEnv() endpoint.Env {

@@ -29,7 +29,7 @@ func (v libraryRequest) Renew() error {
 
 func (v libraryRequest) Propose(cmd state.Command) (state.Result, error) {
 	if copies, are := cmd.(state.CopyFiles); are {
-		return v.c.copyFiles(copies)
+		return v.c.api.uploads.CopyFiles(v.c, copies)
 	}
 	return v.c.Propose(cmd)
 }

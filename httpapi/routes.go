@@ -83,7 +83,7 @@ func handle(serve func(*call) error) func(endpoint.Request) error {
 }
 
 // params holds the parameters shared by several routes.
-var params = struct{ bytes, save, size, words, favourite, audiobook, genre, whose, offset, newest, tus, prefer openapi.Parameter }{
+var params = struct{ bytes, save, size, words, favourite, audiobook, genre, whose, offset, newest openapi.Parameter }{
 	bytes:     endpoint.RangeParam,
 	save:      endpoint.SaveParam,
 	size:      endpoint.SizeParam,
@@ -94,16 +94,14 @@ var params = struct{ bytes, save, size, words, favourite, audiobook, genre, whos
 	whose:     openapi.Query("whose", "`shared`: files shared with you. `all`: those and your own", []string{"mine", "shared", "all"}),
 	offset:    openapi.Query("offset", "Number of results to skip", 0),
 	newest:    openapi.Query("consistency", "How up to date the response must be. `stale`: the node's current state, without waiting. `session`: at least as new as the `X-Malla-Index` that you send. `strong`: includes every change that any node has confirmed", []string{string(api.Stale), string(api.Session), string(api.Strong)}),
-	prefer:    openapi.Header("Prefer", "`respond-async`: in offline mode, a node without a majority may keep the upload for later, and answer 202"),
-	tus:       openapi.Header("Tus-Resumable", "Protocol version", "1.0.0"),
 }
 
 // pathParamTexts describes the path parameters that several packages have: see [endpoint.Group].
 var pathParamTexts = map[string]string{
 
 	"media": "Name, path, id or id prefix of a file", "share": "Name, path, id or id prefix of a file", "thumbs": "Number of a sprite sheet, from the WebVTT index", "hls": "`master.m3u8`, or a file that it refers to",
-	"albums": "Id of an album", "series": "Id of a series", "artists": "Id of an artist", "playlists": "Id of a playlist", "sources": "Id of a served folder", "pins": "Id of a pin", "folders": "Path of a folder, such as `Films/Heat (1995)`", "grants": "Id of a grant", "trash": "Id or former path of a file in the trash", "files": "Id of an upload, from the `Location` header of the first response",
-	"waiting-uploads": "Id from the response with status 202", "shares": "Id of a link", "pprof": "`profile`, `trace`, `heap`, `goroutine` … Without a name: a page that lists them",
+	"albums": "Id of an album", "series": "Id of a series", "artists": "Id of an artist", "playlists": "Id of a playlist", "sources": "Id of a served folder", "pins": "Id of a pin", "folders": "Path of a folder, such as `Films/Heat (1995)`", "grants": "Id of a grant", "trash": "Id or former path of a file in the trash",
+	"shares": "Id of a link", "pprof": "`profile`, `trace`, `heap`, `goroutine` … Without a name: a page that lists them",
 }
 
 // mediaSorts lists the sort orders of GET /media.

@@ -1,8 +1,6 @@
 package httpapi
 
 import (
-	"net/http"
-
 	"malla/httpapi/api"
 	"malla/httpapi/auth"
 	"malla/httpapi/endpoint"
@@ -64,8 +62,6 @@ func fileRoutes() endpoint.Group {
 			Doc: doc{ID: "setTaste", Text: "Mark a file as a favourite, or rate it", More: "`rating` is from 1 to 100; 0 removes it. `later` saves the file for later.", Takes: api.TasteChange{Favourite: new(true), Rating: new(80)}, Gives: api.Taste{}}},
 		{Method: "POST", Path: "/media/:ref/plays", Right: auth.User, Scope: auth.All | auth.Play, Handle: handle((*call).addPlay),
 			Doc: doc{ID: "addPlay", Text: "Record a play", More: "`at` is when playback started. Repeats of a request count once, so you can safely retry until you get a response. `seconds` is how much you played: a song counts after half its length or four minutes, and a film at its credits. Without `seconds`, the play always counts.", Takes: api.NewPlay{Seconds: new(180.0)}, Gives: api.Taste{}}},
-		{Method: "POST", Path: "/upload", Right: auth.User, Scope: auth.Upload, Handle: handle((*call).upload),
-			Doc: doc{ID: "uploadMedia", Text: "Upload a file", More: "Send a form with the part `file`. If the name is taken, the file is saved as `name (2).ext`. If you already have an identical file, the response is that file.", Accepted: api.OfflineUpload{}, With: with{params.prefer, openapi.Query("replace", "`true`: replace the file with the same name and move it to the trash. A different recording gets a new id", false)}, Takes: openapi.Body{Kind: "multipart/form-data", Value: uploadForm{}}, Gives: api.Uploaded{}}},
 	}}
 }
 
@@ -85,21 +81,6 @@ func folderRoutes() endpoint.Group {
 		{Method: "DELETE", Path: "/folders/*path", Right: auth.User, Scope: auth.All, Handle: handle((*call).removeFolder),
 			Doc: doc{ID: "removeFolder", Text: "Delete a folder and its contents", More: "Its files stay in the trash for a while."}},
 	}}
-}
-
-func uploadRoutes() endpoint.Group {
-	return endpoint.Group{Name: "Uploads", Routes: append([]endpoint.Route{
-		{Method: "OPTIONS", Path: "/files/", Right: auth.Anyone, Scope: auth.Upload, Handle: handle((*call).resumable),
-			Doc: doc{ID: "getTusOptions", Text: "List supported tus features", Status: http.StatusOK, Headers: []string{"Tus-Version", "Tus-Extension", "Tus-Max-Size"}, Gives: []openapi.Body{}}},
-		{Method: "POST", Path: "/files/", Right: auth.User, Scope: auth.Upload, Handle: handle((*call).resumable),
-			Doc: doc{ID: "beginUpload", Text: "Start an upload", More: "`relativePath`, such as `Artist/Album/CD 2/song.mp3`, is the file's path in your folders. malla also fills in missing tags from it. If a different file has that path, the new one gets a number, but another version of the same recording replaces the old one. With `replace`: `true`, the old file is always replaced. Replaced files go to the trash. `seen` is the SHA-256 of the version that you edited: a text file or a cover then replaces that version. `written` is the modification time. `beside`: `true` is for non-media files. A file without `relativePath` gets a path within a few seconds or, with `place`: `true`, at once. If you send a whole file of up to 8 MiB in this request, the upload is complete and the response is the file.", Accepted: api.OfflineUpload{}, With: with{params.prefer, params.tus, openapi.Header("Upload-Length", "File size in bytes"), openapi.Header("Upload-Metadata", "`filename`, and optionally `replace` (`true`) and `relativePath`, in base64"), openapi.Header("Upload-Concat", "`partial`, or `final;` and the addresses of the parts"), openapi.Header("Upload-Defer-Length", "`1`: you send the length later", "1")}, Takes: openapi.Body{Kind: api.OffsetType}, Gives: api.Media{}, Status: http.StatusCreated, Headers: []string{"Location", "Upload-Offset", "Upload-Expires", api.MediaIDHeader, api.MediaNameHeader}}},
-		{Method: "HEAD", Path: "/files/:id", Right: auth.User, Scope: auth.Upload, Handle: handle((*call).resumable),
-			Doc: doc{ID: "getUpload", Text: "Get the offset of an upload", Accepted: []openapi.Body{}, With: with{params.prefer, params.tus}, Headers: []string{"Upload-Offset", "Upload-Length", "Upload-Expires"}}},
-		{Method: "PATCH", Path: "/files/:id", Right: auth.User, Scope: auth.Upload, Handle: handle((*call).resumable),
-			Doc: doc{ID: "continueUpload", Text: "Continue an upload", More: "The response to the last request identifies the file in `Malla-Media-Id` and `Malla-Media-Name`.", Accepted: api.OfflineUpload{}, With: with{params.prefer, params.tus, openapi.Header("Upload-Offset", "Number of bytes already sent"), openapi.Header("Upload-Length", "File size in bytes, if you have not sent it yet")}, Takes: openapi.Body{Kind: api.OffsetType}, Status: http.StatusNoContent, Headers: []string{"Upload-Offset", "Upload-Expires", api.MediaIDHeader, api.MediaNameHeader}}},
-		{Method: "DELETE", Path: "/files/:id", Right: auth.User, Scope: auth.Upload, Handle: handle((*call).resumable),
-			Doc: doc{ID: "giveUpUpload", Text: "Cancel an upload", With: with{params.tus}, Status: http.StatusNoContent}},
-	}, waitingRoutes()...)}
 }
 
 func musicRoutes() endpoint.Group {

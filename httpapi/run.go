@@ -44,26 +44,20 @@ func (a *API) Run(ctx context.Context) error {
 }
 
 // Uploads returns the manager of this node's uploads.
-func (a *API) Uploads() *uploads.Manager { return a.uploads }
+func (a *API) Uploads() *uploads.Manager { return a.uploads.Manager() }
 
 // RunUploads runs only the upload-related part of Run.
-func (a *API) RunUploads(ctx context.Context) error { return a.uploads.Run(ctx) }
+func (a *API) RunUploads(ctx context.Context) error { return a.Uploads().Run(ctx) }
+
+// Backlog returns the uploads that wait on this node.
+func (a *API) Backlog() *uploads.Backlog { return a.Uploads().Backlog }
+
+// NameUpload imports a completely received resumable upload into its owner's library. Normally the
+// request with the last byte does that, but it may have ended early or arrived while the mesh had
+// no quorum.
+func (a *API) NameUpload(ctx context.Context, id string) error { return a.uploads.NameUpload(ctx, id) }
 
 func (a *API) isLeader() bool { return a.cfg.Mesh.Self().Role == "leader" }
-
-func (a *API) newUploads() *uploads.Manager {
-	return uploads.New(uploads.Config{
-		State: a.cfg.State, Proposer: a.cfg.Proposer, Store: a.cfg.Uploads, Import: a.NameUpload, Imports: a.checkCanImport, Fits: a.checkSpace,
-		Arrive: func(ctx context.Context, one state.Arrival) (state.Media, error) {
-			m, _, err := a.addToLibrary(ctx, one)
-			if err == nil {
-				a.metrics.uploads.Inc()
-			}
-			return m, err
-		},
-		Keys: a.cfg.TokenKeys, Ready: a.cfg.Mesh.Ready, Leads: a.isLeader, Now: a.cfg.Now, Logger: a.cfg.Logger,
-	})
-}
 
 // defaultLockout returns the lockout configuration used when Config has no Guesses.
 func (a *API) defaultLockout() lockout.Config {

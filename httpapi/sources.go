@@ -2,10 +2,13 @@ package httpapi
 
 import (
 	"crypto/rand"
+	"slices"
 	"strings"
+	"time"
 
 	"malla/cluster/state"
 	"malla/httpapi/api"
+	"malla/httpapi/endpoint"
 )
 
 func (c *call) sourceOf(s *state.Source) api.Source {
@@ -162,5 +165,33 @@ func (c *call) removeSource() error {
 		if result.ID == "" {
 			return c.SendJSON(api.Done{OK: true})
 		}
+	}
+}
+
+// hashBeforeRemoval waits for the hashes of a folder with copies, because only hashed files can stay in the library
+// without their folder. It does not wait for files that cannot be read.
+func (c *call) hashBeforeRemoval(id state.SourceID) error {
+	for end := time.Now().Add(endpoint.HashWait); ; {
+		view := c.api.cfg.State.View()
+		s, _ := view.Source(id)
+		if s.Copies == 0 {
+			return nil
+		}
+		waiting := slices.DeleteFunc(view.UnhashedFiles(&s), func(m *state.Media) bool { return !view.AwaitsHash(m) })
+		if len(waiting) == 0 {
+			return nil
+		}
+		if u, err := c.uncopied(id); err != nil || u.Why != "" { // asking has them hashed first
+			return err
+		}
+		if time.Now().After(end) || c.r.Context().Err() != nil {
+			return state.Errorf(state.Conflict, "files of this folder have not been read yet (%d), and would leave the library: wait until they are copied, or set its copies to 0 first", len(waiting))
+		}
+		c.api.env.Await(c.r.Context(), time.Second, func(v *state.View) bool {
+			return !slices.ContainsFunc(waiting, func(m *state.Media) bool {
+				now, ok := v.File(m.ID)
+				return !ok || now.Unhashed() // one in the trash costs the whole second
+			})
+		})
 	}
 }

@@ -11,8 +11,8 @@ import (
 
 // deleteMedia moves an item to the trash, or deletes it if the trash is turned off.
 func (c *call) deleteMedia() error {
-	if w, here := c.api.Backlog().Get(state.MediaID(c.Param("ref"))); here && w.Media == "" && c.ownsWaiting(w) {
-		return c.discardWaiting(w)
+	if waited, err := c.api.uploads.DeleteWaiting(c, state.MediaID(c.Param("ref"))); waited {
+		return err
 	}
 	keep, err := c.TrashKeep()
 	if err != nil {

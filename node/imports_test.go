@@ -57,6 +57,7 @@ var mayImport = map[string][]string{
 		"node/organizer", "node/uploads", "node/lockout", "node/writeback"), // node/ for programs that have no node; web for texts that go packed and the page of a link
 	"httpapi/endpoint":      {"httpapi/api", "httpapi/auth", "httpapi/openapi", "httpapi/transfer", "node/library", "node/library/sidecar", "cluster/state", "blobs"},
 	"httpapi/playback":      withRoutes("httpapi/items", "cluster/tracing"),
+	"httpapi/uploads":       withRoutes("httpapi/items", "httpapi/nodes", "blobs/upload", "node/uploads"),
 	"httpapi/accounts":      withRoutes(),
 	"httpapi/nodes":         withRoutes("cluster/joincode"),
 	"httpapi/subsonic":      withRoutes("node/media"), // for which subtitles are text

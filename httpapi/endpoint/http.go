@@ -21,6 +21,8 @@ const (
 	MasterPart   = "master.m3u8"
 	// MaxListBody is the size limit of a request that lists files, in bytes.
 	MaxListBody = 1 << 20
+	// HashWait is how long a request waits for the hash of a served file. It is hashed first even if the request gives up.
+	HashWait = time.Minute
 	// ProposeTime is how long a request waits for a commit.
 	ProposeTime = 5 * time.Second
 )

@@ -1,4 +1,4 @@
-package httpapi
+package uploads
 
 import (
 	"context"
@@ -13,6 +13,7 @@ import (
 	"malla/blobs/upload"
 	"malla/cluster/state"
 	"malla/httpapi/api"
+	"malla/httpapi/endpoint"
 	"malla/httpapi/problem"
 	"malla/node/uploads"
 )
@@ -29,18 +30,18 @@ func prefersAsync(h http.Header) bool {
 
 // allowWaiting lets this request's upload wait on this node, if its client and the mesh want that.
 // Only handlers that can answer 202 call it.
-func (c *call) allowWaiting() { c.mayWait = prefersAsync(c.r.Header) && c.api.cfg.MayWait() }
+func (c *call) allowWaiting() { c.mayWait = prefersAsync(c.R().Header) && c.MayWait() }
 
 // checkOnline refuses an upload of at least size bytes before they are sent, if this node is
 // offline and the upload cannot wait.
 func (c *call) checkOnline(size int64) error {
 	const offline = "this node cannot reach most of the others, so the mesh cannot save changes or store this file safely: "
 	switch {
-	case !c.api.cfg.Offline():
+	case !c.Env.Offline():
 		return nil
 	case c.mayWait:
-		return c.api.Backlog().CheckQuota(c.UserID(), size)
-	case c.api.cfg.State.View().OfflineMode():
+		return c.manager.Backlog.CheckQuota(c.UserID(), size)
+	case c.Env.View().OfflineMode():
 		return state.Errorf(state.NoLeader, offline+"try again later. Only uploads from the web page, malla put, or the API with Prefer: respond-async can wait on a node")
 	}
 	return state.Errorf(state.NoLeader, offline+"use another node, or try again later. With the setting offline, uploads can wait on a node")
@@ -53,24 +54,24 @@ const startOverAfter = 20 * time.Second
 // shouldStartOver reports whether the client should give up an upload that cannot be resumed without
 // the mesh, because a new one could wait on this node.
 func (c *call) shouldStartOver(err error) bool {
-	return errors.Is(err, blobs.ErrUnavailable) && c.mayWait && c.r.Method != http.MethodDelete &&
-		c.api.cfg.Offline() && c.api.cfg.Apart != nil && c.api.cfg.Apart() > startOverAfter
+	return errors.Is(err, blobs.ErrUnavailable) && c.mayWait && c.R().Method != http.MethodDelete &&
+		c.Env.Offline() && c.Apart != nil && c.Apart() > startOverAfter
 }
 
 // storeContext returns the context for storing this request's bytes. It must not be used for the
 // import, which needs all copies.
 func (c *call) storeContext() context.Context {
-	if c.mayWait && c.api.cfg.Mesh.Ready() != nil {
-		return upload.Locally(c.r.Context())
+	if c.mayWait && c.Mesh.Ready() != nil {
+		return upload.Locally(c.R().Context())
 	}
-	return blobs.Temporary(c.r.Context(), c.temporary)
+	return blobs.Temporary(c.R().Context(), c.temporary)
 }
 
-// credential returns what is needed to check the caller again later.
-func (c *call) credential() uploads.Credential {
+// Credential returns what is needed to check the caller again later.
+func (s *Server) Credential(c endpoint.Core) uploads.Credential {
 	return uploads.Credential{
-		User: c.UserID(), Token: c.caller.Session.Token, SignIn: c.caller.Session.SignIn, Number: c.caller.User.Session,
-		Key: uploads.KeyID(c.api.cfg.TokenKeys()[0]), At: c.api.cfg.Now().UTC(),
+		User: c.UserID(), Token: c.Caller().Session.Token, SignIn: c.Caller().Session.SignIn, Number: c.Caller().User.Session,
+		Key: uploads.KeyID(s.Env.Keys()[0]), At: s.Env.Now().UTC(),
 	}
 }
 
@@ -78,14 +79,14 @@ func (c *call) credential() uploads.Credential {
 // sets c.waits and returns nil.
 func (c *call) orWait(err error, id string, file state.Arrival) error {
 	unavailable := errors.Is(err, blobs.ErrUnavailable) || errors.Is(err, state.ErrNoLeader)
-	if !c.mayWait || !c.api.cfg.MayWait() || !unavailable || c.api.cfg.Mesh.Ready() == nil {
+	if !c.mayWait || !c.MayWait() || !unavailable || c.Mesh.Ready() == nil {
 		return err
 	}
-	ctx := context.WithoutCancel(c.r.Context())
+	ctx := context.WithoutCancel(c.R().Context())
 	var w uploads.Waiting
-	refused := c.api.cfg.Examine(ctx, file)
+	refused := c.Examine(ctx, file)
 	if refused == nil {
-		w, refused = c.api.Backlog().Add(id, file, c.credential())
+		w, refused = c.manager.Backlog.Add(id, file, c.Credential(c))
 	}
 	switch unsure, _ := errors.AsType[*state.Error](err); {
 	case refused == nil:
@@ -93,15 +94,15 @@ func (c *call) orWait(err error, id string, file state.Arrival) error {
 	case unsure != nil && unsure.Unsure: // the import may be committed, so the data must stay
 		return err
 	case isFinal(refused):
-		c.api.uploads.Discard(ctx, id)
+		c.manager.Discard(ctx, id)
 	}
 	return refused
 }
 
 // sendWaiting answers an upload that waits.
 func (c *call) sendWaiting() error {
-	h := c.w.Header()
-	if c.r.Header.Get("Tus-Resumable") != "" {
+	h := c.W().Header()
+	if c.R().Header.Get("Tus-Resumable") != "" {
 		size := strconv.FormatInt(c.waits.Blob.Size, 10)
 		h.Set("Tus-Resumable", "1.0.0")
 		h.Set("Upload-Offset", size)
@@ -117,16 +118,16 @@ func (c *call) sendWaiting() error {
 
 // sendAccepted responds with 202 and a waiting upload.
 func (c *call) sendAccepted(w uploads.Waiting) error {
-	body, err := json.Marshal(c.api.offlineUpload(w, c.api.cfg.Mesh.Self().Name))
+	body, err := json.Marshal(c.offlineUpload(w, c.Mesh.Self().Name))
 	if err != nil {
 		return err
 	}
-	h := c.w.Header()
+	h := c.W().Header()
 	h.Set("Content-Type", "application/json")
 	h.Set("Content-Length", strconv.Itoa(len(body)))
 	h.Set("Cache-Control", "no-store")
-	c.w.WriteHeader(http.StatusAccepted)
-	c.w.Write(body) // an error only means that the client is gone
+	c.W().WriteHeader(http.StatusAccepted)
+	c.W().Write(body) // an error only means that the client is gone
 	return nil
 }
 
@@ -136,17 +137,17 @@ func (c *call) resumeWaiting(info upload.Info) error {
 	switch {
 	case err != nil:
 		return err
-	case c.r.Method == http.MethodDelete:
-		if err := c.api.Backlog().Discard(c.r.Context(), w.ID); err != nil {
+	case c.R().Method == http.MethodDelete:
+		if err := c.manager.Backlog.Discard(c.R().Context(), w.ID); err != nil {
 			return err
 		}
-		c.w.Header().Set("Tus-Resumable", "1.0.0")
-		c.w.WriteHeader(http.StatusNoContent)
+		c.W().Header().Set("Tus-Resumable", "1.0.0")
+		c.W().WriteHeader(http.StatusNoContent)
 		return nil
-	case !prefersAsync(c.r.Header):
+	case !prefersAsync(c.R().Header):
 		return problem.Unavailable.With("only one node has this upload so far: keep the original, and try again later")
 	}
-	if now, known := c.api.Backlog().Get(w.ID); known {
+	if now, known := c.manager.Backlog.Get(w.ID); known {
 		w = now
 	}
 	c.waits = &w

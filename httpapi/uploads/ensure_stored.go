@@ -1,4 +1,4 @@
-package httpapi
+package uploads
 
 import (
 	"slices"
@@ -6,6 +6,7 @@ import (
 	"malla/blobs"
 	"malla/blobs/upload"
 	"malla/cluster/state"
+	"malla/httpapi/endpoint"
 )
 
 // ensureStored makes sure that the mesh stores the blobs, then calls name to create items from them.
@@ -13,7 +14,7 @@ import (
 // any time, and the folder may have fewer copies than an upload needs. So is damaged content, which
 // fails unless it can be read again.
 func (c *call) ensureStored(all []blobs.Blob, name func() error) error {
-	view := c.api.cfg.State.View()
+	view := c.Env.View()
 	all = slices.DeleteFunc(all, func(b blobs.Blob) bool {
 		return !view.OnlyInFolders(b.Ref) && view.LostSince(&state.Media{Content: state.Content{Blob: b}}).IsZero()
 	})
@@ -24,7 +25,7 @@ func (c *call) storeAll(all []blobs.Blob, name func() error) error {
 	if len(all) == 0 {
 		return name()
 	}
-	from, err := c.api.cfg.Blobs.Open(c.r.Context(), all[0].Ref)
+	from, err := c.OpenBlob(c.R().Context(), all[0].Ref)
 	if err != nil {
 		return err
 	}
@@ -37,20 +38,21 @@ func (c *call) storeAll(all []blobs.Blob, name func() error) error {
 	})
 }
 
-// copyFiles commits a CopyFiles command after storing the files' content in the mesh.
-func (c *call) copyFiles(cmd state.CopyFiles) (done state.Result, err error) {
+// CopyFiles commits cmd for a request, after storing the files' content in the mesh.
+func (s *Server) CopyFiles(r endpoint.Core, cmd state.CopyFiles) (done state.Result, err error) {
+	c := &call{Core: r, Server: s}
 	var all []blobs.Blob
 	for _, one := range cmd.Files {
-		m, ok := c.view.File(one.From)
-		if !ok || !c.view.MayRead(cmd.Owner, &m) {
+		m, ok := c.View().File(one.From)
+		if !ok || !c.View().MayRead(cmd.Owner, &m) {
 			continue // the command is rejected
 		}
-		if folder, _ := c.view.Source(m.Source); folder.Copies > 0 {
+		if folder, _ := c.View().Source(m.Source); folder.Copies > 0 {
 			if m, err = c.Hashed(m); err != nil {
 				return done, err
 			}
 		}
-		if !c.api.cfg.State.View().InPlace(m.Content.Blob.Ref) { // otherwise the command is rejected
+		if !c.Env.View().InPlace(m.Content.Blob.Ref) { // otherwise the command is rejected
 			all = append(all, m.Content.Blob)
 		}
 	}

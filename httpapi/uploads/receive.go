@@ -1,4 +1,4 @@
-package httpapi
+package uploads
 
 import (
 	"context"
@@ -14,23 +14,23 @@ import (
 
 // Free implements [endpoint.Uploads].
 func (c *call) Free() int64 {
-	if c.api.cfg.Room == nil {
+	if c.Room == nil {
 		return math.MaxInt64
 	}
-	return int64(min(c.api.cfg.Room(), math.MaxInt64))
+	return int64(min(c.Room(), math.MaxInt64))
 }
 
 // CheckUpload implements [endpoint.Uploads].
 func (c *call) CheckUpload(one state.Arrival, size int64) error {
-	if size > c.api.cfg.MaxUpload {
+	if size > c.MaxUpload {
 		return c.tooLarge()
 	}
 	if !one.Beside && size != 0 {
-		if err := c.api.checkCanImport(); err != nil {
+		if err := c.checkCanImport(); err != nil {
 			return err
 		}
 	}
-	return c.api.checkSpace(size)
+	return c.checkSpace(size)
 }
 
 // Receive implements [endpoint.Uploads].
@@ -38,7 +38,7 @@ func (c *call) Receive(one state.Arrival, size int64, src io.Reader, marks endpo
 	if err := c.CheckUpload(one, size); err != nil {
 		return state.Media{}, err
 	}
-	c.w.reqBody.SetPace(transfer.FilePace)
+	c.RequestBody().SetPace(transfer.FilePace)
 	return c.storeAndImport(one, size, src, marks)
 }
 
@@ -49,7 +49,7 @@ func (c *call) AddStored(one state.Arrival) (m state.Media, err error) {
 	}
 	arrive := c.importer(one)
 	err = c.ensureStored([]blobs.Blob{one.Blob}, func() error {
-		made, index, err := arrive(context.WithoutCancel(c.r.Context()), one)
+		made, index, err := arrive(context.WithoutCancel(c.R().Context()), one)
 		if err != nil {
 			return err
 		}
@@ -65,12 +65,12 @@ func (c *call) ReceivePart(size int64, src io.Reader, piece func(blobs.Blob) sta
 	if err := c.CheckUpload(state.Arrival{Beside: true}, size); err != nil {
 		return err
 	}
-	c.w.reqBody.SetPace(transfer.FilePace)
+	c.RequestBody().SetPace(transfer.FilePace)
 	return c.store(c.UserID(), size, src, func(id string, blob blobs.Blob) error {
 		add := state.AddPiece{UploadPart: piece(blob)}
-		add.Uploads, _ = c.api.uploads.Reserved(id)
-		if _, busy := c.api.importing.LoadOrStore(add.Of, struct{}{}); !busy { // otherwise another request is hashing the same parts
-			defer c.api.importing.Delete(add.Of)
+		add.Uploads, _ = c.manager.Reserved(id)
+		if _, busy := c.importing.LoadOrStore(add.Of, struct{}{}); !busy { // otherwise another request is hashing the same parts
+			defer c.importing.Delete(add.Of)
 			add.Hashed = c.hashAhead(add.UploadPart)
 		}
 		_, err := c.Propose(add)
@@ -82,7 +82,7 @@ func (c *call) ReceivePart(size int64, src io.Reader, piece func(blobs.Blob) sta
 // This only saves time on completion, so on error it returns the zero value.
 func (c *call) hashAhead(latest state.UploadPart) blobs.PartialHash {
 	defer c.ReleaseView()()
-	view := c.api.cfg.State.View()
+	view := c.Env.View()
 	d, err := view.MultipartUpload(latest.Owner, latest.Of)
 	if err != nil || view.Level() < state.ArrivalLevel {
 		return blobs.PartialHash{}
@@ -96,9 +96,9 @@ func (c *call) hashAhead(latest state.UploadPart) blobs.PartialHash {
 	for n := 1; !byNumber[n].Ref.IsZero(); n++ {
 		parts = append(parts, byNumber[n])
 	}
-	hashed, err := c.api.cfg.Uploads.HashAhead(c.r.Context(), parts, d.Hashed)
+	hashed, err := c.Store.HashAhead(c.R().Context(), parts, d.Hashed)
 	if err != nil {
-		c.api.cfg.Logger.Info("parts will be hashed when the upload is completed", "upload", d.ID, "err", err)
+		c.Env.Logger.Info("parts will be hashed when the upload is completed", "upload", d.ID, "err", err)
 		return blobs.PartialHash{}
 	}
 	return hashed
@@ -107,16 +107,16 @@ func (c *call) hashAhead(latest state.UploadPart) blobs.PartialHash {
 // Join implements [endpoint.Uploads].
 func (c *call) Join(one state.Arrival, all []blobs.Blob, hashed blobs.PartialHash, progress func(), marks endpoint.Marks) (m state.Media, err error) {
 	if !one.Beside {
-		if err := c.api.checkCanImport(); err != nil {
+		if err := c.checkCanImport(); err != nil {
 			return m, err
 		}
 	}
 	id, arrive := upload.NewID(), c.importer(one)
 	back := c.ReleaseView()
-	joined, err := c.api.cfg.Uploads.Join(c.r.Context(), id, all, hashed, c.api.cfg.MaxUpload, progress)
+	joined, err := c.Store.Join(c.R().Context(), id, all, hashed, c.MaxUpload, progress)
 	back()
 	err = c.finishWrite(id, joined, err, func(id string, blob blobs.Blob) error {
-		if _, err := c.api.cfg.State.View().MultipartUpload(one.Owner, one.Upload); err != nil {
+		if _, err := c.Env.View().MultipartUpload(one.Owner, one.Upload); err != nil {
 			return err // joining took long, and another request finished first
 		}
 		one.Put.Marks = marks(blob)

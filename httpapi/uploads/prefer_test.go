@@ -1,4 +1,4 @@
-package httpapi
+package uploads
 
 import (
 	"net/http"

@@ -1,4 +1,4 @@
-package httpapi
+package uploads
 
 import (
 	"context"
@@ -15,32 +15,13 @@ import (
 	"malla/httpapi/api"
 	"malla/httpapi/auth"
 	"malla/httpapi/endpoint"
-	"malla/httpapi/openapi"
 	"malla/httpapi/problem"
 	"malla/node/uploads"
 )
 
-func waitingRoutes() []endpoint.Route {
-	return []endpoint.Route{
-		{Method: "GET", Path: api.WaitingPath, Right: auth.User, Scope: auth.Read | auth.Upload, Handle: handle((*call).listWaiting),
-			Doc: doc{ID: "listWaitingUploads", Text: "List uploads that wait on one node", More: "These uploads got status 202. They are not in the library, and have only one copy.", With: with{openapi.Query("all", "`true`: those of all users. For administrators", false)}, Gives: api.OfflineUploads{}}},
-		{Method: "GET", Path: api.WaitingPath + "/:id", Right: auth.User, Scope: auth.Read | auth.Upload, Handle: handle(onWaiting((*call).showWaiting)),
-			Doc: doc{ID: "getWaitingUpload", Text: "Get the state of a waiting upload", More: "You can delete the original once `state` is `done`. That answer is available for at least an hour.", Gives: api.OfflineUpload{}}},
-		{Method: "GET", Path: api.WaitingPath + "/:id/file", Right: auth.User, Scope: auth.Read, Handle: handle(onWaiting((*call).downloadWaiting)),
-			Doc: doc{ID: "downloadWaitingUpload", Text: "Download a waiting upload", More: "Administrators can download the refused uploads of other users.", With: with{params.bytes}, Gives: openapi.Body{Kind: "application/octet-stream"}, Ranges: true}},
-		{Method: "POST", Path: api.WaitingPath + "/:id/retry", Right: auth.User, Scope: auth.All, Handle: handle(onWaiting((*call).retryWaiting)),
-			Doc: doc{ID: "retryWaitingUpload", Text: "Sync a waiting upload again", More: "Your session or token takes the place of the one that sent the file.", Gives: api.OfflineUpload{}, Status: http.StatusAccepted}},
-		{Method: "DELETE", Path: api.WaitingPath + "/:id", Right: auth.User, Scope: auth.All | auth.Play, Handle: handle(onWaiting((*call).discardWaiting)),
-			Doc: doc{ID: "discardWaitingUpload", Text: "Delete a waiting upload permanently", Gives: api.Deleted{}}},
-	}
-}
-
-// Backlog returns the uploads that wait on this node.
-func (a *API) Backlog() *uploads.Backlog { return a.uploads.Backlog }
-
 // offlineUpload converts a waiting upload on the named node to its API type.
-func (a *API) offlineUpload(w uploads.Waiting, node string) api.OfflineUpload {
-	view := a.cfg.State.View()
+func (s *Server) offlineUpload(w uploads.Waiting, node string) api.OfflineUpload {
+	view := s.Env.View()
 	owner, _ := view.User(view.Successor(w.Owner))
 	wire := api.OfflineUpload{
 		ID: string(w.ID), Name: w.Name, Path: w.Path, Size: w.Blob.Size, SHA256: w.Blob.SHA256.String(), Owner: owner.Name, Node: node,
@@ -54,14 +35,14 @@ func (a *API) offlineUpload(w uploads.Waiting, node string) api.OfflineUpload {
 	return wire
 }
 
-func (c *call) ownsWaiting(w uploads.Waiting) bool { return c.view.Successor(w.Owner) == c.UserID() }
+func (c *call) ownsWaiting(w uploads.Waiting) bool { return c.View().Successor(w.Owner) == c.UserID() }
 
 // managesWaiting returns an error unless the caller may deal with the uploads of other users.
 func (c *call) managesWaiting() error {
-	if err := auth.Authorize(c.caller, auth.Admin); err != nil {
+	if err := auth.Authorize(c.Caller(), auth.Admin); err != nil {
 		return err
 	}
-	return c.caller.CheckScope(auth.All)
+	return c.Caller().CheckScope(auth.All)
 }
 
 func (c *call) listWaiting() error {
@@ -75,10 +56,10 @@ func (c *call) listWaiting() error {
 	default:
 		return state.InvalidField("all", "must be true or false")
 	}
-	list, self := api.OfflineUploads{Uploads: []api.OfflineUpload{}}, c.api.cfg.Mesh.Self().Name
-	for _, w := range c.api.Backlog().List() {
+	list, self := api.OfflineUploads{Uploads: []api.OfflineUpload{}}, c.Mesh.Self().Name
+	for _, w := range c.manager.Backlog.List() {
 		if all == "true" || c.ownsWaiting(w) {
-			list.Uploads = append(list.Uploads, c.api.offlineUpload(w, self))
+			list.Uploads = append(list.Uploads, c.offlineUpload(w, self))
 		}
 	}
 	list.Unreachable = askHolders(c, api.WaitingPath+"?all="+all, func(_ string, theirs api.OfflineUploads) { list.Uploads = append(list.Uploads, theirs.Uploads...) })
@@ -92,15 +73,15 @@ const askTimeout = 3 * time.Second
 // askHolders gets path as the caller from the other nodes that may have waiting uploads. It calls
 // found with each answer but 404, and returns the names of the nodes that gave none.
 func askHolders[T any](c *call, path string, found func(node string, answer T)) (unreachable []string) {
-	if c.Forwarded() || c.api.cfg.Peers == nil {
+	if c.Forwarded() || c.Peers == nil {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(c.r.Context(), askTimeout)
+	ctx, cancel := context.WithTimeout(c.R().Context(), askTimeout)
 	defer cancel()
 	var asking sync.WaitGroup
 	var mu sync.Mutex // guards unreachable, and is held for found
-	for _, n := range c.api.cfg.Mesh.Nodes() {
-		if n.Self || n.WaitingUploads == 0 && !c.view.MayHoldUploads(state.NodeID(n.ID)) {
+	for _, n := range c.Mesh.Nodes() {
+		if n.Self || n.WaitingUploads == 0 && !c.View().MayHoldUploads(state.NodeID(n.ID)) {
 			continue
 		}
 		asking.Go(func() {
@@ -129,7 +110,7 @@ func askNode[T any](ctx context.Context, c *call, n api.NodeStatus, path string)
 		return nil, err
 	}
 	c.ActAsCaller(req)
-	res, err := c.api.cfg.Peers.Do(ctx, n.ID, req)
+	res, err := c.Peers.Do(ctx, n.ID, req)
 	if err != nil {
 		return nil, err
 	}
@@ -148,11 +129,11 @@ func askNode[T any](ctx context.Context, c *call, n api.NodeStatus, path string)
 func onWaiting(handle func(*call, uploads.Waiting) error) func(*call) error {
 	return func(c *call) error {
 		id := c.Param("id")
-		if w, here := c.api.Backlog().Get(state.MediaID(id)); here && (c.ownsWaiting(w) || c.managesWaiting() == nil) {
+		if w, here := c.manager.Backlog.Get(state.MediaID(id)); here && (c.ownsWaiting(w) || c.managesWaiting() == nil) {
 			return handle(c, w)
 		}
-		if m, there := c.view.File(state.MediaID(id)); there && m.Owner == c.UserID() && m.Source == "" && c.caller.CheckScope(auth.Read) == nil {
-			return handle(c, uploads.Waiting{ID: m.ID, Media: m.ID, Owner: m.Owner, Name: m.Name, Path: c.view.PathOf(&m), Blob: m.Content.Blob, Since: m.CreatedAt})
+		if m, there := c.View().File(state.MediaID(id)); there && m.Owner == c.UserID() && m.Source == "" && c.Caller().CheckScope(auth.Read) == nil {
+			return handle(c, uploads.Waiting{ID: m.ID, Media: m.ID, Owner: m.Owner, Name: m.Name, Path: c.View().PathOf(&m), Blob: m.Content.Blob, Since: m.CreatedAt})
 		}
 		var holder string
 		unreachable := askHolders(c, api.WaitingPath+"/"+url.PathEscape(id), func(node string, _ api.OfflineUpload) { holder = node })
@@ -167,7 +148,7 @@ func onWaiting(handle func(*call, uploads.Waiting) error) func(*call) error {
 }
 
 func (c *call) showWaiting(w uploads.Waiting) error {
-	return c.SendJSON(c.api.offlineUpload(w, c.api.cfg.Mesh.Self().Name))
+	return c.SendJSON(c.offlineUpload(w, c.Mesh.Self().Name))
 }
 
 func (c *call) downloadWaiting(w uploads.Waiting) error {
@@ -177,18 +158,18 @@ func (c *call) downloadWaiting(w uploads.Waiting) error {
 	if !c.ownsWaiting(w) && !w.Refused {
 		return state.Errorf(state.Denied, "only its owner may download an upload that was not refused")
 	}
-	body, err := c.api.cfg.Blobs.Open(c.r.Context(), w.Blob.Ref)
+	body, err := c.OpenBlob(c.R().Context(), w.Blob.Ref)
 	if err != nil {
 		return err
 	}
 	defer body.Close()
 	file, how := state.Media{ID: w.ID, Name: w.Name}, endpoint.SendOptions{Changed: w.Since, Allowed: func(*state.View) bool { return c.StillSignedIn() }}
-	return c.SendBlob(file, body, how)
+	return c.Downloads(c.Core).SendBlob(file, body, how)
 }
 
 func (c *call) retryWaiting(w uploads.Waiting) error {
-	err := c.api.Backlog().Retry(c.r.Context(), w.ID, c.credential())
-	if now, known := c.api.Backlog().Get(w.ID); known {
+	err := c.manager.Backlog.Retry(c.R().Context(), w.ID, c.Credential(c))
+	if now, known := c.manager.Backlog.Get(w.ID); known {
 		w = now
 	}
 	if err != nil && w.Media == "" {
@@ -198,9 +179,19 @@ func (c *call) retryWaiting(w uploads.Waiting) error {
 }
 
 func (c *call) discardWaiting(w uploads.Waiting) error {
-	if err := c.api.Backlog().Discard(c.r.Context(), w.ID); err != nil {
+	if err := c.manager.Backlog.Discard(c.R().Context(), w.ID); err != nil {
 		return err
 	}
-	c.api.cfg.Logger.Info("a waiting upload was discarded", "req", c.w.id, "upload", w.ID, "user", c.caller.User.Name)
+	c.Env.Logger.Info("a waiting upload was discarded", "req", c.ID(), "upload", w.ID, "user", c.Caller().User.Name)
 	return c.SendJSON(api.Deleted{OK: true, ID: string(w.ID), Name: w.Name})
+}
+
+// DeleteWaiting answers a request to delete a file, if the file is an upload of the caller that waits on this node.
+// It reports whether it is.
+func (s *Server) DeleteWaiting(r endpoint.Core, id state.MediaID) (bool, error) {
+	c := &call{Core: r, Server: s}
+	if w, here := s.manager.Backlog.Get(id); here && w.Media == "" && c.ownsWaiting(w) {
+		return true, c.discardWaiting(w)
+	}
+	return false, nil
 }
