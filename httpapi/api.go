@@ -43,8 +43,6 @@ import (
 	"malla/httpapi/playback"
 	"malla/httpapi/problem"
 	uploadsapi "malla/httpapi/uploads"
-	"malla/node/library"
-	"malla/node/library/catalog"
 	"malla/node/lockout"
 	"malla/node/writeback"
 )
@@ -69,9 +67,7 @@ type API struct {
 	playback     *playback.Server
 	jobs         *jobs.Server
 	nodes        *nodes.Server
-	texts        mediaJSONCache
 
-	searched  library.TextCache
 	notes     Notes
 	wrongApps *auth.Throttle // wrong app passwords, by network
 	guesses   Guesses
@@ -112,10 +108,6 @@ func New(cfg Config) (*API, error) {
 		a.notes = a.ownNotes
 	}
 	a.items = &items.Presenter{View: cfg.State.View, Codecs: cfg.Codecs, Nodes: cfg.Mesh.Nodes, Nearby: cfg.Nearby, Now: cfg.Now}
-	a.texts.wire, a.texts.folderVersion = a.items.Media, func() uint64 {
-		v := cfg.State.View()
-		return max(v.PathsChanged(), v.WorksChanged(), catalog.Of(v).Version())
-	}
 	a.env = a.newEnv()
 	a.openapi = sync.OnceValues(a.describe)
 	a.active, a.players = newRecentSet(5*time.Minute, cfg.Now), newRecentSet(time.Minute, cfg.Now)

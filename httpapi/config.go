@@ -23,6 +23,7 @@ import (
 	"malla/httpapi/playback"
 	"malla/httpapi/transfer"
 	uploadsapi "malla/httpapi/uploads"
+	"malla/node/library"
 )
 
 // Config holds what the API needs from the rest of the node. A field is required unless its comment
@@ -257,3 +258,10 @@ type (
 
 // HistoryStep is the interval between the samples of a [History].
 const HistoryStep = nodes.HistoryStep
+
+// A SearchFunc searches TMDB for a title. kind is that of a [library.Subject].
+type SearchFunc func(ctx context.Context, kind, title string) ([]library.Candidate, error)
+
+// A SearchPageFunc searches TMDB for a film or series, and reports whether there is another page.
+// typed is what the user has entered: a title, which a year may follow, or nothing. Pages start at 1.
+type SearchPageFunc func(ctx context.Context, s library.Subject, typed string, page int) (found []library.Candidate, more bool, err error)

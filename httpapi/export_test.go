@@ -2,8 +2,6 @@ package httpapi
 
 import (
 	"malla/cluster/state"
-	"malla/httpapi/api"
-	"malla/httpapi/auth"
 	"malla/httpapi/endpoint"
 	"malla/httpapi/transfer"
 )
@@ -18,11 +16,6 @@ var (
 	ServedWhenIsolated = servedWhenIsolated
 	SameOriginRoutes   = sameOriginRoutes
 )
-
-// PlaylistOf returns a playlist as the list of a user's playlists has it.
-func (a *API) PlaylistOf(user state.UserID, p *state.Playlist) api.Playlist {
-	return (&call{api: a, view: a.cfg.State.View(), caller: auth.Caller{User: state.User{ID: user}}}).playlistOf(p, false)
-}
 
 // Routes returns all routes. foreign has the names, such as "GET /s3", of those that the OpenAPI document leaves out.
 func (a *API) Routes() (all []endpoint.Route, foreign map[string]bool) {

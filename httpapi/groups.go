@@ -11,6 +11,7 @@ import (
 	"malla/httpapi/endpoint"
 	"malla/httpapi/jellyfin"
 	"malla/httpapi/jobs"
+	libraryapi "malla/httpapi/library"
 	"malla/httpapi/links"
 	"malla/httpapi/nodes"
 	"malla/httpapi/playback"
@@ -47,18 +48,19 @@ func (a *API) groups() (_ []endpoint.Group, err error) {
 	if err != nil {
 		return nil, err
 	}
+	lists := libraryapi.New(libraryapi.Config{
+		Env: env, Items: a.items, SearchTMDB: cfg.SearchTMDB, SearchTMDBPage: cfg.SearchTMDBPage,
+		Preview: a.playback.Preview, Text: a.playback.Text, Deleted: a.metrics.deletes.Inc, DeleteWaiting: a.uploads.DeleteWaiting,
+	})
 	people := &accounts.Server{
 		Env: env, Sessions: a.sessions, Cookies: a.cookies, Browsers: a.browsers, Passwords: a.passwords, SetupToken: cfg.SetupToken,
 		SignedIn:     func() { a.metrics.logins.Inc() },
 		FailedSignIn: func(from string, to state.UserID, what string) { a.notes.FailedSignIn(from, to, what) },
 	}
 	public := &links.Server{Env: env}
-	return slices.Concat(people.Routes(), []endpoint.Group{
+	return slices.Concat(people.Routes(), lists.Routes(), []endpoint.Group{
 		fileRoutes(),
-		folderRoutes(),
-		musicRoutes(),
 		grantRoutes(),
-		trashRoutes(),
 		linkRoutes(),
 		eventRoutes(),
 		meshRoutes(),

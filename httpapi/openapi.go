@@ -78,7 +78,7 @@ func (a *API) operationOf(rt endpoint.Route) openapi.Operation {
 	o.Method, o.Path = rt.Method, rt.Path
 	o.With = append(a.pathParams(rt.Path), o.With...)
 	if rt.Method == http.MethodGet && !statelessRoutes[rt.Path] {
-		o.With = append(o.With, params.newest)
+		o.With = append(o.With, consistencyParam)
 	}
 	if o.Gives == nil {
 		o.Gives = api.Done{}
@@ -131,3 +131,5 @@ func problemTable() string {
 	}
 	return text
 }
+
+var consistencyParam = openapi.Query("consistency", "How up to date the response must be. `stale`: the node's current state, without waiting. `session`: at least as new as the `X-Malla-Index` that you send. `strong`: includes every change that any node has confirmed", []string{string(api.Stale), string(api.Session), string(api.Strong)})

@@ -10,6 +10,7 @@ import (
 	"malla/httpapi/api"
 	"malla/httpapi/auth"
 	"malla/httpapi/jobs"
+	libraryapi "malla/httpapi/library"
 	"malla/httpapi/openapi"
 	"malla/node/library"
 	"malla/node/library/naming"
@@ -69,7 +70,7 @@ func fieldSchemas() map[string]*openapi.Schema {
 	set(openapi.Enum("audio", "video"), "Format.Kind", "Purpose.Kind", "Rules.Kind")
 	set(openapi.Enum("audio", "video", "file"), "Media.Kind", "PlacedFile.Kind")
 	set(openapi.Enum(naming.Film, naming.Episode, naming.Extra, naming.HomeVideo), "Media.Shelf")
-	set(openapi.Enum(slices.DeleteFunc(slices.Clone(mediaSorts), func(s string) bool { return strings.HasSuffix(s, "year") })...), "Rules.Sort")
+	set(openapi.Enum(slices.DeleteFunc(slices.Clone(libraryapi.MediaSorts), func(s string) bool { return strings.HasSuffix(s, "year") })...), "Rules.Sort")
 	set(openapi.Enum(state.FolderKinds...), "FolderName.Kind")
 	set(openapi.Enum(append([]string{""}, state.FolderKinds...)...), "FolderChange.Kind")
 	set(openapi.Enum(library.RowNames()...), "HomeShelf.Name")

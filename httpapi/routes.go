@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 
-	"malla/httpapi/api"
 	"malla/httpapi/auth"
 	"malla/httpapi/endpoint"
 	"malla/httpapi/openapi"
@@ -82,31 +81,13 @@ func handle(serve func(*call) error) func(endpoint.Request) error {
 	return func(c endpoint.Request) error { return serve(c.(*call)) }
 }
 
-// params holds the parameters shared by several routes.
-var params = struct{ bytes, save, size, words, favourite, audiobook, genre, whose, offset, newest openapi.Parameter }{
-	bytes:     endpoint.RangeParam,
-	save:      endpoint.SaveParam,
-	size:      endpoint.SizeParam,
-	words:     openapi.Query("q", "Search words. All of them must be in the name or the tags", ""),
-	favourite: openapi.Query("favourite", "`true`: only your favourites", false),
-	audiobook: openapi.Query("audiobook", "`true`: only audiobooks. `false`: no audiobooks", false),
-	genre:     openapi.Query("genre", "Only songs and films of this genre", ""),
-	whose:     openapi.Query("whose", "`shared`: files shared with you. `all`: those and your own", []string{"mine", "shared", "all"}),
-	offset:    openapi.Query("offset", "Number of results to skip", 0),
-	newest:    openapi.Query("consistency", "How up to date the response must be. `stale`: the node's current state, without waiting. `session`: at least as new as the `X-Malla-Index` that you send. `strong`: includes every change that any node has confirmed", []string{string(api.Stale), string(api.Session), string(api.Strong)}),
-}
-
 // pathParamTexts describes the path parameters that several packages have: see [endpoint.Group].
 var pathParamTexts = map[string]string{
 
 	"media": "Name, path, id or id prefix of a file", "share": "Name, path, id or id prefix of a file", "thumbs": "Number of a sprite sheet, from the WebVTT index", "hls": "`master.m3u8`, or a file that it refers to",
-	"albums": "Id of an album", "series": "Id of a series", "artists": "Id of an artist", "playlists": "Id of a playlist", "sources": "Id of a served folder", "pins": "Id of a pin", "folders": "Path of a folder, such as `Films/Heat (1995)`", "grants": "Id of a grant", "trash": "Id or former path of a file in the trash",
+	"albums": "Id of an album", "playlists": "Id of a playlist", "sources": "Id of a served folder", "pins": "Id of a pin", "grants": "Id of a grant",
 	"shares": "Id of a link", "pprof": "`profile`, `trace`, `heap`, `goroutine` … Without a name: a page that lists them",
 }
-
-// mediaSorts lists the sort orders of GET /media.
-var mediaSorts = []string{"name", "created", "size", "duration", "title", "artist", "year", "recorded", "plays", "played", "rating", "favourite", "random", "-name", "-created", "-size",
-	"-duration", "-title", "-artist", "-year", "-recorded", "-plays", "-played", "-rating", "-favourite"}
 
 const introduction = `You can send any request to any node of a mesh.
 

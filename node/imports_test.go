@@ -53,11 +53,12 @@ var mayImport = map[string][]string{
 	"node/ffmpeg":           {"node/media", "cluster/cgroup", "node/sandbox"},
 	"node/media":            {}, // what is in a file, for whoever has its bytes
 	"node/nodetest":         {"node", "httpapi", "cluster", "cluster/state", "cluster/transport", "node/ffmpeg/ffmpegtest", "node/folders", "blobs/inplace", "node/ports", "node/nodetest/logfile", "node/nodetest/poll", "node/nodetest/ramdir", "node/nodetest/simnet"},
-	"httpapi": withRoutes("httpapi/*", "cluster/joincode", "blobs/files", "blobs/upload", "web", "cluster/tracing", "node/library/m3u",
+	"httpapi": withRoutes("httpapi/*", "cluster/joincode", "blobs/files", "blobs/upload", "web", "cluster/tracing",
 		"node/organizer", "node/uploads", "node/lockout", "node/writeback"), // node/ for programs that have no node; web for texts that go packed and the page of a link
 	"httpapi/endpoint":      {"httpapi/api", "httpapi/auth", "httpapi/openapi", "httpapi/transfer", "node/library", "node/library/sidecar", "cluster/state", "blobs"},
 	"httpapi/playback":      withRoutes("httpapi/items", "cluster/tracing"),
 	"httpapi/uploads":       withRoutes("httpapi/items", "httpapi/nodes", "blobs/upload", "node/uploads"),
+	"httpapi/library":       withRoutes("httpapi/items", "node/library/m3u"),
 	"httpapi/accounts":      withRoutes(),
 	"httpapi/nodes":         withRoutes("cluster/joincode"),
 	"httpapi/subsonic":      withRoutes("node/media"), // for which subtitles are text

@@ -1,8 +1,7 @@
-package httpapi
+package library
 
 import (
 	"cmp"
-	"context"
 	"strconv"
 	"strings"
 
@@ -11,20 +10,13 @@ import (
 	"malla/node/library"
 )
 
-// A SearchFunc searches TMDB for a title. kind is that of a [library.Subject].
-type SearchFunc func(ctx context.Context, kind, title string) ([]library.Candidate, error)
-
-// A SearchPageFunc searches TMDB for a film or series, and reports whether there is another page.
-// typed is what the user has entered: a title, which a year may follow, or nothing. Pages start at 1.
-type SearchPageFunc func(ctx context.Context, s library.Subject, typed string, page int) (found []library.Candidate, more bool, err error)
-
 const (
 	maxSearchTitle = 300 // bytes
 	maxSearchPage  = 500 // TMDB's limit
 )
 
 // listMatches lists the entries at TMDB that the owner can choose from.
-func (c *call) listMatches() error {
+func (c call) listMatches() error {
 	s, err := c.Library().Matchable(c.Param("ref"))
 	if err != nil {
 		return err
@@ -52,17 +44,17 @@ func (c *call) listMatches() error {
 }
 
 // searchTMDB calls the search function that is configured.
-func (c *call) searchTMDB(s library.Subject, typed string, page int) (found []library.Candidate, more bool, err error) {
-	if search := c.api.cfg.SearchTMDBPage; search != nil {
-		return search(c.r.Context(), s, typed, page)
+func (c call) searchTMDB(s library.Subject, typed string, page int) (found []library.Candidate, more bool, err error) {
+	if search := c.SearchTMDBPage; search != nil {
+		return search(c.R().Context(), s, typed, page)
 	}
-	if search := c.api.cfg.SearchTMDB; search != nil && page == 1 {
-		found, err = search(c.r.Context(), s.Kind, cmp.Or(typed, s.Title))
+	if search := c.SearchTMDB; search != nil && page == 1 {
+		found, err = search(c.R().Context(), s.Kind, cmp.Or(typed, s.Title))
 	}
 	return found, false, err
 }
 
-func (c *call) chooseMatch() error {
+func (c call) chooseMatch() error {
 	var ask api.MatchChoice
 	if err := c.ReadJSON(&ask); err != nil {
 		return err

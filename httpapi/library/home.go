@@ -1,13 +1,13 @@
-package httpapi
+package library
 
 import (
 	"malla/httpapi/api"
 	"malla/node/library"
 )
 
-func (c *call) showHome() error { return c.sendRows(c.Library().Home()) }
+func (c call) showHome() error { return c.sendRows(c.Library().Home()) }
 
-func (c *call) sendRows(shelves []library.CardRow) error {
+func (c call) sendRows(shelves []library.CardRow) error {
 	home := api.Home{Shelves: []api.HomeShelf{}}
 	for _, s := range shelves {
 		shelf := api.HomeShelf{Name: s.Name, Total: s.Total}
@@ -19,7 +19,7 @@ func (c *call) sendRows(shelves []library.CardRow) error {
 	return c.SendJSON(home)
 }
 
-func (c *call) cardOf(card library.Card) (h api.HomeCard) {
+func (c call) cardOf(card library.Card) (h api.HomeCard) {
 	switch {
 	case card.Album != nil:
 		h.Album = new(c.albumOf(*card.Album))
@@ -30,7 +30,7 @@ func (c *call) cardOf(card library.Card) (h api.HomeCard) {
 	case card.Playlist != nil:
 		h.Playlist = new(c.playlistOf(card.Playlist, false))
 	default:
-		h.Media = new(c.items().Item(card.File))
+		h.Media = new(c.viewer.Item(card.File))
 	}
 	return h
 }

@@ -1,4 +1,4 @@
-package httpapi
+package library
 
 import (
 	"malla/cluster/state"
@@ -6,7 +6,7 @@ import (
 	"malla/httpapi/endpoint"
 )
 
-func (c *call) editMedia() error {
+func (c call) editMedia() error {
 	var ask api.MediaChange
 	if err := c.ReadJSON(&ask); err != nil {
 		return err
@@ -32,22 +32,22 @@ func (c *call) editMedia() error {
 			return err
 		}
 	}
-	return c.SendJSON(c.items().Item(&m))
+	return c.SendJSON(c.viewer.Item(&m))
 }
 
 // editMany edits the listed items that still exist, and returns them.
-func (c *call) editMany() error {
+func (c call) editMany() error {
 	var ask api.MediaChanges
 	if err := c.ReadLongJSON(&ask, endpoint.MaxListBody); err != nil {
 		return err
 	}
-	items, err := c.Library().EditAll(ask.Media, ask.Tags)
+	found, err := c.Library().EditAll(ask.Media, ask.Tags)
 	if err != nil {
 		return err
 	}
 	list := api.MediaList{Objects: []string{}, Items: []api.Media{}}
-	for _, m := range items {
-		list.Objects, list.Items = append(list.Objects, m.Name), append(list.Items, c.items().Item(&m))
+	for _, m := range found {
+		list.Objects, list.Items = append(list.Objects, m.Name), append(list.Items, c.viewer.Item(&m))
 	}
 	return c.SendJSON(list)
 }

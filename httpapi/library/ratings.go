@@ -1,4 +1,4 @@
-package httpapi
+package library
 
 import (
 	"math"
@@ -10,14 +10,14 @@ import (
 	"malla/node/library"
 )
 
-func (c *call) rateMedia() error { return c.rate(c.Param("ref"), library.User.Rate) }
+func (c call) rateMedia() error { return c.rate(c.Param("ref"), library.User.Rate) }
 
 // rateAlbum handles both albums and artists.
-func (c *call) rateAlbum() error { return c.rate(c.Param("id"), library.User.RateAlbum) }
+func (c call) rateAlbum() error { return c.rate(c.Param("id"), library.User.RateAlbum) }
 
-func (c *call) rateSeries() error { return c.rate(c.Param("id"), library.User.MarkSeries) }
+func (c call) rateSeries() error { return c.rate(c.Param("id"), library.User.MarkSeries) }
 
-func (c *call) rate(ref string, judge func(library.User, string, library.RatingChange) (state.Rating, error)) error {
+func (c call) rate(ref string, judge func(library.User, string, library.RatingChange) (state.Rating, error)) error {
 	var ask api.TasteChange
 	if err := c.ReadJSON(&ask); err != nil {
 		return err
@@ -30,7 +30,7 @@ func (c *call) rate(ref string, judge func(library.User, string, library.RatingC
 }
 
 // addPlay counts a play. It responds after the play is committed.
-func (c *call) addPlay() error {
+func (c call) addPlay() error {
 	var ask api.NewPlay
 	if err := c.ReadJSON(&ask); err != nil {
 		return err

@@ -1,4 +1,4 @@
-package httpapi
+package library
 
 import (
 	"slices"
@@ -15,7 +15,7 @@ import (
 var describable = []string{catalog.OfSeries, catalog.OfSeason, catalog.OfAlbum, catalog.OfArtist}
 
 // describe sends an item's description.
-func (c *call) describe() error {
+func (c call) describe() error {
 	of := c.Query("of")
 	if of != "" && !slices.Contains(describable, of) {
 		return state.InvalidField("of", "must be one of %s, or be left out", strings.Join(describable, ", "))
@@ -37,7 +37,7 @@ func (c *call) describe() error {
 	}
 	if of == "" {
 		for _, film := range c.Library().Similar(&m, d.Genres) {
-			d.Similar = append(d.Similar, c.items().Item(film))
+			d.Similar = append(d.Similar, c.viewer.Item(film))
 		}
 	}
 	if m.Content.Kind == "video" {
@@ -48,8 +48,8 @@ func (c *call) describe() error {
 }
 
 // addVideoDescription adds the artwork and the facts of a video, or of its series or season.
-func (c *call) addVideoDescription(d *api.Description, m *state.Media, of string) {
-	facts, images := catalog.SidecarsOf(c.view, m).Facts(of), library.ImagesOf(c.view, m)
+func (c call) addVideoDescription(d *api.Description, m *state.Media, of string) {
+	facts, images := catalog.SidecarsOf(c.View(), m).Facts(of), library.ImagesOf(c.View(), m)
 	d.Logo = items.Artwork(images, m, catalog.Logo)
 	d.IDs, d.Collection, d.AgeRating = facts.IDs, facts.Collection, sidecar.AgeLabel(facts.AgeRating)
 	if facts.Score == 0 {
@@ -60,7 +60,7 @@ func (c *call) addVideoDescription(d *api.Description, m *state.Media, of string
 	switch of {
 	case "":
 		for _, film := range c.Library().Collection(m) {
-			d.InCollection = append(d.InCollection, c.items().Item(film))
+			d.InCollection = append(d.InCollection, c.viewer.Item(film))
 		}
 	case catalog.OfSeason:
 		d.Poster, d.Backdrop = items.SeasonArtwork(images, m, ""), items.SeasonArtwork(images, m, catalog.Backdrop)

@@ -1,13 +1,13 @@
-package httpapi
+package library
 
 import "malla/httpapi/api"
 
-func (c *call) showPreferences() error {
+func (c call) showPreferences() error {
 	l := c.Library().Languages()
 	return c.SendJSON(api.Preferences{AudioLanguage: l.Audio, SubtitleLanguage: l.Subtitles, SubtitleMode: l.Mode})
 }
 
-func (c *call) changePreferences() error {
+func (c call) changePreferences() error {
 	var ask api.PreferencesChange
 	if err := c.ReadJSON(&ask); err != nil {
 		return err

@@ -1,4 +1,4 @@
-package httpapi
+package library
 
 import (
 	"strings"
@@ -14,14 +14,14 @@ import (
 const treePageSize = 10_000
 
 // listFolder lists a folder, or with ?tree=true all files below it.
-func (c *call) listFolder() error {
+func (c call) listFolder() error {
 	q, err := c.libraryQuery()
 	if err != nil {
 		return err
 	}
-	sharedErr := c.caller.CheckScope(auth.Read)                // other users' folders
-	sidecarErr := c.caller.CheckScope(auth.Read | auth.Upload) // files that cannot be converted
-	if owner, _ := c.view.UserByName(q.Owner); sharedErr != nil && q.Owner != "" && owner.ID != c.UserID() {
+	sharedErr := c.Caller().CheckScope(auth.Read)                // other users' folders
+	sidecarErr := c.Caller().CheckScope(auth.Read | auth.Upload) // files that cannot be converted
+	if owner, _ := c.View().UserByName(q.Owner); sharedErr != nil && q.Owner != "" && owner.ID != c.UserID() {
 		return sharedErr
 	}
 	answer := api.FolderList{Folders: []api.FolderName{}, Items: []api.Media{}, Files: []api.PlacedFile{}}
@@ -49,7 +49,7 @@ func (c *call) listFolder() error {
 	}
 	answer.Path, answer.Next = f.Path, f.Next
 	if f.Path == "" && q.Owner == "" && sharedErr == nil {
-		for _, id := range c.view.LibrariesSharedWith(c.UserID()) {
+		for _, id := range c.View().LibrariesSharedWith(c.UserID()) {
 			answer.Libraries = append(answer.Libraries, c.Library().OtherUserName(id))
 		}
 	}
@@ -60,7 +60,7 @@ func (c *call) listFolder() error {
 		if m.Content.Kind == state.Sidecar {
 			answer.Files = append(answer.Files, c.placedFile(&m, below(f.Path, m.FileName())))
 		} else {
-			answer.Items = append(answer.Items, c.items().Item(&m))
+			answer.Items = append(answer.Items, c.viewer.Item(&m))
 		}
 	}
 	return c.SendJSON(answer)
@@ -68,10 +68,10 @@ func (c *call) listFolder() error {
 
 func below(folder, name string) string { return strings.TrimPrefix(folder+"/"+name, "/") }
 
-func (c *call) placedFile(m *state.Media, path string) api.PlacedFile {
+func (c call) placedFile(m *state.Media, path string) api.PlacedFile {
 	f := api.PlacedFile{
 		ID: string(m.ID), Name: m.Name, Path: path, Kind: m.Content.Kind, Size: m.Content.Blob.Size, SHA256: m.Content.Blob.Checksum(),
-		LostAt: api.WireTime(c.view.LostSince(m)), AwayAt: api.WireTime(c.items().Absent(m).Since), InPlace: m.Source != "" && c.view.InPlace(m.Content.Blob.Ref), External: m.External(), Shelved: m.Shelved, Problem: library.ProblemOf(c.view, m),
+		LostAt: api.WireTime(c.View().LostSince(m)), AwayAt: api.WireTime(c.viewer.Absent(m).Since), InPlace: m.Source != "" && c.View().InPlace(m.Content.Blob.Ref), External: m.External(), Shelved: m.Shelved, Problem: library.ProblemOf(c.View(), m),
 	}
 	if m.MissingAt != 0 {
 		f.MissingAt = api.WireTime(time.UnixMilli(m.MissingAt))
@@ -82,7 +82,7 @@ func (c *call) placedFile(m *state.Media, path string) api.PlacedFile {
 	return f
 }
 
-func (c *call) makeFolder() error {
+func (c call) makeFolder() error {
 	path, err := c.Library().MakeFolder(c.Param("path"))
 	if err != nil {
 		return err
@@ -90,7 +90,7 @@ func (c *call) makeFolder() error {
 	return c.SendJSON(api.FolderChange{Path: path})
 }
 
-func (c *call) moveFolder() error {
+func (c call) moveFolder() error {
 	var ask api.FolderChange
 	if err := c.ReadJSON(&ask); err != nil {
 		return err
@@ -111,7 +111,7 @@ func (c *call) moveFolder() error {
 }
 
 // removeFolder moves a folder to the trash, or deletes it if the trash is turned off.
-func (c *call) removeFolder() error {
+func (c call) removeFolder() error {
 	keep, err := c.TrashKeep()
 	if err != nil {
 		return err

@@ -1,4 +1,4 @@
-package httpapi
+package library
 
 import (
 	"slices"
@@ -11,7 +11,7 @@ import (
 	"malla/node/library"
 )
 
-func (c *call) listPlaylists() error {
+func (c call) listPlaylists() error {
 	list := api.PlaylistList{Playlists: []api.Playlist{}}
 	for p := range c.Library().Playlists() {
 		list.Playlists = append(list.Playlists, c.playlistOf(p, false))
@@ -19,7 +19,7 @@ func (c *call) listPlaylists() error {
 	return c.SendJSON(list)
 }
 
-func (c *call) showPlaylist() error {
+func (c call) showPlaylist() error {
 	p, err := c.Library().Playlist(c.Param("id"))
 	if err != nil {
 		return err
@@ -27,7 +27,7 @@ func (c *call) showPlaylist() error {
 	return c.SendJSON(c.playlistOf(&p, true))
 }
 
-func (c *call) addPlaylist() error {
+func (c call) addPlaylist() error {
 	if c.isPlaylistFile() {
 		return c.importPlaylist()
 	}
@@ -42,7 +42,7 @@ func (c *call) addPlaylist() error {
 	return c.sendPlaylistJSON(&p, nil)
 }
 
-func (c *call) newPlaylist(ask api.NewPlaylist) (state.Playlist, error) {
+func (c call) newPlaylist(ask api.NewPlaylist) (state.Playlist, error) {
 	name := strings.TrimSpace(ask.Name)
 	if ask.Rules != nil {
 		if len(ask.Media) > 0 {
@@ -50,25 +50,25 @@ func (c *call) newPlaylist(ask api.NewPlaylist) (state.Playlist, error) {
 		}
 		return c.Library().AddSmartPlaylist(name, state.Rules(*ask.Rules))
 	}
-	items, err := c.Library().ItemsOf("media", ask.Media)
+	found, err := c.Library().ItemsOf("media", ask.Media)
 	if err != nil {
 		return state.Playlist{}, err
 	}
-	return c.Library().AddPlaylist(name, items)
+	return c.Library().AddPlaylist(name, found)
 }
 
-func (c *call) sendPlaylistJSON(p *state.Playlist, missing []string) error {
+func (c call) sendPlaylistJSON(p *state.Playlist, missing []string) error {
 	made := c.playlistOf(p, true)
 	made.Missing = missing
 	return c.SendJSON(made)
 }
 
-func (c *call) changePlaylist() error {
+func (c call) changePlaylist() error {
 	var ask api.PlaylistChange
 	if err := c.ReadLongJSON(&ask, endpoint.MaxListBody); err != nil {
 		return err
 	}
-	change := state.EditPlaylist{ID: state.PlaylistID(c.Param("id")), Owner: c.UserID(), At: c.api.cfg.Now().UTC()}
+	change := state.EditPlaylist{ID: state.PlaylistID(c.Param("id")), Owner: c.UserID(), At: c.Env.Now().UTC()}
 	if ask.Name != nil {
 		change.Name = new(strings.TrimSpace(*ask.Name))
 	}
@@ -110,15 +110,15 @@ func (c *call) changePlaylist() error {
 	return c.SendJSON(c.playlistOf(&p, true))
 }
 
-func (c *call) removePlaylist() error {
+func (c call) removePlaylist() error {
 	if _, err := c.Propose(state.RemovePlaylist{ID: state.PlaylistID(c.Param("id")), Owner: c.UserID()}); err != nil {
 		return err
 	}
 	return c.SendJSON(api.Done{OK: true})
 }
 
-func (c *call) playlistOf(p *state.Playlist, whole bool) api.Playlist {
-	wire := api.Playlist{ID: string(p.ID), Name: p.Name, Owner: c.Library().OtherUserName(p.Owner), CreatedAt: api.WireTime(p.CreatedAt), UpdatedAt: api.WireTime(p.ChangedAt), Waiting: c.view.PlaylistWaits(p.ID)}
+func (c call) playlistOf(p *state.Playlist, whole bool) api.Playlist {
+	wire := api.Playlist{ID: string(p.ID), Name: p.Name, Owner: c.Library().OtherUserName(p.Owner), CreatedAt: api.WireTime(p.CreatedAt), UpdatedAt: api.WireTime(p.ChangedAt), Waiting: c.View().PlaylistWaits(p.ID)}
 	if p.Rules != nil {
 		if wire.Rules = new(api.Rules(*p.Rules)); !whole {
 			return wire
@@ -129,13 +129,13 @@ func (c *call) playlistOf(p *state.Playlist, whole bool) api.Playlist {
 		wire.Count++
 		wire.Duration += m.Content.Duration
 		if whole {
-			wire.Entries = append(wire.Entries, api.Entry{ID: strconv.FormatUint(n, 10), Item: c.items().Item(m)})
+			wire.Entries = append(wire.Entries, api.Entry{ID: strconv.FormatUint(n, 10), Item: c.viewer.Item(m)})
 		}
 		if wire.Poster == "" && m.Looks.Has(state.Poster) {
-			wire.Poster = c.api.items.Media(m).Poster
+			wire.Poster = c.Items.Media(m).Poster
 		}
 		if k := m.StoredAlbumKey(); len(wire.Posters) < mosaicSize && wire.Count <= mosaicEntries && !pictured[k] {
-			if poster := endpoint.PosterPath(m, library.ImagesOf(c.view, m).Poster()); poster != "" {
+			if poster := endpoint.PosterPath(m, library.ImagesOf(c.View(), m).Poster()); poster != "" {
 				wire.Posters, pictured[k] = append(wire.Posters, poster), k.Album != ""
 			}
 		}

@@ -1,4 +1,4 @@
-package httpapi
+package library
 
 import (
 	"context"
@@ -9,7 +9,7 @@ import (
 	"malla/node/library"
 )
 
-func (c *call) search() error {
+func (c call) search() error {
 	shelves, err := c.Library().Search(c.Query("q"))
 	if err != nil {
 		return err
@@ -22,18 +22,18 @@ const (
 	textTime  = 3 * time.Second // timeout for one file, whose nodes may be offline
 )
 
-func (c *call) searchTexts() error {
+func (c call) searchTexts() error {
 	began := time.Now()
 	found, err := c.Library().SearchTexts(library.TextSearch{
-		Phrase: c.Query("q"), Cursor: c.Query("cursor"), Cache: &c.api.searched,
-		Done: func() bool { return time.Since(began) > quoteTime || c.r.Context().Err() != nil },
+		Phrase: c.Query("q"), Cursor: c.Query("cursor"), Cache: &c.searched,
+		Done: func() bool { return time.Since(began) > quoteTime || c.R().Context().Err() != nil },
 		Read: func(m *state.Media, part string) ([]byte, error) {
-			ctx, cancel := context.WithTimeout(c.r.Context(), textTime)
+			ctx, cancel := context.WithTimeout(c.R().Context(), textTime)
 			defer cancel()
 			if part != "" {
-				return c.api.Look(ctx, m, part)
+				return c.Preview(ctx, m, part)
 			}
-			return c.api.playback.Text(ctx, m)
+			return c.Text(ctx, m)
 		},
 	})
 	if err != nil {
@@ -41,7 +41,7 @@ func (c *call) searchTexts() error {
 	}
 	answer := api.QuoteList{Quotes: []api.Quote{}, Next: found.Next, Skipped: found.Skipped}
 	for _, q := range found.Found {
-		answer.Quotes = append(answer.Quotes, api.Quote{Media: c.items().Item(q.Item), Line: api.Line(q.Line)})
+		answer.Quotes = append(answer.Quotes, api.Quote{Media: c.viewer.Item(q.Item), Line: api.Line(q.Line)})
 	}
 	return c.SendJSON(answer)
 }

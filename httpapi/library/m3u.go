@@ -1,4 +1,4 @@
-package httpapi
+package library
 
 import (
 	"mime"
@@ -15,14 +15,14 @@ var playlistTypes = []string{
 }
 
 // isPlaylistFile reports whether the request body is a playlist file.
-func (c *call) isPlaylistFile() bool {
-	kind, _, _ := mime.ParseMediaType(c.r.Header.Get("Content-Type"))
+func (c call) isPlaylistFile() bool {
+	kind, _, _ := mime.ParseMediaType(c.R().Header.Get("Content-Type"))
 	return slices.Contains(playlistTypes, kind)
 }
 
 // importPlaylist creates a playlist from a file, and reports the entries that are not in the
 // library.
-func (c *call) importPlaylist() error {
+func (c call) importPlaylist() error {
 	data, err := c.ReadBody(endpoint.MaxListBody)
 	if err != nil {
 		return err
@@ -35,15 +35,15 @@ func (c *call) importPlaylist() error {
 }
 
 // exportPlaylist sends a playlist as an M3U file.
-func (c *call) exportPlaylist() error {
+func (c call) exportPlaylist() error {
 	name, data, err := m3u.Export(c.Library(), c.Param("id"))
 	if err != nil {
 		return err
 	}
-	h := c.w.Header()
+	h := c.W().Header()
 	h.Set("Content-Type", "audio/x-mpegurl; charset=utf-8")
 	h.Set("Content-Disposition", endpoint.ContentDisposition("attachment", name))
 	h.Set("Cache-Control", "no-store")
-	c.w.Write(data) // an error only means that the client is gone
+	c.W().Write(data) // an error only means that the client is gone
 	return nil
 }

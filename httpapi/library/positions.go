@@ -1,9 +1,9 @@
-package httpapi
+package library
 
 import "malla/httpapi/api"
 
 // setPosition saves the caller's playback position. It reaches all nodes within seconds.
-func (c *call) setPosition() error {
+func (c call) setPosition() error {
 	var ask api.Progressed
 	if err := c.ReadJSON(&ask); err != nil {
 		return err

@@ -1,4 +1,4 @@
-package httpapi
+package library
 
 import (
 	"encoding/json"
@@ -11,7 +11,7 @@ import (
 )
 
 // listAlbums lists albums, by default sorted by artist.
-func (c *call) listAlbums() error {
+func (c call) listAlbums() error {
 	q, err := c.libraryQuery()
 	if err != nil {
 		return err
@@ -27,20 +27,20 @@ func (c *call) listAlbums() error {
 	return c.SendJSON(answer)
 }
 
-func (c *call) albumOf(a state.Album) api.Album {
+func (c call) albumOf(a state.Album) api.Album {
 	folder := ""
 	if a.Key.Owner == c.UserID() {
-		folder = c.view.PathOfFolder(catalog.FolderOfAlbum(c.view, a.Cover))
+		folder = c.View().PathOfFolder(catalog.FolderOfAlbum(c.View(), a.Cover))
 	}
 	return api.Album{
-		Folder: folder, ID: a.ID, Title: a.Title, Artist: a.Artist, ArtistID: a.Key.ArtistKey().String(), Year: a.Year, Count: a.Count, Duration: a.Duration, Audiobook: catalog.IsBook(c.view, a.Cover),
-		Poster: items.Poster(library.ImagesOf(c.view, a.Cover), catalog.OfAlbum, a.Cover), Owner: c.Library().OtherUserName(a.Key.Owner), CreatedAt: api.WireTime(a.Added),
+		Folder: folder, ID: a.ID, Title: a.Title, Artist: a.Artist, ArtistID: a.Key.ArtistKey().String(), Year: a.Year, Count: a.Count, Duration: a.Duration, Audiobook: catalog.IsBook(c.View(), a.Cover),
+		Poster: items.Poster(library.ImagesOf(c.View(), a.Cover), catalog.OfAlbum, a.Cover), Owner: c.Library().OtherUserName(a.Key.Owner), CreatedAt: api.WireTime(a.Added),
 		Taste: items.UserData(c.Library().RatingOfSummary(&a)),
 	}
 }
 
 // listArtists lists artists by name.
-func (c *call) listArtists() error {
+func (c call) listArtists() error {
 	q, err := c.libraryQuery()
 	if err != nil {
 		return err
@@ -56,19 +56,19 @@ func (c *call) listArtists() error {
 	return c.SendJSON(answer)
 }
 
-func (c *call) artistOf(a state.Album) api.Artist {
+func (c call) artistOf(a state.Album) api.Artist {
 	return api.Artist{
-		ID: a.Key.String(), Name: a.Artist, Albums: a.Albums, Songs: a.Count, Poster: items.Poster(library.ImagesOf(c.view, a.Cover), catalog.OfArtist, a.Cover),
+		ID: a.Key.String(), Name: a.Artist, Albums: a.Albums, Songs: a.Count, Poster: items.Poster(library.ImagesOf(c.View(), a.Cover), catalog.OfArtist, a.Cover),
 		Owner: c.Library().OtherUserName(a.Key.Owner), Taste: items.UserData(c.Library().RatingOfSummary(&a)),
 	}
 }
 
 // listGenres lists genres by name. That reads all tags, so the response is cached until an item
 // changes.
-func (c *call) listGenres() error {
-	asked, changed := mediaQuery{c.UserID(), "genres " + c.Query("whose") + " " + c.Query("kind")}, c.view.MediaChanged()
-	if text := c.api.texts.cachedList(asked, changed); text != nil {
-		c.sendText(text)
+func (c call) listGenres() error {
+	asked, changed := mediaQuery{c.UserID(), "genres " + c.Query("whose") + " " + c.Query("kind")}, c.View().MediaChanged()
+	if text := c.texts.cachedList(asked, changed); text != nil {
+		c.SendText("application/json", text)
 		return nil
 	}
 	genres, err := c.Library().Genres(c.Query("kind"), state.Whose(c.Query("whose")))
@@ -83,7 +83,7 @@ func (c *call) listGenres() error {
 	if err != nil {
 		return err
 	}
-	c.api.texts.putList(asked, mediaList{changed: changed, text: text}, true)
-	c.sendText(text)
+	c.texts.putList(asked, mediaList{changed: changed, text: text}, true)
+	c.SendText("application/json", text)
 	return nil
 }

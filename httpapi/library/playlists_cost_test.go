@@ -1,4 +1,4 @@
-package httpapi_test
+package library_test
 
 import (
 	"fmt"
@@ -7,6 +7,7 @@ import (
 
 	"malla/cluster/state"
 	"malla/httpapi/apitest"
+	libraryapi "malla/httpapi/library"
 	"malla/node/library"
 )
 
@@ -21,7 +22,7 @@ func TestManyOpenPlaylists(t *testing.T) {
 			t.Fatal(err)
 		}
 		return testing.AllocsPerRun(5, func() {
-			if r.API.PlaylistOf(bob, &p).Count != 20 {
+			if libraryapi.PlaylistOf(r.Log.View(), bob, &p).Count != 20 {
 				t.Error("something is missing")
 			}
 		})
