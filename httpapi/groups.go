@@ -17,6 +17,7 @@ import (
 	"malla/httpapi/playback"
 	"malla/httpapi/podcast"
 	"malla/httpapi/s3"
+	"malla/httpapi/sharing"
 	"malla/httpapi/subsonic"
 	uploadsapi "malla/httpapi/uploads"
 	"malla/httpapi/webhooks"
@@ -57,11 +58,10 @@ func (a *API) groups() (_ []endpoint.Group, err error) {
 		SignedIn:     func() { a.metrics.logins.Inc() },
 		FailedSignIn: func(from string, to state.UserID, what string) { a.notes.FailedSignIn(from, to, what) },
 	}
+	shares := &sharing.Server{Env: env, Passwords: a.passwords}
 	public := &links.Server{Env: env}
-	return slices.Concat(people.Routes(), lists.Routes(), []endpoint.Group{
+	return slices.Concat(people.Routes(), lists.Routes(), shares.Routes(), []endpoint.Group{
 		fileRoutes(),
-		grantRoutes(),
-		linkRoutes(),
 		eventRoutes(),
 		meshRoutes(),
 		nodeRoutes(),

@@ -84,9 +84,9 @@ func handle(serve func(*call) error) func(endpoint.Request) error {
 // pathParamTexts describes the path parameters that several packages have: see [endpoint.Group].
 var pathParamTexts = map[string]string{
 
-	"media": "Name, path, id or id prefix of a file", "share": "Name, path, id or id prefix of a file", "thumbs": "Number of a sprite sheet, from the WebVTT index", "hls": "`master.m3u8`, or a file that it refers to",
-	"albums": "Id of an album", "playlists": "Id of a playlist", "sources": "Id of a served folder", "pins": "Id of a pin", "grants": "Id of a grant",
-	"shares": "Id of a link", "pprof": "`profile`, `trace`, `heap`, `goroutine` … Without a name: a page that lists them",
+	"media": "Name, path, id or id prefix of a file", "thumbs": "Number of a sprite sheet, from the WebVTT index", "hls": "`master.m3u8`, or a file that it refers to",
+	"albums": "Id of an album", "playlists": "Id of a playlist", "sources": "Id of a served folder", "pins": "Id of a pin",
+	"pprof": "`profile`, `trace`, `heap`, `goroutine` … Without a name: a page that lists them",
 }
 
 const introduction = `You can send any request to any node of a mesh.

@@ -59,6 +59,7 @@ var mayImport = map[string][]string{
 	"httpapi/playback":      withRoutes("httpapi/items", "cluster/tracing"),
 	"httpapi/uploads":       withRoutes("httpapi/items", "httpapi/nodes", "blobs/upload", "node/uploads"),
 	"httpapi/library":       withRoutes("httpapi/items", "node/library/m3u"),
+	"httpapi/sharing":       withRoutes("httpapi/podcast"),
 	"httpapi/accounts":      withRoutes(),
 	"httpapi/nodes":         withRoutes("cluster/joincode"),
 	"httpapi/subsonic":      withRoutes("node/media"), // for which subtitles are text

@@ -1,4 +1,4 @@
-package httpapi
+package sharing
 
 import (
 	"strconv"
@@ -14,7 +14,7 @@ import (
 
 // share creates a public link to the caller's item, valid for ?minutes= (default 60). For
 // compatibility, the value is clamped to between one minute and seven days.
-func (c *call) share() error {
+func (c call) share() error {
 	m, err := c.Library().Own(c.Param("ref"))
 	if err != nil {
 		return err
@@ -28,7 +28,7 @@ func (c *call) share() error {
 	minutes = min(max(minutes, 1), int(state.MaxShareTime.Minutes()))
 	token := auth.NewShareToken()
 	id, _ := auth.ShareIDOf(token)
-	now, ttl := c.api.cfg.Now().UTC(), time.Duration(minutes)*time.Minute
+	now, ttl := c.Env.Now().UTC(), time.Duration(minutes)*time.Minute
 	if _, err := c.Propose(state.AddShare{ID: id, Owner: c.UserID(), Media: m.ID, For: ttl, At: now}); err != nil {
 		return err
 	}
@@ -37,12 +37,12 @@ func (c *call) share() error {
 }
 
 // makeShare creates a public link of any kind.
-func (c *call) makeShare() error {
+func (c call) makeShare() error {
 	var ask api.NewShare
 	if err := c.ReadJSON(&ask); err != nil {
 		return err
 	}
-	now := c.api.cfg.Now().UTC()
+	now := c.Env.Now().UTC()
 	s := state.Share{Owner: c.UserID(), CreatedAt: now, ExpiresAt: now.Add(state.MaxShareTime)}
 	if err := c.Library().Link(&s, library.LinkTarget{Media: ask.Media, Album: ask.Album, Playlist: ask.Playlist, Inbox: ask.Inbox}); err != nil {
 		return err
@@ -64,7 +64,7 @@ func (c *call) makeShare() error {
 }
 
 // applyShareTerms applies the requested options to a link.
-func (c *call) applyShareTerms(s *state.Share, ask api.ShareTerms) error {
+func (c call) applyShareTerms(s *state.Share, ask api.ShareTerms) error {
 	set(&s.Title, ask.Title)
 	set(&s.Downloads, ask.Downloads)
 	set(&s.Room, ask.Room)
@@ -79,7 +79,7 @@ func (c *call) applyShareTerms(s *state.Share, ask api.ShareTerms) error {
 		set(&s.Password, ask.Password)
 		return nil
 	}
-	hashed, err := c.api.passwords.Hash(c.r.Context(), *ask.Password)
+	hashed, err := c.Passwords.Hash(c.R().Context(), *ask.Password)
 	if err != nil {
 		return err
 	}
@@ -111,12 +111,12 @@ func setTime(field string, to *time.Time, text *string, none string) error {
 }
 
 // changeShare changes the options of a link.
-func (c *call) changeShare() error {
+func (c call) changeShare() error {
 	var ask api.ShareTerms
 	if err := c.ReadJSON(&ask); err != nil {
 		return err
 	}
-	for s := range c.view.SharesOf(c.UserID()) {
+	for s := range c.View().SharesOf(c.UserID()) {
 		if s.ID != state.ShareID(c.Param("id")) {
 			continue
 		}
@@ -124,14 +124,14 @@ func (c *call) changeShare() error {
 		if err := c.applyShareTerms(&changed, ask); err != nil {
 			return err
 		}
-		if _, err := c.Propose(state.ChangeLink{ID: s.ID, Owner: s.Owner, Terms: changed.Terms, ExpiresAt: changed.ExpiresAt, At: c.api.cfg.Now().UTC()}); err != nil {
+		if _, err := c.Propose(state.ChangeLink{ID: s.ID, Owner: s.Owner, Terms: changed.Terms, ExpiresAt: changed.ExpiresAt, At: c.Env.Now().UTC()}); err != nil {
 			return err
 		}
 		if ask.AddLeftOut {
 			if err := c.Library().CompleteLink(s); err != nil {
 				return err
 			}
-			for now := range c.view.SharesOf(c.UserID()) {
+			for now := range c.View().SharesOf(c.UserID()) {
 				if now.ID == s.ID {
 					changed = *now
 				}
@@ -142,7 +142,7 @@ func (c *call) changeShare() error {
 	return state.Errorf(state.NotFound, "no such share")
 }
 
-func (c *call) listShares() error {
+func (c call) listShares() error {
 	list := api.ShareList{Shares: []api.Share{}}
 	for s := range c.Library().Links() {
 		list.Shares = append(list.Shares, c.shareOf(s))
@@ -150,14 +150,14 @@ func (c *call) listShares() error {
 	return c.SendJSON(list)
 }
 
-func (c *call) shareOf(s *state.Share) api.Share {
+func (c call) shareOf(s *state.Share) api.Share {
 	told := api.Share{
 		ID: string(s.ID), Token: string(s.ID), Media: c.Library().LinkTitle(s), MediaID: string(s.Media), CreatedAt: api.WireTime(s.CreatedAt), ExpiresAt: api.WireTime(s.ExpiresAt),
 		Scope: string(s.Scope), Ref: s.Ref, Title: s.Title, Protected: s.Password != "", Downloads: s.Downloads, StartsAt: api.WireTime(s.StartsAt),
-		Used: s.Used, UsedAt: api.WireTime(s.UsedAt), Room: s.Room, Got: s.Got, LeftOutFiles: library.LeftOutPaths(c.view, s.AsGrant()),
+		Used: s.Used, UsedAt: api.WireTime(s.UsedAt), Room: s.Room, Got: s.Got, LeftOutFiles: library.LeftOutPaths(c.View(), s.AsGrant()),
 	}
 	told.LeftOut = len(told.LeftOutFiles)
-	for m := range c.view.LinkedItems(s) {
+	for m := range c.View().LinkedItems(s) {
 		if told.Items++; s.Scope == "" {
 			told.Media = m.Name
 		}
@@ -165,14 +165,14 @@ func (c *call) shareOf(s *state.Share) api.Share {
 			told.AnyVersion = new(s.AnyVersion)
 		}
 	}
-	if x, ok := c.view.Trashed(s.Media); ok && s.AnyVersion {
+	if x, ok := c.View().Trashed(s.Media); ok && s.AnyVersion {
 		told.Media, told.AnyVersion = x.Media.Name, new(true)
 	}
 	return told
 }
 
 // unshare revokes a link, given its id or its token.
-func (c *call) unshare() error {
+func (c call) unshare() error {
 	id := state.ShareID(c.Param("id"))
 	if hashed, ok := auth.ShareIDOf(string(id)); ok {
 		id = hashed

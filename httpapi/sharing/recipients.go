@@ -1,4 +1,4 @@
-package httpapi
+package sharing
 
 import (
 	"strings"
@@ -11,22 +11,22 @@ const maxRecipients = 200
 
 // listRecipients lists the users that the caller can choose from when sharing. While strangers can sign up, users see only those
 // they already share something with, so that nobody can collect the names to guess their passwords.
-func (c *call) listRecipients() error {
+func (c call) listRecipients() error {
 	settings := c.Settings()
 	list := api.RecipientList{Users: []string{}}
 	list.SignupOpen = settings.AdmitsStrangers()
-	if c.caller.User.Role.PlaybackOnly() { // they share nothing
+	if c.Caller().User.Role.PlaybackOnly() { // they share nothing
 		return c.SendJSON(list)
 	}
 	known := map[state.UserID]bool{}
-	for g := range c.view.GrantsOf(c.UserID()) {
+	for g := range c.View().GrantsOf(c.UserID()) {
 		known[g.To] = true
 	}
-	for g := range c.view.GrantsTo(c.UserID()) {
+	for g := range c.View().GrantsTo(c.UserID()) {
 		known[g.Owner] = true
 	}
-	seesAll, words := c.caller.User.Role == state.Admin || !list.SignupOpen, strings.ToLower(strings.TrimSpace(c.Query("q")))
-	for u := range c.view.Accounts("") {
+	seesAll, words := c.Caller().User.Role == state.Admin || !list.SignupOpen, strings.ToLower(strings.TrimSpace(c.Query("q")))
+	for u := range c.View().Accounts("") {
 		if u.ID == c.UserID() || !u.Active() || !seesAll && !known[u.ID] || !strings.Contains(strings.ToLower(u.Name), words) {
 			continue
 		}

@@ -1,4 +1,4 @@
-package httpapi
+package sharing
 
 import (
 	"encoding/base64"
@@ -8,15 +8,15 @@ import (
 	"malla/node/library"
 )
 
-func (c *call) grantMedia() error { return c.addGrant(state.OneItem, c.Param("ref")) }
+func (c call) grantMedia() error { return c.addGrant(state.OneItem, c.Param("ref")) }
 
-func (c *call) grantAlbum() error { return c.addGrant(state.OneAlbum, c.Param("id")) }
+func (c call) grantAlbum() error { return c.addGrant(state.OneAlbum, c.Param("id")) }
 
-func (c *call) grantPlaylist() error { return c.addGrant(state.OnePlaylist, c.Param("id")) }
+func (c call) grantPlaylist() error { return c.addGrant(state.OnePlaylist, c.Param("id")) }
 
-func (c *call) grantLibrary() error { return c.addGrant(state.WholeLibrary, "") }
+func (c call) grantLibrary() error { return c.addGrant(state.WholeLibrary, "") }
 
-func (c *call) addGrant(scope state.Scope, ref string) error {
+func (c call) addGrant(scope state.Scope, ref string) error {
 	var ask api.Opening
 	if err := c.ReadJSON(&ask); err != nil {
 		return err
@@ -28,24 +28,24 @@ func (c *call) addGrant(scope state.Scope, ref string) error {
 	return c.SendJSON(c.grantOf(&g))
 }
 
-func (c *call) grantOf(g *state.Grant) api.Grant {
-	wire := api.Grant{ID: base64.RawURLEncoding.EncodeToString([]byte(g.LastingID())), Scope: string(g.Scope), Ref: library.SharedRef(c.view, g), User: library.Everyone, CreatedAt: api.WireTime(g.CreatedAt)}
+func (c call) grantOf(g *state.Grant) api.Grant {
+	wire := api.Grant{ID: base64.RawURLEncoding.EncodeToString([]byte(g.LastingID())), Scope: string(g.Scope), Ref: library.SharedRef(c.View(), g), User: library.Everyone, CreatedAt: api.WireTime(g.CreatedAt)}
 	if g.To != "" {
-		u, _ := c.view.User(g.To)
+		u, _ := c.View().User(g.To)
 		wire.User = u.Name
 	}
 	switch g.Scope {
 	case state.OneItem:
-		m, _ := c.view.Media(state.MediaID(g.Ref))
-		if x, ok := c.view.Trashed(state.MediaID(g.Ref)); ok {
+		m, _ := c.View().Media(state.MediaID(g.Ref))
+		if x, ok := c.View().Trashed(state.MediaID(g.Ref)); ok {
 			m = x.Media
 		}
 		wire.Name, wire.AnyVersion = m.Name, g.AnyVersion
 	case state.OnePlaylist:
-		p, _ := c.view.Playlist(state.PlaylistID(g.Ref))
+		p, _ := c.View().Playlist(state.PlaylistID(g.Ref))
 		wire.Name = p.Name
 	case state.OneAlbum:
-		wire.Name, wire.LeftOutFiles = c.Library().SharedAlbumTitle(g), library.LeftOutPaths(c.view, g)
+		wire.Name, wire.LeftOutFiles = c.Library().SharedAlbumTitle(g), library.LeftOutPaths(c.View(), g)
 		wire.LeftOut = len(wire.LeftOutFiles)
 	}
 	return wire
@@ -56,16 +56,16 @@ type grantList struct {
 	Grants []api.Grant `json:"grants"`
 }
 
-func (c *call) listGrants() error {
+func (c call) listGrants() error {
 	list := grantList{[]api.Grant{}}
-	for g := range c.view.GrantsOf(c.UserID()) {
+	for g := range c.View().GrantsOf(c.UserID()) {
 		list.Grants = append(list.Grants, c.grantOf(g))
 	}
 	return c.SendJSON(list)
 }
 
-func (c *call) removeGrant() error {
-	for g := range c.view.GrantsOf(c.UserID()) {
+func (c call) removeGrant() error {
+	for g := range c.View().GrantsOf(c.UserID()) {
 		if base64.RawURLEncoding.EncodeToString([]byte(g.LastingID())) != c.Param("id") {
 			continue
 		}
