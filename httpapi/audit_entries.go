@@ -10,6 +10,7 @@ import (
 
 	"malla/cluster/state"
 	"malla/httpapi/api"
+	"malla/httpapi/settings"
 )
 
 // auditEntriesOf returns the audit entries for a command, leaving out what the state shows to be
@@ -133,9 +134,7 @@ func accountAuditEntries(view *state.View, x state.ChangeUser) (all []state.Audi
 // settingsAuditText describes a change of the settings, without secrets.
 func settingsAuditText(view *state.View, now state.Settings) string {
 	old, _ := view.Settings()
-	before, after := settingsOf(old), settingsOf(now)
-	before.Televisions, after.Televisions = formatTelevisions(view, old.Televisions), formatTelevisions(view, now.Televisions)
-	what := changed(before, after)
+	what := changed(settings.Shown(view, old), settings.Shown(view, now))
 	if secret := now.Provider.Secret; secret != old.Provider.Secret && secret != "" && old.Provider.Secret != "" {
 		what = strings.TrimSpace(what + " oidc_secret=" + api.HiddenSecret)
 	}

@@ -21,6 +21,7 @@ import (
 	"malla/httpapi/jobs"
 	"malla/httpapi/nodes"
 	"malla/httpapi/playback"
+	"malla/httpapi/settings"
 	"malla/httpapi/transfer"
 	uploadsapi "malla/httpapi/uploads"
 	"malla/node/library"
@@ -238,7 +239,7 @@ func (c *Config) validate() error {
 	if c.Settings.Signup == "" {
 		c.Settings = c.oldSettings()
 	}
-	_, err := publicURL(c.Settings.PublicURL)
+	_, err := settings.ParsePublicURL(c.Settings.PublicURL)
 	return err
 }
 
@@ -265,3 +266,6 @@ type SearchFunc func(ctx context.Context, kind, title string) ([]library.Candida
 // A SearchPageFunc searches TMDB for a film or series, and reports whether there is another page.
 // typed is what the user has entered: a title, which a year may follow, or nothing. Pages start at 1.
 type SearchPageFunc func(ctx context.Context, s library.Subject, typed string, page int) (found []library.Candidate, more bool, err error)
+
+// An OverruledFunc asks the nodes for flags that differ from the mesh's settings.
+type OverruledFunc func(context.Context) []api.Overruled

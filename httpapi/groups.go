@@ -17,6 +17,7 @@ import (
 	"malla/httpapi/playback"
 	"malla/httpapi/podcast"
 	"malla/httpapi/s3"
+	"malla/httpapi/settings"
 	"malla/httpapi/sharing"
 	"malla/httpapi/subsonic"
 	uploadsapi "malla/httpapi/uploads"
@@ -63,6 +64,7 @@ func (a *API) groups() (_ []endpoint.Group, err error) {
 	return slices.Concat(people.Routes(), lists.Routes(), shares.Routes(), []endpoint.Group{
 		fileRoutes(),
 		eventRoutes(),
+		(&settings.Server{Env: env, Overruled: cfg.Overruled}).Routes(),
 		meshRoutes(),
 		nodeRoutes(),
 		a.playback.Routes(),

@@ -1,4 +1,4 @@
-package httpapi
+package settings
 
 import (
 	"bytes"
@@ -10,18 +10,18 @@ import (
 )
 
 // switchOfflineMode adjusts the settings that depend on offline mode. body is the requested change.
-func (c *call) switchOfflineMode(now *state.Settings, before state.Settings, body []byte) {
+func (c call) switchOfflineMode(now *state.Settings, before state.Settings, body []byte) {
 	if now.Offline != before.Offline && !namesCutOff(body) {
 		now.CutOff = cutOffFor(*now)
 	}
 	switch {
-	case c.view.Level() < state.DurableLevel:
-		now.Offline = now.Offline && !c.view.ImpliesOfflineMode(*now)
+	case c.View().Level() < state.DurableLevel:
+		now.Offline = now.Offline && !c.View().ImpliesOfflineMode(*now)
 	case now.Offline:
 		now.Unsynced = ""
 	case before.Offline:
 		var nodes []string
-		for _, n := range c.view.Nodes() {
+		for _, n := range c.View().Nodes() {
 			nodes = append(nodes, string(n.ID))
 		}
 		now.Unsynced = strings.Join(nodes, " ")

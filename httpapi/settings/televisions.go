@@ -1,4 +1,4 @@
-package httpapi
+package settings
 
 import (
 	"strings"
@@ -33,18 +33,18 @@ func formatTelevisions(view *state.View, t state.Televisions) string {
 
 // parseTelevisions parses the televisions setting. A playlist is given by id or name, and the
 // administrator must be able to read it.
-func (c *call) parseTelevisions(text string) (state.Televisions, error) {
+func (c call) parseTelevisions(text string) (state.Televisions, error) {
 	name, isUser := strings.CutPrefix(text, televiseUser)
 	list, isList := strings.CutPrefix(text, televisePlaylist)
 	switch {
 	case text == televiseNothing:
 		return state.Televisions{}, nil
-	case text == televiseHouse && !c.view.HasHousehold(c.UserID()):
+	case text == televiseHouse && !c.View().HasHousehold(c.UserID()):
 		return state.Televisions{}, state.InvalidField("televisions", "there is no family library yet: choose one under Users, or with malla users house NAME")
 	case text == televiseHouse:
 		return state.Televisions{House: true}, nil
 	case isUser:
-		u, ok := c.view.UserByName(name)
+		u, ok := c.View().UserByName(name)
 		if !ok {
 			return state.Televisions{}, state.InvalidField("televisions", "%q has no account here", state.Shorten(name))
 		}

@@ -1,8 +1,7 @@
-package httpapi
+package settings
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"reflect"
 	"strings"
@@ -13,40 +12,16 @@ import (
 	"malla/httpapi/endpoint"
 )
 
-// oldSettings builds settings from the individual Config fields, for programs that do not set
-// Config.Settings.
-func (c *Config) oldSettings() state.Settings {
-	s := state.Settings{
-		Signup: state.SignupClosed, PublicURL: c.PublicURL, Copies: 3, Ack: "majority", Voters: 5,
-		TrashKeep: c.TrashKeep, JobsKeep: state.DefaultJobRetention, MaxDuration: 100 * time.Hour,
-	}
-	if c.SignupOpen {
-		s.Signup = state.SignupOpen
-	}
-	return s
-}
-
-// settings returns the mesh's settings, or this node's startup settings if the mesh has none yet.
-func (a *API) settings(view *state.View) state.Settings {
-	if s, agreed := view.Settings(); agreed {
-		return s
-	}
-	return a.cfg.Settings
-}
-
-func (c *call) Settings() state.Settings { return c.api.settings(c.view) }
-
-func (c *call) showSettings() error {
-	_, agreed := c.view.Settings()
+func (c call) showSettings() error {
+	_, agreed := c.View().Settings()
 	s := c.Settings()
-	answer := api.MeshSettings{Settings: settingsOf(s), Agreed: agreed, ChangedAt: api.WireTime(s.ChangedAt)}
-	answer.Offline = c.view.OfflineMode()
-	answer.Televisions = formatTelevisions(c.view, s.Televisions)
+	answer := api.MeshSettings{Settings: Shown(c.View(), s), Agreed: agreed, ChangedAt: api.WireTime(s.ChangedAt)}
+	answer.Offline = c.View().OfflineMode()
 	if c.Query("fields") == "true" {
 		answer.Fields = api.SettingFields()
 	}
-	if agreed && c.caller.User.Role == state.Admin && c.api.cfg.Overruled != nil {
-		answer.Overruled = c.api.cfg.Overruled(c.r.Context())
+	if agreed && c.Caller().User.Role == state.Admin && c.Overruled != nil {
+		answer.Overruled = c.Overruled(c.R().Context())
 	}
 	return c.SendJSON(answer)
 }
@@ -58,7 +33,7 @@ type settingsChange struct{ *api.Settings }
 const settingsTries = 5
 
 // changeSettings updates the settings that the request names.
-func (c *call) changeSettings() error {
+func (c call) changeSettings() error {
 	body, err := c.ReadBody(api.MaxJSON)
 	if err != nil {
 		return err
@@ -68,9 +43,9 @@ func (c *call) changeSettings() error {
 		if before.Changed == 0 {
 			before.CutOff = state.DefaultCutOff // the mesh has no settings yet
 		}
-		before.Offline = c.view.OfflineMode()
+		before.Offline = c.View().OfflineMode()
 		ask := settingsOf(before)
-		shown := formatTelevisions(c.view, before.Televisions)
+		shown := formatTelevisions(c.View(), before.Televisions)
 		ask.Televisions = shown
 		if err := endpoint.ReadObject(body, &ask); err != nil {
 			return err
@@ -85,14 +60,14 @@ func (c *call) changeSettings() error {
 				return err
 			}
 		}
-		_, err = c.Propose(state.SetSettings{Settings: now, Before: before.Changed, At: c.api.cfg.Now().UTC()})
+		_, err = c.Propose(state.SetSettings{Settings: now, Before: before.Changed, At: c.Env.Now().UTC()})
 		if err == nil {
 			return c.showSettings()
 		}
 		if !errors.Is(err, state.ErrStale) || try == settingsTries {
 			return err
 		}
-		c.view = c.api.cfg.State.View()
+		c.Agreed(0) // another change was committed
 	}
 }
 
@@ -109,6 +84,13 @@ func eachSetting(wire *api.Settings, stored *state.Settings, f func(name string,
 		}
 		f(field.Name, reflect.ValueOf(wire).Elem().Field(i), in)
 	}
+}
+
+// Shown returns settings as the API shows them, without secrets.
+func Shown(view *state.View, s state.Settings) api.Settings {
+	shown := settingsOf(s)
+	shown.Televisions = formatTelevisions(view, s.Televisions)
+	return shown
 }
 
 // settingsOf converts settings to their API type.
@@ -179,7 +161,7 @@ func readSettings(s api.Settings, old state.Settings) (now state.Settings, err e
 	if err = cmp.Or(err, readProvider(&now.Provider, s.OIDCAdmin, old.Provider)); err != nil {
 		return now, err
 	}
-	if _, err := publicURL(now.PublicURL); err != nil {
+	if _, err := ParsePublicURL(now.PublicURL); err != nil {
 		return now, state.InvalidField("public_url", "%q: must be http://HOST or https://HOST, as people type it and without the path of a page, or empty", state.Shorten(now.PublicURL))
 	}
 	return now, now.Check()
@@ -203,6 +185,3 @@ func readProvider(now *state.Provider, admin string, old state.Provider) error {
 	}
 	return nil
 }
-
-// An OverruledFunc asks the nodes for flags that differ from the mesh's settings.
-type OverruledFunc func(context.Context) []api.Overruled
