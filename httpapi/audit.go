@@ -1,20 +1,17 @@
 package httpapi
 
 import (
-	"encoding/json"
 	"log/slog"
-	"maps"
-	"slices"
-	"strings"
 
 	"malla/cluster/state"
+	"malla/httpapi/audit"
 	"malla/httpapi/auth"
 )
 
 // withAudit wraps cmd with its audit entries, so that both are committed together. After the commit,
 // tell writes the entries to this node's log.
 func (c *call) withAudit(cmd state.Command) (_ state.Command, tell func()) {
-	deeds := auditEntriesOf(c.view, cmd)
+	deeds := audit.Entries(c.view, cmd)
 	if len(deeds) == 0 {
 		return cmd, func() {}
 	}
@@ -66,29 +63,4 @@ func (c *call) auditBackup(files, complete bool) {
 	if c.w.bytes > 0 {
 		c.Audit(state.BackupDownloaded, what)
 	}
-}
-
-// changed compares two values of the same type as JSON, and lists the changed fields with their new
-// values.
-func changed(before, now any) string {
-	fields := func(v any) map[string]json.RawMessage {
-		var all map[string]json.RawMessage
-		if text, err := json.Marshal(v); err != nil || json.Unmarshal(text, &all) != nil {
-			return nil
-		}
-		return all
-	}
-	old, all := fields(before), fields(now)
-	var words []string
-	for _, name := range slices.Sorted(maps.Keys(all)) {
-		if string(old[name]) != string(all[name]) {
-			words = append(words, name+"="+strings.Trim(string(all[name]), `"`))
-		}
-	}
-	for _, name := range slices.Sorted(maps.Keys(old)) {
-		if _, there := all[name]; !there {
-			words = append(words, name+"=default")
-		}
-	}
-	return strings.Join(words, " ")
 }

@@ -60,6 +60,7 @@ var mayImport = map[string][]string{
 	"httpapi/uploads":       withRoutes("httpapi/items", "httpapi/nodes", "blobs/upload", "node/uploads"),
 	"httpapi/library":       withRoutes("httpapi/items", "node/library/m3u"),
 	"httpapi/sharing":       withRoutes("httpapi/podcast"),
+	"httpapi/audit":         withRoutes("httpapi/settings"),
 	"httpapi/accounts":      withRoutes(),
 	"httpapi/nodes":         withRoutes("cluster/joincode"),
 	"httpapi/subsonic":      withRoutes("node/media"), // for which subtitles are text

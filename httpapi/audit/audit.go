@@ -1,8 +1,11 @@
-package httpapi
+// Package audit knows which commands change rights, and describes them for the audit log.
+package audit
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
+	"maps"
 	"net/url"
 	"slices"
 	"strconv"
@@ -13,9 +16,9 @@ import (
 	"malla/httpapi/settings"
 )
 
-// auditEntriesOf returns the audit entries for a command, leaving out what the state shows to be
+// Entries returns the audit entries for a command, leaving out what the state shows to be
 // unchanged. Commands that are not listed here change nobody's permissions.
-func auditEntriesOf(view *state.View, cmd state.Command) []state.AuditEntry {
+func Entries(view *state.View, cmd state.Command) []state.AuditEntry {
 	one := func(kind state.AuditAction, to state.UserID, what ...string) []state.AuditEntry {
 		return []state.AuditEntry{{Kind: kind, To: to, What: strings.Join(slices.DeleteFunc(what, func(w string) bool { return w == "" }), ", ")}}
 	}
@@ -33,7 +36,7 @@ func auditEntriesOf(view *state.View, cmd state.Command) []state.AuditEntry {
 		by, _ := view.Ticket(x.Ticket, x.MakeUser.At)
 		return one(state.AccountCreated, x.MakeUser.ID, string(x.Role), "by "+x.Identity.Issuer, waits(x.Waiting), withLibrary(by.Library))
 	case state.ChangeUser:
-		return accountAuditEntries(view, x)
+		return accountEntries(view, x)
 	case state.FollowClaim:
 		by, _ := view.Identity(x.Issuer, x.Subject)
 		return one(state.RoleChanged, by.User, string(roleOf(x.Admin)), "by "+x.Issuer)
@@ -105,15 +108,15 @@ func auditEntriesOf(view *state.View, cmd state.Command) []state.AuditEntry {
 		s, _ := view.Source(x.ID)
 		return one(state.SourceRemoved, s.Owner)
 	case state.SetSettings:
-		if what := settingsAuditText(view, x.Settings); what != "" {
+		if what := settingsText(view, x.Settings); what != "" {
 			return one(state.SettingsChanged, "", what)
 		}
 	}
 	return nil
 }
 
-// accountAuditEntries returns the audit entries for a change to an account.
-func accountAuditEntries(view *state.View, x state.ChangeUser) (all []state.AuditEntry) {
+// accountEntries returns the audit entries for a change to an account.
+func accountEntries(view *state.View, x state.ChangeUser) (all []state.AuditEntry) {
 	u, _ := view.User(x.User)
 	add := func(is bool, kind state.AuditAction, what string) {
 		if is {
@@ -131,8 +134,8 @@ func accountAuditEntries(view *state.View, x state.ChangeUser) (all []state.Audi
 	return all
 }
 
-// settingsAuditText describes a change of the settings, without secrets.
-func settingsAuditText(view *state.View, now state.Settings) string {
+// settingsText describes a change of the settings, without secrets.
+func settingsText(view *state.View, now state.Settings) string {
 	old, _ := view.Settings()
 	what := changed(settings.Shown(view, old), settings.Shown(view, now))
 	if secret := now.Provider.Secret; secret != old.Provider.Secret && secret != "" && old.Provider.Secret != "" {
@@ -209,4 +212,29 @@ func guarded(terms state.Terms) string {
 		return "with a password"
 	}
 	return ""
+}
+
+// changed compares two values of the same type as JSON, and lists the changed fields with their new
+// values.
+func changed(before, now any) string {
+	fields := func(v any) map[string]json.RawMessage {
+		var all map[string]json.RawMessage
+		if text, err := json.Marshal(v); err != nil || json.Unmarshal(text, &all) != nil {
+			return nil
+		}
+		return all
+	}
+	old, all := fields(before), fields(now)
+	var words []string
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		if string(old[name]) != string(all[name]) {
+			words = append(words, name+"="+strings.Trim(string(all[name]), `"`))
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(old)) {
+		if _, there := all[name]; !there {
+			words = append(words, name+"=default")
+		}
+	}
+	return strings.Join(words, " ")
 }
