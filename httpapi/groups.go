@@ -19,6 +19,7 @@ import (
 	"malla/httpapi/s3"
 	"malla/httpapi/settings"
 	"malla/httpapi/sharing"
+	"malla/httpapi/sources"
 	"malla/httpapi/subsonic"
 	uploadsapi "malla/httpapi/uploads"
 	"malla/httpapi/webhooks"
@@ -65,6 +66,7 @@ func (a *API) groups() (_ []endpoint.Group, err error) {
 		fileRoutes(),
 		eventRoutes(),
 		(&settings.Server{Env: env, Overruled: cfg.Overruled}).Routes(),
+		(&sources.Server{Env: env, Nodes: a.nodes, Uncopied: cfg.Uncopied, Browse: cfg.Browse}).Routes(),
 		meshRoutes(),
 		nodeRoutes(),
 		a.playback.Routes(),

@@ -17,13 +17,13 @@ import (
 	"malla/web"
 )
 
-// sources holds the files that declare request and response types. The comments on their types and
+// typeSources holds the files that declare request and response types. The comments on their types and
 // fields become the descriptions in the OpenAPI document.
 //
 //go:embed api/accounts.go api/consistency.go api/findings.go api/findings_text.go api/jobs.go api/library.go api/links.go api/matches.go api/media.go api/mesh.go api/node_pause.go api/problem.go api/settings.go api/sources.go api/waiting.go api/wire.go api/zones.go
 //go:embed api/join_codes.go api/preferences.go api/presets.go api/rules.go api/webhooks.go api/shrink.go api/temp_files.go
 //go:embed sharing/grants.go settings/settings.go uploads/form.go playback/archive.go
-var sources embed.FS
+var typeSources embed.FS
 
 // answers holds the responses to the example requests. TestExamples keeps it up to date.
 //
@@ -50,7 +50,7 @@ func (a *API) describe() (http.Handler, error) {
 			"signed": {In: "query", Name: "s", Text: "The signature in an address from `POST /media/{ref}/url`. Use that address unchanged."},
 		},
 		Headers: map[string]string{api.IndexHeader: "Index of the mesh state that the response reflects"},
-		Refusal: api.Problem{}, Like: map[any]any{state.Limit{}: new(int64)}, Sources: sources,
+		Refusal: api.Problem{}, Like: map[any]any{state.Limit{}: new(int64)}, Sources: typeSources,
 		Groups: headings, Fields: fieldSchemas(), Schemas: a.sharedSchemas(),
 	}
 	var shown map[string]json.RawMessage // route -> example response

@@ -61,6 +61,7 @@ var mayImport = map[string][]string{
 	"httpapi/library":       withRoutes("httpapi/items", "node/library/m3u"),
 	"httpapi/sharing":       withRoutes("httpapi/podcast"),
 	"httpapi/audit":         withRoutes("httpapi/settings"),
+	"httpapi/sources":       withRoutes("httpapi/nodes"),
 	"httpapi/accounts":      withRoutes(),
 	"httpapi/nodes":         withRoutes("cluster/joincode"),
 	"httpapi/subsonic":      withRoutes("node/media"), // for which subtitles are text
