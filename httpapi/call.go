@@ -16,7 +16,6 @@ import (
 	"malla/httpapi/api"
 	"malla/httpapi/auth"
 	"malla/httpapi/endpoint"
-	"malla/httpapi/items"
 	"malla/httpapi/transfer"
 	"malla/node/uploads"
 )
@@ -35,8 +34,6 @@ type call struct {
 	view   *state.View // the state that the response reflects; nil while it is released
 	caller auth.Caller
 	refuse func(endpoint.Request, *api.Problem) bool // the route's own error writer; may be nil
-
-	viewer *items.Viewer // created on first use
 }
 
 // run authenticates and authorizes the caller, then runs the handler.
@@ -197,11 +194,4 @@ func (c *call) ReadBody(limit int64) ([]byte, error) {
 		return nil, transfer.ErrTooSlow
 	}
 	return nil, state.Errorf(state.Invalid, "the request body is incomplete")
-}
-
-func (c *call) items() *items.Viewer {
-	if c.viewer == nil {
-		c.viewer = c.api.items.For(c)
-	}
-	return c.viewer
 }

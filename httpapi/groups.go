@@ -23,6 +23,7 @@ import (
 	"malla/httpapi/subsonic"
 	uploadsapi "malla/httpapi/uploads"
 	"malla/httpapi/webhooks"
+	"malla/httpapi/zones"
 )
 
 // groups creates the servers of the other packages and returns all routes. DLNA is not included:
@@ -61,9 +62,9 @@ func (a *API) groups() (_ []endpoint.Group, err error) {
 		FailedSignIn: func(from string, to state.UserID, what string) { a.notes.FailedSignIn(from, to, what) },
 	}
 	shares := &sharing.Server{Env: env, Passwords: a.passwords}
+	homes := &zones.Server{Env: env, Nodes: a.nodes, Items: a.items, TooFew: cfg.TooFew, ZonesWith: cfg.ZonesWith}
 	public := &links.Server{Env: env}
 	return slices.Concat(people.Routes(), lists.Routes(), shares.Routes(), []endpoint.Group{
-		fileRoutes(),
 		eventRoutes(),
 		(&settings.Server{Env: env, Overruled: cfg.Overruled}).Routes(),
 		(&sources.Server{Env: env, Nodes: a.nodes, Uncopied: cfg.Uncopied, Browse: cfg.Browse}).Routes(),
@@ -79,7 +80,7 @@ func (a *API) groups() (_ []endpoint.Group, err error) {
 		s3.New(env),
 		public.Routes(),
 		podcast.New(public),
-	}, a.uploads.Routes(), a.nodes.Routes()), nil
+	}, a.uploads.Routes(), homes.Routes(), a.nodes.Routes()), nil
 }
 
 func (a *API) newEnv() endpoint.Env {

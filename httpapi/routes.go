@@ -85,7 +85,7 @@ func handle(serve func(*call) error) func(endpoint.Request) error {
 var pathParamTexts = map[string]string{
 
 	"media": "Name, path, id or id prefix of a file", "thumbs": "Number of a sprite sheet, from the WebVTT index", "hls": "`master.m3u8`, or a file that it refers to",
-	"albums": "Id of an album", "playlists": "Id of a playlist", "pins": "Id of a pin",
+	"albums": "Id of an album", "playlists": "Id of a playlist",
 	"pprof": "`profile`, `trace`, `heap`, `goroutine` … Without a name: a page that lists them",
 }
 

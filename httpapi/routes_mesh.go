@@ -17,14 +17,6 @@ func eventRoutes() endpoint.Group {
 
 func meshRoutes() endpoint.Group {
 	return endpoint.Group{Name: "Nodes", Routes: []endpoint.Route{
-		{Method: "GET", Path: "/zones", Right: auth.User, Scope: auth.Read, Handle: handle((*call).listZones),
-			Doc: doc{ID: "listZones", Text: "List the zones, what each of them stores, and the connections to them", More: "`latency` and `loss` are measured by the node that answers. Only administrators see the folders and pins of other users.", Gives: api.ZoneList{}}},
-		{Method: "GET", Path: "/pins", Right: auth.User, Scope: auth.Read, Handle: handle((*call).listPins),
-			Doc: doc{ID: "listPins", Text: "List the folders, albums and series of which a zone keeps a copy", More: "Administrators see those of all users.", Gives: api.PinList{}}},
-		{Method: "POST", Path: "/pins", Right: auth.User, Scope: auth.All, Handle: handle((*call).addPin),
-			Doc: doc{ID: "addPin", Text: "Keep a copy of a folder, an album or a series in a zone", More: "Send one of `folder`, `album` and `series`. Files that are added later are copied too. `copying` in `GET /zones` says how much is left.", Takes: api.NewPin{Folder: new("")}, Gives: api.Pin{}}},
-		{Method: "DELETE", Path: "/pins/:id", Right: auth.User, Scope: auth.All, Handle: handle((*call).removePin),
-			Doc: doc{ID: "removePin", Text: "Stop keeping a copy in a zone", More: "The files stay in the library."}},
 		{Method: "GET", Path: "/cluster/backup", Right: auth.Admin, Scope: auth.Backup, Handle: handle((*call).backup),
 			Doc: doc{ID: "downloadBackup", Text: "Download a backup as a tar file", More: "It contains password hashes and two-factor authentication secrets. An API token needs the scope `backup`.", With: with{openapi.Query("files", "`true`: include all files", false)}, Gives: openapi.Body{Kind: "application/x-tar"}}},
 		{Method: "GET", Path: "/cluster/backup/status", Right: auth.Admin, Scope: auth.All, Handle: handle((*call).backupStatus),

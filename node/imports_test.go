@@ -62,6 +62,7 @@ var mayImport = map[string][]string{
 	"httpapi/sharing":       withRoutes("httpapi/podcast"),
 	"httpapi/audit":         withRoutes("httpapi/settings"),
 	"httpapi/sources":       withRoutes("httpapi/nodes"),
+	"httpapi/zones":         withRoutes("httpapi/nodes", "httpapi/items"),
 	"httpapi/accounts":      withRoutes(),
 	"httpapi/nodes":         withRoutes("cluster/joincode"),
 	"httpapi/subsonic":      withRoutes("node/media"), // for which subtitles are text
