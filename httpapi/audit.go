@@ -50,17 +50,3 @@ func (c *call) Audit(kind state.AuditAction, what string) {
 	c.api.notes.Log(c.view, d, slog.String("req", c.w.id))
 	c.api.notes.Deed(d)
 }
-
-// auditBackup records that a backup was downloaded, even partly.
-func (c *call) auditBackup(files, complete bool) {
-	what := backupWithoutFiles
-	if files {
-		what = backupWithFiles
-	}
-	if !complete {
-		what += ", incomplete"
-	}
-	if c.w.bytes > 0 {
-		c.Audit(state.BackupDownloaded, what)
-	}
-}

@@ -30,7 +30,7 @@ import (
 // it has its own port and no users.
 func (a *API) groups() (_ []endpoint.Group, err error) {
 	cfg, env := &a.cfg, a.env
-	a.nodes = &nodes.Server{Env: env, Mesh: cfg.Mesh, History: cfg.History, Look: cfg.Look, NewJoinCode: cfg.NewJoinCode, Shrink: cfg.Shrink}
+	a.nodes = &nodes.Server{Env: env, Mesh: cfg.Mesh, History: cfg.History, Look: cfg.Look, NewJoinCode: cfg.NewJoinCode, Shrink: cfg.Shrink, Backup: cfg.Backup}
 	a.jobs = &jobs.Server{
 		Env: env, Progress: cfg.Progress, Missing: cfg.Missing, Check: cfg.CheckConversion, Extension: a.extension, Queued: func() { a.metrics.jobs.Inc() }, Ready: func() error { return cfg.Mesh.Ready() },
 		AsPreset: cfg.AsPreset, CheckRule: cfg.CheckRule, PreviewRule: cfg.PreviewRule,
@@ -68,7 +68,6 @@ func (a *API) groups() (_ []endpoint.Group, err error) {
 		eventRoutes(),
 		(&settings.Server{Env: env, Overruled: cfg.Overruled}).Routes(),
 		(&sources.Server{Env: env, Nodes: a.nodes, Uncopied: cfg.Uncopied, Browse: cfg.Browse}).Routes(),
-		meshRoutes(),
 		nodeRoutes(),
 		a.playback.Routes(),
 		a.jobs.Routes(),

@@ -15,15 +15,6 @@ func eventRoutes() endpoint.Group {
 	}}
 }
 
-func meshRoutes() endpoint.Group {
-	return endpoint.Group{Name: "Nodes", Routes: []endpoint.Route{
-		{Method: "GET", Path: "/cluster/backup", Right: auth.Admin, Scope: auth.Backup, Handle: handle((*call).backup),
-			Doc: doc{ID: "downloadBackup", Text: "Download a backup as a tar file", More: "It contains password hashes and two-factor authentication secrets. An API token needs the scope `backup`.", With: with{openapi.Query("files", "`true`: include all files", false)}, Gives: openapi.Body{Kind: "application/x-tar"}}},
-		{Method: "GET", Path: "/cluster/backup/status", Right: auth.Admin, Scope: auth.All, Handle: handle((*call).backupStatus),
-			Doc: doc{ID: "getBackupStatus", Text: "Get the time of the last complete backup", More: "It comes from the audit log, which is kept for 90 days.", Gives: api.BackupStatus{}}},
-	}}
-}
-
 func nodeRoutes() endpoint.Group {
 	return endpoint.Group{Name: "Node", Routes: []endpoint.Route{
 		{Method: "GET", Path: "/health", Right: auth.Anyone, Scope: auth.AnyScope, Handle: handle((*call).health),

@@ -3,6 +3,9 @@
 package nodes
 
 import (
+	"context"
+	"io"
+
 	"malla/cluster/joincode"
 	"malla/httpapi/api"
 	"malla/httpapi/auth"
@@ -17,8 +20,9 @@ type Server struct {
 	History *History
 	Look    func() // called when a client views the nodes, so that a failure is detected sooner
 
-	NewJoinCode func() joincode.Code // may be nil
-	Shrink      ShrinkFunc           // may be nil
+	NewJoinCode func() joincode.Code                                     // may be nil
+	Shrink      ShrinkFunc                                               // may be nil
+	Backup      func(ctx context.Context, w io.Writer, files bool) error // may be nil
 }
 
 // Routes returns the routes about nodes.
@@ -29,6 +33,10 @@ func (s *Server) Routes() []endpoint.Group {
 		{Method: "GET", Path: "/workers/history", Right: auth.Anyone, Scope: auth.AnyScope, Handle: s.handle(call.workerHistory),
 			Doc: doc{ID: "getHistory", Text: "Get statistics for the last twelve hours", More: "At most 361 `moments`.", Gives: api.MomentList{}}},
 	}}, {Name: "Nodes", PathParams: pathParams, Routes: []endpoint.Route{
+		{Method: "GET", Path: "/cluster/backup", Right: auth.Admin, Scope: auth.Backup, Handle: s.handle(call.backup),
+			Doc: doc{ID: "downloadBackup", Text: "Download a backup as a tar file", More: "It contains password hashes and two-factor authentication secrets. An API token needs the scope `backup`.", With: with{openapi.Query("files", "`true`: include all files", false)}, Gives: openapi.Body{Kind: "application/x-tar"}}},
+		{Method: "GET", Path: "/cluster/backup/status", Right: auth.Admin, Scope: auth.All, Handle: s.handle(call.backupStatus),
+			Doc: doc{ID: "getBackupStatus", Text: "Get the time of the last complete backup", More: "It comes from the audit log, which is kept for 90 days.", Gives: api.BackupStatus{}}},
 		{Method: "GET", Path: "/nodes", Right: auth.User, Scope: auth.AnyScope, Handle: s.handle(call.listNodes),
 			Doc: doc{ID: "listNodes", Text: "List the nodes of the mesh", More: "Administrators also see load, disks and versions.", Gives: api.NodeList{}}},
 		{Method: "PATCH", Path: "/nodes/:id", Right: auth.Admin, Scope: auth.All, Handle: s.handle(call.changeNode),

@@ -1,4 +1,4 @@
-package httpapi
+package nodes
 
 import (
 	"fmt"
@@ -13,7 +13,7 @@ import (
 
 // backup sends a backup of the replicated state, with all files if ?files=true. If it fails midway,
 // the connection is closed.
-func (c *call) backup() error {
+func (c call) backup() error {
 	files := false
 	switch text := c.Query("files"); text {
 	case "", "false":
@@ -22,35 +22,35 @@ func (c *call) backup() error {
 	default:
 		return state.InvalidField("files", "%q: must be true or false", text)
 	}
-	if c.api.cfg.Backup == nil {
+	if c.Backup == nil {
 		return state.Errorf(state.NotFound, "this node does not make backups")
 	}
-	h := c.w.Header()
+	h := c.W().Header()
 	h.Set("Content-Type", "application/x-tar")
-	h.Set("Content-Disposition", endpoint.ContentDisposition("attachment", fmt.Sprintf("malla-%s-%s.tar", c.api.cfg.MeshID, c.api.cfg.Now().UTC().Format("20060102-150405"))))
+	h.Set("Content-Disposition", endpoint.ContentDisposition("attachment", fmt.Sprintf("malla-%s-%s.tar", c.Env.MeshID, c.Env.Now().UTC().Format("20060102-150405"))))
 	h.Set("Cache-Control", "no-store")
-	if c.r.Method == http.MethodHead {
+	if c.R().Method == http.MethodHead {
 		return nil
 	}
-	who, session := c.caller.User, c.caller.Session
+	who, session := c.Caller().User, c.Caller().Session
 	dst := c.PacedWriter(func(view *state.View) bool {
 		u, ok := view.User(who.ID)
-		return ok && u.Role == state.Admin && !c.api.sessions.Ended(view, who, session)
+		return ok && u.Role == state.Admin && !c.Env.Sessions.Ended(view, who, session)
 	})
 	defer dst.Release()
 	complete := false
 	defer func() { c.auditBackup(files, complete) }()
 	defer c.ReleaseView()()
 	began := time.Now()
-	log := c.api.cfg.Logger.With("req", c.w.id, "user", who.Name, "files", files)
+	log := c.Env.Logger.With("req", c.ID(), "user", who.Name, "files", files)
 	log.Info("backup started")
-	if err := c.api.cfg.Backup(c.r.Context(), transfer.WriteOnly(dst), files); err != nil {
-		log.Warn("backup failed", "bytes", c.w.bytes, "err", err)
+	if err := c.Backup(c.R().Context(), transfer.WriteOnly(dst), files); err != nil {
+		log.Warn("backup failed", "bytes", c.Sent(), "err", err)
 		h.Del("Content-Disposition")
 		return err
 	}
 	complete = true
-	log.Info("backup finished", "bytes", c.w.bytes, "took", time.Since(began))
+	log.Info("backup finished", "bytes", c.Sent(), "took", time.Since(began))
 	return nil
 }
 
@@ -64,17 +64,31 @@ const (
 const backupInterval = 14 * 24 * time.Hour
 
 // backupStatus reports the last complete backup.
-func (c *call) backupStatus() error {
+func (c call) backupStatus() error {
 	var status api.BackupStatus
-	for d := range c.view.AuditEntriesOf(state.BackupDownloaded) {
+	for d := range c.View().AuditEntriesOf(state.BackupDownloaded) {
 		if d.What == backupWithFiles || d.What == backupWithoutFiles {
 			status.LastAt, status.WithFiles = api.WireTime(d.At), d.What == backupWithFiles
 		}
 	}
-	if due := c.api.cfg.Now().Add(-backupInterval); status.LastAt.Before(due) {
-		for u := range c.view.Accounts("") {
+	if due := c.Env.Now().Add(-backupInterval); status.LastAt.Before(due) {
+		for u := range c.View().Accounts("") {
 			status.Overdue = status.Overdue || u.CreatedAt.Before(due)
 		}
 	}
 	return c.SendJSON(status)
+}
+
+// auditBackup records that a backup was downloaded, even partly.
+func (c call) auditBackup(files, complete bool) {
+	what := backupWithoutFiles
+	if files {
+		what = backupWithFiles
+	}
+	if !complete {
+		what += ", incomplete"
+	}
+	if c.Sent() > 0 {
+		c.Audit(state.BackupDownloaded, what)
+	}
 }
