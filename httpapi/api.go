@@ -38,7 +38,6 @@ import (
 	"malla/httpapi/auth"
 	"malla/httpapi/endpoint"
 	"malla/httpapi/items"
-	"malla/httpapi/jobs"
 	"malla/httpapi/nodes"
 	"malla/httpapi/playback"
 	"malla/httpapi/problem"
@@ -65,14 +64,12 @@ type API struct {
 	players      *recentSet   // recent pairs of item and reader
 	items        *items.Presenter
 	playback     *playback.Server
-	jobs         *jobs.Server
 	nodes        *nodes.Server
 
 	notes     Notes
 	wrongApps *auth.Throttle // wrong app passwords, by network
 	guesses   Guesses
 	ownNotes  *writeback.Buffer // nil if Config.Notes is set
-	streams   *streamLimit
 	requests  requestLimit
 	uploads   *uploadsapi.Server
 	table     routeTable
@@ -86,7 +83,7 @@ func New(cfg Config) (*API, error) {
 		return nil, err
 	}
 	var err error
-	a := &API{cfg: cfg, streams: newStreamLimit()}
+	a := &API{cfg: cfg}
 	if a.proxies, err = auth.ParseProxies(cfg.TrustedProxies); err != nil {
 		return nil, fmt.Errorf("httpapi: Config.TrustedProxies %w", err)
 	}
@@ -209,4 +206,16 @@ func (a *API) page(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Security-Policy", a.cfg.PagesCSP())
 	}
 	a.cfg.Pages.ServeHTTP(&problem.Writer{ResponseWriter: w, RequestID: requestID(w)}, r)
+}
+
+// pause waits for d, and returns false if stop is closed first.
+func pause(stop <-chan struct{}, d time.Duration) bool {
+	timer := time.NewTimer(d)
+	defer timer.Stop()
+	select {
+	case <-timer.C:
+		return true
+	case <-stop:
+		return false
+	}
 }

@@ -9,6 +9,7 @@ import (
 	"malla/httpapi/api"
 	"malla/httpapi/dav"
 	"malla/httpapi/endpoint"
+	"malla/httpapi/events"
 	"malla/httpapi/jellyfin"
 	"malla/httpapi/jobs"
 	libraryapi "malla/httpapi/library"
@@ -31,7 +32,7 @@ import (
 func (a *API) groups() (_ []endpoint.Group, err error) {
 	cfg, env := &a.cfg, a.env
 	a.nodes = &nodes.Server{Env: env, Mesh: cfg.Mesh, History: cfg.History, Look: cfg.Look, NewJoinCode: cfg.NewJoinCode, Shrink: cfg.Shrink, Backup: cfg.Backup}
-	a.jobs = &jobs.Server{
+	conversions := &jobs.Server{
 		Env: env, Progress: cfg.Progress, Missing: cfg.Missing, Check: cfg.CheckConversion, Extension: a.extension, Queued: func() { a.metrics.jobs.Inc() }, Ready: func() error { return cfg.Mesh.Ready() },
 		AsPreset: cfg.AsPreset, CheckRule: cfg.CheckRule, PreviewRule: cfg.PreviewRule,
 		Formats: api.Conversions{Formats: cfg.Formats, Purposes: cfg.Purposes, Extensions: cfg.Extensions, Options: cfg.Options},
@@ -63,15 +64,19 @@ func (a *API) groups() (_ []endpoint.Group, err error) {
 	}
 	shares := &sharing.Server{Env: env, Passwords: a.passwords}
 	homes := &zones.Server{Env: env, Nodes: a.nodes, Items: a.items, TooFew: cfg.TooFew, ZonesWith: cfg.ZonesWith}
+	live := &events.Server{
+		Env: env, Items: a.items, Jobs: conversions, Nodes: a.nodes, Backlog: a.Backlog(), Tick: cfg.Timing.EventTick,
+		MayWait: cfg.MayWait, Waiting: cfg.Waiting, WaitIndex: a.waitFor,
+	}
 	public := &links.Server{Env: env}
 	return slices.Concat(people.Routes(), lists.Routes(), shares.Routes(), []endpoint.Group{
-		eventRoutes(),
+		live.Routes(),
 		(&settings.Server{Env: env, Overruled: cfg.Overruled}).Routes(),
 		(&sources.Server{Env: env, Nodes: a.nodes, Uncopied: cfg.Uncopied, Browse: cfg.Browse}).Routes(),
 		nodeRoutes(),
 		a.playback.Routes(),
-		a.jobs.Routes(),
-		a.jobs.AutomationRoutes(),
+		conversions.Routes(),
+		conversions.AutomationRoutes(),
 		webhooks.New(env),
 		subsonic.New(env),
 		jellyfin.New(env, cfg.JellyfinDir),

@@ -98,16 +98,3 @@ const introduction = `You can send any request to any node of a mesh.
 **Lists** are paginated. If there are more results, the response has ` + "`next`" + `: send it as ` + "`?cursor=`" + ` to get the next page.
 
 **Errors** are problem documents (RFC 9457). ` + "`detail`" + ` is a human-readable message, ` + "`field`" + ` names the part of the request that is wrong. With 429 and 503, ` + "`Retry-After`" + ` says when to try again.`
-
-// events documents the events of GET /events.
-const events = `Each event has a name and JSON data. Without a token, you need ` + "`?public=1`" + `.
-
-| event | meaning |
-|---|---|
-| ` + "`ready`, `reset`" + ` | the stream starts. After ` + "`reset`" + `, fetch everything again |
-| ` + "`media`, `trash`" + ` | a file was added, changed or removed |
-| ` + "`folders`" + ` | a folder or a non-media file changed |
-| ` + "`shared`" + ` | others have started or stopped sharing something with you; only with ` + "`?whose=all`" + ` |
-| ` + "`job`, `queue`" + ` | a conversion changed, or its place in the queue |
-| ` + "`node`, `stats`" + ` | a node joined, left or changed its role; load of all nodes |
-| ` + "`mesh`" + ` | this node cannot commit changes (the reason is in ` + "`stale`" + `), is ` + "`offline`" + `, has changes ` + "`waiting`" + ` or ` + "`uploads`" + ` to sync, or works normally again |`

@@ -63,6 +63,7 @@ var mayImport = map[string][]string{
 	"httpapi/audit":         withRoutes("httpapi/settings"),
 	"httpapi/sources":       withRoutes("httpapi/nodes"),
 	"httpapi/zones":         withRoutes("httpapi/nodes", "httpapi/items"),
+	"httpapi/events":        withRoutes("httpapi/items", "httpapi/jobs", "httpapi/nodes", "node/uploads"),
 	"httpapi/accounts":      withRoutes(),
 	"httpapi/nodes":         withRoutes("cluster/joincode"),
 	"httpapi/subsonic":      withRoutes("node/media"), // for which subtitles are text

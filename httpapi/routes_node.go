@@ -7,14 +7,6 @@ import (
 	"malla/httpapi/openapi"
 )
 
-func eventRoutes() endpoint.Group {
-	return endpoint.Group{Name: "Events", Routes: []endpoint.Route{
-		{Method: "GET", Path: "/events", Right: auth.Anyone, Scope: auth.AnyScope, Handle: handle((*call).events), // a user's own, or the public ones
-			Doc: doc{ID: "listen", Text: "Subscribe to server-sent events", More: events, With: with{openapi.Query("public", "`1`: conversions of all users, with masked names", []string{"1"}), openapi.Query("whose", "`all`: also events for files shared with you", []string{"all"}),
-				openapi.Header("Last-Event-ID", "Id of the last event that you received: the stream resumes after it")}, Gives: openapi.Body{Kind: "text/event-stream", Value: ""}, Keys: []string{"", "token", "cookie"}}},
-	}}
-}
-
 func nodeRoutes() endpoint.Group {
 	return endpoint.Group{Name: "Node", Routes: []endpoint.Route{
 		{Method: "GET", Path: "/health", Right: auth.Anyone, Scope: auth.AnyScope, Handle: handle((*call).health),
