@@ -201,7 +201,8 @@ func (p *Reply) documented(r *http.Request, asked any) {
 	p.T.Helper()
 	d, method := OpenAPI(p.T), strings.ToLower(r.Method)
 	template := d.templateOf(method, r.URL.EscapedPath())
-	if template == "" || p.Status >= 400 || p.Status == http.StatusNotModified {
+	redirected := strings.HasSuffix(r.URL.Path, "/") && p.Header.Get("Location") == strings.TrimSuffix(r.URL.Path, "/") // by the router
+	if template == "" || redirected || p.Status >= 400 || p.Status == http.StatusNotModified {
 		return
 	}
 	o := d.Paths[template][method]
