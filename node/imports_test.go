@@ -84,7 +84,8 @@ var mayImport = map[string][]string{
 	"cluster/spill":         {"blobs/files"},
 	"cluster/raftlog":       {"blobs/files", "cluster/cgroup"},
 	"cluster/schedule":      {"cluster/state"},
-	"cluster/state":         {"blobs"}, // only for Ref and Blob
+	"cluster/state":         {"blobs", "cluster/quickjson"}, // blobs only for Ref and Blob
+	"cluster/quickjson":     {},
 	"cluster/transport":     {"blobs/files", "cluster/tracing"},
 	"blobs":                 {"blobs/files"},
 	"blobs/disk":            {"blobs", "blobs/files"},

@@ -7,6 +7,8 @@ import (
 	"iter"
 	"reflect"
 	"time"
+
+	"malla/cluster/quickjson"
 )
 
 // AuditLevel is the first format level with an audit log.
@@ -129,7 +131,7 @@ func (c Recorded) MarshalJSON() ([]byte, error) {
 // UnmarshalJSON decodes the result of MarshalJSON.
 func (c *Recorded) UnmarshalJSON(text []byte) error {
 	var wire recordedWire
-	if err := unmarshal(text, &wire); err != nil {
+	if err := quickjson.Unmarshal(text, &wire); err != nil {
 		return err
 	}
 	decoder := decoders[wire.Name]
@@ -140,6 +142,11 @@ func (c *Recorded) UnmarshalJSON(text []byte) error {
 	var err error
 	c.Command, err = decoder(wire.Body)
 	return err
+}
+
+// DecodeQuickly implements [quickjson.Decoder]. It does not validate the text first, because decoding does.
+func (c *Recorded) DecodeQuickly(from *quickjson.Cursor) bool {
+	return c.UnmarshalJSON(from.Value()) == nil
 }
 
 func (c Recorded) level() int { return max(AuditLevel, levelOf(c.Command)) }

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"hash/crc32"
 	"reflect"
+
+	"malla/cluster/quickjson"
 )
 
 // A Command is a change to the state, requested by a user or a node. Commands are plain structs,
@@ -300,7 +302,7 @@ var decoders = map[string]func(json.RawMessage) (Command, error){
 
 func decodeAs[C Command](body json.RawMessage) (Command, error) {
 	var c C
-	err := unmarshal(body, &c)
+	err := quickjson.Unmarshal(body, &c)
 	if c, ok := any(&c).(internable); ok {
 		c.intern()
 	}

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"encoding/json"
 	"slices"
+
+	"malla/cluster/quickjson"
 )
 
 // keepRequests is how many later requests it takes for a result to be forgotten. keepBatchedRequests applies
@@ -137,5 +139,5 @@ func (tb requestTable) write(r *records, enc *json.Encoder) error {
 
 func (requestTable) decode(raw []byte) (any, error) {
 	r := new(request)
-	return r, unmarshal(raw, r)
+	return r, quickjson.Unmarshal(raw, r)
 }

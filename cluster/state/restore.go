@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"malla/cluster/quickjson"
 )
 
 // Restore replaces the state with the snapshot read from from. Existing views are unaffected, and
@@ -279,7 +281,7 @@ func tableNamed(name string) anyTable {
 // decode decodes a record into a new row, where most records then stay.
 func (tb *table[T]) decode(raw []byte) (any, error) {
 	x := tb.newRow()
-	if err := unmarshal(raw, &x.rec); err != nil {
+	if err := quickjson.Unmarshal(raw, &x.rec); err != nil {
 		return nil, err
 	}
 	if rec, ok := any(&x.rec).(internable); ok {

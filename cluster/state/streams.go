@@ -6,6 +6,8 @@ import (
 	"math"
 	"sync"
 	"unique"
+
+	"malla/cluster/quickjson"
 )
 
 // A Stream is one track of an item.
@@ -97,4 +99,16 @@ func (s *Streams) UnmarshalJSON(text []byte) error {
 	err := json.Unmarshal(text, &all)
 	*s = StreamsOf(all...)
 	return err
+}
+
+// DecodeQuickly implements [quickjson.Decoder].
+func (s *Streams) DecodeQuickly(from *quickjson.Cursor) bool {
+	room := streamPool.Get().(*[]Stream)
+	defer streamPool.Put(room)
+	*room = (*room)[:0]
+	if !quickjson.Read(from, room) {
+		return false
+	}
+	*s = StreamsOf(*room...)
+	return true
 }

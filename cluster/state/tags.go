@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"slices"
 	"strings"
+
+	"malla/cluster/quickjson"
 )
 
 // Tags are an item's title, artist and so on, stored as a JSON object with sorted keys, or "" if
@@ -79,33 +81,21 @@ func valueOf(all []tag, name string) string {
 	return ""
 }
 
-// eachTag calls step for each tag in text. It returns false if text is not a compact JSON object of
-// strings without escapes, or if step returns false.
-func eachTag(text []byte, step func(name, value []byte) bool) bool {
-	from := cursor{text}
-	for n := 0; ; n++ {
-		if n == 0 && !from.consume("{") || n > 0 && !from.consume(",") {
-			return false
-		}
-		name, named := from.text()
-		if !named || !from.consume(":") {
-			return false
-		}
-		value, valued := from.text()
-		if !valued || !step(name, value) {
-			return false
-		}
-		if from.consume("}") {
-			return len(from.rest) == 0
-		}
+// DecodeQuickly implements [quickjson.Decoder]. It uses the input unchanged if it is in the form that [TagsOf] writes.
+func (t *Tags) DecodeQuickly(from *quickjson.Cursor) bool {
+	text := from.Value()
+	if areTags(text) {
+		*t = Tags(text)
+		return true
 	}
+	return json.Unmarshal(text, t) == nil
 }
 
 // areTags reports whether text is in the form that [TagsOf] writes. It is a quick check and may
 // give false negatives.
 func areTags(text []byte) bool {
 	var last []byte
-	return !bytes.ContainsAny(text, "<>&\u2028\u2029") && eachTag(text, func(name, _ []byte) bool {
+	return !bytes.ContainsAny(text, "<>&\u2028\u2029") && quickjson.EachString(text, func(name, _ []byte) bool {
 		follows := last == nil || bytes.Compare(last, name) < 0
 		last = name
 		return follows

@@ -5,18 +5,28 @@ import (
 	"math/rand/v2"
 	"reflect"
 	"testing"
+
+	"malla/cluster/quickjson"
 )
 
 // readBoth reads text as encoding/json does and as a node that starts does.
 func readBoth[T any](t *testing.T, text []byte) {
 	var want, got T
-	slow, quick := json.Unmarshal(text, &want), unmarshal(text, &got)
+	slow, quick := json.Unmarshal(text, &want), quickjson.Unmarshal(text, &got)
 	if (slow == nil) != (quick == nil) {
 		t.Fatalf("%s gives the error %v, want %v", text, quick, slow)
 	}
 	if slow == nil && !reflect.DeepEqual(got, want) {
 		t.Fatalf("%s is read as\n%+v, want\n%+v", text, got, want)
 	}
+}
+
+// readQuickly is like readBoth for a text that must not need encoding/json.
+func readQuickly[T any](t *testing.T, text []byte) {
+	if !quickjson.Try(text, new(T)) {
+		t.Fatalf("%s is left to encoding/json", text)
+	}
+	readBoth[T](t, text)
 }
 
 // TestQuickReaders: what a snapshot or the log has is read as encoding/json reads it, and
@@ -33,17 +43,13 @@ func TestQuickReaders(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			from, to := cursor{text}, reflect.New(reflect.TypeOf(rec).Elem()).Elem()
-			if !readerOf(to.Type())(&from, to) || len(from.rest) > 0 {
-				t.Fatalf("%s is left to encoding/json at %.60s", text, from.rest)
-			}
 			switch rec.(type) {
 			case *Media:
-				readBoth[Media](t, text)
+				readQuickly[Media](t, text)
 			case *Job:
-				readBoth[Job](t, text)
+				readQuickly[Job](t, text)
 			case *Task:
-				readBoth[Task](t, text)
+				readQuickly[Task](t, text)
 			}
 		}
 	}
