@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"strings"
 	"time"
+
+	"malla/cluster/memdb"
 )
 
 // accountsLevel is the first format level at which administrators manage accounts.
@@ -73,7 +75,7 @@ func (t *tx) checkNewUserName(name string) error {
 	if err := CheckUserName(name); err != nil {
 		return err
 	}
-	if users.get(t.records, "name", key(strings.ToLower(name))) != nil {
+	if users.Get(t.records, "name", key(strings.ToLower(name))) != nil {
 		return Errorf(Conflict, "the name %q is taken: choose another", name)
 	}
 	return nil
@@ -164,7 +166,7 @@ func (c ChangeUser) apply(t *tx) (string, error) {
 
 // account returns the user with the given ID, unless the user is deleted.
 func (t *tx) account(id UserID) (*User, error) {
-	u := users.get(t.records, "id", key(string(id)))
+	u := users.Get(t.records, "id", key(string(id)))
 	if u == nil || !u.Goes.IsZero() {
 		return nil, Errorf(NotFound, "no such user")
 	}
@@ -176,7 +178,7 @@ func (t *tx) checkNotLastAdmin(u *User) error {
 	if u.Role != Admin || !u.Active() {
 		return nil
 	}
-	for other := range users.each(t.records, "role", key(string(Admin))) {
+	for other := range users.Each(t.records, "role", key(string(Admin))) {
 		if other.ID != u.ID && other.Active() && other.Password != "" {
 			return nil
 		}
@@ -239,7 +241,7 @@ type RestoreUser struct {
 func (RestoreUser) level() int { return accountsLevel }
 
 func (c RestoreUser) apply(t *tx) (string, error) {
-	old := users.get(t.records, "id", key(string(c.User)))
+	old := users.Get(t.records, "id", key(string(c.User)))
 	if old == nil || old.Goes.IsZero() {
 		return "", Errorf(NotFound, "no such deleted user")
 	}
@@ -254,7 +256,7 @@ func (c RestoreUser) apply(t *tx) (string, error) {
 }
 
 // markSharingChanged records that users may now see different shared items. See [View.MediaChanged].
-func (t *tx) markSharingChanged() { t.writable(grants.name).changed = t.index }
+func (t *tx) markSharingChanged() { grants.MarkChanged(t.records, t.index) }
 
 // GiveLibrary transfers items and playlists, at most Limit of each, and their public links to
 // another user. Its result is empty when nothing is left. Grants are not transferred, because
@@ -289,13 +291,13 @@ func (c GiveLibrary) apply(t *tx) (string, error) {
 		media.put(t, &m)
 		t.giveRuleFiles(&m)
 		t.moveRatings(old, &m)
-		for _, old := range collect(shares.each(t.records, "media", key(string(m.ID)))) {
+		for _, old := range collect(shares.Each(t.records, "media", key(string(m.ID)))) {
 			s := *old
 			s.Owner = c.To
 			shares.put(t, &s)
 		}
 	}
-	for _, old := range first(c.Limit, sidecars.each(t.records, "place", placesOf(c.From)), always[Media]) {
+	for _, old := range first(c.Limit, sidecars.Each(t.records, "place", placesOf(c.From)), always[Media]) {
 		m := *old
 		t.detachFromFolder(&m)
 		m.Owner, m.Modified = c.To, t.index
@@ -304,7 +306,7 @@ func (c GiveLibrary) apply(t *tx) (string, error) {
 		}
 		sidecars.put(t, &m)
 	}
-	for _, old := range first(c.Limit, playlists.each(t.records, "owner", key(string(c.From))), always[Playlist]) {
+	for _, old := range first(c.Limit, playlists.Each(t.records, "owner", key(string(c.From))), always[Playlist]) {
 		p := *old
 		p.Owner = c.To
 		playlists.put(t, &p)
@@ -312,34 +314,34 @@ func (c GiveLibrary) apply(t *tx) (string, error) {
 	for range t.view().AllOf(c.From) {
 		return "more", nil
 	}
-	for range sidecars.each(t.records, "place", placesOf(c.From)) {
+	for range sidecars.Each(t.records, "place", placesOf(c.From)) {
 		return "more", nil
 	}
 	dropWithPrefix(t, c.Limit, &folders, "name", placesOf(c.From))
-	for _, old := range first(c.Limit, works.each(t.records, "owner", key(numberOf(c.From))), always[Work]) {
+	for _, old := range first(c.Limit, works.Each(t.records, "owner", key(numberOf(c.From))), always[Work]) {
 		w := *old
 		w.Owner = c.To
 		works.put(t, &w)
 	}
-	for range works.each(t.records, "owner", key(numberOf(c.From))) {
+	for range works.Each(t.records, "owner", key(numberOf(c.From))) {
 		return "more", nil
 	}
 	if t.giveKeptRatings(c.From, c.To, c.Limit) {
 		return "more", nil
 	}
-	for _, old := range collect(sources.each(t.records, "owner", key(string(c.From)))) {
+	for _, old := range collect(sources.Each(t.records, "owner", key(string(c.From)))) {
 		s := *old
 		s.Owner = c.To
 		sources.put(t, &s)
 	}
-	for range folders.each(t.records, "name", placesOf(c.From)) {
+	for range folders.Each(t.records, "name", placesOf(c.From)) {
 		return "more", nil
 	}
-	for range playlists.each(t.records, "owner", key(string(c.From))) {
+	for range playlists.Each(t.records, "owner", key(string(c.From))) {
 		return "more", nil
 	}
 	t.giveRules(c.From, c.To)
-	for _, old := range first(c.Limit, shares.each(t.records, "owner", key(string(c.From))), always[Share]) { // links to more than one item
+	for _, old := range first(c.Limit, shares.Each(t.records, "owner", key(string(c.From))), always[Share]) { // links to more than one item
 		s := *old
 		s.Owner = c.To
 		if album, ok := ParseAlbumKey(s.Ref); ok && s.Scope == OneAlbum && s.Album == nil {
@@ -348,7 +350,7 @@ func (c GiveLibrary) apply(t *tx) (string, error) {
 		}
 		shares.put(t, &s)
 	}
-	for range shares.each(t.records, "owner", key(string(c.From))) {
+	for range shares.Each(t.records, "owner", key(string(c.From))) {
 		return "more", nil
 	}
 	return "", nil
@@ -358,7 +360,7 @@ func always[T any](*T) bool { return true }
 
 // expiredUser returns a deleted user whose retention period is over, or nil.
 func (r *records) expiredUser(now time.Time) *User {
-	for u := range users.each(r, "goes", "") {
+	for u := range users.Each(r, "goes", "") {
 		if !u.Goes.After(now) {
 			return u
 		}
@@ -371,12 +373,12 @@ func (r *records) expiredUser(now time.Time) *User {
 // left, it removes the account.
 func (t *tx) eraseUserData(u *User, limit int, at time.Time) {
 	before := t.writes
-	for _, j := range first(limit, jobs.each(t.records, "owner", key(numberOf(u.ID))), always[Job]) {
+	for _, j := range first(limit, jobs.Each(t.records, "owner", key(numberOf(u.ID))), always[Job]) {
 		if !j.Ended() {
 			t.endJob(j, Canceled, "canceled", at) // its workers stop, and the next call removes it
 			continue
 		}
-		for _, k := range collect(tasks.each(t.records, "job", key(string(j.ID)))) {
+		for _, k := range collect(tasks.Each(t.records, "job", key(string(j.ID)))) {
 			tasks.drop(t, k)
 		}
 		jobs.drop(t, j)
@@ -389,16 +391,16 @@ func (t *tx) eraseUserData(u *User, limit int, at time.Time) {
 		t.dropRatings(m)
 		media.drop(t, m)
 	}
-	for _, x := range first(limit, trash.each(t.records, "owner", key(string(u.ID))), always[Trashed]) {
+	for _, x := range first(limit, trash.Each(t.records, "owner", key(string(u.ID))), always[Trashed]) {
 		t.purge(x)
 	}
-	for _, w := range first(limit, works.each(t.records, "owner", key(numberOf(u.ID))), always[Work]) {
+	for _, w := range first(limit, works.Each(t.records, "owner", key(numberOf(u.ID))), always[Work]) {
 		t.dropRatingsOf(w.ID)
 		works.drop(t, w)
 	}
 	dropWithPrefix(t, limit, &sidecars, "place", placesOf(u.ID))
 	dropWithPrefix(t, limit, &folders, "name", placesOf(u.ID))
-	for _, s := range first(limit, sources.each(t.records, "owner", key(string(u.ID))), always[Source]) {
+	for _, s := range first(limit, sources.Each(t.records, "owner", key(string(u.ID))), always[Source]) {
 		if t.dropFiles(s.ID, limit) < limit {
 			sources.drop(t, s)
 		}
@@ -435,20 +437,20 @@ func dropSome[T any](t *tx, limit int, tb *table[T], index string, user UserID) 
 
 // dropWithPrefix removes at most limit records whose keys start with prefix.
 func dropWithPrefix[T any](t *tx, limit int, tb *table[T], index, prefix string) {
-	for _, rec := range first(limit, tb.each(t.records, index, prefix), always[T]) {
+	for _, rec := range first(limit, tb.Each(t.records, index, prefix), always[T]) {
 		tb.drop(t, rec)
 	}
 }
 
 // isDeleted reports whether owner was deleted, which hides all their data from others.
 func (v *View) isDeleted(owner UserID) bool {
-	u := users.get(v.records, "id", key(string(owner)))
+	u := users.Get(v.records, "id", key(string(owner)))
 	return u == nil || !u.Goes.IsZero()
 }
 
 // linksDisabled reports whether the owner's public links are disabled at present.
 func (v *View) linksDisabled(owner UserID) bool {
-	u := users.get(v.records, "id", key(string(owner)))
+	u := users.Get(v.records, "id", key(string(owner)))
 	return u == nil || !u.Active() || u.Role.PlaybackOnly()
 }
 
@@ -456,16 +458,15 @@ func (v *View) linksDisabled(owner UserID) bool {
 // starts at the beginning.
 func (v *View) Accounts(after string) func(yield func(*User) bool) {
 	if after == "" {
-		return users.each(v.records, "name", "")
+		return users.Each(v.records, "name", "")
 	}
-	return users.from(v.records, "name", "", prefixEnd(key(strings.ToLower(after))))
+	return users.From(v.records, "name", "", memdb.PrefixEnd(key(strings.ToLower(after))))
 }
 
 // CountAccounts returns the number of accounts, excluding deleted ones.
 func (v *View) CountAccounts() int {
-	all := users.rows(v.records)
-	return all.len(all.indexNumbers["name"])
+	return users.IndexLen(v.records, "name")
 }
 
 // DeletedUsers yields deleted users, in the order in which they will be erased.
-func (v *View) DeletedUsers() func(yield func(*User) bool) { return users.each(v.records, "goes", "") }
+func (v *View) DeletedUsers() func(yield func(*User) bool) { return users.Each(v.records, "goes", "") }

@@ -118,7 +118,7 @@ func (m *Media) ageProblemKey() string {
 
 // AgeProblems yields the owner's videos that have an [Derived.AgeProblem], sorted by name.
 func (v *View) AgeProblems(owner UserID) func(yield func(*Media) bool) {
-	return media.each(v.records, "age problem", key(string(owner)))
+	return media.Each(v.records, "age problem", key(string(owner)))
 }
 
 // CountAgeProblems returns the number of videos with an [Derived.AgeProblem] in the household libraries, or 0
@@ -127,7 +127,7 @@ func (v *View) CountAgeProblems() (n int) {
 	limited := false
 	for u := range v.Users() {
 		if limited = limited || u.MaxAge != nil && u.Goes.IsZero(); v.IsHousehold(u.ID) {
-			n += media.count(v.records, "age problems", key(string(u.ID)))
+			n += media.Count(v.records, "age problems", key(string(u.ID)))
 		}
 	}
 	if !limited {
@@ -158,7 +158,7 @@ func (c SetAges) level() int {
 
 func (c SetAges) apply(t *tx) (string, error) {
 	for _, one := range c.Videos {
-		old := media.get(t.records, "id", key(string(one.ID)))
+		old := media.Get(t.records, "id", key(string(one.ID)))
 		if old == nil || old.Content.Kind != "video" || old.Modified != one.Modified {
 			continue
 		}
@@ -195,11 +195,11 @@ func (m *Media) suits(age int) bool { return m.MinAge != nil && *m.MinAge <= age
 // LibrariesByAge returns the owners of the household libraries in which a child may read the videos
 // that are rated for maxAge or less. There are none for a user without an age limit.
 func (v *View) LibrariesByAge(user UserID) (owners []UserID, maxAge int) {
-	u := users.get(v.records, "id", key(string(user)))
+	u := users.Get(v.records, "id", key(string(user)))
 	if u == nil || u.MaxAge == nil {
 		return nil, 0
 	}
-	for g := range grants.each(v.records, "to", key("")) {
+	for g := range grants.Each(v.records, "to", key("")) {
 		if g.House && !v.isDeleted(g.Owner) {
 			owners = append(owners, g.Owner)
 		}

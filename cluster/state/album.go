@@ -147,7 +147,7 @@ func (v *View) songs(k AlbumKey) iter.Seq[*Media] {
 func (v *View) songsAndVersions(k AlbumKey) iter.Seq[*Media] {
 	return func(yield func(*Media) bool) {
 		for _, by := range v.withCollaborations(k) {
-			for m := range media.each(v.records, string(ByArtist), by.prefix()) {
+			for m := range media.Each(v.records, string(ByArtist), by.prefix()) {
 				if !yield(m) {
 					return
 				}
@@ -161,7 +161,7 @@ func (v *View) Editions(k AlbumKey) func(yield func(*Media) bool) {
 	return func(yield func(*Media) bool) {
 		of := key(string(k.Owner), k.Artist) + k.Title()
 		for _, prefix := range []string{of + "\x00", of + editionMark} {
-			for m := range media.each(v.records, string(ByArtist), prefix) {
+			for m := range media.Each(v.records, string(ByArtist), prefix) {
 				if v.MainVersion(m) == m && !yield(m) {
 					return
 				}
@@ -187,7 +187,7 @@ func (v *View) withCollaborations(k AlbumKey) []AlbumKey {
 // collaborations returns the album artists in a library that consist of several names.
 func (v *View) collaborations(owner UserID) (names []string) {
 	prefix := key(string(owner))
-	media.rows(v.records).counts("joint", prefix, func(k string, _ int64) bool {
+	media.EachCount(v.records, "joint", prefix, func(k string, _ int64) bool {
 		name, mine := strings.CutPrefix(k, prefix)
 		if mine {
 			names = append(names, strings.TrimSuffix(name, "\x00"))
@@ -264,7 +264,7 @@ func (v *View) summarize(user UserID, k AlbumKey) (Album, bool) {
 func (v *View) AlbumsBy(artist AlbumKey) func(yield func(AlbumKey) bool) {
 	return func(yield func(AlbumKey) bool) {
 		for _, by := range v.withCollaborations(artist.ArtistKey()) {
-			for names := range media.groups(v.records, string(ByArtist), by.prefix(), "", 1) {
+			for names := range media.Groups(v.records, string(ByArtist), by.prefix(), "", 1) {
 				if names[0] != "" && !yield(AlbumKey{artist.Owner, by.Artist, names[0]}) {
 					return
 				}

@@ -71,10 +71,10 @@ func (x *Rating) playStamp() (string, int64) {
 func (v *View) stampOf(k AlbumKey) (stamp int64) {
 	for _, by := range v.withCollaborations(k) {
 		artist := key(string(by.Owner), by.Artist)
-		if media.count(v.records, "conversions", artist) > 0 { // whether they count depends on other items
-			return int64(media.rows(v.records).changed)
+		if media.Count(v.records, "conversions", artist) > 0 { // whether they count depends on other items
+			return int64(media.Changed(v.records))
 		}
-		stamp += media.sum(v.records, "stamps", artist)
+		stamp += media.Sum(v.records, "stamps", artist)
 	}
 	return stamp
 }
@@ -100,7 +100,7 @@ func (v *View) cachedSummary(user UserID, k AlbumKey) (Album, bool) {
 
 // PlaysOf returns the sum of a user's plays of the songs of an album or an artist, with the time of the last one.
 func (v *View) PlaysOf(user UserID, k AlbumKey) Rating {
-	plays := ratings.sum(v.records, "stamps", string(user))
+	plays := ratings.Sum(v.records, "stamps", string(user))
 	if plays == 0 {
 		return Rating{}
 	}

@@ -5,9 +5,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"iter"
-	"reflect"
 	"time"
 
+	"malla/cluster/memdb"
 	"malla/cluster/quickjson"
 )
 
@@ -98,12 +98,16 @@ type AuditEntry struct {
 
 func (d *AuditEntry) time() uint64 { return uint64(max(0, d.At.UnixNano())) }
 
-var auditLog = table[AuditEntry]{name: "deeds", indexes: map[string]index[AuditEntry]{
-	"id":   {true, func(d *AuditEntry) string { return key(d.Index, d.Nth) }},
-	"at":   {false, func(d *AuditEntry) string { return key(d.time()) }},
-	"kind": {false, func(d *AuditEntry) string { return key(string(d.Kind), d.time()) }},
-}, counts: map[string]func(*AuditEntry) string{
-	"kind": func(d *AuditEntry) string { return key(string(d.Kind)) },
+var auditLog = table[AuditEntry]{Table: memdb.Table[AuditEntry]{
+	Name: "deeds",
+	Indexes: memdb.Indexes[AuditEntry]{
+		"id":   memdb.Unique(func(d *AuditEntry) string { return key(d.Index, d.Nth) }),
+		"at":   memdb.Sorted(func(d *AuditEntry) string { return key(d.time()) }),
+		"kind": memdb.Sorted(func(d *AuditEntry) string { return key(string(d.Kind), d.time()) }),
+	},
+	Counts: map[string]func(*AuditEntry) string{
+		"kind": func(d *AuditEntry) string { return key(string(d.Kind)) },
+	},
 }}
 
 // Recorded is a command together with its audit entries. If the command is refused, the entries are
@@ -125,7 +129,7 @@ func (c Recorded) MarshalJSON() ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return json.Marshal(recordedWire{c.Deeds, reflect.TypeOf(c.Command).Name(), body})
+	return json.Marshal(recordedWire{c.Deeds, commandName(c.Command), body})
 }
 
 // UnmarshalJSON decodes the result of MarshalJSON.
@@ -190,7 +194,7 @@ func (t *tx) withUserNames(some []AuditEntry) []AuditEntry {
 
 // nameOf returns the name of a user, or "" if the user was erased.
 func (t *tx) nameOf(id UserID, at time.Time) string {
-	u := users.get(t.records, "id", key(string(id)))
+	u := users.Get(t.records, "id", key(string(id)))
 	if u == nil || !u.Goes.IsZero() && !u.Goes.After(at) {
 		return ""
 	}
@@ -200,7 +204,7 @@ func (t *tx) nameOf(id UserID, at time.Time) string {
 // addAuditEntries adds entries to the audit log. If there are too many of a kind, it removes the oldest.
 func (t *tx) addAuditEntries(some []AuditEntry) {
 	var nth uint64
-	for d := range auditLog.each(t.records, "id", key(t.index)) {
+	for d := range auditLog.Each(t.records, "id", key(t.index)) {
 		nth = d.Nth + 1 // continue after earlier commands of the same log entry
 	}
 	for _, d := range some {
@@ -208,15 +212,15 @@ func (t *tx) addAuditEntries(some []AuditEntry) {
 		d.Kind = AuditAction(truncateUTF8(string(d.Kind), maxFrom))
 		auditLog.put(t, &d)
 		nth++
-		for auditLog.count(t.records, "kind", key(string(d.Kind))) > MaxAuditEntries {
-			auditLog.drop(t, auditLog.get(t.records, "kind", key(string(d.Kind))))
+		for auditLog.Count(t.records, "kind", key(string(d.Kind))) > MaxAuditEntries {
+			auditLog.drop(t, auditLog.Get(t.records, "kind", key(string(d.Kind))))
 		}
 	}
 }
 
 // anonymizeAuditLog removes the name and the networks of an erased user from the audit log.
 func (t *tx) anonymizeAuditLog(id UserID) {
-	for _, old := range collect(auditLog.each(t.records, "id", "")) {
+	for _, old := range collect(auditLog.Each(t.records, "id", "")) {
 		d := *old
 		if d.By == id {
 			d.ByName, d.From = "", ""
@@ -232,20 +236,20 @@ func (t *tx) anonymizeAuditLog(id UserID) {
 
 // expiredAuditEntries returns at most limit expired audit entries.
 func (r *records) expiredAuditEntries(limit int, now time.Time) []*AuditEntry {
-	return first(limit, auditLog.each(r, "at", ""), func(d *AuditEntry) bool { return d.At.Add(AuditRetention).Before(now) })
+	return first(limit, auditLog.Each(r, "at", ""), func(d *AuditEntry) bool { return d.At.Add(AuditRetention).Before(now) })
 }
 
 // AuditLog yields the audit log, newest first, starting after the cursor after. An empty cursor starts
 // at the newest entry.
 func (v *View) AuditLog(after string) iter.Seq[WithCursor[*AuditEntry]] {
 	return func(yield func(WithCursor[*AuditEntry]) bool) {
-		auditLog.walkBack(v.records, indexRange[AuditEntry]{index: "at"}, after, func(at string, d *AuditEntry) bool { return yield(WithCursor[*AuditEntry]{at, d}) })
+		auditLog.WalkBack(v.records, memdb.Range[AuditEntry]{Index: "at"}, after, func(at string, d *AuditEntry) bool { return yield(WithCursor[*AuditEntry]{at, d}) })
 	}
 }
 
 // AuditEntriesOf yields the audit entries of one kind, oldest first.
 func (v *View) AuditEntriesOf(kind AuditAction) iter.Seq[*AuditEntry] {
-	return auditLog.each(v.records, "kind", key(string(kind)))
+	return auditLog.Each(v.records, "kind", key(string(kind)))
 }
 
 // Deed is another name for [AuditEntry], for programs that implement httpapi.Notes with it.

@@ -64,7 +64,7 @@ func TestAuditLogIsBounded(t *testing.T) {
 		st.ok(NoteDeeds{some})
 	}
 	v := st.s.View()
-	if n := auditLog.len(v.records); n != MaxAuditEntries+1 {
+	if n := auditLog.Len(v.records); n != MaxAuditEntries+1 {
 		t.Errorf("%d deeds", n)
 	}
 	for x := range v.AuditLog("") {
@@ -80,7 +80,7 @@ func TestAuditLogIsBounded(t *testing.T) {
 		t.Error("a deed goes after ninety days, and not before")
 	}
 	st.ok(over)
-	if n := auditLog.len(st.s.View().records); n != MaxAuditEntries {
+	if n := auditLog.Len(st.s.View().records); n != MaxAuditEntries {
 		t.Errorf("%d deeds after their time", n)
 	}
 }

@@ -118,7 +118,7 @@ func TestBatchRefusalLeavesNoTrace(t *testing.T) {
 		t.Errorf("told %q", got)
 	}
 	var names []string
-	for u := range users.each(after, "id", "") {
+	for u := range users.Each(after, "id", "") {
 		names = append(names, u.Name)
 	}
 	if got := fmt.Sprint(names); got != "[ana bob cleo Eve]" {

@@ -3,6 +3,8 @@ package state
 import (
 	"strings"
 	"time"
+
+	"malla/cluster/memdb"
 )
 
 // CertificateLevel is the first format level at which the mesh stores certificates from a
@@ -25,10 +27,14 @@ const (
 	maxCertFiles = 4 << 20 // total bytes
 )
 
-var certFiles = table[CertFile]{name: "cert_files", indexes: map[string]index[CertFile]{
-	"id": {true, func(f *CertFile) string { return key(f.Name) }},
-}, sums: map[string]func(*CertFile) (string, int64){
-	"bytes": func(f *CertFile) (string, int64) { return "all", int64(maxCertName + len(f.Data)) },
+var certFiles = table[CertFile]{Table: memdb.Table[CertFile]{
+	Name: "cert_files",
+	Indexes: memdb.Indexes[CertFile]{
+		"id": memdb.Unique(func(f *CertFile) string { return key(f.Name) }),
+	},
+	Sums: map[string]func(*CertFile) (string, int64){
+		"bytes": func(f *CertFile) (string, int64) { return "all", int64(maxCertName + len(f.Data)) },
+	},
 }}
 
 // A CertLock serializes requests to a certificate authority.
@@ -38,8 +44,11 @@ type CertLock struct {
 	By   string `json:"by"`   // unique ID of the holder on that node
 }
 
-var certLocks = table[CertLock]{name: "cert_locks", indexes: map[string]index[CertLock]{
-	"id": {true, func(l *CertLock) string { return key(l.Name) }},
+var certLocks = table[CertLock]{Table: memdb.Table[CertLock]{
+	Name: "cert_locks",
+	Indexes: memdb.Indexes[CertLock]{
+		"id": memdb.Unique(func(l *CertLock) string { return key(l.Name) }),
+	},
 }}
 
 const maxCertLocks = 1000
@@ -54,10 +63,10 @@ func (c KeepCertFile) apply(t *tx) (string, error) {
 		return "", Errorf(Invalid, "a certificate file may have at most %d bytes, and its name at most %d", maxCertFile, maxCertName)
 	}
 	old := int64(0)
-	if f := certFiles.get(t.records, "id", key(c.Name)); f != nil {
+	if f := certFiles.Get(t.records, "id", key(c.Name)); f != nil {
 		old = int64(maxCertName + len(f.Data))
 	}
-	if certFiles.sum(t.records, "bytes", "all")-old+int64(maxCertName+len(c.Data)) > maxCertFiles {
+	if certFiles.Sum(t.records, "bytes", "all")-old+int64(maxCertName+len(c.Data)) > maxCertFiles {
 		return "", Errorf(Full, "the mesh stores at most %d bytes of certificates", maxCertFiles)
 	}
 	certFiles.put(t, &c.CertFile)
@@ -72,10 +81,10 @@ type DropCertFiles struct {
 func (DropCertFiles) level() int { return CertificateLevel }
 
 func (c DropCertFiles) apply(t *tx) (string, error) {
-	if f := certFiles.get(t.records, "id", key(c.Name)); f != nil {
+	if f := certFiles.Get(t.records, "id", key(c.Name)); f != nil {
 		certFiles.drop(t, f)
 	}
-	for _, f := range collect(certFiles.each(t.records, "id", c.Name+"/")) {
+	for _, f := range collect(certFiles.Each(t.records, "id", c.Name+"/")) {
 		certFiles.drop(t, f)
 	}
 	return "", nil
@@ -94,15 +103,15 @@ func (c TakeCertLock) apply(t *tx) (string, error) {
 	if c.Name == "" || len(c.Name) > maxCertName {
 		return "", Errorf(Invalid, "want a lock with a name of at most %d bytes", maxCertName)
 	}
-	if l := certLocks.get(t.records, "id", key(c.Name)); l != nil && l.By != c.By && l.By != c.From {
+	if l := certLocks.Get(t.records, "id", key(c.Name)); l != nil && l.By != c.By && l.By != c.From {
 		return "", Errorf(Conflict, "another node is requesting that certificate")
 	}
-	for _, l := range collect(certLocks.each(t.records, "id", "")) {
+	for _, l := range collect(certLocks.Each(t.records, "id", "")) {
 		if !t.view().has(l.Node) {
 			certLocks.drop(t, l)
 		}
 	}
-	if certLocks.len(t.records) >= maxCertLocks {
+	if certLocks.Len(t.records) >= maxCertLocks {
 		return "", Errorf(Full, "too many certificate requests are in progress")
 	}
 	certLocks.put(t, &c.CertLock)
@@ -118,7 +127,7 @@ type LeaveCertLock struct {
 func (LeaveCertLock) level() int { return CertificateLevel }
 
 func (c LeaveCertLock) apply(t *tx) (string, error) {
-	if l := certLocks.get(t.records, "id", key(c.Name)); l != nil && l.By == c.By {
+	if l := certLocks.Get(t.records, "id", key(c.Name)); l != nil && l.By == c.By {
 		certLocks.drop(t, l)
 	}
 	return "", nil
@@ -126,7 +135,7 @@ func (c LeaveCertLock) apply(t *tx) (string, error) {
 
 // CertFile returns the file with that name.
 func (v *View) CertFile(name string) (CertFile, bool) {
-	return deref(certFiles.get(v.records, "id", key(name)))
+	return deref(certFiles.Get(v.records, "id", key(name)))
 }
 
 // CertFiles returns the files in a folder, sorted by name. If folder is empty, it returns all
@@ -136,7 +145,7 @@ func (v *View) CertFiles(folder string) []CertFile {
 		folder = strings.TrimSuffix(folder, "/") + "/"
 	}
 	var all []CertFile
-	for f := range certFiles.each(v.records, "id", folder) {
+	for f := range certFiles.Each(v.records, "id", folder) {
 		all = append(all, *f)
 	}
 	return all
@@ -145,7 +154,7 @@ func (v *View) CertFiles(folder string) []CertFile {
 // CertLocks returns all held locks, sorted by name.
 func (v *View) CertLocks() []CertLock {
 	var all []CertLock
-	for l := range certLocks.each(v.records, "id", "") {
+	for l := range certLocks.Each(v.records, "id", "") {
 		all = append(all, *l)
 	}
 	return all
@@ -153,7 +162,7 @@ func (v *View) CertLocks() []CertLock {
 
 // CertLock returns the named lock if it is held.
 func (v *View) CertLock(name string) (CertLock, bool) {
-	return deref(certLocks.get(v.records, "id", key(name)))
+	return deref(certLocks.Get(v.records, "id", key(name)))
 }
 
 // Backup returns a snapshot for backups. It omits certificates and their keys, which would let

@@ -1,7 +1,6 @@
 package state
 
 import (
-	"reflect"
 	"slices"
 	"sync"
 )
@@ -26,7 +25,7 @@ func (v *View) ChangesSince(index uint64) (c Changes) {
 	left, known := v.departuresSince(index)
 	if c.All, c.Left = !known, left; c.All {
 		index = 0
-	} else if max(media.rows(v.records).changed, v.PathsChanged()) <= index {
+	} else if max(media.Changed(v.records), v.PathsChanged()) <= index {
 		return c
 	}
 	for u := range v.Users() {
@@ -46,12 +45,12 @@ func Local[T any](v *View) *T {
 	if v.local == nil {
 		return new(T)
 	}
-	value, ok := v.local.Load(reflect.TypeFor[T]())
+	value, ok := v.local.Load((*T)(nil))
 	if !ok {
-		value, _ = v.local.LoadOrStore(reflect.TypeFor[T](), new(T))
+		value, _ = v.local.LoadOrStore((*T)(nil), new(T))
 	}
 	return value.(*T)
 }
 
-// localValues maps types to the results of [Local].
+// localValues maps a nil pointer of each type to the results of [Local].
 type localValues = sync.Map

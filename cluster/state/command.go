@@ -49,7 +49,7 @@ func EncodeSince(since uint64, request string, cmd Command) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("encode %T: %w", cmd, err)
 	}
-	name := reflect.TypeOf(cmd).Name()
+	name := commandName(cmd)
 	if decoders[name] == nil {
 		return nil, fmt.Errorf("encode %T: not a registered command", cmd)
 	}
@@ -59,6 +59,9 @@ func EncodeSince(since uint64, request string, cmd Command) ([]byte, error) {
 	}
 	return frame(text), nil
 }
+
+// commandName returns the name under which a command is stored in the log.
+func commandName(cmd Command) string { return reflect.TypeOf(cmd).Name() }
 
 // An idempotent command may be proposed again by a caller who does not know that it was committed:
 // after a restart, or on another node.

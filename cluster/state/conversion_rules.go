@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"malla/blobs"
+	"malla/cluster/memdb"
 )
 
 // RuleID identifies a [ConversionRule].
@@ -57,9 +58,12 @@ type Conditions struct {
 	MinAgeDays int      `json:"min_age_days,omitempty"`
 }
 
-var conversionRules = table[ConversionRule]{name: "rules", indexes: map[string]index[ConversionRule]{
-	"id":    {true, func(r *ConversionRule) string { return key(string(r.ID)) }},
-	"owner": {false, func(r *ConversionRule) string { return key(string(r.Owner), uint64(r.CreatedAt.UnixNano())) }},
+var conversionRules = table[ConversionRule]{Table: memdb.Table[ConversionRule]{
+	Name: "rules",
+	Indexes: memdb.Indexes[ConversionRule]{
+		"id":    memdb.Unique(func(r *ConversionRule) string { return key(string(r.ID)) }),
+		"owner": memdb.Sorted(func(r *ConversionRule) string { return key(string(r.Owner), uint64(r.CreatedAt.UnixNano())) }),
+	},
 }}
 
 // AddRule creates a rule. If the owner has one that does the same for the same files, it returns that one.
@@ -74,7 +78,7 @@ func (c AddRule) apply(t *tx) (string, error) {
 	if err := t.checkMayAddFiles(r.Owner); err != nil {
 		return "", err
 	}
-	if r.ID == "" || conversionRules.get(t.records, "id", key(string(r.ID))) != nil || !presetName.MatchString(r.Preset.Name) {
+	if r.ID == "" || conversionRules.Get(t.records, "id", key(string(r.ID))) != nil || !presetName.MatchString(r.Preset.Name) {
 		return "", Errorf(Invalid, "a rule needs a new id and a preset")
 	}
 	others := slices.DeleteFunc(slices.Collect(t.view().RulesOf(r.Owner)), func(other *ConversionRule) bool { return other.Removed })
@@ -199,7 +203,7 @@ func (c RemoveRule) apply(t *tx) (string, error) {
 }
 
 func (t *tx) dropRuleIfReleased(id RuleID) {
-	if r, ok := t.view().Rule(id); ok && r.Removed && ruleFiles.get(t.records, "rule", key(string(id))) == nil {
+	if r, ok := t.view().Rule(id); ok && r.Removed && ruleFiles.Get(t.records, "rule", key(string(id))) == nil {
 		conversionRules.drop(t, &r)
 	}
 }
@@ -228,17 +232,17 @@ func (t *tx) giveRules(from, to UserID) {
 
 // Rule returns the rule with the given ID.
 func (v *View) Rule(id RuleID) (ConversionRule, bool) {
-	return deref(conversionRules.get(v.records, "id", key(string(id))))
+	return deref(conversionRules.Get(v.records, "id", key(string(id))))
 }
 
 // RulesOf yields the owner's rules, oldest first, including removed ones that still have files.
 func (v *View) RulesOf(owner UserID) iter.Seq[*ConversionRule] {
-	return conversionRules.each(v.records, "owner", key(string(owner)))
+	return conversionRules.Each(v.records, "owner", key(string(owner)))
 }
 
 // AllRules is like RulesOf, for all users.
 func (v *View) AllRules() iter.Seq[*ConversionRule] {
-	return conversionRules.each(v.records, "owner", "")
+	return conversionRules.Each(v.records, "owner", "")
 }
 
 // RuleFolder returns the folder of a rule, or "" if it has none. If that was deleted, it is the one that now has its first path.

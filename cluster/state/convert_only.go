@@ -46,7 +46,7 @@ func (v *View) CheckConvertOnly(id NodeID) error {
 
 // IsConvertOnly reports whether id is a member that only converts.
 func (v *View) IsConvertOnly(id NodeID) bool {
-	n := nodes.get(v.records, "id", key(string(id)))
+	n := nodes.Get(v.records, "id", key(string(id)))
 	return n != nil && n.ConvertOnly
 }
 

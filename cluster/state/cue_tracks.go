@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"malla/blobs"
+	"malla/cluster/memdb"
 )
 
 // FramesPerSecond is the number of cue sheet frames per second.
@@ -57,11 +58,11 @@ func (m *Media) listPrefix() string {
 func unlistedPrefix(owner UserID) string { return key("", string(owner)) }
 
 // listKeyPrefix returns the start of a key that consists of [Media.listPrefix] and text.
-func (m *Media) listKeyPrefix(text string) keyStart {
+func (m *Media) listKeyPrefix(text string) memdb.KeyStart {
 	if m.HasCueTracks() {
-		return keyStart{}
+		return memdb.KeyStart{}
 	}
-	return keyStart{string(m.Owner), text}
+	return memdb.KeyStart{First: string(m.Owner), Rest: text}
 }
 
 // ParentOf returns the parent item of a cue track, or m itself for any other item.
@@ -69,7 +70,7 @@ func (v *View) ParentOf(m *Media) *Media {
 	if m.Within == nil {
 		return m
 	}
-	if whole := media.get(v.records, "id", key(string(m.Within.Media))); whole != nil {
+	if whole := media.Get(v.records, "id", key(string(m.Within.Media))); whole != nil {
 		return whole
 	}
 	return m
@@ -79,7 +80,7 @@ func (v *View) ParentOf(m *Media) *Media {
 func (v *View) AllOf(owner UserID) func(yield func(*Media) bool) {
 	return func(yield func(*Media) bool) {
 		for _, some := range []string{key(string(owner)), unlistedPrefix(owner)} {
-			for m := range media.each(v.records, "name", some) {
+			for m := range media.Each(v.records, "name", some) {
 				if !yield(m) {
 					return
 				}
@@ -129,7 +130,7 @@ func (r *records) cueTracksOf(whole *Media) (songs []*Media) {
 		return nil
 	}
 	for n := 1; n <= whole.Cut.Last; n++ {
-		if m := media.get(r, "id", key(string(cueTrackID(whole.ID, n)))); m != nil {
+		if m := media.Get(r, "id", key(string(cueTrackID(whole.ID, n)))); m != nil {
 			songs = append(songs, m)
 		}
 	}
@@ -153,7 +154,7 @@ func (t *tx) trashedCueTracks(whole *Media) (songs []*Trashed) {
 		return nil
 	}
 	for n := 1; n <= whole.Cut.Last; n++ {
-		if x := trash.get(t.records, "id", key(string(cueTrackID(whole.ID, n)))); x != nil {
+		if x := trash.Get(t.records, "id", key(string(cueTrackID(whole.ID, n)))); x != nil {
 			songs = append(songs, x)
 		}
 	}
@@ -166,10 +167,10 @@ func (t *tx) restoreParent(song *Trashed) error {
 		return nil
 	}
 	id := key(string(song.Media.Within.Media))
-	if x := trash.get(t.records, "id", id); x != nil {
+	if x := trash.Get(t.records, "id", id); x != nil {
 		return t.restore(x, "")
 	}
-	if media.get(t.records, "id", id) == nil {
+	if media.Get(t.records, "id", id) == nil {
 		return Errorf(Conflict, "the file that contains this song was permanently deleted: upload it again")
 	}
 	return nil
@@ -194,7 +195,7 @@ func (t *tx) forgetCueTracks(whole *Media) {
 // resetCueSheet resets an item whose cue tracks are all gone, so that its cue sheet is searched for
 // again. Until then it is a single song.
 func (t *tx) resetCueSheet(id MediaID) {
-	old := media.get(t.records, "id", key(string(id)))
+	old := media.Get(t.records, "id", key(string(id)))
 	if old == nil || !old.HasCueTracks() || len(t.cueTracksOf(old)) > 0 {
 		return
 	}
@@ -226,7 +227,7 @@ func (t *tx) releaseCueSheet(sheet *Media) {
 	if sheet.Content.Kind != Sidecar || sheet.Folder == "" {
 		return
 	}
-	for _, old := range collect(media.each(t.records, "place", placesIn(sheet.Owner, sheet.Folder))) {
+	for _, old := range collect(media.Each(t.records, "place", placesIn(sheet.Owner, sheet.Folder))) {
 		if old.Cut != nil && old.Cut.By == sheet.ID {
 			m := *old
 			m.Modified = t.index
@@ -304,7 +305,7 @@ func (c CutMedia) apply(t *tx) (string, error) {
 func (t *tx) putCueTrack(whole *Media, content Content, number int, s CueSheetTrack) {
 	m := &Media{ID: cueTrackID(whole.ID, number), CreatedAt: whole.CreatedAt, Created: t.index}
 	m.Listing.Work = whole.Listing.Work
-	there, trashed := media.get(t.records, "id", key(string(m.ID))), trash.get(t.records, "id", key(string(m.ID)))
+	there, trashed := media.Get(t.records, "id", key(string(m.ID))), trash.Get(t.records, "id", key(string(m.ID)))
 	switch {
 	case there != nil:
 		*m = *there

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"time"
+
+	"malla/cluster/memdb"
 )
 
 // Limits for each webhook.
@@ -76,26 +78,30 @@ func (d *Delivery) MessageID() string {
 	return "msg_" + string(d.Webhook) + "_" + strconv.FormatInt(d.Event.At.UnixMilli(), 36) + "_" + strconv.FormatUint(d.Number, 10)
 }
 
-var deliveries = table[Delivery]{name: "webhook_deliveries", indexes: map[string]index[Delivery]{
-	"id": {true, func(d *Delivery) string { return key(string(d.Webhook), d.Number) }},
-	"queue": {false, func(d *Delivery) string {
-		if d.State == DeliveryPending {
-			return key(string(d.Webhook), "pending", uint64(d.Due.UnixNano()))
-		}
-		return key(string(d.Webhook), "ended", uint64(d.TriedAt.UnixNano()))
-	}},
-}, counts: map[string]func(*Delivery) string{
-	"pending": func(d *Delivery) string {
-		return key(string(d.Webhook), strconv.FormatBool(d.State == DeliveryPending))
+var deliveries = table[Delivery]{Table: memdb.Table[Delivery]{
+	Name: "webhook_deliveries",
+	Indexes: memdb.Indexes[Delivery]{
+		"id": memdb.Unique(func(d *Delivery) string { return key(string(d.Webhook), d.Number) }),
+		"queue": memdb.Sorted(func(d *Delivery) string {
+			if d.State == DeliveryPending {
+				return key(string(d.Webhook), "pending", uint64(d.Due.UnixNano()))
+			}
+			return key(string(d.Webhook), "ended", uint64(d.TriedAt.UnixNano()))
+		}),
+	},
+	Counts: map[string]func(*Delivery) string{
+		"pending": func(d *Delivery) string {
+			return key(string(d.Webhook), strconv.FormatBool(d.State == DeliveryPending))
+		},
 	},
 }}
 
 // emit queues an event for the webhooks of a user that have subscribed to it.
 func (t *tx) emit(user UserID, e Event) {
-	if t.draft || webhooks.len(t.records) == 0 {
+	if t.draft || webhooks.Len(t.records) == 0 {
 		return
 	}
-	for _, old := range collect(webhooks.each(t.records, "owner", key(string(user)))) {
+	for _, old := range collect(webhooks.Each(t.records, "owner", key(string(user)))) {
 		if w := *old; slices.Contains(w.Events, e.Type) {
 			t.queueEvent(&w, e)
 			webhooks.put(t, &w)
@@ -195,27 +201,27 @@ func (c NoteDeliveries) apply(t *tx) (string, error) {
 		}
 		deliveries.put(t, &d)
 	}
-	ended := deliveries.count(t.records, "pending", key(string(c.Webhook), "false"))
+	ended := deliveries.Count(t.records, "pending", key(string(c.Webhook), "false"))
 	dropWithPrefix(t, ended-KeptDeliveries, &deliveries, "queue", key(string(c.Webhook), "ended"))
 	return "", nil
 }
 
 // Delivery returns a delivery of a webhook.
 func (v *View) Delivery(id WebhookID, number uint64) (Delivery, bool) {
-	return deref(deliveries.get(v.records, "id", key(string(id), number)))
+	return deref(deliveries.Get(v.records, "id", key(string(id), number)))
 }
 
 // Deliveries yields the deliveries of a webhook, newest first.
 func (v *View) Deliveries(id WebhookID) iter.Seq[*Delivery] {
-	return deliveries.eachBackward(v.records, "id", key(string(id)))
+	return deliveries.EachBackward(v.records, "id", key(string(id)))
 }
 
 // PendingDeliveries yields the pending deliveries of a webhook, in the order in which they are due.
 func (v *View) PendingDeliveries(id WebhookID) iter.Seq[*Delivery] {
-	return deliveries.each(v.records, "queue", key(string(id), "pending"))
+	return deliveries.Each(v.records, "queue", key(string(id), "pending"))
 }
 
 // Backlog returns the number of a webhook's pending deliveries.
 func (v *View) Backlog(id WebhookID) int {
-	return deliveries.count(v.records, "pending", key(string(id), "true"))
+	return deliveries.Count(v.records, "pending", key(string(id), "true"))
 }

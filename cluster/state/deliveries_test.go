@@ -40,8 +40,8 @@ func TestDeliveriesAreLimited(t *testing.T) {
 	if w, _ := all.view().Webhook("w"); all.view().Backlog("w") != MaxBacklog || w.Dropped != 3 {
 		t.Errorf("%d are pending, and %d were dropped", all.view().Backlog("w"), w.Dropped)
 	}
-	if _, err := done.apply(all); err != nil || deliveries.len(all.records) != KeptDeliveries {
-		t.Errorf("%d are kept, %v", deliveries.len(all.records), err)
+	if _, err := done.apply(all); err != nil || deliveries.Len(all.records) != KeptDeliveries {
+		t.Errorf("%d are kept, %v", deliveries.Len(all.records), err)
 	}
 }
 

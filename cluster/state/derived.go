@@ -31,7 +31,7 @@ func (d Derived) ofCopy() Derived {
 
 // derivedFrom returns what is already known about some content, from an item that has it.
 func (t *tx) derivedFrom(blob blobs.Ref) Derived {
-	if same := media.get(t.records, "blob", key(blob)); same != nil {
+	if same := media.Get(t.records, "blob", key(blob)); same != nil {
 		return same.ofContent()
 	}
 	return Derived{}

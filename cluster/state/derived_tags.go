@@ -17,7 +17,7 @@ func (GuessTags) level() int { return ArrivalLevel }
 
 func (c GuessTags) apply(t *tx) (string, error) {
 	for _, g := range c.Guesses {
-		old := media.get(t.records, "id", key(string(g.ID)))
+		old := media.Get(t.records, "id", key(string(g.ID)))
 		if old == nil || old.Within != nil || old.Guessed == g.Tags {
 			continue
 		}

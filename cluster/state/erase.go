@@ -17,7 +17,7 @@ type EraseUser struct {
 func (EraseUser) level() int { return eraseLevel }
 
 func (c EraseUser) apply(t *tx) (string, error) {
-	old := users.get(t.records, "id", key(string(c.User)))
+	old := users.Get(t.records, "id", key(string(c.User)))
 	if old == nil || old.Goes.IsZero() {
 		return "", Errorf(NotFound, "no such deleted user")
 	}
@@ -28,7 +28,7 @@ func (c EraseUser) apply(t *tx) (string, error) {
 		users.put(t, &u)
 	}
 	t.eraseUserData(&u, c.Limit, c.At)
-	if users.get(t.records, "id", key(string(c.User))) != nil {
+	if users.Get(t.records, "id", key(string(c.User))) != nil {
 		return "more", nil
 	}
 	return "", nil

@@ -223,7 +223,7 @@ func (c AddMedia) isSameSourceFile(there *Media) bool {
 
 // unplacedDuplicate returns an item with the same content that has no path chosen by a user, or nil.
 func (t *tx) unplacedDuplicate(c AddMedia) *Media {
-	for m := range media.each(t.records, "blob", key(c.Content.Blob.Ref)) {
+	for m := range media.Each(t.records, "blob", key(c.Content.Blob.Ref)) {
 		if m.Owner == c.Owner && m.Within == nil && (m.Shelved || m.Folder == "") {
 			return m
 		}
@@ -257,7 +257,7 @@ func (t *tx) mergeOrigins(m, there *Media) {
 // storeInMesh makes the mesh store an item that existed only in a served folder, because the same file
 // was uploaded.
 func (t *tx) storeInMesh(c AddMedia, id MediaID) error {
-	old := media.get(t.records, "id", key(string(id)))
+	old := media.Get(t.records, "id", key(string(id)))
 	if old.storedInMesh() || c.Source != "" || t.view().Level() < ArrivalLevel {
 		return nil
 	}

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 	"unicode/utf8"
+
+	"malla/cluster/memdb"
 )
 
 // Sidecar is the content kind of sidecar files: covers, subtitles, lyrics, booklets and other files
@@ -15,17 +17,26 @@ import (
 // not appear in library lists, and this package does not interpret them.
 const Sidecar = "file"
 
-var sidecars = table[Media]{name: "beside", indexes: map[string]index[Media]{
-	"id":       {true, func(m *Media) string { return key(string(m.ID)) }},
-	"place":    {true, (*Media).placeKey},
-	"caseless": {false, (*Media).caselessKey},
-	"modified": {false, func(m *Media) string { return key(string(m.Owner), m.Modified) }},
-	"blob":     {false, func(m *Media) string { return key(m.Content.Blob.Ref) }},
-	"source":   {false, (*Media).sourceKey},
-}, sums: map[string]func(*Media) (string, int64){
-	"bytes": (*Media).quotaUsage,
-}, keyPrefixes: map[string]func(*Media) keyStart{"caseless": (*Media).caselessKeyPrefix},
-	blobsOf: (*Media).referencedBlobs, departure: (*Media).departure}
+var sidecars = table[Media]{
+	Table: memdb.Table[Media]{
+		Name: "beside",
+		Indexes: memdb.Indexes[Media]{
+			"id":       memdb.Unique(func(m *Media) string { return key(string(m.ID)) }),
+			"place":    memdb.Unique((*Media).placeKey),
+			"caseless": memdb.Sorted((*Media).caselessKey),
+			"modified": memdb.Sorted(func(m *Media) string { return key(string(m.Owner), m.Modified) }),
+			"blob":     memdb.Sorted(func(m *Media) string { return key(m.Content.Blob.Ref) }),
+			"source":   memdb.Sorted((*Media).sourceKey),
+		},
+		Sums: map[string]func(*Media) (string, int64){
+			"bytes": (*Media).quotaUsage,
+		},
+		KeyPrefixes: map[string]func(*Media) memdb.KeyStart{"caseless": (*Media).caselessKeyPrefix},
+		Strings:     (*Media).texts,
+	},
+	blobsOf:   (*Media).referencedBlobs,
+	departure: (*Media).departure,
+}
 
 // Caseless returns the form of a file name in which it equals those that differ only in case, or in how
 // their accents are written.
@@ -39,7 +50,9 @@ func (m *Media) caselessKey() string {
 	return childPrefix(m.Owner, m.Folder) + key(Caseless(m.FileName()))
 }
 
-func (m *Media) caselessKeyPrefix() keyStart { return keyStart{string(m.Folder), string(m.Owner)} }
+func (m *Media) caselessKeyPrefix() memdb.KeyStart {
+	return memdb.KeyStart{First: string(m.Folder), Rest: string(m.Owner)}
+}
 
 func (m *Media) videoKey() string {
 	if m.Content.Kind != "video" {
@@ -75,16 +88,16 @@ func (v *View) File(id MediaID) (Media, bool) {
 	if m, ok := v.Media(id); ok {
 		return m, true
 	}
-	return deref(sidecars.get(v.records, "id", key(string(id))))
+	return deref(sidecars.Get(v.records, "id", key(string(id))))
 }
 
 // fileAt returns the item or sidecar file with the given name in a folder, or nil.
 func (r *records) fileAt(owner UserID, folder FolderID, name string) *Media {
 	k := placeKey(owner, folder, name)
-	if m := media.get(r, "place", k); m != nil {
+	if m := media.Get(r, "place", k); m != nil {
 		return m
 	}
-	return sidecars.get(r, "place", k)
+	return sidecars.Get(r, "place", k)
 }
 
 // FileAt returns the owner's file at path.
@@ -112,38 +125,38 @@ func (v *View) PathOf(m *Media) string {
 
 // MediaIn yields the items in a folder, sorted by file name.
 func (v *View) MediaIn(owner UserID, id FolderID) func(yield func(*Media) bool) {
-	return media.each(v.records, "place", placesIn(owner, id))
+	return media.Each(v.records, "place", placesIn(owner, id))
 }
 
 // PathsChanged returns the index of the last log entry that may have changed a folder or a sidecar
 // file.
 func (v *View) PathsChanged() uint64 {
-	return max(folders.rows(v.records).changed, sidecars.rows(v.records).changed)
+	return max(folders.Changed(v.records), sidecars.Changed(v.records))
 }
 
 // SidecarNamed returns the sidecar file with the given name in a folder.
 func (v *View) SidecarNamed(owner UserID, id FolderID, name string) (Media, bool) {
-	return deref(sidecars.get(v.records, "place", placeKey(owner, id, name)))
+	return deref(sidecars.Get(v.records, "place", placeKey(owner, id, name)))
 }
 
 // SidecarsWithPrefix yields the sidecar files in a folder whose names start with begin.
 func (v *View) SidecarsWithPrefix(owner UserID, id FolderID, begin string) func(yield func(*Media) bool) {
-	return sidecars.each(v.records, "place", strings.TrimSuffix(placeKey(owner, id, begin), "\x00"))
+	return sidecars.Each(v.records, "place", strings.TrimSuffix(placeKey(owner, id, begin), "\x00"))
 }
 
 // SidecarsLike is like SidecarsWithPrefix, but ignores case. begin must be [Caseless].
 func (v *View) SidecarsLike(owner UserID, id FolderID, begin string) func(yield func(*Media) bool) {
-	return sidecars.each(v.records, "caseless", childPrefix(owner, id)+begin)
+	return sidecars.Each(v.records, "caseless", childPrefix(owner, id)+begin)
 }
 
 // VideosLike is like SidecarsLike for videos.
 func (v *View) VideosLike(owner UserID, id FolderID, begin string) func(yield func(*Media) bool) {
-	return media.each(v.records, "video", childPrefix(owner, id)+begin)
+	return media.Each(v.records, "video", childPrefix(owner, id)+begin)
 }
 
 // SidecarsIn yields the sidecar files in a folder, sorted by name.
 func (v *View) SidecarsIn(owner UserID, id FolderID) func(yield func(*Media) bool) {
-	return sidecars.each(v.records, "place", placesIn(owner, id))
+	return sidecars.Each(v.records, "place", placesIn(owner, id))
 }
 
 // Files yields all files of the owner, starting after the cursor after: items, then sidecar files,
@@ -163,9 +176,9 @@ func (v *View) Files(owner UserID, after string) iter.Seq[WithCursor[*Media]] {
 			}
 			k := prefix
 			if here && from != "" {
-				k = prefixEnd(prefix + from)
+				k = memdb.PrefixEnd(prefix + from)
 			}
-			tb.walk(v.records, indexRange[Media]{index: "place", prefix: prefix}, k, func(k string, m *Media) bool {
+			tb.Walk(v.records, memdb.Range[Media]{Index: "place", Prefix: prefix}, k, func(k string, m *Media) bool {
 				more = yield(WithCursor[*Media]{mark + k[len(prefix):], m})
 				return more
 			})
@@ -178,18 +191,18 @@ func (v *View) Files(owner UserID, after string) iter.Seq[WithCursor[*Media]] {
 
 // SidecarsSince yields the owner's sidecar files that changed after index.
 func (v *View) SidecarsSince(owner UserID, index uint64) func(yield func(*Media) bool) {
-	return sidecars.from(v.records, "modified", key(string(owner)), key(string(owner), index+1))
+	return sidecars.From(v.records, "modified", key(string(owner)), key(string(owner), index+1))
 }
 
 // Unplaced yields the items of all users that are in no folder: those from before PlaceLevel, and
 // those added without a path.
 func (v *View) Unplaced() func(yield func(*Media) bool) {
-	return media.each(v.records, "place", key(""))
+	return media.Each(v.records, "place", key(""))
 }
 
 // fileOf returns the owner's item or sidecar file with the given ID.
 func (t *tx) fileOf(owner UserID, id MediaID) (*Media, error) {
-	if m := sidecars.get(t.records, "id", key(string(id))); m != nil && m.Owner == owner {
+	if m := sidecars.Get(t.records, "id", key(string(id))); m != nil && m.Owner == owner {
 		return m, nil
 	}
 	return t.mediaOf(owner, id)
@@ -220,7 +233,7 @@ func (t *tx) place(m *Media, path string, free bool) error {
 // taken reports whether a file other than m, or a folder, has the name in folder.
 func (t *tx) taken(m *Media, folder FolderID, name string) bool {
 	there := t.fileAt(m.Owner, folder, name)
-	return there != nil && there.ID != m.ID || folders.get(t.records, "name", placeKey(m.Owner, folder, name)) != nil
+	return there != nil && there.ID != m.ID || folders.Get(t.records, "name", placeKey(m.Owner, folder, name)) != nil
 }
 
 // pathNamed returns the path that m would have with another name.

@@ -4,6 +4,8 @@ import (
 	"iter"
 	"strings"
 	"time"
+
+	"malla/cluster/memdb"
 )
 
 const (
@@ -28,9 +30,12 @@ type FileLock struct {
 	Ends   time.Time     `json:"ends"`
 }
 
-var fileLocks = table[FileLock]{name: "file_locks", indexes: map[string]index[FileLock]{
-	"id":   {true, func(x *FileLock) string { return key(string(x.Owner), x.Token) }},
-	"ends": {false, func(x *FileLock) string { return key(uint64(x.Ends.UnixNano())) }},
+var fileLocks = table[FileLock]{Table: memdb.Table[FileLock]{
+	Name: "file_locks",
+	Indexes: memdb.Indexes[FileLock]{
+		"id":   memdb.Unique(func(x *FileLock) string { return key(string(x.Owner), x.Token) }),
+		"ends": memdb.Sorted(func(x *FileLock) string { return key(uint64(x.Ends.UnixNano())) }),
+	},
 }}
 
 // Covers reports whether the lock applies to the file or folder at path.
@@ -99,7 +104,7 @@ func (UnlockFiles) level() int { return ArrivalLevel }
 
 func (c UnlockFiles) apply(t *tx) (string, error) {
 	for _, token := range c.Tokens {
-		if x := fileLocks.get(t.records, "id", key(string(c.Owner), token)); x != nil {
+		if x := fileLocks.Get(t.records, "id", key(string(c.Owner), token)); x != nil {
 			fileLocks.drop(t, x)
 		}
 	}
@@ -109,7 +114,7 @@ func (c UnlockFiles) apply(t *tx) (string, error) {
 // FileLocks yields the unexpired locks in a user's library.
 func (v *View) FileLocks(owner UserID, now time.Time) iter.Seq[*FileLock] {
 	return func(yield func(*FileLock) bool) {
-		for x := range fileLocks.each(v.records, "id", key(string(owner))) {
+		for x := range fileLocks.Each(v.records, "id", key(string(owner))) {
 			if x.Ends.After(now) && !yield(x) {
 				return
 			}

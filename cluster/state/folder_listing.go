@@ -3,6 +3,8 @@ package state
 import (
 	"iter"
 	"strings"
+
+	"malla/cluster/memdb"
 )
 
 // A DirEntry is an entry of a folder: either a file or a folder. The other field is nil.
@@ -28,7 +30,7 @@ func (v *View) DirEntries(owner UserID, in FolderID, from string) iter.Seq[WithC
 	files := func(tb *table[Media]) iter.Seq[WithCursor[DirEntry]] {
 		return func(yield func(WithCursor[DirEntry]) bool) {
 			prefix := placesIn(owner, in)
-			tb.walk(v.records, indexRange[Media]{index: "place", prefix: prefix}, prefix+from, func(k string, m *Media) bool {
+			tb.Walk(v.records, memdb.Range[Media]{Index: "place", Prefix: prefix}, prefix+from, func(k string, m *Media) bool {
 				return yield(WithCursor[DirEntry]{k[len(prefix) : len(k)-1], DirEntry{File: m}})
 			})
 		}
@@ -43,7 +45,7 @@ func (v *View) foldersBytewise(owner UserID, in FolderID, from string) iter.Seq[
 		// slash can sort a folder after others that follow it by name.
 		var held []WithCursor[DirEntry]
 		hold := func(name string) {
-			if f := folders.get(v.records, "name", prefix+key(name)); f != nil {
+			if f := folders.Get(v.records, "name", prefix+key(name)); f != nil {
 				held = append(held, WithCursor[DirEntry]{name + "/", DirEntry{Folder: f}})
 			}
 		}
@@ -67,7 +69,7 @@ func (v *View) foldersBytewise(owner UserID, in FolderID, from string) iter.Seq[
 			begin += "/"
 		}
 		more := true
-		folders.walk(v.records, indexRange[Folder]{index: "name", prefix: prefix}, prefix+begin, func(k string, f *Folder) bool {
+		folders.Walk(v.records, memdb.Range[Folder]{Index: "name", Prefix: prefix}, prefix+begin, func(k string, f *Folder) bool {
 			at := k[len(prefix):len(k)-1] + "/"
 			if more = until(at); more {
 				held = append(held, WithCursor[DirEntry]{at, DirEntry{Folder: f}})

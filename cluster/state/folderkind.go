@@ -25,7 +25,7 @@ type SetFolderKind struct {
 func (SetFolderKind) level() int { return ArrivalLevel }
 
 func (c SetFolderKind) apply(t *tx) (string, error) {
-	f := folders.get(t.records, "id", key(string(c.ID)))
+	f := folders.Get(t.records, "id", key(string(c.ID)))
 	if f == nil || f.Owner != c.Owner {
 		return "", Errorf(NotFound, "no such folder")
 	}

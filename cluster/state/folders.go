@@ -6,6 +6,8 @@ import (
 	"time"
 	"unicode"
 	"unicode/utf8"
+
+	"malla/cluster/memdb"
 )
 
 // PlaceLevel is the first format level at which files are in folders.
@@ -36,13 +38,20 @@ type Folder struct {
 	Kind     string   `json:"kind,omitempty"` // one of FolderKinds, chosen by the owner; since ArrivalLevel
 }
 
-var folders = table[Folder]{name: "folders", indexes: map[string]index[Folder]{
-	"id":       {true, func(f *Folder) string { return key(string(f.ID)) }},
-	"name":     {true, func(f *Folder) string { return placeKey(f.Owner, f.Parent, f.Name) }},
-	"modified": {false, func(f *Folder) string { return key(string(f.Owner), f.Modified) }},
-}, counts: map[string]func(*Folder) string{
-	"parent": func(f *Folder) string { return string(f.Parent) },
-}, departure: (*Folder).departure}
+var folders = table[Folder]{
+	Table: memdb.Table[Folder]{
+		Name: "folders",
+		Indexes: memdb.Indexes[Folder]{
+			"id":       memdb.Unique(func(f *Folder) string { return key(string(f.ID)) }),
+			"name":     memdb.Unique(func(f *Folder) string { return placeKey(f.Owner, f.Parent, f.Name) }),
+			"modified": memdb.Sorted(func(f *Folder) string { return key(string(f.Owner), f.Modified) }),
+		},
+		Counts: map[string]func(*Folder) string{
+			"parent": func(f *Folder) string { return string(f.Parent) },
+		},
+	},
+	departure: (*Folder).departure,
+}
 
 // placeKey returns the index key of a name in a folder. The name is NFC-normalized.
 func placeKey(owner UserID, folder FolderID, name string) string {
@@ -92,7 +101,7 @@ func (v *View) FolderAt(owner UserID, path string) (Folder, bool) {
 		return at, true
 	}
 	for name := range strings.SplitSeq(path, "/") {
-		next := folders.get(v.records, "name", placeKey(owner, at.ID, name))
+		next := folders.Get(v.records, "name", placeKey(owner, at.ID, name))
 		if next == nil {
 			return Folder{}, false
 		}
@@ -103,14 +112,14 @@ func (v *View) FolderAt(owner UserID, path string) (Folder, bool) {
 
 // Folder returns the folder with the given ID. It does not find [Root].
 func (v *View) Folder(id FolderID) (Folder, bool) {
-	return deref(folders.get(v.records, "id", key(string(id))))
+	return deref(folders.Get(v.records, "id", key(string(id))))
 }
 
 // PathOfFolder returns the path of a folder, or "" for [Root].
 func (v *View) PathOfFolder(id FolderID) string {
 	var names []string
 	for id != Root {
-		f := folders.get(v.records, "id", key(string(id)))
+		f := folders.Get(v.records, "id", key(string(id)))
 		if f == nil || len(names) > maxDepth {
 			break
 		}
@@ -128,15 +137,15 @@ func (v *View) PathOfFolder(id FolderID) string {
 
 // FoldersIn yields the subfolders of a folder, sorted by name.
 func (v *View) FoldersIn(owner UserID, id FolderID) func(yield func(*Folder) bool) {
-	if folders.count(v.records, "parent", string(id)) == 0 { // as for most folders, and faster than a search
+	if folders.Count(v.records, "parent", string(id)) == 0 { // as for most folders, and faster than a search
 		return func(func(*Folder) bool) {}
 	}
-	return folders.each(v.records, "name", placesIn(owner, id))
+	return folders.Each(v.records, "name", placesIn(owner, id))
 }
 
 // FoldersChanged yields the owner's folders that changed after the log index.
 func (v *View) FoldersChanged(owner UserID, index uint64) func(yield func(*Folder) bool) {
-	return folders.from(v.records, "modified", key(string(owner)), key(string(owner), index+1))
+	return folders.From(v.records, "modified", key(string(owner)), key(string(owner), index+1))
 }
 
 // FoldersSince reports whether any of the owner's folders or sidecar files changed after the log
@@ -145,7 +154,7 @@ func (v *View) FoldersSince(owner UserID, index uint64) bool {
 	for range v.FoldersChanged(owner, index) {
 		return true
 	}
-	for range sidecars.from(v.records, "modified", key(string(owner)), key(string(owner), index+1)) {
+	for range sidecars.From(v.records, "modified", key(string(owner)), key(string(owner), index+1)) {
 		return true
 	}
 	return false
@@ -158,7 +167,7 @@ func (t *tx) folder(owner UserID, path string) (FolderID, error) {
 		return at, nil
 	}
 	for name := range strings.SplitSeq(path, "/") {
-		next := folders.get(t.records, "name", placeKey(owner, at, name))
+		next := folders.Get(t.records, "name", placeKey(owner, at, name))
 		if next == nil {
 			if t.fileAt(owner, at, name) != nil {
 				return "", Errorf(Conflict, "cannot create the folder %q because a file has that name: rename one of them", truncateUTF8(name, MaxNameLen))
@@ -175,7 +184,7 @@ func (t *tx) folder(owner UserID, path string) (FolderID, error) {
 func (t *tx) folderID() FolderID {
 	for n := 0; ; n++ {
 		id := strconv.FormatUint(t.index, 36) + "-" + strconv.Itoa(n)
-		if folders.get(t.records, "id", key(id)) == nil {
+		if folders.Get(t.records, "id", key(id)) == nil {
 			return FolderID(id)
 		}
 	}
@@ -193,7 +202,7 @@ func (c MakeFolder) apply(t *tx) (string, error) {
 	if err := CheckPath(c.Path); err != nil {
 		return "", err
 	}
-	if users.get(t.records, "id", key(string(c.Owner))) == nil {
+	if users.Get(t.records, "id", key(string(c.Owner))) == nil {
 		return "", Errorf(NotFound, "no such user")
 	}
 	id, err := t.folder(c.Owner, c.Path)
@@ -210,7 +219,7 @@ type MoveFolder struct {
 func (MoveFolder) level() int { return PlaceLevel }
 
 func (c MoveFolder) apply(t *tx) (string, error) {
-	f := folders.get(t.records, "id", key(string(c.ID)))
+	f := folders.Get(t.records, "id", key(string(c.ID)))
 	if f == nil || f.Owner != c.Owner {
 		return "", Errorf(NotFound, "no such folder")
 	}
@@ -222,12 +231,12 @@ func (c MoveFolder) apply(t *tx) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	for above := parent; above != Root; above = folders.get(t.records, "id", key(string(above))).Parent {
+	for above := parent; above != Root; above = folders.Get(t.records, "id", key(string(above))).Parent {
 		if above == f.ID {
 			return "", InvalidField("path", "would move the folder into itself")
 		}
 	}
-	there := folders.get(t.records, "name", placeKey(c.Owner, parent, name))
+	there := folders.Get(t.records, "name", placeKey(c.Owner, parent, name))
 	if there != nil && there.ID != f.ID || t.fileAt(c.Owner, parent, name) != nil {
 		return "", Errorf(Conflict, "%q already exists: choose another name", truncateUTF8(name, MaxNameLen))
 	}
@@ -250,12 +259,12 @@ type RemoveFolder struct {
 func (RemoveFolder) level() int { return PlaceLevel }
 
 func (c RemoveFolder) apply(t *tx) (string, error) {
-	f := folders.get(t.records, "id", key(string(c.ID)))
+	f := folders.Get(t.records, "id", key(string(c.ID)))
 	if f == nil || f.Owner != c.Owner {
 		return "", Errorf(NotFound, "no such folder")
 	}
 	t.clearFolder(f, c, c.Limit)
-	if folders.get(t.records, "id", key(string(c.ID))) != nil {
+	if folders.Get(t.records, "id", key(string(c.ID))) != nil {
 		return "more", nil
 	}
 	return "", nil
@@ -263,13 +272,13 @@ func (c RemoveFolder) apply(t *tx) (string, error) {
 
 // clearFolder removes at most limit files and folders, and returns the unused rest of limit.
 func (t *tx) clearFolder(f *Folder, c RemoveFolder, limit int) int {
-	for _, in := range collect(folders.each(t.records, "name", placesIn(f.Owner, f.ID))) {
+	for _, in := range collect(folders.Each(t.records, "name", placesIn(f.Owner, f.ID))) {
 		if limit = t.clearFolder(in, c, limit); limit <= 0 {
 			return 0
 		}
 	}
 	for _, tb := range []*table[Media]{&media, &sidecars} {
-		for _, m := range first(limit, tb.each(t.records, "place", placesIn(f.Owner, f.ID)), always[Media]) {
+		for _, m := range first(limit, tb.Each(t.records, "place", placesIn(f.Owner, f.ID)), always[Media]) {
 			t.remove(m, c.Keep, c.At)
 			limit--
 		}

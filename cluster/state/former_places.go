@@ -35,7 +35,7 @@ func (m *Media) formerKey() string {
 
 // VideosFormerlyLike is like [View.VideosLike], but yields the conversions that have replaced such videos.
 func (v *View) VideosFormerlyLike(owner UserID, id FolderID, begin string) func(yield func(*Media) bool) {
-	return media.each(v.records, "former", key(string(owner), string(id))+begin)
+	return media.Each(v.records, "former", key(string(owner), string(id))+begin)
 }
 
 // InFormerPlace returns a copy of a conversion that has the folder, file name and derived tags of the original that it

@@ -100,12 +100,12 @@ func (m *Media) keepFormerVideos(old *Media) {
 
 // leaveEarlierFolders is called when the mesh has reached CatalogLevel.
 func (t *tx) leaveEarlierFolders() {
-	for m := range media.each(t.records, "id", "") {
+	for m := range media.Each(t.records, "id", "") {
 		if m.MissingAt != 0 {
 			t.leaveFolder(m, m.Folder, t.index+1)
 		}
 	}
-	for x := range trash.each(t.records, "id", "") {
+	for x := range trash.Each(t.records, "id", "") {
 		if dir, _ := cutPath(x.Media.Path); x.Media.Path != "" {
 			if f, ok := t.view().FolderAt(x.Media.Owner, dir); ok {
 				t.leaveFolder(&x.Media, f.ID, x.Index)

@@ -53,7 +53,7 @@ func idsOfItems(items iter.Seq[*Media]) (ids []MediaID) {
 
 // itemsWhere returns the matching items of all libraries.
 func (st *story) itemsWhere(match func(*Media) bool) (ids []MediaID) {
-	for m := range media.each(st.s.View().records, "id", "") {
+	for m := range media.Each(st.s.View().records, "id", "") {
 		if match(m) {
 			ids = append(ids, m.ID)
 		}
@@ -88,13 +88,13 @@ func (st *story) expectShared(user UserID, want sharedWith) {
 			readable[kind] = append(readable[kind], name)
 		}
 	}
-	for m := range media.each(v.records, "id", "") {
+	for m := range media.Each(v.records, "id", "") {
 		note("items", string(m.ID), m.Owner, v.MayRead(user, m))
 		k := m.AlbumKey()
 		note("albums", k.Album, m.Owner, v.MayReadAlbum(user, k))
 		note("artists", k.Artist, m.Owner, v.MayReadAlbum(user, k.ArtistKey()))
 	}
-	for p := range playlists.each(v.records, "id", "") {
+	for p := range playlists.Each(v.records, "id", "") {
 		note("playlists", string(p.ID), p.Owner, v.MayReadPlaylist(user, p))
 	}
 	for kind, words := range map[string]string{

@@ -30,7 +30,7 @@ type Grouping struct {
 
 // ID returns the permanent ID of the items with the given key.
 func (g Grouping) ID(k string) string {
-	if works.len(g.View.records) == 0 {
+	if works.Len(g.View.records) == 0 {
 		return g.NewID(k, 0)
 	}
 	for w := range g.withKey(k) {
@@ -71,7 +71,7 @@ func (g Grouping) Key(id string) string {
 // withKey yields the works that were last found under a key.
 func (g Grouping) withKey(k string) iter.Seq[*Work] {
 	return func(yield func(*Work) bool) {
-		for w := range works.each(g.View.records, "key", RefOfWork(k).indexKey()) {
+		for w := range works.Each(g.View.records, "key", RefOfWork(k).indexKey()) {
 			if w.Kind == g.Kind && w.Key == k && !yield(w) {
 				return
 			}
@@ -82,7 +82,7 @@ func (g Grouping) withKey(k string) iter.Seq[*Work] {
 // liveKey returns the key that the items of a work have now, or "" if none has one.
 func (g Grouping) liveKey(w *Work) (best string) {
 	var counts map[string]int
-	for m := range media.each(g.View.records, "work", w.Ref().indexKey()) {
+	for m := range media.Each(g.View.records, "work", w.Ref().indexKey()) {
 		switch k := g.KeyOf(m); k {
 		case "":
 		case w.Key:
@@ -110,7 +110,7 @@ func (g Grouping) currentKey(w *Work) string {
 		}
 		w = into
 	}
-	for merged := range works.each(g.View.records, "into", w.Ref().indexKey()) {
+	for merged := range works.Each(g.View.records, "into", w.Ref().indexKey()) {
 		if k := g.liveKey(merged); k != "" {
 			return k
 		}
@@ -135,7 +135,7 @@ func (g Grouping) worksOf(k string) []*Work {
 		}
 		all = append(all, w)
 		add(w.Into)
-		for merged := range works.each(g.View.records, "into", ref.indexKey()) {
+		for merged := range works.Each(g.View.records, "into", ref.indexKey()) {
 			add(merged.Ref())
 		}
 	}

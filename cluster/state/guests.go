@@ -9,11 +9,11 @@ func (t *tx) convertedFromOther(c AddMedia) bool {
 	if c.from == "" || t.view().Level() < GuestLevel {
 		return false
 	}
-	j := jobs.get(t.records, "id", key(string(c.from)))
+	j := jobs.Get(t.records, "id", key(string(c.from)))
 	if j == nil {
 		return false
 	}
-	m := media.get(t.records, "id", key(string(j.Input.Media)))
+	m := media.Get(t.records, "id", key(string(j.Input.Media)))
 	return m != nil && (m.Owner != c.Owner || m.Guest)
 }
 

@@ -26,7 +26,7 @@ func withIDPrefix[T any](tb *table[T], r *records, begin string, wanted func(*T)
 		if strings.ContainsRune(begin, 0) {
 			return // a zero byte would match the end of an ID
 		}
-		for rec := range tb.each(r, "id", begin) {
+		for rec := range tb.Each(r, "id", begin) {
 			if wanted(rec) && !yield(rec) {
 				return
 			}

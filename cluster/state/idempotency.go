@@ -1,6 +1,10 @@
 package state
 
-import "time"
+import (
+	"time"
+
+	"malla/cluster/memdb"
+)
 
 // IdempotencyRetention is how long a request with an idempotency key can be repeated.
 const IdempotencyRetention = 24 * time.Hour
@@ -20,14 +24,17 @@ type keyedJob struct {
 	ExpiresAt time.Time `json:"expires_at"`
 }
 
-var keyedJobs = table[keyedJob]{name: "idempotency_keys", indexes: map[string]index[keyedJob]{
-	"id":      {true, func(x *keyedJob) string { return key(string(x.User), x.Key, uint64(x.Seq)) }},
-	"expires": {false, func(x *keyedJob) string { return key(uint64(x.ExpiresAt.Unix())) }},
+var keyedJobs = table[keyedJob]{Table: memdb.Table[keyedJob]{
+	Name: "idempotency_keys",
+	Indexes: memdb.Indexes[keyedJob]{
+		"id":      memdb.Unique(func(x *keyedJob) string { return key(string(x.User), x.Key, uint64(x.Seq)) }),
+		"expires": memdb.Sorted(func(x *keyedJob) string { return key(uint64(x.ExpiresAt.Unix())) }),
+	},
 }}
 
 // RepeatedJob returns the job that an earlier request with this key has created, or "". It fails if that request was different.
 func (v *View) RepeatedJob(user UserID, k IdempotencyKey, now time.Time) (JobID, error) {
-	for x := range keyedJobs.each(v.records, "id", key(string(user), k.Key)) {
+	for x := range keyedJobs.Each(v.records, "id", key(string(user), k.Key)) {
 		if !x.ExpiresAt.After(now) {
 			continue
 		}
@@ -36,7 +43,7 @@ func (v *View) RepeatedJob(user UserID, k IdempotencyKey, now time.Time) (JobID,
 		}
 		break
 	}
-	if x := keyedJobs.get(v.records, "id", key(string(user), k.Key, uint64(k.Seq))); x != nil && x.ExpiresAt.After(now) {
+	if x := keyedJobs.Get(v.records, "id", key(string(user), k.Key, uint64(k.Seq))); x != nil && x.ExpiresAt.After(now) {
 		return x.Job, nil
 	}
 	return "", nil

@@ -18,7 +18,7 @@ func TestIdempotencyKeyLastsADay(t *testing.T) {
 		t.Errorf("got the jobs %s", got)
 	}
 	st.ok(Sweep{Limit: 10, At: now.Add(3 * IdempotencyRetention)})
-	if n := keyedJobs.len(st.s.View().records); n != 0 {
+	if n := keyedJobs.Len(st.s.View().records); n != 0 {
 		t.Errorf("%d keys are left", n)
 	}
 }

@@ -27,7 +27,7 @@ func (c AddMedia) continues(there *Media) bool {
 // before they write its new version.
 func (v *View) Emptied(m *Media) (Trashed, bool) {
 	if m.Content.Blob.Size == 0 {
-		for x := range trash.each(v.records, "owner", key(string(m.Owner), m.Created)) {
+		for x := range trash.Each(v.records, "owner", key(string(m.Owner), m.Created)) {
 			if x.Media.Within == nil && x.Media.Content.Kind != Sidecar && x.Media.Path == v.PathOf(m) {
 				return *x, true
 			}
@@ -56,7 +56,7 @@ func (v *View) ItemOfFile(source SourceID, in string) (Media, bool) {
 	if m := v.records.itemAt(source, in); m != nil {
 		return *m, true
 	}
-	if f := sourceFiles.get(v.records, "id", key(string(source), in)); f != nil {
+	if f := sourceFiles.Get(v.records, "id", key(string(source), in)); f != nil {
 		if m, ok := v.File(f.Item); ok && m.Content.Blob.SHA256 == f.SHA256 {
 			return m, true
 		}
@@ -66,7 +66,7 @@ func (v *View) ItemOfFile(source SourceID, in string) (Media, bool) {
 
 // DisplacedFrom returns the latest missing item whose file was overwritten at that path, or nil.
 func (v *View) DisplacedFrom(source SourceID, in string) (last *Media) {
-	for m := range media.each(v.records, "source", key(string(source), "")) {
+	for m := range media.Each(v.records, "source", key(string(source), "")) {
 		if m.In == in && (last == nil || m.MissingAt > last.MissingAt) {
 			last = m
 		}
@@ -82,7 +82,7 @@ func (t *tx) numberedDuplicate(c AddMedia, m *Media) *Media {
 		return nil
 	}
 	at := path.Join(own.As, c.In)
-	for x := range tableOf(m).each(t.records, "blob", key(c.Content.Blob.Ref)) {
+	for x := range tableOf(m).Each(t.records, "blob", key(c.Content.Blob.Ref)) {
 		s, served := t.view().Source(x.Source)
 		if served && s.ID != own.ID && x.Owner == c.Owner && path.Join(s.As, x.In) == at && strings.HasPrefix(t.view().PathOf(x), stemOf(at, "")+" (") {
 			return x

@@ -2,10 +2,11 @@ package state
 
 import (
 	"maps"
-	"reflect"
 	"slices"
 	"strings"
 	"unique"
+
+	"malla/cluster/memdb"
 )
 
 // An internable is a freshly decoded command or record that can intern its strings before it is shared.
@@ -80,17 +81,17 @@ func (k *Task) intern() {
 
 // shareInput makes a job point to the content of its input item if the two are equal, to save
 // memory. Ended jobs are packed, so they keep a copy.
-func (j *Job) shareInput(r *records) {
+func (j *Job) shareInput(r memdb.Source) {
 	if j.Ended() {
 		return
 	}
-	if m := media.get(r, "id", key(string(j.Input.Media))); m != nil && reflect.DeepEqual(j.Input.Content, &m.Content) {
-		j.Input.Content = &m.Content
+	if m := media.Get(r, "id", key(string(j.Input.Media))); m != nil {
+		j.Input.Content = memdb.Share(j.Input.Content, &m.Content)
 	}
 }
 
 // prepareSearch computes the search text and the sort keys of the item.
-func (m *Media) prepareSearch(*records) {
+func (m *Media) prepareSearch(memdb.Source) {
 	tags := m.Tags()
 	lines := []string{m.Name}
 	for _, name := range slices.Sorted(maps.Keys(tags)) {
@@ -115,11 +116,6 @@ func (m *Media) Matches(words []string) bool {
 	return true
 }
 
-// A stringHolder is a record that can replace each of its own strings with the result of a function.
-type stringHolder interface {
-	texts(keep func(string) string)
-}
-
 func (m *Media) texts(keep func(string) string) {
 	m.ID, m.Name, m.From = MediaID(keep(string(m.ID))), keep(m.Name), JobID(keep(string(m.From)))
 	m.Content.Tags, m.Guessed, m.Edited, m.searchText = Tags(keep(string(m.Content.Tags))), Tags(keep(string(m.Guessed))), Tags(keep(string(m.Edited))), keep(m.searchText)
@@ -134,25 +130,4 @@ func (j *Job) texts(keep func(string) string) {
 
 func (k *Task) texts(keep func(string) string) {
 	k.ID, k.Job = TaskID(keep(string(k.ID))), JobID(keep(string(k.Job)))
-}
-
-// coalesceStrings moves the strings of an unpublished record into one allocation. Otherwise the garbage
-// collector would have to visit a dozen per record.
-func coalesceStrings(rec any) {
-	texts, _ := rec.(stringHolder)
-	if texts == nil {
-		return
-	}
-	size := 0
-	texts.texts(func(s string) string {
-		size += len(s)
-		return s
-	})
-	var all strings.Builder
-	all.Grow(size)
-	texts.texts(func(s string) string {
-		at := all.Len()
-		all.WriteString(s)
-		return all.String()[at:]
-	})
 }

@@ -38,7 +38,7 @@ type SetFingerprint struct {
 func (SetFingerprint) level() int { return IntroLevel }
 
 func (c SetFingerprint) apply(t *tx) (string, error) {
-	all := collect(media.each(t.records, "blob", key(c.Blob)))
+	all := collect(media.Each(t.records, "blob", key(c.Blob)))
 	if len(all) == 0 {
 		return "", Errorf(Stale, "the file was removed or replaced")
 	}
@@ -62,7 +62,7 @@ type SetIntro struct {
 func (SetIntro) level() int { return IntroLevel }
 
 func (c SetIntro) apply(t *tx) (string, error) {
-	old := media.get(t.records, "id", key(string(c.ID)))
+	old := media.Get(t.records, "id", key(string(c.ID)))
 	if old == nil || old.Intro == nil || old.Intro.Fingerprint != c.Intro.Fingerprint {
 		return "", Errorf(Stale, "the file was removed or replaced")
 	}

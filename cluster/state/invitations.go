@@ -3,6 +3,8 @@ package state
 import (
 	"cmp"
 	"time"
+
+	"malla/cluster/memdb"
 )
 
 // TicketID is the hash of an invitation or reset token, in hex. Only the link contains the token
@@ -36,11 +38,14 @@ type Ticket struct {
 	More    int  `json:"more,omitempty"`    // how many accounts it may create after the next one
 }
 
-var tickets = table[Ticket]{name: "tickets", indexes: map[string]index[Ticket]{
-	"id":      {true, func(x *Ticket) string { return key(string(x.ID)) }},
-	"user":    {false, func(x *Ticket) string { return key(string(x.User), uint64(x.CreatedAt.UnixNano())) }},
-	"expires": {false, func(x *Ticket) string { return key(uint64(x.ExpiresAt.Unix())) }},
-	"by":      {false, func(x *Ticket) string { return key(string(x.By)) }},
+var tickets = table[Ticket]{Table: memdb.Table[Ticket]{
+	Name: "tickets",
+	Indexes: memdb.Indexes[Ticket]{
+		"id":      memdb.Unique(func(x *Ticket) string { return key(string(x.ID)) }),
+		"user":    memdb.Sorted(func(x *Ticket) string { return key(string(x.User), uint64(x.CreatedAt.UnixNano())) }),
+		"expires": memdb.Sorted(func(x *Ticket) string { return key(uint64(x.ExpiresAt.Unix())) }),
+		"by":      memdb.Sorted(func(x *Ticket) string { return key(string(x.By)) }),
+	},
 }}
 
 // AddTicket creates an invitation or reset token. A reset token replaces the user's earlier ones.
@@ -119,7 +124,7 @@ func (t *tx) useInvitation(x *Ticket, user UserID, at time.Time) error {
 
 // dropInvitedGrants ends a user's access to the libraries that came with their invitation. Nobody has chosen those for a child.
 func (t *tx) dropInvitedGrants(user UserID) {
-	for _, g := range collect(grants.each(t.records, "to", key(string(user)))) {
+	for _, g := range collect(grants.Each(t.records, "to", key(string(user)))) {
 		if g.Invited {
 			grants.drop(t, g)
 		}
@@ -127,7 +132,7 @@ func (t *tx) dropInvitedGrants(user UserID) {
 }
 
 func (t *tx) dropTickets(user UserID) {
-	for _, x := range collect(tickets.each(t.records, "user", key(string(user)))) {
+	for _, x := range collect(tickets.Each(t.records, "user", key(string(user)))) {
 		tickets.drop(t, x)
 	}
 }
@@ -140,7 +145,7 @@ type RemoveTicket struct {
 func (RemoveTicket) level() int { return accountsLevel }
 
 func (c RemoveTicket) apply(t *tx) (string, error) {
-	x := tickets.get(t.records, "id", key(string(c.ID)))
+	x := tickets.Get(t.records, "id", key(string(c.ID)))
 	if x == nil {
 		return "", Errorf(NotFound, "there is no such invitation: it was used, or has expired")
 	}
@@ -152,7 +157,7 @@ var errNoTicket = Errorf(NotFound, "this link was used already, or it has expire
 
 // ticket returns the valid invitation, or reset token, with the given ID.
 func (t *tx) ticket(id TicketID, invitation bool, at time.Time) (*Ticket, error) {
-	x := tickets.get(t.records, "id", key(string(id)))
+	x := tickets.Get(t.records, "id", key(string(id)))
 	if x == nil || (x.User == "") != invitation || !at.Before(x.ExpiresAt) || !t.view().mayIssueTickets(x.By) {
 		return nil, errNoTicket
 	}
@@ -208,12 +213,12 @@ func (c UseInvitation) apply(t *tx) (string, error) {
 
 // Ticket returns the invitation or reset token with the given ID, if it is valid.
 func (v *View) Ticket(id TicketID, now time.Time) (Ticket, bool) {
-	x, ok := deref(tickets.get(v.records, "id", key(string(id))))
+	x, ok := deref(tickets.Get(v.records, "id", key(string(id))))
 	return x, ok && now.Before(x.ExpiresAt) && v.mayIssueTickets(x.By)
 }
 
 // Tickets yields all invitations and reset tokens, including expired ones.
-func (v *View) Tickets() func(yield func(*Ticket) bool) { return tickets.each(v.records, "id", "") }
+func (v *View) Tickets() func(yield func(*Ticket) bool) { return tickets.Each(v.records, "id", "") }
 
 // Invitations yields the valid, unused invitations.
 func (v *View) Invitations(now time.Time) func(yield func(*Ticket) bool) {
@@ -222,7 +227,7 @@ func (v *View) Invitations(now time.Time) func(yield func(*Ticket) bool) {
 
 func (v *View) validTickets(user UserID, now time.Time) func(yield func(*Ticket) bool) {
 	return func(yield func(*Ticket) bool) {
-		for x := range tickets.each(v.records, "user", key(string(user))) {
+		for x := range tickets.Each(v.records, "user", key(string(user))) {
 			if now.Before(x.ExpiresAt) && v.mayIssueTickets(x.By) && !yield(x) {
 				return
 			}

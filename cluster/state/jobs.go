@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"malla/blobs"
+	"malla/cluster/memdb"
 )
 
 // JobID identifies a job.
@@ -134,58 +135,69 @@ func (m *Media) AsInput(temporary bool) Media {
 // Ended reports whether the job is in a final state. Only a retry can change it.
 func (j Job) Ended() bool { return j.State == Done || j.State == Failed || j.State == Canceled }
 
-var jobs = table[Job]{name: "jobs", indexes: map[string]index[Job]{
-	"id":       {true, func(j *Job) string { return key(string(j.ID)) }},
-	"created":  {false, func(j *Job) string { return key(j.Created) }},
-	"owner":    {false, func(j *Job) string { return key(numberOf(j.Owner), varUint(j.Created)) }},
-	"modified": {false, func(j *Job) string { return key(numberOf(j.Owner), varUint(j.Modified)) }},
-	"state": {false, func(j *Job) string {
-		if j.Ended() {
-			return "" // ended jobs are only counted by state, and found by owner
-		}
-		return key(string(j.State), j.Created)
-	}},
-	"ended": {false, func(j *Job) string {
-		if !j.Ended() {
-			return ""
-		}
-		return key(uint64(j.FinishedAt.Unix()))
-	}},
-	"temporary": {false, func(j *Job) string {
-		if !j.Temporary {
-			return ""
-		}
-		return tempInputKey(j.Owner, j.Input.Content.Blob)
-	}},
-	"rule": {false, func(j *Job) string {
-		if j.Rule == "" {
-			return ""
-		}
-		return key(string(j.Rule), j.Created)
-	}},
-	"recipe": {false, func(j *Job) string {
-		if j.State != Done || j.Recipe == "" || j.OutputRef.IsZero() || j.Input.Content.Blob.Ref.IsProvisional() {
-			return ""
-		}
-		return recipeKey(j.Input.Content.Blob.SHA256, j.Recipe)
-	}},
-}, counts: map[string]func(*Job) string{
-	"state": func(j *Job) string { return key(string(j.State)) },
-	"owner": func(j *Job) string { return key(string(j.Owner), string(j.State)) },
-	"of rules": func(j *Job) string {
-		if j.Rule == "" || j.Ended() {
-			return ""
-		}
-		return key(string(j.Owner))
+var jobs = table[Job]{
+	Table: memdb.Table[Job]{
+		Name: "jobs",
+		Indexes: memdb.Indexes[Job]{
+			"id":       memdb.Unique(func(j *Job) string { return key(string(j.ID)) }),
+			"created":  memdb.Sorted(func(j *Job) string { return key(j.Created) }),
+			"owner":    memdb.Sorted(func(j *Job) string { return key(numberOf(j.Owner), varUint(j.Created)) }),
+			"modified": memdb.Sorted(func(j *Job) string { return key(numberOf(j.Owner), varUint(j.Modified)) }),
+			"state": memdb.Sorted(func(j *Job) string {
+				if j.Ended() {
+					return "" // ended jobs are only counted by state, and found by owner
+				}
+				return key(string(j.State), j.Created)
+			}),
+			"ended": memdb.Sorted(func(j *Job) string {
+				if !j.Ended() {
+					return ""
+				}
+				return key(uint64(j.FinishedAt.Unix()))
+			}),
+			"temporary": memdb.Sorted(func(j *Job) string {
+				if !j.Temporary {
+					return ""
+				}
+				return tempInputKey(j.Owner, j.Input.Content.Blob)
+			}),
+			"rule": memdb.Sorted(func(j *Job) string {
+				if j.Rule == "" {
+					return ""
+				}
+				return key(string(j.Rule), j.Created)
+			}),
+			"recipe": memdb.Sorted(func(j *Job) string {
+				if j.State != Done || j.Recipe == "" || j.OutputRef.IsZero() || j.Input.Content.Blob.Ref.IsProvisional() {
+					return ""
+				}
+				return recipeKey(j.Input.Content.Blob.SHA256, j.Recipe)
+			}),
+		},
+		Counts: map[string]func(*Job) string{
+			"state": func(j *Job) string { return key(string(j.State)) },
+			"owner": func(j *Job) string { return key(string(j.Owner), string(j.State)) },
+			"of rules": func(j *Job) string {
+				if j.Rule == "" || j.Ended() {
+					return ""
+				}
+				return key(string(j.Owner))
+			},
+		},
+		Sums: map[string]func(*Job) (string, int64){
+			"least": func(j *Job) (string, int64) { return key(string(j.Owner), string(j.State)), j.Least },
+		},
+		Prepare:    (*Job).shareInput,
+		ShouldPack: func(j *Job) bool { return j.Ended() },
+		Strings:    (*Job).texts,
 	},
-}, sums: map[string]func(*Job) (string, int64){
-	"least": func(j *Job) (string, int64) { return key(string(j.Owner), string(j.State)), j.Least },
-}, blobsOf: func(j *Job) blobRefs {
-	if j.Ended() {
-		return blobRefs{}
-	}
-	return j.Input.Content.referencedBlobs()
-}, prepare: (*Job).shareInput, shouldPack: func(j *Job) bool { return j.Ended() }}
+	blobsOf: func(j *Job) blobRefs {
+		if j.Ended() {
+			return blobRefs{}
+		}
+		return j.Input.Content.referencedBlobs()
+	},
+}
 
 // recipeKey hashes input and recipe, so that keys differ in their first bytes even for jobs with
 // the same input. Then comparisons rarely need a full key.
@@ -257,7 +269,7 @@ func (c AddJob) add(t *tx) (string, error) {
 	if c.ID == "" || c.Format == "" || len(c.Tasks) == 0 {
 		return "", Errorf(Invalid, "a job needs an id, a format and tasks")
 	}
-	if jobs.get(t.records, "id", key(string(c.ID))) != nil {
+	if jobs.Get(t.records, "id", key(string(c.ID))) != nil {
 		return "", Errorf(Conflict, "job %s already exists", c.ID)
 	}
 	if err := CheckMediaName(c.Name); c.Name != "" && err != nil {
@@ -319,8 +331,8 @@ func (t *tx) reusableOutput(input blobs.Ref, recipe string) (Content, *Job, bool
 	if recipe == "" {
 		return Content{}, nil, false
 	}
-	for j := range jobs.each(t.records, "recipe", recipeKey(input, recipe)) {
-		if m := media.get(t.records, "blob", key(j.OutputRef)); m != nil && t.view().LostSince(m).IsZero() {
+	for j := range jobs.Each(t.records, "recipe", recipeKey(input, recipe)) {
+		if m := media.Get(t.records, "blob", key(j.OutputRef)); m != nil && t.view().LostSince(m).IsZero() {
 			return m.Content, j, true
 		}
 	}
@@ -348,7 +360,7 @@ func (c CancelJob) apply(t *tx) (string, error) {
 }
 
 func (t *tx) jobOf(owner UserID, id JobID) (*Job, error) {
-	j := jobs.get(t.records, "id", key(string(id)))
+	j := jobs.Get(t.records, "id", key(string(id)))
 	if j == nil || j.Owner != owner {
 		return nil, Errorf(NotFound, "no such job")
 	}
@@ -381,7 +393,7 @@ func (c RetryJob) apply(t *tx) (string, error) {
 	if !t.inputReadable(old, c.Album) {
 		return "", errNotShared
 	}
-	m := media.get(t.records, "id", key(string(old.Input.Media)))
+	m := media.Get(t.records, "id", key(string(old.Input.Media)))
 	switch {
 	case t.renewTempFile(c.Owner, old.Input.Media, c.At):
 	case m == nil && old.Temporary:
@@ -398,11 +410,11 @@ func (c RetryJob) apply(t *tx) (string, error) {
 	if m != nil && j.Input.Content.Blob.Ref.IsProvisional() {
 		j.Input.setBlob(m.Content.Blob)
 	}
-	if u := users.get(t.records, "id", key(string(j.Owner))); t.view().Level() >= RevokeLevel && (u == nil || u.Role != Admin) {
+	if u := users.Get(t.records, "id", key(string(j.Owner))); t.view().Level() >= RevokeLevel && (u == nil || u.Role != Admin) {
 		j.Priority = min(j.Priority, Normal) // the owner may have been an administrator
 	}
 	jobs.put(t, &j)
-	for _, k := range collect(tasks.each(t.records, "job", key(string(j.ID)))) {
+	for _, k := range collect(tasks.Each(t.records, "job", key(string(j.ID)))) {
 		if k.State == Finished && (k.Output != nil || k.Kind == FirstPass || k.Kind == Sample) || k.State == Dropped {
 			continue
 		}
@@ -433,7 +445,7 @@ func (c SetPriority) apply(t *tx) (string, error) {
 	j := *old
 	j.Priority, j.Modified = c.Priority, t.index
 	jobs.put(t, &j)
-	for _, k := range collect(tasks.each(t.records, "job", key(string(j.ID)))) {
+	for _, k := range collect(tasks.Each(t.records, "job", key(string(j.ID)))) {
 		tasks.put(t, k.with(func(k *Task) { k.Priority = c.Priority }))
 	}
 	return string(j.ID), nil
@@ -445,7 +457,7 @@ func (t *tx) endJob(old *Job, to JobState, reason string, at time.Time) {
 	j := *old
 	j.State, j.Error, j.FinishedAt, j.Modified = to, reason, at, t.index
 	jobs.put(t, &j)
-	for _, task := range collect(tasks.each(t.records, "job", key(string(j.ID)))) {
+	for _, task := range collect(tasks.Each(t.records, "job", key(string(j.ID)))) {
 		switch {
 		case task.State == Finished && to == Canceled:
 			task = task.with(func(k *Task) { k.Output = nil })
@@ -491,7 +503,7 @@ func (t *tx) completeJob(old *Job, out Content, id MediaID, at time.Time) error 
 func (t *tx) addOutput(j *Job, out Content, id MediaID, at time.Time) (*Media, error) {
 	if !j.Temporary {
 		made, err := AddMedia{ID: id, Owner: j.Owner, Name: j.wantedName(), Content: out, At: at, from: j.ID}.apply(t)
-		return media.get(t.records, "id", key(made)), err
+		return media.Get(t.records, "id", key(made)), err
 	}
 	if err := t.view().CheckOutputQuota(j.Owner, out.Blob.Size); err != nil {
 		return nil, err
@@ -517,38 +529,38 @@ func (v *View) ExpectedName(j Job) string {
 }
 
 // Job returns the job with the given ID.
-func (v *View) Job(id JobID) (Job, bool) { return deref(jobs.get(v.records, "id", key(string(id)))) }
+func (v *View) Job(id JobID) (Job, bool) { return deref(jobs.Get(v.records, "id", key(string(id)))) }
 
 // Jobs yields all jobs, newest first.
-func (v *View) Jobs() func(yield func(*Job) bool) { return jobs.eachBackward(v.records, "created", "") }
+func (v *View) Jobs() func(yield func(*Job) bool) { return jobs.EachBackward(v.records, "created", "") }
 
 // JobsOf yields the owner's jobs, newest first.
 func (v *View) JobsOf(owner UserID) func(yield func(*Job) bool) {
-	return jobs.eachBackward(v.records, "owner", key(numberOf(owner)))
+	return jobs.EachBackward(v.records, "owner", key(numberOf(owner)))
 }
 
 // JobsIn yields the jobs in state s, oldest first. s must be Queued or Running.
 func (v *View) JobsIn(s JobState) func(yield func(*Job) bool) {
-	return jobs.each(v.records, "state", key(string(s)))
+	return jobs.Each(v.records, "state", key(string(s)))
 }
 
 // CountJobs returns the number of the owner's jobs in state s. An empty owner matches all. It reads
 // a counter and does not scan the jobs.
 func (v *View) CountJobs(owner UserID, s JobState) int {
 	if owner == "" {
-		return jobs.count(v.records, "state", key(string(s)))
+		return jobs.Count(v.records, "state", key(string(s)))
 	}
-	return jobs.count(v.records, "owner", key(string(owner), string(s)))
+	return jobs.Count(v.records, "owner", key(string(owner), string(s)))
 }
 
 // CountRuleJobs returns the number of the owner's jobs for rules that have not ended.
 func (v *View) CountRuleJobs(owner UserID) int {
-	return jobs.count(v.records, "of rules", key(string(owner)))
+	return jobs.Count(v.records, "of rules", key(string(owner)))
 }
 
 // JobsSince yields the owner's jobs that changed after index, oldest change first.
 func (v *View) JobsSince(owner UserID, index uint64) func(yield func(*Job) bool) {
-	return jobs.from(v.records, "modified", key(numberOf(owner)), key(numberOf(owner), varUint(index+1)))
+	return jobs.From(v.records, "modified", key(numberOf(owner)), key(numberOf(owner), varUint(index+1)))
 }
 
 // QueuePositions returns the position of each queued job, starting at 1: higher priorities first,

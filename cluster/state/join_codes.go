@@ -67,7 +67,7 @@ type RevokeJoinCode struct {
 func (RevokeJoinCode) level() int { return DurableLevel }
 
 func (c RevokeJoinCode) apply(t *tx) (string, error) {
-	x := tickets.get(t.records, "id", key(string(c.ID)))
+	x := tickets.Get(t.records, "id", key(string(c.ID)))
 	if x == nil || x.User != newNodes {
 		return "", ErrJoinCode
 	}

@@ -6,6 +6,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"malla/cluster/memdb"
 )
 
 // A KeptRating has the age ratings that an owner gave a video which is deleted or missing. They are the minimum for a file that
@@ -21,12 +23,15 @@ type KeptRating struct {
 	At      uint64    `json:"at"`             // log index
 }
 
-var keptRatings = table[KeptRating]{name: "kept_ratings", indexes: map[string]index[KeptRating]{
-	"id":     {true, func(r *KeptRating) string { return key(string(r.Media)) }},
-	"folder": {false, func(r *KeptRating) string { return key(string(r.Owner), path.Dir(r.Path)) }},
-	"named":  {false, func(r *KeptRating) string { return key(string(r.Owner), uint64(r.Names[0])) }},
-	"listed": {false, func(r *KeptRating) string { return key(string(r.Owner), uint64(r.Names[1])) }},
-	"at":     {false, func(r *KeptRating) string { return key(r.At) }},
+var keptRatings = table[KeptRating]{Table: memdb.Table[KeptRating]{
+	Name: "kept_ratings",
+	Indexes: memdb.Indexes[KeptRating]{
+		"id":     memdb.Unique(func(r *KeptRating) string { return key(string(r.Media)) }),
+		"folder": memdb.Sorted(func(r *KeptRating) string { return key(string(r.Owner), path.Dir(r.Path)) }),
+		"named":  memdb.Sorted(func(r *KeptRating) string { return key(string(r.Owner), uint64(r.Names[0])) }),
+		"listed": memdb.Sorted(func(r *KeptRating) string { return key(string(r.Owner), uint64(r.Names[1])) }),
+		"at":     memdb.Sorted(func(r *KeptRating) string { return key(r.At) }),
+	},
 }}
 
 // namesOf returns hashes of the film or episode that a video is: by its path, and by its record. Each is 0 if it is unknown.
@@ -48,17 +53,17 @@ func (t *tx) keepRatingsOf(gone *Media) {
 	}
 	if ratings := gone.LastingRatings(); ratings != "" {
 		keptRatings.put(t, &KeptRating{gone.ID, gone.Owner, v.NamingPath(gone), gone.Listing, gone.Content.Duration, v.namesOf(gone), ratings, t.index})
-	} else if old := keptRatings.get(t.records, "id", key(string(gone.ID))); old != nil {
+	} else if old := keptRatings.Get(t.records, "id", key(string(gone.ID))); old != nil {
 		keptRatings.drop(t, old)
 	}
 }
 
 // keepEarlierRatings is called when the mesh has reached CatalogLevel.
 func (t *tx) keepEarlierRatings() {
-	for x := range trash.each(t.records, "id", "") {
+	for x := range trash.Each(t.records, "id", "") {
 		t.keepRatingsOf(&x.Media)
 	}
-	for m := range media.each(t.records, "video", "") {
+	for m := range media.Each(t.records, "video", "") {
 		if m.MissingAt != 0 {
 			t.keepRatingsOf(m)
 		}
@@ -83,7 +88,7 @@ func (t *tx) replaceKeptRatings(m *Media) {
 
 // ratingsKept returns the records with a key, except those of videos that are back.
 func (v *View) ratingsKept(index, key string) []*KeptRating {
-	return slices.DeleteFunc(collect(keptRatings.each(v.records, index, key)), func(r *KeptRating) bool {
+	return slices.DeleteFunc(collect(keptRatings.Each(v.records, index, key)), func(r *KeptRating) bool {
 		m := v.Item(r.Media)
 		return m != nil && m.MissingAt == 0
 	})
@@ -96,7 +101,7 @@ func (v *View) RatingsKeptIn(owner UserID, dir string) []*KeptRating {
 
 // RatingsKeptSince yields the records that were written after a log index.
 func (v *View) RatingsKeptSince(index uint64) iter.Seq[*KeptRating] {
-	return keptRatings.from(v.records, "at", "", key(index+1))
+	return keptRatings.From(v.records, "at", "", key(index+1))
 }
 
 // ratingsOfDeleted returns the kept ratings of the videos that were the same film or episode as m, in any folder.
@@ -121,7 +126,7 @@ func (r *KeptRating) AppliesTo(m *Media) bool {
 
 // giveKeptRatings moves at most limit records to an heir, and reports whether there may be more.
 func (t *tx) giveKeptRatings(from, to UserID, limit int) bool {
-	some := first(limit, keptRatings.each(t.records, "folder", key(string(from))), always[KeptRating])
+	some := first(limit, keptRatings.Each(t.records, "folder", key(string(from))), always[KeptRating])
 	for _, old := range some {
 		r := *old
 		r.Owner, r.At = to, t.index

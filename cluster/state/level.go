@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+
+	"malla/cluster/memdb"
 )
 
 // Level is the newest format level that this version of malla supports. Raise it when adding a
@@ -34,8 +36,11 @@ type levelRecord struct {
 	Level int `json:"level"`
 }
 
-var levelRecords = table[levelRecord]{name: "agreements", indexes: map[string]index[levelRecord]{
-	"id": {true, func(*levelRecord) string { return key("mesh") }},
+var levelRecords = table[levelRecord]{Table: memdb.Table[levelRecord]{
+	Name: "agreements",
+	Indexes: memdb.Indexes[levelRecord]{
+		"id": memdb.Unique(func(*levelRecord) string { return key("mesh") }),
+	},
 }}
 
 // RaiseLevel raises the mesh's format level. It fails with Busy while some node is not registered
@@ -72,7 +77,7 @@ func (c RaiseLevel) apply(t *tx) (string, error) {
 // Level returns the mesh's current format level. Commands that require a higher one are refused
 // with Busy.
 func (v *View) Level() int {
-	if a := levelRecords.get(v.records, "id", key("mesh")); a != nil {
+	if a := levelRecords.Get(v.records, "id", key("mesh")); a != nil {
 		return a.Level
 	}
 	return 1
@@ -88,7 +93,7 @@ func (v *View) LevelHeld() bool {
 // CommonLevel returns the newest format level that this node and all storage nodes support.
 func (v *View) CommonLevel() int {
 	common := Level
-	for n := range nodes.each(v.records, "id", "") {
+	for n := range nodes.Each(v.records, "id", "") {
 		if !n.ConvertOnly {
 			common = min(common, n.maxLevel())
 		}
@@ -99,7 +104,7 @@ func (v *View) CommonLevel() int {
 // nodesBelowLevel lists the nodes that do not support level, with their versions, or returns "".
 func (v *View) nodesBelowLevel(level int) string {
 	var names []string
-	for n := range nodes.each(v.records, "name", "") {
+	for n := range nodes.Each(v.records, "name", "") {
 		if n.maxLevel() < level && !n.ConvertOnly {
 			names = append(names, fmt.Sprintf("%s runs %s", n.Name, n.Version))
 		}

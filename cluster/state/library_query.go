@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"malla/cluster/memdb"
 )
 
 // An Order is a sort order for which the state has an index of each library.
@@ -71,13 +73,11 @@ var minItemsPerPart = 4000
 // SplitQuery splits a large query into at most parts queries that can run concurrently. Their results,
 // concatenated, are the result of w.
 func (v *View) SplitQuery(w Query, parts int) []Query {
-	all := media.rows(v.records)
-	index := all.indexNumbers[string(w.By)]
 	var from, end string // range of the largest library
 	most := 0
 	for _, owner := range v.Libraries(w) {
 		begin, behind := w.span(owner)
-		if _, n := all.skipRows(index, begin, behind, math.MaxInt); n > most {
+		if _, n := media.SkipQuickly(v.records, string(w.By), begin, behind, math.MaxInt); n > most {
 			from, end, most = begin, behind, n
 		}
 	}
@@ -88,7 +88,7 @@ func (v *View) SplitQuery(w Query, parts int) []Query {
 		if w.Backward {
 			at = parts - n
 		}
-		last, passed := all.skipRows(index, from, end, most*at/parts+1)
+		last, passed := media.SkipQuickly(v.records, string(w.By), from, end, most*at/parts+1)
 		if passed == 0 { // the store cannot skip so few rows; the next part is longer
 			continue
 		}
@@ -103,12 +103,12 @@ func (v *View) SplitQuery(w Query, parts int) []Query {
 // span returns the key range [from, end) that the query covers in the owner's library.
 func (w Query) span(owner UserID) (from, end string) {
 	prefix := key(string(owner))
-	from, end = prefix, prefixEnd(prefix)
+	from, end = prefix, memdb.PrefixEnd(prefix)
 	switch {
 	case w.After != "" && w.Backward:
 		end = prefix + w.After
 	case w.After != "":
-		from = prefixEnd(prefix + w.After)
+		from = memdb.PrefixEnd(prefix + w.After)
 	}
 	return from, end
 }
@@ -130,40 +130,17 @@ func (v *View) Skip(w Query, n int) (rest Query, passed int) {
 	from, end := w.span(owners[0])
 	last := ""
 	if w.Backward {
-		_, all := v.skipItems(w.By, from, end, math.MaxInt)
+		_, all := media.Skip(v.records, string(w.By), from, end, math.MaxInt)
 		n = min(n, all)
-		last, _ = v.skipItems(w.By, from, end, all-n+1) // to the first of the last n
+		last, _ = media.Skip(v.records, string(w.By), from, end, all-n+1) // to the first of the last n
 	} else {
-		last, n = v.skipItems(w.By, from, end, n)
+		last, n = media.Skip(v.records, string(w.By), from, end, n)
 	}
 	if n <= 0 {
 		return w, 0
 	}
 	w.After = cursorOf(last)
 	return w, n
-}
-
-// skipItems skips n items, or all before end, and iterates if the store cannot skip that far. It returns
-// the last key skipped and the number of items.
-func (v *View) skipItems(by Order, from, end string, n int) (last string, passed int) {
-	all := media.rows(v.records)
-	index := all.indexNumbers[string(by)]
-	if last, passed = all.skipRows(index, from, end, n); passed >= n {
-		return last, passed
-	}
-	if passed > 0 {
-		from = prefixEnd(last)
-	}
-	var x *rowHandle
-	all.ascend(index, from, end, func(next *rowHandle) bool {
-		x = next
-		passed++
-		return passed < n
-	})
-	if x != nil {
-		last = x.key(index)
-	}
-	return last, passed
 }
 
 // Count returns the number of items of a kind that a query covers. known is false if the
@@ -262,17 +239,17 @@ func (w Query) beyond(at string) bool {
 // library yields the matching items of one owner.
 func (v *View) library(owner UserID, w Query) iter.Seq[WithCursor[*Media]] {
 	prefix := key(string(owner))
-	way := indexRange[Media]{string(w.By), prefix, func(m *Media) bool { return w.fits(m) || w.tooOld(m) }}
-	way.index = cmp.Or(kindIndexes[w.Kind][w.By], way.index)
+	way := memdb.Range[Media]{Index: string(w.By), Prefix: prefix, Filter: func(m *Media) bool { return w.fits(m) || w.tooOld(m) }}
+	way.Index = cmp.Or(kindIndexes[w.Kind][w.By], way.Index)
 	return func(yield func(WithCursor[*Media]) bool) {
 		step := func(k string, m *Media) bool {
 			at := k[len(prefix):]
 			return !w.beyond(at) && !w.tooOld(m) && yield(WithCursor[*Media]{at, m})
 		}
 		if from, end := w.span(owner); w.Backward {
-			media.walkBack(v.records, way, end, step)
+			media.WalkBack(v.records, way, end, step)
 		} else {
-			media.walk(v.records, way, from, step)
+			media.Walk(v.records, way, from, step)
 		}
 	}
 }
@@ -340,9 +317,9 @@ func (m *Media) StoredCursor(by Order) string {
 	if m.HasCueTracks() {
 		return ""
 	}
-	at := media.indexes[string(by)].key(m)
+	at := media.Indexes[string(by)].Key(m)
 	if m.ID != "" {
-		at = media.keyIn(string(by), m)
+		at = media.Key(string(by), m)
 	}
 	return strings.TrimPrefix(at, key(string(m.Owner)))
 }
@@ -417,7 +394,7 @@ func (v *View) artists(owner UserID, after string) iter.Seq[AlbumKey] {
 			}
 			return true
 		}
-		for one := range media.groups(v.records, string(ByArtist), key(string(owner)), after, 1) {
+		for one := range media.Groups(v.records, string(ByArtist), key(string(owner)), after, 1) {
 			if joint[one[0]] {
 				continue
 			}
@@ -431,7 +408,7 @@ func (v *View) artists(owner UserID, after string) iter.Seq[AlbumKey] {
 
 func (v *View) albumsByArtist(owner UserID, after string) iter.Seq[AlbumKey] {
 	return func(yield func(AlbumKey) bool) {
-		for names := range media.groups(v.records, string(ByArtist), key(string(owner)), after, 2) {
+		for names := range media.Groups(v.records, string(ByArtist), key(string(owner)), after, 2) {
 			if names[1] != "" && !yield(AlbumKey{owner, names[0], names[1]}) { // skip songs without an album
 				return
 			}
@@ -442,7 +419,7 @@ func (v *View) albumsByArtist(owner UserID, after string) iter.Seq[AlbumKey] {
 func (v *View) albumsByTitle(owner UserID, after string) iter.Seq[AlbumKey] {
 	return func(yield func(AlbumKey) bool) {
 		prefix := key(string(owner))
-		media.rows(v.records).counts("albums", prefix+after, func(k string, _ int64) bool {
+		media.EachCount(v.records, "albums", prefix+after, func(k string, _ int64) bool {
 			rest, mine := strings.CutPrefix(k, prefix)
 			if !mine || rest == after {
 				return mine

@@ -7,6 +7,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"malla/cluster/memdb/memdbtest"
 )
 
 // TestPartsOfAWayAreTheWhole walks through libraries at once and in parts, from
@@ -32,7 +34,7 @@ func TestPartsOfAWayAreTheWhole(t *testing.T) {
 	st.ok(AddGrant{Grant{Owner: "u2", To: "u1", Scope: WholeLibrary, CreatedAt: now}})
 	st.ok(AddGrant{Grant{Owner: "u3", To: "u1", Scope: OneItem, Ref: "u3-3", CreatedAt: now}})
 	plain := New()
-	plain.view.records = newRecords(newPlain)
+	plain.view.records = newRecords(memdbtest.NewPlain)
 	if err := plain.Restore(bytes.NewReader(written(t, st.s.Snapshot()))); err != nil {
 		t.Fatal(err)
 	}

@@ -81,7 +81,7 @@ type SetLimits struct {
 func (SetLimits) level() int { return SettingsLevel }
 
 func (c SetLimits) apply(t *tx) (string, error) {
-	old := users.get(t.records, "id", key(string(c.User)))
+	old := users.Get(t.records, "id", key(string(c.User)))
 	if old == nil {
 		return "", Errorf(NotFound, "no such user")
 	}

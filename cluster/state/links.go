@@ -82,7 +82,7 @@ func (c OpenLink) level() int {
 
 func (c OpenLink) apply(t *tx) (string, error) {
 	s := c.Share
-	if shares.get(t.records, "id", key(string(s.ID))) != nil {
+	if shares.Get(t.records, "id", key(string(s.ID))) != nil {
 		return "", Errorf(Conflict, "this link already exists")
 	}
 	var err error
@@ -101,7 +101,7 @@ func (c OpenLink) apply(t *tx) (string, error) {
 			}
 		}
 	case OneAlbum, Inbox:
-		if users.get(t.records, "id", key(string(s.Owner))) == nil {
+		if users.Get(t.records, "id", key(string(s.Owner))) == nil {
 			err = Errorf(NotFound, "no such user")
 		}
 	default:
@@ -139,7 +139,7 @@ type ChangeLink struct {
 func (c ChangeLink) level() int { return anyVersionLevel(c.Terms.AnyVersion, LinkLevel) }
 
 func (c ChangeLink) apply(t *tx) (string, error) {
-	old := shares.get(t.records, "id", key(string(c.ID)))
+	old := shares.Get(t.records, "id", key(string(c.ID)))
 	if old == nil || old.Owner != c.Owner || old.expired(c.At) {
 		return "", Errorf(NotFound, "no such share")
 	}
@@ -168,7 +168,7 @@ type UseLink struct {
 func (UseLink) level() int { return LinkLevel }
 
 func (c UseLink) apply(t *tx) (string, error) {
-	old := shares.get(t.records, "id", key(string(c.ID)))
+	old := shares.Get(t.records, "id", key(string(c.ID)))
 	if old == nil || !old.active(c.Visit.At) {
 		return "", ErrNoLink
 	}
@@ -201,7 +201,7 @@ type FillInbox struct {
 func (FillInbox) level() int { return LinkLevel }
 
 func (c FillInbox) apply(t *tx) (string, error) {
-	old := shares.get(t.records, "id", key(string(c.ID)))
+	old := shares.Get(t.records, "id", key(string(c.ID)))
 	if old == nil || old.Scope != Inbox || !c.Ended && !old.active(c.At) {
 		return "", ErrNoLink
 	}
@@ -257,7 +257,7 @@ func (v *Visit) expired(at time.Time) bool { return v.At.Add(VisitDuration).Befo
 
 // Link returns the link with the given ID if it is active. It does not check the download limit.
 func (v *View) Link(id ShareID, now time.Time) (Share, bool) {
-	s := shares.get(v.records, "id", key(string(id)))
+	s := shares.Get(v.records, "id", key(string(id)))
 	if s == nil || !s.active(now) || v.linksDisabled(s.Owner) {
 		return Share{}, false
 	}
@@ -284,7 +284,7 @@ func (v *View) LinkedItems(s *Share) iter.Seq[*Media] {
 	}
 	return func(yield func(*Media) bool) {
 		for _, id := range s.Items {
-			if m := media.get(v.records, "id", key(string(id))); m != nil && m.Owner == s.Owner && !yield(m) {
+			if m := media.Get(v.records, "id", key(string(id))); m != nil && m.Owner == s.Owner && !yield(m) {
 				return
 			}
 		}
@@ -293,7 +293,7 @@ func (v *View) LinkedItems(s *Share) iter.Seq[*Media] {
 
 // LinkedItem returns the item with the given ID if the link shares it.
 func (v *View) LinkedItem(s *Share, id MediaID) (Media, bool) {
-	m := media.get(v.records, "id", key(string(id)))
+	m := media.Get(v.records, "id", key(string(id)))
 	if m == nil || m.Owner != s.Owner {
 		return Media{}, false
 	}

@@ -10,7 +10,7 @@ import (
 // link returns the record, whether it opens something or not.
 func (st *story) link(id ShareID) *Share {
 	st.t.Helper()
-	s := shares.get(st.s.View().records, "id", key(string(id)))
+	s := shares.Get(st.s.View().records, "id", key(string(id)))
 	if s == nil {
 		st.t.Fatalf("there is no link %s", id)
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"malla/blobs"
+	"malla/cluster/memdb"
 )
 
 // OnlineLevel is the first format level with metadata from online services.
@@ -83,15 +84,21 @@ type Lookup struct {
 // Blobs returns the blobs that l references. Absent ones are zero.
 func (l *Lookup) Blobs() [3]blobs.Blob { return [3]blobs.Blob{l.NFO, l.Poster.Pack, l.Backdrop.Pack} }
 
-var lookups = table[Lookup]{name: "lookups", indexes: map[string]index[Lookup]{
-	"id": {true, func(l *Lookup) string { return key(l.Key, l.Part) }},
-	"age": {false, func(l *Lookup) string {
-		if l.At.IsZero() {
-			return ""
-		}
-		return key(string(l.Service), uint64(l.At.Unix()))
-	}},
-}, blobsOf: func(l *Lookup) blobRefs { return blobRefs{l.NFO.Ref, l.Poster.Pack.Ref, l.Backdrop.Pack.Ref} }}
+var lookups = table[Lookup]{
+	Table: memdb.Table[Lookup]{
+		Name: "lookups",
+		Indexes: memdb.Indexes[Lookup]{
+			"id": memdb.Unique(func(l *Lookup) string { return key(l.Key, l.Part) }),
+			"age": memdb.Sorted(func(l *Lookup) string {
+				if l.At.IsZero() {
+					return ""
+				}
+				return key(string(l.Service), uint64(l.At.Unix()))
+			}),
+		},
+	},
+	blobsOf: func(l *Lookup) blobRefs { return blobRefs{l.NFO.Ref, l.Poster.Pack.Ref, l.Backdrop.Pack.Ref} },
+}
 
 // A LookupLink connects an item to its lookups.
 type LookupLink struct {
@@ -100,9 +107,12 @@ type LookupLink struct {
 	Part string  `json:"part,omitempty"` // for an episode
 }
 
-var lookupLinks = table[LookupLink]{name: "lookup_links", indexes: map[string]index[LookupLink]{
-	"id":  {true, func(l *LookupLink) string { return key(string(l.Item)) }},
-	"key": {false, func(l *LookupLink) string { return key(l.Key, l.Part) }},
+var lookupLinks = table[LookupLink]{Table: memdb.Table[LookupLink]{
+	Name: "lookup_links",
+	Indexes: memdb.Indexes[LookupLink]{
+		"id":  memdb.Unique(func(l *LookupLink) string { return key(string(l.Item)) }),
+		"key": memdb.Sorted(func(l *LookupLink) string { return key(l.Key, l.Part) }),
+	},
 }}
 
 // LinkLookups sets the links of items. An empty key removes the link. Missing items are skipped.
@@ -114,7 +124,7 @@ func (LinkLookups) level() int { return OnlineLevel }
 
 func (c LinkLookups) apply(t *tx) (string, error) {
 	for _, link := range c.Links {
-		if media.get(t.records, "id", key(string(link.Item))) != nil {
+		if media.Get(t.records, "id", key(string(link.Item))) != nil {
 			t.linkLookup(link)
 		}
 	}
@@ -123,35 +133,35 @@ func (c LinkLookups) apply(t *tx) (string, error) {
 
 // linkLookup replaces the link of an item, and removes the lookups that lose their last item.
 func (t *tx) linkLookup(link LookupLink) {
-	old := lookupLinks.get(t.records, "id", key(string(link.Item)))
+	old := lookupLinks.Get(t.records, "id", key(string(link.Item)))
 	if link.Key != "" {
 		lookupLinks.put(t, &link)
 	} else if old != nil {
 		lookupLinks.drop(t, old)
 	}
-	if old != nil && lookupLinks.get(t.records, "key", key(old.Key)) == nil {
+	if old != nil && lookupLinks.Get(t.records, "key", key(old.Key)) == nil {
 		t.dropLookups(old.Key)
 	}
-	if old != nil || lookups.get(t.records, "id", key(link.Key, "")) != nil {
+	if old != nil || lookups.Get(t.records, "id", key(link.Key, "")) != nil {
 		t.markModified(link.Item)
 	}
 }
 
 // dropLookupLink removes the link of an item that is permanently deleted.
 func (t *tx) dropLookupLink(id MediaID) {
-	if lookupLinks.get(t.records, "id", key(string(id))) != nil {
+	if lookupLinks.Get(t.records, "id", key(string(id))) != nil {
 		t.linkLookup(LookupLink{Item: id})
 	}
 }
 
 func (t *tx) dropLookups(k string) {
-	for _, l := range collect(lookups.each(t.records, "id", key(k))) {
+	for _, l := range collect(lookups.Each(t.records, "id", key(k))) {
 		lookups.drop(t, l)
 	}
 }
 
 func (t *tx) markModified(id MediaID) {
-	if m, ok := deref(media.get(t.records, "id", key(string(id)))); ok {
+	if m, ok := deref(media.Get(t.records, "id", key(string(id)))); ok {
 		m.Modified = t.index
 		media.put(t, &m)
 	}
@@ -163,7 +173,7 @@ func (t *tx) markLinked(l *Lookup) {
 	if l.Part != "" {
 		prefix = key(l.Key, l.Part)
 	}
-	for _, link := range collect(lookupLinks.each(t.records, "key", prefix)) {
+	for _, link := range collect(lookupLinks.Each(t.records, "key", prefix)) {
 		t.markModified(link.Item)
 	}
 }
@@ -180,7 +190,7 @@ func (SaveLookups) level() int { return OnlineLevel }
 func (c SaveLookups) apply(t *tx) (string, error) {
 	if slices.ContainsFunc(c.Lookups, func(l Lookup) bool {
 		whole, _ := t.view().Lookup(l.Key, "")
-		return whole.Chosen != l.Chosen || !t.view().Online().Uses(l.Service) || lookupLinks.get(t.records, "key", key(l.Key)) == nil
+		return whole.Chosen != l.Chosen || !t.view().Online().Uses(l.Service) || lookupLinks.Get(t.records, "key", key(l.Key)) == nil
 	}) {
 		return "", Errorf(Stale, "the answer of the service is no longer needed")
 	}
@@ -229,7 +239,7 @@ type ClearLookup struct {
 func (ClearLookup) level() int { return OnlineLevel }
 
 func (c ClearLookup) apply(t *tx) (string, error) {
-	if l := lookups.get(t.records, "id", key(c.Key, c.Part)); l != nil {
+	if l := lookups.Get(t.records, "id", key(c.Key, c.Part)); l != nil {
 		t.clearLookup(l)
 	}
 	return "", nil
@@ -249,7 +259,7 @@ func (t *tx) clearLookup(l *Lookup) {
 func (t *tx) expiredLookups(limit int, now time.Time) (all []*Lookup) {
 	online := t.view().Online()
 	for _, s := range []Service{TMDB, MusicBrainz} {
-		all = append(all, first(limit, lookups.each(t.records, "age", key(string(s))), func(l *Lookup) bool {
+		all = append(all, first(limit, lookups.Each(t.records, "age", key(string(s))), func(l *Lookup) bool {
 			return !online.Uses(s) || s == TMDB && now.Sub(l.At) > TMDBRetention
 		})...)
 	}
@@ -270,16 +280,16 @@ func (v *View) lookupBlobs(yield func(blobs.Blob, blobs.Copies) bool) bool {
 
 // Lookup returns the lookup with the given key and part.
 func (v *View) Lookup(k, part string) (Lookup, bool) {
-	return deref(lookups.get(v.records, "id", key(k, part)))
+	return deref(lookups.Get(v.records, "id", key(k, part)))
 }
 
 // Lookups yields the lookups of all users.
-func (v *View) Lookups() func(yield func(*Lookup) bool) { return lookups.each(v.records, "id", "") }
+func (v *View) Lookups() func(yield func(*Lookup) bool) { return lookups.Each(v.records, "id", "") }
 
 // LookupLinkOf returns the link of an item. Its key is empty if there is none.
 func (v *View) LookupLinkOf(id MediaID) LookupLink {
-	if lookupLinks.len(v.records) > 0 {
-		if link := lookupLinks.get(v.records, "id", key(string(id))); link != nil {
+	if lookupLinks.Len(v.records) > 0 {
+		if link := lookupLinks.Get(v.records, "id", key(string(id))); link != nil {
 			return *link
 		}
 	}
@@ -288,5 +298,5 @@ func (v *View) LookupLinkOf(id MediaID) LookupLink {
 
 // LookupLinks yields the links with the given key, including those of items in the trash.
 func (v *View) LookupLinks(k string) func(yield func(*LookupLink) bool) {
-	return lookupLinks.each(v.records, "key", key(k))
+	return lookupLinks.Each(v.records, "key", key(k))
 }

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"malla/blobs"
+	"malla/cluster/memdb"
 )
 
 // LostLevel is the first format level that records lost files.
@@ -16,8 +17,11 @@ type Loss struct {
 	Since time.Time `json:"since"`
 }
 
-var losses = table[Loss]{name: "losses", indexes: map[string]index[Loss]{
-	"id": {true, func(l *Loss) string { return key(l.Blob) }},
+var losses = table[Loss]{Table: memdb.Table[Loss]{
+	Name: "losses",
+	Indexes: memdb.Indexes[Loss]{
+		"id": memdb.Unique(func(l *Loss) string { return key(l.Blob) }),
+	},
 }}
 
 // MarkLost marks blobs as lost. Blobs that are already marked keep their original time.
@@ -30,7 +34,7 @@ func (MarkLost) level() int { return LostLevel }
 
 func (c MarkLost) apply(t *tx) (string, error) {
 	for _, blob := range c.Blobs {
-		if losses.get(t.records, "id", key(blob)) == nil && t.touch(blob) {
+		if losses.Get(t.records, "id", key(blob)) == nil && t.touch(blob) {
 			losses.put(t, &Loss{blob, c.At})
 		}
 	}
@@ -53,7 +57,7 @@ func (c MarkFound) apply(t *tx) (string, error) {
 
 // markFound clears the mark from a blob if it was lost.
 func (t *tx) markFound(blob blobs.Ref) {
-	if l := losses.get(t.records, "id", key(blob)); l != nil {
+	if l := losses.Get(t.records, "id", key(blob)); l != nil {
 		losses.drop(t, l)
 		t.touch(blob)
 	}
@@ -62,7 +66,7 @@ func (t *tx) markFound(blob blobs.Ref) {
 // touch marks the items with this content as modified, and reports whether there are any.
 func (t *tx) touch(blob blobs.Ref) (some bool) {
 	for _, tb := range []*table[Media]{&media, &sidecars} {
-		for _, same := range collect(tb.each(t.records, "blob", key(blob))) {
+		for _, same := range collect(tb.Each(t.records, "blob", key(blob))) {
 			m := *same
 			m.Modified = t.index
 			tb.put(t, &m)
@@ -82,7 +86,7 @@ type DropMade struct {
 func (DropMade) level() int { return LostLevel }
 
 func (c DropMade) apply(t *tx) (string, error) {
-	old := media.get(t.records, "id", key(string(c.ID)))
+	old := media.Get(t.records, "id", key(string(c.ID)))
 	if old == nil {
 		return "", Errorf(Stale, "the file was removed")
 	}
@@ -99,14 +103,14 @@ func (c DropMade) apply(t *tx) (string, error) {
 }
 
 // Losses yields the blobs that are marked as lost.
-func (v *View) Losses() func(yield func(*Loss) bool) { return losses.each(v.records, "id", "") }
+func (v *View) Losses() func(yield func(*Loss) bool) { return losses.Each(v.records, "id", "") }
 
 // LossesChanged returns the index of the last log entry that marked a blob as lost or found.
-func (v *View) LossesChanged() uint64 { return losses.rows(v.records).changed }
+func (v *View) LossesChanged() uint64 { return losses.Changed(v.records) }
 
 // LostSince returns when the item's content was lost, or the zero time if it is not lost.
 func (v *View) LostSince(m *Media) time.Time {
-	if l := losses.get(v.records, "id", key(m.Content.Blob.Ref)); l != nil {
+	if l := losses.Get(v.records, "id", key(m.Content.Blob.Ref)); l != nil {
 		return l.Since
 	}
 	return time.Time{}
@@ -125,18 +129,18 @@ func (v *View) CheckIntact(m *Media) error {
 
 // IsFileContent reports whether blob is the content of an item or a sidecar file.
 func (v *View) IsFileContent(blob blobs.Ref) bool {
-	return media.get(v.records, "blob", key(blob)) != nil || sidecars.get(v.records, "blob", key(blob)) != nil
+	return media.Get(v.records, "blob", key(blob)) != nil || sidecars.Get(v.records, "blob", key(blob)) != nil
 }
 
 // AllMedia yields the items of all users.
-func (v *View) AllMedia() func(yield func(*Media) bool) { return media.each(v.records, "id", "") }
+func (v *View) AllMedia() func(yield func(*Media) bool) { return media.Each(v.records, "id", "") }
 
 // LostMedia yields the items and sidecar files of all users whose content is lost.
 func (v *View) LostMedia() func(yield func(*Media) bool) {
 	return func(yield func(*Media) bool) {
 		for l := range v.Losses() {
 			for _, tb := range []*table[Media]{&media, &sidecars} {
-				for m := range tb.each(v.records, "blob", key(l.Blob)) {
+				for m := range tb.Each(v.records, "blob", key(l.Blob)) {
 					if !yield(m) {
 						return
 					}

@@ -48,7 +48,7 @@ type MarkMissing struct {
 func (MarkMissing) level() int { return PlaceLevel }
 
 func (c MarkMissing) apply(t *tx) (string, error) {
-	if s := sources.get(t.records, "id", key(string(c.Source))); s != nil && c.Asks && s.AsksAt.IsZero() {
+	if s := sources.Get(t.records, "id", key(string(c.Source))); s != nil && c.Asks && s.AsksAt.IsZero() {
 		asking := *s
 		asking.AsksAt = c.At
 		sources.put(t, &asking)
@@ -97,7 +97,7 @@ type TrashMissing struct {
 func (TrashMissing) level() int { return PlaceLevel }
 
 func (c TrashMissing) apply(t *tx) (string, error) {
-	old := sources.get(t.records, "id", key(string(c.Source)))
+	old := sources.Get(t.records, "id", key(string(c.Source)))
 	if old == nil {
 		return "", Errorf(NotFound, "no such folder")
 	}

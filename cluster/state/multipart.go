@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"malla/blobs"
+	"malla/cluster/memdb"
 )
 
 // A MultipartUpload is an S3 multipart upload. Its parts may arrive at any node, concurrently and in any
@@ -37,19 +38,30 @@ const (
 	MaxUploadParts = 10_000
 )
 
-var multipartUploads = table[MultipartUpload]{name: "deliveries", indexes: map[string]index[MultipartUpload]{
-	"id":    {true, func(d *MultipartUpload) string { return key(d.ID) }},
-	"place": {false, func(d *MultipartUpload) string { return key(string(d.Owner), d.Place) }},
-	"moved": {false, func(d *MultipartUpload) string { return key(uint64(d.Moved.Unix())) }},
-}, counts: map[string]func(*MultipartUpload) string{
-	"owner": func(d *MultipartUpload) string { return key(string(d.Owner)) },
+var multipartUploads = table[MultipartUpload]{Table: memdb.Table[MultipartUpload]{
+	Name: "deliveries",
+	Indexes: memdb.Indexes[MultipartUpload]{
+		"id":    memdb.Unique(func(d *MultipartUpload) string { return key(d.ID) }),
+		"place": memdb.Sorted(func(d *MultipartUpload) string { return key(string(d.Owner), d.Place) }),
+		"moved": memdb.Sorted(func(d *MultipartUpload) string { return key(uint64(d.Moved.Unix())) }),
+	},
+	Counts: map[string]func(*MultipartUpload) string{
+		"owner": func(d *MultipartUpload) string { return key(string(d.Owner)) },
+	},
 }}
 
-var multipartParts = table[UploadPart]{name: "pieces", indexes: map[string]index[UploadPart]{
-	"id": {true, func(p *UploadPart) string { return key(p.Of, uint64(p.Number)) }},
-}, sums: map[string]func(*UploadPart) (string, int64){
-	"bytes": func(p *UploadPart) (string, int64) { return key(string(p.Owner)), p.Blob.Size },
-}, blobsOf: func(p *UploadPart) blobRefs { return blobRefs{p.Blob.Ref} }}
+var multipartParts = table[UploadPart]{
+	Table: memdb.Table[UploadPart]{
+		Name: "pieces",
+		Indexes: memdb.Indexes[UploadPart]{
+			"id": memdb.Unique(func(p *UploadPart) string { return key(p.Of, uint64(p.Number)) }),
+		},
+		Sums: map[string]func(*UploadPart) (string, int64){
+			"bytes": func(p *UploadPart) (string, int64) { return key(string(p.Owner)), p.Blob.Size },
+		},
+	},
+	blobsOf: func(p *UploadPart) blobRefs { return blobRefs{p.Blob.Ref} },
+}
 
 // BeginDelivery starts a multipart upload.
 type BeginDelivery struct{ MultipartUpload }
@@ -61,13 +73,13 @@ func (c BeginDelivery) apply(t *tx) (string, error) {
 		return "", err
 	}
 	switch {
-	case c.ID == "" || multipartUploads.get(t.records, "id", key(c.ID)) != nil:
+	case c.ID == "" || multipartUploads.Get(t.records, "id", key(c.ID)) != nil:
 		return "", Errorf(Invalid, "a multipart upload needs a unique id")
-	case users.get(t.records, "id", key(string(c.Owner))) == nil:
+	case users.Get(t.records, "id", key(string(c.Owner))) == nil:
 		return "", Errorf(NotFound, "no such user")
 	case len(c.Marks) > maxMarks:
 		return "", c.Marks.tooLong()
-	case multipartUploads.count(t.records, "owner", key(string(c.Owner))) >= maxMultipartUploads:
+	case multipartUploads.Count(t.records, "owner", key(string(c.Owner))) >= maxMultipartUploads:
 		return "", Errorf(Full, "you may have at most %d unfinished multipart uploads: finish or cancel one", maxMultipartUploads)
 	}
 	d := c.MultipartUpload
@@ -92,7 +104,7 @@ func (c AddPiece) level() int {
 }
 
 func (c AddPiece) apply(t *tx) (string, error) {
-	old := multipartUploads.get(t.records, "id", key(c.Of))
+	old := multipartUploads.Get(t.records, "id", key(c.Of))
 	switch {
 	case old == nil || old.Owner != c.Owner:
 		return "", errNoUpload
@@ -103,7 +115,7 @@ func (c AddPiece) apply(t *tx) (string, error) {
 	}
 	t.endUploads(c.Uploads)
 	more := c.Blob.Size
-	if before := multipartParts.get(t.records, "id", key(c.Of, uint64(c.Number))); before != nil {
+	if before := multipartParts.Get(t.records, "id", key(c.Of, uint64(c.Number))); before != nil {
 		more -= before.Blob.Size
 	}
 	if err := t.checkByteQuota(c.Owner, more); err != nil {
@@ -133,7 +145,7 @@ func (EndDelivery) level() int { return PlaceLevel }
 func (c EndDelivery) request() string { return AddMedia{Upload: c.ID}.request() }
 
 func (c EndDelivery) apply(t *tx) (string, error) {
-	d := multipartUploads.get(t.records, "id", key(c.ID))
+	d := multipartUploads.Get(t.records, "id", key(c.ID))
 	if d == nil || d.Owner != c.Owner {
 		return "", errNoUpload
 	}
@@ -144,7 +156,7 @@ func (c EndDelivery) apply(t *tx) (string, error) {
 // removeMultipart removes at most limit records: the parts, and then the upload itself. It returns the
 // unused rest of limit.
 func (t *tx) removeMultipart(d *MultipartUpload, limit int) int {
-	for _, p := range first(limit, multipartParts.each(t.records, "id", key(d.ID)), always[UploadPart]) {
+	for _, p := range first(limit, multipartParts.Each(t.records, "id", key(d.ID)), always[UploadPart]) {
 		multipartParts.drop(t, p)
 		limit--
 	}
@@ -162,7 +174,7 @@ func (d *MultipartUpload) expired(now time.Time) bool {
 
 // MultipartUpload returns the owner's multipart upload with the given ID.
 func (v *View) MultipartUpload(owner UserID, id string) (MultipartUpload, error) {
-	d := multipartUploads.get(v.records, "id", key(id))
+	d := multipartUploads.Get(v.records, "id", key(id))
 	if d == nil || d.Owner != owner {
 		return MultipartUpload{}, errNoUpload
 	}
@@ -171,10 +183,10 @@ func (v *View) MultipartUpload(owner UserID, id string) (MultipartUpload, error)
 
 // MultipartUploadsOf yields the owner's multipart uploads, sorted by path.
 func (v *View) MultipartUploadsOf(owner UserID) func(yield func(*MultipartUpload) bool) {
-	return multipartUploads.each(v.records, "place", key(string(owner)))
+	return multipartUploads.Each(v.records, "place", key(string(owner)))
 }
 
 // UploadParts yields the parts of a multipart upload with numbers greater than after, in order.
 func (v *View) UploadParts(id string, after int) func(yield func(*UploadPart) bool) {
-	return multipartParts.from(v.records, "id", key(id), key(id, uint64(max(0, after)+1)))
+	return multipartParts.From(v.records, "id", key(id), key(id, uint64(max(0, after)+1)))
 }

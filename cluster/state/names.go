@@ -43,15 +43,15 @@ func (m *Media) spelling() string {
 func (r *records) findByName(owner UserID, name string) *Media {
 	same := nfcName(name)
 	for _, all := range []string{key(string(owner)), unlistedPrefix(owner)} {
-		if m := media.get(r, "name", all+key(name)); m != nil {
+		if m := media.Get(r, "name", all+key(name)); m != nil {
 			return m
 		}
 		if same != name {
-			if m := media.get(r, "name", all+key(same)); m != nil {
+			if m := media.Get(r, "name", all+key(same)); m != nil {
 				return m
 			}
 		}
-		if m := media.get(r, "spelling", all+key(same)); m != nil {
+		if m := media.Get(r, "spelling", all+key(same)); m != nil {
 			return m
 		}
 	}
@@ -61,7 +61,7 @@ func (r *records) findByName(owner UserID, name string) *Media {
 // itemNamed returns the owner's item that already uses name, or nil.
 func (t *tx) itemNamed(owner UserID, name string) *Media {
 	if t.view().Level() < nfcNamesLevel {
-		return media.get(t.records, "name", key(string(owner), name))
+		return media.Get(t.records, "name", key(string(owner), name))
 	}
 	return t.findByName(owner, name)
 }

@@ -5,6 +5,8 @@ import (
 	"reflect"
 	"regexp"
 	"time"
+
+	"malla/cluster/memdb"
 )
 
 // NodeID identifies a node permanently. It is a random string stored in the node's data directory,
@@ -77,7 +79,7 @@ func (t *tx) recordFailure(k *Task, at time.Time) {
 
 // othersSucceed reports whether an attempt has succeeded on another node since the given time.
 func (t *tx) othersSucceed(but NodeID, since time.Time) bool {
-	for n := range nodes.each(t.records, "id", "") {
+	for n := range nodes.Each(t.records, "id", "") {
 		if n.ID != but && !n.SucceededAt.Before(since) && !n.SucceededAt.IsZero() {
 			return true
 		}
@@ -85,9 +87,12 @@ func (t *tx) othersSucceed(but NodeID, since time.Time) bool {
 	return false
 }
 
-var nodes = table[Node]{name: "nodes", indexes: map[string]index[Node]{
-	"id":   {true, func(n *Node) string { return key(string(n.ID)) }},
-	"name": {true, func(n *Node) string { return key(n.Name) }},
+var nodes = table[Node]{Table: memdb.Table[Node]{
+	Name: "nodes",
+	Indexes: memdb.Indexes[Node]{
+		"id":   memdb.Unique(func(n *Node) string { return key(string(n.ID)) }),
+		"name": memdb.Unique(func(n *Node) string { return key(n.Name) }),
+	},
 }}
 
 var nodeName = regexp.MustCompile(`^[a-zA-Z0-9_.-]{1,63}$`)
@@ -169,14 +174,14 @@ func (c RegisterNode) apply(t *tx) (string, error) {
 	if err := CheckNodeName(c.Name); err != nil {
 		return "", err
 	}
-	if other := nodes.get(t.records, "name", key(c.Name)); other != nil && other.ID != c.ID {
+	if other := nodes.Get(t.records, "name", key(c.Name)); other != nil && other.ID != c.ID {
 		return "", Errorf(Conflict, "the name %q belongs to another node of this mesh (%s): start this one with another --name", c.Name, other.ID)
 	}
 	if agreed := t.view().Level(); max(1, c.Level) < agreed {
 		return "", Errorf(Conflict, "version %s of malla is too old for this mesh, which uses format level %d: upgrade this node", c.Version, agreed)
 	}
 	n := Node{ID: c.ID, JoinedAt: c.At, ConvertOnly: c.ConvertOnly}
-	old := nodes.get(t.records, "id", key(string(c.ID)))
+	old := nodes.Get(t.records, "id", key(string(c.ID)))
 	if old != nil {
 		n = *old
 	} else if c.Known {
@@ -201,7 +206,7 @@ type DrainNode struct {
 }
 
 func (c DrainNode) apply(t *tx) (string, error) {
-	old := nodes.get(t.records, "id", key(string(c.ID)))
+	old := nodes.Get(t.records, "id", key(string(c.ID)))
 	if old == nil {
 		return "", Errorf(NotFound, "no such node")
 	}
@@ -209,7 +214,7 @@ func (c DrainNode) apply(t *tx) (string, error) {
 		return string(c.ID), nil
 	}
 	others := 0
-	for n := range nodes.each(t.records, "id", "") {
+	for n := range nodes.Each(t.records, "id", "") {
 		if n.ID != c.ID && n.DrainingAt.IsZero() && !n.ConvertOnly {
 			others++
 		}
@@ -227,7 +232,7 @@ type UndrainNode struct {
 }
 
 func (c UndrainNode) apply(t *tx) (string, error) {
-	if nodes.get(t.records, "id", key(string(c.ID))) == nil {
+	if nodes.Get(t.records, "id", key(string(c.ID))) == nil {
 		return "", Errorf(NotFound, "no such node")
 	}
 	t.updateNode(c.ID, func(n *Node) { n.DrainingAt = time.Time{} })
@@ -241,12 +246,12 @@ type RemoveNode struct {
 }
 
 func (c RemoveNode) apply(t *tx) (string, error) {
-	n := nodes.get(t.records, "id", key(string(c.ID)))
+	n := nodes.Get(t.records, "id", key(string(c.ID)))
 	if n == nil {
 		return "", Errorf(NotFound, "no such node")
 	}
-	for _, k := range collect(tasks.each(t.records, "node", key(string(c.ID)))) {
-		if j := jobs.get(t.records, "id", key(string(k.Job))); j != nil {
+	for _, k := range collect(tasks.Each(t.records, "node", key(string(c.ID)))) {
+		if j := jobs.Get(t.records, "id", key(string(k.Job))); j != nil {
 			t.endAttempt(k, j, attemptEnd{Moved, "the node was removed from the mesh", "", c.At, c.At, false, false})
 		}
 	}
@@ -255,7 +260,7 @@ func (c RemoveNode) apply(t *tx) (string, error) {
 		gone.AwayAt = c.At
 		sources.put(t, &gone)
 	}
-	if p := syncs.get(t.records, "id", key(string(n.ID))); p != nil {
+	if p := syncs.Get(t.records, "id", key(string(n.ID))); p != nil {
 		syncs.drop(t, p)
 	}
 	nodes.drop(t, n)
@@ -265,7 +270,7 @@ func (c RemoveNode) apply(t *tx) (string, error) {
 
 // updateNode applies change to the record of a node, if it exists.
 func (t *tx) updateNode(id NodeID, change func(*Node)) {
-	if old := nodes.get(t.records, "id", key(string(id))); old != nil {
+	if old := nodes.Get(t.records, "id", key(string(id))); old != nil {
 		n := *old
 		change(&n)
 		nodes.put(t, &n)
@@ -274,13 +279,13 @@ func (t *tx) updateNode(id NodeID, change func(*Node)) {
 
 // Node returns the node with the given ID.
 func (v *View) Node(id NodeID) (Node, bool) {
-	return deref(nodes.get(v.records, "id", key(string(id))))
+	return deref(nodes.Get(v.records, "id", key(string(id))))
 }
 
 // Nodes returns all nodes, sorted by name.
 func (v *View) Nodes() []Node {
 	var all []Node
-	for n := range nodes.each(v.records, "name", "") {
+	for n := range nodes.Each(v.records, "name", "") {
 		all = append(all, *n)
 	}
 	return all

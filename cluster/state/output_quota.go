@@ -8,7 +8,7 @@ const OutputLevel = 7
 
 // reservedOutput returns the minimum total output size of the owner's jobs in state s.
 func (v *View) reservedOutput(owner UserID, s JobState) int64 {
-	return jobs.sum(v.records, "least", key(string(owner), string(s)))
+	return jobs.Sum(v.records, "least", key(string(owner), string(s)))
 }
 
 // CheckOutputQuota returns a Full error if finished output of the given size exceeds the owner's
@@ -38,7 +38,7 @@ func (v *View) checkOutputQuota(owner UserID, size, others int64) error {
 // failIfNoQuota fails a queued job whose output no longer fits the owner's quota, before anything is
 // encoded. It reports whether it did.
 func (t *tx) failIfNoQuota(k *Task, at time.Time) bool {
-	j := jobs.get(t.records, "id", key(string(k.Job)))
+	j := jobs.Get(t.records, "id", key(string(k.Job)))
 	if j.State != Queued {
 		return false
 	}
@@ -53,7 +53,7 @@ func (t *tx) failIfNoQuota(k *Task, at time.Time) bool {
 // not encoded. It reports whether it did.
 func (t *tx) failIfOverQuota(j *Job, at time.Time) bool {
 	sum := int64(0)
-	for k := range tasks.each(t.records, "job", key(string(j.ID))) {
+	for k := range tasks.Each(t.records, "job", key(string(j.ID))) {
 		if k.Output != nil {
 			sum += k.Output.Blob.Size
 		}

@@ -1,6 +1,10 @@
 package state
 
-import "time"
+import (
+	"time"
+
+	"malla/cluster/memdb"
+)
 
 // JellyfinLevel is the first format level with the Jellyfin setting, device logins and pairings.
 const JellyfinLevel = 8
@@ -26,10 +30,13 @@ type Pairing struct {
 	ExpiresAt time.Time `json:"expires_at"`
 }
 
-var pairings = table[Pairing]{name: "pairings", indexes: map[string]index[Pairing]{
-	"id":      {true, func(p *Pairing) string { return key(p.Code) }},
-	"secret":  {true, func(p *Pairing) string { return key(p.Secret) }},
-	"expires": {false, func(p *Pairing) string { return key(uint64(p.ExpiresAt.UnixNano())) }},
+var pairings = table[Pairing]{Table: memdb.Table[Pairing]{
+	Name: "pairings",
+	Indexes: memdb.Indexes[Pairing]{
+		"id":      memdb.Unique(func(p *Pairing) string { return key(p.Code) }),
+		"secret":  memdb.Unique(func(p *Pairing) string { return key(p.Secret) }),
+		"expires": memdb.Sorted(func(p *Pairing) string { return key(uint64(p.ExpiresAt.UnixNano())) }),
+	},
 }}
 
 // BeginPairing registers a device's code. It fails with Conflict if the code is in use.
@@ -45,7 +52,7 @@ func (c BeginPairing) apply(t *tx) (string, error) {
 	if err := t.view().CheckPairingLimit(p.Network, c.At); err != nil {
 		return "", err
 	}
-	if pairings.get(t.records, "id", key(p.Code)) != nil || pairings.get(t.records, "secret", key(p.Secret)) != nil {
+	if pairings.Get(t.records, "id", key(p.Code)) != nil || pairings.Get(t.records, "secret", key(p.Secret)) != nil {
 		return "", Errorf(Conflict, "this code is in use: try again")
 	}
 	p.Approved, p.ExpiresAt = false, c.At.Add(PairingTime)
@@ -56,7 +63,7 @@ func (c BeginPairing) apply(t *tx) (string, error) {
 // CheckPairingLimit returns a Busy error if a network may not start another pairing.
 func (v *View) CheckPairingLimit(network string, now time.Time) error {
 	all, own := 0, 0
-	for p := range pairings.each(v.records, "id", "") {
+	for p := range pairings.Each(v.records, "id", "") {
 		if p.ExpiresAt.Before(now) {
 			continue
 		}
@@ -87,7 +94,7 @@ func (c ApprovePairing) apply(t *tx) (string, error) {
 	if !t.view().AwaitsApproval(c.Code, c.At) {
 		return "", ErrNoPairing
 	}
-	p := *pairings.get(t.records, "id", key(c.Code))
+	p := *pairings.Get(t.records, "id", key(c.Code))
 	login := p.Login
 	login.User, login.CreatedAt = c.User, c.At
 	id, err := AddToken{login}.apply(t)
@@ -107,7 +114,7 @@ type EndPairing struct {
 func (EndPairing) level() int { return JellyfinLevel }
 
 func (c EndPairing) apply(t *tx) (string, error) {
-	p := pairings.get(t.records, "secret", key(c.Secret))
+	p := pairings.Get(t.records, "secret", key(c.Secret))
 	if p == nil {
 		return "", Errorf(NotFound, "this Quick Connect code has been used: get a new one")
 	}
@@ -117,12 +124,12 @@ func (c EndPairing) apply(t *tx) (string, error) {
 
 // AwaitsApproval reports whether a device is waiting for somebody to enter the code.
 func (v *View) AwaitsApproval(code string, now time.Time) bool {
-	p := pairings.get(v.records, "id", key(code))
+	p := pairings.Get(v.records, "id", key(code))
 	return p != nil && !p.Approved && now.Before(p.ExpiresAt)
 }
 
 // Pairing returns the unexpired pairing whose secret has the given hash.
 func (v *View) Pairing(secret string, now time.Time) (Pairing, bool) {
-	p, ok := deref(pairings.get(v.records, "secret", key(secret)))
+	p, ok := deref(pairings.Get(v.records, "secret", key(secret)))
 	return p, ok && now.Before(p.ExpiresAt)
 }

@@ -3,6 +3,8 @@ package state
 import (
 	"cmp"
 	"time"
+
+	"malla/cluster/memdb"
 )
 
 // A Pin asks for a copy of a folder, an album or a series in one zone, including what is added to
@@ -29,11 +31,15 @@ const (
 // MaxPins is the maximum number of pins of one user.
 const MaxPins = 1_000
 
-var pins = table[Pin]{name: "pins", indexes: map[string]index[Pin]{
-	"id":   {true, func(p *Pin) string { return key(p.ID) }},
-	"user": {false, func(p *Pin) string { return key(string(p.User)) }},
-}, counts: map[string]func(*Pin) string{
-	"user": func(p *Pin) string { return key(string(p.User)) },
+var pins = table[Pin]{Table: memdb.Table[Pin]{
+	Name: "pins",
+	Indexes: memdb.Indexes[Pin]{
+		"id":   memdb.Unique(func(p *Pin) string { return key(p.ID) }),
+		"user": memdb.Sorted(func(p *Pin) string { return key(string(p.User)) }),
+	},
+	Counts: map[string]func(*Pin) string{
+		"user": func(p *Pin) string { return key(string(p.User)) },
+	},
 }}
 
 // Home returns the node's zone, or its ID if it has none.
@@ -51,12 +57,12 @@ func (c AddPin) apply(t *tx) (string, error) {
 	if _, err := t.account(p.User); err != nil {
 		return "", err
 	}
-	for old := range pins.each(t.records, "user", key(string(p.User))) {
+	for old := range pins.Each(t.records, "user", key(string(p.User))) {
 		if old.Home == p.Home && old.Kind == p.Kind && old.Of == p.Of && old.In == p.In {
 			return old.ID, nil
 		}
 	}
-	if pins.count(t.records, "user", key(string(p.User))) >= MaxPins {
+	if pins.Count(t.records, "user", key(string(p.User))) >= MaxPins {
 		return "", Errorf(Full, "you already keep %d copies: remove some, or keep a copy of the folder that contains them", MaxPins)
 	}
 	pins.put(t, &p)
@@ -71,20 +77,20 @@ type RemovePin struct {
 func (RemovePin) level() int { return OfflineLevel }
 
 func (c RemovePin) apply(t *tx) (string, error) {
-	if p := pins.get(t.records, "id", key(c.ID)); p != nil {
+	if p := pins.Get(t.records, "id", key(c.ID)); p != nil {
 		pins.drop(t, p)
 	}
 	return "", nil
 }
 
 // Pins yields all pins, grouped by user.
-func (v *View) Pins() func(yield func(*Pin) bool) { return pins.each(v.records, "user", "") }
+func (v *View) Pins() func(yield func(*Pin) bool) { return pins.Each(v.records, "user", "") }
 
 // PinnedChanged returns the index of the last log entry that may have changed which files are
 // pinned.
 func (v *View) PinnedChanged() uint64 {
-	if changed := pins.rows(v.records).changed; pins.len(v.records) == 0 {
+	if changed := pins.Changed(v.records); pins.Len(v.records) == 0 {
 		return changed
 	}
-	return max(pins.rows(v.records).changed, v.MediaChanged())
+	return max(pins.Changed(v.records), v.MediaChanged())
 }

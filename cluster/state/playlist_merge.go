@@ -99,7 +99,7 @@ func (c MergePlaylist) level() int {
 
 func (c MergePlaylist) apply(t *tx) (string, error) {
 	p, there := t.view().Playlist(c.ID)
-	if users.get(t.records, "id", key(string(c.Owner))) == nil || there && p.Owner != c.Owner {
+	if users.Get(t.records, "id", key(string(c.Owner))) == nil || there && p.Owner != c.Owner {
 		return "", Errorf(NotFound, "no such user")
 	}
 	durable := t.view().Level() >= DurableLevel

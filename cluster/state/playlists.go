@@ -6,6 +6,8 @@ import (
 	"time"
 	"unicode"
 	"unicode/utf8"
+
+	"malla/cluster/memdb"
 )
 
 // PlaylistID identifies a playlist.
@@ -42,11 +44,15 @@ const (
 	playlistLevel = 4
 )
 
-var playlists = table[Playlist]{name: "playlists", indexes: map[string]index[Playlist]{
-	"id":    {true, func(p *Playlist) string { return key(string(p.ID)) }},
-	"owner": {false, func(p *Playlist) string { return key(string(p.Owner), p.Name) }},
-}, counts: map[string]func(*Playlist) string{
-	"owner": func(p *Playlist) string { return key(string(p.Owner)) },
+var playlists = table[Playlist]{Table: memdb.Table[Playlist]{
+	Name: "playlists",
+	Indexes: memdb.Indexes[Playlist]{
+		"id":    memdb.Unique(func(p *Playlist) string { return key(string(p.ID)) }),
+		"owner": memdb.Sorted(func(p *Playlist) string { return key(string(p.Owner), p.Name) }),
+	},
+	Counts: map[string]func(*Playlist) string{
+		"owner": func(p *Playlist) string { return key(string(p.Owner)) },
+	},
 }}
 
 // AddPlaylist creates a playlist. Names need not be unique.
@@ -69,10 +75,10 @@ func rulesLevel(r *Rules) int {
 }
 
 func (c AddPlaylist) apply(t *tx) (string, error) {
-	if users.get(t.records, "id", key(string(c.Owner))) == nil {
+	if users.Get(t.records, "id", key(string(c.Owner))) == nil {
 		return "", Errorf(NotFound, "no such user")
 	}
-	if playlists.count(t.records, "owner", key(string(c.Owner))) >= MaxPlaylists {
+	if playlists.Count(t.records, "owner", key(string(c.Owner))) >= MaxPlaylists {
 		return "", Errorf(Full, "there are %d playlists already: delete one", MaxPlaylists)
 	}
 	p := Playlist{ID: c.ID, Owner: c.Owner, CreatedAt: c.At, Rules: c.Rules}
@@ -120,7 +126,7 @@ func (p *Playlist) applyEdit(t *tx, c EditPlaylist) (string, error) {
 		return "", err
 	}
 	for _, id := range c.Add {
-		if media.get(t.records, "id", key(string(id))) == nil {
+		if media.Get(t.records, "id", key(string(id))) == nil {
 			return "", Errorf(NotFound, "one of the files no longer exists: reload the library")
 		}
 	}
@@ -233,7 +239,7 @@ func (c RemovePlaylist) apply(t *tx) (string, error) {
 	}
 	playlists.drop(t, p)
 	t.dropGrants(OnePlaylist, string(p.ID))
-	for _, s := range collect(shares.each(t.records, "owner", key(string(p.Owner)))) {
+	for _, s := range collect(shares.Each(t.records, "owner", key(string(p.Owner)))) {
 		if s.Scope == OnePlaylist && s.Ref == string(p.ID) {
 			shares.drop(t, s)
 		}
@@ -242,7 +248,7 @@ func (c RemovePlaylist) apply(t *tx) (string, error) {
 }
 
 func (t *tx) playlistOf(owner UserID, id PlaylistID) (*Playlist, error) {
-	p := playlists.get(t.records, "id", key(string(id)))
+	p := playlists.Get(t.records, "id", key(string(id)))
 	if p == nil || p.Owner != owner {
 		return nil, Errorf(NotFound, "no such playlist")
 	}
@@ -264,7 +270,7 @@ func CheckPlaylistName(name string) error {
 
 // Playlist returns the playlist with the given ID. The caller must not modify it.
 func (v *View) Playlist(id PlaylistID) (Playlist, bool) {
-	return deref(playlists.get(v.records, "id", key(string(id))))
+	return deref(playlists.Get(v.records, "id", key(string(id))))
 }
 
 func (p *Playlist) has(id MediaID) bool {
@@ -273,5 +279,5 @@ func (p *Playlist) has(id MediaID) bool {
 
 // PlaylistsOf yields the owner's playlists by name.
 func (v *View) PlaylistsOf(owner UserID) func(yield func(*Playlist) bool) {
-	return playlists.each(v.records, "owner", key(string(owner)))
+	return playlists.Each(v.records, "owner", key(string(owner)))
 }

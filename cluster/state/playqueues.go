@@ -1,6 +1,10 @@
 package state
 
-import "time"
+import (
+	"time"
+
+	"malla/cluster/memdb"
+)
 
 // MaxPlayQueue is the maximum number of items in a play queue.
 const MaxPlayQueue = 5_000
@@ -15,8 +19,11 @@ type PlayQueue struct {
 	By      string    `json:"by,omitempty"` // name of the client that saved it
 }
 
-var playQueues = table[PlayQueue]{name: "play_queues", indexes: map[string]index[PlayQueue]{
-	"id": {true, func(q *PlayQueue) string { return key(string(q.User)) }},
+var playQueues = table[PlayQueue]{Table: memdb.Table[PlayQueue]{
+	Name: "play_queues",
+	Indexes: memdb.Indexes[PlayQueue]{
+		"id": memdb.Unique(func(q *PlayQueue) string { return key(string(q.User)) }),
+	},
 }}
 
 // SetPlayQueue replaces a user's play queue. Without items it deletes the queue.
@@ -28,11 +35,11 @@ type SetPlayQueue struct {
 func (SetPlayQueue) level() int { return PlaceLevel }
 
 func (c SetPlayQueue) apply(t *tx) (string, error) {
-	if users.get(t.records, "id", key(string(c.User))) == nil {
+	if users.Get(t.records, "id", key(string(c.User))) == nil {
 		return "", Errorf(NotFound, "no such user")
 	}
 	q := c.PlayQueue
-	old := playQueues.get(t.records, "id", key(string(q.User)))
+	old := playQueues.Get(t.records, "id", key(string(q.User)))
 	if c.Same && old != nil {
 		q.Items = old.Items
 	}
@@ -53,5 +60,5 @@ func (c SetPlayQueue) apply(t *tx) (string, error) {
 
 // PlayQueue returns the saved play queue of a user.
 func (v *View) PlayQueue(user UserID) (PlayQueue, bool) {
-	return deref(playQueues.get(v.records, "id", key(string(user))))
+	return deref(playQueues.Get(v.records, "id", key(string(user))))
 }

@@ -3,6 +3,8 @@ package state
 import (
 	"slices"
 	"time"
+
+	"malla/cluster/memdb"
 )
 
 // A Position is a user's playback position in an item.
@@ -18,20 +20,25 @@ type Position struct {
 	Dismissed bool `json:"dismissed,omitempty"`
 }
 
-var positions = table[Position]{name: "positions", indexes: map[string]index[Position]{
-	"id":     {true, func(p *Position) string { return key(string(p.User), string(p.Media)) }},
-	"media":  {false, func(p *Position) string { return key(string(p.Media)) }},
-	"latest": {false, func(p *Position) string { return key(numberOf(p.User), uint64(p.At.UnixNano())) }},
-	"begun": {false, func(p *Position) string {
-		if p.Seconds == 0 {
-			return ""
-		}
-		return key(string(p.User), uint64(p.At.UnixNano()))
-	}},
-}, counts: map[string]func(*Position) string{
-	"media": func(p *Position) string { return string(p.Media) },
-}, keyPrefixes: map[string]func(*Position) keyStart{
-	"id": func(p *Position) keyStart { return keyStart{string(p.User), string(p.Media)} },
+var positions = table[Position]{Table: memdb.Table[Position]{
+	Name: "positions",
+	Indexes: memdb.Indexes[Position]{
+		"id":     memdb.Unique(func(p *Position) string { return key(string(p.User), string(p.Media)) }),
+		"media":  memdb.Sorted(func(p *Position) string { return key(string(p.Media)) }),
+		"latest": memdb.Sorted(func(p *Position) string { return key(numberOf(p.User), uint64(p.At.UnixNano())) }),
+		"begun": memdb.Sorted(func(p *Position) string {
+			if p.Seconds == 0 {
+				return ""
+			}
+			return key(string(p.User), uint64(p.At.UnixNano()))
+		}),
+	},
+	Counts: map[string]func(*Position) string{
+		"media": func(p *Position) string { return string(p.Media) },
+	},
+	KeyPrefixes: map[string]func(*Position) memdb.KeyStart{
+		"id": func(p *Position) memdb.KeyStart { return memdb.KeyStart{First: string(p.User), Rest: string(p.Media)} },
+	},
 }}
 
 // SetPositions saves the playback positions that one node has collected, because a log entry for
@@ -57,8 +64,8 @@ const PositionLevel = 4
 
 func (c SetPositions) apply(t *tx) (string, error) {
 	for _, p := range c.Positions {
-		old := positions.get(t.records, "id", key(string(p.User), string(p.Media)))
-		if media.get(t.records, "id", key(string(p.Media))) == nil || users.get(t.records, "id", key(string(p.User))) == nil {
+		old := positions.Get(t.records, "id", key(string(p.User), string(p.Media)))
+		if media.Get(t.records, "id", key(string(p.Media))) == nil || users.Get(t.records, "id", key(string(p.User))) == nil {
 			continue
 		}
 		outdated := old != nil && old.At.After(p.At)
@@ -83,17 +90,17 @@ func (p *Position) isEmpty() bool { return p.Seconds <= 0 && !p.Seen && !p.Dismi
 
 // dropPositions removes all users' positions for a deleted item.
 func (t *tx) dropPositions(id MediaID) {
-	for _, p := range collect(positions.each(t.records, "media", key(string(id)))) {
+	for _, p := range collect(positions.Each(t.records, "media", key(string(id)))) {
 		positions.drop(t, p)
 	}
 }
 
 // Position returns the user's playback position in an item.
 func (v *View) Position(user UserID, id MediaID) (Position, bool) {
-	if positions.count(v.records, "media", string(id)) == 0 { // see [View.Rating]
+	if positions.Count(v.records, "media", string(id)) == 0 { // see [View.Rating]
 		return Position{}, false
 	}
-	if p := positions.get(v.records, "id", key(string(user), string(id))); p != nil && !p.isEmpty() {
+	if p := positions.Get(v.records, "id", key(string(user), string(id))); p != nil && !p.isEmpty() {
 		return *p, true
 	}
 	return Position{}, false
@@ -101,16 +108,16 @@ func (v *View) Position(user UserID, id MediaID) (Position, bool) {
 
 // Positions yields all playback positions of a user.
 func (v *View) Positions(user UserID) func(yield func(*Position) bool) {
-	return withoutEmpty(positions.each(v.records, "id", key(string(user))), (*Position).isEmpty)
+	return withoutEmpty(positions.Each(v.records, "id", key(string(user))), (*Position).isEmpty)
 }
 
 // LatestPositions is like Positions, but yields the most recent first.
 func (v *View) LatestPositions(user UserID) func(yield func(*Position) bool) {
-	return withoutEmpty(positions.eachBackward(v.records, "latest", key(numberOf(user))), (*Position).isEmpty)
+	return withoutEmpty(positions.EachBackward(v.records, "latest", key(numberOf(user))), (*Position).isEmpty)
 }
 
 // InProgress yields the positions of the items that the user has started but not finished, most recent
 // first.
 func (v *View) InProgress(user UserID) func(yield func(*Position) bool) {
-	return positions.eachBackward(v.records, "begun", key(string(user)))
+	return positions.EachBackward(v.records, "begun", key(string(user)))
 }

@@ -25,7 +25,7 @@ func (m *Media) namesakeKey() string {
 // VideosNamed returns the owner's videos with a [Listing.Named]. Of thousands of clips with one title, it returns only some.
 func (v *View) VideosNamed(owner UserID, named uint32) []*Media {
 	const most = 64
-	return first(most, media.each(v.records, "namesake", key(numberOf(owner), uint64(named))), always[Media])
+	return first(most, media.Each(v.records, "namesake", key(numberOf(owner), uint64(named))), always[Media])
 }
 
 // NamedAlike returns the videos that may be other releases of m: their paths name the same film or episode, and they are
@@ -45,7 +45,7 @@ func (v *View) namesakes(m *Media) []*Media {
 	if m.namesakeKey() == "" {
 		return nil
 	}
-	return slices.DeleteFunc(collect(media.each(v.records, "namesake", m.namesakeKey())), func(other *Media) bool {
+	return slices.DeleteFunc(collect(media.Each(v.records, "namesake", m.namesakeKey())), func(other *Media) bool {
 		return other.Owner != m.Owner || other.Folder != m.Folder || v.MergedInto(other.Listing.Work) == v.MergedInto(m.Listing.Work)
 	})
 }
@@ -55,7 +55,7 @@ func (v *View) namesakes(m *Media) []*Media {
 func (v *View) predecessors(m *Media) (all []*Trashed) {
 	for _, ref := range v.mergedWith(m.Listing.Work) {
 		w, _ := v.Work(ref)
-		for x := range trash.each(v.records, "work", ref.indexKey()) {
+		for x := range trash.Each(v.records, "work", ref.indexKey()) {
 			if !x.Media.Guest && (w.Kind == FilmWork || x.Media.Listing.Slot == m.Listing.Slot) {
 				all = append(all, x)
 			}
@@ -64,7 +64,7 @@ func (v *View) predecessors(m *Media) (all []*Trashed) {
 	if m.namesakeKey() == "" {
 		return all
 	}
-	for x := range trash.each(v.records, "namesake", m.namesakeKey()) {
+	for x := range trash.Each(v.records, "namesake", m.namesakeKey()) {
 		if x.Media.Owner == m.Owner && path.Dir(x.Media.Path) == path.Dir(v.PathOf(m)) {
 			all = append(all, x)
 		}

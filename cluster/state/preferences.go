@@ -3,6 +3,8 @@ package state
 import (
 	"maps"
 	"slices"
+
+	"malla/cluster/memdb"
 )
 
 // PreferenceLevel is the first format level with preferences.
@@ -21,8 +23,11 @@ type Preference struct {
 	Value string `json:"value"`
 }
 
-var preferences = table[Preference]{name: "preferences", indexes: map[string]index[Preference]{
-	"id": {true, func(p *Preference) string { return key(string(p.User), p.Name) }},
+var preferences = table[Preference]{Table: memdb.Table[Preference]{
+	Name: "preferences",
+	Indexes: memdb.Indexes[Preference]{
+		"id": memdb.Unique(func(p *Preference) string { return key(string(p.User), p.Name) }),
+	},
 }}
 
 // SetPreferences saves some preferences of a user. An empty value deletes one.
@@ -34,7 +39,7 @@ type SetPreferences struct {
 func (SetPreferences) level() int { return PreferenceLevel }
 
 func (c SetPreferences) apply(t *tx) (string, error) {
-	if users.get(t.records, "id", key(string(c.User))) == nil {
+	if users.Get(t.records, "id", key(string(c.User))) == nil {
 		return "", Errorf(NotFound, "no such user")
 	}
 	if err := c.check(t.view()); err != nil {
@@ -43,7 +48,7 @@ func (c SetPreferences) apply(t *tx) (string, error) {
 	for _, name := range slices.Sorted(maps.Keys(c.Values)) {
 		if c.Values[name] != "" {
 			preferences.put(t, &Preference{c.User, name, c.Values[name]})
-		} else if old := preferences.get(t.records, "id", key(string(c.User), name)); old != nil {
+		} else if old := preferences.Get(t.records, "id", key(string(c.User), name)); old != nil {
 			preferences.drop(t, old)
 		}
 	}
@@ -73,7 +78,7 @@ func (c SetPreferences) check(v *View) error {
 
 // Preference returns the value of a user's preference, or "".
 func (v *View) Preference(user UserID, name string) string {
-	if p := preferences.get(v.records, "id", key(string(user), name)); p != nil {
+	if p := preferences.Get(v.records, "id", key(string(user), name)); p != nil {
 		return p.Value
 	}
 	return ""
@@ -81,11 +86,11 @@ func (v *View) Preference(user UserID, name string) string {
 
 // Preferences yields all preferences of a user.
 func (v *View) Preferences(user UserID) func(yield func(*Preference) bool) {
-	return preferences.each(v.records, "id", key(string(user)))
+	return preferences.Each(v.records, "id", key(string(user)))
 }
 
 // UserDataChanged returns the index of the last log entry that changed a position, a rating or a preference of any user.
 func (v *View) UserDataChanged() uint64 {
 	r := v.records
-	return max(positions.rows(r).changed, ratings.rows(r).changed, preferences.rows(r).changed)
+	return max(positions.Changed(r), ratings.Changed(r), preferences.Changed(r))
 }

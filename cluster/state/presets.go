@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"iter"
 	"regexp"
+
+	"malla/cluster/memdb"
 )
 
 // AutomationLevel is the first format level with presets, rules, webhooks and idempotency keys.
@@ -21,10 +23,14 @@ type Preset struct {
 	Options json.RawMessage `json:"options"` // validated; only ffmpeg reads them
 }
 
-var presets = table[Preset]{name: "presets", indexes: map[string]index[Preset]{
-	"id": {true, func(p *Preset) string { return key(string(p.Owner), p.Name) }},
-}, counts: map[string]func(*Preset) string{
-	"owner": func(p *Preset) string { return key(string(p.Owner)) },
+var presets = table[Preset]{Table: memdb.Table[Preset]{
+	Name: "presets",
+	Indexes: memdb.Indexes[Preset]{
+		"id": memdb.Unique(func(p *Preset) string { return key(string(p.Owner), p.Name) }),
+	},
+	Counts: map[string]func(*Preset) string{
+		"owner": func(p *Preset) string { return key(string(p.Owner)) },
+	},
 }}
 
 // presetName allows only what is safe in a URL and in the names of files.
@@ -42,9 +48,9 @@ func (c SavePreset) apply(t *tx) (string, error) {
 	switch {
 	case !presetName.MatchString(p.Name):
 		return "", InvalidField("name", "must have 1 to 40 letters from a to z, digits, - or _, such as my-tablet")
-	case p.Owner != "" && users.get(t.records, "id", owner) == nil:
+	case p.Owner != "" && users.Get(t.records, "id", owner) == nil:
 		return "", Errorf(NotFound, "no such user")
-	case presets.get(t.records, "id", owner+key(p.Name)) == nil && presets.count(t.records, "owner", owner) >= MaxPresets:
+	case presets.Get(t.records, "id", owner+key(p.Name)) == nil && presets.Count(t.records, "owner", owner) >= MaxPresets:
 		return "", Errorf(Full, "there are %d presets already: delete one", MaxPresets)
 	}
 	presets.put(t, &p)
@@ -60,7 +66,7 @@ type RemovePreset struct {
 func (RemovePreset) level() int { return AutomationLevel }
 
 func (c RemovePreset) apply(t *tx) (string, error) {
-	p := presets.get(t.records, "id", key(string(c.Owner), c.Name))
+	p := presets.Get(t.records, "id", key(string(c.Owner), c.Name))
 	if p == nil {
 		return "", Errorf(NotFound, "no such preset")
 	}
@@ -73,13 +79,13 @@ func (v *View) Preset(user UserID, name string) (Preset, bool) {
 	if !presetName.MatchString(name) {
 		return Preset{}, false
 	}
-	if own := presets.get(v.records, "id", key(string(user), name)); own != nil {
+	if own := presets.Get(v.records, "id", key(string(user), name)); own != nil {
 		return *own, true
 	}
-	return deref(presets.get(v.records, "id", key("", name)))
+	return deref(presets.Get(v.records, "id", key("", name)))
 }
 
 // PresetsOf yields the owner's presets by name. An empty owner gives those for everybody.
 func (v *View) PresetsOf(owner UserID) iter.Seq[*Preset] {
-	return presets.each(v.records, "id", key(string(owner)))
+	return presets.Each(v.records, "id", key(string(owner)))
 }

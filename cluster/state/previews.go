@@ -56,27 +56,27 @@ func (c SetLooks) level() int {
 }
 
 func (c SetLooks) apply(t *tx) (string, error) {
-	old := media.get(t.records, "id", key(string(c.ID)))
+	old := media.Get(t.records, "id", key(string(c.ID)))
 	if old == nil {
-		old = sidecars.get(t.records, "id", key(string(c.ID)))
+		old = sidecars.Get(t.records, "id", key(string(c.ID)))
 	}
 	if old == nil || !old.Had(c.Blob) {
 		return "", Errorf(Stale, "the file was removed or replaced")
 	}
 	c.Blob = old.Content.Blob.Ref
-	for _, same := range collect(sidecars.each(t.records, "blob", key(c.Blob))) {
+	for _, same := range collect(sidecars.Each(t.records, "blob", key(c.Blob))) {
 		m := *same
 		m.Looks, m.Modified = c.Looks, t.index
 		sidecars.put(t, &m)
 	}
 	for _, id := range c.Stands {
-		if old := media.get(t.records, "id", key(string(id))); old != nil {
+		if old := media.Get(t.records, "id", key(string(id))); old != nil {
 			m := *old
 			m.Modified = t.index
 			media.put(t, &m)
 		}
 	}
-	for _, same := range collect(media.each(t.records, "blob", key(c.Blob))) {
+	for _, same := range collect(media.Each(t.records, "blob", key(c.Blob))) {
 		if !same.Looks.Pack.Ref.IsZero() && c.Looks.Pack.Ref.IsZero() {
 			continue // another node generated them
 		}

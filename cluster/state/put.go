@@ -107,7 +107,7 @@ func (c MarkFile) apply(t *tx) (string, error) {
 		return "", c.Marks.tooLong()
 	}
 	if c.File == "" {
-		f := folders.get(t.records, "id", key(string(c.Folder)))
+		f := folders.Get(t.records, "id", key(string(c.Folder)))
 		if f == nil || f.Owner != c.Owner {
 			return "", Errorf(NotFound, "no such folder")
 		}
@@ -153,7 +153,7 @@ func (c RemoveFiles) apply(t *tx) (string, error) {
 		t.removeEmptyFolders(c.Owner, m.Folder)
 	}
 	for _, id := range c.Folders {
-		f := folders.get(t.records, "id", key(string(id)))
+		f := folders.Get(t.records, "id", key(string(id)))
 		if f == nil || f.Owner != c.Owner {
 			continue
 		}
@@ -168,7 +168,7 @@ func (c RemoveFiles) apply(t *tx) (string, error) {
 // removeEmptyFolders removes an empty folder, and its parents if they become empty.
 func (t *tx) removeEmptyFolders(owner UserID, id FolderID) {
 	for {
-		f := folders.get(t.records, "id", key(string(id)))
+		f := folders.Get(t.records, "id", key(string(id)))
 		if f == nil || f.Parent == Root || f.Marks != "" || !t.view().IsEmptyFolder(owner, id) {
 			return
 		}

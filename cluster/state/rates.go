@@ -1,5 +1,7 @@
 package state
 
+import "malla/cluster/memdb"
+
 // A Rate is the CPU time and memory that one class of work needs, measured from finished tasks. The
 // converter defines the classes: an encoder and the options that affect its speed.
 type Rate struct {
@@ -9,8 +11,11 @@ type Rate struct {
 	Samples int64  `json:"samples"` // number of tasks measured
 }
 
-var rates = table[Rate]{name: "rates", indexes: map[string]index[Rate]{
-	"id": {true, func(r *Rate) string { return key(r.Class) }},
+var rates = table[Rate]{Table: memdb.Table[Rate]{
+	Name: "rates",
+	Indexes: memdb.Indexes[Rate]{
+		"id": memdb.Unique(func(r *Rate) string { return key(r.Class) }),
+	},
 }}
 
 // rateWindow is the window of a rate's moving average, in tasks.
@@ -23,7 +28,7 @@ func (t *tx) updateRate(class string, u Usage) {
 		return // nothing was measured, or the arithmetic below would overflow
 	}
 	next := Rate{Class: class, CPU: min(u.CPU*1000/u.Units, 1<<58), Memory: u.Memory, Samples: 1}
-	if old := rates.get(t.records, "id", key(class)); old != nil {
+	if old := rates.Get(t.records, "id", key(class)); old != nil {
 		weight := min(old.Samples, rateWindow-1)
 		next.CPU = (old.CPU*weight + next.CPU) / (weight + 1)
 		next.Memory = max(u.Memory, old.Memory-old.Memory/64)
@@ -33,4 +38,4 @@ func (t *tx) updateRate(class string, u Usage) {
 }
 
 // Rate returns the measured rate of a class of work.
-func (v *View) Rate(class string) (Rate, bool) { return deref(rates.get(v.records, "id", key(class))) }
+func (v *View) Rate(class string) (Rate, bool) { return deref(rates.Get(v.records, "id", key(class))) }

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"malla/cluster/memdb"
 )
 
 // A Rating holds a user's data for an item, album or artist: favourite, rating, play count and
@@ -57,15 +59,21 @@ const (
 	maxLatest = 20
 )
 
-var ratings = table[Rating]{name: "tastes", indexes: map[string]index[Rating]{
-	"id": {true, func(x *Rating) string { return key(string(x.User), x.Of) }},
-	"of": {false, func(x *Rating) string { return key(x.Of) }},
-}, counts: map[string]func(*Rating) string{
-	"of": func(x *Rating) string { return x.Of },
-}, sums: map[string]func(*Rating) (string, int64){
-	"stamps": (*Rating).playStamp,
-}, keyPrefixes: map[string]func(*Rating) keyStart{
-	"id": func(x *Rating) keyStart { return keyStart{string(x.User), x.Of} },
+var ratings = table[Rating]{Table: memdb.Table[Rating]{
+	Name: "tastes",
+	Indexes: memdb.Indexes[Rating]{
+		"id": memdb.Unique(func(x *Rating) string { return key(string(x.User), x.Of) }),
+		"of": memdb.Sorted(func(x *Rating) string { return key(x.Of) }),
+	},
+	Counts: map[string]func(*Rating) string{
+		"of": func(x *Rating) string { return x.Of },
+	},
+	Sums: map[string]func(*Rating) (string, int64){
+		"stamps": (*Rating).playStamp,
+	},
+	KeyPrefixes: map[string]func(*Rating) memdb.KeyStart{
+		"id": func(x *Rating) memdb.KeyStart { return memdb.KeyStart{First: string(x.User), Rest: x.Of} },
+	},
 }}
 
 // AddPlays adds the plays of a song to those of its album.
@@ -115,10 +123,10 @@ func (c SetTaste) level() int {
 }
 
 func (c SetTaste) apply(t *tx) (string, error) {
-	if users.get(t.records, "id", key(string(c.User))) == nil {
+	if users.Get(t.records, "id", key(string(c.User))) == nil {
 		return "", Errorf(NotFound, "no such user")
 	}
-	if media.get(t.records, "id", key(c.Of)) == nil && t.workWithID(c.Of) == nil && !t.hasSongs(c.Of, "") {
+	if media.Get(t.records, "id", key(c.Of)) == nil && t.workWithID(c.Of) == nil && !t.hasSongs(c.Of, "") {
 		return "", Errorf(NotFound, "there is no such file, album or artist")
 	}
 	x := t.ratingOf(c.User, c.Of)
@@ -170,7 +178,7 @@ func (c AddPlays) apply(t *tx) (string, error) {
 		if !t.merging { // an offline play is synced only once, however old it is
 			counted = x.Counted(p.At)
 		}
-		if counted || media.get(t.records, "id", key(string(p.Media))) == nil || users.get(t.records, "id", key(string(p.User))) == nil {
+		if counted || media.Get(t.records, "id", key(string(p.Media))) == nil || users.Get(t.records, "id", key(string(p.User))) == nil {
 			continue
 		}
 		x.Latest = slices.Insert(slices.Clone(x.Latest), place, p.At)
@@ -183,7 +191,7 @@ func (c AddPlays) apply(t *tx) (string, error) {
 
 // ratingOf returns a modifiable copy of the user's data for of, or a new record.
 func (t *tx) ratingOf(user UserID, of string) *Rating {
-	if old := ratings.get(t.records, "id", key(string(user), of)); old != nil {
+	if old := ratings.Get(t.records, "id", key(string(user), of)); old != nil {
 		x := *old
 		return &x
 	}
@@ -194,7 +202,7 @@ func (t *tx) saveRating(x *Rating) {
 	switch {
 	case !x.isEmpty() || x.Set != RatingTimes{}:
 		ratings.put(t, x)
-	case ratings.get(t.records, "id", key(string(x.User), x.Of)) != nil:
+	case ratings.Get(t.records, "id", key(string(x.User), x.Of)) != nil:
 		ratings.drop(t, x)
 	}
 }
@@ -233,14 +241,14 @@ func (m *Media) albumAndArtistKeys() []string {
 func (t *tx) dropRatings(m *Media) {
 	t.dropRatingsOf(string(m.ID))
 	for _, of := range m.albumAndArtistKeys() {
-		if ratings.get(t.records, "of", key(of)) != nil && t.workWithID(of) == nil && !t.hasSongs(of, m.ID) {
+		if ratings.Get(t.records, "of", key(of)) != nil && t.workWithID(of) == nil && !t.hasSongs(of, m.ID) {
 			t.dropRatingsOf(of)
 		}
 	}
 }
 
 func (t *tx) dropRatingsOf(of string) {
-	for _, x := range collect(ratings.each(t.records, "of", key(of))) {
+	for _, x := range collect(ratings.Each(t.records, "of", key(of))) {
 		ratings.drop(t, x)
 	}
 }
@@ -250,12 +258,12 @@ func (t *tx) dropRatingsOf(of string) {
 func (t *tx) moveRatings(old, m *Media) {
 	before, now := old.albumAndArtistKeys(), m.albumAndArtistKeys()
 	for i, of := range before[:min(len(before), len(now), 2)] {
-		if of == now[i] || ratings.get(t.records, "of", key(of)) == nil || t.workWithID(of) != nil || t.hasSongs(of, "") {
+		if of == now[i] || ratings.Get(t.records, "of", key(of)) == nil || t.workWithID(of) != nil || t.hasSongs(of, "") {
 			continue
 		}
-		for _, x := range collect(ratings.each(t.records, "of", key(of))) {
+		for _, x := range collect(ratings.Each(t.records, "of", key(of))) {
 			ratings.drop(t, x)
-			if there := ratings.get(t.records, "id", key(string(x.User), now[i])); there == nil || there.isEmpty() {
+			if there := ratings.Get(t.records, "id", key(string(x.User), now[i])); there == nil || there.isEmpty() {
 				moved := *x
 				moved.Of = now[i]
 				ratings.put(t, &moved)
@@ -266,10 +274,10 @@ func (t *tx) moveRatings(old, m *Media) {
 
 // Rating returns the user's data for the ID of an item, an album or an artist.
 func (v *View) Rating(user UserID, of string) Rating {
-	if ratings.count(v.records, "of", of) == 0 { // as for most songs, and several times faster than a lookup
+	if ratings.Count(v.records, "of", of) == 0 { // as for most songs, and several times faster than a lookup
 		return Rating{}
 	}
-	if x := ratings.get(v.records, "id", key(string(user), of)); x != nil && !x.isEmpty() {
+	if x := ratings.Get(v.records, "id", key(string(user), of)); x != nil && !x.isEmpty() {
 		return *x
 	}
 	return Rating{}
@@ -277,7 +285,7 @@ func (v *View) Rating(user UserID, of string) Rating {
 
 // Ratings yields all of a user's favourites, ratings and play counts.
 func (v *View) Ratings(user UserID) func(yield func(*Rating) bool) {
-	return withoutEmpty(ratings.each(v.records, "id", key(string(user))), (*Rating).isEmpty)
+	return withoutEmpty(ratings.Each(v.records, "id", key(string(user))), (*Rating).isEmpty)
 }
 
 // withoutEmpty skips the records that exist only so that older offline changes lose against them.

@@ -53,7 +53,7 @@ func TestPlaysCountOnce(t *testing.T) {
 		t.Errorf("%d plays after old ones were told again", got)
 	}
 	st.ok(AddPlays{Plays: []Play{{User: "u1", Media: "m1", At: 7, Count: 12}, {User: "u1", Media: "m1", At: 7, Count: 12}, {User: "u1", Media: "gone", At: 7}, {User: "gone", Media: "m1", At: 7}}})
-	if x := st.s.View().Rating("u1", "m1"); x.Plays != 12 || ratings.len(st.s.View().records) != 2 {
+	if x := st.s.View().Rating("u1", "m1"); x.Plays != 12 || ratings.Len(st.s.View().records) != 2 {
 		t.Errorf("from another program: %+v", x)
 	}
 }
@@ -134,7 +134,7 @@ func TestTastesGoWithWhatTheyAreOf(t *testing.T) {
 					t.Errorf("that of %s is gone", of)
 				}
 			}
-			if n := ratings.len(st.s.View().records); n != len(test.left) {
+			if n := ratings.Len(st.s.View().records); n != len(test.left) {
 				t.Errorf("%d are left, want %d", n, len(test.left))
 			}
 		})

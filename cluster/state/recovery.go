@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"malla/cluster/memdb"
 )
 
 // RecoveryLevel is the first format level at which a recovered mesh remembers which nodes may have
@@ -32,8 +34,11 @@ type AbsentNode struct {
 	More bool   `json:"more,omitempty"` // it returned, and seems to have newer entries
 }
 
-var recoveries = table[Recovery]{name: "recoveries", indexes: map[string]index[Recovery]{
-	"id": {true, func(*Recovery) string { return key("mesh") }},
+var recoveries = table[Recovery]{Table: memdb.Table[Recovery]{
+	Name: "recoveries",
+	Indexes: memdb.Indexes[Recovery]{
+		"id": memdb.Unique(func(*Recovery) string { return key("mesh") }),
+	},
 }}
 
 // BeginRecovery records a recovery, replacing any earlier one.
@@ -78,7 +83,7 @@ func (c EndAbsence) apply(t *tx) (string, error) {
 
 // Recovery returns the record of the last recovery, if there is one.
 func (v *View) Recovery() (Recovery, bool) {
-	return deref(recoveries.get(v.records, "id", key("mesh")))
+	return deref(recoveries.Get(v.records, "id", key("mesh")))
 }
 
 // Awaits reports whether some node may still have references that the state lacks.

@@ -215,7 +215,7 @@ func (c chance) ofLevel(v *View, level int) Command {
 			makes := strings.HasPrefix(x.Type().Name(), "Add") || strings.HasPrefix(x.Type().Name(), "Make")
 			c.aim(v.records, x, makes)
 		}
-		if restore, is := x.Interface().(RestoreMedia); is && media.get(v.records, "id", key(string(restore.ID))) != nil {
+		if restore, is := x.Interface().(RestoreMedia); is && media.Get(v.records, "id", key(string(restore.ID))) != nil {
 			continue // only these random commands give a new item the ID of one in the trash
 		}
 		if copying, is := x.Interface().(CopyFiles); is && slices.ContainsFunc(copying.Files, func(f Copy) bool { return f.ID == "" }) {
@@ -276,7 +276,7 @@ func (c chance) aim(r *records, x reflect.Value, makes bool) {
 
 // anyOf returns a record of the table, or nil.
 func anyOf[T any](c chance, tb *table[T], r *records) *T {
-	all := collect(tb.each(r, "id", ""))
+	all := collect(tb.Each(r, "id", ""))
 	if len(all) == 0 {
 		return nil
 	}

@@ -22,7 +22,7 @@ type UpdateContent struct {
 func (UpdateContent) level() int { return DurableLevel }
 
 func (c UpdateContent) apply(t *tx) (string, error) {
-	for _, old := range collect(media.each(t.records, "blob", key(c.Content.Blob.Ref))) {
+	for _, old := range collect(media.Each(t.records, "blob", key(c.Content.Blob.Ref))) {
 		if !old.lacksTraits() {
 			continue
 		}

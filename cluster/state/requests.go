@@ -126,7 +126,7 @@ func (requestTable) tableName() string { return "requests" }
 
 func (requestTable) create(r *records) { r.requests = requestCache{positions: map[string]uint64{}} }
 
-func (requestTable) len(r *records) int { return len(r.requests.kept) }
+func (requestTable) size(r *records) int { return len(r.requests.kept) }
 
 func (tb requestTable) write(r *records, enc *json.Encoder) error {
 	for i := range r.requests.kept {

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync"
 
+	"malla/cluster/memdb"
 	"malla/cluster/quickjson"
 )
 
@@ -88,10 +89,37 @@ type bulkLoader interface {
 	bulkLoad(r *records, index uint64, parts []*tableLoad)
 }
 
+// A tableLoad is a part of a table that is ready to be bulk-loaded.
+type tableLoad struct {
+	rows        *memdb.Load
+	hasBlobRefs bool // some record references blobs
+}
+
+// prepareLoad prepares decoded records for loading. All earlier tables must be complete in r.
+func (tb *table[T]) prepareLoad(r *records, recs []any) *tableLoad {
+	rows, part := make([]*memdb.Unpacked[T], len(recs)), new(tableLoad)
+	for i := range recs {
+		rows[i], recs[i] = recs[i].(*memdb.Unpacked[T]), nil
+	}
+	part.rows = tb.PrepareLoad(r, rows, func(rec *T) { part.hasBlobRefs = part.hasBlobRefs || tb.referencedBlobs(rec) != blobRefs{} })
+	return part
+}
+
+// bulkLoad loads all records of the table into r, where the table must be empty.
+func (tb *table[T]) bulkLoad(r *records, index uint64, parts []*tableLoad) {
+	var rows []*memdb.Load
+	for _, part := range parts {
+		if rows = append(rows, part.rows); part.hasBlobRefs {
+			r.blobsChanged = index
+		}
+	}
+	tb.BulkLoad(r, index, rows)
+}
+
 // bulkLoadable returns tb if it should be bulk-loaded.
 func (l *loader) bulkLoadable(tb anyTable) (bulkLoader, bool) {
 	f, can := tb.(bulkLoader)
-	return f, can && tb.len(l.old) == 0
+	return f, can && tb.size(l.old) == 0
 }
 
 func (l *loader) load(r *records, header snapshotHeader) error {
@@ -129,7 +157,7 @@ func (l *loader) load(r *records, header snapshotHeader) error {
 		if b.err != nil {
 			return b.err
 		}
-		r.spill()
+		r.Spill()
 		if fills {
 			parts = append(parts, b.prepared)
 			continue
@@ -280,16 +308,12 @@ func tableNamed(name string) anyTable {
 
 // decode decodes a record into a new row, where most records then stay.
 func (tb *table[T]) decode(raw []byte) (any, error) {
-	x := tb.newRow()
-	if err := quickjson.Unmarshal(raw, &x.rec); err != nil {
+	x := tb.NewRow()
+	if err := quickjson.Unmarshal(raw, &x.Record); err != nil {
 		return nil, err
 	}
-	if rec, ok := any(&x.rec).(internable); ok {
+	if rec, ok := any(&x.Record).(internable); ok {
 		rec.intern()
 	}
 	return x, nil
-}
-
-func (tb *table[T]) insert(r *records, index uint64, rec *T) {
-	tb.change(r, index, tb.keyIn("id", rec), rec)
 }

@@ -20,7 +20,7 @@ func (t *tx) revokeTicketsBy(by UserID) {
 	if t.view().Level() < RevokeLevel {
 		return
 	}
-	for _, x := range collect(tickets.each(t.records, "by", key(string(by)))) {
+	for _, x := range collect(tickets.Each(t.records, "by", key(string(by)))) {
 		tickets.drop(t, x)
 	}
 }
@@ -31,7 +31,7 @@ func (v *View) mayIssueTickets(by UserID) bool {
 	if v.Level() < RevokeLevel || by == Shell {
 		return true
 	}
-	u := users.get(v.records, "id", key(string(by)))
+	u := users.Get(v.records, "id", key(string(by)))
 	return u != nil && u.Active() && u.Role == Admin
 }
 
@@ -52,7 +52,7 @@ func (t *tx) endJobsIf(to JobState, reason string, at time.Time, match func(*Job
 		return
 	}
 	for _, s := range []JobState{Queued, Running} {
-		for _, j := range collect(jobs.each(t.records, "state", key(string(s)))) {
+		for _, j := range collect(jobs.Each(t.records, "state", key(string(s)))) {
 			if match(j) {
 				t.endJob(j, to, reason, at)
 			}
@@ -66,7 +66,7 @@ func (t *tx) lowerJobPriorities(owner UserID) error {
 		return nil
 	}
 	for _, s := range []JobState{Queued, Running} {
-		for _, j := range collect(jobs.each(t.records, "state", key(string(s)))) {
+		for _, j := range collect(jobs.Each(t.records, "state", key(string(s)))) {
 			if j.Owner != owner || j.Priority <= Normal {
 				continue
 			}
@@ -87,11 +87,11 @@ func (t *tx) inputReadable(j *Job, album string) bool {
 	if t.view().Level() < RevokeLevel {
 		return true
 	}
-	if m := media.get(t.records, "id", key(string(j.Input.Media))); m != nil {
+	if m := media.Get(t.records, "id", key(string(j.Input.Media))); m != nil {
 		return m.Owner == j.Owner || t.isSharedWith(j.Owner, m, album)
 	}
 	owner := cmp.Or(j.Input.Owner, j.Owner)
-	if x := trash.get(t.records, "id", key(string(j.Input.Media))); x != nil {
+	if x := trash.Get(t.records, "id", key(string(j.Input.Media))); x != nil {
 		owner = x.Media.Owner // jobs from before RevokeLevel do not record the owner
 	}
 	return owner == j.Owner
@@ -116,7 +116,7 @@ func (t *tx) isSharedWith(user UserID, m *Media, album string) bool {
 // shared through its album. The proposer computes it because versions may group albums differently,
 // and all nodes must reach the same result.
 func (v *View) SharedAlbumRef(user UserID, item MediaID) string {
-	m := media.get(v.records, "id", key(string(item)))
+	m := media.Get(v.records, "id", key(string(item)))
 	if v.Level() < RevokeLevel || m == nil || m.Owner == user || m.Content.Kind != "audio" {
 		return ""
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"malla/blobs"
+	"malla/cluster/memdb"
 )
 
 // A RuleFileState says what a rule has done with a file.
@@ -55,20 +56,25 @@ type RuleFile struct {
 	ReplacedBy RuleID  `json:"replaced_by,omitempty"` // only for an original
 }
 
-var ruleFiles = table[RuleFile]{name: "rule_files", indexes: map[string]index[RuleFile]{
-	"id":      {true, func(f *RuleFile) string { return key(string(f.Media), f.Target) }},
-	"rule":    {false, func(f *RuleFile) string { return key(string(f.Rule), string(f.State), f.Modified) }},
-	"version": {false, func(f *RuleFile) string { return f.Version.indexKey() }},
-	"output": {false, func(f *RuleFile) string {
-		if f.Output.IsZero() {
-			return ""
-		}
-		return key(f.Output)
-	}},
-}, counts: map[string]func(*RuleFile) string{
-	"state": func(f *RuleFile) string { return key(string(f.Rule), string(f.State)) },
-}, sums: map[string]func(*RuleFile) (string, int64){
-	"bytes": func(f *RuleFile) (string, int64) { return key(string(f.Rule)), f.Size },
+var ruleFiles = table[RuleFile]{Table: memdb.Table[RuleFile]{
+	Name: "rule_files",
+	Indexes: memdb.Indexes[RuleFile]{
+		"id":      memdb.Unique(func(f *RuleFile) string { return key(string(f.Media), f.Target) }),
+		"rule":    memdb.Sorted(func(f *RuleFile) string { return key(string(f.Rule), string(f.State), f.Modified) }),
+		"version": memdb.Sorted(func(f *RuleFile) string { return f.Version.indexKey() }),
+		"output": memdb.Sorted(func(f *RuleFile) string {
+			if f.Output.IsZero() {
+				return ""
+			}
+			return key(f.Output)
+		}),
+	},
+	Counts: map[string]func(*RuleFile) string{
+		"state": func(f *RuleFile) string { return key(string(f.Rule), string(f.State)) },
+	},
+	Sums: map[string]func(*RuleFile) (string, int64){
+		"bytes": func(f *RuleFile) (string, int64) { return key(string(f.Rule)), f.Size },
+	},
 }}
 
 func (t *tx) putRuleFile(f RuleFile) {
@@ -100,7 +106,7 @@ func (v *View) MayRepeat(r *ConversionRule, f *RuleFile) bool {
 // MayTake reports whether a rule may start on an item that it selects. It never takes the result of a rule, nor a copy of one, except
 // that a file that has replaced its original gets versions.
 func (v *View) MayTake(r *ConversionRule, m *Media) bool {
-	for f := range ruleFiles.each(v.records, "output", key(m.Content.Blob.Ref)) {
+	for f := range ruleFiles.Each(v.records, "output", key(m.Content.Blob.Ref)) {
 		if f.Owner == m.Owner && (r.Replace || f.State != Final) {
 			return false
 		}
@@ -179,7 +185,7 @@ func (t *tx) ruleJobEnded(j *Job) {
 		}
 		t.putRuleFile(f)
 	}
-	older := slices.DeleteFunc(collect(jobs.eachBackward(t.records, "rule", key(string(j.Rule)))), func(other *Job) bool { return !other.Ended() || other.ID == j.ID })
+	older := slices.DeleteFunc(collect(jobs.EachBackward(t.records, "rule", key(string(j.Rule)))), func(other *Job) bool { return !other.Ended() || other.ID == j.ID })
 	for _, old := range older[min(len(older), keptRuleJobs-1):] {
 		t.dropJob(old)
 	}
@@ -223,7 +229,7 @@ func (c ReleaseRuleFiles) apply(t *tx) (string, error) {
 // releaseRuleFile deletes a record, cancels its job and deletes its version.
 func (t *tx) releaseRuleFile(f *RuleFile, at time.Time) {
 	ruleFiles.drop(t, f)
-	if j := jobs.get(t.records, "id", key(string(f.Job))); j != nil && !j.Ended() {
+	if j := jobs.Get(t.records, "id", key(string(f.Job))); j != nil && !j.Ended() {
 		t.endJob(j, Canceled, "its rule no longer needs it", at)
 	}
 	if version := t.view().VersionOf(f); version != nil && !t.view().isAdopted(version) {
@@ -257,10 +263,10 @@ func (t *tx) ruleLostFile(id RuleID, size int64) {
 // leaveRules is called before an item is removed. Its versions go, unless a copy of it can take them: some programs rename a file by
 // copying and deleting it. It reports whether the item is itself a version, which can be made again.
 func (t *tx) leaveRules(m *Media, at time.Time) (isVersion bool) {
-	if ruleFiles.len(t.records) == 0 {
+	if ruleFiles.Len(t.records) == 0 {
 		return false
 	}
-	if f := ruleFiles.get(t.records, "version", m.ID.indexKey()); f != nil {
+	if f := ruleFiles.Get(t.records, "version", m.ID.indexKey()); f != nil {
 		isVersion = t.view().VersionOf(f) != nil && !t.view().isAdopted(m)
 		ruleFiles.drop(t, f)
 		t.ruleLostFile(f.Rule, f.Size)
@@ -329,7 +335,7 @@ func (t *tx) giveRuleFiles(m *Media) {
 func (t *tx) eraseRules(user UserID, limit int) {
 	for _, r := range slices.Collect(t.view().RulesOf(user)) {
 		dropWithPrefix(t, limit, &ruleFiles, "rule", key(string(r.ID)))
-		if ruleFiles.get(t.records, "rule", key(string(r.ID))) == nil {
+		if ruleFiles.Get(t.records, "rule", key(string(r.ID))) == nil {
 			conversionRules.drop(t, r)
 		}
 	}
@@ -345,45 +351,45 @@ func (v *View) VersionOf(f *RuleFile) *Media {
 
 // IsRuleVersion reports whether a rule has made an item as a version of another.
 func (v *View) IsRuleVersion(m *Media) bool {
-	f := ruleFiles.get(v.records, "version", m.ID.indexKey())
+	f := ruleFiles.Get(v.records, "version", m.ID.indexKey())
 	return f != nil && v.VersionOf(f) != nil
 }
 
 // RuleFile returns the record of an item for a target.
 func (v *View) RuleFile(id MediaID, target string) (RuleFile, bool) {
-	return deref(ruleFiles.get(v.records, "id", key(string(id), target)))
+	return deref(ruleFiles.Get(v.records, "id", key(string(id), target)))
 }
 
 // RuleFilesOf yields the records of an item.
 func (v *View) RuleFilesOf(id MediaID) iter.Seq[*RuleFile] {
-	return ruleFiles.each(v.records, "id", key(string(id)))
+	return ruleFiles.Each(v.records, "id", key(string(id)))
 }
 
 // RuleFilesOfVersion yields the record that has an item as its version, if there is one.
 func (v *View) RuleFilesOfVersion(id MediaID) iter.Seq[*RuleFile] {
-	return ruleFiles.each(v.records, "version", key(string(id)))
+	return ruleFiles.Each(v.records, "version", key(string(id)))
 }
 
 // RuleFilesIn yields the records of a rule in a state, oldest first.
 func (v *View) RuleFilesIn(rule RuleID, s RuleFileState) iter.Seq[*RuleFile] {
-	return ruleFiles.each(v.records, "rule", key(string(rule), string(s)))
+	return ruleFiles.Each(v.records, "rule", key(string(rule), string(s)))
 }
 
 // RuleFilesAfter yields all records of a rule that follow one of them. With nil, it starts at the first.
 func (v *View) RuleFilesAfter(rule RuleID, last *RuleFile) iter.Seq[*RuleFile] {
 	from := ""
 	if last != nil && last.Rule == rule {
-		from = prefixEnd(ruleFiles.keyIn("rule", last))
+		from = memdb.PrefixEnd(ruleFiles.Key("rule", last))
 	}
-	return ruleFiles.from(v.records, "rule", key(string(rule)), cmp.Or(from, key(string(rule))))
+	return ruleFiles.From(v.records, "rule", key(string(rule)), cmp.Or(from, key(string(rule))))
 }
 
 // CountRuleFiles returns the number of a rule's records in a state.
 func (v *View) CountRuleFiles(rule RuleID, s RuleFileState) int {
-	return ruleFiles.count(v.records, "state", key(string(rule), string(s)))
+	return ruleFiles.Count(v.records, "state", key(string(rule), string(s)))
 }
 
 // RuleBytes returns the size of a rule's versions.
 func (v *View) RuleBytes(rule RuleID) int64 {
-	return ruleFiles.sum(v.records, "bytes", key(string(rule)))
+	return ruleFiles.Sum(v.records, "bytes", key(string(rule)))
 }

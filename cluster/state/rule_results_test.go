@@ -226,7 +226,7 @@ func TestRuleNeverTakesItsVersionInThePlaceOfTheOriginal(t *testing.T) {
 			st.ok(RemoveMedia{ID: "m1", Owner: "u1", At: now})
 		}
 		st.refused(ruleJob("j2", id), Conflict)
-		for gone := range removals.each(st.s.View().records, "id", "") {
+		for gone := range removals.Each(st.s.View().records, "id", "") {
 			if gone.Media == id {
 				t.Errorf("%s was removed", id)
 			}

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"malla/cluster/memdb"
 )
 
 // A SecretPhase is a phase in the rotation of the mesh secret.
@@ -44,8 +46,11 @@ type OldSessions struct {
 	Until  time.Time `json:"until"`  // when they expire
 }
 
-var rotations = table[Rotation]{name: "rotations", indexes: map[string]index[Rotation]{
-	"id": {true, func(*Rotation) string { return key("mesh") }},
+var rotations = table[Rotation]{Table: memdb.Table[Rotation]{
+	Name: "rotations",
+	Indexes: memdb.Indexes[Rotation]{
+		"id": memdb.Unique(func(*Rotation) string { return key("mesh") }),
+	},
 }}
 
 var errRotating = Errorf(Busy, "the mesh is replacing its secret and accepts no new nodes until it is done (malla secret status)")
@@ -84,7 +89,7 @@ func (c BeginRotation) apply(t *tx) (string, error) {
 	if old.Phase == SecretSwitching {
 		return "", Errorf(Conflict, "the mesh is switching to another secret already: wait until it is done")
 	}
-	for n := range nodes.each(t.records, "name", "") {
+	for n := range nodes.Each(t.records, "name", "") {
 		if len(n.Key) == 0 && !slices.Contains(c.Without, n.ID) {
 			return "", Errorf(Conflict, "node %s runs a version that does not support secret rotation: upgrade it first", n.Name)
 		}
@@ -128,7 +133,7 @@ func (c AdvanceRotation) apply(t *tx) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if nodes.get(t.records, "id", key(string(c.Node))) == nil {
+	if nodes.Get(t.records, "id", key(string(c.Node))) == nil {
 		return "", Errorf(NotFound, "no such node")
 	}
 	switch {
@@ -222,14 +227,14 @@ func appendUnique(ids []NodeID, id NodeID) []NodeID {
 // Rotation returns the current or last rotation, or the zero value if there never was one. A
 // rotation counts as aborted if no remaining node has the next secret, as after restoring a backup.
 func (v *View) Rotation() Rotation {
-	r, _ := deref(rotations.get(v.records, "id", key("mesh")))
+	r, _ := deref(rotations.Get(v.records, "id", key("mesh")))
 	if r.Phase != SecretStable && !slices.ContainsFunc(r.Holders(), v.has) {
 		r.Phase, r.Next, r.Canceled = SecretStable, "", "no node that has the next secret is left: rotate again"
 	}
 	return r
 }
 
-func (v *View) has(id NodeID) bool { return nodes.get(v.records, "id", key(string(id))) != nil }
+func (v *View) has(id NodeID) bool { return nodes.Get(v.records, "id", key(string(id))) != nil }
 
 // Holders returns the nodes that have the next secret.
 func (r Rotation) Holders() []NodeID { return appendUnique(slices.Clone(r.Prepared), r.By) }
@@ -238,7 +243,7 @@ func (r Rotation) Holders() []NodeID { return appendUnique(slices.Clone(r.Prepar
 // are neither in done nor excused.
 func (v *View) Awaited(r Rotation, done []NodeID) []string {
 	var names []string
-	for n := range nodes.each(v.records, "name", "") {
+	for n := range nodes.Each(v.records, "name", "") {
 		if !slices.Contains(done, n.ID) && !slices.Contains(r.Without, n.ID) {
 			names = append(names, n.Name)
 		}

@@ -1,6 +1,10 @@
 package state
 
-import "time"
+import (
+	"time"
+
+	"malla/cluster/memdb"
+)
 
 // SessionLevel is the first format level at which sessions are listed and can be ended
 // individually.
@@ -27,10 +31,13 @@ type Session struct {
 	Goes    time.Time `json:"goes"` // when its last token expires
 }
 
-var sessions = table[Session]{name: "sessions", indexes: map[string]index[Session]{
-	"id":   {true, func(s *Session) string { return key(string(s.ID)) }},
-	"user": {false, func(s *Session) string { return key(string(s.User), uint64(s.SeenAt.UnixNano())) }},
-	"goes": {false, func(s *Session) string { return key(uint64(s.Goes.Unix())) }},
+var sessions = table[Session]{Table: memdb.Table[Session]{
+	Name: "sessions",
+	Indexes: memdb.Indexes[Session]{
+		"id":   memdb.Unique(func(s *Session) string { return key(string(s.ID)) }),
+		"user": memdb.Sorted(func(s *Session) string { return key(string(s.User), uint64(s.SeenAt.UnixNano())) }),
+		"goes": memdb.Sorted(func(s *Session) string { return key(uint64(s.Goes.Unix())) }),
+	},
 }}
 
 // NoteUses records the use of sessions and API tokens. It ignores those that have ended in the
@@ -47,7 +54,7 @@ func (c NoteUses) apply(t *tx) (string, error) {
 		t.noteSession(s)
 	}
 	for id, at := range c.Tokens {
-		if old := tokens.get(t.records, "id", key(string(id))); old != nil && at.After(old.UsedAt) {
+		if old := tokens.Get(t.records, "id", key(string(id))); old != nil && at.After(old.UsedAt) {
 			x := *old
 			x.UsedAt = at
 			tokens.put(t, &x)
@@ -57,11 +64,11 @@ func (c NoteUses) apply(t *tx) (string, error) {
 }
 
 func (t *tx) noteSession(s Session) {
-	u := users.get(t.records, "id", key(string(s.User)))
+	u := users.Get(t.records, "id", key(string(s.User)))
 	if u == nil || !u.Active() || u.Session != s.Number {
 		return
 	}
-	if old := sessions.get(t.records, "id", key(string(s.ID))); old != nil {
+	if old := sessions.Get(t.records, "id", key(string(s.ID))); old != nil {
 		if old.User != s.User || !old.EndedAt.IsZero() || !s.SeenAt.After(old.SeenAt) {
 			return
 		}
@@ -69,7 +76,7 @@ func (t *tx) noteSession(s Session) {
 	}
 	sessions.put(t, &s)
 	var open []*Session
-	for s := range sessions.each(t.records, "user", key(string(s.User))) {
+	for s := range sessions.Each(t.records, "user", key(string(s.User))) {
 		if s.EndedAt.IsZero() {
 			open = append(open, s)
 		}
@@ -91,7 +98,7 @@ func (EndSession) level() int { return SessionLevel }
 
 func (c EndSession) apply(t *tx) (string, error) {
 	s := Session{ID: c.ID, User: c.User, BeganAt: c.At, SeenAt: c.At}
-	if old := sessions.get(t.records, "id", key(string(c.ID))); old != nil {
+	if old := sessions.Get(t.records, "id", key(string(c.ID))); old != nil {
 		if old.User != c.User {
 			return "", Errorf(NotFound, "no such session")
 		}
@@ -104,13 +111,13 @@ func (c EndSession) apply(t *tx) (string, error) {
 
 // Session returns the session with the given ID, if it was recorded.
 func (v *View) Session(id SessionID) (Session, bool) {
-	return deref(sessions.get(v.records, "id", key(string(id))))
+	return deref(sessions.Get(v.records, "id", key(string(id))))
 }
 
 // SessionsOf yields a user's active sessions, most recently used first.
 func (v *View) SessionsOf(u User, now time.Time) func(yield func(*Session) bool) {
 	return func(yield func(*Session) bool) {
-		for s := range sessions.eachBackward(v.records, "user", key(string(u.ID))) {
+		for s := range sessions.EachBackward(v.records, "user", key(string(u.ID))) {
 			if s.EndedAt.IsZero() && s.Number == u.Session && now.Before(s.Goes) && !yield(s) {
 				return
 			}

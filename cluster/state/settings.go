@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 	"unicode"
+
+	"malla/cluster/memdb"
 )
 
 // SettingsLevel is the first format level with mesh-wide settings.
@@ -54,8 +56,11 @@ type Settings struct {
 	ChangedAt time.Time `json:"changed_at"`
 }
 
-var settings = table[Settings]{name: "settings", indexes: map[string]index[Settings]{
-	"id": {true, func(*Settings) string { return key("mesh") }},
+var settings = table[Settings]{Table: memdb.Table[Settings]{
+	Name: "settings",
+	Indexes: memdb.Indexes[Settings]{
+		"id": memdb.Unique(func(*Settings) string { return key("mesh") }),
+	},
 }}
 
 // The usual values of CutOff. There is no flag for it.
@@ -145,7 +150,7 @@ func (c SetSettings) apply(t *tx) (string, error) {
 	if err := c.Settings.Check(); err != nil {
 		return "", err
 	}
-	old := cmp.Or(settings.get(t.records, "id", key("mesh")), &Settings{})
+	old := cmp.Or(settings.Get(t.records, "id", key("mesh")), &Settings{})
 	if old.Changed != c.Before {
 		return "", Errorf(Stale, "somebody else has just changed the settings: review them and try again")
 	}
@@ -163,7 +168,7 @@ func (c SetSettings) apply(t *tx) (string, error) {
 // Settings returns the mesh settings, or false if none have been committed, for example while a
 // node runs an older version. Each node then uses its flags.
 func (v *View) Settings() (Settings, bool) {
-	return deref(settings.get(v.records, "id", key("mesh")))
+	return deref(settings.Get(v.records, "id", key("mesh")))
 }
 
 // OfflineMode reports whether nodes keep working without a majority. A mesh at OfflineLevel has no
@@ -191,7 +196,7 @@ func (v *View) MayHoldUploads(node NodeID) bool {
 // expectsOutages reports whether a mesh has several zones and a long cut-off.
 func (v *View) expectsOutages(s Settings) bool {
 	zones := map[string]bool{}
-	for n := range nodes.each(v.records, "id", "") {
+	for n := range nodes.Each(v.records, "id", "") {
 		zones[n.Zone] = true
 	}
 	return len(zones) > 1 && (s.CutOff == 0 || s.CutOff >= time.Hour)

@@ -124,7 +124,7 @@ func (v *View) sharedSongs(g *Grant) iter.Seq[*Media] {
 		seen[m.ID] = true
 	}
 	for _, s := range g.Album.Songs {
-		if m := media.get(v.records, "id", key(string(s.ID))); m != nil {
+		if m := media.Get(v.records, "id", key(string(s.ID))); m != nil {
 			add(m)
 			for _, track := range v.records.cueTracksOf(m) {
 				add(track)
@@ -199,20 +199,20 @@ func (c ShareSongs) apply(t *tx) (string, error) {
 		return c.Ref
 	}
 	if c.Link != "" {
-		if s, ok := deref(shares.get(t.records, "id", key(string(c.Link)))); ok && s.Owner == c.Owner && s.Scope == OneAlbum && s.Ref == c.Ref {
+		if s, ok := deref(shares.Get(t.records, "id", key(string(c.Link)))); ok && s.Owner == c.Owner && s.Scope == OneAlbum && s.Ref == c.Ref {
 			s.Ref, s.Album = ref(s.Album), t.withSongs(s.Album, c.Add)
 			shares.put(t, &s)
 		}
 		return "", nil
 	}
-	old := grants.get(t.records, "id", (&Grant{Owner: c.Owner, To: c.To, Scope: OneAlbum, Ref: c.Ref}).ID())
+	old := grants.Get(t.records, "id", (&Grant{Owner: c.Owner, To: c.To, Scope: OneAlbum, Ref: c.Ref}).ID())
 	if old == nil {
 		return "", nil
 	}
 	g := *old
 	g.Ref, g.Album = ref(g.Album), t.withSongs(g.Album, c.Add)
 	grants.drop(t, old)
-	if there := grants.get(t.records, "id", g.ID()); there != nil && there.Album != nil {
+	if there := grants.Get(t.records, "id", g.ID()); there != nil && there.Album != nil {
 		g.Album = t.withSongs(there.Album, *g.Album)
 	}
 	grants.put(t, &g)
@@ -276,7 +276,7 @@ func (t *tx) withSongs(old *SharedAlbum, add SharedAlbum) *SharedAlbum {
 	songs = slices.CompactFunc(songs, func(a, b SharedSong) bool { return a.ID == b.ID })
 	exists, inUse := map[MediaID]bool{}, map[FolderID]bool{}
 	for _, s := range songs {
-		if id := key(string(s.ID)); media.get(t.records, "id", id) != nil || trash.get(t.records, "id", id) != nil {
+		if id := key(string(s.ID)); media.Get(t.records, "id", id) != nil || trash.Get(t.records, "id", id) != nil {
 			exists[s.ID], inUse[s.Folder] = true, true
 		}
 	}

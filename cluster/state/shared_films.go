@@ -29,18 +29,18 @@ func (t *tx) passShares(from, to *Media) {
 		return
 	}
 	id := from.ID.indexKey()
-	for _, old := range collect(shares.each(t.records, "media", id)) {
+	for _, old := range collect(shares.Each(t.records, "media", id)) {
 		s := *old
 		s.Media, s.First = to.ID, cmp.Or(s.First, from.ID)
 		if s.AnyVersion && s.Owner == to.Owner && (to.Original == from.ID || to.Original == s.First || to.isReleasedSince(s.CreatedAt)) {
 			shares.put(t, &s)
 		}
 	}
-	for _, old := range collect(grants.each(t.records, "of", key(string(OneItem))+id)) {
+	for _, old := range collect(grants.Each(t.records, "of", key(string(OneItem))+id)) {
 		g := *old
 		g.Ref, g.First = string(to.ID), cmp.Or(g.First, from.ID)
 		suits := to.Original == from.ID || to.Original == g.First || to.isReleasedSince(g.CreatedAt) && !t.view().isChild(g.To)
-		if g.AnyVersion && g.Owner == to.Owner && suits && grants.get(t.records, "id", g.ID()) == nil {
+		if g.AnyVersion && g.Owner == to.Owner && suits && grants.Get(t.records, "id", g.ID()) == nil {
 			grants.drop(t, old)
 			grants.put(t, &g)
 		}
@@ -109,13 +109,13 @@ func (t *tx) takeSharesBack(m *Media) {
 	if m.MissingAt != 0 {
 		return
 	}
-	for _, old := range collect(shares.each(t.records, "first", m.ID.indexKey())) {
+	for _, old := range collect(shares.Each(t.records, "first", m.ID.indexKey())) {
 		if s := *old; s.Owner == m.Owner {
 			s.Media, s.First = m.ID, ""
 			shares.put(t, &s)
 		}
 	}
-	for _, old := range collect(grants.each(t.records, "first", m.ID.indexKey())) {
+	for _, old := range collect(grants.Each(t.records, "first", m.ID.indexKey())) {
 		g := *old
 		g.Ref, g.First = string(m.ID), ""
 		grants.drop(t, old)

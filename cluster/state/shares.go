@@ -1,6 +1,10 @@
 package state
 
-import "time"
+import (
+	"time"
+
+	"malla/cluster/memdb"
+)
 
 // ShareID is the hash of a link's token, in hex. Only the link itself contains the token, so the
 // state, snapshots and backups do not give access.
@@ -32,24 +36,28 @@ type Share struct {
 	Coming []InboxUpload `json:"coming,omitempty"` // uploads to the inbox in progress
 }
 
-var shares = table[Share]{name: "shares", indexes: map[string]index[Share]{
-	"id": {true, func(s *Share) string { return key(string(s.ID)) }},
-	"media": {false, func(s *Share) string {
-		if s.Media == "" {
-			return ""
-		}
-		return key(string(s.Media), uint64(s.CreatedAt.UnixNano()))
-	}},
-	"first": {false, func(s *Share) string { return s.First.indexKey() }},
-	"owner": {false, func(s *Share) string { return key(string(s.Owner), uint64(s.CreatedAt.UnixNano())) }},
-	"expires": {false, func(s *Share) string {
-		if s.ExpiresAt.IsZero() {
-			return ""
-		}
-		return key(uint64(s.ExpiresAt.Unix()))
-	}},
-}, counts: map[string]func(*Share) string{
-	"owner": func(s *Share) string { return key(string(s.Owner)) },
+var shares = table[Share]{Table: memdb.Table[Share]{
+	Name: "shares",
+	Indexes: memdb.Indexes[Share]{
+		"id": memdb.Unique(func(s *Share) string { return key(string(s.ID)) }),
+		"media": memdb.Sorted(func(s *Share) string {
+			if s.Media == "" {
+				return ""
+			}
+			return key(string(s.Media), uint64(s.CreatedAt.UnixNano()))
+		}),
+		"first": memdb.Sorted(func(s *Share) string { return s.First.indexKey() }),
+		"owner": memdb.Sorted(func(s *Share) string { return key(string(s.Owner), uint64(s.CreatedAt.UnixNano())) }),
+		"expires": memdb.Sorted(func(s *Share) string {
+			if s.ExpiresAt.IsZero() {
+				return ""
+			}
+			return key(uint64(s.ExpiresAt.Unix()))
+		}),
+	},
+	Counts: map[string]func(*Share) string{
+		"owner": func(s *Share) string { return key(string(s.Owner)) },
+	},
 }}
 
 // AddShare creates a public link to the owner's item, valid for between one minute and
@@ -83,7 +91,7 @@ type RemoveShare struct {
 }
 
 func (c RemoveShare) apply(t *tx) (string, error) {
-	s := shares.get(t.records, "id", key(string(c.ID)))
+	s := shares.Get(t.records, "id", key(string(c.ID)))
 	if s == nil || s.Owner != c.Owner {
 		return "", Errorf(NotFound, "no such share")
 	}
@@ -93,5 +101,5 @@ func (c RemoveShare) apply(t *tx) (string, error) {
 
 // SharesOf yields the owner's links, including expired ones.
 func (v *View) SharesOf(owner UserID) func(yield func(*Share) bool) {
-	return shares.each(v.records, "owner", key(string(owner)))
+	return shares.Each(v.records, "owner", key(string(owner)))
 }

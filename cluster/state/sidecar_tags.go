@@ -19,7 +19,7 @@ func (SetSidecarTags) level() int { return AgeLevel }
 
 func (c SetSidecarTags) apply(t *tx) (string, error) {
 	for _, f := range c.Files {
-		old := sidecars.get(t.records, "id", key(string(f.ID)))
+		old := sidecars.Get(t.records, "id", key(string(f.ID)))
 		if old == nil || old.Content.Blob.Ref != f.Blob {
 			continue
 		}

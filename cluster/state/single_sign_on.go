@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 	"unicode"
+
+	"malla/cluster/memdb"
 )
 
 // A Provider configures single sign-on with OpenID Connect.
@@ -63,9 +65,12 @@ type Identity struct {
 	At      time.Time `json:"at"`
 }
 
-var identities = table[Identity]{name: "identities", indexes: map[string]index[Identity]{
-	"id":   {true, func(x *Identity) string { return key(x.Issuer, x.Subject) }},
-	"user": {false, func(x *Identity) string { return key(string(x.User), x.Issuer) }},
+var identities = table[Identity]{Table: memdb.Table[Identity]{
+	Name: "identities",
+	Indexes: memdb.Indexes[Identity]{
+		"id":   memdb.Unique(func(x *Identity) string { return key(x.Issuer, x.Subject) }),
+		"user": memdb.Sorted(func(x *Identity) string { return key(string(x.User), x.Issuer) }),
+	},
 }}
 
 // Connect links an identity to a user. It fails with Conflict if the identity is already linked, or
@@ -90,13 +95,13 @@ func (t *tx) connect(x Identity) (string, error) {
 	if len(x.Subject) > 255 || strings.ContainsFunc(x.Subject, unicode.IsControl) { // OpenID Connect Core 1.0, section 2
 		return "", Errorf(Invalid, "the single sign-on provider sent an invalid subject (user id)")
 	}
-	if old := identities.get(t.records, "id", key(x.Issuer, x.Subject)); old != nil {
+	if old := identities.Get(t.records, "id", key(x.Issuer, x.Subject)); old != nil {
 		if _, err := t.account(old.User); err == nil {
 			return "", Errorf(Conflict, "that single sign-on account is already connected to a user")
 		}
 		identities.drop(t, old) // of a deleted user
 	}
-	for range identities.each(t.records, "user", key(string(x.User), x.Issuer)) {
+	for range identities.Each(t.records, "user", key(string(x.User), x.Issuer)) {
 		return "", Errorf(Conflict, "you are already connected to another account at this provider: disconnect it first")
 	}
 	identities.put(t, &x)
@@ -118,7 +123,7 @@ func (c Disconnect) apply(t *tx) (string, error) {
 	if u.Password == "" {
 		return "", Errorf(Conflict, "you have no password to sign in with: ask an administrator for a link to set one")
 	}
-	for _, x := range collect(identities.each(t.records, "user", key(string(c.User)))) {
+	for _, x := range collect(identities.Each(t.records, "user", key(string(c.User)))) {
 		identities.drop(t, x)
 	}
 	return string(u.ID), nil
@@ -148,7 +153,7 @@ func (c JoinBy) apply(t *tx) (string, error) {
 		}
 	}
 	wish := c.MakeUser.Name
-	for n := 2; users.get(t.records, "name", key(strings.ToLower(c.MakeUser.Name))) != nil; n++ {
+	for n := 2; users.Get(t.records, "name", key(strings.ToLower(c.MakeUser.Name))) != nil; n++ {
 		number := strconv.Itoa(n)
 		c.MakeUser.Name = wish[:min(len(wish), maxUserName-len(number))] + number
 	}
@@ -176,7 +181,7 @@ type FollowClaim struct {
 func (FollowClaim) level() int { return SettingsLevel }
 
 func (c FollowClaim) apply(t *tx) (string, error) {
-	old := identities.get(t.records, "id", key(c.Issuer, c.Subject))
+	old := identities.Get(t.records, "id", key(c.Issuer, c.Subject))
 	if old == nil {
 		return "", Errorf(NotFound, "that single sign-on account is not connected to a user")
 	}
@@ -207,12 +212,12 @@ func (x Identity) ClaimChangesRole(u User, admin bool) bool { return x.follows(&
 
 // Identity returns the identity with the given issuer and subject.
 func (v *View) Identity(issuer, subject string) (Identity, bool) {
-	return deref(identities.get(v.records, "id", key(issuer, subject)))
+	return deref(identities.Get(v.records, "id", key(issuer, subject)))
 }
 
 // Connected reports whether user has an identity at issuer. An empty issuer matches any.
 func (v *View) Connected(user UserID, issuer string) bool {
-	for x := range identities.each(v.records, "user", key(string(user))) {
+	for x := range identities.Each(v.records, "user", key(string(user))) {
 		if issuer == "" || x.Issuer == issuer {
 			return true
 		}

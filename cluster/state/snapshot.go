@@ -57,7 +57,7 @@ type anyTable interface {
 	same(old *records, rec any, raw []byte) bool
 	revise(r *records, index uint64) tableDiff
 	tableName() string
-	len(r *records) int
+	size(r *records) int // number of records
 }
 
 // tables lists all tables in snapshot order, indexed by the format level that introduced them.
@@ -71,13 +71,15 @@ var tables = [][]anyTable{
 	9: {&tempFiles, &works, &keptRatings, &preferences, &presets, &keyedJobs, &conversionRules, &ruleFiles, &webhooks, &deliveries},
 }
 
-func (tb *table[T]) tableName() string { return tb.name }
+func (tb *table[T]) tableName() string { return tb.Name }
 
-func (tb *table[T]) len(r *records) int { return tb.rows(r).len(0) }
+func (tb *table[T]) create(r *records) { tb.Create(r) }
+
+func (tb *table[T]) size(r *records) int { return tb.Len(r) }
 
 func (tb *table[T]) write(r *records, enc *json.Encoder) error {
-	for rec := range tb.each(r, "id", "") {
-		if err := enc.Encode(snapshotLine[T]{tb.name, rec}); err != nil {
+	for rec := range tb.Each(r, "id", "") {
+		if err := enc.Encode(snapshotLine[T]{tb.Name, rec}); err != nil {
 			return err
 		}
 	}

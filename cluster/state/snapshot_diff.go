@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+
+	"malla/cluster/memdb"
 )
 
 // A node that catches up from a snapshot already has most of its records, so only the differences
@@ -41,14 +43,14 @@ type typedDiff[T any] struct {
 }
 
 func (tb *table[T]) revise(r *records, index uint64) tableDiff {
-	v := &typedDiff[T]{tb: tb, r: r, index: index, old: tb.seek(r, "id", "")}
+	v := &typedDiff[T]{tb: tb, r: r, index: index, old: tb.Seek(r, "id", "")}
 	v.next = v.old()
 	return v
 }
 
 // same reports whether old has a record that encodes exactly to raw.
 func (tb *table[T]) same(old *records, rec any, raw []byte) bool {
-	was := tb.get(old, "id", tb.keyIn("id", &rec.(*row[T]).rec))
+	was := tb.Get(old, "id", tb.Key("id", &rec.(*memdb.Unpacked[T]).Record))
 	if was == nil {
 		return false
 	}
@@ -57,18 +59,18 @@ func (tb *table[T]) same(old *records, rec any, raw []byte) bool {
 }
 
 func (v *typedDiff[T]) pass(read any, same bool) error {
-	rec := &read.(*row[T]).rec
-	id := v.tb.keyIn("id", rec)
-	for v.next != nil && v.tb.keyIn("id", v.next) < id {
+	rec := &read.(*memdb.Unpacked[T]).Record
+	id := v.tb.Key("id", rec)
+	for v.next != nil && v.tb.Key("id", v.next) < id {
 		v.skip()
 	}
-	if found := v.next != nil && v.tb.keyIn("id", v.next) == id; found && same {
+	if found := v.next != nil && v.tb.Key("id", v.next) == id; found && same {
 		v.next = v.old()
 		return nil
 	} else if found {
 		v.skip()
 	}
-	if v.in = append(v.in, rec); v.tb.shouldPack == nil && min(len(v.in), len(v.out)) > maxReplaced {
+	if v.in = append(v.in, rec); v.tb.ShouldPack == nil && min(len(v.in), len(v.out)) > maxReplaced {
 		return ErrNeedsEmptyState
 	}
 	return nil
@@ -76,7 +78,7 @@ func (v *typedDiff[T]) pass(read any, same bool) error {
 
 // skip marks the next old record for removal.
 func (v *typedDiff[T]) skip() {
-	v.out = append(v.out, v.tb.keyIn("id", v.next))
+	v.out = append(v.out, v.tb.Key("id", v.next))
 	v.next = v.old()
 }
 
@@ -85,7 +87,7 @@ func (v *typedDiff[T]) removeOld() {
 		v.skip()
 	}
 	for _, id := range v.out {
-		v.tb.change(v.r, v.index, id, nil)
+		v.tb.remove(v.r, v.index, id)
 	}
 }
 

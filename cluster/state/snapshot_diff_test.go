@@ -4,35 +4,42 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"runtime"
 	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"malla/cluster/memdb"
 )
 
 // found is all that can be found in a state, and by what.
 func found(s *State) string {
 	var all strings.Builder
-	r := s.View().records
-	for _, table := range slices.Sorted(maps.Keys(r.rows)) {
-		rows := r.rows[table]
-		for _, index := range slices.Sorted(maps.Keys(rows.indexNumbers)) {
-			place := rows.indexNumbers[index]
-			rows.ascend(place, "", "", func(x *rowHandle) bool {
-				fmt.Fprintf(&all, "%s by %s: %q\n", table, index, x.key(place))
-				return true
-			})
-		}
-		for _, count := range slices.Sorted(maps.Keys(rows.store.(trees).counters)) {
-			rows.counts(count, "", func(k string, n int64) bool {
-				fmt.Fprintf(&all, "%s counted by %s: %q %d\n", table, count, k, n)
-				return true
-			})
+	for _, tb := range slices.Concat(tables...) {
+		if tb, indexed := tb.(interface{ list(*records, io.Writer) }); indexed {
+			tb.list(s.View().records, &all)
 		}
 	}
 	return all.String()
+}
+
+// list writes the keys of all indexes, and all counters.
+func (tb *table[T]) list(r *records, to io.Writer) {
+	for _, index := range slices.Sorted(maps.Keys(tb.Indexes)) {
+		tb.Walk(r, memdb.Range[T]{Index: index}, "", func(k string, _ *T) bool {
+			fmt.Fprintf(to, "%s by %s: %q\n", tb.Name, index, k)
+			return true
+		})
+	}
+	for _, count := range slices.Concat(slices.Sorted(maps.Keys(tb.Counts)), slices.Sorted(maps.Keys(tb.Sums))) {
+		tb.EachCount(r, count, "", func(k string, n int64) bool {
+			fmt.Fprintf(to, "%s counted by %s: %q %d\n", tb.Name, count, k, n)
+			return true
+		})
+	}
 }
 
 func written(t *testing.T, s *Snapshot) []byte {

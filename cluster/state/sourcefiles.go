@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"malla/blobs"
+	"malla/cluster/memdb"
 )
 
 // A SourceFile is a file in a served folder that has no item of its own, and is not imported while
@@ -18,9 +19,12 @@ type SourceFile struct {
 	Item   MediaID   `json:"item"`
 }
 
-var sourceFiles = table[SourceFile]{name: "source_files", indexes: map[string]index[SourceFile]{
-	"id":   {true, func(f *SourceFile) string { return key(string(f.Source), f.In) }},
-	"item": {false, func(f *SourceFile) string { return key(string(f.Item)) }},
+var sourceFiles = table[SourceFile]{Table: memdb.Table[SourceFile]{
+	Name: "source_files",
+	Indexes: memdb.Indexes[SourceFile]{
+		"id":   memdb.Unique(func(f *SourceFile) string { return key(string(f.Source), f.In) }),
+		"item": memdb.Sorted(func(f *SourceFile) string { return key(string(f.Item)) }),
+	},
 }}
 
 // sourceFile returns a SourceFile that attributes m's served file to item.
@@ -37,7 +41,7 @@ func (t *tx) sourceItem(c AddMedia) (item MediaID, known bool) {
 	if m := t.itemAt(c.Source, c.In); m != nil {
 		return m.ID, false
 	}
-	f := sourceFiles.get(t.records, "id", key(string(c.Source), c.In))
+	f := sourceFiles.Get(t.records, "id", key(string(c.Source), c.In))
 	if f == nil {
 		return "", false
 	}
@@ -53,7 +57,7 @@ func (t *tx) sourceItem(c AddMedia) (item MediaID, known bool) {
 
 // itemAt returns the item or sidecar file at a path in a served folder, or nil.
 func (r *records) itemAt(source SourceID, in string) *Media {
-	return cmp.Or(media.get(r, "source", key(string(source), in)), sidecars.get(r, "source", key(string(source), in)))
+	return cmp.Or(media.Get(r, "source", key(string(source), in)), sidecars.Get(r, "source", key(string(source), in)))
 }
 
 // releaseSourceFiles updates the served files of an item whose content is replaced. If a user replaced it, the
@@ -70,7 +74,7 @@ func (t *tx) releaseSourceFiles(m *Media, c AddMedia) {
 // ignoreSourceFile records that the item of a served file was deleted or replaced, so that the file is not
 // imported again.
 func (t *tx) ignoreSourceFile(m *Media) {
-	if m.In != "" && m.Within == nil && m.MissingAt == 0 && sources.get(t.records, "id", key(string(m.Source))) != nil {
+	if m.In != "" && m.Within == nil && m.MissingAt == 0 && sources.Get(t.records, "id", key(string(m.Source))) != nil {
 		sourceFiles.put(t, m.sourceFile(m.ID))
 	}
 }
@@ -81,7 +85,7 @@ func (t *tx) relinkSourceFile(m *Media, deleted time.Time) {
 	if m.In == "" || m.MissingAt != 0 {
 		return
 	}
-	f := sourceFiles.get(t.records, "id", key(string(m.Source), m.In))
+	f := sourceFiles.Get(t.records, "id", key(string(m.Source), m.In))
 	if f == nil || f.Item != m.ID {
 		m.MissingAt = deleted.UnixMilli()
 		return
@@ -91,7 +95,7 @@ func (t *tx) relinkSourceFile(m *Media, deleted time.Time) {
 
 // otherSourceFile returns a file with the item's content in another served folder, or nil.
 func (r *records) otherSourceFile(m *Media) *SourceFile {
-	for f := range sourceFiles.each(r, "item", key(string(m.ID))) {
+	for f := range sourceFiles.Each(r, "item", key(string(m.ID))) {
 		if f.Source != m.Source && f.SHA256 == m.Content.Blob.SHA256 {
 			return f
 		}
@@ -160,21 +164,21 @@ func (t *tx) releaseTrashed(old *Trashed, s *Source) {
 
 // forgetFiles removes the SourceFiles of an item, so that the next scan treats them as new.
 func (t *tx) forgetFiles(item MediaID) {
-	for _, f := range collect(sourceFiles.each(t.records, "item", key(string(item)))) {
+	for _, f := range collect(sourceFiles.Each(t.records, "item", key(string(item)))) {
 		sourceFiles.drop(t, f)
 	}
 }
 
 // dropFile removes a SourceFile.
 func (t *tx) dropFile(source SourceID, in string) {
-	if f := sourceFiles.get(t.records, "id", key(string(source), in)); f != nil {
+	if f := sourceFiles.Get(t.records, "id", key(string(source), in)); f != nil {
 		sourceFiles.drop(t, f)
 	}
 }
 
 // dropFiles removes at most limit SourceFiles of a served folder, and returns how many.
 func (t *tx) dropFiles(source SourceID, limit int) int {
-	all := first(limit, sourceFiles.each(t.records, "id", key(string(source))), always[SourceFile])
+	all := first(limit, sourceFiles.Each(t.records, "id", key(string(source))), always[SourceFile])
 	for _, f := range all {
 		sourceFiles.drop(t, f)
 	}
@@ -184,7 +188,7 @@ func (t *tx) dropFiles(source SourceID, limit int) int {
 // sharedItem returns the item of another served folder that has the content of f, or nil.
 func (r *records) sharedItem(f *SourceFile) (m *Media, trashed *Trashed) {
 	m = r.file(f.Item)
-	if trashed = trash.get(r, "id", key(string(f.Item))); trashed != nil {
+	if trashed = trash.Get(r, "id", key(string(f.Item))); trashed != nil {
 		m = &trashed.Media
 	}
 	if m == nil || m.Source == "" || m.Source == f.Source || m.Content.Blob.SHA256 != f.SHA256 {
@@ -196,7 +200,7 @@ func (r *records) sharedItem(f *SourceFile) (m *Media, trashed *Trashed) {
 // releaseFiles is like [tx.dropFiles] for a folder that is being removed. The items of other folders
 // keep the copies that only this one asked for, as if they had also been uploaded.
 func (t *tx) releaseFiles(s *Source, limit int) int {
-	all := first(limit, sourceFiles.each(t.records, "id", key(string(s.ID))), always[SourceFile])
+	all := first(limit, sourceFiles.Each(t.records, "id", key(string(s.ID))), always[SourceFile])
 	for _, f := range all {
 		sourceFiles.drop(t, f)
 		old, trashed := t.sharedItem(f)
@@ -227,7 +231,7 @@ type NoteFiles struct {
 func (NoteFiles) level() int { return ArrivalLevel }
 
 func (c NoteFiles) apply(t *tx) (string, error) {
-	if sources.get(t.records, "id", key(string(c.Source))) == nil {
+	if sources.Get(t.records, "id", key(string(c.Source))) == nil {
 		return "", Errorf(NotFound, "no such folder")
 	}
 	for _, in := range c.Gone {
@@ -244,11 +248,11 @@ func (c NoteFiles) apply(t *tx) (string, error) {
 // sourcesOf yields the served folders that have the item's file, or had it before it went missing.
 func (r *records) sourcesOf(m *Media) iter.Seq[*Source] {
 	return func(yield func(*Source) bool) {
-		if s := sources.get(r, "id", key(string(m.Source))); s != nil && !yield(s) || sourceFiles.len(r) == 0 {
+		if s := sources.Get(r, "id", key(string(m.Source))); s != nil && !yield(s) || sourceFiles.Len(r) == 0 {
 			return
 		}
-		for f := range sourceFiles.each(r, "item", key(string(m.ID))) {
-			if s := sources.get(r, "id", key(string(f.Source))); s != nil && f.Source != m.Source && f.SHA256 == m.Content.Blob.SHA256 && !yield(s) {
+		for f := range sourceFiles.Each(r, "item", key(string(m.ID))) {
+			if s := sources.Get(r, "id", key(string(f.Source))); s != nil && f.Source != m.Source && f.SHA256 == m.Content.Blob.SHA256 && !yield(s) {
 				return
 			}
 		}
@@ -263,7 +267,7 @@ func (v *View) SourcesWith(m *Media) iter.Seq[*Source] { return v.records.source
 func (v *View) FilesFrom(id SourceID) func(yield func(*Media) bool) {
 	return func(yield func(*Media) bool) {
 		for _, tb := range []*table[Media]{&media, &sidecars} {
-			for m := range tb.each(v.records, "source", key(string(id))) {
+			for m := range tb.Each(v.records, "source", key(string(id))) {
 				if !yield(m) {
 					return
 				}
@@ -274,7 +278,7 @@ func (v *View) FilesFrom(id SourceID) func(yield func(*Media) bool) {
 
 // SourceFilesOf yields the files of a served folder that have no item of their own.
 func (v *View) SourceFilesOf(id SourceID) func(yield func(*SourceFile) bool) {
-	return sourceFiles.each(v.records, "id", key(string(id)))
+	return sourceFiles.Each(v.records, "id", key(string(id)))
 }
 
 // Needed returns the files that depend on a served folder. The files in alone are stored nowhere

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"malla/blobs"
+	"malla/cluster/memdb"
 )
 
 // SourceID identifies a served folder.
@@ -62,10 +63,13 @@ func (s *Source) Scanning() bool {
 	return s.ScanAsked != 0 || s.ToRead > 0 || s.LookedAt.IsZero() && s.AwayAt.IsZero()
 }
 
-var sources = table[Source]{name: "sources", indexes: map[string]index[Source]{
-	"id":    {true, func(s *Source) string { return key(string(s.ID)) }},
-	"node":  {false, func(s *Source) string { return key(string(s.Node), s.Dir) }},
-	"owner": {false, func(s *Source) string { return key(string(s.Owner)) }},
+var sources = table[Source]{Table: memdb.Table[Source]{
+	Name: "sources",
+	Indexes: memdb.Indexes[Source]{
+		"id":    memdb.Unique(func(s *Source) string { return key(string(s.ID)) }),
+		"node":  memdb.Sorted(func(s *Source) string { return key(string(s.Node), s.Dir) }),
+		"owner": memdb.Sorted(func(s *Source) string { return key(string(s.Owner)) }),
+	},
 }}
 
 // AddSource makes a node serve a folder and returns its ID, or the ID of an identical existing one.
@@ -80,11 +84,11 @@ func (AddSource) level() int { return PlaceLevel }
 func (c AddSource) apply(t *tx) (string, error) {
 	s := c.Source
 	switch {
-	case nodes.get(t.records, "id", key(string(s.Node))) == nil:
+	case nodes.Get(t.records, "id", key(string(s.Node))) == nil:
 		return "", Errorf(NotFound, "no such node")
 	case t.view().IsConvertOnly(s.Node):
 		return "", errServesNoFolders
-	case users.get(t.records, "id", key(string(s.Owner))) == nil:
+	case users.Get(t.records, "id", key(string(s.Owner))) == nil:
 		return "", Errorf(NotFound, "no such user")
 	case s.Dir == "" || len(s.Dir) > maxPathLen:
 		return "", InvalidField("dir", "must be the absolute path of a folder on the node's machine")
@@ -94,7 +98,7 @@ func (c AddSource) apply(t *tx) (string, error) {
 	if err := t.checkCopies(s.Copies); err != nil {
 		return "", err
 	}
-	for other := range sources.each(t.records, "node", key(string(s.Node), s.Dir)) {
+	for other := range sources.Each(t.records, "node", key(string(s.Node), s.Dir)) {
 		if other.Owner == s.Owner && other.As == s.As && other.Copies == s.Copies && other.Follow == s.Follow && t.view().Level() >= ArrivalLevel {
 			return string(other.ID), nil
 		}
@@ -108,7 +112,7 @@ func (c AddSource) apply(t *tx) (string, error) {
 
 // checkNoOverlap returns a Conflict error if dir overlaps a folder that the node already serves.
 func (t *tx) checkNoOverlap(node NodeID, dir string) error {
-	for other := range sources.each(t.records, "node", key(string(node))) {
+	for other := range sources.Each(t.records, "node", key(string(node))) {
 		if isSubdir(other.Dir, dir) || isSubdir(dir, other.Dir) {
 			return Errorf(Conflict, "this node already serves %q", other.Dir)
 		}
@@ -142,13 +146,13 @@ func (c ChangeSource) level() int {
 }
 
 func (c ChangeSource) apply(t *tx) (string, error) {
-	old := sources.get(t.records, "id", key(string(c.ID)))
+	old := sources.Get(t.records, "id", key(string(c.ID)))
 	if old == nil {
 		return "", Errorf(NotFound, "no such folder")
 	}
 	s := *old
 	if c.Node != "" {
-		if nodes.get(t.records, "id", key(string(c.Node))) == nil {
+		if nodes.Get(t.records, "id", key(string(c.Node))) == nil {
 			return "", Errorf(NotFound, "no such node")
 		}
 		if t.view().IsConvertOnly(c.Node) {
@@ -192,13 +196,13 @@ func (t *tx) checkCopiesUnneeded(s *Source) error {
 	}
 	gone := 0
 	for _, tb := range []*table[Media]{&media, &sidecars} {
-		for m := range tb.each(t.records, "source", key(string(s.ID))) {
+		for m := range tb.Each(t.records, "source", key(string(s.ID))) {
 			if m.MissingAt != 0 && !m.Stored && !m.lacksCopies() {
 				gone++
 			}
 		}
 	}
-	for x := range trash.each(t.records, "owner", key(string(s.Owner))) {
+	for x := range trash.Each(t.records, "owner", key(string(s.Owner))) {
 		if x.Media.Source == s.ID && x.Media.MissingAt != 0 && !x.Media.Stored && !x.Media.lacksCopies() {
 			gone++
 		}
@@ -270,7 +274,7 @@ func (c NoteSource) level() int {
 }
 
 func (c NoteSource) apply(t *tx) (string, error) {
-	old := sources.get(t.records, "id", key(string(c.ID)))
+	old := sources.Get(t.records, "id", key(string(c.ID)))
 	if old == nil {
 		return "", Errorf(NotFound, "no such folder")
 	}
@@ -304,13 +308,13 @@ type RemoveSource struct {
 func (RemoveSource) level() int { return PlaceLevel }
 
 func (c RemoveSource) apply(t *tx) (string, error) {
-	s := sources.get(t.records, "id", key(string(c.ID)))
+	s := sources.Get(t.records, "id", key(string(c.ID)))
 	if s == nil {
 		return "", Errorf(NotFound, "no such folder")
 	}
 	left := c.Limit
 	for _, tb := range []*table[Media]{&media, &sidecars} {
-		for _, old := range first(left, tb.each(t.records, "source", key(string(s.ID))), always[Media]) {
+		for _, old := range first(left, tb.Each(t.records, "source", key(string(s.ID))), always[Media]) {
 			left--
 			switch copied := s.Copies > 0 && !old.lacksCopies(); {
 			case t.moveToOtherSource(old, copied):
@@ -324,7 +328,7 @@ func (c RemoveSource) apply(t *tx) (string, error) {
 			}
 		}
 	}
-	for _, x := range collect(trash.each(t.records, "owner", key(string(s.Owner)))) {
+	for _, x := range collect(trash.Each(t.records, "owner", key(string(s.Owner)))) {
 		if x.Media.Source == s.ID {
 			t.releaseTrashed(x, s)
 		}
@@ -354,23 +358,23 @@ func (m *Media) detachFromSource() {
 
 // file returns the item or sidecar file with the given ID, or nil.
 func (r *records) file(id MediaID) *Media {
-	if m := media.get(r, "id", key(string(id))); m != nil {
+	if m := media.Get(r, "id", key(string(id))); m != nil {
 		return m
 	}
-	return sidecars.get(r, "id", key(string(id)))
+	return sidecars.Get(r, "id", key(string(id)))
 }
 
 // Sources yields all served folders, grouped by node.
-func (v *View) Sources() func(yield func(*Source) bool) { return sources.each(v.records, "node", "") }
+func (v *View) Sources() func(yield func(*Source) bool) { return sources.Each(v.records, "node", "") }
 
 // SourcesOf yields the folders that a node serves.
 func (v *View) SourcesOf(node NodeID) func(yield func(*Source) bool) {
-	return sources.each(v.records, "node", key(string(node)))
+	return sources.Each(v.records, "node", key(string(node)))
 }
 
 // Source returns the served folder with the given ID.
 func (v *View) Source(id SourceID) (Source, bool) {
-	return deref(sources.get(v.records, "id", key(string(id))))
+	return deref(sources.Get(v.records, "id", key(string(id))))
 }
 
 // storedCopies returns how many copies of a file's content the mesh keeps, and whether it keeps any.
@@ -398,7 +402,7 @@ func (r *records) storedCopies(m *Media) (all blobs.Copies, kept bool) {
 func (v *View) copiesOf(blob blobs.Ref) (all blobs.Copies, kept bool) {
 	some := false
 	for _, tb := range []*table[Media]{&media, &sidecars} {
-		for m := range tb.each(v.records, "blob", key(blob)) {
+		for m := range tb.Each(v.records, "blob", key(blob)) {
 			some = true
 			switch copies, is := v.records.storedCopies(m); {
 			case is && kept:
@@ -415,7 +419,7 @@ func (v *View) copiesOf(blob blobs.Ref) (all blobs.Copies, kept bool) {
 // such a file in a served folder.
 func (v *View) Origins(manifest blobs.Ref) (blob blobs.Blob, nodes []NodeID) {
 	for _, tb := range []*table[Media]{&media, &sidecars} {
-		for m := range tb.each(v.records, "blob", key(manifest)) {
+		for m := range tb.Each(v.records, "blob", key(manifest)) {
 			blob = m.Content.Blob
 			for s := range v.SourcesWith(m) {
 				if !slices.Contains(nodes, s.Node) {
@@ -438,7 +442,7 @@ func (v *View) InPlace(blob blobs.Ref) bool {
 func (v *View) OnlyInFolders(blob blobs.Ref) bool {
 	some := false
 	for _, tb := range []*table[Media]{&media, &sidecars} {
-		for m := range tb.each(v.records, "blob", key(blob)) {
+		for m := range tb.Each(v.records, "blob", key(blob)) {
 			if some = true; m.storedInMesh() {
 				return false
 			}

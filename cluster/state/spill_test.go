@@ -32,8 +32,14 @@ func TestJobsStayInMemoryWhileTheDiskTakesNone(t *testing.T) {
 		return disk.Keep(text)
 	}, func(err error) { t.Error(err) })
 	l.grow(t, 100, 100)
-	if left := len(l.s.View().records.rows["jobs"].blocks.full); tries < 10 || left > 0 {
-		t.Errorf("after %d tries %d boxes are in memory", tries, left)
+	healthy, blocks := &large{s: New()}, 0
+	healthy.s.Spill(func(text []byte) (io.ReaderAt, error) {
+		blocks++
+		return disk.Keep(text)
+	}, func(err error) { t.Error(err) })
+	healthy.grow(t, 100, 100)
+	if tries < 10 || tries-5 != blocks {
+		t.Errorf("got %d blocks on disk after five failures, want all %d, and at least five", tries-5, blocks)
 	}
 	if !bytes.Equal(written(t, l.s.Snapshot()), written(t, grow(t, 100, 100).s.Snapshot())) {
 		t.Error("other jobs came back")

@@ -31,7 +31,7 @@ func (n NewTask) needsStages() bool {
 // openStage queues the tasks of a job's earliest unfinished stage, and blocks later ones. The assembly
 // waits for all other tasks. Nothing else waits for the audio.
 func (t *tx) openStage(id JobID) {
-	all := collect(tasks.each(t.records, "job", key(string(id))))
+	all := collect(tasks.Each(t.records, "job", key(string(id))))
 	current, unfinished := math.MaxInt, false
 	for _, k := range all {
 		if k.Kind == Assembly || k.State == Finished || k.State == Dropped {
@@ -97,7 +97,7 @@ func (c RefitSegments) apply(t *tx) (string, error) {
 		return "", Errorf(Invalid, "only an assembly can have segments encoded again")
 	}
 	for _, r := range c.Segments {
-		k := tasks.get(t.records, "id", key(string(r.Task)))
+		k := tasks.Get(t.records, "id", key(string(r.Task)))
 		if k == nil || k.Job != old.ID || k.Kind != Segment || k.State != Finished {
 			return "", Errorf(Invalid, "task %s is not a finished segment of this job", r.Task)
 		}

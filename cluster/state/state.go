@@ -55,6 +55,8 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+
+	"malla/cluster/memdb"
 )
 
 // State is this node's copy of the replicated state.
@@ -67,7 +69,7 @@ type State struct {
 
 // New returns an empty state at index 0.
 func New() *State {
-	return &State{view: &View{records: newRecords(newTrees), changed: make(chan struct{}), local: new(localValues)}}
+	return &State{view: &View{records: newRecords(memdb.NewTrees), changed: make(chan struct{}), local: new(localValues)}}
 }
 
 // A Result is the result of a successful command.
@@ -147,14 +149,14 @@ func (s *State) Skip(n uint64) {
 
 // publish makes r the current view, at index. r must not be modified afterwards.
 func (s *State) publish(r *records, index uint64, local *localValues) {
-	r.own = nil
+	r.Freeze()
 	next := &View{records: r, index: index, changed: make(chan struct{}), local: local, sharedAlbums: new(sync.Map)}
 	s.mu.Lock()
 	old := s.view
 	s.view = next
 	s.mu.Unlock()
 	close(old.changed)
-	r.spill()
+	r.Spill()
 }
 
 // View returns the current state.
@@ -210,7 +212,7 @@ func (v *View) Index() uint64 { return v.index }
 func (v *View) Len() int {
 	n := 0
 	for _, tb := range slices.Concat(tables...) {
-		n += tb.len(v.records)
+		n += tb.size(v.records)
 	}
 	return n
 }

@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"testing"
 
+	"malla/cluster/memdb/memdbtest"
 	"malla/cluster/spill"
 	"malla/node/nodetest/suite"
 )
@@ -26,7 +27,7 @@ func newBoth(t *testing.T) *both {
 	t.Cleanup(func() { disk.Close() })
 	b := &both{quick: New(), plain: New()}
 	b.quick.Spill(disk.Keep, func(err error) { t.Error(err) })
-	b.plain.view.records = newRecords(newPlain)
+	b.plain.view.records = newRecords(memdbtest.NewPlain)
 	return b
 }
 

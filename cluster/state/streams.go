@@ -4,9 +4,11 @@ import (
 	"encoding/json"
 	"iter"
 	"math"
+	"slices"
 	"sync"
 	"unique"
 
+	"malla/cluster/memdb"
 	"malla/cluster/quickjson"
 )
 
@@ -111,4 +113,22 @@ func (s *Streams) DecodeQuickly(from *quickjson.Cursor) bool {
 	}
 	*s = StreamsOf(*room...)
 	return true
+}
+
+var streamsCodec = memdb.NewCodec[[]Stream]()
+
+// AppendPacked implements [memdb.Packer].
+func (s *Streams) AppendPacked(to []byte) []byte {
+	room := streamPool.Get().(*[]Stream)
+	defer streamPool.Put(room)
+	*room = slices.AppendSeq((*room)[:0], s.All())
+	return streamsCodec.Append(to, room)
+}
+
+// ReadPacked implements [memdb.Packer].
+func (s *Streams) ReadPacked(from *memdb.PackedReader) {
+	room := streamPool.Get().(*[]Stream)
+	defer streamPool.Put(room)
+	streamsCodec.Read(from, room)
+	*s = StreamsOf(*room...)
 }

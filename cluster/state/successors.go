@@ -12,7 +12,7 @@ func (v *View) sameSlot(m *Media) (all []*Media) {
 		return nil
 	}
 	for _, ref := range v.mergedWith(m.Listing.Work) {
-		for other := range media.each(v.records, "work", ref.indexKey()) {
+		for other := range media.Each(v.records, "work", ref.indexKey()) {
 			if other.ID != m.ID && other.Listing.Slot == m.Listing.Slot {
 				all = append(all, other)
 			}
@@ -106,7 +106,7 @@ func (v *View) itemOrConversion(id MediaID) *Media {
 
 // revise lets change set the edits and the ratings of an item, and stores it if they differ.
 func (t *tx) revise(id MediaID, change func(*Media)) {
-	old := media.get(t.records, "id", key(string(id)))
+	old := media.Get(t.records, "id", key(string(id)))
 	m := *old
 	if change(&m); m.Edited != old.Edited || m.Rated != old.Rated {
 		m.Modified = t.index
@@ -192,11 +192,11 @@ func (t *tx) takeEditsBack(original *Media) {
 }
 
 func (t *tx) passUserData(from, to *Media) {
-	for _, x := range collect(ratings.each(t.records, "of", key(string(from.ID)))) {
+	for _, x := range collect(ratings.Each(t.records, "of", key(string(from.ID)))) {
 		t.passRating(x, string(to.ID))
 	}
-	for _, p := range collect(positions.each(t.records, "media", key(string(from.ID)))) {
-		own, _ := deref(positions.get(t.records, "id", key(string(p.User), string(to.ID))))
+	for _, p := range collect(positions.Each(t.records, "media", key(string(from.ID)))) {
+		own, _ := deref(positions.Get(t.records, "id", key(string(p.User), string(to.ID))))
 		if !own.At.Before(p.At) {
 			continue
 		}

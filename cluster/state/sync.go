@@ -7,10 +7,11 @@ import (
 	"fmt"
 	"hash/crc32"
 	"maps"
-	"reflect"
 	"slices"
 	"sync/atomic"
 	"time"
+
+	"malla/cluster/memdb"
 )
 
 // A node that is offline keeps its users' changes in a queue, shows them in a draft of the state
@@ -46,7 +47,7 @@ func (c OfflineChange) MarshalJSON() ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return json.Marshal(offlineChangeWire{c.N, c.Request, reflect.TypeOf(c.Command).Name(), body})
+	return json.Marshal(offlineChangeWire{c.N, c.Request, commandName(c.Command), body})
 }
 
 // UnmarshalJSON decodes the result of MarshalJSON.
@@ -93,8 +94,11 @@ type syncProgress struct {
 	Items map[MediaID]MediaID `json:"items,omitempty"`
 }
 
-var syncs = table[syncProgress]{name: "syncs", indexes: map[string]index[syncProgress]{
-	"id": {true, func(p *syncProgress) string { return key(string(p.Node)) }},
+var syncs = table[syncProgress]{Table: memdb.Table[syncProgress]{
+	Name: "syncs",
+	Indexes: memdb.Indexes[syncProgress]{
+		"id": memdb.Unique(func(p *syncProgress) string { return key(string(p.Node)) }),
+	},
 }}
 
 // SyncChanges applies a node's offline changes in order, each at most once. It skips a change that
@@ -139,7 +143,7 @@ func (c SyncChanges) apply(t *tx) (string, error) {
 }
 
 func (v *View) progressOf(node NodeID, queue string) syncProgress {
-	if p := syncs.get(v.records, "id", key(string(node))); p != nil && p.Queue == queue {
+	if p := syncs.Get(v.records, "id", key(string(node))); p != nil && p.Queue == queue {
 		return *p
 	}
 	return syncProgress{Node: node, Queue: queue}
@@ -234,10 +238,10 @@ func (v *View) CanWait(cmd Command) bool {
 
 // isPlaylistShared reports whether a playlist gives users, a link or TVs access to its entries.
 func (v *View) isPlaylistShared(owner UserID, id PlaylistID) bool {
-	for range grants.each(v.records, "of", key(string(OnePlaylist), string(id))) {
+	for range grants.Each(v.records, "of", key(string(OnePlaylist), string(id))) {
 		return true
 	}
-	for s := range shares.each(v.records, "owner", key(string(owner))) {
+	for s := range shares.Each(v.records, "owner", key(string(owner))) {
 		if s.Scope == OnePlaylist && s.Ref == string(id) {
 			return true
 		}
@@ -258,7 +262,7 @@ func (v *View) Offline(request string, cmd Command) (Command, error) {
 	}
 	switch c := cmd.(type) {
 	case SetTaste: // it must win over what its user sees, even if this node's clock is behind
-		if x := ratings.get(v.records, "id", key(string(c.User), c.Of)); x != nil && c.At.UnixNano() <= x.Set.latest() {
+		if x := ratings.Get(v.records, "id", key(string(c.User), c.Of)); x != nil && c.At.UnixNano() <= x.Set.latest() {
 			c.At = time.Unix(0, x.Set.latest()+1).UTC()
 		}
 		return c, nil
@@ -289,19 +293,15 @@ func (v *View) Draft(c SyncChanges, changed chan struct{}) (*View, Result) {
 		}
 	}
 	version := 1<<62 + drafts.Add(1) // caches must not take a draft for any other view
-	for name, all := range t.rows {
-		if all != v.records.rows[name] {
-			all.changed = version
-		}
-	}
-	t.own = nil
+	t.Restamp(v.records, version)
+	t.Freeze()
 	committed := cmp.Or(v.committed, v.records)
 	return &View{records: t.records, index: v.index, changed: changed, local: v.local, sharedAlbums: v.sharedAlbums, committed: committed}, result
 }
 
 // waiting reports whether a record of a draft differs from the committed one.
 func waiting[T any](v *View, tb *table[T], id ...any) bool {
-	return v.committed != nil && tb.get(v.records, "id", key(id...)) != tb.get(v.committed, "id", key(id...))
+	return v.committed != nil && tb.Get(v.records, "id", key(id...)) != tb.Get(v.committed, "id", key(id...))
 }
 
 // UserDataWaits reports whether a user's favourite mark, rating, plays or position of an item are

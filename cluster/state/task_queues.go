@@ -1,5 +1,7 @@
 package state
 
+import "malla/cluster/memdb"
+
 // Cost limits of the queues for short tasks, in expected CPU seconds.
 const (
 	QuickCost = 3  // a song
@@ -50,7 +52,7 @@ func waitingKey(p Priority, lane TaskQueue, parts ...any) string {
 // TasksWaiting yields the waiting tasks, sorted by priority, queue, user, age of the job (oldest
 // first), and position in the job.
 func (v *View) TasksWaiting() func(yield func(*Task) bool) {
-	return tasks.each(v.records, "waiting", "")
+	return tasks.Each(v.records, "waiting", "")
 }
 
 // maxStepsBeforeSeek is how many of a user's tasks are skipped one by one before seeking to the next user. A
@@ -61,7 +63,7 @@ const maxStepsBeforeSeek = 16
 // visiting all other tasks.
 func (v *View) FirstWaiting(p Priority, lane TaskQueue) func(yield func(*Task) bool) {
 	return func(yield func(*Task) bool) {
-		next := tasks.seek(v.records, "waiting", waitingKey(p, lane))
+		next := tasks.Seek(v.records, "waiting", waitingKey(p, lane))
 		steps := 0
 		var last *Task
 		for {
@@ -75,7 +77,7 @@ func (v *View) FirstWaiting(p Priority, lane TaskQueue) func(yield func(*Task) b
 				}
 				last, steps = k, 0
 			case steps == maxStepsBeforeSeek:
-				next, steps = tasks.seek(v.records, "waiting", prefixEnd(waitingKey(p, lane, string(k.Owner)))), 0
+				next, steps = tasks.Seek(v.records, "waiting", memdb.PrefixEnd(waitingKey(p, lane, string(k.Owner)))), 0
 			default:
 				steps++
 			}
@@ -99,7 +101,7 @@ func (v *View) QueueOf(k *Task) *TaskIterator {
 }
 
 func (q *TaskIterator) seek(created, seq uint64) {
-	q.next = tasks.seek(q.records, "waiting", waitingKey(q.like.Priority, q.like.Queue(), string(q.like.Owner), created, seq))
+	q.next = tasks.Seek(q.records, "waiting", waitingKey(q.like.Priority, q.like.Queue(), string(q.like.Owner), created, seq))
 }
 
 // Next returns the next task, or nil at the end.

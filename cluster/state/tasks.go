@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"malla/cluster/memdb"
 )
 
 // TaskID identifies a task.
@@ -141,33 +143,41 @@ func (n NewTask) task(j *Job, seq int, at time.Time) *Task {
 	return k
 }
 
-var tasks = table[Task]{name: "tasks", indexes: map[string]index[Task]{
-	"id":  {true, func(k *Task) string { return key(string(k.ID)) }},
-	"job": {false, func(k *Task) string { return key(string(k.Job), uint64(k.Seq)) }},
-	"waiting": {false, func(k *Task) string {
-		if k.State != Waiting {
-			return ""
-		}
-		return waitingKey(k.Priority, k.Queue(), string(k.Owner), k.Created, uint64(k.Seq))
-	}},
-	"node": {false, func(k *Task) string {
-		if k.State != Assigned {
-			return ""
-		}
-		return key(string(k.Node))
-	}},
-	"output": {false, func(k *Task) string {
+var tasks = table[Task]{
+	Table: memdb.Table[Task]{
+		Name: "tasks",
+		Indexes: memdb.Indexes[Task]{
+			"id":  memdb.Unique(func(k *Task) string { return key(string(k.ID)) }),
+			"job": memdb.Sorted(func(k *Task) string { return key(string(k.Job), uint64(k.Seq)) }),
+			"waiting": memdb.Sorted(func(k *Task) string {
+				if k.State != Waiting {
+					return ""
+				}
+				return waitingKey(k.Priority, k.Queue(), string(k.Owner), k.Created, uint64(k.Seq))
+			}),
+			"node": memdb.Sorted(func(k *Task) string {
+				if k.State != Assigned {
+					return ""
+				}
+				return key(string(k.Node))
+			}),
+			"output": memdb.Sorted(func(k *Task) string {
+				if k.Output == nil {
+					return ""
+				}
+				return key(string(k.ID))
+			}),
+		},
+		ShouldPack: func(k *Task) bool { return k.State == Finished || k.State == GivenUp || k.State == Dropped },
+		Strings:    (*Task).texts,
+	},
+	blobsOf: func(k *Task) blobRefs {
 		if k.Output == nil {
-			return ""
+			return blobRefs{}
 		}
-		return key(string(k.ID))
-	}},
-}, blobsOf: func(k *Task) blobRefs {
-	if k.Output == nil {
-		return blobRefs{}
-	}
-	return k.Output.referencedBlobs()
-}, shouldPack: func(k *Task) bool { return k.State == Finished || k.State == GivenUp || k.State == Dropped }}
+		return k.Output.referencedBlobs()
+	},
+}
 
 // with returns a copy of k, modified by change.
 func (k *Task) with(change func(*Task)) *Task {
@@ -179,14 +189,14 @@ func (k *Task) with(change func(*Task)) *Task {
 // currentAttempt returns the task and its job if attempt is in progress. Otherwise it returns an error,
 // because the reporting node's attempt was abandoned.
 func (t *tx) currentAttempt(id TaskID, attempt int) (*Task, *Job, error) {
-	k := tasks.get(t.records, "id", key(string(id)))
+	k := tasks.Get(t.records, "id", key(string(id)))
 	if k == nil {
 		return nil, nil, Errorf(NotFound, "no such task")
 	}
 	if k.State != Assigned || k.Attempt != attempt {
 		return nil, nil, Errorf(Stale, "attempt %d of task %s was abandoned", attempt, id)
 	}
-	j := jobs.get(t.records, "id", key(string(k.Job)))
+	j := jobs.Get(t.records, "id", key(string(k.Job)))
 	if j == nil || j.Ended() {
 		return nil, nil, Errorf(Stale, "the job of task %s has ended", id)
 	}
@@ -208,7 +218,7 @@ type Assignment struct {
 
 func (c AssignTasks) apply(t *tx) (string, error) {
 	for _, a := range c.Assignments {
-		k := tasks.get(t.records, "id", key(string(a.Task)))
+		k := tasks.Get(t.records, "id", key(string(a.Task)))
 		if k == nil || k.State != Waiting || t.failIfNoQuota(k, c.At) {
 			continue
 		}
@@ -216,7 +226,7 @@ func (c AssignTasks) apply(t *tx) (string, error) {
 			k.State, k.Node, k.AssignedAt = Assigned, a.Node, c.At
 			k.Attempt++
 		}))
-		j := *jobs.get(t.records, "id", key(string(k.Job)))
+		j := *jobs.Get(t.records, "id", key(string(k.Job)))
 		if j.State == Queued {
 			j.State, j.StartedAt = Running, c.At
 		}
@@ -299,7 +309,7 @@ func (c FinishTask) apply(t *tx) (string, error) {
 
 // dropParts releases the outputs of a job's tasks.
 func (t *tx) dropParts(id JobID) {
-	for _, k := range collect(tasks.each(t.records, "job", key(string(id)))) {
+	for _, k := range collect(tasks.Each(t.records, "job", key(string(id)))) {
 		if k.Output != nil {
 			tasks.put(t, k.with(func(k *Task) { k.Output = nil }))
 		}
@@ -334,7 +344,7 @@ func (c ConvertWhole) apply(t *tx) (string, error) {
 		return "", Errorf(Invalid, "only a segmented job can be redone in one piece, and it needs a conversion task with an id")
 	}
 	seq := 0
-	for _, other := range collect(tasks.each(t.records, "job", key(string(k.Job)))) {
+	for _, other := range collect(tasks.Each(t.records, "job", key(string(k.Job)))) {
 		seq = max(seq, other.Seq+1)
 		if other.Kind == Sample && other.Stage < c.New.Stage && other.ID != k.ID {
 			continue
@@ -356,20 +366,20 @@ func (c ConvertWhole) apply(t *tx) (string, error) {
 
 // Task returns the task with the given ID.
 func (v *View) Task(id TaskID) (Task, bool) {
-	return deref(tasks.get(v.records, "id", key(string(id))))
+	return deref(tasks.Get(v.records, "id", key(string(id))))
 }
 
 // TasksOf yields the tasks of a job in their order.
 func (v *View) TasksOf(job JobID) func(yield func(*Task) bool) {
-	return tasks.each(v.records, "job", key(string(job)))
+	return tasks.Each(v.records, "job", key(string(job)))
 }
 
 // TasksOn yields the tasks that are assigned to that node.
 func (v *View) TasksOn(node NodeID) func(yield func(*Task) bool) {
-	return tasks.each(v.records, "node", key(string(node)))
+	return tasks.Each(v.records, "node", key(string(node)))
 }
 
 // TasksAssigned yields every assigned task, by node.
 func (v *View) TasksAssigned() func(yield func(*Task) bool) {
-	return tasks.each(v.records, "node", "")
+	return tasks.Each(v.records, "node", "")
 }

@@ -21,13 +21,13 @@ func (c Televisions) level() int {
 
 // checkTelevisions returns an error if the selection is invalid.
 func (t *tx) checkTelevisions(c Televisions) error {
-	if c.User != "" && users.get(t.records, "id", key(string(c.User))) == nil {
+	if c.User != "" && users.Get(t.records, "id", key(string(c.User))) == nil {
 		return InvalidField("televisions", "names a user who does not exist")
 	}
 	if c.Playlist == "" {
 		return nil
 	}
-	p := playlists.get(t.records, "id", key(string(c.Playlist)))
+	p := playlists.Get(t.records, "id", key(string(c.Playlist)))
 	switch {
 	case p == nil:
 		return InvalidField("televisions", "names a playlist that does not exist")
@@ -50,7 +50,7 @@ func (v *View) Televised() Televised {
 	all := Televised{view: v}
 	switch c := s.Televisions; {
 	case c.House:
-		for g := range grants.each(v.records, "to", key("")) {
+		for g := range grants.Each(v.records, "to", key("")) {
 			if g.House && !v.isDeleted(g.Owner) && !slices.Contains(all.Owners, g.Owner) {
 				all.Owners = append(all.Owners, g.Owner)
 			}
@@ -58,7 +58,7 @@ func (v *View) Televised() Televised {
 	case c.User != "" && !v.isDeleted(c.User):
 		all.Owners = []UserID{c.User}
 	case c.Playlist != "":
-		if p := playlists.get(v.records, "id", key(string(c.Playlist))); p != nil && p.Rules == nil && !v.isDeleted(p.Owner) {
+		if p := playlists.Get(v.records, "id", key(string(c.Playlist))); p != nil && p.Rules == nil && !v.isDeleted(p.Owner) {
 			all.Playlist = p
 		}
 	}

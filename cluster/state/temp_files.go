@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"malla/blobs"
+	"malla/cluster/memdb"
 )
 
 // TempFileRetention is how long a temporary file stays after its last use.
@@ -27,13 +28,20 @@ func (f *TempFile) AsMedia() Media {
 	return Media{ID: f.ID, Owner: f.Owner, Name: f.Name, Content: f.Content, From: f.From, CreatedAt: f.CreatedAt}
 }
 
-var tempFiles = table[TempFile]{name: "temp_files", indexes: map[string]index[TempFile]{
-	"id":      {true, func(f *TempFile) string { return key(string(f.ID)) }},
-	"owner":   {false, func(f *TempFile) string { return key(string(f.Owner)) }},
-	"expires": {false, func(f *TempFile) string { return key(uint64(f.ExpiresAt.Unix())) }},
-}, sums: map[string]func(*TempFile) (string, int64){
-	"bytes": func(f *TempFile) (string, int64) { return key(string(f.Owner)), f.Content.Blob.Size },
-}, blobsOf: func(f *TempFile) blobRefs { return f.Content.referencedBlobs() }}
+var tempFiles = table[TempFile]{
+	Table: memdb.Table[TempFile]{
+		Name: "temp_files",
+		Indexes: memdb.Indexes[TempFile]{
+			"id":      memdb.Unique(func(f *TempFile) string { return key(string(f.ID)) }),
+			"owner":   memdb.Sorted(func(f *TempFile) string { return key(string(f.Owner)) }),
+			"expires": memdb.Sorted(func(f *TempFile) string { return key(uint64(f.ExpiresAt.Unix())) }),
+		},
+		Sums: map[string]func(*TempFile) (string, int64){
+			"bytes": func(f *TempFile) (string, int64) { return key(string(f.Owner)), f.Content.Blob.Size },
+		},
+	},
+	blobsOf: func(f *TempFile) blobRefs { return f.Content.referencedBlobs() },
+}
 
 // ErrNoTempFile is the error for a temporary file that its caller does not have.
 var ErrNoTempFile = Errorf(NotFound, "no such temporary file: it was deleted, or has expired")
@@ -68,7 +76,7 @@ func (t *tx) addTempFile(f TempFile) error {
 	if err := t.checkMayAddFiles(f.Owner); err != nil {
 		return err
 	}
-	if f.ID == "" || f.Content.Blob.Ref.IsZero() || tempFiles.get(t.records, "id", key(string(f.ID))) != nil {
+	if f.ID == "" || f.Content.Blob.Ref.IsZero() || tempFiles.Get(t.records, "id", key(string(f.ID))) != nil {
 		return Errorf(Invalid, "a temporary file needs a new id and bytes")
 	}
 	f.ExpiresAt = f.CreatedAt.Add(TempFileRetention)
@@ -86,7 +94,7 @@ func (RemoveTempFiles) level() int { return DurableLevel }
 
 func (c RemoveTempFiles) apply(t *tx) (string, error) {
 	for _, id := range c.IDs {
-		if f := tempFiles.get(t.records, "id", key(string(id))); f != nil && f.Owner == c.Owner {
+		if f := tempFiles.Get(t.records, "id", key(string(id))); f != nil && f.Owner == c.Owner {
 			t.dropTempFile(f)
 		}
 	}
@@ -95,7 +103,7 @@ func (c RemoveTempFiles) apply(t *tx) (string, error) {
 
 // dropTempFile also drops the segments of the file's failed jobs, which cannot be retried without it.
 func (t *tx) dropTempFile(f *TempFile) {
-	for j := range jobs.each(t.records, "temporary", tempInputKey(f.Owner, f.Content.Blob)) {
+	for j := range jobs.Each(t.records, "temporary", tempInputKey(f.Owner, f.Content.Blob)) {
 		if j.State == Failed && j.Input.Media == f.ID {
 			t.dropParts(j.ID)
 		}
@@ -124,7 +132,7 @@ func (t *tx) cancelReplacedJobs(c AddJob, input blobs.Blob) {
 	if c.Key == "" || c.Tasks[len(c.Tasks)-1].Kind == Estimate {
 		return
 	}
-	for _, j := range collect(jobs.each(t.records, "temporary", tempInputKey(c.Owner, input))) {
+	for _, j := range collect(jobs.Each(t.records, "temporary", tempInputKey(c.Owner, input))) {
 		switch result, kept := t.view().TempFile(j.Owner, j.Output); {
 		case j.Key != c.Key || j.Recipe == c.Recipe:
 		case !j.Ended():
@@ -138,7 +146,7 @@ func (t *tx) cancelReplacedJobs(c AddJob, input blobs.Blob) {
 // dropTemporary removes all references to temporary data.
 func (t *tx) dropTemporary() {
 	tempFiles.create(t.records)
-	for _, j := range collect(jobs.each(t.records, "temporary", "")) {
+	for _, j := range collect(jobs.Each(t.records, "temporary", "")) {
 		if !j.Ended() {
 			t.endJob(j, Canceled, "backups have no temporary files", j.CreatedAt)
 		}
@@ -150,7 +158,7 @@ func (t *tx) dropTemporary() {
 // failed, so that its finished segments are used.
 func (t *tx) resumeJob(c AddJob, input blobs.Blob) (string, error) {
 	var failed *Job
-	for j := range jobs.each(t.records, "temporary", tempInputKey(c.Owner, input)) {
+	for j := range jobs.Each(t.records, "temporary", tempInputKey(c.Owner, input)) {
 		switch {
 		case j.Recipe != c.Recipe || j.Key != c.Key || string(j.Metadata) != string(c.Metadata):
 		case !j.Ended(), j.State == Done && t.renewTempFile(j.Owner, j.Output, c.At):
@@ -167,7 +175,7 @@ func (t *tx) resumeJob(c AddJob, input blobs.Blob) (string, error) {
 
 // TempFile returns the owner's temporary file with the given ID.
 func (v *View) TempFile(owner UserID, id MediaID) (TempFile, bool) {
-	if f := tempFiles.get(v.records, "id", key(string(id))); f != nil && f.Owner == owner {
+	if f := tempFiles.Get(v.records, "id", key(string(id))); f != nil && f.Owner == owner {
 		return *f, true
 	}
 	return TempFile{}, false
@@ -175,7 +183,7 @@ func (v *View) TempFile(owner UserID, id MediaID) (TempFile, bool) {
 
 // TempFilesOf yields the owner's temporary files.
 func (v *View) TempFilesOf(owner UserID) iter.Seq[*TempFile] {
-	return tempFiles.each(v.records, "owner", key(string(owner)))
+	return tempFiles.Each(v.records, "owner", key(string(owner)))
 }
 
 // CheckTempFiles returns an error if the mesh cannot have temporary files yet.

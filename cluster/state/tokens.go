@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"malla/cluster/memdb"
 )
 
 // MaxTokens is the maximum number of API tokens per user.
@@ -55,10 +57,13 @@ func (x *Token) MayBackUp() bool {
 // Active reports whether the token is unexpired at the given time.
 func (x *Token) Active(now time.Time) bool { return x.ExpiresAt.IsZero() || now.Before(x.ExpiresAt) }
 
-var tokens = table[Token]{name: "tokens", indexes: map[string]index[Token]{
-	"id":      {true, func(x *Token) string { return key(string(x.ID)) }},
-	"user":    {true, func(x *Token) string { return key(string(x.User), strings.ToLower(x.Name)) }},
-	"expires": {false, (*Token).expiresKey},
+var tokens = table[Token]{Table: memdb.Table[Token]{
+	Name: "tokens",
+	Indexes: memdb.Indexes[Token]{
+		"id":      memdb.Unique(func(x *Token) string { return key(string(x.ID)) }),
+		"user":    memdb.Unique(func(x *Token) string { return key(string(x.User), strings.ToLower(x.Name)) }),
+		"expires": memdb.Sorted((*Token).expiresKey),
+	},
 }}
 
 func (x *Token) expiresKey() string {
@@ -96,16 +101,16 @@ func (c AddToken) apply(t *tx) (string, error) {
 	if err := c.check(); err != nil {
 		return "", err
 	}
-	if tokens.get(t.records, "user", key(string(c.User), strings.ToLower(c.Name))) != nil {
+	if tokens.Get(t.records, "user", key(string(c.User), strings.ToLower(c.Name))) != nil {
 		return "", Errorf(Conflict, "you have a token called %q already: choose another name, or remove that one", c.Name)
 	}
-	if c.Parent != "" && tokens.get(t.records, "id", key(string(c.Parent))) == nil {
+	if c.Parent != "" && tokens.Get(t.records, "id", key(string(c.Parent))) == nil {
 		return "", Errorf(Denied, "this app password has been revoked: create a new one")
 	}
-	if c.Device != "" && tokens.get(t.records, "id", key(string(c.ID))) != nil {
+	if c.Device != "" && tokens.Get(t.records, "id", key(string(c.ID))) != nil {
 		return "", Errorf(Conflict, "the number of this login is in use: sign in again")
 	}
-	all := collect(tokens.each(t.records, "user", key(string(c.User))))
+	all := collect(tokens.Each(t.records, "user", key(string(c.User))))
 	if i := slices.IndexFunc(all, func(x *Token) bool { return c.Device != "" && x.Device == c.Device }); i >= 0 {
 		tokens.drop(t, all[i])
 	} else if len(all) >= MaxTokens {
@@ -146,11 +151,11 @@ type RemoveToken struct {
 func (RemoveToken) level() int { return SessionLevel }
 
 func (c RemoveToken) apply(t *tx) (string, error) {
-	x := tokens.get(t.records, "id", key(string(c.ID)))
+	x := tokens.Get(t.records, "id", key(string(c.ID)))
 	if x == nil || x.User != c.User {
 		return "", Errorf(NotFound, "you have no such token")
 	}
-	for _, one := range collect(tokens.each(t.records, "user", key(string(c.User)))) {
+	for _, one := range collect(tokens.Each(t.records, "user", key(string(c.User)))) {
 		if one.ID == x.ID || one.Parent != "" && one.Parent == x.ID {
 			tokens.drop(t, one)
 		}
@@ -161,17 +166,17 @@ func (c RemoveToken) apply(t *tx) (string, error) {
 // dropTokens revokes all of a user's tokens, and also the webhooks, which whoever had their access could have added.
 func (t *tx) dropTokens(user UserID) {
 	t.dropWebhooks(user)
-	for _, x := range collect(tokens.each(t.records, "user", key(string(user)))) {
+	for _, x := range collect(tokens.Each(t.records, "user", key(string(user)))) {
 		tokens.drop(t, x)
 	}
 }
 
 // Token returns the API token with the given ID.
 func (v *View) Token(id TokenID) (Token, bool) {
-	return deref(tokens.get(v.records, "id", key(string(id))))
+	return deref(tokens.Get(v.records, "id", key(string(id))))
 }
 
 // TokensOf yields a user's API tokens, sorted by name.
 func (v *View) TokensOf(user UserID) func(yield func(*Token) bool) {
-	return tokens.each(v.records, "user", key(string(user)))
+	return tokens.Each(v.records, "user", key(string(user)))
 }

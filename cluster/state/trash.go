@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"malla/blobs"
+	"malla/cluster/memdb"
 )
 
 // A Trashed is a deleted item that its owner can still restore. It is in no library, nobody can
@@ -36,15 +37,22 @@ func (x *Trashed) quotaUsage() (owner string, bytes int64) {
 	return owner, bytes
 }
 
-var trash = table[Trashed]{name: "trash", indexes: map[string]index[Trashed]{
-	"id":       {true, func(x *Trashed) string { return key(string(x.Media.ID)) }},
-	"owner":    {false, func(x *Trashed) string { return key(string(x.Media.Owner), x.Index) }},
-	"work":     {false, func(x *Trashed) string { return x.Media.Listing.Work.indexKey() }},
-	"namesake": {false, func(x *Trashed) string { return x.Media.namesakeKey() }},
-	"goes":     {false, func(x *Trashed) string { return key(uint64(x.Goes.Unix())) }},
-}, sums: map[string]func(*Trashed) (string, int64){
-	"bytes": (*Trashed).quotaUsage,
-}, blobsOf: func(x *Trashed) blobRefs { return x.Media.referencedBlobs() }}
+var trash = table[Trashed]{
+	Table: memdb.Table[Trashed]{
+		Name: "trash",
+		Indexes: memdb.Indexes[Trashed]{
+			"id":       memdb.Unique(func(x *Trashed) string { return key(string(x.Media.ID)) }),
+			"owner":    memdb.Sorted(func(x *Trashed) string { return key(string(x.Media.Owner), x.Index) }),
+			"work":     memdb.Sorted(func(x *Trashed) string { return x.Media.Listing.Work.indexKey() }),
+			"namesake": memdb.Sorted(func(x *Trashed) string { return x.Media.namesakeKey() }),
+			"goes":     memdb.Sorted(func(x *Trashed) string { return key(uint64(x.Goes.Unix())) }),
+		},
+		Sums: map[string]func(*Trashed) (string, int64){
+			"bytes": (*Trashed).quotaUsage,
+		},
+	},
+	blobsOf: func(x *Trashed) blobRefs { return x.Media.referencedBlobs() },
+}
 
 // MaxTrashKeep is the longest retention period of the trash.
 const MaxTrashKeep = 10 * 365 * 24 * time.Hour
@@ -82,7 +90,7 @@ func (t *tx) remove(m *Media, keep time.Duration, at time.Time) {
 	if m.Within == nil {
 		return
 	}
-	if whole := media.get(t.records, "id", key(string(m.Within.Media))); whole != nil && len(t.cueTracksOf(whole)) == 0 {
+	if whole := media.Get(t.records, "id", key(string(m.Within.Media))); whole != nil && len(t.cueTracksOf(whole)) == 0 {
 		t.removeOne(whole, keep, at)
 	}
 }
@@ -122,13 +130,13 @@ func (t *tx) removeOne(m *Media, keep time.Duration, at time.Time) {
 }
 
 func (t *tx) dropShares(id MediaID) {
-	for _, s := range collect(shares.each(t.records, "media", key(string(id)))) {
+	for _, s := range collect(shares.Each(t.records, "media", key(string(id)))) {
 		shares.drop(t, s)
 	}
 }
 
 func (t *tx) trashedOf(owner UserID, id MediaID) (*Trashed, error) {
-	x := trash.get(t.records, "id", key(string(id)))
+	x := trash.Get(t.records, "id", key(string(id)))
 	if x == nil || x.Media.Owner != owner {
 		return nil, Errorf(NotFound, "there is no such file in the trash")
 	}
@@ -220,7 +228,7 @@ type EmptyTrash struct {
 
 func (c EmptyTrash) apply(t *tx) (string, error) {
 	limit := cmp.Or(c.Limit, math.MaxInt)
-	old := first(limit, trash.each(t.records, "owner", key(string(c.Owner))), func(x *Trashed) bool { return x.Index <= c.Index })
+	old := first(limit, trash.Each(t.records, "owner", key(string(c.Owner))), func(x *Trashed) bool { return x.Index <= c.Index })
 	for _, x := range old {
 		t.purge(x)
 	}
@@ -232,7 +240,7 @@ func (t *tx) purge(x *Trashed) {
 	for _, song := range t.trashedCueTracks(&x.Media) {
 		t.purge(song)
 	}
-	if trash.get(t.records, "id", key(string(x.Media.ID))) == nil {
+	if trash.Get(t.records, "id", key(string(x.Media.ID))) == nil {
 		return // already purged with its parent file
 	}
 	t.dropShares(x.Media.ID)
@@ -261,25 +269,28 @@ type Removal struct {
 // keepRemovals is for how many log entries a Removal is kept.
 const keepRemovals = 100_000
 
-var removals = table[Removal]{name: "removals", indexes: map[string]index[Removal]{
-	"id":    {true, func(r *Removal) string { return key(r.At, string(r.Media)) }},
-	"owner": {false, func(r *Removal) string { return key(string(r.Owner), r.At) }},
+var removals = table[Removal]{Table: memdb.Table[Removal]{
+	Name: "removals",
+	Indexes: memdb.Indexes[Removal]{
+		"id":    memdb.Unique(func(r *Removal) string { return key(r.At, string(r.Media)) }),
+		"owner": memdb.Sorted(func(r *Removal) string { return key(string(r.Owner), r.At) }),
+	},
 }}
 
 // RemovalsSince yields the removals from the owner's library or trash after index. Removals older
 // than keepRemovals log entries may be missing.
 func (v *View) RemovalsSince(owner UserID, index uint64) func(yield func(*Removal) bool) {
-	return removals.from(v.records, "owner", key(string(owner)), key(string(owner), index+1))
+	return removals.From(v.records, "owner", key(string(owner)), key(string(owner), index+1))
 }
 
 // Trashed returns the item with the given ID from any user's trash.
 func (v *View) Trashed(id MediaID) (Trashed, bool) {
-	return deref(trash.get(v.records, "id", key(string(id))))
+	return deref(trash.Get(v.records, "id", key(string(id))))
 }
 
 // TrashOf yields the items in the owner's trash, most recently deleted first.
 func (v *View) TrashOf(owner UserID) func(yield func(*Trashed) bool) {
-	return trash.eachBackward(v.records, "owner", key(string(owner)))
+	return trash.EachBackward(v.records, "owner", key(string(owner)))
 }
 
 // expired reports whether the item's retention period has ended.
@@ -287,7 +298,7 @@ func (x *Trashed) expired(now time.Time) bool { return !x.Goes.After(now) }
 
 // trashedBlobs yields the blobs that items in the trash reference.
 func (v *View) trashedBlobs(yield func(blobs.Blob, blobs.Copies) bool) bool {
-	for x := range trash.each(v.records, "id", "") {
+	for x := range trash.Each(v.records, "id", "") {
 		if !v.records.yieldBlobs(&x.Media, yield) {
 			return false
 		}

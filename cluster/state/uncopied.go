@@ -24,7 +24,7 @@ func (c MarkUncopied) apply(t *tx) (string, error) {
 			m.Uncopied, t.records.blobsChanged = true, t.index
 			t.putMissing(m, c.At)
 		}
-		x := trash.get(t.records, "id", key(string(f.ID)))
+		x := trash.Get(t.records, "id", key(string(f.ID)))
 		if x != nil && x.Media.Version() == f && x.OnlyFrom(c.Source) && t.otherSourceFile(&x.Media) == nil {
 			t.purge(x)
 		}
@@ -48,7 +48,7 @@ func (v *View) ExpectsCopies(m *Media) bool {
 // has the path and the creation index of its item. So does an upload that went straight to the trash,
 // but that was never in the library.
 func (t *tx) markServedVersions() {
-	for _, old := range collect(trash.each(t.records, "id", "")) {
+	for _, old := range collect(trash.Each(t.records, "id", "")) {
 		m, ok := t.view().FileAt(old.Media.Owner, old.Media.Path)
 		if ok && !m.storedInMesh() && old.Media.Source == "" && old.Media.Created == m.Created && old.Media.Modified < old.Index {
 			x := *old
@@ -62,12 +62,12 @@ func (t *tx) markServedVersions() {
 // been copied, which nobody can tell while a node is down.
 func (v *View) OptionalBlobs() map[blobs.Ref]bool {
 	all := map[blobs.Ref]bool{}
-	for x := range trash.each(v.records, "id", "") {
+	for x := range trash.Each(v.records, "id", "") {
 		if ref := x.Media.Content.Blob.Ref; x.VersionFrom != "" && !v.IsFileContent(ref) {
 			all[ref] = true
 		}
 	}
-	for x := range trash.each(v.records, "id", "") {
+	for x := range trash.Each(v.records, "id", "") {
 		if x.VersionFrom == "" {
 			delete(all, x.Media.Content.Blob.Ref)
 		}

@@ -79,7 +79,7 @@ func (v *View) servedPath(m *Media) (in string, there bool) {
 	if _, trashed := v.Trashed(m.ID); !trashed || m.Within != nil {
 		return m.In, true
 	}
-	for f := range sourceFiles.each(v.records, "item", key(string(m.ID))) {
+	for f := range sourceFiles.Each(v.records, "item", key(string(m.ID))) {
 		if f.SHA256 == m.Content.Blob.SHA256 {
 			return f.In, true
 		}
@@ -165,20 +165,20 @@ func (c SetHashes) apply(t *tx) (string, error) {
 	}
 	for _, f := range c.Files {
 		found[f.Provisional] = f.Blob
-		for _, m := range collect(media.each(t.records, "blob", key(f.Provisional))) {
+		for _, m := range collect(media.Each(t.records, "blob", key(f.Provisional))) {
 			if m.Within == nil && m.Source == c.Source {
 				t.setHash(m, f)
 			}
 		}
-		if old := sourceFiles.get(t.records, "id", key(string(c.Source), f.In)); old != nil && old.SHA256 == f.Provisional {
+		if old := sourceFiles.Get(t.records, "id", key(string(c.Source), f.In)); old != nil && old.SHA256 == f.Provisional {
 			sourceFiles.put(t, &SourceFile{c.Source, f.In, f.Blob.SHA256, old.Item})
-			if x := trash.get(t.records, "id", key(string(old.Item))); x != nil && x.Media.Content.Blob.Ref == f.Provisional {
+			if x := trash.Get(t.records, "id", key(string(old.Item))); x != nil && x.Media.Content.Blob.Ref == f.Provisional {
 				t.setHash(&x.Media, f)
 			}
 		}
 	}
 	t.replaceInputs(found)
-	if s := sources.get(t.records, "id", key(string(c.Source))); s != nil && len(s.Wanted) > 0 {
+	if s := sources.Get(t.records, "id", key(string(c.Source))); s != nil && len(s.Wanted) > 0 {
 		now := *s
 		now.Wanted = slices.DeleteFunc(slices.Clone(s.Wanted), func(ref blobs.Ref) bool { return !found[ref].Ref.IsZero() })
 		sources.put(t, &now)
@@ -189,7 +189,7 @@ func (c SetHashes) apply(t *tx) (string, error) {
 // replaceInputs gives unfinished jobs another blob for a provisional one.
 func (t *tx) replaceInputs(found map[blobs.Ref]blobs.Blob) {
 	for _, s := range []JobState{Queued, Running} {
-		for _, old := range collect(jobs.each(t.records, "state", key(string(s)))) {
+		for _, old := range collect(jobs.Each(t.records, "state", key(string(s)))) {
 			if blob, ok := found[old.Input.Content.Blob.Ref]; ok {
 				j := *old
 				j.Input.setBlob(blob)
@@ -293,7 +293,7 @@ func (t *tx) wantHash(ref blobs.Ref) {
 	if !ref.IsProvisional() {
 		return
 	}
-	m := media.get(t.records, "blob", key(ref))
+	m := media.Get(t.records, "blob", key(ref))
 	if m == nil {
 		m = t.trashedWith(ref)
 	}
@@ -308,7 +308,7 @@ func (t *tx) wantHash(ref blobs.Ref) {
 
 // trashedWith returns an item in the trash with that content, or nil.
 func (t *tx) trashedWith(ref blobs.Ref) *Media {
-	for x := range trash.each(t.records, "id", "") {
+	for x := range trash.Each(t.records, "id", "") {
 		if x.Media.Content.Blob.Ref == ref {
 			return &x.Media
 		}
@@ -319,7 +319,7 @@ func (t *tx) trashedWith(ref blobs.Ref) *Media {
 // Unhashed returns how many files of a served folder have no hash yet, and their size. Missing files
 // do not count.
 func (v *View) Unhashed(id SourceID) (files int, bytes int64) {
-	return media.count(v.records, "unhashed", key(string(id))), media.sum(v.records, "unhashed bytes", key(string(id)))
+	return media.Count(v.records, "unhashed", key(string(id))), media.Sum(v.records, "unhashed bytes", key(string(id)))
 }
 
 func (m *Media) unhashedKey() string {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"malla/blobs"
+	"malla/cluster/memdb"
 )
 
 // An Upload is a file that is being sent. It counts towards the limits of its owner.
@@ -38,17 +39,22 @@ type Resumable struct {
 	Media   MediaID     `json:"media,omitempty"`   // once it is in the library
 }
 
-var uploads = table[Upload]{name: "uploads", indexes: map[string]index[Upload]{
-	"id": {true, func(u *Upload) string { return key(u.ID) }},
-}, counts: map[string]func(*Upload) string{
-	"owner": func(u *Upload) string {
-		if u.Released {
-			return ""
-		}
-		return key(string(u.Owner))
+var uploads = table[Upload]{Table: memdb.Table[Upload]{
+	Name: "uploads",
+	Indexes: memdb.Indexes[Upload]{
+		"id": memdb.Unique(func(u *Upload) string { return key(u.ID) }),
 	},
-}, sums: map[string]func(*Upload) (string, int64){
-	"bytes": func(u *Upload) (string, int64) { return key(string(u.Owner)), u.Size },
+	Counts: map[string]func(*Upload) string{
+		"owner": func(u *Upload) string {
+			if u.Released {
+				return ""
+			}
+			return key(string(u.Owner))
+		},
+	},
+	Sums: map[string]func(*Upload) (string, int64){
+		"bytes": func(u *Upload) (string, int64) { return key(string(u.Owner)), u.Size },
+	},
 }}
 
 // An Arrival is stored content that is about to be imported as a file.
@@ -95,11 +101,11 @@ func (c BeginUpload) level() int {
 }
 
 func (c BeginUpload) apply(t *tx) (string, error) {
-	if c.ID == "" || c.Size < 0 || users.get(t.records, "id", key(string(c.Owner))) == nil {
+	if c.ID == "" || c.Size < 0 || users.Get(t.records, "id", key(string(c.Owner))) == nil {
 		return "", Errorf(Invalid, "an upload needs an id, an owner and a size")
 	}
 	u := Upload{ID: c.ID, Owner: c.Owner, Size: c.Size, Begun: c.At, Node: c.Node}
-	old := uploads.get(t.records, "id", key(c.ID))
+	old := uploads.Get(t.records, "id", key(c.ID))
 	switch {
 	case old != nil && old.Owner != c.Owner:
 		return "", Errorf(Conflict, "another user has an upload with that id")
@@ -109,7 +115,7 @@ func (c BeginUpload) apply(t *tx) (string, error) {
 			return "", err
 		}
 	default:
-		now := uploads.count(t.records, "owner", key(string(c.Owner)))
+		now := uploads.Count(t.records, "owner", key(string(c.Owner)))
 		if most, limited := t.view().LimitsOf(c.Owner).Uploads.Max(); limited && int64(now) >= most {
 			return "", Errorf(Full, "you may have at most %d unfinished uploads at the same time: finish or cancel one", most)
 		}
@@ -141,7 +147,7 @@ func (c SaveUpload) apply(t *tx) (string, error) {
 	}
 	was, now := u.Resumable, c.Resumable
 	if was == nil {
-		if c.Begun.IsZero() || c.ID == "" || users.get(t.records, "id", key(string(c.Owner))) == nil {
+		if c.Begun.IsZero() || c.ID == "" || users.Get(t.records, "id", key(string(c.Owner))) == nil {
 			return "", errNoUpload
 		}
 		was = &Resumable{Meta: c.Meta, Concat: c.Concat, Parts: c.Parts}
@@ -185,7 +191,7 @@ type RemoveUpload struct {
 func (RemoveUpload) level() int { return ArrivalLevel }
 
 func (c RemoveUpload) apply(t *tx) (string, error) {
-	switch u := uploads.get(t.records, "id", key(c.ID)); {
+	switch u := uploads.Get(t.records, "id", key(c.ID)); {
 	case u == nil || u.Resumable == nil:
 		return "", errNoUpload
 	case !u.Resumable.handledBy(c.Node, c.Generation):
@@ -217,7 +223,7 @@ func (t *tx) endUploads(ids []string) {
 		} else if known {
 			uploads.drop(t, &u)
 		}
-		if d := multipartUploads.get(t.records, "id", key(id)); d != nil {
+		if d := multipartUploads.Get(t.records, "id", key(id)); d != nil {
 			t.removeMultipart(d, MaxUploadParts+1)
 		}
 	}
@@ -225,11 +231,11 @@ func (t *tx) endUploads(ids []string) {
 
 // Upload returns the upload with the given ID.
 func (v *View) Upload(id string) (Upload, bool) {
-	return deref(uploads.get(v.records, "id", key(id)))
+	return deref(uploads.Get(v.records, "id", key(id)))
 }
 
 // Uploads yields all uploads.
-func (v *View) Uploads() func(yield func(*Upload) bool) { return uploads.each(v.records, "id", "") }
+func (v *View) Uploads() func(yield func(*Upload) bool) { return uploads.Each(v.records, "id", "") }
 
 // UploadedChunks yields the chunks that resumable uploads have stored. Garbage collection must keep
 // them.

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"malla/cluster/memdb"
 )
 
 // UserID identifies a user permanently, even if the name changes.
@@ -81,11 +83,14 @@ func (v *View) Successor(id UserID) UserID {
 	return id
 }
 
-var users = table[User]{name: "users", indexes: map[string]index[User]{
-	"id":   {true, func(u *User) string { return key(string(u.ID)) }},
-	"name": {true, (*User).nameKey},
-	"role": {false, func(u *User) string { return key(string(u.Role)) }},
-	"goes": {false, (*User).expiryKey},
+var users = table[User]{Table: memdb.Table[User]{
+	Name: "users",
+	Indexes: memdb.Indexes[User]{
+		"id":   memdb.Unique(func(u *User) string { return key(string(u.ID)) }),
+		"name": memdb.Unique((*User).nameKey),
+		"role": memdb.Sorted(func(u *User) string { return key(string(u.Role)) }),
+		"goes": memdb.Sorted((*User).expiryKey),
+	},
 }}
 
 const maxUserName = 32
@@ -110,7 +115,7 @@ func (c AddUser) add(t *tx, role Role) (string, error) {
 	if c.ID == "" || c.Password == "" {
 		return "", Errorf(Invalid, "a user needs an id and a password")
 	}
-	if users.get(t.records, "name", key(strings.ToLower(c.Name))) != nil {
+	if users.Get(t.records, "name", key(strings.ToLower(c.Name))) != nil {
 		return "", Errorf(Conflict, "the name %q is taken: choose another", c.Name)
 	}
 	users.put(t, &User{ID: c.ID, Name: c.Name, Password: c.Password, Role: role, Session: t.index, CreatedAt: c.At})
@@ -132,7 +137,7 @@ type AddFirstAdmin struct {
 }
 
 func (c AddFirstAdmin) apply(t *tx) (string, error) {
-	for range users.each(t.records, "role", key(string(Admin))) {
+	for range users.Each(t.records, "role", key(string(Admin))) {
 		return "", Errorf(Conflict, "the mesh has an administrator already")
 	}
 	return c.add(t, Admin)
@@ -144,7 +149,7 @@ type EndSessions struct {
 }
 
 func (c EndSessions) apply(t *tx) (string, error) {
-	old := users.get(t.records, "id", key(string(c.User)))
+	old := users.Get(t.records, "id", key(string(c.User)))
 	if old == nil {
 		return "", Errorf(NotFound, "no such user")
 	}
@@ -175,7 +180,7 @@ func passwordLevel(endTokens bool, level int) int {
 }
 
 func (c SetPassword) apply(t *tx) (string, error) {
-	old := users.get(t.records, "id", key(string(c.User)))
+	old := users.Get(t.records, "id", key(string(c.User)))
 	switch {
 	case old == nil:
 		return "", Errorf(NotFound, "no such user")
@@ -202,20 +207,20 @@ func (t *tx) setPassword(old *User, password string, endTokens bool) {
 
 // User returns the user with the given ID.
 func (v *View) User(id UserID) (User, bool) {
-	return deref(users.get(v.records, "id", key(string(id))))
+	return deref(users.Get(v.records, "id", key(string(id))))
 }
 
 // Users yields all users, sorted by ID.
-func (v *View) Users() func(yield func(*User) bool) { return users.each(v.records, "id", "") }
+func (v *View) Users() func(yield func(*User) bool) { return users.Each(v.records, "id", "") }
 
 // UserByName returns the user with the given name, ignoring case. It does not find deleted users.
 func (v *View) UserByName(name string) (User, bool) {
-	return deref(users.get(v.records, "name", key(strings.ToLower(name))))
+	return deref(users.Get(v.records, "name", key(strings.ToLower(name))))
 }
 
 // HasAdmin reports whether the mesh has an administrator.
 func (v *View) HasAdmin() bool {
-	for range users.each(v.records, "role", key(string(Admin))) {
+	for range users.Each(v.records, "role", key(string(Admin))) {
 		return true
 	}
 	return false

@@ -18,7 +18,7 @@ func (m *Media) originalKey() string {
 
 // ConversionsOf yields the items that were converted from an item, oldest first. It may no longer exist.
 func (v *View) ConversionsOf(id MediaID) func(yield func(*Media) bool) {
-	return media.each(v.records, "original", key(string(id)))
+	return media.Each(v.records, "original", key(string(id)))
 }
 
 // MainVersion returns the item that stands for m in lists. For a conversion that is its original or, if
@@ -28,14 +28,14 @@ func (v *View) MainVersion(m *Media) *Media {
 	if m.Original == "" {
 		return m
 	}
-	if original := media.get(v.records, "id", key(string(m.Original))); original != nil && m.isVersionOf(original) {
+	if original := media.Get(v.records, "id", key(string(m.Original))); original != nil && m.isVersionOf(original) {
 		return original
 	}
 	for other := range v.ConversionsOf(m.Original) {
 		if other.ID == m.ID {
 			break
 		}
-		if m.isVersionOf(other) && media.get(v.records, "id", key(string(m.Original))) == nil && v.MainVersion(other) == other {
+		if m.isVersionOf(other) && media.Get(v.records, "id", key(string(m.Original))) == nil && v.MainVersion(other) == other {
 			return other
 		}
 	}
@@ -76,7 +76,7 @@ func (t *tx) originalOf(c AddMedia) MediaID {
 	if c.from == "" || t.view().Level() < CatalogLevel {
 		return ""
 	}
-	j := jobs.get(t.records, "id", key(string(c.from)))
+	j := jobs.Get(t.records, "id", key(string(c.from)))
 	if j == nil || j.Input.Owner != "" {
 		return ""
 	}
@@ -85,11 +85,11 @@ func (t *tx) originalOf(c AddMedia) MediaID {
 
 // firstOriginal skips an input that is itself a conversion of the same recording.
 func (r *records) firstOriginal(input MediaID, output Content) MediaID {
-	m := media.get(r, "id", key(string(input)))
+	m := media.Get(r, "id", key(string(input)))
 	if m == nil || m.Original == "" {
 		return input
 	}
-	first := media.get(r, "id", key(string(m.Original)))
+	first := media.Get(r, "id", key(string(m.Original)))
 	if first == nil || first.Content.Kind == output.Kind && SameLength(first.Content.Duration, output.Duration) {
 		return m.Original
 	}

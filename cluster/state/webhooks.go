@@ -4,6 +4,8 @@ import (
 	"iter"
 	"slices"
 	"time"
+
+	"malla/cluster/memdb"
 )
 
 // WebhookID identifies a webhook.
@@ -44,9 +46,12 @@ type Webhook struct {
 	Down    []NodeID `json:"down,omitempty"`    // the nodes that were down when it last heard of them
 }
 
-var webhooks = table[Webhook]{name: "webhooks", indexes: map[string]index[Webhook]{
-	"id":    {true, func(w *Webhook) string { return key(string(w.ID)) }},
-	"owner": {false, func(w *Webhook) string { return key(string(w.Owner), uint64(w.CreatedAt.UnixNano())) }},
+var webhooks = table[Webhook]{Table: memdb.Table[Webhook]{
+	Name: "webhooks",
+	Indexes: memdb.Indexes[Webhook]{
+		"id":    memdb.Unique(func(w *Webhook) string { return key(string(w.ID)) }),
+		"owner": memdb.Sorted(func(w *Webhook) string { return key(string(w.Owner), uint64(w.CreatedAt.UnixNano())) }),
+	},
 }}
 
 // AddWebhook creates a webhook.
@@ -61,7 +66,7 @@ func (c AddWebhook) apply(t *tx) (string, error) {
 	switch _, known := t.view().User(w.Owner); {
 	case !known:
 		return "", Errorf(NotFound, "no such user")
-	case w.ID == "" || len(w.Secret) == 0 || webhooks.get(t.records, "id", key(string(w.ID))) != nil:
+	case w.ID == "" || len(w.Secret) == 0 || webhooks.Get(t.records, "id", key(string(w.ID))) != nil:
 		return "", Errorf(Invalid, "a webhook needs a new id and a secret")
 	case len(slices.Collect(t.view().WebhooksOf(w.Owner))) >= MaxWebhooks:
 		return "", Errorf(Full, "you have %d webhooks already: delete one", MaxWebhooks)
@@ -167,13 +172,13 @@ func (v *View) NeedsNote(c NoteNodes) bool {
 
 // Webhook returns the webhook with the given ID.
 func (v *View) Webhook(id WebhookID) (Webhook, bool) {
-	return deref(webhooks.get(v.records, "id", key(string(id))))
+	return deref(webhooks.Get(v.records, "id", key(string(id))))
 }
 
 // WebhooksOf yields the owner's webhooks, oldest first.
 func (v *View) WebhooksOf(owner UserID) iter.Seq[*Webhook] {
-	return webhooks.each(v.records, "owner", key(string(owner)))
+	return webhooks.Each(v.records, "owner", key(string(owner)))
 }
 
 // AllWebhooks yields the webhooks of all users.
-func (v *View) AllWebhooks() iter.Seq[*Webhook] { return webhooks.each(v.records, "owner", "") }
+func (v *View) AllWebhooks() iter.Seq[*Webhook] { return webhooks.Each(v.records, "owner", "") }

@@ -4,6 +4,8 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"slices"
+
+	"malla/cluster/memdb"
 )
 
 // CatalogLevel is the first format level at which albums, films and series have records.
@@ -65,17 +67,20 @@ func (w *Work) intern() {
 	}
 }
 
-var works = table[Work]{name: "works", indexes: map[string]index[Work]{
-	"id":    {true, func(w *Work) string { return w.Ref().indexKey() }},
-	"key":   {false, func(w *Work) string { return RefOfWork(w.Key).indexKey() }},
-	"into":  {false, func(w *Work) string { return w.Into.indexKey() }},
-	"owner": {false, func(w *Work) string { return key(numberOf(w.Owner)) }},
-	"rated": {false, func(w *Work) string {
-		if w.RatedAt == 0 {
-			return ""
-		}
-		return key(w.RatedAt)
-	}},
+var works = table[Work]{Table: memdb.Table[Work]{
+	Name: "works",
+	Indexes: memdb.Indexes[Work]{
+		"id":    memdb.Unique(func(w *Work) string { return w.Ref().indexKey() }),
+		"key":   memdb.Sorted(func(w *Work) string { return RefOfWork(w.Key).indexKey() }),
+		"into":  memdb.Sorted(func(w *Work) string { return w.Into.indexKey() }),
+		"owner": memdb.Sorted(func(w *Work) string { return key(numberOf(w.Owner)) }),
+		"rated": memdb.Sorted(func(w *Work) string {
+			if w.RatedAt == 0 {
+				return ""
+			}
+			return key(w.RatedAt)
+		}),
+	},
 }}
 
 // A Listing says where the catalog has recorded an item.
@@ -102,7 +107,7 @@ func (r *records) work(ref WorkRef) *Work {
 	if ref == 0 {
 		return nil
 	}
-	return works.get(r, "id", ref.indexKey())
+	return works.Get(r, "id", ref.indexKey())
 }
 
 // MergedInto returns the work that gives its ID to the one with the given ref, which may be that one.
@@ -119,7 +124,7 @@ func (v *View) mergedWith(ref WorkRef) []WorkRef {
 		return nil
 	}
 	all := []WorkRef{v.MergedInto(ref)}
-	for w := range works.each(v.records, "into", all[0].indexKey()) {
+	for w := range works.Each(v.records, "into", all[0].indexKey()) {
 		all = append(all, w.Ref())
 	}
 	return all
@@ -134,10 +139,10 @@ func (r *records) workWithID(id string) *Work {
 }
 
 // WorksChanged returns the index of the last log entry that changed a work.
-func (v *View) WorksChanged() uint64 { return works.rows(v.records).changed }
+func (v *View) WorksChanged() uint64 { return works.Changed(v.records) }
 
 // RatedSeries yields the series of all users whose [Work.AgeRating] was set or removed, oldest edit first.
-func (v *View) RatedSeries() func(yield func(*Work) bool) { return works.each(v.records, "rated", "") }
+func (v *View) RatedSeries() func(yield func(*Work) bool) { return works.Each(v.records, "rated", "") }
 
 // UpdateCatalog stores works and lists items under them. The proposer groups the items, because
 // versions may do that differently. It skips items that are gone, and fails with Stale if the listing of
@@ -159,7 +164,7 @@ type ListedItem struct {
 func (UpdateCatalog) level() int { return CatalogLevel }
 
 func (c UpdateCatalog) apply(t *tx) (string, error) {
-	if users.get(t.records, "id", key(string(c.Owner))) == nil {
+	if users.Get(t.records, "id", key(string(c.Owner))) == nil {
 		return "", Errorf(NotFound, "no such user")
 	}
 	var touched []WorkRef
@@ -210,7 +215,7 @@ func (t *tx) putWork(owner UserID, w Work) {
 	if into == nil || old == nil || old.Into == w.Into {
 		return
 	}
-	for _, x := range collect(ratings.each(t.records, "of", key(w.ID))) {
+	for _, x := range collect(ratings.Each(t.records, "of", key(w.ID))) {
 		t.passRating(x, into.ID)
 	}
 }
@@ -227,7 +232,7 @@ func (t *tx) releaseWork(ref WorkRef) {
 		}
 		w = into
 	}
-	merged := collect(works.each(t.records, "into", w.Ref().indexKey()))
+	merged := collect(works.Each(t.records, "into", w.Ref().indexKey()))
 	if w.AgeRating != "" || slices.ContainsFunc(merged, func(other *Work) bool { return other.AgeRating != "" || t.hasFiles(other.Ref()) }) {
 		return
 	}
@@ -239,7 +244,7 @@ func (t *tx) releaseWork(ref WorkRef) {
 
 // hasFiles reports whether an item is listed under a work, in a library or in the trash.
 func (r *records) hasFiles(ref WorkRef) bool {
-	return media.get(r, "work", ref.indexKey()) != nil || trash.get(r, "work", ref.indexKey()) != nil
+	return media.Get(r, "work", ref.indexKey()) != nil || trash.Get(r, "work", ref.indexKey()) != nil
 }
 
 // RateSeries records the age rating that the owner gave a whole series, for the episodes that arrive

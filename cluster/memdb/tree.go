@@ -1,4 +1,4 @@
-package state
+package memdb
 
 import (
 	"encoding/binary"
@@ -9,13 +9,14 @@ import (
 	"github.com/tidwall/btree"
 )
 
-// trees is an in-memory [store] with one B-tree per index. Copies share unchanged nodes.
+// trees is an in-memory [Store] with one B-tree per index. Copies share unchanged nodes.
 type trees struct {
 	by       []tree
 	counters map[string]*btree.Map[string, int64] // counter name -> key -> value
 }
 
-func newTrees(indexes int, counts []string) store {
+// NewTrees returns an empty store with that many indexes and those counters.
+func NewTrees(indexes int, counts []string) Store {
 	all := trees{make([]tree, indexes), make(map[string]*btree.Map[string, int64], len(counts))}
 	for i := range all.by {
 		all.by[i] = newTree(i)
@@ -26,7 +27,7 @@ func newTrees(indexes int, counts []string) store {
 	return all
 }
 
-func (t trees) copy() store {
+func (t trees) Copy() Store {
 	next := trees{make([]tree, len(t.by)), make(map[string]*btree.Map[string, int64], len(t.counters))}
 	for i, x := range t.by {
 		next.by[i] = tree{x.Copy(), x.indexNumber, x.lastSet}
@@ -37,49 +38,49 @@ func (t trees) copy() store {
 	return next
 }
 
-func (t trees) get(index int, k string) *rowHandle {
+func (t trees) Get(index int, k string) *Row {
 	wanted := searchKeys.Get().(*searchKey)
 	defer searchKeys.Put(wanted)
 	x, _ := t.by[index].Get(wanted.slot(k))
-	return x.rowHandle
+	return x.Row
 }
 
-func (t trees) ascend(index int, from, end string, step func(*rowHandle) bool) {
+func (t trees) Ascend(index int, from, end string, step func(*Row) bool) {
 	// Compare the first rows with end. For longer ranges it is cheaper to look up the end once.
 	const compared = 24
 	first, beyond := searchKeys.Get().(*searchKey), searchKeys.Get().(*searchKey)
 	defer searchKeys.Put(first)
 	defer searchKeys.Put(beyond)
 	tree, stop, steps := t.by[index], beyond.slot(end), 0
-	var last *rowHandle
-	tree.Ascend(first.slot(from), func(x slot) bool {
+	var last *Row
+	tree.Ascend(first.slot(from), func(x Slot) bool {
 		if steps++; end != "" && steps <= compared && !tree.Less(x, stop) {
 			return false
 		}
 		if steps == compared {
 			last = tree.first(end)
 		}
-		return x.rowHandle != last && step(x.rowHandle)
+		return x.Row != last && step(x.Row)
 	})
 }
 
-func (t trees) descend(index int, before, prefix string, step func(*rowHandle) bool) {
+func (t trees) Descend(index int, before, prefix string, step func(*Row) bool) {
 	tree := t.by[index]
 	if before == "" {
 		end := tree.last(prefix)
-		tree.Reverse(func(x slot) bool { return x.rowHandle != end && step(x.rowHandle) })
+		tree.Reverse(func(x Slot) bool { return x.Row != end && step(x.Row) })
 		return
 	}
 	first, end := tree.last(before), tree.last(prefix)
-	if first == nil || first == end || !strings.HasPrefix(first.key(index), prefix) {
+	if first == nil || first == end || !strings.HasPrefix(first.Key(index), prefix) {
 		return
 	}
-	tree.Descend(tree.slot(first), func(x slot) bool { return x.rowHandle != end && step(x.rowHandle) })
+	tree.Descend(tree.slot(first), func(x Slot) bool { return x.Row != end && step(x.Row) })
 }
 
-func (t trees) walk(index int, from string) func() *rowHandle {
+func (t trees) Walk(index int, from string) func() *Row {
 	it, begun := t.by[index].Iter(), false
-	return func() *rowHandle {
+	return func() *Row {
 		there := false
 		if begun {
 			there = it.Next()
@@ -89,60 +90,60 @@ func (t trees) walk(index int, from string) func() *rowHandle {
 		if !there {
 			return nil
 		}
-		return it.Item().rowHandle
+		return it.Item().Row
 	}
 }
 
-func (t trees) len(index int) int { return t.by[index].Len() }
+func (t trees) Len(index int) int { return t.by[index].Len() }
 
-func (t trees) skipRows(index int, from, end string, n int) (last string, passed int) {
+func (t trees) Skip(index int, from, end string, n int) (last string, passed int) {
 	tree := t.by[index]
 	at := tree.before(from)
 	n = min(n, tree.Len()-at)
-	if x, there := tree.GetAt(at + n - 1); there && end != "" && x.key(index) >= end {
+	if x, there := tree.GetAt(at + n - 1); there && end != "" && x.Key(index) >= end {
 		n = tree.before(end) - at
 	}
 	if n <= 0 {
 		return "", 0
 	}
 	x, _ := tree.GetAt(at + n - 1)
-	return x.key(index), n
+	return x.Key(index), n
 }
 
-func (t trees) set(to *rowHandle) *rowHandle {
+func (t trees) Set(to *Row) *Row {
 	from, _ := t.by[0].SetHint(t.by[0].slot(to), &t.by[0].lastSet)
-	t.move(from.rowHandle, to)
-	return from.rowHandle
+	t.move(from.Row, to)
+	return from.Row
 }
 
-func (t trees) remove(id string) *rowHandle {
+func (t trees) Remove(id string) *Row {
 	from, _ := t.by[0].Delete(searchSlot(id))
-	t.move(from.rowHandle, nil)
-	return from.rowHandle
+	t.move(from.Row, nil)
+	return from.Row
 }
 
 // move replaces one row with another in all trees but the first. Either may be nil.
-func (t trees) move(from, to *rowHandle) {
+func (t trees) move(from, to *Row) {
 	before := make(cachedKeys, len(t.by))
 	if from != nil {
 		before = from.row.keys()
 	}
 	for i, tree := range t.by[1:] {
-		if k := before[i+1]; k != "" && k != to.key(i+1) {
+		if k := before[i+1]; k != "" && k != to.Key(i+1) {
 			tree.Delete(searchSlot(k))
 		}
-		if to.key(i+1) != "" {
+		if to.Key(i+1) != "" {
 			tree.SetHint(tree.slot(to), &t.by[i+1].lastSet)
 		}
 	}
 }
 
-func (t trees) count(name, k string) int64 {
+func (t trees) Count(name, k string) int64 {
 	n, _ := t.counters[name].Get(k)
 	return n
 }
 
-func (t trees) add(name, k string, n int64) {
+func (t trees) Add(name, k string, n int64) {
 	if k == "" {
 		return
 	}
@@ -154,120 +155,80 @@ func (t trees) add(name, k string, n int64) {
 	t.counters[name].Set(k, before+n)
 }
 
-func (t trees) counts(name, from string, step func(k string, n int64) bool) {
+func (t trees) Counts(name, from string, step func(k string, n int64) bool) {
 	t.counters[name].Ascend(from, step)
 }
 
 // tree holds the rows of a table in the order of one index. It is not generic in the record type,
 // because each instantiation would compile thousands of functions.
 type tree struct {
-	*btree.BTreeG[slot]
+	*btree.BTreeG[Slot]
 	indexNumber int            // number of its index
 	lastSet     btree.PathHint // in many indexes the next row belongs beside the last, which saves building keys
 }
 
-// A slot is an element of a tree. It holds the first bytes of the key, which decide most
+// A Slot is an element of a tree. It holds the first bytes of the key, which decide most
 // comparisons without the cache miss of loading the row.
-type slot struct {
+type Slot struct {
 	head uint64
-	*rowHandle
-}
-
-// A rowHandle is a store's handle to a row of any type. It provides the row's keys.
-type rowHandle struct {
-	row interface { // the [row] or [packedRow] that embeds this handle
-		key(index int) string
-		keys() cachedKeys // in all indexes
-		keyPrefix(index int) keyStart
-	}
-}
-
-// key returns the row's key in an index. It returns "" if the index does not include the row, or if
-// x is nil.
-func (x *rowHandle) key(index int) string {
-	if x == nil {
-		return ""
-	}
-	return x.row.key(index)
-}
-
-// A keyStart is the start of a key: first, a zero byte, and rest. Records already hold these strings,
-// so most comparisons need not build the key. An empty first means that the prefix is unknown.
-type keyStart struct{ first, rest string }
-
-// keyStartOf splits a full key.
-func keyStartOf(k string) keyStart {
-	first, rest, _ := strings.Cut(k, "\x00")
-	return keyStart{first, rest}
-}
-
-// compare compares two prefixes. It returns 0 if they do not determine the order.
-func (a keyStart) compare(b keyStart) int {
-	if a.first == "" || b.first == "" {
-		return 0
-	}
-	if a.first != b.first {
-		return strings.Compare(a.first, b.first)
-	}
-	n := min(len(a.rest), len(b.rest))
-	return strings.Compare(a.rest[:n], b.rest[:n])
+	*Row
 }
 
 // degree limits the size of tree nodes, some of which each write copies.
 const degree = 16
 
 func newTree(place int) tree {
-	less := func(a, b slot) bool {
+	less := func(a, b Slot) bool {
 		if a.head != b.head {
 			return a.head < b.head
 		}
 		if k, ok := a.row.(*searchKey); ok {
-			return k.compare(b.rowHandle, place) < 0
+			return k.compare(b.Row, place) < 0
 		}
 		if k, ok := b.row.(*searchKey); ok {
-			return k.compare(a.rowHandle, place) > 0
+			return k.compare(a.Row, place) > 0
 		}
 		if order := a.row.keyPrefix(place).compare(b.row.keyPrefix(place)); order != 0 {
 			return order < 0
 		}
-		return a.key(place) < b.key(place)
+		return a.Key(place) < b.Key(place)
 	}
 	return tree{btree.NewBTreeGOptions(less, btree.Options{Degree: degree, NoLocks: true}), place, btree.PathHint{}}
 }
 
-func (t tree) slot(x *rowHandle) slot { return slot{head(x.key(t.indexNumber)), x} }
+func (t tree) slot(x *Row) Slot { return Slot{head(x.Key(t.indexNumber)), x} }
 
 // searchSlot returns a slot for looking up k.
-func searchSlot(k string) slot { return new(searchKey).slot(k) }
+func searchSlot(k string) Slot { return new(searchKey).slot(k) }
 
 // searchKeys serves the most frequent searches. A list makes thousands of them.
 var searchKeys = sync.Pool{New: func() any { return new(searchKey) }}
 
 // slot resets k, and returns a slot for looking up text.
-func (k *searchKey) slot(text string) slot {
+func (k *searchKey) slot(text string) Slot {
 	*k = searchKey{text: text, start: keyStartOf(text)}
 	k.row = k
-	return slot{head(text), &k.rowHandle}
+	return Slot{head(text), &k.Row}
 }
 
 // searchKey is a search key that belongs to no row. It is not safe for concurrent use.
 type searchKey struct {
-	rowHandle
+	Row
 	text  string
-	start keyStart
+	start KeyStart
 	// A tree compares twice to find out that two keys are equal.
-	last  *rowHandle
+	last  *Row
 	order int // against last
 }
 
-func (k *searchKey) key(int) string { return k.text }
+func (k *searchKey) Key(int) string { return k.text }
 
-func (k *searchKey) keyPrefix(int) keyStart { return k.start }
+func (k *searchKey) keyPrefix(int) KeyStart { return k.start }
 
 func (k *searchKey) keys() cachedKeys { return cachedKeys{k.text} }
 
 // compare compares k with the key of a row.
-func (k *searchKey) compare(x *rowHandle, index int) int {
+func (k *searchKey) compare(x *Row, index int) int {
 	if x == k.last {
 		return k.order
 	}
@@ -275,10 +236,10 @@ func (k *searchKey) compare(x *rowHandle, index int) int {
 	if order := k.start.compare(start); order != 0 {
 		return order
 	}
-	if start.first != "" && k.start.first != "" && len(k.start.rest) < len(start.rest) {
+	if start.First != "" && k.start.First != "" && len(k.start.Rest) < len(start.Rest) {
 		return -1 // a search key is often a prefix of many keys
 	}
-	k.last, k.order = x, strings.Compare(k.text, x.key(index))
+	k.last, k.order = x, strings.Compare(k.text, x.Key(index))
 	return k.order
 }
 
@@ -293,10 +254,10 @@ func head(k string) uint64 {
 
 // first returns the first row whose key is at least k. It returns nil if there is none or if k is
 // empty.
-func (t tree) first(k string) (found *rowHandle) {
+func (t tree) first(k string) (found *Row) {
 	if k != "" {
-		t.Ascend(searchSlot(k), func(x slot) bool {
-			found = x.rowHandle
+		t.Ascend(searchSlot(k), func(x Slot) bool {
+			found = x.Row
 			return false
 		})
 	}
@@ -304,13 +265,13 @@ func (t tree) first(k string) (found *rowHandle) {
 }
 
 // last returns the last row whose key is less than k, or nil.
-func (t tree) last(k string) (found *rowHandle) {
+func (t tree) last(k string) (found *Row) {
 	if k != "" {
-		t.Descend(searchSlot(k), func(x slot) bool {
-			if x.key(t.indexNumber) == k {
+		t.Descend(searchSlot(k), func(x Slot) bool {
+			if x.Key(t.indexNumber) == k {
 				return true
 			}
-			found = x.rowHandle
+			found = x.Row
 			return false
 		})
 	}
@@ -322,6 +283,6 @@ func (t tree) before(k string) int {
 	h := head(k)
 	return sort.Search(t.Len(), func(i int) bool {
 		x, _ := t.GetAt(i)
-		return x.head > h || x.head == h && x.key(t.indexNumber) >= k
+		return x.head > h || x.head == h && x.Key(t.indexNumber) >= k
 	})
 }

@@ -1,4 +1,4 @@
-package state
+package memdb
 
 import (
 	"cmp"
@@ -10,23 +10,22 @@ import (
 	"github.com/tidwall/btree"
 )
 
-// This file bulk-loads a snapshot into empty tables, as when a node starts. Rows are prepared on
+// This file bulk-loads records into empty tables, as when a node starts. Rows are prepared on
 // all processors, and all trees are built concurrently from sorted rows instead of by single
 // inserts.
 
-// A tableLoad holds records that are prepared for loading into an empty table.
-type tableLoad struct {
-	by          [][]slot                    // per index: its rows, in ID order
-	longKeys    []bool                      // per index: whether some keys are longer than eight bytes
-	sums        map[string]map[string]int64 // counter name -> key -> amount
-	hasBlobRefs bool                        // some record references blobs
+// A Load holds records that are prepared for loading into an empty table.
+type Load struct {
+	by       [][]Slot                    // per index: its rows, in ID order
+	longKeys []bool                      // per index: whether some keys are longer than eight bytes
+	sums     map[string]map[string]int64 // counter name -> key -> amount
 }
 
-func newTableLoad(indexes int) *tableLoad {
-	return &tableLoad{by: make([][]slot, indexes), longKeys: make([]bool, indexes), sums: map[string]map[string]int64{}}
+func newTableLoad(indexes int) *Load {
+	return &Load{by: make([][]Slot, indexes), longKeys: make([]bool, indexes), sums: map[string]map[string]int64{}}
 }
 
-func (f *tableLoad) add(name, k string, n int64) {
+func (f *Load) add(name, k string, n int64) {
 	if f.sums[name] == nil {
 		f.sums[name] = map[string]int64{}
 	}
@@ -36,14 +35,14 @@ func (f *tableLoad) add(name, k string, n int64) {
 }
 
 // joinLoads concatenates parts in order.
-func joinLoads(parts []*tableLoad) *tableLoad {
+func joinLoads(parts []*Load) *Load {
 	all := newTableLoad(len(parts[0].by))
 	for i := range all.by {
 		n := 0
 		for _, f := range parts {
 			n += len(f.by[i])
 		}
-		all.by[i] = make([]slot, 0, n)
+		all.by[i] = make([]Slot, 0, n)
 		for _, f := range parts {
 			all.by[i] = append(all.by[i], f.by[i]...)
 			all.longKeys[i] = all.longKeys[i] || f.longKeys[i]
@@ -56,26 +55,26 @@ func joinLoads(parts []*tableLoad) *tableLoad {
 				all.add(name, k, n)
 			}
 		}
-		all.hasBlobRefs = all.hasBlobRefs || f.hasBlobRefs
 	}
 	return all
 }
 
-// prepareLoad prepares unpublished records for loading. All earlier tables must be complete in r.
-func (tb *table[T]) prepareLoad(r *records, recs []any) *tableLoad {
-	f := newTableLoad(len(tb.indexes))
+// PrepareLoad prepares rows from [Table.NewRow] for loading, and takes them over. It calls visit with each record.
+// The tables that Prepare reads must be complete in r. Several goroutines may call it at once.
+func (tb *Table[T]) PrepareLoad(r Source, recs []*Unpacked[T], visit func(*T)) *Load {
+	f := newTableLoad(len(tb.Indexes))
 	for i := range f.by {
-		f.by[i] = make([]slot, 0, len(recs))
+		f.by[i] = make([]Slot, 0, len(recs))
 	}
 	for i := range recs {
-		read := recs[i].(*row[T])
+		read := recs[i]
 		recs[i] = nil
-		rec := &read.rec
-		if tb.prepare != nil {
-			tb.prepare(rec, r)
+		rec := &read.Record
+		if tb.Prepare != nil {
+			tb.Prepare(rec, r)
 		}
-		var x *rowHandle
-		pressed := tb.shouldPack != nil && tb.shouldPack(rec)
+		var x *Row
+		pressed := tb.ShouldPack != nil && tb.ShouldPack(rec)
 		if pressed {
 			x = tb.packRow(r, rec)
 		} else {
@@ -83,9 +82,9 @@ func (tb *table[T]) prepareLoad(r *records, recs []any) *tableLoad {
 		}
 		tb.slots(f, rec, x)
 		tb.tally(rec, 1, f.add)
-		f.hasBlobRefs = f.hasBlobRefs || tb.referencedBlobs(rec) != blobRefs{}
+		visit(rec)
 		if pressed {
-			*read = row[T]{tb: tb}
+			*read = Unpacked[T]{tb: tb}
 			tb.spare.Put(read)
 		}
 	}
@@ -93,11 +92,11 @@ func (tb *table[T]) prepareLoad(r *records, recs []any) *tableLoad {
 }
 
 // slots adds a row to each index of f that includes it.
-func (tb *table[T]) slots(f *tableLoad, rec *T, x *rowHandle) {
+func (tb *Table[T]) slots(f *Load, rec *T, x *Row) {
 	order := tb.schema().order
-	id := order[0].key(rec)
+	id := order[0].Key(rec)
 	for i, index := range order {
-		k := index.key(rec)
+		k := index.Key(rec)
 		if k == "" {
 			continue
 		}
@@ -105,30 +104,27 @@ func (tb *table[T]) slots(f *tableLoad, rec *T, x *rowHandle) {
 			f.longKeys[i] = true
 		}
 		first := head(k)
-		if !index.unique && len(k) < headSize {
+		if !index.Unique && len(k) < headSize {
 			first = head(k + id)
 		}
-		f.by[i] = append(f.by[i], slot{first, x})
+		f.by[i] = append(f.by[i], Slot{first, x})
 	}
 }
 
-// bulkLoad loads all records of the table into r, where the table must be empty.
-func (tb *table[T]) bulkLoad(r *records, index uint64, parts []*tableLoad) {
+// BulkLoad loads all records of the table into r, where the table must be empty.
+func (tb *Table[T]) BulkLoad(r Source, stamp uint64, parts []*Load) {
 	f := joinLoads(parts)
-	all := r.writable(tb.name)
-	all.changed = index
-	if f.hasBlobRefs {
-		r.blobsChanged = index
-	}
-	all.store.bulkLoad(f.by, f.longKeys)
+	all := r.version().writable(tb.Name)
+	all.changed = stamp
+	all.Store.BulkLoad(f.by, f.longKeys)
 	for name, sums := range f.sums {
 		for k, n := range sums {
-			all.add(name, k, n)
+			all.Add(name, k, n)
 		}
 	}
 }
 
-func (t trees) bulkLoad(by [][]slot, long []bool) {
+func (t trees) BulkLoad(by [][]Slot, long []bool) {
 	var loops sync.WaitGroup
 	defer loops.Wait()
 	next := make(chan int, len(by))
@@ -149,9 +145,9 @@ func (t trees) bulkLoad(by [][]slot, long []bool) {
 
 // sortSlots sorts rows by their keys in an index. It computes each key at most once. If no key is
 // long, it computes none, because rows with the same head are already in ID order.
-func sortSlots(all []slot, index int, long bool) {
+func sortSlots(all []Slot, index int, long bool) {
 	type placed struct {
-		slot
+		Slot
 		before int
 	}
 	lines := make([]placed, len(all))
@@ -165,7 +161,7 @@ func sortSlots(all []slot, index int, long bool) {
 		return cmp.Compare(a.before, b.before)
 	})
 	for i, x := range lines {
-		all[i] = x.slot
+		all[i] = x.Slot
 	}
 	for long && len(all) > 0 {
 		n := 1
@@ -180,27 +176,27 @@ func sortSlots(all []slot, index int, long bool) {
 }
 
 // sortSlotsByKey sorts rows with the same head by their full keys.
-func sortSlotsByKey(all []slot, index int) {
+func sortSlotsByKey(all []Slot, index int) {
 	type keyed struct {
 		key string
-		slot
+		Slot
 	}
 	same := make([]keyed, len(all))
 	for i, x := range all {
-		same[i] = keyed{x.key(index), x}
+		same[i] = keyed{x.Key(index), x}
 	}
 	slices.SortFunc(same, func(a, b keyed) int { return strings.Compare(a.key, b.key) })
 	for i, x := range same {
-		all[i] = x.slot
+		all[i] = x.Slot
 	}
 }
 
 // bulkLoad loads sorted rows. Inserting them in order would split each full tree node and leave it half
 // empty forever. So every other row is inserted in a second pass, into the space that is left. Each
 // node then has degree*2-2 rows, which fills its allocation, and the next row is in its parent.
-func (t tree) bulkLoad(all []slot) {
+func (t tree) bulkLoad(all []Slot) {
 	const each = 2*degree - 1
-	numbered := func(i int) slot { return slot{uint64(i), all[i].rowHandle} } // avoids computing keys
+	numbered := func(i int) Slot { return Slot{uint64(i), all[i].Row} } // avoids computing keys
 	for i := range all {
 		if i%each%2 == 0 {
 			t.Load(numbered(i))
@@ -212,7 +208,7 @@ func (t tree) bulkLoad(all []slot) {
 			t.SetHint(numbered(i), &hint)
 		}
 	}
-	t.WalkMut(func(some []slot) bool {
+	t.WalkMut(func(some []Slot) bool {
 		for i := range some {
 			some[i].head = all[some[i].head].head
 		}
