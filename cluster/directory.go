@@ -4,8 +4,8 @@ import (
 	"context"
 	"crypto/ed25519"
 	"fmt"
-	"time"
 
+	"malla/blobs/retry"
 	"malla/cluster/state"
 )
 
@@ -61,9 +61,7 @@ func (d directory) savePeers(ctx context.Context) {
 	for {
 		changed := d.gossip.table.changed.wait()
 		if d.gossip.savePeers(d.registeredNodes()) {
-			select {
-			case <-time.After(d.cfg.Timing.Meet / 3):
-			case <-ctx.Done():
+			if !retry.Sleep(ctx, d.cfg.Timing.Meet/3) {
 				return
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/cluster/state"
 )
 
@@ -136,9 +137,7 @@ func (m *peerRPC) keepWarm(ctx context.Context) {
 	const every = 45 * time.Second // less than the link's idle timeout
 	used := map[state.NodeID]time.Time{}
 	for {
-		select {
-		case <-time.After(m.cfg.Timing.Meet):
-		case <-ctx.Done():
+		if !retry.Sleep(ctx, m.cfg.Timing.Meet) {
 			return
 		}
 		far := slices.DeleteFunc(m.gossip.table.livePeers(), func(p peer) bool { return !p.connection.Distant })

@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/time/rate"
 
+	"malla/blobs/retry"
 	"malla/cluster/state"
 )
 
@@ -117,7 +118,7 @@ func (c *leaderClient) atLeader(ctx context.Context, path string, body []byte, s
 		return state.Result{}, err // a halted node no longer learns who the leader is
 	}
 	doubt := false
-	for pause := 20 * time.Millisecond; ; pause = min(2*pause, 200*time.Millisecond) {
+	for failures := 1; ; failures++ {
 		leader, reign := c.lead.current()
 		result, err := c.tryLeader(ctx, leader, reign, path, body, serve)
 		var refusal *state.Error
@@ -129,7 +130,7 @@ func (c *leaderClient) atLeader(ctx context.Context, path string, body []byte, s
 			c.log.Debug("the leader did not answer", "leader", leader, "path", path, "err", err)
 		}
 		select {
-		case <-time.After(pause/2 + mathrand.N(pause)):
+		case <-time.After(leaderDelay(failures)):
 		case <-reign.Done():
 		case <-c.ctx.Done():
 			return state.Result{}, c.stoppingError(doubt)
@@ -140,6 +141,12 @@ func (c *leaderClient) atLeader(ctx context.Context, path string, body []byte, s
 			return state.Result{}, &state.Error{Kind: state.NoLeader, Msg: c.noQuorumReason(), Unsure: doubt}
 		}
 	}
+}
+
+// leaderDelay returns how long to wait before the leader is asked again. It is random, so that nodes do not all ask at once.
+func leaderDelay(failures int) time.Duration {
+	delay := retry.Backoff{First: 20 * time.Millisecond, Max: 200 * time.Millisecond}.After(failures)
+	return delay/2 + mathrand.N(delay)
 }
 
 // tryLeader makes one attempt. It returns early if the leader changes.

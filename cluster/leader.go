@@ -8,6 +8,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"malla/blobs/retry"
 	"malla/cluster/state"
 )
 
@@ -90,9 +91,7 @@ func (l *leadership) begin(ctx context.Context, r *raft.Raft, committed func(ind
 			return
 		}
 		l.log.Warn("this node is the leader, but cannot commit to the log", "err", err)
-		select {
-		case <-time.After(100 * time.Millisecond):
-		case <-ctx.Done():
+		if !retry.Sleep(ctx, 100*time.Millisecond) {
 			return
 		}
 	}
@@ -242,10 +241,7 @@ func (c *leaderClient) catchUp(ctx context.Context) {
 			stop()
 			cancel()
 			if err != nil {
-				select {
-				case <-time.After(c.cfg.Timing.Raft / 10):
-				case <-ctx.Done():
-				}
+				retry.Sleep(ctx, c.cfg.Timing.Raft/10)
 				continue
 			}
 			c.notMemberReason.Store(nil) // also if this node is the leader

@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/time/rate"
 
+	"malla/blobs/retry"
 	"malla/cluster/state"
 )
 
@@ -100,9 +101,7 @@ func (r *rotation) run(ctx context.Context) {
 				noise.Do(func() { r.log.Warn("replacing the mesh's secret", "err", err) })
 			}
 		}
-		select {
-		case <-time.After(r.cfg.Timing.Join):
-		case <-ctx.Done():
+		if !retry.Sleep(ctx, r.cfg.Timing.Join) {
 			return
 		}
 	}
@@ -210,9 +209,7 @@ func (r *rotation) drive(ctx context.Context) {
 				r.log.Info("secret rotation cannot continue yet", "phase", agreed.Phase, "err", err)
 			}
 		}
-		select {
-		case <-time.After(r.cfg.Timing.Join):
-		case <-ctx.Done():
+		if !retry.Sleep(ctx, r.cfg.Timing.Join) {
 			return
 		}
 	}

@@ -33,6 +33,7 @@ import (
 
 	"github.com/julienschmidt/httprouter"
 
+	"malla/blobs/retry"
 	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/httpapi/auth"
@@ -184,7 +185,7 @@ func (a *API) waitStarted(ctx context.Context, rt endpoint.Route) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, a.cfg.Timing.StartupWait)
 	defer cancel()
-	for err != nil && pause(ctx.Done(), 20*time.Millisecond) {
+	for err != nil && retry.Sleep(ctx, 20*time.Millisecond) {
 		err = a.cfg.Mesh.Begun()
 	}
 	if err != nil {
@@ -206,16 +207,4 @@ func (a *API) page(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Security-Policy", a.cfg.PagesCSP())
 	}
 	a.cfg.Pages.ServeHTTP(&problem.Writer{ResponseWriter: w, RequestID: requestID(w)}, r)
-}
-
-// pause waits for d, and returns false if stop is closed first.
-func pause(stop <-chan struct{}, d time.Duration) bool {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return true
-	case <-stop:
-		return false
-	}
 }

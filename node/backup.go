@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"malla/blobs"
+	"malla/blobs/retry"
 	"malla/httpapi/backup"
 )
 
@@ -105,9 +106,7 @@ func (c *backupCopier) open(ctx context.Context, ref blobs.Ref) (blobs.Chunk, er
 			return chunk, err
 		}
 		c.waitLeft -= pause
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
+		if !retry.Sleep(ctx, pause) {
 			return nil, ctx.Err()
 		}
 	}

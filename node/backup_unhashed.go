@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/cluster/state"
 )
 
@@ -53,9 +54,7 @@ func (n *Node) awaitHashes(ctx context.Context) {
 		if !n.wantHashes(ctx, view, unhashedWithCopies(view)) {
 			return
 		}
-		select {
-		case <-time.After(time.Second):
-		case <-ctx.Done():
+		if !retry.Sleep(ctx, time.Second) {
 			return
 		}
 	}

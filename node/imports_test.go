@@ -140,6 +140,7 @@ var onlyIn = map[string][]string{
 	"golang.org/x/oauth2":                        {"httpapi/auth"},
 	"code.dny.dev/ssrf":                          {"node/webhooks"},
 	"github.com/coder/websocket":                 {"httpapi/jellyfin"},
+	"github.com/cenkalti/backoff/v5":             {"blobs/retry"},
 	"github.com/tidwall/btree":                   {"cluster/memdb", "node/library/catalog"},
 	"github.com/caddyserver/certmagic":           {"node/certs"},
 	"github.com/alecthomas/kong":                 {"", "httpapi/cli", "node/cli"}, // main and the commands
@@ -200,7 +201,7 @@ func refuse(from, target string) string {
 		return ""
 	}
 	ours, isOurs := strings.CutPrefix(target, "malla/")
-	if !isOurs {
+	if !isOurs || ours == "blobs/retry" { // for every package
 		return ""
 	}
 	rule := from

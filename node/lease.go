@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/cluster/schedule"
 	"malla/cluster/state"
 	"malla/httpapi"
@@ -89,9 +90,7 @@ func (l *leader) watchProgress(ctx context.Context) {
 	var relief schedule.Rebalancer
 	pause := pollEvery
 	for {
-		select {
-		case <-time.After(min(pause, l.stallAfter/4)):
-		case <-ctx.Done():
+		if !retry.Sleep(ctx, min(pause, l.stallAfter/4)) {
 			return
 		}
 		heard := l.pollProgress(ctx, l.state.View())

@@ -16,6 +16,7 @@ import (
 
 	"golang.org/x/time/rate"
 
+	"malla/blobs/retry"
 	"malla/cluster"
 	"malla/cluster/state"
 	"malla/httpapi"
@@ -342,9 +343,7 @@ func (n *Node) retryWithoutLeader(ctx context.Context, do func() error) error {
 			return err
 		}
 		n.log.Warn("this node cannot leave yet", "err", err)
-		select {
-		case <-time.After(time.Second):
-		case <-ctx.Done():
+		if !retry.Sleep(ctx, time.Second) {
 			return err
 		}
 	}

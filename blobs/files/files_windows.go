@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/windows"
+
+	"malla/blobs/retry"
 )
 
 var (
@@ -56,8 +58,8 @@ func CreateTemp(dir, pattern string) (*os.File, error) {
 // power cut. It retries briefly, because virus scanners lock each new file for a moment.
 func Rename(from, to string) error {
 	err := rename(from, to)
-	for wait := time.Millisecond; wait < time.Second && (errors.Is(err, windows.ERROR_ACCESS_DENIED) || errors.Is(err, windows.ERROR_SHARING_VIOLATION)); wait *= 2 {
-		time.Sleep(wait)
+	for failures := 1; failures <= 10 && (errors.Is(err, windows.ERROR_ACCESS_DENIED) || errors.Is(err, windows.ERROR_SHARING_VIOLATION)); failures++ {
+		time.Sleep(retry.Backoff{First: time.Millisecond, Max: time.Second}.After(failures))
 		err = rename(from, to)
 	}
 	if errors.Is(err, windows.ERROR_NOT_SAME_DEVICE) {

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"golang.org/x/sync/semaphore"
+
+	"malla/blobs/retry"
 )
 
 // A route is what all downloads from one node share.
@@ -124,9 +126,7 @@ func (r *route) watch(ctx context.Context, patience time.Duration) (_ context.Co
 	ctx, cancel := context.WithCancelCause(ctx)
 	go func() {
 		for wait := patience; wait > 0; wait = patience - r.idle() {
-			select {
-			case <-time.After(wait):
-			case <-ctx.Done():
+			if !retry.Sleep(ctx, wait) {
 				return
 			}
 		}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"malla/blobs"
+	"malla/blobs/retry"
 )
 
 const (
@@ -106,8 +107,8 @@ func (s *scrub) pass(ctx context.Context) error {
 		})
 		if err != nil && ctx.Err() == nil {
 			s.r.cfg.Logger.Warn("scrub could not list chunks, retrying later", "err", err)
-			if err := rest(ctx, brokenDiskPause); err != nil {
-				return err
+			if !retry.Sleep(ctx, brokenDiskPause) {
+				return ctx.Err()
 			}
 			first--
 			continue
@@ -140,7 +141,8 @@ func (s *scrub) verifyChunk(ctx context.Context, ref blobs.Ref) error {
 			read += int64(n)
 			due := time.Duration(float64(read) / float64(s.r.cfg.ScrubRate) * float64(time.Second))
 			if ahead := due - time.Since(start); ahead > 10*time.Millisecond {
-				return rest(ctx, ahead)
+				retry.Sleep(ctx, ahead)
+				return ctx.Err()
 			}
 			return nil
 		})
@@ -149,8 +151,8 @@ func (s *scrub) verifyChunk(ctx context.Context, ref blobs.Ref) error {
 			return ctx.Err()
 		case errors.Is(err, blobs.ErrBroken):
 			// This says nothing about the chunk, and the store has logged it.
-			if err := rest(ctx, brokenDiskPause); err != nil {
-				return err
+			if !retry.Sleep(ctx, brokenDiskPause) {
+				return ctx.Err()
 			}
 			continue
 		case errors.Is(err, blobs.ErrCorrupt):
@@ -185,7 +187,8 @@ func (s *scrub) wait(ctx context.Context, ref blobs.Ref) error {
 	if early > saveEvery && s.saved.Before(s.read) {
 		s.save()
 	}
-	return rest(ctx, early)
+	retry.Sleep(ctx, early)
+	return ctx.Err()
 }
 
 // lastOf returns the greatest ref that begins with first.
@@ -200,20 +203,6 @@ func lastOf(first byte) (ref blobs.Ref) {
 // position returns the position of ref among all possible refs, from 0 to 1.
 func position(ref blobs.Ref) float64 {
 	return float64(binary.BigEndian.Uint64(ref[:8])) / (1 << 64)
-}
-
-func rest(ctx context.Context, d time.Duration) error {
-	if d <= 0 {
-		return ctx.Err()
-	}
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
 }
 
 // load reads the saved progress. If that fails, the pass starts over.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"malla/blobs/files"
+	"malla/blobs/retry"
 )
 
 // Signup creates an account and signs in.
@@ -198,7 +199,7 @@ func (c *Client) JobLog(ctx context.Context, id string) (string, error) {
 // WaitJob polls a job until it has completed or failed, and returns it. It calls seen, if not nil,
 // after each poll. It keeps waiting through transient errors until ctx is done.
 func (c *Client) WaitJob(ctx context.Context, id string, seen func(Job)) (Job, error) {
-	for wait := 50 * time.Millisecond; ; wait = min(2*wait, time.Second) {
+	for polls := 1; ; polls++ {
 		job, err := c.Job(ctx, id)
 		switch {
 		case err != nil && !Transient(err):
@@ -209,7 +210,7 @@ func (c *Client) WaitJob(ctx context.Context, id string, seen func(Job)) (Job, e
 		if err == nil && job.Ended() {
 			return job, nil
 		}
-		if !pause(ctx, wait) {
+		if !retry.Sleep(ctx, retry.Backoff{First: 50 * time.Millisecond, Max: time.Second}.After(polls)) {
 			return job, ctx.Err()
 		}
 	}
@@ -312,7 +313,7 @@ func (c *Client) WaitDrained(ctx context.Context, node string, seen func(NodeSta
 				return fmt.Errorf("node %s is no longer being drained", n.Name)
 			}
 		}
-		if !pause(ctx, time.Second) {
+		if !retry.Sleep(ctx, time.Second) {
 			return ctx.Err()
 		}
 	}

@@ -12,6 +12,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"malla/blobs/retry"
 )
 
 // A request has no timeout, because a node may need minutes for it. Instead, a client that knows
@@ -154,7 +156,7 @@ func (c *Client) otherAnswers(ctx context.Context, base string) bool {
 
 // watch aborts a request if its node freezes. It returns when the request has ended.
 func (c *Client) watch(ctx context.Context, base string, body *watchedBody) {
-	for alive := time.Now(); pause(ctx, quietTime); {
+	for alive := time.Now(); retry.Sleep(ctx, quietTime); {
 		var err error
 		if !body.moved.Swap(false) {
 			_, err = c.probe(ctx, base)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"malla/blobs/files"
+	"malla/blobs/retry"
 )
 
 func folderPath(path string) string {
@@ -102,7 +103,7 @@ func (c *Client) WaitCopied(ctx context.Context, id string, seen func(Uncopied))
 		if err == nil && (u.Copying == 0 || u.Files > 0) {
 			return u, nil
 		}
-		if !pause(ctx, time.Second) {
+		if !retry.Sleep(ctx, time.Second) {
 			return u, ctx.Err()
 		}
 	}

@@ -6,6 +6,8 @@ import (
 	"io"
 	"net/http"
 	"time"
+
+	"malla/blobs/retry"
 )
 
 // RotateSecret starts rotating the mesh secret. [Client.WaitRotated] waits until that is done. It
@@ -36,7 +38,7 @@ func (c *Client) WaitRotated(ctx context.Context, seen func(SecretStatus)) (Secr
 		case !Transient(err):
 			return s, err
 		}
-		if !pause(ctx, time.Second) {
+		if !retry.Sleep(ctx, time.Second) {
 			return s, ctx.Err()
 		}
 	}

@@ -4,6 +4,8 @@ import (
 	"net/netip"
 	"sync"
 	"time"
+
+	"malla/blobs/retry"
 )
 
 const (
@@ -121,7 +123,7 @@ func pause(n int) time.Duration {
 	if n < 0 {
 		return 0
 	}
-	return min(maxPause, firstPause<<min(n, 20))
+	return retry.Backoff{First: firstPause, Max: maxPause}.After(n + 1)
 }
 
 // Succeed forgets the failures of the key.

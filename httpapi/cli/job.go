@@ -8,6 +8,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
+	"malla/blobs/retry"
 	"malla/httpapi/api"
 )
 
@@ -70,7 +71,7 @@ func (c JobCmd) watch(env *Env, s *session) error {
 		if job.Ended() {
 			return jobError(job)
 		}
-		if !pause(env.ctx, watchEvery) {
+		if !retry.Sleep(env.ctx, watchEvery) {
 			return env.ctx.Err()
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/httpapi/api"
 )
 
@@ -149,7 +150,7 @@ func (o *outage) retry(ctx context.Context, err error) bool {
 	if !api.Transient(err) || time.Since(o.answered) > maxOutage {
 		return false
 	}
-	pause(ctx, watchEvery) // the next poll reports an interrupt
+	retry.Sleep(ctx, watchEvery) // the next poll reports an interrupt
 	return true
 }
 
@@ -179,7 +180,7 @@ func (c JobsCmd) watch(env *Env, s *session) error {
 				return err
 			}
 		}
-		if !pause(env.ctx, watchEvery) {
+		if !retry.Sleep(env.ctx, watchEvery) {
 			return nil
 		}
 	}
@@ -303,14 +304,4 @@ func (r Remote) eachJob(env *Env, ids []string, done string, do func(*api.Client
 		errs = append(errs, env.printJSON(map[string][]string{done: worked}))
 	}
 	return errors.Join(errs...)
-}
-
-// pause waits for d. It returns false if ctx is done first.
-func pause(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
-	}
 }

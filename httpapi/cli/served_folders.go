@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/httpapi/api"
 )
 
@@ -156,7 +157,7 @@ const firstScanWait = 5 * time.Second
 func (s *session) awaitFirstScan(ctx context.Context, folder api.Source) api.Source {
 	ctx, cancel := context.WithTimeout(ctx, firstScanWait)
 	defer cancel()
-	for folder.Scanning && folder.ToRead == 0 && pause(ctx, 50*time.Millisecond) {
+	for folder.Scanning && folder.ToRead == 0 && retry.Sleep(ctx, 50*time.Millisecond) {
 		all, _ := s.Sources(ctx) // the folder is added, so a failed request is only repeated
 		if i := slices.IndexFunc(all, func(f api.Source) bool { return f.ID == folder.ID }); i >= 0 {
 			folder = all[i]

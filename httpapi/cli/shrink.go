@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/httpapi/api"
 )
 
@@ -51,9 +52,7 @@ func (c ShrinkCmd) Run(env *Env, s *session) error {
 		if stats, err := node.WorkerStats(ctx); err == nil && stats.Strength.Nodes == 1 {
 			return c.print(env, done, "Removed %s. The mesh has one node, and accepts changes again.\nIf you start %[1]s again, do so with --rejoin, and never shrink it too.\n", sanitize(done.Removed))
 		}
-		select {
-		case <-time.After(200 * time.Millisecond):
-		case <-ctx.Done():
+		if !retry.Sleep(ctx, 200*time.Millisecond) {
 			return WithCode(exitUnavailable, fmt.Errorf("the node is not back yet: see its log: %w", ctx.Err()))
 		}
 	}

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"malla/blobs/files"
+	"malla/blobs/retry"
 	"malla/httpapi/api"
 	"malla/httpapi/migrate"
 	"malla/node/library"
@@ -348,9 +349,7 @@ func (p *uploader) findCueTracks(all *takeout, top string) error {
 		if !all.lacksCueTracks() {
 			break
 		}
-		select {
-		case <-time.After(cueTrackPollInterval):
-		case <-p.env.ctx.Done():
+		if !retry.Sleep(p.env.ctx, cueTrackPollInterval) {
 			return p.env.ctx.Err()
 		}
 	}

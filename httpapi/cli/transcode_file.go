@@ -14,6 +14,7 @@ import (
 	"sync"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/httpapi/api"
 )
 
@@ -90,7 +91,7 @@ func (f *transcodeFile) awaitSpace(ctx context.Context) {
 	const collected = 150 * time.Second
 	if wait := collected - time.Since(time.Unix(f.deletedAt.Load(), 0)); wait > 0 {
 		f.report.noticeOnce("The mesh is short of disk space. Waiting until it has removed the finished files.")
-		pause(ctx, wait)
+		retry.Sleep(ctx, wait)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/cluster/state"
 )
 
@@ -109,9 +110,7 @@ func (s *Server) Run(ctx context.Context) error {
 	for {
 		view := s.View()
 		s.notify(ctx, &client, s.changes.last(view))
-		select {
-		case <-time.After(eventInterval):
-		case <-ctx.Done():
+		if !retry.Sleep(ctx, eventInterval) {
 			return ctx.Err()
 		}
 		changed := view.Changed()

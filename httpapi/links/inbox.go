@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/httpapi/endpoint"
@@ -62,10 +63,7 @@ func (c Call) receiveFile() error {
 	// Data that the mesh already has is stored faster. Round up the response time so that the
 	// sender cannot tell.
 	if even := c.Env.EvenTime; even > 0 && !body.ended.IsZero() {
-		select {
-		case <-c.R().Context().Done():
-		case <-time.After(even - time.Since(body.ended)%even):
-		}
+		retry.Sleep(c.R().Context(), even-time.Since(body.ended)%even)
 	}
 	if err != nil {
 		return c.hideQuotaError(err)

@@ -16,6 +16,7 @@ import (
 
 	"github.com/caddyserver/certmagic"
 
+	"malla/blobs/retry"
 	"malla/cluster/state"
 )
 
@@ -97,9 +98,7 @@ func (a *ACME) Run(ctx context.Context) error {
 		if err == nil {
 			break
 		}
-		select {
-		case <-time.After(time.Second):
-		case <-ctx.Done():
+		if !retry.Sleep(ctx, time.Second) {
 			return ctx.Err()
 		}
 	}

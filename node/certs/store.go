@@ -11,6 +11,7 @@ import (
 
 	"github.com/caddyserver/certmagic"
 
+	"malla/blobs/retry"
 	"malla/cluster/state"
 )
 
@@ -59,9 +60,7 @@ func (s *store) propose(ctx context.Context, cmd state.Command) error {
 		if !errors.Is(err, state.ErrNoLeader) && !errors.Is(err, state.ErrBusy) {
 			return err
 		}
-		select {
-		case <-time.After(time.Second):
-		case <-ctx.Done():
+		if !retry.Sleep(ctx, time.Second) {
 			return err
 		}
 	}

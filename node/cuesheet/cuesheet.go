@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"malla/blobs"
+	"malla/blobs/retry"
 	"malla/cluster/state"
 	"malla/node/library/sidecar"
 	"malla/node/media"
@@ -45,7 +46,7 @@ func New(cfg Config) *Syncer { return &Syncer{cfg} }
 
 const pause = 250 * time.Millisecond // between a change and its check
 
-var backoff = pipeline.Backoff{First: 5 * time.Second, Max: time.Minute}
+var backoff = retry.Backoff{First: 5 * time.Second, Max: time.Minute}
 
 // A folderKey identifies a folder in a user's library.
 type folderKey struct {

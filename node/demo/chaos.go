@@ -4,6 +4,8 @@ import (
 	"context"
 	"math/rand/v2"
 	"time"
+
+	"malla/blobs/retry"
 )
 
 // downtime is the longest that the demo leaves a node down by itself.
@@ -38,7 +40,7 @@ func (d *demo) causeChaos(ctx context.Context) {
 			}
 			return false
 		})
-		if err != nil || victim == nil || !sleep(ctx, 3*time.Second) {
+		if err != nil || victim == nil || !retry.Sleep(ctx, 3*time.Second) {
 			return
 		}
 		d.until(ctx, func() bool {

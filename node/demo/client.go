@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/httpapi/api"
 )
 
@@ -149,7 +150,7 @@ func (d *demo) persist(ctx context.Context, try func() error) error {
 				began = time.Now()
 			}
 		})
-		if time.Since(began) > patience || !sleep(ctx, tick) {
+		if time.Since(began) > patience || !retry.Sleep(ctx, tick) {
 			return err
 		}
 	}
@@ -167,7 +168,7 @@ func (d *demo) poll(ctx context.Context) {
 	c := &api.Client{} // one session, so that no node answers with an older job than the last did
 	var n *node
 	refusals := 0
-	for sleep(ctx, tick) {
+	for retry.Sleep(ctx, tick) {
 		err := d.ask(ctx, c, n, func(ctx context.Context, c *api.Client) error {
 			ctx, cancel := context.WithTimeout(ctx, 3*time.Second)
 			defer cancel()

@@ -19,6 +19,7 @@ import (
 	"syscall"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/httpapi/api"
 	"malla/node/ffmpeg"
 	"malla/node/ports"
@@ -221,16 +222,7 @@ func (d *demo) until(ctx context.Context, done func() bool) error {
 		if d.locked(func() { ok = done() }); ok {
 			return nil
 		}
-		sleep(ctx, tick/2)
+		retry.Sleep(ctx, tick/2)
 	}
 	return ctx.Err()
-}
-
-// sleep waits, and reports whether ctx is still active.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
-	return ctx.Err() == nil
 }

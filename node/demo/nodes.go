@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/cluster/cgroup"
 	"malla/httpapi/api"
 	"malla/node/process"
@@ -184,7 +185,7 @@ func (d *demo) noteExit(ctx context.Context, n *node, p *process.Process) {
 			d.noteFailure(ctx, n, exited)
 		}
 	})
-	if unexpected && !d.keys && sleep(ctx, downtime) {
+	if unexpected && !d.keys && retry.Sleep(ctx, downtime) {
 		d.locked(func() { d.revive(ctx, n) })
 	}
 }
@@ -195,7 +196,7 @@ func (d *demo) awaitReady(ctx context.Context, n *node) {
 	n.up, n.endUp = context.WithCancel(ctx)
 	up := n.up
 	d.tasks.Go(func() {
-		for c := (&api.Client{Base: n.url()}); c.Ready(up) != nil && sleep(up, tick/2); {
+		for c := (&api.Client{Base: n.url()}); c.Ready(up) != nil && retry.Sleep(up, tick/2); {
 		}
 		d.locked(func() {
 			if up.Err() == nil {

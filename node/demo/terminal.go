@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"golang.org/x/term"
+
+	"malla/blobs/retry"
 )
 
 const (
@@ -22,7 +24,7 @@ func isInteractive(in, out *os.File) bool {
 // showLines prints the events until ctx ends or nobody reads them.
 func (d *demo) showLines(ctx context.Context) {
 	for more := true; more && !isClosed(d.cfg.Out); {
-		more = sleep(ctx, tick/2)
+		more = retry.Sleep(ctx, tick/2)
 		var lines []string
 		d.locked(func() { lines, d.events = d.events, nil })
 		for _, line := range lines {

@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"malla/blobs/retry"
 )
 
 // The oldest version that supports all our arguments (-stats_period).
@@ -116,9 +118,7 @@ func retryIfKilled(ctx context.Context, run func() (outcome, error)) (res outcom
 		if res, err = run(); err != nil || !res.signaled() || crashes(res.state) {
 			return res, err
 		}
-		select {
-		case <-time.After(time.Second):
-		case <-ctx.Done():
+		if !retry.Sleep(ctx, time.Second) {
 			return res, ctx.Err()
 		}
 	}

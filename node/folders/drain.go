@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"malla/blobs"
+	"malla/blobs/retry"
 	"malla/cluster/state"
 )
 
@@ -45,7 +46,8 @@ func (r *scanner) drain(ctx context.Context) {
 	if _, there := r.cfg.State.View().Source(r.source.ID); there {
 		return // the node is shutting down
 	}
-	for wait := leaveFirst; ; wait = min(2*wait, leaveLast) {
+	for checks := 1; ; checks++ {
+		wait := retry.Backoff{First: leaveFirst, Max: leaveLast}.After(checks)
 		needed := map[blobs.Ref]bool{}
 		for blob := range r.cfg.State.View().Blobs() {
 			needed[blob.Ref] = true
@@ -68,9 +70,7 @@ func (r *scanner) drain(ctx context.Context) {
 			wait = leaveFirst // someone is waiting to stop this node
 		}
 		r.log.Info("still serving a folder until other nodes have copied its files", "files", len(r.cache.Files))
-		select {
-		case <-time.After(wait):
-		case <-ctx.Done():
+		if !retry.Sleep(ctx, wait) {
 			return // the next process continues
 		}
 	}

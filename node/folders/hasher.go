@@ -13,6 +13,7 @@ import (
 	"malla/blobs"
 	"malla/blobs/files"
 	"malla/blobs/inplace"
+	"malla/blobs/retry"
 	"malla/cluster/state"
 	"malla/node/media"
 )
@@ -180,15 +181,8 @@ func (h *hasher) wait(ctx context.Context, view *state.View) {
 	select {
 	case <-h.wake:
 	case <-view.Changed():
-		pause(ctx, statePause)
+		retry.Sleep(ctx, statePause)
 	case <-time.After(hoursCheck):
-	case <-ctx.Done():
-	}
-}
-
-func pause(ctx context.Context, d time.Duration) {
-	select {
-	case <-time.After(d):
 	case <-ctx.Done():
 	}
 }
@@ -307,7 +301,7 @@ func (p *pacer) Write(b []byte) (int, error) {
 			p.wait(p.ctx, view)
 		} else {
 			if p.cfg.Playing != nil && p.cfg.Playing() {
-				pause(p.ctx, min(restFactor*took, time.Second))
+				retry.Sleep(p.ctx, min(restFactor*took, time.Second))
 			}
 			return len(b), nil
 		}

@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"malla/blobs"
+	"malla/blobs/retry"
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
 	"malla/node/media"
@@ -60,7 +61,7 @@ type Detector struct {
 }
 
 // backoff is the delay for an episode whose task has failed.
-var backoff = pipeline.Backoff{First: reviewEvery / 2, Max: 4 * 24 * time.Hour}
+var backoff = retry.Backoff{First: reviewEvery / 2, Max: 4 * 24 * time.Hour}
 
 // New returns a [Detector] that does nothing until Run is called.
 func New(cfg Config) *Detector { return &Detector{cfg: cfg} }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/cluster/joincode"
 	"malla/cluster/state"
 	"malla/cluster/transport"
@@ -41,9 +42,7 @@ func Redeem(ctx context.Context, sockets transport.Sockets, code joincode.Code, 
 		if err == nil || errors.Is(err, ErrRefused) || time.Since(began) >= patience {
 			return w, err
 		}
-		select {
-		case <-time.After(time.Second):
-		case <-ctx.Done():
+		if !retry.Sleep(ctx, time.Second) {
 			return Welcome{}, ctx.Err()
 		}
 	}

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"malla/blobs/retry"
 )
 
 const (
@@ -136,7 +138,7 @@ func (c *client) awaitTurn(ctx context.Context) error {
 		if wait <= 0 {
 			return nil
 		}
-		if !pause(ctx, wait) {
+		if !retry.Sleep(ctx, wait) {
 			return ctx.Err()
 		}
 	}
@@ -158,13 +160,4 @@ func retryAfter(header string, now time.Time) time.Duration {
 	}
 	seconds, _ := strconv.ParseUint(header, 10, 31)
 	return min(time.Duration(seconds)*time.Second, maxRetryAfter)
-}
-
-// pause waits for d, and reports whether ctx is still active.
-func pause(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
-	}
-	return ctx.Err() == nil
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/cluster/state"
 	"malla/node/library"
 	"malla/node/library/catalog"
@@ -28,8 +29,8 @@ const (
 
 // Failures delay both the item, so that it cannot block the others, and all items, in case the service is down.
 var (
-	itemBackoff    = pipeline.Backoff{First: 250 * time.Millisecond, Max: day}
-	serviceBackoff = pipeline.Backoff{First: 250 * time.Millisecond, Max: 10 * time.Minute}
+	itemBackoff    = retry.Backoff{First: 250 * time.Millisecond, Max: day}
+	serviceBackoff = retry.Backoff{First: 250 * time.Millisecond, Max: 10 * time.Minute}
 )
 
 // A worker keeps the lookups of one service up to date during one term of a leader.
@@ -273,7 +274,7 @@ func (w *worker) process(ctx context.Context, id state.MediaID) {
 	w.queue.Done(id)
 	w.failures = 0
 	if w.queue.Len() > backlog && time.Since(w.cfg.Used()) < time.Second {
-		pause(ctx, time.Second)
+		retry.Sleep(ctx, time.Second)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"malla/blobs"
+	"malla/blobs/retry"
 	"malla/cluster/state"
 	"malla/node/library/catalog"
 	"malla/node/pipeline"
@@ -44,7 +45,7 @@ const (
 )
 
 // commitBackoff is the delay after a proposal has failed.
-var commitBackoff = pipeline.Backoff{First: time.Second, Max: 5 * time.Second}
+var commitBackoff = retry.Backoff{First: time.Second, Max: 5 * time.Second}
 
 // Run runs all stages, each by itself, so that slow work cannot delay a stricter rating. It returns ctx.Err() when
 // ctx ends.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/cluster/state"
 	"malla/node/library"
 	"malla/node/pipeline"
@@ -43,10 +44,7 @@ func (o *Organizer) PlaceItems(ctx context.Context) {
 		if n <= batchSize {
 			return
 		}
-		select {
-		case <-time.After(placePause):
-		case <-ctx.Done():
-		}
+		retry.Sleep(ctx, placePause)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"io"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/cluster/state"
 	"malla/node/library/catalog"
 	"malla/node/library/sidecar"
@@ -17,7 +18,7 @@ const (
 )
 
 // readBackoff is the delay for a file whose disk is not connected, for example.
-var readBackoff = pipeline.Backoff{First: 5 * time.Second, Max: 10 * time.Minute}
+var readBackoff = retry.Backoff{First: 5 * time.Second, Max: 10 * time.Minute}
 
 // An nfoReader parses the .nfo files that lack tags, because an older version imported them, or because they
 // arrived under a temporary name.

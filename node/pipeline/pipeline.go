@@ -10,6 +10,7 @@ import (
 	"context"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/cluster/state"
 )
 
@@ -74,14 +75,14 @@ func (r Runner) Run(ctx context.Context) {
 		if r.Active != nil {
 			wait = min(wait, activeCheck)
 		}
-		if wait > 0 && sleep(ctx, changed, wait) {
-			sleep(ctx, nil, r.Pause)
+		if wait > 0 && awaitEvent(ctx, changed, wait) {
+			retry.Sleep(ctx, r.Pause)
 		}
 	}
 }
 
-// sleep returns when event is closed, after the timeout, or when ctx ends. It reports whether it was the event.
-func sleep(ctx context.Context, event <-chan struct{}, timeout time.Duration) bool {
+// awaitEvent returns when event is closed, after the timeout, or when ctx ends. It reports whether it was the event.
+func awaitEvent(ctx context.Context, event <-chan struct{}, timeout time.Duration) bool {
 	timer := time.NewTimer(timeout)
 	defer timer.Stop()
 	select {

@@ -4,19 +4,9 @@ import (
 	"iter"
 	"slices"
 	"time"
+
+	"malla/blobs/retry"
 )
-
-// A Backoff is a delay that doubles with each failure.
-type Backoff struct{ First, Max time.Duration }
-
-// After returns the delay after a number of consecutive failures, which must be at least 1.
-func (b Backoff) After(failures int) time.Duration {
-	delay := b.First
-	for n := 1; n < failures && delay < b.Max; n++ {
-		delay *= 2
-	}
-	return min(delay, b.Max)
-}
 
 // A Queue holds the things that a stage has yet to handle, in the order in which they were added. One that has failed
 // stays, but is not due for a while, so it does not block the others. The zero value is empty. It is not safe for
@@ -24,10 +14,10 @@ func (b Backoff) After(failures int) time.Duration {
 type Queue[K comparable] struct {
 	order   []K       // may have keys that are done, or were added again later
 	places  map[K]int // key -> its position in order
-	retries map[K]retry
+	retries map[K]failure
 }
 
-type retry struct {
+type failure struct {
 	failures int
 	at       time.Time
 }
@@ -35,7 +25,7 @@ type retry struct {
 // Add adds a key, unless the queue has it.
 func (q *Queue[K]) Add(k K) {
 	if q.places == nil {
-		q.places, q.retries = map[K]int{}, map[K]retry{}
+		q.places, q.retries = map[K]int{}, map[K]failure{}
 	}
 	if _, there := q.places[k]; !there {
 		q.places[k], q.order = len(q.order), append(q.order, k)
@@ -55,11 +45,11 @@ func (q *Queue[K]) Done(k K) {
 }
 
 // Fail delays a key, and puts it behind all others. It returns the number of its consecutive failures.
-func (q *Queue[K]) Fail(k K, now time.Time, b Backoff) int {
+func (q *Queue[K]) Fail(k K, now time.Time, b retry.Backoff) int {
 	delete(q.places, k)
 	q.Add(k)
 	failures := q.retries[k].failures + 1
-	q.retries[k] = retry{failures, now.Add(b.After(failures))}
+	q.retries[k] = failure{failures, now.Add(b.After(failures))}
 	return failures
 }
 

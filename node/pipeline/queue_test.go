@@ -4,10 +4,12 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"malla/blobs/retry"
 )
 
 func TestQueueDelaysOnlyWhatFailed(t *testing.T) {
-	now, backoff := time.Unix(1000, 0), Backoff{First: time.Second, Max: 3 * time.Second}
+	now, backoff := time.Unix(1000, 0), retry.Backoff{First: time.Second, Max: 3 * time.Second}
 	var q Queue[string]
 	want := func(at time.Duration, wait time.Duration, keys ...string) {
 		t.Helper()

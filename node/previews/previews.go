@@ -27,6 +27,7 @@ import (
 	"time"
 
 	"malla/blobs"
+	"malla/blobs/retry"
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
 	"malla/node/library"
@@ -147,10 +148,7 @@ func (m *Generator) Run(ctx context.Context) error {
 		}
 		select {
 		case <-view.Changed():
-			select {
-			case <-time.After(pause):
-			case <-ctx.Done():
-			}
+			retry.Sleep(ctx, pause)
 		case id := <-m.requests:
 			m.queue.request(id)
 		case <-ticker.C:

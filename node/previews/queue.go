@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"malla/blobs"
+	"malla/blobs/retry"
 	"malla/cluster/state"
 	"malla/node/pipeline"
 )
@@ -34,7 +35,7 @@ const maxEagerRetries = 2
 
 // postpone delays the item, with exponential backoff.
 func (q *queue) postpone(id state.MediaID, now time.Time, first time.Duration) {
-	q.pending.Fail(id, now, pipeline.Backoff{First: first, Max: maxRetryDelay})
+	q.pending.Fail(id, now, retry.Backoff{First: first, Max: maxRetryDelay})
 }
 
 // nextRequested returns the first requested item that needs previews, or nil.

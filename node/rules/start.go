@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/cluster/state"
 	"malla/node/ingest"
 	"malla/node/library"
@@ -20,9 +21,9 @@ const (
 
 var (
 	// retryFailed is the time until a file that has failed is tried again.
-	retryFailed = pipeline.Backoff{First: time.Hour, Max: 24 * time.Hour}
+	retryFailed = retry.Backoff{First: time.Hour, Max: 24 * time.Hour}
 	// retryLater is for a cause that is not in the file, such as a disk that is not connected or a full quota.
-	retryLater = pipeline.Backoff{First: time.Second, Max: 5 * time.Minute}
+	retryLater = retry.Backoff{First: time.Second, Max: 5 * time.Minute}
 )
 
 // A start is an attempt to queue a job. It can take minutes, because a video may have to be indexed.

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"golang.org/x/net/ipv4"
+
+	"malla/blobs/retry"
 )
 
 // group is the SSDP multicast address.
@@ -56,7 +58,7 @@ func (s *announcer) run(ctx context.Context) {
 		}
 		if err != nil && ctx.Err() == nil {
 			log.Warn("cannot announce the library to TVs on this network", "err", err)
-			pause(ctx, retryDelay)
+			retry.Sleep(ctx, retryDelay)
 		}
 	}
 }
@@ -79,7 +81,7 @@ func (s *announcer) open() error {
 // search asks whether another machine announces the device. It returns the URL of the description,
 // or "" if none does.
 func (s *announcer) search(ctx context.Context) (string, error) {
-	if pause(ctx, rand.N(searchTime/4)); ctx.Err() != nil { // jitter, so that machines do not search at once
+	if retry.Sleep(ctx, rand.N(searchTime/4)); ctx.Err() != nil { // jitter, so that machines do not search at once
 		return "", ctx.Err()
 	}
 	ask := fmt.Sprintf("M-SEARCH * HTTP/1.1\r\nHOST: %s\r\nMAN: \"ssdp:discover\"\r\nMX: 1\r\nST: %s\r\n%s: %s\r\n\r\n", group, s.UUID, selfHeader, s.Self)
@@ -129,7 +131,7 @@ func (s *announcer) described(m message, from netip.Addr) string {
 func (s *announcer) standBy(ctx context.Context, at string) {
 	client := http.Client{Timeout: healthTimeout, Transport: &http.Transport{DisableKeepAlives: true}, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	for failed := 0; failed < maxFailedChecks; {
-		if pause(ctx, s.Look); ctx.Err() != nil {
+		if retry.Sleep(ctx, s.Look); ctx.Err() != nil {
 			return
 		}
 		req, err := http.NewRequestWithContext(ctx, http.MethodHead, at, nil)
@@ -191,14 +193,5 @@ func (s *announcer) announce(ctx context.Context) error {
 			}
 			next, disputed = told.Add(replyInterval), true // it may not have heard this machine
 		}
-	}
-}
-
-func pause(ctx context.Context, d time.Duration) {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-	case <-ctx.Done():
 	}
 }

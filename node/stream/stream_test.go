@@ -15,6 +15,7 @@ import (
 	"malla/blobs"
 	"malla/cluster/state"
 	"malla/node/nodetest/logfile"
+	"malla/node/nodetest/poll"
 )
 
 // A mesh is some nodes that make clips without FFmpeg.
@@ -164,20 +165,6 @@ func (m *mesh) made() map[string]int {
 	return all
 }
 
-// eventually waits until something is so.
-func eventually(t *testing.T, what string, is func() bool) {
-	t.Helper()
-	ticker := time.NewTicker(time.Millisecond)
-	defer ticker.Stop()
-	for end := time.After(time.Minute); !is(); {
-		select {
-		case <-ticker.C:
-		case <-end:
-			t.Fatalf("not within a minute: %s", what)
-		}
-	}
-}
-
 func TestClipIsEncodedOnceForAThousandReaders(t *testing.T) {
 	m := newMesh(t, 3).signing(10 * time.Second) // a thousand at once keep a small machine busy
 	var wait sync.WaitGroup
@@ -192,7 +179,7 @@ func TestClipIsEncodedOnceForAThousandReaders(t *testing.T) {
 	}
 	wait.Wait()
 	ahead := func() bool { all := m.made(); return all["v720/6.m4s"] == 1 && all["v720/7.m4s"] == 1 }
-	eventually(t, "the next two are made", ahead)
+	poll.UntilTrue(t, "the next two are made", ahead)
 	if all := m.made(); len(all) != 3 || all["v720/5.m4s"] != 1 || !ahead() {
 		t.Errorf("made were %v", all)
 	}
@@ -277,7 +264,7 @@ func TestClipThatNobodyAwaitsIsCanceled(t *testing.T) {
 				t.Errorf("who went away was told %v", err)
 			}
 		}()
-		eventually(t, "the clip is being made", func() bool { return m.made()[part] == 1 })
+		poll.UntilTrue(t, "the clip is being made", func() bool { return m.made()[part] == 1 })
 		return func() { cancel(); <-done }
 	}
 	one, other := ask(m.nodes["n1"]), ask(m.nodes["n2"])
@@ -286,7 +273,7 @@ func TestClipThatNobodyAwaitsIsCanceled(t *testing.T) {
 		t.Error("it ended with one of two who waited")
 	}
 	other()
-	eventually(t, "nothing is under way", func() bool {
+	poll.UntilTrue(t, "nothing is under way", func() bool {
 		for _, n := range m.nodes {
 			n.jobs.mu.Lock()
 			left := len(n.jobs.all)

@@ -35,12 +35,12 @@ type Backlog struct {
 // An entry is a waiting upload and the state of its sync.
 type entry struct {
 	Waiting
-	journal string        // id in the store
-	busy    chan struct{} // holds a token while it is synced or changed
-	cancel  func()        // stops its transfer; may be nil
-	failure Obstacle      // of the last attempt
-	pause   time.Duration // after that attempt
-	due     time.Time     // of the next one
+	journal  string        // id in the store
+	busy     chan struct{} // holds a token while it is synced or changed
+	cancel   func()        // stops its transfer; may be nil
+	failure  Obstacle      // of the last attempt
+	failures int           // attempts in a row that failed
+	due      time.Time     // of the next one
 }
 
 // Totals sums up waiting uploads.
@@ -317,7 +317,7 @@ func (b *Backlog) Retry(ctx context.Context, id state.MediaID, by Credential) er
 		}
 		b.mu.Lock()
 		defer b.mu.Unlock()
-		e.By, e.failure, e.pause, e.due = by, Obstacle{}, 0, time.Time{}
+		e.By, e.failure, e.failures, e.due = by, Obstacle{}, 0, time.Time{}
 		b.setObstacle(e, b.refusal(b.m.cfg.State.View(), &w))
 		return nil
 	})

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"malla/blobs"
+	"malla/blobs/retry"
 	"malla/blobs/upload"
 	"malla/cluster/state"
 )
@@ -172,8 +173,8 @@ func (b *Backlog) fail(e *entry, err error) {
 	if now != e.failure {
 		b.m.cfg.Logger.Info("a waiting upload cannot sync yet", "upload", e.ID, "err", err)
 	}
-	e.failure, e.pause = now, min(max(2*e.pause, syncEvery), maxSyncPause)
-	e.due = time.Now().Add(e.pause)
+	e.failure, e.failures = now, e.failures+1
+	e.due = time.Now().Add(retry.Backoff{First: syncEvery, Max: maxSyncPause}.After(e.failures))
 	b.setObstacle(e, now)
 }
 

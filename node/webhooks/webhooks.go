@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/cluster/state"
 	"malla/node/pipeline"
 )
@@ -109,10 +110,7 @@ func (s sender) sendSome(ctx context.Context, id state.WebhookID) {
 			return
 		}
 		s.Logger.Info("cannot record the deliveries of a webhook; will retry", "webhook", id, "err", err)
-		select {
-		case <-time.After(recordEvery):
-		case <-ctx.Done():
-		}
+		retry.Sleep(ctx, recordEvery)
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"malla/blobs"
+	"malla/blobs/retry"
 )
 
 const (
@@ -21,13 +22,13 @@ const (
 // node restart. If no node has the data, or this node cannot store it, fetch fails at once.
 func (w *Worker) fetch(ctx context.Context, a attempt, get func() error) error {
 	began := time.Now()
-	for pause := time.Second; ; pause = min(2*pause, maxFetchPause) {
+	for failures := 1; ; failures++ {
 		err := get()
 		if !isUnreachable(err) || time.Since(began) >= fetchTimeout {
 			return err
 		}
 		w.log.DebugContext(ctx, "a task is waiting for the nodes that store its input", "task", a.task, "attempt", a.number, "err", err)
-		if err := w.wait(ctx, a, pause); err != nil {
+		if err := w.wait(ctx, a, retry.Backoff{First: time.Second, Max: maxFetchPause}.After(failures)); err != nil {
 			return err
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"malla/blobs"
+	"malla/blobs/retry"
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
 )
@@ -140,9 +141,7 @@ func (w *Worker) report(ctx context.Context, cmd state.Command) error {
 		if !errors.Is(err, state.ErrNoLeader) && !errors.Is(err, state.ErrBusy) {
 			return err
 		}
-		select {
-		case <-time.After(retryProposal):
-		case <-ctx.Done():
+		if !retry.Sleep(ctx, retryProposal) {
 			return ctx.Err()
 		}
 	}

@@ -3,12 +3,14 @@ package poll
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/node/nodetest/simnet"
 )
 
@@ -22,6 +24,17 @@ func Until(t testing.TB, want string, check func() error) {
 	Within(t, Patience, want, check)
 }
 
+// UntilTrue is like [Until] for a condition that has no more to say than yes or no.
+func UntilTrue(t testing.TB, want string, holds func() bool) {
+	t.Helper()
+	Until(t, want, func() error {
+		if !holds() {
+			return errors.New("it is not so")
+		}
+		return nil
+	})
+}
+
 // Within is like [Until] with another timeout.
 func Within(t testing.TB, limit time.Duration, want string, check func() error) {
 	t.Helper()
@@ -29,7 +42,7 @@ func Within(t testing.TB, limit time.Duration, want string, check func() error) 
 	if simnet.Of(t) != nil { // a pause is free, but a check is not
 		longest = 100 * time.Millisecond
 	}
-	for pause := time.Millisecond; ; pause = min(2*pause, longest) {
+	for checks := 1; ; checks++ {
 		err := check()
 		if err == nil {
 			return
@@ -40,7 +53,7 @@ func Within(t testing.TB, limit time.Duration, want string, check func() error) 
 		if !time.Now().Before(deadline) {
 			t.Fatalf("want: %s\ngot:  %v\nstopped waiting after %v", want, err, limit)
 		}
-		time.Sleep(min(pause, time.Until(deadline)))
+		time.Sleep(min(retry.Backoff{First: time.Millisecond, Max: longest}.After(checks), time.Until(deadline)))
 	}
 }
 

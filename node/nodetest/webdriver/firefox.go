@@ -13,6 +13,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"malla/blobs/retry"
 )
 
 // preferences stop Firefox from showing prompts and from contacting anything but the page.
@@ -102,10 +104,8 @@ func dialMarionette(ctx context.Context, file string) (*marionette, error) {
 			}
 			return m, nil
 		}
-		select {
-		case <-ctx.Done():
+		if !retry.Sleep(ctx, 50*time.Millisecond) {
 			return nil, fmt.Errorf("it has not said its port: %w", ctx.Err())
-		case <-time.After(50 * time.Millisecond):
 		}
 	}
 }

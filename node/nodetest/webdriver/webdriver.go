@@ -14,6 +14,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"malla/blobs/retry"
 )
 
 // ErrMissing means that the browser or one of its dependencies is not installed.
@@ -96,10 +98,8 @@ func (b *Browser) Go(ctx context.Context, url string) error {
 		if loaded {
 			return nil
 		}
-		select {
-		case <-ctx.Done():
+		if !retry.Sleep(ctx, 40*time.Millisecond) {
 			return fmt.Errorf("open %s: %w", url, errors.Join(ctx.Err(), err))
-		case <-time.After(40 * time.Millisecond):
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/node/ports"
 )
 
@@ -57,10 +58,8 @@ func (b *Browser) startWebKit(ctx context.Context, screen, driver, dir string) e
 	}
 	s := &session{base: "http://127.0.0.1:" + port}
 	for s.ask(ctx, http.MethodGet, "/status", nil, nil) != nil { // wait for the driver to start
-		select {
-		case <-ctx.Done():
+		if !retry.Sleep(ctx, 50*time.Millisecond) {
 			return fmt.Errorf("its driver does not answer: %w", ctx.Err())
-		case <-time.After(50 * time.Millisecond):
 		}
 	}
 	var begun struct{ SessionID string }

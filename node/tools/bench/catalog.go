@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/cluster/state"
 	"malla/httpapi"
 	"malla/node/tools/mesh"
@@ -188,7 +189,7 @@ func measureCatalog(ctx context.Context, s settings, program string, songs int) 
 func untilIdle(ctx context.Context, pid int) error {
 	for quiet := 0; quiet < 8 && ctx.Err() == nil; quiet++ {
 		before := exactCPU(pid)
-		if wait(ctx, time.Second); exactCPU(pid)-before > time.Second/10 {
+		if retry.Sleep(ctx, time.Second); exactCPU(pid)-before > time.Second/10 {
 			quiet = -1
 		}
 	}

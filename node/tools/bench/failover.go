@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/httpapi"
 	"malla/node/tools/mesh"
 	"malla/node/tools/testmedia"
@@ -89,9 +90,7 @@ func (u *user) share(ctx context.Context, node string) error {
 		if !errors.As(err, &p) || p.Status != http.StatusServiceUnavailable {
 			return err
 		}
-		select {
-		case <-time.After(time.Millisecond):
-		case <-ctx.Done():
+		if !retry.Sleep(ctx, time.Millisecond) {
 			return ctx.Err()
 		}
 	}
@@ -128,9 +127,7 @@ func (r *rig) calm(ctx context.Context) error {
 		if voters == r.Len() {
 			return nil
 		}
-		select {
-		case <-time.After(50 * time.Millisecond):
-		case <-ctx.Done():
+		if !retry.Sleep(ctx, 50*time.Millisecond) {
 			return errors.Join(ctx.Err(), err)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/httpapi"
 	"malla/node/tools/mesh"
 	"malla/node/tools/testmedia"
@@ -95,7 +96,10 @@ func (p *pace) measure(ctx context.Context, u *user, meanwhile func() error) err
 		into *struct{ seconds, done float64 }
 		wait func() error
 	}{
-		{&p.alone, func() error { return sleep(ctx, fairCalm) }},
+		{&p.alone, func() error {
+			retry.Sleep(ctx, fairCalm)
+			return ctx.Err()
+		}},
 		{&p.beside, meanwhile},
 	} {
 		began := time.Now()
@@ -119,15 +123,6 @@ func (p *pace) measure(ctx context.Context, u *user, meanwhile func() error) err
 // lost is how many seconds later the films are done for what was done meanwhile.
 func (p *pace) lost() float64 {
 	return p.beside.seconds - p.beside.done/p.alone.done*p.alone.seconds
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-time.After(d):
-		return nil
-	}
 }
 
 // filmsDone is how much of the user's films is done, in percent of one.

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/httpapi"
 	"malla/node/tools/mesh"
 )
@@ -139,9 +140,7 @@ func waitServed(ctx context.Context, admin *user, files int) error {
 		if err != nil || all[0].Files >= files {
 			return err
 		}
-		select {
-		case <-time.After(50 * time.Millisecond):
-		case <-ctx.Done():
+		if !retry.Sleep(ctx, 50*time.Millisecond) {
 			return fmt.Errorf("%d of %d files are in the library: %s", all[0].Files, files, all[0].Problem)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/node/ports"
 )
 
@@ -119,9 +120,7 @@ func (n *server) ready(ctx context.Context) error {
 			res.Body.Close()
 			return nil
 		}
-		select {
-		case <-time.After(20 * time.Millisecond):
-		case <-ctx.Done():
+		if !retry.Sleep(ctx, 20*time.Millisecond) {
 			return fmt.Errorf("%s does not answer: %w", filepath.Base(n.cmd.Path), err)
 		}
 	}

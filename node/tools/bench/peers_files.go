@@ -16,6 +16,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/aws"
 	v4 "github.com/aws/aws-sdk-go-v2/aws/signer/v4"
 
+	"malla/blobs/retry"
 	"malla/node/tools/mesh"
 )
 
@@ -169,9 +170,7 @@ func await(ctx context.Context, what string, holds func() (bool, error)) error {
 		if ok, err := holds(); ok || err != nil {
 			return err
 		}
-		select {
-		case <-time.After(25 * time.Millisecond):
-		case <-ctx.Done():
+		if !retry.Sleep(ctx, 25*time.Millisecond) {
 			return fmt.Errorf("wait until %s: %w", what, ctx.Err())
 		}
 	}

@@ -19,6 +19,7 @@ import (
 	"sync"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/httpapi"
 	"malla/node/tools/mesh"
 	"malla/node/tools/testmedia"
@@ -321,8 +322,8 @@ func (w *watcher) idle(ctx context.Context) error {
 	const little = 250 * time.Millisecond // of processor time a second
 	for {
 		before := w.rig.Spent()
-		if err := sleep(ctx, time.Second); err != nil || w.rig.Spent()-before < little {
-			return err
+		if !retry.Sleep(ctx, time.Second) || w.rig.Spent()-before < little {
+			return ctx.Err()
 		}
 	}
 }
@@ -335,8 +336,8 @@ func (w *watcher) calm(ctx context.Context) error {
 			return err
 		}
 		last = runs
-		if err := sleep(ctx, 5*time.Second); err != nil {
-			return err
+		if !retry.Sleep(ctx, 5*time.Second) {
+			return ctx.Err()
 		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"syscall"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/node/tools/mesh"
 	"malla/node/tools/testmedia"
 )
@@ -176,9 +177,7 @@ func (m *members) follower(ctx context.Context) (string, error) {
 				return addr, nil
 			}
 		}
-		select {
-		case <-time.After(100 * time.Millisecond):
-		case <-ctx.Done():
+		if !retry.Sleep(ctx, 100*time.Millisecond) {
 			return "", fmt.Errorf("etcd has no leader: %w", ctx.Err())
 		}
 	}

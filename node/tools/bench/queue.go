@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/httpapi"
 	"malla/node/tools/mesh"
 	"malla/node/tools/testmedia"
@@ -110,10 +111,8 @@ func (s settings) drain(ctx context.Context, dir string, names []string) (took t
 		case q.Stats.Completed == len(names):
 			return time.Since(began), nil
 		}
-		select {
-		case <-ctx.Done():
+		if !retry.Sleep(ctx, 100*time.Millisecond) {
 			return 0, ctx.Err()
-		case <-time.After(100 * time.Millisecond):
 		}
 	}
 }

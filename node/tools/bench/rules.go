@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/httpapi/api"
 	"malla/node/tools/mesh"
 	"malla/node/tools/testmedia"
@@ -78,7 +79,7 @@ func (b *ruleBench) idleCPU(ctx context.Context) float64 {
 	var spent []float64
 	for range idleSamples {
 		before := exactCPU(b.pid)
-		wait(ctx, idleTime)
+		retry.Sleep(ctx, idleTime)
 		spent = append(spent, 1000*(exactCPU(b.pid)-before).Seconds())
 	}
 	return median(spent)
@@ -99,7 +100,7 @@ func (b *ruleBench) slowestStart(ctx context.Context) (slowest float64, err erro
 		data := testmedia.Noise(b.uploads, testmedia.NoiseRate)
 		file, err := b.UploadFile(ctx, api.File{Name: "new.wav", Path: fmt.Sprintf("New/%d.wav", b.uploads), Body: bytes.NewReader(data), Size: int64(len(data))})
 		began := time.Now()
-		for started := false; !started && err == nil; wait(ctx, 20*time.Millisecond) {
+		for started := false; !started && err == nil; retry.Sleep(ctx, 20*time.Millisecond) {
 			var jobs []api.Job
 			jobs, err = b.Jobs(ctx, "", 0)
 			started = slices.ContainsFunc(jobs, func(j api.Job) bool { return j.InputID == file.ID && j.Status != api.Pending })
@@ -108,7 +109,7 @@ func (b *ruleBench) slowestStart(ctx context.Context) (slowest float64, err erro
 			return 0, err
 		}
 		slowest = max(slowest, time.Since(began).Seconds())
-		wait(ctx, 5*time.Second) // for its other jobs
+		retry.Sleep(ctx, 5*time.Second) // for its other jobs
 	}
 	return slowest, nil
 }

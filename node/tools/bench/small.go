@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/httpapi"
 	"malla/node/tools/mesh"
 	"malla/node/tools/testmedia"
@@ -147,7 +148,7 @@ func (n *smallNode) watchMemory(ctx context.Context) {
 			return // it is asked for once more in the end, and then the error counts
 		}
 		n.most = max(n.most, used.Own)
-		wait(ctx, 50*time.Millisecond)
+		retry.Sleep(ctx, 50*time.Millisecond)
 	}
 }
 
@@ -177,6 +178,6 @@ func (n *smallNode) readLists(ctx context.Context) {
 				say("  %s failed: %v", smallLists[i].name, err)
 			}
 		}
-		wait(ctx, smallPause)
+		retry.Sleep(ctx, smallPause)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/httpapi"
 	"malla/node/tools/mesh"
 )
@@ -173,27 +174,20 @@ func (w *writing) untilSnapshot(ctx context.Context) error {
 	}
 	began := time.Now()
 	for !w.underWay() && ctx.Err() == nil {
-		wait(ctx, 5*time.Millisecond)
+		retry.Sleep(ctx, 5*time.Millisecond)
 	}
 	w.calm = time.Since(began)
 	w.enter(duringIt)
 	began = time.Now()
 	for w.underWay() && ctx.Err() == nil {
-		wait(ctx, 5*time.Millisecond)
+		retry.Sleep(ctx, 5*time.Millisecond)
 	}
 	w.took = time.Since(began)
 	w.enter(behindIt)
-	wait(ctx, afterSnapshot)
+	retry.Sleep(ctx, afterSnapshot)
 	stop()
 	all.Wait()
 	return errors.Join(errs...)
-}
-
-func wait(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
 }
 
 func (w *writing) enter(p phase) {

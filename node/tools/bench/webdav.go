@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/httpapi"
 	"malla/node/tools/mesh"
 )
@@ -82,9 +83,7 @@ func appOf(ctx context.Context, u *user) (made httpapi.App, err error) {
 		if made, err = u.AddApp(ctx, httpapi.NewApp{Name: "bench", Files: true}); err == nil || ctx.Err() != nil {
 			return made, err
 		}
-		select {
-		case <-time.After(100 * time.Millisecond):
-		case <-ctx.Done():
+		if !retry.Sleep(ctx, 100*time.Millisecond) {
 			return made, errors.Join(err, ctx.Err())
 		}
 	}

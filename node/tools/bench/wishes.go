@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/httpapi"
 	"malla/node/tools/testmedia"
 )
@@ -90,8 +91,8 @@ func (u *user) awaitPoster(ctx context.Context, id string) error {
 		if p := (*httpapi.Problem)(nil); !errors.As(err, &p) || p.Status != http.StatusNotFound {
 			return err
 		}
-		if err := sleep(ctx, 20*time.Millisecond); err != nil {
-			return err
+		if !retry.Sleep(ctx, 20*time.Millisecond) {
+			return ctx.Err()
 		}
 	}
 }

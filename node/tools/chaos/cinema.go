@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/httpapi"
 	"malla/node/tools/mesh"
 	"malla/node/tools/testmedia"
@@ -178,7 +179,7 @@ func (c *cinema) wait(ctx context.Context, player *httpapi.Client, address strin
 			return data, nil
 		}
 		refused := (*httpapi.Problem)(nil)
-		if errors.As(err, &refused) && !httpapi.Transient(err) || !pause(ctx, 200*time.Millisecond) {
+		if errors.As(err, &refused) && !httpapi.Transient(err) || !retry.Sleep(ctx, 200*time.Millisecond) {
 			return nil, fmt.Errorf("%s: %w", address, err)
 		}
 	}
@@ -238,7 +239,7 @@ func (c *cinema) emptied(ctx context.Context) error {
 		switch {
 		case quiet == 10:
 			return nil
-		case pause(ctx, 100*time.Millisecond):
+		case retry.Sleep(ctx, 100*time.Millisecond):
 		case len(running) > 0:
 			return fmt.Errorf("nobody watches, and still there is %q", running)
 		case kept > shelfRoom:

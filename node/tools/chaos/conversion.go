@@ -9,6 +9,7 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/httpapi"
 	"malla/node/tools/mesh"
 	"malla/node/tools/testmedia"
@@ -158,7 +159,7 @@ func (l lab) ordeal(ctx context.Context, f fault, r role) (t ordeal, err error) 
 	}
 	back := make(chan error, 1)
 	go func() {
-		pause(ctx, l.away)
+		retry.Sleep(ctx, l.away)
 		back <- t.blow.recover(ctx, m)
 	}()
 	others := t.blow.survivors(m, user.Token)

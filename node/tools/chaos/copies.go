@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"malla/blobs"
+	"malla/blobs/retry"
 	"malla/node/tools/mesh"
 )
 
@@ -75,7 +76,7 @@ func checkCopies(ctx context.Context, m *mesh.Mesh, book *ledger) error {
 		if len(names) == 0 {
 			return nil
 		}
-		if !pause(ctx, time.Second) {
+		if !retry.Sleep(ctx, time.Second) {
 			return fmt.Errorf("%d acknowledged files are not on two disks, such as %s", len(names), names[0])
 		}
 	}

@@ -24,7 +24,7 @@ var uploadLink = httpapi.NewShare{Inbox: true, ShareTerms: httpapi.ShareTerms{Ro
 
 // prepareOutage creates an access, and gives each resident of the home a song to change.
 func (l *load) prepareOutage(ctx context.Context, home []int) (a access, err error) {
-	err = retry(ctx, "prepare an outage", func(ctx context.Context) error {
+	err = keepTrying(ctx, "prepare an outage", func(ctx context.Context) error {
 		c := &httpapi.Client{Base: l.mesh.URL(home[0])}
 		if _, err := c.Login(ctx, "root", secret); err != nil {
 			return err
@@ -40,7 +40,7 @@ func (l *load) prepareOutage(ctx context.Context, home []int) (a access, err err
 	if err != nil {
 		return a, err
 	}
-	err = retry(ctx, "use the home before its outage", func(ctx context.Context) error {
+	err = keepTrying(ctx, "use the home before its outage", func(ctx context.Context) error {
 		for _, i := range home { // after a committed upload, the node knows the access too
 			if waiting, err := l.residents[i].session(ctx); err != nil {
 				return err

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"malla/blobs"
+	"malla/blobs/retry"
 	"malla/node/tools/mesh"
 	"malla/node/tools/sender"
 )
@@ -111,7 +112,7 @@ func (d *disks) awaitRecovery(ctx context.Context, m *mesh.Mesh, victim int) err
 		if left == 0 {
 			return nil
 		}
-		if !pause(ctx, time.Second) {
+		if !retry.Sleep(ctx, time.Second) {
 			return fmt.Errorf("%d chunks are on no other disk", left)
 		}
 	}

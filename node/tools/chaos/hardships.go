@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/httpapi"
 	"malla/node/tools/faultinject"
 	"malla/node/tools/mesh"
@@ -83,7 +84,7 @@ func leave(m *mesh.Mesh, s strikes) error {
 		}
 	}
 	err := admin.DrainNode(ctx, name)
-	for err != nil && pause(ctx, time.Second) { // others may not have heard yet that it is back
+	for err != nil && retry.Sleep(ctx, time.Second) { // others may not have heard yet that it is back
 		err = admin.DrainNode(ctx, name)
 	}
 	if err == nil {
@@ -100,7 +101,7 @@ func leave(m *mesh.Mesh, s strikes) error {
 	}
 	ctx, cancel = context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
-	for admin.UndrainNode(ctx, name) != nil && pause(ctx, time.Second) {
+	for admin.UndrainNode(ctx, name) != nil && retry.Sleep(ctx, time.Second) {
 	}
 	return fmt.Errorf("%w: %w", errSpared, err)
 }

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/node/tools/mesh"
 )
 
@@ -94,7 +95,7 @@ func (r remains) regained(ctx context.Context, m *mesh.Mesh, i int) error {
 		if over := left.over(r); err == nil && over != "" {
 			err = errors.New("it still has " + over)
 		}
-		if err == nil || time.Now().After(end) || !pause(ctx, time.Second) {
+		if err == nil || time.Now().After(end) || !retry.Sleep(ctx, time.Second) {
 			return err
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/httpapi"
 	"malla/node/tools/mesh"
 	"malla/node/tools/testmedia"
@@ -112,7 +113,7 @@ func (s *stage) play(ctx context.Context, m *mesh.Mesh, set settings, apart bool
 	if err == nil {
 		err = storm.calm(ctx)
 	}
-	pause(ctx, time.Second)
+	retry.Sleep(ctx, time.Second)
 	end()
 	all.Wait()
 	return errors.Join(err, ctx.Err())

@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/httpapi"
 	"malla/httpapi/api"
 	"malla/node/tools/mesh"
@@ -69,10 +70,7 @@ func (l *load) run(ctx context.Context) {
 			r := rand.New(rand.NewPCG(l.seed, uint64(i+1)))
 			for n := 0; ctx.Err() == nil; n++ {
 				act(ctx, r, i*100_000+n)
-				select {
-				case <-ctx.Done():
-				case <-time.After(time.Duration(100+r.IntN(400)) * time.Millisecond):
-				}
+				retry.Sleep(ctx, time.Duration(100+r.IntN(400))*time.Millisecond)
 			}
 		})
 	}
@@ -85,7 +83,7 @@ const most = 2_500_000_000
 
 // awaitTurn keeps people from filling the disk long before the run ends.
 func (l *load) awaitTurn(ctx context.Context) {
-	for l.lasts > 0 && float64(l.ledger.size()) > most*time.Since(l.began).Seconds()/l.lasts.Seconds() && pause(ctx, time.Second) {
+	for l.lasts > 0 && float64(l.ledger.size()) > most*time.Since(l.began).Seconds()/l.lasts.Seconds() && retry.Sleep(ctx, time.Second) {
 	}
 }
 
@@ -138,10 +136,7 @@ func (l *load) film(ctx context.Context, r *rand.Rand, n int) {
 		l.ledger.addFile(f)
 		l.ask(ctx, r, f, []string{"mp4", "avi", "mkv", "webm", "mov"}[n%5])
 	}
-	select {
-	case <-ctx.Done():
-	case <-time.After(3 * time.Second):
-	}
+	retry.Sleep(ctx, 3*time.Second)
 }
 
 // put sends a sound and enters it into the ledger.
@@ -198,10 +193,7 @@ func (l *load) convert(ctx context.Context, r *rand.Rand, n int) {
 		}
 	}
 	l.ask(ctx, r, f, format)
-	select {
-	case <-ctx.Done():
-	case <-time.After(500 * time.Millisecond):
-	}
+	retry.Sleep(ctx, 500*time.Millisecond)
 }
 
 func (l *load) ask(ctx context.Context, r *rand.Rand, f file, format string) {

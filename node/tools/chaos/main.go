@@ -42,6 +42,7 @@ import (
 	"syscall"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/httpapi"
 	"malla/node/tools/mesh"
 )
@@ -177,14 +178,14 @@ func killer(working, ctx context.Context, m *mesh.Mesh, book *ledger, r *rand.Ra
 	say := func(format string, args ...any) {
 		fmt.Printf("%5.1f s  %s\n", time.Since(began).Seconds(), fmt.Sprintf(format, args...))
 	}
-	for pause(working, time.Duration(1500+r.IntN(2500))*time.Millisecond) {
+	for retry.Sleep(working, time.Duration(1500+r.IntN(2500))*time.Millisecond) {
 		i := r.IntN(m.Len())
 		if err := m.Kill(i); err != nil {
 			return err
 		}
 		book.struck.Add(1)
 		say("killed %s", m.Name(i))
-		pause(ctx, time.Duration(500+r.IntN(3500))*time.Millisecond)
+		retry.Sleep(ctx, time.Duration(500+r.IntN(3500))*time.Millisecond)
 		if err := m.Restart(i); err != nil {
 			return err
 		}
@@ -198,14 +199,4 @@ func killer(working, ctx context.Context, m *mesh.Mesh, book *ledger, r *rand.Ra
 		say("%s is back, ready after %.1f s", m.Name(i), time.Since(up).Seconds())
 	}
 	return nil
-}
-
-// pause waits, and tells whether the context still runs.
-func pause(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
-	}
 }

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/httpapi"
 	"malla/httpapi/api"
 	"malla/node/tools/mesh"
@@ -69,7 +70,7 @@ func (o ordeals) newOutage(r *rand.Rand) round {
 // setOfflineMode sets the mode of this run, whatever the upgrade chose, and waits until all nodes know.
 func (l *load) setOfflineMode(ctx context.Context) error {
 	nodes := reachEach(l.mesh, l.admin)
-	err := retry(ctx, "change the setting offline", func(ctx context.Context) error { // somebody else changes settings, too
+	err := keepTrying(ctx, "change the setting offline", func(ctx context.Context) error { // somebody else changes settings, too
 		if _, err := nodes[0].ChangeSettings(ctx, map[string]any{"offline": l.offline}); err != nil {
 			return err
 		}
@@ -86,8 +87,8 @@ func (l *load) setOfflineMode(ctx context.Context) error {
 	return err
 }
 
-// retry calls try until it succeeds, for at most two minutes.
-func retry(ctx context.Context, what string, try func(context.Context) error) error {
+// keepTrying calls try until it succeeds, for at most two minutes.
+func keepTrying(ctx context.Context, what string, try func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()
 	for {
@@ -95,7 +96,7 @@ func retry(ctx context.Context, what string, try func(context.Context) error) er
 		if err == nil {
 			return nil
 		}
-		if !pause(ctx, time.Second) {
+		if !retry.Sleep(ctx, time.Second) {
 			return fmt.Errorf("%s: %w", what, err)
 		}
 	}
@@ -125,7 +126,7 @@ func (l *load) awaitSync(ctx context.Context, i int) (time.Time, error) {
 		default:
 			return asked, nil
 		}
-		if !pause(ctx, 250*time.Millisecond) {
+		if !retry.Sleep(ctx, 250*time.Millisecond) {
 			return asked, fmt.Errorf("%s has not synced: %w", l.mesh.Name(i), why)
 		}
 	}

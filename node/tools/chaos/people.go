@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/httpapi"
 	"malla/node/tools/testmedia"
 )
@@ -37,10 +38,10 @@ func (l *load) resume(ctx context.Context, r *rand.Rand, n int) {
 	if _, id, begun := strings.Cut(f.Location, "/files/"); begun {
 		f.Location = l.client(r).Base + "/files/" + id
 	}
-	if pause(ctx, time.Duration(r.IntN(2000))*time.Millisecond) {
+	if retry.Sleep(ctx, time.Duration(r.IntN(2000))*time.Millisecond) {
 		l.put(ctx, r, f, data)
 	}
-	pause(ctx, 4*time.Second)
+	retry.Sleep(ctx, 4*time.Second)
 }
 
 // watch has a film be made for a player, and takes a random clip of it.
@@ -68,7 +69,7 @@ func (l *load) watch(ctx context.Context, r *rand.Rand, _ int) {
 	if look(clips[r.IntN(len(clips))][2]) != "" {
 		l.ledger.clips.Add(1)
 	}
-	pause(ctx, 2*time.Second)
+	retry.Sleep(ctx, 2*time.Second)
 }
 
 var origin = regexp.MustCompile(`^https?://[^/]+`)
@@ -87,7 +88,7 @@ func (l *load) share(ctx context.Context, r *rand.Rand, _ int) {
 	case ctx.Err() == nil:
 		l.ledger.refuse("link", err)
 	}
-	pause(ctx, time.Second)
+	retry.Sleep(ctx, time.Second)
 }
 
 // tidy sends a short sound and deletes it, and mostly wants it back.
@@ -101,14 +102,14 @@ func (l *load) tidy(ctx context.Context, r *rand.Rand, n int) {
 	if _, err := l.client(r).Delete(ctx, f.id); err != nil {
 		at = anywhere // it may still come into force
 	}
-	if at == inTrash && r.IntN(3) > 0 && pause(ctx, time.Duration(r.IntN(1000))*time.Millisecond) {
+	if at == inTrash && r.IntN(3) > 0 && retry.Sleep(ctx, time.Duration(r.IntN(1000))*time.Millisecond) {
 		at = inLibrary
 		if _, err := l.client(r).Restore(ctx, f.id); err != nil {
 			at = anywhere
 		}
 	}
 	l.ledger.addTidied(tidied{f, at})
-	pause(ctx, time.Second)
+	retry.Sleep(ctx, time.Second)
 }
 
 // changeSetting changes a setting of the mesh, as only one person does.
@@ -127,5 +128,5 @@ func (l *load) changeSetting(ctx context.Context, r *rand.Rand, n int) {
 	if err != nil && ctx.Err() == nil {
 		l.ledger.refuse("setting", err)
 	}
-	pause(ctx, time.Second)
+	retry.Sleep(ctx, time.Second)
 }

@@ -13,6 +13,7 @@ import (
 	"sync"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/httpapi"
 )
 
@@ -161,7 +162,7 @@ func (p *player) run(ctx context.Context) {
 	defer p.http.CloseIdleConnections()
 	for ctx.Err() == nil {
 		p.act(ctx)
-		pause(ctx, time.Duration(10+p.r.IntN(40))*time.Millisecond)
+		retry.Sleep(ctx, time.Duration(10+p.r.IntN(40))*time.Millisecond)
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/httpapi"
 	"malla/httpapi/api"
 	"malla/node/tools/testmedia"
@@ -87,7 +88,7 @@ func (l *load) addResidents(ctx context.Context) error {
 			if _, err := p.session(ctx); err != nil && ctx.Err() == nil {
 				l.ledger.refuse("session", err)
 			}
-			pause(ctx, 2*time.Second)
+			retry.Sleep(ctx, 2*time.Second)
 		})
 	}
 	return nil
@@ -175,7 +176,7 @@ func (l *load) useOffline(ctx context.Context, node int) error {
 		if err == nil {
 			break
 		}
-		if !pause(ctx, 200*time.Millisecond) {
+		if !retry.Sleep(ctx, 200*time.Millisecond) {
 			return err
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/httpapi"
 )
 
@@ -25,7 +26,7 @@ func (l *load) served() string { return filepath.Join(l.dir, "served") }
 
 // waitServed waits until the mesh has copies of all files in the folder that it serves.
 func (l *load) waitServed(ctx context.Context, r *rand.Rand) bool {
-	for pause(ctx, 2*time.Second) {
+	for retry.Sleep(ctx, 2*time.Second) {
 		err := l.copied(ctx, r)
 		if err == nil {
 			l.keepFolder(l.served())

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/httpapi"
 	"malla/node/tools/mesh"
 )
@@ -35,7 +36,7 @@ func (s *storm) say(format string, args ...any) {
 // only ctx cuts that short.
 func (s *storm) run(playing, ctx context.Context) error {
 	for _, next := range s.rounds {
-		if !pause(playing, next.quiet) {
+		if !retry.Sleep(playing, next.quiet) {
 			break
 		}
 		if next.calmFirst {
@@ -67,7 +68,7 @@ func (s *storm) pass(playing, ctx context.Context, r round) error {
 	began := time.Now()
 	for _, b := range r.blows {
 		b.load = s.load
-		pause(playing, b.after)
+		retry.Sleep(playing, b.after)
 		s.say("%s", b.told(s.mesh))
 		if b.halts {
 			s.ask(playing, b.victims)() // so that connections are there
@@ -80,7 +81,7 @@ func (s *storm) pass(playing, ctx context.Context, r round) error {
 			s.book.struck.Add(int64(len(b.victims)))
 		}
 	}
-	whole := pause(playing, r.lasts)
+	whole := retry.Sleep(playing, r.lasts)
 	if whole && (r.lasts > stuck || r.outage) {
 		s.judge(ctx, r)
 	}
@@ -96,7 +97,7 @@ func (s *storm) pass(playing, ctx context.Context, r round) error {
 		looked := func() {}
 		if b.halts {
 			looked = s.ask(ctx, b.victims)
-			pause(ctx, 50*time.Millisecond)
+			retry.Sleep(ctx, 50*time.Millisecond)
 		}
 		if err := b.undo(s.mesh, b); err != nil {
 			return fmt.Errorf("undo: %s: %w", b.told(s.mesh), err)
@@ -166,7 +167,7 @@ func (s *storm) calm(ctx context.Context) error {
 			if err == nil {
 				break
 			}
-			if ready.Err() != nil || !pause(ready, time.Second) {
+			if ready.Err() != nil || !retry.Sleep(ready, time.Second) {
 				return err
 			}
 			if err := s.supervise(); err != nil {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/httpapi"
 	"malla/node/tools/mesh"
 )
@@ -41,7 +42,7 @@ func strike(ctx context.Context, m *mesh.Mesh, user *httpapi.Client, id string, 
 				return blow{}, err
 			}
 		}
-		if !pause(ctx, 50*time.Millisecond) {
+		if !retry.Sleep(ctx, 50*time.Millisecond) {
 			return blow{}, ctx.Err()
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/httpapi"
 	"malla/httpapi/api"
 	"malla/node/tools/testmedia"
@@ -36,7 +37,7 @@ func (t *transcoder) act(ctx context.Context, r *rand.Rand, n int) {
 	if err := t.transcode(running, r.IntN(t.mesh.Len())); err != nil && ctx.Err() == nil {
 		t.ledger.refuse("transcode", err)
 	}
-	pause(ctx, 3*time.Second)
+	retry.Sleep(ctx, 3*time.Second)
 }
 
 // prepare makes a new film, unless the last one is unfinished.
@@ -123,10 +124,10 @@ func (l *load) lend(ctx context.Context, r *rand.Rand, _ int) {
 	}
 	i := l.mesh.ConvertOnly()
 	err := l.mesh.Replace(i, l.program)
-	pause(ctx, time.Duration(5+r.IntN(25))*time.Second)
+	retry.Sleep(ctx, time.Duration(5+r.IntN(25))*time.Second)
 	stop := []func(int) error{l.mesh.End, l.mesh.Kill}[r.IntN(2)]
 	if err = errors.Join(err, stop(i)); err != nil {
 		l.ledger.lie("the convert-only node: " + err.Error())
 	}
-	pause(ctx, time.Duration(r.IntN(15))*time.Second)
+	retry.Sleep(ctx, time.Duration(r.IntN(15))*time.Second)
 }

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"malla/blobs"
+	"malla/blobs/retry"
 	"malla/httpapi"
 	"malla/node/tools/sender"
 	"malla/node/tools/testmedia"
@@ -30,7 +31,7 @@ func (l *load) writers() (acts []act) {
 		acts = append(acts, func(ctx context.Context, r *rand.Rand, n int) {
 			if l.upgraded.Load() {
 				write(ctx, r, n)
-				pause(ctx, time.Second)
+				retry.Sleep(ctx, time.Second)
 			}
 		})
 	}

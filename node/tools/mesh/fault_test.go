@@ -13,6 +13,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"malla/node/nodetest/poll"
 )
 
 func startTwo(t *testing.T, cfg Config) *Mesh {
@@ -170,7 +172,7 @@ func oneWayIsCut(t *testing.T, cfg Config) {
 	hear := func(one, two string) {
 		t.Helper()
 		for i, want := range []string{one, two} {
-			waitFor(t, fmt.Sprintf("%s hears %q", m.Name(i), want), func() bool { return heard(t, m, i) == want })
+			poll.UntilTrue(t, fmt.Sprintf("%s hears %q", m.Name(i), want), func() bool { return heard(t, m, i) == want })
 		}
 	}
 	hear("node1 node2", "node1 node2")
@@ -205,20 +207,6 @@ func heard(t *testing.T, m *Mesh, i int) string {
 	names := strings.Fields(string(text))
 	slices.Sort(names)
 	return strings.Join(names, " ")
-}
-
-func waitFor(t *testing.T, what string, holds func() bool) {
-	t.Helper()
-	timeout := time.After(30 * time.Second)
-	tick := time.NewTicker(20 * time.Millisecond)
-	defer tick.Stop()
-	for !holds() {
-		select {
-		case <-tick.C:
-		case <-timeout:
-			t.Fatal("not so: " + what)
-		}
-	}
 }
 
 func TestAskedToEnd(t *testing.T) {

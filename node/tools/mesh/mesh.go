@@ -23,6 +23,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/node/ports"
 	"malla/node/process"
 	"malla/node/tools/faultinject"
@@ -120,10 +121,8 @@ func (m *Mesh) votes(ctx context.Context) error {
 		if err == nil && voters >= want {
 			return nil
 		}
-		select {
-		case <-ctx.Done():
+		if !retry.Sleep(ctx, 100*time.Millisecond) {
 			return fmt.Errorf("%d of %d nodes vote: %w", voters, want, errors.Join(ctx.Err(), err))
-		case <-time.After(100 * time.Millisecond):
 		}
 	}
 }
@@ -248,10 +247,8 @@ func (m *Mesh) Said(ctx context.Context, what *regexp.Regexp) ([]string, error) 
 				return found, nil
 			}
 		}
-		select {
-		case <-ctx.Done():
+		if !retry.Sleep(ctx, 100*time.Millisecond) {
 			return nil, fmt.Errorf("no log has %s: %w", what, ctx.Err())
-		case <-time.After(100 * time.Millisecond):
 		}
 	}
 }
@@ -389,8 +386,7 @@ func (m *Mesh) Replace(i int, program string) error {
 
 // Ready waits until the node has a leader and has caught up, its process exits, or ctx is done.
 func (m *Mesh) Ready(ctx context.Context, i int) error {
-	wait := 20 * time.Millisecond
-	for {
+	for tries := 1; ; tries++ {
 		reason := m.ask(ctx, i)
 		if reason == nil {
 			return nil
@@ -398,12 +394,9 @@ func (m *Mesh) Ready(ctx context.Context, i int) error {
 		if !m.Running(i) {
 			return fmt.Errorf("%s ended while it started", m.Name(i))
 		}
-		select {
-		case <-ctx.Done():
+		if !retry.Sleep(ctx, retry.Backoff{First: 20 * time.Millisecond, Max: time.Second}.After(tries)) {
 			return fmt.Errorf("%s is not ready: %w (last answer: %w)", m.Name(i), ctx.Err(), reason)
-		case <-time.After(wait):
 		}
-		wait = min(2*wait, time.Second)
 	}
 }
 
