@@ -32,13 +32,13 @@ import { Wall } from './grid.js';
  */
 
 /** @param {{album?: Signal<Album>}} props */
-export const AlbumCard = ({ album }) => album && h(CollectionCard, { kind: 'album', thing: album.value, name: album.value.title, sub: [album.value.artist, album.value.year].filter(Boolean).join(' · ') });
+export const AlbumCard = ({ album }) => album && h(CollectionCard, { kind: 'album', record: album.value, name: album.value.title, sub: [album.value.artist, album.value.year].filter(Boolean).join(' · ') });
 
 /** @type {(albums: number, songs: number) => string} */
 const counted = (albums, songs) => [albums > 0 && tn('albums.count', albums), tn('songs.count', songs)].filter(Boolean).join(' · ');
 
 /** @param {{artist?: Signal<Artist>}} props */
-const ArtistCard = ({ artist }) => artist && h(CollectionCard, { kind: 'artist', thing: artist.value, name: artist.value.name, sub: counted(artist.value.albums, artist.value.songs) });
+const ArtistCard = ({ artist }) => artist && h(CollectionCard, { kind: 'artist', record: artist.value, name: artist.value.name, sub: counted(artist.value.albums, artist.value.songs) });
 
 const albumSorts = ['artist', 'name', '-created', '-plays', '-played'];
 
@@ -60,9 +60,9 @@ export function Albums({ books = false }) {
 /** Audiobooks that are one file without an album. @param {{none: import('./components.js').Children}} props none: shown if the list is empty */
 function LooseBooks({ none }) {
   const list = useMedia({ ...filters(), audiobook: 'true', album: 'none', versions: 'false', sort: 'title' });
-  const items = () => list.things();
+  const items = () => list.records();
   if (!list.ids.value.length) return none;
-  return h(Wall, { ...keys, id: 'loose-books', class: 'items', 'aria-label': t('show.books'), ids: list.ids.value, card: (key, at) => h(Card, { key, thing: list.of(key), items: () => [items()[at]], at: 0 }) });
+  return h(Wall, { ...keys, id: 'loose-books', class: 'items', 'aria-label': t('show.books'), ids: list.ids.value, card: (key, at) => h(Card, { key, record: list.of(key), items: () => [items()[at]], at: 0 }) });
 }
 
 /** All artists. */
@@ -114,7 +114,7 @@ export function AlbumPage({ id }) {
   const all = () => list.all();
   const seconds = songs.reduce((sum, item) => sum + item.duration, 0);
   const heading = h(Heading, {
-    kind: 'album', name, poster, owner: first.owner, items: songs, heart: album && h(Heart, { kind: 'albums', thing: album, name }),
+    kind: 'album', name, poster, owner: first.owner, items: songs, heart: album && h(Heart, { kind: 'albums', record: album, name }),
     ...(first.audiobook && { from: nextPartOf, start: t(songs.some(({ seen, position }) => seen || position) ? 'home.continue' : 'audio.play') }),
     by: album && artist ? h('a', { href: addressOf('library', { artist: album.artist_id }) }, h('bdi', null, artist)) : h('bdi', null, artist),
     sub: [album?.year ?? first.year, first.audiobook ? tn('books.parts', songs.length) : tn('songs.count', songs.length), minutes(seconds)].filter(Boolean).join(' · '),
@@ -152,15 +152,15 @@ function OneArtist({ id, list, first, albums }) {
   const name = artist?.name ?? named;
   const poster = artist?.poster ?? first.poster;
   const all = () => list.all();
-  const top = list.things().filter(({ plays }) => plays).sort((a, b) => (b.plays ?? 0) - (a.plays ?? 0)).slice(0, mostPlayed);
+  const top = list.records().filter(({ plays }) => plays).sort((a, b) => (b.plays ?? 0) - (a.plays ?? 0)).slice(0, mostPlayed);
   const heading = h(Heading, {
-    kind: 'artist', name, poster, owner: first.owner, items: list.things(), heart: artist && h(Heart, { kind: 'artists', thing: artist, name }), more: offers(all, !first.owner && !onlyPlays.value),
+    kind: 'artist', name, poster, owner: first.owner, items: list.records(), heart: artist && h(Heart, { kind: 'artists', record: artist, name }), more: offers(all, !first.owner && !onlyPlays.value),
     sub: counted(albums.length, list.ids.value.length),
   });
   const differs = (/** @type {Item} */ item) => ({ by: nameLink(tag(item, 'album'), pageOf(item)) });
   return h(CollectionPage, { poster, heading },
     top.length > 0 && list.ids.value.length > mostPlayed && h('section', { key: 'top' }, h('h2', { id: 'top-title' }, t('artist.top')),
-      h('ul', { ...keys, id: 'top', class: 'items', 'aria-labelledby': 'top-title' }, top.map((item, at) => h(Row, { key: item.id, thing: list.of(item.id), items: () => top, at, differs })))),
+      h('ul', { ...keys, id: 'top', class: 'items', 'aria-labelledby': 'top-title' }, top.map((item, at) => h(Row, { key: item.id, record: list.of(item.id), items: () => top, at, differs })))),
     albums.length > 0 && h(ShelfRow, { key: 'albums', id: 'albums', title: t('show.albums'), cards: albums.toSorted((a, b) => (b.year ?? 0) - (a.year ?? 0)).map((album) => ({ album })), sub: ({ album }) => album?.year }),
     h(About, { key: 'about', song: first.id, of: 'artist' }),
     h('section', { key: 'songs' }, h('h2', null, t('show.songs')), h(Items, { list, look: 'list', counted: false, differs })));

@@ -8,7 +8,7 @@
 import { channel } from './channel.js';
 import { t } from './i18n.js';
 import { problemText } from './problem.js';
-import { apiOrigin, findNode, home, isAway, keepPass, lost, originOf, passage, remoteAPI } from './failover.js';
+import { apiOrigin, currentPass, findNode, home, isAway, keepPass, lost, originOf, remoteAPI } from './failover.js';
 import { nodeOffline } from './state.js';
 
 export { apiOrigin, originOf, problemText, remoteAPI };
@@ -47,7 +47,7 @@ function readToken() {
 }
 
 /** The bearer token, or '' if the session cookie is used. */
-export const bearer = () => (isAway() ? passage() : token);
+export const bearer = () => (isAway() ? currentPass() : token);
 
 /**
  * Stores the bearer token for another node's API. Does nothing for the node that served the page, which uses the cookie.
@@ -233,8 +233,8 @@ export const eraseUser = (/** @type {string} */ id) => call(`/users/${enc(id)}/e
 export const restoreUser = (/** @type {string} */ id, /** @type {string} */ username) => call(`/users/${enc(id)}/restore`, { method: 'POST', json: { username } });
 /** Creates a password reset link for a user. */
 export const resetUser = (/** @type {string} */ id) => call(`/users/${enc(id)}/reset`, { method: 'POST' });
-/** @type {(wish: {note?: string, role?: string, hours?: number, library?: boolean, people?: number}) => Promise<{url: string, expires_at: string, people?: number}>} */
-export const invite = (wish) => call('/invitations', { method: 'POST', json: wish });
+/** @type {(fields: {note?: string, role?: string, hours?: number, library?: boolean, people?: number}) => Promise<{url: string, expires_at: string, people?: number}>} */
+export const invite = (fields) => call('/invitations', { method: 'POST', json: fields });
 export const uninvite = (/** @type {string} */ id) => call(`/invitations/${enc(id)}`, { method: 'DELETE' });
 
 // Media
@@ -282,7 +282,7 @@ export const preferences = () => call('/preferences', { quiet: true });
 export const setPreferences = (/** @type {object} */ to) => call('/preferences', { method: 'PATCH', json: to, quiet: true });
 
 /** Sets the favourite, rating or watch-later state, and returns the user's updated data for the item. */
-export const setTaste = (/** @type {string} */ kind, /** @type {string} */ id, /** @type {{favourite?: boolean, rating?: number, later?: boolean}} */ to) => call(`/${kind}/${enc(id)}/taste`, { method: 'PUT', json: to, repeats: true });
+export const setRating = (/** @type {string} */ kind, /** @type {string} */ id, /** @type {{favourite?: boolean, rating?: number, later?: boolean}} */ to) => call(`/${kind}/${enc(id)}/taste`, { method: 'PUT', json: to, repeats: true });
 
 /** Reports the seconds played of the play that started at `at`. Repeated reports count once. Also works while the page unloads. */
 export const addPlay = (/** @type {string} */ id, /** @type {{at: string, seconds: number}} */ play) => call(`/media/${enc(id)}/plays`, { method: 'POST', json: play, quiet: true, keepalive: true, repeats: true });
@@ -291,7 +291,7 @@ export const addPlay = (/** @type {string} */ id, /** @type {{at: string, second
  * Fetches a preview (text or image) of an item. Returns null if it is unavailable.
  * @param {string} path
  */
-export async function looks(path) {
+export async function fetchPreview(path) {
   const response = await ask(path, () => ({ headers: credentials(), cache: 'default' }), true).catch(() => null);
   return response?.ok ? response : null;
 }
@@ -488,19 +488,19 @@ export const savePreset = (/** @type {object} */ preset) => call('/presets', { m
 export const deletePreset = (/** @type {string} */ name, /** @type {boolean} */ everybody) => call(`/presets/${enc(name)}?everybody=${everybody}`, { method: 'DELETE' });
 export const rules = async () => (await call('/rules', { quiet: true })).rules;
 export const rule = (/** @type {string} */ id) => call(`/rules/${enc(id)}`);
-export const previewRule = (/** @type {object} */ wish) => call('/rule-previews', { method: 'POST', json: wish, repeats: true });
-export const addRule = (/** @type {object} */ wish) => call('/rules', { method: 'POST', json: wish, repeats: true });
+export const previewRule = (/** @type {object} */ fields) => call('/rule-previews', { method: 'POST', json: fields, repeats: true });
+export const addRule = (/** @type {object} */ fields) => call('/rules', { method: 'POST', json: fields, repeats: true });
 export const changeRule = (/** @type {string} */ id, /** @type {object} */ change) => call(`/rules/${enc(id)}`, { method: 'PATCH', json: change, repeats: true });
 export const retryRule = (/** @type {string} */ id) => call(`/rules/${enc(id)}/retry`, { method: 'POST', repeats: true });
 export const deleteRule = (/** @type {string} */ id) => call(`/rules/${enc(id)}`, { method: 'DELETE' });
 export const webhooks = async () => (await call('/webhooks', { quiet: true })).webhooks;
-export const addWebhook = (/** @type {object} */ wish) => call('/webhooks', { method: 'POST', json: wish });
+export const addWebhook = (/** @type {object} */ fields) => call('/webhooks', { method: 'POST', json: fields });
 export const deleteWebhook = (/** @type {string} */ id) => call(`/webhooks/${enc(id)}`, { method: 'DELETE' });
 export const testWebhook = (/** @type {string} */ id) => call(`/webhooks/${enc(id)}/test`, { method: 'POST' });
 export const deliveries = async (/** @type {string} */ id) => (await call(`/webhooks/${enc(id)}/deliveries`, { quiet: true })).deliveries;
 export const repeatDelivery = (/** @type {string} */ id, /** @type {number} */ n) => call(`/webhooks/${enc(id)}/deliveries/${n}/repeat`, { method: 'POST', repeats: true });
-/** Requests a conversion. wish is the request body. */
-export const convert = (/** @type {object} */ wish) => call('/convert', { method: 'POST', json: wish });
+/** Requests a conversion. fields is the request body. */
+export const convert = (/** @type {object} */ fields) => call('/convert', { method: 'POST', json: fields });
 /** One job with its tasks. */
 export const job = (/** @type {string} */ id) => call(`/jobs/${enc(id)}`);
 /** A job's log as plain text. */

@@ -2,7 +2,7 @@
 // Makes the Back button close an overlay (video, expanded player or dialog) before it leaves the view. Each overlay gets a history entry.
 
 import { effect } from '../vendor/preact/signals.js';
-import { back, isTold, later } from './router.js';
+import { back, isExpected, later } from './router.js';
 import { isLarge, setLarge } from './playerbar.js';
 import { current, stop } from './queue.js';
 
@@ -39,7 +39,7 @@ function look() {
 
 addEventListener('popstate', () => {
   const { open: known = [], own = '' } = entry();
-  if (isTold) { // overlays opened meanwhile stay open, and get their own entry
+  if (isExpected) { // overlays opened meanwhile stay open, and get their own entry
     open = known;
     look();
   } else for (const name of open) if (!known.includes(name)) close(name);

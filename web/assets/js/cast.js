@@ -6,7 +6,7 @@
 
 import { computed, signal } from '../vendor/preact/signals.js';
 import * as api from './api.js';
-import { captions, wish } from './tracks.js';
+import { captions, choice } from './tracks.js';
 
 /** @typedef {import('./media.js').Item} Item */
 /** @typedef {{webkitShowPlaybackTargetPicker?: () => void, webkitCurrentPlaybackTargetIsWireless?: boolean}} Apple Safari's non-standard API */
@@ -16,7 +16,7 @@ document.body.append(element);
 const apple = /** @type {Apple} */ (/** @type {unknown} */ (element));
 
 /** Whether the browser is watching for cast devices. */
-export const looks = signal(false);
+export const isSearching = signal(false);
 /** Whether a device is available for the element's current media. */
 export const isNear = signal(false);
 /** Whether playback is on a cast device. */
@@ -31,14 +31,14 @@ export async function startCast() {
   if (apple.webkitShowPlaybackTargetPicker) {
     element.addEventListener('webkitplaybacktargetavailabilitychanged', (event) => { isNear.value = /** @type {Event & {availability?: string}} */ (event).availability === 'available'; });
     element.addEventListener('webkitcurrentplaybacktargetiswirelesschanged', () => { isCast.value = Boolean(apple.webkitCurrentPlaybackTargetIsWireless); });
-    looks.value = true;
+    isSearching.value = true;
     return;
   }
   const { remote } = element;
   if (!remote) return;
   remote.addEventListener('connect', () => { isCast.value = true; });
   remote.addEventListener('disconnect', () => { isCast.value = false; });
-  looks.value = true;
+  isSearching.value = true;
   try {
     await remote.watchAvailability((near) => { isNear.value = near; });
   } catch (error) {
@@ -53,7 +53,7 @@ export async function chooseDevice() {
 }
 
 /** The track selection for casting. The device chooses the quality, and subtitles are part of the stream. */
-export const wishThere = computed(() => ({ ...wish.value, quality: '', captions: captions.value?.isPicture ? '' : captions.value?.name ?? '' }));
+export const castChoice = computed(() => ({ ...choice.value, quality: '', captions: captions.value?.isPicture ? '' : captions.value?.name ?? '' }));
 
 /** File types that both AirPlay and Chromecast play, with the codecs allowed in each. @type {Record<string, RegExp>} */
 const files = { 'audio/mpeg': /^/, 'audio/mp4': /^mp4a\.40/, 'audio/flac': /^/, 'audio/wav': /^/, 'video/mp4': /^avc1\.[^,]*(, mp4a\.40\.\d+)?$/ };
@@ -62,7 +62,7 @@ const unplayed = /** @type {Set<string>} */ (new Set()); // ids of items whose f
 /** @type {import('./source.js').Way} */
 export const byAddress = {
   plays: ({ id, type = '', codecs = '', use_hls: useHLS }, { sound, burn, captions: texts }) => !useHLS && !sound && !burn && !texts && !unplayed.has(id) && Boolean(files[type]?.test(codecs)),
-  spoilt: ({ id }) => unplayed.add(id),
+  markUnplayable: ({ id }) => unplayed.add(id),
   file: api.deviceURL,
   async playlist(item, { sound, burn, captions: texts }) {
     const url = new URL(await api.deviceURL(item));

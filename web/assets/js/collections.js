@@ -86,18 +86,18 @@ export async function playAll(kind, id, from) {
  * A card that links to a collection and has a play button.
  * @param {object} props
  * @param {Kind} props.kind
- * @param {{id: string, poster?: string, posters?: string[], owner?: string, favourite_at?: string, audiobook?: boolean, waiting?: boolean}} props.thing
+ * @param {{id: string, poster?: string, posters?: string[], owner?: string, favourite_at?: string, audiobook?: boolean, waiting?: boolean}} props.record
  * @param {string} props.name
  * @param {string} props.sub
  * @param {string} [props.from] id of the item to start with
  */
-export function CollectionCard({ kind, thing, name, sub, from }) {
-  const { id, poster, posters, owner } = thing;
+export function CollectionCard({ kind, record, name, sub, from }) {
+  const { id, poster, posters, owner } = record;
   return h('div', { class: 'card-item collection', role: 'listitem', 'data-collection': name, 'data-kind': kind, onContextMenu: collectionMenu(kind, id, from) },
-    h('a', { href: addressOf('library', { show: thing.audiobook ? 'books' : '', [kind]: id }), tabIndex: -1 },
-      h(Picture, { kind: thing.audiobook ? 'book' : kind, poster, posters }),
-      h('strong', { class: 'item-name', title: name }, h('bdi', null, name)), h('span', { class: 'item-sub muted small' }, h(WaitingMark, { thing }), h(Owner, { name: owner }), h('bdi', null, sub))),
-    kind !== 'playlist' && h(Heart, { kind: kind === 'series' ? kind : `${kind}s`, thing, name, tabIndex: -1 }),
+    h('a', { href: addressOf('library', { show: record.audiobook ? 'books' : '', [kind]: id }), tabIndex: -1 },
+      h(Picture, { kind: record.audiobook ? 'book' : kind, poster, posters }),
+      h('strong', { class: 'item-name', title: name }, h('bdi', null, name)), h('span', { class: 'item-sub muted small' }, h(WaitingMark, { record }), h(Owner, { name: owner }), h('bdi', null, sub))),
+    kind !== 'playlist' && h(Heart, { kind: kind === 'series' ? kind : `${kind}s`, record, name, tabIndex: -1 }),
     h('div', { class: 'card-art over' }, h(CardPlay, { id, name, play: () => playAll(kind, id, from) })));
 }
 
@@ -137,7 +137,7 @@ export function Heading({ kind, name, sub, by, poster, posters, owner, waiting, 
     h('div', { class: 'heading-text' },
       h('h2', null, h('bdi', null, name)),
       by && h('p', { class: 'heading-by' }, by),
-      h('p', { class: 'muted' }, h(WaitingMark, { thing: { waiting } }), h(Owner, { name: owner }), h('span', null, sub)),
+      h('p', { class: 'muted' }, h(WaitingMark, { record: { waiting } }), h(Owner, { name: owner }), h('span', null, sub)),
       h('div', { class: 'heading-actions' },
         h(Button, { icon: isOn ? 'pause' : 'play', class: 'primary', action: 'play', run: () => play(false) }, isOn ? t('audio.pause') : start ?? t('audio.play')),
         !start && h(Button, { icon: 'shuffle', action: 'shuffle', run: () => play(true) }, t('action.shuffle')),

@@ -15,7 +15,7 @@ import { RowArrows } from './rowarrows.js';
 const most = 12; // items; the Continue page has them all
 
 /** @param {{shelf?: string}} props shelf: only videos of this kind */
-export function Begun({ shelf }) {
+export function ContinueRow({ shelf }) {
   const list = useMedia({ continue: 'true' });
   const items = allOf(list).filter((item) => !shelf || item.shelf === shelf).slice(0, most);
   if (items.length === 0) return null;

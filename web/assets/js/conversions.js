@@ -51,8 +51,8 @@ function Figures() {
 }
 
 /** @param {{job: import('./store.js').Signal<Job> | undefined} & import('./virtuallist.js').Place} props */
-function Row({ job: thing, ...place }) {
-  const job = thing?.value;
+function Row({ job: record, ...place }) {
+  const job = record?.value;
   if (!job) return null;
   const kind = kindOf(job.output_format);
   const notes = remarks(job);

@@ -105,7 +105,7 @@ async function fetchItem(cache, item) {
   if (!answer.ok) throw new api.ApiError(answer.status, api.problemText(answer.status, null));
   await cache.put(fileAt(item.id), new Response(answer.body, { headers: { 'Content-Type': item.type ?? '' } }));
   const poster = posterOf(item, 320);
-  const picture = poster && await api.looks(poster);
+  const picture = poster && await api.fetchPreview(poster);
   if (picture) await cache.put(pictureAt(poster), picture);
 }
 

@@ -47,7 +47,7 @@ export const lost = () => leaving.signal;
 
 export const isAway = () => remoteAPI !== home;
 /** The token for a node that is not the page's own; '' while there is none. */
-export const passage = () => pass;
+export const currentPass = () => pass;
 
 /** @param {string} token */
 export const keepPass = (token) => { pass = token; };

@@ -13,21 +13,21 @@ import { icon } from './components.js';
 
 /**
  * @param {Liked} kind
- * @param {{id: string, favourite_at?: string}} thing
+ * @param {{id: string, favourite_at?: string}} record
  */
 export const toggleFavourite = (kind, { id, favourite_at: since }) => setFavourite(kind, id, !since).catch((error) => toast(error.message, 'bad'));
 
 /**
  * @param {object} props
  * @param {Liked} props.kind
- * @param {{id: string, favourite_at?: string}} props.thing
+ * @param {{id: string, favourite_at?: string}} props.record
  * @param {string} props.name
  * @param {number} [props.tabIndex]
  */
-export function Heart({ kind, thing, name, tabIndex }) {
+export function Heart({ kind, record, name, tabIndex }) {
   const label = t('favourite.name', { name });
   return h('button', {
-    class: 'icon-button heart', type: 'button', tabIndex, 'data-action': 'favourite', 'aria-pressed': Boolean(thing.favourite_at), 'aria-label': label, title: label,
-    onClick: () => toggleFavourite(kind, thing),
-  }, icon(thing.favourite_at ? 'heart-full' : 'heart'));
+    class: 'icon-button heart', type: 'button', tabIndex, 'data-action': 'favourite', 'aria-pressed': Boolean(record.favourite_at), 'aria-label': label, title: label,
+    onClick: () => toggleFavourite(kind, record),
+  }, icon(record.favourite_at ? 'heart-full' : 'heart'));
 }

@@ -55,7 +55,7 @@ export function FilmPage({ id, file }) {
       !film.owner && !onlyPlays.value && h(Button, { icon: 'share', action: 'share', run: () => openShare(film) }, t('film.share')),
       h(Button, { icon: later ? 'check' : 'clock', action: 'later', label: t('show.later'), pressed: Boolean(later), run: () => attempt(() => keepForLater(film, !later), t(later ? 'later.removed' : 'later.added')) }),
       !film.parts && h(Keep, { kind: 'film', id: film.id, name, class: '' }),
-      h(Heart, { kind: 'media', thing: film, name }),
+      h(Heart, { kind: 'media', record: film, name }),
       h(MoreButton, { name, entries: () => [...offersFor(film), matchOffer({ item: film, name, about })] })),
     trouble && h('p', { class: 'notice warn' }, trouble),
     isWaiting(film) && h('p', { class: 'notice', 'data-waiting': '' }, `${t('sync.waiting')}. ${t('sync.hint.changes')}`),

@@ -15,7 +15,7 @@ import { PageHead } from './pagehead.js';
 import { remember, remembered } from './prefs.js';
 import { onlyPlays, user } from './state.js';
 
-const looks = signal(/** @type {Record<string, string>} */ ({})); // layouts chosen since the page was opened
+const layouts = signal(/** @type {Record<string, string>} */ ({})); // layouts chosen since the page was opened
 
 /**
  * The sort order of a view: from the URL, else the last one chosen, else the first.
@@ -29,7 +29,7 @@ export const sortOf = (view, sorts) => sorts.find((one) => one === (asked('sort'
  * @param {string} view
  * @param {string} usual
  */
-export const lookOf = (view, usual) => looks.value[view] ?? remembered(`look.${view}`, usual);
+export const lookOf = (view, usual) => layouts.value[view] ?? remembered(`look.${view}`, usual);
 
 const usualWhose = () => user.value?.whose || 'mine'; // 'all' if anything is shared with the user
 
@@ -78,7 +78,7 @@ const isOpen = signal(false); // the filters
  */
 export function Tools({ view, title = t('show.' + view), sorts, look, more, children }) {
   const chooseSort = (/** @type {string} */ next) => { remember(`sort.${view}`, next); ask('sort', next); };
-  const chooseLook = (/** @type {string} */ next) => { remember(`look.${view}`, next); looks.value = { ...looks.value, [view]: next }; };
+  const chooseLook = (/** @type {string} */ next) => { remember(`look.${view}`, next); layouts.value = { ...layouts.value, [view]: next }; };
   const hasFilter = isFiltered();
   useLayoutEffect(() => { if (hasFilter) isOpen.value = true; }, [hasFilter]);
   return [

@@ -20,11 +20,11 @@ import { closeSignup, OpenSignup } from './signup.js';
 import { user as account } from './state.js';
 
 /** @typedef {{id: string, scope: string, ref?: string, name?: string, user: string, left_out_files?: string[]}} Grant */
-/** @typedef {{kind: 'media' | 'albums' | 'playlists', id: string, video?: boolean}} Thing */
+/** @typedef {{kind: 'media' | 'albums' | 'playlists', id: string, video?: boolean}} Target */
 
 const everyone = 'everyone';
 /** @type {Record<string, string>} */
-const scopes = { media: 'media', albums: 'album', playlists: 'playlist' }; // kind of a thing -> scope of its grants
+const scopes = { media: 'media', albums: 'album', playlists: 'playlist' }; // kind of a target -> scope of its grants
 
 /** @param {string} user */
 const nameOf = (user) => (user === everyone ? t('grants.everyone') : user);
@@ -38,9 +38,9 @@ const tell = (error) => toast(/** @type {Error} */ (error).message, 'bad');
 /**
  * Opens the dialog.
  * @param {string} name display name of what is shared
- * @param {Thing[]} things empty for the whole library
+ * @param {Target[]} targets empty for the whole library
  */
-export function openToOthers(name, things) {
+export function openToOthers(name, targets) {
   openSheet({
     title: t('grants.title'),
     name,
@@ -50,8 +50,8 @@ export function openToOthers(name, things) {
       const before = new Set((await ownGrants()).map(({ id }) => id));
       const revoke = (/** @type {Grant[]} */ some) => each(some.filter(({ id }) => !before.has(id)), ({ id }) => api.closeGrant(id)).catch(tell);
       await closeSignup(typed);
-      const grant = (/** @type {string} */ user) => (things.length
-        ? each(things, ({ kind, id, video }) => api.openTo(user, kind, id, video && typed.has('any_version')))
+      const grant = (/** @type {string} */ user) => (targets.length
+        ? each(targets, ({ kind, id, video }) => api.openTo(user, kind, id, video && typed.has('any_version')))
         : Promise.all([api.openTo(user)]));
       /** @type {Grant[]} */
       const made = [];
@@ -67,8 +67,8 @@ export function openToOthers(name, things) {
     children: [
       h('p', { key: 'text', class: 'muted small' }, t('grants.text')),
       h(Recipients, { key: 'whom' }),
-      things.some(({ video }) => video) && h(AnyVersion, { key: 'versions' }),
-      h(Open, { key: 'open', things }),
+      targets.some(({ video }) => video) && h(AnyVersion, { key: 'versions' }),
+      h(Open, { key: 'open', targets }),
     ],
   });
 }
@@ -113,12 +113,12 @@ function Recipients() {
   ];
 }
 
-/** The existing grants for these things, or all grants if things is empty. @param {{things: Thing[]}} props */
-function Open({ things }) {
+/** The existing grants for these targets, or all grants if targets is empty. @param {{targets: Target[]}} props */
+function Open({ targets }) {
   const grants = useSignal(/** @type {Grant[]} */ ([]));
   const load = async () => {
     const all = await ownGrants();
-    grants.value = things.length ? all.filter((/** @type {Grant} */ { scope, ref }) => things.some(({ kind, id }) => scopes[kind] === scope && id === ref)) : all;
+    grants.value = targets.length ? all.filter((/** @type {Grant} */ { scope, ref }) => targets.some(({ kind, id }) => scopes[kind] === scope && id === ref)) : all;
   };
   useLayoutEffect(() => { load().catch(tell); }, []);
   if (!grants.value.length) return null;

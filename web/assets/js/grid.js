@@ -13,9 +13,9 @@ const caption = 64; // pixels below a picture, estimated
 
 /**
  * The card shape for films or series: portrait if at least half of the first 100 have a poster.
- * @type {(things: {portrait?: boolean}[]) => 'tall' | 'wide'}
+ * @type {(records: {portrait?: boolean}[]) => 'tall' | 'wide'}
  */
-export const shapeOf = (things) => (things.slice(0, 100).filter(({ portrait }) => portrait).length * 2 >= Math.min(things.length, 100) ? 'tall' : 'wide');
+export const shapeOf = (records) => (records.slice(0, 100).filter(({ portrait }) => portrait).length * 2 >= Math.min(records.length, 100) ? 'tall' : 'wide');
 
 /**
  * Divides the cards into lines. The id of a line is COLUMNS/FROM/TO.

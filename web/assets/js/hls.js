@@ -12,15 +12,15 @@ import { nameOf } from './masterplaylist.js';
 /**
  * The selected quality, audio track and burned-in (image) subtitle track, by name; '' means the default. captions is a text subtitle track,
  * for devices where the page cannot overlay one.
- * @typedef {{quality: string, sound: string, burn: string, captions?: string}} Wish
+ * @typedef {{quality: string, sound: string, burn: string, captions?: string}} Choice
  */
 
 /**
  * An open stream.
  * @typedef {object} Stream
- * @property {(wish: Wish) => void} choose switches the quality or audio track
+ * @property {(choice: Choice) => void} choose switches the quality or audio track
  * @property {() => boolean} hasStarted whether it has buffered something; until then, hls.js does not follow a seek
- * @property {() => string} mend recovers from a decoding error; returns 'format' if that is impossible, else ''
+ * @property {() => string} repair recovers from a decoding error; returns 'format' if that is impossible, else ''
  * @property {() => void} close
  */
 
@@ -93,17 +93,17 @@ const once = { maxTimeToFirstByteMs: Infinity, maxLoadTimeMs: Infinity, timeoutR
 /**
  * @param {HTMLMediaElement} media
  * @param {Item} item
- * @param {{at: number, wish: Wish, master: string} & Listener} about at: seconds
+ * @param {{at: number, choice: Choice, master: string} & Listener} about at: seconds
  * @returns {Promise<Stream>}
  */
-export async function openStream(media, item, { at, wish, master, shows, failed }) {
+export async function openStream(media, item, { at, choice, master, shows, failed }) {
   const { default: Hls } = await import('../vendor/hls.js/hls.js').catch(() => { throw new Error(t('error.network')); });
   const { Events, ErrorTypes } = Hls;
   let refusal = /** @type {{status?: number, message: string} | null} */ (null);
-  let wanted = wish;
+  let wanted = choice;
   const line = /** @type {{connection?: {downlink?: number}}} */ (navigator).connection?.downlink || usualLine;
   const hls = new Hls({
-    loader: loaderOf(item, wish.burn, master, (error) => { refusal = error; }),
+    loader: loaderOf(item, choice.burn, master, (error) => { refusal = error; }),
     manifestLoadPolicy: { default: once }, playlistLoadPolicy: { default: once }, fragLoadPolicy: { default: once },
     startPosition: at || -1,
     abrEwmaDefaultEstimate: line * 1e6,
@@ -139,7 +139,7 @@ export async function openStream(media, item, { at, wish, master, shows, failed 
   hls.on(Events.ERROR, (_, { fatal, type, details }) => {
     if (!fatal) return;
     if (type === ErrorTypes.NETWORK_ERROR) failed(refusal?.message ?? details);
-    else failed(details === Hls.ErrorDetails.MANIFEST_INCOMPATIBLE_CODECS_ERROR ? 'format' : mend(true)); // hls.js has already retried
+    else failed(details === Hls.ErrorDetails.MANIFEST_INCOMPATIBLE_CODECS_ERROR ? 'format' : repair(true)); // hls.js has already retried
   });
 
   let hasStarted = false;
@@ -148,7 +148,7 @@ export async function openStream(media, item, { at, wish, master, shows, failed 
   let mendedAt = -Infinity;
 
   /** Resumes at the current position. Drops the current quality if it fails there a second time. */
-  function mend(isHopeless = false) {
+  function repair(isHopeless = false) {
     const { currentTime } = media;
     if (isHopeless || Math.abs(currentTime - mendedAt) < near) {
       if (hls.levels.length < 2) return 'format';
@@ -173,7 +173,7 @@ export async function openStream(media, item, { at, wish, master, shows, failed 
       wanted = next;
     },
     hasStarted: () => hasStarted,
-    mend,
+    repair,
     close: () => hls.destroy(),
   };
 }

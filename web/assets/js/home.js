@@ -87,9 +87,9 @@ function Continue({ cards }) {
 
 /** Returns the function that gives a card's subtitle, by shelf name. @type {(shelf: string) => (card: Card) => import('./components.js').Children} */
 const subOf = (shelf) => ({ album, series, media }) => {
-  const thing = album ?? series ?? media;
-  if (shelf === 'new' || shelf === 'recent') return thing && day(thing.created_at);
-  if (shelf === 'shared' && thing?.owner) return t('home.from', { name: thing.owner });
+  const record = album ?? series ?? media;
+  if (shelf === 'new' || shelf === 'recent') return record && day(record.created_at);
+  if (shelf === 'shared' && record?.owner) return t('home.from', { name: record.owner });
   return series ? tn('series.episodes', series.episodes) : album?.artist ?? media?.year;
 };
 

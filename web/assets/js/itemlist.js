@@ -30,7 +30,7 @@ const longest = 10_000; // maximum number of songs to queue from a list
  */
 export function Items({ list, look, pictures, counted = true, isTimeline, differs, nothing }) {
   const ids = list.ids.value;
-  const items = () => list.things();
+  const items = () => list.records();
   const all = () => list.all(longest);
   const attributes = { ...keys, id: 'library', class: 'items', 'aria-label': t('library.title'), ids, more: () => list.more() };
   const selection = { ids, total: list.total.value, items, all: () => list.all() };
@@ -40,8 +40,8 @@ export function Items({ list, look, pictures, counted = true, isTimeline, differ
   return [
     counted && ids.length > 0 && h(Count, { key: 'count', ...selection }),
     look === 'grid'
-      ? h(Wall, { key: 'wall', shape, headings, ...attributes, card: (id, at) => h(Card, { key: id, thing: list.of(id), items, at, all, differs, isWide: shape === 'wide' }) })
-      : h(Rows, { key: 'rows', ...attributes, height: rowHeight, row: (id, place) => h(Row, { key: id, thing: list.of(id), items, at: place['aria-posinset'] - 1, all, place, differs }) }),
+      ? h(Wall, { key: 'wall', shape, headings, ...attributes, card: (id, at) => h(Card, { key: id, record: list.of(id), items, at, all, differs, isWide: shape === 'wide' }) })
+      : h(Rows, { key: 'rows', ...attributes, height: rowHeight, row: (id, place) => h(Row, { key: id, record: list.of(id), items, at: place['aria-posinset'] - 1, all, place, differs }) }),
     h(Nothing, { key: 'nothing', list, shape: look === 'grid' ? 'cards' : 'rows', icon: 'music', ...nothing }),
   ];
 }

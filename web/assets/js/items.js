@@ -25,7 +25,7 @@ import { recordedText } from './timeline.js';
 
 /**
  * @typedef {object} Shown an item in a list
- * @property {{readonly value: Item} | undefined} thing
+ * @property {{readonly value: Item} | undefined} record
  * @property {() => Item[]} items the loaded items of the list
  * @property {number} at its index
  * @property {() => Promise<Item[]>} [all] fetches the whole list
@@ -127,8 +127,8 @@ function attributesOf(item, items, more) {
  * A row of a list.
  * @param {Shown & {place?: import('./virtuallist.js').Place, differs?: (item: Item) => RowLook} & Record<string, unknown>} props
  */
-export function Row({ thing, items, at, all, place, differs, ...attributes }) {
-  const item = thing?.value;
+export function Row({ record, items, at, all, place, differs, ...attributes }) {
+  const item = record?.value;
   if (!item) return null;
   const { lead, title = titleOf(item), by, note, more, look = '', play = () => playAt(items(), at, all) } = differs?.(item) ?? {};
   const isPlain = by === undefined;
@@ -138,11 +138,11 @@ export function Row({ thing, items, at, all, place, differs, ...attributes }) {
     lead, h(Check, { item, items }), h(Play, { item, play, picture: isWide ? wide(item) : item, size: isWide ? 320 : 160 }),
     h('div', { class: 'item-text', onClick: (/** @type {{target: Element}} */ { target }) => target.closest('a') || play() },
       h('strong', { class: 'item-name' }, h('bdi', null, title)),
-      (isPlain || by || isWaiting(item)) && h('span', { class: 'item-sub muted small' }, h(WaitingMark, { thing: item }), isPlain && h(Owner, { name: item.owner }), h(Guest, { item }), h('bdi', null, isPlain ? subOf(item) : by)),
+      (isPlain || by || isWaiting(item)) && h('span', { class: 'item-sub muted small' }, h(WaitingMark, { record: item }), isPlain && h(Owner, { name: item.owner }), h(Guest, { item }), h('bdi', null, isPlain ? subOf(item) : by)),
       note),
     h('span', { class: 'item-album muted' }, isPlain && item.kind === 'audio' && h('bdi', null, nameLink(tag(item, 'album'), pageOf(item)))),
     h('div', { class: 'item-actions' },
-      h(Heart, { kind: 'media', thing: item, name: item.name, tabIndex: -1 }),
+      h(Heart, { kind: 'media', record: item, name: item.name, tabIndex: -1 }),
       h('button', { class: 'icon-button', type: 'button', tabIndex: -1, 'data-action': 'collect', 'aria-label': label, title: label, onClick: () => collect([item]) }, icon('plus')),
       h(More, { item, more })),
     h('span', { class: 'number muted item-length' }, item.duration > 0 ? clock(item.duration) : ''));
@@ -152,8 +152,8 @@ export function Row({ thing, items, at, all, place, differs, ...attributes }) {
  * A card in a grid. A video's card links to its page.
  * @param {Shown & {isWide?: boolean, differs?: (item: Item) => RowLook}} props
  */
-export function Card({ thing, items, at, all, isWide, differs }) {
-  const item = thing?.value;
+export function Card({ record, items, at, all, isWide, differs }) {
+  const item = record?.value;
   if (!item) return null;
   const { by = subOf(item), more } = differs?.(item) ?? {};
   const play = () => playAt(items(), at, all);
@@ -167,7 +167,7 @@ export function Card({ thing, items, at, all, isWide, differs }) {
       : h(Play, { item, play, picture: item, size: 320 }),
     h(Check, { item, items }),
     h('div', { class: 'card-foot' },
-      h('div', { class: 'item-text' }, name, h('span', { class: 'item-sub muted small' }, h(WaitingMark, { thing: item }), h(Owner, { name: item.owner }), h(Guest, { item }), h('bdi', null, by))),
+      h('div', { class: 'item-text' }, name, h('span', { class: 'item-sub muted small' }, h(WaitingMark, { record: item }), h(Owner, { name: item.owner }), h(Guest, { item }), h('bdi', null, by))),
       h(More, { item, more })));
 }
 

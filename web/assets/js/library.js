@@ -9,7 +9,7 @@ import { dismissal, playCollection } from './actions.js';
 import { ask, asked, view } from './router.js';
 import { AlbumPage, Albums, ArtistPage, Artists } from './albums.js';
 import * as api from './api.js';
-import { Begun } from './continue.js';
+import { ContinueRow } from './continue.js';
 import { FilmPage } from './film.js';
 import { day, minutes } from './format.js';
 import { attempt, toast } from './frame.js';
@@ -37,12 +37,12 @@ import { Folders } from './folderview.js';
 /** @typedef {import('./lists.js').Question} Question */
 
 /** The views that list items: each has a query, sort orders (the first is the default) and a layout. */
-/** @type {Record<string, {question: Question, sorts: string[], look: string, pictures?: 'wide' | 'posters', begun?: boolean, differs?: (item: Item) => import('./items.js').RowLook, nothing?: [icon: string, title: string, hint?: string]}>} */
+/** @type {Record<string, {question: Question, sorts: string[], look: string, pictures?: 'wide' | 'posters', showsContinue?: boolean, differs?: (item: Item) => import('./items.js').RowLook, nothing?: [icon: string, title: string, hint?: string]}>} */
 const shelves = {
-  everything: { question: {}, sorts: ['-created', 'created', 'name', '-name', '-size', '-duration'], look: 'list', begun: true },
+  everything: { question: {}, sorts: ['-created', 'created', 'name', '-name', '-size', '-duration'], look: 'list', showsContinue: true },
   recent: { question: {}, sorts: ['-created'], look: 'grid' },
   songs: { question: { kind: 'audio', audiobook: 'false', versions: 'false' }, sorts: ['title', 'artist', '-created', '-duration', '-plays', '-played'], look: 'list' },
-  films: { question: { shelf: 'film' }, sorts: ['-created', 'title', '-year', '-duration', '-size'], look: 'grid', pictures: 'posters', begun: true },
+  films: { question: { shelf: 'film' }, sorts: ['-created', 'title', '-year', '-duration', '-size'], look: 'grid', pictures: 'posters', showsContinue: true },
   own: { question: { shelf: 'own' }, sorts: ['-recorded', 'recorded', '-created', 'created', '-duration', '-size'], look: 'grid', pictures: 'wide' },
   favourites: { question: { favourite: 'true' }, sorts: ['-favourite', 'title', 'artist', '-plays'], look: 'list' },
   continue: { question: { continue: 'true' }, sorts: [], look: 'grid', pictures: 'wide', differs: (item) => ({ more: [dismissal(item)] }), nothing: ['play', 'begun.none', 'begun.noneHint'] },
@@ -108,7 +108,7 @@ const Shuffle = ({ question }) => h(Button, {
 
 /** A sorted list or grid of items. @param {{name: string}} props */
 function Shelf({ name }) {
-  const { question, sorts, look: usual, pictures, begun, differs, nothing: [icon, title, hint] = [] } = shelves[name];
+  const { question, sorts, look: usual, pictures, showsContinue, differs, nothing: [icon, title, hint] = [] } = shelves[name];
   const look = lookOf(name, usual);
   const given = sorts.length === 0; // the server decides the order
   const sort = sortOf(name, sorts);
@@ -123,7 +123,7 @@ function Shelf({ name }) {
   return [
     given ? h(PageHead, { key: 'head', title: t('show.' + name) }) : h(Tools,
       { key: 'tools', view: name, title: name === 'recent' ? t('folder.everything') : t('show.' + name), sorts, look, more }, !question.shelf && h(Shuffle, { question })),
-    begun && !isFiltered() && h(Begun, { key: 'begun', shelf: question.shelf }),
+    showsContinue && !isFiltered() && h(ContinueRow, { key: 'begun', shelf: question.shelf }),
     hasLetters && h(Letters, { key: 'letters', list, sort, sorts }),
     h(Items, { key: 'items', list, look, pictures, differs, nothing, isTimeline: sort?.endsWith('recorded') }),
   ];

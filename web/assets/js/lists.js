@@ -98,7 +98,7 @@ const isOne = (path) => path.startsWith('media/');
  * @template T
  * @param {List<T>} list
  */
-export const allOf = (list) => list.ids.value.map((id) => list.of(id)?.value).filter((thing) => thing !== undefined);
+export const allOf = (list) => list.ids.value.map((id) => list.of(id)?.value).filter((record) => record !== undefined);
 /** @type {(id: string) => List<Entry>} */
 export const usePlaylist = (id) => useList(`playlists/${id}`, {});
 
@@ -127,7 +127,7 @@ export function asideOf(path, owner = '') {
 function listOf(path, question) {
   /** @type {List<any>} */
   const list = new List({
-    id: (thing) => thing.id ?? thing.name ?? 'only',
+    id: (record) => record.id ?? record.name ?? 'only',
     order: orderOf(path, question),
     fits: path === 'media' ? fitting(question, (id) => Boolean(list.of(id))) : undefined,
     async fetch(cursor) {
@@ -181,8 +181,8 @@ function orderOf(path, { sort = 'name', ...question }) {
 }
 
 /** Whether only the server can decide which items match a query. It also finds films by their people. @param {Question} question */
-const isMeshs = ({ q, shelf, album, artist, series, whose, owner, favourite, genre, continue: begun, later, history, age_problem: problem, letter, unwatched }) => (
-  Boolean((q && shelf) || album || artist || series || whose || owner || favourite || genre || begun || later || history || problem || letter || unwatched));
+const isMeshs = ({ q, shelf, album, artist, series, whose, owner, favourite, genre, continue: unfinished, later, history, age_problem: problem, letter, unwatched }) => (
+  Boolean((q && shelf) || album || artist || series || whose || owner || favourite || genre || unfinished || later || history || problem || letter || unwatched));
 
 /** Whether a list shows a song or video once, and not each of its versions. @param {Question} question */
 const isOnce = ({ shelf, versions }) => Boolean(shelf) || versions === 'false';
@@ -195,7 +195,7 @@ const isOnce = ({ shelf, versions }) => Boolean(shelf) || versions === 'false';
 const known = ({ whose, ...question }) => (whose === 'all' ? question : { ...question, whose });
 
 /** Whether a list is fetched without pagination. @type {(path: string, question: Question) => boolean} */
-const isWhole = (path, { album, artist, series, continue: begun }) => isShelves(path) || isOne(path) || path.startsWith('playlists') || (path === 'media' && Boolean(album || artist || series || begun));
+const isWhole = (path, { album, artist, series, continue: unfinished }) => isShelves(path) || isOne(path) || path.startsWith('playlists') || (path === 'media' && Boolean(album || artist || series || unfinished));
 
 /**
  * Whether an item belongs to a list.
@@ -229,23 +229,23 @@ function eachMediaList(change) {
   for (const { path, list } of entries.values()) if (path === 'media') change(list);
 }
 
-/** @typedef {Item & {deleted?: boolean}} Told the payload of a media event */
-/** @type {Map<string, Told>} */
-const told = new Map(); // events not applied yet; batched, because thousands may arrive at once
+/** @typedef {Item & {deleted?: boolean}} MediaEvent the payload of a media event */
+/** @type {Map<string, MediaEvent>} */
+const pendingEvents = new Map(); // events not applied yet; batched, because thousands may arrive at once
 
 /**
  * Applies a media event to the cached lists.
- * @param {Told} item
+ * @param {MediaEvent} item
  */
 export function applyMediaEvent(item) {
-  if (!told.size) setTimeout(applyTold, 20);
-  told.delete(item.id);
-  told.set(item.id, item);
+  if (!pendingEvents.size) setTimeout(applyPending, 20);
+  pendingEvents.delete(item.id);
+  pendingEvents.set(item.id, item);
 }
 
-function applyTold() {
-  const items = [...told.values()];
-  told.clear();
+function applyPending() {
+  const items = [...pendingEvents.values()];
+  pendingEvents.clear();
   batch(() => {
     forget(items.filter(({ deleted }) => deleted));
     for (const item of items) if (!item.deleted) take(item);
@@ -296,10 +296,10 @@ function place(id, { position, seen, waiting }) {
     const item = list.of(id)?.peek();
     if (item) list.put({ ...item, position, seen, watched_at, waiting: waiting ?? item.waiting });
   });
-  refreshBegun();
+  refreshContinue();
 }
 
-const refreshBegun = () => reload(({ path, question }) => isShelves(path) || path === 'series' || path.endsWith('/info') ||
+const refreshContinue = () => reload(({ path, question }) => isShelves(path) || path === 'series' || path.endsWith('/info') ||
   Boolean(question.continue || question.later || question.history || question.unwatched));
 
 /**
@@ -319,7 +319,7 @@ export async function markSeen({ id }, seen) {
  */
 export async function dismiss({ id }, dismissed) {
   await api.keepPlace(id, { dismissed });
-  refreshBegun();
+  refreshContinue();
 }
 
 /**
@@ -328,31 +328,31 @@ export async function dismiss({ id }, dismissed) {
  * @param {boolean} later
  */
 export async function keepForLater({ id }, later) {
-  become(id, await api.setTaste('media', id, { later }));
-  refreshBegun();
+  become(id, await api.setRating('media', id, { later }));
+  refreshContinue();
 }
 
 /** @typedef {'media' | 'albums' | 'artists' | 'series'} Liked what can be a favourite */
-/** @typedef {{favourite_at?: string, later_at?: string, rating?: number, plays?: number, played_at?: string}} Taste the user's own data about an item, album or artist */
+/** @typedef {{favourite_at?: string, later_at?: string, rating?: number, plays?: number, played_at?: string}} UserData the user's own data about an item, album or artist */
 
 /**
  * Updates the user's favourite, rating and play data in all lists and in the queue.
  * @param {string} id
- * @param {Taste} taste
+ * @param {UserData} userData
  */
 export function become(id, { favourite_at, later_at, rating, plays, played_at }) {
-  const taste = { favourite_at, later_at, rating, plays, played_at };
+  const userData = { favourite_at, later_at, rating, plays, played_at };
   batch(() => {
     for (const { list } of entries.values()) {
-      for (const thing of list.things()) {
-        if (thing.id === id) list.put({ ...thing, ...taste });
-        if (thing.item?.id === id) list.put({ ...thing, item: { ...thing.item, ...taste } });
+      for (const record of list.records()) {
+        if (record.id === id) list.put({ ...record, ...userData });
+        if (record.item?.id === id) list.put({ ...record, item: { ...record.item, ...userData } });
         /** @type {Card[]} */
-        const cards = thing.cards ?? [];
-        if (cards.some(({ media }) => media?.id === id)) list.put({ ...thing, cards: cards.map((card) => (card.media?.id === id ? { media: { ...card.media, ...taste } } : card)) });
+        const cards = record.cards ?? [];
+        if (cards.some(({ media }) => media?.id === id)) list.put({ ...record, cards: cards.map((card) => (card.media?.id === id ? { media: { ...card.media, ...userData } } : card)) });
       }
     }
-    changed(/** @type {Item} */ (/** @type {unknown} */ ({ id, ...taste })));
+    changed(/** @type {Item} */ (/** @type {unknown} */ ({ id, ...userData })));
   });
 }
 
@@ -363,7 +363,7 @@ export function become(id, { favourite_at, later_at, rating, plays, played_at })
  * @param {boolean} favourite
  */
 export async function setFavourite(kind, id, favourite) {
-  become(id, await api.setTaste(kind, id, { favourite }));
+  become(id, await api.setRating(kind, id, { favourite }));
   if (favourite) reload(({ question }) => Boolean(question.favourite));
 }
 

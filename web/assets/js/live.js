@@ -77,7 +77,7 @@ export function follow(names, { everybody = false, from = api.newestIndex(), pol
     clearInterval(poll);
     poll = 0;
   };
-  const hear = (/** @type {MessageEvent<import('./stream.js').Told>} */ { data: { state, reset, heard } }) => {
+  const hear = (/** @type {MessageEvent<import('./stream.js').Message>} */ { data: { state, reset, heard } }) => {
     if (state === 'live') endPolling();
     if (state === 'reconnecting') findNode();
     if (state === 'refused') {

@@ -66,18 +66,18 @@ export function readOffer(master) {
       ...(track.FORCED === 'YES' && { isForced: true }), ...(track.CHARACTERISTICS === 'public.auxiliary-content' && { isExtra: true }),
     }));
   const qualities = lines.filter((line, i) => line && !line.startsWith('#') && isShown(attributesOf(lines[i - 1] ?? ''))).map(nameOf);
-  const told = all('SESSION-DATA').map(({ 'DATA-ID': id = '', VALUE = '' }) => ({ id, value: VALUE }));
+  const sessionData = all('SESSION-DATA').map(({ 'DATA-ID': id = '', VALUE = '' }) => ({ id, value: VALUE }));
   return {
     qualities: [...new Set(qualities)].filter((name) => /^(copy|v\d+)$/.test(name)).sort((a, b) => heightOf(b) - heightOf(a)),
     height: Math.max(0, ...all('STREAM-INF').map(({ RESOLUTION = '0' }) => Math.min(...RESOLUTION.split('x').map(Number)))),
     sounds: tracks('AUDIO'),
     captions: [
       ...tracks('SUBTITLES'),
-      ...told.filter(({ id }) => id.startsWith('malla.burn.')).map(({ id, value }) => ({
-        name: id.slice('malla.burn.'.length), language: languageOf(value), title: told.find((one) => one.id === id.replace('burn', 'title'))?.value ?? '', isPicture: true,
+      ...sessionData.filter(({ id }) => id.startsWith('malla.burn.')).map(({ id, value }) => ({
+        name: id.slice('malla.burn.'.length), language: languageOf(value), title: sessionData.find((one) => one.id === id.replace('burn', 'title'))?.value ?? '', isPicture: true,
       })),
     ],
-    hasChapters: told.some(({ id, value }) => id === 'malla.chapters' && value !== '0'),
+    hasChapters: sessionData.some(({ id, value }) => id === 'malla.chapters' && value !== '0'),
   };
 }
 

@@ -93,8 +93,8 @@ export function extension(name) {
  * @param {string} name
  */
 export function tag(item, name) {
-  const told = /** @type {Record<string, unknown> | null} */ (/** @type {unknown} */ (item))?.[name];
-  if (typeof told === 'string' && name !== 'name') return told;
+  const direct = /** @type {Record<string, unknown> | null} */ (/** @type {unknown} */ (item))?.[name];
+  if (typeof direct === 'string' && name !== 'name') return direct;
   const tags = item?.tags ?? {};
   const key = Object.keys(tags).find((k) => k.toLowerCase() === name);
   return key ? String(tags[key]) : '';
@@ -143,7 +143,7 @@ export const wide = (item) => ({ kind: item.kind, poster: item.landscape ?? item
 
 /**
  * The URL of an item's or album's cover at about this size in pixels; '' if it has none yet.
- * @param {{poster?: string}} thing
+ * @param {{poster?: string}} record
  * @param {160 | 320 | 640 | 1280} size
  */
 export const posterOf = ({ poster }, size) => (poster ? `${poster}${poster.includes('?') ? '&' : '?'}size=${size}` : '');

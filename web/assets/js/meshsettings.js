@@ -32,10 +32,10 @@ function unitOf({ name, unit = '' }, value) {
 }
 
 /** The translation if there is one, else the node's English text. @param {string} key @param {string} otherwise */
-const said = (key, otherwise) => (has('mesh.' + key) ? t('mesh.' + key) : otherwise);
+const labelOr = (key, otherwise) => (has('mesh.' + key) ? t('mesh.' + key) : otherwise);
 
 /** @type {(name: string, choice: string) => string} */
-const choiceText = (name, choice) => said(`${name.replace('oidc_', '')}.${choice}`, choice);
+const choiceText = (name, choice) => labelOr(`${name.replace('oidc_', '')}.${choice}`, choice);
 
 /** Rounds a number for display, but never to 0, which often means "no limit". @param {number} n */
 const rounded = (n) => Number(n < 1 ? n.toPrecision(3) : n.toFixed(3));
@@ -114,8 +114,8 @@ class Editing {
     if (!isRisky) return this.#save(field, text);
     this.#forget({ [name]: text }); // it shows the saved value until this is confirmed
     return openSheet({
-      title: said(name, name), confirm: t('mesh.save'), danger: true,
-      name: field.choices ? choiceText(name, text) : `${text} ${field.unit ? said(field.unit, '') : ''}`.trim(),
+      title: labelOr(name, name), confirm: t('mesh.save'), danger: true,
+      name: field.choices ? choiceText(name, text) : `${text} ${field.unit ? labelOr(field.unit, '') : ''}`.trim(),
       run: () => this.#save(field, text), children: h('p', null, t('mesh.risk.' + name.replace('oidc_', ''))),
     });
   }
@@ -168,7 +168,7 @@ export function MeshSettings() {
   return h('form', { class: 'setting-part', id: 'mesh-settings', onSubmit: (/** @type {Event} */ event) => event.preventDefault() },
     h('h2', null, t('mesh.title')), h('p', { class: 'small muted' }, t(values && !usable ? 'mesh.old' : 'mesh.text')),
     titles.map((title) => h('fieldset', { key: title, class: 'setting-group', disabled: !usable },
-      h('legend', null, said(title, title)), fields.filter((field) => field.group === title).map((field) => h(Row, { key: field.name, field, model })))),
+      h('legend', null, labelOr(title, title)), fields.filter((field) => field.group === title).map((field) => h(Row, { key: field.name, field, model })))),
     values?.overruled && h('div', { class: 'notice warn', id: 'overruled' }, values.overruled.map((one) => h('p', { key: one.node + one.flag }, t('mesh.overruled', { ...one })))),
     failure && h('p', { class: 'notice bad', role: 'alert' }, failure));
 }
@@ -189,10 +189,10 @@ function Row({ field, model }) {
   const text = { type: { url: 'url', secret: 'password' }[unit] ?? 'text', placeholder: unit === 'url' ? 'https://' : '', spellcheck: false, onKeyDown: replace, onPaste: replace };
   const number = { type: 'number', min: 0, step: 'any', ...(type === 'limit' ? { placeholder: t('mesh.unlimited') } : { required: true }) };
   return h('div', { class: 'setting' },
-    h('div', null, h('label', { for: id }, said(name, name)), h('p', { class: 'small muted', id: `${id}-hint` }, said(`${name}.hint`, help))),
+    h('div', null, h('label', { for: id }, labelOr(name, name)), h('p', { class: 'small muted', id: `${id}-hint` }, labelOr(`${name}.hint`, help))),
     h('span', { class: 'setting-value' },
       choices ? h('select', { class: 'select compact', ...about }, choices.map((choice) => h('option', { key: choice, value: choice }, choiceText(name, choice))))
         : h('input', { class: 'input compact', ...about, autocomplete: 'off', ...(type === 'text' ? text : number) }),
-      unit in units && h('span', { class: 'muted small' }, said(unit, 'GB'), shortTime(unit, value))),
+      unit in units && h('span', { class: 'muted small' }, labelOr(unit, 'GB'), shortTime(unit, value))),
     failure && h('p', { class: 'notice bad', role: 'alert' }, failure));
 }

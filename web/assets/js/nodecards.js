@@ -136,7 +136,7 @@ function Card({ node, trouble, isAdmin, canRemove, done, close }) {
   const isGone = node.status === 'offline';
   const role = node.convert_only ? 'nodes.role.convertOnly' : 'nodes.role.' + node.role;
   return h('li', { class: 'node-card card', 'data-node': name, 'data-status': node.status, 'data-level': level, 'data-draining': node.draining },
-    h('header', null, h('h3', null, h('bdi', null, name)), h('span', { class: `badge ${looks[level] ?? ''}` }, stateOf(node, trouble)),
+    h('header', null, h('h3', null, h('bdi', null, name)), h('span', { class: `badge ${badgeClasses[level] ?? ''}` }, stateOf(node, trouble)),
       close && h(Button, { icon: 'close', label: t('node.close', { name }), run: close }),
       has(role) && h('span', { class: 'small muted node-role' }, t(role))),
     h(Moving, { node }),
@@ -159,7 +159,7 @@ function Moving({ node: { repair, draining, waits } }) {
 }
 
 /** @type {Record<string, string>} */
-const looks = { good: 'good', busy: 'info', note: 'info', risk: 'warn', bad: 'bad' };
+const badgeClasses = { good: 'good', busy: 'info', note: 'info', risk: 'warn', bad: 'bad' };
 
 /** A node's resource usage. Values that it does not report are left out. @param {{node: Worker}} props */
 function Meters({ node }) {

@@ -48,7 +48,7 @@ export function NowPlaying() {
   };
   return [
     !large && h(UpNext, { key: 'queue' }),
-    h(Bar, { key: 'bar', heart: item && user.value && h(Heart, { kind: 'media', thing: item, name: titleOf(item) }), side: item && h(Beside, { key: item.id, item }) },
+    h(Bar, { key: 'bar', heart: item && user.value && h(Heart, { kind: 'media', record: item, name: titleOf(item) }), side: item && h(Beside, { key: item.id, item }) },
       large
         ? [h(SideButton, { key: 'lyrics', id: 'lyrics-toggle', name: 'lyrics', icon: 'lyrics', text: t('words.title') }), h(SideButton, { key: 'queue', id: 'playlist-toggle', name: 'queue', icon: 'queue', text: t('playlist.title') })]
         : [item?.words && h(Press, { key: 'lyrics', id: 'lyrics-toggle', icon: 'lyrics', label: t('words.title'), run: showLyrics }), h(QueueToggle, { key: 'queue' })],

@@ -10,7 +10,7 @@ import { signal, useSignal } from '../vendor/preact/signals.js';
 import * as api from './api.js';
 import { openAgeLimit } from './agelimit.js';
 import { view } from './router.js';
-import { Audit, loadDeeds, showDeedsOf } from './audit.js';
+import { Audit, loadAudit, showAuditOf } from './audit.js';
 import { bytes, date, dateTime } from './format.js';
 import { attempt, toast } from './frame.js';
 import { t, tn } from './i18n.js';
@@ -53,7 +53,7 @@ async function load(cursor = '') {
 }
 
 /** Reloads the accounts and the audit log. */
-const reload = () => Promise.all([load(), loadDeeds()]);
+const reload = () => Promise.all([load(), loadAudit()]);
 
 /** Runs an action, shows the result in a toast, and reloads. @param {() => Promise<unknown>} what @param {string} done */
 async function change(what, done) {
@@ -138,7 +138,7 @@ function actions(who) {
     { action: 'house', icon: 'people', text: t(who.house ? 'people.house.end' : 'people.house'), run: who.house ? to({ house: false }, 'people.house.ended') : () => makeHouse(who) },
     who.locked ? { action: 'unlock', icon: 'check', text: t('people.unlock'), run: to({ locked: false }, 'people.unlocked') }
       : { action: 'lock', icon: 'close', text: t('people.lock'), run: to({ locked: true }, 'people.locked') },
-    { action: 'audit', icon: 'clock', text: t('audit.of'), run: () => showDeedsOf(name) },
+    { action: 'audit', icon: 'clock', text: t('audit.of'), run: () => showAuditOf(name) },
     { action: 'limits', icon: 'settings', text: t('limits.title'), run: () => openLimits(who, async (limits) => {
       await api.changeUser(who.id, { limits });
       await reload();

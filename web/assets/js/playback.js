@@ -3,7 +3,7 @@
 // Casting has its own element; see cast.js.
 
 import { computed, effect, signal, untracked } from '../vendor/preact/signals.js';
-import { byAddress, element, isCast, isNear, looks, wishThere } from './cast.js';
+import { byAddress, element, isCast, isNear, isSearching, castChoice } from './cast.js';
 import { channel } from './channel.js';
 import { byId } from './dom.js';
 import { clock } from './format.js';
@@ -17,11 +17,11 @@ import { entries, following, paused, picked, playingKey, start, step, stop } fro
 import { sourceOf } from './source.js';
 import { speed } from './speed.js';
 import './tabsync.js';
-import { ready, shown, wish, wishFor } from './tracks.js';
+import { ready, shown, choice, choiceFor } from './tracks.js';
 import { nodeChanged } from './failover.js';
 
 /** @typedef {import('./queue.js').Entry} Entry */
-/** @typedef {{media: HTMLMediaElement, entry: Entry | null, mends: Entry | null, source: import('./source.js').Source}} Deck entry: the loaded entry; mends: the entry being recovered after an error */
+/** @typedef {{media: HTMLMediaElement, entry: Entry | null, repairing: Entry | null, source: import('./source.js').Source}} Deck entry: the loaded entry; repairing: the entry being recovered after an error */
 
 const loadAhead = 40; // seconds before the end
 const lead = 0.01; // seconds that an element needs to start; the next song starts this much early
@@ -59,7 +59,7 @@ const deckOf = (media, way) => {
     shows: (quality) => { if (one === deck) shown.value = quality; },
     failed: (why) => settle(one, why),
   }, way);
-  const one = /** @type {Deck} */ ({ media, entry: null, mends: null, source });
+  const one = /** @type {Deck} */ ({ media, entry: null, repairing: null, source });
   return one;
 };
 const [film, ...sounds] = ['video-player', 'audio-player', 'audio-ahead'].map((id) => deckOf(/** @type {HTMLMediaElement} */ (byId(id))));
@@ -69,7 +69,7 @@ const decks = [film, ...sounds, away];
 /** @type {Deck | null} */
 let deck = null; // the deck of the current entry
 let failures = 0; // entries in a row that could not be played
-let spoilt = ''; // key of an entry that failed to preload
+let failedPreload = ''; // key of an entry that failed to preload
 let unfit = ''; // key of an entry that cannot be cast
 let cue = 0; // timer that starts the next song
 let keptAt = 0; // last saved position
@@ -79,9 +79,9 @@ let broken = ''; // key of the entry that failed, and waits for the user to retr
 let brokenAt = 0; // where the retry resumes
 
 for (const one of decks) watch(one);
-setInterval(() => { if (deck && isStuck(deck)) mend(deck); }, 2000);
+setInterval(() => { if (deck && isStuck(deck)) repair(deck); }, 2000);
 addEventListener('pagehide', () => keep());
-nodeChanged.on((/** @type {{lost: boolean}} */ { lost }) => { if (lost) decks.filter(({ media }) => left(media) > 0 && !isWhole(media)).forEach((one) => mend(one)); });
+nodeChanged.on((/** @type {{lost: boolean}} */ { lost }) => { if (lost) decks.filter(({ media }) => left(media) > 0 && !isWhole(media)).forEach((one) => repair(one)); });
 effect(() => {
   const key = playingKey.value;
   paused.value;
@@ -95,7 +95,7 @@ effect(() => {
 });
 effect(() => { for (const { media } of decks) media.defaultPlaybackRate = media.playbackRate = speed.value; });
 effect(() => {
-  const wanted = isCast.value ? wishThere.value : wish.value;
+  const wanted = isCast.value ? castChoice.value : choice.value;
   untracked(() => {
     move();
     choose(wanted);
@@ -164,12 +164,12 @@ function move() {
  */
 async function lend() {
   const entry = deck?.entry;
-  if (!entry || deck === away || !looks.peek() || entry.key === unfit || (!isNear.peek() && (away.entry || position.peek() < lendAfter))) return;
+  if (!entry || deck === away || !isSearching.peek() || entry.key === unfit || (!isNear.peek() && (away.entry || position.peek() < lendAfter))) return;
   const isSame = away.entry?.key === entry.key;
   away.entry = entry;
   try {
-    if (isSame) await away.source.choose(wishThere.peek());
-    else await away.source.open(entry.item, 0, wishThere.peek());
+    if (isSame) await away.source.choose(castChoice.peek());
+    else await away.source.open(entry.item, 0, castChoice.peek());
   } catch {
     settle(away, 'format');
   }
@@ -188,14 +188,14 @@ async function load(one, entry, place) {
   try {
     const [kept] = await Promise.all([place || placeOf(entry.item), ready(entry.item)]);
     if (one.entry !== entry) return;
-    await one.source.open(entry.item, kept, one === away ? wishThere.peek() : wishFor(entry.item));
+    await one.source.open(entry.item, kept, one === away ? castChoice.peek() : choiceFor(entry.item));
     if (one === deck && one.entry === entry) begin(one, place, kept);
   } catch (error) {
     if (one.entry === entry) settle(one, error.message);
   }
 }
 
-/** Switches to another quality or other tracks. @param {import('./hls.js').Wish} wanted */
+/** Switches to another quality or other tracks. @param {import('./hls.js').Choice} wanted */
 async function choose(wanted) {
   const one = deck;
   if (!one?.entry || one.entry.key !== playingKey.peek()) return;
@@ -284,10 +284,10 @@ function watch(one) {
   });
   on(['emptied'], () => { waits.value = true; }); // it is loading another source
   on(['ended'], ended);
-  on(['loadedmetadata'], () => { if (one === film && film.media instanceof HTMLVideoElement && film.media.videoWidth === 0) mend(one, 'format'); }); // only its sound can be decoded
+  on(['loadedmetadata'], () => { if (one === film && film.media instanceof HTMLVideoElement && film.media.videoWidth === 0) repair(one, 'format'); }); // only its sound can be decoded
   media.addEventListener('error', () => {
     if (one === deck) waits.value = !paused.peek();
-    mend(one);
+    repair(one);
   });
 }
 
@@ -330,7 +330,7 @@ function prepare() {
   const ahead = sounds.find((one) => one !== now);
   if (!now || !sounds.includes(now) || !ahead || next?.item.kind !== 'audio' || next.key === now.entry?.key) return;
   if (!(left(now.media) < loadAhead)) return;
-  if (ahead.entry?.key !== next.key && next.key !== spoilt) load(ahead, next, 0);
+  if (ahead.entry?.key !== next.key && next.key !== failedPreload) load(ahead, next, 0);
   if (left(now.media) > 0.6 || !isWhole(now.media)) return; // the duration may only be an estimate
   const look = () => {
     if (deck !== now || now.media.paused || following.peek() !== next || ahead.media.readyState < HTMLMediaElement.HAVE_FUTURE_DATA) return;
@@ -357,13 +357,13 @@ function ended() {
  * @param {Deck} one
  * @param {string} [known] 'format' if the cause is known to be the format
  */
-async function mend(one, known) {
+async function repair(one, known) {
   const { entry } = one;
-  if (!entry || !one.source.isOpen() || (one.mends === entry && !known)) return;
-  one.mends = entry;
+  if (!entry || !one.source.isOpen() || (one.repairing === entry && !known)) return;
+  one.repairing = entry;
   const isWanted = () => one.entry === entry;
-  const why = await one.source.mend(isWanted, known);
-  if (one.mends === entry) one.mends = null;
+  const why = await one.source.repair(isWanted, known);
+  if (one.repairing === entry) one.repairing = null;
   if (isWanted()) settle(one, why);
 }
 
@@ -376,7 +376,7 @@ function settle(one, why) {
   if (one === deck) return why ? fail(why) : obey();
   if (!why) return;
   if (one === away) unfit = one.entry?.key ?? '';
-  else spoilt = one.entry?.key ?? '';
+  else failedPreload = one.entry?.key ?? '';
   release(one); // it is loaded again when its turn comes, and any error is reported then
 }
 

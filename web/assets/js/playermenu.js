@@ -16,7 +16,7 @@ import { current } from './queue.js';
 import { endsAt, minutes, sleep, sleepAfter } from './sleep.js';
 import { hasSpeed, setSpeed, speed, speeds } from './speed.js';
 import { film, hasSmallWindow, toggleSmallWindow } from './videoplayer.js';
-import { caption, chooseCaption, chooseSound, offer, quality, qualityText, shown, sound, wish } from './tracks.js';
+import { caption, chooseCaption, chooseSound, offer, quality, qualityText, shown, sound, choice } from './tracks.js';
 
 /** @typedef {import('./masterplaylist.js').Track} Track */
 
@@ -31,8 +31,8 @@ function trackText(tracks, name) {
   const names = [language && languageText(language), title].filter(Boolean);
   if (names.length === 0) return t('choices.track', { n: at + 1 });
   const alike = tracks.filter((track) => track.language === language && track.title === title && track.isPicture === isPicture && track.isForced === isForced);
-  const told = names.length > 1 && title.toLowerCase().includes(names[0].toLowerCase()) ? title : names.join(' – '); // "English (SDH)"
-  const text = told + (alike.length > 1 ? ` ${alike.indexOf(tracks[at]) + 1}` : '');
+  const label = names.length > 1 && title.toLowerCase().includes(names[0].toLowerCase()) ? title : names.join(' – '); // "English (SDH)"
+  const text = label + (alike.length > 1 ? ` ${alike.indexOf(tracks[at]) + 1}` : '');
   if (isForced && !/forced|forzad/i.test(title)) return t('choices.forced', { name: text });
   return isPicture ? t('choices.picture', { name: text }) : text;
 }
@@ -43,11 +43,11 @@ export function languageText(language) {
   return text[0].toUpperCase() + text.slice(1);
 }
 
-/** The label of a sleep timer option. The selected duration also shows its end time. @param {string} choice */
-function sleepText(choice) {
-  if (!minutes.includes(choice)) return t('sleep.' + (choice || 'never'));
-  const text = t('sleep.minutes', { n: choice });
-  return choice === sleep.value ? `${text} (${hour(endsAt.value)})` : text;
+/** The label of a sleep timer option. The selected duration also shows its end time. @param {string} option */
+function sleepText(option) {
+  if (!minutes.includes(option)) return t('sleep.' + (option || 'never'));
+  const text = t('sleep.minutes', { n: option });
+  return option === sleep.value ? `${text} (${hour(endsAt.value)})` : text;
 }
 
 /** @param {{name: string, value: string, choices: string[], text: (value: string) => string, choose: (value: string) => void}} props */
@@ -77,7 +77,7 @@ function All() {
   return [
     !film.value && h(Tracks, { key: 'tracks' }),
     film.value && qualities.length > 0 && h(Choice, {
-      key: 'quality', name: 'quality', value: wish.value.quality, choices: ['', ...qualities], choose: (name) => { quality.value = name; },
+      key: 'quality', name: 'quality', value: choice.value.quality, choices: ['', ...qualities], choose: (name) => { quality.value = name; },
       text: (name) => (name ? qualityText(name) : shown.value ? t('choices.auto.now', { now: qualityText(shown.value) }) : t('choices.auto')),
     }),
     hasSpeed.value && h(Choice, { key: 'speed', name: 'speed', value: String(speed.value), choices: speeds.map(String), choose: (to) => setSpeed(Number(to)), text: (to) => (to === '1' ? t('choices.normal') : `${to} ×`) }),

@@ -55,7 +55,7 @@ const Import = () => h('label', { class: 'button quiet choose-files' }, icon('up
   }));
 
 /** @param {{playlist?: import('./store.js').Signal<Playlist>}} props */
-const PlaylistCard = ({ playlist }) => playlist && h(CollectionCard, { kind: 'playlist', thing: playlist.value, name: playlist.value.name, sub: about(playlist.value) });
+const PlaylistCard = ({ playlist }) => playlist && h(CollectionCard, { kind: 'playlist', record: playlist.value, name: playlist.value.name, sub: about(playlist.value) });
 
 /** All playlists. */
 export function Playlists() {
@@ -82,7 +82,7 @@ export function PlaylistPage({ id }) {
   const list = usePlaylist(id);
   const playlist = playlists.ids.value.includes(id) ? playlists.of(id)?.value : undefined;
   const ids = list.ids.value;
-  const items = () => list.things().map(({ item }) => item);
+  const items = () => list.records().map(({ item }) => item);
   useSelectable(async () => items(), items().map((item) => item.id));
   const mine = !playlist?.owner;
   const poster = playlist?.poster ?? items().find((item) => item.poster)?.poster;
@@ -104,16 +104,16 @@ export function PlaylistPage({ id }) {
     }
   };
   const move = (/** @type {number} */ from, /** @type {number} */ to) => {
-    const entries = list.things();
+    const entries = list.records();
     const [entry] = entries.splice(from, 1);
     entries.splice(to, 0, entry);
     return change(entries, { move: [entry.id], after: entries[to - 1]?.id ?? 'first' });
   };
   const takeOut = async (/** @type {Entry} */ entry) => {
-    const entries = list.things();
+    const entries = list.records();
     const before = entries[entries.findIndex(({ id: one }) => one === entry.id) - 1]?.id ?? 'first';
     await change(entries.filter(({ id: one }) => one !== entry.id), { remove: [entry.id] });
-    toast(t('playlists.removed', { name: entry.item.name }), 'good', { label: t('delete.undo'), run: () => change(list.things(), { add: [entry.item.id], after: before }) });
+    toast(t('playlists.removed', { name: entry.item.name }), 'good', { label: t('delete.undo'), run: () => change(list.records(), { add: [entry.item.id], after: before }) });
   };
 
   return h(CollectionPage, { poster, heading: playlist && h(Heading, {
@@ -128,7 +128,7 @@ export function PlaylistPage({ id }) {
         !api.remoteAPI && { action: 'export', icon: 'file', text: t('playlists.export'), run: () => saveFrom(`/playlists/${id}/m3u`) },
         byHand && !onlyPlays.value && { action: 'share', icon: 'share', text: t('action.share'), run: () => makeLink(playlist.name, { playlist: id }) },
         byHand && !onlyPlays.value && { action: 'open', icon: 'people', text: t('grants.action'), run: () => openToOthers(playlist.name, [{ kind: 'playlists', id }]) },
-        mine && { action: 'delete', icon: 'trash', text: t('playlists.delete'), look: 'danger', run: () => remove(playlist, list.things()) },
+        mine && { action: 'delete', icon: 'trash', text: t('playlists.delete'), look: 'danger', run: () => remove(playlist, list.records()) },
       ],
     }) },
     h(Rows, {
@@ -153,10 +153,10 @@ export function PlaylistPage({ id }) {
  * @param {false | ((from: number, to: number) => void)} props.move
  * @param {false | ((entry: Entry) => void)} props.takeOut
  */
-function EntryRow({ entry: thing, items, at, of, place, move, takeOut }) {
-  const entry = thing.value;
+function EntryRow({ entry: record, items, at, of, place, move, takeOut }) {
+  const entry = record.value;
   return h(Row, {
-    thing: { value: entry.item }, items, at, place, 'data-entry': entry.id,
+    record: { value: entry.item }, items, at, place, 'data-entry': entry.id,
     differs: () => ({
       look: dragLook(at), lead: move && h(Grip, { name: entry.item.name, at, of, move }),
       more: takeOut && [{ action: 'remove', icon: 'close', text: t('playlists.remove'), run: () => takeOut(entry) }],

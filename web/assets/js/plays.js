@@ -7,7 +7,7 @@ import { become } from './lists.js';
 import { position } from './playback.js';
 import { current, paused, playingKey } from './queue.js';
 
-/** @typedef {{key: string, id: string, isFilm: boolean, at: string, seconds: number, place: number, told: number}} Play seconds: time listened for a song, or the furthest position for a video */
+/** @typedef {{key: string, id: string, isFilm: boolean, at: string, seconds: number, place: number, reported: number}} Play seconds: time listened for a song, or the furthest position for a video */
 
 const step = 5; // seconds; a larger jump is a seek, not playback
 const most = 100; // unsent plays to keep
@@ -34,7 +34,7 @@ function follow(key, place, isPaused) {
   if (play?.key !== key || isAgain) {
     end();
     const item = current.peek();
-    play = item && !item.url ? { key, id: item.id, isFilm: item.kind === 'video', at: new Date().toISOString(), seconds: 0, place, told: 0 } : null;
+    play = item && !item.url ? { key, id: item.id, isFilm: item.kind === 'video', at: new Date().toISOString(), seconds: 0, place, reported: 0 } : null;
   }
   if (!play) return;
   const way = place - play.place;
@@ -45,8 +45,8 @@ function follow(key, place, isPaused) {
 
 /** Reports the current play so far. If it continues, it is reported again later. */
 function end() {
-  if (!play || play.seconds - play.told < 1) return;
-  play.told = play.seconds;
+  if (!play || play.seconds - play.reported < 1) return;
+  play.reported = play.seconds;
   untold = [...untold.filter((one) => one.at !== play?.at), { ...play }].slice(-most);
   tell();
 }

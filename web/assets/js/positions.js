@@ -103,7 +103,7 @@ export function keepPlace(item, seconds, whole, isLeft = false) {
   const place = isSeen ? atEnd : seconds < least ? 0 : seconds;
   if (Math.abs(place - (known.get(item.id) ?? 0)) < 1) return;
   known.set(item.id, place);
-  const told = isSeen ? { seen: true } : { seconds: place };
-  note(item.id, told);
-  if (!alone.peek()) telling = telling.then(() => tell(item.id, told));
+  const change = isSeen ? { seen: true } : { seconds: place };
+  note(item.id, change);
+  if (!alone.peek()) telling = telling.then(() => tell(item.id, change));
 }

@@ -24,7 +24,7 @@ function once(kept, address, read) {
   if (known) return known.value;
   const found = signal('');
   kept.set(address, found);
-  (alone.peek() ? keptPicture(address) : api.looks(address)).then(async (answer) => {
+  (alone.peek() ? keptPicture(address) : api.fetchPreview(address)).then(async (answer) => {
     if (answer) found.value = await read(answer);
     else setTimeout(() => kept.delete(address), askAgain);
   });

@@ -20,8 +20,8 @@ export function problemText(status, problem, meanings = {}) {
   if (kind in meanings) return t(meanings[kind]);
   if (kind === 'no_leader' && nodeOffline.peek()) return t('sync.refused');
   const detail = detailOf(problem);
-  const said = translatedDetail(detail, problem?.field);
-  if (said) return said;
+  const known = translatedDetail(detail, problem?.field);
+  if (known) return known;
   const key = 'problem.' + kind;
   if (has(key) && (currentLanguage() !== 'en' || !detail)) return detail && isVague.includes(kind) ? `${t(key)} (${detail})` : t(key);
   if (detail || problem?.title) return detail || String(problem?.title);

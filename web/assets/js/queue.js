@@ -59,7 +59,7 @@ export const following = computed(() => {
 /** @type {Queue | null} */
 let interrupted = null; // the song queue that a video interrupted
 
-let begun = 0; // queues so far
+let generation = 0; // queues so far
 let made = 0;
 /** @type {(items: Item[], order: number) => Entry[]} */
 const enter = (items, order) => items.map((item) => ({ key: String(made += 1), item, order }));
@@ -89,7 +89,7 @@ const sounding = () => new Promise((done) => {
  */
 const nearEnd = (turn) => new Promise((done) => {
   const end = effect(() => {
-    if (entries.value.length - at.value > 20 && !shuffled.value && turn === begun) return;
+    if (entries.value.length - at.value > 20 && !shuffled.value && turn === generation) return;
     done();
     queueMicrotask(() => end());
   });
@@ -101,14 +101,14 @@ const nearEnd = (turn) => new Promise((done) => {
  * @param {() => Promise<Item[]>} all
  */
 async function goOn(items, all) {
-  const turn = begun;
+  const turn = generation;
   const { kind } = /** @type {Item} */ (current.peek());
   const there = new Set(items.map(({ id }) => id));
   await sounding();
   await nearEnd(turn);
-  if (turn !== begun) return;
+  if (turn !== generation) return;
   const rest = (await all()).filter((item) => item.kind === kind && !there.has(item.id));
-  if (turn !== begun || !rest.length) return;
+  if (turn !== generation || !rest.length) return;
   batch(() => {
     entries.value = [...entries.peek(), ...enter(rest, 0).map((entry, order) => ({ ...entry, order: items.length + order }))];
     if (shuffled.peek()) mix();
@@ -125,7 +125,7 @@ export function begin(items, from) {
   const all = enter(items, 0).map((entry, order) => ({ ...entry, order }));
   if (chosen.kind === 'video' && current.peek()?.kind === 'audio') interrupted = { entries: entries.peek(), key: playingKey.peek() };
   if (chosen.kind === 'audio') interrupted = null;
-  begun += 1;
+  generation += 1;
   batch(() => {
     repeatOfOthers.value = 'off';
     entries.value = all.filter(({ item }) => item.kind === chosen.kind);
@@ -246,7 +246,7 @@ export function move(key, place) {
 
 /** Stops playback and clears the queue. After a video, restores the songs that it interrupted. */
 export function stop() {
-  begun += 1;
+  generation += 1;
   batch(() => {
     paused.value = true;
     entries.value = interrupted?.entries ?? [];

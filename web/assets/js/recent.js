@@ -34,7 +34,7 @@ export function Recent() {
   const series = useSeries(question);
   const own = useMedia({ ...question, shelf: 'own' });
   const cardOf = (/** @type {import('./store.js').List<import('./media.js').Item>} */ list) => (/** @type {string} */ id, /** @type {number} */ at) =>
-    h(Card, { key: id, thing: list.of(id), items: () => list.things(), at, isWide: true });
+    h(Card, { key: id, record: list.of(id), items: () => list.records(), at, isWide: true });
   return [
     h(Some, { key: 'albums', name: 'albums', list: albums, card: (id) => h(AlbumCard, { key: id, album: albums.of(id) }) }),
     h(Some, { key: 'films', name: 'films', list: films, card: cardOf(films), shape: 'wide' }),

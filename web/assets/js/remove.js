@@ -18,40 +18,40 @@ const atOnce = 8; // requests
 export const trashed = channel();
 
 /**
- * Runs act for each thing, with limited concurrency. Continues after failures, and throws the first one at the end.
+ * Runs act for each record, with limited concurrency. Continues after failures, and throws the first one at the end.
  * @template T, R
- * @param {T[]} things
- * @param {(thing: T) => Promise<R>} act
+ * @param {T[]} records
+ * @param {(record: T) => Promise<R>} act
  * @returns {Promise<R[]>}
  */
-export async function each(things, act) {
+export async function each(records, act) {
   /** @type {R[]} */
   const results = [];
   /** @type {Error[]} */
   const failures = [];
-  const waiting = things.entries();
+  const waiting = records.entries();
   await Promise.all(Array.from({ length: atOnce }, async () => {
-    for (const [at, thing] of waiting) await act(thing).then((result) => { results[at] = result; }, (error) => { failures.push(error); });
+    for (const [at, record] of waiting) await act(record).then((result) => { results[at] = result; }, (error) => { failures.push(error); });
   }));
   if (failures.length) throw failures[0];
   return results;
 }
 
-const soon = 50; // up to this many things, the dialog waits for the result
+const soon = 50; // up to this many records, the dialog waits for the result
 
 /**
- * Waits for a dialog's bulk action. With many things it returns at once, and the work continues in the background and reports errors in a
+ * Waits for a dialog's bulk action. With many records it returns at once, and the work continues in the background and reports errors in a
  * toast.
- * @param {unknown[]} things
+ * @param {unknown[]} records
  * @param {Promise<unknown>} work
  */
-export async function finish(things, work) {
-  if (things.length <= soon) {
+export async function finish(records, work) {
+  if (records.length <= soon) {
     await work;
   } else {
     const stay = (/** @type {Event} */ event) => event.preventDefault(); // warn before leaving the page
     addEventListener('beforeunload', stay);
-    toast(tn('many.underWay', things.length));
+    toast(tn('many.underWay', records.length));
     work.catch((error) => toast(error.message, 'bad')).finally(() => removeEventListener('beforeunload', stay));
   }
 }

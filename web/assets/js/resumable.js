@@ -310,7 +310,7 @@ export async function unfinished(user) {
 
 /** @param {Kept} kept */
 async function look({ uploadUrl: url, urlStorageKey: key, metadata, size, creationTime }) {
-  const one = { name: metadata?.filename ?? '', size, sent: 0, url, key, begun: Date.parse(creationTime) || 0, result: null, saving: false };
+  const one = { name: metadata?.filename ?? '', size, sent: 0, url, key, startedAt: Date.parse(creationTime) || 0, result: null, saving: false };
   try {
     const { sent, ...result } = await api.uploadOffset(url);
     if (!result.media && !result.waiting) return { ...one, sent, saving: sent >= size };

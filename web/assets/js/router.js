@@ -71,7 +71,7 @@ let patience = 0; // timeout: another load, such as a download, can cancel histo
 let due = 0; // a popstate before this time (performance.now()) is due to back(); a busy browser can be slow
 
 /** Whether the latest history navigation came from back() rather than from the user. */
-export let isTold = false;
+export let isExpected = false;
 
 /** Goes back one history entry. The entry must be one that this page pushed. */
 export function back() {
@@ -149,9 +149,9 @@ function read() {
 }
 
 addEventListener('popstate', () => {
-  isTold = performance.now() < due;
+  isExpected = performance.now() < due;
   due = 0;
-  if (isTold && here !== location.pathname + location.search) history.pushState(history.state, '', here); // the page has navigated meanwhile
+  if (isExpected && here !== location.pathname + location.search) history.pushState(history.state, '', here); // the page has navigated meanwhile
   read();
   if (waiting) setTimeout(arrive); // after all popstate listeners have run
 });

@@ -92,7 +92,7 @@ function SomeSongs({ cards, total = 0 }) {
   useSelectable(async () => songs.slice(0, few), songs.slice(0, few).map(({ id }) => id));
   return h(ShelfFrame, { id: 'songs', title: t('show.songs'), all: total > few ? addressOfType('songs') : '', allText: tn('home.allStarted', total) },
     h('ul', { ...keys, id: 'library', class: 'items', 'aria-labelledby': 'songs-title' }, songs.slice(0, few).map((item, at) => h(Row, {
-      key: item.id, thing: { value: item }, items, at, differs: () => ({ title: marked(titleOf(item)), by: marked(tag(item, 'artist')) }),
+      key: item.id, record: { value: item }, items, at, differs: () => ({ title: marked(titleOf(item)), by: marked(tag(item, 'artist')) }),
     }))));
 }
 
@@ -102,7 +102,7 @@ const AllSongs = ({ q }) => h(Items, { list: useLatest(useMedia({ q, kind: 'audi
 /** @param {{quotes: Quote[], most: number}} props */
 const Quotes = ({ quotes, most }) => h(ShelfFrame, { id: 'quotes', title: t('search.type.quotes'), all: quotes.length > most ? addressOfType('quotes') : '', allText: t('home.all') },
   h('ul', { ...keys, id: 'quotes', class: 'items', 'aria-labelledby': 'quotes-title' }, quotes.slice(0, most).map(({ media, at, text }) => h(Row, {
-    key: media.id, thing: { value: media }, items: () => [media], at: 0, differs: () => ({ by: ['“', marked(text), '”', at > 0 && ` · ${clock(at)}`], play: () => playFrom(media, at - 1) }),
+    key: media.id, record: { value: media }, items: () => [media], at: 0, differs: () => ({ by: ['“', marked(text), '”', at > 0 && ` · ${clock(at)}`], play: () => playFrom(media, at - 1) }),
   }))));
 
 /** The pages that list all of a type. @type {Record<string, string>} */

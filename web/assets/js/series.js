@@ -39,7 +39,7 @@ const seasonText = (n) => (n > 0 ? t('series.seasonN', { n }) : t('series.specia
 
 /** @param {{series?: import('./store.js').Signal<Series>, isWide?: boolean}} props */
 export const SeriesCard = ({ series, isWide }) => series && h(CollectionCard, {
-  kind: 'series', thing: isWide ? { ...series.value, poster: series.value.backdrop } : series.value, name: series.value.title, from: series.value.next?.id,
+  kind: 'series', record: isWide ? { ...series.value, poster: series.value.backdrop } : series.value, name: series.value.title, from: series.value.next?.id,
   sub: [series.value.year, series.value.seasons.length > 1 && tn('series.seasons', series.value.seasons.length), tn('series.episodes', series.value.episodes)].filter(Boolean).join(' · '),
 });
 
@@ -47,7 +47,7 @@ export const SeriesCard = ({ series, isWide }) => series && h(CollectionCard, {
 export function AllSeries() {
   const sort = sortOf('series', sorts);
   const list = useLatest(useSeries({ q: asked('q'), whose: whose(), favourite: asked('favourite'), sort, letter: letterOf(sort) }));
-  const shape = shapeOf(list.things());
+  const shape = shapeOf(list.records());
   return [
     h(Tools, { key: 'tools', view: 'series', sorts }),
     h(Letters, { key: 'letters', list, sort, sorts }),
@@ -81,12 +81,12 @@ function OneSeries({ id, episodes, known }) {
   if (!about) return h(Skeleton, { shape: 'hero' });
   const name = first.series ?? '';
   const mine = !first.owner && !onlyPlays.value;
-  const isBegun = next && episodes.some(({ seen, position }) => seen || position);
+  const isStarted = next && episodes.some(({ seen, position }) => seen || position);
   const numbered = seasons.filter(Boolean).length;
   return h('div', { class: 'detail' },
     h(Hero, { kind: 'series', name, backdrop: ofSeason.backdrop ?? first.backdrop, poster: ofSeason.poster, about, facts: [first.year, numbered > 1 ? tn('series.seasons', numbered) : tn('series.episodes', episodes.length)] },
-      h(Button, { icon: 'play', class: 'primary', action: 'play', run: () => playAt([next ?? first], 0) }, !isBegun ? t('audio.play') : next.episode ? t('series.continue', { n: next.episode }) : t('home.continue')),
-      known && h(Heart, { kind: 'series', thing: known, name }),
+      h(Button, { icon: 'play', class: 'primary', action: 'play', run: () => playAt([next ?? first], 0) }, !isStarted ? t('audio.play') : next.episode ? t('series.continue', { n: next.episode }) : t('home.continue')),
+      known && h(Heart, { kind: 'series', record: known, name }),
       h(MoreButton, {
         name,
         entries: () => [
@@ -105,7 +105,7 @@ function OneSeries({ id, episodes, known }) {
       seasons.length > 1 && h('nav', { id: 'seasons', class: 'chips', 'aria-label': t('series.season') }, seasons.map((one) => h('a', {
         key: one, href: addressOf('library', { series: id, season: String(one) }), 'data-season': one, 'aria-current': one === chosen ? 'page' : undefined,
       }, seasonText(one)))),
-      h(Items, { list: season, look: 'list', counted: false, differs: (item) => episodeLook(item, Boolean(isBegun) && item.id === next?.id) })),
+      h(Items, { list: season, look: 'list', counted: false, differs: (item) => episodeLook(item, Boolean(isStarted) && item.id === next?.id) })),
     h('div', { class: 'notes' }, h(SeasonNote, { season: chosen, plot: ofSeason.plot }), h(People, { about }), h(ExternalIds, { about, kind: 'series' }), h(MatchNote, { item: first, name, about })));
 }
 

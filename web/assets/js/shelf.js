@@ -41,7 +41,7 @@ export function faceOf({ album, series, media, artist, playlist }) {
       play: () => playAt([media], 0), menu: contextMenu(() => offersFor(media)),
     };
   }
-  /** @type {(kind: import('./collections.js').Kind, thing: {id: string, poster?: string, posters?: string[]}, name: string) => Face} */
+  /** @type {(kind: import('./collections.js').Kind, record: {id: string, poster?: string, posters?: string[]}, name: string) => Face} */
   const of = (kind, { id, poster, posters }, name) => ({
     id, name, page: addressOf('library', { show: album?.audiobook ? 'books' : '', [kind]: id }), picture: { kind: kind === 'playlist' ? 'mix' : kind, poster, posters }, shape: 'square',
     play: () => playAll(kind, id, series?.next?.id), menu: collectionMenu(kind, id, series?.next?.id),
@@ -56,7 +56,7 @@ function ShelfCard({ card, sub, named }) {
   const { id, name, page, picture, shape, play, menu } = faceOf(card);
   const face = [
     h('span', { key: 'art', class: 'shelf-art' }, h(Cover, { item: picture, size: shape === 'wide' ? 640 : 320 }, card.media && h(Place, { item: card.media }))),
-    h('strong', { key: 'name', title: name }, h('bdi', null, named(name))), h('span', { key: 'sub', class: 'muted' }, h(WaitingMark, { thing: card.media ?? card.playlist }), h('bdi', null, sub || '\u00a0')),
+    h('strong', { key: 'name', title: name }, h('bdi', null, named(name))), h('span', { key: 'sub', class: 'muted' }, h(WaitingMark, { record: card.media ?? card.playlist }), h('bdi', null, sub || '\u00a0')),
   ];
   return h('li', { class: 'shelf-card', 'data-shape': shape, 'data-name': card.media?.name, 'data-collection': card.media ? undefined : name, onContextMenu: menu },
     page ? h('a', { href: page, tabIndex: -1 }, face) : h('button', { type: 'button', tabIndex: -1, onClick: play }, face),

@@ -9,18 +9,18 @@ import { masterOf, readOffer } from './masterplaylist.js';
 import { recovery } from './recover.js';
 
 /** @typedef {import('./media.js').Item} Item */
-/** @typedef {import('./hls.js').Wish} Wish */
-/** @typedef {{item: Item, at: number, wish: Wish, where?: () => Promise<string>, stream?: import('./hls.js').Stream}} Open at: start position in seconds; where: returns the URL, if the element loads it natively; with neither where nor stream, it is still opening */
+/** @typedef {import('./hls.js').Choice} Choice */
+/** @typedef {{item: Item, at: number, choice: Choice, where?: () => Promise<string>, stream?: import('./hls.js').Stream}} Open at: start position in seconds; where: returns the URL, if the element loads it natively; with neither where nor stream, it is still opening */
 
 /** @typedef {ReturnType<typeof sourceOf>} Source */
 
 /**
  * How an element gets its media, locally or for casting.
  * @typedef {object} Way
- * @property {(item: Item, wish: Wish) => boolean} plays whether the file can be played directly
- * @property {(item: Item) => unknown} spoilt records that direct play failed
+ * @property {(item: Item, choice: Choice) => boolean} plays whether the file can be played directly
+ * @property {(item: Item) => unknown} markUnplayable records that direct play failed
  * @property {(item: Item) => Promise<string>} file
- * @property {((item: Item, wish: Wish) => Promise<string>) | null} playlist null if the element does not use native HLS
+ * @property {((item: Item, choice: Choice) => Promise<string>) | null} playlist null if the element does not use native HLS
  */
 
 const undecodable = /** @type {Set<string>} */ (new Set()); // ids of items whose files this browser has failed to play
@@ -61,13 +61,13 @@ async function hear(media, item, name) {
   [...tracks].forEach((track, i) => { track.enabled = sounds[i]?.name === name; });
 }
 
-/** Whether the selected quality or tracks require a stream. @param {Wish} wish */
+/** Whether the selected quality or tracks require a stream. @param {Choice} choice */
 const isOfStreams = ({ quality, sound, burn }) => Boolean(sound || burn) || quality.startsWith('v');
 
 /** @type {(media: HTMLMediaElement) => Way} */
 const here = (media) => ({
-  plays: (item, wish) => playsFile(media, item) && !isOfStreams(wish),
-  spoilt: ({ id }) => undecodable.add(id),
+  plays: (item, choice) => playsFile(media, item) && !isOfStreams(choice),
+  markUnplayable: ({ id }) => undecodable.add(id),
   file: async (item) => await fileOf(item) || api.mediaURL(item),
   playlist: takesPlaylists(media) ? (item, { burn }) => addressOf(item, 'master.m3u8', burn) : null,
 });
@@ -104,29 +104,29 @@ export function sourceOf(media, listener, way = here(media)) {
 
   /**
    * Loads an item at a position in seconds. Throws on failure, with the message 'format' if the item cannot be played at all.
-   * @type {(item: Item, at: number, wish: Wish) => Promise<void>}
+   * @type {(item: Item, at: number, choice: Choice) => Promise<void>}
    */
-  async function open(item, at, wish) {
+  async function open(item, at, choice) {
     close();
     last = at;
-    const mine = /** @type {Open} */ ({ item, at, wish });
+    const mine = /** @type {Open} */ ({ item, at, choice });
     now = mine;
-    const isFile = way.plays(item, wish);
+    const isFile = way.plays(item, choice);
     const { playlist } = way;
     if (isFile || playlist) {
-      const where = () => (isFile || !playlist ? way.file(item) : playlist(item, wish));
+      const where = () => (isFile || !playlist ? way.file(item) : playlist(item, choice));
       isLoading = true;
       const url = await where();
       if (now !== mine) return;
       mine.where = where;
       loadAt(url, last);
-      if (!isFile && wish.sound) media.addEventListener('loadedmetadata', () => { if (now === mine) hear(media, item, wish.sound); }, { once: true });
+      if (!isFile && choice.sound) media.addEventListener('loadedmetadata', () => { if (now === mine) hear(media, item, choice.sound); }, { once: true });
       return;
     }
-    const master = await masterOf(item, wish.burn).catch((error) => { throw error.status === 422 || error.status === 501 ? new Error('format') : error; });
+    const master = await masterOf(item, choice.burn).catch((error) => { throw error.status === 422 || error.status === 501 ? new Error('format') : error; });
     if (now !== mine) return;
     const from = last;
-    const stream = await openStream(media, item, { ...listener, at: from, wish, master });
+    const stream = await openStream(media, item, { ...listener, at: from, choice, master });
     if (now !== mine) return stream.close();
     mine.stream = stream;
     if (last !== from) seek(last); // the user has sought meanwhile
@@ -153,30 +153,30 @@ export function sourceOf(media, listener, way = here(media)) {
   }
 
   /** Opens a stream again at another position, and tells the listener the result. @type {(was: Open, seconds: number) => Promise<void>} */
-  async function reopen({ item, wish }, seconds) {
-    const opening = open(item, seconds, wish);
+  async function reopen({ item, choice }, seconds) {
+    const opening = open(item, seconds, choice);
     const mine = now;
     const why = await opening.then(() => '', (error) => error.message);
     if (now === mine) listener.failed(why);
   }
 
-  /** Switches quality or tracks at the current position. Returns whether it had to reload. @type {(wish: Wish) => Promise<boolean>} */
-  async function choose(wish) {
-    if (!now || JSON.stringify(now.wish) === JSON.stringify(wish)) return false;
-    const { item, stream, wish: before } = now;
-    if (stream && before.burn === wish.burn && !way.plays(item, wish)) {
-      now.wish = wish;
-      stream.choose(wish);
+  /** Switches quality or tracks at the current position. Returns whether it had to reload. @type {(choice: Choice) => Promise<boolean>} */
+  async function choose(choice) {
+    if (!now || JSON.stringify(now.choice) === JSON.stringify(choice)) return false;
+    const { item, stream, choice: before } = now;
+    if (stream && before.burn === choice.burn && !way.plays(item, choice)) {
+      now.choice = choice;
+      stream.choose(choice);
       return false;
     }
-    await open(item, place(), wish);
+    await open(item, place(), choice);
     return true;
   }
 
   /** Recovers a stream from a decoding error. Streams handle node failures by themselves. @param {() => boolean} isWanted */
-  async function mendStream(isWanted) {
+  async function repairStream(isWanted) {
     await new Promise((done) => { setTimeout(done); }); // let a pause event caused by the error fire first, so that it is not taken for the user's
-    return isWanted() && media.error && now?.stream ? now.stream.mend() : '';
+    return isWanted() && media.error && now?.stream ? now.stream.repair() : '';
   }
 
   /**
@@ -184,20 +184,20 @@ export function sourceOf(media, listener, way = here(media)) {
    * values as recover.js.
    * @type {(isWanted: () => boolean, why?: string) => Promise<string>}
    */
-  async function mend(isWanted, why = '') {
-    if (!now?.where) return mendStream(isWanted);
-    const { item, wish, where } = now;
-    const isFile = way.plays(item, wish);
+  async function repair(isWanted, why = '') {
+    if (!now?.where) return repairStream(isWanted);
+    const { item, choice, where } = now;
+    const isFile = way.plays(item, choice);
     const answer = why || await recover(where, isWanted, place);
     if (answer !== 'format' || !isFile || !isWanted()) return answer;
-    way.spoilt(item);
+    way.markUnplayable(item);
     try {
-      await open(item, place(), wish);
+      await open(item, place(), choice);
       return '';
     } catch (error) {
       return error.message;
     }
   }
 
-  return { open, close, choose, mend, place, seek, isOpen: () => Boolean(now?.where || now?.stream) };
+  return { open, close, choose, repair, place, seek, isOpen: () => Boolean(now?.where || now?.stream) };
 }

@@ -18,22 +18,22 @@ import { batch, signal } from '../vendor/preact/signals.js';
  * The configuration of a list.
  * @template T
  * @typedef {object} About
- * @property {(thing: T) => string} id
- * @property {(a: T, b: T) => number} order the server's sort order, used to insert new things
+ * @property {(record: T) => string} id
+ * @property {(a: T, b: T) => number} order the server's sort order, used to insert new records
  * @property {(cursor: string) => Promise<Part<T>>} fetch fetches the page at cursor; '' is the first
- * @property {(thing: T) => boolean} [fits] whether a thing matches the current query
+ * @property {(record: T) => boolean} [fits] whether a record matches the current query
  */
 
 /**
  * A list that the server sorts and filters. It is fetched in pages and updated by events.
  *
- * Each thing has its own signal, so an event redraws one row however long the list is; `ids` changes only when things are added, removed or
+ * Each record has its own signal, so an event redraws one row however long the list is; `ids` changes only when records are added, removed or
  * moved. Responses cannot undo events: changes that arrive during a request are replayed on its response. A response that a later one has
  * overtaken is ignored.
  * @template T
  */
 export class List {
-  /** Ids of the things, in order. */
+  /** Ids of the records, in order. */
   ids = signal(/** @type {string[]} */ ([]));
   /** Whether the list was fetched at least once. */
   ready = signal(false);
@@ -58,14 +58,14 @@ export class List {
   }
 
   /**
-   * The signal of one thing. A component that reads its value redraws when it changes.
+   * The signal of one record. A component that reads its value redraws when it changes.
    * @param {string} id
    */
   of(id) {
     return this.#things.get(id);
   }
 
-  /** Refetches as many things as are loaded, and at least the first page. Never rejects: see `failure`. */
+  /** Refetches as many records as are loaded, and at least the first page. Never rejects: see `failure`. */
   load() {
     return this.#load(this.ids.peek().length);
   }
@@ -78,27 +78,27 @@ export class List {
     return this.#load(0);
   }
 
-  /** The loaded things, in order. */
-  things() {
+  /** The loaded records, in order. */
+  records() {
     return this.ids.peek().map((id) => this.#known(id));
   }
 
   /**
    * Fetches all remaining pages. Never rejects: see `failure`.
-   * @param {number} [enough] stop once this many things are loaded
+   * @param {number} [enough] stop once this many records are loaded
    */
   async all(enough = Infinity) {
     if (!this.ready.peek() || (this.#next && this.ids.peek().length < enough)) await this.#load(enough, this.#next);
-    return this.things();
+    return this.records();
   }
 
   /**
    * Replaces the whole list optimistically, before the server confirms the change. Responses to earlier requests are ignored.
-   * @param {T[]} things
+   * @param {T[]} records
    */
-  become(things) {
+  become(records) {
     this.#asked += 1;
-    batch(() => this.#take(this.#asked, things, '', things.length));
+    batch(() => this.#take(this.#asked, records, '', records.length));
   }
 
   /** Fetches the next page, if there is one and no request is in progress. */
@@ -107,15 +107,15 @@ export class List {
   }
 
   /**
-   * Inserts or updates a thing from an event.
-   * @param {T} thing
+   * Inserts or updates a record from an event.
+   * @param {T} record
    */
-  put(thing) {
-    this.#change(() => this.#put(thing));
+  put(record) {
+    this.#change(() => this.#put(record));
   }
 
   /**
-   * Removes things from the list.
+   * Removes records from the list.
    * @param {string | string[]} ids
    */
   drop(ids) {
@@ -129,7 +129,7 @@ export class List {
   }
 
   /**
-   * @param {number} enough the minimum number of things to load, if there are that many
+   * @param {number} enough the minimum number of records to load, if there are that many
    * @param {string} [from] cursor to continue from; omit it to refetch from the start
    */
   async #load(enough, from = '') {
@@ -137,17 +137,17 @@ export class List {
     const turn = this.#asked;
     this.#underWay += 1;
     /** @type {T[]} */
-    const things = from ? this.ids.peek().map((id) => this.#known(id)) : [];
+    const records = from ? this.ids.peek().map((id) => this.#known(id)) : [];
     let cursor = from;
     let total = from ? this.total.peek() : -1;
     try {
       do {
         const part = await this.#about.fetch(cursor);
-        things.push(...part.items);
+        records.push(...part.items);
         cursor = part.next ?? '';
-        total = part.total ?? (cursor || total > 0 ? total : things.length);
-      } while (cursor && things.length < enough && turn >= this.#answered);
-      if (turn >= this.#answered) batch(() => this.#take(turn, things, cursor, total));
+        total = part.total ?? (cursor || total > 0 ? total : records.length);
+      } while (cursor && records.length < enough && turn >= this.#answered);
+      if (turn >= this.#answered) batch(() => this.#take(turn, records, cursor, total));
     } catch (error) {
       // An expired session is reported elsewhere, for the whole page.
       if (turn >= this.#answered && error.status !== 401) this.failure.value = error.message;
@@ -159,17 +159,17 @@ export class List {
 
   /**
    * @param {number} turn
-   * @param {T[]} things
+   * @param {T[]} records
    * @param {string} next
    * @param {number} total
    */
-  #take(turn, things, next, total) {
+  #take(turn, records, next, total) {
     this.#answered = turn;
     this.total.value = total;
     this.#next = next;
-    const ids = new Set(things.map(this.#about.id));
+    const ids = new Set(records.map(this.#about.id));
     for (const id of this.#things.keys()) if (!ids.has(id)) this.#things.delete(id);
-    for (const thing of things) this.#set(thing);
+    for (const record of records) this.#set(record);
     const order = [...ids];
     const before = this.ids.peek();
     if (order.length !== before.length || order.some((id, at) => id !== before[at])) this.ids.value = order;
@@ -179,17 +179,17 @@ export class List {
     this.failure.value = '';
   }
 
-  /** @param {T} thing */
-  #put(thing) {
+  /** @param {T} record */
+  #put(record) {
     const { id: idOf, order, fits } = this.#about;
-    const id = idOf(thing);
-    if (fits && !fits(thing)) return this.#drop([id]);
-    const stays = this.#things.has(id) && order(this.#known(id), thing) === 0;
+    const id = idOf(record);
+    if (fits && !fits(record)) return this.#drop([id]);
+    const stays = this.#things.has(id) && order(this.#known(id), record) === 0;
     const others = stays ? [] : this.ids.peek().filter((other) => other !== id);
-    const at = stays ? 0 : this.#placeIn(others, thing);
+    const at = stays ? 0 : this.#placeIn(others, record);
     if (!stays && at === others.length && this.#next) return this.#drop([id]); // it belongs to a later page
     if (!this.#things.has(id)) this.#count(1);
-    this.#set(thing);
+    this.#set(record);
     if (!stays) this.ids.value = others.toSpliced(at, 0, id);
   }
 
@@ -206,29 +206,29 @@ export class List {
     if (this.total.peek() >= 0) this.total.value += more;
   }
 
-  /** @param {T} thing */
-  #set(thing) {
-    const id = this.#about.id(thing);
+  /** @param {T} record */
+  #set(record) {
+    const id = this.#about.id(record);
     const known = this.#things.get(id);
-    if (known) known.value = thing;
-    else this.#things.set(id, signal(thing));
+    if (known) known.value = record;
+    else this.#things.set(id, signal(record));
   }
 
-  /** @param {string} id of a loaded thing */
+  /** @param {string} id of a loaded record */
   #known(id) {
     return /** @type {Signal<T>} */ (this.#things.get(id)).peek();
   }
 
   /**
-   * The index at which to insert a thing.
+   * The index at which to insert a record.
    * @param {string[]} ids
-   * @param {T} thing
+   * @param {T} record
    */
-  #placeIn(ids, thing) {
+  #placeIn(ids, record) {
     let [from, to] = [0, ids.length];
     while (from < to) {
       const middle = (from + to) >> 1;
-      if (this.#about.order(this.#known(ids[middle]), thing) > 0) to = middle;
+      if (this.#about.order(this.#known(ids[middle]), record) > 0) to = middle;
       else from = middle + 1;
     }
     return from;

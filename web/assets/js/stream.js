@@ -12,7 +12,7 @@
  * @property {number} from index up to which the tab knows the state; 0: it knows nothing
  */
 /**
- * @typedef {object} Told
+ * @typedef {object} Message
  * @property {'live' | 'reconnecting' | 'refused'} [state] after refused the tab has to ask again
  * @property {boolean} [reset] the tab may have missed events and must refetch
  * @property {Heard[]} [heard]
@@ -73,9 +73,9 @@ class Stream {
     if (streams.get(this.#key) === this) streams.delete(this.#key);
   }
 
-  /** @param {Told} told */
-  #tell(told) {
-    for (const port of this.ports) port.postMessage(told);
+  /** @param {Message} message */
+  #tell(message) {
+    for (const port of this.ports) port.postMessage(message);
   }
 
   async #run() {

@@ -34,9 +34,9 @@ function OfflineBanner() {
       count > 0 && h('span', { id: 'sync-waiting' }, tn('sync.count', count))));
 }
 
-/** Whether a thing is waiting to sync. The user's own changes are synced once their count is 0, whatever a list still says. @param {MayWait} thing */
+/** Whether a record is waiting to sync. The user's own changes are synced once their count is 0, whatever a list still says. @param {MayWait} record */
 export const isWaiting = ({ waiting }) => Boolean(waiting) && (waiting !== 'changes' || waitingChanges.value > 0);
 
-/** The mark in front of a thing's second line. @param {{thing?: MayWait}} props */
-export const WaitingMark = ({ thing }) => (thing && isWaiting(thing)
+/** The mark in front of a record's second line. @param {{record?: MayWait}} props */
+export const WaitingMark = ({ record }) => (record && isWaiting(record)
   ? h('span', { class: 'owner waiting', 'data-waiting': '', title: t('sync.hint.changes') }, icon('refresh', 'icon-small'), t('sync.waiting')) : null);

@@ -7,12 +7,12 @@ import { paused } from './queue.js';
 // Tabs compare their start times. Browsers round clocks to 0.1 ms, so add a random part: in a tie, neither tab would pause.
 const now = () => performance.timeOrigin + performance.now() + Math.random() / 10;
 
-let begun = 0;
+let startedAt = 0;
 const others = new BroadcastChannel('malla.playing');
-others.onmessage = (/** @type {MessageEvent<number>} */ { data }) => { if (data > begun) paused.value = true; };
+others.onmessage = (/** @type {MessageEvent<number>} */ { data }) => { if (data > startedAt) paused.value = true; };
 
 effect(() => {
   if (paused.value) return;
-  begun = now();
-  others.postMessage(begun);
+  startedAt = now();
+  others.postMessage(startedAt);
 });

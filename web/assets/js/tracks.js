@@ -12,7 +12,7 @@ import { takesPlaylists } from './source.js';
 
 /** @typedef {import('./media.js').Item} Item */
 /** @typedef {import('./masterplaylist.js').Track} Track */
-/** @typedef {import('./hls.js').Wish} Wish */
+/** @typedef {import('./hls.js').Choice} Choice */
 
 const choosesItself = takesPlaylists(document.createElement('video')); // native HLS picks the quality itself
 const patience = 1500; // ms that a video waits for its track list, to apply the preferred language
@@ -32,7 +32,7 @@ export const shown = signal('');
 /** The track of subtitles that is chosen. */
 export const captions = computed(() => offer.value.captions.find(({ name }) => name === caption.value));
 
-/** The default selection, which plays an item unchanged. @type {Wish} */
+/** The default selection, which plays an item unchanged. @type {Choice} */
 const plain = { quality: '', sound: '', burn: '' };
 
 /**
@@ -59,14 +59,14 @@ function nearest(qualities, wanted) {
 }
 
 /** The selected quality and tracks for the current item. */
-export const wish = computed(() => ({ quality: nearest(offer.value.qualities, quality.value), sound: sound.value, burn: captions.value?.isPicture ? caption.value : '' }));
+export const choice = computed(() => ({ quality: nearest(offer.value.qualities, quality.value), sound: sound.value, burn: captions.value?.isPicture ? caption.value : '' }));
 
 /** The label of a quality. @param {string} name */
 export const qualityText = (name) => (name === 'copy' ? t('choices.original') : `${Math.min(heightOf(name), offer.value.height)}p`);
 
 /** The next quality below the current one; '' if there is none. */
 export const lower = computed(() => {
-  const seen = wish.value.quality || shown.value;
+  const seen = choice.value.quality || shown.value;
   return offer.value.qualities.find((name) => heightOf(name) < heightOf(seen || 'copy')) ?? '';
 });
 
@@ -78,13 +78,13 @@ const hasOffer = (item) => item.kind === 'video' || isLong(item);
  * @param {Item} item
  */
 async function learn(item) {
-  const [told] = await Promise.all([masterOf(item).then(readOffer, () => nothing), item.kind === 'video' && briefly(refreshLanguages())]);
+  const [offered] = await Promise.all([masterOf(item).then(readOffer, () => nothing), item.kind === 'video' && briefly(refreshLanguages())]);
   if (id.peek() !== item.id) return;
-  const heard = unlabelled(told.sounds, 'sound') ?? preferredSound(told.sounds) ?? told.sounds[0];
+  const heard = unlabelled(offered.sounds, 'sound') ?? preferredSound(offered.sounds) ?? offered.sounds[0];
   batch(() => {
-    offer.value = choosesItself ? { ...told, qualities: [] } : told;
-    sound.value = heard === told.sounds[0] ? '' : heard.name;
-    caption.value = (unlabelled(told.captions, 'captions') ?? preferredCaptions(told.captions, heard?.language ?? ''))?.name ?? '';
+    offer.value = choosesItself ? { ...offered, qualities: [] } : offered;
+    sound.value = heard === offered.sounds[0] ? '' : heard.name;
+    caption.value = (unlabelled(offered.captions, 'captions') ?? preferredCaptions(offered.captions, heard?.language ?? ''))?.name ?? '';
   });
 }
 
@@ -106,10 +106,10 @@ export async function learnAgain() {
   if (!item) return;
   const before = offer.peek().captions.map(({ name }) => name);
   forget(item);
-  const told = await masterOf(item).then(readOffer, () => nothing);
-  const fresh = told.captions.find(({ name }) => !before.includes(name));
+  const offered = await masterOf(item).then(readOffer, () => nothing);
+  const fresh = offered.captions.find(({ name }) => !before.includes(name));
   if (id.peek() !== item.id || !fresh) return;
-  offer.value = { ...offer.peek(), captions: told.captions };
+  offer.value = { ...offer.peek(), captions: offered.captions };
   chooseCaption(fresh.name);
 }
 
@@ -124,7 +124,7 @@ export async function ready(item) {
 }
 
 /** The selection for an item. Items other than the current one get the defaults. @param {Item} item */
-export const wishFor = (item) => (id.peek() === item.id ? wish.peek() : plain);
+export const choiceFor = (item) => (id.peek() === item.id ? choice.peek() : plain);
 
 /** @param {string} name */
 export function chooseSound(name) {

@@ -98,14 +98,14 @@ export function Trash() {
     h('div', { class: 'page-head' }, h('h2', { id: 'trash-title' }, t('trash.title'), total > 0 && h('span', { class: 'badge', id: 'trash-count' }, total)),
       total > 0 && h(Button, { id: 'trash-empty-all', class: 'quiet', run: () => confirmEmpty(total, about.peek().index, () => trash.load()) }, t('trash.emptyAll')), h(PageMenu, { load: () => trash.load() })),
     failure && h('p', { class: 'notice bad library-error', role: 'alert' }, t('trash.failed', { detail: failure })),
-    h(Rows, { ...keys, id: 'trash', class: 'items', 'aria-labelledby': 'trash-title', ids: trash.ids.value, height: rowHeight, more: () => trash.more(), row: (id, place) => h(Row, { key: id, thing: trash.of(id), ...place }) }),
+    h(Rows, { ...keys, id: 'trash', class: 'items', 'aria-labelledby': 'trash-title', ids: trash.ids.value, height: rowHeight, more: () => trash.more(), row: (id, place) => h(Row, { key: id, record: trash.of(id), ...place }) }),
     total === 0 && keep !== null && h('div', { id: 'trash-nothing' }, h(Empty, { icon: 'trash', title: t('trash.empty'), hint: keep ? t('trash.emptyHint', { span: keep }) : t('trash.none') })),
   ];
 }
 
-/** @param {{thing: import('./store.js').Signal<Trashed> | undefined} & import('./virtuallist.js').Place} props */
-function Row({ thing, ...place }) {
-  const item = thing?.value;
+/** @param {{record: import('./store.js').Signal<Trashed> | undefined} & import('./virtuallist.js').Place} props */
+function Row({ record, ...place }) {
+  const item = record?.value;
   if (!item) return null;
   return h('li', { ...place, class: 'trash-item', 'data-name': item.name, 'data-id': item.id },
     h(Cover, { item }),

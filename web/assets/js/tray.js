@@ -19,8 +19,8 @@ import { view } from './router.js';
 import { queued, states } from './uploads.js';
 
 /** @typedef {import('./uploads.js').Upload} Upload */
-/** @typedef {{output_format: string, purpose?: string}} Wish */
-/** @typedef {{upload: Upload, batch: object, isDropped: boolean, wish?: Wish, why?: string}} Slot isDropped: on this view; why: the reason of a refusal */
+/** @typedef {{output_format: string, purpose?: string}} Output */
+/** @typedef {{upload: Upload, batch: object, isDropped: boolean, output?: Output, why?: string}} Slot isDropped: on this view; why: the reason of a refusal */
 
 const listed = 5; // files
 
@@ -29,18 +29,18 @@ const slots = signal(/** @type {Slot[]} */ ([]));
 /** The files that can be converted, and wait for a choice. */
 function unchosen() {
   states.value; // uploads may fail
-  return slots.value.filter(({ wish, upload }) => !wish && !upload.lasting);
+  return slots.value.filter(({ output, upload }) => !output && !upload.lasting);
 }
 
 // Files that are dropped on this view add up. Any other upload starts anew, so that one click never converts an earlier import.
 queued.on((/** @type {Upload[]} */ uploads, /** @type {object} */ batch) => {
   const isDropped = view.peek() === 'conversions';
-  const kept = slots.peek().filter((slot) => slot.batch === batch || (!slot.upload.lasting && (slot.wish || (isDropped && slot.isDropped))));
+  const kept = slots.peek().filter((slot) => slot.batch === batch || (!slot.upload.lasting && (slot.output || (isDropped && slot.isDropped))));
   slots.value = [...kept, ...uploads.map((upload) => ({ upload, batch, isDropped }))];
 });
 converted.on((/** @type {string[]} */ _, /** @type {string[]} */ files) => {
   const done = new Set(files);
-  slots.value = slots.peek().filter(({ upload, wish }) => wish || !done.has(upload.media));
+  slots.value = slots.peek().filter(({ upload, output }) => output || !done.has(upload.media));
 });
 mediaGone.on((/** @type {{id: string}} */ { id }) => {
   if (slots.peek().some(({ upload }) => upload.media === id)) slots.value = slots.peek().filter(({ upload }) => upload.media !== id);
@@ -55,33 +55,33 @@ const itemOf = ({ upload }) => ({ id: upload.media, name: upload.savedAs || uplo
 
 /** Converts the chosen files that have arrived, and forgets the cancelled ones. */
 async function convertArrived() {
-  const keyOf = (/** @type {Slot} */ slot) => (slot.upload.media ? JSON.stringify([slot.upload.media, slot.wish]) : slot);
+  const keyOf = (/** @type {Slot} */ slot) => (slot.upload.media ? JSON.stringify([slot.upload.media, slot.output]) : slot);
   const distinct = [...new Map(slots.peek().map((slot) => [keyOf(slot), slot])).values()]; // a file may have been dropped twice
-  const arrived = new Set(distinct.filter(({ wish, upload }) => wish && upload.media));
+  const arrived = new Set(distinct.filter(({ output, upload }) => output && upload.media));
   slots.value = distinct.filter((slot) => !arrived.has(slot) && slot.upload.state !== 'cancelled');
-  for (const [wish, some] of Map.groupBy(arrived, (slot) => slot.wish)) {
-    const { refused } = await convertMany(some.map(itemOf), wish);
+  for (const [output, some] of Map.groupBy(arrived, (slot) => slot.output)) {
+    const { refused } = await convertMany(some.map(itemOf), output);
     if (!refused.length) continue;
     const reasons = new Map(refused.map(({ item, why }) => [item.id, why]));
-    const back = some.filter(({ upload }) => reasons.has(upload.media)).map((slot) => ({ ...slot, wish: undefined, why: reasons.get(slot.upload.media) }));
+    const back = some.filter(({ upload }) => reasons.has(upload.media)).map((slot) => ({ ...slot, output: undefined, why: reasons.get(slot.upload.media) }));
     slots.value = [...back, ...slots.peek()];
     if (view.peek() !== 'conversions') toast(`${tn('convert.refused', refused.length)} ${refused[0].why}`, 'bad');
   }
 }
 
-/** @param {Wish} wish */
-function choose(wish) {
-  slots.value = slots.peek().filter(({ upload }) => !upload.lasting).map((slot) => (slot.wish ? slot : { ...slot, wish, why: '' }));
+/** @param {Output} output */
+function choose(output) {
+  slots.value = slots.peek().filter(({ upload }) => !upload.lasting).map((slot) => (slot.output ? slot : { ...slot, output, why: '' }));
   return convertArrived();
 }
 
 /** @param {{slot: Slot}} props */
 function File({ slot }) {
-  const { upload, wish, why } = slot;
+  const { upload, output, why } = slot;
   upload.changes.value; // redraw on any change
   const { name, kind } = itemOf(slot);
   const failure = why || (upload.state === 'failed' && upload.error);
-  const status = failure || (wish ? t('tray.then', { format: wish.output_format.toUpperCase() }) : !upload.media && t('tray.uploading'));
+  const status = failure || (output ? t('tray.then', { format: output.output_format.toUpperCase() }) : !upload.media && t('tray.uploading'));
   return h('li', { 'data-name': upload.name }, icon(kind === 'audio' ? 'music' : 'film'),
     h('span', { class: 'item-text' }, h('bdi', { class: 'item-name' }, name), status && h('span', { class: `small ${failure ? 'bad' : 'muted'}` }, status)),
     h(Button, { icon: 'close', action: 'remove', label: t('tray.remove', { name }), run: () => { slots.value = slots.peek().filter((other) => other !== slot); } }));
@@ -93,14 +93,14 @@ function Targets({ waiting }) {
   const hasVideo = waiting.some(({ upload }) => kindOfUpload(upload) === 'video');
   /** @type {<T extends {kind: string}>(all: T[]) => T[]} */
   const suited = (all) => (hasVideo ? ['video', 'audio'] : ['audio']).flatMap((kind) => all.filter((one) => one.kind === kind));
-  /** @type {(data: object, title: string, text: string, wish: Wish) => import('./components.js').Children} */
-  const target = (data, title, text, wish) => h('button', { ...data, key: text, class: 'button compact', type: 'button', title, onClick: () => choose(wish) }, text);
+  /** @type {(data: object, title: string, text: string, output: Output) => import('./components.js').Children} */
+  const target = (data, title, text, output) => h('button', { ...data, key: text, class: 'button compact', type: 'button', title, onClick: () => choose(output) }, text);
   return h('div', { class: 'tray-targets', role: 'group', 'aria-labelledby': 'tray-title' },
     h('h3', { id: 'tray-title' }, tn('tray.choose', waiting.length)),
     h('div', null, suited(known.value.formats).map((one) => target({ 'data-format': one.name }, formatText(one), one.name.toUpperCase(), { output_format: one.name }))),
     h('div', null, suited(presets.value).map((one) => target({ 'data-preset': one.name }, presetFacts(one), purposeText(one), { output_format: one.format, purpose: one.name })),
       waiting.every(({ upload }) => upload.media) && h(Button, { id: 'tray-more', class: 'compact quiet', run: () => openConvert(waiting.map(itemOf)) }, `${t('convert.options')}…`),
-      h(Button, { id: 'tray-clear', class: 'compact quiet', run: () => { slots.value = slots.peek().filter(({ wish }) => wish); } }, t('tray.clear'))));
+      h(Button, { id: 'tray-clear', class: 'compact quiet', run: () => { slots.value = slots.peek().filter(({ output }) => output); } }, t('tray.clear'))));
 }
 
 /** The drop zone with its files. */

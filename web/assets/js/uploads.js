@@ -41,7 +41,7 @@ const rowHeight = 64; // estimated, in pixels
 
 let counter = 0;
 let maySend = false; // somebody is signed in
-let toldOfLimit = false; // the proxy's size limit was reported
+let warnedOfLimit = false; // the proxy's size limit was reported
 
 /** The upload of one file. Update it with change(), which redraws its row. */
 export class Upload {
@@ -167,7 +167,7 @@ async function prepare() {
 // findUnfinished lists the uploads started by earlier page loads.
 async function findUnfinished() {
   const all = await unfinished(currentUser().username);
-  for (const before of all.sort((a, b) => a.begun - b.begun)) {
+  for (const before of all.sort((a, b) => a.startedAt - b.startedAt)) {
     if (uploads.peek().some((upload) => upload.before?.url === before.url)) continue;
     const upload = new Upload(before.name, before.size, { state: before.result || before.saving ? 'saving' : 'unfinished', sent: before.sent, before });
     uploads.value = [...uploads.peek(), upload];
@@ -226,11 +226,11 @@ export function sendBeside(file, path) {
  */
 async function goesOn(found, resumed) {
   const { file } = found;
-  const begun = uploads.peek().filter((upload) => upload.state === 'unfinished' && upload.name === file.name);
-  const same = (await Promise.all(begun.map((upload) => upload.before.is(file)))).map((is, i) => is && begun[i]).find(Boolean);
+  const started = uploads.peek().filter((upload) => upload.state === 'unfinished' && upload.name === file.name);
+  const same = (await Promise.all(started.map((upload) => upload.before.is(file)))).map((is, i) => is && started[i]).find(Boolean);
   same?.change({ file, state: 'waiting' });
   if (same && isMedia(found)) resumed.push(same);
-  if (!same && begun.length) toast(t('upload.otherFile', { name: file.name }));
+  if (!same && started.length) toast(t('upload.otherFile', { name: file.name }));
   return Boolean(same);
 }
 
@@ -263,10 +263,10 @@ const hearsFor = (upload) => ({
   },
   /** @param {number} size */
   limited(size) {
-    if (!toldOfLimit) toast(t('upload.slow'), '', {
+    if (!warnedOfLimit) toast(t('upload.slow'), '', {
       label: t('details.title'), run: () => openSheet({ title: t('upload.slow'), children: h('p', null, t('upload.proxyLimit', { size: bytes(size) })) }),
     });
-    toldOfLimit = true;
+    warnedOfLimit = true;
   },
   /** @param {number} sent */
   incomplete(sent) {
@@ -374,19 +374,19 @@ const icons = { done: 'check', failed: 'alert', paused: 'pause', unfinished: 'cl
 function Row({ upload, place }) {
   upload.changes.value; // redraw on any change
   const { name, state, total, sent } = upload;
-  const begun = upload.isMoving || state === 'paused' || state === 'unfinished';
+  const started = upload.isMoving || state === 'paused' || state === 'unfinished';
   const again = state === 'unfinished' || ((state === 'failed' || state === 'cancelled') && total > 0 && upload.file);
   return h('li', { ...place, class: 'upload', 'data-upload': name, 'data-state': state },
     h('span', { class: 'art' }, icon(icons[state] ?? 'upload')),
     h('div', { class: 'upload-text' },
-      h('div', { class: 'upload-line' }, h('strong', { class: 'upload-name', title: upload.path }, h('bdi', null, upload.savedAs || name)), h('span', { class: 'number small' }, begun && state !== 'saving' && percent(sent / total))),
-      h('progress', { class: begun ? '' : 'idle', max: 1, value: state === 'saving' ? undefined : sent / (total || 1), 'aria-label': t('upload.progressName', { name }) }),
+      h('div', { class: 'upload-line' }, h('strong', { class: 'upload-name', title: upload.path }, h('bdi', null, upload.savedAs || name)), h('span', { class: 'number small' }, started && state !== 'saving' && percent(sent / total))),
+      h('progress', { class: started ? '' : 'idle', max: 1, value: state === 'saving' ? undefined : sent / (total || 1), 'aria-label': t('upload.progressName', { name }) }),
       h('span', { class: 'small muted upload-status' }, statusText(upload))),
     again && h(Button, { tabIndex: -1, class: 'compact', action: 'again', run: () => (state === 'unfinished' ? byInput() : goOn(upload)) }, t(state === 'unfinished' ? 'upload.chooseAgain' : 'upload.retry')),
     (state === 'waiting' || state === 'sending' || state === 'paused') && h(Button, {
       tabIndex: -1, icon: state === 'paused' ? 'play' : 'pause', action: 'pause', label: t(state === 'paused' ? 'upload.resumeName' : 'upload.pauseName', { name }), run: () => (upload.state === 'paused' ? goOn(upload) : pause(upload)),
     }),
-    h(Button, { tabIndex: -1, icon: 'close', action: 'cancel', label: t(begun || state === 'waiting' ? 'upload.cancelName' : 'upload.removeName', { name }), run: () => stop(upload) }));
+    h(Button, { tabIndex: -1, icon: 'close', action: 'cancel', label: t(started || state === 'waiting' ? 'upload.cancelName' : 'upload.removeName', { name }), run: () => stop(upload) }));
 }
 
 const byInput = () => document.getElementById('file-input')?.click();

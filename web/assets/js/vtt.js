@@ -13,4 +13,4 @@ const signs = { amp: '&', lt: '<', gt: '>', nbsp: ' ' };
  * @returns {{from: number, to: number, text: string}[]}
  */
 export const cuesOf = (text) => [...text.replaceAll('\r\n', '\n').matchAll(/([\d:.]+)[ \t]+-->[ \t]+([\d:.]+).*\n(.+(?:\n.+)*)/g)]
-  .map(([, from, to, said]) => ({ from: seconds(from), to: seconds(to), text: said.replace(/&(\w+);/g, (whole, name) => signs[name] ?? whole) }));
+  .map(([, from, to, body]) => ({ from: seconds(from), to: seconds(to), text: body.replace(/&(\w+);/g, (whole, name) => signs[name] ?? whole) }));

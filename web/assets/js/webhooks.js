@@ -22,7 +22,7 @@ import { user } from './state.js';
 const events = ['job.completed', 'job.failed', 'media.added'];
 const adminEvents = ['node.down', 'node.up'];
 /** @type {Record<string, string>} */
-const looks = { delivered: 'good', failed: 'bad', withheld: 'warn' };
+const badgeClasses = { delivered: 'good', failed: 'bad', withheld: 'warn' };
 
 /** @param {() => unknown} changed */
 const openAdd = (changed) => openSheet({
@@ -56,7 +56,7 @@ function Deliveries({ id }) {
     list.items.value?.length === 0 && h('p', { class: 'muted' }, t('webhooks.noDeliveries')),
     h('ul', { class: 'node-list', id: 'deliveries' }, list.items.value?.map((one) => h('li', { key: one.number, class: 'node-row', 'data-delivery': one.number, 'data-status': one.status },
       h('div', { class: 'grow' },
-        h('div', { class: 'name' }, one.event, h('span', { class: `badge ${looks[one.status] ?? ''}` }, t('webhooks.status.' + one.status))),
+        h('div', { class: 'name' }, one.event, h('span', { class: `badge ${badgeClasses[one.status] ?? ''}` }, t('webhooks.status.' + one.status))),
         h('p', { class: 'small muted' }, [dateTime(one.created_at), one.response_status && `HTTP ${one.response_status}`, one.error,
           one.error && one.next_attempt_at && t('webhooks.next', { time: dateTime(one.next_attempt_at) })].filter(Boolean).join(' · '))),
       h(Button, { class: 'compact', action: 'repeat', run: () => send(api.repeatDelivery(id, one.number)) }, t('webhooks.repeat'))))));
