@@ -58,7 +58,7 @@ func TestPlayingInABrowser(t *testing.T) {
 	if _, err := chromedp.Run(page, chromedp.Evaluate[bool](`(async () => {
 		window.system = {};
 		navigator.mediaSession.setActionHandler = (name, handle) => { system[name] = handle; };
-		await import(new URL('mediasession.js?again', document.querySelector('script[type=module]').src));
+		await import(new URL('player/mediasession.js?again', document.querySelector('script[type=module]').src));
 		return true;
 	})()`, chromedp.EvalAwaitPromise)); err != nil {
 		t.Fatal(err)
@@ -137,7 +137,7 @@ func TestPlayingInABrowser(t *testing.T) {
 	isTrue(t, page, "it goes on", `(video => !video.paused && video.readyState > 2 && video.currentTime > 0.3)(document.querySelector('#video-player')) && localStorage.getItem('malla.sound') === 'es'`)
 	if _, err := chromedp.Run(page, chromedp.Evaluate[bool](`(async () => {
 		const load = (name) => import(new URL(name, document.querySelector('script[type=module]').src));
-		const [{failed}, {entries, playingKey, stop}] = await Promise.all(['playback.js', 'queue.js'].map(load));
+		const [{failed}, {entries, playingKey, stop}] = await Promise.all(['player/playback.js', 'player/queue.js'].map(load));
 		const entry = entries.value.find(({key}) => key === playingKey.value);
 		stop();
 		failed.emit(entry, 'format', true);
@@ -221,7 +221,7 @@ func tryQueue(t *testing.T, page context.Context) {
 		{"songs that are added during a film wait for its end", `q.play([a, b], 0); q.play([film], 0); q.enqueue([c]); q.playNext([d]); const film1 = now(); q.stop(); return film1 + ', ' + now();`, "[film], [a] d b c"},
 		{"they do so where none played before", `q.play([film], 0); q.enqueue([a, b]); q.stop(); return now() + q.paused.value;`, "[a] btrue"},
 		{"the first follows the last only for who wants that", `q.play([a, b], 1); const first = q.following.value; q.nextRepeat(); return first + q.following.value.item.id;`, "undefineda"},
-		{"what somebody chose to repeat stays", `localStorage.setItem('malla.repeat', 'list'); return (await import('/assets/js/queue.js?chosen')).repeat.value;`, "list"},
+		{"what somebody chose to repeat stays", `localStorage.setItem('malla.repeat', 'list'); return (await import('/assets/js/player/queue.js?chosen')).repeat.value;`, "list"},
 		{"a book ends though songs repeat, unless that is asked for while it plays", `
 			const book = {...a, audiobook: true};
 			q.play([b], 0);
@@ -233,15 +233,15 @@ func tryQueue(t *testing.T, page context.Context) {
 			q.play([b], 0);
 			return [first, again, q.repeat.value].join();`, ",a,list"},
 		{"a song is as loud as others, and no louder than its peak allows", `
-			const {factorOf} = await import('/assets/js/loudness.js');
+			const {factorOf} = await import('/assets/js/player/loudness.js');
 			return [
 				{replaygain_track_gain: '-6.02 dB', replaygain_album_gain: '+1 dB'}, {REPLAYGAIN_TRACK_GAIN: '+12.04 dB', replaygain_track_peak: '0.5'},
 				{r128_track_gain: '-2821'}, {replaygain_album_gain: '-20 dB'}, {},
 			].map((tags) => factorOf({tags}, 'track').toFixed(2)).join(' ');`, "0.50 2.00 0.50 0.10 1.00"},
 		{"nothing follows what is to be the last", `q.play([a, b], 0); q.endsHere.value = true; return String(q.following.value);`, "undefined"},
 		{"another tab that begins stops this one", `
-			const {begin, paused} = await import('/assets/js/queue.js');
-			await import('/assets/js/tabsync.js');
+			const {begin, paused} = await import('/assets/js/player/queue.js');
+			await import('/assets/js/player/tabsync.js');
 			begin([a], 0);
 			const other = new BroadcastChannel('malla.playing');
 			other.postMessage(performance.timeOrigin + performance.now() + 1);
@@ -249,7 +249,7 @@ func tryQueue(t *testing.T, page context.Context) {
 			other.close();
 			return 'paused';`, "paused"},
 		{"a song goes on after a long time without a network", `
-			const {recovery} = await import('/assets/js/recover.js');
+			const {recovery} = await import('/assets/js/player/recover.js');
 			const later = window.setTimeout;
 			window.setTimeout = (act, ms, ...more) => later(act, Math.min(ms, 1), ...more); // 90 seconds in a moment
 			const audio = document.createElement('audio');
@@ -259,7 +259,7 @@ func tryQueue(t *testing.T, page context.Context) {
 			window.setTimeout = later;
 			return [why, asked, from].join();`, ",50,70"},
 		{"a seek while a file loads replaces the position at which it was opened", `
-			const {sourceOf} = await import('/assets/js/source.js');
+			const {sourceOf} = await import('/assets/js/player/source.js');
 			const silence = new Uint8Array(44 + 80 * 8000).fill(128, 44); // 80 seconds of WAV
 			silence.set([...'RIFF\x24\xc4\x09\0WAVEfmt \x10\0\0\0\x01\0\x01\0\x40\x1f\0\0\x40\x1f\0\0\x01\0\x08\0data\0\xc4\x09\0'].map((one) => one.charCodeAt(0)));
 			const url = URL.createObjectURL(new Blob([silence], {type: 'audio/wav'}));
@@ -281,11 +281,11 @@ func tryQueue(t *testing.T, page context.Context) {
 			source.close();
 			return seen.join();`, "70,70,20,20,0,0,30,30"},
 		{"scrub pictures are where the file says", `
-			const {picturesOf} = await import(new URL('seek.js', document.querySelector('script[type=module]').src));
+			const {picturesOf} = await import(new URL('player/seek.js', document.querySelector('script[type=module]').src));
 			const [one, two] = picturesOf('WEBVTT\n\n00:00.000 --> 00:10.000\nthumbs/0?v=1#xywh=0,0,160,90\n\n1:00:10.500 --> 1:00:20.000\nthumbs/0?v=1#xywh=160,90,160,90\n', '/media/x/thumbs.vtt?v=1');
 			return one.to + ' ' + two.from + ' ' + two.x + ' ' + two.page;`, "10 3610.5 160 /media/x/thumbs/0?v=1"},
 		{"a stream tells what can be chosen of a film", `
-			const {readOffer} = await import('/assets/js/masterplaylist.js');
+			const {readOffer} = await import('/assets/js/player/masterplaylist.js');
 			const {qualities, height, sounds, captions, hasChapters} = readOffer([
 				'#EXTM3U',
 				'#EXT-X-SESSION-DATA:DATA-ID="malla.burn.5",VALUE="fre"',
@@ -298,7 +298,7 @@ func tryQueue(t *testing.T, page context.Context) {
 			const names = (tracks) => tracks.map(({name, language, isPicture}) => name + language + (isPicture ? '!' : '')).join(' ');
 			return [qualities.join(' '), height, names(sounds), names(captions), sounds.map(({title}) => title).join("-"), hasChapters].join();`, "copy v720,800,a2 a1en,s3es 5fr!,Commentary-,true"},
 		{"chapters are read", `
-			const {cuesOf} = await import('/assets/js/vtt.js');
+			const {cuesOf} = await import('/assets/js/player/vtt.js');
 			return cuesOf('WEBVTT\n\n1\n00:00.000 --> 01:10.500\nTom &amp; Jerry &lt;1&gt;\n\n01:10.500 --> 1:00:20.000\nThe end').map(({from, to, text}) => from + '-' + to + ' ' + text).join();`, "0-70.5 Tom & Jerry <1>,70.5-3620 The end"},
 		{"a refusal is told in the language of the page", `
 			const {setLanguage} = await import('/assets/js/i18n.js');
@@ -309,7 +309,7 @@ func tryQueue(t *testing.T, page context.Context) {
 			};
 			return await told('es') + ' ' + await told('en');`, "El servidor está ocupado. Inténtalo de nuevo en un momento. (size: too much) Solicitud no válida. (size: too much) size: too much size: too much"},
 		{"what of a folder cannot be read is told, and the rest is found", `
-			const {filesOf} = await import('/assets/js/localfiles.js');
+			const {filesOf} = await import('/assets/js/uploads/localfiles.js');
 			const file = (name, isThere = true) => ({isFile: true, name, fullPath: '/' + name, file: (done, fail) => (isThere ? done(new File([], name)) : fail(new Error()))});
 			const folder = (name, ...parts) => ({name, fullPath: '/' + name, createReader: () => ({readEntries: (done, fail) => (parts.length ? done(parts.shift()) : fail(new Error()))})});
 			const missed = [];
@@ -318,7 +318,7 @@ func tryQueue(t *testing.T, page context.Context) {
 			for await (const part of filesOf([{webkitGetAsEntry: () => dropped}], (name) => missed.push(name))) found.push(...part.map(({path}) => path));
 			return found + ' ' + missed;`, "songs/1,songs/3,songs/4 songs/2,songs/closed"},
 		{"a late answer leaves the next dialog alone, and its failure is told", `
-			const {openSheet} = await import('/assets/js/dialog.js');
+			const {openSheet} = await import('/assets/js/ui/dialog.js');
 			const dialog = document.querySelector('#sheet');
 			let fail;
 			openSheet({title: 'Delete', confirm: 'Delete', run: () => new Promise((_, failed) => { fail = failed; }), children: ''});
@@ -383,7 +383,7 @@ func tryQueue(t *testing.T, page context.Context) {
 		t.Run(test.name, func(t *testing.T) {
 			got, err := chromedp.Run(page, chromedp.Evaluate[string](fmt.Sprintf(`(async () => {
 				localStorage.clear();
-				const q = await import('/assets/js/queue.js?%s');
+				const q = await import('/assets/js/player/queue.js?%s');
 				const [a, b, c, d, e] = ['a', 'b', 'c', 'd', 'e'].map((id) => ({id, name: id, kind: 'audio'}));
 				const film = {id: 'film', name: 'film', kind: 'video'};
 				const now = () => q.entries.value.map(({key, item}) => (key === q.playingKey.value ? '[' + item.id + ']' : item.id)).join(' ');

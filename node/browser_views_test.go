@@ -147,7 +147,7 @@ func TestModulesInABrowser(t *testing.T) {
 func tryAlbum(t *testing.T, page context.Context) {
 	got, err := chromedp.Run(page, chromedp.Evaluate[string](`(async () => {
 		const {h, render} = await import('/assets/vendor/preact/preact.js');
-		const {AlbumPage} = await import('/assets/js/albums.js');
+		const {AlbumPage} = await import('/assets/js/library/albums.js');
 		const fetched = window.fetch, box = document.body.appendChild(document.createElement('div'));
 		let tell;
 		const told = new Promise((ok) => { tell = ok; });
@@ -249,7 +249,7 @@ func tryLists(t *testing.T, page context.Context) {
 // listRig is what the scripts of tryLists have: a list in parts of two.
 const listRig = `
 	const {List} = await import('/assets/js/store.js');
-	const {Rows} = await import('/assets/js/virtuallist.js');
+	const {Rows} = await import('/assets/js/ui/virtuallist.js');
 	const {h, render} = await import('/assets/vendor/preact/preact.js');
 	let things = ['a', 'c', 'e', 'g'].map((id) => ({id}));
 	let held = null;
@@ -330,7 +330,7 @@ func tryMenus(t *testing.T, page context.Context) {
 
 // menuRig is what the scripts of tryMenus have: a long page with a menu that is open.
 const menuRig = `
-	const {openMenu} = await import('/assets/js/menu.js');
+	const {openMenu} = await import('/assets/js/ui/menu.js');
 	document.querySelector('#long')?.remove();
 	const box = document.createElement('div'), button = document.createElement('button'), menu = document.querySelector('#menu');
 	const still = async () => { // styles take some frames until they hold

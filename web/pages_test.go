@@ -61,6 +61,11 @@ func TestEveryFileThatIsNamedExists(t *testing.T) {
 			}
 		}
 	}
+	for name, text := range sources(t, ".js") {
+		if path.Dir(name) != "assets/js" && strings.Contains(text, "import.meta") {
+			t.Errorf("%s uses import.meta, want that only beside the bundle, in assets/js", name)
+		}
+	}
 	for name, text := range sources(t, ".css") {
 		for _, link := range references(text, `url\("?([^")]+)"?\)`) {
 			if target := path.Join(path.Dir(urlPath(name)), link); served.files[target].plain == nil {
@@ -136,8 +141,8 @@ func TestTokensAreNeverRemembered(t *testing.T) {
 // old are the modules that change the document by hand, and that tsc and eslint do not check. Whoever replaces one takes it off this
 // list; none is ever added: a new module begins with "// @ts-check".
 var old = strings.Fields(`
-	convert dom early format frame jobdetails jobtext
-	nodes options priority session share
+	conversions/convert conversions/jobdetails conversions/jobtext conversions/options conversions/priority
+	early format machines/nodes session sharing/share ui/dom ui/frame
 `)
 
 func TestNewModulesAreChecked(t *testing.T) {
@@ -186,8 +191,8 @@ func reachable(scripts map[string]string, module string, seen []string) []string
 		return seen
 	}
 	seen = append(seen, module)
-	for _, next := range references(scripts["assets/js/"+module], `from '\./([^']+)'`, `import '\./([^']+)'`, `import\('\./([^']+)'\)`) {
-		seen = reachable(scripts, next, seen)
+	for _, next := range references(scripts["assets/js/"+module], `from '(\.[^']+)'`, `import '(\.[^']+)'`, `import\('(\.[^']+)'\)`) {
+		seen = reachable(scripts, path.Join(path.Dir(module), next), seen)
 	}
 	return seen
 }
@@ -196,10 +201,11 @@ func reachable(scripts map[string]string, module string, seen []string) []string
 func TestModulesHaveNoImportCycles(t *testing.T) {
 	scripts, site := sources(t, ".js"), theSite()
 	for name := range scripts {
-		module := strings.TrimPrefix(name, "assets/js/")
-		for _, needed := range append(site.imports(assets+"js/"+module), assets+"js/"+module) {
-			if path.Dir(needed) == assets+"js" && slices.Contains(references(scripts[needed[1:]], `from '\./([^']+)'`, `import '\./([^']+)'`), module) {
-				t.Errorf("%s needs %s, which imports it", module, path.Base(needed))
+		for _, needed := range append(site.imports("/"+name), "/"+name) {
+			for _, next := range references(scripts[needed[1:]], `from '(\.[^']+)'`, `import '(\.[^']+)'`) {
+				if path.Join(path.Dir(needed), next) == "/"+name {
+					t.Errorf("%s needs %s, which imports it", name, needed)
+				}
 			}
 		}
 	}
@@ -262,7 +268,7 @@ func TestBothLanguagesSayEverything(t *testing.T) {
 func TestAuditViewKnowsEveryKind(t *testing.T) {
 	scripts := sources(t, ".js")
 	for _, kind := range state.AuditActions {
-		for file, prefix := range map[string]string{"audit.js": "", "i18n/en-people.js": "audit.kind.", "i18n/es-people.js": "audit.kind."} {
+		for file, prefix := range map[string]string{"settings/audit.js": "", "i18n/en-people.js": "audit.kind.", "i18n/es-people.js": "audit.kind."} {
 			if want := "'" + prefix + string(kind) + "'"; !strings.Contains(scripts["assets/js/"+file], want) {
 				t.Errorf("%s lacks %s", file, want)
 			}

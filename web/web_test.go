@@ -40,7 +40,7 @@ func TestServesPagesAndWhatTheyLoad(t *testing.T) {
 		"/admin.html":           {"text/html; charset=utf-8", `id="dashboard"`},
 		"/app/library":          {"text/html; charset=utf-8", `id="shelves"`},
 		"/app/settings":         {"text/html; charset=utf-8", `id="settings"`},
-		"/assets/js/player.js":  {"text/javascript; charset=utf-8", "startSession"},
+		"/assets/js/setup.js":  {"text/javascript; charset=utf-8", "startSession"},
 		"/assets/css/base.css":  {"text/css; charset=utf-8", "--accent"},
 		"/assets/icons.svg":     {"image/svg+xml", "<symbol"},
 		"/assets/logo.svg":      {"image/svg+xml", "<svg"},

@@ -2,7 +2,7 @@
 // Prepares for failover: while the page's node is up, regularly fetches the other nodes' addresses and a token for them. See failover.js.
 
 import * as api from './api.js';
-import { toast } from './frame.js';
+import { toast } from './ui/frame.js';
 import { t } from './i18n.js';
 import { signedIn } from './session.js';
 import { afterDrawing } from './startup.js';

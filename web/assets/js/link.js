@@ -6,21 +6,21 @@
 
 import { h, render } from '../vendor/preact/preact.js';
 import { effect, useSignal } from '../vendor/preact/signals.js';
-import { Bar } from './playerbar.js';
-import './captions.js';
-import { Choices } from './playermenu.js';
-import { Cover } from './cover.js';
-import { byId } from './dom.js';
+import { Bar } from './player/playerbar.js';
+import './player/captions.js';
+import { Choices } from './player/playermenu.js';
+import { Cover } from './ui/cover.js';
+import { byId } from './ui/dom.js';
 import { bytes, clock, dateTime } from './format.js';
-import { startFrame, toast } from './frame.js';
+import { startFrame, toast } from './ui/frame.js';
 import { t, tn } from './i18n.js';
-import { Inbox } from './inbox.js';
-import { icon } from './components.js';
-import { failed } from './playback.js';
+import { Inbox } from './sharing/inbox.js';
+import { icon } from './ui/components.js';
+import { failed } from './player/playback.js';
 import { problemText } from './problem.js';
-import { current, entries, now, play, restore, setRepeat, toggle } from './queue.js';
-import './shortcuts.js';
-import { film } from './videoplayer.js';
+import { current, entries, now, play, restore, setRepeat, toggle } from './player/queue.js';
+import './player/shortcuts.js';
+import { film } from './player/videoplayer.js';
 
 /** @typedef {import('./media.js').Item} Item */
 /**
@@ -134,7 +134,7 @@ function Page(props) {
   return h(props.all ? Several : One, props);
 }
 
-failed.on((/** @type {import('./queue.js').Entry} */ { item }, /** @type {string} */ why) => {
+failed.on((/** @type {import('./player/queue.js').Entry} */ { item }, /** @type {string} */ why) => {
   toast(why === 'format' ? t('link.unplayable', { name: item.name }) : t('play.failed', { name: item.name, detail: why }), 'bad', { label: t('action.download'), run: () => save(item) });
 });
 

@@ -3,7 +3,7 @@
 
 import * as api from './api.js';
 import { channel } from './channel.js';
-import { byId, setText } from './dom.js';
+import { byId, setText } from './ui/dom.js';
 import { onLanguage, t } from './i18n.js';
 import { currentUser } from './session.js';
 import { serve } from './stream.js';

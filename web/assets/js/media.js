@@ -4,9 +4,9 @@
 import { addressOf } from './router.js';
 import * as api from './api.js';
 import { channel } from './channel.js';
-import { known } from './formats.js';
-import { h } from './dom.js';
-import { toast } from './frame.js';
+import { known } from './conversions/formats.js';
+import { h } from './ui/dom.js';
+import { toast } from './ui/frame.js';
 import { t } from './i18n.js';
 
 /** @typedef {{type: string, codec: string, width?: number, height?: number, fps?: number, channels?: number, sample_rate?: number, bit_rate?: number, language?: string, title?: string}} Stream */
@@ -169,3 +169,6 @@ export function lastPlayed(items) {
   const times = items.map(({ seen, position, watched_at: at = '' }) => ((seen || position) && Date.parse(at)) || 0);
   return times.reduce((best, time, at) => (time > 0 && time >= (times[best] ?? 0) ? at : best), -1);
 }
+
+/** The image for an item without one. A module in a folder cannot name it, because its URL differs from that of the bundle. */
+export const logoURL = new URL('../logo.svg', import.meta.url).href;

@@ -3,12 +3,12 @@
 
 import { effect, signal } from '../vendor/preact/signals.js';
 import { addressOf, go } from './router.js';
-import { byId } from './dom.js';
-import { belongTo, kept, load, renew } from './downloads.js';
-import { tellPlaces } from './positions.js';
-import { entries, paused } from './queue.js';
+import { byId } from './ui/dom.js';
+import { belongTo, kept, load, renew } from './library/downloads.js';
+import { tellPlaces } from './player/positions.js';
+import { entries, paused } from './player/queue.js';
 import { signedIn } from './session.js';
-import { playsFile } from './source.js';
+import { playsFile } from './player/source.js';
 import { afterDrawing } from './startup.js';
 import { alone, user } from './state.js';
 

@@ -5,7 +5,7 @@
 
 import { computed } from '../vendor/preact/signals.js';
 import { addressOf, asked, view } from './router.js';
-import { shown } from './libraryroute.js';
+import { shown } from './library/libraryroute.js';
 import { alone, onlyPlays, user } from './state.js';
 
 /**

@@ -3,7 +3,7 @@
 
 import { signal } from '../vendor/preact/signals.js';
 import * as api from './api.js';
-import { keptPicture } from './downloads.js';
+import { keptPicture } from './library/downloads.js';
 import { alone } from './state.js';
 
 /** @typedef {import('../vendor/preact/signals.js').Signal<string>} Text */

@@ -4,7 +4,7 @@
 
 import { batch, computed, effect, signal, untracked } from '../vendor/preact/signals.js';
 import * as api from './api.js';
-import { byId } from './dom.js';
+import { byId } from './ui/dom.js';
 import { follow } from './live.js';
 import { nodeOffline, user, waitingChanges } from './state.js';
 

@@ -2,11 +2,11 @@
 
 import * as api from './api.js';
 import { channel } from './channel.js';
-import { clear as forgetKept } from './downloads.js';
-import { forgetPlaces } from './positions.js';
+import { clear as forgetKept } from './library/downloads.js';
+import { forgetPlaces } from './player/positions.js';
 import { alone } from './state.js';
-import { byId, setLabel, setText, showMessage } from './dom.js';
-import { busy, toast } from './frame.js';
+import { byId, setLabel, setText, showMessage } from './ui/dom.js';
+import { busy, toast } from './ui/frame.js';
 import { has, onLanguage, t } from './i18n.js';
 import { home, isAway } from './failover.js';
 

@@ -6,22 +6,22 @@
 import { h, render } from '../vendor/preact/preact.js';
 import { effect } from '../vendor/preact/signals.js';
 import { follow, view } from './router.js';
-import { ConversionParts } from './automation.js';
-import { Dashboard } from './dashboard.js';
-import { Device } from './device.js';
-import { byId, setText } from './dom.js';
+import { ConversionParts } from './conversions/automation.js';
+import { Dashboard } from './machines/dashboard.js';
+import { Device } from './library/device.js';
+import { byId, setText } from './ui/dom.js';
 import { t } from './i18n.js';
-import { Library } from './library.js';
+import { Library } from './library/library.js';
 import { here } from './pages.js';
-import { People } from './people.js';
-import './player.js';
+import { People } from './settings/people.js';
+import './setup.js';
 import { signedIn, signedOut } from './session.js';
-import { Settings } from './settings.js';
-import { Sections, SideBar, Tabs } from './sidebar.js';
-import { actions } from './videoplayer.js';
+import { Settings } from './settings/settings.js';
+import { Sections, SideBar, Tabs } from './ui/sidebar.js';
+import { actions } from './player/videoplayer.js';
 import { onlyPlays, playing, user } from './state.js';
 import { SyncBanners } from './sync.js';
-import { ChooseFiles, Uploads } from './uploads.js';
+import { ChooseFiles, Uploads } from './uploads/uploads.js';
 
 /** The i18n keys of the views' names. @type {Record<import('./router.js').View, string>} */
 const names = { library: 'library.title', conversions: 'jobs.title', dashboard: 'nav.machines', people: 'people.title', device: 'device.short', settings: 'settings.title' };

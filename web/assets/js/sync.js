@@ -4,11 +4,11 @@
 // For tests and scripts: #sync-offline #sync-waiting #sync-uploads; [data-waiting] is a mark.
 
 import { h } from '../vendor/preact/preact.js';
-import { icon } from './components.js';
+import { icon } from './ui/components.js';
 import { t, tn } from './i18n.js';
 import { addressOf, view } from './router.js';
 import { nodeOffline, waitingChanges } from './state.js';
-import { ownWaiting } from './waiting.js';
+import { ownWaiting } from './uploads/waiting.js';
 
 /** @typedef {{waiting?: 'changes' | boolean}} MayWait an item or a playlist */
 

@@ -1,0 +1,65 @@
+// @ts-check
+// The formats, presets and options that the mesh supports, and their labels. Nodes send English labels; translations come from the page's
+// dictionaries.
+
+import { signal } from '../../vendor/preact/signals.js';
+import * as api from '../api.js';
+import { has, t } from '../i18n.js';
+
+/** @typedef {{name: string, kind: string, text?: string, options: object[]}} Format */
+/** @typedef {{name: string, kind: string, format: string, options: Record<string, unknown>, text?: string, label?: string, source?: string}} Purpose */
+/** @typedef {{name: string, label: string, hint?: string, unit?: string, meaning?: Record<string, string>}} OptionText */
+/** @typedef {{formats: Format[], purposes: Purpose[], extensions: string[], options: OptionText[]}} Conversions */
+
+/** The response of GET /formats; empty until it has loaded. */
+export const known = signal(/** @type {Conversions} */ ({ formats: [], purposes: [], extensions: [], options: [] }));
+
+/** @type {Promise<void> | undefined} */
+let asked;
+
+/** Fetches the formats, unless they are already loaded. Rejects with the API's error. */
+export function learn() {
+  asked ??= api.formats().then(
+    (/** @type {Conversions} */ answer) => { known.value = { ...known.peek(), ...answer }; },
+    (/** @type {Error} */ error) => { asked = undefined; throw error; },
+  );
+  return asked;
+}
+
+/**
+ * Returns 'audio' or 'video', or '' if the mesh cannot produce the format.
+ * @param {string} format
+ */
+export const kindOf = (format) => known.value.formats.find(({ name }) => name === format)?.kind ?? '';
+
+/**
+ * The translation of a key if there is one, else the node's English text.
+ * @param {string} key
+ * @param {string} words
+ */
+const say = (key, words) => (has(key) ? t(key) : words);
+
+/** @param {string} name */
+const textOf = (name) => known.value.options.find((option) => option.name === name);
+
+/** @param {Format} format */
+export const formatText = ({ name, text = '' }) => [name.toUpperCase(), say('format.' + name, text)].filter(Boolean).join(' – ');
+
+/** @param {Purpose} purpose */
+export const purposeText = ({ name, label, text }) => say('purpose.' + name, label || text || name);
+
+/** @param {string} name of an option */
+export const optionText = (name) => say('option.' + name, textOf(name)?.label ?? name);
+
+/** @param {string} name of an option */
+export const optionHint = (name) => say('option.hint.' + name, textOf(name)?.hint ?? '');
+
+/** @param {string} name of an option */
+export const optionUnit = (name) => textOf(name)?.unit ?? '';
+
+/**
+ * The description of an option's value, or '' if it needs none.
+ * @param {string} name
+ * @param {string} value
+ */
+export const valueMeaning = (name, value) => say('option.value.' + `${name}.${value}`, textOf(name)?.meaning?.[value] ?? '');

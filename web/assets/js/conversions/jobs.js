@@ -1,0 +1,140 @@
+// @ts-check
+// The state of the user's conversion jobs, and actions on them.
+
+import { computed, effect, signal, untracked } from '../../vendor/preact/signals.js';
+import { asked } from '../router.js';
+import * as api from '../api.js';
+import { calm, channel } from '../channel.js';
+import { toast } from '../ui/frame.js';
+import { t } from '../i18n.js';
+import { jobChanged } from './jobdetails.js';
+import { user } from '../state.js';
+import { List } from '../store.js';
+
+/**
+ * A job as the API returns it. Unknown fields are omitted.
+ * @typedef {object} Job
+ * @property {string} job_id
+ * @property {string} status pending, processing, completed or failed
+ * @property {string} input_file
+ * @property {string} output_format
+ * @property {string} [output_file] the name that it was given
+ * @property {string} [output_id]
+ * @property {string} created_at
+ * @property {string} [started_at]
+ * @property {string} [completed_at]
+ * @property {string} [priority]
+ * @property {string} [worker_id]
+ * @property {string} [assigned_worker]
+ * @property {string} [error]
+ * @property {boolean} [canceled]
+ * @property {boolean} [reused]
+ * @property {string} [rule_id]
+ * @property {string} [redone_reason]
+ * @property {number} [progress] of 100
+ * @property {number} [attempt]
+ * @property {number} [segments]
+ * @property {number} [queue_position]
+ * @property {string} [waiting_reason]
+ * @property {number} [duration_seconds]
+ * @property {number} [input_size_bytes]
+ * @property {number} [output_size_bytes]
+ * @property {number} [crf]
+ * @property {number} [ssim]
+ * @property {{size_bytes: number, duration_seconds: number, crf?: number, ssim?: number}} [expected] the answer of an estimate
+ */
+
+/** @typedef {{queue_length: number, total_jobs: number, canceled?: number, stats: Record<string, number>}} Stats */
+
+/** Emitted with (action, job) when the user wants to play, download or share a job's output. */
+export const outputAction = channel();
+
+/** The status of a job as the page shows it. The API counts cancelled jobs as failed. @param {Job} job */
+const statusOf = ({ status, canceled }) => (canceled ? 'cancelled' : status);
+
+/** The status filter of the list; '' matches any. */
+export const wanted = computed(() => asked('status'));
+
+/** @type {List<Job>} */
+export const jobs = new List({
+  id: (job) => job.job_id,
+  order: (a, b) => b.created_at.localeCompare(a.created_at),
+  async fetch(cursor) {
+    const status = wanted.peek();
+    const filter = status === 'cancelled' ? { canceled: 'true' } : { status, canceled: status === 'failed' ? 'false' : '' };
+    const { jobs: items = [], next } = await api.list('jobs', { limit: 100, cursor, ...filter });
+    return { items, next };
+  },
+  fits: (job) => !wanted.peek() || statusOf(job) === wanted.peek(),
+});
+
+effect(() => {
+  wanted.value; // refetch when the filter changes
+  if (user.peek()) untracked(() => jobs.ask());
+});
+
+/** The queue statistics; null until they are loaded. */
+export const stats = signal(/** @type {Stats | null} */ (null));
+/** The number of pending and running jobs. */
+export const active = computed(() => (stats.value ? stats.value.stats.pending + stats.value.stats.processing : 0));
+
+/** Fetches the queue statistics. Never rejects: on failure the old values stay. */
+export async function loadStats() {
+  try {
+    stats.value = await api.queueStats();
+  } catch {
+    // The next event triggers another fetch.
+  }
+}
+
+export const loadStatsSoon = calm(loadStats, 300, 1500);
+export const loadJobsSoon = calm(() => jobs.load(), 200, 1000);
+
+/**
+ * Applies a job event. Events carry the whole job, so it replaces the stored one.
+ * @param {Job} job
+ */
+export function applyJobEvent(job) {
+  if (!job.job_id || !job.created_at) return loadJobsSoon();
+  if (jobs.of(job.job_id)?.peek().status !== job.status) loadStatsSoon();
+  jobs.put(job);
+  jobChanged(job.job_id);
+}
+
+/**
+ * Updates the queue positions of pending jobs. These change without a job event.
+ * @param {{positions?: Record<string, number>, waiting?: Record<string, string>}} data
+ */
+export function applyQueueEvent({ positions = {}, waiting = {} }) {
+  for (const [id, place] of Object.entries(positions)) {
+    const job = jobs.of(id)?.peek();
+    if (job?.status === 'pending') jobs.put({ ...job, queue_position: place, waiting_reason: waiting[id] });
+  }
+}
+
+/**
+ * Runs a job action, shows the result in a toast, and reloads the list.
+ * @param {() => Promise<unknown>} act
+ * @param {string} [done]
+ * @param {string} [look] of the message
+ */
+async function change(act, done, look) {
+  try {
+    await act();
+    if (done) toast(done, look);
+  } catch (error) {
+    toast(error.message, 'bad');
+  }
+  loadStatsSoon();
+  await jobs.load();
+}
+
+/** @param {Job} job */
+export const cancel = (job) => change(() => api.cancelJob(job.job_id), t('jobs.cancelled', { name: job.input_file }));
+
+/** @param {Job} job */
+export const retry = (job) => change(() => api.retryJob(job.job_id));
+
+/** @type {(job: Job, priority: string) => Promise<void>} */
+export const setPriority = (job, priority) =>
+  change(() => api.setPriority(job.job_id, priority), t('priority.set', { name: job.input_file, priority: t('priority.' + priority) }), 'good');

@@ -1,0 +1,50 @@
+// Job status texts shared by the Conversions view and the dashboard.
+
+import { decimal, percent, span } from '../format.js';
+import { has, t } from '../i18n.js';
+import { localised } from '../nodetext.js';
+
+const looks = { pending: 'warn', processing: 'info', completed: 'good', failed: 'bad' }; // status -> badge
+
+/** A job's status in the page's language; one that this page does not know yet is shown as it is. */
+export function statusText(job) {
+  if (job.canceled) return t('jobs.status.cancelled');
+  const key = 'jobs.status.' + job.status;
+  return has(key) ? t(key) : job.status;
+}
+
+/** The class of a status badge. A cancelled job has the status failed, but is not shown as an error. */
+export const statusLook = (job) => (job.canceled ? '' : looks[job.status] ?? '');
+
+/** Why a job failed; '' if it did not, or was cancelled. */
+export const failureText = (job) => (job.status !== 'failed' || job.canceled ? '' : job.error ? localised(job.error) : t('jobs.noReason'));
+
+/** "38 % smaller" or "12 % larger"; '' where it is not known. */
+export function reductionText(job) {
+  const n = job.size_reduction_percent;
+  if (!Number.isFinite(n)) return '';
+  if (Math.abs(n) < 0.5) return t('jobs.sameSize');
+  return t(n > 0 ? 'jobs.smaller' : 'jobs.larger', { part: percent(Math.abs(n) / 100) });
+}
+
+/** Whether a job has ended. It changes again only if it is retried. */
+export const isOver = (job) => !['pending', 'processing'].includes(job.status);
+
+/** Short phrases about a job's progress: queue position, segments, speed and remaining time. */
+export function headway(job) {
+  const words = [];
+  if (job.status === 'pending' && job.queue_position > 0) words.push(t('jobs.place', { n: decimal(job.queue_position) }));
+  if (!isOver(job) && job.segments > 0) words.push(t('jobs.segments', { done: decimal(job.segments_done ?? 0), all: decimal(job.segments) }));
+  if (job.status !== 'processing') return words;
+  if (job.speed > 0) words.push(t('jobs.speed', { times: decimal(job.speed, job.speed < 10 ? 1 : 0) }));
+  if (Number.isFinite(job.eta_seconds)) words.push(t('jobs.left', { span: span(Math.max(1, Math.round(job.eta_seconds))) }));
+  return words;
+}
+
+/** Notes on a job: why it waits, was redone or was not split into segments, and what its output lacks. */
+export function remarks(job) {
+  const said = job.waiting_reason ? [job.waiting_reason] : [];
+  if (job.redone_reason) said.push(t('jobs.redoneWhy', { reason: localised(job.redone_reason) }));
+  else if (job.whole_reason) said.push(t('jobs.wholeWhy', { reason: localised(job.whole_reason) }));
+  return [...said, ...(job.notes ?? []).map(localised)];
+}

@@ -1,0 +1,142 @@
+// @ts-check
+// The dashboard: health, activity, risks and recommended actions. It needs no sign-in: anonymous visitors see the data from /workers/stats,
+// and conversions with masked names.
+//
+// For tests and scripts: see findings.js, zonecards.js, nodecards.js, meshactivity.js and charts.js; #dash-links.
+
+import { useEffect } from '../../vendor/preact/hooks.js';
+import { h } from '../../vendor/preact/preact.js';
+import { signal } from '../../vendor/preact/signals.js';
+import { addressOf, view } from '../router.js';
+import * as api from '../api.js';
+import { Condition, second } from './findings.js';
+import { decimal } from '../format.js';
+import { t, tn } from '../i18n.js';
+import { follow } from '../live.js';
+import { ForWhom, Recent, Storage } from './meshactivity.js';
+import { Nodes } from './nodecards.js';
+import { Button, icon } from '../ui/components.js';
+import { Past } from './charts.js';
+import { openSecret } from './secret.js';
+import { loadSources, Sources, sources } from '../settings/sources.js';
+import { user } from '../state.js';
+import { Homes } from './zonecards.js';
+import { hasHomes, loadZones } from './zones.js';
+
+/** @typedef {{active_workers: number, total_workers: number, total_jobs_processing: number, queue_length?: number}} Summary */
+/** @typedef {{summary: Summary, workers: import('./nodecards.js').Worker[], findings?: import('./findings.js').Finding[], storage?: import('./meshactivity.js').Store}} Stats findings and storage: missing on older nodes */
+
+const pollEvery = 2000;
+const pastEvery = 10_000;
+const workEvery = 4000;
+const recent = 12; // conversions
+
+const stats = signal(/** @type {Stats | null} */ (null));
+const heard = signal(0); // when the stats arrived
+const failure = signal('');
+const jobs = signal(/** @type {import('../conversions/jobs.js').Job[]} */ ([]));
+const moments = signal(/** @type {import('./charts.js').Moment[]} */ ([]));
+const work = signal(/** @type {import('./meshactivity.js').Work[]} */ ([]));
+const flags = signal(/** @type {import('../settings/meshsettings.js').Overruled[]} */ ([]));
+
+/** @param {Stats} now */
+function take(now) {
+  if (!now?.summary) return;
+  heard.value = Date.now();
+  failure.value = '';
+  stats.value = now;
+}
+
+const loadStats = () => api.workerStats().then(take, (error) => { failure.value = error.message; });
+const loadJobs = () => api.publicJobs(recent).then((all) => { jobs.value = all; }, () => {}); // the dashboard works without them
+const loadPast = () => api.history().then((all) => { moments.value = all; }, () => {});
+const isAdmin = () => user.peek()?.role === 'admin';
+const loadWork = () => isAdmin() && api.work().then((all) => { work.value = all; }, () => {});
+const loadFolders = () => isAdmin() && loadSources();
+const loadHomes = () => user.peek() && hasHomes.peek() && loadZones();
+const loadFlags = () => isAdmin() && api.settings().then(({ overruled = [] }) => { flags.value = overruled; }, () => {});
+
+function load() {
+  loadStats();
+  loadJobs();
+  loadPast();
+  loadWork();
+  loadFolders();
+  loadHomes();
+  loadFlags();
+}
+
+/** Subscribes to mesh updates. Returns a function that unsubscribes. */
+function watch() {
+  const live = follow(['stats', 'job', 'mesh'], { everybody: true, pollMs: pollEvery });
+  live.event.on((/** @type {string} */ name, /** @type {any} */ data) => {
+    if (name === 'stats') take(data);
+    if (name === 'job') takeJob(data);
+    if (name === 'mesh') api.noQuorum.emit(Boolean(data.stale));
+  });
+  live.resync.on(load);
+  const seen = (/** @type {() => void} */ run) => () => { if (!document.hidden) run(); };
+  const timers = [setInterval(() => { second.value += 1; }, 1000), setInterval(seen(loadPast), pastEvery), setInterval(seen(loadWork), workEvery),
+    setInterval(seen(loadFolders), workEvery), setInterval(seen(loadHomes), workEvery)];
+  load();
+  return () => {
+    live.stop();
+    timers.forEach(clearInterval);
+  };
+}
+
+/** Inserts or updates a job from an event. @param {import('../conversions/jobs.js').Job} job */
+function takeJob(job) {
+  const others = jobs.peek().filter(({ job_id: id }) => id !== job.job_id);
+  jobs.value = [job, ...others].sort((a, b) => b.created_at.localeCompare(a.created_at)).slice(0, recent);
+}
+
+/** The view. */
+export function Dashboard() {
+  const isSeen = view.value === 'dashboard';
+  const isFirst = user.value?.role === 'admin';
+  useEffect(() => (isSeen ? watch() : undefined), [isSeen, isFirst]);
+  if (!isSeen) return null;
+  const now = stats.value;
+  if (!now) return h('h1', null, failure.value ? t('dash.failed', { detail: failure.value }) : t('nav.machines'));
+  const { storage, workers } = now;
+  const findings = now.findings ?? missing(workers);
+  return [
+    failure.value && h('p', { key: 'failure', class: 'notice bad', role: 'alert' }, t('dash.failed', { detail: failure.value })),
+    h(Condition, { key: 'condition', findings, heard: heard.value, isAdmin: isFirst, done: loadStats }, doing(now.summary)),
+    flags.value.length > 0 && isFirst && h('div', { key: 'flags', class: 'notice warn' }, flags.value.map((one) => h('p', { key: one.node + one.flag }, t('mesh.overruled', { ...one })))),
+    user.value && h(Homes, { key: 'homes' }),
+    h(Nodes, { key: 'nodes', nodes: workers, findings, isAdmin: isFirst, done: loadStats }),
+    h('div', { key: 'cards', class: 'dash-cards' }, storage && h(Storage, { store: storage, findings, sources: sources.value }), isFirst && h(ForWhom, { users: work.value }),
+      isFirst && h(Sources, { nodes: workers.length }), user.value && h(Links, { isAdmin: isFirst })),
+    h(Past, { key: 'past', moments: moments.value }),
+    h(Recent, { key: 'jobs', jobs: jobs.value, isAdmin: isFirst }),
+  ];
+}
+
+/**
+ * Derives findings from the node list, for older nodes that report none.
+ * @param {import('./nodecards.js').Worker[]} workers
+ * @returns {import('./findings.js').Finding[]}
+ */
+function missing(workers) {
+  const gone = workers.filter(({ status }) => status === 'offline');
+  if (gone.length === 0) return [];
+  return [{ kind: 'gone', level: 'bad', nodes: gone.map((node) => node.worker_id), for_seconds: (Date.now() - Math.min(...gone.map((node) => Date.parse(node.updated_at)))) / 1000 }];
+}
+
+/** A one-line summary of the mesh's activity. @param {Summary} summary */
+function doing({ active_workers: nodes, total_workers: all, total_jobs_processing: running, queue_length: waiting = 0 }) {
+  const figures = { nodes: decimal(nodes), all: decimal(all) };
+  if (running + waiting === 0) return t('dash.doing.nothing', figures);
+  return t('dash.doing', { ...figures, running: tn('dash.jobs', running), waiting: waiting ? tn('dash.jobs', waiting) : t('dash.waiting.none') });
+}
+
+/** Links to the other administration pages. @param {{isAdmin: boolean}} props */
+const Links = ({ isAdmin: all }) => h('section', { class: 'card dash-card', id: 'dash-links', 'aria-labelledby': 'dash-links-title' },
+  h('h2', { id: 'dash-links-title' }, t('dash.links')),
+  h('div', { class: 'dash-links' },
+    h('a', { class: 'button', href: addressOf('settings') }, icon('settings', 'icon-small'), t('settings.title')),
+    all && h('a', { class: 'button', href: addressOf('people') }, icon('people', 'icon-small'), t('people.title')),
+    h('a', { class: 'button', href: addressOf('library', { show: 'links' }) }, icon('link', 'icon-small'), t('show.links')),
+    all && h(Button, { id: 'secret-open', icon: 'key', run: openSecret }, t('secret.open'))));

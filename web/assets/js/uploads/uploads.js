@@ -1,0 +1,428 @@
+// @ts-check
+// The upload queue for picked or dropped files and folders. Several upload at once, and each can be paused or cancelled. Uploads left
+// unfinished by an earlier page load are listed too: a page cannot reopen a file by itself, so they resume when the user picks the file
+// again.
+//
+// For tests and scripts: #file-input #folder-input; #uploads-fold; #uploads [data-upload=NAME][data-state=waiting|sending|saving|paused|unfinished|
+// unsynced|done|failed|cancelled] with [data-action=pause|again|cancel].
+
+import { h } from '../../vendor/preact/preact.js';
+import { batch, computed, effect, signal, untracked } from '../../vendor/preact/signals.js';
+import * as api from '../api.js';
+import { channel } from '../channel.js';
+import { byId } from '../ui/dom.js';
+import { filesOf, isMedia, isPlaylist, skippedByName } from './localfiles.js';
+import { bytes, percent, span } from '../format.js';
+import { known, learn } from '../conversions/formats.js';
+import { toast } from '../ui/frame.js';
+import { t, tn } from '../i18n.js';
+import { keys } from '../ui/listkeys.js';
+import { Button, icon } from '../ui/components.js';
+import { placeOfText, showText } from '../player/captionsettings.js';
+import { importFile } from '../library/playlistfile.js';
+import { giveUp, loadLibrary, needsMesh, Sending, unfinished, waitForName } from './resumable.js';
+import { Rows } from '../ui/virtuallist.js';
+import { currentUser, signedIn, signedOut } from '../session.js';
+import { openSheet } from '../ui/dialog.js';
+import { shownFolder } from '../library/libraryroute.js';
+import { showSkipped } from './skipped.js';
+import { afterDrawing } from '../startup.js';
+import { nodeOffline, onlyPlays, uploading, user } from '../state.js';
+import { loadWaitingSoon, ownWaiting } from './waiting.js';
+
+/** @typedef {import('./localfiles.js').Found} Found */
+/** @typedef {'waiting' | 'sending' | 'saving' | 'paused' | 'unfinished' | 'unsynced' | 'done' | 'failed' | 'cancelled'} State unsynced: only the node has it, see waiting.js */
+
+const atOnce = 3;
+const speedWindow = 4000; // ms over which the speed is averaged
+const doneStays = 8000; // ms that a finished upload is shown
+const many = 20; // with more uploads than this, finished ones are removed at once
+const rowHeight = 64; // estimated, in pixels
+
+let counter = 0;
+let maySend = false; // somebody is signed in
+let warnedOfLimit = false; // the proxy's size limit was reported
+
+/** The upload of one file. Update it with change(), which redraws its row. */
+export class Upload {
+  key = String(++counter);
+  changes = signal(0);
+  state = /** @type {State} */ ('waiting');
+  sent = 0; // bytes
+  error = '';
+  lasting = false; // retrying will not help
+  offline = false; // it is retried when the device or the node is back online
+  broken = false; // the connection broke and is being retried
+  savedAs = '';
+  media = ''; // id of its item, once it is in the library
+  id = ''; // of its waiting upload
+  file = /** @type {File | null} */ (null);
+  path = ''; // in the folder that was chosen
+  beside = false; // it is not a media file
+  replace = false; // overwrite any file at the path
+  marks = /** @type {{at: number, sent: number}[]} */ ([]);
+  sending = /** @type {Sending | null} */ (null);
+  before = /** @type {any} */ (null); // set for an upload from an earlier page load, see resumable.js
+
+  /**
+   * @param {string} name
+   * @param {number} total bytes
+   * @param {Partial<Upload>} rest
+   */
+  constructor(name, total, rest) {
+    this.name = name;
+    this.total = total;
+    Object.assign(this, rest);
+  }
+
+  get isMoving() {
+    return this.state === 'sending' || this.state === 'saving';
+  }
+
+  get isActive() {
+    return this.isMoving || this.state === 'waiting';
+  }
+
+  /** @param {Partial<Upload>} to */
+  change(to) {
+    const before = this.state;
+    Object.assign(this, to);
+    batch(() => {
+      this.changes.value += 1;
+      if (this.state !== before) states.value += 1;
+    });
+  }
+}
+
+const uploads = signal(/** @type {Upload[]} */ ([])); // the oldest first
+const isFolded = signal(matchMedia('(max-width: 47.5em)').matches); // the panel would cover most of the library on a phone
+/** Counts the state changes of all uploads. */
+export const states = signal(0);
+/** Emitted with new uploads of media files, and an object that is the same for all of one drop. */
+export const queued = channel();
+
+/** How many there are in each state. */
+const counts = computed(() => {
+  states.value; // recompute on state changes
+  const all = { active: 0, stopped: 0, unsynced: 0, done: 0, failed: 0 };
+  for (const upload of uploads.value) {
+    if (upload.isActive) all.active += 1;
+    else if (upload.state === 'paused' || upload.state === 'unfinished') all.stopped += 1;
+    else if (upload.state === 'unsynced' || upload.state === 'done') all[upload.state] += 1;
+    else all.failed += 1;
+  }
+  return all;
+});
+effect(() => { uploading.value = counts.value.active; });
+
+/** @param {(upload: Upload) => boolean} stays */
+const keep = (stays) => { uploads.value = uploads.peek().filter(stays); };
+
+/** Sets up drag and drop, and the session and network listeners. */
+export function startUploads() {
+  wireDrop();
+  signedIn.on(() => {
+    maySend = true;
+    listing = null;
+    pump();
+    learn().catch(() => {});
+    afterDrawing().then(prepare).catch(() => {}); // choosing a file tries again
+  });
+  signedOut.on(() => { maySend = false; });
+  addEventListener('online', retryOffline);
+  effect(() => { if (!nodeOffline.value) untracked(retryOffline); });
+  effect(() => { checkUnsynced(ownWaiting.value); });
+  addEventListener('beforeunload', (event) => { if (counts.peek().active) event.preventDefault(); });
+}
+
+function retryOffline() {
+  for (const upload of uploads.peek()) if (upload.state === 'failed' && upload.offline && upload.file) upload.change({ state: 'waiting' });
+  pump();
+}
+
+/** Finds out whether the uploads that no longer wait were synced or discarded. @param {Map<string, unknown>} listed the waiting uploads */
+async function checkUnsynced(listed) {
+  for (const upload of uploads.peek().filter(({ state, id }) => state === 'unsynced' && !listed.has(id))) {
+    if (!user.peek() || listed !== ownWaiting.peek()) return; // a newer list is being checked
+    try {
+      const { state, media = '' } = await api.waitingUpload(upload.id);
+      if (state === 'done') finish(upload, media);
+    } catch (error) {
+      if (error.status === 404) forgetUnsynced(upload.id);
+    }
+  }
+}
+
+/** Removes the row of a waiting upload that was discarded. @param {string} id */
+export const forgetUnsynced = (id) => keep((upload) => upload.id !== id);
+
+let listing = /** @type {Promise<void> | null} */ (null); // of the unfinished uploads
+
+/** Loads the library for uploads, and lists the unfinished ones. */
+async function prepare() {
+  await loadLibrary();
+  await (listing ??= findUnfinished());
+}
+
+// findUnfinished lists the uploads started by earlier page loads.
+async function findUnfinished() {
+  const all = await unfinished(currentUser().username);
+  for (const before of all.sort((a, b) => a.startedAt - b.startedAt)) {
+    if (uploads.peek().some((upload) => upload.before?.url === before.url)) continue;
+    const upload = new Upload(before.name, before.size, { state: before.result || before.saving ? 'saving' : 'unfinished', sent: before.sent, before });
+    uploads.value = [...uploads.peek(), upload];
+    if (before.result) hearsFor(upload).done(before.result);
+    if (before.saving) waitForName(before, hearsFor(upload), () => upload.state !== 'saving');
+  }
+}
+
+/**
+ * Queues files for upload, and reports the ones that are skipped.
+ * @param {(File | DataTransferItem)[]} chosen
+ */
+async function add(chosen) {
+  /** @type {import('./skipped.js').Skipped[]} */
+  const skipped = [];
+  /** @type {(path: string, reason: import('./localfiles.js').Reason) => unknown} */
+  const skip = (path, reason) => reason !== 'system' && skipped.push({ path, reason: t('skipped.why.' + reason) });
+  const parts = filesOf(chosen, (path) => skip(path, 'unreadable'));
+  const above = shownFolder(); // uploads go into the folder that is shown
+  await Promise.allSettled([learn(), prepare()]); // without the formats, only types that the browser knows count as media
+  for await (const part of parts) {
+    const [fresh, resumed] = /** @type {Upload[][]} */ ([[], []]);
+    for (const found of part) {
+      const { file } = found;
+      const text = placeOfText(found);
+      const path = text || (above && `${above}/${found.path || file.name}`) || found.path;
+      const beside = Boolean(text) || !isMedia(found); // a cover, subtitles, a booklet
+      const reason = skippedByName(found) || (beside && !path && 'noMedia') || (beside && !file.size && 'empty');
+      if (isPlaylist(found)) importFile(file);
+      else if (reason) skip(found.path || file.name, reason);
+      else if (!(await goesOn(found, resumed))) fresh.push(new Upload(file.name, file.size,
+        { file, path, beside, ...(file.size === 0 && { state: 'failed', error: t('upload.error.empty'), lasting: true }) }));
+    }
+    uploads.value = [...uploads.peek(), ...fresh];
+    if (fresh.length + resumed.length > 0) queued.emit([...resumed, ...fresh.filter(({ beside }) => !beside)], chosen);
+    pump();
+  }
+  if (skipped.length === 1) toast(t('skipped.file', { name: skipped[0].path, reason: skipped[0].reason }));
+  else if (skipped.length) toast(tn('skipped.count', skipped.length), '', { label: t('details.title'), run: () => showSkipped(skipped) });
+}
+
+/**
+ * Uploads a sidecar file, such as a cover, replacing any file at that path.
+ * @param {File} file
+ * @param {string} path
+ */
+export function sendBeside(file, path) {
+  uploads.value = [...uploads.peek(), new Upload(file.name, file.size, { file, path, beside: true, replace: true })];
+  pump();
+}
+
+/**
+ * Resumes an unfinished upload if the file matches it. Returns whether it did.
+ * @param {Found} found
+ * @param {Upload[]} resumed gets the upload, if it is of a media file
+ */
+async function goesOn(found, resumed) {
+  const { file } = found;
+  const started = uploads.peek().filter((upload) => upload.state === 'unfinished' && upload.name === file.name);
+  const same = (await Promise.all(started.map((upload) => upload.before.is(file)))).map((is, i) => is && started[i]).find(Boolean);
+  same?.change({ file, state: 'waiting' });
+  if (same && isMedia(found)) resumed.push(same);
+  if (!same && started.length) toast(t('upload.otherFile', { name: file.name }));
+  return Boolean(same);
+}
+
+function pump() {
+  if (!maySend) return;
+  const waiting = uploads.peek().filter((upload) => upload.state === 'waiting');
+  for (const upload of waiting.slice(0, Math.max(0, atOnce - uploads.peek().filter((one) => one.isMoving && one.file).length))) send(upload);
+}
+
+/** @param {Upload} upload */
+async function send(upload) {
+  upload.change({ state: 'sending', error: '', lasting: false, offline: false, broken: false, marks: [] });
+  if (!upload.sending) {
+    const error = await loadLibrary().catch((failure) => failure);
+    if (upload.state !== 'sending' || upload.sending) return; // it was paused or cancelled meanwhile
+    if (error) return hearsFor(upload).failed(error, { lasting: false, signIn: false });
+    upload.sending = new Sending(upload.file, currentUser().username, hearsFor(upload), upload.path, upload);
+    if (upload.before) upload.sending.goOnWith(upload.before);
+  }
+  upload.sending.start();
+}
+
+/** The callbacks that resumable.js calls for an upload. @param {Upload} upload */
+const hearsFor = (upload) => ({
+  /** @param {number} sent */
+  sent(sent) {
+    if (!upload.isMoving) return;
+    mark(upload, sent);
+    upload.change({ sent, state: sent >= upload.total ? 'saving' : 'sending', broken: false });
+  },
+  /** @param {number} size */
+  limited(size) {
+    if (!warnedOfLimit) toast(t('upload.slow'), '', {
+      label: t('details.title'), run: () => openSheet({ title: t('upload.slow'), children: h('p', null, t('upload.proxyLimit', { size: bytes(size) })) }),
+    });
+    warnedOfLimit = true;
+  },
+  /** @param {number} sent */
+  incomplete(sent) {
+    upload.change({ state: 'unfinished', sent });
+  },
+  broken() {
+    upload.change({ state: 'sending', broken: true, marks: [] });
+  },
+  /** @param {api.Uploaded} result */
+  done({ name, media, waiting }) {
+    upload.change({ savedAs: name, id: waiting, sending: null, before: null, ...(waiting && { state: 'unsynced' }) });
+    if (waiting) loadWaitingSoon();
+    else finish(upload, media);
+    pump();
+  },
+  /** @type {(error: import('../api.js').ApiError, how: {lasting: boolean, signIn: boolean}) => void} */
+  failed(error, { lasting, signIn }) {
+    upload.change({ state: signIn ? 'waiting' : 'failed', error: error.message, lasting, offline: error.status === 0 || needsMesh(error.status), ...(lasting && { sending: null, before: null, sent: 0 }) });
+    if (!signIn) toast(t('upload.failedName', { name: upload.name, detail: error.message }), 'bad');
+    pump();
+  },
+});
+
+/** Marks an upload as done, and removes it from the list after a delay. @param {Upload} upload @param {string} media */
+function finish(upload, media) {
+  upload.change({ state: 'done', media });
+  if (upload.beside) showText(upload.path);
+  setTimeout(() => keep((other) => other !== upload), uploads.peek().length > many ? 0 : doneStays);
+}
+
+/** @param {Upload} upload */
+function pause(upload) {
+  upload.sending?.pause();
+  upload.change({ state: 'paused' });
+  pump();
+}
+
+/** @param {Upload} upload */
+function goOn(upload) {
+  upload.change({ state: 'waiting' });
+  pump();
+}
+
+/** Cancels an active or paused upload. Removes any other from the list. @param {Upload} upload */
+function stop(upload) {
+  const cancels = upload.isActive || upload.state === 'paused';
+  if (upload.sending) upload.sending.cancel();
+  else if (upload.before) giveUp(upload.before);
+  upload.change({ sending: null, before: null, sent: 0, ...(cancels && { state: 'cancelled' }) });
+  if (!cancels) keep((other) => other !== upload);
+  pump();
+}
+
+/**
+ * Records an upload's progress, to compute its speed.
+ * @param {Upload} upload
+ * @param {number} sent
+ */
+function mark({ marks }, sent) {
+  const at = performance.now();
+  marks.push({ at, sent });
+  while (marks.length > 2 && at - marks[0].at > speedWindow) marks.shift();
+}
+
+/** Bytes per second over the last seconds; 0 when not known yet. @param {Upload} upload */
+function speed({ marks: [first, ...more] }) {
+  const last = more.at(-1);
+  return last && last.at - first.at > 300 ? ((last.sent - first.sent) * 1000) / (last.at - first.at) : 0;
+}
+
+/** The buttons for uploading files or a whole folder. */
+export function ChooseFiles() {
+  if (!user.value || onlyPlays.value) return null;
+  const accept = ['audio/*', 'video/*', ...known.value.extensions.map((ext) => `.${ext}`)].join(); // browsers have no MIME type, or a wrong one, for many of these
+  const onChange = (/** @type {{currentTarget: HTMLInputElement}} */ { currentTarget: input }) => {
+    add([...(input.files ?? [])]);
+    input.value = ''; // so that the same file can be chosen again
+  };
+  return [
+    h('label', { key: 'folder', class: 'button choose-folder', title: t('upload.folder') }, icon('plus', 'icon-small'), h('span', null, t('upload.folder')),
+      h('input', { class: 'visually-hidden', id: 'folder-input', type: 'file', webkitdirectory: true, 'aria-label': t('upload.folder'), onChange })),
+    h('label', { key: 'files', class: 'button choose-files', title: t('upload.drop') }, icon('upload', 'icon-small'), h('span', null, t('upload.choose')),
+      h('input', { class: 'visually-hidden', id: 'file-input', type: 'file', accept, multiple: true, 'aria-label': t('upload.choose'), onChange })),
+  ];
+}
+
+/** The panel that lists the uploads. */
+export function Uploads() {
+  if (!user.value || uploads.value.length === 0) return null;
+  const { active, stopped, unsynced, done, failed } = counts.value;
+  const parts = [active && tn('upload.active', active), stopped && tn('upload.stopped', stopped), unsynced && tn('upload.unsynced', unsynced), !active && done && tn('upload.done', done)];
+  const mayClear = failed > 0 || unsynced > 1; // these rows do not leave by themselves
+  const fold = t(isFolded.value ? 'upload.unfold' : 'upload.fold');
+  return h('section', { class: `card uploads ${isFolded.value ? 'folded' : ''}`, 'aria-labelledby': 'uploads-title' },
+    h('div', { class: 'card-head' }, h('h2', { id: 'uploads-title' }, t('upload.title')), h('span', { class: 'muted small', id: 'uploads-summary', role: 'status' }, parts.filter(Boolean).join(' · ')),
+      mayClear && h(Button, { id: 'uploads-clear', class: 'compact push', run: () => keep((upload) => upload.isActive || upload.state === 'paused' || upload.state === 'unfinished') }, t('upload.clear')),
+      h('button', { class: `icon-button ${mayClear ? '' : 'push'}`, type: 'button', id: 'uploads-fold', 'aria-expanded': !isFolded.value, 'aria-label': fold, title: fold, onClick: () => { isFolded.value = !isFolded.peek(); } }, icon('chevron'))),
+    !isFolded.value && h('div', { class: 'upload-list' }, h(Rows, { ...keys, id: 'uploads', 'aria-labelledby': 'uploads-title', ids: uploads.value.map(({ key }) => key), height: rowHeight, row: (key, place) => h(Row, { key, upload: uploads.peek()[place['aria-posinset'] - 1], place }) })));
+}
+
+/** @type {Partial<Record<State, string>>} */
+const icons = { done: 'check', failed: 'alert', paused: 'pause', unfinished: 'clock', unsynced: 'refresh' };
+
+/** @param {{upload: Upload, place: import('../ui/virtuallist.js').Place}} props */
+function Row({ upload, place }) {
+  upload.changes.value; // redraw on any change
+  const { name, state, total, sent } = upload;
+  const started = upload.isMoving || state === 'paused' || state === 'unfinished';
+  const again = state === 'unfinished' || ((state === 'failed' || state === 'cancelled') && total > 0 && upload.file);
+  return h('li', { ...place, class: 'upload', 'data-upload': name, 'data-state': state },
+    h('span', { class: 'art' }, icon(icons[state] ?? 'upload')),
+    h('div', { class: 'upload-text' },
+      h('div', { class: 'upload-line' }, h('strong', { class: 'upload-name', title: upload.path }, h('bdi', null, upload.savedAs || name)), h('span', { class: 'number small' }, started && state !== 'saving' && percent(sent / total))),
+      h('progress', { class: started ? '' : 'idle', max: 1, value: state === 'saving' ? undefined : sent / (total || 1), 'aria-label': t('upload.progressName', { name }) }),
+      h('span', { class: 'small muted upload-status' }, statusText(upload))),
+    again && h(Button, { tabIndex: -1, class: 'compact', action: 'again', run: () => (state === 'unfinished' ? byInput() : goOn(upload)) }, t(state === 'unfinished' ? 'upload.chooseAgain' : 'upload.retry')),
+    (state === 'waiting' || state === 'sending' || state === 'paused') && h(Button, {
+      tabIndex: -1, icon: state === 'paused' ? 'play' : 'pause', action: 'pause', label: t(state === 'paused' ? 'upload.resumeName' : 'upload.pauseName', { name }), run: () => (upload.state === 'paused' ? goOn(upload) : pause(upload)),
+    }),
+    h(Button, { tabIndex: -1, icon: 'close', action: 'cancel', label: t(started || state === 'waiting' ? 'upload.cancelName' : 'upload.removeName', { name }), run: () => stop(upload) }));
+}
+
+const byInput = () => document.getElementById('file-input')?.click();
+
+/** @param {Upload} upload */
+function statusText(upload) {
+  const progress = `${bytes(upload.sent)} / ${bytes(upload.total)}`;
+  switch (upload.state) {
+    case 'waiting': return t('upload.waiting', { size: bytes(upload.total) });
+    case 'paused': return t('upload.paused', { progress });
+    case 'unfinished': return t('upload.unfinished', { progress });
+    case 'saving': return t('upload.saving');
+    case 'unsynced': return t(ownWaiting.value.get(upload.id)?.state === 'refused' ? 'upload.refused' : 'upload.unsynced');
+    case 'done': return t('upload.saved', { size: bytes(upload.total) });
+    case 'cancelled': return t('upload.cancelled');
+    case 'failed': return upload.error;
+    default: break;
+  }
+  if (upload.broken) return t('upload.reconnecting', { progress });
+  const rate = speed(upload);
+  if (!rate) return progress;
+  return t('upload.progress', { progress, rate: `${bytes(rate)}/s`, left: span((upload.total - upload.sent) / rate) });
+}
+
+// wireDrop accepts files and folders dropped anywhere on the page, if the user may upload.
+function wireDrop() {
+  const over = signal(0); // elements that are entered and not left
+  effect(() => { byId('drop-veil').hidden = over.value <= 0; });
+  const wanted = (/** @type {DragEvent} */ { dataTransfer }) => user.peek() !== null && !onlyPlays.peek() && Boolean(dataTransfer?.types.includes('Files'));
+  addEventListener('dragenter', (event) => { if (wanted(event)) { event.preventDefault(); over.value += 1; } });
+  addEventListener('dragover', (event) => { if (wanted(event)) event.preventDefault(); });
+  addEventListener('dragleave', (event) => { if (wanted(event)) over.value -= 1; });
+  addEventListener('drop', (event) => {
+    over.value = 0;
+    if (!wanted(event)) return;
+    event.preventDefault();
+    add([...(event.dataTransfer?.items ?? [])]);
+  });
+}
