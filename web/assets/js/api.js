@@ -1,163 +1,14 @@
 // @ts-check
-// The API client. Uploads (resumable.js) and events (stream.js) make their own requests.
-//
-// Normally the page uses the API of the node that served it, and the session is an HttpOnly cookie. With another node (see failover.js),
-// calls carry a bearer token, and media are loaded from signed URLs, because media elements can send neither the cookie nor a header there.
-// The token for a node named by ?api=URL is stored for this tab only.
+// The API client: one function for each call that the page makes.
 
-import { channel } from './channel.js';
+import { apiOrigin, findNode, lost, originOf, remoteAPI } from './failover.js';
 import { t } from './i18n.js';
 import { problemText } from './problem.js';
-import { apiOrigin, currentPass, findNode, home, isAway, keepPass, lost, originOf, remoteAPI } from './failover.js';
+import { ApiError, ask, bearer, call, credentials, longestWait, noted, readJSON, unauthorized } from './request.js';
 import { nodeOffline } from './state.js';
 
-export { apiOrigin, originOf, problemText, remoteAPI };
-
-/** Emitted when the session has expired and the user must sign in again. */
-export const unauthorized = channel();
-/** Emitted with true when the mesh has no quorum (most changes are refused and reads may be stale), and with false when it has one again. */
-export const noQuorum = channel();
-/** Emitted with the number of seconds when a rate-limited call waits before retrying. */
-export const delayed = channel();
-
-const tokenKey = `malla.token.${home}`;
-let token = home ? readToken() : ''; // of the page's own node
-let newest = 0; // highest X-Malla-Index seen, so that reads include our own writes
-
-/** A refused or failed call. status is 0 if there was no response; message is suitable for users. */
-export class ApiError extends Error {
-  /**
-   * @param {number} status
-   * @param {string} message
-   * @param {any} [body]
-   */
-  constructor(status, message, body) {
-    super(message);
-    this.status = status;
-    this.body = body ?? {};
-  }
-}
-
-function readToken() {
-  try {
-    return sessionStorage.getItem(tokenKey) ?? '';
-  } catch {
-    return '';
-  }
-}
-
-/** The bearer token, or '' if the session cookie is used. */
-export const bearer = () => (isAway() ? currentPass() : token);
-
-/**
- * Stores the bearer token for another node's API. Does nothing for the node that served the page, which uses the cookie.
- * @param {string | undefined} value
- */
-export function keepToken(value) {
-  if (isAway()) return keepPass(value ?? '');
-  if (!home) return;
-  token = value ?? '';
-  try {
-    if (token) sessionStorage.setItem(tokenKey, token);
-    else sessionStorage.removeItem(tokenKey);
-  } catch {
-    // Without storage, the token lasts until the page is closed.
-  }
-}
-
-/**
- * Tracks the state index and the quorum status from a response.
- * @param {number} status
- * @param {string} method
- * @param {string | null} index
- * @param {string | null} [stale]
- */
-function noted(status, method, index, stale) {
-  const isBehind = status === 503 && stale && Number(index) > 0; // a node that restarted offline cannot catch up, and would refuse every call
-  newest = isBehind ? Number(index) : Math.max(newest, Number(index) || 0);
-  const changes = method !== 'GET' && method !== 'HEAD';
-  if (stale || (changes && status === 503)) noQuorum.emit(true);
-  else if (changes && status >= 200 && status < 300) noQuorum.emit(false);
-}
-
-/**
- * Sends a request to the current node. On a network error it looks for another node, and retries if the request is safe to repeat
- * (repeats).
- * @param {string} path
- * @param {() => RequestInit} options
- * @param {boolean} repeats
- */
-async function ask(path, options, repeats) {
-  const send = () => fetch(remoteAPI + path, { credentials: remoteAPI ? 'omit' : 'same-origin', cache: 'no-store', signal: lost(), ...options() });
-  try {
-    return await send();
-  } catch {
-    await findNode();
-  }
-  try {
-    if (repeats) return await send();
-  } catch {
-    // No node is reachable.
-  }
-  throw new ApiError(0, t('error.network'));
-}
-
-const longestWait = 60; // seconds; rate limits are per minute
-const tries = 3;
-
-/**
- * Like ask, but waits and retries after a 429. That is safe, because the node has not executed a rate-limited request.
- * @type {typeof ask}
- */
-async function askInTurn(path, options, repeats) {
-  for (let turn = 1; ; turn += 1) {
-    const response = await ask(path, options, repeats);
-    const seconds = Number(response.headers.get('Retry-After'));
-    if (response.status !== 429 || !(seconds > 0 && seconds <= longestWait) || turn === tries) return response;
-    delayed.emit(seconds);
-    await new Promise((done) => { setTimeout(done, seconds * 1000); });
-  }
-}
-
-/**
- * Calls the API. Returns the parsed JSON, or null if there is none; throws ApiError. Options: file is sent instead of JSON; text returns
- * the response as text; quiet leaves 401 and 429 to the caller; anonymous sends no credentials; repeats retries after a network error;
- * meanings maps error kinds to messages, see problem.js.
- * @param {string} path
- * @param {{method?: string, json?: unknown, file?: Blob | null, text?: boolean, quiet?: boolean, anonymous?: boolean, keepalive?: boolean, repeats?: boolean, meanings?: Record<string, string>}} [options]
- * @returns {Promise<any>}
- */
-export async function call(path, { method = 'GET', json, file = null, text = false, quiet = false, anonymous = false, keepalive = false, repeats = method === 'GET', meanings = {} } = {}) {
-  const isPatient = !quiet && !path.startsWith('/auth/'); // sign-in reports a rate limit at once
-  const response = await (isPatient ? askInTurn : ask)(path, () => /** @type {RequestInit} */ ({
-    method,
-    headers: {
-      Accept: text ? 'text/plain' : 'application/json',
-      ...(file ? { 'Content-Type': file.type } : json !== undefined && { 'Content-Type': 'application/json' }),
-      ...(!anonymous && credentials()),
-      ...(newest && { 'X-Malla-Index': String(newest) }),
-    },
-    body: file ?? (json === undefined ? undefined : JSON.stringify(json)),
-    ...(anonymous && { credentials: 'omit' }),
-    keepalive,
-  }), repeats);
-  noted(response.status, method, response.headers.get('X-Malla-Index'), response.headers.get('X-Malla-Stale'));
-  if (text && response.ok) return response.text();
-  const body = await readJSON(response);
-  if (response.ok) return body;
-  if (response.status === 401 && !quiet) unauthorized.emit();
-  throw new ApiError(response.status, problemText(response.status, body, meanings), body);
-}
-
-/** @param {Response} response */
-async function readJSON(response) {
-  if (!/\bjson\b/.test(response.headers.get('Content-Type') ?? '')) return null;
-  try {
-    return await response.json();
-  } catch {
-    return null;
-  }
-}
+export { delayed, keepToken, newestIndex, noQuorum } from './request.js';
+export { ApiError, apiOrigin, bearer, call, credentials, originOf, problemText, remoteAPI, unauthorized };
 
 const enc = encodeURIComponent;
 
@@ -165,17 +16,24 @@ const enc = encodeURIComponent;
 
 export const me = () => call('/auth/me', { quiet: true });
 /** Creates an account. invitation is the token from an invitation link, if any. */
-export const signUp = (/** @type {string} */ username, /** @type {string} */ password, /** @type {string | undefined} */ invitation = undefined) => call('/auth/signup', { method: 'POST', json: { username, password, invitation }, quiet: true, meanings: { conflict: 'auth.error.taken', denied: 'auth.error.closed' } });
+export const signUp = (/** @type {string} */ username, /** @type {string} */ password, /** @type {string | undefined} */ invitation = undefined) =>
+  call('/auth/signup', {
+    method: 'POST', json: { username, password, invitation }, quiet: true,
+    meanings: { conflict: 'auth.error.taken', denied: 'auth.error.closed' },
+  });
 /** Signs in. An account with two-factor authentication also needs the code; see isAboutCode. */
-export const logIn = (/** @type {string} */ username, /** @type {string} */ password, /** @type {string | undefined} */ code = undefined) => call('/auth/login', { method: 'POST', json: { username, password, code }, quiet: true, meanings: { invalid: 'auth.error.wrong' } });
+export const logIn = (/** @type {string} */ username, /** @type {string} */ password, /** @type {string | undefined} */ code = undefined) =>
+  call('/auth/login', { method: 'POST', json: { username, password, code }, quiet: true, meanings: { invalid: 'auth.error.wrong' } });
 /** Whether a sign-in failed only because the two-factor code is missing or wrong. @param {unknown} error */
 export const isAboutCode = (error) => error instanceof ApiError && error.body.field === 'code';
-export const setUp = (/** @type {string} */ setupToken, /** @type {string} */ username, /** @type {string} */ password) => call('/auth/setup', { method: 'POST', json: { token: setupToken, username, password }, quiet: true });
+export const setUp = (/** @type {string} */ setupToken, /** @type {string} */ username, /** @type {string} */ password) =>
+  call('/auth/setup', { method: 'POST', json: { token: setupToken, username, password }, quiet: true });
 /**
  * Changes the user's password and ends their other sessions. Also revokes their API tokens, unless keepTokens is set.
  * @type {(password: string, next: string, keepTokens: boolean) => Promise<{access_token: string}>}
  */
-export const changePassword = (password, next, keepTokens) => call('/auth/password', { method: 'PUT', json: { password, new_password: next, keep_tokens: keepTokens || undefined } });
+export const changePassword = (password, next, keepTokens) =>
+  call('/auth/password', { method: 'PUT', json: { password, new_password: next, keep_tokens: keepTokens || undefined } });
 const aboutProvider = { 502: 'provider.unreachable' };
 /** Returns the URL of the single sign-on provider's login page. @type {(invitation?: string) => Promise<{url: string}>} */
 export const signInByProvider = (invitation) => call('/auth/provider', { method: 'POST', json: { invitation }, quiet: true, meanings: aboutProvider });
@@ -183,7 +41,8 @@ export const signInByProvider = (invitation) => call('/auth/provider', { method:
 export const connectProvider = (password) => call('/auth/provider', { method: 'PUT', json: { password }, meanings: aboutProvider });
 export const disconnectProvider = () => call('/auth/provider', { method: 'DELETE' });
 /** Sets a new password with the token from a reset link. */
-export const resetPassword = (/** @type {string} */ resetToken, /** @type {string} */ password, /** @type {string | undefined} */ code = undefined) => call('/auth/reset', { method: 'POST', json: { token: resetToken, password, code }, quiet: true });
+export const resetPassword = (/** @type {string} */ resetToken, /** @type {string} */ password, /** @type {string | undefined} */ code = undefined) =>
+  call('/auth/reset', { method: 'POST', json: { token: resetToken, password, code }, quiet: true });
 /** Fetches a one-hour token for use on other nodes if the page's node fails. */
 export const pass = () => call('/auth/pass', { method: 'POST', quiet: true });
 /** Ends this session, or all of the user's sessions if the mesh does not track them separately yet. */
@@ -196,7 +55,8 @@ export const endOthers = () => call('/auth/sessions', { method: 'DELETE' });
 export const addToken = (/** @type {object} */ what) => call('/auth/tokens', { method: 'POST', json: what });
 /**
  * Creates an app password, which only this response reveals. files: the app may also change files. no_trash: its deletions are permanent.
- * @type {(app: {name: string, files: boolean, no_trash?: boolean, password?: string}) => Promise<{id: string, name: string, username: string, app_password: string, api_key: string}>}
+ * @type {(app: {name: string, files: boolean, no_trash?: boolean, password?: string}) => Promise<{id: string, name: string,
+ *   username: string, app_password: string, api_key: string}>}
  */
 export const addApp = (app) => call('/auth/apps', { method: 'POST', json: app });
 
@@ -230,10 +90,14 @@ export const changeUser = (/** @type {string} */ id, /** @type {object} */ to) =
 /** Deletes an account. Its files go to another user, or into the trash if `to` is ''. */
 export const removeUser = (/** @type {string} */ id, /** @type {string} */ to) => call(`/users/${enc(id)}?to=${enc(to)}`, { method: 'DELETE' });
 export const eraseUser = (/** @type {string} */ id) => call(`/users/${enc(id)}/erase`, { method: 'POST' });
-export const restoreUser = (/** @type {string} */ id, /** @type {string} */ username) => call(`/users/${enc(id)}/restore`, { method: 'POST', json: { username } });
+export const restoreUser = (/** @type {string} */ id, /** @type {string} */ username) =>
+  call(`/users/${enc(id)}/restore`, { method: 'POST', json: { username } });
 /** Creates a password reset link for a user. */
 export const resetUser = (/** @type {string} */ id) => call(`/users/${enc(id)}/reset`, { method: 'POST' });
-/** @type {(fields: {note?: string, role?: string, hours?: number, library?: boolean, people?: number}) => Promise<{url: string, expires_at: string, people?: number}>} */
+/**
+ * @type {(fields: {note?: string, role?: string, hours?: number, library?: boolean, people?: number}) => Promise<{url: string,
+ *   expires_at: string, people?: number}>}
+ */
 export const invite = (fields) => call('/invitations', { method: 'POST', json: fields });
 export const uninvite = (/** @type {string} */ id) => call(`/invitations/${enc(id)}`, { method: 'DELETE' });
 
@@ -276,16 +140,19 @@ export const editMany = (ids, tags) => call('/media', { method: 'PATCH', json: {
 export const deleteMedia = (/** @type {string} */ ref) => call(`/media/${enc(ref)}`, { method: 'DELETE' });
 
 /** Saves the playback position, or marks an item as watched or dismissed. Also works while the page unloads. */
-export const keepPlace = (/** @type {string} */ ref, /** @type {{seconds: number} | {seen: boolean} | {dismissed: boolean}} */ place) => call(`/media/${enc(ref)}/position`, { method: 'PUT', json: place, quiet: true, keepalive: true, repeats: true });
+export const keepPlace = (/** @type {string} */ ref, /** @type {{seconds: number} | {seen: boolean} | {dismissed: boolean}} */ place) =>
+  call(`/media/${enc(ref)}/position`, { method: 'PUT', json: place, quiet: true, keepalive: true, repeats: true });
 
 export const preferences = () => call('/preferences', { quiet: true });
 export const setPreferences = (/** @type {object} */ to) => call('/preferences', { method: 'PATCH', json: to, quiet: true });
 
 /** Sets the favourite, rating or watch-later state, and returns the user's updated data for the item. */
-export const setRating = (/** @type {string} */ kind, /** @type {string} */ id, /** @type {{favourite?: boolean, rating?: number, later?: boolean}} */ to) => call(`/${kind}/${enc(id)}/taste`, { method: 'PUT', json: to, repeats: true });
+export const setRating = (/** @type {string} */ kind, /** @type {string} */ id, /** @type {{favourite?: boolean, rating?: number, later?: boolean}} */ to) =>
+  call(`/${kind}/${enc(id)}/taste`, { method: 'PUT', json: to, repeats: true });
 
 /** Reports the seconds played of the play that started at `at`. Repeated reports count once. Also works while the page unloads. */
-export const addPlay = (/** @type {string} */ id, /** @type {{at: string, seconds: number}} */ play) => call(`/media/${enc(id)}/plays`, { method: 'POST', json: play, quiet: true, keepalive: true, repeats: true });
+export const addPlay = (/** @type {string} */ id, /** @type {{at: string, seconds: number}} */ play) =>
+  call(`/media/${enc(id)}/plays`, { method: 'POST', json: play, quiet: true, keepalive: true, repeats: true });
 
 /**
  * Fetches a preview (text or image) of an item. Returns null if it is unavailable.
@@ -366,7 +233,8 @@ export async function bytes(url, signal, came = () => {}) {
     if (!response.ok || !response.body) {
       const body = await readJSON(response);
       const wait = Math.min(longestWait, Number(response.headers.get('Retry-After'))) * 1000 || undefined;
-      throw Object.assign(new ApiError(response.status, isElsewhere(response.status) ? t('sync.elsewhere') : problemText(response.status, body), body), { wait });
+      throw Object.assign(new ApiError(response.status,
+        isElsewhere(response.status) ? t('sync.elsewhere') : problemText(response.status, body), body), { wait });
     }
     came(0);
     const parts = [];
@@ -390,8 +258,6 @@ export async function bytes(url, signal, came = () => {}) {
 /** The tus endpoint. Upload URLs are below it. */
 export const filesURL = () => `${apiOrigin}/files/`;
 
-/** The authorization headers. The browser sends the session cookie by itself. */
-export const credentials = () => /** @type {Record<string, string>} */ (bearer() ? { Authorization: `Bearer ${bearer()}` } : {});
 
 /**
  * Processes a response to a request that was not made by this module.
@@ -410,13 +276,17 @@ export const mayWait = { Prefer: 'respond-async' };
 /** @typedef {{name: string, media: string, waiting: string}} Uploaded the name and id of the new item, or the id of the waiting upload; '' if there is none */
 
 /** Reads the result of an upload from a response. @type {(header: (name: string) => string | null) => Uploaded} */
-export const uploadResult = (header) => ({ name: decodeURIComponent(header('Malla-Media-Name') ?? ''), media: header('Malla-Media-Id') ?? '', waiting: header('Malla-Waiting-Id') ?? '' });
+export const uploadResult = (header) => ({
+  name: decodeURIComponent(header('Malla-Media-Name') ?? ''), media: header('Malla-Media-Id') ?? '',
+  waiting: header('Malla-Waiting-Id') ?? '',
+});
 
 /** Fetches the status of an upload. */
 export const uploadOffset = (/** @type {string} */ url) => aboutUpload(url, 'HEAD', {});
 
 /** Asks for the result of an upload whose bytes have all arrived. */
-export const nameUpload = (/** @type {string} */ url, /** @type {number} */ size) => aboutUpload(url, 'PATCH', { 'Content-Type': 'application/offset+octet-stream', 'Upload-Offset': String(size) });
+export const nameUpload = (/** @type {string} */ url, /** @type {number} */ size) =>
+  aboutUpload(url, 'PATCH', { 'Content-Type': 'application/offset+octet-stream', 'Upload-Offset': String(size) });
 
 /** @type {(url: string, method: string, headers: Record<string, string>) => Promise<Uploaded & {sent: number}>} */
 async function aboutUpload(url, method, headers) {
@@ -464,7 +334,8 @@ export const deletePlaylist = (/** @type {string} */ id) => call(`/playlists/${e
 export async function importPlaylist(file) {
   const [beforeSongs] = (await file.text()).split(/<(?:tracklist|body|entry)\b/i);
   const tellsName = /^#PLAYLIST:|<title>/im.test(beforeSongs);
-  return call(`/playlists${tellsName ? '' : `?name=${enc(file.name.replace(/\.(?:m3u8?|pls|xspf|wpl|asx)$/i, ''))}`}`, { method: 'POST', file: new Blob([file], { type: 'audio/x-mpegurl' }) });
+  return call(`/playlists${tellsName ? '' : `?name=${enc(file.name.replace(/\.(?:m3u8?|pls|xspf|wpl|asx)$/i, ''))}`}`,
+    { method: 'POST', file: new Blob([file], { type: 'audio/x-mpegurl' }) });
 }
 
 // Sharing with other users
@@ -476,7 +347,8 @@ export async function importPlaylist(file) {
  * @param {string} [id]
  * @param {boolean} [anyVersion] for a video: go on to another version when its file is replaced
  */
-export const openTo = (user, kind, id = '', anyVersion = false) => call(`${kind ? `/${kind}/${enc(id)}` : ''}/grants`, { method: 'POST', json: { user, ...(anyVersion && { any_version: true }) } });
+export const openTo = (user, kind, id = '', anyVersion = false) =>
+  call(`${kind ? `/${kind}/${enc(id)}` : ''}/grants`, { method: 'POST', json: { user, ...(anyVersion && { any_version: true }) } });
 /** Stops sharing by deleting the grant. */
 export const closeGrant = (/** @type {string} */ id) => call(`/grants/${enc(id)}`, { method: 'DELETE' });
 
@@ -485,12 +357,14 @@ export const closeGrant = (/** @type {string} */ id) => call(`/grants/${enc(id)}
 export const formats = () => call('/formats');
 export const presets = async () => (await call('/presets')).presets;
 export const savePreset = (/** @type {object} */ preset) => call('/presets', { method: 'POST', json: preset, repeats: true });
-export const deletePreset = (/** @type {string} */ name, /** @type {boolean} */ everybody) => call(`/presets/${enc(name)}?everybody=${everybody}`, { method: 'DELETE' });
+export const deletePreset = (/** @type {string} */ name, /** @type {boolean} */ everybody) =>
+  call(`/presets/${enc(name)}?everybody=${everybody}`, { method: 'DELETE' });
 export const rules = async () => (await call('/rules', { quiet: true })).rules;
 export const rule = (/** @type {string} */ id) => call(`/rules/${enc(id)}`);
 export const previewRule = (/** @type {object} */ fields) => call('/rule-previews', { method: 'POST', json: fields, repeats: true });
 export const addRule = (/** @type {object} */ fields) => call('/rules', { method: 'POST', json: fields, repeats: true });
-export const changeRule = (/** @type {string} */ id, /** @type {object} */ change) => call(`/rules/${enc(id)}`, { method: 'PATCH', json: change, repeats: true });
+export const changeRule = (/** @type {string} */ id, /** @type {object} */ change) =>
+  call(`/rules/${enc(id)}`, { method: 'PATCH', json: change, repeats: true });
 export const retryRule = (/** @type {string} */ id) => call(`/rules/${enc(id)}/retry`, { method: 'POST', repeats: true });
 export const deleteRule = (/** @type {string} */ id) => call(`/rules/${enc(id)}`, { method: 'DELETE' });
 export const webhooks = async () => (await call('/webhooks', { quiet: true })).webhooks;
@@ -498,7 +372,8 @@ export const addWebhook = (/** @type {object} */ fields) => call('/webhooks', { 
 export const deleteWebhook = (/** @type {string} */ id) => call(`/webhooks/${enc(id)}`, { method: 'DELETE' });
 export const testWebhook = (/** @type {string} */ id) => call(`/webhooks/${enc(id)}/test`, { method: 'POST' });
 export const deliveries = async (/** @type {string} */ id) => (await call(`/webhooks/${enc(id)}/deliveries`, { quiet: true })).deliveries;
-export const repeatDelivery = (/** @type {string} */ id, /** @type {number} */ n) => call(`/webhooks/${enc(id)}/deliveries/${n}/repeat`, { method: 'POST', repeats: true });
+export const repeatDelivery = (/** @type {string} */ id, /** @type {number} */ n) =>
+  call(`/webhooks/${enc(id)}/deliveries/${n}/repeat`, { method: 'POST', repeats: true });
 /** Requests a conversion. fields is the request body. */
 export const convert = (/** @type {object} */ fields) => call('/convert', { method: 'POST', json: fields });
 /** One job with its tasks. */
@@ -542,7 +417,8 @@ export const changeNode = (/** @type {string} */ id, /** @type {object} */ to) =
 export const drainNode = (/** @type {string} */ id) => call(`/nodes/${enc(id)}/drain`, { method: 'POST' });
 export const undrainNode = (/** @type {string} */ id) => call(`/nodes/${enc(id)}/drain`, { method: 'DELETE' });
 /** Removes a node from the mesh permanently. force: even if files are lost. */
-export const forgetNode = (/** @type {string} */ id, /** @type {boolean} */ force) => call(`/nodes/${enc(id)}${force ? '?force=true' : ''}`, { method: 'DELETE' });
+export const forgetNode = (/** @type {string} */ id, /** @type {boolean} */ force) =>
+  call(`/nodes/${enc(id)}${force ? '?force=true' : ''}`, { method: 'DELETE' });
 export const usage = () => call('/usage');
 export const freeTrash = (/** @type {string} */ id) => call(`/users/${enc(id)}/trash`, { method: 'DELETE' });
 export const settings = (query = '') => call(`/settings${query}`);
@@ -558,12 +434,10 @@ export const joinCodes = async () => (await call('/cluster/join-codes', { quiet:
 export const createJoinCode = () => call('/cluster/join-codes', { method: 'POST', quiet: true, meanings: aboutJoining });
 export const revokeJoinCode = (/** @type {string} */ id) => call(`/cluster/join-codes/${enc(id)}`, { method: 'DELETE', meanings: aboutJoining });
 export const secret = () => call('/cluster/secret');
-export const replaceSecret = (/** @type {boolean} */ endSessions) => call('/cluster/secret/rotate', { method: 'POST', json: { sessions: endSessions ? 'end' : 'keep' } });
+export const replaceSecret = (/** @type {boolean} */ endSessions) =>
+  call('/cluster/secret/rotate', { method: 'POST', json: { sessions: endSessions ? 'end' : 'keep' } });
 /** The statistics of the last hours. */
 export const history = async () => (await call('/workers/history', { quiet: true })).moments;
 export const workerStats = () => call('/workers/stats', { quiet: true });
 /** The newest jobs of all users. Names are masked even if the caller is signed in. */
 export const publicJobs = async (limit = 20) => (await call(`/jobs?limit=${limit}`, { quiet: true, anonymous: true })).jobs ?? [];
-
-/** The newest state index seen. Later reads are at least this fresh; see live.js. */
-export const newestIndex = () => newest;

@@ -57,7 +57,8 @@ export const keepPass = (token) => { pass = token; };
  * @param {string[]} addresses
  */
 export function keepNodes(addresses) {
-  others = addresses.map(originOf).filter((origin) => origin && origin !== (home || location.origin) && (location.protocol === 'http:' || origin.startsWith('https:')));
+  others = addresses.map(originOf)
+    .filter((origin) => origin && origin !== (home || location.origin) && (location.protocol === 'http:' || origin.startsWith('https:')));
   return others.length > 0;
 }
 

@@ -74,7 +74,8 @@ const Save = ({ item }) => h('a', { class: 'button', href: savedFrom(item), down
 /** @param {{items: Item[]}} props */
 function Play({ items }) {
   const plays = items.some(({ id }) => id === now.value.id) && !now.value.paused;
-  return h('button', { class: 'button primary', type: 'button', id: 'link-play', 'data-action': 'play', onClick: () => (current.peek() ? toggle() : play(items, 0)) },
+  return h('button',
+    { class: 'button primary', type: 'button', id: 'link-play', 'data-action': 'play', onClick: () => (current.peek() ? toggle() : play(items, 0)) },
     icon(plays ? 'pause' : 'play'), h('span', null, t(plays ? 'audio.pause' : 'audio.play')));
 }
 
@@ -99,12 +100,21 @@ function Several(props) {
       h('div', { class: 'linked-text' },
         h('h1', null, h('bdi', null, props.title)),
         h(About, props),
-        h('div', { class: 'row' }, h(Play, props), h('a', { class: 'button', id: 'link-all', href: all, download: '' }, icon('download'), h('span', null, t('link.all')))))),
-    h('ol', { key: 'items', class: 'card linked-items' }, items.map((item, at) => h('li', { key: item.id, 'data-item': item.id, 'aria-current': item.id === now.value.id ? 'true' : undefined },
-      h('button', { class: 'icon-button', type: 'button', 'data-action': 'play', 'aria-label': `${t('audio.play')}: ${item.title}`, onClick: () => play(items, at) }, icon('play')),
-      h('span', { class: 'item-text' }, h('strong', { class: 'item-name' }, h('bdi', null, item.title)), item.artist && h('span', { class: 'item-sub muted small' }, h('bdi', null, item.artist))),
-      h('span', { class: 'muted small' }, item.duration ? clock(item.duration) : ''),
-      h('a', { class: 'icon-button', href: savedFrom(item), download: item.name, 'data-action': 'download', 'aria-label': `${t('action.download')}: ${item.title}` }, icon('download'))))),
+        h('div', { class: 'row' }, h(Play, props),
+          h('a', { class: 'button', id: 'link-all', href: all, download: '' }, icon('download'), h('span', null, t('link.all')))))),
+    h('ol', { key: 'items', class: 'card linked-items' },
+      items.map((item, at) => h('li', { key: item.id, 'data-item': item.id, 'aria-current': item.id === now.value.id ? 'true' : undefined },
+        h('button', {
+          class: 'icon-button', type: 'button', 'data-action': 'play', 'aria-label': `${t('audio.play')}: ${item.title}`,
+          onClick: () => play(items, at),
+        }, icon('play')),
+        h('span', { class: 'item-text' }, h('strong', { class: 'item-name' }, h('bdi', null, item.title)),
+          item.artist && h('span', { class: 'item-sub muted small' }, h('bdi', null, item.artist))),
+        h('span', { class: 'muted small' }, item.duration ? clock(item.duration) : ''),
+        h('a', {
+          class: 'icon-button', href: savedFrom(item), download: item.name, 'data-action': 'download',
+          'aria-label': `${t('action.download')}: ${item.title}`,
+        }, icon('download'))))),
   ];
 }
 
@@ -135,7 +145,8 @@ function Page(props) {
 }
 
 failed.on((/** @type {import('./player/queue.js').Entry} */ { item }, /** @type {string} */ why) => {
-  toast(why === 'format' ? t('link.unplayable', { name: item.name }) : t('play.failed', { name: item.name, detail: why }), 'bad', { label: t('action.download'), run: () => save(item) });
+  toast(why === 'format' ? t('link.unplayable', { name: item.name }) : t('play.failed', { name: item.name, detail: why }),
+    'bad', { label: t('action.download'), run: () => save(item) });
 });
 
 startFrame();

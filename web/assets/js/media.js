@@ -9,7 +9,10 @@ import { h } from './ui/dom.js';
 import { toast } from './ui/frame.js';
 import { t } from './i18n.js';
 
-/** @typedef {{type: string, codec: string, width?: number, height?: number, fps?: number, channels?: number, sample_rate?: number, bit_rate?: number, language?: string, title?: string}} Stream */
+/**
+ * @typedef {{type: string, codec: string, width?: number, height?: number, fps?: number, channels?: number, sample_rate?: number,
+ *   bit_rate?: number, language?: string, title?: string}} Stream
+ */
 
 /**
  * An item as the API returns it. Empty fields are omitted.
@@ -136,7 +139,9 @@ export function pageOf({ id, kind, film_id: film, series_id: series, season, alb
 export const searchFor = (q) => addressOf('library', { show: 'search', q });
 
 /** The address of the page of a song's artist, or of the search for a guest on another's album; '' if it names none. @param {Item} item */
-export const artistPageOf = ({ kind, artist, artist_id: id, url }) => (kind !== 'audio' || !artist || url ? '' : id ? addressOf('library', { artist: id }) : searchFor(artist));
+export const artistPageOf = ({ kind, artist, artist_id: id, url }) => (kind !== 'audio' || !artist || url
+  ? ''
+  : id ? addressOf('library', { artist: id }) : searchFor(artist));
 
 /** Props for Cover that prefer an item's landscape image to its poster. @param {Item} item */
 export const wide = (item) => ({ kind: item.kind, poster: item.landscape ?? item.poster });

@@ -72,4 +72,7 @@ function addressOfPage({ name, show, part }) {
 }
 
 /** @param {Page} page */
-export const linkTo = (page) => ({ href: addressOfPage(page), 'data-show': page.show, 'data-part': page.part, 'aria-current': here.value === page.name ? /** @type {const} */ ('page') : undefined });
+export const linkTo = (page) => ({
+  href: addressOfPage(page), 'data-show': page.show, 'data-part': page.part,
+  'aria-current': here.value === page.name ? /** @type {const} */ ('page') : undefined,
+});

@@ -46,4 +46,6 @@ export const textOf = (address) => (address ? once(texts, address, (answer) => a
  * offline this is a blob URL.
  * @param {string | undefined} address
  */
-export const pictureOf = (address) => (address && (api.remoteAPI || alone.value) ? once(pictures, address, async (answer) => URL.createObjectURL(await answer.blob())) : address ?? '');
+export const pictureOf = (address) => (address && (api.remoteAPI || alone.value)
+  ? once(pictures, address, async (answer) => URL.createObjectURL(await answer.blob()))
+  : address ?? '');

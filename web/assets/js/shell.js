@@ -24,7 +24,10 @@ import { SyncBanners } from './sync.js';
 import { ChooseFiles, Uploads } from './uploads/uploads.js';
 
 /** The i18n keys of the views' names. @type {Record<import('./router.js').View, string>} */
-const names = { library: 'library.title', conversions: 'jobs.title', dashboard: 'nav.machines', people: 'people.title', device: 'device.short', settings: 'settings.title' };
+const names = {
+  library: 'library.title', conversions: 'jobs.title', dashboard: 'nav.machines', people: 'people.title', device: 'device.short',
+  settings: 'settings.title',
+};
 
 /** @param {import('./router.js').View} name */
 const nameOf = (name) => t(names[name]);
@@ -49,6 +52,7 @@ render(h(People, null), byId('people'));
 render(h(Settings, null), byId('settings'));
 render(h(Device, null), byId('device'));
 effect(show);
-effect(() => { if (onlyPlays.value) actions.value = actions.peek().filter(({ label }) => label === 'action.download' || label === 'playback.title'); }); // the buttons over the video
+// The buttons over the video.
+effect(() => { if (onlyPlays.value) actions.value = actions.peek().filter(({ label }) => label === 'action.download' || label === 'playback.title'); });
 effect(() => { document.title = [playing.value || (view.value !== 'library' && nameOf(view.value)), 'malla'].filter(Boolean).join(' · '); });
 document.addEventListener('click', follow);

@@ -3,8 +3,10 @@
 
 import { computed, signal } from '../vendor/preact/signals.js';
 
+/** @typedef {{username: string, role: string, whose?: string, second_factor?: boolean, connected?: boolean, no_password?: boolean}} User */
+
 /** Who is signed in; null when nobody is. */
-export const user = signal(/** @type {{username: string, role: string, whose?: string, second_factor?: boolean, connected?: boolean, no_password?: boolean} | null} */ (null));
+export const user = signal(/** @type {User | null} */ (null));
 /** No node has been reachable since the page opened, so only downloads are available. */
 export const alone = signal(false);
 /** The setting offline is on, and the page's node cannot reach the others. It still plays what it has, and saves some changes for later. */

@@ -100,7 +100,8 @@ class Stream {
     let quiet = setTimeout(() => this.#connection.abort(), silence);
     try {
       const response = await fetch(`${url}${url.includes('?') ? '&' : '?'}${from}`, {
-        headers: token ? { Authorization: `Bearer ${token}` } : {}, credentials: isOurs ? 'same-origin' : 'omit', cache: 'no-store', signal: this.#connection.signal,
+        headers: token ? { Authorization: `Bearer ${token}` } : {}, credentials: isOurs ? 'same-origin' : 'omit',
+        cache: 'no-store', signal: this.#connection.signal,
       });
       if (!response.ok || !response.body) return true;
       const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();

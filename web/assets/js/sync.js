@@ -19,7 +19,10 @@ function UploadsBanner() {
   const all = [...ownWaiting.value.values()];
   if (all.length === 0) return null;
   const refused = all.filter(({ state }) => state === 'refused').length;
-  const sentences = [refused > 0 && tn('sync.uploads.refused', refused), all.length > refused && tn('sync.uploads', all.length - refused), tn('sync.keep', all.length)];
+  const sentences = [
+    refused > 0 && tn('sync.uploads.refused', refused), all.length > refused && tn('sync.uploads', all.length - refused),
+    tn('sync.keep', all.length),
+  ];
   return h('div', { class: `banner ${refused ? 'bad' : ''}`, id: 'sync-uploads', role: 'status' }, icon(refused ? 'alert' : 'upload'),
     h('span', { class: 'banner-text' }, h('span', null, sentences.filter(Boolean).join(' ')),
       view.value !== 'conversions' && h('a', { href: addressOf('conversions') }, t('waiting.show'))));

@@ -7,14 +7,21 @@
 /** @typedef {Event & {waitUntil: (done: Promise<unknown>) => void}} Lasting */
 /** @typedef {Lasting & {request: Request, resultingClientId: string, respondWith: (answer: Promise<Response>) => void}} Asked */
 
-const scope = /** @type {{skipWaiting: () => void, clients: {claim: () => Promise<void>, get: (id: string) => Promise<{postMessage: (text: string) => void} | undefined>}, addEventListener: (type: string, listen: (event: any) => void) => void}} */ (/** @type {unknown} */ (self));
+/**
+ * @typedef {{skipWaiting: () => void, clients: {claim: () => Promise<void>, get: (id: string) =>
+ *   Promise<{postMessage: (text: string) => void} | undefined>}, addEventListener: (type: string, listen: (event: any) => void)
+ *   => void}} Scope
+ */
+
+const scope = /** @type {Scope} */ (/** @type {unknown} */ (self));
 
 const store = 'malla.page';
 const start = '/app/library'; // all views are one page
 const patience = 4000; // ms; away from home, a phone's request to an unreachable node just hangs
 
 /** @param {URL} url */
-const isView = ({ pathname, search }) => (pathname === '/' || pathname.startsWith('/app/') || pathname === '/player.html' || pathname === '/admin.html') && !search.includes('modules');
+const isView = ({ pathname, search }) => (pathname === '/' || pathname.startsWith('/app/') || pathname === '/player.html' || pathname === '/admin.html') &&
+  !search.includes('modules');
 
 /**
  * Caches a page and the files that it references, and deletes those of other versions. Returns whether the page has changed.

@@ -25,7 +25,9 @@ export function ConversionParts() {
   return [
     h('h2', { key: 'title', class: 'page-title' }, t('jobs.title')),
     h(WaitingUploads, { key: 'waiting' }),
-    mayAutomate && h('nav', { key: 'parts', id: 'conversion-parts', class: 'chips', 'aria-label': t('automation.parts') }, Object.keys(parts).map((name) => h('a', {
+    mayAutomate && h('nav', {
+      key: 'parts', id: 'conversion-parts', class: 'chips', 'aria-label': t('automation.parts'),
+    }, Object.keys(parts).map((name) => h('a', {
       key: name, href: addressOf('conversions', name === 'jobs' ? {} : { part: name }), 'data-part': name, 'aria-current': name === chosen ? 'page' : undefined,
     }, t(name === 'jobs' ? 'automation.jobs' : `${name}.title`)))),
     mayAutomate && chosen === 'jobs' && h(Tray, { key: 'tray' }),

@@ -33,19 +33,29 @@ export function Conversions() {
   return h('section', { class: 'card' },
     h('div', { class: 'card-head jobs-head' },
       h('h2', { id: 'jobs-title' }, t('automation.jobs')),
-      h(Select, { id: 'jobs-filter', class: 'push jobs-filter', label: t('jobs.filter'), value: wanted.value, choices: ['', ...statuses], text: (status) => t(status ? 'jobs.status.' + status : 'jobs.all'), choose: (status) => ask('status', status) }),
+      h(Select, {
+        id: 'jobs-filter', class: 'push jobs-filter', label: t('jobs.filter'), value: wanted.value, choices: ['', ...statuses],
+        text: (status) => t(status ? 'jobs.status.' + status : 'jobs.all'), choose: (status) => ask('status', status),
+      }),
       h(Button, { id: 'jobs-refresh', icon: 'refresh', label: t('jobs.refresh'), run: () => Promise.all([jobs.load(), loadStats()]) })),
     h(Figures, null),
     failure && h('p', { class: 'notice bad library-error', role: 'alert' }, t('jobs.failedToLoad', { detail: failure })),
-    h(Rows, { id: 'jobs', class: 'jobs', 'aria-labelledby': 'jobs-title', ids, height: rowHeight, row: (id, place) => h(Row, { key: id, job: jobs.of(id), ...place }), more: () => jobs.more() }),
-    nothing && h(Empty, { icon: 'convert', title: t(wanted.value ? 'jobs.noMatch' : 'jobs.empty'), hint: t(wanted.value ? 'jobs.noMatchHint' : 'jobs.emptyHint') }));
+    h(Rows, {
+      id: 'jobs', class: 'jobs', 'aria-labelledby': 'jobs-title', ids, height: rowHeight,
+      row: (id, place) => h(Row, { key: id, job: jobs.of(id), ...place }), more: () => jobs.more(),
+    }),
+    nothing && h(Empty,
+      { icon: 'convert', title: t(wanted.value ? 'jobs.noMatch' : 'jobs.empty'), hint: t(wanted.value ? 'jobs.noMatchHint' : 'jobs.emptyHint') }));
 }
 
 function Figures() {
   const now = stats.value;
   const cancelled = now?.canceled ?? 0;
   const { pending: queue, processing, completed } = now?.stats ?? {};
-  const figures = { queue, processing, completed, failed: now ? now.stats.failed - cancelled : undefined, ...(cancelled && { cancelled }), total: now?.total_jobs };
+  const figures = {
+    queue, processing, completed, failed: now ? now.stats.failed - cancelled : undefined, ...(cancelled && { cancelled }),
+    total: now?.total_jobs,
+  };
   return h('dl', { class: 'queue-stats', id: 'queue-stats' }, Object.entries(figures).map(([name, n]) =>
     h('div', { key: name }, h('dt', null, t('stats.' + name)), h('dd', { class: 'number' }, n === undefined ? '–' : decimal(n)))));
 }
@@ -118,8 +128,15 @@ function Actions({ job }) {
     output && [['download', 'action.download'], ['share', 'action.share'], ['play', 'jobs.play']].map(([action, text]) => h(Button, {
       key: action, icon: action, action, class: 'compact', run: () => outputAction.emit(action, job),
     }, t(text))),
-    job.status === 'failed' && !job.rule_id && h(Button, { key: 'retry', icon: 'refresh', action: 'retry', class: 'compact', run: () => retry(job) }, t('jobs.again')),
+    job.status === 'failed' &&
+      !job.rule_id && h(Button, { key: 'retry', icon: 'refresh', action: 'retry', class: 'compact', run: () => retry(job) }, t('jobs.again')),
     !over && h(Button, { key: 'cancel', icon: 'close', action: 'cancel', class: 'compact', run: () => cancel(job) }, t('jobs.cancel')),
-    h(Button, { key: 'details', icon: 'info', action: 'details', class: 'compact', label: t('jobs.detailsName', { name: job.input_file }), run: () => openJob(job) }, t('jobs.details')),
-    !over && job.priority && h(Select, { key: 'priority', class: 'job-priority', label: t('priority.label'), value: job.priority, choices: offered(job.priority), text: (name) => t('priority.' + name), choose: (name) => setPriority(job, name) }));
+    h(Button, {
+      key: 'details', icon: 'info', action: 'details', class: 'compact', label: t('jobs.detailsName', { name: job.input_file }),
+      run: () => openJob(job),
+    }, t('jobs.details')),
+    !over && job.priority && h(Select, {
+      key: 'priority', class: 'job-priority', label: t('priority.label'), value: job.priority, choices: offered(job.priority),
+      text: (name) => t('priority.' + name), choose: (name) => setPriority(job, name),
+    }));
 }

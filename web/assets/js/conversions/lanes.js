@@ -44,5 +44,6 @@ export function Spread({ job }) {
   if (!segments.length || job.status === 'failed' || job.status === 'pending') return null;
   const lanes = Map.groupBy(segments, ({ state, node = '' }) => (state === 'assigned' || state === 'finished' ? node : ''));
   return h('ul', { class: 'spread small', 'aria-label': t('spread.title') },
-    [...lanes].sort(([a], [b]) => Number(!a) - Number(!b) || a.localeCompare(b)).map(([name, some]) => h(Lane, { key: name, name, segments: some, all: segments.length })));
+    [...lanes].sort(([a], [b]) => Number(!a) - Number(!b) || a.localeCompare(b))
+      .map(([name, some]) => h(Lane, { key: name, name, segments: some, all: segments.length })));
 }

@@ -11,7 +11,8 @@ import { openSheet } from '../ui/dialog.js';
 
 /** The name of a conversion, which opens its log. @param {{job: import('./jobs.js').Job}} props */
 export const LogButton = ({ job }) => h('button', {
-  class: 'link-button', type: 'button', 'data-action': 'log', 'aria-label': t('jobs.logName', { name: job.input_file }), title: t('job.log'), onClick: () => open(job),
+  class: 'link-button', type: 'button', 'data-action': 'log',
+  'aria-label': t('jobs.logName', { name: job.input_file }), title: t('job.log'), onClick: () => open(job),
 }, h('bdi', null, job.input_file));
 
 /** @param {import('./jobs.js').Job} job */

@@ -27,7 +27,8 @@ export async function loadPresets() {
 const isAdmin = () => user.value?.role === 'admin';
 
 /** The format and the options of a preset, in words. @param {{format: string, options: Record<string, unknown>}} preset */
-export const presetFacts = ({ format, options }) => [format.toUpperCase(), ...Object.entries(options).map(([name, value]) => `${optionText(name)}: ${valueText(name, value)}`)].join(' · ');
+export const presetFacts = ({ format, options }) =>
+  [format.toUpperCase(), ...Object.entries(options).map(([name, value]) => `${optionText(name)}: ${valueText(name, value)}`)].join(' · ');
 
 /**
  * Asks for a name, and saves the settings of the Convert dialog under it.
@@ -44,7 +45,8 @@ export const openSavePreset = ({ output_format: format, options, purpose }, done
   },
   children: [
     h(Field, { key: 'name', name: 'name', label: t('presets.name'), hint: t('presets.name.hint'), required: true, maxLength: 40 }),
-    isAdmin() && h('div', { key: 'everybody' }, h('label', { class: 'choice' }, h('input', { type: 'checkbox', name: 'everybody' }), h('span', null, t('presets.everybody')))),
+    isAdmin() && h('div', { key: 'everybody' },
+      h('label', { class: 'choice' }, h('input', { type: 'checkbox', name: 'everybody' }), h('span', null, t('presets.everybody')))),
   ],
 });
 

@@ -80,20 +80,29 @@ function RuleForm({ folder, playlists }) {
   }, [edits.value, files.value]);
   const kinds = ['folder', ...(playlists.length ? ['playlist'] : []), 'next_episodes'];
   return h('div', { id: 'rule-form', class: 'join-part', ref: box, onInput: () => { edits.value += 1; } },
-    h(Choice, { label: t('rules.files'), value: files.value, choices: kinds, text: (name) => t('rules.files.' + name), choose: (name) => { files.value = name; } }),
-    files.value === 'folder' && h(Field, { key: 'folder', name: 'folder', label: t('rules.files.folder'), value: folder, hint: t('rules.folder.hint'), required: true }),
+    h(Choice, {
+      label: t('rules.files'), value: files.value, choices: kinds, text: (name) => t('rules.files.' + name),
+      choose: (name) => { files.value = name; },
+    }),
+    files.value === 'folder' && h(Field,
+      { key: 'folder', name: 'folder', label: t('rules.files.folder'), value: folder, hint: t('rules.folder.hint'), required: true }),
     files.value === 'playlist' && h(SelectField, { name: 'playlist', label: t('rules.files.playlist'), choices: playlists.map(({ id, name }) => [id, name]) }),
-    files.value === 'next_episodes' && numberField('next_episodes', 'rules.files.next_episodes', { value: '3', min: 1, max: 50, hint: t('rules.episodes.hint') }),
+    files.value === 'next_episodes' &&
+      numberField('next_episodes', 'rules.files.next_episodes', { value: '3', min: 1, max: 50, hint: t('rules.episodes.hint') }),
     h(SelectField, { name: 'preset', label: t('rules.preset'), choices: presets.value.map((one) => [one.name, purposeText(one)]) }),
     h('details', { class: 'convert-options' },
       h('summary', null, t('rules.conditions')),
       h('div', { class: 'convert-more' }, h('div', { class: 'fields' },
-        h(Field, { name: 'codecs', label: t('rules.codecs'), placeholder: 'h264, mpeg4' }), h(Field, { name: 'not_codecs', label: t('rules.notCodecs'), placeholder: 'hevc, av1' }),
+        h(Field, { name: 'codecs', label: t('rules.codecs'), placeholder: 'h264, mpeg4' }),
+        h(Field, { name: 'not_codecs', label: t('rules.notCodecs'), placeholder: 'hevc, av1' }),
         numberField('min_height', 'rules.minHeight'), numberField('max_height', 'rules.maxHeight'),
         numberField('min_bit_rate', 'rules.minBitRate', { step: 'any' }), numberField('min_age_days', 'rules.minAge'),
-        replaces ? numberField('min_ssim', 'rules.minSSIM', { value: '0.98', min: 0.9, max: 1, step: 'any' }) : numberField('max_bytes', 'rules.storageLimit', { step: 'any' })))),
+        replaces
+          ? numberField('min_ssim', 'rules.minSSIM', { value: '0.98', min: 0.9, max: 1, step: 'any' })
+          : numberField('max_bytes', 'rules.storageLimit', { step: 'any' })))),
     files.value === 'folder' && h('div', null, h('label', { class: 'choice' },
-      h('input', { type: 'checkbox', id: 'sheet-replace', name: 'replace', checked: replaces, onInput: () => { isReplacing.value = !replaces; } }), h('span', null, t('rules.replace')))),
+      h('input', { type: 'checkbox', id: 'sheet-replace', name: 'replace', checked: replaces, onInput: () => { isReplacing.value = !replaces; } }),
+      h('span', null, t('rules.replace')))),
     replaces && h('p', { class: 'small muted' }, t('rules.replace.hint')),
     h('p', { id: 'rule-preview', class: `notice ${preview.value.look}`, role: 'status' }, preview.value.text || '…'));
 }

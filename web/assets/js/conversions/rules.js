@@ -64,7 +64,8 @@ const factsOf = (rule) => [
 
 /** @param {Rule} rule */
 const conditionsOf = (rule) => /** @type {[string, unknown][]} */ ([
-  ['rules.codecs', rule.codecs?.join(', ')], ['rules.notCodecs', rule.not_codecs?.join(', ')], ['rules.minHeight', rule.min_height], ['rules.maxHeight', rule.max_height],
+  ['rules.codecs', rule.codecs?.join(', ')], ['rules.notCodecs', rule.not_codecs?.join(', ')],
+  ['rules.minHeight', rule.min_height], ['rules.maxHeight', rule.max_height],
   ['rules.minBitRate', (rule.min_bit_rate ?? 0) / 1e6], ['rules.minAge', rule.min_age_days], ['rules.minSSIM', rule.min_ssim],
 ]).filter(([, value]) => value).map(([label, value]) => `${t(label)}: ${value}`);
 
@@ -82,7 +83,10 @@ async function openDetails(id, changed) {
       h('p', { class: 'small muted' }, [presetFacts(rule), ...conditionsOf(rule)].join(' · ')),
       h('p', null, factsOf(rule)),
       rule.remaining && h('p', { class: 'notice' }, previewText(rule.remaining)),
-      !rule.replace && h(Field, { name: 'max_bytes', label: t('rules.storageLimit'), type: 'number', min: 0, step: 'any', value: rule.max_bytes ? String(rule.max_bytes / gigabyte) : '' }),
+      !rule.replace && h(Field, {
+        name: 'max_bytes', label: t('rules.storageLimit'), type: 'number', min: 0, step: 'any',
+        value: rule.max_bytes ? String(rule.max_bytes / gigabyte) : '',
+      }),
       rule.problems && h('ul', { class: 'small refused', id: 'rule-problems' },
         rule.problems.map(({ media_id: key, path, reason }) => h('li', { key }, h('strong', null, h('bdi', null, path)), ` ${reason}`))),
       rule.problems && h(Button, { id: 'rule-retry', icon: 'refresh', run: retry }, t('rules.retry'))),
@@ -106,7 +110,8 @@ function Row({ rule, changed }) {
         h('span', { class: `badge ${rule.status === 'active' ? 'good' : 'warn'}` }, t('rules.status.' + rule.status))),
       h('p', { class: 'small muted' }, factsOf(rule))),
     h('div', { class: 'job-actions' },
-      h(Button, { class: 'compact', action, run: () => attempt(() => api.changeRule(rule.id, { paused: action === 'pause' }).then(changed)) }, t('rules.' + action)),
+      h(Button, { class: 'compact', action, run: () => attempt(() => api.changeRule(rule.id, { paused: action === 'pause' }).then(changed)) },
+        t('rules.' + action)),
       h(Button, { class: 'compact', action: 'details', run: () => attempt(() => openDetails(rule.id, changed)) }, t('rules.details')),
       h(Button, { icon: 'trash', action: 'delete', label: `${t('rules.delete')} ${name}`, run: remove })));
 }
@@ -116,7 +121,8 @@ export function Rules() {
   const list = usePolled(/** @type {() => Promise<Rule[]>} */ (api.rules));
   const rules = list.items.value;
   return h('section', { class: 'card automation' },
-    h('div', { class: 'card-head' }, h('h2', null, t('rules.title')), h(Button, { id: 'rule-add', icon: 'plus', class: 'push compact', run: () => openNewRule() }, t('rules.add'))),
+    h('div', { class: 'card-head' }, h('h2', null, t('rules.title')),
+      h(Button, { id: 'rule-add', icon: 'plus', class: 'push compact', run: () => openNewRule() }, t('rules.add'))),
     list.failure.value && h('p', { class: 'notice bad', role: 'alert' }, list.failure.value),
     h('ul', { class: 'node-list', id: 'rules' }, rules?.map((rule) => h(Row, { key: rule.id, rule, changed: () => list.load() }))),
     rules?.length === 0 && h(Empty, { icon: 'convert', title: t('rules.none'), hint: t('rules.noneHint') }));

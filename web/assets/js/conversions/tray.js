@@ -84,7 +84,10 @@ function File({ slot }) {
   const status = failure || (output ? t('tray.then', { format: output.output_format.toUpperCase() }) : !upload.media && t('tray.uploading'));
   return h('li', { 'data-name': upload.name }, icon(kind === 'audio' ? 'music' : 'film'),
     h('span', { class: 'item-text' }, h('bdi', { class: 'item-name' }, name), status && h('span', { class: `small ${failure ? 'bad' : 'muted'}` }, status)),
-    h(Button, { icon: 'close', action: 'remove', label: t('tray.remove', { name }), run: () => { slots.value = slots.peek().filter((other) => other !== slot); } }));
+    h(Button, {
+      icon: 'close', action: 'remove', label: t('tray.remove', { name }),
+      run: () => { slots.value = slots.peek().filter((other) => other !== slot); },
+    }));
 }
 
 /** The presets and formats that suit some files. @param {{waiting: Slot[]}} props */
@@ -94,12 +97,16 @@ function Targets({ waiting }) {
   /** @type {<T extends {kind: string}>(all: T[]) => T[]} */
   const suited = (all) => (hasVideo ? ['video', 'audio'] : ['audio']).flatMap((kind) => all.filter((one) => one.kind === kind));
   /** @type {(data: object, title: string, text: string, output: Output) => import('../ui/components.js').Children} */
-  const target = (data, title, text, output) => h('button', { ...data, key: text, class: 'button compact', type: 'button', title, onClick: () => choose(output) }, text);
+  const target = (data, title, text, output) =>
+    h('button', { ...data, key: text, class: 'button compact', type: 'button', title, onClick: () => choose(output) }, text);
   return h('div', { class: 'tray-targets', role: 'group', 'aria-labelledby': 'tray-title' },
     h('h3', { id: 'tray-title' }, tn('tray.choose', waiting.length)),
-    h('div', null, suited(known.value.formats).map((one) => target({ 'data-format': one.name }, formatText(one), one.name.toUpperCase(), { output_format: one.name }))),
-    h('div', null, suited(presets.value).map((one) => target({ 'data-preset': one.name }, presetFacts(one), purposeText(one), { output_format: one.format, purpose: one.name })),
-      waiting.every(({ upload }) => upload.media) && h(Button, { id: 'tray-more', class: 'compact quiet', run: () => openConvert(waiting.map(itemOf)) }, `${t('convert.options')}…`),
+    h('div', null,
+      suited(known.value.formats).map((one) => target({ 'data-format': one.name }, formatText(one), one.name.toUpperCase(), { output_format: one.name }))),
+    h('div', null, suited(presets.value)
+      .map((one) => target({ 'data-preset': one.name }, presetFacts(one), purposeText(one), { output_format: one.format, purpose: one.name })),
+      waiting.every(({ upload }) => upload.media) && h(Button,
+        { id: 'tray-more', class: 'compact quiet', run: () => openConvert(waiting.map(itemOf)) }, `${t('convert.options')}…`),
       h(Button, { id: 'tray-clear', class: 'compact quiet', run: () => { slots.value = slots.peek().filter(({ output }) => output); } }, t('tray.clear'))));
 }
 

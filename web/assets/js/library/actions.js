@@ -125,7 +125,8 @@ const longest = 4000; // URL length that every proxy accepts
 function saveArchive(question) {
   const address = `/archive?${new URLSearchParams(question)}`;
   if (address.length < longest) return saveFrom(address);
-  const form = Object.assign(document.createElement('form'), { method: 'post', action: '/archive', target: '_blank', hidden: true }); // without _blank, the page would warn about leaving its uploads
+  // Without _blank, the page would warn about leaving its uploads.
+  const form = Object.assign(document.createElement('form'), { method: 'post', action: '/archive', target: '_blank', hidden: true });
   for (const [name, value] of question) form.append(Object.assign(document.createElement('input'), { name, value }));
   document.body.append(form);
   form.submit();
@@ -155,7 +156,8 @@ export function edit(items, series) {
   const one = items.length === 1;
   const all = items.every(({ kind }) => kind === 'video') ? ofVideos : fields;
   const shown = one ? all : all.filter((name) => !['title', 'track', 'episode'].includes(name));
-  const before = Object.fromEntries(shown.map((name) => [name, items.every((item) => textOf(item, name) === textOf(first, name)) ? textOf(first, name) : null]));
+  const before = Object.fromEntries(shown.map((name) =>
+    [name, items.every((item) => textOf(item, name) === textOf(first, name)) ? textOf(first, name) : null]));
   const shelf = all === ofVideos && items.every((item) => item.shelf === first.shelf) ? first.shelf : '';
   openSheet({
     title: t('edit.title'),
@@ -163,11 +165,14 @@ export function edit(items, series) {
     confirm: t('edit.confirm'),
     async run(typed) {
       const name = String(typed.get('name') ?? first.name).trim();
-      const tags = Object.fromEntries(shown.map((field) => [field, String(typed.get(field)).trim()]).filter(([field, value]) => value !== (before[field] ?? '')).map(([field, value]) => [tagOf[field] ?? field, editOf(field, value)]));
+      const tags = Object.fromEntries(shown.map((field) => [field, String(typed.get(field)).trim()]).filter(([field, value]) => value !== (before[field] ?? ''))
+        .map(([field, value]) => [tagOf[field] ?? field, editOf(field, value)]));
       const kind = String(typed.get('shelf') ?? '');
       if (kind !== (shelf ?? '')) tags.video_kind = kind === 'episode' ? '' : kind; // implied by its series
       if (one && name === first.name && Object.keys(tags).length === 0) return;
-      const back = (/** @type {Item} */ item) => ({ ...(one && { name: first.name }), tags: Object.fromEntries(shown.map((field) => [tagOf[field] ?? field, editOf(field, textOf(item, field))]).filter(([field]) => String(field) in tags).concat('video_kind' in tags ? [['video_kind', item.shelf === 'episode' ? '' : item.shelf ?? '']] : [])) });
+      const back = (/** @type {Item} */ item) => ({ ...(one && { name: first.name }), tags: Object.fromEntries(shown.map((field) => [
+        tagOf[field] ?? field, editOf(field, textOf(item, field)),
+      ]).filter(([field]) => String(field) in tags).concat('video_kind' in tags ? [['video_kind', item.shelf === 'episode' ? '' : item.shelf ?? '']] : [])) });
       const rateSeries = (/** @type {string} */ rating) => series && 'age_rating' in tags && api.rateSeries(series, rating);
       const rated = series && 'age_rating' in tags && (await api.list('series', { series })).series[0]?.age_rating;
       const undo = async () => {
@@ -189,7 +194,8 @@ export function edit(items, series) {
         inputMode: ['year', 'track', 'disc', 'season', 'episode'].includes(name) ? 'numeric' : undefined,
       }))),
       all === ofVideos && h('div', { key: 'shelf', class: 'field' }, h('label', { for: 'sheet-shelf' }, t('tag.shelf')),
-        h('select', { class: 'select', id: 'sheet-shelf', name: 'shelf' }, [...(shelf ? [] : ['']), 'film', 'episode', 'own', 'extra'].map((value) => h('option', { key: value, value, selected: value === shelf }, value && t('shelf.' + value))))),
+        h('select', { class: 'select', id: 'sheet-shelf', name: 'shelf' }, [...(shelf ? [] : ['']), 'film', 'episode', 'own',
+          'extra'].map((value) => h('option', { key: value, value, selected: value === shelf }, value && t('shelf.' + value))))),
     ],
   });
 }
@@ -226,7 +232,8 @@ async function change(items, to) {
  */
 export async function collect(items) {
   /** @type {import('./lists.js').Playlist[]} */
-  const lists = await api.list('playlists', {}).then((answer) => answer.playlists.filter((/** @type {import('./lists.js').Playlist} */ { owner, rules }) => !owner && !rules), () => []);
+  const lists = await api.list('playlists', {})
+    .then((answer) => answer.playlists.filter((/** @type {import('./lists.js').Playlist} */ { owner, rules }) => !owner && !rules), () => []);
   const ids = items.map((item) => item.id);
   openSheet({
     title: t('playlists.add'),
@@ -259,18 +266,28 @@ export function offersFor(item) {
     { action: 'collect', icon: 'plus', text: t('playlists.add'), run: () => collect([item]) },
     { action: 'select', icon: 'check', text: t('selection.start'), run: () => mark([item], true) },
     { action: 'like', icon: 'heart', text: t(item.favourite_at ? 'favourite.remove' : 'favourite.add'), run: () => toggleFavourite('media', item) },
-    item.kind === 'video' && { action: 'later', icon: 'clock', text: t(item.later_at ? 'later.remove' : 'show.later'), run: () => attempt(() => keepForLater(item, !item.later_at), t(item.later_at ? 'later.removed' : 'later.added')) },
+    item.kind === 'video' && {
+      action: 'later', icon: 'clock', text: t(item.later_at ? 'later.remove' : 'show.later'),
+      run: () => attempt(() => keepForLater(item, !item.later_at), t(item.later_at ? 'later.removed' : 'later.added')),
+    },
     item.album_id && { action: 'album', icon: 'album', text: t('action.album'), run: () => go(pageOf(item)) },
     artistPageOf(item) && { action: 'artist', icon: 'user', text: t('action.artist'), run: () => go(artistPageOf(item)) },
     item.series_id && { action: 'series', icon: 'series', text: t('home.episodes'), run: () => go(pageOf(item)) },
-    item.kind === 'video' && { action: 'seen', icon: 'eye', text: t(item.seen ? 'action.unseen' : 'action.seen'), run: () => markSeen(item, !item.seen).catch(tell) },
-    mine && item.guest && { action: 'takeIn', icon: 'check', text: t('action.takeIn'), run: () => attempt(() => api.editMedia(item.id, { guest: false }), t('action.takenIn')) },
+    item.kind === 'video' &&
+      { action: 'seen', icon: 'eye', text: t(item.seen ? 'action.unseen' : 'action.seen'), run: () => markSeen(item, !item.seen).catch(tell) },
+    mine && item.guest && {
+      action: 'takeIn', icon: 'check', text: t('action.takeIn'),
+      run: () => attempt(() => api.editMedia(item.id, { guest: false }), t('action.takenIn')),
+    },
     mine && { action: 'edit', icon: 'edit', text: t('action.edit'), run: () => edit([item]) },
     { action: 'rate', icon: 'star', text: t('rate.action'), run: () => rate(item) },
     mine && item.kind === 'video' && { action: 'picture', icon: 'film', text: t('action.picture'), run: () => choosePoster(item).catch(tell) },
     !onlyPlays.peek() && { action: 'convert', icon: 'convert', text: t('action.convert'), run: () => openConvert([item]) },
     mine && { action: 'share', icon: 'share', text: t('action.share'), run: () => openShare(item) },
-    mine && { action: 'open', icon: 'people', text: t('grants.action'), run: () => openToOthers(item.name, [{ kind: 'media', id: item.id, video: item.kind === 'video' }]) },
+    mine && {
+      action: 'open', icon: 'people', text: t('grants.action'),
+      run: () => openToOthers(item.name, [{ kind: 'media', id: item.id, video: item.kind === 'video' }]),
+    },
     { action: 'download', icon: 'download', text: t('action.download'), run: () => save([item]) },
     item.kind === 'audio' && { action: 'words', icon: 'lyrics', text: t('words.title'), run: () => openWords(item) },
     { action: 'details', icon: 'info', text: t('details.title'), run: () => openDetails(item, versionActions) },
@@ -311,7 +328,8 @@ export async function convertAll(items) {
  */
 export const dismissal = (item) => ({
   action: 'dismiss', icon: 'close', text: t('begun.remove'),
-  run: () => dismiss(item, true).then(() => toast(t('begun.removed', { name: titleOf(item) }), 'good', { label: t('delete.undo'), run: () => dismiss(item, false).catch(tell) }), tell),
+  run: () => dismiss(item, true).then(() =>
+    toast(t('begun.removed', { name: titleOf(item) }), 'good', { label: t('delete.undo'), run: () => dismiss(item, false).catch(tell) }), tell),
 });
 
 /** @param {Error} error */

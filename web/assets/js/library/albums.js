@@ -32,13 +32,15 @@ import { Wall } from '../ui/grid.js';
  */
 
 /** @param {{album?: Signal<Album>}} props */
-export const AlbumCard = ({ album }) => album && h(CollectionCard, { kind: 'album', record: album.value, name: album.value.title, sub: [album.value.artist, album.value.year].filter(Boolean).join(' · ') });
+export const AlbumCard = ({ album }) => album && h(CollectionCard,
+  { kind: 'album', record: album.value, name: album.value.title, sub: [album.value.artist, album.value.year].filter(Boolean).join(' · ') });
 
 /** @type {(albums: number, songs: number) => string} */
 const counted = (albums, songs) => [albums > 0 && tn('albums.count', albums), tn('songs.count', songs)].filter(Boolean).join(' · ');
 
 /** @param {{artist?: Signal<Artist>}} props */
-const ArtistCard = ({ artist }) => artist && h(CollectionCard, { kind: 'artist', record: artist.value, name: artist.value.name, sub: counted(artist.value.albums, artist.value.songs) });
+const ArtistCard = ({ artist }) =>
+  artist && h(CollectionCard, { kind: 'artist', record: artist.value, name: artist.value.name, sub: counted(artist.value.albums, artist.value.songs) });
 
 const albumSorts = ['artist', 'name', '-created', '-plays', '-played'];
 
@@ -47,12 +49,17 @@ export function Albums({ books = false }) {
   const name = books ? 'books' : 'albums';
   const sort = sortOf(name, albumSorts);
   const list = useLatest(useAlbums({ ...filters(), audiobook: String(books), sort, letter: letterOf(sort) }));
-  const nothing = books ? { icon: 'book', title: t('books.none'), hint: t('books.noneHint') } : { icon: 'album', title: t('albums.none'), hint: t('albums.noneHint') };
+  const nothing = books
+    ? { icon: 'book', title: t('books.none'), hint: t('books.noneHint') }
+    : { icon: 'album', title: t('albums.none'), hint: t('albums.noneHint') };
   const none = h(Nothing, { key: 'nothing', list, shape: 'cards', ...nothing, ...noFavourites() });
   return [
     h(Tools, { key: 'tools', view: name, sorts: albumSorts, more: !books && h(Genres, { kind: 'audio' }) }),
     h(Letters, { key: 'letters', list, sort, sorts: albumSorts }),
-    h(Wall, { ...keys, key: 'wall', id: 'library', class: 'items', 'aria-label': t('show.' + name), ids: list.ids.value, more: () => list.more(), card: (key) => h(AlbumCard, { key, album: list.of(key) }) }),
+    h(Wall, {
+      ...keys, key: 'wall', id: 'library', class: 'items', 'aria-label': t('show.' + name), ids: list.ids.value, more: () => list.more(),
+      card: (key) => h(AlbumCard, { key, album: list.of(key) }),
+    }),
     books ? h(LooseBooks, { key: 'loose', none }) : none,
   ];
 }
@@ -62,7 +69,10 @@ function LooseBooks({ none }) {
   const list = useMedia({ ...filters(), audiobook: 'true', album: 'none', versions: 'false', sort: 'title' });
   const items = () => list.records();
   if (!list.ids.value.length) return none;
-  return h(Wall, { ...keys, id: 'loose-books', class: 'items', 'aria-label': t('show.books'), ids: list.ids.value, card: (key, at) => h(Card, { key, record: list.of(key), items: () => [items()[at]], at: 0 }) });
+  return h(Wall, {
+    ...keys, id: 'loose-books', class: 'items', 'aria-label': t('show.books'), ids: list.ids.value,
+    card: (key, at) => h(Card, { key, record: list.of(key), items: () => [items()[at]], at: 0 }),
+  });
 }
 
 /** All artists. */
@@ -117,7 +127,9 @@ export function AlbumPage({ id }) {
     kind: 'album', name, poster, owner: first.owner, items: songs, heart: album && h(Heart, { kind: 'albums', record: album, name }),
     ...(first.audiobook && { from: nextPartOf, start: t(songs.some(({ seen, position }) => seen || position) ? 'home.continue' : 'audio.play') }),
     by: album && artist ? h('a', { href: addressOf('library', { artist: album.artist_id }) }, h('bdi', null, artist)) : h('bdi', null, artist),
-    sub: [album?.year ?? first.year, first.audiobook ? tn('books.parts', songs.length) : tn('songs.count', songs.length), minutes(seconds)].filter(Boolean).join(' · '),
+    sub: [
+      album?.year ?? first.year, first.audiobook ? tn('books.parts', songs.length) : tn('songs.count', songs.length), minutes(seconds),
+    ].filter(Boolean).join(' · '),
     more: [
       ...offers(all, mine),
       { action: 'download', icon: 'download', text: t('action.download'), run: () => saveCollection('album', id, all) },
@@ -128,10 +140,16 @@ export function AlbumPage({ id }) {
   });
   const below = [
     h(About, { key: 'about', song: first.id, of: 'album' }),
-    others.length > 1 && h(ShelfRow, { key: 'others', id: 'albums', title: t('albums.moreBy', { name: artist }), cards: others.filter((one) => one !== album).map((one) => ({ album: one })), sub: (card) => card.album?.year }),
+    others.length > 1 && h(ShelfRow, {
+      key: 'others', id: 'albums', title: t('albums.moreBy', { name: artist }),
+      cards: others.filter((one) => one !== album).map((one) => ({ album: one })), sub: (card) => card.album?.year,
+    }),
   ];
   return h(CollectionPage, { poster, heading, below },
-    h(Items, { list, look: 'list', counted: false, differs: (item) => ({ lead: trackOf(item), by: tag(item, 'artist') === artist ? '' : nameLink(tag(item, 'artist'), artistPageOf(item)) }) }));
+    h(Items, {
+      list, look: 'list', counted: false,
+      differs: (item) => ({ lead: trackOf(item), by: tag(item, 'artist') === artist ? '' : nameLink(tag(item, 'artist'), artistPageOf(item)) }),
+    }));
 }
 
 const mostPlayed = 5; // songs
@@ -141,7 +159,9 @@ export function ArtistPage({ id }) {
   const list = useMedia({ artist: id });
   const albums = useAlbums({ artist: id });
   const first = list.of(list.ids.value[0])?.value;
-  if (!first || !(albums.ready.value || albums.failure.value)) return h(Nothing, { list: first ? albums : list, shape: 'hero', icon: 'user', title: t('state.gone'), hint: t('state.goneHint') });
+  if (!first || !(albums.ready.value || albums.failure.value)) {
+    return h(Nothing, { list: first ? albums : list, shape: 'hero', icon: 'user', title: t('state.gone'), hint: t('state.goneHint') });
+  }
   return h(OneArtist, { id, list, first, albums: allOf(albums) });
 }
 
@@ -154,14 +174,19 @@ function OneArtist({ id, list, first, albums }) {
   const all = () => list.all();
   const top = list.records().filter(({ plays }) => plays).sort((a, b) => (b.plays ?? 0) - (a.plays ?? 0)).slice(0, mostPlayed);
   const heading = h(Heading, {
-    kind: 'artist', name, poster, owner: first.owner, items: list.records(), heart: artist && h(Heart, { kind: 'artists', record: artist, name }), more: offers(all, !first.owner && !onlyPlays.value),
+    kind: 'artist', name, poster, owner: first.owner, items: list.records(),
+    heart: artist && h(Heart, { kind: 'artists', record: artist, name }), more: offers(all, !first.owner && !onlyPlays.value),
     sub: counted(albums.length, list.ids.value.length),
   });
   const differs = (/** @type {Item} */ item) => ({ by: nameLink(tag(item, 'album'), pageOf(item)) });
   return h(CollectionPage, { poster, heading },
     top.length > 0 && list.ids.value.length > mostPlayed && h('section', { key: 'top' }, h('h2', { id: 'top-title' }, t('artist.top')),
-      h('ul', { ...keys, id: 'top', class: 'items', 'aria-labelledby': 'top-title' }, top.map((item, at) => h(Row, { key: item.id, record: list.of(item.id), items: () => top, at, differs })))),
-    albums.length > 0 && h(ShelfRow, { key: 'albums', id: 'albums', title: t('show.albums'), cards: albums.toSorted((a, b) => (b.year ?? 0) - (a.year ?? 0)).map((album) => ({ album })), sub: ({ album }) => album?.year }),
+      h('ul', { ...keys, id: 'top', class: 'items', 'aria-labelledby': 'top-title' },
+        top.map((item, at) => h(Row, { key: item.id, record: list.of(item.id), items: () => top, at, differs })))),
+    albums.length > 0 && h(ShelfRow, {
+      key: 'albums', id: 'albums', title: t('show.albums'),
+      cards: albums.toSorted((a, b) => (b.year ?? 0) - (a.year ?? 0)).map((album) => ({ album })), sub: ({ album }) => album?.year,
+    }),
     h(About, { key: 'about', song: first.id, of: 'artist' }),
     h('section', { key: 'songs' }, h('h2', null, t('show.songs')), h(Items, { list, look: 'list', counted: false, differs })));
 }

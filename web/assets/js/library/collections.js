@@ -53,7 +53,10 @@ function isUnderWay(kind, items) {
 export function CardPlay({ id, name, play }) {
   const isOn = useComputed(() => queuedAlbum.value === id && !paused.value).value;
   const label = t(isOn ? 'action.pauseName' : 'action.playName', { name });
-  return h('button', { class: 'card-play', type: 'button', tabIndex: -1, 'data-action': 'play', 'aria-label': label, title: label, onClick: isOn ? toggle : play }, icon(isOn ? 'pause' : 'play'));
+  return h('button', {
+    class: 'card-play', type: 'button', tabIndex: -1, 'data-action': 'play', 'aria-label': label, title: label,
+    onClick: isOn ? toggle : play,
+  }, icon(isOn ? 'pause' : 'play'));
 }
 
 /** The contextmenu handler for the card of a collection. @type {(kind: Kind, id: string, from?: string) => (event: MouseEvent) => void} */
@@ -93,10 +96,12 @@ export async function playAll(kind, id, from) {
  */
 export function CollectionCard({ kind, record, name, sub, from }) {
   const { id, poster, posters, owner } = record;
-  return h('div', { class: 'card-item collection', role: 'listitem', 'data-collection': name, 'data-kind': kind, onContextMenu: collectionMenu(kind, id, from) },
+  return h('div',
+    { class: 'card-item collection', role: 'listitem', 'data-collection': name, 'data-kind': kind, onContextMenu: collectionMenu(kind, id, from) },
     h('a', { href: addressOf('library', { show: record.audiobook ? 'books' : '', [kind]: id }), tabIndex: -1 },
       h(Picture, { kind: record.audiobook ? 'book' : kind, poster, posters }),
-      h('strong', { class: 'item-name', title: name }, h('bdi', null, name)), h('span', { class: 'item-sub muted small' }, h(WaitingMark, { record }), h(Owner, { name: owner }), h('bdi', null, sub))),
+      h('strong', { class: 'item-name', title: name }, h('bdi', null, name)),
+      h('span', { class: 'item-sub muted small' }, h(WaitingMark, { record }), h(Owner, { name: owner }), h('bdi', null, sub))),
     kind !== 'playlist' && h(Heart, { kind: kind === 'series' ? kind : `${kind}s`, record, name, tabIndex: -1 }),
     h('div', { class: 'card-art over' }, h(CardPlay, { id, name, play: () => playAll(kind, id, from) })));
 }
@@ -139,7 +144,8 @@ export function Heading({ kind, name, sub, by, poster, posters, owner, waiting, 
       by && h('p', { class: 'heading-by' }, by),
       h('p', { class: 'muted' }, h(WaitingMark, { record: { waiting } }), h(Owner, { name: owner }), h('span', null, sub)),
       h('div', { class: 'heading-actions' },
-        h(Button, { icon: isOn ? 'pause' : 'play', class: 'primary', action: 'play', run: () => play(false) }, isOn ? t('audio.pause') : start ?? t('audio.play')),
+        h(Button, { icon: isOn ? 'pause' : 'play', class: 'primary', action: 'play', run: () => play(false) },
+          isOn ? t('audio.pause') : start ?? t('audio.play')),
         !start && h(Button, { icon: 'shuffle', action: 'shuffle', run: () => play(true) }, t('action.shuffle')),
         heart,
         h(MoreButton, { name, entries: () => more })),

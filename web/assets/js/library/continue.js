@@ -25,7 +25,8 @@ export function ContinueRow({ shelf }) {
       return h('li', { key: item.id, 'data-name': item.name },
         h('button', { type: 'button', onClick: () => playAt(items, at) },
           h(Cover, { item: wide(item) }, h('progress', { value: (item.position ?? 0) / item.duration, 'aria-hidden': 'true' })),
-          h('span', { class: 'item-text' }, h('strong', { class: 'item-name' }, h('bdi', null, titleOf(item))), h('span', { class: 'item-sub muted small' }, left))));
+          h('span', { class: 'item-text' }, h('strong', { class: 'item-name' }, h('bdi', null, titleOf(item))),
+            h('span', { class: 'item-sub muted small' }, left))));
     })),
     h(RowArrows, { of: 'begun' }));
 }

@@ -21,7 +21,8 @@ const rowOf = ([name, text]) => [h('dt', null, name), h('dd', null, h('bdi', nul
 
 /** @param {Stream} stream */
 const textOf = ({ codec, width, height, fps, channels, sample_rate: rate, bit_rate: bits, language, title }) => [
-  codec, width && `${width} × ${height}`, fps && `${decimal(fps, 2)} fps`, channels && `${channels} ch`, rate && `${decimal(rate / 1000, 1)} kHz`, bits && `${decimal(bits / 1000)} kbit/s`, language, title,
+  codec, width && `${width} × ${height}`, fps && `${decimal(fps, 2)} fps`, channels && `${channels} ch`,
+  rate && `${decimal(rate / 1000, 1)} kHz`, bits && `${decimal(bits / 1000)} kbit/s`, language, title,
 ].filter(Boolean).join(' · ');
 
 const first = ['title', 'artist', 'album_artist', 'album', 'track', 'disc', 'date', 'genre', 'composer']; // tags to show first

@@ -44,8 +44,10 @@ export function Keep({ kind, id, name, class: look = 'quiet compact' }) {
       toast(error.name === 'QuotaExceededError' ? t('device.full') : error.message, 'bad');
     }
   };
-  if (there && !here) return h(Button, { key: 'kept', icon: 'check', class: look, action: 'kept', label: t('device.kept'), run: () => go(addressOf('device')) }, t('device.kept'));
-  return h(Button, { key: 'keep', icon: 'download', class: look, action: 'keep', label: t('device.keep'), run }, here ? t('device.coming', here) : t('device.keep'));
+  if (there && !here) return h(Button,
+    { key: 'kept', icon: 'check', class: look, action: 'kept', label: t('device.kept'), run: () => go(addressOf('device')) }, t('device.kept'));
+  return h(Button, { key: 'keep', icon: 'download', class: look, action: 'keep', label: t('device.keep'), run },
+    here ? t('device.coming', here) : t('device.keep'));
 }
 
 /** The storage used by downloads, and the browser's quota. */
@@ -63,17 +65,22 @@ function Room() {
 const Card = ({ one }) => h('li', { class: 'card kept', 'data-kept': one.name },
   h('div', { class: 'kept-head' },
     h(Cover, { item: { ...one.items[0], kind: { playlist: 'mix', album: 'album', film: 'video', season: 'video' }[one.kind] }, size: 320 }),
-    h('div', { class: 'kept-text' }, h('strong', null, h('bdi', null, one.name)), h('span', { class: 'muted small' }, `${tn('library.count', one.items.length)} · ${bytes(one.bytes)}`)),
-    h(Button, { icon: 'play', class: 'primary', action: 'play', label: t('action.playName', { name: one.name }), run: () => playCollection(one.items) }, t('audio.play')),
+    h('div', { class: 'kept-text' }, h('strong', null, h('bdi', null, one.name)),
+      h('span', { class: 'muted small' }, `${tn('library.count', one.items.length)} · ${bytes(one.bytes)}`)),
+    h(Button, {
+      icon: 'play', class: 'primary', action: 'play', label: t('action.playName', { name: one.name }), run: () => playCollection(one.items),
+    }, t('audio.play')),
     h(Button, { icon: 'trash', action: 'drop', label: t('device.drop', { name: one.name }), run: () => remove(one) })),
   h('ol', { class: 'kept-items' }, one.items.map((item, at) => h('li', { key: `${at} ${item.id}` },
-    h('button', { type: 'button', 'aria-current': now.value.id === item.id ? 'true' : undefined, onClick: () => playCollection(one.items, at) }, h('bdi', null, titleOf(item)), h('span', { class: 'number small muted' }, clock(item.duration)))))));
+    h('button', { type: 'button', 'aria-current': now.value.id === item.id ? 'true' : undefined, onClick: () => playCollection(one.items, at) },
+      h('bdi', null, titleOf(item)), h('span', { class: 'number small muted' }, clock(item.duration)))))));
 
 /** The view. */
 export const Device = () => [
   h('h1', { key: 'title', class: 'page-title' }, t('device.title')),
   alone.value && !isBack.value && h('p', { key: 'alone', class: 'notice', role: 'status' }, icon('info'), t('device.alone')),
-  isBack.value && h('p', { key: 'back', class: 'notice good', role: 'status' }, icon('check'), h('span', null, t('device.back'), ' ', h('a', { id: 'device-back', href: '/app/library', target: '_self' }, t('device.open')))),
+  isBack.value && h('p', { key: 'back', class: 'notice good', role: 'status' }, icon('check'),
+    h('span', null, t('device.back'), ' ', h('a', { id: 'device-back', href: '/app/library', target: '_self' }, t('device.open')))),
   kept.value.length > 0 && h('p', { key: 'room', class: 'muted' }, h(Room, null)),
   kept.value.length === 0 && h(Empty, { key: 'none', icon: 'phone', title: t('device.none'), hint: t(canKeep ? 'device.noneHint' : 'device.insecure') }),
   h('ul', { key: 'kept', class: 'kept-list' }, kept.value.map((one) => h(Card, { key: `${one.kind} ${one.id}`, one }))),

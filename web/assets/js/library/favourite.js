@@ -27,7 +27,8 @@ export const toggleFavourite = (kind, { id, favourite_at: since }) => setFavouri
 export function Heart({ kind, record, name, tabIndex }) {
   const label = t('favourite.name', { name });
   return h('button', {
-    class: 'icon-button heart', type: 'button', tabIndex, 'data-action': 'favourite', 'aria-pressed': Boolean(record.favourite_at), 'aria-label': label, title: label,
+    class: 'icon-button heart', type: 'button', tabIndex, 'data-action': 'favourite',
+    'aria-pressed': Boolean(record.favourite_at), 'aria-label': label, title: label,
     onClick: () => toggleFavourite(kind, record),
   }, icon(record.favourite_at ? 'heart-full' : 'heart'));
 }

@@ -46,14 +46,21 @@ export function FilmPage({ id, file }) {
   if (!film || !about) return h(Skeleton, { shape: 'hero' });
   const name = titleOf(film);
   const { position, later_at: later } = film;
-  const facts = [film.recorded ? recordedText(film.recorded) : film.year, !film.parts && minutes(film.duration), !film.parts && film.version, film.seen && t('item.seen')];
+  const facts = [
+    film.recorded ? recordedText(film.recorded) : film.year, !film.parts && minutes(film.duration), !film.parts && film.version,
+    film.seen && t('item.seen'),
+  ];
   const trouble = (film.away_at && t('film.away')) || (film.missing_at && t('item.missing')) || (film.lost_at && t('item.lost'));
   return h('div', { class: 'detail' },
     h(Hero, { kind: 'video', name, backdrop: film.backdrop, about, badge: resolutionOf(film), facts },
-      h(Button, { icon: 'play', class: 'primary', action: 'play', run: () => playAt([film], 0) }, position ? `${t('home.continue')} · ${t('begun.left', { span: minutes(film.duration - position) })}` : t('audio.play')),
+      h(Button, { icon: 'play', class: 'primary', action: 'play', run: () => playAt([film], 0) },
+        position ? `${t('home.continue')} · ${t('begun.left', { span: minutes(film.duration - position) })}` : t('audio.play')),
       position ? h(Button, { icon: 'previous', action: 'restart', label: t('play.fromStart'), run: () => playFrom(film, 0) }) : null,
       !film.owner && !onlyPlays.value && h(Button, { icon: 'share', action: 'share', run: () => openShare(film) }, t('film.share')),
-      h(Button, { icon: later ? 'check' : 'clock', action: 'later', label: t('show.later'), pressed: Boolean(later), run: () => attempt(() => keepForLater(film, !later), t(later ? 'later.removed' : 'later.added')) }),
+      h(Button, {
+        icon: later ? 'check' : 'clock', action: 'later', label: t('show.later'), pressed: Boolean(later),
+        run: () => attempt(() => keepForLater(film, !later), t(later ? 'later.removed' : 'later.added')),
+      }),
       !film.parts && h(Keep, { kind: 'film', id: film.id, name, class: '' }),
       h(Heart, { kind: 'media', record: film, name }),
       h(MoreButton, { name, entries: () => [...offersFor(film), matchOffer({ item: film, name, about })] })),
@@ -62,10 +69,13 @@ export function FilmPage({ id, file }) {
     film.problem && h('p', { class: 'notice', id: 'film-problem' }, film.problem),
     h(Versions, { item: film, ...versionActions }),
     film.thumbs && h(Scenes, { key: film.id, film }),
-    h('div', { class: 'notes' }, h(HowFilmPlays, { film }), h(People, { about }), h(ExternalIds, { about, kind: 'film' }), h(MatchNote, { item: film, name, about })),
-    about.in_collection && h(ShelfRow, { id: 'in-collection', title: about.collection ?? '', cards: about.in_collection.map((media) => ({ media })), sub: ({ media }) => media?.year }),
+    h('div', { class: 'notes' }, h(HowFilmPlays, { film }), h(People, { about }),
+      h(ExternalIds, { about, kind: 'film' }), h(MatchNote, { item: film, name, about })),
+    about.in_collection && h(ShelfRow,
+      { id: 'in-collection', title: about.collection ?? '', cards: about.in_collection.map((media) => ({ media })), sub: ({ media }) => media?.year }),
     about.similar && h(ShelfRow, {
-      id: 'similar', title: t('film.similar'), all: addressOf('library', { show: 'films' }), allText: t('film.all'), cards: about.similar.map((media) => ({ media })), sub: ({ media }) => media?.year,
+      id: 'similar', title: t('film.similar'), all: addressOf('library', { show: 'films' }), allText: t('film.all'),
+      cards: about.similar.map((media) => ({ media })), sub: ({ media }) => media?.year,
     }));
 }
 
@@ -84,13 +94,18 @@ function Scenes({ film }) {
   }, [film.id]);
   const pictures = picturesOf(textOf(film.thumbs), film.thumbs ?? '');
   const length = Math.min(scenes, Math.max(1, Math.floor(film.duration)));
-  const all = chapters.value.length > 1 ? chapters.value : Array.from({ length }, (_, n) => ({ from: Math.floor((film.duration * n) / length), text: t('film.scene', { n: n + 1 }) }));
+  const all = chapters.value.length > 1
+    ? chapters.value
+    : Array.from({ length }, (_, n) => ({ from: Math.floor((film.duration * n) / length), text: t('film.scene', { n: n + 1 }) }));
   return h(ShelfFrame, { id: 'scenes', title: t('film.scenes') },
     h('ul', { ...keys, id: 'scenes', class: 'shelf scenes', 'aria-labelledby': 'scenes-title' }, all.map(({ from, text }, n) => {
       const middle = (from + (all[n + 1]?.from ?? film.duration)) / 2; // chapters often start with a black frame
       const picture = pictures.findLast((one) => one.from <= middle);
       return h('li', { key: n, class: 'shelf-card', 'data-shape': 'wide' }, h('button', { type: 'button', tabIndex: -1, onClick: () => playFrom(film, from) },
-        h('span', { class: 'shelf-art' }, h('span', { class: 'art' }, picture && h('svg', { viewBox: `${picture.x} ${picture.y} ${picture.width} ${picture.height}`, preserveAspectRatio: 'xMidYMid slice', 'aria-hidden': 'true' }, h('image', { href: pictureOf(picture.page) })))),
+        h('span', { class: 'shelf-art' }, h('span', { class: 'art' }, picture && h('svg', {
+          viewBox: `${picture.x} ${picture.y} ${picture.width} ${picture.height}`, preserveAspectRatio: 'xMidYMid slice',
+          'aria-hidden': 'true',
+        }, h('image', { href: pictureOf(picture.page) })))),
         h('strong', null, h('bdi', null, text || t('film.scene', { n: n + 1 }))), h('span', { class: 'muted number' }, clock(from))));
     })));
 }

@@ -46,14 +46,17 @@ const Whose = () => h(Select, {
 export const filters = () => ({ q: asked('q'), whose: whose(), favourite: asked('favourite'), genre: asked('genre') });
 
 /** The message for an empty list when the favourites filter is on. */
-export const noFavourites = (only = Boolean(asked('favourite'))) => (only ? { icon: 'heart', title: t('favourite.none'), hint: t('favourite.noneHint') } : undefined);
+export const noFavourites = (only = Boolean(asked('favourite'))) => (only
+  ? { icon: 'heart', title: t('favourite.none'), hint: t('favourite.noneHint') }
+  : undefined);
 
 /** Whether a filter is set. */
 export const isFiltered = () => ['q', 'whose', 'favourite', 'genre', 'unwatched'].some(asked);
 
 /** The filter for videos that were not watched to the end. */
 export const Unwatched = () => h(Button, {
-  id: 'library-unwatched', icon: asked('unwatched') ? 'check' : 'eye', class: 'compact quiet', pressed: Boolean(asked('unwatched')), run: () => ask('unwatched', asked('unwatched') ? '' : 'true'),
+  id: 'library-unwatched', icon: asked('unwatched') ? 'check' : 'eye', class: 'compact quiet',
+  pressed: Boolean(asked('unwatched')), run: () => ask('unwatched', asked('unwatched') ? '' : 'true'),
 }, t('library.unwatched'));
 
 /** The genre filter, hidden if there are no genres. @param {{kind?: string}} props kind: as in GET /genres */
@@ -62,7 +65,8 @@ export function Genres({ kind = '' }) {
   const chosen = asked('genre');
   if (!names.length && !chosen) return null;
   const choices = ['', ...(names.includes(chosen) || !chosen ? names : [chosen, ...names])];
-  return h(Select, { id: 'library-genre', label: t('tag.genre'), value: chosen, choices, text: (one) => one || t('genre.all'), choose: (next) => ask('genre', next) });
+  return h(Select,
+    { id: 'library-genre', label: t('tag.genre'), value: chosen, choices, text: (one) => one || t('genre.all'), choose: (next) => ask('genre', next) });
 }
 
 const isOpen = signal(false); // the filters
@@ -83,15 +87,27 @@ export function Tools({ view, title = t('show.' + view), sorts, look, more, chil
   useLayoutEffect(() => { if (hasFilter) isOpen.value = true; }, [hasFilter]);
   return [
     h(PageHead, { key: 'head', title }, children,
-      h('button', { class: 'button quiet', type: 'button', id: 'library-filter', 'aria-expanded': isOpen.value, 'aria-controls': 'library-tools', onClick: () => { isOpen.value = !isOpen.peek(); } }, icon('filter', 'icon-small'), h('span', null, t('library.filter')))),
+      h('button', {
+        class: 'button quiet', type: 'button', id: 'library-filter', 'aria-expanded': isOpen.value, 'aria-controls': 'library-tools',
+        onClick: () => { isOpen.value = !isOpen.peek(); },
+      }, icon('filter', 'icon-small'), h('span', null, t('library.filter')))),
     h('div', { key: 'tools', class: 'library-tools', id: 'library-tools', hidden: !isOpen.value },
       h(SearchField, null),
       !onlyPlays.value && h(Whose, null),
-      view !== 'favourites' && h(Button, { id: 'library-favourite', icon: asked('favourite') ? 'heart-full' : 'heart', label: t('favourite.only'), pressed: Boolean(asked('favourite')), run: () => ask('favourite', asked('favourite') ? '' : 'true') }),
+      view !== 'favourites' && h(Button, {
+        id: 'library-favourite', icon: asked('favourite') ? 'heart-full' : 'heart', label: t('favourite.only'),
+        pressed: Boolean(asked('favourite')), run: () => ask('favourite', asked('favourite') ? '' : 'true'),
+      }),
       isOpen.value && more,
-      sorts.length > 1 && h(Select, { id: 'library-sort', label: t('library.sort'), value: sortOf(view, sorts), choices: sorts, text: (one) => t('sort.' + one), choose: chooseSort }),
+      sorts.length > 1 && h(Select, {
+        id: 'library-sort', label: t('library.sort'), value: sortOf(view, sorts), choices: sorts, text: (one) => t('sort.' + one),
+        choose: chooseSort,
+      }),
       look && h('div', { class: 'segments looks', role: 'group', 'aria-label': t('library.view') }, ['list', 'grid'].map((one) =>
-        h('button', { key: one, id: `view-${one}`, type: 'button', 'aria-pressed': one === look, 'aria-label': t('look.' + one), title: t('look.' + one), onClick: () => chooseLook(one) }, icon(one, 'icon-small'))))),
+        h('button', {
+          key: one, id: `view-${one}`, type: 'button', 'aria-pressed': one === look, 'aria-label': t('look.' + one),
+          title: t('look.' + one), onClick: () => chooseLook(one),
+        }, icon(one, 'icon-small'))))),
   ];
 }
 
@@ -115,7 +131,8 @@ export function SearchField() {
   const q = asked('q');
   useLayoutEffect(() => { if (q !== askedFor) typed.value = askedFor = q; }, [q]); // by Back, or a link
   return h('span', { class: 'input-icon grow' }, icon('search', 'icon-small'), h('input', {
-    class: 'input compact', id: 'library-search', type: 'search', autocomplete: 'off', placeholder: t('library.search'), 'aria-label': t('library.search'), value: typed.value,
+    class: 'input compact', id: 'library-search', type: 'search', autocomplete: 'off',
+    placeholder: t('library.search'), 'aria-label': t('library.search'), value: typed.value,
     onInput: (/** @type {{currentTarget: HTMLInputElement}} */ { currentTarget }) => { typed.value = currentTarget.value; askTyped(); },
   }));
 }

@@ -1,7 +1,8 @@
 // @ts-check
 // The Folders view, which browses the library by folder.
 //
-// For tests and scripts: #folder-path, #folder-new, #folder-save, #folder-convert, #libraries [data-library=NAME], #folders [data-folder=NAME] with [data-action=more],
+// For tests and scripts: #folder-path, #folder-new, #folder-save, #folder-convert, #libraries [data-library=NAME], #folders
+// [data-folder=NAME] with [data-action=more],
 // #folder-files [data-file=NAME].
 
 import { h } from '../../vendor/preact/preact.js';
@@ -47,11 +48,15 @@ export function Folders() {
       path && !api.remoteAPI && h(Button, { id: 'folder-save', icon: 'download', label: t('folder.save'), run: () => saveFrom(archiveOf(path)) }),
       h('a', { class: 'button quiet', href: addressOf('library', { show: 'everything' }), 'data-show': 'everything' }, t('folder.everything'))),
     h('div', { key: 'pin', class: 'folder-pin' }, h(KeepCopy, { target: pinTarget(path) })),
-    libraries.length > 0 && h('ul', { key: 'libraries', id: 'libraries', class: 'folders', 'aria-label': t('folder.others') }, libraries.map((name) => h('li', { key: name, class: 'folder', 'data-library': name },
-      h('a', { href: addressOfFolder('', name) }, icon('people'), h('bdi', null, t('folder.of', { name })))))),
-    folders.length > 0 && h('ul', { key: 'folders', id: 'folders', class: 'folders', 'aria-label': t('show.folders') }, folders.map((folder) => h(Row, { key: folder.path, folder }))),
-    (list.ids.value.length > 0 || folders.length + files.length + libraries.length === 0) && h(Items, { key: 'items', list, look: 'list', nothing: { icon: 'folder', title: t('folder.empty'), hint: t('folder.emptyHint') } }),
-    files.length > 0 && h('ul', { key: 'files', id: 'folder-files', class: 'folders', 'aria-label': t('folder.files') }, files.map((file) => h(File, { key: file.id, file }))),
+    libraries.length > 0 && h('ul', { key: 'libraries', id: 'libraries', class: 'folders', 'aria-label': t('folder.others') },
+      libraries.map((name) => h('li', { key: name, class: 'folder', 'data-library': name },
+        h('a', { href: addressOfFolder('', name) }, icon('people'), h('bdi', null, t('folder.of', { name })))))),
+    folders.length > 0 && h('ul', { key: 'folders', id: 'folders', class: 'folders', 'aria-label': t('show.folders') },
+      folders.map((folder) => h(Row, { key: folder.path, folder }))),
+    (list.ids.value.length > 0 || folders.length + files.length + libraries.length === 0) && h(Items,
+      { key: 'items', list, look: 'list', nothing: { icon: 'folder', title: t('folder.empty'), hint: t('folder.emptyHint') } }),
+    files.length > 0 && h('ul', { key: 'files', id: 'folder-files', class: 'folders', 'aria-label': t('folder.files') },
+      files.map((file) => h(File, { key: file.id, file }))),
   ];
 }
 
@@ -60,10 +65,14 @@ function Path({ path }) {
   const names = path.split('/').filter(Boolean);
   return h('nav', { id: 'folder-path', class: 'folder-path', 'aria-label': t('folder.path') },
     h('a', { href: addressOfFolder('', ''), 'aria-current': path || asked('of') ? undefined : 'location' }, t('folder.top')),
-    asked('of') && [h('span', { key: 'of/', 'aria-hidden': 'true' }, '/'), h('a', { key: 'of', href: addressOfFolder(''), 'aria-current': path ? undefined : 'location' }, h('bdi', null, t('folder.of', { name: asked('of') })))],
+    asked('of') && [
+      h('span', { key: 'of/', 'aria-hidden': 'true' }, '/'),
+      h('a', { key: 'of', href: addressOfFolder(''), 'aria-current': path ? undefined : 'location' }, h('bdi', null, t('folder.of', { name: asked('of') }))),
+    ],
     names.map((name, at) => [
       h('span', { key: `${at}/`, 'aria-hidden': 'true' }, '/'),
-      h('a', { key: at, href: addressOfFolder(names.slice(0, at + 1).join('/')), 'aria-current': at === names.length - 1 ? 'location' : undefined }, h('bdi', null, name)),
+      h('a', { key: at, href: addressOfFolder(names.slice(0, at + 1).join('/')), 'aria-current': at === names.length - 1 ? 'location' : undefined },
+        h('bdi', null, name)),
     ]));
 }
 
@@ -114,15 +123,17 @@ const chooseKind = (path, kind) => openSheet({
     toast(t('folder.kindSaved'), 'good');
     await refresh();
   },
-  children: h('fieldset', { class: 'choices' }, h('div', { class: 'choice-list' }, ['', 'series', 'films', 'videos', 'album', 'audiobook'].map((name) => h('label', { key: name, class: 'choice' },
-    h('input', { type: 'radio', name: 'kind', value: name, defaultChecked: name === kind }), h('span', null, t('folder.kind.' + (name || 'auto'))))))),
+  children: h('fieldset', { class: 'choices' },
+    h('div', { class: 'choice-list' }, ['', 'series', 'films', 'videos', 'album', 'audiobook'].map((name) => h('label', { key: name, class: 'choice' },
+      h('input', { type: 'radio', name: 'kind', value: name, defaultChecked: name === kind }), h('span', null, t('folder.kind.' + (name || 'auto'))))))),
 });
 
 /** @param {{file: PlacedFile}} props */
 function File({ file }) {
   const name = lastOf(file.path);
   return h('li', { class: 'folder', 'data-file': name },
-    h('button', { class: 'folder-file', type: 'button', title: t('action.downloadName', { name }), onClick: () => download(/** @type {any} */ (file)) }, icon('file'), h('span', null, h('bdi', null, name), file.problem && h('span', { class: 'folder-problem small bad' }, file.problem))),
+    h('button', { class: 'folder-file', type: 'button', title: t('action.downloadName', { name }), onClick: () => download(/** @type {any} */ (file)) },
+      icon('file'), h('span', null, h('bdi', null, name), file.problem && h('span', { class: 'folder-problem small bad' }, file.problem))),
     h('span', { class: 'number small muted' }, bytes(file.size)));
 }
 

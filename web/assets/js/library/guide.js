@@ -66,7 +66,8 @@ function People() {
     if (to !== 'open') return saveSignup(to);
     /** @type {HTMLSelectElement} */ (document.getElementById('guide-signup')).value = signup.peek(); // until this is confirmed
     return openSheet({
-      title: t('guide.signup'), name: t('mesh.signup.open'), confirm: t('mesh.save'), danger: true, run: () => saveSignup(to), children: h('p', null, t('mesh.risk.signup')),
+      title: t('guide.signup'), name: t('mesh.signup.open'), confirm: t('mesh.save'), danger: true,
+      run: () => saveSignup(to), children: h('p', null, t('mesh.risk.signup')),
     });
   };
   const invite = () => attempt(api.invite({ library: withLibrary.peek(), people: Number(people.peek()) }).then((made) => {
@@ -76,13 +77,18 @@ function People() {
   return [
     h('div', { key: 'choices' },
       h(Line, { name: t('guide.signup'), hint: signup.value === 'open' && t('guide.signup.open') }, signup.value && h(Select, {
-        id: 'guide-signup', label: t('guide.signup'), value: signup.value, choices: [...new Set([...signups, signup.value])], text: (name) => t('mesh.signup.' + name), choose: chooseSignup,
+        id: 'guide-signup', label: t('guide.signup'), value: signup.value, choices: [...new Set([...signups, signup.value])],
+        text: (name) => t('mesh.signup.' + name), choose: chooseSignup,
       })),
       !invitation.value && h(Line, { name: t('invite.people') }, h(Select, {
-        id: 'guide-people', label: t('invite.people'), value: people.value, choices: crowds, text: (n) => tn('invite.crowd', Number(n)), choose: (n) => { people.value = n; },
+        id: 'guide-people', label: t('invite.people'), value: people.value, choices: crowds,
+        text: (n) => tn('invite.crowd', Number(n)), choose: (n) => { people.value = n; },
       }))),
     invitation.value ? [h(Secret, { key: 'link', id: 'guide-link', value: invitation.value.url }), h(LinkNotes, { key: 'notes', link: invitation.value })] : [
-      h(Checkbox, { key: 'library', id: 'guide-library', name: 'library', checked: withLibrary.value, onChange: () => { withLibrary.value = !withLibrary.peek(); } }, t('invite.library')),
+      h(Checkbox, {
+        key: 'library', id: 'guide-library', name: 'library', checked: withLibrary.value,
+        onChange: () => { withLibrary.value = !withLibrary.peek(); },
+      }, t('invite.library')),
       h('div', { key: 'invite', class: 'guide-actions' }, h(Button, { id: 'guide-invite', icon: 'link', class: 'primary', run: invite }, t('guide.invite'))),
     ],
     failure.value && h('p', { key: 'failure', class: 'notice bad', role: 'alert' }, failure.value),
@@ -107,6 +113,7 @@ export function Guide() {
     h('div', { class: 'guide-body' },
       h('h3', null, t('guide.step.' + name)), h('p', { class: 'muted' }, t('guide.text.' + name)),
       h(bodies[name], { key: name }),
-      h(Button, { id: 'guide-next', class: 'compact quiet', run: next }, t(isLast ? 'guide.finish' : name === 'people' && invitation.value ? 'guide.next' : 'guide.skip'))),
+      h(Button, { id: 'guide-next', class: 'compact quiet', run: next },
+        t(isLast ? 'guide.finish' : name === 'people' && invitation.value ? 'guide.next' : 'guide.skip'))),
     h(Button, { id: 'guide-close', icon: 'close', label: t('guide.close'), run: () => show('') }));
 }

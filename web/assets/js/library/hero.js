@@ -42,7 +42,8 @@ const longest = 260; // characters of a plot shown before "more"
 function Plot({ name, text }) {
   if (text.length <= longest) return h('p', { id: 'plot', class: 'hero-plot' }, h('bdi', null, text));
   const all = () => openSheet({ title: t('about.title'), name, children: h('p', { class: 'plot' }, h('bdi', null, text)) });
-  return h('p', { id: 'plot', class: 'hero-plot' }, h('bdi', null, text.slice(0, longest).replace(/\s\S*$/, ''), '… '), h('button', { class: 'link-button', type: 'button', onClick: all }, t('about.more')));
+  return h('p', { id: 'plot', class: 'hero-plot' }, h('bdi', null, text.slice(0, longest).replace(/\s\S*$/, ''), '… '),
+    h('button', { class: 'link-button', type: 'button', onClick: all }, t('about.more')));
 }
 
 /**
@@ -64,10 +65,12 @@ export function Hero({ kind, name, backdrop, poster, facts, badge, about, childr
     h(Cover, { item: { kind, poster: backdrop }, size: 1280 }),
     poster && h('div', { class: 'hero-poster' }, h(Cover, { item: { kind, poster }, size: 640 })),
     h('div', { class: 'hero-text' },
-      h('h2', { class: name.length > 40 ? 'long' : '' }, image ? h('img', { src: image, alt: name, onError: () => { failed.value = true; } }) : h('bdi', null, name)),
+      h('h2', { class: name.length > 40 ? 'long' : '' },
+        image ? h('img', { src: image, alt: name, onError: () => { failed.value = true; } }) : h('bdi', null, name)),
       h('ul', { class: 'facts' },
         [...facts, genres.slice(0, 3).join(', ')].filter(Boolean).map((fact) => h('li', { key: fact }, h('bdi', null, fact))),
-        rating && h('li', { title: rating.source }, icon('star', 'icon-small'), h('span', { class: 'visually-hidden' }, t('about.rating')), ' ', decimal(rating.value, 1)),
+        rating && h('li', { title: rating.source }, icon('star', 'icon-small'),
+          h('span', { class: 'visually-hidden' }, t('about.rating')), ' ', decimal(rating.value, 1)),
         [age, badge].filter(Boolean).map((text) => h('li', { key: text, class: 'boxed' }, text))),
       plot && h(Plot, { name, text: plot }),
       h('div', { class: 'hero-actions' }, children)));

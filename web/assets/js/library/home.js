@@ -31,7 +31,9 @@ const most = 5; // items in Continue; a link leads to the rest
 const nameOf = (item) => item.series || (item.kind === 'audio' && item.album) || titleOf(item);
 
 /** The remaining time, or a label saying that this is the next episode or part. @param {Item} item */
-const leftOf = (item) => (item.position ? t('begun.left', { span: minutes(item.duration - item.position) }) : t(item.series_id ? 'begun.next' : 'begun.nextPart'));
+const leftOf = (item) => (item.position
+  ? t('begun.left', { span: minutes(item.duration - item.position) })
+  : t(item.series_id ? 'begun.next' : 'begun.nextPart'));
 
 /** The label of the episode or part. @param {Item} item */
 function partOf(item) {
@@ -54,7 +56,8 @@ function Latest({ item }) {
   const page = pageOf(item);
   const above = item.series || (item.kind === 'audio' ? tag(item, 'artist') : '');
   const isVideo = item.kind === 'video';
-  return h('div', { class: 'latest on-picture', 'data-name': item.name, 'data-shape': isVideo ? 'wide' : 'square', onContextMenu: contextMenu(entriesOf(item)) },
+  return h('div',
+    { class: 'latest on-picture', 'data-name': item.name, 'data-shape': isVideo ? 'wide' : 'square', onContextMenu: contextMenu(entriesOf(item)) },
     h(Cover, isVideo ? { item: { kind: item.kind, poster: item.backdrop }, size: 1280 } : { item, size: 640 }),
     h('div', { class: 'latest-text' },
       above && h('p', null, h('bdi', null, above)),
@@ -62,16 +65,20 @@ function Latest({ item }) {
       h('p', null, [partOf(item), leftOf(item)].filter(Boolean).join(' · ')),
       item.position ? h(Progress, { item }) : null,
       h('div', { class: 'hero-actions' },
-        h('button', { class: 'button primary', type: 'button', 'data-action': 'play', onClick: () => playAt([item], 0) }, icon(isOn ? 'pause' : 'play', 'icon-small'), h('span', null, t(isOn ? 'audio.pause' : item.position ? 'home.continue' : 'audio.play'))),
-        page && h('a', { class: 'button', href: page }, icon(isVideo && !item.series ? 'info' : 'list', 'icon-small'), h('span', null, t(item.series_id ? 'home.episodes' : isVideo ? 'about.title' : 'home.parts'))),
+        h('button', { class: 'button primary', type: 'button', 'data-action': 'play', onClick: () => playAt([item], 0) },
+          icon(isOn ? 'pause' : 'play', 'icon-small'), h('span', null, t(isOn ? 'audio.pause' : item.position ? 'home.continue' : 'audio.play'))),
+        page && h('a', { class: 'button', href: page }, icon(isVideo && !item.series ? 'info' : 'list', 'icon-small'),
+          h('span', null, t(item.series_id ? 'home.episodes' : isVideo ? 'about.title' : 'home.parts'))),
         h(More, { item }))));
 }
 
 /** @param {{item: Item}} props */
 const Started = ({ item }) => h('li', { 'data-name': item.name, onContextMenu: contextMenu(entriesOf(item)) },
   h('button', { type: 'button', 'data-action': 'play', onClick: () => playAt([item], 0) },
-    h('span', { class: 'started-art', 'data-shape': item.kind === 'audio' ? 'square' : 'wide' }, h(Cover, { item: wide(item), size: 320 }), item.position ? h(Progress, { item }) : null),
-    h('span', { class: 'started-text' }, h('strong', null, h('bdi', null, nameOf(item))), h('span', { class: 'muted' }, [partOf(item), leftOf(item)].filter(Boolean).join(' · ')))),
+    h('span', { class: 'started-art', 'data-shape': item.kind === 'audio' ? 'square' : 'wide' },
+      h(Cover, { item: wide(item), size: 320 }), item.position ? h(Progress, { item }) : null),
+    h('span', { class: 'started-text' }, h('strong', null, h('bdi', null, nameOf(item))),
+      h('span', { class: 'muted' }, [partOf(item), leftOf(item)].filter(Boolean).join(' · ')))),
   h(More, { item }));
 
 /** @param {{cards: Card[]}} props */
@@ -82,7 +89,8 @@ function Continue({ cards }) {
     h('h2', { id: 'continue-title', class: 'visually-hidden' }, t('show.continue')),
     h('div', { class: others.length ? 'continue' : '' }, h(Latest, { key: latest.id, item: latest }),
       others.length > 0 && h('ul', { class: 'started' }, others.map((item) => h(Started, { key: item.id, item })))),
-    items.length > most && h('p', { class: 'continue-all' }, h('a', { href: addressOf('library', { show: 'continue' }) }, tn('home.allStarted', items.length))));
+    items.length > most && h('p', { class: 'continue-all' },
+      h('a', { href: addressOf('library', { show: 'continue' }) }, tn('home.allStarted', items.length))));
 }
 
 /** Returns the function that gives a card's subtitle, by shelf name. @type {(shelf: string) => (card: Card) => import('../ui/components.js').Children} */
@@ -108,7 +116,10 @@ const wholes = {
 /** @param {{name: string, cards: Card[]}} props */
 function Shelf({ name, cards }) {
   const [question, text] = wholes[name] ?? [];
-  return h(ShelfRow, { id: `shelf-${name}`, title: t('home.' + name), all: question && addressOf('library', question), allText: text && t(text), cards, sub: subOf(name) });
+  return h(ShelfRow, {
+    id: `shelf-${name}`, title: t('home.' + name), all: question && addressOf('library', question), allText: text && t(text), cards,
+    sub: subOf(name),
+  });
 }
 
 /** The welcome message for an empty library. */

@@ -40,8 +40,14 @@ export function Items({ list, look, pictures, counted = true, isTimeline, differ
   return [
     counted && ids.length > 0 && h(Count, { key: 'count', ...selection }),
     look === 'grid'
-      ? h(Wall, { key: 'wall', shape, headings, ...attributes, card: (id, at) => h(Card, { key: id, record: list.of(id), items, at, all, differs, isWide: shape === 'wide' }) })
-      : h(Rows, { key: 'rows', ...attributes, height: rowHeight, row: (id, place) => h(Row, { key: id, record: list.of(id), items, at: place['aria-posinset'] - 1, all, place, differs }) }),
+      ? h(Wall, {
+        key: 'wall', shape, headings, ...attributes,
+        card: (id, at) => h(Card, { key: id, record: list.of(id), items, at, all, differs, isWide: shape === 'wide' }),
+      })
+      : h(Rows, {
+        key: 'rows', ...attributes, height: rowHeight,
+        row: (id, place) => h(Row, { key: id, record: list.of(id), items, at: place['aria-posinset'] - 1, all, place, differs }),
+      }),
     h(Nothing, { key: 'nothing', list, shape: look === 'grid' ? 'cards' : 'rows', icon: 'music', ...nothing }),
   ];
 }

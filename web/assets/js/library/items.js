@@ -40,7 +40,8 @@ const playLabel = (item) => t(isOn(item) ? 'action.pauseName' : 'action.playName
  * The item's cover as a play/pause button.
  * @param {{item: Item, play: () => unknown, picture: {kind: string, poster?: string}, size: 160 | 320}} props
  */
-const Play = ({ item, play, picture, size }) => h('button', { class: 'item-art', type: 'button', tabIndex: -1, 'data-action': 'play', 'aria-label': playLabel(item), title: playLabel(item), onClick: play },
+const Play = ({ item, play, picture, size }) => h('button',
+  { class: 'item-art', type: 'button', tabIndex: -1, 'data-action': 'play', 'aria-label': playLabel(item), title: playLabel(item), onClick: play },
   h(Cover, { item: picture, size }, h('span', { class: 'art-play' }, icon(isOn(item) ? 'pause' : 'play')), h(Place, { item })));
 
 /** @param {{item: Item, items: () => Item[]}} props */
@@ -54,12 +55,17 @@ export function Place({ item }) {
   const why = (item.away_at && t('item.away', { when: dateTime(item.away_at) })) || (item.missing_at && t('item.missing')) || (item.lost_at && t('item.lost'));
   if (why) return h('span', { class: 'art-lost', title: why }, icon('alert', 'icon-small'), h('span', { class: 'visually-hidden' }, why));
   const part = (item.position ?? 0) / item.duration;
-  if (part > 0) return h('progress', { value: part, 'aria-label': t('begun.left', { span: minutes(item.duration - (item.position ?? 0)) }) }); // also when rewatching
-  return item.seen ? h('span', { class: 'art-seen', title: t('item.seen') }, icon('check', 'icon-small'), h('span', { class: 'visually-hidden' }, t('item.seen'))) : null;
+  // Also when rewatching.
+  if (part > 0) return h('progress', { value: part, 'aria-label': t('begun.left', { span: minutes(item.duration - (item.position ?? 0)) }) });
+  return item.seen
+    ? h('span', { class: 'art-seen', title: t('item.seen') }, icon('check', 'icon-small'), h('span', { class: 'visually-hidden' }, t('item.seen')))
+    : null;
 }
 
 /** The owner's name, for items of other users. @param {{name?: string}} props */
-export const Owner = ({ name }) => (name ? h('span', { class: 'owner', title: t('item.owner', { name }) }, icon('user', 'icon-small'), h('bdi', null, name)) : null);
+export const Owner = ({ name }) => (name
+  ? h('span', { class: 'owner', title: t('item.owner', { name }) }, icon('user', 'icon-small'), h('bdi', null, name))
+  : null);
 
 /** The badge for an item that someone else uploaded. @param {{item: Item}} props */
 const Guest = ({ item }) => (item.guest ? h('span', { class: 'owner', title: t('item.guest.hint') }, icon('upload', 'icon-small'), t('item.guest')) : null);
@@ -74,7 +80,8 @@ const More = ({ item, more }) => h(MoreButton, { name: item.name, tabIndex: -1, 
 export const nameLink = (name, page) => (page ? h('a', { class: 'name-link', href: page, tabIndex: -1 }, name) : name);
 
 /** @param {Item} item */
-const lookOf = (item) => `${now.value.id === item.id ? 'playing' : ''} ${selected.value.has(item.id) ? 'selected' : ''} ${item.away_at || item.missing_at ? 'absent' : ''}`;
+const lookOf = (item) =>
+  `${now.value.id === item.id ? 'playing' : ''} ${selected.value.has(item.id) ? 'selected' : ''} ${item.away_at || item.missing_at ? 'absent' : ''}`;
 
 /**
  * The data attributes and selection handlers of a row or card. Once an item of the list is selected, every click toggles the selection.
@@ -138,12 +145,16 @@ export function Row({ record, items, at, all, place, differs, ...attributes }) {
     lead, h(Check, { item, items }), h(Play, { item, play, picture: isWide ? wide(item) : item, size: isWide ? 320 : 160 }),
     h('div', { class: 'item-text', onClick: (/** @type {{target: Element}} */ { target }) => target.closest('a') || play() },
       h('strong', { class: 'item-name' }, h('bdi', null, title)),
-      (isPlain || by || isWaiting(item)) && h('span', { class: 'item-sub muted small' }, h(WaitingMark, { record: item }), isPlain && h(Owner, { name: item.owner }), h(Guest, { item }), h('bdi', null, isPlain ? subOf(item) : by)),
+      (isPlain || by || isWaiting(item)) && h('span', { class: 'item-sub muted small' }, h(WaitingMark, { record: item }),
+        isPlain && h(Owner, { name: item.owner }), h(Guest, { item }), h('bdi', null, isPlain ? subOf(item) : by)),
       note),
     h('span', { class: 'item-album muted' }, isPlain && item.kind === 'audio' && h('bdi', null, nameLink(tag(item, 'album'), pageOf(item)))),
     h('div', { class: 'item-actions' },
       h(Heart, { kind: 'media', record: item, name: item.name, tabIndex: -1 }),
-      h('button', { class: 'icon-button', type: 'button', tabIndex: -1, 'data-action': 'collect', 'aria-label': label, title: label, onClick: () => collect([item]) }, icon('plus')),
+      h('button', {
+        class: 'icon-button', type: 'button', tabIndex: -1, 'data-action': 'collect', 'aria-label': label, title: label,
+        onClick: () => collect([item]),
+      }, icon('plus')),
       h(More, { item, more })),
     h('span', { class: 'number muted item-length' }, item.duration > 0 ? clock(item.duration) : ''));
 }
@@ -162,12 +173,15 @@ export function Card({ record, items, at, all, isWide, differs }) {
   const label = playLabel(item);
   return h('div', { ...attributesOf(item, items, more), class: `card-item ${lookOf(item)}`, role: 'listitem' },
     page ? h('div', { class: 'card-art' },
-      h('a', { href: page, tabIndex: -1, 'data-action': 'open', 'aria-label': titleOf(item) }, h(Cover, { item: isWide ? wide(item) : item, size: isWide ? 640 : 320 }, h(Place, { item }))),
-      h('button', { class: 'card-play', type: 'button', tabIndex: -1, 'data-action': 'play', 'aria-label': label, title: label, onClick: play }, icon(isOn(item) ? 'pause' : 'play')))
+      h('a', { href: page, tabIndex: -1, 'data-action': 'open', 'aria-label': titleOf(item) },
+        h(Cover, { item: isWide ? wide(item) : item, size: isWide ? 640 : 320 }, h(Place, { item }))),
+      h('button', { class: 'card-play', type: 'button', tabIndex: -1, 'data-action': 'play', 'aria-label': label, title: label, onClick: play },
+        icon(isOn(item) ? 'pause' : 'play')))
       : h(Play, { item, play, picture: item, size: 320 }),
     h(Check, { item, items }),
     h('div', { class: 'card-foot' },
-      h('div', { class: 'item-text' }, name, h('span', { class: 'item-sub muted small' }, h(WaitingMark, { record: item }), h(Owner, { name: item.owner }), h(Guest, { item }), h('bdi', null, by))),
+      h('div', { class: 'item-text' }, name, h('span', { class: 'item-sub muted small' }, h(WaitingMark, { record: item }),
+        h(Owner, { name: item.owner }), h(Guest, { item }), h('bdi', null, by))),
       h(More, { item, more })));
 }
 

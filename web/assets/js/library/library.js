@@ -37,15 +37,25 @@ import { Folders } from './folderview.js';
 /** @typedef {import('./lists.js').Question} Question */
 
 /** The views that list items: each has a query, sort orders (the first is the default) and a layout. */
-/** @type {Record<string, {question: Question, sorts: string[], look: string, pictures?: 'wide' | 'posters', showsContinue?: boolean, differs?: (item: Item) => import('./items.js').RowLook, nothing?: [icon: string, title: string, hint?: string]}>} */
+/**
+ * @type {Record<string, {question: Question, sorts: string[], look: string, pictures?: 'wide' | 'posters',
+ *   showsContinue?: boolean, differs?: (item: Item) => import('./items.js').RowLook, nothing?: [icon: string, title: string,
+ *   hint?: string]}>}
+ */
 const shelves = {
   everything: { question: {}, sorts: ['-created', 'created', 'name', '-name', '-size', '-duration'], look: 'list', showsContinue: true },
   recent: { question: {}, sorts: ['-created'], look: 'grid' },
-  songs: { question: { kind: 'audio', audiobook: 'false', versions: 'false' }, sorts: ['title', 'artist', '-created', '-duration', '-plays', '-played'], look: 'list' },
+  songs: {
+    question: { kind: 'audio', audiobook: 'false', versions: 'false' },
+    sorts: ['title', 'artist', '-created', '-duration', '-plays', '-played'], look: 'list',
+  },
   films: { question: { shelf: 'film' }, sorts: ['-created', 'title', '-year', '-duration', '-size'], look: 'grid', pictures: 'posters', showsContinue: true },
   own: { question: { shelf: 'own' }, sorts: ['-recorded', 'recorded', '-created', 'created', '-duration', '-size'], look: 'grid', pictures: 'wide' },
   favourites: { question: { favourite: 'true' }, sorts: ['-favourite', 'title', 'artist', '-plays'], look: 'list' },
-  continue: { question: { continue: 'true' }, sorts: [], look: 'grid', pictures: 'wide', differs: (item) => ({ more: [dismissal(item)] }), nothing: ['play', 'begun.none', 'begun.noneHint'] },
+  continue: {
+    question: { continue: 'true' }, sorts: [], look: 'grid', pictures: 'wide', differs: (item) => ({ more: [dismissal(item)] }),
+    nothing: ['play', 'begun.none', 'begun.noneHint'],
+  },
   later: { question: { later: 'true' }, sorts: [], look: 'grid', pictures: 'wide', nothing: ['clock', 'later.none', 'later.noneHint'] },
   history: { question: { history: 'true' }, sorts: [], look: 'list', differs: watched, nothing: ['history', 'history.none', 'history.noneHint'] },
   lost: { question: { lost: 'true' }, sorts: [], look: 'list', nothing: ['check', 'lost.none'] },
@@ -55,14 +65,20 @@ const shelves = {
 /** A row of the history. @param {Item} item */
 function watched(item) {
   const forget = { action: 'forget', icon: 'close', text: t('history.remove'), run: () => attempt(() => markSeen(item, false), t('history.removed')) };
-  return { look: 'wide', more: [forget], by: [day(item.watched_at), item.position ? t('begun.left', { span: minutes(item.duration - item.position) }) : t('item.seen')].join(' · ') };
+  return {
+    look: 'wide', more: [forget],
+    by: [day(item.watched_at), item.position ? t('begun.left', { span: minutes(item.duration - item.position) }) : t('item.seen')].join(' · '),
+  };
 }
 
 /** The other views. @type {Record<string, () => import('../ui/components.js').Children>} */
 const shows = {
   home: () => h(Home, null),
   search: () => h(SearchPage, null),
-  recent: () => [h('div', { key: 'head', class: 'page-head' }, h('h2', null, t('show.recent'))), h(Recent, { key: 'kinds' }), h(Shelf, { key: 'recent', name: 'recent' })],
+  recent: () => [
+    h('div', { key: 'head', class: 'page-head' }, h('h2', null, t('show.recent'))), h(Recent, { key: 'kinds' }),
+    h(Shelf, { key: 'recent', name: 'recent' }),
+  ],
   folders: () => h(Folders, null),
   albums: () => h(Albums, { key: 'albums' }),
   books: () => h(Albums, { key: 'books', books: true }),
@@ -78,7 +94,8 @@ const shows = {
 export function Library() {
   const { show } = place.value;
   useLayoutEffect(() => {
-    if ((show === 'everything' || show === 'search') && view.value === 'library') ask('show', show); // otherwise an old-style URL would lead to the home page once its filter is cleared
+    // Otherwise an old-style URL would lead to the home page once its filter is cleared.
+    if ((show === 'everything' || show === 'search') && view.value === 'library') ask('show', show);
   }, [show]);
   return user.value && h('section', { class: 'library', 'aria-labelledby': 'view-name' }, h(Shown, null), h(Selection, null));
 }
@@ -118,11 +135,13 @@ function Shelf({ name }) {
   const genres = question.shelf === 'film' ? 'film' : question.shelf ? 'video' : question.kind;
   const more = [question.shelf && h(Unwatched, { key: 'unwatched' }), h(Genres, { key: 'genres', kind: genres })];
   const nothing = (icon && title && { icon, title: t(title), hint: hint ? t(hint) : '' })
-    || noFavourites(name === 'favourites' || undefined) || (asked('whose') === 'shared' && { icon: 'people', title: t('whose.none'), hint: t('whose.noneHint') })
+    || noFavourites(name === 'favourites' || undefined) ||
+    (asked('whose') === 'shared' && { icon: 'people', title: t('whose.none'), hint: t('whose.noneHint') })
     || (onlyPlays.value && { icon: 'music', title: t('whose.none'), hint: t('whose.askHint') }) || undefined;
   return [
     given ? h(PageHead, { key: 'head', title: t('show.' + name) }) : h(Tools,
-      { key: 'tools', view: name, title: name === 'recent' ? t('folder.everything') : t('show.' + name), sorts, look, more }, !question.shelf && h(Shuffle, { question })),
+      { key: 'tools', view: name, title: name === 'recent' ? t('folder.everything') : t('show.' + name), sorts, look, more },
+      !question.shelf && h(Shuffle, { question })),
     showsContinue && !isFiltered() && h(ContinueRow, { key: 'begun', shelf: question.shelf }),
     hasLetters && h(Letters, { key: 'letters', list, sort, sorts }),
     h(Items, { key: 'items', list, look, pictures, differs, nothing, isTimeline: sort?.endsWith('recorded') }),

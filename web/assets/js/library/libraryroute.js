@@ -4,7 +4,8 @@
 import { computed } from '../../vendor/preact/signals.js';
 import { asked, isUnknown, view } from '../router.js';
 
-const names = ['home', 'search', 'everything', 'recent', 'folders', 'albums', 'artists', 'songs', 'books', 'films', 'series', 'own', 'favourites', 'continue', 'later', 'history',
+const names = ['home', 'search', 'everything', 'recent', 'folders', 'albums', 'artists', 'songs',
+  'books', 'films', 'series', 'own', 'favourites', 'continue', 'later', 'history',
   'playlists', 'links', 'lost', 'ratings', 'trash'];
 const filters = ['whose', 'favourite', 'genre', 'sort']; // old-style URLs have these without a show parameter
 
@@ -19,7 +20,10 @@ function showOf(named) {
 /** The library page that the URL selects. It keeps its last value while another view is shown. */
 export const place = computed(() => {
   if (view.value !== 'library') return before;
-  before = { show: showOf(asked('show')), album: asked('album'), artist: asked('artist'), series: asked('series'), film: asked('film'), file: asked('file'), playlist: asked('playlist') };
+  before = {
+    show: showOf(asked('show')), album: asked('album'), artist: asked('artist'), series: asked('series'), film: asked('film'),
+    file: asked('file'), playlist: asked('playlist'),
+  };
   return before;
 });
 /** @type {Place} */

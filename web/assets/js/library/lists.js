@@ -13,9 +13,16 @@ import { waitsFor } from '../startup.js';
 import { List } from '../store.js';
 
 /** @typedef {import('../media.js').Item} Item */
-/** @typedef {{id: string, title: string, artist: string, artist_id: string, year?: number, count: number, duration: number, poster?: string, folder?: string, owner?: string, favourite_at?: string, created_at: string, audiobook?: boolean}} Album */
+/**
+ * @typedef {{id: string, title: string, artist: string, artist_id: string, year?: number, count: number, duration: number,
+ *   poster?: string, folder?: string, owner?: string, favourite_at?: string, created_at: string, audiobook?: boolean}} Album
+ */
 /** @typedef {{id: string, name: string, albums: number, songs: number, poster?: string, owner?: string, favourite_at?: string}} Artist */
-/** @typedef {{id: string, title: string, year?: number, seasons: number[], specials?: number, episodes: number, seen?: number, next?: Item, poster?: string, portrait?: boolean, backdrop?: string, folder?: string, owner?: string, created_at: string, favourite_at?: string}} Series */
+/**
+ * @typedef {{id: string, title: string, year?: number, seasons: number[], specials?: number, episodes: number, seen?: number,
+ *   next?: Item, poster?: string, portrait?: boolean, backdrop?: string, folder?: string, owner?: string, created_at: string,
+ *   favourite_at?: string}} Series
+ */
 /**
  * @typedef {{id: string, name: string, count: number, duration: number, poster?: string, posters?: string[], owner?: string, rules?: Rules, waiting?: boolean,
  *   created_at: string, updated_at: string}} Playlist
@@ -24,7 +31,12 @@ import { List } from '../store.js';
 /** @typedef {{id: string, item: Item}} Entry a playlist entry; an item may appear more than once */
 /** @typedef {{album?: Album, series?: Series, media?: Item, artist?: Artist, playlist?: Playlist}} Card a card on a shelf; exactly one field is set */
 /** @typedef {{name: string, cards: Card[], total?: number}} Shelf */
-/** @typedef {{plot?: string, tagline?: string, genres?: string[], age_rating?: string, ratings?: {source?: string, value: number}[], people?: {name: string, job: string, role?: string}[], logo?: string, similar?: Item[], ids?: Record<string, string>, collection?: string, in_collection?: Item[], poster?: string, backdrop?: string, match?: string}} Description */
+/**
+ * @typedef {{plot?: string, tagline?: string, genres?: string[], age_rating?: string, ratings?: {source?: string,
+ *   value: number}[], people?: {name: string, job: string, role?: string}[], logo?: string, similar?: Item[],
+ *   ids?: Record<string, string>, collection?: string, in_collection?: Item[], poster?: string, backdrop?: string,
+ *   match?: string}} Description
+ */
 /** @typedef {Record<string, string>} Question the query parameters of a list; '' counts as unset */
 
 const most = 12; // lists to cache
@@ -107,7 +119,10 @@ export const folderList = (path) => `folders/${path.split('/').map(encodeURIComp
 /** @type {(path: string, owner: string) => List<Item>} */
 export const useFolder = (path, owner) => useList(folderList(path), { owner });
 
-/** @typedef {{folders: import('./folderview.js').Folder[], files: import('./folderview.js').PlacedFile[], libraries?: string[]}} Aside a folder's contents other than media items */
+/**
+ * @typedef {{folders: import('./folderview.js').Folder[], files: import('./folderview.js').PlacedFile[],
+ *   libraries?: string[]}} Aside a folder's contents other than media items
+ */
 /** @type {Map<string, import('../store.js').Signal<Aside>>} */
 const asides = new Map();
 
@@ -165,7 +180,8 @@ const orders = { // the same as the server's
   title: by((item) => folded(item.title || item.name)),
   year: by((item) => item.year ?? 0),
   recorded: by((item) => item.recorded ?? ''),
-  artist: (a, b) => compare(folded(a.album_artist || a.artist || ''), folded(b.album_artist || b.artist || '')) || compare(folded(a.album ?? ''), folded(b.album ?? '')) || byTrack(a, b),
+  artist: (a, b) => compare(folded(a.album_artist || a.artist || ''), folded(b.album_artist || b.artist || '')) ||
+    compare(folded(a.album ?? ''), folded(b.album ?? '')) || byTrack(a, b),
 };
 
 /**
@@ -181,8 +197,12 @@ function orderOf(path, { sort = 'name', ...question }) {
 }
 
 /** Whether only the server can decide which items match a query. It also finds films by their people. @param {Question} question */
-const isMeshs = ({ q, shelf, album, artist, series, whose, owner, favourite, genre, continue: unfinished, later, history, age_problem: problem, letter, unwatched }) => (
-  Boolean((q && shelf) || album || artist || series || whose || owner || favourite || genre || unfinished || later || history || problem || letter || unwatched));
+const isMeshs = ({
+  q, shelf, album, artist, series, whose, owner, favourite, genre, continue: unfinished, later, history, age_problem: problem, letter,
+  unwatched,
+}) => (
+  Boolean((q && shelf) || album || artist || series || whose || owner || favourite || genre || unfinished || later || history || problem ||
+    letter || unwatched));
 
 /** Whether a list shows a song or video once, and not each of its versions. @param {Question} question */
 const isOnce = ({ shelf, versions }) => Boolean(shelf) || versions === 'false';
@@ -195,7 +215,8 @@ const isOnce = ({ shelf, versions }) => Boolean(shelf) || versions === 'false';
 const known = ({ whose, ...question }) => (whose === 'all' ? question : { ...question, whose });
 
 /** Whether a list is fetched without pagination. @type {(path: string, question: Question) => boolean} */
-const isWhole = (path, { album, artist, series, continue: unfinished }) => isShelves(path) || isOne(path) || path.startsWith('playlists') || (path === 'media' && Boolean(album || artist || series || unfinished));
+const isWhole = (path, { album, artist, series, continue: unfinished }) =>
+  isShelves(path) || isOne(path) || path.startsWith('playlists') || (path === 'media' && Boolean(album || artist || series || unfinished));
 
 /**
  * Whether an item belongs to a list.
@@ -207,7 +228,10 @@ function fitting(question, isThere) {
   if (isMeshs(known(question))) return (item) => isThere(item.id);
   const found = search(question.q ?? '');
   return (item) => !(item.version_of && isOnce(question))
-    && (question.whose === 'all' || !item.owner) && (!question.kind || item.kind === question.kind) && (!question.shelf || item.shelf === question.shelf) && (!question.audiobook || question.audiobook === String(Boolean(item.audiobook))) && (!question.lost || Boolean(item.lost_at)) && found([item.name, ...Object.entries(item.tags).flatMap(([name, text]) => (/^(replaygain|r128)_/.test(name) ? [] : [text]))].join('\n'));
+    && (question.whose === 'all' || !item.owner) && (!question.kind || item.kind === question.kind) && (!question.shelf || item.shelf === question.shelf) &&
+    (!question.audiobook || question.audiobook === String(Boolean(item.audiobook))) &&
+    (!question.lost || Boolean(item.lost_at)) &&
+    found([item.name, ...Object.entries(item.tags).flatMap(([name, text]) => (/^(replaygain|r128)_/.test(name) ? [] : [text]))].join('\n'));
 }
 
 /** Refetches the visible lists and drops the others. Used when events may have been missed. */
@@ -261,8 +285,12 @@ function take(item) {
   if (item.versions || item.version_of || item.parts) refreshVersions();
   if (selected.peek().has(item.id)) mark([item], true);
   eachMediaList((list) => {
-    const { position, seen, owner, favourite_at, later_at, watched_at, plays, played_at, path, waiting } = list.of(item.id)?.peek() ?? {}; // events carry no per-user data
-    list.put({ position, seen, owner, favourite_at, later_at, watched_at, plays, played_at, path, waiting: waiting === 'changes' ? waiting : undefined, ...item });
+    // Events carry no per-user data.
+    const { position, seen, owner, favourite_at, later_at, watched_at, plays, played_at, path, waiting } = list.of(item.id)?.peek() ?? {};
+    list.put({
+      position, seen, owner, favourite_at, later_at, watched_at, plays, played_at, path,
+      waiting: waiting === 'changes' ? waiting : undefined, ...item,
+    });
   });
   refreshOthers();
 }
@@ -333,7 +361,10 @@ export async function keepForLater({ id }, later) {
 }
 
 /** @typedef {'media' | 'albums' | 'artists' | 'series'} Liked what can be a favourite */
-/** @typedef {{favourite_at?: string, later_at?: string, rating?: number, plays?: number, played_at?: string}} UserData the user's own data about an item, album or artist */
+/**
+ * @typedef {{favourite_at?: string, later_at?: string, rating?: number, plays?: number, played_at?: string}} UserData the user's
+ *   own data about an item, album or artist
+ */
 
 /**
  * Updates the user's favourite, rating and play data in all lists and in the queue.
@@ -349,7 +380,9 @@ export function become(id, { favourite_at, later_at, rating, plays, played_at })
         if (record.item?.id === id) list.put({ ...record, item: { ...record.item, ...userData } });
         /** @type {Card[]} */
         const cards = record.cards ?? [];
-        if (cards.some(({ media }) => media?.id === id)) list.put({ ...record, cards: cards.map((card) => (card.media?.id === id ? { media: { ...card.media, ...userData } } : card)) });
+        if (cards.some(({ media }) => media?.id === id)) {
+          list.put({ ...record, cards: cards.map((card) => (card.media?.id === id ? { media: { ...card.media, ...userData } } : card)) });
+        }
       }
     }
     changed(/** @type {Item} */ (/** @type {unknown} */ ({ id, ...userData })));

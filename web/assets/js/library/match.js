@@ -81,14 +81,19 @@ function Matches({ id, name }) {
   };
   /** @type {(value: string, label: string, text: string) => import('../ui/components.js').Children} */
   const option = (value, label, text) => h('label', { key: value, class: 'match' }, h('input', { type: 'radio', name: 'match', value, required: true }),
-    h('span', null, h('strong', null, h('bdi', null, label)), h('bdi', { class: 'small muted' }, text.length > longest ? `${text.slice(0, longest)}…` : text)));
+    h('span', null, h('strong', null, h('bdi', null, label)),
+      h('bdi', { class: 'small muted' }, text.length > longest ? `${text.slice(0, longest)}…` : text)));
   return [
     h('div', { key: 'search', class: 'match-search' },
-      h('input', { id: 'sheet-title', class: 'input', type: 'search', 'aria-label': t('match.query'), defaultValue: name, onKeyDown, onInput: (/** @type {{currentTarget: HTMLInputElement}} */ event) => { title.value = event.currentTarget.value; } }),
+      h('input', {
+        id: 'sheet-title', class: 'input', type: 'search', 'aria-label': t('match.query'), defaultValue: name, onKeyDown,
+        onInput: (/** @type {{currentTarget: HTMLInputElement}} */ event) => { title.value = event.currentTarget.value; },
+      }),
       h(Button, { id: 'match-search', run: search }, t('match.search'))),
     h('p', { key: 'status', class: 'muted', role: 'status' }, status.value),
     h('fieldset', { key: 'list', class: 'choices', 'aria-label': t('match.title') },
-      found.value.map((one) => option(one.id, [one.title, one.year, one.original_title !== one.title && one.original_title].filter(Boolean).join(' · '), one.plot ?? '')),
+      found.value.map((one) =>
+        option(one.id, [one.title, one.year, one.original_title !== one.title && one.original_title].filter(Boolean).join(' · '), one.plot ?? '')),
       more && h(Button, { id: 'match-more', run: () => load(more) }, t('match.more')),
       option('', t('match.none'), t('match.noneHint'))),
     h(Attribution, { key: 'tmdb' }),

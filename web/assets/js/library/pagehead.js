@@ -20,7 +20,8 @@ export function PageMenu({ load }) {
     await Promise.all([refresh(), load?.()]).finally(() => { busy.value = false; });
   };
   return h('button', {
-    id: 'library-more', class: 'icon-button', type: 'button', 'aria-label': t('library.more'), title: t('library.more'), 'aria-busy': busy.value ? 'true' : undefined,
+    id: 'library-more', class: 'icon-button', type: 'button', 'aria-label': t('library.more'),
+    title: t('library.more'), 'aria-busy': busy.value ? 'true' : undefined,
     onClick: (/** @type {{currentTarget: HTMLElement}} */ { currentTarget }) => openMenu(currentTarget, [
       !onlyPlays.peek() && { action: 'open', icon: 'people', text: t('grants.library'), run: () => openToOthers(t('grants.whole'), []) },
       { action: 'refresh', icon: 'refresh', text: t('library.refresh'), run: reload },
@@ -29,4 +30,5 @@ export function PageMenu({ load }) {
 }
 
 /** @param {{title: string, children?: import('../ui/components.js').Children}} props */
-export const PageHead = ({ title, children }) => h('div', { class: 'page-head' }, h('h2', null, title), h('div', { class: 'page-actions' }, children, h(PageMenu, null)));
+export const PageHead = ({ title, children }) =>
+  h('div', { class: 'page-head' }, h('h2', null, title), h('div', { class: 'page-actions' }, children, h(PageMenu, null)));

@@ -33,7 +33,9 @@ import { Wall } from '../ui/grid.js';
 /** @typedef {import('../media.js').Item} Item */
 
 /** @param {{count: number, duration: number, rules?: object}} playlist */
-const about = ({ count, duration, rules }) => (rules && !count ? t('rules.about') : [tn('library.count', count), duration > 0 && minutes(duration)].filter(Boolean).join(' · '));
+const about = ({ count, duration, rules }) => (rules && !count
+  ? t('rules.about')
+  : [tn('library.count', count), duration > 0 && minutes(duration)].filter(Boolean).join(' · '));
 
 /**
  * Asks for the name of a playlist.
@@ -42,7 +44,8 @@ const about = ({ count, duration, rules }) => (rules && !count ? t('rules.about'
  * @param {(name: string) => Promise<unknown>} run
  */
 const askName = (title, value, run) => openSheet({
-  title, confirm: t('edit.confirm'), run: async (typed) => { await run(String(typed.get('name')).trim()); refreshPlaylists(); }, children: h(Field, { name: 'name', label: t('playlists.name'), value }),
+  title, confirm: t('edit.confirm'), run: async (typed) => { await run(String(typed.get('name')).trim()); refreshPlaylists(); },
+  children: h(Field, { name: 'name', label: t('playlists.name'), value }),
 });
 
 const Import = () => h('label', { class: 'button quiet choose-files' }, icon('upload', 'icon-small'), h('span', null, t('playlists.import')),
@@ -55,7 +58,8 @@ const Import = () => h('label', { class: 'button quiet choose-files' }, icon('up
   }));
 
 /** @param {{playlist?: import('../store.js').Signal<Playlist>}} props */
-const PlaylistCard = ({ playlist }) => playlist && h(CollectionCard, { kind: 'playlist', record: playlist.value, name: playlist.value.name, sub: about(playlist.value) });
+const PlaylistCard = ({ playlist }) =>
+  playlist && h(CollectionCard, { kind: 'playlist', record: playlist.value, name: playlist.value.name, sub: about(playlist.value) });
 
 /** All playlists. */
 export function Playlists() {
@@ -74,7 +78,8 @@ export function Playlists() {
 }
 
 /** The images of the first four albums or videos. @param {Item[]} items */
-const postersOf = (items) => [...new Map(items.slice(0, 50).flatMap(({ id, album_id: album, poster }) => (poster ? [[album ?? id, poster]] : []))).values()].slice(0, 4);
+const postersOf = (items) =>
+  [...new Map(items.slice(0, 50).flatMap(({ id, album_id: album, poster }) => (poster ? [[album ?? id, poster]] : []))).values()].slice(0, 4);
 
 /** One playlist. @param {{id: string}} props */
 export function PlaylistPage({ id }) {
@@ -113,7 +118,9 @@ export function PlaylistPage({ id }) {
     const entries = list.records();
     const before = entries[entries.findIndex(({ id: one }) => one === entry.id) - 1]?.id ?? 'first';
     await change(entries.filter(({ id: one }) => one !== entry.id), { remove: [entry.id] });
-    toast(t('playlists.removed', { name: entry.item.name }), 'good', { label: t('delete.undo'), run: () => change(list.records(), { add: [entry.item.id], after: before }) });
+    toast(t('playlists.removed', { name: entry.item.name }), 'good', {
+      label: t('delete.undo'), run: () => change(list.records(), { add: [entry.item.id], after: before }),
+    });
   };
 
   return h(CollectionPage, { poster, heading: playlist && h(Heading, {
@@ -127,7 +134,8 @@ export function PlaylistPage({ id }) {
         { action: 'download', icon: 'download', text: t('action.download'), run: () => saveCollection('playlist', id, async () => items()) },
         !api.remoteAPI && { action: 'export', icon: 'file', text: t('playlists.export'), run: () => saveFrom(`/playlists/${id}/m3u`) },
         byHand && !onlyPlays.value && { action: 'share', icon: 'share', text: t('action.share'), run: () => makeLink(playlist.name, { playlist: id }) },
-        byHand && !onlyPlays.value && { action: 'open', icon: 'people', text: t('grants.action'), run: () => openToOthers(playlist.name, [{ kind: 'playlists', id }]) },
+        byHand && !onlyPlays.value &&
+          { action: 'open', icon: 'people', text: t('grants.action'), run: () => openToOthers(playlist.name, [{ kind: 'playlists', id }]) },
         mine && { action: 'delete', icon: 'trash', text: t('playlists.delete'), look: 'danger', run: () => remove(playlist, list.records()) },
       ],
     }) },
@@ -182,7 +190,8 @@ const rename = ({ id, name: before }) => askName(t('playlists.rename'), before, 
 async function remove(playlist, entries) {
   if (!await isOpen(playlist)) return erase(playlist, entries).catch((error) => toast(error.message, 'bad'));
   return openSheet({
-    title: t('playlists.delete'), name: playlist.name, confirm: t('delete.confirm'), danger: true, run: () => erase(playlist, entries), children: h('p', null, t('playlists.deleteOpen')),
+    title: t('playlists.delete'), name: playlist.name, confirm: t('delete.confirm'), danger: true,
+    run: () => erase(playlist, entries), children: h('p', null, t('playlists.deleteOpen')),
   });
 }
 

@@ -18,6 +18,7 @@ export function rate(item) {
     title: t('rate.title'), name: titleOf(item), confirm: t('edit.confirm'),
     run: async (typed) => become(item.id, await api.setRating('media', item.id, { rating: Number(typed.get('stars')) * star })),
     children: h('fieldset', { class: 'stars' }, h('legend', { class: 'visually-hidden' }, t('rate.title')), stars.map((n) => h('label', { key: n },
-      h('input', { type: 'radio', name: 'stars', value: n, defaultChecked: n === now }), n > 0 && h('span', { 'aria-hidden': 'true' }, '★'.repeat(n)), h('span', { class: n ? 'visually-hidden' : '' }, n ? tn('rate.stars', n) : t('rate.none'))))),
+      h('input', { type: 'radio', name: 'stars', value: n, defaultChecked: n === now }), n > 0 && h('span', { 'aria-hidden': 'true' }, '★'.repeat(n)),
+      h('span', { class: n ? 'visually-hidden' : '' }, n ? tn('rate.stars', n) : t('rate.none'))))),
   });
 }

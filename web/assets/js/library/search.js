@@ -2,7 +2,10 @@
 // Text matching that ignores case and accents, like the API's search.
 
 /** @type {Record<string, string>} */
-const bare = { ß: 'ss', ς: 'σ', ø: 'o', ł: 'l', ı: 'i', đ: 'd', ð: 'd', ħ: 'h', ŧ: 't', ŋ: 'n', þ: 'th', æ: 'ae', œ: 'oe', ə: 'e', ɓ: 'b', ɗ: 'd', ƙ: 'k', ƴ: 'y', ĸ: 'q' };
+const bare = {
+  ß: 'ss', ς: 'σ', ø: 'o', ł: 'l', ı: 'i', đ: 'd', ð: 'd', ħ: 'h', ŧ: 't', ŋ: 'n', þ: 'th', æ: 'ae', œ: 'oe', ə: 'e', ɓ: 'b', ɗ: 'd',
+  ƙ: 'k', ƴ: 'y', ĸ: 'q',
+};
 const letters = new RegExp(`[${Object.keys(bare).join('')}]`, 'g');
 // The Japanese voicing marks (U+3099, U+309A) change the syllable, so they do not count as accents.
 const accents = /(?![\u3099\u309a])(?=\p{Mn})[\p{Script=Inherited}\p{Script=Hebrew}]/gu;

@@ -97,13 +97,18 @@ function SomeSongs({ cards, total = 0 }) {
 }
 
 /** @param {{q: string}} props */
-const AllSongs = ({ q }) => h(Items, { list: useLatest(useMedia({ q, kind: 'audio', audiobook: 'false', versions: 'false', whose: 'all', sort: 'title' })), look: 'list', differs: (item) => ({ title: marked(titleOf(item)) }) });
+const AllSongs = ({ q }) => h(Items, {
+  list: useLatest(useMedia({ q, kind: 'audio', audiobook: 'false', versions: 'false', whose: 'all', sort: 'title' })), look: 'list',
+  differs: (item) => ({ title: marked(titleOf(item)) }),
+});
 
 /** @param {{quotes: Quote[], most: number}} props */
-const Quotes = ({ quotes, most }) => h(ShelfFrame, { id: 'quotes', title: t('search.type.quotes'), all: quotes.length > most ? addressOfType('quotes') : '', allText: t('home.all') },
-  h('ul', { ...keys, id: 'quotes', class: 'items', 'aria-labelledby': 'quotes-title' }, quotes.slice(0, most).map(({ media, at, text }) => h(Row, {
-    key: media.id, record: { value: media }, items: () => [media], at: 0, differs: () => ({ by: ['“', marked(text), '”', at > 0 && ` · ${clock(at)}`], play: () => playFrom(media, at - 1) }),
-  }))));
+const Quotes = ({ quotes, most }) =>
+  h(ShelfFrame, { id: 'quotes', title: t('search.type.quotes'), all: quotes.length > most ? addressOfType('quotes') : '', allText: t('home.all') },
+    h('ul', { ...keys, id: 'quotes', class: 'items', 'aria-labelledby': 'quotes-title' }, quotes.slice(0, most).map(({ media, at, text }) => h(Row, {
+      key: media.id, record: { value: media }, items: () => [media], at: 0,
+      differs: () => ({ by: ['“', marked(text), '”', at > 0 && ` · ${clock(at)}`], play: () => playFrom(media, at - 1) }),
+    }))));
 
 /** The pages that list all of a type. @type {Record<string, string>} */
 const wholes = { artists: 'artists', series: 'series', films: 'films', albums: 'albums', books: 'books', episodes: 'everything', videos: 'everything' };
@@ -114,7 +119,9 @@ function Found({ q }) {
   const { quotes, isDone, hasGaps } = useQuotes(q);
   if (list.failure.value) return h(Failed, { list });
   const [best, ...shelves] = allOf(list);
-  if (!best && !quotes.length) return list.ready.value && isDone ? h(Empty, { icon: 'search', title: t('library.noMatch'), hint: t(hasGaps ? 'search.gaps' : 'search.noneHint') }) : h(Skeleton, { shape: 'rows' });
+  if (!best && !quotes.length) return list.ready.value && isDone
+    ? h(Empty, { icon: 'search', title: t('library.noMatch'), hint: t(hasGaps ? 'search.gaps' : 'search.noneHint') })
+    : h(Skeleton, { shape: 'rows' });
   const types = [...shelves.map(({ name }) => name), ...(quotes.length ? ['quotes'] : [])];
   const type = types.includes(asked('type')) ? asked('type') : '';
   const songs = shelves.find(({ name }) => name === 'songs');

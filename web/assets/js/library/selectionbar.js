@@ -33,7 +33,10 @@ export function Count({ ids, total, items, all }) {
   const isAll = some > 0 && some === (total < 0 ? ids.length : total);
   const choose = async (/** @type {{currentTarget: HTMLInputElement}} */ { currentTarget: { checked } }) => mark(checked ? await all() : items(), checked);
   return h('label', { class: 'count' }, h('span', null, total < 0 ? t('selection.all') : tn('library.count', total)),
-    h('input', { class: 'item-check', type: 'checkbox', id: 'select-all', title: t('selection.all'), 'aria-label': t('selection.all'), checked: isAll, indeterminate: some > 0 && !isAll, onChange: choose }));
+    h('input', {
+      class: 'item-check', type: 'checkbox', id: 'select-all', title: t('selection.all'), 'aria-label': t('selection.all'), checked: isAll,
+      indeterminate: some > 0 && !isAll, onChange: choose,
+    }));
 }
 
 /** Fetches all items of the list that is shown, if there is one. @type {Listed['all'] | null} */
@@ -90,6 +93,7 @@ export function Selection() {
     h('span', { id: 'selection-count', role: 'status' }, tn('selection.count', selected.value.size)),
     h(Button, { id: 'selection-collect', icon: first.icon, class: 'compact first', run: first.run }, first.text),
     others.map(({ action, icon, run, text }) => h(Button, { key: action, id: `selection-${action}`, icon, class: 'compact other', label: text, run }, text)),
-    h(MoreButton, { name: t('selection.label'), entries: () => [Boolean(listed) && { action: 'all', icon: 'check', text: t('selection.all'), run: async () => mark(await listed?.() ?? [], true) }, ...others] }),
+    h(MoreButton, { name: t('selection.label'), entries: () =>
+      [Boolean(listed) && { action: 'all', icon: 'check', text: t('selection.all'), run: async () => mark(await listed?.() ?? [], true) }, ...others] }),
     h(Button, { id: 'selection-clear', icon: 'close', label: t('selection.clear'), run: clear }));
 }

@@ -40,7 +40,10 @@ const seasonText = (n) => (n > 0 ? t('series.seasonN', { n }) : t('series.specia
 /** @param {{series?: import('../store.js').Signal<Series>, isWide?: boolean}} props */
 export const SeriesCard = ({ series, isWide }) => series && h(CollectionCard, {
   kind: 'series', record: isWide ? { ...series.value, poster: series.value.backdrop } : series.value, name: series.value.title, from: series.value.next?.id,
-  sub: [series.value.year, series.value.seasons.length > 1 && tn('series.seasons', series.value.seasons.length), tn('series.episodes', series.value.episodes)].filter(Boolean).join(' · '),
+  sub: [
+    series.value.year, series.value.seasons.length > 1 && tn('series.seasons', series.value.seasons.length),
+    tn('series.episodes', series.value.episodes),
+  ].filter(Boolean).join(' · '),
 });
 
 /** All series. */
@@ -84,15 +87,20 @@ function OneSeries({ id, episodes, known }) {
   const isStarted = next && episodes.some(({ seen, position }) => seen || position);
   const numbered = seasons.filter(Boolean).length;
   return h('div', { class: 'detail' },
-    h(Hero, { kind: 'series', name, backdrop: ofSeason.backdrop ?? first.backdrop, poster: ofSeason.poster, about, facts: [first.year, numbered > 1 ? tn('series.seasons', numbered) : tn('series.episodes', episodes.length)] },
-      h(Button, { icon: 'play', class: 'primary', action: 'play', run: () => playAt([next ?? first], 0) }, !isStarted ? t('audio.play') : next.episode ? t('series.continue', { n: next.episode }) : t('home.continue')),
+    h(Hero, {
+      kind: 'series', name, backdrop: ofSeason.backdrop ?? first.backdrop, poster: ofSeason.poster, about,
+      facts: [first.year, numbered > 1 ? tn('series.seasons', numbered) : tn('series.episodes', episodes.length)],
+    },
+      h(Button, { icon: 'play', class: 'primary', action: 'play', run: () => playAt([next ?? first], 0) },
+        !isStarted ? t('audio.play') : next.episode ? t('series.continue', { n: next.episode }) : t('home.continue')),
       known && h(Heart, { kind: 'series', record: known, name }),
       h(MoreButton, {
         name,
         entries: () => [
           ...offersForAll(async () => episodes, false),
           seasons.length > 1 && !onlyPlays.value && {
-            action: 'convert-season', icon: 'convert', text: t('series.convert', { season: seasonText(chosen) }), run: () => convertAll(episodes.filter((one) => (one.season ?? 0) === chosen)),
+            action: 'convert-season', icon: 'convert', text: t('series.convert', { season: seasonText(chosen) }),
+            run: () => convertAll(episodes.filter((one) => (one.season ?? 0) === chosen)),
           },
           mine && { action: 'edit', icon: 'edit', text: t('action.edit'), run: () => edit(episodes, id) },
           mine && Boolean(known?.folder) && { action: 'picture', icon: 'film', text: t('action.picture'), run: () => choosePicture(`${known?.folder}/poster`) },
@@ -106,7 +114,8 @@ function OneSeries({ id, episodes, known }) {
         key: one, href: addressOf('library', { series: id, season: String(one) }), 'data-season': one, 'aria-current': one === chosen ? 'page' : undefined,
       }, seasonText(one)))),
       h(Items, { list: season, look: 'list', counted: false, differs: (item) => episodeLook(item, Boolean(isStarted) && item.id === next?.id) })),
-    h('div', { class: 'notes' }, h(SeasonNote, { season: chosen, plot: ofSeason.plot }), h(People, { about }), h(ExternalIds, { about, kind: 'series' }), h(MatchNote, { item: first, name, about })));
+    h('div', { class: 'notes' }, h(SeasonNote, { season: chosen, plot: ofSeason.plot }), h(People, { about }),
+      h(ExternalIds, { about, kind: 'series' }), h(MatchNote, { item: first, name, about })));
 }
 
 /** @param {{season: number, plot?: string}} props */
@@ -128,7 +137,9 @@ function EpisodePlot({ id }) {
 const episodeLook = (item, isNext) => ({
   look: `wide episode ${isNext ? 'next' : ''} ${item.seen && !item.position ? 'seen' : ''}`,
   title: item.episode && item.title ? `${item.episode}. ${item.title}` : titleOfEpisode(item),
-  by: [isNext && t('series.next'), item.position ? t('begun.left', { span: minutes(item.duration - item.position) }) : minutes(item.duration)].filter(Boolean).join(' · '),
+  by: [
+    isNext && t('series.next'), item.position ? t('begun.left', { span: minutes(item.duration - item.position) }) : minutes(item.duration),
+  ].filter(Boolean).join(' · '),
   note: h(EpisodePlot, { id: item.id }),
 });
 

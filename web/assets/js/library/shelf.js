@@ -43,10 +43,14 @@ export function faceOf({ album, series, media, artist, playlist }) {
   }
   /** @type {(kind: import('./collections.js').Kind, record: {id: string, poster?: string, posters?: string[]}, name: string) => Face} */
   const of = (kind, { id, poster, posters }, name) => ({
-    id, name, page: addressOf('library', { show: album?.audiobook ? 'books' : '', [kind]: id }), picture: { kind: kind === 'playlist' ? 'mix' : kind, poster, posters }, shape: 'square',
+    id, name, page: addressOf('library', { show: album?.audiobook ? 'books' : '', [kind]: id }),
+    picture: { kind: kind === 'playlist' ? 'mix' : kind, poster, posters }, shape: 'square',
     play: () => playAll(kind, id, series?.next?.id), menu: collectionMenu(kind, id, series?.next?.id),
   });
-  if (series) return { ...of('series', { id: series.id, poster: series.portrait ? series.poster : series.backdrop }, series.title), shape: series.portrait ? 'tall' : 'wide' };
+  if (series) return {
+    ...of('series', { id: series.id, poster: series.portrait ? series.poster : series.backdrop }, series.title),
+    shape: series.portrait ? 'tall' : 'wide',
+  };
   if (artist) return { ...of('artist', artist, artist.name), shape: 'round' };
   return album ? of('album', album, album.title) : of('playlist', playlist ?? { id: '' }, playlist?.name ?? '');
 }
@@ -55,10 +59,13 @@ export function faceOf({ album, series, media, artist, playlist }) {
 function ShelfCard({ card, sub, named }) {
   const { id, name, page, picture, shape, play, menu } = faceOf(card);
   const face = [
-    h('span', { key: 'art', class: 'shelf-art' }, h(Cover, { item: picture, size: shape === 'wide' ? 640 : 320 }, card.media && h(Place, { item: card.media }))),
-    h('strong', { key: 'name', title: name }, h('bdi', null, named(name))), h('span', { key: 'sub', class: 'muted' }, h(WaitingMark, { record: card.media ?? card.playlist }), h('bdi', null, sub || '\u00a0')),
+    h('span', { key: 'art', class: 'shelf-art' },
+      h(Cover, { item: picture, size: shape === 'wide' ? 640 : 320 }, card.media && h(Place, { item: card.media }))),
+    h('strong', { key: 'name', title: name }, h('bdi', null, named(name))),
+    h('span', { key: 'sub', class: 'muted' }, h(WaitingMark, { record: card.media ?? card.playlist }), h('bdi', null, sub || '\u00a0')),
   ];
-  return h('li', { class: 'shelf-card', 'data-shape': shape, 'data-name': card.media?.name, 'data-collection': card.media ? undefined : name, onContextMenu: menu },
+  return h('li',
+    { class: 'shelf-card', 'data-shape': shape, 'data-name': card.media?.name, 'data-collection': card.media ? undefined : name, onContextMenu: menu },
     page ? h('a', { href: page, tabIndex: -1 }, face) : h('button', { type: 'button', tabIndex: -1, onClick: play }, face),
     h(CardPlay, { id, name, play }));
 }
@@ -72,7 +79,9 @@ export const ShelfFrame = ({ id, title, all, allText, children }) => h('section'
   children);
 
 /**
- * @param {Parameters<typeof ShelfFrame>[0] & {cards: Card[], sub: (card: Card) => Children, named?: (name: string) => Children}} props sub: returns the subtitle of a card
+ * @param {Parameters<typeof ShelfFrame>[0] & {cards: Card[], sub: (card: Card) => Children, named?: (name: string) =>
+ *   Children}} props sub: returns the subtitle of a card
  */
 export const ShelfRow = ({ cards, sub, named = (name) => name, ...frame }) => h(ShelfFrame, frame,
-  h('ul', { ...keys, id: frame.id, class: 'shelf', 'aria-labelledby': `${frame.id}-title` }, cards.map((card) => h(ShelfCard, { key: faceOf(card).id, card, sub: sub(card), named }))));
+  h('ul', { ...keys, id: frame.id, class: 'shelf', 'aria-labelledby': `${frame.id}-title` },
+    cards.map((card) => h(ShelfCard, { key: faceOf(card).id, card, sub: sub(card), named }))));

@@ -17,7 +17,8 @@ const sorts = ['title', 'artist', '-created', '-plays', '-played', 'played', 'ra
 
 /** Asks for the name and the rules of a new playlist, and opens it. */
 export const newRules = () => openSheet({
-  title: t('rules.new'), confirm: t('edit.confirm'), children: [h(Field, { key: 'name', name: 'name', label: t('playlists.name'), required: true }), h(Form, { key: 'rules', rules: { kind: 'audio' } })],
+  title: t('rules.new'), confirm: t('edit.confirm'),
+  children: [h(Field, { key: 'name', name: 'name', label: t('playlists.name'), required: true }), h(Form, { key: 'rules', rules: { kind: 'audio' } })],
   async run(typed) {
     const { id } = await api.addRules(String(typed.get('name')).trim(), read(typed));
     refreshPlaylists();
@@ -54,12 +55,16 @@ function Form({ rules }) {
   return [
     h('p', { key: 'hint', class: 'hint' }, t('rules.hint')),
     h('div', { key: 'fields', class: 'fields' },
-      h(Choose, { name: 'kind', label: t('rules.kind'), value: value('kind'), choices: ['audio', 'video', ''], text: (one) => t('rules.kind.' + (one || 'both')) }),
+      h(Choose, {
+        name: 'kind', label: t('rules.kind'), value: value('kind'), choices: ['audio', 'video', ''],
+        text: (one) => t('rules.kind.' + (one || 'both')),
+      }),
       h(Field, { name: 'genre', label: t('tag.genre'), value: value('genre') }),
       h(Field, { name: 'artist', label: t('tag.artist'), value: value('artist') }),
       numbers.map((name) => h(Field, { key: name, name, label: t('rules.' + name), value: value(name), type: 'number', min: name === 'max_plays' ? 0 : 1 })),
       h(Choose, { name: 'sort', label: t('library.sort'), value: value('sort'), choices: sorts, text: (one) => t('sort.' + one) })),
-    h('label', { key: 'favourite', class: 'choice' }, h('input', { type: 'checkbox', id: 'sheet-favourite', name: 'favourite', defaultChecked: Boolean(rules.favourite) }), h('span', null, t('rules.favourite'))),
+    h('label', { key: 'favourite', class: 'choice' }, h('input',
+      { type: 'checkbox', id: 'sheet-favourite', name: 'favourite', defaultChecked: Boolean(rules.favourite) }), h('span', null, t('rules.favourite'))),
   ];
 }
 

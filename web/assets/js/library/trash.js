@@ -96,10 +96,15 @@ export function Trash() {
   const keep = keepText();
   return [
     h('div', { class: 'page-head' }, h('h2', { id: 'trash-title' }, t('trash.title'), total > 0 && h('span', { class: 'badge', id: 'trash-count' }, total)),
-      total > 0 && h(Button, { id: 'trash-empty-all', class: 'quiet', run: () => confirmEmpty(total, about.peek().index, () => trash.load()) }, t('trash.emptyAll')), h(PageMenu, { load: () => trash.load() })),
+      total > 0 && h(Button, { id: 'trash-empty-all', class: 'quiet', run: () => confirmEmpty(total, about.peek().index, () => trash.load()) },
+        t('trash.emptyAll')), h(PageMenu, { load: () => trash.load() })),
     failure && h('p', { class: 'notice bad library-error', role: 'alert' }, t('trash.failed', { detail: failure })),
-    h(Rows, { ...keys, id: 'trash', class: 'items', 'aria-labelledby': 'trash-title', ids: trash.ids.value, height: rowHeight, more: () => trash.more(), row: (id, place) => h(Row, { key: id, record: trash.of(id), ...place }) }),
-    total === 0 && keep !== null && h('div', { id: 'trash-nothing' }, h(Empty, { icon: 'trash', title: t('trash.empty'), hint: keep ? t('trash.emptyHint', { span: keep }) : t('trash.none') })),
+    h(Rows, {
+      ...keys, id: 'trash', class: 'items', 'aria-labelledby': 'trash-title', ids: trash.ids.value, height: rowHeight,
+      more: () => trash.more(), row: (id, place) => h(Row, { key: id, record: trash.of(id), ...place }),
+    }),
+    total === 0 && keep !== null && h('div', { id: 'trash-nothing' },
+      h(Empty, { icon: 'trash', title: t('trash.empty'), hint: keep ? t('trash.emptyHint', { span: keep }) : t('trash.none') })),
   ];
 }
 
@@ -110,8 +115,13 @@ function Row({ record, ...place }) {
   return h('li', { ...place, class: 'trash-item', 'data-name': item.name, 'data-id': item.id },
     h(Cover, { item }),
     h('div', { class: 'item-text' }, h('strong', { class: 'item-name' }, h('bdi', null, item.name)),
-      h('span', { class: 'item-sub muted small', title: dateTime(item.deleted_at) }, t('trash.facts', { size: bytes(item.size), when: date(item.deleted_at) }))),
+      h('span', { class: 'item-sub muted small', title: dateTime(item.deleted_at) },
+        t('trash.facts', { size: bytes(item.size), when: date(item.deleted_at) }))),
     h('span', { class: 'small trash-left', title: dateTime(item.goes_at) }, leftText(item)),
-    h(Button, { tabIndex: -1, class: 'compact', action: 'restore', label: t('trash.restoreName', { name: item.name }), run: () => restore([item.id]) }, t('trash.restore')),
-    h(Button, { tabIndex: -1, icon: 'trash', class: 'danger', action: 'purge', label: t('trash.purgeName', { name: item.name }), run: () => confirmPurge(item, () => trash.load()) }));
+    h(Button, { tabIndex: -1, class: 'compact', action: 'restore', label: t('trash.restoreName', { name: item.name }), run: () => restore([item.id]) },
+      t('trash.restore')),
+    h(Button, {
+      tabIndex: -1, icon: 'trash', class: 'danger', action: 'purge', label: t('trash.purgeName', { name: item.name }),
+      run: () => confirmPurge(item, () => trash.load()),
+    }));
 }

@@ -29,7 +29,8 @@ export function Past({ moments }) {
   return h('section', { class: 'dash-part', id: 'past', 'aria-labelledby': 'past-title' },
     h('div', { class: 'dash-head' }, h('h2', { id: 'past-title' }, t('past.title')), some && h('p', { class: 'muted small' }, t('past.gone'))),
     moments.length < 2 ? h('p', { class: 'muted' }, t('past.none'))
-      : h('div', { class: 'charts' }, charts.map((chart) => h(Lines, { key: chart.name, chart, moments, at: Math.min(over.value, moments.length - 1), look: (i) => { over.value = i; } }))));
+      : h('div', { class: 'charts' },
+        charts.map((chart) => h(Lines, { key: chart.name, chart, moments, at: Math.min(over.value, moments.length - 1), look: (i) => { over.value = i; } }))));
 }
 
 /** @param {{chart: Chart, moments: Moment[], at: number, look: (i: number) => void}} props */
@@ -39,7 +40,8 @@ function Lines({ chart: { name, lines, text, least }, moments, at, look }) {
   const most = Math.max(least, ...moments.flatMap((one) => lines.map((line) => line(one))));
   const x = (/** @type {number} */ time) => ((time - from) / (to - from || 1)) * width;
   const y = (/** @type {number} */ n) => height - (n / most) * (height - 4);
-  const path = (/** @type {(moment: Moment) => number} */ line) => moments.map((one, i) => `${i ? 'L' : 'M'}${x(times[i]).toFixed(1)} ${y(line(one)).toFixed(1)}`).join('');
+  const path = (/** @type {(moment: Moment) => number} */ line) =>
+    moments.map((one, i) => `${i ? 'L' : 'M'}${x(times[i]).toFixed(1)} ${y(line(one)).toFixed(1)}`).join('');
   const chosen = moments[at] ?? moments[moments.length - 1];
   const title = t('past.' + name);
   const point = (/** @type {PointerEvent & {currentTarget: Element}} */ event) => {
@@ -48,14 +50,21 @@ function Lines({ chart: { name, lines, text, least }, moments, at, look }) {
     look(times.reduce((best, one, i) => (Math.abs(one - time) < Math.abs(times[best] - time) ? i : best), 0));
   };
   return h('figure', { class: 'card chart', 'data-chart': name },
-    h('figcaption', null, h('span', null, title), h('span', { class: 'number' }, lines.map((line, i) => h('span', { key: i, class: `line-${i}` }, text(line(chosen)))))),
-    h('svg', { viewBox: `0 0 ${width} ${height}`, preserveAspectRatio: 'none', role: 'img', 'aria-label': t('past.says', { title, now: text(lines[0](moments[moments.length - 1])), most: text(Math.max(...moments.map(lines[0]))) }), onPointerMove: point, onPointerLeave: () => look(-1) },
+    h('figcaption', null, h('span', null, title),
+      h('span', { class: 'number' }, lines.map((line, i) => h('span', { key: i, class: `line-${i}` }, text(line(chosen)))))),
+    h('svg', {
+      viewBox: `0 0 ${width} ${height}`, preserveAspectRatio: 'none', role: 'img',
+      'aria-label': t('past.says', { title, now: text(lines[0](moments[moments.length - 1])), most: text(Math.max(...moments.map(lines[0]))) }),
+      onPointerMove: point, onPointerLeave: () => look(-1),
+    },
       [0.5, 1].map((part) => h('line', { key: part, class: 'grid', x1: 0, x2: width, y1: y(most * part), y2: y(most * part) })),
       h('path', { class: 'area', d: `${path(lines[0])}L${width} ${height}L0 ${height}Z` }),
       lines.map((line, i) => h('path', { key: i, class: `line line-${i}`, d: path(line) })),
-      gaps(moments).map(([first, last]) => h('line', { key: first, class: 'gone', x1: x(times[first]), x2: Math.max(x(times[last]), x(times[first]) + 2), y1: height - 1, y2: height - 1 })),
+      gaps(moments).map(([first, last]) =>
+        h('line', { key: first, class: 'gone', x1: x(times[first]), x2: Math.max(x(times[last]), x(times[first]) + 2), y1: height - 1, y2: height - 1 })),
       at >= 0 && h('line', { class: 'at', x1: x(times[at]), x2: x(times[at]), y1: 0, y2: height })),
-    h('div', { class: 'chart-foot muted small number' }, h('span', null, hour(from)), at >= 0 && h('strong', null, hour(times[at])), h('span', null, t('past.now'))));
+    h('div', { class: 'chart-foot muted small number' }, h('span', null, hour(from)),
+      at >= 0 && h('strong', null, hour(times[at])), h('span', null, t('past.now'))));
 }
 
 /** The index ranges during which nodes were offline. @param {Moment[]} moments */

@@ -20,7 +20,8 @@ export async function openLost() {
   openSheet({ title: t('lost.title'), children: [
     h('p', { key: 'what', class: 'muted' }, t('lost.help')),
     h('ul', { key: 'files', id: 'lost-files', class: 'lost-files' }, files.slice(0, most).map((file) => h('li', { key: file.id, 'data-name': file.name },
-      h('strong', null, h('bdi', null, file.name)), h('span', { class: 'muted small' }, h('bdi', null, file.owner), ` · ${bytes(file.size)} · ${t('lost.since', { date: date(file.lost_at) })}`)))),
+      h('strong', null, h('bdi', null, file.name)),
+      h('span', { class: 'muted small' }, h('bdi', null, file.owner), ` · ${bytes(file.size)} · ${t('lost.since', { date: date(file.lost_at) })}`)))),
     total > most && h('p', { key: 'rest', class: 'muted' }, t('lost.rest', { n: decimal(total - most) })),
   ] });
 }

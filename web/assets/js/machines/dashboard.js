@@ -24,7 +24,10 @@ import { Homes } from './zonecards.js';
 import { hasHomes, loadZones } from './zones.js';
 
 /** @typedef {{active_workers: number, total_workers: number, total_jobs_processing: number, queue_length?: number}} Summary */
-/** @typedef {{summary: Summary, workers: import('./nodecards.js').Worker[], findings?: import('./findings.js').Finding[], storage?: import('./meshactivity.js').Store}} Stats findings and storage: missing on older nodes */
+/**
+ * @typedef {{summary: Summary, workers: import('./nodecards.js').Worker[], findings?: import('./findings.js').Finding[],
+ *   storage?: import('./meshactivity.js').Store}} Stats findings and storage: missing on older nodes
+ */
 
 const pollEvery = 2000;
 const pastEvery = 10_000;
@@ -104,10 +107,12 @@ export function Dashboard() {
   return [
     failure.value && h('p', { key: 'failure', class: 'notice bad', role: 'alert' }, t('dash.failed', { detail: failure.value })),
     h(Condition, { key: 'condition', findings, heard: heard.value, isAdmin: isFirst, done: loadStats }, doing(now.summary)),
-    flags.value.length > 0 && isFirst && h('div', { key: 'flags', class: 'notice warn' }, flags.value.map((one) => h('p', { key: one.node + one.flag }, t('mesh.overruled', { ...one })))),
+    flags.value.length > 0 && isFirst && h('div', { key: 'flags', class: 'notice warn' },
+      flags.value.map((one) => h('p', { key: one.node + one.flag }, t('mesh.overruled', { ...one })))),
     user.value && h(Homes, { key: 'homes' }),
     h(Nodes, { key: 'nodes', nodes: workers, findings, isAdmin: isFirst, done: loadStats }),
-    h('div', { key: 'cards', class: 'dash-cards' }, storage && h(Storage, { store: storage, findings, sources: sources.value }), isFirst && h(ForWhom, { users: work.value }),
+    h('div', { key: 'cards', class: 'dash-cards' }, storage && h(Storage, { store: storage, findings, sources: sources.value }),
+      isFirst && h(ForWhom, { users: work.value }),
       isFirst && h(Sources, { nodes: workers.length }), user.value && h(Links, { isAdmin: isFirst })),
     h(Past, { key: 'past', moments: moments.value }),
     h(Recent, { key: 'jobs', jobs: jobs.value, isAdmin: isFirst }),
@@ -122,7 +127,10 @@ export function Dashboard() {
 function missing(workers) {
   const gone = workers.filter(({ status }) => status === 'offline');
   if (gone.length === 0) return [];
-  return [{ kind: 'gone', level: 'bad', nodes: gone.map((node) => node.worker_id), for_seconds: (Date.now() - Math.min(...gone.map((node) => Date.parse(node.updated_at)))) / 1000 }];
+  return [{
+    kind: 'gone', level: 'bad', nodes: gone.map((node) => node.worker_id),
+    for_seconds: (Date.now() - Math.min(...gone.map((node) => Date.parse(node.updated_at)))) / 1000,
+  }];
 }
 
 /** A one-line summary of the mesh's activity. @param {Summary} summary */

@@ -14,7 +14,10 @@ import { openLost } from './damaged.js';
 import { Button, filled, icon } from '../ui/components.js';
 
 /** @typedef {import('../ui/components.js').Children} Children */
-/** @typedef {{kind: string, level: string, nodes?: string[], for_seconds?: number, left_seconds?: number, bytes?: number, count?: number, of?: number, files?: string, edge?: boolean, cure?: string, waits?: string, versions?: string[]}} Finding */
+/**
+ * @typedef {{kind: string, level: string, nodes?: string[], for_seconds?: number, left_seconds?: number, bytes?: number,
+ *   count?: number, of?: number, files?: string, edge?: boolean, cure?: string, waits?: string, versions?: string[]}} Finding
+ */
 
 /** Ticks every second, to update elapsed times. */
 export const second = signal(0);
@@ -45,7 +48,9 @@ export function sentence(found, heard) {
   const { kind, nodes = [], for_seconds: from = 0, left_seconds: left = 0, bytes: size = 0, count = 0, of = 0, versions = [] } = found;
   const key = 'found.' + kind;
   if (!has(`${key}.one`)) return `${kind} ${named(nodes)}`; // of a newer node
-  const text = tn(key, count || nodes.length, { nodes: named(nodes), count: decimal(count), of: decimal(of), size: bytes(size), left: long(left), versions: listed(versions) });
+  const text = tn(key, count || nodes.length, {
+    nodes: named(nodes), count: decimal(count), of: decimal(of), size: bytes(size), left: long(left), versions: listed(versions),
+  });
   const freeing = ['full', 'noroom'].includes(kind) && size > 0 && ` ${t('found.freeing', { size: bytes(size), left: long(left) })}`;
   return [filled(text, { time: h(Since, { from, heard }) }), risks(found), freeing];
 }
@@ -102,8 +107,9 @@ export function Condition({ findings, heard, isAdmin, done, children }) {
       h('div', { role: 'status' }, h('h1', { 'data-found': worst?.kind }, worst ? sentence(worst, heard) : t('found.fine'))),
       worst && h('p', { class: 'condition-cure' }, cure(worst), isAdmin && h(Action, { found: worst, canRemove, done })),
       h('p', { class: 'muted' }, children)),
-    rest.length > 0 && h('ul', { class: 'condition-rest' }, rest.map((found) => h('li', { key: found.kind + found.nodes, 'data-found': found.kind, 'data-level': found.level },
-      icon(icons[/** @type {'note'} */ (found.level)] ?? 'info', 'icon-small'),
-      h('p', null, sentence(found, heard), ' ', h('span', { class: 'muted' }, cure(found))),
-      isAdmin && h(Action, { found, canRemove, done })))));
+    rest.length > 0 && h('ul', { class: 'condition-rest' },
+      rest.map((found) => h('li', { key: found.kind + found.nodes, 'data-found': found.kind, 'data-level': found.level },
+        icon(icons[/** @type {'note'} */ (found.level)] ?? 'info', 'icon-small'),
+        h('p', null, sentence(found, heard), ' ', h('span', { class: 'muted' }, cure(found))),
+        isAdmin && h(Action, { found, canRemove, done })))));
 }

@@ -119,8 +119,12 @@ function Instructions({ created: { code, addresses = [], expires_at: expires }, 
   const commands = { other: `malla serve --join ${code}`, same: `malla serve --data data${number} --join ${code}`, package: `MALLA_JOIN=${code}` };
   const command = commands[where.value];
   return h('div', { class: 'join-part' },
-    h(Choice, { label: t('join.where'), value: where.value, choices: Object.keys(commands), text: (name) => t('join.where.' + name), choose: (name) => { where.value = name; } }),
-    where.value !== 'same' && addresses.every(isLoopback) && h('p', { class: 'notice warn', id: 'join-loopback' }, t('join.loopback', { addresses: listed(addresses) })),
+    h(Choice, {
+      label: t('join.where'), value: where.value, choices: Object.keys(commands), text: (name) => t('join.where.' + name),
+      choose: (name) => { where.value = name; },
+    }),
+    where.value !== 'same' &&
+      addresses.every(isLoopback) && h('p', { class: 'notice warn', id: 'join-loopback' }, t('join.loopback', { addresses: listed(addresses) })),
     h('p', null, t('join.how.' + where.value)),
     h(Secret, { key: command, id: 'join-command', label: t('join.command'), value: command }),
     where.value === 'package' && h('p', null, t('join.start'), ' ', h('code', null, 'sudo systemctl enable --now malla')),

@@ -30,11 +30,15 @@ export function Storage({ store: { files_bytes: files, room_bytes: room, full_in
       h(Fact, { what: 'files', name: t('store.files'), hint: t('store.files.hint') }, bytes(files)),
       room > 0 && h(Fact, { what: 'room', name: t('store.room'), hint: t('store.room.hint') }, bytes(room)),
       room > 0 && h(Fact, { what: 'full', name: t('store.full'), hint: t('store.full.hint') }, full > 0 && full < 400 * 86400 ? long(full) : t('store.never')),
-      h(Fact, { what: 'copies', name: t('store.copies'), hint: lacking ? (left ? t('store.copies.hint', { time: span(left) }) : t('store.copies.now')) : why || t('store.copies.all') }, lacking ? bytes(size) : t(why ? 'store.copies.some' : 'store.copies.none'))));
+      h(Fact, {
+        what: 'copies', name: t('store.copies'),
+        hint: lacking ? (left ? t('store.copies.hint', { time: span(left) }) : t('store.copies.now')) : why || t('store.copies.all'),
+      }, lacking ? bytes(size) : t(why ? 'store.copies.some' : 'store.copies.none'))));
 }
 
 /** @param {{what: string, name: string, hint: string, children?: import('../ui/components.js').Children}} props */
-const Fact = ({ what, name, hint, children }) => h('div', { 'data-what': what }, h('dt', null, name, h('span', { class: 'small muted' }, hint)), h('dd', { class: 'number' }, children));
+const Fact = ({ what, name, hint, children }) =>
+  h('div', { 'data-what': what }, h('dt', null, name, h('span', { class: 'small muted' }, hint)), h('dd', { class: 'number' }, children));
 
 /** Running and queued work per user, for administrators. @param {{users: Work[]}} props */
 export const ForWhom = ({ users }) => h('section', { class: 'card dash-card', id: 'work', 'aria-labelledby': 'work-title' },
@@ -42,11 +46,17 @@ export const ForWhom = ({ users }) => h('section', { class: 'card dash-card', id
   users.length === 0 ? h('p', { class: 'muted' }, t('work.none'))
     : h('ul', null, users.map(({ username, running, waiting, uploads }) => h('li', { key: username, 'data-user': username },
       icon('user', 'icon-small'), h('bdi', null, username),
-      h('span', { class: 'muted small' }, [running && t('work.running', { n: decimal(running) }), waiting && t('work.waiting', { n: decimal(waiting) }), uploads && t('work.uploads', { n: decimal(uploads) })].filter(Boolean).join(' · '))))));
+      h('span', { class: 'muted small' }, [
+        running && t('work.running', { n: decimal(running) }), waiting && t('work.waiting', { n: decimal(waiting) }),
+        uploads && t('work.uploads', { n: decimal(uploads) }),
+      ].filter(Boolean).join(' · '))))));
 
 const columns = ['input', 'format', 'status', 'node', 'duration', 'reduction'];
 
-/** The latest conversions of everybody; the API masks names. Administrators open their logs. @param {{jobs: import('../conversions/jobs.js').Job[], isAdmin: boolean}} props */
+/**
+ * The latest conversions of everybody; the API masks names. Administrators open their logs.
+ * @param {{jobs: import('../conversions/jobs.js').Job[], isAdmin: boolean}} props
+ */
 export const Recent = ({ jobs, isAdmin }) => h('section', { class: 'dash-part', 'aria-labelledby': 'jobs-recent' },
   h('h2', { id: 'jobs-recent' }, t('jobs.recent')),
   h('div', { class: 'card table-box' }, jobs.length === 0 ? h(Empty, { icon: 'convert', title: t('admin.noJobs'), hint: t('admin.noJobsHint') })
@@ -59,11 +69,13 @@ function Row({ job, isAdmin }) {
   const isRunning = job.status === 'processing';
   const done = (job.progress ?? 0) / 100;
   const how = headway(job).join(' · ');
-  const cell = (/** @type {string} */ name, /** @type {string} */ text) => h('td', { class: `number ${text ? '' : 'blank'}`, 'data-label': t('admin.col.' + name) }, text);
+  const cell = (/** @type {string} */ name, /** @type {string} */ text) =>
+    h('td', { class: `number ${text ? '' : 'blank'}`, 'data-label': t('admin.col.' + name) }, text);
   return h('tr', { 'data-job': job.job_id, 'data-status': job.status },
     h('td', { class: 'cell-name', title: dateTime(job.created_at) }, isAdmin ? h(LogButton, { job }) : h('bdi', null, job.input_file)),
     cell('format', String(job.output_format ?? '').toUpperCase()),
-    h('td', { class: 'cell-status' }, h('span', { class: `badge ${statusLook(job)}`, title: job.error }, isRunning ? `${statusText(job)} ${percent(done)}` : statusText(job)),
+    h('td', { class: 'cell-status' },
+      h('span', { class: `badge ${statusLook(job)}`, title: job.error }, isRunning ? `${statusText(job)} ${percent(done)}` : statusText(job)),
       isRunning && h('progress', { max: 1, value: done, 'aria-label': statusText(job) }), how && h('span', { class: 'small muted cell-how' }, how)),
     cell('node', job.worker_id || job.assigned_worker || ''),
     cell('duration', job.duration_seconds === undefined ? '' : span(job.duration_seconds)),

@@ -89,10 +89,15 @@ export function Nodes({ nodes, findings, isAdmin, done }) {
   const chosen = nodes.find((node) => node.worker_id === pressed.value);
   const detailed = isMany ? [...new Set([chosen, ...ill])].flatMap((node) => node ?? []) : nodes;
   return h('section', { class: 'dash-part', 'aria-labelledby': 'picture-title' },
-    h('div', { class: 'dash-head' }, h('h2', { id: 'picture-title' }, t('picture.title')), isMany && h('p', { class: 'muted small' }, t('picture.hint')), isAdmin && h(AddMachineButton, null)),
-    h(Picture, { nodes, worst, pressed: isMany ? pressed.value : '', press: isMany ? (name) => { pressed.value = pressed.peek() === name ? '' : name; } : undefined }),
+    h('div', { class: 'dash-head' }, h('h2', { id: 'picture-title' }, t('picture.title')),
+      isMany && h('p', { class: 'muted small' }, t('picture.hint')), isAdmin && h(AddMachineButton, null)),
+    h(Picture, {
+      nodes, worst, pressed: isMany ? pressed.value : '',
+      press: isMany ? (name) => { pressed.value = pressed.peek() === name ? '' : name; } : undefined,
+    }),
     h('ul', { class: `node-cards ${isMany ? '' : 'all'}`, id: 'node-cards', 'aria-label': t('picture.details') }, detailed.map((node) => h(Card, {
-      key: node.worker_id, node, trouble: worst.get(node.worker_id), isAdmin, canRemove: canRemoveNodes(findings), done, close: node === chosen && isMany ? () => { pressed.value = ''; } : undefined,
+      key: node.worker_id, node, trouble: worst.get(node.worker_id), isAdmin, canRemove: canRemoveNodes(findings),
+      done, close: node === chosen && isMany ? () => { pressed.value = ''; } : undefined,
     }))));
 }
 
@@ -104,7 +109,8 @@ function Picture({ nodes, worst, pressed, press }) {
   const box = useRef(/** @type {HTMLDivElement | null} */ (null));
   const width = useSignal(0);
   useLayoutEffect(() => {
-    const watch = new ResizeObserver(([{ contentRect }]) => requestAnimationFrame(() => { width.value = Math.round(contentRect.width); })); // deferred, as it resizes the observed element
+    // Deferred, as it resizes the observed element.
+    const watch = new ResizeObserver(([{ contentRect }]) => requestAnimationFrame(() => { width.value = Math.round(contentRect.width); }));
     if (box.current) watch.observe(box.current);
     return () => watch.disconnect();
   }, []);
@@ -113,8 +119,10 @@ function Picture({ nodes, worst, pressed, press }) {
   return h('div', { class: 'card mesh-picture', id: 'mesh-picture', 'data-size': size },
     h('div', { ref: box, style: { height: `${height}px` } },
       width.value > 0 && [
-        h('svg', { key: 'lines', width: width.value, height, 'aria-hidden': 'true' }, lines.map(([a, b]) => h('line', { key: `${a} ${b}`, class: isGone(a) || isGone(b) ? 'cut' : '', x1: spots[a].x, y1: spots[a].y, x2: spots[b].x, y2: spots[b].y }))),
-        h('ul', { key: 'nodes' }, nodes.map((node, i) => h(Spot, { key: node.worker_id, node, at: spots[i], trouble: worst.get(node.worker_id), isPressed: node.worker_id === pressed, press })))]));
+        h('svg', { key: 'lines', width: width.value, height, 'aria-hidden': 'true' }, lines.map(([a, b]) =>
+          h('line', { key: `${a} ${b}`, class: isGone(a) || isGone(b) ? 'cut' : '', x1: spots[a].x, y1: spots[a].y, x2: spots[b].x, y2: spots[b].y }))),
+        h('ul', { key: 'nodes' }, nodes.map((node, i) =>
+          h(Spot, { key: node.worker_id, node, at: spots[i], trouble: worst.get(node.worker_id), isPressed: node.worker_id === pressed, press })))]));
 }
 
 /** @param {{node: Worker, at: {x: number, y: number}, trouble?: Finding, isPressed: boolean, press?: (name: string) => void}} props */
@@ -123,7 +131,8 @@ function Spot({ node, at, trouble, isPressed, press }) {
   const level = levelOf(node, trouble);
   const says = t('picture.spot', { name, state: stateOf(node, trouble), cpu: percent(node.cpu_load) });
   const look = [
-    h('span', { key: 'dot', class: 'spot-dot', style: { '--busy': node.status === 'offline' ? 0 : node.cpu_load } }, ['bad', 'risk'].includes(level) ? icon('alert') : node.role === 'leader' ? icon('mesh') : icon('node')),
+    h('span', { key: 'dot', class: 'spot-dot', style: { '--busy': node.status === 'offline' ? 0 : node.cpu_load } },
+      ['bad', 'risk'].includes(level) ? icon('alert') : node.role === 'leader' ? icon('mesh') : icon('node')),
     h('span', { key: 'name', class: 'spot-name' }, name)];
   return h('li', { class: 'spot', 'data-spot': name, 'data-level': level, style: { left: `${at.x}px`, top: `${at.y}px` }, title: says },
     press ? h('button', { type: 'button', 'aria-label': says, 'aria-pressed': isPressed, onClick: () => press(name) }, look) : look);
@@ -142,7 +151,9 @@ function Card({ node, trouble, isAdmin, canRemove, done, close }) {
     h(Moving, { node }),
     node.hours && h('p', { class: 'small muted node-hours' }, t('node.hours.are', { hours: node.hours, zone: node.time_zone ?? '' })),
     !isGone && h(Meters, { node }),
-    h('footer', { class: 'small muted' }, h('span', null, t('node.conversions', { done: decimal(node.conversions_success), failed: decimal(node.conversions_failed) })), node.updated_at && h('span', null, ago(node.updated_at))),
+    h('footer', { class: 'small muted' },
+      h('span', null, t('node.conversions', { done: decimal(node.conversions_success), failed: decimal(node.conversions_failed) })),
+      node.updated_at && h('span', null, ago(node.updated_at))),
     isAdmin && h('div', { class: 'node-actions' },
       !node.draining && h(PauseButton, { name, paused: node.paused, done }),
       !node.draining && h(HoursButton, { name, hours: node.hours, done }),
@@ -154,7 +165,10 @@ function Card({ node, trouble, isAdmin, canRemove, done, close }) {
 /** How much a node still has to copy, and what it is waiting for. @param {{node: Worker}} props */
 function Moving({ node: { repair, draining, waits } }) {
   const why = 'node.waits.' + waits;
-  const words = [repair && t(draining ? 'node.moving' : 'node.copying', { size: bytes(repair.bytes) }), repair?.seconds && t('node.about', { time: span(repair.seconds) }), draining !== 'empty' && has(why) && t(why)].filter(Boolean);
+  const words = [
+    repair && t(draining ? 'node.moving' : 'node.copying', { size: bytes(repair.bytes) }),
+    repair?.seconds && t('node.about', { time: span(repair.seconds) }), draining !== 'empty' && has(why) && t(why),
+  ].filter(Boolean);
   return words.length > 0 && h('p', { class: 'notice node-moving' }, words.join('; '));
 }
 
@@ -163,7 +177,10 @@ const badgeClasses = { good: 'good', busy: 'info', note: 'info', risk: 'warn', b
 
 /** A node's resource usage. Values that it does not report are left out. @param {{node: Worker}} props */
 function Meters({ node }) {
-  const { cpu_load: cpu, memory_mb: memory, memory_total_mb: allMemory = 0, jobs_in_progress: tasks, slots = 0, disk_free_bytes: free = 0, disk_total_bytes: disk = 0, damaged_chunks: damaged = 0 } = node;
+  const {
+    cpu_load: cpu, memory_mb: memory, memory_total_mb: allMemory = 0, jobs_in_progress: tasks, slots = 0, disk_free_bytes: free = 0,
+    disk_total_bytes: disk = 0, damaged_chunks: damaged = 0,
+  } = node;
   const room = [t('node.free', { size: bytes(free) }), damaged > 0 && t('node.damaged', { count: decimal(damaged) })].filter(Boolean).join(', ');
   return h('div', { class: 'meters' },
     h(Meter, { name: t('node.cpu'), text: percent(cpu), part: cpu, isFine: true }),
@@ -174,4 +191,7 @@ function Meters({ node }) {
 
 /** @param {{name: string, text: string, part: number, isFine?: boolean}} props part: 0 to 1; isFine: no warning colour when full */
 const Meter = ({ name, text, part, isFine }) => h('div', { class: 'meter' }, h('span', { class: 'muted' }, name), h('span', { class: 'number' }, text),
-  h('progress', { max: 1, value: Math.min(1, Math.max(0, part)), 'aria-label': `${name}: ${text}`, class: isFine ? '' : part > 0.92 ? 'bad' : part > 0.75 ? 'warn' : '' }));
+  h('progress', {
+    max: 1, value: Math.min(1, Math.max(0, part)), 'aria-label': `${name}: ${text}`,
+    class: isFine ? '' : part > 0.92 ? 'bad' : part > 0.75 ? 'warn' : '',
+  }));

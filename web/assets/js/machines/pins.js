@@ -21,7 +21,8 @@ import { hasHomes, loadZones } from './zones.js';
 const pins = signal(/** @type {Pin[]} */ ([])); // the user's own, in this home
 const mayPin = computed(() => hasHomes.value && !onlyPlays.value);
 
-const loadPins = () => api.pins().then((/** @type {Pin[]} */ all) => { pins.value = all.filter(({ here, by, gone }) => here && !by && !gone); }, () => {}); // keeping a copy twice does no harm
+// Keeping a copy twice does no harm.
+const loadPins = () => api.pins().then((/** @type {Pin[]} */ all) => { pins.value = all.filter(({ here, by, gone }) => here && !by && !gone); }, () => {});
 
 /** The display name of what a pin keeps. @param {Pin} pin */
 export function nameOfPin({ name, owner, gone }) {
@@ -92,6 +93,7 @@ export function KeepCopy({ target, class: look = 'quiet compact' }) {
   const pin = pinOf(target);
   if (pin) return h(Button, { icon: 'check', class: look, action: 'unpin', run: () => openUnpin(pin) }, t('pin.kept'));
   const above = pinAbove(target);
-  if (above) return h('p', { class: 'pinned-above small muted', id: 'pinned-above' }, icon('check', 'icon-small'), h('span', null, t('pin.above', { name: nameOfPin(above) })));
+  if (above) return h('p', { class: 'pinned-above small muted', id: 'pinned-above' },
+    icon('check', 'icon-small'), h('span', null, t('pin.above', { name: nameOfPin(above) })));
   return h(Button, { icon: 'home', class: look, action: 'pin', run: () => keepCopy(target) }, t('pin.add'));
 }

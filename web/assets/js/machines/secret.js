@@ -22,7 +22,8 @@ export async function openSecret() {
       children: [
         h('p', { key: 'text' }, t('secret.text')),
         known.length > 0 && h('p', { key: 'known', class: 'notice warn' }, t('secret.known', { nodes: listed(known) })),
-        isSettled ? h('label', { key: 'end', class: 'choice' }, h('input', { type: 'checkbox', name: 'end', defaultChecked: known.length > 0 }), h('span', null, t('secret.end')))
+        isSettled ? h('label', { key: 'end', class: 'choice' },
+          h('input', { type: 'checkbox', name: 'end', defaultChecked: known.length > 0 }), h('span', null, t('secret.end')))
           : h('p', { key: 'busy', class: 'notice' }, t('secret.busy')),
       ],
     });

@@ -53,7 +53,9 @@ async function show(track) {
   try {
     const text = await textPart(item, `${track.name}/captions.vtt`);
     if (shown !== track) return;
-    element = Object.assign(document.createElement('track'), { kind: 'subtitles', label: track.language, srclang: track.language, src: URL.createObjectURL(new Blob([text], { type: 'text/vtt' })) });
+    element = Object.assign(document.createElement('track'), {
+      kind: 'subtitles', label: track.language, srclang: track.language, src: URL.createObjectURL(new Blob([text], { type: 'text/vtt' })),
+    });
     element.addEventListener('load', appear); // WebKit hides the track again until it has loaded
     video.append(element);
     appear();

@@ -28,7 +28,8 @@ effect(() => {
   if (film?.id === of) return;
   of = film?.id ?? '';
   delay.value = 0;
-  if (film?.kind === 'video' && !film.path && !film.owner && !film.url) api.media(film.id).then(changed, () => {}); // a newly added video gets its path a little later
+  // A newly added video gets its path a little later.
+  if (film?.kind === 'video' && !film.path && !film.owner && !film.url) api.media(film.id).then(changed, () => {});
 });
 
 const texts = /((?:\.[a-z]{2,3}(?:-[a-z\d]+)?)?(?:\.(?:forced|sdh|cc))?\.(?:srt|vtt|ass|ssa|sub|smi))$/i;

@@ -29,7 +29,9 @@ element.addEventListener('emptied', () => { isReady.value = false; });
 /** Starts looking for cast devices, if the browser supports it. */
 export async function startCast() {
   if (apple.webkitShowPlaybackTargetPicker) {
-    element.addEventListener('webkitplaybacktargetavailabilitychanged', (event) => { isNear.value = /** @type {Event & {availability?: string}} */ (event).availability === 'available'; });
+    element.addEventListener('webkitplaybacktargetavailabilitychanged', (event) => {
+      isNear.value = /** @type {Event & {availability?: string}} */ (event).availability === 'available';
+    });
     element.addEventListener('webkitcurrentplaybacktargetiswirelesschanged', () => { isCast.value = Boolean(apple.webkitCurrentPlaybackTargetIsWireless); });
     isSearching.value = true;
     return;
@@ -61,7 +63,8 @@ const unplayed = /** @type {Set<string>} */ (new Set()); // ids of items whose f
 
 /** @type {import('./source.js').Way} */
 export const byAddress = {
-  plays: ({ id, type = '', codecs = '', use_hls: useHLS }, { sound, burn, captions: texts }) => !useHLS && !sound && !burn && !texts && !unplayed.has(id) && Boolean(files[type]?.test(codecs)),
+  plays: ({ id, type = '', codecs = '', use_hls: useHLS }, { sound, burn, captions: texts }) =>
+    !useHLS && !sound && !burn && !texts && !unplayed.has(id) && Boolean(files[type]?.test(codecs)),
   markUnplayable: ({ id }) => unplayed.add(id),
   file: api.deviceURL,
   async playlist(item, { sound, burn, captions: texts }) {

@@ -19,5 +19,8 @@ async function press() {
 
 export function CastButton() {
   if (!(isNear.value && isReady.value) && !isCast.value) return null;
-  return h(Press, { id: 'cast', icon: 'cast', class: isCast.value ? 'on' : '', 'aria-pressed': isCast.value, label: t(isCast.value ? 'cast.change' : 'cast.choose'), run: press });
+  return h(Press, {
+    id: 'cast', icon: 'cast', class: isCast.value ? 'on' : '', 'aria-pressed': isCast.value,
+    label: t(isCast.value ? 'cast.change' : 'cast.choose'), run: press,
+  });
 }

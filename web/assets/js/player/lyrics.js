@@ -38,5 +38,6 @@ export function Lines({ item, text: { timed, lines } }) {
     if (box && line) box.scrollTo({ top: line.offsetTop - box.clientHeight / 2 + line.offsetHeight, behavior: 'smooth' });
   }, [sung]);
   return h('ul', { id: 'words', class: `words ${plays ? 'timed' : ''}`, ref: list, tabIndex: 0, 'aria-label': t('words.title') }, lines.map(({ at, text }, n) =>
-    h('li', { key: n, 'aria-current': n === sung ? 'true' : undefined }, plays && text ? h('button', { type: 'button', onClick: () => seek(at) }, text) : text || '\u00a0')));
+    h('li', { key: n, 'aria-current': n === sung ? 'true' : undefined },
+      plays && text ? h('button', { type: 'button', onClick: () => seek(at) }, text) : text || '\u00a0')));
 }

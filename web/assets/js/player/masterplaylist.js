@@ -9,7 +9,11 @@ import { textPart } from './segments.js';
  * its title in the file, such as Commentary.
  * @typedef {{name: string, language: string, title: string, isPicture?: boolean, isForced?: boolean, isExtra?: boolean}} Track
  */
-/** @typedef {{qualities: string[], height: number, sounds: Track[], captions: Track[], hasChapters: boolean}} Offer qualities: best first; 'copy' is the original, others are v plus the maximum height. height: of the video. sounds: the first is the default */
+/**
+ * @typedef {{qualities: string[], height: number, sounds: Track[], captions: Track[], hasChapters: boolean}} Offer
+ *   qualities: best first; 'copy' is the original, others are v plus the maximum height. height: of the video. sounds: the first
+ *   is the default
+ */
 
 /** @type {Offer} */
 export const nothing = { qualities: [], height: 0, sounds: [], captions: [], hasChapters: false };
@@ -18,7 +22,8 @@ export const nothing = { qualities: [], height: 0, sounds: [], captions: [], has
  * The attributes of a line of a playlist, see https://datatracker.ietf.org/doc/html/rfc8216#section-4.2.
  * @param {string} line
  */
-const attributesOf = (line) => Object.fromEntries([...line.matchAll(/([A-Z0-9-]+)=(?:"([^"]*)"|([^,]*))/g)].map(([, name, quoted, plain]) => [name, quoted ?? plain]));
+const attributesOf = (line) =>
+  Object.fromEntries([...line.matchAll(/([A-Z0-9-]+)=(?:"([^"]*)"|([^,]*))/g)].map(([, name, quoted, plain]) => [name, quoted ?? plain]));
 
 /**
  * The name of a playlist, from its URL: v720, copy, a1, s3. The suffix for burned-in subtitles is removed.
@@ -74,7 +79,8 @@ export function readOffer(master) {
     captions: [
       ...tracks('SUBTITLES'),
       ...sessionData.filter(({ id }) => id.startsWith('malla.burn.')).map(({ id, value }) => ({
-        name: id.slice('malla.burn.'.length), language: languageOf(value), title: sessionData.find((one) => one.id === id.replace('burn', 'title'))?.value ?? '', isPicture: true,
+        name: id.slice('malla.burn.'.length), language: languageOf(value),
+        title: sessionData.find((one) => one.id === id.replace('burn', 'title'))?.value ?? '', isPicture: true,
       })),
     ],
     hasChapters: sessionData.some(({ id, value }) => id === 'malla.chapters' && value !== '0'),

@@ -20,7 +20,8 @@ const lastPart = 0.05; // of a short episode
 /** @param {{credits: {readonly value: number}}} props credits: when they start, in seconds */
 export function NextEpisode({ credits }) {
   const closedAt = useSignal(''); // key of the entry
-  const isLate = useComputed(() => duration.value > 0 && position.value >= Math.min(credits.value, duration.value - Math.min(lastSeconds, duration.value * lastPart)));
+  const isLate = useComputed(() =>
+    duration.value > 0 && position.value >= Math.min(credits.value, duration.value - Math.min(lastSeconds, duration.value * lastPart)));
   const next = following.value;
   const isEpisode = next?.item.series_id && next.item.series_id === film.value?.series_id && next.key !== playingKey.value;
   if (!isEpisode || !isShown.value || !isLate.value || closedAt.value === playingKey.value) return null;

@@ -30,7 +30,9 @@ function Beside({ item }) {
   useEffect(() => { api.words(item.id).then((text) => { lyrics.value = text; }, () => { lyrics.value = null; }); }, []);
   const showsQueue = side.value === 'queue' || (!side.value && lyrics.value === null);
   return h('div', { class: `bar-side ${side.value ? 'chosen' : ''}`, id: 'audio-side' },
-    showsQueue ? h(UpNext, { isFixed: true }) : lyrics.value ? h(Lines, { item, text: lyrics.value }) : lyrics.value === null && h('p', { class: 'muted' }, t('words.none')));
+    showsQueue
+      ? h(UpNext, { isFixed: true })
+      : lyrics.value ? h(Lines, { item, text: lyrics.value }) : lyrics.value === null && h('p', { class: 'muted' }, t('words.none')));
 }
 
 /** @param {{id: string, name: Side, icon: string, text: string}} props */
@@ -48,10 +50,19 @@ export function NowPlaying() {
   };
   return [
     !large && h(UpNext, { key: 'queue' }),
-    h(Bar, { key: 'bar', heart: item && user.value && h(Heart, { kind: 'media', record: item, name: titleOf(item) }), side: item && h(Beside, { key: item.id, item }) },
+    h(Bar, {
+      key: 'bar', heart: item && user.value && h(Heart, { kind: 'media', record: item, name: titleOf(item) }),
+      side: item && h(Beside, { key: item.id, item }),
+    },
       large
-        ? [h(SideButton, { key: 'lyrics', id: 'lyrics-toggle', name: 'lyrics', icon: 'lyrics', text: t('words.title') }), h(SideButton, { key: 'queue', id: 'playlist-toggle', name: 'queue', icon: 'queue', text: t('playlist.title') })]
-        : [item?.words && h(Press, { key: 'lyrics', id: 'lyrics-toggle', icon: 'lyrics', label: t('words.title'), run: showLyrics }), h(QueueToggle, { key: 'queue' })],
+        ? [
+          h(SideButton, { key: 'lyrics', id: 'lyrics-toggle', name: 'lyrics', icon: 'lyrics', text: t('words.title') }),
+          h(SideButton, { key: 'queue', id: 'playlist-toggle', name: 'queue', icon: 'queue', text: t('playlist.title') }),
+        ]
+        : [
+          item?.words && h(Press, { key: 'lyrics', id: 'lyrics-toggle', icon: 'lyrics', label: t('words.title'), run: showLyrics }),
+          h(QueueToggle, { key: 'queue' }),
+        ],
       h(CastButton, null), h(Choices, null)),
   ];
 }

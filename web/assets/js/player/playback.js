@@ -21,7 +21,10 @@ import { ready, shown, choice, choiceFor } from './tracks.js';
 import { nodeChanged } from '../failover.js';
 
 /** @typedef {import('./queue.js').Entry} Entry */
-/** @typedef {{media: HTMLMediaElement, entry: Entry | null, repairing: Entry | null, source: import('./source.js').Source}} Deck entry: the loaded entry; repairing: the entry being recovered after an error */
+/**
+ * @typedef {{media: HTMLMediaElement, entry: Entry | null, repairing: Entry | null, source: import('./source.js').Source}} Deck
+ *   entry: the loaded entry; repairing: the entry being recovered after an error
+ */
 
 const loadAhead = 40; // seconds before the end
 const lead = 0.01; // seconds that an element needs to start; the next song starts this much early
@@ -81,7 +84,9 @@ let brokenAt = 0; // where the retry resumes
 for (const one of decks) watch(one);
 setInterval(() => { if (deck && isStuck(deck)) repair(deck); }, 2000);
 addEventListener('pagehide', () => keep());
-nodeChanged.on((/** @type {{lost: boolean}} */ { lost }) => { if (lost) decks.filter(({ media }) => left(media) > 0 && !isWhole(media)).forEach((one) => repair(one)); });
+nodeChanged.on((/** @type {{lost: boolean}} */ { lost }) => {
+  if (lost) decks.filter(({ media }) => left(media) > 0 && !isWhole(media)).forEach((one) => repair(one));
+});
 effect(() => {
   const key = playingKey.value;
   paused.value;
@@ -215,7 +220,9 @@ async function choose(wanted) {
 function begin({ source, entry }, asked, at = source.place()) {
   keptAt = at;
   obey();
-  if (keptAt && !asked && entry && !paused.peek()) toast(t('play.goesOn', { name: titleOf(entry.item), at: clock(keptAt) }), '', { label: t('play.fromStart'), run: () => seek(0) });
+  if (keptAt && !asked && entry && !paused.peek()) {
+    toast(t('play.goesOn', { name: titleOf(entry.item), at: clock(keptAt) }), '', { label: t('play.fromStart'), run: () => seek(0) });
+  }
 }
 
 function obey() {
@@ -270,7 +277,8 @@ function isStuck({ media }) {
 function watch(one) {
   const { media } = one;
   // Ignore events after an error: some browsers then report a pause, others the end.
-  const on = (/** @type {string[]} */ types, /** @type {() => void} */ act) => types.forEach((type) => media.addEventListener(type, () => { if (one === deck && !media.error) act(); }));
+  const on = (/** @type {string[]} */ types, /** @type {() => void} */ act) =>
+    types.forEach((type) => media.addEventListener(type, () => { if (one === deck && !media.error) act(); }));
   on(['play', 'pause'], () => { if (!media.ended) paused.value = media.paused; }); // by the browser or the system
   on(['play', 'timeupdate', 'progress', 'loadstart'], () => { aliveAt = performance.now(); });
   on(['pause'], keep);
@@ -284,7 +292,8 @@ function watch(one) {
   });
   on(['emptied'], () => { waits.value = true; }); // it is loading another source
   on(['ended'], ended);
-  on(['loadedmetadata'], () => { if (one === film && film.media instanceof HTMLVideoElement && film.media.videoWidth === 0) repair(one, 'format'); }); // only its sound can be decoded
+  // Only its sound can be decoded.
+  on(['loadedmetadata'], () => { if (one === film && film.media instanceof HTMLVideoElement && film.media.videoWidth === 0) repair(one, 'format'); });
   media.addEventListener('error', () => {
     if (one === deck) waits.value = !paused.peek();
     repair(one);

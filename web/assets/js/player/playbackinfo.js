@@ -46,7 +46,8 @@ function usePlayback(item) {
   const isOn = current.value?.id === item.id;
   const chosen = isOn ? quality.value || shown.value : '';
   useEffect(() => {
-    const ask = () => api.list(`media/${item.id}/playback`, { supports: supportedOf(item).filter(Boolean).join(), quality: chosen }).then((answer) => { playback.value = answer; }, () => {}); // the page works without it
+    const ask = () => api.list(`media/${item.id}/playback`, { supports: supportedOf(item).filter(Boolean).join(), quality: chosen })
+      .then((answer) => { playback.value = answer; }, () => {}); // the page works without it
     const timer = isOn ? setInterval(ask, 4000) : 0;
     ask();
     return () => clearInterval(timer);
@@ -55,7 +56,10 @@ function usePlayback(item) {
 }
 
 /** @type {Record<string, string>} */
-const formats = { h264: 'H.264', mpeg2video: 'MPEG-2', mpeg1video: 'MPEG-1', mpeg4: 'MPEG-4', ac3: 'Dolby Digital', eac3: 'Dolby Digital Plus', truehd: 'Dolby TrueHD', matroska: 'MKV', msvideo: 'AVI', quicktime: 'MOV', mp2t: 'MPEG-TS' };
+const formats = {
+  h264: 'H.264', mpeg2video: 'MPEG-2', mpeg1video: 'MPEG-1', mpeg4: 'MPEG-4', ac3: 'Dolby Digital', eac3: 'Dolby Digital Plus',
+  truehd: 'Dolby TrueHD', matroska: 'MKV', msvideo: 'AVI', quicktime: 'MOV', mp2t: 'MPEG-TS',
+};
 
 /** The common name of a codec or container. @param {string} format */
 function formatText(format) {
@@ -77,21 +81,29 @@ const isSlow = ({ speed = Infinity }) => speed < tooSlow;
 /** The languages of an item's streams of a type. @param {Item} item @param {string} type */
 function languagesOf({ streams }, type) {
   const names = new Intl.DisplayNames([currentLanguage()], { type: 'language' });
-  const codes = streams.filter((stream) => stream.type === type).map(({ language = '' }) => language).filter((code) => /^[a-z]{2,3}$/.test(code) && code !== 'und');
+  const codes = streams.filter((stream) => stream.type === type).map(({ language = '' }) => language)
+    .filter((code) => /^[a-z]{2,3}$/.test(code) && code !== 'und');
   return [...new Set(codes.map((code) => names.of(code) ?? code))];
 }
 
 /** @param {{item: Item, close?: () => void}} props */
-const ConvertCopy = ({ item, close }) => !onlyPlays.value && h(Button, { icon: 'convert', class: 'compact', action: 'convert', run: () => { close?.(); openConvert([item], 'web'); } }, t('playback.convert'));
+const ConvertCopy = ({ item, close }) => !onlyPlays.value && h(Button,
+  { icon: 'convert', class: 'compact', action: 'convert', run: () => { close?.(); openConvert([item], 'web'); } }, t('playback.convert'));
 
 /** The note on the page of a film. @param {{item: Item}} props */
 export function HowItPlays({ item }) {
   const playback = usePlayback(item);
   const [audio, subtitles] = ['audio', 'subtitle'].map((type) => languagesOf(item, type));
-  const tracks = [audio.length > 0 && t('playback.audio', { names: listed(audio) }), subtitles.length > 0 && t('playback.subtitles', { names: listed(subtitles) })].filter(Boolean).join(' · ');
+  const tracks = [
+    audio.length > 0 && t('playback.audio', { names: listed(audio) }),
+    subtitles.length > 0 && t('playback.subtitles', { names: listed(subtitles) }),
+  ].filter(Boolean).join(' · ');
   const slow = playback !== null && isSlow(playback);
   return h('div', { id: 'how-it-plays', 'data-method': playback?.method },
-    h(Note, { icon: slow ? 'clock' : playback?.method === 'transcode' ? 'convert' : 'check', look: slow ? 'warn' : '', title: playback ? sentenceOf(playback) : t('playback.title'), text: slow ? t('playback.slow') : tracks },
+    h(Note, {
+      icon: slow ? 'clock' : playback?.method === 'transcode' ? 'convert' : 'check', look: slow ? 'warn' : '',
+      title: playback ? sentenceOf(playback) : t('playback.title'), text: slow ? t('playback.slow') : tracks,
+    },
       slow && h(ConvertCopy, { item })));
 }
 
@@ -103,11 +115,14 @@ function Help({ item }) {
   const slow = isSlow(playback);
   const isEncoding = playback.method === 'transcode' && !playback.speed; // its first seconds are not encoded yet
   const needs = decimal((item.size * 8) / item.duration / 1e6, 1);
-  const advice = slow || (stutters.value && isEncoding) ? t('playback.slow') : stutters.value && (playback.method === 'transcode' ? t('playback.network') : t('playback.networkNeeds', { n: needs }));
+  const advice = slow || (stutters.value && isEncoding)
+    ? t('playback.slow')
+    : stutters.value && (playback.method === 'transcode' ? t('playback.network') : t('playback.networkNeeds', { n: needs }));
   return h('div', { id: 'playback', 'data-method': playback.method },
     h(Note, { icon: advice ? 'clock' : 'check', look: advice ? 'warn' : '', title: sentenceOf(playback), text: advice },
       advice && playback.method === 'transcode' && h(ConvertCopy, { item, close }),
-      advice && lower.value && h(Button, { icon: 'settings', class: 'compact', action: 'lower', run: () => { quality.value = lower.peek(); close(); } }, t('play.lower', { quality: qualityText(lower.value) }))));
+      advice && lower.value && h(Button, { icon: 'settings', class: 'compact', action: 'lower', run: () => { quality.value = lower.peek(); close(); } },
+        t('play.lower', { quality: qualityText(lower.value) }))));
 }
 
 /** Opens a dialog that explains how the current video plays, and what helps if it stutters. @param {Item} item */

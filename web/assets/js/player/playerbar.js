@@ -54,7 +54,8 @@ export function Bar({ children, heart, side }) {
   const tone = useTone(large ? item?.poster : '');
   const from = large && tag(item, 'album');
   return h('section', {
-    class: `bar ${large ? 'large toned' : ''} ${film.value ? 'film' : ''} ${entries.value.length === 1 ? 'single' : ''} ${isShown.value ? 'wide' : ''}`, id: 'audio-bar', 'aria-label': t('audio.region'), style: tone,
+    class: `bar ${large ? 'large toned' : ''} ${film.value ? 'film' : ''} ${entries.value.length === 1 ? 'single' : ''} ${isShown.value ? 'wide' : ''}`,
+    id: 'audio-bar', 'aria-label': t('audio.region'), style: tone,
     onKeyDown: (/** @type {KeyboardEvent} */ { key }) => { if (key === 'Escape' && !document.querySelector(':popover-open')) setLarge(false); },
   },
   from && h('p', { class: 'bar-from muted' }, h('bdi', null, from)),
@@ -70,28 +71,45 @@ export function Bar({ children, heart, side }) {
     h(Volume, null),
     children,
     film.value && h(Press, { key: 'full', id: 'film-full', icon: 'screen', label: t('video.full'), run: toggleFull })),
-  item?.kind === 'audio' && h(Press, { id: 'audio-large', icon: 'expand', label: t(large ? 'audio.less' : 'audio.more'), 'aria-expanded': large, run: () => setLarge(!large) }));
+  item?.kind === 'audio' && h(Press,
+    { id: 'audio-large', icon: 'expand', label: t(large ? 'audio.less' : 'audio.more'), 'aria-expanded': large, run: () => setLarge(!large) }));
 }
 
 /** Skips back or forward in a long recording. @param {{by: 30 | -30}} props seconds */
-const Leap = ({ by }) => (current.value && isLong(current.value) ? h(Press, { id: by < 0 ? 'audio-back' : 'audio-on', icon: by < 0 ? 'back-30' : 'on-30', label: t(by < 0 ? 'audio.back' : 'audio.on'), run: () => seekBy(by) }) : null);
+const Leap = ({ by }) => (current.value && isLong(current.value) ? h(Press, {
+  id: by < 0 ? 'audio-back' : 'audio-on', icon: by < 0 ? 'back-30' : 'on-30', label: t(by < 0 ? 'audio.back' : 'audio.on'),
+  run: () => seekBy(by),
+}) : null);
 
 const Buttons = () => h('div', { class: 'bar-buttons' },
-  h(Press, { id: 'audio-shuffle', icon: 'shuffle', label: t(shuffled.value ? 'audio.shuffle.on' : 'audio.shuffle.off'), 'aria-pressed': shuffled.value, run: toggleShuffle }),
+  h(Press, {
+    id: 'audio-shuffle', icon: 'shuffle', label: t(shuffled.value ? 'audio.shuffle.on' : 'audio.shuffle.off'),
+    'aria-pressed': shuffled.value, run: toggleShuffle,
+  }),
   h(Press, { id: 'audio-previous', icon: 'previous', label: t('audio.previous'), run: previous }),
   h(Leap, { by: -30 }),
-  h(Press, { id: 'audio-play', class: 'bar-play', icon: paused.value ? 'play' : 'pause', label: t(paused.value ? 'audio.play' : 'audio.pause'), run: () => (current.peek() ? toggle() : start(entries.peek()[0].key)) }),
+  h(Press, {
+    id: 'audio-play', class: 'bar-play', icon: paused.value ? 'play' : 'pause', label: t(paused.value ? 'audio.play' : 'audio.pause'),
+    run: () => (current.peek() ? toggle() : start(entries.peek()[0].key)),
+  }),
   h(Leap, { by: 30 }),
   h(Press, { id: 'audio-next', icon: 'next', label: t('audio.next'), disabled: !hasNext.value, run: () => step() }),
-  h(Press, { id: 'audio-repeat', class: repeat.value === 'off' ? '' : 'on', icon: repeat.value === 'track' ? 'repeat-one' : 'repeat', label: t('audio.repeat.' + repeat.value), 'data-mode': repeat.value, run: nextRepeat }));
+  h(Press, {
+    id: 'audio-repeat', class: repeat.value === 'off' ? '' : 'on', icon: repeat.value === 'track' ? 'repeat-one' : 'repeat',
+    label: t('audio.repeat.' + repeat.value), 'data-mode': repeat.value, run: nextRepeat,
+  }));
 
 function Volume() {
   const silent = muted.value || volume.value === 0;
   const loud = muted.value ? 0 : volume.value;
   return [
-    h(Press, { key: 'mute', id: 'audio-mute', class: 'bar-mute', icon: silent ? 'muted' : 'volume', label: t(silent ? 'audio.unmute' : 'audio.mute'), run: () => { muted.value = !muted.peek(); } }),
+    h(Press, {
+      key: 'mute', id: 'audio-mute', class: 'bar-mute', icon: silent ? 'muted' : 'volume',
+      label: t(silent ? 'audio.unmute' : 'audio.mute'), run: () => { muted.value = !muted.peek(); },
+    }),
     h('input', {
-      key: 'volume', class: 'bar-volume', type: 'range', id: 'audio-volume', min: 0, max: 1, step: 0.01, value: loud, 'aria-label': t('audio.volume'), style: { '--fill': `${loud * 100}%` },
+      key: 'volume', class: 'bar-volume', type: 'range', id: 'audio-volume', min: 0, max: 1, step: 0.01,
+      value: loud, 'aria-label': t('audio.volume'), style: { '--fill': `${loud * 100}%` },
       onInput: (/** @type {{currentTarget: HTMLInputElement}} */ { currentTarget }) => setVolume(Number(currentTarget.value)),
     }),
   ];

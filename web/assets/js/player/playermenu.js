@@ -51,7 +51,8 @@ function sleepText(option) {
 }
 
 /** @param {{name: string, value: string, choices: string[], text: (value: string) => string, choose: (value: string) => void}} props */
-const Choice = ({ name, ...select }) => h('label', { class: 'play-choice' }, h('span', null, t('choices.' + name)), h(Select, { id: `choice-${name}`, label: t('choices.' + name), ...select }));
+const Choice = ({ name, ...select }) =>
+  h('label', { class: 'play-choice' }, h('span', null, t('choices.' + name)), h(Select, { id: `choice-${name}`, label: t('choices.' + name), ...select }));
 
 function Tracks() {
   const { captions, sounds } = offer.value;
@@ -68,7 +69,10 @@ function Tracks() {
         text: (to) => (to === '0' ? t('choices.inTime') : t(Number(to) > 0 ? 'choices.later' : 'choices.sooner', { n: Math.abs(Number(to)) })),
       }),
     ],
-    sounds.length > 1 && h(Choice, { key: 'sound', name: 'sound', value: sound.value || sounds[0].name, choices: sounds.map(({ name }) => name), choose: chooseSound, text: (name) => trackText(sounds, name) }),
+    sounds.length > 1 && h(Choice, {
+      key: 'sound', name: 'sound', value: sound.value || sounds[0].name, choices: sounds.map(({ name }) => name), choose: chooseSound,
+      text: (name) => trackText(sounds, name),
+    }),
   ];
 }
 
@@ -80,15 +84,21 @@ function All() {
       key: 'quality', name: 'quality', value: choice.value.quality, choices: ['', ...qualities], choose: (name) => { quality.value = name; },
       text: (name) => (name ? qualityText(name) : shown.value ? t('choices.auto.now', { now: qualityText(shown.value) }) : t('choices.auto')),
     }),
-    hasSpeed.value && h(Choice, { key: 'speed', name: 'speed', value: String(speed.value), choices: speeds.map(String), choose: (to) => setSpeed(Number(to)), text: (to) => (to === '1' ? t('choices.normal') : `${to} ×`) }),
+    hasSpeed.value && h(Choice, {
+      key: 'speed', name: 'speed', value: String(speed.value), choices: speeds.map(String), choose: (to) => setSpeed(Number(to)),
+      text: (to) => (to === '1' ? t('choices.normal') : `${to} ×`),
+    }),
     chapters.value.length > 1 && h(Choice, {
-      key: 'chapter', name: 'chapter', value: String(chapter.value?.from ?? 0), choices: chapters.value.map(({ from }) => String(from)), choose: (from) => seek(Number(from)),
+      key: 'chapter', name: 'chapter', value: String(chapter.value?.from ?? 0),
+      choices: chapters.value.map(({ from }) => String(from)), choose: (from) => seek(Number(from)),
       text: (from) => `${clock(Number(from))} ${chapters.value.find((one) => String(one.from) === from)?.text ?? ''}`,
     }),
     h(Choice, {
-      key: 'sleep', name: 'sleep', value: sleep.value, choices: ['', ...minutes, ...(chapters.value.length > 1 ? ['chapter'] : []), 'item'], choose: sleepAfter, text: sleepText,
+      key: 'sleep', name: 'sleep', value: sleep.value,
+      choices: ['', ...minutes, ...(chapters.value.length > 1 ? ['chapter'] : []), 'item'], choose: sleepAfter, text: sleepText,
     }),
-    film.value && hasSmallWindow && h('button', { key: 'small', class: 'button compact', type: 'button', onClick: toggleSmallWindow }, icon('small-window', 'icon-small'), h('span', null, t('video.small'))),
+    film.value && hasSmallWindow && h('button', { key: 'small', class: 'button compact', type: 'button', onClick: toggleSmallWindow },
+      icon('small-window', 'icon-small'), h('span', null, t('video.small'))),
   ];
 }
 
@@ -98,11 +108,18 @@ export function Choices() {
   const tracks = t('choices.tracks');
   return [
     film.value && [
-      h('button', { key: 'toggle', id: 'languages-toggle', class: 'button compact quiet', type: 'button', title: tracks, 'aria-label': tracks, popovertarget: 'languages' },
+      h('button', {
+        key: 'toggle', id: 'languages-toggle', class: 'button compact quiet', type: 'button', title: tracks, 'aria-label': tracks,
+        popovertarget: 'languages',
+      },
         icon('captions'), h('span', null, tracks)),
       h('div', { key: 'tracks', id: 'languages', class: 'play-choices', popover: 'auto', role: 'group', 'aria-label': tracks }, h(Tracks, null)),
     ],
-    h(Press, { key: 'toggle', id: 'choices-toggle', icon: sleep.value ? 'moon' : 'settings', label: t('choices.title'), popovertarget: 'choices', run: () => {} }),
-    h('div', { key: 'choices', id: 'choices', class: 'play-choices', popover: 'auto', role: 'group', 'aria-label': t('choices.title') }, duration.value > 0 && h(All, null)),
+    h(Press, {
+      key: 'toggle', id: 'choices-toggle', icon: sleep.value ? 'moon' : 'settings', label: t('choices.title'), popovertarget: 'choices',
+      run: () => {},
+    }),
+    h('div', { key: 'choices', id: 'choices', class: 'play-choices', popover: 'auto', role: 'group', 'aria-label': t('choices.title') },
+      duration.value > 0 && h(All, null)),
   ];
 }

@@ -7,7 +7,10 @@ import { become } from '../library/lists.js';
 import { position } from './playback.js';
 import { current, paused, playingKey } from './queue.js';
 
-/** @typedef {{key: string, id: string, isFilm: boolean, at: string, seconds: number, place: number, reported: number}} Play seconds: time listened for a song, or the furthest position for a video */
+/**
+ * @typedef {{key: string, id: string, isFilm: boolean, at: string, seconds: number, place: number, reported: number}} Play
+ *   seconds: time listened for a song, or the furthest position for a video
+ */
 
 const step = 5; // seconds; a larger jump is a seek, not playback
 const most = 100; // unsent plays to keep

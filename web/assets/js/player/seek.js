@@ -11,7 +11,10 @@ import { duration, position, seek } from './playback.js';
 import { current } from './queue.js';
 import { cuesOf } from './vtt.js';
 
-/** @typedef {{from: number, to: number, page: string, x: number, y: number, width: number, height: number}} Picture a thumbnail: its time range in seconds and its position in the sprite sheet (page) */
+/**
+ * @typedef {{from: number, to: number, page: string, x: number, y: number, width: number, height: number}} Picture a
+ *   thumbnail: its time range in seconds and its position in the sprite sheet (page)
+ */
 
 const bars = 160; // of a waveform
 
@@ -96,7 +99,10 @@ function Preview({ part, at }) {
   const pictures = useComputed(() => picturesOf(textOf(current.value?.thumbs), current.value?.thumbs ?? ''));
   const picture = text ? pictures.value.findLast(({ from }) => from <= at) : undefined;
   return h('div', { class: 'seek-preview', 'aria-hidden': 'true', style: { left: `${part * 100}%` } },
-    picture && h('div', { class: 'seek-picture', style: { width: `${picture.width}px`, height: `${picture.height}px`, background: `url("${pictureOf(picture.page)}") -${picture.x}px -${picture.y}px` } }),
+    picture && h('div', {
+      class: 'seek-picture',
+      style: { width: `${picture.width}px`, height: `${picture.height}px`, background: `url("${pictureOf(picture.page)}") -${picture.x}px -${picture.y}px` },
+    }),
     h('span', { class: 'number small' }, clock(at)),
     chapterAt(at) && h('span', { class: 'small seek-title' }, h('bdi', null, chapterAt(at)?.text)));
 }

@@ -33,7 +33,9 @@ const margin = 1; // seconds before the end at which the button goes, because a 
 const filmID = computed(() => film.value?.id);
 const segments = signal(/** @type {Segment[]} */ ([]));
 const credits = signal(Infinity); // start of the closing credits, in seconds
-const playing = computed(() => (isShown.value && offersSkip.value ? segments.value.find(({ start, end }) => start <= position.value && position.value < end - margin) : undefined));
+const playing = computed(() => (isShown.value && offersSkip.value
+  ? segments.value.find(({ start, end }) => start <= position.value && position.value < end - margin)
+  : undefined));
 
 function skip() {
   const segment = playing.peek();

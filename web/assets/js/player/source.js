@@ -10,7 +10,11 @@ import { recovery } from './recover.js';
 
 /** @typedef {import('../media.js').Item} Item */
 /** @typedef {import('./hls.js').Choice} Choice */
-/** @typedef {{item: Item, at: number, choice: Choice, where?: () => Promise<string>, stream?: import('./hls.js').Stream}} Open at: start position in seconds; where: returns the URL, if the element loads it natively; with neither where nor stream, it is still opening */
+/**
+ * @typedef {{item: Item, at: number, choice: Choice, where?: () => Promise<string>, stream?: import('./hls.js').Stream}} Open
+ *   at: start position in seconds; where: returns the URL, if the element loads it natively; with neither where nor stream, it is
+ *   still opening
+ */
 
 /** @typedef {ReturnType<typeof sourceOf>} Source */
 
@@ -47,7 +51,8 @@ export function playsFile(media, { id, type = '', codecs = '', use_hls: useHLS }
  * Whether to use native HLS instead of hls.js. In Safari, native HLS also works with AirPlay and on a locked phone.
  * @param {HTMLMediaElement} media
  */
-export const takesPlaylists = (media) => media.canPlayType('application/vnd.apple.mpegurl') !== '' && (!('MediaSource' in window) || 'webkitShowPlaybackTargetPicker' in media);
+export const takesPlaylists = (media) =>
+  media.canPlayType('application/vnd.apple.mpegurl') !== '' && (!('MediaSource' in window) || 'webkitShowPlaybackTargetPicker' in media);
 
 /**
  * Selects an audio track with native HLS. The element lists tracks in the playlist's order.

@@ -59,7 +59,9 @@ function nearest(qualities, wanted) {
 }
 
 /** The selected quality and tracks for the current item. */
-export const choice = computed(() => ({ quality: nearest(offer.value.qualities, quality.value), sound: sound.value, burn: captions.value?.isPicture ? caption.value : '' }));
+export const choice = computed(() => ({
+  quality: nearest(offer.value.qualities, quality.value), sound: sound.value, burn: captions.value?.isPicture ? caption.value : '',
+}));
 
 /** The label of a quality. @param {string} name */
 export const qualityText = (name) => (name === 'copy' ? t('choices.original') : `${Math.min(heightOf(name), offer.value.height)}p`);

@@ -41,7 +41,8 @@ export function showQueue(open) {
 
 /** The button that shows or hides the queue. */
 export const QueueToggle = () => h(Press, {
-  id: 'playlist-toggle', icon: 'queue', label: t('playlist.toggle'), 'aria-controls': 'playlist', 'aria-expanded': isOpen.value, run: () => showQueue(!isOpen.peek()),
+  id: 'playlist-toggle', icon: 'queue', label: t('playlist.toggle'), 'aria-controls': 'playlist',
+  'aria-expanded': isOpen.value, run: () => showQueue(!isOpen.peek()),
 });
 
 /** @param {{isFixed?: boolean}} props isFixed: it is a part of the large player, and cannot be closed */
@@ -50,7 +51,8 @@ export function UpNext({ isFixed = false }) {
   useLayoutEffect(() => {
     if (!box.current) return;
     box.current.scrollTop = Math.max(0, (byKey.peek().get(playingKey.peek())?.at ?? 0) - 2) * rowHeight;
-    if (!isFixed && matchMedia('(pointer: fine)').matches) document.getElementById('playlist-search')?.focus(); // on touch screens, the keyboard would cover the queue
+    // On touch screens, the keyboard would cover the queue.
+    if (!isFixed && matchMedia('(pointer: fine)').matches) document.getElementById('playlist-search')?.focus();
   }, [isOpen.value]);
   if (!isOpen.value && !isFixed) return null;
   const close = t('dialog.close');
@@ -61,14 +63,23 @@ export function UpNext({ isFixed = false }) {
   },
   h('div', { class: 'card-head' },
     h('h2', { id: 'playlist-title' }, t('playlist.title')), h('span', { class: 'badge', id: 'playlist-count' }, entries.value.length),
-    h('button', { class: 'icon-button push', type: 'button', id: 'playlist-save', 'aria-label': save, title: save, onClick: () => collect(entries.peek().map(({ item }) => item)) }, icon('plus')),
-    !isFixed && h('button', { class: 'icon-button', type: 'button', id: 'playlist-close', 'aria-label': close, title: close, onClick: () => showQueue(false) }, icon('close'))),
+    h('button', {
+      class: 'icon-button push', type: 'button', id: 'playlist-save', 'aria-label': save, title: save,
+      onClick: () => collect(entries.peek().map(({ item }) => item)),
+    }, icon('plus')),
+    !isFixed && h('button', {
+      class: 'icon-button', type: 'button', id: 'playlist-close', 'aria-label': close, title: close, onClick: () => showQueue(false),
+    }, icon('close'))),
   h('span', { class: 'input-icon playlist-search' }, icon('search', 'icon-small'), h('input', {
-    class: 'input compact', id: 'playlist-search', type: 'search', autocomplete: 'off', placeholder: t('playlist.search'), 'aria-label': t('playlist.search'), value: typed.value,
+    class: 'input compact', id: 'playlist-search', type: 'search', autocomplete: 'off',
+    placeholder: t('playlist.search'), 'aria-label': t('playlist.search'), value: typed.value,
     onInput: (/** @type {{currentTarget: HTMLInputElement}} */ { currentTarget }) => { typed.value = currentTarget.value; },
   })),
   h('div', { class: 'tracks-box', ref: box },
-    h(Rows, { id: 'tracks', class: 'tracks', 'aria-labelledby': 'playlist-title', ids: shown.value, height: rowHeight, row: (id, place) => h(Row, { key: id, id, ...place }) })),
+    h(Rows, {
+      id: 'tracks', class: 'tracks', 'aria-labelledby': 'playlist-title', ids: shown.value, height: rowHeight,
+      row: (id, place) => h(Row, { key: id, id, ...place }),
+    })),
   shown.value.length === 0 && h('p', { class: 'muted small playlist-none' }, t('playlist.none')));
 }
 
@@ -80,12 +91,18 @@ function Row({ id, ...place }) {
   const plays = playingKey.value === id;
   const { key, over } = dragged.value;
   const removeLabel = t('playlist.remove', { name: item.name });
-  return h('li', { ...place, class: `track ${plays ? 'current' : ''} ${key === id ? 'dragged' : ''} ${over !== id ? '' : at > (byKey.value.get(key)?.at ?? 0) ? 'drop-below' : 'drop-above'}`, 'data-key': id, 'data-track': item.name, 'aria-current': plays ? 'true' : undefined },
+  return h('li', { ...place, class: `track ${plays ? 'current' : ''} ${key === id ? 'dragged' : ''} ` +
+    `${over !== id ? '' : at > (byKey.value.get(key)?.at ?? 0) ? 'drop-below' : 'drop-above'}`,
+    'data-key': id, 'data-track': item.name, 'aria-current': plays ? 'true' : undefined },
     h('button', { class: 'track-play', type: 'button', 'data-action': 'play', onClick: () => (plays ? toggle() : start(id)) },
       h(Cover, { item }),
-      h('span', { class: 'track-text' }, h('span', { class: 'track-title' }, h('bdi', null, titleOf(item))), h('span', { class: 'track-artist muted small' }, h('bdi', null, tag(item, 'artist')))),
-      plays ? h('span', { class: `equalizer ${paused.value ? 'paused' : ''}`, 'aria-hidden': 'true' }, h('i', null), h('i', null), h('i', null)) : h('span', { class: 'number small muted' }, clock(item.duration ?? NaN))),
-    h('button', { class: 'icon-button', type: 'button', 'data-action': 'remove', 'aria-label': removeLabel, title: removeLabel, onClick: () => remove(id) }, icon('close', 'icon-small')),
+      h('span', { class: 'track-text' }, h('span', { class: 'track-title' }, h('bdi', null, titleOf(item))),
+        h('span', { class: 'track-artist muted small' }, h('bdi', null, tag(item, 'artist')))),
+      plays
+        ? h('span', { class: `equalizer ${paused.value ? 'paused' : ''}`, 'aria-hidden': 'true' }, h('i', null), h('i', null), h('i', null))
+        : h('span', { class: 'number small muted' }, clock(item.duration ?? NaN))),
+    h('button', { class: 'icon-button', type: 'button', 'data-action': 'remove', 'aria-label': removeLabel, title: removeLabel, onClick: () => remove(id) },
+      icon('close', 'icon-small')),
     !typed.value && h('button', {
       class: 'icon-button grip', type: 'button', 'data-action': 'move', title: t('playlist.moveHint'),
       'aria-label': t('playlist.move', { name: item.name, at: at + 1, of: entries.value.length }),
@@ -95,7 +112,8 @@ function Row({ id, ...place }) {
         if (!by) return;
         event.preventDefault();
         move(id, at + by);
-        requestAnimationFrame(() => /** @type {HTMLElement | null} */ (document.querySelector(`#tracks [data-key="${id}"] .grip`))?.focus()); // a moved element loses the focus
+        // A moved element loses the focus.
+        requestAnimationFrame(() => /** @type {HTMLElement | null} */ (document.querySelector(`#tracks [data-key="${id}"] .grip`))?.focus());
       },
     }, icon('list', 'icon-small')));
 }

@@ -74,7 +74,8 @@ const late = 6000; // ms of buffering before an explanation is shown
 /** The overlay shown while the video is buffering, casting, waiting to be resumed, or cannot be played. */
 function Over() {
   if (!film.value) return null;
-  if (rests.value) return h('button', { class: 'button primary compact', type: 'button', id: 'video-on', onClick: toggle }, icon('play', 'icon-small'), h('span', null, t('play.goOn', { at: clock(position.value) })));
+  if (rests.value) return h('button', { class: 'button primary compact', type: 'button', id: 'video-on', onClick: toggle },
+    icon('play', 'icon-small'), h('span', null, t('play.goOn', { at: clock(position.value) })));
   if (failure.value && isShown.value) {
     return h('div', { class: 'stage-wait', id: 'video-failed', role: 'alert' }, icon('alert'), h('strong', null, t('play.cannot')), h('p', null, failure.value),
       h(Button, { icon: 'refresh', class: 'compact', action: 'retry', run: toggle }, t('play.again')));
@@ -83,7 +84,9 @@ function Over() {
   const item = film.value;
   return [
     waits.value && !paused.value && h(Wait, { key: 'wait' }),
-    stutters.value && explain.value && h('button', { key: 'why', class: 'button compact', type: 'button', id: 'video-why', onClick: () => explain.peek()?.(item) }, icon('info', 'icon-small'), h('span', null, t('playback.why'))),
+    stutters.value && explain.value && h('button', {
+      key: 'why', class: 'button compact', type: 'button', id: 'video-why', onClick: () => explain.peek()?.(item),
+    }, icon('info', 'icon-small'), h('span', null, t('playback.why'))),
   ];
 }
 
@@ -96,7 +99,9 @@ function Wait() {
   return h('div', { class: 'stage-wait', role: 'status' }, h('span', { class: 'stage-turn' }),
     isLate.value && [
       h('p', { key: 'why' }, t('play.late')),
-      lower.value && h('button', { key: 'lower', class: 'button compact', type: 'button', id: 'video-lower', onClick: () => { quality.value = lower.peek(); } }, t('play.lower', { quality: qualityText(lower.value) })),
+      lower.value && h('button', {
+        key: 'lower', class: 'button compact', type: 'button', id: 'video-lower', onClick: () => { quality.value = lower.peek(); },
+      }, t('play.lower', { quality: qualityText(lower.value) })),
     ]);
 }
 
@@ -104,7 +109,10 @@ function Top() {
   const item = film.value;
   if (!item) return null;
   const button = (/** @type {string} */ name, /** @type {string} */ label, /** @type {() => void} */ run, id = '') =>
-    h('button', { class: 'icon-button', type: 'button', id: id || undefined, 'data-action': id ? undefined : name, 'aria-label': t(label), title: t(label), onClick: run }, icon(name));
+    h('button', {
+      class: 'icon-button', type: 'button', id: id || undefined, 'data-action': id ? undefined : name, 'aria-label': t(label),
+      title: t(label), onClick: run,
+    }, icon(name));
   const large = isWatched.value;
   const resize = () => {
     rests.value = false;

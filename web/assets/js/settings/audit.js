@@ -62,7 +62,10 @@ export function Audit() {
     h('div', { class: 'people-tools' },
       h('h2', { id: 'audit-title' }, t('audit.title')),
       who.value && h(Button, { class: 'compact', icon: 'close', action: 'everybody', run: () => { who.value = ''; } }, h('bdi', null, who.value)),
-      h(Select, { id: 'audit-kind', label: t('audit.which'), value: kind.value, choices: ['', ...kinds], text: (name) => t('audit.kind.' + (name || 'all')), choose: (name) => { kind.value = name; } })),
+      h(Select, {
+        id: 'audit-kind', label: t('audit.which'), value: kind.value, choices: ['', ...kinds],
+        text: (name) => t('audit.kind.' + (name || 'all')), choose: (name) => { kind.value = name; },
+      })),
     failure.value && h('p', { class: 'notice bad', role: 'alert' }, failure.value),
     entries.value && (entries.value.length ? h('ul', { class: 'people' }, entries.value.map((one, i) => h(Done, { key: i, one })))
       : h('p', { class: 'muted people-nothing' }, t('audit.none'))),
@@ -76,7 +79,8 @@ function Done({ one }) {
     h('span', { class: 'person-icon' }, icon(Object.keys(icons).find((name) => icons[name].includes(one.kind)) ?? 'info')),
     h('div', { class: 'person' },
       h('strong', null, one.count && one.count > 1 ? tn('audit.failed', one.count) : nameOf(one.kind), about && [': ', h('bdi', { key: 'to' }, about)]),
-      h('span', { class: 'muted small' }, [one.what && h('bdi', { key: 'what' }, one.what.split(', ').map(detailText).join(', ')), one.user && [t('audit.by'), ' ', h('bdi', { key: 'by' }, one.user)],
+      h('span', { class: 'muted small' }, [one.what && h('bdi', { key: 'what' }, one.what.split(', ').map(detailText).join(', ')),
+        one.user && [t('audit.by'), ' ', h('bdi', { key: 'by' }, one.user)],
         h('time', { key: 'at', dateTime: one.at, title: dateTime(one.at) }, moment(one.at)), one.from && h('bdi', { key: 'from' }, one.from)]
         .filter(Boolean).flatMap((part, i) => (i ? [' · ', part] : [part])))));
 }

@@ -20,7 +20,9 @@ export function useBackupStatus(every = 600_000) {
 }
 
 /** When the last backup was made. @param {Status} status */
-export const backupText = ({ last_at: at, with_files: files }) => (at ? t(files ? 'backup.last' : 'backup.lastRecords', { when: dateTime(at) }) : t('backup.none'));
+export const backupText = ({ last_at: at, with_files: files }) => (at
+  ? t(files ? 'backup.last' : 'backup.lastRecords', { when: dateTime(at) })
+  : t('backup.none'));
 
 /** @param {{id: string, name: string, files: boolean}} props */
 const Kind = ({ id, name, files }) => h(Line, { name: t('backup.kind.' + name), hint: t('backup.hint.' + name) },

@@ -32,5 +32,8 @@ export function Televisions() {
   useEffect(() => { load().catch((error) => toast(error.message, 'bad')); }, []);
   return h(Part, { title: t('dlna.title') },
     h(Line, { name: t('dlna.lead'), hint: t('dlna.hint') },
-      choices.value.size > 0 && h(Select, { id: 'televisions-show', label: t('dlna.lead'), value: shown.value, choices: [...choices.value.keys()], text: (value) => choices.value.get(value) ?? value, choose })));
+      choices.value.size > 0 && h(Select, {
+        id: 'televisions-show', label: t('dlna.lead'), value: shown.value, choices: [...choices.value.keys()],
+        text: (value) => choices.value.get(value) ?? value, choose,
+      })));
 }

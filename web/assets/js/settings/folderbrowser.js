@@ -13,7 +13,10 @@ import { t, tn } from '../i18n.js';
 import { keys } from '../ui/listkeys.js';
 import { localised } from '../nodetext.js';
 
-/** @typedef {{node: string, path: string, parent?: string, folders: {name: string, path: string}[], media: number, more?: boolean, refusal?: string}} Directory */
+/**
+ * @typedef {{node: string, path: string, parent?: string, folders: {name: string, path: string}[], media: number, more?: boolean,
+ *   refusal?: string}} Directory
+ */
 
 /** Lists a folder. Rejects if it is not there. @type {(node: string, path: string) => Promise<Directory>} */
 export const listDirectory = (node, path) => api.list('directories', { node, path });
@@ -77,12 +80,14 @@ export function FolderBrowser({ nodes }) {
   return h('div', { class: 'browser' },
     h('div', { class: 'field' }, h('label', { for: 'sheet-dir' }, t('sources.dir')),
       h('input', {
-        class: 'input', id: 'sheet-dir', name: 'dir', required: true, autocomplete: 'off', autocapitalize: 'none', spellcheck: false, placeholder: '/mnt/nas/films', value: model.typed.value,
+        class: 'input', id: 'sheet-dir', name: 'dir', required: true, autocomplete: 'off', autocapitalize: 'none',
+        spellcheck: false, placeholder: '/mnt/nas/films', value: model.typed.value,
         onInput: (/** @type {{currentTarget: HTMLInputElement}} */ { currentTarget }) => { model.typed.value = currentTarget.value; model.loadSoon(); },
       }),
       h('span', { class: 'hint' }, t('sources.dirHint'))),
     h('div', { class: 'field', hidden: nodes.length < 2 }, h('label', { for: 'sheet-node' }, t('sources.node')),
-      h('select', { class: 'select', id: 'sheet-node', name: 'node', value: node, onChange: chooseNode }, nodes.map((name) => h('option', { key: name, value: name }, name)))),
+      h('select', { class: 'select', id: 'sheet-node', name: 'node', value: node, onChange: chooseNode },
+        nodes.map((name) => h('option', { key: name, value: name }, name)))),
     h('ul', { ...keys, ref: list, id: 'directories', 'aria-label': t('show.folders'), 'aria-busy': model.isBusy.value, 'data-path': shown?.path },
       (shown ? shown.path : model.typed.value) && row(shown?.parent ?? '', 'back', t(shown?.parent ? 'browse.up' : 'browse.start'), { 'data-action': 'up' }),
       shown?.folders.map(({ name, path }) => row(path, 'folder', shown.path ? name : path, { 'data-directory': name }))),

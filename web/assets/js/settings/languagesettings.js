@@ -17,7 +17,8 @@ const common = 'ar bg bn ca cs da de el en es et eu fa fi fr gl he hi hr hu id i
 function Setting({ field, id, choices, text }) {
   const label = t('languages.' + field);
   const choose = (/** @type {string} */ value) => setLanguages({ [field]: value }).catch((error) => toast(error.message, 'bad'));
-  return h(Line, { name: label, hint: field === 'subtitle_mode' ? t('languages.hint') : '' }, h(Select, { id, label, value: languages.value[field], choices, text, choose }));
+  return h(Line, { name: label, hint: field === 'subtitle_mode' ? t('languages.hint') : '' },
+    h(Select, { id, label, value: languages.value[field], choices, text, choose }));
 }
 
 /** The section of the settings. */

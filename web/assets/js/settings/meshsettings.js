@@ -81,7 +81,8 @@ class Editing {
   failures = signal(/** @type {Record<string, string>} */ ({}));
   #saving = Promise.resolve(); // changes are saved in order
 
-  fields = computed(() => this.described.value.filter((field) => field.group).map((field) => ({ ...field, unit: unitOf(field, this.saved.value?.[field.name]) })));
+  fields = computed(() =>
+    this.described.value.filter((field) => field.group).map((field) => ({ ...field, unit: unitOf(field, this.saved.value?.[field.name]) })));
 
   async load() {
     try {
@@ -110,7 +111,8 @@ class Editing {
     this.type(name, text);
     if (!input.validity.valid) return this.#fail(name, input.validationMessage);
     if (name === 'oidc_secret' && text && !(this.drafts.peek().oidc_issuer ?? this.saved.peek()?.oidc_issuer)) return this.#fail(name, t('mesh.needsIssuer'));
-    const isRisky = risks[name]?.(read(field, text), await this.#saving.then(() => api.settings()).then((now) => now[name], () => Infinity)); // others may have changed it
+    // Others may have changed it.
+    const isRisky = risks[name]?.(read(field, text), await this.#saving.then(() => api.settings()).then((now) => now[name], () => Infinity));
     if (!isRisky) return this.#save(field, text);
     this.#forget({ [name]: text }); // it shows the saved value until this is confirmed
     return openSheet({
@@ -169,7 +171,8 @@ export function MeshSettings() {
     h('h2', null, t('mesh.title')), h('p', { class: 'small muted' }, t(values && !usable ? 'mesh.old' : 'mesh.text')),
     titles.map((title) => h('fieldset', { key: title, class: 'setting-group', disabled: !usable },
       h('legend', null, labelOr(title, title)), fields.filter((field) => field.group === title).map((field) => h(Row, { key: field.name, field, model })))),
-    values?.overruled && h('div', { class: 'notice warn', id: 'overruled' }, values.overruled.map((one) => h('p', { key: one.node + one.flag }, t('mesh.overruled', { ...one })))),
+    values?.overruled && h('div', { class: 'notice warn', id: 'overruled' },
+      values.overruled.map((one) => h('p', { key: one.node + one.flag }, t('mesh.overruled', { ...one })))),
     failure && h('p', { class: 'notice bad', role: 'alert' }, failure));
 }
 
@@ -186,12 +189,16 @@ function Row({ field, model }) {
   };
   /** A saved secret shows as a stand-in, which typing must replace. @param {{currentTarget: HTMLInputElement}} event */
   const replace = ({ currentTarget }) => { if (unit === 'secret' && !(name in model.drafts.peek())) currentTarget.select(); };
-  const text = { type: { url: 'url', secret: 'password' }[unit] ?? 'text', placeholder: unit === 'url' ? 'https://' : '', spellcheck: false, onKeyDown: replace, onPaste: replace };
+  const text = {
+    type: { url: 'url', secret: 'password' }[unit] ?? 'text', placeholder: unit === 'url' ? 'https://' : '', spellcheck: false,
+    onKeyDown: replace, onPaste: replace,
+  };
   const number = { type: 'number', min: 0, step: 'any', ...(type === 'limit' ? { placeholder: t('mesh.unlimited') } : { required: true }) };
   return h('div', { class: 'setting' },
     h('div', null, h('label', { for: id }, labelOr(name, name)), h('p', { class: 'small muted', id: `${id}-hint` }, labelOr(`${name}.hint`, help))),
     h('span', { class: 'setting-value' },
-      choices ? h('select', { class: 'select compact', ...about }, choices.map((choice) => h('option', { key: choice, value: choice }, choiceText(name, choice))))
+      choices ? h('select', { class: 'select compact', ...about },
+        choices.map((choice) => h('option', { key: choice, value: choice }, choiceText(name, choice))))
         : h('input', { class: 'input compact', ...about, autocomplete: 'off', ...(type === 'text' ? text : number) }),
       unit in units && h('span', { class: 'muted small' }, labelOr(unit, 'GB'), shortTime(unit, value))),
     failure && h('p', { class: 'notice bad', role: 'alert' }, failure));

@@ -22,7 +22,8 @@ export function changePassword() {
       prepare(); // the failover token expired with the old session
     },
     children: [
-      h('input', { key: 'name', type: 'text', name: 'username', autocomplete: 'username', hidden: true, defaultValue: user.value?.username }), // password managers look for it
+      // Password managers look for it.
+      h('input', { key: 'name', type: 'text', name: 'username', autocomplete: 'username', hidden: true, defaultValue: user.value?.username }),
       h(Field, { key: 'now', name: 'now', type: 'password', label: t('password.now'), autocomplete: 'current-password' }),
       h(Field, { key: 'next', name: 'next', type: 'password', label: t('password.next'), autocomplete: 'new-password', hint: t('password.hint') }),
       h('label', { key: 'keep', class: 'choice' }, h('input', { type: 'checkbox', name: 'keep' }), h('span', null, t('password.keep'))),

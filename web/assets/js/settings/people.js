@@ -21,7 +21,11 @@ import { closeSignup, OpenSignup } from '../sharing/signup.js';
 import { user } from '../state.js';
 import { openLimits } from './usage.js';
 
-/** @typedef {{id: string, username: string, role: string, house?: boolean, max_age?: number, locked?: boolean, waiting?: boolean, no_password?: boolean, second_factor?: boolean, files: number, usage: import('./usage.js').Usage, limits: import('./usage.js').Limits, created_at: string, goes_at?: string}} Account */
+/**
+ * @typedef {{id: string, username: string, role: string, house?: boolean, max_age?: number, locked?: boolean, waiting?: boolean,
+ *   no_password?: boolean, second_factor?: boolean, files: number, usage: import('./usage.js').Usage,
+ *   limits: import('./usage.js').Limits, created_at: string, goes_at?: string}} Account
+ */
 /** @typedef {{id: string, role: string, note?: string, by?: string, expires_at: string, library?: boolean, people?: number}} Invitation */
 /** @typedef {{url: string, expires_at: string, people?: number}} Link */
 
@@ -65,7 +69,9 @@ async function change(what, done) {
 export function People() {
   const isSeen = view.value === 'people' && user.value?.role === 'admin';
   useEffect(() => { if (isSeen) load(); }, [isSeen, group.value, text.value]);
-  if (view.value === 'people' && user.value && !isSeen) return h('section', { class: 'card' }, h(Empty, { icon: 'key', title: t('people.denied'), hint: t('people.denied.hint') }));
+  if (view.value === 'people' && user.value && !isSeen) {
+    return h('section', { class: 'card' }, h(Empty, { icon: 'key', title: t('people.denied'), hint: t('people.denied.hint') }));
+  }
   if (!isSeen) return null;
   return [
     h('div', { class: 'people-head' }, h('h1', null, t('people.title')),
@@ -73,8 +79,15 @@ export function People() {
       h(Button, { id: 'people-add', icon: 'plus', class: 'primary', run: add }, t('people.add'))),
     h('div', { class: 'people-tools' },
       h('span', { class: 'input-icon' }, icon('search'),
-        h('input', { class: 'input compact', type: 'search', id: 'people-search', placeholder: t('people.search'), 'aria-label': t('people.search'), value: text.value, onInput: (/** @type {{currentTarget: HTMLInputElement}} */ event) => { text.value = event.currentTarget.value; } })),
-      h(Choice, { label: t('people.which'), value: group.value, choices: groups, text: (name) => t('people.group.' + name), choose: (name) => { group.value = name; } })),
+        h('input', {
+          class: 'input compact', type: 'search', id: 'people-search', placeholder: t('people.search'), 'aria-label': t('people.search'),
+          value: text.value,
+          onInput: (/** @type {{currentTarget: HTMLInputElement}} */ event) => { text.value = event.currentTarget.value; },
+        })),
+      h(Choice, {
+        label: t('people.which'), value: group.value, choices: groups, text: (name) => t('people.group.' + name),
+        choose: (name) => { group.value = name; },
+      })),
     failure.value && h('p', { class: 'notice bad', role: 'alert' }, failure.value),
     people.value && h('section', { class: 'card' },
       people.value.length ? h('ul', { class: 'people' }, people.value.map((who) => h(Person, { key: who.id, who })))
@@ -94,10 +107,15 @@ function Person({ who }) {
     h('span', { class: 'person-icon' }, icon(isAdmin ? 'key' : 'user')),
     h('div', { class: 'person' },
       h('strong', null, h('bdi', null, who.username)),
-      h('span', { class: 'muted small' }, [who.role !== 'user' && roleName(who.role), who.house && t('people.house.is'), who.max_age !== undefined && t('people.age.upTo', { age: who.max_age }), tn('people.files', who.files), roomOf(who), t('people.since', { date: date(who.created_at) })].filter(Boolean).join(' · '))),
+      h('span', { class: 'muted small' }, [
+        who.role !== 'user' && roleName(who.role), who.house && t('people.house.is'),
+        who.max_age !== undefined && t('people.age.upTo', { age: who.max_age }), tn('people.files', who.files), roomOf(who),
+        t('people.since', { date: date(who.created_at) }),
+      ].filter(Boolean).join(' · '))),
     state && h('span', { class: 'person-state' }, state === 'deleted' ? t('people.goes', { date: date(who.goes_at ?? '') }) : t('people.state.' + state)),
     who.waiting && h(Button, { class: 'compact primary', action: 'approve', run: () => approve(who) }, t('people.approve')),
-    h('button', { class: 'icon-button', type: 'button', 'data-action': 'more', 'aria-haspopup': 'menu', 'aria-label': t('people.actions', { name: who.username }), title: t('people.actions', { name: who.username }),
+    h('button', { class: 'icon-button', type: 'button', 'data-action': 'more', 'aria-haspopup': 'menu',
+      'aria-label': t('people.actions', { name: who.username }), title: t('people.actions', { name: who.username }),
       onClick: (/** @type {{currentTarget: HTMLElement}} */ event) => openMenu(event.currentTarget, actions(who)) }, icon('more')));
 }
 
@@ -135,7 +153,10 @@ function actions(who) {
     ...(who.second_factor ? [{ action: 'second', icon: 'key', text: t('people.noCode'), run: to({ second_factor: false }, 'people.noCode.done') }] : []),
     { action: 'role', icon: 'key', text: t('people.role.change'), run: () => changeRole(who) },
     ...(who.role === 'child' ? [{ action: 'age', icon: 'film', text: t('people.age'), run: () => openAgeLimit(who, reload) }] : []),
-    { action: 'house', icon: 'people', text: t(who.house ? 'people.house.end' : 'people.house'), run: who.house ? to({ house: false }, 'people.house.ended') : () => makeHouse(who) },
+    {
+      action: 'house', icon: 'people', text: t(who.house ? 'people.house.end' : 'people.house'),
+      run: who.house ? to({ house: false }, 'people.house.ended') : () => makeHouse(who),
+    },
     who.locked ? { action: 'unlock', icon: 'check', text: t('people.unlock'), run: to({ locked: false }, 'people.unlocked') }
       : { action: 'lock', icon: 'close', text: t('people.lock'), run: to({ locked: true }, 'people.locked') },
     { action: 'audit', icon: 'clock', text: t('audit.of'), run: () => showAuditOf(name) },
@@ -143,7 +164,9 @@ function actions(who) {
       await api.changeUser(who.id, { limits });
       await reload();
     }) },
-    ...(who.usage.trash > 0 ? [{ action: 'free', icon: 'trash', text: t('people.free', { size: bytes(who.usage.trash) }), look: 'danger', run: () => free(who) }] : []),
+    ...(who.usage.trash > 0
+      ? [{ action: 'free', icon: 'trash', text: t('people.free', { size: bytes(who.usage.trash) }), look: 'danger', run: () => free(who) }]
+      : []),
     { action: 'delete', icon: 'trash', text: t('people.delete'), look: 'danger', run: () => remove(who) },
   ];
 }
@@ -223,7 +246,10 @@ function remove(who) {
       toast(t('people.deleted', { name: who.username }), 'good');
       await reload();
     },
-    children: [h('p', { key: 'text' }, t('people.delete.text')), h(Field, { key: 'to', name: 'to', label: t('people.delete.to'), hint: t('people.delete.hint'), autocapitalize: 'none', spellcheck: false })],
+    children: [
+      h('p', { key: 'text' }, t('people.delete.text')),
+      h(Field, { key: 'to', name: 'to', label: t('people.delete.to'), hint: t('people.delete.hint'), autocapitalize: 'none', spellcheck: false }),
+    ],
   });
 }
 
@@ -236,7 +262,10 @@ function add() {
       await reload();
       setTimeout(() => showLink(t('people.add'), name, made, t('people.add.text'))); // after this dialog has closed
     },
-    children: [h(Field, { key: 'name', name: 'name', label: t('auth.user'), hint: t('auth.userHint'), autocapitalize: 'none', spellcheck: false }), h(Role, { key: 'role' })],
+    children: [
+      h(Field, { key: 'name', name: 'name', label: t('auth.user'), hint: t('auth.userHint'), autocapitalize: 'none', spellcheck: false }),
+      h(Role, { key: 'role' }),
+    ],
   });
 }
 
@@ -273,10 +302,14 @@ const Invited = ({ one }) => h('li', { 'data-invitation': one.id },
   h('div', { class: 'person' },
     h('strong', null, one.note ? h('bdi', null, one.note) : t('people.invitation')),
     h('span', { class: 'muted small' }, [
-      one.role !== 'user' && roleName(one.role), (one.people ?? 1) > 1 && tn('invite.crowd', one.people ?? 1), one.library && t('invite.withLibrary', { name: one.by }),
+      one.role !== 'user' && roleName(one.role), (one.people ?? 1) > 1 && tn('invite.crowd', one.people ?? 1),
+      one.library && t('invite.withLibrary', { name: one.by }),
       t('people.invitation.ends', { date: dateTime(one.expires_at) }),
     ].filter(Boolean).join(' · '))),
-  h(Button, { icon: 'trash', class: 'danger', action: 'uninvite', label: t('people.uninvite'), run: () => change(() => api.uninvite(one.id), t('people.uninvited')) }));
+  h(Button, {
+    icon: 'trash', class: 'danger', action: 'uninvite', label: t('people.uninvite'),
+    run: () => change(() => api.uninvite(one.id), t('people.uninvited')),
+  }));
 
 /**
  * Shows a one-time link, which cannot be displayed again.
@@ -285,8 +318,9 @@ const Invited = ({ one }) => h('li', { 'data-invitation': one.id },
  * @param {Link} link
  * @param {string} what
  */
-const showLink = (title, name, link, what) => openSheet({ title, name, children: [h('p', { key: 'what' }, what), h(Secret, { key: 'link', id: 'one-time-link', value: link.url }),
-  h(LinkNotes, { key: 'notes', link })] });
+const showLink = (title, name, link, what) =>
+  openSheet({ title, name, children: [h('p', { key: 'what' }, what), h(Secret, { key: 'link', id: 'one-time-link', value: link.url }),
+    h(LinkNotes, { key: 'notes', link })] });
 
 /** How long and for whom a link works. @param {{link: Link}} props */
 export const LinkNotes = ({ link: { url, expires_at: end, people: times = 1 } }) => [
@@ -311,6 +345,9 @@ export function Secret({ value, id, label = t('share.link') }) {
     }
   };
   return h('div', { class: 'share-row' },
-    h('input', { class: 'input', id, readOnly: true, value, 'aria-label': label, onFocus: (/** @type {{currentTarget: HTMLInputElement}} */ event) => event.currentTarget.select() }),
+    h('input', {
+      class: 'input', id, readOnly: true, value, 'aria-label': label,
+      onFocus: (/** @type {{currentTarget: HTMLInputElement}} */ event) => event.currentTarget.select(),
+    }),
     h(Button, { icon: 'copy', run: copy }, t(word.value)));
 }

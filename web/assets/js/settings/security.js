@@ -1,7 +1,8 @@
 // @ts-check
 // The security settings: two-factor authentication, single sign-on, sessions, app passwords and API tokens.
 //
-// For tests and scripts: #second-on #second-off; #provider-on #provider-off; [data-session=ID], #sessions-end; [data-token=NAME], #token-add; #new-token; [data-app=NAME], #app-add #app-password; #quick-connect.
+// For tests and scripts: #second-on #second-off; #provider-on #provider-off; [data-session=ID], #sessions-end; [data-token=NAME],
+// #token-add; #new-token; [data-app=NAME], #app-add #app-password; #quick-connect.
 
 import { useEffect } from '../../vendor/preact/hooks.js';
 import { h } from '../../vendor/preact/preact.js';
@@ -52,14 +53,20 @@ export function Access() {
   return [
     h(Part, { title: t('access.title') },
       !user.value?.no_password && h(Line, { name: t('access.second'), hint: t('access.second.hint') },
-        user.value?.second_factor ? h(Button, { id: 'second-off', run: turnOff }, t('access.second.off')) : h(Button, { id: 'second-on', run: turnOn }, t('access.second.on'))),
+        user.value?.second_factor
+          ? h(Button, { id: 'second-off', run: turnOff }, t('access.second.off'))
+          : h(Button, { id: 'second-on', run: turnOn }, t('access.second.on'))),
       provider.value && !user.value?.no_password && h(Line, { name: t('provider.enter', { provider: provider.value }), hint: t('provider.hint') },
-        user.value?.connected ? h(Button, { id: 'provider-off', run: disconnect }, t('provider.disconnect')) : h(Button, { id: 'provider-on', run: connect }, t('provider.connect'))),
+        user.value?.connected
+          ? h(Button, { id: 'provider-off', run: disconnect }, t('provider.disconnect'))
+          : h(Button, { id: 'provider-on', run: connect }, t('provider.connect'))),
       failure.value && h('p', { class: 'notice bad', role: 'alert' }, failure.value),
       sessions.value.map((one) => h('div', { key: one.id, class: 'setting', 'data-session': one.id },
-        h('div', null, h('bdi', null, one.client || t('access.session')), h('p', { class: 'small muted' }, [one.current ? t('access.session.this') : t('access.session.seen', { when: ago(one.seen_at) }), one.from].filter(Boolean).join(' · '))),
+        h('div', null, h('bdi', null, one.client || t('access.session')), h('p', { class: 'small muted' },
+          [one.current ? t('access.session.this') : t('access.session.seen', { when: ago(one.seen_at) }), one.from].filter(Boolean).join(' · '))),
         !one.current && h(Button, { action: 'end', run: () => change(() => api.endSession(one.id), t('access.session.ended')) }, t('access.session.end')))),
-      sessions.value.length > 1 && h(Line, { name: t('access.others'), hint: t('access.others.hint') }, h(Button, { id: 'sessions-end', run: endOthers }, t('access.others.end')))),
+      sessions.value.length > 1 && h(Line, { name: t('access.others'), hint: t('access.others.hint') },
+        h(Button, { id: 'sessions-end', run: endOthers }, t('access.others.end')))),
     h(Part, { title: t('apps.title') },
       h(Line, { name: t('apps.lead'), hint: t('apps.hint') }, h(Button, { id: 'app-add', icon: 'plus', run: addApp }, t('apps.add'))),
       jellyfin.value && h(Line, { name: t('apps.jellyfin'), hint: t('apps.jellyfin.hint', { address: `${api.apiOrigin || location.origin}/jellyfin` }) },
@@ -70,16 +77,23 @@ export function Access() {
           one.no_trash && t('apps.noTrash.on'),
           one.used_at ? t('access.session.seen', { when: ago(one.used_at) }) : t('access.token.unused'),
         ].filter(Boolean).join(' · '))),
-        h(Button, { icon: 'trash', class: 'danger', action: 'remove', label: t('access.token.remove', { name: one.name }), run: () => change(() => api.removeToken(one.id), t('access.token.removed', { name: one.name })) })))),
+        h(Button, {
+          icon: 'trash', class: 'danger', action: 'remove', label: t('access.token.remove', { name: one.name }),
+          run: () => change(() => api.removeToken(one.id), t('access.token.removed', { name: one.name })),
+        })))),
     h(Part, { title: t('access.tokens') },
-      h(Line, { name: t('access.tokens.lead'), hint: h('a', { href: '/docs', target: '_blank' }, t('access.tokens.docs')) }, h(Button, { id: 'token-add', icon: 'plus', run: addToken }, t('access.token.add'))),
+      h(Line, { name: t('access.tokens.lead'), hint: h('a', { href: '/docs', target: '_blank' }, t('access.tokens.docs')) },
+        h(Button, { id: 'token-add', icon: 'plus', run: addToken }, t('access.token.add'))),
       tokens.value.filter((one) => !isApp(one)).map((one) => h('div', { key: one.id, class: 'setting', 'data-token': one.name },
         h('div', null, h('bdi', null, one.name), h('p', { class: 'small muted' }, [
           one.scopes.filter((scope) => scope !== 'backup' || user.peek()?.role === 'admin').map((scope) => t('access.scope.' + scope)).join(', '),
           one.expires_at ? t('access.token.ends', { date: date(one.expires_at) }) : t('access.token.endless'),
           one.used_at ? t('access.session.seen', { when: ago(one.used_at) }) : t('access.token.unused'),
         ].join(' · '))),
-        h(Button, { icon: 'trash', class: 'danger', action: 'remove', label: t('access.token.remove', { name: one.name }), run: () => change(() => api.removeToken(one.id), t('access.token.removed', { name: one.name })) })))),
+        h(Button, {
+          icon: 'trash', class: 'danger', action: 'remove', label: t('access.token.remove', { name: one.name }),
+          run: () => change(() => api.removeToken(one.id), t('access.token.removed', { name: one.name })),
+        })))),
   ];
 }
 
@@ -98,12 +112,16 @@ async function turnOn() {
       async run(typed) {
         const { recovery_codes: codes } = await api.setSecond(String(typed.get('password')), secret, String(typed.get('code')));
         if (user.value) user.value = { ...user.value, second_factor: true };
-        setTimeout(() => openSheet({ title: t('access.recovery'), children: [h('p', { key: 'text' }, t('access.recovery.text')), h('pre', { key: 'codes', class: 'recovery', id: 'recovery-codes' }, codes.join('\n'))] }));
+        setTimeout(() => openSheet({ title: t('access.recovery'), children: [
+          h('p', { key: 'text' }, t('access.recovery.text')),
+          h('pre', { key: 'codes', class: 'recovery', id: 'recovery-codes' }, codes.join('\n')),
+        ] }));
       },
       children: [
         h('p', { key: 'text' }, t('access.second.text')),
         h(Qr, { key: 'qr', text: url, label: t('access.second.qr') }),
-        h('p', { key: 'secret', class: 'small muted' }, t('access.second.byHand'), ' ', h('a', { href: url }, h('code', { id: 'second-secret' }, secret.match(/.{1,4}/g)?.join(' ')))),
+        h('p', { key: 'secret', class: 'small muted' }, t('access.second.byHand'), ' ',
+          h('a', { href: url }, h('code', { id: 'second-secret' }, secret.match(/.{1,4}/g)?.join(' ')))),
         h(Field, { key: 'code', name: 'code', label: t('access.code'), autocomplete: 'one-time-code', inputmode: 'numeric' }),
         h(Password, { key: 'password' }),
       ],
@@ -148,8 +166,10 @@ const ToType = ({ id, value, label }) => h('div', { class: 'field' }, h('label',
 function AppAccess() {
   const writes = useSignal(false);
   return [
-    h('label', { key: 'files', class: 'choice' }, h('input', { type: 'checkbox', name: 'files', onChange: () => (writes.value = !writes.value) }), h('span', null, t('apps.files'))),
-    writes.value && h('label', { key: 'trash', class: 'choice' }, h('input', { type: 'checkbox', name: 'no_trash', 'aria-describedby': 'app-trash-hint' }), h('span', null, t('apps.noTrash'))),
+    h('label', { key: 'files', class: 'choice' }, h('input', { type: 'checkbox', name: 'files', onChange: () => (writes.value = !writes.value) }),
+      h('span', null, t('apps.files'))),
+    writes.value && h('label', { key: 'trash', class: 'choice' },
+      h('input', { type: 'checkbox', name: 'no_trash', 'aria-describedby': 'app-trash-hint' }), h('span', null, t('apps.noTrash'))),
     writes.value && h('p', { key: 'hint', id: 'app-trash-hint', class: 'small muted' }, t('apps.noTrash.hint')),
   ];
 }
@@ -157,7 +177,10 @@ function AppAccess() {
 const addApp = () => openSheet({
   title: t('apps.add'), confirm: t('access.token.confirm'),
   async run(typed) {
-    const made = await api.addApp({ name: String(typed.get('name')), files: typed.has('files'), no_trash: typed.has('no_trash') || undefined, password: String(typed.get('password') ?? '') || undefined });
+    const made = await api.addApp({
+      name: String(typed.get('name')), files: typed.has('files'), no_trash: typed.has('no_trash') || undefined,
+      password: String(typed.get('password') ?? '') || undefined,
+    });
     await load();
     setTimeout(() => openSheet({ title: t('apps.add'), name: made.name, children: [
       h('p', { key: 'text' }, t('apps.text')),
@@ -176,7 +199,10 @@ const addApp = () => openSheet({
   children: [
     h(Field, { key: 'name', name: 'name', label: t('apps.name') }),
     h(AppAccess, { key: 'access' }),
-    !user.peek()?.no_password && h(Field, { key: 'password', name: 'password', type: 'password', label: t('auth.pass'), autocomplete: 'current-password', hint: t('access.token.password.hint') }),
+    !user.peek()?.no_password && h(Field, {
+      key: 'password', name: 'password', type: 'password', label: t('auth.pass'), autocomplete: 'current-password',
+      hint: t('access.token.password.hint'),
+    }),
   ],
 });
 
@@ -189,23 +215,38 @@ const quickConnect = () => openSheet({
   },
   children: [
     h(Field, { key: 'code', name: 'code', inputmode: 'numeric', required: true, label: t('apps.connect.code'), hint: t('apps.connect.hint') }),
-    !user.peek()?.no_password && h(Field, { key: 'password', name: 'password', type: 'password', label: t('auth.pass'), autocomplete: 'current-password', hint: t('access.token.password.hint') }),
+    !user.peek()?.no_password && h(Field, {
+      key: 'password', name: 'password', type: 'password', label: t('auth.pass'), autocomplete: 'current-password',
+      hint: t('access.token.password.hint'),
+    }),
   ],
 });
 
 const addToken = () => openSheet({
   title: t('access.token.add'), confirm: t('access.token.confirm'),
   async run(typed) {
-    const made = await api.addToken({ name: String(typed.get('name')), scopes: typed.getAll('scope'), days: Number(typed.get('days')), password: String(typed.get('password') ?? '') || undefined });
+    const made = await api.addToken({
+      name: String(typed.get('name')), scopes: typed.getAll('scope'), days: Number(typed.get('days')),
+      password: String(typed.get('password') ?? '') || undefined,
+    });
     await load();
-    setTimeout(() => openSheet({ title: t('access.token.add'), name: made.name, children: [h('p', { key: 'text' }, t('access.token.text')), h(Secret, { key: 'token', id: 'new-token', value: made.token, label: t('access.token.label') })] }));
+    setTimeout(() => openSheet({ title: t('access.token.add'), name: made.name, children: [
+      h('p', { key: 'text' }, t('access.token.text')),
+      h(Secret, { key: 'token', id: 'new-token', value: made.token, label: t('access.token.label') }),
+    ] }));
   },
   children: [
     h(Field, { key: 'name', name: 'name', label: t('access.token.name') }),
     h('fieldset', { key: 'scopes', class: 'choices' }, h('legend', { class: 'label' }, t('access.token.scopes')),
       h('div', { class: 'choice-list' }, scopes.map((scope) => h('label', { key: scope, class: 'choice' },
         h('input', { type: 'checkbox', name: 'scope', value: scope, defaultChecked: scope === 'read' }), h('span', null, t('access.scope.' + scope)))))),
-    h(Field, { key: 'days', name: 'days', type: 'number', required: true, min: 0, max: 3650, value: '365', label: t('access.token.days'), hint: t('access.token.days.hint') }),
-    !user.peek()?.no_password && h(Field, { key: 'password', name: 'password', type: 'password', label: t('auth.pass'), autocomplete: 'current-password', hint: t('access.token.password.hint') }),
+    h(Field, {
+      key: 'days', name: 'days', type: 'number', required: true, min: 0, max: 3650, value: '365', label: t('access.token.days'),
+      hint: t('access.token.days.hint'),
+    }),
+    !user.peek()?.no_password && h(Field, {
+      key: 'password', name: 'password', type: 'password', label: t('auth.pass'), autocomplete: 'current-password',
+      hint: t('access.token.password.hint'),
+    }),
   ],
 });

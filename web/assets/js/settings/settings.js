@@ -33,8 +33,12 @@ const SwitchLine = ({ hint, ...props }) => h(Line, { name: props.label, hint }, 
 
 const Look = () => [
   h(Part, { title: t('settings.look') },
-    h(Line, { name: t('settings.colours') }, h(Choice, { label: t('settings.colours'), value: theme.value, choices: themes, text: (name) => t('settings.' + name), choose: setTheme })),
-    h(Line, { name: t('settings.language') }, h(Choice, { label: t('settings.language'), value: currentLanguage(), choices: Object.keys(languages), text: (name) => languages[name], choose: setLanguage })),
+    h(Line, { name: t('settings.colours') },
+      h(Choice, { label: t('settings.colours'), value: theme.value, choices: themes, text: (name) => t('settings.' + name), choose: setTheme })),
+    h(Line, { name: t('settings.language') }, h(Choice, {
+      label: t('settings.language'), value: currentLanguage(), choices: Object.keys(languages), text: (name) => languages[name],
+      choose: setLanguage,
+    })),
     h(SwitchLine, { id: 'television', label: t('settings.television'), hint: t('settings.television.hint'), on: isFar.value, set: setFar })),
   user.value && h(Part, { title: t('settings.home') },
     homeShelves.map((name) => h(SwitchLine, { key: name, id: `home-${name}`, label: t('home.' + name), on: isOnHome(name), set: (on) => setOnHome(name, on) })),
@@ -51,7 +55,8 @@ const Playing = () => [
 const Account = () => user.value && [
   h(Part, { title: t('settings.account') },
     h(Line, { name: h('bdi', null, user.value.username), hint: user.value.role === 'admin' ? t('settings.administrator') : '' },
-      !user.value.no_password && h(Button, { run: changePassword, id: 'password-change' }, t('password.title')), h(Button, { run: signOut, icon: 'logout' }, t('session.logout')))),
+      !user.value.no_password && h(Button, { run: changePassword, id: 'password-change' }, t('password.title')),
+      h(Button, { run: signOut, icon: 'logout' }, t('session.logout')))),
   h(Access, null),
   h(Part, { title: t('nodes.title') }, h(Line, { name: t('nodes.lead') }, h(Button, { id: 'show-nodes', run: openNodes, icon: 'mesh' }, t('settings.nodes')))),
 ];

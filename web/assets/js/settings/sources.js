@@ -14,7 +14,12 @@ import { Field, openSheet } from '../ui/dialog.js';
 import { localised } from '../nodetext.js';
 import { showSkipped } from '../uploads/skipped.js';
 
-/** @typedef {{id: string, node: string, dir: string, owner: string, as?: string, copies: number, follow: boolean, looked_at?: string, away_at?: string, problem?: string, files: number, missing: number, scanning?: boolean, read?: number, to_read?: number, unhashed?: number, hashing_paused?: boolean, asks_at?: string, trashed?: number, trashed_at?: string, skipped?: import('../uploads/skipped.js').Skipped[]}} Source */
+/**
+ * @typedef {{id: string, node: string, dir: string, owner: string, as?: string, copies: number, follow: boolean,
+ *   looked_at?: string, away_at?: string, problem?: string, files: number, missing: number, scanning?: boolean, read?: number,
+ *   to_read?: number, unhashed?: number, hashing_paused?: boolean, asks_at?: string, trashed?: number, trashed_at?: string,
+ *   skipped?: import('../uploads/skipped.js').Skipped[]}} Source
+ */
 
 /** The folders, as last fetched. */
 export const sources = signal(/** @type {Source[]} */ ([]));
@@ -37,27 +42,35 @@ export const Sources = ({ nodes }) => h('section', { class: 'card dash-card', id
 /** @param {{source: Source, nodes: number, done: () => unknown}} props */
 function Row({ source, nodes, done }) {
   const { dir, node, away_at: away, looked_at: looked, files, missing, problem, copies, trashed, trashed_at: trashedAt, skipped } = source;
-  const scan = source.to_read ? t('sources.progress', { read: decimal(source.read ?? 0), all: decimal(source.to_read) }) : !away && (source.scanning || !looked) && t('sources.scanning');
+  const scan = source.to_read
+    ? t('sources.progress', { read: decimal(source.read ?? 0), all: decimal(source.to_read) })
+    : !away && (source.scanning || !looked) && t('sources.scanning');
   const left = away ? 0 : source.unhashed ?? 0;
-  const hashing = left > 0 && (source.hashing_paused ? tn('sources.hashingPaused', left, { n: decimal(left) }) : tn('sources.hashing', left, { n: decimal(left) }));
+  const hashing = left > 0 &&
+    (source.hashing_paused ? tn('sources.hashingPaused', left, { n: decimal(left) }) : tn('sources.hashing', left, { n: decimal(left) }));
   const state = (away && 'away') || (looked ? 'ok' : 'first');
   return h('li', { 'data-source': dir, 'data-state': state },
     h('bdi', null, dir), h('span', { class: 'muted small' }, node),
     h(Button, { icon: 'edit', action: 'change', label: t('sources.changeName', { name: dir }), run: () => change(source, nodes, done) }),
     h(Button, { icon: 'trash', action: 'remove', label: t('sources.removeName', { name: dir }), run: () => remove(source, done) }),
     h('span', { class: `small ${away ? 'bad' : 'muted'}` },
-      [away && t('sources.away', { when: dateTime(away) }), !away && looked && t('sources.looked', { files: tn('sources.files', files, { n: decimal(files) }), when: dateTime(looked) }),
+      [away && t('sources.away', { when: dateTime(away) }),
+        !away && looked && t('sources.looked', { files: tn('sources.files', files, { n: decimal(files) }), when: dateTime(looked) }),
         scan, hashing, !away && missing > 0 && tn('sources.missing', missing), copies > 0 && tn('sources.copied', copies),
         trashed && trashedAt && tn('sources.trashed', trashed, { when: dateTime(trashedAt) }),
         problem && localised(problem)].filter(Boolean).join(' · ')),
     h('span', null, h(Button, { action: 'scan', class: 'compact', run: () => api.changeSource(source.id, { scan: true }).then(done) }, t('sources.scan'))),
     skipped && h('span', null, h(Button, { action: 'skipped', class: 'compact', run: () => showSkipped(skipped) }, tn('skipped.count', skipped.length))),
-    source.follow && source.asks_at && h('span', { class: 'small bad' }, tn('sources.asks', missing), ' ', h(Button, { action: 'gone', class: 'compact', run: () => api.changeSource(source.id, { gone: true }).then(done) }, t('sources.gone'))));
+    source.follow && source.asks_at && h('span', { class: 'small bad' }, tn('sources.asks', missing), ' ',
+      h(Button, { action: 'gone', class: 'compact', run: () => api.changeSource(source.id, { gone: true }).then(done) }, t('sources.gone'))));
 }
 
 /** The fields for the number of copies and for handling deleted files. @param {{source?: Source, nodes: number}} props */
 const Kept = ({ source, nodes }) => [
-  h(Field, { key: 'copies', name: 'copies', type: 'number', label: t('sources.copies'), value: String(source?.copies ?? 0), min: 0, max: nodes, required: true, hint: t('sources.copiesHint') }),
+  h(Field, {
+    key: 'copies', name: 'copies', type: 'number', label: t('sources.copies'), value: String(source?.copies ?? 0), min: 0, max: nodes,
+    required: true, hint: t('sources.copiesHint'),
+  }),
   h(Checkbox, { key: 'follow', name: 'follow', defaultChecked: source?.follow }, t('sources.follow')),
 ];
 
@@ -93,7 +106,8 @@ export async function addSource(done) {
     },
     children: [
       h(FolderBrowser, { key: 'folder', nodes }),
-      h('details', { key: 'kept', class: 'convert-options' }, h('summary', null, t('convert.options')), h('div', { class: 'convert-more' }, h(Kept, { nodes: Math.max(1, nodes.length) }))),
+      h('details', { key: 'kept', class: 'convert-options' }, h('summary', null, t('convert.options')),
+        h('div', { class: 'convert-more' }, h(Kept, { nodes: Math.max(1, nodes.length) }))),
     ],
   });
 }

@@ -24,7 +24,8 @@ export function OwnUsage() {
   const usage = useSignal(/** @type {Usage | null} */ (null));
   useEffect(() => { api.usage().then((now) => { usage.value = now; }, () => {}); }, []); // the page works without it
   const now = usage.value;
-  return now && h('div', { id: 'usage' }, h(Part, { title: t('usage.title') }, kinds.map((kind) => h(Row, { key: kind, kind, held: now[kind], trash: now.trash }))));
+  return now && h('div', { id: 'usage' },
+    h(Part, { title: t('usage.title') }, kinds.map((kind) => h(Row, { key: kind, kind, held: now[kind], trash: now.trash }))));
 }
 
 /** @param {{kind: typeof kinds[number], held: Held, trash: number}} props */
@@ -32,7 +33,10 @@ function Row({ kind, held: { used, limit, left }, trash }) {
   const text = kind === 'bytes' ? bytes : decimal;
   return h('div', { 'data-what': kind },
     h(Line, { name: t(`mesh.limit_${kind}`), hint: kind === 'bytes' && trash > 0 ? t('usage.trash', { size: bytes(trash) }) : '' },
-      h('span', { class: 'usage' }, limit === null ? text(used) : [t('usage.of', { used: text(used), limit: text(limit), left: text(left ?? 0) }), h('meter', { min: 0, max: Math.max(limit, 1), high: Math.max(limit, 1) * 0.9, value: used, 'aria-hidden': 'true' })])));
+      h('span', { class: 'usage' }, limit === null ? text(used) : [
+        t('usage.of', { used: text(used), limit: text(limit), left: text(left ?? 0) }),
+        h('meter', { min: 0, max: Math.max(limit, 1), high: Math.max(limit, 1) * 0.9, value: used, 'aria-hidden': 'true' }),
+      ])));
 }
 
 /**
@@ -55,6 +59,9 @@ export function openLimits({ username, limits }, save) {
       return [kind, text === '' ? null : Math.round(kind === 'bytes' && n > 0 ? n * gigabyte : n)];
     }))),
     children: [h('p', { key: 'text', class: 'muted small' }, t('limits.text')),
-      ...all.map((kind) => h(Field, { key: kind, name: kind, type: 'number', min: -1, step: 'any', label: t(`mesh.limit_${kind}`) + (kind === 'bytes' ? ' (GB)' : ''), value: written(kind), placeholder: t('limits.usual') }))],
+      ...all.map((kind) => h(Field, {
+        key: kind, name: kind, type: 'number', min: -1, step: 'any', label: t(`mesh.limit_${kind}`) + (kind === 'bytes' ? ' (GB)' : ''),
+        value: written(kind), placeholder: t('limits.usual'),
+      }))],
   });
 }

@@ -96,10 +96,13 @@ function Recipients() {
   const isPartial = more || (isOpen && account.value?.role !== 'admin');
   const exact = users.find((name) => name.toLowerCase() === typed.value.toLowerCase()) ?? typed.value;
   const names = new Set([everyone, ...ticked.value.filter((name) => !users.includes(name)), ...users, ...(isPartial && exact ? [exact] : [])]);
-  const flip = (/** @type {string} */ name) => { ticked.value = ticked.peek().includes(name) ? ticked.peek().filter((other) => other !== name) : [...ticked.peek(), name]; };
+  const flip = (/** @type {string} */ name) => {
+    ticked.value = ticked.peek().includes(name) ? ticked.peek().filter((other) => other !== name) : [...ticked.peek(), name];
+  };
   return [
     h(Field, {
-      key: 'user', name: 'user', type: 'search', label: t('grants.whom'), placeholder: t('auth.user'), hint: isPartial ? t('grants.typeName') : '', autocapitalize: 'none', spellcheck: false,
+      key: 'user', name: 'user', type: 'search', label: t('grants.whom'), placeholder: t('auth.user'),
+      hint: isPartial ? t('grants.typeName') : '', autocapitalize: 'none', spellcheck: false,
       onInput: (/** @type {{currentTarget: HTMLInputElement}} */ { currentTarget }) => { typed.value = currentTarget.value.trim(); },
       onKeyDown(/** @type {KeyboardEvent} */ event) { // Enter ticks a name; only the button shares
         if (event.key !== 'Enter' || !exact) return;
@@ -108,7 +111,8 @@ function Recipients() {
       },
     }),
     h('ul', { key: 'names', id: 'recipients', class: 'recipients', 'aria-label': t('grants.whom') }, [...names].map((name) => h('li', { key: name },
-      h(Checkbox, { name: 'whom', value: name, checked: ticked.value.includes(name), onChange: () => flip(name) }, icon(name === everyone ? 'people' : 'user'), h('bdi', null, nameOf(name)))))),
+      h(Checkbox, { name: 'whom', value: name, checked: ticked.value.includes(name), onChange: () => flip(name) },
+        icon(name === everyone ? 'people' : 'user'), h('bdi', null, nameOf(name)))))),
     isOpen && ticked.value.includes(everyone) && h(OpenSignup, { key: 'signup' }),
   ];
 }
@@ -118,7 +122,9 @@ function Open({ targets }) {
   const grants = useSignal(/** @type {Grant[]} */ ([]));
   const load = async () => {
     const all = await ownGrants();
-    grants.value = targets.length ? all.filter((/** @type {Grant} */ { scope, ref }) => targets.some(({ kind, id }) => scopes[kind] === scope && id === ref)) : all;
+    grants.value = targets.length
+      ? all.filter((/** @type {Grant} */ { scope, ref }) => targets.some(({ kind, id }) => scopes[kind] === scope && id === ref))
+      : all;
   };
   useLayoutEffect(() => { load().catch(tell); }, []);
   if (!grants.value.length) return null;
@@ -136,7 +142,8 @@ function Open({ targets }) {
       const name = grant.scope === 'library' ? t('grants.whole') : grant.name ?? '';
       return h('li', { key: grant.id, 'data-grant': grant.id, 'data-user': grant.user },
         icon(grant.user === everyone ? 'people' : 'user'),
-        h('span', { class: 'item-text' }, h('strong', { class: 'item-name' }, h('bdi', null, nameOf(grant.user))), h('span', { class: 'item-sub muted small' }, h('bdi', null, name))),
+        h('span', { class: 'item-text' }, h('strong', { class: 'item-name' }, h('bdi', null, nameOf(grant.user))),
+          h('span', { class: 'item-sub muted small' }, h('bdi', null, name))),
         h(Button, { icon: 'close', action: 'close', label: t('grants.close', { name, user: nameOf(grant.user) }), run: () => close(grant) }),
         grant.left_out_files && h(LeftOut, { files: grant.left_out_files, add: () => complete(grant) }));
     })));

@@ -58,7 +58,9 @@ const send = (file) => new Promise((done, fail) => {
 });
 
 /** @param {Sending} one */
-const stateText = ({ file, state, sent, why }) => ({ waits: t('inbox.waits'), comes: `${Math.floor(100 * sent / file.size)} %`, done: t('inbox.done'), failed: why })[state];
+const stateText = ({ file, state, sent, why }) => ({
+  waits: t('inbox.waits'), comes: `${Math.floor(100 * sent / file.size)} %`, done: t('inbox.done'), failed: why,
+})[state];
 
 /** @param {{title: string, by: string, until?: string, room: number}} props */
 export function Inbox({ title, by, until, room }) {
@@ -68,8 +70,12 @@ export function Inbox({ title, by, until, room }) {
     h('h1', null, h('bdi', null, title || t('inbox.title', { name: by }))),
     h('p', { class: 'muted' }, t('inbox.text', { name: by, room: bytes(room) }), until && ` ${t('share.until', { when: dateTime(until) })}.`),
     h('label', { class: 'button primary' }, h('span', null, t('inbox.choose')),
-      h('input', { class: 'visually-hidden', id: 'inbox-files', type: 'file', multiple: true, onChange: (/** @type {{currentTarget: HTMLInputElement}} */ { currentTarget }) => { add(currentTarget.files ?? []); currentTarget.value = ''; } })),
-    files.value.length > 0 && h('ul', { class: 'linked-items', 'aria-live': 'polite' }, files.value.map((one, place) => h('li', { key: place, 'data-name': one.file.name, 'data-state': one.state },
-      h('span', { class: 'item-text' }, h('strong', { class: 'item-name' }, h('bdi', null, one.file.name))),
-      h('span', { class: 'muted small' }, stateText(one))))));
+      h('input', {
+        class: 'visually-hidden', id: 'inbox-files', type: 'file', multiple: true,
+        onChange: (/** @type {{currentTarget: HTMLInputElement}} */ { currentTarget }) => { add(currentTarget.files ?? []); currentTarget.value = ''; },
+      })),
+    files.value.length > 0 && h('ul', { class: 'linked-items', 'aria-live': 'polite' },
+      files.value.map((one, place) => h('li', { key: place, 'data-name': one.file.name, 'data-state': one.state },
+        h('span', { class: 'item-text' }, h('strong', { class: 'item-name' }, h('bdi', null, one.file.name))),
+        h('span', { class: 'muted small' }, stateText(one))))));
 }

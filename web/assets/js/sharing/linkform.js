@@ -57,17 +57,33 @@ const termsOf = (typed, inbox, video) => ({
 });
 
 /** The option to share a film or an episode, and not just its file. @param {{on?: boolean}} props */
-export const AnyVersion = ({ on }) => h('label', { class: 'choice' }, h('input', { type: 'checkbox', name: 'any_version', defaultChecked: on }), h('span', null, t('links.anyVersion')));
+export const AnyVersion = ({ on }) =>
+  h('label', { class: 'choice' }, h('input', { type: 'checkbox', name: 'any_version', defaultChecked: on }), h('span', null, t('links.anyVersion')));
 
 /** @param {{link?: Link, inbox: boolean, video: boolean}} props */
 const Terms = ({ link, inbox, video }) => [
   h(Field, { key: 'title', name: 'title', label: t('links.title'), value: link?.title, hint: t('links.title.hint') }),
-  h(Field, { key: 'end', name: 'expires_at', type: 'datetime-local', label: t('links.until'), value: link ? link.expires_at && local(new Date(link.expires_at)) : local(new Date(Date.now() + week)), hint: t('links.until.hint') }),
-  h(Field, { key: 'start', name: 'starts_at', type: 'datetime-local', label: t('links.from'), value: link?.starts_at && local(new Date(link.starts_at)), hint: t('links.from.hint') }),
+  h(Field, {
+    key: 'end', name: 'expires_at', type: 'datetime-local', label: t('links.until'),
+    value: link ? link.expires_at && local(new Date(link.expires_at)) : local(new Date(Date.now() + week)), hint: t('links.until.hint'),
+  }),
+  h(Field, {
+    key: 'start', name: 'starts_at', type: 'datetime-local', label: t('links.from'),
+    value: link?.starts_at && local(new Date(link.starts_at)), hint: t('links.from.hint'),
+  }),
   inbox
-    ? h(Field, { key: 'room', name: 'room', type: 'number', required: true, min: '0.001', step: 'any', label: t('links.room'), value: String((link?.room ?? 5 * giga) / giga) })
-    : h(Field, { key: 'downloads', name: 'downloads', type: 'number', min: '0', max: '1000', label: t('links.downloads'), value: link?.downloads ? String(link.downloads) : '', hint: t('links.downloads.hint') }),
-  h(Field, { key: 'password', name: 'password', type: 'password', autocomplete: 'new-password', label: t('links.password'), hint: t(link?.protected ? 'links.password.stays' : 'links.password.hint') }),
+    ? h(Field, {
+      key: 'room', name: 'room', type: 'number', required: true, min: '0.001', step: 'any', label: t('links.room'),
+      value: String((link?.room ?? 5 * giga) / giga),
+    })
+    : h(Field, {
+      key: 'downloads', name: 'downloads', type: 'number', min: '0', max: '1000', label: t('links.downloads'),
+      value: link?.downloads ? String(link.downloads) : '', hint: t('links.downloads.hint'),
+    }),
+  h(Field, {
+    key: 'password', name: 'password', type: 'password', autocomplete: 'new-password', label: t('links.password'),
+    hint: t(link?.protected ? 'links.password.stays' : 'links.password.hint'),
+  }),
   link?.protected && h('label', { key: 'open', class: 'choice' }, h('input', { type: 'checkbox', name: 'open' }), h('span', null, t('links.password.none'))),
   video && h(AnyVersion, { key: 'versions', on: link?.any_version }),
 ];
@@ -87,7 +103,8 @@ export function makeLink(name, what, video = false) {
     async run(typed) {
       const made = await api.makeShare({ ...what, ...termsOf(typed, inbox, video) });
       linksChanged.emit();
-      setTimeout(() => showLink(name, new URL(made.page, api.apiOrigin).href, made.feed && new URL(made.feed, api.apiOrigin).href)); // after this dialog has closed
+      // After this dialog has closed.
+      setTimeout(() => showLink(name, new URL(made.page, api.apiOrigin).href, made.feed && new URL(made.feed, api.apiOrigin).href));
     },
     children: h(Terms, { inbox, video }),
   });

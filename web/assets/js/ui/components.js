@@ -59,7 +59,8 @@ export function Button({ run, icon: name, label, class: look = '', id, action, t
  * @param {(value: string) => void} props.choose
  */
 export const Choice = ({ label, value, choices, text, choose }) => h('div', { class: 'segments', role: 'group', 'aria-label': label },
-  choices.map((name) => h('button', { key: name, type: 'button', 'data-choice': name, 'aria-pressed': name === value, onClick: () => choose(name) }, text(name))));
+  choices.map((name) =>
+    h('button', { key: name, type: 'button', 'data-choice': name, 'aria-pressed': name === value, onClick: () => choose(name) }, text(name))));
 
 /**
  * A drop-down, for many choices.
@@ -73,7 +74,8 @@ export const Choice = ({ label, value, choices, text, choose }) => h('div', { cl
  * @param {string} [props.id]
  */
 export const Select = ({ label, value, choices, text, choose, class: look = '', id }) => h('select', {
-  id, class: `select compact ${look}`.trim(), 'aria-label': label, value, onChange: (/** @type {{currentTarget: HTMLSelectElement}} */ event) => choose(event.currentTarget.value),
+  id, class: `select compact ${look}`.trim(), 'aria-label': label, value,
+  onChange: (/** @type {{currentTarget: HTMLSelectElement}} */ event) => choose(event.currentTarget.value),
 }, choices.map((name) => h('option', { key: name, value: name }, text(name))));
 
 /**
@@ -90,13 +92,16 @@ export const Note = ({ icon: name, title, text, look = '', id, role, children })
   h('div', null, h('strong', null, title), text && h('p', { class: 'muted' }, text), h('div', { class: 'note-actions' }, children)));
 
 /** @param {{label: string, on: boolean, set: (on: boolean) => void, id?: string}} props */
-export const Switch = ({ label, on, set, id }) => h('button', { id, class: 'switch', type: 'button', role: 'switch', 'aria-checked': on, 'aria-label': label, onClick: () => set(!on) });
+export const Switch = ({ label, on, set, id }) =>
+  h('button', { id, class: 'switch', type: 'button', role: 'switch', 'aria-checked': on, 'aria-label': label, onClick: () => set(!on) });
 
 /** A checkbox for a form. All other props are attributes of the input. @param {{name: string, children?: Children} & Record<string, unknown>} props */
-export const Checkbox = ({ children, ...attributes }) => h('label', { class: 'checkbox' }, h('input', { type: 'checkbox', ...attributes }), h('span', null, children));
+export const Checkbox = ({ children, ...attributes }) =>
+  h('label', { class: 'checkbox' }, h('input', { type: 'checkbox', ...attributes }), h('span', null, children));
 
 /** A section of the settings. @param {{title: string, children?: Children}} props */
 export const Part = ({ title, children }) => h('section', { class: 'setting-part' }, h('h2', null, title), children);
 
 /** A row in the settings: label, hint and controls. @param {{name: Children, hint?: Children, children?: Children}} props */
-export const Line = ({ name, hint, children }) => h('div', { class: 'setting' }, h('div', null, name, hint && h('p', { class: 'small muted' }, hint)), children);
+export const Line = ({ name, hint, children }) =>
+  h('div', { class: 'setting' }, h('div', null, name, hint && h('p', { class: 'small muted' }, hint)), children);

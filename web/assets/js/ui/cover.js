@@ -19,9 +19,13 @@ const icons = { audio: 'music', video: 'film', album: 'album', artist: 'user', s
 export function Cover({ item, size = 160, children }) {
   const failed = useSignal('');
   const { kind = 'audio', posters = [] } = item ?? {};
-  if (posters.length === 4) return h('span', { class: `art ${kind} mosaic` }, posters.map((poster) => h(Cover, { key: poster, item: { kind, poster }, size: size > 320 ? 320 : 160 })));
+  if (posters.length === 4) {
+    return h('span', { class: `art ${kind} mosaic` }, posters.map((poster) => h(Cover, { key: poster, item: { kind, poster }, size: size > 320 ? 320 : 160 })));
+  }
   const poster = pictureOf(posterOf({ poster: item?.poster ?? posters[0] }, size));
   return h('span', { class: `art ${kind}` },
-    poster && poster !== failed.value ? h('img', { src: poster, alt: '', loading: 'lazy', decoding: 'async', onError: () => { failed.value = poster; } }) : icon(icons[kind] ?? 'file'),
+    poster && poster !== failed.value
+      ? h('img', { src: poster, alt: '', loading: 'lazy', decoding: 'async', onError: () => { failed.value = poster; } })
+      : icon(icons[kind] ?? 'file'),
     children);
 }

@@ -36,7 +36,10 @@ export function openSheet(about) {
   /** @type {HTMLElement | null} */ (dialog.querySelector(about.danger ? '.button[data-close]' : 'input, select, textarea'))?.focus();
 }
 
-/** @param {Parameters<typeof openSheet>[0] & {isOpen: () => boolean, close: () => void}} props isOpen: the dialog may have been closed or reused before run finishes */
+/**
+ * @param {Parameters<typeof openSheet>[0] & {isOpen: () => boolean, close: () => void}} props isOpen: the dialog may have been
+ *   closed or reused before run finishes
+ */
 function Sheet({ title, name, confirm, run, danger, children, isOpen, close }) {
   const busy = useSignal(false);
   const failure = useSignal('');
@@ -62,7 +65,10 @@ function Sheet({ title, name, confirm, run, danger, children, isOpen, close }) {
     h('div', { class: 'dialog-body' }, children, failure.value && h('p', { class: 'notice bad', role: 'alert' }, failure.value)),
     h('div', { class: 'dialog-foot' },
       h('button', { class: 'button', type: 'button', 'data-close': '' }, t(confirm ? 'dialog.cancel' : 'dialog.close')),
-      confirm && h('button', { class: `button ${danger ? 'danger' : 'primary'}`, id: 'sheet-submit', disabled: busy.value, 'aria-busy': busy.value ? 'true' : undefined }, confirm)));
+      confirm && h('button', {
+        class: `button ${danger ? 'danger' : 'primary'}`, id: 'sheet-submit', disabled: busy.value,
+        'aria-busy': busy.value ? 'true' : undefined,
+      }, confirm)));
 }
 
 /**

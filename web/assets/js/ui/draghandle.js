@@ -36,7 +36,8 @@ export function Grip({ name, at, of, move }) {
       if (to < 0 || to >= of) return;
       const list = event.currentTarget.closest('ul');
       move(at, to);
-      requestAnimationFrame(() => /** @type {HTMLElement | null | undefined} */ (list?.querySelector(`[aria-posinset="${to + 1}"] .grip`))?.focus()); // a moved element loses the focus
+      // A moved element loses the focus.
+      requestAnimationFrame(() => /** @type {HTMLElement | null | undefined} */ (list?.querySelector(`[aria-posinset="${to + 1}"] .grip`))?.focus());
     },
   }, icon('grip'));
 }

@@ -31,7 +31,10 @@ export function Nothing({ list, shape = 'rows', icon: name, title, hint }) {
   if (list.ids.value.length > 0) return null;
   if (asked('q')) return h(Empty, { icon: 'search', title: t('library.noMatch'), hint: t('library.noMatchHint') });
   if (asked('letter') || asked('unwatched')) return h(Empty, { icon: 'filter', title: t('library.noMatch'), hint: t('library.noMatchFilters') });
-  return [h(Empty, { key: 'empty', icon: name, title: title ?? t('library.empty'), hint: hint ?? t('library.emptyHint') }), !title && h(OfOthers, { key: 'others' })];
+  return [
+    h(Empty, { key: 'empty', icon: name, title: title ?? t('library.empty'), hint: hint ?? t('library.emptyHint') }),
+    !title && h(OfOthers, { key: 'others' }),
+  ];
 }
 
 /** The page for an address that the app does not have. */
@@ -41,5 +44,6 @@ export const Unknown = () => h('div', { id: 'unknown' }, h(Empty, { icon: 'searc
 /** Links from an empty library to the items that others have shared. */
 function OfOthers() {
   const list = useMedia({ whose: 'shared' });
-  return list.ids.value.length > 0 && h('p', { class: 'of-others' }, h('a', { class: 'button', href: addressOf('library', { whose: 'shared' }) }, icon('people', 'icon-small'), t('whose.look')));
+  return list.ids.value.length > 0 && h('p', { class: 'of-others' },
+    h('a', { class: 'button', href: addressOf('library', { whose: 'shared' }) }, icon('people', 'icon-small'), t('whose.look')));
 }

@@ -19,7 +19,8 @@ import { trash } from '../library/trash.js';
 /** @typedef {import('../pages.js').Group} Group */
 
 /** @param {{page: Page}} props */
-const PageLink = ({ page }) => h('a', { ...linkTo(page), title: t(page.text) }, icon(page.icon), h('span', null, t(page.text)), page.name === 'conversions' && h(Work, null));
+const PageLink = ({ page }) =>
+  h('a', { ...linkTo(page), title: t(page.text) }, icon(page.icon), h('span', null, t(page.text)), page.name === 'conversions' && h(Work, null));
 
 /** Opens the search page, which focuses its field. @param {Event} event */
 function openSearch(event) {
@@ -42,20 +43,31 @@ function Work() {
   const running = allOf(jobs).filter(({ status }) => status === 'processing');
   const part = running.reduce((sum, { progress = 0 }) => sum + progress / 100, 0) / converting;
   const isOne = converting === 1 && running.length === 1 && !uploads;
-  const text = isOne ? t('nav.convertingName', { name: running[0].input_file }) : [uploads > 0 && tn('nav.uploading', uploads), converting > 0 && tn('nav.converting', converting)].filter(Boolean).join(' · ');
+  const text = isOne
+    ? t('nav.convertingName', { name: running[0].input_file })
+    : [uploads > 0 && tn('nav.uploading', uploads), converting > 0 && tn('nav.converting', converting)].filter(Boolean).join(' · ');
   return h('small', { class: 'work', id: 'work', title: text }, h('span', { class: 'visually-hidden' }, text),
-    h('span', { class: 'number', 'aria-hidden': !isOne }, isOne ? percent(part) : decimal(converting + uploads)), h('span', { class: 'spinner', 'aria-hidden': 'true' }));
+    h('span', { class: 'number', 'aria-hidden': !isOne }, isOne ? percent(part) : decimal(converting + uploads)),
+    h('span', { class: 'spinner', 'aria-hidden': 'true' }));
 }
 
 /** The links of the side bar. */
 export function SideBar() {
-  if (alone.value) return h('a', { href: addressOf('device'), 'aria-current': view.value === 'device' ? 'page' : undefined, title: t('device.short') }, icon('phone'), h('span', null, t('device.short')));
-  const settings = h('a', { key: 'settings', class: 'to-settings', href: addressOf('settings'), 'aria-current': isInSettings.value ? 'page' : undefined, title: t('settings.title') }, icon('settings'), h('span', null, t('settings.title')));
+  if (alone.value) return h('a', { href: addressOf('device'), 'aria-current': view.value === 'device' ? 'page' : undefined, title: t('device.short') },
+    icon('phone'), h('span', null, t('device.short')));
+  const settings = h('a', {
+    key: 'settings', class: 'to-settings', href: addressOf('settings'), 'aria-current': isInSettings.value ? 'page' : undefined,
+    title: t('settings.title'),
+  }, icon('settings'), h('span', null, t('settings.title')));
   if (!user.value) return settings;
   return [
-    h('button', { key: 'search', class: 'find', type: 'button', id: 'find', title: t('search.title'), 'aria-pressed': here.value === 'search', onClick: openSearch }, icon('search'),
+    h('button', {
+      key: 'search', class: 'find', type: 'button', id: 'find', title: t('search.title'), 'aria-pressed': here.value === 'search',
+      onClick: openSearch,
+    }, icon('search'),
       h('span', null, t('search.title')), h('kbd', { 'aria-hidden': 'true' }, '/')),
-    h('a', { key: 'home', href: addressOf('library'), 'aria-current': here.value === 'home' ? 'page' : undefined, title: t('show.home') }, icon('home'), h('span', null, t('show.home'))),
+    h('a', { key: 'home', href: addressOf('library'), 'aria-current': here.value === 'home' ? 'page' : undefined, title: t('show.home') },
+      icon('home'), h('span', null, t('show.home'))),
     h('div', { key: 'library', id: 'library-views' }, /** @type {Group[]} */ (['watch', 'listen', 'yours']).map((group) => [
       h('h2', { key: group }, t('nav.' + group)),
       pagesOf(group).map((page) => h(PageLink, { key: page.name, page })),
@@ -114,11 +126,13 @@ export function Sections() {
   }
   const isTop = view.value === 'settings' && !asked('part');
   return [
-    !isTop && h('a', { key: 'back', class: 'button quiet compact for-phones', href: addressOf('settings') }, icon('back', 'icon-small'), t(user.value ? 'nav.tab.yours' : 'settings.title')),
+    !isTop && h('a', { key: 'back', class: 'button quiet compact for-phones', href: addressOf('settings') },
+      icon('back', 'icon-small'), t(user.value ? 'nav.tab.yours' : 'settings.title')),
     isInSettings.value && h('div', { key: 'all', class: `settings-nav ${isTop ? 'top' : ''}` },
       h('p', { class: 'page-title' }, t('settings.title')),
       user.value && !onlyPlays.value && h('div', { class: 'for-phones settings-add' }, // where there is no side bar
-        h('label', { class: 'button primary', for: 'file-input' }, icon('upload', 'icon-small'), t('upload.choose')), h('label', { class: 'button', for: 'folder-input' }, icon('folder', 'icon-small'), t('upload.folder'))),
+        h('label', { class: 'button primary', for: 'file-input' }, icon('upload', 'icon-small'), t('upload.choose')),
+        h('label', { class: 'button', for: 'folder-input' }, icon('folder', 'icon-small'), t('upload.folder'))),
       h(SettingsGroup, { group: 'yours', look: 'for-phones' }),
       h(SettingsGroup, { group: 'mesh', look: showsMesh.value ? 'for-phones' : '' }),
       settingsGroups.map((one) => h(SettingsGroup, { key: one, group: one }))),

@@ -30,7 +30,8 @@ const partOf = (el) => parts.find((part) => el instanceof Element && el.closest(
 const boxOf = (el) => (el.matches('.visually-hidden') ? el.closest('label') ?? el : el).getBoundingClientRect();
 
 /** @param {ParentNode} root */
-const stopsIn = (root) => /** @type {HTMLElement[]} */ ([...root.querySelectorAll(stops)]).filter((el) => !el.matches(':disabled') && el.checkVisibility({ visibilityProperty: true }) && boxOf(el).width > 1);
+const stopsIn = (root) => /** @type {HTMLElement[]} */ ([...root.querySelectorAll(stops)]).filter((el) =>
+  !el.matches(':disabled') && el.checkVisibility({ visibilityProperty: true }) && boxOf(el).width > 1);
 
 /** Whether an element handles the key itself. @param {HTMLElement} el @param {string} key */
 function wants(el, key) {
@@ -52,7 +53,10 @@ function nearest(all, from, key) {
   let least = Infinity;
   for (const el of all) {
     const there = boxOf(el);
-    const along = { ArrowUp: here.top - there.bottom, ArrowDown: there.top - here.bottom, ArrowLeft: here.left - there.right, ArrowRight: there.left - here.right }[key];
+    const along = {
+      ArrowUp: here.top - there.bottom, ArrowDown: there.top - here.bottom, ArrowLeft: here.left - there.right,
+      ArrowRight: there.left - here.right,
+    }[key];
     const upright = key === 'ArrowUp' || key === 'ArrowDown';
     const aside = upright ? Math.max(there.left - here.right, here.left - there.right, 0) : Math.max(there.top - here.bottom, here.top - there.bottom, 0);
     if (el === from || along < -6 || (!upright && aside > 0)) continue; // left and right stay in the row
@@ -70,7 +74,8 @@ function entryOf(part) {
   if (!root) return undefined;
   const all = stopsIn(root);
   if (before && all.includes(before)) return before;
-  return all.find((el) => el.matches('#audio-play')) ?? all.find((el) => el.matches('#library .item-art, #library a')) ?? all.find((el) => el.matches('[aria-current]')) ?? all[0];
+  return all.find((el) => el.matches('#audio-play')) ?? all.find((el) => el.matches('#library .item-art, #library a')) ??
+    all.find((el) => el.matches('[aria-current]')) ?? all[0];
 }
 
 /**

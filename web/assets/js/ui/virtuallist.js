@@ -25,7 +25,9 @@ export function Rows({ ids, row, height, more, ...attributes }) {
   const tops = useMemo(() => topsOf(ids, heights), [ids, heights]);
   // The drawn range is in pixels, not row indexes, so that a row stays drawn when others are inserted before it.
   const [shown, setShown] = useState({ top: 0, bottom: innerHeight });
-  const rowsIn = (/** @type {{top: number, bottom: number}} */ { top, bottom }) => ({ from: rowAt(tops, ids.length, top), to: Math.min(ids.length, rowAt(tops, ids.length, bottom) + 1) });
+  const rowsIn = (/** @type {{top: number, bottom: number}} */ { top, bottom }) => ({
+    from: rowAt(tops, ids.length, top), to: Math.min(ids.length, rowAt(tops, ids.length, bottom) + 1),
+  });
   const { from, to } = rowsIn(shown);
 
   /**
@@ -43,7 +45,8 @@ export function Rows({ ids, row, height, more, ...attributes }) {
   /** Measures the drawn rows, whose heights may differ from the estimate. @param {number} least see look */
   const learn = (least) => {
     if (!ids.length || !list.current?.clientWidth) return;
-    const measured = measure(heights, list.current.clientWidth, [...list.current.children].slice(1, -1).map((el, i) => [ids[from + i], el.getBoundingClientRect().height]));
+    const measured = measure(heights, list.current.clientWidth,
+      [...list.current.children].slice(1, -1).map((el, i) => [ids[from + i], el.getBoundingClientRect().height]));
     if (measured !== heights) setHeights(measured);
     else look(least);
   };

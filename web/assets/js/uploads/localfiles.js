@@ -19,7 +19,9 @@ const videoCD = /(^|\/)MPEGAV\/[^/]+\.DAT$/i;
  */
 export function filesOf(chosen, missed) {
   // Dropped items are readable only during the event, so get their entries now. Folder contents can be read later.
-  const roots = chosen.map((one) => (one instanceof File ? { file: one, path: one.webkitRelativePath } : one.webkitGetAsEntry() ?? { file: one.getAsFile(), path: '' }));
+  const roots = chosen.map((one) => (one instanceof File
+    ? { file: one, path: one.webkitRelativePath }
+    : one.webkitGetAsEntry() ?? { file: one.getAsFile(), path: '' }));
   return inParts(roots, missed);
 }
 
@@ -77,7 +79,10 @@ export function isMedia({ file, path }) {
 
 /** Patterns of file and folder names to skip, by reason. They match those in node/filefilter. @type {[Reason, RegExp][]} */
 const skips = [
-  ['system', /^(@(eaDir|Recycle|Recently-Snapshot)|#(recycle|snapshot)|\$RECYCLE\.BIN|System Volume Information|lost\+found|Thumbs\.db|desktop\.ini|extrathumbs|.*\.(trickplay|bts)|\.(DS_Store|_.*|thumbnails|Trash.*|Spotlight-V100|fseventsd|TemporaryItems|AppleDouble|@__thumb|directory|stfolder|stversions|git|fuse_hidden.*|nfs.*))$/i],
+  [
+    'system',
+    /^(@(eaDir|Recycle|Recently-Snapshot)|#(recycle|snapshot)|\$RECYCLE\.BIN|System Volume Information|lost\+found|Thumbs\.db|desktop\.ini|extrathumbs|.*\.(trickplay|bts)|\.(DS_Store|_.*|thumbnails|Trash.*|Spotlight-V100|fseventsd|TemporaryItems|AppleDouble|@__thumb|directory|stfolder|stversions|git|fuse_hidden.*|nfs.*))$/i,
+  ],
   ['hidden', /^\.[^. ][^ ]*$/], // but not "...And Justice" or ".38 Special"
   ['unfinished', /^~\$|\.(part|partial|crdownload|!qB|tmp)$/i],
 ];

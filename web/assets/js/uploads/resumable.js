@@ -18,7 +18,10 @@ import { nodeOffline } from '../state.js';
  */
 /** @typedef {(api.Uploaded & {error?: undefined}) | {error: api.ApiError}} Named the result of an upload */
 /** @typedef {{url: string, key: string, size: number, name: string}} Before an upload started before the page was last loaded */
-/** @typedef {{uploadUrl: string, urlStorageKey: string, metadata?: {filename?: string}, size: number, creationTime: string}} Kept the same, as the tus library stores it */
+/**
+ * @typedef {{uploadUrl: string, urlStorageKey: string, metadata?: {filename?: string}, size: number, creationTime: string}} Kept
+ *   the same, as the tus library stores it
+ */
 
 /** @type {any} */
 let tus; // tus-js-client
@@ -52,7 +55,8 @@ tabs.addEventListener('message', ({ data }) => { if (data.ask) tabs.postMessage(
 const lasting = (/** @type {number} */ status) => status >= 400 && status < 500 && ![401, 408, 409, 423, 429].includes(status);
 /** Whether an upload was refused because the node is offline, which may last for days. @param {number} status */
 export const needsMesh = (status) => status === 503 && nodeOffline.peek();
-const passing = (/** @type {number} */ status) => status === 0 || status === 408 || status === 409 || status === 423 || status === 429 || (status >= 500 && status !== 507 && !needsMesh(status));
+const passing = (/** @type {number} */ status) =>
+  status === 0 || status === 408 || status === 409 || status === 423 || status === 429 || (status >= 500 && status !== 507 && !needsMesh(status));
 
 // An upload has the same path on every node.
 const pathOf = (/** @type {string} */ url) => new URL(url, location.href).pathname;
@@ -76,7 +80,9 @@ function options() {
       const status = response.getStatus();
       api.seen(status, request.getMethod(), response.getHeader('X-Malla-Index'));
       // Restart only if the upload is gone. By default, tus would restart after any failed HEAD request.
-      if (request.getMethod() === 'HEAD' && (status < 200 || status >= 300) && ![404, 410, 423].includes(status)) throw new api.ApiError(status, api.problemText(status));
+      if (request.getMethod() === 'HEAD' && (status < 200 || status >= 300) && ![404, 410, 423].includes(status)) {
+        throw new api.ApiError(status, api.problemText(status));
+      }
     },
   };
 }
@@ -120,7 +126,10 @@ export class Sending {
     this.#tus = new tus.Upload(file, {
       ...options(),
       chunkSize: fits,
-      metadata: { filename: file.name, written: new Date(file.lastModified).toISOString(), ...(path && { relativePath: path }), ...(beside && { beside: 'true' }), ...(replace && { replace: 'true' }) },
+      metadata: {
+        filename: file.name, written: new Date(file.lastModified).toISOString(), ...(path && { relativePath: path }),
+        ...(beside && { beside: 'true' }), ...(replace && { replace: 'true' }),
+      },
       fingerprint: () => printOf(file, user),
       onUploadUrlAvailable: () => mine.add(pathOf(this.#tus.url)),
       onProgress: (/** @type {number} */ sent) => hears.sent(sent),
@@ -305,7 +314,8 @@ export async function unfinished(user) {
   if (kept.length === 0) return [];
   const held = await heldByTabs();
   const found = await Promise.all(kept.filter((one) => !held.has(pathOf(one.uploadUrl))).map(look));
-  return found.filter((one) => one !== null).map((one) => ({ ...one, is: async (/** @type {File} */ file) => one.key.startsWith(`tus::${await printOf(file, user)}::`) }));
+  return found.filter((one) => one !== null)
+    .map((one) => ({ ...one, is: async (/** @type {File} */ file) => one.key.startsWith(`tus::${await printOf(file, user)}::`) }));
 }
 
 /** @param {Kept} kept */
@@ -317,7 +327,8 @@ async function look({ uploadUrl: url, urlStorageKey: key, metadata, size, creati
     await storage().removeUpload(key);
     return { ...one, sent, result };
   } catch (error) {
-    if ([423, 503].includes(error.status) && !needsMesh(error.status)) return { ...one, saving: true }; // a node reports no offset for an upload that it cannot import yet
+    // A node reports no offset for an upload that it cannot import yet.
+    if ([423, 503].includes(error.status) && !needsMesh(error.status)) return { ...one, saving: true };
     if (!lasting(error.status)) return one; // it may still exist; picking the file again will tell
     await storage().removeUpload(key);
     return null;

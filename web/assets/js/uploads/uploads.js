@@ -31,7 +31,10 @@ import { nodeOffline, onlyPlays, uploading, user } from '../state.js';
 import { loadWaitingSoon, ownWaiting } from './waiting.js';
 
 /** @typedef {import('./localfiles.js').Found} Found */
-/** @typedef {'waiting' | 'sending' | 'saving' | 'paused' | 'unfinished' | 'unsynced' | 'done' | 'failed' | 'cancelled'} State unsynced: only the node has it, see waiting.js */
+/**
+ * @typedef {'waiting' | 'sending' | 'saving' | 'paused' | 'unfinished' | 'unsynced' | 'done' | 'failed' | 'cancelled'} State
+ *   unsynced: only the node has it, see waiting.js
+ */
 
 const atOnce = 3;
 const speedWindow = 4000; // ms over which the speed is averaged
@@ -284,7 +287,10 @@ const hearsFor = (upload) => ({
   },
   /** @type {(error: import('../api.js').ApiError, how: {lasting: boolean, signIn: boolean}) => void} */
   failed(error, { lasting, signIn }) {
-    upload.change({ state: signIn ? 'waiting' : 'failed', error: error.message, lasting, offline: error.status === 0 || needsMesh(error.status), ...(lasting && { sending: null, before: null, sent: 0 }) });
+    upload.change({
+      state: signIn ? 'waiting' : 'failed', error: error.message, lasting, offline: error.status === 0 || needsMesh(error.status),
+      ...(lasting && { sending: null, before: null, sent: 0 }),
+    });
     if (!signIn) toast(t('upload.failedName', { name: upload.name, detail: error.message }), 'bad');
     pump();
   },
@@ -340,7 +346,8 @@ function speed({ marks: [first, ...more] }) {
 /** The buttons for uploading files or a whole folder. */
 export function ChooseFiles() {
   if (!user.value || onlyPlays.value) return null;
-  const accept = ['audio/*', 'video/*', ...known.value.extensions.map((ext) => `.${ext}`)].join(); // browsers have no MIME type, or a wrong one, for many of these
+  // Browsers have no MIME type, or a wrong one, for many of these.
+  const accept = ['audio/*', 'video/*', ...known.value.extensions.map((ext) => `.${ext}`)].join();
   const onChange = (/** @type {{currentTarget: HTMLInputElement}} */ { currentTarget: input }) => {
     add([...(input.files ?? [])]);
     input.value = ''; // so that the same file can be chosen again
@@ -357,14 +364,27 @@ export function ChooseFiles() {
 export function Uploads() {
   if (!user.value || uploads.value.length === 0) return null;
   const { active, stopped, unsynced, done, failed } = counts.value;
-  const parts = [active && tn('upload.active', active), stopped && tn('upload.stopped', stopped), unsynced && tn('upload.unsynced', unsynced), !active && done && tn('upload.done', done)];
+  const parts = [
+    active && tn('upload.active', active), stopped && tn('upload.stopped', stopped), unsynced && tn('upload.unsynced', unsynced),
+    !active && done && tn('upload.done', done),
+  ];
   const mayClear = failed > 0 || unsynced > 1; // these rows do not leave by themselves
   const fold = t(isFolded.value ? 'upload.unfold' : 'upload.fold');
   return h('section', { class: `card uploads ${isFolded.value ? 'folded' : ''}`, 'aria-labelledby': 'uploads-title' },
-    h('div', { class: 'card-head' }, h('h2', { id: 'uploads-title' }, t('upload.title')), h('span', { class: 'muted small', id: 'uploads-summary', role: 'status' }, parts.filter(Boolean).join(' · ')),
-      mayClear && h(Button, { id: 'uploads-clear', class: 'compact push', run: () => keep((upload) => upload.isActive || upload.state === 'paused' || upload.state === 'unfinished') }, t('upload.clear')),
-      h('button', { class: `icon-button ${mayClear ? '' : 'push'}`, type: 'button', id: 'uploads-fold', 'aria-expanded': !isFolded.value, 'aria-label': fold, title: fold, onClick: () => { isFolded.value = !isFolded.peek(); } }, icon('chevron'))),
-    !isFolded.value && h('div', { class: 'upload-list' }, h(Rows, { ...keys, id: 'uploads', 'aria-labelledby': 'uploads-title', ids: uploads.value.map(({ key }) => key), height: rowHeight, row: (key, place) => h(Row, { key, upload: uploads.peek()[place['aria-posinset'] - 1], place }) })));
+    h('div', { class: 'card-head' }, h('h2', { id: 'uploads-title' }, t('upload.title')),
+      h('span', { class: 'muted small', id: 'uploads-summary', role: 'status' }, parts.filter(Boolean).join(' · ')),
+      mayClear && h(Button, {
+        id: 'uploads-clear', class: 'compact push',
+        run: () => keep((upload) => upload.isActive || upload.state === 'paused' || upload.state === 'unfinished'),
+      }, t('upload.clear')),
+      h('button', {
+        class: `icon-button ${mayClear ? '' : 'push'}`, type: 'button', id: 'uploads-fold', 'aria-expanded': !isFolded.value,
+        'aria-label': fold, title: fold, onClick: () => { isFolded.value = !isFolded.peek(); },
+      }, icon('chevron'))),
+    !isFolded.value && h('div', { class: 'upload-list' }, h(Rows, {
+      ...keys, id: 'uploads', 'aria-labelledby': 'uploads-title', ids: uploads.value.map(({ key }) => key), height: rowHeight,
+      row: (key, place) => h(Row, { key, upload: uploads.peek()[place['aria-posinset'] - 1], place }),
+    })));
 }
 
 /** @type {Partial<Record<State, string>>} */
@@ -379,14 +399,23 @@ function Row({ upload, place }) {
   return h('li', { ...place, class: 'upload', 'data-upload': name, 'data-state': state },
     h('span', { class: 'art' }, icon(icons[state] ?? 'upload')),
     h('div', { class: 'upload-text' },
-      h('div', { class: 'upload-line' }, h('strong', { class: 'upload-name', title: upload.path }, h('bdi', null, upload.savedAs || name)), h('span', { class: 'number small' }, started && state !== 'saving' && percent(sent / total))),
-      h('progress', { class: started ? '' : 'idle', max: 1, value: state === 'saving' ? undefined : sent / (total || 1), 'aria-label': t('upload.progressName', { name }) }),
+      h('div', { class: 'upload-line' }, h('strong', { class: 'upload-name', title: upload.path }, h('bdi', null, upload.savedAs || name)),
+        h('span', { class: 'number small' }, started && state !== 'saving' && percent(sent / total))),
+      h('progress', {
+        class: started ? '' : 'idle', max: 1, value: state === 'saving' ? undefined : sent / (total || 1),
+        'aria-label': t('upload.progressName', { name }),
+      }),
       h('span', { class: 'small muted upload-status' }, statusText(upload))),
-    again && h(Button, { tabIndex: -1, class: 'compact', action: 'again', run: () => (state === 'unfinished' ? byInput() : goOn(upload)) }, t(state === 'unfinished' ? 'upload.chooseAgain' : 'upload.retry')),
+    again && h(Button, { tabIndex: -1, class: 'compact', action: 'again', run: () => (state === 'unfinished' ? byInput() : goOn(upload)) },
+      t(state === 'unfinished' ? 'upload.chooseAgain' : 'upload.retry')),
     (state === 'waiting' || state === 'sending' || state === 'paused') && h(Button, {
-      tabIndex: -1, icon: state === 'paused' ? 'play' : 'pause', action: 'pause', label: t(state === 'paused' ? 'upload.resumeName' : 'upload.pauseName', { name }), run: () => (upload.state === 'paused' ? goOn(upload) : pause(upload)),
+      tabIndex: -1, icon: state === 'paused' ? 'play' : 'pause', action: 'pause',
+      label: t(state === 'paused' ? 'upload.resumeName' : 'upload.pauseName', { name }), run: () => (upload.state === 'paused' ? goOn(upload) : pause(upload)),
     }),
-    h(Button, { tabIndex: -1, icon: 'close', action: 'cancel', label: t(started || state === 'waiting' ? 'upload.cancelName' : 'upload.removeName', { name }), run: () => stop(upload) }));
+    h(Button, {
+      tabIndex: -1, icon: 'close', action: 'cancel',
+      label: t(started || state === 'waiting' ? 'upload.cancelName' : 'upload.removeName', { name }), run: () => stop(upload),
+    }));
 }
 
 const byInput = () => document.getElementById('file-input')?.click();

@@ -6,7 +6,10 @@ import * as api from '../api.js';
 import { calm } from '../channel.js';
 import { nodeOffline, user } from '../state.js';
 
-/** @typedef {{id: string, name: string, path?: string, size: number, owner: string, node: string, since: string, state: string, reason?: string, detail?: string}} Waiting */
+/**
+ * @typedef {{id: string, name: string, path?: string, size: number, owner: string, node: string, since: string, state: string,
+ *   reason?: string, detail?: string}} Waiting
+ */
 
 // Other nodes send no events about their uploads, so the page polls while there are any.
 const pollSyncing = 3000; // ms

@@ -33,7 +33,10 @@ export function WaitingUploads() {
     h('div', { class: 'card-head' }, h('h2', { id: 'waiting-title' }, t('waiting.title')),
       own.length > 1 && !nodeOffline.value && h(Button, { class: 'compact push', icon: 'refresh', run: () => retry(own) }, t('waiting.retryAll'))),
     h('p', { class: 'small muted' }, t('waiting.text'), unreachable.value.length > 0 && ` ${t('waiting.unreachable', { nodes: listed(unreachable.value) })}`),
-    h(Rows, { id: 'waiting-uploads', class: 'jobs', 'aria-labelledby': 'waiting-title', ids: [...all.keys()], height: rowHeight, row: (id, place) => h(Row, { key: id, upload: all.get(id), place }) }));
+    h(Rows, {
+      id: 'waiting-uploads', class: 'jobs', 'aria-labelledby': 'waiting-title', ids: [...all.keys()], height: rowHeight,
+      row: (id, place) => h(Row, { key: id, upload: all.get(id), place }),
+    }));
 }
 
 /** @param {{upload: Waiting | undefined, place: import('../ui/virtuallist.js').Place}} props */
@@ -52,7 +55,9 @@ function Row({ upload, place }) {
       h('p', { class: 'small muted job-facts', title: dateTime(since) }, facts.filter(Boolean).join(' · ')),
       h('p', { class: isRefused ? 'notice bad job-error' : 'small' }, reasonText(upload)),
       h('div', { class: 'job-actions' },
-        (isOwn || isRefused) && h(Button, { icon: 'download', action: 'download', class: 'compact', run: () => download(upload).catch((error) => toast(error.message, 'bad')) }, t('action.download')),
+        (isOwn || isRefused) && h(Button, {
+          icon: 'download', action: 'download', class: 'compact', run: () => download(upload).catch((error) => toast(error.message, 'bad')),
+        }, t('action.download')),
         !nodeOffline.value && upload.reason && h(Button, { icon: 'refresh', action: 'retry', class: 'compact', run: () => retry([upload]) }, t('upload.retry')),
         h(Button, { icon: 'trash', action: 'discard', class: 'compact', run: () => discard(upload) }, t('waiting.discard')))));
 }
