@@ -83,18 +83,23 @@ func handle(serve func(*call) error) func(endpoint.Request) error {
 
 // pathParamTexts describes the path parameters that several packages have: see [endpoint.Group].
 var pathParamTexts = map[string]string{
-
-	"media": "Name, path, id or id prefix of a file", "thumbs": "Number of a sprite sheet, from the WebVTT index", "hls": "`master.m3u8`, or a file that it refers to",
-	"albums": "Id of an album", "playlists": "Id of a playlist",
-	"pprof": "`profile`, `trace`, `heap`, `goroutine` … Without a name: a page that lists them",
+	"media":     "Name, path, id or id prefix of a file",
+	"thumbs":    "Number of a sprite sheet, from the WebVTT index",
+	"hls":       "`master.m3u8`, or a file that it refers to",
+	"albums":    "Id of an album",
+	"playlists": "Id of a playlist",
+	"pprof":     "`profile`, `trace`, `heap`, `goroutine` … Without a name: a page that lists them",
 }
 
 const introduction = `You can send any request to any node of a mesh.
 
-**Signing in.** ` + "`POST /auth/login`" + ` returns a token. Send it as ` + "`Authorization: Bearer TOKEN`" + `. For scripts, create an API token with ` + "`POST /auth/tokens`" + `.
+**Signing in.** ` + "`POST /auth/login`" + ` returns a token. Send it as ` + "`Authorization: Bearer TOKEN`" +
+	`. For scripts, create an API token with ` + "`POST /auth/tokens`" + `.
 
-**Bodies** are JSON in UTF-8. Times are RFC 3339 in UTC, sizes are in bytes, and durations in seconds. Later versions may add fields to responses, and values to enums. Every GET route also supports HEAD.
+**Bodies** are JSON in UTF-8. Times are RFC 3339 in UTC, sizes are in bytes, and durations in seconds. ` +
+	`Later versions may add fields to responses, and values to enums. Every GET route also supports HEAD.
 
 **Lists** are paginated. If there are more results, the response has ` + "`next`" + `: send it as ` + "`?cursor=`" + ` to get the next page.
 
-**Errors** are problem documents (RFC 9457). ` + "`detail`" + ` is a human-readable message, ` + "`field`" + ` names the part of the request that is wrong. With 429 and 503, ` + "`Retry-After`" + ` says when to try again.`
+**Errors** are problem documents (RFC 9457). ` + "`detail`" + ` is a human-readable message, ` + "`field`" +
+	` names the part of the request that is wrong. With 429 and 503, ` + "`Retry-After`" + ` says when to try again.`

@@ -26,32 +26,110 @@ func New(env endpoint.Env) endpoint.Group {
 	destination := openapi.Header("Destination", "The new address")
 	// Windows omits the trailing slash of the root and does not follow a redirect there.
 	return endpoint.Group{Name: "Apps", Public: true, Foreign: true, Root: Prefix, Routes: []endpoint.Route{
-		{Method: "OPTIONS", Path: "/", Handle: serveRoot,
-			Doc: doc{Text: "Check for WebDAV, as Windows does before it opens `/dav/`"}},
-		{Method: "PROPFIND", Path: "/", Handle: serveRoot,
-			Doc: doc{Text: "Check for WebDAV, as Windows does before it opens `/dav/`"}},
-		{Method: "OPTIONS", Path: "/dav/*path", Handle: serveRoot,
-			Doc: doc{Text: "List supported WebDAV features"}},
-		{Method: "GET", Path: "/dav/*path", Handle: s.serve,
-			Doc: doc{Text: "Download a file, or list a folder as a web page", More: "WebDAV (RFC 4918, class 2). Use HTTP Basic authentication with an app password. See `docs/apps.md` in the manual.", With: with{endpoint.RangeParam}, Gives: openapi.Body{Kind: "*/*"}}},
-		{Method: "PROPFIND", Path: "/dav/*path", Handle: s.serve,
-			Doc: doc{Text: "Get the properties of a file, or of a folder and its contents", More: "`Depth` must be `0` or `1`.", Gives: openapi.Body{Kind: "text/xml"}}},
-		{Method: "PUT", Path: "/dav/*path", Handle: s.serve,
-			Doc: doc{Text: "Write a file of any kind", More: "The app needs permission to change files, here and for all routes below.", With: with{openapi.Header("If-Match", "The expected `ETag`"), openapi.Header("If-None-Match", "`*`: only if there is no such file")}, Takes: openapi.Body{Kind: "*/*"}}},
-		{Method: "DELETE", Path: "/dav/*path", Handle: s.serve,
-			Doc: doc{Text: "Move a file or a folder to the trash"}},
-		{Method: "MKCOL", Path: "/dav/*path", Handle: s.serve,
-			Doc: doc{Text: "Create a folder"}},
-		{Method: "COPY", Path: "/dav/*path", Handle: s.serve,
-			Doc: doc{Text: "Copy a file or a folder", With: with{destination}}},
-		{Method: "MOVE", Path: "/dav/*path", Handle: s.serve,
-			Doc: doc{Text: "Move or rename a file or a folder", With: with{destination}}},
-		{Method: "PROPPATCH", Path: "/dav/*path", Handle: s.serve,
-			Doc: doc{Text: "Set properties of a file or a folder", More: "Up to 8 KB."}},
-		{Method: "LOCK", Path: "/dav/*path", Handle: s.serve,
-			Doc: doc{Text: "Lock a file or a folder on this node"}},
-		{Method: "UNLOCK", Path: "/dav/*path", Handle: s.serve,
-			Doc: doc{Text: "Unlock a file or a folder"}},
+		{
+			Method: "OPTIONS",
+			Path:   "/",
+			Handle: serveRoot,
+			Doc:    doc{Text: "Check for WebDAV, as Windows does before it opens `/dav/`"},
+		},
+		{
+			Method: "PROPFIND",
+			Path:   "/",
+			Handle: serveRoot,
+			Doc:    doc{Text: "Check for WebDAV, as Windows does before it opens `/dav/`"},
+		},
+		{
+			Method: "OPTIONS",
+			Path:   "/dav/*path",
+			Handle: serveRoot,
+			Doc:    doc{Text: "List supported WebDAV features"},
+		},
+		{
+			Method: "GET",
+			Path:   "/dav/*path",
+			Handle: s.serve,
+			Doc: doc{
+				Text:  "Download a file, or list a folder as a web page",
+				More:  "WebDAV (RFC 4918, class 2). Use HTTP Basic authentication with an app password. See `docs/apps.md` in the manual.",
+				With:  with{endpoint.RangeParam},
+				Gives: openapi.Body{Kind: "*/*"},
+			},
+		},
+		{
+			Method: "PROPFIND",
+			Path:   "/dav/*path",
+			Handle: s.serve,
+			Doc: doc{
+				Text:  "Get the properties of a file, or of a folder and its contents",
+				More:  "`Depth` must be `0` or `1`.",
+				Gives: openapi.Body{Kind: "text/xml"},
+			},
+		},
+		{
+			Method: "PUT",
+			Path:   "/dav/*path",
+			Handle: s.serve,
+			Doc: doc{
+				Text: "Write a file of any kind",
+				More: "The app needs permission to change files, here and for all routes below.",
+				With: with{
+					openapi.Header("If-Match", "The expected `ETag`"),
+					openapi.Header("If-None-Match", "`*`: only if there is no such file"),
+				},
+				Takes: openapi.Body{Kind: "*/*"},
+			},
+		},
+		{
+			Method: "DELETE",
+			Path:   "/dav/*path",
+			Handle: s.serve,
+			Doc:    doc{Text: "Move a file or a folder to the trash"},
+		},
+		{
+			Method: "MKCOL",
+			Path:   "/dav/*path",
+			Handle: s.serve,
+			Doc:    doc{Text: "Create a folder"},
+		},
+		{
+			Method: "COPY",
+			Path:   "/dav/*path",
+			Handle: s.serve,
+			Doc: doc{
+				Text: "Copy a file or a folder",
+				With: with{destination},
+			},
+		},
+		{
+			Method: "MOVE",
+			Path:   "/dav/*path",
+			Handle: s.serve,
+			Doc: doc{
+				Text: "Move or rename a file or a folder",
+				With: with{destination},
+			},
+		},
+		{
+			Method: "PROPPATCH",
+			Path:   "/dav/*path",
+			Handle: s.serve,
+			Doc: doc{
+				Text: "Set properties of a file or a folder",
+				More: "Up to 8 KB.",
+			},
+		},
+		{
+			Method: "LOCK",
+			Path:   "/dav/*path",
+			Handle: s.serve,
+			Doc:    doc{Text: "Lock a file or a folder on this node"},
+		},
+		{
+			Method: "UNLOCK",
+			Path:   "/dav/*path",
+			Handle: s.serve,
+			Doc:    doc{Text: "Unlock a file or a folder"},
+		},
 	}}
 }
 

@@ -49,9 +49,25 @@ func (s *Server) handle(serve func(call) error) func(endpoint.Request) error {
 func (s *Server) Routes() endpoint.Group {
 	s.streams = newStreamLimit()
 	return endpoint.Group{Name: "Events", Routes: []endpoint.Route{
-		{Method: "GET", Path: "/events", Right: auth.Anyone, Scope: auth.AnyScope, Handle: s.handle(call.events), // a user's own, or the public ones
-			Doc: doc{ID: "listen", Text: "Subscribe to server-sent events", More: eventTable, With: with{openapi.Query("public", "`1`: conversions of all users, with masked names", []string{"1"}), openapi.Query("whose", "`all`: also events for files shared with you", []string{"all"}),
-				openapi.Header("Last-Event-ID", "Id of the last event that you received: the stream resumes after it")}, Gives: openapi.Body{Kind: "text/event-stream", Value: ""}, Keys: []string{"", "token", "cookie"}}},
+		{
+			Method: "GET",
+			Path:   "/events",
+			Right:  auth.Anyone,
+			Scope:  auth.AnyScope,
+			Handle: s.handle(call.events), // a user's own, or the public ones
+			Doc: doc{
+				ID:   "listen",
+				Text: "Subscribe to server-sent events",
+				More: eventTable,
+				With: with{
+					openapi.Query("public", "`1`: conversions of all users, with masked names", []string{"1"}),
+					openapi.Query("whose", "`all`: also events for files shared with you", []string{"all"}),
+					openapi.Header("Last-Event-ID", "Id of the last event that you received: the stream resumes after it"),
+				},
+				Gives: openapi.Body{Kind: "text/event-stream", Value: ""},
+				Keys:  []string{"", "token", "cookie"},
+			},
+		},
 	}}
 }
 
@@ -66,4 +82,5 @@ const eventTable = `Each event has a name and JSON data. Without a token, you ne
 | ` + "`shared`" + ` | others have started or stopped sharing something with you; only with ` + "`?whose=all`" + ` |
 | ` + "`job`, `queue`" + ` | a conversion changed, or its place in the queue |
 | ` + "`node`, `stats`" + ` | a node joined, left or changed its role; load of all nodes |
-| ` + "`mesh`" + ` | this node cannot commit changes (the reason is in ` + "`stale`" + `), is ` + "`offline`" + `, has changes ` + "`waiting`" + ` or ` + "`uploads`" + ` to sync, or works normally again |`
+| ` + "`mesh`" + ` | this node cannot commit changes (the reason is in ` + "`stale`" + `), is ` + "`offline`" +
+	`, has changes ` + "`waiting`" + ` or ` + "`uploads`" + ` to sync, or works normally again |`

@@ -97,7 +97,8 @@ var routes = []route{
 	on(byToken, (*call).listSegments, "GET /MediaSegments/*"),
 	on(byToken, (*call).saveProgress, "POST /Sessions/Playing/Progress*", "POST /Sessions/Playing/Stopped*"),
 	on(byToken, (*call).markPlayed, "POST /UserPlayedItems/*", "DELETE /UserPlayedItems/*", "POST /Users/-/PlayedItems/*", "DELETE /Users/-/PlayedItems/*"),
-	on(byToken, (*call).markFavourite, "POST /UserFavoriteItems/*", "DELETE /UserFavoriteItems/*", "POST /Users/-/FavoriteItems/*", "DELETE /Users/-/FavoriteItems/*"),
+	on(byToken, (*call).markFavourite, "POST /UserFavoriteItems/*", "DELETE /UserFavoriteItems/*",
+		"POST /Users/-/FavoriteItems/*", "DELETE /Users/-/FavoriteItems/*"),
 	on(byToken, (*call).showUserData, "GET /UserItems/*/UserData"),
 	on(byToken, (*call).changeUserData, "POST /UserItems/*/UserData"),
 

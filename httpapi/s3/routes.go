@@ -31,32 +31,114 @@ func New(env endpoint.Env) endpoint.Group {
 	buckets := func(c endpoint.Request) error { return problemOf(serve(env, c, Prefix, "")) }
 	whole := func(c endpoint.Request) error { return problemOf(serve(env, c, "/"+LibraryBucket, LibraryBucket)) }
 	routes := []endpoint.Route{
-		{Method: "GET", Path: "/s3", Handle: buckets,
-			Doc: doc{Text: "List your buckets: the top-level folders of your library", More: "The Amazon S3 API, with Signature Version 4. The access key is the ID of an app, and the secret is its app password. See `docs/apps.md` in the manual.", Gives: openapi.Body{Kind: "text/xml"}}},
-		{Method: "GET", Path: "/s3/*path", Handle: buckets,
-			Doc: doc{Text: "Download a file, or list a bucket", With: with{endpoint.RangeParam}, Gives: openapi.Body{Kind: "*/*"}}},
-		{Method: "PUT", Path: "/s3/*path", Handle: buckets,
-			Doc: doc{Text: "Write or copy a file of any kind, or a part of one, or create a bucket", More: "The app needs permission to change files, here and for all routes below.", Takes: openapi.Body{Kind: "*/*"}}},
-		{Method: "POST", Path: "/s3/*path", Handle: buckets,
-			Doc: doc{Text: "Start or complete a multipart upload, or move up to 1,000 files to the trash", Gives: openapi.Body{Kind: "text/xml"}}},
-		{Method: "DELETE", Path: "/s3/*path", Handle: buckets,
-			Doc: doc{Text: "Move a file to the trash, abort a multipart upload, or delete an empty bucket"}},
-		{Method: "GET", Path: "/library", Handle: whole,
-			Doc: doc{Text: "List your library as one S3 bucket named `library`", More: "For clients that do not support a path before the bucket name.", Gives: openapi.Body{Kind: "text/xml"}}},
-		{Method: "PUT", Path: "/library", Handle: whole,
-			Doc: doc{Text: "Create the bucket, as some clients do before they use it"}},
-		{Method: "POST", Path: "/library", Handle: whole,
-			Doc: doc{Text: "Move up to 1,000 files to the trash"}},
-		{Method: "DELETE", Path: "/library", Handle: whole,
-			Doc: doc{Text: "Delete the bucket (always fails)"}},
-		{Method: "GET", Path: "/library/*path", Handle: whole,
-			Doc: doc{Text: "Download a file from this bucket", With: with{endpoint.RangeParam}, Gives: openapi.Body{Kind: "*/*"}}},
-		{Method: "PUT", Path: "/library/*path", Handle: whole,
-			Doc: doc{Text: "Write or copy a file, or a part of one", Takes: openapi.Body{Kind: "*/*"}}},
-		{Method: "POST", Path: "/library/*path", Handle: whole,
-			Doc: doc{Text: "Start or complete a multipart upload", Gives: openapi.Body{Kind: "text/xml"}}},
-		{Method: "DELETE", Path: "/library/*path", Handle: whole,
-			Doc: doc{Text: "Move a file to the trash, or abort a multipart upload"}},
+		{
+			Method: "GET",
+			Path:   "/s3",
+			Handle: buckets,
+			Doc: doc{
+				Text: "List your buckets: the top-level folders of your library",
+				More: "The Amazon S3 API, with Signature Version 4. The access key is the ID of an app, and the secret is " +
+					"its app password. See `docs/apps.md` in the manual.",
+				Gives: openapi.Body{Kind: "text/xml"},
+			},
+		},
+		{
+			Method: "GET",
+			Path:   "/s3/*path",
+			Handle: buckets,
+			Doc: doc{
+				Text:  "Download a file, or list a bucket",
+				With:  with{endpoint.RangeParam},
+				Gives: openapi.Body{Kind: "*/*"},
+			},
+		},
+		{
+			Method: "PUT",
+			Path:   "/s3/*path",
+			Handle: buckets,
+			Doc: doc{
+				Text:  "Write or copy a file of any kind, or a part of one, or create a bucket",
+				More:  "The app needs permission to change files, here and for all routes below.",
+				Takes: openapi.Body{Kind: "*/*"},
+			},
+		},
+		{
+			Method: "POST",
+			Path:   "/s3/*path",
+			Handle: buckets,
+			Doc: doc{
+				Text:  "Start or complete a multipart upload, or move up to 1,000 files to the trash",
+				Gives: openapi.Body{Kind: "text/xml"},
+			},
+		},
+		{
+			Method: "DELETE",
+			Path:   "/s3/*path",
+			Handle: buckets,
+			Doc:    doc{Text: "Move a file to the trash, abort a multipart upload, or delete an empty bucket"},
+		},
+		{
+			Method: "GET",
+			Path:   "/library",
+			Handle: whole,
+			Doc: doc{
+				Text:  "List your library as one S3 bucket named `library`",
+				More:  "For clients that do not support a path before the bucket name.",
+				Gives: openapi.Body{Kind: "text/xml"},
+			},
+		},
+		{
+			Method: "PUT",
+			Path:   "/library",
+			Handle: whole,
+			Doc:    doc{Text: "Create the bucket, as some clients do before they use it"},
+		},
+		{
+			Method: "POST",
+			Path:   "/library",
+			Handle: whole,
+			Doc:    doc{Text: "Move up to 1,000 files to the trash"},
+		},
+		{
+			Method: "DELETE",
+			Path:   "/library",
+			Handle: whole,
+			Doc:    doc{Text: "Delete the bucket (always fails)"},
+		},
+		{
+			Method: "GET",
+			Path:   "/library/*path",
+			Handle: whole,
+			Doc: doc{
+				Text:  "Download a file from this bucket",
+				With:  with{endpoint.RangeParam},
+				Gives: openapi.Body{Kind: "*/*"},
+			},
+		},
+		{
+			Method: "PUT",
+			Path:   "/library/*path",
+			Handle: whole,
+			Doc: doc{
+				Text:  "Write or copy a file, or a part of one",
+				Takes: openapi.Body{Kind: "*/*"},
+			},
+		},
+		{
+			Method: "POST",
+			Path:   "/library/*path",
+			Handle: whole,
+			Doc: doc{
+				Text:  "Start or complete a multipart upload",
+				Gives: openapi.Body{Kind: "text/xml"},
+			},
+		},
+		{
+			Method: "DELETE",
+			Path:   "/library/*path",
+			Handle: whole,
+			Doc:    doc{Text: "Move a file to the trash, or abort a multipart upload"},
+		},
 	}
 	for i := range routes {
 		routes[i].Refuse = func(c endpoint.Request, p *api.Problem) bool {

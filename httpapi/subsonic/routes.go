@@ -22,10 +22,31 @@ func New(env endpoint.Env) endpoint.Group {
 	type doc = openapi.Operation
 	serve := func(c endpoint.Request) error { return call{c, env}.serve() }
 	return endpoint.Group{Name: "Apps", PathParams: pathParams, Public: true, Routes: []endpoint.Route{
-		{Method: "GET", Path: "/rest/*method", Handle: serve,
-			Doc: doc{ID: "askAsApp", Text: "Call the Subsonic API 1.16.1, for music apps", More: "Errors also have status 200. See `docs/apps.md` in the manual.", Gives: openapi.Body{Kind: "text/xml"}}},
-		{Method: "POST", Path: "/rest/*method", Handle: serve,
-			Doc: doc{ID: "askAsAppByForm", Text: "Call the Subsonic API with the arguments as a form", Takes: openapi.Body{Kind: "application/x-www-form-urlencoded", Value: api.AppForm{User: "alice", Token: "26719a1196d2a940705a59634eb18eab", Salt: "c19b2d"}}, Gives: openapi.Body{Kind: "text/xml"}}},
+		{
+			Method: "GET",
+			Path:   "/rest/*method",
+			Handle: serve,
+			Doc: doc{
+				ID:    "askAsApp",
+				Text:  "Call the Subsonic API 1.16.1, for music apps",
+				More:  "Errors also have status 200. See `docs/apps.md` in the manual.",
+				Gives: openapi.Body{Kind: "text/xml"},
+			},
+		},
+		{
+			Method: "POST",
+			Path:   "/rest/*method",
+			Handle: serve,
+			Doc: doc{
+				ID:   "askAsAppByForm",
+				Text: "Call the Subsonic API with the arguments as a form",
+				Takes: openapi.Body{
+					Kind:  "application/x-www-form-urlencoded",
+					Value: api.AppForm{User: "alice", Token: "26719a1196d2a940705a59634eb18eab", Salt: "c19b2d"},
+				},
+				Gives: openapi.Body{Kind: "text/xml"},
+			},
+		},
 	}}
 }
 
