@@ -35,7 +35,8 @@ func (b *memberCheck) checkAccidentalMesh(ctx context.Context, seen time.Duratio
 	if len(others) <= own && !first || !b.hasLeader(ctx, others[0].meta.id) {
 		return nil
 	}
-	return fmt.Errorf("this node created a new mesh because it found no data in %s, but node %s has the same secret and is in another mesh. If the data disk is not mounted, mount it and start again; to join that mesh, start with an empty data directory and --join %s",
+	return fmt.Errorf(
+		"this node created a new mesh because it found no data in %s, but node %s has the same secret and is in another mesh. If the data disk is not mounted, mount it and start again; to join that mesh, start with an empty data directory and --join %s",
 		filepath.Dir(b.cfg.Dir), others[0].meta.name, others[0].gossip)
 }
 

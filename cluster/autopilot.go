@@ -29,7 +29,11 @@ type voterManager struct {
 
 func newVoterManager(members *membership) *voterManager {
 	t := members.cfg.Timing
-	return &voterManager{leaderClient: members.leaderClient, members: members, defaultPolicy: voterPolicy{maxVoters: members.cfg.Voters, stable: t.Stable, lost: t.Lost}}
+	return &voterManager{
+		leaderClient:  members.leaderClient,
+		members:       members,
+		defaultPolicy: voterPolicy{maxVoters: members.cfg.Voters, stable: t.Stable, lost: t.Lost},
+	}
 }
 
 // policy returns the voter policy under the current mesh settings.

@@ -48,7 +48,8 @@ func (s *localNode) Now() time.Time { return s.clock.now().Add(time.Duration(s.c
 // checkClock rejects a joining node whose clock is too far off.
 func checkClock(name string, its, ours time.Time) error {
 	if ahead := its.Sub(ours); ahead.Abs() > joinSkew {
-		return state.Errorf(state.Conflict, "the clock of node %s is %s the mesh's: set it, preferably with NTP, and start the node again", name, formatSkew(ahead))
+		return state.Errorf(state.Conflict, "the clock of node %s is %s the mesh's: set it, preferably with NTP, and start the node again",
+			name, formatSkew(ahead))
 	}
 	return nil
 }

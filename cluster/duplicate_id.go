@@ -63,11 +63,13 @@ func (b *memberCheck) resolveDuplicateID(other processInfo) {
 	switch {
 	case other == own:
 	case own.startedAfter(other):
-		b.fail(fmt.Errorf("another process runs with this node's id, at %s since %s: one data directory is a copy of the other. Start this node with an empty data directory or, if this is the right one, stop the other first",
+		b.fail(fmt.Errorf(
+			"another process runs with this node's id, at %s since %s: one data directory is a copy of the other. Start this node with an empty data directory or, if this is the right one, stop the other first",
 			other.Gossip, time.UnixMilli(int64(other.Started)).Format(time.DateTime)))
 	default:
 		// Other nodes may have accepted the duplicate's metadata. A higher epoch overrides it.
 		b.gossip.updateMeta(func(m *meta) { m.epoch = max(m.epoch, other.Started) + 1 })
-		b.log.Warn("another process was started with this node's id and was told to stop: its data directory is a copy of this node's, so give it an empty one", "at", other.Gossip)
+		b.log.Warn("another process was started with this node's id and was told to stop: its data directory is a copy of this node's, so give it an empty one",
+			"at", other.Gossip)
 	}
 }

@@ -113,7 +113,9 @@ func (c *leaderClient) withDefaultTimeout(ctx context.Context) (context.Context,
 
 // atLeader runs a request on the leader: by calling serve if this node is the leader, otherwise
 // over the link. While there is no leader or it does not respond, it retries until ctx ends.
-func (c *leaderClient) atLeader(ctx context.Context, path string, body []byte, serve func(context.Context, []byte) (state.Result, error)) (state.Result, error) {
+func (c *leaderClient) atLeader(
+	ctx context.Context, path string, body []byte, serve func(context.Context, []byte) (state.Result, error),
+) (state.Result, error) {
 	if err := c.Halted(); err != nil {
 		return state.Result{}, err // a halted node no longer learns who the leader is
 	}
@@ -150,7 +152,9 @@ func leaderDelay(failures int) time.Duration {
 }
 
 // tryLeader makes one attempt. It returns early if the leader changes.
-func (c *leaderClient) tryLeader(ctx context.Context, leader state.NodeID, reign context.Context, path string, body []byte, serve func(context.Context, []byte) (state.Result, error)) (state.Result, error) {
+func (c *leaderClient) tryLeader(ctx context.Context, leader state.NodeID, reign context.Context, path string, body []byte, serve func(
+	context.Context, []byte,
+) (state.Result, error)) (state.Result, error) {
 	switch leader {
 	case "":
 		return state.Result{}, errNoLeader

@@ -139,9 +139,12 @@ func (e *joiner) checkOwnMesh(ctx context.Context) error {
 func errOwnMesh(p peer) error {
 	const what = "this data directory has its own mesh, and %s is in another"
 	if p.meta.generation > 0 {
-		return fmt.Errorf(what+": start once with --rejoin to join that mesh, which keeps the files but not their names or the accounts, or without --join to run alone", p.meta.name)
+		return fmt.Errorf(what+
+			": start once with --rejoin to join that mesh, which keeps the files but not their names or the accounts, or without --join to run alone",
+			p.meta.name)
 	}
-	return fmt.Errorf(what+": start with an empty data directory to join that mesh, which gets none of this node's data, or without --join to run alone", p.meta.name)
+	return fmt.Errorf(what+
+		": start with an empty data directory to join that mesh, which gets none of this node's data, or without --join to run alone", p.meta.name)
 }
 
 // tryJoin makes one attempt to join an existing mesh or, if allowed, to create one. It returns
@@ -190,7 +193,8 @@ func (e *joiner) tryJoin(ctx context.Context) (why string, err error) {
 	case len(e.cfg.Join) == 0:
 		return "", e.createMesh()
 	}
-	return fmt.Sprintf("no node answers at %s: is that its gossip address, is the port open for TCP and UDP in its firewall, and is the secret the same?", strings.Join(e.cfg.Join, ", ")), nil
+	return fmt.Sprintf("no node answers at %s: is that its gossip address, is the port open for TCP and UDP in its firewall, and is the secret the same?",
+		strings.Join(e.cfg.Join, ", ")), nil
 }
 
 // createMesh creates a mesh with this node as its only member.

@@ -55,7 +55,8 @@ func (c *Config) needsNewLog(knowsOthers bool) (bool, error) {
 		}
 	}
 	if !knowsOthers && len(c.Join) == 0 {
-		return false, fmt.Errorf("--rejoin: no other node is known to get the log from: specify one with --join, or restore a single-node mesh from a backup (malla restore --help)")
+		return false,
+			fmt.Errorf("--rejoin: no other node is known to get the log from: specify one with --join, or restore a single-node mesh from a backup (malla restore --help)")
 	}
 	if there {
 		return true, nil

@@ -93,11 +93,14 @@ func (s *localNode) foreignMeshWarning() string {
 	for _, p := range strangers {
 		if time.Since(p.since) > 3*s.cfg.Timing.Meet { // known nodes may still be starting
 			if p.meta.generation > s.raft.generation.Load() {
-				return fmt.Sprintf("this node is waiting for the nodes of its mesh, but sees only node %s, which is in a mesh that was recovered or restored from a backup. "+
-					"If that mesh replaces this one, start this node once with --rejoin, which keeps its files; otherwise stop that node", p.meta.name)
+				return fmt.Sprintf(
+					"this node is waiting for the nodes of its mesh, but sees only node %s, which is in a mesh that was recovered or restored from a backup. "+
+						"If that mesh replaces this one, start this node once with --rejoin, which keeps its files; otherwise stop that node", p.meta.name)
 			}
-			return fmt.Sprintf("this node is waiting for the nodes of its mesh, but sees only node %s, which it does not know: that node belongs to another mesh with the same secret, or joined while this node was offline. "+
-				"If that node was started with an empty data directory by mistake, stop it; only if this node was removed from its mesh, start it with an empty data directory to add it as a new node", p.meta.name)
+			return fmt.Sprintf(
+				"this node is waiting for the nodes of its mesh, but sees only node %s, which it does not know: that node belongs to another mesh with the same secret, or joined while this node was offline. "+
+					"If that node was started with an empty data directory by mistake, stop it; only if this node was removed from its mesh, start it with an empty data directory to add it as a new node",
+				p.meta.name)
 		}
 	}
 	return ""
@@ -127,7 +130,9 @@ func (b *memberCheck) checkMembership(ctx context.Context) error {
 	if now, _ := b.gossip.table.get(ask.meta.id); now.meta.generation > ask.meta.generation {
 		return errRecovered(now.meta.generation)
 	}
-	why := fmt.Sprintf("the mesh of node %s does not know this node: it was removed, or its data directory belongs to another mesh; to add it as a new node, start it with an empty data directory", ask.meta.name)
+	why := fmt.Sprintf(
+		"the mesh of node %s does not know this node: it was removed, or its data directory belongs to another mesh; to add it as a new node, start it with an empty data directory",
+		ask.meta.name)
 	b.setNotMember(why)
 	return errors.Join(b.markRemoved(), fmt.Errorf("%w: %s", ErrRemoved, why))
 }

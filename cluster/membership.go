@@ -134,7 +134,8 @@ func (m *membership) confirmWithout(ctx context.Context, id state.NodeID) error 
 	case term.Err() != nil:
 		return errNoLeader
 	case errors.Is(err, context.DeadlineExceeded):
-		return state.Errorf(state.Conflict, "too few of the other voting nodes answer to form a majority without it: wait until the mesh has detected which nodes are offline, then try again")
+		return state.Errorf(state.Conflict,
+			"too few of the other voting nodes answer to form a majority without it: wait until the mesh has detected which nodes are offline, then try again")
 	}
 	return err
 }
@@ -159,7 +160,8 @@ func (m *membership) canRemove(id state.NodeID) error {
 	case voters == 0:
 		return state.Errorf(state.Conflict, "this is the only voting node: the mesh cannot run without it")
 	case alive < quorum(voters):
-		return state.Errorf(state.Conflict, "without it only %d of %d voting nodes answer, which is not a majority: start the others, or remove the dead ones first", alive, voters)
+		return state.Errorf(state.Conflict,
+			"without it only %d of %d voting nodes answer, which is not a majority: start the others, or remove the dead ones first", alive, voters)
 	}
 	return nil
 }

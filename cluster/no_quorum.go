@@ -14,7 +14,8 @@ var errSecretRotated = state.Errorf(state.NoLeader, "the other nodes have a diff
 	"Copy the file secret from another node's data directory, and start this node with --secret-file pointing to the copy, or with --join and a code from malla nodes invite")
 
 // errUnreachable means that this node stepped down and the new leader cannot reach it.
-var errUnreachable = state.Errorf(state.NoLeader, "the other nodes hear this one but cannot reach it, so it does not receive their changes: open its --peer port for them")
+var errUnreachable = state.Errorf(state.NoLeader,
+	"the other nodes hear this one but cannot reach it, so it does not receive their changes: open its --peer port for them")
 
 // noQuorumReason explains to the user why this node cannot commit changes, as far as it knows.
 func (s *localNode) noQuorumReason() string {
@@ -40,7 +41,8 @@ func (s *localNode) noQuorumReason() string {
 			return why
 		}
 		return fmt.Sprintf("the mesh cannot save changes at the moment: this node reaches %d of the %d voting nodes, and %d are needed; "+
-			"you can still read what is on this node, and changes work again automatically when enough nodes are back%s", reached, voters, needed, s.pairAdvice())
+			"you can still read what is on this node, and changes work again automatically when enough nodes are back%s",
+			reached, voters, needed, s.pairAdvice())
 	}
 	return "the mesh cannot save changes at the moment: its nodes are choosing a leader, or the current leader does not answer"
 }
@@ -89,7 +91,9 @@ func (m *peerRPC) sendToLeader(ctx context.Context, leader state.NodeID, path st
 			m.setNotMember(errRecovered(p.meta.generation).Error())
 			break
 		}
-		m.setNotMember(fmt.Sprintf("node %s, which leads the mesh, does not know this node: if it has only just joined, try again; if it was removed, start it with an empty data directory to add it as a new node", m.nameOf(leader)))
+		m.setNotMember(fmt.Sprintf(
+			"node %s, which leads the mesh, does not know this node: if it has only just joined, try again; if it was removed, start it with an empty data directory to add it as a new node",
+			m.nameOf(leader)))
 	}
 	return a, err
 }

@@ -43,7 +43,8 @@ func (c *voterManager) logOutages(ctx context.Context) {
 			case raft.ResumedHeartbeatObservation:
 				if s, was := told[o.PeerID]; was {
 					delete(told, o.PeerID)
-					c.log.Info("a node answers again", "silent", c.nameOf(state.NodeID(o.PeerID)), "id", o.PeerID, "for", time.Since(s.since).Round(time.Second))
+					c.log.Info("a node answers again", "silent", c.nameOf(state.NodeID(o.PeerID)),
+						"id", o.PeerID, "for", time.Since(s.since).Round(time.Second))
 				}
 			}
 		case <-ctx.Done():

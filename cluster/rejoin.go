@@ -91,7 +91,8 @@ func (e *joiner) findRejoinTarget(ctx context.Context) (found rejoinTarget, why 
 		case errors.Is(err, state.ErrNotFound):
 			why = err.Error() + ": this node is waiting for its own mesh; if it was removed from that mesh, start it with an empty data directory"
 		default:
-			why = err.Error() + " (a node can rejoin only if the other nodes form a majority without it; in a mesh of two nodes, recover the other one first: malla recover --help)"
+			why = err.Error() +
+				" (a node can rejoin only if the other nodes form a majority without it; in a mesh of two nodes, recover the other one first: malla recover --help)"
 		}
 	}
 	return found, why

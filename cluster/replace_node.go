@@ -63,7 +63,8 @@ func (e *joiner) rename() error {
 // it was named explicitly, has the dead node's address and data directory, or had the name before it
 // was itself replaced. was is its own record, if it has one.
 func (a joinRequest) mayReplace(dead, was state.Node) bool {
-	return !a.HostName || a.Peer != "" && a.Peer == dead.Peer && (dead.Dir == "" || dead.Dir == a.DataDir) || was.ID != "" && was.Name == replacedName(state.Node{ID: was.ID, Name: a.Name})
+	return !a.HostName || a.Peer != "" && a.Peer == dead.Peer && (dead.Dir == "" || dead.Dir == a.DataDir) ||
+		was.ID != "" && was.Name == replacedName(state.Node{ID: was.ID, Name: a.Name})
 }
 
 // replacedInfix is appended to the name of a replaced node, followed by a prefix of its ID.
@@ -125,14 +126,16 @@ func (m *membership) replace(ctx context.Context, old state.Node, by joinRequest
 		try, cancel := context.WithTimeout(ctx, 2*m.electionTimeout())
 		defer cancel()
 		if _, err := m.logStatusOf(try, old.ID); err == nil {
-			return state.Errorf(state.Conflict, "the name %q belongs to another node of this mesh, which runs at %s: start this one with another --name", old.Name, old.Peer)
+			return state.Errorf(state.Conflict,
+				"the name %q belongs to another node of this mesh, which runs at %s: start this one with another --name", old.Name, old.Peer)
 		}
 	}
 	was, _ := m.cfg.State.View().Node(by.ID)
 	switch {
 	case !by.mayReplace(old, was):
-		return state.Errorf(state.Conflict, "the name %q, taken from the host name, belongs to another node of this mesh, which was at %s and is offline: start this one with a different --name. "+
-			"Only if this is that node with a new disk, start it with --name %s to replace the old one", old.Name, old.Peer, old.Name)
+		return state.Errorf(state.Conflict,
+			"the name %q, taken from the host name, belongs to another node of this mesh, which was at %s and is offline: start this one with a different --name. "+
+				"Only if this is that node with a new disk, start it with --name %s to replace the old one", old.Name, old.Peer, old.Name)
 	case unsure:
 		return state.Errorf(state.Busy, "another node has the name %q; it does not answer, and this one takes its place once it is known to be dead", old.Name)
 	}
@@ -141,7 +144,8 @@ func (m *membership) replace(ctx context.Context, old state.Node, by joinRequest
 		since = time.UnixMilli(int64(m.gossip.started))
 	}
 	if left := m.cfg.Timing.Lost - time.Since(since); left > 0 {
-		return state.Errorf(state.Busy, "another node has the name %q and may only be restarting: this one takes its place if it is not back in %v", old.Name, left.Round(time.Second))
+		return state.Errorf(state.Busy, "another node has the name %q and may only be restarting: this one takes its place if it is not back in %v",
+			old.Name, left.Round(time.Second))
 	}
 	if m.raft.roles()[old.ID] == Voter {
 		err := await(ctx, func() raft.Future { return m.raft.raft().DemoteVoter(raft.ServerID(old.ID), 0, tryTimeout) })
@@ -161,7 +165,8 @@ func (m *membership) replace(ctx context.Context, old state.Node, by joinRequest
 			return err
 		}
 	}
-	m.log.Warn("a node is replacing a dead node of the same name, which is removed once the other nodes have its files", "name", old.Name, "dead", old.ID, "new", by.ID, "renamed", renamed.Name)
+	m.log.Warn("a node is replacing a dead node of the same name, which is removed once the other nodes have its files",
+		"name", old.Name, "dead", old.ID, "new", by.ID, "renamed", renamed.Name)
 	return nil
 }
 

@@ -58,7 +58,9 @@ func (r *rotation) RotateSecret(ctx context.Context, without []state.NodeID, kee
 		}
 	}
 	if len(silent) > 0 {
-		return state.Errorf(state.Conflict, "these nodes are offline and cannot receive the new secret: %s. Start or remove them, or continue with --without and give them the new secret by hand when they return", strings.Join(silent, ", "))
+		return state.Errorf(state.Conflict,
+			"these nodes are offline and cannot receive the new secret: %s. Start or remove them, or continue with --without and give them the new secret by hand when they return",
+			strings.Join(silent, ", "))
 	}
 	return r.begin(ctx, without, keepSessions)
 }

@@ -56,7 +56,8 @@ func (r *rotation) fetchTokenKeys(ctx context.Context, agreed state.Rotation) er
 	have := r.cfg.Secrets.RetainedTokenKeys()
 	missing := map[string]time.Time{}
 	for _, s := range agreed.Sessions {
-		if time.Now().Before(s.Until) && time.Since(r.lost[s.Secret]) > 60*r.cfg.Timing.Join && !slices.ContainsFunc(have, func(k transport.TokenKey) bool { return k.Secret == s.Secret }) {
+		if time.Now().Before(s.Until) && time.Since(r.lost[s.Secret]) > 60*r.cfg.Timing.Join &&
+			!slices.ContainsFunc(have, func(k transport.TokenKey) bool { return k.Secret == s.Secret }) {
 			missing[s.Secret] = s.Until
 		}
 	}

@@ -15,7 +15,8 @@ import (
 // overrides that.
 
 func errRecovered(generation uint64) error {
-	return fmt.Errorf("the mesh was recovered at %s without this node, so this node's log is no longer valid: start it once with --rejoin, which moves its log aside, keeps its files, and joins the recovered mesh",
+	return fmt.Errorf(
+		"the mesh was recovered at %s without this node, so this node's log is no longer valid: start it once with --rejoin, which moves its log aside, keeps its files, and joins the recovered mesh",
 		time.UnixMilli(int64(generation)).UTC().Format(time.DateTime))
 }
 
@@ -24,9 +25,13 @@ func errRecovered(generation uint64) error {
 func (c recoveryClaim) errOldMeshAlive(name string) error {
 	const replace = "to replace that mesh anyway, run malla recover --yes --force on this node: the other nodes then stop when they see it, and their changes since then are lost"
 	if c == restored {
-		return fmt.Errorf("this mesh was restored from a backup, but another mesh with the same secret is still running: node %s has a leader. To test the backup, start this node with a different secret and without --join; %s", name, replace)
+		return fmt.Errorf(
+			"this mesh was restored from a backup, but another mesh with the same secret is still running: node %s has a leader. To test the backup, start this node with a different secret and without --join; %s",
+			name, replace)
 	}
-	return fmt.Errorf("malla recover ran on this node, but its original mesh is still running: node %s has a leader. Start this node once with --rejoin to return to it; %s", name, replace)
+	return fmt.Errorf(
+		"malla recover ran on this node, but its original mesh is still running: node %s has a leader. Start this node once with --rejoin to return to it; %s",
+		name, replace)
 }
 
 // mayBeSplitBrain reports whether this node is a recovered mesh that may have to stop, and has
@@ -164,9 +169,11 @@ func (b *memberCheck) warnOfGenerations(told map[state.NodeID]bool) {
 		if p.meta.generation > own && p.meta.id == b.partner() {
 			b.log.Warn(errRecovered(p.meta.generation).Error())
 		} else if p.meta.generation > own {
-			b.log.Warn("a node is in a mesh that was recovered or restored from this one, which is still running: stop that node, or give it a different secret", "name", p.meta.name, "id", p.meta.id)
+			b.log.Warn("a node is in a mesh that was recovered or restored from this one, which is still running: stop that node, or give it a different secret",
+				"name", p.meta.name, "id", p.meta.id)
 		} else {
-			b.log.Warn("a node is still in the old mesh from before the recovery: if you no longer need that mesh, start the node once with --rejoin", "name", p.meta.name, "id", p.meta.id)
+			b.log.Warn("a node is still in the old mesh from before the recovery: if you no longer need that mesh, start the node once with --rejoin",
+				"name", p.meta.name, "id", p.meta.id)
 		}
 	}
 }

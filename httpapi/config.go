@@ -60,12 +60,13 @@ type Config struct {
 	CheckRule   func(*state.ConversionRule) error
 	PreviewRule func(*state.View, state.ConversionRule) api.RulePreview
 
-	Offline   func() bool                                         // reports whether this node is cut off from the mesh for more than a moment; nil: never
-	MayWait   func() bool                                         // reports whether uploads may wait on this node while it is offline; nil: never
-	Examine   func(context.Context, state.Arrival) error          // returns why the content of such an upload would be refused; nil: that is found out later
-	Excluded  func() error                                        // returns why this node knows that the mesh no longer accepts it; nil: it never does
-	Waiting   func(state.UserID) int                              // returns how many of a user's changes are waiting to sync; nil: none
-	Nearby    func(blobs.Blob) bool                               // reports whether a blob can be read without the node that has it in a served folder; nil: never
+	Offline  func() bool                                // reports whether this node is cut off from the mesh for more than a moment; nil: never
+	MayWait  func() bool                                // reports whether uploads may wait on this node while it is offline; nil: never
+	Examine  func(context.Context, state.Arrival) error // returns why the content of such an upload would be refused; nil: that is found out later
+	Excluded func() error                               // returns why this node knows that the mesh no longer accepts it; nil: it never does
+	Waiting  func(state.UserID) int                     // returns how many of a user's changes are waiting to sync; nil: none
+	// reports whether a blob can be read without the node that has it in a served folder; nil: never
+	Nearby    func(blobs.Blob) bool
 	ZonesWith func(context.Context, blobs.Blob) ([]string, error) // returns the zones that store a blob; nil: unknown
 
 	// Uncopied returns the files of a served folder that other nodes lack. Nil: unknown.
@@ -86,13 +87,15 @@ type Config struct {
 	SearchTMDBPage SearchPageFunc // nil: searches use SearchTMDB, and have one page
 	SearchTMDB     SearchFunc     // nil: they find nothing
 
-	Notes     Notes                                                             // nil: the API has its own, and Run commits its changes
-	Guesses   Guesses                                                           // nil: the API has its own
-	Arrive    func(context.Context, state.Arrival) (state.Media, uint64, error) // like Library.Import, but uses the upload's reserved space; nil: that is released first
-	Apart     func() time.Duration                                              // returns for how long this node may have missed commits; nil: it never does
-	Overruled OverruledFunc                                                     // nil: no node has overridden flags
-	History   *History                                                          // metrics history of the mesh; nil: none is kept
-	Look      func()                                                            // called while somebody watches the node status, so that failures are detected sooner; may be nil
+	Notes   Notes   // nil: the API has its own, and Run commits its changes
+	Guesses Guesses // nil: the API has its own
+	// like Library.Import, but uses the upload's reserved space; nil: that is released first
+	Arrive    func(context.Context, state.Arrival) (state.Media, uint64, error)
+	Apart     func() time.Duration // returns for how long this node may have missed commits; nil: it never does
+	Overruled OverruledFunc        // nil: no node has overridden flags
+	History   *History             // metrics history of the mesh; nil: none is kept
+	// called while somebody watches the node status, so that failures are detected sooner; may be nil
+	Look func()
 
 	NewJoinCode func() joincode.Code // returns a code with a new token; nil: no node can join
 	Shrink      nodes.ShrinkFunc     // nil: refused
@@ -198,8 +201,17 @@ func CheckProxies(list []string) error {
 // validate checks the required fields and sets defaults for the others.
 func (c *Config) validate() error {
 	for name, missing := range map[string]bool{
-		"State": c.State == nil, "Proposer": c.Proposer == nil, "Library": c.Library == nil, "Blobs": c.Blobs == nil, "Uploads": c.Uploads == nil,
-		"Mesh": c.Mesh == nil, "Registerer": c.Registerer == nil, "Gatherer": c.Gatherer == nil, "Logger": c.Logger == nil, "MeshID": c.MeshID == "", "TokenKeys": c.TokenKeys == nil,
+		"State":      c.State == nil,
+		"Proposer":   c.Proposer == nil,
+		"Library":    c.Library == nil,
+		"Blobs":      c.Blobs == nil,
+		"Uploads":    c.Uploads == nil,
+		"Mesh":       c.Mesh == nil,
+		"Registerer": c.Registerer == nil,
+		"Gatherer":   c.Gatherer == nil,
+		"Logger":     c.Logger == nil,
+		"MeshID":     c.MeshID == "",
+		"TokenKeys":  c.TokenKeys == nil,
 	} {
 		if missing {
 			return fmt.Errorf("httpapi: Config.%s is missing", name)

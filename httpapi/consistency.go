@@ -92,7 +92,8 @@ func (a *API) readIndex(ctx context.Context) error {
 	defer cancel()
 	_, err := a.cfg.Proposer.ReadIndex(ctx)
 	if errors.Is(err, state.ErrNoLeader) {
-		return state.Errorf(state.NoLeader, "a strong read needs a majority of nodes: %v; without ?consistency=strong, this node responds from its local state", err)
+		return state.Errorf(state.NoLeader,
+			"a strong read needs a majority of nodes: %v; without ?consistency=strong, this node responds from its local state", err)
 	}
 	return err
 }

@@ -1,7 +1,6 @@
 package httpapi
 
 import (
-	"context"
 	"slices"
 
 	"malla/cluster/state"
@@ -31,14 +30,28 @@ import (
 // it has its own port and no users.
 func (a *API) groups() (_ []endpoint.Group, err error) {
 	cfg, env := &a.cfg, a.env
-	a.nodes = &nodes.Server{Env: env, Mesh: cfg.Mesh, History: cfg.History, Look: cfg.Look, NewJoinCode: cfg.NewJoinCode, Shrink: cfg.Shrink, Backup: cfg.Backup}
+	a.nodes = &nodes.Server{
+		Env:         env,
+		Mesh:        cfg.Mesh,
+		History:     cfg.History,
+		Look:        cfg.Look,
+		NewJoinCode: cfg.NewJoinCode,
+		Shrink:      cfg.Shrink,
+		Backup:      cfg.Backup,
+	}
 	conversions := &jobs.Server{
-		Env: env, Progress: cfg.Progress, Missing: cfg.Missing, Check: cfg.CheckConversion, Extension: a.extension, Queued: func() { a.metrics.jobs.Inc() }, Ready: func() error { return cfg.Mesh.Ready() },
-		AsPreset: cfg.AsPreset, CheckRule: cfg.CheckRule, PreviewRule: cfg.PreviewRule,
-		Formats: api.Conversions{Formats: cfg.Formats, Purposes: cfg.Purposes, Extensions: cfg.Extensions, Options: cfg.Options},
-		Convert: func(ctx context.Context, m state.Media, ask state.Conversion) (state.Job, uint64, error) {
-			return cfg.Library.Convert(ctx, m, ask)
-		},
+		Env:         env,
+		Progress:    cfg.Progress,
+		Missing:     cfg.Missing,
+		Check:       cfg.CheckConversion,
+		Extension:   a.extension,
+		Queued:      a.metrics.jobs.Inc,
+		Ready:       cfg.Mesh.Ready,
+		AsPreset:    cfg.AsPreset,
+		CheckRule:   cfg.CheckRule,
+		PreviewRule: cfg.PreviewRule,
+		Formats:     api.Conversions{Formats: cfg.Formats, Purposes: cfg.Purposes, Extensions: cfg.Extensions, Options: cfg.Options},
+		Convert:     cfg.Library.Convert,
 	}
 	a.playback = playback.New(playback.Config{
 		Env: env, Items: a.items, OpenBlob: cfg.Blobs.Open, Streams: cfg.Streams, SongAs: cfg.SongAs, StreamStatus: cfg.StreamStatus,
@@ -59,8 +72,8 @@ func (a *API) groups() (_ []endpoint.Group, err error) {
 	})
 	people := &accounts.Server{
 		Env: env, Sessions: a.sessions, Cookies: a.cookies, Browsers: a.browsers, Passwords: a.passwords, SetupToken: cfg.SetupToken,
-		SignedIn:     func() { a.metrics.logins.Inc() },
-		FailedSignIn: func(from string, to state.UserID, what string) { a.notes.FailedSignIn(from, to, what) },
+		SignedIn:     a.metrics.logins.Inc,
+		FailedSignIn: a.notes.FailedSignIn,
 	}
 	shares := &sharing.Server{Env: env, Passwords: a.passwords}
 	homes := &zones.Server{Env: env, Nodes: a.nodes, Items: a.items, TooFew: cfg.TooFew, ZonesWith: cfg.ZonesWith}
@@ -92,10 +105,8 @@ func (a *API) newEnv() endpoint.Env {
 	return endpoint.Env{
 		Version: cfg.Version, MeshID: cfg.MeshID, Now: cfg.Now, Keys: cfg.TokenKeys, Links: a.links, Codecs: cfg.Codecs, Logger: cfg.Logger,
 		Settings: a.settings, Isolated: a.checkIsolation, Offline: cfg.Offline, Sessions: a.sessions,
-		View: func() *state.View { return cfg.State.View() },
-		Propose: func(ctx context.Context, cmd state.Command) (state.Result, error) {
-			return cfg.Proposer.Propose(ctx, cmd)
-		},
+		View:       cfg.State.View,
+		Propose:    cfg.Proposer.Propose,
 		Self:       func() string { return cfg.Mesh.Self().ID },
 		CountLater: func(file state.FillInbox) { a.notes.Brought(file) },
 		EvenTime:   cfg.Timing.UploadStep,

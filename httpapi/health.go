@@ -34,7 +34,15 @@ func (c *call) ready() error {
 
 func (c *call) version() error {
 	mode := c.Settings().Signup
-	return c.SendJSON(api.VersionInfo{Version: c.api.cfg.Version, Node: c.api.cfg.Mesh.Self().Name, Mesh: c.api.cfg.MeshID, SignupOpen: mode == state.SignupOpen || mode == state.SignupApproval, Signup: string(mode), SetupNeed: c.api.setupOpen(c.view), Provider: accounts.ProviderName(c.Settings().Provider)})
+	return c.SendJSON(api.VersionInfo{
+		Version:    c.api.cfg.Version,
+		Node:       c.api.cfg.Mesh.Self().Name,
+		Mesh:       c.api.cfg.MeshID,
+		SignupOpen: mode == state.SignupOpen || mode == state.SignupApproval,
+		Signup:     string(mode),
+		SetupNeed:  c.api.setupOpen(c.view),
+		Provider:   accounts.ProviderName(c.Settings().Provider),
+	})
 }
 
 // scrape serves the Prometheus metrics.

@@ -8,7 +8,16 @@ import (
 
 // servedWhenIsolated is the set of routes that a node serves however long it has been isolated. They describe
 // the node or the program and give access to nothing.
-var servedWhenIsolated = map[string]bool{"/ready": true, "/metrics": true, "/version": true, "/formats": true, "/workers/stats": true, "/workers/history": true, "/sd": true, "/openapi.json": true}
+var servedWhenIsolated = map[string]bool{
+	"/ready":           true,
+	"/metrics":         true,
+	"/version":         true,
+	"/formats":         true,
+	"/workers/stats":   true,
+	"/workers/history": true,
+	"/sd":              true,
+	"/openapi.json":    true,
+}
 
 // isIsolated reports whether this node may have missed commits, such as the end of a session.
 func (a *API) isIsolated() bool { return a.cfg.Apart != nil && a.cfg.Apart() > 0 }
@@ -33,7 +42,9 @@ func (a *API) checkIsolation(view *state.View) error {
 	if most == 0 || apart <= most {
 		return nil
 	}
-	return state.Errorf(state.NoLeader, "this node has been disconnected from the mesh for %s, which is more than the setting cut-off allows, and can no longer check your permissions: use another node, or try again when it reconnects%s", apart.Round(time.Second), offlineHint(view))
+	return state.Errorf(state.NoLeader,
+		"this node has been disconnected from the mesh for %s, which is more than the setting cut-off allows, and can no longer check your permissions: use another node, or try again when it reconnects%s",
+		apart.Round(time.Second), offlineHint(view))
 }
 
 // offlineHint returns a sentence that names the setting offline, if the mesh has it turned off.

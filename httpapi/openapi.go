@@ -20,7 +20,9 @@ import (
 // typeSources holds the files that declare request and response types. The comments on their types and
 // fields become the descriptions in the OpenAPI document.
 //
-//go:embed api/accounts.go api/consistency.go api/findings.go api/findings_text.go api/jobs.go api/library.go api/links.go api/matches.go api/media.go api/mesh.go api/node_pause.go api/problem.go api/settings.go api/sources.go api/waiting.go api/wire.go api/zones.go
+//go:embed api/accounts.go api/consistency.go api/findings.go api/findings_text.go api/jobs.go api/library.go api/links.go
+//go:embed api/matches.go api/media.go api/mesh.go api/node_pause.go api/problem.go api/settings.go api/sources.go api/waiting.go
+//go:embed api/wire.go api/zones.go
 //go:embed api/join_codes.go api/preferences.go api/presets.go api/rules.go api/webhooks.go api/shrink.go api/temp_files.go
 //go:embed sharing/grants.go settings/settings.go uploads/form.go playback/archive.go
 var typeSources embed.FS
@@ -132,4 +134,6 @@ func problemTable() string {
 	return text
 }
 
-var consistencyParam = openapi.Query("consistency", "How up to date the response must be. `stale`: the node's current state, without waiting. `session`: at least as new as the `X-Malla-Index` that you send. `strong`: includes every change that any node has confirmed", []string{string(api.Stale), string(api.Session), string(api.Strong)})
+var consistencyParam = openapi.Query("consistency",
+	"How up to date the response must be. `stale`: the node's current state, without waiting. `session`: at least as new as the `X-Malla-Index` that you send. `strong`: includes every change that any node has confirmed",
+	[]string{string(api.Stale), string(api.Session), string(api.Strong)})

@@ -31,11 +31,12 @@ func (a *API) sharedSchemas() map[string]*openapi.Schema {
 		return s
 	}
 	return map[string]*openapi.Schema{
-		"FormatName":        about("An output format.", openapi.Enum(formats...)),
-		"PurposeName":       about("The name of a preset.", openapi.Enum(purposes...)),
-		"Priority":          about("The priority of a conversion.", openapi.Enum(jobs.Priorities()...)),
-		"Role":              about("The role of an account.", openapi.Enum(state.Member, state.Admin, state.Viewer, state.Child)),
-		"ConversionOptions": about("The options of a conversion. GET /formats has the defaults and limits of each format.", optionsSchema(a.cfg.Options, a.cfg.Formats)),
+		"FormatName":  about("An output format.", openapi.Enum(formats...)),
+		"PurposeName": about("The name of a preset.", openapi.Enum(purposes...)),
+		"Priority":    about("The priority of a conversion.", openapi.Enum(jobs.Priorities()...)),
+		"Role":        about("The role of an account.", openapi.Enum(state.Member, state.Admin, state.Viewer, state.Child)),
+		"ConversionOptions": about("The options of a conversion. GET /formats has the defaults and limits of each format.",
+			optionsSchema(a.cfg.Options, a.cfg.Formats)),
 	}
 }
 
@@ -48,9 +49,11 @@ func fieldSchemas() map[string]*openapi.Schema {
 			all[name] = s
 		}
 	}
-	set(openapi.Ref("FormatName"), "ConvertRequest.OutputFormat", "Job.OutputFormat", "Format.Name", "Purpose.Format", "Output.OutputFormat", "NewPreset.Format")
+	set(openapi.Ref("FormatName"), "ConvertRequest.OutputFormat", "Job.OutputFormat",
+		"Format.Name", "Purpose.Format", "Output.OutputFormat", "NewPreset.Format")
 	set(openapi.Ref("PurposeName"), "ConvertRequest.Purpose", "Purpose.Name")
-	set(openapi.Ref("ConversionOptions"), "ConvertRequest.Options", "Job.Options", "Purpose.Options", "Output.Options", "NewPreset.Options", "Preset.Options", "Rule.Options")
+	set(openapi.Ref("ConversionOptions"), "ConvertRequest.Options", "Job.Options", "Purpose.Options",
+		"Output.Options", "NewPreset.Options", "Preset.Options", "Rule.Options")
 	set(&openapi.Schema{Type: "object", AdditionalProperties: &openapi.Schema{}}, "ConvertRequest.Metadata", "Job.Metadata")
 	set(openapi.Ref("Priority"), "ConvertRequest.Priority", "Job.Priority", "JobChange.Priority")
 	set(openapi.Enum("bitrate", "integer", "number", "choice", "time", "text"), "FormatOption.Type", "OptionText.Type")
@@ -64,7 +67,8 @@ func fieldSchemas() map[string]*openapi.Schema {
 	set(openapi.Enum(state.All), "Me.Whose")
 	set(openapi.Enum(state.AuditActions...), "Deed.Kind")
 	set(openapi.Enum(auth.TokenScopes()...), "ScriptToken.Scopes")
-	set(openapi.Enum(slices.DeleteFunc(auth.TokenScopes(), func(s state.TokenScope) bool { return s == state.TokenApps || s == state.TokenFiles })...), "NewScriptToken.Scopes")
+	set(openapi.Enum(slices.DeleteFunc(auth.TokenScopes(), func(s state.TokenScope) bool { return s == state.TokenApps || s == state.TokenFiles })...),
+		"NewScriptToken.Scopes")
 	set(openapi.Enum(state.SignupOpen, state.SignupApproval, state.SignupInvite, state.SignupClosed), "VersionInfo.Signup")
 
 	set(openapi.Enum("audio", "video"), "Format.Kind", "Purpose.Kind", "Rules.Kind")

@@ -48,7 +48,8 @@ func (c *call) checkRequestLimit() error {
 	if wait <= 0 {
 		return nil
 	}
-	p := problem.Of(state.Errorf(state.Busy, "you have reached your limit of %s requests per minute: wait %s", strconv.FormatInt(most, 10), wait.Round(time.Second)))
+	p := problem.Of(state.Errorf(state.Busy, "you have reached your limit of %s requests per minute: wait %s",
+		strconv.FormatInt(most, 10), wait.Round(time.Second)))
 	p.RetryAfter = wait
 	return p
 }

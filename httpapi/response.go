@@ -103,7 +103,12 @@ func requestID(w http.ResponseWriter) string {
 func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	began := time.Now()
 	r = a.proxies.Visitor(r).With(r)
-	ans := &response{ResponseWriter: w, id: cmp.Or(tracing.HeaderRequestID(r), rand.Text()[:16]), reqBody: transfer.WrapBody(w, r), head: applyMethodOverride(r)}
+	ans := &response{
+		ResponseWriter: w,
+		id:             cmp.Or(tracing.HeaderRequestID(r), rand.Text()[:16]),
+		reqBody:        transfer.WrapBody(w, r),
+		head:           applyMethodOverride(r),
+	}
 	arrive := tracing.StartUntrusted
 	if tracing.Traced(r) && a.mayTrace(r) {
 		arrive = tracing.StartTrusted

@@ -38,7 +38,14 @@ func (a *API) Run(ctx context.Context) error {
 		others.Go(func() { a.ownNotes.Run(ctx) })
 	}
 	others.Go(func() {
-		organizer.New(organizer.Config{State: a.cfg.State, Proposer: a.cfg.Proposer, Blobs: a.cfg.Blobs, Leads: a.isLeader, Now: a.cfg.Now, Logger: a.cfg.Logger}).Run(ctx)
+		organizer.New(organizer.Config{
+			State:    a.cfg.State,
+			Proposer: a.cfg.Proposer,
+			Blobs:    a.cfg.Blobs,
+			Leads:    a.isLeader,
+			Now:      a.cfg.Now,
+			Logger:   a.cfg.Logger,
+		}).Run(ctx)
 	})
 	return a.RunUploads(ctx)
 }

@@ -23,7 +23,9 @@ func (c *call) checkOrigin(path string) error {
 	if origin, err := url.Parse(from); err == nil && (isLocalHost(origin.Hostname()) || c.api.isNode(origin)) {
 		return nil
 	}
-	return state.Errorf(state.Denied, "accounts can only be created on the mesh's own pages, but this page is from %q: open the address of a node. If this is the address of the mesh, ask an administrator to set it as public-url", state.Shorten(from))
+	return state.Errorf(state.Denied,
+		"accounts can only be created on the mesh's own pages, but this page is from %q: open the address of a node. If this is the address of the mesh, ask an administrator to set it as public-url",
+		state.Shorten(from))
 }
 
 func isLocalHost(host string) bool {

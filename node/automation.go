@@ -36,5 +36,11 @@ func (n *Node) previewRule(v *state.View, r state.ConversionRule) api.RulePrevie
 	for _, more := range n.peers.slots() {
 		slots += more
 	}
-	return api.RulePreview{Files: p.Files, OverLimit: p.OverLimit, InputBytes: p.InputBytes, Bytes: p.Expected.Bytes, Seconds: api.Round2(p.Expected.CPU / float64(max(1, slots)))}
+	return api.RulePreview{
+		Files:      p.Files,
+		OverLimit:  p.OverLimit,
+		InputBytes: p.InputBytes,
+		Bytes:      p.Expected.Bytes,
+		Seconds:    api.Round2(p.Expected.CPU / float64(max(1, slots))),
+	}
 }

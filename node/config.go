@@ -132,9 +132,24 @@ type Timing struct {
 // Defaults returns the configuration of a node that is started without any flag.
 func Defaults() Config {
 	return Config{
-		HTTP: ":8000", DLNA: ":8200", JellyfinHTTP: ":8096", Gossip: ":7946", Peer: ":7947", Data: "data",
-		Voters: 5, Copies: 3, Ack: replica.AckMajority, Slots: cgroup.Processors(), Signup: SignupOpen, StreamCache: 10_000_000_000, TrashKeep: 7 * 24 * time.Hour, JobsKeep: state.DefaultJobRetention, MaxDuration: ffmpeg.MaxDuration, ScrubEvery: 30 * 24 * time.Hour, Version: "dev",
-		Timing: Timing{Network: cluster.Auto, DeadGrace: 2 * time.Second, RepairWait: time.Minute, StallAfter: 3 * time.Minute, Sweep: 10 * time.Minute},
+		HTTP:         ":8000",
+		DLNA:         ":8200",
+		JellyfinHTTP: ":8096",
+		Gossip:       ":7946",
+		Peer:         ":7947",
+		Data:         "data",
+		Voters:       5,
+		Copies:       3,
+		Ack:          replica.AckMajority,
+		Slots:        cgroup.Processors(),
+		Signup:       SignupOpen,
+		StreamCache:  10_000_000_000,
+		TrashKeep:    7 * 24 * time.Hour,
+		JobsKeep:     state.DefaultJobRetention,
+		MaxDuration:  ffmpeg.MaxDuration,
+		ScrubEvery:   30 * 24 * time.Hour,
+		Version:      "dev",
+		Timing:       Timing{Network: cluster.Auto, DeadGrace: 2 * time.Second, RepairWait: time.Minute, StallAfter: 3 * time.Minute, Sweep: 10 * time.Minute},
 	}
 }
 

@@ -30,7 +30,14 @@ func Conversions() httpapi.Conversions {
 		if err != nil {
 			continue // cannot happen: only numbers and strings
 		}
-		all.Purposes = append(all.Purposes, httpapi.Purpose{Name: p.Name, Kind: string(p.Kind), Format: p.Format, Options: options, Text: p.Text, Label: p.Label})
+		all.Purposes = append(all.Purposes, httpapi.Purpose{
+			Name:    p.Name,
+			Kind:    string(p.Kind),
+			Format:  p.Format,
+			Options: options,
+			Text:    p.Text,
+			Label:   p.Label,
+		})
 	}
 	return all
 }

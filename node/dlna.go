@@ -26,8 +26,19 @@ const NoTelevisions = "none"
 // openDLNA creates the DLNA server.
 func (n *Node) openDLNA(api *httpapi.API) {
 	n.dlna = dlna.New(dlna.Config{
-		UUID: n.deviceID(), Version: n.cfg.Version, View: n.state.View, Now: n.cluster.Now, Near: isLocalNetwork, Cut: n.isCutOff,
-		Open: n.replica.Open, Song: n.importer.Tagged, Whole: n.streams.SingleFile, Look: api.Look, Text: n.captions, Icon: asset{n.pages(), "/assets/icons/192.png"}, Logger: n.log,
+		UUID:    n.deviceID(),
+		Version: n.cfg.Version,
+		View:    n.state.View,
+		Now:     n.cluster.Now,
+		Near:    isLocalNetwork,
+		Cut:     n.isCutOff,
+		Open:    n.replica.Open,
+		Song:    n.importer.Tagged,
+		Whole:   n.streams.SingleFile,
+		Look:    api.Look,
+		Text:    n.captions,
+		Icon:    asset{n.pages(), "/assets/icons/192.png"},
+		Logger:  n.log,
 	})
 }
 

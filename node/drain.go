@@ -32,14 +32,19 @@ func canDrain(nodes []httpapi.NodeStatus, id string, copies int, reserve uint64)
 	case !isAlive(target):
 		return state.Errorf(state.Conflict, "%s does not answer: the other nodes already rebuild its copies automatically", target.Name)
 	case target.Disk == diskBroken:
-		return state.Errorf(state.Conflict, "the disk of %s is failing or read-only, so nothing can be moved off it: repair it first, or stop the node once the other nodes have rebuilt its copies, which they do automatically", target.Name)
+		return state.Errorf(state.Conflict,
+			"the disk of %s is failing or read-only, so nothing can be moved off it: repair it first, or stop the node once the other nodes have rebuilt its copies, which they do automatically",
+			target.Name)
 	case takers < want && len(nodes) == 2 && !nodes[0].ConvertOnly && !nodes[1].ConvertOnly:
 		return state.Errorf(state.Conflict, "only %d of the other nodes can store files, too few for %d copies of each: add a node first, or, "+
 			"to continue with one node, stop %s and run malla nodes shrink", takers, want, target.Name)
 	case takers < want:
-		return state.Errorf(state.Conflict, "only %d of the other nodes can store files, too few for %d copies of each: add a node first, or keep fewer copies (malla settings copies=N)", takers, want)
+		return state.Errorf(state.Conflict,
+			"only %d of the other nodes can store files, too few for %d copies of each: add a node first, or keep fewer copies (malla settings copies=N)",
+			takers, want)
 	case room < target.Stored:
-		return state.Errorf(state.Full, "the other nodes have %s of free space, but %s stores %s: add a node or free up space first", humanize.Bytes(room), target.Name, humanize.Bytes(target.Stored))
+		return state.Errorf(state.Full, "the other nodes have %s of free space, but %s stores %s: add a node or free up space first",
+			humanize.Bytes(room), target.Name, humanize.Bytes(target.Stored))
 	}
 	return checkWaiting(target)
 }

@@ -74,8 +74,10 @@ func checkFormat(data string, known int) error {
 	if err != nil || number <= known {
 		return err
 	}
-	return fmt.Errorf("a newer version of malla, %s, wrote the data in %s, and this version cannot read it; nothing is damaged: start that version or a later one. "+
-		"To downgrade, restore a backup from before the upgrade (malla restore --help) or, if the other nodes run this version, start with an empty data directory", version, data)
+	return fmt.Errorf(
+		"a newer version of malla, %s, wrote the data in %s, and this version cannot read it; nothing is damaged: start that version or a later one. "+
+			"To downgrade, restore a backup from before the upgrade (malla restore --help) or, if the other nodes run this version, start with an empty data directory",
+		version, data)
 }
 
 // claimFormat checks the format and records that version writes the format mine from here on. It

@@ -66,7 +66,8 @@ func (n *Node) redeem(code joincode.Code, given transport.Secret) (transport.Sec
 		return none, err
 	}
 	if given != none && !code.IsFor(given.MeshID()) {
-		return none, InvalidSetting(errors.New("--join: the join code is for another mesh than the secret in MALLA_SECRET or --secret-file: remove that setting, since a code needs no secret"))
+		return none, InvalidSetting(errors.New(
+			"--join: the join code is for another mesh than the secret in MALLA_SECRET or --secret-file: remove that setting, since a code needs no secret"))
 	}
 	n.cfg.Join = n.identity.Seeds
 	own, stored := none, none
@@ -82,7 +83,10 @@ func (n *Node) redeem(code joincode.Code, given transport.Secret) (transport.Sec
 	case own == none:
 		n.cfg.Logger.Info("joining a mesh with a code", "through", code.Addresses)
 	case !code.IsFor(own.MeshID()):
-		return none, InvalidSetting(fmt.Errorf("--join: the join code is for another mesh than the data in %s: join with an empty directory (--data), or start without --join to use this data", n.cfg.Data))
+		return none,
+			InvalidSetting(fmt.Errorf(
+				"--join: the join code is for another mesh than the data in %s: join with an empty directory (--data), or start without --join to use this data",
+				n.cfg.Data))
 	case n.identity.Code == code.Token.ID():
 		return own, nil
 	default:
@@ -98,7 +102,8 @@ func (n *Node) redeem(code joincode.Code, given transport.Secret) (transport.Sec
 	case err != nil:
 		return none, fmt.Errorf("--join: %w", err)
 	case given != none && given != welcome.Secret && stored != welcome.Secret: // it would win at the next start
-		return none, InvalidSetting(errors.New("the secret in MALLA_SECRET or --secret-file is out of date: remove that setting, since a join code needs no secret"))
+		return none,
+			InvalidSetting(errors.New("the secret in MALLA_SECRET or --secret-file is out of date: remove that setting, since a join code needs no secret"))
 	}
 	n.cfg.Join, n.identity.Code = welcome.Seeds(), code.Token.ID()
 	if n.past.Member {

@@ -29,7 +29,8 @@ func (n *Node) work() cluster.Work {
 	}
 	waiting := n.api.Backlog().Totals("")
 	w.WaitingUploads, w.RefusedUploads, w.WaitingChanges = uint64(waiting.Uploads), uint64(waiting.Refused), uint64(n.queue.Len())
-	w.Emptied = s.Emptied && n.foldersHaveCopies.Load() && w.Tasks == 0 && w.WaitingUploads+w.WaitingChanges == 0 && !w.Broken // chunks missing from a broken disk may reappear when it recovers
+	// Chunks missing from a broken disk may reappear when it recovers.
+	w.Emptied = s.Emptied && n.foldersHaveCopies.Load() && w.Tasks == 0 && w.WaitingUploads+w.WaitingChanges == 0 && !w.Broken
 	return w
 }
 

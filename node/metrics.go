@@ -144,67 +144,96 @@ func counter(name, help string, value func(r metricValues) float64) metric {
 
 var allMetrics = []metric{
 	gauge("worker_cpu_load", "CPU usage of this node, from 0 to 1.", func(r metricValues) float64 { return r.load.CPU }),
-	gauge("worker_memory_usage_mb", "Memory in use on this node's machine, in megabytes.", func(r metricValues) float64 { return float64(r.load.MemoryUsed) / 1e6 }),
+	gauge("worker_memory_usage_mb", "Memory in use on this node's machine, in megabytes.",
+		func(r metricValues) float64 { return float64(r.load.MemoryUsed) / 1e6 }),
 	gauge("worker_jobs_in_progress", "Tasks in progress on this node.", func(r metricValues) float64 { return float64(r.work.Tasks) }),
 	gauge("malla_slots", "Maximum number of tasks that this node runs at once.", func(r metricValues) float64 { return float64(r.work.Slots) }),
 
 	gauge("malla_ready", "1 if this node is part of a mesh that can accept changes, otherwise 0.", func(r metricValues) float64 { return flag(r.ready) }),
 	gauge("malla_leader", "1 if this node is the leader of the mesh, otherwise 0.", func(r metricValues) float64 { return flag(r.leads) }),
-	gauge("malla_clock_off", "1 if this node's clock differs too much from the leader's, otherwise 0.", func(r metricValues) float64 { return flag(r.load.ClockOff) }),
+	gauge("malla_clock_off", "1 if this node's clock differs too much from the leader's, otherwise 0.",
+		func(r metricValues) float64 { return flag(r.load.ClockOff) }),
 
-	gauge("malla_nodes_alive", "Nodes of the mesh that are up, as this node sees them.", func(r metricValues) float64 { return float64(r.nodes[cluster.Alive] + r.nodes[cluster.Suspect]) }),
-	gauge("malla_nodes_dead", "Nodes of the mesh that crashed or are unreachable, as this node sees them.", func(r metricValues) float64 { return float64(r.nodes[cluster.Dead]) }),
-	gauge("malla_nodes_stopped", "Nodes of the mesh that were stopped and are still members, as this node sees them.", func(r metricValues) float64 { return float64(r.nodes[cluster.Left]) }),
+	gauge("malla_nodes_alive", "Nodes of the mesh that are up, as this node sees them.", func(r metricValues) float64 {
+		return float64(r.nodes[cluster.Alive] + r.nodes[cluster.Suspect])
+	}),
+	gauge("malla_nodes_dead", "Nodes of the mesh that crashed or are unreachable, as this node sees them.",
+		func(r metricValues) float64 { return float64(r.nodes[cluster.Dead]) }),
+	gauge("malla_nodes_stopped", "Nodes of the mesh that were stopped and are still members, as this node sees them.",
+		func(r metricValues) float64 { return float64(r.nodes[cluster.Left]) }),
 
 	gauge("malla_queue_jobs", "Conversions waiting for a node. The same on every node.", func(r metricValues) float64 { return float64(r.queue.waiting) }),
-	gauge("malla_queue_running_jobs", "Conversions in progress in the whole mesh. The same on every node.", func(r metricValues) float64 { return float64(r.queue.running) }),
-	gauge("malla_queue_age_seconds", "How long the oldest queued conversion has been waiting; 0 if the queue is empty. The same on every node.", func(r metricValues) float64 { return r.queue.age.Seconds() }),
+	gauge("malla_queue_running_jobs", "Conversions in progress in the whole mesh. The same on every node.",
+		func(r metricValues) float64 { return float64(r.queue.running) }),
+	gauge("malla_queue_age_seconds", "How long the oldest queued conversion has been waiting; 0 if the queue is empty. The same on every node.",
+		func(r metricValues) float64 { return r.queue.age.Seconds() }),
 
-	gauge("malla_waiting_uploads", "Uploads that this node accepted offline, and of which it has the only copy.", func(r metricValues) float64 { return float64(r.work.WaitingUploads) }),
+	gauge("malla_waiting_uploads", "Uploads that this node accepted offline, and of which it has the only copy.",
+		func(r metricValues) float64 { return float64(r.work.WaitingUploads) }),
 	gauge("malla_waiting_upload_bytes", "Total size of the uploads that wait on this node.", func(r metricValues) float64 { return float64(r.waitingBytes) }),
-	gauge("malla_refused_uploads", "Waiting uploads on this node that the mesh refused; somebody has to retry or discard them.", func(r metricValues) float64 { return float64(r.work.RefusedUploads) }),
-	gauge("malla_waiting_changes", "Favourites, ratings, plays, positions and playlist edits that wait on this node.", func(r metricValues) float64 { return float64(r.work.WaitingChanges) }),
+	gauge("malla_refused_uploads", "Waiting uploads on this node that the mesh refused; somebody has to retry or discard them.",
+		func(r metricValues) float64 { return float64(r.work.RefusedUploads) }),
+	gauge("malla_waiting_changes", "Favourites, ratings, plays, positions and playlist edits that wait on this node.",
+		func(r metricValues) float64 { return float64(r.work.WaitingChanges) }),
 
 	gauge("malla_disk_room_bytes", "Free space on this node's disk, minus the reserve.", func(r metricValues) float64 { return float64(r.free) }),
 	gauge("malla_disk_size_bytes", "Size of the disk with this node's data.", func(r metricValues) float64 { return float64(r.size) }),
 	gauge("malla_disk_full", "1 if this node's disk is too full for new chunks, otherwise 0.", func(r metricValues) float64 { return flag(r.work.Full) }),
 	gauge("malla_disk_broken", "1 if this node's disk is failing or read-only, otherwise 0.", func(r metricValues) float64 { return flag(r.work.Broken) }),
-	gauge("malla_log_low", "1 if there is little free space for the Raft log and this node should not vote, otherwise 0.", func(r metricValues) float64 { return flag(r.load.LogLow) }),
-	gauge("malla_log_halted", "1 if the Raft log could not be written and this node has stopped taking part in Raft, otherwise 0.", func(r metricValues) float64 { return flag(r.load.LogHalted) }),
+	gauge("malla_log_low", "1 if there is little free space for the Raft log and this node should not vote, otherwise 0.",
+		func(r metricValues) float64 { return flag(r.load.LogLow) }),
+	gauge("malla_log_halted", "1 if the Raft log could not be written and this node has stopped taking part in Raft, otherwise 0.",
+		func(r metricValues) float64 { return flag(r.load.LogHalted) }),
 
-	gauge("malla_recovery_kept_until_timestamp_seconds", "Time until which unused data is kept after a recovery or restore, because other nodes may have newer records that refer to it; 0 if deletion is not paused.", func(r metricValues) float64 { return unixSeconds(r.gcPausedUntil) }),
-	gauge("malla_certificate_expires_timestamp_seconds", "Expiry time of this node's HTTPS certificate; 0 if there is none.", func(r metricValues) float64 { return unixSeconds(r.expires) }),
+	gauge("malla_recovery_kept_until_timestamp_seconds",
+		"Time until which unused data is kept after a recovery or restore, because other nodes may have newer records that refer to it; 0 if deletion is not paused.",
+		func(r metricValues) float64 { return unixSeconds(r.gcPausedUntil) }),
+	gauge("malla_certificate_expires_timestamp_seconds", "Expiry time of this node's HTTPS certificate; 0 if there is none.",
+		func(r metricValues) float64 { return unixSeconds(r.expires) }),
 
 	gauge("malla_chunks", "Chunks on this disk.", func(r metricValues) float64 { return float64(r.Chunks) }),
 	gauge("malla_chunks_bytes", "Total size of the chunks on this disk.", func(r metricValues) float64 { return float64(r.Bytes) }),
 	counter("malla_chunks_damaged_total", "Chunks on this disk that were found damaged.", func(r metricValues) float64 { return float64(r.Damaged) }),
-	counter("malla_chunks_healed_total", "Damaged chunks that were repaired with a copy from another node.", func(r metricValues) float64 { return float64(r.Healed) }),
+	counter("malla_chunks_healed_total", "Damaged chunks that were repaired with a copy from another node.",
+		func(r metricValues) float64 { return float64(r.Healed) }),
 	gauge("malla_chunks_unnamed", "Unused chunks on this disk that may soon be deleted.", func(r metricValues) float64 { return float64(r.Unnamed) }),
 	counter("malla_collected_chunks_total", "Unused chunks that were deleted.", func(r metricValues) float64 { return float64(r.Collected) }),
-	counter("malla_collected_bytes_total", "Total size of the unused chunks that were deleted.", func(r metricValues) float64 { return float64(r.CollectedBytes) }),
+	counter("malla_collected_bytes_total", "Total size of the unused chunks that were deleted.",
+		func(r metricValues) float64 { return float64(r.CollectedBytes) }),
 
 	counter("malla_scrub_chunks_total", "Chunks that scrubbing has read and verified.", func(r metricValues) float64 { return float64(r.Scrub.Chunks) }),
-	counter("malla_scrub_bytes_total", "Total size of the chunks that scrubbing has read and verified.", func(r metricValues) float64 { return float64(r.Scrub.Bytes) }),
+	counter("malla_scrub_bytes_total", "Total size of the chunks that scrubbing has read and verified.",
+		func(r metricValues) float64 { return float64(r.Scrub.Bytes) }),
 	gauge("malla_scrub_pass_ratio", "Progress of the current scrubbing pass, from 0 to 1.", func(r metricValues) float64 { return r.Scrub.Done }),
-	gauge("malla_scrub_finished_timestamp_seconds", "Time when the last scrubbing pass finished; 0 if none has finished yet.", func(r metricValues) float64 { return unixSeconds(r.Scrub.Finished) }),
-	gauge("malla_scrub_late", "1 if scrubbing cannot finish on schedule within its rate limit, otherwise 0.", func(r metricValues) float64 { return flag(r.Scrub.Late) }),
+	gauge("malla_scrub_finished_timestamp_seconds", "Time when the last scrubbing pass finished; 0 if none has finished yet.",
+		func(r metricValues) float64 { return unixSeconds(r.Scrub.Finished) }),
+	gauge("malla_scrub_late", "1 if scrubbing cannot finish on schedule within its rate limit, otherwise 0.",
+		func(r metricValues) float64 { return flag(r.Scrub.Late) }),
 
 	gauge("malla_stream_kept_bytes", "Size of the streaming cache on this disk.", func(r metricValues) float64 { return float64(r.streamCacheBytes) }),
-	gauge("malla_stream_making", "Streaming tasks on this node that are in progress or waiting for a CPU.", func(r metricValues) float64 { return float64(r.streamRuns) }),
+	gauge("malla_stream_making", "Streaming tasks on this node that are in progress or waiting for a CPU.",
+		func(r metricValues) float64 { return float64(r.streamRuns) }),
 
-	gauge("malla_copies_lacked", "Copies of each file that cannot be stored because nodes are offline, full or failing. The same on every node.", func(r metricValues) float64 { return float64(r.missingCopies) }),
+	gauge("malla_copies_lacked", "Copies of each file that cannot be stored because nodes are offline, full or failing. The same on every node.",
+		func(r metricValues) float64 { return float64(r.missingCopies) }),
 
-	gauge("malla_files_lost", "Damaged files: some of their data is missing on every node. The same on every node.", func(r metricValues) float64 { return float64(r.lost) }),
+	gauge("malla_files_lost", "Damaged files: some of their data is missing on every node. The same on every node.",
+		func(r metricValues) float64 { return float64(r.lost) }),
 
-	gauge("malla_repair_left_chunks", "Chunks that still have to be copied to this disk, or off it if it is being emptied.", func(r metricValues) float64 { return float64(r.Left) }),
+	gauge("malla_repair_left_chunks", "Chunks that still have to be copied to this disk, or off it if it is being emptied.",
+		func(r metricValues) float64 { return float64(r.Left) }),
 	gauge("malla_repair_left_bytes", "Total size of the chunks that still have to be copied.", func(r metricValues) float64 { return float64(r.LeftBytes) }),
-	gauge("malla_repair_estimate_seconds", "Estimated time until repair finishes at the current rate; 0 if unknown.", func(r metricValues) float64 { return r.Estimate.Seconds() }),
+	gauge("malla_repair_estimate_seconds", "Estimated time until repair finishes at the current rate; 0 if unknown.",
+		func(r metricValues) float64 { return r.Estimate.Seconds() }),
 	gauge("malla_repair_surplus_chunks", "Chunks on this disk that belong on other nodes.", func(r metricValues) float64 { return float64(r.Surplus) }),
-	gauge("malla_repair_unread_manifests", "Manifests that no node could send in the last repair round; chunks that may belong to their files are not deleted.", func(r metricValues) float64 { return float64(r.Unread) }),
-	gauge("malla_repair_round_timestamp_seconds", "Start time of the last repair round; 0 if there was none yet.", func(r metricValues) float64 { return unixSeconds(r.LastRound) }),
+	gauge("malla_repair_unread_manifests", "Manifests that no node could send in the last repair round; chunks that may belong to their files are not deleted.",
+		func(r metricValues) float64 { return float64(r.Unread) }),
+	gauge("malla_repair_round_timestamp_seconds", "Start time of the last repair round; 0 if there was none yet.",
+		func(r metricValues) float64 { return unixSeconds(r.LastRound) }),
 	gauge("malla_repair_round_seconds", "Duration of the last repair round.", func(r metricValues) float64 { return r.Took.Seconds() }),
 	counter("malla_repair_copied_chunks_total", "Missing chunks that repair copied to this disk.", func(r metricValues) float64 { return float64(r.Repaired) }),
-	counter("malla_repair_copied_bytes_total", "Total size of the chunks that repair copied to this disk.", func(r metricValues) float64 { return float64(r.RepairedBytes) }),
+	counter("malla_repair_copied_bytes_total", "Total size of the chunks that repair copied to this disk.",
+		func(r metricValues) float64 { return float64(r.RepairedBytes) }),
 	counter("malla_repair_dropped_chunks_total", "Surplus copies deleted.", func(r metricValues) float64 { return float64(r.Dropped) }),
 }
 
@@ -254,7 +283,8 @@ var _ worker.Metrics = (*conversionMetrics)(nil)
 func newConversionMetrics(reg prometheus.Registerer) *conversionMetrics {
 	c := &conversionMetrics{
 		done: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "worker_conversions_done_total", Help: "Attempts at tasks that ended on this node, by status (success or failed). Each segment of a film is a task."}, []string{"status"}),
+			Name: "worker_conversions_done_total",
+			Help: "Attempts at tasks that ended on this node, by status (success or failed). Each segment of a film is a task."}, []string{"status"}),
 		redone: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "malla_jobs_redone_total", Help: "Jobs that were retried without segments because their segments did not produce a valid result."}),
 		duration: prometheus.NewHistogram(prometheus.HistogramOpts{
@@ -289,7 +319,9 @@ func (c *conversionMetrics) Redone() { c.redone.Inc() }
 // newLostAttempts returns a function that counts an attempt that this node gave up as the leader.
 func newLostAttempts(reg prometheus.Registerer) func(state.Cause) {
 	lost := prometheus.NewCounterVec(prometheus.CounterOpts{
-		Name: "malla_attempts_lost_total", Help: "Attempts at tasks that this node took from their nodes while it was the leader, by cause: lost (the node died), stalled (no progress) or moved (the node was stopped, slow or low on memory). Sum over all nodes."}, []string{"cause"})
+		Name: "malla_attempts_lost_total",
+		Help: "Attempts at tasks that this node took from their nodes while it was the leader, by cause: lost (the node died), stalled (no progress) or moved (the node was stopped, slow or low on memory). Sum over all nodes."},
+		[]string{"cause"})
 	for _, cause := range []state.Cause{state.Lost, state.Stalled, state.Moved} {
 		lost.WithLabelValues(string(cause)) // increase() misses the first step of a series that does not start at 0
 	}
@@ -304,7 +336,8 @@ var _ previews.Metrics = previewMetrics{}
 
 func newPreviewMetrics(reg prometheus.Registerer) previewMetrics {
 	l := previewMetrics{prometheus.NewCounterVec(prometheus.CounterOpts{
-		Name: "malla_looks_made_total", Help: "Items for which this node created previews (posters, thumbnails and waveforms), by status (success or failed)."}, []string{"status"})}
+		Name: "malla_looks_made_total",
+		Help: "Items for which this node created previews (posters, thumbnails and waveforms), by status (success or failed)."}, []string{"status"})}
 	l.WithLabelValues("success")
 	l.WithLabelValues("failed")
 	reg.MustRegister(l)
@@ -332,7 +365,9 @@ var _ stream.Metrics = streamMetrics{}
 func newStreamMetrics(reg prometheus.Registerer) streamMetrics {
 	s := streamMetrics{
 		served: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "malla_stream_parts_total", Help: "Stream parts that this node sent to players, by source: shelf (from the cache), made (created here on demand) or peer (from another node)."}, []string{"from"}),
+			Name: "malla_stream_parts_total",
+			Help: "Stream parts that this node sent to players, by source: shelf (from the cache), made (created here on demand) or peer (from another node)."},
+			[]string{"from"}),
 		failed: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "malla_stream_failures_total", Help: "Stream parts that this node failed to create."}),
 		took: prometheus.NewHistogram(prometheus.HistogramOpts{

@@ -228,10 +228,34 @@ func (n *Node) openLink(addr string) (bound string, err error) {
 // openCluster opens the cluster with gossip at addr, and returns the bound address.
 func (n *Node) openCluster(addr string) (bound string, err error) {
 	n.cluster, err = cluster.New(cluster.Config{
-		ID: n.id, Name: n.name, HostName: !n.identity.Named, Rename: n.rename, Zone: n.cfg.Zone, Capacity: n.capacity(), Version: n.cfg.Version, Dir: clusterDir(n.cfg.Data), Reserve: n.reserve,
-		Secrets: n.secrets, SecretProven: n.storeSecret, Gossip: addr, Advertise: n.cfg.Advertise, HTTP: n.public.Addr().String(), HTTPS: n.cfg.https(),
-		Join: n.cfg.Join, BootstrapExpect: n.cfg.BootstrapExpect, Voters: n.cfg.Voters, Hold: n.cfg.HoldUpgrade, Rejoin: n.cfg.Rejoin, CheckLog: n.cfg.CheckLog,
-		Link: n.link, Sockets: n.cfg.Sockets, FixedLoad: n.cfg.FixedLoad, State: n.state, Work: n.work, ConvertOnly: n.cfg.ConvertOnly, Logger: n.log,
+		ID:              n.id,
+		Name:            n.name,
+		HostName:        !n.identity.Named,
+		Rename:          n.rename,
+		Zone:            n.cfg.Zone,
+		Capacity:        n.capacity(),
+		Version:         n.cfg.Version,
+		Dir:             clusterDir(n.cfg.Data),
+		Reserve:         n.reserve,
+		Secrets:         n.secrets,
+		SecretProven:    n.storeSecret,
+		Gossip:          addr,
+		Advertise:       n.cfg.Advertise,
+		HTTP:            n.public.Addr().String(),
+		HTTPS:           n.cfg.https(),
+		Join:            n.cfg.Join,
+		BootstrapExpect: n.cfg.BootstrapExpect,
+		Voters:          n.cfg.Voters,
+		Hold:            n.cfg.HoldUpgrade,
+		Rejoin:          n.cfg.Rejoin,
+		CheckLog:        n.cfg.CheckLog,
+		Link:            n.link,
+		Sockets:         n.cfg.Sockets,
+		FixedLoad:       n.cfg.FixedLoad,
+		State:           n.state,
+		Work:            n.work,
+		ConvertOnly:     n.cfg.ConvertOnly,
+		Logger:          n.log,
 		Timing: cluster.Timing{
 			Raft: n.cfg.Timing.Raft, Network: n.cfg.Timing.Network, Probe: n.cfg.Timing.Probe, Overlap: n.cfg.Timing.Overlap,
 			Vote: n.cfg.Timing.Vote, Stable: n.cfg.Timing.VoteStable, Lost: n.cfg.Timing.VoteLost,
@@ -308,7 +332,18 @@ func (n *Node) uploadChunks(yield func(blobs.Ref) bool) {
 // serves files, and leaves the rest to other nodes.
 func (n *Node) openWork() error {
 	scratch := filepath.Join(n.cfg.Data, "scratch")
-	lib := ingest.Config{State: n.state, Proposer: n.queue, Blobs: n.replica, Intake: n.uploads, Encoders: n.peers.encoders, Absent: n.peers.absentEncoders, Slots: n.peers.slots, Scratch: filepath.Join(scratch, "probes"), Now: n.cluster.Now, Logger: n.log}
+	lib := ingest.Config{
+		State:    n.state,
+		Proposer: n.queue,
+		Blobs:    n.replica,
+		Intake:   n.uploads,
+		Encoders: n.peers.encoders,
+		Absent:   n.peers.absentEncoders,
+		Slots:    n.peers.slots,
+		Scratch:  filepath.Join(scratch, "probes"),
+		Now:      n.cluster.Now,
+		Logger:   n.log,
+	}
 	lib.Arrivals, lib.Alive = &n.arrivals, n.peers.alive
 	runner, err := ffmpeg.New(n.life.ctx, ffmpeg.Config{
 		Tools: n.cfg.FFmpeg, LowPriority: n.cfg.ConvertOnly, Logger: n.log, Reserve: n.replica.Reserve, Policy: ffmpeg.Policy{MaxDuration: n.cfg.MaxDuration},
@@ -324,7 +359,8 @@ func (n *Node) openWork() error {
 		n.ffmpeg = runner
 		n.encoders.Store(ffmpeg.EncoderBits(runner.Encoders()))
 		if !slices.Contains(runner.Encoders(), "libx264") {
-			n.log.Warn("FFmpeg is incomplete: it has no libx264, and may not decode all films", "cure", "install a complete FFmpeg (on Fedora, from RPM Fusion) and restart malla")
+			n.log.Warn("FFmpeg is incomplete: it has no libx264, and may not decode all films",
+				"cure", "install a complete FFmpeg (on Fedora, from RPM Fusion) and restart malla")
 		}
 		if why := runner.SandboxError(); why != nil {
 			n.log.Warn("FFmpeg runs without a sandbox: a vulnerability in it could expose every file that this node can read", "why", why,
@@ -342,8 +378,20 @@ func (n *Node) openWork() error {
 	if runner != nil {
 		work.FFmpeg = runner
 		n.previews = previews.New(previews.Config{
-			Node: n.id, State: n.state, Proposer: n.cluster, Blobs: n.replica, Intake: n.uploads, FFmpeg: runner, Makers: n.peers.previewMakers,
-			Recall: ingest.InfoOf, Index: n.importer.Index, Rest: n.cfg.Timing.LooksRest, Used: func() time.Time { return n.api.LastUsed() }, Scratch: filepath.Join(scratch, "looks"), Metrics: newPreviewMetrics(n.metrics), Logger: n.log,
+			Node:     n.id,
+			State:    n.state,
+			Proposer: n.cluster,
+			Blobs:    n.replica,
+			Intake:   n.uploads,
+			FFmpeg:   runner,
+			Makers:   n.peers.previewMakers,
+			Recall:   ingest.InfoOf,
+			Index:    n.importer.Index,
+			Rest:     n.cfg.Timing.LooksRest,
+			Used:     func() time.Time { return n.api.LastUsed() },
+			Scratch:  filepath.Join(scratch, "looks"),
+			Metrics:  newPreviewMetrics(n.metrics),
+			Logger:   n.log,
 		})
 	}
 	if err := n.openStreams(runner, filepath.Join(scratch, "streams")); err != nil {
@@ -377,19 +425,81 @@ func (n *Node) openAPI() error {
 	n.writeback = writeback.New(writeback.Config{State: n.queue, Proposer: n.queue, Now: n.cluster.Now, Logger: n.log})
 	counted := lockout.New(lockout.Config{Self: string(n.id), Nodes: n.peers.lockoutNodes, Peers: n.peers, Now: n.cluster.Now, Logger: n.log})
 	n.metadata = metadata.New(metadata.Config{
-		Services: n.cfg.Metadata, State: n.state, Proposer: n.cluster, Intake: n.uploads, Used: func() time.Time { return n.api.LastUsed() }, Now: n.cluster.Now, Version: n.cfg.Version, Logger: n.log,
+		Services: n.cfg.Metadata,
+		State:    n.state,
+		Proposer: n.cluster,
+		Intake:   n.uploads,
+		Used:     func() time.Time { return n.api.LastUsed() },
+		Now:      n.cluster.Now,
+		Version:  n.cfg.Version,
+		Logger:   n.log,
 	})
 	api, err := httpapi.New(httpapi.Config{
-		CheckConversion: ingest.CheckConversion, AsPreset: ingest.AsPreset, CheckRule: ingest.CheckRule, PreviewRule: n.previewRule,
+		CheckConversion: ingest.CheckConversion,
+		AsPreset:        ingest.AsPreset,
+		CheckRule:       ingest.CheckRule,
+		PreviewRule:     n.previewRule,
 
-		State: n.queue, Proposer: n.queue, Offline: n.cluster.Offline, MayWait: n.mayWait, Examine: n.importer.Examine, Excluded: n.cluster.Excluded, Waiting: n.queue.Waiting, Nearby: n.isNearby, ZonesWith: n.replica.ZonesWith, Now: n.cluster.Now, Library: n.importer, Blobs: n.replica, Uploads: n.uploads, Mesh: n, Peers: n.peers, Progress: n.peers, Missing: n.peers.waitingReason,
-		Formats: known.Formats, Purposes: known.Purposes, Extensions: known.Extensions, Options: known.Options,
-		Health: n.health, Seated: n.cluster.VoterReady, Backup: n.backup, Imports: n.importer.CanImport, Room: n.freeSpace, Uncopied: n.Uncopied,
-		Browse: n.browse, TooFew: n.replica.Uncopied, Wanted: n.requestPreviews, Streams: n.streams, SongAs: n.streams.SongAs, StreamStatus: n.streams.Status, Codecs: codecs,
-		Tagged: n.importer.Tagged, TaggedBefore: n.importer.TaggedIfCached, TokenKeys: n.secrets.TokenKeys, MeshID: n.secrets.MeshID(), SetupToken: n.setupToken,
-		Settings: n.cfg.settings(), Apart: n.disconnectedFor, Arrive: n.importer.ImportUpload, Notes: n.writeback, Guesses: counted, Overruled: n.allOverruled, History: &n.history, Look: n.cluster.PingPeers, TrustedProxies: n.cfg.TrustedProxies, MetricsToken: n.cfg.MetricsToken, Version: n.cfg.Version,
-		NewJoinCode: n.openHost().NewCode, Shrink: n.shrink, JellyfinDir: filepath.Join(n.cfg.Data, "jellyfin"),
-		HTTPS: n.secureHost(), SearchTMDBPage: n.metadata.Search, Pages: n.pages(), PagesCSP: n.pagesCSP, Registerer: n.metrics, Gatherer: n.metrics, Logger: n.log,
+		State:          n.queue,
+		Proposer:       n.queue,
+		Offline:        n.cluster.Offline,
+		MayWait:        n.mayWait,
+		Examine:        n.importer.Examine,
+		Excluded:       n.cluster.Excluded,
+		Waiting:        n.queue.Waiting,
+		Nearby:         n.isNearby,
+		ZonesWith:      n.replica.ZonesWith,
+		Now:            n.cluster.Now,
+		Library:        n.importer,
+		Blobs:          n.replica,
+		Uploads:        n.uploads,
+		Mesh:           n,
+		Peers:          n.peers,
+		Progress:       n.peers,
+		Missing:        n.peers.waitingReason,
+		Formats:        known.Formats,
+		Purposes:       known.Purposes,
+		Extensions:     known.Extensions,
+		Options:        known.Options,
+		Health:         n.health,
+		Seated:         n.cluster.VoterReady,
+		Backup:         n.backup,
+		Imports:        n.importer.CanImport,
+		Room:           n.freeSpace,
+		Uncopied:       n.Uncopied,
+		Browse:         n.browse,
+		TooFew:         n.replica.Uncopied,
+		Wanted:         n.requestPreviews,
+		Streams:        n.streams,
+		SongAs:         n.streams.SongAs,
+		StreamStatus:   n.streams.Status,
+		Codecs:         codecs,
+		Tagged:         n.importer.Tagged,
+		TaggedBefore:   n.importer.TaggedIfCached,
+		TokenKeys:      n.secrets.TokenKeys,
+		MeshID:         n.secrets.MeshID(),
+		SetupToken:     n.setupToken,
+		Settings:       n.cfg.settings(),
+		Apart:          n.disconnectedFor,
+		Arrive:         n.importer.ImportUpload,
+		Notes:          n.writeback,
+		Guesses:        counted,
+		Overruled:      n.allOverruled,
+		History:        &n.history,
+		Look:           n.cluster.PingPeers,
+		TrustedProxies: n.cfg.TrustedProxies,
+		MetricsToken:   n.cfg.MetricsToken,
+		Version:        n.cfg.Version,
+		NewJoinCode:    n.openHost().NewCode,
+		Shrink:         n.shrink,
+		JellyfinDir:    filepath.Join(n.cfg.Data, "jellyfin"),
+		HTTPS:          n.secureHost(),
+		SearchTMDBPage: n.metadata.Search,
+		Pages:          n.pages(),
+		PagesCSP:       n.pagesCSP,
+		Registerer:     n.metrics,
+		Gatherer:       n.metrics,
+		Logger:         n.log,
 	})
 	if err != nil {
 		return err
@@ -407,10 +517,24 @@ func (n *Node) openAPI() error {
 	n.organizer = organizer.New(organizer.Config{State: n.state, Proposer: n.cluster, Blobs: n.replica, Leads: n.Leads, Now: n.cluster.Now, Logger: n.log})
 	n.cueSheets = cuesheet.New(cuesheet.Config{State: n.state, Proposer: n.cluster, Blobs: n.replica, Song: ingest.CueTrackContent, Logger: n.log})
 	n.folders = folders.New(folders.Config{
-		Node: n.id, State: n.state, Proposer: n.cluster, Arrive: n.importer.ImportUpload, Store: n.files, Uploads: n.uploads, Stored: n.replica.Stored, Nowhere: n.replica.Nowhere, Dir: filepath.Join(n.cfg.Data, "folders"),
-		Never: []string{n.cfg.Data}, Extensions: known.Extensions, Every: n.cfg.Timing.LookEvery, Now: n.cluster.Now, Ready: func() error { return cmp.Or(n.importer.CanImport(), n.Ready()) }, Logger: n.log,
-		Watch: n.cfg.Watch, Index: n.importer.IndexListed,
-		Playing: func() bool { return n.streams.InProgress() > 0 || time.Since(n.files.LastRead()) < playingFor },
+		Node:       n.id,
+		State:      n.state,
+		Proposer:   n.cluster,
+		Arrive:     n.importer.ImportUpload,
+		Store:      n.files,
+		Uploads:    n.uploads,
+		Stored:     n.replica.Stored,
+		Nowhere:    n.replica.Nowhere,
+		Dir:        filepath.Join(n.cfg.Data, "folders"),
+		Never:      []string{n.cfg.Data},
+		Extensions: known.Extensions,
+		Every:      n.cfg.Timing.LookEvery,
+		Now:        n.cluster.Now,
+		Ready:      func() error { return cmp.Or(n.importer.CanImport(), n.Ready()) },
+		Logger:     n.log,
+		Watch:      n.cfg.Watch,
+		Index:      n.importer.IndexListed,
+		Playing:    func() bool { return n.streams.InProgress() > 0 || time.Since(n.files.LastRead()) < playingFor },
 	})
 	n.files.Changed = n.folders.Changed
 	if len(n.cfg.TLSDomains) > 0 {

@@ -41,7 +41,8 @@ func checkWaiting(s httpapi.NodeStatus) error {
 	if s.WaitingUploads == 0 {
 		return nil
 	}
-	return state.Errorf(state.Conflict, "%s has the only copy of waiting uploads (%d): let them sync, or download and discard them (malla waiting --all)", s.Name, s.WaitingUploads)
+	return state.Errorf(state.Conflict, "%s has the only copy of waiting uploads (%d): let them sync, or download and discard them (malla waiting --all)",
+		s.Name, s.WaitingUploads)
 }
 
 // checkUnseenUploads returns an error if a node that is down may have the only copy of uploads.
@@ -50,5 +51,6 @@ func checkUnseenUploads(view *state.View, s httpapi.NodeStatus) error {
 	if !member || cluster.Replaced(record) || s.Draining == httpapi.IsEmpty || !view.MayHoldUploads(record.ID) && s.WaitingUploads == 0 {
 		return nil
 	}
-	return state.Errorf(state.Conflict, "the other nodes have all files of the library, but %s may have the only copy of uploads that it accepted offline: reconnect it, or force the removal if it is gone for good", s.Name)
+	return state.Errorf(state.Conflict,
+		"the other nodes have all files of the library, but %s may have the only copy of uploads that it accepted offline: reconnect it, or force the removal if it is gone for good", s.Name)
 }

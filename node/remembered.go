@@ -111,7 +111,8 @@ func (n *Node) occupy(p port, bind func(addr string) (string, error)) error {
 		first = cmp.Or(first, fmt.Errorf("--%s %s: %w", p.flag, addr, err))
 	}
 	if !given && n.remembered {
-		return fmt.Errorf("%w. The node in %s had this address before: stop what uses it, or pass another --%s. An additional node needs its own --data", first, n.cfg.Data, p.flag)
+		return fmt.Errorf("%w. The node in %s had this address before: stop what uses it, or pass another --%s. An additional node needs its own --data",
+			first, n.cfg.Data, p.flag)
 	}
 	return first
 }

@@ -85,7 +85,8 @@ func (n *Node) CanForget(ctx context.Context, id string) error {
 			return err
 		}
 		if target.Draining != httpapi.IsEmpty {
-			return state.Errorf(state.Conflict, "%s is running and stores files: empty it first (malla nodes leave %s empties and removes it)", target.Name, target.Name)
+			return state.Errorf(state.Conflict, "%s is running and stores files: empty it first (malla nodes leave %s empties and removes it)",
+				target.Name, target.Name)
 		}
 		return nil
 	}
@@ -123,17 +124,22 @@ func (a removalBlockers) refusal(gone string) error {
 	const force = "force the removal and lose the data that only %s has"
 	switch away := strings.Join(a.unavailable, ", "); {
 	case a.asked == 0 && away == "":
-		return state.Errorf(state.Conflict, "no other node stores files, so there is no copy of the data of %s: add a node, stop emptying one, or "+force, gone, gone)
+		return state.Errorf(state.Conflict,
+			"no other node stores files, so there is no copy of the data of %s: add a node, stop emptying one, or "+force, gone, gone)
 	case a.asked == 0:
 		return state.Errorf(state.Conflict, "the nodes that could have copies of the data of %s are offline: start %s, or "+force, gone, away, gone)
 	case len(a.lack) > 0 && away != "":
-		return state.Errorf(state.Conflict, "the data of %s is not yet copied to %s, or cannot be copied while %s is offline, which may have it: start that node and wait until nothing is left to copy, or "+force,
+		return state.Errorf(state.Conflict,
+			"the data of %s is not yet copied to %s, or cannot be copied while %s is offline, which may have it: start that node and wait until nothing is left to copy, or "+force,
 			gone, strings.Join(a.lack, ", "), away, gone)
 	case len(a.lack) > 0:
-		return state.Errorf(state.Conflict, "the data of %s is not yet copied to %s, or cannot be copied: wait until nothing is left to copy, or "+force, gone, strings.Join(a.lack, ", "), gone)
+		return state.Errorf(state.Conflict, "the data of %s is not yet copied to %s, or cannot be copied: wait until nothing is left to copy, or "+force,
+			gone, strings.Join(a.lack, ", "), gone)
 	case len(a.needed) > 0:
 		needed := strings.Join(a.needed, ", ")
-		return state.Errorf(state.Conflict, "%s is offline and may lack data of %s: start it, wait until the other nodes have rebuilt its copies too (this starts after a minute offline), or "+force, needed, gone, gone)
+		return state.Errorf(state.Conflict,
+			"%s is offline and may lack data of %s: start it, wait until the other nodes have rebuilt its copies too (this starts after a minute offline), or "+
+				force, needed, gone, gone)
 	}
 	return nil
 }

@@ -47,7 +47,8 @@ func (n *Node) withLeftovers(ctx context.Context, removed error) error {
 			names = append(names, fmt.Sprintf("and %d more", len(all)-maxNamed))
 		}
 		dir := filepath.Join(n.cfg.Data, "waiting-uploads")
-		removed = fmt.Errorf("%w. But it has the only copy of these uploads: %s. First copy them out of %s, and upload them again", removed, strings.Join(names, ", "), dir)
+		removed = fmt.Errorf("%w. But it has the only copy of these uploads: %s. First copy them out of %s, and upload them again",
+			removed, strings.Join(names, ", "), dir)
 		err = cmp.Or(n.saveLeftovers(ctx, dir, all), err)
 	}
 	if err != nil {

@@ -196,7 +196,8 @@ func (s *restoreDir) prepare() error {
 	}
 	for _, e := range entries {
 		if e.Name() != lostFound {
-			return fmt.Errorf("already contains %s: restore the backup into an empty directory; it creates a new mesh and cannot be added to an existing one", e.Name())
+			return fmt.Errorf("already contains %s: restore the backup into an empty directory; it creates a new mesh and cannot be added to an existing one",
+				e.Name())
 		}
 	}
 	for _, name := range []string{filepath.Base(clusterDir(s.path)), "blobs"} {

@@ -45,10 +45,12 @@ func (n *Node) findSecret() (transport.Secret, error) {
 	case !errors.Is(err, os.ErrNotExist):
 		return s, InvalidSetting(err)
 	case n.past.Member && (n.past.HasPeers || n.remembered):
-		return s, InvalidSetting(fmt.Errorf("this node belongs to a mesh, but its secret is not in %s: set MALLA_SECRET or --secret-file as before, or pass --join with a code from malla nodes invite. "+
-			"If no node has the secret any more, give all of them a new one from malla secret new", n.cfg.Data))
+		return s, InvalidSetting(fmt.Errorf(
+			"this node belongs to a mesh, but its secret is not in %s: set MALLA_SECRET or --secret-file as before, or pass --join with a code from malla nodes invite. "+
+				"If no node has the secret any more, give all of them a new one from malla secret new", n.cfg.Data))
 	case len(n.cfg.Join) > 0:
-		return s, InvalidSetting(errors.New("joining a mesh needs its secret: pass --join with a code from malla nodes invite instead of an address, or set MALLA_SECRET or --secret-file"))
+		return s, InvalidSetting(errors.New(
+			"joining a mesh needs its secret: pass --join with a code from malla nodes invite instead of an address, or set MALLA_SECRET or --secret-file"))
 	}
 	return transport.LoadOrCreateSecret(stored)
 }

@@ -54,7 +54,13 @@ func belowEmptyFolder(path string) bool {
 // otherwise look like a port that another program uses for a while.
 func (c Config) checkPortsDiffer() error {
 	flags := map[string]string{} // address -> flag
-	for _, a := range []struct{ flag, addr string }{{"http", c.HTTP}, {"http-redirect", c.Redirect}, {"jellyfin-http", c.JellyfinHTTP}, {"gossip", c.Gossip}, {"peer", c.Peer}} {
+	for _, a := range []struct{ flag, addr string }{
+		{"http", c.HTTP},
+		{"http-redirect", c.Redirect},
+		{"jellyfin-http", c.JellyfinHTTP},
+		{"gossip", c.Gossip},
+		{"peer", c.Peer},
+	} {
 		if _, port, _ := net.SplitHostPort(a.addr); port == "" || port == "0" || !slices.Contains(c.Given, a.flag) {
 			continue
 		}

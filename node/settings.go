@@ -44,7 +44,8 @@ func (n *Node) commitFirstSettings(ctx context.Context) {
 		var again <-chan time.Time
 		if view.Level() >= state.SettingsLevel {
 			if _, err := n.cluster.Propose(ctx, state.SetSettings{Settings: first, At: time.Now().UTC()}); err == nil {
-				n.log.Info("initial mesh settings saved; use malla settings to show or change them", "signup", first.Signup, "copies", first.Copies, "voters", first.Voters)
+				n.log.Info("initial mesh settings saved; use malla settings to show or change them",
+					"signup", first.Signup, "copies", first.Copies, "voters", first.Voters)
 				return
 			}
 			again = time.After(time.Second)
@@ -69,7 +70,8 @@ func (n *Node) followSettings(ctx context.Context) error {
 				n.ffmpeg.Allow(ffmpeg.Policy{MaxDuration: s.MaxDuration})
 			}
 			for _, o := range n.overruled() {
-				n.log.Warn("a flag of this node differs from the mesh setting and is ignored: remove the flag, or change the setting with malla settings", "setting", o.Setting, "flag", o.Value, "mesh", o.Holds)
+				n.log.Warn("a flag of this node differs from the mesh setting and is ignored: remove the flag, or change the setting with malla settings",
+					"setting", o.Setting, "flag", o.Value, "mesh", o.Holds)
 			}
 		}
 		select {

@@ -32,7 +32,8 @@ func (n *Node) shrink(ctx context.Context, force bool, by state.AuditEntry) (str
 			return "", err
 		}
 		if len(risks) > 0 {
-			return "", state.Errorf(state.Conflict, "nothing was changed, because %s. Start %s again, or accept that with --force", strings.Join(risks, ", and "), other.Name)
+			return "", state.Errorf(state.Conflict, "nothing was changed, because %s. Start %s again, or accept that with --force",
+				strings.Join(risks, ", and "), other.Name)
 		}
 		r.Keep = -1 // the other node has nothing to wait for
 	}

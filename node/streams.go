@@ -15,9 +15,26 @@ import (
 func (n *Node) openStreams(runner *ffmpeg.Runner, scratch string) error {
 	var err error
 	n.streams, err = stream.New(stream.Config{
-		Node: string(n.id), State: n.state, Nearest: n.nearestMakers, Blobs: n.replica, Intake: n.uploads, FFmpeg: runner, Recall: ingest.InfoOf, Index: n.importer.Index, Reprobe: n.importer.Reprobe, Makers: n.peers.streamMakers, Encoders: n.peers.makerEncoders, Peers: n.peers,
-		Slots: n.cfg.Slots, Threads: cgroup.Processors(), Scratch: scratch,
-		Shelf: filepath.Join(n.cfg.Data, "streams"), Keep: n.cfg.StreamCache, Left: n.diskFree, Metrics: newStreamMetrics(n.metrics), Logger: n.log,
+		Node:     string(n.id),
+		State:    n.state,
+		Nearest:  n.nearestMakers,
+		Blobs:    n.replica,
+		Intake:   n.uploads,
+		FFmpeg:   runner,
+		Recall:   ingest.InfoOf,
+		Index:    n.importer.Index,
+		Reprobe:  n.importer.Reprobe,
+		Makers:   n.peers.streamMakers,
+		Encoders: n.peers.makerEncoders,
+		Peers:    n.peers,
+		Slots:    n.cfg.Slots,
+		Threads:  cgroup.Processors(),
+		Scratch:  scratch,
+		Shelf:    filepath.Join(n.cfg.Data, "streams"),
+		Keep:     n.cfg.StreamCache,
+		Left:     n.diskFree,
+		Metrics:  newStreamMetrics(n.metrics),
+		Logger:   n.log,
 	})
 	if err != nil {
 		return err

@@ -85,7 +85,8 @@ func (s *site) addSheet(all []string) (string, error) {
 func (s *site) addScript(name, first string) error {
 	made := api.Build(api.BuildOptions{
 		EntryPoints: []string{first}, Bundle: true, Format: api.FormatESModule, Engines: browsers, LogLevel: api.LogLevelSilent,
-		MinifyWhitespace: true, MinifyIdentifiers: true, MinifySyntax: true, Charset: api.CharsetUTF8, LegalComments: api.LegalCommentsNone, // vendor/*/LICENSE.md is served
+		// vendor/*/LICENSE.md is served
+		MinifyWhitespace: true, MinifyIdentifiers: true, MinifySyntax: true, Charset: api.CharsetUTF8, LegalComments: api.LegalCommentsNone,
 		Plugins: []api.Plugin{{Name: "site", Setup: func(build api.PluginBuild) { s.resolve(build, path.Dir(first)) }}},
 	})
 	if err := buildErrors(made.Errors); err != nil {

@@ -26,7 +26,15 @@ type members struct {
 }
 
 func (r *Replica) members() members {
-	m := members{self: r.cfg.Self, overrides: &r.overrides, grace: r.cfg.Grace, since: r.started, absent: r.cfg.Absent(), liveZones: map[string]bool{}, policy: r.cfg.Zones()}
+	m := members{
+		self:      r.cfg.Self,
+		overrides: &r.overrides,
+		grace:     r.cfg.Grace,
+		since:     r.started,
+		absent:    r.cfg.Absent(),
+		liveZones: map[string]bool{},
+		policy:    r.cfg.Zones(),
+	}
 	m.nodes = r.cfg.Peers.Nodes() // after Absent, so that a node that joins in between is not missed by both
 	known := false
 	for i := range m.nodes {
@@ -184,9 +192,10 @@ func (m members) others(pass func(blobs.Peer) bool) []string {
 
 // differ reports whether the membership has changed in a way that may affect placement.
 func (m members) differ(before members) bool {
-	return m.copies != before.copies || m.absent != before.absent || !slices.Equal(m.counting, before.counting) || !slices.EqualFunc(m.nodes, before.nodes, func(a, b blobs.Peer) bool {
-		return (a.ConvertOnly || a.Alive == b.Alive && a.Full == b.Full) && placedAlike(a, b)
-	})
+	return m.copies != before.copies || m.absent != before.absent || !slices.Equal(m.counting, before.counting) ||
+		!slices.EqualFunc(m.nodes, before.nodes, func(a, b blobs.Peer) bool {
+			return (a.ConvertOnly || a.Alive == b.Alive && a.Full == b.Full) && placedAlike(a, b)
+		})
 }
 
 // full reports whether this node's disk is full.

@@ -203,7 +203,12 @@ func (r *Replica) servePull(w http.ResponseWriter, req *http.Request) error {
 	release()
 	done := make(chan error, 1)
 	go func() {
-		c, err := r.fetchFar(req.Context(), m, fetchRequest{ref: ref, size: size, stores: []blobs.Store{uploadStore{r.cfg.Local, upload}}, copy: true}, []string{from})
+		c, err := r.fetchFar(req.Context(), m, fetchRequest{
+			ref:    ref,
+			size:   size,
+			stores: []blobs.Store{uploadStore{r.cfg.Local, upload}},
+			copy:   true,
+		}, []string{from})
 		if err == nil {
 			err = c.Close()
 		}

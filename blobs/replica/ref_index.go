@@ -33,7 +33,13 @@ type referencedBlob struct {
 }
 
 func newRefIndex(manifest func(context.Context, blobs.Ref) (blobs.Manifest, error), uneven *copyOverrides) refIndex {
-	return refIndex{small: smallBlobSet{fresh: map[blobs.Ref]*smallBlob{}}, blobs: map[blobs.Ref]*referencedBlob{}, freed: map[blobs.Ref]bool{}, overrides: uneven, manifest: manifest}
+	return refIndex{
+		small:     smallBlobSet{fresh: map[blobs.Ref]*smallBlob{}},
+		blobs:     map[blobs.Ref]*referencedBlob{},
+		freed:     map[blobs.Ref]bool{},
+		overrides: uneven,
+		manifest:  manifest,
+	}
 }
 
 // update reads the manifests of newly referenced blobs, drops blobs that are no longer referenced,

@@ -54,7 +54,9 @@ func (k *progressReader) Close() error { return nil }
 // get requests the chunk from the node, starting at offset from, and calls use with the unverified
 // body and the size of the whole chunk, or -1 if that is unknown. It gives up if nothing arrives
 // for the duration patience.
-func (p remote) get(ctx context.Context, patience time.Duration, node string, ref blobs.Ref, from int64, use func(body *progressReader, size int64) error) error {
+func (p remote) get(
+	ctx context.Context, patience time.Duration, node string, ref blobs.Ref, from int64, use func(body *progressReader, size int64) error,
+) error {
 	ctx, kick, stop := watchdog(ctx, patience)
 	defer stop()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, chunksPath+ref.String(), nil)

@@ -318,7 +318,8 @@ func (sp *replication) shortage(made int, errs []error) error {
 		kind = blobs.ErrFull
 	}
 	// Do not wrap the causes: a peer's ErrFull must not make this error match it.
-	return fmt.Errorf("%w: chunk %s has %d of %d copies, in %d of %d zones: %v", kind, sp.ref.Short(), made+sp.here, sp.need+sp.here, len(sp.zones), sp.needZones, errors.Join(errs...))
+	return fmt.Errorf("%w: chunk %s has %d of %d copies, in %d of %d zones: %v", kind, sp.ref.Short(),
+		made+sp.here, sp.need+sp.here, len(sp.zones), sp.needZones, errors.Join(errs...))
 }
 
 // moveToBackground records that sp has taken a background slot, which is released when it ends.

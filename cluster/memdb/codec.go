@@ -79,7 +79,8 @@ func codecFor(t reflect.Type) typeCodec {
 			func(from *PackedReader, x reflect.Value) { x.SetString(from.take(int(from.number()))) },
 		}
 	case reflect.Bool:
-		return typeCodec{func(to []byte, _ reflect.Value) []byte { return to }, func(_ *PackedReader, x reflect.Value) { x.SetBool(true) }} // false is not written
+		// False is not written.
+		return typeCodec{func(to []byte, _ reflect.Value) []byte { return to }, func(_ *PackedReader, x reflect.Value) { x.SetBool(true) }}
 	case reflect.Int, reflect.Int8, reflect.Int16, reflect.Int32, reflect.Int64:
 		return typeCodec{
 			func(to []byte, x reflect.Value) []byte { return binary.AppendVarint(to, x.Int()) },

@@ -33,7 +33,10 @@ func TestAnyTypeCanBePressed(t *testing.T) {
 		Own   shout
 		At    []time.Time
 	}
-	tb := Table[record]{Name: "records", Indexes: Indexes[record]{"id": {true, func(r *record) string { return r.ID }}}, ShouldPack: func(*record) bool { return true }}
+	tb := Table[record]{
+		Name: "records", Indexes: Indexes[record]{"id": {true, func(r *record) string { return r.ID }}},
+		ShouldPack: func(*record) bool { return true },
+	}
 	now := time.Date(2026, 11, 23, 12, 0, 0, 0, time.UTC)
 	p := part{[]bool{true, false}, map[string]int{"a": 1}, "text"}
 	r := &record{"a", -1 << 63, 1<<64 - 1, 0.1, json.RawMessage(`{"a":1}`), []string{}, []part{p, {}}, &p, shout{"hello"},

@@ -252,7 +252,8 @@ func checkEntries(file string) (begins, ends uint64, err error) {
 		case l.Index > ends+1:
 			begins = l.Index
 		case l.Term < newest:
-			return 0, 0, damaged(journalFile(filepath.Dir(file)), fmt.Sprintf("entry %d has term %d, but follows an entry with term %d", l.Index, l.Term, newest))
+			return 0, 0, damaged(journalFile(filepath.Dir(file)),
+				fmt.Sprintf("entry %d has term %d, but follows an entry with term %d", l.Index, l.Term, newest))
 		}
 		ends, newest = l.Index, l.Term
 	}
@@ -320,7 +321,8 @@ func checkSnapshots(dir string, begins, ends uint64) (aside []string, err error)
 	case len(broken) > 0 && max(have, ends) < needed:
 		return nil, damaged(filepath.Join(where, broken[0].id), "the checksum of this snapshot is wrong, and the log ends before it")
 	case len(broken) > 0 && begins > have+1:
-		return nil, damaged(filepath.Join(where, broken[0].id), fmt.Sprintf("the checksum of this snapshot is wrong, and the log begins only at entry %d", begins))
+		return nil, damaged(filepath.Join(where, broken[0].id),
+			fmt.Sprintf("the checksum of this snapshot is wrong, and the log begins only at entry %d", begins))
 	case begins > have+1:
 		return nil, damaged(where, fmt.Sprintf("no snapshot reaches entry %d, where the log begins", begins))
 	}

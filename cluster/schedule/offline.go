@@ -44,7 +44,13 @@ func (a *OfflineTracker) Lost(v *state.View, nodes map[state.NodeID]Presence, gr
 		}
 		since[k.Node] = at
 		if now.Sub(at) >= grace && nodes[k.Node] != Silent {
-			lost = append(lost, state.Release{Task: k.ID, Attempt: k.Attempt, Cause: state.Lost, Reason: "the node that ran it is gone", Forgive: v.Level() >= state.ForgiveLevel})
+			lost = append(lost, state.Release{
+				Task:    k.ID,
+				Attempt: k.Attempt,
+				Cause:   state.Lost,
+				Reason:  "the node that ran it is gone",
+				Forgive: v.Level() >= state.ForgiveLevel,
+			})
 		}
 	}
 	a.since = since

@@ -23,7 +23,12 @@ func Preempt(v *state.View, m Mesh, now time.Time) (all []state.Release) {
 	for _, a := range newPlanner(v, m, now, state.Low).fillAll() {
 		urgent, _ := v.Task(a.Task)
 		if i := slices.IndexFunc(idle, func(k *state.Task) bool { return k.Node == a.Node && k.Queue() == urgent.Queue() }); i >= 0 {
-			all = append(all, state.Release{Task: idle[i].ID, Attempt: idle[i].Attempt, Cause: state.Moved, Reason: "it gave way to a conversion that somebody asked for"})
+			all = append(all, state.Release{
+				Task:    idle[i].ID,
+				Attempt: idle[i].Attempt,
+				Cause:   state.Moved,
+				Reason:  "it gave way to a conversion that somebody asked for",
+			})
 			idle = slices.Delete(idle, i, i+1)
 		}
 	}

@@ -33,7 +33,12 @@ func (r *Rebalancer) Releases(v *state.View, m Mesh, now time.Time) []state.Rele
 	for _, id := range ripe {
 		if k := p.movable(id); k != nil {
 			r.last = now
-			return []state.Release{{Task: k.ID, Attempt: k.Attempt, Cause: state.Moved, Reason: "the memory of its node ran short, so it was moved to another one"}}
+			return []state.Release{{
+				Task:    k.ID,
+				Attempt: k.Attempt,
+				Cause:   state.Moved,
+				Reason:  "the memory of its node ran short, so it was moved to another one",
+			}}
 		}
 	}
 	return nil
@@ -121,7 +126,12 @@ func Stragglers(v *state.View, m Mesh, fraction func(state.TaskID) float64, now 
 		}
 		if c := p.idleNodeFor(k); c != nil {
 			p.assign(c, k)
-			moves = append(moves, state.Release{Task: k.ID, Attempt: k.Attempt, Cause: state.Moved, Reason: "it took far longer than the other segments, so it was moved to another node"})
+			moves = append(moves, state.Release{
+				Task:    k.ID,
+				Attempt: k.Attempt,
+				Cause:   state.Moved,
+				Reason:  "it took far longer than the other segments, so it was moved to another node",
+			})
 		}
 	}
 	return moves

@@ -243,7 +243,9 @@ func (r *records) expiredAuditEntries(limit int, now time.Time) []*AuditEntry {
 // at the newest entry.
 func (v *View) AuditLog(after string) iter.Seq[WithCursor[*AuditEntry]] {
 	return func(yield func(WithCursor[*AuditEntry]) bool) {
-		auditLog.WalkBack(v.records, memdb.Range[AuditEntry]{Index: "at"}, after, func(at string, d *AuditEntry) bool { return yield(WithCursor[*AuditEntry]{at, d}) })
+		auditLog.WalkBack(v.records, memdb.Range[AuditEntry]{Index: "at"}, after, func(at string, d *AuditEntry) bool {
+			return yield(WithCursor[*AuditEntry]{at, d})
+		})
 	}
 }
 

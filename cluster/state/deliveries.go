@@ -18,7 +18,8 @@ const (
 
 // retryDelays are the times between the attempts of a delivery. Together they last a day.
 var retryDelays = []time.Duration{
-	5 * time.Second, 30 * time.Second, 2 * time.Minute, 10 * time.Minute, 30 * time.Minute, time.Hour, 2 * time.Hour, 4 * time.Hour, 8 * time.Hour, 9 * time.Hour,
+	5 * time.Second, 30 * time.Second, 2 * time.Minute, 10 * time.Minute, 30 * time.Minute, time.Hour, 2 * time.Hour,
+	4 * time.Hour, 8 * time.Hour, 9 * time.Hour,
 }
 
 // An Event is something that has happened. Its type says which of the other fields it has.

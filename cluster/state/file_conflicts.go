@@ -203,7 +203,8 @@ func (c AddMedia) replaces(there *Media) bool {
 	if c.durable && c.In == "" && c.isOlder(there) && !there.storedInMesh() {
 		return false // the upload is the only version that the mesh stores
 	}
-	return c.Replace || c.Put != nil || now == c.Content.Blob.SHA256 || now == c.Revises && (c.In == "" || c.isOlder(there)) || c.isSameSourceFile(there) && c.continues(there)
+	return c.Replace || c.Put != nil || now == c.Content.Blob.SHA256 ||
+		now == c.Revises && (c.In == "" || c.isOlder(there)) || c.isSameSourceFile(there) && c.continues(there)
 }
 
 // isOlder reports whether the new file is an older version of the existing item's recording.

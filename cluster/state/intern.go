@@ -118,7 +118,8 @@ func (m *Media) Matches(words []string) bool {
 
 func (m *Media) texts(keep func(string) string) {
 	m.ID, m.Name, m.From = MediaID(keep(string(m.ID))), keep(m.Name), JobID(keep(string(m.From)))
-	m.Content.Tags, m.Guessed, m.Edited, m.searchText = Tags(keep(string(m.Content.Tags))), Tags(keep(string(m.Guessed))), Tags(keep(string(m.Edited))), keep(m.searchText)
+	m.Content.Tags, m.Guessed, m.Edited, m.searchText =
+		Tags(keep(string(m.Content.Tags))), Tags(keep(string(m.Guessed))), Tags(keep(string(m.Edited))), keep(m.searchText)
 	m.titleSortKey, m.albumSortKey = keep(m.titleSortKey), keep(m.albumSortKey)
 }
 

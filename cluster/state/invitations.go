@@ -89,7 +89,17 @@ func (c AddTicket) apply(t *tx) (string, error) {
 		}
 		t.dropTickets(c.User)
 	}
-	tickets.put(t, &Ticket{ID: c.ID, User: c.User, Role: c.Role, Note: c.Note, By: c.By, CreatedAt: c.At, ExpiresAt: c.At.Add(c.For), Library: c.Library, More: c.More})
+	tickets.put(t, &Ticket{
+		ID:        c.ID,
+		User:      c.User,
+		Role:      c.Role,
+		Note:      c.Note,
+		By:        c.By,
+		CreatedAt: c.At,
+		ExpiresAt: c.At.Add(c.For),
+		Library:   c.Library,
+		More:      c.More,
+	})
 	return string(c.ID), nil
 }
 

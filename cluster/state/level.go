@@ -121,7 +121,9 @@ func (v *View) levelError(level int) *Error {
 		return Errorf(Busy, "that works once all nodes are upgraded: %s", behind)
 	}
 	if v.LevelHeld() {
-		return Errorf(Busy, "this feature of the new version is held back by the upgrade setting: run malla settings upgrade=finish to enable it on all nodes; after that you cannot go back to the previous version")
+		return Errorf(Busy,
+			"this feature of the new version is held back by the upgrade setting: run malla settings upgrade=finish to enable it on all nodes; after that you cannot go back to the previous version")
 	}
-	return Errorf(Busy, "the nodes are about to agree on their new version: try again in a moment, or start them without --upgrade hold if they were started with it")
+	return Errorf(Busy,
+		"the nodes are about to agree on their new version: try again in a moment, or start them without --upgrade hold if they were started with it")
 }

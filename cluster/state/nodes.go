@@ -159,7 +159,8 @@ func (c RegisterNode) level() int {
 
 // updated returns n updated with the command's values.
 func (c RegisterNode) updated(n Node) Node {
-	n.Name, n.Zone, n.Version, n.Level, n.HTTP, n.Peer, n.Gossip, n.Capacity, n.HTTPS = c.Name, c.Zone, c.Version, c.Level, c.HTTP, c.Peer, c.Gossip, c.Capacity, c.HTTPS
+	n.Name, n.Zone, n.Version, n.Level, n.HTTP, n.Peer, n.Gossip, n.Capacity, n.HTTPS =
+		c.Name, c.Zone, c.Version, c.Level, c.HTTP, c.Peer, c.Gossip, c.Capacity, c.HTTPS
 	n.Dir, n.UTCOffset = c.Dir, c.UTCOffset
 	if len(c.Key) > 0 {
 		n.Key = c.Key
@@ -190,7 +191,8 @@ func (c RegisterNode) apply(t *tx) (string, error) {
 		return "", errRotating
 	}
 	if len(n.Key) > 0 && len(c.Key) > 0 && !bytes.Equal(n.Key, c.Key) {
-		return "", Errorf(Conflict, "node %s has a different key than when it joined: start it with the node-key file from its own data directory, or as a new node with an empty data directory", n.Name)
+		return "", Errorf(Conflict,
+			"node %s has a different key than when it joined: start it with the node-key file from its own data directory, or as a new node with an empty data directory", n.Name)
 	}
 	n = c.updated(n)
 	nodes.put(t, &n)

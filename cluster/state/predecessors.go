@@ -125,7 +125,8 @@ func (t *tx) joinRetitled(m *Media) {
 	}
 	for _, other := range v.namesakes(m) {
 		a, b := m.Listing, other.Listing
-		if other.isRetitled() && a.Slot == b.Slot && a.Variant == b.Variant && SameLength(m.Content.Duration, other.Content.Duration) && !other.isNumberedLike(m) {
+		if other.isRetitled() && a.Slot == b.Slot && a.Variant == b.Variant &&
+			SameLength(m.Content.Duration, other.Content.Duration) && !other.isNumberedLike(m) {
 			t.revise(m.ID, func(m *Media) { m.completeEdits(other, replacedTags) })
 			if other.MissingAt != 0 {
 				t.passSharesToRelease(other, m)

@@ -74,7 +74,14 @@ func (c CopyFiles) apply(t *tx) (string, error) {
 			return "", err
 		}
 		_, name := cutPath(one.Path)
-		if _, err := t.addAt(AddMedia{Owner: c.Owner, ID: one.ID, Place: one.Path, Content: from.Content, At: c.At, Put: &Put{Keep: c.Keep, Marks: one.Marks}}, &Media{
+		if _, err := t.addAt(AddMedia{
+			Owner:   c.Owner,
+			ID:      one.ID,
+			Place:   one.Path,
+			Content: from.Content,
+			At:      c.At,
+			Put:     &Put{Keep: c.Keep, Marks: one.Marks},
+		}, &Media{
 			ID: one.ID, Owner: c.Owner, Name: truncateUTF8(name, MaxNameLen), Content: from.Content, CreatedAt: c.At, Created: t.index, Modified: t.index,
 			Edited: from.Edited, Derived: from.ofCopy(), Written: from.Written, Marks: cmp.Or(one.Marks, from.Marks),
 		}); err != nil {

@@ -31,7 +31,13 @@ func (s *State) Restore(from io.Reader) error {
 	if header.Format != snapshotFormat {
 		return fmt.Errorf("the snapshot has format %q, but this node supports %q: %w", header.Format, snapshotFormat, ErrTooOld)
 	}
-	l := &loader{in: in, sum: crc32.Update(0, castagnoli, line), work: make(chan *batch), ordered: make(chan *batch, 4*runtime.GOMAXPROCS(0)), quit: make(chan struct{})}
+	l := &loader{
+		in:      in,
+		sum:     crc32.Update(0, castagnoli, line),
+		work:    make(chan *batch),
+		ordered: make(chan *batch, 4*runtime.GOMAXPROCS(0)),
+		quit:    make(chan struct{}),
+	}
 	l.old = s.View().records
 	r := l.old.next()
 	err = l.load(r, header)

@@ -136,7 +136,8 @@ func (t *tx) versionOfCopy(j *Job, m *Media) (Content, bool) {
 	for other := range t.view().ItemsWithContent(m.Content.Blob.Ref) {
 		f, _ := t.view().RuleFile(other.ID, r.Target)
 		version := t.view().VersionOf(&f)
-		if version != nil && other.Owner == m.Owner && other.Within == nil && other.Had(f.Input) && other.Edited == m.Edited && t.view().LostSince(version).IsZero() {
+		if version != nil && other.Owner == m.Owner && other.Within == nil && other.Had(f.Input) &&
+			other.Edited == m.Edited && t.view().LostSince(version).IsZero() {
 			return version.Content, true
 		}
 	}
@@ -185,7 +186,8 @@ func (t *tx) ruleJobEnded(j *Job) {
 		}
 		t.putRuleFile(f)
 	}
-	older := slices.DeleteFunc(collect(jobs.EachBackward(t.records, "rule", key(string(j.Rule)))), func(other *Job) bool { return !other.Ended() || other.ID == j.ID })
+	older := slices.DeleteFunc(collect(jobs.EachBackward(t.records, "rule", key(string(j.Rule)))),
+		func(other *Job) bool { return !other.Ended() || other.ID == j.ID })
 	for _, old := range older[min(len(older), keptRuleJobs-1):] {
 		t.dropJob(old)
 	}

@@ -136,7 +136,8 @@ func lossOf(in, out *Content) string {
 	left := slices.Collect(out.Streams.All())
 	for s := range in.Streams.All() {
 		i := slices.IndexFunc(left, func(made Stream) bool {
-			return made.Type == s.Type && made.Channels >= s.Channels && made.Height >= s.Height && (made.Width >= s.Width || made.SampleAspect != s.SampleAspect)
+			return made.Type == s.Type && made.Channels >= s.Channels && made.Height >= s.Height &&
+				(made.Width >= s.Width || made.SampleAspect != s.SampleAspect)
 		})
 		if i < 0 {
 			return fmt.Sprintf("lacks the %s track %d, or has less of it", s.Type, s.Index)
@@ -161,7 +162,16 @@ func (t *tx) replaceOriginal(r ConversionRule, f RuleFile, old *Media, out Conte
 	ruleFiles.drop(t, &f)
 	next := Media{Content: out, Derived: t.derivedFrom(out.Blob.Ref)}
 	m := t.swapContent(old, &next, "."+r.Preset.Format, Trashed{Media: Media{ID: id}, At: f.At, Goes: f.At.Add(max(settings.TrashKeep, MinReplacedKeep))})
-	t.putRuleFile(RuleFile{Media: id, Target: finalTarget, Owner: m.Owner, State: Final, Input: old.Content.Blob.Ref, At: f.At, ReplacedIn: m.ID, ReplacedBy: r.ID})
+	t.putRuleFile(RuleFile{
+		Media:      id,
+		Target:     finalTarget,
+		Owner:      m.Owner,
+		State:      Final,
+		Input:      old.Content.Blob.Ref,
+		At:         f.At,
+		ReplacedIn: m.ID,
+		ReplacedBy: r.ID,
+	})
 	r.Replaced, r.Saved = r.Replaced+1, r.Saved+old.Content.Blob.Size-out.Blob.Size
 	conversionRules.put(t, &r)
 	return m

@@ -87,7 +87,8 @@ func (s Settings) Check() error {
 	default:
 		return InvalidField("signup", "%q: want open, approval, invite or closed", s.Signup)
 	}
-	if u := s.PublicURL; u != "" && !strings.HasPrefix(u, "http://") && !strings.HasPrefix(u, "https://") || len(u) > 500 || strings.ContainsFunc(u, unicode.IsSpace) {
+	if u := s.PublicURL; u != "" && !strings.HasPrefix(u, "http://") && !strings.HasPrefix(u, "https://") ||
+		len(u) > 500 || strings.ContainsFunc(u, unicode.IsSpace) {
 		return InvalidField("public_url", "%q: want http://… or https://…, or leave it empty to use the address of each request", u)
 	}
 	switch {

@@ -30,7 +30,13 @@ func (p Provider) Check() error {
 	if p.Issuer != "" && p.Client == "" {
 		return InvalidField("oidc_client", "is missing: the provider gives it to you when you register malla")
 	}
-	for field, text := range map[string]string{"oidc_issuer": p.Issuer, "oidc_client": p.Client, "oidc_secret": p.Secret, "oidc_name": p.Name, "oidc_admin": p.AdminClaim + p.AdminValue} {
+	for field, text := range map[string]string{
+		"oidc_issuer": p.Issuer,
+		"oidc_client": p.Client,
+		"oidc_secret": p.Secret,
+		"oidc_name":   p.Name,
+		"oidc_admin":  p.AdminClaim + p.AdminValue,
+	} {
 		if len(text) > 500 {
 			return InvalidField(field, "is too long")
 		}

@@ -192,7 +192,8 @@ func (c ChangeSource) apply(t *tx) (string, error) {
 // these are missing or the folder is disconnected.
 func (t *tx) checkCopiesUnneeded(s *Source) error {
 	if !s.AwayAt.IsZero() {
-		return Errorf(Conflict, "this folder has been disconnected since %s, and its files play from their copies: connect its disk first", s.AwayAt.Format(time.DateTime))
+		return Errorf(Conflict, "this folder has been disconnected since %s, and its files play from their copies: connect its disk first",
+			s.AwayAt.Format(time.DateTime))
 	}
 	gone := 0
 	for _, tb := range []*table[Media]{&media, &sidecars} {
@@ -464,10 +465,12 @@ func (v *View) CheckAvailable(m *Media) error {
 			return nil
 		case !s.AwayAt.IsZero() && gone == nil:
 			n, _ := v.Node(s.Node)
-			gone = Errorf(Conflict, "this file is in a folder on %s that has been disconnected since %s: connect its disk", n.Name, s.AwayAt.Format(time.DateTime))
+			gone = Errorf(Conflict, "this file is in a folder on %s that has been disconnected since %s: connect its disk",
+				n.Name, s.AwayAt.Format(time.DateTime))
 		case !s.AwayAt.IsZero():
 		case m.MissingAt != 0:
-			gone = Errorf(Conflict, "this file has been missing from its folder since %s: put it back to play it again", time.UnixMilli(m.MissingAt).UTC().Format(time.DateOnly))
+			gone = Errorf(Conflict, "this file has been missing from its folder since %s: put it back to play it again",
+				time.UnixMilli(m.MissingAt).UTC().Format(time.DateOnly))
 		default:
 			return nil
 		}

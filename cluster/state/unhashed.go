@@ -130,7 +130,8 @@ type Analysis struct {
 
 func (a Analysis) check() error {
 	if a.Hours != "" && !a.Hours.valid() {
-		return InvalidField("analysis_hours", "%q: want a period such as 22:00-07:00, or several with commas; leave it empty for any time", Shorten(string(a.Hours)))
+		return InvalidField("analysis_hours", "%q: want a period such as 22:00-07:00, or several with commas; leave it empty for any time",
+			Shorten(string(a.Hours)))
 	}
 	return nil
 }

@@ -37,7 +37,15 @@ func (c call) listAudit() error {
 			break
 		}
 		d := x.Thing
-		list.Deeds = append(list.Deeds, api.Deed{Kind: string(d.Kind), At: api.WireTime(d.At), User: d.ByName, From: d.From, To: d.ToName, What: d.What, Count: d.Count})
+		list.Deeds = append(list.Deeds, api.Deed{
+			Kind:  string(d.Kind),
+			At:    api.WireTime(d.At),
+			User:  d.ByName,
+			From:  d.From,
+			To:    d.ToName,
+			What:  d.What,
+			Count: d.Count,
+		})
 		last = x.At
 	}
 	return c.SendJSON(list)

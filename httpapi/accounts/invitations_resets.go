@@ -143,7 +143,13 @@ func (c call) invite() error {
 	if by := c.Settings().Provider; c.signupMode() == state.SignupClosed && (by.Issuer == "" || by.Signup == state.SignupClosed) {
 		return state.Errorf(state.Conflict, "sign-up is closed, even with an invitation: set signup to invite first")
 	}
-	add := state.AddTicket{Role: state.Role(ask.Role), Note: ask.Note, For: hours(ask.Hours, firstPasswordTime), Library: ask.Library, More: cmp.Or(ask.People, 1) - 1}
+	add := state.AddTicket{
+		Role:    state.Role(ask.Role),
+		Note:    ask.Note,
+		For:     hours(ask.Hours, firstPasswordTime),
+		Library: ask.Library,
+		More:    cmp.Or(ask.People, 1) - 1,
+	}
 	link, id, err := c.oneTimeLink(add, "invite", url.Values{})
 	if err != nil {
 		return err

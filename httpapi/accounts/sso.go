@@ -143,7 +143,8 @@ func (c call) finishProviderSignIn() (ssoResult, error) {
 	case c.Query("code") == "" && (c.Query("error") == "" || c.Query("error") == "access_denied"):
 		return ssoCanceled, nil
 	case c.Query("code") == "":
-		return ssoUnreachable, fmt.Errorf("the provider returned an error: %q, %q", state.Shorten(c.Query("error")), state.Shorten(c.Query("error_description")))
+		return ssoUnreachable,
+			fmt.Errorf("the provider returned an error: %q, %q", state.Shorten(c.Query("error")), state.Shorten(c.Query("error_description")))
 	}
 	who, err := c.providers.Identify(c.R().Context(), with, x, c.redirectURL(), c.Query("code"))
 	if err != nil {

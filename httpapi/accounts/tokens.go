@@ -33,7 +33,14 @@ func (c call) listTokens() error {
 }
 
 func apiToken(x *state.Token) api.ScriptToken {
-	wire := api.ScriptToken{ID: string(x.ID), Name: x.Name, CreatedAt: api.WireTime(x.CreatedAt), ExpiresAt: api.WireTime(x.ExpiresAt), UsedAt: api.WireTime(x.UsedAt), NoTrash: x.NoTrash}
+	wire := api.ScriptToken{
+		ID:        string(x.ID),
+		Name:      x.Name,
+		CreatedAt: api.WireTime(x.CreatedAt),
+		ExpiresAt: api.WireTime(x.ExpiresAt),
+		UsedAt:    api.WireTime(x.UsedAt),
+		NoTrash:   x.NoTrash,
+	}
 	for _, s := range x.Scopes {
 		wire.Scopes = append(wire.Scopes, string(s))
 	}
@@ -124,7 +131,14 @@ func (c call) addApp() error {
 	if err := c.reauthenticate(ask.Password); err != nil {
 		return err
 	}
-	x := state.Token{ID: state.TokenID(strings.ToLower(rand.Text())), User: c.UserID(), Name: strings.TrimSpace(ask.Name), Scopes: []state.TokenScope{state.TokenApps}, NoTrash: ask.NoTrash, CreatedAt: c.Env.Now().UTC()}
+	x := state.Token{
+		ID:        state.TokenID(strings.ToLower(rand.Text())),
+		User:      c.UserID(),
+		Name:      strings.TrimSpace(ask.Name),
+		Scopes:    []state.TokenScope{state.TokenApps},
+		NoTrash:   ask.NoTrash,
+		CreatedAt: c.Env.Now().UTC(),
+	}
 	if ask.Files {
 		x.Scopes = append(x.Scopes, state.TokenFiles)
 	}
@@ -132,7 +146,13 @@ func (c call) addApp() error {
 		return err
 	}
 	key := c.Env.Keys()[0]
-	return c.SendJSON(api.App{ID: string(x.ID), Name: x.Name, Username: c.Caller().User.Name, Password: auth.AppPassword(key, x.ID), Key: auth.AppKey(key, x.ID)})
+	return c.SendJSON(api.App{
+		ID:       string(x.ID),
+		Name:     x.Name,
+		Username: c.Caller().User.Name,
+		Password: auth.AppPassword(key, x.ID),
+		Key:      auth.AppKey(key, x.ID),
+	})
 }
 
 // quickConnect signs in the app that shows the given code.

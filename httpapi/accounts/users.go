@@ -12,8 +12,20 @@ import (
 
 func (c call) accountOf(u *state.User) api.Account {
 	return api.Account{
-		ID: string(u.ID), Username: u.Name, Role: string(u.Role), House: c.View().IsHousehold(u.ID), Locked: !u.LockedAt.IsZero(), Waiting: u.Waiting, NoPassword: u.Password == "" && !c.View().Connected(u.ID, ""), Second: u.Second.On(),
-		Files: c.View().CountMedia(u.ID, ""), Usage: c.usageOf(u.ID), Limits: u.Limits, MaxAge: u.MaxAge, CreatedAt: api.WireTime(u.CreatedAt), GoesAt: api.WireTime(u.Goes),
+		ID:         string(u.ID),
+		Username:   u.Name,
+		Role:       string(u.Role),
+		House:      c.View().IsHousehold(u.ID),
+		Locked:     !u.LockedAt.IsZero(),
+		Waiting:    u.Waiting,
+		NoPassword: u.Password == "" && !c.View().Connected(u.ID, ""),
+		Second:     u.Second.On(),
+		Files:      c.View().CountMedia(u.ID, ""),
+		Usage:      c.usageOf(u.ID),
+		Limits:     u.Limits,
+		MaxAge:     u.MaxAge,
+		CreatedAt:  api.WireTime(u.CreatedAt),
+		GoesAt:     api.WireTime(u.Goes),
 	}
 }
 
@@ -121,7 +133,15 @@ func (c call) changeAccount() error {
 			return err
 		}
 	}
-	if _, err := c.Propose(state.ChangeUser{User: u.ID, Role: (*state.Role)(ask.Role), Locked: ask.Locked, Waiting: ask.Waiting, NoCode: ask.SecondFactor != nil, MaxAge: ask.MaxAge, At: c.Env.Now().UTC()}); err != nil {
+	if _, err := c.Propose(state.ChangeUser{
+		User:    u.ID,
+		Role:    (*state.Role)(ask.Role),
+		Locked:  ask.Locked,
+		Waiting: ask.Waiting,
+		NoCode:  ask.SecondFactor != nil,
+		MaxAge:  ask.MaxAge,
+		At:      c.Env.Now().UTC(),
+	}); err != nil {
 		return err
 	}
 	if ask.House != nil && *ask.House != c.View().IsHousehold(u.ID) {

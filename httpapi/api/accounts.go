@@ -136,8 +136,9 @@ type AccountChange struct {
 	Waiting *bool   `json:"waiting,omitempty"` // false approves the account
 	MaxAge  *int    `json:"max_age,omitempty"` // 0 to 18: a child sees the videos of family libraries that are rated for this age or less; -1 ends that
 
-	SecondFactor *bool           `json:"second_factor,omitempty"` // false turns off two-factor authentication, for a user who lost their device
-	Limits       json.RawMessage `json:"limits,omitempty"`        // limits for this user: bytes, uploads, jobs, shares, requests; null: the default, -1: unlimited
+	SecondFactor *bool `json:"second_factor,omitempty"` // false turns off two-factor authentication, for a user who lost their device
+	// limits for this user: bytes, uploads, jobs, shares, requests; null: the default, -1: unlimited
+	Limits json.RawMessage `json:"limits,omitempty"`
 }
 
 // RestoreAccount is a request to restore a deleted account.

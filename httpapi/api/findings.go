@@ -13,9 +13,11 @@ type Finding struct {
 	Count int   `json:"count,omitzero"`        // number of reachable voters, conversions, files or changes
 	Of    int   `json:"of,omitzero"`           // total number of voters
 
-	Files    string   `json:"files,omitempty"`    // for offline nodes. safe: other nodes have copies of all files; away: some files are unavailable until the nodes return; empty: probably safe
-	Edge     bool     `json:"edge,omitempty"`     // one more failure would make the mesh read-only
-	Cure     string   `json:"cure,omitempty"`     // for offline nodes that cannot be removed because the mesh is read-only. shrink: it has two nodes; recover: it has more
+	// for offline nodes. safe: other nodes have copies of all files; away: some files are unavailable until the nodes return; empty: probably safe
+	Files string `json:"files,omitempty"`
+	Edge  bool   `json:"edge,omitempty"` // one more failure would make the mesh read-only
+	// for offline nodes that cannot be removed because the mesh is read-only. shrink: it has two nodes; recover: it has more
+	Cure     string   `json:"cure,omitempty"`
 	Waits    Waits    `json:"waits,omitempty"`    // what a draining node is waiting for
 	Versions []string `json:"versions,omitempty"` // versions in use
 }

@@ -48,15 +48,18 @@ func (f Finding) String() string {
 		}
 		return fmt.Sprintf("%s %s%s%s: start %s again, or %s", who, what, lasting(f.For), f.risks(), them, f.giveUp(them))
 	case FoundLost:
-		return fmt.Sprintf("%s damaged (%s): parts are missing from all disks. Run malla lost for a list and advice", numberOf(f.Count, "file is", "files are"), humanize.Bytes(uint64(f.Bytes)))
+		return fmt.Sprintf("%s damaged (%s): parts are missing from all disks. Run malla lost for a list and advice",
+			numberOf(f.Count, "file is", "files are"), humanize.Bytes(uint64(f.Bytes)))
 	case FoundDisk:
 		return disks + " failing or read-only: repair or replace " + them + "; the other nodes replicate " + its + " files"
 	case FoundHalted:
-		return who + plural(" cannot write its log, so it cannot save changes: free up space on its disk", " cannot write their logs, so they cannot save changes: free up space on their disks")
+		return who + plural(" cannot write its log, so it cannot save changes: free up space on its disk",
+			" cannot write their logs, so they cannot save changes: free up space on their disks")
 	case FoundNoRoom:
 		return "storage is full on all nodes: add a node or a disk, or delete files and empty the trash" + f.freeing()
 	case FoundIdle:
-		return numberOf(f.Count, "conversion is", "conversions are") + " queued, but no node can convert: start a node with FFmpeg, free disk space and --slots above 0"
+		return numberOf(f.Count, "conversion is", "conversions are") +
+			" queued, but no node can convert: start a node with FFmpeg, free disk space and --slots above 0"
 	case FoundNoFFmpeg:
 		return "FFmpeg is missing on " + who + ", so " + plural("it", "they") + " cannot convert files or accept uploads: install FFmpeg and restart " + them
 	case FoundCopies:
@@ -64,7 +67,8 @@ func (f Finding) String() string {
 	case FoundRefused:
 		return numberOf(f.Count, "upload was refused and is", "uploads were refused and are") + " only on " + who + ": run malla waiting --all to see why"
 	case FoundWaiting:
-		return numberOf(f.Count, "upload is", "uploads are") + " waiting to sync on " + who + ", without a second copy: keep the originals, and run malla waiting --all for a list"
+		return numberOf(f.Count, "upload is", "uploads are") + " waiting to sync on " + who +
+			", without a second copy: keep the originals, and run malla waiting --all for a list"
 	case FoundChanges:
 		return numberOf(f.Count, "change is", "changes are") + " waiting to sync on " + who
 	case FoundRatings:
@@ -100,7 +104,8 @@ func (f Finding) String() string {
 	case FoundEmpty:
 		return who + " " + are + " empty: you can stop and forget " + them
 	case FoundAwaits:
-		return "this mesh was restored from an older state, and " + who + " may have more files: start " + them + " with --rejoin, or remove " + them + " (malla nodes forget). Unknown files are kept on disk for " + span(f.Left)
+		return "this mesh was restored from an older state, and " + who + " may have more files: start " + them +
+			" with --rejoin, or remove " + them + " (malla nodes forget). Unknown files are kept on disk for " + span(f.Left)
 	case FoundAside:
 		return "conversions failed on " + who + " but succeeded on other nodes: check " + plural("its log", "their logs")
 	case FoundUnjailed:

@@ -244,7 +244,8 @@ type Playlist struct {
 	Waiting   bool      `json:"waiting,omitempty"` // changes are waiting to sync with the other nodes
 	Posters   []string  `json:"posters,omitempty"` // URLs of the images of its first four albums or videos
 
-	Rules   *Rules   `json:"rules,omitempty"`   // rules of a smart playlist. They are evaluated when it is opened, so lists of playlists do not count its entries
+	// rules of a smart playlist. They are evaluated when it is opened, so lists of playlists do not count its entries
+	Rules   *Rules   `json:"rules,omitempty"`
 	Entries []Entry  `json:"entries,omitempty"` // included only when a single playlist is requested
 	Missing []string `json:"missing,omitempty"` // files of an imported playlist that are not in the library
 }

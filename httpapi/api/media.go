@@ -4,15 +4,16 @@ import "time"
 
 // Media is an item of a library.
 type Media struct {
-	ID        string            `json:"id"`
-	Name      string            `json:"name"`
-	Kind      string            `json:"kind"`              // audio or video
-	Type      string            `json:"type"`              // MIME type
-	Codecs    string            `json:"codecs,omitempty"`  // RFC 6381 codecs, to test browser support, such as avc1.64001f, mp4a.40.2
-	UseHLS    bool              `json:"use_hls,omitempty"` // players would stop early or choose the wrong track of the file itself
-	Size      int64             `json:"size"`              // bytes
-	SHA256    string            `json:"sha256"`            // empty for a cue track, which is extracted from a larger file on demand, and for a served file that is not hashed yet
-	Duration  float64           `json:"duration"`          // seconds
+	ID     string `json:"id"`
+	Name   string `json:"name"`
+	Kind   string `json:"kind"`              // audio or video
+	Type   string `json:"type"`              // MIME type
+	Codecs string `json:"codecs,omitempty"`  // RFC 6381 codecs, to test browser support, such as avc1.64001f, mp4a.40.2
+	UseHLS bool   `json:"use_hls,omitempty"` // players would stop early or choose the wrong track of the file itself
+	Size   int64  `json:"size"`              // bytes
+	// empty for a cue track, which is extracted from a larger file on demand, and for a served file that is not hashed yet
+	SHA256    string            `json:"sha256"`
+	Duration  float64           `json:"duration"` // seconds
 	Streams   []Stream          `json:"streams"`
 	Tags      map[string]string `json:"tags"`
 	Edited    map[string]string `json:"edited,omitempty"` // tags that override the file's own; "" hides a tag

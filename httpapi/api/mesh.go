@@ -21,13 +21,15 @@ type Worker struct {
 	MemoryTotal float64 `json:"memory_total_mb,omitzero"`
 	DiskFree    uint64  `json:"disk_free_bytes,omitzero"`
 	DiskTotal   uint64  `json:"disk_total_bytes,omitzero"`
-	Disk        string  `json:"disk,omitempty"`          // full or broken: the disk accepts no files; empty: healthy
-	Log         string  `json:"log,omitempty"`           // state of the Raft log. low: little space is left, and the node should not vote; halted: it cannot be written, and the node takes no part in consensus
-	Damaged     uint64  `json:"damaged_chunks,omitzero"` // damaged chunks found on its disk since it started
+	Disk        string  `json:"disk,omitempty"` // full or broken: the disk accepts no files; empty: healthy
+	// state of the Raft log. low: little space is left, and the node should not vote; halted: it cannot be written, and the node takes no part in consensus
+	Log     string `json:"log,omitempty"`
+	Damaged uint64 `json:"damaged_chunks,omitzero"` // damaged chunks found on its disk since it started
 
 	Availability
 
-	CannotConvert bool `json:"cannot_convert,omitempty"` // it gets no tasks: it is not responding, draining, paused or outside its hours, has no FFmpeg or no slots, or its disk accepts no files
+	// it gets no tasks: it is not responding, draining, paused or outside its hours, has no FFmpeg or no slots, or its disk accepts no files
+	CannotConvert bool `json:"cannot_convert,omitempty"`
 
 	Draining Draining `json:"draining,omitempty"` // set if the node is draining or drained
 	Waits    Waits    `json:"waits,omitempty"`    // what a draining node is waiting for
@@ -102,32 +104,33 @@ type NodeStatus struct {
 
 	Since time.Time `json:"since,omitzero"` // when it entered this state, as seen by the responding node
 
-	Zone        string    `json:"zone,omitempty"`
-	Version     string    `json:"version,omitempty"`
-	CPU         float64   `json:"cpu,omitzero"`          // 0 to 1
-	MemoryUsed  uint64    `json:"memory_used,omitzero"`  // bytes
-	MemoryTotal uint64    `json:"memory_total,omitzero"` // bytes
-	DiskFree    uint64    `json:"disk_free,omitzero"`    // bytes
-	DiskTotal   uint64    `json:"disk_total,omitzero"`   // bytes
-	Disk        string    `json:"disk,omitempty"`        // full or broken: the disk accepts no files; empty: healthy
-	Log         string    `json:"log,omitempty"`         // state of the Raft log. low: little space is left, and the node should not vote; halted: it cannot be written, and the node takes no part in consensus
-	Capacity    uint64    `json:"capacity,omitzero"`     // bytes; its weight when chunks are distributed
-	Stored      uint64    `json:"stored,omitzero"`       // bytes of the chunks on its disk
-	Repair      *Repair   `json:"repair,omitempty"`      // data it still has to copy; omitted if there is none
-	Freeing     uint64    `json:"freeing,omitzero"`      // if the disk is full: unused bytes that will be deleted
-	FreeIn      uint64    `json:"free_in,omitzero"`      // maximum seconds until they are deleted
-	Waits       Waits     `json:"waits,omitempty"`       // what a draining node is waiting for
-	Damaged     uint64    `json:"damaged,omitzero"`      // chunks found damaged on its disk since it started
-	NetRx       uint64    `json:"net_rx,omitzero"`       // bytes per second
-	NetTx       uint64    `json:"net_tx,omitzero"`       // bytes per second
-	Latency     float64   `json:"latency,omitzero"`      // round trip from the node that answers, in seconds
-	Loss        float64   `json:"loss,omitzero"`         // share of that node's recent pings without an answer, 0 to 1
-	Tasks       int       `json:"tasks,omitzero"`        // running tasks
-	Slots       int       `json:"slots,omitzero"`        // maximum number of concurrent tasks
-	LoadScore   int       `json:"load_score,omitzero"`   // 0 idle to 100 full
-	Converted   uint64    `json:"converted,omitzero"`    // finished tasks
-	Failed      uint64    `json:"failed,omitzero"`       // failed attempts
-	UpdatedAt   time.Time `json:"updated_at,omitzero"`   // time of its last report
+	Zone        string  `json:"zone,omitempty"`
+	Version     string  `json:"version,omitempty"`
+	CPU         float64 `json:"cpu,omitzero"`          // 0 to 1
+	MemoryUsed  uint64  `json:"memory_used,omitzero"`  // bytes
+	MemoryTotal uint64  `json:"memory_total,omitzero"` // bytes
+	DiskFree    uint64  `json:"disk_free,omitzero"`    // bytes
+	DiskTotal   uint64  `json:"disk_total,omitzero"`   // bytes
+	Disk        string  `json:"disk,omitempty"`        // full or broken: the disk accepts no files; empty: healthy
+	// state of the Raft log. low: little space is left, and the node should not vote; halted: it cannot be written, and the node takes no part in consensus
+	Log       string    `json:"log,omitempty"`
+	Capacity  uint64    `json:"capacity,omitzero"`   // bytes; its weight when chunks are distributed
+	Stored    uint64    `json:"stored,omitzero"`     // bytes of the chunks on its disk
+	Repair    *Repair   `json:"repair,omitempty"`    // data it still has to copy; omitted if there is none
+	Freeing   uint64    `json:"freeing,omitzero"`    // if the disk is full: unused bytes that will be deleted
+	FreeIn    uint64    `json:"free_in,omitzero"`    // maximum seconds until they are deleted
+	Waits     Waits     `json:"waits,omitempty"`     // what a draining node is waiting for
+	Damaged   uint64    `json:"damaged,omitzero"`    // chunks found damaged on its disk since it started
+	NetRx     uint64    `json:"net_rx,omitzero"`     // bytes per second
+	NetTx     uint64    `json:"net_tx,omitzero"`     // bytes per second
+	Latency   float64   `json:"latency,omitzero"`    // round trip from the node that answers, in seconds
+	Loss      float64   `json:"loss,omitzero"`       // share of that node's recent pings without an answer, 0 to 1
+	Tasks     int       `json:"tasks,omitzero"`      // running tasks
+	Slots     int       `json:"slots,omitzero"`      // maximum number of concurrent tasks
+	LoadScore int       `json:"load_score,omitzero"` // 0 idle to 100 full
+	Converted uint64    `json:"converted,omitzero"`  // finished tasks
+	Failed    uint64    `json:"failed,omitzero"`     // failed attempts
+	UpdatedAt time.Time `json:"updated_at,omitzero"` // time of its last report
 
 	WaitingUploads uint64 `json:"waiting_uploads,omitzero"` // uploads that only it has, according to its last report
 	RefusedUploads uint64 `json:"refused_uploads,omitzero"` // how many of them need a person

@@ -43,8 +43,9 @@ type Rule struct {
 	PlaylistName string          `json:"playlist_name,omitempty"`
 	Format       string          `json:"format"`
 	Options      json.RawMessage `json:"options"`
-	Status       string          `json:"status"` // active, paused, full (at its storage limit), over_quota (its owner has no space left) or orphaned (its folder or playlist is gone)
-	CreatedAt    time.Time       `json:"created_at"`
+	// active, paused, full (at its storage limit), over_quota (its owner has no space left) or orphaned (its folder or playlist is gone)
+	Status    string    `json:"status"`
+	CreatedAt time.Time `json:"created_at"`
 
 	Converting int   `json:"converting"` // number of files
 	Versions   int   `json:"versions"`

@@ -35,7 +35,8 @@ type Source struct {
 
 	Skipped []SkippedFile `json:"skipped,omitempty"` // the first 500 files that were skipped or cannot be played
 
-	AsksAt    time.Time `json:"asks_at,omitzero"`    // since when confirmation is needed because many files vanished at once. None go to the trash until a change with gone confirms it
+	// since when confirmation is needed because many files vanished at once. None go to the trash until a change with gone confirms it
+	AsksAt    time.Time `json:"asks_at,omitzero"`
 	Trashed   int       `json:"trashed,omitzero"`    // number of files most recently moved to the trash
 	TrashedAt time.Time `json:"trashed_at,omitzero"` // when they were moved
 }
@@ -80,9 +81,11 @@ func (u Uncopied) Loss(dir string) error {
 		paths += fmt.Sprintf(" and %d more", more)
 	}
 	if u.Why != "" {
-		return state.Errorf(state.Conflict, "other nodes may be missing %s of %s, and cannot copy from there now (%s). Use force to remove it anyway: %s", someFiles(u.Files), dir, u.Why, paths)
+		return state.Errorf(state.Conflict, "other nodes may be missing %s of %s, and cannot copy from there now (%s). Use force to remove it anyway: %s",
+			someFiles(u.Files), dir, u.Why, paths)
 	}
-	return state.Errorf(state.Conflict, "no other node has %s of %s, which the library would lose. Use force to remove it anyway: %s", someFiles(u.Files), dir, paths)
+	return state.Errorf(state.Conflict, "no other node has %s of %s, which the library would lose. Use force to remove it anyway: %s",
+		someFiles(u.Files), dir, paths)
 }
 
 func someFiles(n int) string {

@@ -29,10 +29,11 @@ type OfflineUpload struct {
 	Owner  string    `json:"owner"` // user name; empty if the account was erased
 	Node   string    `json:"node"`  // name of the node that has it
 	Since  time.Time `json:"since"`
-	State  string    `json:"state"`            // waiting, refused or done
-	Reason string    `json:"reason,omitempty"` // why it waits or was refused: offline, unavailable, full, quota, account, role, credential or invalid; empty while it syncs
-	Detail string    `json:"detail,omitempty"` // the reason and what to do, in English
-	Media  string    `json:"media,omitempty"`  // id of the file, once it is done
+	State  string    `json:"state"` // waiting, refused or done
+	// why it waits or was refused: offline, unavailable, full, quota, account, role, credential or invalid; empty while it syncs
+	Reason string `json:"reason,omitempty"`
+	Detail string `json:"detail,omitempty"` // the reason and what to do, in English
+	Media  string `json:"media,omitempty"`  // id of the file, once it is done
 }
 
 // OfflineUploads is the response to GET /waiting-uploads.

@@ -34,10 +34,14 @@ func CheckNewPassword(field, password, user string) error {
 var commonWords []byte
 
 // moreWords adds Spanish words, media server terms and more recent words.
-const moreWords = `administrator admin1234 adminadmin amorcito barcelona bienvenido bienvenida bitcoin cambiame cambiar caramelo changeit clave colombia contrasena contrasenia corazon
-default dropbox elefante emby espana estrella facebook familia fortnite futbol guest hola holahola homeserver instagram jellyfin kodi library linkedin madrid manchester mariposa media
-mediaserver mexico mimamamemima minombre movies murcielago music musica navidrome netflix nextcloud nothing owner papito peliculas photos plex princesa qwertz raspberry raspberrypi realmadrid
-root secreto server share signin song songs spotify synology system teamo tequiero tiktok tinkerbell ubuntu unknown user username usuario valencia video videos whatsapp youtube`
+const moreWords = `
+administrator admin1234 adminadmin amorcito barcelona bienvenido bienvenida bitcoin cambiame cambiar caramelo changeit
+clave colombia contrasena contrasenia corazon default dropbox elefante emby espana estrella facebook familia fortnite
+futbol guest hola holahola homeserver instagram jellyfin kodi library linkedin madrid manchester mariposa media
+mediaserver mexico mimamamemima minombre movies murcielago music musica navidrome netflix nextcloud nothing owner papito
+peliculas photos plex princesa qwertz raspberry raspberrypi realmadrid root secreto server share signin song songs
+spotify synology system teamo tequiero tiktok tinkerbell ubuntu unknown user username usuario valencia video videos
+whatsapp youtube`
 
 // commonList returns all common words, one per line.
 var commonList = sync.OnceValue(func() string {

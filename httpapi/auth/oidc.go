@@ -88,7 +88,13 @@ func (p *Providers) discover(issuer string) (*oidc.Provider, error) {
 }
 
 func (p *Providers) config(with state.Provider, known *oidc.Provider, back string) *oauth2.Config {
-	c := &oauth2.Config{ClientID: with.Client, ClientSecret: with.Secret, Endpoint: known.Endpoint(), RedirectURL: back, Scopes: []string{oidc.ScopeOpenID, "profile", "email"}}
+	c := &oauth2.Config{
+		ClientID:     with.Client,
+		ClientSecret: with.Secret,
+		Endpoint:     known.Endpoint(),
+		RedirectURL:  back,
+		Scopes:       []string{oidc.ScopeOpenID, "profile", "email"},
+	}
 	var told struct {
 		Scopes []string `json:"scopes_supported"`
 	}

@@ -38,7 +38,8 @@ func Read(r io.Reader, v Visitor) (Header, Trailer, error) {
 	return b.header, b.trailer, err
 }
 
-var errNotBackup = fmt.Errorf("%w: this is not a malla backup, or it is from a newer version, encrypted, or compressed with something other than zstd or gzip", ErrDamaged)
+var errNotBackup = fmt.Errorf("%w: this is not a malla backup, or it is from a newer version, encrypted, or compressed with something other than zstd or gzip",
+	ErrDamaged)
 
 type reader struct {
 	tar     *tar.Reader

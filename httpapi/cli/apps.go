@@ -79,9 +79,18 @@ func (c AppsAddCmd) Run(env *Env, s *session) error {
 	if c.JSON {
 		return env.printJSON(made)
 	}
-	fmt.Fprintln(env.Stderr, "Enter these details in the app now: they will not be shown again. Most apps do not need the API key. For S3, the password is the secret key.")
+	fmt.Fprintln(env.Stderr,
+		"Enter these details in the app now: they will not be shown again. Most apps do not need the API key. For S3, the password is the secret key.")
 	server := s.Answered()
-	return table(env.Stdout, [][]string{{"SERVER", server}, {"FOR FILES", server + "/dav/"}, {"FOR S3", server + "/s3"}, {"USER", made.Username}, {"PASSWORD", made.Password}, {"ACCESS KEY", made.ID}, {"API KEY", made.Key}})
+	return table(env.Stdout, [][]string{
+		{"SERVER", server},
+		{"FOR FILES", server + "/dav/"},
+		{"FOR S3", server + "/s3"},
+		{"USER", made.Username},
+		{"PASSWORD", made.Password},
+		{"ACCESS KEY", made.ID},
+		{"API KEY", made.Key},
+	})
 }
 
 // withPassword sends a request without the user's password, and again with it if the node needs it.

@@ -142,7 +142,8 @@ func (c BackupCmd) read(env *Env, from io.Reader, w io.Writer) error {
 		if h.Files {
 			what = fmt.Sprintf("%s chunks (%s)", humanize.Comma(end.Chunks), size(end.Bytes))
 		}
-		_, err = fmt.Fprintf(env.Stderr, "mesh %s at %s, state %d, by malla %s: %s; verified\n", h.Mesh, h.At.Local().Format(time.DateTime), h.Index, h.Version, what)
+		_, err = fmt.Fprintf(env.Stderr, "mesh %s at %s, state %d, by malla %s: %s; verified\n",
+			h.Mesh, h.At.Local().Format(time.DateTime), h.Index, h.Version, what)
 	}
 	if err == nil && len(end.Missing) > 0 {
 		err = &missingChunksError{end.Missing}

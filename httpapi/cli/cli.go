@@ -263,7 +263,10 @@ func (e *Env) config() (*config, error) {
 	}
 	dir, err := os.UserConfigDir()
 	if err != nil {
-		return &config{Logins: map[string]account{}, saveErr: Usage("no configuration directory to save the login in: set HOME or XDG_CONFIG_HOME (%v)", err)}, nil
+		return &config{
+			Logins:  map[string]account{},
+			saveErr: Usage("no configuration directory to save the login in: set HOME or XDG_CONFIG_HOME (%v)", err),
+		}, nil
 	}
 	return loadConfig(filepath.Join(dir, "malla"))
 }

@@ -44,7 +44,8 @@ func loadConfig(dir string) (*config, error) {
 		return nil, err
 	}
 	if runtime.GOOS != "windows" && info.Mode().Perm()&0o077 != 0 {
-		return nil, fmt.Errorf("other users can read %s, which contains your token: run chmod 600 %s. If others use this machine, also log out and in again", file, file)
+		return nil, fmt.Errorf("other users can read %s, which contains your token: run chmod 600 %s. If others use this machine, also log out and in again",
+			file, file)
 	}
 	if err := readJSON(file, c); err != nil {
 		return nil, fmt.Errorf("%w; remove it and log in again", err)

@@ -133,7 +133,8 @@ func (d *digestCache) close(folders []string, left unread, keep map[string]bool)
 	defer d.mu.Unlock()
 	for path, known := range d.all {
 		_, there := left.closest(filepath.ToSlash(path))
-		if there == "" && !d.used[path] && slices.ContainsFunc(folders, func(dir string) bool { return strings.HasPrefix(path, cacheKey(dir)+string(filepath.Separator)) }) {
+		if there == "" && !d.used[path] &&
+			slices.ContainsFunc(folders, func(dir string) bool { return strings.HasPrefix(path, cacheKey(dir)+string(filepath.Separator)) }) {
 			if delete(d.all, path); keep[known.Item] {
 				d.all[path] = digest{Item: known.Item, Gone: true}
 			}

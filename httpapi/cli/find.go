@@ -114,7 +114,15 @@ func (s *search) folder(root, as string) {
 		if f.Err != nil {
 			leave(f.In, f.Err.Error())
 		}
-		s.add(localFile{path: f.Path, libraryPath: libraryFolder(root, as) + "/" + f.In, size: f.Size, modTime: f.Written, sidecar: f.Beside, loose: f.Loose, err: f.Err})
+		s.add(localFile{
+			path:        f.Path,
+			libraryPath: libraryFolder(root, as) + "/" + f.In,
+			size:        f.Size,
+			modTime:     f.Written,
+			sidecar:     f.Beside,
+			loose:       f.Loose,
+			err:         f.Err,
+		})
 	}) {
 		s.skipped[why] = append(s.skipped[why], left...)
 		for _, in := range left {

@@ -96,7 +96,8 @@ func (d *importResult) printSummary(env *Env) {
 	for _, n := range d.Found {
 		found += n
 	}
-	fmt.Fprintf(env.Stdout, "%s has %s. %d of them are in your library. Updated: %d items, %d playlists.\n", sanitize(d.Program), fileCount(d.Files), found, d.Changed, d.Playlists)
+	fmt.Fprintf(env.Stdout, "%s has %s. %d of them are in your library. Updated: %d items, %d playlists.\n",
+		sanitize(d.Program), fileCount(d.Files), found, d.Changed, d.Playlists)
 	if len(d.Missing) == 0 {
 		return
 	}
@@ -118,8 +119,17 @@ func (s *session) newImport(ctx context.Context) (*importResult, error) {
 		for _, m := range part.Items {
 			d.own[m.ID] = m
 			o := migrate.LibraryFile{
-				ID: m.ID, Path: cmp.Or(m.Path, m.Name), Size: m.Size, Title: m.Title, Artist: m.Artist, Album: m.Album, Disc: m.Disc, Track: m.Track, Length: m.Duration,
-				Series: m.Series, Episode: m.Episode,
+				ID:      m.ID,
+				Path:    cmp.Or(m.Path, m.Name),
+				Size:    m.Size,
+				Title:   m.Title,
+				Artist:  m.Artist,
+				Album:   m.Album,
+				Disc:    m.Disc,
+				Track:   m.Track,
+				Length:  m.Duration,
+				Series:  m.Series,
+				Episode: m.Episode,
 			}
 			if m.Season != nil {
 				o.Season = *m.Season

@@ -67,7 +67,8 @@ func (c NodesInviteCmd) Run(env *Env, s *session) error {
 		if !slices.ContainsFunc(made.Addresses, reachesOut) {
 			where = "within an hour, with another --data. For other machines, first restart the node with --advertise"
 		}
-		fmt.Fprintf(env.Stderr, "Run this %s.\nIt connects to %s. Keep it secret: it gives access to everything.\n\n", where, sanitize(strings.Join(made.Addresses, " or ")))
+		fmt.Fprintf(env.Stderr, "Run this %s.\nIt connects to %s. Keep it secret: it gives access to everything.\n\n",
+			where, sanitize(strings.Join(made.Addresses, " or ")))
 	}
 	return c.print(env, made, "malla serve --join %s\n", sanitize(made.Code))
 }

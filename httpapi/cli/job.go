@@ -136,7 +136,13 @@ func printJob(w io.Writer, j api.Job, tasks []api.Task) error {
 
 // jobFacts returns the details of a job as name-value rows.
 func jobFacts(j api.Job) [][]string {
-	facts := [][]string{{"Job", j.ID}, {"File", j.InputFile + " to " + j.OutputFormat}, {"Options", string(j.Options)}, {"Status", jobLine(j)}, {"Priority", j.Priority}}
+	facts := [][]string{
+		{"Job", j.ID},
+		{"File", j.InputFile + " to " + j.OutputFormat},
+		{"Options", string(j.Options)},
+		{"Status", jobLine(j)},
+		{"Priority", j.Priority},
+	}
 	add := func(name, value string) {
 		if value != "" {
 			facts = append(facts, []string{name, value})
@@ -181,7 +187,10 @@ func taskRow(k api.Task) []string {
 	for _, try := range k.Attempts {
 		remarks = append(remarks, fmt.Sprintf("attempt %d on %s %s: %s", try.Number, try.Node, try.Cause, try.Reason))
 	}
-	return []string{fmt.Sprint(k.Seq + 1), k.Kind, k.State, fmt.Sprintf("%.0f%%", k.Progress), k.Node, fmt.Sprint(k.Attempt), formatSeconds(k.Took), strings.Join(remarks, "; ")}
+	return []string{
+		fmt.Sprint(k.Seq + 1), k.Kind, k.State, fmt.Sprintf("%.0f%%", k.Progress), k.Node, fmt.Sprint(k.Attempt),
+		formatSeconds(k.Took), strings.Join(remarks, "; "),
+	}
 }
 
 // LogCmd prints the log of a conversion.

@@ -360,7 +360,9 @@ func (p *uploader) printSummary(results []result) {
 		}
 	}
 	if renamed > 0 {
-		fmt.Fprintf(p.env.Stdout, "Added a number to the name of %s, because the library has a different file with that name. To replace those files, use --replace.\n", fileCount(renamed))
+		fmt.Fprintf(p.env.Stdout,
+			"Added a number to the name of %s, because the library has a different file with that name. To replace those files, use --replace.\n",
+			fileCount(renamed))
 	}
 	if older > 0 {
 		fmt.Fprintf(p.env.Stdout, "The library has a newer version of %s. The older version is in the trash.\n", fileCount(older))
@@ -436,7 +438,9 @@ func (p *uploader) send(f localFile, seen string) (api.Media, error) {
 		Progress: func(sent int64) { p.advance(way, sent) },
 		Moved:    func(node string) { p.printNotice("%s continues on %s", sanitize(way.name), sanitize(node)) },
 		Limited: func(n int64) {
-			p.printNotice("a proxy in front of malla rejects requests of %s, so %s is sent in smaller requests, which takes longer (nginx: client_max_body_size)", size(n), sanitize(way.name))
+			p.printNotice(
+				"a proxy in front of malla rejects requests of %s, so %s is sent in smaller requests, which takes longer (nginx: client_max_body_size)",
+				size(n), sanitize(way.name))
 		},
 	}
 	if info.Size() < largeFile {

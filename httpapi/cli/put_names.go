@@ -42,7 +42,9 @@ func (p *uploader) refOf(f localFile, r result) string {
 // checkReplace refuses --replace for a single file if several files have its name.
 func (p *uploader) checkReplace(f localFile) error {
 	if found := p.names[pathKey(filepath.Base(f.path))]; p.replace && len(found) > 1 {
-		return Usage("--replace: this name is ambiguous, because %d files have it: put the file into a folder, and upload that with --as and the folder's path in the library", len(found))
+		return Usage(
+			"--replace: this name is ambiguous, because %d files have it: put the file into a folder, and upload that with --as and the folder's path in the library",
+			len(found))
 	}
 	return nil
 }

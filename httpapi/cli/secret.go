@@ -84,7 +84,8 @@ func (c SecretRotateCmd) Run(env *Env, s *session) error {
 	case st.Canceled != "":
 		return fmt.Errorf("the secret was not replaced: %s", st.Canceled)
 	default:
-		_, err = fmt.Fprintln(env.Stdout, `The mesh has a new secret. It is in the file "secret" of each node's data directory. Join codes from before have ended.`)
+		_, err = fmt.Fprintln(env.Stdout,
+			`The mesh has a new secret. It is in the file "secret" of each node's data directory. Join codes from before have ended.`)
 	}
 	return err
 }

@@ -144,7 +144,8 @@ func (c FoldersAddCmd) Run(env *Env, s *session) error {
 	made = s.awaitFirstScan(env.ctx, made)
 	dir, node := sanitize(made.Dir), sanitize(made.Node)
 	if !made.AwayAt.IsZero() {
-		return fmt.Errorf("%s cannot read %s: %s\nThe folder is scanned as soon as it is available. If the path is wrong, run: malla folders rm %s", node, dir, sanitize(made.Problem), dir)
+		return fmt.Errorf("%s cannot read %s: %s\nThe folder is scanned as soon as it is available. If the path is wrong, run: malla folders rm %s",
+			node, dir, sanitize(made.Problem), dir)
 	}
 	return c.print(env, made, "%s serves %s. Its files appear in %s's library as %s/\n", node, dir, sanitize(made.Owner), sanitize(made.As))
 }
@@ -215,7 +216,8 @@ func (c FoldersChangeCmd) Run(env *Env, s *session) error {
 	if err != nil {
 		return err
 	}
-	return c.print(env, changed, "%s: %s, %s\n", sanitize(changed.Dir), copies(changed.Copies), map[bool]string{true: "deleted files move to the trash after 30 days", false: "deleted files stay listed as missing"}[changed.Follow])
+	return c.print(env, changed, "%s: %s, %s\n", sanitize(changed.Dir), copies(changed.Copies),
+		map[bool]string{true: "deleted files move to the trash after 30 days", false: "deleted files stay listed as missing"}[changed.Follow])
 }
 
 // copies formats a number of copies.

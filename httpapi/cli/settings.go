@@ -114,7 +114,8 @@ func printSettings(env *Env, now api.MeshSettings) error {
 		if i == 0 {
 			fmt.Fprintln(env.Stdout)
 		}
-		fmt.Fprintf(env.Stdout, "%s was started with %s %s, which has no effect: the setting is %s\n", sanitize(o.Node), sanitize(o.Flag), sanitize(o.Value), sanitize(o.Holds))
+		fmt.Fprintf(env.Stdout, "%s was started with %s %s, which has no effect: the setting is %s\n",
+			sanitize(o.Node), sanitize(o.Flag), sanitize(o.Value), sanitize(o.Holds))
 	}
 	return nil
 }

@@ -50,7 +50,9 @@ func (c ShrinkCmd) Run(env *Env, s *session) error {
 	node := &api.Client{Base: s.Answered(), HTTP: s.HTTP} // the statistics are public, but refuse the token of --data
 	for {
 		if stats, err := node.WorkerStats(ctx); err == nil && stats.Strength.Nodes == 1 {
-			return c.print(env, done, "Removed %s. The mesh has one node, and accepts changes again.\nIf you start %[1]s again, do so with --rejoin, and never shrink it too.\n", sanitize(done.Removed))
+			return c.print(env, done,
+				"Removed %s. The mesh has one node, and accepts changes again.\nIf you start %[1]s again, do so with --rejoin, and never shrink it too.\n",
+				sanitize(done.Removed))
 		}
 		if !retry.Sleep(ctx, 200*time.Millisecond) {
 			return WithCode(exitUnavailable, fmt.Errorf("the node is not back yet: see its log: %w", ctx.Err()))

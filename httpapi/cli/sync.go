@@ -35,7 +35,13 @@ type libraryIndex struct {
 // library fetches the index of the library's files.
 func (s *session) library(ctx context.Context) (*libraryIndex, error) {
 	newest := s.strongClient()
-	t := &libraryIndex{byPath: map[string]api.PlacedFile{}, bySize: map[int64][]api.PlacedFile{}, ids: map[string]bool{}, moved: map[string]bool{}, hasFolders: true}
+	t := &libraryIndex{
+		byPath:     map[string]api.PlacedFile{},
+		bySize:     map[int64][]api.PlacedFile{},
+		ids:        map[string]bool{},
+		moved:      map[string]bool{},
+		hasFolders: true,
+	}
 	all, err := newest.Tree(ctx, "")
 	if !s.offline && isCutOff(err) {
 		if stats, failed := s.WorkerStats(ctx); failed != nil {
@@ -196,7 +202,8 @@ func (p *uploader) syncFile(f localFile) (r result) {
 			return p.skip(r, f, same[i], now)
 		} // otherwise it was just deleted, or this token may not move it
 	}
-	if i := slices.IndexFunc(same, func(m api.PlacedFile) bool { return known && unnumbered(m.Path) == pathKey(f.libraryPath) }); i >= 0 && !p.replace && p.readable(same[i]) {
+	if i := slices.IndexFunc(same, func(m api.PlacedFile) bool { return known && unnumbered(m.Path) == pathKey(f.libraryPath) }); i >= 0 &&
+		!p.replace && p.readable(same[i]) {
 		r.numbered = true
 		return p.skip(r, f, same[i], now)
 	}
@@ -323,10 +330,12 @@ func (p *uploader) trashDeleted(found []localFile, results []result, yes bool) e
 		}
 	}
 	for _, dir := range slices.Sorted(maps.Keys(unsure)) {
-		fmt.Fprintf(p.env.Stderr, "%s is empty: is its disk connected? The library keeps %s from it. To delete them: malla rm %q\n", sanitize(dir), fileCount(unsure[dir]), dir+"/")
+		fmt.Fprintf(p.env.Stderr, "%s is empty: is its disk connected? The library keeps %s from it. To delete them: malla rm %q\n",
+			sanitize(dir), fileCount(unsure[dir]), dir+"/")
 	}
 	if len(foreign) > 0 {
-		fmt.Fprintf(p.env.Stderr, "The library keeps %s that put has never seen in this folder, such as %s. To delete them, use malla rm.\n", fileCount(len(foreign)), sanitize(slices.Min(foreign)))
+		fmt.Fprintf(p.env.Stderr, "The library keeps %s that put has never seen in this folder, such as %s. To delete them, use malla rm.\n",
+			fileCount(len(foreign)), sanitize(slices.Min(foreign)))
 	}
 	if len(gone) > maxGoneCount && float64(len(gone)) > maxGoneFraction*float64(all) {
 		ok, err := confirmDelete(p.env, yes, fmt.Sprintf("%d of %d files are missing from the folder. Move them to the trash?", len(gone), all))

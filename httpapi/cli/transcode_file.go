@@ -186,7 +186,8 @@ func (f *transcodeFile) upload(ctx context.Context) (api.KnownInput, error) {
 	defer fail(nil)
 	up := api.File{Name: filepath.Base(f.from), Body: sourceReader{file, fail}, Size: f.source.Size, Temporary: true}
 	up.Progress = func(sent int64) { f.report.transferring(f.transcodePair, "uploading", sent, up.Size) }
-	if key := fmt.Sprint("transcode ", f.session.server, " ", cacheKey(f.from), " ", cacheKey(f.to), " ", f.source); f.uploads != nil && !f.alone && up.Size >= largeFile {
+	if key := fmt.Sprint("transcode ", f.session.server, " ", cacheKey(f.from), " ", cacheKey(f.to), " ", f.source); f.uploads != nil &&
+		!f.alone && up.Size >= largeFile {
 		up.Location = f.uploads.location(key)
 		up.Started = func(location string) {
 			up.Location = location

@@ -59,7 +59,14 @@ type transcodeSummary struct {
 }
 
 func newTranscodeReport(env *Env, json, folder bool) *transcodeReport {
-	return &transcodeReport{env: env, json: json, folder: folder, began: time.Now(), noticed: map[string]bool{}, total: transcodeSummary{Nodes: map[string]int{}}}
+	return &transcodeReport{
+		env:     env,
+		json:    json,
+		folder:  folder,
+		began:   time.Now(),
+		noticed: map[string]bool{},
+		total:   transcodeSummary{Nodes: map[string]int{}},
+	}
 }
 
 // notice prints a line above the progress.

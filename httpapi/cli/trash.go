@@ -83,7 +83,8 @@ func (t trashIndex) find(ref string) (api.Trashed, error) {
 	for _, f := range found {
 		ids = append(ids, fmt.Sprintf("%s (%s, deleted %s)", f.id, cmp.Or(f.path, f.name), formatTime(t.byID[f.id].DeletedAt)))
 	}
-	return api.Trashed{}, Usage("%s: %d files with that name or id are in the trash: use one of these full ids: %s", sanitize(ref), len(found), strings.Join(ids, ", "))
+	return api.Trashed{},
+		Usage("%s: %d files with that name or id are in the trash: use one of these full ids: %s", sanitize(ref), len(found), strings.Join(ids, ", "))
 }
 
 // eachTrashed calls do for each named item, continuing after errors.

@@ -25,7 +25,8 @@ func (c SecondFactorOnCmd) Run(env *Env, s *session) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(env.Stderr, "Enter this in your authenticator app (the web page shows it as a QR code, under Settings):\n\n    %s\n    %s\n\n", begun.Secret, begun.URL)
+	fmt.Fprintf(env.Stderr, "Enter this in your authenticator app (the web page shows it as a QR code, under Settings):\n\n    %s\n    %s\n\n",
+		begun.Secret, begun.URL)
 	in := &prompter{env: env, lines: bufio.NewReader(env.Stdin)}
 	code, err := in.line("Code from the app: ")
 	if err != nil {

@@ -42,7 +42,10 @@ func (c ZonesCmd) Run(env *Env) error {
 		for _, p := range z.Pins {
 			files = append(files, pinName(p))
 		}
-		rows = append(rows, []string{z.Name, fmt.Sprintf("%d of %d", z.Online, len(z.Nodes)), connection(z), size(int64(z.Stored)), size(int64(z.Copying)), strings.Join(files, ", ")})
+		rows = append(rows, []string{
+			z.Name, fmt.Sprintf("%d of %d", z.Online, len(z.Nodes)), connection(z), size(int64(z.Stored)),
+			size(int64(z.Copying)), strings.Join(files, ", "),
+		})
 	}
 	return c.printList(env, zones, rows, "The mesh has no nodes.")
 }

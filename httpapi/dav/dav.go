@@ -420,7 +420,12 @@ func (c *Call) lock() error {
 	if err != nil {
 		return err
 	}
-	ask := state.FileLock{Path: c.path, Lasts: lasts, Shared: body.child("lockscope").child("shared") != nil, Deep: there.File == nil && known && c.R.Header.Get("Depth") != "0"}
+	ask := state.FileLock{
+		Path:   c.path,
+		Lasts:  lasts,
+		Shared: body.child("lockscope").child("shared") != nil,
+		Deep:   there.File == nil && known && c.R.Header.Get("Depth") != "0",
+	}
 	if by := body.child("owner"); by != nil && len(by.inner) <= 4<<10 {
 		ask.By = by.inner
 	}
@@ -488,7 +493,8 @@ func (c *Call) writeLock(out *strings.Builder, x *state.FileLock) {
 	if x.Deep {
 		depth = "infinity"
 	}
-	fmt.Fprintf(out, "<D:activelock><D:locktype><D:write/></D:locktype><D:lockscope><D:%s/></D:lockscope><D:depth>%s</D:depth><D:owner>%s</D:owner><D:timeout>Second-%d</D:timeout><D:locktoken><D:href>%s</D:href></D:locktoken><D:lockroot><D:href>%s</D:href></D:lockroot></D:activelock>",
+	fmt.Fprintf(out,
+		"<D:activelock><D:locktype><D:write/></D:locktype><D:lockscope><D:%s/></D:lockscope><D:depth>%s</D:depth><D:owner>%s</D:owner><D:timeout>Second-%d</D:timeout><D:locktoken><D:href>%s</D:href></D:locktoken><D:lockroot><D:href>%s</D:href></D:lockroot></D:activelock>",
 		scope, depth, x.By, int(x.Lasts/time.Second), escaped(x.Token), escaped((&url.URL{Path: Prefix + "/" + x.Path}).EscapedPath()))
 }
 

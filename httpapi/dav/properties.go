@@ -158,7 +158,8 @@ func (c *Call) describe(out *strings.Builder, s library.Entry, w propRequest) {
 		}
 	}
 	for _, name := range w.some {
-		if _, there := marks[keyOf(name)]; !there && !slices.ContainsFunc(properties, func(p property) bool { return name == xml.Name{Space: davNamespace, Local: p.name} }) {
+		if _, there := marks[keyOf(name)]; !there &&
+			!slices.ContainsFunc(properties, func(p property) bool { return name == xml.Name{Space: davNamespace, Local: p.name} }) {
 			missing = append(missing, name)
 		}
 	}
@@ -316,7 +317,8 @@ func (c *Call) proppatch() error {
 // RootListing returns the PROPFIND response for the parent folder of prefix. It contains no user data.
 func RootListing(prefix, depth string) string {
 	one := func(address string) string {
-		return "<D:response><D:href>" + address + "</D:href><D:propstat><D:prop><D:resourcetype><D:collection/></D:resourcetype></D:prop><D:status>HTTP/1.1 200 OK</D:status></D:propstat></D:response>\n"
+		return "<D:response><D:href>" + address +
+			"</D:href><D:propstat><D:prop><D:resourcetype><D:collection/></D:resourcetype></D:prop><D:status>HTTP/1.1 200 OK</D:status></D:propstat></D:response>\n"
 	}
 	text := multistatus + one("/")
 	if depth == "1" {

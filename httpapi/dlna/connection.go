@@ -10,7 +10,10 @@ import (
 var connectionActions = []action{
 	{"GetProtocolInfo", []string{"<Source string", "<Sink string"}, always("Source", sourceProtocols(), "Sink", "")},
 	{"GetCurrentConnectionIDs", []string{"<ConnectionIDs string"}, always("ConnectionIDs", "0")},
-	{"GetCurrentConnectionInfo", []string{"ConnectionID i4", "<RcsID i4", "<AVTransportID i4", "<ProtocolInfo string", "<PeerConnectionManager string", "<PeerConnectionID i4", "<Direction string", "<Status string"}, connectionInfo},
+	{"GetCurrentConnectionInfo", []string{
+		"ConnectionID i4", "<RcsID i4", "<AVTransportID i4", "<ProtocolInfo string", "<PeerConnectionManager string",
+		"<PeerConnectionID i4", "<Direction string", "<Status string",
+	}, connectionInfo},
 }
 
 func connectionInfo(_ *Server, _ *http.Request, args arguments) ([]string, error) {
@@ -18,7 +21,10 @@ func connectionInfo(_ *Server, _ *http.Request, args arguments) ([]string, error
 	if strings.TrimSpace(args["ConnectionID"]) != "0" {
 		return nil, &fault{noSuchConnection, "there is no such connection"}
 	}
-	return []string{"RcsID", "-1", "AVTransportID", "-1", "ProtocolInfo", "", "PeerConnectionManager", "", "PeerConnectionID", "-1", "Direction", "Output", "Status", "OK"}, nil
+	return []string{
+		"RcsID", "-1", "AVTransportID", "-1", "ProtocolInfo", "", "PeerConnectionManager", "", "PeerConnectionID", "-1",
+		"Direction", "Output", "Status", "OK",
+	}, nil
 }
 
 // sourceProtocols returns the protocolInfo list of all formats that may be served.

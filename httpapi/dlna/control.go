@@ -65,7 +65,8 @@ func (s *Server) control(w http.ResponseWriter, r *http.Request) {
 			s.Logger.Warn("DLNA request failed", "action", name, "err", err)
 		}
 		sendXML(w, http.StatusInternalServerError, enveloped("<s:Fault><faultcode>s:Client</faultcode><faultstring>UPnPError</faultstring><detail>"+
-			fmt.Sprintf(`<UPnPError xmlns="urn:schemas-upnp-org:control-1-0"><errorCode>%d</errorCode><errorDescription>%s</errorDescription></UPnPError>`, f.code, escaped(f.text))+"</detail></s:Fault>"))
+			fmt.Sprintf(`<UPnPError xmlns="urn:schemas-upnp-org:control-1-0"><errorCode>%d</errorCode><errorDescription>%s</errorDescription></UPnPError>`,
+				f.code, escaped(f.text))+"</detail></s:Fault>"))
 		return
 	}
 	var body strings.Builder
@@ -142,7 +143,8 @@ func readCall(r io.Reader) (name string, args arguments, err error) {
 }
 
 func enveloped(body string) string {
-	return `<s:Envelope xmlns:s="http://schemas.xmlsoap.org/soap/envelope/" s:encodingStyle="http://schemas.xmlsoap.org/soap/encoding/"><s:Body>` + body + "</s:Body></s:Envelope>"
+	return `<s:Envelope xmlns:s="http://schemas.xmlsoap.org/soap/envelope/" s:encodingStyle="http://schemas.xmlsoap.org/soap/encoding/"><s:Body>` +
+		body + "</s:Body></s:Envelope>"
 }
 
 // escaped escapes text for XML content or a double-quoted attribute. It avoids numeric entities

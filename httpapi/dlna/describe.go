@@ -39,7 +39,10 @@ var services = []*service{
 		return []string{"SourceProtocolInfo", sourceProtocols(), "SinkProtocolInfo", "", "CurrentConnectionIDs", "0"}
 	}},
 	{"microsoft.com", "microsoft.com", "X_MS_MediaReceiverRegistrar", registrarActions, func(uint64) []string {
-		return []string{"AuthorizationGrantedUpdateID", "1", "AuthorizationDeniedUpdateID", "1", "ValidationSucceededUpdateID", "1", "ValidationRevokedUpdateID", "1"}
+		return []string{
+			"AuthorizationGrantedUpdateID", "1", "AuthorizationDeniedUpdateID", "1", "ValidationSucceededUpdateID", "1",
+			"ValidationRevokedUpdateID", "1",
+		}
 	}},
 }
 
@@ -67,10 +70,13 @@ func serviceOf(r *http.Request) *service {
 func (s *Server) describe(w http.ResponseWriter, _ *http.Request) {
 	var list strings.Builder
 	for _, one := range services {
-		fmt.Fprintf(&list, "<service><serviceType>%s</serviceType><serviceId>urn:%s:serviceId:%s</serviceId><SCPDURL>/service/%[3]s/actions.xml</SCPDURL><controlURL>/service/%[3]s/control</controlURL><eventSubURL>/service/%[3]s/events</eventSubURL></service>", one.urn(), one.idDomain, one.name)
+		fmt.Fprintf(&list,
+			"<service><serviceType>%s</serviceType><serviceId>urn:%s:serviceId:%s</serviceId><SCPDURL>/service/%[3]s/actions.xml</SCPDURL><controlURL>/service/%[3]s/control</controlURL><eventSubURL>/service/%[3]s/events</eventSubURL></service>",
+			one.urn(), one.idDomain, one.name)
 	}
 	sendXML(w, http.StatusOK, `<root xmlns="urn:schemas-upnp-org:device-1-0"><specVersion><major>1</major><minor>0</minor></specVersion><device>`+
-		"<deviceType>"+DeviceType+"</deviceType><friendlyName>"+escaped(s.name())+"</friendlyName><manufacturer>malla</manufacturer><modelName>malla</modelName><modelNumber>"+escaped(s.Version)+"</modelNumber><UDN>"+s.UUID+"</UDN>"+
+		"<deviceType>"+DeviceType+"</deviceType><friendlyName>"+escaped(s.name())+
+		"</friendlyName><manufacturer>malla</manufacturer><modelName>malla</modelName><modelNumber>"+escaped(s.Version)+"</modelNumber><UDN>"+s.UUID+"</UDN>"+
 		`<dlna:X_DLNADOC xmlns:dlna="urn:schemas-dlna-org:device-1-0">DMS-1.50</dlna:X_DLNADOC>`+
 		`<sec:ProductCap xmlns:sec="http://www.sec.co.kr/dlna">smi,DCM10,getMediaInfo.sec,getCaptionInfo.sec</sec:ProductCap>`+
 		"<iconList><icon><mimetype>image/png</mimetype><width>192</width><height>192</height><depth>24</depth><url>/icon.png</url></icon></iconList>"+
@@ -103,7 +109,8 @@ func (s *Server) describeService(w http.ResponseWriter, r *http.Request) {
 	variable := func(name, kind, events string) {
 		if !known[name] {
 			known[name] = true
-			fmt.Fprintf(&variables, `<stateVariable sendEvents="%s"><name>%s</name><dataType>%s</dataType>%s</stateVariable>`, events, name, kind, allowedValues[name])
+			fmt.Fprintf(&variables, `<stateVariable sendEvents="%s"><name>%s</name><dataType>%s</dataType>%s</stateVariable>`,
+				events, name, kind, allowedValues[name])
 		}
 	}
 	said := of.evented(0)
@@ -116,7 +123,8 @@ func (s *Server) describeService(w http.ResponseWriter, r *http.Request) {
 			}
 			name, kind, _ := strings.Cut(name, " ")
 			related := cmp.Or(variableOf[name], "A_ARG_TYPE_"+name)
-			fmt.Fprintf(&actions, "<argument><name>%s</name><direction>%s</direction><relatedStateVariable>%s</relatedStateVariable></argument>", name, direction, related)
+			fmt.Fprintf(&actions, "<argument><name>%s</name><direction>%s</direction><relatedStateVariable>%s</relatedStateVariable></argument>",
+				name, direction, related)
 			if slices.Contains(said, related) {
 				variable(related, kind, "yes")
 			} else {
@@ -135,10 +143,21 @@ func (s *Server) describeService(w http.ResponseWriter, r *http.Request) {
 // variableOf maps arguments to their related state variables. Other arguments use A_ARG_TYPE_ and
 // their own name.
 var variableOf = map[string]string{
-	"StartingIndex": "A_ARG_TYPE_Index", "RequestedCount": "A_ARG_TYPE_Count", "NumberReturned": "A_ARG_TYPE_Count", "TotalMatches": "A_ARG_TYPE_Count", "ContainerID": "A_ARG_TYPE_ObjectID",
-	"Id": "SystemUpdateID", "SearchCaps": "SearchCapabilities", "SortCaps": "SortCapabilities", "FeatureList": "FeatureList",
-	"Source": "SourceProtocolInfo", "Sink": "SinkProtocolInfo", "ConnectionIDs": "CurrentConnectionIDs",
-	"PeerConnectionManager": "A_ARG_TYPE_ConnectionManager", "PeerConnectionID": "A_ARG_TYPE_ConnectionID", "Status": "A_ARG_TYPE_ConnectionStatus",
+	"StartingIndex":         "A_ARG_TYPE_Index",
+	"RequestedCount":        "A_ARG_TYPE_Count",
+	"NumberReturned":        "A_ARG_TYPE_Count",
+	"TotalMatches":          "A_ARG_TYPE_Count",
+	"ContainerID":           "A_ARG_TYPE_ObjectID",
+	"Id":                    "SystemUpdateID",
+	"SearchCaps":            "SearchCapabilities",
+	"SortCaps":              "SortCapabilities",
+	"FeatureList":           "FeatureList",
+	"Source":                "SourceProtocolInfo",
+	"Sink":                  "SinkProtocolInfo",
+	"ConnectionIDs":         "CurrentConnectionIDs",
+	"PeerConnectionManager": "A_ARG_TYPE_ConnectionManager",
+	"PeerConnectionID":      "A_ARG_TYPE_ConnectionID",
+	"Status":                "A_ARG_TYPE_ConnectionStatus",
 }
 
 // allowedValues holds the allowed values of the state variables that are enumerations.

@@ -106,7 +106,8 @@ func (d *didl) cover(p coverArt) {
 		return
 	}
 	if m := p.posterItem(d.view); m.Looks.Has(state.Poster) {
-		fmt.Fprintf(&d.b, `<upnp:albumArtURI dlna:profileID="JPEG_SM">%s/cover/%s/%s.jpg?v=%s</upnp:albumArtURI>`, escaped(d.base), p.of, p.item.ID, m.Looks.Pack.Ref.Short())
+		fmt.Fprintf(&d.b, `<upnp:albumArtURI dlna:profileID="JPEG_SM">%s/cover/%s/%s.jpg?v=%s</upnp:albumArtURI>`,
+			escaped(d.base), p.of, p.item.ID, m.Looks.Pack.Ref.Short())
 	}
 }
 

@@ -12,8 +12,14 @@ import (
 
 // directoryActions are the actions of ContentDirectory:1 (section 2.7), plus one for Samsung TVs.
 var directoryActions = []action{
-	{"Browse", []string{"ObjectID string", "BrowseFlag string", "Filter string", "StartingIndex ui4", "RequestedCount ui4", "SortCriteria string", "<Result string", "<NumberReturned ui4", "<TotalMatches ui4", "<UpdateID ui4"}, (*Server).browse},
-	{"Search", []string{"ContainerID string", "SearchCriteria string", "Filter string", "StartingIndex ui4", "RequestedCount ui4", "SortCriteria string", "<Result string", "<NumberReturned ui4", "<TotalMatches ui4", "<UpdateID ui4"}, (*Server).search},
+	{"Browse", []string{
+		"ObjectID string", "BrowseFlag string", "Filter string", "StartingIndex ui4", "RequestedCount ui4",
+		"SortCriteria string", "<Result string", "<NumberReturned ui4", "<TotalMatches ui4", "<UpdateID ui4",
+	}, (*Server).browse},
+	{"Search", []string{
+		"ContainerID string", "SearchCriteria string", "Filter string", "StartingIndex ui4", "RequestedCount ui4",
+		"SortCriteria string", "<Result string", "<NumberReturned ui4", "<TotalMatches ui4", "<UpdateID ui4",
+	}, (*Server).search},
 	{"GetSearchCapabilities", []string{"<SearchCaps string"}, always("SearchCaps", "dc:title,dc:creator,upnp:artist,upnp:album,upnp:genre,upnp:class")},
 	{"GetSortCapabilities", []string{"<SortCaps string"}, always("SortCaps", "dc:title,dc:creator,upnp:artist")},
 	{"GetSystemUpdateID", []string{"<Id ui4"}, func(s *Server, _ *http.Request, _ arguments) ([]string, error) {
@@ -145,6 +151,8 @@ func (s *Server) features(*http.Request, arguments) ([]string, error) {
 			}
 		}
 	}
-	return []string{"FeatureList", `<Features xmlns="urn:schemas-upnp-org:av:avs" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="urn:schemas-upnp-org:av:avs http://www.upnp.org/schemas/av/avs.xsd"><Feature name="samsung.com_BASICVIEW" version="1">` +
-		`<container id="` + songs + `" type="object.item.audioItem"/><container id="` + films + `" type="object.item.videoItem"/></Feature></Features>`}, nil
+	return []string{"FeatureList",
+		`<Features xmlns="urn:schemas-upnp-org:av:avs" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="urn:schemas-upnp-org:av:avs http://www.upnp.org/schemas/av/avs.xsd"><Feature name="samsung.com_BASICVIEW" version="1">` +
+			`<container id="` + songs + `" type="object.item.audioItem"/><container id="` +
+			films + `" type="object.item.videoItem"/></Feature></Features>`}, nil
 }

@@ -172,7 +172,13 @@ func (e *subscription) send(ctx context.Context, client *http.Client, id string,
 	if err != nil {
 		return err
 	}
-	req.Header = http.Header{"Content-Type": {`text/xml; charset="utf-8"`}, "NT": {"upnp:event"}, "NTS": {"upnp:propchange"}, "SID": {id}, "SEQ": {fmt.Sprint(e.count)}}
+	req.Header = http.Header{
+		"Content-Type": {`text/xml; charset="utf-8"`},
+		"NT":           {"upnp:event"},
+		"NTS":          {"upnp:propchange"},
+		"SID":          {id},
+		"SEQ":          {fmt.Sprint(e.count)},
+	}
 	resp, err := client.Do(req)
 	if err != nil {
 		return err

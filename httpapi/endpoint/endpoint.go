@@ -77,11 +77,12 @@ type Env struct {
 
 // Parameters shared by routes of several packages.
 var (
-	RangeParam   = openapi.Header("Range", "Part of the file, such as `bytes=0-1023`")
-	LimitParam   = openapi.Query("limit", "Page size: up to 1000, for conversions up to 200", 0)
-	CursorParam  = openapi.Query("cursor", "`next` from the previous response, to get the next page", "")
-	SaveParam    = openapi.Query("download", "`1`: download as an attachment, with the file's name and edited tags", []string{"1"})
-	SizeParam    = openapi.Query("size", "Maximum length of the longer side in pixels: `160`, `320` (default), `640`, or `1280` for wide images", []string{"160", "320", "640", "1280"})
+	RangeParam  = openapi.Header("Range", "Part of the file, such as `bytes=0-1023`")
+	LimitParam  = openapi.Query("limit", "Page size: up to 1000, for conversions up to 200", 0)
+	CursorParam = openapi.Query("cursor", "`next` from the previous response, to get the next page", "")
+	SaveParam   = openapi.Query("download", "`1`: download as an attachment, with the file's name and edited tags", []string{"1"})
+	SizeParam   = openapi.Query("size", "Maximum length of the longer side in pixels: `160`, `320` (default), `640`, or `1280` for wide images",
+		[]string{"160", "320", "640", "1280"})
 	StreamParams = []openapi.Parameter{
 		openapi.Query("burn", "Number of an image-based subtitle track to burn into the video", ""),
 		openapi.Query("bitrate", "Leave out qualities above this many bits per second, except the lowest. For `master.m3u8`", 0),

@@ -74,7 +74,8 @@ func OneRange(r *http.Request) *http.Request {
 		return r
 	}
 	parts := rangeHeader.FindStringSubmatch(text)
-	if len(text) <= maxRange && len(r.Header.Values("Range")) == 1 && parts != nil && parts[1]+strings.TrimLeft(parts[2], "0") != "" && !reversed(parts[1], parts[2]) {
+	if len(text) <= maxRange && len(r.Header.Values("Range")) == 1 && parts != nil &&
+		parts[1]+strings.TrimLeft(parts[2], "0") != "" && !reversed(parts[1], parts[2]) {
 		return r
 	}
 	plain := r.Clone(r.Context())

@@ -69,7 +69,14 @@ func (c call) events() error {
 	if err != nil {
 		return err
 	}
-	s := &stream{call: c, conn: http.NewResponseController(c.W()), public: public, since: since, progress: map[string]shownProgress{}, nodes: map[string]string{}}
+	s := &stream{
+		call:     c,
+		conn:     http.NewResponseController(c.W()),
+		public:   public,
+		since:    since,
+		progress: map[string]shownProgress{},
+		nodes:    map[string]string{},
+	}
 	s.sharedEvents(c.View())
 	defer s.conn.SetWriteDeadline(time.Time{})
 	defer c.ReleaseView()()

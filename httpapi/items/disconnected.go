@@ -69,7 +69,8 @@ func (c *Viewer) Absent(m *state.Media) Absence {
 // from its folder.
 func (c *Viewer) CheckAvailable(m *state.Media) error {
 	if gone := c.Absent(m); gone.Node != "" {
-		return state.Errorf(state.Conflict, "this file is in a served folder on %s, which has been offline since %s: start that node", gone.Node, gone.Since.UTC().Format(time.DateTime))
+		return state.Errorf(state.Conflict, "this file is in a served folder on %s, which has been offline since %s: start that node",
+			gone.Node, gone.Since.UTC().Format(time.DateTime))
 	}
 	return c.View().CheckAvailable(m)
 }

@@ -24,9 +24,24 @@ func (p *Presenter) Media(m *state.Media) api.Media {
 func (p *Presenter) MediaWith(view *state.View, m *state.Media, images library.Images) api.Media {
 	pictured := images.Poster()
 	item := api.Media{
-		ID: string(m.ID), Name: m.Name, Kind: m.Content.Kind, Type: m.Content.Type, Codecs: p.Codecs(m.Content), UseHLS: library.NeedsStream(m), Size: m.Size(), SHA256: m.Content.Blob.Checksum(),
-		Duration: m.Content.Duration, Streams: []api.Stream{}, Tags: m.Tags(), Edited: m.Edited.Map(), CreatedAt: api.WireTime(m.CreatedAt), JobID: string(m.From), Guest: m.Guest,
-		Poster: endpoint.PosterPath(m, pictured), Thumbs: endpoint.PreviewPath(m, ThumbsPart), Waveform: endpoint.PreviewPath(m, WaveformPart),
+		ID:        string(m.ID),
+		Name:      m.Name,
+		Kind:      m.Content.Kind,
+		Type:      m.Content.Type,
+		Codecs:    p.Codecs(m.Content),
+		UseHLS:    library.NeedsStream(m),
+		Size:      m.Size(),
+		SHA256:    m.Content.Blob.Checksum(),
+		Duration:  m.Content.Duration,
+		Streams:   []api.Stream{},
+		Tags:      m.Tags(),
+		Edited:    m.Edited.Map(),
+		CreatedAt: api.WireTime(m.CreatedAt),
+		JobID:     string(m.From),
+		Guest:     m.Guest,
+		Poster:    endpoint.PosterPath(m, pictured),
+		Thumbs:    endpoint.PreviewPath(m, ThumbsPart),
+		Waveform:  endpoint.PreviewPath(m, WaveformPart),
 	}
 	if m.HasCueTracks() {
 		item.Songs = m.Cut.Songs

@@ -18,7 +18,13 @@ func (c *Viewer) Item(m *state.Media) api.Media {
 func (c *Viewer) Personal(m *state.Media) api.Personal {
 	p, taste := c.Library().PositionOfItem(m), c.Library().RatingOf(m)
 	taste.LaterAt = c.Library().LaterAt(taste)
-	all := api.Personal{Owner: c.Library().OtherUserName(m.Owner), Position: p.Seconds, Seen: p.Seen, AwayAt: api.WireTime(c.Absent(m).Since), Taste: UserData(taste)}
+	all := api.Personal{
+		Owner:    c.Library().OtherUserName(m.Owner),
+		Position: p.Seconds,
+		Seen:     p.Seen,
+		AwayAt:   api.WireTime(c.Absent(m).Since),
+		Taste:    UserData(taste),
+	}
 	if c.View().UserDataWaits(c.UserID(), m.ID) {
 		all.Waiting = api.WaitingChanges
 	}

@@ -71,7 +71,10 @@ func (c *call) sendSyncQueue() error {
 }
 
 func (c *call) sendServerTime() error {
-	return c.SendJSON(object{"ServerDateTime": time.Now().UTC().Format(time.RFC3339), "RetentionDateTime": time.Now().Add(-keepRemoved).UTC().Format(time.RFC3339)})
+	return c.SendJSON(object{
+		"ServerDateTime":    time.Now().UTC().Format(time.RFC3339),
+		"RetentionDateTime": time.Now().Add(-keepRemoved).UTC().Format(time.RFC3339),
+	})
 }
 
 // messages returns the changes as messages for a socket.
@@ -85,7 +88,10 @@ func (c *call) messages(news changes) (all []object) {
 		all = append(all, object{"MessageType": "LibraryChanged", "Data": with(data, libraries, "CollectionFolders FoldersAddedTo FoldersRemovedFrom")})
 	}
 	if len(news.UserDataChanged) > 0 {
-		all = append(all, object{"MessageType": "UserDataChanged", "Data": object{"UserId": publicID("user", string(c.UserID())), "UserDataList": news.UserDataChanged}})
+		all = append(all, object{
+			"MessageType": "UserDataChanged",
+			"Data":        object{"UserId": publicID("user", string(c.UserID())), "UserDataList": news.UserDataChanged},
+		})
 	}
 	return all
 }

@@ -99,7 +99,13 @@ func runTime(e *entry) int64 {
 
 func (c *call) addVideoFields(item object, e *entry, wanted func(string) bool) {
 	m, versions := e.video.File, c.Library().Versions(e.video.File)
-	maps.Copy(item, object{"MediaType": "Video", "VideoType": "VideoFile", "RunTimeTicks": runTime(e), "Container": containerNames(m)[0], "MediaSourceCount": len(versions)})
+	maps.Copy(item, object{
+		"MediaType":        "Video",
+		"VideoType":        "VideoFile",
+		"RunTimeTicks":     runTime(e),
+		"Container":        containerNames(m)[0],
+		"MediaSourceCount": len(versions),
+	})
 	if parts := c.partsOf(e); len(parts) > 0 {
 		item["PartCount"] = len(parts) + 1
 	}
@@ -140,7 +146,12 @@ func (c *call) addDescription(item object, e *entry) {
 	}
 	people, taglines := []object{}, []string{}
 	for _, p := range d.People {
-		people = append(people, object{"Id": c.login.id(refOfLabel(catalog.Person, sidecar.ListedName(p.Name))), "Name": p.Name, "Role": p.Role, "Type": personTypes[p.Job]})
+		people = append(people, object{
+			"Id":   c.login.id(refOfLabel(catalog.Person, sidecar.ListedName(p.Name))),
+			"Name": p.Name,
+			"Role": p.Role,
+			"Type": personTypes[p.Job],
+		})
 	}
 	if d.Tagline != "" {
 		taglines = append(taglines, d.Tagline)

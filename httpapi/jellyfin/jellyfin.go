@@ -37,7 +37,12 @@ func New(env endpoint.Env, dir string) endpoint.Group {
 	g := endpoint.Group{Name: "Apps", Public: true, Foreign: true, SecretPaths: []string{Prefix + "/"}}
 	doc := openapi.Operation{Text: "Call Jellyfin's API, for video apps"}
 	for _, method := range []string{http.MethodGet, http.MethodPost, http.MethodDelete} {
-		g.Routes = append(g.Routes, endpoint.Route{Method: method, Path: Prefix + "/*path", Handle: s.serve, Doc: doc})
+		g.Routes = append(g.Routes, endpoint.Route{
+			Method: method,
+			Path:   Prefix + "/*path",
+			Handle: s.serve,
+			Doc:    doc,
+		})
 	}
 	return g
 }

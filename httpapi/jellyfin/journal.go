@@ -279,7 +279,8 @@ func (c *call) updateUserData(j *journal, now int64) {
 	for _, e := range c.entriesFor(c.used().All()) {
 		data := c.userDataOf(e)
 		if data.IsFavorite || data.Played || data.PlayCount > 0 || data.PlaybackPositionTicks > 0 {
-			sums[j.Items[c.refOf(e).String()]] = 1 | crc32.ChecksumIEEE(fmt.Appendln(nil, data.IsFavorite, data.Played, data.PlayCount, data.PlaybackPositionTicks))
+			sums[j.Items[c.refOf(e).
+				String()]] = 1 | crc32.ChecksumIEEE(fmt.Appendln(nil, data.IsFavorite, data.Played, data.PlayCount, data.PlaybackPositionTicks))
 		}
 	}
 	for _, r := range j.Items {

@@ -35,7 +35,10 @@ func parseClient(h http.Header) client {
 			fields[strings.ToLower(m[1])] = value
 		}
 	}
-	return client{fields["client"], fields["version"], fields["device"], fields["deviceid"], cmp.Or(fields["token"], h.Get("X-Emby-Token"), h.Get("X-MediaBrowser-Token"))}
+	return client{
+		fields["client"], fields["version"], fields["device"], fields["deviceid"],
+		cmp.Or(fields["token"], h.Get("X-Emby-Token"), h.Get("X-MediaBrowser-Token")),
+	}
 }
 
 // newToken returns the token for a new login of the client, without its user.

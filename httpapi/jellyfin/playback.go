@@ -129,12 +129,30 @@ func (c *call) sourceOf(id string, m *state.Media, ask *playbackRequest) object 
 		}
 	}
 	source := object{
-		"Id": id, "Name": m.FileName(), "Path": "/" + m.FileName(), "ETag": m.Content.Blob.Ref.Short(), "Protocol": "File", "Type": "Default", "VideoType": "VideoFile",
-		"Container": containerNames(m)[0], "Size": m.Size(), "Bitrate": min(m.Content.BitRate, maxInt32), "RunTimeTicks": ticks(m.Content.Duration),
-		"MediaStreams": streams, "MediaAttachments": []object{}, "Formats": []string{}, "RequiredHttpHeaders": object{}, "DefaultSubtitleStreamIndex": p.subtitle,
-		"SupportsDirectPlay": p.direct, "SupportsDirectStream": p.direct, "SupportsTranscoding": true, "TranscodingSubProtocol": "http", "HasSegments": library.MayHaveSegments(m),
+		"Id":                         id,
+		"Name":                       m.FileName(),
+		"Path":                       "/" + m.FileName(),
+		"ETag":                       m.Content.Blob.Ref.Short(),
+		"Protocol":                   "File",
+		"Type":                       "Default",
+		"VideoType":                  "VideoFile",
+		"Container":                  containerNames(m)[0],
+		"Size":                       m.Size(),
+		"Bitrate":                    min(m.Content.BitRate, maxInt32),
+		"RunTimeTicks":               ticks(m.Content.Duration),
+		"MediaStreams":               streams,
+		"MediaAttachments":           []object{},
+		"Formats":                    []string{},
+		"RequiredHttpHeaders":        object{},
+		"DefaultSubtitleStreamIndex": p.subtitle,
+		"SupportsDirectPlay":         p.direct,
+		"SupportsDirectStream":       p.direct,
+		"SupportsTranscoding":        true,
+		"TranscodingSubProtocol":     "http",
+		"HasSegments":                library.MayHaveSegments(m),
 	}
-	with(source, false, "IsRemote ReadAtNativeFramerate IgnoreDts IgnoreIndex GenPtsInput IsInfiniteStream RequiresOpening RequiresClosing RequiresLooping SupportsProbing")
+	with(source, false,
+		"IsRemote ReadAtNativeFramerate IgnoreDts IgnoreIndex GenPtsInput IsInfiniteStream RequiresOpening RequiresClosing RequiresLooping SupportsProbing")
 	if p.audio >= 0 {
 		source["DefaultAudioStreamIndex"] = p.audio
 	}
@@ -158,7 +176,12 @@ func (all tracks) chosen(trackType string, position number, otherwise func([]lib
 			traits := library.TraitsOf(t.Stream)
 			isExtra := media.Stream{Type: t.Type, Title: t.Title}.IsExtra()
 			positions = append(positions, i)
-			choices = append(choices, library.TrackChoice{Language: t.Language, Default: t.Default, Forced: traits.Forced, Secondary: traits.HearingImpaired || isExtra})
+			choices = append(choices, library.TrackChoice{
+				Language:  t.Language,
+				Default:   t.Default,
+				Forced:    traits.Forced,
+				Secondary: traits.HearingImpaired || isExtra,
+			})
 		}
 	}
 	if i := otherwise(choices); i >= 0 {

@@ -157,8 +157,18 @@ func (c *call) readForm(f form) (object, error) {
 }
 
 var displayForm = form{
-	"SortBy": "SortName", "SortOrder": enumeration{"Ascending", "Descending"}, "ScrollDirection": enumeration{"Horizontal", "Vertical"}, "CustomPrefs": object{},
-	"ViewType": "", "IndexBy": "", "PrimaryImageHeight": 250, "PrimaryImageWidth": 250, "ShowBackdrop": true, "ShowSidebar": false, "RememberIndexing": false, "RememberSorting": false,
+	"SortBy":             "SortName",
+	"SortOrder":          enumeration{"Ascending", "Descending"},
+	"ScrollDirection":    enumeration{"Horizontal", "Vertical"},
+	"CustomPrefs":        object{},
+	"ViewType":           "",
+	"IndexBy":            "",
+	"PrimaryImageHeight": 250,
+	"PrimaryImageWidth":  250,
+	"ShowBackdrop":       true,
+	"ShowSidebar":        false,
+	"RememberIndexing":   false,
+	"RememberSorting":    false,
 }
 
 // displayName returns the name of the preference with an app's settings for the view in the path.

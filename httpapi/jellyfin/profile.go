@@ -46,7 +46,8 @@ func (p *deviceProfile) playsEverything() bool {
 // limitsOf returns the conditions that a track in a container must meet. kind is video or videoaudio.
 func (p *deviceProfile) limitsOf(kind string, container []string, t track) (all []condition) {
 	for _, limit := range p.CodecProfiles {
-		if limit.Type.enum("video", "videoaudio") == kind && t.Codec != "" && allows(limit.Codec, t.codecNames()...) && allows(limit.Container, container...) && t.meets(limit.ApplyConditions) {
+		if limit.Type.enum("video", "videoaudio") == kind && t.Codec != "" && allows(limit.Codec, t.codecNames()...) &&
+			allows(limit.Container, container...) && t.meets(limit.ApplyConditions) {
 			all = append(all, limit.Conditions...)
 		}
 	}
@@ -59,7 +60,8 @@ func (p *deviceProfile) plays(container []string, video, audio track) bool {
 		return false
 	}
 	return p.playsEverything() || slices.ContainsFunc(p.DirectPlayProfiles, func(f formats) bool {
-		return f.isVideo() && allows(f.Container, container...) && allows(f.VideoCodec, video.codecNames()...) && (audio.Codec == "" || allows(f.AudioCodec, audio.codecNames()...))
+		return f.isVideo() && allows(f.Container, container...) && allows(f.VideoCodec, video.codecNames()...) &&
+			(audio.Codec == "" || allows(f.AudioCodec, audio.codecNames()...))
 	})
 }
 
@@ -215,7 +217,13 @@ func (t track) meets(conditions []condition) bool {
 			n, _ := strconv.ParseFloat(one, 64)
 			return err == nil && n == value || strings.EqualFold(strings.ReplaceAll(one, " ", ""), strings.ReplaceAll(text, " ", ""))
 		})
-		met, known := map[string]bool{"equals": equal, "equalsany": equal, "notequals": !equal, "lessthanequal": value <= limit, "greaterthanequal": value >= limit}[c.comparison()]
+		met, known := map[string]bool{
+			"equals":           equal,
+			"equalsany":        equal,
+			"notequals":        !equal,
+			"lessthanequal":    value <= limit,
+			"greaterthanequal": value >= limit,
+		}[c.comparison()]
 		if known && !met {
 			return false
 		}

@@ -60,7 +60,12 @@ func (c *call) sendSubtitles() error {
 	case ".js", ".json":
 		events := []object{}
 		for i, cue := range sidecar.Cues(vtt, "", 0) {
-			events = append(events, object{"Id": strconv.Itoa(i + 1), "Text": cue.Text, "StartPositionTicks": cue.From / tick, "EndPositionTicks": cue.To / tick})
+			events = append(events, object{
+				"Id":                 strconv.Itoa(i + 1),
+				"Text":               cue.Text,
+				"StartPositionTicks": cue.From / tick,
+				"EndPositionTicks":   cue.To / tick,
+			})
 		}
 		return c.SendJSON(object{"TrackEvents": events})
 	default:

@@ -45,7 +45,12 @@ func (c *call) systemInfo() error {
 var serverConfiguration = object{"ServerName": serverName, "MinResumePct": 5, "MaxResumePct": 95, "MinResumeDurationSeconds": 0, "EnableMetrics": false}
 
 // noThemes is the theme songs and videos of any item.
-var noThemes = with(object{}, object{"Items": []object{}, "TotalRecordCount": 0, "StartIndex": 0, "OwnerId": publicID("nobody")}, "ThemeVideosResult ThemeSongsResult SoundtrackSongsResult")
+var noThemes = with(object{}, object{
+	"Items":            []object{},
+	"TotalRecordCount": 0,
+	"StartIndex":       0,
+	"OwnerId":          publicID("nobody"),
+}, "ThemeVideosResult ThemeSongsResult SoundtrackSongsResult")
 
 // maxBitrateTest is the maximum size of a speed test, in bytes.
 const maxBitrateTest = 10_000_000

@@ -33,7 +33,10 @@ func (c *call) tracksOf(m *state.Media) tracks { return listTracks(m, library.Su
 // Closed captions are last, because they may be found only after the app has read the positions.
 func listTracks(m *state.Media, files []library.Subtitle) (all tracks) {
 	for _, s := range files { // all formats are sent as SubRip or WebVTT
-		all = append(all, track{Stream: state.Stream{Type: "subtitle", Codec: "subrip", Language: s.Language, Title: s.Title, Default: s.Default, Traits: s.Traits().Encode()}, file: &s})
+		all = append(all, track{
+			Stream: state.Stream{Type: "subtitle", Codec: "subrip", Language: s.Language, Title: s.Title, Default: s.Default, Traits: s.Traits().Encode()},
+			file:   &s,
+		})
 	}
 	for s := range library.Tracks(m) {
 		all = append(all, track{Stream: s})

@@ -53,7 +53,8 @@ func WithWebClient(api http.Handler, dir string) http.Handler {
 func (c *call) sendWebClient() error {
 	client, ok := c.R().Context().Value(webClientKey{}).(webClient)
 	if !ok {
-		return state.Errorf(state.NotFound, "this address has only Jellyfin's API: apps that show Jellyfin's web page need the port of a node with --jellyfin-web")
+		return state.Errorf(state.NotFound,
+			"this address has only Jellyfin's API: apps that show Jellyfin's web page need the port of a node with --jellyfin-web")
 	}
 	name, ok := strings.CutPrefix(c.Param("path"), "/web/")
 	if !ok {

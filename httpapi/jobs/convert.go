@@ -323,5 +323,10 @@ func (c call) formats() error {
 		}
 		formats = append(formats, f)
 	}
-	return c.SendJSON(api.Conversions{Formats: formats, Purposes: append([]api.Purpose{}, c.Formats.Purposes...), Extensions: append([]string{}, c.Formats.Extensions...), Options: append([]api.OptionText{}, c.Formats.Options...)})
+	return c.SendJSON(api.Conversions{
+		Formats:    formats,
+		Purposes:   append([]api.Purpose{}, c.Formats.Purposes...),
+		Extensions: append([]string{}, c.Formats.Extensions...),
+		Options:    append([]api.OptionText{}, c.Formats.Options...),
+	})
 }

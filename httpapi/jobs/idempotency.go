@@ -24,7 +24,8 @@ func (c call) idempotencyKey(ask api.ConvertRequest) (*state.IdempotencyKey, err
 	}
 	if key == "" || c.View().Level() < state.AutomationLevel {
 		if ask.Repeated {
-			return nil, state.InvalidField("repeated", "needs the header %s, and that all nodes are upgraded: check your jobs, and leave it out", api.IdempotencyHeader)
+			return nil, state.InvalidField("repeated",
+				"needs the header %s, and that all nodes are upgraded: check your jobs, and leave it out", api.IdempotencyHeader)
 		}
 		return nil, nil
 	}

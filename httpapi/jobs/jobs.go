@@ -186,7 +186,12 @@ func (c call) retryJob() error {
 	if err != nil {
 		return err
 	}
-	if _, err := c.Propose(state.RetryJob{ID: j.ID, Owner: c.UserID(), Album: c.View().SharedAlbumRef(c.UserID(), j.Input.Media), At: c.Env.Now().UTC()}); err != nil {
+	if _, err := c.Propose(state.RetryJob{
+		ID:    j.ID,
+		Owner: c.UserID(),
+		Album: c.View().SharedAlbumRef(c.UserID(), j.Input.Media),
+		At:    c.Env.Now().UTC(),
+	}); err != nil {
 		return err
 	}
 	return c.SendJSON(api.Done{OK: true})

@@ -55,7 +55,8 @@ func (l Presenter) writeLog(w *strings.Builder, j *state.Job) {
 	if j.Recipe != "" {
 		line("Recipe", "%s", strings.Join(strings.Fields(j.Recipe), " "))
 	}
-	line("Input", "%d bytes, %s, sha256 %s", j.Input.Content.Blob.Size, seconds(j.Input.Content.Duration), cmp.Or(j.Input.Content.Blob.Checksum(), "not known yet"))
+	line("Input", "%d bytes, %s, sha256 %s", j.Input.Content.Blob.Size, seconds(j.Input.Content.Duration),
+		cmp.Or(j.Input.Content.Blob.Checksum(), "not known yet"))
 	line("State", "%s", stateText(wire, l.now))
 	if !j.RetriedAt.IsZero() {
 		line("Retried", "%s", logTime(j.RetriedAt))

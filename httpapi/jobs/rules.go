@@ -54,7 +54,12 @@ func (c call) readRule() (r state.ConversionRule, err error) {
 
 // checkRuleFields validates what needs no state.
 func checkRuleFields(ask *api.NewRule) error {
-	for field, value := range map[string]int64{"min_height": int64(ask.MinHeight), "max_height": int64(ask.MaxHeight), "min_bit_rate": ask.MinBitRate, "max_bytes": ask.MaxBytes} {
+	for field, value := range map[string]int64{
+		"min_height":   int64(ask.MinHeight),
+		"max_height":   int64(ask.MaxHeight),
+		"min_bit_rate": ask.MinBitRate,
+		"max_bytes":    ask.MaxBytes,
+	} {
 		if value < 0 {
 			return state.InvalidField(field, "must not be negative")
 		}
@@ -203,7 +208,12 @@ func (c call) showRule() error {
 		most := len(wire.Problems) + maxProblems
 		for f := range v.RuleFilesIn(r.ID, s) {
 			if m := v.Item(f.Media); m != nil && m.Owner == r.Owner {
-				wire.Problems = append(wire.Problems, api.RuleProblem{MediaID: string(m.ID), Path: cmp.Or(v.PathOf(m), m.Name), Reason: f.Reason, Failed: s == state.ConversionFailed})
+				wire.Problems = append(wire.Problems, api.RuleProblem{
+					MediaID: string(m.ID),
+					Path:    cmp.Or(v.PathOf(m), m.Name),
+					Reason:  f.Reason,
+					Failed:  s == state.ConversionFailed,
+				})
 			}
 			if len(wire.Problems) == most {
 				break
@@ -218,8 +228,18 @@ func ruleOf(v *state.View, r *state.ConversionRule) api.Rule {
 	wire := api.Rule{
 		ID: string(r.ID), Format: r.Preset.Format, Options: r.Preset.Options, Status: api.RuleActive, CreatedAt: api.WireTime(r.CreatedAt),
 		NewRule: api.NewRule{
-			Playlist: string(r.Playlist), NextEpisodes: r.NextEpisodes, Preset: r.Preset.Name, MaxBytes: r.MaxBytes, Replace: r.Replace, MinSSIM: r.MinSSIM,
-			Codecs: r.If.Codecs, NotCodecs: r.If.NotCodecs, MinHeight: r.If.MinHeight, MaxHeight: r.If.MaxHeight, MinBitRate: r.If.MinBitRate, MinAgeDays: r.If.MinAgeDays,
+			Playlist:     string(r.Playlist),
+			NextEpisodes: r.NextEpisodes,
+			Preset:       r.Preset.Name,
+			MaxBytes:     r.MaxBytes,
+			Replace:      r.Replace,
+			MinSSIM:      r.MinSSIM,
+			Codecs:       r.If.Codecs,
+			NotCodecs:    r.If.NotCodecs,
+			MinHeight:    r.If.MinHeight,
+			MaxHeight:    r.If.MaxHeight,
+			MinBitRate:   r.If.MinBitRate,
+			MinAgeDays:   r.If.MinAgeDays,
 		},
 		Converting: v.CountRuleFiles(r.ID, state.Converting), Versions: v.CountRuleFiles(r.ID, state.HasVersion), Bytes: v.RuleBytes(r.ID),
 		Failed: v.CountRuleFiles(r.ID, state.ConversionFailed), Skipped: v.CountRuleFiles(r.ID, state.ConversionSkipped), Replaced: r.Replaced, Saved: r.Saved,

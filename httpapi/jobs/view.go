@@ -33,10 +33,28 @@ func (s *Server) NewPresenter(ctx context.Context, view *state.View, found []*st
 // Job returns a job in API form, without its tasks.
 func (l Presenter) Job(j *state.Job) api.Job {
 	wire := api.Job{
-		ID: string(j.ID), InputFile: j.Input.Name, InputID: string(j.Input.Media), OutputFormat: j.Format, Options: j.Options, Status: statuses[j.State],
-		Canceled: j.State == state.Canceled, CreatedAt: api.WireTime(j.CreatedAt), StartedAt: api.WireTime(j.StartedAt), CompletedAt: api.WireTime(j.FinishedAt), Error: j.Error, InputSize: j.Input.Content.Blob.Size,
-		Priority: priorityName(j.Priority), Whole: j.Whole, Redone: j.Redone, Reused: j.Reused, Notes: j.Notes, Waiting: l.waiting(j), Temporary: j.Temporary,
-		Estimate: j.Estimate, Metadata: j.Metadata, RuleID: string(j.Rule),
+		ID:           string(j.ID),
+		InputFile:    j.Input.Name,
+		InputID:      string(j.Input.Media),
+		OutputFormat: j.Format,
+		Options:      j.Options,
+		Status:       statuses[j.State],
+		Canceled:     j.State == state.Canceled,
+		CreatedAt:    api.WireTime(j.CreatedAt),
+		StartedAt:    api.WireTime(j.StartedAt),
+		CompletedAt:  api.WireTime(j.FinishedAt),
+		Error:        j.Error,
+		InputSize:    j.Input.Content.Blob.Size,
+		Priority:     priorityName(j.Priority),
+		Whole:        j.Whole,
+		Redone:       j.Redone,
+		Reused:       j.Reused,
+		Notes:        j.Notes,
+		Waiting:      l.waiting(j),
+		Temporary:    j.Temporary,
+		Estimate:     j.Estimate,
+		Metadata:     j.Metadata,
+		RuleID:       string(j.Rule),
 	}
 	if u, ok := l.view.User(j.Owner); ok {
 		wire.Owner = u.Name
@@ -185,9 +203,17 @@ func (s *workSum) eta(elapsed float64) *float64 {
 // task returns a task in API form.
 func (l Presenter) task(k *state.Task) api.Task {
 	wire := api.Task{
-		ID: string(k.ID), Seq: k.Seq, Kind: string(k.Kind), State: string(k.State), Attempt: k.Attempt,
-		Progress: api.Round2(100 * taskFraction(k, l.progress)), AssignedAt: api.WireTime(k.AssignedAt), FinishedAt: api.WireTime(k.FinishedAt), Attempts: []api.Attempt{},
-		CPU: api.Round2(float64(k.Usage.CPU) / 1e9), Memory: k.Usage.Memory,
+		ID:         string(k.ID),
+		Seq:        k.Seq,
+		Kind:       string(k.Kind),
+		State:      string(k.State),
+		Attempt:    k.Attempt,
+		Progress:   api.Round2(100 * taskFraction(k, l.progress)),
+		AssignedAt: api.WireTime(k.AssignedAt),
+		FinishedAt: api.WireTime(k.FinishedAt),
+		Attempts:   []api.Attempt{},
+		CPU:        api.Round2(float64(k.Usage.CPU) / 1e9),
+		Memory:     k.Usage.Memory,
 	}
 	if k.Node != "" {
 		wire.Node = nodeName(l.view, k.Node)
@@ -199,7 +225,14 @@ func (l Presenter) task(k *state.Task) api.Task {
 		wire.Took = api.Round2(took(k))
 	}
 	for _, try := range k.Tries {
-		wire.Attempts = append(wire.Attempts, api.Attempt{Number: try.Number, Node: nodeName(l.view, try.Node), Cause: string(try.Cause), Reason: try.Reason, Began: api.WireTime(try.Began), Ended: api.WireTime(try.Ended)})
+		wire.Attempts = append(wire.Attempts, api.Attempt{
+			Number: try.Number,
+			Node:   nodeName(l.view, try.Node),
+			Cause:  string(try.Cause),
+			Reason: try.Reason,
+			Began:  api.WireTime(try.Began),
+			Ended:  api.WireTime(try.Ended),
+		})
 	}
 	return wire
 }

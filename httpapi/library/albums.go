@@ -33,9 +33,19 @@ func (c call) albumOf(a state.Album) api.Album {
 		folder = c.View().PathOfFolder(catalog.FolderOfAlbum(c.View(), a.Cover))
 	}
 	return api.Album{
-		Folder: folder, ID: a.ID, Title: a.Title, Artist: a.Artist, ArtistID: a.Key.ArtistKey().String(), Year: a.Year, Count: a.Count, Duration: a.Duration, Audiobook: catalog.IsBook(c.View(), a.Cover),
-		Poster: items.Poster(library.ImagesOf(c.View(), a.Cover), catalog.OfAlbum, a.Cover), Owner: c.Library().OtherUserName(a.Key.Owner), CreatedAt: api.WireTime(a.Added),
-		Taste: items.UserData(c.Library().RatingOfSummary(&a)),
+		Folder:    folder,
+		ID:        a.ID,
+		Title:     a.Title,
+		Artist:    a.Artist,
+		ArtistID:  a.Key.ArtistKey().String(),
+		Year:      a.Year,
+		Count:     a.Count,
+		Duration:  a.Duration,
+		Audiobook: catalog.IsBook(c.View(), a.Cover),
+		Poster:    items.Poster(library.ImagesOf(c.View(), a.Cover), catalog.OfAlbum, a.Cover),
+		Owner:     c.Library().OtherUserName(a.Key.Owner),
+		CreatedAt: api.WireTime(a.Added),
+		Taste:     items.UserData(c.Library().RatingOfSummary(&a)),
 	}
 }
 
@@ -58,8 +68,13 @@ func (c call) listArtists() error {
 
 func (c call) artistOf(a state.Album) api.Artist {
 	return api.Artist{
-		ID: a.Key.String(), Name: a.Artist, Albums: a.Albums, Songs: a.Count, Poster: items.Poster(library.ImagesOf(c.View(), a.Cover), catalog.OfArtist, a.Cover),
-		Owner: c.Library().OtherUserName(a.Key.Owner), Taste: items.UserData(c.Library().RatingOfSummary(&a)),
+		ID:     a.Key.String(),
+		Name:   a.Artist,
+		Albums: a.Albums,
+		Songs:  a.Count,
+		Poster: items.Poster(library.ImagesOf(c.View(), a.Cover), catalog.OfArtist, a.Cover),
+		Owner:  c.Library().OtherUserName(a.Key.Owner),
+		Taste:  items.UserData(c.Library().RatingOfSummary(&a)),
 	}
 }
 

@@ -70,8 +70,18 @@ func below(folder, name string) string { return strings.TrimPrefix(folder+"/"+na
 
 func (c call) placedFile(m *state.Media, path string) api.PlacedFile {
 	f := api.PlacedFile{
-		ID: string(m.ID), Name: m.Name, Path: path, Kind: m.Content.Kind, Size: m.Content.Blob.Size, SHA256: m.Content.Blob.Checksum(),
-		LostAt: api.WireTime(c.View().LostSince(m)), AwayAt: api.WireTime(c.viewer.Absent(m).Since), InPlace: m.Source != "" && c.View().InPlace(m.Content.Blob.Ref), External: m.External(), Shelved: m.Shelved, Problem: library.ProblemOf(c.View(), m),
+		ID:       string(m.ID),
+		Name:     m.Name,
+		Path:     path,
+		Kind:     m.Content.Kind,
+		Size:     m.Content.Blob.Size,
+		SHA256:   m.Content.Blob.Checksum(),
+		LostAt:   api.WireTime(c.View().LostSince(m)),
+		AwayAt:   api.WireTime(c.viewer.Absent(m).Since),
+		InPlace:  m.Source != "" && c.View().InPlace(m.Content.Blob.Ref),
+		External: m.External(),
+		Shelved:  m.Shelved,
+		Problem:  library.ProblemOf(c.View(), m),
 	}
 	if m.MissingAt != 0 {
 		f.MissingAt = api.WireTime(time.UnixMilli(m.MissingAt))

@@ -118,7 +118,14 @@ func (c call) removePlaylist() error {
 }
 
 func (c call) playlistOf(p *state.Playlist, whole bool) api.Playlist {
-	wire := api.Playlist{ID: string(p.ID), Name: p.Name, Owner: c.Library().OtherUserName(p.Owner), CreatedAt: api.WireTime(p.CreatedAt), UpdatedAt: api.WireTime(p.ChangedAt), Waiting: c.View().PlaylistWaits(p.ID)}
+	wire := api.Playlist{
+		ID:        string(p.ID),
+		Name:      p.Name,
+		Owner:     c.Library().OtherUserName(p.Owner),
+		CreatedAt: api.WireTime(p.CreatedAt),
+		UpdatedAt: api.WireTime(p.ChangedAt),
+		Waiting:   c.View().PlaylistWaits(p.ID),
+	}
 	if p.Rules != nil {
 		if wire.Rules = new(api.Rules(*p.Rules)); !whole {
 			return wire

@@ -61,8 +61,19 @@ type Item struct {
 func (c Call) itemOf(token string, m *state.Media) Item {
 	song, below := m.Song(), endpoint.LinkPath+token
 	item := Item{
-		ID: string(m.ID), Name: m.Name, Kind: m.Content.Kind, Type: m.Content.Type, Codecs: c.Env.Codecs(m.Content), UseHLS: library.NeedsStream(m), Size: m.Size(), Duration: m.Content.Duration,
-		Title: c.Library().Title(m), Artist: song.Artist, Album: song.Album, URL: below + "/media/" + string(m.ID), Audiobook: catalog.IsBook(c.View(), m),
+		ID:        string(m.ID),
+		Name:      m.Name,
+		Kind:      m.Content.Kind,
+		Type:      m.Content.Type,
+		Codecs:    c.Env.Codecs(m.Content),
+		UseHLS:    library.NeedsStream(m),
+		Size:      m.Size(),
+		Duration:  m.Content.Duration,
+		Title:     c.Library().Title(m),
+		Artist:    song.Artist,
+		Album:     song.Album,
+		URL:       below + "/media/" + string(m.ID),
+		Audiobook: catalog.IsBook(c.View(), m),
 	}
 	item.Poster = endpoint.PosterPath(m, library.ArtworkOf(c.View(), m))
 	if item.Poster != "" {

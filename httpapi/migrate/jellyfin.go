@@ -101,7 +101,11 @@ func (s *Server) jellyfin(ctx context.Context) (*UserData, error) {
 	}
 	l := &UserData{Program: "Jellyfin"}
 	var lists []jellyfinItem
-	err = read("/Items", url.Values{"recursive": {"true"}, "fields": {"Path"}, "includeItemTypes": {"Audio,Movie,Episode,MusicVideo,Video,MusicAlbum,MusicArtist,Playlist"}}, func(t *jellyfinItem) {
+	err = read("/Items", url.Values{
+		"recursive":        {"true"},
+		"fields":           {"Path"},
+		"includeItemTypes": {"Audio,Movie,Episode,MusicVideo,Video,MusicAlbum,MusicArtist,Playlist"},
+	}, func(t *jellyfinItem) {
 		switch f := t.file(); t.Type {
 		case "Playlist":
 			lists = append(lists, *t)

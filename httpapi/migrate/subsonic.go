@@ -235,7 +235,13 @@ func (s *Server) songs(ctx context.Context, l *UserData) error {
 		s.Told(len(l.Files))
 	}
 	for {
-		part, err := s.call(ctx, "search3", url.Values{"query": {""}, "songCount": {strconv.Itoa(pageSize)}, "songOffset": {strconv.Itoa(len(l.Files))}, "albumCount": {"0"}, "artistCount": {"0"}})
+		part, err := s.call(ctx, "search3", url.Values{
+			"query":       {""},
+			"songCount":   {strconv.Itoa(pageSize)},
+			"songOffset":  {strconv.Itoa(len(l.Files))},
+			"albumCount":  {"0"},
+			"artistCount": {"0"},
+		})
 		if err != nil {
 			return err
 		}

@@ -27,7 +27,8 @@ func (c call) backup() error {
 	}
 	h := c.W().Header()
 	h.Set("Content-Type", "application/x-tar")
-	h.Set("Content-Disposition", endpoint.ContentDisposition("attachment", fmt.Sprintf("malla-%s-%s.tar", c.Env.MeshID, c.Env.Now().UTC().Format("20060102-150405"))))
+	h.Set("Content-Disposition",
+		endpoint.ContentDisposition("attachment", fmt.Sprintf("malla-%s-%s.tar", c.Env.MeshID, c.Env.Now().UTC().Format("20060102-150405"))))
 	h.Set("Cache-Control", "no-store")
 	if c.R().Method == http.MethodHead {
 		return nil

@@ -42,7 +42,12 @@ func (s healthInput) findings() []api.Finding {
 		}
 	}
 	s.nodes = slices.DeleteFunc(slices.Clone(s.nodes), func(n api.NodeStatus) bool { return n.ConvertOnly && n.Role != "voter" && n.Role != "leader" })
-	for _, look := range []func(healthInput) []api.Finding{healthInput.checkQuorum, healthInput.checkOffline, healthInput.checkLostFiles, healthInput.checkDisks, healthInput.checkWorkers, healthInput.checkStorage, healthInput.checkWaiting, healthInput.checkCertificates, healthInput.checkDraining, healthInput.checkRecovery, healthInput.checkAnomalies, healthInput.checkSize, healthInput.checkZones, healthInput.checkRatings} {
+	for _, look := range []func(healthInput) []api.Finding{
+		healthInput.checkQuorum, healthInput.checkOffline, healthInput.checkLostFiles, healthInput.checkDisks,
+		healthInput.checkWorkers, healthInput.checkStorage, healthInput.checkWaiting, healthInput.checkCertificates,
+		healthInput.checkDraining, healthInput.checkRecovery, healthInput.checkAnomalies, healthInput.checkSize,
+		healthInput.checkZones, healthInput.checkRatings,
+	} {
 		all = append(all, look(s)...)
 	}
 	rank := map[string]int{api.Bad: 0, api.Risk: 1, api.Note: 2}
@@ -122,7 +127,11 @@ func (s healthInput) checkOffline() []api.Finding {
 	_, _, spare := s.quorumMargin()
 	files := s.fileSafety()
 	var all []api.Finding
-	for _, kind := range []struct{ kind, level, state string }{{api.FoundGone, api.Bad, "dead"}, {api.FoundOff, api.Risk, "left"}, {api.FoundSilent, api.Risk, "suspect"}} {
+	for _, kind := range []struct{ kind, level, state string }{
+		{api.FoundGone, api.Bad, "dead"},
+		{api.FoundOff, api.Risk, "left"},
+		{api.FoundSilent, api.Risk, "suspect"},
+	} {
 		found := s.findingFor(kind.kind, kind.level, func(n api.NodeStatus) bool { return n.State == kind.state && isExpected(n) })
 		for _, f := range found {
 			f.For, f.Files, f.Edge = s.since(f.Nodes), files, spare == 0 && len(s.nodes) > 2

@@ -6,7 +6,9 @@ import "malla/httpapi/api"
 // its last report.
 func (s healthInput) checkWaiting() []api.Finding {
 	all := s.countedFinding(api.FoundRefused, api.Risk, func(n api.NodeStatus) int { return int(n.RefusedUploads) })
-	all = append(all, s.countedFinding(api.FoundWaiting, api.Risk, func(n api.NodeStatus) int { return max(0, int(n.WaitingUploads)-int(n.RefusedUploads)) })...)
+	all = append(all, s.countedFinding(api.FoundWaiting, api.Risk, func(n api.NodeStatus) int {
+		return max(0, int(n.WaitingUploads)-int(n.RefusedUploads))
+	})...)
 	return append(all, s.countedFinding(api.FoundChanges, api.Note, func(n api.NodeStatus) int { return int(n.WaitingChanges) })...)
 }
 

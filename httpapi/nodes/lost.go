@@ -28,7 +28,12 @@ func (c call) listLost() error {
 		}
 		owner, _ := c.View().User(m.Owner)
 		list.Files = append(list.Files, api.LostFile{
-			ID: string(m.ID), Name: m.Name, Owner: owner.Name, Size: m.Content.Blob.Size, SHA256: m.Content.Blob.SHA256.String(), LostAt: api.WireTime(c.View().LostSince(m)),
+			ID:     string(m.ID),
+			Name:   m.Name,
+			Owner:  owner.Name,
+			Size:   m.Content.Blob.Size,
+			SHA256: m.Content.Blob.SHA256.String(),
+			LostAt: api.WireTime(c.View().LostSince(m)),
 		})
 	}
 	return c.SendJSON(list)

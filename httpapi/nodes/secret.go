@@ -26,7 +26,8 @@ func (c call) rotateSecret() error {
 	case api.KeepSessions:
 	case "":
 		if len(rotation.KnownTo) > 0 && rotation.Phase == state.SecretStable {
-			return state.InvalidField("sessions", "these nodes were removed and know the current secret: %s. They can sign in as any user while the old sessions are valid, so choose %q (--end-sessions) to sign out all users, or %q (--keep-sessions) if you trust the owners of these nodes",
+			return state.InvalidField("sessions",
+				"these nodes were removed and know the current secret: %s. They can sign in as any user while the old sessions are valid, so choose %q (--end-sessions) to sign out all users, or %q (--keep-sessions) if you trust the owners of these nodes",
 				strings.Join(rotation.KnownTo, ", "), api.EndSessions, api.KeepSessions)
 		}
 	default:

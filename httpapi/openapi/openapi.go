@@ -238,7 +238,15 @@ func (d *Document) operation(o Operation, types *wireTypes) (object, error) {
 		part["description"] = "The requested `Range`"
 		answers[fmt.Sprint(http.StatusPartialContent)] = part
 	}
-	operation := object{"operationId": o.ID, "summary": o.Text, "description": o.More, "tags": []string{o.Group}, "parameters": with, "security": opens, "responses": answers}
+	operation := object{
+		"operationId": o.ID,
+		"summary":     o.Text,
+		"description": o.More,
+		"tags":        []string{o.Group},
+		"parameters":  with,
+		"security":    opens,
+		"responses":   answers,
+	}
 	if takes, err := types.content(o.Takes); err != nil {
 		return nil, err
 	} else if len(takes) > 0 {

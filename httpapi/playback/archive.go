@@ -28,7 +28,8 @@ func (c call) archive() error {
 			return state.Errorf(state.Invalid, "the form cannot be read")
 		}
 	}
-	name, items, err := c.Library().CollectExport(q["media"], q.Get("folder"), library.Query{Album: q.Get("album"), Playlist: q.Get("playlist"), Owner: q.Get("owner")})
+	name, items, err := c.Library().CollectExport(q["media"], q.Get("folder"),
+		library.Query{Album: q.Get("album"), Playlist: q.Get("playlist"), Owner: q.Get("owner")})
 	if err != nil {
 		return err
 	}

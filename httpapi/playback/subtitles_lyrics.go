@@ -55,7 +55,8 @@ func (c call) subtitles(film *streamedItem, part string) error {
 	for _, s := range library.Subtitles(c.View(), &film.Media) {
 		if part == sidecarPart+string(s.File.ID)+".m3u8" {
 			length := max(1, film.Content.Duration)
-			c.SendText(playlistType, fmt.Appendf(nil, "#EXTM3U\n#EXT-X-VERSION:6\n#EXT-X-TARGETDURATION:%.0f\n#EXT-X-PLAYLIST-TYPE:VOD\n#EXTINF:%.3f,\n%s%s/captions.vtt?%s\n#EXT-X-ENDLIST\n",
+			c.SendText(playlistType, fmt.Appendf(nil,
+				"#EXTM3U\n#EXT-X-VERSION:6\n#EXT-X-TARGETDURATION:%.0f\n#EXT-X-PLAYLIST-TYPE:VOD\n#EXTINF:%.3f,\n%s%s/captions.vtt?%s\n#EXT-X-ENDLIST\n",
 				length+1, length, sidecarPart, s.File.ID, film.authQuery.Encode()))
 			return nil
 		}

@@ -95,14 +95,27 @@ type enclosure struct {
 // Write returns the feed as XML. No date is later than now, because apps hide future episodes.
 func Write(f Feed, now time.Time) ([]byte, error) {
 	c := channel{
-		Title: f.Title, Link: f.Page, Description: f.Text, Self: self{f.Address, "self", "application/rss+xml"}, Generator: "malla", Author: f.Author, Image: pictureAt(f.Cover),
-		Kind: "serial", Block: "Yes", // apps start a serial at its first episode
+		Title:       f.Title,
+		Link:        f.Page,
+		Description: f.Text,
+		Self:        self{f.Address, "self", "application/rss+xml"},
+		Generator:   "malla",
+		Author:      f.Author,
+		Image:       pictureAt(f.Cover),
+		Kind:        "serial",
+		Block:       "Yes", // apps start a serial at its first episode
 	}
 	for i, at := range dates(f.Entries, now) {
 		e := &f.Entries[i]
 		one := item{
-			Title: e.Title, Description: e.Text, ID: guid{Text: e.ID}, Date: at.UTC().Format(time.RFC1123Z), File: enclosure{e.Address, strconv.FormatInt(e.Bytes, 10), e.Type},
-			Author: e.Author, Number: i + 1, Image: pictureAt(e.Cover),
+			Title:       e.Title,
+			Description: e.Text,
+			ID:          guid{Text: e.ID},
+			Date:        at.UTC().Format(time.RFC1123Z),
+			File:        enclosure{e.Address, strconv.FormatInt(e.Bytes, 10), e.Type},
+			Author:      e.Author,
+			Number:      i + 1,
+			Image:       pictureAt(e.Cover),
 		}
 		if e.Seconds >= 1 {
 			one.Duration = strconv.FormatFloat(math.Round(e.Seconds), 'f', 0, 64)
@@ -110,7 +123,12 @@ func Write(f Feed, now time.Time) ([]byte, error) {
 		c.Items = append(c.Items, one)
 	}
 	slices.Reverse(c.Items) // newest first: some apps read only the start of a feed
-	text, err := xml.MarshalIndent(rss{Version: "2.0", Apple: "http://www.itunes.com/dtds/podcast-1.0.dtd", Atom: "http://www.w3.org/2005/Atom", Channel: c}, "", " ")
+	text, err := xml.MarshalIndent(rss{
+		Version: "2.0",
+		Apple:   "http://www.itunes.com/dtds/podcast-1.0.dtd",
+		Atom:    "http://www.w3.org/2005/Atom",
+		Channel: c,
+	}, "", " ")
 	if err != nil {
 		return nil, fmt.Errorf("write a feed: %w", err)
 	}

@@ -74,12 +74,21 @@ func (c *Call) body() (*body, error) {
 		if sum, err := base64.StdEncoding.DecodeString(text); err != nil || len(sum) != md5.Size {
 			return nil, newError(http.StatusBadRequest, "InvalidDigest", "the Content-MD5 header is not a base64-encoded MD5")
 		}
-		b.checks = append(b.checks, &check{sum: b.md5, want: text, mismatch: newError(http.StatusBadRequest, "BadDigest", "the file does not match the MD5 in the request")})
+		b.checks = append(b.checks, &check{
+			sum:      b.md5,
+			want:     text,
+			mismatch: newError(http.StatusBadRequest, "BadDigest", "the file does not match the MD5 in the request"),
+		})
 	}
 	trailer := http.CanonicalHeaderKey(strings.TrimSpace(h.Get("X-Amz-Trailer")))
 	for name, sum := range checksums {
 		if want := h.Get(checksumPrefix + name); want != "" || trailer == checksumPrefix+name {
-			b.checks = append(b.checks, &check{sum: sum(), want: want, trailer: checksumPrefix + name, mismatch: newError(http.StatusBadRequest, "BadDigest", "the file does not match the %s in the request", strings.ToUpper(name))})
+			b.checks = append(b.checks, &check{
+				sum:      sum(),
+				want:     want,
+				trailer:  checksumPrefix + name,
+				mismatch: newError(http.StatusBadRequest, "BadDigest", "the file does not match the %s in the request", strings.ToUpper(name)),
+			})
 		}
 	}
 	return b, nil

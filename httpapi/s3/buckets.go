@@ -110,7 +110,8 @@ func (c *Call) createBucket() error {
 		XMLName xml.Name `xml:"CreateBucketConfiguration"`
 	}{}
 	if err := c.readXML(&ask); err != nil {
-		return newError(http.StatusBadRequest, "MalformedXML", "this is the address of a bucket: put files inside a bucket, which is a top-level folder of your library")
+		return newError(http.StatusBadRequest, "MalformedXML",
+			"this is the address of a bucket: put files inside a bucket, which is a top-level folder of your library")
 	}
 	s, err := c.lookup(c.base)
 	switch {

@@ -110,7 +110,10 @@ func (c *Call) modTime(s library.Entry) time.Time {
 }
 
 // safeTypes lists content types for which browsers never run code.
-var safeTypes = []string{"text/plain", "text/csv", "text/vtt", "application/json", "application/pdf", "application/zip", "application/gzip", "application/x-tar", "image/jpeg", "image/png", "image/webp", "image/gif"}
+var safeTypes = []string{
+	"text/plain", "text/csv", "text/vtt", "application/json", "application/pdf", "application/zip", "application/gzip",
+	"application/x-tar", "image/jpeg", "image/png", "image/webp", "image/gif",
+}
 
 // headers returns the response headers that follow from a file's metadata and the request's
 // response-* parameters.
@@ -127,7 +130,8 @@ func (c *Call) headers(marks map[string]string) http.Header {
 		}
 	}
 	kind, _, _ := strings.Cut(h.Get("Content-Type"), ";")
-	if kind = strings.ToLower(strings.TrimSpace(kind)); !slices.Contains(safeTypes, kind) && !strings.HasPrefix(kind, "audio/") && !strings.HasPrefix(kind, "video/") {
+	if kind = strings.ToLower(strings.TrimSpace(kind)); !slices.Contains(safeTypes, kind) &&
+		!strings.HasPrefix(kind, "audio/") && !strings.HasPrefix(kind, "video/") {
 		h.Del("Content-Type")
 	}
 	if !strings.HasPrefix(strings.ToLower(h.Get("Content-Disposition")), "attachment") {

@@ -220,7 +220,8 @@ func (c *Call) copySource() (library.Entry, error) {
 		return s, err
 	}
 	tag := c.etag(s)
-	if want := strings.Trim(h.Get("X-Amz-Copy-Source-If-Match"), `"`); want != "" && want != tag || strings.Trim(h.Get("X-Amz-Copy-Source-If-None-Match"), `"`) == tag {
+	if want := strings.Trim(h.Get("X-Amz-Copy-Source-If-Match"), `"`); want != "" && want != tag ||
+		strings.Trim(h.Get("X-Amz-Copy-Source-If-None-Match"), `"`) == tag {
 		return s, errCondition
 	}
 	return s, nil

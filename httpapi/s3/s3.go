@@ -66,15 +66,19 @@ var (
 // notConfigured maps the query parameters of unsupported bucket settings to the error that means "not
 // configured".
 var notConfigured = map[string]error{
-	"policy": newError(404, "NoSuchBucketPolicy", "bucket policies are not supported"), "lifecycle": newError(404, "NoSuchLifecycleConfiguration", "lifecycle rules are not supported"),
-	"cors": newError(404, "NoSuchCORSConfiguration", "CORS rules are not supported"), "encryption": newError(404, "ServerSideEncryptionConfigurationNotFoundError", "encryption settings are not supported"),
-	"object-lock": newError(404, "ObjectLockConfigurationNotFoundError", "object lock is not supported"), "website": newError(404, "NoSuchWebsiteConfiguration", "website hosting is not supported"),
+	"policy":      newError(404, "NoSuchBucketPolicy", "bucket policies are not supported"),
+	"lifecycle":   newError(404, "NoSuchLifecycleConfiguration", "lifecycle rules are not supported"),
+	"cors":        newError(404, "NoSuchCORSConfiguration", "CORS rules are not supported"),
+	"encryption":  newError(404, "ServerSideEncryptionConfigurationNotFoundError", "encryption settings are not supported"),
+	"object-lock": newError(404, "ObjectLockConfigurationNotFoundError", "object lock is not supported"),
+	"website":     newError(404, "NoSuchWebsiteConfiguration", "website hosting is not supported"),
 	"replication": newError(404, "ReplicationConfigurationNotFoundError", "replication settings are not supported"),
 }
 
 // notImplemented lists the query parameters of features that are not implemented at all.
 var notImplemented = []string{
-	"accelerate", "analytics", "attributes", "intelligent-tiering", "inventory", "legal-hold", "logging", "metrics", "notification", "ownershipControls", "policyStatus",
+	"accelerate", "analytics", "attributes", "intelligent-tiering", "inventory", "legal-hold", "logging", "metrics",
+	"notification", "ownershipControls", "policyStatus",
 	"publicAccessBlock", "requestPayment", "restore", "retention", "select", "torrent", "versionId", "versions", "renameObject",
 }
 

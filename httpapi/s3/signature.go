@@ -78,12 +78,14 @@ func ReadSignature(r *http.Request, short string, now time.Time) (*Signature, er
 		return nil, newError(http.StatusBadRequest, "AuthorizationHeaderMalformed", "the date or the scope of the signature cannot be read")
 	}
 	if at.Sub(now) > maxSkew || now.Sub(at) > maxSkew && !q.Has("X-Amz-Signature") {
-		return nil, newError(http.StatusForbidden, "RequestTimeTooSkewed", "your clock differs from the server's by more than %s: the server time is %s", maxSkew, now.UTC().Format(time.RFC3339))
+		return nil, newError(http.StatusForbidden, "RequestTimeTooSkewed",
+			"your clock differs from the server's by more than %s: the server time is %s", maxSkew, now.UTC().Format(time.RFC3339))
 	}
 	if q.Has("X-Amz-Signature") {
 		seconds, err := strconv.ParseInt(q.Get("X-Amz-Expires"), 10, 64)
 		if err != nil || seconds < 1 || seconds > int64(maxPresignExpiry/time.Second) {
-			return nil, newError(http.StatusBadRequest, "AuthorizationQueryParametersError", "X-Amz-Expires must be from 1 to %d seconds", int64(maxPresignExpiry/time.Second))
+			return nil, newError(http.StatusBadRequest, "AuthorizationQueryParametersError",
+				"X-Amz-Expires must be from 1 to %d seconds", int64(maxPresignExpiry/time.Second))
 		}
 		if now.After(at.Add(time.Duration(seconds) * time.Second)) {
 			return nil, newError(http.StatusForbidden, "AccessDenied", "this address has expired")

@@ -162,7 +162,8 @@ func readSettings(s api.Settings, old state.Settings) (now state.Settings, err e
 		return now, err
 	}
 	if _, err := ParsePublicURL(now.PublicURL); err != nil {
-		return now, state.InvalidField("public_url", "%q: must be http://HOST or https://HOST, as people type it and without the path of a page, or empty", state.Shorten(now.PublicURL))
+		return now, state.InvalidField("public_url",
+			"%q: must be http://HOST or https://HOST, as people type it and without the path of a page, or empty", state.Shorten(now.PublicURL))
 	}
 	return now, now.Check()
 }

@@ -29,7 +29,13 @@ func (c call) addGrant(scope state.Scope, ref string) error {
 }
 
 func (c call) grantOf(g *state.Grant) api.Grant {
-	wire := api.Grant{ID: base64.RawURLEncoding.EncodeToString([]byte(g.LastingID())), Scope: string(g.Scope), Ref: library.SharedRef(c.View(), g), User: library.Everyone, CreatedAt: api.WireTime(g.CreatedAt)}
+	wire := api.Grant{
+		ID:        base64.RawURLEncoding.EncodeToString([]byte(g.LastingID())),
+		Scope:     string(g.Scope),
+		Ref:       library.SharedRef(c.View(), g),
+		User:      library.Everyone,
+		CreatedAt: api.WireTime(g.CreatedAt),
+	}
 	if g.To != "" {
 		u, _ := c.View().User(g.To)
 		wire.User = u.Name

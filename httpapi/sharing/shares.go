@@ -33,7 +33,13 @@ func (c call) share() error {
 		return err
 	}
 	base := c.BaseURL()
-	return c.SendJSON(api.Shared{URL: base + "/s/" + token, ExpiresIn: minutes, ID: string(id), ExpiresAt: api.WireTime(now.Add(ttl)), Page: base + endpoint.LinkPath + token})
+	return c.SendJSON(api.Shared{
+		URL:       base + "/s/" + token,
+		ExpiresIn: minutes,
+		ID:        string(id),
+		ExpiresAt: api.WireTime(now.Add(ttl)),
+		Page:      base + endpoint.LinkPath + token,
+	})
 }
 
 // makeShare creates a public link of any kind.
@@ -124,7 +130,13 @@ func (c call) changeShare() error {
 		if err := c.applyShareTerms(&changed, ask); err != nil {
 			return err
 		}
-		if _, err := c.Propose(state.ChangeLink{ID: s.ID, Owner: s.Owner, Terms: changed.Terms, ExpiresAt: changed.ExpiresAt, At: c.Env.Now().UTC()}); err != nil {
+		if _, err := c.Propose(state.ChangeLink{
+			ID:        s.ID,
+			Owner:     s.Owner,
+			Terms:     changed.Terms,
+			ExpiresAt: changed.ExpiresAt,
+			At:        c.Env.Now().UTC(),
+		}); err != nil {
 			return err
 		}
 		if ask.AddLeftOut {
@@ -152,9 +164,23 @@ func (c call) listShares() error {
 
 func (c call) shareOf(s *state.Share) api.Share {
 	told := api.Share{
-		ID: string(s.ID), Token: string(s.ID), Media: c.Library().LinkTitle(s), MediaID: string(s.Media), CreatedAt: api.WireTime(s.CreatedAt), ExpiresAt: api.WireTime(s.ExpiresAt),
-		Scope: string(s.Scope), Ref: s.Ref, Title: s.Title, Protected: s.Password != "", Downloads: s.Downloads, StartsAt: api.WireTime(s.StartsAt),
-		Used: s.Used, UsedAt: api.WireTime(s.UsedAt), Room: s.Room, Got: s.Got, LeftOutFiles: library.LeftOutPaths(c.View(), s.AsGrant()),
+		ID:           string(s.ID),
+		Token:        string(s.ID),
+		Media:        c.Library().LinkTitle(s),
+		MediaID:      string(s.Media),
+		CreatedAt:    api.WireTime(s.CreatedAt),
+		ExpiresAt:    api.WireTime(s.ExpiresAt),
+		Scope:        string(s.Scope),
+		Ref:          s.Ref,
+		Title:        s.Title,
+		Protected:    s.Password != "",
+		Downloads:    s.Downloads,
+		StartsAt:     api.WireTime(s.StartsAt),
+		Used:         s.Used,
+		UsedAt:       api.WireTime(s.UsedAt),
+		Room:         s.Room,
+		Got:          s.Got,
+		LeftOutFiles: library.LeftOutPaths(c.View(), s.AsGrant()),
 	}
 	told.LeftOut = len(told.LeftOutFiles)
 	for m := range c.View().LinkedItems(s) {

@@ -20,9 +20,29 @@ func (c call) sourceOf(s *state.Source) api.Source {
 	}
 	unhashed, bytes := c.View().Unhashed(s.ID)
 	return api.Source{
-		Unhashed: unhashed, UnhashedBytes: bytes, HashingPaused: unhashed > 0 && c.View().AnalysisPaused(s.Node, c.Env.Now()),
-		ID: string(s.ID), Node: n.Name, Dir: s.Dir, Owner: u.Name, As: s.As, AddedAt: api.WireTime(s.AddedAt), LookedAt: api.WireTime(s.LookedAt), AwayAt: api.WireTime(s.AwayAt),
-		Scanning: s.Scanning(), Read: s.Read, ToRead: s.ToRead, Problem: s.Problem, Skipped: skipped, Files: s.Files, Missing: s.Missing, Copies: s.Copies, Follow: s.Follow, AsksAt: api.WireTime(s.AsksAt), Trashed: s.Trashed, TrashedAt: api.WireTime(s.TrashedAt),
+		Unhashed:      unhashed,
+		UnhashedBytes: bytes,
+		HashingPaused: unhashed > 0 && c.View().AnalysisPaused(s.Node, c.Env.Now()),
+		ID:            string(s.ID),
+		Node:          n.Name,
+		Dir:           s.Dir,
+		Owner:         u.Name,
+		As:            s.As,
+		AddedAt:       api.WireTime(s.AddedAt),
+		LookedAt:      api.WireTime(s.LookedAt),
+		AwayAt:        api.WireTime(s.AwayAt),
+		Scanning:      s.Scanning(),
+		Read:          s.Read,
+		ToRead:        s.ToRead,
+		Problem:       s.Problem,
+		Skipped:       skipped,
+		Files:         s.Files,
+		Missing:       s.Missing,
+		Copies:        s.Copies,
+		Follow:        s.Follow,
+		AsksAt:        api.WireTime(s.AsksAt),
+		Trashed:       s.Trashed,
+		TrashedAt:     api.WireTime(s.TrashedAt),
 	}
 }
 
@@ -40,7 +60,15 @@ func (c call) addSource() error {
 	if err := c.ReadJSON(&ask); err != nil {
 		return err
 	}
-	s := state.Source{ID: state.SourceID(rand.Text()), Node: state.NodeID(c.Nodes.Mesh.Self().ID), Dir: strings.TrimSpace(ask.Dir), Owner: c.UserID(), Copies: ask.Copies, Follow: ask.Follow, AddedAt: c.Env.Now().UTC()}
+	s := state.Source{
+		ID:      state.SourceID(rand.Text()),
+		Node:    state.NodeID(c.Nodes.Mesh.Self().ID),
+		Dir:     strings.TrimSpace(ask.Dir),
+		Owner:   c.UserID(),
+		Copies:  ask.Copies,
+		Follow:  ask.Follow,
+		AddedAt: c.Env.Now().UTC(),
+	}
 	if err := api.CheckSourceDir("dir", s.Dir); err != nil {
 		return err
 	}
@@ -185,7 +213,9 @@ func (c call) hashBeforeRemoval(id state.SourceID) error {
 			return err
 		}
 		if time.Now().After(end) || c.R().Context().Err() != nil {
-			return state.Errorf(state.Conflict, "files of this folder have not been read yet (%d), and would leave the library: wait until they are copied, or set its copies to 0 first", len(waiting))
+			return state.Errorf(state.Conflict,
+				"files of this folder have not been read yet (%d), and would leave the library: wait until they are copied, or set its copies to 0 first",
+				len(waiting))
 		}
 		c.Env.Await(c.R().Context(), time.Second, func(v *state.View) bool {
 			return !slices.ContainsFunc(waiting, func(m *state.Media) bool {

@@ -15,7 +15,8 @@ func (c *Call) getBookmarks() (*Element, error) {
 	}
 	for _, m := range begun.Items {
 		if p := c.User.Position(m.ID); p.Seconds > 0 {
-			all = append(all, el("bookmark", "position", int64(p.Seconds*msPerSecond), "username", c.Name, "comment", "", "created", p.At, "changed", p.At, "entry", c.song("entry", m)))
+			all = append(all, el("bookmark", "position", int64(p.Seconds*msPerSecond), "username", c.Name,
+				"comment", "", "created", p.At, "changed", p.At, "entry", c.song("entry", m)))
 		}
 	}
 	return el("bookmarks", "bookmark", all), nil

@@ -161,7 +161,8 @@ func (c *Call) getMusicDirectory() (*Element, error) {
 		}
 		all := list{}
 		for i := range artists {
-			all = append(all, el("child", "id", artists[i].Key.String(), "parent", "1", "isDir", true, "title", artists[i].Artist, "coverArt", c.cover(artists[i].Cover)))
+			all = append(all,
+				el("child", "id", artists[i].Key.String(), "parent", "1", "isDir", true, "title", artists[i].Artist, "coverArt", c.cover(artists[i].Cover)))
 		}
 		return el("directory", "id", id, "name", "malla", "child", all), nil
 	}
@@ -170,7 +171,8 @@ func (c *Call) getMusicDirectory() (*Element, error) {
 		return nil, err
 	}
 	if a.Key.Album != "" {
-		return el("directory", "id", id, "parent", a.Key.ArtistKey().String(), "name", a.Title, "child", c.songs("child", slices.Collect(c.User.Songs(a.Key)))), nil
+		return el("directory", "id", id, "parent", a.Key.ArtistKey().String(), "name", a.Title,
+			"child", c.songs("child", slices.Collect(c.User.Songs(a.Key)))), nil
 	}
 	albums, err := c.albumsOf(&a)
 	if err != nil {

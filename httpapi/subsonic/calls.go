@@ -33,22 +33,62 @@ var calls = map[string]func(*Call) (*Element, error){
 	"getMusicFolders": func(*Call) (*Element, error) {
 		return el("musicFolders", "musicFolder", list{el("musicFolder", "id", 1, "name", "malla")}), nil
 	},
-	"getUser": (*Call).getUser, "getScanStatus": (*Call).getScanStatus, "startScan": (*Call).startScan,
-	"getArtists": (*Call).getArtists, "getIndexes": (*Call).getIndexes, "getArtist": (*Call).getArtist, "getAlbum": (*Call).getAlbum, "getSong": (*Call).getSong, "getMusicDirectory": (*Call).getMusicDirectory,
-	"getGenres": (*Call).getGenres, "getSongsByGenre": (*Call).getSongsByGenre, "getRandomSongs": (*Call).getRandomSongs,
-	"getAlbumList": (*Call).getAlbumList, "getAlbumList2": (*Call).getAlbumList, "search2": (*Call).search, "search3": (*Call).search,
-	"getStarred": (*Call).getStarred, "getStarred2": (*Call).getStarred, "star": (*Call).star, "unstar": (*Call).unstar, "setRating": (*Call).setRating, "scrobble": (*Call).scrobble,
-	"getPlaylists": (*Call).getPlaylists, "getPlaylist": (*Call).getPlaylist, "createPlaylist": (*Call).createPlaylist, "updatePlaylist": (*Call).updatePlaylist, "deletePlaylist": (*Call).deletePlaylist,
-	"getBookmarks": (*Call).getBookmarks, "createBookmark": (*Call).createBookmark, "deleteBookmark": (*Call).deleteBookmark,
-	"getPlayQueue": (*Call).getPlayQueue, "getPlayQueueByIndex": (*Call).getPlayQueueByIndex, "savePlayQueue": (*Call).savePlayQueue, "savePlayQueueByIndex": (*Call).savePlayQueueByIndex,
-	"reportPlayback": (*Call).reportPlayback, "getNowPlaying": (*Call).getNowPlaying,
-	"getShares": (*Call).getShares, "createShare": (*Call).createShare, "updateShare": (*Call).updateShare, "deleteShare": (*Call).deleteShare,
-	"getVideos": (*Call).getVideos, "getVideoInfo": (*Call).getVideoInfo,
-	"tokenInfo":         func(c *Call) (*Element, error) { return el("tokenInfo", "username", c.Name), nil },
-	"getLyricsBySongId": (*Call).getLyricsBySongID, "getLyrics": (*Call).getLyrics, "getTopSongs": (*Call).getTopSongs, "getSimilarSongs": (*Call).getSimilarSongs, "getSimilarSongs2": (*Call).getSimilarSongs,
+	"getUser":              (*Call).getUser,
+	"getScanStatus":        (*Call).getScanStatus,
+	"startScan":            (*Call).startScan,
+	"getArtists":           (*Call).getArtists,
+	"getIndexes":           (*Call).getIndexes,
+	"getArtist":            (*Call).getArtist,
+	"getAlbum":             (*Call).getAlbum,
+	"getSong":              (*Call).getSong,
+	"getMusicDirectory":    (*Call).getMusicDirectory,
+	"getGenres":            (*Call).getGenres,
+	"getSongsByGenre":      (*Call).getSongsByGenre,
+	"getRandomSongs":       (*Call).getRandomSongs,
+	"getAlbumList":         (*Call).getAlbumList,
+	"getAlbumList2":        (*Call).getAlbumList,
+	"search2":              (*Call).search,
+	"search3":              (*Call).search,
+	"getStarred":           (*Call).getStarred,
+	"getStarred2":          (*Call).getStarred,
+	"star":                 (*Call).star,
+	"unstar":               (*Call).unstar,
+	"setRating":            (*Call).setRating,
+	"scrobble":             (*Call).scrobble,
+	"getPlaylists":         (*Call).getPlaylists,
+	"getPlaylist":          (*Call).getPlaylist,
+	"createPlaylist":       (*Call).createPlaylist,
+	"updatePlaylist":       (*Call).updatePlaylist,
+	"deletePlaylist":       (*Call).deletePlaylist,
+	"getBookmarks":         (*Call).getBookmarks,
+	"createBookmark":       (*Call).createBookmark,
+	"deleteBookmark":       (*Call).deleteBookmark,
+	"getPlayQueue":         (*Call).getPlayQueue,
+	"getPlayQueueByIndex":  (*Call).getPlayQueueByIndex,
+	"savePlayQueue":        (*Call).savePlayQueue,
+	"savePlayQueueByIndex": (*Call).savePlayQueueByIndex,
+	"reportPlayback":       (*Call).reportPlayback,
+	"getNowPlaying":        (*Call).getNowPlaying,
+	"getShares":            (*Call).getShares,
+	"createShare":          (*Call).createShare,
+	"updateShare":          (*Call).updateShare,
+	"deleteShare":          (*Call).deleteShare,
+	"getVideos":            (*Call).getVideos,
+	"getVideoInfo":         (*Call).getVideoInfo,
+	"tokenInfo":            func(c *Call) (*Element, error) { return el("tokenInfo", "username", c.Name), nil },
+	"getLyricsBySongId":    (*Call).getLyricsBySongID,
+	"getLyrics":            (*Call).getLyrics,
+	"getTopSongs":          (*Call).getTopSongs,
+	"getSimilarSongs":      (*Call).getSimilarSongs,
+	"getSimilarSongs2":     (*Call).getSimilarSongs,
 	// There is no data for these, but apps show a dialog if they get an error.
-	"getArtistInfo": empty("artistInfo"), "getArtistInfo2": empty("artistInfo2"), "getAlbumInfo": empty("albumInfo"), "getAlbumInfo2": empty("albumInfo"),
-	"getInternetRadioStations": empty("internetRadioStations"), "getPodcasts": empty("podcasts"), "getNewestPodcasts": empty("newestPodcasts"),
+	"getArtistInfo":            empty("artistInfo"),
+	"getArtistInfo2":           empty("artistInfo2"),
+	"getAlbumInfo":             empty("albumInfo"),
+	"getAlbumInfo2":            empty("albumInfo"),
+	"getInternetRadioStations": empty("internetRadioStations"),
+	"getPodcasts":              empty("podcasts"),
+	"getNewestPodcasts":        empty("newestPodcasts"),
 }
 
 func empty(name string) func(*Call) (*Element, error) {
@@ -59,7 +99,10 @@ func empty(name string) func(*Call) (*Element, error) {
 func Extensions() *Element {
 	const name = "openSubsonicExtensions"
 	all := list{}
-	for _, one := range []string{"apiKeyAuthentication", "formPost", "indexBasedQueue", "playbackReport", "songLyrics", "topSongsByArtistId", "transcodeOffset"} {
+	for _, one := range []string{
+		"apiKeyAuthentication", "formPost", "indexBasedQueue", "playbackReport", "songLyrics", "topSongsByArtistId",
+		"transcodeOffset",
+	} {
 		all = append(all, el(name, "name", one, "versions", []int{1}))
 	}
 	return el("", name, all)
@@ -129,8 +172,10 @@ func (c *Call) query(count, offset string, usual int) library.Query {
 }
 
 func (c *Call) getUser() (*Element, error) {
-	return el("user", "username", c.Name, "scrobblingEnabled", true, "adminRole", c.Role == state.Admin, "settingsRole", false, "downloadRole", true, "uploadRole", false, "playlistRole", true, "coverArtRole", false,
-		"commentRole", false, "podcastRole", false, "streamRole", true, "jukeboxRole", false, "shareRole", !c.Role.PlaybackOnly(), "videoConversionRole", false, "folder", list{}), nil
+	return el("user", "username", c.Name, "scrobblingEnabled", true, "adminRole", c.Role == state.Admin, "settingsRole",
+		false, "downloadRole", true, "uploadRole", false, "playlistRole", true, "coverArtRole", false,
+		"commentRole", false, "podcastRole", false, "streamRole", true, "jukeboxRole", false, "shareRole",
+		!c.Role.PlaybackOnly(), "videoConversionRole", false, "folder", list{}), nil
 }
 
 // folders returns the served folders that the user may scan: their own, or all for an

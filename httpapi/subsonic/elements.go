@@ -37,11 +37,16 @@ func (c *Call) song(name string, m *state.Media) *Element {
 		}
 	}
 	return el(name, "id", string(m.ID), "parent", omitZero(parent), "isDir", false, "title", title, "album", omitZero(album), "artist", omitZero(artist),
-		"track", omitZero(s.Track), "discNumber", omitZero(s.Disc), "year", omitZero(s.Year), "genre", omitZero(firstOf(s.Genre)), "coverArt", c.cover(m), "size", m.Size(),
-		"contentType", m.Content.Type, "suffix", strings.TrimPrefix(ending, "."), "duration", int(math.Round(m.Content.Duration)), "bitRate", omitZero(kilobits(m)), "path", where,
+		"track", omitZero(s.Track), "discNumber", omitZero(s.Disc), "year", omitZero(s.Year),
+		"genre", omitZero(firstOf(s.Genre)), "coverArt", c.cover(m), "size", m.Size(),
+		"contentType", m.Content.Type, "suffix", strings.TrimPrefix(ending, "."), "duration",
+		int(math.Round(m.Content.Duration)), "bitRate", omitZero(kilobits(m)), "path", where,
 		"albumId", omitZero(parent), "artistId", of, "type", kind, "isVideo", m.Content.Kind == "video", "created", m.CreatedAt,
-		"samplingRate", omitZero(sound.SampleRate), "channelCount", omitZero(sound.Channels), "genres", jsonOnly{genres(s.Genre)}, "artists", jsonOnly{artists}, "displayArtist", jsonOnly{artist}, "albumArtists", jsonOnly{albumArtists}, "displayAlbumArtist", jsonOnly{cmp.Or(s.By(), artist)}, "replayGain", c.replayGain(m),
-		"starred", omitZeroTime(taste.FavouriteAt), "userRating", omitZero(starsOf(taste)), "playCount", omitZero(taste.Plays), "played", omitZeroTime(taste.PlayedAt()))
+		"samplingRate", omitZero(sound.SampleRate), "channelCount", omitZero(sound.Channels), "genres", jsonOnly{genres(s.Genre)}, "artists", jsonOnly{artists},
+		"displayArtist", jsonOnly{artist}, "albumArtists", jsonOnly{albumArtists}, "displayAlbumArtist",
+		jsonOnly{cmp.Or(s.By(), artist)}, "replayGain", c.replayGain(m),
+		"starred", omitZeroTime(taste.FavouriteAt), "userRating", omitZero(starsOf(taste)),
+		"playCount", omitZero(taste.Plays), "played", omitZeroTime(taste.PlayedAt()))
 }
 
 // genres returns all genres of a song. Old apps read only one.
@@ -77,10 +82,12 @@ func firstOf(several string) string {
 func (c *Call) album(name string, a *state.Album) *Element {
 	taste := c.User.RatingOfSummary(a)
 	artist := cmp.Or(a.Artist, state.VariousArtists)
-	return el(name, "id", a.ID, "parent", a.Key.ArtistKey().String(), "isDir", true, "name", a.Title, "title", a.Title, "album", a.Title, "artist", artist, "artistId", a.Key.ArtistKey().String(),
+	return el(name, "id", a.ID, "parent", a.Key.ArtistKey().String(), "isDir", true, "name", a.Title, "title",
+		a.Title, "album", a.Title, "artist", artist, "artistId", a.Key.ArtistKey().String(),
 		"coverArt", c.albumCover(a), "songCount", a.Count, "duration", int(math.Round(a.Duration)), "created", a.Added, "year", omitZero(a.Year),
 		"artists", jsonOnly{artistsOf(a.Key, a.Artist, artist)}, "displayArtist", jsonOnly{artist},
-		"starred", omitZeroTime(taste.FavouriteAt), "userRating", omitZero(starsOf(taste)), "playCount", omitZero(taste.Plays), "played", omitZeroTime(taste.PlayedAt()))
+		"starred", omitZeroTime(taste.FavouriteAt), "userRating", omitZero(starsOf(taste)),
+		"playCount", omitZero(taste.Plays), "played", omitZeroTime(taste.PlayedAt()))
 }
 
 func (c *Call) artist(a *state.Album) *Element {
@@ -89,7 +96,8 @@ func (c *Call) artist(a *state.Album) *Element {
 		cover = c.coverID(c.User.View().AlbumIDOf(a.Cover), a.Cover) // the artist's first song with a cover is also the first on its album
 	}
 	taste := c.User.View().Rating(c.User.ID, a.Key.String()) // without play counts, which would require visiting every song
-	return el("artist", "id", a.Key.String(), "name", a.Artist, "coverArt", cover, "albumCount", a.Albums, "starred", omitZeroTime(taste.FavouriteAt), "userRating", omitZero(starsOf(taste)))
+	return el("artist", "id", a.Key.String(), "name", a.Artist, "coverArt", cover, "albumCount", a.Albums,
+		"starred", omitZeroTime(taste.FavouriteAt), "userRating", omitZero(starsOf(taste)))
 }
 
 func (c *Call) songs(name string, items []*state.Media) list {

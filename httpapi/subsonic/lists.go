@@ -37,7 +37,14 @@ func (c *Call) getRandomSongs() (*Element, error) {
 
 // albumSorts maps album list types to the library's sort orders.
 var albumSorts = map[string]string{
-	"newest": "-created", "highest": "-rating", "frequent": "-plays", "recent": "-played", "starred": "-favourite", "alphabeticalByName": "name", "alphabeticalByArtist": "artist", "byGenre": "artist",
+	"newest":               "-created",
+	"highest":              "-rating",
+	"frequent":             "-plays",
+	"recent":               "-played",
+	"starred":              "-favourite",
+	"alphabeticalByName":   "name",
+	"alphabeticalByArtist": "artist",
+	"byGenre":              "artist",
 }
 
 // getAlbumList handles both the folder-based and the tag-based method, which return the same

@@ -30,7 +30,8 @@ func (c *Call) getLyricsBySongID() (*Element, error) {
 			}
 			nodes = append(nodes, line.add("value", text(l.Text)))
 		}
-		all = append(all, el("structuredLyrics", "lang", "xxx", "synced", timed, "displayTitle", c.User.Title(&m), "displayArtist", m.Song().Artist, "line", nodes))
+		all = append(all,
+			el("structuredLyrics", "lang", "xxx", "synced", timed, "displayTitle", c.User.Title(&m), "displayArtist", m.Song().Artist, "line", nodes))
 	}
 	return el("lyricsList", "structuredLyrics", all), nil
 }

@@ -19,7 +19,8 @@ func (c *Call) playlist(p *state.Playlist, whole bool) *Element {
 		entries = append(entries, c.song("entry", m))
 	}
 	owner, _ := c.User.View().User(p.Owner)
-	node := el("playlist", "id", string(p.ID), "name", p.Name, "owner", owner.Name, "public", false, "songCount", len(entries), "duration", int(seconds), "created", p.CreatedAt, "changed", p.ChangedAt, "coverArt", cover)
+	node := el("playlist", "id", string(p.ID), "name", p.Name, "owner", owner.Name, "public", false, "songCount",
+		len(entries), "duration", int(seconds), "created", p.CreatedAt, "changed", p.ChangedAt, "coverArt", cover)
 	if whole {
 		node.add("entry", entries)
 	}

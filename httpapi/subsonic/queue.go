@@ -83,7 +83,12 @@ const keepBeforeCurrent = 500
 // saveQueue stores the play queue. It proposes only what has changed, because apps send the whole
 // queue every few seconds.
 func (c *Call) saveQueue(ids []string, current int) error {
-	q := state.PlayQueue{User: c.User.ID, Seconds: float64(c.number("position", 0, maxNumber)) / msPerSecond, At: c.User.Now().UTC(), By: state.Shorten(c.Args.Get("c"))}
+	q := state.PlayQueue{
+		User:    c.User.ID,
+		Seconds: float64(c.number("position", 0, maxNumber)) / msPerSecond,
+		At:      c.User.Now().UTC(),
+		By:      state.Shorten(c.Args.Get("c")),
+	}
 	if len(ids) > state.MaxPlayQueue {
 		from := min(max(current-keepBeforeCurrent, 0), len(ids)-state.MaxPlayQueue)
 		ids, current = ids[from:from+state.MaxPlayQueue], current-from
@@ -149,7 +154,8 @@ const nowPlayingTTL = 10 * time.Minute
 func (c *Call) getNowPlaying() (*Element, error) {
 	all := list{}
 	if q, songs, current := c.readQueue(); len(songs) > 0 && c.User.Now().Sub(q.At) < nowPlayingTTL {
-		all = append(all, songs[current].add("username", c.Name, "minutesAgo", int(c.User.Now().Sub(q.At).Minutes()), "playerId", 0, "playerName", omitZero(q.By)))
+		all = append(all,
+			songs[current].add("username", c.Name, "minutesAgo", int(c.User.Now().Sub(q.At).Minutes()), "playerId", 0, "playerName", omitZero(q.By)))
 	}
 	return el("nowPlaying", "entry", all), nil
 }

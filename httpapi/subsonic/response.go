@@ -210,7 +210,8 @@ const (
 
 // Root returns the subsonic-response element that wraps a result or an error.
 func Root(version string, answer *Element, err *Error) *Element {
-	root := el("subsonic-response", "xmlns", "http://subsonic.org/restapi", "status", "ok", "version", APIVersion, "type", "malla", "serverVersion", version, "openSubsonic", true)
+	root := el("subsonic-response", "xmlns", "http://subsonic.org/restapi", "status", "ok", "version",
+		APIVersion, "type", "malla", "serverVersion", version, "openSubsonic", true)
 	if err != nil {
 		root.fields[1].value = "failed"
 		return root.add("error", el("error", "code", err.Code, "message", err.Text))

@@ -55,7 +55,8 @@ func TranscodingOf(m *state.Media, args url.Values) Transcoding {
 func (t Transcoding) isMetBy(m *state.Media) bool {
 	const tolerated = 1.1 // the rate of an encoder varies, and may include the container
 	rate := float64(kilobits(m))
-	return t.From == 0 && codecOf(m) == t.Format && path.Ext(m.FileName()) == "."+t.Format && rate <= tolerated*float64(t.Kilobits) && 2*rate >= float64(t.Kilobits)
+	return t.From == 0 && codecOf(m) == t.Format && path.Ext(m.FileName()) == "."+t.Format &&
+		rate <= tolerated*float64(t.Kilobits) && 2*rate >= float64(t.Kilobits)
 }
 
 func codecOf(m *state.Media) string {

@@ -41,7 +41,8 @@ func (c *Call) getVideoInfo() (*Element, error) {
 	}
 	for s := range library.Tracks(&m) {
 		if s.Type == "audio" {
-			sounds = append(sounds, el("audioTrack", "id", strconv.Itoa(s.Index), "name", cmp.Or(s.Title, s.Language, s.Codec), "languageCode", omitZero(s.Language)))
+			sounds = append(sounds,
+				el("audioTrack", "id", strconv.Itoa(s.Index), "name", cmp.Or(s.Title, s.Language, s.Codec), "languageCode", omitZero(s.Language)))
 		}
 	}
 	return el("videoInfo", "id", string(m.ID), "captions", captions, "audioTrack", sounds, "conversion", list{}), nil

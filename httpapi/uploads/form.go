@@ -56,7 +56,8 @@ func (c *call) upload() error {
 	} else if err != nil {
 		return c.truncatedBody(err)
 	}
-	m, err := c.storeAndImport(state.Arrival{Owner: c.UserID(), Name: name, Replace: replace}, c.R().ContentLength-formOverhead, io.MultiReader(bytes.NewReader(first[:]), file), nil)
+	m, err := c.storeAndImport(state.Arrival{Owner: c.UserID(), Name: name, Replace: replace},
+		c.R().ContentLength-formOverhead, io.MultiReader(bytes.NewReader(first[:]), file), nil)
 	if err != nil {
 		return err
 	}

@@ -42,7 +42,8 @@ func (c *call) forward(node string) error {
 		req.Body = http.NoBody // otherwise the length counts as unknown
 	}
 	for name, values := range c.R().Header {
-		if strings.HasPrefix(name, "Upload-") || strings.HasPrefix(name, "Tus-") || name == "Content-Type" || name == "Expect" || name == "Prefer" || name == "Range" {
+		if strings.HasPrefix(name, "Upload-") || strings.HasPrefix(name, "Tus-") ||
+			name == "Content-Type" || name == "Expect" || name == "Prefer" || name == "Range" {
 			req.Header[name] = values
 		}
 	}

@@ -138,7 +138,8 @@ func (s *Server) importUpload(ctx context.Context, id string) (upload.Named, uin
 	if file.Blob, err = s.manager.Finish(blobs.Temporary(ctx, file.Temporary), id); err != nil {
 		return upload.Named{}, 0, err
 	}
-	file.Owner, file.Uploads, file.Replace = state.UserID(info.Owner), append([]string{id}, info.Parts...), info.Meta["replace"] == "true" && !s.superseded(info.Info, file.Path)
+	file.Owner, file.Uploads, file.Replace = state.UserID(info.Owner), append([]string{id}, info.Parts...), info.Meta["replace"] == "true" &&
+		!s.superseded(info.Info, file.Path)
 	m, index, err := s.importBlob(ctx, id, file, s.addToLibrary)
 	if err != nil {
 		return upload.Named{}, 0, err

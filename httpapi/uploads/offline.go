@@ -42,7 +42,8 @@ func (c *call) checkOnline(size int64) error {
 	case c.mayWait:
 		return c.manager.Backlog.CheckQuota(c.UserID(), size)
 	case c.Env.View().OfflineMode():
-		return state.Errorf(state.NoLeader, offline+"try again later. Only uploads from the web page, malla put, or the API with Prefer: respond-async can wait on a node")
+		return state.Errorf(state.NoLeader,
+			offline+"try again later. Only uploads from the web page, malla put, or the API with Prefer: respond-async can wait on a node")
 	}
 	return state.Errorf(state.NoLeader, offline+"use another node, or try again later. With the setting offline, uploads can wait on a node")
 }

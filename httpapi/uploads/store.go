@@ -25,7 +25,8 @@ func (s *Server) checkSpace(size int64) error {
 		return nil
 	}
 	if room := s.Room(); uint64(size) > room {
-		return state.Errorf(state.Full, "this file is %s, but the mesh only has space for a file of %s: delete files and empty the trash, or add a node", humanize.Bytes(uint64(size)), humanize.Bytes(room))
+		return state.Errorf(state.Full, "this file is %s, but the mesh only has space for a file of %s: delete files and empty the trash, or add a node",
+			humanize.Bytes(uint64(size)), humanize.Bytes(room))
 	}
 	return nil
 }
@@ -74,7 +75,12 @@ func (c *call) store(owner state.UserID, least int64, src io.Reader, name func(i
 		return err
 	}
 	if c.R().ContentLength < 0 {
-		src = c.manager.Grow(c.R().Context(), uploads.Growing{Body: src, Owner: owner, ID: func() string { return id }, Refuse: func(err error) error { return err }})
+		src = c.manager.Grow(c.R().Context(), uploads.Growing{
+			Body:   src,
+			Owner:  owner,
+			ID:     func() string { return id },
+			Refuse: func(err error) error { return err },
+		})
 	}
 	defer c.manager.Release(c.R().Context(), id) // no effect if it was imported
 	defer reserving.Wait()

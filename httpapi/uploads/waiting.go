@@ -62,7 +62,9 @@ func (c *call) listWaiting() error {
 			list.Uploads = append(list.Uploads, c.offlineUpload(w, self))
 		}
 	}
-	list.Unreachable = askHolders(c, api.WaitingPath+"?all="+all, func(_ string, theirs api.OfflineUploads) { list.Uploads = append(list.Uploads, theirs.Uploads...) })
+	list.Unreachable = askHolders(c, api.WaitingPath+"?all="+all, func(_ string, theirs api.OfflineUploads) {
+		list.Uploads = append(list.Uploads, theirs.Uploads...)
+	})
 	slices.SortStableFunc(list.Uploads, func(a, b api.OfflineUpload) int { return a.Since.Compare(b.Since) })
 	return c.SendJSON(list)
 }
@@ -133,7 +135,15 @@ func onWaiting(handle func(*call, uploads.Waiting) error) func(*call) error {
 			return handle(c, w)
 		}
 		if m, there := c.View().File(state.MediaID(id)); there && m.Owner == c.UserID() && m.Source == "" && c.Caller().CheckScope(auth.Read) == nil {
-			return handle(c, uploads.Waiting{ID: m.ID, Media: m.ID, Owner: m.Owner, Name: m.Name, Path: c.View().PathOf(&m), Blob: m.Content.Blob, Since: m.CreatedAt})
+			return handle(c, uploads.Waiting{
+				ID:    m.ID,
+				Media: m.ID,
+				Owner: m.Owner,
+				Name:  m.Name,
+				Path:  c.View().PathOf(&m),
+				Blob:  m.Content.Blob,
+				Since: m.CreatedAt,
+			})
 		}
 		var holder string
 		unreachable := askHolders(c, api.WaitingPath+"/"+url.PathEscape(id), func(node string, _ api.OfflineUpload) { holder = node })

@@ -141,7 +141,9 @@ func (a *ACME) logEvent(_ context.Context, event string, data map[string]any) er
 	case "cert_obtained":
 		a.order.Logger.Info("obtained a certificate for the mesh", "domain", data["identifier"])
 	case "cert_failed":
-		a.order.Logger.Warn("could not obtain a certificate, will retry: the certificate authority must be able to reach a node under this domain, on port 443 or, with --http-redirect, on port 80", "domain", data["identifier"], "err", fmt.Sprint(data["error"]))
+		a.order.Logger.Warn(
+			"could not obtain a certificate, will retry: the certificate authority must be able to reach a node under this domain, on port 443 or, with --http-redirect, on port 80",
+			"domain", data["identifier"], "err", fmt.Sprint(data["error"]))
 	}
 	return nil
 }

@@ -68,7 +68,8 @@ func (c recoverCmd) Run() error {
 	}
 	r := node.Recover{Data: c.Data, Force: c.Force, Log: c.Log, Keep: keep, Logger: slog.New(slog.NewTextHandler(os.Stderr, nil)), CheckLog: checkLog()}
 	if !c.DryRun && !c.Yes {
-		return cli.Usage("this creates a new single-node mesh, which all other nodes of the old mesh have to rejoin: see malla recover --help, compare the remaining nodes with --dry-run, then add --yes")
+		return cli.Usage(
+			"this creates a new single-node mesh, which all other nodes of the old mesh have to rejoin: see malla recover --help, compare the remaining nodes with --dry-run, then add --yes")
 	}
 	var s *node.Survivor
 	if c.DryRun {
@@ -90,7 +91,8 @@ func (c recoverCmd) Run() error {
 	if c.Yes && !c.DryRun {
 		fmt.Println("This node is now a single-node mesh: start it. Start the other remaining nodes with malla serve --rejoin --join ADDRESS")
 		if keep > 0 {
-			fmt.Printf("Unknown files are kept on disk until %s, or until all nodes have returned and none has newer records.\n", time.Now().Add(keep).Format(time.DateTime))
+			fmt.Printf("Unknown files are kept on disk until %s, or until all nodes have returned and none has newer records.\n",
+				time.Now().Add(keep).Format(time.DateTime))
 		}
 	}
 	return nil

@@ -85,7 +85,8 @@ func (c restoreCmd) Run(ctx context.Context) error {
 		done.Header.At.Local().Format(time.DateTime), humanize.Comma(int64(done.Users)), humanize.Comma(int64(done.Blobs)), humanize.Comma(int64(done.Whole)))
 	fmt.Println("Everyone has to log in again. Scripts need new tokens, and apps need new passwords.")
 	if done.Links > 0 {
-		fmt.Printf("Public links that work again, even if they were revoked after the backup: %s. Users can list theirs with malla links and revoke them with malla links end ID.\n", humanize.Comma(int64(done.Links)))
+		fmt.Printf("Public links that work again, even if they were revoked after the backup: %s. Users can list theirs with malla links and revoke them with malla links end ID.\n",
+			humanize.Comma(int64(done.Links)))
 	}
 	if done.Whole < done.Blobs {
 		fmt.Println("The other files become available when nodes with their chunks return, or after you upload them again: see malla restore --help")

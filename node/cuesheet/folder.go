@@ -194,7 +194,8 @@ func tooLong(songs []sidecar.SheetTrack, s *audioFile) string {
 	if length == 0 || float64(last.At) < length*state.FramesPerSecond {
 		return ""
 	}
-	return fmt.Sprintf("song %s begins at %s, but %q ends at %s. The cue sheet belongs to another file.", last.Tags["track"], clock(float64(last.At)/state.FramesPerSecond), s.FileName(), clock(length))
+	return fmt.Sprintf("song %s begins at %s, but %q ends at %s. The cue sheet belongs to another file.",
+		last.Tags["track"], clock(float64(last.At)/state.FramesPerSecond), s.FileName(), clock(length))
 }
 
 func clock(seconds float64) string {
@@ -219,7 +220,8 @@ func (f *folder) commands(songOf func(state.Content) (state.Content, string)) (a
 		case one.usesEmbedded():
 			continue // nothing has changed since
 		}
-		if now := one.Cut; now == nil && (c.Cut.By != "" || one.mayHaveEmbedded()) || now != nil && (now.Blob != c.Cut.Blob || now.By != c.Cut.By || now.Sheet != c.Cut.Sheet) {
+		if now := one.Cut; now == nil && (c.Cut.By != "" || one.mayHaveEmbedded()) ||
+			now != nil && (now.Blob != c.Cut.Blob || now.By != c.Cut.By || now.Sheet != c.Cut.Sheet) {
 			all = append(all, c)
 		}
 		for _, sheet := range f.sheets {

@@ -15,7 +15,9 @@ import (
 var notInherited = []string{"title", "track", "cuesheet", "comment", "description", "replaygain_track_gain", "replaygain_track_peak", "r128_track_gain"}
 
 // tracksOf returns the tracks of a file, and the content description that each has when cut out.
-func tracksOf(file *state.Media, sheet sidecar.Sheet, told []sidecar.SheetTrack, songOf func(state.Content) (state.Content, string)) (content state.Content, songs []state.CueSheetTrack) {
+func tracksOf(
+	file *state.Media, sheet sidecar.Sheet, told []sidecar.SheetTrack, songOf func(state.Content) (state.Content, string),
+) (content state.Content, songs []state.CueSheetTrack) {
 	content, ending := songOf(file.Content)
 	album := albumOf(file, sheet, told)
 	for i, s := range told {

@@ -180,7 +180,13 @@ func (r *Runner) EncodeFrames(ctx context.Context, v InputFile, f Frames, take f
 func (v InputFile) framesJob(f Frames) (audioJob, error) {
 	for _, s := range v.Info.Streams {
 		if s.Index == f.Track && s.IsAudio() && 0 <= f.From && f.From < f.To && f.To < media.MaxTicks/f.Format.Samples() {
-			return audioJob{AudioSegment: AudioSegment{Track: f.Track, Begin: f.Begin}, Stream: s, container: v.Info.Container, rate: frameHertz, channels: FrameChannels(s, f.Rate)}, nil
+			return audioJob{
+				AudioSegment: AudioSegment{Track: f.Track, Begin: f.Begin},
+				Stream:       s,
+				container:    v.Info.Container,
+				rate:         frameHertz,
+				channels:     FrameChannels(s, f.Rate),
+			}, nil
 		}
 	}
 	return audioJob{}, &Error{Kind: Unfit, Msg: "The file has no such audio track."}

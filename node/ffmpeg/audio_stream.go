@@ -172,8 +172,15 @@ type audioRun struct{ args, feeder []string }
 // runAudio runs an ffmpeg that writes audio to out. taken counts its progress, to detect stalls.
 func (r *Runner) runAudio(ctx context.Context, v InputFile, run audioRun, out io.Writer, taken *atomic.Int64) error {
 	const least, share = 60, 0.05
-	limits := childLimits{wall: r.limits.Wall, stall: r.limits.Stall, memory: r.limits.memoryFor(1), file: headroom, files: MaxInputFiles + maxOpenFiles, urgency: Watched,
-		cpu: time.Duration((least + share*v.Info.Duration) * float64(time.Second))}
+	limits := childLimits{
+		wall:    r.limits.Wall,
+		stall:   r.limits.Stall,
+		memory:  r.limits.memoryFor(1),
+		file:    headroom,
+		files:   MaxInputFiles + maxOpenFiles,
+		urgency: Watched,
+		cpu:     time.Duration((least + share*v.Info.Duration) * float64(time.Second)),
+	}
 	res, err := runFed(ctx, run.feeder, child{path: r.tools.FFmpeg, launch: r.tools.launch(), dir: v.Dir,
 		args: r.tools.dialect.translate(mergeChannels(v.Info, run.args)), stdout: out, alive: taken.Load, limits: limits})
 	log := logText(res.stderr)

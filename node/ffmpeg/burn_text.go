@@ -97,8 +97,12 @@ func (p Params) writeBurnText(dir string) error {
 	}
 	err := os.Mkdir(filepath.Join(dir, fontDir), 0o700)
 	for name, data := range map[string][]byte{
-		burnFile: p.BurnText, fontConfigFile: []byte(fontConfig),
-		fontDir + "/regular.ttf": goregular.TTF, fontDir + "/italic.ttf": goitalic.TTF, fontDir + "/bold.ttf": gobold.TTF, fontDir + "/both.ttf": gobolditalic.TTF,
+		burnFile:                 p.BurnText,
+		fontConfigFile:           []byte(fontConfig),
+		fontDir + "/regular.ttf": goregular.TTF,
+		fontDir + "/italic.ttf":  goitalic.TTF,
+		fontDir + "/bold.ttf":    gobold.TTF,
+		fontDir + "/both.ttf":    gobolditalic.TTF,
 	} {
 		err = errors.Join(err, os.WriteFile(filepath.Join(dir, name), data, 0o600))
 	}

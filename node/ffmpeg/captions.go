@@ -73,7 +73,14 @@ func (r *Runner) readSubtitles(ctx context.Context, v cueSource) (_ map[int][]me
 	defer r.failOnPanic(&err)
 	limits, closed := r.readLimits(v.info.Size, v.urgency), &media.CaptionReader{}
 	limits.file, limits.files = maxCaptions, MaxInputFiles+maxOpenFiles
-	res, err := runChild(ctx, child{path: r.tools.FFmpeg, launch: r.tools.launch(), dir: v.dir, args: r.tools.dialect.translate(captionArgs(v)), stdout: parserInput{r, closed}, limits: limits})
+	res, err := runChild(ctx, child{
+		path:   r.tools.FFmpeg,
+		launch: r.tools.launch(),
+		dir:    v.dir,
+		args:   r.tools.dialect.translate(captionArgs(v)),
+		stdout: parserInput{r, closed},
+		limits: limits,
+	})
 	log := logText(res.stderr, v.names...)
 	if err != nil {
 		return nil, stopped(ctx, err, log)
@@ -100,7 +107,8 @@ func (r *Runner) readSubtitles(ctx context.Context, v cueSource) (_ map[int][]me
 		return all, nil
 	}
 	err = failure(res, log, Progress{}, limits.cpu)
-	if told := (*Error)(nil); errors.As(err, &told) && told.Transient() || !slices.ContainsFunc(v.tracks, func(s media.Stream) bool { return len(all[s.Index]) > 0 }) {
+	if told := (*Error)(nil); errors.As(err, &told) && told.Transient() ||
+		!slices.ContainsFunc(v.tracks, func(s media.Stream) bool { return len(all[s.Index]) > 0 }) {
 		return nil, err // a retry may read all of them
 	}
 	return all, nil // partial subtitles of a damaged file are better than none
@@ -119,7 +127,8 @@ func captionFormat(s media.Stream) string {
 // captionArgs returns the arguments that extract the tracks. Invalid UTF-8 is passed through;
 // otherwise FFmpeg would drop the whole cue.
 func captionArgs(v cueSource) []string {
-	args := slices.Concat(quietArgs("error", 1), []string{"-threads", "1", "-sub_charenc_mode", "ignore", "-fflags", "+genpts"}, discontinuityArgs(v.info), v.input)
+	args := slices.Concat(quietArgs("error", 1), []string{"-threads", "1", "-sub_charenc_mode", "ignore", "-fflags", "+genpts"},
+		discontinuityArgs(v.info), v.input)
 	for _, s := range v.tracks {
 		if s == media.CaptionTrack {
 			args = append(args, closedCaptionArgs(v.info)...)
@@ -137,7 +146,10 @@ func captionArgs(v cueSource) []string {
 // closedCaptionArgs returns the outputs that feed a [media.CaptionReader].
 func closedCaptionArgs(info media.Info) []string {
 	film, _ := info.Video()
-	args := []string{"-map", streamSpec(film), "-c", "copy", "-map_metadata", "-1", "-mpegts_copyts", "1", "-avoid_negative_ts", "disabled", "-f", "mpegts", "pipe:1"}
+	args := []string{
+		"-map", streamSpec(film), "-c", "copy", "-map_metadata", "-1", "-mpegts_copyts", "1", "-avoid_negative_ts", "disabled",
+		"-f", "mpegts", "pipe:1",
+	}
 	if sound, ok := info.Audio(); ok { // in a broadcast, time starts with the first track that is used
 		args = append(args, "-map", "0:"+strconv.Itoa(sound.Index), "-c", "copy", "-f", "null", "-")
 	}

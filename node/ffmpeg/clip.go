@@ -144,7 +144,14 @@ func viewConversion(v View) (Conversion, error) {
 	if v.Short == 0 {
 		return resolve("mp4", Options{})
 	}
-	return resolve("mp4", Options{VideoCodec: x264.Name, Preset: "veryfast", CRF: &quality, Profile: "high", Resolution: strconv.Itoa(v.Short) + "p", Copy: copyNever})
+	return resolve("mp4", Options{
+		VideoCodec: x264.Name,
+		Preset:     "veryfast",
+		CRF:        &quality,
+		Profile:    "high",
+		Resolution: strconv.Itoa(v.Short) + "p",
+		Copy:       copyNever,
+	})
 }
 
 // clipArgs returns the arguments for the ffmpeg that makes a clip. Encoded clips have no B-frames,
@@ -178,7 +185,8 @@ func clipArgs(p Params, x media.Index, s media.Segment, v View) ([]string, Conve
 		set.broadcast = true // a remuxed one looks like any other file
 		set.segmentFilter += clipTrimFilter(x, s)
 		args = append(args, v.burnIn(film, videoArgs(p, set))...)
-		args = append(args, "-level", number(float64(v.OutputStream(film).AVCLevel())/10), "-bf", "0", "-g", "9999", "-sc_threshold", "0", "-maxrate", strconv.Itoa(v.Rate), "-bufsize", strconv.Itoa(2*v.Rate),
+		args = append(args, "-level", number(float64(v.OutputStream(film).AVCLevel())/10), "-bf", "0", "-g", "9999",
+			"-sc_threshold", "0", "-maxrate", strconv.Itoa(v.Rate), "-bufsize", strconv.Itoa(2*v.Rate),
 			"-x264-params", "stitchable=1", // same headers in all clips
 			fpsModeFlag, "passthrough", timeBaseFlag, x.TimeBase.String(),
 			"-threads", threads,

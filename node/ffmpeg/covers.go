@@ -121,7 +121,8 @@ func (r *Runner) extractCover(ctx context.Context, p Params, s Conversion, c Str
 	}
 	args := append(globalArgs(1), "-threads", "1")
 	args = append(args, p.guardArgs()...)
-	args = append(args, "-i", p.source(), "-map", streamSpec(*c.Cover), "-c", "copy", "-frames:v", "1", "-fs", strconv.Itoa(media.MaxCover), "-f", "image2", "-update", "1", "file:"+p.coverFile())
+	args = append(args, "-i", p.source(), "-map", streamSpec(*c.Cover), "-c", "copy", "-frames:v", "1",
+		"-fs", strconv.Itoa(media.MaxCover), "-f", "image2", "-update", "1", "file:"+p.coverFile())
 	m := r.newInvocation(p, args)
 	m.output, m.threads, m.maxBytes = p.coverFile(), 1, media.MaxCover
 	if _, err := r.produce(ctx, m, nil); err != nil || s.coverMode() != asComment {

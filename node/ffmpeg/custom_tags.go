@@ -15,8 +15,11 @@ import (
 
 // gainTags lists the ReplayGain and similar tags. They are wrong after loudness normalisation, and
 // players would correct the volume twice.
-var gainTags = []string{"replaygain_track_gain", "replaygain_track_peak", "replaygain_album_gain", "replaygain_album_peak", "replaygain_track_range", "replaygain_album_range",
-	"replaygain_reference_loudness", "r128_track_gain", "r128_album_gain", "iTunNORM"}
+var gainTags = []string{
+	"replaygain_track_gain", "replaygain_track_peak", "replaygain_album_gain", "replaygain_album_peak", "replaygain_track_range",
+	"replaygain_album_range",
+	"replaygain_reference_loudness", "r128_track_gain", "r128_album_gain", "iTunNORM",
+}
 
 // withoutGains returns the arguments that remove the [gainTags] tags if the loudness changes.
 func (s Conversion) withoutGains(c StreamMap) (args []string) {

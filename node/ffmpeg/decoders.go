@@ -34,7 +34,8 @@ func codecName(name string) string {
 
 // absentDecoder matches FFmpeg's messages about a codec for which it has no decoder, or only one for
 // hardware.
-var absentDecoder = regexp.MustCompile(`no decoder found for: (\w+)|Decoder \(codec (\w+)\) not found|Codec \((\w+)_(?:v4l2m2m|qsv|cuvid|amf)\) not on whitelist`)
+var absentDecoder = regexp.MustCompile(
+	`no decoder found for: (\w+)|Decoder \(codec (\w+)\) not found|Codec \((\w+)_(?:v4l2m2m|qsv|cuvid|amf)\) not on whitelist`)
 
 // openH264Failure matches the messages of OpenH264 about a video that it does not support, and those
 // of its stub.

@@ -23,13 +23,22 @@ type property struct {
 
 var properties = []property{
 	{"video", "PixFmt", depthNote},
-	{"video", "PixFmt", lost(func(v media.Stream) bool { return halved.MatchString(v.PixFmt) }, "Colour resolution was reduced to 4:2:0, which players expect.")},
+	{
+		"video", "PixFmt",
+		lost(func(v media.Stream) bool { return halved.MatchString(v.PixFmt) }, "Colour resolution was reduced to 4:2:0, which players expect."),
+	},
 	{"video", "PixFmt", lost(func(v media.Stream) bool { return transparent.MatchString(v.PixFmt) }, "Transparency was left out.")},
 	{"video", "Color", colorNote},
 	{"video", "Width Height Rotation SampleAspect", sizeNote},
-	{"video", "Projection Sphere", lost(func(v media.Stream) bool { return v.Projection != "" }, "The 360° projection was left out, so players show a flat picture.")},
+	{
+		"video", "Projection Sphere",
+		lost(func(v media.Stream) bool { return v.Projection != "" }, "The 360° projection was left out, so players show a flat picture."),
+	},
 	{"video", "Stereo", lost(func(v media.Stream) bool { return v.Stereo != "" }, "The stereo 3D layout was left out, so players show both views.")},
-	{"video", "Mastering", ofHDR(lost(func(v media.Stream) bool { return v.Mastering != media.Mastering{} }, "The HDR10 mastering display data was left out."))},
+	{
+		"video", "Mastering",
+		ofHDR(lost(func(v media.Stream) bool { return v.Mastering != media.Mastering{} }, "The HDR10 mastering display data was left out.")),
+	},
 	{"video", "Light", ofHDR(lost(func(v media.Stream) bool { return v.Light != media.LightLevel{} }, "The HDR10 light levels were left out."))},
 	{"video", "DolbyVision", ofHDR(lost(func(v media.Stream) bool { return v.DolbyVision }, "The Dolby Vision data was left out."))},
 	{"video", "HDR10Plus", ofHDR(lost(func(v media.Stream) bool { return v.HDR10Plus }, "The HDR10+ data was left out."))},
@@ -38,9 +47,15 @@ var properties = []property{
 	{"audio", "SampleRate", rateNote},
 	{"audio", "Samples", samplesNote},
 	{"audio", "Profile", lost(func(a media.Stream) bool { return objectAudio.MatchString(a.Profile) }, "TRACK lost its Dolby Atmos or DTS:X objects.")},
-	{"subtitle", "Codec", lost(func(t media.Stream) bool { return t.Codec == "ass" || t.Codec == "ssa" }, "TRACK lost its fonts, effects and exact positions. MKV keeps them.")},
+	{
+		"subtitle", "Codec",
+		lost(func(t media.Stream) bool { return t.Codec == "ass" || t.Codec == "ssa" }, "TRACK lost its fonts, effects and exact positions. MKV keeps them."),
+	},
 	{"subtitle", "Forced", lost(func(t media.Stream) bool { return t.Forced }, "TRACK is no longer marked as forced.")},
-	{"subtitle", "HearingImpaired", lost(func(t media.Stream) bool { return t.HearingImpaired }, "TRACK is no longer marked as being for the hard of hearing.")},
+	{
+		"subtitle", "HearingImpaired",
+		lost(func(t media.Stream) bool { return t.HearingImpaired }, "TRACK is no longer marked as being for the hard of hearing."),
+	},
 	{"video audio subtitle", "Title", ofFilm(lost(func(t media.Stream) bool { return t.Title != "" }, "TRACK lost its name."))},
 	{"audio subtitle", "Language", ofFilm(lost(func(t media.Stream) bool { return t.Language != "" }, "TRACK lost its language tag."))},
 }
@@ -146,7 +161,8 @@ func channelsNote(s Conversion, p streamPair) string {
 		return fmt.Sprintf("%s was mixed down from %d channels to %d.", p.name, p.in.Channels, p.out.Channels)
 	case p.out.Channels > p.in.Channels:
 		return fmt.Sprintf("%s has %d channels instead of %d, because the format lacks its layout.", p.name, p.out.Channels, p.in.Channels)
-	case p.in.Channels > 2 && out != nil && layoutName.MatchString(p.in.Layout) && !slices.Equal(slices.Sorted(slices.Values(in)), slices.Sorted(slices.Values(out))):
+	case p.in.Channels > 2 && out != nil && layoutName.MatchString(p.in.Layout) &&
+		!slices.Equal(slices.Sorted(slices.Values(in)), slices.Sorted(slices.Values(out))):
 		return fmt.Sprintf("%s has the channel layout %s instead of %s.", p.name, p.out.Layout, p.in.Layout)
 	}
 	return ""

@@ -127,5 +127,6 @@ func MissingEncoders(needs uint64, nodes []uint64) string {
 		}
 		names = append(names, encoderName(name))
 	}
-	return "No available node has the encoder " + cmp.Or(strings.Join(names, " and "), "for this conversion") + ". " + installHint + " Or choose another format or codec."
+	return "No available node has the encoder " + cmp.Or(strings.Join(names, " and "), "for this conversion") +
+		". " + installHint + " Or choose another format or codec."
 }

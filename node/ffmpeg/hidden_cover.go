@@ -40,7 +40,12 @@ func (r *Runner) findHiddenCover(ctx context.Context, v InputFile) (found InputF
 	if err := os.WriteFile(filepath.Join(v.Dir, coverCarrierFile), song, 0o600); err != nil {
 		return found, false, fmt.Errorf("extract an embedded image: %w", err)
 	}
-	found = InputFile{Dir: v.Dir, Files: []string{coverCarrierFile}, Info: media.Info{Container: media.MP3, Kind: media.Audio, Streams: []media.Stream{cover}}, Urgency: v.Urgency}
+	found = InputFile{
+		Dir:     v.Dir,
+		Files:   []string{coverCarrierFile},
+		Info:    media.Info{Container: media.MP3, Kind: media.Audio, Streams: []media.Stream{cover}},
+		Urgency: v.Urgency,
+	}
 	return found, true, nil
 }
 
@@ -62,7 +67,8 @@ func (r *Runner) repairCover(ctx context.Context, p Params, f *multiFile) (cover
 	}
 	sizeOf := map[string]func(io.Reader) (image.Config, error){"mjpeg": jpeg.DecodeConfig, "png": png.DecodeConfig}[codec]
 	size, damage := sizeOf(bytes.NewReader(data))
-	if damage != nil || size.Height == 0 || size.Width > media.MaxPixels/size.Height || known.Codec == codec && known.Width == size.Width && known.Height == size.Height {
+	if damage != nil || size.Height == 0 || size.Width > media.MaxPixels/size.Height ||
+		known.Codec == codec && known.Width == size.Width && known.Height == size.Height {
 		return cover, nil, nil
 	}
 	return media.Stream{Index: -1, Type: "video", Codec: codec, Width: size.Width, Height: size.Height, Cover: true, Default: true}, data, nil

@@ -21,7 +21,12 @@ func (o outcome) unstarted() bool {
 }
 
 func unstartedError(log string) error {
-	return &Error{Kind: Busy, Msg: "FFmpeg does not start on this node. If it is being upgraded, try again afterwards, or restart malla.", Log: log, unstarted: true}
+	return &Error{
+		Kind:      Busy,
+		Msg:       "FFmpeg does not start on this node. If it is being upgraded, try again afterwards, or restart malla.",
+		Log:       log,
+		unstarted: true,
+	}
 }
 
 // unlessBroken returns err, or [ErrBusy] if err has no known cause and ffmpeg also fails without a

@@ -100,7 +100,8 @@ var fileRules = []func(Policy, media.Info) string{
 	},
 	func(p Policy, i media.Info) string {
 		if i.Duration > p.MaxDuration.Seconds() {
-			return fmt.Sprintf("The file claims to be %s long; at most %s are accepted (malla settings max-duration=TIME).", hours(i.Duration), hours(p.MaxDuration.Seconds()))
+			return fmt.Sprintf("The file claims to be %s long; at most %s are accepted (malla settings max-duration=TIME).",
+				hours(i.Duration), hours(p.MaxDuration.Seconds()))
 		}
 		return ""
 	},
@@ -111,7 +112,8 @@ var streamRules = map[string][]func(Policy, media.Stream) string{
 	"video": {
 		func(p Policy, s media.Stream) string {
 			if s.Width > maxSide || s.Height > maxSide || s.Width*s.Height > p.MaxPixels {
-				return fmt.Sprintf("The video is %d×%d pixels; at most %d per side and %d million in total are accepted.", s.Width, s.Height, maxSide, p.MaxPixels/1_000_000)
+				return fmt.Sprintf("The video is %d×%d pixels; at most %d per side and %d million in total are accepted.",
+					s.Width, s.Height, maxSide, p.MaxPixels/1_000_000)
 			}
 			return ""
 		},

@@ -170,7 +170,15 @@ func (r *Runner) decodePreviews(ctx context.Context, v InputFile, g previewPlan)
 		}
 	}
 	sound := &peaks{}
-	limits := childLimits{wall: r.limits.Wall, stall: r.limits.Stall, cpu: g.cpu(v.Info), memory: r.newInvocation(Params{Info: v.Info, Threads: 1}, nil).memory, file: maxPreviewBytes, files: MaxInputFiles + maxOpenFiles, urgency: v.Urgency}
+	limits := childLimits{
+		wall:    r.limits.Wall,
+		stall:   r.limits.Stall,
+		cpu:     g.cpu(v.Info),
+		memory:  r.newInvocation(Params{Info: v.Info, Threads: 1}, nil).memory,
+		file:    maxPreviewBytes,
+		files:   MaxInputFiles + maxOpenFiles,
+		urgency: v.Urgency,
+	}
 	res, err := runChild(ctx, child{
 		path: r.tools.FFmpeg, launch: r.tools.launch(), dir: v.Dir, args: r.tools.dialect.translate(mergeChannels(v.Info, g.args(v))),
 		stdout: sound, alive: sound.taken.Load, limits: limits,

@@ -30,7 +30,13 @@ func (r *Runner) probeVideo(ctx context.Context, path string, info *media.Info) 
 	out, limits := &cappedBuffer{limit: maxProbeOutput}, r.probeLimits(info.Size)
 	_, err = examine(ctx, path, limits, func() (outcome, error) {
 		out.Reset()
-		return runChild(ctx, child{path: r.tools.FFprobe, launch: r.tools.launch(), args: keyframeArgs(path, info.Container, film), stdout: out, limits: limits})
+		return runChild(ctx, child{
+			path:   r.tools.FFprobe,
+			launch: r.tools.launch(),
+			args:   keyframeArgs(path, info.Container, film),
+			stdout: out,
+			limits: limits,
+		})
 	})
 	if err != nil && !errors.Is(err, errWall) && !errors.Is(err, errTooMuchOutput) {
 		return err

@@ -100,9 +100,15 @@ func (f Format) fits(info media.Info) error {
 	_, hasAudio := info.Audio()
 	switch {
 	case f.Kind == media.Audio && !hasAudio:
-		return &Error{Kind: Unfit, Msg: fmt.Sprintf("The file has no audio, so it cannot be converted to %s. Choose a video format: %s.", f.Name, formatNames(media.Video))}
+		return &Error{
+			Kind: Unfit,
+			Msg:  fmt.Sprintf("The file has no audio, so it cannot be converted to %s. Choose a video format: %s.", f.Name, formatNames(media.Video)),
+		}
 	case f.Kind == media.Video && !hasVideo:
-		return &Error{Kind: Unfit, Msg: fmt.Sprintf("The file has no video, so it cannot be converted to %s. Choose an audio format: %s.", f.Name, formatNames(media.Audio))}
+		return &Error{
+			Kind: Unfit,
+			Msg:  fmt.Sprintf("The file has no video, so it cannot be converted to %s. Choose an audio format: %s.", f.Name, formatNames(media.Audio)),
+		}
 	}
 	return nil
 }

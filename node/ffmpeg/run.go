@@ -73,8 +73,16 @@ const (
 
 // newInvocation returns the ffmpeg run for args, with the paths and limits from p.
 func (r *Runner) newInvocation(p Params, args []string) invocation {
-	m := invocation{args: r.tools.withDecodeTimes(p.Info, mergeChannels(p.Info, args)), output: p.Output, inputs: p.inputs(), threads: p.Threads, urgency: p.Urgency,
-		memory: r.limits.memoryFor(p.Threads), maxBytes: p.MaxBytes, maxSeconds: p.MaxSeconds}
+	m := invocation{
+		args:       r.tools.withDecodeTimes(p.Info, mergeChannels(p.Info, args)),
+		output:     p.Output,
+		inputs:     p.inputs(),
+		threads:    p.Threads,
+		urgency:    p.Urgency,
+		memory:     r.limits.memoryFor(p.Threads),
+		maxBytes:   p.MaxBytes,
+		maxSeconds: p.MaxSeconds,
+	}
 	if film, ok := p.Info.Video(); ok && r.limits.Memory == 0 {
 		m.memory += pixelMemory*uint64(max(0, film.Width*film.Height-fullHD)) + p.To.av1Memory(film, p.Threads)
 	}

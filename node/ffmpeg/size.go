@@ -142,7 +142,10 @@ func (s Conversion) checkMinRate(rate, least float64, info media.Info, seconds f
 	if s.format.Kind == media.Video {
 		cure = "a lower resolution or a shorter part"
 	}
-	return &OptionError{Field: "options.size_mb", Reason: fmt.Sprintf("%s is too small for %.1f s; choose %s or more, %s", number(s.sizeMB), seconds, number(smallest), cure)}
+	return &OptionError{
+		Field:  "options.size_mb",
+		Reason: fmt.Sprintf("%s is too small for %.1f s; choose %s or more, %s", number(s.sizeMB), seconds, number(smallest), cure),
+	}
 }
 
 // totalAudioBitrate returns the total audio bitrate of a video output.
@@ -204,5 +207,9 @@ func (s Conversion) scaledVideoBitrate(info media.Info, bytes int64) int {
 // tooLarge returns the error for an output that stayed too large in every attempt.
 func (s Conversion) tooLarge(bytes int64) error {
 	size := math.Ceil(float64(bytes)/megabyte*100) / 100
-	return &Error{Kind: TooLarge, Msg: fmt.Sprintf("The output does not fit in %s MB: the smallest result was %s MB. Choose a larger size, a lower resolution or a shorter part.", number(s.sizeMB), number(size))}
+	return &Error{
+		Kind: TooLarge,
+		Msg: fmt.Sprintf("The output does not fit in %s MB: the smallest result was %s MB. Choose a larger size, a lower resolution or a shorter part.",
+			number(s.sizeMB), number(size)),
+	}
 }

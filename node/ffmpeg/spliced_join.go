@@ -98,7 +98,8 @@ func (r *Runner) joinSpliced(ctx context.Context, p Params) (Report, error) {
 			outputs = append(outputs, "-map", first+":"+strconv.Itoa(cover.Index)+"?")
 		}
 	}
-	m := r.newInvocation(p, slices.Concat(args, outputs, []string{"-fs", strconv.FormatInt(p.MaxBytes, 10), "-t", number(p.MaxSeconds), "-f", muxer, "file:" + p.Output}))
+	m := r.newInvocation(p,
+		slices.Concat(args, outputs, []string{"-fs", strconv.FormatInt(p.MaxBytes, 10), "-t", number(p.MaxSeconds), "-f", muxer, "file:" + p.Output}))
 	m.dir, m.inputs = f.dir, []string{f.dir}
 	report, err := r.produce(ctx, m, nil)
 	if err == nil && p.Info.Kind == media.Video {
@@ -137,7 +138,8 @@ func (f splicedFile) spaceToJoin(p Params) int64 {
 func (r *Runner) trackInput(ctx context.Context, p Params, f splicedFile, n int) ([]string, error) {
 	t := f.tracks[n]
 	if t.isCopied(p.Info.Container) {
-		return append(guardArgs(media.MPEGTS, convertList), "-threads", "1", "-fflags", "+genpts", "-itsoffset", number(-f.origin), "-i", "file:"+t[0].path), nil
+		return append(guardArgs(media.MPEGTS, convertList), "-threads", "1", "-fflags",
+			"+genpts", "-itsoffset", number(-f.origin), "-i", "file:"+t[0].path), nil
 	}
 	list, whole := "", t.joined()
 	for i, piece := range t {

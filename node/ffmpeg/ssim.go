@@ -19,7 +19,8 @@ func (s Conversion) TargetNotes(result Measurement) []string {
 	if !s.SearchesCRF() || result.SSIM == 0 || 1-result.SSIM <= tolerated*(1-s.targetSSIM) {
 		return nil
 	}
-	return []string{fmt.Sprintf("The SSIM is %.4f, below the target of %s. For more, choose a CRF below %s.", result.SSIM, number(s.targetSSIM), number(result.CRF))}
+	return []string{fmt.Sprintf("The SSIM is %.4f, below the target of %s. For more, choose a CRF below %s.",
+		result.SSIM, number(s.targetSSIM), number(result.CRF))}
 }
 
 // score compares the video in p.Output with the frames that its encoder got, and adds the result to
@@ -66,7 +67,9 @@ func referenceArgs(encode []string) (args []string) {
 // frame to key. Frames are paired by number, because containers round their times.
 func scoreArgs(p Params, c media.Container, key string) []string {
 	const plain = "settb=1/25,setpts=N,setparams=range=tv:colorspace=unknown" // the pipe has no colour tags
-	return slices.Concat(globalArgsAt(verboseLevel, p.Threads), []string{"-filter_complex_threads", strconv.Itoa(p.Threads), "-threads", strconv.Itoa(p.Threads)},
+	return slices.Concat(globalArgsAt(verboseLevel, p.Threads), []string{
+		"-filter_complex_threads", strconv.Itoa(p.Threads), "-threads", strconv.Itoa(p.Threads),
+	},
 		ownGuardArgs(c, demuxerList, string(nut)), []string{"-codec_whitelist", subtitledList, "-i", "file:" + p.Output,
 			"-protocol_whitelist", "pipe", "-format_whitelist", string(nut), "-codec_whitelist", "rawvideo", "-f", string(nut), "-i", "pipe:0",
 			"-filter_complex", "[0:V:0]" + plain + "[made];[1:v:0]" + plain + "[source];[made][source]ssim=shortest=1[scored]",

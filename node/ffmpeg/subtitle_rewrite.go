@@ -88,7 +88,8 @@ func (c *passes) rewriteSubtitles(ctx context.Context, s Conversion, in descript
 		}
 		cues := cuesOf(marked)
 		placed := slices.ContainsFunc(cues, func(c Cue) bool { return c.Place != "" })
-		differs := sub.isCaptions() || len(cues) < len(tracks[sub.Index]) || slices.ContainsFunc(tracks[sub.Index], func(s media.Subtitle) bool { return s.Drawn })
+		differs := sub.isCaptions() || len(cues) < len(tracks[sub.Index]) ||
+			slices.ContainsFunc(tracks[sub.Index], func(s media.Subtitle) bool { return s.Drawn })
 		differs = differs || slices.ContainsFunc(cues, func(c Cue) bool { return s.overruns(in.Info, c.From.Seconds(), c.To.Seconds()) })
 		if cues = s.cuesInRange(cues, sub, c.p.Info); sub.Encoder == "mov_text" {
 			joined := oneAtATime(cues)
@@ -192,7 +193,10 @@ func (s Subtitle) mapArgs(n int) []string {
 	if s.Encoder != "mov_text" {
 		s.Encoder = "copy"
 	}
-	return []string{"-map", strconv.Itoa(s.input) + ":0", "-c" + of, s.Encoder, "-metadata:s" + of, "language=" + s.Language, "-metadata:s" + of, "title=" + s.Title}
+	return []string{
+		"-map", strconv.Itoa(s.input) + ":0", "-c" + of, s.Encoder, "-metadata:s" + of, "language=" + s.Language,
+		"-metadata:s" + of, "title=" + s.Title,
+	}
 }
 
 // styleNotes says if subtitles have lost their positions or colours. ASS has a note of its own.

@@ -78,7 +78,13 @@ func (r *Runner) probePackets(ctx context.Context, path string, c media.Containe
 	limits := r.readLimits(st.Size(), Film)
 	res, err := examine(ctx, path, limits, func() (outcome, error) {
 		table = &timesTable{}
-		return runChild(ctx, child{path: r.tools.FFprobe, launch: r.tools.launch(), args: timesArgs(path, c), stdout: &rowWriter{take: table.take}, limits: limits})
+		return runChild(ctx, child{
+			path:   r.tools.FFprobe,
+			launch: r.tools.launch(),
+			args:   timesArgs(path, c),
+			stdout: &rowWriter{take: table.take},
+			limits: limits,
+		})
 	})
 	tooMuch := errors.Is(err, errWall) || errors.Is(err, media.ErrTooMany)
 	if err != nil && !tooMuch {

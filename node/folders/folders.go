@@ -102,7 +102,14 @@ func New(cfg Config) *Folders {
 		cfg.Now = time.Now
 	}
 	cfg.HashAtOnce = cmp.Or(cfg.HashAtOnce, defaultHashAtOnce)
-	f := &Folders{cfg: cfg, batch: defaultBatch, private: Private(cfg.Never...), nudge: map[state.SourceID]chan struct{}{}, dirty: map[string]bool{}, served: map[state.SourceID]bool{}}
+	f := &Folders{
+		cfg:     cfg,
+		batch:   defaultBatch,
+		private: Private(cfg.Never...),
+		nudge:   map[state.SourceID]chan struct{}{},
+		dirty:   map[string]bool{},
+		served:  map[state.SourceID]bool{},
+	}
 	f.hasher = &hasher{Folders: f, wake: make(chan struct{}, 1), queues: map[state.SourceID]*hashQueue{}}
 	return f
 }

@@ -23,7 +23,12 @@ func (l *scan) trashOverdue(ctx context.Context) error {
 		}
 	}
 	for some := range slices.Chunk(overdue, filesPerEntry) {
-		done, err := l.cfg.Proposer.Propose(ctx, state.TrashMissing{Source: l.source.ID, Files: some, Keep: max(settings.TrashKeep, state.MinReplacedRetention), At: now})
+		done, err := l.cfg.Proposer.Propose(ctx, state.TrashMissing{
+			Source: l.source.ID,
+			Files:  some,
+			Keep:   max(settings.TrashKeep, state.MinReplacedRetention),
+			At:     now,
+		})
 		if err != nil {
 			return err
 		}

@@ -25,10 +25,28 @@ func Describe(blob blobs.Blob, info media.Info) state.Content {
 		}
 		width, height := s.Size()
 		streams = append(streams, state.Stream{
-			Type: kind, Codec: s.Codec, Width: width, Height: height, FPS: s.FPS,
-			Channels: s.Channels, SampleRate: s.SampleRate, BitRate: s.BitRate, Language: s.Language, Title: s.Title,
-			Index: s.Index, Profile: s.Profile, PixFmt: s.PixFmt + s.Samples, Rotation: encodeRotation(s), SampleAspect: s.SampleAspect, Interlaced: s.Interlaced,
-			Layout: s.Layout, Start: s.Start, Duration: s.Duration, Default: s.Default, Color: colorText(s.Color), Traits: s.Traits.Encode(),
+			Type:         kind,
+			Codec:        s.Codec,
+			Width:        width,
+			Height:       height,
+			FPS:          s.FPS,
+			Channels:     s.Channels,
+			SampleRate:   s.SampleRate,
+			BitRate:      s.BitRate,
+			Language:     s.Language,
+			Title:        s.Title,
+			Index:        s.Index,
+			Profile:      s.Profile,
+			PixFmt:       s.PixFmt + s.Samples,
+			Rotation:     encodeRotation(s),
+			SampleAspect: s.SampleAspect,
+			Interlaced:   s.Interlaced,
+			Layout:       s.Layout,
+			Start:        s.Start,
+			Duration:     s.Duration,
+			Default:      s.Default,
+			Color:        colorText(s.Color),
+			Traits:       s.Traits.Encode(),
 		})
 	}
 	c.Streams = state.StreamsOf(streams...)
@@ -87,10 +105,29 @@ func InfoOf(c state.Content) media.Info {
 	info.Streams = slices.Grow(info.Streams, len(c.Streams))
 	for s := range c.Streams.All() {
 		st := media.Stream{
-			Index: s.Index, Type: s.Type, Codec: s.Codec, Profile: s.Profile, PixFmt: s.PixFmt, Width: s.Width, Height: s.Height,
-			Rotation: s.Rotation % fullTurn, Mirrored: s.Rotation >= fullTurn, SampleAspect: s.SampleAspect, FPS: s.FPS, Interlaced: s.Interlaced, Channels: s.Channels, Layout: s.Layout,
-			SampleRate: s.SampleRate, BitRate: s.BitRate, Start: s.Start, Duration: s.Duration, Language: s.Language, Title: s.Title, Default: s.Default, Color: parseColor(s.Color),
-			Traits: media.DecodeTraits(s.Traits),
+			Index:        s.Index,
+			Type:         s.Type,
+			Codec:        s.Codec,
+			Profile:      s.Profile,
+			PixFmt:       s.PixFmt,
+			Width:        s.Width,
+			Height:       s.Height,
+			Rotation:     s.Rotation % fullTurn,
+			Mirrored:     s.Rotation >= fullTurn,
+			SampleAspect: s.SampleAspect,
+			FPS:          s.FPS,
+			Interlaced:   s.Interlaced,
+			Channels:     s.Channels,
+			Layout:       s.Layout,
+			SampleRate:   s.SampleRate,
+			BitRate:      s.BitRate,
+			Start:        s.Start,
+			Duration:     s.Duration,
+			Language:     s.Language,
+			Title:        s.Title,
+			Default:      s.Default,
+			Color:        parseColor(s.Color),
+			Traits:       media.DecodeTraits(s.Traits),
 		}
 		switch s.Type {
 		case coverStream:

@@ -55,10 +55,28 @@ func (l *Importer) Convert(ctx context.Context, item state.Media, ask state.Conv
 		least = c.to.MinBytes(c.info)
 	}
 	made, err := l.cfg.Proposer.Propose(ctx, state.AddJob{
-		ID: state.JobID(rand.Text()), Owner: cmp.Or(ask.For, item.Owner), Media: item.ID, Priority: ask.Priority, Format: c.to.Format().Name, Options: canonical,
-		Recipe: c.recipe, Whole: c.whole, Notes: c.notes, Tasks: c.tasks, Name: name, Temporary: ask.Temporary, Key: ask.Key, Output: state.MediaID(rand.Text()),
-		Stem: view.Stem(item.Name, media.Stem(item.Name)), Request: request, Least: least, Album: view.SharedAlbumRef(cmp.Or(ask.For, item.Owner), item.ID), At: l.cfg.Now().UTC(),
-		Metadata: ask.Metadata, Idempotency: ask.Idempotency, Rule: ask.Rule,
+		ID:          state.JobID(rand.Text()),
+		Owner:       cmp.Or(ask.For, item.Owner),
+		Media:       item.ID,
+		Priority:    ask.Priority,
+		Format:      c.to.Format().Name,
+		Options:     canonical,
+		Recipe:      c.recipe,
+		Whole:       c.whole,
+		Notes:       c.notes,
+		Tasks:       c.tasks,
+		Name:        name,
+		Temporary:   ask.Temporary,
+		Key:         ask.Key,
+		Output:      state.MediaID(rand.Text()),
+		Stem:        view.Stem(item.Name, media.Stem(item.Name)),
+		Request:     request,
+		Least:       least,
+		Album:       view.SharedAlbumRef(cmp.Or(ask.For, item.Owner), item.ID),
+		At:          l.cfg.Now().UTC(),
+		Metadata:    ask.Metadata,
+		Idempotency: ask.Idempotency,
+		Rule:        ask.Rule,
 	})
 	if err != nil {
 		return state.Job{}, 0, err

@@ -20,7 +20,8 @@ func CueTrackContent(file state.Content) (song state.Content, ending string) {
 	return song, format.Name
 }
 
-var errNoCutter = state.Errorf(state.NoLeader, "this node has no FFmpeg and cannot extract a song from its album file: use another node, or install FFmpeg here")
+var errNoCutter = state.Errorf(state.NoLeader,
+	"this node has no FFmpeg and cannot extract a song from its album file: use another node, or install FFmpeg here")
 
 // openCueTrack opens a file that contains only the given cue track.
 func (l *Importer) openCueTrack(ctx context.Context, item state.Media) (*os.File, error) {

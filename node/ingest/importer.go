@@ -33,13 +33,16 @@ type Config struct {
 	Arrivals *Arrivals                                                                          // may be nil
 	FFmpeg   Prober                                                                             // nil if this node has no FFmpeg
 	Convert  func(context.Context, ffmpeg.Params, func(ffmpeg.Progress)) (ffmpeg.Report, error) // nil if this node has no FFmpeg
-	Absent   func() []uint64                                                                    // like Encoders for the other nodes, which may convert later; may be nil
-	Encoders func() []uint64                                                                    // encoder bit set of each converting node, 0 if it reports none; nil if unknown
-	Slots    func() []int                                                                       // number of concurrent tasks of each converting node; nil if unknown
-	Alive    func(state.NodeID) bool                                                            // whether a node is believed to be up; nil: all are
-	Scratch  string                                                                             // directory for temporary files; emptied at start
-	Now      func() time.Time                                                                   // the mesh's clock
-	Logger   *slog.Logger
+	// like Encoders for the other nodes, which may convert later; may be nil
+	Absent func() []uint64
+	// encoder bit set of each converting node, 0 if it reports none; nil if unknown
+	Encoders func() []uint64
+	// number of concurrent tasks of each converting node; nil if unknown
+	Slots   func() []int
+	Alive   func(state.NodeID) bool // whether a node is believed to be up; nil: all are
+	Scratch string                  // directory for temporary files; emptied at start
+	Now     func() time.Time        // the mesh's clock
+	Logger  *slog.Logger
 }
 
 // States provides the replicated state.
@@ -151,7 +154,8 @@ func (l *Importer) ImportUpload(ctx context.Context, one state.Arrival) (state.M
 	var content state.Content
 	var id string
 	var err error
-	if view := l.cfg.State.View(); one.Put != nil && one.Blob.Size == 0 || view.Level() >= state.ArrivalLevel && library.Accompanies(view, one.Owner, one.Path) {
+	if view := l.cfg.State.View(); one.Put != nil && one.Blob.Size == 0 ||
+		view.Level() >= state.ArrivalLevel && library.Accompanies(view, one.Owner, one.Path) {
 		one.Beside = true
 	}
 	if !one.Beside {
@@ -170,10 +174,26 @@ func (l *Importer) ImportUpload(ctx context.Context, one state.Arrival) (state.M
 		}
 	}
 	made, err := l.cfg.Proposer.Propose(ctx, state.AddMedia{
-		Source: one.Source, In: one.In, Recording: one.Recording, Revises: l.previousVersion(ctx, one, content), Seen: l.seen(one), Edited: l.correctedTags(one, content), Guessed: l.derivedTags(one, content),
-		Guest: one.Guest && l.cfg.State.View().Level() >= state.GuestLevel,
-		ID:    cmp.Or(one.ID, state.MediaID(rand.Text())), Owner: one.Owner, Name: one.Name, Content: content.ForLevel(l.cfg.State.View().Level()), Replace: one.Replace, Uploads: one.Uploads, Upload: one.Upload, Place: one.Path, Written: one.Written, Put: one.Put,
-		Stem: l.cfg.State.View().Stem(one.Name, media.Stem(one.Name)), At: l.cfg.Now().UTC(),
+		Source:    one.Source,
+		In:        one.In,
+		Recording: one.Recording,
+		Revises:   l.previousVersion(ctx, one, content),
+		Seen:      l.seen(one),
+		Edited:    l.correctedTags(one, content),
+		Guessed:   l.derivedTags(one, content),
+		Guest:     one.Guest && l.cfg.State.View().Level() >= state.GuestLevel,
+		ID:        cmp.Or(one.ID, state.MediaID(rand.Text())),
+		Owner:     one.Owner,
+		Name:      one.Name,
+		Content:   content.ForLevel(l.cfg.State.View().Level()),
+		Replace:   one.Replace,
+		Uploads:   one.Uploads,
+		Upload:    one.Upload,
+		Place:     one.Path,
+		Written:   one.Written,
+		Put:       one.Put,
+		Stem:      l.cfg.State.View().Stem(one.Name, media.Stem(one.Name)),
+		At:        l.cfg.Now().UTC(),
 	})
 	l.forget(id)
 	if err != nil {
@@ -226,7 +246,8 @@ func (l *Importer) derivedTags(one state.Arrival, content state.Content) state.T
 	if one.Beside || one.Album == "" { // the organizer derives them later
 		return ""
 	}
-	return library.DeriveTags(l.cfg.State.View(), &state.Media{Owner: one.Owner, Name: one.Name, Content: content}, cmp.Or(one.Path, one.Album), l.cfg.Now().Year()+1)
+	return library.DeriveTags(l.cfg.State.View(), &state.Media{Owner: one.Owner, Name: one.Name, Content: content},
+		cmp.Or(one.Path, one.Album), l.cfg.Now().Year()+1)
 }
 
 // userError converts an error from package ffmpeg to an error for users.

@@ -48,7 +48,15 @@ func CheckRule(r *state.ConversionRule) error {
 		return userError(err)
 	}
 	o := to.Options()
-	harmless := ffmpeg.Options{VideoCodec: o.VideoCodec, CRF: o.CRF, Preset: o.Preset, Profile: o.Profile, TargetSSIM: o.TargetSSIM, Copy: o.Copy, Compression: o.Compression}
+	harmless := ffmpeg.Options{
+		VideoCodec:  o.VideoCodec,
+		CRF:         o.CRF,
+		Preset:      o.Preset,
+		Profile:     o.Profile,
+		TargetSSIM:  o.TargetSSIM,
+		Copy:        o.Copy,
+		Compression: o.Compression,
+	}
 	switch {
 	case o.From != 0 || o.To != 0:
 		return state.InvalidField("preset", "has the option from or to, but a rule converts whole files: choose another")

@@ -82,7 +82,8 @@ func (l *Importer) isVersion(ctx context.Context, one state.Arrival, content sta
 	for i, c := range []state.Content{there, content} {
 		var err error
 		if hashes[i], err = l.streamHash(ctx, c); err != nil {
-			l.cfg.Logger.InfoContext(ctx, "cannot compare two files with the same name; treating them as different recordings", "blob", c.Blob.Ref.Short(), "err", err)
+			l.cfg.Logger.InfoContext(ctx, "cannot compare two files with the same name; treating them as different recordings",
+				"blob", c.Blob.Ref.Short(), "err", err)
 			return false
 		}
 	}

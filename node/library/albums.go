@@ -257,7 +257,8 @@ func (u User) latestAlbums(w state.Query, l *listing) iter.Seq[state.WithCursor[
 			}
 			seen[k] = true
 			// An album whose newest song is on an earlier page was returned there.
-			if a, ok := u.View().AlbumFor(u.ID, k); ok && a.Newest == x.Thing.ID && u.hasSong(k, l) && !yield(state.WithCursor[state.AlbumKey]{At: x.At, Thing: k}) {
+			if a, ok := u.View().AlbumFor(u.ID, k); ok && a.Newest == x.Thing.ID && u.hasSong(k, l) &&
+				!yield(state.WithCursor[state.AlbumKey]{At: x.At, Thing: k}) {
 				return
 			}
 		}

@@ -165,7 +165,14 @@ func (u User) ListEntries(s Entry) iter.Seq[Entry] {
 func (u User) Arrival(where string, put state.Put) state.Arrival {
 	where = strings.Trim(where, "/")
 	name := path.Base(where)
-	return state.Arrival{Owner: u.ID, Name: cmp.Or(CleanName(name), "_"), Path: where, Album: where, Beside: u.Extension(name) == "" && !classify.IsVideoCD(where), Put: &put}
+	return state.Arrival{
+		Owner:  u.ID,
+		Name:   cmp.Or(CleanName(name), "_"),
+		Path:   where,
+		Album:  where,
+		Beside: u.Extension(name) == "" && !classify.IsVideoCD(where),
+		Put:    &put,
+	}
 }
 
 // BecomesMedia reports whether a move gives a non-media file a media name, as when a client writes under

@@ -46,7 +46,8 @@ func (u User) keys(in state.FolderID, path, at, from string, yield func(Key) boo
 		if !below {
 			inner = ""
 		}
-		if inner == "" && (f.Marks != "" || u.View().IsEmptyFolder(u.ID, f.ID)) && !yield(Key{Entry{Path: path + f.Name, Owner: u.ID, Folder: f.ID}, at + x.At}) {
+		if inner == "" && (f.Marks != "" || u.View().IsEmptyFolder(u.ID, f.ID)) &&
+			!yield(Key{Entry{Path: path + f.Name, Owner: u.ID, Folder: f.ID}, at + x.At}) {
 			return false
 		}
 		if !u.keys(f.ID, path+f.Name+"/", at+x.At, inner, yield) {

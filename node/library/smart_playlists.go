@@ -59,7 +59,14 @@ func checkOrder(r *state.Rules) error {
 func (u User) smartPlaylistItems(p *state.Playlist) iter.Seq2[uint64, *state.Media] {
 	r := *p.Rules
 	return func(yield func(uint64, *state.Media) bool) {
-		l, err := Query{Kind: r.Kind, Sort: r.Sort, Limit: cmp.Or(r.Limit, state.MaxPlaylist), Rules: r, NoVersions: true, NoTotal: true}.validate(mediaOrders...)
+		l, err := Query{
+			Kind:       r.Kind,
+			Sort:       r.Sort,
+			Limit:      cmp.Or(r.Limit, state.MaxPlaylist),
+			Rules:      r,
+			NoVersions: true,
+			NoTotal:    true,
+		}.validate(mediaOrders...)
 		if err != nil {
 			return // the rules were validated when they were saved
 		}

@@ -37,7 +37,14 @@ func readADTS(w *fileReader) (s headerInfo, ok bool) {
 		at += int64(length)
 	}
 	s = headerInfo{timeBase: Rational{1, rate}, length: frames * samples, counted: true}
-	s.audio = streamJSON{Codec: "aac", Profile: "LC", SampleRate: intText(rate), Channels: intText(int64(channels)), Layout: layouts[channels], BitRate: intText(bits)}
+	s.audio = streamJSON{
+		Codec:      "aac",
+		Profile:    "LC",
+		SampleRate: intText(rate),
+		Channels:   intText(int64(channels)),
+		Layout:     layouts[channels],
+		BitRate:    intText(bits),
+	}
 	s.covers = tag.covers
 	if old.file != nil {
 		s.tags, ok = old.labels.kept(nil)

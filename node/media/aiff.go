@@ -100,6 +100,11 @@ func (s *headerInfo) readCOMM(b []byte, compressed bool) bool {
 		return false
 	}
 	s.timeBase, s.length = Rational{1, rate}, length
-	s.audio = streamJSON{Codec: Text(fmt.Sprintf("pcm_s%d%s", depth, order)), SampleRate: intText(rate), Channels: intText(channels), BitRate: intText(rate * channels * depth)}
+	s.audio = streamJSON{
+		Codec:      Text(fmt.Sprintf("pcm_s%d%s", depth, order)),
+		SampleRate: intText(rate),
+		Channels:   intText(channels),
+		BitRate:    intText(rate * channels * depth),
+	}
 	return true
 }

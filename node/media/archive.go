@@ -16,7 +16,10 @@ var archiveSignatures = []struct {
 }{
 	{"PK\x03\x04", "a ZIP archive"}, {"PK\x05\x06", "an empty ZIP archive"}, {"PK\x07\x08", "a part of a ZIP archive"},
 	{"7z\xbc\xaf\x27\x1c", "a 7z archive"}, {"Rar!\x1a\x07", "a RAR archive"},
-	{"\x1f\x8b\x08", "compressed with gzip"}, {"BZh", "compressed with bzip2"}, {"\xfd7zXZ\x00", "compressed with xz"}, {"\x28\xb5\x2f\xfd", "compressed with zstd"},
+	{"\x1f\x8b\x08", "compressed with gzip"},
+	{"BZh", "compressed with bzip2"},
+	{"\xfd7zXZ\x00", "compressed with xz"},
+	{"\x28\xb5\x2f\xfd", "compressed with zstd"},
 	{"MSCF\x00\x00\x00\x00", "a cabinet archive"}, {"\x78\x9f\x3e\x22", "an archive of email attachments"},
 }
 
@@ -87,7 +90,8 @@ func isMail(head []byte) bool {
 			return true
 		case !whole:
 			return false
-		case name == nil && (n == 0 && !bytes.HasPrefix(line, []byte("From ")) || n > 0 && !bytes.HasPrefix(line, []byte(" ")) && !bytes.HasPrefix(line, []byte("\t"))):
+		case name == nil &&
+			(n == 0 && !bytes.HasPrefix(line, []byte("From ")) || n > 0 && !bytes.HasPrefix(line, []byte(" ")) && !bytes.HasPrefix(line, []byte("\t"))):
 			return false
 		}
 		head = rest

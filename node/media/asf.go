@@ -159,7 +159,12 @@ func (r *asfReader) stream(b []byte) bool {
 	if codec == "" || channels < 1 || channels > 2 || rate == 0 {
 		return false
 	}
-	r.audio = streamJSON{Codec: codec, Channels: intText(channels), SampleRate: intText(rate), BitRate: intText(8 * int64(binary.LittleEndian.Uint32(format[8:])))}
+	r.audio = streamJSON{
+		Codec:      codec,
+		Channels:   intText(channels),
+		SampleRate: intText(rate),
+		BitRate:    intText(8 * int64(binary.LittleEndian.Uint32(format[8:]))),
+	}
 	return true
 }
 

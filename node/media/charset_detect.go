@@ -56,8 +56,14 @@ var legacyLanguages = []legacyLanguage{
 	{"th", []encoding.Encoding{charmap.Windows874}, alphabet, "านรอกเงมยลวดท่้สตะปบคัิีุูไใแหขพชจถผซ"},
 	{"ja", []encoding.Encoding{japanese.ShiftJIS, japanese.EUCJP}, wide, "のにはをたがでてとしれさいるなかっもこまよあんうすくりちきどやけ日一人大年中本時行見月生分上出前事今何私夜明後者来家"},
 	{"ko", []encoding.Encoding{korean.EUCKR}, wide, "이다는을가에고의하한지어은아나그도니사를있로서기해게라리거시들안자일만대정인전여부수마스오보제면데야요까네내세으주구없무원요습당신우워할래말너왜뭐"},
-	{"zh-Hans", []encoding.Encoding{simplifiedchinese.GB18030}, wide, "的一是不了在人有我他这个们中来上大为和国地到以说时要就出会可也你对生能而子那得着下自年过发后作里用道行所然家事成方多经么去法学如同现当没动面起看定天分还进好小部些主样理心她本前开但因只从想实把机十民第公此已工使情明知全三又关点正外将两高间由问很最重并手应头文见被二等产或新己身果加西月话回特代内给世位次度门任常先海教儿原东声提比员真名走各几口打女变四电少才反受再做接必场件管直命山山别吗吧呢谁哪什么让爱欢谢请等晚昨歌曲您她它该跟快死男孩妈爸"},
-	{"zh-Hant", []encoding.Encoding{traditionalchinese.Big5}, wide, "的一是不了在人有我他這個們中來上大為和國地到以說時要就出會可也你對生能而子那得著下自年過發後作裡用道行所然家事成方多經麼去法學如同現當沒動面起看定天分還進好小部些主樣理心她本前開但因只從想實把機十民第公此已工使情明知全三又關點正外將兩高間由問很最重並手應頭文見被二等產或新己身果加西月話回特代內給世位次度門任常先海教兒原東聲提比員真名走各幾口打女變四電少才反受再做接必場件管直命山別嗎吧呢誰哪什麼讓愛歡謝請等晚昨歌曲您她它該跟快死男孩媽爸"},
+	{
+		"zh-Hans", []encoding.Encoding{simplifiedchinese.GB18030}, wide,
+		"的一是不了在人有我他这个们中来上大为和国地到以说时要就出会可也你对生能而子那得着下自年过发后作里用道行所然家事成方多经么去法学如同现当没动面起看定天分还进好小部些主样理心她本前开但因只从想实把机十民第公此已工使情明知全三又关点正外将两高间由问很最重并手应头文见被二等产或新己身果加西月话回特代内给世位次度门任常先海教儿原东声提比员真名走各几口打女变四电少才反受再做接必场件管直命山山别吗吧呢谁哪什么让爱欢谢请等晚昨歌曲您她它该跟快死男孩妈爸",
+	},
+	{
+		"zh-Hant", []encoding.Encoding{traditionalchinese.Big5}, wide,
+		"的一是不了在人有我他這個們中來上大為和國地到以說時要就出會可也你對生能而子那得著下自年過發後作裡用道行所然家事成方多經麼去法學如同現當沒動面起看定天分還進好小部些主樣理心她本前開但因只從想實把機十民第公此已工使情明知全三又關點正外將兩高間由問很最重並手應頭文見被二等產或新己身果加西月話回特代內給世位次度門任常先海教兒原東聲提比員真名走各幾口打女變四電少才反受再做接必場件管直命山別嗎吧呢誰哪什麼讓愛歡謝請等晚昨歌曲您她它該跟快死男孩媽爸",
+	},
 }
 
 // letterWeights returns the weight of each letter for each entry of [legacyLanguages]. In wide scripts, all
@@ -147,7 +153,8 @@ func (w legacyLanguage) score(text []rune, values map[rune]float64) float64 {
 		switch {
 		case r <= unicode.MaxASCII:
 		case w.script == alphabet && unicode.IsLetter(r) && !unicode.IsLetter(before) && !unicode.IsLetter(after): // a one-letter word, which French has too
-		case r == unicode.ReplacementChar, unicode.IsControl(r), unicode.Is(unicode.Co, r), r >= '\uff61' && r <= '\uff9f': // the last range is half-width katakana
+			// The last range is half-width katakana.
+		case r == unicode.ReplacementChar, unicode.IsControl(r), unicode.Is(unicode.Co, r), r >= '\uff61' && r <= '\uff9f':
 			all += wrong
 		case !unicode.IsLetter(r) && !unicode.IsMark(r):
 			if w.script != wide && unicode.IsLetter(before) && unicode.IsLetter(after) && r != '’' {

@@ -28,7 +28,8 @@ var (
 		"pcm_f32le", "pcm_f32be", "pcm_f64le", "pcm_f64be", "pcm_alaw", "pcm_mulaw", "pcm_bluray", "pcm_dvd",
 		"wavpack", "tta", "ape", "mpc7", "mpc8", "wmalossless", "dsd_lsbf", "dsd_lsbf_planar", "dsd_msbf", "dsd_msbf_planar", "s302m",
 		// Phones, voice recorders, old QuickTime and RealMedia.
-		"gsm", "ilbc", "qcelp", "evrc", "g722", "g726", "g726le", "wmavoice", "adpcm_yamaha", "qdm2", "qdmc", "mace3", "mace6", "cook", "sipr", "real_144", "real_288", "atrac3"}
+		"gsm", "ilbc", "qcelp", "evrc", "g722", "g726", "g726le", "wmavoice", "adpcm_yamaha", "qdm2", "qdmc", "mace3",
+		"mace6", "cook", "sipr", "real_144", "real_288", "atrac3"}
 )
 
 // codecs is the set of codecs (not decoders) whose streams may be

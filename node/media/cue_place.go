@@ -14,7 +14,8 @@ type Place string
 const Top Place = " line:0"
 
 var (
-	cueSetting   = regexp.MustCompile(`^(?:(?:line|position|size):-?\d{1,3}(?:\.\d{1,6})?%?(?:,[a-z-]{3,10})?|align:(?:start|center|end|left|right)|vertical:(?:rl|lr))$`)
+	cueSetting = regexp.MustCompile(
+		`^(?:(?:line|position|size):-?\d{1,3}(?:\.\d{1,6})?%?(?:,[a-z-]{3,10})?|align:(?:start|center|end|left|right)|vertical:(?:rl|lr))$`)
 	upperHalf    = regexp.MustCompile(`line:(?:[0-7]|[0-4]?\d(?:\.\d+)?%)(?:[, ]|$)`)
 	alignmentTag = regexp.MustCompile(`\{[^{}]*?\\a(n?)(\d{1,2})`)
 )

@@ -43,8 +43,14 @@ func readFLAC(w *fileReader) (s headerInfo, ok bool) {
 		return s, false
 	}
 	s = headerInfo{timeBase: Rational{1, int64(info.rate)}, length: info.samples, covers: words.covers}
-	s.audio = streamJSON{Codec: "flac", SampleRate: intText(int64(info.rate)), Channels: intText(int64(info.channels)), SampleFmt: "s32", SampleBits: intText(int64(info.bits)),
-		Layout: layouts[info.channels]}
+	s.audio = streamJSON{
+		Codec:      "flac",
+		SampleRate: intText(int64(info.rate)),
+		Channels:   intText(int64(info.channels)),
+		SampleFmt:  "s32",
+		SampleBits: intText(int64(info.bits)),
+		Layout:     layouts[info.channels],
+	}
 	if info.bits <= 16 {
 		s.audio.SampleFmt = "s16"
 	}

@@ -76,7 +76,8 @@ func (t *id3Tag) read() (end int64, ok bool) {
 			return end, true
 		}
 		version, flags := head[3], head[5]
-		if version < 2 || version > 4 || flags&^(id3Unsynced|id3Extended|id3Footer) != 0 || flags&id3Footer != 0 && version != 4 || flags&id3Extended != 0 && version == 2 {
+		if version < 2 || version > 4 || flags&^(id3Unsynced|id3Extended|id3Footer) != 0 ||
+			flags&id3Footer != 0 && version != 4 || flags&id3Extended != 0 && version == 2 {
 			return 0, false
 		}
 		at, to := end+id3Header, end+size

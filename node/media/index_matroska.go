@@ -119,7 +119,8 @@ func (l *BlockLister) step(b []byte) bool {
 		}
 		l.grouped = -1
 	default:
-		ok = id == header || id == idVoid || id == checksum || id == position || id == previousSize || parent.id == group || parent.id == idSegment && idLen == 4
+		ok = id == header || id == idVoid || id == checksum || id == position || id == previousSize ||
+			parent.id == group || parent.id == idSegment && idLen == 4
 	}
 	l.failed = !ok || len(l.layout.head) > maxSpans || len(l.layout.head)+len(l.layout.clusters) >= maxElements
 	return !l.failed

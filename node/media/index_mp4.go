@@ -42,7 +42,8 @@ func ListSamples(f io.ReaderAt, size int64, stream int, first *PacketTable) *Pac
 	for i := range all {
 		p := &all[i]
 		at := zero + float64(p.pts)*t.timeBase.Float()
-		if p.pts += shift; at < shown.From-1e-9 || at >= shown.To-1e-9 || p.size <= 0 || p.pos > size-int64(p.size) || i < len(first.packets) && *p != first.packets[i] {
+		if p.pts += shift; at < shown.From-1e-9 || at >= shown.To-1e-9 || p.size <= 0 ||
+			p.pos > size-int64(p.size) || i < len(first.packets) && *p != first.packets[i] {
 			return nil
 		}
 	}

@@ -9,9 +9,35 @@ import (
 
 // iTunesNames maps atoms to ffprobe's tag names, for the tags that malla keeps.
 var iTunesNames = map[string]string{
-	"\xa9nam": "title", "\xa9ART": "artist", "\xa9aut": "artist", "aART": "album_artist", "\xa9wrt": "composer", "\xa9com": "composer", "\xa9alb": "album", "\xa9day": "date",
-	"\xa9cmt": "comment", "\xa9inf": "comment", "\xa9gen": "genre", "gnre": "genre", "cprt": "copyright", "\xa9cpy": "copyright", "tvsh": "show", "tvsn": "season_number", "tves": "episode_sort", "stik": "media_type",
-	"cpil": "compilation", "trkn": "track", "\xa9trk": "track", "disk": "disc", "desc": "description", "\xa9mak": "make", "manu": "make", "\xa9mod": "model", "modl": "model", "\xa9xyz": "location", "loci": "location",
+	"\xa9nam": "title",
+	"\xa9ART": "artist",
+	"\xa9aut": "artist",
+	"aART":    "album_artist",
+	"\xa9wrt": "composer",
+	"\xa9com": "composer",
+	"\xa9alb": "album",
+	"\xa9day": "date",
+	"\xa9cmt": "comment",
+	"\xa9inf": "comment",
+	"\xa9gen": "genre",
+	"gnre":    "genre",
+	"cprt":    "copyright",
+	"\xa9cpy": "copyright",
+	"tvsh":    "show",
+	"tvsn":    "season_number",
+	"tves":    "episode_sort",
+	"stik":    "media_type",
+	"cpil":    "compilation",
+	"trkn":    "track",
+	"\xa9trk": "track",
+	"disk":    "disc",
+	"desc":    "description",
+	"\xa9mak": "make",
+	"manu":    "make",
+	"\xa9mod": "model",
+	"modl":    "model",
+	"\xa9xyz": "location",
+	"loci":    "location",
 }
 
 // iTunes reads the tag list. If a tag occurs twice, the last one wins.

@@ -52,7 +52,14 @@ func readMP3(w *fileReader) (headerInfo, bool) {
 	ticks := mp3TimeBase.Den / int64(second.rate)
 	s.start = int64(count.delay) * ticks
 	s.length = frames * int64(second.samples) * ticks
-	s.audio = streamJSON{Codec: "mp3", SampleFmt: "fltp", SampleRate: intText(int64(second.rate)), Channels: "2", Layout: "stereo", BitRate: intText(count.rate)}
+	s.audio = streamJSON{
+		Codec:      "mp3",
+		SampleFmt:  "fltp",
+		SampleRate: intText(int64(second.rate)),
+		Channels:   "2",
+		Layout:     "stereo",
+		BitRate:    intText(count.rate),
+	}
 	if second.channels == 1 {
 		s.audio.Channels, s.audio.Layout = "1", "mono"
 	}

@@ -45,7 +45,8 @@ func (t *id3Tag) readValues(name string, at, n int64) bool {
 		if err != nil {
 			break
 		}
-		if body[0] == 1 && len(behind) > 1 && !bytes.HasPrefix(behind, []byte{0xff, 0xfe}) && !bytes.HasPrefix(behind, []byte{0xfe, 0xff}) { // only the first value may have a byte order mark
+		// Only the first value may have a byte order mark.
+		if body[0] == 1 && len(behind) > 1 && !bytes.HasPrefix(behind, []byte{0xff, 0xfe}) && !bytes.HasPrefix(behind, []byte{0xfe, 0xff}) {
 			behind = append(slices.Clone(rest[:2]), behind...)
 		}
 		if name == "genre" {

@@ -35,7 +35,13 @@ func (w *fileReader) page(at int64) (p oggPage, ok bool) {
 	if len(b) < oggHead || string(b[:5]) != "OggS\x00" || len(b) < oggHead+int(b[26]) {
 		return p, false
 	}
-	p = oggPage{at: at, flags: b[5], granule: int64(binary.LittleEndian.Uint64(b[6:])), serial: binary.LittleEndian.Uint32(b[14:]), table: b[oggHead : oggHead+int(b[26])]}
+	p = oggPage{
+		at:      at,
+		flags:   b[5],
+		granule: int64(binary.LittleEndian.Uint64(b[6:])),
+		serial:  binary.LittleEndian.Uint32(b[14:]),
+		table:   b[oggHead : oggHead+int(b[26])],
+	}
 	p.size = oggHead + int64(len(p.table))
 	for _, n := range p.table {
 		p.size += int64(n)

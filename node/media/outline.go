@@ -56,19 +56,41 @@ func (w *fileReader) afterID3() (at int64) {
 }
 
 // audioOnly holds the containers with one audio stream and no video.
-var audioOnly = map[Container]bool{MP3: true, AAC: true, FLAC: true, WAV: true, AIFF: true, CAF: true, W64: true, AU: true, WavPack: true, TTA: true, APE: true, DSF: true, DSDIFF: true}
+var audioOnly = map[Container]bool{
+	MP3:     true,
+	AAC:     true,
+	FLAC:    true,
+	WAV:     true,
+	AIFF:    true,
+	CAF:     true,
+	W64:     true,
+	AU:      true,
+	WavPack: true,
+	TTA:     true,
+	APE:     true,
+	DSF:     true,
+	DSDIFF:  true,
+}
 
 // outlines maps a container to the function that adds its metadata, given the offset at which the
 // container starts. Other containers keep all metadata at the start and the end of the file.
 var outlines = map[Container]func(w *fileReader, at int64){
-	MOV: (*fileReader).outlineMP4, Matroska: (*fileReader).outlineMatroska, WebM: (*fileReader).outlineMatroska, AVI: (*fileReader).outlineAVI, ASF: (*fileReader).outlineASF, FLV: (*fileReader).outlineFLV,
-	Ogg: (*fileReader).outlineOgg, FLAC: (*fileReader).outlineFLAC, MPEGTS: (*fileReader).outlineClock, MPEGPS: (*fileReader).outlineClock,
-	DSF:    (*fileReader).outlineDSF,
-	WAV:    func(w *fileReader, at int64) { w.outlineChunks(at+12, riff) },
-	AIFF:   func(w *fileReader, at int64) { w.outlineChunks(at+12, iff) },
-	CAF:    func(w *fileReader, at int64) { w.outlineChunks(at+8, caf) },
-	DSDIFF: func(w *fileReader, at int64) { w.outlineChunks(at+16, dff) },
-	W64:    func(w *fileReader, at int64) { w.outlineChunks(at+40, w64) },
+	MOV:      (*fileReader).outlineMP4,
+	Matroska: (*fileReader).outlineMatroska,
+	WebM:     (*fileReader).outlineMatroska,
+	AVI:      (*fileReader).outlineAVI,
+	ASF:      (*fileReader).outlineASF,
+	FLV:      (*fileReader).outlineFLV,
+	Ogg:      (*fileReader).outlineOgg,
+	FLAC:     (*fileReader).outlineFLAC,
+	MPEGTS:   (*fileReader).outlineClock,
+	MPEGPS:   (*fileReader).outlineClock,
+	DSF:      (*fileReader).outlineDSF,
+	WAV:      func(w *fileReader, at int64) { w.outlineChunks(at+12, riff) },
+	AIFF:     func(w *fileReader, at int64) { w.outlineChunks(at+12, iff) },
+	CAF:      func(w *fileReader, at int64) { w.outlineChunks(at+8, caf) },
+	DSDIFF:   func(w *fileReader, at int64) { w.outlineChunks(at+16, dff) },
+	W64:      func(w *fileReader, at int64) { w.outlineChunks(at+40, w64) },
 }
 
 // A fileReader reads the parts of a file, and collects the spans of its outline.

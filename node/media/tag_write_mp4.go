@@ -81,7 +81,8 @@ func (t Tag) item() []byte {
 func dataBox(kind byte, value []byte) []byte { return tagBox("data", []byte{3: kind, 7: 0}, value) }
 
 func freeformItem(name, value string) []byte {
-	return tagBox("----", tagBox("mean", make([]byte, 4), []byte("com.apple.iTunes")), tagBox("name", make([]byte, 4), []byte(name)), dataBox(textItem, []byte(value)))
+	return tagBox("----", tagBox("mean", make([]byte, 4), []byte("com.apple.iTunes")),
+		tagBox("name", make([]byte, 4), []byte(name)), dataBox(textItem, []byte(value)))
 }
 
 func tagBox(kind string, parts ...[]byte) []byte {

@@ -7,7 +7,8 @@ import (
 )
 
 // programName matches the handler names that say which program wrote a track.
-var programName = regexp.MustCompile(`(?i)handle|m[eé]dia|gpac|gopro|apple|ambarella|dji|lavf|produced by|trackid=|\.[a-z0-9]{3,4}\b|^(sound?|audio|video?|text|subtitles?|sbtl)$`)
+var programName = regexp.MustCompile(
+	`(?i)handle|m[eé]dia|gpac|gopro|apple|ambarella|dji|lavf|produced by|trackid=|\.[a-z0-9]{3,4}\b|^(sound?|audio|video?|text|subtitles?|sbtl)$`)
 
 // addTrackNames adds the names of the tracks of an MP4 file, which FFmpeg does not report as titles.
 // They are in a name box. Some programs use the handler's name to tell several tracks apart.

@@ -38,7 +38,8 @@ func readWAV(w *fileReader) (s headerInfo, ok bool) {
 			ok = frame == 0
 			frame = s.audio.readPCMFormat(w.readUpTo(at, int(min(n, 40))))
 		case "data":
-			ok = frame > 0 && n > 0 && s.length == 0 && !bytes.Contains(w.readUpTo(at, pageSize), []byte("\x72\xf8\x1f\x4e")) // S/PDIF surround audio instead of PCM
+			// S/PDIF surround audio instead of PCM.
+			ok = frame > 0 && n > 0 && s.length == 0 && !bytes.Contains(w.readUpTo(at, pageSize), []byte("\x72\xf8\x1f\x4e"))
 			if ok {
 				s.length = n * 8 / (frame * 8)
 			}

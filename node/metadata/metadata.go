@@ -74,7 +74,11 @@ func New(cfg Config) *Fetcher {
 		tmdb:        &client{base: cmp.Or(s.TMDB, "https://api.themoviedb.org"), interval: tmdb},
 		tmdbImages:  &client{base: cmp.Or(s.TMDBImages, "https://image.tmdb.org"), interval: tmdb},
 		musicBrainz: &client{base: cmp.Or(s.MusicBrainz, "https://musicbrainz.org"), interval: musicBrainz},
-		coverArt:    &client{base: cmp.Or(s.CoverArt, "https://coverartarchive.org"), files: cmp.Or(s.CoverArtFiles, "https://archive.org"), interval: musicBrainz},
+		coverArt: &client{
+			base:     cmp.Or(s.CoverArt, "https://coverartarchive.org"),
+			files:    cmp.Or(s.CoverArtFiles, "https://archive.org"),
+			interval: musicBrainz,
+		},
 	}
 }
 

@@ -51,7 +51,8 @@ func (f *Fetcher) identify(ctx context.Context, j job) (id string, uncertain boo
 			Films  []entry `json:"movie_results"`
 			Series []entry `json:"tv_results"`
 		}
-		if err := f.askTMDB(ctx, j.online, "find/"+j.IDs[database], url.Values{"external_source": {database + "_id"}}, &found); err != nil && !errors.Is(err, errUnusable) {
+		if err := f.askTMDB(ctx, j.online, "find/"+j.IDs[database], url.Values{"external_source": {database + "_id"}}, &found); err != nil &&
+			!errors.Is(err, errUnusable) {
 			return "", false, err
 		}
 		if all := map[string][]entry{naming.Film: found.Films, catalog.OfSeries: found.Series}[j.Kind]; len(all) == 1 && all[0].ID > 0 {

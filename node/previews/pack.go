@@ -146,7 +146,8 @@ func cues(seen ffmpeg.PreviewData, duration float64) string {
 			to = max(to, duration)
 		}
 		at := place(i, size)
-		fmt.Fprintf(&b, "\n%s --> %s\nthumbs-%d.jpg#xywh=%d,%d,%d,%d\n", vttTimestamp(from), vttTimestamp(to), i/(sheetSide*sheetSide), at.X, at.Y, size.X, size.Y)
+		fmt.Fprintf(&b, "\n%s --> %s\nthumbs-%d.jpg#xywh=%d,%d,%d,%d\n", vttTimestamp(from),
+			vttTimestamp(to), i/(sheetSide*sheetSide), at.X, at.Y, size.X, size.Y)
 	}
 	return b.String()
 }

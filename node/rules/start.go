@@ -220,5 +220,11 @@ func (cfg Config) convert(ctx context.Context, r *state.ConversionRule, m state.
 	if !errors.As(err, &refusal) || refusal.Kind != state.Invalid && refusal.Kind != state.NotMedia {
 		return err
 	}
-	return pipeline.Commit(ctx, cfg.Proposer, state.NoteRuleFailure{Rule: r.ID, Media: m.ID, Blob: m.Content.Blob.Ref, Reason: refusal.Error(), At: cfg.Now().UTC()})
+	return pipeline.Commit(ctx, cfg.Proposer, state.NoteRuleFailure{
+		Rule:   r.ID,
+		Media:  m.ID,
+		Blob:   m.Content.Blob.Ref,
+		Reason: refusal.Error(),
+		At:     cfg.Now().UTC(),
+	})
 }

@@ -28,7 +28,8 @@ var signals = map[uint32]int{
 	unix.SYS_KILL: 1, unix.SYS_TKILL: 1, unix.SYS_TGKILL: 2, unix.SYS_RT_SIGQUEUEINFO: 1, unix.SYS_RT_TGSIGQUEUEINFO: 2, unix.SYS_PIDFD_SEND_SIGNAL: 1,
 }
 
-const newNamespaces = unix.CLONE_NEWNS | unix.CLONE_NEWCGROUP | unix.CLONE_NEWUTS | unix.CLONE_NEWIPC | unix.CLONE_NEWUSER | unix.CLONE_NEWPID | unix.CLONE_NEWNET
+const newNamespaces = unix.CLONE_NEWNS | unix.CLONE_NEWCGROUP | unix.CLONE_NEWUTS |
+	unix.CLONE_NEWIPC | unix.CLONE_NEWUSER | unix.CLONE_NEWPID | unix.CLONE_NEWNET
 
 // Offsets in struct seccomp_data.
 const (
@@ -79,11 +80,13 @@ func (c Cell) callFilter(arch uint32) []unix.SockFilter {
 	// A filter cannot inspect the arguments of clone3, which are in memory. On ENOSYS, C libraries
 	// fall back to clone.
 	steps = append(steps, skipUnless(unix.SYS_CLONE3, 1), ret(unknown))
-	steps = append(steps, skipUnless(unix.SYS_CLONE, 4), load(argsAt), unix.SockFilter{Code: unix.BPF_JMP | unix.BPF_K | unix.BPF_JSET, K: newNamespaces, Jf: 1}, ret(deny), ret(pass))
+	steps = append(steps, skipUnless(unix.SYS_CLONE, 4), load(argsAt),
+		unix.SockFilter{Code: unix.BPF_JMP | unix.BPF_K | unix.BPF_JSET, K: newNamespaces, Jf: 1}, ret(deny), ret(pass))
 	// The Go runtime sends this signal to its own threads, and tolerates it from anyone.
 	const harmless = uint32(unix.SIGURG)
 	for call, arg := range signals {
-		steps = append(steps, skipUnless(call, 5), load(argsAt+8*uint32(arg)), skipIf(unix.BPF_JEQ, 0, 2), skipIf(unix.BPF_JEQ, harmless, 1), ret(deny), ret(pass))
+		steps = append(steps, skipUnless(call, 5), load(argsAt+8*uint32(arg)), skipIf(unix.BPF_JEQ, 0, 2),
+			skipIf(unix.BPF_JEQ, harmless, 1), ret(deny), ret(pass))
 	}
 	// As root, SVT-AV1 would give itself real-time priority and starve the node.
 	steps = append(steps, skipUnless(unix.SYS_SCHED_SETSCHEDULER, 5), load(argsAt+8),

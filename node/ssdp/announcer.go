@@ -129,7 +129,11 @@ func (s *announcer) described(m message, from netip.Addr) string {
 
 // standBy returns when the announcing machine is gone.
 func (s *announcer) standBy(ctx context.Context, at string) {
-	client := http.Client{Timeout: healthTimeout, Transport: &http.Transport{DisableKeepAlives: true}, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
+	client := http.Client{
+		Timeout:       healthTimeout,
+		Transport:     &http.Transport{DisableKeepAlives: true},
+		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+	}
 	for failed := 0; failed < maxFailedChecks; {
 		if retry.Sleep(ctx, s.Look); ctx.Err() != nil {
 			return

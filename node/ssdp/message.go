@@ -106,7 +106,8 @@ func (s *announcer) answer(m message, from netip.AddrPort) {
 		if sought != "ssdp:all" && sought != target {
 			continue
 		}
-		text := fmt.Sprintf("HTTP/1.1 200 OK\r\nEXT:\r\nDATE: %s\r\nST: %s\r\n%s", time.Now().UTC().Format("Mon, 02 Jan 2006 15:04:05 GMT"), target, s.deviceHeaders(target))
+		text := fmt.Sprintf("HTTP/1.1 200 OK\r\nEXT:\r\nDATE: %s\r\nST: %s\r\n%s",
+			time.Now().UTC().Format("Mon, 02 Jan 2006 15:04:05 GMT"), target, s.deviceHeaders(target))
 		if _, err := s.out.WriteToUDPAddrPort([]byte(text), from); err != nil {
 			s.Logger.Debug("cannot send an SSDP response", "to", from, "err", err)
 		}

@@ -77,7 +77,13 @@ func (m *audioMaker) run(ctx context.Context, run *audioClips, end int) error {
 		if run.packets = nil; run.next >= end {
 			return nil
 		}
-		hearing := ffmpeg.AudioSegment{Track: run.sound.Index, From: run.first(run.next), To: run.ends[end-1], Begin: p.begins(), Surround: run.track.surround()}
+		hearing := ffmpeg.AudioSegment{
+			Track:    run.sound.Index,
+			From:     run.first(run.next),
+			To:       run.ends[end-1],
+			Begin:    p.begins(),
+			Surround: run.track.surround(),
+		}
 		return m.FFmpeg.Listen(ctx, ffmpeg.InputFile{Dir: in.dir, Files: in.files, Info: p.info}, hearing, func(packet []byte) error {
 			return run.take(packet, in.hitHole)
 		})

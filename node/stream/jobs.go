@@ -79,7 +79,14 @@ func (w *jobGroup) join(ctx context.Context, want partRequest, do func(ctx conte
 	}
 	job := w.all[want.jobName]
 	if job == nil {
-		job = &partJob{first: want.part, began: time.Now(), queue: want.queue, entry: queueEntry{video: want.video, guest: want.guest}, parts: map[string][]byte{}, changed: make(chan struct{})}
+		job = &partJob{
+			first:   want.part,
+			began:   time.Now(),
+			queue:   want.queue,
+			entry:   queueEntry{video: want.video, guest: want.guest},
+			parts:   map[string][]byte{},
+			changed: make(chan struct{}),
+		}
 		w.begin(tracing.Inherit(w.ctx, ctx), want.jobName, job, do)
 	}
 	w.count(job, want, 1)

@@ -11,7 +11,8 @@ import (
 
 // A part is the parsed name of a file in a stream.
 type part struct {
-	track string // copy, v720, v720s4 (subtitle track 4 burned in), a1, a1s and a1d (see [part.surround]), s3, m128, o128, c128 (see [Streams.SongAs]), m128i (intro), or ""
+	// copy, v720, v720s4 (subtitle track 4 burned in), a1, a1s and a1d (see [part.surround]), s3, m128, o128, c128 (see [Streams.SongAs]), m128i (intro), or ""
+	track string
 	file  string // the name without track and clip number: master.m3u8, chapters.vtt, m3u8, init.mp4, m4s, captions.vtt
 	clip  int    // from 0, if file is m4s, mp3, opus or aac
 }

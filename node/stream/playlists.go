@@ -56,7 +56,8 @@ func (p *plan) master(burn string) []byte {
 		if film.VideoRange() != "SDR" { // players compare qualities by it
 			rate += ",VIDEO-RANGE=" + seen.VideoRange()
 		}
-		fmt.Fprintf(&b, "#EXT-X-STREAM-INF:BANDWIDTH=%.0f,AVERAGE-BANDWIDTH=%.0f,CODECS=\"%s\",RESOLUTION=%dx%d%s%s,CLOSED-CAPTIONS=NONE,NAME=\"%s\"\n%s.m3u8\n",
+		fmt.Fprintf(&b,
+			"#EXT-X-STREAM-INF:BANDWIDTH=%.0f,AVERAGE-BANDWIDTH=%.0f,CODECS=\"%s\",RESOLUTION=%dx%d%s%s,CLOSED-CAPTIONS=NONE,NAME=\"%s\"\n%s.m3u8\n",
 			peak, mean, codecs, w, h, rate, also, q.name, q.name)
 	}
 	for _, s := range p.bitmapSubtitles() { // not renditions: ?burn= burns them into the video
@@ -81,7 +82,8 @@ func rendition(b *strings.Builder, kind, group string, all []media.Stream, i int
 	if tag := languageTag(all[i].Language); tag != "" {
 		language = `,LANGUAGE="` + tag + `"`
 	}
-	fmt.Fprintf(b, "#EXT-X-MEDIA:TYPE=%s,GROUP-ID=\"%s\",NAME=\"%s\"%s,DEFAULT=%s,AUTOSELECT=YES,%s\n", kind, group, trackName(all, i), language, yes[first], rest)
+	fmt.Fprintf(b, "#EXT-X-MEDIA:TYPE=%s,GROUP-ID=\"%s\",NAME=\"%s\"%s,DEFAULT=%s,AUTOSELECT=YES,%s\n",
+		kind, group, trackName(all, i), language, yes[first], rest)
 }
 
 // trackName returns the display name of all[i]: its title if that is unique, or else its title,
@@ -145,7 +147,9 @@ func (p *plan) longest() float64 {
 // in seconds.
 func (p *plan) list(name string, ends []float64) []byte {
 	var b strings.Builder
-	fmt.Fprintf(&b, "#EXTM3U\n#EXT-X-VERSION:7\n#EXT-X-TARGETDURATION:%.0f\n#EXT-X-PLAYLIST-TYPE:VOD\n#EXT-X-INDEPENDENT-SEGMENTS\n#EXT-X-MAP:URI=\"%s/init.mp4\"\n", math.Ceil(p.longest()), name)
+	fmt.Fprintf(&b,
+		"#EXTM3U\n#EXT-X-VERSION:7\n#EXT-X-TARGETDURATION:%.0f\n#EXT-X-PLAYLIST-TYPE:VOD\n#EXT-X-INDEPENDENT-SEGMENTS\n#EXT-X-MAP:URI=\"%s/init.mp4\"\n",
+		math.Ceil(p.longest()), name)
 	last := 0.0
 	for n, end := range ends {
 		fmt.Fprintf(&b, "#EXTINF:%.6f,\n%s/%d.m4s\n", end-last, name, n)
@@ -158,5 +162,6 @@ func (p *plan) list(name string, ends []float64) []byte {
 // textList returns the playlist of a subtitle track, which has a single segment.
 func (p *plan) textList(name string) []byte {
 	end := p.starts[len(p.starts)-1]
-	return fmt.Appendf(nil, "#EXTM3U\n#EXT-X-VERSION:7\n#EXT-X-TARGETDURATION:%.0f\n#EXT-X-PLAYLIST-TYPE:VOD\n#EXTINF:%.6f,\n%s/captions.vtt\n#EXT-X-ENDLIST\n", math.Ceil(end), end, name)
+	return fmt.Appendf(nil, "#EXTM3U\n#EXT-X-VERSION:7\n#EXT-X-TARGETDURATION:%.0f\n#EXT-X-PLAYLIST-TYPE:VOD\n#EXTINF:%.6f,\n%s/captions.vtt\n#EXT-X-ENDLIST\n",
+		math.Ceil(end), end, name)
 }

@@ -351,7 +351,14 @@ func (s *Streams) penalty(node string) int {
 func (s *Streams) makeHere(ctx context.Context, _ string, item state.Media, name string, ahead bool) (blobs.Reader, error) {
 	ref := cacheRef(item)
 	lane := s.queueOf(name)
-	data, err := s.jobs.get(ctx, partRequest{jobName: keyOf(ref, runKey(name)), part: name, ahead: ahead, queue: lane, video: ref.String(), guest: tracing.GuestOf(ctx)}, func(ctx context.Context, job *partJob) error {
+	data, err := s.jobs.get(ctx, partRequest{
+		jobName: keyOf(ref, runKey(name)),
+		part:    name,
+		ahead:   ahead,
+		queue:   lane,
+		video:   ref.String(),
+		guest:   tracing.GuestOf(ctx),
+	}, func(ctx context.Context, job *partJob) error {
 		return lane.run(ctx, &job.entry, func(ctx context.Context) error {
 			if s.jobs.has(job, name) { // made before the run was preempted
 				return nil

@@ -90,7 +90,14 @@ func (m *videoMaker) run(ctx context.Context, p *plan, s media.Segment, v ffmpeg
 	film := blobSource{from: m.Blobs, scratch: m.Scratch, blob: p.blob, spans: p.index.Needs(v.Around(p.index, p.info, s)), files: ffmpeg.MaxFiles}
 	err = film.withInput(ctx, func(in input) error {
 		out := filepath.Join(in.dir, "out")
-		if _, err := m.FFmpeg.Clip(ctx, ffmpeg.Params{Input: in.path(), More: in.more(), Output: out, Info: p.info, Threads: m.Threads, Urgency: ffmpeg.Watched}, p.index, s, v); err != nil {
+		if _, err := m.FFmpeg.Clip(ctx, ffmpeg.Params{
+			Input:   in.path(),
+			More:    in.more(),
+			Output:  out,
+			Info:    p.info,
+			Threads: m.Threads,
+			Urgency: ffmpeg.Watched,
+		}, p.index, s, v); err != nil {
 			return err
 		}
 		f, err := os.Open(out)
@@ -105,7 +112,10 @@ func (m *videoMaker) run(ctx context.Context, p *plan, s media.Segment, v ffmpeg
 			return nil // it has as many frames as the file has
 		}
 		if n := len(made.samples); n > s.To-s.From || n < (s.To-s.From+1)/2 {
-			return &ffmpeg.Error{Kind: ffmpeg.Damaged, Msg: fmt.Sprintf("This part of the video is damaged: only %d of %d frames can be shown.", n, s.To-s.From)}
+			return &ffmpeg.Error{
+				Kind: ffmpeg.Damaged,
+				Msg:  fmt.Sprintf("This part of the video is damaged: only %d of %d frames can be shown.", n, s.To-s.From),
+			}
 		}
 		return nil
 	})

@@ -146,7 +146,8 @@ func (b *Backlog) count(e *entry, sign int) {
 
 func (b *Backlog) setObstacle(e *entry, o Obstacle) {
 	if o.Refused && o.Reason != e.Reason {
-		b.m.cfg.Logger.Warn("a waiting upload was refused and stays on this node: see malla waiting --all", "upload", e.ID, "user", e.OwnerName, "why", o.Detail)
+		b.m.cfg.Logger.Warn("a waiting upload was refused and stays on this node: see malla waiting --all",
+			"upload", e.ID, "user", e.OwnerName, "why", o.Detail)
 	}
 	b.count(e, -1)
 	e.Obstacle = o

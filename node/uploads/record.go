@@ -143,7 +143,8 @@ func (m *Manager) save(ctx context.Context, id string) error {
 	}
 	was := m.snapshotOf(&record)
 	if was.Named.Media == local.Named.Media && (was.Named.Media != "" ||
-		was.Stored == local.Stored && was.Size == local.Size && was.Blob == local.Blob && record.Resumable.Arrived == local.Complete() && local.Updated.Sub(was.Updated) < idleSlack) {
+		was.Stored == local.Stored && was.Size == local.Size && was.Blob == local.Blob &&
+			record.Resumable.Arrived == local.Complete() && local.Updated.Sub(was.Updated) < idleSlack) {
 		return nil
 	}
 	keep := len(was.Chunks)
@@ -168,7 +169,8 @@ func (m *Manager) createRecord(ctx context.Context, local upload.Snapshot) (reco
 			return false, nil
 		}
 		first := m.saveCommand(upload.Snapshot{Info: upload.Info{ID: local.ID, Owner: local.Owner, Size: local.Size, Generation: 1}}, 0)
-		first.Begun, first.Meta, first.Concat, first.Parts = m.cfg.Now().Add(-time.Since(local.Created)).UTC(), state.TagsOf(local.Meta), string(local.Concat), local.Parts
+		first.Begun, first.Meta, first.Concat, first.Parts =
+			m.cfg.Now().Add(-time.Since(local.Created)).UTC(), state.TagsOf(local.Meta), string(local.Concat), local.Parts
 		if err := m.change(ctx, first); errors.Is(err, blobs.ErrUnavailable) {
 			return false, nil
 		} else if err != nil {

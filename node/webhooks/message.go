@@ -36,7 +36,14 @@ func messageOf(v *state.View, owner state.User, e *state.Event) (message api.Web
 		if m == nil || m.Owner != owner.ID {
 			return message, "the file is no longer in the library"
 		}
-		message.Data = api.WebhookData{MediaID: string(m.ID), Name: m.Name, Path: cmp.Or(v.PathOf(m), m.Name), Kind: m.Content.Kind, Size: m.Size(), Duration: api.Round2(m.Content.Duration)}
+		message.Data = api.WebhookData{
+			MediaID:  string(m.ID),
+			Name:     m.Name,
+			Path:     cmp.Or(v.PathOf(m), m.Name),
+			Kind:     m.Content.Kind,
+			Size:     m.Size(),
+			Duration: api.Round2(m.Content.Duration),
+		}
 	default:
 		message.Data = api.WebhookData{NodeID: string(e.Node), Name: e.NodeName}
 	}

@@ -81,7 +81,8 @@ func (w *Worker) attempt(ctx, run context.Context, a attempt) {
 		return
 	}
 	w.finish(ctx, t, made)
-	log.InfoContext(ctx, "task finished", "took", time.Since(began), "cpu", made.report.CPU, "output", made.content.Blob.Ref.Short(), "bytes", made.content.Blob.Size)
+	log.InfoContext(ctx, "task finished", "took", time.Since(began), "cpu", made.report.CPU,
+		"output", made.content.Blob.Ref.Short(), "bytes", made.content.Blob.Size)
 }
 
 // open loads the task and job of an attempt from the state.

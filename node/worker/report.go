@@ -24,9 +24,17 @@ func (w *Worker) finish(ctx context.Context, t *taskRun, made taskOutput) {
 		made.report.Notes = append(made.report.Notes, t.asked.TargetNotes(measured)...)
 	}
 	err := w.report(ctx, state.FinishTask{
-		Task: t.task.ID, Attempt: t.number, Output: made.content.ForLevel(w.cfg.State.View().Level()), Media: state.MediaID(rand.Text()), At: w.cfg.Now().UTC(),
-		Began: t.began.UTC(), Usage: state.Usage{CPU: int64(made.report.CPU), Memory: made.report.PeakRSS, Units: made.units}, Notes: made.report.Notes, Log: made.report.Log,
-		Album: w.cfg.State.View().SharedAlbumRef(t.job.Owner, t.job.Input.Media), Measured: state.Measurement(measured),
+		Task:     t.task.ID,
+		Attempt:  t.number,
+		Output:   made.content.ForLevel(w.cfg.State.View().Level()),
+		Media:    state.MediaID(rand.Text()),
+		At:       w.cfg.Now().UTC(),
+		Began:    t.began.UTC(),
+		Usage:    state.Usage{CPU: int64(made.report.CPU), Memory: made.report.PeakRSS, Units: made.units},
+		Notes:    made.report.Notes,
+		Log:      made.report.Log,
+		Album:    w.cfg.State.View().SharedAlbumRef(t.job.Owner, t.job.Input.Media),
+		Measured: state.Measurement(measured),
 	})
 	switch {
 	case err == nil && t.task.Kind.Measures():

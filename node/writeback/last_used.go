@@ -60,7 +60,10 @@ func (n *Buffer) UseSession(id state.SessionID, session func() state.Session) {
 func (n *Buffer) flushUses(ctx context.Context) {
 	u := &n.uses
 	u.mu.Lock()
-	news := state.NoteUses{Tokens: u.tokens, Sessions: slices.SortedFunc(maps.Values(u.sessions), func(x, y state.Session) int { return x.SeenAt.Compare(y.SeenAt) })}
+	news := state.NoteUses{
+		Tokens:   u.tokens,
+		Sessions: slices.SortedFunc(maps.Values(u.sessions), func(x, y state.Session) int { return x.SeenAt.Compare(y.SeenAt) }),
+	}
 	u.sessions, u.tokens = nil, nil
 	u.mu.Unlock()
 	if len(news.Sessions)+len(news.Tokens) == 0 || n.cfg.State.View().Level() < state.SessionLevel {

@@ -27,7 +27,8 @@ func (m *member) work(name string, way int) string {
 	case 0:
 		steps = append(steps, state.FinishTask{Task: task, Attempt: 1, Output: content("made of " + name), Media: state.MediaID("made-" + name), At: at})
 	case 1:
-		steps = append(steps, state.CancelJob{ID: job, Owner: owner, At: at}, state.RetryJob{ID: job, Owner: owner, At: at}, state.CancelJob{ID: job, Owner: owner, At: at})
+		steps = append(steps, state.CancelJob{ID: job, Owner: owner, At: at},
+			state.RetryJob{ID: job, Owner: owner, At: at}, state.CancelJob{ID: job, Owner: owner, At: at})
 	case 2:
 		steps = append(steps, state.RemoveMedia{ID: song, Owner: owner, Keep: time.Hour, At: at})
 	}

@@ -18,8 +18,9 @@ type albumName struct {
 }
 
 var (
-	notes         = regexp.MustCompile(`\s*[\[{(]([^\[\]{}()]*)[\])}]`)
-	quality       = regexp.MustCompile(`(?i)\b(?:flac|mp3|aac|alac|ogg|opus|wav|dsd|lossless|web|cd-?rip|vinyl|24[ -]?bit|16[ -]?bit|\d{2,3} ?k(?:bps)?|v0|320|256|192|128|\d{2,3} ?khz)\b`)
+	notes   = regexp.MustCompile(`\s*[\[{(]([^\[\]{}()]*)[\])}]`)
+	quality = regexp.MustCompile(
+		`(?i)\b(?:flac|mp3|aac|alac|ogg|opus|wav|dsd|lossless|web|cd-?rip|vinyl|24[ -]?bit|16[ -]?bit|\d{2,3} ?k(?:bps)?|v0|320|256|192|128|\d{2,3} ?khz)\b`)
 	leading       = regexp.MustCompile(`^[(\[]?((?:19|20)\d\d)[)\]]?\s*[-–.]\s*(.+)$`)
 	trailing      = regexp.MustCompile(`^(.+\s[-–]\s.+?)\s+[-–]\s+((?:19|20)\d\d)$`)
 	scene         = regexp.MustCompile(`^([^-]+)-+([^-]+)(?:-[^-]+)*?-((?:19|20)\d\d)(?:-[^-]+)*$`)                     // Artist-Album-WEB-2016-GROUP

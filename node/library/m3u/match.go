@@ -154,7 +154,10 @@ func (x *matcher) add(m *state.Media) {
 		}
 	}
 	stem := stemOf(m.Name)
-	names := []string{m.Name, duplicateSuffix.ReplaceAllString(stem, "") + m.Name[len(stem):], m.Path[strings.LastIndexByte(m.Path, '/')+1:], library.FileName(m.Name, m.Content.Type)} // the last is the name that Export writes
+	names := []string{
+		m.Name, duplicateSuffix.ReplaceAllString(stem, "") + m.Name[len(stem):], m.Path[strings.LastIndexByte(m.Path, '/')+1:],
+		library.FileName(m.Name, m.Content.Type),
+	} // the last is the name that Export writes
 	for _, name := range names {
 		note(x.names, nameKey(name))
 		note(x.names, stemOf(nameKey(name)))
@@ -208,7 +211,8 @@ func (x *matcher) find(line line) *state.Media {
 	}
 	// A generic name may just as well belong to a track of another album.
 	one := named[0]
-	if genericName.MatchString(nameKey(stemOf(line.fileName()))) && (title != "" && one.Song().Title != "" || len(folders) > 0 && (one.Path != "" || one.Song().Album != "")) {
+	if genericName.MatchString(nameKey(stemOf(line.fileName()))) &&
+		(title != "" && one.Song().Title != "" || len(folders) > 0 && (one.Path != "" || one.Song().Album != "")) {
 		return nil
 	}
 	return one

@@ -10,13 +10,15 @@ import (
 // Patterns of the file names that cameras, phones and chat apps generate.
 var (
 	// dateTimeName matches a date with a time.
-	dateTimeName = regexp.MustCompile(`(?i)(?:^|\D)((?:19|20)\d\d)[-_.]?(\d\d)[-_.]?(\d\d)(?: at | um | à | a las? | alle | om | в | - |[ _t-]+)?(\d{1,2})[-_.: ]?(\d\d)[-_.: ]?(\d\d)(?:\d{3})?(?:\D|$)( ?[ap]m\b)?`)
+	dateTimeName = regexp.MustCompile(
+		`(?i)(?:^|\D)((?:19|20)\d\d)[-_.]?(\d\d)[-_.]?(\d\d)(?: at | um | à | a las? | alle | om | в | - |[ _t-]+)?(\d{1,2})[-_.: ]?(\d\d)[-_.: ]?(\d\d)(?:\d{3})?(?:\D|$)( ?[ap]m\b)?`)
 	// dateName matches a date without a time.
 	dateName = regexp.MustCompile(`(?i)^(?:vid|img|pxl|signal|whatsapp video|screen recording)[ _-]*(\d{4}-?\d\d-?\d\d)(?:$|[ _(-])`)
 	// serialName matches a known prefix with a serial number or a Unix time.
-	serialName = regexp.MustCompile(`(?i)^(?:(?:img|_mg|vid|mov|mvi|pxl|dji|sam|wp|trim)[_-]e?\d[\d_]*|(?:movi|file|pict|cimg|imgp|hpim|sany|zoom|ydxj|clip)_?\d{4}|` +
-		`(?:mov|video)\d{3,4}|m2u\d{5}|_?dsc[fn_]?\d+|gopr\d{4}|g[xhlsp]\d{4,}|c\d{4}|p[\dabc]\d{6}|ma[hq]\d{5}|[a-d]\d{3}(?:_\d{8}_c\d{3}|c\d{3}_\d{6}\w{0,5})|` +
-		`(?:snapchat-|received_|fb_vid_)\d+|screenrecording_[\d _-]+|(?:rpreplay_final|video-)(\d{10}))(?: ?\(\d+\)|~\d+| \d|(?: -)? copy|_hevc)?$`)
+	serialName = regexp.MustCompile(
+		`(?i)^(?:(?:img|_mg|vid|mov|mvi|pxl|dji|sam|wp|trim)[_-]e?\d[\d_]*|(?:movi|file|pict|cimg|imgp|hpim|sany|zoom|ydxj|clip)_?\d{4}|` +
+			`(?:mov|video)\d{3,4}|m2u\d{5}|_?dsc[fn_]?\d+|gopr\d{4}|g[xhlsp]\d{4,}|c\d{4}|p[\dabc]\d{6}|ma[hq]\d{5}|[a-d]\d{3}(?:_\d{8}_c\d{3}|c\d{3}_\d{6}\w{0,5})|` +
+			`(?:snapchat-|received_|fb_vid_)\d+|screenrecording_[\d _-]+|(?:rpreplay_final|video-)(\d{10}))(?: ?\(\d+\)|~\d+| \d|(?: -)? copy|_hevc)?$`)
 	// bareName matches a bare number or UUID. Some files on discs have such names too.
 	bareName = regexp.MustCompile(`(?i)^(?:\d{5}|1\d{9}(?:\d{3})?|\d{3}_\d{4}|(?:trim\.)?[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})$`)
 )

@@ -50,7 +50,8 @@ func (t *text) season(i int) (n, end int, ok bool) {
 	if ordinal {
 		end++
 	}
-	if _, before := t.number(end+1, 4); !seasonCounters[t.word(end)] && (t.word(end) != "season" || !ordinal) || before && !ordinal && len(t.word(end)) > 3 && !episodeCounters[t.word(end+2)] {
+	if _, before := t.number(end+1, 4); !seasonCounters[t.word(end)] && (t.word(end) != "season" || !ordinal) ||
+		before && !ordinal && len(t.word(end)) > 3 && !episodeCounters[t.word(end+2)] {
 		return none, i, false // Room 5 Season 2
 	}
 	return n, end + 1, true

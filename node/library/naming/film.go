@@ -77,7 +77,8 @@ func (r *parser) film(from, to int) Title {
 		stop = max(r.runEnd(from), r.withoutFlags(from, stop))
 	} else if year != none {
 		stop = r.withoutCut(from, stop)
-		for released := noise < len(r.tokens) && !strings.Contains(r.raw, " "); released && stop > from+1 && languages[r.word(stop-1)] && r.word(stop-1) != "english"; {
+		for released := noise < len(r.tokens) && !strings.Contains(r.raw, " "); released &&
+			stop > from+1 && languages[r.word(stop-1)] && r.word(stop-1) != "english"; {
 			stop-- // Heat.German.1995.BDRip
 		}
 	}

@@ -25,9 +25,12 @@ type folderInfo struct {
 }
 
 var (
-	filmFolders   = set(`movie movies film films filme filmes pelicula peliculas película películas pelis cine kino cinema filmy фильмы 映画 电影 電影 shorts documentaries dokus`)
-	seriesFolders = set(`tv television shows series serie serien séries série seriale serials сериалы сериал 剧集 電視劇 电视剧 ドラマ dizi diziler cartoons sitcoms tvshows tvseries`)
-	otherFolders  = set(`video videos media mediathek library download downloads temp tmp incoming complete completed unsorted torrents server home data mnt anime animes アニメ аниме`)
+	filmFolders = set(
+		`movie movies film films filme filmes pelicula peliculas película películas pelis cine kino cinema filmy фильмы 映画 电影 電影 shorts documentaries dokus`)
+	seriesFolders = set(
+		`tv television shows series serie serien séries série seriale serials сериалы сериал 剧集 電視劇 电视剧 ドラマ dizi diziler cartoons sitcoms tvshows tvseries`)
+	otherFolders = set(
+		`video videos media mediathek library download downloads temp tmp incoming complete completed unsorted torrents server home data mnt anime animes アニメ аниме`)
 	// folderQualifiers are words that may accompany those above: 4K Movies.
 	folderQualifiers = set(`my new old hd 4k uhd 3d sd kids foreign classic english german french spanish`)
 

@@ -101,7 +101,8 @@ func (r *parser) dottedPair() (h marker, found bool) {
 func (r *parser) leadingPair() (h marker, found bool) {
 	season, ok := r.number(r.from, 2)
 	episode, also := r.number(r.from+1, 2)
-	if !ok || !also || r.inSeason() || r.place.library != seriesLibrary || r.gap(r.from+1) != "-" || r.digits(r.from+1) != 2 || r.from+2 < r.end && !r.dash(r.from+2) {
+	if !ok || !also || r.inSeason() || r.place.library != seriesLibrary || r.gap(r.from+1) != "-" ||
+		r.digits(r.from+1) != 2 || r.from+2 < r.end && !r.dash(r.from+2) {
 		return h, false
 	}
 	return marker{from: r.from, to: r.from + 2, season: season, episode: episode, last: episode}, true
@@ -162,7 +163,8 @@ func (r *parser) afterDash() (h marker, found bool) {
 func (r *parser) inBrackets() (h marker, found bool) {
 	for i := r.from + 1; i < len(r.tokens); i++ {
 		in := r.tokens[i].bracket
-		if _, ok := r.isNumber(i); !ok || in == none || r.name[in] != '[' && !r.grouped || in == r.tokens[i-1].bracket || r.bracketEnd(i) != r.runEnd(i) || r.isYearAt(i) {
+		if _, ok := r.isNumber(i); !ok || in == none || r.name[in] != '[' && !r.grouped ||
+			in == r.tokens[i-1].bracket || r.bracketEnd(i) != r.runEnd(i) || r.isYearAt(i) {
 			continue
 		}
 		if r.grouped || r.inSeason() || r.isZeroPadded(i) {

@@ -22,7 +22,17 @@ var (
 	// tv is the noise that indicates a TV recording.
 	tv = set(`hdtv hdtvrip pdtv sdtv dsr dsrip dthrip satrip tvrip dvbrip`)
 	// pairs are two-word noise: Blu-ray.
-	pairs = map[string]string{"blu": "ray", "web": "dl rip", "dvd": "rip scr", "bd": "rip remux", "hd": "tv rip dvd", "br": "rip", "vhs": "rip", "tv": "rip", "open": "matte"}
+	pairs = map[string]string{
+		"blu":  "ray",
+		"web":  "dl rip",
+		"dvd":  "rip scr",
+		"bd":   "rip remux",
+		"hd":   "tv rip dvd",
+		"br":   "rip",
+		"vhs":  "rip",
+		"tv":   "rip",
+		"open": "matte",
+	}
 	// flags are noise only next to other noise. Elsewhere they are ordinary words: The Italian Job.
 	flags = set(`bd hd sd 3d hfr dv sdr multi dual dubbed dub subbed sub subs subtitles subtitulos subtitulado dc
 		md ld ml dl nf hulu hmax atvp pcok pmtp custom hybrid retail readnfo uncensored fansub hardsub softsub cam r5 oav ova ona oad ws audio
@@ -96,7 +106,8 @@ func (t *text) isFlag(i int) bool {
 	if t.word(i) == "v" && t.runEnd(i) == i+2 && t.digits(i+1) == 1 {
 		return true // v2
 	}
-	return flags[run] || languages[run] || cuts[run] || upperCaseFlags[run] && strings.ContainsAny(t.name[t.tokens[i].from+1:t.tokens[i].to], "ABCDEFGHIJKLMNOPQRSTUVWXYZ")
+	return flags[run] || languages[run] || cuts[run] ||
+		upperCaseFlags[run] && strings.ContainsAny(t.name[t.tokens[i].from+1:t.tokens[i].to], "ABCDEFGHIJKLMNOPQRSTUVWXYZ")
 }
 
 // withoutCut moves end back over a trailing version name such as Director's Cut.

@@ -118,7 +118,10 @@ func (r *sheetReader) track(rest string) error {
 	case err != nil || n < 0 || n > 9999:
 		return fmt.Errorf("%q is not a valid track number", truncate(number))
 	}
-	r.song, r.hasStart = &SheetTrack{Data: kind != "" && !strings.EqualFold(strings.TrimSpace(kind), "AUDIO"), Tags: map[string]string{"track": strconv.Itoa(n)}}, false
+	r.song, r.hasStart = &SheetTrack{
+		Data: kind != "" && !strings.EqualFold(strings.TrimSpace(kind), "AUDIO"),
+		Tags: map[string]string{"track": strconv.Itoa(n)},
+	}, false
 	return nil
 }
 

@@ -58,11 +58,15 @@ Phone/WhatsApp Video 2024-05-03 at 12.33.11.mp4`
 var besideFilm = strings.Fields(".nfo -poster.jpg -thumb.jpg .en.srt .en.forced.srt .pt-BR.sdh.vtt .de.ass .idx .sub .en.mka .Commentary.en.ac3")
 
 // besideAlbum are files in the folder of an album.
-var besideAlbum = []string{"cover.jpg", "folder.JPG", "back.png", "booklet.pdf", "album.nfo", "album.m3u8", "rip.log", "Album.sfv", "Scans/01.tif", "Scans/02.tif"}
+var besideAlbum = []string{
+	"cover.jpg", "folder.JPG", "back.png", "booklet.pdf", "album.nfo", "album.m3u8", "rip.log", "Album.sfv", "Scans/01.tif",
+	"Scans/02.tif",
+}
 
 // PassedOver lists the files that a library must ignore.
 var PassedOver = []string{
-	"Thumbs.db", ".DS_Store", "Music/._song.mp3", "Films/@eaDir/Heat.mkv/SYNOPHOTO_FILM_M.mp4", "#recycle/old.mp3", "Films/half.mkv.part", "~lock.txt", "Music/new.crdownload",
+	"Thumbs.db", ".DS_Store", "Music/._song.mp3", "Films/@eaDir/Heat.mkv/SYNOPHOTO_FILM_M.mp4", "#recycle/old.mp3",
+	"Films/half.mkv.part", "~lock.txt", "Music/new.crdownload",
 	".stversions/a.mp3", "System Volume Information/x", "Left out/.ignore", "Left out/a.mp3",
 }
 

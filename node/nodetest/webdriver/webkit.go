@@ -52,7 +52,8 @@ func (b *Browser) startWebKit(ctx context.Context, screen, driver, dir string) e
 	}
 	port := strconv.Itoa(number)
 	p := exec.Command(driver, "--port="+port)
-	p.Env = append(os.Environ(), "DISPLAY="+display, "GDK_BACKEND=x11", "HOME="+dir, "XDG_RUNTIME_DIR="+dir, "LANG=C.UTF-8", "LANGUAGE=en", "LIBGL_ALWAYS_SOFTWARE=1", "NO_AT_BRIDGE=1", "DBUS_SESSION_BUS_ADDRESS=disabled:")
+	p.Env = append(os.Environ(), "DISPLAY="+display, "GDK_BACKEND=x11", "HOME="+dir, "XDG_RUNTIME_DIR="+dir, "LANG=C.UTF-8",
+		"LANGUAGE=en", "LIBGL_ALWAYS_SOFTWARE=1", "NO_AT_BRIDGE=1", "DBUS_SESSION_BUS_ADDRESS=disabled:")
 	if err := b.start(p); err != nil {
 		return err
 	}

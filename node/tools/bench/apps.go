@@ -39,7 +39,12 @@ func (p *population) sing(songs int) {
 		c.Type, c.Kind, c.Duration, c.Container, c.BitRate = "audio/mpeg", "audio", 120+float64(n*7919%20_000)/100, "mp3", 192_000
 		c.Streams = state.StreamsOf(state.Stream{Type: "audio", Codec: "mp3", Channels: 2, SampleRate: 44100, BitRate: 192_000})
 		c.Tags = state.TagsOf(map[string]string{
-			"title": fmt.Sprintf("Song %06d", n), "artist": fmt.Sprint("Artist ", n/120), "album": fmt.Sprint("Album ", n/12), "track": strconv.Itoa(n%12 + 1), "genre": "Pop", "date": strconv.Itoa(1960 + n%60),
+			"title":  fmt.Sprintf("Song %06d", n),
+			"artist": fmt.Sprint("Artist ", n/120),
+			"album":  fmt.Sprint("Album ", n/12),
+			"track":  strconv.Itoa(n%12 + 1),
+			"genre":  "Pop",
+			"date":   strconv.Itoa(1960 + n%60),
 		})
 		id, name := state.MediaID(long("m", n)), fmt.Sprintf("%06d.mp3", n)
 		p.do(state.AddMedia{ID: id, Owner: user, Name: name, Place: fmt.Sprintf("Artist %d/Album %d/%s", n/120, n/12, name), Content: c, At: p.at})
@@ -82,9 +87,15 @@ func apps(ctx context.Context, s settings, out *report) (err error) {
 	p99 := quantile(pages, 0.99)
 	out.table([][]string{
 		{"", "times", "p50", "p99", "all", "limit", "verdict"},
-		{fmt.Sprintf("search3, %d songs", appPage), strconv.Itoa(len(pages)), ms(quantile(pages, 0.5)), ms(p99), seconds(whole.Seconds()), ms(appPageLimit), out.atMost(p99, appPageLimit)},
+		{
+			fmt.Sprintf("search3, %d songs", appPage), strconv.Itoa(len(pages)), ms(quantile(pages, 0.5)), ms(p99),
+			seconds(whole.Seconds()), ms(appPageLimit), out.atMost(p99, appPageLimit),
+		},
 		{"a song begins as it is", strconv.Itoa(len(asIs)), ms(quantile(asIs, 0.5)), ms(quantile(asIs, 0.99)), "", "", ""},
-		{"a song begins that is made smaller", strconv.Itoa(len(smaller)), ms(quantile(smaller, 0.5)), ms(quantile(smaller, 0.99)), "", ms(beginLimit), out.atMost(quantile(smaller, 0.5), beginLimit)},
+		{
+			"a song begins that is made smaller", strconv.Itoa(len(smaller)), ms(quantile(smaller, 0.5)),
+			ms(quantile(smaller, 0.99)), "", ms(beginLimit), out.atMost(quantile(smaller, 0.5), beginLimit),
+		},
 	})
 	return nil
 }
@@ -130,7 +141,13 @@ func (a *musicApp) readLibrary(ctx context.Context) (pages []float64, whole time
 	seen := map[string]bool{}
 	for at := 0; ; at += appPage {
 		asked := time.Now()
-		text, err := a.ask(ctx, "search3", 0, url.Values{"query": {""}, "songCount": {strconv.Itoa(appPage)}, "songOffset": {strconv.Itoa(at)}, "albumCount": {"0"}, "artistCount": {"0"}})
+		text, err := a.ask(ctx, "search3", 0, url.Values{
+			"query":       {""},
+			"songCount":   {strconv.Itoa(appPage)},
+			"songOffset":  {strconv.Itoa(at)},
+			"albumCount":  {"0"},
+			"artistCount": {"0"},
+		})
 		if err != nil {
 			return nil, 0, err
 		}
@@ -160,7 +177,8 @@ func (a *musicApp) readLibrary(ctx context.Context) (pages []float64, whole time
 // MP3 of several bit rates, none of which was made before.
 func (a *musicApp) beginSong(ctx context.Context, s settings, client *httpapi.Client) (asIs, smaller []float64, err error) {
 	path := filepath.Join(s.dir, "song.flac")
-	if err := ffmpeg(ctx, "-f", "lavfi", "-i", fmt.Sprintf("aevalsrc=0.3*sin(2*PI*330*t)+0.05*random(0):s=44100:d=%d,aformat=s16", songTime), path); err != nil {
+	if err := ffmpeg(ctx, "-f", "lavfi", "-i",
+		fmt.Sprintf("aevalsrc=0.3*sin(2*PI*330*t)+0.05*random(0):s=44100:d=%d,aformat=s16", songTime), path); err != nil {
 		return nil, nil, err
 	}
 	file, err := os.Open(path)

@@ -114,7 +114,10 @@ func catalogPart(ctx context.Context, s settings, out *report) error {
 	}
 	out.table(rows)
 	out.title("Memory in use after these requests, and the first start with data of format level %d", state.CatalogLevel-1)
-	row := []string{seconds(large.settled.Seconds()), megabytes(large.busy), megabytes(large.idle), megabytes(large.restarted), megabytes(processLimit), out.atMost(large.restarted, processLimit), megabytes(large.memory), "", "", ""}
+	row := []string{
+		seconds(large.settled.Seconds()), megabytes(large.busy), megabytes(large.idle), megabytes(large.restarted),
+		megabytes(processLimit), out.atMost(large.restarted, processLimit), megabytes(large.memory), "", "", "",
+	}
 	if s.baseline != "" {
 		copy(row[7:], []string{megabytes(old.memory), ratio(large.memory / old.memory), out.atMost(large.memory/old.memory, memoryLimit)})
 	}

@@ -59,7 +59,10 @@ func shortSongs(ctx context.Context, s settings, out *report) error {
 	}
 	row := func(name string, b brought, count float64) []string {
 		rate := count / b.took.Seconds()
-		return []string{name, seconds(b.took.Seconds()), fmt.Sprintf("%.1f", rate), fmt.Sprintf("%.1f ms in the node", 1000*b.cpu/count), fmt.Sprintf("%.0f", limit), out.atLeast(rate, limit)}
+		return []string{
+			name, seconds(b.took.Seconds()), fmt.Sprintf("%.1f", rate), fmt.Sprintf("%.1f ms in the node", 1000*b.cpu/count),
+			fmt.Sprintf("%.0f", limit), out.atLeast(rate, limit),
+		}
 	}
 	rows := [][]string{
 		{"", "time", "songs a second", "processor time a song", "limit", "verdict"},

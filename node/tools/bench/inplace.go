@@ -55,8 +55,15 @@ func inPlace(ctx context.Context, s settings, songs []string, out *report) (err 
 	out.table([][]string{
 		{"", "time", "songs a second", "processor time a song", "limit", "verdict"},
 		{fmt.Sprintf("read and hashed, %d at a time", runtime.NumCPU()), seconds(hashed), fmt.Sprintf("%.0f", count/hashed), "", "", ""},
-		{"all are in the library", seconds(first.took.Seconds()), fmt.Sprintf("%.0f", count/first.took.Seconds()), fmt.Sprintf("%.1f ms", 1000*first.cpu/count), fmt.Sprintf("%d times as long, and it is %.1f", scanLimit, times), out.atMost(times, scanLimit)},
-		{fmt.Sprintf("%d more, once they are written", changedSongs), seconds(change.Seconds()), "", "", seconds(changeLimit), out.atMost(change.Seconds(), changeLimit)},
+		{
+			"all are in the library", seconds(first.took.Seconds()), fmt.Sprintf("%.0f", count/first.took.Seconds()),
+			fmt.Sprintf("%.1f ms", 1000*first.cpu/count), fmt.Sprintf("%d times as long, and it is %.1f", scanLimit, times),
+			out.atMost(times, scanLimit),
+		},
+		{
+			fmt.Sprintf("%d more, once they are written", changedSongs), seconds(change.Seconds()), "", "", seconds(changeLimit),
+			out.atMost(change.Seconds(), changeLimit),
+		},
 	})
 	return nil
 }

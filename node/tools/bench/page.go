@@ -89,13 +89,15 @@ func pagePart(ctx context.Context, s settings, out *report) (err error) {
 	if _, err := client.Login(ctx, stateUser, statePassword); err != nil {
 		return err
 	}
-	if err := mesh.Looked(ctx, client, httpapi.MediaQuery{Kind: "audio", Limit: pageJingles}, func(m httpapi.Media) bool { return m.Waveform != "" }); err != nil {
+	if err := mesh.Looked(ctx, client, httpapi.MediaQuery{Kind: "audio", Limit: pageJingles},
+		func(m httpapi.Media) bool { return m.Waveform != "" }); err != nil {
 		return err
 	}
 	var first []float64
 	files := 0
 	for range 3 {
-		took, n, err := browser.FirstVisit(ctx, m.URL(0), browser.Line{Megabits: 1.5, Latency: 300 * time.Millisecond}, `document.querySelector('#login-user')?.checkVisibility()`)
+		took, n, err := browser.FirstVisit(ctx, m.URL(0), browser.Line{Megabits: 1.5, Latency: 300 * time.Millisecond},
+			`document.querySelector('#login-user')?.checkVisibility()`)
 		if err != nil {
 			return err
 		}
@@ -134,7 +136,8 @@ func pagePart(ctx context.Context, s settings, out *report) (err error) {
 	for _, step := range pageSteps {
 		var all []float64
 		for n := range step.rounds {
-			one, err := browser.Tell[float64](page, fmt.Sprintf(`Promise.race([(async () => {`+step.script+`})(), new Promise((_, fail) => setTimeout(() => fail(new Error('it never came; the page shows ' + document.querySelector('#main').innerText.slice(0, 500))), 20000))])`, n))
+			one, err := browser.Tell[float64](page, fmt.Sprintf(`Promise.race([(async () => {`+step.script+
+				`})(), new Promise((_, fail) => setTimeout(() => fail(new Error('it never came; the page shows ' + document.querySelector('#main').innerText.slice(0, 500))), 20000))])`, n))
 			if err != nil {
 				return fmt.Errorf("%s: %w", step.name, err)
 			}
@@ -176,7 +179,16 @@ func jingles() (chunks [][]byte, contents []state.Content) {
 		chunks = append(chunks, song, m.Encode())
 		contents = append(contents, state.Content{
 			Blob: m.Blob(), Type: "audio/wav", Kind: "audio", Duration: jingleLength, Container: "wav",
-			Streams: state.StreamsOf(state.Stream{Type: "audio", Codec: "pcm_s16le", PixFmt: "s16", Channels: 1, SampleRate: testmedia.NoiseRate / 2, Layout: "mono", Duration: jingleLength, Default: true}),
+			Streams: state.StreamsOf(state.Stream{
+				Type:       "audio",
+				Codec:      "pcm_s16le",
+				PixFmt:     "s16",
+				Channels:   1,
+				SampleRate: testmedia.NoiseRate / 2,
+				Layout:     "mono",
+				Duration:   jingleLength,
+				Default:    true,
+			}),
 		})
 	}
 	return chunks, contents
@@ -189,9 +201,18 @@ func (p *population) collect(contents []state.Content) {
 		content := contents[n%len(contents)]
 		album, track := n/10, n%10+1
 		content.Tags = state.TagsOf(map[string]string{
-			"title": fmt.Sprintf("Song %d of %d", track, album), "artist": fmt.Sprint("Artist ", album/5), "album": fmt.Sprint("Album ", album), "track": fmt.Sprint(track),
+			"title":  fmt.Sprintf("Song %d of %d", track, album),
+			"artist": fmt.Sprint("Artist ", album/5),
+			"album":  fmt.Sprint("Album ", album),
+			"track":  fmt.Sprint(track),
 		})
-		p.do(state.AddMedia{ID: state.MediaID(long("m", n)), Owner: "u", Name: fmt.Sprintf("song %05d.wav", n), Content: content, At: p.at.Add(time.Duration(n) * time.Millisecond)})
+		p.do(state.AddMedia{
+			ID:      state.MediaID(long("m", n)),
+			Owner:   "u",
+			Name:    fmt.Sprintf("song %05d.wav", n),
+			Content: content,
+			At:      p.at.Add(time.Duration(n) * time.Millisecond),
+		})
 	}
 	film := func(id, name string) {
 		content := contents[0]

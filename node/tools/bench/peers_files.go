@@ -45,7 +45,10 @@ func fileContestants(s settings) []contestant {
 				return nil, err
 			}
 			times := map[task]float64{}
-			dav := fileServer{node.URL(0) + "/dav/", "MKCOL", func(req *http.Request, _ []byte) error { req.SetBasicAuth(app.Username, app.Password); return nil }}
+			dav := fileServer{
+				node.URL(0) + "/dav/", "MKCOL",
+				func(req *http.Request, _ []byte) error { req.SetBasicAuth(app.Username, app.Password); return nil },
+			}
 			s3 := fileServer{node.URL(0) + "/s3/", http.MethodPut, signS3(app.ID, app.Password)}
 			return times, errors.Join(dav.write(ctx, times, davOne, 1), dav.write(ctx, times, davMany, peerClients), s3.write(ctx, times, s3Many, peerClients))
 		}},

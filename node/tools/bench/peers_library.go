@@ -54,7 +54,10 @@ func (s settings) makeLibrary(ctx context.Context) (musicFolder, error) {
 	var outputs, paths []string
 	add := func(path, title, artist, album string, track int) error {
 		outputs = append(outputs, "-map", "0:a", "-map", "1:v", "-c", "copy", "-disposition:v", "attached_pic")
-		for _, tag := range []string{"title=" + title, "artist=" + artist, "album_artist=" + artist, "album=" + album, fmt.Sprint("track=", track+1), "date=2001", "genre=Pop"} {
+		for _, tag := range []string{
+			"title=" + title, "artist=" + artist, "album_artist=" + artist, "album=" + album, fmt.Sprint("track=", track+1),
+			"date=2001", "genre=Pop",
+		} {
 			outputs = append(outputs, "-metadata", tag)
 		}
 		outputs, paths = append(outputs, path), append(paths, path)
@@ -72,7 +75,8 @@ func (s settings) makeLibrary(ctx context.Context) (musicFolder, error) {
 	}
 	for n := range peerAlbums * albumSongs {
 		album, track := n/albumSongs, n%albumSongs
-		err := add(making.song(album, track), fmt.Sprintf("%s Song %04d", titleWords[track], n), fmt.Sprintf("Artist %03d", album/artistAlbums), fmt.Sprintf("Album %03d", album), track)
+		err := add(making.song(album, track), fmt.Sprintf("%s Song %04d", titleWords[track], n),
+			fmt.Sprintf("Artist %03d", album/artistAlbums), fmt.Sprintf("Album %03d", album), track)
 		if err == nil && (n+1)%100 == 0 {
 			err = write(short)
 		}
@@ -81,7 +85,8 @@ func (s settings) makeLibrary(ctx context.Context) (musicFolder, error) {
 		}
 	}
 	for n := range longSongs {
-		if err := add(filepath.Join(string(making), fmt.Sprintf("Choir/Concert/%02d.flac", n+1)), fmt.Sprint("Lengthy ", n), "Choir", "Concert", n); err != nil {
+		if err := add(filepath.Join(string(making), fmt.Sprintf("Choir/Concert/%02d.flac", n+1)),
+			fmt.Sprint("Lengthy ", n), "Choir", "Concert", n); err != nil {
 			return "", err
 		}
 	}

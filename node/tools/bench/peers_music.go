@@ -85,8 +85,10 @@ func serveGonic(ctx context.Context, program, dir string, music musicFolder, use
 func serveNavidrome(ctx context.Context, program, dir string, music musicFolder, use func(musicServer) error) error {
 	return withServer(ctx, func(addr string) *exec.Cmd {
 		host, port, _ := net.SplitHostPort(addr)
-		cmd := exec.Command(program, "--nobanner", "--musicfolder", string(music), "--datafolder", filepath.Join(dir, "data"), "--address", host, "--port", port, "--loglevel", "fatal")
-		cmd.Env = append(os.Environ(), "ND_DEVAUTOCREATEADMINPASSWORD="+peerSecret, "ND_SCANNER_SCANONSTARTUP=false", "ND_ENABLEINSIGHTSCOLLECTOR=false", "ND_ENABLEEXTERNALSERVICES=false", "ND_DEFAULTDOWNSAMPLINGFORMAT=mp3")
+		cmd := exec.Command(program, "--nobanner", "--musicfolder", string(music), "--datafolder",
+			filepath.Join(dir, "data"), "--address", host, "--port", port, "--loglevel", "fatal")
+		cmd.Env = append(os.Environ(), "ND_DEVAUTOCREATEADMINPASSWORD="+peerSecret, "ND_SCANNER_SCANONSTARTUP=false",
+			"ND_ENABLEINSIGHTSCOLLECTOR=false", "ND_ENABLEEXTERNALSERVICES=false", "ND_DEFAULTDOWNSAMPLINGFORMAT=mp3")
 		cmd.Stderr = io.Discard
 		return cmd
 	}, func(url string) error {

@@ -78,7 +78,10 @@ func play(ctx context.Context, s settings, out *report) (err error) {
 			}
 		}
 		say("  %s: %s", name, ms(quantile(all, 0.5)))
-		rows = append(rows, []string{name, ms(quantile(all, 0.5)), ms(quantile(all, 1)), ms(limit), out.atMost(quantile(all, 0.5), limit), ms(quantile(bare, 0.5))})
+		rows = append(rows, []string{
+			name, ms(quantile(all, 0.5)), ms(quantile(all, 1)), ms(limit), out.atMost(quantile(all, 0.5), limit),
+			ms(quantile(bare, 0.5)),
+		})
 		return nil
 	}
 	if err := measure("press until picture and sound are there", startLimit, playStarts, w.idle, w.start); err != nil {
@@ -125,7 +128,8 @@ func (s settings) largeFilm(ctx context.Context) (string, error) {
 		if err := testmedia.Films["scenes"](ctx, source, 1080, playPiece); err != nil {
 			return err
 		}
-		if err := command(ctx, "ffmpeg", "-nostdin", "-v", "error", "-y", "-i", source, "-c:v", "libx265", "-preset", "ultrafast", "-b:v", "6M", "-maxrate", "12M", "-bufsize", "12M", "-x265-params", "log-level=error:keyint=50:open-gop=0", "-c:a", "ac3", piece); err != nil {
+		if err := command(ctx, "ffmpeg", "-nostdin", "-v", "error", "-y", "-i", source, "-c:v", "libx265", "-preset", "ultrafast", "-b:v", "6M",
+			"-maxrate", "12M", "-bufsize", "12M", "-x265-params", "log-level=error:keyint=50:open-gop=0", "-c:a", "ac3", piece); err != nil {
 			return err
 		}
 		info, err := os.Stat(piece)

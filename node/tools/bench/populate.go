@@ -156,7 +156,8 @@ func owner(n, items int) state.UserID {
 func benchHash() string {
 	salt := []byte("a salt for bench")
 	hash := argon2.IDKey([]byte(statePassword), salt, 2, 19456, 1, 32)
-	return fmt.Sprintf("$argon2id$v=%d$m=19456,t=2,p=1$%s$%s", argon2.Version, base64.RawStdEncoding.EncodeToString(salt), base64.RawStdEncoding.EncodeToString(hash))
+	return fmt.Sprintf("$argon2id$v=%d$m=19456,t=2,p=1$%s$%s", argon2.Version,
+		base64.RawStdEncoding.EncodeToString(salt), base64.RawStdEncoding.EncodeToString(hash))
 }
 
 // grow makes so many items, and as many jobs that are done.
@@ -184,15 +185,27 @@ func (p *population) grow(items int) {
 		for j := n; j < min(n+100, items); j++ {
 			task := state.TaskID(long("t", j))
 			p.do(state.AddJob{
-				ID: state.JobID(long("j", j)), Owner: owner(j%uploads, items), Media: state.MediaID(long("m", j%uploads)), Format: "webm", Recipe: fmt.Sprint("webm crf=32 speed=4 ", j),
-				Tasks: []state.NewTask{{ID: task, Kind: state.Convert, Cost: 100, Class: "vp9"}}, At: p.at,
+				ID:     state.JobID(long("j", j)),
+				Owner:  owner(j%uploads, items),
+				Media:  state.MediaID(long("m", j%uploads)),
+				Format: "webm",
+				Recipe: fmt.Sprint("webm crf=32 speed=4 ", j),
+				Tasks:  []state.NewTask{{ID: task, Kind: state.Convert, Cost: 100, Class: "vp9"}},
+				At:     p.at,
 			})
 			all = append(all, state.Assignment{Task: task, Node: "n1"})
 		}
 		p.do(state.AssignTasks{Assignments: all, At: p.at})
 		for i, a := range all {
 			ended := p.at.Add(-time.Duration(items-n-i) * time.Second) // one after the other, and late enough to be kept
-			p.do(state.FinishTask{Task: a.Task, Attempt: 1, Output: content((n + i) % uploads), Media: state.MediaID(long("o", n+i)), Usage: state.Usage{CPU: 1e9, Memory: 1 << 28, Units: 1e6}, At: ended})
+			p.do(state.FinishTask{
+				Task:    a.Task,
+				Attempt: 1,
+				Output:  content((n + i) % uploads),
+				Media:   state.MediaID(long("o", n+i)),
+				Usage:   state.Usage{CPU: 1e9, Memory: 1 << 28, Units: 1e6},
+				At:      ended,
+			})
 		}
 		if n%50_000 == 0 {
 			say("%d of %d items, %d jobs", uploads+n/2, items, n)
@@ -233,10 +246,39 @@ func writeChunks(data string, chunks [][]byte) error {
 func content(n int) state.Content {
 	bytes := itemBytes(n)
 	return state.Content{
-		Blob: blobs.Blob{Ref: blobs.RefOf(bytes), Size: int64(len(bytes)), SHA256: blobs.RefOf(fmt.Append(nil, n))}, Type: "video/mp4", Kind: "video", Duration: 5400.5, Container: "mp4", BitRate: 1_500_000,
+		Blob:      blobs.Blob{Ref: blobs.RefOf(bytes), Size: int64(len(bytes)), SHA256: blobs.RefOf(fmt.Append(nil, n))},
+		Type:      "video/mp4",
+		Kind:      "video",
+		Duration:  5400.5,
+		Container: "mp4",
+		BitRate:   1_500_000,
 		Streams: state.StreamsOf(
-			state.Stream{Type: "video", Codec: "h264", Width: 1920, Height: 1080, FPS: 25, BitRate: 1_300_000, Profile: "High", PixFmt: "yuv420p", SampleAspect: 1, Duration: 5400.5, Default: true, Color: "tv/bt709/bt709/bt709"},
-			state.Stream{Type: "audio", Codec: "aac", Channels: 2, SampleRate: 48000, BitRate: 128_000, Language: "eng", Index: 1, Layout: "stereo", Duration: 5400.5, Default: true},
+			state.Stream{
+				Type:         "video",
+				Codec:        "h264",
+				Width:        1920,
+				Height:       1080,
+				FPS:          25,
+				BitRate:      1_300_000,
+				Profile:      "High",
+				PixFmt:       "yuv420p",
+				SampleAspect: 1,
+				Duration:     5400.5,
+				Default:      true,
+				Color:        "tv/bt709/bt709/bt709",
+			},
+			state.Stream{
+				Type:       "audio",
+				Codec:      "aac",
+				Channels:   2,
+				SampleRate: 48000,
+				BitRate:    128_000,
+				Language:   "eng",
+				Index:      1,
+				Layout:     "stereo",
+				Duration:   5400.5,
+				Default:    true,
+			},
 		),
 		Tags: state.TagsOf(map[string]string{"title": fmt.Sprint("A film of number ", n), "artist": fmt.Sprint("Director ", n%97)}),
 	}

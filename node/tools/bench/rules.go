@@ -98,7 +98,12 @@ func (b *ruleBench) slowestStart(ctx context.Context) (slowest float64, err erro
 	for range startSamples {
 		b.uploads++
 		data := testmedia.Noise(b.uploads, testmedia.NoiseRate)
-		file, err := b.UploadFile(ctx, api.File{Name: "new.wav", Path: fmt.Sprintf("New/%d.wav", b.uploads), Body: bytes.NewReader(data), Size: int64(len(data))})
+		file, err := b.UploadFile(ctx, api.File{
+			Name: "new.wav",
+			Path: fmt.Sprintf("New/%d.wav", b.uploads),
+			Body: bytes.NewReader(data),
+			Size: int64(len(data)),
+		})
 		began := time.Now()
 		for started := false; !started && err == nil; retry.Sleep(ctx, 20*time.Millisecond) {
 			var jobs []api.Job

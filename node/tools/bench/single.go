@@ -48,7 +48,10 @@ func single(ctx context.Context, s settings, out *report) error {
 	if err != nil {
 		return err
 	}
-	rows := [][]string{{"format", "of", "ffmpeg", "malla", "ratio", "limit", "verdict", "upload to playable", "its ratio", "CPU of ffmpeg", "CPU of malla's tasks"}}
+	rows := [][]string{{
+		"format", "of", "ffmpeg", "malla", "ratio", "limit", "verdict", "upload to playable", "its ratio", "CPU of ffmpeg",
+		"CPU of malla's tasks",
+	}}
 	where := [][]string{{"what", "segments", "CPU a segment", "until the first starts", "slots busy till the last ends", "longest gap", "assembly", "after it"}}
 	for _, r := range rivals {
 		if !slices.Contains(s.formats, r.format) {

@@ -70,7 +70,10 @@ func small(ctx context.Context, s settings, out *report) (err error) {
 	}
 	out.title("One node with %d MiB of memory and %d songs converts %d s of 1080p to MP4, medians of %d", smallMemory>>20, appSongs, smallFilm, smallRounds)
 	out.table([][]string{
-		{"start until ready", "film", "without bound and songs", "ratio", "memory at most", "with files that the kernel keeps", "killed for want of it", "limit", "verdict"},
+		{
+			"start until ready", "film", "without bound and songs", "ratio", "memory at most",
+			"with files that the kernel keeps", "killed for want of it", "limit", "verdict",
+		},
 		{
 			seconds(node.ready.Seconds()), seconds(median(times)), seconds(median(freely)), ratio(median(times) / median(freely)),
 			megabytes(float64(node.most)), megabytes(float64(used.Most)), strconv.FormatInt(used.Killed, 10), "0", out.atMost(float64(used.Killed), 0),

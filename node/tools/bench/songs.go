@@ -29,7 +29,10 @@ var songKinds = []songKind{
 	{"mp3", "mp3", []string{"-c:a", "libmp3lame", "-b:a", "192k"}, []string{"-id3v2_version", "3"}, true, nil},
 	{"mp3 of varying rate", "mp3", []string{"-c:a", "libmp3lame", "-q:a", "2"}, nil, true, nil},
 	{"mp3 without a length", "mp3", []string{"-c:a", "libmp3lame", "-b:a", "128k"}, []string{"-write_xing", "0"}, true, nil},
-	{"mp3 between junk and an APE tag", "mp3", []string{"-c:a", "libmp3lame", "-b:a", "128k"}, []string{"-write_xing", "0", "-id3v2_version", "0"}, false, worn},
+	{
+		"mp3 between junk and an APE tag", "mp3", []string{"-c:a", "libmp3lame", "-b:a", "128k"},
+		[]string{"-write_xing", "0", "-id3v2_version", "0"}, false, worn,
+	},
 	{"aac", "aac", []string{"-c:a", "aac", "-b:a", "128k"}, []string{"-write_id3v2", "1"}, false, nil},
 	{"wav", "wav", nil, nil, false, nil},
 	{"aiff", "aiff", nil, []string{"-write_id3v2", "1"}, true, nil},
@@ -81,7 +84,8 @@ func makeKind(ctx context.Context, dir, picture string, kind, each int) (err err
 	}
 	source := filepath.Join(filepath.Dir(picture), "sound."+k.extension)
 	for sound := range songSounds {
-		melody := fmt.Sprintf(`aevalsrc=0.3*sin(2*PI*%d*t*(1+0.25*mod(floor(t*2)\,4)))+0.05*random(0)|0.3*sin(2*PI*%d*t):s=44100:d=%d,aformat=s16`, 330+20*sound, 220+10*sound, 15+sound)
+		melody := fmt.Sprintf(`aevalsrc=0.3*sin(2*PI*%d*t*(1+0.25*mod(floor(t*2)\,4)))+0.05*random(0)|0.3*sin(2*PI*%d*t):s=44100:d=%d,aformat=s16`,
+			330+20*sound, 220+10*sound, 15+sound)
 		if err := ffmpeg(ctx, append(append([]string{"-f", "lavfi", "-i", melody}, k.encode...), source)...); err != nil {
 			return err
 		}
@@ -129,7 +133,10 @@ func (k songKind) song(kind, i int) []string {
 		args = append(args, "-map", "1:v", "-disposition:v", "attached_pic")
 	}
 	args = append(args, k.write...)
-	for _, tag := range []string{"title=" + songTitle(kind, i), fmt.Sprintf("artist=Artist %d", i%17), fmt.Sprintf("album=Album %d", i%29), fmt.Sprintf("track=%d/12", i%12+1), "date=2001", "genre=Pop"} {
+	for _, tag := range []string{
+		"title=" + songTitle(kind, i), fmt.Sprintf("artist=Artist %d", i%17), fmt.Sprintf("album=Album %d", i%29),
+		fmt.Sprintf("track=%d/12", i%12+1), "date=2001", "genre=Pop",
+	} {
 		args = append(args, "-metadata", tag)
 	}
 	return args

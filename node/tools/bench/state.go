@@ -237,7 +237,10 @@ func (w *writing) underWay() bool {
 }
 
 func (w *writing) row(name string, took []float64, in time.Duration, limit, verdict string) []string {
-	return []string{name, fmt.Sprint(len(took)), fmt.Sprintf("%.0f", float64(len(took))/in.Seconds()), ms(quantile(took, 0.5)), ms(quantile(took, 0.99)), ms(quantile(took, 1)), limit, verdict}
+	return []string{
+		name, fmt.Sprint(len(took)), fmt.Sprintf("%.0f", float64(len(took))/in.Seconds()), ms(quantile(took, 0.5)),
+		ms(quantile(took, 0.99)), ms(quantile(took, 1)), limit, verdict,
+	}
 }
 
 // newestSnapshot is the size of the newest snapshot in bytes.

@@ -32,7 +32,11 @@ func writeSparse(path string, head []byte, size int64) error {
 func (s settings) writeLarge(ctx context.Context, dir string, films, songs int, filmSize int64) error {
 	samples := map[string][]byte{}
 	const film = "-f lavfi -i testsrc2=s=160x90:r=24:d=6 -f lavfi -i sine=d=6 -c:v libx264 -preset ultrafast -crf 40 -c:a aac -b:a 16k"
-	for name, args := range map[string]string{"mkv": film, "mp4": film, "mp3": "-f lavfi -i sine=d=1 -q:a 9 -metadata title=Song_##### -metadata album=Album_##### -metadata artist=Band_#####"} {
+	for name, args := range map[string]string{
+		"mkv": film,
+		"mp4": film,
+		"mp3": "-f lavfi -i sine=d=1 -q:a 9 -metadata title=Song_##### -metadata album=Album_##### -metadata artist=Band_#####",
+	} {
 		path := filepath.Join(s.dir, "sample."+name)
 		err := ffmpeg(ctx, append(strings.Fields(args), path)...)
 		if err == nil {
@@ -60,7 +64,8 @@ func (s settings) writeLarge(ctx context.Context, dir string, films, songs int, 
 	for i := range songs {
 		title, album, band := fmt.Sprintf("Song %05d", i), fmt.Sprintf("Album %05d", i/10), fmt.Sprintf("Band %05d", i/50)
 		head := strings.NewReplacer("Song_#####", title, "Album_#####", album, "Band_#####", band).Replace(string(samples["mp3"]))
-		if err := writeSparse(filepath.Join(dir, "Music", band, album, fmt.Sprintf("%02d %s.mp3", i%10+1, title)), []byte(head), largeSongSize+int64(i)); err != nil {
+		if err := writeSparse(filepath.Join(dir, "Music", band, album, fmt.Sprintf("%02d %s.mp3", i%10+1, title)),
+			[]byte(head), largeSongSize+int64(i)); err != nil {
 			return err
 		}
 	}

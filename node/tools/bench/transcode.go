@@ -60,7 +60,8 @@ func (r *rig) transcode(ctx context.Context, s settings, from, to string, flags 
 
 // timedFFmpeg runs ffmpeg, and returns its seconds.
 func timedFFmpeg(ctx context.Context, input, options, output string) (float64, error) {
-	return timedCommand(exec.CommandContext(ctx, "ffmpeg", slices.Concat([]string{"-nostdin", "-v", "error", "-y", "-i", input}, strings.Fields(options), []string{output})...))
+	return timedCommand(exec.CommandContext(ctx, "ffmpeg",
+		slices.Concat([]string{"-nostdin", "-v", "error", "-y", "-i", input}, strings.Fields(options), []string{output})...))
 }
 
 func timedCommand(cmd *exec.Cmd) (float64, error) {
@@ -96,7 +97,11 @@ type transcodeBench struct {
 
 // transcodePart compares malla transcode on one node with ffmpeg.
 func transcodePart(ctx context.Context, s settings, out *report) (err error) {
-	b := &transcodeBench{settings: s, out: out, rows: [][]string{{"case", "baseline", "malla", "ratio", "limit", "verdict", "memory of the command", "verdict"}}}
+	b := &transcodeBench{
+		settings: s,
+		out:      out,
+		rows:     [][]string{{"case", "baseline", "malla", "ratio", "limit", "verdict", "memory of the command", "verdict"}},
+	}
 	film, err := s.footage(ctx, s.kinds[0])
 	song, failed := s.song(ctx)
 	if err = errors.Join(err, failed); err != nil {
@@ -195,7 +200,11 @@ func (b *transcodeBench) busy(ctx context.Context, film, song string) (err error
 	}
 	err = b.node.user.putFile(ctx, film)
 	for crf := 15; crf < 25 && err == nil; crf++ {
-		_, err = b.node.user.Convert(ctx, httpapi.ConvertRequest{InputFile: filepath.Base(film), OutputFormat: "mp4", Options: fmt.Appendf(nil, `{"crf":%d}`, crf)})
+		_, err = b.node.user.Convert(ctx, httpapi.ConvertRequest{
+			InputFile:    filepath.Base(film),
+			OutputFormat: "mp4",
+			Options:      fmt.Appendf(nil, `{"crf":%d}`, crf),
+		})
 	}
 	for i := 0; i < b.runs && err == nil; i++ {
 		beside[i], err = b.node.transcode(ctx, b.settings, song, output)

@@ -131,7 +131,8 @@ func webdav(ctx context.Context, s settings, out *report) (err error) {
 		if err != nil {
 			return fmt.Errorf("rclone serve webdav: %w", err)
 		}
-		rows = append(rows, row("malla", writes, list, ratio(list/theirs), ratio(davLimit), out.atMost(list/theirs, davLimit)), row("rclone serve webdav", theirWrites, theirs, "", "", ""))
+		rows = append(rows, row("malla", writes, list, ratio(list/theirs), ratio(davLimit), out.atMost(list/theirs, davLimit)),
+			row("rclone serve webdav", theirWrites, theirs, "", "", ""))
 	}
 	out.title("A folder of %d files by WebDAV", davFiles)
 	out.table(rows)

@@ -22,7 +22,8 @@ type Page struct {
 // start runs a browser that knows nobody. The size is in pixels.
 func start(ctx context.Context, width, height int) *Page {
 	options := append(chromedp.DefaultExecAllocatorOptions[:],
-		chromedp.WindowSize(width, height), chromedp.Flag("disable-quic", true), chromedp.Flag("disable-component-update", true), chromedp.Flag("disable-sync", true),
+		chromedp.WindowSize(width, height), chromedp.Flag("disable-quic", true),
+		chromedp.Flag("disable-component-update", true), chromedp.Flag("disable-sync", true),
 		chromedp.Flag("autoplay-policy", "no-user-gesture-required"), chromedp.Flag("lang", "en"), chromedp.Flag("hide-scrollbars", true),
 		chromedp.Flag("blink-settings", "primaryHoverType=2,availableHoverTypes=2,primaryPointerType=4,availablePointerTypes=4")) // it has a mouse
 	if os.Geteuid() == 0 {
@@ -47,7 +48,10 @@ func Open(ctx context.Context, url, user, password string, width, height int) (*
 		p.Close()
 		return nil, fmt.Errorf("open %s: %w", url, err)
 	}
-	status, err := Tell[int](p, fmt.Sprintf(`fetch('/auth/login', {method: 'POST', headers: {'Content-Type': 'application/json'}, body: JSON.stringify({username: %q, password: %q})}).then((answer) => answer.status)`, user, password))
+	status, err := Tell[int](p,
+		fmt.Sprintf(
+			`fetch('/auth/login', {method: 'POST', headers: {'Content-Type': 'application/json'}, body: JSON.stringify({username: %q, password: %q})}).then((answer) => answer.status)`,
+			user, password))
 	if err == nil && status != 200 {
 		err = fmt.Errorf("status %d", status)
 	}
@@ -74,7 +78,8 @@ func FirstVisit(ctx context.Context, url string, line Line, until string) (took 
 	}
 	bytes := line.Megabits * 1e6 / 8
 	slow := &network.Conditions{Latency: float64(line.Latency.Milliseconds()), DownloadThroughput: bytes, UploadThroughput: bytes}
-	if _, err := chromedp.Call(p.ctx, network.EmulateNetworkConditionsByRule, network.EmulateNetworkConditionsByRuleParams{MatchedNetworkConditions: []*network.Conditions{slow}}); err != nil {
+	if _, err := chromedp.Call(p.ctx, network.EmulateNetworkConditionsByRule,
+		network.EmulateNetworkConditionsByRuleParams{MatchedNetworkConditions: []*network.Conditions{slow}}); err != nil {
 		return 0, 0, err
 	}
 	began := time.Now()

@@ -202,7 +202,8 @@ func show(book *ledger, rows [][]string) {
 		fmt.Fprintf(w, "runs of malla transcode\t%d\t%d\n", book.transcodes.Load(), book.refusals("transcode"))
 		fmt.Fprintf(w, "links\t%d\t%d\n", len(book.links), book.refusals("link"))
 		fmt.Fprintf(w, "deleted, and perhaps restored\t%d\t\n", len(book.tidied))
-		fmt.Fprintf(w, "versions of files that may be replaced\t%d\t%d\n", len(book.versions), book.refusals("malla put")+book.refusals("folder")+book.refusals("WebDAV")+book.refusals("S3"))
+		fmt.Fprintf(w, "versions of files that may be replaced\t%d\t%d\n", len(book.versions),
+			book.refusals("malla put")+book.refusals("folder")+book.refusals("WebDAV")+book.refusals("S3"))
 		fmt.Fprintf(w, "changes of settings\t%d\t%d\n", book.changed, book.refusals("setting"))
 		fmt.Fprintf(w, "sessions of residents, 7 or 8 changes each\t%d\t%d\n", book.sessions.Load(), book.refusals("session"))
 		fmt.Fprintf(w, "sessions whose changes had to wait\t%d\t\n", book.offlineSessions.Load())

@@ -47,7 +47,10 @@ func openCinema(ctx context.Context, program, dir string, nodes int, seconds flo
 	c := &cinema{dir: dir, qualities: map[string][]scene{}}
 	var err error
 	if c.mesh, err = mesh.Start(ctx, mesh.Config{
-		Program: program, Nodes: nodes, Dir: dir, Flags: []string{"--slots", "1", "--reserve", "64MB", "--stream-cache", fmt.Sprint(shelfRoom, "B"), "--log-level", "debug"},
+		Program: program,
+		Nodes:   nodes,
+		Dir:     dir,
+		Flags:   []string{"--slots", "1", "--reserve", "64MB", "--stream-cache", fmt.Sprint(shelfRoom, "B"), "--log-level", "debug"},
 	}); err != nil {
 		return nil, err
 	}

@@ -48,7 +48,8 @@ func conversions(ctx context.Context, s settings, dir string) (err error) {
 	if err != nil {
 		return fmt.Errorf("reference of %d nodes: %w", s.nodes-1, err)
 	}
-	fmt.Printf("%d nodes of %g of a core (%s) take %.1f s, %d take %.1f s\n\n", s.nodes, s.cores, mesh.ThrottleKind(), all.Seconds(), s.nodes-1, fewer.Seconds())
+	fmt.Printf("%d nodes of %g of a core (%s) take %.1f s, %d take %.1f s\n\n", s.nodes,
+		s.cores, mesh.ThrottleKind(), all.Seconds(), s.nodes-1, fewer.Seconds())
 	if missing != nil {
 		fmt.Println("no partitions:", missing)
 	}

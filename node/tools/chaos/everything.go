@@ -173,7 +173,17 @@ func (o ordeals) settleIn(ctx context.Context, m *mesh.Mesh, dir string) (*load,
 			return nil, fmt.Errorf("%s: %w", node.Base, err)
 		}
 	}
-	l := &load{mesh: m, ledger: &ledger{}, token: people.AccessToken, admin: admin.AccessToken, offline: o.offline, seed: o.seed, dir: dir, program: o.program, lasts: time.Duration(o.seconds) * time.Second}
+	l := &load{
+		mesh:    m,
+		ledger:  &ledger{},
+		token:   people.AccessToken,
+		admin:   admin.AccessToken,
+		offline: o.offline,
+		seed:    o.seed,
+		dir:     dir,
+		program: o.program,
+		lasts:   time.Duration(o.seconds) * time.Second,
+	}
 	l.disks.single = map[blobs.Ref]bool{}
 	user := &httpapi.Client{Base: m.URL(0), Token: l.token}
 	if l.sender, err = sender.New(ctx, user, "chaos", secret); err != nil {

@@ -175,7 +175,13 @@ func (h *history) seen(id string, ops []porcupine.Operation) (looks []porcupine.
 	for _, l := range h.lists {
 		holds := slices.Contains(l.shares, id)
 		if holds || l.ret >= from && l.call <= to {
-			looks = append(looks, porcupine.Operation{ClientId: l.client, Input: ask{verb: "look for share"}, Call: l.call, Output: told{holds: holds}, Return: l.ret})
+			looks = append(looks, porcupine.Operation{
+				ClientId: l.client,
+				Input:    ask{verb: "look for share"},
+				Call:     l.call,
+				Output:   told{holds: holds},
+				Return:   l.ret,
+			})
 		}
 	}
 	return looks

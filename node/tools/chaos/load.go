@@ -171,7 +171,8 @@ func (l *load) send(ctx context.Context, r *rand.Rand, what httpapi.File, data [
 	if f.waiting = m.Waiting == api.WaitingUpload; f.waiting {
 		l.ledger.addUnique(f, began)
 	} else if m.SHA256 != f.sha256 || m.Size != f.size {
-		l.ledger.lie(fmt.Sprintf("upload of %s was acknowledged as %d bytes with SHA-256 %s, sent were %d with %s", what.Name, m.Size, m.SHA256, f.size, f.sha256))
+		l.ledger.lie(fmt.Sprintf("upload of %s was acknowledged as %d bytes with SHA-256 %s, sent were %d with %s",
+			what.Name, m.Size, m.SHA256, f.size, f.sha256))
 	}
 	return f, !f.waiting
 }

@@ -100,7 +100,8 @@ func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	if err := s.within(ctx, act); err != nil {
-		fmt.Fprintf(os.Stderr, "chaos: %v\nthe same again: make chaos ARGS='-seed %d -seconds %d -nodes %d -offline=%v %s'\n", err, s.seed, s.seconds, s.nodes, s.offline, flag.Arg(0))
+		fmt.Fprintf(os.Stderr, "chaos: %v\nthe same again: make chaos ARGS='-seed %d -seconds %d -nodes %d -offline=%v %s'\n",
+			err, s.seed, s.seconds, s.nodes, s.offline, flag.Arg(0))
 		stop()
 		os.Exit(1)
 	}

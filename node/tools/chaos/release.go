@@ -32,7 +32,8 @@ func unpack(ctx context.Context, commit, dir string) (source string, err error) 
 // lastLevel is the last commit whose program knows a level less of the agreed state than
 // ours: from there on people upgrade, and may go back until all nodes have.
 func lastLevel(ctx context.Context) (string, error) {
-	log := exec.CommandContext(ctx, "sh", "-c", `git -C "$(git rev-parse --show-toplevel)" log -1 --format=%h^ -G"^const Level" -- cluster/state/level.go | xargs git rev-parse --short`)
+	log := exec.CommandContext(ctx, "sh", "-c",
+		`git -C "$(git rev-parse --show-toplevel)" log -1 --format=%h^ -G"^const Level" -- cluster/state/level.go | xargs git rev-parse --short`)
 	said, err := log.Output()
 	if err != nil || len(said) == 0 {
 		return "", fmt.Errorf("a copy without its history has no release before this one: %w", err)

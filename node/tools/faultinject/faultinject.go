@@ -108,7 +108,8 @@ func Build(ctx context.Context, dir, out string) error {
 	if err := os.WriteFile(overlay, list, 0o600); err != nil {
 		return err
 	}
-	_, err = command(ctx, dir, filepath.Join(library, "bin", "go"), []string{"GOROOT=" + library, "GOTOOLCHAIN=local"}, "build", "-trimpath", "-buildvcs=false", "-overlay", overlay, "-tags", "ailing", "-o", out, module)
+	_, err = command(ctx, dir, filepath.Join(library, "bin", "go"), []string{"GOROOT=" + library, "GOTOOLCHAIN=local"},
+		"build", "-trimpath", "-buildvcs=false", "-overlay", overlay, "-tags", "ailing", "-o", out, module)
 	return err
 }
 

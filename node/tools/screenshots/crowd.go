@@ -27,8 +27,19 @@ func crowd(now time.Time) httpapi.WorkerStats {
 	}
 	for i := range 100 {
 		w := httpapi.Worker{
-			ID: fmt.Sprintf("node-%03d", i+1), Status: httpapi.Available, Role: "nonvoter", Slots: 4, JobsInProgress: max(0, i*7%11-6), CPULoad: float64(i*37%90) / 100, MemoryMB: float64(3000 + i*317%9000), MemoryTotal: 16000,
-			DiskFree: uint64(2e11 + float64(i*53%100)*8e9), DiskTotal: 1e12, Success: uint64(40 + i*13%60), Failed: uint64(i % 3), UpdatedAt: now,
+			ID:             fmt.Sprintf("node-%03d", i+1),
+			Status:         httpapi.Available,
+			Role:           "nonvoter",
+			Slots:          4,
+			JobsInProgress: max(0, i*7%11-6),
+			CPULoad:        float64(i*37%90) / 100,
+			MemoryMB:       float64(3000 + i*317%9000),
+			MemoryTotal:    16000,
+			DiskFree:       uint64(2e11 + float64(i*53%100)*8e9),
+			DiskTotal:      1e12,
+			Success:        uint64(40 + i*13%60),
+			Failed:         uint64(i % 3),
+			UpdatedAt:      now,
 		}
 		switch {
 		case i == 11:
@@ -74,7 +85,11 @@ func crowded() *httptest.Server {
 		"/workers/stats":   func() any { return crowd(time.Now()) },
 		"/workers/history": func() any { return map[string]any{"moments": past(time.Now())} },
 		"/cluster/work": func() any {
-			return map[string]any{"users": []httpapi.UserWork{{Username: "ana", Running: 41, Waiting: 203}, {Username: "luis", Running: 12, Waiting: 115, Uploads: 2}, {Username: "mira", Uploads: 1}}}
+			return map[string]any{"users": []httpapi.UserWork{
+				{Username: "ana", Running: 41, Waiting: 203},
+				{Username: "luis", Running: 12, Waiting: 115, Uploads: 2},
+				{Username: "mira", Uploads: 1},
+			}}
 		},
 		"/jobs":        func() any { return map[string]any{"jobs": []httpapi.Job{}} },
 		"/queue/stats": func() any { return httpapi.QueueStats{} },

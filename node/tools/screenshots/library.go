@@ -19,7 +19,10 @@ var albums = []struct {
 	artist, title, year string
 	songs               []string
 }{
-	{"Johann Sebastian Bach", "Das Wohltemperierte Klavier", "1722", []string{"Präludium C-Dur", "Fuge C-Dur", "Präludium c-Moll", "Fuge c-Moll", "Präludium Cis-Dur", "Fuge Cis-Dur"}},
+	{
+		"Johann Sebastian Bach", "Das Wohltemperierte Klavier", "1722",
+		[]string{"Präludium C-Dur", "Fuge C-Dur", "Präludium c-Moll", "Fuge c-Moll", "Präludium Cis-Dur", "Fuge Cis-Dur"},
+	},
 	{"Antonio Vivaldi", "Le quattro stagioni", "1725", []string{"La primavera", "L'estate", "L'autunno", "L'inverno"}},
 	{"Clara Schumann", "Soirées musicales", "1836", []string{"Toccatina", "Ballade", "Nocturne", "Polonaise", "Mazurka"}},
 	{"Frédéric Chopin", "Nocturnes", "1832", []string{"Nocturne No. 1", "Nocturne No. 2", "Nocturne No. 3"}},
@@ -32,11 +35,17 @@ var albums = []struct {
 }
 
 var films = []struct{ name, genre, director, actor, plot string }{
-	{"Sherlock Jr. (1924)", "Comedy", "Buster Keaton", "Kathryn McGuire", "A projectionist who wants to be a detective falls asleep at work, and walks into the film."},
+	{
+		"Sherlock Jr. (1924)", "Comedy", "Buster Keaton", "Kathryn McGuire",
+		"A projectionist who wants to be a detective falls asleep at work, and walks into the film.",
+	},
 	{"Safety Last! (1923)", "Comedy", "Fred C. Newmeyer", "Harold Lloyd", "A shop clerk hires a climber for a stunt, and has to climb the building himself."},
 	{"The Navigator (1924)", "Comedy", "Buster Keaton", "Kathryn McGuire", "Two rich people who cannot boil an egg drift out to sea on an empty ship."},
 	{"A Trip to the Moon (1902)", "Adventure", "Georges Méliès", "Bleuette Bernon", "Astronomers are shot to the moon from a cannon."},
-	{"The General (1926)", "Comedy", "Buster Keaton", "Marion Mack", "An engine driver has two loves, his locomotive and Annabelle. When spies steal both, he follows them across the front line, alone."},
+	{
+		"The General (1926)", "Comedy", "Buster Keaton", "Marion Mack",
+		"An engine driver has two loves, his locomotive and Annabelle. When spies steal both, he follows them across the front line, alone.",
+	},
 }
 
 const series = "Les Vampires"
@@ -81,16 +90,19 @@ func writeCollection(ctx context.Context, dir, pictures string) error {
 		c.album("Music/"+a.artist+"/"+a.title, a.songs, 20, map[string]string{"artist": a.artist, "album": a.title, "date": a.year})
 	}
 	c.text("Music/Claude Debussy/Suite bergamasque/03 Clair de lune.lrc", lyrics)
-	c.album("Audiobooks/Lewis Carroll/Alice in Wonderland", []string{"Down the Rabbit-Hole", "The Pool of Tears"}, 200, map[string]string{"artist": "Lewis Carroll", "album": "Alice in Wonderland"})
+	c.album("Audiobooks/Lewis Carroll/Alice in Wonderland", []string{"Down the Rabbit-Hole", "The Pool of Tears"},
+		200, map[string]string{"artist": "Lewis Carroll", "album": "Alice in Wonderland"})
 	for _, f := range films {
 		folder := "Films/" + f.name + "/"
 		c.picture(folder+"poster.jpg", 600, 900)
 		c.drawn-- // the same picture again
 		c.film(folder+f.name+".mp4", c.picture(folder+"fanart.jpg", 1280, 720), 4000)
-		c.text(folder+"movie.nfo", fmt.Sprintf("<movie><plot>%s</plot><genre>%s</genre><director>%s</director><actor><name>%s</name></actor></movie>", f.plot, f.genre, f.director, f.actor))
+		c.text(folder+"movie.nfo", fmt.Sprintf("<movie><plot>%s</plot><genre>%s</genre><director>%s</director><actor><name>%s</name></actor></movie>",
+			f.plot, f.genre, f.director, f.actor))
 	}
 	c.picture("Series/"+series+" (1915)/fanart.jpg", 1280, 720)
-	c.text("Series/"+series+" (1915)/tvshow.nfo", "<tvshow><plot>A reporter hunts a gang of thieves across the roofs of Paris.</plot><genre>Crime</genre></tvshow>")
+	c.text("Series/"+series+" (1915)/tvshow.nfo",
+		"<tvshow><plot>A reporter hunts a gang of thieves across the roofs of Paris.</plot><genre>Crime</genre></tvshow>")
 	for n, e := range episodes {
 		stem := fmt.Sprintf("Series/%s (1915)/%s S01E%02d - %s", series, series, n+1, e.title)
 		c.film(stem+".mp4", c.picture(stem+"-thumb.jpg", 1280, 720), 2400)

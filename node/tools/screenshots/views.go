@@ -28,7 +28,10 @@ type look struct {
 
 var looks = []look{
 	{"desktop", 1440, 900, "light", "en"}, {"dark", 1440, 900, "dark", "en"}, {"phone", 390, 844, "light", "en"}, {"phone-dark", 390, 844, "dark", "en"},
-	{"desktop-es", 1440, 900, "light", "es"}, {"dark-es", 1440, 900, "dark", "es"}, {"phone-es", 390, 844, "light", "es"}, {"phone-dark-es", 390, 844, "dark", "es"},
+	{"desktop-es", 1440, 900, "light", "es"},
+	{"dark-es", 1440, 900, "dark", "es"},
+	{"phone-es", 390, 844, "light", "es"},
+	{"phone-dark-es", 390, 844, "dark", "es"},
 }
 
 // A view is an address of the page, and what is done there before it is looked at.
@@ -126,7 +129,8 @@ func (l look) write(ctx context.Context, url string, o options, views []view) er
 
 // colours has the browser prefer those of the look.
 func (l look) colours(ctx context.Context, t *chromedp.Target) (chromedp.Void, error) {
-	_, err := cdp.Call(ctx, t, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: l.theme}}})
+	_, err := cdp.Call(ctx, t, emulation.SetEmulatedMedia,
+		emulation.SetEmulatedMediaParams{Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: l.theme}}})
 	return chromedp.Void{}, err
 }
 
@@ -138,7 +142,8 @@ func (v view) picture(p *browser.Page, url string) ([]byte, error) {
 	if err := p.Go(url + v.address); err != nil {
 		return nil, err
 	}
-	if _, err := browser.Tell[bool](p, `addEventListener('pagehide', () => { sessionStorage.clear(); localStorage.removeItem('malla.guide'); }), true`); err != nil { // the next view starts afresh
+	if _, err := browser.Tell[bool](p,
+		`addEventListener('pagehide', () => { sessionStorage.clear(); localStorage.removeItem('malla.guide'); }), true`); err != nil { // the next view starts afresh
 		return nil, err
 	}
 	for _, selector := range v.presses {

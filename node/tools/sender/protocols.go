@@ -95,7 +95,8 @@ func (s Sender) signS3(req *http.Request, body []byte) {
 	const signed = "host;x-amz-content-sha256;x-amz-date"
 	req.Header.Set("X-Amz-Date", at)
 	req.Header.Set("X-Amz-Content-Sha256", hash)
-	asked := fmt.Appendf(nil, "%s\n%s\n%s\nhost:%s\nx-amz-content-sha256:%s\nx-amz-date:%s\n\n%s\n%s", req.Method, req.URL.EscapedPath(), req.URL.RawQuery, req.URL.Host, hash, at, signed, hash)
+	asked := fmt.Appendf(nil, "%s\n%s\n%s\nhost:%s\nx-amz-content-sha256:%s\nx-amz-date:%s\n\n%s\n%s",
+		req.Method, req.URL.EscapedPath(), req.URL.RawQuery, req.URL.Host, hash, at, signed, hash)
 	key := []byte("AWS4" + s.App.Password)
 	for _, text := range append(strings.Split(scope, "/"), fmt.Sprintf("AWS4-HMAC-SHA256\n%s\n%s\n%x", at, scope, sha256.Sum256(asked))) {
 		sum := hmac.New(sha256.New, key)

@@ -75,7 +75,8 @@ func band(seconds float64, seed int) string {
 		return fmt.Sprintf(`0.16*exp(-2*mod(t\,0.5))*(%s)`, strings.Join(harmonics, "+"))
 	}
 	base := 110 + float64(seed%110)
-	return fmt.Sprintf("aevalsrc=%s|%s:s=44100:d=%g[voices];anoisesrc=color=pink:amplitude=0.08:r=44100:seed=%d:d=%g,aformat=channel_layouts=stereo[hiss];[voices][hiss]amix=duration=first",
+	return fmt.Sprintf(
+		"aevalsrc=%s|%s:s=44100:d=%g[voices];anoisesrc=color=pink:amplitude=0.08:r=44100:seed=%d:d=%g,aformat=channel_layouts=stereo[hiss];[voices][hiss]amix=duration=first",
 		voice(base), voice(base*1.5), seconds, seed+1, seconds)
 }
 

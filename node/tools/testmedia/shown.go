@@ -30,7 +30,8 @@ func Picture(ctx context.Context, path, from string, width, height, seed int) er
 	colours := palettes[seed%len(palettes)]
 	shade := func(channel, light int) string {
 		sky, horizon, ground := colours[0][channel], colours[1][channel], colours[2][channel]
-		return fmt.Sprintf(`if(gt(Y,%s),%d,if(gt(Y,%s),%d,if(gt(Y,%s),%d,if(%s,%d,%d+Y*%d/440))))`, hill(2), ground*2/5, hill(1), ground*2/3, hill(0), ground, sun, light, sky, horizon-sky)
+		return fmt.Sprintf(`if(gt(Y,%s),%d,if(gt(Y,%s),%d,if(gt(Y,%s),%d,if(%s,%d,%d+Y*%d/440))))`, hill(2),
+			ground*2/5, hill(1), ground*2/3, hill(0), ground, sun, light, sky, horizon-sky)
 	}
 	scene := fmt.Sprintf("color=s=1280x720:r=1:d=1,format=gbrp,geq=r='%s':g='%s':b='%s',format=yuv444p,%s", shade(0, 255), shade(1, 240), shade(2, 215), fill)
 	return ffmpeg(ctx, "-f", "lavfi", "-i", scene, "-frames:v", "1", "-q:v", "3", path)
@@ -38,12 +39,16 @@ func Picture(ctx context.Context, path, from string, width, height, seed int) er
 
 // Still writes a silent film that shows one image.
 func Still(ctx context.Context, path, picture string, seconds float64) error {
-	return ffmpeg(ctx, "-i", picture, "-vf", "format=yuv420p,loop=-1:1:0,setpts=N*4/TB", "-r", "1/4", "-t", fmt.Sprint(seconds), "-c:v", "libx264", "-preset", "ultrafast", "-g", "50", path)
+	return ffmpeg(ctx, "-i", picture, "-vf", "format=yuv420p,loop=-1:1:0,setpts=N*4/TB", "-r", "1/4",
+		"-t", fmt.Sprint(seconds), "-c:v", "libx264", "-preset", "ultrafast", "-g", "50", path)
 }
 
 // Release converts an audio file to an MP3 with a cover and tags.
 func Release(ctx context.Context, path, sound, cover string, tags map[string]string) error {
-	args := []string{"-i", sound, "-i", cover, "-map", "0", "-map", "1", "-c:a", "libmp3lame", "-b:a", "128k", "-c:v", "mjpeg", "-disposition:v", "attached_pic"}
+	args := []string{
+		"-i", sound, "-i", cover, "-map", "0", "-map", "1", "-c:a", "libmp3lame", "-b:a", "128k", "-c:v", "mjpeg",
+		"-disposition:v", "attached_pic",
+	}
 	for name, value := range tags {
 		args = append(args, "-metadata", name+"="+value)
 	}
