@@ -51,12 +51,12 @@ func TestBodiesStream(t *testing.T) {
 	}
 	defer content.Body.Close()
 	if n, err := io.Copy(io.Discard, content.Body); err != nil || n != size+44 {
-		t.Errorf("read back %d bytes: %v", n, err)
+		t.Errorf("read back %d bytes: %v, want n %v", n, err, size+44)
 	}
 	most := peak(t, p)
 	t.Logf("after %d MiB up and down: %d MiB", size>>20, most>>20)
 	if most > limit {
-		t.Errorf("the node had %d MiB, more than %d", most>>20, limit>>20)
+		t.Errorf("the node had %d MiB, more than %d: got %v, want at most %v", most>>20, limit>>20, most, limit)
 	}
 }
 

@@ -32,6 +32,6 @@ func TestTranscodeWithoutAServer(t *testing.T) {
 		t.Errorf("the result is no FLAC file: %v", err)
 	}
 	if left, err := os.ReadDir(nodes); err != nil || len(left) > 0 {
-		t.Errorf("left in the cache: %v, %v", left, err)
+		t.Errorf("left in the cache: %v, %v, want none", left, err)
 	}
 }

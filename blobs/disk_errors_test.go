@@ -31,7 +31,7 @@ func TestErrorsOfTheDiskGetAName(t *testing.T) {
 			for what, pair := range map[string][2]error{"OfDisk": {DiskError(c.err), c.want}, "OfFolder": {DirError(c.err), c.folder}} {
 				got, want := pair[0], pair[1]
 				if !errors.Is(got, c.err) {
-					t.Errorf("%s lost the cause: %v", what, got)
+					t.Errorf("%s lost the cause: %v, want %v", what, got, c.err)
 				}
 				if want != nil && !errors.Is(got, want) || IsFullOrBroken(got) != (want != nil) {
 					t.Errorf("%s = %v, want %v", what, got, want)

@@ -51,7 +51,7 @@ func TestManifestLocate(t *testing.T) {
 
 func TestLargestManifestFitsIntoAChunk(t *testing.T) {
 	if n := len(manifest(blobs.MaxBlobSize).Encode()); n > blobs.ChunkSize {
-		t.Errorf("it has %d bytes", n)
+		t.Errorf("it has %d bytes, want at most %v", n, blobs.ChunkSize)
 	}
 }
 
@@ -78,7 +78,7 @@ func TestDecodeManifestRefuses(t *testing.T) {
 		{"a size that needs fewer chunks", size(blobs.ChunkSize)},
 	} {
 		if m, err := blobs.DecodeManifest(c.data); !errors.Is(err, blobs.ErrBadManifest) {
-			t.Errorf("%s: %+v, %v", c.name, m, err)
+			t.Errorf("%s: %+v, %v, want %v", c.name, m, err, blobs.ErrBadManifest)
 		}
 	}
 }
@@ -91,7 +91,7 @@ func FuzzDecodeManifest(f *testing.F) {
 		m, err := blobs.DecodeManifest(data)
 		if err != nil {
 			if !errors.Is(err, blobs.ErrBadManifest) {
-				t.Errorf("%v is not ErrBadManifest", err)
+				t.Errorf("%v is not ErrBadManifest, want %v", err, blobs.ErrBadManifest)
 			}
 			return
 		}

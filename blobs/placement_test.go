@@ -82,8 +82,8 @@ func TestPlaceMovesNoMoreThanItMust(t *testing.T) {
 		for _, id := range after {
 			if !slices.Contains(before, id) {
 				moved++
-				if id != "newcomer" {
-					t.Fatalf("%s moved to %s when a node came", ref.Short(), id)
+				if want := "newcomer"; id != want {
+					t.Fatalf("%s moved to %s when a node came, want %q", ref.Short(), id, want)
 				}
 			}
 			if id == "newcomer" {
@@ -134,7 +134,7 @@ func TestPlaceRules(t *testing.T) {
 	nodes := someNodes(6, nil)
 	order := ids(blobs.Place(ref, nodes, 3))
 	if len(order) != 6 {
-		t.Errorf("the order has %d of 6 nodes", len(order))
+		t.Errorf("the order has %d of 6 nodes, want 6", len(order))
 	}
 	mixed := slices.Clone(nodes)
 	slices.Reverse(mixed)
@@ -146,11 +146,11 @@ func TestPlaceRules(t *testing.T) {
 		t.Errorf("without its first holder: %v, want %v", got, order[1:])
 	}
 	none := someNodes(3, func(i int, h *blobs.Holder) { h.Weight = float64(i - 1) })
-	if got := ids(blobs.Place(ref, none, 3)); !slices.Equal(got, []string{"node-2"}) {
-		t.Errorf("with weights -1, 0 and 1: %v", got)
+	if got, want := ids(blobs.Place(ref, none, 3)), []string{"node-2"}; !slices.Equal(got, want) {
+		t.Errorf("with weights -1, 0 and 1: %v, want %q", got, want)
 	}
 	if got := blobs.Place(ref, nil, 3); len(got) != 0 {
-		t.Errorf("without nodes: %v", got)
+		t.Errorf("without nodes: %v, want none", got)
 	}
 }
 

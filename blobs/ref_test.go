@@ -48,7 +48,7 @@ func TestRefInJSON(t *testing.T) {
 	}
 	var got record
 	if err := json.Unmarshal(data, &got); err != nil || got != want {
-		t.Errorf("%s became %+v, %v", data, got, err)
+		t.Errorf("%s became %+v, %v, want %+v", data, got, err, want)
 	}
 }
 

@@ -86,7 +86,7 @@ func TestSimulationLoadFollowsTheWeightsAndZones(t *testing.T) {
 		}
 	})
 	if got.shared > 0 {
-		t.Errorf("%d chunks have two copies in one zone", got.shared)
+		t.Errorf("%d chunks have two copies in one zone, want 0", got.shared)
 	}
 	inZone := map[string]float64{}
 	for _, h := range s.nodes {

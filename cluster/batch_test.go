@@ -35,8 +35,8 @@ func TestBatchContents(t *testing.T) {
 		q.add(p)
 	}
 	<-q.more
-	if got := sizes(q.fill([]*proposal{waiting(4), answered})); got != "4 1 2" {
-		t.Errorf("first those of before, then what fits: %s", got)
+	if got, want := sizes(q.fill([]*proposal{waiting(4), answered})), "4 1 2"; got != want {
+		t.Errorf("first those of before, then what fits: %s, want %q", got, want)
 	}
 	for _, want := range []string{fmt.Sprint(maxEntry - 60), fmt.Sprint(maxEntry), "3"} {
 		<-q.more // some are left
@@ -48,10 +48,10 @@ func TestBatchContents(t *testing.T) {
 		q.add(waiting(1))
 	}
 	if got := len(q.fill(nil)); got != maxBatch {
-		t.Errorf("%d in a batch", got)
+		t.Errorf("%d in a batch, want %v", got, maxBatch)
 	}
 	if got := len(q.fill(nil)); got != 1 {
-		t.Errorf("%d were left", got)
+		t.Errorf("%d were left, want 1", got)
 	}
 }
 

@@ -50,7 +50,7 @@ func TestThreeNodesByJoining(t *testing.T) {
 			}
 			for _, n := range nodes {
 				if got := len(n.c.Members()); got != 3 {
-					t.Errorf("%s sees %d members", n.name, got)
+					t.Errorf("%s sees %d members, want 3", n.name, got)
 				}
 			}
 			if err := nodes[2].addUser("USER0"); !errors.Is(err, state.ErrConflict) || !strings.Contains(err.Error(), "USER0") {
@@ -123,7 +123,7 @@ func TestProposeEndsWithItsContext(t *testing.T) {
 		ctx, cancel = context.WithCancel(t.Context())
 		cancel()
 		if _, err := n.c.Propose(ctx, user("ana")); !errors.Is(err, context.Canceled) {
-			t.Errorf("canceled: %v", err)
+			t.Errorf("canceled: %v, want %v", err, context.Canceled)
 		}
 		poll.Until(t, "a node without a leader is not ready", func() error {
 			if err := n.c.Ready(); !errors.Is(err, state.ErrNoLeader) {
@@ -232,7 +232,7 @@ func TestLeaderLoss(t *testing.T) {
 				began := time.Now()
 				n.writes(fmt.Sprintf("user%d-%s", round, n.name))
 				if took := time.Since(began); took > 5*time.Second {
-					t.Errorf("round %d: %s took a write after %v", round, n.name, took)
+					t.Errorf("round %d: %s took a write after %v, want at most %v", round, n.name, took, 5*time.Second)
 				}
 			}
 			m.start(lost)
@@ -255,7 +255,7 @@ func TestLeadershipIsHandedOver(t *testing.T) {
 		began := time.Now()
 		old.stop()
 		if took := time.Since(began); took > 5*time.Second {
-			t.Errorf("closing took %v", took)
+			t.Errorf("closing took %v, want at most %v", took, 5*time.Second)
 		}
 		for _, n := range nodes {
 			if n == old {

@@ -167,7 +167,7 @@ func TestDiskFailureOfTheLogKeepsTheNodeServing(t *testing.T) {
 		select {
 		case err := <-sick.c.Fatal():
 			if !errors.Is(err, ErrRestart) { // files can be written where the log is: only its own writes failed
-				t.Errorf("it ends: %v", err)
+				t.Errorf("it ends: %v, want %v", err, ErrRestart)
 			}
 		case <-time.After(time.Minute):
 			t.Error("it does not notice that its disk works")
@@ -189,7 +189,7 @@ func TestDiskFailureAtStartup(t *testing.T) {
 		n.stop()
 		m.prepare = func(n *node) { n.c.disk.Carry = func(func() error) error { return syscall.EIO } }
 		if err := m.tryStart(n); !errors.Is(err, ErrRestart) {
-			t.Errorf("the disk takes writes again, and the node says %v", err)
+			t.Errorf("the disk takes writes again, and the node says %v, want %v", err, ErrRestart)
 		}
 		m.prepare = nil
 		m.start(n)

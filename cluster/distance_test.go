@@ -31,7 +31,7 @@ func TestDistanceOfNodes(t *testing.T) {
 			conn.recordRoundTrip(took, distantNode)
 		}
 		if conn.Distant != c.distant {
-			t.Errorf("%s: %+v", c.name, conn)
+			t.Errorf("%s: %+v, want Distant %v", c.name, conn, c.distant)
 		}
 	}
 }
@@ -118,7 +118,7 @@ func TestPacerSendsFewHeartbeats(t *testing.T) {
 	p.hurry()
 	accept = false
 	if want("a heartbeat for a read", heartbeat, true, 1); last.LeaderCommitIndex != 7 {
-		t.Errorf("a restarted follower would not learn the commit index from %+v", last)
+		t.Errorf("a restarted follower would not learn the commit index from %+v, want LeaderCommitIndex 7", last)
 	}
 	want("a heartbeat after a refusal", heartbeat, false, 0)
 }

@@ -36,7 +36,7 @@ func TestThreeNodesThatAreReadyBearTheLossOfAny(t *testing.T) {
 					m.start(n)
 					poll.Until(t, n.name+" is ready", func() error { return cmp.Or(n.c.Ready(), n.c.VoterReady()) })
 					if level := n.state.View().Level(); level != state.Level {
-						t.Errorf("%s is ready, and the mesh refuses what came in after level %d", n.name, level)
+						t.Errorf("%s is ready, and the mesh refuses what came in after level %d, want %v", n.name, level, state.Level)
 					}
 				}
 				gone := m.nodes[lost]

@@ -38,7 +38,7 @@ func TestLevelIsAgreedBeforeANewMeshIsUsed(t *testing.T) {
 		m.start(n)
 		poll.Until(t, "it can be used", func() error { return cmp.Or(n.c.Begun(), n.c.LevelCommitted()) })
 		if level := n.c.cfg.State.View().Level(); level != state.Level {
-			t.Errorf("its first user finds level %d", level)
+			t.Errorf("its first user finds level %d, want %v", level, state.Level)
 		}
 	})
 }
@@ -61,13 +61,13 @@ func TestLevelIsHeldByTheFlag(t *testing.T) {
 	held, free := &localNode{cfg: Config{Hold: true}}, &localNode{}
 	apply(state.RegisterNode{ID: "n0", Name: "n0", Level: state.Level})
 	if level := held.targetLevel(st.View()); level != state.Level {
-		t.Errorf("a new mesh stays at level %d", level)
+		t.Errorf("a new mesh stays at level %d, want %v", level, state.Level)
 	}
 	apply(state.AddFirstAdmin{AddUser: user("root")})
 	if level := held.targetLevel(st.View()); level != 1 {
-		t.Errorf("the mesh goes on to level %d", level)
+		t.Errorf("the mesh goes on to level %d, want 1", level)
 	}
 	if level := free.targetLevel(st.View()); level != state.Level {
-		t.Errorf("without the flag it stays at level %d", level)
+		t.Errorf("without the flag it stays at level %d, want %v", level, state.Level)
 	}
 }

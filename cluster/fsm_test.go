@@ -26,7 +26,7 @@ func TestFSMStopsOnADamagedEntry(t *testing.T) {
 		return m.Apply(&raft.Log{Index: index, Data: data}).(applyResult)
 	}
 	if got := apply(1, entry("ana")); got.err != nil || got.outcomes[0].Index != 1 {
-		t.Fatalf("%+v", got)
+		t.Fatalf("got %+v, want outcomes[0].Index 1", got)
 	}
 	if got := apply(2, entry("ana")); got.err != nil || !errors.Is(got.outcomes[0].Refusal, state.ErrConflict) || reported != nil {
 		t.Fatalf("a refusal is nothing to stop at: %+v, %v", got, reported)
@@ -34,10 +34,10 @@ func TestFSMStopsOnADamagedEntry(t *testing.T) {
 	flipped := entry("ben")
 	flipped[len(flipped)/2] ^= 1
 	if got := apply(3, flipped); got.err == nil || !errors.Is(reported, state.ErrDamaged) {
-		t.Fatalf("a flipped bit: %+v, %v", got, reported)
+		t.Fatalf("a flipped bit: %+v, %v, want err an error and %v", got, reported, state.ErrDamaged)
 	}
 	if got := apply(4, entry("cleo")); !errors.Is(got.err, errStopped) || st.Index() != 2 {
-		t.Errorf("went on behind the damage: %+v at %d", got, st.Index())
+		t.Errorf("went on behind the damage: %+v at %d, want err %v and st.Index() 2", got, st.Index(), errStopped)
 	}
 	if _, err := m.Snapshot(); err == nil {
 		t.Error("took a snapshot that lacks entries")
@@ -60,7 +60,7 @@ func TestDamageIsReportedToTheOwner(t *testing.T) {
 		select {
 		case err := <-n.c.Fatal():
 			if !errors.Is(err, state.ErrDamaged) {
-				t.Error(err)
+				t.Errorf("got %v, want %v", err, state.ErrDamaged)
 			}
 		case <-time.After(10 * time.Second):
 			t.Error("not reported")
@@ -74,7 +74,7 @@ func TestFSMDropsTheStateForALargeSnapshot(t *testing.T) {
 	m := &fsm{fail: func(err error) { reported = err }}
 	m.stopAt(state.ErrNeedsEmptyState)
 	if !errors.Is(reported, ErrRestart) {
-		t.Errorf("reported is %v", reported)
+		t.Errorf("reported is %v, want %v", reported, ErrRestart)
 	}
 	if _, err := m.Snapshot(); err == nil {
 		t.Error("took a snapshot that is older than the one on the disk")

@@ -42,7 +42,7 @@ func TestNodeIDIsKept(t *testing.T) {
 func TestGossipMarkIsParsedStrictly(t *testing.T) {
 	dir := t.TempDir()
 	if m, err := readJoinStatus(dir); m != neverJoined || err != nil {
-		t.Errorf("%q, %v", m, err)
+		t.Errorf("%q, %v, want m %q", m, err, neverJoined)
 	}
 	for _, want := range []joinStatus{joining, joined} {
 		if err := writeJoinStatus(dir, want); err != nil {
@@ -56,7 +56,7 @@ func TestGossipMarkIsParsedStrictly(t *testing.T) {
 		t.Fatal(err)
 	}
 	if m, err := readJoinStatus(dir); m != joined || err != nil {
-		t.Errorf("a damaged mark reads %q, %v", m, err)
+		t.Errorf("a damaged mark reads %q, %v, want m %q", m, err, joined)
 	}
 }
 
@@ -99,7 +99,7 @@ func TestAdvertisedAddress(t *testing.T) {
 	} {
 		ip, name, err := advertised(tc.host, tc.bind)
 		if err != nil || ip.String() != tc.ip || name != tc.name {
-			t.Errorf("--advertise %q, bound to %q: %v %q, %v", tc.host, tc.bind, ip, name, err)
+			t.Errorf("--advertise %q, bound to %q: %v %q, %v, want String() %q and name %q", tc.host, tc.bind, ip, name, err, tc.ip, tc.name)
 		}
 	}
 	if ip, _, err := advertised("", ":7946"); err != nil || !ip.IsValid() || ip.IsUnspecified() {
@@ -145,10 +145,10 @@ func TestGarbageOnTheGossipPort(t *testing.T) {
 	tcp.Write(packet)
 	other.writes("ana")
 	if got := len(n.c.Members()); got != 2 {
-		t.Errorf("%d members", got)
+		t.Errorf("%d members, want 2", got)
 	}
 	if got := log.lines.Load() - before; got > 60 {
-		t.Errorf("%d lines of log for garbage", got)
+		t.Errorf("%d lines of log for garbage, want at most 60", got)
 	}
 }
 
@@ -177,7 +177,7 @@ func TestLibraryLogsAreLowered(t *testing.T) {
 		std.Print("[ERR] memberlist: flood")
 	}
 	if n := strings.Count(out.String(), "\n"); n > 25 {
-		t.Errorf("%d lines of a flood", n)
+		t.Errorf("%d lines of a flood, want at most 25", n)
 	}
 }
 

@@ -29,7 +29,7 @@ func TestIdleMeshRests(t *testing.T) {
 		was := r.on
 		changed := r.update(look.index, look.calm, 10*time.Second, now)
 		if r.on != look.rests || changed != (was != r.on) {
-			t.Errorf("%+v: it rests: %t, changed: %t", look, r.on, changed)
+			t.Errorf("%+v: it rests: %t, changed: %t, want r.on %v and changed %v", look, r.on, changed, look.rests, (was != r.on))
 		}
 	}
 }

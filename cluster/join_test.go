@@ -45,7 +45,7 @@ func TestNodesStartedTogetherMakeOneMesh(t *testing.T) {
 				m.agree(m.nodes...)
 				for _, n := range m.nodes {
 					if roles := n.c.raft.roles(); len(roles) != 3 {
-						t.Errorf("%s knows the configuration %v", n.name, roles)
+						t.Errorf("%s knows the configuration %v, want length 3", n.name, roles)
 					}
 				}
 				late := m.add("late") // with the same command line
@@ -74,7 +74,7 @@ func TestTooFewNodesMakeNoMesh(t *testing.T) {
 		})
 		never(t, time.Second, "a mesh of two of three", func() bool { return a.c.isMeshMember() || b.c.isMeshMember() })
 		if err := a.c.Ready(); err == nil || !strings.Contains(err.Error(), "not joined") {
-			t.Errorf("ready says %v", err)
+			t.Errorf("ready says %v, want an error and \"not joined\" in it", err)
 		}
 	})
 }
@@ -142,7 +142,7 @@ func TestKnownPeersAreEnough(t *testing.T) {
 		m.agree(nodes...)
 		for _, n := range nodes {
 			if got := len(n.state.View().Nodes()); got != 3 {
-				t.Errorf("%s has %d nodes in its state", n.name, got)
+				t.Errorf("%s has %d nodes in its state, want 3", n.name, got)
 			}
 		}
 	})
@@ -168,7 +168,7 @@ func TestJoinCreatesNoSecondMeshByAccident(t *testing.T) {
 			t.Fatal(err)
 		}
 		if err := m.tryStart(n); err == nil || !strings.Contains(err.Error(), log) || !strings.Contains(err.Error(), "--rejoin") {
-			t.Errorf("a node whose log is gone: %v", err)
+			t.Errorf("a node whose log is gone: %v, want an error and %q in it and \"--rejoin\" in it", err, log)
 		}
 
 		if err := writeJoinStatus(filepath.Join(n.dir, "cluster"), joining); err != nil {
@@ -216,7 +216,7 @@ func TestJoinWithATakenName(t *testing.T) {
 			t.Fatal("a second node of the same name was not refused")
 		}
 		if got := len(nodes[0].c.raft.roles()); got != 2 {
-			t.Errorf("it is in the configuration all the same: %d", got)
+			t.Errorf("it is in the configuration all the same: %d, want 2", got)
 		}
 	})
 }
@@ -230,7 +230,7 @@ func TestTwoNodesInOneDirectory(t *testing.T) {
 		second.dir = first.dir
 		err := m.tryStart(second)
 		if err == nil || !strings.Contains(err.Error(), "another node is running") {
-			t.Errorf("started with the data of a running node: %v", err)
+			t.Errorf("started with the data of a running node: %v, want an error and \"another node is running\" in it", err)
 		}
 	})
 }
@@ -252,7 +252,7 @@ func TestJoinRefusesANodeWithAMeshOfItsOwn(t *testing.T) {
 		select {
 		case err := <-stray.c.Fatal():
 			if !strings.Contains(err.Error(), "has its own mesh") || !strings.Contains(err.Error(), "empty data directory") {
-				t.Errorf("refused with %v", err)
+				t.Errorf("refused with %v, want \"has its own mesh\" and \"empty data directory\" in it", err)
 			}
 		case <-time.After(20 * time.Second):
 			t.Fatal("it was not refused")
@@ -311,7 +311,7 @@ func TestJoiningAfterASnapshot(t *testing.T) {
 			t.Fatal(err)
 		}
 		if index, err := first.c.raft.log.FirstIndex(); err != nil || index < 20 {
-			t.Fatalf("the log still begins at %d: %v", index, err)
+			t.Fatalf("the log still begins at %d: %v, want index at least 20", index, err)
 		}
 		first.writes("after")
 		second := m.add("n1")
@@ -356,7 +356,7 @@ func TestRemovingANode(t *testing.T) {
 			t.Error("the state still has the node")
 		}
 		if roles := leader.c.raft.roles(); len(roles) != 2 {
-			t.Errorf("the configuration is %v", roles)
+			t.Errorf("the configuration is %v, want length 2", roles)
 		}
 		if err := rest.c.Remove(t.Context(), id); !errors.Is(err, state.ErrNotFound) {
 			t.Errorf("removed twice: %v", err)
@@ -368,7 +368,7 @@ func TestRemovingANode(t *testing.T) {
 			t.Fatal(err)
 		}
 		if roles := rest.c.raft.roles(); len(roles) != 1 || roles[rest.id()] != Voter {
-			t.Errorf("without the leader the configuration is %v", roles)
+			t.Errorf("without the leader the configuration is %v, want length 1 and roles[rest.id()] %q", roles, Voter)
 		}
 		rest.writes("after")
 	})

@@ -48,7 +48,7 @@ func killInTurn(t *testing.T, program string, r *rand.Rand, kills int) {
 	survivor.start(program)
 	survivor.ready()
 	if s := survivor.do("user worker"); s.Error != "" {
-		t.Fatal(s.Error)
+		t.Fatalf("got %q, want none", s.Error)
 	}
 
 	var working sync.WaitGroup

@@ -26,7 +26,8 @@ import (
 	"malla/node/nodetest/suite"
 )
 
-var crowdLimits = flag.Bool("limits", false, "TestCrowdGossips has a hundred nodes, keeps all processors busy and judges its figures: on a machine that has nothing else to do")
+var crowdLimits = flag.Bool("limits", false,
+	"TestCrowdGossips has a hundred nodes, keeps all processors busy and judges its figures: on a machine that has nothing else to do")
 
 var crowdSize = flag.Int("nodes", 0, "so many nodes in TestCrowdGossips, whose figures are then printed and not judged")
 
@@ -257,7 +258,7 @@ func crowdGossips(t *testing.T, size int) {
 		return // the machine may have other things to do
 	}
 	if n := c.accused.Load(); n > 0 {
-		t.Errorf("%d times a node was declared dead that runs", n)
+		t.Errorf("%d times a node was declared dead that runs, want 0", n)
 	}
 	if met > 15*time.Second || known > 12*time.Second {
 		t.Error("too slow: all should have met within 15s, and the death should be known within 12s")

@@ -57,8 +57,8 @@ func replaced(t *testing.T, cut func(w network, old *node, others []*node)) {
 	if next := m.leader(others...); next == old {
 		t.Error("the old leader leads on")
 	}
-	if why := old.c.noQuorumReason(); !strings.Contains(why, "--peer port") {
-		t.Errorf("the old leader says %q", why)
+	if why, want := old.c.noQuorumReason(), "--peer port"; !strings.Contains(why, want) {
+		t.Errorf("the old leader says %q, want %q in it", why, want)
 	}
 	if err := old.c.Ready(); err == nil || err.Error() != errUnreachable.Error() {
 		t.Errorf("the old leader is not ready because %v", err)
@@ -97,7 +97,7 @@ func TestLeaderIsolationIsDetected(t *testing.T) {
 				roles[id] = Voter
 			}
 			if got := majorityCannotReach(roles, "a", c.unreached, patience); got != c.want {
-				t.Errorf("got %v", got)
+				t.Errorf("got %v, want %v", got, c.want)
 			}
 		})
 	}

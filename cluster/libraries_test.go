@@ -285,7 +285,7 @@ func TestRaftSnapshotIntoAConflictIsUseless(t *testing.T) {
 	}
 	var cfg Config
 	if cfg.setDefaults(); cfg.Limits.Trailing < 10240 {
-		t.Errorf("a leader keeps only %d entries behind a snapshot", cfg.Limits.Trailing)
+		t.Errorf("a leader keeps only %d entries behind a snapshot, want at least 10240", cfg.Limits.Trailing)
 	}
 }
 
@@ -404,7 +404,7 @@ func TestLongMetadataPanics(t *testing.T) {
 	more := most
 	more.zone = long
 	if most.check() != nil || more.check() == nil {
-		t.Errorf("checked: %v, and of a long zone: %v", most.check(), more.check())
+		t.Errorf("checked: %v, and of a long zone: %v, want an error", most.check(), more.check())
 	}
 	var network memberlist.MockNetwork
 	self := &boaster{}

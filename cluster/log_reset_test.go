@@ -49,7 +49,7 @@ func TestEveryNodeRejoinsAtOnce(t *testing.T) {
 		}
 		for _, n := range nodes {
 			if all := asides(t, n); len(all) > 0 {
-				t.Errorf("%s put aside %v", n.name, all)
+				t.Errorf("%s put aside %v, want none", n.name, all)
 			}
 			n.stop()
 		}
@@ -135,16 +135,16 @@ func TestLogResetIgnoresAPartialLog(t *testing.T) {
 			t.Fatal(err)
 		}
 		if _, err := r.Recover(); err == nil || !strings.Contains(err.Error(), "its log is incomplete") {
-			t.Errorf("of half a log: %v", err)
+			t.Errorf("of half a log: %v, want an error and \"its log is incomplete\" in it", err)
 		}
 		if _, err := moveLogAside(r.Dir); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := r.Recover(); err == nil || !strings.Contains(err.Error(), "its log is incomplete") {
-			t.Errorf("of half a log that was put aside: %v", err)
+			t.Errorf("of half a log that was put aside: %v, want an error and \"its log is incomplete\" in it", err)
 		}
 		if all := asides(t, n); len(all) != 1 {
-			t.Error(fmt.Errorf("put aside: %v", all))
+			t.Errorf("got %v: got length %d, want 1", fmt.Errorf("put aside: %v", all), len(all))
 		}
 	})
 }

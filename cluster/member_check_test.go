@@ -85,7 +85,7 @@ func TestRemovedNodeIsRestarted(t *testing.T) {
 		gone.mayExit()
 		poll.Until(t, "it is forgotten", func() error { return rest[1].c.Remove(t.Context(), gone.id()) })
 		if err := <-gone.c.Fatal(); !errors.Is(err, ErrRemoved) {
-			t.Errorf("it ends with %v", err)
+			t.Errorf("it ends with %v, want %v", err, ErrRemoved)
 		}
 		gone.join(leader)
 		for _, what := range []string{"started again", "without the mark"} {
@@ -95,14 +95,14 @@ func TestRemovedNodeIsRestarted(t *testing.T) {
 				err = <-gone.c.Fatal()
 			}
 			if !errors.Is(err, ErrRemoved) {
-				t.Errorf("%s it ends with %v", what, err)
+				t.Errorf("%s it ends with %v, want %v", what, err, ErrRemoved)
 			}
 			if err := writeJoinStatus(filepath.Join(gone.dir, "cluster"), joined); err != nil {
 				t.Fatal(err)
 			}
 		}
 		if n := len(leader.state.View().Nodes()); n != 2 || len(leader.c.raft.roles()) != 2 {
-			t.Errorf("the mesh has %d nodes and is %v", n, leader.c.raft.roles())
+			t.Errorf("the mesh has %d nodes and is %v, want n 2 and len(leader.c.raft.roles()) 2", n, leader.c.raft.roles())
 		}
 	})
 }
@@ -134,7 +134,7 @@ func TestLeaveIsPermanent(t *testing.T) {
 		poll.Until(t, "it leaves", func() error { return leader.c.Leave(t.Context()) })
 		leader.stop()
 		if err := m.tryStart(leader); err == nil || !strings.Contains(err.Error(), "left its mesh") || !strings.Contains(err.Error(), "empty data directory") {
-			t.Errorf("it came back: %v", err)
+			t.Errorf("it came back: %v, want an error and \"left its mesh\" in it and \"empty data directory\" in it", err)
 		}
 		rest[0].writes("ana")
 		if err := rest[0].c.Leave(t.Context()); !errors.Is(err, state.ErrConflict) {
@@ -214,7 +214,7 @@ func TestMemberOfAnotherMesh(t *testing.T) {
 		})
 		leader.writes("ana")
 		if n := len(leader.state.View().Nodes()); n != 1 {
-			t.Errorf("the mesh has %d nodes", n)
+			t.Errorf("the mesh has %d nodes, want 1", n)
 		}
 		theirs.nodes[0].join(stray)
 		theirs.start(theirs.nodes[0])
@@ -279,7 +279,7 @@ func TestStrayMeshAdmitsNoNode(t *testing.T) {
 			t.Fatal(err)
 		}
 		if s := m.stray(gone); len(s.c.raft.roles()) != 1 {
-			t.Errorf("it is let in: %v", s.c.raft.roles())
+			t.Errorf("it is let in: %v, want len(s.c.raft.roles()) 1", s.c.raft.roles())
 		}
 	})
 }
@@ -410,8 +410,8 @@ func TestMemberWithAWrongClock(t *testing.T) {
 				return nil
 			})
 		}
-		if s := formatSkew(-3 * time.Hour); s != "3h0m0s behind" {
-			t.Error(s)
+		if s, want := formatSkew(-3*time.Hour), "3h0m0s behind"; s != want {
+			t.Errorf("got %q, want %q", s, want)
 		}
 	})
 }

@@ -28,7 +28,7 @@ func TestOneOfTwoIsRemoved(t *testing.T) {
 				select {
 				case err := <-gone.c.Fatal():
 					if !errors.Is(err, ErrRemoved) {
-						t.Error(err)
+						t.Errorf("got %v, want %v", err, ErrRemoved)
 					}
 				case <-time.After(20 * time.Second):
 					t.Errorf("it goes on, in the configuration %v", gone.c.raft.roles())

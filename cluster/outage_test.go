@@ -46,11 +46,11 @@ func TestOutageOfANodeIsReportedOnce(t *testing.T) {
 		never(t, 4*fast.Raft, "it is told again", func() bool { return len(leader.infos("silent=dead")) > before+1 })
 		m.start(dead)
 		tells(2)
-		if last := leader.infos("silent=dead")[before+1]; !strings.Contains(last, "answers again") {
-			t.Errorf("when it is back it logs %s", last)
+		if last, want := leader.infos("silent=dead")[before+1], "answers again"; !strings.Contains(last, want) {
+			t.Errorf("when it is back it logs %s, want %q in it", last, want)
 		}
 		if lines := leader.infos("raft: failed to heartbeat"); len(lines) > 0 {
-			t.Errorf("raft's own lines are there, too: %s", lines)
+			t.Errorf("raft's own lines are there, too: %s, want none", lines)
 		}
 	})
 }

@@ -99,7 +99,7 @@ func TestPeersOfOneMachineAreSoughtAtItsNewAddress(t *testing.T) {
 	known.update(knownPeer{ID: "a", Gossip: "192.0.2.1:7948", Local: true})
 	known.update(knownPeer{ID: "b", Gossip: "192.0.2.2:7950"})
 	g := &gossip{ip: netip.MustParseAddr("192.0.2.9"), known: known, table: newPeerTable()}
-	if got := slices.Sorted(slices.Values(g.missing())); !slices.Equal(got, []string{"192.0.2.1:7948", "192.0.2.2:7950", "192.0.2.9:7948"}) {
-		t.Errorf("it tries %v", got)
+	if got, want := slices.Sorted(slices.Values(g.missing())), []string{"192.0.2.1:7948", "192.0.2.2:7950", "192.0.2.9:7948"}; !slices.Equal(got, want) {
+		t.Errorf("it tries %v, want %q", got, want)
 	}
 }

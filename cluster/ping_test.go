@@ -27,7 +27,7 @@ func TestPingFindsSilentNodes(t *testing.T) {
 	}
 	e.request(at(30))
 	if got := e.unresponsive(living, 2*time.Second, at(31)); len(got) > 0 {
-		t.Errorf("it counts what it did not look at: %v", got)
+		t.Errorf("it counts what it did not look at: %v, want none", got)
 	}
 }
 

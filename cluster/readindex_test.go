@@ -31,7 +31,7 @@ func TestReadIndexIsConfirmedOnlyByVoters(t *testing.T) {
 			}
 		}
 		if len(others) != 2 {
-			t.Fatalf("%d other voters", len(others))
+			t.Fatalf("%d other voters, want 2", len(others))
 		}
 		term, number := leader.c.lead.ownTermNumber()
 		if err := leader.c.raft.confirmLeadership(t.Context(), number, ""); err != nil {
@@ -194,7 +194,7 @@ func TestMajority(t *testing.T) {
 			said[state.NodeID(id)] = true
 		}
 		if got := majority(servers(row.voters, row.nonvoters), "a", "", said); got != row.want {
-			t.Errorf("%s: %v", row.what, got)
+			t.Errorf("%s: %v, want %v", row.what, got, row.want)
 		}
 	}
 	if said := map[state.NodeID]bool{"c": true}; majority(servers("abc", ""), "a", "c", said) || !majority(servers("abc", ""), "a", "b", said) {

@@ -75,7 +75,7 @@ func TestRecoveredMeshIsNotOutvoted(t *testing.T) {
 			}
 		}
 		if names := left.state.View().Nodes(); len(names) != 1 || names[0].Name != "n0" {
-			t.Errorf("nodes on record: %v", names)
+			t.Errorf("nodes on record: %v, want length 1 and names[0].Name \"n0\"", names)
 		}
 		left.writes("new")
 		others[1].writes("old")
@@ -90,8 +90,8 @@ func TestRecoveredMeshIsNotOutvoted(t *testing.T) {
 		for _, n := range others {
 			select {
 			case err := <-n.c.Fatal():
-				if !strings.Contains(err.Error(), "--rejoin") {
-					t.Errorf("%s: %v", n.name, err)
+				if want := "--rejoin"; !strings.Contains(err.Error(), want) {
+					t.Errorf("%s: %v, want %q in it", n.name, err, want)
 				}
 			case <-time.After(time.Minute):
 				t.Fatalf("%s goes on beside the recovered mesh", n.name)
@@ -127,12 +127,12 @@ func TestRecoverRefusesWhatIsNoSurvivor(t *testing.T) {
 		m := newMesh(t)
 		n := m.add("n0")
 		if _, err := n.recovery().Recover(); err == nil || !strings.Contains(err.Error(), "never in a mesh") {
-			t.Errorf("of a node that was never started: %v", err)
+			t.Errorf("of a node that was never started: %v, want an error and \"never in a mesh\" in it", err)
 		}
 		m.start(n)
 		n.ready()
 		if _, err := n.recovery().Recover(); err == nil || !strings.Contains(err.Error(), "another node is running") {
-			t.Errorf("of a running node: %v", err)
+			t.Errorf("of a running node: %v, want an error and \"another node is running\" in it", err)
 		}
 	})
 }
@@ -162,7 +162,7 @@ func TestRefound(t *testing.T) {
 			t.Fatal(err)
 		}
 		if err := m.tryStart(n); err == nil || !strings.Contains(err.Error(), "is gone") {
-			t.Fatalf("started with half a mesh: %v", err)
+			t.Fatalf("started with half a mesh: %v, want an error and \"is gone\" in it", err)
 		}
 		if err := founding.Finish(st); err != nil {
 			t.Fatal(err)
@@ -183,7 +183,7 @@ func TestRefound(t *testing.T) {
 			t.Error("a node that joined has not got the state")
 		}
 		if all := n.state.View().Nodes(); len(all) != 2 {
-			t.Errorf("nodes on record: %v", all)
+			t.Errorf("nodes on record: %v, want length 2", all)
 		}
 	})
 }

@@ -66,7 +66,7 @@ func TestRejoinOfADamagedVoter(t *testing.T) {
 		flip(t, log, "id-user7")
 		err := m.tryStart(sick)
 		if !errors.Is(err, raftlog.ErrDamaged) || !strings.Contains(err.Error(), log) || !strings.Contains(err.Error(), "--rejoin") {
-			t.Fatalf("started with a damaged log: %v", err)
+			t.Fatalf("started with a damaged log: %v, want %v and %q in it and \"--rejoin\" in it", err, raftlog.ErrDamaged, log)
 		}
 		nodes[0].writes("meanwhile")
 
@@ -81,7 +81,7 @@ func TestRejoinOfADamagedVoter(t *testing.T) {
 			return sick.c.Ready()
 		})
 		if all := asides(t, sick); len(all) != 1 {
-			t.Errorf("put aside: %v", all)
+			t.Errorf("put aside: %v, want length 1", all)
 		}
 		for i := range 20 {
 			if !sick.has(fmt.Sprint("user", i)) {
@@ -101,11 +101,11 @@ func TestRejoinOfADamagedVoter(t *testing.T) {
 			m.start(sick)
 			m.agree(nodes...)
 			if all := asides(t, sick); len(all) != 1 {
-				t.Errorf("started again with --rejoin %v: put aside %v", flag, all)
+				t.Errorf("started again with --rejoin %v: put aside %v, want length 1", flag, all)
 			}
 		}
 		if mark, err := readJoinStatus(sick.c.cfg.Dir); err != nil || mark != joined {
-			t.Errorf("mark %q, %v", mark, err)
+			t.Errorf("mark %q, %v, want mark %q", mark, err, joined)
 		}
 	})
 }
@@ -185,7 +185,7 @@ func TestRejoinTakesNoLogFromAStrayMesh(t *testing.T) {
 			return nil
 		})
 		if roles := stray.c.raft.roles(); len(roles) != 1 {
-			t.Errorf("the stray mesh has %v", roles)
+			t.Errorf("the stray mesh has %v, want length 1", roles)
 		}
 		for _, n := range rest {
 			n.join(sick)
@@ -214,7 +214,7 @@ func TestRejoinOfANodeThatWasNeverLetIn(t *testing.T) {
 		m.start(late)
 		m.agree(first, late)
 		if all := asides(t, late); len(all) > 0 {
-			t.Errorf("put aside: %v", all)
+			t.Errorf("put aside: %v, want none", all)
 		}
 	})
 }
@@ -257,7 +257,7 @@ func TestRejoinGate(t *testing.T) {
 		a.generation.Store(generation)
 		text := g.EncodePeer("", id)
 		if _, got := cutGeneration(text); got != generation || g.DecodePeer(text) != id {
-			t.Errorf("%q is generation %d of %s", text, got, g.DecodePeer(text))
+			t.Errorf("%q is generation %d of %s, want %v and g.DecodePeer(text) %q", text, got, g.DecodePeer(text), generation, id)
 		}
 	}
 }

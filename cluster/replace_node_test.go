@@ -117,7 +117,7 @@ func TestReplaceChoosesTheSuccessorOfADeadNode(t *testing.T) {
 		"one of before that had another name when it was on": {applies("10.0.0.8:7947", true), state.Node{ID: back.ID, Name: "debian.replaced-fedcba98"}, false},
 	} {
 		if got := row.by.mayReplace(dead, row.was); got != row.want {
-			t.Errorf("%s: %v", what, got)
+			t.Errorf("%s: %v, want %v", what, got, row.want)
 		}
 	}
 	for dir, want := range map[string]bool{"/data": true, "/other": false} {

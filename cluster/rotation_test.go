@@ -322,7 +322,7 @@ func TestRotationLocksOutARemovedNode(t *testing.T) {
 		stay[1].c.rotation.mu.Unlock()
 		m.rotated(1, stay...)
 		if keys := stay[0].c.cfg.Secrets.TokenKeys(); len(keys) != 1 {
-			t.Errorf("%d keys of users' tokens are accepted where all sessions were ended", len(keys))
+			t.Errorf("%d keys of users' tokens are accepted where all sessions were ended, want 1", len(keys))
 		}
 		poll.Until(t, "its gossip is heard by nobody", func() error {
 			for _, n := range stay {
@@ -336,7 +336,7 @@ func TestRotationLocksOutARemovedNode(t *testing.T) {
 			t.Errorf("it was answered with status %d", status)
 		}
 		if r := stay[0].state.View().Rotation(); len(r.KnownTo) > 0 {
-			t.Errorf("the secret in use is known to %v", r.KnownTo)
+			t.Errorf("the secret in use is known to %v, want none", r.KnownTo)
 		}
 	})
 }

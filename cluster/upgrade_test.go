@@ -260,7 +260,7 @@ func TestRollingUpgrade(t *testing.T) {
 		for _, p := range through {
 			users++
 			if r := p.do(fmt.Sprint("user u", 1000+users)); r.Error != "" {
-				t.Fatalf("a command of today through %s: %s", p.name, r.Error)
+				t.Fatalf("a command of today through %s: %s, want none", p.name, r.Error)
 			}
 		}
 		same(t, mesh)
@@ -333,7 +333,7 @@ func TestRollingUpgrade(t *testing.T) {
 	held(mesh...)
 
 	if r := old.do("upgrade finish"); r.Error != "" {
-		t.Error(r.Error)
+		t.Errorf("got %q, want none", r.Error)
 	}
 	poll.Until(t, "the mesh agrees on the next level", func() error {
 		for _, p := range mesh {
@@ -346,7 +346,7 @@ func TestRollingUpgrade(t *testing.T) {
 	for _, p := range mesh {
 		for _, order := range []string{"note " + p.name, "motto by-" + p.name} {
 			if r := p.do(order); r.Error != "" {
-				t.Errorf("%s through %s after the upgrade: %s", order, p.name, r.Error)
+				t.Errorf("%s through %s after the upgrade: %s, want none", order, p.name, r.Error)
 			}
 		}
 	}
@@ -355,8 +355,8 @@ func TestRollingUpgrade(t *testing.T) {
 	// There is no way back, and no way in.
 	old.stop()
 	old.start(today)
-	if why := old.ends(); !strings.Contains(why, "upgrade this node") {
-		t.Errorf("an old node in a mesh that went on: %q", why)
+	if why, want := old.ends(), "upgrade this node"; !strings.Contains(why, want) {
+		t.Errorf("an old node in a mesh that went on: %q, want %q in it", why, want)
 	}
 	late := add("n3")
 	late.join = mesh[0].do("status").Gossip

@@ -146,7 +146,7 @@ func TestVotesComeToRest(t *testing.T) {
 				break
 			}
 			if step > 40 {
-				t.Fatalf("no end of changes: %s", before)
+				t.Fatalf("no end of changes: %s: got %v, want at most 40", before, step)
 			}
 			for i := range nodes { // as autopilot does it: an unwell one is demoted first where the number is odd
 				voters, _ := count()
@@ -183,8 +183,8 @@ func TestVoterThatIsLostIsReplaced(t *testing.T) {
 		m := newMesh(t)
 		nodes := m.up(4)
 		leader := m.leader(nodes...)
-		if s := leader.c.Strength(); s != (FaultTolerance{Voters: 3, Alive: 3, Survives: 1, Nodes: 4}) {
-			t.Errorf("strength: %+v", s)
+		if s, want := leader.c.Strength(), (FaultTolerance{Voters: 3, Alive: 3, Survives: 1, Nodes: 4}); s != want {
+			t.Errorf("strength: %+v, want %+v", s, want)
 		}
 		roles := leader.c.raft.roles()
 		i := slices.IndexFunc(nodes, func(n *node) bool { return n != leader && roles[n.id()] == Voter })
@@ -321,7 +321,7 @@ func TestVoterIsNeverARemovedNode(t *testing.T) {
 			t.Error("it lost a vote")
 		}
 		if got := len(leader.c.raft.roles()); got != 1 {
-			t.Errorf("%d nodes are in the configuration", got)
+			t.Errorf("%d nodes are in the configuration, want 1", got)
 		}
 	})
 }
@@ -344,8 +344,8 @@ func TestWhatAMeshSays(t *testing.T) {
 		}
 		m := newMesh(t)
 		nodes := m.up(1)
-		if s := nodes[0].c.Strength(); s != (FaultTolerance{Voters: 1, Alive: 1, Nodes: 1}) {
-			t.Errorf("one node: %+v", s)
+		if s, want := nodes[0].c.Strength(), (FaultTolerance{Voters: 1, Alive: 1, Nodes: 1}); s != want {
+			t.Errorf("one node: %+v, want %+v", s, want)
 		}
 	})
 }

@@ -24,11 +24,11 @@ func TestMetaSurvivesTheGossip(t *testing.T) {
 		}
 		data := m.encode()
 		if len(data) >= 512 {
-			t.Errorf("%s: %d bytes, memberlist panics beyond 512", name, len(data))
+			t.Errorf("%s: %d bytes, memberlist panics beyond 512, want less than 512", name, len(data))
 		}
 		got, err := decodeMeta(string(someID), data)
 		if err != nil || got != m {
-			t.Errorf("%s: came back as %+v, %v", name, got, err)
+			t.Errorf("%s: came back as %+v, %v, want %+v", name, got, err, m)
 		}
 		if got, err := decodeMeta(string(someID), append(data, 1, 2, 3)); err != nil || got != m {
 			t.Errorf("%s: what a newer version adds disturbs: %v", name, err)
@@ -41,7 +41,7 @@ func TestMetaSurvivesTheGossip(t *testing.T) {
 	}
 	full.zone += "z"
 	if err := full.check(); err == nil || !strings.Contains(err.Error(), "zone") {
-		t.Errorf("a zone too long: %v", err)
+		t.Errorf("a zone too long: %v, want an error and \"zone\" in it", err)
 	}
 	if _, err := decodeMeta("someone", meta{}.encode()); err == nil {
 		t.Error("took a name that is no id")
@@ -55,11 +55,11 @@ func TestReportSurvivesTheGossip(t *testing.T) {
 	}}
 	data := r.encode()
 	if len(data) > 72 {
-		t.Errorf("%d bytes: large broadcasts starve behind those of the membership", len(data))
+		t.Errorf("%d bytes: large broadcasts starve behind those of the membership, want at most 72", len(data))
 	}
 	got, ok := decodeReport(data)
 	if !ok || !reflect.DeepEqual(got, r) {
-		t.Errorf("came back as %+v", got)
+		t.Errorf("came back as %+v, want %+v", got, r)
 	}
 	if got, ok := decodeReport(append(data, 9)); !ok || got != r {
 		t.Error("what a newer version adds disturbs")
@@ -84,7 +84,7 @@ func TestReportSurvivesTheGossip(t *testing.T) {
 	r.load.Encoders = math.MaxUint64
 	data = r.encode()
 	if got, ok := decodeReport(data); !ok || got != r || len(data) > 80 {
-		t.Errorf("with every encoder: %+v, %d bytes", got, len(data))
+		t.Errorf("with every encoder: %+v, %d bytes, want %+v and length at most 80", got, len(data), r)
 	}
 	if _, ok := decodeReport(data[:len(data)-19]); ok {
 		t.Error("read half of the encoders")

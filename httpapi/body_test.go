@@ -60,7 +60,7 @@ func TestBodyThatNeverComes(t *testing.T) {
 					t.Errorf("%s: after %s: %v", what, res.Status, err)
 				}
 				if n, err := conn.Read(make([]byte, 1)); err != io.EOF {
-					t.Errorf("%s: after %s it goes on: %d bytes, %v", what, res.Status, n, err)
+					t.Errorf("%s: after %s it goes on: %d bytes, %v, want %v", what, res.Status, n, err, io.EOF)
 				}
 			})
 		}
@@ -96,7 +96,7 @@ func TestBodyIsNotAwaitedForARefusal(t *testing.T) {
 	}
 	if p := apitest.Read[api.Problem](r.Tus("ana", "POST", "/files/", nil, "Upload-Length", tib, "Upload-Metadata", apitest.UploadMetadata("a.mp4")).
 		Want(507)); !strings.Contains(p.Detail, "1.1 TB") || !strings.Contains(p.Detail, "73 GB") {
-		t.Errorf("the refusal is %q", p.Detail)
+		t.Errorf("the refusal is %q, want \"1.1 TB\" and \"73 GB\" in it", p.Detail)
 	}
 	at := r.Tus("ana", "POST", "/files/", nil, "Upload-Defer-Length", "1", "Upload-Metadata", apitest.UploadMetadata("a.mp4")).Want(201).Header.Get("Location")
 	r.Tus("ana", "PATCH", at, "sound", "Content-Type", api.OffsetType, "Upload-Offset", "0", "Upload-Length", tib).Want(507)

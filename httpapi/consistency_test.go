@@ -39,7 +39,7 @@ func TestConsistencyOfANewAccount(t *testing.T) {
 	here.Do(ask).Want(200)
 	here.Do(ask).Want(200)
 	if asked != 2 {
-		t.Errorf("the mesh was asked %d times", asked)
+		t.Errorf("the mesh was asked %d times, want 2", asked)
 	}
 }
 
@@ -84,7 +84,7 @@ func TestConsistencyLevelsOfReads(t *testing.T) {
 	r.Do(apitest.Request{Method: "GET", Path: "/media?consistency=stale", As: "ana", Header: ahead}).Want(200)
 	r.Do(apitest.Request{Method: "GET", Path: "/media?consistency=session", As: "ana"}).Want(200)
 	if len(asked) != 0 {
-		t.Fatal("the leader was asked")
+		t.Fatalf("the leader was asked: got length %d, want 0", len(asked))
 	}
 	done := make(chan *apitest.Reply)
 	go func() { done <- r.Do(apitest.Request{Method: "GET", Path: "/media?q=&consistency=strong", As: "ana"}) }()
@@ -102,8 +102,8 @@ func TestConsistencyLevelsOfReads(t *testing.T) {
 	}
 	for _, bad := range []string{"", "linearizable", "Strong"} {
 		p := r.Do(apitest.Request{Method: "GET", Path: "/media?consistency=" + bad, As: "ana"}).Refused(400, "consistency")
-		if detail := apitest.Read[api.Problem](p).Detail; !strings.Contains(detail, "stale, session, strong") {
-			t.Errorf("%q: %s", bad, detail)
+		if detail, want := apitest.Read[api.Problem](p).Detail, "stale, session, strong"; !strings.Contains(detail, want) {
+			t.Errorf("%q: %s, want %q in it", bad, detail, want)
 		}
 	}
 	r.Do(apitest.Request{Method: "GET", Path: "/media?q=consistency", As: "ana"}).Want(200)
@@ -113,7 +113,7 @@ func TestReadsWithoutAQuorum(t *testing.T) {
 	r := apitest.New(t)
 	r.Put("ana", "song.mp3", "sound")
 	if h := r.Do(apitest.Request{Method: "GET", Path: "/media", As: "ana"}).Header; h.Get("X-Malla-Stale") != "" {
-		t.Errorf("stale: %s", h.Get("X-Malla-Stale"))
+		t.Errorf("stale: %s, want none", h.Get("X-Malla-Stale"))
 	}
 	r.Log.SetLeader(false)
 	r.Mesh.SetUnready(state.Errorf(state.NoLeader, "the mesh has no leader at the moment"))
@@ -136,12 +136,12 @@ func TestReadsWithoutAQuorum(t *testing.T) {
 	}
 	e := r.OpenEvents("/events", "ana")
 	if _, data := e.Next("mesh"); !strings.Contains(data, "no leader") {
-		t.Errorf("told: %s", data)
+		t.Errorf("told: %s, want \"no leader\" in it", data)
 	}
 	r.Log.SetLeader(true)
 	r.Mesh.SetUnready(nil)
 	if _, data := e.Next("mesh"); data != `{"stale":""}` {
-		t.Errorf("told: %s", data)
+		t.Errorf("told: %s, want \"{\\\"stale\\\":\\\"\\\"}\"", data)
 	}
 	r.Do(apitest.Request{Method: "POST", Path: "/share/song.mp3", As: "ana"}).Want(200)
 }
@@ -218,7 +218,7 @@ func TestUncertainChangesAreNotRepeated(t *testing.T) {
 		}
 		calls = nil
 		if _, err := c.Shares(t.Context()); err != nil || len(calls) == 0 {
-			t.Errorf("a read: %v, asked %v", err, calls)
+			t.Errorf("a read: %v, asked %v, want some", err, calls)
 		}
 	}
 }

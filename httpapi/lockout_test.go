@@ -63,12 +63,12 @@ func TestGuessesAtOnceAreCounted(t *testing.T) {
 	} {
 		got := together(45, ask)
 		if checked := 45 - got[429]; checked > 5 {
-			t.Errorf("%s: %d of 45 guesses were checked: %v", name, checked, got)
+			t.Errorf("%s: %d of 45 guesses were checked: %v, want checked at most 5", name, checked, got)
 		}
 		r.Clock.Advance(time.Hour)
 	}
 	if got := together(45, func(int) *apitest.Reply { return r.Login("ana", apitest.Password) }); got[200] != 45 {
-		t.Errorf("the right password, sent at once: %v", got)
+		t.Errorf("the right password, sent at once: %v, want got[200] 45", got)
 	}
 }
 
@@ -125,7 +125,7 @@ func TestNodesCountGuessesTogether(t *testing.T) {
 	clear(link) // whichever counted is gone
 	mesh[1].Login("ana", apitest.Password).Want(200)
 	if got := together(45, func(i int) *apitest.Reply { return mesh[1].Login("ana", fmt.Sprint("wrong horse ", i)) }); got[400] > 5 {
-		t.Errorf("45 guesses at a node that is alone: %v", got)
+		t.Errorf("45 guesses at a node that is alone: %v, want got[400] at most 5", got)
 	}
 }
 
@@ -187,8 +187,8 @@ func TestEndedSecretsLockNobodyOut(t *testing.T) {
 		}) // somebody guesses, too
 	}
 	r.Login("bob", apitest.Password).Want(200)
-	if got := r.Subsonic(mine.Get("u"), mine.Get("p"), "ping"); got["status"] != "ok" {
-		t.Errorf("another user's app: %v", got)
+	if got, want := r.Subsonic(mine.Get("u"), mine.Get("p"), "ping"), "ok"; got["status"] != want {
+		t.Errorf("another user's app: %v, want got[\"status\"] %q", got, want)
 	}
 	r.S3(files, "GET", "/", "").Want(200)
 	r.Do(apitest.Request{Method: "GET", Path: "/s/" + fmt.Sprintf("%032d", 1)}).Want(429)
@@ -207,10 +207,10 @@ func TestGuessingPasswordsOfAppsIsSlowedDown(t *testing.T) {
 		}
 	}
 	if looked < 10 || looked > 40 {
-		t.Errorf("%d of 100 different passwords were looked at", looked)
+		t.Errorf("%d of 100 different passwords were looked at, want looked at least 10 and looked at most 40", looked)
 	}
-	if got := r.Subsonic(mine.Get("u"), mine.Get("p"), "ping"); got["status"] != "ok" {
-		t.Errorf("the right one: %v", got)
+	if got, want := r.Subsonic(mine.Get("u"), mine.Get("p"), "ping"), "ok"; got["status"] != want {
+		t.Errorf("the right one: %v, want got[\"status\"] %q", got, want)
 	}
 }
 
@@ -231,7 +231,7 @@ func TestLockoutSparesAHousehold(t *testing.T) {
 		r.Login("ana", apitest.Password).Want(200)
 	}
 	if got := together(45, func(i int) *apitest.Reply { return mesh[i%3].Login("bob", fmt.Sprint("wrong horse ", i)) }); got[400] > 5 {
-		t.Errorf("45 guesses at bob's password: %v", got)
+		t.Errorf("45 guesses at bob's password: %v, want got[400] at most 5", got)
 	}
 }
 
@@ -281,8 +281,8 @@ func TestWrongCodesLockNobodyOut(t *testing.T) {
 		login(apitest.Password, "000000", fmt.Sprint("198.51.100.", i))
 	}
 	login(apitest.Password, "000000", "203.0.113.4").Want(429)
-	if p := login(apitest.Password, shown, "203.0.113.4").Want(429); !strings.Contains(string(p.Body), "password reset link") {
-		t.Errorf("nobody is told what helps: %s", p.Body)
+	if p, want := login(apitest.Password, shown, "203.0.113.4").Want(429), "password reset link"; !strings.Contains(string(p.Body), want) {
+		t.Errorf("nobody is told what helps: %s, want %q in it", p.Body, want)
 	}
 	login(apitest.Password, code(), "203.0.113.9", kept...).Want(200)
 	link := apitest.Read[api.Link](r.Do(apitest.Request{Method: "POST", Path: "/users/ana/reset", As: "root"}).Want(200))
@@ -301,7 +301,7 @@ func markIn(p *apitest.Reply) string {
 	all := (&http.Response{Header: p.Header}).Cookies()
 	i := slices.IndexFunc(all, func(k *http.Cookie) bool { return strings.HasSuffix(k.Name, "_known") })
 	if i < 0 {
-		p.T.Fatalf("%s makes no browser known", p.What)
+		p.T.Fatalf("%s makes no browser known: got %v, want at least 0", p.What, i)
 	}
 	return all[i].Name + "=" + all[i].Value
 }

@@ -67,7 +67,7 @@ func TestOpenAPIGeneratesAClient(t *testing.T) {
 	run(filepath.Join(tools, "openapi"), "--input", "openapi.json", "--output", "client", "--useOptions", "--useUnionTypes")
 	run(filepath.Join(tools, "tsc"), "--strict", "--target", "es2022", "--lib", "es2022,dom,dom.iterable",
 		"--types", "", "--module", "commonjs", "--moduleResolution", "bundler", "main.ts")
-	if said := run("node", "main.js", r.URL); said != "song.mp3 5 pending 404" {
-		t.Errorf("it says %q", said)
+	if said, want := run("node", "main.js", r.URL), "song.mp3 5 pending 404"; said != want {
+		t.Errorf("it says %q, want %q", said, want)
 	}
 }

@@ -89,7 +89,7 @@ func TestExamples(t *testing.T) {
 			t.Run(name+" "+kind, func(t *testing.T) {
 				p := example(t, rt, kind, bodies[kind].Examples.Example.Value)
 				if p.Status >= 400 {
-					t.Fatalf("%s: %d %s", p.What, p.Status, p.Body)
+					t.Fatalf("%s: %d %s, want p.Status less than 400", p.What, p.Status, p.Body)
 				}
 				if rt.Method != "HEAD" && strings.HasPrefix(p.Header.Get("Content-Type"), "application/json") && rt.Path != "/openapi.json" {
 					answers[name] = short(t, p)

@@ -55,8 +55,8 @@ func TestPathsNameFilesInEveryRoute(t *testing.T) {
 	p := apitest.Read[api.Playlist](r.Do(apitest.Request{
 		Method: "POST", Path: "/playlists", As: "ana", Body: api.NewPlaylist{Name: "Mix", Media: []string{"Public/01.mp3"}},
 	}).Want(200))
-	if got := p.Entries[0].Item.ID; got != "PUBLIC" {
-		t.Errorf("the playlist has %s", got)
+	if got, want := p.Entries[0].Item.ID, "PUBLIC"; got != want {
+		t.Errorf("the playlist has %s, want %q", got, want)
 	}
 	for query, want := range map[string][]string{
 		"ref=01.mp3": {"01 (2).mp3", "01 (3).mp3", "01.mp3"}, "ref=/01.mp3&ref=IMPOST": {"01 (3).mp3", "PUBLIC"}, "ref=/": nil,
@@ -67,8 +67,8 @@ func TestPathsNameFilesInEveryRoute(t *testing.T) {
 	}
 
 	do("DELETE", "/media/Public%2F01.mp3").Want(200)
-	if got := apitest.Read[api.Restored](do("POST", "/trash/Public%2F01.mp3/restore").Want(200)).ID; got != "PUBLIC" {
-		t.Errorf("restored %s", got)
+	if got, want := apitest.Read[api.Restored](do("POST", "/trash/Public%2F01.mp3/restore").Want(200)).ID, "PUBLIC"; got != want {
+		t.Errorf("restored %s, want %q", got, want)
 	}
 	do("DELETE", "/media/Public%2F01.mp3").Want(200)
 	add("SECOND", "Public/01.mp3")

@@ -120,7 +120,7 @@ func TestLinksBehindAProxy(t *testing.T) {
 	} {
 		if link := apitest.Read[api.Shared](r.Do(apitest.Request{Method: "POST", Path: "/share/song.mp3", As: "ana", Header: header}).
 			Want(200)).URL; !strings.HasPrefix(link, want) {
-			t.Errorf("%v: the link is %s", header, link)
+			t.Errorf("%v: the link is %s, want the prefix %q", header, link, want)
 		}
 	}
 }

@@ -27,7 +27,7 @@ func TestForeignPagesMayCall(t *testing.T) {
 			"Access-Control-Allow-Headers": "ngrok-skip-browser-warning", "Access-Control-Max-Age": "600",
 		} {
 			if !strings.Contains(preflight.Get(name), part) {
-				t.Errorf("%s: %s is %q", origin, name, preflight.Get(name))
+				t.Errorf("%s: %s is %q, want %q in it", origin, name, preflight.Get(name), part)
 			}
 		}
 		h := r.Do(apitest.Request{
@@ -67,15 +67,16 @@ func TestHeadersOfEveryAnswer(t *testing.T) {
 			"X-Content-Type-Options": "nosniff", "Referrer-Policy": "no-referrer", "Cross-Origin-Opener-Policy": "same-origin",
 		} {
 			if h.Get(name) != value {
-				t.Errorf("%s %s: %s is %q", q.Method, q.Path, name, h.Get(name))
+				t.Errorf("%s %s: %s is %q, want %q", q.Method, q.Path, name, h.Get(name), value)
 			}
 		}
 		if h.Get("Permissions-Policy") == "" || h.Get("X-Malla-Index") == "" || h.Get("X-Request-Id") == "" {
 			t.Errorf("%s %s: %v", q.Method, q.Path, h)
 		}
 	}
-	if id := r.Do(apitest.Request{Method: "GET", Path: "/health", Header: []string{"X-Request-Id", "mine-1"}}).Header.Get("X-Request-Id"); id != "mine-1" {
-		t.Errorf("request id %q", id)
+	if id, want := r.Do(apitest.Request{Method: "GET", Path: "/health", Header: []string{"X-Request-Id", "mine-1"}}).Header.Get("X-Request-Id"),
+		"mine-1"; id != want {
+		t.Errorf("request id %q, want %q", id, want)
 	}
 	if id := r.Do(apitest.Request{Method: "GET", Path: "/health", Header: []string{"X-Request-Id", "a b\"<"}}).Header.Get("X-Request-Id"); id == "a b\"<" {
 		t.Error("any text is a request id")
@@ -142,8 +143,8 @@ func TestPages(t *testing.T) {
 		http.NotFound(w, r)
 	})
 	r := apitest.New(t, func(c *httpapi.Config) { c.Pages, c.PagesCSP = pages, func() string { return "default-src 'none'" } })
-	if p := r.Do(apitest.Request{Method: "GET", Path: "/"}).Want(200); string(p.Body) != "page default-src 'none'" {
-		t.Errorf("%s", p.Body)
+	if p, want := r.Do(apitest.Request{Method: "GET", Path: "/"}).Want(200), "page default-src 'none'"; string(p.Body) != want {
+		t.Errorf("got %s, want %q", p.Body, want)
 	}
 	r.Do(apitest.Request{Method: "GET", Path: "/nothing.js"}).Want(404)
 	r.Do(apitest.Request{Method: "GET", Path: "/auth/login"}).Want(405)
@@ -189,7 +190,7 @@ func TestConfigIsChecked(t *testing.T) {
 		c.State, c.Proposer, c.Library, c.Blobs, c.Uploads, c.Mesh = r.Log, r.Log, r.Library, r.Disk, r.Config.Uploads, r.Mesh
 		c.Registerer, c.Gatherer, c.Logger, c.MeshID, c.TokenKeys = r.Config.Registerer, r.Config.Gatherer, r.Config.Logger, "ff", r.Config.TokenKeys
 		if _, err := httpapi.New(c); err == nil || !strings.Contains(err.Error(), "public URL") {
-			t.Errorf("%q: %v", public, err)
+			t.Errorf("%q: %v, want an error and \"public URL\" in it", public, err)
 		}
 	}
 }
@@ -199,7 +200,8 @@ func TestEndlessRangeHeader(t *testing.T) {
 	r := apitest.New(t)
 	r.Put("ana", "song.mp3", "sound")
 	header := "bytes=" + strings.Repeat("0-0,", 50_000) + "0-0"
-	if p := r.Do(apitest.Request{Method: "GET", Path: "/media/song.mp3", As: "ana", Header: []string{"Range", header}}).Want(200); string(p.Body) != "sound" {
-		t.Errorf("%q", p.Body)
+	if p, want := r.Do(apitest.Request{Method: "GET", Path: "/media/song.mp3", As: "ana", Header: []string{"Range", header}}).Want(200),
+		"sound"; string(p.Body) != want {
+		t.Errorf("got %q, want %q", p.Body, want)
 	}
 }

@@ -18,7 +18,7 @@ func TestRunWithoutANode(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	if err := r.API.Run(ctx); !errors.Is(err, context.Canceled) {
-		t.Errorf("it ended with %v", err)
+		t.Errorf("it ended with %v, want %v", err, context.Canceled)
 	}
 	for m := range r.Log.View().InProgress(r.User("ana").ID) {
 		if m.Seconds == 2 {

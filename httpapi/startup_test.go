@@ -60,7 +60,7 @@ func TestStartupIsNotReadyWithoutAVote(t *testing.T) {
 	r := apitest.New(t, func(cfg *httpapi.Config) { cfg.Seated = func() error { return seated } })
 	r.Do(apitest.Request{Method: "GET", Path: "/ready"}).Want(503)
 	if stale := r.Do(apitest.Request{Method: "GET", Path: "/version"}).Want(200).Header.Get(api.StaleHeader); stale != "" {
-		t.Errorf("its answers are called stale: %s", stale)
+		t.Errorf("its answers are called stale: %s, want none", stale)
 	}
 	seated = nil
 	r.Do(apitest.Request{Method: "GET", Path: "/ready"}).Want(200)

@@ -58,7 +58,7 @@ func TestMusicAppSurvivesTheDeathOfANode(t *testing.T) {
 	}
 	lines := bufio.NewReader(said)
 	if line, err := lines.ReadString('\n'); line != "half\n" {
-		t.Fatalf("it says %q, %v", line, err)
+		t.Fatalf("it says %q, %v, want line \"half\\n\"", line, err)
 	}
 	m.Node(2).Kill()
 	if _, err := io.WriteString(tell, "go on\n"); err != nil {

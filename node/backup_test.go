@@ -61,11 +61,11 @@ func TestRestoreBackup(t *testing.T) {
 		}
 		whole, end := backupOf(t, admin.At(m.Node(1).URL()), true)
 		if end.Chunks < 8 || len(end.Missing) > 0 { // a manifest and a chunk each
-			t.Errorf("trailer %+v", end)
+			t.Errorf("trailer %+v, want Chunks at least 8 and no Missing", end)
 		}
 		bare, end := backupOf(t, admin, false)
 		if end.Chunks > 0 || len(bare) >= len(whole) {
-			t.Errorf("without files: %d bytes, %+v", len(bare), end)
+			t.Errorf("without files: %d bytes, %+v, want Chunks 0 and length less than %v", len(bare), end, len(whole))
 		}
 		for _, nd := range []*nodetest.Node{m.Node(1), m.Node(0)} {
 			nd.Stop()
@@ -74,14 +74,14 @@ func TestRestoreBackup(t *testing.T) {
 		data := filepath.Join(t.TempDir(), "again")
 		cut := node.Restore{From: bytes.NewReader(whole[:len(whole)-4096]), Data: data}
 		if _, err := cut.Run(t.Context()); err == nil || !strings.Contains(err.Error(), "truncated") {
-			t.Fatalf("restored half a backup: %v", err)
+			t.Fatalf("restored half a backup: %v, want an error and \"truncated\" in it", err)
 		}
 		done, err := node.Restore{From: bytes.NewReader(whole), Data: data}.Run(t.Context())
 		if err != nil || done.Users != 2 || done.Blobs < 4 || done.Whole != done.Blobs {
 			t.Fatalf("restored %+v, %v", done, err)
 		}
 		if _, err := (node.Restore{From: bytes.NewReader(whole), Data: data}).Run(t.Context()); err == nil || !strings.Contains(err.Error(), "empty directory") {
-			t.Errorf("restored into a data directory: %v", err)
+			t.Errorf("restored into a data directory: %v, want an error and \"empty directory\" in it", err)
 		}
 		again := nodetest.New(t, 1, func(_ int, cfg *node.Config) { cfg.Data = data })
 		if _, err := ana.At(again.Node(0).URL()).Me(t.Context()); err == nil {
@@ -97,12 +97,12 @@ func TestRestoreBackup(t *testing.T) {
 		data = filepath.Join(t.TempDir(), "bare")
 		done, err = node.Restore{From: bytes.NewReader(bare), Data: data}.Run(t.Context())
 		if err != nil || done.Blobs < 4 || done.Whole != 0 {
-			t.Fatalf("restored without files: %+v, %v", done, err)
+			t.Fatalf("restored without files: %+v, %v, want Blobs at least 4 and Whole 0", done, err)
 		}
 		empty := nodetest.New(t, 1, func(_ int, cfg *node.Config) { cfg.Data = data })
 		ana = empty.Node(0).User("ana")
 		if list, err := ana.Media(t.Context(), httpapi.MediaQuery{}); err != nil || len(list.Items) != 4 {
-			t.Errorf("listed: %+v, %v", list, err)
+			t.Errorf("listed: %+v, %v, want 4 Items", list, err)
 		}
 		if body, err := ana.Open(t.Context(), "song1.mp3", 0); err == nil { // Download would try for a while
 			t.Error("bytes came from nowhere", body.Body.Close())
@@ -116,7 +116,7 @@ func TestRestoreBackup(t *testing.T) {
 		old.Change(func(cfg *node.Config) { cfg.Join, cfg.Rejoin = []string{empty.Node(0).GossipAddr()}, true })
 		old.Restart()
 		if files, err := filepath.Glob(filepath.Join(old.Data(), "raft", "raft.damaged-*")); err != nil || len(files) != 1 {
-			t.Errorf("put aside: %v, %v", files, err)
+			t.Errorf("put aside: %v, %v, want length 1", files, err)
 		}
 		nodetest.Eventually(t, "what the old node has can be read", func() error {
 			for name, song := range songs {

@@ -166,7 +166,7 @@ func readableOnPictures(t *testing.T, page context.Context, where string) {
 	eval[bool](t, page, `document.querySelectorAll('.on-picture [style]').forEach((el) => { el.style.opacity = ''; }), true`)
 	shot, err := png.Decode(bytes.NewReader(data))
 	if err != nil || len(boxes) == 0 {
-		t.Fatalf("%s has %d texts on its picture: %v", where, len(boxes), err)
+		t.Fatalf("%s has %d texts on its picture: %v, want some", where, len(boxes), err)
 	}
 	const ink = 0.88 // luminance of the light text
 	width := float64(shot.Bounds().Dx())
@@ -174,7 +174,7 @@ func readableOnPictures(t *testing.T, page context.Context, where string) {
 		_, green, _, _ := shot.At(int(b[2]*width), int(b[1]*width)).RGBA() // the ground is grey, and lightest at the top right
 		ground := math.Pow((float64(green)/0xffff+0.055)/1.055, 2.4)
 		if contrast := (ink + 0.05) / (ground + 0.05); contrast < 4.5 {
-			t.Errorf("%s has a text with a contrast of %.1f", where, contrast)
+			t.Errorf("%s has a text with a contrast of %.1f, want at least 4.5", where, contrast)
 		}
 	}
 }

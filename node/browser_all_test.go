@@ -299,6 +299,6 @@ func mainPaths(t *testing.T, v visitor) {
 	var complaints string
 	must("ask for complaints", v.Tell(ctx, `complaints.join()`, &complaints))
 	if complaints != "" {
-		t.Errorf("the page complained: %s", complaints)
+		t.Errorf("the page complained: %s, want none", complaints)
 	}
 }

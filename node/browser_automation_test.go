@@ -51,6 +51,6 @@ func TestPresetInABrowser(t *testing.T) {
 	do(t, page, "convert with it", click("#convert-submit"), hidden("#convert-dialog"), to("conversions"), click(`[data-part="presets"]`))
 	mentions(t, page, "#presets", "mine")
 	if jobs, err := ana.Jobs(t.Context(), "", 0); err != nil || len(jobs) != 1 || jobs[0].OutputFormat != "flac" {
-		t.Errorf("got %+v, %v", jobs, err)
+		t.Errorf("got %+v, %v, want length 1 and jobs[0].OutputFormat \"flac\"", jobs, err)
 	}
 }

@@ -45,7 +45,7 @@ func TestFoldersInABrowser(t *testing.T) {
 		chromedp.SetValue(chromedp.CSS("#sheet-path"), "Old/Trip"), click(confirm), hidden("#sheet"), click(`[data-folder="Old"] a`), click(`[data-folder="Trip"] a`), present(`#library [data-name="1.wav"]`))
 	do(t, page, "delete it", click("#folder-path a"), click(`[data-folder="Old"] [data-action="more"]`), click(`#menu [data-action="delete"]`), click(confirm), absent(`[data-folder="Old"]`))
 	if left, err := ana.Tree(t.Context(), ""); err != nil || len(left) > 0 {
-		t.Errorf("there is still %+v, %v", left, err)
+		t.Errorf("there is still %+v, %v, want none", left, err)
 	}
 	noComplaints(t, page)
 }

@@ -82,8 +82,8 @@ func keepsCopies(t *testing.T, page context.Context, ana *httpapi.Client) {
 	for _, p := range pins {
 		kept = append(kept, p.Name+" in "+p.Zone)
 	}
-	if err != nil || !slices.Equal(kept, []string{"TV in Madrid"}) {
-		t.Errorf("the mesh keeps %q, %v", kept, err)
+	if want := []string{"TV in Madrid"}; err != nil || !slices.Equal(kept, want) {
+		t.Errorf("the mesh keeps %q, %v, want kept %q", kept, err, want)
 	}
 }
 

@@ -42,7 +42,7 @@ func TestHouseholdInABrowser(t *testing.T) {
 	do(t, page, "play a song of the house", click(in("heat.wav", "play")))
 	moves(t, page, "#audio-player")
 	if offered := eval[int](t, page, `document.querySelectorAll('#file-input, #folder-input, #library-open, #library-whose, [data-show=links], [data-show=trash], #nav a[href="/app/conversions"], #library :is([data-action=convert], [data-action=share], [data-action=delete])').length`); offered > 0 {
-		t.Errorf("%d things are offered that ana may not do", offered)
+		t.Errorf("%d things are offered that ana may not do, want 0", offered)
 	}
 	do(t, page, "find its album, and its folder", click(shelf("albums")), visible(`#library [data-collection="Blue Hour"]`),
 		click(shelf("folders")), click(`[data-library="root"] a`), click(`[data-folder="Tide"] a`), click(`[data-folder="Blue Hour"] a`), visible(in("heat.wav", "play")))

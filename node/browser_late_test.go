@@ -149,8 +149,8 @@ func TestLateAnswersInABrowser(t *testing.T) {
 	seen := watchRows(t, page, "#library", "two.mp3")
 	road.release()
 	do(t, page, "see the late answer", isFresh)
-	if got := seen(); got != "0 added, 0 removed" {
-		t.Errorf("a late answer: the new file was %s", got)
+	if got, want := seen(), "0 added, 0 removed"; got != want {
+		t.Errorf("a late answer: the new file was %s, want %q", got, want)
 	}
 
 	road.hold("/media")
@@ -162,8 +162,8 @@ func TestLateAnswersInABrowser(t *testing.T) {
 	seen = watchRows(t, page, "#library", "two.mp3")
 	road.release()
 	do(t, page, "see the late answer", isFresh)
-	if got := seen(); got != "0 added, 0 removed" {
-		t.Errorf("a late answer after an undo: the file was %s", got)
+	if got, want := seen(), "0 added, 0 removed"; got != want {
+		t.Errorf("a late answer after an undo: the file was %s, want %q", got, want)
 	}
 
 	for _, name := range []string{"one.mp3", "two.mp3"} {
@@ -180,7 +180,7 @@ func TestLateAnswersInABrowser(t *testing.T) {
 	road.isHeld(t)
 	list, err := ana.Trash(t.Context(), httpapi.TrashQuery{})
 	if err != nil || list.Total != 2 || list.Items[1].Name != "one.mp3" {
-		t.Fatalf("in the trash: %+v, %v", list, err)
+		t.Fatalf("in the trash: %+v, %v, want Total 2 and Items[1].Name \"one.mp3\"", list, err)
 	}
 	if _, err := ana.Restore(t.Context(), list.Items[1].ID); err != nil {
 		t.Fatal(err)
@@ -193,8 +193,8 @@ func TestLateAnswersInABrowser(t *testing.T) {
 		t.Fatal(err)
 	}
 	do(t, page, "see a newer answer", visible(trashed("three.mp3")))
-	if got := seen(); got != "0 added, 0 removed" {
-		t.Errorf("a late answer of the trash: the restored file was %s", got)
+	if got, want := seen(), "0 added, 0 removed"; got != want {
+		t.Errorf("a late answer of the trash: the restored file was %s, want %q", got, want)
 	}
 	noComplaints(t, page)
 }

@@ -88,7 +88,7 @@ func usable(t *testing.T, page context.Context, where string) {
 		return violations.flatMap(({id, nodes}) => nodes.map(({target, failureSummary}) => id + ' at ' + target + ': ' + failureSummary));
 	})()`, chromedp.EvalAwaitPromise))
 	if err != nil || len(found) > 0 {
-		t.Errorf("%s: %q, %v", where, found, err)
+		t.Errorf("%s: %q, %v, want none", where, found, err)
 	}
 }
 
@@ -135,8 +135,8 @@ func inPlaylists(t *testing.T, page context.Context, ana *httpapi.Client) {
 	eval[bool](t, page, listenToSaving)
 	do(t, page, "save it as a file", click(`#collection [data-action="more"]`), click(of("export")))
 	text, err := chromedp.Run(page, chromedp.Evaluate[string](saved, chromedp.EvalAwaitPromise))
-	if err != nil || !strings.HasPrefix(text, "#EXTM3U\n#PLAYLIST:Evening\n#EXTINF:2,Tide - Dusk\n./dusk.wav\n") {
-		t.Fatalf("the file has %q, %v", text, err)
+	if want := "#EXTM3U\n#PLAYLIST:Evening\n#EXTINF:2,Tide - Dusk\n./dusk.wav\n"; err != nil || !strings.HasPrefix(text, want) {
+		t.Fatalf("the file has %q, %v, want text with the prefix %q", text, err, want)
 	}
 	menu, closed := click(`#collection [data-action="more"]`), hidden("#sheet")
 	do(t, page, "open it to everyone", menu, click(of("open")), click(`#sheet [name="whom"][value="everyone"]`), click(confirm), closed)
@@ -149,7 +149,7 @@ func inPlaylists(t *testing.T, page context.Context, ana *httpapi.Client) {
 	becomes(t, page, "the songs are found", `document.querySelector('#collection h2')?.textContent + ': ' + `+rowsOf, "Morning: dusk.wav night.wav noon.wav noon.wav red.wav")
 	lists, err := ana.Playlists(t.Context())
 	if err != nil || len(lists) != 2 || lists[0].Count != 5 || lists[1].Count != 5 {
-		t.Errorf("the playlists are %+v, %v", lists, err)
+		t.Errorf("the playlists are %+v, %v, want length 2 and lists[0].Count 5 and lists[1].Count 5", lists, err)
 	}
 }
 
@@ -169,8 +169,8 @@ func manyAtOnce(t *testing.T, page context.Context, ana *httpapi.Client) {
 	}
 	do(t, page, "put all songs on one album", click(shelf("songs")), click("#select-all"), click("#selection-edit"),
 		chromedp.SendKeys(chromedp.CSS("#sheet-album"), "Best"), click(confirm), hidden("#sheet"))
-	if got := albums(); got != "Best 1, Best 3" { // of two artists
-		t.Errorf("the albums are %s", got)
+	if got, want := albums(), "Best 1, Best 3"; got != want { // of two artists
+		t.Errorf("the albums are %s, want %q", got, want)
 	}
 	do(t, page, "take it back", click(undo))
 	nodetest.Eventually(t, "the albums are as before", func() error {
@@ -183,8 +183,9 @@ func manyAtOnce(t *testing.T, page context.Context, ana *httpapi.Client) {
 
 	do(t, page, "download all", click("#select-all"), click("#selection-download"))
 	archive, err := chromedp.Run(page, chromedp.Evaluate[string](saved+`.then((bytes) => bytes.match(/\w+\.wav/g).join(' '))`, chromedp.EvalAwaitPromise))
-	if err != nil || archive != "dusk.wav night.wav noon.wav rouge.wav dusk.wav night.wav noon.wav rouge.wav" { // each stands before its bytes and at the end
-		t.Errorf("the archive has %q, %v", archive, err)
+	// Each stands before its bytes and at the end.
+	if want := "dusk.wav night.wav noon.wav rouge.wav dusk.wav night.wav noon.wav rouge.wav"; err != nil || archive != want {
+		t.Errorf("the archive has %q, %v, want archive %q", archive, err, want)
 	}
 	do(t, page, "delete all", absent("#selection-delete"), click("#select-all"), click("#selection-delete"), click(confirm), absent(in("dusk.wav", "play")))
 	becomes(t, page, "the page says so", `document.querySelector('#toasts > :last-child')?.innerText.split('\n')[0] ?? ''`, "Moved to the trash: 4 items") // below what it said before
@@ -206,11 +207,11 @@ func withOthers(t *testing.T, page context.Context, ana, ben *httpapi.Client) {
 	usable(t, page, "a dialog")
 	do(t, page, "open the library", click(confirm), hidden("#sheet"))
 	if n := shared(); n != 2 {
-		t.Errorf("ben sees %d albums", n)
+		t.Errorf("ben sees %d albums, want 2", n)
 	}
 	do(t, page, "close it", click("#library-more"), click(of("open")), click(`#grants [data-user="everyone"] [data-action="close"]`), absent("#grants"), chromedp.KeyEvent(kb.Escape))
 	if n := shared(); n != 0 {
-		t.Errorf("ben still sees %d albums", n)
+		t.Errorf("ben still sees %d albums, want 0", n)
 	}
 
 	upload(t, ben, "bens.wav", tune("Of Ben", "Ben", "At home", "1"))

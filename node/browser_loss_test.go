@@ -131,10 +131,10 @@ func TestFailoverWhenThePagesNodeDies(t *testing.T) {
 	silence := eval[float64](t, page, `silence`)
 	t.Logf("there was silence for %.0f ms", silence)
 	if silence > 3000 {
-		t.Error("that is too long")
+		t.Errorf("that is too long: got %v, want at most 3000", silence)
 	}
 	if paused := eval[float64](t, watching, `silence`); paused > 3000 {
-		t.Errorf("the film stood still for %.0f ms", paused)
+		t.Errorf("the film stood still for %.0f ms, want at most 3000", paused)
 	}
 	eval[bool](t, watching, `document.querySelector('#video-player').currentTime = 80, true`) // nobody has asked for that yet
 	isTrue(t, watching, "the film goes on there", `document.querySelector('#video-player').currentTime > 80.3`)

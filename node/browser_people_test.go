@@ -48,12 +48,12 @@ func looksAfterPeople(t *testing.T, page context.Context, nd *nodetest.Node) {
 	script := nd.Client()
 	script.Token = value("#new-token")
 	if me, err := script.Me(t.Context()); err != nil || me.Username != "bob" {
-		t.Errorf("the token is that of %+v, %v", me, err)
+		t.Errorf("the token is that of %+v, %v, want Username \"bob\"", me, err)
 	}
 	do(t, page, "make the password of an app", close, click("#app-add"), typed("#sheet-name", "phone"), click(confirm), visible("#app-password"), visible("#sheet .qr"))
 	for _, how := range []url.Values{{"u": {value("#app-user")}, "p": {value("#app-password")}}, {"apiKey": {value("#app-key")}}} {
-		if got := string(answerAt(t, value("#app-server")+"/rest/tokenInfo?"+how.Encode())); !strings.Contains(got, `username="bob"`) {
-			t.Errorf("with what the page shows an app gets %s", got)
+		if got, want := string(answerAt(t, value("#app-server")+"/rest/tokenInfo?"+how.Encode())), `username="bob"`; !strings.Contains(got, want) {
+			t.Errorf("with what the page shows an app gets %s, want %q in it", got, want)
 		}
 	}
 	do(t, page, "close it", close, visible(`[data-app="phone"]`))
@@ -123,8 +123,9 @@ func comesByProvider(t *testing.T, page context.Context, nd *nodetest.Node, sign
 	nd.Set(nd.Admin(), map[string]any{"oidc_issuer": p.issuer, "oidc_client": p.client, "oidc_secret": p.secret, "oidc_name": "Family"})
 	do(t, page, "see the provider", chromedp.Navigate(nd.PageURL()))
 	signIn("come without an account", "#auth-notice")
-	if said := eval[string](t, page, `document.querySelector('#auth-notice').textContent`); !strings.Contains(said, "is not linked to a user here") {
-		t.Errorf("who has no account is told %q", said)
+	if said, want :=
+		eval[string](t, page, `document.querySelector('#auth-notice').textContent`), "is not linked to a user here"; !strings.Contains(said, want) {
+		t.Errorf("who has no account is told %q, want %q in it", said, want)
 	}
 	do(t, page, "connect it", chromedp.SendKeys(chromedp.CSS("#login-user"), "root"), chromedp.SendKeys(chromedp.CSS("#login-pass"), "correct horse"), click("#login-submit"),
 		to("account"), click("#provider-on"), chromedp.SendKeys(chromedp.CSS("#sheet-password"), "correct horse"), click(confirm),
@@ -132,8 +133,8 @@ func comesByProvider(t *testing.T, page context.Context, nd *nodetest.Node, sign
 		to("account"), visible("#provider-off"))
 	signOut()
 	signIn("come by it", "#app-view")
-	if who := eval[string](t, page, `document.querySelector('#session-user').textContent`); who != "root" {
-		t.Errorf("that is %q", who)
+	if who, want := eval[string](t, page, `document.querySelector('#session-user').textContent`), "root"; who != want {
+		t.Errorf("that is %q, want %q", who, want)
 	}
 	eval[bool](t, page, listen)
 }

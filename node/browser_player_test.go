@@ -81,8 +81,9 @@ func TestPlayingInABrowser(t *testing.T) {
 
 	do(t, page, "play a film", click(in("film.mp4", "play")))
 	plays(t, page, "video film.mp4")
-	if title := eval[string](t, page, `navigator.mediaSession.metadata.title + ', ' + document.title`); title != "Malla example, Malla – Malla example · malla" {
-		t.Errorf("the system and the title of the page say %q", title)
+	if title, want := eval[string](t, page, `navigator.mediaSession.metadata.title + ', ' + document.title`),
+		"Malla example, Malla – Malla example · malla"; title != want {
+		t.Errorf("the system and the title of the page say %q, want %q", title, want)
 	}
 	do(t, page, "pause", chromedp.KeyEvent(" "))
 	plays(t, page, "film.mp4")
@@ -157,7 +158,7 @@ func TestPlayingInABrowser(t *testing.T) {
 	isTrue(t, page, "it comes after the first, and is paused", `document.querySelector('#audio-title').title === '3.mp3' && [...document.querySelectorAll('audio')].some((media) => !media.paused && media.currentTime > 0.5 && media.currentTime < 2) && (system.pause(), true)`)
 	do(t, page, "keep the queue", click("#playlist-save"), chromedp.SendKeys(chromedp.CSS("#sheet-name"), "Evening"), click(confirm), hidden("#sheet"))
 	if lists, err := ana.Playlists(t.Context()); err != nil || len(lists) != 1 || lists[0].Name != "Evening" || lists[0].Count != 3 {
-		t.Errorf("playlists: %+v, %v", lists, err)
+		t.Errorf("playlists: %+v, %v, want length 1 and lists[0].Name \"Evening\" and lists[0].Count 3", lists, err)
 	}
 	do(t, page, "load the page anew", chromedp.Reload(), visible("#audio-bar"))
 	plays(t, page, "3.mp3")
@@ -221,7 +222,8 @@ func tryQueue(t *testing.T, page context.Context) {
 		{"songs that are added during a film wait for its end", `q.play([a, b], 0); q.play([film], 0); q.enqueue([c]); q.playNext([d]); const film1 = now(); q.stop(); return film1 + ', ' + now();`, "[film], [a] d b c"},
 		{"they do so where none played before", `q.play([film], 0); q.enqueue([a, b]); q.stop(); return now() + q.paused.value;`, "[a] btrue"},
 		{"the first follows the last only for who wants that", `q.play([a, b], 1); const first = q.following.value; q.nextRepeat(); return first + q.following.value.item.id;`, "undefineda"},
-		{"what somebody chose to repeat stays", `localStorage.setItem('malla.repeat', 'list'); return (await import('/assets/js/player/queue.js?chosen')).repeat.value;`, "list"},
+		{"what somebody chose to repeat stays",
+			`localStorage.setItem('malla.repeat', 'list'); return (await import('/assets/js/player/queue.js?chosen')).repeat.value;`, "list"},
 		{"a book ends though songs repeat, unless that is asked for while it plays", `
 			const book = {...a, audiobook: true};
 			q.play([b], 0);

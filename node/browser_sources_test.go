@@ -46,7 +46,7 @@ func TestServedFolderInABrowser(t *testing.T) {
 	do(t, page, "have a copy made", click(chromedp.CSS(row+`[data-action="change"]`)), chromedp.SetValue(chromedp.CSS("#sheet-copies"), "1"), click(confirm), hidden("#sheet"))
 	all, err := root.Sources(t.Context())
 	if err != nil || len(all) != 1 || all[0].Copies != 1 || all[0].Follow {
-		t.Fatalf("the folder is %+v, %v", all, err)
+		t.Fatalf("the folder is %+v, %v, want length 1 and all[0].Copies 1 and all[0].Follow false", all, err)
 	}
 	if _, err := root.ChangeSource(t.Context(), all[0].ID, httpapi.SourceChange{Copies: new(0)}); err != nil {
 		t.Fatal(err)
@@ -58,7 +58,7 @@ func TestServedFolderInABrowser(t *testing.T) {
 	do(t, page, "see that its disk is away", present(`#library [data-name="1.wav"].absent .art-lost`))
 	do(t, page, "remove the folder, though it has the only copy", to("dashboard"), click(chromedp.CSS(row+`[data-action="remove"]`)), click(confirm), visible("#sheet .notice.warn"), click(confirm), hidden("#sheet"))
 	if all, err := root.Sources(t.Context()); err != nil || len(all) > 0 {
-		t.Errorf("the folder is still there: %+v, %v", all, err)
+		t.Errorf("the folder is still there: %+v, %v, want none", all, err)
 	}
 	noComplaints(t, page)
 }

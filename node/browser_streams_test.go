@@ -114,7 +114,7 @@ func playsWhole(t *testing.T, nd *nodetest.Node, c *httpapi.Client, name string)
 		t.Fatalf("ffmpeg plays %s: %v: %s", name, err, said.Bytes())
 	}
 	if len(shown) != 10*20*numberedRate {
-		t.Errorf("%s has %d pictures", name, len(shown)/10)
+		t.Errorf("%s has %d pictures: got length %d, want %v", name, len(shown)/10, len(shown), 10*20*numberedRate)
 	}
 	for i, light := range shown {
 		if picture := i / 10; (light > 127) != (picture>>(i%10)&1 == 1) {
@@ -127,7 +127,7 @@ func playsWhole(t *testing.T, nd *nodetest.Node, c *httpapi.Client, name string)
 		t.Fatal(err)
 	}
 	if off := info.Size()/2 - 20*48000; off < -1024 || off > 1024 {
-		t.Errorf("the sound of %s is %d samples longer than the film", name, off)
+		t.Errorf("the sound of %s is %d samples longer than the film, want off at least %v and off at most 1024", name, off, -1024)
 	}
 }
 

@@ -171,7 +171,7 @@ func TestEverydayTasksTakeFewClicks(t *testing.T) {
 		do(t, page, "choose them", click(shelf("songs")), withControl(songRow(1)), click(songRow(2)), click(songRow(3)), click(songRow(4)), click(songRow(5)), click(songRow(6)),
 			click("#selection-collect"), visible("#sheet-name:focus"), chromedp.KeyEvent("Six"+kb.Enter), hidden("#sheet"))
 		if lists, err := h.ana.Playlists(t.Context()); err != nil || len(lists) != 1 || lists[0].Count != 6 {
-			t.Errorf("the playlists are %+v, %v", lists, err)
+			t.Errorf("the playlists are %+v, %v, want length 1 and lists[0].Count 6", lists, err)
 		}
 	})
 	task("a film for a friend", 3, func() {

@@ -179,7 +179,7 @@ func signedIn(t *testing.T) (nd *nodetest.Node, page context.Context, ana *httpa
 func noComplaints(t *testing.T, page context.Context) {
 	t.Helper()
 	if all := eval[[]string](t, page, `complaints`); len(all) > 0 {
-		t.Errorf("the page complained: %q", all)
+		t.Errorf("the page complained: %q, want none", all)
 	}
 }
 
@@ -275,7 +275,7 @@ func TestUserJourneyInABrowser(t *testing.T) {
 		chromedp.SetValue(chromedp.CSS("#convert-format"), "webm"))
 	told := eval[string](t, page, `document.querySelector('[for="convert-option-crf"]').textContent + document.querySelector('#file-input').accept`)
 	if !strings.HasPrefix(told, "Constant quality") || !strings.Contains(told, ".mkv") {
-		t.Errorf("of what the mesh converts the page tells %q", told)
+		t.Errorf("of what the mesh converts the page tells %q, want told with the prefix \"Constant quality\" and \".mkv\" in told", told)
 	}
 	do(t, page, "see the job finish", click("#convert-submit"), hidden("#convert-dialog"), to("conversions"),
 		visible(`#jobs [data-status="completed"]`), to("everything"), visible(in("film_converted.webm", "play")))
@@ -319,11 +319,12 @@ func TestDashboardInABrowser(t *testing.T) {
 	for _, state := range []string{"not responded|been offline", "been offline"} { // at once, and when the others are sure
 		isTrue(t, page, "it has "+state, fmt.Sprintf(`/^%s has (%s) for /.test(document.querySelector('#condition h1').textContent)`, gone, state))
 	}
-	if says := eval[string](t, page, `document.querySelector('#condition h1').textContent`); !strings.HasSuffix(says, " s. No data is lost. Another failure would make the library read-only.") {
-		t.Errorf("the page says %q", says)
+	if says, want := eval[string](t, page, `document.querySelector('#condition h1').textContent`),
+		" s. No data is lost. Another failure would make the library read-only."; !strings.HasSuffix(says, want) {
+		t.Errorf("the page says %q, want the suffix %q", says, want)
 	}
 	if n := eval[int](t, page, `document.querySelectorAll('#mesh-picture [data-level="bad"], #dashboard [data-action]').length`); n != 1 {
-		t.Errorf("%d nodes are marked, or a visitor is offered something", n)
+		t.Errorf("%d nodes are marked, or a visitor is offered something, want 1", n)
 	}
 	noComplaints(t, page)
 }

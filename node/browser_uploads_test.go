@@ -236,7 +236,7 @@ func TestUploadsInABrowser(t *testing.T) {
 		t.Error(err)
 	}
 	if n := eval[int](t, page, `document.querySelectorAll('#uploads [data-upload]:not([data-state="cancelled"])').length`); n > 1 {
-		t.Errorf("the page shows %d uploads", n)
+		t.Errorf("the page shows %d uploads, want at most 1", n)
 	}
 	if kept := eval[string](t, page, `JSON.stringify(localStorage)`); strings.Contains(kept, "tus::") || strings.Contains(kept, "eyJ") {
 		t.Errorf("the browser still keeps %s", kept)
@@ -266,8 +266,8 @@ func TestUploadIsNotDoneUntilImportedInABrowser(t *testing.T) {
 	nodetest.Eventually(t, "it is named", func() error { return download(m.Node(0).User("ana"), "song.mp3", generated(t, "song.mp3")) })
 	eval[bool](t, page, `BeforeUnloadEvent.prototype.preventDefault = () => {}, true`) // nobody is there to answer
 	do(t, page, "load the page anew", chromedp.Reload(), visible(row("song.mp3", "saving")))
-	if kept := eval[string](t, page, `JSON.stringify(localStorage)`); !strings.Contains(kept, "tus::") {
-		t.Errorf("the browser has forgotten the upload: %s", kept)
+	if kept, want := eval[string](t, page, `JSON.stringify(localStorage)`), "tus::"; !strings.Contains(kept, want) {
+		t.Errorf("the browser has forgotten the upload: %s, want %q in it", kept, want)
 	}
 	road.mu.Lock()
 	road.unnamed = false
@@ -305,7 +305,7 @@ func TestTrashInABrowser(t *testing.T) {
 	do(t, page, "empty the trash", to("trash"), visible(inTrash("purge")), click("#trash-empty-all"),
 		visible(confirm), click(confirm), visible("#trash-nothing"))
 	if list, err := ana.Trash(t.Context(), httpapi.TrashQuery{}); err != nil || len(list.Items) != 0 {
-		t.Errorf("in the trash: %+v, %v", list, err)
+		t.Errorf("in the trash: %+v, %v, want no Items", list, err)
 	}
 	noComplaints(t, page)
 }

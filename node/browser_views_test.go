@@ -67,7 +67,7 @@ func speaksSpanish(t *testing.T, page context.Context) {
 		}
 		do(t, page, "look at "+view, open, visible(seen(view)))
 		if left, err := chromedp.Run(page, chromedp.Evaluate[string](leftInEnglish, chromedp.EvalAwaitPromise)); err != nil || left != "" {
-			t.Errorf("%s in Spanish says: %s, %v", view, left, err)
+			t.Errorf("%s in Spanish says: %s, %v, want left empty", view, left, err)
 		}
 	}
 	speak("en")
@@ -112,8 +112,8 @@ func TestLookingAroundInABrowser(t *testing.T) {
 	do(t, page, "ask for what failed", to("conversions"), visible("#jobs-filter"), chromedp.SetValue(chromedp.CSS("#jobs-filter"), "failed"))
 	eval[bool](t, page, `document.querySelector('#jobs-filter').dispatchEvent(new Event('change', {bubbles: true}))`)
 	do(t, page, "load the page anew", chromedp.Reload(), visible(seen("conversions")), visible("#jobs-filter"))
-	if filter := eval[string](t, page, `document.querySelector('#jobs-filter').value`); filter != "failed" {
-		t.Errorf("after a reload the filter is %q", filter)
+	if filter, want := eval[string](t, page, `document.querySelector('#jobs-filter').value`), "failed"; filter != want {
+		t.Errorf("after a reload the filter is %q, want %q", filter, want)
 	}
 	do(t, page, "change the password", to("account"), click("#password-change"), chromedp.SendKeys(chromedp.CSS("#sheet-now"), "correct horse"),
 		chromedp.SendKeys(chromedp.CSS("#sheet-next"), "battery staple"), click(confirm), hidden("#sheet"))
@@ -167,8 +167,8 @@ func tryAlbum(t *testing.T, page context.Context) {
 		render(null, box);
 		return before + ' then ' + after;
 	})()`, chromedp.EvalAwaitPromise))
-	if err != nil || got != "0 then 1" {
-		t.Errorf("hearts of the album: %q, %v", got, err)
+	if want := "0 then 1"; err != nil || got != want {
+		t.Errorf("hearts of the album: %q, %v, want %q", got, err, want)
 	}
 }
 

@@ -22,7 +22,7 @@ func TestCapacityDefaultsToTheAverage(t *testing.T) {
 		t.Errorf("its weight is %v, want the average", w)
 	}
 	if w := newNodeWeights(known).of(known[1]); w != 3e12 {
-		t.Errorf("the weight of a node with a capacity is %v", w)
+		t.Errorf("the weight of a node with a capacity is %v, want 3e12", w)
 	}
 	old := []state.Node{{}, {}}
 	if w := newNodeWeights(old).of(old[0]); w != 1 {

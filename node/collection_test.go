@@ -170,7 +170,7 @@ func (c *collected) nothingCopied(files map[string]httpapi.PlacedFile) {
 	c.t.Helper()
 	for _, f := range files {
 		if on := storing(c.mesh, f.SHA256); len(on) > 0 {
-			c.t.Errorf("nodes %v have a copy of %s", on, f.Path)
+			c.t.Errorf("nodes %v have a copy of %s, want none", on, f.Path)
 		}
 	}
 }
@@ -209,7 +209,7 @@ func (c *collected) losesItsDisk(concert []byte) {
 		t.Errorf("the item does not tell: %+v, %v", item, err)
 	}
 	if _, err := listener.Open(t.Context(), "concert.wav", 0); err == nil || !strings.Contains(err.Error(), "disconnected since") {
-		t.Errorf("playing it says %v", err)
+		t.Errorf("playing it says %v, want an error and \"disconnected since\" in it", err)
 	}
 	if err := errors.Join(os.Remove(c.dir), os.Rename(c.dir+" away", c.dir)); err != nil {
 		t.Fatal(err)

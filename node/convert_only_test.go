@@ -81,11 +81,11 @@ func TestConvertOnlyNodeMayBeSwitchedOff(t *testing.T) {
 		}
 		for _, f := range stats.Findings {
 			if f.Level != api.Note {
-				t.Errorf("got the finding %+v", f)
+				t.Errorf("got the finding %+v, want Level %q", f, api.Note)
 			}
 		}
 		if more := server.Logged("WARN")[warnings:]; len(more) > 0 {
-			t.Errorf("got the warnings %q", more)
+			t.Errorf("got the warnings %q, want none", more)
 		}
 
 		laptop.Change(func(cfg *node.Config) { cfg.ConvertOnly = false }) // it remembers
@@ -95,7 +95,7 @@ func TestConvertOnlyNodeMayBeSwitchedOff(t *testing.T) {
 		}
 		waitNoChunks(t, laptop)
 		if s := statusOf(server, laptop); !s.ConvertOnly || s.Role != "nonvoter" {
-			t.Errorf("after a restart: %+v", s)
+			t.Errorf("after a restart: %+v, want ConvertOnly true and Role \"nonvoter\"", s)
 		}
 		laptop.Kill()
 		waitDead(t, server, "node2")

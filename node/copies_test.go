@@ -58,7 +58,7 @@ func TestCopiesOfAFolderOfANode(t *testing.T) {
 		}
 		copied(1)
 		if source, err = admin.ChangeSource(t.Context(), source.ID, httpapi.SourceChange{Copies: new(2)}); err != nil || source.Copies != 2 {
-			t.Fatalf("%+v, %v", source, err)
+			t.Fatalf("%+v, %v, want Copies 2", source, err)
 		}
 		copied(2)
 		m.Node(2).Kill()

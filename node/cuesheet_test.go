@@ -96,8 +96,8 @@ func TestCueSheetSplitsAnAlbumIntoSongs(t *testing.T) {
 				t.Errorf("%s has %d bytes of samples, want %d", m.Name, len(got), len(want))
 			}
 		}
-		if songs[1].Artist != "A Guest" {
-			t.Errorf("the second song is by %q", songs[1].Artist)
+		if want := "A Guest"; songs[1].Artist != want {
+			t.Errorf("the second song is by %q, want %q", songs[1].Artist, want)
 		}
 
 		// One of them becomes another format, alone.
@@ -107,7 +107,7 @@ func TestCueSheetSplitsAnAlbumIntoSongs(t *testing.T) {
 		}
 		job, err := ana.WaitJob(t.Context(), converting.JobID, nil)
 		if err != nil || job.OutputID == "" {
-			t.Fatalf("the conversion is %+v, %v", job, err)
+			t.Fatalf("the conversion is %+v, %v, want OutputID not empty", job, err)
 		}
 		var wav bytes.Buffer
 		if _, err := ana.Download(t.Context(), job.OutputID, &wav, 0, nil); err != nil {
@@ -123,7 +123,7 @@ func TestCueSheetSplitsAnAlbumIntoSongs(t *testing.T) {
 		for path, want := range map[string][]byte{"Music/Quartet.cue": []byte(liveSheet), "Music/Quartet.flac": album} {
 			files, err := ana.Tree(t.Context(), "Music")
 			if err != nil || len(files) != 2 {
-				t.Fatalf("the folder has %+v, %v", files, err)
+				t.Fatalf("the folder has %+v, %v, want length 2", files, err)
 			}
 			var got bytes.Buffer
 			for _, f := range files {

@@ -126,7 +126,7 @@ func TestWebDAVRoundTripSurvivesTheDeathOfANode(t *testing.T) {
 	}
 	song, err := ana.Info(t.Context(), "1.wav")
 	if err != nil || song.Duration != 3 {
-		t.Errorf("the song is %+v, %v", song, err)
+		t.Errorf("the song is %+v, %v, want Duration 3", song, err)
 	}
 
 	// Another program, which locks what it writes.

@@ -19,7 +19,7 @@ func TestListsFindFilmsByTheirNFOFiles(t *testing.T) {
 		bring(t, ana, "Films/x1/movie.nfo", []byte("<movie><title>Alien</title><year>1979</year><genre>Horror</genre></movie>"))
 		bring(t, ana, "Films/Heat (1995).mp4", generated(t, "long.mp4"))
 		if genres, err := ana.Genres(t.Context()); err != nil || len(genres) != 1 || genres[0].Name != "Horror" {
-			t.Errorf("the genres are %+v, %v", genres, err)
+			t.Errorf("the genres are %+v, %v, want length 1 and genres[0].Name \"Horror\"", genres, err)
 		}
 		for _, query := range []string{"q=alien", "genre=horror"} {
 			req, err := http.NewRequestWithContext(t.Context(), http.MethodGet, nd.URL()+"/media?shelf=film&"+query, nil)

@@ -71,7 +71,7 @@ func TestDrainEmptiesANode(t *testing.T) {
 			return nil
 		})
 		if left := stored(t, leaving); len(left) > 0 {
-			t.Errorf("it has %d chunks", len(left))
+			t.Errorf("it has %d chunks, want 0", len(left))
 		}
 		leaving.Kill()
 		for name, want := range songs {

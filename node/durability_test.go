@@ -364,7 +364,7 @@ func (d *durabilityTrial) checkSurvivors(uploads []*trialUpload) {
 				i = slices.IndexFunc(library, func(f httpapi.PlacedFile) bool { return f.SHA256 == sum && !f.External })
 			}
 			if i < 0 {
-				d.t.Errorf("%v was confirmed, but %s does not list it", u, nd.Name())
+				d.t.Errorf("%v was confirmed, but %s does not list it: got %v, want at least 0", u, nd.Name(), i)
 				continue
 			}
 			nodetest.Eventually(d.t, fmt.Sprintf("%s serves the confirmed %v", nd.Name(), u), func() error { return download(c, library[i].ID, u.Data) })

@@ -67,7 +67,7 @@ func TestConversionToEveryFormatAcrossProcesses(t *testing.T) {
 	var job api.Job
 	for _, id := range ids {
 		if job, err = third.WaitJob(ctx, id, nil); err != nil || job.Status != api.Completed {
-			t.Fatalf("%s to %s: %s %s, %v", job.InputFile, job.OutputFormat, job.Status, job.Error, err)
+			t.Fatalf("%s to %s: %s %s, %v, want job.Status %q", job.InputFile, job.OutputFormat, job.Status, job.Error, err, api.Completed)
 		}
 		path := filepath.Join(dir, id+"."+job.OutputFormat)
 		must(os.WriteFile(path, download(job.OutputID), 0o600))

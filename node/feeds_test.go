@@ -40,7 +40,7 @@ func TestPodcastOfAMesh(t *testing.T) {
 		parser.Client = simnet.Client(t)
 		feed, err := parser.ParseURLWithContext(made.Feed, t.Context())
 		if err != nil || len(feed.Items) != 3 {
-			t.Fatalf("%v: %v", feed, err)
+			t.Fatalf("%v: %v, want 3 Items", feed, err)
 		}
 		files := map[string][]byte{}
 		for i, seconds := range []float64{10, 40, 3} { // the last one is on top

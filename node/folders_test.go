@@ -117,7 +117,7 @@ func TestServedFolder(t *testing.T) {
 		becomes("at first", "nas/A/1.wav, nas/A/cover.txt, nas/A/long.wav, nas/B/2.wav")
 		before := chunksOf(t, m.Node(0)) + chunksOf(t, m.Node(1)) + chunksOf(t, m.Node(2))
 		if before > 1<<20 { // pictures of the sounds
-			t.Errorf("%d bytes were copied", before)
+			t.Errorf("%d bytes were copied, want at most %v", before, 1<<20)
 		}
 		for i := range 3 {
 			if got := bytesAt(t, at(m.Node(i), admin), "long.wav"); !bytes.Equal(got, sound(120)) {
@@ -132,7 +132,7 @@ func TestServedFolder(t *testing.T) {
 			t.Fatal(err)
 		}
 		if done, err := admin.WaitJob(t.Context(), job.JobID, nil); err != nil || done.Status != httpapi.Completed {
-			t.Errorf("its conversion: %+v, %v", done, err)
+			t.Errorf("its conversion: %+v, %v, want Status %q", done, err, httpapi.Completed)
 		}
 
 		one, err := admin.Info(t.Context(), "1.wav")
@@ -140,7 +140,7 @@ func TestServedFolder(t *testing.T) {
 			t.Fatal(err)
 		}
 		if on := storing(m, one.SHA256); len(on) > 0 {
-			t.Errorf("nodes %v store what they converted", on)
+			t.Errorf("nodes %v store what they converted, want none", on)
 		}
 		old(t, filepath.Join(dir, "A", "1.wav"), retagged(sound(1)))
 		eventually("a retagged file is as it was", func() bool { now, err := admin.Info(t.Context(), one.ID); return err == nil && now.Size > one.Size })
@@ -149,14 +149,14 @@ func TestServedFolder(t *testing.T) {
 		}
 		becomes("after a folder was renamed", "nas/B/2.wav, nas/New/1.wav, nas/New/cover.txt, nas/New/long.wav")
 		if now, err := admin.Info(t.Context(), "1.wav"); err != nil || now.ID != one.ID {
-			t.Errorf("it is another item: %+v, %v", now, err)
+			t.Errorf("it is another item: %+v, %v, want ID %q", now, err, one.ID)
 		}
 		if err := os.Rename(filepath.Join(dir, "New", "1.wav"), filepath.Join(dir, ".1")); err != nil {
 			t.Fatal(err)
 		}
 		becomes("after a file was taken away", "nas/B/2.wav, nas/New/1.wav missing, nas/New/cover.txt, nas/New/long.wav")
 		if _, err := admin.Open(t.Context(), one.ID, 0); err == nil || !strings.Contains(err.Error(), "missing from its folder") {
-			t.Errorf("a missing file: %v", err)
+			t.Errorf("a missing file: %v, want an error and \"missing from its folder\" in it", err)
 		}
 		if err := os.Rename(filepath.Join(dir, ".1"), filepath.Join(dir, "New", "1.wav")); err != nil {
 			t.Fatal(err)

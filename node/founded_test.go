@@ -37,6 +37,6 @@ func TestNewMeshPlacesItsFirstFiles(t *testing.T) {
 	}
 	files, err := ana.Tree(t.Context(), "A")
 	if err != nil || len(files) != 2 {
-		t.Errorf("the folder has %+v, %v", files, err)
+		t.Errorf("the folder has %+v, %v, want length 2", files, err)
 	}
 }

@@ -56,6 +56,6 @@ func TestSmallDisksTakeFiles(t *testing.T) {
 	}
 	mesh := []httpapi.NodeStatus{{State: "alive", DiskFree: 3 * gb, DiskTotal: 3 * gb}, {State: "alive", DiskFree: 100 * gb, DiskTotal: 100 * gb}}
 	if got := meshFreeSpace(mesh, 2, replica.AckAll, 0); got != gb*27/10 {
-		t.Errorf("a small disk beside a large one has room for %d", got)
+		t.Errorf("a small disk beside a large one has room for %d, want %v", got, gb*27/10)
 	}
 }

@@ -129,7 +129,7 @@ func TestFreeSpaceRunsOutForTheLog(t *testing.T) {
 		select {
 		case err := <-small.Failed():
 			if !errors.Is(err, node.ErrRestart) {
-				t.Fatal(err)
+				t.Fatalf("got %v, want %v", err, node.ErrRestart)
 			}
 		case <-time.After(30 * time.Second):
 			t.Fatal("it does not notice that there is room")

@@ -37,7 +37,7 @@ func TestFsckFindsDamageThatTheMeshThenHeals(t *testing.T) {
 		upload(t, ana, "song.mp3", song) // acknowledged by a majority of two: both have it
 		fsck := node.Fsck{Data: sick.Data()}
 		if _, err := fsck.Run(t.Context()); err == nil || !strings.Contains(err.Error(), "stop that node") {
-			t.Fatalf("fsck beside a running node: %v", err)
+			t.Fatalf("fsck beside a running node: %v, want an error and \"stop that node\" in it", err)
 		}
 		sick.Stop()
 		report, err := fsck.Run(t.Context())
@@ -60,13 +60,13 @@ func TestFsckFindsDamageThatTheMeshThenHeals(t *testing.T) {
 		fsck.Repair = true
 		report, err = fsck.Run(t.Context())
 		if err != nil || report.Damaged != 1 || report.Findings[0].Kind != blobs.FoundDamaged || report.Findings[0].Fixed == "" {
-			t.Fatalf("a flipped bit: %+v, %v", report, err)
+			t.Fatalf("a flipped bit: %+v, %v, want Damaged 1 and Findings[0].Kind %q and Findings[0].Fixed not empty", report, err, blobs.FoundDamaged)
 		}
 		if rel, _ := filepath.Rel(sick.Data(), hurt); report.Findings[0].File != rel {
 			t.Errorf("found %s, want %s", report.Findings[0].File, rel)
 		}
 		if report, err = fsck.Run(t.Context()); err != nil || report.Damaged > 0 {
-			t.Errorf("after the repair: %+v, %v", report, err)
+			t.Errorf("after the repair: %+v, %v, want Damaged 0", report, err)
 		}
 
 		sick.Restart()
@@ -82,6 +82,6 @@ func TestFsckFindsDamageThatTheMeshThenHeals(t *testing.T) {
 
 func TestFsckOfWhatIsNoDataDirectory(t *testing.T) {
 	if _, err := (node.Fsck{Data: t.TempDir()}).Run(t.Context()); err == nil || !strings.Contains(err.Error(), "--data") {
-		t.Errorf("an empty folder: %v", err)
+		t.Errorf("an empty folder: %v, want an error and \"--data\" in it", err)
 	}
 }

@@ -26,7 +26,7 @@ func TestDiskAtItsLimitDoesNotFlap(t *testing.T) {
 		want bool
 	}{{3, true}, {15, true}, {16, false}, {15, false}, {4, false}, {3, true}, {1000, false}} {
 		if look(c.left); full != c.want {
-			t.Errorf("with room for %d chunks full is %v", c.left, full)
+			t.Errorf("with room for %d chunks full is %v, want %v", c.left, full, c.want)
 		}
 	}
 }

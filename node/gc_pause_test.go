@@ -55,7 +55,7 @@ func TestGCKeepsChunksThatAnOlderStateLacks(t *testing.T) {
 			return nil
 		})
 		if took := time.Since(began); took < keep {
-			t.Errorf("it was deleted after %v", took)
+			t.Errorf("it was deleted after %v, want at least %v", took, keep)
 		}
 	})
 }

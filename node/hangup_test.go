@@ -56,7 +56,7 @@ func TestHangupLeavesListedFilesReadable(t *testing.T) {
 			if err == nil {
 				ends.Store(int64(time.Since(sentAt)))
 			} else if !errors.Is(err, context.Canceled) {
-				t.Errorf("upload %d: %v", i, err)
+				t.Errorf("upload %d: %v, want %v", i, err, context.Canceled)
 			}
 		})
 		if i+1 == atOnce {

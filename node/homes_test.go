@@ -171,7 +171,7 @@ func TestHomesBothConfirmAnUpload(t *testing.T) {
 		for seed := range byte(4) {
 			item := upload(t, ana, fmt.Sprint(seed, ".wav"), wavOf(1<<16, seed))
 			if nodes := storing(m, item.SHA256); !slices.Contains(nodes, 2) || item.Waiting != "" {
-				t.Errorf("%s is confirmed on the nodes %v; waiting: %q", item.Name, nodes, item.Waiting)
+				t.Errorf("%s is confirmed on the nodes %v; waiting: %q, want 2 in nodes and item.Waiting empty", item.Name, nodes, item.Waiting)
 			}
 		}
 		m.Node(2).Kill()

@@ -112,7 +112,7 @@ func TestIdentityAndBackupsWhileANodeIsDown(t *testing.T) {
 			}
 		}
 		if _, end := backupOf(t, admin, true); len(end.Missing) > 0 {
-			t.Errorf("the backup lacks %v", end.Missing)
+			t.Errorf("the backup lacks %v, want none", end.Missing)
 		}
 	})
 }

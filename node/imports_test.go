@@ -55,31 +55,33 @@ var mayImport = map[string][]string{
 	"node/nodetest":         {"node", "httpapi", "cluster", "cluster/state", "cluster/transport", "node/ffmpeg/ffmpegtest", "node/folders", "blobs/inplace", "node/ports", "node/nodetest/logfile", "node/nodetest/poll", "node/nodetest/ramdir", "node/nodetest/simnet"},
 	"httpapi": withRoutes("httpapi/*", "cluster/joincode", "blobs/files", "blobs/upload", "web", "cluster/tracing",
 		"node/organizer", "node/uploads", "node/lockout", "node/writeback"), // node/ for programs that have no node; web for texts that go packed and the page of a link
-	"httpapi/endpoint":        {"httpapi/api", "httpapi/auth", "httpapi/openapi", "httpapi/transfer", "node/library", "node/library/sidecar", "cluster/state", "blobs"},
-	"httpapi/playback":        withRoutes("httpapi/items", "cluster/tracing"),
-	"httpapi/uploads":         withRoutes("httpapi/items", "httpapi/nodes", "blobs/upload", "node/uploads"),
-	"httpapi/library":         withRoutes("httpapi/items", "node/library/m3u"),
-	"httpapi/sharing":         withRoutes("httpapi/podcast"),
-	"httpapi/audit":           withRoutes("httpapi/settings"),
-	"httpapi/sources":         withRoutes("httpapi/nodes"),
-	"httpapi/zones":           withRoutes("httpapi/nodes", "httpapi/items"),
-	"httpapi/events":          withRoutes("httpapi/items", "httpapi/jobs", "httpapi/nodes", "node/uploads"),
-	"httpapi/accounts":        withRoutes(),
-	"httpapi/nodes":           withRoutes("cluster/joincode"),
-	"httpapi/subsonic":        withRoutes("node/media"), // for which subtitles are text
-	"httpapi/jellyfin":        withRoutes("node/media"),
-	"httpapi/links":           withRoutes("web"), // for the page of a link
-	"httpapi/podcast":         withRoutes("httpapi/links"),
-	"httpapi/api":             {"cluster/state", "blobs", "blobs/files"}, // no server code: state for Limit and errors, blobs for Ref, files for names
-	"httpapi/auth":            {"cluster/state", "cluster/cgroup"},
-	"httpapi/openapi":         {},
-	"httpapi/s3/s3test":       {"httpapi/apitest", "httpapi/api", "httpapi/s3"},
-	"httpapi/apitest":         withRoutes("httpapi", "httpapi/links", "httpapi/s3", "blobs/upload", "cluster/joincode", "node/writeback"),
-	"httpapi/transfer":        {"httpapi/api", "httpapi/auth", "cluster/state", "blobs"},
-	"httpapi/problem":         {"httpapi/api", "httpapi/auth", "cluster/state", "blobs", "blobs/upload"},                                                                            // for their errors
-	"httpapi/backup":          {"blobs"},                                                                                                                                            // only for Ref and ChunkSize
-	"httpapi/migrate":         {"cluster/state"},                                                                                                                                    // only for names without case and accents
-	"httpapi/cli":             {"httpapi/api", "httpapi/backup", "httpapi/migrate", "blobs", "blobs/files", "node/library", "node/filefilter", "cluster/state", "cluster/joincode"}, // blobs only for Ref, state only for NormalizePath, library for names that all systems take
+	"httpapi/endpoint": {"httpapi/api", "httpapi/auth", "httpapi/openapi", "httpapi/transfer",
+		"node/library", "node/library/sidecar", "cluster/state", "blobs"},
+	"httpapi/playback":  withRoutes("httpapi/items", "cluster/tracing"),
+	"httpapi/uploads":   withRoutes("httpapi/items", "httpapi/nodes", "blobs/upload", "node/uploads"),
+	"httpapi/library":   withRoutes("httpapi/items", "node/library/m3u"),
+	"httpapi/sharing":   withRoutes("httpapi/podcast"),
+	"httpapi/audit":     withRoutes("httpapi/settings"),
+	"httpapi/sources":   withRoutes("httpapi/nodes"),
+	"httpapi/zones":     withRoutes("httpapi/nodes", "httpapi/items"),
+	"httpapi/events":    withRoutes("httpapi/items", "httpapi/jobs", "httpapi/nodes", "node/uploads"),
+	"httpapi/accounts":  withRoutes(),
+	"httpapi/nodes":     withRoutes("cluster/joincode"),
+	"httpapi/subsonic":  withRoutes("node/media"), // for which subtitles are text
+	"httpapi/jellyfin":  withRoutes("node/media"),
+	"httpapi/links":     withRoutes("web"), // for the page of a link
+	"httpapi/podcast":   withRoutes("httpapi/links"),
+	"httpapi/api":       {"cluster/state", "blobs", "blobs/files"}, // no server code: state for Limit and errors, blobs for Ref, files for names
+	"httpapi/auth":      {"cluster/state", "cluster/cgroup"},
+	"httpapi/openapi":   {},
+	"httpapi/s3/s3test": {"httpapi/apitest", "httpapi/api", "httpapi/s3"},
+	"httpapi/apitest":   withRoutes("httpapi", "httpapi/links", "httpapi/s3", "blobs/upload", "cluster/joincode", "node/writeback"),
+	"httpapi/transfer":  {"httpapi/api", "httpapi/auth", "cluster/state", "blobs"},
+	"httpapi/problem":   {"httpapi/api", "httpapi/auth", "cluster/state", "blobs", "blobs/upload"}, // for their errors
+	"httpapi/backup":    {"blobs"},                                                                 // only for Ref and ChunkSize
+	"httpapi/migrate":   {"cluster/state"},                                                         // only for names without case and accents
+	"httpapi/cli": {"httpapi/api", "httpapi/backup", "httpapi/migrate", "blobs", "blobs/files",
+		"node/library", "node/filefilter", "cluster/state", "cluster/joincode"}, // blobs only for Ref, state only for NormalizePath, library for names that all systems take
 	"cluster":                 {"cluster/state", "cluster/raftlog", "cluster/transport", "cluster/cgroup", "blobs/files"},
 	"cluster/spill":           {"blobs/files"},
 	"cluster/raftlog":         {"blobs/files", "cluster/cgroup"},
@@ -101,10 +103,13 @@ var mayImport = map[string][]string{
 	"cluster/cgroup":          {}, // what a process may use of a machine, for whoever shares it out
 	"cluster/tracing":         {}, // the id of a request, for whoever passes it on
 	"tools":                   {"httpapi", "tools"},
-	"node/tools/chaos":        {"httpapi", "httpapi/api", "tools", "cluster/state", "blobs"}, // waits until the mesh has today's level after an upgrade; blobs only for ChunkSize
-	"examples/rest/webhook":   {"httpapi/api", "tools"},
-	"node/tools/bench":        {"httpapi", "httpapi/api", "tools", "node/ffmpeg", "node/ports", "node/process", "cluster", "cluster/state", "blobs"}, // makes a state that no number of requests makes in time
-	"node/tools/sender":       {"httpapi", "httpapi/api", "blobs"},                                                                                   // blobs only for ChunkSize
+	// waits until the mesh has today's level after an upgrade; blobs only for ChunkSize
+	"node/tools/chaos":      {"httpapi", "httpapi/api", "tools", "cluster/state", "blobs"},
+	"examples/rest/webhook": {"httpapi/api", "tools"},
+	// makes a state that no number of requests makes in time
+	"node/tools/bench": {"httpapi", "httpapi/api", "tools", "node/ffmpeg", "node/ports", "node/process", "cluster", "cluster/state", "blobs"},
+	// blobs only for ChunkSize
+	"node/tools/sender": {"httpapi", "httpapi/api", "blobs"},
 
 	"node/tools/mesh": {"httpapi", "tools", "node/ports", "node/process"},
 	"node/demo":       {"httpapi/api", "node/ffmpeg", "node/media", "node/ports", "node/process", "blobs/files", "cluster/cgroup"}, // a client of its nodes
@@ -174,7 +179,7 @@ func TestImports(t *testing.T) {
 		for _, imp := range f.Imports {
 			target, _ := strconv.Unquote(imp.Path.Value)
 			if why := refuse(from, target); why != "" {
-				t.Errorf("%s imports %s: %s", rel, target, why)
+				t.Errorf("%s imports %s: %s, want none", rel, target, why)
 			}
 		}
 		return nil

@@ -43,14 +43,14 @@ func TestWorkThatStandsStillIsTakenOver(t *testing.T) {
 	})
 	job := waitJob(t, c, asked.JobID)
 	if job.Status != httpapi.Completed || len(job.Tasks) == 0 || len(job.Tasks[0].Attempts) == 0 {
-		t.Fatalf("job: %+v", job)
+		t.Fatalf("job: %+v, want Status %q and some Tasks and len(Tasks[0].Attempts) more than 0", job, httpapi.Completed)
 	}
 	first := job.Tasks[0].Attempts[0]
 	if first.Cause != "stalled" || !strings.Contains(first.Reason, "no progress") || first.Node == job.Tasks[0].Node {
 		t.Errorf("the first attempt: %+v, the task: %+v", first, job.Tasks[0])
 	}
 	if left := converters(t); len(left) != 0 {
-		t.Errorf("FFmpeg still runs: %v", left)
+		t.Errorf("FFmpeg still runs: %v, want none", left)
 	}
 	onlyOneOutput(t, c, "song.wav", "song_converted.aac")
 }

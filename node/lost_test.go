@@ -72,7 +72,7 @@ func TestLostFilesAreNamedAndComeBack(t *testing.T) {
 
 		put("the original.wav", 1)
 		if names := lostNames(); len(names) > 0 {
-			t.Errorf("the original came, and %v are lost", names)
+			t.Errorf("the original came, and %v are lost, want none", names)
 		}
 		for _, item := range []httpapi.Media{lost, kept} {
 			body, err := as(ana, m.Node(1)).Open(t.Context(), item.ID, 0)
@@ -80,7 +80,7 @@ func TestLostFilesAreNamedAndComeBack(t *testing.T) {
 				t.Fatal(err)
 			}
 			if data, err := io.ReadAll(body.Body); err != nil || int64(len(data)) != item.Size {
-				t.Errorf("%s reads %d bytes, %v", item.Name, len(data), err)
+				t.Errorf("%s reads %d bytes, %v, want length %v", item.Name, len(data), err, item.Size)
 			}
 			body.Body.Close()
 		}
@@ -143,7 +143,7 @@ func TestLossWaitsForANodeThatMayReturn(t *testing.T) {
 			before := len(first.Logged("could not create a missing copy"))
 			nodetest.Eventually(t, what, func() error {
 				if names := lost(); len(names) > 0 {
-					t.Fatalf("%s, %v are lost", what, names)
+					t.Fatalf("%s, %v are lost, want none", what, names)
 				}
 				if now := len(first.Logged("could not create a missing copy")); now < before+5 {
 					return fmt.Errorf("the first node looked %d times for a song", now-before)

@@ -142,10 +142,10 @@ func TestOneNodeDoesEverything(t *testing.T) {
 	}
 	job := waitJob(t, c, asked.JobID)
 	if job.Status != httpapi.Completed || job.OutputFile != "film_converted.webm" || job.Progress != 100 {
-		t.Fatalf("job: %+v", job)
+		t.Fatalf("job: %+v, want Status %q and OutputFile \"film_converted.webm\" and Progress 100", job, httpapi.Completed)
 	}
 	if made, err := c.Info(t.Context(), job.OutputFile); err != nil || made.Title != title {
-		t.Errorf("what was made is called %q: %v", made.Title, err)
+		t.Errorf("what was made is called %q: %v, want made.Title %q", made.Title, err, title)
 	}
 	shared, err := c.Share(t.Context(), job.OutputFile, 5)
 	if err != nil {
@@ -156,7 +156,8 @@ func TestOneNodeDoesEverything(t *testing.T) {
 		t.Fatal(err)
 	}
 	if data := nodetest.Read(t, res.Body); res.StatusCode != 200 || len(data) == 0 || res.Header.Get("Content-Type") != "video/webm" {
-		t.Errorf("share: status %d, %d bytes of %s", res.StatusCode, len(data), res.Header.Get("Content-Type"))
+		t.Errorf("share: status %d, %d bytes of %s, want res.StatusCode 200 and length more than 0 and res.Header.Get(\"Content-Type\") \"video/webm\"",
+			res.StatusCode, len(data), res.Header.Get("Content-Type"))
 	}
 	nd := m.Node(0)
 	nd.Stop()
@@ -186,11 +187,11 @@ func TestMeshServesAnUploadOnEveryNode(t *testing.T) {
 			t.Fatal(err)
 		}
 		if job := waitJob(t, as(second, m.Node(2)), asked.JobID); job.Status != httpapi.Completed {
-			t.Fatalf("job: %+v", job)
+			t.Fatalf("job: %+v, want Status %q", job, httpapi.Completed)
 		}
 		nodes, err := c.Nodes(t.Context())
 		if err != nil || len(nodes) != 3 {
-			t.Errorf("nodes: %v %v", nodes, err)
+			t.Errorf("nodes: %v %v, want length 3", nodes, err)
 		}
 		// Who goes on at another node finds there what they did, at once.
 		for i := range 15 {
@@ -247,10 +248,10 @@ func TestCancelStopsTheWork(t *testing.T) {
 	})
 	scratch, err := os.ReadDir(filepath.Join(m.Node(0).Data(), "scratch", "tasks"))
 	if err != nil || len(scratch) != 0 {
-		t.Errorf("left behind: %v, %v", scratch, err)
+		t.Errorf("left behind: %v, %v, want none", scratch, err)
 	}
 	if job, err := c.Job(t.Context(), asked.JobID); err != nil || !job.Canceled || job.Status != httpapi.Failed {
-		t.Errorf("job: %+v, %v", job, err)
+		t.Errorf("job: %+v, %v, want Canceled true and Status %q", job, err, httpapi.Failed)
 	}
 	leavesNothing(t, m.Node(0), c, film.ID)
 }

@@ -162,7 +162,7 @@ func TestBehindNginx(t *testing.T) {
 	}
 	link, err := bob.Share(t.Context(), "song.wav", 60)
 	if err != nil || !strings.HasPrefix(link.URL, "http://"+addr+"/s/") {
-		t.Errorf("the link is %q, %v", link.URL, err)
+		t.Errorf("the link is %q, %v, want link.URL with the prefix %q", link.URL, err, "http://"+addr+"/s/")
 	}
 	stranger := &httpapi.Client{Base: "http://" + addr}
 	if _, err := stranger.Upload(t.Context(), "song.wav", bytes.NewReader(song), int64(len(song)), nil); !errors.As(err, new(*httpapi.Problem)) {
@@ -188,13 +188,13 @@ func TestProxyWithASimpleSetupInABrowser(t *testing.T) {
 	do(t, page, "upload", chromedp.SetUploadFiles(chromedp.CSS("#file-input"), []string{nodetest.File(t, "long.wav", data)}),
 		visible(row("long.wav", "done")), visible(in("long.wav", "more")))
 	do(t, page, "ask why it took longer", click(`#toasts [data-action="toast"]`), visible("#sheet"))
-	if said := eval[string](t, page, `document.querySelector('#sheet').innerText`); !strings.Contains(said, "client_max_body_size") {
-		t.Errorf("the page says %q", said)
+	if said, want := eval[string](t, page, `document.querySelector('#sheet').innerText`), "client_max_body_size"; !strings.Contains(said, want) {
+		t.Errorf("the page says %q, want %q in it", said, want)
 	}
 	do(t, page, "close that", chromedp.KeyEvent(kb.Escape), hidden("#sheet"))
 	do(t, page, "share", click(in("long.wav", "more")), click(of("share")), click("#share-create"), visible("#share-link"))
 	if link := eval[string](t, page, `document.querySelector('#share-link').value`); !strings.HasPrefix(link, public+"/w/") {
-		t.Errorf("the link is %s", link)
+		t.Errorf("the link is %s, want the prefix %q", link, public+"/w/")
 	}
 	noComplaints(t, page)
 
@@ -206,9 +206,9 @@ func TestProxyWithASimpleSetupInABrowser(t *testing.T) {
 	refused := int64(0)
 	again := wavOf(3<<20, 6)
 	if _, err := ana.UploadFile(t.Context(), httpapi.File{Name: "again.wav", Body: bytes.NewReader(again), Size: int64(len(again)), Limited: func(size int64) { refused = size }}); err != nil || refused != int64(len(again)) {
-		t.Errorf("the client was refused %d bytes, %v", refused, err)
+		t.Errorf("the client was refused %d bytes, %v, want refused %v", refused, err, int64(len(again)))
 	}
 	if _, err := ana.Upload(t.Context(), "third.wav", bytes.NewReader(data), int64(len(data)), nil); err == nil || !strings.Contains(err.Error(), "client_max_body_size") {
-		t.Errorf("whoever sends a file in one go hears %v", err)
+		t.Errorf("whoever sends a file in one go hears %v, want an error and \"client_max_body_size\" in it", err)
 	}
 }

@@ -130,7 +130,8 @@ func TestOfflineModeIsOffByDefault(t *testing.T) {
 			{map[string]any{"offline": false, "cut_off": 20}, false, 20},
 		} {
 			if got, err := o.admin.ChangeSettings(ctx, step.change); err != nil || got.Offline != step.offline || got.CutOff != step.cutOff {
-				t.Fatalf("after %v: got offline %t, cut-off %d, %v", step.change, got.Offline, got.CutOff, err)
+				t.Fatalf("after %v: got offline %t, cut-off %d, %v, want got.Offline %v and got.CutOff %v",
+					step.change, got.Offline, got.CutOff, err, step.offline, step.cutOff)
 			}
 		}
 		ana := o.user("ana")

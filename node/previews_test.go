@@ -54,8 +54,8 @@ func TestItemsGetLooks(t *testing.T) {
 		if err := json.Unmarshal(look(film.Waveform), &sound); err != nil || len(sound.Peaks) != 800 || sound.Peaks[400] < 100 {
 			t.Errorf("waveform: %v %v", err, sound.Peaks)
 		}
-		if cues := string(look(film.Thumbs)); !strings.Contains(cues, "00:00:00.000 --> 00:00:01.000\nthumbs/0?v=") {
-			t.Errorf("thumbs: %s", cues)
+		if cues, want := string(look(film.Thumbs)), "00:00:00.000 --> 00:00:01.000\nthumbs/0?v="; !strings.Contains(cues, want) {
+			t.Errorf("thumbs: %s, want %q in it", cues, want)
 		}
 		{ // who has a link sees the pictures of the list, too
 			link, err := c.SignURL(t.Context(), film.ID, 10)
@@ -85,11 +85,11 @@ func TestItemsGetLooks(t *testing.T) {
 			}
 		}
 		if _, err := c.Look(t.Context(), "/media/"+film.ID+"/poster?size=9"); err == nil || !strings.Contains(err.Error(), "160, 320, 640 or 1280") {
-			t.Errorf("a size that there is not: %v", err)
+			t.Errorf("a size that there is not: %v, want an error and \"160, 320, 640 or 1280\" in it", err)
 		}
 		copied := upload(t, c, "again.mp4", generated(t, "film.mp4"))
 		if _, version, _ := strings.Cut(film.Poster, "?"); copied.Poster != "/media/"+copied.ID+"/poster?"+version {
-			t.Errorf("a copy has its own poster: %s, %s", copied.Poster, film.Poster)
+			t.Errorf("a copy has its own poster: %s, %s, want copied.Poster %q", copied.Poster, film.Poster, "/media/"+copied.ID+"/poster?"+version)
 		}
 
 		// A song that falls to the third node, as long as the others take it for alive.
@@ -110,7 +110,7 @@ func TestItemsGetLooks(t *testing.T) {
 		}
 		m.Node(2).Kill()
 		if item := withLooks(t, c, upload(t, c, "song.mp3", song).ID); item.Poster != "" || item.Waveform == "" {
-			t.Errorf("a song without a cover: %+v", item)
+			t.Errorf("a song without a cover: %+v, want Poster empty and Waveform not empty", item)
 		}
 	})
 }

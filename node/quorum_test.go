@@ -20,7 +20,7 @@ func TestQuorumWithoutANode(t *testing.T) {
 		{"one without a vote", roles{"me": cluster.Nonvoter, "b": cluster.Leader}, true},
 	} {
 		if got := hasQuorumWithout(row.roles, "me"); got != row.want {
-			t.Errorf("%s: %v", row.name, got)
+			t.Errorf("%s: %v, want %v", row.name, got, row.want)
 		}
 	}
 }

@@ -64,7 +64,7 @@ func TestDownloadOutlivesTheNodeThatFeedsIt(t *testing.T) {
 			return nil
 		})
 		if n := chunksOn(t, m.Node(2)); n != 0 {
-			t.Fatalf("%d chunks are on the node that should have none", n)
+			t.Fatalf("%d chunks are on the node that should have none, want 0", n)
 		}
 		content, err := as(c, m.Node(2)).Open(t.Context(), "large.wav", 0)
 		if err != nil {

@@ -36,7 +36,7 @@ func TestRecoverWithTwoOfThreeNodesDestroyed(t *testing.T) {
 		left.Stop()
 		rescue := node.Recover{Data: left.Data()}
 		if s, err := rescue.Survey(); err != nil || len(s.Voters) != 3 || len(s.Nodes) != 3 {
-			t.Fatalf("what is left: %+v, %v", s, err)
+			t.Fatalf("what is left: %+v, %v, want 3 Voters and 3 Nodes", s, err)
 		}
 		if _, err := rescue.Run(); err != nil {
 			t.Fatal(err)

@@ -94,10 +94,10 @@ func TestBadUploadsAreRefusedAndLeaveNothing(t *testing.T) {
 		}
 		list, err := c.Media(t.Context(), httpapi.MediaQuery{})
 		if err != nil || len(list.Objects) != 0 {
-			t.Errorf("library: %v, %v", list.Objects, err)
+			t.Errorf("library: %v, %v, want none", list.Objects, err)
 		}
 		if n := guessesOfAll(t, m); n > 8 { // five, and one for each second that it takes
-			t.Errorf("two nodes checked %d guesses: each counts for itself", n)
+			t.Errorf("two nodes checked %d guesses: each counts for itself, want at most 8", n)
 		}
 		for i := range m.Len() {
 			nodetest.Eventually(t, "nothing is left", func() error {
@@ -141,7 +141,7 @@ func TestBadConversionsNameTheField(t *testing.T) {
 		}
 		jobs, err := c.Jobs(t.Context(), "", 50)
 		if err != nil || len(jobs) != 0 {
-			t.Errorf("jobs: %v, %v", jobs, err)
+			t.Errorf("jobs: %v, %v, want none", jobs, err)
 		}
 	})
 }
@@ -184,7 +184,7 @@ func TestRefusalNamesAFullDiskFirst(t *testing.T) {
 		_, err := c.Upload(t.Context(), "song.mp3", bytes.NewReader(song), int64(len(song)), nil)
 		problem(t, "upload to a full disk", err, http.StatusInsufficientStorage, "not have enough storage")
 		if n := chunks(t, m.Node(0)); n != 0 {
-			t.Errorf("%d files are left", n)
+			t.Errorf("%d files are left, want 0", n)
 		}
 	})
 }
@@ -235,7 +235,7 @@ func TestWithoutAQuorumReadsGoOn(t *testing.T) {
 		return err
 	})
 	if list, err := strong.Media(t.Context(), httpapi.MediaQuery{}); err != nil || len(list.Objects) != 1 {
-		t.Errorf("strong read with a quorum again: %v, %v", list.Objects, err)
+		t.Errorf("strong read with a quorum again: %v, %v, want length 1", list.Objects, err)
 	}
 	nodetest.Eventually(t, "reads are the newest again", func() error {
 		if why := staleness(t, c, "/media"); why != "" {

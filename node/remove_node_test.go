@@ -67,7 +67,7 @@ func TestNodesGoForGood(t *testing.T) {
 		m.Node(2).Stop()
 		nodes, strength, err := admin.Mesh(t.Context())
 		if err != nil || len(nodes) != 2 || strength.Nodes != 2 || !strings.Contains(strength.Text, "third node") {
-			t.Errorf("the mesh is %+v, %+v: %v", nodes, strength, err)
+			t.Errorf("the mesh is %+v, %+v: %v, want length 2 and Nodes 2 and \"third node\" in Text", nodes, strength, err)
 		}
 		for name, want := range songs {
 			if err := download(admin, name, want); err != nil {

@@ -60,8 +60,8 @@ func TestRestoreThatFailsRemovesOnlyWhatItMade(t *testing.T) {
 			mounted := filepath.Join(data, row.taken)
 			precious := filepath.Join(mounted, "chunks", "film")
 			_, err := node.Restore{Data: data, From: meanwhile(sync.OnceFunc(func() {
-				if got := names(t, data); !slices.Contains(got, "node-id") {
-					t.Errorf("by now there is %v", got)
+				if got, want := names(t, data), "node-id"; !slices.Contains(got, want) {
+					t.Errorf("by now there is %v, want %q in it", got, want)
 				}
 				if row.taken != "" {
 					err := errors.Join(os.Rename(mounted, before), os.MkdirAll(filepath.Dir(precious), 0o700), os.WriteFile(precious, nil, 0o600))
@@ -115,7 +115,7 @@ func TestRestoreEndsAccess(t *testing.T) {
 			req.Header.Set("Authorization", fmt.Sprintf(`MediaBrowser Client="app", Device="tv", DeviceId="%d", Version="1"`, device))
 			res, err := simnet.Client(t).Do(req)
 			if err != nil || res.Body.Close() != nil || res.StatusCode != http.StatusOK {
-				t.Fatalf("a device signs in: got %v, %v", res, err)
+				t.Fatalf("a device signs in: got %v, %v, want StatusCode %v", res, err, http.StatusOK)
 			}
 		}
 		invitation, err := admin.Invite(t.Context(), httpapi.NewInvitation{Role: "admin"})
@@ -161,7 +161,7 @@ func TestRestoreEndsAccess(t *testing.T) {
 			return who
 		}
 		if got := enters(old); len(got) != 3 {
-			t.Fatalf("before the backup only %v get in", got)
+			t.Fatalf("before the backup only %v get in, want length 3", got)
 		}
 		saved, _ := backupOf(t, admin, true)
 		data := filepath.Join(t.TempDir(), "again")
@@ -170,11 +170,11 @@ func TestRestoreEndsAccess(t *testing.T) {
 			t.Fatal(err)
 		}
 		if done.Links != 1 {
-			t.Errorf("it tells of %d links", done.Links)
+			t.Errorf("it tells of %d links, want 1", done.Links)
 		}
 		again := nodetest.New(t, 1, func(_ int, cfg *node.Config) { cfg.Data = data }).Node(0)
-		if got := enters(again); !slices.Equal(got, []string{"the link"}) {
-			t.Errorf("after the restore %v get in", got)
+		if got, want := enters(again), []string{"the link"}; !slices.Equal(got, want) {
+			t.Errorf("after the restore %v get in, want %q", got, want)
 		}
 		if _, err := again.Client().SignupInvited(t.Context(), "mallory", "correct horse", token(invitation.URL)); err == nil {
 			t.Error("an invitation of before works")

@@ -151,7 +151,7 @@ func TestRollingRestart(t *testing.T) {
 		ana = as(ana, m.Node(0))
 		for _, id := range r.jobs {
 			if job := waitJob(t, ana, id); job.Status != httpapi.Completed {
-				t.Errorf("job: %+v", job)
+				t.Errorf("job: %+v, want Status %q", job, httpapi.Completed)
 			}
 		}
 		for name, want := range r.songs {

@@ -81,7 +81,7 @@ func TestBackupsGoThereAndBackWhileANodeDies(t *testing.T) {
 		t.Errorf("what was there is sent again: %s", again)
 	}
 	if song, err := ana.Info(t.Context(), "1.wav"); err != nil || song.Duration != 3 {
-		t.Errorf("the song is %+v, %v", song, err)
+		t.Errorf("the song is %+v, %v, want Duration 3", song, err)
 	}
 
 	if has("restic") {
@@ -110,7 +110,7 @@ func TestBackupsGoThereAndBackWhileANodeDies(t *testing.T) {
 		run(t, home, "", "diff", "-r", here, back("s3cmd"))
 		s3cmd("del", "--recursive", "--force", "s3://library/s3cmd/home/")
 		if left := s3cmd("ls", "s3://library/s3cmd/home/"); left != "" {
-			t.Errorf("something is left: %s", left)
+			t.Errorf("something is left: %s, want none", left)
 		}
 	}
 	if has("aws") {

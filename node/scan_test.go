@@ -26,7 +26,7 @@ func TestScanIsStartedByAMusicApp(t *testing.T) {
 		}
 		source, err := admin.AddSource(t.Context(), httpapi.NewSource{Dir: dir, Node: m.Node(1).Name()})
 		if err != nil || !source.Scanning {
-			t.Fatalf("a new folder is %+v, %v", source, err)
+			t.Fatalf("a new folder is %+v, %v, want Scanning true", source, err)
 		}
 		scanning := func(user *httpapi.Client) func(call string) bool {
 			app, err := user.AddApp(t.Context(), httpapi.NewApp{Name: "phone"})

@@ -159,18 +159,18 @@ func uploadsAgainstALimit(t *testing.T, m *nodetest.Mesh, admin *httpapi.Client)
 	}
 	list, err := clients[0].Media(t.Context(), httpapi.MediaQuery{})
 	if err != nil || len(list.Items) == 0 {
-		t.Fatalf("the library has %+v, %v", list, err)
+		t.Fatalf("the library has %+v, %v, want some Items", list, err)
 	}
 	if _, err := clients[0].Delete(t.Context(), list.Items[0].ID); err != nil {
 		t.Fatal(err)
 	}
 	if u, err := clients[0].Usage(t.Context()); err != nil || u.Bytes.Used != 5*size || u.Trash != size {
-		t.Errorf("with a file in the trash there is %+v, %v", u, err)
+		t.Errorf("with a file in the trash there is %+v, %v, want Bytes.Used %v and Trash %v", u, err, 5*size, size)
 	}
 	if gone, err := admin.FreeTrash(t.Context(), "ana"); err != nil || gone.Deleted != 1 {
-		t.Errorf("freed %+v, %v", gone, err)
+		t.Errorf("freed %+v, %v, want Deleted 1", gone, err)
 	}
 	if who, err := admin.Users(t.Context(), "ana", ""); err != nil || len(who) != 1 || who[0].Usage.Bytes.Used != 4*size {
-		t.Errorf("an administrator sees %+v, %v", who, err)
+		t.Errorf("an administrator sees %+v, %v, want length 1 and who[0].Usage.Bytes.Used %v", who, err, 4*size)
 	}
 }

@@ -179,7 +179,7 @@ func TestServedCopyStays(t *testing.T) {
 		}
 		res.Body.Close()
 		if res.StatusCode != http.StatusCreated {
-			t.Fatalf("COPY: status %d", res.StatusCode)
+			t.Fatalf("COPY: status %d, want %v", res.StatusCode, http.StatusCreated)
 		}
 		old(t, filepath.Join(dir, "a.wav"), retagged(sound(1)))
 		nodetest.Eventually(t, "the song has changed", func() error {

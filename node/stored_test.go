@@ -72,7 +72,7 @@ func storedNow(t *testing.T, admin *httpapi.Client) (now map[string]map[string]a
 	t.Helper()
 	data, end := backupOf(t, admin, true)
 	if end.Chunks < 20 || len(end.Missing) > 0 {
-		t.Fatalf("not all files are whole: %+v", end)
+		t.Fatalf("not all files are whole: %+v, want Chunks at least 20 and no Missing", end)
 	}
 	if _, _, err := backup.Read(bytes.NewReader(data), backup.Visitor{State: func(r io.Reader) error {
 		now = records(t, r)
@@ -112,7 +112,7 @@ func compareStored(t *testing.T, was, now map[string]map[string]any) {
 		}
 	}
 	if compared < 20 {
-		t.Errorf("only %d records", compared)
+		t.Errorf("only %d records, want at least 20", compared)
 	}
 }
 

@@ -46,7 +46,7 @@ func watches(t *testing.T, nd *nodetest.Node, query string, id string) []byte {
 		}
 		all := lineOfAddress.FindAll(got.body, -1)
 		if len(all) == 0 {
-			t.Fatalf("%s names nothing: %s", at.Path, got.body)
+			t.Fatalf("%s names nothing: %s: got length %d, want more than 0", at.Path, got.body, len(all))
 		}
 		if at, err = at.Parse(string(all[len(all)-1])); err != nil {
 			t.Fatal(err)

@@ -51,7 +51,7 @@ func TestTrashKeepsBytes(t *testing.T) {
 			return nil
 		})
 		if list, err := c.Trash(t.Context(), httpapi.TrashQuery{}); err != nil || len(list.Items) != 1 || list.Items[0].ID != kept.ID {
-			t.Errorf("in the trash: %+v, %v", list, err)
+			t.Errorf("in the trash: %+v, %v, want 1 Items and Items[0].ID %q", list, err, kept.ID)
 		}
 		if _, err := c.Restore(t.Context(), kept.ID); err != nil {
 			t.Fatal(err)
@@ -67,7 +67,7 @@ func TestTrashKeepsBytes(t *testing.T) {
 			t.Fatal(err)
 		}
 		if n, err := c.EmptyTrash(t.Context(), list.Index); err != nil || n != 1 {
-			t.Fatalf("emptied %d, %v", n, err)
+			t.Fatalf("emptied %d, %v, want n 1", n, err)
 		}
 		nodetest.Eventually(t, "an emptied trash is collected", func() error {
 			if a, b := chunks(t, m.Node(0)), chunks(t, m.Node(1)); a+b != 0 {

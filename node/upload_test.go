@@ -92,10 +92,10 @@ func TestUploadResumesOnAnotherNode(t *testing.T) {
 		}
 		// Any node answers for it, and takes bytes, while the first one lives.
 		if res := patch(t, ana, a, path, 0, song[:5_000_000]); res.StatusCode != http.StatusNoContent {
-			t.Fatalf("PATCH: %d", res.StatusCode)
+			t.Fatalf("PATCH: %d, want %v", res.StatusCode, http.StatusNoContent)
 		}
 		if at := offsetOf(t, ana, b, path); at != 5_000_000 {
-			t.Errorf("the second node says %d", at)
+			t.Errorf("the second node says %d, want 5_000_000", at)
 		}
 		if res := patch(t, ana, c, path, 5_000_000, song[5_000_000:half]); res.StatusCode != http.StatusNoContent || res.Header.Get("Upload-Offset") != fmt.Sprint(half) {
 			t.Fatalf("PATCH by the third node: %d %v", res.StatusCode, res.Header)
@@ -104,7 +104,7 @@ func TestUploadResumesOnAnotherNode(t *testing.T) {
 			t.Errorf("PATCH at a wrong offset by the second node: %d %v", res.StatusCode, res.Header)
 		}
 		if res := tus(t, b.User("bob"), b, "HEAD", path, nil); res.StatusCode != http.StatusNotFound {
-			t.Errorf("somebody else hears %d", res.StatusCode)
+			t.Errorf("somebody else hears %d, want %v", res.StatusCode, http.StatusNotFound)
 		}
 
 		a.Kill()
@@ -136,7 +136,7 @@ func TestUploadResumesOnAnotherNode(t *testing.T) {
 			patch(t, ana, nd, path, half, song[half:])
 		}
 		if list, err := as(ana, a).Media(t.Context(), httpapi.MediaQuery{}); err != nil || len(list.Items) != 1 {
-			t.Errorf("the library has %d items, %v", len(list.Items), err)
+			t.Errorf("the library has %d items, %v, want 1 Items", len(list.Items), err)
 		}
 	})
 }
@@ -178,10 +178,10 @@ func TestUploadClientResumesOnAnotherNode(t *testing.T) {
 		}
 		t.Logf("%d bytes were handed to the system, then it went on at about %d", most, from)
 		if begun != 1 || from < chunkSize {
-			t.Errorf("the upload was begun %d times, and went on at %d", begun, from)
+			t.Errorf("the upload was begun %d times, and went on at %d, want begun 1 and from at least %v", begun, from, chunkSize)
 		}
 		if got.Name != "song.wav" || got.Size != int64(len(song)) {
-			t.Errorf("%+v", got)
+			t.Errorf("got %+v, want Name \"song.wav\" and Size %v", got, int64(len(song)))
 		}
 		if err := download(as(ana, m.Node(2)), "song.wav", song); err != nil {
 			t.Error(err)
@@ -199,7 +199,7 @@ func TestUploadThatIsTerminatedLeavesNoRecord(t *testing.T) {
 		path := tus(t, ana, m.Node(0), "POST", "/files/", nil, "Upload-Length", strconv.Itoa(len(song)), "Upload-Metadata", "filename YS53YXY=").Header.Get("Location")
 		patch(t, ana, m.Node(0), path, 0, song[:len(song)-5])
 		if res := tus(t, ana, m.Node(1), "DELETE", path, nil); res.StatusCode != http.StatusNoContent {
-			t.Fatalf("DELETE by another node: %d", res.StatusCode)
+			t.Fatalf("DELETE by another node: %d, want %v", res.StatusCode, http.StatusNoContent)
 		}
 		nodetest.Eventually(t, "no node has anything of it", func() error {
 			for i := range m.Len() {
@@ -211,7 +211,7 @@ func TestUploadThatIsTerminatedLeavesNoRecord(t *testing.T) {
 			return nil
 		})
 		if res := tus(t, ana, m.Node(2), "HEAD", path, nil); res.StatusCode != http.StatusNotFound {
-			t.Errorf("HEAD: %d", res.StatusCode)
+			t.Errorf("HEAD: %d, want %v", res.StatusCode, http.StatusNotFound)
 		}
 	})
 }

@@ -29,7 +29,7 @@ func sources(t *testing.T, ext string) map[string]string {
 		t.Fatal(err)
 	}
 	if len(found) == 0 {
-		t.Fatalf("no %s file is embedded", ext)
+		t.Fatalf("no %s file is embedded: got length %d, want more than 0", ext, len(found))
 	}
 	return found
 }
@@ -56,8 +56,8 @@ func TestEveryFileThatIsNamedExists(t *testing.T) {
 	}
 	for name, text := range sources(t, ".js") {
 		for _, link := range references(text, `from '([^']+)'`, `import '([^']+)'`, `import\('([^']+)'\)`, `new URL\('([^']+)', import\.meta\.url\)`) {
-			if target := path.Join(path.Dir(urlPath(name)), link); served.files[target].plain == nil || !strings.HasPrefix(link, ".") {
-				t.Errorf("%s names %s, which is not served", name, link)
+			if target, want := path.Join(path.Dir(urlPath(name)), link), "."; served.files[target].plain == nil || !strings.HasPrefix(link, want) {
+				t.Errorf("%s names %s, which is not served, want the prefix %q", name, link, want)
 			}
 		}
 	}
@@ -241,7 +241,7 @@ func TestBothLanguagesSayEverything(t *testing.T) {
 	}
 	en, es := texts("en"), texts("es")
 	if len(en) < 100 {
-		t.Fatalf("only %d texts were read", len(en))
+		t.Fatalf("only %d texts were read, want at least 100", len(en))
 	}
 	for key, text := range saidByNodes() {
 		if en[key] != "" {
@@ -348,7 +348,7 @@ func TestVendoredLibrariesHaveLicenceAndVersion(t *testing.T) {
 		t.Fatal(err)
 	}
 	if len(libraries) == 0 {
-		t.Fatal("nothing is vendored")
+		t.Fatalf("nothing is vendored: got length %d, want more than 0", len(libraries))
 	}
 	for _, library := range libraries {
 		for _, name := range []string{"LICENSE.md", "VERSION"} {
@@ -364,7 +364,7 @@ func TestFilesAreNotTooLong(t *testing.T) {
 	for _, ext := range []string{".js", ".css", ".html"} {
 		for name, text := range sources(t, ext) {
 			if n := strings.Count(text, "\n"); n > 600 {
-				t.Errorf("%s has %d lines", name, n)
+				t.Errorf("%s has %d lines, want at most 600", name, n)
 			}
 		}
 	}

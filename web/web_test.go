@@ -40,7 +40,7 @@ func TestServesPagesAndWhatTheyLoad(t *testing.T) {
 		"/admin.html":           {"text/html; charset=utf-8", `id="dashboard"`},
 		"/app/library":          {"text/html; charset=utf-8", `id="shelves"`},
 		"/app/settings":         {"text/html; charset=utf-8", `id="settings"`},
-		"/assets/js/setup.js":  {"text/javascript; charset=utf-8", "startSession"},
+		"/assets/js/setup.js":   {"text/javascript; charset=utf-8", "startSession"},
 		"/assets/css/base.css":  {"text/css; charset=utf-8", "--accent"},
 		"/assets/icons.svg":     {"image/svg+xml", "<symbol"},
 		"/assets/logo.svg":      {"image/svg+xml", "<svg"},
@@ -54,7 +54,7 @@ func TestServesPagesAndWhatTheyLoad(t *testing.T) {
 		t.Run(path, func(t *testing.T) {
 			res := get(t, http.MethodGet, path, nil)
 			if res.StatusCode != http.StatusOK {
-				t.Fatalf("status %d", res.StatusCode)
+				t.Fatalf("status %d, want %v", res.StatusCode, http.StatusOK)
 			}
 			if got := res.Header.Get("Content-Type"); got != want.contentType {
 				t.Errorf("Content-Type %q, want %q", got, want.contentType)
@@ -79,7 +79,8 @@ func TestRefusesWhatIsNotAPage(t *testing.T) {
 	}
 	res := get(t, http.MethodPost, "/", nil)
 	if res.StatusCode != http.StatusMethodNotAllowed || res.Header.Get("Allow") != "GET, HEAD" {
-		t.Errorf("POST /: status %d, Allow %q", res.StatusCode, res.Header.Get("Allow"))
+		t.Errorf("POST /: status %d, Allow %q, want res.StatusCode %v and res.Header.Get(\"Allow\") \"GET, HEAD\"",
+			res.StatusCode, res.Header.Get("Allow"), http.StatusMethodNotAllowed)
 	}
 }
 
@@ -150,8 +151,8 @@ func TestCSPOfTheCallerIsKept(t *testing.T) {
 	w := httptest.NewRecorder()
 	w.Header().Set("Content-Security-Policy", CSP("http://b:8000"))
 	Handler().ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/", nil))
-	if got := w.Header().Get("Content-Security-Policy"); !strings.Contains(got, "http://b:8000") {
-		t.Errorf("policy %q", got)
+	if got, want := w.Header().Get("Content-Security-Policy"), "http://b:8000"; !strings.Contains(got, want) {
+		t.Errorf("policy %q, want %q in it", got, want)
 	}
 }
 
@@ -183,7 +184,7 @@ func TestBundleFindsItsDynamicImports(t *testing.T) {
 		text := body(t, get(t, http.MethodGet, name, nil))
 		found := references(text, `import\("([^"]+)"\)`, `new URL\("([^"]+)",import\.meta\.url\)`, `url\("?([^")$]+)"?\)`)
 		if len(found) < least {
-			t.Errorf("%s names only %q", name, found)
+			t.Errorf("%s names only %q, want length at least %v", name, found, least)
 		}
 		for _, link := range found {
 			if _, ok := theSite().files[path.Join(path.Dir(name), link)]; !ok {
@@ -208,7 +209,7 @@ func TestWhoeverChangesThePageReloadsIt(t *testing.T) {
 		w := httptest.NewRecorder()
 		pages.ServeHTTP(w, httptest.NewRequest(http.MethodGet, path, nil))
 		if w.Code != http.StatusOK {
-			t.Fatalf("%s: status %d", path, w.Code)
+			t.Fatalf("%s: status %d, want %v", path, w.Code, http.StatusOK)
 		}
 		return w.Body.String()
 	}

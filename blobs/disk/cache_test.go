@@ -93,7 +93,7 @@ func TestCacheDropsDamage(t *testing.T) {
 		t.Errorf("open = %v, want ErrCorrupt", err)
 	}
 	if c.Size() != 0 {
-		t.Errorf("size = %d", c.Size())
+		t.Errorf("size = %d, want 0", c.Size())
 	}
 }
 

@@ -53,8 +53,8 @@ func TestCheckFindsWhatIsWrong(t *testing.T) {
 	}
 	wantOdd := "odd " + odd.String()
 	c := check(true)
-	if got := summary(c.Findings); !slices.Equal(got, []string{wantOdd}) {
-		t.Errorf("found %q", got)
+	if got, want := summary(c.Findings), []string{wantOdd}; !slices.Equal(got, want) {
+		t.Errorf("found %q, want %q", got, want)
 	}
 	if c.Chunks != 4 || c.Manifests != 2 || c.Complete != 1 || c.Bytes < 300_000 {
 		t.Errorf("%+v", c)
@@ -81,7 +81,7 @@ func TestCheckFindsWhatIsWrong(t *testing.T) {
 		t.Errorf("found %q\nwant %q", got, want)
 	}
 	if after := filesIn(t, s.dir); !slices.Equal(after, before) {
-		t.Errorf("without repair the files changed to %q", after)
+		t.Errorf("without repair the files changed to %q, want %q", after, before)
 	}
 
 	for i, text := range want {
@@ -97,7 +97,7 @@ func TestCheckFindsWhatIsWrong(t *testing.T) {
 	}
 	for _, f := range check(false).Findings {
 		if f.Kind == blobs.FoundDamaged || f.Kind == blobs.FoundIncomplete {
-			t.Errorf("after the repair: %+v", f)
+			t.Errorf("after the repair: %+v, want Kind other than %q or %q", f, blobs.FoundDamaged, blobs.FoundIncomplete)
 		}
 	}
 	if n := len(filesIn(t, filepath.Join(s.dir, "quarantine"))); n != 4 {
@@ -117,16 +117,16 @@ func TestCheckTellsItsProgressAndCanBeStopped(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	progress := func(done, all, _ int64) {
 		if done != last+1 {
-			t.Errorf("%d comes after %d", done, last)
+			t.Errorf("%d comes after %d, want done %v", done, last, last+1)
 		}
 		last, of = done, all
 	}
 	if _, err := Check(ctx, CheckConfig{Dir: s.dir, Progress: progress}); err != nil || last != 20 || of != 20 {
-		t.Errorf("%d of %d, %v", last, of, err)
+		t.Errorf("%d of %d, %v, want last 20 and of 20", last, of, err)
 	}
 	_, err := Check(ctx, CheckConfig{Dir: s.dir, Progress: func(int64, int64, int64) { cancel() }})
 	if !errors.Is(err, context.Canceled) {
-		t.Errorf("stopped in the middle: %v", err)
+		t.Errorf("stopped in the middle: %v, want %v", err, context.Canceled)
 	}
 	if _, err := Check(t.Context(), CheckConfig{Dir: filepath.Join(s.dir, "none")}); err == nil {
 		t.Error("a folder that is not there is clean")

@@ -115,7 +115,7 @@ func lost(t *testing.T, dir string, acked []blobs.Ref) (n int) {
 	t.Helper()
 	s := openStore(t, Config{Dir: dir})
 	if left := filesIn(t, s.staging()); len(left) > 0 {
-		t.Errorf("left in staging: %v", left)
+		t.Errorf("left in staging: %v, want none", left)
 	}
 	none := func(int) error { return nil }
 	for _, ref := range acked {

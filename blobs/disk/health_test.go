@@ -63,7 +63,7 @@ func TestHealthFailedSyncIsNotAcknowledgedAndBreaksTheDisk(t *testing.T) {
 			_, err := s.Adopt(t.Context(), "", ref, path)
 			// Who synced it once more would be told that all is well.
 			if _, stat := os.Stat(path); !errors.Is(stat, os.ErrNotExist) {
-				t.Errorf("the file that could not be made durable is still there: %v", stat)
+				t.Errorf("the file that could not be made durable is still there: %v, want %v", stat, os.ErrNotExist)
 			}
 			return err
 		}},
@@ -75,7 +75,7 @@ func TestHealthFailedSyncIsNotAcknowledgedAndBreaksTheDisk(t *testing.T) {
 				t.Fatalf("got %v, want ErrBroken", err)
 			}
 			if left := filesIn(t, s.dir); len(left) > 0 {
-				t.Errorf("left behind: %v", left)
+				t.Errorf("left behind: %v, want none", left)
 			}
 			if since, cause := s.Broken(); cause == nil || time.Since(since) > time.Minute {
 				t.Errorf("broken since %v: %v", since, cause)
@@ -211,7 +211,7 @@ func TestWatchFindsWhatNobodyMeets(t *testing.T) {
 		}
 		cancel()
 		if err := <-done; !errors.Is(err, context.Canceled) {
-			t.Errorf("watch = %v", err)
+			t.Errorf("watch = %v, want %v", err, context.Canceled)
 		}
 	})
 }
@@ -299,14 +299,14 @@ func TestScrubDoesNotTrustWhatWasReadBefore(t *testing.T) {
 	read := 0
 	count := func(n int) error { read += n; return nil }
 	if size, err := s.Scrub(t.Context(), sound, count); err != nil || size != 300_000 || read != 300_000 {
-		t.Errorf("a sound chunk: %d bytes, %d read, %v", size, read, err)
+		t.Errorf("a sound chunk: %d bytes, %d read, %v, want size 300_000 and read 300_000", size, read, err)
 	}
 	if _, err := s.Scrub(t.Context(), hurt, count); !errors.Is(err, blobs.ErrCorrupt) {
-		t.Errorf("a damaged chunk: %v", err)
+		t.Errorf("a damaged chunk: %v, want %v", err, blobs.ErrCorrupt)
 	}
 	put(t, s, blobstest.Bytes(300_000, 2))
 	if found, healed := s.Damage(); found != 1 || healed != 1 {
-		t.Errorf("%d found, %d healed", found, healed)
+		t.Errorf("%d found, %d healed, want found 1 and healed 1", found, healed)
 	}
 	stop := errors.New("enough")
 	if _, err := s.Scrub(t.Context(), sound, func(int) error { return stop }); !errors.Is(err, stop) {

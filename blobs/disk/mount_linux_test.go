@@ -145,7 +145,7 @@ func TestMountedDiskFillsUp(t *testing.T) {
 		t.Errorf("%d bytes are free, %v: the reserve of %d was used", free, err, reserve)
 	}
 	if len(refs) < 5 {
-		t.Errorf("only %d chunks found room", len(refs))
+		t.Errorf("only %d chunks found room, want at least 5", len(refs))
 	}
 	// Something else takes the reserve as well, in the middle of a write.
 	s.space.reserve = -blobs.ChunkSize
@@ -163,10 +163,10 @@ func TestMountedDiskFillsUp(t *testing.T) {
 		t.Errorf("a full disk counts as broken: %v", cause)
 	}
 	if left := filesIn(t, s.staging()); len(left) > 0 {
-		t.Errorf("left in staging: %v", left)
+		t.Errorf("left in staging: %v, want none", left)
 	}
 	if n := lost(t, s.dir, refs); n > 0 {
-		t.Errorf("%d of %d chunks are not whole", n, len(refs))
+		t.Errorf("%d of %d chunks are not whole, want n 0", n, len(refs))
 	}
 }
 

@@ -38,7 +38,7 @@ func TestQuarantineIsCleared(t *testing.T) {
 		return len(found)
 	}
 	if err := s.clearQuarantine(t.Context(), time.Now()); err != nil || in(gone) != 1 {
-		t.Errorf("what was damaged just now is kept %d times: %v", in(gone), err)
+		t.Errorf("what was damaged just now is kept %d times: %v, want in(gone) 1", in(gone), err)
 	}
 	if err := s.clearQuarantine(t.Context(), time.Now().Add(31*24*time.Hour)); err != nil {
 		t.Error(err)
@@ -64,7 +64,7 @@ func TestQuarantineDropsAbandonedChunks(t *testing.T) {
 		t.Fatalf("removed: %v, %v", gone, err)
 	}
 	if left := filesIn(t, s.quarantineDir()); len(left) > 0 {
-		t.Errorf("in quarantine: %v", left)
+		t.Errorf("in quarantine: %v, want none", left)
 	}
 }
 

@@ -111,10 +111,10 @@ func TestRefusedPutsLeaveNothing(t *testing.T) {
 		}
 	}
 	if left := filesIn(t, s.dir); len(left) > 0 {
-		t.Errorf("left behind: %v", left)
+		t.Errorf("left behind: %v, want none", left)
 	}
 	if s.space.reserved != 0 {
-		t.Errorf("%d bytes are still promised", s.space.reserved)
+		t.Errorf("%d bytes are still promised, want 0", s.space.reserved)
 	}
 }
 
@@ -137,7 +137,7 @@ func TestOpenCleansUpAfterACrash(t *testing.T) {
 
 	s = openStore(t, Config{Dir: dir})
 	if left := filesIn(t, s.staging()); len(left) > 0 {
-		t.Errorf("left in staging: %v", left)
+		t.Errorf("left in staging: %v, want none", left)
 	}
 	if _, err := s.Stat(t.Context(), ref); err != nil {
 		t.Errorf("the finished chunk: %v", err)
@@ -185,7 +185,7 @@ func TestDamageIsNeverRead(t *testing.T) {
 				t.Fatalf("open = %v, want ErrCorrupt", err)
 			}
 			if found, healed := s.Damage(); found != 1 || healed != 0 {
-				t.Errorf("%d found, %d healed", found, healed)
+				t.Errorf("%d found, %d healed, want found 1 and healed 0", found, healed)
 			}
 			if kept := filesIn(t, filepath.Join(s.dir, "quarantine")); len(kept) != 1 || !strings.HasPrefix(filepath.Base(kept[0]), ref.String()) {
 				t.Errorf("in quarantine: %v, want %s", kept, ref)
@@ -321,7 +321,7 @@ func TestFullBeforeTheReserve(t *testing.T) {
 	release()
 	ref := put(t, s, data)
 	if left, _, err := s.Free(); err != nil || left != 10<<20 {
-		t.Errorf("free = %d, %v", left, err)
+		t.Errorf("free = %d, %v, want left %v", left, err, 10<<20)
 	}
 	free.Store(95 << 20)
 	other := blobstest.Bytes(1000, 2)
@@ -332,7 +332,7 @@ func TestFullBeforeTheReserve(t *testing.T) {
 		t.Errorf("put of what is there = %v", err)
 	}
 	if left := filesIn(t, s.staging()); len(left) > 0 {
-		t.Errorf("left in staging: %v", left)
+		t.Errorf("left in staging: %v, want none", left)
 	}
 }
 
@@ -347,10 +347,10 @@ func TestAdopt(t *testing.T) {
 		}
 		created, err := s.Adopt(t.Context(), "", ref, path)
 		if err != nil || created != wantCreated {
-			t.Errorf("adopt %d = %v, %v", i, created, err)
+			t.Errorf("adopt %d = %v, %v, want created %v", i, created, err, wantCreated)
 		}
 		if _, err := os.Stat(path); !errors.Is(err, os.ErrNotExist) {
-			t.Errorf("the file is still at its place: %v", err)
+			t.Errorf("the file is still at its place: %v, want %v", err, os.ErrNotExist)
 		}
 	}
 	s.verified.forget(ref)
@@ -440,7 +440,7 @@ func TestEachListsChunksInOrder(t *testing.T) {
 		return nil
 	})
 	if err != nil || len(want) > 0 {
-		t.Errorf("%v; not listed: %v", err, want)
+		t.Errorf("%v; not listed: %v, want none", err, want)
 	}
 }
 
@@ -456,7 +456,7 @@ func TestLinkSharesTheFile(t *testing.T) {
 		t.Errorf("read %d bytes, %v", len(got), err)
 	}
 	if err := s.Link(t.Context(), blobs.RefOf(nil), dst+"2"); !errors.Is(err, blobs.ErrNotFound) {
-		t.Errorf("link of nothing = %v", err)
+		t.Errorf("link of nothing = %v, want %v", err, blobs.ErrNotFound)
 	}
 }
 

@@ -20,6 +20,6 @@ func TestIndexOfATerabyteTakesUnderTwoMegabytes(t *testing.T) {
 		size += cap(bucket) * int(unsafe.Sizeof(location{}))
 	}
 	if size > 2e6 {
-		t.Errorf("got %d bytes", size)
+		t.Errorf("got %d bytes, want at most 2e6", size)
 	}
 }

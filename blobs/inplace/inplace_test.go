@@ -72,7 +72,7 @@ func TestChunksLieInFiles(t *testing.T) {
 	path, data := made(t, "film", 2*blobs.ChunkSize+5)
 	m := keep(t, s, path)
 	if whole := blobs.RefOf(data); m.SHA256 != whole || len(m.Chunks) != 3 {
-		t.Fatalf("it is %s in %d chunks", m.SHA256, len(m.Chunks))
+		t.Fatalf("it is %s in %d chunks, want m.SHA256 %v and 3 Chunks", m.SHA256, len(m.Chunks), whole)
 	}
 	for i, ref := range m.Chunks {
 		got, err := read(t, s, ref)
@@ -94,7 +94,7 @@ func TestChunksLieInFiles(t *testing.T) {
 	}
 	s.Drop(again)
 	if _, err := read(t, s, m.Chunks[1]); !errors.Is(err, blobs.ErrNotFound) || s.index.len > 0 {
-		t.Errorf("of no file there is %v, and %d chunks", err, s.index.len)
+		t.Errorf("of no file there is %v, and %d chunks, want %v and s.index.len 0", err, s.index.len, blobs.ErrNotFound)
 	}
 }
 
@@ -115,7 +115,7 @@ func TestFilesThatChange(t *testing.T) {
 		t.Fatal(err)
 	}
 	if n, err := c.Read(make([]byte, 10)); n > 0 || err == nil {
-		t.Errorf("an open chunk gives %d bytes of a file that changed, %v", n, err)
+		t.Errorf("an open chunk gives %d bytes of a file that changed, %v, want n 0 and an error", n, err)
 	}
 	if _, err := read(t, s, m.Chunks[0]); !errors.Is(err, blobs.ErrNotFound) || <-told != path {
 		t.Errorf("of a file that changed there is %v", err)
@@ -127,13 +127,13 @@ func TestFilesThatChange(t *testing.T) {
 	}
 	s.Keep(path, version{stamp: StampOf(info), manifest: &m}, &m, time.Time{})
 	if _, err := read(t, s, m.Chunks[0]); !errors.Is(err, blobs.ErrNotFound) {
-		t.Errorf("of one that changed behind its time there is %v", err)
+		t.Errorf("of one that changed behind its time there is %v, want %v", err, blobs.ErrNotFound)
 	}
 	if err := os.Remove(path); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := read(t, s, m.Chunks[0]); !errors.Is(err, blobs.ErrUnavailable) {
-		t.Errorf("of one that is gone there is %v", err)
+		t.Errorf("of one that is gone there is %v, want %v", err, blobs.ErrUnavailable)
 	}
 }
 
@@ -155,7 +155,7 @@ func TestCacheIsReadAfterTheFiles(t *testing.T) {
 		t.Errorf("the cache has it: %v", err)
 	}
 	if _, err := both.Open(t.Context(), blobs.RefOf([]byte("nothing"))); !errors.Is(err, blobs.ErrNotFound) {
-		t.Errorf("of what nobody has there is %v", err)
+		t.Errorf("of what nobody has there is %v, want %v", err, blobs.ErrNotFound)
 	}
 }
 
@@ -180,7 +180,7 @@ func TestPrivateFilesAreNotServed(t *testing.T) {
 			t.Errorf("%s is read: %v", path, err)
 		}
 		if err := s.LinkBlob(m.Blob().Ref, filepath.Join(dir, "in")); !errors.Is(err, blobs.ErrNotFound) {
-			t.Errorf("a program may read %s: %v", path, err)
+			t.Errorf("a program may read %s: %v, want %v", path, err, blobs.ErrNotFound)
 		}
 		s.Drop(path)
 	}
@@ -199,6 +199,6 @@ func TestPrivateFilesAreNotServed(t *testing.T) {
 		t.Fatal(err)
 	}
 	if to, err := os.Readlink(in); err != nil || to == file {
-		t.Errorf("a program reads %s, %v", to, err)
+		t.Errorf("a program reads %s, %v, want to other than %q", to, err, file)
 	}
 }

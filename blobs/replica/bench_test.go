@@ -153,7 +153,7 @@ func TestRepairOfAQuietMeshIsCheap(t *testing.T) {
 		t.Errorf("a round of a quiet mesh is %d, want settled", out)
 	}
 	if n := p.disks[0].lists - lists; n > 0 {
-		t.Errorf("it listed %d parts of its disk again", n)
+		t.Errorf("it listed %d parts of its disk again, want 0", n)
 	}
 	if n := p.wire.Load(); n > 4*rootSize {
 		t.Errorf("it took %d bytes to compare with four nodes, want %d", n, 4*rootSize)
@@ -163,7 +163,7 @@ func TestRepairOfAQuietMeshIsCheap(t *testing.T) {
 	p.wire.Store(0)
 	p.nodes[0].repair.round(t.Context(), p.nodes[0].members(), true)
 	if n := int(p.wire.Load()); n > 4*rootSize+summarySize+20_000/256*refSize {
-		t.Errorf("one chunk that is missing took %d bytes", n)
+		t.Errorf("one chunk that is missing took %d bytes, want at most %v", n, 4*rootSize+summarySize+20_000/256*refSize)
 	}
 	if _, offered := p.nodes[1].repair.later[lost]; !offered {
 		t.Error("the chunk that one node lost was not offered to it")
@@ -185,7 +185,7 @@ func TestRepairOfAFillingDiskListsNotEverything(t *testing.T) {
 				t.Fatal(err)
 			}
 			if n := disk.lists - lists; n > 1 {
-				t.Errorf("with %q full, n%d listed %d parts of its disk again", full, i, n)
+				t.Errorf("with %q full, n%d listed %d parts of its disk again, want at most 1", full, i, n)
 			}
 			was := r.buckets
 			r.buckets = buckets{}

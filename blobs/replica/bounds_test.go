@@ -149,11 +149,11 @@ func TestDrainKeepsToTheRate(t *testing.T) {
 		}()
 		time.Sleep(10 * time.Second)
 		if n := put.Load() >> 20; n < 9 || n > 11 {
-			t.Errorf("%d MiB in 10 s at 1 MiB/s", n)
+			t.Errorf("%d MiB in 10 s at 1 MiB/s, want n at least 9 and n at most 11", n)
 		}
 		time.Sleep(15 * time.Second)
 		if n := put.Load() >> 20; n != 20 {
-			t.Errorf("%d MiB of 20 were copied in the end", n)
+			t.Errorf("%d MiB of 20 were copied in the end, want 20", n)
 		}
 		cancel()
 		<-done

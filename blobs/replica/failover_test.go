@@ -188,7 +188,7 @@ func TestHoldersThatAllHangAreGivenUp(t *testing.T) {
 			t.Errorf("open = %v, %v; want ErrUnavailable", err, ctx.Err())
 		}
 		if n := len(g.all()); n > 6 { // once in haste, once with patience
-			t.Errorf("three holders were asked %d times", n)
+			t.Errorf("three holders were asked %d times, want at most 6", n)
 		}
 	})
 }

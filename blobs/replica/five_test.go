@@ -249,7 +249,7 @@ func TestRebalanceMovesOnlyTheShareOfANewNode(t *testing.T) {
 		}
 		fair := float64(all) / 6
 		if off := math.Abs(float64(share)-fair) / fair; off > 0.1 {
-			t.Errorf("the new node has %d bytes, %.0f %% off its share %.0f", share, 100*off, fair)
+			t.Errorf("the new node has %d bytes, %.0f %% off its share %.0f: got %v, want at most 0.1", share, 100*off, fair, off)
 		}
 		if got := moved.Load(); float64(got) > 1.05*float64(must) || got < must {
 			t.Errorf("%d bytes moved, rendezvous asks for %d", got, must)
@@ -266,7 +266,7 @@ func TestDrainReportsWhenTheNodeMayGo(t *testing.T) {
 		m.wantHeld(3, refs)
 		leaving := m.byID(m.holders(refs[0], 3)[0])
 		if s := leaving.Status(); s.Emptied {
-			t.Fatalf("it is empty before it is asked to be: %+v", s)
+			t.Fatalf("it is empty before it is asked to be: %+v, want Emptied false", s)
 		}
 		leaving.set(func(p *blobs.Peer) { p.Draining = true })
 		poll.Until(t, "it says that it is empty", func() error {
@@ -277,7 +277,7 @@ func TestDrainReportsWhenTheNodeMayGo(t *testing.T) {
 			return nil
 		})
 		if on := refsOn(leaving, refs); len(on) > 0 {
-			t.Errorf("it is empty with %d chunks", len(on))
+			t.Errorf("it is empty with %d chunks, want 0", len(on))
 		}
 		leaving.die()
 		if err := m.lacking(refs); err != nil {
@@ -342,7 +342,7 @@ func TestDrainMovesYoungChunks(t *testing.T) {
 			return nil
 		})
 		if on := refsOn(leaving, refs); len(on) > 0 {
-			t.Errorf("it is empty with %d chunks", len(on))
+			t.Errorf("it is empty with %d chunks, want 0", len(on))
 		}
 		if err := m.lacking(refs); err != nil {
 			t.Error(err)
@@ -394,7 +394,7 @@ func TestDrainCopiesChunksOfRunningUploads(t *testing.T) {
 			return nil
 		})
 		if have := m.having(ref); len(have) < 3 {
-			t.Errorf("the chunk is on %v only", have)
+			t.Errorf("the chunk is on %v only, want length at least 3", have)
 		}
 	})
 }
@@ -412,7 +412,7 @@ func TestDrainCopiesChunksOfUnreadManifests(t *testing.T) {
 		m.runAll()
 		time.Sleep(time.Hour)
 		if have := m.having(chunk); len(have) < 3 {
-			t.Errorf("the chunk is only on %v", have)
+			t.Errorf("the chunk is only on %v, want length at least 3", have)
 		}
 	})
 }

@@ -24,7 +24,7 @@ func TestGCHoldKeepsUnreferencedChunks(t *testing.T) {
 		m.runAll()
 		m.waitRounds(6)
 		if have := m.having(gone); len(have) != 3 {
-			t.Errorf("what nobody names is only on %v, in spite of the hold", have)
+			t.Errorf("what nobody names is only on %v, in spite of the hold, want length 3", have)
 		}
 		release()
 	})

@@ -115,7 +115,7 @@ func TestLostBlobsAreNamedAndBlockNothing(t *testing.T) {
 			return errors.New("none is")
 		})
 		if got := slices.Collect(lost.Lost); len(got) > 0 {
-			t.Errorf("%v is lost while a node is away", got)
+			t.Errorf("%v is lost while a node is away, want none", got)
 		}
 		m.nodes[3].set(func(p *blobs.Peer) { p.Alive = true })
 		lost.want(m, "the film is lost", film)
@@ -162,7 +162,7 @@ func TestLossWaitsForAnAbsentNode(t *testing.T) {
 		}
 		time.Sleep(3 * time.Hour)
 		if got := slices.Collect(lost.Lost); len(got) > 0 {
-			t.Errorf("%v is lost while a node is away", got)
+			t.Errorf("%v is lost while a node is away, want none", got)
 		}
 		m.nodes[3].set(func(p *blobs.Peer) { p.Alive = true })
 		time.Sleep(time.Hour)
@@ -190,10 +190,10 @@ func TestLossWaitsForAFormerNode(t *testing.T) {
 		m.runAll()
 		time.Sleep(3 * time.Hour)
 		if got := slices.Collect(lost.Lost); len(got) > 0 {
-			t.Errorf("%v is lost while a node may return", got)
+			t.Errorf("%v is lost while a node may return, want none", got)
 		}
 		if _, err := m.nodes[0].Open(t.Context(), chunks[0]); !errors.Is(err, blobs.ErrUnavailable) {
-			t.Errorf("a reader is told %v", err)
+			t.Errorf("a reader is told %v, want %v", err, blobs.ErrUnavailable)
 		}
 		absent.Store(false)
 		time.Sleep(time.Hour)

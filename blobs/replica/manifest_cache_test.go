@@ -18,7 +18,7 @@ func TestRememberedManifestsAreBounded(t *testing.T) {
 		s.add(refOf(i), m)
 		s.add(refOf(i), m)
 		if got, ok := s.get(refOf(i)); !ok || got.Size != m.Size {
-			t.Fatalf("manifest %d: %v, %t", i, got, ok)
+			t.Fatalf("manifest %d: %v, %t, want Size %v", i, got, ok, m.Size)
 		}
 	}
 	listed := 0

@@ -96,7 +96,7 @@ func TestReaderSeeksAndReadsAnywhere(t *testing.T) {
 			t.Errorf("seek behind the end = %d, %v", n, err)
 		}
 		if n, err := b.Read(make([]byte, 1)); n != 0 || err != io.EOF {
-			t.Errorf("read behind the end = %d, %v", n, err)
+			t.Errorf("read behind the end = %d, %v, want n 0 and %v", n, err, io.EOF)
 		}
 		if _, err := b.Seek(0, io.SeekStart); err != nil {
 			t.Fatal(err)
@@ -424,10 +424,10 @@ func TestWriteToAndFill(t *testing.T) {
 		}
 		dst := filepath.Join(t.TempDir(), "input")
 		if err := m.nodes[0].Fill(t.Context(), blobs.RefOf([]byte("nothing")), dst); !errors.Is(err, blobs.ErrNotFound) {
-			t.Errorf("fill with nothing = %v", err)
+			t.Errorf("fill with nothing = %v, want %v", err, blobs.ErrNotFound)
 		}
 		if _, err := os.Stat(dst); !errors.Is(err, os.ErrNotExist) {
-			t.Errorf("a file is there: %v", err)
+			t.Errorf("a file is there: %v, want %v", err, os.ErrNotExist)
 		}
 	})
 }
@@ -457,7 +457,7 @@ func TestFilesOfChunksAreNotCopied(t *testing.T) {
 			dst := filepath.Join(ramdir.New(t), "input") // on the nodes' file system, for hard links
 			paths, err := c.at.FillFiles(t.Context(), ref, dst, c.most)
 			if err != nil || len(paths) != c.files || paths[0] != dst {
-				t.Fatalf("%s: files %q, %v", name, paths, err)
+				t.Fatalf("%s: files %q, %v, want length %v and paths[0] %q", name, paths, err, c.files, dst)
 			}
 			var got []byte
 			for _, path := range paths {
@@ -471,7 +471,7 @@ func TestFilesOfChunksAreNotCopied(t *testing.T) {
 				t.Errorf("%s: %d bytes of %d, or others", name, len(got), len(data))
 			}
 			if all, err := filepath.Glob(dst + "*"); err != nil || len(all) != c.files {
-				t.Errorf("%s: files %q, %v", name, all, err)
+				t.Errorf("%s: files %q, %v, want length %v", name, all, err, c.files)
 			}
 		}
 	})

@@ -43,7 +43,7 @@ func TestRepairRefillsAWipedDisk(t *testing.T) {
 		m.nudgeAll()
 		poll.Until(t, "the wiped disk has its chunks again", func() error { return m.lacking(refs) })
 		if s := wiped.Status(); s.Repaired == 0 || s.RepairedBytes == 0 {
-			t.Errorf("status = %+v", s)
+			t.Errorf("status = %+v, want Repaired other than 0 and RepairedBytes other than 0", s)
 		}
 	})
 }
@@ -79,7 +79,7 @@ func TestNodesComeAndGo(t *testing.T) {
 		gone.set(func(p *blobs.Peer) { p.Draining = true })
 		m.wantHeld(3, refs)
 		if n := len(refsOn(gone, refs)); n != 0 {
-			t.Errorf("the drained node has %d chunks", n)
+			t.Errorf("the drained node has %d chunks, want 0", n)
 		}
 		gone.set(func(p *blobs.Peer) { p.Draining = false })
 		m.wantHeld(3, refs)
@@ -221,7 +221,7 @@ func (nd *node) breakDisk() (mend func()) {
 		t.Fatal(err)
 	}
 	if err := nd.disk.Probe(); !errors.Is(err, blobs.ErrBroken) {
-		t.Fatalf("probe = %v", err)
+		t.Fatalf("probe = %v, want %v", err, blobs.ErrBroken)
 	}
 	return func() {
 		if err := os.Mkdir(staging, 0o700); err != nil {
@@ -297,7 +297,7 @@ func TestRepairOnABrokenDiskAsksForNoHashes(t *testing.T) {
 			seen = extra.Status().LastRound
 		}
 		if n := kept.Load(); n > 0 {
-			t.Errorf("the holders were asked %d times to hash their copies", n)
+			t.Errorf("the holders were asked %d times to hash their copies, want 0", n)
 		}
 		mend()
 		m.runAllBut(extra)
@@ -332,7 +332,7 @@ func TestCollectGoesByTheNewestState(t *testing.T) {
 		m.waitCollected(unnamed)
 		for _, r := range named {
 			if have := m.having(r); len(have) != 3 {
-				t.Errorf("%s is only on %v", r.Short(), have)
+				t.Errorf("%s is only on %v, want length 3", r.Short(), have)
 			}
 		}
 	})
@@ -352,7 +352,7 @@ func TestCollectTakesWhatNobodyNames(t *testing.T) {
 		m.waitCollected(unnamed)
 		for _, r := range kept {
 			if have := m.having(r); len(have) != 3 {
-				t.Errorf("%s is only on %v", r.Short(), have)
+				t.Errorf("%s is only on %v, want length 3", r.Short(), have)
 			}
 		}
 		poll.Until(t, "the status tells", func() error {
@@ -382,7 +382,7 @@ func TestRepairKeepsChunksOfALongUploadOnTheirHolders(t *testing.T) {
 		poll.Until(t, "what nobody wants is gone", func() error {
 			m.nudgeAll()
 			if have := m.having(held); len(have) < 3 {
-				t.Fatalf("the upload's chunk is on %v", have)
+				t.Fatalf("the upload's chunk is on %v, want length at least 3", have)
 			}
 			if have := m.having(left); len(have) > 0 {
 				return fmt.Errorf("it is on %v", have)
@@ -391,7 +391,7 @@ func TestRepairKeepsChunksOfALongUploadOnTheirHolders(t *testing.T) {
 		})
 		m.waitRounds(2)
 		if have := m.having(held); len(have) < 3 {
-			t.Errorf("the upload's chunk is on %v", have)
+			t.Errorf("the upload's chunk is on %v, want length at least 3", have)
 		}
 	})
 }

@@ -222,7 +222,7 @@ func TestAckAllWaitsForEveryCopy(t *testing.T) {
 		for i := range 5 {
 			ref := m.nodes[0].put(blobstest.Bytes(1000, uint64(i)))
 			if have := m.having(ref); len(have) < 3 {
-				t.Errorf("acknowledged with %v", have)
+				t.Errorf("acknowledged with %v, want length at least 3", have)
 			}
 		}
 		for _, nd := range m.nodes[3:] {
@@ -312,7 +312,7 @@ func TestDiscardRemovesOnlyWhatNobodyElseWants(t *testing.T) {
 			t.Fatal(err)
 		}
 		if have := m.having(refs[0]); len(have) != 0 {
-			t.Errorf("its own chunk is still on %v", have)
+			t.Errorf("its own chunk is still on %v, want none", have)
 		}
 		for _, ref := range refs[1:] {
 			if have := m.having(ref); len(have) != 3 {
@@ -342,7 +342,7 @@ func TestDiscardLooksAtTheNewestState(t *testing.T) {
 					t.Error("nobody is told that it was not discarded")
 				}
 				if have := m.having(ref); len(have) != 3 {
-					t.Errorf("it is only on %v", have)
+					t.Errorf("it is only on %v, want length 3", have)
 				}
 			})
 		})
@@ -362,7 +362,7 @@ func TestDiscardStopsCopiesOnTheirWay(t *testing.T) {
 			t.Fatal(err)
 		}
 		if have := m.having(ref); len(have) != 0 {
-			t.Errorf("still on %v", have)
+			t.Errorf("still on %v, want none", have)
 		}
 	})
 }
@@ -395,7 +395,7 @@ func TestConfirmMakesCopiesAgain(t *testing.T) {
 				}
 			}
 			if sound < 2 {
-				t.Errorf("%s has %d sound copies", r.Short(), sound)
+				t.Errorf("%s has %d sound copies, want at least 2", r.Short(), sound)
 			}
 		}
 	})

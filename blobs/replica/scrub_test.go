@@ -118,7 +118,7 @@ func TestDamageFoundWhileTheDiskDoesNotWorkIsHealedThen(t *testing.T) {
 		sick.damage(refs[0])
 		sick.wantRead(ref, data) // from another node
 		if found, healed := sick.disk.Damage(); found != 1 || healed != 0 {
-			t.Errorf("%d found, %d healed", found, healed)
+			t.Errorf("%d found, %d healed, want found 1 and healed 0", found, healed)
 		}
 		mend()
 		sick.wantSound(refs[0])
@@ -252,7 +252,7 @@ func TestScrubReadsEachChunkOnceInItsTimeAndEvenly(t *testing.T) {
 		stop := scrubbing(t, r)
 		time.Sleep(15 * day)
 		if done := r.Status().Scrub.Done; done < 0.5 || done > 0.6 {
-			t.Errorf("after 15 of 30 days %.2f are done", done)
+			t.Errorf("after 15 of 30 days %.2f are done, want done at least 0.5 and done at most 0.6", done)
 		}
 		time.Sleep(45 * day)
 		stop()
@@ -262,7 +262,7 @@ func TestScrubReadsEachChunkOnceInItsTimeAndEvenly(t *testing.T) {
 			before := start
 			for _, at := range append(times, time.Now()) {
 				if gap := at.Sub(before); gap > 30*day {
-					t.Errorf("%s was not read for %v", ref.Short(), gap)
+					t.Errorf("%s was not read for %v, want at most %v", ref.Short(), gap, 30*day)
 				}
 				before = at
 			}
@@ -272,7 +272,7 @@ func TestScrubReadsEachChunkOnceInItsTimeAndEvenly(t *testing.T) {
 		}
 		for day, n := range perDay {
 			if n > 40 { // 18.5 on average
-				t.Errorf("%d chunks on day %d", n, day)
+				t.Errorf("%d chunks on day %d, want n at most 40", n, day)
 			}
 		}
 	})
@@ -316,7 +316,7 @@ func TestScrubCanBeSwitchedOff(t *testing.T) {
 		time.Sleep(365 * 24 * time.Hour)
 		stop()
 		if s := r.Status().Scrub; s.Chunks != 0 || !s.Off {
-			t.Errorf("%+v", s)
+			t.Errorf("got %+v, want Chunks 0 and Off true", s)
 		}
 	})
 }

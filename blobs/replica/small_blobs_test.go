@@ -138,7 +138,7 @@ func TestNamesOfSmallFilesTakeLittleMemory(t *testing.T) {
 		t.Fatal(err)
 	}
 	if each := (inUse() - before) / files; each >= 60 {
-		t.Errorf("each takes %d bytes", each)
+		t.Errorf("each takes %d bytes, want less than 60", each)
 	}
 	runtime.KeepAlive(&n)
 }

@@ -51,7 +51,7 @@ func TestSpaceOfAFullDiskIsFreedSoon(t *testing.T) {
 			return nil
 		})
 		if have := m.having(wanted); len(have) < 3 {
-			t.Errorf("the chunk of an upload is only on %v", have)
+			t.Errorf("the chunk of an upload is only on %v, want length at least 3", have)
 		}
 	})
 }

@@ -28,15 +28,15 @@ func TestStatusRateCoversTheLastMinute(t *testing.T) {
 		t.Errorf("half a minute after the last one: %+v", s)
 	}
 	if s := at(370 * time.Second); s.Rate != 0 || s.Estimate != 0 || s.Left != 700 {
-		t.Errorf("a minute after the last one: %+v", s)
+		t.Errorf("a minute after the last one: %+v, want Rate 0 and Estimate 0 and Left 700", s)
 	}
 	b.update(700, 700*mb, start.Add(time.Hour)) // the next round
 	b.move(mb, start.Add(time.Hour))
 	if s := at(time.Hour + time.Second); s.Rate > mb/30 || s.Rate == 0 {
-		t.Errorf("one chunk after an hour: %+v", s)
+		t.Errorf("one chunk after an hour: %+v, want Rate at most %v and Rate other than 0", s, mb/30)
 	}
 	b.update(0, 0, start.Add(2*time.Hour))
 	if s := at(2 * time.Hour); s.Left != 0 || s.LeftBytes != 0 || s.Rate != 0 {
-		t.Errorf("when nothing is left: %+v", s)
+		t.Errorf("when nothing is left: %+v, want Left 0 and LeftBytes 0 and Rate 0", s)
 	}
 }

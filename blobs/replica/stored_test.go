@@ -29,7 +29,7 @@ func TestStoredMeansMostOfTheCopies(t *testing.T) {
 			}
 			for _, nd := range m.nodes {
 				if got := nd.Stored(t.Context(), man); got != c.want {
-					t.Errorf("with %d manifests and %d chunks on 3 nodes %s says %t", c.manifests, c.chunks, nd.id, got)
+					t.Errorf("with %d manifests and %d chunks on 3 nodes %s says %t, want %v", c.manifests, c.chunks, nd.id, got, c.want)
 				}
 			}
 		})

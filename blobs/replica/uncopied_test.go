@@ -43,7 +43,7 @@ func TestUncopiedFindsBlobsThatLackCopies(t *testing.T) {
 		ended, end := context.WithCancel(t.Context())
 		end()
 		if left := asked.Uncopied(ended, []blobs.Blob{blob}); len(left) > 0 {
-			t.Errorf("it was copied a moment ago, and now lacks copies: %v", left)
+			t.Errorf("it was copied a moment ago, and now lacks copies: %v, want none", left)
 		}
 		other.die()
 		copied("one of the two died", false)

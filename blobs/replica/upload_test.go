@@ -65,7 +65,7 @@ func TestUploadThatIsRefusedLeavesNothing(t *testing.T) {
 		data := testData(2, 1)
 		broken := io.MultiReader(bytes.NewReader(data[:len(data)-100]), iotest.ErrReader(io.ErrUnexpectedEOF))
 		if _, err := up.Write(t.Context(), "", broken, blobs.MaxBlobSize); !errors.Is(err, io.ErrUnexpectedEOF) {
-			t.Fatal(err)
+			t.Fatalf("got %v, want %v", err, io.ErrUnexpectedEOF)
 		}
 		id := upload.NewID()
 		if _, err := up.Write(t.Context(), id, bytes.NewReader(data), blobs.MaxBlobSize); err != nil {

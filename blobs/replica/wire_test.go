@@ -18,7 +18,7 @@ func TestErrorsKeepTheirKindOverTheWire(t *testing.T) {
 		}
 	}
 	if got := statusOf(errors.New("anything")); got != http.StatusInternalServerError {
-		t.Errorf("an unknown error is %d", got)
+		t.Errorf("an unknown error is %d, want %v", got, http.StatusInternalServerError)
 	}
 }
 
@@ -32,7 +32,7 @@ func FuzzDecodeRefs(f *testing.F) {
 		refs, err := decodeRefs(bytes.NewReader(data), limit)
 		if err != nil {
 			if !errors.Is(err, blobs.ErrBadRef) {
-				t.Errorf("%v is not ErrBadRef", err)
+				t.Errorf("%v is not ErrBadRef, want %v", err, blobs.ErrBadRef)
 			}
 			return
 		}

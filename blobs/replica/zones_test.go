@@ -143,7 +143,7 @@ func TestZoneUploadLeavesItsHomeOnce(t *testing.T) {
 			data := blobstest.Bytes(1_000_000, 1)
 			ref := h.nodes[0].put(data)
 			if got := h.zonesHaving(ref); len(got) < 2 {
-				t.Errorf("%s: acknowledged with copies only in %q", zones, got)
+				t.Errorf("%s: acknowledged with copies only in %q, want length at least 2", zones, got)
 			}
 			h.wantZones(ref, "abc")
 			sent := 0
@@ -210,10 +210,11 @@ func TestZoneUnreadableChunkIsNotMissing(t *testing.T) {
 			t.Fatal(err)
 		}
 		if err := here.Confirm(t.Context(), "", chunks); !errors.Is(err, blobs.ErrNotFound) {
-			t.Errorf("when it is gone: %v", err)
+			t.Errorf("when it is gone: %v, want %v", err, blobs.ErrNotFound)
 		}
-		if err := errors.Join(os.Rename(file+".aside", file), here.Confirm(t.Context(), "", chunks)); err != nil || h.zonesHaving(chunks[0]) != "ab" {
-			t.Errorf("when it is back: %v, copies in %q", err, h.zonesHaving(chunks[0]))
+		if err, want := errors.Join(os.Rename(file+".aside", file), here.Confirm(t.Context(), "", chunks)), "ab"; err != nil ||
+			h.zonesHaving(chunks[0]) != want {
+			t.Errorf("when it is back: %v, copies in %q, want %q", err, h.zonesHaving(chunks[0]), want)
 		}
 	})
 }
@@ -321,7 +322,7 @@ func TestZoneThatIsOfflineIsWaitedFor(t *testing.T) {
 			})
 		}
 		if got := h.having(blob.SHA256); len(got) != 3 {
-			t.Errorf("its files were copied at once: the chunk is on %v", got)
+			t.Errorf("its files were copied at once: the chunk is on %v, want length 3", got)
 		}
 		h.policy.Store(&replica.ZonePolicy{})
 		poll.Until(t, "they are copied after the wait", func() error {
@@ -345,7 +346,8 @@ func TestCopiesBetweenZonesWaitForTheirHours(t *testing.T) {
 		h.runAll()
 		h.waitRounds(2)
 		if got, status := h.zonesHaving(chunks[0]), h.nodes[2].Status(); got != "ab" || status.Left == 0 || status.Lost != 0 {
-			t.Errorf("outside the hours the chunk is in %q; the third zone has %d left and %d lost", got, status.Left, status.Lost)
+			t.Errorf("outside the hours the chunk is in %q; the third zone has %d left and %d lost, want \"ab\" and status.Left other than 0 and status.Lost 0",
+				got, status.Left, status.Lost)
 		}
 		h.nodes[2].wantRead(far, other) // playback does not wait
 		h.policy.Store(&replica.ZonePolicy{})
@@ -361,7 +363,7 @@ func TestZoneBandwidthLimitSparesPlayback(t *testing.T) {
 		began := time.Now()
 		h.nodes[0].put(blobstest.Bytes(rate/2, 7))
 		if took := time.Since(began); took < 400*time.Millisecond || took > 600*time.Millisecond {
-			t.Errorf("half a second of bandwidth was sent in %v", took)
+			t.Errorf("half a second of bandwidth was sent in %v, want took at least %v and took at most %v", took, 400*time.Millisecond, 600*time.Millisecond)
 		}
 		h.policy.Store(&replica.ZonePolicy{Rate: 1}) // a limited read would take days
 		data := blobstest.Bytes(500_000, 8)
@@ -390,7 +392,7 @@ func TestZoneKeepsPinnedFiles(t *testing.T) {
 		h.waitRounds(3) // in which surplus copies are deleted
 		zones, err := h.nodes[1].ZonesWith(t.Context(), blob)
 		if got := h.having(blob.SHA256); len(got) != 2 || !slices.Contains(zones, "b") {
-			t.Errorf("the chunk is on %v, the blob in %v: %v", got, zones, err)
+			t.Errorf("the chunk is on %v, the blob in %v: %v, want length 2 and \"b\" in zones", got, zones, err)
 		}
 		pin()
 		h.wantZones(blob.SHA256, "a")

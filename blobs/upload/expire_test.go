@@ -57,10 +57,10 @@ func TestExpire(t *testing.T) {
 	}
 	wantEmpty(t, dir)
 	if got := d.content(t, blob); len(got) != 100 {
-		t.Errorf("the finished blob has %d bytes", len(got))
+		t.Errorf("the finished blob has %d bytes, want 100", len(got))
 	}
 	if len(d.discarded) != 0 {
-		t.Errorf("discarded %v, which another node may have made a film of", d.discarded)
+		t.Errorf("discarded %v, which another node may have made a film of, want none", d.discarded)
 	}
 }
 

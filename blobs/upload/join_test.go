@@ -98,7 +98,7 @@ func TestJoin(t *testing.T) {
 
 	parts, whole := partsOf("As")
 	if _, err := s.Join(t.Context(), "", parts, blobs.PartialHash{}, int64(len(whole))-1, func() {}); !errors.Is(err, blobs.ErrTooLarge) {
-		t.Errorf("more than the limit: %v", err)
+		t.Errorf("more than the limit: %v, want %v", err, blobs.ErrTooLarge)
 	}
 	if err := os.Remove(filepath.Join(d.dir, blobs.RefOf(data['s']).String())); err != nil {
 		t.Fatal(err)

@@ -61,7 +61,7 @@ func TestResumeKeepsAPartThatIsUnreadableNow(t *testing.T) {
 			heal := row.harm(t, s.part(id, 0))
 			for range 2 {
 				if n, err := s.Append(t.Context(), id, sent, bytes.NewReader(data[sent:]), nil); n != 0 || err == nil {
-					t.Fatalf("append = %d, %v", n, err)
+					t.Fatalf("append = %d, %v, want n 0 and an error", n, err)
 				}
 				if got := offset(t, s, id); got != sent {
 					t.Fatalf("goes on at %d, want %d", got, sent)

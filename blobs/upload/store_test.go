@@ -160,7 +160,7 @@ func wantNothingReserved(t *testing.T, d *folder) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.reserved != 0 {
-		t.Errorf("%d bytes are still reserved", d.reserved)
+		t.Errorf("%d bytes are still reserved, want 0", d.reserved)
 	}
 }
 
@@ -245,7 +245,7 @@ func TestRefusedWriteLeavesNothing(t *testing.T) {
 			wantEmpty(t, d.dir)
 			wantNothingReserved(t, d)
 			if _, err := s.Get("x"); !errors.Is(err, ErrNotFound) {
-				t.Errorf("get = %v", err)
+				t.Errorf("get = %v, want %v", err, ErrNotFound)
 			}
 		})
 	}
@@ -271,10 +271,10 @@ func TestDiscardTakesBackWhatWasWritten(t *testing.T) {
 	}
 	wantEmpty(t, d.dir)
 	if refs := d.discarded[id]; len(refs) != 2 || refs[1] != blob.Ref {
-		t.Errorf("discarded %v", refs)
+		t.Errorf("discarded %v, want length 2 and refs[1] %v", refs, blob.Ref)
 	}
 	if err := s.Discard(t.Context(), id); !errors.Is(err, ErrNotFound) {
-		t.Errorf("discard again = %v", err)
+		t.Errorf("discard again = %v, want %v", err, ErrNotFound)
 	}
 }
 

@@ -29,7 +29,7 @@ func appendAll(t testing.TB, s *Store, id string, offset int64, data []byte) {
 	t.Helper()
 	n, err := s.Append(t.Context(), id, offset, bytes.NewReader(data), nil)
 	if err != nil || n != int64(len(data)) {
-		t.Fatalf("append at %d = %d, %v", offset, n, err)
+		t.Fatalf("append at %d = %d, %v, want n %v", offset, n, err, int64(len(data)))
 	}
 }
 
@@ -54,7 +54,7 @@ func TestUploadGoesOnAfterEachRestart(t *testing.T) {
 			t.Fatal(err)
 		}
 		if i.Owner != "ana" || i.Size != size || i.Meta["filename"] != "a.mp4" {
-			t.Errorf("after a restart: %+v", i)
+			t.Errorf("after a restart: %+v, want Owner \"ana\" and Size %v and Meta[\"filename\"] \"a.mp4\"", i, size)
 		}
 		appendAll(t, s, id, i.Offset, data[i.Offset:end])
 		if got := offset(t, s, id); got != end {
@@ -71,7 +71,7 @@ func TestUploadGoesOnAfterEachRestart(t *testing.T) {
 	}
 	s = openStore(t, d, dir)
 	if again, err := s.Finish(t.Context(), id); err != nil || again != blob {
-		t.Errorf("finish after a restart = %+v, %v", again, err)
+		t.Errorf("finish after a restart = %+v, %v, want again %+v", again, err, blob)
 	}
 	if err := s.Forget(id); err != nil {
 		t.Fatal(err)
@@ -90,7 +90,7 @@ func TestUploadLosesNothingWhenTheConnectionBreaks(t *testing.T) {
 		at := offset(t, s, id)
 		r := io.MultiReader(bytes.NewReader(data[at:end]), iotest.ErrReader(io.ErrUnexpectedEOF))
 		if n, err := s.Append(t.Context(), id, at, r, nil); n != end-at || !errors.Is(err, io.ErrUnexpectedEOF) {
-			t.Fatalf("append = %d, %v", n, err)
+			t.Fatalf("append = %d, %v, want n %v and %v", n, err, end-at, io.ErrUnexpectedEOF)
 		}
 	}
 	appendAll(t, s, id, offset(t, s, id), data[offset(t, s, id):])
@@ -185,7 +185,7 @@ func TestOffsetMovesBackAfterAFailedSpread(t *testing.T) {
 		var blob blobs.Blob
 		for blob.Size == 0 {
 			if failures > 1 {
-				t.Fatalf("spread %d failed once, the upload twice", fail)
+				t.Fatalf("spread %d failed once, the upload twice: got %v, want at most 1", fail, failures)
 			}
 			at := offset(t, s, id)
 			_, err := s.Append(t.Context(), id, at, bytes.NewReader(data[at:]), nil)
@@ -195,7 +195,7 @@ func TestOffsetMovesBackAfterAFailedSpread(t *testing.T) {
 			if err != nil {
 				failures++
 				if !errors.Is(err, blobs.ErrUnavailable) {
-					t.Fatal(err)
+					t.Fatalf("got %v, want %v", err, blobs.ErrUnavailable)
 				}
 			}
 		}
@@ -255,7 +255,7 @@ func TestOffsetKeepsAcknowledgedBytes(t *testing.T) {
 			t.Errorf("finish: %v", err)
 		}
 		if parts, _ := filepath.Glob(filepath.Join(dir, "*.part")); len(parts) > 0 {
-			t.Errorf("left behind: %v", parts)
+			t.Errorf("left behind: %v, want none", parts)
 		}
 	}
 }
@@ -336,7 +336,7 @@ func TestDiscardLeavesNothing(t *testing.T) {
 	wantEmpty(t, dir)
 	wantEmpty(t, d.dir)
 	if _, err := s.Get(id); !errors.Is(err, ErrNotFound) {
-		t.Errorf("get = %v", err)
+		t.Errorf("get = %v, want %v", err, ErrNotFound)
 	}
 }
 
@@ -408,7 +408,7 @@ func TestJournalRestoredWithoutItsEndIsDamaged(t *testing.T) {
 		t.Fatal(err)
 	}
 	if i, err := openStore(t, d, dir).Get("a"); !errors.Is(err, ErrNotFound) {
-		t.Errorf("it continues at %d: %v", i.Offset, err)
+		t.Errorf("it continues at %d: %v, want %v", i.Offset, err, ErrNotFound)
 	}
 }
 
@@ -432,7 +432,7 @@ func FuzzReadJournal(f *testing.F) {
 			t.Fatalf("entries end at %d of %d: %v", n, len(data), err)
 		}
 		if shared, _ := sharedEntries(bytes.NewReader(data[:n])); len(shared) != st.lines || st.size < 0 {
-			t.Fatalf("%d entries are shared of %+v", len(shared), st)
+			t.Fatalf("%d entries are shared of %+v, want length %v and size at least 0", len(shared), st, st.lines)
 		}
 	})
 }

@@ -169,7 +169,7 @@ func TestCgroupShareOfALimitedCPU(t *testing.T) {
 				sys/fs/cgroup/pod/app/cpu.stat usage_usec 1000000`)
 			g, m := findGroups(root), Meter{}
 			if busy := m.share(g, begin, c.free, 8); busy != 0 {
-				t.Errorf("at first %g", busy)
+				t.Errorf("at first %g, want 0", busy)
 			}
 			write(t, filepath.Join(root, "sys/fs/cgroup/pod/app/cpu.stat"), fmt.Sprintf("usage_usec %.0f\nuser_usec 1\n", 1e6+c.used*1e6))
 			write(t, filepath.Join(root, "sys/fs/cgroup/pod/cpu.stat"), fmt.Sprintf("usage_usec %.0f\n", 5e6+c.used*1e6+2e6))

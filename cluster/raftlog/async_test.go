@@ -66,18 +66,18 @@ func TestAsyncLeaderDoesNotWaitForItsDisk(t *testing.T) {
 			}
 		}
 		if first() != "waits" || second() != "waits" {
-			t.Errorf("confirmed before the disk has it: %s, %s", first(), second())
+			t.Errorf("confirmed before the disk has it: %s, %s, want first() \"waits\" and second() \"waits\"", first(), second())
 		}
 		disk.let <- nil
 		if first() != "<nil>" || second() != "waits" {
-			t.Errorf("after the first write: %s, %s", first(), second())
+			t.Errorf("after the first write: %s, %s, want first() \"<nil>\" and second() \"waits\"", first(), second())
 		}
 		disk.let <- nil
-		if second() != "<nil>" {
-			t.Errorf("after the second write: %s", second())
+		if want := "<nil>"; second() != want {
+			t.Errorf("after the second write: %s, want %q", second(), want)
 		}
 		if last, err := s.LastIndex(); last != 4 || err != nil {
-			t.Errorf("on disk up to %d, %v", last, err)
+			t.Errorf("on disk up to %d, %v, want last 4", last, err)
 		}
 	})
 }
@@ -125,14 +125,14 @@ func TestAsyncLeaderConfirmsNothingIfItsDiskFails(t *testing.T) {
 		confirmed := later(func() error { return s.awaitWritten(1) })
 		full := errors.New("disk full")
 		disk.let <- full
-		if confirmed() != "disk full" {
-			t.Error(confirmed())
+		if want := "disk full"; confirmed() != want {
+			t.Errorf("got %q, want %q", confirmed(), want)
 		}
 		if err := s.StoreLogs(commands(2, 2)); !errors.Is(err, full) {
-			t.Errorf("went on: %v", err)
+			t.Errorf("went on: %v, want %v", err, full)
 		}
 		if err := s.DeleteRange(1, 1); !errors.Is(err, full) {
-			t.Errorf("went on: %v", err)
+			t.Errorf("went on: %v, want %v", err, full)
 		}
 	})
 }
@@ -145,12 +145,12 @@ func TestAsyncLagIsBounded(t *testing.T) {
 			t.Fatal(err)
 		}
 		next := later(func() error { return s.StoreLogs(commands(maxUnwritten+2, maxUnwritten+2)) })
-		if next() != "waits" {
-			t.Error(next())
+		if want := "waits"; next() != want {
+			t.Errorf("got %q, want %q", next(), want)
 		}
 		disk.let <- nil
-		if next() != "<nil>" {
-			t.Error(next())
+		if want := "<nil>"; next() != want {
+			t.Errorf("got %q, want %q", next(), want)
 		}
 		disk.let <- nil
 	})

@@ -26,7 +26,7 @@ func TestDiskThatIsStuckIsGivenUp(t *testing.T) {
 		log := guardedLog{disk, g}
 		for range 2 {
 			if err := log.StoreLog(&raft.Log{Index: 1}); err == nil || !strings.Contains(err.Error(), "did not answer") {
-				t.Errorf("stored: %v", err)
+				t.Errorf("stored: %v, want an error and \"did not answer\" in it", err)
 			}
 		}
 		select {
@@ -138,7 +138,7 @@ func TestMarksOfADisk(t *testing.T) {
 		{4 * giga, 5 * giga, 4 * giga / 20, 4 * giga / 80},
 	} {
 		if got := thresholdsFor(c.total, c.reserve); got.low != c.low || got.ballast != c.ballast {
-			t.Errorf("%d with a reserve of %d: %+v", c.total, c.reserve, got)
+			t.Errorf("%d with a reserve of %d: %+v, want low %v and ballast %v", c.total, c.reserve, got, c.low, c.ballast)
 		}
 	}
 	d := &Disk{thresholds: thresholdsFor(100*giga, 0)}
@@ -147,7 +147,7 @@ func TestMarksOfADisk(t *testing.T) {
 		low  bool
 	}{{3 * giga, false}, {1500 * mega, false}, {900 * mega, true}, {1500 * mega, true}, {2 * giga, false}} {
 		if d.update(c.free); d.Low() != c.low {
-			t.Errorf("step %d: low is %v", i, d.Low())
+			t.Errorf("step %d: low is %v, want %v", i, d.Low(), c.low)
 		}
 	}
 }

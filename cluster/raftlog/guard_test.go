@@ -95,10 +95,10 @@ func TestGuardElectsANodeThatCannotWriteOnce(t *testing.T) {
 		return times
 	}
 	if n := elected(func(l raft.LogStore, _ *guard) raft.LogStore { return l }); n < 10 {
-		t.Errorf("elected %d times in a minute: raft gives up by itself by now, and guard need not end it", n)
+		t.Errorf("elected %d times in a minute: raft gives up by itself by now, and guard need not end it, want at least 10", n)
 	}
 	if n := elected(func(l raft.LogStore, g *guard) raft.LogStore { return guardedLog{l, g} }); n != 1 {
-		t.Errorf("with a guard it was elected %d times", n)
+		t.Errorf("with a guard it was elected %d times, want 1", n)
 	}
 }
 
@@ -128,7 +128,7 @@ func TestGuardWithATermThatCannotBeWritten(t *testing.T) {
 				t.Fatal("nobody was told that the term cannot be written")
 			}
 			if err := a.Shutdown().Error(); err != nil || a.State() == raft.Leader {
-				t.Errorf("raft is a %v and ends with %v", a.State(), err)
+				t.Errorf("raft is a %v and ends with %v, want a.State() other than %v", a.State(), err, raft.Leader)
 			}
 		})
 	}

@@ -105,7 +105,7 @@ func TestJournalKeepsStoredEntries(t *testing.T) {
 				r.store(sized(i, i, halfSize/20))
 			}
 			if last, _ := r.log.LastIndex(); last < 70 {
-				t.Errorf("only %d entries came into the log", last)
+				t.Errorf("only %d entries came into the log, want at least 70", last)
 			}
 			r.has(1, 100)
 			r.crash()
@@ -147,7 +147,7 @@ func TestJournalKeepsStoredEntries(t *testing.T) {
 			r.crash()
 			var l raft.Log
 			if last, err := r.LastIndex(); last != 9 || err != nil || r.GetLog(8, &l) != nil || l.Data[0] != 8 {
-				t.Errorf("ends at %d, %v; entry 8 is %+v", last, err, l)
+				t.Errorf("ends at %d, %v; entry 8 is %+v, want last 9 and Data[0] 8", last, err, l)
 			}
 		},
 	} {
@@ -163,7 +163,7 @@ func TestJournalThatCannotBeWritten(t *testing.T) {
 	r.file.Close()
 	for range 2 {
 		if err := r.StoreLogs(commands(5, 5)); !errors.Is(err, os.ErrClosed) {
-			t.Errorf("stored: %v", err)
+			t.Errorf("stored: %v, want %v", err, os.ErrClosed)
 		}
 	}
 	r.has(1, 4)
@@ -214,13 +214,13 @@ func TestJournalCorruption(t *testing.T) {
 		"empty":             {},
 	} {
 		if err := read(image); !errors.Is(err, ErrDamaged) {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: %v, want %v", name, err, ErrDamaged)
 		}
 	}
 	flip(sound, first)
 	flip(sound, first+2*blockSize)
 	if err := read(sound); !errors.Is(err, ErrDamaged) {
-		t.Errorf("two blocks of a record: %v", err)
+		t.Errorf("two blocks of a record: %v, want %v", err, ErrDamaged)
 	}
 }
 
@@ -268,7 +268,7 @@ func TestJournalIsVerified(t *testing.T) {
 			t.Fatal(err)
 		}
 		if _, err := Check(dir); !errors.Is(err, ErrDamaged) {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: %v, want %v", name, err, ErrDamaged)
 		}
 		if err := os.WriteFile(journalFile(where), sound, 0o600); err != nil {
 			t.Fatal(err)

@@ -177,7 +177,7 @@ func TestVerifyFindsEveryFlippedBit(t *testing.T) {
 			begin++
 		}
 		if len(out) == 0 {
-			t.Fatalf("no word of the check: %v", err)
+			t.Fatalf("no word of the check: %v: got length %d, want more than 0", err, len(out))
 		}
 	}
 	t.Log(count)

@@ -96,6 +96,6 @@ func TestVoteIsMissingFromANewStore(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got, err := s.GetUint64([]byte("CurrentTerm")); err != nil || got != 9 {
-		t.Errorf("other numbers pass through: %d, %v", got, err)
+		t.Errorf("other numbers pass through: %d, %v, want 9", got, err)
 	}
 }

@@ -49,7 +49,7 @@ func (m *mesh) occupy(fleet Mesh) {
 	for {
 		plan := Plan(m.s.View(), fleet, now)
 		if len(plan) < MaxAssignments/2 {
-			m.t.Fatal("nothing is left to assign")
+			m.t.Fatalf("nothing is left to assign: got length %d, want at least %v", len(plan), MaxAssignments/2)
 		}
 		if m.freeSlots(fleet) == len(plan) {
 			m.do(state.AssignTasks{Assignments: plan[1:], At: now})

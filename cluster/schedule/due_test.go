@@ -49,7 +49,7 @@ func TestClocksThatAreAhead(t *testing.T) {
 func TestSuspensionLastsAtMostAnHour(t *testing.T) {
 	for until, want := range map[time.Duration]bool{-time.Second: false, time.Minute: true, time.Hour: true, 8 * 24 * time.Hour: false} {
 		if got := isExcluded(state.Node{AsideUntil: now.Add(until)}, now); got != want {
-			t.Errorf("aside for another %v: %v", until, got)
+			t.Errorf("aside for another %v: %v, want %v", until, got, want)
 		}
 	}
 }

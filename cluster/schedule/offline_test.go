@@ -52,7 +52,7 @@ func TestLost(t *testing.T) {
 			nodes := map[state.NodeID]Presence{"n1": row.at(s), "n2": Present}
 			for _, r := range a.Lost(m.s.View(), nodes, 10*time.Second, now.Add(time.Duration(s)*time.Second)) {
 				if r.Task != "t" || r.Attempt != 1 || r.Reason == "" {
-					t.Errorf("%s: %+v", row.name, r)
+					t.Errorf("%s: %+v, want Task \"t\" and Attempt 1 and Reason not empty", row.name, r)
 				}
 				ended[s] = r.Cause
 			}
@@ -70,6 +70,6 @@ func TestOfflineIncludesUnknownNodes(t *testing.T) {
 	var a OfflineTracker
 	a.Lost(m.s.View(), nil, time.Second, now)
 	if lost := a.Lost(m.s.View(), nil, time.Second, now.Add(time.Second)); len(lost) != 1 {
-		t.Errorf("%v", lost)
+		t.Errorf("got %v, want length 1", lost)
 	}
 }

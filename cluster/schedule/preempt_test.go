@@ -25,14 +25,14 @@ func TestPreemptTakesSlotsOnlyFromRulesAndOnlyIfThatHelps(t *testing.T) {
 		m.do(state.AddJob{ID: "k", Owner: "bob", Media: "of-bob", Format: "mp3", Priority: state.Low, Tasks: []state.NewTask{{ID: "asked", Kind: state.Convert, Cost: 100, Needs: row.needs}}, At: now})
 		released := Preempt(m.s.View(), Mesh{Nodes: row.nodes}, now)
 		if len(released) != row.want {
-			t.Fatalf("%s: got %+v", name, released)
+			t.Fatalf("%s: got %+v, want length %v", name, released, row.want)
 		}
 		if row.want == 0 {
 			continue
 		}
 		m.do(state.ReleaseTasks{Releases: released, At: now})
 		if plan := Plan(m.s.View(), Mesh{Nodes: row.nodes}, now); len(plan) != 1 || plan[0].Task != "asked" {
-			t.Errorf("%s: then got %+v", name, plan)
+			t.Errorf("%s: then got %+v, want length 1 and plan[0].Task \"asked\"", name, plan)
 		}
 	}
 }

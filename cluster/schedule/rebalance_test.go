@@ -43,7 +43,7 @@ func TestSaturated(t *testing.T) {
 		row.story(m)
 		var r Rebalancer
 		if moves := r.Releases(m.s.View(), row.mesh, now); len(moves) != 0 {
-			t.Errorf("%s: at once: %v", row.name, moves)
+			t.Errorf("%s: at once: %v, want none", row.name, moves)
 		}
 		if got := names(r.Releases(m.s.View(), row.mesh, now.Add(saturatedFor))); got != row.want {
 			t.Errorf("%s: %q, want %q", row.name, got, row.want)
@@ -153,7 +153,7 @@ func TestStragglers(t *testing.T) {
 		}
 		m.do(state.ReleaseTasks{Releases: moves, At: now})
 		if got := written(Plan(m.s.View(), Mesh{Nodes: row.nodes}, now)); got != row.want+">n2" {
-			t.Errorf("%s: then %q", row.name, got)
+			t.Errorf("%s: then %q, want %q", row.name, got, row.want+">n2")
 		}
 	}
 }

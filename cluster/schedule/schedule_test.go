@@ -345,13 +345,13 @@ func TestPlanIsBounded(t *testing.T) {
 	}
 	m.do(state.AssignTasks{Assignments: plan, At: now})
 	if next := Plan(m.s.View(), Mesh{Nodes: idle(slices.Repeat([]int{8}, 200)...)}, now); len(next) != MaxAssignments {
-		t.Errorf("the next plan has %d", len(next))
+		t.Errorf("the next plan has %d, want %v", len(next), MaxAssignments)
 	}
 	for i := range plan { // ids as long as real ones
 		plan[i] = state.Assignment{Task: state.TaskID(strings.Repeat("T", 26)), Node: state.NodeID(strings.Repeat("n", 32))}
 	}
 	if entry, err := state.Encode("request", state.AssignTasks{Assignments: plan, At: now}); err != nil || len(entry) > 64<<10 {
-		t.Errorf("a plan makes an entry of %d bytes: %v", len(entry), err)
+		t.Errorf("a plan makes an entry of %d bytes: %v, want length at most %v", len(entry), err, 64<<10)
 	}
 }
 
@@ -371,6 +371,6 @@ func TestTurns(t *testing.T) {
 	}
 	turns.Record(v, nil, now.Add(20*usageHalfLife))
 	if len(turns.used) != 0 {
-		t.Errorf("after a long time: %+v", turns)
+		t.Errorf("after a long time: %+v, want no used", turns)
 	}
 }

@@ -21,7 +21,7 @@ func filmOn(t *testing.T, nodes, segments int, change func(*simulation)) (*simul
 	}
 	took := s.run(24 * time.Hour)
 	if j, _ := s.s.View().Job("film"); j.State != state.Done {
-		t.Fatalf("after %v the job is %s: %s", took, j.State, j.Error)
+		t.Fatalf("after %v the job is %s: %s, want j.State %q", took, j.State, j.Error, state.Done)
 	}
 	return s, took
 }
@@ -58,7 +58,8 @@ func TestSimulationDeadNodeCostsOnlyItsTasks(t *testing.T) {
 		})
 		t.Logf("%d of %d nodes die: %v, beside %v without them and %v with them", row.dies, row.nodes, took, rest, all)
 		if float64(took) > 1.15*float64(rest) {
-			t.Errorf("%d of %d nodes die: %v, more than 15 %% over the %v of the others alone", row.dies, row.nodes, took, rest)
+			t.Errorf("%d of %d nodes die: %v, more than 15 %% over the %v of the others alone, want took at most %v",
+				row.dies, row.nodes, took, rest, 1.15*float64(rest))
 		}
 		again := 0
 		for k := range s.s.View().TasksOf("film") {

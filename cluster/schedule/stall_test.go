@@ -52,7 +52,7 @@ func TestStalled(t *testing.T) {
 		for s := 0; s <= 100 && len(ended) == 0; s += 2 {
 			for _, r := range w.Stalled(m.s.View(), row.heard(s), stallAfter, now.Add(time.Duration(s)*time.Second)) {
 				if r.Task != "t" || r.Attempt != 1 || r.Cause != state.Stalled {
-					t.Errorf("%s: %+v", row.name, r)
+					t.Errorf("%s: %+v, want Task \"t\" and Attempt 1 and Cause %q", row.name, r, state.Stalled)
 				}
 				ended[s] = r.Reason
 			}
@@ -71,10 +71,10 @@ func TestStallWatchRestartsAfterAPause(t *testing.T) {
 	heard := Reports{"n1": {"t": {Fraction: 0.5}}}
 	w.Stalled(m.s.View(), heard, stallAfter, now)
 	if r := w.Stalled(m.s.View(), heard, stallAfter, now.Add(time.Hour)); len(r) != 0 {
-		t.Errorf("after a pause: %v", r)
+		t.Errorf("after a pause: %v, want none", r)
 	}
 	if f := w.Fraction("t"); f != 0.5 {
-		t.Errorf("fraction %v", f)
+		t.Errorf("fraction %v, want 0.5", f)
 	}
 }
 
@@ -90,17 +90,17 @@ func TestStallTimeIsPerAttempt(t *testing.T) {
 	}
 	for s := 0; s < 60; s += 10 {
 		if r := at(s); len(r) > 0 {
-			t.Fatalf("after %d s: %v", s, r)
+			t.Fatalf("after %d s: %v, want none", s, r)
 		}
 	}
 	m.do(state.ReleaseTasks{Releases: []state.Release{{Task: "t", Attempt: 2, Cause: state.Moved}}, At: now})
 	m.assign(now, "t", "n1")
 	for s := 60; s < 120; s += 10 {
 		if r := at(s); len(r) > 0 {
-			t.Fatalf("after %d s: %v", s, r)
+			t.Fatalf("after %d s: %v, want none", s, r)
 		}
 	}
 	if r := at(120); len(r) != 1 || r[0].Attempt != 3 {
-		t.Errorf("%v", r)
+		t.Errorf("got %v, want length 1 and r[0].Attempt 3", r)
 	}
 }

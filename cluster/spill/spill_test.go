@@ -28,7 +28,7 @@ func TestRoomIsUsedAgain(t *testing.T) {
 	}
 	defer a.Close()
 	if left, _ := os.ReadDir(dir); len(left) > 0 {
-		t.Errorf("a killed process would leave %v", left)
+		t.Errorf("a killed process would leave %v, want none", left)
 	}
 	stays := keep(t, a, full('a'))
 	for range 3 {

@@ -30,7 +30,7 @@ func TestAdministratorsLookAfterAccounts(t *testing.T) {
 	before := st.user("r1").Session
 	st.ok(ChangeUser{User: "r1", Role: &member, At: now})
 	if u := st.user("r1"); u.Role != Member || u.Session == before {
-		t.Errorf("who is no administrator any more: %+v", u)
+		t.Errorf("who is no administrator any more: %+v, want Role %q and Session other than %v", u, Member, before)
 	}
 	st.ok(ChangeUser{User: "u1", Role: &admin, Locked: &yes, At: now})
 	st.refused(ChangeUser{User: "r2", Locked: &yes, At: now}, Conflict) // the other one is locked out
@@ -72,7 +72,7 @@ func TestAccountRestoreKeepsEverything(t *testing.T) {
 	}
 	for n := 0; st.s.View().NeedsSweep(sweep); n++ {
 		if st.ok(sweep); n > 10 {
-			t.Fatal("there is always something left")
+			t.Fatalf("there is always something left: got %v, want at most 10", n)
 		}
 	}
 	v = st.s.View()

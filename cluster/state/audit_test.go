@@ -23,11 +23,11 @@ func TestAuditEntryIsAddedOnlyWithItsCommand(t *testing.T) {
 	deed := AuditEntry{Kind: RoleChanged, By: "u1", To: "u2", From: "10.0.0.7", At: now}
 	st.refused(Recorded{[]AuditEntry{deed}, ChangeUser{User: "u2", Role: &nobody, At: now}}, Invalid)
 	if got := recordOf(st.s.View()); got != "" {
-		t.Errorf("what was refused is noted: %s", got)
+		t.Errorf("what was refused is noted: %s, want none", got)
 	}
 	st.ok(Recorded{[]AuditEntry{deed}, ChangeUser{User: "u2", Role: &admin, At: now}})
 	if u, _ := st.s.View().User("u2"); u.Role != Admin {
-		t.Error("the command was not carried out")
+		t.Errorf("the command was not carried out: got %q, want %q", u.Role, Admin)
 	}
 	v := st.s.View()
 	one, _ := v.User("u1")
@@ -65,7 +65,7 @@ func TestAuditLogIsBounded(t *testing.T) {
 	}
 	v := st.s.View()
 	if n := auditLog.Len(v.records); n != MaxAuditEntries+1 {
-		t.Errorf("%d deeds", n)
+		t.Errorf("%d deeds, want %v", n, MaxAuditEntries+1)
 	}
 	for x := range v.AuditLog("") {
 		if len(x.Thing.From) > maxFrom || len(x.Thing.What) > maxWhat {
@@ -81,7 +81,7 @@ func TestAuditLogIsBounded(t *testing.T) {
 	}
 	st.ok(over)
 	if n := auditLog.Len(st.s.View().records); n != MaxAuditEntries {
-		t.Errorf("%d deeds after their time", n)
+		t.Errorf("%d deeds after their time, want %v", n, MaxAuditEntries)
 	}
 }
 
@@ -105,8 +105,8 @@ func TestAuditLogPages(t *testing.T) {
 			after, seen = x.At, seen+x.Thing.What
 		}
 	}
-	if seen != "4433221100" {
-		t.Errorf("in parts: %s", seen)
+	if want := "4433221100"; seen != want {
+		t.Errorf("in parts: %s, want %q", seen, want)
 	}
 }
 

@@ -81,8 +81,8 @@ func TestCommandsOfABatchGoTheirOwnWays(t *testing.T) {
 	}
 	// Tried again, joined otherwise, behind something new that is refused.
 	again := st.join([]string{"x", "c", "a"}, signup("u6", "dan"), signup("u5", "dan"), signup("u3", "cleo"))
-	if got := told(again); got != "conflict u5 u3" {
-		t.Errorf("tried again: %q", got)
+	if got, want := told(again), "conflict u5 u3"; got != want {
+		t.Errorf("tried again: %q, want %q", got, want)
 	}
 	replayed := New()
 	for i, data := range st.log {
@@ -114,15 +114,15 @@ func TestBatchRefusalLeavesNoTrace(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := told(outcomes); got != "u3 conflict u4 conflict conflict" {
-		t.Errorf("told %q", got)
+	if got, want := told(outcomes), "u3 conflict u4 conflict conflict"; got != want {
+		t.Errorf("told %q, want %q", got, want)
 	}
 	var names []string
 	for u := range users.Each(after, "id", "") {
 		names = append(names, u.Name)
 	}
-	if got := fmt.Sprint(names); got != "[ana bob cleo Eve]" {
-		t.Errorf("users are %s", got)
+	if got, want := fmt.Sprint(names), "[ana bob cleo Eve]"; got != want {
+		t.Errorf("users are %s, want %q", got, want)
 	}
 }
 
@@ -132,8 +132,8 @@ func TestBatchWaitsForAllNodes(t *testing.T) {
 		t.Error("nodes that say nothing know batches")
 	}
 	before := dump(t, st.s)
-	if got := told(st.join([]string{"a", "b"}, signup("u3", "cleo"), signup("u4", "dan"))); got != "busy busy" {
-		t.Errorf("told %q", got)
+	if got, want := told(st.join([]string{"a", "b"}, signup("u3", "cleo"), signup("u4", "dan"))), "busy busy"; got != want {
+		t.Errorf("told %q, want %q", got, want)
 	}
 	if !bytes.Equal(before, dump(t, st.s)) {
 		t.Error("it left a trace")
@@ -150,7 +150,7 @@ func TestBatchThatIsDamagedIsNotAppliedInPart(t *testing.T) {
 	} {
 		before := dump(t, st.s)
 		if _, err := st.s.ApplyAll(st.index+1, data); !errors.Is(err, ErrDamaged) {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: %v, want %v", name, err, ErrDamaged)
 		}
 		if !bytes.Equal(before, dump(t, st.s)) || st.s.Index() != st.index {
 			t.Errorf("%s: applied in part", name)

@@ -17,17 +17,17 @@ func TestCertificates(t *testing.T) {
 	}
 	st.ok(keep("ca/a.test/a.crt", 20))
 	if f, there := st.s.View().CertFile("ca/a.test/a.crt"); !there || len(f.Data) != 20 {
-		t.Errorf("written twice it has %d bytes", len(f.Data))
+		t.Errorf("written twice it has %d bytes, want 20", len(f.Data))
 	}
 	if all := st.s.View().CertFiles("ca/a.test"); len(all) != 2 {
-		t.Errorf("the folder has %+v", all)
+		t.Errorf("the folder has %+v, want length 2", all)
 	}
 	if saved := new(bytes.Buffer); st.s.View().Backup().Write(saved) != nil || strings.Contains(saved.String(), "a.key") {
 		t.Error("a backup has keys")
 	}
 	st.ok(DropCertFiles{Name: "ca/a.test"})
 	if all := st.s.View().CertFiles(""); len(all) != 1 || all[0].Name != "ca/a.testing/a.crt" {
-		t.Errorf("what is left is %+v", all)
+		t.Errorf("what is left is %+v, want length 1 and all[0].Name \"ca/a.testing/a.crt\"", all)
 	}
 	st.refused(keep("", 1), Invalid)
 	st.refused(keep("large", maxCertFile+1), Invalid)
@@ -56,7 +56,7 @@ func TestOneNodeAsksForACertificate(t *testing.T) {
 	st.ok(RemoveNode{ID: "n2", At: now})
 	st.ok(take("c.test", "n1", "4", ""))
 	if all := st.s.View().CertLocks(); len(all) != 1 {
-		t.Errorf("with the locks of a node that was removed there are %+v", all)
+		t.Errorf("with the locks of a node that was removed there are %+v, want length 1", all)
 	}
 	st.refused(take("", "n1", "5", ""), Invalid)
 }

@@ -74,7 +74,7 @@ func TestHoursFollowTheNodesTimeZone(t *testing.T) {
 	} {
 		at, _ := time.Parse("15:04", row.utc)
 		if got := (Node{Hours: row.hours, UTCOffset: row.offset}).OffHours(at); got != row.off {
-			t.Errorf("%+v: got %v", row, got)
+			t.Errorf("%+v: got %v, want %v", row, got, row.off)
 		}
 	}
 }

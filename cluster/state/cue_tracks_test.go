@@ -60,11 +60,11 @@ func TestCueTracksReplaceTheirFile(t *testing.T) {
 	}
 	two, _ := v.MediaByName("u1", "02 Two.flac")
 	if from, to := two.Within.Seconds(); from != 100 || to != 200 || two.Content.Duration != 100 {
-		t.Errorf("the second song is from %v to %v, %v s long", from, to, two.Content.Duration)
+		t.Errorf("the second song is from %v to %v, %v s long, want from 100 and to 200 and two.Content.Duration 100", from, to, two.Content.Duration)
 	}
 	three, _ := v.MediaByName("u1", "03 Three.flac")
 	if three.Content.Duration != 400 {
-		t.Errorf("the last song is %v s long, and not to the end of the file", three.Content.Duration)
+		t.Errorf("the last song is %v s long, and not to the end of the file, want 400", three.Content.Duration)
 	}
 	file := two.AsFile()
 	if tags := file.Edited.Map(); tags["title"] != "Two" || tags["comment"] != "" || file.Content.Duration != 600 {
@@ -87,7 +87,7 @@ func TestCueTracksReplaceTheirFile(t *testing.T) {
 	st.ok(c)
 	expectListed(t, st.s.View(), "01 One.flac", "Second.flac")
 	if m, _ := st.s.View().Media(two.ID); m.Song().Title != "Zwei" || m.Content.Duration != 500 {
-		t.Errorf("the edited song became %+v", m)
+		t.Errorf("the edited song became %+v, want Song().Title \"Zwei\" and Content.Duration 500", m)
 	}
 
 	// Without a sheet it is one song again.
@@ -125,11 +125,11 @@ func TestCueTrackIsDeletedByItself(t *testing.T) {
 	st.ok(trashIt("album"))
 	st.ok(PurgeMedia{ID: "album", Owner: "u1"})
 	if names := trashNames(st.s.View(), "u1"); len(names) != 0 {
-		t.Errorf("the trash still has %q", names)
+		t.Errorf("the trash still has %q, want none", names)
 	}
 	st.refused(RestoreMedia{ID: one.ID, Owner: "u1"}, NotFound)
 	if used := st.s.View().UsedBy("u1", now).Bytes; used != int64(len("cue")) {
-		t.Errorf("%d bytes are still used", used)
+		t.Errorf("%d bytes are still used, want %v", used, int64(len("cue")))
 	}
 }
 
@@ -158,11 +158,11 @@ func TestCueTracksAreSharedWithTheirFile(t *testing.T) {
 		}
 		names = append(names, x.Thing.Name)
 	}
-	if got := strings.Join(names, ", "); got != "01 One.flac, 02 Two.flac" {
-		t.Errorf("open are %s", got)
+	if got, want := strings.Join(names, ", "), "01 One.flac, 02 Two.flac"; got != want {
+		t.Errorf("open are %s, want %q", got, want)
 	}
 	if files := v.SharedIndividually("u2"); len(files) != 1 || files[0].Thing.ID != "album" {
-		t.Errorf("as files there are %+v", files)
+		t.Errorf("as files there are %+v, want length 1 and files[0].Thing.ID \"album\"", files)
 	}
 }
 

@@ -18,7 +18,7 @@ func TestErasingADeletedUser(t *testing.T) {
 	st.ok(RemoveUser{User: "u1", Keep: time.Hour, At: now})
 	for n := 0; st.ok(erase) != ""; n++ {
 		if n > 10 {
-			t.Fatal("there is always something left")
+			t.Fatalf("there is always something left: got %v, want at most 10", n)
 		}
 	}
 	v := st.s.View()
@@ -51,7 +51,7 @@ func TestErasingLeavesNoRecordOfTheUser(t *testing.T) {
 	st.ok(RemoveUser{User: "u1", Keep: time.Hour, At: now})
 	for n := 0; st.ok(EraseUser{User: "u1", Limit: 1, At: now}) != ""; n++ {
 		if n > 10 {
-			t.Fatal("there is always something left")
+			t.Fatalf("there is always something left: got %v, want at most 10", n)
 		}
 	}
 	var snapshot strings.Builder

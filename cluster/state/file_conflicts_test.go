@@ -110,11 +110,11 @@ func TestConflictUploadOfAServedFileIsKept(t *testing.T) {
 		}
 		st.ok(MarkMissing{Source: "s1", Files: []MediaID{id}, At: now})
 		if m, _ := st.s.View().Media(id); m.MissingAt == 0 || st.s.View().CheckAvailable(&m) != nil {
-			t.Errorf("%s: gone from the folder it is %+v, %v", name, m, st.s.View().CheckAvailable(&m))
+			t.Errorf("%s: gone from the folder it is %+v, %v, want MissingAt other than 0", name, m, st.s.View().CheckAvailable(&m))
 		}
 		st.ok(RemoveSource{ID: "s1", Limit: 99, At: now})
 		if m, ok := st.s.View().Media(id); !ok || m.Source != "" || m.MissingAt != 0 || m.Stored {
-			t.Errorf("%s: without the folder it is %+v, %v", name, m, ok)
+			t.Errorf("%s: without the folder it is %+v, %v, want Source empty and MissingAt 0 and Stored false", name, m, ok)
 		}
 	}
 }
@@ -178,7 +178,7 @@ func TestConflictWriteOverAServedCopyKeepsIt(t *testing.T) {
 	id = MediaID(st.ok(put("Disk/letter.mp3", "new")))
 	st.trashHas("after a write", short("Disk/letter.mp3", "old"))
 	if m, _ := st.s.View().Media(id); m.Source != "" || m.MissingAt != 0 {
-		t.Errorf("what was written is %+v", m)
+		t.Errorf("what was written is %+v, want Source empty and MissingAt 0", m)
 	}
 }
 
@@ -207,7 +207,7 @@ func TestConflictMovedFileCountsOnce(t *testing.T) {
 	move.Put.Moves = MediaID(st.ok(sized("A/x.tmp", "song", 600)))
 	st.ok(move)
 	if used := st.s.View().UsedBy("u1", now).Bytes; used != 600 {
-		t.Errorf("%d bytes are used", used)
+		t.Errorf("%d bytes are used, want 600", used)
 	}
 
 	// The file that was there takes room as long as the trash has it.
@@ -215,7 +215,7 @@ func TestConflictMovedFileCountsOnce(t *testing.T) {
 	move.Put.Moves = MediaID(st.ok(sized("A/y.tmp", "more", 400)))
 	st.ok(move)
 	if used := st.s.View().UsedBy("u1", now).Bytes; used != 1000 {
-		t.Errorf("%d bytes are used with the trash", used)
+		t.Errorf("%d bytes are used with the trash, want 1000", used)
 	}
 	other := sized("A/z.mp3", "other", 600)
 	other.Put.Moves = move.Put.Moves // which is gone
@@ -232,7 +232,7 @@ func TestConflictReplacedFileCountsWhileInTheTrash(t *testing.T) {
 	two.Content.Blob.Size = 500
 	st.ok(two)
 	if used := st.s.View().UsedBy("u1", now.Add(time.Hour)).Bytes; used != 2500 {
-		t.Errorf("%d bytes are used", used)
+		t.Errorf("%d bytes are used, want 2500", used)
 	}
 	st.ok(two) // the same again takes no room
 

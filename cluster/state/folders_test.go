@@ -138,8 +138,8 @@ func TestItemsWithoutAPlace(t *testing.T) {
 	}
 	st.ok(PlaceFiles{Owner: "u1", Files: unplaced, Shelve: true})
 	st.expect("when they have one", "Artist/x (2).mp3=two.mp3 Artist/x.mp3=one.mp3")
-	if id := st.ok(songAt("Music/01.mp3", "1")); id != "m1" {
-		t.Errorf("the same song is there twice: %s", id)
+	if id, want := st.ok(songAt("Music/01.mp3", "1")), "m1"; id != want {
+		t.Errorf("the same song is there twice: %s, want %q", id, want)
 	}
 	st.ok(songAt("Copy/01.mp3", "1"))
 	st.expect("when their folder came", "Artist/x (2).mp3=two.mp3 Copy/01.mp3=01.mp3 Music/01.mp3=one.mp3")
@@ -158,7 +158,7 @@ func TestFoldersMoveWithTheirLibrary(t *testing.T) {
 	}
 	st.expect("then", "A/1 (2).mp3=1 (2).mp3 A/1.mp3=1.mp3 A/cover.jpg")
 	if left := collect(st.s.View().FoldersIn("u2", Root)); len(left) > 0 {
-		t.Errorf("%s is still there", left[0].Name)
+		t.Errorf("%s is still there: got length %d, want 0", left[0].Name, len(left))
 	}
 }
 

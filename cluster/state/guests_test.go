@@ -66,7 +66,7 @@ func TestGuestFilesStayOutOfSharedAlbums(t *testing.T) {
 	made := tagged("", "", "converted").Content
 	st.ok(FinishTask{Task: job.Tasks[0].ID, Attempt: 1, Output: made, Media: "m8", At: now})
 	if m, there := st.s.View().Media("m8"); !there || m.Owner != "u1" || !m.Guest {
-		t.Errorf("the conversion made %+v", m)
+		t.Errorf("the conversion made %+v, want Owner \"u1\" and Guest true", m)
 	}
 	check("after a song of another user was converted,", "again.mp3", "first.mp3", "later.mp3", "sent.mp3")
 }

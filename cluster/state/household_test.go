@@ -88,7 +88,7 @@ func TestHouseholdViewerLosesOtherRights(t *testing.T) {
 	before := st.user("u2").Session
 	st.ok(ChangeUser{User: "u2", Role: &role, At: now})
 	if j, _ := st.s.View().Job("j1"); j.State != Canceled {
-		t.Errorf("their conversion is %s", j.State)
+		t.Errorf("their conversion is %s, want %q", j.State, Canceled)
 	}
 	if _, opens := st.s.View().Link("s1", now); opens || st.user("u2").Session == before {
 		t.Error("their link opens something, or their session goes on")
@@ -106,7 +106,7 @@ func TestHouseholdInvitationGivesItsRoleWithSingleSignOn(t *testing.T) {
 	st.ok(AddTicket{ID: "t", Role: Child, By: Shell, For: time.Hour, At: now})
 	st.ok(JoinBy{MakeUser: MakeUser{ID: "u6", Name: "leo", Role: Member, At: now}, Identity: Identity{Issuer: "https://id", Subject: "6"}, Ticket: "t"})
 	if u := st.user("u6"); u.Role != Child {
-		t.Errorf("leo was invited as a child, and is %s", u.Role)
+		t.Errorf("leo was invited as a child, and is %s, want %q", u.Role, Child)
 	}
 }
 

@@ -15,10 +15,10 @@ func TestIdempotencyKeyLastsADay(t *testing.T) {
 	late := keyed("j5", "b", 0)
 	late.At = now.Add(IdempotencyRetention)
 	if got += st.ok(late); got != "j1j1j3j5" {
-		t.Errorf("got the jobs %s", got)
+		t.Errorf("got the jobs %s, want \"j1j1j3j5\"", got)
 	}
 	st.ok(Sweep{Limit: 10, At: now.Add(3 * IdempotencyRetention)})
 	if n := keyedJobs.Len(st.s.View().records); n != 0 {
-		t.Errorf("%d keys are left", n)
+		t.Errorf("%d keys are left, want 0", n)
 	}
 }

@@ -12,7 +12,7 @@ func TestJoinCodeWorksForAnHour(t *testing.T) {
 	st.ok(UseJoinCode{ID: "c", At: now.Add(time.Hour - time.Second)})
 	st.refused(UseJoinCode{ID: "c", At: now.Add(time.Hour)}, NotFound)
 	if all := collect(st.s.View().JoinCodes(now)); len(all) != 1 || all[0].Uses != 2 {
-		t.Errorf("codes: %+v", all)
+		t.Errorf("codes: %+v, want length 1 and all[0].Uses 2", all)
 	}
 	st.ok(RevokeJoinCode{ID: "c"})
 	st.refused(UseJoinCode{ID: "c", At: now}, NotFound)

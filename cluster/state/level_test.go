@@ -29,7 +29,7 @@ func TestLevelOfNewCommandsWaitsForAllNodes(t *testing.T) {
 	st.index++
 	st.refused(RaiseLevel{To: Level + 1}, Busy)
 	if got := st.s.View().CommonLevel(); got != Level {
-		t.Errorf("all nodes know level %d", got)
+		t.Errorf("all nodes know level %d, want %v", got, Level)
 	}
 }
 
@@ -39,7 +39,7 @@ func TestLevelStopsAnOldVersion(t *testing.T) {
 	st.ok(RegisterNode{ID: "n2", Name: "node2", Level: Level + 1, At: now})
 	before, index := dump(t, st.s), st.s.Index()
 	if _, err := st.do(RaiseLevel{To: Level + 1}); !errors.Is(err, ErrTooOld) {
-		t.Errorf("an old node hears that the mesh goes on: %v", err)
+		t.Errorf("an old node hears that the mesh goes on: %v, want %v", err, ErrTooOld)
 	}
 	if !bytes.Equal(before, dump(t, st.s)) || st.s.Index() != index {
 		t.Error("it counts as applied")
@@ -50,7 +50,7 @@ func TestLevelStopsAnOldVersion(t *testing.T) {
 	} {
 		whole := text + fmt.Sprintf("\n%08x\n", crc32.Checksum([]byte(text), castagnoli))
 		if err := New().Restore(strings.NewReader(whole)); !errors.Is(err, ErrTooOld) {
-			t.Errorf("a snapshot of a later level: %v", err)
+			t.Errorf("a snapshot of a later level: %v, want %v", err, ErrTooOld)
 		}
 	}
 }
@@ -59,7 +59,7 @@ func TestLevelUnknownCommandStopsTheNode(t *testing.T) {
 	st := begin(t)
 	entry := frame([]byte(`{"v":1,"cmd":"Never","body":{}}`))
 	if _, err := st.s.Apply(st.index+1, entry); !errors.Is(err, ErrTooOld) {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want %v", err, ErrTooOld)
 	}
 }
 
@@ -73,7 +73,7 @@ func TestLevelOfANodeCannotFallBelowTheMesh(t *testing.T) {
 	st.ok(RegisterNode{ID: "n3", Name: "node3", Version: "v9", Level: Level + 1, At: now})
 	st.ok(RaiseLevel{To: 1}) // late, and nothing to do
 	if got := st.s.View().Level(); got != Level+1 {
-		t.Errorf("the mesh went back to level %d", got)
+		t.Errorf("the mesh went back to level %d, want %v", got, Level+1)
 	}
 }
 
@@ -81,7 +81,7 @@ func TestLevelOfANodeCannotFallBelowTheMesh(t *testing.T) {
 func TestLevelOfANewerSnapshotIsNotDamage(t *testing.T) {
 	later := "{\"format\":\"" + snapshotFormats + "2\",\"rest\":true}\n\x00\x01"
 	if err := New().Restore(strings.NewReader(later)); !errors.Is(err, ErrTooOld) {
-		t.Error(err)
+		t.Errorf("got %v, want %v", err, ErrTooOld)
 	}
 }
 
@@ -105,6 +105,6 @@ func TestLevelIsHeldByTheSettings(t *testing.T) {
 	agreed.Hold = false
 	st.ok(SetSettings{Settings: agreed, Before: agreed.Changed, At: now})
 	if _, err := st.do(RaiseLevel{To: Level + 1}); !errors.Is(err, ErrTooOld) { // which this version could not follow
-		t.Error(err)
+		t.Errorf("got %v, want %v", err, ErrTooOld)
 	}
 }

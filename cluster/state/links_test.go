@@ -97,7 +97,7 @@ func TestLinkCountsVisitors(t *testing.T) {
 	st.ok(change)
 	st.ok(comes("c", 48*time.Hour))
 	if s := st.link("s1"); s.Used != 3 || len(s.Visits) != 1 {
-		t.Errorf("after the change it is %+v", s)
+		t.Errorf("after the change it is %+v, want Used 3 and 1 Visits", s)
 	}
 }
 
@@ -113,7 +113,7 @@ func TestInboxKeepsToItsSpace(t *testing.T) {
 	st.refused(FillInbox{ID: "s1", File: "c", Bytes: 7, At: now}, Full)
 	st.refused(ChangeLink{ID: "s1", Owner: "u1", Terms: Terms{Room: 20}, At: now.Add(2 * time.Hour)}, NotFound) // it has ended
 	if s := st.link("s1"); s.Got != 4 || s.SpaceLeft() != 6 || s.Used != 1 {
-		t.Errorf("it is %+v", s)
+		t.Errorf("it is %+v, want Got 4 and SpaceLeft() 6 and Used 1", s)
 	}
 }
 
@@ -153,13 +153,13 @@ func TestLinksAndGrantsEndWithTheirItem(t *testing.T) {
 		}
 		st.ok(trashIt("m1"))
 		if n := len(collect(st.s.View().GrantsOf("u1"))); n != 2 {
-			t.Errorf("%d grants while the file is in the trash", n)
+			t.Errorf("%d grants while the file is in the trash, want 2", n)
 		}
 		st.ok(PurgeMedia{ID: "m1", Owner: "u1"})
 		st.ok(RemovePlaylist{ID: "p1", Owner: "u1"})
 		v := st.s.View()
 		if grants, links := len(collect(v.GrantsOf("u1"))), len(collect(v.SharesOf("u1"))); grants != left || links > 0 {
-			t.Errorf("at level %d %d grants and %d links are left", level, grants, links)
+			t.Errorf("at level %d %d grants and %d links are left, want grants %v and links 0", level, grants, links, left)
 		}
 	}
 }

@@ -89,7 +89,7 @@ func TestUnwantedLookupsAreRefused(t *testing.T) {
 	st.refused(SaveLookups{[]Lookup{l}}, Stale)
 	for _, cmd := range []Command{LinkLookups{}, SaveLookups{}, ChooseMatch{}, ClearLookup{}, SetSettings{Settings: Settings{Online: Online{TMDBLanguage: "es"}}}} {
 		if levelOf(cmd) != 8 {
-			t.Errorf("%T has level %d", cmd, levelOf(cmd))
+			t.Errorf("%T has level %d, want 8", cmd, levelOf(cmd))
 		}
 	}
 }

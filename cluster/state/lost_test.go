@@ -31,14 +31,14 @@ func TestLostFilesAreMarkedUntilTheirBytesTurnUp(t *testing.T) {
 	}
 	st.ok(MarkFound{Blobs: []blobs.Ref{lost}})
 	if got := st.lostNames(); len(got) > 0 {
-		t.Errorf("they turned up, and %v are lost", got)
+		t.Errorf("they turned up, and %v are lost, want none", got)
 	}
 
 	st.ok(MarkLost{Blobs: []blobs.Ref{lost}, At: now})
 	again := one
 	again.ID = "m3"
 	if id := st.ok(again); id != "m1" || len(st.lostNames()) > 0 {
-		t.Errorf("the original was uploaded again: item %s, and %v are lost", id, st.lostNames())
+		t.Errorf("the original was uploaded again: item %s, and %v are lost, want id \"m1\" and len(st.lostNames()) 0", id, st.lostNames())
 	}
 }
 

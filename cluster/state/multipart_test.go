@@ -70,7 +70,7 @@ func TestDeliveries(t *testing.T) {
 	st.refused(other, NotFound)
 	at := time.Unix(1_800_000_000, 0).UTC()
 	if used := st.s.View().UsedBy("u1", at); used.Bytes != 6 {
-		t.Errorf("the parts take %d bytes", used.Bytes)
+		t.Errorf("the parts take %d bytes, want 6", used.Bytes)
 	}
 	kept := 0
 	for b := range st.s.View().Blobs() {
@@ -79,7 +79,7 @@ func TestDeliveries(t *testing.T) {
 		}
 	}
 	if kept != 2 {
-		t.Errorf("%d parts are kept", kept)
+		t.Errorf("%d parts are kept, want 2", kept)
 	}
 	var numbers []int
 	for p := range st.s.View().UploadParts("d1", 0) {
@@ -149,7 +149,7 @@ func TestFoldersGoWithTheirLastFile(t *testing.T) {
 		t.Error("the marked folder is left, or that at the top is gone")
 	}
 	if !strings.Contains(st.trashed(), "A/B/C/1.txt=") || !strings.Contains(st.trashed(), "A/B/2.txt=") {
-		t.Errorf("the trash has %s", st.trashed())
+		t.Errorf("the trash has %s, want \"A/B/C/1.txt=\" in st.trashed() and \"A/B/2.txt=\" in st.trashed()", st.trashed())
 	}
 }
 

@@ -37,10 +37,10 @@ func TestOneNameInTwoSpellings(t *testing.T) {
 		first, second := spelled[0], spelled[1]
 		st.ok(song("m1", first, "one"))
 		if id, name := st.named(second); id != "m1" || name != first {
-			t.Errorf("%+q finds %s, %+q", second, id, name)
+			t.Errorf("%+q finds %s, %+q, want id \"m1\" and name %q", second, id, name, first)
 		}
-		if id := st.ok(song("m2", second, "one")); id != "m1" {
-			t.Errorf("the same bytes as %+q are %s", second, id)
+		if id, want := st.ok(song("m2", second, "one")), "m1"; id != want {
+			t.Errorf("the same bytes as %+q are %s, want %q", second, id, want)
 		}
 		st.ok(song("m3", second, "two"))
 		if m, _ := st.s.View().Media("m3"); m.Name != numbered(second, "", 2) {
@@ -48,11 +48,11 @@ func TestOneNameInTwoSpellings(t *testing.T) {
 		}
 		replace := versionOf("one", song("m4", second, "three"))
 		replace.Replace = true
-		if id := st.ok(replace); id != "m1" {
-			t.Errorf("%+q replaced %s", second, id)
+		if id, want := st.ok(replace), "m1"; id != want {
+			t.Errorf("%+q replaced %s, want %q", second, id, want)
 		}
 		if id, name := st.named(first); id != "m1" || name != first {
-			t.Errorf("replaced it is %s, %+q", id, name)
+			t.Errorf("replaced it is %s, %+q, want id \"m1\" and name %q", id, name, first)
 		}
 		st.ok(RemoveMedia{ID: "m1", Owner: "u1", Keep: 1 << 40, At: now})
 		st.ok(song("m5", second, "four"))
@@ -62,7 +62,7 @@ func TestOneNameInTwoSpellings(t *testing.T) {
 		}
 		st.ok(song("m6", strings.ToUpper(first), "five"))
 		if id, _ := st.named(strings.ToUpper(second)); id != "m6" {
-			t.Errorf("in upper case it is %s", id)
+			t.Errorf("in upper case it is %s, want \"m6\"", id)
 		}
 	}
 }
@@ -95,7 +95,7 @@ func TestTwoSpellingsFromBefore(t *testing.T) {
 	}
 	st.ok(RemoveMedia{ID: "m1", Owner: "u1"})
 	if id, _ := st.named(oneChar); id != "m2" {
-		t.Errorf("alone, %+q finds %s", twoChars, id)
+		t.Errorf("alone, %+q finds %s, want \"m2\"", twoChars, id)
 	}
 }
 
@@ -120,7 +120,7 @@ func TestFolded(t *testing.T) {
 			t.Errorf("%q is %+q, want %+q", text, got, want)
 		}
 		if again := Folded(Folded(text)); again != want {
-			t.Errorf("%q folded twice is %+q", text, again)
+			t.Errorf("%q folded twice is %+q, want %q", text, again, want)
 		}
 	}
 }

@@ -29,7 +29,7 @@ func TestOfflineModeAfterAnUpgrade(t *testing.T) {
 		commit(t, s, "", RaiseLevel{To: c.level})
 		commit(t, s, "", SetSettings{Settings: Settings{Signup: SignupOpen, Copies: 3, Ack: "majority", Voters: 3, JobsKeep: time.Hour, MaxDuration: time.Hour, CutOff: c.before}})
 		if got := s.View().OfflineMode(); got != (c.offline && c.level == OfflineLevel) {
-			t.Errorf("%+v: got offline mode %t during the upgrade", c, got)
+			t.Errorf("%+v: got offline mode %t during the upgrade, want %v", c, got, (c.offline && c.level == OfflineLevel))
 		}
 		commit(t, s, "", RaiseLevel{To: DurableLevel})
 		if got, _ := s.View().Settings(); got.CutOff != c.after || got.Offline != c.offline || s.View().OfflineMode() != c.offline {

@@ -63,10 +63,10 @@ func TestOutputQuotaLimitsConversions(t *testing.T) {
 	st.assign("d-0")
 	st.isNow("d", Failed) // before anything is encoded
 	if k, _ := st.s.View().Task("d-0"); k.Attempt != 0 {
-		t.Errorf("it was tried %d times", k.Attempt)
+		t.Errorf("it was tried %d times, want 0", k.Attempt)
 	}
 	if used := st.s.View().UsedBy("u1", now).Bytes; used != 100 {
-		t.Errorf("%d bytes are taken", used)
+		t.Errorf("%d bytes are taken, want 100", used)
 	}
 	st.refused(RetryJob{ID: "d", Owner: "u1", At: now}, Full)
 	st.ok(RemoveMedia{ID: "of a-0", Owner: "u1", At: now})
@@ -100,7 +100,7 @@ func TestOutputQuotaStopsAFilmThatOutgrowsIt(t *testing.T) {
 	st.makes("a-1", 41)
 	st.isNow("a", Failed)
 	if k, _ := st.s.View().Task("a-2"); k.State != GivenUp {
-		t.Errorf("the next segment is %s", k.State)
+		t.Errorf("the next segment is %s, want %q", k.State, GivenUp)
 	}
 	for k := range st.s.View().TasksOf("a") {
 		if k.Output != nil {

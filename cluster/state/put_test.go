@@ -40,7 +40,7 @@ func TestPutTakesThePlaceOfWhateverIsThere(t *testing.T) {
 	st := agreed(t)
 	first := st.ok(put("A/1.mp3", ""))
 	if m, _ := st.s.View().File(MediaID(first)); m.Content.Kind != Sidecar {
-		t.Errorf("an empty file is %+v", m)
+		t.Errorf("an empty file is %+v, want Content.Kind %q", m, Sidecar)
 	}
 	if id := st.ok(put("A/1.mp3", "sound")); id != first || st.trashed() != "" {
 		t.Errorf("what fills it is %s, not %s, and in the trash is %q", id, first, st.trashed())
@@ -96,7 +96,7 @@ func TestCopyFiles(t *testing.T) {
 	st.ok(CopyFiles{Owner: "u1", Keep: time.Hour, At: at, Files: []Copy{{From: id, ID: "c1", Path: "B/1.mp3"}, {From: note, ID: "c2", Path: "B/note.txt"}}})
 	st.expect("after a copy", "A/1.mp3=1.mp3 A/note.txt B/1.mp3=1 (2).mp3 B/note.txt")
 	if m, _ := st.s.View().FileAt("u1", "B/1.mp3"); m.Marks.Map()["color"] != "red" || !strings.Contains(st.trashed(), "B/1.mp3=") {
-		t.Errorf("the copy is %+v, in the trash is %s", m, st.trashed())
+		t.Errorf("the copy is %+v, in the trash is %s, want Marks.Map()[\"color\"] \"red\" and \"B/1.mp3=\" in st.trashed()", m, st.trashed())
 	}
 	st.refused(CopyFiles{Owner: "u2", At: at, Files: []Copy{{From: id, ID: "c3", Path: "x.mp3"}}}, NotFound)
 	st.refused(MarkFile{Owner: "u2", File: id}, NotFound)
@@ -104,7 +104,7 @@ func TestCopyFiles(t *testing.T) {
 	folder := st.folderAt("A")
 	st.ok(MarkFile{Owner: "u1", Folder: folder, Marks: TagsOf(map[string]string{"color": "red"})})
 	if f, _ := st.s.View().Folder(folder); f.Marks.Map()["color"] != "red" {
-		t.Errorf("the folder is %+v", f)
+		t.Errorf("the folder is %+v, want Marks.Map()[\"color\"] \"red\"", f)
 	}
 }
 
@@ -117,8 +117,8 @@ func TestMoveOverAFileTrashesIt(t *testing.T) {
 	move.Over, move.Keep, move.At = true, time.Hour, time.Unix(1_800_000_000, 0).UTC()
 	st.ok(move)
 	st.expect("after the move", "A/old.mp3=old.mp3")
-	if !strings.HasPrefix(st.trashed(), "A/old.mp3=") {
-		t.Errorf("the trash has %q", st.trashed())
+	if want := "A/old.mp3="; !strings.HasPrefix(st.trashed(), want) {
+		t.Errorf("the trash has %q, want the prefix %q", st.trashed(), want)
 	}
 }
 

@@ -44,13 +44,13 @@ func TestPlaysCountOnce(t *testing.T) {
 		}
 	}
 	if at := st.s.View().Rating("u2", "m1").PlayedAt(); at.Unix() != 2000 {
-		t.Errorf("played last at %s", at)
+		t.Errorf("played last at %s, want Unix() 2000", at)
 	}
 	for i := range int64(maxLatest) {
 		st.plays(3000 + i)
 	}
 	if got := st.plays(1000, 2000, 3000, 100); got != 3+maxLatest {
-		t.Errorf("%d plays after old ones were told again", got)
+		t.Errorf("%d plays after old ones were told again, want %v", got, 3+maxLatest)
 	}
 	st.ok(AddPlays{Plays: []Play{{User: "u1", Media: "m1", At: 7, Count: 12}, {User: "u1", Media: "m1", At: 7, Count: 12}, {User: "u1", Media: "gone", At: 7}, {User: "gone", Media: "m1", At: 7}}})
 	if x := st.s.View().Rating("u1", "m1"); x.Plays != 12 || ratings.Len(st.s.View().records) != 2 {
@@ -73,7 +73,7 @@ func TestWhatAThingIsToSomebody(t *testing.T) {
 			t.Errorf("%s is %+v", of, x)
 		}
 		if x := st.s.View().Rating("u1", of); x.Rating != 0 {
-			t.Errorf("%s is %+v to somebody else", of, x)
+			t.Errorf("%s is %+v to somebody else, want Rating 0", of, x)
 		}
 	}
 	st.refused(SetTaste{User: "u2", Of: "m2", Rating: new(1)}, NotFound)
@@ -84,7 +84,7 @@ func TestWhatAThingIsToSomebody(t *testing.T) {
 	st.ok(SetTaste{User: "u2", Of: "m1", Favourite: new(false), Rating: new(0)})
 	st.ok(SetTaste{User: "u1", Of: "m1", Favourite: new(false)})
 	if n := len(collect(st.s.View().Ratings("u1"))) + len(collect(st.s.View().Ratings("u2"))); n != 2 {
-		t.Errorf("%d ratings, of which some tell nothing", n)
+		t.Errorf("%d ratings, of which some tell nothing, want 2", n)
 	}
 	var b bytes.Buffer
 	if err := st.s.Snapshot().Write(&b); err != nil {
@@ -152,7 +152,7 @@ func TestPlaylistsWithRules(t *testing.T) {
 	st.ok(EditPlaylist{ID: "p1", Owner: "u1", Name: new("Rock"), At: now})
 	st.ok(EditPlaylist{ID: "p1", Owner: "u1", Rules: &Rules{Genre: "Rock"}, At: now})
 	if p, _ := st.s.View().Playlist("p1"); p.Name != "Rock" || p.Rules.Genre != "Rock" {
-		t.Errorf("it is %+v", p)
+		t.Errorf("it is %+v, want Name \"Rock\" and Rules.Genre \"Rock\"", p)
 	}
 	for _, rules := range []Rules{{Kind: "text"}, {Genre: "a\nb"}, {FromYear: -1}, {MinRating: 101}, {MaxPlays: new(-1)}, {Limit: MaxPlaylist + 1}} {
 		st.refused(EditPlaylist{ID: "p1", Owner: "u1", Rules: &rules, At: now}, Invalid)
@@ -183,7 +183,7 @@ func TestLaterAndDismissedWaitForTheirLevel(t *testing.T) {
 	st.ok(SetTaste{User: "u1", Of: "m1", Later: new(false), At: now})
 	st.ok(SetPositions{Positions: []Position{{User: "u1", Media: "m1", At: now}}})
 	if n := len(collect(st.s.View().Ratings("u1"))) + len(collect(st.s.View().Positions("u1"))); n != 0 {
-		t.Errorf("%d ratings and positions tell nothing", n)
+		t.Errorf("%d ratings and positions tell nothing, want 0", n)
 	}
 }
 
@@ -199,7 +199,7 @@ func TestWatchLaterDropsAWatchedFilmForGood(t *testing.T) {
 		p.User, p.Media, p.At = "u1", "m1", now.Add(time.Duration(i+1)*time.Minute)
 		st.ok(SetPositions{Positions: []Position{p}})
 		if stays := !st.s.View().Rating("u1", "m1").LaterAt.IsZero(); stays != step.stays {
-			t.Errorf("after %+v, it is on the list: %v", step.position, stays)
+			t.Errorf("after %+v, it is on the list: %v, want %v", step.position, stays, step.stays)
 		}
 	}
 }

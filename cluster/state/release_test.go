@@ -88,7 +88,7 @@ func (r *release) apply(restore []byte, index uint64, entry []byte) ([]Outcome, 
 		r.t.Fatal(err)
 	}
 	if answer.Error != "" {
-		r.t.Fatalf("the older version at %d: %s", index, answer.Error)
+		r.t.Fatalf("the older version at %d: %s, want none", index, answer.Error)
 	}
 	return answer.Outcomes, answer.Snapshot
 }
@@ -119,7 +119,7 @@ func compareRelease(t *testing.T, commit string, level int) {
 		compareWith(t, program, level, r.Uint64(), done)
 	}
 	if t.Logf("%d of %d commands worked: %v", len(done), len(decoders), done); len(done) < 30 {
-		t.Error("most were refused: then little is tried")
+		t.Errorf("most were refused: then little is tried: got length %d, want at least 30", len(done))
 	}
 }
 

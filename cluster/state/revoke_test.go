@@ -77,7 +77,8 @@ func TestConversionsEndWithTheRight(t *testing.T) {
 			st.do(FinishTask{Task: task, Attempt: 1, Output: content("made"), Media: "made", Album: told(row.album), At: now})
 			j, _ := st.s.View().Job("j1")
 			if _, there := st.s.View().Media("made"); there != (row.stays || level < RevokeLevel) || there != (j.State == Done) {
-				t.Errorf("level %d, %s: the output is there: %t, the job is %s: %s", level, row.what, there, j.State, j.Error)
+				t.Errorf("level %d, %s: the output is there: %t, the job is %s: %s, want there %v and there %v", level,
+					row.what, there, j.State, j.Error, (row.stays || level < RevokeLevel), (j.State == Done))
 			}
 			if _, err := st.do(RetryJob{ID: "j1", Owner: "u2", Album: told(row.album), At: now}); err == nil {
 				t.Errorf("level %d, %s: it can be tried again", level, row.what)
@@ -126,7 +127,7 @@ func TestRevokeWhatAnAdministratorCreated(t *testing.T) {
 			v := st.s.View()
 			_, there := v.Ticket("in", now)
 			if there != (level < RevokeLevel) {
-				t.Errorf("level %d, %s: the invitation is there: %t", level, row.what, there)
+				t.Errorf("level %d, %s: the invitation is there: %t, want %v", level, row.what, there, (level < RevokeLevel))
 			}
 			for _, id := range []TicketID{"other", "shell"} {
 				if _, there := v.Ticket(id, now); !there {

@@ -47,8 +47,8 @@ func TestRotation(t *testing.T) {
 	l.refused(begin, Conflict)
 	l.advance(1, SecretSwitching, "a", "b")
 	l.refused(DropSecret{Epoch: 1, At: now}, Conflict)
-	if waiting := l.s.View().Awaited(l.s.View().Rotation(), []NodeID{"a", "b"}); !slices.Equal(waiting, []string{"c"}) {
-		t.Errorf("waits for %v", waiting)
+	if waiting, want := l.s.View().Awaited(l.s.View().Rotation(), []NodeID{"a", "b"}), []string{"c"}; !slices.Equal(waiting, want) {
+		t.Errorf("waits for %v, want %q", waiting, want)
 	}
 	l.advance(1, SecretSwitching, "c")
 	l.ok(DropSecret{Epoch: 1, At: now.Add(2 * time.Minute)})
@@ -71,7 +71,7 @@ func TestRotation(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := back.View().Rotation(); got.Current != "s1" || len(got.Sessions) != 1 {
-		t.Errorf("restored: %+v", got)
+		t.Errorf("restored: %+v, want Current \"s1\" and 1 Sessions", got)
 	}
 }
 
@@ -115,13 +115,13 @@ func TestRemovalDuringARotation(t *testing.T) {
 	l.advance(2, SecretPreparing, "a", "b")
 	l.ok(SwitchSecret{Epoch: 2, At: now})
 	if r := l.s.View().Rotation(); len(r.KnownTo) > 0 {
-		t.Errorf("the new secret is known to %v", r.KnownTo)
+		t.Errorf("the new secret is known to %v, want none", r.KnownTo)
 	}
 	l.advance(2, SecretSwitching, "a")
 	l.ok(RemoveNode{ID: "b", At: now})
 	l.ok(DropSecret{Epoch: 2, At: now})
-	if r := l.s.View().Rotation(); !slices.Equal(r.KnownTo, []string{"b"}) {
-		t.Errorf("the new secret is known to %v", r.KnownTo)
+	if r, want := l.s.View().Rotation(), []string{"b"}; !slices.Equal(r.KnownTo, want) {
+		t.Errorf("the new secret is known to %v, want %q", r.KnownTo, want)
 	}
 }
 
@@ -136,7 +136,7 @@ func TestRotationWhenNoNodeHasTheNextSecret(t *testing.T) {
 		}
 		l.ok(RemoveNode{ID: "a", At: now})
 		if r := l.s.View().Rotation(); r.Phase != SecretStable || r.Canceled == "" {
-			t.Errorf("%s: %+v", phase, r)
+			t.Errorf("%s: %+v, want Phase %q and Canceled not empty", phase, r, SecretStable)
 		}
 		l.ok(RegisterNode{ID: "d", Name: "d", Key: []byte("d"), At: now})
 		l.ok(BeginRotation{Current: "s0", Next: "s2", By: "d", At: now})

@@ -55,18 +55,18 @@ func TestSegmentsAreAssembledWhenComplete(t *testing.T) {
 	st.finish("j1-2", "n2", "second")
 	st.ok(AssignTasks{Assignments: []Assignment{{"j1-j", "n1"}}, At: now}) // too early: passed over
 	if k := st.task("j1-j"); k.State != Blocked {
-		t.Fatalf("the assembly is %s before the sound is there", k.State)
+		t.Fatalf("the assembly is %s before the sound is there, want %q", k.State, Blocked)
 	}
 	st.finish("j1-a", "n1", "sound")
 	if k := st.task("j1-j"); k.State != Waiting {
-		t.Fatalf("the assembly is %s with all parts there", k.State)
+		t.Fatalf("the assembly is %s with all parts there, want %q", k.State, Waiting)
 	}
 	if !named(st.s.View(), content("first").Blob.Ref) {
 		t.Error("a part may be collected before it is joined")
 	}
 	st.finish("j1-j", "n2", "whole")
 	if j := st.job("j1"); j.State != Done || j.OutputName != "a_converted.flac" {
-		t.Errorf("job: %+v", j)
+		t.Errorf("job: %+v, want State %q and OutputName \"a_converted.flac\"", j, Done)
 	}
 	if named(st.s.View(), content("first").Blob.Ref) {
 		t.Error("a part is kept after its job")
@@ -109,11 +109,11 @@ func TestPartsThatDoNotFitAreDoneAgainWhole(t *testing.T) {
 		t.Error("the parts are kept")
 	}
 	if j := st.job("j1"); j.Redone == "" || j.State != Running {
-		t.Errorf("job: %+v", j)
+		t.Errorf("job: %+v, want Redone not empty and State %q", j, Running)
 	}
 	st.finish("j1-w", "n2", "whole")
 	if j := st.job("j1"); j.State != Done {
-		t.Errorf("job is %s", j.State)
+		t.Errorf("job is %s, want %q", j.State, Done)
 	}
 }
 
@@ -126,7 +126,7 @@ func TestSegmentsAreReusedByARetry(t *testing.T) {
 	st.ok(AssignTasks{Assignments: []Assignment{{"j1-2", "n1"}}, At: now})
 	st.ok(FailTask{Task: "j1-2", Attempt: 1, Reason: "damaged", Log: "line", Final: true, At: now})
 	if j := st.job("j1"); j.State != Failed {
-		t.Fatalf("job is %s", j.State)
+		t.Fatalf("job is %s, want %q", j.State, Failed)
 	}
 	later := now.Add(time.Hour)
 	st.refused(RetryJob{ID: "j1", Owner: "u2", At: later}, NotFound)
@@ -141,7 +141,7 @@ func TestSegmentsAreReusedByARetry(t *testing.T) {
 		st.ok(FailTask{Task: "j1-2", Attempt: n + 2, Reason: "busy", At: later})
 	}
 	if j := st.job("j1"); j.State != Running {
-		t.Errorf("job is %s before its tries are used up", j.State)
+		t.Errorf("job is %s before its tries are used up, want %q", j.State, Running)
 	}
 	st.ok(RemoveMedia{ID: "m1", Owner: "u1"})
 	st.ok(CancelJob{ID: "j1", Owner: "u1", At: later})
@@ -170,7 +170,7 @@ func TestPartsOfAFailedJobAreKeptForADay(t *testing.T) {
 	}
 	st.ok(RetryJob{ID: "j1", Owner: "u1", At: late})
 	if k := st.task("j1-1"); k.State != Waiting {
-		t.Errorf("a part that is gone is %s", k.State)
+		t.Errorf("a part that is gone is %s, want %q", k.State, Waiting)
 	}
 }
 
@@ -189,20 +189,20 @@ func TestConversionThatIsRepeatedIsDoneAtOnce(t *testing.T) {
 	own.ID, own.Owner, own.Media = "j5", "u1", "m1"
 	st.ok(own)
 	if j := st.job("j5"); j.State != Done || !j.Reused {
-		t.Errorf("the owner's own job again: %+v", j)
+		t.Errorf("the owner's own job again: %+v, want State %q and Reused true", j, Done)
 	}
 	other := again
 	other.ID, other.Recipe, other.Tasks = "j3", "flac compression=9", []NewTask{{ID: "y", Kind: Convert}}
 	st.ok(other)
 	if j := st.job("j3"); j.State != Queued {
-		t.Errorf("another recipe is %s", j.State)
+		t.Errorf("another recipe is %s, want %q", j.State, Queued)
 	}
 	st.ok(RemoveMedia{ID: "j1-t-out", Owner: "u1"})
 	st.ok(RemoveMedia{ID: "mo", Owner: "u2"})
 	again.ID, again.Tasks = "j4", []NewTask{{ID: "z", Kind: Convert}}
 	st.ok(again)
 	if j := st.job("j4"); j.State != Queued {
-		t.Errorf("the job is %s although nobody holds the output any more", j.State)
+		t.Errorf("the job is %s although nobody holds the output any more, want %q", j.State, Queued)
 	}
 }
 
@@ -224,7 +224,7 @@ func TestInputThatCrashesWorkersIsGivenUp(t *testing.T) {
 				want = Failed
 			}
 			if j := st.job("j1"); j.State != want {
-				t.Errorf("%s: after %d the job is %s", row.name, n, j.State)
+				t.Errorf("%s: after %d the job is %s, want %q", row.name, n, j.State, want)
 			}
 		}
 	}
@@ -236,7 +236,7 @@ func TestInputThatCrashesWorkersIsGivenUp(t *testing.T) {
 		st.ok(ReleaseTasks{Releases: []Release{{Task: "j1-t", Attempt: n, Cause: Moved, Reason: "busy"}}, At: now})
 	}
 	if j := st.job("j1"); j.State != Running {
-		t.Errorf("being moved ended the job: %+v", j)
+		t.Errorf("being moved ended the job: %+v, want State %q", j, Running)
 	}
 }
 
@@ -260,7 +260,7 @@ func TestKilledNodesAreNotHeldAgainstAFile(t *testing.T) {
 		waits = append(waits, ends(Lost), ends(Lost))
 	}
 	if j := st.job("j1"); j.State != Running {
-		t.Errorf("the job is %s: %s", j.State, j.Error)
+		t.Errorf("the job is %s: %s, want j.State %q", j.State, j.Error, Running)
 	}
 	if want := []time.Duration{0, 0, 10e9, 20e9, 40e9, 80e9, 160e9, 320e9}; !slices.Equal(waits, want) {
 		t.Errorf("it waited %v, want %v", waits, want)
@@ -291,7 +291,7 @@ func TestNodeThatFailsAloneIsSuspended(t *testing.T) {
 	fail(5, now)
 	first := aside()
 	if first <= 0 {
-		t.Fatal("not set aside")
+		t.Fatalf("not set aside: got %v, want more than 0", first)
 	}
 	for n := range 3 {
 		fail(6+n, now)
@@ -311,7 +311,7 @@ func TestRatesAreLearnedFromTasks(t *testing.T) {
 	st.film("j1")
 	st.finish("j1-1", "n1", "first")
 	if r, _ := st.s.View().Rate("x264"); r.CPU != 4_000_000 || r.Memory != 1<<20 || r.Samples != 1 {
-		t.Errorf("rate: %+v", r)
+		t.Errorf("rate: %+v, want CPU 4_000_000 and Memory %v and Samples 1", r, 1<<20)
 	}
 	st.ok(AssignTasks{Assignments: []Assignment{{"j1-2", "n1"}}, At: now})
 	st.ok(FinishTask{Task: "j1-2", Attempt: 1, Output: content("second"), At: now, Usage: Usage{CPU: 8e9, Units: 1e6}})
@@ -341,7 +341,7 @@ func TestWaitingTasksAreInOrder(t *testing.T) {
 		t.Errorf("order: %v", order)
 	}
 	if places := st.s.View().QueuePositions(); places["j3"] != 1 || places["j1"] != 2 || places["j2"] != 3 {
-		t.Errorf("places: %v", places)
+		t.Errorf("places: %v, want places[\"j3\"] 1 and places[\"j1\"] 2 and places[\"j2\"] 3", places)
 	}
 	st.ok(CancelJob{ID: "j3", Owner: "u1", At: now})
 	st.refused(SetPriority{ID: "j3", Owner: "u1", Priority: Low}, Conflict)

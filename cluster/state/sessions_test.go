@@ -16,7 +16,7 @@ func TestSessionsAndTokensOfAUser(t *testing.T) {
 	st.refused(EndSession{ID: "here", User: "u2", At: now}, NotFound)
 	open := func() []Session { return collectValues(st.s.View().SessionsOf(st.user("u1"), now)) }
 	if all := open(); len(all) != 1 || all[0].ID != "here" {
-		t.Errorf("where one ended before it was told of, there are %+v", all)
+		t.Errorf("where one ended before it was told of, there are %+v, want length 1 and all[0].ID \"here\"", all)
 	}
 	for i := range maxListed {
 		st.ok(NoteUses{Sessions: []Session{session(fmt.Sprint("s", i), time.Duration(i+2))}})

@@ -38,7 +38,7 @@ func TestSettingsChangeOneAfterTheOther(t *testing.T) {
 	st.ok(SetSettings{Settings: closed, Before: first.Changed, At: now})
 	st.refused(SetSettings{Settings: first, Before: first.Changed, At: now}, Stale)
 	if s, there := st.s.View().Settings(); !there || s.Signup != SignupClosed || s.Changed != closed.Changed+2 {
-		t.Errorf("the settings are %+v", s)
+		t.Errorf("the settings are %+v, want Signup %q and Changed %v", s, SignupClosed, closed.Changed+2)
 	}
 	now, _ := st.s.View().Settings()
 	for field, spoil := range map[string]func(*Settings){
@@ -130,7 +130,7 @@ func TestWhatAUserMayHave(t *testing.T) {
 	st.refused(AddJob{ID: "j1", Owner: "u1", Media: "m2", Format: "ogg", Tasks: []NewTask{{}}, At: now}, Full)
 	st.ok(file("m4", "theirs.mp3", 100).of("u2")) // each owner has their own
 	if n := st.s.View().AllBytes(); n != 200 {
-		t.Errorf("all have %d bytes", n)
+		t.Errorf("all have %d bytes, want 200", n)
 	}
 	var copied State
 	copied.view = New().View()

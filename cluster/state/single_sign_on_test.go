@@ -20,7 +20,7 @@ func TestPeopleWhoComeByAProvider(t *testing.T) {
 
 	st.ok(join("ana2", "Ana", "1", nil))
 	if u := st.user("ana2"); u.Name != "Ana2" || u.Role != Member || u.Password != "" {
-		t.Errorf("whose name is taken becomes %+v", u)
+		t.Errorf("whose name is taken becomes %+v, want Name \"Ana2\" and Role %q and Password empty", u, Member)
 	}
 	st.refused(join("again", "bob", "1", nil), Conflict)
 	if _, there := st.s.View().User("again"); there {
@@ -32,7 +32,7 @@ func TestPeopleWhoComeByAProvider(t *testing.T) {
 	st.ok(AddTicket{ID: "t", Role: Admin, By: "root", For: time.Hour, At: now})
 	st.ok(join("eva", "eva", "2", func(c *JoinBy) { c.Ticket = "t" }))
 	if u := st.user("eva"); u.Role != Admin {
-		t.Errorf("who was invited as an administrator is %s", u.Role)
+		t.Errorf("who was invited as an administrator is %s, want %q", u.Role, Admin)
 	}
 	st.refused(join("late", "bob", "3", func(c *JoinBy) { c.Ticket = "t" }), NotFound)
 
@@ -60,7 +60,7 @@ func TestSingleSignOnRoleFollowsTheProvider(t *testing.T) {
 	}{{"ana", true, Admin}, {"ana", true, Admin}, {"root", false, Admin}, {"ana", false, Member}} {
 		st.ok(FollowClaim{Issuer: family, Subject: step.who, Admin: step.admin, At: now})
 		if u := st.user(map[string]UserID{"ana": "u1", "root": "root"}[step.who]); u.Role != step.want {
-			t.Errorf("%s is %s where the provider says %v", step.who, u.Role, step.admin)
+			t.Errorf("%s is %s where the provider says %v, want u.Role %q", step.who, u.Role, step.admin, step.want)
 		}
 	}
 	st.refused(FollowClaim{Issuer: family, Subject: "eve"}, NotFound)

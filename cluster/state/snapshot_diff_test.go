@@ -148,7 +148,7 @@ func TestCatchingUpWithNearlyNothing(t *testing.T) {
 	}
 	snapshot := written(t, changed.s.Snapshot())
 	if err := behind.Restore(bytes.NewReader(snapshot)); !errors.Is(err, ErrNeedsEmptyState) {
-		t.Fatalf("the error is %v", err)
+		t.Fatalf("the error is %v, want %v", err, ErrNeedsEmptyState)
 	}
 	if !bytes.Equal(written(t, behind.Snapshot()), was) {
 		t.Error("the state has changed")

@@ -29,7 +29,7 @@ func TestTracksAsPeopleWriteThem(t *testing.T) {
 	} {
 		s := songOf(map[string]string{"album": "A", "track": test.track, "disc": test.disc}).withFileName(test.name)
 		if got := [3]int{s.Disc, s.side, s.Track}; got != test.want {
-			t.Errorf("%+v: got %v", test, got)
+			t.Errorf("%+v: got %v, want %v", test, got, test.want)
 		}
 	}
 }
@@ -53,7 +53,7 @@ func TestSongsStandAsPeopleCount(t *testing.T) {
 		got = append(got, m.Name)
 	}
 	if want := []string{"1 Begin.mp3", "2 Middle.mp3", "10 End.mp3", "y.mp3", "z.mp3", "x.mp3"}; !slices.Equal(got, want) {
-		t.Errorf("got %q", got)
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
@@ -69,27 +69,27 @@ func TestEachOfSeveralArtistsHasAPage(t *testing.T) {
 		got = append(got, fmt.Sprint(a.Artist, " ", albums, " ", a.Count, " ", ok))
 	}
 	if want := []string{"Anna Alpha 2 2 true", "Bert Beta 2 2 true", "Cleo 1 1 true", "Dan 1 1 true"}; !slices.Equal(got, want) {
-		t.Errorf("got %q", got)
+		t.Errorf("got %q, want %q", got, want)
 	}
 	got = nil
 	for x := range v.Albums(Query{User: "u1", Whose: Mine, By: ByArtist, After: key("anna alpha")}, true) {
 		got = append(got, x.Thing.Artist)
 	}
 	if want := []string{"bert beta", "cleo", "dan"}; !slices.Equal(got, want) {
-		t.Errorf("behind the first: %q", got)
+		t.Errorf("behind the first: %q, want %q", got, want)
 	}
 	if m, _ := v.Media("duet.mp3"); m.Song().Artist != "Anna Alpha; Bert Beta" {
-		t.Errorf("the song is by %q", m.Song().Artist)
+		t.Errorf("the song is by %q, want \"Anna Alpha; Bert Beta\"", m.Song().Artist)
 	}
 }
 
 func TestReissuesAreOfTheirFirstYear(t *testing.T) {
 	m := Media{Content: Content{Tags: TagsOf(map[string]string{"date": "2011", "original_date": "1973-03-01"})}}
 	if got := m.Song().Year; got != 1973 {
-		t.Errorf("a reissue is of %d", got)
+		t.Errorf("a reissue is of %d, want 1973", got)
 	}
 	m.Edited = TagsOf(map[string]string{"date": "2011"})
 	if got := m.Song().Year; got != 2011 {
-		t.Errorf("what its owner typed is %d", got)
+		t.Errorf("what its owner typed is %d, want 2011", got)
 	}
 }

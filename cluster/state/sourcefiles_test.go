@@ -64,7 +64,7 @@ func TestSourceFileInTwoSources(t *testing.T) {
 	}
 	one, _ := st.s.View().Source("s1")
 	if alone, kept := st.s.View().Needed(&one, allRunning); len(alone)+len(kept) > 0 {
-		t.Errorf("of the first source %d and %d files are needed", len(alone), len(kept))
+		t.Errorf("of the first source %d and %d files are needed: got length %d, want 0", len(alone), len(kept), len(alone)+len(kept))
 	}
 	st.keeps("without copies", "a", blobs.Copies{}, false)
 	st.ok(ChangeSource{ID: "s2", Copies: new(1)})
@@ -77,7 +77,7 @@ func TestSourceFileInTwoSources(t *testing.T) {
 
 	st.ok(RemoveMedia{ID: id, Owner: "u1", Keep: time.Hour, At: now})
 	if got := MediaID(st.ok(other)); got != id {
-		t.Errorf("a deleted file comes back as %s", got)
+		t.Errorf("a deleted file comes back as %s, want %q", got, id)
 	}
 	st.ok(RemoveSource{ID: "s1", Limit: 99, At: now})
 	is("in the trash, without one source,", "s2", false)
@@ -100,8 +100,8 @@ func TestSourceFileInTwoSources(t *testing.T) {
 func TestAnotherNodeReadsASource(t *testing.T) {
 	st := withDisk(t, 0)
 	st.refused(ChangeSource{ID: "s1", Node: "n9"}, NotFound)
-	if again := st.ok(AddSource{Source{ID: "s2", Node: "n1", Dir: "/disk", Owner: "u1", AddedAt: now}}); again != "s1" {
-		t.Errorf("the same source again is %s", again)
+	if again, want := st.ok(AddSource{Source{ID: "s2", Node: "n1", Dir: "/disk", Owner: "u1", AddedAt: now}}), "s1"; again != want {
+		t.Errorf("the same source again is %s, want %q", again, want)
 	}
 	st.refused(AddSource{Source{ID: "s2", Node: "n1", Dir: "/disk", Owner: "u1", As: "another", AddedAt: now}}, Conflict)
 	st.ok(AddSource{Source{ID: "s2", Node: "n2", Dir: "/disk/in it", Owner: "u1", AddedAt: now}})
@@ -110,7 +110,7 @@ func TestAnotherNodeReadsASource(t *testing.T) {
 	st.ok(ChangeSource{ID: "s1", Node: "n2"})
 	for s := range st.s.View().SourcesOf("n2") {
 		if s.ID != "s1" {
-			t.Errorf("it reads %+v", s)
+			t.Errorf("it reads %+v, want ID \"s1\"", s)
 		}
 	}
 }
@@ -167,12 +167,12 @@ func TestSourceCannotRelyOnTheFolderOfADeadNode(t *testing.T) {
 	for _, id := range []SourceID{"s1", "s2"} {
 		s, _ := st.s.View().Source(id)
 		if alone, kept := st.s.View().Needed(&s, func(n NodeID) bool { return n == s.Node }); len(alone) != 1 || len(kept) != 0 {
-			t.Errorf("%s without copies: %d files are only there and %d need copies", id, len(alone), len(kept))
+			t.Errorf("%s without copies: %d files are only there and %d need copies, want length 1 and length 0", id, len(alone), len(kept))
 		}
 		st.ok(ChangeSource{ID: id, Copies: new(1)})
 		s, _ = st.s.View().Source(id)
 		if alone, kept := st.s.View().Needed(&s, allRunning); len(alone) != 0 || len(kept) != 1 { // the death may not be known yet
-			t.Errorf("%s with copies: %d files are only there and %d need copies", id, len(alone), len(kept))
+			t.Errorf("%s with copies: %d files are only there and %d need copies, want length 0 and length 1", id, len(alone), len(kept))
 		}
 		st.ok(ChangeSource{ID: id, Copies: new(0)})
 	}

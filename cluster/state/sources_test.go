@@ -128,10 +128,10 @@ func TestSourceTrashesFilesThatAreMissingForLong(t *testing.T) {
 		st, id := start(c.follow)
 		c.then(st, id)
 		if got := st.ok(TrashMissing{Source: "s1", Files: []MediaID{id, "another"}, Keep: day, At: now.Add(time.Duration(c.day) * day)}); got != c.gone {
-			t.Errorf("%s: %s files went", c.name, got)
+			t.Errorf("%s: %s files went, want %q", c.name, got, c.gone)
 		}
 		if _, trashed := st.s.View().Trashed(id); trashed != (c.gone == "1") {
-			t.Errorf("%s: in the trash: %v", c.name, trashed)
+			t.Errorf("%s: in the trash: %v, want %v", c.name, trashed, (c.gone == "1"))
 		}
 	}
 }
@@ -160,7 +160,7 @@ func TestSourceScanAnswersOnlyEarlierRequests(t *testing.T) {
 		t.Helper()
 		s, _ := st.s.View().Source("s1")
 		if s.Scanning() != scanning {
-			t.Errorf("%s: %+v", when, s)
+			t.Errorf("%s: %+v, want Scanning() %v", when, s, scanning)
 		}
 		return s
 	}
@@ -176,7 +176,7 @@ func TestSourceScanAnswersOnlyEarlierRequests(t *testing.T) {
 	is("the disk is away", false)
 	st.ok(NoteScan{ID: "s1", Read: 3, ToRead: 9})
 	if s := is("a long scan", true); s.Read != 3 || s.ToRead != 9 {
-		t.Errorf("progress: %+v", s)
+		t.Errorf("progress: %+v, want Read 3 and ToRead 9", s)
 	}
 	st.ok(NoteSource{ID: "s1", LookedAt: now})
 	is("after it", false)

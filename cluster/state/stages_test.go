@@ -30,7 +30,7 @@ func TestStagesOpenInOrderAndSurviveARetry(t *testing.T) {
 	st.ok(RetryJob{ID: "j1", Owner: "u1", At: now})
 	st.wantTaskStates(Waiting, Finished, Waiting, Blocked, Blocked)
 	if k := st.task("first"); k.Measured.Bytes != 7 || k.Output != nil {
-		t.Errorf("got %+v", k)
+		t.Errorf("got %+v, want Measured.Bytes 7 and Output nil", k)
 	}
 	st.finish("second", "n1", "")
 	st.ok(ChooseCRF{Task: "segment", Attempt: st.startAttempt("segment"), CRF: 20.5})

@@ -95,7 +95,7 @@ func TestPasswords(t *testing.T) {
 	before, _ := st.s.View().User("u1")
 	st.ok(SetPassword{User: "u1", Before: before.Password, Password: "another"})
 	if now, _ := st.s.View().User("u1"); now.Password != "another" || now.Session <= before.Session {
-		t.Errorf("after another password: %+v", now)
+		t.Errorf("after another password: %+v, want Password \"another\" and Session more than %v", now, before.Session)
 	}
 	st.refused(SetPassword{User: "u1", Before: before.Password, Password: "a third"}, Stale)
 	st.refused(SetPassword{User: "u1", Before: "another"}, Invalid)
@@ -147,8 +147,8 @@ func TestMediaNames(t *testing.T) {
 	}
 	replace := song("m8", "a.mp3", "new")
 	replace.Replace = true
-	if id := st.ok(replace); id != "m1" {
-		t.Errorf("replacing gave id %s", id)
+	if id, want := st.ok(replace), "m1"; id != want {
+		t.Errorf("replacing gave id %s, want %q", id, want)
 	}
 	for _, bad := range []string{"", ".", "..", "a/b", "a\x00b", "a\nb", string(make([]byte, 300))} {
 		st.refused(song("m9", bad, "x"), Invalid)
@@ -194,7 +194,7 @@ func TestRemoveMedia(t *testing.T) {
 		gone = append(gone, r.Name)
 	}
 	if len(gone) != 1 || gone[0] != "a.mp3" {
-		t.Errorf("removals: %v", gone)
+		t.Errorf("removals: %v, want length 1 and gone[0] \"a.mp3\"", gone)
 	}
 }
 
@@ -228,7 +228,7 @@ func TestJobLifecycle(t *testing.T) {
 	st.ok(AssignTasks{Assignments: []Assignment{{"j1-t", "n2"}}, At: now}) // an older plan: passed over
 	k, _ := st.s.View().Task("j1-t")
 	if k.Node != "n1" || k.Attempt != 1 {
-		t.Fatalf("task: %+v", k)
+		t.Fatalf("task: %+v, want Node \"n1\" and Attempt 1", k)
 	}
 	st.ok(ReleaseTasks{Releases: []Release{{Task: "j1-t", Attempt: 1, Reason: "the node is gone"}}, At: now})
 	st.ok(AssignTasks{Assignments: []Assignment{{"j1-t", "n2"}}, At: now})
@@ -239,10 +239,10 @@ func TestJobLifecycle(t *testing.T) {
 	st.refused(finish, Stale)
 	j, _ := st.s.View().Job("j1")
 	if j.State != Done || j.OutputName != "a_converted.flac" || j.Output != "m2" {
-		t.Errorf("job: %+v", j)
+		t.Errorf("job: %+v, want State %q and OutputName \"a_converted.flac\" and Output \"m2\"", j, Done)
 	}
 	if n, _ := st.s.View().Node("n2"); n.Converted != 1 {
-		t.Errorf("node2 has converted %d", n.Converted)
+		t.Errorf("node2 has converted %d, want 1", n.Converted)
 	}
 	st.refused(CancelJob{ID: "j1", Owner: "u1", At: now}, Conflict)
 }
@@ -289,13 +289,13 @@ func TestFailures(t *testing.T) {
 	}
 	j, _ := st.s.View().Job("j1")
 	if j.State != Failed || j.Error != "boom" {
-		t.Errorf("job: %+v", j)
+		t.Errorf("job: %+v, want State %q and Error \"boom\"", j, Failed)
 	}
 	st.ok(convert("j2"))
 	st.ok(AssignTasks{Assignments: []Assignment{{"j2-t", "n1"}}, At: now})
 	st.ok(FailTask{Task: "j2-t", Attempt: 1, Reason: "no audio", Final: true, At: now})
 	if j, _ := st.s.View().Job("j2"); j.State != Failed {
-		t.Errorf("a final failure left the job %s", j.State)
+		t.Errorf("a final failure left the job %s, want %q", j.State, Failed)
 	}
 }
 
@@ -325,7 +325,7 @@ func TestNodes(t *testing.T) {
 	st.ok(AssignTasks{Assignments: []Assignment{{"j1-t", "n1"}}, At: now})
 	st.ok(RemoveNode{ID: "n1", At: now})
 	if k, _ := st.s.View().Task("j1-t"); k.State != Waiting {
-		t.Errorf("its task is %s", k.State)
+		t.Errorf("its task is %s, want %q", k.State, Waiting)
 	}
 	st.refused(RemoveNode{ID: "n1"}, NotFound)
 	st.refused(RegisterNode{ID: "n1", Name: "node1", Known: true, At: now}, NotFound) // said before it heard of its removal
@@ -369,7 +369,7 @@ func TestListsAreInOrder(t *testing.T) {
 		n++
 	}
 	if n != 300 {
-		t.Errorf("%d jobs", n)
+		t.Errorf("%d jobs, want 300", n)
 	}
 	for range st.s.View().MediaSince("u1", seen) {
 		t.Error("an unchanged item was listed")
@@ -379,7 +379,7 @@ func TestListsAreInOrder(t *testing.T) {
 		n++
 	}
 	if n != 300 {
-		t.Errorf("%d changed jobs", n)
+		t.Errorf("%d changed jobs, want 300", n)
 	}
 	var names []string
 	for m := range st.s.View().MediaOf("u1") {
@@ -395,7 +395,7 @@ func TestRequestIsAppliedOnce(t *testing.T) {
 	data, _ := Encode("r1", AddUser{ID: "u1", Name: "ana", Password: "phc"})
 	for index := uint64(1); index <= 2; index++ {
 		if r, err := s.Apply(index, data); err != nil || r.ID != "u1" {
-			t.Fatalf("entry %d: %v %v", index, r, err)
+			t.Fatalf("entry %d: %v %v, want ID \"u1\"", index, r, err)
 		}
 	}
 }
@@ -407,7 +407,7 @@ func TestEntriesThatAreNotOurs(t *testing.T) {
 	flipped[len(flipped)/2] ^= 4
 	for _, data := range [][]byte{nil, {1}, flipped, good[:len(good)-1]} {
 		if _, err := s.Apply(1, data); !errors.Is(err, ErrDamaged) {
-			t.Errorf("%q: %v", data, err)
+			t.Errorf("%q: %v, want %v", data, err, ErrDamaged)
 		}
 	}
 }
@@ -447,11 +447,11 @@ func TestReplayAndRestoreGiveTheSameState(t *testing.T) {
 		bad := bytes.Clone(snap.Bytes())
 		bad[i] ^= 1
 		if err := New().Restore(bytes.NewReader(bad)); !errors.Is(err, ErrSnapshot) {
-			t.Fatalf("byte %d flipped: %v", i, err)
+			t.Fatalf("byte %d flipped: %v, want %v", i, err, ErrSnapshot)
 		}
 	}
 	if err := New().Restore(bytes.NewReader(snap.Bytes()[:snap.Len()/2])); !errors.Is(err, ErrSnapshot) {
-		t.Errorf("half a snapshot: %v", err)
+		t.Errorf("half a snapshot: %v, want %v", err, ErrSnapshot)
 	}
 }
 
@@ -563,7 +563,7 @@ func TestJobsAreKeptAsLongAsTheSweepSays(t *testing.T) {
 		st.ok(sweep)
 	}
 	if sweeps != 2 {
-		t.Errorf("%d sweeps of 2 records for 3 jobs", sweeps)
+		t.Errorf("%d sweeps of 2 records for 3 jobs, want 2", sweeps)
 	}
 	for _, id := range []string{"j1", "j2", "j3"} {
 		if _, there := st.s.View().Job(JobID(id)); there {
@@ -598,7 +598,7 @@ func TestJobsAreCounted(t *testing.T) {
 	}
 	st.ok(Sweep{Limit: 10, KeepJobs: time.Hour, At: now.Add(2 * time.Hour)})
 	if n := st.s.View().CountJobs("u1", Canceled); n != 0 {
-		t.Errorf("%d jobs are counted that are gone", n)
+		t.Errorf("%d jobs are counted that are gone, want 0", n)
 	}
 }
 

@@ -12,7 +12,7 @@ func TestNamesKeepTheirWords(t *testing.T) {
 	const name = "Vol. 2 - Intro"
 	st := begin(t)
 	if got := st.s.View().Stem(name, name); got != "" {
-		t.Errorf("old nodes are told of the stem %q", got)
+		t.Errorf("old nodes are told of the stem %q, want none", got)
 	}
 	for _, early := range []Command{AddMedia{Stem: name}, AddJob{Stem: name}, RestoreMedia{Stem: name}} {
 		if _, err := st.do(early); !errors.Is(err, ErrBusy) {
@@ -25,11 +25,11 @@ func TestNamesKeepTheirWords(t *testing.T) {
 	st.ok(RaiseLevel{To: Level})
 	stem := st.s.View().Stem(name, name)
 	if other := st.s.View().Stem("song.mp3", "song"); stem != name || other != "" {
-		t.Errorf("the stem is %q, that of a song %q", stem, other)
+		t.Errorf("the stem is %q, that of a song %q, want stem %q and other empty", stem, other, name)
 	}
 	for name, want := range map[string]string{"Song.m4p": "", "SONG.M4P": "", "Dr.Who": "Dr.Who", "R.E.M": "R.E.M", "AC.DC": "AC.DC", "No.5": "No.5"} {
 		if got := st.s.View().Stem(name, name); got != want {
-			t.Errorf("malla does not know an extension of %q: the stem is %q", name, got)
+			t.Errorf("malla does not know an extension of %q: the stem is %q, want %q", name, got, want)
 		}
 	}
 	add := func(id, text string) string {
@@ -40,7 +40,7 @@ func TestNamesKeepTheirWords(t *testing.T) {
 		return added.Name
 	}
 	if first, second := add("m1", "one"), add("m2", "two"); first != name || second != name+" (2)" {
-		t.Errorf("they are called %q and %q", first, second)
+		t.Errorf("they are called %q and %q, want first %q and second %q", first, second, name, name+" (2)")
 	}
 	for i, want := range []string{"In/" + name, "In/" + name + " (2)", "In/" + name + " (3)"} {
 		m := song(fmt.Sprint("p", i), fmt.Sprint(name, i), fmt.Sprint("placed ", i))
@@ -55,7 +55,7 @@ func TestNamesKeepTheirWords(t *testing.T) {
 	add("m3", "three")
 	st.ok(RestoreMedia{ID: "m1", Owner: "u1", Stem: stem})
 	if m, _ := st.s.View().Media("m1"); m.Name != name+" (3)" {
-		t.Errorf("restored as %q", m.Name)
+		t.Errorf("restored as %q, want %q", m.Name, name+" (3)")
 	}
 	job := convert("j1")
 	job.Media, job.Stem = "m3", stem
@@ -63,6 +63,6 @@ func TestNamesKeepTheirWords(t *testing.T) {
 	st.ok(AssignTasks{Assignments: []Assignment{{"j1-t", "n1"}}, At: now})
 	st.ok(FinishTask{Task: "j1-t", Attempt: 1, Output: content("out"), Media: "m9", At: now})
 	if j, _ := st.s.View().Job("j1"); j.OutputName != name+"_converted.flac" {
-		t.Errorf("converted as %q", j.OutputName)
+		t.Errorf("converted as %q, want %q", j.OutputName, name+"_converted.flac")
 	}
 }

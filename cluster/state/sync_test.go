@@ -185,7 +185,7 @@ func TestOfflineChangesMergeAlikeInAnyOrder(t *testing.T) {
 				from := max(0, sent[i]-rng.IntN(3)) // an answer was lost, so some changes come twice
 				sent[i] = min(sent[i]+n, len(homes[i].queue.Changes))
 				if skipped := commit(t, s, "", homes[i].part(from, sent[i])).ID; skipped != "" {
-					t.Fatalf("seed %d: a change was skipped: %s", seed, skipped)
+					t.Fatalf("seed %d: a change was skipped: %s, want none", seed, skipped)
 				}
 			}
 			v := s.View()
@@ -282,7 +282,7 @@ func TestSyncSkipsAChangeThatReachedTheLeader(t *testing.T) {
 	commit(t, s, home.queue.Changes[0].Request, add) // the connection broke before the answer
 	commit(t, s, "", home.queue)
 	if p, _ := s.View().Playlist("p"); len(p.Entries) != 4 {
-		t.Errorf("the playlist has %v", p.Entries)
+		t.Errorf("the playlist has %v, want length 4", p.Entries)
 	}
 }
 
@@ -312,12 +312,12 @@ func TestZoneHours(t *testing.T) {
 	} {
 		z := ZoneSettings{Hours: c.hours}
 		if now, _ := time.Parse("15:04", c.now); z.Check() != nil || z.Paused(now) != c.paused {
-			t.Errorf("%q at %s: paused is %v (%v)", c.hours, c.now, z.Paused(now), z.Check())
+			t.Errorf("%q at %s: paused is %v (%v), want z.Paused(now) %v", c.hours, c.now, z.Paused(now), z.Check(), c.paused)
 		}
 	}
 	for _, z := range []ZoneSettings{{Hours: "night"}, {Hours: "22-6"}, {Hours: "06:00-06:00"}, {Hours: "25:00-06:00"}, {Rate: AtMost(0)}, {Wait: -1}} {
 		if z.Check() == nil {
-			t.Errorf("%+v is accepted", z)
+			t.Errorf("%+v is accepted, want Check() an error", z)
 		}
 	}
 }

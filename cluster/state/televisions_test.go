@@ -20,7 +20,7 @@ func TestTelevisionsShowOnlyTheChosenItems(t *testing.T) {
 			}
 		}
 		if v.Televised().Empty() != (len(ids) == 0) {
-			t.Errorf("nothing is shown: %v, with %v", v.Televised().Empty(), ids)
+			t.Errorf("nothing is shown: %v, with %v, want v.Televised().Empty() %v", v.Televised().Empty(), ids, (len(ids) == 0))
 		}
 		return ids
 	}
@@ -31,7 +31,7 @@ func TestTelevisionsShowOnlyTheChosenItems(t *testing.T) {
 		return SetSettings{Settings: s, Before: before, At: now}
 	}
 	if ids := shown(); ids != nil {
-		t.Errorf("before anybody chose something %v are shown", ids)
+		t.Errorf("before anybody chose something %v are shown, want nil", ids)
 	}
 	for _, row := range []struct {
 		what Televisions
@@ -55,7 +55,7 @@ func TestTelevisionsShowOnlyTheChosenItems(t *testing.T) {
 	st.ok(choose(Televisions{Playlist: "p1"}))
 	st.ok(RemovePlaylist{ID: "p1", Owner: "u2"})
 	if ids := shown(); ids != nil {
-		t.Errorf("of a playlist that is gone %v are shown", ids)
+		t.Errorf("of a playlist that is gone %v are shown, want nil", ids)
 	}
 	s, _ := st.s.View().Settings()
 	other := s

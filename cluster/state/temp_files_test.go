@@ -38,7 +38,7 @@ func TestTempFilesCountUntilTheyExpire(t *testing.T) {
 		}
 		for _, file := range []string{"input", "output"} {
 			if kept := named(v, content(file).Blob.Ref); kept != (c.bytes > 0) {
-				t.Errorf("after %d h, the %s is kept: %t", c.hours, file, kept)
+				t.Errorf("after %d h, the %s is kept: %t, want %v", c.hours, file, kept, (c.bytes > 0))
 			}
 		}
 	}
@@ -89,7 +89,7 @@ func TestTempJobKeepsItsSegmentsAsLongAsItsInput(t *testing.T) {
 	fail(1)
 	id := st.ok(tempJob("b"))
 	if k, _ := st.s.View().Task("s1"); id != "a" || k.Output == nil {
-		t.Errorf("job %s, first segment %+v", id, k)
+		t.Errorf("job %s, first segment %+v, want id \"a\"", id, k)
 	}
 	fail(2)
 	st.ok(RemoveTempFiles{Owner: "u1", IDs: []MediaID{"in"}})

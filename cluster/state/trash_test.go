@@ -93,15 +93,15 @@ func TestRestoredItemsAreWhatTheyWere(t *testing.T) {
 	later := now.Add(2 * time.Hour)
 	st.ok(Sweep{Limit: 10, At: later})
 	st.refused(RestoreMedia{ID: "m1", Owner: "u2"}, NotFound)
-	if id := st.ok(RestoreMedia{ID: "m1", Owner: "u1"}); id != "m1" {
-		t.Errorf("restored as %q", id)
+	if id, want := st.ok(RestoreMedia{ID: "m1", Owner: "u1"}), "m1"; id != want {
+		t.Errorf("restored as %q, want %q", id, want)
 	}
 	after, _ := st.s.View().Media("m1")
 	if after.Modified <= before.Modified {
 		t.Error("nobody who follows the changes hears of it")
 	}
 	if after.Modified = before.Modified; after.Name != before.Name || after.Created != before.Created || after.Content.Blob != before.Content.Blob {
-		t.Errorf("%+v\nwas %+v", after, before)
+		t.Errorf("%+v\nwas %+v\nwant Name %q and Created %v and Content.Blob %+v", after, before, before.Name, before.Created, before.Content.Blob)
 	}
 	if _, _, ok := st.s.View().Share("short", later); ok {
 		t.Error("a share that expired in the trash lives")
@@ -125,8 +125,8 @@ func TestRestoringFindsAFreeName(t *testing.T) {
 	st := begin(t)
 	st.ok(song("m1", "a.mp3", "one"))
 	st.ok(trashIt("m1"))
-	if id := st.ok(song("m2", "a.mp3", "one")); id != "m2" {
-		t.Fatalf("an upload gave back %q, which is in the trash", id)
+	if id, want := st.ok(song("m2", "a.mp3", "one")), "m2"; id != want {
+		t.Fatalf("an upload gave back %q, which is in the trash, want %q", id, want)
 	}
 	st.ok(trashIt("m2"))
 	st.ok(song("m3", "a.mp3", "three"))
@@ -163,8 +163,8 @@ func TestPurgingAndEmptying(t *testing.T) {
 	if n := st.ok(EmptyTrash{Owner: "u1", Index: m2.Index, Limit: 10}); n != "1" {
 		t.Errorf("it says that it ended %s, want 1", n)
 	}
-	if got := trashNames(st.s.View(), "u1"); !slices.Equal(got, []string{"m3.mp3"}) {
-		t.Errorf("what was deleted after the look at the trash went with it: %q", got)
+	if got, want := trashNames(st.s.View(), "u1"), []string{"m3.mp3"}; !slices.Equal(got, want) {
+		t.Errorf("what was deleted after the look at the trash went with it: %q, want %q", got, want)
 	}
 	for _, id := range []string{"m4", "m5"} {
 		st.ok(song(id, id+".mp3", id))
@@ -180,7 +180,7 @@ func TestPurgingAndEmptying(t *testing.T) {
 		t.Errorf("it says that it ended %s, want the last one", n)
 	}
 	if mine, others := trashNames(st.s.View(), "u1"), trashNames(st.s.View(), "u2"); len(mine) != 0 || len(others) != 1 {
-		t.Errorf("left: %q, and %q of another user", mine, others)
+		t.Errorf("left: %q, and %q of another user, want length 0 and length 1", mine, others)
 	}
 	for range st.s.View().SharesOf("u1") {
 		t.Error("a share outlived its item")
@@ -196,7 +196,7 @@ func TestJobsGoOnWhenTheirInputIsTrashed(t *testing.T) {
 	st.ok(AssignTasks{Assignments: []Assignment{{"j1-t", "n1"}}, At: now})
 	st.ok(FinishTask{Task: "j1-t", Attempt: 1, Output: content("out"), Media: "m2", At: now})
 	if j, _ := st.s.View().Job("j1"); j.State != Done {
-		t.Errorf("the job is %s", j.State)
+		t.Errorf("the job is %s, want %q", j.State, Done)
 	}
 	st.ok(CancelJob{ID: "j2", Owner: "u1", At: now})
 	st.refused(RetryJob{ID: "j2", Owner: "u1", At: now}, Conflict)
@@ -252,7 +252,7 @@ func TestOldEntriesDeleteAtOnce(t *testing.T) {
 	}
 	st.ok(EmptyTrash{Owner: "u1", Index: st.s.Index()}) // without a limit
 	if got := trashNames(st.s.View(), "u1"); len(got) != 0 {
-		t.Errorf("%q are left in a trash that was emptied without a limit", got)
+		t.Errorf("%q are left in a trash that was emptied without a limit, want none", got)
 	}
 }
 

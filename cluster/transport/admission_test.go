@@ -30,7 +30,7 @@ func TestAdmissionAnswersOnlyMembers(t *testing.T) {
 	serve(t, a)
 	serve(t, b)
 	if got, err := get(b, "a", "/chunks"); err != nil || got != "b" {
-		t.Fatalf("a member: %q, %v", got, err)
+		t.Fatalf("a member: %q, %v, want \"b\"", got, err)
 	}
 	stream, err := b.Raft().Dial("a", 5*time.Second)
 	if err != nil {
@@ -44,16 +44,16 @@ func TestAdmissionAnswersOnlyMembers(t *testing.T) {
 	defer taken.Close()
 	removed.Store(true)
 	if got, err := get(b, "a", "/chunks"); err != nil || !strings.Contains(got, "it was removed") {
-		t.Errorf("a node that was removed got %q, %v", got, err)
+		t.Errorf("a node that was removed got %q, %v, want \"it was removed\" in it", got, err)
 	}
 	if got, err := get(b, "a", "/join"); err != nil || got != "b" {
-		t.Errorf("a node that was removed may ask to be let in, but got %q, %v", got, err)
+		t.Errorf("a node that was removed may ask to be let in, but got %q, %v, want \"b\"", got, err)
 	}
 	if _, err := stream.Write([]byte("vote for me")); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := taken.Read(make([]byte, 16)); !errors.Is(err, ErrNotMember) {
-		t.Errorf("raft heard a node that was removed: %v", err)
+		t.Errorf("raft heard a node that was removed: %v, want %v", err, ErrNotMember)
 	}
 }
 
@@ -70,7 +70,7 @@ func TestAnotherKeyIsAnotherNode(t *testing.T) {
 		serve(t, l)
 	}
 	if got, err := get(b, "a", "/whoami"); err != nil || got != "b" {
-		t.Fatalf("the real one: %q, %v", got, err)
+		t.Fatalf("the real one: %q, %v, want \"b\"", got, err)
 	}
 	imposter := m.listen("b", nil)
 	serve(t, imposter)
@@ -78,7 +78,7 @@ func TestAnotherKeyIsAnotherNode(t *testing.T) {
 		t.Errorf("an imposter was answered %q", got)
 	}
 	if _, err := a.Raft().Dial("b", 5*time.Second); !errors.Is(err, ErrNotPeer) {
-		t.Errorf("an imposter was called: %v", err)
+		t.Errorf("an imposter was called: %v, want %v", err, ErrNotPeer)
 	}
 }
 
@@ -153,6 +153,6 @@ func TestSecretIsReplacedDuringRequests(t *testing.T) {
 		t.Error("a node with the old secret is answered")
 	}
 	if _, err := get(a, "late", "/"); !errors.Is(err, ErrNotPeer) {
-		t.Errorf("a node with the old secret is called: %v", err)
+		t.Errorf("a node with the old secret is called: %v, want %v", err, ErrNotPeer)
 	}
 }

@@ -64,7 +64,7 @@ func TestKeyring(t *testing.T) {
 	must(t, k.DiscardPrevious(nil))
 	restart(next)
 	if keys := k.TokenKeys(); len(keys) != 1 {
-		t.Errorf("%d token keys after all sessions were ended", len(keys))
+		t.Errorf("%d token keys after all sessions were ended, want 1", len(keys))
 	}
 	if s, err := LoadSecretFile(filepath.Join(dir, SecretFile)); err != nil || s != next {
 		t.Errorf("the file for nodes that join: %v", err)
@@ -109,7 +109,7 @@ func TestKeyringTakesTheGivenSecret(t *testing.T) {
 	}
 	must(t, os.WriteFile(filepath.Join(dir, keyringFile), []byte("{"), 0o600))
 	if _, _, err := OpenKeyring(dir, next); err == nil || !strings.Contains(err.Error(), "--secret-file") {
-		t.Errorf("a damaged file: %v", err)
+		t.Errorf("a damaged file: %v, want an error and \"--secret-file\" in it", err)
 	}
 }
 
@@ -148,11 +148,11 @@ func TestNodeKey(t *testing.T) {
 	}
 	must(t, os.Chmod(path, 0o644))
 	if _, err := LoadOrCreateKey(path); err == nil || !strings.Contains(err.Error(), "chmod 600") {
-		t.Errorf("others can read it: %v", err)
+		t.Errorf("others can read it: %v, want an error and \"chmod 600\" in it", err)
 	}
 	must(t, os.Chmod(path, 0o600))
 	must(t, os.WriteFile(path, []byte("abc"), 0o600))
 	if _, err := LoadOrCreateKey(path); err == nil || !strings.Contains(err.Error(), path) {
-		t.Errorf("damaged: %v", err)
+		t.Errorf("damaged: %v, want an error and %q in it", err, path)
 	}
 }

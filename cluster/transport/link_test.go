@@ -152,7 +152,7 @@ func TestRaftStreams(t *testing.T) {
 	fmt.Fprint(conn, "ping")
 	buf := make([]byte, 4)
 	if _, err := io.ReadFull(conn, buf); err != nil || string(buf) != "ping" {
-		t.Errorf("echo: %q, %v", buf, err)
+		t.Errorf("echo: %q, %v, want buf \"ping\"", buf, err)
 	}
 	conn.Close()
 	m.set("c", b.Addr().String())
@@ -170,7 +170,7 @@ func TestRaftStreams(t *testing.T) {
 	}
 	b.mux.HandleFunc("/whoami", whoami)
 	if got, err := get(a, "b", "/whoami"); err != nil || got != "a" {
-		t.Errorf("peer requests ended with the raft layer: %q %v", got, err)
+		t.Errorf("peer requests ended with the raft layer: %q %v, want \"a\"", got, err)
 	}
 }
 
@@ -446,7 +446,7 @@ func TestConnectionsAreKept(t *testing.T) {
 		}
 	}
 	if dials != 1 {
-		t.Errorf("%d connections for 20 requests in a row", dials)
+		t.Errorf("%d connections for 20 requests in a row, want 1", dials)
 	}
 }
 
@@ -494,7 +494,7 @@ func TestCloseIsBounded(t *testing.T) {
 		}
 	}
 	if took := time.Since(start); took > 5*time.Second {
-		t.Errorf("closing took %v", took)
+		t.Errorf("closing took %v, want at most %v", took, 5*time.Second)
 	}
 	if _, err := get(a, "b", "/"); err == nil {
 		t.Error("a closed link still calls")
@@ -611,7 +611,7 @@ func TestClocksThatAreFarApart(t *testing.T) {
 			t.Fatal(err)
 		}
 		if _, err := a.Do(t.Context(), "b", req); !errors.Is(err, ErrNotPeer) || !strings.Contains(err.Error(), "clocks of the two machines") {
-			t.Errorf("%v off: %v", off, err)
+			t.Errorf("%v off: %v, want %v and \"clocks of the two machines\" in it", off, err, ErrNotPeer)
 		}
 	}
 }

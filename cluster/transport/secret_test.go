@@ -50,7 +50,7 @@ func TestDerive(t *testing.T) {
 		t.Error("another purpose or secret gives the same bytes")
 	}
 	if n := len(a.Derive("ca", 17)); n != 17 {
-		t.Errorf("asked for 17 bytes, got %d", n)
+		t.Errorf("asked for 17 bytes, got %d, want 17", n)
 	}
 	// Fixed for ever: changing it would split every mesh at its next upgrade.
 	fixed, err := ParseSecret(strings.Repeat("01", 32))
@@ -115,7 +115,7 @@ func TestLoadSecretFile(t *testing.T) {
 	}
 	write("not a secret", 0o600)
 	if _, err := LoadSecretFile(path); err == nil || !strings.Contains(err.Error(), path) {
-		t.Errorf("a file without a secret: %v", err)
+		t.Errorf("a file without a secret: %v, want an error and %q in it", err, path)
 	}
 	if _, err := LoadSecretFile(dir); err == nil {
 		t.Error("a directory was read as a secret")
@@ -138,7 +138,7 @@ func TestLoadOrCreateSecret(t *testing.T) {
 		t.Errorf("the second start has another secret: %v", err)
 	}
 	if entries, _ := os.ReadDir(dir); len(entries) != 1 {
-		t.Errorf("left behind: %v", entries)
+		t.Errorf("left behind: %v, want length 1", entries)
 	}
 	if _, err := LoadOrCreateSecret(filepath.Join(dir, "no", "such", "dir")); err == nil {
 		t.Error("made a secret in a directory that is not there")

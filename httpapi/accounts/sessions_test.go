@@ -73,7 +73,7 @@ func TestSessionsEndOneByOne(t *testing.T) {
 	r.Do(apitest.Request{Method: "GET", Path: "/auth/me", As: "phone"}).Want(401)
 	r.Do(apitest.Request{Method: "GET", Path: "/auth/me", As: "pass"}).Want(401) // it belongs to the same sign-in
 	if all := list(); len(all) != 1 {
-		t.Errorf("after one has ended there are %+v", all)
+		t.Errorf("after one has ended there are %+v, want length 1", all)
 	}
 
 	r.Tokens["phone"] = apitest.Read[api.Token](r.Login("ana", apitest.Password).Want(200)).AccessToken

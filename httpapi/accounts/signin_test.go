@@ -27,7 +27,7 @@ func TestSessionByCookie(t *testing.T) {
 	}
 	same := []string{"Cookie", cookie, "Sec-Fetch-Site", "same-origin"}
 	if me := apitest.Read[api.Me](r.Do(apitest.Request{Method: "GET", Path: "/auth/me", Header: same}).Want(200)); me.Username != "ana" || me.Role != "user" {
-		t.Errorf("me is %+v", me)
+		t.Errorf("me is %+v, want Username \"ana\" and Role \"user\"", me)
 	}
 	r.Do(apitest.Request{Method: "GET", Path: "/media/song.mp3", Header: same}).Want(200)
 	r.Do(apitest.Request{Method: "POST", Path: "/share/song.mp3", Header: same}).Want(200)
@@ -45,7 +45,7 @@ func TestSessionByCookie(t *testing.T) {
 		} {
 			q.Header = foreign
 			if p := r.Do(q); p.Status != 403 {
-				t.Errorf("%s: %s: %d", name, p.What, p.Status)
+				t.Errorf("%s: %s: %d, want 403", name, p.What, p.Status)
 			}
 		}
 	}
@@ -58,8 +58,8 @@ func TestSessionByCookie(t *testing.T) {
 	r.Do(apitest.Request{Method: "POST", Path: "/share/song.mp3", As: "ana", Header: []string{"Origin", "null"}}).Want(200)
 
 	out := r.Do(apitest.Request{Method: "POST", Path: "/auth/logout", Header: same}).Want(200)
-	if !strings.Contains(out.Header.Get("Set-Cookie"), "Max-Age=0") {
-		t.Errorf("logout sets %q", out.Header.Get("Set-Cookie"))
+	if want := "Max-Age=0"; !strings.Contains(out.Header.Get("Set-Cookie"), want) {
+		t.Errorf("logout sets %q, want %q in it", out.Header.Get("Set-Cookie"), want)
 	}
 	r.Do(apitest.Request{Method: "GET", Path: "/auth/me", Header: same}).Want(401)
 	r.Do(apitest.Request{Method: "GET", Path: "/auth/me", As: "ana"}).Want(401)
@@ -89,12 +89,12 @@ func TestCookieIsRenewedPastHalfItsLife(t *testing.T) {
 	}).Want(200).SessionCookie()
 	q := apitest.Request{Method: "GET", Path: "/auth/me", Header: []string{"Cookie", cookie}}
 	if again := r.Do(q).Want(200).SessionCookie(); again != "" {
-		t.Error("renewed at once")
+		t.Errorf("renewed at once: got %q, want none", again)
 	}
 	r.Clock.Advance(4 * 24 * time.Hour)
 	renewed := r.Do(q).Want(200).SessionCookie()
 	if renewed == "" || renewed == cookie {
-		t.Fatalf("renewed to %q", renewed)
+		t.Fatalf("renewed to %q, want renewed not empty and renewed other than %q", renewed, cookie)
 	}
 	r.Clock.Advance(4 * 24 * time.Hour)
 	r.Do(q).Want(401)
@@ -190,13 +190,13 @@ func TestFirstAdministratorIsOne(t *testing.T) {
 			if res.StatusCode == 200 {
 				made++
 			} else if res.StatusCode != 409 {
-				t.Errorf("status %d", res.StatusCode)
+				t.Errorf("status %d, want 409", res.StatusCode)
 			}
 		})
 	}
 	all.Wait()
 	if made != 1 {
-		t.Errorf("%d administrators were made", made)
+		t.Errorf("%d administrators were made, want 1", made)
 	}
 }
 
@@ -210,8 +210,8 @@ func TestGuessingIsSlowedDown(t *testing.T) {
 		try("ana", fmt.Sprint("wrong horse ", i)).Want(400)
 	}
 	p := try("ana", apitest.Password).Want(429)
-	if p.Header.Get("Retry-After") != "1" {
-		t.Errorf("Retry-After %q", p.Header.Get("Retry-After"))
+	if want := "1"; p.Header.Get("Retry-After") != want {
+		t.Errorf("Retry-After %q, want %q", p.Header.Get("Retry-After"), want)
 	}
 	r.Token("bob")
 	try("bob", apitest.Password).Want(200)
@@ -239,7 +239,7 @@ func TestGuessingLinksIsSlowedDown(t *testing.T) {
 		p := r.Do(apitest.Request{Method: "GET", Path: "/s/" + fmt.Sprintf("%032d", i)})
 		if p.Status == 429 {
 			if i < 50 {
-				t.Errorf("after %d tries", i)
+				t.Errorf("after %d tries, want at least 50", i)
 			}
 			return
 		}
@@ -256,7 +256,7 @@ func TestCookieIsSecureUnderTLS(t *testing.T) {
 	w := httptest.NewRecorder()
 	r.API.Handler().ServeHTTP(w, request)
 	if k := w.Header().Get("Set-Cookie"); !strings.HasPrefix(k, "__Host-malla_") || !strings.Contains(k, "Secure") {
-		t.Errorf("cookie %q", k)
+		t.Errorf("cookie %q, want k with the prefix \"__Host-malla_\" and \"Secure\" in k", k)
 	}
 }
 

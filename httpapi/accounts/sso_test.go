@@ -131,16 +131,17 @@ func (f *family) me(b *http.Client) api.Me {
 func TestSigningInByAProvider(t *testing.T) {
 	f := newFamily(t, map[string]any{"oidc_signup": "open", "oidc_admin": "groups=parents"})
 	f.Token("ana")
-	if v := apitest.Read[api.VersionInfo](f.Do(apitest.Request{Method: "GET", Path: "/version"})); v.Provider != "Family" {
-		t.Errorf("the page names %q", v.Provider)
+	if v, want := apitest.Read[api.VersionInfo](f.Do(apitest.Request{Method: "GET", Path: "/version"})), "Family"; v.Provider != want {
+		t.Errorf("the page names %q, want %q", v.Provider, want)
 	}
 	b := browser(t)
 	ana := mockoidc.MockUser{Subject: "s-1", PreferredUsername: "Ana", Email: "ana@example.org"}
 	if told := f.arrive(b, ana, "POST", nil); told != "" {
-		t.Fatalf("somebody new is told %q", told)
+		t.Fatalf("somebody new is told %q, want none", told)
 	}
-	if me := f.me(b); me != (api.Me{Username: "Ana2", Role: "user", Connected: true, NoPassword: true}) { // the name alone makes nobody the ana who is here
-		t.Errorf("she is %+v", me)
+	// The name alone makes nobody the ana who is here.
+	if me, want := f.me(b), (api.Me{Username: "Ana2", Role: "user", Connected: true, NoPassword: true}); me != want {
+		t.Errorf("she is %+v, want %+v", me, want)
 	}
 	ana.PreferredUsername, ana.Groups = "renamed", []string{"family", "parents"}
 	other := browser(t)
@@ -170,8 +171,8 @@ func TestProviderAdmission(t *testing.T) {
 	f := newFamily(t, map[string]any{"signup": "closed"})
 	eva := mockoidc.MockUser{Subject: "s-2", Email: "eva.maría@example.org"}
 	b := browser(t)
-	if told := f.arrive(b, eva, "POST", nil); told != "unknown" {
-		t.Errorf("without an invitation: %q", told)
+	if told, want := f.arrive(b, eva, "POST", nil), "unknown"; told != want {
+		t.Errorf("without an invitation: %q, want %q", told, want)
 	}
 	invitation := apitest.Read[api.Invitation](f.Do(apitest.Request{Method: "POST", Path: "/invitations", As: "root", Body: api.NewInvitation{}}).Want(200)).URL
 	_, token, _ := strings.Cut(invitation, "#invite=")
@@ -179,22 +180,22 @@ func TestProviderAdmission(t *testing.T) {
 		t.Errorf("with an invitation: %q, %+v", told, f.me(b))
 	}
 	if status, text := f.ask(browser(t), "POST", "/auth/provider", map[string]string{"invitation": token}); status != 404 {
-		t.Errorf("with one that was used: %d %s", status, text)
+		t.Errorf("with one that was used: %d %s, want status 404", status, text)
 	}
 	if status, _ := f.ask(b, "DELETE", "/auth/provider", nil); status != 409 {
-		t.Errorf("who has no password disconnects: %d", status)
+		t.Errorf("who has no password disconnects: %d, want 409", status)
 	}
 
 	f.set(map[string]any{"oidc_signup": "approval"}).Want(200)
-	if told := f.arrive(browser(t), mockoidc.MockUser{Subject: "s-3", PreferredUsername: "leo"}, "POST", nil); told != "waiting" {
-		t.Errorf("who has to be let in is told %q", told)
+	if told, want := f.arrive(browser(t), mockoidc.MockUser{Subject: "s-3", PreferredUsername: "leo"}, "POST", nil), "waiting"; told != want {
+		t.Errorf("who has to be let in is told %q, want %q", told, want)
 	}
 	if leo, _ := f.Log.View().UserByName("leo"); !leo.Waiting {
-		t.Errorf("who has to be let in is %+v", leo)
+		t.Errorf("who has to be let in is %+v, want Waiting true", leo)
 	}
 	f.set(map[string]any{"oidc_signup": "closed"}).Want(200)
-	if told := f.arrive(browser(t), mockoidc.MockUser{Subject: "s-4"}, "POST", nil); told != "unknown" {
-		t.Errorf("where nobody new comes in: %q", told)
+	if told, want := f.arrive(browser(t), mockoidc.MockUser{Subject: "s-4"}, "POST", nil), "unknown"; told != want {
+		t.Errorf("where nobody new comes in: %q, want %q", told, want)
 	}
 }
 
@@ -204,10 +205,10 @@ func TestConnectingAnAccount(t *testing.T) {
 	b := browser(t)
 	at := mockoidc.MockUser{Subject: "s-5", PreferredUsername: "somebody"}
 	if status, _ := f.ask(b, "POST", "/auth/login", api.Credentials{Username: "ana", Password: apitest.Password}); status != 200 {
-		t.Fatal(status)
+		t.Fatalf("got %v, want 200", status)
 	}
 	if status, text := f.ask(b, "PUT", "/auth/provider", map[string]string{"password": "wrong"}); status != 400 {
-		t.Errorf("with a wrong password: %d %s", status, text)
+		t.Errorf("with a wrong password: %d %s, want status 400", status, text)
 	}
 	mine := map[string]string{"password": apitest.Password}
 	if told := f.arrive(b, at, "PUT", mine); told != "connected" || !f.me(b).Connected {
@@ -219,19 +220,19 @@ func TestConnectingAnAccount(t *testing.T) {
 	}
 	f.Token("bob")
 	f.ask(other, "POST", "/auth/login", api.Credentials{Username: "bob", Password: apitest.Password})
-	if told := f.arrive(other, at, "PUT", mine); told != "taken" {
-		t.Errorf("who connects another's is told %q", told)
+	if told, want := f.arrive(other, at, "PUT", mine), "taken"; told != want {
+		t.Errorf("who connects another's is told %q, want %q", told, want)
 	}
 	page := f.begin(other, "PUT", mine)
 	f.ask(other, "POST", "/auth/login", api.Credentials{Username: "ana", Password: apitest.Password})
-	if told := f.told(f.follow(other, f.follow(other, page))); told != "expired" {
-		t.Errorf("who was signed in meanwhile is told %q", told)
+	if told, want := f.told(f.follow(other, f.follow(other, page))), "expired"; told != want {
+		t.Errorf("who was signed in meanwhile is told %q, want %q", told, want)
 	}
 	if status, _ := f.ask(b, "DELETE", "/auth/provider", nil); status != 200 || f.me(b).Connected {
 		t.Errorf("disconnect: %d", status)
 	}
-	if told := f.arrive(browser(t), at, "POST", nil); told != "unknown" {
-		t.Errorf("after that: %q", told)
+	if told, want := f.arrive(browser(t), at, "POST", nil), "unknown"; told != want {
+		t.Errorf("after that: %q, want %q", told, want)
 	}
 }
 
@@ -241,19 +242,19 @@ func TestAttemptsThatAreNotGood(t *testing.T) {
 	f := newFamily(t, map[string]any{"oidc_signup": "open"})
 	b := browser(t)
 	back := f.follow(b, f.begin(b, "POST", nil))
-	if told := f.told(f.follow(browser(t), back)); told != "expired" {
-		t.Errorf("in another browser: %q", told)
+	if told, want := f.told(f.follow(browser(t), back)), "expired"; told != want {
+		t.Errorf("in another browser: %q, want %q", told, want)
 	}
-	if told := f.told(f.follow(b, strings.Replace(back, "state=", "state=x", 1))); told != "expired" {
-		t.Errorf("with another state: %q", told)
+	if told, want := f.told(f.follow(b, strings.Replace(back, "state=", "state=x", 1))), "expired"; told != want {
+		t.Errorf("with another state: %q, want %q", told, want)
 	}
-	if told := f.told(f.follow(b, back)); told != "expired" {
-		t.Errorf("after that attempt ended: %q", told)
+	if told, want := f.told(f.follow(b, back)), "expired"; told != want {
+		t.Errorf("after that attempt ended: %q, want %q", told, want)
 	}
 	back = f.follow(b, f.begin(b, "POST", nil))
 	f.Clock.Advance(11 * time.Minute)
-	if told := f.told(f.follow(b, back)); told != "expired" {
-		t.Errorf("too late: %q", told)
+	if told, want := f.told(f.follow(b, back)), "expired"; told != want {
+		t.Errorf("too late: %q, want %q", told, want)
 	}
 	f.Clock.Advance(-11 * time.Minute)
 	begun, _ := url.Parse(f.begin(b, "POST", nil))
@@ -261,14 +262,14 @@ func TestAttemptsThatAreNotGood(t *testing.T) {
 		q.Get("redirect_uri") != f.URL+"/auth/provider/callback" || !slices.Contains(strings.Fields(q.Get("scope")), "openid") {
 		t.Errorf("the provider is asked %s", begun)
 	}
-	if told := f.told(f.follow(b, f.URL+"/auth/provider/callback?error=access_denied&state="+begun.Query().Get("state"))); told != "canceled" {
-		t.Errorf("who says no there is told %q", told)
+	if told, want := f.told(f.follow(b, f.URL+"/auth/provider/callback?error=access_denied&state="+begun.Query().Get("state"))), "canceled"; told != want {
+		t.Errorf("who says no there is told %q, want %q", told, want)
 	}
 	back = f.follow(b, f.begin(b, "POST", nil))
 	f.provider.QueueError(&mockoidc.ServerError{Code: 500, Error: "broken", Description: "on purpose"})
 	f.provider.QueueError(&mockoidc.ServerError{Code: 500, Error: "broken", Description: "on purpose"})
-	if told := f.told(f.follow(b, back)); told != "unreachable" {
-		t.Errorf("where the provider fails: %q", told)
+	if told, want := f.told(f.follow(b, back)), "unreachable"; told != want {
+		t.Errorf("where the provider fails: %q, want %q", told, want)
 	}
 }
 
@@ -278,19 +279,19 @@ func TestSigningInByAProviderBehindAProxy(t *testing.T) {
 	f.Do(apitest.Request{Method: "POST", Path: "/auth/provider"}).Want(409)
 	begun := f.Do(apitest.Request{Method: "POST", Path: "/auth/provider", Header: []string{"Origin", "https://media.example.org"}}).Want(200)
 	page, _ := url.Parse(apitest.Read[api.ProviderPage](begun).URL)
-	if back := page.Query().Get("redirect_uri"); back != "https://media.example.org/auth/provider/callback" {
-		t.Errorf("the browser comes back to %s", back)
+	if back, want := page.Query().Get("redirect_uri"), "https://media.example.org/auth/provider/callback"; back != want {
+		t.Errorf("the browser comes back to %s, want %q", back, want)
 	}
 	kept, about, _ := strings.Cut(begun.Header.Get("Set-Cookie"), ";")
 	if !strings.HasPrefix(kept, "__Host-") || !strings.Contains(about, "HttpOnly; Secure; SameSite=Lax") {
-		t.Errorf("the attempt is kept as %s;%s", kept, about)
+		t.Errorf("the attempt is kept as %s;%s, want kept with the prefix \"__Host-\" and \"HttpOnly; Secure; SameSite=Lax\" in about", kept, about)
 	}
 	back := f.Do(apitest.Request{
 		Method: "GET", Path: "/auth/provider/callback?error=access_denied&state=" + page.Query().Get("state"),
 		Header: []string{"Cookie", kept},
 	}).Want(303)
-	if to := back.Header.Get("Location"); to != "https://media.example.org/#provider=canceled" {
-		t.Errorf("it leads to %s", to)
+	if to, want := back.Header.Get("Location"), "https://media.example.org/#provider=canceled"; to != want {
+		t.Errorf("it leads to %s, want %q", to, want)
 	}
 }
 
@@ -298,7 +299,7 @@ func TestProviderThatIsUnreachable(t *testing.T) {
 	f := newFamily(t, nil)
 	f.provider.Shutdown()
 	if status, text := f.ask(browser(t), "POST", "/auth/provider", nil); status != 502 || !strings.Contains(string(text), "Family cannot be reached") {
-		t.Errorf("%d %s", status, text)
+		t.Errorf("%d %s, want status 502 and \"Family cannot be reached\" in text", status, text)
 	}
 	f.Do(apitest.Request{Method: "POST", Path: "/auth/login", Body: api.Credentials{Username: "root", Password: apitest.Password}}).Want(200)
 }

@@ -42,7 +42,7 @@ func TestTwoFactorSignIn(t *testing.T) {
 	login("").Want(200)
 	codes := apitest.Read[api.RecoveryCodes](set(apitest.Password, begun.Secret, shown()).Want(200)).Codes
 	if len(codes) != 10 {
-		t.Fatalf("recovery codes are %q", codes)
+		t.Fatalf("recovery codes are %q, want length 10", codes)
 	}
 	if me := apitest.Read[api.Me](r.Do(apitest.Request{Method: "GET", Path: "/auth/me", As: "ana"}).Want(200)); !me.Second {
 		t.Error("it is not on")

@@ -22,13 +22,13 @@ func TestAdministratorsLookAfterPeople(t *testing.T) {
 	r.Do(apitest.Request{Method: "GET", Path: "/auth/me", As: "ana"}).Want(401)
 	r.Do(apitest.Request{Method: "GET", Path: signed}).Want(403)
 	r.Login("ana", "wrong horse").Want(400)
-	if p := apitest.Read[api.Problem](r.Login("ana", apitest.Password).Want(403)); !strings.Contains(p.Detail, "locked") {
-		t.Errorf("who is locked out hears %q", p.Detail)
+	if p, want := apitest.Read[api.Problem](r.Login("ana", apitest.Password).Want(403)), "locked"; !strings.Contains(p.Detail, want) {
+		t.Errorf("who is locked out hears %q, want %q in it", p.Detail, want)
 	}
 	if locked := apitest.Read[api.AccountList](r.Do(apitest.Request{Method: "GET", Path: "/users?state=locked", As: "root"}).
 		Want(200)).Users; len(locked) != 1 ||
 		locked[0].Username != "ana" || locked[0].Files != 1 {
-		t.Errorf("locked are %+v", locked)
+		t.Errorf("locked are %+v, want length 1 and locked[0].Username \"ana\" and locked[0].Files 1", locked)
 	}
 	r.Do(apitest.Request{Method: "PATCH", Path: "/users/ana", As: "root", Body: map[string]any{"locked": false, "role": "admin"}}).Want(200)
 	r.Tokens["ana"] = apitest.Read[api.Token](r.Login("ana", apitest.Password).Want(200)).AccessToken
@@ -39,7 +39,7 @@ func TestAdministratorsLookAfterPeople(t *testing.T) {
 		api.Link
 	}](r.Do(apitest.Request{Method: "POST", Path: "/users", As: "root", Body: api.NewAccount{Username: "carl"}}).Want(200))
 	if !made.NoPassword || made.Role != "user" {
-		t.Errorf("made %+v", made)
+		t.Errorf("made %+v, want NoPassword true and Role \"user\"", made)
 	}
 	r.Login("carl", "").Want(400)
 	choose := func(link, password string) *apitest.Reply {
@@ -100,7 +100,7 @@ func TestSignUpModes(t *testing.T) {
 			At:       r.Clock.Now(),
 		})
 		if v := apitest.Read[api.VersionInfo](r.Do(apitest.Request{Method: "GET", Path: "/version"}).Want(200)); v.Signup != string(m) {
-			t.Errorf("it is told as %q", v.Signup)
+			t.Errorf("it is told as %q, want %q", v.Signup, string(m))
 		}
 	}
 	signup := func(name, invitation string) *apitest.Reply {
@@ -111,7 +111,7 @@ func TestSignUpModes(t *testing.T) {
 	}
 	mode(state.SignupApproval)
 	if token := apitest.Read[api.Token](signup("ana", "").Want(200)); !token.Waiting || token.AccessToken != "" {
-		t.Errorf("who must wait gets %+v", token)
+		t.Errorf("who must wait gets %+v, want Waiting true and AccessToken empty", token)
 	}
 	r.Login("ana", apitest.Password).Want(403)
 	r.Do(apitest.Request{Method: "PATCH", Path: "/users/ana", As: "root", Body: map[string]any{"waiting": false}}).Want(200)
@@ -125,7 +125,7 @@ func TestSignUpModes(t *testing.T) {
 	other := apitest.Read[api.Invitation](r.Do(apitest.Request{Method: "POST", Path: "/invitations", As: "root", Body: api.NewInvitation{}}).Want(200))
 	if list := apitest.Read[struct{ Invitations []api.Invitation }](r.Do(apitest.Request{Method: "GET", Path: "/invitations", As: "root"}).
 		Want(200)).Invitations; len(list) != 2 || list[0].URL != "" || list[0].By != "root" {
-		t.Errorf("invitations: %+v", list)
+		t.Errorf("invitations: %+v, want length 2 and list[0].URL empty and list[0].By \"root\"", list)
 	}
 	token := apitest.SecretOf(t, made.URL, "invite")
 	signup("ana", token).Want(409) // the name is taken: the invitation is still good

@@ -29,7 +29,7 @@ func TestClientFollowsEvents(t *testing.T) {
 			r.Queue("ana", "song.mp3")
 		case "job":
 			if j, err := e.Job(); err != nil || j.Status != api.Pending {
-				t.Errorf("%+v %v", j, err)
+				t.Errorf("%+v %v, want Status %q", j, err, api.Pending)
 			}
 			return stop
 		}

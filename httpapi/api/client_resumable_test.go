@@ -82,12 +82,12 @@ func TestClientResumesUploads(t *testing.T) {
 	// A second call with the first one's location finds that it is done.
 	f.Location = location
 	if again, err := c.UploadFile(t.Context(), f); err != nil || again.ID != m.ID {
-		t.Errorf("%v %v", again, err)
+		t.Errorf("%v %v, want ID %q", again, err, m.ID)
 	}
 	// A location that has expired begins anew.
 	f.Location = r.URL + "/files/0123456789abcdef"
 	if again, err := c.UploadFile(t.Context(), f); err != nil || again.ID != m.ID {
-		t.Errorf("%v %v", again, err)
+		t.Errorf("%v %v, want ID %q", again, err, m.ID)
 	}
 }
 

@@ -106,7 +106,7 @@ func TestClientFileLifecycle(t *testing.T) {
 	link, err := c.SignURL(ctx, up.ID, 5)
 	check("sign", err)
 	if link.ExpiresIn != 5 {
-		t.Errorf("%+v", link)
+		t.Errorf("got %+v, want ExpiresIn 5", link)
 	}
 	var p *api.Problem
 	if err := c.Cancel(ctx, job.ID); !errors.As(err, &p) || p.Status != 409 {
@@ -148,8 +148,8 @@ func TestClientCarriesTheIndex(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if index.Load() != "42" {
-		t.Errorf("sent %v", index.Load())
+	if want := "42"; index.Load() != want {
+		t.Errorf("sent %v, want %q", index.Load(), want)
 	}
 }
 
@@ -206,7 +206,7 @@ func TestClientPrefersARefusalToSilence(t *testing.T) {
 		c := &api.Client{Base: nodes[0], Others: nodes[1:]}
 		for what, err := range map[string]error{"read": c.Ready(t.Context()), "change": c.Cancel(t.Context(), "x")} {
 			if err == nil || !strings.Contains(err.Error(), "1 of the 3 nodes") {
-				t.Errorf("%s: %v", what, err)
+				t.Errorf("%s: %v, want an error and \"1 of the 3 nodes\" in it", what, err)
 			}
 		}
 	}
@@ -245,11 +245,11 @@ func TestDownloadGoesOn(t *testing.T) {
 	}
 	stop := errors.New("disk full")
 	if _, err := c.Download(t.Context(), "a", failingWriter{stop}, 0, nil); !errors.Is(err, stop) {
-		t.Error(err)
+		t.Errorf("got %v, want %v", err, stop)
 	}
 	_, err = c.Download(t.Context(), "a", io.Discard, 0, func(at, size int64) { replaced = true })
 	if !errors.Is(err, api.ErrChanged) {
-		t.Errorf("a replaced file: %v", err)
+		t.Errorf("a replaced file: %v, want %v", err, api.ErrChanged)
 	}
 }
 
@@ -275,7 +275,7 @@ func TestDownloadThatIsCompleteAlready(t *testing.T) {
 	r.Put("ana", "song.mp3", "sound")
 	c := &api.Client{Base: r.URL, Token: r.Token("ana")}
 	if n, err := c.Download(t.Context(), "song.mp3", io.Discard, 5, nil); n != 5 || err != nil {
-		t.Errorf("%d %v", n, err)
+		t.Errorf("%d %v, want n 5", n, err)
 	}
 	var p *api.Problem
 	if _, err := c.Download(t.Context(), "song.mp3", io.Discard, 6, nil); !errors.As(err, &p) || p.Status != 416 {
@@ -290,7 +290,7 @@ func TestWaitingEndsWithItsContext(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	_, err := c.WaitJob(ctx, id, func(api.Job) { cancel() })
 	if !errors.Is(err, context.Canceled) {
-		t.Error(err)
+		t.Errorf("got %v, want %v", err, context.Canceled)
 	}
 	if _, err := c.WaitJob(t.Context(), "none", nil); !errors.As(err, new(*api.Problem)) {
 		t.Error(err)
@@ -325,7 +325,7 @@ func TestClientSendsItsConsistency(t *testing.T) {
 		got = nil
 		c := (&api.Client{Base: "http://127.0.0.1:1", Consistency: level}).At(s.URL)
 		if _, err := c.Jobs(t.Context(), "", 3); err != nil || len(got) != 1 || got[0] != want {
-			t.Errorf("%q: %v, %v", level, got, err)
+			t.Errorf("%q: %v, %v, want length 1 and got[0] %q", level, got, err, want)
 		}
 	}
 }

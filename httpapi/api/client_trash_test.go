@@ -19,10 +19,10 @@ func TestClientOfTheTrash(t *testing.T) {
 		}
 	}
 	if list, err := c.Trash(t.Context(), api.TrashQuery{}); err != nil || len(list.Items) != 2 {
-		t.Errorf("trash: %+v, %v", list, err)
+		t.Errorf("trash: %+v, %v, want 2 Items", list, err)
 	}
 	if back, err := c.Restore(t.Context(), one.ID); err != nil || back.Name != "one.mp3" {
-		t.Errorf("restore: %+v, %v", back, err)
+		t.Errorf("restore: %+v, %v, want Name \"one.mp3\"", back, err)
 	}
 	if err := c.Purge(t.Context(), two.ID); err != nil {
 		t.Errorf("purge: %v", err)
@@ -32,6 +32,6 @@ func TestClientOfTheTrash(t *testing.T) {
 		t.Errorf("purge of what was restored: %v", err)
 	}
 	if n, err := c.EmptyTrash(t.Context(), math.MaxUint64); err != nil || n != 0 {
-		t.Errorf("empty: %d, %v", n, err)
+		t.Errorf("empty: %d, %v, want n 0", n, err)
 	}
 }

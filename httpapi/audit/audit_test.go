@@ -90,8 +90,8 @@ func TestAuditRecordsChangesOfRights(t *testing.T) {
 	if got := strings.Count(r.Logged.String(), "msg=audit deed=role_changed from=127.0.0.1 user=root to=zoe"); got != 2 {
 		t.Errorf("the log has the change of a role %d times, not twice", got)
 	}
-	if got := deedsAs(r, "root", "user=bob&kind=opened"); got != "opened ana>bob media" {
-		t.Errorf("what was opened to bob: %q", got)
+	if got, want := deedsAs(r, "root", "user=bob&kind=opened"), "opened ana>bob media"; got != want {
+		t.Errorf("what was opened to bob: %q, want %q", got, want)
 	}
 	r.Do(apitest.Request{Method: "GET", Path: "/audit?kind=nothing", As: "root"}).Refused(400, "kind")
 	r.Do(apitest.Request{Method: "GET", Path: "/audit?since=yesterday", As: "root"}).Refused(400, "since")
@@ -135,7 +135,7 @@ func TestGuessesAreGathered(t *testing.T) {
 	r.Clock.Advance(time.Minute)
 	r.Notes.Flush(t.Context())
 	if n := r.Log.Index() - at; n != 1 {
-		t.Errorf("%d entries of the log", n)
+		t.Errorf("%d entries of the log, want 1", n)
 	}
 	list := apitest.Read[api.DeedList](r.Do(apitest.Request{Method: "GET", Path: "/audit?kind=sign_in_failed", As: "root"}).Want(200)).Deeds
 	total, found := 0, false
@@ -144,7 +144,7 @@ func TestGuessesAreGathered(t *testing.T) {
 		found = found || d.From == "10.0.0.7" && d.To == "ana" && d.Count == 4 && d.What == "password"
 	}
 	if len(list) != maxGuesses+1 || total != 5+3*maxGuesses || !found {
-		t.Errorf("%d deeds of %d guesses: %+v", len(list), total, list)
+		t.Errorf("%d deeds of %d guesses: %+v, want length %v and total %v", len(list), total, list, maxGuesses+1, 5+3*maxGuesses)
 	}
 	if strings.Contains(r.Logged.String(), "hunter2") {
 		t.Error("the log has what somebody typed as a name")
@@ -166,7 +166,7 @@ func TestAuditRecordsABackupOnceBytesLeave(t *testing.T) {
 	r.Upgrade()
 	r.Do(apitest.Request{Method: "GET", Path: "/cluster/backup?files=true", As: "root"}).Want(500)
 	if got := deedsAs(r, "root", "kind=backup_taken"); got != "" {
-		t.Errorf("none was made, and the record has %q", got)
+		t.Errorf("none was made, and the record has %q, want none", got)
 	}
 	sent = strings.Repeat("some of it", 100_000)
 	q, err := http.NewRequestWithContext(t.Context(), "GET", r.URL+"/cluster/backup?files=true", nil)
@@ -178,8 +178,8 @@ func TestAuditRecordsABackupOnceBytesLeave(t *testing.T) {
 		io.Copy(io.Discard, res.Body) // it breaks off
 		res.Body.Close()
 	}
-	if got := deedsAs(r, "root", "kind=backup_taken"); got != "backup_taken root> with files, incomplete" {
-		t.Errorf("a part of one left, and the record has %q", got)
+	if got, want := deedsAs(r, "root", "kind=backup_taken"), "backup_taken root> with files, incomplete"; got != want {
+		t.Errorf("a part of one left, and the record has %q, want %q", got, want)
 	}
 }
 
@@ -195,7 +195,7 @@ func TestAuditOnAnOlderMesh(t *testing.T) {
 	r.Do(apitest.Request{Method: "POST", Path: "/auth/login", Body: api.Credentials{Username: "ana", Password: "not it"}}).Want(400)
 	r.Clock.Advance(time.Minute)
 	if got := deedsAs(r, "root", ""); got != "" {
-		t.Errorf("the mesh has %s", got)
+		t.Errorf("the mesh has %s, want none", got)
 	}
 	for _, want := range []string{"deed=role_changed", "deed=sign_in_failed"} {
 		if !strings.Contains(r.Logged.String(), want) {
@@ -213,7 +213,7 @@ func TestAuditWaitsForALeader(t *testing.T) {
 	r.Log.SetLeader(false)
 	r.Notes.Flush(t.Context())
 	r.Log.SetLeader(true)
-	if got := deedsAs(r, "root", "kind=sign_in_failed"); got != "sign_in_failed >ana password x1" {
-		t.Errorf("afterwards: %q", got)
+	if got, want := deedsAs(r, "root", "kind=sign_in_failed"), "sign_in_failed >ana password x1"; got != want {
+		t.Errorf("afterwards: %q, want %q", got, want)
 	}
 }

@@ -19,7 +19,7 @@ func TestAttempts(t *testing.T) {
 		t.Errorf("another node reads %+v, %v; want %+v", got, good, x)
 	}
 	if x.State == x.Nonce || x.Nonce == x.Verifier || len(x.Verifier) < 43 { // RFC 7636, section 4.1
-		t.Errorf("its secrets are %+v", x)
+		t.Errorf("its secrets are %+v, want State other than %q and Nonce other than %q and at least 43 Verifier", x, x.Nonce, x.Verifier)
 	}
 	for why, bad := range map[string]struct {
 		by          *Attempts

@@ -24,15 +24,15 @@ func TestPasswords(t *testing.T) {
 		t.Fatal(err)
 	}
 	phc, err := p.Hash(ctx, "correct horse")
-	if err != nil || !strings.HasPrefix(phc, "$argon2id$v=19$m=19456,t=2,p=1$") {
-		t.Fatalf("%q %v", phc, err)
+	if want := "$argon2id$v=19$m=19456,t=2,p=1$"; err != nil || !strings.HasPrefix(phc, want) {
+		t.Fatalf("%q %v, want phc with the prefix %q", phc, err, want)
 	}
 	if again, _ := p.Hash(ctx, "correct horse"); again == phc {
 		t.Error("the same password has the same hash twice: no salt")
 	}
 	for password, want := range map[string]bool{"correct horse": true, "correct horsf": false, "correct hors": false, "": false, "correct horse\x00": false} {
 		if ok, err := p.Check(ctx, phc, password); ok != want || err != nil {
-			t.Errorf("%q: %v %v", password, ok, err)
+			t.Errorf("%q: %v %v, want ok %v", password, ok, err, want)
 		}
 	}
 	if ok, err := p.Check(ctx, "", "correct horse"); ok || err != nil {
@@ -114,7 +114,7 @@ func TestHashingIsBounded(t *testing.T) {
 	}
 	all.Wait()
 	if wrong == 0 || busy == 0 {
-		t.Errorf("%d were wrong and %d were refused", wrong, busy)
+		t.Errorf("%d were wrong and %d were refused, want wrong other than 0 and busy other than 0", wrong, busy)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
@@ -122,7 +122,7 @@ func TestHashingIsBounded(t *testing.T) {
 		p.queue.acquire(t.Context(), "")
 	}
 	if _, err := p.Check(ctx, phc, "correct horse"); !errors.Is(err, context.Canceled) {
-		t.Error(err)
+		t.Errorf("got %v, want %v", err, context.Canceled)
 	}
 	if p.queue.capacityLeft != maxWaiting || len(p.queue.order) != 0 {
 		t.Error("who gave up still stands in the queue")
@@ -163,7 +163,7 @@ func TestThrottle(t *testing.T) {
 		th.Fail(fmt.Sprint(i))
 	}
 	if len(th.keys) > maxTracked {
-		t.Errorf("%d keys are remembered", len(th.keys))
+		t.Errorf("%d keys are remembered, want at most %v", len(th.keys), maxTracked)
 	}
 }
 

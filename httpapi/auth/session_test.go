@@ -104,8 +104,8 @@ func TestPagesCanReadTheToken(t *testing.T) {
 		text, err := base64.RawStdEncoding.DecodeString(middle)
 		var claims struct{ Sub string }
 		if err != nil || json.Unmarshal(text, &claims) != nil || claims.Sub != name {
-			if name != "~~~" { // no user's name
-				t.Errorf("%s: %v, sub %q", name, err, claims.Sub)
+			if want := "~~~"; name != want { // no user's name
+				t.Errorf("%s: %v, sub %q, want name %q", name, err, claims.Sub, want)
 			}
 		}
 	}
@@ -190,7 +190,7 @@ func TestForgedTokens(t *testing.T) {
 		"100,000 dots":         strings.Repeat(".", 100_000),
 	} {
 		if _, _, err := ours.Check(s.View(), token); !errors.Is(err, ErrSignIn) {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: %v, want %v", name, err, ErrSignIn)
 		}
 	}
 	if _, err := NewSessions(func() [][]byte { return [][]byte{[]byte("short")} }, "m1", time.Now); err == nil {
@@ -215,7 +215,7 @@ func TestShellTokensEndSoon(t *testing.T) {
 	}
 	now = start
 	if _, _, err := ours.Check(s.View(), ShellToken(keys('x')()[0], start)); !errors.Is(err, ErrSignIn) {
-		t.Errorf("a token of another key: %v", err)
+		t.Errorf("a token of another key: %v, want %v", err, ErrSignIn)
 	}
 }
 
@@ -281,7 +281,7 @@ func TestCookies(t *testing.T) {
 		w = httptest.NewRecorder()
 		c.Clear(w, row.r)
 		if k := w.Result().Cookies()[0]; k.MaxAge >= 0 || k.Value != "" {
-			t.Errorf("cleared: %+v", k)
+			t.Errorf("cleared: %+v, want MaxAge less than 0 and Value empty", k)
 		}
 	}
 	session := Session{Cookie: true, Expires: start.Add(SessionTime)}

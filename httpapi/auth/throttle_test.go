@@ -16,7 +16,7 @@ func TestTriesAreCountedBeforehand(t *testing.T) {
 		}
 	}
 	if begun != 5 || th.Wait("ana") != time.Second {
-		t.Errorf("%d tries at once, then %v to wait", begun, th.Wait("ana"))
+		t.Errorf("%d tries at once, then %v to wait, want begun 5 and th.Wait(\"ana\") %v", begun, th.Wait("ana"), time.Second)
 	}
 	th.Forgive("ana")
 	if wait := th.Begin("ana"); wait != 0 || th.Begin("ana") != time.Second {
@@ -24,7 +24,7 @@ func TestTriesAreCountedBeforehand(t *testing.T) {
 	}
 	th.Hold("ana", time.Hour)
 	if th.Wait("ana") != maxPause {
-		t.Errorf("held for %v", th.Wait("ana"))
+		t.Errorf("held for %v, want %v", th.Wait("ana"), maxPause)
 	}
 	th.Succeed("ana")
 	th.Forgive("ana")

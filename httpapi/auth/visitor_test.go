@@ -83,7 +83,7 @@ func TestParseProxies(t *testing.T) {
 		r.RemoteAddr = row.from
 		r.Header.Set("X-Forwarded-For", "203.0.113.7")
 		if v := proxies.Visitor(r); v.Proxied != row.believed {
-			t.Errorf("%s with %q: %+v", row.from, row.list, v)
+			t.Errorf("%s with %q: %+v, want Proxied %v", row.from, row.list, v, row.believed)
 		}
 	}
 	for _, wrong := range []string{"proxy.example", "10.0.0.1:80", "10.0.0.0/33", "", "*"} {

@@ -62,7 +62,7 @@ func TestBackupRoundTrip(t *testing.T) {
 		t.Errorf("trailer %+v", end)
 	}
 	if _, _, err := Read(bytes.NewReader(data), Visitor{State: func(io.Reader) error { return io.ErrClosedPipe }}); !errors.Is(err, io.ErrClosedPipe) {
-		t.Errorf("the visitor's own error: %v", err)
+		t.Errorf("the visitor's own error: %v, want %v", err, io.ErrClosedPipe)
 	}
 }
 
@@ -91,11 +91,11 @@ func TestPackedBackups(t *testing.T) {
 	} {
 		small := packed(t, data, with)
 		if h, end, err := Read(iotest.HalfReader(bytes.NewReader(small)), Visitor{}); err != nil || h.Index != 42 || end.Chunks != 3 {
-			t.Errorf("%s: %+v, %+v, %v", name, h, end, err)
+			t.Errorf("%s: %+v, %+v, %v, want Index 42 and Chunks 3", name, h, end, err)
 		}
 		for _, size := range []int{4, 20, len(small) / 2, len(small) - 1} {
 			if _, _, err := Read(bytes.NewReader(small[:size]), Visitor{}); !errors.Is(err, ErrDamaged) {
-				t.Errorf("%s cut off at %d of %d: %v", name, size, len(small), err)
+				t.Errorf("%s cut off at %d of %d: %v, want %v", name, size, len(small), err, ErrDamaged)
 			}
 		}
 		broken := io.MultiReader(bytes.NewReader(small[:len(small)/2]), iotest.ErrReader(io.ErrClosedPipe))
@@ -103,7 +103,7 @@ func TestPackedBackups(t *testing.T) {
 			t.Errorf("%s on a disk that fails: %v", name, err)
 		}
 		if _, _, err := Read(bytes.NewReader(packed(t, []byte("a letter"), with)), Visitor{}); !errors.Is(err, ErrDamaged) {
-			t.Errorf("another file in %s: %v", name, err)
+			t.Errorf("another file in %s: %v, want %v", name, err, ErrDamaged)
 		}
 	}
 }
@@ -114,28 +114,28 @@ func TestBackupDamageIsDetected(t *testing.T) {
 	end := bytes.LastIndex(data, []byte(trailerName))
 	for _, size := range []int{0, 1, 511, 512, 513, 1024, 1536, len(data) / 2, end - 1, end, end + 512, end + 700} {
 		if _, _, err := Read(bytes.NewReader(data[:size]), Visitor{}); !errors.Is(err, ErrDamaged) {
-			t.Errorf("cut off at %d of %d: %v", size, len(data), err)
+			t.Errorf("cut off at %d of %d: %v, want %v", size, len(data), err, ErrDamaged)
 		}
 	}
 	if _, _, err := Read(strings.NewReader(strings.Repeat("no backup at all", 100)), Visitor{}); !errors.Is(err, ErrDamaged) {
-		t.Errorf("another file: %v", err)
+		t.Errorf("another file: %v, want %v", err, ErrDamaged)
 	}
 	for at := 0; at < 2*statePartSize; at += 99_991 {
 		hurt := bytes.Clone(data)
 		hurt[at] ^= 4
 		if _, _, err := Read(bytes.NewReader(hurt), Visitor{}); !errors.Is(err, ErrDamaged) {
-			t.Errorf("a flipped bit at %d: %v", at, err)
+			t.Errorf("a flipped bit at %d: %v, want %v", at, err, ErrDamaged)
 		}
 	}
 	for _, text := range []string{"a manifest", "chunkchunk", "the end", statePrefix, chunkPrefix, "0123456789", trailerName} {
 		hurt := bytes.Clone(data)
 		hurt[bytes.LastIndex(hurt, []byte(text))] ^= 1
 		if _, _, err := Read(bytes.NewReader(hurt), Visitor{}); !errors.Is(err, ErrDamaged) {
-			t.Errorf("a flipped bit in %q: %v", text, err)
+			t.Errorf("a flipped bit in %q: %v, want %v", text, err, ErrDamaged)
 		}
 	}
 	parts := bytes.SplitN(data, []byte(chunkPrefix), 2)
 	if _, _, err := Read(bytes.NewReader(append(bytes.Clone(parts[0]), data[end:]...)), Visitor{}); !errors.Is(err, ErrDamaged) {
-		t.Errorf("without its chunks: %v", err)
+		t.Errorf("without its chunks: %v, want %v", err, ErrDamaged)
 	}
 }

@@ -13,7 +13,7 @@ func TestConnectingAJellyfinApp(t *testing.T) {
 	nd, s := nodetest.New(t, 1).Node(0), newShell(t)
 	nd.Set(nd.Admin(), map[string]any{"jellyfin": false})
 	if _, said, code := s.run("correct horse\n", "login", "root", "--password-stdin", "--server", nd.URL()); code != 0 {
-		t.Fatalf("login: %d, %s", code, said)
+		t.Fatalf("login: %d, %s, want code 0", code, said)
 	}
 	s.fails(ExitUsage, "true or false", "settings", "jellyfin=perhaps")
 	s.ok("settings", "jellyfin=true")

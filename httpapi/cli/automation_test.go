@@ -30,13 +30,13 @@ func TestAutomationCommands(t *testing.T) {
 	prints(jobs, convert...)
 	prints("talk_converted.mp3\ntalk_converted.flac\n", append([]string{"wait"}, strings.Fields(jobs)...)...)
 	if _, _, code := s.run("", "wait", ""); code != 2 {
-		t.Errorf("waiting for an empty id: got the exit code %d", code)
+		t.Errorf("waiting for an empty id: got the exit code %d, want 2", code)
 	}
 	prints(`"order"`, "jobs", "--all", "--json")
 	player := t.TempDir()
 	s.ok("transcode", folder, player, "--purpose", "car")
 	if made, _ := filepath.Glob(filepath.Join(player, "*", "*.mp3")); len(made) == 0 {
-		t.Error("transcode has not used the preset")
+		t.Errorf("transcode has not used the preset: got length %d, want more than 0", len(made))
 	}
 
 	prints("1 files of", "rules", "add", "car", "--folder", "Tapes/Monday", "--codec", "pcm_s16le", "--dry-run")

@@ -54,7 +54,7 @@ func TestBackupCommand(t *testing.T) {
 	defer server.Close()
 	s := newShell(t)
 	if _, said, code := s.run("correct horse\n", "login", "root", "--server", server.URL, "--password-stdin"); code != 0 {
-		t.Fatal(said)
+		t.Fatalf("got %q: got %v, want 0", said, code)
 	}
 
 	file := filepath.Join(t.TempDir(), "monday.tar")
@@ -70,14 +70,14 @@ func TestBackupCommand(t *testing.T) {
 	}
 	s.ok("backup", "--check", file)
 	if _, said, code := s.run(string(whole[:len(whole)-3000]), "backup", "--check", "-"); code != exitFailed {
-		t.Errorf("a file cut off is whole: %s", said)
+		t.Errorf("a file cut off is whole: %s: got %v, want %v", said, code, exitFailed)
 	}
 
 	sent = len(whole) - 2048
 	again := filepath.Join(filepath.Dir(file), "tuesday.tar")
 	s.fails(exitFailed, "", "backup", "-o", again)
 	if left, err := os.ReadDir(filepath.Dir(file)); err != nil || len(left) != 1 {
-		t.Errorf("a backup that was cut off left %v", left)
+		t.Errorf("a backup that was cut off left %v, want length 1", left)
 	}
 	whole = aBackup(t, true)
 	sent = len(whole)

@@ -60,7 +60,7 @@ func (s *shell) ok(args ...string) string {
 	s.t.Helper()
 	out, said, code := s.run("", args...)
 	if code != 0 {
-		s.t.Fatalf("malla %s: exit code %d: %s", strings.Join(args, " "), code, said)
+		s.t.Fatalf("malla %s: exit code %d: %s, want code 0", strings.Join(args, " "), code, said)
 	}
 	return out
 }
@@ -96,7 +96,7 @@ func TestFileLifecycle(t *testing.T) {
 	s.fails(exitDenied, "not logged in to "+node.URL(), "ls", "--server", node.URL())
 
 	if _, said, code := s.run("correct horse\n", "login", "ana", "--signup", "--password-stdin", "--server", node.URL()+"/"); code != 0 {
-		t.Fatalf("login: %d, %s", code, said)
+		t.Fatalf("login: %d, %s, want code 0", code, said)
 	}
 	info, err := os.Stat(filepath.Join(s.env.ConfigDir, "config.json"))
 	if err != nil || info.Mode().Perm() != 0o600 {
@@ -116,7 +116,7 @@ func TestFileLifecycle(t *testing.T) {
 		}
 	}
 	if out := s.ok("put", music); !strings.Contains(out, "song.wav\n") || !strings.Contains(out, "other.wav\n") {
-		t.Errorf("put: %q", out)
+		t.Errorf("put: %q, want \"song.wav\\n\" and \"other.wav\\n\" in it", out)
 	}
 	if out := s.ok("put", music); strings.Count(out, "is already in the library") != 3 {
 		t.Errorf("put again: %q", out)
@@ -133,34 +133,35 @@ func TestFileLifecycle(t *testing.T) {
 	s.ok("rm", "--yes", filepath.Base(latin))
 
 	if out := s.ok("ls"); !strings.Contains(out, "song.wav") || !strings.Contains(out, "audio") || !strings.Contains(out, "0:02") {
-		t.Errorf("ls: %q", out)
+		t.Errorf("ls: %q, want \"song.wav\" and \"audio\" and \"0:02\" in it", out)
 	}
-	if out := s.ok("ls", "oth", "--names", "--consistency", "strong"); out != "other.wav\n" {
-		t.Errorf("a strong ls: %q", out)
+	if out, want := s.ok("ls", "oth", "--names", "--consistency", "strong"), "other.wav\n"; out != want {
+		t.Errorf("a strong ls: %q, want %q", out, want)
 	}
 	s.fails(ExitUsage, "stale\",\"session\",\"strong", "ls", "--consistency", "new")
-	if out := s.ok("ls", "oth", "--names"); out != "other.wav\n" {
-		t.Errorf("ls oth: %q", out)
+	if out, want := s.ok("ls", "oth", "--names"), "other.wav\n"; out != want {
+		t.Errorf("ls oth: %q, want %q", out, want)
 	}
 	var items []httpapi.Media
 	if err := json.Unmarshal([]byte(s.ok("ls", "--json")), &items); err != nil || len(items) != 2 {
-		t.Errorf("ls --json: %v, %v", items, err)
+		t.Errorf("ls --json: %v, %v, want length 2", items, err)
 	}
 
-	if out := s.ok("convert", "song.wav", "mp3", "--bitrate", "128k", "--wait"); out != "song_converted.mp3\n" {
-		t.Errorf("convert: %q", out)
+	if out, want := s.ok("convert", "song.wav", "mp3", "--bitrate", "128k", "--wait"), "song_converted.mp3\n"; out != want {
+		t.Errorf("convert: %q, want %q", out, want)
 	}
 	s.fails(exitFailed, "bitrate", "convert", "song.wav", "mp3", "--bitrate", "loud")
 	s.fails(exitNotFound, "no file of that name", "convert", "nothing.wav", "mp3")
 	if out := s.ok("jobs"); !strings.Contains(out, "song_converted.mp3") || !strings.Contains(out, "completed") {
-		t.Errorf("jobs: %q", out)
+		t.Errorf("jobs: %q, want \"song_converted.mp3\" and \"completed\" in it", out)
 	}
 	if out := s.ok("jobs", "--status", "failed", "--json"); strings.TrimSpace(out) != "[]" {
 		t.Errorf("failed jobs: %q", out)
 	}
 
-	if out := s.ok("convert", "song.wav", "other.wav", "flac", "--wait", "--priority", "low", "--option", "compression=3"); out != "song_converted.flac\nother_converted.flac\n" {
-		t.Errorf("convert two: %q", out)
+	if out, want := s.ok("convert", "song.wav", "other.wav", "flac", "--wait", "--priority", "low", "--option", "compression=3"),
+		"song_converted.flac\nother_converted.flac\n"; out != want {
+		t.Errorf("convert two: %q, want %q", out, want)
 	}
 	if out, said, code := s.run("", "convert", "song.wav", "nothing.wav", "--format", "wav", "--wait"); code != exitFailed || !strings.HasPrefix(out, "song_converted") || !strings.Contains(said, "nothing.wav: there is no file of that name") {
 		t.Errorf("convert one of two: %d, %q, %q", code, out, said)
@@ -174,8 +175,8 @@ func TestFileLifecycle(t *testing.T) {
 	if data, err := os.ReadFile(got); err != nil || !bytes.Equal(data, song) {
 		t.Errorf("get: %d bytes, %v", len(data), err)
 	}
-	if out := s.ok("get", "song.wav", "--output", got); !strings.Contains(out, "already downloaded") {
-		t.Errorf("get again: %q", out)
+	if out, want := s.ok("get", "song.wav", "--output", got), "already downloaded"; !strings.Contains(out, want) {
+		t.Errorf("get again: %q, want %q in it", out, want)
 	}
 	if err := os.WriteFile(got, []byte("mine"), 0o600); err != nil {
 		t.Fatal(err)
@@ -210,7 +211,7 @@ func TestFileLifecycle(t *testing.T) {
 	s.fails(exitFailed, "", "links", "add", "--album", "No Hour")
 	list := s.ok("links")
 	if !strings.Contains(list, album) {
-		t.Errorf("no link to the album: %q", list)
+		t.Errorf("no link to the album: %q, want %q in it", list, album)
 	}
 	id := regexp.MustCompile(`(?m)^(\w{8}) +song.wav +never expires +0 of 1`).FindStringSubmatch(list)
 	if id == nil {
@@ -223,10 +224,10 @@ func TestFileLifecycle(t *testing.T) {
 	}
 
 	if out := s.ok("nodes"); !strings.Contains(out, "node1") || !strings.Contains(out, "leader") {
-		t.Errorf("nodes: %q", out)
+		t.Errorf("nodes: %q, want \"node1\" and \"leader\" in it", out)
 	}
 	if out := s.ok("status"); !strings.Contains(out, "ana") || !strings.Contains(out, "node1") || !strings.Contains(out, "4 done") {
-		t.Errorf("status: %q", out)
+		t.Errorf("status: %q, want \"ana\" and \"node1\" and \"4 done\" in it", out)
 	}
 	s.ok("health", node.URL(), "--ready")
 
@@ -244,7 +245,7 @@ func TestFileLifecycle(t *testing.T) {
 		t.Errorf("status after logout: %q", out)
 	}
 	if _, said, code := s.run("wrong password\n", "login", "ana", "--password-stdin"); code != exitFailed || !strings.Contains(said, "wrong user name or password") {
-		t.Errorf("login with a wrong password: %d, %s", code, said)
+		t.Errorf("login with a wrong password: %d, %s, want code %v and \"wrong user name or password\" in said", code, said, exitFailed)
 	}
 }
 
@@ -254,21 +255,21 @@ func TestTrashCommands(t *testing.T) {
 	node := nodetest.New(t, 1).Node(0)
 	s := newShell(t)
 	if _, said, code := s.run("correct horse\n", "login", "ana", "--signup", "--password-stdin", "--server", node.URL()); code != 0 {
-		t.Fatalf("login: %d, %s", code, said)
+		t.Fatalf("login: %d, %s, want code 0", code, said)
 	}
 	if _, said, _ := s.run("", "trash"); !strings.Contains(said, "The trash is empty") {
-		t.Errorf("trash: %q", said)
+		t.Errorf("trash: %q, want \"The trash is empty\" in it", said)
 	}
 	s.ok("put", nodetest.File(t, "song.wav", tone(1, 440)))
 	if out, said, code := s.run("", "rm", "--yes", "song.wav"); code != 0 || out != "deleted song.wav\n" || !strings.Contains(said, "In the trash until 2") {
-		t.Errorf("rm: %d, %q, %q", code, out, said)
+		t.Errorf("rm: %d, %q, %q, want code 0 and out \"deleted song.wav\\n\" and \"In the trash until 2\" in said", code, out, said)
 	}
 	if out := s.ok("trash"); !strings.Contains(out, "song.wav") || !strings.Contains(out, "GOES") {
-		t.Errorf("trash: %q", out)
+		t.Errorf("trash: %q, want \"song.wav\" and \"GOES\" in it", out)
 	}
 	s.ok("put", nodetest.File(t, "song.wav", tone(1, 220)))
-	if out := s.ok("trash", "restore", "song.wav"); out != "restored song (2).wav\n" {
-		t.Errorf("restore: %q", out)
+	if out, want := s.ok("trash", "restore", "song.wav"), "restored song (2).wav\n"; out != want {
+		t.Errorf("restore: %q, want %q", out, want)
 	}
 	s.fails(exitNotFound, "no such file in the trash", "trash", "restore", "song.wav")
 	s.ok("rm", "--yes", "song.wav")
@@ -277,14 +278,14 @@ func TestTrashCommands(t *testing.T) {
 	s.fails(ExitUsage, "2 files with that name", "trash", "rm", "--yes", "song.wav")
 	s.fails(ExitUsage, "add --yes", "trash", "rm", "song (2).wav")
 	s.fails(ExitUsage, "add --yes", "trash", "empty")
-	if out := s.ok("trash", "rm", "--yes", "song (2).wav"); out != "deleted song (2).wav permanently\n" {
-		t.Errorf("trash rm: %q", out)
+	if out, want := s.ok("trash", "rm", "--yes", "song (2).wav"), "deleted song (2).wav permanently\n"; out != want {
+		t.Errorf("trash rm: %q, want %q", out, want)
 	}
-	if out := s.ok("trash", "empty", "--yes"); out != "deleted 2 files permanently\n" {
-		t.Errorf("trash empty: %q", out)
+	if out, want := s.ok("trash", "empty", "--yes"), "deleted 2 files permanently\n"; out != want {
+		t.Errorf("trash empty: %q, want %q", out, want)
 	}
-	if out := s.ok("trash", "--json"); out != "[]\n" {
-		t.Errorf("trash --json: %q", out)
+	if out, want := s.ok("trash", "--json"), "[]\n"; out != want {
+		t.Errorf("trash --json: %q, want %q", out, want)
 	}
 }
 
@@ -293,11 +294,11 @@ func TestPlaylistsAndAnotherPassword(t *testing.T) {
 	node := nodetest.New(t, 1).Node(0)
 	s := newShell(t)
 	if _, said, code := s.run("correct horse\n", "login", "ana", "--signup", "--password-stdin", "--server", node.URL()); code != 0 {
-		t.Fatalf("login: %d, %s", code, said)
+		t.Fatalf("login: %d, %s, want code 0", code, said)
 	}
 	s.ok("put", nodetest.File(t, "a.wav", tone(1, 440)), nodetest.File(t, "b.wav", tone(1, 220)))
 	if _, said, _ := s.run("", "playlist"); !strings.Contains(said, "No playlists") {
-		t.Errorf("playlist: %q", said)
+		t.Errorf("playlist: %q, want \"No playlists\" in it", said)
 	}
 	order := func(out string) (names string) {
 		for _, line := range strings.Split(out, "\n")[1:] {
@@ -327,7 +328,7 @@ func TestPlaylistsAndAnotherPassword(t *testing.T) {
 	}
 	s.ok("playlist", "rm", "--yes", "Niños")
 	if _, said, code := s.run("correct horse\nbattery staple\n", "password", "--password-stdin"); code != 0 {
-		t.Errorf("password: %d, %q", code, said)
+		t.Errorf("password: %d, %q, want code 0", code, said)
 	}
 	if out := s.ok("playlist"); !strings.Contains(out, "Copy") || strings.Contains(out, "Niños") {
 		t.Errorf("playlist: %q", out)
@@ -341,7 +342,7 @@ func settings(t *testing.T, node *nodetest.Node) {
 	node.Set(node.Admin(), map[string]any{"voters": 3})
 	s := newShell(t)
 	if _, said, code := s.run("correct horse\n", "login", "root", "--password-stdin", "--server", node.URL()); code != 0 {
-		t.Fatalf("login: %d, %s", code, said)
+		t.Fatalf("login: %d, %s, want code 0", code, said)
 	}
 	if out := s.ok("settings", "trash-keep=14d", "limit_bytes=50GB", "cut-off=90s"); !regexp.MustCompile(`(?s)trash-keep +14d.*cut-off +1m30s.*limit-bytes +50 GB.*limit-jobs +none`).MatchString(out) {
 		t.Errorf("settings: %q", out)
@@ -356,8 +357,8 @@ func settings(t *testing.T, node *nodetest.Node) {
 	if out := s.ok("usage"); !regexp.MustCompile(`(?s)storage +0 B +2.0 GB +2.0 GB.*conversions +0 +none`).MatchString(out) {
 		t.Errorf("usage: %q", out)
 	}
-	if out := s.ok("users", "free", "root"); out != "deleted 0 files permanently\n" {
-		t.Errorf("users free: %q", out)
+	if out, want := s.ok("users", "free", "root"), "deleted 0 files permanently\n"; out != want {
+		t.Errorf("users free: %q, want %q", out, want)
 	}
 	s.fails(ExitUsage, "expected bytes=", "users", "limit", "root", "color=red")
 	s.fails(ExitUsage, "expected NAME=VALUE", "settings", "signup")
@@ -372,7 +373,7 @@ func TestCanceledJob(t *testing.T) {
 	settings(t, node)
 	s := newShell(t)
 	if _, said, code := s.run("correct horse\n", "login", "ana", "--signup", "--password-stdin", "--server", node.URL()); code != 0 {
-		t.Fatalf("login: %d, %s", code, said)
+		t.Fatalf("login: %d, %s, want code 0", code, said)
 	}
 	s.ok("put", nodetest.File(t, "long.wav", tone(300, 150)))
 	var asked httpapi.Converting
@@ -380,24 +381,24 @@ func TestCanceledJob(t *testing.T) {
 		t.Fatal(err)
 	}
 	if out := s.ok("cancel", asked.JobID); out != "canceled "+asked.JobID+"\n" {
-		t.Errorf("cancel: %q", out)
+		t.Errorf("cancel: %q, want %q", out, "canceled "+asked.JobID+"\n")
 	}
-	if out := s.ok("jobs"); !strings.Contains(out, "canceled") {
-		t.Errorf("jobs: %q", out)
+	if out, want := s.ok("jobs"), "canceled"; !strings.Contains(out, want) {
+		t.Errorf("jobs: %q, want %q in it", out, want)
 	}
 	s.fails(exitFailed, "ended already", "cancel", asked.JobID)
 	if out := s.ok("job", asked.JobID); !strings.Contains(out, "long.wav to aac") || !strings.Contains(out, "canceled, 0%") || !strings.Contains(out, "given_up") {
-		t.Errorf("job: %q", out)
+		t.Errorf("job: %q, want \"long.wav to aac\" and \"canceled, 0%%\" and \"given_up\" in it", out)
 	}
 	if out := s.ok("log", asked.JobID); !strings.HasPrefix(out, "long.wav to aac\n") || !strings.Contains(out, "canceled") {
-		t.Errorf("log: %q", out)
+		t.Errorf("log: %q, want out with the prefix \"long.wav to aac\\n\" and \"canceled\" in out", out)
 	}
 	s.fails(exitFailed, "ended already", "priority", asked.JobID, "low")
 	if out := s.ok("retry", asked.JobID); out != "retried "+asked.JobID+"\n" {
-		t.Errorf("retry: %q", out)
+		t.Errorf("retry: %q, want %q", out, "retried "+asked.JobID+"\n")
 	}
-	if out := s.ok("job", asked.JobID, "--watch"); !strings.Contains(out, "completed, 100%") {
-		t.Errorf("job --watch: %q", out)
+	if out, want := s.ok("job", asked.JobID, "--watch"), "completed, 100%"; !strings.Contains(out, want) {
+		t.Errorf("job --watch: %q, want %q in it", out, want)
 	}
 	s.fails(exitFailed, "failed or was canceled", "retry", asked.JobID)
 	s.fails(exitNotFound, "no job with that id", "cancel", "NOSUCHJOB")
@@ -409,7 +410,7 @@ func TestPutSendsAgainWhatCannotBeRead(t *testing.T) {
 	node := nodetest.New(t, 1).Node(0)
 	s := newShell(t)
 	if _, said, code := s.run("correct horse\n", "login", "ana", "--signup", "--password-stdin", "--server", node.URL()); code != 0 {
-		t.Fatalf("login: %d, %s", code, said)
+		t.Fatalf("login: %d, %s, want code 0", code, said)
 	}
 	song := nodetest.File(t, "song.wav", tone(2, 440))
 	s.ok("put", song)
@@ -421,8 +422,8 @@ func TestPutSendsAgainWhatCannotBeRead(t *testing.T) {
 		{"all of it is lost", 0},
 	} {
 		t.Run(row.name, func(t *testing.T) {
-			if out := s.ok("put", song); !strings.Contains(out, "is already in the library") {
-				t.Fatalf("before that: %q", out)
+			if out, want := s.ok("put", song), "is already in the library"; !strings.Contains(out, want) {
+				t.Fatalf("before that: %q, want %q in it", out, want)
 			}
 			err := filepath.WalkDir(filepath.Join(node.Data(), "blobs", "chunks"), func(path string, d fs.DirEntry, err error) error {
 				if err != nil || d.IsDir() {
@@ -436,16 +437,16 @@ func TestPutSendsAgainWhatCannotBeRead(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if out := s.ok("put", song); out != "song.wav\n" {
-				t.Errorf("put: %q", out)
+			if out, want := s.ok("put", song), "song.wav\n"; out != want {
+				t.Errorf("put: %q, want %q", out, want)
 			}
 			if got := s.ok("get", "song.wav", "--output", "-"); got != string(tone(2, 440)) {
 				t.Errorf("it came back with %d bytes", len(got))
 			}
 		})
 	}
-	if out := s.ok("ls", "--names"); out != "song.wav\n" {
-		t.Errorf("the library has %q", out)
+	if out, want := s.ok("ls", "--names"), "song.wav\n"; out != want {
+		t.Errorf("the library has %q, want %q", out, want)
 	}
 }
 
@@ -500,7 +501,7 @@ func TestPutGoesOnAfterAnInterrupt(t *testing.T) {
 
 	s := newShell(t)
 	if _, said, code := s.run("correct horse\n", "login", "ana", "--signup", "--password-stdin", "--server", proxy.URL); code != 0 {
-		t.Fatalf("login: %d, %s", code, said)
+		t.Fatalf("login: %d, %s, want code 0", code, said)
 	}
 	film := tone(700, 440) // 11 MB
 	path := nodetest.File(t, "long.wav", film)
@@ -512,8 +513,8 @@ func TestPutGoesOnAfterAnInterrupt(t *testing.T) {
 	s.env.ctx = t.Context()
 	sent := received.Load()
 
-	if out := s.ok("put", path); out != "long.wav\n" {
-		t.Errorf("put again: %q", out)
+	if out, want := s.ok("put", path), "long.wav\n"; out != want {
+		t.Errorf("put again: %q, want %q", out, want)
 	}
 	if received.Load()-sent >= int64(len(film)) {
 		t.Error("the second run began anew")

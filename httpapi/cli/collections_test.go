@@ -141,12 +141,12 @@ func TestCollections(t *testing.T) {
 			nd, s := nodetest.New(t, 1, nodetest.Looks).Node(0), newShell(t) // previews for the covers
 			admin := nd.Admin()
 			if _, said, code := s.run("correct horse\n", "login", "root", "--password-stdin", "--server", nd.URL()); code != 0 {
-				t.Fatalf("login: %d, %s", code, said)
+				t.Fatalf("login: %d, %s, want code 0", code, said)
 			}
 			args := map[string][]string{"put": {"put"}, "folder": {"folders", "add"}}[way]
 			_, said, code := s.run("", append(args, c.dir, "--as", "/")...)
 			if code != 0 {
-				t.Fatalf("exit code %d: %s", code, said)
+				t.Fatalf("exit code %d: %s, want code 0", code, said)
 			}
 			nodetest.Eventually(t, "the library has it all", func() error {
 				if way == "folder" {

@@ -57,7 +57,7 @@ func TestServerNames(t *testing.T) {
 func TestUploadsAreRemembered(t *testing.T) {
 	u := &uploads{file: filepath.Join(t.TempDir(), "malla", "uploads.json")}
 	if at := u.location("a"); at != "" {
-		t.Errorf("before anything: %q", at)
+		t.Errorf("before anything: %q, want none", at)
 	}
 	for _, err := range []error{u.remember("a", "http://n/files/1"), u.remember("b", "http://n/files/2"), u.remember("b", ""), u.remember("c", "")} {
 		if err != nil {
@@ -66,7 +66,7 @@ func TestUploadsAreRemembered(t *testing.T) {
 	}
 	again := &uploads{file: u.file}
 	if again.location("a") != "http://n/files/1" || again.location("b") != "" {
-		t.Errorf("%q, %q", again.location("a"), again.location("b"))
+		t.Errorf("%q, %q, want again.location(\"a\") \"http://n/files/1\" and again.location(\"b\") empty", again.location("a"), again.location("b"))
 	}
 }
 
@@ -100,7 +100,7 @@ func TestPlainTextHidesControls(t *testing.T) {
 	}
 	for text, want := range map[string]string{"می\u200cخواهم": "می\u200cخواهم", "👩\u200d👩\u200d👧 Familie": "👩\u200d👩\u200d👧 Familie", "日本\u3000語": "日本 語"} {
 		if got := sanitize(text); got != want {
-			t.Errorf("%q is shown as %q", text, got)
+			t.Errorf("%q is shown as %q, want %q", text, got, want)
 		}
 	}
 }

@@ -59,7 +59,7 @@ func TestOptionsThatMakeNoSenseAreNotSent(t *testing.T) {
 	} {
 		c := conversion(t, strings.Fields(args)...)
 		if _, err := conversionOptions(c.Flags, c.Option); err == nil || !strings.Contains(err.Error(), why) {
-			t.Errorf("%s: %v", args, err)
+			t.Errorf("%s: %v, want an error and %q in it", args, err, why)
 		}
 	}
 }
@@ -83,7 +83,7 @@ func TestFilesAndFormats(t *testing.T) {
 	} {
 		files, format, err := row.cmd.split(isFormat)
 		if err != nil || !slices.Equal(files, row.files) || format != row.format {
-			t.Errorf("%s: %q, %q, %v", row.name, files, format, err)
+			t.Errorf("%s: %q, %q, %v, want files %q and format %q", row.name, files, format, err, row.files, row.format)
 		}
 	}
 	if _, _, err := (ConvertCmd{Words: []string{"a.wav"}}).split(isFormat); err == nil {
@@ -132,7 +132,7 @@ func TestConvertHelpListsTheChoices(t *testing.T) {
 		}
 	}
 	if help := conversion(t).Help(); !strings.Contains(help, "webm") || !strings.Contains(help, "podcast") {
-		t.Error(help)
+		t.Errorf("got %q, want \"webm\" and \"podcast\" in it", help)
 	}
 }
 

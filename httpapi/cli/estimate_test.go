@@ -53,8 +53,8 @@ func TestTargetSSIMIsEstimatedAndReached(t *testing.T) {
 		if math.Abs(job.SSIM-0.96) > 0.015 || job.CRF != e.CRF || math.Abs(float64(e.Size)/float64(job.OutputSize)-1) > 0.3 {
 			t.Errorf("got SSIM %v at CRF %v in %d bytes, expected %+v", job.SSIM, job.CRF, job.OutputSize, e)
 		}
-		if out := r.ok("job", job.ID); !strings.Contains(out, "SSIM 0.9") {
-			t.Errorf("got %s", out)
+		if out, want := r.ok("job", job.ID), "SSIM 0.9"; !strings.Contains(out, want) {
+			t.Errorf("got %s, want %q in it", out, want)
 		}
 	})
 }
@@ -65,7 +65,8 @@ func TestSizeLimitIsFilledBySegments(t *testing.T) {
 		r.writeScene("a.mp4", 20)
 		job := r.transcodeJob("a.mp4", "b.mp4", "--size-mb", "0.4", "--preset", "veryslow")
 		if job.Segments < 2 || job.OutputSize > 400_000 || job.OutputSize < 380_000 {
-			t.Errorf("got %d bytes from %d segments: %s", job.OutputSize, job.Segments, job.Whole)
+			t.Errorf("got %d bytes from %d segments: %s, want job.Segments at least 2 and job.OutputSize at most 400_000 and job.OutputSize at least 380_000",
+				job.OutputSize, job.Segments, job.Whole)
 		}
 		r.wantEmptyMesh()
 	})

@@ -93,7 +93,7 @@ func TestConvertNamesItsResult(t *testing.T) {
 	}
 	// This comes last, because its result lands in that folder at some time.
 	if _, said, _ := s.run("", "convert", "talk.wav", "mp3", "--name", "Vol. 1"); !strings.Contains(said, "Vol. 1 (3).mp3") {
-		t.Errorf("without --wait: %q", said)
+		t.Errorf("without --wait: %q, want \"Vol. 1 (3).mp3\" in it", said)
 	}
 }
 
@@ -113,7 +113,7 @@ func TestConvertSplitsLongLists(t *testing.T) {
 	s.env.Token = "token"
 	out, said, code := s.run("", slices.Concat([]string{"convert", "-s", server.URL}, slices.Repeat([]string{"a.wav"}, api.MaxConversions), []string{"last.wav", "mp3"})...)
 	if jobs := strings.Count(out, "J\n"); jobs != api.MaxConversions || code != exitUnavailable || !strings.Contains(said, "last.wav") {
-		t.Errorf("%d jobs, exit code %d, %q", jobs, code, said)
+		t.Errorf("%d jobs, exit code %d, %q, want jobs %v and code %v and \"last.wav\" in said", jobs, code, said, api.MaxConversions, exitUnavailable)
 	}
 }
 
@@ -165,7 +165,7 @@ func TestFoldersAreSharedWithoutTheUploadsOfGuests(t *testing.T) {
 	}
 	inbox := strings.TrimSpace(s.ok("links", "add", "--inbox", "1MB"))
 	if status, text := requestWith(t, "", "POST", inbox+"/files?name=planted.mp3", "audio/mpeg", string(song)); status != http.StatusOK {
-		t.Fatal(text)
+		t.Fatalf("got %q: got %v, want %v", text, status, http.StatusOK)
 	}
 	nodetest.Eventually(t, "the upload is in the folder", func() error {
 		if out := s.ok("play", "--json", "Tapes/"); !strings.Contains(out, "planted") {

@@ -21,30 +21,30 @@ func TestCommandsGoOnAtNodesThatCameAfterTheLogin(t *testing.T) {
 	// People type another address than the one by which the nodes know each other.
 	typed := strings.Replace(first.URL(), "127.0.0.1", "localhost", 1)
 	if _, said, code := s.run("correct horse\n", "login", "ana", "--signup", "--password-stdin", "--server", typed); code != 0 {
-		t.Fatalf("login: %d, %s", code, said)
+		t.Fatalf("login: %d, %s, want code 0", code, said)
 	}
 	second, third := mesh.Add(), mesh.Add()
 	mesh.WaitVotes()
 	for _, server := range []string{second.URL(), strings.Replace(third.URL(), "127.0.0.1", "localhost", 1)} {
-		if out := s.ok("nodes", "--server", server); !strings.Contains(out, "node3") {
-			t.Errorf("nodes at %s: %q", server, out)
+		if out, want := s.ok("nodes", "--server", server), "node3"; !strings.Contains(out, want) {
+			t.Errorf("nodes at %s: %q, want %q in it", server, out, want)
 		}
-		if out := s.ok("status", "--server", server); !strings.Contains(out, "ana") {
-			t.Errorf("status at %s: %q", server, out)
+		if out, want := s.ok("status", "--server", server), "ana"; !strings.Contains(out, want) {
+			t.Errorf("status at %s: %q, want %q in it", server, out, want)
 		}
 	}
 	s.ok("ls")
 	first.Admin()
 	root := newShell(t)
 	if _, said, code := root.run("correct horse\n", "login", "root", "--password-stdin", "--server", typed); code != 0 {
-		t.Fatalf("login: %d, %s", code, said)
+		t.Fatalf("login: %d, %s, want code 0", code, said)
 	}
 	first.Stop()
-	if out := s.ok("nodes"); !strings.Contains(out, "node3") {
-		t.Errorf("nodes without the first: %q", out)
+	if out, want := s.ok("nodes"), "node3"; !strings.Contains(out, want) {
+		t.Errorf("nodes without the first: %q, want %q in it", out, want)
 	}
 	if _, said, code := root.run("", "folders", "add", t.TempDir()); code != exitUnavailable || !strings.Contains(said, "--node") {
-		t.Errorf("a folder of the stopped node went to another: %d, %s", code, said)
+		t.Errorf("a folder of the stopped node went to another: %d, %s, want code %v and \"--node\" in said", code, said, exitUnavailable)
 	}
 	s.ok("ls", "--server", third.URL())
 	song := nodetest.File(t, "song.wav", tone(1, 440))
@@ -61,7 +61,7 @@ func TestTokensGoToNoServerOutsideTheirMesh(t *testing.T) {
 	home := nodetest.New(t, 1).Node(0)
 	s := newShell(t)
 	if _, said, code := s.run("correct horse\n", "login", "ana", "--signup", "--password-stdin", "--server", home.URL()); code != 0 {
-		t.Fatalf("login: %d, %s", code, said)
+		t.Fatalf("login: %d, %s, want code 0", code, said)
 	}
 	ours, err := home.Client().Version(t.Context())
 	if err != nil {
@@ -86,7 +86,7 @@ func TestTokensGoToNoServerOutsideTheirMesh(t *testing.T) {
 		t.Errorf("nodes: %q", out)
 	}
 	if n := got.Load(); n > 0 {
-		t.Errorf("%d requests brought others the token", n)
+		t.Errorf("%d requests brought others the token, want 0", n)
 	}
 
 	other := nodetest.New(t, 1, func(_ int, cfg *node.Config) { cfg.Secret = strings.Repeat("ab", 32) }).Node(0)

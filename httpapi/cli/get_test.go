@@ -80,7 +80,7 @@ func TestGetRefusesOtherBytes(t *testing.T) {
 	s.fails(exitFailed, "SHA-256", "get", "song", "--dir", dir)
 	s.fails(exitFailed, "SHA-256", "get", "song", "-o", "-")
 	if left, err := os.ReadDir(dir); err != nil || len(left) != 0 {
-		t.Errorf("left behind: %v, %v", left, err)
+		t.Errorf("left behind: %v, %v, want none", left, err)
 	}
 }
 
@@ -88,7 +88,7 @@ func TestGetRefusesOtherBytes(t *testing.T) {
 func TestGetKeepsKnownExtensions(t *testing.T) {
 	for _, ending := range media.Extensions() {
 		if got := httpapi.FileName("x."+ending, ""); got != "x."+ending {
-			t.Errorf("x.%s is saved as %s", ending, got)
+			t.Errorf("x.%s is saved as %s, want %q", ending, got, "x."+ending)
 		}
 	}
 	for _, f := range ffmpeg.Formats() {
@@ -97,7 +97,7 @@ func TestGetKeepsKnownExtensions(t *testing.T) {
 			name = "x.opus"
 		}
 		if got := httpapi.FileName(name, f.Type); got != "x."+f.Name {
-			t.Errorf("%s is saved as %s", f.Name, got)
+			t.Errorf("%s is saved as %s, want %q", f.Name, got, "x."+f.Name)
 		}
 	}
 }

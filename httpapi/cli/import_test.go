@@ -48,7 +48,7 @@ func TestComingFromAnotherProgram(t *testing.T) {
 	t.Cleanup(other.Close)
 	s := newShell(t)
 	if _, said, code := s.run("correct horse\n", "login", "ana", "--signup", "--password-stdin", "--server", node.URL()); code != 0 {
-		t.Fatalf("login: %d, %s", code, said)
+		t.Fatalf("login: %d, %s, want code 0", code, said)
 	}
 	s.ok("put", nodetest.File(t, "b.wav", tone(0.5, 220)))
 	if _, said, code := s.run("wrong\n", "import", other.URL, "-u", "bob", "--password-stdin"); code == 0 || !strings.Contains(said, "rejected this user name and password") {
@@ -57,13 +57,13 @@ func TestComingFromAnotherProgram(t *testing.T) {
 	none := httptest.NewServer(http.NotFoundHandler())
 	t.Cleanup(none.Close)
 	if _, said, code := s.run("secret\n", "import", none.URL+"/x", "-u", "alice", "--password-stdin"); code == 0 || !strings.Contains(said, "no supported media server") {
-		t.Errorf("from something else: %d, %s", code, said)
+		t.Errorf("from something else: %d, %s, want code other than 0 and \"no supported media server\" in said", code, said)
 	}
 	bring := func() (done importResult) {
 		t.Helper()
 		out, said, code := s.run("secret\n", "import", other.URL, "-u", "alice", "--password-stdin", "--json")
 		if err := json.Unmarshal([]byte(out), &done); err != nil || code != 0 {
-			t.Fatalf("import: %d, %s, %s", code, out, said)
+			t.Fatalf("import: %d, %s, %s, want code 0", code, out, said)
 		}
 		return done
 	}
@@ -82,7 +82,7 @@ func TestComingFromAnotherProgram(t *testing.T) {
 		t.Errorf("the first time: %+v", done)
 	}
 	if done := bring(); done.Changed != 0 || done.Playlists != 0 {
-		t.Errorf("the second time: %+v", done)
+		t.Errorf("the second time: %+v, want Changed 0 and Playlists 0", done)
 	}
 	list := s.ok("ls", "--json")
 	for _, fact := range []string{`"plays":57`, `"rating":80`, `"favourite_at":"2020-01-02T03:04:05`, `"played_at":"2024-05-06T07:08:09Z"`, `"plays":3`} {
@@ -104,7 +104,7 @@ func TestComingFromAnotherProgram(t *testing.T) {
 	if err := json.Unmarshal([]byte(out), &own); err != nil || own.Program != "malla" || own.Files != 2 || own.Changed != 0 || own.Playlists != 0 || len(own.Missing) > 0 {
 		t.Errorf("from itself: %d, %+v, %s", code, own, said)
 	}
-	if list := s.ok("apps"); !strings.Contains(list, "phone") {
-		t.Errorf("the apps are %s", list)
+	if list, want := s.ok("apps"), "phone"; !strings.Contains(list, want) {
+		t.Errorf("the apps are %s, want %q in it", list, want)
 	}
 }

@@ -27,10 +27,10 @@ func TestWatchedJobsAreShownOnceAndAfterEachChange(t *testing.T) {
 		t.Errorf("at first: %q, want the oldest first", got)
 	}
 	if got := ids([]httpapi.Job{second, first}); got != nil {
-		t.Errorf("unchanged: %q", got)
+		t.Errorf("unchanged: %q, want nil", got)
 	}
 	first.Progress = 50
-	if got := ids([]httpapi.Job{second, first}); !slices.Equal(got, []string{"first"}) {
-		t.Errorf("after progress of one: %q", got)
+	if got, want := ids([]httpapi.Job{second, first}), []string{"first"}; !slices.Equal(got, want) {
+		t.Errorf("after progress of one: %q, want %q", got, want)
 	}
 }

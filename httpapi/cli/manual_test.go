@@ -99,7 +99,7 @@ func TestManual(t *testing.T) {
 		said, _ := cmd.CombinedOutput()
 		lines := slices.DeleteFunc(strings.Split(string(said), "\n"), func(l string) bool { return l == "" || strings.Contains(l, "missing date") })
 		if len(lines) > 0 {
-			t.Errorf("%s: %s", name, strings.Join(lines, "\n"))
+			t.Errorf("%s: %s: got length %d, want 0", name, strings.Join(lines, "\n"), len(lines))
 		}
 	}
 }

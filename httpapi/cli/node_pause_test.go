@@ -9,7 +9,7 @@ func TestPauseAndHoursOfANode(t *testing.T) {
 	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
 		r.mesh.Node(0).Admin()
 		if _, said, code := r.run("correct horse\n", "login", "root", "--password-stdin"); code != 0 {
-			t.Fatalf("login: %d, %s", code, said)
+			t.Fatalf("login: %d, %s, want code 0", code, said)
 		}
 		for _, c := range [][2]string{
 			{"pause node1", "node1: paused"}, {"hours node1 22:00-07:00", "paused, "}, {"", "22:00-07:00"},

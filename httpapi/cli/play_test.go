@@ -35,7 +35,7 @@ func TestPlay(t *testing.T) {
 	}
 	list := "#EXTM3U\n#EXTINF:3,song.mp3\n" + server.URL + "/media/S?e=2&s=y\n#EXTINF:61,a film.mkv\n" + server.URL + "/media/F?e=1&s=x\n"
 	if out := s.ok("play", "--playlist", "Summer", "-p"); out != list {
-		t.Errorf("a playlist: %q", out)
+		t.Errorf("a playlist: %q, want %q", out, list)
 	}
 	player := filepath.Join(t.TempDir(), "player")
 	if err := os.WriteFile(player, []byte("#!/bin/sh\necho plays \"$@\"\n"), 0o700); err != nil {

@@ -62,7 +62,7 @@ func TestRefsInEveryCommand(t *testing.T) {
 	t.Parallel()
 	s, dir := newShell(t), t.TempDir()
 	if _, said, code := s.run("correct horse\n", "login", "ana", "--signup", "--password-stdin", "--server", nodetest.New(t, 1).Node(0).URL()); code != 0 {
-		t.Fatal(said)
+		t.Fatalf("got %q: got %v, want 0", said, code)
 	}
 	prints := func(want string, args ...string) {
 		t.Helper()

@@ -29,7 +29,7 @@ func TestLeaveWaitsAgainAfterAnOutdatedReport(t *testing.T) {
 	defer server.Close()
 	s := newShell(t)
 	if _, said, code := s.run("correct horse\n", "login", "root", "--server", server.URL, "--password-stdin"); code != 0 {
-		t.Fatal(said)
+		t.Fatalf("got %q: got %v, want 0", said, code)
 	}
 	refusals.Store(1)
 	s.ok("nodes", "leave", "two")

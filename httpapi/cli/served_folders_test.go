@@ -32,7 +32,7 @@ func newServed(t *testing.T) *served {
 	f := &served{t, m, m.Node(2), m.Node(0).Admin(), newShell(t)}
 	f.admin.Consistency = httpapi.Strong
 	if _, said, code := f.shell.run("correct horse\n", "login", "root", "--password-stdin", "--server", m.Node(0).URL()); code != 0 {
-		t.Fatalf("login: %d, %s", code, said)
+		t.Fatalf("login: %d, %s, want code 0", code, said)
 	}
 	return f
 }
@@ -83,8 +83,8 @@ func TestServedFolderIsCopiedBeforeRemoval(t *testing.T) {
 	t.Parallel()
 	f := newServed(t)
 	dir := f.add("a.wav", 220, 2)
-	if out := f.shell.ok("folders", "rm", dir); !strings.Contains(out, "you can disconnect its disk") {
-		t.Errorf("rm: %q", out)
+	if out, want := f.shell.ok("folders", "rm", dir), "you can disconnect its disk"; !strings.Contains(out, want) {
+		t.Errorf("rm: %q, want %q in it", out, want)
 	}
 	if err := errors.Join(os.RemoveAll(dir), f.plays("a.wav", 220)); err != nil {
 		t.Errorf("without its folder: %v", err)
@@ -100,7 +100,7 @@ func TestServedFolderIsCopiedBeforeRemoval(t *testing.T) {
 		t.Errorf("without its node: %v", err)
 	}
 	if all, err := f.admin.Sources(t.Context()); err != nil || len(all) > 0 {
-		t.Errorf("folders of a node that left: %+v, %v", all, err)
+		t.Errorf("folders of a node that left: %+v, %v, want none", all, err)
 	}
 }
 
@@ -117,12 +117,12 @@ func TestServedFolderLastCopyNeedsForce(t *testing.T) {
 		t.Errorf("forget its node: %v", err)
 	}
 	if err := f.node.Leave(t.Context()); err == nil || !strings.Contains(err.Error(), "alone.wav") {
-		t.Errorf("its node leaves: %v", err)
+		t.Errorf("its node leaves: %v, want an error and \"alone.wav\" in it", err)
 	}
 	nodes, err := f.admin.Nodes(t.Context())
 	for _, n := range nodes {
 		if err != nil || n.Draining != "" {
-			t.Errorf("after all that %s is %q: %v", n.Name, n.Draining, err)
+			t.Errorf("after all that %s is %q: %v, want n.Draining empty", n.Name, n.Draining, err)
 		}
 	}
 	gone := func() {
@@ -150,15 +150,15 @@ func TestFoldersAreScannedOnRequest(t *testing.T) {
 	t.Parallel()
 	f := newServed(t)
 	if _, said, code := f.shell.run("", "folders", "scan"); code != 1 || !strings.Contains(said, "no such folder") {
-		t.Errorf("without folders: %d, %q", code, said)
+		t.Errorf("without folders: %d, %q, want code 1 and \"no such folder\" in said", code, said)
 	}
 	dir := f.add("a.wav", 220, 0)
 	for _, args := range [][]string{nil, {dir}, {"--node", f.node.Name()}} {
-		if out := f.shell.ok(append([]string{"folders", "scan"}, args...)...); !strings.Contains(out, "The scan has started") {
-			t.Errorf("%v: %q", args, out)
+		if out, want := f.shell.ok(append([]string{"folders", "scan"}, args...)...), "The scan has started"; !strings.Contains(out, want) {
+			t.Errorf("%v: %q, want %q in it", args, out, want)
 		}
 	}
-	if got := stateOf(httpapi.Source{Scanning: true, Read: 3, ToRead: 9}); got != "scanning: 3 of 9 files read" {
-		t.Errorf("progress: %q", got)
+	if got, want := stateOf(httpapi.Source{Scanning: true, Read: 3, ToRead: 9}), "scanning: 3 of 9 files read"; got != want {
+		t.Errorf("progress: %q, want %q", got, want)
 	}
 }

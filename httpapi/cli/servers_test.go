@@ -27,7 +27,7 @@ func signUpAt(t *testing.T, servers string) *shell {
 	s := newShell(t)
 	s.env.HTTP = simnet.Client(t)
 	if _, said, code := s.run("correct horse\n", "login", "ana", "--signup", "--password-stdin", "--server", servers); code != 0 {
-		t.Fatalf("login: %d, %s", code, said)
+		t.Fatalf("login: %d, %s, want code 0", code, said)
 	}
 	return s
 }
@@ -118,8 +118,8 @@ func TestFailoverFromAFrozenNode(t *testing.T) {
 		s, long := user.withToken("everything"), tone(600, 440)
 		s.ok("put", nodetest.File(t, "long.wav", long), "-s", at("PATCH /files/{id}"))
 		s.ok("put", nodetest.File(t, "short.wav", tone(1, 220)), "-s", at("POST /files/"))
-		if out := s.ok("ls", "-1", "-s", at("GET /media")); out != "long.wav\nshort.wav\n" {
-			t.Errorf("the library has %q", out)
+		if out, want := s.ok("ls", "-1", "-s", at("GET /media")), "long.wav\nshort.wav\n"; out != want {
+			t.Errorf("the library has %q, want %q", out, want)
 		}
 		if out := s.ok("get", "long.wav", "-o", "-", "-s", at("GET /media/{id}")); out != string(long) {
 			t.Errorf("got %d bytes, want %d", len(out), len(long))

@@ -29,7 +29,7 @@ func (s *shell) statusShows(texts ...string) {
 func statusShell(t *testing.T, nd *nodetest.Node) *shell {
 	s := newShell(t)
 	if _, said, code := s.run("correct horse\n", "login", "ana", "--signup", "--password-stdin", "--server", nd.URL()); code != 0 {
-		t.Fatalf("login: %d, %s", code, said)
+		t.Fatalf("login: %d, %s, want code 0", code, said)
 	}
 	return s
 }

@@ -22,7 +22,7 @@ func TestSyncKeepsAFolderInStep(t *testing.T) {
 	node := nodetest.New(t, 1).Node(0)
 	s := newShell(t)
 	if _, said, code := s.run("correct horse\n", "login", "ana", "--signup", "--password-stdin", "--server", node.URL()); code != 0 {
-		t.Fatalf("login: %d, %s", code, said)
+		t.Fatalf("login: %d, %s, want code 0", code, said)
 	}
 	dir := filepath.Join(t.TempDir(), "Music")
 	write := func(name string, data []byte) {
@@ -73,8 +73,8 @@ func TestSyncKeepsAFolderInStep(t *testing.T) {
 	if err := errors.Join(os.Rename(filepath.Join(dir, "B"), filepath.Join(dir, "New")), os.Remove(filepath.Join(dir, "New", "c.wav"))); err != nil {
 		t.Fatal(err)
 	}
-	if out := s.ok("put", dir); !strings.Contains(out, "b.wav has moved to Music/New/b.wav") {
-		t.Errorf("after a folder was renamed: %q", out)
+	if out, want := s.ok("put", dir), "b.wav has moved to Music/New/b.wav"; !strings.Contains(out, want) {
+		t.Errorf("after a folder was renamed: %q, want %q in it", out, want)
 	}
 	after := expect("Music/A/a.wav", "Music/A/cover.jpg", "Music/B/c.wav", "Music/New/b.wav")
 	if after["Music/A/a.wav"] != before["Music/A/a.wav"] || after["Music/New/b.wav"] != before["Music/B/b.wav"] {
@@ -98,10 +98,10 @@ func TestSyncKeepsAFolderInStep(t *testing.T) {
 	}
 	write("one.txt", []byte("left"))
 	if _, said, code := s.run("", "put", "--follow", dir); code == 0 || !strings.Contains(said, "add --yes") {
-		t.Errorf("33 files went without a question: %d, %s", code, said)
+		t.Errorf("33 files went without a question: %d, %s, want code other than 0 and \"add --yes\" in said", code, said)
 	}
 	if paths, _ := library(); len(paths) != 34 {
-		t.Errorf("there are %d files", len(paths))
+		t.Errorf("there are %d files, want 34", len(paths))
 	}
 }
 
@@ -123,7 +123,7 @@ func TestAnotherMemoryCardReplacesNothing(t *testing.T) {
 	node := nodetest.New(t, 1).Node(0)
 	s := newShell(t)
 	if _, said, code := s.run("correct horse\n", "login", "ana", "--signup", "--password-stdin", "--server", node.URL()); code != 0 {
-		t.Fatalf("login: %d, %s", code, said)
+		t.Fatalf("login: %d, %s, want code 0", code, said)
 	}
 	client, err := Remote{}.signedIn(&s.env)
 	if err != nil {
@@ -158,15 +158,15 @@ func TestAnotherMemoryCardReplacesNothing(t *testing.T) {
 			}
 		}
 		if len(got) != len(want) {
-			t.Errorf("%s there are %v", when, got)
+			t.Errorf("%s there are %v, want length %v", when, got, len(want))
 		}
 	}
 	interview, concert := tone(1, 440), tone(1, 220)
 	holds(2015, map[string][]byte{"Z1.WAV": interview, "Z1.txt": []byte("to the interview")})
 	s.ok("put", card)
 	holds(2015, map[string][]byte{"Z1.WAV": concert, "Z1.txt": []byte("to the concert..")})
-	if out := s.ok("put", card); !strings.Contains(out, "Added a number to the name of 1 file") {
-		t.Errorf("nobody hears of another name: %q", out)
+	if out, want := s.ok("put", card), "Added a number to the name of 1 file"; !strings.Contains(out, want) {
+		t.Errorf("nobody hears of another name: %q, want %q in it", out, want)
 	}
 	both := map[string][]byte{"Z1.WAV": interview, "Z1.txt": []byte("to the interview"), "Z1 (2).WAV": concert, "Z1 (2).txt": []byte("to the concert..")}
 	has("after two cards", both)
@@ -193,8 +193,8 @@ func TestAnotherMemoryCardReplacesNothing(t *testing.T) {
 	card = filepath.Join(t.TempDir(), "CARD") // of an old laptop
 	for range 2 {
 		holds(2010, map[string][]byte{"Z1 (2).WAV": concert})
-		if out := s.ok("put", card); !strings.Contains(out, "a newer version of 1 file") {
-			t.Errorf("an old copy: %q", out)
+		if out, want := s.ok("put", card), "a newer version of 1 file"; !strings.Contains(out, want) {
+			t.Errorf("an old copy: %q, want %q in it", out, want)
 		}
 		has("after an old copy", both)
 	}
@@ -219,7 +219,7 @@ func TestSyncTrashesOnlyDeletedFiles(t *testing.T) {
 	node := nodetest.New(t, 1).Node(0)
 	s := newShell(t)
 	if _, said, code := s.run("correct horse\n", "login", "ana", "--signup", "--password-stdin", "--server", node.URL()); code != 0 {
-		t.Fatalf("login: %d, %s", code, said)
+		t.Fatalf("login: %d, %s, want code 0", code, said)
 	}
 	client, err := Remote{}.signedIn(&s.env)
 	if err != nil {

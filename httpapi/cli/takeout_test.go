@@ -89,7 +89,7 @@ func leavesAsItCame(t *testing.T, in, one string) {
 		node := nodetest.New(t, 1).Node(0)
 		s := newShell(t)
 		if _, said, code := s.run("correct horse\n", "login", "ana", "--signup", "--password-stdin", "--server", node.URL()); code != 0 {
-			t.Fatalf("login: %d, %s", code, said)
+			t.Fatalf("login: %d, %s, want code 0", code, said)
 		}
 		out := t.TempDir()
 		if source == "" {

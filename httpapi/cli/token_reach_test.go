@@ -37,12 +37,12 @@ func TestTokensWithoutReadSeeOnlyWhatTheyNeed(t *testing.T) {
 	server := nodetest.New(t, 1, withoutSlots).Node(0).URL()
 	ana, bob := signUpAt(t, server), newShell(t)
 	if _, said, code := bob.run("correct horse\n", "login", "bob", "--signup", "--password-stdin", "-s", server); code != 0 {
-		t.Fatal(said)
+		t.Fatalf("got %q: got %v, want 0", said, code)
 	}
 	ana.ok("put", tapes(t))
 	owner := &api.Client{Base: server, Token: ana.withToken("everything").env.Token}
 	if status, text := requestWith(t, owner.Token, "POST", server+"/grants", "application/json", `{"user": "bob"}`); status != http.StatusOK {
-		t.Fatal(text)
+		t.Fatalf("got %q: got %v, want %v", text, status, http.StatusOK)
 	}
 	notes, err := owner.Tree(t.Context(), "Tapes/Notes")
 	if err != nil || len(notes) != 1 {

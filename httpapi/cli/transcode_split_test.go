@@ -24,7 +24,8 @@ func TestTranscodeSplitsEveryKindOfFilm(t *testing.T) {
 				job := r.transcodeJob(c.file, "b.mkv", strings.Fields("--preset veryslow "+c.flags)...)
 				frames, err := testmedia.Pictures(t.Context(), r.at("b.mkv"))
 				if err != nil || len(frames) != c.frames || job.Segments < 2 || job.Redone != "" {
-					t.Errorf("got %d frames from %d segments: %v %s%s", len(frames), job.Segments, err, job.Whole, job.Redone)
+					t.Errorf("got %d frames from %d segments: %v %s%s, want length %v and job.Segments at least 2 and job.Redone empty",
+						len(frames), job.Segments, err, job.Whole, job.Redone, c.frames)
 				}
 				if strings.Contains(c.flags, "ssim") && math.Abs(job.SSIM-0.96) > 0.015 {
 					t.Errorf("got the SSIM %v", job.SSIM)

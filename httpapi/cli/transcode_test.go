@@ -160,8 +160,8 @@ func TestTranscodeOverwritesOnlyOnRequest(t *testing.T) {
 			t.Errorf("got %v, %v, want a private file", info, err)
 		}
 		r.songs("a.wav") // the same content
-		if out := r.ok(append(command, "--overwrite", "--json")...); !strings.Contains(out, `"status":"skipped"`) {
-			t.Errorf("the second run: %s", out)
+		if out, want := r.ok(append(command, "--overwrite", "--json")...), `"status":"skipped"`; !strings.Contains(out, want) {
+			t.Errorf("the second run: %s, want %q in it", out, want)
 		}
 		r.fails(exitFailed, "other options", append(command, "--bitrate", "64k")...)
 		lays(t, r.at("a.wav"), tone(0.3, 999)) // with the same size and time
@@ -314,8 +314,8 @@ func TestTranscodeLeavesNothingThatCannotBeDeleted(t *testing.T) {
 	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
 		r.songs("a.wav")
 		r.interrupt(r.shell, "GET /temp-files/", "transcode", r.at("a.wav"), r.at("a.flac"))
-		if out := r.ok("usage"); !strings.Contains(out, "--delete-temporary") {
-			t.Errorf("got %s", out)
+		if out, want := r.ok("usage"), "--delete-temporary"; !strings.Contains(out, want) {
+			t.Errorf("got %s, want %q in it", out, want)
 		}
 		r.ok("usage", "--delete-temporary")
 		r.wantEmptyMesh()
@@ -350,7 +350,7 @@ func TestTranscodeOntoAFullDisk(t *testing.T) {
 		lays(t, r.at("filler"), nil)
 		r.ok("transcode", source, r.at("b.wav"), "--overwrite")
 		if r.wantEmptyMesh(); r.jobs() != 1 {
-			t.Errorf("it was converted %d times", r.jobs())
+			t.Errorf("it was converted %d times, want 1", r.jobs())
 		}
 	})
 }
@@ -416,7 +416,7 @@ func TestTranscodeFreesTheDisksButKeepsTheLibrary(t *testing.T) {
 		time.Sleep(20 * time.Second) // simulated
 		const distinct = 17          // eight manifests, and a chunk more for the long song
 		if n := chunks(); n < 2*distinct || n >= 3*distinct {
-			t.Errorf("%d copies of %d chunks", n, distinct)
+			t.Errorf("%d copies of %d chunks, want n at least %v and n less than %v", n, distinct, 2*distinct, 3*distinct)
 		}
 		r.ok("put", r.at("in/1.wav"))
 		time.Sleep(3 * time.Minute) // simulated
@@ -478,8 +478,8 @@ func TestTranscodeKeepsATemporaryNodeUntilItsWorkIsUsed(t *testing.T) {
 		alone.fails(exitFailed, "--overwrite", "transcode", r.at("a.wav"), r.at("a.flac"))
 		alone.ok("transcode", r.at("a.wav"), r.at("a.flac"), "--overwrite")
 		alone.fails(exitFailed, "--overwrite", "transcode", r.at("a.wav"), r.at("a.flac"), "--channels", "2")
-		if !slices.Equal(kept, []bool{true, true, false, false}) {
-			t.Errorf("kept its data: %v", kept)
+		if want := []bool{true, true, false, false}; !slices.Equal(kept, want) {
+			t.Errorf("kept its data: %v, want %v", kept, want)
 		}
 	})
 }

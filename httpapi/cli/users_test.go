@@ -16,32 +16,32 @@ import (
 // and listens, and takes that back.
 func showsTheHouse(t *testing.T, root *shell, nd *nodetest.Node) {
 	t.Helper()
-	if out := root.ok("users", "house", "ana"); !strings.Contains(out, "library of ana") {
-		t.Errorf("house: %q", out)
+	if out, want := root.ok("users", "house", "ana"), "library of ana"; !strings.Contains(out, want) {
+		t.Errorf("house: %q, want %q in it", out, want)
 	}
 	mum := newShell(t)
 	atNode := []string{"--password-stdin", "--server", nd.URL()}
 	if _, said, code := root.run("correct horse\n", "users", "add", "mum", "--role", "viewer", "--password-stdin"); code != 0 {
-		t.Fatalf("add: %d, %s", code, said)
+		t.Fatalf("add: %d, %s, want code 0", code, said)
 	}
 	if _, said, code := mum.run("correct horse\n", append([]string{"login", "mum"}, atNode...)...); code != 0 {
-		t.Fatalf("login: %d, %s", code, said)
+		t.Fatalf("login: %d, %s, want code 0", code, said)
 	}
-	if out := mum.ok("ls", "--whose", "all"); !strings.Contains(out, " (a.wav)") {
-		t.Errorf("mum sees %q", out)
+	if out, want := mum.ok("ls", "--whose", "all"), " (a.wav)"; !strings.Contains(out, want) {
+		t.Errorf("mum sees %q, want %q in it", out, want)
 	}
 	mum.fails(exitDenied, "only watch and listen", "share", "a.wav")
 	root.ok("users", "house", "ana", "--end")
 	if out := mum.ok("ls", "--names", "--whose", "all"); out != "" {
-		t.Errorf("then mum sees %q", out)
+		t.Errorf("then mum sees %q, want none", out)
 	}
 	root.fails(ExitUsage, "0 to 18", "users", "age", "mum", "twelve")
 	root.ok("users", "role", "mum", "child")
 	if out := root.ok("users", "age", "mum", "12") + root.ok("users", "list"); strings.Count(out, "up to age 12") != 2 {
 		t.Errorf("age: %q", out)
 	}
-	if out := root.ok("users", "age", "mum", "none"); !strings.Contains(out, "no access") {
-		t.Errorf("age none: %q", out)
+	if out, want := root.ok("users", "age", "mum", "none"), "no access"; !strings.Contains(out, want) {
+		t.Errorf("age none: %q, want %q in it", out, want)
 	}
 	root.ok("users", "role", "mum", "viewer")
 }
@@ -53,15 +53,15 @@ func lookAfterUsers(t *testing.T, ana *shell, nd *nodetest.Node) {
 	atNode := []string{"--password-stdin", "--data", nd.Data(), "--server", nd.URL()}
 	if _, said, code := root.run("battery staple\n", append([]string{"users", "add", "root", "--admin"}, atNode...)...); code == 0 {
 		t.Error("who cannot read the secret made an administrator")
-	} else if !strings.Contains(said, "--data") {
-		t.Errorf("refused: %s", said)
+	} else if want := "--data"; !strings.Contains(said, want) {
+		t.Errorf("refused: %s, want %q in it", said, want)
 	}
 	root.env.Shell = func(data string) (string, error) {
 		return node.ShellToken(node.Config{Data: data, Secret: nodetest.Secret})
 	}
 	for _, do := range [][]string{{"users", "add", "root", "--admin"}, {"users", "reset", "root"}} { // the first administrator, who then forgets the password
 		if _, said, code := root.run("correct horse\n", append(do, atNode...)...); code != 0 {
-			t.Fatalf("%v: %d, %s", do, code, said)
+			t.Fatalf("%v: %d, %s, want code 0", do, code, said)
 		}
 	}
 	login := func(s *shell, password string, args ...string) (said string, code int) {
@@ -69,29 +69,29 @@ func lookAfterUsers(t *testing.T, ana *shell, nd *nodetest.Node) {
 		return said, code
 	}
 	if said, code := login(root, "correct horse", "root"); code != 0 {
-		t.Fatalf("login: %d, %s", code, said)
+		t.Fatalf("login: %d, %s, want code 0", code, said)
 	}
 	letScriptsIn(t, ana, nd.URL())
 	ana.fails(exitDenied, "administrator", "users")
 	ana.fails(exitDenied, "administrator", "audit")
 	root.fails(exitFailed, "last administrator", "users", "lock", "root")
 
-	if out := root.ok("users", "lock", "ana"); out != "ana: locked\n" {
-		t.Errorf("lock: %q", out)
+	if out, want := root.ok("users", "lock", "ana"), "ana: locked\n"; out != want {
+		t.Errorf("lock: %q, want %q", out, want)
 	}
 	ana.fails(exitDenied, "", "ls")
-	if out := root.ok("users", "unlock", "ana"); out != "ana: user\n" {
-		t.Errorf("unlock: %q", out)
+	if out, want := root.ok("users", "unlock", "ana"), "ana: user\n"; out != want {
+		t.Errorf("unlock: %q, want %q", out, want)
 	}
 	invitation := strings.TrimSpace(root.ok("users", "invite", "for Bob"))
-	if out := root.ok("users", "invite", "--list"); !strings.Contains(out, "for Bob") {
-		t.Errorf("invitations: %q", out)
+	if out, want := root.ok("users", "invite", "--list"), "for Bob"; !strings.Contains(out, want) {
+		t.Errorf("invitations: %q, want %q in it", out, want)
 	}
 	if said, code := login(guest, "correct horse", "bob", "--invitation", invitation); code != 0 {
-		t.Errorf("login by invitation: %d, %s", code, said)
+		t.Errorf("login by invitation: %d, %s, want code 0", code, said)
 	}
-	if out := root.ok("users", "role", "bob", "admin"); out != "bob: admin\n" {
-		t.Errorf("role: %q", out)
+	if out, want := root.ok("users", "role", "bob", "admin"), "bob: admin\n"; out != want {
+		t.Errorf("role: %q, want %q", out, want)
 	}
 	if out := root.ok("audit", "bob", "--kind", "role changed"); strings.Count(out, "\n") != 2 || !strings.Contains(out, "root") || !strings.Contains(out, "admin") {
 		t.Errorf("the record of a changed role: %q", out)
@@ -99,24 +99,24 @@ func lookAfterUsers(t *testing.T, ana *shell, nd *nodetest.Node) {
 	guest.ok("users", "list")
 	loginWithCode(t, guest, nd.URL())
 	showsTheHouse(t, root, nd)
-	if link := root.ok("users", "reset", "ana"); !strings.Contains(link, "#reset=") {
-		t.Errorf("reset: %q", link)
+	if link, want := root.ok("users", "reset", "ana"), "#reset="; !strings.Contains(link, want) {
+		t.Errorf("reset: %q, want %q in it", link, want)
 	}
-	if out := root.ok("users", "rm", "--yes", "ana", "--to", "bob"); !strings.HasPrefix(out, "ana: deleted") {
-		t.Errorf("rm: %q", out)
+	if out, want := root.ok("users", "rm", "--yes", "ana", "--to", "bob"), "ana: deleted"; !strings.HasPrefix(out, want) {
+		t.Errorf("rm: %q, want the prefix %q", out, want)
 	}
-	if out := guest.ok("ls", "--names"); !strings.Contains(out, "a.wav\n") {
-		t.Errorf("bob has %q", out)
+	if out, want := guest.ok("ls", "--names"), "a.wav\n"; !strings.Contains(out, want) {
+		t.Errorf("bob has %q, want %q in it", out, want)
 	}
-	if out := root.ok("users", "restore", "ana"); !strings.Contains(out, "ana was restored") {
-		t.Errorf("restore: %q", out)
+	if out, want := root.ok("users", "restore", "ana"), "ana was restored"; !strings.Contains(out, want) {
+		t.Errorf("restore: %q, want %q in it", out, want)
 	}
 	if out, said, code := root.run("", "users", "rm", "--yes", "ana", "nobody", "bob"); code != exitNotFound || !strings.HasPrefix(out, "ana: deleted") || !strings.Contains(out, "\nbob: deleted") || !strings.Contains(said, "nobody: ") {
 		t.Errorf("rm of several: %d, %q, %q", code, out, said)
 	}
 	root.fails(ExitUsage, "--yes", "users", "erase", "ana")
-	if out := root.ok("users", "erase", "--yes", "ana", "bob"); out != "ana: erased\nbob: erased\n" {
-		t.Errorf("erase: %q", out)
+	if out, want := root.ok("users", "erase", "--yes", "ana", "bob"), "ana: erased\nbob: erased\n"; out != want {
+		t.Errorf("erase: %q, want %q", out, want)
 	}
 	root.fails(exitNotFound, "", "users", "restore", "ana")
 }
@@ -143,7 +143,7 @@ func loginWithCode(t *testing.T, s *shell, server string) {
 		}
 	}
 	if _, said, code := s.run("correct horse\n", "second-factor", "off", "--password-stdin"); code != 0 {
-		t.Errorf("off: %d, %s", code, said)
+		t.Errorf("off: %d, %s, want code 0", code, said)
 	}
 }
 
@@ -159,8 +159,8 @@ func letScriptsIn(t *testing.T, s *shell, server string) {
 	script.ok("ls", "--server", server)
 	script.fails(exitDenied, "does not have the required scope", "rm", "--yes", "a.wav", "--server", server)
 	s.ok("tokens", "rm", "cron job")
-	if out := s.ok("sessions"); !strings.Contains(out, "this session") {
-		t.Errorf("sessions: %q", out)
+	if out, want := s.ok("sessions"), "this session"; !strings.Contains(out, want) {
+		t.Errorf("sessions: %q, want %q in it", out, want)
 	}
 	s.ok("sessions", "end", "--others")
 	s.fails(exitFailed, "--password-stdin", "tokens", "add", "later") // nobody has just logged in by this session
@@ -170,7 +170,7 @@ func letScriptsIn(t *testing.T, s *shell, server string) {
 		{"battery staple\nbattery staple\n", "password --password-stdin", ""},
 	} {
 		if _, said, code := s.run(do.typed, strings.Fields(do.command)...); code != 0 {
-			t.Errorf("%s: %d, %s", do.command, code, said)
+			t.Errorf("%s: %d, %s, want code 0", do.command, code, said)
 		}
 		if out := s.ok("tokens"); strings.Contains(out, "later") != (do.left != "") {
 			t.Errorf("after %s there are the tokens %q", do.command, out)

@@ -22,7 +22,7 @@ func cutOffShell(t *testing.T, settings map[string]any) (*nodetest.Mesh, *shell)
 	m.Node(0).Set(m.Node(0).Admin(), settings)
 	s := newShell(t)
 	if _, said, code := s.run("correct horse\n", "login", "root", "--password-stdin", "--server", m.Node(0).URL()); code != 0 {
-		t.Fatalf("login: %d, %s", code, said)
+		t.Fatalf("login: %d, %s, want code 0", code, said)
 	}
 	m.WaitVotes()
 	m.Node(1).Kill()
@@ -93,10 +93,10 @@ func TestWaitingUploads(t *testing.T) {
 	m.Node(1).Restart()
 	prints("No waiting uploads", "waiting")
 	if r := put(exitDone, card, "--as", "One"); !r.Skipped {
-		t.Errorf("a synced file was sent again: %+v", r)
+		t.Errorf("a synced file was sent again: %+v, want Skipped true", r)
 	}
 	if r := put(exitDone, card, "--as", "Two"); r.Skipped {
-		t.Errorf("a discarded file was not sent again: %+v", r)
+		t.Errorf("a discarded file was not sent again: %+v, want Skipped false", r)
 	}
 }
 

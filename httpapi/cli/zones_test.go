@@ -16,7 +16,7 @@ func TestKeepACopyInAZone(t *testing.T) {
 	m.Node(0).Set(m.Node(0).Admin(), map[string]any{"zone_wait": 3600, "offline": true})
 	s := newShell(t)
 	if _, said, code := s.run("correct horse\n", "login", "root", "--password-stdin", "--server", m.Node(0).URL()); code != 0 {
-		t.Fatalf("login: %d, %s", code, said)
+		t.Fatalf("login: %d, %s, want code 0", code, said)
 	}
 	s.ok("put", "--as", "Songs", filepath.Dir(nodetest.File(t, "a.wav", tone(1, 440))))
 	has := func(want string, args ...string) {
@@ -33,7 +33,7 @@ func TestKeepACopyInAZone(t *testing.T) {
 	s.fails(exitNotFound, "Films", "keep", "Films")
 	s.fails(exitNotFound, "album", "keep", "--album", "Blue")
 	if _, said, code := s.run("", "keep", "Songs", "--zone", "attic"); code == 0 || !strings.Contains(said, "cabin") {
-		t.Errorf("an unknown zone: %d, %q", code, said)
+		t.Errorf("an unknown zone: %d, %q, want code other than 0 and \"cabin\" in said", code, said)
 	}
 	s.ok("keep", "--stop", "Songs")
 	s.fails(exitNotFound, "you keep no copy", "keep", "--stop", "Songs")

@@ -55,12 +55,12 @@ func TestProgramsWriteAnyFile(t *testing.T) {
 	key := r.AppKey("ana", true)
 	r.DAV(key, "MKCOL", "Music", "").Want(201)
 	r.DAV(key, "PUT", "Music/one.mp3", "").Want(201) // as a Mac begins
-	if list := r.DAV(key, "PROPFIND", "Music", "", "Depth", "1").Want(207); !strings.Contains(string(list.Body), "<D:getcontentlength>0<") {
-		t.Errorf("an empty file is not listed: %s", list.Body)
+	if list, want := r.DAV(key, "PROPFIND", "Music", "", "Depth", "1").Want(207), "<D:getcontentlength>0<"; !strings.Contains(string(list.Body), want) {
+		t.Errorf("an empty file is not listed: %s, want %q in it", list.Body, want)
 	}
 	filled := r.DAV(key, "PUT", "Music/one.mp3", "sound", "X-OC-Mtime", "1700000000").Want(204)
-	if m := apitest.Read[api.Media](r.Do(apitest.Request{Method: "GET", Path: "/media/one.mp3/info", As: "ana"}).Want(200)); m.Kind != "audio" {
-		t.Errorf("the song is %+v", m)
+	if m, want := apitest.Read[api.Media](r.Do(apitest.Request{Method: "GET", Path: "/media/one.mp3/info", As: "ana"}).Want(200)), "audio"; m.Kind != want {
+		t.Errorf("the song is %+v, want Kind %q", m, want)
 	}
 	got := r.DAV(key, "GET", "Music/one.mp3", "", "Range", "bytes=1-3").Want(206)
 	if string(got.Body) != "oun" || got.Header.Get("ETag") != filled.Header.Get("ETag") || got.Header.Get("Last-Modified") != "Tue, 14 Nov 2023 22:13:20 GMT" {
@@ -74,14 +74,14 @@ func TestProgramsWriteAnyFile(t *testing.T) {
 	r.DAV(key, "GET", "Music/new.part", "").Want(404)
 	if all := apitest.Read[api.FolderList](r.Do(apitest.Request{Method: "GET", Path: "/folders/Music", As: "ana"}).Want(200)); len(all.Items) != 2 ||
 		len(all.Files) != 2 {
-		t.Errorf("the folder has %+v", all)
+		t.Errorf("the folder has %+v, want 2 Items and 2 Files", all)
 	}
 
 	// What is replaced or deleted can be had back.
 	r.DAV(key, "PUT", "Music/list.txt", "text three").Want(204)
 	r.DAV(key, "DELETE", "Music", "").Want(204)
 	if trash := apitest.Read[api.TrashList](r.Do(apitest.Request{Method: "GET", Path: "/trash", As: "ana"}).Want(200)); trash.Total != 5 {
-		t.Errorf("the trash has %+v", trash)
+		t.Errorf("the trash has %+v, want Total 5", trash)
 	}
 }
 
@@ -113,7 +113,7 @@ func TestNamesMayHaveMarksOfAddresses(t *testing.T) {
 				continue
 			}
 			if text, err := io.ReadAll(got.Body); err != nil || string(text) != "text of "+name {
-				t.Errorf("%s by S3 reads %q, %v", path, text, err)
+				t.Errorf("%s by S3 reads %q, %v, want text %q", path, text, err, "text of "+name)
 			}
 		}
 	}
@@ -128,11 +128,11 @@ func TestNamesMayHaveMarksOfAddresses(t *testing.T) {
 	}
 	ana := &api.Client{Base: r.URL, Token: r.Token("ana")}
 	if all, err := ana.Folder(t.Context(), "C#"); err != nil || len(all.Files) != len(names) {
-		t.Errorf("the client finds %+v, %v", all, err)
+		t.Errorf("the client finds %+v, %v, want %v Files", all, err, len(names))
 	}
 	r.DAV(key, "DELETE", "C%23", "").Want(204)
 	if all, err := ana.Folder(t.Context(), "C"); err != nil || len(all.Files) != 2*len(names) {
-		t.Errorf("beside a folder that was deleted lies %+v, %v", all, err)
+		t.Errorf("beside a folder that was deleted lies %+v, %v, want %v Files", all, err, 2*len(names))
 	}
 }
 
@@ -206,7 +206,7 @@ func TestProgramsDoNotLoseChanges(t *testing.T) {
 		t.Fatal(err)
 	}
 	if res, err := http.ReadResponse(bufio.NewReader(conn), nil); err != nil || res.StatusCode != 400 {
-		t.Errorf("half a file is answered with %+v, %v", res, err)
+		t.Errorf("half a file is answered with %+v, %v, want StatusCode 400", res, err)
 	}
 	r.DAV(key, "GET", "half.txt", "").Want(404)
 }
@@ -233,12 +233,12 @@ func TestWebDAVDropsSystemFiles(t *testing.T) {
 	r.DAV(key, "GET", "._song.mp3", "").Want(404)
 	for _, name := range []string{"._song.mp3", ".DS_Store", "thumbs.db"} {
 		r.DAV(key, "PUT", name, "junk").Want(201)
-		if got := r.DAV(key, "GET", name, "").Want(200); string(got.Body) != "junk" {
-			t.Errorf("%s reads %q", name, got.Body)
+		if got, want := r.DAV(key, "GET", name, "").Want(200), "junk"; string(got.Body) != want {
+			t.Errorf("%s reads %q, want %q", name, got.Body, want)
 		}
 	}
 	if all := apitest.Read[api.FolderList](r.Do(apitest.Request{Method: "GET", Path: "/folders/", As: "ana"}).Want(200)); len(all.Files)+len(all.Items) != 0 {
-		t.Errorf("the library has %+v", all)
+		t.Errorf("the library has %+v: got length %d, want 0", all, len(all.Files)+len(all.Items))
 	}
 	r.DAV(key, "DELETE", "._song.mp3", "").Want(204)
 	r.DAV(key, "PROPFIND", "._song.mp3", "", "Depth", "0").Want(404)
@@ -265,8 +265,8 @@ func TestWebDAVWriteAccess(t *testing.T) {
 	bob := r.AppKey("bob", true)
 	r.DAV(bob, "GET", "@ana/a.txt", "").Want(404)
 	r.Do(apitest.Request{Method: "POST", Path: "/grants", As: "ana", Body: api.Opening{User: "bob"}}).Want(200)
-	if top := string(r.DAV(bob, "PROPFIND", "", "", "Depth", "1").Want(207).Body); !strings.Contains(top, "/dav/@ana/<") {
-		t.Errorf("the top has %s", top)
+	if top, want := string(r.DAV(bob, "PROPFIND", "", "", "Depth", "1").Want(207).Body), "/dav/@ana/<"; !strings.Contains(top, want) {
+		t.Errorf("the top has %s, want %q in it", top, want)
 	}
 	r.DAV(bob, "GET", "@ana/a.txt", "").Want(200)
 	for _, method := range []string{"PUT", "DELETE", "MKCOL", "MOVE", "PROPPATCH", "LOCK"} {
@@ -308,24 +308,24 @@ func TestWindowsAsksAllFoldersAbove(t *testing.T) {
 			t.Errorf("OPTIONS %s: %v", path, got.Header)
 		}
 	}
-	if top := r.Do(apitest.Request{Method: "PROPFIND", Path: "/", Header: []string{"Depth", "1"}}).
-		Want(207); !strings.Contains(string(top.Body), "<D:href>/dav/<") {
-		t.Errorf("the top is %s", top.Body)
+	if top, want := r.Do(apitest.Request{Method: "PROPFIND", Path: "/", Header: []string{"Depth", "1"}}).
+		Want(207), "<D:href>/dav/<"; !strings.Contains(string(top.Body), want) {
+		t.Errorf("the top is %s, want %q in it", top.Body, want)
 	}
 	key := r.AppKey("ana", true)
 	r.Do(apitest.Request{Method: "PROPFIND", Path: "/dav", Header: append([]string{"Depth", "0"}, key...)}).Want(207)
 	r.DAV(key, "PUT", "a.txt", "text").Want(201)
 	times := `<D:propertyupdate xmlns:D="DAV:" xmlns:Z="urn:schemas-microsoft-com:"><D:set><D:prop><Z:Win32LastModifiedTime>Tue, 14 Nov 2023 22:13:20 GMT</Z:Win32LastModifiedTime><Z:Win32FileAttributes>00000020</Z:Win32FileAttributes></D:prop></D:set></D:propertyupdate>`
 	r.DAV(key, "PROPPATCH", "a.txt", times).Want(207)
-	if got := r.DAV(key, "HEAD", "a.txt", "").Want(200); got.Header.Get("Last-Modified") != "Tue, 14 Nov 2023 22:13:20 GMT" {
-		t.Errorf("its time is %s", got.Header.Get("Last-Modified"))
+	if got, want := r.DAV(key, "HEAD", "a.txt", "").Want(200), "Tue, 14 Nov 2023 22:13:20 GMT"; got.Header.Get("Last-Modified") != want {
+		t.Errorf("its time is %s, want %q", got.Header.Get("Last-Modified"), want)
 	}
 	if quota := r.DAV(key, "PROPFIND", "", `<propfind xmlns="DAV:"><prop><quota-used-bytes/><quota-available-bytes/></prop></propfind>`, "Depth", "0").
 		Want(207); !strings.Contains(string(quota.Body), "<D:quota-used-bytes>4</D:quota-used-bytes>") {
 		t.Errorf("the room is %s", quota.Body)
 	}
 	if deep := r.DAV(key, "PROPFIND", "", ""); deep.Status != 403 || !strings.Contains(string(deep.Body), "propfind-finite-depth") {
-		t.Errorf("without a depth: %d %s", deep.Status, deep.Body)
+		t.Errorf("without a depth: %d %s, want deep.Status 403 and \"propfind-finite-depth\" in deep.Body", deep.Status, deep.Body)
 	}
 }
 

@@ -74,14 +74,14 @@ func TestLocks(t *testing.T) {
 			}
 			for _, path := range []string{"A", "A/b", ""} {
 				if _, err := one("ana").locked(path, true, true); !errors.Is(err, errLocked) {
-					t.Errorf("%q can be locked: %v", path, err)
+					t.Errorf("%q can be locked: %v, want %v", path, err, errLocked)
 				}
 			}
 			if _, err := one("ana").locked("AB", true, false); err != nil {
 				t.Errorf("a folder whose name begins so: %v", err)
 			}
 			if err := one("ana").checkLocks("A/b", false); !errors.Is(err, errLocked) {
-				t.Errorf("without the token: %v", err)
+				t.Errorf("without the token: %v, want %v", err, errLocked)
 			}
 			if err := one("ana", folder).checkLocks("A/b", false); err != nil {
 				t.Errorf("with the token: %v", err)
@@ -99,7 +99,7 @@ func TestLocks(t *testing.T) {
 				t.Errorf("renew it at another node: %v", err)
 			}
 			if err := two("ana").checkLocks("A", false); !errors.Is(err, errLocked) {
-				t.Errorf("that holds it now: %v", err)
+				t.Errorf("that holds it now: %v, want %v", err, errLocked)
 			}
 			if err := two("ana").release(folder); err != nil {
 				t.Errorf("it is not given back: %v", err)
@@ -127,10 +127,10 @@ func TestAllNodesKnowALock(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := two("ana").checkLocks("a", false); !errors.Is(err, errLocked) {
-		t.Errorf("another node changes it: %v", err)
+		t.Errorf("another node changes it: %v, want %v", err, errLocked)
 	}
 	if _, err := two("ana").locked("a", false, false); !errors.Is(err, errLocked) {
-		t.Errorf("another node locks it: %v", err)
+		t.Errorf("another node locks it: %v, want %v", err, errLocked)
 	}
 	if err := two("ana").release(token); err != nil {
 		t.Fatal(err)
@@ -166,7 +166,7 @@ func TestLocksOutliveAnUpgrade(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := m.node("three")("ana").checkLocks("a", false); !errors.Is(err, errLocked) {
-		t.Errorf("a third node changes it: %v", err)
+		t.Errorf("a third node changes it: %v, want %v", err, errLocked)
 	}
 	if err := one("ana").release(token); err != nil {
 		t.Fatal(err)
@@ -191,7 +191,7 @@ func TestSharedLocks(t *testing.T) {
 		t.Errorf("one of two tokens: %v", err)
 	}
 	if err := one("ana").checkLocks("", true); !errors.Is(err, errLocked) {
-		t.Errorf("the folder above: %v", err)
+		t.Errorf("the folder above: %v, want %v", err, errLocked)
 	}
 	gone := one("ana")
 	gone.path = "a"

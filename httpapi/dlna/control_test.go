@@ -16,7 +16,7 @@ func TestCallsOfTelevisions(t *testing.T) {
 	const call = `<?xml version="1.0"?><s:Envelope xmlns:s="http://schemas.xmlsoap.org/soap/envelope/"><s:Header><x>1</x></s:Header><s:Body><u:Browse xmlns:u="urn:x"><ObjectID>0/a&amp;b</ObjectID><Filter></Filter></u:Browse></s:Body></s:Envelope>`
 	name, args, err := readCall(strings.NewReader(call))
 	if err != nil || name != "Browse" || args["ObjectID"] != "0/a&b" || len(args) != 2 {
-		t.Errorf("the call is %s %q, %v", name, args, err)
+		t.Errorf("the call is %s %q, %v, want name \"Browse\" and args[\"ObjectID\"] \"0/a&b\" and length 2", name, args, err)
 	}
 	for _, wrong := range []string{"", "text", "<a><b></a>", `<!DOCTYPE a [<!ENTITY x "y">]><a><b><c><d>&x;</d></c></b></a>`} {
 		if name, args, err := readCall(strings.NewReader(wrong)); err == nil {

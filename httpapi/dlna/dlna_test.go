@@ -201,7 +201,7 @@ func TestTelevisionsSeeWhatWasChosen(t *testing.T) {
 	hidden := upload(ben, made(t, "secret.mp3", song("Secret")...))
 
 	if found, err := goupnp.DiscoverDevicesCtx(t.Context(), mediaServer); err != nil || len(found) != 0 {
-		t.Errorf("before anybody turned it on there are %v, %v", found, err)
+		t.Errorf("before anybody turned it on there are %v, %v, want none", found, err)
 	}
 	var tv television
 	find := func(what string, fits func() error) {
@@ -236,7 +236,7 @@ func TestTelevisionsSeeWhatWasChosen(t *testing.T) {
 	}
 	for _, way := range []string{"Music/Artists/Tom & <Ann>/First/Rain", "Music/Albums/First/Rain", "Music/Genres/Folk/Rain", "Music/Songs/Rain", "Films/The Pond (1998)", "Series/The Hill/2. Mist"} {
 		if o, there := all[way]; !there || len(o.Res) != 2 {
-			t.Errorf("%s is %+v", way, o)
+			t.Errorf("%s is %+v, want 2 Res", way, o)
 		}
 	}
 	base := strings.TrimSuffix(tv.at, "/device.xml")
@@ -314,7 +314,8 @@ func samsung(t *testing.T, base string, film object) {
 		t.Errorf("the film comes with %v", resp.Header)
 	}
 	if _, text := ask("GET", resp.Header.Get("CaptionInfo.sec"), ""); !strings.HasPrefix(text, "1\r\n00:00:01,00") || !strings.HasSuffix(text, "\r\nTom & Ann\r\n\r\n") {
-		t.Errorf("its subtitles at %s are %q", resp.Header.Get("CaptionInfo.sec"), text)
+		t.Errorf("its subtitles at %s are %q, want text with the prefix \"1\\r\\n00:00:01,00\" and text with the suffix \"\\r\\nTom & Ann\\r\\n\\r\\n\"",
+			resp.Header.Get("CaptionInfo.sec"), text)
 	}
 }
 
@@ -329,8 +330,9 @@ func windows(t *testing.T, tv television) {
 			t.Errorf("the service for Windows is %+v, %v", known, err)
 		}
 		var may struct{ Result string }
-		if err := s.NewSOAPClient().PerformActionCtx(t.Context(), s.ServiceType, "IsAuthorized", &struct{ DeviceID string }{}, &may); err != nil || may.Result != "1" {
-			t.Errorf("Windows may see it: %q, %v", may.Result, err)
+		if err, want := s.NewSOAPClient().PerformActionCtx(t.Context(), s.ServiceType, "IsAuthorized", &struct{ DeviceID string }{}, &may), "1"; err != nil ||
+			may.Result != want {
+			t.Errorf("Windows may see it: %q, %v, want may.Result %q", may.Result, err, want)
 		}
 		return
 	}

@@ -19,7 +19,7 @@ func TestEventsOfAUser(t *testing.T) {
 	r.Token("bob")
 	e := r.OpenEvents("/events", "ana")
 	if e.Status != 200 {
-		t.Fatal(e.Status)
+		t.Fatalf("got %v, want 200", e.Status)
 	}
 	e.Next("ready")
 	_, stats := e.Next("stats")
@@ -89,7 +89,7 @@ func TestEventsOfOthersTellOfWhatIsOpen(t *testing.T) {
 	apitest.Step("DELETE", "/media/closed.mp3", "ana", nil)(r)
 	apitest.Step("PATCH", "/media/open.mp3", "ana", map[string]any{"tags": map[string]string{"title": "New"}})(r)
 	if _, data := e.Next("media"); !strings.Contains(data, open.ID) {
-		t.Errorf("bob hears of %s", data)
+		t.Errorf("bob hears of %s, want %q in it", data, open.ID)
 	}
 }
 
@@ -143,7 +143,7 @@ func TestEventsResume(t *testing.T) {
 		}
 	}
 	if len(told) != 3 { // the output, the job that made it in one step with it, and what was deleted
-		t.Fatalf("told %q", told)
+		t.Fatalf("told %q, want length 3", told)
 	}
 	apitest.WantParts(t, told[0]+told[1], `one_converted.mp3`, `"status":"completed"`)
 	if ids[0] != start || ids[1] == start {
@@ -151,7 +151,7 @@ func TestEventsResume(t *testing.T) {
 	}
 	last := r.OpenEvents("/events?last_event_id="+ids[1], "ana")
 	if _, data := last.Next("job", "media"); !strings.Contains(data, `"deleted":true`) {
-		t.Errorf("after %s: %s", ids[1], data)
+		t.Errorf("after %s: %s, want \"\\\"deleted\\\":true\" in it", ids[1], data)
 	}
 	r.Do(apitest.Request{Method: "GET", Path: "/events", As: "ana", Header: []string{"Last-Event-ID", "x"}}).Refused(400, "Last-Event-ID")
 }
@@ -163,8 +163,8 @@ func TestEventsThatWereMissedForLong(t *testing.T) {
 	r.Put("ana", "song.mp3", "sound")
 	e := r.OpenEvents("/events", "ana", "Last-Event-ID", "5")
 	e.Next("reset")
-	if e.Last < "200000" {
-		t.Errorf("goes on at %s", e.Last)
+	if want := "200000"; e.Last < want {
+		t.Errorf("goes on at %s, want at least %q", e.Last, want)
 	}
 }
 
@@ -198,7 +198,7 @@ func TestEventsLeaveNoStreamOpen(t *testing.T) {
 		return nil
 	})
 	if !errors.Is(err, context.Canceled) {
-		t.Error(err)
+		t.Errorf("got %v, want %v", err, context.Canceled)
 	}
 	// A stream that is left behind would take one of the user's 16 places.
 	for range 16 {

@@ -15,8 +15,8 @@ func TestOffByDefault(t *testing.T) {
 	t.Parallel()
 	a := &app{t: t, url: nodetest.New(t, 1).Node(0).URL() + "/jellyfin"}
 	for _, request := range []string{"GET /System/Info/Public", "POST /QuickConnect/Initiate"} {
-		if text := string(a.want(404, request, nil)); !strings.Contains(text, "jellyfin=true") {
-			t.Errorf("%s: %s", request, text)
+		if text, want := string(a.want(404, request, nil)), "jellyfin=true"; !strings.Contains(text, want) {
+			t.Errorf("%s: %s, want %q in it", request, text, want)
 		}
 	}
 }
@@ -33,7 +33,7 @@ func (a *app) opens(id string) bool {
 		if status, _ := a.send(request, nil); status == http.StatusOK {
 			opened = append(opened, request)
 		} else if status >= 500 {
-			a.t.Errorf("%s: status %d", request, status)
+			a.t.Errorf("%s: status %d, want less than 500", request, status)
 		}
 	}
 	if len(opened) != 0 && len(opened) != len(requests) {
@@ -136,11 +136,11 @@ func TestQuickConnectAcrossNodes(t *testing.T) {
 	tv = h.app(2, "tv")
 	tv.want(403, "POST /Users/AuthenticateWithQuickConnect", secret)
 	if _, err := h.ana.QuickConnect(ctx, api.QuickConnect{Code: "12345"}); err == nil || !strings.Contains(err.Error(), "six digits") {
-		t.Errorf("a wrong code: %v", err)
+		t.Errorf("a wrong code: %v, want an error and \"six digits\" in it", err)
 	}
 	login := must(h.ana.QuickConnect(ctx, code))
-	if !strings.HasPrefix(login.Name, "Test App on tv (") {
-		t.Errorf("the device is listed as %q", login.Name)
+	if want := "Test App on tv ("; !strings.HasPrefix(login.Name, want) {
+		t.Errorf("the device is listed as %q, want the prefix %q", login.Name, want)
 	}
 	if _, err := h.Node(0).User("bob").QuickConnect(ctx, code); err == nil {
 		t.Error("a code works twice")

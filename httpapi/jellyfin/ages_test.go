@@ -52,7 +52,7 @@ func TestAgeLimitInEveryProtocol(t *testing.T) {
 	must(admin.ChangeUser(ctx, "ana", api.AccountChange{House: new(true)}))
 	must(admin.ChangeUser(ctx, "leo", api.AccountChange{Role: new("child")}))
 	if _, err := admin.ChangeUser(ctx, "ana", api.AccountChange{MaxAge: new(12)}); err == nil || !strings.Contains(err.Error(), "children") {
-		t.Errorf("an age limit for an adult: %v", err)
+		t.Errorf("an age limit for an adult: %v, want an error and \"children\" in it", err)
 	}
 
 	var leo *api.Client

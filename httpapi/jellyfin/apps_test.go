@@ -144,7 +144,7 @@ func androidTV(t *testing.T, h *home, a *app, _ []byte) {
 	equal(t, "method", []any{at(source, "SupportsDirectPlay"), at(source, "TranscodingSubProtocol")}, "[false hls]")
 	out, err := exec.CommandContext(t.Context(), "ffmpeg", "-v", "error", "-i", fmt.Sprint(a.url, at(source, "TranscodingUrl")), "-map", "0:v:0", "-f", "framecrc", "-").CombinedOutput()
 	if frames := bytes.Count(out, []byte("\n0,")); err != nil || frames != 100 {
-		t.Errorf("a player decodes %d of 100 frames: %v: %.500s", frames, err, out)
+		t.Errorf("a player decodes %d of 100 frames: %v: %.500s, want frames 100", frames, err, out)
 	}
 	if text := a.anonymous().want(200, fmt.Sprint("GET ", at(source, "MediaStreams", 3, "DeliveryUrl")), nil); !bytes.Contains(text, []byte("Good evening")) {
 		t.Errorf("embedded subtitles: %s", text)
@@ -188,7 +188,7 @@ func infuse(t *testing.T, h *home, a *app, _ []byte) {
 	equal(t, "search", names(a.page(user+"/Items?SearchTerm=HEA&Recursive=true")), "Heat")
 	a.page("/Persons?searchTerm=HEA")
 	if text := a.want(404, "GET /Nothing/Here", nil); text[0] != '{' {
-		t.Errorf("an unknown address gives %.100s", text)
+		t.Errorf("an unknown address gives %.100s, want text[0] \"{\"", text)
 	}
 }
 

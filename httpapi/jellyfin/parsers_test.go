@@ -41,7 +41,7 @@ func TestDeviceProfile(t *testing.T) {
 		"HDR": {"mkv", stream{Codec: "hevc", Color: "tv/bt2020nc/smpte2084/bt2020"}, aac, false}, "channels": {"mkv", h264, stream{Codec: "aac", Channels: 8}, false},
 	} {
 		if got := p.plays([]string{c.container}, track{Stream: c.video}, track{Stream: c.audio}); got != c.plays {
-			t.Errorf("%s: plays is %v", name, got)
+			t.Errorf("%s: plays is %v, want %v", name, got, c.plays)
 		}
 	}
 }
@@ -54,7 +54,7 @@ func TestParseClient(t *testing.T) {
 		`Bearer x`:           {},
 	} {
 		if got := parseClient(http.Header{"Authorization": {header}}); got != want {
-			t.Errorf("%s: %+v", header, got)
+			t.Errorf("%s: %+v, want %+v", header, got, want)
 		}
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"reflect"
 	"testing"
 
+	gocmp "github.com/google/go-cmp/cmp"
+
 	"malla/httpapi/api"
 )
 
@@ -15,7 +17,7 @@ func TestMaskedJobHidesNamesAndContent(t *testing.T) {
 	})
 	want := api.Job{Owner: "•••", InputFile: "•••.wav", OutputFile: "•••.mp3", Error: "the conversion failed", Progress: 50}
 	if !reflect.DeepEqual(got, want) {
-		t.Errorf("got %+v, want %+v", got, want)
+		t.Errorf("mismatch (-want +got):\n%s", gocmp.Diff(want, got))
 	}
 }
 

@@ -15,8 +15,8 @@ func TestJobLogAccess(t *testing.T) {
 	r.Upgrade()
 	for _, id := range []string{job, job[:8]} {
 		q := apitest.Request{Method: "GET", Path: "/jobs/" + id + "/log", As: "root"}
-		if log := string(r.Do(q).Want(200).Body); !strings.Contains(log, "holiday.mp3") {
-			t.Errorf("root reads %q", log)
+		if log, want := string(r.Do(q).Want(200).Body), "holiday.mp3"; !strings.Contains(log, want) {
+			t.Errorf("root reads %q, want %q in it", log, want)
 		}
 		q.As = "bob"
 		r.Do(q).Want(404)

@@ -9,7 +9,7 @@ func TestPrintable(t *testing.T) {
 		"ana \u0085\u009b \xff\nmúsica": "ana  ?música",
 	} {
 		if got := printable(in); got != want {
-			t.Errorf("%q became %q", in, got)
+			t.Errorf("%q became %q, want %q", in, got, want)
 		}
 	}
 }

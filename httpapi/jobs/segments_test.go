@@ -57,8 +57,8 @@ func job(r *apitest.Rig, id string) api.Job {
 func jobLog(r *apitest.Rig, id string) string {
 	r.T.Helper()
 	p := r.Do(apitest.Request{Method: "GET", Path: "/jobs/" + id + "/log", As: "ana"}).Want(200)
-	if kind := p.Header.Get("Content-Type"); kind != "text/plain; charset=utf-8" {
-		r.T.Errorf("the log is %s", kind)
+	if kind, want := p.Header.Get("Content-Type"), "text/plain; charset=utf-8"; kind != want {
+		r.T.Errorf("the log is %s, want %q", kind, want)
 	}
 	return string(p.Body)
 }
@@ -94,7 +94,7 @@ func TestJobOfAFilmOnTheWire(t *testing.T) {
 	})
 	failed := job(r, "f")
 	if failed.Status != api.Failed || failed.ETA != nil || failed.Tasks[1].Attempts[0].Cause != "crashed" {
-		t.Errorf("failed: %+v", failed)
+		t.Errorf("failed: %+v, want Status %q and ETA nil and Tasks[1].Attempts[0].Cause \"crashed\"", failed, api.Failed)
 	}
 	apitest.WantParts(t, jobLog(r, "f"), "f.mp4 to webm\n", "priority normal", "v1 webm",
 		"failed 2026-11-23 12:00:15Z: the decoder crashed", "into 4 segments, 1 of them done", "Note       the cover is left out",
@@ -110,7 +110,7 @@ func TestJobOfAFilmOnTheWire(t *testing.T) {
 	r.Clock.Advance(5 * time.Second)
 	r.Progress.Set(0.5)
 	if j := job(r, "f"); j.Progress != 30 || *j.ETA != 5*7/1 || j.Attempt != 2 {
-		t.Errorf("under way again: %+v, %v", j, *j.ETA)
+		t.Errorf("under way again: %+v, %v, want Progress 30 and *ETA %v and Attempt 2", j, *j.ETA, 5*7/1)
 	}
 	end(r, "f-1")
 	begin(r, "f-2", "f-3", "f-audio")
@@ -127,7 +127,7 @@ func TestJobOfAFilmOnTheWire(t *testing.T) {
 	begin(r, "f-whole")
 	end(r, "f-whole")
 	if j := job(r, "f"); j.Status != api.Completed || j.Progress != 100 || j.OutputFile != "f_converted.webm" {
-		t.Errorf("done: %+v", j)
+		t.Errorf("done: %+v, want Status %q and Progress 100 and OutputFile \"f_converted.webm\"", j, api.Completed)
 	}
 	r.Do(apitest.Request{Method: "PATCH", Path: "/jobs/f", As: "ana", Body: api.JobChange{Priority: "low"}}).Want(409)
 }
@@ -139,7 +139,7 @@ func TestJobOfALongFilmListsItsParts(t *testing.T) {
 	film(r, "long", 700)
 	_, told := e.Next("job")
 	if apitest.WantParts(t, told, `"segments":700`); len(told) > 1500 {
-		t.Errorf("an event of %d bytes", len(told))
+		t.Errorf("an event of %d bytes, want at most 1500", len(told))
 	}
 	var tasks []string
 	for i := range 600 {
@@ -149,10 +149,10 @@ func TestJobOfALongFilmListsItsParts(t *testing.T) {
 	end(r, tasks[:599]...)
 	log := jobLog(r, "long")
 	if lines := strings.Count(log, "\n"); lines != 702+11 {
-		t.Errorf("%d lines in\n%.1500s", lines, log)
+		t.Errorf("%d lines in\n%.1500s\nwant lines %v", lines, log, 702+11)
 	}
 	if j := job(r, "long"); len(j.Tasks) != 702 || j.SegmentsDone != 599 {
-		t.Errorf("%d tasks, %d done", len(j.Tasks), j.SegmentsDone)
+		t.Errorf("%d tasks, %d done, want 702 Tasks and j.SegmentsDone 599", len(j.Tasks), j.SegmentsDone)
 	}
 }
 
@@ -160,8 +160,8 @@ func TestQueuePositions(t *testing.T) {
 	r := apitest.New(t)
 	first, second := r.Queue("ana", "one.mp3"), r.Queue("ana", "two.mp3")
 	places := func() [2]int { return [2]int{job(r, first).QueuePosition, job(r, second).QueuePosition} }
-	if got := places(); got != [2]int{1, 2} {
-		t.Errorf("places %v", got)
+	if got, want := places(), [2]int{1, 2}; got != want {
+		t.Errorf("places %v, want %v", got, want)
 	}
 	e := r.OpenEvents("/events", "ana")
 	_, told := e.Next("queue")
@@ -179,8 +179,8 @@ func TestQueuePositions(t *testing.T) {
 	root := r.Queue("root", "mine.mp3")
 	r.Do(apitest.Request{Method: "PATCH", Path: "/jobs/" + root, As: "root", Body: api.JobChange{Priority: "high"}}).Want(200)
 	r.Clock.Advance(jobs.PositionsTTL)
-	if got := places(); got != [2]int{3, 2} {
-		t.Errorf("behind an administrator's: places %v", got)
+	if got, want := places(), [2]int{3, 2}; got != want {
+		t.Errorf("behind an administrator's: places %v, want %v", got, want)
 	}
 }
 
@@ -206,7 +206,7 @@ func TestSeveralFilesAtOnce(t *testing.T) {
 	}
 	job, err := c.Job(t.Context(), list[2].JobID)
 	if err != nil || job.Priority != "low" || job.InputFile != "two.mp3" {
-		t.Errorf("%v %+v", err, job)
+		t.Errorf("%v %+v, want Priority \"low\" and InputFile \"two.mp3\"", err, job)
 	}
 	if err := c.Cancel(t.Context(), job.ID); err != nil {
 		t.Error(err)
@@ -218,10 +218,10 @@ func TestSeveralFilesAtOnce(t *testing.T) {
 		t.Error(err)
 	}
 	if text, err := c.JobLog(t.Context(), job.ID); err != nil || !strings.HasPrefix(text, "two.mp3 to mp3\n") {
-		t.Errorf("%v %s", err, text)
+		t.Errorf("%v %s, want the prefix \"two.mp3 to mp3\\n\"", err, text)
 	}
 	if p, err := c.Purposes(t.Context()); err != nil || len(p) != 1 || p[0].Name != "phone" {
-		t.Errorf("%v %+v", err, p)
+		t.Errorf("%v %+v, want length 1 and p[0].Name \"phone\"", err, p)
 	}
 	// Without a leader the first refusal stands for all.
 	r.Log.SetLeader(false)

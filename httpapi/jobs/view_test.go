@@ -55,13 +55,13 @@ func TestJobOnTheWire(t *testing.T) {
 	r.Do(apitest.Request{Method: "DELETE", Path: "/jobs/" + other, As: "ana"}).Want(200)
 	canceled := keys()
 	if canceled["status"] != "failed" || canceled["canceled"] != true || canceled["error"] == "" {
-		t.Errorf("canceled: %v", canceled)
+		t.Errorf("canceled: %v, want canceled[\"status\"] \"failed\" and canceled[\"canceled\"] %v and canceled[\"error\"] not empty", canceled, true)
 	}
 	if failed := r.Do(apitest.Request{Method: "GET", Path: "/jobs?status=failed&limit=1", As: "ana"}); !strings.Contains(string(failed.Body), other) {
-		t.Errorf("failed jobs: %s", failed.Body)
+		t.Errorf("failed jobs: %s, want %q in it", failed.Body, other)
 	}
 	if asked := r.Progress.Asked; asked != 1 {
-		t.Errorf("the nodes were asked %d times for progress", asked)
+		t.Errorf("the nodes were asked %d times for progress, want 1", asked)
 	}
 }
 
@@ -91,7 +91,7 @@ func TestJobsInParts(t *testing.T) {
 		}
 	}
 	if whole := apitest.Read[part](r.Do(apitest.Request{Method: "GET", Path: "/jobs?limit=5", As: "ana"}).Want(200)); len(whole.Jobs) != 5 || whole.Next != "" {
-		t.Errorf("the whole: %d, then %q", len(whole.Jobs), whole.Next)
+		t.Errorf("the whole: %d, then %q, want 5 Jobs and whole.Next empty", len(whole.Jobs), whole.Next)
 	}
 	r.Do(apitest.Request{Method: "GET", Path: "/jobs?cursor=x", As: "ana"}).Refused(400, "cursor")
 }
@@ -114,7 +114,7 @@ func TestMaskedJobs(t *testing.T) {
 		}
 	}
 	if body := string(r.Do(apitest.Request{Method: "GET", Path: "/jobs", As: "bob"}).Want(200).Body); body != `{"jobs":[]}`+"\n" {
-		t.Errorf("another user sees %s", body)
+		t.Errorf("another user sees %s, want %q", body, `{"jobs":[]}`+"\n")
 	}
 }
 

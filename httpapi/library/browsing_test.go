@@ -118,7 +118,7 @@ func TestRecordedFollowsADatedFolder(t *testing.T) {
 			At: r.Clock.Now(),
 		})
 		if got := apitest.Read[api.Media](r.Get("/media/" + name + "/info").Want(200)).Recorded; got != row.want {
-			t.Errorf("%+v: got %s", row, got)
+			t.Errorf("%+v: got %s, want %q", row, got, row.want)
 		}
 		if old := content.ForLevel(8).Tags; old != "" && row.header != "" {
 			t.Errorf("got the tags %s at level 8, want none", old)

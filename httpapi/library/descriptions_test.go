@@ -4,6 +4,8 @@ import (
 	"reflect"
 	"testing"
 
+	gocmp "github.com/google/go-cmp/cmp"
+
 	"malla/httpapi/api"
 	"malla/httpapi/apitest"
 )
@@ -31,7 +33,7 @@ func TestDescriptions(t *testing.T) {
 		People: []api.Credit{{Name: "Ana", Job: "director", Role: ""}, {Name: "Ben", Job: "actor", Role: "Neil"}},
 	}
 	if !reflect.DeepEqual(got, want) {
-		t.Errorf("got %+v, want %+v", got, want)
+		t.Errorf("mismatch (-want +got):\n%s", gocmp.Diff(want, got))
 	}
 
 	// Who got one film learns nothing of the others.
@@ -39,7 +41,7 @@ func TestDescriptions(t *testing.T) {
 	r.Do(apitest.Request{Method: "POST", Path: "/media/" + film.ID + "/grants", As: "ana", Body: api.Opening{User: "ben"}}).Want(200)
 	if got := apitest.Read[api.Description](r.Do(apitest.Request{Method: "GET", Path: "/media/" + film.ID + "/description", As: "ben"}).
 		Want(200)); got.Plot != want.Plot || len(got.Similar) > 0 {
-		t.Errorf("ben gets %+v", got)
+		t.Errorf("ben gets %+v, want Plot %q and no Similar", got, want.Plot)
 	}
 
 	episode := r.PutAt("ana", "Dark/Season 1/S01E01.mp4", "one")

@@ -93,8 +93,8 @@ func TestFolders(t *testing.T) {
 	for _, x := range trash.Items {
 		r.Do(apitest.Request{Method: "POST", Path: "/trash/" + x.ID + "/restore", As: "ana"}).Want(200)
 	}
-	if got := namesIn(r, "Done") + " " + namesIn(r, "Done/First"); got != "First/ Done/ten.mp3 Done/First/2.mp3 (Done/First/cover.jpg)" {
-		t.Errorf("when all is restored there are %s", got)
+	if got, want := namesIn(r, "Done")+" "+namesIn(r, "Done/First"), "First/ Done/ten.mp3 Done/First/2.mp3 (Done/First/cover.jpg)"; got != want {
+		t.Errorf("when all is restored there are %s, want %q", got, want)
 	}
 	r.Do(apitest.Request{Method: "POST", Path: "/folders/Done/Empty", As: "ana"}).Want(200)
 	r.Do(apitest.Request{Method: "POST", Path: "/folders/a//b", As: "ana"}).Want(400)
@@ -108,9 +108,9 @@ func TestFolderUploadReplacesTheOldFile(t *testing.T) {
 	r.PutAt("ana", "B/song.mp3", "another")
 	now := r.PutAt("ana", "A/song.mp3", "right", "replace", "true")
 	if now.ID == old.ID || now.Size != 5 || now.SHA256 == old.SHA256 {
-		t.Errorf("the corrected file is %+v", now)
+		t.Errorf("the corrected file is %+v, want ID other than %q and Size 5 and SHA256 other than %q", now, old.ID, old.SHA256)
 	}
-	if got := namesIn(r, "A") + " " + namesIn(r, "B"); got != "A/song.mp3 B/song.mp3" {
-		t.Errorf("there are %s", got)
+	if got, want := namesIn(r, "A")+" "+namesIn(r, "B"), "A/song.mp3 B/song.mp3"; got != want {
+		t.Errorf("there are %s, want %q", got, want)
 	}
 }

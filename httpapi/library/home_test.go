@@ -134,8 +134,8 @@ func TestContinueLaterAndHistory(t *testing.T) {
 	put("Up.mp4/position", api.Progressed{Seen: new(true)})
 	put("S01E01.mp4/taste", api.TasteChange{Later: new(false)})
 	is("later", "Heat.mp4")
-	if home := shelvesOf(r, "ana"); !strings.Contains(home, "\nlater: Heat.mp4\n") {
-		t.Errorf("the home page has %s", home)
+	if home, want := shelvesOf(r, "ana"), "\nlater: Heat.mp4\n"; !strings.Contains(home, want) {
+		t.Errorf("the home page has %s, want %q in it", home, want)
 	}
 }
 
@@ -162,10 +162,10 @@ func TestAudiobooksAreATypeOfTheirOwn(t *testing.T) {
 		}
 	}
 	if got := apitest.Read[api.AlbumList](r.Get("/albums?audiobook=true").Want(200)).Albums; len(got) != 1 || got[0].Title != "Salt" || !got[0].Audiobook {
-		t.Errorf("books: %+v", got)
+		t.Errorf("books: %+v, want length 1 and got[0].Title \"Salt\" and got[0].Audiobook true", got)
 	}
 	if got := apitest.Read[api.ArtistList](r.Get("/artists?audiobook=false").Want(200)).Artists; len(got) != 1 || got[0].Name != "Tide" {
-		t.Errorf("artists without authors: %+v", got)
+		t.Errorf("artists without authors: %+v, want length 1 and got[0].Name \"Tide\"", got)
 	}
 	r.Get("/albums?audiobook=yes").Want(400)
 }

@@ -31,7 +31,7 @@ func TestPlaylistImportAndExport(t *testing.T) {
 	}
 	file := string(r.Do(apitest.Request{Method: "GET", Path: "/playlists/" + made.ID + "/m3u", As: "ana"}).Want(200).Body)
 	if want := "#EXTM3U\n#PLAYLIST:mine\n#EXTINF:3,one\n./one.mp3\n#EXTINF:3,two\n./two.flac\n#EXTINF:3,Ana - Three\n./x.mp3\n#EXTINF:3,one\n./one.mp3\n"; file != want {
-		t.Errorf("the file is %q", file)
+		t.Errorf("the file is %q, want %q", file, want)
 	}
 	r.Do(add("four.mp3")).Want(404)
 

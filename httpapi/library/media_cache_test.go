@@ -20,7 +20,10 @@ func TestItemsAreToldAsTheyAre(t *testing.T) {
 	texts := mediaJSONCache{wire: wired, folderVersion: func() uint64 { return 0 }}
 	var found []*state.Media
 	for i := range 10 {
-		found = append(found, &state.Media{ID: state.MediaID(fmt.Sprint(i)), Name: `<"ñ">`, Content: state.Content{Kind: "audio", Tags: state.TagsOf(map[string]string{"title": "a&b"})}})
+		found = append(found, &state.Media{
+			ID: state.MediaID(fmt.Sprint(i)), Name: `<"ñ">`,
+			Content: state.Content{Kind: "audio", Tags: state.TagsOf(map[string]string{"title": "a&b"})},
+		})
 	}
 	for round := range 3 {
 		renamed := *found[round]
@@ -92,6 +95,7 @@ func TestTextsOfItemsAreBounded(t *testing.T) {
 		}
 	}
 	if kept > 2*maxCacheBytes || len(texts.young) == 0 || len(texts.old) == 0 {
-		t.Errorf("%d bytes are kept, in %d and %d texts", kept, len(texts.young), len(texts.old))
+		t.Errorf("%d bytes are kept, in %d and %d texts, want kept at most %v and some young and some old",
+			kept, len(texts.young), len(texts.old), 2*maxCacheBytes)
 	}
 }

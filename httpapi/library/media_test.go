@@ -66,8 +66,8 @@ func TestPathsLeadNowhere(t *testing.T) {
 			t.Errorf("%s: %d %s", path, p.Status, p.Header.Get("Location"))
 		}
 	}
-	if p := r.Do(apitest.Request{Method: "GET", Path: "/media/", As: "ana"}).Want(301); p.Header.Get("Location") != "/media" {
-		t.Errorf("Location %q", p.Header.Get("Location"))
+	if p, want := r.Do(apitest.Request{Method: "GET", Path: "/media/", As: "ana"}).Want(301), "/media"; p.Header.Get("Location") != want {
+		t.Errorf("Location %q, want %q", p.Header.Get("Location"), want)
 	}
 }
 
@@ -77,18 +77,18 @@ func TestUploadingANameAgain(t *testing.T) {
 	if again := r.Put("ana", "song.mp3", "one"); again.ID != first.ID {
 		t.Error("the same bytes became another item")
 	}
-	if other := r.Put("ana", "song.mp3", "two"); other.Name != "song (2).mp3" {
-		t.Errorf("other bytes became %q", other.Name)
+	if other, want := r.Put("ana", "song.mp3", "two"), "song (2).mp3"; other.Name != want {
+		t.Errorf("other bytes became %q, want %q", other.Name, want)
 	}
 	body, kind := apitest.Form(t, "song.mp3", "three")
 	replaced := apitest.Read[api.Uploaded](r.Do(apitest.Request{
 		Method: "POST", Path: "/upload?replace=true", As: "ana", Header: []string{"Content-Type", kind}, Body: body,
 	}).Want(200))
 	if replaced.ID != first.ID || replaced.Name != "song.mp3" {
-		t.Errorf("replaced %+v", replaced)
+		t.Errorf("replaced %+v, want ID %q and Name \"song.mp3\"", replaced, first.ID)
 	}
-	if got := string(r.Do(apitest.Request{Method: "GET", Path: "/media/" + first.ID, As: "ana"}).Want(200).Body); got != "three" {
-		t.Errorf("the item has %q", got)
+	if got, want := string(r.Do(apitest.Request{Method: "GET", Path: "/media/" + first.ID, As: "ana"}).Want(200).Body), "three"; got != want {
+		t.Errorf("the item has %q, want %q", got, want)
 	}
 }
 
@@ -124,7 +124,7 @@ func TestLibraryInParts(t *testing.T) {
 	}
 	whole := apitest.Read[api.MediaList](r.Do(apitest.Request{Method: "GET", Path: "/media", As: "ana"}).Want(200))
 	if len(whole.Items) != 5 || whole.Next != "" || whole.Items[0].SHA256 == "" || whole.Items[0].Streams == nil || whole.Items[0].Tags == nil {
-		t.Errorf("the whole: %+v", whole)
+		t.Errorf("the whole: %+v, want 5 Items and Next empty and Items[0].SHA256 not empty", whole)
 	}
 	// An item that goes between two parts does not stop the next one.
 	part := apitest.Read[api.MediaList](r.Do(apitest.Request{Method: "GET", Path: "/media?limit=2", As: "ana"}).Want(200))
@@ -149,11 +149,11 @@ func TestAccents(t *testing.T) {
 		state.RegisterNode{ID: "n2", Name: "worker_b", Level: state.Level, At: r.Clock.Now()}, state.RaiseLevel{To: state.Level})
 	item := r.Put("ana", "U\u0301ltima Cancio\u0301n.mp3", "sound")
 	if same := r.Put("ana", "\u00daltima Canci\u00f3n.mp3", "sound"); same.ID != item.ID || same.Name != item.Name {
-		t.Errorf("spelled otherwise it is another item: %+v", same)
+		t.Errorf("spelled otherwise it is another item: %+v, want ID %q and Name %q", same, item.ID, item.Name)
 	}
 	path := "/media/" + url.PathEscape("\u00daltima Canci\u00f3n.mp3")
 	if found := apitest.Read[api.Media](r.Do(apitest.Request{Method: "GET", Path: path + "/info", As: "ana"}).Want(200)); found.ID != item.ID {
-		t.Errorf("%s is %+v", path, found)
+		t.Errorf("%s is %+v, want ID %q", path, found, item.ID)
 	}
 	for query, want := range map[string]int{"ultima": 1, "cancion+ULTIMA": 1, "U%CC%81LTIMA": 1, "%C3%BAltima+canci%C3%B3n": 1, "ultimo": 0} {
 		if list := apitest.Read[api.MediaList](r.Do(apitest.Request{Method: "GET", Path: "/media?q=" + query, As: "ana"}).Want(200)); len(list.Items) != want {

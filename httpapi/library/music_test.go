@@ -57,7 +57,7 @@ func TestWhatAChildSeesOfAnAlbum(t *testing.T) {
 	_, link := r.AddShare("ana", api.NewShare{Album: waves.ID})
 	if items := apitest.LinkPageData(t, r.Do(apitest.Request{Method: "GET", Path: endpoint.LinkPath + link}).Want(200)).Items; len(items) != 1 ||
 		items[0].Poster == "" {
-		t.Errorf("a link opens %+v", items)
+		t.Errorf("a link opens %+v, want length 1 and items[0].Poster not empty", items)
 	} else {
 		r.Do(apitest.Request{Method: "GET", Path: items[0].Poster}).Want(200)
 	}
@@ -97,15 +97,15 @@ func TestMusicIsAlbums(t *testing.T) {
 		return r.Do(apitest.Request{Method: "GET", Path: path, As: "ana"}).Want(200)
 	}
 	if all := names(apitest.Read[api.MediaList](get("/media?sort=artist"))); len(all) != 7 || all[0] != "plain.mp3" {
-		t.Errorf("by artist there are %q", all)
+		t.Errorf("by artist there are %q, want length 7 and all[0] \"plain.mp3\"", all)
 	}
 	albums := apitest.Read[api.AlbumList](get("/albums")).Albums
 	if len(albums) != 2 || albums[0].Title != "Blue" || albums[0].Count != 3 || albums[0].Artist != "Müller" ||
 		albums[1].Artist != "Various Artists" || albums[1].Count != 2 {
 		t.Fatalf("albums: %+v", albums)
 	}
-	if songs := names(apitest.Read[api.MediaList](get("/media?album=" + albums[0].ID))); !slices.Equal(songs, []string{"c.mp3", "b.mp3", "a.flac"}) {
-		t.Errorf("the songs of an album are in the order %q", songs)
+	if songs, want := names(apitest.Read[api.MediaList](get("/media?album="+albums[0].ID))), []string{"c.mp3", "b.mp3", "a.flac"}; !slices.Equal(songs, want) {
+		t.Errorf("the songs of an album are in the order %q, want %q", songs, want)
 	}
 	for sort, want := range map[string]string{
 		"artist": "Blue Hits", "name": "Blue Hits", "-created": "Hits Blue", "artist&q=o": "Blue Hits", "name&q=o": "Blue Hits",
@@ -124,7 +124,7 @@ func TestMusicIsAlbums(t *testing.T) {
 		t.Errorf("the rest of an album of %d is %q", first.Total, names(rest))
 	}
 	if found := apitest.Read[api.AlbumList](get("/albums?q=guest")).Albums; len(found) != 1 || found[0].Title != "Blue" || found[0].Count != 3 {
-		t.Errorf("albums with a guest: %+v", found)
+		t.Errorf("albums with a guest: %+v, want length 1 and found[0].Title \"Blue\" and found[0].Count 3", found)
 	}
 	artists := apitest.Read[api.ArtistList](get("/artists")).Artists
 	if len(artists) != 3 || artists[0].Name != "Müller" || artists[0].Albums != 1 ||
@@ -132,7 +132,7 @@ func TestMusicIsAlbums(t *testing.T) {
 		t.Errorf("artists: %+v", artists)
 	}
 	if by := apitest.Read[api.AlbumList](get("/albums?artist=" + artists[1].ID)).Albums; len(by) != 1 || by[0].Title != "Hits" {
-		t.Errorf("albums of an artist: %+v", by)
+		t.Errorf("albums of an artist: %+v, want length 1 and by[0].Title \"Hits\"", by)
 	}
 	r.Do(apitest.Request{Method: "GET", Path: "/media?album=nonsense", As: "ana"}).Refused(400, "album")
 }
@@ -184,7 +184,7 @@ func TestPartsOfAListAreTheList(t *testing.T) {
 					}
 				}
 				if len(all) != total || len(seen) != total {
-					t.Errorf("%s by %s%s: %d items, %d of them different", whose, way, sort, len(all), len(seen))
+					t.Errorf("%s by %s%s: %d items, %d of them different, want length %v and length %v", whose, way, sort, len(all), len(seen), total, total)
 				}
 				from := dice.IntN(total + 5)
 				q.Set("offset", fmt.Sprint(from))
@@ -209,7 +209,7 @@ func TestListEndsAfterItsLastPage(t *testing.T) {
 			Method: "GET", Path: "/media?limit=7&offset=9223372036854775807" + query, As: "ana",
 		}).Want(200))
 		if len(list.Items) > 0 || list.Total != 1 {
-			t.Errorf("%s: %d items of %d", query, len(list.Items), list.Total)
+			t.Errorf("%s: %d items of %d, want no Items and list.Total 1", query, len(list.Items), list.Total)
 		}
 	}
 }
@@ -233,10 +233,10 @@ func TestTidyingUp(t *testing.T) {
 	}
 	item := apitest.Read[api.Media](edit(a, map[string]any{"name": "one.mp3", "tags": map[string]any{"Title": "Right", "Comment": ""}}).Want(200))
 	if item.Name != "one.mp3" || item.Title != "Right" || len(item.Tags) != 1 {
-		t.Errorf("edited: %+v", item)
+		t.Errorf("edited: %+v, want Name \"one.mp3\" and Title \"Right\" and 1 Tags", item)
 	}
 	if item = apitest.Read[api.Media](edit(a, map[string]any{"tags": map[string]any{"title": nil}}).Want(200)); item.Title != "Wrong" {
-		t.Errorf("given back: %+v", item)
+		t.Errorf("given back: %+v, want Title \"Wrong\"", item)
 	}
 	edit(b, map[string]any{"name": "one.mp3"}).Want(409)
 	edit(b, map[string]any{"name": "a/b"}).Refused(400, "name")
@@ -259,11 +259,11 @@ func TestTidyingUp(t *testing.T) {
 		Method: "PATCH", Path: "/media", As: "ana",
 		Body: map[string]any{"media": []string{"none", a, "c.mp3", b}, "tags": map[string]any{"album": "Both"}},
 	}).Want(200))
-	if !slices.Equal(names(list), []string{"one.mp3", "b.mp3"}) {
-		t.Errorf("of two that are there, one that is being deleted and one that is not there, %q were changed", names(list))
+	if want := []string{"one.mp3", "b.mp3"}; !slices.Equal(names(list), want) {
+		t.Errorf("of two that are there, one that is being deleted and one that is not there, %q were changed, want %q", names(list), want)
 	}
 	if found := apitest.Read[api.MediaList](r.Do(apitest.Request{Method: "GET", Path: "/media?q=both", As: "ana"})); len(found.Items) != 2 {
-		t.Errorf("a search for what was typed finds %q", found.Objects)
+		t.Errorf("a search for what was typed finds %q: got length %d, want 2", found.Objects, len(found.Items))
 	}
 }
 
@@ -305,7 +305,7 @@ func TestPlaylists(t *testing.T) {
 	change(map[string]any{"name": " "}).Refused(400, "name")
 	r.Do(apitest.Request{Method: "DELETE", Path: "/media/" + a, As: "ana"}).Want(200)
 	if got := apitest.Read[api.Playlist](r.Do(apitest.Request{Method: "GET", Path: "/playlists/" + p.ID, As: "ana"}).Want(200)); got.Count != 0 {
-		t.Errorf("what is in the trash is in the list: %+v", got)
+		t.Errorf("what is in the trash is in the list: %+v, want Count 0", got)
 	}
 	r.Do(apitest.Request{Method: "DELETE", Path: "/playlists/" + p.ID, As: "ana"}).Want(200)
 	r.Do(apitest.Request{Method: "GET", Path: "/playlists/" + p.ID, As: "ana"}).Want(404)
@@ -345,7 +345,7 @@ func TestPlaylistThatExceedsOneLogEntry(t *testing.T) {
 	}
 	r.Notes.Flush(t.Context())
 	if stuck := r.Notes.Positions(state.UserID(long)); len(stuck) > 0 {
-		t.Errorf("%d positions are stuck", len(stuck))
+		t.Errorf("%d positions are stuck, want 0", len(stuck))
 	}
 }
 
@@ -370,7 +370,7 @@ func TestGoingOnWhereOneStopped(t *testing.T) {
 	}
 	for range 2 { // as this node heard it, then as the mesh knows it
 		if items := begun(); len(items) != 2 || items[0].ID != b || items[1].Position != 1.3 {
-			t.Errorf("begun: %+v", items)
+			t.Errorf("begun: %+v, want length 2 and items[0].ID %q and items[1].Position 1.3", items, b)
 		}
 		r.Notes.Flush(t.Context())
 	}
@@ -379,7 +379,7 @@ func TestGoingOnWhereOneStopped(t *testing.T) {
 	}
 	set(b, map[string]any{"seen": true}).Want(200)
 	if items := begun(); len(items) != 1 || items[0].ID != a {
-		t.Errorf("after one was seen: %+v", items)
+		t.Errorf("after one was seen: %+v, want length 1 and items[0].ID %q", items, a)
 	}
 	if m := apitest.Read[api.Media](r.Do(apitest.Request{Method: "GET", Path: "/media/" + b + "/info", As: "ana"})); !m.Seen || m.Position != 0 {
 		t.Errorf("%+v", m.Personal)

@@ -37,6 +37,6 @@ func TestManyOpenPlaylists(t *testing.T) {
 		open(fmt.Sprint("p", i))
 	}
 	if among := cost(); among > 2*alone {
-		t.Errorf("a playlist costs %.0f alone and %.0f among ten", alone, among)
+		t.Errorf("a playlist costs %.0f alone and %.0f among ten, want at most %v", alone, among, 2*alone)
 	}
 }

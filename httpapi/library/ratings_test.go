@@ -55,7 +55,7 @@ func TestFavouritesAndRatings(t *testing.T) {
 		t.Errorf("the first part is %v of %d", first.Objects, first.Total)
 	}
 	if got := rows(r, "ana", "sort=random"); len(got) != len("a b c d") {
-		t.Errorf("in any order: %s", got)
+		t.Errorf("in any order: %s, want length %v", got, len("a b c d"))
 	}
 
 	albums := func(query string) string {
@@ -78,7 +78,7 @@ func TestFavouritesAndRatings(t *testing.T) {
 	}
 	if artists := apitest.Read[api.ArtistList](r.Do(apitest.Request{Method: "GET", Path: "/artists?favourite=true", As: "ana"}).
 		Want(200)).Artists; len(artists) != 1 || artists[0].Rating != 7 {
-		t.Errorf("artists: %+v", artists)
+		t.Errorf("artists: %+v, want length 1 and artists[0].Rating 7", artists)
 	}
 
 	judge("/media/c.mp3", map[string]any{"rating": 101}).Refused(400, "rating")
@@ -90,11 +90,11 @@ func TestFavouritesAndRatings(t *testing.T) {
 	judge("/media/c.mp3", map[string]any{"favourite": false}).Want(200)
 	r.Do(apitest.Request{Method: "DELETE", Path: "/media/a.mp3", As: "ana"}).Want(200)
 	if got := rows(r, "ana", "favourite=true"); got != "" {
-		t.Errorf("what was deleted is a favourite: %s", got)
+		t.Errorf("what was deleted is a favourite: %s, want none", got)
 	}
 	r.Do(apitest.Request{Method: "POST", Path: "/trash/" + ids["a"] + "/restore", As: "ana"}).Want(200)
-	if got := rows(r, "ana", "favourite=true"); got != "a" {
-		t.Errorf("after a restore the favourites are %q", got)
+	if got, want := rows(r, "ana", "favourite=true"), "a"; got != want {
+		t.Errorf("after a restore the favourites are %q, want %q", got, want)
 	}
 }
 
@@ -113,7 +113,7 @@ func TestPlaysAreCounted(t *testing.T) {
 	now := r.Clock.Now()
 	length := apitest.Read[api.Media](r.Do(apitest.Request{Method: "GET", Path: "/media/" + a + "/info", As: "ana"})).Duration
 	if x := play(a, now, length*0.4); x.Plays != 0 {
-		t.Errorf("less than half of it is a play: %+v", x)
+		t.Errorf("less than half of it is a play: %+v, want Plays 0", x)
 	}
 	for range 2 {
 		if x := play(a, now, length*0.6); x.Plays != 1 || !x.PlayedAt.Equal(now.Truncate(time.Second)) {
@@ -121,10 +121,10 @@ func TestPlaysAreCounted(t *testing.T) {
 		}
 	}
 	if x := play(b, now.Add(-time.Hour), nil); x.Plays != 1 {
-		t.Errorf("what a phone tells later: %+v", x)
+		t.Errorf("what a phone tells later: %+v, want Plays 1", x)
 	}
-	if got := rows(r, "ana", "sort=-played"); got != "a b" {
-		t.Errorf("played last: %s", got)
+	if got, want := rows(r, "ana", "sort=-played"), "a b"; got != want {
+		t.Errorf("played last: %s, want %q", got, want)
 	}
 	if albums := apitest.Read[api.AlbumList](r.Do(apitest.Request{Method: "GET", Path: "/albums?sort=-plays", As: "ana"}).Want(200)).Albums; len(albums) != 1 ||
 		albums[0].Plays != 2 || !albums[0].PlayedAt.Equal(now.Truncate(time.Second)) {
@@ -150,7 +150,7 @@ func TestPlayThreshold(t *testing.T) {
 	} {
 		m := &state.Media{Content: state.Content{Kind: test.kind, Duration: test.length}}
 		if got := library.IsPlay(m, test.heard); got != test.want {
-			t.Errorf("%s: %v", test.name, got)
+			t.Errorf("%s: %v, want %v", test.name, got, test.want)
 		}
 	}
 }
@@ -207,16 +207,17 @@ func TestPlaylistsThatRulesChoose(t *testing.T) {
 	change := func(body any) *apitest.Reply {
 		return r.Do(apitest.Request{Method: "PATCH", Path: "/playlists/" + p.ID, As: "ana", Body: body})
 	}
-	if got := inside(apitest.Read[api.Playlist](change(map[string]any{"rules": map[string]any{"genre": "rock"}, "name": "Rock"}).Want(200))); got != "b" {
-		t.Errorf("after a change it has %q", got)
+	if got, want :=
+		inside(apitest.Read[api.Playlist](change(map[string]any{"rules": map[string]any{"genre": "rock"}, "name": "Rock"}).Want(200))), "b"; got != want {
+		t.Errorf("after a change it has %q, want %q", got, want)
 	}
 	r.AddSong("ana", "e.mp3", map[string]string{"genre": "Rock", "title": "New"})
-	if got := rows(r, "ana", "playlist="+p.ID); got != "b e" {
-		t.Errorf("with a new song it has %q", got)
+	if got, want := rows(r, "ana", "playlist="+p.ID), "b e"; got != want {
+		t.Errorf("with a new song it has %q, want %q", got, want)
 	}
 	if text := string(r.Do(apitest.Request{Method: "GET", Path: "/playlists/" + p.ID + "/m3u", As: "ana"}).
 		Want(200).Body); !strings.Contains(text, "#PLAYLIST:Rock") || !strings.Contains(text, "./e.mp3") {
-		t.Errorf("as a file it is %s", text)
+		t.Errorf("as a file it is %s, want \"#PLAYLIST:Rock\" and \"./e.mp3\" in it", text)
 	}
 	change(map[string]any{"add": []string{"a.mp3"}}).Refused(400, "media")
 	change(map[string]any{"rules": map[string]any{"sort": "colour"}}).Refused(400, "sort")
@@ -240,9 +241,9 @@ func TestPlaylistsThatRulesChoose(t *testing.T) {
 	}
 
 	for range 2 { // the second one is remembered
-		if got := fmt.Sprint(apitest.Read[api.GenreList](r.Do(apitest.Request{Method: "GET", Path: "/genres", As: "ana"}).
-			Want(200)).Genres); got != "[{Jazz 2} {Rock 2}]" {
-			t.Errorf("the genres are %s", got)
+		if got, want := fmt.Sprint(apitest.Read[api.GenreList](r.Do(apitest.Request{Method: "GET", Path: "/genres", As: "ana"}).
+			Want(200)).Genres), "[{Jazz 2} {Rock 2}]"; got != want {
+			t.Errorf("the genres are %s, want %q", got, want)
 		}
 	}
 }

@@ -69,18 +69,18 @@ func TestFilmsAndSeries(t *testing.T) {
 		fmt.Sprint(all[0].Seasons) != "[1 2]" || all[0].Specials != 1 || all[0].Episodes != 4 {
 		t.Fatalf("the series are %+v", all)
 	}
-	if all[0].Folder != "Series/Dark (2017)" {
-		t.Errorf("the folder of %s is %q", all[0].Title, all[0].Folder)
+	if want := "Series/Dark (2017)"; all[0].Folder != want {
+		t.Errorf("the folder of %s is %q, want %q", all[0].Title, all[0].Folder, want)
 	}
 	dark := r.Videos("series=" + all[0].ID)
-	if got := told(dark); got != "Dark 1x2 Lügen, Dark 1x10 Zehn, Dark 2x1 , Dark 0x1 Making" {
-		t.Errorf("the episodes are %s", got)
+	if got, want := told(dark), "Dark 1x2 Lügen, Dark 1x10 Zehn, Dark 2x1 , Dark 0x1 Making"; got != want {
+		t.Errorf("the episodes are %s, want %q", got, want)
 	}
-	if got := told(r.Videos("season=2&series=" + dark[0].SeriesID)); got != "Dark 2x1 " {
-		t.Errorf("its second season has %s", got)
+	if got, want := told(r.Videos("season=2&series="+dark[0].SeriesID)), "Dark 2x1 "; got != want {
+		t.Errorf("its second season has %s, want %q", got, want)
 	}
-	if got := told(r.Videos("series=" + r.Videos("shelf=episode&sort=-created")[0].SeriesID)); got != "The Office 1x1 " {
-		t.Errorf("the latest series has %s", got)
+	if got, want := told(r.Videos("series="+r.Videos("shelf=episode&sort=-created")[0].SeriesID)), "The Office 1x1 "; got != want {
+		t.Errorf("the latest series has %s, want %q", got, want)
 	}
 
 	// Whoever has seen one goes on with the next, also where that is in another season.
@@ -88,8 +88,8 @@ func TestFilmsAndSeries(t *testing.T) {
 	if next := seriesOf(r)[0].Next; next == nil || next.ID != dark[2].ID {
 		t.Errorf("next is %+v, want %s", next, dark[2].Name)
 	}
-	if got := told(r.Videos("continue=true")); got != "Dark 2x1 " {
-		t.Errorf("ana goes on with %s", got)
+	if got, want := told(r.Videos("continue=true")), "Dark 2x1 "; got != want {
+		t.Errorf("ana goes on with %s, want %q", got, want)
 	}
 }
 
@@ -98,7 +98,7 @@ func TestVideoEditsOverrideTheName(t *testing.T) {
 	r := apitest.New(t)
 	r.Upgrade()
 	if half := r.PutAt("bob", "Gone with the Wind (1939) cd1.mp4", "half"); half.Title != "Gone with the Wind" || half.Version != "part 1" {
-		t.Errorf("half a film is %q, %q", half.Title, half.Version)
+		t.Errorf("half a film is %q, %q, want half.Title \"Gone with the Wind\" and half.Version \"part 1\"", half.Title, half.Version)
 	}
 	film := r.PutAt("ana", "Films/hat.mp4", "film")
 	edit := func(tags map[string]*string) string {
@@ -106,18 +106,18 @@ func TestVideoEditsOverrideTheName(t *testing.T) {
 			Method: http.MethodPatch, Path: "/media/" + film.ID, As: "ana", Body: api.MediaChange{Tags: tags},
 		}).Want(200))})
 	}
-	if got := edit(map[string]*string{"title": new("Heat"), "date": new("1995")}); got != "Heat (1995)" {
-		t.Errorf("the film is %s", got)
+	if got, want := edit(map[string]*string{"title": new("Heat"), "date": new("1995")}), "Heat (1995)"; got != want {
+		t.Errorf("the film is %s, want %q", got, want)
 	}
-	if got := edit(map[string]*string{"show": new("Crimes"), "season_number": new("2"), "episode_sort": new("3")}); got != "Crimes 2x3 Heat" {
-		t.Errorf("the episode is %s", got)
+	if got, want := edit(map[string]*string{"show": new("Crimes"), "season_number": new("2"), "episode_sort": new("3")}), "Crimes 2x3 Heat"; got != want {
+		t.Errorf("the episode is %s, want %q", got, want)
 	}
-	if got := edit(map[string]*string{"show": nil, "season_number": nil, "episode_sort": nil, "title": nil, "date": nil}); got != "hat (0)" {
-		t.Errorf("as it was, it is %s", got)
+	if got, want := edit(map[string]*string{"show": nil, "season_number": nil, "episode_sort": nil, "title": nil, "date": nil}), "hat (0)"; got != want {
+		t.Errorf("as it was, it is %s, want %q", got, want)
 	}
 	r.Do(apitest.Request{Method: "PATCH", Path: "/folders/Films", As: "ana", Body: map[string]string{"path": "Heat (1995)"}}).Want(200)
-	if got := told(r.Videos("shelf=film")); got != "hat (0)" {
-		t.Errorf("in another folder it is %s", got)
+	if got, want := told(r.Videos("shelf=film")), "hat (0)"; got != want {
+		t.Errorf("in another folder it is %s, want %q", got, want)
 	}
 }
 
@@ -161,12 +161,12 @@ func TestSeriesSkipsAConvertedEpisode(t *testing.T) {
 		}
 		return names
 	}
-	if got := episodes(); !slices.Equal(got, []string{"Dark S01E01.mp4", "Dark S01E02.mp4"}) {
-		t.Errorf("with the original, the episodes are %q", got)
+	if got, want := episodes(), []string{"Dark S01E01.mp4", "Dark S01E02.mp4"}; !slices.Equal(got, want) {
+		t.Errorf("with the original, the episodes are %q, want %q", got, want)
 	}
 	r.Do(apitest.Request{Method: "DELETE", Path: "/media/Dark%20S01E01.mp4", As: "ana"}).Want(200)
-	if got := episodes(); !slices.Equal(got, []string{"Dark S01E01_converted.webm", "Dark S01E02.mp4"}) {
-		t.Errorf("without the original, the episodes are %q", got)
+	if got, want := episodes(), []string{"Dark S01E01_converted.webm", "Dark S01E02.mp4"}; !slices.Equal(got, want) {
+		t.Errorf("without the original, the episodes are %q, want %q", got, want)
 	}
 }
 
@@ -184,6 +184,6 @@ func TestAudiobookContinuesWithItsNextPart(t *testing.T) {
 		r.Do(apitest.Request{Method: "PUT", Path: "/media/" + ids[0] + "/position", As: "ana", Body: api.Progressed{Seen: new(true)}}).Want(200)
 	}
 	if all := r.Videos("continue=true"); len(all) != 1 || all[0].Name != "Audiobook1.mp3" {
-		t.Errorf("ana goes on with %+v", all)
+		t.Errorf("ana goes on with %+v, want length 1 and all[0].Name \"Audiobook1.mp3\"", all)
 	}
 }

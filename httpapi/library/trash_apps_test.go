@@ -39,7 +39,7 @@ func TestTrashIsSkippedByAppsThatChooseSo(t *testing.T) {
 	}
 	for _, app := range apitest.Read[api.TokenList](r.Do(apitest.Request{Method: "GET", Path: "/auth/tokens", As: "ana"}).Want(200)).Tokens {
 		if app.NoTrash != (app.Name == "restic") {
-			t.Errorf("%s is listed with no_trash %v", app.Name, app.NoTrash)
+			t.Errorf("%s is listed with no_trash %v, want %v", app.Name, app.NoTrash, (app.Name == "restic"))
 		}
 	}
 }

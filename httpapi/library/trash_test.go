@@ -38,18 +38,18 @@ func TestTrashDeleteRestoreAndPurge(t *testing.T) {
 	}
 	r.Do(apitest.Request{Method: "GET", Path: share}).Want(404)
 	if list := apitest.Read[api.MediaList](r.Do(apitest.Request{Method: "GET", Path: "/media", As: "ana"}).Want(200)); len(list.Objects) != 0 {
-		t.Errorf("the library still shows %q", list.Objects)
+		t.Errorf("the library still shows %q, want none", list.Objects)
 	}
 	r.Clock.Advance(time.Hour)
 	list := trash(r, "ana")
 	if len(list.Items) != 1 || list.Keep != int64(apitest.TrashKeep/time.Second) {
-		t.Fatalf("the trash shows %+v", list)
+		t.Fatalf("the trash shows %+v, want 1 Items and Keep %v", list, int64(apitest.TrashKeep/time.Second))
 	}
 	if x := list.Items[0]; x.ID != item.ID || x.SHA256 != item.SHA256 || !x.DeletedAt.Equal(deleted) || !x.GoesAt.Equal(gone.GoesAt) {
 		t.Errorf("in the trash: %+v", x)
 	}
 	if others := trash(r, "bob"); len(others.Items) != 0 {
-		t.Errorf("bob sees %+v", others)
+		t.Errorf("bob sees %+v, want no Items", others)
 	}
 
 	other := r.Put("ana", "song.mp3", "other sound")
@@ -57,8 +57,8 @@ func TestTrashDeleteRestoreAndPurge(t *testing.T) {
 	if !back.OK || back.ID != item.ID || back.Name != "song (2).mp3" || back.Item.Name != back.Name {
 		t.Errorf("restored: %+v", back)
 	}
-	if got := r.Do(apitest.Request{Method: "GET", Path: "/media/song%20(2).mp3", As: "ana"}).Want(200); string(got.Body) != "sound" {
-		t.Errorf("its bytes are %q", got.Body)
+	if got, want := r.Do(apitest.Request{Method: "GET", Path: "/media/song%20(2).mp3", As: "ana"}).Want(200), "sound"; string(got.Body) != want {
+		t.Errorf("its bytes are %q, want %q", got.Body, want)
 	}
 	r.Do(apitest.Request{Method: "GET", Path: share}).Want(200)
 	r.Do(apitest.Request{Method: "POST", Path: "/trash/" + item.ID + "/restore", As: "ana"}).Want(404)
@@ -74,13 +74,13 @@ func TestTrashDeleteRestoreAndPurge(t *testing.T) {
 	r.Do(apitest.Request{Method: "DELETE", Path: "/trash", As: "ana"}).Refused(400, "confirm")
 	r.Do(apitest.Request{Method: "DELETE", Path: "/trash/", As: "ana"}).Want(http.StatusTemporaryRedirect) // to the one that asks
 	if n := len(trash(r, "ana").Items); n != 1 {
-		t.Fatalf("%d items after an emptying that was not confirmed", n)
+		t.Fatalf("%d items after an emptying that was not confirmed, want 1", n)
 	}
 	if e := apitest.Read[api.Emptied](r.Do(apitest.Request{Method: "DELETE", Path: "/trash?confirm=true", As: "ana"}).Want(200)); !e.OK || e.Deleted != 1 {
-		t.Errorf("emptied: %+v", e)
+		t.Errorf("emptied: %+v, want OK true and Deleted 1", e)
 	}
 	if n := len(trash(r, "ana").Items); n != 0 {
-		t.Errorf("%d items in an emptied trash", n)
+		t.Errorf("%d items in an emptied trash, want 0", n)
 	}
 }
 
@@ -108,7 +108,7 @@ func TestEmptyingTakesWhatWasShown(t *testing.T) {
 		t.Errorf("left: %+v, want what was deleted after the look", left)
 	}
 	if e := apitest.Read[api.Emptied](r.Do(apitest.Request{Method: "DELETE", Path: empty, As: "ana"}).Want(200)); e.Deleted != 0 {
-		t.Errorf("a second time %d were deleted", e.Deleted)
+		t.Errorf("a second time %d were deleted, want 0", e.Deleted)
 	}
 	if e := apitest.Read[api.Emptied](r.Do(apitest.Request{
 		Method: "DELETE", Path: "/trash?confirm=true&index=18446744073709551615", As: "ana",
@@ -161,7 +161,7 @@ func TestWithoutATrashDeletingIsForGood(t *testing.T) {
 		t.Errorf("it promises a trash: %s", p.Body)
 	}
 	if list := trash(r, "ana"); len(list.Items) != 0 || list.Keep != 0 {
-		t.Errorf("the trash shows %+v", list)
+		t.Errorf("the trash shows %+v, want no Items and Keep 0", list)
 	}
 }
 

@@ -56,7 +56,7 @@ func TestLinkPage(t *testing.T) {
 		Method: "GET", Path: "/oembed?format=json&url=" + url.QueryEscape("https://media.example.org"+endpoint.LinkPath+token),
 	}).Want(200))
 	if told.Title != title || told.Author != "ana" || told.Type != "link" {
-		t.Errorf("oEmbed tells %+v", told)
+		t.Errorf("oEmbed tells %+v, want Title %q and Author \"ana\" and Type \"link\"", told, title)
 	}
 	r.Do(apitest.Request{Method: "GET", Path: "/oembed?url=https://media.example.org/"}).Want(400)
 	r.Do(apitest.Request{Method: "GET", Path: "/oembed?format=xml&url=" + url.QueryEscape(endpoint.LinkPath+token)}).Want(501)
@@ -101,18 +101,19 @@ func TestRightsOfALinkWithAPassword(t *testing.T) {
 	for _, below := range []string{"", "/media/" + id, "/media/" + id + "/poster", "/media/" + id + "/thumbs.vtt", "/media/" + id + "/thumbs/0",
 		"/media/" + id + "/waveform.json", "/media/" + id + "/hls/" + endpoint.MasterPart, "/media/" + id + "/hls/v720/0.m4s", "/archive"} {
 		if got := r.Do(apitest.Request{Method: "GET", Path: endpoint.LinkPath + token + below}).Status; got != 401 {
-			t.Errorf("%s without the password: %d", below, got)
+			t.Errorf("%s without the password: %d, want 401", below, got)
 		}
 		r.Do(apitest.Request{Method: "GET", Path: endpoint.LinkPath + token + below, Header: []string{"Cookie", mark}}).Want(200)
 		if got := r.Do(apitest.Request{
 			Method: "GET", Path: endpoint.LinkPath + token + below, Header: []string{"Cookie", mark[:len(mark)-2] + "xx"},
 		}).Status; got != 401 {
-			t.Errorf("%s with another proof: %d", below, got)
+			t.Errorf("%s with another proof: %d, want 401", below, got)
 		}
 	}
 	r.Do(apitest.Request{Method: "GET", Path: "/oembed?url=" + url.QueryEscape(endpoint.LinkPath+token)}).Want(401)
-	if asked := r.Do(apitest.Request{Method: "GET", Path: "/s/" + token}).Want(401).Header.Get("WWW-Authenticate"); !strings.HasPrefix(asked, "Basic") {
-		t.Errorf("programs are asked for %q", asked)
+	if asked, want :=
+		r.Do(apitest.Request{Method: "GET", Path: "/s/" + token}).Want(401).Header.Get("WWW-Authenticate"), "Basic"; !strings.HasPrefix(asked, want) {
+		t.Errorf("programs are asked for %q, want the prefix %q", asked, want)
 	}
 	basic := []string{"Authorization", "Basic " + base64.StdEncoding.EncodeToString([]byte(":"+password))}
 	r.Do(apitest.Request{Method: "GET", Path: "/s/" + token, Header: basic}).Want(200)
@@ -197,8 +198,8 @@ func TestLinkToAnAlbumAndToAnInbox(t *testing.T) {
 	if o.Title != "Sea" || len(o.Items) != 1 || o.Items[0].ID != one || o.All == "" {
 		t.Errorf("it opens %+v", o)
 	}
-	if kind := r.Do(apitest.Request{Method: "GET", Path: "/s/" + token}).Want(200).Header.Get("Content-Type"); kind != "application/zip" {
-		t.Errorf("its bytes are %s", kind)
+	if kind, want := r.Do(apitest.Request{Method: "GET", Path: "/s/" + token}).Want(200).Header.Get("Content-Type"), "application/zip"; kind != want {
+		t.Errorf("its bytes are %s, want %q", kind, want)
 	}
 	r.AddSong("ana", "two.mp3", tags)
 	r.AddSong("ana", "three.mp3", tags)
@@ -208,7 +209,7 @@ func TestLinkToAnAlbumAndToAnInbox(t *testing.T) {
 	r.Restart(func(c *httpapi.Config) { c.Blobs = deleting })
 	body := r.Do(apitest.Request{Method: "GET", Path: "/s/" + token}).Want(200).Body
 	if packed, err := zip.NewReader(bytes.NewReader(body), int64(len(body))); err != nil || len(packed.File) != 2 || packed.File[1].Name != "two.mp3" {
-		t.Errorf("after three.mp3 was deleted while one.mp3 was read there is %+v, %v", packed, err)
+		t.Errorf("after three.mp3 was deleted while one.mp3 was read there is %+v, %v, want 2 File and File[1].Name \"two.mp3\"", packed, err)
 	}
 	r.Restart(func(c *httpapi.Config) { c.Blobs = r.Disk })
 	r.Do(apitest.Request{Method: "POST", Path: "/shares", As: "bob", Body: api.NewShare{Album: album}}).Want(404)
@@ -219,7 +220,7 @@ func TestLinkToAnAlbumAndToAnInbox(t *testing.T) {
 	_, token = r.AddShare("ana", api.NewShare{Inbox: true, ShareTerms: api.ShareTerms{Room: &room}})
 	if o := apitest.LinkPageData(t, r.Do(apitest.Request{Method: "GET", Path: endpoint.LinkPath + token}).Want(200)); !o.Inbox ||
 		o.Room != 10 || len(o.Items) != 0 {
-		t.Errorf("an inbox shows %+v", o)
+		t.Errorf("an inbox shows %+v, want Inbox true and Room 10 and no Items", o)
 	}
 	send := func(name, text string) *apitest.Reply {
 		return r.Do(apitest.Request{Method: "POST", Path: endpoint.LinkPath + token + "/files?name=" + url.QueryEscape(name), Body: text})
@@ -277,11 +278,11 @@ func TestInboxKeepsToItsLimits(t *testing.T) {
 		}
 	}
 	if got := send("one.mp3", func() { come(); r.Log.SetLeader(false) }); got.StatusCode == 200 {
-		t.Errorf("a file came while the mesh could not agree: %d", got.StatusCode)
+		t.Errorf("a file came while the mesh could not agree: %d, want other than 200", got.StatusCode)
 	}
 	r.Log.SetLeader(true)
 	if r.Notes.Flush(t.Context()); len(inbox().Coming) > 0 {
-		t.Errorf("the inbox still waits for %+v", inbox().Coming)
+		t.Errorf("the inbox still waits for %+v, want len(inbox().Coming) 0", inbox().Coming)
 	}
 	few := state.Limits{Bytes: state.AtMost(3)}
 	r.Log.Must(t, state.SetLimits{User: r.User("ana").ID, Limits: few})

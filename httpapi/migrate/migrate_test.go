@@ -87,7 +87,7 @@ func TestJellyfinSidecarFiles(t *testing.T) {
 	}
 	l, err := ReadFolder(t.Context(), dir)
 	if err != nil || len(l.Files) != 2 {
-		t.Fatalf("there are %+v, %v", l, err)
+		t.Fatalf("there are %+v, %v, want 2 Files", l, err)
 	}
 	if f := l.Files[0]; f.Series != "Dark" || f.Episode != 2 || f.Position != 61.5 || f.Seen {
 		t.Errorf("the episode is %+v", f)
@@ -145,14 +145,14 @@ func TestServersThatTakeNoTokens(t *testing.T) {
 		safe, open := httptest.NewTLSServer(server(row.base, row.code)), httptest.NewServer(server(row.base, row.code))
 		l, err := Read(t.Context(), Server{URL: safe.URL + row.page, User: "ana", Password: "secret", Client: safe.Client()})
 		if err != nil || len(l.Files) != 1 || l.Files[0].Plays != 3 {
-			t.Errorf("%s knows %+v, %v", row.name, l, err)
+			t.Errorf("%s knows %+v, %v, want 1 Files and Files[0].Plays 3", row.name, l, err)
 		}
 		if _, err := Read(t.Context(), Server{URL: safe.URL + row.page, User: "ana", Password: "wrong", Client: safe.Client()}); err == nil {
 			t.Errorf("%s takes any password", row.name)
 		}
 		asked = nil
 		if _, err := Read(t.Context(), Server{URL: open.URL + row.page, User: "ana", Password: "secret", Client: open.Client()}); err == nil || len(asked) > 0 {
-			t.Errorf("%s is told the password without TLS: %v, %v", row.name, asked, err)
+			t.Errorf("%s is told the password without TLS: %v, %v, want an error and length 0", row.name, asked, err)
 		}
 		safe.Close()
 		open.Close()
@@ -170,6 +170,6 @@ func TestServersThatTakeNoTokens(t *testing.T) {
 	}))
 	defer proxy.Close()
 	if _, err := Read(t.Context(), Server{URL: proxy.URL, User: "ana", Password: "secret", Client: proxy.Client()}); err == nil || len(asked) > 0 {
-		t.Errorf("the password goes where the server sends it: %v, %v", asked, err)
+		t.Errorf("the password goes where the server sends it: %v, %v, want an error and length 0", asked, err)
 	}
 }

@@ -27,7 +27,7 @@ func TestBackupIsForAdministrators(t *testing.T) {
 	r.Do(apitest.Request{Method: "GET", Path: "/cluster/backup", As: "ana"}).Want(403)
 	r.Do(apitest.Request{Method: "GET", Path: "/cluster/backup?files=maybe", As: "root"}).Want(400)
 	if len(asked) != 0 {
-		t.Fatalf("backups were made: %v", asked)
+		t.Fatalf("backups were made: %v, want none", asked)
 	}
 	got := r.Do(apitest.Request{Method: "GET", Path: "/cluster/backup", As: "root"}).Want(200)
 	if string(got.Body) != "all there is" || got.Header.Get("Content-Type") != "application/x-tar" ||
@@ -36,7 +36,7 @@ func TestBackupIsForAdministrators(t *testing.T) {
 	}
 	r.Do(apitest.Request{Method: "GET", Path: "/cluster/backup?files=true", As: "root"}).Want(200)
 	if asked[false] != 1 || asked[true] != 1 {
-		t.Errorf("asked for %v", asked)
+		t.Errorf("asked for %v, want asked[false] 1 and asked[true] 1", asked)
 	}
 }
 
@@ -60,7 +60,7 @@ func TestBackupThatFailsDoesNotLookComplete(t *testing.T) {
 	}
 	defer body.Close()
 	if got, err := io.ReadAll(body); !errors.Is(err, io.ErrUnexpectedEOF) {
-		t.Errorf("%d bytes of half a backup, and %v", len(got), err)
+		t.Errorf("%d bytes of half a backup, and %v, want %v", len(got), err, io.ErrUnexpectedEOF)
 	}
 }
 

@@ -21,22 +21,23 @@ func TestHistory(t *testing.T) {
 		t.Errorf("there are %+v", all)
 	}
 	if s := h.Storage(); s.Files != 300 || s.Room != 1000 || s.FullIn != 5*3601 {
-		t.Errorf("after an hour it has %+v", s)
+		t.Errorf("after an hour it has %+v, want Files 300 and Room 1000 and FullIn %v", s, 5*3601)
 	}
 	for i := range 5000 {
 		h.Note(api.Moment{At: start.Add(time.Duration(i) * HistoryStep)})
 	}
 	if n := len(h.Moments()); n != int(historySpan/HistoryStep)+1 {
-		t.Errorf("it keeps %d moments", n)
+		t.Errorf("it keeps %d moments, want %v", n, int(historySpan/HistoryStep)+1)
 	}
 	if few := downsample(h.Moments(), 360); len(few) > 360 || len(few) < 300 {
-		t.Errorf("%d are told", len(few))
+		t.Errorf("%d are told, want length at most 360 and length at least 300", len(few))
 	}
 }
 
 func TestMomentsAreJoined(t *testing.T) {
 	few := downsample([]api.Moment{{CPU: 1, Busiest: 1, Running: 4, Files: 1}, {Gone: 1, Files: 2, Sent: 8}, {CPU: 0.5}}, 2)
-	if got := fmt.Sprint(len(few), few[0].CPU, few[0].Busiest, few[0].Running, few[0].Files, few[0].Sent, few[0].Gone, few[1].CPU); got != "2 0.5 1 2 2 4 1 0.5" {
-		t.Errorf("they are %s", got)
+	if got, want := fmt.Sprint(len(few), few[0].CPU, few[0].Busiest, few[0].Running, few[0].Files, few[0].Sent, few[0].Gone, few[1].CPU),
+		"2 0.5 1 2 2 4 1 0.5"; got != want {
+		t.Errorf("they are %s, want %q", got, want)
 	}
 }

@@ -25,7 +25,7 @@ func TestLostFilesAreNamed(t *testing.T) {
 		t.Errorf("ana's lost files: %+v", list)
 	}
 	if list := apitest.Read[api.MediaList](r.Do(apitest.Request{Method: "GET", Path: "/media?lost=true", As: "bob"}).Want(200)); len(list.Objects) > 0 {
-		t.Errorf("bob sees %v", list.Objects)
+		t.Errorf("bob sees %v, want none", list.Objects)
 	}
 	all := apitest.Read[api.LostFiles](r.Do(apitest.Request{Method: "GET", Path: "/cluster/lost", As: "root"}).Want(200))
 	if all.Total != 1 || all.Bytes != 5 || all.Files[0].Owner != "ana" || all.Files[0].Name != "song.mp3" {
@@ -35,14 +35,15 @@ func TestLostFilesAreNamed(t *testing.T) {
 	if !slices.ContainsFunc(stats.Findings, func(f api.Finding) bool { return f.Kind == api.FoundLost && f.Count == 1 && f.Bytes == 5 }) {
 		t.Errorf("found: %+v", stats.Findings)
 	}
-	if got := r.Do(apitest.Request{Method: "GET", Path: "/media/song.mp3", As: "ana"}).Want(409); !strings.Contains(string(got.Body),
-		"upload the original again") {
-		t.Errorf("refused with %s", got.Body)
+	if got, want := r.Do(apitest.Request{Method: "GET", Path: "/media/song.mp3", As: "ana"}).Want(409),
+		"upload the original again"; !strings.Contains(string(got.Body),
+		want) {
+		t.Errorf("refused with %s, want %q in it", got.Body, want)
 	}
 
 	r.Put("ana", "the original.mp3", "sound")
 	if all := apitest.Read[api.LostFiles](r.Do(apitest.Request{Method: "GET", Path: "/cluster/lost", As: "root"}).Want(200)); all.Total > 0 {
-		t.Errorf("after the original came: %+v", all)
+		t.Errorf("after the original came: %+v, want Total 0", all)
 	}
 	r.Do(apitest.Request{Method: "GET", Path: "/media/song.mp3", As: "ana"}).Want(200)
 }

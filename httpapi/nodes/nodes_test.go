@@ -34,7 +34,7 @@ func TestForgettingANode(t *testing.T) {
 	r.Do(apitest.Request{Method: "DELETE", Path: "/nodes/worker_b", As: "root"}).Want(409)
 	r.Do(apitest.Request{Method: "DELETE", Path: "/nodes/worker_b?force=perhaps", As: "root"}).Want(400)
 	if len(r.Mesh.Forgotten) > 0 {
-		t.Errorf("it forgot %v", r.Mesh.Forgotten)
+		t.Errorf("it forgot %v, want none", r.Mesh.Forgotten)
 	}
 	r.Do(apitest.Request{Method: "DELETE", Path: "/nodes/worker_b?force=true", As: "root"}).Want(200)
 	r.Do(apitest.Request{Method: "DELETE", Path: "/nodes/n1", As: "root"}).Want(200)

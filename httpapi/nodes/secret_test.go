@@ -23,7 +23,7 @@ func TestRotateSecret(t *testing.T) {
 	}
 	rotate(api.RotateRequest{}).Want(200)
 	if mesh.KeepSessions != auth.SessionTime {
-		t.Errorf("sessions go on for %v", mesh.KeepSessions)
+		t.Errorf("sessions go on for %v, want %v", mesh.KeepSessions, auth.SessionTime)
 	}
 	rotate(api.RotateRequest{Sessions: api.EndSessions, Without: []string{"attic", "id-beta"}}).Want(200)
 	if mesh.KeepSessions != 0 || !slices.Equal(mesh.Without, []state.NodeID{"id-attic", "id-beta"}) {
@@ -31,14 +31,14 @@ func TestRotateSecret(t *testing.T) {
 	}
 	for field, ask := range map[string]api.RotateRequest{"without": {Without: []string{"nobody"}}, "sessions": {Sessions: "some"}} {
 		if p := apitest.Read[api.Problem](rotate(ask).Want(400)); p.Field != field {
-			t.Errorf("%+v: the problem names %q", ask, p.Field)
+			t.Errorf("%+v: the problem names %q, want %q", ask, p.Field, field)
 		}
 	}
 
 	r.Log.Propose(t.Context(), state.RemoveNode{ID: "id-attic", At: time.Now()})
 	p := apitest.Read[api.Problem](rotate(api.RotateRequest{}).Want(400))
 	if p.Field != "sessions" || !strings.Contains(p.Detail, "attic") {
-		t.Errorf("a removed node knows the secret, and the problem is %+v", p)
+		t.Errorf("a removed node knows the secret, and the problem is %+v, want Field \"sessions\" and \"attic\" in Detail", p)
 	}
 	rotate(api.RotateRequest{Sessions: api.KeepSessions}).Want(200)
 

@@ -22,7 +22,7 @@ func TestStreamStartsWithTheChosenTracks(t *testing.T) {
 			}
 		}
 		if got := strings.Join(first, " "); got != row.first {
-			t.Errorf("with %q and %q it begins with %q", row.sound, row.captions, got)
+			t.Errorf("with %q and %q it begins with %q, want %q", row.sound, row.captions, got, row.first)
 		}
 	}
 }

@@ -23,7 +23,7 @@ func TestSignedURLForDevices(t *testing.T) {
 			Method: "POST", Path: "/media/song.mp3/url", As: "ana", Header: []string{"Host", row.host},
 		}).Want(200))
 		if link.DeviceURL != row.want+link.URL {
-			t.Errorf("%s: %s", row.name, link.DeviceURL)
+			t.Errorf("%s: %s, want %q", row.name, link.DeviceURL, row.want+link.URL)
 		}
 	}
 }
@@ -52,7 +52,7 @@ func TestStreamAllowsAllOrigins(t *testing.T) {
 		}
 	}
 	if seen < 5 {
-		t.Errorf("%d addresses were looked at", seen)
+		t.Errorf("%d addresses were looked at, want at least 5", seen)
 	}
 	path, _, _ := strings.Cut(master, "?")
 	if allows(path, "ana") {

@@ -21,11 +21,11 @@ func TestAllWaysOutHaveTheSameNames(t *testing.T) {
 	const want = "fees3pm.exe.mp3"
 	saved := r.Do(apitest.Request{Method: "GET", Path: "/media/" + id + "?download=1", As: "ana"}).Want(200)
 	if _, params, err := mime.ParseMediaType(saved.Header.Get("Content-Disposition")); err != nil || params["filename"] != want {
-		t.Errorf("it is saved as %q, %v", params["filename"], err)
+		t.Errorf("it is saved as %q, %v, want params[\"filename\"] %q", params["filename"], err, want)
 	}
 	body := r.Do(apitest.Request{Method: "GET", Path: "/archive?media=" + id, As: "ana"}).Want(200).Body
 	if packed, err := zip.NewReader(bytes.NewReader(body), int64(len(body))); err != nil || packed.File[0].Name != want {
-		t.Errorf("it is packed as %q, %v", packed.File[0].Name, err)
+		t.Errorf("it is packed as %q, %v, want packed.File[0].Name %q", packed.File[0].Name, err, want)
 	}
 	list := apitest.Read[api.Playlist](r.Do(apitest.Request{
 		Method: "POST", Path: "/playlists", As: "ana", Body: api.NewPlaylist{Name: "a/b", Media: []string{id}},
@@ -39,11 +39,11 @@ func TestAllWaysOutHaveTheSameNames(t *testing.T) {
 		Body: file.Body,
 	}).Want(200))
 	if len(again.Entries) != 1 || len(again.Missing) > 0 {
-		t.Errorf("our own file does not find it: %+v", again)
+		t.Errorf("our own file does not find it: %+v, want 1 Entries and no Missing", again)
 	}
 	if now := apitest.Read[api.Media](r.Do(apitest.Request{Method: "GET", Path: "/media/" + id + "/info", As: "ana"}).
 		Want(200)); now.Name != "fees\u202e3pm.exe" {
-		t.Errorf("its owner sees %q", now.Name)
+		t.Errorf("its owner sees %q, want \"fees\\u202e3pm.exe\"", now.Name)
 	}
 }
 

@@ -38,6 +38,6 @@ func TestStreamLimitsGuests(t *testing.T) {
 		leave()
 	}
 	if len(g.requests) != 0 {
-		t.Errorf("%v are still counted", g.requests)
+		t.Errorf("%v are still counted, want none", g.requests)
 	}
 }

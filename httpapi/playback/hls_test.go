@@ -18,11 +18,11 @@ func play(r *apitest.Rig, master string, header ...string) string {
 	r.T.Helper()
 	qualities := apitest.PlaylistURLs(r.T, master, r.Do(apitest.Request{Method: "GET", Path: master, Header: header}).Want(200).Body)
 	if len(qualities) != 2 || !strings.Contains(qualities[0], "/a1.m3u8") {
-		r.T.Fatalf("the master playlist names %q", qualities)
+		r.T.Fatalf("the master playlist names %q, want length 2 and \"/a1.m3u8\" in qualities[0]", qualities)
 	}
 	parts := apitest.PlaylistURLs(r.T, qualities[1], r.Do(apitest.Request{Method: "GET", Path: qualities[1]}).Want(200).Body)
 	if len(parts) != 3 {
-		r.T.Fatalf("the playlist of a quality names %q", parts)
+		r.T.Fatalf("the playlist of a quality names %q, want length 3", parts)
 	}
 	said := ""
 	for _, part := range parts {
@@ -41,8 +41,8 @@ func TestStreamURLIsAllThatAPlayerNeeds(t *testing.T) {
 	signed := apitest.Read[api.SignedURL](r.Do(apitest.Request{Method: "POST", Path: "/media/film.mp4/url", As: "ana"}).Want(200)).URL
 	_, query, _ := strings.Cut(signed, "?")
 	master := "/media/" + film.ID + "/hls/" + endpoint.MasterPart
-	if said := play(r, master+"?"+query+"&junk=1"); said != "v720/1.m4s of film.mp4" {
-		t.Errorf("it plays %q", said)
+	if said, want := play(r, master+"?"+query+"&junk=1"), "v720/1.m4s of film.mp4"; said != want {
+		t.Errorf("it plays %q, want %q", said, want)
 	}
 	list := string(r.Do(apitest.Request{Method: "GET", Path: master + "?burn=s4&junk=1&" + query}).Want(200).Body)
 	if !strings.Contains(list, "v720s4.m3u8?e=") || strings.Contains(list, "junk") || strings.Contains(list, "burn") {
@@ -80,8 +80,8 @@ func TestStreamOfALinkCountsAsOneDownload(t *testing.T) {
 	request.SetBasicAuth("", password)
 	knows := []string{"Authorization", request.Header.Get("Authorization")}
 	r.Do(apitest.Request{Method: "GET", Path: master, Header: knows}).Want(200) // looks, and takes nothing
-	if said := play(r, master, knows...); said != "v720/1.m4s of film.mp4" {
-		t.Errorf("it plays %q", said)
+	if said, want := play(r, master, knows...), "v720/1.m4s of film.mp4"; said != want {
+		t.Errorf("it plays %q, want %q", said, want)
 	}
 	r.Do(apitest.Request{Method: "GET", Path: master, Header: knows}).Want(404)
 }
@@ -118,7 +118,7 @@ func TestStreamHeadEncodesNothing(t *testing.T) {
 	r.Put("ana", "film.mp4", "pictures")
 	for part, kind := range map[string]string{"v720/8.m4s": "video/mp4", "s4/captions.vtt": "text/vtt; charset=utf-8"} { // which nobody can make
 		if got := r.Do(apitest.Request{Method: "HEAD", Path: "/media/film.mp4/hls/" + part, As: "ana"}).Want(200).Header.Get("Content-Type"); got != kind {
-			t.Errorf("%s is %s", part, got)
+			t.Errorf("%s is %s, want %q", part, got, kind)
 		}
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	gocmp "github.com/google/go-cmp/cmp"
+
 	"malla/cluster/state"
 	"malla/httpapi"
 	"malla/httpapi/api"
@@ -25,7 +27,7 @@ func TestPlayback(t *testing.T) {
 		t.Helper()
 		query := url.Values{"supports": {supports}, "quality": {quality}}
 		if got := apitest.Read[api.Playback](r.Get("/media/film/playback?" + query.Encode()).Want(200)); !reflect.DeepEqual(got, want) {
-			t.Errorf("%s: %+v, want %+v", query, got, want)
+			t.Errorf("%s (-want +got):\n%s", query, gocmp.Diff(want, got))
 		}
 	}
 	all := "video/x-matroska, HEVC,ac3"

@@ -54,7 +54,7 @@ func FuzzRange(f *testing.F) {
 		switch w.Code {
 		case http.StatusOK:
 			if body != content {
-				t.Errorf("%q: the whole file is %q", header, body)
+				t.Errorf("%q: the whole file is %q, want %q", header, body, content)
 			}
 		case http.StatusPartialContent:
 			var from, to, size int

@@ -31,8 +31,8 @@ func TestDownloadHasANameAndTags(t *testing.T) {
 		t.Fatal(err)
 	}
 	name := save().Want(200).Header.Get("ETag")
-	if rest := save("Range", "bytes=4-", "If-Range", name).Want(206); string(rest.Body) != "sound" {
-		t.Errorf("the rest is %q", rest.Body)
+	if rest, want := save("Range", "bytes=4-", "If-Range", name).Want(206), "sound"; string(rest.Body) != want {
+		t.Errorf("the rest is %q, want %q", rest.Body, want)
 	}
 	if err := os.Chtimes(path, time.Time{}, time.Now().Add(time.Hour)); err != nil { // as if it were written once more
 		t.Fatal(err)

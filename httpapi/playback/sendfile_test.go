@@ -58,7 +58,7 @@ func TestFilesGoToTheSocketByTheKernel(t *testing.T) {
 			}
 			watched.serving.Wait() // a client may have all bytes before their count is noted
 			if sent := watched.reset(); sent != int64(row.to-row.from-sniffed) {
-				t.Errorf("%d of %d bytes were sent from files", sent, row.to-row.from)
+				t.Errorf("%d of %d bytes were sent from files, want sent %v", sent, row.to-row.from, int64(row.to-row.from-sniffed))
 			}
 		})
 	}

@@ -15,7 +15,7 @@ func TestSignedLinks(t *testing.T) {
 	other := r.Put("ana", "other.mp3", "other")
 	link := apitest.Read[api.SignedURL](r.Do(apitest.Request{Method: "POST", Path: "/media/song.mp3/url", As: "ana"}).Want(200))
 	if !strings.HasPrefix(link.URL, "/media/"+item.ID+"?") || link.ExpiresIn != 240 {
-		t.Errorf("%+v", link)
+		t.Errorf("got %+v, want URL with the prefix %q and ExpiresIn 240", link, "/media/"+item.ID+"?")
 	}
 	h := r.Do(apitest.Request{Method: "GET", Path: link.URL, Header: []string{"Origin", "https://other.example", "Range", "bytes=1-"}}).Want(206).Header
 	if h.Get("Access-Control-Allow-Origin") != "*" || h.Get("Cross-Origin-Resource-Policy") != "cross-origin" {

@@ -55,7 +55,7 @@ func TestOldSubtitlesBesideAFilm(t *testing.T) {
 	r.PutAt("ana", "Films/Old/Old.sub", "{1}{1}10.000\r\n{10}{25}\xcf\xf0\xe8\xe2\xe5\xf2|\xe2\xf1\xe5\xec\r\n", "beside", "true")
 	disc := r.PutAt("ana", "Films/Disc/Disc.mp4", "film of a disc")
 	if disc.Problem != "" {
-		t.Errorf("a film without subtitles has a problem: %s", disc.Problem)
+		t.Errorf("a film without subtitles has a problem: %s, want none", disc.Problem)
 	}
 	r.PutAt("ana", "Films/Disc/Disc.idx", "# VobSub index file, v7\n", "beside", "true")
 	r.PutAt("ana", "Films/Disc/Disc.sub", "\x00\x00\x01\xba", "beside", "true")
@@ -64,12 +64,13 @@ func TestOldSubtitlesBesideAFilm(t *testing.T) {
 	list := apitest.PlaylistURLs(t, address, r.Do(apitest.Request{Method: "GET", Path: address, As: "ana"}).Want(200).Body)
 	list = slices.DeleteFunc(list, func(at string) bool { return !strings.Contains(at, "/"+library.SidecarPart) })
 	if len(list) != 1 {
-		t.Fatalf("the film has the subtitles %q", list)
+		t.Fatalf("the film has the subtitles %q, want length 1", list)
 	}
 	text := strings.Replace(strings.Split(list[0], "?")[0], ".m3u8", "/captions.vtt", 1)
-	if got := string(r.Do(apitest.Request{Method: "GET", Path: text, As: "ana"}).Want(200).Body); !strings.Contains(got,
-		"00:00:01.000 --> 00:00:02.500\nПривет\nвсем") {
-		t.Errorf("its text is\n%s", got)
+	if got, want := string(r.Do(apitest.Request{Method: "GET", Path: text, As: "ana"}).Want(200).Body),
+		"00:00:01.000 --> 00:00:02.500\nПривет\nвсем"; !strings.Contains(got,
+		want) {
+		t.Errorf("its text is\n%s\nwant %q in it", got, want)
 	}
 
 	if master := string(r.Do(apitest.Request{Method: "GET", Path: "/media/" + disc.ID + "/hls/" + endpoint.MasterPart, As: "ana"}).
@@ -96,7 +97,7 @@ func TestWordsOfASong(t *testing.T) {
 		return apitest.Read[api.MediaList](r.Do(apitest.Request{Method: "GET", Path: "/media", As: "ana"}).Want(200)).Items[0].Words
 	}
 	if at := listed(); at != "" {
-		t.Errorf("a song without words has them at %s", at)
+		t.Errorf("a song without words has them at %s, want none", at)
 	}
 	r.Do(apitest.Request{Method: "GET", Path: "/media/" + song.ID + "/words", As: "ana"}).Want(404)
 	r.PutAt("ana", "Music/One.lrc", "[ar:Somebody]\n[00:01.50]La\n[00:03]la la\n", "beside", "true")
@@ -110,7 +111,7 @@ func TestWordsOfASong(t *testing.T) {
 	if words = apitest.Read[api.Words](r.Do(apitest.Request{Method: "GET", Path: "/media/" + song.ID + "/words", As: "ana"}).
 		Want(200)); len(words.Lines) != 1 ||
 		words.Lines[0].Text != "周杰倫" {
-		t.Errorf("the words in Chinese are %+v", words)
+		t.Errorf("the words in Chinese are %+v, want 1 Lines and Lines[0].Text \"周杰倫\"", words)
 	}
 }
 
@@ -132,12 +133,12 @@ func TestEmbeddedLyrics(t *testing.T) {
 		!strings.Contains(got, `{"start":12300,"value":"First"}`) {
 		t.Errorf("apps get %s", got)
 	}
-	if got := string(r.SubsonicRaw(ana, "getLyrics", "json", url.Values{"title": {"One"}})); !strings.Contains(got, `"value":"First\nSecond`) {
-		t.Errorf("old apps get %s", got)
+	if got, want := string(r.SubsonicRaw(ana, "getLyrics", "json", url.Values{"title": {"One"}})), `"value":"First\nSecond`; !strings.Contains(got, want) {
+		t.Errorf("old apps get %s, want %q in it", got, want)
 	}
 	r.PutAt("ana", "Music/One.txt", "Mine", "beside", "true")
 	if w := words(); w.Timed || len(w.Lines) != 1 || w.Lines[0].Text != "Mine" {
-		t.Errorf("with a file beside it there are %+v", w)
+		t.Errorf("with a file beside it there are %+v, want Timed false and 1 Lines and Lines[0].Text \"Mine\"", w)
 	}
 }
 
@@ -151,8 +152,8 @@ func TestSidecarsInAFolderOfThousands(t *testing.T) {
 	film := r.PutAt("ana", "Films/Zorro.mp4", "film")
 	r.PutAt("ana", "Films/Zorro.en.srt", twoLines, "beside", "true")
 	r.PutAt("ana", "Films/Zorro-poster.jpg", "picture", "beside", "true")
-	if master := string(r.Do(apitest.Request{Method: "GET", Path: "/media/" + film.ID + "/hls/" + endpoint.MasterPart, As: "ana"}).
-		Want(200).Body); !strings.Contains(master, "TYPE=SUBTITLES") {
-		t.Errorf("the master playlist is\n%s", master)
+	if master, want := string(r.Do(apitest.Request{Method: "GET", Path: "/media/" + film.ID + "/hls/" + endpoint.MasterPart, As: "ana"}).
+		Want(200).Body), "TYPE=SUBTITLES"; !strings.Contains(master, want) {
+		t.Errorf("the master playlist is\n%s\nwant %q in it", master, want)
 	}
 }

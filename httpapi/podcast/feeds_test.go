@@ -62,12 +62,12 @@ func TestPodcastOfAPlaylist(t *testing.T) {
 			t.Errorf("%s: the rest is %q", item.Title, part.Body)
 		}
 		if again := r.Do(apitest.Request{Method: "GET", Path: path, Header: []string{"If-None-Match", whole.Header.Get("ETag")}}); again.Status != 304 {
-			t.Errorf("%s: who has it gets %d", item.Title, again.Status)
+			t.Errorf("%s: who has it gets %d, want 304", item.Title, again.Status)
 		}
 	}
 	cover, err := jpeg.DecodeConfig(bytes.NewReader(r.Do(apitest.Request{Method: "GET", Path: pathOf(t, f.Image.URL)}).Want(200).Body))
 	if err != nil || cover.Width != 1400 || cover.Height != 1400 {
-		t.Errorf("the cover: %+v %v", cover, err)
+		t.Errorf("the cover: %+v %v, want Width 1400 and Height 1400", cover, err)
 	}
 
 	r.Clock.Advance(time.Hour)
@@ -152,7 +152,7 @@ func TestPodcastWithAPassword(t *testing.T) {
 		Body: api.NewShare{Inbox: true, ShareTerms: api.ShareTerms{Room: new(int64(1000))}},
 	}).Want(200))
 	if inbox.Feed != "" {
-		t.Errorf("an inbox has the feed %s", inbox.Feed)
+		t.Errorf("an inbox has the feed %s, want none", inbox.Feed)
 	}
 	r.Do(apitest.Request{Method: "GET", Path: pathOf(t, inbox.Page) + "/feed"}).Want(404)
 }
@@ -168,7 +168,7 @@ func TestPodcastsHaveTheNewestFirst(t *testing.T) {
 	for _, m := range r.Videos("album=" + album) {
 		days = append(days, m.Title)
 	}
-	if got := strings.Join(days, " "); got != "2024-03-01 2024-02-01 2024-01-02" {
-		t.Errorf("the episodes are %s", got)
+	if got, want := strings.Join(days, " "), "2024-03-01 2024-02-01 2024-01-02"; got != want {
+		t.Errorf("the episodes are %s, want %q", got, want)
 	}
 }

@@ -46,7 +46,7 @@ func TestProblemsOfErrors(t *testing.T) {
 	}
 	for kind := range stateKinds {
 		if stateKinds[kind].Name != string(kind) {
-			t.Errorf("%s is told as %s", kind, stateKinds[kind].Name)
+			t.Errorf("%s is told as %s, want %q", kind, stateKinds[kind].Name, string(kind))
 		}
 	}
 }

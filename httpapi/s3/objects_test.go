@@ -73,7 +73,7 @@ func TestS3TakesAllChecksums(t *testing.T) {
 	}
 	wrong := r.S3(app, "PUT", "/backup/wrong.txt", "text", "X-Amz-Checksum-Crc32", "AAAAAA==").Want(400)
 	if r.S3(app, "GET", "/backup/wrong.txt", "").Want(404); !strings.Contains(string(wrong.Body), "BadDigest") {
-		t.Errorf("a wrong checksum: %s", wrong.Body)
+		t.Errorf("a wrong checksum: %s, want \"BadDigest\" in it", wrong.Body)
 	}
 	r.S3(app, "PUT", "/backup/wrong.txt", "text", "Content-Md5", "AAAAAAAAAAAAAAAAAAAAAA==").Want(400)
 	r.S3(app, "PUT", "/backup/wrong.txt", "text", "Content-Md5", "x").Want(400)
@@ -140,16 +140,16 @@ func TestS3Lists(t *testing.T) {
 				marker, more = aws.ToString(page.NextMarker), aws.ToBool(page.IsTruncated)
 			}
 			if got := strings.Join(second, "|"); got != row.want {
-				t.Errorf("%+v, %d a page: %s", row, most, got)
+				t.Errorf("%+v, %d a page: %s, want %q", row, most, got, row.want)
 			}
 			if got := strings.Join(first, "|"); got != row.want {
-				t.Errorf("%+v, %d a page by the first version: %s", row, most, got)
+				t.Errorf("%+v, %d a page by the first version: %s, want %q", row, most, got, row.want)
 			}
 		}
 	}
 	buckets, err := client.ListBuckets(t.Context(), &s3.ListBucketsInput{})
 	if err != nil || len(buckets.Buckets) != 1 || *buckets.Buckets[0].Name != "backup" {
-		t.Errorf("the buckets are %+v, %v", buckets, err)
+		t.Errorf("the buckets are %+v, %v, want 1 Buckets and *Buckets[0].Name \"backup\"", buckets, err)
 	}
 
 	// For programs that know no path before the buckets, the whole library is one.
@@ -203,11 +203,11 @@ func TestS3TakesFilesInParts(t *testing.T) {
 	all.Wait()
 	listed, err := client.ListParts(t.Context(), &s3.ListPartsInput{Bucket: key.Bucket, Key: key.Key, UploadId: began.UploadId})
 	if err != nil || len(listed.Parts) != 4 || *listed.Parts[3].PartNumber != 10 || *listed.Parts[3].Size != 7 {
-		t.Errorf("the parts are %+v, %v", listed, err)
+		t.Errorf("the parts are %+v, %v, want 4 Parts and *Parts[3].PartNumber 10 and *Parts[3].Size 7", listed, err)
 	}
 	if uploads, err := client.ListMultipartUploads(t.Context(), &s3.ListMultipartUploadsInput{Bucket: key.Bucket}); err != nil ||
 		len(uploads.Uploads) != 1 || *uploads.Uploads[0].Key != "large.bin" {
-		t.Errorf("the uploads are %+v, %v", uploads, err)
+		t.Errorf("the uploads are %+v, %v, want 1 Uploads and *Uploads[0].Key \"large.bin\"", uploads, err)
 	}
 	done := s3.CompleteMultipartUploadInput{
 		Bucket: key.Bucket, Key: key.Key, UploadId: began.UploadId,
@@ -224,8 +224,8 @@ func TestS3TakesFilesInParts(t *testing.T) {
 	done.ChecksumCRC32 = aws.String("NSRBwg==") // of the file, not of this request
 	for range 2 {                               // the second time as if nobody had heard the answer
 		made, err := client.CompleteMultipartUpload(t.Context(), &done)
-		if err != nil || !strings.HasSuffix(*made.ETag, `-3"`) {
-			t.Fatalf("%+v, %v", made, err)
+		if want := `-3"`; err != nil || !strings.HasSuffix(*made.ETag, want) {
+			t.Fatalf("%+v, %v, want *ETag with the suffix %q", made, err, want)
 		}
 	}
 	got, err := client.GetObject(t.Context(), &s3.GetObjectInput{Bucket: key.Bucket, Key: key.Key, Range: aws.String("bytes=5-")})
@@ -244,7 +244,7 @@ func TestS3TakesFilesInParts(t *testing.T) {
 		CopySource: aws.String("backup/large.bin"), CopySourceRange: aws.String("bytes=0-4"),
 	})
 	if want := fmt.Sprintf(`"%x"`, md5.Sum([]byte("text "))); err != nil || *copied.CopyPartResult.ETag != want { //nolint:gosec // as above
-		t.Errorf("a part of another file: %+v, %v", copied, err)
+		t.Errorf("a part of another file: %+v, %v, want *CopyPartResult.ETag %q", copied, err, want)
 	}
 	end := s3.AbortMultipartUploadInput{Bucket: key.Bucket, Key: key.Key, UploadId: again.UploadId}
 	if _, err := client.AbortMultipartUpload(t.Context(), &end); err != nil {
@@ -254,7 +254,7 @@ func TestS3TakesFilesInParts(t *testing.T) {
 		t.Errorf("given up twice: %v", err)
 	}
 	if used := r.Log.View().UsedBy(r.User("ana").ID, r.Clock.Now()); used.Bytes != 21 || used.Uploads != 0 {
-		t.Errorf("ana has %+v", used)
+		t.Errorf("ana has %+v, want Bytes 21 and Uploads 0", used)
 	}
 }
 
@@ -272,12 +272,12 @@ func TestS3CopiesAndDeletes(t *testing.T) {
 	r.S3(app, "PUT", "/backup/empty", "").Want(200)
 	r.S3(app, "GET", "/backup/empty", "", "Range", "bytes=-1").Want(200)
 	r.S3(app, "DELETE", "/backup/empty", "").Want(204)
-	if part := r.S3(app, "GET", "/backup/a/b/one.txt", "", "Range", "bytes=5-6").Want(206); string(part.Body) != "on" {
-		t.Errorf("a part reads %q", part.Body)
+	if part, want := r.S3(app, "GET", "/backup/a/b/one.txt", "", "Range", "bytes=5-6").Want(206), "on"; string(part.Body) != want {
+		t.Errorf("a part reads %q, want %q", part.Body, want)
 	}
 	copyOf := s3.CopyObjectInput{Bucket: aws.String("backup"), Key: aws.String("two.txt"), CopySource: aws.String("/backup/a/b/one.txt")}
 	if made, err := client.CopyObject(t.Context(), &copyOf); err != nil || *made.CopyObjectResult.ETag != tag {
-		t.Errorf("the copy is %+v, %v", made, err)
+		t.Errorf("the copy is %+v, %v, want *CopyObjectResult.ETag %q", made, err, tag)
 	}
 	copyOf.CopySource = aws.String("/backup/two.txt")
 	if _, err := client.CopyObject(t.Context(), &copyOf); codeOf(err) != "InvalidRequest" {
@@ -312,12 +312,12 @@ func TestS3CopiesAndDeletes(t *testing.T) {
 		Delete: &types.Delete{Objects: []types.ObjectIdentifier{{Key: aws.String("two.txt")}, {Key: aws.String("none")}, {Key: aws.String("a/b/one.txt")}}},
 	})
 	if err != nil || len(deleted.Deleted) != 3 {
-		t.Errorf("deleted are %+v, %v", deleted, err)
+		t.Errorf("deleted are %+v, %v, want 3 Deleted", deleted, err)
 	}
 	r.S3(app, "DELETE", "/backup", "").Want(204)
 	r.S3(app, "HEAD", "/backup", "").Want(404)
 	if trash := apitest.Read[api.TrashList](r.Do(apitest.Request{Method: "GET", Path: "/trash", As: "ana"}).Want(200)); trash.Total != 3 {
-		t.Errorf("the trash has %+v", trash)
+		t.Errorf("the trash has %+v, want Total 3", trash)
 	}
 	r.S3(app, "PUT", "/x", "").Want(400)
 	r.S3(app, "POST", "/", "").Want(405)
@@ -360,8 +360,8 @@ func TestSignaturesOfS3OpenOneAddress(t *testing.T) {
 	for _, prefix := range []string{"/" + s3api.LibraryBucket, s3api.Prefix} {
 		r.S3(app, "PUT", prefix+"/Docs/a.txt", "private").Want(200)
 		signed := r.SignedS3(app, apitest.Request{Method: "GET", Path: prefix + "/Docs/a.txt"})
-		if got := r.Do(signed).Want(200); string(got.Body) != "shared" {
-			t.Errorf("%s reads %q", signed.Path, got.Body)
+		if got, want := r.Do(signed).Want(200), "shared"; string(got.Body) != want {
+			t.Errorf("%s reads %q, want %q", signed.Path, got.Body, want)
 		}
 		signed.Path = s3api.Prefix + signed.Path
 		r.Do(signed).Want(403)
@@ -386,12 +386,12 @@ func TestS3Access(t *testing.T) {
 
 	wrong := reader
 	wrong.Password = writer.Password
-	if p := r.S3(wrong, "GET", "/backup/a.txt", "").Want(403); !strings.Contains(string(p.Body), "SignatureDoesNotMatch") {
-		t.Errorf("another secret: %s", p.Body)
+	if p, want := r.S3(wrong, "GET", "/backup/a.txt", "").Want(403), "SignatureDoesNotMatch"; !strings.Contains(string(p.Body), want) {
+		t.Errorf("another secret: %s, want %q in it", p.Body, want)
 	}
 	r.Do(apitest.Request{Method: "DELETE", Path: "/auth/tokens/" + reader.Name, As: "ana"}).Want(200)
-	if p := r.S3(reader, "GET", "/backup/a.txt", "").Want(403); !strings.Contains(string(p.Body), "InvalidAccessKeyId") {
-		t.Errorf("an app that has ended: %s", p.Body)
+	if p, want := r.S3(reader, "GET", "/backup/a.txt", "").Want(403), "InvalidAccessKeyId"; !strings.Contains(string(p.Body), want) {
+		t.Errorf("an app that has ended: %s, want %q in it", p.Body, want)
 	}
 	r.Do(apitest.Request{Method: "GET", Path: "/s3/backup/a.txt", As: "ana"}).Want(400) // a token is no signature
 
@@ -405,7 +405,7 @@ func TestS3Access(t *testing.T) {
 	whole := "<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>" + first.Header.Get("ETag") + "</ETag></Part></CompleteMultipartUpload>"
 	r.S3(writer, "POST", "/backup/b.bin?uploadId="+id, whole).Want(200)
 	if used := r.Log.View().UsedBy(r.User("ana").ID, r.Clock.Now()); used.Bytes != 20 {
-		t.Errorf("ana has %+v", used)
+		t.Errorf("ana has %+v, want Bytes 20", used)
 	}
 }
 
@@ -441,8 +441,8 @@ func TestS3MultipartUploadIsCompletedOnce(t *testing.T) {
 		if got.Want(200); !bytes.Equal(got.Body, first.Body) {
 			t.Errorf("%s is answered %s, want %s", what, got.Body, first.Body)
 		}
-		if now := r.S3(app, "GET", "/backup/a.txt", "").Want(200); string(now.Body) != "text of today" {
-			t.Errorf("after %s the file is %q", what, now.Body)
+		if now, want := r.S3(app, "GET", "/backup/a.txt", "").Want(200), "text of today"; string(now.Body) != want {
+			t.Errorf("after %s the file is %q, want %q", what, now.Body, want)
 		}
 	}
 	same("a request that took long", <-late)
@@ -476,7 +476,7 @@ func TestCompletingAnUploadReadsOnlyItsEnd(t *testing.T) {
 		sum := blobs.RefOf([]byte(part))
 		ref := blobs.Manifest{Size: int64(len(part)), SHA256: sum, Chunks: []blobs.Ref{sum}}.Blob().Ref
 		if read := slices.Contains(opened, ref); read != (i == 2) {
-			t.Errorf("completing read part %d: %v", i+1, read)
+			t.Errorf("completing read part %d: %v, want %v", i+1, read, (i == 2))
 		}
 	}
 	whole := []byte(strings.Join(parts, ""))

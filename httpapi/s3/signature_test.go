@@ -165,7 +165,7 @@ func TestTrailers(t *testing.T) {
 	}
 	for _, changed := range []string{strings.Replace(text, "NSRB", "NSRC", 1), strings.Replace(text, "x-amz-trailer-signature:"+last+"\r\n", "", 1)} {
 		if _, err := io.ReadAll(newChunked(strings.NewReader(changed), &behind)); !errors.Is(err, ErrSignature) {
-			t.Errorf("another trailer: %v", err)
+			t.Errorf("another trailer: %v, want %v", err, ErrSignature)
 		}
 	}
 	plain := Signature{payload: unsignedChunksTrailer}

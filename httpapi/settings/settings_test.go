@@ -38,7 +38,7 @@ func TestSettingsOfTheMesh(t *testing.T) {
 	}
 	if s := apitest.Read[api.MeshSettings](change(map[string]any{"limit_bytes": nil, "signup": "open", "trash_keep": 0}).Want(200)); s.LimitBytes != nil ||
 		s.PublicURL != changed.PublicURL {
-		t.Errorf("after another change: %+v", s)
+		t.Errorf("after another change: %+v, want LimitBytes nil and PublicURL %q", s, changed.PublicURL)
 	}
 	if s := apitest.Read[api.MeshSettings](change(map[string]any{"upgrade": "hold"}).Want(200)); s.Upgrade != api.HoldUpgrade ||
 		!r.Log.View().LevelHeld() || changed.Upgrade != api.FinishUpgrade {
@@ -48,7 +48,7 @@ func TestSettingsOfTheMesh(t *testing.T) {
 		t.Error("it is still there")
 	}
 	if list := apitest.Read[api.TrashList](r.Do(apitest.Request{Method: "GET", Path: "/trash", As: "ana"}).Want(200)); len(list.Items) != 0 || list.Keep != 0 {
-		t.Errorf("the trash keeps what is deleted: %+v", list)
+		t.Errorf("the trash keeps what is deleted: %+v, want no Items and Keep 0", list)
 	}
 	for field, wrong := range map[string]any{
 		"signup": "maybe", "public_url": "https://a.example.org/?x", "copies": "three", "voters": 4, "trash_keep": -1,
@@ -57,6 +57,6 @@ func TestSettingsOfTheMesh(t *testing.T) {
 		change(map[string]any{field: wrong}).Refused(400, field)
 	}
 	if s, _ := r.Log.View().Settings(); s.Signup != state.SignupOpen || s.Copies != 3 {
-		t.Errorf("a refused change left a trace: %+v", s)
+		t.Errorf("a refused change left a trace: %+v, want Signup %q and Copies 3", s, state.SignupOpen)
 	}
 }

@@ -37,8 +37,8 @@ func TestTelevisionsSettingIsForAdministrators(t *testing.T) {
 	}
 	r.MakeHousehold("root")
 	set("house").Want(200)
-	if s := apitest.Read[api.MeshSettings](r.Do(apitest.Request{Method: "PATCH", Path: "/settings", As: "root", Body: map[string]any{"copies": 2}}).
-		Want(200)); s.Televisions != "house" {
-		t.Errorf("another change makes it %s", s.Televisions)
+	if s, want := apitest.Read[api.MeshSettings](r.Do(apitest.Request{Method: "PATCH", Path: "/settings", As: "root", Body: map[string]any{"copies": 2}}).
+		Want(200)), "house"; s.Televisions != want {
+		t.Errorf("another change makes it %s, want %q", s.Televisions, want)
 	}
 }

@@ -67,7 +67,7 @@ func TestGrantOfAFamilyLibrary(t *testing.T) {
 		for _, query := range []string{"?whose=shared", "?whose=shared&sort=-created", "?whose=shared&sort=name", "?whose=all&q=one", "?artist=" + artist} {
 			if got := apitest.Read[api.AlbumList](r.Do(apitest.Request{Method: "GET", Path: "/albums" + query, As: "bob"}).
 				Want(200)).Albums; len(got) != albums {
-				t.Errorf("with %s, /albums%s tells %+v", path, query, got)
+				t.Errorf("with %s, /albums%s tells %+v, want length %v", path, query, got, albums)
 			}
 		}
 		if !sees("bob", one) || sees("bob", two) || sees("eve", one) || shared("bob") != 1 || shared("eve") != 0 {
@@ -82,17 +82,17 @@ func TestGrantOfAFamilyLibrary(t *testing.T) {
 	r.AddSong("bob", "his.mp3", map[string]string{"album": "A", "artist": "X", "track": "2"}) // stands between ana's
 	r.AddSong("ana", "three.mp3", map[string]string{"album": "A", "artist": "X", "track": "3"})
 	if both := apitest.Read[api.AlbumList](r.Do(apitest.Request{Method: "GET", Path: "/albums?whose=all&q=mp3", As: "bob"})).Albums; len(both) != 3 {
-		t.Errorf("two albums of ana's and one of bob's are %+v", both)
+		t.Errorf("two albums of ana's and one of bob's are %+v, want length 3", both)
 	}
 	if !sees("bob", two) || !sees("eve", one) || shared("bob") != 3 {
 		t.Error("the whole library is not open")
 	}
 	if all := apitest.Read[struct{ Playlists []api.Playlist }](r.Do(apitest.Request{Method: "GET", Path: "/playlists", As: "bob"})).Playlists; len(all) != 1 ||
 		all[0].Owner != "ana" {
-		t.Errorf("its playlists are %+v", all)
+		t.Errorf("its playlists are %+v, want length 1 and all[0].Owner \"ana\"", all)
 	}
-	if m := apitest.Read[api.Media](r.Do(apitest.Request{Method: "GET", Path: "/media/" + one + "/info", As: "bob"})); m.Owner != "ana" {
-		t.Errorf("it belongs to %q", m.Owner)
+	if m, want := apitest.Read[api.Media](r.Do(apitest.Request{Method: "GET", Path: "/media/" + one + "/info", As: "bob"})), "ana"; m.Owner != want {
+		t.Errorf("it belongs to %q, want %q", m.Owner, want)
 	}
 	job := apitest.Read[api.Converting](r.Do(apitest.Request{
 		Method: "POST", Path: "/convert", As: "bob", Body: api.ConvertRequest{InputFile: one, OutputFormat: "mp3"},
@@ -112,16 +112,16 @@ func TestGrantOfAFamilyLibrary(t *testing.T) {
 	events.Next("ready")
 	r.AddSong("ana", "new.mp3", nil)
 	if _, data := events.Next("media"); !strings.Contains(data, `"name":"new.mp3"`) || !strings.Contains(data, `"owner":"ana"`) {
-		t.Errorf("bob hears %s", data)
+		t.Errorf("bob hears %s, want \"\\\"name\\\":\\\"new.mp3\\\"\" and \"\\\"owner\\\":\\\"ana\\\"\" in it", data)
 	}
 	r.Do(apitest.Request{Method: "DELETE", Path: "/media/new.mp3", As: "ana"}).Want(200)
 	if _, data := events.Next("media"); !strings.Contains(data, `"deleted":true`) {
-		t.Errorf("bob hears %s", data)
+		t.Errorf("bob hears %s, want \"\\\"deleted\\\":true\" in it", data)
 	}
 	r.Do(apitest.Request{Method: "POST", Path: "/grants", As: "zoe", Body: api.Opening{User: "bob"}}).Want(200) // she signs up only now
 	r.AddSong("zoe", "zoes.mp3", nil)
 	if _, data := events.Next("media"); !strings.Contains(data, `"owner":"zoe"`) {
-		t.Errorf("bob hears %s", data)
+		t.Errorf("bob hears %s, want \"\\\"owner\\\":\\\"zoe\\\"\" in it", data)
 	}
 	shut(g)
 	r.Do(apitest.Request{Method: "POST", Path: "/grants", As: "ana", Body: api.Opening{User: "nobody.here"}}).Refused(400, "user")
@@ -151,11 +151,11 @@ func TestListsShowOnlyWhatIsOpen(t *testing.T) {
 	album := apitest.Read[api.AlbumList](r.Do(apitest.Request{Method: "GET", Path: "/albums", As: "ana"}).Want(200)).Albums[0].ID
 	artist := apitest.Read[api.ArtistList](r.Do(apitest.Request{Method: "GET", Path: "/artists", As: "ana"}).Want(200)).Artists[0].ID
 	for _, query := range []string{"album=" + album, "artist=" + artist, "playlist=" + list.ID, "continue=true", "whose=shared", "whose=all&q=mp3"} {
-		if got := names(r, "eve", "/media?"+query); !slices.Equal(got, []string{"open.mp3"}) {
-			t.Errorf("with %s eve sees %q", query, got)
+		if got, want := names(r, "eve", "/media?"+query), []string{"open.mp3"}; !slices.Equal(got, want) {
+			t.Errorf("with %s eve sees %q, want %q", query, got, want)
 		}
 	}
 	if got := names(r, "bob", "/media?playlist="+list.ID); len(got) != 2 {
-		t.Errorf("bob's playlist has %q", got)
+		t.Errorf("bob's playlist has %q, want length 2", got)
 	}
 }

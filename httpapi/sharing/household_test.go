@@ -36,11 +36,11 @@ func TestHouseholdLibraryIsVisibleToAll(t *testing.T) {
 	r.MakeHousehold("root")
 	all := []string{"blue.mp3", "heat.mp3", "own.mp3"}
 	if got := names(r, "bob", "/media?whose=all&limit=10"); !slices.Equal(got, all) || whose("bob") != "all" {
-		t.Errorf("bob sees %q, at first %q", got, whose("bob"))
+		t.Errorf("bob sees %q, at first %q, want %q and whose(\"bob\") \"all\"", got, whose("bob"), all)
 	}
 	if got := apitest.Read[api.MediaList](r.Do(apitest.Request{Method: "GET", Path: "/media?whose=all&limit=1", As: "bob"}).Want(200)); got.Total != 3 ||
 		got.Next == "" {
-		t.Errorf("the first part says %d, %q", got.Total, got.Next)
+		t.Errorf("the first part says %d, %q, want got.Total 3 and got.Next not empty", got.Total, got.Next)
 	}
 	if got := names(r, "bob", "/media"); !slices.Equal(got, all[2:]) {
 		t.Errorf("a program that asks for nobody's gets %q", got)
@@ -106,10 +106,11 @@ func TestHouseholdChildSeesOnlyChosenItems(t *testing.T) {
 	sees("with a playlist that mum made of the house's songs,", "one.mp3", "three.mp3")
 	r.Do(apitest.Request{Method: "GET", Path: "/media/" + three.ID, As: "leo"}).Want(200)
 	if in := apitest.Read[api.Playlist](r.Do(apitest.Request{Method: "GET", Path: "/playlists/" + list.ID, As: "leo"}).Want(200)); len(in.Entries) != 1 {
-		t.Errorf("the playlist shows %+v", in)
+		t.Errorf("the playlist shows %+v, want 1 Entries", in)
 	}
-	if no := r.Do(apitest.Request{Method: "DELETE", Path: "/media/" + one.ID, As: "leo"}).Want(403); !strings.Contains(string(no.Body),
-		"only watch and listen") {
-		t.Errorf("a refusal does not say why: %s", no.Body)
+	if no, want := r.Do(apitest.Request{Method: "DELETE", Path: "/media/" + one.ID, As: "leo"}).Want(403),
+		"only watch and listen"; !strings.Contains(string(no.Body),
+		want) {
+		t.Errorf("a refusal does not say why: %s, want %q in it", no.Body, want)
 	}
 }

@@ -29,14 +29,14 @@ func TestShares(t *testing.T) {
 		t.Errorf("shares %+v", list)
 	}
 	if bob := apitest.Read[struct{ Shares []api.Share }](r.Do(apitest.Request{Method: "GET", Path: "/shares", As: "bob"}).Want(200)).Shares; len(bob) != 0 {
-		t.Errorf("bob sees %v", bob)
+		t.Errorf("bob sees %v, want none", bob)
 	}
 	r.Do(apitest.Request{Method: "DELETE", Path: "/shares/" + made.ID, As: "bob"}).Want(404)
 	unknown := r.Do(apitest.Request{Method: "GET", Path: "/s/" + strings.Repeat("x", 32)}).Want(404)
 	r.Clock.Advance(10 * time.Minute)
 	expired := r.Do(apitest.Request{Method: "GET", Path: path}).Want(404)
 	if a, b := apitest.Read[api.Problem](unknown), apitest.Read[api.Problem](expired); a.Detail != b.Detail || a.Type != b.Type {
-		t.Errorf("an expired link (%v) and an unknown one (%v) differ", b, a)
+		t.Errorf("an expired link (%v) and an unknown one (%v) differ, want Detail %q and Type %q", b, a, b.Detail, b.Type)
 	}
 	again := apitest.Read[api.Shared](r.Do(apitest.Request{Method: "POST", Path: "/share/song.mp3", As: "ana"}).Want(200))
 	token := again.URL[len(again.URL)-32:]
@@ -56,7 +56,7 @@ func TestLinksBeginWithAKnownAddress(t *testing.T) {
 	} {
 		made := apitest.Read[api.Shared](r.Do(apitest.Request{Method: "POST", Path: "/share/song.mp3", As: "ana", Header: []string{"Host", host}}).Want(200))
 		if !strings.HasPrefix(made.URL, want) {
-			t.Errorf("%s: %s", host, made.URL)
+			t.Errorf("%s: %s, want the prefix %q", host, made.URL, want)
 		}
 	}
 }

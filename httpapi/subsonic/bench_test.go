@@ -43,8 +43,8 @@ func BenchmarkMusicApps(b *testing.B) {
 			for b.Loop() {
 				w := httptest.NewRecorder()
 				r.API.Handler().ServeHTTP(w, httptest.NewRequest("GET", "/rest/"+call+"f=json&apiKey="+key, nil))
-				if !strings.Contains(w.Body.String(), `"status":"ok"`) {
-					b.Fatal(w.Body.String())
+				if want := `"status":"ok"`; !strings.Contains(w.Body.String(), want) {
+					b.Fatalf("got %q, want %q in it", w.Body.String(), want)
 				}
 			}
 		})

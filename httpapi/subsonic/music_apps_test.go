@@ -23,14 +23,14 @@ func TestWebPlayersShowCoversAndPlay(t *testing.T) {
 	app.Set("id", id)
 	for _, path := range []string{"getCoverArt.view?size=300&", "stream.view?",
 		"stream.view?maxBitRate=1&", "download.view?", "ping.view?f=jsonp&callback=a&"} {
-		if h := r.Do(apitest.Request{Method: "GET", Path: "/rest/" + path + app.Encode()}).
-			Want(200).Header; h.Get("Cross-Origin-Resource-Policy") != "cross-origin" {
-			t.Errorf("%s is for %s alone", path, h.Get("Cross-Origin-Resource-Policy"))
+		if h, want := r.Do(apitest.Request{Method: "GET", Path: "/rest/" + path + app.Encode()}).
+			Want(200).Header, "cross-origin"; h.Get("Cross-Origin-Resource-Policy") != want {
+			t.Errorf("%s is for %s alone, want %q", path, h.Get("Cross-Origin-Resource-Policy"), want)
 		}
 	}
 	cookie := r.Do(apitest.Request{Method: "GET", Path: "/media/" + id + "/poster", As: "ana"}).Want(200).Header
-	if got := cookie.Get("Cross-Origin-Resource-Policy"); got != "same-origin" {
-		t.Errorf("what a cookie opens is for %s", got)
+	if got, want := cookie.Get("Cross-Origin-Resource-Policy"), "same-origin"; got != want {
+		t.Errorf("what a cookie opens is for %s, want %q", got, want)
 	}
 }
 
@@ -70,7 +70,7 @@ func TestAppsSeeANewCover(t *testing.T) {
 	r.AddPreviews(ids[1])
 	after := cover()
 	if after == before {
-		t.Errorf("the cover is %v before and after there was one", after)
+		t.Errorf("the cover is %v before and after there was one, want other than %v", after, before)
 	}
 	for _, id := range []any{after, before, ids[0], ids[1]} {
 		if got := get(id).Want(200); got.Header.Get("Content-Type") != "image/jpeg" {
@@ -99,7 +99,7 @@ func TestSongsOfACompilationAreByTheirArtists(t *testing.T) {
 	bela, _ := apitest.At(song, "song.artists.0.id").(string)
 	if text := string(r.Do(apitest.Request{Method: "GET", Path: "/rest/getSong.view?" + app.Encode()}).Want(200).Body); !strings.Contains(text,
 		` artistId="`+bela+`"`) {
-		t.Errorf("%s is not by %s", text, bela)
+		t.Errorf("%s is not by %s, want %q in text", text, bela, ` artistId="`+bela+`"`)
 	}
 	// Who has no album of their own has a page all the same, with the albums that they are on.
 	if artist := ask("getArtist", "id", bela); apitest.At(artist, "artist.name") != "Béla" ||
@@ -142,7 +142,7 @@ func TestAppsHearHowLoudSongsAre(t *testing.T) {
 		r.Do(apitest.Request{Method: "DELETE", Path: "/auth/tokens/" + url.PathEscape("app of ana"), As: "ana"}).Want(200)
 	}
 	if got := apitest.At(ask("getSong", "id", ids[0]), "song.replayGain"); got != nil {
-		t.Errorf("without tags it is %v", got)
+		t.Errorf("without tags it is %v, want nil", got)
 	}
 }
 

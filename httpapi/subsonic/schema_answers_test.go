@@ -192,7 +192,7 @@ func TestEveryAnswerToAppsHoldsTheSchema(t *testing.T) {
 		}
 	}
 	if empty > 32 {
-		t.Errorf("%d answers tell nothing of the library: that tests little", empty)
+		t.Errorf("%d answers tell nothing of the library: that tests little, want at most 32", empty)
 	}
 }
 
@@ -242,7 +242,7 @@ func TestRightsOfApps(t *testing.T) {
 				q.Set("id", "ana-film")
 				got := r.Do(apitest.Request{Method: "GET", Path: "/rest/" + call + "?" + q.Encode()})
 				if open := !strings.Contains(string(got.Body), `code="70"`); open != sees {
-					t.Errorf("%s is open: %v, %d %s", call, open, got.Status, got.Body)
+					t.Errorf("%s is open: %v, %d %s, want open %v", call, open, got.Status, got.Body, sees)
 				}
 			}
 		})

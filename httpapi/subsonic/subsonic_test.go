@@ -23,8 +23,8 @@ func TestMusicApps(t *testing.T) {
 	password := apitest.Read[api.App](r.Do(apitest.Request{Method: "POST", Path: "/auth/apps", As: "ana", Body: api.NewApp{Name: "phone"}}).Want(200)).Password
 	ask := func(call string, args ...string) map[string]any { return r.Subsonic("ana", password, call, args...) }
 
-	if got := apitest.At(ask("ping"), "status"); got != "ok" {
-		t.Errorf("ping: %v", got)
+	if got, want := apitest.At(ask("ping"), "status"), "ok"; got != want {
+		t.Errorf("ping: %v, want %q", got, want)
 	}
 	for name, answer := range map[string]map[string]any{
 		"a wrong password": r.Subsonic("ana", "wrong", "ping"), "somebody else": r.Subsonic("eve", password, "ping"),
@@ -61,12 +61,12 @@ func TestMusicApps(t *testing.T) {
 		}
 	}
 	album := apitest.At(ask("getSong", "id", first), "song.albumId").(string)
-	if got := apitest.At(ask("getAlbum", "id", album), "album.song.1.title"); got != "Two" {
-		t.Errorf("the album has %v", got)
+	if got, want := apitest.At(ask("getAlbum", "id", album), "album.song.1.title"), "Two"; got != want {
+		t.Errorf("the album has %v, want %q", got, want)
 	}
 	artist := apitest.At(ask("getSong", "id", first), "song.artistId").(string)
-	if got := apitest.At(ask("getMusicDirectory", "id", artist), "directory.child.0.title"); got != "Luz" {
-		t.Errorf("the folder of the artist has %v", got)
+	if got, want := apitest.At(ask("getMusicDirectory", "id", artist), "directory.child.0.title"), "Luz"; got != want {
+		t.Errorf("the folder of the artist has %v, want %q", got, want)
 	}
 
 	// What the app says is so for malla, and the other way round.
@@ -86,7 +86,7 @@ func TestMusicApps(t *testing.T) {
 
 	q := url.Values{"u": {"ana"}, "p": {"enc:" + hex.EncodeToString([]byte(password))}, "id": {first}}
 	if song := r.Do(apitest.Request{Method: "GET", Path: "/rest/stream?" + q.Encode(), Header: []string{"Range", "bytes=0-2"}}).Want(206); len(song.Body) != 3 {
-		t.Errorf("the song has %d bytes", len(song.Body))
+		t.Errorf("the song has %d bytes, want 3", len(song.Body))
 	}
 	small := "/rest/stream?" + q.Encode() + "&maxBitRate=1&timeOffset=2.5"
 	if song := r.Do(apitest.Request{Method: "GET", Path: small, Header: []string{"Range", "bytes=2-"}}).
@@ -104,7 +104,7 @@ func TestMusicApps(t *testing.T) {
 		} `xml:"albumList2>album"`
 	}
 	if err := xml.Unmarshal(whole, &told); err != nil || told.Status != "ok" || told.Album.Name != "Luz" {
-		t.Errorf("as XML: %+v, %v: %s", told, err, whole)
+		t.Errorf("as XML: %+v, %v: %s, want Status \"ok\" and Album.Name \"Luz\"", told, err, whole)
 	}
 	r.Do(apitest.Request{Method: "DELETE", Path: "/auth/tokens/phone", As: "ana"}).Want(200)
 	if apitest.At(ask("ping"), "error.code") != 40.0 {
@@ -166,8 +166,9 @@ func TestLinksThatAppsMakeOpenForEverybody(t *testing.T) {
 	if apitest.At(made, "shares.share.0.entry.1.title") != "two" || !strings.HasPrefix(address, r.URL) {
 		t.Fatalf("made was %v", made)
 	}
-	if page := r.Do(apitest.Request{Method: "GET", Path: strings.TrimPrefix(address, r.URL)}).Want(200); !strings.Contains(string(page.Body), "For you") {
-		t.Errorf("the page of the link is %s", page.Body)
+	if page, want := r.Do(apitest.Request{Method: "GET", Path: strings.TrimPrefix(address, r.URL)}).Want(200),
+		"For you"; !strings.Contains(string(page.Body), want) {
+		t.Errorf("the page of the link is %s, want %q in it", page.Body, want)
 	}
 	r.Do(apitest.Request{Method: "POST", Path: "/share/" + ids[0], As: "ana"}).Want(200) // whose address nobody can tell again
 	if got := ask("getShares"); apitest.At(got, "shares.share.0.url") != address || apitest.At(got, "shares.share.1") != nil {
@@ -182,7 +183,7 @@ func TestLinksThatAppsMakeOpenForEverybody(t *testing.T) {
 	}
 	ask("deleteShare", "id", id)
 	if page := r.Do(apitest.Request{Method: "GET", Path: strings.TrimPrefix(address, r.URL)}); page.Status != 404 {
-		t.Errorf("a removed link answers %d", page.Status)
+		t.Errorf("a removed link answers %d, want 404", page.Status)
 	}
 }
 
@@ -206,11 +207,11 @@ func TestAppsTellWhatTheyPlay(t *testing.T) {
 		t.Errorf("where to go on: %v", got)
 	}
 	if got := apitest.At(ask("getSong", "id", ids[0]), "song.playCount"); got != nil {
-		t.Errorf("%v plays before the end", got)
+		t.Errorf("%v plays before the end, want nil", got)
 	}
 	report(ids[0], "stopped", 100)
 	if got := apitest.At(ask("getSong", "id", ids[0]), "song.playCount"); got != 1.0 {
-		t.Errorf("%v plays", got)
+		t.Errorf("%v plays, want 1.0", got)
 	}
 	if got := ask("reportPlayback", "mediaId", ids[0], "mediaType", "song", "state", "dancing", "positionMs", "1"); apitest.At(got, "error.code") != 0.0 {
 		t.Errorf("a strange state: %v", got)
@@ -233,12 +234,13 @@ func TestAPIKeyAloneSignsInAnApp(t *testing.T) {
 		"its id, which is known": {"apiKey=" + app.ID, `code="44"`},
 	} {
 		if got := string(r.Do(apitest.Request{Method: "GET", Path: "/rest/tokenInfo?" + row.query}).Want(200).Body); !strings.Contains(got, row.want) {
-			t.Errorf("%s: %s", name, got)
+			t.Errorf("%s: %s, want %q in it", name, got, row.want)
 		}
 	}
 	r.Do(apitest.Request{Method: "DELETE", Path: "/auth/tokens/phone", As: "ana"}).Want(200)
-	if got := string(r.Do(apitest.Request{Method: "GET", Path: "/rest/ping?apiKey=" + app.Key}).Want(200).Body); !strings.Contains(got, `code="44"`) {
-		t.Errorf("a removed app: %s", got)
+	if got, want :=
+		string(r.Do(apitest.Request{Method: "GET", Path: "/rest/ping?apiKey=" + app.Key}).Want(200).Body), `code="44"`; !strings.Contains(got, want) {
+		t.Errorf("a removed app: %s, want %q in it", got, want)
 	}
 }
 
@@ -255,7 +257,7 @@ func TestFilmsPlayInApps(t *testing.T) {
 		to := r.Do(apitest.Request{Method: "GET", Path: "/rest/" + call + "?" + ana.Encode()}).Want(302).Header.Get("Location")
 		path, ok := strings.CutPrefix(to, "..")
 		if got := r.Do(apitest.Request{Method: "GET", Path: path}).Want(200); !ok || !strings.HasPrefix(string(got.Body), want) {
-			t.Errorf("%s is at %s: %s", call, to, got.Body)
+			t.Errorf("%s is at %s: %s, want the prefix %q", call, to, got.Body, want)
 		}
 	}
 }

@@ -67,7 +67,7 @@ func TestImportHappensOnce(t *testing.T) {
 		t.Error("the answer does not tell what the upload became")
 	}
 	if n := slow.imports.Load(); n != 1 || items(r) != 1 {
-		t.Errorf("imported %d times, %d items", n, items(r))
+		t.Errorf("imported %d times, %d items, want n 1 and items(r) 1", n, items(r))
 	}
 }
 
@@ -94,7 +94,7 @@ func TestImportOfACompleteUploadAfterARestart(t *testing.T) {
 	r, at := restarted(t)
 	r.API.Uploads().Maintain(t.Context(), time.Hour)
 	if n := items(r); n != 0 {
-		t.Errorf("%d items before the upload rested long enough", n)
+		t.Errorf("%d items before the upload rested long enough, want 0", n)
 	}
 	r.API.Uploads().Maintain(t.Context(), 0)
 	if n := items(r); n != 1 {
@@ -119,10 +119,10 @@ func TestImportOfAnOldUploadReplacesNothingNewer(t *testing.T) {
 	r.Clock.Advance(-2 * time.Hour) // the clock of this machine, by which the upload began, stands still
 	r.API.Uploads().Maintain(t.Context(), 0)
 	if list := apitest.Read[api.MediaList](r.Do(apitest.Request{Method: "GET", Path: "/media", As: "ana"})); len(list.Objects) != 2 {
-		t.Errorf("the library has %v", list.Objects)
+		t.Errorf("the library has %v, want length 2", list.Objects)
 	}
-	if got := r.Do(apitest.Request{Method: "GET", Path: "/media/a.mp3", As: "ana"}).Want(200); string(got.Body) != "a newer tune" {
-		t.Errorf("the newer file became %q", got.Body)
+	if got, want := r.Do(apitest.Request{Method: "GET", Path: "/media/a.mp3", As: "ana"}).Want(200), "a newer tune"; string(got.Body) != want {
+		t.Errorf("the newer file became %q, want %q", got.Body, want)
 	}
 }
 

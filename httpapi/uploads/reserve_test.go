@@ -77,8 +77,8 @@ func TestReserveLimitsAnUploadOfUnknownLength(t *testing.T) {
 	patch("tunes", "0").Want(204)
 	r.WantUsedBytes(5, patch("tunes!", "5").Want(507), "10 bytes")
 	r.WantUsedBytes(5, patch(unmeasured([]byte("tunes!")), "5").Want(507), "10 bytes")
-	if offset := r.Tus("ana", "HEAD", at, nil).Want(200).Header.Get("Upload-Offset"); offset != "5" {
-		t.Errorf("%s bytes are kept of what was refused", offset)
+	if offset, want := r.Tus("ana", "HEAD", at, nil).Want(200).Header.Get("Upload-Offset"), "5"; offset != want {
+		t.Errorf("%s bytes are kept of what was refused, want %q", offset, want)
 	}
 	patch("", "5", "Upload-Length", "11").Want(507)
 	patch(unmeasured([]byte("tune")), "5").Want(204)

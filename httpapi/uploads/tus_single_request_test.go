@@ -42,7 +42,7 @@ func TestSmallFilesComeInOneRequest(t *testing.T) {
 		r.Token("ana"), apitest.UploadMetadata("c.mp3"), api.OffsetType)
 	conn.(*net.TCPConn).CloseWrite()
 	if res, err := http.ReadResponse(bufio.NewReader(conn), nil); err != nil || res.StatusCode != 400 {
-		t.Errorf("half a file: %v, %v", res, err)
+		t.Errorf("half a file: %v, %v, want StatusCode 400", res, err)
 	}
 	if n := r.Disk.Chunks(t); n != chunks {
 		t.Errorf("%d chunks were left", n-chunks)

@@ -114,11 +114,11 @@ func TestCutUploads(t *testing.T) {
 		res.Body.Close()
 		conn.Close()
 		if n := r.Disk.Chunks(t); n != 0 {
-			t.Errorf("after %d bytes: %d chunks were left", sent, n)
+			t.Errorf("after %d bytes: %d chunks were left, want 0", sent, n)
 		}
 	}
 	if list := apitest.Read[api.MediaList](r.Do(apitest.Request{Method: "GET", Path: "/media", As: "ana"})); len(list.Objects) != 0 {
-		t.Errorf("the library has %v", list.Objects)
+		t.Errorf("the library has %v, want none", list.Objects)
 	}
 }
 
@@ -128,7 +128,7 @@ func TestRefusedUploadsLeaveNothing(t *testing.T) {
 	q := apitest.Request{Method: "POST", Path: "/upload", As: "ana", Header: []string{"Content-Type", kind}, Body: body}
 	r.Do(q).Want(422)
 	if n := r.Disk.Chunks(t); n != 0 {
-		t.Errorf("%d chunks were left", n)
+		t.Errorf("%d chunks were left, want 0", n)
 	}
 	// Where nobody knows whether the name was agreed on, the bytes must stay.
 	r.Library.Fail = apitest.ErrBoom
@@ -152,7 +152,7 @@ func TestManyUploadsAtOnce(t *testing.T) {
 	}
 	all.Wait()
 	if list := apitest.Read[api.MediaList](r.Do(apitest.Request{Method: "GET", Path: "/media", As: "ana"})); len(list.Objects) != 20 {
-		t.Errorf("%d files are there", len(list.Objects))
+		t.Errorf("%d files are there, want 20", len(list.Objects))
 	}
 }
 
@@ -175,12 +175,12 @@ func resumableUpload(t *testing.T, r *apitest.Rig) {
 	options := r.Do(apitest.Request{Method: "OPTIONS", Path: "/files/"}).Want(200).Header
 	for name, want := range map[string]string{"Tus-Version": "1.0.0", "Tus-Max-Size": "1000"} {
 		if options.Get(name) != want {
-			t.Errorf("%s: %q", name, options.Get(name))
+			t.Errorf("%s: %q, want %q", name, options.Get(name), want)
 		}
 	}
 	for _, extension := range []string{"creation", "creation-with-upload", "termination", "concatenation", "expiration"} {
 		if !strings.Contains(options.Get("Tus-Extension"), extension) {
-			t.Errorf("extensions are %q", options.Get("Tus-Extension"))
+			t.Errorf("extensions are %q, want %q in it", options.Get("Tus-Extension"), extension)
 		}
 	}
 	made := r.Tus("ana", "POST", "/files/", nil, "Upload-Length", "10", "Upload-Metadata", apitest.UploadMetadata("a ñ.mp3")).Want(201).Header
@@ -204,8 +204,9 @@ func resumableUpload(t *testing.T, r *apitest.Rig) {
 	if name != "a ñ.mp3" || done.Get("X-Malla-Index") == "" {
 		t.Errorf("headers %v", done)
 	}
-	if got := string(r.Do(apitest.Request{Method: "GET", Path: "/media/" + done.Get("Malla-Media-Id"), As: "ana"}).Want(200).Body); got != "soundtrack" {
-		t.Errorf("the item has %q", got)
+	if got, want := string(r.Do(apitest.Request{Method: "GET", Path: "/media/" + done.Get("Malla-Media-Id"), As: "ana"}).Want(200).Body),
+		"soundtrack"; got != want {
+		t.Errorf("the item has %q, want %q", got, want)
 	}
 	// Who missed the last answer hears it again.
 	again := r.Tus("ana", "HEAD", at, nil).Want(200).Header
@@ -240,12 +241,12 @@ func resumableRefusals(t *testing.T, r *apitest.Rig) {
 	r.Tus("ana", "HEAD", at, nil).Want(404)
 
 	at = begin()
-	if p := apitest.Read[api.Problem](r.Tus("ana", "PATCH", at, "text", "Content-Type", api.OffsetType, "Upload-Offset", "0").
-		Want(422)); !strings.HasSuffix(p.Type, "not_media") {
-		t.Errorf("problem %+v", p)
+	if p, want := apitest.Read[api.Problem](r.Tus("ana", "PATCH", at, "text", "Content-Type", api.OffsetType, "Upload-Offset", "0").
+		Want(422)), "not_media"; !strings.HasSuffix(p.Type, want) {
+		t.Errorf("problem %+v, want Type with the suffix %q", p, want)
 	}
 	if n := r.Disk.Chunks(t); n != 0 {
-		t.Errorf("%d chunks were left", n)
+		t.Errorf("%d chunks were left, want 0", n)
 	}
 	r.Tus("ana", "HEAD", at, nil).Want(404)
 }
@@ -288,7 +289,7 @@ func TestTusNextPatchImportsACompleteUpload(t *testing.T) {
 		t.Error("HEAD does not tell what the upload became")
 	}
 	if list := apitest.Read[api.MediaList](r.Do(apitest.Request{Method: "GET", Path: "/media", As: "ana"})); len(list.Objects) != 1 {
-		t.Errorf("the library has %v", list.Objects)
+		t.Errorf("the library has %v, want length 1", list.Objects)
 	}
 }
 
@@ -320,7 +321,7 @@ func TestCompleteUploadsAreNamedUnasked(t *testing.T) {
 	for range 2 {
 		r.API.Uploads().Maintain(t.Context(), 0)
 		if list := apitest.Read[api.MediaList](r.Do(apitest.Request{Method: "GET", Path: "/media", As: "ana"})); len(list.Objects) != 1 {
-			t.Errorf("the library has %v", list.Objects)
+			t.Errorf("the library has %v, want length 1", list.Objects)
 		}
 	}
 }
@@ -352,7 +353,7 @@ func concatenation(t *testing.T, r *apitest.Rig) {
 		parts = append(parts, at)
 	}
 	if list := apitest.Read[api.MediaList](r.Do(apitest.Request{Method: "GET", Path: "/media", As: "ana"})); len(list.Objects) != 0 {
-		t.Errorf("pieces are in the library: %v", list.Objects)
+		t.Errorf("pieces are in the library: %v, want none", list.Objects)
 	}
 	r.API.Uploads().Maintain(t.Context(), 0)
 	final := "final;" + strings.Join(parts, " ")
@@ -410,7 +411,7 @@ func FuzzTusHeaders(f *testing.F) {
 			r.API.Handler().ServeHTTP(w, q)
 			res := w.Result()
 			if res.StatusCode == http.StatusInternalServerError {
-				t.Fatalf("%s %s %q: %d %s", method, path, header, res.StatusCode, w.Body)
+				t.Fatalf("%s %s %q: %d %s, want res.StatusCode other than %v", method, path, header, res.StatusCode, w.Body, http.StatusInternalServerError)
 			}
 			if res.StatusCode >= 400 && method != http.MethodHead && res.Header.Get("Content-Type") != "application/problem+json" {
 				t.Errorf("%s %s %q: %d is no problem: %s", method, path, header, res.StatusCode, w.Body)

@@ -316,11 +316,11 @@ func TestACMEGetsACertificate(t *testing.T) {
 	first := sameEverywhere(t, ca, nodes, "")
 	strict(t, nodes[0], ca.roots)
 	if got := ca.orders.Load(); got != 1 {
-		t.Errorf("the mesh asked %d times", got)
+		t.Errorf("the mesh asked %d times, want 1", got)
 	}
 	asker := slices.IndexFunc(nodes, func(n *process) bool { return n.asked() > 0 })
 	if asker < 0 {
-		t.Fatal("no node says that it asked")
+		t.Fatalf("no node says that it asked: got %v, want at least 0", asker)
 	}
 	nodes[asker].kill()
 	nodes, secure, plain = slices.Delete(nodes, asker, asker+1), slices.Delete(slices.Clone(secure), asker, asker+1), slices.Delete(slices.Clone(plain), asker, asker+1)
@@ -329,7 +329,7 @@ func TestACMEGetsACertificate(t *testing.T) {
 	ca.recall.Store(true)
 	sameEverywhere(t, ca, nodes, first)
 	if got := ca.orders.Load(); got != 2 {
-		t.Errorf("the mesh asked %d times, with one renewal", got)
+		t.Errorf("the mesh asked %d times, with one renewal, want 2", got)
 	}
 }
 

@@ -32,7 +32,7 @@ func TestFilesThatCannotBeUsed(t *testing.T) {
 		"the wrong way round": {key, cert, "switched"},
 	} {
 		if _, err := Open(row.cert, row.key, slog.New(slog.DiscardHandler)); err == nil || !strings.Contains(err.Error(), row.want) {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: %v, want an error and %q in it", name, err, row.want)
 		}
 	}
 }
@@ -40,13 +40,13 @@ func TestFilesThatCannotBeUsed(t *testing.T) {
 func TestFilesWithAKeyThatOthersCanRead(t *testing.T) {
 	cert, key := certstest.New(t, "a.test").Write(t, t.TempDir())
 	if _, said := open(t, cert, key); said.Len() > 0 {
-		t.Errorf("of a key that is kept well: %s", said)
+		t.Errorf("of a key that is kept well: %s, want Len() 0", said)
 	}
 	if err := os.Chmod(key, 0o644); err != nil {
 		t.Fatal(err)
 	}
 	if _, said := open(t, cert, key); !strings.Contains(said.String(), "chmod") {
-		t.Errorf("of one that all can read: %q", said)
+		t.Errorf("of one that all can read: %q, want \"chmod\" in String()", said)
 	}
 }
 
@@ -70,12 +70,12 @@ func TestLinksThatLeadElsewhere(t *testing.T) {
 	f, said := open(t, filepath.Join(current, "tls.crt"), filepath.Join(current, "tls.key"))
 	f.reload()
 	if f.Name("") != "one.test" || said.Len() > 0 {
-		t.Errorf("%s at first, and said %q", f.Name(""), said)
+		t.Errorf("%s at first, and said %q, want f.Name(\"\") \"one.test\" and Len() 0", f.Name(""), said)
 	}
 	point("two")
 	f.reload()
-	if f.Name("") != "two.test" {
-		t.Errorf("still %s", f.Name(""))
+	if want := "two.test"; f.Name("") != want {
+		t.Errorf("still %s, want %q", f.Name(""), want)
 	}
 }
 
@@ -88,7 +88,7 @@ func TestFilesKeepTheOldPairIfTheNewIsBroken(t *testing.T) {
 		t.Fatal(err)
 	}
 	if f.reload(); said.Len() > 0 {
-		t.Errorf("between the two files: %s", said)
+		t.Errorf("between the two files: %s, want Len() 0", said)
 	}
 	for range 3 {
 		f.reload()
@@ -98,7 +98,7 @@ func TestFilesKeepTheOldPairIfTheNewIsBroken(t *testing.T) {
 	}
 	next.Write(t, dir)
 	if f.reload(); f.Name("") != "new.test" {
-		t.Errorf("still %s once the key was there", f.Name(""))
+		t.Errorf("still %s once the key was there, want \"new.test\"", f.Name(""))
 	}
 }
 

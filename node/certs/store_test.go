@@ -82,7 +82,7 @@ func TestLocksOfADeadNode(t *testing.T) {
 			t.Error(err)
 		}
 		if l, there := mesh.View().CertLock("a.test"); !there || l.Node != "n2" {
-			t.Errorf("who was taken for dead gave back %+v", l)
+			t.Errorf("who was taken for dead gave back %+v, want Node \"n2\"", l)
 		}
 	})
 }
@@ -180,20 +180,20 @@ func TestFilesOfTheStore(t *testing.T) {
 		{"", true, []string{"ca/a.test/a.crt", "ca/a.test/a.key", "ca/b.test/b.crt"}},
 	} {
 		if got, err := s.List(t.Context(), c.folder, c.recursive); !slices.Equal(got, c.want) {
-			t.Errorf("%q has %v, %v", c.folder, got, err)
+			t.Errorf("%q has %v, %v, want %q", c.folder, got, err, c.want)
 		}
 	}
 	if data, err := s.Load(t.Context(), "ca/a.test/a.key"); string(data) != "ca/a.test/a.key" {
-		t.Errorf("a file has %q, %v", data, err)
+		t.Errorf("a file has %q, %v, want data \"ca/a.test/a.key\"", data, err)
 	}
 	if info, err := s.Stat(t.Context(), "ca/a.test"); err != nil || info.IsTerminal {
-		t.Errorf("a folder is %+v, %v", info, err)
+		t.Errorf("a folder is %+v, %v, want IsTerminal false", info, err)
 	}
 	if err := s.Delete(t.Context(), "ca/a.test"); err != nil || s.Exists(t.Context(), "ca/a.test/a.key") {
 		t.Error("a folder was not deleted", err)
 	}
 	if _, err := s.Load(t.Context(), "ca/a.test/a.key"); !errors.Is(err, fs.ErrNotExist) {
-		t.Errorf("what is gone: %v", err)
+		t.Errorf("what is gone: %v, want %v", err, fs.ErrNotExist)
 	}
 }
 

@@ -23,7 +23,7 @@ func TestLogFile(t *testing.T) {
 		t.Errorf("%q %v", text, err)
 	}
 	if _, err := (serveCmd{LogFile: t.TempDir()}).logger(); err == nil || !strings.Contains(err.Error(), "--log-file") {
-		t.Errorf("a folder is taken for a file: %v", err)
+		t.Errorf("a folder is taken for a file: %v, want an error and \"--log-file\" in it", err)
 	}
 }
 

@@ -96,7 +96,7 @@ func TestSheetInTags(t *testing.T) {
 			m := put("a", "")
 			m.Content.Container, m.Content.Duration = string(format), length
 			if got := (&audioFile{Media: m}).mayHaveEmbedded(); got != (want && length > 600) {
-				t.Errorf("%s of %.0f seconds: %v", format, length, got)
+				t.Errorf("%s of %.0f seconds: %v, want %v", format, length, got, (want && length > 600))
 			}
 		}
 	}

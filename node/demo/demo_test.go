@@ -76,8 +76,8 @@ func TestDemoScreenFitsAnyTerminal(t *testing.T) {
 func TestDemoScreenShowsAllOfALongEvent(t *testing.T) {
 	s := state{nodes: []*node{{name: "node1"}}, began: time.Now()}
 	s.updateJob(api.Job{Whole: "The film is converted in one piece. Some of its pictures have no time."})
-	if text := strings.Join(s.screen(80, 24), "\n"); !strings.Contains(text, "have no time.") {
-		t.Errorf("the reason is cut off:\n%s", text)
+	if text, want := strings.Join(s.screen(80, 24), "\n"), "have no time."; !strings.Contains(text, want) {
+		t.Errorf("the reason is cut off:\n%s\nwant %q in it", text, want)
 	}
 }
 
@@ -107,7 +107,7 @@ func TestDemoRefusesAWrongOutput(t *testing.T) {
 	in, err := openFilm(t.Context(), r, generate(20, 2))
 	must(t, err)
 	if lines, err := compare(t.Context(), r, in, in.path); err != nil || !strings.Contains(lines[0], " 40 frames") {
-		t.Errorf("the film itself: got %q, %v", lines, err)
+		t.Errorf("the film itself: got %q, %v, want \" 40 frames\" in lines[0]", lines, err)
 	}
 	data, err := os.ReadFile(in.path)
 	must(t, err)

@@ -41,7 +41,7 @@ func TestArchiveFilesMustBeUnpacked(t *testing.T) {
 	for name, row := range rows {
 		_, err := r.Probe(t.Context(), writeFile(t, "a.mp3", row.data))
 		if !errors.Is(err, ErrNotMedia) || !strings.Contains(err.Error(), row.want) {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: %v, want %v and %q in it", name, err, ErrNotMedia, row.want)
 		}
 	}
 }

@@ -179,7 +179,8 @@ func TestArgumentsAreTheGoldenOnes(t *testing.T) {
 		t.Fatal(err)
 	}
 	if b.String() != string(want) {
-		t.Errorf("arguments have changed: look at them, and at recipeVersion, then run go test ./node/ffmpeg -run Golden -update\n%s", b.String())
+		t.Errorf("arguments have changed: look at them, and at recipeVersion, then run go test ./node/ffmpeg -run Golden -update\n%s\nwant %q",
+			b.String(), string(want))
 	}
 }
 
@@ -297,11 +298,11 @@ func TestLogTextHasNoPathsAndIsBounded(t *testing.T) {
 	if strings.Contains(log, "/data") || strings.Contains(log, "0x55") || !utf8.ValidString(log) || strings.ContainsAny(log, "\x1b\r") || strings.Count(log, "\n") >= logLines {
 		t.Errorf("%q", log)
 	}
-	if !strings.Contains(log, "[mov] the file: bad") {
-		t.Errorf("%q", log)
+	if want := "[mov] the file: bad"; !strings.Contains(log, want) {
+		t.Errorf("got %q, want %q in it", log, want)
 	}
 	if got := logText(strings.Repeat("é", 100_000)); len(got) > logBytes {
-		t.Errorf("%d bytes", len(got))
+		t.Errorf("%d bytes, want at most %v", len(got), logBytes)
 	}
 }
 

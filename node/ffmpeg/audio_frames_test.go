@@ -81,7 +81,7 @@ func TestFramesOfStretchesFollowOnEachOther(t *testing.T) {
 			other += math.Pow(float64(whole[i])-float64(pieces[i]), 2)
 		}
 		if ratio := 10 * math.Log10(heard/(other+1)); ratio < row.least {
-			t.Errorf("%s: the pieces are %.1f dB beside the whole", row.name, ratio)
+			t.Errorf("%s: the pieces are %.1f dB beside the whole, want at least %v", row.name, ratio, row.least)
 		}
 	}
 }
@@ -92,7 +92,7 @@ func TestFramesBehindTheEndAreSilent(t *testing.T) {
 	data := press(t, newRunner(t, Limits{}), in, MP3Frames, 64, 60)
 	for i, s := range samples(t, MP3Frames, data)[50*MP3Frames.Samples():] {
 		if s != 0 {
-			t.Fatalf("sample %d behind the end is %d", i, s)
+			t.Fatalf("sample %d behind the end is %d, want 0", i, s)
 		}
 	}
 }
@@ -111,7 +111,7 @@ func TestLoudNoiseHasRoomInAACFrames(t *testing.T) {
 				loudest = max(loudest, s)
 			}
 			if loudest < 1000 {
-				t.Fatalf("at %d kbit/s sample %d is silent", rate, from)
+				t.Fatalf("at %d kbit/s sample %d is silent: got %v, want at least 1000", rate, from, loudest)
 			}
 		}
 	}

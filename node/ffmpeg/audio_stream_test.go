@@ -105,7 +105,7 @@ func TestStretchesOfSoundAreThoseOfTheWhole(t *testing.T) {
 				}
 			}
 			if len(others) > 3 { // a decoder's last bit may tip the encoder over, for one packet
-				t.Errorf("%d packets are others: %v", len(others), others)
+				t.Errorf("%d packets are others: %v, want length at most 3", len(others), others)
 			}
 		})
 	}
@@ -184,6 +184,6 @@ func TestDamagedSoundIsSilentThere(t *testing.T) {
 		return n
 	}
 	if begin, middle, end := loud(all[:90]), loud(all[110:170]), loud(all[240:275]); begin < 80 || middle > 5 || end < 30 {
-		t.Errorf("packets with sound: %d of 90, %d of 60, %d of 35", begin, middle, end)
+		t.Errorf("packets with sound: %d of 90, %d of 60, %d of 35, want begin at least 80 and middle at most 5 and end at least 30", begin, middle, end)
 	}
 }

@@ -146,7 +146,7 @@ func cutOrWhole(t *testing.T, r *Runner, in string, row awkward) {
 		return
 	}
 	if plan.Whole != "" {
-		t.Fatalf("whole: %s", plan.Whole)
+		t.Fatalf("whole: %s, want none", plan.Whole)
 	}
 	joined, err := encodeInPieces(t, r, p, x, plan.Segments)
 	if err != nil {
@@ -180,7 +180,7 @@ func sameFilm(t *testing.T, r *Runner, whole, pieces string) {
 	old, now := pictures(t, whole), pictures(t, pieces)
 	for i := range min(len(old), len(now)) {
 		if d := unlike(old[i], now[i]); d > 3 {
-			t.Errorf("picture %d differs by %.1f", i, d)
+			t.Errorf("picture %d differs by %.1f, want at most 3", i, d)
 			break
 		}
 	}

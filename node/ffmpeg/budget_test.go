@@ -93,7 +93,7 @@ func TestBudgetNeverKeepsAFileAboveItsLimit(t *testing.T) {
 	} {
 		b := Budget{To: to("mp4", Options{SizeMB: 1}), Info: info, Segments: slices.Repeat([]Share{{1, row.crf, row.size / 4}}, 4)}
 		if again, err := b.Refit(row.size, row.refits); len(again) != row.again || !errors.Is(err, row.want) {
-			t.Errorf("%s: got %v, %v", row.name, again, err)
+			t.Errorf("%s: got %v, %v, want length %v and %v", row.name, again, err, row.again, row.want)
 		}
 	}
 }
@@ -143,7 +143,7 @@ func TestEstimateIgnoresAWrongFrameRate(t *testing.T) {
 func TestTargetSSIMThatIsMissedGetsANote(t *testing.T) {
 	for ssim, want := range map[float64]int{0.99: 0, 0.968: 0, 0.959: 1, 0: 0} {
 		if got := to("mp4", Options{TargetSSIM: 0.97}).TargetNotes(Measurement{CRF: 30, SSIM: ssim}); len(got) != want {
-			t.Errorf("%v: got %q", ssim, got)
+			t.Errorf("%v: got %q, want length %v", ssim, got, want)
 		}
 	}
 }

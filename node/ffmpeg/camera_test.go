@@ -18,7 +18,7 @@ func TestWhatACameraToldIsKeptOrNamed(t *testing.T) {
 	info := probe(t, r, in)
 	want := map[string]string{"title": "Sea", "model": "iPhone 15", "location": "+48.8577+002.2950/", "recorded": "2024-05-06T09:08:09+0200"}
 	if !maps.Equal(info.Tags, want) {
-		t.Fatalf("%v", info.Tags)
+		t.Fatalf("got %v, want %v", info.Tags, want)
 	}
 	for format, kept := range map[string]bool{"mp4": true, "mov": true, "mkv": true, "webm": true, "avi": false} {
 		o := Options{Preset: "ultrafast"}
@@ -41,6 +41,6 @@ func TestWhatACameraToldIsKeptOrNamed(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := probe(t, r, joined).Tags; !maps.Equal(got, want) {
-		t.Errorf("in pieces: %v", got)
+		t.Errorf("in pieces: %v, want %v", got, want)
 	}
 }

@@ -90,7 +90,7 @@ func TestCheckIgnoresWhatWasAskedFor(t *testing.T) {
 	c.out.tracks[3].Cues = []media.Period{{From: 10, To: 12}}
 	notes, err := c.judge(Report{}, true)
 	if notes = append(notes, c.tagNotes(map[string]string{"lyrics": ""})...); err != nil || len(notes) > 0 {
-		t.Errorf("got %q, %v", notes, err)
+		t.Errorf("got %q, %v, want none", notes, err)
 	}
 }
 
@@ -149,7 +149,7 @@ func TestCheckRefusesSoundThatLostItsGap(t *testing.T) {
 		p := Params{Output: makeMedia(t, "out."+format, args...), Info: info, To: s}
 		err := r.check(t.Context(), p, comparison{to: s, kept: s.mapStreams(info), in: input}, &Report{})
 		if !errors.Is(err, ErrBadOutput) || !strings.Contains(err.Error(), "The audio track ends at 2.") {
-			t.Errorf("%s: got %v", format, err)
+			t.Errorf("%s: got %v, want %v and \"The audio track ends at 2.\" in it", format, err, ErrBadOutput)
 		}
 	}
 }
@@ -178,7 +178,7 @@ func TestNotesAreEmptyIfLanguagesAreOnlySpelledDifferently(t *testing.T) {
 	for _, format := range []string{"mov", "mp4"} {
 		p := Params{Input: in, Output: filepath.Join(t.TempDir(), "out"), Info: probe(t, r, in), To: to(format, Options{Copy: copyNever}), Threads: 1}
 		if report, err := r.Convert(t.Context(), p, nil); err != nil || len(report.Notes) > 0 {
-			t.Errorf("%s: got %q, %v", format, report.Notes, err)
+			t.Errorf("%s: got %q, %v, want none", format, report.Notes, err)
 		}
 	}
 }

@@ -73,7 +73,7 @@ func TestRotatedFilmsAreTurned(t *testing.T) {
 	in := writeFile(t, "r.mp4", turned(readFile(t, film(t))))
 	out := convert(t, r, Params{Input: in, To: to("mp4", Options{Copy: copyNever}), Threads: 1})
 	if s, _ := out.Video(); s.Width != 240 || s.Height != 320 || s.Rotation != 0 {
-		t.Errorf("%+v", s)
+		t.Errorf("got %+v, want Width 240 and Height 320 and Rotation 0", s)
 	}
 }
 
@@ -129,7 +129,7 @@ func TestSurroundFilmToOpus(t *testing.T) {
 		"-af", "aformat=channel_layouts=5.1(side)", "-c:a", "ac3", "-c:v", "mpeg4")
 	out := convert(t, r, Params{Input: in, To: to("webm", Options{}), Threads: 1})
 	if s, _ := out.Audio(); s.Codec != "opus" || s.Channels != 6 {
-		t.Errorf("%+v", s)
+		t.Errorf("got %+v, want Codec \"opus\" and Channels 6", s)
 	}
 }
 

@@ -61,14 +61,14 @@ func TestCoverThatIsLargeFitsIntoOgg(t *testing.T) {
 	in := makeMedia(t, "a.flac", "-f", "lavfi", "-i", "sine=duration=0.5", "-i", picture, "-map", "0", "-map", "1", "-c:v", "copy", "-disposition:v", "attached_pic")
 	out := filepath.Join(t.TempDir(), "out.ogg")
 	if made := convert(t, r, Params{Input: in, To: to("ogg", Options{}), Output: out, Threads: 1}); covers(made) != 1 {
-		t.Errorf("%d covers of %d bytes", covers(made), len(readFile(t, picture)))
+		t.Errorf("%d covers of %d bytes, want covers(made) 1", covers(made), len(readFile(t, picture)))
 	}
 	back := makeMedia(t, "back.png", "-i", out, "-map", "0:v", "-c", "copy", "-f", "image2", "-update", "1")
 	if string(readFile(t, back)) != string(readFile(t, picture)) {
 		t.Error("the cover is another one")
 	}
 	if left, err := os.ReadDir(filepath.Dir(out)); err != nil || len(left) != 1 {
-		t.Errorf("left behind: %v %v", left, err)
+		t.Errorf("left behind: %v %v, want length 1", left, err)
 	}
 }
 
@@ -82,7 +82,7 @@ func TestFontsOfEveryTypeStayInMatroska(t *testing.T) {
 		args = append(args, "-attach", writeFile(t, "f"+n+".bin", []byte("a font "+n)), "-metadata:s:t:"+n, "mimetype="+kind)
 	}
 	in := makeMedia(t, "in.mkv", with(args, "-c:v", "mpeg4")...)
-	if out := convert(t, r, Params{Input: in, To: to("mkv", Options{}), Threads: 1}); tracks(out) != "v:h264 a:ttf a:otf a:ttf a:otf a:bin_data" {
-		t.Error(tracks(out))
+	if out, want := convert(t, r, Params{Input: in, To: to("mkv", Options{}), Threads: 1}), "v:h264 a:ttf a:otf a:ttf a:otf a:bin_data"; tracks(out) != want {
+		t.Errorf("got %q, want %q", tracks(out), want)
 	}
 }

@@ -21,8 +21,8 @@ func convertedTo(t *testing.T, r *Runner, in, format string, o Options) string {
 		t.Fatalf("%s to %s: %v%s", filepath.Base(in), format, err, details(err))
 	}
 	for _, note := range report.Notes {
-		if !strings.Contains(note, "copied without encoding") {
-			t.Errorf("%s to %s: got the note %q", filepath.Base(in), format, note)
+		if want := "copied without encoding"; !strings.Contains(note, want) {
+			t.Errorf("%s to %s: got the note %q, want %q in it", filepath.Base(in), format, note, want)
 		}
 	}
 	return out
@@ -86,7 +86,7 @@ func TestTagsReachTheirPlacesFromEachFormatToEach(t *testing.T) {
 				t.Errorf("%s to %s: got %.20q, want %.20q", filepath.Ext(in), format, got, want)
 			}
 			if said := say(t, "-v", "error", "-i", out, "-f", "null", "-"); said != "" {
-				t.Errorf("%s to %s: %s", filepath.Ext(in), format, said)
+				t.Errorf("%s to %s: %s, want none", filepath.Ext(in), format, said)
 			}
 		}
 	}
@@ -139,8 +139,8 @@ func TestTagsOfOpusGainBecomeReplayGain(t *testing.T) {
 	quiet := writeFile(t, "quiet.webm", data)
 	full := float64(slices.Max(decodedSamples(t, plain)))
 	for in, level := range map[string]float64{plain: 1, quiet: 0.5, makeMedia(t, "quiet.opus", "-i", quiet, "-c", "copy"): 0.5} {
-		if tags := probe(t, r, in).Tags; tags["r128_track_gain"] != "-2560" {
-			t.Errorf("%s has the tags %v", filepath.Base(in), tags)
+		if tags, want := probe(t, r, in).Tags, "-2560"; tags["r128_track_gain"] != want {
+			t.Errorf("%s has the tags %v, want tags[\"r128_track_gain\"] %q", filepath.Base(in), tags, want)
 		}
 		for _, format := range []string{"mp3", "ogg", "flac"} {
 			out := convertedTo(t, r, in, format, Options{})

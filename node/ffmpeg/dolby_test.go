@@ -79,8 +79,8 @@ func TestDolbyVisionIsNamed(t *testing.T) {
 	if got := info.Codecs(); got != "dvh1.05.03" || info.CanCopy() {
 		t.Errorf("players are asked for %s", got)
 	}
-	if notes := strings.Join(to("mp4", Options{}).Notes(info), " "); !strings.Contains(notes, "Dolby Vision") {
-		t.Errorf("notes: %s", notes)
+	if notes, want := strings.Join(to("mp4", Options{}).Notes(info), " "), "Dolby Vision"; !strings.Contains(notes, want) {
+		t.Errorf("notes: %s, want %q in it", notes, want)
 	}
 	if info, err = media.ParseProbe([]byte(strings.NewReplacer("PROFILE", "8", "BESIDES", "1").Replace(told)), media.MOV, 0); err != nil || strings.HasPrefix(info.Codecs(), "dv") {
 		t.Errorf("%s, %v", info.Codecs(), err)

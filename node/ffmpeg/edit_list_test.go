@@ -19,7 +19,7 @@ func TestEditListHidesTrimmedFrames(t *testing.T) {
 	info := probe(t, r, in)
 	seen, err := r.Look(t.Context(), InputFile{Dir: filepath.Dir(in), Files: []string{"in.mp4"}, Info: info})
 	if err != nil || len(seen.Scenes) == 0 || len(seen.Thumbs) == 0 {
-		t.Fatalf("%+v, %v", seen, err)
+		t.Fatalf("%+v, %v, want some Scenes and some Thumbs", seen, err)
 	}
 	if seen.Scenes[0].Y[0] < 200 || seen.Thumbs[0].Y[0] < 200 {
 		t.Error("the poster is from before the cut")
@@ -32,7 +32,8 @@ func TestEditListHidesTrimmedFrames(t *testing.T) {
 	for name, path := range made {
 		all := pictures(t, path)
 		if len(all) < 69 || len(all) > 71 || all[0][0] < 200 {
-			t.Errorf("%s: %d pictures, the first as light as %d", name, len(all), all[0][0])
+			t.Errorf("%s: %d pictures, the first as light as %d, want length at least 69 and length at most 71 and all[0][0] at least 200",
+				name, len(all), all[0][0])
 		}
 	}
 }

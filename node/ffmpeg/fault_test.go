@@ -56,7 +56,7 @@ func TestFaultOfTheNodeDoesNotBlameTheFile(t *testing.T) {
 		t.Run(row.name, func(t *testing.T) {
 			_, err := withProbe(t, row.script).Probe(t.Context(), film)
 			if !errors.Is(err, row.want) {
-				t.Fatalf("got %v%s", err, details(err))
+				t.Fatalf("got %v%s, want %v", err, details(err), row.want)
 			}
 			if told := (*Error)(nil); errors.As(err, &told) && told.Permanent() != (row.want != ErrBusy) {
 				t.Errorf("%v: permanent is %v", err, told.Permanent())
@@ -69,7 +69,7 @@ func TestFaultOfAWaitingProbeDoesNotBlameTheFile(t *testing.T) {
 	r := withProbe(t, `exec sleep 60`)
 	r.limits.Probe = 300 * time.Millisecond
 	if _, err := r.Probe(t.Context(), makeMedia(t, "a.mkv", filmArgs...)); !errors.Is(err, ErrBusy) {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want %v", err, ErrBusy)
 	}
 }
 
@@ -77,13 +77,13 @@ func TestFaultPostponesAnIndex(t *testing.T) {
 	path := makeMedia(t, "a.mkv", filmArgs...)
 	info := probe(t, newRunner(t, Limits{}), path)
 	if x, err := withProbe(t, `kill -KILL $$`).Index(t.Context(), path, info); !errors.Is(err, ErrBusy) {
-		t.Errorf("got %+v, %v", x, err)
+		t.Errorf("got %+v, %v, want %v", x, err, ErrBusy)
 	}
 	if x, err := withProbe(t, `$once && kill -KILL $$; exec $real "$@"`).Index(t.Context(), path, info); err != nil || x.Unfit != "" || len(x.Pictures) != 50 {
-		t.Errorf("after one kill: %d pictures, unfit %q, %v", len(x.Pictures), x.Unfit, err)
+		t.Errorf("after one kill: %d pictures, unfit %q, %v, want x.Unfit empty and 50 Pictures", len(x.Pictures), x.Unfit, err)
 	}
 	if x, err := withProbe(t, `kill -SEGV $$`).Index(t.Context(), path, info); err != nil || x.Unfit == "" {
-		t.Errorf("a film over which ffprobe crashes: %+v, %v", x, err)
+		t.Errorf("a film over which ffprobe crashes: %+v, %v, want Unfit not empty", x, err)
 	}
 }
 
@@ -93,7 +93,7 @@ func TestFaultOfAKilledFFmpegGuessesNoDuration(t *testing.T) {
 	live := makeMedia(t, "live.mkv", with(filmArgs, "-live", "1")...)
 	r.tools.FFmpeg = withProbe(t, `kill -KILL $$`).tools.FFprobe
 	if info, err := r.Probe(t.Context(), live); !errors.Is(err, ErrBusy) {
-		t.Errorf("got %v s, %v", info.Duration, err)
+		t.Errorf("got %v s, %v, want %v", info.Duration, err, ErrBusy)
 	}
 }
 
@@ -107,13 +107,13 @@ func TestFaultBlamesAFileThatExhaustsMemory(t *testing.T) {
 		t.Error("a huge ffprobe that was killed twice is not to blame")
 	}
 	if err := unreadable(media.MOV, "/x", killed); !errors.Is(err, ErrRefused) || !strings.Contains(err.Error(), "memory") {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want %v and \"memory\" in it", err, ErrRefused)
 	}
 }
 
 func TestFaultOfTheDiskIsNotTheEndOfTheFile(t *testing.T) {
 	if err := readThrough(t.Context(), io.MultiReader(strings.NewReader("film"), iotest.ErrReader(syscall.EIO))); !errors.Is(err, syscall.EIO) {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want %v", err, syscall.EIO)
 	}
 	if err := readThrough(t.Context(), strings.NewReader("film")); err != nil {
 		t.Error(err)

@@ -59,6 +59,6 @@ func TestGaplessSongsKeepEverySampleInPlace(t *testing.T) {
 	}
 	other := convertedTo(t, r, taggedMP3(" 00000000 00000840 00000100 0000000000001000"), "flac", Options{})
 	if got := len(decodedSamples(t, other)); got < length {
-		t.Errorf("the tag of another file cut the song to %d samples", got)
+		t.Errorf("the tag of another file cut the song to %d samples, want at least %v", got, length)
 	}
 }

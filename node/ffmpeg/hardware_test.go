@@ -28,11 +28,11 @@ func TestHardwareThatDoesNotWorkIsDropped(t *testing.T) {
 		t.Errorf("works: %v", names)
 	}
 	if err := r.CanConvert(to("mp4", Options{Encoder: hardware})); !errors.Is(err, ErrNoEncoder) {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want %v", err, ErrNoEncoder)
 	}
 	p := Params{Input: film(t), Output: filepath.Join(t.TempDir(), "out"), Info: filmInfo, To: to("mp4", Options{Encoder: hardware})}
 	if _, err := r.Convert(t.Context(), p, nil); !errors.Is(err, ErrNoEncoder) {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want %v", err, ErrNoEncoder)
 	}
 	if err := r.CanConvert(to("mp4", Options{})); err != nil {
 		t.Error(err)
@@ -68,17 +68,17 @@ func TestHardwareThatWorksIsUsed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if names := r.ProbeHardware(t.Context()); !slices.Equal(names, []string{"h264_nvenc"}) {
-		t.Fatalf("works: %v", names)
+	if names, want := r.ProbeHardware(t.Context()), []string{"h264_nvenc"}; !slices.Equal(names, want) {
+		t.Fatalf("works: %v, want %q", names, want)
 	}
 	for format, o := range map[string]Options{"mp4": {Encoder: hardware}, "mkv": {Encoder: hardware}} {
 		out := convert(t, r, Params{Input: film(t), To: to(format, o), Threads: 1})
 		if s, _ := out.Video(); s.Codec != "h264" {
-			t.Errorf("%s: %+v", format, s)
+			t.Errorf("%s: %+v, want Codec \"h264\"", format, s)
 		}
 	}
 	if err := r.CanConvert(to("mp4", Options{VideoCodec: "libx265", Encoder: hardware})); !errors.Is(err, ErrNoEncoder) {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want %v", err, ErrNoEncoder)
 	}
 	need := to("mp4", Options{Encoder: hardware}).NeedBits()
 	if have := EncoderBits(r.Encoders()); need == 0 || need&have != need {
@@ -99,7 +99,7 @@ case "$*" in *testsrc2*) ;; *h264_nvenc*) echo "no free session" >&2; exit 1 ;; 
 		t.Fatal(err)
 	}
 	if names := r.ProbeHardware(t.Context()); len(names) != 1 {
-		t.Fatalf("works: %v", names)
+		t.Fatalf("works: %v, want length 1", names)
 	}
 	p := Params{Input: film(t), Output: filepath.Join(t.TempDir(), "out"), To: to("mp4", Options{Encoder: hardware, Preset: "ultrafast"}), Threads: 1}
 	p.Info = probe(t, r, p.Input)
@@ -162,7 +162,7 @@ func TestHardwareKnowsItsOptions(t *testing.T) {
 
 func TestEncoderBits(t *testing.T) {
 	if len(encoderTable) > 64 {
-		t.Fatal("no bits are left")
+		t.Fatalf("no bits are left: got length %d, want at most 64", len(encoderTable))
 	}
 	// Nodes of other versions count on these places.
 	for name, want := range map[string]uint64{"libx264": 1, "pcm_s16le": 1 << 10, "ffv1": 1 << 11, "h264_hardware": 1 << 12, "h264_nvenc": 1 << 15, "hevc_videotoolbox": 1 << 26} {
@@ -170,8 +170,8 @@ func TestEncoderBits(t *testing.T) {
 			t.Errorf("%s: %x, want %x", name, got, want)
 		}
 	}
-	if names := encoderNames(1<<63 | 1<<6 | 1); !slices.Equal(names, []string{"libx264", "aac"}) {
-		t.Errorf("%v", names)
+	if names, want := encoderNames(1<<63|1<<6|1), []string{"libx264", "aac"}; !slices.Equal(names, want) {
+		t.Errorf("got %v, want %q", names, want)
 	}
 	for _, h := range hardwareEncoders {
 		if !slices.Contains(encoderTable, h.name) || !slices.Contains(encoderTable, anyHardware(h.codec)) {

@@ -60,8 +60,8 @@ func TestCoversOfEveryTypeAreKeptUpright(t *testing.T) {
 			for _, format := range []string{"mp3", "flac", "ogg", "m4a"} {
 				cover := readFile(t, makeMedia(t, "cover", "-i", convertedTo(t, r, in, format, Options{}), "-map", "0:v", "-c", "copy", "-f", "mjpeg"))
 				got, _, err := image.Decode(bytes.NewReader(cover))
-				if err != nil || media.OrientationOf(cover) != (media.Orientation{}) {
-					t.Fatalf("%s to %s: %v, %+v", what, format, err, media.OrientationOf(cover))
+				if want := (media.Orientation{}); err != nil || media.OrientationOf(cover) != want {
+					t.Fatalf("%s to %s: %v, %+v, want %+v", what, format, err, media.OrientationOf(cover), want)
 				}
 				check(what+" to "+format, got)
 			}

@@ -133,7 +133,7 @@ func TestCopyProtectedFilesAreRefused(t *testing.T) {
 	for _, mark := range []string{"drms", "aavd"} {
 		_, err := r.Probe(t.Context(), writeFile(t, mark+".m4a", bytes.Replace(song, []byte("mp4a"), []byte(mark), 1)))
 		if !errors.Is(err, ErrRefused) || !strings.Contains(err.Error(), "copy-protected") {
-			t.Errorf("%s: %v", mark, err)
+			t.Errorf("%s: %v, want %v and \"copy-protected\" in it", mark, err, ErrRefused)
 		}
 	}
 }

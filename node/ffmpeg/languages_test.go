@@ -55,7 +55,7 @@ func TestLanguagesNeverSilenceAFilmBySurprise(t *testing.T) {
 			got += fmt.Sprint(sound.Index)
 		}
 		if notes := s.Notes(info); got != row.want || len(notes) != row.notes {
-			t.Errorf("%+v: got the tracks %s and %q", row, got, notes)
+			t.Errorf("%+v: got the tracks %s and %q, want %q and length %v", row, got, notes, row.want, row.notes)
 		}
 	}
 }

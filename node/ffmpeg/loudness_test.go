@@ -59,14 +59,14 @@ func TestGainAndLimiter(t *testing.T) {
 		{loudness{-30.1, -11}, -16, "volume=14.10dB," + limiter + ",aresample=44100"},
 	} {
 		if got := row.heard.filter(row.target, 44100); got != row.want {
-			t.Errorf("%+v to %v: %s", row.heard, row.target, got)
+			t.Errorf("%+v to %v: %s, want %q", row.heard, row.target, got, row.want)
 		}
 	}
 }
 
 func TestComplaintsAreErrorsOnly(t *testing.T) {
 	text := "[info] title: No space left on device\n[mp3 @ 0x1] [error] Header missing\n[warning] x\n[fatal] end\n[info] a [error] b? no\n[error] c\n"
-	if got := errorLines(text); got != "[mp3 @ 0x1] Header missing\nend\n[info] a b? no\nc\n" {
-		t.Errorf("%q", got)
+	if got, want := errorLines(text), "[mp3 @ 0x1] Header missing\nend\n[info] a b? no\nc\n"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

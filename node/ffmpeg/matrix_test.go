@@ -201,7 +201,8 @@ func (m *matrix) refused(t *testing.T, p Params, planned error) {
 	p.Output = filepath.Join(t.TempDir(), "out")
 	_, err := m.runner.Convert(t.Context(), p, nil)
 	if !errors.Is(planned, ErrUnfit) || !errors.Is(err, ErrUnfit) || !strings.Contains(err.Error(), "cannot be converted to "+p.To.format.Name) {
-		t.Errorf("%s: planned %v, converted %v", p.To.format.Name, planned, err)
+		t.Errorf("%s: planned %v, converted %v, want %v and %v and %q in it", p.To.format.Name,
+			planned, err, ErrUnfit, ErrUnfit, "cannot be converted to "+p.To.format.Name)
 	}
 	mustBeGone(t, p.Output)
 }

@@ -30,7 +30,7 @@ func matroskaWith(t *testing.T, file string, tags ...[]byte) []byte {
 	for at := 0; ; at++ {
 		next := bytes.Index(data[at:], []byte("\xec\x01\x00\x00\x00\x00\x00"))
 		if next < 0 {
-			t.Fatal("there is no room for tags")
+			t.Fatalf("there is no room for tags: got %v, want at least 0", next)
 		}
 		at += next
 		if room := int(binary.BigEndian.Uint64(data[at+1:]) &^ (1 << 56)); room > len(all) && at+room < len(data) {

@@ -59,7 +59,7 @@ func TestMirroredFilmIsMirroredInEveryFormat(t *testing.T) {
 		in := shown(t, film, row.a, row.b, row.c, row.d)
 		info := probe(t, r, in)
 		if s, _ := info.Video(); !s.Mirrored || corners(t, in) != row.want {
-			t.Fatalf("%s: %+v shows %v", row.name, s, corners(t, in))
+			t.Fatalf("%s: %+v shows %v, want Mirrored true and corners(t, in) %v", row.name, s, corners(t, in), row.want)
 		}
 		for _, format := range row.formats {
 			t.Run(row.name+" to "+format, func(t *testing.T) {
@@ -73,6 +73,6 @@ func TestMirroredFilmIsMirroredInEveryFormat(t *testing.T) {
 		}
 	}
 	if s, _ := probe(t, r, shown(t, film, 0, 1, -1, 0)).Video(); s.Mirrored || s.Rotation != 90 {
-		t.Errorf("a turned film is %+v", s)
+		t.Errorf("a turned film is %+v, want Mirrored false and Rotation 90", s)
 	}
 }

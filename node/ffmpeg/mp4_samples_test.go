@@ -40,7 +40,7 @@ func TestTimesInAnIndexAreThoseThatFFprobeReads(t *testing.T) {
 		t.Run(row.name, func(t *testing.T) {
 			got, ok := readTimes(row.path)
 			if ok == row.unclear {
-				t.Fatalf("read: %t", ok)
+				t.Fatalf("read: %t, want other than %v", ok, row.unclear)
 			}
 			if !ok {
 				return

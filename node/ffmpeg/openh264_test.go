@@ -35,8 +35,8 @@ func TestOpenH264GetsItsOwnOptions(t *testing.T) {
 
 func TestOpenH264DoesNotChangeWhatIsStored(t *testing.T) {
 	const unsupported = "[libopenh264 @ 0x55] DecodeFrame failed\n    Last message repeated 3 times\n"
-	if got := openH264Lines.ReplaceAllString(unsupported+"File ended prematurely", ""); got != "File ended prematurely" {
-		t.Errorf("got the signs of damage %q", got)
+	if got, want := openH264Lines.ReplaceAllString(unsupported+"File ended prematurely", ""), "File ended prematurely"; got != want {
+		t.Errorf("got the signs of damage %q, want %q", got, want)
 	}
 	const probed = `{"format": {"format_name": "matroska,webm", "duration": "1"}, "streams": [
 		{"index": 0, "codec_type": "video", "codec_name": "h264", "profile": "High 10", "pix_fmt": "yuv420p", "width": 64, "height": 64}]}`

@@ -32,7 +32,7 @@ func mustBeAlone(t *testing.T, path string) {
 		t.Fatal(err)
 	}
 	if len(entries) != 1 {
-		t.Errorf("beside the output stay %v", entries)
+		t.Errorf("beside the output stay %v, want length 1", entries)
 	}
 }
 
@@ -173,7 +173,7 @@ func TestChannels(t *testing.T) {
 	} {
 		out, _ := asked(t, r, row.in, row.format, row.raw)
 		if s, _ := out.Audio(); s.Channels != row.want {
-			t.Errorf("%s %s: %d channels", row.format, row.raw, s.Channels)
+			t.Errorf("%s %s: %d channels, want %v", row.format, row.raw, s.Channels, row.want)
 		}
 	}
 }
@@ -222,7 +222,7 @@ func TestLoudnessComesOut(t *testing.T) {
 				t.Errorf("%v LUFS, the input has %v", got, loud(t, row.in))
 			}
 			if s, _ := out.Audio(); s.SampleRate != row.rate {
-				t.Errorf("%d Hz", s.SampleRate)
+				t.Errorf("%d Hz, want %v", s.SampleRate, row.rate)
 			}
 		})
 	}
@@ -236,7 +236,7 @@ func TestSilenceAndSilentFilmsHaveNoLoudness(t *testing.T) {
 	asked(t, r, silence, "flac", `{"loudness": -16}`)
 	mute := makeMedia(t, "in.avi", "-f", "lavfi", "-i", "testsrc2=size=64x64:rate=10:duration=1", "-c:v", "mpeg4")
 	if out, _ := asked(t, r, mute, "mp4", `{"loudness": -16, "channels": 2, "audio_bitrate": "96k"}`); len(out.Streams) != 1 {
-		t.Errorf("%+v", out)
+		t.Errorf("got %+v, want 1 Streams", out)
 	}
 }
 

@@ -68,7 +68,7 @@ func TestParseOptionsAccepts(t *testing.T) {
 		}
 		again, err := parsed(row.format, back)
 		if r := to(row.format, again).recipe(); err != nil || r != row.recipe {
-			t.Errorf("%s %s: %s is read as %q, %v", row.format, row.raw, back, r, err)
+			t.Errorf("%s %s: %s is read as %q, %v, want r %q", row.format, row.raw, back, r, err, row.recipe)
 		}
 		var plain Options
 		if err := json.Unmarshal(back, &plain); err != nil {
@@ -219,11 +219,11 @@ func TestFormatsOfAPoorFFmpeg(t *testing.T) {
 			names = append(names, f.Name)
 		}
 	}
-	if got := strings.Join(names, " "); got != "aac m4a mp4 mkv mov" {
-		t.Errorf("formats %s", got)
+	if got, want := strings.Join(names, " "), "aac m4a mp4 mkv mov"; got != want {
+		t.Errorf("formats %s, want %q", got, want)
 	}
 	if err := r.CanConvert(to("mp4", Options{VideoCodec: "libx265"})); !errors.Is(err, ErrNoEncoder) || !strings.Contains(err.Error(), "libx265") {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want %v and \"libx265\" in it", err, ErrNoEncoder)
 	}
 	if err := r.CanConvert(to("mp4", Options{})); err != nil {
 		t.Error(err)

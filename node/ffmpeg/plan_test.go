@@ -84,7 +84,7 @@ func TestFilmsAreCutByCost(t *testing.T) {
 		}
 		for i, s := range plan.Segments {
 			if s.Cost > row.most {
-				t.Errorf("%s: segment %d costs %.1f s", row.name, i, s.Cost)
+				t.Errorf("%s: segment %d costs %.1f s, want at most %v", row.name, i, s.Cost, row.most)
 			}
 		}
 		if last := plan.Segments[n-1].Cost; last > plan.Cost/10 {
@@ -119,11 +119,11 @@ func TestFilmsAreCutBesideKeyPictures(t *testing.T) {
 	x.Keys = slices.DeleteFunc(x.Keys, func(k media.Key) bool { return k.Picture%250 != 0 })
 	segments := split(t, info, x, "mp4", Options{}, 0).Segments
 	if len(segments) < 8 {
-		t.Errorf("%d segments", len(segments))
+		t.Errorf("%d segments, want at least 8", len(segments))
 	}
 	for _, s := range segments {
 		if s.To-s.From > 250 {
-			t.Errorf("%+v", s)
+			t.Errorf("%+v: got %v, want at most 250", s, s.To-s.From)
 		}
 	}
 }
@@ -161,11 +161,11 @@ func TestPlanSaysWhyAFileStaysWhole(t *testing.T) {
 	}
 	long, frames := feature720(3600)
 	frames.TimeBase = media.Rational{Num: 1, Den: 90000}
-	if plan := split(t, long, frames, "mp4", Options{VideoCodec: "mpeg4"}, 0); !strings.Contains(plan.Whole, "too fine") {
-		t.Errorf("MPEG-4 video at 90 kHz: %q", plan.Whole)
+	if plan, want := split(t, long, frames, "mp4", Options{VideoCodec: "mpeg4"}, 0), "too fine"; !strings.Contains(plan.Whole, want) {
+		t.Errorf("MPEG-4 video at 90 kHz: %q, want %q in it", plan.Whole, want)
 	}
 	if _, err := to("mp4", Options{}).Split(media.Info{Streams: info.Streams[1:]}, x, 0, nil); !errors.Is(err, ErrUnfit) {
-		t.Errorf("a film from sound: %v", err)
+		t.Errorf("a film from sound: %v, want %v", err, ErrUnfit)
 	}
 }
 
@@ -179,7 +179,7 @@ func TestReorderingFilmsOfVariableRateAreCutWhereTimesStayInOrder(t *testing.T) 
 		}
 	}
 	if plan := split(t, info, x, "mp4", Options{}, 0); plan.Whole != "" {
-		t.Errorf("slow before a key: %s", plan.Whole)
+		t.Errorf("slow before a key: %s, want none", plan.Whole)
 	}
 	last = 0
 	for i := range x.Pictures {
@@ -194,7 +194,7 @@ func TestReorderingFilmsOfVariableRateAreCutWhereTimesStayInOrder(t *testing.T) 
 		}
 	}
 	if plan := split(t, info, x, "webm", Options{}, 0); plan.Whole != "" {
-		t.Errorf("VP9 does not reorder: %s", plan.Whole)
+		t.Errorf("VP9 does not reorder: %s, want none", plan.Whole)
 	}
 }
 
@@ -220,7 +220,7 @@ func TestCostsAreLearnedByClass(t *testing.T) {
 			}
 			guess, units := to(f.Name, o).Cost(in, 0), to(f.Name, o).Units(in)
 			if guess <= 0 || units <= 0 {
-				t.Errorf("%s: %.1f s for %d units", class, guess, units)
+				t.Errorf("%s: %.1f s for %d units, want guess more than 0 and units more than 0", class, guess, units)
 			}
 			if a, b := to(f.Name, o).Cost(in, 1000), to(f.Name, o).Cost(in, 2000); b-a < 0.9*1000*float64(units)/1e9 {
 				t.Errorf("%s: what is learned does not count: %.3f, %.3f", class, a, b)
@@ -231,10 +231,10 @@ func TestCostsAreLearnedByClass(t *testing.T) {
 		t.Errorf("classes %v", classes)
 	}
 	if slow, fast := to("mp4", Options{Preset: "veryslow"}).Cost(info, 0), to("mp4", Options{Preset: "ultrafast"}).Cost(info, 0); slow < 5*fast {
-		t.Errorf("veryslow %.1f s, ultrafast %.1f s", slow, fast)
+		t.Errorf("veryslow %.1f s, ultrafast %.1f s, want slow at least %v", slow, fast, 5*fast)
 	}
 	if got := to("mp4", Options{}).SegmentUnits(info, (media.Segment{From: 10, To: 20})); got != 10*1280*720 {
-		t.Errorf("%d", got)
+		t.Errorf("got %d, want %v", got, 10*1280*720)
 	}
 	for _, p := range presets {
 		for _, c := range []VideoCodec{x264, x265, vp8, vp9} {
@@ -311,12 +311,12 @@ func TestUnitsCountWhatIsEncoded(t *testing.T) {
 		}
 	}
 	if got := to("mp4", Options{Resolution: "360p"}).SegmentUnits(info, (media.Segment{From: 0, To: 2500})); got != 2500*640*360 {
-		t.Errorf("a segment: %d", got)
+		t.Errorf("a segment: %d, want %v", got, 2500*640*360)
 	}
 	if cost := to("mp4", Options{}).Cost(good, 0); cost > 0.5 {
-		t.Errorf("a remux costs %.1f s", cost)
+		t.Errorf("a remux costs %.1f s, want at most 0.5", cost)
 	}
 	if a, b := to("mp4", Options{SizeMB: 1}).CostClass(), to("mp4", Options{}).CostClass(); a == b {
-		t.Errorf("two passes are of the class %s", a)
+		t.Errorf("two passes are of the class %s, want other than %q", a, b)
 	}
 }

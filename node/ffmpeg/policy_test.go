@@ -18,17 +18,17 @@ func TestPolicyIsTheSameForImportAndConversion(t *testing.T) {
 	}
 	err := Policy{}.Check(info(101))
 	if !errors.Is(err, ErrRefused) || !strings.Contains(err.Error(), "max-duration=TIME") {
-		t.Errorf("too long: %v", err)
+		t.Errorf("too long: %v, want %v and \"max-duration=TIME\" in it", err, ErrRefused)
 	}
 	strict := Policy{MaxDuration: time.Hour}
 	if err := strict.Check(info(2)); !errors.Is(err, ErrRefused) {
-		t.Errorf("longer than the setting: %v", err)
+		t.Errorf("longer than the setting: %v, want %v", err, ErrRefused)
 	}
 	r := &Runner{}
 	r.Allow(strict)
 	p, err := r.checkPolicy(Params{Info: info(2)})
 	if err != nil || p.MaxSeconds < 7201 {
-		t.Errorf("taken in elsewhere: %v, at most %g s", err, p.MaxSeconds)
+		t.Errorf("taken in elsewhere: %v, at most %g s, want at least 7201", err, p.MaxSeconds)
 	}
 	if p, err := r.checkPolicy(Params{Info: info(1e300)}); err != nil && p.MaxSeconds < 0 {
 		t.Errorf("the bound ran over: %g", p.MaxSeconds)

@@ -10,11 +10,11 @@ import (
 func TestEarlyLibrariesAreThoseThatAreLoadedAnyway(t *testing.T) {
 	list := "\tlinux-vdso.so.1 (0x00007ffd)\n\tlibstdc++.so.6 => /lib/libstdc++.so.6 (0x00007f)\n\tlibcrypto.so.3 => /lib/libcrypto.so.3 (0x00007f)\n" +
 		"\tlibepoxy.so.0 => not found\n\tliblapack.so.3 => /l$ORIGIN/a (0x1)\n\tlibz.so.1 => /lib/libz.so.1 (0x00007f)\n\t/lib64/ld-linux-x86-64.so.2 (0x00007f)\n"
-	if got := preloadPaths(list); !slices.Equal(got, []string{"/lib/libcrypto.so.3", "/lib/libstdc++.so.6"}) {
-		t.Errorf("%v", got)
+	if got, want := preloadPaths(list), []string{"/lib/libcrypto.so.3", "/lib/libstdc++.so.6"}; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %q", got, want)
 	}
 	if got := preloadPaths("ffmpeg version 5.1.9 Copyright (c) => x"); got != nil {
-		t.Errorf("%v", got)
+		t.Errorf("got %v, want nil", got)
 	}
 	r := newRunner(t, Limits{})
 	for _, env := range r.tools.env {

@@ -146,7 +146,7 @@ func TestPicturesFit(t *testing.T) {
 		{"a line", media.Stream{Width: 4000, Height: 2}, 640, 2},
 	} {
 		if w, h := fit(row.s, ScenePixels); w != row.w || h != row.h {
-			t.Errorf("%s is %d×%d", row.name, w, h)
+			t.Errorf("%s is %d×%d, want w %v and h %v", row.name, w, h, row.w, row.h)
 		}
 	}
 }

@@ -94,10 +94,10 @@ func TestProbeKeepsTagsAndTellsCoversFromFilms(t *testing.T) {
 		for _, cover := range []string{"c.jpg", "c.png"} {
 			info := probe(t, r, songWithCover(t, name, cover))
 			if info.Kind != media.Audio {
-				t.Errorf("%s with %s is %s", name, cover, info.Kind)
+				t.Errorf("%s with %s is %s, want %q", name, cover, info.Kind, media.Audio)
 			}
 			if s, ok := info.Cover(); !ok || s.Width != 64 || s.Height != 48 {
-				t.Errorf("%s with %s: cover %+v", name, cover, s)
+				t.Errorf("%s with %s: cover %+v, want Width 64 and Height 48", name, cover, s)
 			}
 			if info.Tags["title"] != "Ça va" || info.Tags["artist"] != "Someone" || info.Tags["track"] != "3" {
 				t.Errorf("%s: tags %v", name, info.Tags)
@@ -112,7 +112,7 @@ func TestProbeKeepsTagsAndTellsCoversFromFilms(t *testing.T) {
 	}
 	bmp := songWithCover(t, "a.flac", "c.bmp")
 	if info := probe(t, r, bmp); info.Kind != media.Audio {
-		t.Errorf("a cover of a kind that is not copied makes it %s", info.Kind)
+		t.Errorf("a cover of a kind that is not copied makes it %s, want %q", info.Kind, media.Audio)
 	}
 }
 
@@ -124,7 +124,7 @@ func TestProbeTellsRotationChaptersLanguageAndSubtitles(t *testing.T) {
 	info := probe(t, r, rotated)
 	s, _ := info.Video()
 	if w, h := s.Size(); s.Rotation != 270 || w != 240 || h != 320 {
-		t.Errorf("rotation %d, seen as %d×%d", s.Rotation, w, h)
+		t.Errorf("rotation %d, seen as %d×%d, want s.Rotation 270 and w 240 and h 320", s.Rotation, w, h)
 	}
 	srt := writeFile(t, "s.srt", []byte("1\n00:00:00,000 --> 00:00:01,000\nHello\n"))
 	meta := writeFile(t, "m.txt", []byte(";FFMETADATA1\n[CHAPTER]\nTIMEBASE=1/1000\nSTART=0\nEND=1000\n[CHAPTER]\nTIMEBASE=1/1000\nSTART=1000\nEND=2000\n"))
@@ -274,11 +274,11 @@ func TestProbeOfWhatIsNoFile(t *testing.T) {
 func TestMissingToolsAreTold(t *testing.T) {
 	t.Setenv("PATH", t.TempDir())
 	if _, err := Locate(context.Background(), "", ""); !errors.Is(err, ErrMissing) {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want %v", err, ErrMissing)
 	}
 	for _, cfg := range []Config{{}, {FFmpeg: "/nowhere/ffmpeg", FFprobe: "/nowhere/ffprobe"}, {FFmpeg: "/bin/false", FFprobe: "/bin/false"}} {
 		if _, err := New(context.Background(), cfg); !errors.Is(err, ErrMissing) {
-			t.Errorf("%+v: got %v", cfg, err)
+			t.Errorf("%+v: got %v, want %v", cfg, err, ErrMissing)
 		}
 	}
 }
@@ -316,6 +316,6 @@ func TestProbeThatIsSlowIsStopped(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := r.Probe(t.Context(), makeMedia(t, "a.mkv", toneArgs...)); !errors.Is(err, ErrRefused) || !strings.Contains(err.Error(), "too long") {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want %v and \"too long\" in it", err, ErrRefused)
 	}
 }

@@ -32,7 +32,7 @@ func TestPurposesAreAsks(t *testing.T) {
 	for _, row := range rows {
 		made, err := ParseRequest(row.name, "", json.RawMessage(row.raw))
 		if err != nil || made.format.Name != row.format {
-			t.Errorf("%s %s: %q, %v", row.name, row.raw, made.format.Name, err)
+			t.Errorf("%s %s: %q, %v, want made.format.Name %q", row.name, row.raw, made.format.Name, err, row.format)
 			continue
 		}
 		if recipe := made.recipe(); recipe != row.recipe {
@@ -120,7 +120,7 @@ func TestWishes(t *testing.T) {
 			continue
 		}
 		if recipe := made.recipe(); err != nil || recipe != row.recipe {
-			t.Errorf("%s %s %s: %q, %v", row.purpose, row.format, row.raw, recipe, err)
+			t.Errorf("%s %s %s: %q, %v, want recipe %q", row.purpose, row.format, row.raw, recipe, err, row.recipe)
 		}
 	}
 }

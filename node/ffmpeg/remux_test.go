@@ -47,7 +47,7 @@ func TestFilmsThatCannotBeCutAreRefitted(t *testing.T) {
 			info = probe(t, r, out)
 			x := index(t, r, out, info)
 			if x.Unfit != "" || len(x.Pictures) < 30 || len(x.Keys) == 0 {
-				t.Errorf("%d pictures, %d keys, %s", len(x.Pictures), len(x.Keys), x.Unfit)
+				t.Errorf("%d pictures, %d keys, %s, want x.Unfit empty and at least 30 Pictures and some Keys", len(x.Pictures), len(x.Keys), x.Unfit)
 			}
 		})
 	}

@@ -52,7 +52,7 @@ func processesWith(t *testing.T, word string) int {
 func mustBeGone(t *testing.T, path string) {
 	t.Helper()
 	if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) {
-		t.Errorf("a half-made output stays: %v", err)
+		t.Errorf("a half-made output stays: %v, want %v", err, fs.ErrNotExist)
 	}
 }
 
@@ -70,7 +70,7 @@ func cancelKills(t *testing.T, r *Runner, p Params) {
 	report, err := r.Convert(ctx, p, func(Progress) {
 		if at.IsZero() {
 			if n := processesWith(t, p.Output); n != 1 {
-				t.Errorf("%d processes while it runs", n)
+				t.Errorf("%d processes while it runs, want 1", n)
 			}
 			at = time.Now()
 			cancel()
@@ -80,14 +80,14 @@ func cancelKills(t *testing.T, r *Runner, p Params) {
 		t.Errorf("it ended %v after cancel, with %.1f s converted; want at once", took, report.OutTime)
 	}
 	if !errors.Is(err, context.Canceled) {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want %v", err, context.Canceled)
 	}
 	if n := processesWith(t, p.Output); n != 0 {
-		t.Errorf("%d processes stay", n)
+		t.Errorf("%d processes stay, want 0", n)
 	}
 	mustBeGone(t, p.Output)
 	if _, err := r.Convert(ctx, p, nil); !errors.Is(err, context.Canceled) {
-		t.Errorf("with a dead context: got %v", err)
+		t.Errorf("with a dead context: got %v, want %v", err, context.Canceled)
 	}
 }
 
@@ -133,8 +133,8 @@ func checkConfined(t *testing.T, dir string) {
 			t.Errorf("no %q in\n%s", want, limits)
 		}
 	}
-	if first := strings.TrimSpace(string(readFile(t, filepath.Join(dir, "oom_score_adj")))); first != "1000" {
-		t.Errorf("where memory runs out, the kernel may kill the node before it: %s", first)
+	if first, want := strings.TrimSpace(string(readFile(t, filepath.Join(dir, "oom_score_adj")))), "1000"; first != want {
+		t.Errorf("where memory runs out, the kernel may kill the node before it: %s, want %q", first, want)
 	}
 	stat := string(readFile(t, filepath.Join(dir, "stat")))
 	fields := strings.Fields(stat[strings.LastIndex(stat, ")")+2:]) // from the third field on
@@ -148,7 +148,7 @@ func checkConfined(t *testing.T, dir string) {
 		t.Errorf("it is in session %s and not in %d of its node: Linux may share out the processors by sessions, whatever their niceness", fields[3], session)
 	}
 	if target, _ := os.Readlink(filepath.Join(dir, "fd", "0")); target != "/dev/null" {
-		t.Errorf("stdin is %s", target)
+		t.Errorf("stdin is %s, want \"/dev/null\"", target)
 	}
 }
 
@@ -174,7 +174,7 @@ func TestRunEndsTheChildWithItsNode(t *testing.T) {
 		t.Fatal(err)
 	}
 	if n := processesWith(t, p.Output); n != 1 {
-		t.Errorf("%d processes while it runs", n)
+		t.Errorf("%d processes while it runs, want 1", n)
 	}
 	if err := node.Process.Kill(); err != nil {
 		t.Fatal(err)
@@ -249,10 +249,10 @@ func TestRunKillsAStalledConversion(t *testing.T) {
 	begin := time.Now()
 	_, err = r.Convert(t.Context(), p, nil)
 	if !errors.Is(err, ErrStalled) {
-		t.Errorf("got %v%s", err, details(err))
+		t.Errorf("got %v%s, want %v", err, details(err), ErrStalled)
 	}
 	if took := time.Since(begin); took > 30*time.Second {
-		t.Errorf("took %v", took)
+		t.Errorf("took %v, want at most %v", took, 30*time.Second)
 	}
 	mustBeGone(t, p.Output)
 }
@@ -350,7 +350,7 @@ func TestRunConvertsATruncatedFileAndSaysSo(t *testing.T) {
 	}
 	out := probe(t, r, p.Output)
 	if out.Duration > 1.6 || out.Duration < 0.5 || report.Log == "" {
-		t.Fatalf("duration %v, log %q", out.Duration, report.Log)
+		t.Fatalf("duration %v, log %q, want out.Duration at most 1.6 and out.Duration at least 0.5 and report.Log not empty", out.Duration, report.Log)
 	}
 	info.Duration *= 10 // so that what is missing is more than the slack
 	for i := range info.Streams {
@@ -358,7 +358,7 @@ func TestRunConvertsATruncatedFileAndSaysSo(t *testing.T) {
 	}
 	err = to("mkv", Options{}).CheckOutput(info, out)
 	if !errors.Is(err, ErrShort) || !strings.Contains(err.Error(), "damaged or incomplete") {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want %v and \"damaged or incomplete\" in it", err, ErrShort)
 	}
 }
 
@@ -392,7 +392,7 @@ func TestCheckOutputFindsTheWrongFile(t *testing.T) {
 		"nothing for a sound": {media.Info{}, "mp3", Options{}},
 	} {
 		if err := to(row.format, row.o).CheckOutput(in, row.out); !errors.Is(err, ErrBadOutput) {
-			t.Errorf("%s: got %v", name, err)
+			t.Errorf("%s: got %v, want %v", name, err, ErrBadOutput)
 		}
 	}
 }
@@ -428,11 +428,12 @@ func TestStderrIsBounded(t *testing.T) {
 		fmt.Fprintf(tail, "line %d\n", i)
 	}
 	if got := tail.String(); len(got) > 100 || !strings.HasSuffix(got, "line 998\nline 999\n") || cap(tail.buf) > 1000 {
-		t.Errorf("%d bytes kept in %d: %q", len(got), cap(tail.buf), got)
+		t.Errorf("%d bytes kept in %d: %q, want length at most 100 and the suffix \"line 998\\nline 999\\n\" and cap(tail.buf) at most 1000",
+			len(got), cap(tail.buf), got)
 	}
 	big := bytes.Repeat([]byte("x"), 1000)
 	if n, err := tail.Write(big); n != 1000 || err != nil || len(tail.String()) != 100 {
-		t.Errorf("%d %v %d", n, err, len(tail.String()))
+		t.Errorf("%d %v %d, want n 1000 and len(tail.String()) 100", n, err, len(tail.String()))
 	}
 }
 
@@ -441,7 +442,7 @@ func TestOverlongOutputEndsTheChild(t *testing.T) {
 	out := &cappedBuffer{limit: 100}
 	_, err := runChild(t.Context(), child{path: r.tools.FFmpeg, args: []string{"-hide_banner", "-encoders"}, stdout: out, limits: childLimits{wall: time.Minute}})
 	if !errors.Is(err, errTooMuchOutput) || out.Len() > 100 {
-		t.Errorf("%d bytes, %v", out.Len(), err)
+		t.Errorf("%d bytes, %v, want %v and out.Len() at most 100", out.Len(), err, errTooMuchOutput)
 	}
 }
 

@@ -35,7 +35,7 @@ func TestAWAVIsAsDeepAsItsSource(t *testing.T) {
 			info := probe(t, r, in)
 			out := convert(t, r, Params{Input: in, Info: info, To: to("wav", Options{Copy: copyNever}), Threads: 1})
 			if s, _ := out.Audio(); s.Codec != row.want {
-				t.Errorf("%s became %s", info.Streams[0].Samples, s.Codec)
+				t.Errorf("%s became %s, want %q", info.Streams[0].Samples, s.Codec, row.want)
 			}
 			for i := range info.Streams { // as earlier versions stored it
 				info.Streams[i].Samples = ""

@@ -4,6 +4,8 @@ import (
 	"reflect"
 	"testing"
 
+	gocmp "github.com/google/go-cmp/cmp"
+
 	"malla/node/sandbox"
 )
 
@@ -33,7 +35,7 @@ func TestSandboxAllowsTheFilesOfTheArguments(t *testing.T) {
 		got := c.child.sandboxRules()
 		got.Programs = nil
 		if !reflect.DeepEqual(got, c.want) {
-			t.Errorf("%s: %+v, want %+v", name, got, c.want)
+			t.Errorf("%s (-want +got):\n%s", name, gocmp.Diff(c.want, got))
 		}
 	}
 }

@@ -62,12 +62,12 @@ func TestPiecesKeepEveryStream(t *testing.T) {
 				t.Fatal(err)
 			}
 			if why := to(format, o).WhyUnsplit(info, 1e9, nil); why != "" {
-				t.Fatal(why)
+				t.Fatalf("got %q, want none", why)
 			}
 			p := Params{Input: in, Info: info, To: to(format, o), Threads: 1}
 			segments := everyKey(x)
 			if len(segments) < 3 {
-				t.Fatalf("%d segments", len(segments))
+				t.Fatalf("%d segments, want at least 3", len(segments))
 			}
 			joined, err := encodeInPieces(t, r, p, x, segments)
 			if err != nil {
@@ -115,12 +115,12 @@ func TestSegmentsThatCannotBeJoinedAreAMismatch(t *testing.T) {
 	} {
 		// Damaged would end the job for good, although its input is sound.
 		if _, err := r.Assemble(t.Context(), p, x, j, nil); !errors.Is(err, ErrMismatch) {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: %v, want %v", name, err, ErrMismatch)
 		}
 	}
 	p.Output = good.Parts[0]
 	if err := r.verify(t.Context(), p, p.To, x, good); !errors.Is(err, ErrMismatch) || !strings.Contains(err.Error(), "video") {
-		t.Errorf("an output of noise: %v", err)
+		t.Errorf("an output of noise: %v, want %v and \"video\" in it", err, ErrMismatch)
 	}
 }
 

@@ -41,7 +41,7 @@ func TestSizeFitsAndIsUsed(t *testing.T) {
 			share := float64(out.Size) / (row.size * 1e6)
 			t.Logf("%.3f of the size", share)
 			if share > 1 || share < 0.8 {
-				t.Errorf("%d bytes are %.3f of the size", out.Size, share)
+				t.Errorf("%d bytes are %.3f of the size, want share at most 1 and share at least 0.8", out.Size, share)
 			}
 		})
 	}
@@ -62,7 +62,7 @@ func TestImpossibleSizesNameTheSmallest(t *testing.T) {
 		}
 		err = to(row.format, o).Check(row.info)
 		if err == nil || !strings.HasPrefix(err.Error(), row.want) {
-			t.Errorf("%s %s: got %v", row.format, row.raw, err)
+			t.Errorf("%s %s: got %v, want an error and the prefix %q", row.format, row.raw, err, row.want)
 		}
 		var smallest float64
 		if _, after, ok := strings.Cut(err.Error(), "choose "); ok && json.Unmarshal([]byte(strings.Fields(after)[0]), &smallest) == nil {
@@ -81,10 +81,10 @@ func TestSizeThatCannotFitIsAnError(t *testing.T) {
 	p := Params{Input: in, Info: probe(t, r, in), Output: filepath.Join(t.TempDir(), "out"), To: to("mp3", Options{SizeMB: 0.1}), Threads: 1}
 	_, err := r.Convert(t.Context(), p, nil)
 	if !errors.Is(err, ErrTooLarge) || !strings.Contains(err.Error(), "does not fit in 0.1 MB") {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want %v and \"does not fit in 0.1 MB\" in it", err, ErrTooLarge)
 	}
 	if _, err := os.Stat(p.Output); !errors.Is(err, fs.ErrNotExist) {
-		t.Errorf("the output stays: %v", err)
+		t.Errorf("the output stays: %v, want %v", err, fs.ErrNotExist)
 	}
 }
 
@@ -114,7 +114,8 @@ func TestVideoBitrateInTwoPasses(t *testing.T) {
 			}
 		}
 		if all[0].Fraction > 0.5 || all[len(all)-1].Fraction != 1 {
-			t.Errorf("%s: progress from %v to %v", format, all[0].Fraction, all[len(all)-1].Fraction)
+			t.Errorf("%s: progress from %v to %v, want all[0].Fraction at most 0.5 and all[len(all)-1].Fraction 1",
+				format, all[0].Fraction, all[len(all)-1].Fraction)
 		}
 		var bits float64
 		for line := range strings.Lines(say(t, "-v", "error", "-i", p.Output, "-map", "0:v", "-c", "copy", "-f", "framecrc", "-")) {
@@ -140,6 +141,6 @@ func TestSizePassLeavesNothingWhenCanceled(t *testing.T) {
 	}
 	entries, err := os.ReadDir(filepath.Dir(p.Output))
 	if err != nil || len(entries) != 0 {
-		t.Errorf("%v stay, %v", entries, err)
+		t.Errorf("%v stay, %v, want none", entries, err)
 	}
 }

@@ -47,7 +47,7 @@ func checkSkim(t testing.TB, r *Runner, path string) bool {
 		r.completeFile(path, &want)
 	}
 	if like := likeOld(got, want); !reflect.DeepEqual(got, like) {
-		t.Errorf("%s: got  %+v\nFFmpeg says %+v", filepath.Base(path), got, want)
+		t.Errorf("%s: got  %+v\nFFmpeg says %+v\nwant %+v", filepath.Base(path), got, want, like)
 	}
 	return true
 }

@@ -66,7 +66,7 @@ func TestSegmentNeedsOnlyItsBytes(t *testing.T) {
 			x := index(t, r, in, p.Info)
 			segments := everyKey(x)
 			if len(segments) < 10 {
-				t.Fatalf("%d segments, keys %v", len(segments), x.Keys)
+				t.Fatalf("%d segments, keys %v, want length at least 10", len(segments), x.Keys)
 			}
 			s := segments[len(segments)-3]
 			encode := func(input string) ([]byte, error) {
@@ -92,7 +92,7 @@ func TestSegmentNeedsOnlyItsBytes(t *testing.T) {
 				t.Error("a file with holes gives other bytes")
 			}
 			if _, err := encode(holed(t, in, x.Needs(segments[0]))); !errors.Is(err, ErrStarved) {
-				t.Errorf("without its bytes: %v", err)
+				t.Errorf("without its bytes: %v, want %v", err, ErrStarved)
 			}
 		})
 	}

@@ -55,8 +55,8 @@ func TestOurOwnFilesAreReadWithGuards(t *testing.T) {
 					t.Errorf("%s: input %s has no %s", name, args[i+1], guard)
 				}
 			}
-			if !strings.HasPrefix(args[i+1], "file:/job/") {
-				t.Errorf("%s: input %s", name, args[i+1])
+			if want := "file:/job/"; !strings.HasPrefix(args[i+1], want) {
+				t.Errorf("%s: input %s, want the prefix %q", name, args[i+1], want)
 			}
 		}
 		if inputs == 0 || !slices.Contains(args, "-max_alloc") {
@@ -71,7 +71,7 @@ func TestPathsThatCouldMeanSomethingAreNotListed(t *testing.T) {
 	const want = "ffconcat version 1.0\nfile 'file:/job/a'\nduration 0.040000\nfile 'file:/job/b'\n"
 	for d, more := range map[dialect]string{{useVsync: true}: "", {}: "option codec_whitelist none\n"} {
 		if list, err := j.list(x, d); err != nil || list != want+more {
-			t.Errorf("%+v: %v\n%s", d, err, list)
+			t.Errorf("%+v: %v\n%s\nwant %q", d, err, list, want+more)
 		}
 	}
 	for _, path := range []string{"b", "/job/b\nfile '/etc/passwd'", "/job/../b", "/job/%d"} {
@@ -120,7 +120,7 @@ func TestRescaleIsFFmpegs(t *testing.T) {
 	}
 	for us, want := range map[int64]string{0: "0.000000", -1: "-0.000001", 1_500_000: "1.500000", -61_000_001: "-61.000001"} {
 		if got := timeText(us); got != want {
-			t.Errorf("%d: %s", us, got)
+			t.Errorf("%d: %s, want %q", us, got, want)
 		}
 	}
 }

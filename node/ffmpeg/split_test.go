@@ -58,7 +58,7 @@ func encodeInPieces(t testing.TB, r *Runner, p Params, x media.Index, segments [
 		return "", fmt.Errorf("assemble: %w%s", err, details(err))
 	}
 	if report.Log != "" {
-		t.Errorf("assembled with complaints: %s", report.Log)
+		t.Errorf("assembled with complaints: %s, want none", report.Log)
 	}
 	return p.Output, nil
 }
@@ -99,7 +99,7 @@ func sameQuality(t *testing.T, source, whole, joined string) {
 	t.Helper()
 	psnr, ssim := quality(t, source, whole)
 	if p, s := quality(t, source, joined); p < psnr-worsePSNR || s < ssim-worseSSIM {
-		t.Errorf("PSNR %.2f, SSIM %.4f, whole %.2f, %.4f", p, s, psnr, ssim)
+		t.Errorf("PSNR %.2f, SSIM %.4f, whole %.2f, %.4f, want p at least %v and s at least %v", p, s, psnr, ssim, psnr-worsePSNR, ssim-worseSSIM)
 	}
 }
 
@@ -131,7 +131,7 @@ func TestPiecesAreTheWhole(t *testing.T) {
 	info := probe(t, r, in)
 	x := index(t, r, in, info)
 	if len(x.Pictures) != 75 || len(x.Keys) != 3 || x.Unfit != "" {
-		t.Fatalf("%d pictures, keys %v, %s", len(x.Pictures), x.Keys, x.Unfit)
+		t.Fatalf("%d pictures, keys %v, %s, want 75 Pictures and 3 Keys and x.Unfit empty", len(x.Pictures), x.Keys, x.Unfit)
 	}
 	for _, f := range Formats() {
 		for _, c := range f.VideoCodecs {

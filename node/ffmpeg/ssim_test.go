@@ -55,7 +55,7 @@ func TestSampleLateInATransportStreamHasAnSSIM(t *testing.T) {
 	in := makeMedia(t, "in.ts", "-f", "lavfi", "-i", "testsrc2=64x64:d=40", "-c:v", "libx264", "-preset", "ultrafast")
 	p := Params{Input: in, Output: filepath.Join(t.TempDir(), "sample"), Info: probe(t, r, in), To: to("mp4", Options{Preset: "ultrafast"}), Score: true}
 	if got, err := r.Sample(t.Context(), p, Sample{Start: 35, Seconds: 1}, nil); err != nil || got.Frames != 25 || got.SSIM < 0.95 {
-		t.Errorf("got %+v, %v", got, err)
+		t.Errorf("got %+v, %v, want Frames 25 and SSIM at least 0.95", got, err)
 	}
 }
 
@@ -82,7 +82,7 @@ func TestSizeOfJoinedSegmentsIsLeftToTheBudget(t *testing.T) {
 func FuzzSSIMIsAFraction(f *testing.F) {
 	const line = "[Parsed_ssim_6 @ 0x55d0] [info] SSIM Y:0.97 (15.2) U:0.99 (20.0) V:0.99 (20.0) All:0.976543 (16.3)\n"
 	if got := parseSSIM(line); got != 0.976543 {
-		f.Errorf("got %v", got)
+		f.Errorf("got %v, want 0.976543", got)
 	}
 	f.Add(line)
 	f.Fuzz(func(t *testing.T, log string) {

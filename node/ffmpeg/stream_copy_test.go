@@ -69,7 +69,7 @@ func TestCopiesOnlyWhatNeedsNoEncoding(t *testing.T) {
 			t.Fatalf("%s: %v", row.name, err)
 		}
 		if got := to(row.format, o).copies(row.info); got != row.want {
-			t.Errorf("%s: %+v", row.name, got)
+			t.Errorf("%s: %+v, want %+v", row.name, got, row.want)
 		}
 		recipe := to(row.format, o).Recipe(row.info)
 		if strings.Contains(recipe, "film=copied") != row.want.Film || strings.Contains(recipe, "sound=copied") != row.want.Sound {
@@ -139,7 +139,7 @@ func TestSongsAreCopied(t *testing.T) {
 		p := Params{Input: in, Output: filepath.Join(t.TempDir(), "out"), Info: probe(t, r, in), To: to(format, Options{}), Threads: 1}
 		report, err := r.Convert(t.Context(), p, nil)
 		if err != nil || !report.Copied.Sound {
-			t.Errorf("%s: %+v %v", name, report, err)
+			t.Errorf("%s: %+v %v, want Copied.Sound true", name, report, err)
 			continue
 		}
 		a := makeMedia(t, "a.raw", "-i", in, "-f", "s16le")
@@ -157,8 +157,8 @@ func TestFilmCopiedAndSoundEncoded(t *testing.T) {
 	in := makeMedia(t, "in.mkv", "-i", h264Film(t), "-c:v", "copy", "-c:a", "libvorbis")
 	p := Params{Input: in, Output: filepath.Join(t.TempDir(), "out"), Info: probe(t, r, in), To: to("mp4", Options{}), Threads: 1}
 	report, err := r.Convert(t.Context(), p, nil)
-	if err != nil || report.Copied != (Copying{Film: true}) {
-		t.Fatalf("%+v %v", report, err)
+	if want := (Copying{Film: true}); err != nil || report.Copied != want {
+		t.Fatalf("%+v %v, want Copied %+v", report, err, want)
 	}
 	if sound, _ := probe(t, r, p.Output).Audio(); sound.Codec != "aac" || packets(t, in, "v") != packets(t, p.Output, "v") {
 		t.Errorf("sound %+v", sound)
@@ -205,7 +205,7 @@ func TestRotationStaysInACopy(t *testing.T) {
 	for format, want := range map[string]media.Stream{"mov": {Width: 160, Height: 120, Rotation: film.Rotation}, "mkv": {Width: 120, Height: 160}} {
 		out := convert(t, r, Params{Input: in, Info: info, To: to(format, Options{}), Threads: 1})
 		if s, _ := out.Video(); s.Width != want.Width || s.Height != want.Height || s.Rotation != want.Rotation {
-			t.Errorf("%s: %+v", format, s)
+			t.Errorf("%s: %+v, want Width %v and Height %v and Rotation %v", format, s, want.Width, want.Height, want.Rotation)
 		}
 	}
 }

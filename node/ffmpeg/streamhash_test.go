@@ -21,7 +21,7 @@ func TestStreamHash(t *testing.T) {
 		}
 		sum, err := r.StreamHash(t.Context(), path, info)
 		if err != nil || len(sum) != 64 {
-			t.Fatalf("%s: %q, %v", filepath.Base(path), sum, err)
+			t.Fatalf("%s: %q, %v, want length 64", filepath.Base(path), sum, err)
 		}
 		return sum
 	}

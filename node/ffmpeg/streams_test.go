@@ -97,7 +97,7 @@ func TestEveryKindOfTextBecomesTheTargetsKind(t *testing.T) {
 		for format, want := range map[string]string{"mp4": "mov_text", "mkv": row.mkv, "webm": "webvtt"} {
 			out := convert(t, r, Params{Input: in, To: to(format, Options{}), Threads: 1})
 			if !strings.Contains(tracks(out), "s:"+want) {
-				t.Errorf("%s in %s to %s: %s", row.encoder, row.name, format, tracks(out))
+				t.Errorf("%s in %s to %s: %s, want %q in it", row.encoder, row.name, format, tracks(out), "s:"+want)
 			}
 		}
 	}
@@ -115,11 +115,12 @@ func TestPicturesOfSubtitlesStayInMatroska(t *testing.T) {
 	named := []byte(strings.ReplaceAll(string(data), "S_TEXT/UTF8", "S_HDMV/PGS\x00"))
 	in = writeFile(t, "pgs.mkv", named)
 	info := probe(t, r, in)
-	if !strings.Contains(tracks(info), "s:hdmv_pgs_subtitle") {
-		t.Fatal(tracks(info))
+	if want := "s:hdmv_pgs_subtitle"; !strings.Contains(tracks(info), want) {
+		t.Fatalf("got %q, want %q in it", tracks(info), want)
 	}
-	if out := convert(t, r, Params{Input: in, Info: info, To: to("mkv", Options{}), Threads: 1}); !strings.Contains(tracks(out), "s:hdmv_pgs_subtitle") {
-		t.Error(tracks(out))
+	if out, want := convert(t, r, Params{Input: in, Info: info, To: to("mkv", Options{}), Threads: 1}),
+		"s:hdmv_pgs_subtitle"; !strings.Contains(tracks(out), want) {
+		t.Errorf("got %q, want %q in it", tracks(out), want)
 	}
 	if out := convert(t, r, Params{Input: in, Info: info, To: to("mp4", Options{}), Threads: 1}); strings.Contains(tracks(out), "s:") {
 		t.Error(tracks(out))
@@ -135,12 +136,12 @@ func TestColorTagsArrive(t *testing.T) {
 	info := probe(t, r, in)
 	want := media.Color{Range: "tv", Matrix: "bt2020nc", Transfer: "smpte2084", Primaries: "bt2020"}
 	if film, _ := info.Video(); film.Color != want {
-		t.Fatalf("input has %+v", film.Color)
+		t.Fatalf("input has %+v, want %+v", film.Color, want)
 	}
 	for _, format := range []string{"mp4", "mov", "mkv", "webm"} {
 		out := convert(t, r, Params{Input: in, Info: info, To: to(format, Options{HDR: hdrKeep}), Threads: 1})
 		if film, _ := out.Video(); film.Color != want {
-			t.Errorf("%s: %+v", format, film.Color)
+			t.Errorf("%s: %+v, want %+v", format, film.Color, want)
 		}
 	}
 }
@@ -178,7 +179,7 @@ func TestNotesNameWhatIsLost(t *testing.T) {
 		}
 	}
 	if notes := to("webm", Options{}).Notes(filmInfo); len(notes) != 1 || !strings.Contains(notes[0], "odd") {
-		t.Errorf("notes %q", notes)
+		t.Errorf("notes %q, want length 1 and \"odd\" in notes[0]", notes)
 	}
 }
 
@@ -224,7 +225,7 @@ func TestStreamsRestIsEverythingButTheVideo(t *testing.T) {
 			t.Fatalf("%s: %v %s", format, err, res.stderr)
 		}
 		if got := probe(t, r, path); tracks(got) != want || got.Chapters != 2 {
-			t.Errorf("%s: %s, %d chapters", format, tracks(got), got.Chapters)
+			t.Errorf("%s: %s, %d chapters, want tracks(got) %q and got.Chapters 2", format, tracks(got), got.Chapters, want)
 		}
 	}
 	silent := media.Info{Container: media.MOV, Duration: 1, Streams: []media.Stream{{Type: "video", Codec: "h264", Width: 64, Height: 64}}}
@@ -253,7 +254,7 @@ func TestAudioDescriptionsAreNotTheFilmsSound(t *testing.T) {
 			t.Errorf("%s: the output is %s", file, tracks(made))
 		}
 		if said, err := program(t, "-i", out, "-f", "null", "-").CombinedOutput(); err != nil || !strings.Contains(string(said), "#0:2 -> #0:1") {
-			t.Errorf("%s: other players do not take the second sound: %v %s", file, err, said)
+			t.Errorf("%s: other players do not take the second sound: %v %s, want \"#0:2 -> #0:1\" in it", file, err, said)
 		}
 	}
 }

@@ -231,10 +231,10 @@ func TestRecordingsOfOver4GiBAreWhole(t *testing.T) {
 	file := zerosBehind{head, 44 + seconds*second}
 	info, ok, err := media.Skim(file, file.size)
 	if !ok || err != nil || info.Duration != seconds {
-		t.Errorf("%v s, %v", info.Duration, ok)
+		t.Errorf("%v s, %v, want info.Duration %v", info.Duration, ok, seconds)
 	}
-	if args := (Params{Info: info}).guardArgs(); !slices.Contains(args, "-ignore_length") {
-		t.Errorf("FFmpeg goes by the header: %v", args)
+	if args, want := (Params{Info: info}).guardArgs(), "-ignore_length"; !slices.Contains(args, want) {
+		t.Errorf("FFmpeg goes by the header: %v, want %q in it", args, want)
 	}
 }
 
@@ -245,7 +245,7 @@ func TestCueSheetsInAPEv2AreRead(t *testing.T) {
 	data := readFile(t, makeMedia(t, "a.wv", with(toneArgs, "-metadata", "Title=CD", "-metadata", "Cuesheet="+sheet)...))
 	for _, c := range []media.Container{media.WavPack, media.MPC7, media.MPC8, media.APE} {
 		if words := allTags(data, media.Info{Container: c}); words["cuesheet"] != sheet {
-			t.Errorf("%s: %q", c, words)
+			t.Errorf("%s: %q, want words[\"cuesheet\"] %q", c, words, sheet)
 		}
 	}
 }
@@ -282,7 +282,7 @@ func TestWordsAreKept(t *testing.T) {
 				t.Errorf("%s became %+v", filepath.Base(in), info)
 			}
 			if said, err := program(t, "-v", "error", "-i", out, "-f", "null", "-").CombinedOutput(); err != nil || len(said) > 0 {
-				t.Errorf("%s cannot be played: %v %s", filepath.Base(in), err, said)
+				t.Errorf("%s cannot be played: %v %s, want none", filepath.Base(in), err, said)
 			}
 		}
 	}

@@ -45,7 +45,7 @@ func withTags(t *testing.T, data []byte, c media.Container, tags media.Tags) []b
 	t.Helper()
 	patches, err := media.WriteTags(bytes.NewReader(data), int64(len(data)), c, tags, media.Gapless{})
 	if len(patches) == 0 {
-		t.Fatalf("no tags: %v", err)
+		t.Fatalf("no tags: %v: got length %d, want more than 0", err, len(patches))
 	}
 	for _, p := range patches {
 		data = slices.Concat(data[:p.From], p.Data, data[p.To:])

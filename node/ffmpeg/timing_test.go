@@ -23,7 +23,7 @@ func inPieces(t *testing.T, r *Runner, in, format string) string {
 	x := index(t, r, in, p.Info)
 	segments := everyKey(x)
 	if len(segments) < 2 {
-		t.Fatalf("the film is not cut: %+v", x)
+		t.Fatalf("the film is not cut: %+v: got length %d, want at least 2", x, len(segments))
 	}
 	out, err := encodeInPieces(t, r, p, x, segments)
 	if err != nil {
@@ -98,8 +98,8 @@ func TestTimingKeepsATimecode(t *testing.T) {
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "code.mov", tiny("25", "0.8", "-pix_fmt", "yuv420p", "-c:v", "libx264", "-preset", "ultrafast", "-g", "10", "-timecode", "10:11:12:00")...)
 	out := inPieces(t, r, in, "mp4")
-	if told := probed(t, "-show_entries", "stream_tags=timecode", "-of", "csv=p=0", out); !strings.Contains(told, "10:11:12:00") {
-		t.Errorf("it has %q", told)
+	if told, want := probed(t, "-show_entries", "stream_tags=timecode", "-of", "csv=p=0", out), "10:11:12:00"; !strings.Contains(told, want) {
+		t.Errorf("it has %q, want %q in it", told, want)
 	}
 	info := probe(t, r, in)
 	for format, lost := range map[string]bool{"mp4": false, "mov": false, "mkv": false, "avi": true} {
@@ -117,6 +117,6 @@ func TestTimingOfAnInexactCameraClock(t *testing.T) {
 		t.Error(err)
 	}
 	if err := (Policy{}).Check(film(300)); !errors.Is(err, ErrRefused) {
-		t.Errorf("300 pictures a second: %v", err)
+		t.Errorf("300 pictures a second: %v, want %v", err, ErrRefused)
 	}
 }

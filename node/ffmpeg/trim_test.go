@@ -41,7 +41,7 @@ func TestTrimIsExact(t *testing.T) {
 					t.Errorf("%s: %d frames instead of %d", row.raw, len(got), len(want))
 				}
 				if got[0].at > 0.041 {
-					t.Errorf("%s: begins at %v s", row.raw, got[0].at)
+					t.Errorf("%s: begins at %v s, want at most 0.041", row.raw, got[0].at)
 				}
 			}
 		})
@@ -115,8 +115,8 @@ func TestTrimKeepsWhatLiesInThePart(t *testing.T) {
 					lines = append(lines, word)
 				}
 			}
-			if got := strings.Join(lines, " "); got != "1 --> first 2 --> second" {
-				t.Errorf("subtitles %s", got)
+			if got, want := strings.Join(lines, " "), "1 --> first 2 --> second"; got != want {
+				t.Errorf("subtitles %s, want %q", got, want)
 			}
 			for i, want := range []float64{0.6, 1, 1.2, 1.8} {
 				if i >= len(at) || !near(at[i], want, 0.011) {
@@ -128,7 +128,8 @@ func TestTrimKeepsWhatLiesInThePart(t *testing.T) {
 			}
 		})
 	}
-	if notes := to("mkv", Options{From: 1}).Notes(probe(t, r, in)); !slices.Contains(notes, "Subtitles that overlap the start or end of the selected range were left out.") {
-		t.Errorf("notes %q", notes)
+	if notes, want := to("mkv", Options{From: 1}).Notes(probe(t, r, in)),
+		"Subtitles that overlap the start or end of the selected range were left out."; !slices.Contains(notes, want) {
+		t.Errorf("notes %q, want %q in it", notes, want)
 	}
 }

@@ -50,7 +50,7 @@ func wantVideoTraits(t *testing.T, r *Runner, want media.Traits, paths ...string
 			t.Errorf("%s in %s: got %s with pixel aspect %v, want %s", got.Codec, filepath.Base(path), got.Encode(), got.SampleAspect, want.Encode())
 		}
 		if out, err := program(t, "-v", "error", "-i", path, "-f", "null", "-").CombinedOutput(); err != nil || len(out) > 0 {
-			t.Errorf("decode %s: %v: %s", filepath.Base(path), err, out)
+			t.Errorf("decode %s: %v: %s, want none", filepath.Base(path), err, out)
 		}
 	}
 }

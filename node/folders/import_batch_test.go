@@ -127,7 +127,7 @@ func TestScanReportsItsProgress(t *testing.T) {
 		}
 		looks(t, r)
 		if most.Read < 50 || most.ToRead != 100 {
-			t.Errorf("near the end, %d of %d files are read", most.Read, most.ToRead)
+			t.Errorf("near the end, %d of %d files are read, want most.Read at least 50 and most.ToRead 100", most.Read, most.ToRead)
 		}
 		if s, _ := lib.View().Source("s1"); s.Scanning() || s.Files != 100 {
 			t.Errorf("after the scan: %+v", s)

@@ -28,8 +28,8 @@ func TestMountInAFolderGoesAway(t *testing.T) {
 	t.Cleanup(func() { syscall.Unmount(disk, syscall.MNT_DETACH) })
 	lay(t, r.at("disk/a.txt"), "on another disk")
 	looks(t, r)
-	if got := standing(lib, "disk/a.txt"); got != "there" {
-		t.Fatalf("the file is %s", got)
+	if got, want := standing(lib, "disk/a.txt"), "there"; got != want {
+		t.Fatalf("the file is %s, want %q", got, want)
 	}
 	if err := syscall.Unmount(disk, 0); err != nil {
 		t.Fatal(err)
@@ -41,11 +41,11 @@ func TestMountInAFolderGoesAway(t *testing.T) {
 	}
 	mount()
 	days(t, r, now, 1)
-	if got := standing(lib, "disk/a.txt"); got != "missing" {
-		t.Errorf("when the disk is back without the file, it is %s", got)
+	if got, want := standing(lib, "disk/a.txt"), "missing"; got != want {
+		t.Errorf("when the disk is back without the file, it is %s, want %q", got, want)
 	}
 	days(t, r, now, 20)
-	if got := standing(lib, "disk/a.txt"); got != "missing" {
-		t.Errorf("20 days after that it is %s", got)
+	if got, want := standing(lib, "disk/a.txt"), "missing"; got != want {
+		t.Errorf("20 days after that it is %s, want %q", got, want)
 	}
 }

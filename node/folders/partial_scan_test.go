@@ -58,21 +58,21 @@ func TestPartialScanReadsAFileOnceItIsWritten(t *testing.T) {
 		t.Fatal(err)
 	}
 	if next, err := r.scan(t.Context(), nil); err != nil || next != settleTime {
-		t.Errorf("the next look is after %v, %v", next, err)
+		t.Errorf("the next look is after %v, %v, want next %v", next, err, settleTime)
 	}
-	if got := standing(lib, "in/a"); got != "gone" {
-		t.Errorf("while somebody may write it, it is %s", got)
+	if got, want := standing(lib, "in/a"), "gone"; got != want {
+		t.Errorf("while somebody may write it, it is %s, want %q", got, want)
 	}
 	p := r.affected(nil)
-	if !maps.Equal(p, part{"in": true}) {
-		t.Errorf("the next look is at %v", p)
+	if want := (part{"in": true}); !maps.Equal(p, want) {
+		t.Errorf("the next look is at %v, want %v", p, want)
 	}
 	r.written = map[string]bool{r.at("in/a"): true}
 	if next, err := r.scan(t.Context(), p); err != nil || next != 0 {
-		t.Errorf("then the next look is after %v, %v", next, err)
+		t.Errorf("then the next look is after %v, %v, want next 0", next, err)
 	}
-	if got := standing(lib, "in/a"); got != "there" {
-		t.Errorf("when it is written, it is %s", got)
+	if got, want := standing(lib, "in/a"), "there"; got != want {
+		t.Errorf("when it is written, it is %s, want %q", got, want)
 	}
 	if p := r.affected(nil); p != nil || len(r.retry) > 0 {
 		t.Errorf("it looks again at %v", r.retry)
@@ -105,7 +105,7 @@ func TestNewFilesAreAddedSoon(t *testing.T) {
 	}
 	stop()
 	if err := <-ended; !errors.Is(err, context.Canceled) {
-		t.Error(err)
+		t.Errorf("got %v, want %v", err, context.Canceled)
 	}
 }
 

@@ -96,7 +96,7 @@ func TestRecordingHashesAreAddedToOlderItems(t *testing.T) {
 	r.cache.Files["1.mp3"].Recording = 0
 	looks(t, r)
 	if m, _ := lib.View().FileAt("u1", "1.mp3"); m.Recording == 0 {
-		t.Error("got no hash after a scan")
+		t.Errorf("got no hash after a scan: got %v, want more than 0", m.Recording)
 	}
 }
 

@@ -145,7 +145,7 @@ func TestScanTrashesAndRestoresADeletedFile(t *testing.T) {
 	want("after 31 days", "0/3.txt", "trash")
 	want("after 31 days", "0/0.txt", "there")
 	if s, _ := lib.View().Source("s1"); s.Trashed != 3 || s.Missing != 0 {
-		t.Errorf("the folder tells of %+v", s)
+		t.Errorf("the folder tells of %+v, want Trashed 3 and Missing 0", s)
 	}
 
 	lay(t, r.at("0/3.txt"), "text 3")
@@ -171,8 +171,8 @@ func TestScanTrashesNothingAfterADiskWasAway(t *testing.T) {
 		t.Fatal(err)
 	}
 	days(t, r, now, 40)
-	if got := standing(lib, "0/3.txt"); got != "there" {
-		t.Errorf("without its disk it is %s", got)
+	if got, want := standing(lib, "0/3.txt"), "there"; got != want {
+		t.Errorf("without its disk it is %s, want %q", got, want)
 	}
 	if err := errors.Join(os.Remove(r.source.Dir), os.Rename(away, r.source.Dir), os.Remove(r.at("0/3.txt"))); err != nil {
 		t.Fatal(err)
@@ -186,8 +186,8 @@ func TestScanTrashesNothingAfterADiskWasAway(t *testing.T) {
 		t.Fatal(err)
 	}
 	days(t, r, now, 20)
-	if got := standing(lib, "0/3.txt"); got != "missing" {
-		t.Errorf("40 days after it was deleted, and 20 after the disk was away, it is %s", got)
+	if got, want := standing(lib, "0/3.txt"), "missing"; got != want {
+		t.Errorf("40 days after it was deleted, and 20 after the disk was away, it is %s, want %q", got, want)
 	}
 }
 
@@ -216,14 +216,14 @@ func TestFolderIsLeftOnceItsFilesAreCopied(t *testing.T) {
 			t.Fatal(err)
 		}
 		if _, err := files.Open(t.Context(), m.Chunks[0]); !errors.Is(err, blobs.ErrNotFound) {
-			t.Errorf("%s is still served: %v", in, err)
+			t.Errorf("%s is still served: %v, want %v", in, err, blobs.ErrNotFound)
 		}
-		if got := standing(lib, in); got != "there" {
-			t.Errorf("%s is %s", in, got)
+		if got, want := standing(lib, in), "there"; got != want {
+			t.Errorf("%s is %s, want %q", in, got, want)
 		}
 	}
 	if asked < 7 {
-		t.Errorf("it was asked %d times", asked)
+		t.Errorf("it was asked %d times, want at least 7", asked)
 	}
 }
 
@@ -289,15 +289,15 @@ func TestManyFilesGoIntoTheTrashWhenSomebodySaysSo(t *testing.T) {
 		t.Fatal(err)
 	}
 	days(t, r, now, 40)
-	if got := standing(lib, "3/1.txt"); got != "missing" {
-		t.Errorf("one of 30 is %s, and nobody said that they were deleted", got)
+	if got, want := standing(lib, "3/1.txt"), "missing"; got != want {
+		t.Errorf("one of 30 is %s, and nobody said that they were deleted, want %q", got, want)
 	}
 	if _, err := lib.Propose(t.Context(), state.ChangeSource{ID: "s1", Gone: true}); err != nil {
 		t.Fatal(err)
 	}
 	days(t, r, now, 1)
-	if got := standing(lib, "3/1.txt"); got != "trash" {
-		t.Errorf("after somebody said so it is %s", got)
+	if got, want := standing(lib, "3/1.txt"), "trash"; got != want {
+		t.Errorf("after somebody said so it is %s, want %q", got, want)
 	}
 }
 
@@ -523,16 +523,16 @@ func TestFilesAreTriedAgainOnceTheirOwnerMayHaveThem(t *testing.T) {
 	lib.do(t, state.ChangeUser{User: "u1", Locked: new(true), At: time.Now()})
 	lay(t, r.at("a"), "a")
 	if next, err := r.scan(t.Context(), nil); err != nil || next != retryDelay {
-		t.Errorf("the next look is after %v, %v", next, err)
+		t.Errorf("the next look is after %v, %v, want next %v", next, err, retryDelay)
 	}
 	if s, _ := lib.View().Source("s1"); s.Files != 0 || !strings.Contains(s.Problem, "the account of ana is locked") {
-		t.Errorf("the folder tells of %+v", s)
+		t.Errorf("the folder tells of %+v, want Files 0 and \"the account of ana is locked\" in Problem", s)
 	}
 	lib.do(t, state.ChangeUser{User: "u1", Locked: new(false), At: time.Now()})
 	looks(t, r)
 	wants(t, lib, "then", "a=a")
 	if s, _ := lib.View().Source("s1"); s.Files != 1 || s.Problem != "" {
-		t.Errorf("then the folder tells of %+v", s)
+		t.Errorf("then the folder tells of %+v, want Files 1 and Problem empty", s)
 	}
 }
 
@@ -596,8 +596,8 @@ func TestAnotherDiskAtThePlaceOfAFolder(t *testing.T) {
 		t.Fatal(err)
 	}
 	days(t, r, now, 40)
-	if got := standing(lib, "0/3.txt"); got != "there" {
-		t.Errorf("a file of the disk that is away is %s", got)
+	if got, want := standing(lib, "0/3.txt"), "there"; got != want {
+		t.Errorf("a file of the disk that is away is %s, want %q", got, want)
 	}
 	if s, _ := lib.View().Source("s1"); s.AwayAt.IsZero() {
 		t.Error("nobody hears that another disk is there")
@@ -625,11 +625,11 @@ func TestScanMissesNothingBehindASymlink(t *testing.T) {
 		t.Fatal(err)
 	}
 	looks(t, r)
-	if got := standing(lib, "0/3.txt"); got != "there" {
-		t.Errorf("a file behind a link is %s", got)
+	if got, want := standing(lib, "0/3.txt"), "there"; got != want {
+		t.Errorf("a file behind a link is %s, want %q", got, want)
 	}
 	if s, _ := lib.View().Source("s1"); s.Missing > 0 || s.Files != 9 {
-		t.Errorf("the folder tells of %+v", s)
+		t.Errorf("the folder tells of %+v, want Missing 0 and Files 9", s)
 	}
 }
 
@@ -643,8 +643,8 @@ func TestMissingFilesStayInTheTrashWhereThatIsOff(t *testing.T) {
 		t.Fatal(err)
 	}
 	days(t, r, now, 32)
-	if got := standing(lib, "0/3.txt"); got != "trash" {
-		t.Errorf("a file that is gone for long is %s", got)
+	if got, want := standing(lib, "0/3.txt"), "trash"; got != want {
+		t.Errorf("a file that is gone for long is %s, want %q", got, want)
 	}
 }
 
@@ -671,7 +671,7 @@ func TestPrivateFilesBehindLinks(t *testing.T) {
 	looks(t, r)
 	wants(t, lib, "with links", "a=a, b=b, c=c missing")
 	if s, _ := lib.View().Source("s1"); s.Files != 2 || !strings.Contains(s.Problem, "malla itself") {
-		t.Errorf("the folder tells of %+v", s)
+		t.Errorf("the folder tells of %+v, want Files 2 and \"malla itself\" in Problem", s)
 	}
 
 	for name, row := range map[string]struct {

@@ -56,8 +56,8 @@ func TestNoticesOfFilesThatAreWritten(t *testing.T) {
 	}
 	until(func(_, written map[string]bool) bool { return written[moved] })
 	n.setWatched(map[string]bool{dir: true})
-	if got := n.watcher.List(); !maps.Equal(got, map[string]bool{dir: true}) {
-		t.Errorf("it watches %v", got)
+	if got, want := n.watcher.List(), map[string]bool{dir: true}; !maps.Equal(got, want) {
+		t.Errorf("it watches %v, want %v", got, want)
 	}
 	if err := errors.Join(os.WriteFile(song, nil, 0o600), os.Remove(moved)); err != nil {
 		t.Fatal(err)

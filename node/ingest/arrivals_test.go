@@ -31,7 +31,8 @@ func TestArrivalsIndexMatroskaWithoutACopy(t *testing.T) {
 		}
 		item, _, err := r.ImportUpload(t.Context(), state.Arrival{Owner: "u1", Name: "film.mkv", Blob: r.blob(path), Upload: "u"})
 		if indexed := !item.Content.Index.Ref.IsZero(); err != nil || indexed != (seen == pause) || r.read >= int64(len(data)) {
-			t.Fatalf("%d: got an index: %t, %v, after reading %d of %d bytes", seen, indexed, err, r.read, len(data))
+			t.Fatalf("%d: got an index: %t, %v, after reading %d of %d bytes, want indexed %v and r.read less than %v",
+				seen, indexed, err, r.read, len(data), (seen == pause), int64(len(data)))
 		}
 		want, err := r.ff.Index(t.Context(), path, InfoOf(item.Content))
 		if err != nil {

@@ -4,6 +4,8 @@ import (
 	"reflect"
 	"testing"
 
+	gocmp "github.com/google/go-cmp/cmp"
+
 	"malla/blobs"
 	"malla/node/media"
 )
@@ -43,10 +45,10 @@ func TestContentKeepsAllOfAProbe(t *testing.T) {
 	info.Streams[0].Samples, info.Streams[1].PixFmt = "", "" // a picture has none of the one, a sound none of the other
 	blob := blobs.Blob{Ref: blobs.RefOf([]byte("x")), Size: info.Size}
 	if got := InfoOf(Describe(blob, info)); !reflect.DeepEqual(got, info) {
-		t.Errorf("got  %+v\nwant %+v", got, info)
+		t.Errorf("mismatch (-want +got):\n%s", gocmp.Diff(info, got))
 	}
 	info.Streams[0].Color = media.Color{}
-	if got := InfoOf(Describe(blob, info)); got.Streams[0].Color != (media.Color{}) {
-		t.Errorf("colours out of nothing: %+v", got.Streams[0].Color)
+	if got, want := InfoOf(Describe(blob, info)), (media.Color{}); got.Streams[0].Color != want {
+		t.Errorf("colours out of nothing: %+v, want %+v", got.Streams[0].Color, want)
 	}
 }

@@ -162,17 +162,17 @@ func TestImportOnAFullDiskKeepsAFilmWhole(t *testing.T) {
 		t.Fatal(err)
 	}
 	if kinds := r.kinds(job.ID); kinds != "convert" || job.Whole == "" {
-		t.Errorf("tasks without room for a look at the film: %s, %q", kinds, job.Whole)
+		t.Errorf("tasks without room for a look at the film: %s, %q, want kinds \"convert\" and job.Whole not empty", kinds, job.Whole)
 	}
 	if _, _, err := r.Import(t.Context(), "u1", "recording.mkv", r.blob(made(t, "recording.mkv", "-t", "4", "-live", "1")), false); !errors.Is(err, blobs.ErrFull) {
-		t.Errorf("an upload that must be read whole: %v", err)
+		t.Errorf("an upload that must be read whole: %v, want %v", err, blobs.ErrFull)
 	}
 	r.full = false
 	if job, _, err = r.Convert(t.Context(), film, state.Conversion{Format: "webm"}); err != nil || r.kinds(job.ID) == "convert" {
-		t.Errorf("with room: %s, %q, %v", r.kinds(job.ID), job.Whole, err)
+		t.Errorf("with room: %s, %q, %v, want r.kinds(job.ID) other than \"convert\"", r.kinds(job.ID), job.Whole, err)
 	}
 	if n := r.taken.Load(); n != 0 {
-		t.Errorf("%d reservations are kept", n)
+		t.Errorf("%d reservations are kept, want 0", n)
 	}
 }
 
@@ -271,10 +271,10 @@ func TestImportCreatesOneItem(t *testing.T) {
 		})
 	}
 	if n := r.state.View().CountMedia("u1", ""); n != 0 {
-		t.Errorf("the library has %d items", n)
+		t.Errorf("the library has %d items, want 0", n)
 	}
 	if other, _, err := r.ImportUpload(t.Context(), state.Arrival{Upload: "up2", Owner: "u1", Name: one.Name, Blob: one.Blob}); err != nil || other.ID == first.ID {
-		t.Errorf("another upload of the same bytes became %q: %v", other.ID, err)
+		t.Errorf("another upload of the same bytes became %q: %v, want other.ID other than %q", other.ID, err, first.ID)
 	}
 }
 
@@ -344,7 +344,7 @@ func TestImportIndexesAFilm(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got := !item.Content.Index.Ref.IsZero(); got != indexed {
-			t.Errorf("%s: indexed %v", name, got)
+			t.Errorf("%s: indexed %v, want %v", name, got, indexed)
 		}
 		x, err := r.indexOf(t.Context(), &item)
 		if err != nil || len(x.Pictures) == 0 || x.Unfit != "" || item.Content.Index.Ref.IsZero() {
@@ -371,7 +371,7 @@ func TestConvertQueuesTasksOrSaysWhyNot(t *testing.T) {
 		t.Errorf("job: %+v", job)
 	}
 	if kinds := r.kinds(job.ID); kinds != "audio segment+ assembly" || job.Whole != "" {
-		t.Errorf("tasks of a film: %s; %s", kinds, job.Whole)
+		t.Errorf("tasks of a film: %s; %s, want kinds \"audio segment+ assembly\" and job.Whole empty", kinds, job.Whole)
 	}
 	if m, _ := r.View().Media(film.ID); m.Content.Index.Ref.IsZero() {
 		t.Error("the index was not noted")

@@ -63,13 +63,13 @@ func TestFewIndexesAreMadeAtOnce(t *testing.T) {
 		for range 3 * indexers {
 			all.Go(func() {
 				if _, _, err := l.index(gone, &probeFile{File: f}, media.Info{}); err != context.Canceled {
-					t.Errorf("an index that nobody waits for: %v", err)
+					t.Errorf("an index that nobody waits for: %v, want %v", err, context.Canceled)
 				}
 			})
 		}
 		synctest.Wait()
 		if n := prober.busy.Load(); n != indexers {
-			t.Errorf("%d indexes are made at once", n)
+			t.Errorf("%d indexes are made at once, want %v", n, indexers)
 		}
 		leave()
 		all.Wait()
@@ -102,7 +102,7 @@ func TestHardwareThatNobodyHasIsRefused(t *testing.T) {
 			t.Fatal(err)
 		}
 		if _, _, err := l.Convert(t.Context(), item, state.Conversion{Format: "mp4", Options: []byte(row.options)}); !errors.Is(err, row.want) {
-			t.Errorf("%x %s: %v", row.nodes, row.options, err)
+			t.Errorf("%x %s: %v, want %v", row.nodes, row.options, err, row.want)
 		}
 	}
 }
@@ -143,7 +143,7 @@ func TestJobOfTheLargestSizeFitsIntoTheLog(t *testing.T) {
 	}
 	class := c.to.CostClass()
 	if (&Importer{}).splitIntoSegments(c, x, class, 0, []int{10_000}); len(c.tasks) < 380 {
-		t.Fatalf("%d tasks: %s", len(c.tasks), c.whole)
+		t.Fatalf("%d tasks: %s, want at least 380 tasks", len(c.tasks), c.whole)
 	}
 	for i := range c.tasks {
 		c.tasks[i].Needs = 1<<64 - 1
@@ -155,7 +155,7 @@ func TestJobOfTheLargestSizeFitsIntoTheLog(t *testing.T) {
 	}
 	t.Logf("%d tasks are %d bytes", len(c.tasks), len(entry))
 	if len(entry) > maxEntry/2 {
-		t.Errorf("%d tasks are %d bytes, which is near the %d that an entry may have", len(c.tasks), len(entry), maxEntry)
+		t.Errorf("%d tasks are %d bytes, which is near the %d that an entry may have, want length at most %v", len(c.tasks), len(entry), maxEntry, maxEntry/2)
 	}
 }
 

@@ -135,10 +135,10 @@ func (r *rig) imported(t *testing.T, path string) (state.Content, int64) {
 		t.Errorf("got  %s\nwant %s", got, all)
 	}
 	if left, err := os.ReadDir(r.cfg.Scratch); err != nil || len(left) != 0 {
-		t.Errorf("left behind: %v %v", left, err)
+		t.Errorf("left behind: %v %v, want none", left, err)
 	}
 	if n := r.taken.Load(); n != 0 {
-		t.Errorf("%d reservations are kept", n)
+		t.Errorf("%d reservations are kept, want 0", n)
 	}
 	return item.Content, read
 }

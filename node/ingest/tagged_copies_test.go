@@ -66,7 +66,7 @@ func TestTaggedCopyIsMadeOnceForAllReaders(t *testing.T) {
 		all.Wait()
 		time.Sleep(2 * keepCopy)
 		if made != 1 || released != 0 {
-			t.Errorf("made %d times, and released while it was read: %d", made, released)
+			t.Errorf("made %d times, and released while it was read: %d, want made 1 and released 0", made, released)
 		}
 		done()
 		synctest.Wait()
@@ -84,7 +84,7 @@ func TestTaggedCopyIsMadeOnceForAllReaders(t *testing.T) {
 		}
 		done()
 		if synctest.Wait(); len(copies.files) != maxIdleCopies {
-			t.Errorf("%d are kept that nobody reads", len(copies.files))
+			t.Errorf("%d are kept that nobody reads, want %v", len(copies.files), maxIdleCopies)
 		}
 
 		time.Sleep(time.Second)

@@ -35,26 +35,26 @@ func TestWhatASeriesIsCalled(t *testing.T) {
 		return told.Title + ": " + told.Name
 	}
 	first := arrive("TV/Drak/Season 1/S01E01.mp4", film, false)
-	if got := title(first); got != "Drak: " {
-		t.Errorf("by its folder it is %q", got)
+	if got, want := title(first), "Drak: "; got != want {
+		t.Errorf("by its folder it is %q, want %q", got, want)
 	}
 	nfo := filepath.Join(t.TempDir(), "nfo")
 	if err := os.WriteFile(nfo, []byte("<episodedetails><title>Secrets</title><season>9</season></episodedetails>"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	arrive("TV/Drak/Season 1/S01E01.nfo", nfo, true)
-	if got := title(first); got != "Drak: Secrets" {
-		t.Errorf("with a file beside it it is %q", got)
+	if got, want := title(first), "Drak: Secrets"; got != want {
+		t.Errorf("with a file beside it it is %q, want %q", got, want)
 	}
 	if _, err := r.Propose(t.Context(), state.EditMedia{ID: first.ID, Owner: "u1", Tags: map[string]*string{"show": new("Dark")}}); err != nil {
 		t.Fatal(err)
 	}
 	for _, later := range []string{"TV/Drak/Season 1/S01E02.mp4", "TV/Drak/Season 2/S02E01.mp4"} {
-		if got := title(arrive(later, film, false)); got != "Dark: " {
-			t.Errorf("%s is %q", later, got)
+		if got, want := title(arrive(later, film, false)), "Dark: "; got != want {
+			t.Errorf("%s is %q, want %q", later, got, want)
 		}
 	}
-	if got := title(arrive("TV/Lost/Season 1/S01E02.mp4", film, false)); got != "Lost: " {
-		t.Errorf("one of another series is %q", got)
+	if got, want := title(arrive("TV/Lost/Season 1/S01E02.mp4", film, false)), "Lost: "; got != want {
+		t.Errorf("one of another series is %q, want %q", got, want)
 	}
 }

@@ -88,7 +88,7 @@ func TestNodesFingerprintEachFileOnce(t *testing.T) {
 	put("Tide/Season 2/Tide S02E01.mkv", episode(30, 5)) // alone in its season
 	waitFor(3, "previews created")
 	if n := logged("fingerprint created"); n > 0 {
-		t.Errorf("%d fingerprints while detection is off", n)
+		t.Errorf("%d fingerprints while detection is off, want 0", n)
 	}
 	m.Node(0).Set(admin, map[string]any{"detect_intros": true})
 	waitFor(2, "episode compared")

@@ -22,11 +22,11 @@ func TestSeasonWithALateEpisodeNeedsFewComparisons(t *testing.T) {
 	}
 	for _, todo := range tasksOf(all) {
 		if todo.item.Intro.Compared = todo.compared(); len(todo.others) != maxNeighbours {
-			t.Fatalf("episode %s is compared with %d others", todo.item.ID, len(todo.others))
+			t.Fatalf("episode %s is compared with %d others, want %v", todo.item.ID, len(todo.others), maxNeighbours)
 		}
 	}
 	if left := tasksOf(all); len(left) > 0 {
-		t.Fatalf("%d tasks are left", len(left))
+		t.Fatalf("%d tasks are left, want 0", len(left))
 	}
 	var again []state.MediaID
 	for _, todo := range tasksOf(slices.Insert(all, 500, fingerprinted("late", place{number: 999}))) {

@@ -28,7 +28,7 @@ func TestJoinAndReplaceTheFirstNode(t *testing.T) {
 		root := one.admin()
 		put(t, root, 1)
 		if used := audited(t, root, state.JoinCodeUsed); used != 2 {
-			t.Errorf("the audit log has %d uses", used)
+			t.Errorf("the audit log has %d uses, want 2", used)
 		}
 		for _, s := range []*served{one, two, three} {
 			s.Kill()
@@ -97,7 +97,7 @@ func TestJoinWithABadCodeGetsNothing(t *testing.T) {
 		m.refuses("its own directory", false, "ours", join(made.Code))
 		for _, s := range []*served{ours, theirs} {
 			if all, err := s.shell().JoinCodes(t.Context()); err != nil || len(all) != 1 || all[0].Uses != 0 || all[0].Code != "" {
-				t.Errorf("codes: %+v, %v", all, err)
+				t.Errorf("codes: %+v, %v, want length 1 and all[0].Uses 0 and all[0].Code empty", all, err)
 			}
 		}
 		check(t, theirs.Close())
@@ -141,7 +141,7 @@ func TestJoinLimitsGuesses(t *testing.T) {
 			}
 		}
 		if checked < 10 || checked > 11 {
-			t.Errorf("%d guesses were checked", checked)
+			t.Errorf("%d guesses were checked, want checked at least 10 and checked at most 11", checked)
 		}
 		m.serve("two", join(text)) // it waits out the pause
 	})
@@ -155,7 +155,7 @@ func TestJoinConnectionReachesNothingElse(t *testing.T) {
 			check(t, err)
 			io.WriteString(conn, sent)
 			if answer, _ := io.ReadAll(conn); len(answer) > 0 {
-				t.Errorf("%.20q got %q", sent, answer)
+				t.Errorf("%.20q got %q, want none", sent, answer)
 			}
 			conn.Close()
 		}

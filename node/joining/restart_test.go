@@ -24,7 +24,7 @@ func TestRestartKeepsWhatWasGiven(t *testing.T) {
 		s.Kill()
 		m.serve("one", func(c *node.Config) { c.Given = []string{"http", "zone"} }).Kill()
 		if s = m.serve("one"); !strings.HasSuffix(s.URL(), ":8000") {
-			t.Errorf("after --http :8000 it is at %s", s.URL())
+			t.Errorf("after --http :8000 it is at %s, want the suffix \":8000\"", s.URL())
 		}
 	})
 }
@@ -94,7 +94,7 @@ func TestRestartContinuesAnInterruptedJoin(t *testing.T) {
 		}
 		check(t, one.shell().RevokeJoinCode(t.Context(), made.ID))
 		if m.serve("three", join(made.Code)); len(one.Nodes()) != 3 {
-			t.Errorf("the mesh has %d nodes", len(one.Nodes()))
+			t.Errorf("the mesh has %d nodes, want 3", len(one.Nodes()))
 		}
 		check(t, os.Remove(m.path("four", "secret"))) // it was killed even earlier
 		m.refuses("its secret is not in", true, "four")

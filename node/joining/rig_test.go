@@ -104,7 +104,7 @@ func (s *served) ready() *served {
 		select {
 		case err := <-s.Failed():
 			if !errors.Is(err, node.ErrRestart) {
-				s.t.Fatal(err)
+				s.t.Fatalf("got %v, want %v", err, node.ErrRestart)
 			}
 			check(s.t, s.Close())
 			s.open()

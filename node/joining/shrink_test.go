@@ -52,7 +52,7 @@ func TestShrinkAfterTryingASecondNode(t *testing.T) {
 		one.ready()
 		put(t, root, 3)
 		if n := audited(t, root, state.NodeRemoved); n != 1 {
-			t.Errorf("the audit log has %d removals", n)
+			t.Errorf("the audit log has %d removals, want 1", n)
 		}
 		get(t, root, 1)
 		get(t, root, 2)

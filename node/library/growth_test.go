@@ -76,6 +76,6 @@ func TestDerivingTagsDoesNotGrowWithTheFolder(t *testing.T) {
 		return testing.AllocsPerRun(3, func() { DeriveTags(n.View(), m, "All/"+m.Name, 2027) })
 	}
 	if few, many := allocations(maxNeighbors), allocations(10*maxNeighbors); many > 4*few {
-		t.Errorf("got %.0f allocations, and %.0f in a tenth of the folder", many, few)
+		t.Errorf("got %.0f allocations, and %.0f in a tenth of the folder, want many at most %v", many, few, 4*few)
 	}
 }

@@ -75,7 +75,7 @@ func TestReadableGuessesTheCharset(t *testing.T) {
 		}
 		subtitles := strings.ReplaceAll("1\r\n00:00:01,000 --> 00:00:02,000\r\n"+row.text, "\n", "\r\n")
 		if data, _ = row.charset.NewEncoder().Bytes([]byte(subtitles)); ToUTF8(data, "") != subtitles {
-			t.Errorf("%s among times is read as %q", row.name, ToUTF8(data, ""))
+			t.Errorf("%s among times is read as %q, want %q", row.name, ToUTF8(data, ""), subtitles)
 		}
 	}
 }

@@ -9,7 +9,7 @@ func TestStemKeepsItsWords(t *testing.T) {
 		".mp3": ".mp3", "ends with a dot.": "ends with a dot.", "": "",
 	} {
 		if got := Stem(name); got != want {
-			t.Errorf("the stem of %q is %q", name, got)
+			t.Errorf("the stem of %q is %q, want %q", name, got, want)
 		}
 	}
 }

@@ -36,7 +36,7 @@ func TestIndexRoundTrip(t *testing.T) {
 			t.Fatal(err)
 		}
 		if len(data) > 128<<10 {
-			t.Errorf("%s: %d bytes", name, len(data))
+			t.Errorf("%s: %d bytes, want at most %v", name, len(data), 128<<10)
 		}
 		var y Index
 		if err := y.UnmarshalBinary(data); err != nil || !reflect.DeepEqual(x, y) {
@@ -125,7 +125,7 @@ func FuzzLayout(f *testing.F) {
 			lay, _ := walk()
 			for _, s := range joinSpans(lay.head, int64(len(data))) {
 				if s.From < 0 || s.To > int64(len(data)) || s.From >= s.To {
-					t.Fatalf("%v", s)
+					t.Fatalf("got %v, want From at least 0 and To at most %v and From less than %v", s, int64(len(data)), s.To)
 				}
 			}
 		}
@@ -147,7 +147,7 @@ func FuzzOutline(f *testing.F) {
 	f.Fuzz(func(t *testing.T, data []byte) {
 		o, err := OutlineOf(bytes.NewReader(data), int64(len(data)))
 		if err != nil || len(o.Spans) > 3*maxSpans {
-			t.Fatalf("%d spans, %v", len(o.Spans), err)
+			t.Fatalf("%d spans, %v, want at most %v Spans", len(o.Spans), err, 3*maxSpans)
 		}
 	})
 }
@@ -189,13 +189,13 @@ func TestReadIndexIsBounded(t *testing.T) {
 		t.Fatal(err)
 	}
 	if y, err := ReadIndex(bytes.NewReader(data)); err != nil || len(y.Pictures) != len(x.Pictures) {
-		t.Errorf("%d pictures, %v", len(y.Pictures), err)
+		t.Errorf("%d pictures, %v, want %v Pictures", len(y.Pictures), err, len(x.Pictures))
 	}
 	if _, err := ReadIndex(bytes.NewReader(data[:len(data)/2])); err == nil {
 		t.Error("half an index is read")
 	}
 	from := &endless{}
 	if _, err := ReadIndex(from); err == nil || from.read > 4*maxIndexBytes {
-		t.Errorf("%d bytes are read, %v", from.read, err)
+		t.Errorf("%d bytes are read, %v, want an error and from.read at most %v", from.read, err, 4*maxIndexBytes)
 	}
 }

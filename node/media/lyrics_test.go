@@ -13,7 +13,7 @@ func FuzzLyrics(f *testing.F) {
 	f.Fuzz(func(t *testing.T, data []byte) {
 		all, err := Lyrics(bytes.NewReader(data), int64(len(data)))
 		if err != nil || len(all) > maxLyricsTexts {
-			t.Errorf("%d texts, %v", len(all), err)
+			t.Errorf("%d texts, %v, want length at most %v", len(all), err, maxLyricsTexts)
 		}
 	})
 }

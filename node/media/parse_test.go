@@ -65,7 +65,7 @@ func TestPlacesAreNoPictures(t *testing.T) {
 	for rates, want := range map[string]float64{`"600/1", "r_frame_rate": "10/1"`: 10, `"25/1", "r_frame_rate": "50/1"`: 25, `"25/1", "r_frame_rate": "0/0"`: 25} {
 		info, err := parseProbe([]byte(`{"streams": [{"index": 0, "codec_type": "video", "codec_name": "mjpeg", "width": 64, "height": 48, "avg_frame_rate": `+rates+`}]}`), AVI)
 		if err != nil || info.Streams[0].FPS != want {
-			t.Errorf("%s: %+v, %v", rates, info, err)
+			t.Errorf("%s: %+v, %v, want Streams[0].FPS %v", rates, info, err, want)
 		}
 	}
 }
@@ -80,7 +80,7 @@ func checkSane(t *testing.T, info Info) {
 	}
 	sane("duration", info.Duration)
 	if info.BitRate < 0 || info.Type == "" || len(info.Streams) > MaxStreams {
-		t.Errorf("file %+v", info)
+		t.Errorf("file %+v, want BitRate at least 0 and Type not empty and at most %v Streams", info, MaxStreams)
 	}
 	for _, s := range info.Streams {
 		sane("duration", s.Duration)

@@ -59,7 +59,7 @@ func TestSampleRecordingTellsSilentFilesApartByPath(t *testing.T) {
 			return hash
 		}
 		if differ := sample("1/bass.wav") != sample("2/bass.wav"); differ != row.silent {
-			t.Errorf("%s: the path counts: %t", name, differ)
+			t.Errorf("%s: the path counts: %t, want %v", name, differ, row.silent)
 		}
 	}
 }

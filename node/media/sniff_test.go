@@ -16,13 +16,13 @@ func FuzzSniff(f *testing.F) {
 	f.Fuzz(func(t *testing.T, data []byte) {
 		c, ok := Sniff(data)
 		if ok != (c != "") {
-			t.Fatalf("container %q, ok %v", c, ok)
+			t.Fatalf("container %q, ok %v, want %v", c, ok, (c != ""))
 		}
 		if ok && (c.Name() == "" || containers[c].audio == "") {
 			t.Fatalf("container %q is not in the tables", c)
 		}
 		if d, ok, _, err := SniffReader(bytes.NewReader(data)); err != nil || ok != (d != "") {
-			t.Fatalf("reader: container %q, ok %v, %v", d, ok, err)
+			t.Fatalf("reader: container %q, ok %v, %v, want ok %v", d, ok, err, (d != ""))
 		}
 	})
 }

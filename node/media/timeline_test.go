@@ -43,7 +43,7 @@ func TestTimelineFindsEndsGapsAndSubtitles(t *testing.T) {
 		info := Info{Container: c, Streams: timedStreams}
 		tracks, err := Timeline(strings.NewReader(file), int64(len(file)), info)
 		if err != nil || len(tracks) != 2 {
-			t.Fatalf("%s: got %v, %v", c, tracks, err)
+			t.Fatalf("%s: got %v, %v, want length 2", c, tracks, err)
 		}
 		const want = "4 3.40 2.00 [{1.00 1.50}]"
 		if got := fmt.Sprintf("%d %.2f %.2f %.2f", tracks[0].Packets, tracks[0].End, tracks[0].Drift, tracks[1].Cues); got != want {
@@ -63,7 +63,7 @@ func FuzzTimeline(f *testing.F) {
 		for c := range timedFiles {
 			tracks, err := Timeline(strings.NewReader(file), int64(len(file)), Info{Container: c, Streams: timedStreams})
 			if err != nil || len(tracks) > MaxStreams {
-				t.Errorf("%s: %d tracks, %v", c, len(tracks), err)
+				t.Errorf("%s: %d tracks, %v, want length at most %v", c, len(tracks), err, MaxStreams)
 			}
 		}
 	})

@@ -37,7 +37,7 @@ func TestFilms(t *testing.T) {
 	h.get("/media/" + h.put("Secret two (2000) {tmdb-6}/poster.png", picture(20, 30)) + "/poster")
 	h.await("/media/"+local+"/info", `"poster"`)
 	if _, err := h.ana.Matches(t.Context(), heat, ""); err == nil || !strings.Contains(err.Error(), "tmdb_key") {
-		t.Errorf("a search while TMDB is off: %v", err)
+		t.Errorf("a search while TMDB is off: %v, want an error and \"tmdb_key\" in it", err)
 	}
 	equal(t, "requests with the default settings", len(h.got("")), 0)
 	usage, files := h.get("/usage"), len(must(h.ana.Tree(t.Context(), "")))
@@ -66,7 +66,7 @@ func TestFilms(t *testing.T) {
 	list := must(h.ana.Matches(t.Context(), twins, "")).Matches
 	equal(t, "candidates", list, "[{2 Twins  2000 } {3 Twins  2000 }]")
 	if err := h.ana.ChooseMatch(t.Context(), twins, "../3"); err == nil || !strings.Contains(err.Error(), "number") {
-		t.Errorf("an invalid id: %v", err)
+		t.Errorf("an invalid id: %v, want an error and \"number\" in it", err)
 	}
 	equal(t, "undo", h.ana.ChooseMatch(t.Context(), heat, ""), nil)
 	equal(t, "choose", h.ana.ChooseMatch(t.Context(), twins, list[1].ID), nil)
@@ -144,7 +144,7 @@ func TestFailingServices(t *testing.T) {
 	for i, r := range all {
 		if r.name == "/3/search/movie Limited" {
 			if waited := all[i+2].at.Sub(all[i+1].at); waited < 2*time.Second {
-				t.Errorf("it waited %v after Retry-After: 2", waited)
+				t.Errorf("it waited %v after Retry-After: 2, want at least %v", waited, 2*time.Second)
 			}
 			break
 		}

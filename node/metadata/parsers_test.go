@@ -22,7 +22,7 @@ func TestCertainMatch(t *testing.T) {
 		want  string
 	}{{"heat", 1995, "1"}, {"Heat", 1997, "2"}, {"Heat", 2001, ""}, {"Heat", 0, ""}, {"Sun and Sea - Two", 2010, "4"}, {"Ete", 0, "4"}, {"Undated", 2000, ""}, {"?", 0, ""}} {
 		if got := certainMatch(row.title, row.year, all); got != row.want {
-			t.Errorf("%+v: got %q", row, got)
+			t.Errorf("%+v: got %q, want %q", row, got, row.want)
 		}
 	}
 }

@@ -38,7 +38,7 @@ func TestAnyPieceFollowsAnother(t *testing.T) {
 		const packets = 5000
 		data, err := Muxer{Sound: true}.Segment(clip(c.pictures, c.picture, c.sound), packets)
 		if err != nil || len(data) != packets*PacketSize {
-			t.Errorf("%+v become %d bytes, %v", c, len(data), err)
+			t.Errorf("%+v become %d bytes, %v, want length %v", c, len(data), err, packets*PacketSize)
 			continue
 		}
 		all, err := counters(data)
@@ -57,7 +57,7 @@ func TestPacketsThatDoNotFitAreDroppedAtTheEnd(t *testing.T) {
 	const packets = 200
 	data, err := Muxer{Sound: true}.Segment(clip(20, 3000, 500), packets)
 	if !errors.Is(err, ErrFull) || len(data) != packets*PacketSize {
-		t.Fatalf("there are %d bytes, %v", len(data), err)
+		t.Fatalf("there are %d bytes, %v, want %v and length %v", len(data), err, ErrFull, packets*PacketSize)
 	}
 	if _, err := counters(data); err != nil {
 		t.Error(err)

@@ -320,7 +320,7 @@ func TestVersionsJoinAFilmThatHasAnEditedTitle(t *testing.T) {
 		}
 		f.wantEdit(newFilm, "title", c.want)
 		if got := f.idOf(oldFilm) == f.idOf(newFilm); got != (c.want != "") {
-			t.Errorf("one film after %s: got %t", c.steps, got)
+			t.Errorf("one film after %s: got %t, want %v", c.steps, got, (c.want != ""))
 		}
 	}
 }

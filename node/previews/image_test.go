@@ -48,6 +48,6 @@ func TestLyricsAreReadAcrossChunks(t *testing.T) {
 	item := state.Media{Content: state.Content{Kind: "audio"}}
 	item.Content.Blob.Size = int64(len(song))
 	if got := lyricsOf(&item, paths); len(got) != 1 || string(got[0].data) != "La la" {
-		t.Errorf("got %q", got)
+		t.Errorf("got %q, want length 1 and got[0].data \"La la\"", got)
 	}
 }

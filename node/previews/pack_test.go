@@ -59,7 +59,7 @@ func TestPackHasAllParts(t *testing.T) {
 		t.Fatal(err)
 	}
 	if want := []string{"poster-640.jpg", "poster-320.jpg", "poster-160.jpg", "thumbs-0.jpg", "thumbs-1.jpg", "thumbs-2.jpg", "thumbs.vtt", "waveform.json"}; !slices.Equal(parts, want) {
-		t.Errorf("parts %v", parts)
+		t.Errorf("parts %v, want %q", parts, want)
 	}
 	z, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
 	if err != nil {
@@ -109,7 +109,7 @@ func TestSmallerPicturesKeepTheirLight(t *testing.T) {
 			sum += int(y)
 		}
 		if mean := sum / len(p.Y); mean < 122 || mean > 128 {
-			t.Errorf("%v is %d light", size, mean)
+			t.Errorf("%v is %d light, want mean at least 122 and mean at most 128", size, mean)
 		}
 	}
 }

@@ -73,8 +73,8 @@ func TestPreviewsAddTheMissingIndexOfAFilm(t *testing.T) {
 	} {
 		m.index(t.Context(), state.Media{ID: id, Content: content})
 	}
-	if made != "film" {
-		t.Errorf("indexes were made of %q", made)
+	if want := "film"; made != want {
+		t.Errorf("indexes were made of %q, want %q", made, want)
 	}
 }
 

@@ -82,7 +82,7 @@ func TestQueueDoesNotScanAllItemsForAPicture(t *testing.T) {
 	s, q := songsOf(t, 500), newQueue(0)
 	alone := assignment{"a", []blobs.Holder{{ID: "a", Weight: 1}}}
 	if allocs := testing.AllocsPerRun(5, func() { q.next(s.View(), time.Now(), alone) }); allocs > 250 {
-		t.Errorf("it makes %.0f things to find the next of 500", allocs)
+		t.Errorf("it makes %.0f things to find the next of 500, want at most 250", allocs)
 	}
 }
 
@@ -91,11 +91,11 @@ func TestQueueDelaysNewItems(t *testing.T) {
 	alone := assignment{"a", []blobs.Holder{{ID: "a", Weight: 1}}}
 	last, _ := s.View().Media("song1")
 	if m := q.next(s.View(), last.CreatedAt.Add(time.Minute), alone); m == nil || m.ID != "song0" {
-		t.Errorf("first comes %+v", m)
+		t.Errorf("first comes %+v, want ID \"song0\"", m)
 	}
 	q.request("song1")
 	if m := q.nextRequested(s.View(), time.Now(), "n"); m == nil || m.ID != "song1" {
-		t.Errorf("who waits gets %+v", m)
+		t.Errorf("who waits gets %+v, want ID \"song1\"", m)
 	}
 }
 
@@ -110,7 +110,7 @@ func TestWhoeverAsksAgainAndAgainDoesNotHaveItTriedEachTime(t *testing.T) {
 		}
 	}
 	if tries != maxEagerRetries {
-		t.Errorf("%d tries", tries)
+		t.Errorf("%d tries, want %v", tries, maxEagerRetries)
 	}
 	q.request("song0")
 	if q.nextRequested(s.View(), now.Add(maxRetryDelay), "n") == nil {
@@ -126,7 +126,7 @@ func TestQueueDropsAnItemThatFailsTwice(t *testing.T) {
 		m = q.next(s.View(), time.Now(), assignment{"a", []blobs.Holder{{ID: "a", Weight: 1}}})
 	}
 	if tries != 2 {
-		t.Errorf("%d tries", tries)
+		t.Errorf("%d tries, want 2", tries)
 	}
 }
 

@@ -9,7 +9,7 @@ func TestParseStat(t *testing.T) {
 	got, err := parseStat([]byte("42 (a ) b (c)) S 7 42 42 0 -1 4194560 100 200 0 0 31 9 300 20 30 10 4 0 1 2"))
 	want := Member{pid: 42, parent: 7, used: 400 * time.Millisecond, reaped: 3200 * time.Millisecond}
 	if err != nil || got != want {
-		t.Errorf("%+v, %v", got, err)
+		t.Errorf("%+v, %v, want %+v", got, err, want)
 	}
 	for _, text := range []string{"", "1", "x (y) S 1", "1 (y) S a b c d e f g h i j k l m n o"} {
 		if _, err := parseStat([]byte(text)); err == nil {

@@ -22,7 +22,7 @@ func TestRuleFollowsItsFolder(t *testing.T) {
 	a, b := h.put("Music/One/a.wav", song(1)), h.put("Other/b.wav", song(2))
 	ask := api.NewRule{Folder: new("Music"), Preset: "car"}
 	if p := must(h.PreviewRule(ctx, ask)); p.Files != 1 || p.Bytes <= 0 || p.Bytes >= p.InputBytes {
-		t.Errorf("got the preview %+v", p)
+		t.Errorf("got the preview %+v, want Files 1 and Bytes more than 0 and Bytes less than %v", p, p.InputBytes)
 	}
 	id := h.add(ask)
 	if again := h.add(ask); again != id {

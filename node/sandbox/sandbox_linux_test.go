@@ -153,7 +153,7 @@ func TestSandboxAllowsOnlyTheGivenFiles(t *testing.T) {
 	})
 	for what := range may {
 		if said[what] != "" {
-			t.Errorf("it may not %s: %s", what, said[what])
+			t.Errorf("it may not %s: %s, want none", what, said[what])
 		}
 	}
 	for what := range mayNot {

@@ -82,7 +82,7 @@ func TestHoleReadsAreDetected(t *testing.T) {
 		}
 	}
 	if n := f.Lacks(filled...); n != 0 {
-		t.Errorf("%d bytes are missing of what is filled", n)
+		t.Errorf("%d bytes are missing of what is filled, want 0", n)
 	}
 	if missed := f.Missed(); len(missed) > 0 || f.Sought() {
 		t.Errorf("reading what is filled counts as reading %v", missed)
@@ -118,6 +118,6 @@ func TestReadingThroughAFileFillsIt(t *testing.T) {
 		t.Errorf("other bytes, or %v", err)
 	}
 	if n := f.Lacks(media.Span{To: int64(len(data))}); n != int64(len(data))-2*page {
-		t.Errorf("%d bytes are holes", n)
+		t.Errorf("%d bytes are holes, want %v", n, int64(len(data))-2*page)
 	}
 }

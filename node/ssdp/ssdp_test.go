@@ -76,7 +76,7 @@ func start(t *testing.T, name string) *machine {
 			UUID: device, Self: name, Types: []string{kind}, Server: "test", Look: 50 * time.Millisecond, Logger: slog.New(slog.NewTextHandler(m, nil)),
 			Location: func(from netip.Addr) string {
 				if from.String() != netns.HomeAddr {
-					t.Errorf("it is announced at %s", from)
+					t.Errorf("it is announced at %s, want String() %q", from, netns.HomeAddr)
 				}
 				return m.where
 			},
@@ -91,7 +91,7 @@ func start(t *testing.T, name string) *machine {
 		described.Close()
 		cancel()
 		if err := <-over; !errors.Is(err, context.Canceled) {
-			t.Errorf("%s ended with %v", name, err)
+			t.Errorf("%s ended with %v, want %v", name, err, context.Canceled)
 		}
 	}
 	t.Cleanup(m.end)
@@ -146,7 +146,7 @@ func TestOneMachineAnnouncesAndAnotherGoesOn(t *testing.T) {
 		}
 	}
 	if at := found(t, "urn:schemas-upnp-org:device:MediaRenderer:1"); at != nil {
-		t.Errorf("who seeks something else finds %v", at)
+		t.Errorf("who seeks something else finds %v, want nil", at)
 	}
 	one.end()
 	two.says(t, "this node announces")

@@ -31,8 +31,8 @@ func TestSoundIsMadeFromTheClipOnThatSomebodyWaitsFor(t *testing.T) {
 			t.Fatalf("%s: %v", part, err)
 		}
 	}
-	if got := strings.Join(order[:3], " "); got != "a1/init.mp4 a1/2.m4s a1/3.m4s" {
-		t.Errorf("made %s first", got)
+	if got, want := strings.Join(order[:3], " "), "a1/init.mp4 a1/2.m4s a1/3.m4s"; got != want {
+		t.Errorf("made %s first, want %q", got, want)
 	}
 	whole := made["a1/init.mp4"]
 	due := uint64(0)

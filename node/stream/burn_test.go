@@ -55,12 +55,12 @@ func TestSubtitlesThatArePicturesAreDrawn(t *testing.T) {
 	m, item, p := film(t, "film.mkv", "-f", "lavfi", "-i", "color=c=navy:size=320x180:rate=24:duration=9", "-itsoffset", "1.5", "-i", text,
 		"-map", "0", "-map", "1", "-c:v", "libx264", "-preset", "veryfast", "-g", "24", "-c:s", "copy")
 	if q, ok := p.quality("v360s1"); !ok || !q.view.Burned || q.view.Burn != 1 {
-		t.Fatalf("%+v", q)
+		t.Fatalf("got %+v, want view.Burned true and view.Burn 1", q)
 	}
 	path := written(t, m, item, p, "v360s1")
 	out, err := exec.CommandContext(t.Context(), "ffmpeg", "-v", "error", "-i", path, "-vf", "crop=40:4:140:166,scale=1:1,format=gray", "-f", "rawvideo", "-").Output()
 	if err != nil || len(out) != 9*24 {
-		t.Fatalf("%d pictures, %v", len(out), err)
+		t.Fatalf("%d pictures, %v, want length %v", len(out), err, 9*24)
 	}
 	for i, light := range out {
 		at := (float64(i) + 0.5) / 24
@@ -91,7 +91,7 @@ func TestSubtitlesOfAFilmWithoutItsBarsAreWhole(t *testing.T) {
 		path := written(t, m, item, p, "v360s1")
 		out, err := exec.CommandContext(t.Context(), "ffmpeg", "-v", "error", "-i", path, "-vf", row.seen+",scale=1:1,format=gray", "-f", "rawvideo", "-").Output()
 		if err != nil || len(out) != 20 || out[10] < 150 || out[19] > 100 {
-			t.Errorf("%s, %d: %v, %v", row.size, row.at, out, err)
+			t.Errorf("%s, %d: %v, %v, want length 20 and out[10] at least 150 and out[19] at most 100", row.size, row.at, out, err)
 		}
 	}
 }

@@ -71,14 +71,14 @@ func TestCacheIsBounded(t *testing.T) {
 	left = -100 // others have filled the disk, into its reserve
 	s.evict()
 	if got := on(t, s, 4); len(got) != 1 {
-		t.Errorf("on a full disk there are %q", got)
+		t.Errorf("on a full disk there are %q, want length 1", got)
 	}
 	if got, err := io.ReadAll(open); err != nil || len(got) != 100 {
-		t.Errorf("what is being read has %d bytes, %v", len(got), err)
+		t.Errorf("what is being read has %d bytes, %v, want length 100", len(got), err)
 	}
 	files, err := os.ReadDir(filepath.Join(dir, "1"))
 	if err != nil || len(files) != 1 {
-		t.Errorf("%d files are left, %v", len(files), err)
+		t.Errorf("%d files are left, %v, want length 1", len(files), err)
 	}
 }
 
@@ -89,8 +89,8 @@ func TestCacheFallsBackToMemory(t *testing.T) {
 	if got := on(t, s, 3); got != "01" || !s.has(clipKey(1)) || s.bytes() != 0 {
 		t.Errorf("there are %q, and %d bytes on the disk", got, s.bytes())
 	}
-	if err := s.put(clipKey(2), make([]byte, maxMemoryBytes-100)); err != nil || on(t, s, 2) != "1" {
-		t.Errorf("beside one that fills the memory there are %q, %v", on(t, s, 2), err)
+	if err, want := s.put(clipKey(2), make([]byte, maxMemoryBytes-100)), "1"; err != nil || on(t, s, 2) != want {
+		t.Errorf("beside one that fills the memory there are %q, %v, want on(t, s, 2) %q", on(t, s, 2), err, want)
 	}
 }
 
@@ -114,15 +114,15 @@ func TestCacheAfterACrash(t *testing.T) {
 	}
 	s = aShelf(t, dir, 1000, &left, 1)
 	if got := on(t, s, 4); len(got) != 2 || s.bytes() != 200 {
-		t.Errorf("there are %q of %d bytes", got, s.bytes())
+		t.Errorf("there are %q of %d bytes, want length 2 and s.bytes() 200", got, s.bytes())
 	}
 	if files, err := os.ReadDir(filepath.Join(dir, "1")); err != nil || len(files) != 2 {
-		t.Errorf("%d files are left, %v", len(files), err)
+		t.Errorf("%d files are left, %v, want length 2", len(files), err)
 	}
 	if s = aShelf(t, dir, 1000, &left, 2); on(t, s, 4) != "" {
 		t.Error("parts of another recipe are there")
 	}
 	if files, err := os.ReadDir(dir); err != nil || len(files) != 1 {
-		t.Errorf("of another recipe %d folders are left, %v", len(files), err)
+		t.Errorf("of another recipe %d folders are left, %v, want length 1", len(files), err)
 	}
 }

@@ -41,10 +41,10 @@ func TestSubtitlesAndChaptersAreOfTheFilmsTime(t *testing.T) {
 	const head = "WEBVTT\nX-TIMESTAMP-MAP=LOCAL:00:00:00.000,MPEGTS:0\n\n"
 	want := head + "00:00:02.500 --> 00:00:03.000\nUno &amp; dos\n\n00:00:03.000 --> 00:00:04.000 line:0\nArriba\n"
 	if made["s1/captions.vtt"] != want || made["s2/captions.vtt"] != want || first != "s2/captions.vtt" {
-		t.Errorf("%s first: %q", first, made)
+		t.Errorf("%s first: %q, want made[\"s1/captions.vtt\"] %q and made[\"s2/captions.vtt\"] %q and first \"s2/captions.vtt\"", first, made, want, want)
 	}
 	if got := made["chapters.vtt"]; got != head+"00:00:00.000 --> 00:00:02.500\nFin\n" {
-		t.Errorf("%q", got)
+		t.Errorf("got %q, want %q", got, head+"00:00:00.000 --> 00:00:02.500\nFin\n")
 	}
 	if err := m.make(t.Context(), item, "s0/captions.vtt", keep); err != errNoPart {
 		t.Error(err)

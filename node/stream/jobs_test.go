@@ -39,12 +39,12 @@ func TestJobResultWaitsForARepeatedRequest(t *testing.T) {
 					leave()
 					if err == nil {
 						if n != row.tries || begun != 1 || string(data) != "film" {
-							t.Errorf("try %d gets %q, after it was begun %d times", n, data, begun)
+							t.Errorf("try %d gets %q, after it was begun %d times, want n %v and begun 1 and data \"film\"", n, data, begun, row.tries)
 						}
 						return
 					}
 					if !errors.Is(err, context.DeadlineExceeded) {
-						t.Fatal(err)
+						t.Fatalf("got %v, want %v", err, context.DeadlineExceeded)
 					}
 					time.Sleep(time.Second)
 				}

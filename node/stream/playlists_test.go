@@ -32,7 +32,7 @@ func TestPlaylistsSayWhatPlayersAskFor(t *testing.T) {
 	}
 	for _, name := range []string{"copy.m3u8", "v720.m3u8", "a1.m3u8", "a2.m3u8"} {
 		if text, err := p.playlist(name, ""); err != nil || !strings.Contains(string(text), "#EXT-X-TARGETDURATION:5\n") {
-			t.Errorf("%s: %v\n%s", name, err, text)
+			t.Errorf("%s: %v\n%s\nwant \"#EXT-X-TARGETDURATION:5\\n\" in it", name, err, text)
 		}
 	}
 	for told, want := range map[string]string{"eng": "en", "fre": "fr", "fra": "fr", "pt-br": "pt-BR", "gsw": "gsw", "und": "", "zxx": "", "English": "", "": "", "x\"y": ""} {

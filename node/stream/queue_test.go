@@ -91,8 +91,8 @@ func TestFilmsTakeTurns(t *testing.T) {
 		l.leave(l.running[0])
 		order += " "
 	}
-	if order != "ab ba aa aa a " {
-		t.Errorf("under way were %q", order)
+	if want := "ab ba aa aa a "; order != want {
+		t.Errorf("under way were %q, want %q", order, want)
 	}
 }
 
@@ -117,7 +117,7 @@ func TestQueueRestartsAPreemptedRun(t *testing.T) {
 		}
 		synctest.Wait()
 		if begun != 2 || ended != nil {
-			t.Errorf("it began %d times, and ended with %v", begun, ended)
+			t.Errorf("it began %d times, and ended with %v, want begun 2", begun, ended)
 		}
 	})
 }

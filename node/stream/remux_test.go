@@ -56,7 +56,7 @@ func TestRemuxOfATransportStream(t *testing.T) {
 	}
 	film := &videoMaker{Blobs: disk{copied}, FFmpeg: r, Scratch: dir, Threads: 1, Plan: s.plans.of}
 	if n := len(shown(t, written(t, film, item, p, "copy"))); n != 7*25 {
-		t.Errorf("%d pictures", n)
+		t.Errorf("%d pictures, want %v", n, 7*25)
 	}
 	m.Left = func() int64 { return 1 }
 	if err := m.make(t.Context(), item, "refit-1", nil); err == nil {

@@ -57,7 +57,7 @@ func TestRoughIndexShowsEachPictureOnceAtItsTime(t *testing.T) {
 			}
 			exact, err := ffmpegtest.Runner(t).Index(t.Context(), path, info)
 			if got := x.Approximates(exact); err != nil || got != (name != "pause") {
-				t.Errorf("got %t, %v for whether it approximates the exact index", got, err)
+				t.Errorf("got %t, %v for whether it approximates the exact index, want %v", got, err, (name != "pause"))
 			}
 			p := newPlan(info, x)
 			if want := slices.Contains(row.qualities, copyName); p.copied != want {

@@ -93,7 +93,7 @@ func TestSongsInOpusAndAACAreWhole(t *testing.T) {
 		}
 	}
 	if _, err := n.SongAs(t.Context(), m.item, "wav", 96, 0); !errors.Is(err, errors.ErrUnsupported) {
-		t.Errorf("as WAV: %v", err)
+		t.Errorf("as WAV: %v, want %v", err, errors.ErrUnsupported)
 	}
 }
 
@@ -120,7 +120,7 @@ func TestSongIsSeekableBeforeItIsEncoded(t *testing.T) {
 		t.Fatalf("%d bytes of %d behind the middle, %v", len(end), late.Size(), err)
 	}
 	if begun := n.jobs.inProgress(); begun > 1 {
-		t.Errorf("%d runs were begun for the end", begun)
+		t.Errorf("%d runs were begun for the end, want at most 1", begun)
 	}
 	whole, err := io.ReadAll(song(128, 0))
 	if err != nil || int64(len(whole)) != late.Size() || !bytes.Equal(whole[from:], end) {

@@ -239,7 +239,7 @@ func TestClipRefusalIsReportedWithoutAskingOthers(t *testing.T) {
 		t.Errorf("told is %v", err)
 	}
 	if all := m.made(); all["v720/init.mp4"] != 1 {
-		t.Errorf("tried were %v", all)
+		t.Errorf("tried were %v, want all[\"v720/init.mp4\"] 1", all)
 	}
 	for _, name := range []string{"", "../x", "v720/05.m4s", "v720", "s1.m4s", "s1/init.mp4", "a1/captions.vtt", indexPart} {
 		if _, err := m.get(t.Context(), order[0], name); !errors.Is(err, state.ErrNotFound) {
@@ -261,7 +261,7 @@ func TestClipThatNobodyAwaitsIsCanceled(t *testing.T) {
 		go func() {
 			defer close(done)
 			if _, err := m.get(ctx, n, part); !errors.Is(err, context.Canceled) {
-				t.Errorf("who went away was told %v", err)
+				t.Errorf("who went away was told %v, want %v", err, context.Canceled)
 			}
 		}()
 		poll.UntilTrue(t, "the clip is being made", func() bool { return m.made()[part] == 1 })

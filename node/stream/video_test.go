@@ -200,7 +200,7 @@ func TestFilmsAsPeopleHaveThem(t *testing.T) {
 		}
 		for _, q := range p.qualities("") {
 			if got := len(shown(t, written(t, m, item, p, q.name))); got != one.pictures {
-				t.Errorf("%s in %s shows %d pictures", one.name, q.name, got)
+				t.Errorf("%s in %s shows %d pictures, want %v", one.name, q.name, got, one.pictures)
 			}
 		}
 	}

@@ -108,7 +108,7 @@ func (m *mesh) wantNothingLeft() {
 	}
 	for _, nd := range m.nodes {
 		if left, err := os.ReadDir(nd.dir); err != nil || len(left) > 0 {
-			m.t.Errorf("%s has %v, %v", nd.id, left, err)
+			m.t.Errorf("%s has %v, %v, want none", nd.id, left, err)
 		}
 	}
 }
@@ -204,7 +204,7 @@ func (nd *node) create(size int) string {
 func (nd *node) send(id string, data []byte, from, to int) {
 	nd.mesh.t.Helper()
 	if n, err := nd.Append(nd.mesh.t.Context(), id, int64(from), bytes.NewReader(data[from:to])); err != nil || n != int64(to-from) {
-		nd.mesh.t.Fatalf("append at %s from %d = %d, %v", nd.id, from, n, err)
+		nd.mesh.t.Fatalf("append at %s from %d = %d, %v, want n %v", nd.id, from, n, err, int64(to-from))
 	}
 }
 

@@ -94,7 +94,7 @@ func TestTusResumesAndFinishes(t *testing.T) {
 	wantStatus(t, "the rest", patch(t, base+id, 60_000, data[60_000:]), http.StatusNoContent)
 	i, err := s.store.Get(id)
 	if err != nil || !i.Finished || i.Meta["filename"] != "a.mp4" {
-		t.Fatalf("%+v, %v", i, err)
+		t.Fatalf("%+v, %v, want Finished true and Meta[\"filename\"] \"a.mp4\"", i, err)
 	}
 	m.wantBlob(i.Blob, data)
 	wantStatus(t, "termination of what is finished", tus(t, "DELETE", base+id, nil), http.StatusNotFound)
@@ -111,8 +111,8 @@ func TestTusDeferredLengthAndTermination(t *testing.T) {
 	resp = tus(t, "PATCH", url, make([]byte, 500), "Upload-Offset", "1000", "Upload-Length", "2000",
 		"Content-Type", "application/offset+octet-stream")
 	wantStatus(t, "a piece with the length", resp, http.StatusNoContent)
-	if got := tus(t, "HEAD", url, nil).Header.Get("Upload-Length"); got != "2000" {
-		t.Errorf("length = %q", got)
+	if got, want := tus(t, "HEAD", url, nil).Header.Get("Upload-Length"), "2000"; got != want {
+		t.Errorf("length = %q, want %q", got, want)
 	}
 	wantStatus(t, "termination", tus(t, "DELETE", url, nil), http.StatusNoContent)
 	wantStatus(t, "the offset of what is gone", tus(t, "HEAD", url, nil), http.StatusNotFound)

@@ -41,19 +41,19 @@ func TestAnotherNodeTakesOver(t *testing.T) {
 	b.wantFind(id, a.id, nil)
 	for _, nd := range m.nodes {
 		if _, _, err := nd.Find(t.Context(), id, "bob"); !errors.Is(err, upload.ErrNotFound) {
-			t.Errorf("somebody else's find at %s = %v", nd.id, err)
+			t.Errorf("somebody else's find at %s = %v, want %v", nd.id, err, upload.ErrNotFound)
 		}
 	}
 	if got := slices.Collect(m.state.View().UploadedChunks); len(got) != 1 {
 		t.Errorf("the record holds %d chunks, want 1", len(got))
 	}
 	if used := m.state.View().UsedBy("ana", m.now()); used.Bytes != int64(len(film)) || used.Uploads != 1 {
-		t.Errorf("the upload counts as %+v", used)
+		t.Errorf("the upload counts as %+v, want Bytes %v and Uploads 1", used, int64(len(film)))
 	}
 
 	a.disconnect()
 	if i := b.wantHere(id, chunk); i.Meta["filename"] != "a.mp4" || i.Size != int64(len(film)) {
-		t.Errorf("taken over as %+v", i)
+		t.Errorf("taken over as %+v, want Meta[\"filename\"] \"a.mp4\" and Size %v", i, int64(len(film)))
 	}
 	a.wantFind(id, "", blobs.ErrUnavailable) // it cannot know
 	a.reconnect()
@@ -67,15 +67,15 @@ func TestAnotherNodeTakesOver(t *testing.T) {
 	b.die()
 	c.wantHere(id, len(film))
 	if again := c.finish(id, film); again != blob {
-		t.Errorf("a third node made %+v of it", again)
+		t.Errorf("a third node made %+v of it, want %+v", again, blob)
 	}
 	c.SetNamed(t.Context(), id, upload.Named{Media: "m1"})
 	c.die()
-	if i := a.wantHere(id, len(film)); i.Named.Media != "m1" {
-		t.Errorf("the first node says %+v", i)
+	if i, want := a.wantHere(id, len(film)), "m1"; i.Named.Media != want {
+		t.Errorf("the first node says %+v, want Named.Media %q", i, want)
 	}
 	if used, held := m.state.View().UsedBy("ana", m.now()), slices.Collect(m.state.View().UploadedChunks); used.Bytes != 0 || used.Uploads != 0 || len(held) > 0 {
-		t.Errorf("an upload that is in the library counts as %+v, and holds %d chunks", used, len(held))
+		t.Errorf("an upload that is in the library counts as %+v, and holds %d chunks, want Bytes 0 and Uploads 0 and length 0", used, len(held))
 	}
 }
 
@@ -125,14 +125,14 @@ func TestRecordOfASlowRequestIsSavedSooner(t *testing.T) {
 		var saves atomic.Int32
 		s := &saver{save: func() error { saves.Add(1); return upload.ErrMoved }}
 		if err := errors.Join(s.stored(), s.stored()); err != nil || saves.Load() != 0 {
-			t.Errorf("saved %d times at once: %v", saves.Load(), err)
+			t.Errorf("saved %d times at once: %v, want saves.Load() 0", saves.Load(), err)
 		}
 		time.Sleep(saveAfter + time.Millisecond) // takes no time in a bubble
 		err := s.stored()
 		s.end()
 		time.Sleep(2 * saveAfter)
 		if s.end(); saves.Load() != 1 || !errors.Is(err, upload.ErrMoved) {
-			t.Errorf("saved %d times: %v", saves.Load(), err)
+			t.Errorf("saved %d times: %v, want saves.Load() 1 and %v", saves.Load(), err, upload.ErrMoved)
 		}
 	})
 }
@@ -145,7 +145,7 @@ func TestWithoutALeaderNothingIsLostOrCalledUnknown(t *testing.T) {
 	_, a, _, _, id := begun(t, state.Level)
 	a.disconnect()
 	if _, err := a.Append(t.Context(), id, chunk+100, bytes.NewReader(film[chunk+100:2*chunk])); !errors.Is(err, blobs.ErrUnavailable) {
-		t.Errorf("append = %v: a chunk was acknowledged that is not recorded", err)
+		t.Errorf("append = %v: a chunk was acknowledged that is not recorded, want %v", err, blobs.ErrUnavailable)
 	}
 	a.wantFind(id, "", blobs.ErrUnavailable)
 	a.wantFind("unknown", "", blobs.ErrUnavailable)
@@ -253,7 +253,7 @@ func TestDiscardLeavesNothing(t *testing.T) {
 		b.wantFind(id, "", upload.ErrNotFound)
 		m.wantNothingLeft()
 		if len(m.chunks.data) > 0 {
-			t.Errorf("%d chunks are left", len(m.chunks.data))
+			t.Errorf("%d chunks are left, want 0", len(m.chunks.data))
 		}
 	}
 }
@@ -265,7 +265,7 @@ func TestResumeStartsOverAfterALostChunk(t *testing.T) {
 	b.wantHere(id, chunk)
 	b.send(id, film, chunk, len(film))
 	if _, err := b.Finish(t.Context(), id); !errors.Is(err, upload.ErrNotFound) {
-		t.Errorf("finish = %v", err)
+		t.Errorf("finish = %v, want %v", err, upload.ErrNotFound)
 	}
 	b.wantFind(id, "", upload.ErrNotFound)
 }
@@ -319,7 +319,7 @@ func TestImportNeedsNoClient(t *testing.T) {
 			m.tidy()
 			m.tidy()
 			if m.imported[id] != 1 {
-				t.Errorf("imported %d times", m.imported[id])
+				t.Errorf("imported %d times, want 1", m.imported[id])
 			}
 		})
 	}
@@ -338,7 +338,7 @@ func TestTakeoverWaitsForAHandlerThatHasAllBytes(t *testing.T) {
 	a.reconnect()
 	m.tidy()
 	if m.imported[id] != 1 {
-		t.Errorf("imported %d times", m.imported[id])
+		t.Errorf("imported %d times, want 1", m.imported[id])
 	}
 }
 
@@ -423,7 +423,7 @@ func TestUploadsContinueWhateverHappens(t *testing.T) {
 		}
 		for turn := 0; ; turn++ {
 			if turn > 1000 {
-				t.Fatalf("seed %d: no end, at %d", seed, safe)
+				t.Fatalf("seed %d: no end, at %d: got %v, want at most 1000", seed, safe, turn)
 			}
 			trouble()
 			nd := anyNode()

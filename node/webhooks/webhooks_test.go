@@ -100,7 +100,7 @@ func TestWebhookGetsItsOwnersEventsWhileAnotherHangs(t *testing.T) {
 	upload(t, root, "a.wav")
 	slow.next(0)
 	if _, e := r.next(204); e.Type != "media.added" || e.Data.Name != "a.wav" {
-		t.Errorf("got %+v", e)
+		t.Errorf("got %+v, want Type \"media.added\" and Data.Name \"a.wav\"", e)
 	}
 	job := must(root.Convert(t.Context(), api.ConvertRequest{InputFile: "a.wav", OutputFormat: "mp3", Metadata: json.RawMessage(`{"order": 17}`)}))
 	id, e := r.next(307)
@@ -149,7 +149,7 @@ func TestWebhookRightsAreOnlyForAdministrators(t *testing.T) {
 		{URL: "https://example.com/", Events: []string{"node.up"}},
 	} {
 		if _, err := bob.AddWebhook(t.Context(), ask); err == nil || !strings.Contains(err.Error(), "only administrators") {
-			t.Errorf("%+v: got %v", ask, err)
+			t.Errorf("%+v: got %v, want an error and \"only administrators\" in it", ask, err)
 		}
 	}
 	setRole := func(role string) *api.Client {
@@ -158,7 +158,7 @@ func TestWebhookRightsAreOnlyForAdministrators(t *testing.T) {
 	}
 	newReceiver(t, setRole("admin"), "node.down")
 	if left := must(setRole("user").Webhooks(t.Context())); len(left) != 0 {
-		t.Errorf("a former administrator has kept %+v", left)
+		t.Errorf("a former administrator has kept %+v, want none", left)
 	}
 }
 
@@ -168,7 +168,7 @@ func TestWebhookEventOfADeletedFileIsWithheld(t *testing.T) {
 	r := newReceiver(t, root, "media.added")
 	upload(t, root, "a.wav")
 	if _, e := r.next(200); e.Data.Path == "" {
-		t.Errorf("got %+v", e)
+		t.Errorf("got %+v, want Data.Path not empty", e)
 	}
 	r.newest(root, "it was delivered", func(d api.Delivery) bool { return d.Status == "delivered" })
 	must(root.Delete(t.Context(), "a.wav"))

@@ -88,7 +88,7 @@ func TestPartsThatAnOlderNodeWouldColourDifferentlyAreNotJoined(t *testing.T) {
 		run.job.Input.Content = &state.Content{Detailed: row.detailed}
 		run.info.Streams = []media.Stream{{Type: "video", Codec: "h264", Width: 1280, Height: 720, PixFmt: row.pixels, Color: media.Color{Matrix: row.matrix}}}
 		if got := run.needsWholeConversion(run.checkOlderNodes()); got != row.whole {
-			t.Errorf("%+v: got %t", row, got)
+			t.Errorf("%+v: got %t, want %v", row, got, row.whole)
 		}
 	}
 }

@@ -40,6 +40,6 @@ func TestBudgetKeepsAThousandSongsFromDelayingFilms(t *testing.T) {
 	}
 	c.spend(song("bob"), time.Second, at.Add(2*budgetRefill))
 	if len(c.used) != 1 {
-		t.Errorf("whoever used nothing of late is remembered: %v", c.used)
+		t.Errorf("whoever used nothing of late is remembered: %v, want length 1", c.used)
 	}
 }

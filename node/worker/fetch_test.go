@@ -22,13 +22,13 @@ func TestFetchWaitsForTheNodesThatHaveTheInput(t *testing.T) {
 				<-time.After(fetchTimeout / 2)
 				synctest.Wait()
 				if n := waiting(w); n != 3 {
-					t.Errorf("the leader is told of %d tasks that wait, and takes the others for stuck", n)
+					t.Errorf("the leader is told of %d tasks that wait, and takes the others for stuck, want 3", n)
 				}
 				<-time.After(fetchTimeout / 2)
 				m.untilTask("fj", state.Waiting)
 				for k := range m.state.View().TasksOf("f") {
 					if len(k.Tries) > 0 {
-						t.Errorf("%s: %+v", k.ID, k.Tries)
+						t.Errorf("%s: %+v, want none", k.ID, k.Tries)
 					}
 				}
 			})
@@ -68,14 +68,14 @@ func TestPartsAreGivenUpOnlyWhereTheJobWouldFail(t *testing.T) {
 			<-time.After(fetchTimeout + maxFetchPause)
 			m.untilTask("fj", state.Waiting)
 			if k, _ := m.state.View().Task("fj"); len(k.Tries) != n+1 {
-				t.Fatalf("tries: %+v", k.Tries)
+				t.Fatalf("tries: %+v, want length %v", k.Tries, n+1)
 			}
 		}
 		m.give("fj")
 		<-time.After(fetchTimeout + maxFetchPause)
 		m.untilTask("fj", state.Dropped)
 		if j, _ := m.state.View().Job("f"); j.State != state.Running || j.Redone == "" {
-			t.Errorf("job: %+v", j)
+			t.Errorf("job: %+v, want State %q and Redone not empty", j, state.Running)
 		}
 	})
 }
@@ -87,12 +87,12 @@ func TestFetchStopsWhenTheTaskIsTakenAway(t *testing.T) {
 		m.give("fj")
 		<-time.After(time.Minute)
 		if n := w.Busy(); n != 1 {
-			t.Fatalf("%d tasks run", n)
+			t.Fatalf("%d tasks run, want 1", n)
 		}
 		m.must(state.CancelJob{ID: "f", Owner: "u1"})
 		synctest.Wait()
 		if n := w.Busy(); n != 0 {
-			t.Errorf("%d tasks run on", n)
+			t.Errorf("%d tasks run on, want 0", n)
 		}
 	})
 }

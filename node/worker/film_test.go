@@ -66,8 +66,8 @@ func TestFilmIsAssembledFromSegments(t *testing.T) {
 	}
 	m.give("fj")
 	j := m.until("f", state.Done)
-	if got := string(m.kept[j.OutputRef]); got != "[0-2][2-4]sound" {
-		t.Errorf("the output is %q", got)
+	if got, want := string(m.kept[j.OutputRef]), "[0-2][2-4]sound"; got != want {
+		t.Errorf("the output is %q, want %q", got, want)
 	}
 }
 
@@ -87,13 +87,13 @@ func TestPartsThatDoNotFitMakeAWholeConversion(t *testing.T) {
 		}
 	}
 	if whole.Cost < 40 {
-		t.Errorf("the whole conversion: %+v", whole)
+		t.Errorf("the whole conversion: %+v, want Cost at least 40", whole)
 	}
 	m.give(string(whole.ID))
 	j := m.until("f", state.Done)
 	stop() // it counts once the mesh has agreed
 	if j.Redone != "a picture is missing" || m.redone != 1 {
-		t.Errorf("job: %+v; counted %d", j, m.redone)
+		t.Errorf("job: %+v; counted %d, want Redone \"a picture is missing\" and m.redone 1", j, m.redone)
 	}
 }
 
@@ -156,13 +156,13 @@ func TestSegmentThatStarvesGetsTheWholeInput(t *testing.T) {
 	m.give("f2")
 	m.untilTask("f2", state.Finished)
 	if tries != 2 {
-		t.Errorf("encoded %d times", tries)
+		t.Errorf("encoded %d times, want 2", tries)
 	}
 	m.encode = func(ffmpeg.Params) error { return errors.New("no") }
 	m.give("f1")
 	m.untilTask("f1", state.Waiting)
 	if k, _ := m.state.View().Task("f1"); len(k.Tries) != 1 {
-		t.Errorf("tries: %+v", k.Tries)
+		t.Errorf("tries: %+v, want length 1", k.Tries)
 	}
 }
 
@@ -174,12 +174,12 @@ func TestSegmentThatStarvesTwiceCausesAWholeConversion(t *testing.T) {
 	m.give("f1")
 	m.untilTask("f1", state.Waiting) // it may have been this node's FFmpeg
 	if n, _ := m.state.View().Node("n1"); n.Suspicions != 1 {
-		t.Errorf("the node has %d suspicions", n.Suspicions)
+		t.Errorf("the node has %d suspicions, want 1", n.Suspicions)
 	}
 	m.give("f1")
 	m.untilTask("f1", state.Dropped)
 	if j, _ := m.state.View().Job("f"); j.Redone != "pictures are missing" {
-		t.Errorf("job: %+v", j)
+		t.Errorf("job: %+v, want Redone \"pictures are missing\"", j)
 	}
 }
 
@@ -221,7 +221,7 @@ func TestMoreTasksThanPlacesWaitHere(t *testing.T) {
 		}
 	}
 	if n := waiting(w); n != 1 || w.Busy() != 3 {
-		t.Errorf("%d of %d wait", n, w.Busy())
+		t.Errorf("%d of %d wait, want n 1 and w.Busy() 3", n, w.Busy())
 	}
 	close(hold)
 	m.until("c", state.Done)

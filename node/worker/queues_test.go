@@ -36,8 +36,8 @@ func TestQueueLaneIsFair(t *testing.T) {
 			leave()
 			synctest.Wait()
 		}
-		if got := fmt.Sprint(order); got != "[films1 high films2 song low]" {
-			t.Errorf("order: %s", got)
+		if got, want := fmt.Sprint(order), "[films1 high films2 song low]"; got != want {
+			t.Errorf("order: %s, want %q", got, want)
 		}
 	})
 }

@@ -74,7 +74,7 @@ func (m *mesh) start() (w *Worker, stop func()) {
 	stop = sync.OnceFunc(func() {
 		cancel()
 		if err := <-done; !errors.Is(err, context.Canceled) {
-			m.t.Errorf("run: %v", err)
+			m.t.Errorf("run: %v, want %v", err, context.Canceled)
 		}
 	})
 	m.t.Cleanup(stop)
@@ -306,11 +306,11 @@ func TestTaskIsRunAndReported(t *testing.T) {
 	m := newMesh(t)
 	m.run()
 	m.assign("j1")
-	if j := m.until("j1", state.Done); j.OutputName != "a_converted.flac" {
-		t.Errorf("job: %+v", j)
+	if j, want := m.until("j1", state.Done), "a_converted.flac"; j.OutputName != want {
+		t.Errorf("job: %+v, want OutputName %q", j, want)
 	}
 	if m.attempts != 1 {
-		t.Errorf("%d attempts", m.attempts)
+		t.Errorf("%d attempts, want 1", m.attempts)
 	}
 }
 
@@ -322,8 +322,8 @@ func TestTaskStopsWhenItsOutputHasNoSpace(t *testing.T) {
 	m.writes, m.convert = 101, func(ctx context.Context) error { <-ctx.Done(); return ctx.Err() }
 	m.run()
 	m.assign("j1")
-	if j := m.until("j1", state.Failed); !strings.Contains(j.Error, "your 100 bytes are left") {
-		t.Errorf("it failed for %q", j.Error)
+	if j, want := m.until("j1", state.Failed), "your 100 bytes are left"; !strings.Contains(j.Error, want) {
+		t.Errorf("it failed for %q, want %q in it", j.Error, want)
 	}
 }
 
@@ -334,7 +334,7 @@ func TestReportWaitsForALeader(t *testing.T) {
 	m.assign("j1")
 	m.until("j1", state.Done)
 	if m.attempts != 1 {
-		t.Errorf("converted %d times", m.attempts)
+		t.Errorf("converted %d times, want 1", m.attempts)
 	}
 }
 
@@ -355,7 +355,8 @@ func TestReportThatWasCommittedWithoutAnAnswer(t *testing.T) {
 	}
 	stop()
 	if m.discarded != 0 || len(m.stored) != 0 || m.attempts != 1 {
-		t.Errorf("discarded %d outputs, still held: %d, converted %d times", m.discarded, len(m.stored), m.attempts)
+		t.Errorf("discarded %d outputs, still held: %d, converted %d times, want m.discarded 0 and no stored and m.attempts 1",
+			m.discarded, len(m.stored), m.attempts)
 	}
 }
 
@@ -373,7 +374,7 @@ func TestTaskThatIsTakenAwayIsStopped(t *testing.T) {
 	m.must(state.CancelJob{ID: "j1", Owner: "u1"})
 	<-stopped
 	if j, _ := m.state.View().Job("j1"); j.State != state.Canceled {
-		t.Errorf("job: %+v", j)
+		t.Errorf("job: %+v, want State %q", j, state.Canceled)
 	}
 }
 
@@ -390,7 +391,7 @@ func TestTaskResultThatIsLateIsDropped(t *testing.T) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if len(m.stored) != 0 {
-		t.Errorf("still stored: %v", m.stored)
+		t.Errorf("still stored: %v, want none", m.stored)
 	}
 }
 
@@ -405,7 +406,7 @@ func TestTaskIsReleasedByANodeWithoutFFmpeg(t *testing.T) {
 		v := m.state.View()
 		if k, _ := v.Task("j1"); k.State == state.Waiting {
 			if len(k.Tries) != 1 || k.Tries[0].Reason != "the node has no FFmpeg" {
-				t.Errorf("task: %+v", k)
+				t.Errorf("task: %+v, want 1 Tries and Tries[0].Reason \"the node has no FFmpeg\"", k)
 			}
 			break
 		}
@@ -424,7 +425,7 @@ func TestTaskWithANewerOptionIsLeftToANewerNode(t *testing.T) {
 		v := m.state.View()
 		if k, _ := v.Task("j1"); len(k.Tries) > 0 {
 			if k.State != state.Waiting || !strings.Contains(k.Tries[0].Reason, "too old") {
-				t.Errorf("task: %+v", k)
+				t.Errorf("task: %+v, want State %q and \"too old\" in Tries[0].Reason", k, state.Waiting)
 			}
 			return
 		}
@@ -457,7 +458,7 @@ func TestFailures(t *testing.T) {
 			}
 			j := m.until("j1", row.want)
 			if j.Error != row.text {
-				t.Errorf("the user is told %q", j.Error)
+				t.Errorf("the user is told %q, want %q", j.Error, row.text)
 			}
 			k, _ := m.state.View().Task("j1")
 			if row.want == state.Running && (k.State != state.Waiting || len(k.Tries) != 1) {

@@ -22,7 +22,7 @@ func TestLifecycle(t *testing.T) {
 		}
 	}
 	said, err := exec.CommandContext(t.Context(), "bash", "../lifecycle.sh", node.URL()).CombinedOutput()
-	if err != nil || !strings.Contains(string(said), "all checks passed") {
-		t.Errorf("lifecycle.sh: %v\n%s", err, said)
+	if want := "all checks passed"; err != nil || !strings.Contains(string(said), want) {
+		t.Errorf("lifecycle.sh: %v\n%s\nwant %q in it", err, said, want)
 	}
 }

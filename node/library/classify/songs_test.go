@@ -148,7 +148,7 @@ func TestEditions(t *testing.T) {
 
 func TestChaptersKeepTheNamesOfTheirFiles(t *testing.T) {
 	second := &state.Media{Name: "Chapter 1 (2).mp3", Content: state.Content{Kind: "audio"}}
-	if got := (Folder{Path: "Ana/Salt", Files: []File{{"Chapter 1.mp3", second}}}).Tags()[0]["title"]; got != "Chapter 1" {
-		t.Errorf("its title is %q", got)
+	if got, want := (Folder{Path: "Ana/Salt", Files: []File{{"Chapter 1.mp3", second}}}).Tags()[0]["title"], "Chapter 1"; got != want {
+		t.Errorf("its title is %q, want %q", got, want)
 	}
 }

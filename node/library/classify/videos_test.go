@@ -62,7 +62,7 @@ func TestSoundsThatBelongToFilms(t *testing.T) {
 		"Ana/Drive/theme.mp3": false, "Music/Films/Score.dts": false, "Audiobooks/Series/Salt.mka": false, "Films/Talk.mp3": false,
 	} {
 		if got := Accompanies(where); got != want {
-			t.Errorf("%s belongs to a film: %v", where, got)
+			t.Errorf("%s belongs to a film: %v, want %v", where, got, want)
 		}
 	}
 }

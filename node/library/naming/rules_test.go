@@ -4,6 +4,8 @@ import (
 	"reflect"
 	"slices"
 	"testing"
+
+	gocmp "github.com/google/go-cmp/cmp"
 )
 
 // A rule is one rule of [Parse], with an invented path that shows it. Every field of want is compared.
@@ -17,7 +19,7 @@ func testRules(t *testing.T, rules []rule) {
 	for _, r := range rules {
 		t.Run(r.name, func(t *testing.T) {
 			if got := Parse(r.path, 2027); !reflect.DeepEqual(got, r.want) {
-				t.Errorf("%s:\n got %+v,\nwant %+v", r.path, got, r.want)
+				t.Errorf("%s:\n (-want +got):\n%s", r.path, gocmp.Diff(r.want, got))
 			}
 		})
 	}

@@ -56,7 +56,7 @@ func TestCueSheetListsSongs(t *testing.T) {
 		s := read(t, data)
 		want := map[string]string{"genre": "Jazz", "date": "1959", "disc": "2", "album_artist": "The Quartet", "album": `Late at 12" Speed`}
 		if !maps.Equal(s.Tags, want) {
-			t.Errorf("%s: the album has %v", name, s.Tags)
+			t.Errorf("%s: the album has %v, want %v", name, s.Tags, want)
 		}
 		if len(s.Files) != 1 || s.Files[0].Name != "Late.wav" || len(s.Files[0].Songs) != 3 {
 			t.Fatalf("%s: it has %+v", name, s.Files)

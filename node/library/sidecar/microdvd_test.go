@@ -26,7 +26,7 @@ func TestSubtitlesInOldForms(t *testing.T) {
 	const open = "WEBVTT\n\n00:00:01.000 --> 00:00:03.000\nHello\nyou\n\n00:00:03.000 --> 00:00:08.000\nBye\n"
 	for _, text := range []string{"00:00:01:Hello|you\n00:00:03:Bye\n", "{25}{}Hello|you\n{75}{}Bye"} {
 		if got := VTT([]byte(text), "", 25); got != open {
-			t.Errorf("%q, without ends, is %q", text, got)
+			t.Errorf("%q, without ends, is %q, want %q", text, got, open)
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	gocmp "github.com/google/go-cmp/cmp"
 	"golang.org/x/text/encoding/unicode"
 )
 
@@ -94,14 +95,14 @@ func TestDescribe(t *testing.T) {
 		"with an address": "\n" + kodi + "\nhttps://example.invalid/?a=1&b=2", "cut off": strings.TrimSuffix(kodi, "</movie>"),
 	} {
 		if got := Describe([]byte(text)); !reflect.DeepEqual(got, want) {
-			t.Errorf("%s: %+v, want %+v", how, got, want)
+			t.Errorf("%s (-want +got):\n%s", how, gocmp.Diff(want, got))
 		}
 	}
 	if got := NFO([]byte(kodi))["genre"]; got != "Crime; Drama" {
-		t.Errorf("lists get the genres %q", got)
+		t.Errorf("lists get the genres %q, want \"Crime; Drama\"", got)
 	}
 	large := Describe([]byte("<movie><plot>" + strings.Repeat("é", maxPlot) + "</plot><director>" + strings.Repeat("<a>", 100_000)))
 	if len(large.Plot) != maxPlot+len("…") || len(large.People) > 0 {
-		t.Errorf("a large file has a plot of %d bytes, and %v", len(large.Plot), large.People)
+		t.Errorf("a large file has a plot of %d bytes, and %v, want %v Plot and no People", len(large.Plot), large.People, maxPlot+len("…"))
 	}
 }

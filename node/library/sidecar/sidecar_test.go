@@ -81,10 +81,10 @@ func TestSubtitlesBecomeWebVTT(t *testing.T) {
 		}
 	}
 	if got := VTT([]byte("1\n00:00:01,000 --> 00:00:02,000\n\xcf\xf0\xe8\xe2\xe5\xf2"), "ru", 0); !strings.Contains(got, "Привет") {
-		t.Errorf("what was written in Russia: %q", got)
+		t.Errorf("what was written in Russia: %q, want \"Привет\" in it", got)
 	}
 	if got := VTT([]byte("\xff\xfe1\x00\n\x000\x000\x00:\x000\x001\x00,\x000\x00-\x00-\x00>\x000\x000\x00:\x000\x002\x00,\x000\x00\n\x00\xe9\x00"), "", 0); !strings.Contains(got, "é") {
-		t.Errorf("UTF-16: %q", got)
+		t.Errorf("UTF-16: %q, want \"é\" in it", got)
 	}
 }
 

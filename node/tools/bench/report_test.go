@@ -20,7 +20,7 @@ func TestQuantiles(t *testing.T) {
 		want float64
 	}{{[]float64{7}, 7}, {[]float64{9, 1, 2}, 2}, {[]float64{4, 1, 2, 3}, 2.5}} {
 		if got := median(tc.of); got != tc.want {
-			t.Errorf("median of %v: %g", tc.of, got)
+			t.Errorf("median of %v: %g, want %v", tc.of, got, tc.want)
 		}
 	}
 }
@@ -41,18 +41,18 @@ func TestReportCountsWhatIsMissed(t *testing.T) {
 | two    | ok      |
 `
 	if text.String() != want || r.missed != 2 {
-		t.Errorf("%d missed:\n%s", r.missed, text.String())
+		t.Errorf("%d missed:\n%s\nwant text.String() %q and r.missed 2", r.missed, text.String(), want)
 	}
 }
 
 func TestChoose(t *testing.T) {
 	all, err := choose(nil)
 	if err != nil || len(all) != 12 {
-		t.Errorf("without names: %d parts, %v", len(all), err)
+		t.Errorf("without names: %d parts, %v, want length 12", len(all), err)
 	}
 	one, err := choose([]string{"speedup"})
 	if err != nil || len(one) != 1 || one[0].name != "speedup" {
-		t.Errorf("%v, %v", one, err)
+		t.Errorf("%v, %v, want length 1 and one[0].name \"speedup\"", one, err)
 	}
 	if _, err := choose([]string{"single", "sped"}); err == nil {
 		t.Error("an unknown part was taken")
@@ -77,6 +77,6 @@ func TestReportShowsWhereTheTimeGoes(t *testing.T) {
 	}
 	d.last.Tasks = d.last.Tasks[:1]
 	if cells := d.where("mp4"); cells != nil {
-		t.Errorf("a job without an assembly: %q", cells)
+		t.Errorf("a job without an assembly: %q, want nil", cells)
 	}
 }

@@ -72,7 +72,7 @@ func compareStates(t *testing.T, commit string) {
 	}
 	compared := sameStates(t, m)
 	if t.Logf("after %.1f s: states compared at %d indexes", time.Since(began).Seconds(), compared); compared < 100 {
-		t.Error("the mesh had little to do")
+		t.Errorf("the mesh had little to do: got %v, want at least 100", compared)
 	}
 	t.Logf("people did %v, and were refused %v", v.done, v.refused)
 	for _, what := range []string{"upload", "end a job", "cancel a job", "retry a job", "rename", "remove", "share", "user"} {

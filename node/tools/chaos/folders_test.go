@@ -47,7 +47,7 @@ func TestFoldersComeDuringAnUpgrade(t *testing.T) {
 	}
 	old, err := ana.Media(ctx, httpapi.MediaQuery{})
 	if err != nil || len(old.Items) != 2 {
-		t.Fatalf("the library has %d songs, %v", len(old.Items), err)
+		t.Fatalf("the library has %d songs, %v, want 2 Items", len(old.Items), err)
 	}
 
 	done := make(chan struct{})
@@ -82,7 +82,7 @@ func TestFoldersComeDuringAnUpgrade(t *testing.T) {
 	})
 	for _, song := range old.Items {
 		if now, err := ana.Info(ctx, song.ID); err != nil || now.SHA256 != song.SHA256 {
-			t.Errorf("a song from before the upgrade is %+v, %v", now, err)
+			t.Errorf("a song from before the upgrade is %+v, %v, want SHA256 %q", now, err, song.SHA256)
 		}
 	}
 }

@@ -50,7 +50,7 @@ func TestLinearizable(t *testing.T) {
 		t.Errorf("after %d operations: %v", checked, err)
 	}
 	if checked < 100 {
-		t.Errorf("only %d operations were checked", checked)
+		t.Errorf("only %d operations were checked, want at least 100", checked)
 	}
 	t.Logf("%d operations", checked)
 	s.deposed(ctx, t, m)
@@ -102,7 +102,7 @@ func (s *stage) deposed(ctx context.Context, t *testing.T, m *mesh.Mesh) {
 	before.reads = httpapi.Stale
 	before.readJob(ctx, thing, asked.JobID)
 	if _, err := s.history.judge(t.TempDir()); !errors.Is(err, errViolation) {
-		t.Errorf("a read without the read index is taken for a right one: %v, %v", err, s.history.all())
+		t.Errorf("a read without the read index is taken for a right one: %v, %v, want %v", err, s.history.all(), errViolation)
 	}
 	for _, i := range rest {
 		if err := m.Restart(i); err != nil {
@@ -182,10 +182,10 @@ func TestListsOfShares(t *testing.T) {
 		return n
 	}
 	if looks("share a") != 2 || looks("share b") != 1 {
-		t.Errorf("%d and %d looks", looks("share a"), looks("share b"))
+		t.Errorf("%d and %d looks, want looks(\"share a\") 2 and looks(\"share b\") 1", looks("share a"), looks("share b"))
 	}
 	h.listed(1, h.now(), []string{"a"})
 	if _, err := h.judge(t.TempDir()); !errors.Is(err, errViolation) || !strings.Contains(err.Error(), "share b") {
-		t.Errorf("b was there and is not any more: %v", err)
+		t.Errorf("b was there and is not any more: %v, want %v and \"share b\" in it", err, errViolation)
 	}
 }

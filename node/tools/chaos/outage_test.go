@@ -31,7 +31,7 @@ func TestOutageOfAWholeHome(t *testing.T) {
 		}
 	}
 	if outages != 3 || restarts == 0 || took > length {
-		t.Errorf("%d outages and %d restarts in %v", outages, restarts, took)
+		t.Errorf("%d outages and %d restarts in %v, want outages 3 and restarts other than 0 and took at most %v", outages, restarts, took, length)
 	}
 }
 

@@ -69,7 +69,7 @@ func TestProcessesDieInTurn(t *testing.T) {
 	}
 	want := "[leader.mp4 leader_converted.webm uploader.mp4 uploader_converted.webm worker.mp4 worker_converted.webm]"
 	if got := fmt.Sprint(list.Objects); got != want {
-		t.Errorf("library: %s", got)
+		t.Errorf("library: %s, want %q", got, want)
 	}
 }
 
@@ -126,14 +126,14 @@ func (tr *trial) kill(victim string) {
 			return err
 		})
 		if took := time.Since(began); took > 15*time.Second {
-			t.Errorf("%s: %s took a write after %v", victim, m.Name(i), took)
+			t.Errorf("%s: %s took a write after %v, want at most %v", victim, m.Name(i), took, 15*time.Second)
 		}
 		tr.reads(other, name, film)
 	}
 	survivor := c.At(m.URL((dead + 1) % m.Len()))
 	job, err := survivor.WaitJob(tr.ctx, asked.JobID, nil)
 	if err != nil || job.Status != httpapi.Completed {
-		t.Fatalf("%s: job %+v, %v", victim, job, err)
+		t.Fatalf("%s: job %+v, %v, want Status %q", victim, job, err, httpapi.Completed)
 	}
 	if dead == worker && job.Attempt < 2 { // a busy machine may cost others an attempt too
 		t.Errorf("%s: the work of a dead node ended with it", victim)

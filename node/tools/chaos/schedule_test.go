@@ -32,7 +32,7 @@ func TestScheduleDependsOnlyOnTheSeed(t *testing.T) {
 			}
 		}
 		if len(struck) == 0 || len(struck) > 3 {
-			t.Errorf("%d nodes are struck at once: %s", len(struck), r)
+			t.Errorf("%d nodes are struck at once: %s, want length more than 0 and length at most 3", len(struck), r)
 		}
 	}
 	if took > long || took < long-10*time.Second {
@@ -56,7 +56,7 @@ func TestScheduleRestsARareNemesis(t *testing.T) {
 		at += r.lasts
 	}
 	if last < 0 {
-		t.Error("it never strikes")
+		t.Errorf("it never strikes: got %v, want at least 0", last)
 	}
 }
 

@@ -183,10 +183,10 @@ func (h *home) holds(t *testing.T, when string) {
 			t.Errorf("%s: the song has %d bytes of %d, %v", at, got.Len(), len(h.song), err)
 		}
 		if trash, err := ana.Trash(h.ctx, httpapi.TrashQuery{}); err != nil || len(trash.Items) != 1 {
-			t.Errorf("%s: trash %+v, %v", at, trash, err)
+			t.Errorf("%s: trash %+v, %v, want 1 Items", at, trash, err)
 		}
 		if me, err := h.root.At(h.mesh.URL(i)).Me(h.ctx); err != nil || me.Role != "admin" {
-			t.Errorf("%s: the administrator is %+v, %v", at, me, err)
+			t.Errorf("%s: the administrator is %+v, %v, want Role \"admin\"", at, me, err)
 		}
 		if bytes, err := nodetest.Get(h.ctx, h.mesh.URL(i)+h.share); err != nil || len(bytes) != len(h.song) {
 			t.Errorf("%s: the link gives %d bytes of %d, %v", at, len(bytes), len(h.song), err)
@@ -210,7 +210,7 @@ func (h *home) learns(t *testing.T) {
 		return err
 	})
 	if settings, err := h.root.Settings(h.ctx); err != nil || settings.TrashKeep != 48*3600 {
-		t.Errorf("settings: %+v, %v", settings, err)
+		t.Errorf("settings: %+v, %v, want TrashKeep %v", settings, err, 48*3600)
 	}
 	made, err := h.root.Invite(h.ctx, httpapi.NewInvitation{})
 	if err != nil {
@@ -223,6 +223,6 @@ func (h *home) learns(t *testing.T) {
 	}
 	title := "An old song"
 	if song, err := h.ana.Edit(h.ctx, "song.wav", httpapi.MediaChange{Tags: map[string]*string{"title": &title}}); err != nil || song.Tags["title"] != title {
-		t.Errorf("an old song got its title: %+v, %v", song, err)
+		t.Errorf("an old song got its title: %+v, %v, want Tags[\"title\"] %q", song, err, title)
 	}
 }

@@ -101,7 +101,7 @@ func (u *unfinished) send(ctx context.Context, t *testing.T, c *httpapi.Client, 
 		}
 		offset, _ := strconv.Atoi(h.Get("Upload-Offset"))
 		if offset < blobs.ChunkSize {
-			t.Fatalf("%s went back to %d at %s", u.name, offset, c.Base)
+			t.Fatalf("%s went back to %d at %s, want offset at least %v", u.name, offset, c.Base, blobs.ChunkSize)
 		}
 		_, err = tus(ctx, c, "PATCH", u.path, u.data[offset:min(offset+n, len(u.data))], "Upload-Offset", strconv.Itoa(offset))
 		return err

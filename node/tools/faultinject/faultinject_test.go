@@ -74,15 +74,15 @@ func TestFaultsReachAProgram(t *testing.T) {
 	p.ails(Ailment{Disk: Full}, "keep", func(said string) bool { return strings.Contains(said, "no space left") })
 	p.ails(Ailment{}, "keep", func(said string) bool { return said == "<nil>" })
 	p.ails(Ailment{Disk: FailsOnce}, "keep", func(said string) bool { return strings.Contains(said, "input/output error") })
-	if said := p.ask("keep"); said != "<nil>" {
-		t.Errorf("a second write fails, too: %s", said)
+	if said, want := p.ask("keep"), "<nil>"; said != want {
+		t.Errorf("a second write fails, too: %s, want %q", said, want)
 	}
 	safe, err := os.ReadFile(filepath.Join(dir, "kept"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if said := p.ask("replace") + p.ask("add"); said != "<nil> <nil><nil> <nil>" {
-		t.Fatal(said)
+	if said, want := p.ask("replace")+p.ask("add"), "<nil> <nil><nil> <nil>"; said != want {
+		t.Fatalf("got %q, want %q", said, want)
 	}
 	if err := (Ailment{Disk: LosesAll}).Write(p.file); err != nil {
 		t.Fatal(err)

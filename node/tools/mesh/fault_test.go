@@ -82,14 +82,14 @@ func TestNodeIsCutOffAndHealed(t *testing.T) {
 	}
 	left, err := filepath.Glob("/run/netns/" + name + "*")
 	if err != nil || len(left) > 0 {
-		t.Errorf("left of the network: %v, %v", left, err)
+		t.Errorf("left of the network: %v, %v, want none", left, err)
 	}
 }
 
 func TestNodesThatShareANetworkAreNotCutOff(t *testing.T) {
 	m := startTwo(t, Config{})
 	if err := errors.Join(m.Partition(0), m.Heal(0), m.Cut([]int{0}, []int{1}), m.Mend()); !errors.Is(err, ErrTogether) {
-		t.Error(err)
+		t.Errorf("got %v, want %v", err, ErrTogether)
 	}
 }
 
@@ -110,7 +110,7 @@ func TestNodesObeyTheirQuota(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := os.Stat(q.dir); !errors.Is(err, os.ErrNotExist) {
-		t.Errorf("%s after Close: %v", q.dir, err)
+		t.Errorf("%s after Close: %v, want %v", q.dir, err, os.ErrNotExist)
 	}
 }
 
@@ -146,7 +146,7 @@ func TestOverdrawn(t *testing.T) {
 		"two cores busy": {50 * time.Millisecond, 100 * time.Millisecond, true},
 	} {
 		if got := overdrawn(0.4, tc.passed, tc.used); got != tc.want {
-			t.Errorf("%s: %v", what, got)
+			t.Errorf("%s: %v, want %v", what, got, tc.want)
 		}
 	}
 }
@@ -215,6 +215,6 @@ func TestAskedToEnd(t *testing.T) {
 		t.Fatalf("after End: %v, running %v and %v", err, m.Running(0), m.Running(1))
 	}
 	if log, err := os.ReadFile(m.LogFile(1)); err != nil || !strings.Contains(string(log), "asked to end") {
-		t.Errorf("it says %q, %v", log, err)
+		t.Errorf("it says %q, %v, want \"asked to end\" in log", log, err)
 	}
 }

@@ -32,7 +32,7 @@ func TestNodesObeyTheirBoundOfMemory(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := os.Stat(group); !errors.Is(err, os.ErrNotExist) {
-		t.Errorf("%s after Close: %v", group, err)
+		t.Errorf("%s after Close: %v, want %v", group, err, os.ErrNotExist)
 	}
 }
 

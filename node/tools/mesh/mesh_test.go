@@ -146,7 +146,7 @@ func TestMesh(t *testing.T) {
 		t.Error("a node runs after Close")
 	}
 	if _, err := os.Stat(dir); !errors.Is(err, os.ErrNotExist) {
-		t.Errorf("the directory after Close: %v", err)
+		t.Errorf("the directory after Close: %v, want %v", err, os.ErrNotExist)
 	}
 }
 
@@ -154,7 +154,7 @@ func TestNodeThatEndsAtOnce(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "mesh")
 	_, err := Start(t.Context(), Config{Program: os.Args[0], Nodes: 1, Dir: dir, Flags: []string{"--broken"}})
 	if err == nil || !strings.Contains(err.Error(), "node1 ended while it started") {
-		t.Fatalf("%v", err)
+		t.Fatalf("got %v, want an error and \"node1 ended while it started\" in it", err)
 	}
 	if _, err := os.Stat(filepath.Join(dir, "node1.log")); err != nil {
 		t.Errorf("the log is gone: %v", err)

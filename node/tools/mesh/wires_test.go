@@ -72,7 +72,7 @@ func TestWireDeliversAfterACut(t *testing.T) {
 		t.Errorf("the way back was cut, too: %v", err)
 	}
 	if err := hears(far, 50*time.Millisecond); !errors.Is(err, os.ErrDeadlineExceeded) {
-		t.Errorf("through a line that is cut: %v", err)
+		t.Errorf("through a line that is cut: %v, want %v", err, os.ErrDeadlineExceeded)
 	}
 	late, err := net.Dial("tcp", at)
 	if err != nil {
@@ -80,7 +80,7 @@ func TestWireDeliversAfterACut(t *testing.T) {
 	}
 	defer late.Close()
 	if err := hears(late, 50*time.Millisecond); !errors.Is(err, os.ErrDeadlineExceeded) {
-		t.Errorf("a connection made during a cut: %v", err)
+		t.Errorf("a connection made during a cut: %v, want %v", err, os.ErrDeadlineExceeded)
 	}
 	w.find()
 	if err := hears(far, time.Minute); err != nil {
@@ -91,7 +91,7 @@ func TestWireDeliversAfterACut(t *testing.T) {
 	}
 	near.Close()
 	if err := hears(far, time.Minute); err != io.EOF {
-		t.Errorf("after the other end has closed: %v", err)
+		t.Errorf("after the other end has closed: %v, want %v", err, io.EOF)
 	}
 }
 
@@ -102,7 +102,7 @@ func TestWireAddsLatency(t *testing.T) {
 	began := time.Now()
 	io.WriteString(near, "hello\n")
 	if err := hears(far, time.Minute); err != nil || time.Since(began) < delay {
-		t.Errorf("after %v: %v", time.Since(began), err)
+		t.Errorf("after %v: %v, want time.Since(began) at least %v", time.Since(began), err, delay)
 	}
 }
 
@@ -180,6 +180,6 @@ func TestWireFaultAffectsAllConnections(t *testing.T) {
 	all.Wait()
 	runtime.ReadMemStats(&after)
 	if took := (after.TotalAlloc - before.TotalAlloc) >> 20; took > 50 {
-		t.Errorf("%d connections took %d MB", many, took)
+		t.Errorf("%d connections took %d MB, want at most 50", many, took)
 	}
 }

@@ -21,7 +21,7 @@ func TestSceneHasItsPictures(t *testing.T) {
 	}
 	pictures, err := Pictures(t.Context(), path)
 	if err != nil || len(pictures) != 3*SceneFPS {
-		t.Fatalf("%d pictures, %v", len(pictures), err)
+		t.Fatalf("%d pictures, %v, want length %v", len(pictures), err, 3*SceneFPS)
 	}
 	film, err := os.ReadFile(path)
 	if err != nil {
@@ -102,6 +102,6 @@ func TestCachedWritesOnce(t *testing.T) {
 		t.Error("a failure was not told")
 	}
 	if err := errors.Join(Cached(t.Context(), path, write), Cached(t.Context(), path, write)); err != nil || written != 2 {
-		t.Errorf("written %d times, %v", written, err)
+		t.Errorf("written %d times, %v, want written 2", written, err)
 	}
 }

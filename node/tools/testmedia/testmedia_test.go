@@ -20,7 +20,7 @@ func TestEveryFormatIsRecognised(t *testing.T) {
 		t.Fatal(err)
 	}
 	if f, err := Probe(t.Context(), song); err != nil || f.Title != "Song 1" {
-		t.Errorf("song: %+v, %v", f, err)
+		t.Errorf("song: %+v, %v, want Title \"Song 1\"", f, err)
 	}
 	// What plain ffmpeg makes with the codecs that malla promises must pass.
 	args := map[string][]string{
@@ -59,7 +59,7 @@ func TestCheckNamesWhatIsWrong(t *testing.T) {
 		"pictures remain": {Facts{Video: "png", Audio: "mp3", Seconds: 2}, "mp3", "want mp3"},
 	} {
 		if err := tc.facts.Check(tc.format, 2); err == nil || !strings.Contains(err.Error(), tc.says) {
-			t.Errorf("%s: %v", what, err)
+			t.Errorf("%s: %v, want an error and %q in it", what, err, tc.says)
 		}
 	}
 }
