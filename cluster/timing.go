@@ -22,6 +22,11 @@ func (n Network) Valid() bool {
 	return known
 }
 
+// Known is [Network.Valid]. Programs reach it through package node, whose exported names stay.
+//
+// Deprecated: use Valid.
+func (n Network) Known() bool { return n.Valid() }
+
 // setDefaults sets the defaults that depend on the network.
 func (t *Timing) setDefaults() {
 	setDefault(&t.Network, LAN)
