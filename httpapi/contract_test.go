@@ -378,7 +378,7 @@ func TestHeadWhereverGet(t *testing.T) {
 	})
 	r.Token("root")
 	for _, rt := range routes(t) {
-		if rt.Method != "GET" || rt.Path == "/auth/provider/callback" || rt.Path == "/jellyfin/*path" { // leads back to the page; is off by default
+		if rt.Method != "GET" || rt.Path == "/auth/provider/callback" || isOff(rt) { // the callback leads back to the page
 			continue
 		}
 		q := aRequest(r, rt)

@@ -70,9 +70,8 @@ var beforehand = map[string]func(r *apitest.Rig, q *apitest.Request){
 	"GET /events": func(_ *apitest.Rig, q *apitest.Request) { q.Method = "HEAD" }, // a stream would not end
 }
 
-// unanswered are routes that need another service (see provider_test.go), are off by default, or always refuse.
-var unanswered = []string{"POST /auth/provider", "PUT /auth/provider", "DELETE /library",
-	"GET /jellyfin/*path", "POST /jellyfin/*path", "DELETE /jellyfin/*path"}
+// unanswered are routes that need another service (see package accounts), or always refuse.
+var unanswered = []string{"POST /auth/provider", "PUT /auth/provider", "DELETE /library"}
 
 // TestExamples asks every route of a real API for what its example in the document says.
 // That the answers are those of the document, documented looks at.
@@ -81,7 +80,7 @@ func TestExamples(t *testing.T) {
 	answers := map[string]json.RawMessage{}
 	for _, rt := range routes(t) {
 		name := rt.Method + " " + rt.Path
-		if slices.Contains(unanswered, name) {
+		if slices.Contains(unanswered, name) || isOff(rt) {
 			continue
 		}
 		bodies := d.Paths[openapi.PathTemplate(rt.Path)][strings.ToLower(rt.Method)].RequestBody.Content

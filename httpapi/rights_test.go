@@ -38,8 +38,6 @@ func TestRights(t *testing.T) {
 		"GET /auth/sessions": users, "DELETE /auth/sessions": users, "DELETE /auth/sessions/:id": users,
 		"GET /auth/tokens": users, "POST /auth/tokens": users, "POST /auth/apps": users, "POST /auth/quick-connect": users,
 		"GET /rest/*method": all, "POST /rest/*method": all,
-		// off by default; package jellyfin tests access
-		"GET /jellyfin/*path": {none, none, none, none}, "POST /jellyfin/*path": {none, none, none, none}, "DELETE /jellyfin/*path": {none, none, none, none},
 		"OPTIONS /": all, "PROPFIND /": {207, 207, 207, 207}, "OPTIONS /dav/*path": all, "GET /dav/*path": owned,
 		"PROPFIND /dav/*path": {signIn, 207, none, none}, "PROPPATCH /dav/*path": {signIn, 207, none, none},
 		"PUT /dav/*path": {signIn, 201, conflict, conflict}, "DELETE /dav/*path": {signIn, 204, none, none},
@@ -161,6 +159,9 @@ func TestRights(t *testing.T) {
 			t.Errorf("%s names no scope of the tokens that open it", name)
 		}
 		expected, there := want[name]
+		if isOff(rt) {
+			expected, there = row{none, none, none, none}, true
+		}
 		if !there {
 			t.Errorf("%s has no row in this test", name)
 			continue
@@ -213,10 +214,10 @@ func TestRights(t *testing.T) {
 }
 
 // protocols are the first words of the addresses by which files leave the mesh, or come in. The other addresses are about
-// accounts, jobs and nodes. TestEveryWayToASong has rows for each protocol. Jellyfin's API serves no songs.
+// accounts, jobs and nodes. TestEveryWayToASong has rows for each protocol.
 var allProtocols = map[string]string{
 	"media": "API", "archive": "API", "folders": "API", "albums": "API", "convert": "API", "share": "API", "search": "API",
-	"rest": "apps", "jellyfin": "", "dav": "WebDAV", "s3": "S3", "library": "S3", "s": "links", "w": "links",
+	"rest": "apps", "dav": "WebDAV", "s3": "S3", "library": "S3", "s": "links", "w": "links",
 	"oembed": "links",
 	"upload": "uploads", "files": "uploads", "temp-files": "temporary files",
 	"": "", "auth": "", "users": "", "audit": "", "invitations": "", "usage": "", "artists": "", "genres": "", "home": "",
@@ -382,7 +383,7 @@ func TestEveryWayToASong(t *testing.T) {
 	}
 	for _, rt := range routes(t) {
 		first, _, _ := strings.Cut(strings.TrimPrefix(rt.Path, "/"), "/")
-		if protocol, known := allProtocols[first]; !known || !seen[protocol] {
+		if protocol, known := allProtocols[first]; (!known || !seen[protocol]) && !isOff(rt) {
 			t.Errorf("%s: add the protocol of /%s to this test", rt.Path, first)
 		}
 	}

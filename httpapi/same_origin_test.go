@@ -60,11 +60,10 @@ func TestAccountsAreMadeOnOwnPages(t *testing.T) {
 // Whoever adds a call that changes something without a sign-in says what keeps pages of others from it.
 func TestCallsWithoutASignInAreOwnPages(t *testing.T) {
 	secret := []string{
-		"POST /auth/login",                               // takes a password, and sets no cookie for pages of others
-		"POST /auth/provider",                            // see redirectsToThisHost
-		"POST /rest/*method",                             // takes the password of an app each time
-		"POST /jellyfin/*path", "DELETE /jellyfin/*path", // take an app password or a token; a Quick Connect code grants nothing until a user enters it
-		"PROPFIND /", // changes nothing
+		"POST /auth/login",    // takes a password, and sets no cookie for pages of others
+		"POST /auth/provider", // see redirectsToThisHost
+		"POST /rest/*method",  // takes the password of an app each time
+		"PROPFIND /",          // changes nothing
 		"PROPFIND /dav/*path", "PUT /dav/*path", "DELETE /dav/*path", "MKCOL /dav/*path", "COPY /dav/*path",
 		"MOVE /dav/*path", "PROPPATCH /dav/*path", "LOCK /dav/*path", "UNLOCK /dav/*path", // likewise, and no browser has it for pages of others
 		"PUT /s3/*path", "POST /s3/*path", "DELETE /s3/*path", "PUT /library", "POST /library", "DELETE /library",
@@ -73,8 +72,9 @@ func TestCallsWithoutASignInAreOwnPages(t *testing.T) {
 	}
 	for _, rt := range routes(t) {
 		name := rt.Method + " " + rt.Path
-		if rt.Right == auth.Anyone && rt.Method != "GET" && rt.Method != "OPTIONS" && httpapi.SameOriginRoutes[rt.Path] == slices.Contains(secret, name) {
-			t.Errorf("%s: any page of the internet may call it in a browser at home: name it in fromOwnPages, or here with a reason", name)
+		if rt.Right == auth.Anyone && rt.Method != "GET" && rt.Method != "OPTIONS" &&
+			httpapi.SameOriginRoutes[rt.Path] == (slices.Contains(secret, name) || isOff(rt)) {
+			t.Errorf("%s: any page of the internet may call it in a browser at home: name it in sameOriginRoutes, or here with a reason", name)
 		}
 	}
 }
