@@ -79,7 +79,7 @@ test-tools:
 	$(MAKE) --no-print-directory lint; linted=$$?; \
 	wait $$installed && exit $$linted
 
-check: ## run the quick checks: formatting, vet, staticcheck, deadcode, short tests
+check: ## run the quick checks: formatting, line width, vet, staticcheck, deadcode, short tests
 	@.ci/install go ffmpeg pagetools
 	@$(MAKE) --no-print-directory lint
 	$(GO) test -short -timeout 5m ./...
@@ -87,6 +87,7 @@ check: ## run the quick checks: formatting, vet, staticcheck, deadcode, short te
 lint:
 	@unformatted=$$(find . -path ./.ci -prune -o -name '*.go' -print | xargs "$$($(GO) env GOROOT)/bin/gofmt" -l); \
 	if [ -n "$$unformatted" ]; then echo "gofmt would change:" $$unformatted >&2; exit 1; fi
+	$(GO) run ./node/tools/width
 	$(GO) vet ./...
 	$(GO) tool staticcheck ./...
 	@$(MAKE) --no-print-directory unused

@@ -58,9 +58,12 @@ func TestQuickReaders(t *testing.T) {
 func FuzzQuickReaders(f *testing.F) {
 	for _, text := range []string{
 		`{"id":"m1","owner":"u1","name":"a \u003c b","content":{"blob":{"ref":"","size":1},"type":"","kind":"","duration":-0.5e3,"streams":[{"type":"video","codec":"h264","fps":25}],"tags":{"a":"b","b":"ñ"}},"created_at":"2026-01-02T03:04:05.06Z","created":7}`,
-		`{"name":"a","id":"b"}`, `{"id":"a","id":"b"}`, `{"ID":"a"}`, `{"id":null,"content":null,"looks":{"parts":null}}`, `{ "id" : "a" }`, `{"created":1.0}`, `{"created":01}`,
-		`{"created":18446744073709551615}`, `{"created":-0}`, `{"content":{"tags":{"b":"","a":"<"},"duration":1e999}}`, `{"content":{"tags":{"a":"1","a":"2"}}}`, `{"content":{"tags":{}}}`,
-		`{"id":"` + "\xff" + `"}`, `{"id":"` + "\u2028" + `"}`, `{"cut":{}}`, `{"guest":true,"path":"a"}`, `{"guest":truepath`, `{}x`, `[]`, `"`, ``, `{"created_at":null}`, `{"looks":{"parts":["a",]}}`,
+		`{"name":"a","id":"b"}`, `{"id":"a","id":"b"}`, `{"ID":"a"}`, `{"id":null,"content":null,"looks":{"parts":null}}`,
+		`{ "id" : "a" }`, `{"created":1.0}`, `{"created":01}`,
+		`{"created":18446744073709551615}`, `{"created":-0}`, `{"content":{"tags":{"b":"","a":"<"},"duration":1e999}}`,
+		`{"content":{"tags":{"a":"1","a":"2"}}}`, `{"content":{"tags":{}}}`,
+		`{"id":"` + "\xff" + `"}`, `{"id":"` + "\u2028" + `"}`, `{"cut":{}}`, `{"guest":true,"path":"a"}`,
+		`{"guest":truepath`, `{}x`, `[]`, `"`, ``, `{"created_at":null}`, `{"looks":{"parts":["a",]}}`,
 	} {
 		f.Add([]byte(text))
 	}

@@ -55,7 +55,10 @@ var pageSteps = []pageStep{
 		const began = performance.now(); box.click(); ` + shown + ` return performance.now() - began;`},
 	{"type into the search until it is answered", 150, 10, `
 		const search = document.querySelector('#library-search'), n = 1000 + 7 * %d;
-		const there = () => { const names = document.querySelectorAll('#library .item-name'); return names.length === 1 && names[0].textContent === 'Song ' + (n %% 10 + 1) + ' of ' + Math.floor(n / 10); };
+		const there = () => {
+			const names = document.querySelectorAll('#library .item-name');
+			return names.length === 1 && names[0].textContent === 'Song ' + (n %% 10 + 1) + ' of ' + Math.floor(n / 10);
+		};
 		const began = performance.now();
 		search.value = 'song 0' + n; search.dispatchEvent(new Event('input', {bubbles: true}));
 		while (!there()) await new Promise(requestAnimationFrame);

@@ -135,8 +135,10 @@ func (l look) colours(ctx context.Context, t *chromedp.Target) (chromedp.Void, e
 }
 
 // settled is true when nothing moves and all pictures in sight are there.
-const settled = `!document.querySelector('[aria-busy=true]') && document.getAnimations().every((a) => a.playState !== 'running' || a.effect.getTiming().iterations === Infinity) &&
-	[...document.images].every((image) => image.complete || !image.checkVisibility() || image.getBoundingClientRect().top > innerHeight || image.getBoundingClientRect().left > innerWidth)`
+const settled = `!document.querySelector('[aria-busy=true]') &&
+	document.getAnimations().every((a) => a.playState !== 'running' || a.effect.getTiming().iterations === Infinity) &&
+	[...document.images].every((image) => image.complete || !image.checkVisibility() ||
+		image.getBoundingClientRect().top > innerHeight || image.getBoundingClientRect().left > innerWidth)`
 
 func (v view) picture(p *browser.Page, url string) ([]byte, error) {
 	if err := p.Go(url + v.address); err != nil {
