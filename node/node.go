@@ -1,6 +1,6 @@
 // Package node runs one node of the mesh. It wires together the components, which know as little
 // about each other as possible: package blobs stores and moves data, package cluster replicates the
-// state, and only this package knows both.
+// state, and neither calls the other.
 //
 // [New] opens everything and binds the addresses, [Node.Start] starts the background loops, and
 // [Node.Close] stops them. The program, the demo and all tests use the same wiring.
