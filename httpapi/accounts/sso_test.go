@@ -33,7 +33,7 @@ func newFamily(t *testing.T, settings map[string]any) *family {
 	}
 	t.Cleanup(func() { provider.Shutdown() })
 	f := &family{apitest.New(t), provider}
-	f.Clock.Advance(time.Now().Sub(f.Clock.Now())) // the provider has no other
+	f.Clock.Advance(time.Since(f.Clock.Now())) // the provider has no other
 	f.Upgrade()
 	all := map[string]any{"oidc_issuer": provider.Issuer(), "oidc_client": provider.ClientID, "oidc_secret": provider.ClientSecret, "oidc_name": "Family"}
 	maps.Copy(all, settings)
