@@ -39,3 +39,13 @@ func TestOpenAPIHasEveryRoute(t *testing.T) {
 		}
 	}
 }
+
+func TestOpenAPIDescribesFieldsByEitherComment(t *testing.T) {
+	t.Parallel()
+	fields := apitest.OpenAPI(t).Components.Schemas["Media"].Properties
+	for field, want := range map[string]string{"type": "MIME type", "sha256": "empty for a cue track"} { // beside it, and above it
+		if got := fields[field].Description; !strings.Contains(got, want) {
+			t.Errorf("description of %s: got %q, want %q in it", field, got, want)
+		}
+	}
+}

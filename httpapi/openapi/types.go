@@ -1,6 +1,7 @@
 package openapi
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"go/ast"
@@ -217,7 +218,7 @@ func commentText(c *ast.CommentGroup) string {
 	return strings.NewReplacer("[", "", "]", "").Replace(strings.Join(strings.Fields(c.Text()), " "))
 }
 
-// addTypeComments adds the comments of a type and its fields.
+// addTypeComments adds the comments of a type and its fields. A field's comment is beside it, or else above it.
 func addTypeComments(t *ast.TypeSpec, doc *ast.CommentGroup, words map[string]string) {
 	words[t.Name.Name] = commentText(doc)
 	of, ok := t.Type.(*ast.StructType)
@@ -226,7 +227,7 @@ func addTypeComments(t *ast.TypeSpec, doc *ast.CommentGroup, words map[string]st
 	}
 	for _, f := range of.Fields.List {
 		for _, name := range f.Names {
-			words[t.Name.Name+"."+name.Name] = commentText(f.Comment)
+			words[t.Name.Name+"."+name.Name] = commentText(cmp.Or(f.Comment, f.Doc))
 		}
 	}
 }
