@@ -48,7 +48,8 @@ type Media struct {
 	Within  *Within `json:"within,omitempty"`  // for a cue track: its position in the album file
 	Problem string  `json:"problem,omitempty"` // why its cue sheet yields no tracks, its subtitles are not shown, or its age rating is not used
 
-	// This and the following fields are the normalized values of the tags.
+	// Normalized values of the tags.
+
 	Title       string `json:"title,omitempty"`
 	Artist      string `json:"artist,omitempty"`
 	AlbumArtist string `json:"album_artist,omitempty"`

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"time"
 
+	"malla/blobs/retry"
 	"malla/cluster/state"
 	"malla/httpapi/auth"
 	"malla/httpapi/transfer"
@@ -159,9 +160,7 @@ func (s *stream) run() error {
 		case <-ctx.Done():
 			return nil
 		case <-changed:
-			select {
-			case <-time.After(minCheckInterval - time.Since(looked)): // a single change is sent immediately
-			case <-ctx.Done():
+			if !retry.Sleep(ctx, minCheckInterval-time.Since(looked)) { // a single change is sent immediately
 				return nil
 			}
 		case <-tick.C:

@@ -44,7 +44,7 @@ export class List {
 
   #about;
   /** @type {Map<string, Signal<T>>} */
-  #things = new Map();
+  #byID = new Map();
   #next = ''; // cursor of the next page
   #asked = 0; // requests so far
   #answered = 0; // the latest of them that was answered
@@ -62,7 +62,7 @@ export class List {
    * @param {string} id
    */
   of(id) {
-    return this.#things.get(id);
+    return this.#byID.get(id);
   }
 
   /** Refetches as many records as are loaded, and at least the first page. Never rejects: see `failure`. */
@@ -168,7 +168,7 @@ export class List {
     this.total.value = total;
     this.#next = next;
     const ids = new Set(records.map(this.#about.id));
-    for (const id of this.#things.keys()) if (!ids.has(id)) this.#things.delete(id);
+    for (const id of this.#byID.keys()) if (!ids.has(id)) this.#byID.delete(id);
     for (const record of records) this.#set(record);
     const order = [...ids];
     const before = this.ids.peek();
@@ -184,18 +184,18 @@ export class List {
     const { id: idOf, order, fits } = this.#about;
     const id = idOf(record);
     if (fits && !fits(record)) return this.#drop([id]);
-    const stays = this.#things.has(id) && order(this.#known(id), record) === 0;
+    const stays = this.#byID.has(id) && order(this.#known(id), record) === 0;
     const others = stays ? [] : this.ids.peek().filter((other) => other !== id);
     const at = stays ? 0 : this.#placeIn(others, record);
     if (!stays && at === others.length && this.#next) return this.#drop([id]); // it belongs to a later page
-    if (!this.#things.has(id)) this.#count(1);
+    if (!this.#byID.has(id)) this.#count(1);
     this.#set(record);
     if (!stays) this.ids.value = others.toSpliced(at, 0, id);
   }
 
   /** @param {string[]} ids */
   #drop(ids) {
-    const gone = new Set(ids.filter((id) => this.#things.delete(id)));
+    const gone = new Set(ids.filter((id) => this.#byID.delete(id)));
     if (!gone.size) return;
     this.#count(-gone.size);
     this.ids.value = this.ids.peek().filter((id) => !gone.has(id));
@@ -209,14 +209,14 @@ export class List {
   /** @param {T} record */
   #set(record) {
     const id = this.#about.id(record);
-    const known = this.#things.get(id);
+    const known = this.#byID.get(id);
     if (known) known.value = record;
-    else this.#things.set(id, signal(record));
+    else this.#byID.set(id, signal(record));
   }
 
   /** @param {string} id of a loaded record */
   #known(id) {
-    return /** @type {Signal<T>} */ (this.#things.get(id)).peek();
+    return /** @type {Signal<T>} */ (this.#byID.get(id)).peek();
   }
 
   /**
