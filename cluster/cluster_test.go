@@ -14,8 +14,8 @@ import (
 	"malla/node/nodetest/simnet"
 )
 
-// TestOneNodeMakesItsMesh uses real sockets and real time.
-func TestOneNodeMakesItsMesh(t *testing.T) {
+// TestBootstrapWithOneNode uses real sockets and real time.
+func TestBootstrapWithOneNode(t *testing.T) {
 	t.Parallel()
 	m := newMesh(t)
 	n := m.up(1)[0]
@@ -38,8 +38,8 @@ func TestOneNodeMakesItsMesh(t *testing.T) {
 	}
 }
 
-// TestThreeNodesByJoining is what an ordinary day looks like.
-func TestThreeNodesByJoining(t *testing.T) {
+// TestJoinFormsAMeshOfThree is what an ordinary day looks like.
+func TestJoinFormsAMeshOfThree(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)

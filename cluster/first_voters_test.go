@@ -11,9 +11,9 @@ import (
 	"malla/node/nodetest/simnet"
 )
 
-// TestThreeNodesThatAreReadyBearTheLossOfAny: they are started one after the
+// TestReadyMeshOfThreeSurvivesAnyLoss: they are started one after the
 // other, and one goes the moment that the last is called ready.
-func TestThreeNodesThatAreReadyBearTheLossOfAny(t *testing.T) {
+func TestReadyMeshOfThreeSurvivesAnyLoss(t *testing.T) {
 	t.Parallel()
 	for lost := range 3 {
 		t.Run(fmt.Sprint(lost), func(t *testing.T) {

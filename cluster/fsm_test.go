@@ -37,7 +37,7 @@ func TestFSMStopsOnADamagedEntry(t *testing.T) {
 		t.Fatalf("a flipped bit: %+v, %v, want err an error and %v", got, reported, state.ErrDamaged)
 	}
 	if got := apply(4, entry("cleo")); !errors.Is(got.err, errStopped) || st.Index() != 2 {
-		t.Errorf("went on behind the damage: %+v at %d, want err %v and st.Index() 2", got, st.Index(), errStopped)
+		t.Errorf("went on behind the damage: %+v at %d, want %v at 2", got, st.Index(), errStopped)
 	}
 	if _, err := m.Snapshot(); err == nil {
 		t.Error("took a snapshot that lacks entries")

@@ -99,7 +99,7 @@ func TestAdvertisedAddress(t *testing.T) {
 	} {
 		ip, name, err := advertised(tc.host, tc.bind)
 		if err != nil || ip.String() != tc.ip || name != tc.name {
-			t.Errorf("--advertise %q, bound to %q: %v %q, %v, want String() %q and name %q", tc.host, tc.bind, ip, name, err, tc.ip, tc.name)
+			t.Errorf("--advertise %q, bound to %q: %v %q, %v, want %q and %q", tc.host, tc.bind, ip, name, err, tc.ip, tc.name)
 		}
 	}
 	if ip, _, err := advertised("", ":7946"); err != nil || !ip.IsValid() || ip.IsUnspecified() {

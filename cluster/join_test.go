@@ -221,7 +221,7 @@ func TestJoinWithATakenName(t *testing.T) {
 	})
 }
 
-func TestTwoNodesInOneDirectory(t *testing.T) {
+func TestDataDirectoryRefusesASecondNode(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)
@@ -368,7 +368,7 @@ func TestRemovingANode(t *testing.T) {
 			t.Fatal(err)
 		}
 		if roles := rest.c.raft.roles(); len(roles) != 1 || roles[rest.id()] != Voter {
-			t.Errorf("without the leader the configuration is %v, want length 1 and roles[rest.id()] %q", roles, Voter)
+			t.Errorf("without the leader the configuration is %v, want the other node alone, as %q", roles, Voter)
 		}
 		rest.writes("after")
 	})

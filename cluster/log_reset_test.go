@@ -20,8 +20,8 @@ func (n *node) rejoins() {
 	n.change = func(c *Config) { with(c); c.Rejoin = true }
 }
 
-// TestEveryNodeRejoinsAtOnce: no node has a leader that could give the others their log.
-func TestEveryNodeRejoinsAtOnce(t *testing.T) {
+// TestRejoinOfAllNodesAtOnce: no node has a leader that could give the others their log.
+func TestRejoinOfAllNodesAtOnce(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)

@@ -102,7 +102,7 @@ func TestRemovedNodeIsRestarted(t *testing.T) {
 			}
 		}
 		if n := len(leader.state.View().Nodes()); n != 2 || len(leader.c.raft.roles()) != 2 {
-			t.Errorf("the mesh has %d nodes and is %v, want n 2 and len(leader.c.raft.roles()) 2", n, leader.c.raft.roles())
+			t.Errorf("the mesh has %d nodes and is %v, want 2 nodes with 2 roles", n, leader.c.raft.roles())
 		}
 	})
 }
@@ -279,7 +279,7 @@ func TestStrayMeshAdmitsNoNode(t *testing.T) {
 			t.Fatal(err)
 		}
 		if s := m.stray(gone); len(s.c.raft.roles()) != 1 {
-			t.Errorf("it is let in: %v, want len(s.c.raft.roles()) 1", s.c.raft.roles())
+			t.Errorf("it is let in: %v, want 1 member", s.c.raft.roles())
 		}
 	})
 }
@@ -287,8 +287,8 @@ func TestStrayMeshAdmitsNoNode(t *testing.T) {
 // logged reports whether the node's log has the words, from any of its runs.
 func (n *node) logged(words string) bool { return len(n.infos(words)) > 0 }
 
-// TestTwoMeshesUnderOneSecret see each other, which somebody should know.
-func TestTwoMeshesUnderOneSecret(t *testing.T) {
+// TestMemberCheckWithTwoMeshesUnderOneSecret see each other, which somebody should know.
+func TestMemberCheckWithTwoMeshesUnderOneSecret(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		ours, theirs := newMesh(t), newMesh(t)

@@ -9,9 +9,9 @@ import (
 	"malla/node/nodetest/simnet"
 )
 
-// TestOneOfTwoIsRemoved, whichever leads: it hears of the configuration without it, in
+// TestRemoveOneOfTwoNodes, whichever leads: it hears of the configuration without it, in
 // which the other one is alone, and ends.
-func TestOneOfTwoIsRemoved(t *testing.T) {
+func TestRemoveOneOfTwoNodes(t *testing.T) {
 	t.Parallel()
 	for _, leads := range []string{"the one that follows", "the leader"} {
 		t.Run(leads, func(t *testing.T) {

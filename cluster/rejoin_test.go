@@ -257,7 +257,7 @@ func TestRejoinGate(t *testing.T) {
 		a.generation.Store(generation)
 		text := g.EncodePeer("", id)
 		if _, got := cutGeneration(text); got != generation || g.DecodePeer(text) != id {
-			t.Errorf("%q is generation %d of %s, want %v and g.DecodePeer(text) %q", text, got, g.DecodePeer(text), generation, id)
+			t.Errorf("%q is generation %d of %s, want %v of %q", text, got, g.DecodePeer(text), generation, id)
 		}
 	}
 }

@@ -94,9 +94,9 @@ func TestSplitBrainRestoredMeshStopsNoNode(t *testing.T) {
 	})
 }
 
-// TestTwoMeshesThatRunMeet, as after a fault of the network between them. Neither ends
+// TestSplitBrainOfTwoRunningMeshes, as after a fault of the network between them. Neither ends
 // the other one's nodes, also while those choose a leader.
-func TestTwoMeshesThatRunMeet(t *testing.T) {
+func TestSplitBrainOfTwoRunningMeshes(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)

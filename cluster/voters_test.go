@@ -326,7 +326,7 @@ func TestVoterIsNeverARemovedNode(t *testing.T) {
 	})
 }
 
-func TestWhatAMeshSays(t *testing.T) {
+func TestVotersReportTheirState(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		for words, s := range map[string]FaultTolerance{

@@ -110,9 +110,9 @@ func TestFlagsExist(t *testing.T) {
 	}
 }
 
-// TestEverySettingIsInTheTable checks that settings.md lists exactly the flags of malla
+// TestSettingsAreAllInTheTable checks that settings.md lists exactly the flags of malla
 // serve and the mesh settings, and that it has the defaults of the flags.
-func TestEverySettingIsInTheTable(t *testing.T) {
+func TestSettingsAreAllInTheTable(t *testing.T) {
 	listed := map[string]string{} // name -> default
 	for _, row := range regexp.MustCompile("(?m)^\\| (`[^|]+)\\|([^|]*)\\|").FindAllStringSubmatch(read(t, "docs/settings.md"), -1) {
 		for name := range strings.SplitSeq(row[1], ",") {
@@ -141,7 +141,7 @@ func TestEverySettingIsInTheTable(t *testing.T) {
 	}
 }
 
-func TestEveryFormatIsInTheTable(t *testing.T) {
+func TestFormatsAreAllInTheTable(t *testing.T) {
 	page := read(t, "docs/using.md")
 	for _, f := range ffmpeg.Formats() {
 		if !strings.Contains(page, "\n| `"+f.Name+"` |") {

@@ -146,7 +146,7 @@ func TestReadsWithoutAQuorum(t *testing.T) {
 	r.Do(apitest.Request{Method: "POST", Path: "/share/song.mp3", As: "ana"}).Want(200)
 }
 
-func TestEveryAnswerTellsItsIndex(t *testing.T) {
+func TestConsistencyIndexIsInEveryResponse(t *testing.T) {
 	r := apitest.New(t, func(c *httpapi.Config) {
 		c.Pages = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if r.URL.Path == "/old" {

@@ -207,7 +207,7 @@ func TestGuessingPasswordsOfAppsIsSlowedDown(t *testing.T) {
 		}
 	}
 	if looked < 10 || looked > 40 {
-		t.Errorf("%d of 100 different passwords were looked at, want looked at least 10 and looked at most 40", looked)
+		t.Errorf("%d of 100 different passwords were looked at, want looked from 10 to 40", looked)
 	}
 	if got, want := r.Subsonic(mine.Get("u"), mine.Get("p"), "ping"), "ok"; got["status"] != want {
 		t.Errorf("the right one: %v, want got[\"status\"] %q", got, want)

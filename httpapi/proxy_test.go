@@ -56,8 +56,8 @@ func TestSignInBehindAProxy(t *testing.T) {
 	}
 }
 
-// TestOneVisitorSlowsDownNobodyElse guesses passwords from one address behind a proxy.
-func TestOneVisitorSlowsDownNobodyElse(t *testing.T) {
+// TestProxyVisitorSlowsDownNobodyElse guesses passwords from one address behind a proxy.
+func TestProxyVisitorSlowsDownNobodyElse(t *testing.T) {
 	r := apitest.New(t)
 	r.Token("ana")
 	r.Token("bob")

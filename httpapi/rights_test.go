@@ -214,7 +214,7 @@ func TestRights(t *testing.T) {
 }
 
 // protocols are the first words of the addresses by which files leave the mesh, or come in. The other addresses are about
-// accounts, jobs and nodes. TestEveryWayToASong has rows for each protocol.
+// accounts, jobs and nodes. TestRightsOnEveryWayToASong has rows for each protocol.
 var allProtocols = map[string]string{
 	"media": "API", "archive": "API", "folders": "API", "albums": "API", "convert": "API", "share": "API", "search": "API",
 	"rest": "apps", "dav": "WebDAV", "s3": "S3", "library": "S3", "s": "links", "w": "links",
@@ -228,9 +228,9 @@ var allProtocols = map[string]string{
 	"recipients": "", "directories": "",
 }
 
-// TestEveryWayToASong asks for a song of ana's by each protocol, as everybody to whom some of her library is open, and as
+// TestRightsOnEveryWayToASong asks for a song of ana's by each protocol, as everybody to whom some of her library is open, and as
 // others. What nobody may change is still there afterwards.
-func TestEveryWayToASong(t *testing.T) {
+func TestRightsOnEveryWayToASong(t *testing.T) {
 	r := apitest.New(t)
 	r.Upgrade()
 	add := func(path, album string) string {

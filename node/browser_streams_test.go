@@ -127,7 +127,7 @@ func playsWhole(t *testing.T, nd *nodetest.Node, c *httpapi.Client, name string)
 		t.Fatal(err)
 	}
 	if off := info.Size()/2 - 20*48000; off < -1024 || off > 1024 {
-		t.Errorf("the sound of %s is %d samples longer than the film, want off at least %v and off at most 1024", name, off, -1024)
+		t.Errorf("the sound of %s is %d samples longer than the film, want off from %v to 1024", name, off, -1024)
 	}
 }
 

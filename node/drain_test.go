@@ -46,7 +46,7 @@ func TestDrainConditions(t *testing.T) {
 	}
 }
 
-func TestWhatADrainingNodeWaitsFor(t *testing.T) {
+func TestDrainNamesWhatItWaitsFor(t *testing.T) {
 	const gb = 1_000_000_000
 	for _, c := range []struct {
 		name   string

@@ -179,7 +179,7 @@ func TestImports(t *testing.T) {
 		for _, imp := range f.Imports {
 			target, _ := strconv.Unquote(imp.Path.Value)
 			if why := refuse(from, target); why != "" {
-				t.Errorf("%s imports %s: %s, want none", rel, target, why)
+				t.Errorf("%s imports %s: %s", rel, target, why)
 			}
 		}
 		return nil

@@ -49,7 +49,7 @@ func TestSweepWaitsWhileTheClockIsInDoubt(t *testing.T) {
 	l := leader{state: d.State, cluster: d, settings: func() state.Settings { return state.Settings{} }, sweepEvery: time.Hour, log: slog.New(slog.DiscardHandler)}
 	d.doubt = errors.New("it is eight days ahead")
 	if again := l.sweep(t.Context()); inTrash() != 1 || again != time.Hour {
-		t.Errorf("%d items are left in the trash, and the next look is in %v, want inTrash() 1 and again %v", inTrash(), again, time.Hour)
+		t.Errorf("%d items are left in the trash, and the next look is in %v, want 1 and %v", inTrash(), again, time.Hour)
 	}
 	d.doubt = nil
 	if l.sweep(t.Context()); inTrash() != 0 {

@@ -43,7 +43,7 @@ func TestWorkThatStandsStillIsTakenOver(t *testing.T) {
 	})
 	job := waitJob(t, c, asked.JobID)
 	if job.Status != httpapi.Completed || len(job.Tasks) == 0 || len(job.Tasks[0].Attempts) == 0 {
-		t.Fatalf("job: %+v, want Status %q and some Tasks and len(Tasks[0].Attempts) more than 0", job, httpapi.Completed)
+		t.Fatalf("job: %+v, want %q, with a task and its attempt", job, httpapi.Completed)
 	}
 	first := job.Tasks[0].Attempts[0]
 	if first.Cause != "stalled" || !strings.Contains(first.Reason, "no progress") || first.Node == job.Tasks[0].Node {

@@ -45,7 +45,7 @@ func TestLeaseOfAStoppedNodeIsHandedOver(t *testing.T) {
 		survivor := as(c, m.Others(worker)[0])
 		job := waitJob(t, survivor, asked.JobID)
 		if job.Status != httpapi.Completed || len(job.Tasks) == 0 || len(job.Tasks[0].Attempts) == 0 {
-			t.Fatalf("job: %+v, want Status %q and some Tasks and len(Tasks[0].Attempts) more than 0", job, httpapi.Completed)
+			t.Fatalf("job: %+v, want %q, with a task and its attempt", job, httpapi.Completed)
 		}
 		if first := job.Tasks[0].Attempts[0]; first.Cause != "moved" || first.Node == job.Tasks[0].Node {
 			t.Errorf("the first attempt: %+v, the task: %+v", first, job.Tasks[0])

@@ -83,6 +83,6 @@ func threeDownloads(t *testing.T, m *nodetest.Mesh, c *httpapi.Client, song []by
 	m.Node(lead).Kill()
 	people.Wait()
 	if got.Load() != 3 || over.Load() != 6 {
-		t.Errorf("a link with three downloads gave %d, and refused %d, want got.Load() 3 and over.Load() 6", got.Load(), over.Load())
+		t.Errorf("a link with three downloads gave %d, and refused %d, want 3 and 6", got.Load(), over.Load())
 	}
 }

@@ -122,7 +122,7 @@ func as(c *httpapi.Client, nd *nodetest.Node) *httpapi.Client {
 	return c.At(nd.URL())
 }
 
-func TestOneNodeDoesEverything(t *testing.T) {
+func TestSingleNodeDoesEverything(t *testing.T) {
 	t.Parallel()
 	m := nodetest.New(t, 1)
 	c := m.Node(0).User("ana")
@@ -156,7 +156,7 @@ func TestOneNodeDoesEverything(t *testing.T) {
 		t.Fatal(err)
 	}
 	if data := nodetest.Read(t, res.Body); res.StatusCode != 200 || len(data) == 0 || res.Header.Get("Content-Type") != "video/webm" {
-		t.Errorf("share: status %d, %d bytes of %s, want res.StatusCode 200 and length more than 0 and res.Header.Get(\"Content-Type\") \"video/webm\"",
+		t.Errorf("share: status %d, %d bytes of %s, want 200 and some video/webm",
 			res.StatusCode, len(data), res.Header.Get("Content-Type"))
 	}
 	nd := m.Node(0)

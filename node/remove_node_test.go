@@ -140,9 +140,9 @@ func TestRemoveDoesNotCountCopiesOnAnAbsentNode(t *testing.T) {
 	})
 }
 
-// TestOneThatNeverReturnsStandsInNobodysWay: of two dead nodes each may go first, once
+// TestRemoveNodeWhileAnotherNeverReturns: of two dead nodes each may go first, once
 // the others have what both kept.
-func TestOneThatNeverReturnsStandsInNobodysWay(t *testing.T) {
+func TestRemoveNodeWhileAnotherNeverReturns(t *testing.T) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 1, weighed(1<<60, 2)) // has a copy of everything

@@ -45,7 +45,7 @@ func references(text string, expressions ...string) []string {
 	return found
 }
 
-func TestEveryFileThatIsNamedExists(t *testing.T) {
+func TestFilesThatAreNamedExist(t *testing.T) {
 	served := theSite()
 	for name, text := range sources(t, ".html") {
 		for _, link := range references(text, `(?:href|src)="(/[^"#]*)`) {
@@ -75,7 +75,7 @@ func TestEveryFileThatIsNamedExists(t *testing.T) {
 	}
 }
 
-func TestEveryIconThatIsNamedIsInTheSprite(t *testing.T) {
+func TestIconsThatAreNamedAreInTheSprite(t *testing.T) {
 	known := references(sources(t, ".svg")["assets/icons.svg"], `<symbol id="icon-([^"]+)"`)
 	for name, text := range sources(t, ".html") {
 		for _, icon := range references(text, `href="#icon-([a-z-]+)"`) {

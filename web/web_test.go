@@ -79,7 +79,7 @@ func TestRefusesWhatIsNotAPage(t *testing.T) {
 	}
 	res := get(t, http.MethodPost, "/", nil)
 	if res.StatusCode != http.StatusMethodNotAllowed || res.Header.Get("Allow") != "GET, HEAD" {
-		t.Errorf("POST /: status %d, Allow %q, want res.StatusCode %v and res.Header.Get(\"Allow\") \"GET, HEAD\"",
+		t.Errorf("POST /: status %d, Allow %q, want %v and \"GET, HEAD\"",
 			res.StatusCode, res.Header.Get("Allow"), http.StatusMethodNotAllowed)
 	}
 }

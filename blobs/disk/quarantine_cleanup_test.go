@@ -38,7 +38,7 @@ func TestQuarantineIsCleared(t *testing.T) {
 		return len(found)
 	}
 	if err := s.clearQuarantine(t.Context(), time.Now()); err != nil || in(gone) != 1 {
-		t.Errorf("what was damaged just now is kept %d times: %v, want in(gone) 1", in(gone), err)
+		t.Errorf("what was damaged just now is kept %d times: %v, want once", in(gone), err)
 	}
 	if err := s.clearQuarantine(t.Context(), time.Now().Add(31*24*time.Hour)); err != nil {
 		t.Error(err)

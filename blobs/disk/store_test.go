@@ -414,7 +414,7 @@ func TestDiscardOnlyWhatIsCertainlyOnesOwn(t *testing.T) {
 	})
 }
 
-func TestEachListsChunksInOrder(t *testing.T) {
+func TestStoreListsChunksInOrder(t *testing.T) {
 	s := openStore(t, Config{})
 	want := map[blobs.Ref]int64{}
 	for i := range 40 {

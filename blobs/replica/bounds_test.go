@@ -149,7 +149,7 @@ func TestDrainKeepsToTheRate(t *testing.T) {
 		}()
 		time.Sleep(10 * time.Second)
 		if n := put.Load() >> 20; n < 9 || n > 11 {
-			t.Errorf("%d MiB in 10 s at 1 MiB/s, want n at least 9 and n at most 11", n)
+			t.Errorf("%d MiB in 10 s at 1 MiB/s, want n from 9 to 11", n)
 		}
 		time.Sleep(15 * time.Second)
 		if n := put.Load() >> 20; n != 20 {

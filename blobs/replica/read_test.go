@@ -37,7 +37,7 @@ func (m *mesh) outsider(refs []blobs.Ref) *node {
 	return nil
 }
 
-func TestEveryNodeReads(t *testing.T) {
+func TestReadWorksOnEveryNode(t *testing.T) {
 	for _, size := range []int{0, 1, blobs.ChunkSize, blobs.ChunkSize + 1} {
 		t.Run(fmt.Sprint(size), func(t *testing.T) {
 			simnet.Run(t, func(t *testing.T) {

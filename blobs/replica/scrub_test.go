@@ -252,7 +252,7 @@ func TestScrubReadsEachChunkOnceInItsTimeAndEvenly(t *testing.T) {
 		stop := scrubbing(t, r)
 		time.Sleep(15 * day)
 		if done := r.Status().Scrub.Done; done < 0.5 || done > 0.6 {
-			t.Errorf("after 15 of 30 days %.2f are done, want done at least 0.5 and done at most 0.6", done)
+			t.Errorf("after 15 of 30 days %.2f are done, want done from 0.5 to 0.6", done)
 		}
 		time.Sleep(45 * day)
 		stop()

@@ -86,7 +86,7 @@ func TestUploadThatIsRefusedLeavesNothing(t *testing.T) {
 	})
 }
 
-func TestWhatARecordNamesIsNotDiscarded(t *testing.T) {
+func TestDiscardKeepsReferencedChunks(t *testing.T) {
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 3, nil)
 		up := m.nodes[0].uploads()

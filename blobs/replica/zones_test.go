@@ -363,7 +363,7 @@ func TestZoneBandwidthLimitSparesPlayback(t *testing.T) {
 		began := time.Now()
 		h.nodes[0].put(blobstest.Bytes(rate/2, 7))
 		if took := time.Since(began); took < 400*time.Millisecond || took > 600*time.Millisecond {
-			t.Errorf("half a second of bandwidth was sent in %v, want took at least %v and took at most %v", took, 400*time.Millisecond, 600*time.Millisecond)
+			t.Errorf("half a second of bandwidth was sent in %v, want took from %v to %v", took, 400*time.Millisecond, 600*time.Millisecond)
 		}
 		h.policy.Store(&replica.ZonePolicy{Rate: 1}) // a limited read would take days
 		data := blobstest.Bytes(500_000, 8)

@@ -9,7 +9,7 @@ import (
 	"malla/blobs/blobstest"
 )
 
-func TestTwoHashesAtOnce(t *testing.T) {
+func TestDualHashComputesBoth(t *testing.T) {
 	if !canTwice {
 		t.Log("this processor has no SHA extensions: only the plain way is tested")
 	}

@@ -298,7 +298,7 @@ func TestUploadRefusals(t *testing.T) {
 	}
 }
 
-func TestOneAtATime(t *testing.T) {
+func TestUploadTakesOneWriterAtATime(t *testing.T) {
 	s := openStore(t, newFolder(t), t.TempDir())
 	id := create(t, s, 10)
 	r, w := io.Pipe()

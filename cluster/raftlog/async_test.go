@@ -66,11 +66,11 @@ func TestAsyncLeaderDoesNotWaitForItsDisk(t *testing.T) {
 			}
 		}
 		if first() != "waits" || second() != "waits" {
-			t.Errorf("confirmed before the disk has it: %s, %s, want first() \"waits\" and second() \"waits\"", first(), second())
+			t.Errorf("confirmed before the disk has it: %s, %s, want both to wait", first(), second())
 		}
 		disk.let <- nil
 		if first() != "<nil>" || second() != "waits" {
-			t.Errorf("after the first write: %s, %s, want first() \"<nil>\" and second() \"waits\"", first(), second())
+			t.Errorf("after the first write: %s, %s, want only the second to wait", first(), second())
 		}
 		disk.let <- nil
 		if want := "<nil>"; second() != want {
@@ -149,8 +149,8 @@ func TestAsyncLagIsBounded(t *testing.T) {
 			t.Errorf("got %q, want %q", next(), want)
 		}
 		disk.let <- nil
-		if want := "<nil>"; next() != want {
-			t.Errorf("got %q, want %q", next(), want)
+		if got, want := next(), "<nil>"; got != want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 		disk.let <- nil
 	})

@@ -44,7 +44,7 @@ func TestCleanupRemovesAnUnfinishedSnapshot(t *testing.T) {
 		t.Fatal(err)
 	}
 	if whole, err := snaps.List(); err != nil || len(whole) != 1 || left() != 1 {
-		t.Errorf("after the next start %d are on the disk, and %d are whole: %v, want length 1 and left() 1", left(), len(whole), err)
+		t.Errorf("after the next start %d are on the disk, and %d are whole: %v, want 1 and 1", left(), len(whole), err)
 	}
 }
 

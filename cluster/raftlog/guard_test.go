@@ -128,7 +128,7 @@ func TestGuardWithATermThatCannotBeWritten(t *testing.T) {
 				t.Fatal("nobody was told that the term cannot be written")
 			}
 			if err := a.Shutdown().Error(); err != nil || a.State() == raft.Leader {
-				t.Errorf("raft is a %v and ends with %v, want a.State() other than %v", a.State(), err, raft.Leader)
+				t.Errorf("raft is a %v and ends with %v, want it to be no %v", a.State(), err, raft.Leader)
 			}
 		})
 	}

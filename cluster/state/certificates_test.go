@@ -38,7 +38,7 @@ func TestCertificates(t *testing.T) {
 	st.ok(keep("file0", maxCertFile))
 }
 
-func TestOneNodeAsksForACertificate(t *testing.T) {
+func TestCertificateIsRequestedByOneNode(t *testing.T) {
 	st := upgraded(t)
 	take := func(name string, node NodeID, by, from string) TakeCertLock {
 		return TakeCertLock{CertLock{Name: name, Node: node, By: by}, from}

@@ -87,7 +87,7 @@ func TestCueTracksReplaceTheirFile(t *testing.T) {
 	st.ok(c)
 	expectListed(t, st.s.View(), "01 One.flac", "Second.flac")
 	if m, _ := st.s.View().Media(two.ID); m.Song().Title != "Zwei" || m.Content.Duration != 500 {
-		t.Errorf("the edited song became %+v, want Song().Title \"Zwei\" and Content.Duration 500", m)
+		t.Errorf("the edited song became %+v, want the title Zwei and a duration of 500", m)
 	}
 
 	// Without a sheet it is one song again.

@@ -38,10 +38,10 @@ func TestDeliveriesAreLimited(t *testing.T) {
 		done.Attempts = append(done.Attempts, DeliveryAttempt{Number: n + 1, Attempt: 1, State: Delivered, At: now})
 	}
 	if w, _ := all.view().Webhook("w"); all.view().Backlog("w") != MaxBacklog || w.Dropped != 3 {
-		t.Errorf("%d are pending, and %d were dropped, want all.view().Backlog(\"w\") %v and w.Dropped 3", all.view().Backlog("w"), w.Dropped, MaxBacklog)
+		t.Errorf("%d are pending, and %d were dropped, want %v and 3", all.view().Backlog("w"), w.Dropped, MaxBacklog)
 	}
 	if _, err := done.apply(all); err != nil || deliveries.Len(all.records) != KeptDeliveries {
-		t.Errorf("%d are kept, %v, want deliveries.Len(all.records) %v", deliveries.Len(all.records), err, KeptDeliveries)
+		t.Errorf("%d are kept, %v, want %v", deliveries.Len(all.records), err, KeptDeliveries)
 	}
 }
 

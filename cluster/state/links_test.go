@@ -17,7 +17,7 @@ func (st *story) link(id ShareID) *Share {
 	return s
 }
 
-func TestWhatALinkOpens(t *testing.T) {
+func TestLinkOpensItsFiles(t *testing.T) {
 	old := begin(t)
 	old.ok(song("m1", "one.mp3", "one"))
 	old.refused(OpenLink{Share{ID: "s1", Owner: "u1", Media: "m1", CreatedAt: now}}, Busy)
@@ -113,7 +113,7 @@ func TestInboxKeepsToItsSpace(t *testing.T) {
 	st.refused(FillInbox{ID: "s1", File: "c", Bytes: 7, At: now}, Full)
 	st.refused(ChangeLink{ID: "s1", Owner: "u1", Terms: Terms{Room: 20}, At: now.Add(2 * time.Hour)}, NotFound) // it has ended
 	if s := st.link("s1"); s.Got != 4 || s.SpaceLeft() != 6 || s.Used != 1 {
-		t.Errorf("it is %+v, want Got 4 and SpaceLeft() 6 and Used 1", s)
+		t.Errorf("it is %+v, want 4 received, space for 6 and 1 use", s)
 	}
 }
 

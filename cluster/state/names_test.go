@@ -31,7 +31,7 @@ func (st *story) named(name string) (MediaID, string) {
 	return m.ID, m.Name
 }
 
-func TestOneNameInTwoSpellings(t *testing.T) {
+func TestNamesMatchInTwoSpellings(t *testing.T) {
 	for _, spelled := range [][2]string{{oneChar, twoChars}, {twoChars, oneChar}, {"o\u0302\u0323", "\u1ed9"}, {"o\u0302\u0323", "o\u0323\u0302"}} {
 		st := agreed(t)
 		first, second := spelled[0], spelled[1]
@@ -69,7 +69,7 @@ func TestOneNameInTwoSpellings(t *testing.T) {
 
 // What an older mesh stored stays, each item under its own spelling, and what it
 // logged means what it meant.
-func TestTwoSpellingsFromBefore(t *testing.T) {
+func TestNamesInTwoSpellingsFromAnOlderLevel(t *testing.T) {
 	st := begin(t)
 	st.ok(song("m1", oneChar, "one"))
 	st.ok(song("m2", twoChars, "two"))

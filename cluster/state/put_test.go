@@ -96,7 +96,7 @@ func TestCopyFiles(t *testing.T) {
 	st.ok(CopyFiles{Owner: "u1", Keep: time.Hour, At: at, Files: []Copy{{From: id, ID: "c1", Path: "B/1.mp3"}, {From: note, ID: "c2", Path: "B/note.txt"}}})
 	st.expect("after a copy", "A/1.mp3=1.mp3 A/note.txt B/1.mp3=1 (2).mp3 B/note.txt")
 	if m, _ := st.s.View().FileAt("u1", "B/1.mp3"); m.Marks.Map()["color"] != "red" || !strings.Contains(st.trashed(), "B/1.mp3=") {
-		t.Errorf("the copy is %+v, in the trash is %s, want Marks.Map()[\"color\"] \"red\" and \"B/1.mp3=\" in st.trashed()", m, st.trashed())
+		t.Errorf("the copy is %+v, in the trash is %s, want the color red, and B/1.mp3 in the trash", m, st.trashed())
 	}
 	st.refused(CopyFiles{Owner: "u2", At: at, Files: []Copy{{From: id, ID: "c3", Path: "x.mp3"}}}, NotFound)
 	st.refused(MarkFile{Owner: "u2", File: id}, NotFound)
@@ -104,7 +104,7 @@ func TestCopyFiles(t *testing.T) {
 	folder := st.folderAt("A")
 	st.ok(MarkFile{Owner: "u1", Folder: folder, Marks: TagsOf(map[string]string{"color": "red"})})
 	if f, _ := st.s.View().Folder(folder); f.Marks.Map()["color"] != "red" {
-		t.Errorf("the folder is %+v, want Marks.Map()[\"color\"] \"red\"", f)
+		t.Errorf("the folder is %+v, want the color red", f)
 	}
 }
 

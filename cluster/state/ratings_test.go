@@ -44,7 +44,7 @@ func TestPlaysCountOnce(t *testing.T) {
 		}
 	}
 	if at := st.s.View().Rating("u2", "m1").PlayedAt(); at.Unix() != 2000 {
-		t.Errorf("played last at %s, want Unix() 2000", at)
+		t.Errorf("played last at %s, want 2000 s after the epoch", at)
 	}
 	for i := range int64(maxLatest) {
 		st.plays(3000 + i)
@@ -58,7 +58,7 @@ func TestPlaysCountOnce(t *testing.T) {
 	}
 }
 
-func TestWhatAThingIsToSomebody(t *testing.T) {
+func TestRatingsBelongToOneUser(t *testing.T) {
 	old := begin(t)
 	old.ok(song("m1", "one.mp3", "one"))
 	old.refused(SetTaste{User: "u1", Of: "m1", Favourite: new(true), At: now}, Busy)

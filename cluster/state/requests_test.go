@@ -21,7 +21,7 @@ func TestAnswersAreKeptByTheirNumber(t *testing.T) {
 	x.index = 11
 	x.remember("next", "") // at 60, though its entry is the 11th
 	if r := x.requests.find("next"); r.Index != 60 || r.entry() != 11 {
-		t.Errorf("the next one is at %d, of entry %d, want r.Index 60 and r.entry() 11", r.Index, r.entry())
+		t.Errorf("the next one is at %d, of entry %d, want 60 and 11", r.Index, r.entry())
 	}
 	if x.mayHaveForgotten(1) {
 		t.Error("nothing is forgotten yet")

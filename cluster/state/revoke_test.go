@@ -77,8 +77,8 @@ func TestConversionsEndWithTheRight(t *testing.T) {
 			st.do(FinishTask{Task: task, Attempt: 1, Output: content("made"), Media: "made", Album: told(row.album), At: now})
 			j, _ := st.s.View().Job("j1")
 			if _, there := st.s.View().Media("made"); there != (row.stays || level < RevokeLevel) || there != (j.State == Done) {
-				t.Errorf("level %d, %s: the output is there: %t, the job is %s: %s, want there %v and there %v", level,
-					row.what, there, j.State, j.Error, (row.stays || level < RevokeLevel), (j.State == Done))
+				t.Errorf("level %d, %s: the output is there: %t, the job is %s: %s, want %t, and a done job only with its output",
+					level, row.what, there, j.State, j.Error, row.stays || level < RevokeLevel)
 			}
 			if _, err := st.do(RetryJob{ID: "j1", Owner: "u2", Album: told(row.album), At: now}); err == nil {
 				t.Errorf("level %d, %s: it can be tried again", level, row.what)

@@ -130,7 +130,7 @@ func TestScaleOfALargeState(t *testing.T) {
 			}
 		}
 		if items != 1500-c.gone || c.v.CountJobs("", Done) != 1000 {
-			t.Errorf("%s: %d items and %d jobs, want items %v and c.v.CountJobs(\"\", Done) 1000", name, items, c.v.CountJobs("", Done), 1500-c.gone)
+			t.Errorf("%s: %d items and %d jobs, want %v and 1000", name, items, c.v.CountJobs("", Done), 1500-c.gone)
 		}
 		if name == "restored" && found == 0 {
 			t.Error("nothing is found")

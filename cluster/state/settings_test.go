@@ -79,7 +79,7 @@ func TestLimitsOfAUserOverrideTheSettings(t *testing.T) {
 	}
 }
 
-func TestWhatAUserMayHave(t *testing.T) {
+func TestLimitsOfAUser(t *testing.T) {
 	st := upgraded(t)
 	all := usual
 	all.Limits = Limits{Bytes: AtMost(100), Uploads: AtMost(2), Jobs: AtMost(1), Shares: AtMost(1)}

@@ -57,7 +57,7 @@ func TestSongsStandAsPeopleCount(t *testing.T) {
 	}
 }
 
-func TestEachOfSeveralArtistsHasAPage(t *testing.T) {
+func TestArtistsOfOneSongEachHaveAPage(t *testing.T) {
 	v := shelfOf(t, "duet.mp3|Anna Alpha;Bert Beta|Two of us", "solo.mp3|Anna Alpha|Alone", "c.mp3|Cleo|C", "d.mp3|Bert Beta; Dan|More")
 	var got []string
 	for x := range v.Albums(Query{User: "u1", Whose: Mine, By: ByArtist}, true) {

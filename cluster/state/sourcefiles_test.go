@@ -167,12 +167,12 @@ func TestSourceCannotRelyOnTheFolderOfADeadNode(t *testing.T) {
 	for _, id := range []SourceID{"s1", "s2"} {
 		s, _ := st.s.View().Source(id)
 		if alone, kept := st.s.View().Needed(&s, func(n NodeID) bool { return n == s.Node }); len(alone) != 1 || len(kept) != 0 {
-			t.Errorf("%s without copies: %d files are only there and %d need copies, want length 1 and length 0", id, len(alone), len(kept))
+			t.Errorf("%s without copies: %d files are only there and %d need copies, want 1 and 0", id, len(alone), len(kept))
 		}
 		st.ok(ChangeSource{ID: id, Copies: new(1)})
 		s, _ = st.s.View().Source(id)
 		if alone, kept := st.s.View().Needed(&s, allRunning); len(alone) != 0 || len(kept) != 1 { // the death may not be known yet
-			t.Errorf("%s with copies: %d files are only there and %d need copies, want length 0 and length 1", id, len(alone), len(kept))
+			t.Errorf("%s with copies: %d files are only there and %d need copies, want 0 and 1", id, len(alone), len(kept))
 		}
 		st.ok(ChangeSource{ID: id, Copies: new(0)})
 	}

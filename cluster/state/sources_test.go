@@ -160,7 +160,7 @@ func TestSourceScanAnswersOnlyEarlierRequests(t *testing.T) {
 		t.Helper()
 		s, _ := st.s.View().Source("s1")
 		if s.Scanning() != scanning {
-			t.Errorf("%s: %+v, want Scanning() %v", when, s, scanning)
+			t.Errorf("%s: %+v, want scanning to be %v", when, s, scanning)
 		}
 		return s
 	}

@@ -312,12 +312,12 @@ func TestZoneHours(t *testing.T) {
 	} {
 		z := ZoneSettings{Hours: c.hours}
 		if now, _ := time.Parse("15:04", c.now); z.Check() != nil || z.Paused(now) != c.paused {
-			t.Errorf("%q at %s: paused is %v (%v), want z.Paused(now) %v", c.hours, c.now, z.Paused(now), z.Check(), c.paused)
+			t.Errorf("%q at %s: paused is %v (%v), want %v", c.hours, c.now, z.Paused(now), z.Check(), c.paused)
 		}
 	}
 	for _, z := range []ZoneSettings{{Hours: "night"}, {Hours: "22-6"}, {Hours: "06:00-06:00"}, {Hours: "25:00-06:00"}, {Rate: AtMost(0)}, {Wait: -1}} {
 		if z.Check() == nil {
-			t.Errorf("%+v is accepted, want Check() an error", z)
+			t.Errorf("%+v is accepted, want an error", z)
 		}
 	}
 }

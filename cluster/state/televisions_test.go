@@ -20,7 +20,7 @@ func TestTelevisionsShowOnlyTheChosenItems(t *testing.T) {
 			}
 		}
 		if v.Televised().Empty() != (len(ids) == 0) {
-			t.Errorf("nothing is shown: %v, with %v, want v.Televised().Empty() %v", v.Televised().Empty(), ids, (len(ids) == 0))
+			t.Errorf("nothing is shown: %v, with %v, want %v", v.Televised().Empty(), ids, (len(ids) == 0))
 		}
 		return ids
 	}

@@ -180,7 +180,7 @@ func TestPurgingAndEmptying(t *testing.T) {
 		t.Errorf("it says that it ended %s, want the last one", n)
 	}
 	if mine, others := trashNames(st.s.View(), "u1"), trashNames(st.s.View(), "u2"); len(mine) != 0 || len(others) != 1 {
-		t.Errorf("left: %q, and %q of another user, want length 0 and length 1", mine, others)
+		t.Errorf("left: %q, and %q of another user, want 0 and 1", mine, others)
 	}
 	for range st.s.View().SharesOf("u1") {
 		t.Error("a share outlived its item")

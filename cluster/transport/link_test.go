@@ -334,7 +334,7 @@ func TestCallerRefusesStrangers(t *testing.T) {
 	}
 }
 
-func TestTwoSecretsWhileOneIsReplaced(t *testing.T) {
+func TestSecretRotationAcceptsBothSecrets(t *testing.T) {
 	m := newMesh(t)
 	next := Generate()
 	old := m.listen("old", func(c *Config) { c.Accept = []Secret{next} })

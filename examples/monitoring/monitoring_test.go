@@ -24,9 +24,9 @@ import (
 	"malla/node/tools/testmedia"
 )
 
-// TestEveryAlertFires has promtool run the tests of the alerts, and looks that none
+// TestAlertsAllFire has promtool run the tests of the alerts, and looks that none
 // lacks one.
-func TestEveryAlertFires(t *testing.T) {
+func TestAlertsAllFire(t *testing.T) {
 	promtool, err := exec.LookPath("promtool")
 	if err != nil {
 		t.Skip("no promtool here: .ci/install prometheus")

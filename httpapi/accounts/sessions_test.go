@@ -13,7 +13,7 @@ import (
 )
 
 // A token ends unless its maker says that it does not, and only who is there makes one.
-func TestHowATokenIsMade(t *testing.T) {
+func TestSessionTokenFormat(t *testing.T) {
 	r := apitest.New(t)
 	r.Upgrade()
 	r.Token("ana")

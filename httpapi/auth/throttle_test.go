@@ -16,7 +16,7 @@ func TestTriesAreCountedBeforehand(t *testing.T) {
 		}
 	}
 	if begun != 5 || th.Wait("ana") != time.Second {
-		t.Errorf("%d tries at once, then %v to wait, want begun 5 and th.Wait(\"ana\") %v", begun, th.Wait("ana"), time.Second)
+		t.Errorf("%d tries at once, then %v to wait, want 5 and %v", begun, th.Wait("ana"), time.Second)
 	}
 	th.Forgive("ana")
 	if wait := th.Begin("ana"); wait != 0 || th.Begin("ana") != time.Second {

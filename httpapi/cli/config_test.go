@@ -66,7 +66,7 @@ func TestUploadsAreRemembered(t *testing.T) {
 	}
 	again := &uploads{file: u.file}
 	if again.location("a") != "http://n/files/1" || again.location("b") != "" {
-		t.Errorf("%q, %q, want again.location(\"a\") \"http://n/files/1\" and again.location(\"b\") empty", again.location("a"), again.location("b"))
+		t.Errorf("%q, %q, want http://n/files/1 and nothing", again.location("a"), again.location("b"))
 	}
 }
 

@@ -65,7 +65,7 @@ func TestSizeLimitIsFilledBySegments(t *testing.T) {
 		r.writeScene("a.mp4", 20)
 		job := r.transcodeJob("a.mp4", "b.mp4", "--size-mb", "0.4", "--preset", "veryslow")
 		if job.Segments < 2 || job.OutputSize > 400_000 || job.OutputSize < 380_000 {
-			t.Errorf("got %d bytes from %d segments: %s, want job.Segments at least 2 and job.OutputSize at most 400_000 and job.OutputSize at least 380_000",
+			t.Errorf("got %d bytes from %d segments: %s, want job.Segments at least 2 and job.OutputSize from 380_000 to 400_000",
 				job.OutputSize, job.Segments, job.Whole)
 		}
 		r.wantEmptyMesh()

@@ -119,7 +119,7 @@ func TestLocks(t *testing.T) {
 }
 
 // A lock stands at each node, whatever becomes of the one that made it.
-func TestAllNodesKnowALock(t *testing.T) {
+func TestLockIsKnownToAllNodes(t *testing.T) {
 	m := meshAt(t, state.ArrivalLevel)
 	one, two := m.node("one"), m.node("two")
 	token, err := one("ana").locked("a", false, false)

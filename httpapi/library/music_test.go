@@ -19,7 +19,7 @@ import (
 
 // A child sees the pictures of the albums and series that are open to it, also where they are files beside them, and the
 // artists of those albums in music apps. Nothing tells of what else the artist made.
-func TestWhatAChildSeesOfAnAlbum(t *testing.T) {
+func TestAlbumAsAChildSeesIt(t *testing.T) {
 	r := apitest.New(t)
 	r.Upgrade()
 	r.Token("leo")

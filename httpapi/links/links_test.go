@@ -282,7 +282,7 @@ func TestInboxKeepsToItsLimits(t *testing.T) {
 	}
 	r.Log.SetLeader(true)
 	if r.Notes.Flush(t.Context()); len(inbox().Coming) > 0 {
-		t.Errorf("the inbox still waits for %+v, want len(inbox().Coming) 0", inbox().Coming)
+		t.Errorf("the inbox still waits for %+v, want none", inbox().Coming)
 	}
 	few := state.Limits{Bytes: state.AtMost(3)}
 	r.Log.Must(t, state.SetLimits{User: r.User("ana").ID, Limits: few})

@@ -30,7 +30,7 @@ func TestHistory(t *testing.T) {
 		t.Errorf("it keeps %d moments, want %v", n, int(historySpan/HistoryStep)+1)
 	}
 	if few := downsample(h.Moments(), 360); len(few) > 360 || len(few) < 300 {
-		t.Errorf("%d are told, want length at most 360 and length at least 300", len(few))
+		t.Errorf("got %d moments, want 300 to 360", len(few))
 	}
 }
 

@@ -13,8 +13,8 @@ import (
 	"malla/httpapi/apitest"
 )
 
-// TestAllWaysOutHaveTheSameNames: what is downloaded, packed and listed.
-func TestAllWaysOutHaveTheSameNames(t *testing.T) {
+// TestFileNamesAreTheSameInAllProtocols: what is downloaded, packed and listed.
+func TestFileNamesAreTheSameInAllProtocols(t *testing.T) {
 	r := apitest.New(t)
 	r.Upgrade()
 	id := r.AddSong("ana", "fees\u202e3pm.exe", map[string]string{"title": "Fees\u202e!", "artist": "Ana"})

@@ -490,7 +490,7 @@ func TestCompletingAnUploadReadsOnlyItsEnd(t *testing.T) {
 
 // A node that cannot ask the mesh may just not know of an upload or a part yet. Programs repeat
 // their request after 503, but give the upload up after 404 and 400.
-func TestOnlyANodeThatIsUpToDateMissesAnUpload(t *testing.T) {
+func TestMultipartUploadIsMissedOnlyWithRecentState(t *testing.T) {
 	r := apitest.New(t)
 	app := r.S3App("ana", true)
 	began := string(r.S3(app, "POST", "/backup/a.txt?uploads", "").Want(200).Body)

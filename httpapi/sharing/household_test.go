@@ -36,7 +36,7 @@ func TestHouseholdLibraryIsVisibleToAll(t *testing.T) {
 	r.MakeHousehold("root")
 	all := []string{"blue.mp3", "heat.mp3", "own.mp3"}
 	if got := names(r, "bob", "/media?whose=all&limit=10"); !slices.Equal(got, all) || whose("bob") != "all" {
-		t.Errorf("bob sees %q, at first %q, want %q and whose(\"bob\") \"all\"", got, whose("bob"), all)
+		t.Errorf("bob sees %q, at first %q, want %q and \"all\"", got, whose("bob"), all)
 	}
 	if got := apitest.Read[api.MediaList](r.Do(apitest.Request{Method: "GET", Path: "/media?whose=all&limit=1", As: "bob"}).Want(200)); got.Total != 3 ||
 		got.Next == "" {

@@ -149,7 +149,7 @@ func (s schema) check(at, kind string, value any) (wrong []string) {
 	return wrong
 }
 
-func TestEveryAnswerToAppsHoldsTheSchema(t *testing.T) {
+func TestSchemaFitsEveryResponse(t *testing.T) {
 	r := apitest.New(t)
 	calls, all := appCalls(r), readSchema(t)
 	ana := r.AppPassword("ana")

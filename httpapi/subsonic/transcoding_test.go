@@ -8,7 +8,7 @@ import (
 	"malla/cluster/state"
 )
 
-func TestHowASongIsHeard(t *testing.T) {
+func TestTranscodingOfASong(t *testing.T) {
 	mp3 := state.Media{Name: "Song.MP3", Content: state.Content{Kind: "audio", Streams: state.StreamsOf(state.Stream{Type: "cover"}, state.Stream{Type: "audio", Codec: "mp3", BitRate: 192_000})}}
 	flac := state.Media{Name: "song.flac", Content: state.Content{Kind: "audio", Duration: 10, Blob: blobs.Blob{Size: 1_000_000}, Streams: state.StreamsOf(state.Stream{Type: "audio", Codec: "flac"})}}
 	opus := state.Media{Name: "song.opus", Content: state.Content{Kind: "audio", Streams: state.StreamsOf(state.Stream{Type: "audio", Codec: "opus"})}}

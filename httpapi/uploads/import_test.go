@@ -67,7 +67,7 @@ func TestImportHappensOnce(t *testing.T) {
 		t.Error("the answer does not tell what the upload became")
 	}
 	if n := slow.imports.Load(); n != 1 || items(r) != 1 {
-		t.Errorf("imported %d times, %d items, want n 1 and items(r) 1", n, items(r))
+		t.Errorf("imported %d times, %d items, want 1 and 1", n, items(r))
 	}
 }
 

@@ -40,7 +40,7 @@ func TestFilesThatCannotBeUsed(t *testing.T) {
 func TestFilesWithAKeyThatOthersCanRead(t *testing.T) {
 	cert, key := certstest.New(t, "a.test").Write(t, t.TempDir())
 	if _, said := open(t, cert, key); said.Len() > 0 {
-		t.Errorf("of a key that is kept well: %s, want Len() 0", said)
+		t.Errorf("of a key that is kept well: %s, want nothing logged", said)
 	}
 	if err := os.Chmod(key, 0o644); err != nil {
 		t.Fatal(err)
@@ -70,7 +70,7 @@ func TestLinksThatLeadElsewhere(t *testing.T) {
 	f, said := open(t, filepath.Join(current, "tls.crt"), filepath.Join(current, "tls.key"))
 	f.reload()
 	if f.Name("") != "one.test" || said.Len() > 0 {
-		t.Errorf("%s at first, and said %q, want f.Name(\"\") \"one.test\" and Len() 0", f.Name(""), said)
+		t.Errorf("%s at first, and said %q, want one.test and silence", f.Name(""), said)
 	}
 	point("two")
 	f.reload()
@@ -88,7 +88,7 @@ func TestFilesKeepTheOldPairIfTheNewIsBroken(t *testing.T) {
 		t.Fatal(err)
 	}
 	if f.reload(); said.Len() > 0 {
-		t.Errorf("between the two files: %s, want Len() 0", said)
+		t.Errorf("between the two files: %s, want nothing logged", said)
 	}
 	for range 3 {
 		f.reload()

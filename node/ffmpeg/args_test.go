@@ -184,7 +184,7 @@ func TestArgumentsAreTheGoldenOnes(t *testing.T) {
 	}
 }
 
-func TestEveryCallIsHardened(t *testing.T) {
+func TestArgsOfEveryCallAreHardened(t *testing.T) {
 	for name, args := range everyCall(t) {
 		input := slices.Index(args, "-i")
 		has := func(list []string, words ...string) {
@@ -307,7 +307,7 @@ func TestLogTextHasNoPathsAndIsBounded(t *testing.T) {
 }
 
 // Only this package may run programs, and only in one place.
-func TestOneFileRunsPrograms(t *testing.T) {
+func TestProgramsAreRunFromOneFile(t *testing.T) {
 	runs := regexp.MustCompile(`exec\.Command|os\.StartProcess|syscall\.(ForkExec|Exec)`)
 	files, err := filepath.Glob("*.go")
 	if err != nil {

@@ -9,7 +9,7 @@ import (
 	"malla/node/nodetest/suite"
 )
 
-func TestWhatACameraToldIsKeptOrNamed(t *testing.T) {
+func TestCameraMetadataIsKeptOrNamed(t *testing.T) {
 	t.Parallel()
 	suite.Long(t)
 	r := newRunner(t, Limits{})

@@ -9,7 +9,7 @@ import (
 	"malla/node/nodetest/suite"
 )
 
-func TestEveryFormatFromASongAndAFilm(t *testing.T) {
+func TestConvertSongAndFilmToEveryFormat(t *testing.T) {
 	suite.Long(t)
 	r := newRunner(t, Limits{})
 	inputs := map[media.MediaKind]string{media.Audio: song(t), media.Video: film(t)}
@@ -197,7 +197,7 @@ func TestOptionsReachTheEncoder(t *testing.T) {
 	}
 }
 
-func TestEveryVideoCodecOfEveryFormat(t *testing.T) {
+func TestConvertToEveryVideoCodecOfEveryFormat(t *testing.T) {
 	suite.Long(t)
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "in.mp4", with(filmArgs, "-preset", "ultrafast")...)

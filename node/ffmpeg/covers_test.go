@@ -61,7 +61,7 @@ func TestCoverThatIsLargeFitsIntoOgg(t *testing.T) {
 	in := makeMedia(t, "a.flac", "-f", "lavfi", "-i", "sine=duration=0.5", "-i", picture, "-map", "0", "-map", "1", "-c:v", "copy", "-disposition:v", "attached_pic")
 	out := filepath.Join(t.TempDir(), "out.ogg")
 	if made := convert(t, r, Params{Input: in, To: to("ogg", Options{}), Output: out, Threads: 1}); covers(made) != 1 {
-		t.Errorf("%d covers of %d bytes, want covers(made) 1", covers(made), len(readFile(t, picture)))
+		t.Errorf("%d covers of %d bytes, want 1 cover", covers(made), len(readFile(t, picture)))
 	}
 	back := makeMedia(t, "back.png", "-i", out, "-map", "0:v", "-c", "copy", "-f", "image2", "-update", "1")
 	if string(readFile(t, back)) != string(readFile(t, picture)) {

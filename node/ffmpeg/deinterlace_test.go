@@ -54,7 +54,7 @@ func TestInterlacedFilmsAreDeinterlaced(t *testing.T) {
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "in.mp4", woven...)
 	if film, _ := probe(t, r, in).Video(); !film.Interlaced || stripes(t, r, in) < 10 {
-		t.Fatalf("%.1f of stripes in %+v, want Interlaced true and stripes(t, r, in) at least 10", stripes(t, r, in), film)
+		t.Fatalf("%.1f of stripes in %+v, want at least 10, and interlaced", stripes(t, r, in), film)
 	}
 	for format, o := range map[string]Options{"avi": {}, "webm": {}, "mkv": {Copy: copyNever, FPS: 10}} {
 		t.Run(format, func(t *testing.T) {
@@ -62,7 +62,7 @@ func TestInterlacedFilmsAreDeinterlaced(t *testing.T) {
 			p := Params{Input: in, Output: filepath.Join(t.TempDir(), "out."+format), To: to(format, o), Threads: 1}
 			out := convert(t, r, p)
 			if film, _ := out.Video(); film.Interlaced || stripes(t, r, p.Output) > 1 {
-				t.Errorf("%.1f of stripes in %+v, want Interlaced false and stripes(t, r, p.Output) at most 1", stripes(t, r, p.Output), film)
+				t.Errorf("%.1f of stripes in %+v, want at most 1, and not interlaced", stripes(t, r, p.Output), film)
 			}
 		})
 	}
@@ -71,7 +71,7 @@ func TestInterlacedFilmsAreDeinterlaced(t *testing.T) {
 		p := Params{Input: in, Output: filepath.Join(t.TempDir(), "out.mkv"), To: to("mkv", Options{Copy: copyNever, Deinterlace: deinterlaceNever}), Threads: 1}
 		out := convert(t, r, p)
 		if film, _ := out.Video(); !film.Interlaced || stripes(t, r, p.Output) < 10 {
-			t.Errorf("%.1f of stripes in %+v, want Interlaced true and stripes(t, r, p.Output) at least 10", stripes(t, r, p.Output), film)
+			t.Errorf("%.1f of stripes in %+v, want at least 10, and interlaced", stripes(t, r, p.Output), film)
 		}
 	})
 	t.Run("in pieces", func(t *testing.T) {
@@ -81,7 +81,7 @@ func TestInterlacedFilmsAreDeinterlaced(t *testing.T) {
 		whole, _ := grey(t, r, p.Output)
 		pieces, _ := grey(t, r, inPieces(t, r, in, "mp4"))
 		if len(whole) != 25 || len(pieces) != 25 {
-			t.Fatalf("%d pictures, whole %d, want length 25 and length 25", len(pieces), len(whole))
+			t.Fatalf("%d pictures, whole %d, want 25 and 25", len(pieces), len(whole))
 		}
 		for i := range whole {
 			if d := unlike(whole[i], pieces[i]); d > 2 {

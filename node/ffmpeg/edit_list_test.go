@@ -32,7 +32,7 @@ func TestEditListHidesTrimmedFrames(t *testing.T) {
 	for name, path := range made {
 		all := pictures(t, path)
 		if len(all) < 69 || len(all) > 71 || all[0][0] < 200 {
-			t.Errorf("%s: %d pictures, the first as light as %d, want length at least 69 and length at most 71 and all[0][0] at least 200",
+			t.Errorf("%s: %d pictures, the first as light as %d, want length from 69 to 71 and all[0][0] at least 200",
 				name, len(all), all[0][0])
 		}
 	}

@@ -166,8 +166,8 @@ func TestSniffKnowsWhatFFmpegCannotWrite(t *testing.T) {
 	}
 }
 
-// TestWhatAPhoneDidNotSendIsSilence converts a film in which hardly anybody speaks.
-func TestWhatAPhoneDidNotSendIsSilence(t *testing.T) {
+// TestAudioGapsOfAPhoneBecomeSilence converts a film in which hardly anybody speaks.
+func TestAudioGapsOfAPhoneBecomeSilence(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})

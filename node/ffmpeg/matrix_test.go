@@ -39,7 +39,7 @@ var fixedMatrix = map[string]string{
 // where it can be cut, copied where it fits. Each output is looked at by
 // ffprobe, decoded as a whole and judged by a program that is not FFmpeg.
 // testdata/matrix.golden says which way each one goes. `make test` runs only [fixedMatrix].
-func TestEveryInputBecomesEveryFormatOrIsRefused(t *testing.T) {
+func TestMatrixEveryInputBecomesEveryFormatOrIsRefused(t *testing.T) {
 	if testing.Short() {
 		t.Skip("dozens of conversions")
 	}

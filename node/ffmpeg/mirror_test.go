@@ -59,7 +59,7 @@ func TestMirroredFilmIsMirroredInEveryFormat(t *testing.T) {
 		in := shown(t, film, row.a, row.b, row.c, row.d)
 		info := probe(t, r, in)
 		if s, _ := info.Video(); !s.Mirrored || corners(t, in) != row.want {
-			t.Fatalf("%s: %+v shows %v, want Mirrored true and corners(t, in) %v", row.name, s, corners(t, in), row.want)
+			t.Fatalf("%s: %+v shows %v, want %v, mirrored", row.name, s, corners(t, in), row.want)
 		}
 		for _, format := range row.formats {
 			t.Run(row.name+" to "+format, func(t *testing.T) {

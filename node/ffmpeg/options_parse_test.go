@@ -240,7 +240,7 @@ func TestSilenceAndSilentFilmsHaveNoLoudness(t *testing.T) {
 	}
 }
 
-func TestEachSoundHasItsOwnLoudness(t *testing.T) {
+func TestLoudnessIsSetForEachAudioTrack(t *testing.T) {
 	suite.Long(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})

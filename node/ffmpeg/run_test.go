@@ -350,7 +350,7 @@ func TestRunConvertsATruncatedFileAndSaysSo(t *testing.T) {
 	}
 	out := probe(t, r, p.Output)
 	if out.Duration > 1.6 || out.Duration < 0.5 || report.Log == "" {
-		t.Fatalf("duration %v, log %q, want out.Duration at most 1.6 and out.Duration at least 0.5 and report.Log not empty", out.Duration, report.Log)
+		t.Fatalf("duration %v, log %q, want out.Duration from 0.5 to 1.6 and report.Log not empty", out.Duration, report.Log)
 	}
 	info.Duration *= 10 // so that what is missing is more than the slack
 	for i := range info.Streams {
@@ -433,7 +433,7 @@ func TestStderrIsBounded(t *testing.T) {
 	}
 	big := bytes.Repeat([]byte("x"), 1000)
 	if n, err := tail.Write(big); n != 1000 || err != nil || len(tail.String()) != 100 {
-		t.Errorf("%d %v %d, want n 1000 and len(tail.String()) 100", n, err, len(tail.String()))
+		t.Errorf("%d %v %d, want 1000 written and 100 kept", n, err, len(tail.String()))
 	}
 }
 
@@ -442,7 +442,7 @@ func TestOverlongOutputEndsTheChild(t *testing.T) {
 	out := &cappedBuffer{limit: 100}
 	_, err := runChild(t.Context(), child{path: r.tools.FFmpeg, args: []string{"-hide_banner", "-encoders"}, stdout: out, limits: childLimits{wall: time.Minute}})
 	if !errors.Is(err, errTooMuchOutput) || out.Len() > 100 {
-		t.Errorf("%d bytes, %v, want %v and out.Len() at most 100", out.Len(), err, errTooMuchOutput)
+		t.Errorf("%d bytes, %v, want %v and at most 100 bytes", out.Len(), err, errTooMuchOutput)
 	}
 }
 

@@ -41,7 +41,7 @@ func TestSizeFitsAndIsUsed(t *testing.T) {
 			share := float64(out.Size) / (row.size * 1e6)
 			t.Logf("%.3f of the size", share)
 			if share > 1 || share < 0.8 {
-				t.Errorf("%d bytes are %.3f of the size, want share at most 1 and share at least 0.8", out.Size, share)
+				t.Errorf("%d bytes are %.3f of the size, want share from 0.8 to 1", out.Size, share)
 			}
 		})
 	}
@@ -114,7 +114,7 @@ func TestVideoBitrateInTwoPasses(t *testing.T) {
 			}
 		}
 		if all[0].Fraction > 0.5 || all[len(all)-1].Fraction != 1 {
-			t.Errorf("%s: progress from %v to %v, want all[0].Fraction at most 0.5 and all[len(all)-1].Fraction 1",
+			t.Errorf("%s: progress from %v to %v, want from at most 0.5 to 1",
 				format, all[0].Fraction, all[len(all)-1].Fraction)
 		}
 		var bits float64

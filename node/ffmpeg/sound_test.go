@@ -122,7 +122,7 @@ func TestSoundDoesNotClip(t *testing.T) {
 			check := func(what string, sound []float64) {
 				peak, overtone := slices.Max(sound[9600:38400]), amplitude(sound, 660, 0.4)
 				if peak > 1 || peak < 0.5 || overtone > 0.01 {
-					t.Errorf("%s: the peak is %.2f, and the distortion %.3f, want peak at most 1 and peak at least 0.5 and overtone at most 0.01",
+					t.Errorf("%s: the peak is %.2f, and the distortion %.3f, want peak from 0.5 to 1 and overtone at most 0.01",
 						what, peak, overtone)
 				}
 			}

@@ -49,7 +49,7 @@ func tracks(info media.Info) string {
 	return strings.Join(words, " ")
 }
 
-func TestEveryStreamIsCarried(t *testing.T) {
+func TestStreamsAreAllCarried(t *testing.T) {
 	suite.Long(t)
 	r := newRunner(t, Limits{})
 	in := richFilm(t)
@@ -80,7 +80,7 @@ func TestEveryStreamIsCarried(t *testing.T) {
 	}
 }
 
-func TestEveryKindOfTextBecomesTheTargetsKind(t *testing.T) {
+func TestSubtitlesBecomeTheTargetsKind(t *testing.T) {
 	t.Parallel()
 	suite.Long(t)
 	r := newRunner(t, Limits{})
@@ -225,7 +225,7 @@ func TestStreamsRestIsEverythingButTheVideo(t *testing.T) {
 			t.Fatalf("%s: %v %s", format, err, res.stderr)
 		}
 		if got := probe(t, r, path); tracks(got) != want || got.Chapters != 2 {
-			t.Errorf("%s: %s, %d chapters, want tracks(got) %q and got.Chapters 2", format, tracks(got), got.Chapters, want)
+			t.Errorf("%s: %s, %d chapters, want %q and 2", format, tracks(got), got.Chapters, want)
 		}
 	}
 	silent := media.Info{Container: media.MOV, Duration: 1, Streams: []media.Stream{{Type: "video", Codec: "h264", Width: 64, Height: 64}}}

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestEveryOptionIsKeptUnderItsName(t *testing.T) {
+func TestOptionsAreKeptUnderTheirNames(t *testing.T) {
 	for _, row := range optionTable {
 		if row.Label == "" {
 			t.Errorf("%s has no label", row.Name)

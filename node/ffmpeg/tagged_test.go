@@ -180,7 +180,7 @@ func wmaWith(song, picture []byte) []byte {
 	return slices.Concat(song[:end], more, song[end:])
 }
 
-func TestAllArtistsAreTold(t *testing.T) {
+func TestTagsNameAllArtists(t *testing.T) {
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	frame := append([]byte{0xff, 0xfb, 0x90, 0x64}, make([]byte, 413)...)

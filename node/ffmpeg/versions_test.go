@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestEachProgramIsToldInItsOwnWords(t *testing.T) {
+func TestVersionsGetTheirOwnArguments(t *testing.T) {
 	args := []string{"-map_chapters", "-1", fpsModeFlag, "vfr", timeBaseFlag, inputTimeBase, queueSizeFlag, noQueue, "-t", "1"}
 	for said, want := range map[string]string{
 		"":                                   "-map_chapters -1 -fps_mode:v:0 vfr -enc_time_base:v:0 demux -thread_queue_size 8 -t 1",

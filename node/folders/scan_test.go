@@ -405,7 +405,7 @@ func TestNotesOfAFolderMayBeLost(t *testing.T) {
 }
 
 // A disk and its backup, or one network disk that two nodes read.
-func TestTwoFoldersOfTheSameFiles(t *testing.T) {
+func TestScanTwoFoldersOfTheSameFiles(t *testing.T) {
 	start := func(t *testing.T) (one, two *scanner, lib *library, id state.MediaID) {
 		one, lib, _ = reading(t, 0, state.Source{})
 		two = beside(t, one, lib)

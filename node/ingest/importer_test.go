@@ -169,7 +169,7 @@ func TestImportOnAFullDiskKeepsAFilmWhole(t *testing.T) {
 	}
 	r.full = false
 	if job, _, err = r.Convert(t.Context(), film, state.Conversion{Format: "webm"}); err != nil || r.kinds(job.ID) == "convert" {
-		t.Errorf("with room: %s, %q, %v, want r.kinds(job.ID) other than \"convert\"", r.kinds(job.ID), job.Whole, err)
+		t.Errorf("with room: %s, %q, %v, want a split job", r.kinds(job.ID), job.Whole, err)
 	}
 	if n := r.taken.Load(); n != 0 {
 		t.Errorf("%d reservations are kept, want 0", n)

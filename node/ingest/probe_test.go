@@ -145,7 +145,7 @@ func (r *rig) imported(t *testing.T, path string) (state.Content, int64) {
 
 // A film that is known by its headers alone has the index of the whole film, too, however
 // large its first pictures are.
-func TestWhereAFilmCanBeCutIsKnown(t *testing.T) {
+func TestProbeFindsWhereAFilmCanBeCut(t *testing.T) {
 	dir := t.TempDir()
 	ffmpegs(t, dir, "-f lavfi -i color=gray:s=1280x720:r=1:d=12,noise=alls=100:allf=t -f lavfi -i sine=d=12 -c:v libx264 -preset ultrafast -qp 1 -g 4 -pix_fmt yuv420p index-last.mp4") // 26 MB
 	ffmpegs(t, dir, "-i index-last.mp4 -c copy -movflags +faststart index-first.mp4")

@@ -10,9 +10,9 @@ import (
 	"malla/node/library/catalog"
 )
 
-// TestWhatASeriesIsCalled: a file beside an episode tells it, and what people correct counts
+// TestSeriesTitles: a file beside an episode tells it, and what people correct counts
 // for the episodes that come later too.
-func TestWhatASeriesIsCalled(t *testing.T) {
+func TestSeriesTitles(t *testing.T) {
 	r := newRig(t)
 	for _, cmd := range []state.Command{state.RegisterNode{ID: "n1", Name: "n1", Level: state.Level}, state.RaiseLevel{To: state.Level}} {
 		if _, err := r.Propose(t.Context(), cmd); err != nil {

@@ -141,7 +141,7 @@ func TestJoinLimitsGuesses(t *testing.T) {
 			}
 		}
 		if checked < 10 || checked > 11 {
-			t.Errorf("%d guesses were checked, want checked at least 10 and checked at most 11", checked)
+			t.Errorf("%d guesses were checked, want checked from 10 to 11", checked)
 		}
 		m.serve("two", join(text)) // it waits out the pause
 	})

@@ -205,7 +205,7 @@ func TestAlbumCovers(t *testing.T) {
 }
 
 // Only the request that is unanswered when the leader dies is repeated.
-func TestEachFilmIsRequestedOnceAlthoughTheLeaderDies(t *testing.T) {
+func TestFilmIsRequestedOnceAlthoughTheLeaderDies(t *testing.T) {
 	const films = 300
 	h := newHome(t, 3, time.Microsecond)
 	title := func(i int) string { return fmt.Sprintf("Story %c%c", 'a'+i/26, 'a'+i%26) }

@@ -109,7 +109,7 @@ func TestSmallerPicturesKeepTheirLight(t *testing.T) {
 			sum += int(y)
 		}
 		if mean := sum / len(p.Y); mean < 122 || mean > 128 {
-			t.Errorf("%v is %d light, want mean at least 122 and mean at most 128", size, mean)
+			t.Errorf("%v is %d light, want mean from 122 to 128", size, mean)
 		}
 	}
 }

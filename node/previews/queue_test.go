@@ -130,7 +130,7 @@ func TestQueueDropsAnItemThatFailsTwice(t *testing.T) {
 	}
 }
 
-func TestEachItemFallsToOneNode(t *testing.T) {
+func TestQueueGivesEachItemToOneNode(t *testing.T) {
 	all := []blobs.Holder{{ID: "a", Weight: 1}, {ID: "b", Weight: 1}, {ID: "c", Weight: 1}}
 	who := func(b blobs.Blob, there ...blobs.Holder) (names string) {
 		for _, h := range all {

@@ -76,7 +76,7 @@ func start(t *testing.T, name string) *machine {
 			UUID: device, Self: name, Types: []string{kind}, Server: "test", Look: 50 * time.Millisecond, Logger: slog.New(slog.NewTextHandler(m, nil)),
 			Location: func(from netip.Addr) string {
 				if from.String() != netns.HomeAddr {
-					t.Errorf("it is announced at %s, want String() %q", from, netns.HomeAddr)
+					t.Errorf("it is announced at %s, want %q", from, netns.HomeAddr)
 				}
 				return m.where
 			},
@@ -132,7 +132,7 @@ type writer struct{ *net.UDPConn }
 
 func (w writer) Write(p []byte) (int, error) { return w.WriteToUDP(p, group) }
 
-func TestOneMachineAnnouncesAndAnotherGoesOn(t *testing.T) {
+func TestAnnouncementsMoveToAnotherMachine(t *testing.T) {
 	if err := netns.Home(); err != nil {
 		t.Skip(err)
 	}

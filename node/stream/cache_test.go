@@ -90,7 +90,7 @@ func TestCacheFallsBackToMemory(t *testing.T) {
 		t.Errorf("there are %q, and %d bytes on the disk", got, s.bytes())
 	}
 	if err, want := s.put(clipKey(2), make([]byte, maxMemoryBytes-100)), "1"; err != nil || on(t, s, 2) != want {
-		t.Errorf("beside one that fills the memory there are %q, %v, want on(t, s, 2) %q", on(t, s, 2), err, want)
+		t.Errorf("beside one that fills the memory there are %q, %v, want %q", on(t, s, 2), err, want)
 	}
 }
 
@@ -114,7 +114,7 @@ func TestCacheAfterACrash(t *testing.T) {
 	}
 	s = aShelf(t, dir, 1000, &left, 1)
 	if got := on(t, s, 4); len(got) != 2 || s.bytes() != 200 {
-		t.Errorf("there are %q of %d bytes, want length 2 and s.bytes() 200", got, s.bytes())
+		t.Errorf("there are %q of %d bytes, want 2 of 200 bytes", got, s.bytes())
 	}
 	if files, err := os.ReadDir(filepath.Join(dir, "1")); err != nil || len(files) != 2 {
 		t.Errorf("%d files are left, %v, want length 2", len(files), err)

@@ -114,8 +114,8 @@ func shown(t *testing.T, path string) []float64 {
 	return all
 }
 
-// TestEveryPictureIsShownOnceAtItsTime plays whole films of several kinds.
-func TestEveryPictureIsShownOnceAtItsTime(t *testing.T) {
+// TestVideoShowsEveryFrameOnceAtItsTime plays whole films of several kinds.
+func TestVideoShowsEveryFrameOnceAtItsTime(t *testing.T) {
 	moving, tone := "testsrc2=size=320x180:rate=24:duration=8", "sine=frequency=330:sample_rate=48000:duration=8"
 	for name, row := range map[string]struct {
 		args      []string

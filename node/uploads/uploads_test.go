@@ -75,7 +75,7 @@ func TestAnotherNodeTakesOver(t *testing.T) {
 		t.Errorf("the first node says %+v, want Named.Media %q", i, want)
 	}
 	if used, held := m.state.View().UsedBy("ana", m.now()), slices.Collect(m.state.View().UploadedChunks); used.Bytes != 0 || used.Uploads != 0 || len(held) > 0 {
-		t.Errorf("an upload that is in the library counts as %+v, and holds %d chunks, want Bytes 0 and Uploads 0 and length 0", used, len(held))
+		t.Errorf("an upload that is in the library counts as %+v, and holds %d chunks, want no bytes, uploads or chunks", used, len(held))
 	}
 }
 
@@ -125,14 +125,14 @@ func TestRecordOfASlowRequestIsSavedSooner(t *testing.T) {
 		var saves atomic.Int32
 		s := &saver{save: func() error { saves.Add(1); return upload.ErrMoved }}
 		if err := errors.Join(s.stored(), s.stored()); err != nil || saves.Load() != 0 {
-			t.Errorf("saved %d times at once: %v, want saves.Load() 0", saves.Load(), err)
+			t.Errorf("saved %d times at once: %v, want 0", saves.Load(), err)
 		}
 		time.Sleep(saveAfter + time.Millisecond) // takes no time in a bubble
 		err := s.stored()
 		s.end()
 		time.Sleep(2 * saveAfter)
 		if s.end(); saves.Load() != 1 || !errors.Is(err, upload.ErrMoved) {
-			t.Errorf("saved %d times: %v, want saves.Load() 1 and %v", saves.Load(), err, upload.ErrMoved)
+			t.Errorf("saved %d times: %v, want 1 and %v", saves.Load(), err, upload.ErrMoved)
 		}
 	})
 }

@@ -221,7 +221,7 @@ func TestMoreTasksThanPlacesWaitHere(t *testing.T) {
 		}
 	}
 	if n := waiting(w); n != 1 || w.Busy() != 3 {
-		t.Errorf("%d of %d wait, want n 1 and w.Busy() 3", n, w.Busy())
+		t.Errorf("%d of %d wait, want 1 of 3", n, w.Busy())
 	}
 	close(hold)
 	m.until("c", state.Done)

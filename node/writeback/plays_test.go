@@ -31,7 +31,7 @@ func TestManyPlaysAreFewEntries(t *testing.T) {
 		n := New(Config{Proposer: log})
 		began := time.Now()
 		if err := n.AddPlay(state.Play{At: 1}); err != nil || time.Since(began) > 0 {
-			t.Errorf("the first one waited %s: %v, want time.Since(began) 0", time.Since(began), err)
+			t.Errorf("the first one waited %s: %v, want no wait", time.Since(began), err)
 		}
 		var all sync.WaitGroup
 		for i := range 2500 {
@@ -47,7 +47,7 @@ func TestManyPlaysAreFewEntries(t *testing.T) {
 			told += len(e.Plays)
 		}
 		if len(log.all) != 4 || told != 2501 || time.Since(began) != playInterval {
-			t.Errorf("%d entries told %d plays in %s, want 4 all and told 2501 and time.Since(began) %v", len(log.all), told, time.Since(began), playInterval)
+			t.Errorf("%d entries told %d plays in %s, want 4 entries and 2501 plays in %v", len(log.all), told, time.Since(began), playInterval)
 		}
 		log.err = errors.New("no leader")
 		if err := n.AddPlay(state.Play{}); !errors.Is(err, log.err) {

@@ -141,7 +141,7 @@ func FuzzAge(f *testing.F) {
 	f.Fuzz(func(t *testing.T, rating string) {
 		AgeLabel(rating)
 		if years, _ := Age(rating); years < 0 || years > highestAge {
-			t.Errorf("%q is %d, want years at least 0 and years at most %v", rating, years, highestAge)
+			t.Errorf("%q is %d, want years from 0 to %v", rating, years, highestAge)
 		}
 		if got := ageOrNot(rating); got != notUnderstood && IsUnrated(rating) {
 			t.Errorf("%q: got %d and unrated, want one of them", rating, got)

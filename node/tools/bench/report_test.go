@@ -41,7 +41,7 @@ func TestReportCountsWhatIsMissed(t *testing.T) {
 | two    | ok      |
 `
 	if text.String() != want || r.missed != 2 {
-		t.Errorf("%d missed:\n%s\nwant text.String() %q and r.missed 2", r.missed, text.String(), want)
+		t.Errorf("%d missed:\n%s\nwant %q, with 2 missed", r.missed, text.String(), want)
 	}
 }
 

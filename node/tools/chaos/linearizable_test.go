@@ -182,7 +182,7 @@ func TestListsOfShares(t *testing.T) {
 		return n
 	}
 	if looks("share a") != 2 || looks("share b") != 1 {
-		t.Errorf("%d and %d looks, want looks(\"share a\") 2 and looks(\"share b\") 1", looks("share a"), looks("share b"))
+		t.Errorf("%d and %d looks, want 2 and 1", looks("share a"), looks("share b"))
 	}
 	h.listed(1, h.now(), []string{"a"})
 	if _, err := h.judge(t.TempDir()); !errors.Is(err, errViolation) || !strings.Contains(err.Error(), "share b") {

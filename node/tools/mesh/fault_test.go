@@ -151,8 +151,8 @@ func TestOverdrawn(t *testing.T) {
 	}
 }
 
-// TestOneWayIsCut has node1 not be heard by node2, which it hears itself.
-func TestOneWayIsCut(t *testing.T) {
+// TestFaultCutsOneDirection has node1 not be heard by node2, which it hears itself.
+func TestFaultCutsOneDirection(t *testing.T) {
 	t.Run("between nodes that stand apart", func(t *testing.T) {
 		if err := CanStandApart(); err != nil {
 			t.Skip(err)

@@ -102,7 +102,7 @@ func TestWireAddsLatency(t *testing.T) {
 	began := time.Now()
 	io.WriteString(near, "hello\n")
 	if err := hears(far, time.Minute); err != nil || time.Since(began) < delay {
-		t.Errorf("after %v: %v, want time.Since(began) at least %v", time.Since(began), err, delay)
+		t.Errorf("after %v: %v, want at least %v", time.Since(began), err, delay)
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 	"malla/node/nodetest/suite"
 )
 
-func TestEveryFormatIsRecognised(t *testing.T) {
+func TestFormatsAreAllRecognised(t *testing.T) {
 	suite.Long(t)
 	const seconds = 2
 	dir := t.TempDir()
