@@ -19,11 +19,11 @@ declare const process: { argv: string[] };
 
 async function main() {
   OpenAPI.BASE = process.argv[2];
-  const token = await AccountsService.login({ transfer.Body: { username: 'ana', password: 'correct horse' } });
+  const token = await AccountsService.login({ requestBody: { username: 'ana', password: 'correct horse' } });
   OpenAPI.TOKEN = token.access_token;
   const list = await FilesService.listMedia({ kind: 'audio', limit: 10 });
   const song: Media = list.items[0];
-  const { job_id } = await ConversionsService.convert({ transfer.Body: { input_file: song.name, output_format: 'mp3' } });
+  const { job_id } = await ConversionsService.convert({ requestBody: { input_file: song.name, output_format: 'mp3' } });
   const job = await ConversionsService.getJob({ id: job_id });
   const refused = await FilesService.getMedia({ ref: 'none.mp3' }).catch((err: ApiError) => err.status);
   console.log(song.name, song.size, job.status, refused);
