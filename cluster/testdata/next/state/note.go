@@ -1,12 +1,17 @@
 package state
 
+import "malla/cluster/memdb"
+
 // A note is a record of a table that came in with this level.
 type note struct {
 	Name string `json:"name"`
 }
 
-var notes = table[note]{name: "notes", indexes: map[string]index[note]{
-	"id": {true, func(n *note) string { return key(n.Name) }},
+var notes = table[note]{Table: memdb.Table[note]{
+	Name: "notes",
+	Indexes: memdb.Indexes[note]{
+		"id": memdb.Unique(func(n *note) string { return key(n.Name) }),
+	},
 }}
 
 // AddNote is a command that came in with this level.
