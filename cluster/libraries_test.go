@@ -178,8 +178,12 @@ func TestRaftTransferCanEndALeadersWork(t *testing.T) {
 		hold := make(chan struct{})
 		line.hold.Store(&hold)
 		a.Apply([]byte("held"), time.Minute)
-		for range 3 { // the first may find that goroutine not waiting yet
-			a.LeadershipTransferToServer("b", "b").Error()
+		poll.UntilTrue(t, "that goroutine waits", func() bool { return line.hold.Load() == nil })
+		for range 2 {
+			// Raft reports that a transfer timed out before it accepts the next one.
+			poll.UntilTrue(t, "a transfer starts", func() bool {
+				return !errors.Is(a.LeadershipTransferToServer("b", "b").Error(), raft.ErrLeadershipTransferInProgress)
+			})
 		}
 		line.cut.Store(true)
 		poll.Until(t, "it lost its leadership", func() error {
