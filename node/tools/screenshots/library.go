@@ -24,7 +24,8 @@ var albums = []struct {
 		[]string{"Präludium C-Dur", "Fuge C-Dur", "Präludium c-Moll", "Fuge c-Moll", "Präludium Cis-Dur", "Fuge Cis-Dur"},
 	},
 	{"Antonio Vivaldi", "Le quattro stagioni", "1725", []string{"La primavera", "L'estate", "L'autunno", "L'inverno"}},
-	{"Clara Schumann", "Soirées musicales", "1836", []string{"Toccatina", "Ballade", "Nocturne", "Polonaise", "Mazurka"}},
+	// More than five songs, so that her page lists the most played.
+	{"Clara Schumann", "Soirées musicales", "1836", []string{"Toccatina", "Ballade", "Nocturne", "Polonaise", "Mazurka I", "Mazurka II"}},
 	{"Frédéric Chopin", "Nocturnes", "1832", []string{"Nocturne No. 1", "Nocturne No. 2", "Nocturne No. 3"}},
 	{"Erik Satie", "Gymnopédies", "1888", []string{"Lent et douloureux", "Lent et triste", "Lent et grave"}},
 	{"Scott Joplin", "Rags", "1899", []string{"Maple Leaf Rag", "The Entertainer", "Pine Apple Rag", "Magnetic Rag"}},
