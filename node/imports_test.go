@@ -120,6 +120,7 @@ var mayImport = map[string][]string{
 	"node/nodetest/poll":             {"node/nodetest/simnet"},
 	"node/nodetest/webdriver":        {"node/ports"},
 	"cluster/testdata/next/member":   {"cluster/state"},
+	"cluster/testdata/next/state":    {"cluster/memdb"},
 	"node/tools/chaos/testdata":      {"cluster/state"},
 	"cluster/state/statetest":        {"cluster/state"}, // for tests
 	"cluster/state/testdata/release": {"cluster/state"}, // likewise
