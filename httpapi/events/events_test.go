@@ -202,7 +202,7 @@ func TestEventsLeaveNoStreamOpen(t *testing.T) {
 	}
 	// A stream that is left behind would take one of the user's 16 places.
 	for range 16 {
-		poll.Until(t, "another stream opens", func() error {
+		poll.Within(t, 10*time.Second, "another stream opens", func() error {
 			ask, _ := http.NewRequestWithContext(t.Context(), "GET", r.URL+"/events", nil)
 			ask.Header.Set("Authorization", "Bearer "+r.Token("ana"))
 			res, err := http.DefaultClient.Do(ask)

@@ -172,7 +172,12 @@ func oneWayIsCut(t *testing.T, cfg Config) {
 	hear := func(one, two string) {
 		t.Helper()
 		for i, want := range []string{one, two} {
-			poll.UntilTrue(t, fmt.Sprintf("%s hears %q", m.Name(i), want), func() bool { return heard(t, m, i) == want })
+			poll.Within(t, 30*time.Second, fmt.Sprintf("%s hears %q", m.Name(i), want), func() error {
+				if got := heard(t, m, i); got != want {
+					return fmt.Errorf("it hears %q", got)
+				}
+				return nil
+			})
 		}
 	}
 	hear("node1 node2", "node1 node2")
