@@ -10,7 +10,11 @@ import (
 
 // Level is the newest format level that this version of malla supports. Raise it when adding a
 // command, a field or a table: see "Format levels" in the package documentation.
-const Level = 9
+const Level = 10
+
+// FilmLevel is the first format level at which audio is copied track by track, and nodes check the
+// pictures of each other's segments.
+const FilmLevel = 10
 
 // DurableLevel is the first format level at which offline mode is a setting, and items in served
 // folders follow their content.
