@@ -21,8 +21,8 @@ import (
 
 // The last release that knows a level less than this version, and that level.
 const (
-	lastRelease = "9fdd3fb"
-	lastLevel   = 8
+	lastRelease = "9d09797"
+	lastLevel   = 9
 )
 
 // A release is the state as an older version keeps it, in a process of its own.
@@ -98,9 +98,10 @@ func (r *release) apply(restore []byte, index uint64, entry []byte) ([]Outcome, 
 // after each entry, must be the same; now and then each goes on from the snapshot of the other.
 func TestReleaseLastReachesTheSameState(t *testing.T) { compareRelease(t, lastRelease, lastLevel) }
 
-// TestReleaseBeforeLastReachesTheSameState does the same for a mesh that skips a release.
+// TestReleaseBeforeLastReachesTheSameState does the same for a mesh that skips releases.
 func TestReleaseBeforeLastReachesTheSameState(t *testing.T) {
 	suite.Long(t)
+	compareRelease(t, "9fdd3fb", 8)
 	compareRelease(t, "6828c17", 7)
 }
 

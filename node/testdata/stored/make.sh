@@ -6,13 +6,14 @@ set -eu
 malla=$(realpath "$1") archive=$(realpath "$2") work=$(mktemp -d)
 trap 'kill -9 $node 2>/dev/null || true; rm -rf "$work"' EXIT
 cd "$work"
-export MALLA_SERVER=http://127.0.0.1:18000 XDG_CONFIG_HOME=$work/config
+port=${PORT:-18000}
+export MALLA_SERVER=http://127.0.0.1:$port XDG_CONFIG_HOME=$work/config
 
 serve() {
-	"$malla" serve --data "$1" --name release --http 127.0.0.1:18000 --gossip 127.0.0.1:17946 --peer 127.0.0.1:17947 --advertise 127.0.0.1 \
+	"$malla" serve --data "$1" --name release --http "127.0.0.1:$port" --gossip "127.0.0.1:$((port + 1))" --peer "127.0.0.1:$((port + 2))" --advertise 127.0.0.1 \
 		--reserve 100MB --capacity 1GB --trash-keep 3650d --jobs-keep 3650d > log 2>&1 &
 	node=$!
-	until "$malla" health 127.0.0.1:18000 --ready > /dev/null 2>&1; do sleep 0.2; done
+	until "$malla" health "127.0.0.1:$port" --ready > /dev/null 2>&1; do sleep 0.2; done
 }
 
 token() { curl -sSf "$MALLA_SERVER/auth/login" --json '{"username": "alice", "password": "wonderland 1865"}' | sed 's/.*"access_token":"\([^"]*\)".*/\1/'; }

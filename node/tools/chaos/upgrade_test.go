@@ -25,7 +25,8 @@ const (
 	first    = "11e85ae"
 	flat     = "947ee57" // the last one in which libraries had no folders
 	previous = "6828c17" // the last one whose state did not record the progress of uploads
-	latest   = "9fdd3fb"
+	ruleless = "9fdd3fb" // the last one without rules
+	latest   = "9d09797"
 )
 
 // fetchReleases has the modules here of which they are built: the network that the tests
@@ -33,7 +34,7 @@ const (
 func fetchReleases(ctx context.Context) error {
 	commits := []string{first}
 	if suite.All() {
-		commits = append(commits, flat, previous, latest)
+		commits = append(commits, flat, previous, ruleless, latest)
 	}
 	for _, commit := range commits {
 		if err := fetchRelease(ctx, commit); err != nil {
@@ -79,11 +80,11 @@ func needsRelease(t *testing.T, commit string) {
 	}
 }
 
-// withRecentReleases runs a long test for each of the last two releases.
+// withRecentReleases runs a long test for each of the last three releases.
 func withRecentReleases(t *testing.T, test func(t *testing.T, commit string)) {
 	t.Helper()
 	suite.Long(t)
-	for _, commit := range []string{previous, latest} {
+	for _, commit := range []string{previous, ruleless, latest} {
 		t.Run(commit, func(t *testing.T) {
 			needsRelease(t, commit)
 			test(t, commit)

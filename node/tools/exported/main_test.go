@@ -12,8 +12,8 @@ import (
 // TestExportedNamesOfEarlierReleasesCompile builds the program of each release against today's packages.
 func TestExportedNamesOfEarlierReleasesCompile(t *testing.T) {
 	programs, err := filepath.Glob("testdata/*.txt")
-	if err != nil || len(programs) < 4 {
-		t.Fatalf("got the programs %q and the error %v, want at least 4 programs", programs, err)
+	if err != nil || len(programs) < 5 {
+		t.Fatalf("got the programs %q and the error %v, want at least 5 programs", programs, err)
 	}
 	overlay, args := map[string]string{}, []string{"build", "-gcflags=-e", "-overlay", filepath.Join(t.TempDir(), "overlay.json")}
 	for _, file := range programs {
