@@ -144,7 +144,7 @@ func TestAudioMakesUpForALostOpusDelay(t *testing.T) {
 		want                 error
 	}{
 		{"a copy keeps its times", echoStream(0, "audio", 100), "libopus", nil},
-		{"each of two copies loses 10 ms", echoStream(0, "audio", 99), "-bsf:a setts=ts=TS+(0.020000)/TB", nil},
+		{"each of two copies loses 10 ms", echoStream(0, "audio", 99), "-bsf:0 setts=ts=TS+(0.020000)/TB", nil},
 		{"the copy is unreadable", "exit 1", "", ErrBadOutput},
 	} {
 		r := withScripts(t, "", "case $file in */out) "+echoStream(0, "audio", 100)+";; *) "+row.copied+";; esac")

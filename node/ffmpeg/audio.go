@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
 	"strconv"
 
 	"malla/node/media"
@@ -22,7 +23,9 @@ func (r *Runner) Audio(ctx context.Context, p Params, progress func(Progress)) (
 	if err != nil {
 		return report, err
 	}
-	if rest := nonVideoTarget(s, p.streamMap(s)); rest.shift != 0 {
+	c := p.streamMap(s)
+	copiesOpus := slices.ContainsFunc(c.Sounds, func(sound media.Stream) bool { return sound.Codec == opus.codec && c.copies(sound) })
+	if rest := nonVideoTarget(s, c); rest.shift != 0 && (copiesOpus || s.audio.codec == opus.codec) {
 		err = r.fixOpusDelay(ctx, p.orDefaults(), rest)
 	}
 	if err != nil {
@@ -36,45 +39,50 @@ func (r *Runner) Audio(ctx context.Context, p Params, progress func(Progress)) (
 // whether this one does.
 func (r *Runner) fixOpusDelay(ctx context.Context, p Params, rest target) error {
 	made, err := r.listPackets(ctx, p.Output, rest.container)
-	if err != nil || len(made.streams) == 0 || len(made.streams[0].times) == 0 {
+	if err != nil {
 		return err
 	}
 	again := p.Output + ".again"
 	defer os.Remove(again)
-	first := func(shift int64) (int64, error) {
-		m := r.newInvocation(p, recopyArgs(p, rest, again, shift))
+	recopy := func(shifts []string) error {
+		m := r.newInvocation(p, recopyArgs(p, rest, again, shifts))
 		m.output, m.inputs, m.threads = again, []string{p.Output}, 1
 		m.maxSeconds++
-		if _, err := r.produce(ctx, m, nil); err != nil {
-			return 0, err
-		}
-		copied, err := r.listPackets(ctx, again, rest.container)
-		if err != nil || len(copied.streams) == 0 || len(copied.streams[0].times) == 0 {
-			return 0, err
-		}
-		s := copied.streams[0]
-		return media.Rescale(s.times[0], s.base, media.Microseconds), nil
-	}
-	before := media.Rescale(made.streams[0].times[0], made.streams[0].base, media.Microseconds)
-	after, err := first(0)
-	if err != nil || after == before {
+		_, err := r.produce(ctx, m, nil)
 		return err
 	}
-	if _, err := first(2 * (before - after)); err != nil {
+	if err := recopy(nil); err != nil {
+		return err
+	}
+	copied, err := r.listPackets(ctx, again, rest.container)
+	if err != nil {
+		return err
+	}
+	var shifts []string
+	for i := range min(len(made.streams), len(copied.streams)) {
+		before, after := made.streams[i], copied.streams[i]
+		if before.kind != "audio" || len(before.times) == 0 || len(after.times) == 0 {
+			continue
+		}
+		if lost := media.Rescale(before.times[0]-after.times[0], before.base, media.Microseconds); lost != 0 {
+			shifts = append(shifts, "-bsf:"+strconv.Itoa(i), "setts=ts=TS+("+timeText(2*lost)+")/TB")
+		}
+	}
+	if shifts == nil {
+		return nil
+	}
+	if err := recopy(shifts); err != nil {
 		return err
 	}
 	return os.Rename(again, p.Output)
 }
 
-// recopyArgs returns the arguments that copy the output of [Runner.Audio] with its audio shifted by
-// shift microseconds.
-func recopyArgs(p Params, rest target, output string, shift int64) []string {
+// recopyArgs returns the arguments that copy the output of [Runner.Audio] with the filters in shifts.
+func recopyArgs(p Params, rest target, output string, shifts []string) []string {
 	args := append(globalArgs(1), "-threads", "1", "-seek_timestamp", "1")
 	args = append(args, ownGuardArgs(rest.container, demuxerList)...)
-	args = append(args, "-i", "file:"+p.Output, "-map", "0", "-c", "copy", "-map_metadata", "0", "-map_chapters", "0", "-dn",
+	args = append(args, "-i", "file:"+p.Output, "-map", "0", "-c", "copy", "-copyinkf", "-map_metadata", "0", "-map_chapters", "0", "-dn",
 		"-t", number(p.MaxSeconds+1), "-fs", strconv.FormatInt(p.MaxBytes, 10))
-	if shift != 0 {
-		args = append(args, "-bsf:a", "setts=ts=TS+("+timeText(shift)+")/TB")
-	}
+	args = append(args, shifts...)
 	return append(args, "-f", rest.muxer, "file:"+output)
 }

@@ -7,12 +7,19 @@ import (
 	"malla/node/media"
 )
 
-// audioArgs returns the arguments that encode the tracks selected by [audioMapArgs]. Each gets its
+// audioArgs returns the arguments that copy or encode the tracks selected by [audioMapArgs]. Each gets its
 // own, since tracks may differ in every respect.
-func audioArgs(info media.Info, sounds []media.Stream, s Conversion) []string {
+func audioArgs(info media.Info, c StreamMap, s Conversion) []string {
+	if c.Copied.Sound {
+		return []string{"-c:a", "copy"}
+	}
 	var args []string
-	for i, sound := range sounds {
-		args = append(args, audioTrackArgs(info, ":a:"+strconv.Itoa(i), sound, s)...)
+	for i, sound := range c.Sounds {
+		if at := ":a:" + strconv.Itoa(i); c.copies(sound) {
+			args = append(args, "-c"+at, "copy")
+		} else {
+			args = append(args, audioTrackArgs(info, at, sound, s)...)
+		}
 	}
 	return args
 }
@@ -23,7 +30,7 @@ func audioTrackArgs(info media.Info, at string, sound media.Stream, s Conversion
 	args := []string{"-c" + at, a.encoder}
 	switch {
 	case s.bitrate != 0:
-		args = append(args, "-b"+at, Bitrate(min(s.bitrate, a.ceiling(s.channelsOf(sound)))).String())
+		args = append(args, "-b"+at, Bitrate(s.bitrateOf(sound)).String())
 	case a.encoder == flac.encoder:
 		args = append(args, "-compression_level"+at, strconv.Itoa(s.compression))
 	case a.encoder == vorbis.encoder && s.format.Kind == media.Audio:

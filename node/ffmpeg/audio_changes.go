@@ -30,6 +30,9 @@ func (c *passes) run(ctx context.Context, s Conversion) error {
 	var best []media.Stream
 	for i, sound := range c.streams.Sounds {
 		best = append(best, seen.best(sound))
+		if c.streams.copies(sound) {
+			continue
+		}
 		c.streams.Sounds[i] = s.asFed(best[i])
 		if at := slices.Index(c.p.Info.Streams, sound); at >= 0 {
 			c.p.Info.Streams[at] = c.streams.Sounds[i]
@@ -97,8 +100,9 @@ func (s Conversion) asFed(sound media.Stream) media.Stream {
 // timeline of the whole recording.
 func (c *passes) withAudioSource(m invocation, s Conversion) invocation {
 	if s.fed {
-		m.feeder = slices.Concat(decodingArgs(quietArgs("error", 1), c.p, s), feederArgs(c.streams.Sounds, c.mistimedFilter), timelineArgs(c.p, s, c.streams))
-		m.args = readFeed(m.args, c.streams.Sounds)
+		sounds := c.streams.encodedSounds()
+		m.feeder = slices.Concat(decodingArgs(quietArgs("error", 1), c.p, s), feederArgs(sounds, c.mistimedFilter), timelineArgs(c.p, s, c.streams))
+		m.args = readFeed(m.args, sounds)
 	}
 	if s.fed || c.p.skipVideo || s.isTrimmed() && c.streams.Film == nil {
 		m.args = slices.Concat(m.args, timelineArgs(c.p, s, c.streams))
@@ -145,7 +149,7 @@ func decodingArgs(args []string, p Params, s Conversion) []string {
 // surveyArgs returns the arguments for an ffmpeg that logs the format of each audio frame.
 func surveyArgs(p Params, s Conversion, c StreamMap) []string {
 	args := decodingArgs(globalArgsAt(verboseLevel, 1), p, s)
-	for i, sound := range c.Sounds {
+	for i, sound := range c.encodedSounds() {
 		args = append(args, "-map", streamSpec(sound), "-filter:a:"+strconv.Itoa(i), s.skipFilter(p.Info)+"ashowinfo@s"+strconv.Itoa(sound.Index))
 	}
 	return slices.Concat(args, []string{"-c:a", pcm.encoder, "-sn", "-dn"}, boundArgs(p, s), []string{"-f", "null", "-"})

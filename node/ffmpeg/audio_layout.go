@@ -66,7 +66,7 @@ func isMisguessed(s media.Stream) bool {
 
 // keepUnlabelledArgs returns the input options that keep such a guess out of a copy.
 func (s Conversion) keepUnlabelledArgs(info media.Info) []string {
-	if !slices.ContainsFunc(info.Streams, isMisguessed) || !s.copies(info).Sound {
+	if !slices.ContainsFunc(info.Streams, isMisguessed) || len(s.copiedTracks(info)) == 0 {
 		return nil
 	}
 	return []string{"-guess_layout_max", "2"}

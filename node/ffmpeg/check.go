@@ -44,6 +44,9 @@ func (r *Runner) check(ctx context.Context, p Params, c comparison, report *Repo
 		c.out.Size = 0 // [Budget.Refit] judges it, and keeps most segments
 	}
 	notes, err := c.judge(*report, !p.skipVideo)
+	if err == nil && p.Score && c.kept.Copied.Sound && c.to.mustCopyAudio() {
+		notes = append(notes, r.compareAudio(ctx, p, c)...)
+	}
 	for _, note := range append(notes, c.tagNotes(p.Retag)...) {
 		if !slices.Contains(report.Notes, note) {
 			report.Notes = append(report.Notes, note)
@@ -56,7 +59,7 @@ func (r *Runner) check(ctx context.Context, p Params, c comparison, report *Repo
 // [Runner.Audio] has compared the times and the tags of its output with the input.
 func (r *Runner) checkJoined(ctx context.Context, p Params, j Join, report *Report) error {
 	c := comparison{to: p.To, kept: p.To.mapStreams(p.Info), in: description{Info: p.Info}}
-	c.kept.Copied = Copying{}
+	c.kept.Copied, c.kept.copiedSounds = Copying{}, nil
 	rest, err := r.describe(c.nonVideoInfo(), j.Rest)
 	if err != nil {
 		return err
@@ -69,7 +72,7 @@ func (r *Runner) checkJoined(ctx context.Context, p Params, j Join, report *Repo
 func (c comparison) nonVideoInfo() media.Info {
 	info := media.Info{Container: nonVideoTarget(c.to, c.kept).container, Tags: c.in.Tags}
 	for i, sound := range c.kept.Sounds {
-		if !c.kept.Copied.Sound {
+		if !c.kept.copies(sound) {
 			sound = media.Stream{Type: sound.Type}
 		}
 		sound.Index, sound.Start, sound.Duration = i, 0, 0
@@ -87,7 +90,7 @@ func (c comparison) judge(report Report, whole bool) (notes []string, err error)
 	copied, short := c.kept.Copied, false
 	if whole {
 		c.out.Streams = c.withEmptySounds()
-		if copied != (Copying{}) {
+		if copied.Film || copied.Sound && !c.to.mustCopyAudio() {
 			err = c.to.checkCopy(c.in.Info, c.out.Info, copied, report.Frames)
 		} else if err = c.to.CheckOutput(c.in.Info, c.out.Info); errors.Is(err, ErrShort) {
 			notes, short, err = []string{err.Error()}, true, nil // a damaged input is converted as far as possible
@@ -102,9 +105,13 @@ func (c comparison) judge(report Report, whole bool) (notes []string, err error)
 	}
 	damaged := report.Log != ""
 	for _, f := range c.flaws() {
+		bad := &Error{Kind: BadOutput, Msg: "The output does not match the input. " + f.text, Log: report.Log}
 		switch {
-		case f.grave && !damaged, f.of.Film && copied.Film, f.of.Sound && copied.Sound:
-			return nil, &Error{Kind: BadOutput, Msg: "The output does not match the input. " + f.text, Log: report.Log, ofSound: f.of.Sound}
+		case f.of.Type == "audio" && c.kept.copies(f.of) && !c.to.mustCopyAudio():
+			bad.badSounds = []int{f.of.Index}
+			return nil, bad
+		case f.grave && !damaged, f.of.Type == "video" && copied.Film:
+			return nil, bad
 		case !short:
 			notes = append(notes, f.text)
 		}
@@ -130,17 +137,21 @@ type streamPair struct {
 	in, out media.Stream
 }
 
+// trackLabel names one of several tracks of a type, for the start of a sentence.
+func trackLabel(kind string, i, of int) string {
+	if of == 1 {
+		return "The " + kind + " track"
+	}
+	return fmt.Sprintf("%s track %d", strings.ToUpper(kind[:1])+kind[1:], i+1)
+}
+
 // pairs matches the streams that should be kept with those of the output. It skips a type of
 // which some are missing, since it cannot tell which.
 func (c comparison) pairs() (all []streamPair) {
 	for _, kind := range []string{"video", "audio", "subtitle"} {
 		in, out := c.streams(kind)
 		for i := 0; i < len(in) && len(in) <= len(out); i++ {
-			name := "The " + kind + " track"
-			if len(in) > 1 {
-				name = fmt.Sprintf("%s track %d", strings.ToUpper(kind[:1])+kind[1:], i+1)
-			}
-			all = append(all, streamPair{name, c.to.trimmedSound(in[i], out[i]), out[i]})
+			all = append(all, streamPair{trackLabel(kind, i, len(in)), c.to.trimmedSound(in[i], out[i]), out[i]})
 		}
 	}
 	return all

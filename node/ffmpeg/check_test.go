@@ -162,7 +162,7 @@ func TestCheckFindsAGapInAFragmentedFile(t *testing.T) {
 	if report, err := r.Convert(t.Context(), p, nil); err != nil || report.Copied != (Copying{Film: true}) {
 		t.Errorf("copied %+v, %q, %v, want only the video copied", report.Copied, report.Notes, err)
 	}
-	if p.To = to("mkv", Options{Preset: "ultrafast"}); !r.mustMendSound(t.Context(), p, description{Info: p.Info}) {
+	if p.To = to("mkv", Options{Preset: "ultrafast"}); len(r.tracksToMend(t.Context(), p, description{Info: p.Info})) != 1 {
 		t.Error("the gap is not found before the video is encoded")
 	}
 }

@@ -13,13 +13,11 @@ import (
 // to play. Many players count only samples, so they lose sync by that much.
 const maxUneven = 0.04
 
-// hasUnevenAudio reports whether one of the tracks has gaps or overlaps, which only encoding mends.
-func (d description) hasUnevenAudio(sounds []media.Stream) bool {
+// isUneven reports whether an audio track has gaps or overlaps, which only encoding mends.
+func (d description) isUneven(sound media.Stream) bool {
 	const longestPacket = 1.5 // seconds, of any codec that is copied
-	return slices.ContainsFunc(sounds, func(s media.Stream) bool {
-		t, _ := d.timesOf(s)
-		return t.Drift > maxUneven || t.Longest > max(longestPacket, t.Tail)
-	})
+	t, _ := d.timesOf(sound)
+	return t.Drift > maxUneven || t.Longest > max(longestPacket, t.Tail)
 }
 
 // timedByHeader lists the containers of films in which ffprobe finds the end of each track. In
@@ -69,9 +67,9 @@ func (s Conversion) withAudioTimes(in description) (_ media.Info, notes []string
 
 // A flaw is a track of the output that does not play as in the input.
 type flaw struct {
-	text  string  // a sentence for users
-	of    Copying // the kind of track; neither for subtitles
-	grave bool    // the output is of no use, unless damage in the input explains the flaw
+	text  string       // a sentence for users
+	of    media.Stream // of the input; zero for subtitles
+	grave bool         // the output is of no use, unless damage in the input explains the flaw
 }
 
 // flaws compares the channels and the times of the tracks.
@@ -94,12 +92,12 @@ func (c comparison) flaws() []flaw {
 func (c comparison) audioFlaws(p streamPair) (all []flaw) {
 	if t, _ := c.out.timesOf(p.out); t.Drift > maxUneven && !c.to.verbatim {
 		text := fmt.Sprintf("%s has gaps or overlaps of %.2f s, so some players lose sync.", p.name, t.Drift)
-		all = append(all, flaw{text: text, of: Copying{Sound: true}})
+		all = append(all, flaw{text: text, of: p.in})
 	}
 	// With more than two channels, the encoder may lack the layout, and mixes the others in.
 	if got, want := p.out.Channels, c.to.channelsOf(p.in); got > 0 && got <= 2 && got*2 <= want {
 		text := fmt.Sprintf("%s has %d of %d channels.", p.name, got, want)
-		all = append(all, flaw{text: text, of: Copying{Sound: true}, grave: true})
+		all = append(all, flaw{text: text, of: p.in, grave: true})
 	}
 	return all
 }
@@ -152,7 +150,7 @@ func (c comparison) endFlaws(p streamPair) []flaw {
 		return nil
 	}
 	text := fmt.Sprintf("%s ends at %.1f s instead of %.1f s.", p.name, got, want)
-	return []flaw{{text: text, of: Copying{Film: !sound, Sound: sound}, grave: sound && exact && off > slack+slackSeconds}}
+	return []flaw{{text: text, of: p.in, grave: sound && exact && off > slack+slackSeconds}}
 }
 
 // cueFlaws finds subtitles of the requested range for which the output shows nothing. Formats split

@@ -21,7 +21,7 @@ type VideoCodec struct {
 type audioCodec struct {
 	encoder     string
 	codec       string // what ffprobe calls the result
-	bitrate     int    // default bits/s; 0: the encoder's own choice
+	bitrate     int    // default bits/s for stereo; 0: the encoder's own choice
 	layouts     string // accepted channel layouts, if ffmpeg does not choose well by itself
 	minBitrate  int    // bits/s; 0: it is lossless
 	maxBitrate  int    // bits/s; 0: it is lossless
@@ -84,7 +84,7 @@ var encoderTable = []string{
 	"h264_nvenc", "hevc_nvenc", "h264_qsv", "hevc_qsv", "vp9_qsv", "h264_vaapi", "hevc_vaapi", "vp9_vaapi",
 	"h264_amf", "hevc_amf", "h264_videotoolbox", "hevc_videotoolbox",
 	chromaprint, openH264, softwareH264,
-	"libsvtav1", "libaom-av1", "alac", libass,
+	"libsvtav1", "libaom-av1", "alac", libass, audioByTrack,
 }
 
 // rates maps a [Conversion.CostClass] to CPU nanoseconds per unit on one thread. It applies until

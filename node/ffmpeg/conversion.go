@@ -25,14 +25,14 @@ type Conversion struct {
 	fps          float64 // frame rate; 0: unchanged
 	deinterlace  string  // whether to deinterlace, if the codec has the option
 	hdr          string  // whether to convert HDR to SDR, if the codec has the option
-	bitrate      int     // audio bits/s; 0: the encoder's own choice
+	bitrate      int     // audio bits/s; see [Conversion.bitrateOf]
 	channels     int     // 0: as they are
 	loudness     float64 // LUFS by EBU R128; 0: as it is
 	compression  int     // of FLAC
 	quality      float64 // of Vorbis
 	from, to     float64 // seconds of the input; to 0: its end
 	copy         string  // whether compatible streams may be copied
-	mendsSound   bool    // the audio has gaps, so it is not copied
+	mended       []int   // stream indexes of audio that has gaps, so it is not copied
 	verbatim     bool    // audio is copied with its gaps
 
 	audioCodec        string // if the format has a choice
@@ -130,6 +130,9 @@ func resolve(format string, o Options) (Conversion, error) {
 // checkConflicts checks for conflicts between options.
 func (s *Conversion) checkConflicts(o Options) error {
 	for _, row := range optionTable {
+		if s.mustCopyAudio() && !row.unaffected.Sound && o.has(row.Name) {
+			return &OptionError{Field: "options." + row.Name, Reason: "cannot be combined with the audio_codec copy; omit one of them"}
+		}
 		for _, other := range row.conflicts {
 			if o.has(row.Name) && o.has(other) {
 				return &OptionError{Field: "options." + row.Name, Reason: "cannot be combined with " + other + "; omit one of them"}

@@ -77,13 +77,18 @@ func (r *Runner) convertWithFallback(ctx context.Context, p Params, progress fun
 	if err := r.scanInput(ctx, &p); err != nil {
 		return Report{}, err
 	}
-	p.To.mendsSound = p.scan.AACChanges && !p.To.verbatim
+	if p.scan.AACChanges && p.To.mustCopyAudio() && p.To.format.container != media.AAC {
+		return Report{}, &Error{Kind: Unfit, Msg: "The AAC audio changes its format midway, so it cannot be copied. Convert it without the audio_codec copy."}
+	}
+	if p.scan.AACChanges && p.To.mayMend() {
+		p.To.mended = p.To.copiedTracks(p.Info)
+	}
 	defer os.RemoveAll(p.subtitleDir())
 	var retreats []string
 	p.Info, retreats = p.To.withAudioTimes(in)
 	in.Info, p.To.times = p.Info, in.tracks
-	if r.mustMendSound(ctx, p, in) {
-		p.To.mendsSound, retreats = true, append(retreats, noteMended)
+	if uneven := r.tracksToMend(ctx, p, in); len(uneven) > 0 {
+		p.To.mended, retreats = uneven, append(retreats, noteMended)
 	}
 	for {
 		whole, s, err := prepare(p)
@@ -95,7 +100,8 @@ func (r *Runner) convertWithFallback(ctx context.Context, p Params, progress fun
 			err = work.run(ctx, s)
 		}
 		c, report := work.streams, work.report
-		report.Copied, report.Notes = c.Copied, slices.Concat(c.Notes, c.styleNotes(), retreats, report.Notes)
+		report.Copied, report.copiedSounds = c.Copied, c.copiedSounds
+		report.Notes = slices.Concat(c.Notes, c.styleNotes(), retreats, report.Notes)
 		if err == nil {
 			err = r.completeTags(p, &report)
 		}
@@ -107,24 +113,33 @@ func (r *Runner) convertWithFallback(ctx context.Context, p Params, progress fun
 			return report, err
 		}
 		r.log.InfoContext(ctx, "retrying the conversion with a fallback", "err", err, "why", note)
-		p, retreats = less, append(retreats, note)
+		p, retreats = less, slices.Compact(append(retreats, note))
 	}
 }
 
 const noteMended = "The audio has gaps or overlaps, so it was encoded again to stay in sync."
 
-// mustMendSound reports whether audio that could be copied must be encoded. The check would find
-// that too, but only after the video was encoded in vain.
-func (r *Runner) mustMendSound(ctx context.Context, p Params, in description) bool {
-	switch c := p.streamMap(p.To); {
-	case !c.Copied.Sound || p.To.verbatim:
-		return false
-	case in.tracks != nil || c.Film == nil || c.Copied.Film:
-		return in.hasUnevenAudio(c.Sounds)
+// mayMend reports whether audio with gaps may be encoded instead of copied.
+func (s Conversion) mayMend() bool { return !s.verbatim && !s.mustCopyAudio() }
+
+// tracksToMend returns the stream indexes of audio that could be copied, but must be encoded. The check
+// would find them too, but only after the video was encoded in vain.
+func (r *Runner) tracksToMend(ctx context.Context, p Params, in description) (indexes []int) {
+	c := p.streamMap(p.To)
+	if len(c.copiedSounds) == 0 || !p.To.mayMend() {
+		return nil
 	}
-	p.skipVideo, p.Bare = true, true // the times of a fragmented file show in a copy
-	trial, err := r.convertWithFallback(ctx, p, func(Progress) {})
-	return err == nil && !trial.Copied.Sound
+	if in.tracks == nil && c.Film != nil && !c.Copied.Film { // the times of a fragmented file show in a copy
+		p.skipVideo, p.Bare = true, true
+		trial, err := r.convertWithFallback(ctx, p, func(Progress) {})
+		return slices.DeleteFunc(c.copiedSounds, func(i int) bool { return err != nil || slices.Contains(trial.copiedSounds, i) })
+	}
+	for _, sound := range c.Sounds {
+		if c.copies(sound) && in.isUneven(sound) {
+			indexes = append(indexes, sound.Index)
+		}
+	}
+	return indexes
 }
 
 // fallback returns the parameters to try after err, and a note for the user. An empty note means
@@ -142,17 +157,20 @@ func fallback(p Params, c StreamMap, err error) (Params, string) {
 	case TooLarge, DiskFull, TimeLimit, Stalled, NoEncoder, Memory:
 		return p, ""
 	}
-	if c.Copied.Sound && told.ofSound && !p.To.verbatim {
-		p.To.mendsSound = true
+	if len(told.badSounds) > 0 && p.To.mayMend() {
+		p.To.mended = slices.Concat(p.To.mended, told.badSounds)
 		return p, noteMended
-	}
-	if c.Copied != (Copying{}) {
-		p.To.copy, p.To.options.Copy = copyNever, copyNever
-		return p, "Copying without encoding failed, so everything was encoded."
 	}
 	if p.Hardware != "" {
 		p.Hardware, p.To.encoder, p.To.options.Encoder = "", software, ""
 		return p, "The hardware encoder failed, so the video was encoded in software."
+	}
+	if c.Copied.Film || len(c.copiedSounds) > 0 && !p.To.mustCopyAudio() {
+		p.To.copy, p.To.options.Copy = copyNever, copyNever
+		if p.To.mustCopyAudio() {
+			return p, "Copying the video failed, so it was encoded."
+		}
+		return p, "Copying without encoding failed, so everything was encoded."
 	}
 	if extras := len(c.Subtitles)+len(c.Fonts) > 0 || c.Cover != nil; extras && !p.Bare {
 		p.Bare = true

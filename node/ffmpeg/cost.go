@@ -49,7 +49,7 @@ func restCost(info media.Info, s Conversion, c StreamMap) float64 {
 	sum := 0.0
 	for _, sound := range c.Sounds {
 		ms := float64(millis(info, sound, s))
-		if !c.Copied.Sound {
+		if !c.copies(sound) {
 			sum += ms * rates[s.audio.encoder] / 1e9
 		}
 		if s.measuresLoudness(c) {

@@ -161,7 +161,7 @@ func TestTagsAndTrackNamesOfVideosStayWithoutStatistics(t *testing.T) {
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	first := makeMedia(t, "a.mkv", slices.Concat([]string{"-f", "lavfi", "-i", "testsrc2=size=64x48:rate=10:duration=2"}, toneArgs,
-		[]string{"-i", writeFile(t, "a.srt", []byte("1\n00:00:00,100 --> 00:00:01,000\nHi\n")), "-c:v", "libx264", "-g", "5", "-pix_fmt", "yuv420p", "-c:a", "flac", "-ar", "48000", "-c:s", "srt"},
+		[]string{"-i", writeFile(t, "a.srt", []byte("1\n00:00:00,100 --> 00:00:01,000\nHi\n")), "-c:v", "libx264", "-g", "5", "-pix_fmt", "yuv420p", "-c:a", "ac3", "-ar", "48000", "-c:s", "srt"},
 		metadataArgs("", "title=Film", "comment=Good", "IMDB=tt1", "BPM=90", "show=Series", "DATE_RELEASED=2001"),
 		metadataArgs(":s", "BPS-eng=7654321", "NUMBER_OF_FRAMES=7654321", "DURATION-eng=7654321", "_STATISTICS_TAGS-eng=7654321"),
 		metadataArgs(":s:v", "title=Wide"), metadataArgs(":s:a", "title=Español"), metadataArgs(":s:s", "title=Signs"))...)

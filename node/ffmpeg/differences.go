@@ -46,7 +46,7 @@ var properties = []property{
 	{"audio", "Channels Layout", channelsNote},
 	{"audio", "SampleRate", rateNote},
 	{"audio", "Samples", samplesNote},
-	{"audio", "Profile", lost(func(a media.Stream) bool { return objectAudio.MatchString(a.Profile) }, "TRACK lost its Dolby Atmos or DTS:X objects.")},
+	{"audio", "Profile", objectsNote},
 	{
 		"subtitle", "Codec",
 		lost(func(t media.Stream) bool { return t.Codec == "ass" || t.Codec == "ssa" }, "TRACK lost its fonts, effects and exact positions. MKV keeps them."),
@@ -176,6 +176,15 @@ func rateNote(s Conversion, p streamPair) string {
 		return ""
 	}
 	return fmt.Sprintf("%s was resampled from %d Hz to %d Hz.", p.name, p.in.SampleRate, p.out.SampleRate)
+}
+
+// objectsNote ignores a copy, in which an older FFmpeg than the one that probed the input sees no objects.
+func objectsNote(_ Conversion, p streamPair) string {
+	named := slices.Contains([]string{"eac3", "truehd", "dts"}, p.in.Codec) && objectAudio.MatchString(p.in.Title) // for such an FFmpeg
+	if !named && !objectAudio.MatchString(p.in.Profile) || p.out.Codec == p.in.Codec {
+		return ""
+	}
+	return p.name + " lost its Dolby Atmos or DTS:X objects."
 }
 
 // samplesNote reports a lossless output that is less exact than its input.

@@ -47,7 +47,7 @@ func (r *Runner) Encoders() []string {
 		}
 		names = append(names, h.name)
 	}
-	return names
+	return append(names, audioByTrack)
 }
 
 // leastNeeds lists the encoders without which the file cannot be converted even in one piece.
@@ -66,6 +66,9 @@ func (s Conversion) leastNeeds(info media.Info) []string {
 	}
 	if _, ok := s.mainAudio(info); ok && !copied.Sound {
 		names = append(names, s.audio.encoder)
+	}
+	if s.needsAudioByTrack(info) {
+		names = append(names, audioByTrack)
 	}
 	return names
 }
@@ -124,6 +127,9 @@ func MissingEncoders(needs uint64, nodes []uint64) string {
 		}
 		if codec, ok := strings.CutSuffix(name, "_"+hardware); ok {
 			return "No available node has a hardware encoder for " + codec + ". Start such a node, or convert in software."
+		}
+		if name == audioByTrack {
+			return "The available nodes are too old to keep the audio of this file. Upgrade malla on them."
 		}
 		names = append(names, encoderName(name))
 	}

@@ -62,7 +62,7 @@ type Error struct {
 	Log  string // for the log and the owner: ffmpeg's last lines without paths; may be empty
 
 	crashed    bool
-	ofSound    bool // only the audio of an output is wrong
+	badSounds  []int // stream indexes of the copied audio tracks that made an output wrong
 	exhausting bool
 	unstarted  bool
 }

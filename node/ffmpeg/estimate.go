@@ -42,7 +42,7 @@ func (s Conversion) Typical(r Report) Measurement {
 func (s Conversion) audioSample(info media.Info) Sample {
 	all := expected(info, s)
 	at := Sample{Seconds: min(all, audioSampleSeconds)}
-	if !s.copies(info).Sound {
+	if len(s.copiedTracks(info)) == 0 {
 		at.Start = (all - at.Seconds) / 2
 	}
 	return at
@@ -55,7 +55,8 @@ func (r *Runner) SampleAudio(ctx context.Context, p Params, progress func(Progre
 		return Report{}, nil
 	}
 	p.skipVideo = c.Film != nil
-	return r.encodeSample(ctx, p, StreamMap{Sounds: c.Sounds, Copied: Copying{Sound: c.Copied.Sound}}, p.To.audioSample(p.Info), progress)
+	sounds := StreamMap{Sounds: c.Sounds, Copied: Copying{Sound: c.Copied.Sound}, copiedSounds: c.copiedSounds}
+	return r.encodeSample(ctx, p, sounds, p.To.audioSample(p.Info), progress)
 }
 
 // Estimate predicts the result of the conversion on a number of idle slots, from the totals of the rounds

@@ -81,8 +81,9 @@ func audioFormat(f Format, options ...string) Format {
 
 // withALAC adds the choice of Apple Lossless to an audio format.
 func withALAC(f Format) Format {
-	choice := optionNamed("audio_codec")
-	f.Options = f.options(VideoCodec{}, append(f.Options, choice))
+	choice := optionNamed("audio_codec").withDefault(aac.codec)
+	choice.Values = []string{aac.codec, alac.codec, copyCodec}
+	f.Options = f.options(VideoCodec{}, append([]Option{choice}, f.Options...))
 	f.codecOptions = map[string][]Option{alac.codec: f.options(VideoCodec{}, append(alac.sampleOptions(), choice))}
 	return f
 }
@@ -196,7 +197,9 @@ func (f Format) Codecs() (all []CodecChoice) {
 	}
 	choice, _ := option(f.Options, "audio_codec")
 	for _, name := range choice.Values {
-		offer(name, strings.ToUpper(name))
+		if name != copyCodec {
+			offer(name, strings.ToUpper(name))
+		}
 	}
 	return all
 }

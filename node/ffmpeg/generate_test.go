@@ -61,7 +61,7 @@ func generateArgs(kind media.MediaKind, length time.Duration, path string) ([]st
 		args = append(args, videoArgs(p, s)[2:]...)
 	}
 	args = append(args, "-map", map[media.MediaKind]string{media.Audio: "0:a", media.Video: "1:a"}[kind], "-ac", "2")
-	args = append(args, audioArgs(p.Info, p.Info.Streams[:1], s)...)
+	args = append(args, audioArgs(p.Info, StreamMap{Sounds: p.Info.Streams[:1]}, s)...)
 	args = append(args, "-metadata", "title=Malla example", "-metadata", "artist=Malla", "-metadata", "album=Examples")
 	args = append(args, s.format.muxArgs...)
 	return append(args, "-f", s.format.muxer, "file:"+path), nil

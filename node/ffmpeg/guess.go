@@ -23,7 +23,7 @@ func (s Conversion) GuessBytes(info media.Info) int64 {
 	}
 	c, rate := s.mapStreams(info), 0.0
 	for _, sound := range c.Sounds {
-		rate += s.guessAudioRate(sound, c.Copied.Sound)
+		rate += s.guessAudioRate(sound, c.copies(sound))
 	}
 	audio := int64(rate * expected(info, s) / 8)
 	switch {
@@ -47,6 +47,8 @@ func (s Conversion) guessAudioRate(sound media.Stream, copied bool) float64 {
 	channels := float64(s.channelsOf(sound))
 	raw := 16 * float64(s.sampleRateOf(sound)) * channels
 	switch {
+	case copied && isLossless(sound):
+		return cmp.Or(float64(sound.BitRate), usualLosslessShare*raw)
 	case copied:
 		return cmp.Or(float64(sound.BitRate), usualAudioRate*channels)
 	case s.audio.encoder == pcm.encoder:
@@ -54,5 +56,5 @@ func (s Conversion) guessAudioRate(sound media.Stream, copied bool) float64 {
 	case s.audio.maxBitrate == 0:
 		return usualLosslessShare * raw
 	}
-	return cmp.Or(float64(s.bitrate), usualAudioRate*channels)
+	return cmp.Or(float64(s.bitrateOf(sound)), usualAudioRate*channels)
 }

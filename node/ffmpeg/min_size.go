@@ -21,7 +21,7 @@ func (s Conversion) MinBytes(info media.Info) int64 {
 	}
 	c, rate := s.mapStreams(info), 0.0
 	for _, sound := range c.Sounds {
-		rate += s.minAudioRate(sound, c.Copied.Sound)
+		rate += s.minAudioRate(sound, c.copies(sound))
 	}
 	if c.Film != nil {
 		rate += s.minVideoRate(*c.Film, c.Copied.Film)
@@ -42,7 +42,7 @@ func (s Conversion) minAudioRate(sound media.Stream, copied bool) float64 {
 	case s.audio.encoder == lame.encoder && s.bitrate != 0:
 		return 0.9 * float64(s.bitrate)
 	}
-	return max(float64(s.audio.minBitrate), minRateShare*float64(s.bitrate))
+	return max(float64(s.audio.minBitrate), minRateShare*float64(s.bitrateOf(sound)))
 }
 
 func (s Conversion) minVideoRate(film media.Stream, copied bool) float64 {

@@ -49,11 +49,7 @@ func decodersFor(info media.Info) string {
 // fonts, the cover, chapters and tags. If c.Film is set, a video stream precedes them.
 func nonVideoArgs(p Params, s Conversion, c StreamMap) []string {
 	args := audioMapArgs(p.Info, s, c)
-	if c.Copied.Sound {
-		args = append(args, "-c:a", "copy")
-	} else {
-		args = append(args, audioArgs(p.Info, c.Sounds, s)...)
-	}
+	args = append(args, audioArgs(p.Info, c, s)...)
 	args = append(args, subtitleArgs(c)...)
 	args = append(args, partArgs(p.Info, s, c)...)
 	for _, font := range c.Fonts {
@@ -142,8 +138,9 @@ func keepsCamera(info media.Info, s Conversion, c StreamMap) bool {
 	return hasCameraTags(info) && s.format.caps.camera && (s.format.container != media.MOV || c.Cover == nil)
 }
 
-// muxArgs returns args plus the muxer options that keep camera metadata.
+// muxArgs returns args plus the muxer options that keep copied audio and camera metadata.
 func muxArgs(args []string, into media.Container, info media.Info, s Conversion, c StreamMap) []string {
+	args = slices.Concat(args, audioCopyArgs(c, into))
 	if into == media.MOV && keepsCamera(info, s, c) {
 		return slices.Concat(args, cameraFlags)
 	}

@@ -15,7 +15,7 @@ import (
 // well-formed language codes.
 func notes(info media.Info, s Conversion, c StreamMap) []string {
 	r, name := s.format.caps, strings.ToUpper(s.format.Name)
-	out := slices.Concat(droppedProgrammes(info), joinNotes(info), s.languageNotes(info))
+	out := slices.Concat(droppedProgrammes(info), joinNotes(info), s.languageNotes(info), s.encodedAudioNotes(info, c))
 	info = s.withChosenTracks(info)
 	info.Streams = slices.DeleteFunc(info.Streams, func(st media.Stream) bool { return st.Unused != "" && st.Unused != media.Thumbnails })
 	out = append(out, droppedAudio(info, c, r, name)...)
@@ -50,6 +50,29 @@ func notes(info media.Info, s Conversion, c StreamMap) []string {
 		out = append(out, fmt.Sprintf("Location, time and camera of the recording were left out: %s does not support them.", name))
 	}
 	return out
+}
+
+// encodedAudioNotes returns notes about what the audio encoder is sure to lose.
+func (s Conversion) encodedAudioNotes(info media.Info, c StreamMap) (out []string) {
+	s, _ = s.forFile(info) // the request was checked
+	for i, sound := range c.Sounds {
+		if c.copies(sound) {
+			continue
+		}
+		name := trackLabel("audio", i, len(c.Sounds))
+		if s.format.Kind == media.Video && isLossless(sound) && s.audio.maxBitrate != 0 {
+			out = append(out, fmt.Sprintf("%s was lossless (%s), and is now lossy (%s).", name, knownCodec(sound.Codec), s.audio.codec))
+		}
+		if s.cutsTreble(sound) {
+			out = append(out, name+" lost treble, because its bit rate is too low for surround sound. Choose a higher one, or stereo.")
+		}
+	}
+	return out
+}
+
+func isLossless(sound media.Stream) bool {
+	companded := sound.Codec == "pcm_alaw" || sound.Codec == "pcm_mulaw"
+	return sound.SampleFormat() != "" && !companded || strings.HasPrefix(sound.Profile, "DTS-HD MA")
 }
 
 func droppedAudio(info media.Info, c StreamMap, r capabilities, name string) []string {

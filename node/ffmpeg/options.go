@@ -43,7 +43,7 @@ type Options struct {
 	Crop              string `json:"crop,omitempty"`
 }
 
-// codec returns the chosen codec on which the other options depend. No format offers both kinds.
+// codec returns the chosen codec on which the other options depend. In a video format, that is never the audio codec.
 func (o Options) codec() string { return cmp.Or(o.VideoCodec, o.AudioCodec) }
 
 // An optionRow defines an option. Its effect is implemented where the ffmpeg arguments are built.
@@ -91,10 +91,12 @@ var optionTable = []optionRow{
 		inRecipe:   true,
 	},
 	{
-		Option: Option{Name: "audio_codec", Type: "choice", Default: "aac", Values: []string{"aac", "alac"},
-			Label: "Audio codec", Hint: "ALAC (Apple Lossless) keeps the full quality in larger files"},
+		Option: Option{Name: "audio_codec", Type: "choice", Values: []string{copyCodec},
+			Label: "Audio codec", Hint: "A copy keeps the full quality, and so does ALAC in M4A", Example: copyCodec,
+			Meaning: map[string]string{copyCodec: "keep the original"}},
 		choice:     func(o *Options) any { return &o.AudioCodec },
 		setting:    func(s *Conversion) any { return &s.audioCodec },
+		appliesTo:  everyFormat,
 		unaffected: both,
 		inRecipe:   true,
 		level9:     true,
@@ -231,7 +233,7 @@ var optionTable = []optionRow{
 	},
 	{
 		Option: Option{Name: "audio_bitrate", Type: "bitrate",
-			Label: "Audio bit rate", Hint: "For the audio tracks of the video", Example: "128k"},
+			Label: "Audio bit rate", Hint: "For each audio track; the default is for stereo, and rises with the channels", Example: "128k"},
 		choice:     func(o *Options) any { return &o.AudioBitrate },
 		setting:    func(s *Conversion) any { return &s.bitrate },
 		unaffected: videoOnly,

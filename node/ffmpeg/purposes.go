@@ -126,8 +126,12 @@ func (p Purpose) with(chosen Options) (Conversion, error) {
 	for _, row := range optionTable {
 		usual := row.chosen(&p.Options)
 		opt, taken := option(f.allowed(o.codec()), row.Name)
-		if usual == "" || !taken || o.has(row.Name) || chosen.contradicts(row.Name) {
+		taken = taken && (row.Name != "audio_codec" || slices.Contains(opt.Values, usual)) // it may be for another format
+		if usual == "" || !taken || o.has(row.Name) || chosen.contradicts(row.Name) || usual == copyCodec && chosen.changesAudio() {
 			continue
+		}
+		if rate, ok := row.choice(&p.Options).(*Bitrate); ok && !row.unaffected.Sound && p.Options.Channels == 2 && chosen.Channels > 2 {
+			usual = min(*rate*Bitrate(chosen.Channels)/2, Bitrate(opt.Max)).String()
 		}
 		if err := row.set(&o, opt, usual); err != nil {
 			return Conversion{}, err
@@ -138,10 +142,18 @@ func (p Purpose) with(chosen Options) (Conversion, error) {
 
 // contradicts reports whether an option set in o conflicts with the named one.
 func (o Options) contradicts(name string) bool {
+	if o.AudioCodec == copyCodec && row(name).unaffected == videoOnly {
+		return true
+	}
 	for _, other := range optionTable {
 		if o.has(other.Name) && (slices.Contains(other.conflicts, name) || slices.Contains(row(name).conflicts, other.Name)) {
 			return true
 		}
 	}
 	return name == "profile" && (o.CRF != nil && *o.CRF == 0 || o.VideoBitDepth == 10)
+}
+
+// changesAudio reports whether an option set in o needs the audio to be encoded.
+func (o Options) changesAudio() bool {
+	return slices.ContainsFunc(optionTable, func(row optionRow) bool { return !row.unaffected.Sound && o.has(row.Name) })
 }

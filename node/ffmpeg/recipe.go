@@ -51,6 +51,12 @@ func (s Conversion) Recipe(info media.Info) string {
 	if copied.Sound {
 		recipe += " sound=copied"
 	}
+	if s.mustCopyAudio() { // otherwise a track with gaps is encoded
+		recipe += " audio_codec=" + copyCodec
+	}
+	if s.needsAudioByTrack(info) {
+		recipe += " " + audioByTrack
+	}
 	return recipe
 }
 

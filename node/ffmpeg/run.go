@@ -41,6 +41,8 @@ type Report struct {
 	keyBytes int64         // size of the first frame, if the SSIM was measured
 
 	made *media.Info // probe result of the output, if already known
+
+	copiedSounds []int // as in [StreamMap]
 }
 
 // A invocation describes one ffmpeg run that writes or analyses a file.

@@ -13,10 +13,10 @@ func SelfRemux(info media.Info) (to Conversion, ok bool) {
 			continue
 		}
 		to, err := resolve(f.Name, Options{})
+		to.verbatim = true
 		_, film := info.Video()
 		_, sound := info.Audio()
 		if err == nil && f.fits(info) == nil && to.copies(info) == (Copying{Film: film, Sound: sound}) {
-			to.verbatim = true
 			return to, true
 		}
 	}

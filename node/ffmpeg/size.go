@@ -1,6 +1,7 @@
 package ffmpeg
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 
@@ -22,7 +23,7 @@ const (
 
 // forFile fills in the settings that depend on the file and rejects impossible requests.
 func (s Conversion) forFile(info media.Info) (Conversion, error) {
-	if err := s.checkTrim(info); err != nil {
+	if err := cmp.Or(s.checkTrim(info), s.checkAudioCopy(info)); err != nil {
 		return s, err
 	}
 	if s.sizeMB == 0 {
@@ -39,18 +40,22 @@ func (s Conversion) forFile(info media.Info) (Conversion, error) {
 func (s Conversion) fit(info media.Info, seconds float64) (Conversion, error) {
 	rate := (s.sizeMB*megabyte*(1-sizeMargin) - s.containerOverhead(info, seconds)) * 8 / seconds
 	sound, _ := s.mainAudio(info)
-	tracks := float64(len(s.audioTracks(info)))
 	low, high := s.audioBitrateRange(sound)
 	if s.format.Kind == media.Audio {
 		s.bitrate = s.audio.step(min(int(rate), high), s.sampleRateOf(sound))
 		return s, s.checkMinRate(rate, float64(low), info, seconds)
 	}
 	film, _ := info.Video()
-	if tracks > 0 && s.bitrate == 0 {
-		s.bitrate = s.audio.step(min(max(int(rate/8/tracks), low), high), s.sampleRateOf(sound))
-	}
-	rate -= tracks * float64(s.bitrate)
 	least := max(leastVideoRate, s.video.density*s.pixelRate(film))
+	if tracks := s.audioTracks(info); len(tracks) > 0 && s.bitrate == 0 {
+		factors := 0.0
+		for _, track := range tracks {
+			factors += s.bitrateFactor(track)
+		}
+		share := min(rate/8/float64(len(tracks)), (rate-least)/factors)
+		s.bitrate = s.audio.step(min(max(int(share), low), high), s.sampleRateOf(sound))
+	}
+	rate -= float64(s.totalAudioBitrate(info))
 	s.videoBitrate = int(min(max(rate, least), mostVideoRate))
 	return s, s.checkMinRate(rate, least, info, seconds)
 }
@@ -58,6 +63,9 @@ func (s Conversion) fit(info media.Info, seconds float64) (Conversion, error) {
 // audioBitrateRange returns the lowest and highest useful audio bitrates.
 func (s Conversion) audioBitrateRange(sound media.Stream) (low, high int) {
 	n := s.channelsOf(sound)
+	if s.format.Kind == media.Video {
+		n = min(n, 2) // see [Conversion.bitrateOf]
+	}
 	low, high = 8_000*n, s.audio.ceiling(n)
 	if s.format.Kind == media.Video {
 		high = min(high, max(96_000, 64_000*n))
@@ -149,11 +157,13 @@ func (s Conversion) checkMinRate(rate, least float64, info media.Info, seconds f
 }
 
 // totalAudioBitrate returns the total audio bitrate of a video output.
-func (s Conversion) totalAudioBitrate(info media.Info) int {
+func (s Conversion) totalAudioBitrate(info media.Info) (sum int) {
 	if s.format.Kind == media.Video {
-		return s.bitrate * len(s.audioTracks(info))
+		for _, sound := range s.audioTracks(info) {
+			sum += s.bitrateOf(sound)
+		}
 	}
-	return 0
+	return sum
 }
 
 // limit returns the requested maximum size in bytes, or 0.

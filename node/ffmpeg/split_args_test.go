@@ -42,7 +42,7 @@ func TestOurOwnFilesAreReadWithGuards(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, args := range map[string][]string{
-		"join": joined, "recopy": recopyArgs(p, target{muxer: "webm", container: media.WebM}, "/job/again", -7000), "times": timesArgs("/job/out", media.MOV),
+		"join": joined, "recopy": recopyArgs(p, target{muxer: "webm", container: media.WebM}, "/job/again", nil), "times": timesArgs("/job/out", media.MOV),
 	} {
 		inputs := 0
 		for i, arg := range args {

@@ -11,13 +11,21 @@ import (
 // Copying says which streams of a conversion are copied without encoding.
 type Copying struct {
 	Film  bool
-	Sound bool // all audio tracks or none
+	Sound bool // all audio tracks; see [StreamMap.copies] for one
 }
 
 // copies decides which streams need no encoding: they already have the target codec, players of the
 // format support them, and no option changes them. It is pure.
 func (s Conversion) copies(info media.Info) Copying {
-	s = s.withBitDepth(info)
+	sounds := len(s.copiedTracks(info))
+	return Copying{
+		Film:  s.format.Kind == media.Video && s.mayCopy(info).Film && copiesVideo(info, s),
+		Sound: sounds > 0 && sounds == len(s.audioTracks(info)),
+	}
+}
+
+// mayCopy returns the streams that neither an option nor the file as a whole keeps from being copied.
+func (s Conversion) mayCopy(info media.Info) Copying {
 	if s.copy == copyNever || info.Estimated || info.IsSpliced() {
 		return Copying{}
 	}
@@ -27,10 +35,7 @@ func (s Conversion) copies(info media.Info) Copying {
 			same.Film, same.Sound = same.Film && row.unaffected.Film, same.Sound && row.unaffected.Sound
 		}
 	}
-	return Copying{
-		Film:  s.format.Kind == media.Video && same.Film && copiesVideo(info, s),
-		Sound: same.Sound && !s.mendsSound && copiesAudio(info, s),
-	}
+	return same
 }
 
 // Containers whose timestamps can be trusted. AVI has none, those of
@@ -64,19 +69,6 @@ func (s Conversion) takesPixels(film media.Stream) bool {
 // keepsAlpha reports whether a copied video keeps its alpha channel, which VP8 and VP9 store as
 // side data.
 func (f Format) keepsAlpha() bool { return f.container == media.WebM || f.container == media.Matroska }
-
-func copiesAudio(info media.Info, s Conversion) bool {
-	sounds := s.audioTracks(info)
-	if !slices.Contains(timedAudioContainers, info.Container) || len(sounds) == 0 || s.format.container == media.AVI {
-		return false
-	}
-	for _, sound := range sounds {
-		if sound.Merged > 0 || sound.Codec != s.audio.codec || sound.Channels > s.audio.maxChannels || !widelyPlayable(sound) {
-			return false
-		}
-	}
-	return true
-}
 
 // widelyPlayable reports whether every player of the codec can play the audio stream.
 func widelyPlayable(s media.Stream) bool {
@@ -132,14 +124,19 @@ func (s Conversion) checkCopy(in, out media.Info, copied Copying, frames int64) 
 	return nil
 }
 
-// notes returns messages about what was copied.
-func (c Copying) notes() []string {
+// copyNotes returns messages about what was copied.
+func (c StreamMap) copyNotes() []string {
 	var out []string
-	if c.Film {
+	if c.Copied.Film {
 		out = append(out, "The video was copied without encoding.")
 	}
-	if c.Sound {
-		out = append(out, "The audio was copied without encoding.")
+	if c.Copied.Sound {
+		return append(out, "The audio was copied without encoding.")
+	}
+	for i, sound := range c.Sounds {
+		if c.copies(sound) {
+			out = append(out, trackLabel("audio", i, len(c.Sounds))+" was copied without encoding.")
+		}
 	}
 	return out
 }

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"slices"
+	"strconv"
 
 	"malla/node/media"
 )
@@ -14,13 +15,18 @@ import (
 // Files that differ only in tags and covers have the same hash. It reads the whole file but
 // decodes nothing. Errors are as for [Runner.Probe].
 func (r *Runner) StreamHash(ctx context.Context, path string, info media.Info) (string, error) {
-	limits := r.readLimits(info.Size, Quick)
+	return r.hashOutput(ctx, path, info, hashArgs(path, info), Quick)
+}
+
+// hashOutput returns a hex SHA-256 of what an ffmpeg prints about the file at path.
+func (r *Runner) hashOutput(ctx context.Context, path string, info media.Info, args []string, u Urgency) (string, error) {
+	limits := r.readLimits(info.Size, u)
 	sum := sha256.New()
 	res, err := examine(ctx, path, limits, func() (outcome, error) {
 		sum.Reset()
 		return runChild(ctx, child{
 			path: r.tools.FFmpeg, launch: r.tools.launch(),
-			args: hashArgs(path, info), stdout: sum, limits: limits,
+			args: args, stdout: sum, limits: limits,
 		})
 	})
 	if err != nil {
@@ -44,4 +50,31 @@ func hashArgs(path string, info media.Info) []string {
 		args = append(args, "-map", "0:s?", "-map", "0:d?", "-map", "0:t?", "-c", "copy", "-f", "framehash", "-hash", "sha256", "-")
 	}
 	return append(args, "-map", "0:V?", "-map", "0:a?", "-c", "copy", "-f", "hash", "-hash", "sha256", "-")
+}
+
+// compareAudio returns a note unless every audio track of the output has the bytes of the input's.
+func (r *Runner) compareAudio(ctx context.Context, p Params, c comparison) []string {
+	in, out := c.streams("audio")
+	before, errIn := r.hashOutput(ctx, p.Input, p.Info, audioHashArgs(p, in), p.Urgency)
+	made := Params{Input: p.Output, Info: c.out.Info}
+	after, errOut := r.hashOutput(ctx, p.Output, p.Info, audioHashArgs(made, out), p.Urgency)
+	switch {
+	case errIn != nil || errOut != nil:
+		return []string{"The copied audio could not be compared with the original."}
+	case before != after:
+		return []string{"The copied audio is not identical to the original."}
+	}
+	return nil
+}
+
+// audioHashArgs returns the ffmpeg arguments that hash each of the tracks, in a way that the container does not change.
+func audioHashArgs(p Params, sounds []media.Stream) []string {
+	args := slices.Concat(quietArgs("error", 1), []string{"-threads", "1"}, p.guardArgs(), []string{"-i", p.source()})
+	for i, sound := range sounds {
+		args = append(args, "-map", streamSpec(sound))
+		if sound.Codec == aac.codec {
+			args = append(args, "-bsf:a:"+strconv.Itoa(i), "aac_adtstoasc")
+		}
+	}
+	return append(args, "-c", "copy", "-copyinkf", "-f", "streamhash", "-")
 }

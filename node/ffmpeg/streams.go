@@ -17,6 +17,8 @@ type StreamMap struct {
 	Chapters  bool
 	Copied    Copying  // whether video and audio are copied
 	Notes     []string // messages for users about what is lost or changed
+
+	copiedSounds []int // stream indexes
 }
 
 // A Subtitle is a subtitle track that goes into the output.
@@ -53,6 +55,8 @@ func (s Conversion) mapStreams(info media.Info) StreamMap {
 		Sounds:   s.audioTracks(info),
 		Chapters: info.Chapters > 0 && r.chapters,
 		Copied:   s.copies(info),
+
+		copiedSounds: s.copiedTracks(info),
 	}
 	if film, ok := info.Video(); ok && s.format.Kind == media.Video {
 		c.Film = &film
@@ -73,7 +77,7 @@ func (s Conversion) mapStreams(info media.Info) StreamMap {
 		c.Cover = &cover
 	}
 	c.Subtitles = append(c.Subtitles, s.captionTracks(c)...)
-	c.Notes = append(notes(info, s, c), c.Copied.notes()...)
+	c.Notes = append(notes(info, s, c), c.copyNotes()...)
 	return c
 }
 

@@ -193,7 +193,7 @@ func TestTooManyTracksAreBounded(t *testing.T) {
 		info.Streams = append(info.Streams, media.Stream{Index: i, Type: kind, Codec: codec, Channels: 2, SampleRate: 48000, Default: i == 20})
 	}
 	c := to("mkv", Options{}).mapStreams(info)
-	if len(c.Sounds) != maxAudioTracks || len(c.Subtitles) != maxSubtitles || len(c.Notes) != 2 || c.Sounds[maxAudioTracks-1].Index != 20 {
+	if len(c.Sounds) != maxAudioTracks || len(c.Subtitles) != maxSubtitles || len(c.Notes) != 3 || !c.Copied.Sound || c.Sounds[maxAudioTracks-1].Index != 20 {
 		t.Errorf("%d sounds, %d subtitles, %q", len(c.Sounds), len(c.Subtitles), c.Notes)
 	}
 }
@@ -241,7 +241,7 @@ func TestAudioDescriptionsAreNotTheFilmsSound(t *testing.T) {
 	r := newRunner(t, Limits{})
 	sounds := []string{"-f", "lavfi", "-i", "testsrc2=size=64x48:rate=5:duration=1", "-f", "lavfi", "-i", "sine=duration=1", "-f", "lavfi", "-i", "sine=frequency=880:duration=1",
 		"-map", "0", "-map", "1", "-map", "2", "-disposition:a:0", "default+visual_impaired", "-disposition:a:1", "0", "-metadata:s:a:0", "language=eng", "-metadata:s:a:1", "language=spa"}
-	for _, file := range []string{"a.mkv", "a.ts"} {
+	for file, want := range map[string]string{"a.mkv": "a:vorbis:eng a:vorbis:spa*", "a.ts": "a:aac:eng a:aac:spa*"} {
 		in := makeMedia(t, file, sounds...)
 		info := probe(t, r, in)
 		heard, _ := info.Audio()
@@ -250,7 +250,7 @@ func TestAudioDescriptionsAreNotTheFilmsSound(t *testing.T) {
 		}
 		out := filepath.Join(t.TempDir(), "out")
 		made := convert(t, r, Params{Input: in, Output: out, Info: info, To: to("mkv", Options{Preset: "ultrafast"})})
-		if heard, _ := made.Audio(); heard.Language != "spa" || !strings.Contains(tracks(made), "a:aac:eng a:aac:spa*") {
+		if heard, _ := made.Audio(); heard.Language != "spa" || !strings.Contains(tracks(made), want) {
 			t.Errorf("%s: the output is %s", file, tracks(made))
 		}
 		if said, err := program(t, "-i", out, "-f", "null", "-").CombinedOutput(); err != nil || !strings.Contains(string(said), "#0:2 -> #0:1") {

@@ -66,7 +66,7 @@ func (r *Runner) listPackets(ctx context.Context, path string, c media.Container
 
 // probePackets implements [Runner.listPackets] with ffprobe, which reads the whole file. It returns
 // [ErrBadOutput] only if the file is to blame.
-func (r *Runner) probePackets(ctx context.Context, path string, c media.Container) (timing, error) {
+func (r *Runner) probePackets(ctx context.Context, path string, c media.Container, options ...string) (timing, error) {
 	if err := checkPath(path); err != nil {
 		return timing{}, err
 	}
@@ -81,7 +81,7 @@ func (r *Runner) probePackets(ctx context.Context, path string, c media.Containe
 		return runChild(ctx, child{
 			path:   r.tools.FFprobe,
 			launch: r.tools.launch(),
-			args:   timesArgs(path, c),
+			args:   slices.Concat(options, timesArgs(path, c)),
 			stdout: &rowWriter{take: table.take},
 			limits: limits,
 		})
@@ -162,7 +162,8 @@ func (t *timesTable) done() timing {
 
 // verify compares an assembled file with its inputs.
 func (r *Runner) verify(ctx context.Context, p Params, s Conversion, x media.Index, j Join) error {
-	out, err := r.listPackets(ctx, p.Output, s.format.container)
+	c := s.mapStreams(p.Info)
+	out, err := r.listJoined(ctx, p.Output, s.format.container, c)
 	if err != nil && !errors.Is(err, ErrBadOutput) {
 		return err // not a mismatch, which would cause a complete re-encode
 	}
@@ -170,9 +171,10 @@ func (r *Runner) verify(ctx context.Context, p Params, s Conversion, x media.Ind
 		return &Error{Kind: Mismatch, Msg: "The joined video cannot be read.", Log: logText(err.Error(), p.Output)}
 	}
 	var rest timing
-	form := nonVideoTarget(s, s.mapStreams(p.Info))
+	form := nonVideoTarget(s, c)
 	if form.container != tagsOnly {
-		if rest, err = r.listPackets(ctx, j.Rest, form.container); err != nil {
+		c.Film = nil
+		if rest, err = r.listJoined(ctx, j.Rest, form.container, c); err != nil {
 			return err
 		}
 	}

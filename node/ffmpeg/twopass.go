@@ -27,7 +27,7 @@ func (s Conversion) twoPass(c StreamMap) bool {
 
 // measuresLoudness reports whether the loudness or the peak is measured before encoding.
 func (s Conversion) measuresLoudness(c StreamMap) bool {
-	return len(c.Sounds) > 0 && s.loudness != 0 || !c.Copied.Sound && slices.ContainsFunc(c.Sounds, s.measuresPeak)
+	return len(c.Sounds) > 0 && s.loudness != 0 || slices.ContainsFunc(c.encodedSounds(), s.measuresPeak)
 }
 
 // analysisArgs returns the arguments for the analysis pass, which runs the video's first pass and
@@ -59,7 +59,7 @@ func analysisArgs(p Params, s Conversion, c StreamMap) []string {
 // downmixing.
 func loudnessArgs(p Params, s Conversion, c StreamMap) []string {
 	var args []string
-	for i, sound := range c.Sounds {
+	for i, sound := range c.encodedSounds() {
 		filter := audioFilter(p.Info, sound, s) + s.skipFilter(p.Info)
 		meter := loudnessMeter(sound)
 		if s.loudness == 0 {

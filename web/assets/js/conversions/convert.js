@@ -124,7 +124,8 @@ function showOptions(typed = {}) {
   const codecs = format.codecs ?? [];
   const { options = [] } = codecs.find((codec) => codec.name === (typed[choice] ?? usual[choice])) ?? format;
   const labels = Object.fromEntries(codecs.map((codec) => [codec.name, codec.label]));
-  const shown = (option) => (option.name === choice && codecs.length ? { ...option, values: Object.keys(labels), labels } : option);
+  const values = [...Object.keys(labels), ...(format.kind === 'audio' ? ['copy'] : [])];
+  const shown = (option) => (option.name === choice && codecs.length ? { ...option, values, labels } : option);
   fields = options.map((option) => makeField(shown(option), usual[option.name]));
   for (const { option, input } of fields) {
     if (option.name in typed) input.value = typed[option.name];

@@ -1,0 +1,159 @@
+package ffmpeg
+
+import (
+	"errors"
+	"fmt"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"malla/node/nodetest/suite"
+)
+
+// filmWithTracks makes a film with a stereo track of each encoder.
+func filmWithTracks(t *testing.T, name, encoders string, more ...string) string {
+	t.Helper()
+	args := with(keyedArgs, "-map", "0", "-c:v", "libx264", "-preset", "ultrafast", "-ac", "2", "-strict", "-2")
+	for i, encoder := range strings.Fields(encoders) {
+		args = append(args, "-map", "1", fmt.Sprint("-c:a:", i), encoder)
+	}
+	return makeMedia(t, name, append(args, more...)...)
+}
+
+// audioOutcome returns a word for each audio track of an output: "same" if it has the input's bytes, or else its codec.
+func audioOutcome(t *testing.T, r *Runner, in, out string) string {
+	t.Helper()
+	hashes := func(path string) []string {
+		return strings.Fields(string(readFile(t, makeMedia(t, "hashes", "-i", path, "-map", "0:a", "-c", "copy", "-copyinkf", "-f", "streamhash"))))
+	}
+	before, after := hashes(in), hashes(out)
+	var words []string
+	for _, s := range probe(t, r, out).Streams {
+		if i := len(words); s.IsAudio() && before[i] == after[i] {
+			words = append(words, "same")
+		} else if s.IsAudio() {
+			words = append(words, s.Codec)
+		}
+	}
+	return strings.Join(words, " ")
+}
+
+func TestAudioIsCopiedTrackByTrack(t *testing.T) {
+	const disc = "truehd dca ac3 eac3 flac libopus aac pcm_s24le libvorbis"
+	gap := []string{"-filter:a:1", "asetpts='PTS+gte(T,1)*0.3/TB'"}
+	for _, row := range []struct {
+		name, in, encoders string
+		more               []string
+		format, codec      string
+		want, note         string // want: empty if all tracks are the same
+	}{
+		{"disc", "in.mkv", disc, nil, "mkv", "", "", ""},
+		{"mkvmerge", "in.mkv", disc, nil, "mkv", "", "", ""},
+		{"mkvmerge to MP4", "in.mkv", "dca ac3 eac3 flac aac", nil, "mp4", "copy", "", ""},
+		{"Opus first", "in.mkv", "libopus ac3", nil, "mkv", "", "", ""},
+		{"TrueHD cut between its headers", "in.mkv", "truehd", []string{"-bsf:a", "noise=drop='lt(n\\,3)'"}, "mkv", "", "", ""},
+		{"mixed", "in.mkv", "ac3 aac truehd", nil, "mp4", "", "aac same aac", "Audio track 3 was lossless"},
+		{"a gap in one track", "in.mkv", "truehd aac", gap, "mkv", "", "same aac", "encoded again"},
+		{"a gap on request", "in.mkv", "ac3 aac", gap, "mkv", "copy", "", "Audio track 2 has gaps"},
+		{"MP4 to MKV", "in.mp4", "ac3 aac", nil, "mkv", "", "aac same", ""},
+		{"MP4 to MKV on request", "in.mp4", "ac3 aac alac", nil, "mkv", "copy", "", ""},
+		{"MP4 on request", "in.mkv", "dca ac3 eac3 flac alac libopus aac libmp3lame", nil, "mp4", "copy", "", ""},
+		{"TrueHD in MP4", "in.mkv", "truehd", nil, "mp4", "copy", "", ""},
+		{"MOV on request", "in.mov", "pcm_s16be pcm_s24le alac ac3", nil, "mov", "copy", "", ""},
+		{"WebM on request", "in.mkv", "libvorbis libopus", nil, "webm", "copy", "", ""},
+		{"AVI on request", "in.mkv", "ac3 libmp3lame pcm_s16le", nil, "avi", "copy", "", ""},
+		{"from AVI", "in.avi", "libmp3lame ac3 pcm_s16le", nil, "mkv", "copy", "", ""},
+		{"from a broadcast", "in.ts", "ac3 mp2", nil, "mkv", "copy", "", ""},
+		{"from a broadcast to MP4", "in.ts", "ac3 mp2 aac", nil, "mp4", "copy", "same same aac", ""}, // without the ADTS headers
+	} {
+		t.Run(row.name, func(t *testing.T) {
+			suite.LongExcept(t, "disc", "mixed")
+			r, in := newRunner(t, Limits{}), filmWithTracks(t, row.in, row.encoders, row.more...)
+			if strings.HasPrefix(row.name, "mkvmerge") {
+				in = mergedAgain(t, in)
+			}
+			if row.want == "" {
+				row.want = strings.TrimSpace(strings.Repeat("same ", len(strings.Fields(row.encoders))))
+			}
+			o := Options{Resolution: "240p", AudioCodec: row.codec}
+			p := Params{Input: in, Output: filepath.Join(t.TempDir(), "out"), Info: probe(t, r, in), To: to(row.format, o), Threads: 1, Score: row.codec != ""}
+			report, err := r.Convert(t.Context(), p, nil)
+			if err != nil {
+				t.Fatal(err, details(err))
+			}
+			notes := slices.DeleteFunc(report.Notes, func(note string) bool { return strings.HasSuffix(note, " was copied without encoding.") })
+			if len(notes) != min(1, len(row.note)) || !strings.Contains(fmt.Sprint(notes), row.note) {
+				t.Errorf("got the notes %q, want %q", notes, row.note)
+			}
+			if got := audioOutcome(t, r, in, p.Output); got != row.want {
+				t.Errorf("whole: got %q, want %q", got, row.want)
+			}
+			x := index(t, r, in, p.Info)
+			if !x.CanSplit() {
+				return
+			}
+			joined, err := encodeInPieces(t, r, p, x, everyKey(x))
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got := audioOutcome(t, r, in, joined); got != row.want {
+				t.Errorf("split: got %q, want %q", got, row.want)
+			}
+		})
+	}
+}
+
+// mergedAgain returns a file as mkvmerge writes it, with laced blocks, and adds subtitles.
+func mergedAgain(t *testing.T, in string) string {
+	t.Helper()
+	out := filepath.Join(t.TempDir(), "merged.mkv")
+	text := writeFile(t, "in.srt", []byte("1\n00:00:00,100 --> 00:00:00,500\nA\n\n2\n00:00:02,500 --> 00:00:02,900\nB\n"))
+	said, err := exec.CommandContext(t.Context(), "mkvmerge", "-q", "-o", out, in, text).CombinedOutput()
+	if errors.Is(err, exec.ErrNotFound) {
+		t.Skip("needs mkvmerge")
+	} else if err != nil {
+		t.Fatalf("%v: %s", err, said)
+	}
+	return out
+}
+
+func TestAudioIsCopiedIntoEveryAudioFormat(t *testing.T) {
+	suite.Long(t)
+	r := newRunner(t, Limits{})
+	for _, row := range []string{"m4a ac3", "m4a alac", "ogg libopus", "ogg flac", "opus libopus", "wav pcm_u8", "flac flac", "mp3 libmp3lame"} {
+		format, encoder, _ := strings.Cut(row, " ")
+		in := filmWithTracks(t, "in.mkv", encoder, "-metadata", "title=Film")
+		if got := audioOutcome(t, r, in, convertedTo(t, r, in, format, Options{AudioCodec: copyCodec})); got != "same" {
+			t.Errorf("%s: got %s, want the same track", row, got)
+		}
+	}
+}
+
+func TestAudioCopyNamesWhatPreventsIt(t *testing.T) {
+	for _, row := range []struct{ purpose, format, options, want string }{
+		{"", "webm", "", "options.audio_codec: WEBM cannot hold audio track 1 (truehd); choose mp4, mkv"},
+		{"", "mkv", `, "channels": 2`, "options.channels: cannot be combined"},
+		{"", "mkv", `, "size_mb": 9`, "options.size_mb: cannot be combined"},
+		{"phone", "", "", "<nil>"},
+	} {
+		s, err := ParseRequest(row.purpose, row.format, []byte(`{"audio_codec": "copy"`+row.options+"}"))
+		if err == nil {
+			err = s.Check(withAudio("truehd", 6))
+		}
+		if !strings.HasPrefix(fmt.Sprint(err), row.want) {
+			t.Errorf("got %v, want %s", err, row.want)
+		}
+	}
+}
+
+func TestAudioComparisonFindsOtherBytes(t *testing.T) {
+	r := newRunner(t, Limits{})
+	p := Params{Input: filmWithTracks(t, "in.mkv", "ac3 ac3"), Output: filmWithTracks(t, "out.mkv", "ac3 ac3", "-b:a:1", "96k")}
+	p.Info = probe(t, r, p.Input)
+	c := comparison{kept: to("mkv", Options{}).mapStreams(p.Info), out: description{Info: p.Info}}
+	if got := r.compareAudio(t.Context(), p, c); !strings.Contains(fmt.Sprint(got), "not identical") {
+		t.Errorf("got %q, want a note that the audio differs", got)
+	}
+}
