@@ -436,7 +436,7 @@ func (n *Node) openAPI() error {
 	})
 	api, err := httpapi.New(httpapi.Config{
 		CheckConversion: ingest.CheckConversion,
-		AsPreset:        ingest.AsPreset,
+		AsPreset:        n.importer.AsPreset,
 		CheckRule:       ingest.CheckRule,
 		PreviewRule:     n.previewRule,
 

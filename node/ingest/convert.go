@@ -30,6 +30,9 @@ func (l *Importer) Convert(ctx context.Context, item state.Media, ask state.Conv
 	if err != nil {
 		return state.Job{}, 0, userError(err)
 	}
+	if err := l.keepAudio(item, ask.Rule, c); err != nil {
+		return state.Job{}, 0, err
+	}
 	if err := l.resolveOptions(ctx, &item, c); err != nil {
 		return state.Job{}, 0, err
 	}
@@ -149,7 +152,7 @@ func (c *conversion) describe(item state.Media) error {
 	if err := c.to.Check(c.info); err != nil {
 		return err
 	}
-	c.recipe, c.needs, c.notes = c.to.Recipe(c.info), c.to.NeedBits(), c.to.Notes(c.info)
+	c.recipe, c.needs, c.notes = c.to.Recipe(c.info), c.to.NeedBits()|c.to.AudioNeedBits(c.info), c.to.Notes(c.info)
 	if !item.Content.Detailed {
 		c.recipe += " traits=unknown" // also, an older node may make the output: do not reuse it after the upgrade
 	}

@@ -2,6 +2,7 @@ package ingest
 
 import (
 	"context"
+	"errors"
 	"sort"
 
 	"malla/cluster/state"
@@ -15,6 +16,9 @@ func (l *Importer) resolveOptions(ctx context.Context, item *state.Media, c *con
 	if field := c.to.Level9Field(); field != "" && l.cfg.State.View().Level() < state.DurableLevel {
 		return state.InvalidField(field, "this choice needs format level %d: finish the upgrade of all nodes first", state.DurableLevel)
 	}
+	if err := checkFilmLevel(l.cfg.State.View(), c.to); err != nil {
+		return err
+	}
 	asked := c.to.Options()
 	if err := l.findBars(ctx, item, c); err != nil {
 		return userError(err)
@@ -27,6 +31,32 @@ func (l *Importer) resolveOptions(ctx context.Context, item *state.Media, c *con
 		return nil
 	}
 	return userError(c.describe(*item))
+}
+
+// checkFilmLevel refuses options that some nodes of the mesh may not know.
+func checkFilmLevel(v *state.View, to ffmpeg.Conversion) error {
+	if field := to.Level10Field(); field != "" && v.Level() < state.FilmLevel {
+		return state.InvalidField(field, "this choice needs format level %d: finish the upgrade of all nodes first", state.FilmLevel)
+	}
+	return nil
+}
+
+// keepAudio makes the job of a rule copy the audio if its result may replace a film.
+func (l *Importer) keepAudio(item state.Media, rule state.RuleID, c *conversion) (err error) {
+	v := l.cfg.State.View()
+	if r, _ := v.Rule(rule); !r.Replace || !c.to.MayEncodeSoundtrack(c.info) {
+		return nil
+	}
+	if v.Level() < state.FilmLevel {
+		return state.Errorf(state.Busy, "films are replaced once all nodes are upgraded")
+	}
+	if c.to, err = c.to.WithCopiedAudio(); err == nil {
+		err = c.describe(item)
+	}
+	if refusal, ok := errors.AsType[*ffmpeg.OptionError](err); ok {
+		return state.Errorf(state.Invalid, "The original was kept: %s.", refusal.Reason)
+	}
+	return userError(err)
 }
 
 // findBars replaces an automatic crop with numbers.

@@ -41,6 +41,24 @@ func AsPreset(ask state.Conversion) (state.Preset, error) {
 	return state.Preset{Kind: string(to.Format().Kind), Format: to.Format().Name, Options: options}, nil
 }
 
+// AsPreset is like the function [AsPreset], and refuses options that some nodes may not know.
+func (l *Importer) AsPreset(ask state.Conversion) (state.Preset, error) {
+	if to, err := parseRequest(ask); err == nil {
+		if err := checkFilmLevel(l.cfg.State.View(), to); err != nil {
+			return state.Preset{}, err
+		}
+	}
+	return AsPreset(ask)
+}
+
+// OlderNodesHarmAudio reports whether a rule below [state.FilmLevel] gives an item's surround sound the bit rate of
+// stereo, or may replace the item without copying its audio.
+func OlderNodesHarmAudio(r *state.ConversionRule, m *state.Media) bool {
+	to, err := ffmpeg.NewConversion(r.Preset.Format, r.Preset.Options)
+	info := InfoOf(m.Content)
+	return err == nil && (to.ScalesBitrate(info) || r.Replace && to.MayEncodeSoundtrack(info))
+}
+
 // CheckRule returns an error if the results of a rule's preset cannot be versions of their files, or cannot replace them.
 func CheckRule(r *state.ConversionRule) error {
 	to, err := ffmpeg.NewConversion(r.Preset.Format, r.Preset.Options)
@@ -50,6 +68,7 @@ func CheckRule(r *state.ConversionRule) error {
 	o := to.Options()
 	harmless := ffmpeg.Options{
 		VideoCodec:  o.VideoCodec,
+		AudioCodec:  o.AudioCodec,
 		CRF:         o.CRF,
 		Preset:      o.Preset,
 		Profile:     o.Profile,
@@ -65,7 +84,7 @@ func CheckRule(r *state.ConversionRule) error {
 		return state.InvalidField("preset", "must have the format flac to replace audio files, because malla cannot measure their quality")
 	case o != harmless:
 		return state.InvalidField("preset", "would lose something, or cannot be measured. To replace files, use only the options "+
-			"video_codec, crf, target_ssim, preset, profile, copy and compression")
+			"video_codec, audio_codec, crf, target_ssim, preset, profile, copy and compression")
 	}
 	return nil
 }

@@ -43,8 +43,11 @@ func (w *Worker) assemble(ctx context.Context, t *taskRun) (taskOutput, error) {
 }
 
 // checkOlderNodes returns [ffmpeg.ErrMismatch] if a node from below format level 9 may make segments
-// of the job, and would give them other colours.
+// of the job, and would give them other colours. It refuses to replace a film without copying its audio.
 func (t *taskRun) checkOlderNodes() error {
+	if t.job.Replaces && t.to.MayEncodeSoundtrack(t.info) {
+		return state.Errorf(state.Conflict, "The original was kept: films are replaced once all nodes are upgraded.")
+	}
 	if t.task.Kind == state.Convert || t.task.Kind.Measures() || t.job.Input.Content.Detailed || !t.to.CorrectsColors(t.info) {
 		return nil
 	}
