@@ -81,7 +81,7 @@ var mayImport = map[string][]string{
 	"httpapi/backup":    {"blobs"},                                                                 // only for Ref and ChunkSize
 	"httpapi/migrate":   {"cluster/state"},                                                         // only for names without case and accents
 	"httpapi/cli": {"httpapi/api", "httpapi/backup", "httpapi/migrate", "blobs", "blobs/files",
-		"node/library", "node/filefilter", "cluster/state", "cluster/joincode"}, // blobs only for Ref, state only for NormalizePath, library for names that all systems take
+		"node/library", "node/media", "node/filefilter", "cluster/state", "cluster/joincode"}, // media for the audio of earlier results, blobs only for Ref, state only for NormalizePath, library for names that all systems take
 	"cluster":                 {"cluster/state", "cluster/raftlog", "cluster/transport", "cluster/cgroup", "blobs/files"},
 	"cluster/spill":           {"blobs/files"},
 	"cluster/raftlog":         {"blobs/files", "cluster/cgroup"},

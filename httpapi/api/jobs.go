@@ -53,6 +53,7 @@ type Job struct {
 	Temporary   bool      `json:"temporary,omitempty"`    // the output is not added to the library
 	InputSHA256 string    `json:"input_sha256,omitempty"` // of a temporary job
 	Result      *TempFile `json:"result,omitempty"`       // the output of a temporary job, until it is deleted or expires
+	Recipe      string    `json:"recipe,omitempty"`       // of a temporary job: the same input and recipe give the same result
 
 	CRF      float64   `json:"crf,omitzero"`       // that malla chose for target_ssim; for a split film with a size or bit rate, the mean
 	SSIM     float64   `json:"ssim,omitzero"`      // measured on the result, with target_ssim

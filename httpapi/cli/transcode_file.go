@@ -28,6 +28,9 @@ type transcodeFile struct {
 	source digest
 	input  api.KnownInput
 	reused bool // the mesh had the input already
+
+	outdated  bool // see [transcodeFile.isOutdated]
+	fullAudio bool // see [transcodeFile.hasFullAudio]
 }
 
 var (
@@ -122,6 +125,7 @@ func (f *transcodeFile) attempt(ctx context.Context) (job api.Job, err error) {
 	case job.Result == nil:
 		return job, errResultGone
 	}
+	f.fullAudio = f.hasFullAudio(job)
 	err = f.save(ctx, *job.Result)
 	if statusOf(err) == http.StatusServiceUnavailable && f.session.DeleteTempFile(ctx, job.Result.ID) == nil {
 		err = errResultGone // the mesh works, but the nodes that have the result stay away

@@ -20,6 +20,8 @@ type transcodeRecord struct {
 	Source digest `json:"source"`
 	Output digest `json:"output"` // without Changed, which renaming and mounting alter
 
+	FullAudio bool `json:"full_audio,omitempty"` // see [transcodeFile.hasFullAudio]
+
 	// From is the [recordedPath] of the source, which need not be UTF-8. It is set only if a folder was
 	// converted: a single result may be a clip or an edit in its own right.
 	From []byte `json:"from,omitempty"`

@@ -29,6 +29,8 @@ type transcoder struct {
 	uploads   *uploads
 	report    *transcodeReport
 
+	presetOptions string // JSON
+
 	window    transcodeWindow
 	sending   *semaphore.Weighted // of uploadLanes
 	company   *semaphore.Weighted // of mostFiles; a file that needs all the storage takes it all
@@ -50,7 +52,7 @@ func newTranscoder(env *Env, s *session, plan *transcodePlan, ask api.ConvertReq
 	t := &transcoder{
 		session: s, plan: plan, ask: ask, recipe: digestOf(ask.OutputFormat, ask.Purpose+c.savedOptions, string(ask.Options)), overwrite: c.Overwrite,
 		records: &transcodeRecords{}, sending: semaphore.NewWeighted(uploadLanes), company: semaphore.NewWeighted(mostFiles),
-		report: newTranscodeReport(env, c.JSON, plan.sourceInfo.IsDir()),
+		report: newTranscodeReport(env, c.JSON, plan.sourceInfo.IsDir()), presetOptions: c.savedOptions,
 	}
 	if s.config.saveErr == nil {
 		t.records.dir, t.uploads = filepath.Join(s.config.dir, "transcoded"), &uploads{file: filepath.Join(s.config.dir, "uploads.json")}

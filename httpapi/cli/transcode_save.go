@@ -33,7 +33,13 @@ func (f *transcodeFile) checkDestination(ctx context.Context) (finished bool, er
 	case f.replaces.Mode().Type()&^fs.ModeSymlink != 0:
 		return false, fmt.Errorf("%s exists and is not a file: choose another destination", f.to)
 	case ours && record.Recipe == f.recipe && record.Source.describes(ctx, f.from):
-		return true, nil
+		f.outdated = f.isOutdated(record)
+		if f.outdated && protected {
+			return false, fmt.Errorf("%s has surround sound at too low a bit rate, but is among the sources: move or delete it to convert again", f.to)
+		} else if f.outdated {
+			f.report.noticeOnce("An older malla gave surround sound too low a bit rate. Those files are converted again.")
+		}
+		return !f.outdated, nil
 	case protected && !ours:
 		return false, fmt.Errorf("%s is among the sources, which malla never changes: choose another destination", f.to)
 	case protected:
@@ -138,7 +144,7 @@ func (f *transcodeFile) commit(ctx context.Context, result api.TempFile, part *o
 		return errors.New("another program has written it meanwhile")
 	}
 	output := digest{Size: info.Size(), Written: info.ModTime().UnixNano(), SHA256: result.SHA256}
-	record := transcodeRecord{Recipe: f.recipe, Source: f.source, Output: output}
+	record := transcodeRecord{Recipe: f.recipe, Source: f.source, Output: output, FullAudio: f.fullAudio}
 	if f.plan.sourceInfo.IsDir() {
 		record.From = []byte(recordedPath(f.from))
 	}

@@ -63,7 +63,7 @@ func (l Presenter) Job(j *state.Job) api.Job {
 		wire.Options = json.RawMessage("{}")
 	}
 	if j.Temporary {
-		wire.InputSHA256 = j.Input.Content.Blob.Checksum()
+		wire.InputSHA256, wire.Recipe = j.Input.Content.Blob.Checksum(), j.Recipe
 	}
 	if j.Assigned != "" {
 		wire.AssignedWorker = nodeName(l.view, j.Assigned)

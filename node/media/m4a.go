@@ -5,9 +5,9 @@ import (
 	"slices"
 )
 
-// esds reads the AAC descriptors (ISO/IEC 14496-1, section 7.2.6): 3 is the ES descriptor, 4 the
-// decoder configuration, 5 the decoder-specific info.
-func (s *streamJSON) esds(b []byte) bool {
+// aacDescriptors reads the AAC descriptors (ISO/IEC 14496-1, section 7.2.6): 3 is the ES descriptor, 4 the
+// decoder configuration, 5 the decoder-specific info. It returns the last two, or nil.
+func aacDescriptors(b []byte) (decoder, specific []byte) {
 	descriptor := func(kind byte, b []byte) []byte {
 		if len(b) < 2 || b[0] != kind {
 			return nil
@@ -25,12 +25,17 @@ func (s *streamJSON) esds(b []byte) bool {
 		return b[n : n+size]
 	}
 	if b = descriptor(3, b[min(4, len(b)):]); len(b) < 3 || b[2] != 0 {
-		return false
+		return nil, nil
 	}
 	if b = descriptor(4, b[3:]); len(b) < 13 || b[0] != 0x40 {
-		return false
+		return nil, nil
 	}
-	b = descriptor(5, b[13:])
+	return b, descriptor(5, b[13:])
+}
+
+// esds reads the configuration of AAC.
+func (s *streamJSON) esds(b []byte) bool {
+	_, b = aacDescriptors(b)
 	if len(b) < 2 || b[0]>>3 != 2 {
 		return false
 	}

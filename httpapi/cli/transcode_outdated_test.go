@@ -1,0 +1,34 @@
+package cli
+
+import (
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func TestTranscodeRepeatsOlderSurroundResultsOnce(t *testing.T) {
+	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
+		records := transcodeRecords{dir: filepath.Join(r.env.ConfigDir, "transcoded")}
+		for layout, want := range map[string]string{"5.1": "converted", "stereo": "skipped"} {
+			in := r.at(layout + ".flac") // silence has a low bit rate with any node
+			if said, err := exec.Command("ffmpeg", "-f", "lavfi", "-i", "anullsrc=d=0.3:cl="+layout, in).CombinedOutput(); err != nil {
+				t.Fatalf("%v: %s", err, said)
+			}
+			for _, format := range []string{"m4a", "aac", "opus"} {
+				out := in + "." + format
+				r.ok("transcode", in, out)
+				old := records.find(out)
+				old.FullAudio = false
+				if err := records.add(out, old); err != nil {
+					t.Fatal(err)
+				}
+				for _, want := range []string{want, "skipped"} {
+					if got := r.ok("transcode", in, out, "--json"); !strings.Contains(got, `"status":"`+want) {
+						t.Errorf("%s: got %s, want it %s", out, got, want)
+					}
+				}
+			}
+		}
+	})
+}
