@@ -34,6 +34,7 @@ type leader struct {
 	absence       schedule.OfflineTracker        // nodes that this leader has seen go down
 	silent        atomic.Pointer[[]state.NodeID] // nodes that did not answer the last poll for progress
 	clockWarnings rate.Sometimes                 // limits warnings about the clock
+	holdWarnings  rate.Sometimes                 // see [leader.holdOriginals]
 }
 
 // An leaderCluster is the part of the cluster that the leader's duties use.
@@ -52,6 +53,7 @@ const tick = 500 * time.Millisecond
 func (l *leader) lead(ctx context.Context) {
 	l.turns, l.absence = schedule.Usage{}, schedule.OfflineTracker{}
 	l.clockWarnings = rate.Sometimes{Interval: time.Hour}
+	l.holdWarnings = rate.Sometimes{Interval: time.Hour}
 	l.silent.Store(nil)
 	var watch sync.WaitGroup
 	watch.Go(func() { l.watchProgress(ctx) })
@@ -176,7 +178,8 @@ func (l *leader) sweep(ctx context.Context) time.Duration {
 		})
 		return l.sweepEvery
 	}
-	if l.propose(ctx, sweep) {
+	sweep.At = l.holdOriginals(ctx, sweep.At)
+	if l.state.View().NeedsSweep(sweep) && l.propose(ctx, sweep) {
 		return min(sweepPause, l.sweepEvery)
 	}
 	return l.sweepEvery

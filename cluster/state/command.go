@@ -139,6 +139,7 @@ var decoders = map[string]func(json.RawMessage) (Command, error){
 	"RemoveMedia":    decodeAs[RemoveMedia],
 	"RestoreMedia":   decodeAs[RestoreMedia],
 	"PurgeMedia":     decodeAs[PurgeMedia],
+	"HoldTrashed":    decodeAs[HoldTrashed],
 	"EmptyTrash":     decodeAs[EmptyTrash],
 	"PlaceFiles":     decodeAs[PlaceFiles],
 	"CopyFiles":      decodeAs[CopyFiles],

@@ -49,7 +49,8 @@ type RuleFile struct {
 	Failures int           `json:"failures,omitempty"`
 	Needs    int64         `json:"needs,omitempty"` // bytes of a result that did not fit within the storage limit
 	At       time.Time     `json:"at"`
-	Modified uint64        `json:"modified"` // log index
+	Modified uint64        `json:"modified"`        // log index
+	Level    int           `json:"level,omitempty"` // format level at which the attempt began; 0: below FilmLevel
 
 	// Of a file in the trash.
 	ReplacedIn MediaID `json:"replaced_in,omitempty"` // the item that had it as its content
@@ -92,7 +93,11 @@ func (t *tx) nextAttempt(id RuleID, m *Media, at time.Time) (RuleFile, error) {
 	if r.Paused || !t.view().MayTake(&r, m) || known && !t.view().MayRepeat(&r, &old) {
 		return RuleFile{}, Errorf(Conflict, "the rule has nothing to do for this file")
 	}
-	return RuleFile{Media: m.ID, Target: r.Target, Rule: r.ID, Owner: r.Owner, Input: m.Content.Blob.Ref, Failures: old.Failures, At: at}, nil
+	f := RuleFile{Media: m.ID, Target: r.Target, Rule: r.ID, Owner: r.Owner, Input: m.Content.Blob.Ref, Failures: old.Failures, At: at}
+	if level := t.view().Level(); level >= FilmLevel {
+		f.Level = level
+	}
+	return f, nil
 }
 
 // MayRepeat reports whether a rule may start again on the item of a record.
@@ -135,6 +140,9 @@ func (t *tx) versionOfCopy(j *Job, m *Media) (Content, bool) {
 	}
 	for other := range t.view().ItemsWithContent(m.Content.Blob.Ref) {
 		f, _ := t.view().RuleFile(other.ID, r.Target)
+		if f.Level < FilmLevel && t.view().Level() >= FilmLevel {
+			continue // it would count as made at this level
+		}
 		version := t.view().VersionOf(&f)
 		if version != nil && other.Owner == m.Owner && other.Within == nil && other.Had(f.Input) &&
 			other.Edited == m.Edited && t.view().LostSince(version).IsZero() {

@@ -169,6 +169,7 @@ func (t *tx) replaceOriginal(r ConversionRule, f RuleFile, old *Media, out Conte
 		State:      Final,
 		Input:      old.Content.Blob.Ref,
 		At:         f.At,
+		Level:      f.Level,
 		ReplacedIn: m.ID,
 		ReplacedBy: r.ID,
 	})
@@ -226,7 +227,7 @@ func (t *tx) markFinal(m *Media, at time.Time) {
 // positions. Its old content goes to the trash, with the ID and the times of x.
 func (t *tx) swapContent(old, next *Media, ext string, x Trashed) *Media {
 	id := x.Media.ID
-	x.Media, x.Index = *old, t.index
+	x.Media, x.Index, x.Held = *old, t.index, false
 	t.detachFromFolder(&x.Media)
 	x.Media.ID = id
 	trash.put(t, &x)

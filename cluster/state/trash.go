@@ -15,7 +15,7 @@ import (
 // meanwhile.
 //
 // The command that deleted it fixes its expiry time, not a setting. So all nodes agree on the time,
-// and it never changes afterwards.
+// and it never changes afterwards. Only [HoldTrashed] suspends it.
 type Trashed struct {
 	Media Media     `json:"media"`
 	At    time.Time `json:"at"`
@@ -27,6 +27,8 @@ type Trashed struct {
 	// VersionFrom is the served folder that had this old version of a file, unless it was also
 	// uploaded. Since DurableLevel.
 	VersionFrom SourceID `json:"version_from,omitempty"`
+
+	Held bool `json:"held,omitempty"` // it does not expire; since FilmLevel
 }
 
 // quotaUsage is like [Media.quotaUsage]. Old versions of served files do not count either.
@@ -45,7 +47,12 @@ var trash = table[Trashed]{
 			"owner":    memdb.Sorted(func(x *Trashed) string { return key(string(x.Media.Owner), x.Index) }),
 			"work":     memdb.Sorted(func(x *Trashed) string { return x.Media.Listing.Work.indexKey() }),
 			"namesake": memdb.Sorted(func(x *Trashed) string { return x.Media.namesakeKey() }),
-			"goes":     memdb.Sorted(func(x *Trashed) string { return key(uint64(x.Goes.Unix())) }),
+			"goes": memdb.Sorted(func(x *Trashed) string {
+				if x.Held {
+					return ""
+				}
+				return key(uint64(x.Goes.Unix()))
+			}),
 		},
 		Sums: map[string]func(*Trashed) (string, int64){
 			"bytes": (*Trashed).quotaUsage,

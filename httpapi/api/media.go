@@ -138,15 +138,20 @@ type Trashed struct {
 	Media
 	DeletedAt time.Time `json:"deleted_at"`
 	GoesAt    time.Time `json:"goes_at"` // it can be restored at least until this time
+
+	// Held marks the original of a film that a rule has replaced with a file whose audio may be worse. It stays
+	// until it is restored or deleted by its id, even if the trash is emptied.
+	Held bool `json:"held,omitempty"`
 }
 
 // TrashList is a page of the trash. Next is the cursor of the next page, and empty on the last.
 type TrashList struct {
 	Items []Trashed `json:"items"`
 	Next  string    `json:"next,omitempty"`
-	Total int       `json:"total"`        // items in the whole trash
-	Index uint64    `json:"index"`        // state index of this list; pass it when you empty the trash
-	Keep  int64     `json:"keep_seconds"` // how long newly deleted items are kept; 0: they are deleted immediately
+	Total int       `json:"total"`          // items in the whole trash
+	Held  int       `json:"held,omitempty"` // how many of those are held
+	Index uint64    `json:"index"`          // state index of this list; pass it when you empty the trash
+	Keep  int64     `json:"keep_seconds"`   // how long newly deleted items are kept; 0: they are deleted immediately
 }
 
 // Restored is the response to a restore.

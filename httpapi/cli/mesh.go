@@ -143,6 +143,9 @@ func (c StatusCmd) Run(env *Env) error {
 	if c.JSON {
 		return env.printJSON(st)
 	}
+	if st.Ready && st.Queue != nil {
+		defer s.remindOfHeld(env)
+	}
 	ready := "yes"
 	if !st.Ready {
 		ready = "no: " + st.Reason

@@ -46,6 +46,7 @@ func (c RulesListCmd) Run(env *Env, s *session) error {
 	if err != nil {
 		return err
 	}
+	defer s.remindOfHeld(env)
 	rows := [][]string{{"RULE", "FILES", "PRESET", "STATUS", "RESULT", "PROBLEMS"}}
 	for _, r := range all {
 		rows = append(rows, []string{r.ID, ruleFiles(r), r.Preset, r.Status, ruleResult(r), strconv.Itoa(r.Failed + r.Skipped)})

@@ -37,12 +37,32 @@ func (c TrashListCmd) Run(env *Env) error {
 	if err != nil {
 		return err
 	}
+	defer printHeld(env, list)
 	known := indexTrash(list).known
 	rows := [][]string{{"NAME", "SIZE", "DELETED", "GOES", "ID"}}
 	for _, m := range list.Items {
-		rows = append(rows, []string{known.label(m.ID, cmp.Or(m.Path, m.Name)), size(m.Size), formatTime(m.DeletedAt), formatTime(m.GoesAt), m.ID})
+		goes := formatTime(m.GoesAt)
+		if m.Held {
+			goes = "held"
+		}
+		rows = append(rows, []string{known.label(m.ID, cmp.Or(m.Path, m.Name)), size(m.Size), formatTime(m.DeletedAt), goes, m.ID})
 	}
 	return c.printList(env, list.Items, rows, "The trash is empty.")
+}
+
+// printHeld asks the user to decide about the held files in the trash, if there are any.
+func printHeld(env *Env, list api.TrashList) {
+	if list.Held > 0 {
+		fmt.Fprintf(env.Stderr, `A rule has replaced %s, and may have made the sound worse. The originals are held in the trash until you decide.
+List them with malla trash. Then run malla trash restore NAME to get one back, or malla trash rm NAME to delete it.
+`, fileCount(list.Held))
+	}
+}
+
+// remindOfHeld is like [printHeld] for commands that do not read the trash.
+func (s *session) remindOfHeld(env *Env) {
+	list, _ := s.Trash(env.ctx, api.TrashQuery{Limit: 1}) // a token may not be allowed to ask
+	printHeld(env, list)
 }
 
 // inTrash signs in and fetches up to limit items of the trash; 0 means all.
@@ -193,7 +213,8 @@ func (c TrashEmptyCmd) Run(env *Env) error {
 	if err != nil {
 		return err
 	}
-	n := list.Total
+	defer printHeld(env, list)
+	n := list.Total - list.Held
 	if n > 0 {
 		if yes, err := confirmDelete(env, c.Yes, fmt.Sprintf("Delete %s in the trash permanently?", fileCount(n))); err != nil || !yes {
 			return err

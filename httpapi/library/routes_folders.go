@@ -85,9 +85,10 @@ func (s *Server) trashRoutes() endpoint.Group {
 			Scope:  auth.All,
 			Handle: s.handle(call.listTrash),
 			Doc: doc{
-				ID:    "listTrash",
-				Text:  "List deleted files, most recent first",
-				More:  "Each has `deleted_at` and `goes_at`. `index` is for `DELETE /trash`.",
+				ID:   "listTrash",
+				Text: "List deleted files, most recent first",
+				More: "Each has `deleted_at` and `goes_at`. `index` is for `DELETE /trash`. A file with `held` does not expire: " +
+					"a rule has replaced it with one whose audio may be worse. Restore or delete it.",
 				With:  with{endpoint.LimitParam, endpoint.CursorParam},
 				Gives: api.TrashList{},
 			},
@@ -101,6 +102,7 @@ func (s *Server) trashRoutes() endpoint.Group {
 			Doc: doc{
 				ID:   "emptyTrash",
 				Text: "Empty the trash permanently",
+				More: "Files with `held` stay: delete them by their id.",
 				With: with{
 					openapi.Required(openapi.Query("confirm", "`true`", []string{"true"})),
 					openapi.Query("index", "`index` from `GET /trash`: files that were deleted later are kept", 0),

@@ -7,6 +7,7 @@ import (
 
 	"malla/cluster/state"
 	"malla/httpapi/api"
+	"malla/node/library"
 )
 
 // deleteMedia moves an item to the trash, or deletes it if the trash is turned off.
@@ -46,6 +47,10 @@ func (c call) listTrash() error {
 			}
 		}
 		list.Total++
+		held := library.IsHeld(c.View(), x)
+		if held {
+			list.Held++
+		}
 		switch {
 		case x.Index >= before: // on an earlier page
 		case limit > 0 && len(list.Items) >= limit && x.Index != last: // keep the files of a folder, which share one log entry, on one page
@@ -54,7 +59,7 @@ func (c call) listTrash() error {
 			item := c.Items.Media(&x.Media)
 			item.Path = x.Media.Path
 			item.Poster, item.Thumbs, item.Waveform = "", "", "" // previews are unavailable until it is restored
-			list.Items = append(list.Items, api.Trashed{Media: item, DeletedAt: api.WireTime(x.At), GoesAt: api.WireTime(x.Goes)})
+			list.Items = append(list.Items, api.Trashed{Media: item, DeletedAt: api.WireTime(x.At), GoesAt: api.WireTime(x.Goes), Held: held})
 			last = x.Index
 		}
 	}

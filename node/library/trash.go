@@ -58,8 +58,11 @@ func (u User) Purge(id state.MediaID) error {
 const emptyBatch = 1000
 
 // EmptyTrash permanently deletes what the user moved to the trash up to the given log index, and
-// returns the number of items.
+// returns the number of items. It leaves those for which [IsHeld] is true.
 func (u User) EmptyTrash(index uint64) (int, error) {
+	if u.hasHeld() {
+		return u.emptyAroundHeld(index)
+	}
 	gone := 0
 	for {
 		done, err := u.Propose(state.EmptyTrash{Owner: u.ID, Index: index, Limit: emptyBatch})

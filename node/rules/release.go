@@ -80,6 +80,9 @@ func (s *stage) judge(v *state.View, f *state.RuleFile, now time.Time) (release 
 	if m == nil || !m.Had(f.Input) || f.State == state.HasVersion && v.VersionOf(f) == nil {
 		return release, true
 	}
+	if f.State != state.HasVersion && isOutdated(v, &own.Rule, f, m) { // a version stays until its turn: see [stage.begin]
+		return release, true
+	}
 	if has, _ := own.Has(v, m, now); has {
 		return release, false
 	}

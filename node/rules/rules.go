@@ -60,6 +60,7 @@ type stage struct {
 	rules   map[state.RuleID]*rule
 	order   []*rule // the one that has started a job last is at the end
 	starter starter
+	level   int                           // format level at the last step
 	check   pipeline.Queue[state.MediaID] // items whose records may have to go
 }
 
@@ -97,7 +98,8 @@ func (r *rule) lookAgain(at, now time.Time) {
 func (s *stage) Step(ctx context.Context, v *state.View, changes state.Changes) time.Duration {
 	now := s.Now()
 	s.collect(now)
-	s.follow(v, changes.All)
+	s.follow(v, changes.All || v.Level() != s.level)
+	s.level = v.Level()
 	wait := s.reselect(v, now)
 	if !changes.All {
 		s.note(v, changes)

@@ -71,7 +71,7 @@ func (s *stage) startJobs(ctx context.Context, v *state.View, now time.Time) tim
 			case !s.wants(v, r, m, now):
 				r.changed.Done(id)
 			default:
-				s.begin(ctx, r, m)
+				s.begin(ctx, v, r, m)
 				free--
 			}
 		}
@@ -128,7 +128,7 @@ func (s *stage) continueFilling(ctx context.Context, v *state.View, r *rule, now
 		case v.CheckAvailable(m) != nil || r.changed.Len() >= maxDelayed && r.changed.Wait(now) > 0:
 			r.lookAgain(now, now)
 		default:
-			s.begin(ctx, r, m)
+			s.begin(ctx, v, r, m)
 			return true
 		}
 		if seen++; seen == stepSize {
@@ -155,7 +155,7 @@ func (s *stage) wants(v *state.View, r *rule, m *state.Media, now time.Time) boo
 		return open
 	}
 	f, _ := v.RuleFile(m.ID, r.Rule.Target)
-	fits := open && r.bytes+r.guess(m).Bytes <= r.Rule.MaxBytes
+	fits := open && r.bytes-f.Size+r.guess(m).Bytes <= r.Rule.MaxBytes
 	r.tight = r.tight || !fits && (open || f.Needs > 0)
 	return fits
 }
@@ -189,6 +189,13 @@ func isOpen(v *state.View, s library.Selection, m *state.Media, now time.Time) (
 	}
 	f, known := v.RuleFile(m.ID, s.Rule.Target)
 	switch {
+	case f.State == state.HasVersion:
+		if !isOutdated(v, &s.Rule, &f, m) || !v.MayTake(&s.Rule, m) {
+			return false, time.Time{}
+		}
+		if v.CheckAvailable(m) != nil || v.CheckIntact(m) != nil { // the version may be all that plays
+			return false, now
+		}
 	case known && !v.MayRepeat(&s.Rule, &f), !v.MayTake(&s.Rule, m):
 		return false, time.Time{}
 	case f.State == state.ConversionFailed && now.Sub(f.At) < retryFailed.After(f.Failures):
@@ -201,8 +208,8 @@ func (s *stage) isStarting(item state.MediaID, target string) bool {
 	return slices.ContainsFunc(s.starter.starts, func(one *start) bool { return one.item == item && one.target == target })
 }
 
-// begin queues a job in the background, and puts its rule behind the others.
-func (s *stage) begin(ctx context.Context, r *rule, m *state.Media) {
+// begin queues a job in the background, and puts its rule behind the others. An outdated version goes first.
+func (s *stage) begin(ctx context.Context, v *state.View, r *rule, m *state.Media) {
 	one := &start{rule: r, item: m.ID, target: r.Rule.Target, done: make(chan error, 1)}
 	s.starter.starts = append(s.starter.starts, one)
 	s.order = append(slices.DeleteFunc(s.order, func(other *rule) bool { return other == r }), r)
@@ -210,11 +217,18 @@ func (s *stage) begin(ctx context.Context, r *rule, m *state.Media) {
 		r.bytes += r.guess(m).Bytes
 	}
 	stored, cfg := r.Rule, s.Config
-	s.starter.wait.Go(func() { one.done <- cfg.convert(ctx, &stored, *m) })
+	old, _ := v.RuleFile(m.ID, stored.Target)
+	s.starter.wait.Go(func() { one.done <- cfg.convert(ctx, &stored, *m, old) })
 }
 
 // convert queues a job, or records why the file cannot be converted. It returns an error if it should be tried again soon.
-func (cfg Config) convert(ctx context.Context, r *state.ConversionRule, m state.Media) error {
+func (cfg Config) convert(ctx context.Context, r *state.ConversionRule, m state.Media, old state.RuleFile) error {
+	if old.State == state.HasVersion {
+		release := state.RuleFileRelease{Media: old.Media, Target: old.Target, Modified: old.Modified}
+		if err := pipeline.Commit(ctx, cfg.Proposer, state.ReleaseRuleFiles{Files: []state.RuleFileRelease{release}, At: cfg.Now().UTC()}); err != nil {
+			return err
+		}
+	}
 	_, _, err := cfg.Convert(ctx, m, state.Conversion{Format: r.Preset.Format, Options: r.Preset.Options, Rule: r.ID})
 	var refusal *state.Error
 	if !errors.As(err, &refusal) || refusal.Kind != state.Invalid && refusal.Kind != state.NotMedia {

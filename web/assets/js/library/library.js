@@ -30,7 +30,7 @@ import { AllSeries, SeriesPage } from './series.js';
 import { place, shown } from './libraryroute.js';
 import { onlyPlays, user } from '../state.js';
 import { filters, Genres, isFiltered, lookOf, noFavourites, sortOf, Tools, Unwatched } from './filters.js';
-import { Trash } from './trash.js';
+import { HeldNotice, Trash } from './trash.js';
 import { Folders } from './folderview.js';
 
 /** @typedef {import('../media.js').Item} Item */
@@ -97,7 +97,8 @@ export function Library() {
     // Otherwise an old-style URL would lead to the home page once its filter is cleared.
     if ((show === 'everything' || show === 'search') && view.value === 'library') ask('show', show);
   }, [show]);
-  return user.value && h('section', { class: 'library', 'aria-labelledby': 'view-name' }, h(Shown, null), h(Selection, null));
+  return user.value && h('section', { class: 'library', 'aria-labelledby': 'view-name' },
+    h(HeldNotice, { isInTrash: show === 'trash' }), h(Shown, null), h(Selection, null));
 }
 
 function Shown() {

@@ -1,7 +1,7 @@
 // @ts-check
 // The trash: deleted items that can be restored for a limited time.
 //
-// For tests and scripts: #trash [data-name=NAME] with [data-action=restore|purge]; #trash-empty-all.
+// For tests and scripts: #trash [data-name=NAME] with [data-action=restore|purge]; #trash-empty-all; #trash-held.
 
 import { h } from '../../vendor/preact/preact.js';
 import { signal } from '../../vendor/preact/signals.js';
@@ -17,15 +17,17 @@ import { PageMenu } from './pagehead.js';
 import { Button, Empty } from '../ui/components.js';
 import { confirmEmpty, confirmPurge, each, trashed } from './remove.js';
 import { Rows } from '../ui/virtuallist.js';
+import { addressOf, follow } from '../router.js';
 import { minute } from '../state.js';
 import { List } from '../store.js';
 
-/** @typedef {import('../media.js').Item & {deleted_at: string, goes_at: string}} Trashed */
+/** @typedef {import('../media.js').Item & {deleted_at: string, goes_at: string, held?: boolean}} Trashed */
 
 const day = 86400; // seconds
 const rowHeight = 58; // estimated, in pixels
 
 const about = signal({ index: 0, keep: /** @type {number | null} */ (null) }); // state index of the listing; retention period in seconds
+const held = signal(0); // originals that stay until the user decides
 
 /** @type {List<Trashed>} */
 export const trash = new List({
@@ -34,6 +36,7 @@ export const trash = new List({
   async fetch(cursor) {
     const answer = await api.list('trash', { limit: 100, cursor });
     if (!cursor) about.value = { index: answer.index, keep: answer.keep_seconds };
+    held.value = answer.held ?? 0;
     return answer;
   },
 });
@@ -49,6 +52,7 @@ trashed.on(loadSoon);
 export function applyTrashEvent(name, data) {
   if (name === 'media' && data.goes_at) loadSoon();
   else trash.drop(data.id); // restored, or gone for good
+  if (name === 'trash' && held.peek() > 0) loadSoon();
 }
 
 /**
@@ -84,19 +88,26 @@ const spanText = (seconds) => (seconds >= day ? tn('time.days', Math.round(secon
  * @param {Trashed} item
  */
 function leftText(item) {
+  if (item.held) return t('trash.held');
   minute.value; // redraw every minute
   const seconds = (Date.parse(item.goes_at) - Date.now()) / 1000;
   return seconds < 3600 ? t('trash.goesSoon') : t('trash.left', { span: spanText(seconds) });
 }
 
+/** Asks the user to decide about held originals, if there are any. @param {{isInTrash: boolean}} props */
+export const HeldNotice = ({ isInTrash }) => held.value > 0 && h('p', { class: 'notice warn trash-held', id: 'trash-held', role: 'status' },
+  h('span', null, tn('trash.heldNotice', held.value), ' ',
+    !isInTrash && h('a', { href: addressOf('library', { show: 'trash' }), onClick: follow }, t('trash.open'))));
+
 /** The view. */
 export function Trash() {
   const total = trash.total.value;
+  const loose = total - held.value;
   const failure = trash.failure.value;
   const keep = keepText();
   return [
     h('div', { class: 'page-head' }, h('h2', { id: 'trash-title' }, t('trash.title'), total > 0 && h('span', { class: 'badge', id: 'trash-count' }, total)),
-      total > 0 && h(Button, { id: 'trash-empty-all', class: 'quiet', run: () => confirmEmpty(total, about.peek().index, () => trash.load()) },
+      loose > 0 && h(Button, { id: 'trash-empty-all', class: 'quiet', run: () => confirmEmpty(loose, about.peek().index, () => trash.load()) },
         t('trash.emptyAll')), h(PageMenu, { load: () => trash.load() })),
     failure && h('p', { class: 'notice bad library-error', role: 'alert' }, t('trash.failed', { detail: failure })),
     h(Rows, {
@@ -117,7 +128,7 @@ function Row({ record, ...place }) {
     h('div', { class: 'item-text' }, h('strong', { class: 'item-name' }, h('bdi', null, item.name)),
       h('span', { class: 'item-sub muted small', title: dateTime(item.deleted_at) },
         t('trash.facts', { size: bytes(item.size), when: date(item.deleted_at) }))),
-    h('span', { class: 'small trash-left', title: dateTime(item.goes_at) }, leftText(item)),
+    h('span', { class: 'small trash-left', title: item.held ? null : dateTime(item.goes_at) }, leftText(item)),
     h(Button, { tabIndex: -1, class: 'compact', action: 'restore', label: t('trash.restoreName', { name: item.name }), run: () => restore([item.id]) },
       t('trash.restore')),
     h(Button, {
