@@ -1,8 +1,13 @@
 package rules
 
 import (
+	"context"
+	"log/slog"
 	"testing"
+	"testing/synctest"
+	"time"
 
+	"malla/blobs"
 	"malla/cluster/state"
 	"malla/cluster/state/statetest"
 )
@@ -29,4 +34,27 @@ func TestRuleStartsAgainOnlyWhereOlderNodesHarmTheAudio(t *testing.T) {
 			t.Errorf("%s: got %v, want %v", row.name, got, row.want)
 		}
 	}
+}
+
+func TestRuleRestartsAReplacingJobOfAnOlderNode(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		log := statetest.NewAt(t, state.FilmLevel-1)
+		film := state.Content{Blob: blobs.Blob{Ref: blobs.RefOf([]byte("a")), Size: 1}, Kind: "video",
+			Streams: state.StreamsOf(state.Stream{Type: "audio", Codec: "ac3", Channels: 6, SampleRate: 48000})}
+		preset := state.Preset{Name: "shrink", Kind: "video", Format: "mp4", Options: []byte("{}")}
+		log.Must(t, state.AddMedia{ID: "m", Owner: "u1", Name: "a.mkv", Place: "a.mkv", Content: film, At: time.Now()},
+			state.AddRule{Rule: state.ConversionRule{ID: "r", Owner: "u1", Folder: state.Root, Preset: preset, Replace: true}},
+			state.AddJob{ID: "old", Owner: "u1", Media: "m", Format: "mp4", Rule: "r", Tasks: []state.NewTask{{ID: "t", Kind: state.Convert}}},
+			state.RaiseLevel{To: state.FilmLevel})
+		ctx, stop := context.WithTimeout(t.Context(), time.Minute)
+		defer stop()
+		Run(ctx, Config{State: log, Proposer: log, Slots: func() []int { return []int{2} }, Now: time.Now, Logger: slog.New(slog.DiscardHandler),
+			Convert: func(context.Context, state.Media, state.Conversion) (state.Job, uint64, error) {
+				stop()
+				return state.Job{}, 0, nil
+			}})
+		if old, _ := log.View().Job("old"); old.State != state.Canceled || ctx.Err() != context.Canceled {
+			t.Errorf("got the old job %s and %v, want it canceled and another one started", old.State, ctx.Err())
+		}
+	})
 }

@@ -16,6 +16,12 @@ type cleanPass struct{ last *state.RuleFile }
 
 // release lets go of some of the records that their rules no longer need. It returns the time until it has more to do.
 func (s *stage) release(ctx context.Context, v *state.View, now time.Time) time.Duration {
+	for _, id := range s.released { // only this view shows that they may be converted anew
+		if m := v.Item(id); m != nil {
+			s.noteItem(v, m.Owner, id)
+		}
+	}
+	s.released = nil
 	wait := pipeline.Idle
 	for _, r := range s.order {
 		if r.clean != nil && s.check.Len() < stepSize {
@@ -47,11 +53,7 @@ func (s *stage) release(ctx context.Context, v *state.View, now time.Time) time.
 		s.Logger.Info("cannot delete the versions that no rule needs; will retry", "err", err)
 		return time.Second
 	}
-	for _, id := range released { // the next step checks them again, and may convert them anew
-		if m := v.Item(id); m != nil {
-			s.noteItem(v, m.Owner, id)
-		}
-	}
+	s.released = released
 	return pause
 }
 

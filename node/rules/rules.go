@@ -62,6 +62,8 @@ type stage struct {
 	starter starter
 	level   int                           // format level at the last step
 	check   pipeline.Queue[state.MediaID] // items whose records may have to go
+
+	released []state.MediaID // by the last step
 }
 
 // A rule is the work that one rule has left.
