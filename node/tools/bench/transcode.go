@@ -33,8 +33,11 @@ func (r *rig) transcode(ctx context.Context, s settings, from, to string, flags 
 	if err := os.RemoveAll(to); err != nil {
 		return run, err
 	}
+	if !slices.Contains(flags, "--copy") {
+		flags = append([]string{"--copy", "never"}, flags...)
+	}
 	var out, said bytes.Buffer
-	cmd := exec.CommandContext(ctx, s.program, append([]string{"transcode", from, to, "--json", "--copy", "never", "--server", r.URL(0)}, flags...)...)
+	cmd := exec.CommandContext(ctx, s.program, append([]string{"transcode", from, to, "--json", "--server", r.URL(0)}, flags...)...)
 	cmd.Env, cmd.Stdout, cmd.Stderr = append(os.Environ(), "MALLA_TOKEN="+r.user.Token, "MALLA_CONFIG_DIR="+filepath.Join(s.dir, "config")), &out, &said
 	began, ended := time.Now(), make(chan error)
 	if err := cmd.Start(); err != nil {
@@ -123,7 +126,7 @@ func transcodePart(ctx context.Context, s settings, out *report) (err error) {
 			return err
 		}
 	}
-	if err := errors.Join(b.folder(ctx), b.busy(ctx, film, song)); err != nil {
+	if err := errors.Join(b.shapes(ctx), b.folder(ctx), b.busy(ctx, film, song)); err != nil {
 		return err
 	}
 	out.title("malla transcode on one node: %g s of 720p, %g s of music, medians of %d", s.seconds, 5*s.seconds, s.runs)
@@ -160,6 +163,30 @@ func (b *transcodeBench) addRow(name string, limit float64, theirs []float64, ru
 	slower := median(ours) / median(theirs)
 	b.rows = append(b.rows, []string{name, seconds(median(theirs)), seconds(median(ours)), ratio(slower), ratio(limit), b.out.atMost(slower, limit),
 		fmt.Sprintf("%.0f MB", megabytes), b.out.atMost(megabytes, 100)})
+}
+
+// shapes compares films shaped like real ones, from any container to HEVC in Matroska with all other tracks copied.
+func (b *transcodeBench) shapes(ctx context.Context) error {
+	for _, shape := range testmedia.Shapes {
+		if !b.wants(shape.Name) {
+			continue
+		}
+		film, output := filepath.Join(b.cache, fmt.Sprintf("%s-720p-%gs%s", shape.Name, b.seconds, shape.Extension)), filepath.Join(b.dir, "out.mkv")
+		err := testmedia.Cached(ctx, film, func(ctx context.Context, path string) error {
+			return shape.Scaled(min(720, shape.Height)).Write(ctx, path, b.seconds)
+		})
+		if err == nil {
+			err = b.compare(shape.Name, 1.1, func() (float64, error) {
+				return timedFFmpeg(ctx, film, "-map 0 -c copy -c:v libx265 -crf 24 -preset medium", output)
+			}, func() (transcoded, error) {
+				return b.node.transcode(ctx, b.settings, film, output, "--video-codec", "hevc", "--crf", "24", "--copy", "auto")
+			})
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // folder compares a folder of 500 songs with xargs.

@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"math"
 	"os/exec"
 	"strconv"
@@ -24,10 +25,12 @@ func Film(ctx context.Context, path string, seconds float64, seed int) error {
 		path)
 }
 
-func ffmpeg(ctx context.Context, args ...string) error {
+func ffmpeg(ctx context.Context, args ...string) error { return ffmpegFrom(ctx, nil, args...) }
+
+func ffmpegFrom(ctx context.Context, stdin io.Reader, args ...string) error {
 	var said bytes.Buffer
 	cmd := exec.CommandContext(ctx, "ffmpeg", append([]string{"-nostdin", "-v", "error", "-y"}, args...)...)
-	cmd.Stderr = &said
+	cmd.Stdin, cmd.Stderr = stdin, &said
 	if err := cmd.Run(); err != nil {
 		return fmt.Errorf("ffmpeg: %w: %s", err, strings.TrimSpace(said.String()))
 	}
