@@ -153,6 +153,7 @@ const (
 	FinishUpgrade = api.FinishUpgrade
 	Forced        = api.Forced
 	FoundAlone    = api.FoundAlone
+	FoundFaulty   = api.FoundFaulty
 	FoundAside    = api.FoundAside
 	FoundAwaits   = api.FoundAwaits
 	FoundClock    = api.FoundClock

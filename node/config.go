@@ -78,10 +78,11 @@ type Config struct {
 
 	FFmpeg *ffmpeg.Tools // shared by several nodes in one process, which then use no hardware encoders; nil: each node finds FFmpeg itself
 
-	Metadata  metadata.Services // addresses of the online services, for tests; zero: the real ones
-	Sockets   transport.Sockets // opens the ports of the API, of gossip and of the link, for tests; nil: the system's
-	FixedLoad *cluster.Load     // replaces the measured load of the machine, for tests; nil: measure
-	Watch     folders.WatchFunc // reports changes in served folders, for tests; nil: the system does
+	Metadata   metadata.Services // addresses of the online services, for tests; zero: the real ones
+	Sockets    transport.Sockets // opens the ports of the API, of gossip and of the link, for tests; nil: the system's
+	FixedLoad  *cluster.Load     // replaces the measured load of the machine, for tests; nil: measure
+	Processors int               // replaces the number of processors, for tests; 0: count them
+	Watch      folders.WatchFunc // reports changes in served folders, for tests; nil: the system does
 
 	Version string
 	Logger  *slog.Logger

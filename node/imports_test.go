@@ -29,7 +29,7 @@ var mayImport = map[string][]string{
 	"httpapi/dlna":          {"node/library", "node/library/sidecar", "node/library/naming", "cluster/state", "blobs", "node/library/catalog"},                                                                  // it serves the bytes itself: televisions do not come to httpapi
 	"node/library/m3u":      {"node/library", "node/library/classify", "node/media", "cluster/state"},                                                                                                           // the first of the ways to it
 	"node/ingest":           {"blobs", "cluster/state", "node/ffmpeg", "node/media", "node/sparse", "cluster/tracing", "node/library", "node/library/classify", "node/library/sidecar", "node/library/catalog"}, // library and classify for what a folder tells, texts for .nfo files
-	"node/worker":           {"blobs", "cluster/state", "node/ffmpeg", "node/media", "node/sparse", "cluster/tracing"},
+	"node/worker":           {"blobs", "cluster/schedule", "cluster/state", "node/ffmpeg", "node/media", "node/sparse", "cluster/tracing"},
 	"node/organizer":        {"cluster/state", "node/library", "node/library/naming", "node/library/sidecar", "blobs", "node/library/catalog", "node/library/classify", "node/pipeline"},
 	"node/rules":            {"cluster/state", "node/library", "node/ingest", "node/pipeline"},
 	"node/webhooks":         {"cluster/state", "node/pipeline", "httpapi/api"}, // api for the form of events

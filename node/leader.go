@@ -13,6 +13,7 @@ import (
 	"malla/blobs"
 	"malla/cluster/schedule"
 	"malla/cluster/state"
+	"malla/node/ffmpeg"
 )
 
 // leader runs the duties that one node performs for the whole mesh: it assigns waiting tasks, takes
@@ -104,7 +105,7 @@ func (l *leader) assign(ctx context.Context, view *state.View) {
 // mesh returns the scheduler's description of the mesh.
 func (l *leader) mesh() schedule.Mesh {
 	nodes := l.peers.nodeInfos()
-	m := schedule.Mesh{Local: l.locality(nodes), Turns: &l.turns}
+	m := schedule.Mesh{Local: l.locality(nodes), Turns: &l.turns, BuildMask: ffmpeg.BuildMask}
 	for _, k := range nodes {
 		if n, able := k.worker(); able && k.onDuty() {
 			m.Nodes = append(m.Nodes, n)

@@ -16,7 +16,7 @@ func (n *Node) work() cluster.Work {
 	n.full.Store(full)
 	s := n.replica.Status()
 	w := cluster.Work{
-		Tasks: n.worker.Busy(), Slots: n.slots(), Encoders: n.encoders.Load(), NoFFmpeg: n.ffmpeg == nil,
+		Tasks: n.worker.Busy(), Slots: n.slots(), Encoders: n.encoders.Load(), Builds: n.builds.Load(), NoFFmpeg: n.ffmpeg == nil,
 		Full: full || cause != nil, Broken: cause != nil, GivenUp: cause != nil && time.Since(since) > n.cfg.Timing.RepairWait,
 		Damaged: uint64(s.Damaged), Stored: uint64(s.Bytes), Left: uint64(s.Left), LeftBytes: uint64(s.LeftBytes), Rate: uint64(s.Rate),
 		CertificateEnds: n.certificateExpiry(),
@@ -32,6 +32,12 @@ func (n *Node) work() cluster.Work {
 	// Chunks missing from a broken disk may reappear when it recovers.
 	w.Emptied = s.Emptied && n.foldersHaveCopies.Load() && w.Tasks == 0 && w.WaitingUploads+w.WaitingChanges == 0 && !w.Broken
 	return w
+}
+
+// memory returns the used and the total bytes of memory, as the leader sees them.
+func (n *Node) memory() (used, total uint64) {
+	l := n.load()
+	return l.MemoryUsed, l.MemoryTotal
 }
 
 // slots returns how many tasks this node runs at once.

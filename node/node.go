@@ -107,6 +107,7 @@ type Node struct {
 	metrics     *prometheus.Registry
 
 	encoders  atomic.Uint64   // bit set of the encoders of this node's FFmpeg
+	builds    atomic.Uint64   // see [ffmpeg.Runner.Builds]
 	stopping  atomic.Bool     // set once the node accepts no more tasks
 	history   httpapi.History // recent statistics of the mesh
 	startedAt time.Time       // start time
@@ -372,8 +373,9 @@ func (n *Node) openWork() error {
 	}
 	work := worker.Config{
 		Node: n.id, State: n.state, Proposer: n.cluster, Blobs: n.replica, Intake: n.uploads,
-		Describe: ingest.Describe, Recall: ingest.InfoOf, Slots: n.cfg.Slots, Scratch: filepath.Join(scratch, "tasks"), Threads: cgroup.Processors(),
-		Metrics: newConversionMetrics(n.metrics), Now: n.cluster.Now, Logger: n.log,
+		Describe: ingest.Describe, Recall: ingest.InfoOf, Slots: n.cfg.Slots, Scratch: filepath.Join(scratch, "tasks"),
+		Threads: cmp.Or(n.cfg.Processors, cgroup.Processors()),
+		Workers: n.peers.workers, Memory: n.memory, Metrics: newConversionMetrics(n.metrics), Now: n.cluster.Now, Logger: n.log,
 	}
 	if runner != nil {
 		work.FFmpeg = runner
@@ -587,6 +589,7 @@ func (n *Node) Start() error {
 	n.life.run("Jellyfin discovery", func(ctx context.Context) error { return once(ctx, n.Begun, n.runJellyfinDiscovery) })
 	n.life.run("history", func(ctx context.Context) error { return n.whenReady(ctx, n.recordHistory) })
 	n.life.run("encoders", n.probeHardware)
+	n.life.run("builds", n.probeBuilds)
 	n.serveAPI()
 	n.log.Info("node started", "id", n.id, "version", n.cfg.Version, "http", n.public.Addr(), "gossip", n.cluster.GossipAddr(), "data", n.cfg.Data)
 	if addr := n.JellyfinWebAddr(); addr != "" {
@@ -664,6 +667,22 @@ func (n *Node) probeHardware(ctx context.Context) error {
 		n.log.Info("hardware encoders are available", "encoders", found)
 	}
 	n.encoders.Store(ffmpeg.EncoderBits(n.ffmpeg.Encoders()))
+	return nil
+}
+
+// probeBuilds finds out with which other nodes this one can share a film, once there are any.
+func (n *Node) probeBuilds(ctx context.Context) error {
+	if n.ffmpeg == nil || n.cfg.FFmpeg != nil || n.cfg.Slots <= 0 {
+		return nil
+	}
+	for view := n.state.View(); len(view.Nodes()) < 2; view = n.state.View() {
+		select {
+		case <-view.Changed():
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+	n.builds.Store(n.ffmpeg.Builds(ctx, filepath.Join(n.cfg.Data, "scratch", "build.mp4")))
 	return nil
 }
 

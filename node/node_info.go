@@ -70,7 +70,7 @@ func (k nodeInfo) worker() (schedule.Node, bool) {
 	if !k.record.DrainingAt.IsZero() || k.member.State != cluster.Alive || l.Slots == 0 || l.Full {
 		return schedule.Node{}, false
 	}
-	n := schedule.Node{ID: k.record.ID, Slots: l.Slots, CPU: l.CPU, Encoders: l.Encoders}
+	n := schedule.Node{ID: k.record.ID, Slots: l.Slots, CPU: l.CPU, Encoders: l.Encoders, Builds: l.Builds}
 	if l.MemoryTotal > 0 {
 		n.Memory = float64(l.MemoryUsed) / float64(l.MemoryTotal)
 		n.MemoryFree = l.MemoryTotal - min(l.MemoryUsed, l.MemoryTotal)
@@ -100,7 +100,7 @@ func (k nodeInfo) status() httpapi.NodeStatus {
 		ClockOff: k.member.State == cluster.Alive && l.ClockOff, Since: k.member.Since, CertificateEnds: timeOf(l.CertificateEnds), Unjailed: l.Unjailed != 0,
 		WaitingUploads: l.WaitingUploads, RefusedUploads: l.RefusedUploads, WaitingChanges: l.WaitingChanges,
 	}
-	s.ConvertOnly, s.Paused = r.ConvertOnly, r.Paused
+	s.ConvertOnly, s.Paused, s.Faulty = r.ConvertOnly, r.Paused, r.Faulty
 	if r.Hours != "" {
 		s.Hours, s.TimeZone, s.OffHours = string(r.Hours), r.TimeZone(), r.OffHours(time.Now())
 	}

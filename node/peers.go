@@ -98,6 +98,16 @@ func (p *peers) slots() []int {
 	return all
 }
 
+// workers returns the nodes that can now be given tasks that need these encoders.
+func (p *peers) workers(needs uint64) (all []state.NodeID) {
+	for _, k := range p.nodeInfos() {
+		if n, able := k.worker(); able && k.onDuty() && (n.Encoders == 0 || needs&^n.Encoders == 0) {
+			all = append(all, n.ID)
+		}
+	}
+	return all
+}
+
 // previewMakers returns the nodes that can currently make previews.
 func (p *peers) previewMakers() []blobs.Holder {
 	var all []blobs.Holder

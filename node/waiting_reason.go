@@ -28,6 +28,8 @@ func waitingReason(nodes []nodeInfo, needs uint64, now time.Time) string {
 		case r.ConvertOnly && !k.alive():
 			reasons = append(reasons, r.Name+" is switched off")
 		case !works:
+		case r.Faulty:
+			reasons = append(reasons, r.Name+" is paused because it made wrong pictures")
 		case r.Paused:
 			reasons = append(reasons, r.Name+" is paused")
 		case r.OffHours(now):

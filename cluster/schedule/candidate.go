@@ -12,6 +12,9 @@ import (
 // saturated is the share of memory in use above which a node gets no new task.
 const saturated = 0.95
 
+// MemoryShare is the share of a node's memory that the estimates of its tasks may add up to.
+const MemoryShare = 0.85
+
 // reportDelay is how long it takes for a new task to show up in its node's load reports.
 const reportDelay = 15 * time.Second
 
@@ -28,6 +31,7 @@ type candidate struct {
 	tasks         [len(state.TaskQueues)]int     // assigned tasks, per queue
 	queuedSeconds [len(state.TaskQueues)]float64 // their expected CPU seconds
 	freeMemory    float64                        // bytes of memory not yet reserved
+	promised      float64                        // bytes that its tasks are expected to need at their peak
 	score         float64                        // base score in the queue being filled
 	heapIndex     int                            // index in the heap, or -1
 }
@@ -66,7 +70,14 @@ func (c *candidate) add(k *state.Task, memory float64) {
 	c.queuedSeconds[lane] += cost(k)
 	if c.tasks[lane] <= c.Slots {
 		c.freeMemory -= memory
+		c.promised += float64(k.Memory)
 	}
+}
+
+// hasMemory reports whether another task fits. Free memory alone does not tell, because tasks may take minutes
+// to fetch their input and reach their peak.
+func (c *candidate) hasMemory(bytes float64) bool {
+	return c.freeMemory >= bytes && c.promised+bytes <= MemoryShare*c.totalMemory()
 }
 
 // Weights for scoring a node. Free slots matter most: an idle slot far from the data beats waiting

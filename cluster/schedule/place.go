@@ -12,6 +12,10 @@ import (
 // one where it failed.
 const retryElsewhereFor = 30 * time.Second
 
+// retryPartElsewhereFor is that time for a part of a film. Healthy nodes may be busy with long segments, while a
+// broken one is always free and would use up the attempts.
+const retryPartElsewhereFor = 15 * time.Minute
+
 // maxExamined limits how many nodes are examined once a suitable one has been found.
 const maxExamined = 64
 
@@ -42,6 +46,9 @@ type planner struct {
 	largest float64            // memory of the largest node, in bytes
 	capable map[uint64]int     // needs -> number of capable nodes that are not excluded
 	shares  map[state.JobID][]Share
+
+	buildMask func(needs uint64) uint64
+	barred    map[state.JobID]map[state.NodeID]bool
 }
 
 // newPlanner takes the tasks in progress from the replicated state, because the nodes' own reports
@@ -50,6 +57,7 @@ func newPlanner(v *state.View, m Mesh, now time.Time, lowest state.Priority) *pl
 	p := &planner{
 		view: v, now: now, lowest: lowest, local: m.Local, turns: m.Turns, byID: make(map[state.NodeID]*candidate, len(m.Nodes)),
 		memory: map[string]float64{}, capable: map[uint64]int{}, shares: map[state.JobID][]Share{},
+		buildMask: m.BuildMask, barred: map[state.JobID]map[state.NodeID]bool{},
 	}
 	for _, n := range m.Nodes {
 		c := &candidate{Node: n, heapIndex: -1}
@@ -74,7 +82,7 @@ func newPlanner(v *state.View, m Mesh, now time.Time, lowest state.Priority) *pl
 		if c := p.byID[k.Node]; c != nil {
 			memory := 0.0
 			if now.Sub(k.AssignedAt) < reportDelay {
-				memory = p.memoryOf(k.Class)
+				memory = p.memoryOf(k)
 			}
 			c.add(k, memory)
 		}
@@ -95,8 +103,12 @@ func (p *planner) buildHeap(lane state.TaskQueue) {
 	heap.Init(&p.heap)
 }
 
-// memoryOf returns the memory that earlier tasks of that class used, in bytes.
-func (p *planner) memoryOf(class string) float64 {
+// memoryOf returns a task's estimate, or else the memory that earlier tasks of its class used, in bytes.
+func (p *planner) memoryOf(k *state.Task) float64 {
+	if k.Memory != 0 {
+		return float64(k.Memory)
+	}
+	class := k.Class
 	m, known := p.memory[class]
 	if !known {
 		rate, _ := p.view.Rate(class)
@@ -108,7 +120,7 @@ func (p *planner) memoryOf(class string) float64 {
 
 // place returns the best node that accepts the task, or nil.
 func (p *planner) place(k *state.Task) *candidate {
-	need := need{k.Needs, p.memoryOf(k.Class)}
+	need := need{k.Needs, p.memoryOf(k)}
 	if p.unplaceable[need] {
 		return nil
 	}
@@ -145,7 +157,7 @@ func (p *planner) place(k *state.Task) *candidate {
 	for _, c := range popped {
 		heap.Push(&p.heap, c)
 	}
-	if best == nil && !rule.strict {
+	if best == nil && !rule.strict && len(rule.barred) == 0 {
 		p.unplaceable[need] = true
 	}
 	return best
@@ -153,12 +165,13 @@ func (p *planner) place(k *state.Task) *candidate {
 
 // willServe reports whether a node is worth waiting for: it can run the task once it has a free slot.
 func (p *planner) willServe(c *candidate, r rule, n need) bool {
-	return c != nil && c.canRun(n.encoders) && !c.excluded && n.memory <= c.totalMemory() && !slices.Contains(r.failed, c.ID) && !slices.Contains(r.moved, c.ID)
+	return c != nil && c.canRun(n.encoders) && !c.excluded && n.memory <= c.totalMemory() &&
+		!r.barred[c.ID] && !slices.Contains(r.failed, c.ID) && !slices.Contains(r.moved, c.ID)
 }
 
 // assign assigns a task to a node.
 func (p *planner) assign(c *candidate, k *state.Task) {
-	c.add(k, p.memoryOf(k.Class))
+	c.add(k, p.memoryOf(k))
 	p.heap.update(c, p.lane)
 }
 
@@ -198,15 +211,16 @@ func (p *planner) segmentShares(job state.JobID, input []Share) (shares []Share)
 
 // A rule restricts the nodes that a task may go to.
 type rule struct {
-	failed        []state.NodeID // nodes where it failed
-	moved         []state.NodeID // nodes that it was moved off
-	strict        bool           // never use the nodes where it failed
-	allowExcluded bool           // also use temporarily excluded nodes
+	barred        map[state.NodeID]bool // see [planner.barredFrom]
+	failed        []state.NodeID        // nodes where it failed
+	moved         []state.NodeID        // nodes that it was moved off
+	strict        bool                  // never use the nodes where it failed
+	allowExcluded bool                  // also use temporarily excluded nodes
 }
 
 func (p *planner) rule(k *state.Task) rule {
 	steady := p.countCapable(k.Needs)
-	r := rule{allowExcluded: steady == 0}
+	r := rule{allowExcluded: steady == 0, barred: p.barredFrom(k)}
 	if len(k.Tries) == 0 {
 		return r
 	}
@@ -216,12 +230,15 @@ func (p *planner) rule(k *state.Task) rule {
 			r.moved = append(r.moved, a.Node)
 		case !slices.Contains(r.failed, a.Node):
 			r.failed = append(r.failed, a.Node)
-			if c := p.byID[a.Node]; c != nil && c.canRun(k.Needs) && !c.excluded {
-				steady--
-			}
 		}
 	}
-	r.strict = len(r.failed) > 0 && steady > 0 && p.now.Sub(k.NotBefore) < retryElsewhereFor
+	wait := retryElsewhereFor
+	if k.Kind != state.Convert && slices.ContainsFunc(k.Tries, func(a state.Attempt) bool { return a.Cause != state.Moved && a.Cause != state.Lost }) {
+		wait = retryPartElsewhereFor
+	}
+	r.strict = len(r.failed) > 0 && p.now.Sub(k.NotBefore) < wait && slices.ContainsFunc(p.nodes, func(c *candidate) bool {
+		return p.willServe(c, rule{barred: r.barred, failed: r.failed}, need{k.Needs, p.memoryOf(k)})
+	})
 	return r
 }
 
@@ -246,11 +263,11 @@ func (p *planner) countCapable(needs uint64) int {
 
 // score returns a node's score for a task, and whether the node may run it.
 func (p *planner) score(c *candidate, r rule, n need) (float64, bool) {
-	if !c.canRun(n.encoders) || c.excluded && !r.allowExcluded {
+	if !c.canRun(n.encoders) || r.barred[c.ID] || c.excluded && !r.allowExcluded {
 		return 0, false
 	}
 	s := c.score
-	if c.freeMemory < n.memory {
+	if !c.hasMemory(n.memory) {
 		if !p.mayOvercommit(c, n) {
 			return 0, false
 		}

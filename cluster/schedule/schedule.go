@@ -34,6 +34,7 @@ type Node struct {
 	Memory     float64 // used share of its memory, 0..1
 	MemoryFree uint64  // bytes; 0 if unknown
 	Encoders   uint64  // bit set as in [state.Task.Needs]; 0 if unknown, which counts as all
+	Builds     uint64  // see [Mesh]
 }
 
 // A Share is how much of an input a node has on its own disk, 0..1.
@@ -51,6 +52,9 @@ type Mesh struct {
 	Nodes []Node
 	Local LocalityFunc // nil: data locality is ignored
 	Turns *Usage       // nil: recent usage is ignored
+
+	// BuildMask returns the bits of Builds in which nodes must agree to share segments with these needs. It may be nil.
+	BuildMask func(needs uint64) uint64
 }
 
 // MaxAssignments is the maximum number of assignments in a plan, which keeps its log entry small. The next

@@ -16,6 +16,15 @@ type FailTask struct {
 	Log     string    `json:"log,omitempty"`
 	Final   bool      `json:"final"`
 	At      time.Time `json:"at"`
+
+	WrongPictures bool `json:"wrong_pictures,omitempty"` // the result did not look like the input, so the job avoids the node
+}
+
+func (c FailTask) level() int {
+	if c.WrongPictures {
+		return FilmLevel
+	}
+	return 1
 }
 
 func (c FailTask) apply(t *tx) (string, error) {
@@ -31,7 +40,11 @@ func (c FailTask) apply(t *tx) (string, error) {
 	if cause == "" {
 		cause = Errored
 	}
-	t.endAttempt(k, j, attemptEnd{cause, c.Reason, c.Log, c.At, c.At.Add(backoff(k.Attempt)), c.Final, false})
+	if c.WrongPictures && !slices.Contains(j.Avoid, k.Node) {
+		j = new(*j)
+		j.Avoid = append(slices.Clone(j.Avoid), k.Node)
+	}
+	t.endAttempt(k, j, attemptEnd{cause, c.Reason, c.Log, c.At, c.At.Add(backoff(k.Attempt)), c.Final, false, c.WrongPictures})
 	return string(k.ID), nil
 }
 
@@ -115,12 +128,14 @@ type attemptEnd struct {
 	notBefore time.Time // earliest start of the next attempt
 	final     bool      // do not retry
 	forgiven  bool      // see [MaxForgiven]
+
+	wrongPictures bool
 }
 
 // endAttempt queues the task for another attempt, or fails its job.
 func (t *tx) endAttempt(k *Task, j *Job, e attemptEnd) {
 	ended := k.with(func(k *Task) {
-		k.Tries = k.appendAttempt(Attempt{k.Attempt, k.Node, e.cause, e.reason, e.log, k.AssignedAt, e.at, e.forgiven})
+		k.Tries = k.appendAttempt(Attempt{k.Attempt, k.Node, e.cause, e.reason, e.log, k.AssignedAt, e.at, e.forgiven, e.wrongPictures})
 		k.State, k.Node, k.NotBefore = Waiting, "", e.notBefore
 	})
 	tasks.put(t, ended)
@@ -149,15 +164,17 @@ func (k *Task) appendAttempt(a Attempt) []Attempt {
 	return tries
 }
 
+// Failures returns the attempts that count towards the task's limits. since is when the job was last retried.
+func (k *Task) Failures(since time.Time) []Attempt {
+	return slices.DeleteFunc(slices.Clone(k.Tries), func(a Attempt) bool { return a.Began.Before(since) || a.Cause == Moved || a.Forgiven })
+}
+
 // exhausted returns the reason why the task must not be tried again, or "". Only attempts since the
 // job was last retried count.
 func (k *Task) exhausted(since time.Time) string {
 	all, crashed, lost := 0, 0, 0
 	reason := ""
-	for _, a := range k.Tries {
-		if a.Began.Before(since) || a.Cause == Moved || a.Forgiven {
-			continue
-		}
+	for _, a := range k.Failures(since) {
 		all++
 		reason = a.Reason
 		switch a.Cause {

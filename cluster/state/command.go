@@ -225,6 +225,7 @@ var decoders = map[string]func(json.RawMessage) (Command, error){
 
 	"AddTempFile":       decodeAs[AddTempFile],
 	"ChooseCRF":         decodeAs[ChooseCRF],
+	"RedoParts":         decodeAs[RedoParts],
 	"RefitSegments":     decodeAs[RefitSegments],
 	"RemoveTempFiles":   decodeAs[RemoveTempFiles],
 	"AddJoinCode":       decodeAs[AddJoinCode],

@@ -109,6 +109,8 @@ type Job struct {
 	Metadata json.RawMessage `json:"metadata,omitempty"` // an object that the client gets back
 	Rule     RuleID          `json:"rule,omitempty"`     // that has started it
 	Replaces bool            `json:"replaces,omitempty"` // its output may replace the input, so its quality is measured
+
+	Avoid []NodeID `json:"avoid,omitempty"` // nodes that get its segments only if there are no others; since [FilmLevel]
 }
 
 // Input is a copy of the item that a job reads, because the item may be renamed or removed while
@@ -241,6 +243,9 @@ type AddJob struct {
 const RequestLevel = 6
 
 func (c AddJob) level() int {
+	if slices.ContainsFunc(c.Tasks, func(n NewTask) bool { return n.Memory != 0 }) {
+		return FilmLevel
+	}
 	if c.Metadata != nil || c.Idempotency != nil || c.Rule != "" {
 		return AutomationLevel
 	}
@@ -406,7 +411,7 @@ func (c RetryJob) apply(t *tx) (string, error) {
 	}
 	j := *old
 	j.State, j.Error, j.RetriedAt, j.Modified = Queued, "", c.At, t.index
-	j.StartedAt, j.FinishedAt, j.Assigned = time.Time{}, time.Time{}, ""
+	j.StartedAt, j.FinishedAt, j.Assigned, j.Avoid = time.Time{}, time.Time{}, "", nil
 	if m != nil && j.Input.Content.Blob.Ref.IsProvisional() {
 		j.Input.setBlob(m.Content.Blob)
 	}

@@ -55,7 +55,7 @@ func (c ChangeNode) apply(t *tx) (string, error) {
 		return "", Errorf(NotFound, "no such node")
 	}
 	if c.Paused != nil {
-		n.Paused = *c.Paused
+		n.Paused, n.Faulty = *c.Paused, n.Faulty && *c.Paused
 	}
 	if c.Hours != nil {
 		if n.Hours = *c.Hours; n.Hours != "" && !n.Hours.valid() {

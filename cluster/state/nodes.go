@@ -36,6 +36,7 @@ type Node struct {
 
 	ConvertOnly bool  `json:"convert_only,omitempty"` // it stores no copies and never votes
 	Paused      bool  `json:"paused,omitempty"`       // it runs no tasks
+	Faulty      bool  `json:"faulty,omitempty"`       // it was paused because it made wrong pictures; since [FilmLevel]
 	Hours       Hours `json:"hours,omitempty"`
 	UTCOffset   int   `json:"utc_offset,omitempty"` // of its time zone, in seconds
 
@@ -254,7 +255,7 @@ func (c RemoveNode) apply(t *tx) (string, error) {
 	}
 	for _, k := range collect(tasks.Each(t.records, "node", key(string(c.ID)))) {
 		if j := jobs.Get(t.records, "id", key(string(k.Job))); j != nil {
-			t.endAttempt(k, j, attemptEnd{Moved, "the node was removed from the mesh", "", c.At, c.At, false, false})
+			t.endAttempt(k, j, attemptEnd{cause: Moved, reason: "the node was removed from the mesh", at: c.At, notBefore: c.At})
 		}
 	}
 	for _, s := range collect(t.view().SourcesOf(c.ID)) {

@@ -82,6 +82,8 @@ type Task struct {
 	Seconds  float64     `json:"seconds,omitempty"` // length of a sample
 	Slots    int         `json:"slots,omitempty"`   // of an estimate: how many would share the conversion
 	Measured Measurement `json:"measured,omitzero"`
+
+	Memory int64 `json:"memory,omitempty"` // expected peak bytes, 0 if unknown; since [FilmLevel]
 }
 
 // A Usage is the resource usage of an attempt.
@@ -112,7 +114,8 @@ type Attempt struct {
 	Began  time.Time `json:"began"`
 	Ended  time.Time `json:"ended"`
 
-	Forgiven bool `json:"forgiven,omitempty"` // see [MaxForgiven]
+	Forgiven      bool `json:"forgiven,omitempty"`       // see [MaxForgiven]
+	WrongPictures bool `json:"wrong_pictures,omitempty"` // see [FailTask]
 }
 
 // NewTask describes a task to create.
@@ -129,13 +132,14 @@ type NewTask struct {
 	Start   float64 `json:"start,omitempty"`
 	Seconds float64 `json:"seconds,omitempty"`
 	Slots   int     `json:"slots,omitempty"`
+	Memory  int64   `json:"memory,omitempty"`
 }
 
 func (n NewTask) task(j *Job, seq int, at time.Time) *Task {
 	k := &Task{
 		ID: n.ID, Job: j.ID, Owner: j.Owner, Priority: j.Priority, Kind: n.Kind, Seq: seq, From: n.From, To: n.To,
 		Cost: n.Cost, Class: n.Class, Needs: n.Needs, State: Waiting, Created: j.Created, NotBefore: at,
-		Stage: n.Stage, Start: n.Start, Seconds: n.Seconds, Slots: n.Slots,
+		Stage: n.Stage, Start: n.Start, Seconds: n.Seconds, Slots: n.Slots, Memory: n.Memory,
 	}
 	if n.Kind == Assembly || n.Stage > 0 {
 		k.State = Blocked
@@ -252,9 +256,14 @@ type FinishTask struct {
 	At      time.Time `json:"at"`
 
 	Measured Measurement `json:"measured,omitzero"` // that of a job's last task describes the whole result
+
+	Faulty []NodeID `json:"faulty,omitempty"` // nodes that made wrong pictures for this task; see [Node].Faulty
 }
 
 func (c FinishTask) level() int {
+	if len(c.Faulty) > 0 {
+		return FilmLevel
+	}
 	if c.Measured != (Measurement{}) {
 		return DurableLevel
 	}
@@ -290,6 +299,9 @@ func (c FinishTask) apply(t *tx) (string, error) {
 		jobs.put(t, &j)
 		if !t.failIfOverQuota(&j, c.At) {
 			t.openStage(j.ID)
+		}
+		for _, id := range c.Faulty {
+			t.pauseFaultyNode(id, c.At)
 		}
 		return string(k.ID), nil
 	}
@@ -329,6 +341,9 @@ type ConvertWhole struct {
 }
 
 func (c ConvertWhole) level() int {
+	if c.New.Memory != 0 {
+		return FilmLevel
+	}
 	if c.New.needsStages() {
 		return DurableLevel
 	}
@@ -351,7 +366,7 @@ func (c ConvertWhole) apply(t *tx) (string, error) {
 		}
 		tasks.put(t, other.with(func(o *Task) {
 			if o.ID == k.ID {
-				o.Tries = o.appendAttempt(Attempt{o.Attempt, o.Node, Errored, c.Reason, c.Log, o.AssignedAt, c.At, false})
+				o.Tries = o.appendAttempt(Attempt{o.Attempt, o.Node, Errored, c.Reason, c.Log, o.AssignedAt, c.At, false, false})
 			}
 			o.State, o.Output = Dropped, nil
 		}))

@@ -55,6 +55,7 @@ const (
 	FoundLow      = "low"      // little space is left for a Raft log
 	FoundStuck    = "stuck"    // a node cannot be drained
 	FoundClock    = "clock"    // clocks differ too much from the leader's
+	FoundFaulty   = "faulty"   // nodes were paused because they made wrong pictures
 	FoundEdge     = "edge"     // all nodes are up, but the mesh cannot lose a voter
 	FoundAlone    = "alone"    // there is one node
 	FoundPair     = "pair"     // there are two nodes

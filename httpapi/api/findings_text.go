@@ -106,6 +106,9 @@ func (f Finding) String() string {
 	case FoundAwaits:
 		return "this mesh was restored from an older state, and " + who + " may have more files: start " + them +
 			" with --rejoin, or remove " + them + " (malla nodes forget). Unknown files are kept on disk for " + span(f.Left)
+	case FoundFaulty:
+		return "FFmpeg on " + who + " made wrong pictures where other nodes did not, so conversions are paused there: " +
+			"reinstall FFmpeg and test the memory, then run malla nodes resume"
 	case FoundAside:
 		return "conversions failed on " + who + " but succeeded on other nodes: check " + plural("its log", "their logs")
 	case FoundUnjailed:

@@ -13,6 +13,7 @@ type Availability struct {
 	Hours       string `json:"hours,omitempty"`        // times of day at which it starts conversions, such as 22:00-07:00; empty: always
 	TimeZone    string `json:"time_zone,omitempty"`    // of the hours, such as UTC+01:00
 	OffHours    bool   `json:"off_hours,omitempty"`    // it is outside its hours now
+	Faulty      bool   `json:"faulty,omitempty"`       // it was paused because it made wrong pictures
 }
 
 // NodeChange is the body of PATCH /nodes/:id. Omitted fields stay as they are.

@@ -84,7 +84,9 @@ func (c NodeArg) change(env *Env, s *session, change api.NodeChange) error {
 // pauseText describes a node's pause and hours, or returns "" if it has neither.
 func pauseText(a api.Availability) string {
 	var words []string
-	if a.Paused {
+	if a.Faulty {
+		words = append(words, "paused because it made wrong pictures")
+	} else if a.Paused {
 		words = append(words, "paused")
 	}
 	if a.OffHours {

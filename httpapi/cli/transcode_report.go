@@ -137,14 +137,15 @@ func (r *transcodeReport) converted(pair transcodePair, job *api.Job) {
 	if quality := qualityText(job.SSIM, job.CRF); quality != "" {
 		r.printNotice("  Quality: " + quality)
 	}
-	for _, note := range job.Notes {
-		if r.folder {
-			note = pair.from + ": " + note
-		}
-		r.printNotice("  Note: " + note)
+	file := ""
+	if r.folder {
+		file = pair.from + ": "
 	}
-	if job.Whole != "" && !r.folder {
-		r.printNotice("  Not split: " + job.Whole)
+	for _, note := range job.Notes {
+		r.printNotice("  Note: " + file + note)
+	}
+	if job.Whole != "" {
+		r.printNotice("  Not split: " + file + job.Whole)
 	}
 }
 

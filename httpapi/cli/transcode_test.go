@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"malla/httpapi/api"
+	"malla/node"
 	"malla/node/nodetest"
 	"malla/node/nodetest/mount"
 	"malla/node/nodetest/simnet"
@@ -36,10 +37,10 @@ type transcodeRig struct {
 	refuse   func(request string) int // returns a status to answer with, or 0; may be nil
 }
 
-func withTranscodeRig(t *testing.T, nodes int, test func(*testing.T, *transcodeRig)) {
+func withTranscodeRig(t *testing.T, nodes int, test func(*testing.T, *transcodeRig), changes ...func(int, *node.Config)) {
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
-		r := &transcodeRig{mesh: nodetest.New(t, nodes), dir: t.TempDir(), hook: func(*http.Request) {}}
+		r := &transcodeRig{mesh: nodetest.New(t, nodes, changes...), dir: t.TempDir(), hook: func(*http.Request) {}}
 		r.shell = signUpAt(t, r.mesh.Node(0).URL())
 		r.network, r.env.HTTP = r.env.HTTP.Transport, &http.Client{Transport: r}
 		test(t, r)

@@ -316,6 +316,7 @@ func (s healthInput) checkDraining() []api.Finding {
 func (s healthInput) checkAnomalies() []api.Finding {
 	s = s.withConverters()
 	all := s.findingFor(api.FoundClock, api.Risk, func(n api.NodeStatus) bool { return n.ClockOff })
+	all = append(all, s.findingFor(api.FoundFaulty, api.Risk, func(n api.NodeStatus) bool { return IsUp(n) && n.Faulty })...)
 	run := map[string]bool{}
 	for _, n := range s.nodes {
 		if IsUp(n) && n.Version != "" {
@@ -325,7 +326,7 @@ func (s healthInput) checkAnomalies() []api.Finding {
 	if len(run) > 1 {
 		all = append(all, api.Finding{Kind: api.FoundVersions, Level: api.Note, Versions: slices.Sorted(maps.Keys(run))})
 	}
-	all = append(all, s.findingFor(api.FoundAside, api.Note, func(n api.NodeStatus) bool { return IsUp(n) && !n.AsideUntil.IsZero() })...)
+	all = append(all, s.findingFor(api.FoundAside, api.Note, func(n api.NodeStatus) bool { return IsUp(n) && !n.AsideUntil.IsZero() && !n.Faulty })...)
 	return append(all, s.findingFor(api.FoundUnjailed, api.Note, func(n api.NodeStatus) bool { return IsUp(n) && n.Unjailed })...)
 }
 

@@ -12,7 +12,7 @@ import (
 
 // Default limits of an output.
 const (
-	defaultMaxBytes   = 64 << 30
+	defaultMaxBytes   = 2_000_000_000_000 // a little less than the mesh can store in one file
 	defaultMaxSeconds = 6 * 3600
 )
 
@@ -32,6 +32,7 @@ type Params struct {
 	BurnText []byte // from [Runner.ReadBurnText]; nil: it is read from Input, which must then be complete
 
 	Urgency Urgency
+	Trial   bool // a segment is only measured, so its pictures are not checked
 
 	Score   bool           // measure the SSIM of the video, even without a target
 	scoring func(Progress) // from [whileScoring]
@@ -41,7 +42,7 @@ type Params struct {
 	Hardware string
 	device   string // on which Hardware works; empty: its default
 
-	MaxBytes   int64   // the output's largest size; 0: 64 GiB
+	MaxBytes   int64   // the output's largest size; 0: 2 TB
 	MaxSeconds float64 // the output's longest duration; 0: 6 h
 
 	skipVideo bool       // write everything but the video; see [Runner.Audio]
@@ -262,9 +263,16 @@ func threadsToFill(processors int) int {
 
 // encoderThreads returns the number of encoder threads for the given number of processors.
 func (s Conversion) encoderThreads(c StreamMap, processors int) int {
-	waits := s.video.Name == x264.Name || s.video.Name == mpeg4.Name
-	if c.Film != nil && !c.Copied.Film && waits && s.encoder != hardware {
+	if c.Film == nil || c.Copied.Film || s.encoder == hardware {
+		return processors
+	}
+	switch s.video.Name {
+	case x264.Name:
 		return threadsToFill(processors)
+	case mpeg4.Name:
+		return min(threadsToFill(processors), 16) // one for each slice
+	case x265.Name: // frames at once, of which it allows 16; its pool has the threads
+		return min(processors, 2+processors/8, 6)
 	}
 	return processors
 }

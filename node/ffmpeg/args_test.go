@@ -247,7 +247,7 @@ func TestArgsOfEveryCallAreHardened(t *testing.T) {
 			has(after, "-threads", threads)
 		}
 		if strings.Contains(name, " to ") && !strings.HasSuffix(name, ": 1") {
-			has(after, "-fs", "68719476736")
+			has(after, "-fs", "2000000000000")
 			if n := len(after); after[n-1] != "file:/job/out" || after[n-3] != "-f" {
 				t.Errorf("%s: output %v", name, after[n-3:])
 			}

@@ -16,7 +16,7 @@ import (
 // Assemble joins the encoded video segments and the file from [Runner.Audio] into p.Output without
 // re-encoding, then verifies every timestamp against the index. It does not read p.Input. Progress,
 // blocking and errors are as for [Runner.Convert]. It also returns [ErrMismatch] if the result does
-// not match the original.
+// not match the original, or a [*HeaderError].
 func (r *Runner) Assemble(ctx context.Context, p Params, x media.Index, j Join, progress func(Progress)) (Report, error) {
 	report, err := r.join(ctx, p, x, j, progress)
 	if err != nil {
@@ -38,6 +38,9 @@ func (r *Runner) join(ctx context.Context, p Params, x media.Index, j Join, prog
 	p.Threads = 1
 	p = p.orDefaults()
 	if err := j.check(x); err != nil {
+		return Report{}, err
+	}
+	if err := j.checkHeaders(); err != nil {
 		return Report{}, err
 	}
 	if s.windowed(x) {
@@ -68,7 +71,7 @@ func (r *Runner) join(ctx context.Context, p Params, x media.Index, j Join, prog
 		err = r.fixVideoHeader(s, p.Output, StreamMap{Film: &film}, &report)
 	}
 	if err == nil {
-		err = r.completeJoinedTags(p, j.Rest, &report)
+		err = r.completeJoinedTags(ctx, p, j.Rest, &report)
 	}
 	if err == nil {
 		err = r.verify(ctx, p, s, x, j)

@@ -35,7 +35,7 @@ func (r *Runner) check(ctx context.Context, p Params, c comparison, report *Repo
 		}
 		report.made = &info
 	}
-	if c.out, err = r.describe(info, p.Output); err != nil {
+	if c.out, err = r.describe(ctx, info, p.Output); err != nil {
 		return err
 	}
 	report.Checking = c.in.took + c.out.took
@@ -60,7 +60,7 @@ func (r *Runner) check(ctx context.Context, p Params, c comparison, report *Repo
 func (r *Runner) checkJoined(ctx context.Context, p Params, j Join, report *Report) error {
 	c := comparison{to: p.To, kept: p.To.mapStreams(p.Info), in: description{Info: p.Info}}
 	c.kept.Copied, c.kept.copiedSounds = Copying{}, nil
-	rest, err := r.describe(c.nonVideoInfo(), j.Rest)
+	rest, err := r.describe(ctx, c.nonVideoInfo(), j.Rest)
 	if err != nil {
 		return err
 	}

@@ -136,7 +136,7 @@ func TestCheckRefusesSoundThatLostItsGap(t *testing.T) {
 	r := newRunner(t, Limits{})
 	in := filmWithGap(t, "gap.mkv")
 	info := probe(t, r, in)
-	input, err := r.describe(info, in)
+	input, err := r.describe(t.Context(), info, in)
 	if err != nil {
 		t.Fatal(err)
 	}

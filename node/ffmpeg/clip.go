@@ -92,6 +92,9 @@ func clipsOf(x media.Index, reach int64) []media.Segment {
 func nearestKeyframe(x media.Index, from int, wish int64) (picture int, ok bool) {
 	i := sort.Search(len(x.Keys), func(i int) bool { return x.Keys[i].Picture >= from+minSegmentFrames })
 	for ; i < len(x.Keys); i++ {
+		if x.Keys[i].Open {
+			continue
+		}
 		k := x.Keys[i].Picture
 		if ok && abs(x.Micros(k)-wish) >= abs(x.Micros(picture)-wish) {
 			break

@@ -61,6 +61,8 @@ type Conversion struct {
 	keepsTree   bool    // see [x264TreeArgs]
 	looksAhead  bool    // a segment has two passes at its CRF: libvpx and libaom need them for their best reference frames
 
+	longLeadIn bool // see [Conversion.WithLongLeadIn]
+
 	gapless media.Gapless      // of the input
 	times   []media.TrackTimes // of the input, by stream index; may be nil
 }

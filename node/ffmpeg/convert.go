@@ -70,7 +70,7 @@ func (r *Runner) convertWithFallback(ctx context.Context, p Params, progress fun
 	if _, _, err := prepare(p); err != nil {
 		return Report{}, err
 	}
-	in, err := r.describe(p.Info, append([]string{p.Input}, p.More...)...)
+	in, err := r.describe(ctx, p.Info, append([]string{p.Input}, p.More...)...)
 	if err != nil {
 		return Report{}, err
 	}

@@ -1,6 +1,7 @@
 package ffmpeg
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -121,11 +122,11 @@ func (r *Runner) completeTags(p Params, report *Report) (err error) {
 }
 
 // completeJoinedTags gives an assembled MP4 the tags of rest, the output of [Runner.Audio].
-func (r *Runner) completeJoinedTags(p Params, rest string, report *Report) error {
+func (r *Runner) completeJoinedTags(ctx context.Context, p Params, rest string, report *Report) error {
 	if p.To.format.container != media.MOV {
 		return nil
 	}
-	in, err := openMultiFile([]string{rest})
+	in, err := openMultiFile(ctx, []string{rest})
 	if err != nil {
 		return err
 	}

@@ -37,10 +37,10 @@ type description struct {
 
 // describe completes the probe result of a file, which may be stored in several parts. It starts no
 // process.
-func (r *Runner) describe(info media.Info, paths ...string) (d description, err error) {
+func (r *Runner) describe(ctx context.Context, info media.Info, paths ...string) (d description, err error) {
 	d.Info = info
 	began := time.Now()
-	f, err := openMultiFile(paths)
+	f, err := openMultiFile(ctx, paths)
 	if err != nil {
 		return d, err
 	}

@@ -17,42 +17,44 @@ type Kind string
 
 // The kinds of [Error].
 const (
-	NotMedia   Kind = "not_media"  // not audio or video that we know, or unreadable
-	Refused    Kind = "refused"    // media, but beyond our policy
-	Unfit      Kind = "unfit"      // cannot become the format that was asked for
-	Damaged    Kind = "damaged"    // cannot be decoded
-	Short      Kind = "short"      // output is valid but ends early, like its input
-	BadOutput  Kind = "bad_output" // output is not what was asked for
-	NoEncoder  Kind = "no_encoder" // this node's ffmpeg lacks the encoder
-	NoDecoder  Kind = "no_decoder" // this node's ffmpeg lacks the decoder
-	Memory     Kind = "memory"     // needs more memory than allowed
-	TooLarge   Kind = "too_large"  // output is larger or longer than allowed
-	DiskFull   Kind = "disk_full"  // no space for the output on this node
-	TimeLimit  Kind = "time_limit" // took longer than allowed
-	Stalled    Kind = "stalled"    // no progress for too long
-	Starved    Kind = "starved"    // a segment's input lacks bytes that it needs
-	Mismatch   Kind = "mismatch"   // joined segments do not match the original
-	Busy       Kind = "busy"       // temporary problem of this node, not of the file
-	Unexpected Kind = "failed"     // none of the above
+	NotMedia      Kind = "not_media"      // not audio or video that we know, or unreadable
+	Refused       Kind = "refused"        // media, but beyond our policy
+	Unfit         Kind = "unfit"          // cannot become the format that was asked for
+	Damaged       Kind = "damaged"        // cannot be decoded
+	Short         Kind = "short"          // output is valid but ends early, like its input
+	BadOutput     Kind = "bad_output"     // output is not what was asked for
+	NoEncoder     Kind = "no_encoder"     // this node's ffmpeg lacks the encoder
+	NoDecoder     Kind = "no_decoder"     // this node's ffmpeg lacks the decoder
+	Memory        Kind = "memory"         // needs more memory than allowed
+	TooLarge      Kind = "too_large"      // output is larger or longer than allowed
+	DiskFull      Kind = "disk_full"      // no space for the output on this node
+	TimeLimit     Kind = "time_limit"     // took longer than allowed
+	Stalled       Kind = "stalled"        // no progress for too long
+	Starved       Kind = "starved"        // a segment's input lacks bytes that it needs
+	Mismatch      Kind = "mismatch"       // joined segments do not match the original
+	WrongPictures Kind = "wrong_pictures" // a segment does not look like its input
+	Busy          Kind = "busy"           // temporary problem of this node, not of the file
+	Unexpected    Kind = "failed"         // none of the above
 )
 
 // Sentinels for errors.Is, one per kind.
 var (
-	ErrNotMedia  error = &Error{Kind: NotMedia, Msg: "not media"}
-	ErrRefused   error = &Error{Kind: Refused, Msg: "refused"}
-	ErrUnfit     error = &Error{Kind: Unfit, Msg: "unfit"}
-	ErrDamaged   error = &Error{Kind: Damaged, Msg: "damaged"}
-	ErrShort     error = &Error{Kind: Short, Msg: "short"}
-	ErrBadOutput error = &Error{Kind: BadOutput, Msg: "bad output"}
-	ErrNoEncoder error = &Error{Kind: NoEncoder, Msg: "no encoder"}
-	ErrMemory    error = &Error{Kind: Memory, Msg: "memory"}
-	ErrTooLarge  error = &Error{Kind: TooLarge, Msg: "too large"}
-	ErrDiskFull  error = &Error{Kind: DiskFull, Msg: "disk full"}
-	ErrTimeLimit error = &Error{Kind: TimeLimit, Msg: "time limit"}
-	ErrStalled   error = &Error{Kind: Stalled, Msg: "stalled"}
-	ErrStarved   error = &Error{Kind: Starved, Msg: "starved"}
-	ErrMismatch  error = &Error{Kind: Mismatch, Msg: "mismatch"}
-	ErrBusy      error = &Error{Kind: Busy, Msg: "busy"}
+	ErrNotMedia      error = &Error{Kind: NotMedia, Msg: "not media"}
+	ErrRefused       error = &Error{Kind: Refused, Msg: "refused"}
+	ErrUnfit         error = &Error{Kind: Unfit, Msg: "unfit"}
+	ErrDamaged       error = &Error{Kind: Damaged, Msg: "damaged"}
+	ErrShort         error = &Error{Kind: Short, Msg: "short"}
+	ErrBadOutput     error = &Error{Kind: BadOutput, Msg: "bad output"}
+	ErrNoEncoder     error = &Error{Kind: NoEncoder, Msg: "no encoder"}
+	ErrMemory        error = &Error{Kind: Memory, Msg: "memory"}
+	ErrTooLarge      error = &Error{Kind: TooLarge, Msg: "too large"}
+	ErrDiskFull      error = &Error{Kind: DiskFull, Msg: "disk full"}
+	ErrTimeLimit     error = &Error{Kind: TimeLimit, Msg: "time limit"}
+	ErrStalled       error = &Error{Kind: Stalled, Msg: "stalled"}
+	ErrStarved       error = &Error{Kind: Starved, Msg: "starved"}
+	ErrMismatch      error = &Error{Kind: Mismatch, Msg: "mismatch"}
+	ErrWrongPictures error = &Error{Kind: WrongPictures, Msg: "wrong pictures"}
+	ErrBusy          error = &Error{Kind: Busy, Msg: "busy"}
 )
 
 // An Error describes what went wrong with a file. Errors of the same kind match in errors.Is.

@@ -16,14 +16,14 @@
 //
 // Many nodes can encode one video at once. [Runner.Index] lists its packets at import. From that
 // index, [Conversion.Split] decides where to cut, or why not to. [Runner.Segment] encodes a segment
-// from a sparse file that has only the bytes listed by [media.Index.Needs] for the frames
-// [media.Index.Around] it. [Runner.Audio] encodes everything but the video. [Runner.Assemble] joins
+// from a sparse file that has only the bytes listed by [Conversion.SegmentSpans].
+// [Runner.Audio] encodes everything but the video. [Runner.Assemble] joins
 // the results without encoding and verifies every timestamp against the index. The rules are:
-//   - A cut point is a keyframe that no other frame crosses, in decoding or in presentation order.
+//   - A segment is decoded from the keyframe at or before its first frame, also if the GOP is open.
 //   - Timestamps stay whole ticks of the input's time base from packet to segment. Only the output
 //     container rounds them.
-//   - If in doubt, the video is converted in one piece. After [ErrStarved], retry with the complete
-//     input, then in one piece. After [ErrMismatch], convert in one piece.
+//   - After [ErrStarved] or [ErrMismatch], retry with a long lead-in, then on other nodes, and only
+//     then in one piece.
 //
 // # Errors
 //
@@ -101,6 +101,7 @@ type Runner struct {
 	policy   atomic.Pointer[Policy]
 
 	hardware atomic.Pointer[[]hardwareEncoder] // encoders that were found to work
+	checks   checkBudget
 }
 
 // New locates the tools, queries their capabilities and returns a Runner. It blocks for a fraction
@@ -148,8 +149,9 @@ func (r *Runner) CanConvert(to Conversion) error { return r.checkEncoders(to.nee
 
 // threadsOr returns n, or the number of available processors if n < 1.
 func threadsOr(n int) int {
+	const most = 64 // libvpx and libaom refuse more
 	if n < 1 {
-		return cgroup.Processors()
+		n = cgroup.Processors()
 	}
-	return n
+	return min(n, most)
 }

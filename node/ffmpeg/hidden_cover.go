@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync/atomic"
 
 	"malla/node/media"
 )
@@ -26,7 +27,7 @@ func (r *Runner) findHiddenCover(ctx context.Context, v InputFile) (found InputF
 	for _, name := range v.Files {
 		paths = append(paths, filepath.Join(v.Dir, name))
 	}
-	file, err := openMultiFile(paths)
+	file, err := openMultiFile(ctx, paths)
 	if err != nil {
 		return found, false, err
 	}
@@ -114,13 +115,14 @@ func (r *Runner) uprightJPEG(ctx context.Context, p Params, picture []byte, code
 
 // A multiFile reads several files as if they were concatenated.
 type multiFile struct {
+	moved *atomic.Int64
 	files []*os.File
 	ends  []int64
 	size  int64
 }
 
-func openMultiFile(paths []string) (*multiFile, error) {
-	row := &multiFile{}
+func openMultiFile(ctx context.Context, paths []string) (*multiFile, error) {
+	row := &multiFile{moved: activityOf(ctx)}
 	for _, path := range paths {
 		f, err := os.Open(path)
 		if err != nil {
@@ -157,6 +159,7 @@ func (r *multiFile) ReadAt(b []byte, at int64) (n int, err error) {
 			begin = r.ends[i-1]
 		}
 		more, err := r.files[i].ReadAt(b[n:min(int64(len(b)), int64(n)+r.ends[i]-at-int64(n))], at+int64(n)-begin)
+		r.moved.Add(int64(more))
 		if n += more; err != nil && (more == 0 || !errors.Is(err, io.EOF)) {
 			return n, err
 		}

@@ -38,7 +38,7 @@ const unfitSpliced = "Its tracks change midway."
 // damaged or truncated video stays so in its copy, and the rest of it can still be played.
 func (r *Runner) IndexCopy(ctx context.Context, path string, info media.Info) (media.Index, error) {
 	x, _, err := r.index(ctx, path, info)
-	return x, err
+	return x.ForLevel9(), err // nodes of every version share it
 }
 
 // IndexBlocks is like [Runner.Index] for a Matroska file that was written to blocks. The file at path
@@ -142,7 +142,7 @@ func (r *Runner) listRows(ctx context.Context, path string, size int64, c child,
 	case !res.ok:
 		return "Its packets cannot be read.", "", nil
 	}
-	return "", openH264Lines.ReplaceAllString(res.stderr, ""), nil
+	return "", videoErrors(openH264Lines.ReplaceAllString(res.stderr, "")), nil
 }
 
 // readLimits returns the limits for a child that reads a whole file. They allow for its size and

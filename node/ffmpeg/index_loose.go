@@ -67,7 +67,7 @@ func (r *Runner) followClock(ctx context.Context, p Params, table *media.LooseTa
 // onlyOfDecoder reports whether all errors in a log are about frames, and none about the container.
 func onlyOfDecoder(log string, film media.Stream) bool {
 	for line := range strings.Lines(log) {
-		if !strings.HasPrefix(line, "["+film.Codec+" @") && !strings.Contains(line, "Last message repeated") {
+		if !strings.HasPrefix(line, "["+film.Codec+" @") && !strings.HasPrefix(line, "[NULL @") { // its parser has no name
 			return false
 		}
 	}

@@ -1,6 +1,10 @@
 package ffmpeg
 
-import "malla/node/media"
+import (
+	"fmt"
+
+	"malla/node/media"
+)
 
 // Lower bounds of an output's size, relative to its nominal size.
 const (
@@ -55,4 +59,20 @@ func (s Conversion) minVideoRate(film media.Stream, copied bool) float64 {
 		return minLosslessPixelBits * s.pixelRate(film)
 	}
 	return s.video.density * s.pixelRate(film)
+}
+
+// checkOutputSize refuses a conversion whose result is expected to exceed the largest file.
+func (s Conversion) checkOutputSize(info media.Info) error {
+	const losslessPixelBits = 6 // of camera footage
+	rate := float64(s.videoBitrate)
+	if s.video.lossless && s.EncodesVideo(info) {
+		rate = losslessPixelBits * s.pixelRate(info.Main())
+	}
+	size := max(float64(s.MinBytes(info)), rate*expected(info, s)/8)
+	if size < 0.99*defaultMaxBytes {
+		return nil
+	}
+	return &OptionError{Field: "options", Reason: fmt.Sprintf(
+		"the result would have about %.1f TB, and the limit is %d TB; choose a lower video_bitrate, another video_codec, or a part with from and to",
+		size/1e12, int(defaultMaxBytes/1e12))}
 }

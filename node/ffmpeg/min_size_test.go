@@ -31,3 +31,13 @@ func TestLeastBytes(t *testing.T) {
 		}
 	}
 }
+
+func TestOutputSizeLimitRefusesBeforeTheWork(t *testing.T) {
+	for hours, refused := range map[float64]bool{3: false, 5: true} {
+		info := media.Info{Container: media.MOV, Kind: media.Video, Duration: 3600 * hours,
+			Streams: []media.Stream{{Type: "video", Codec: "hevc", Width: 3840, Height: 2160, FPS: 24}}}
+		if err := to("mkv", Options{VideoCodec: ffv1.Name}).Check(info); (err != nil) != refused {
+			t.Errorf("%g hours of lossless 4K: got %v, want a refusal: %t", hours, err, refused)
+		}
+	}
+}

@@ -7,9 +7,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -100,12 +102,14 @@ func runChild(ctx context.Context, c child) (outcome, error) {
 	var watching sync.WaitGroup
 	started := func(pid int) {
 		confine(pid, c)
-		if c.alive != nil && c.limits.stall > 0 {
-			watching.Go(func() {
-				read := func() int64 { return out.n.Load() + tail.total() }
-				watch(limited, c.limits.stall, c.alive, func() int64 { return bytesMoved(pid) - read() }, stop)
-			})
+		alive, stall := c.alive, c.limits.stall
+		if alive == nil || stall <= 0 {
+			alive, stall = out.n.Load, math.MaxInt64
 		}
+		watching.Go(func() {
+			read := func() int64 { return out.n.Load() + tail.total() }
+			watch(limited, stall, alive, func() int64 { return bytesMoved(pid) - read() }, stop)
+		})
 	}
 	begin := time.Now()
 	err := onOneThread(cmd, c, started)
@@ -162,7 +166,7 @@ func onOneThread(cmd *exec.Cmd, c child, started func(pid int)) error {
 
 // watch stops the child if neither alive nor its I/O counter changes for the stall time. I/O counts
 // because a conversion may report no progress for a long time while it seeks in a huge input or
-// moves the index to the front of a huge output.
+// moves the index to the front of a huge output. Every change counts for [WithActivity].
 func watch(ctx context.Context, stall time.Duration, alive, moved func() int64, stop context.CancelCauseFunc) {
 	const chatter = 4 << 10 // progress reports that are still in the pipe
 	tick := time.NewTicker(max(min(stall/4, time.Second), 10*time.Millisecond))
@@ -175,6 +179,7 @@ func watch(ctx context.Context, stall time.Duration, alive, moved func() int64, 
 		case now := <-tick.C:
 			a, m := alive(), moved()
 			if a != lastAlive || m > lastMoved+chatter {
+				activityOf(ctx).Add(max(1, m-lastMoved))
 				lastAlive, lastMoved, since = a, m, now
 			} else if now.Sub(since) >= stall {
 				stop(errStall)
@@ -233,5 +238,5 @@ func (t *tailBuffer) total() int64 {
 func (t *tailBuffer) String() string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return string(bytes.ToValidUTF8(t.buf, nil))
+	return strings.ReplaceAll(string(bytes.ToValidUTF8(t.buf, nil)), "\r\n", "\n") // as on Windows
 }

@@ -93,7 +93,7 @@ func (s Conversion) Check(info media.Info) error {
 	if err := s.format.fits(info); err != nil {
 		return err
 	}
-	if err := cmp.Or(s.checkCrop(info), s.checkBurn(info), s.checkSVT(info)); err != nil {
+	if err := cmp.Or(s.checkCrop(info), s.checkBurn(info), s.checkSVT(info), s.checkOutputSize(info)); err != nil {
 		return err
 	}
 	_, err := s.forFile(info)

@@ -18,7 +18,7 @@ func (r *rowWriter) Write(b []byte) (int, error) {
 			r.line = append(r.line, line...)
 		}
 		if whole {
-			row, _, _ := strings.Cut(string(r.line), "side_data|") // FFmpeg 4.4 puts no separator before it
+			row, _, _ := strings.Cut(strings.TrimSuffix(string(r.line), "\r"), "side_data|") // FFmpeg 4.4 puts no separator before it
 			f := strings.Split(row, "|")
 			r.line = r.line[:0]
 			if err := r.take(f); err != nil {

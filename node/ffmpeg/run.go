@@ -87,6 +87,7 @@ func (r *Runner) newInvocation(p Params, args []string) invocation {
 	}
 	if film, ok := p.Info.Video(); ok && r.limits.Memory == 0 {
 		m.memory += pixelMemory*uint64(max(0, film.Width*film.Height-fullHD)) + p.To.av1Memory(film, p.Threads)
+		m.memory = max(m.memory, 2*uint64(p.To.Memory(p.Info, p.Threads)))
 	}
 	if p.Hardware != "" && r.limits.Memory == 0 {
 		m.memory = hardwareMemory

@@ -14,7 +14,7 @@ func (r *Runner) scanInput(ctx context.Context, p *Params) error {
 	if seeks(p.Info.Container) && p.Info.Container != media.AAC {
 		return nil
 	}
-	f, err := openMultiFile(append([]string{p.Input}, p.More...))
+	f, err := openMultiFile(ctx, append([]string{p.Input}, p.More...))
 	if err != nil {
 		return err
 	}
@@ -26,7 +26,7 @@ func (r *Runner) scanInput(ctx context.Context, p *Params) error {
 	return nil
 }
 
-// A stoppable reads until its context ends.
+// A stoppable reads until its context ends. Its bytes count for [WithActivity].
 type stoppable struct {
 	ctx  context.Context
 	from io.Reader
@@ -36,7 +36,9 @@ func (s stoppable) Read(b []byte) (int, error) {
 	if err := s.ctx.Err(); err != nil {
 		return 0, err
 	}
-	return s.from.Read(b)
+	n, err := s.from.Read(b)
+	activityOf(s.ctx).Add(int64(n))
+	return n, err
 }
 
 // discontinuityArgs is like the function of that name, but keeps the pauses and overlaps of a track.

@@ -11,11 +11,11 @@ import (
 	"malla/node/media"
 )
 
-// Segment encodes one video segment into p.Output, without audio and on one thread, with the same
+// Segment encodes one video segment into p.Output, without audio and by default on one thread, with the same
 // settings as [Runner.Convert]. p.Input may be a sparse file with only the bytes that
-// [media.Index.Needs] lists. Progress, blocking and errors are as for Convert. It also returns
-// [ErrStarved] if ffmpeg logged errors or frames are missing. A retry with the complete input may
-// then succeed; if not, the video cannot be cut.
+// [Conversion.SegmentSpans] lists. Progress, blocking and errors are as for Convert. It also returns
+// [ErrStarved] if ffmpeg logged errors or frames are missing. A retry with [Conversion.WithLongLeadIn]
+// may then succeed. It returns [ErrWrongPictures] if the result does not look like the input.
 func (r *Runner) Segment(ctx context.Context, p Params, x media.Index, s media.Segment, progress func(Progress)) (Report, error) {
 	p, err := r.checkPolicy(p)
 	if err != nil {
@@ -24,13 +24,13 @@ func (r *Runner) Segment(ctx context.Context, p Params, x media.Index, s media.S
 	if err := r.CanConvert(p.To); err != nil {
 		return Report{}, err
 	}
-	p.Threads = 1
+	p.Threads = max(1, p.Threads)
 	if p, err = r.withBurnText(ctx, p); err != nil {
 		return Report{}, err
 	}
 	defer os.Remove(p.extractFile())
 	defer os.Remove(p.leadInFile())
-	if p, err = p.withExtract(x, s); err != nil {
+	if p, err = p.withExtract(ctx, x, s); err != nil {
 		return Report{}, err
 	}
 	args, err := segmentArgs(p, x, s)
@@ -49,11 +49,19 @@ func (r *Runner) Segment(ctx context.Context, p Params, x media.Index, s media.S
 	if p.Info.Container.IsMPEG() {
 		report.Log = strings.Join(damageLines.FindAllString(report.Log, -1), "\n")
 	}
+	var made streamTiming
 	if err == nil {
-		err = r.checkSegment(ctx, p, x, s, report)
+		report.Log = videoErrors(report.Log)
+		made, err = r.checkSegment(ctx, p, x, s, report)
+	}
+	if err == nil && !p.Trial {
+		err = r.checkPictures(ctx, pictureCheck{p, x, s, made}, m.dir, &report)
 	}
 	if told := (*Error)(nil); errors.As(err, &told) && causedByCutting[told.Kind] {
-		err = &Error{Kind: Starved, Msg: "This part of the video cannot be decoded.", Log: told.Log, crashed: told.crashed}
+		starved := &Error{Kind: Starved, Msg: "This part of the video cannot be decoded.", Log: told.Log, crashed: told.crashed}
+		if err = starved; told.crashed {
+			starved.Msg = told.Msg
+		}
 	}
 	if err != nil {
 		r.discard(p.Output)
@@ -66,18 +74,22 @@ func (r *Runner) Segment(ctx context.Context, p Params, x media.Index, s media.S
 var causedByCutting = map[Kind]bool{Damaged: true, Unexpected: true, BadOutput: true}
 
 // checkSegment verifies the frame count and every timestamp of an encoded segment.
-func (r *Runner) checkSegment(ctx context.Context, p Params, x media.Index, s media.Segment, report Report) error {
-	if report.Log != "" && !x.Loose {
-		return &Error{Kind: Starved, Msg: "FFmpeg reported errors in this part of the video.", Log: report.Log}
+func (r *Runner) checkSegment(ctx context.Context, p Params, x media.Index, s media.Segment, report Report) (film streamTiming, err error) {
+	if report.Log != "" && !x.Loose && !p.To.longLeadIn {
+		return film, &Error{Kind: Starved, Msg: "FFmpeg reported errors in this part of the video.", Log: report.Log}
 	}
 	part, err := r.listPackets(ctx, p.Output, partOf(p).container)
 	if err != nil {
-		return err
+		return film, err
 	}
-	film := part.film()
-	if p.To.windowed(x) {
-		return checkWindow(p, x, s, film)
+	if film = part.film(); p.To.windowed(x) {
+		return film, checkWindow(p, x, s, film)
 	}
+	return film, checkFrames(x, s, film)
+}
+
+// checkFrames is [Runner.checkSegment] for the frames of an exact index.
+func checkFrames(x media.Index, s media.Segment, film streamTiming) error {
 	if len(film.times) != s.To-s.From {
 		return &Error{Kind: Starved, Msg: fmt.Sprintf("A segment has %d frames instead of %d.", len(film.times), s.To-s.From)}
 	}
@@ -120,7 +132,7 @@ func partOf(p Params) partFormat {
 type segmentCut struct {
 	zero          int64 // the time of the index that is 0 in the filters, in microseconds
 	input, output []string
-	filter        string
+	retime, trim  string // filters: the first gives frames their final times
 }
 
 // cutOf returns how a segment is cut. Unless it is a window of time, ffmpeg seeks to its keyframe and
@@ -132,15 +144,16 @@ func cutOf(p Params, x media.Index, s media.Segment) segmentCut {
 	return segmentCut{
 		zero:   x.Micros(s.From),
 		input:  segmentSeekArgs(x, s.From, p.To.Decoded(p.Info, x, s).From),
-		filter: segmentTrimFilter(x, s),
-		output: []string{fpsModeFlag, "passthrough", timeBaseFlag, x.TimeBase.String(), "-threads", "1", "-t", number(p.MaxSeconds),
+		retime: uniqueTimesFilter(x, s),
+		trim:   rangeFilter(x, s),
+		output: []string{fpsModeFlag, "passthrough", timeBaseFlag, x.TimeBase.String(), "-threads", p.segmentThreads(), "-t", number(p.MaxSeconds),
 			"-frames:v", strconv.Itoa(s.To - s.From + 1)}, // one extra, to detect surplus frames
 	}
 }
 
 // segmentArgs returns the arguments that encode a segment.
 func segmentArgs(p Params, x media.Index, s media.Segment) ([]string, error) {
-	p.Threads = 1
+	p.Threads = max(1, p.Threads)
 	p, set, err := prepare(p)
 	if err != nil {
 		return nil, err
@@ -148,16 +161,13 @@ func segmentArgs(p Params, x media.Index, s media.Segment) ([]string, error) {
 	if !hasSegment(x, s) {
 		return nil, &Error{Kind: Starved, Msg: "The video has no such segment."}
 	}
-	args := append(globalArgs(1), "-threads", "1")
+	args := append(globalArgs(p.Threads), "-threads", p.segmentDecoderThreads(x))
 	cut := cutOf(p, x, s)
 	set.filterStart = cut.zero - x.FileStart
 	args = append(args, cut.input...)
 	args = append(args, p.guardArgs()...)
 	args = append(args, "-i", p.source())
-	if film, _ := p.Info.Video(); set.deinterlaceFilter(film) != "" {
-		set.segmentFilter = "settb=" + x.TimeBase.String() + "," // the deinterlacer counts in half ticks
-	}
-	set.segmentFilter += cut.filter
+	set.segmentFilter = p.indexTicksFilter(x) + cut.retime + cut.trim
 	args = append(args, videoArgs(p, set)...)
 	if set.video.Name == x264.Name {
 		args = append(args, "-x264-params", "stitchable=1") // same headers in all segments
@@ -171,6 +181,28 @@ func segmentArgs(p Params, x media.Index, s media.Segment) ([]string, error) {
 		}
 	}
 	return append(args, "-f", partOf(p).muxer, "file:"+p.Output), nil
+}
+
+// indexTicksFilter returns the filter that gives frames the time base of the index, if they may have another.
+// The deinterlacer counts in half ticks, and versions of FFmpeg differ in those of DV.
+func (p Params) indexTicksFilter(x media.Index) string {
+	if p.To.deinterlaceFilter(p.Info.Main()) == "" && p.Info.Container != media.DV {
+		return ""
+	}
+	return "settb=" + x.TimeBase.String() + ","
+}
+
+// segmentThreads returns the value of -threads for the encoder of a segment.
+func (p Params) segmentThreads() string {
+	return strconv.Itoa(p.To.encoderThreads(StreamMap{Film: new(p.Info.Main())}, max(1, p.Threads)))
+}
+
+// segmentDecoderThreads returns the value of -threads for the decoder of a segment.
+func (p Params) segmentDecoderThreads(x media.Index) string {
+	if x.Loose || p.To.longLeadIn { // threads hide damage differently in each run
+		return "1"
+	}
+	return strconv.Itoa(min(p.Threads, 4))
 }
 
 // segmentSeekArgs returns the input options that seek to the keyframe at or before frame decoded, and shift
@@ -208,7 +240,12 @@ func keepTimestampsArgs(s Conversion, film media.Stream) []string {
 
 // segmentTrimFilter returns the filter that drops frames outside the segment.
 func segmentTrimFilter(x media.Index, s media.Segment) string {
-	trim := uniqueTimesFilter(x, s) + "trim=start_pts=0"
+	return uniqueTimesFilter(x, s) + rangeFilter(x, s)
+}
+
+// rangeFilter is like [segmentTrimFilter] for frames that have unique times.
+func rangeFilter(x media.Index, s media.Segment) string {
+	trim := "trim=start_pts=0"
 	if s.To < len(x.Pictures) {
 		trim += ":end_pts=" + strconv.FormatInt(x.Pictures[s.To]-x.Pictures[s.From], 10)
 	}

@@ -143,13 +143,18 @@ func TestSegmentIsKeptOnlyIfEveryFrameIsExact(t *testing.T) {
 		{"the first frame is a tick late", "", echoStream(0, "video", 1, 4, 9), ErrMismatch},
 		{"the last frame is a tick early", "", echoStream(0, "video", 0, 4, 8), ErrMismatch},
 		{"the decoder hid an error", "echo 'error while decoding MB 1 2' >&2", good, ErrStarved},
+		{"the decoder mentions frames before its start", "echo '[h264 @ 0x1] mmco: unref short failure' >&2", good, nil},
+		{"another track is damaged", "echo '[truehd @ 0x1] Invalid nonrestart_substr.' >&2", good, nil},
+		{"a library warns", "echo 'ffmpeg: libtinfo.so.6: no version information available' >&2", good, nil},
+		{"lines end with CR LF", `printf "[pgssub @ 0x1] Codec (pgssub) not on whitelist 'h264'\r\n" >&2`,
+			"{\n" + good + `} | while read -r line; do printf '%s\r\n' "$line"; done`, nil},
 		{"a hole looks like damage", damagedScript, good, ErrStarved},
 		{"FFmpeg crashes", crashScript, good, ErrStarved},
 		{"the output is unreadable", "", "exit 1", ErrStarved},
 		{"the disk is full", noSpaceScript, good, ErrDiskFull},
 		{"the node is too busy for the check", "", "kill -KILL $$", ErrBusy},
 	} {
-		p := Params{Input: writeFile(t, "in", nil), Output: filepath.Join(t.TempDir(), "out"), Info: info, To: to("mp4", Options{})}
+		p := Params{Input: writeFile(t, "in", nil), Output: filepath.Join(t.TempDir(), "out"), Info: info, To: to("mp4", Options{}), Trial: true}
 		_, err := withScripts(t, row.ffmpeg, row.ffprobe).Segment(t.Context(), p, x, media.Segment{From: 10, To: 13}, nil)
 		checkOutcome(t, row.name, p.Output, err, row.want)
 		if e := (*Error)(nil); errors.As(err, &e) && e.Crash() != (row.ffmpeg == crashScript) {
@@ -161,7 +166,7 @@ func TestSegmentIsKeptOnlyIfEveryFrameIsExact(t *testing.T) {
 func TestSegmentOfHDRVideoHasItsColourTable(t *testing.T) {
 	info, x := feature720(1)
 	info.Streams[0].Color.Transfer = "smpte2084"
-	p := Params{Input: writeFile(t, "in", nil), Output: filepath.Join(t.TempDir(), "out"), Info: info, To: to("mp4", Options{})}
+	p := Params{Input: writeFile(t, "in", nil), Output: filepath.Join(t.TempDir(), "out"), Info: info, To: to("mp4", Options{}), Trial: true}
 	_, err := withScripts(t, "test -s "+toneFile, echoStream(0, "video", 0, 4)).Segment(t.Context(), p, x, media.Segment{To: 2}, nil)
 	checkOutcome(t, "tone mapping", p.Output, err, nil)
 }

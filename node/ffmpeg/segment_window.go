@@ -25,23 +25,23 @@ func windowCut(p Params, x media.Index, s media.Segment) segmentCut {
 	switch {
 	case set.fps != 0:
 		if set.from != 0 && seeks(p.Info.Container) {
-			c.filter = "trim=start_pts=0,"
+			c.retime = "trim=start_pts=0,"
 		}
-		c.filter += set.rateFilter()
+		c.retime += set.rateFilter()
 		if s.From == t.from && set.format.container == media.MOV && len(p.Info.Streams) > 1 && !x.MPEG.FalseJumps {
 			mode = "cfr" // FFmpeg's choice in this case: it repeats a late first frame from the start
 		}
 	case x.Loose:
 		mode = "vfr" // drops frames that go back in time
 	default:
-		c.filter = uniqueTimesFilter(x, s)
+		c.retime = uniqueTimesFilter(x, s)
 	}
-	c.filter += "trim=start_pts=" + strconv.FormatInt(t.start(s), 10)
+	c.trim = "trim=start_pts=" + strconv.FormatInt(t.start(s), 10)
 	if s.To < t.to {
-		c.filter += ":end_pts=" + strconv.FormatInt(t.leaving(s.To), 10)
+		c.trim += ":end_pts=" + strconv.FormatInt(t.leaving(s.To), 10)
 	}
-	c.filter += ","
-	c.output = []string{fpsModeFlag, mode, timeBaseFlag, t.base.String(), "-threads", "1", "-t", number(p.MaxSeconds),
+	c.trim += ","
+	c.output = []string{fpsModeFlag, mode, timeBaseFlag, t.base.String(), "-threads", p.segmentThreads(), "-t", number(p.MaxSeconds),
 		"-ss", timeText(media.Rescale(t.start(s), t.base, media.Microseconds))}
 	return c
 }
@@ -52,11 +52,11 @@ func (p Params) leadInFile() string  { return p.Output + ".lead-in" }
 
 // withExtract returns p with the extract for a segment as its input, if that is an MPEG stream. The
 // caller removes it, also after an error.
-func (p Params) withExtract(x media.Index, s media.Segment) (Params, error) {
+func (p Params) withExtract(ctx context.Context, x media.Index, s media.Segment) (Params, error) {
 	if !p.Info.Container.IsMPEG() || !hasSegment(x, s) || errors.Join(p.checkInput(), checkPath(p.Output)) != nil {
 		return p, nil // [segmentArgs] reports what is wrong
 	}
-	in, err := openMultiFile(append([]string{p.Input}, p.More...))
+	in, err := openMultiFile(ctx, append([]string{p.Input}, p.More...))
 	if err != nil {
 		return p, err
 	}
@@ -85,7 +85,7 @@ func leadInArgs(p Params, x media.Index, s media.Segment) []string {
 	if key, _ := x.KeyAt(p.To.Decoded(p.Info, x, s).From); !x.Loose || key.Picture == 0 {
 		return nil
 	}
-	filter := fmt.Sprintf("trim=end_pts=%d,setpts=0", p.To.timeline(p.Info, x).entering(s.From))
+	filter := p.indexTicksFilter(x) + fmt.Sprintf("trim=end_pts=%d,setpts=0", p.To.timeline(p.Info, x).entering(s.From))
 	return []string{"-map", streamSpec(p.Info.Main()), "-vf", filter, "-frames:v", "1", "-threads", "1", "-f", "framecrc", "file:" + p.leadInFile()}
 }
 

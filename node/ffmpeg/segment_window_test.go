@@ -29,6 +29,7 @@ func checkSplitEqualsWhole(t *testing.T, in, format string, o Options) {
 	if stored, err := index(t, r, in, p.Info).MarshalBinary(); err != nil || x.UnmarshalBinary(stored) != nil {
 		t.Fatalf("got an index that cannot be stored: %v", err)
 	}
+	x = x.ForSegments(p.Info.Container)
 	plan, err := p.To.Split(p.Info, x, 100e9/float64(p.To.Units(p.Info)), []int{1, 1})
 	if err != nil || len(plan.Segments) < 2 {
 		t.Fatalf("got %+v, %v, want segments", plan, err)
@@ -94,6 +95,15 @@ func TestWindowsEqualTheWhole(t *testing.T) {
 		{"MPEG-1", "a.mpg", "-bf 2 -q:v 3", nil, "mp4", Options{}},
 		{"the clock of a DVD restarts", "a.vob", mpeg2 + "-c:a ac3", twice, "mkv", Options{}},
 		{"an AVI reorders", "a.avi", "-c:v mpeg4 -bf 2 -q:v 3", nil, "mp4", Options{}},
+		{"Windows Media", "a.wmv", "-c:v wmv2 -q:v 3 -g 20 -sc_threshold 1000000000", nil, "mp4", Options{}},
+		{"Windows Media reorders", "a.wmv", "-c:v mpeg4 -bf 2 -q:v 3", nil, "mkv", Options{}},
+		{"Sorenson", "a.flv", "-q:v 3 -ar 44100", nil, "mp4", Options{}},
+		{"a live stream", "a.flv", h264 + "-c:a aac", nil, "mp4", Options{}},
+		{"XDCAM", "a.mxf", mpeg2 + fields, nil, "mp4", Options{}},
+		{"XAVC", "a.mxf", h264, nil, "mkv", Options{}},
+		{"a tape", "a.dv", "-s 720x576 -ac 2", nil, "mp4", Options{Resolution: "240p"}},
+		{"trimmed", "a.flv", h264 + "-c:a aac", nil, "mp4", part},
+		{"slower", "a.mxf", mpeg2, nil, "mp4", Options{FPS: 12.5}},
 		{"trimmed", "a.ts", mpeg2, midway, "mp4", part},
 		{"trimmed", "a.mp4", h264, nil, "mp4", part},
 		{"trimmed", "a.mkv", h264, nil, "webm", Options{From: 1.23, VideoCodec: vp8.Name}},

@@ -22,7 +22,7 @@ func (r *Runner) withSourceData(ctx context.Context, p Params) (Params, error) {
 	if p.checkInput() != nil || checkPath(p.Output) != nil { // [prepare] will report it
 		return p, nil
 	}
-	in, err := openMultiFile(append([]string{p.Input}, p.More...))
+	in, err := openMultiFile(ctx, append([]string{p.Input}, p.More...))
 	if err != nil { // FFmpeg will report it
 		return p, nil
 	}

@@ -9,6 +9,7 @@ import (
 
 	"malla/node/media"
 	"malla/node/nodetest/suite"
+	"malla/node/tools/testmedia"
 )
 
 // heavy are the arguments of a film of some 20 MB: noise that does not shrink.
@@ -95,5 +96,20 @@ func TestSegmentNeedsOnlyItsBytes(t *testing.T) {
 				t.Errorf("without its bytes: %v, want %v", err, ErrStarved)
 			}
 		})
+	}
+}
+
+func TestSegmentOfARemuxHasTheBytesThatFFmpegProbes(t *testing.T) {
+	r, in, shape := newRunner(t, Limits{}), filepath.Join(t.TempDir(), "film.mkv"), testmedia.BluRay.Scaled(72)
+	shape.Megabits = 2 // like the logos at the start of a film
+	if err := shape.Write(t.Context(), in, 30); err != nil {
+		t.Fatal(err)
+	}
+	p := Params{Output: in + ".part", Info: probe(t, r, in), To: to("mp4", Options{Preset: "ultrafast"})}
+	x, s := index(t, r, in, p.Info), media.Segment{From: 504, To: 528}
+	spans := p.To.SegmentSpans(p.Info, x, s)
+	p.Input = holed(t, in, spans)
+	if _, err := r.Segment(t.Context(), p, x, s, nil); err != nil || length(spans) > x.Size*4/5 {
+		t.Errorf("got %v%s with %v of %d bytes, want a segment from a part of them", err, details(err), spans, x.Size)
 	}
 }

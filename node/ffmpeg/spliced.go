@@ -134,7 +134,7 @@ func (r *Runner) writePieces(ctx context.Context, paths []string, info media.Inf
 		defer context.AfterFunc(ctx, func() { file.Close() })()
 		files = append(files, file)
 	}
-	f.pieces, err = media.Split(io.MultiReader(files...), info, func(n int) (io.WriteCloser, error) {
+	f.pieces, err = media.Split(stoppable{ctx, io.MultiReader(files...)}, info, func(n int) (io.WriteCloser, error) {
 		file, err := os.Create(f.piecePath(n))
 		if err != nil {
 			return nil, err

@@ -46,9 +46,11 @@ func (s Conversion) WhyUnsplit(info media.Info, rate float64, slots []int) strin
 	return wholeBecause(splitter{info: info, to: s, streams: c, cost: costOf(info, s, c, rate), slots: slots}, earlyRules)
 }
 
-// WhyOlderNodesCannotSplit is like [Conversion.WhyUnsplit] for what only nodes of format level 9 can split.
-func (s Conversion) WhyOlderNodesCannotSplit(info media.Info) string {
-	if s.format.Kind == media.Video && (s.fps != 0 || s.isTrimmed() || info.Container.IsMPEG()) {
+// WhyOlderNodesCannotSplit is like [Conversion.WhyUnsplit] for what nodes of a format level cannot split.
+func (s Conversion) WhyOlderNodesCannotSplit(info media.Info, level int) string {
+	c := info.Container
+	needs9, needs10 := s.fps != 0 || s.isTrimmed() || c.IsMPEG(), c.Uncuttable() != "" && !c.IsMPEG()
+	if s.format.Kind == media.Video && (needs9 && level < 9 || needs10 && level < 10) {
 		return inOnePiece + "It can be split once all nodes are upgraded."
 	}
 	return ""
@@ -91,8 +93,8 @@ var earlyRules = []func(splitter) string{
 		return ""
 	},
 	func(c splitter) string {
-		if why := c.info.Container.Uncuttable(); why != "" && !c.info.Container.IsMPEG() {
-			return inOnePiece + why
+		if !c.info.Container.CanSplit() {
+			return inOnePiece + c.info.Container.Uncuttable()
 		}
 		return ""
 	},

@@ -14,7 +14,7 @@ import (
 func (r *Runner) listJoined(ctx context.Context, path string, container media.Container, c StreamMap) (t timing, err error) {
 	var d description
 	if container == media.Matroska && slices.ContainsFunc(c.Sounds, func(s media.Stream) bool { return isTrueHD(s) && c.copies(s) }) {
-		if d, err = r.describe(media.Info{Container: container}, path); err != nil {
+		if d, err = r.describe(ctx, media.Info{Container: container}, path); err != nil {
 			return t, err
 		}
 	}

@@ -103,7 +103,31 @@ func (s Conversion) Decoded(info media.Info, x media.Index, part media.Segment) 
 		end := x.Micros(part.To) + micros(2/s.fps)
 		part.To = sort.Search(len(x.Pictures), func(i int) bool { return x.Micros(i) > end })
 	}
+	if s.longLeadIn && hasSegment(x, part) {
+		key, _ := x.KeyAt(part.From)
+		part.From, part.To = max(0, key.Picture-longLeadIn), min(len(x.Pictures), part.To+longLeadIn)
+	}
 	return x.Around(info, s.withBitmapLead(info, x, part))
+}
+
+// longLeadIn is more frames than usual encoders take to refresh the whole picture.
+const longLeadIn = 600
+
+// WithLongLeadIn returns the conversion for a segment that could not be decoded cleanly from its keyframe.
+// Decoding starts much earlier. Errors that remain are damage in the file, and are only logged.
+func (s Conversion) WithLongLeadIn() Conversion {
+	s.longLeadIn = true
+	return s
+}
+
+// SegmentSpans returns the bytes of the input that [Runner.Segment] reads.
+func (s Conversion) SegmentSpans(info media.Info, x media.Index, part media.Segment) []media.Span {
+	const queued = 16 // frames in FFmpeg's queues and threads when it sees the end; those of a 4K film are many megabytes
+	part = s.Decoded(info, x, part)
+	if !info.Container.IsMPEG() {
+		part.To += queued
+	}
+	return x.Needs(part)
 }
 
 // framesPerInput returns the mean number of encoded frames for each frame of the input.

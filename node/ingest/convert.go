@@ -46,6 +46,9 @@ func (l *Importer) Convert(ctx context.Context, item state.Media, ask state.Conv
 	if err := l.planStages(ctx, &item, c); err != nil {
 		return state.Job{}, 0, err
 	}
+	if l.cfg.State.View().Level() >= state.FilmLevel {
+		c.estimateMemory()
+	}
 	canonical, err := json.Marshal(c.to.Options())
 	if err != nil {
 		return state.Job{}, 0, fmt.Errorf("write options: %w", err)
@@ -171,11 +174,9 @@ func (l *Importer) plan(ctx context.Context, item *state.Media, c *conversion) e
 	if l.cfg.Slots != nil {
 		slots = l.cfg.Slots()
 	}
-	if l.cfg.State.View().Level() < state.DurableLevel {
-		c.whole = cmp.Or(c.whole, c.to.WhyOlderNodesCannotSplit(c.info))
-	}
+	c.whole = cmp.Or(c.whole, c.to.WhyOlderNodesCannotSplit(c.info, l.cfg.State.View().Level()))
 	if c.whole = cmp.Or(c.to.WhyUnsplit(c.info, rate, slots), c.whole); c.whole == "" && c.to.Format().Kind == media.Video {
-		x, err := l.indexOf(ctx, item)
+		x, err := l.segmentIndex(ctx, item)
 		switch {
 		case ctx.Err() != nil:
 			return ctx.Err()
@@ -215,4 +216,14 @@ func (l *Importer) splitIntoSegments(c *conversion, x media.Index, class string,
 
 func (c *conversion) task(kind state.TaskKind, class string, cost float64) state.NewTask {
 	return state.NewTask{ID: state.TaskID(rand.Text()), Kind: kind, Cost: cost, Class: class, Needs: c.needs}
+}
+
+// estimateMemory sets the memory of the tasks that encode video.
+func (c *conversion) estimateMemory() {
+	bytes := c.to.TaskMemory(c.info)
+	for i, k := range c.tasks {
+		if k.Kind != state.Audio && k.Kind != state.Assembly && k.Kind != state.Estimate {
+			c.tasks[i].Memory = bytes
+		}
+	}
 }

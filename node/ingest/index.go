@@ -26,9 +26,21 @@ func (l *Importer) index(ctx context.Context, s *probeFile, info media.Info) (bl
 	return l.storeIndex(ctx, x)
 }
 
+// forLevel returns the index in a form that all nodes can use.
+func (l *Importer) forLevel(x media.Index) media.Index {
+	level := l.cfg.State.View().Level()
+	if level >= state.FilmLevel {
+		return x
+	}
+	if x.Loose && level < state.DurableLevel {
+		x = media.Index{Size: x.Size, Unfit: x.Unfit}
+	}
+	return x.ForLevel9()
+}
+
 func (l *Importer) buildIndex(ctx context.Context, s *probeFile, info media.Info) (media.Index, error) {
 	if s.listed != nil {
-		return *s.listed, nil
+		return l.forLevel(*s.listed), nil
 	}
 	leave, err := l.acquire(ctx, l.indexing)
 	if err != nil {
@@ -37,14 +49,11 @@ func (l *Importer) buildIndex(ctx context.Context, s *probeFile, info media.Info
 	defer leave()
 	if s.linked() { // in a copy the packets are holes, which cost little to read
 		if x, ok := l.cfg.FFmpeg.IndexSamples(ctx, s.Name(), info); ok {
-			return x, nil
+			return l.forLevel(x), nil
 		}
 	}
 	x, err := l.cfg.FFmpeg.Index(ctx, s.Name(), info)
-	if x.Loose && l.cfg.State.View().Level() < state.DurableLevel { // older nodes cannot read it
-		x = media.Index{Size: x.Size, Unfit: x.Unfit}
-	}
-	return x, err
+	return l.forLevel(x), err
 }
 
 // indexBlocks sets s.listed, if blocks has all that it takes.
@@ -73,7 +82,7 @@ func (s *probeFile) listBlocks() *media.BlockLister {
 }
 
 func (l *Importer) storeIndex(ctx context.Context, x media.Index) (blobs.Blob, string, error) {
-	data, err := x.MarshalBinary()
+	data, err := l.forLevel(x).MarshalBinary()
 	if err != nil {
 		return blobs.Blob{}, "", fmt.Errorf("write index: %w", err)
 	}
@@ -111,12 +120,14 @@ func (l *Importer) Index(ctx context.Context, item state.Media) (media.Index, er
 // errNotRecorded comes with a valid index.
 var errNotRecorded = errors.New("the index is not recorded")
 
-// indexOf reads the index of the item's video. If none was built on import, or a loose one could not
+// indexOf reads the index of the item's video. If none was built on import, or a better one could not
 // be stored then, it builds one and records it.
 func (l *Importer) indexOf(ctx context.Context, item *state.Media) (media.Index, error) {
 	if !item.Content.Index.Ref.IsZero() {
 		x, err := l.readIndex(ctx, item)
-		if err != nil || !x.LacksTimes() || l.cfg.FFmpeg == nil || l.cfg.State.View().Level() < state.DurableLevel {
+		level := l.cfg.State.View().Level()
+		better := x.LacksTimes() && level >= state.DurableLevel || x.Outdated() && level >= state.FilmLevel
+		if err != nil || !better || l.cfg.FFmpeg == nil {
 			return x, err
 		}
 	}
@@ -128,6 +139,12 @@ func (l *Importer) indexOf(ctx context.Context, item *state.Media) (media.Index,
 		return x, fmt.Errorf("%w: %w", errNotRecorded, err)
 	}
 	return x, nil
+}
+
+// segmentIndex is like [Importer.indexOf] for planning segments.
+func (l *Importer) segmentIndex(ctx context.Context, item *state.Media) (media.Index, error) {
+	x, err := l.indexOf(ctx, item)
+	return x.ForSegments(media.Container(item.Content.Container)), err
 }
 
 func (l *Importer) readIndex(ctx context.Context, item *state.Media) (media.Index, error) {

@@ -54,7 +54,7 @@ func TestFewIndexesAreMadeAtOnce(t *testing.T) {
 	defer f.Close()
 	synctest.Test(t, func(t *testing.T) {
 		prober := &slowProber{ready: make(chan struct{})}
-		l, err := New(Config{FFmpeg: prober, Intake: nowhere{}, Scratch: filepath.Join(t.TempDir(), "scratch"), Logger: slog.New(slog.DiscardHandler)})
+		l, err := New(Config{State: state.New(), FFmpeg: prober, Intake: nowhere{}, Scratch: filepath.Join(t.TempDir(), "scratch"), Logger: slog.New(slog.DiscardHandler)})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -145,6 +145,7 @@ func TestJobOfTheLargestSizeFitsIntoTheLog(t *testing.T) {
 	if (&Importer{}).splitIntoSegments(c, x, class, 0, []int{10_000}); len(c.tasks) < 380 {
 		t.Fatalf("%d tasks: %s, want at least 380 tasks", len(c.tasks), c.whole)
 	}
+	c.estimateMemory()
 	for i := range c.tasks {
 		c.tasks[i].Needs = 1<<64 - 1
 	}
@@ -180,5 +181,27 @@ func TestIndexForPlaybackNeedsNoOtherNode(t *testing.T) {
 	got, _ := offline.MarshalBinary()
 	if want, _ := online.MarshalBinary(); err != nil || string(got) != string(want) {
 		t.Errorf("got an index of %d bytes, %v, want %d", len(got), err, len(want))
+	}
+}
+
+func TestIndexOfLevel9GainsOpenKeyframesAfterTheUpgrade(t *testing.T) {
+	r, dir := newRig(t), t.TempDir()
+	ffmpegs(t, dir, "-f lavfi -i color=s=64x48:d=6 -c:v mpeg2video -g 15 -bf 2 dvd.mkv")
+	item, _, err := r.Import(t.Context(), "u1", "dvd.mkv", r.blob(filepath.Join(dir, "dvd.mkv")), false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, level := range []int{state.DurableLevel, state.FilmLevel} {
+		if _, err := r.cfg.Proposer.Propose(t.Context(), state.RaiseLevel{To: level}); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := r.segmentIndex(t.Context(), &item); err != nil {
+			t.Fatal(err)
+		}
+		item, _ = r.cfg.State.View().Media(item.ID)
+		x, err := r.readIndex(t.Context(), &item)
+		if old := level < state.FilmLevel; err != nil || x.Level9 != old || (len(x.Keys) < 10) != old {
+			t.Errorf("level %d: got the stored keyframes %v, %v, want the open ones only at level 10", level, x.Keys, err)
+		}
 	}
 }

@@ -59,7 +59,7 @@ func (l *Importer) samples(ctx context.Context, item *state.Media, c conversion)
 	var x media.Index
 	var all media.Segment
 	if c.whole == "" {
-		x, all = c.to.Cuttable(c.info, func() (media.Index, error) { return l.indexOf(ctx, item) })
+		x, all = c.to.Cuttable(c.info, func() (media.Index, error) { return l.segmentIndex(ctx, item) })
 	}
 	return c.to.Samples(c.info, x, all, l.rate(c.to.CostClass()))
 }

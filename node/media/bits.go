@@ -32,3 +32,18 @@ func (r *bitReader) golomb() int {
 	}
 	return 1<<zeros - 1 + r.take(zeros)
 }
+
+func (r *bitReader) skipGolombs(n int) {
+	for range n {
+		r.golomb()
+	}
+}
+
+// taken returns the bits that have been read, padded with zeros.
+func (r *bitReader) taken() []byte {
+	if r.atEnd() {
+		return r.data
+	}
+	whole := r.at / 8
+	return append(r.data[:whole:whole], r.data[whole]&^(0xff>>(r.at%8)))
+}

@@ -5,9 +5,11 @@ import (
 	"slices"
 )
 
-// cuts returns the timestamps of all displayed frames, and the keyframes at which the video can be
-// cut: no frame decoded later is shown earlier, and none decoded earlier is shown later. Keyframes
-// with leading frames (open GOPs) do not qualify.
+// maxLeading is the most frames that follow an open [Key] in the file but are shown before it.
+const maxLeading = 32
+
+// cuts returns the timestamps of all displayed frames, and the keyframes from which the video can be
+// decoded: no frame decoded earlier is shown later.
 func (t *PacketTable) cuts(lay layout) ([]int64, []Key) {
 	shown := slices.DeleteFunc(slices.Clone(t.packets), func(p packet) bool { return p.discarded })
 	pictures := make([]int64, len(shown))
@@ -16,17 +18,15 @@ func (t *PacketTable) cuts(lay layout) ([]int64, []Key) {
 	}
 	slices.Sort(pictures)
 
-	least := make([]int64, len(shown)+1) // smallest pts of this packet and all later ones
-	least[len(shown)] = math.MaxInt64
-	for i := len(shown) - 1; i >= 0; i-- {
-		least[i] = min(least[i+1], shown[i].pts)
-	}
 	times := t.keyTimes()
 	var keys []Key
 	most := int64(math.MinInt64)
 	for i, p := range shown {
-		if p.key && most < p.pts && p.pts < least[i+1] {
-			keys = append(keys, Key{Picture: i, Pos: lay.entry(p.pos), Gap: gap(times, p.pts)})
+		if p.key && most < p.pts {
+			at, _ := slices.BinarySearch(pictures, p.pts)
+			if unique := at+1 == len(pictures) || pictures[at+1] != p.pts; unique && at-i <= maxLeading {
+				keys = append(keys, Key{Picture: at, Pos: lay.entry(p.pos), Gap: gap(times, p.pts), Open: at > i})
+			}
 		}
 		most = max(most, p.pts)
 	}

@@ -20,9 +20,11 @@ type Index struct {
 	FileStart int64    // microseconds that ffmpeg subtracts from all timestamps
 	Size      int64    // file size in bytes
 	Pictures  []int64  // presentation time of each displayed frame, in ticks, ascending
-	Keys      []Key    // where the video can be cut, ascending
+	Keys      []Key    // where decoding can start, ascending
 	Head      []Span   // bytes read when opening the file, besides its first and last MiB
 	Unfit     string   // message for users on why the video cannot be cut at exact frames; empty if it can
+
+	Level9 bool `json:"-"` // see [Index.ForLevel9]
 
 	Loose bool      `json:",omitzero"` // although Unfit is set, there are Pictures and Keys, with estimated times
 	MPEG  MPEGTrack `json:",omitzero"` // of a loose index of an MPEG stream
@@ -31,12 +33,12 @@ type Index struct {
 	OpenGOP bool `json:",omitzero"` // some Keys of a rough index can be decoded from, but not cut at
 }
 
-// A Key is a keyframe at which a video can be cut: no later frame depends on earlier ones, and no
-// earlier frame depends on it.
+// A Key is a keyframe from which a video can be decoded: no later frame depends on earlier ones.
 type Key struct {
 	Picture int   // index into Index.Pictures
 	Pos     int64 // file offset at which reading starts
 	Gap     int64 // ticks to the next keyframe of any kind; 0 if there is none
+	Open    bool  `json:",omitzero"` // earlier frames depend on it and follow it in the file, so a copy cannot be cut here
 }
 
 // A Span is a range of bytes.
@@ -128,7 +130,7 @@ func (x Index) Needs(s Segment) []Span {
 	if x.MPEG.ID != 0 {
 		return []Span{x.extractSpan(s)}
 	}
-	spans := append([]Span{{0, mib}, {x.Size - mib, x.Size}}, x.Head...)
+	spans := append([]Span{{0, mib}, {x.Size - mib, x.Size}, x.probed()}, x.Head...)
 	from, to := int64(0), x.Size
 	if k, ok := x.KeyAt(s.From); ok {
 		from = x.seekStart(k) - mib
@@ -137,6 +139,21 @@ func (x Index) Needs(s Segment) []Span {
 		to = k.Pos + readAhead
 	}
 	return joinSpans(append(spans, Span{from, to}), x.Size)
+}
+
+// probed returns the packets that FFmpeg may read when it opens the file. It reads up to its limits of
+// bytes and time if any track, such as bitmap subtitles, has not shown its parameters.
+func (x Index) probed() Span {
+	const longest = 10_000_000 // microseconds
+	if len(x.Keys) == 0 || len(x.Pictures) == 0 {
+		return Span{}
+	}
+	first := x.Keys[0].Pos
+	span := Span{first, first + videoProbeBytes + readAhead}
+	if i := sort.Search(len(x.Keys), func(i int) bool { return x.Micros(x.Keys[i].Picture) >= x.Micros(0)+longest }); i < len(x.Keys) {
+		span.To = min(span.To, x.Keys[i].Pos+mib)
+	}
+	return span
 }
 
 // joinSpans sorts spans, clamps them to 0..size and merges those that touch.
@@ -178,7 +195,10 @@ func (x Index) SeekMargin(k Key) int64 {
 func (x Index) seekStart(k Key) int64 {
 	at := x.Micros(k.Picture) + x.SeekMargin(k) - earlySeek
 	i := sort.Search(len(x.Keys), func(i int) bool { return x.Micros(x.Keys[i].Picture) > at })
-	if i == 0 {
+	if k.Open { // the demuxer of MP4 may choose the keyframe before
+		i--
+	}
+	if i <= 0 {
 		return 0
 	}
 	return x.Keys[i-1].Pos

@@ -7,12 +7,14 @@ import (
 	"encoding/binary"
 	"errors"
 	"io"
+	"slices"
 )
 
 // The first byte of an encoded Index.
 const (
 	indexVersion = 1
 	looseVersion = 2 // its [MPEGTrack] follows the keyframes; needs format level 9
+	openVersion  = 3 // keyframes may be open, and a flag after them says whether it is loose; needs format level 10
 )
 
 // maxIndexBytes bounds an Index before compression.
@@ -45,16 +47,18 @@ func (x Index) MarshalBinary() ([]byte, error) {
 	var before Key
 	for _, k := range x.Keys {
 		put(int64(k.Picture-before.Picture), k.Pos-before.Pos, k.Gap-before.Gap)
-		before = k
+		if before = k; !x.Level9 {
+			put(flag(k.Open))
+		}
 	}
 	version := byte(indexVersion)
+	if !x.Level9 {
+		version = openVersion
+		put(flag(x.Loose))
+	}
 	if x.Loose {
-		version = looseVersion
-		falseJumps := int64(0)
-		if x.MPEG.FalseJumps {
-			falseJumps = 1
-		}
-		put(x.MPEG.ID, falseJumps, int64(len(x.MPEG.Jumps)))
+		version = max(version, looseVersion)
+		put(x.MPEG.ID, flag(x.MPEG.FalseJumps), int64(len(x.MPEG.Jumps)))
 		for _, j := range x.MPEG.Jumps {
 			put(j.Pos, j.Shift)
 		}
@@ -74,6 +78,32 @@ func (x Index) MarshalBinary() ([]byte, error) {
 	return out.Bytes(), nil
 }
 
+func flag(set bool) int64 {
+	if set {
+		return 1
+	}
+	return 0
+}
+
+// ForLevel9 returns the index in the format that nodes below format level 10 read. It has no open keyframes.
+func (x Index) ForLevel9() Index {
+	x.Level9, x.Keys = true, slices.DeleteFunc(slices.Clone(x.Keys), func(k Key) bool { return k.Open })
+	return x
+}
+
+// Outdated reports whether x has the format of level 9, and a new index may allow more cuts.
+func (x Index) Outdated() bool {
+	if !x.Level9 || x.Loose {
+		return false
+	}
+	for i, k := range x.Keys {
+		if k.Gap != 0 && (i+1 == len(x.Keys) || x.Pictures[k.Picture]+k.Gap < x.Pictures[x.Keys[i+1].Picture]) {
+			return true
+		}
+	}
+	return len(x.Keys) == 0 || x.Keys[0].Picture != 0
+}
+
 // ReadIndex reads all of r and decodes the output of [Index.MarshalBinary].
 func ReadIndex(r io.Reader) (Index, error) {
 	var x Index
@@ -87,11 +117,11 @@ func ReadIndex(r io.Reader) (Index, error) {
 // UnmarshalBinary decodes the output of [Index.MarshalBinary]. It rejects values that no real file
 // can have.
 func (x *Index) UnmarshalBinary(data []byte) error {
-	if len(data) == 0 || data[0] != indexVersion && data[0] != looseVersion {
+	if len(data) == 0 || data[0] < indexVersion || data[0] > openVersion {
 		return errIndex
 	}
 	r := &indexReader{from: bufio.NewReader(io.LimitReader(flate.NewReader(bytes.NewReader(data[1:])), maxIndexBytes))}
-	var y Index
+	y := Index{Level9: data[0] < openVersion}
 	y.TimeBase = Rational{r.number(), r.number()}
 	y.Rate = Rational{r.number(), r.number()}
 	y.FileStart, y.Size = r.number(), r.number()
@@ -113,13 +143,13 @@ func (x *Index) UnmarshalBinary(data []byte) error {
 	}
 	var k Key
 	for range r.count(len(y.Pictures)) {
-		k = Key{k.Picture + int(r.number()), k.Pos + r.number(), k.Gap + r.number()}
+		k = Key{k.Picture + int(r.number()), k.Pos + r.number(), k.Gap + r.number(), !y.Level9 && r.count(1) == 1}
 		y.Keys = append(y.Keys, k)
 		if r.err != nil {
 			return r.err
 		}
 	}
-	if y.Loose = data[0] == looseVersion; y.Loose {
+	if y.Loose = data[0] == looseVersion || !y.Level9 && r.count(1) == 1; y.Loose {
 		y.MPEG.ID, y.MPEG.FalseJumps = r.number(), r.count(1) == 1
 		for range r.count(maxSpans) {
 			y.MPEG.Jumps = append(y.MPEG.Jumps, ClockJump{r.number(), r.number()})

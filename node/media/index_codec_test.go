@@ -29,6 +29,8 @@ func TestIndexRoundTrip(t *testing.T) {
 		"film":     feature(Rational{30000, 1001}),
 		"unfit":    {Size: 10, Unfit: "It is damaged."},
 		"no key":   {Size: 10, TimeBase: Rational{1, 25}, Pictures: []int64{-5, 0, 7}},
+		"level 9":  feature(Rational{25, 1}).ForLevel9(),
+		"open":     {Size: 10, TimeBase: Rational{1, 25}, Pictures: []int64{0, 1, 2}, Keys: []Key{{Gap: 2}, {2, 5, 0, true}}},
 		"one rate": feature(Rational{25, 1}),
 	} {
 		data, err := x.MarshalBinary()
@@ -50,7 +52,7 @@ func TestIndexRoundTrip(t *testing.T) {
 
 func TestIndexThatIsImpossibleIsRefused(t *testing.T) {
 	good := func() Index {
-		return Index{TimeBase: Rational{1, 25}, Size: 100, Pictures: []int64{0, 1, 2}, Keys: []Key{{0, 5, 2}, {2, 50, 0}}, Head: []Span{{0, 9}}}
+		return Index{TimeBase: Rational{1, 25}, Size: 100, Pictures: []int64{0, 1, 2}, Keys: []Key{{0, 5, 2, false}, {2, 50, 0, true}}, Head: []Span{{0, 9}}}
 	}
 	for name, spoil := range map[string]func(*Index){
 		"times that fall":        func(x *Index) { x.Pictures[2] = 1 },

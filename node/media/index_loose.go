@@ -36,7 +36,30 @@ func (x Index) CanSplit() bool { return x.Unfit == "" || x.Loose }
 // LacksTimes reports whether x is unfit only because it has no exact times, and no loose index has
 // been tried.
 func (x Index) LacksTimes() bool {
-	return !x.Loose && (x.Unfit == unfitTimeless || x.Unfit == uncuttable[MPEGTS] || x.Unfit == uncuttable[MPEGPS])
+	return !x.Loose && (x.Unfit == unfitTimeless || slices.ContainsFunc(looseContainers, func(c Container) bool { return x.Unfit == uncuttable[c] }))
+}
+
+// looseContainers cannot be cut exactly, but get a loose index.
+var looseContainers = []Container{MPEGTS, MPEGPS, ASF, FLV, MXF, DV}
+
+// CanSplit reports whether videos in this container can be converted in segments.
+func (c Container) CanSplit() bool {
+	return c.Uncuttable() == "" || slices.Contains(looseContainers, c)
+}
+
+// ForSegments returns the index by which a conversion is split. If the video was cut within a GOP, only
+// its decoder knows which of the first frames it shows, so the times count as estimates.
+func (x Index) ForSegments(c Container) Index {
+	if x.Level9 || x.Loose || c == MOV || len(x.Keys) == 0 || x.Keys[0].Picture == 0 {
+		return x
+	}
+	first := x.Keys[0]
+	x.Loose, x.Pictures, x.Keys = true, x.Pictures[first.Picture:], slices.Clone(x.Keys)
+	x.Head = append(slices.Clone(x.Head), Span{0, first.Pos})
+	for i := range x.Keys {
+		x.Keys[i].Picture -= first.Picture
+	}
+	return x
 }
 
 // A LooseTable is like a [PacketTable] for a loose index. Its packets also have a dts, and its stream

@@ -7,20 +7,20 @@ import (
 
 func TestIndexNeedsTheBytesAroundASegment(t *testing.T) {
 	x := Index{TimeBase: Rational{1, 25}, Size: 100 * mib, Head: []Span{{90 * mib, 91 * mib}, {mib, 2 * mib}},
-		Keys: []Key{{10, 10 * mib, 40}, {50, 30 * mib, 50}, {100, 50 * mib, 2}, {102, 60 * mib, 48}, {150, 70 * mib, 0}}}
+		Keys: []Key{{10, 10 * mib, 40, false}, {50, 30 * mib, 50, false}, {100, 50 * mib, 2, false}, {102, 60 * mib, 48, false}, {150, 70 * mib, 0, false}}}
 	for i := range int64(200) {
 		x.Pictures = append(x.Pictures, 500+i)
 	}
 	for _, row := range []struct {
 		name     string
 		from, to int
-		want     []Span // in MiB
+		want     []Span // in MiB; FFmpeg may probe from 10 to 23
 	}{
-		{"it runs from keyframe to keyframe", 50, 100, []Span{{0, 2}, {29, 52}, {90, 91}, {99, 100}}},
+		{"it runs from keyframe to keyframe", 50, 100, []Span{{0, 2}, {10, 23}, {29, 52}, {90, 91}, {99, 100}}},
 		{"it has one more frame at each end", 49, 101, []Span{{0, 2}, {9, 62}, {90, 91}, {99, 100}}},
 		{"no keyframe is before it", 9, 50, []Span{{0, 32}, {90, 91}, {99, 100}}},
-		{"no keyframe is after it", 150, 160, []Span{{0, 2}, {69, 100}}},
-		{"the seek may land on the previous keyframe", 100, 150, []Span{{0, 2}, {29, 72}, {90, 91}, {99, 100}}},
+		{"no keyframe is after it", 150, 160, []Span{{0, 2}, {10, 23}, {69, 100}}},
+		{"the seek may land on the previous keyframe", 100, 150, []Span{{0, 2}, {10, 23}, {29, 72}, {90, 91}, {99, 100}}},
 	} {
 		for i, s := range row.want {
 			row.want[i] = Span{s.From * mib, s.To * mib}

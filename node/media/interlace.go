@@ -27,6 +27,9 @@ func (x Index) Around(info Info, s Segment) Segment {
 	if film, ok := info.Video(); ok && film.MayBeInterlaced() {
 		s.From, s.To = max(0, s.From-deinterlaceBefore), min(len(x.Pictures), s.To+deinterlaceAfter)
 	}
+	if k, ok := x.after(s.To); ok && k.Open {
+		s.To = min(len(x.Pictures), s.To+maxLeading)
+	}
 	if x.Rough {
 		s.To = min(len(x.Pictures), s.To+LooseMargin)
 	}

@@ -38,6 +38,7 @@ func layoutIn(f io.ReaderAt, c Container) (lay layout, err error) {
 		lay, err = matroskaLayout(f)
 	case AVI:
 		lay, err = aviLayout(f)
+	case DV: // frames of one size, and nothing else
 	default:
 		lay.whole = true
 	}

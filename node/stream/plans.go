@@ -66,7 +66,7 @@ func (s *plans) of(ctx context.Context, item state.Media) (plan, error) {
 
 // indexOf returns the index from which a video plays.
 func (s *plans) indexOf(ctx context.Context, item state.Media, info media.Info) (media.Index, error) {
-	if info.Container.IsMPEG() { // its index takes long to build, and serves only conversions
+	if info.Container.Uncuttable() != "" { // its index takes long to build, and serves only conversions
 		return media.Index{Unfit: info.Container.Uncuttable()}, nil
 	}
 	if mayPlayRoughly(item) {

@@ -1,6 +1,7 @@
 package worker
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -54,8 +55,13 @@ func (t *taskRun) checkOlderNodes() error {
 	return &ffmpeg.Error{Kind: ffmpeg.Mismatch, Msg: "Until the upgrade is finished, segments of this video could differ in colour."}
 }
 
-// errPart means that the output of a finished task cannot be read.
-var errPart = errors.New("read part")
+// A partsError lists finished tasks whose outputs cannot be read.
+type partsError struct {
+	error
+	parts []state.TaskID
+}
+
+func (e *partsError) Unwrap() error { return e.error }
 
 // partTries is the number of earlier attempts after which a part counts as lost, even though every
 // node has said each time that it has no copy.
@@ -65,21 +71,22 @@ const partTries = 2
 // Unreachable nodes may still have a copy, so they are only given up on in the last attempt, after
 // which the job would fail.
 func (t *taskRun) partsLost(err error) bool {
-	if !errors.Is(err, errPart) {
+	if _, ok := errors.AsType[*partsError](err); !ok {
 		return false
 	}
-	return errors.Is(err, blobs.ErrNotFound) && len(t.task.Tries) >= partTries || isUnreachable(err) && len(t.task.Tries) >= state.MaxAttempts-1
+	failures := len(t.task.Failures(t.job.RetriedAt))
+	return errors.Is(err, blobs.ErrNotFound) && failures >= partTries || isUnreachable(err) && failures >= state.MaxAttempts-1
 }
 
 // fetchParts writes the outputs of the job's other tasks to local files.
 func (w *Worker) fetchParts(ctx context.Context, t *taskRun) (ffmpeg.Join, error) {
 	var join ffmpeg.Join
-	ctx, cancel := context.WithCancel(ctx)
+	patience, cancel := context.WithCancel(ctx) // after one failure, each other part is tried only once
 	defer cancel()
 	places := make(chan struct{}, parallelFetches)
 	var wg sync.WaitGroup
 	var mu sync.Mutex // guards the field below
-	var failed error
+	var failed partsError
 	for k := range w.cfg.State.View().TasksOf(t.job.ID) {
 		if k.State != state.Finished || k.Output == nil {
 			continue
@@ -94,15 +101,18 @@ func (w *Worker) fetchParts(ctx context.Context, t *taskRun) (ffmpeg.Join, error
 		wg.Go(func() {
 			places <- struct{}{}
 			defer func() { <-places }()
-			err := w.fetch(ctx, t.attempt, func() error { return w.cfg.Blobs.Fill(ctx, k.Output.Blob.Ref, path) })
+			err := w.fetch(patience, t.attempt, func() error { return w.cfg.Blobs.Fill(ctx, k.Output.Blob.Ref, path) })
 			if err != nil {
 				mu.Lock()
 				defer mu.Unlock()
-				failed = errors.Join(failed, fmt.Errorf("%w %d: %w", errPart, k.Seq, err))
+				failed.error, failed.parts = cmp.Or(failed.error, fmt.Errorf("read part %d: %w", k.Seq, err)), append(failed.parts, k.ID)
 				cancel()
 			}
 		})
 	}
 	wg.Wait()
-	return join, failed
+	if failed.error != nil {
+		return join, &failed
+	}
+	return join, nil
 }

@@ -32,9 +32,9 @@ func TestPartsAreDroppedOnlyIfARetryCannotHelp(t *testing.T) {
 		err   error
 		after int // earlier attempts
 	}{
-		{"no node has a part", state.Assembly, errors.Join(errPart, blobs.ErrNotFound, context.Canceled), 2},
-		{"the nodes with a part are away", state.Assembly, errors.Join(errPart, blobs.ErrUnavailable), state.MaxAttempts - 1},
-		{"a part does not fit on this disk", state.Assembly, errors.Join(errPart, blobs.ErrUnavailable, blobs.ErrFull), never},
+		{"no node has a part", state.Assembly, &partsError{error: errors.Join(blobs.ErrNotFound, context.Canceled)}, 2},
+		{"the nodes with a part are away", state.Assembly, &partsError{error: blobs.ErrUnavailable}, state.MaxAttempts - 1},
+		{"a part does not fit on this disk", state.Assembly, &partsError{error: errors.Join(blobs.ErrUnavailable, blobs.ErrFull)}, never},
 		{"something other than a part is away", state.Assembly, blobs.ErrUnavailable, never},
 		{"the joined output is wrong", state.Assembly, ffmpeg.ErrBadOutput, 0},
 		{"the node is busy", state.Assembly, ffmpeg.ErrBusy, never},
@@ -45,7 +45,8 @@ func TestPartsAreDroppedOnlyIfARetryCannotHelp(t *testing.T) {
 	} {
 		for tries := range state.MaxAttempts {
 			run := taskRun{task: state.Task{Kind: row.kind, Attempt: tries + 1, Tries: make([]state.Attempt, tries)}}
-			if got, want := run.needsWholeConversion(row.err), tries >= row.after; got != want {
+			run.job.Input.Content = &state.Content{Detailed: true}
+			if got, want := New(Config{State: state.New()}).needsWholeConversion(&run, row.err), tries >= row.after; got != want {
 				t.Errorf("%s, after %d attempts: got %t, want %t", row.name, tries, got, want)
 			}
 		}
@@ -87,7 +88,7 @@ func TestPartsThatAnOlderNodeWouldColourDifferentlyAreNotJoined(t *testing.T) {
 		run := taskRun{to: to, task: state.Task{Kind: state.Segment}}
 		run.job.Input.Content = &state.Content{Detailed: row.detailed}
 		run.info.Streams = []media.Stream{{Type: "video", Codec: "h264", Width: 1280, Height: 720, PixFmt: row.pixels, Color: media.Color{Matrix: row.matrix}}}
-		if got := run.needsWholeConversion(run.checkOlderNodes()); got != row.whole {
+		if got := New(Config{State: state.New()}).needsWholeConversion(&run, run.checkOlderNodes()); got != row.whole {
 			t.Errorf("%+v: got %t, want %v", row, got, row.whole)
 		}
 	}

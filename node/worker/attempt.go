@@ -28,7 +28,10 @@ type taskRun struct {
 	output string            // upload id of the output
 	began  time.Time         // when the converter was last started
 
-	burnText []byte // see [Worker.loadBurnText]
+	longLeadIn bool        // see [ffmpeg.Conversion.WithLongLeadIn]
+	input      *wholeInput // nil until the task needs it
+	paths      []string    // see [Worker.input]
+	burnText   []byte      // see [Worker.loadBurnText]
 }
 
 // A taskOutput is the output of an attempt.
@@ -61,8 +64,13 @@ func (w *Worker) attempt(ctx, run context.Context, a attempt) {
 		return
 	}
 	if again, ok := errors.AsType[*refitError](err); ok {
-		w.refit(ctx, t, again)
+		w.redo(ctx, t, state.RefitSegments{Task: t.task.ID, Attempt: t.number, Segments: again.segments, At: w.cfg.Now().UTC()})
 		log.InfoContext(ctx, "the result missed its size; encoding some segments again", "segments", len(again.segments))
+		return
+	}
+	if redo, ok := w.partsToRedo(t, err); ok {
+		w.redo(ctx, t, redo)
+		log.WarnContext(ctx, "some parts cannot be joined; making them again", "parts", len(redo.Parts), "err", logText(err))
 		return
 	}
 	input := t.job.Input.Content.Blob.Size
@@ -70,13 +78,13 @@ func (w *Worker) attempt(ctx, run context.Context, a attempt) {
 		input = 0
 	}
 	w.cfg.Metrics.Ended(err == nil, time.Since(began), input, made.content.Blob.Size)
-	if t.needsWholeConversion(err) {
+	if w.needsWholeConversion(t, err) {
 		w.convertWhole(ctx, t, err)
 		log.WarnContext(ctx, "the segments did not produce a valid result; converting in one piece", "took", time.Since(began), "err", logText(err))
 		return
 	}
 	if err != nil {
-		w.fail(ctx, a, err)
+		w.fail(ctx, t, err)
 		log.WarnContext(ctx, "task failed", "took", time.Since(began), "err", logText(err))
 		return
 	}
@@ -125,6 +133,7 @@ func (w *Worker) execute(ctx context.Context, t *taskRun) (made taskOutput, err 
 		return taskOutput{}, fmt.Errorf("scratch folder: %w", err)
 	}
 	defer os.RemoveAll(t.dir)
+	defer w.releaseInput(t)
 	w.updateStatus(t.attempt, func(r *running) { r.dir = t.dir })
 	make, known := runners[t.task.Kind]
 	if !known {
@@ -149,8 +158,11 @@ var runners = map[state.TaskKind]func(*Worker, context.Context, *taskRun) (taskO
 // but rarely exceeds that of the input.
 func (w *Worker) spaceNeeded(t *taskRun) int64 {
 	size := t.job.Input.Content.Blob.Size
-	if t.task.To == 0 && t.task.Kind != state.Segment {
+	if t.task.Kind == state.Assembly {
 		return 2 * size
+	}
+	if t.task.To == 0 && t.task.Kind != state.Segment {
+		return size // see [Worker.fillInput] for the input
 	}
 	all := 0
 	for k := range w.cfg.State.View().TasksOf(t.job.ID) {
@@ -182,7 +194,7 @@ func (w *Worker) store(ctx context.Context, t *taskRun, path string) (blobs.Blob
 		return blobs.Blob{}, fmt.Errorf("store output: %w", err)
 	}
 	defer f.Close()
-	counted := countingReader{f, func(n int) { w.updateStatus(t.attempt, func(r *running) { r.stored += int64(n) }) }}
+	counted := countingReader{f, func(n int) { w.updateStatus(t.attempt, func(r *running) { r.moved.Add(int64(n)) }) }}
 	blob, err := w.cfg.Intake.Write(ctx, t.output, counted, blobs.MaxBlobSize)
 	if err != nil {
 		return blobs.Blob{}, fmt.Errorf("store output: %w", err)

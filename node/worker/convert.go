@@ -9,20 +9,6 @@ import (
 	"malla/node/ffmpeg"
 )
 
-// input writes the job's whole input to local files.
-func (w *Worker) input(ctx context.Context, t *taskRun, name string) ([]string, error) {
-	ref := t.job.Input.Content.Blob.Ref
-	var paths []string
-	err := w.fetch(ctx, t.attempt, func() (err error) {
-		paths, err = w.cfg.Blobs.FillFiles(ctx, ref, filepath.Join(t.dir, name), ffmpeg.MaxFiles)
-		return err
-	})
-	if err != nil {
-		return nil, fmt.Errorf("read input %s: %w", ref.Short(), err)
-	}
-	return paths, nil
-}
-
 // params returns the parameters for a conversion to the named output file. If no input files are
 // given, the input is not read.
 func (w *Worker) params(t *taskRun, output string, input ...string) ffmpeg.Params {
@@ -36,7 +22,7 @@ func (w *Worker) params(t *taskRun, output string, input ...string) ffmpeg.Param
 
 // convert converts the whole input in one piece.
 func (w *Worker) convert(ctx context.Context, t *taskRun) (taskOutput, error) {
-	in, err := w.input(ctx, t, "in")
+	in, err := w.input(ctx, t)
 	if err != nil {
 		return taskOutput{}, err
 	}
@@ -44,6 +30,7 @@ func (w *Worker) convert(ctx context.Context, t *taskRun) (taskOutput, error) {
 		return taskOutput{}, err
 	}
 	p := w.params(t, "out", in...)
+	p.Threads = w.threads(t)
 	inside, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	report, err := w.run(ctx, t, func(progress func(ffmpeg.Progress)) (ffmpeg.Report, error) {
@@ -78,7 +65,7 @@ func (w *Worker) storeOutput(ctx context.Context, t *taskRun, p ffmpeg.Params, r
 
 // audio produces all of the output except the video.
 func (w *Worker) audio(ctx context.Context, t *taskRun) (taskOutput, error) {
-	in, err := w.input(ctx, t, "in")
+	in, err := w.input(ctx, t)
 	if err != nil {
 		return taskOutput{}, err
 	}

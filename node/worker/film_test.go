@@ -140,7 +140,7 @@ func TestFilmIsConvertedWholeAfterAWrongAssembly(t *testing.T) {
 	m.until("f", state.Done)
 }
 
-func TestSegmentThatStarvesGetsTheWholeInput(t *testing.T) {
+func TestSegmentThatStarvesIsEncodedAgain(t *testing.T) {
 	m := newMesh(t)
 	size := blobs.ChunkSize + 1<<20
 	tries := 0

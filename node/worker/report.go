@@ -35,6 +35,7 @@ func (w *Worker) finish(ctx context.Context, t *taskRun, made taskOutput) {
 		Log:      made.report.Log,
 		Album:    w.cfg.State.View().SharedAlbumRef(t.job.Owner, t.job.Input.Media),
 		Measured: state.Measurement(measured),
+		Faulty:   w.faultyNodes(t),
 	})
 	switch {
 	case err == nil && t.task.Kind.Measures():
@@ -46,7 +47,7 @@ func (w *Worker) finish(ctx context.Context, t *taskRun, made taskOutput) {
 		return
 	case refused(err):
 		w.discard(ctx, t.output)
-		w.fail(ctx, t.attempt, err) // otherwise the task would seem to run forever
+		w.fail(ctx, t, err) // otherwise the task would seem to run forever
 		log.ErrorContext(ctx, "task's result was refused", "err", err)
 		return
 	default:
@@ -65,43 +66,35 @@ func refused(err error) bool {
 	return errors.As(err, &refusal) && refusal.Kind != state.NoLeader && refusal.Kind != state.Busy
 }
 
-// needsWholeConversion reports whether err means that the job must be redone in one piece.
-func (t *taskRun) needsWholeConversion(err error) bool {
-	if t.task.Kind == state.Sample || t.job.Estimate {
-		return false
+// redo reports that some parts must be made again.
+func (w *Worker) redo(ctx context.Context, t *taskRun, cmd state.Command) {
+	if err := w.report(ctx, cmd); refused(err) && !errors.Is(err, state.ErrStale) {
+		w.fail(ctx, t, err) // otherwise the task would seem to run forever
 	}
-	if errors.Is(err, ffmpeg.ErrStarved) {
-		return len(t.task.Tries) > 0 // the first time, this node's FFmpeg may be at fault
-	}
-	// Without audio, the rest of a film may have no packets at all, and FFmpeg cannot read such a file.
-	if errors.Is(err, ffmpeg.ErrMismatch) || t.task.Kind == state.Audio && errors.Is(err, ffmpeg.ErrBadOutput) {
-		return true
-	}
-	return t.task.Kind == state.Assembly && (errors.Is(err, ffmpeg.ErrBadOutput) || t.partsLost(err))
 }
 
 // convertWhole reports that the parts of a job do not fit together, and asks for a conversion in
 // one piece.
 func (w *Worker) convertWhole(ctx context.Context, t *taskRun, why error) {
 	cost, needs := 0.0, uint64(0)
-	class, stage := "", 0
+	class, stage, memory := "", 0, int64(0)
 	for k := range w.cfg.State.View().TasksOf(t.job.ID) {
 		cost += k.Cost
 		needs |= k.Needs
 		if k.Kind == state.Segment {
-			class, stage = k.Class, k.Stage
+			class, stage, memory = k.Class, k.Stage, k.Memory
 		}
 	}
 	if t.asked.SharesBits() { // it has its own first pass
 		class, stage = t.asked.CostClass(), 0
 	}
-	reason, log := "finished segments were lost with the nodes that stored them", ""
+	reason, log := reasonLost, ""
 	var told *ffmpeg.Error
 	if errors.As(why, &told) {
 		reason, log = told.Msg, told.Log
 	}
 	err := w.report(ctx, state.ConvertWhole{Task: t.task.ID, Attempt: t.number, Reason: reason, Log: log, At: w.cfg.Now().UTC(),
-		New: state.NewTask{ID: state.TaskID(rand.Text()), Kind: state.Convert, Cost: cost, Class: class, Needs: needs, Stage: stage}})
+		New: state.NewTask{ID: state.TaskID(rand.Text()), Kind: state.Convert, Cost: cost, Class: class, Needs: needs, Stage: stage, Memory: memory}})
 	if err != nil {
 		w.log.InfoContext(ctx, "task's report was not accepted", "task", t.task.ID, "attempt", t.number, "err", err)
 		return
@@ -110,15 +103,18 @@ func (w *Worker) convertWhole(ctx context.Context, t *taskRun, why error) {
 }
 
 // fail reports a failed attempt, with a reason that is safe to show to users.
-func (w *Worker) fail(ctx context.Context, a attempt, err error) {
+func (w *Worker) fail(ctx context.Context, t *taskRun, err error) {
+	a := t.attempt
 	c := state.FailTask{Task: a.task, Attempt: a.number, Cause: state.Errored, Reason: "the conversion failed on this node", At: w.cfg.Now().UTC()}
 	var told *ffmpeg.Error
 	var refusal *state.Error
 	err = blobs.DiskError(err)
 	switch {
 	case errors.As(err, &told):
-		c.Reason, c.Log, c.Final = told.Error(), told.Log, told.Permanent()
-		if told.Crash() {
+		own := w.evidence(t).mayBeNode
+		c.Reason, c.Log, c.Final = told.Error(), told.Log, told.Permanent() && (told.Kind != ffmpeg.Damaged || !own)
+		c.WrongPictures = told.Kind == ffmpeg.WrongPictures && w.cfg.State.View().Level() >= state.FilmLevel
+		if told.Crash() && !own { // two crashes end the job
 			c.Cause = state.Crashed
 		}
 		if told.Kind == ffmpeg.Stalled {

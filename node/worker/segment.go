@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 
@@ -14,21 +15,25 @@ import (
 )
 
 // segment encodes one segment of the video. Its input is a sparse file with only the bytes that the
-// segment needs. If those are not enough, it retries with the whole input.
+// segment needs. If those are not enough, it retries with a long lead-in, or with the whole input.
 func (w *Worker) segment(ctx context.Context, t *taskRun) (taskOutput, error) {
 	index, err := w.index(ctx, t)
 	if err != nil {
 		return taskOutput{}, err
 	}
 	seg := media.Segment{From: t.task.From, To: t.task.To}
+	log := w.log.With("job", t.job.ID, "task", t.task.ID)
 	report, out, err := w.fromPart(ctx, t, index, seg)
-	if errors.Is(err, errHole) && ctx.Err() == nil {
-		w.log.InfoContext(ctx, "a segment needs more input than expected; reading the whole file", "job", t.job.ID, "task", t.task.ID, "err", logText(err))
-		var in []string
-		if in, err = w.input(ctx, t, "whole"); err != nil {
-			return taskOutput{}, err
-		}
-		report, out, err = w.encode(ctx, t, index, seg, in...)
+	if lacksInput(err) && ctx.Err() == nil {
+		log.InfoContext(ctx, "a segment needs a longer lead-in; encoding it again", "err", logText(err))
+		t.longLeadIn = true
+		report, out, err = w.fromPart(ctx, t, index, seg)
+	}
+	// Not every system shows which holes were read.
+	suspectsHole := lacksInput(err) && t.paths == nil && !t.info.Container.IsMPEG() && len(t.task.Failures(t.job.RetriedAt)) > 0
+	if (errors.Is(err, errHole) || suspectsHole) && ctx.Err() == nil {
+		log.InfoContext(ctx, "a segment needs more input than expected; reading the whole file", "err", logText(err))
+		report, out, err = w.fromWhole(ctx, t, index, seg)
 	}
 	if err != nil {
 		return taskOutput{}, err
@@ -36,29 +41,50 @@ func (w *Worker) segment(ctx context.Context, t *taskRun) (taskOutput, error) {
 	return w.storePart(ctx, t, out, report, t.to.SegmentUnits(t.info, seg))
 }
 
-// errHole means that FFmpeg may have read a part of the sparse input that was not filled.
+// errHole means that FFmpeg has read a part of the sparse input that was not filled.
 var errHole = errors.New("bytes outside the range were read")
 
-// fromPart encodes a segment from a sparse file with only the bytes that it should need. If
-// anything else was read, the error is errHole.
+// lacksInput reports whether a segment may succeed with more of its input.
+func lacksInput(err error) bool {
+	told, ok := errors.AsType[*ffmpeg.Error](err)
+	return ok && !told.Crash() && (told.Kind == ffmpeg.Starved || told.Kind == ffmpeg.Mismatch)
+}
+
+// segmentConversion returns the conversion for the current try at a segment.
+func (t *taskRun) segmentConversion() ffmpeg.Conversion {
+	if t.longLeadIn {
+		return t.to.WithLongLeadIn()
+	}
+	return t.to
+}
+
+// fromWhole encodes a segment from the whole input.
+func (w *Worker) fromWhole(ctx context.Context, t *taskRun, index media.Index, seg media.Segment) (ffmpeg.Report, string, error) {
+	in, err := w.input(ctx, t)
+	if err != nil {
+		return ffmpeg.Report{}, "", err
+	}
+	return w.encode(ctx, t, index, seg, in...)
+}
+
+// fromPart encodes a segment from a sparse file with only the bytes that it should need, unless this node
+// needs the whole input anyway. If anything else was read, the error is errHole.
 func (w *Worker) fromPart(ctx context.Context, t *taskRun, index media.Index, seg media.Segment) (ffmpeg.Report, string, error) {
 	blob := t.job.Input.Content.Blob
-	needs := index.Needs(t.to.Decoded(t.info, index, seg))
-	if blobs.ChunkCount(blob.Size) == 1 || index.Loose && slices.Contains(needs, media.Span{To: blob.Size}) {
-		in, err := w.input(ctx, t, "in") // only links chunks that are fetched in full anyway
-		if err != nil {
-			return ffmpeg.Report{}, "", err
-		}
-		return w.encode(ctx, t, index, seg, in...)
+	needs := t.segmentConversion().SegmentSpans(t.info, index, seg)
+	if blobs.ChunkCount(blob.Size) == 1 || slices.Contains(needs, media.Span{To: blob.Size}) || t.to.BurnsText(t.info) || w.inputs.kept(t.job.ID) {
+		return w.fromWhole(ctx, t, index, seg)
 	}
-	in, err := w.part(ctx, t, filepath.Join(t.dir, "part"), needs)
+	path := filepath.Join(t.dir, "part")
+	defer os.Remove(path)
+	in, err := w.part(ctx, t, path, needs)
 	if err != nil {
 		return ffmpeg.Report{}, "", fmt.Errorf("read input %s: %w", blob.Ref.Short(), err)
 	}
 	defer in.Close()
 	report, out, err := w.encode(ctx, t, index, seg, in.Name())
 	// FFmpeg reads only an extract of an MPEG stream. With another loose index, errors are just logged.
-	if ctx.Err() == nil && !t.info.Container.IsMPEG() && (err != nil || in.Sought() || index.Loose && report.Log != "") {
+	if ctx.Err() == nil && !t.info.Container.IsMPEG() && (in.Sought() || err == nil && index.Loose && report.Log != "") {
 		return report, out, errors.Join(errHole, err)
 	}
 	return report, out, err
@@ -91,12 +117,12 @@ func (w *Worker) encode(ctx context.Context, t *taskRun, index media.Index, seg 
 		return ffmpeg.Report{}, "", err
 	}
 	p := w.params(t, "segment", in...)
-	p.Threads = 1
+	p.Trial = t.task.Kind.Measures()
 	report, err := w.run(ctx, t, func(progress func(ffmpeg.Progress)) (ffmpeg.Report, error) {
 		if err := w.chooseCRF(ctx, t); err != nil {
 			return ffmpeg.Report{}, err
 		}
-		p.To = t.to
+		p.To, p.Threads = t.segmentConversion(), w.threads(t)
 		return w.cfg.FFmpeg.Segment(ctx, p, index, seg, progress)
 	})
 	return report, p.Output, err
@@ -118,5 +144,5 @@ func (w *Worker) index(ctx context.Context, t *taskRun) (media.Index, error) {
 	if err != nil {
 		return media.Index{}, fmt.Errorf("read index %s: %w", ref.Short(), err)
 	}
-	return x, nil
+	return x.ForSegments(t.info.Container), nil
 }

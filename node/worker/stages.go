@@ -105,7 +105,7 @@ func (w *Worker) encodeSample(ctx context.Context, t *taskRun) (made taskOutput,
 			return made, err
 		}
 	}
-	in, err := w.input(ctx, t, "sampled")
+	in, err := w.input(ctx, t)
 	if err == nil {
 		err = w.loadBurnText(ctx, t)
 	}
@@ -126,7 +126,7 @@ func (w *Worker) estimate(ctx context.Context, t *taskRun) (made taskOutput, err
 	if _, ok := t.info.Audio(); !ok {
 		return made, nil
 	}
-	in, err := w.input(ctx, t, "in")
+	in, err := w.input(ctx, t)
 	if err != nil {
 		return made, err
 	}
@@ -180,12 +180,4 @@ func (w *Worker) checkSize(t *taskRun, bytes int64) error {
 		}
 	}
 	return again
-}
-
-// refit reports that segments must be encoded again.
-func (w *Worker) refit(ctx context.Context, t *taskRun, e *refitError) {
-	err := w.report(ctx, state.RefitSegments{Task: t.task.ID, Attempt: t.number, Segments: e.segments, At: w.cfg.Now().UTC()})
-	if refused(err) && !errors.Is(err, state.ErrStale) {
-		w.fail(ctx, t.attempt, err) // otherwise the task would seem to run forever
-	}
 }

@@ -14,7 +14,9 @@ import (
 	"io"
 	"log/slog"
 	"os"
+	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"malla/blobs"
@@ -36,6 +38,8 @@ type Config struct {
 	Scratch  string                                     // directory for temporary files; emptied at start
 	Threads  int                                        // threads for an unsegmented conversion
 	Slots    int                                        // concurrent tasks per queue
+	Workers  func(needs uint64) []state.NodeID          // that can now run tasks with these needs; nil: only this node
+	Memory   func() (used, total uint64)                // of this machine; nil: unlimited
 	Metrics  Metrics
 	Now      func() time.Time // the mesh's clock
 	Logger   *slog.Logger
@@ -61,6 +65,8 @@ type Blobs interface {
 	// FillFiles creates up to most files, starting with path, whose concatenation is the blob. The
 	// files must not be modified.
 	FillFiles(ctx context.Context, ref blobs.Ref, path string, most int) ([]string, error)
+	// LinkServed creates path as a link to the blob, if that is an unchanged file that this node serves.
+	LinkServed(ref blobs.Ref, path string) bool
 	// Open opens the blob for random access.
 	Open(ctx context.Context, ref blobs.Ref) (blobs.Reader, error)
 }
@@ -106,8 +112,11 @@ type running struct {
 	waiting  bool // for a slot in its queue
 	fetching int  // number of reads that wait for unreachable nodes
 	progress ffmpeg.Progress
-	dir      string // scratch folder; "" until it is created
-	stored   int64  // bytes of output passed on for storage so far
+	dir      string       // scratch folder; "" until it is created
+	shared   string       // folder of its [wholeInput], if it uses one
+	moved    atomic.Int64 // bytes read, written and stored so far
+	size     int64        // of the files in its folders
+	written  time.Time    // latest change of a file in its folders
 }
 
 // Worker runs tasks. The zero value is not usable; see New.
@@ -117,7 +126,7 @@ type Worker struct {
 	queues  taskQueues
 	budgets cpuBudgets
 
-	burnTexts burnTexts
+	inputs wholeInputs
 
 	mu      sync.Mutex           // guards the field below
 	running map[attempt]*running // attempts in progress
@@ -126,7 +135,8 @@ type Worker struct {
 
 // New returns a Worker that does nothing until Run is called.
 func New(cfg Config) *Worker {
-	return &Worker{cfg: cfg, log: cfg.Logger, queues: newTaskQueues(cfg.Slots), running: map[attempt]*running{}}
+	return &Worker{cfg: cfg, log: cfg.Logger, queues: newTaskQueues(cfg.Slots), running: map[attempt]*running{},
+		inputs: wholeInputs{byJob: map[state.JobID]*wholeInput{}}}
 }
 
 // Run runs the tasks assigned to this node until ctx ends, and returns once every attempt has
@@ -145,6 +155,7 @@ func (w *Worker) Run(ctx context.Context) error {
 			mine[attempt{t.ID, t.Attempt}] = true
 		}
 		w.stopOthers(mine)
+		w.dropUnusedInputs(view)
 		for a := range done {
 			if !mine[a] {
 				delete(done, a)
@@ -186,6 +197,7 @@ func (w *Worker) start(ctx context.Context, a attempt, ended chan<- attempt) {
 	}
 	run, stop := context.WithCancel(ctx)
 	w.running[a] = &running{stop: stop}
+	run = ffmpeg.WithActivity(run, &w.running[a].moved)
 	w.loops.Go(func() {
 		defer stop()
 		w.attempt(ctx, run, a)
@@ -215,7 +227,7 @@ func (w *Worker) updateStatus(a attempt, change func(*running)) {
 type Progress struct {
 	ffmpeg.Progress
 	Waiting bool  // for a slot in its queue, or for nodes that have its input
-	Moved   int64 // bytes fetched, written and stored so far
+	Moved   int64 // changes whenever bytes are fetched, read, written or stored
 }
 
 // Progress returns the progress of the tasks running on this node.
@@ -224,24 +236,31 @@ func (w *Worker) Progress() map[state.TaskID]Progress {
 	defer w.mu.Unlock()
 	all := make(map[state.TaskID]Progress, len(w.running))
 	for a, r := range w.running {
-		all[a.task] = Progress{r.progress, r.waiting || r.fetching > 0, sizeOf(r.dir) + r.stored}
+		size, written := filesIn(r.dir, r.shared)
+		if !written.Equal(r.written) && size == r.size { // holes were filled, or bytes moved within a file
+			r.moved.Add(1)
+		}
+		r.size, r.written = size, written
+		all[a.task] = Progress{r.progress, r.waiting || r.fetching > 0, size + r.moved.Load()}
 	}
 	return all
 }
 
-// sizeOf returns the total size of the files in dir.
-func sizeOf(dir string) int64 {
-	if dir == "" {
-		return 0
-	}
-	var sum int64
-	entries, _ := os.ReadDir(dir) // it may be gone by now
-	for _, e := range entries {
-		if info, err := e.Info(); err == nil {
-			sum += info.Size()
+// filesIn returns the total size of the files in the folders, and when one last changed.
+func filesIn(dirs ...string) (size int64, written time.Time) {
+	for _, dir := range dirs {
+		entries, _ := os.ReadDir(dir) // it may be gone by now, or not made yet
+		for _, e := range entries {
+			info, err := os.Lstat(filepath.Join(dir, e.Name())) // on Windows, a listing lags behind open files
+			if err != nil {
+				continue
+			}
+			if size += info.Size(); info.ModTime().After(written) {
+				written = info.ModTime()
+			}
 		}
 	}
-	return sum
+	return size, written
 }
 
 // Busy returns the number of running attempts.

@@ -158,6 +158,8 @@ func (m *mesh) Propose(_ context.Context, cmd state.Command) (state.Result, erro
 
 func (m *mesh) View() *state.View { return m.state.View() }
 
+func (m *mesh) LinkServed(blobs.Ref, string) bool { return false }
+
 func (m *mesh) Reserve(int64) (func(), error) { return func() {}, nil }
 
 func (m *mesh) Fill(_ context.Context, ref blobs.Ref, path string) error {

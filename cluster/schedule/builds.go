@@ -1,0 +1,81 @@
+package schedule
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"malla/cluster/state"
+)
+
+// barredFrom returns the nodes that must not encode a segment: those that its job avoids, and those with
+// another build of the encoder. If any node could take the segment, one still can.
+func (p *planner) barredFrom(k *state.Task) map[state.NodeID]bool {
+	if k.Kind != state.Segment {
+		return nil
+	}
+	barred, known := p.barred[k.Job]
+	if known {
+		return barred
+	}
+	job, _ := p.view.Job(k.Job)
+	able := slices.DeleteFunc(slices.Clone(p.nodes), func(c *candidate) bool {
+		return c.Slots <= 0 || !c.hasEncoders(k.Needs) || c.totalMemory() < p.memoryOf(k) && p.memoryOf(k) <= p.largest
+	})
+	allowed := preferring(able, func(c *candidate) bool { return !c.excluded })
+	allowed = preferring(allowed, func(c *candidate) bool { return !slices.Contains(job.Avoid, c.ID) })
+	if p.buildMask != nil {
+		allowed = p.withOneBuild(allowed, k.Job, p.buildMask(k.Needs))
+	}
+	if len(allowed) < len(able) {
+		barred = map[state.NodeID]bool{}
+		for _, c := range able {
+			barred[c.ID] = !slices.Contains(allowed, c)
+		}
+	}
+	p.barred[k.Job] = barred
+	return barred
+}
+
+// preferring returns the nodes that are good, or all if none is.
+func preferring(nodes []*candidate, good func(*candidate) bool) []*candidate {
+	if !slices.ContainsFunc(nodes, good) {
+		return nodes
+	}
+	return slices.DeleteFunc(slices.Clone(nodes), func(c *candidate) bool { return !good(c) })
+}
+
+// withOneBuild returns the nodes with the build that has finished most of a job. Before any has, it prefers the
+// build that has failed least, then the one that has begun, then the one with the most free slots.
+func (p *planner) withOneBuild(nodes []*candidate, job state.JobID, mask uint64) []*candidate {
+	slots := map[uint64]int{}
+	for _, c := range nodes {
+		slots[c.Builds&mask] += max(0, c.Slots-c.tasks[state.LongQueue])
+	}
+	if len(slots) < 2 {
+		return nodes
+	}
+	finished, failed, begun := map[uint64]float64{}, map[uint64]int{}, map[uint64]int{}
+	for k := range p.view.TasksOf(job) {
+		if k.Kind != state.Segment {
+			continue
+		}
+		if c := p.byID[k.Node]; c != nil && k.State == state.Finished {
+			finished[c.Builds&mask] += cost(k)
+		} else if c != nil {
+			begun[c.Builds&mask]++
+		}
+		repeated := map[uint64]int{} // a single failure may be chance
+		for _, a := range k.Failures(time.Time{}) {
+			if c := p.byID[a.Node]; c != nil {
+				failed[c.Builds&mask] += repeated[c.Builds&mask]
+				repeated[c.Builds&mask] = 1
+			}
+		}
+	}
+	best := slices.MaxFunc(slices.Collect(maps.Keys(slots)), func(a, b uint64) int {
+		return cmp.Or(cmp.Compare(finished[a], finished[b]), failed[b]-failed[a], begun[a]-begun[b], slots[a]-slots[b], cmp.Compare(a, b))
+	})
+	return preferring(nodes, func(c *candidate) bool { return c.Builds&mask == best })
+}

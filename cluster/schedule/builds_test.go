@@ -1,0 +1,67 @@
+package schedule
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"malla/cluster/state"
+)
+
+// plannedOn counts the tasks that a plan gives to each node.
+func (m *mesh) plannedOn(at time.Time, nodes ...Node) string {
+	counts := map[state.NodeID]int{}
+	for _, a := range Plan(m.s.View(), Mesh{Nodes: nodes, BuildMask: func(uint64) uint64 { return 0xf }}, at) {
+		counts[a.Node]++
+	}
+	return fmt.Sprint(counts)
+}
+
+func TestBuildsThatDifferDoNotShareAFilm(t *testing.T) {
+	nodes := []Node{{ID: "n1", Slots: 3, Builds: 0x11}, {ID: "n2", Slots: 2, Builds: 0x12}, {ID: "n3", Slots: 2, Builds: 0x22}}
+	for _, row := range []struct {
+		name, want string
+		before     func(*mesh)
+	}{
+		{"the most slots win", "map[n2:2 n3:2]", func(*mesh) {}},
+		{"a film stays where it began", "map[n1:2]", func(m *mesh) { m.assign(now, "f-1", "n1") }},
+		{"finished work counts more", "map[n1:3]", func(m *mesh) { m.finish("f-1", "n1", 0, 0); m.assign(now, "f-2", "n2") }},
+		{"its build is gone", "map[n2:2 n3:2]", func(m *mesh) { m.finish("f-1", "n4", 0, 0) }},
+		{"its build keeps failing", "map[n2:2 n3:2]", func(m *mesh) { m.assign(now, "f-1", "n1"); m.failed("f-2", now); m.failed("f-2", now) }},
+		{"a second film takes the free node", "map[n1:3]", func(m *mesh) {
+			m.assign(now, "f-1", "n2", "f-2", "n2", "f-3", "n3", "f-4", "n3")
+			m.film("ana", "g", 9)
+		}},
+	} {
+		m := newMesh(t)
+		m.film("ana", "f", 9)
+		row.before(m)
+		if got := m.plannedOn(now, nodes...); got != row.want {
+			t.Errorf("%s: got %s, want %s", row.name, got, row.want)
+		}
+	}
+}
+
+func TestFailedSegmentWaitsForABusyHealthyNode(t *testing.T) {
+	m := newMesh(t)
+	m.film("ana", "f", 2)
+	m.assign(now, "f-1", "n2")
+	m.failed("f-2", now)
+	if got := m.plannedOn(now.Add(5*time.Minute), Node{ID: "n1", Slots: 1}, Node{ID: "n2", Slots: 1}); got != "map[]" {
+		t.Errorf("got %s, want no assignment", got)
+	}
+}
+
+func TestMemoryEstimatesLimitSegmentsBeforeTheyUseAny(t *testing.T) {
+	m, node := newMesh(t), Node{ID: "n1", Slots: 24, MemoryFree: 25e9}
+	m.do(state.RaiseLevel{To: state.FilmLevel})
+	var tasks []state.NewTask
+	for i := range 24 {
+		tasks = append(tasks, state.NewTask{ID: state.TaskID(fmt.Sprint(i)), Kind: state.Segment, Memory: 4e9})
+	}
+	m.add("ana", "film", tasks...)
+	m.assign(now, "0", "n1", "1", "n1")
+	if got, want := m.plannedOn(now.Add(time.Minute), node), "map[n1:3]"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}

@@ -1,0 +1,117 @@
+package ffmpeg
+
+import (
+	"bytes"
+	"context"
+	"hash/crc32"
+	"os"
+	"slices"
+	"strings"
+
+	"malla/node/media"
+)
+
+// A HeaderError means that segments cannot share a track, because their codec headers differ. It is an
+// [ErrMismatch].
+type HeaderError struct {
+	Headers []string // of each part; only for comparing
+}
+
+var errHeaders = &Error{Kind: Mismatch, Msg: "The segments have different codec headers."}
+
+func (e *HeaderError) Error() string { return errHeaders.Msg }
+func (e *HeaderError) Unwrap() error { return errHeaders }
+
+// checkHeaders returns a [*HeaderError] unless all parts have the same codec header. FFmpeg would join them
+// without a message, and decoders would apply the first header to all.
+func (j Join) checkHeaders() error {
+	headers := make([]string, len(j.Parts))
+	for i, path := range j.Parts {
+		headers[i] = string(codecHeader(path))
+	}
+	if slices.Min(headers) != slices.Max(headers) {
+		return &HeaderError{headers}
+	}
+	return nil
+}
+
+// codecHeader returns the header of an encoded segment. It is nil for codecs that need none, and for an
+// unreadable file.
+func codecHeader(path string) []byte {
+	const beforeEntries, beforeConfig = 8, 78 // bytes
+	movie, _, _ := readMovie(path)
+	table, _ := box(movie, "trak", "mdia", "minf", "stbl")
+	entries, _ := box(table, "stsd")
+	for _, entry := range boxes(entries[min(beforeEntries, len(entries)):]) {
+		for kind, config := range boxes(entry[min(beforeConfig, len(entry)):]) {
+			switch kind {
+			case "avcC":
+				return media.AVCHeader(config)
+			case "hvcC":
+				return media.HEVCHeader(config)
+			case "av1C":
+				return media.AV1Header(firstPacket(path))
+			}
+		}
+	}
+	return nil
+}
+
+// firstPacket returns the first bytes of a segment's media data, which precedes its tables.
+func firstPacket(path string) []byte {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil
+	}
+	defer f.Close()
+	head := make([]byte, 4<<10)
+	n, _ := f.ReadAt(head, 0)
+	before, data, _ := bytes.Cut(head[:n], []byte("mdat"))
+	if bytes.HasSuffix(before, []byte{0, 0, 0, 1}) { // a long size follows
+		return data[min(8, len(data)):]
+	}
+	return data
+}
+
+// builtEncoders lists the encoders whose headers depend on their version. Each has buildBits in the result of
+// [Runner.Builds]. Only append to it.
+var builtEncoders = []string{x265.Name, svtAV1.Name, aomAV1.Name}
+
+const buildBits = 12
+
+// BuildMask returns the bits of [Runner.Builds] in which nodes must agree to share the segments of a job.
+// needs is from [Conversion.NeedBits].
+func BuildMask(needs uint64) (mask uint64) {
+	for i, name := range builtEncoders {
+		if needs&EncoderBits([]string{name}) != 0 {
+			mask |= (1<<buildBits - 1) << (i * buildBits)
+		}
+	}
+	return mask
+}
+
+// Builds encodes a small picture with each encoder, into a file at the absolute path, and returns hashes of the
+// codec headers. That of an encoder that fails is 0. Its arguments must never change, or nodes of different
+// releases would not share jobs.
+func (r *Runner) Builds(ctx context.Context, path string) (builds uint64) {
+	defer os.Remove(path)
+	options := map[string]string{
+		x265.Name:   "-preset medium -x265-params log-level=error:pools=1",
+		svtAV1.Name: "-preset 7 -svtav1-params lp=1:pin=0",
+		aomAV1.Name: "-cpu-used 5",
+	}
+	for i, name := range builtEncoders {
+		if !r.tools.Has(name) {
+			continue
+		}
+		encode := "-y -filter_threads 1 -f lavfi -i color=size=256x192:rate=25:duration=0.04 -threads 1 -c:v " + name + " -crf 30 " + options[name]
+		limits := queryLimits
+		limits.memory = 0
+		res, err := runChild(ctx, child{path: r.tools.FFmpeg, launch: r.tools.launch(), limits: limits,
+			args: slices.Concat(lavfiArgs(), strings.Fields(encode), []string{"-f", "mp4", "file:" + path})})
+		if err == nil && res.ok {
+			builds |= uint64(1+crc32.ChecksumIEEE(codecHeader(path))%(1<<buildBits-1)) << (i * buildBits)
+		}
+	}
+	return builds
+}

@@ -1,0 +1,55 @@
+package worker
+
+import (
+	"fmt"
+	"testing"
+
+	"malla/cluster/state"
+	"malla/node/ffmpeg"
+)
+
+func TestBlameFallsOnTheFileOnlyAfterOtherNodesTried(t *testing.T) {
+	for _, row := range []struct { // each letter is a node; the task fails on node a
+		name, available, proven, failed string
+		cause                           state.Cause
+		err                             error
+		whole                           bool
+	}{
+		{"a pause is no failure", "a", "a", "a", state.Moved, ffmpeg.ErrStarved, false},
+		{"the only node fails twice", "a", "a", "a", state.Errored, ffmpeg.ErrStarved, true},
+		{"another node has not tried", "ab", "", "a", state.Errored, ffmpeg.ErrMismatch, false},
+		{"the other node only stalled", "ab", "a", "b", state.Stalled, ffmpeg.ErrStarved, false},
+		{"two broken nodes agree", "abc", "c", "b", state.Errored, ffmpeg.ErrStarved, false},
+		{"the healthy node is away", "a", "b", "aaaa", state.Errored, ffmpeg.ErrStarved, false},
+		{"two healthy nodes agree", "abc", "ab", "b", state.Errored, ffmpeg.ErrStarved, true},
+		{"all nodes fail", "ab", "", "b", state.Errored, ffmpeg.ErrStarved, true},
+		{"all pictures are wrong", "a", "", "aaaa", state.Errored, ffmpeg.ErrWrongPictures, false},
+		{"only these pictures are wrong", "ab", "abab", "abab", state.Errored, ffmpeg.ErrWrongPictures, true},
+	} {
+		m := newMesh(t)
+		tasks := []state.NewTask{{ID: "failing", Kind: state.Segment}}
+		for i := range row.proven {
+			tasks = append(tasks, state.NewTask{ID: state.TaskID(fmt.Sprint(i)), Kind: state.Segment})
+		}
+		m.must(state.AddJob{ID: "j", Owner: "u1", Media: "m1", Format: "flac", Tasks: tasks})
+		for i, node := range nodeIDs(row.proven) {
+			m.must(state.AssignTasks{Assignments: []state.Assignment{{Task: tasks[i+1].ID, Node: node}}})
+			m.must(state.FinishTask{Task: tasks[i+1].ID, Attempt: 1})
+		}
+		w := New(Config{Node: "a", State: m.state, Recall: recall, Workers: func(uint64) []state.NodeID { return nodeIDs(row.available) }})
+		run, _ := w.open(attempt{task: "failing"})
+		for _, node := range nodeIDs(row.failed) {
+			run.task.Tries = append(run.task.Tries, state.Attempt{Node: node, Cause: row.cause})
+		}
+		if got := w.needsWholeConversion(run, row.err); got != row.whole {
+			t.Errorf("%s: got a conversion in one piece: %t, want %t", row.name, got, row.whole)
+		}
+	}
+}
+
+func nodeIDs(letters string) (all []state.NodeID) {
+	for _, letter := range letters {
+		all = append(all, state.NodeID(letter))
+	}
+	return all
+}
