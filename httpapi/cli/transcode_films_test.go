@@ -143,15 +143,16 @@ func TestTranscodeSurvivesTwoFaultyNodes(t *testing.T) {
 				if name != "black" {
 					return
 				}
-				admin := statusShell(t, r.mesh.Node(0))
+				admin := newShell(t)
+				admin.env.HTTP, admin.env.Token = r.env.HTTP, r.mesh.Node(0).Admin().Token
 				faulty := func() string {
-					out, _, _ := admin.run("", "status")
+					out, _, _ := admin.run("", "status", "--server", r.mesh.Node(0).URL())
 					return regexp.MustCompile(`FFmpeg on .* made wrong`).FindString(out)
 				}
 				if got, want := faulty(), "FFmpeg on node2, node3 made wrong"; got != want {
 					t.Errorf("got the status %q, want %q", got, want)
 				}
-				admin.ok("nodes", "resume", "node2")
+				admin.ok("nodes", "resume", "node2", "--server", r.mesh.Node(0).URL())
 				if got, want := faulty(), "FFmpeg on node3 made wrong"; got != want {
 					t.Errorf("after resuming: got the status %q, want %q", got, want)
 				}

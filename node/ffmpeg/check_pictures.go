@@ -86,7 +86,7 @@ func (r *Runner) checkPictures(ctx context.Context, c pictureCheck, dir string, 
 		why = fmt.Sprintf("a picture differs by %.1f of 255 levels, and %.1f are allowed", off, most)
 	}
 	if why != "" {
-		return &Error{Kind: WrongPictures, Msg: "FFmpeg made pictures that do not match the original. Reinstall it on this node, and test the node's memory.", Log: why}
+		return &Error{Kind: WrongPictures, Msg: "FFmpeg made pictures that do not match the original. Reinstall it on this node, and test the memory.", Log: why}
 	}
 	return nil
 }

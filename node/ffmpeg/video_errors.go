@@ -10,7 +10,7 @@ import (
 
 // errorLine matches a message of FFmpeg, and the name of the part that printed it. Other lines come from
 // the system or a library, and say nothing about the file.
-var errorLine = regexp.MustCompile(`^\[([^ \]]+)|[Ee]rror|[Ii]nvalid|corrupt`)
+var errorLine = regexp.MustCompile(`^\[([^ \]]+)|[Ee]rror|[Ii]nvalid|corrupt|prematurely`)
 
 // harmlessLine matches messages that leave the shown frames intact. H.264 mentions the frames before a
 // recovery point when it starts there, and shows none that depend on them. SEI is not part of the picture.

@@ -85,6 +85,7 @@ func encodeOfLargeFilm(t *testing.T, encode func(input string)) (sizes []int64) 
 	stop()
 	w.cfg.Blobs = largeFilm{m}
 	run := &taskRun{task: state.Task{Kind: state.Segment, From: 40, To: 60}, dir: t.TempDir()}
+	run.info.Container = media.MOV // in which the first frame need not be a keyframe
 	run.info.Streams = []media.Stream{{Type: "video", Codec: "h264", Width: 720, Height: 576, Interlaced: true}}
 	run.job.Input.Content = &state.Content{Blob: blobs.Blob{Size: largeFilmSize}, Index: m.keep(index)}
 	made, err := w.segment(t.Context(), run)

@@ -54,7 +54,7 @@ type settings struct {
 }
 
 // allCases are those of the parts transcode, speedup and collection.
-var allCases = strings.Fields("h264 hevc vp9 av1 mp3 folder busy mkv ts size short reads terabytes")
+var allCases = strings.Fields("h264 hevc vp9 av1 mp3 bluray uhd rip dvd phone screen folder busy mkv ts size short reads terabytes")
 
 func (s settings) wants(name string) bool { return slices.Contains(s.cases, name) }
 

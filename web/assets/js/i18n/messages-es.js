@@ -260,6 +260,8 @@ export const messages = {
   'The system stopped the conversion, probably because it ran out of memory.': 'El sistema detuvo la conversión, probablemente por falta de memoria.',
   'This node does not have enough free space for the output.': 'Este nodo no tiene espacio para el resultado.',
   'FFmpeg crashed while processing the file.': 'FFmpeg falló al procesar el archivo.',
+  'FFmpeg made pictures that do not match the original. Reinstall it on this node, and test the memory.':
+    'FFmpeg generó imágenes que no coinciden con el original. Reinstálalo en este nodo y comprueba la memoria.',
   'FFmpeg could not convert the file.': 'FFmpeg no pudo convertir el archivo.',
   'The video is quick to convert (about %.0f s of processor time).': 'El vídeo se convierte rápido (unos {1} s de procesador).',
   'The video is quick to convert on the only available node.': 'El vídeo se convierte rápido en el único nodo disponible.',
