@@ -17,6 +17,7 @@ import (
 
 	"malla/httpapi/api"
 	"malla/node"
+	"malla/node/ffmpeg"
 	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/nodetest/suite"
 	"malla/node/tools/testmedia"
@@ -51,7 +52,7 @@ func TestTranscodeSplitsRealFilmsAndKeepsTheirSound(t *testing.T) {
 	suite.Long(t)
 	tracks := map[string]int{"bluray": 3, "uhd": 2, "dvd": 2}
 	for _, shape := range testmedia.Shapes {
-		for processors, to := range map[int]string{2: "out.mp4 --crf 24 --preset veryslow", 64: "out.mkv --crf 24 --video-codec hevc --preset slow"} {
+		for processors, to := range map[int]string{2: "out.mp4 --crf 24 --preset veryslow", 64: "out.mkv --crf 24 --video-codec hevc --preset slower"} {
 			t.Run(fmt.Sprint(shape.Name, " on ", processors), func(t *testing.T) {
 				withTranscodeRig(t, 3, func(t *testing.T, r *transcodeRig) {
 					in, words := "in"+shape.Extension, strings.Fields(to)
@@ -73,7 +74,7 @@ func TestTranscodeSplitsRealFilmsAndKeepsTheirSound(t *testing.T) {
 							t.Errorf("track %d: got %.3f of its power at 15 kHz, want most of it, and a copy in the same container", track, left)
 						}
 					}
-				}, func(_ int, cfg *node.Config) { cfg.Processors, cfg.Slots = processors, processors })
+				}, wrappedFFmpeg(t, 0, ""), func(_ int, cfg *node.Config) { cfg.Processors, cfg.Slots = processors, processors })
 			})
 		}
 	}
@@ -96,17 +97,28 @@ func (r *transcodeRig) wantEncodedOnce(job api.Job) {
 	}
 }
 
-// faultyFFmpeg makes the nodes from the first one on run a line of bash before they encode a segment.
-func faultyFFmpeg(t *testing.T, first int, line string) func(int, *node.Config) {
-	tools, err := ffmpegtest.Tools()
-	script := fmt.Sprintf("#!/bin/bash\nif [[ $* == *-video_track_timescale* ]]; then %s; fi\nexec '%s' \"$@\"\n", line, tools.FFmpeg)
-	tools.FFmpeg, tools.Free = filepath.Join(t.TempDir(), "ffmpeg"), errors.New("it is a script")
-	if err := errors.Join(err, os.WriteFile(tools.FFmpeg, []byte(script), 0o700)); err != nil {
-		t.Fatal(err)
+// wrappedFFmpeg makes the nodes from the first one on run a line of bash before they encode a segment. All nodes
+// use a fast preset there: slow ones are only chosen so that a small film is split.
+func wrappedFFmpeg(t *testing.T, first int, line string) func(int, *node.Config) {
+	wrap := func(line string) *ffmpeg.Tools {
+		const script = `#!/bin/bash
+if [[ $* == *-video_track_timescale* ]]; then
+	%s
+	set -- "${@/#veryslow/superfast}" && set -- "${@/#slower/superfast}"
+fi
+exec '%s' "$@"`
+		tools, err := ffmpegtest.Tools()
+		path := filepath.Join(t.TempDir(), "ffmpeg")
+		if err := errors.Join(err, os.WriteFile(path, fmt.Appendf(nil, script, line, tools.FFmpeg), 0o700)); err != nil {
+			t.Fatal(err)
+		}
+		tools.FFmpeg, tools.Free = path, errors.New("it is a script")
+		return &tools
 	}
+	healthy, faulty := wrap(""), wrap(line)
 	return func(i int, cfg *node.Config) {
-		if cfg.Slots = 3; i >= first {
-			cfg.FFmpeg = &tools
+		if cfg.Slots, cfg.FFmpeg = 3, healthy; i >= first {
+			cfg.FFmpeg = faulty
 		}
 	}
 }
@@ -126,7 +138,7 @@ func TestTranscodeSurvivesTwoFaultyNodes(t *testing.T) {
 		"black":   {blackPictures, "--preset veryslow"},
 		"crash":   {"kill -SEGV $$", "--preset veryslow"},
 		"times":   {`set -- "${@/trim=start_pts=0/trim=start_pts=1}"`, "--preset veryslow"},
-		"headers": {`set -- "${@/log-level=error/log-level=error:sao=0}"`, "--preset slow --video-codec hevc"},
+		"headers": {`set -- "${@/log-level=error/log-level=error:signhide=0}"`, "--preset slower --video-codec hevc"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			suite.LongExcept(t, "black")
@@ -156,7 +168,7 @@ func TestTranscodeSurvivesTwoFaultyNodes(t *testing.T) {
 				if got, want := faulty(), "FFmpeg on node3 made wrong"; got != want {
 					t.Errorf("after resuming: got the status %q, want %q", got, want)
 				}
-			}, faultyFFmpeg(t, 1, row.fault))
+			}, wrappedFFmpeg(t, 1, row.fault))
 		})
 	}
 }
@@ -167,7 +179,7 @@ func TestTranscodeFailsIfNoNodeMakesTheRightPictures(t *testing.T) {
 		r.writeStill("a.mkv")
 		r.fails(1, "do not match the original", "transcode", r.at("a.mkv"), r.at("b.mkv"), "--preset", "veryslow")
 		r.wantFiles(".", "a.mkv")
-	}, faultyFFmpeg(t, 0, blackPictures))
+	}, wrappedFFmpeg(t, 0, blackPictures))
 }
 
 func TestTranscodeSaysWhyAFilmOfAFolderIsNotSplit(t *testing.T) {
