@@ -37,7 +37,8 @@ func (r *transcodeRig) ffmpegOutput(file, options string, more ...string) []byte
 // powerAt15kHz measures one second of the first channel of an audio track.
 func (r *transcodeRig) powerAt15kHz(file string, track int) (power float64) {
 	const window = 1024
-	for out := r.ffmpegOutput(file, fmt.Sprint("-ss 1 -t 1 -af pan=mono|c0=c0 -ar 48000 -f s16le -map 0:a:", track)); len(out) >= 2*window; out = out[2*window:] {
+	out := r.ffmpegOutput(file, fmt.Sprint("-ss 1 -t 1 -af pan=mono|c0=c0 -ar 48000 -f s16le -map 0:a:", track))
+	for ; len(out) >= 2*window; out = out[2*window:] {
 		var sum complex128
 		for i := range window {
 			hann := math.Pow(math.Sin(math.Pi*float64(i)/window), 2)

@@ -30,7 +30,9 @@ func TestPicturesThatAreWrongAreRejected(t *testing.T) {
 	r, in := newRunner(t, Limits{}), writeFile(t, "a.mkv", blinking(t, "a.mkv", "-an -preset ultrafast -g 50"))
 	info := probe(t, r, in)
 	x := index(t, r, in, info)
-	for _, fault := range []string{"drawbox=t=fill", `drawbox=t=fill:enable=gt(n\,40)`, "drawbox=t=fill:w=iw/4:h=ih/4:c=green", "hue=s=0", "hflip", "shuffleframes=1 0"} {
+	for _, fault := range []string{
+		"drawbox=t=fill", `drawbox=t=fill:enable=gt(n\,40)`, "drawbox=t=fill:w=iw/4:h=ih/4:c=green", "hue=s=0", "hflip", "shuffleframes=1 0",
+	} {
 		for _, o := range []Options{{}, {FPS: 20}} {
 			t.Run(fmt.Sprint(fault, " ", o.FPS), func(t *testing.T) {
 				suite.LongExcept(t, "hue=s=0_0", "hflip_20")

@@ -13,7 +13,8 @@ func TestThreadsOfALargeMachineSuitEveryEncoder(t *testing.T) {
 	for _, c := range to("mkv", Options{}).format.VideoCodecs {
 		t.Run(c.Name, func(t *testing.T) {
 			suite.LongExcept(t, x265.Name)
-			p := Params{Input: in, Output: filepath.Join(t.TempDir(), "out"), Info: info, To: to("mkv", Options{VideoCodec: c.Name, Copy: copyNever}), Threads: 256}
+			p := Params{Input: in, Output: filepath.Join(t.TempDir(), "out"), Info: info,
+				To: to("mkv", Options{VideoCodec: c.Name, Copy: copyNever}), Threads: 256}
 			if _, err := r.Convert(t.Context(), p, nil); err != nil {
 				t.Errorf("got %v%s, want a result", err, details(err))
 			}

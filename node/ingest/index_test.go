@@ -54,7 +54,8 @@ func TestFewIndexesAreMadeAtOnce(t *testing.T) {
 	defer f.Close()
 	synctest.Test(t, func(t *testing.T) {
 		prober := &slowProber{ready: make(chan struct{})}
-		l, err := New(Config{State: state.New(), FFmpeg: prober, Intake: nowhere{}, Scratch: filepath.Join(t.TempDir(), "scratch"), Logger: slog.New(slog.DiscardHandler)})
+		l, err := New(Config{State: state.New(), FFmpeg: prober, Intake: nowhere{},
+			Scratch: filepath.Join(t.TempDir(), "scratch"), Logger: slog.New(slog.DiscardHandler)})
 		if err != nil {
 			t.Fatal(err)
 		}

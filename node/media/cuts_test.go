@@ -32,7 +32,8 @@ func TestCutsAreKeyframesThatNoEarlierFrameCrosses(t *testing.T) {
 		keys          []Key
 	}{
 		{"the groups are closed", "1K 3 2 4K 5K", nil, []int64{1, 2, 3, 4, 5}, []Key{{0, 1000, 3, false}, {3, 1300, 1, false}, {4, 1400, 0, false}}},
-		{"a later frame is shown before the keyframe", "1K 3K 4 2 5K", nil, []int64{1, 2, 3, 4, 5}, []Key{{0, 1000, 2, false}, {2, 1100, 2, true}, {4, 1400, 0, false}}},
+		{"a later frame is shown before the keyframe", "1K 3K 4 2 5K", nil, []int64{1, 2, 3, 4, 5},
+			[]Key{{0, 1000, 2, false}, {2, 1100, 2, true}, {4, 1400, 0, false}}},
 		{"an earlier frame is shown after the keyframe", "1K 4 2 3K 5", nil, []int64{1, 2, 3, 4, 5}, []Key{{0, 1000, 2, false}}},
 		{"keyframes share their times", "1K 2 2K 3K 3", nil, []int64{1, 2, 2, 3, 3}, []Key{{0, 1000, 1, false}}},
 		{"an edit list hides frames", "1KD 2D 3 4K 6KD", nil, []int64{3, 4}, []Key{{1, 1300, 2, false}}},
