@@ -19,7 +19,6 @@ type Work struct {
 	Damaged uint64 // chunks on its disk that were found damaged since it started
 
 	Encoders uint64 // bit set of working encoders, numbered by the caller; 0 if not reported
-	Builds   uint64 // tells apart builds of those encoders; 0 if not reported
 	NoFFmpeg bool   // it can neither convert nor check uploads
 
 	Stored    uint64 // bytes of the chunks on its disk
@@ -83,7 +82,6 @@ func (l *Load) numbers(tasks, slots *uint64) []number {
 		{&l.MemoryUsed, mebi}, {&l.MemoryTotal, mebi}, {&l.DiskFree, mebi}, {&l.DiskTotal, mebi}, {&l.NetRx, kibi}, {&l.NetTx, kibi}, {tasks, 1}, {slots, 1},
 		{&l.Encoders, 1}, {&l.Damaged, 1}, {&l.Stored, mebi}, {&l.LeftBytes, mebi}, {&l.Left, 1}, {&l.Rate, mebi},
 		{&l.Freeing, mebi}, {&l.FreeIn, 60}, {&l.CertificateEnds, 1}, {&l.Unjailed, 1}, {&l.WaitingUploads, 1}, {&l.RefusedUploads, 1}, {&l.WaitingChanges, 1},
-		{&l.Builds, 1},
 	}
 }
 

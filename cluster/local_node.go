@@ -127,6 +127,11 @@ func (s *localNode) Roles() map[state.NodeID]Role {
 	return roles
 }
 
+// SetBuilds gossips a number that tells this node's builds of its encoders from other builds.
+func (s *localNode) SetBuilds(builds uint64) {
+	s.gossip.updateMeta(func(m *meta) { m.builds = builds })
+}
+
 // Members returns all nodes known through gossip, including this one, sorted by name. The data is a
 // hint and may be seconds old.
 func (s *localNode) Members() []Member {

@@ -37,6 +37,7 @@ type Member struct {
 	Name    string
 	Zone    string
 	Version string
+	Builds  uint64 // see [Cluster.SetBuilds]; 0 if not reported
 	HTTP    string // host:port of its API
 	Peer    string // host:port of its link
 	Gossip  string // host:port of its gossip
@@ -215,7 +216,7 @@ func (t *peerTable) members(silence time.Duration) []Member {
 	all := make([]Member, 0, len(t.peers))
 	for id, p := range t.peers {
 		m := Member{
-			ID: id, Name: p.meta.name, Zone: p.meta.zone, Version: p.meta.version,
+			ID: id, Name: p.meta.name, Zone: p.meta.zone, Version: p.meta.version, Builds: p.meta.builds,
 			HTTP: p.httpAddr(), Peer: p.peerAddr(), Gossip: p.gossip,
 			State: p.state, Since: p.since, Load: p.load, LoadAt: p.loadAt, Connection: p.connection,
 		}

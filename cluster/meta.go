@@ -38,6 +38,7 @@ type meta struct {
 
 	generation uint64 // of its mesh; see [raftFilter]
 	forced     bool   // meshes of older generations must stop; see [recoveryClaim]
+	builds     uint64 // see [Cluster.SetBuilds]
 }
 
 const metaVersion = 1
@@ -48,10 +49,11 @@ const (
 	flagRecovered // the generation follows the strings
 	flagForced
 	flagPatient
+	flagBuilds // the builds follow the generation
 )
 
 // encode returns the wire format: version (1 byte), flags (1), expect (1), epoch (8), ports (2+2),
-// the strings, each prefixed with a length byte, and the generation (8) unless it is 0.
+// the strings, each prefixed with a length byte, then the generation (8) and the builds (8), each unless it is 0.
 func (m meta) encode() []byte {
 	var flags byte
 	if m.joined {
@@ -69,6 +71,9 @@ func (m meta) encode() []byte {
 	if m.patient {
 		flags |= flagPatient
 	}
+	if m.builds != 0 {
+		flags |= flagBuilds
+	}
 	out := []byte{metaVersion, flags, m.expect}
 	out = binary.BigEndian.AppendUint64(out, m.epoch)
 	out = binary.BigEndian.AppendUint16(out, m.httpPort)
@@ -77,8 +82,10 @@ func (m meta) encode() []byte {
 		out = append(out, byte(len(text)))
 		out = append(out, text...)
 	}
-	if m.generation != 0 {
-		out = binary.BigEndian.AppendUint64(out, m.generation)
+	for _, number := range []uint64{m.generation, m.builds} {
+		if number != 0 {
+			out = binary.BigEndian.AppendUint64(out, number)
+		}
 	}
 	return out
 }
@@ -118,7 +125,7 @@ func decodeMeta(id string, in []byte) (meta, error) {
 		httpPort: binary.BigEndian.Uint16(in[11:]),
 		peerPort: binary.BigEndian.Uint16(in[13:]),
 	}
-	recovered := in[1]&flagRecovered != 0
+	recovered, hasBuilds := in[1]&flagRecovered != 0, in[1]&flagBuilds != 0
 	in = in[fixed:]
 	for _, text := range []*string{&m.host, &m.name, &m.zone, &m.version} {
 		if len(in) == 0 || len(in) < 1+int(in[0]) {
@@ -131,7 +138,13 @@ func decodeMeta(id string, in []byte) (meta, error) {
 		if len(in) < 8 {
 			return meta{}, errMeta
 		}
-		m.generation = binary.BigEndian.Uint64(in)
+		m.generation, in = binary.BigEndian.Uint64(in), in[8:]
+	}
+	if hasBuilds {
+		if len(in) < 8 {
+			return meta{}, errMeta
+		}
+		m.builds = binary.BigEndian.Uint64(in)
 	}
 	return m, nil
 }

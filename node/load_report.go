@@ -16,7 +16,7 @@ func (n *Node) work() cluster.Work {
 	n.full.Store(full)
 	s := n.replica.Status()
 	w := cluster.Work{
-		Tasks: n.worker.Busy(), Slots: n.slots(), Encoders: n.encoders.Load(), Builds: n.builds.Load(), NoFFmpeg: n.ffmpeg == nil,
+		Tasks: n.worker.Busy(), Slots: n.slots(), Encoders: n.encoders.Load(), NoFFmpeg: n.ffmpeg == nil,
 		Full: full || cause != nil, Broken: cause != nil, GivenUp: cause != nil && time.Since(since) > n.cfg.Timing.RepairWait,
 		Damaged: uint64(s.Damaged), Stored: uint64(s.Bytes), Left: uint64(s.Left), LeftBytes: uint64(s.LeftBytes), Rate: uint64(s.Rate),
 		CertificateEnds: n.certificateExpiry(),

@@ -107,7 +107,6 @@ type Node struct {
 	metrics     *prometheus.Registry
 
 	encoders  atomic.Uint64   // bit set of the encoders of this node's FFmpeg
-	builds    atomic.Uint64   // see [ffmpeg.Runner.Builds]
 	stopping  atomic.Bool     // set once the node accepts no more tasks
 	history   httpapi.History // recent statistics of the mesh
 	startedAt time.Time       // start time
@@ -682,7 +681,7 @@ func (n *Node) probeBuilds(ctx context.Context) error {
 			return ctx.Err()
 		}
 	}
-	n.builds.Store(n.ffmpeg.Builds(ctx, filepath.Join(n.cfg.Data, "scratch", "build.mp4")))
+	n.cluster.SetBuilds(n.ffmpeg.Builds(ctx, filepath.Join(n.cfg.Data, "scratch", "build.mp4")))
 	return nil
 }
 

@@ -70,7 +70,7 @@ func (k nodeInfo) worker() (schedule.Node, bool) {
 	if !k.record.DrainingAt.IsZero() || k.member.State != cluster.Alive || l.Slots == 0 || l.Full {
 		return schedule.Node{}, false
 	}
-	n := schedule.Node{ID: k.record.ID, Slots: l.Slots, CPU: l.CPU, Encoders: l.Encoders, Builds: l.Builds}
+	n := schedule.Node{ID: k.record.ID, Slots: l.Slots, CPU: l.CPU, Encoders: l.Encoders, Builds: k.member.Builds}
 	if l.MemoryTotal > 0 {
 		n.Memory = float64(l.MemoryUsed) / float64(l.MemoryTotal)
 		n.MemoryFree = l.MemoryTotal - min(l.MemoryUsed, l.MemoryTotal)
