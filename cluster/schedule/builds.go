@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"time"
 
 	"malla/cluster/state"
 )
@@ -46,8 +45,8 @@ func preferring(nodes []*candidate, good func(*candidate) bool) []*candidate {
 	return slices.DeleteFunc(slices.Clone(nodes), func(c *candidate) bool { return !good(c) })
 }
 
-// withOneBuild returns the nodes with the build that has finished most of a job. Before any has, it prefers the
-// build that has failed least, then the one that has begun, then the one with the most free slots.
+// withOneBuild returns the nodes with the build that has finished most of a job, unless it keeps failing a segment.
+// Before any has, it prefers the build that has begun, then the one with the most free slots.
 func (p *planner) withOneBuild(nodes []*candidate, job state.JobID, mask uint64) []*candidate {
 	slots := map[uint64]int{}
 	for _, c := range nodes {
@@ -66,16 +65,14 @@ func (p *planner) withOneBuild(nodes []*candidate, job state.JobID, mask uint64)
 		} else if c != nil {
 			begun[c.Builds&mask]++
 		}
-		repeated := map[uint64]int{} // a single failure may be chance
-		for _, a := range k.Failures(time.Time{}) {
-			if c := p.byID[a.Node]; c != nil {
-				failed[c.Builds&mask] += repeated[c.Builds&mask]
-				repeated[c.Builds&mask] = 1
+		for _, a := range k.Tries {
+			if c := p.byID[a.Node]; c != nil && k.Defeated(a.Node) {
+				failed[c.Builds&mask] = 1
 			}
 		}
 	}
 	best := slices.MaxFunc(slices.Collect(maps.Keys(slots)), func(a, b uint64) int {
-		return cmp.Or(cmp.Compare(finished[a], finished[b]), failed[b]-failed[a], begun[a]-begun[b], slots[a]-slots[b], cmp.Compare(a, b))
+		return cmp.Or(failed[b]-failed[a], cmp.Compare(finished[a], finished[b]), begun[a]-begun[b], slots[a]-slots[b], cmp.Compare(a, b))
 	})
 	return preferring(nodes, func(c *candidate) bool { return c.Builds&mask == best })
 }

@@ -27,7 +27,7 @@ func TestBuildsThatDifferDoNotShareAFilm(t *testing.T) {
 		{"a film stays where it began", "map[n1:2]", func(m *mesh) { m.assign(now, "f-1", "n1") }},
 		{"finished work counts more", "map[n1:3]", func(m *mesh) { m.finish("f-1", "n1", 0, 0); m.assign(now, "f-2", "n2") }},
 		{"its build is gone", "map[n2:2 n3:2]", func(m *mesh) { m.finish("f-1", "n4", 0, 0) }},
-		{"its build keeps failing", "map[n2:2 n3:2]", func(m *mesh) { m.assign(now, "f-1", "n1"); m.failed("f-2", now); m.failed("f-2", now) }},
+		{"its build keeps failing", "map[n2:2 n3:2]", func(m *mesh) { m.finish("f-1", "n1", 0, 0); m.failed("f-2", now); m.failed("f-2", now) }},
 		{"a second film takes the free node", "map[n1:3]", func(m *mesh) {
 			m.assign(now, "f-1", "n2", "f-2", "n2", "f-3", "n3", "f-4", "n3")
 			m.film("ana", "g", 9)
@@ -49,6 +49,20 @@ func TestFailedSegmentWaitsForABusyHealthyNode(t *testing.T) {
 	m.failed("f-2", now)
 	if got := m.plannedOn(now.Add(5*time.Minute), Node{ID: "n1", Slots: 1}, Node{ID: "n2", Slots: 1}); got != "map[]" {
 		t.Errorf("got %s, want no assignment", got)
+	}
+}
+
+func TestFailedSegmentSavesItsLastAttemptForAnAbsentHealthyNode(t *testing.T) {
+	m := newMesh(t)
+	m.film("ana", "f", 2)
+	m.finish("f-1", "n2", 0, 0)
+	for range state.MaxAttempts - 1 {
+		m.failed("f-2", now)
+	}
+	for after, want := range map[time.Duration]string{10 * time.Minute: "map[]", 20 * time.Minute: "map[n1:1]"} {
+		if got := m.plannedOn(now.Add(after), Node{ID: "n1", Slots: 1}); got != want {
+			t.Errorf("after %v: got %s, want %s", after, got, want)
+		}
 	}
 }
 

@@ -239,7 +239,23 @@ func (p *planner) rule(k *state.Task) rule {
 	r.strict = len(r.failed) > 0 && p.now.Sub(k.NotBefore) < wait && slices.ContainsFunc(p.nodes, func(c *candidate) bool {
 		return p.willServe(c, rule{barred: r.barred, failed: r.failed}, need{k.Needs, p.memoryOf(k)})
 	})
+	r.strict = r.strict || p.now.Sub(k.NotBefore) < wait && p.savesLastAttempt(k, r.failed)
 	return r
+}
+
+// savesLastAttempt reports whether a part of a film has one attempt left, and a node that has finished other
+// segments has not tried it. That node may only be paused or restarting.
+func (p *planner) savesLastAttempt(k *state.Task, failed []state.NodeID) bool {
+	if len(k.Tries) < state.MaxAttempts-1 || k.Kind == state.Convert {
+		return false
+	}
+	job, _ := p.view.Job(k.Job)
+	for other := range p.view.TasksOf(k.Job) {
+		if other.Kind == state.Segment && other.State == state.Finished && !slices.Contains(failed, other.Node) {
+			return len(k.Failures(job.RetriedAt)) == state.MaxAttempts-1
+		}
+	}
+	return false
 }
 
 // lacksEncoders reports whether no node has these encoders.

@@ -169,6 +169,13 @@ func (k *Task) Failures(since time.Time) []Attempt {
 	return slices.DeleteFunc(slices.Clone(k.Tries), func(a Attempt) bool { return a.Began.Before(since) || a.Cause == Moved || a.Forgiven })
 }
 
+// Defeated reports whether the task has failed more than once on a node, and was not finished there. A single
+// failure may be chance.
+func (k *Task) Defeated(node NodeID) bool {
+	failures := slices.DeleteFunc(k.Failures(time.Time{}), func(a Attempt) bool { return a.Node != node })
+	return len(failures) > 1 && (k.State != Finished || k.Node != node)
+}
+
 // exhausted returns the reason why the task must not be tried again, or "". Only attempts since the
 // job was last retried count.
 func (k *Task) exhausted(since time.Time) string {

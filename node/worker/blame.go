@@ -44,7 +44,7 @@ func (w *Worker) evidence(t *taskRun) (e evidence) {
 	}
 	untried := w.cfg.Workers != nil && slices.ContainsFunc(w.cfg.Workers(t.task.Needs), func(id state.NodeID) bool { return !failed[id] })
 	e.unproven = witnesses == 0 && len(proven) > 0
-	e.mayBeNode = split && (e.unproven || untried && witnesses < 2)
+	e.mayBeNode = split && (witnesses < len(proven) || untried) && witnesses < 2
 	return e
 }
 
@@ -64,7 +64,7 @@ func (w *Worker) needsWholeConversion(t *taskRun, err error) bool {
 	case errors.Is(err, ffmpeg.ErrStarved):
 		return e.failures > 0
 	case errors.Is(err, ffmpeg.ErrWrongPictures): // one piece is not checked, so FFmpeg must have done well elsewhere
-		return last && e.finished >= 4*e.wrong
+		return last && e.finished >= e.wrong
 	}
 	// Without audio, the rest of a film may have no packets at all, and FFmpeg cannot read such a file.
 	return errors.Is(err, ffmpeg.ErrMismatch) || (t.task.Kind == state.Audio || t.task.Kind == state.Assembly) && errors.Is(err, ffmpeg.ErrBadOutput)

@@ -21,6 +21,8 @@ func TestBlameFallsOnTheFileOnlyAfterOtherNodesTried(t *testing.T) {
 		{"the other node only stalled", "ab", "a", "b", state.Stalled, ffmpeg.ErrStarved, false},
 		{"two broken nodes agree", "abc", "c", "b", state.Errored, ffmpeg.ErrStarved, false},
 		{"the healthy node is away", "a", "b", "aaaa", state.Errored, ffmpeg.ErrStarved, false},
+		{"the other proven node is paused", "a", "ab", "aa", state.Errored, ffmpeg.ErrStarved, false},
+		{"it does not return", "a", "ab", "aaaa", state.Errored, ffmpeg.ErrStarved, true},
 		{"two healthy nodes agree", "abc", "ab", "b", state.Errored, ffmpeg.ErrStarved, true},
 		{"all nodes fail", "ab", "", "b", state.Errored, ffmpeg.ErrStarved, true},
 		{"all pictures are wrong", "a", "", "aaaa", state.Errored, ffmpeg.ErrWrongPictures, false},

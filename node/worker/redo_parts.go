@@ -44,8 +44,8 @@ func (w *Worker) partsToRedo(t *taskRun, err error) (c state.RedoParts, ok bool)
 	return c, len(c.Parts) > 0
 }
 
-// oddSegments chooses the codec header with the most work behind it, among those that an available node still
-// makes. It returns the segments and the nodes that have another.
+// oddSegments chooses the codec header with the most work behind it, among those that a healthy, available node
+// still makes. It returns the segments and the nodes that have another.
 func oddSegments(segments []*state.Task, headers []string, available []state.NodeID) (odd []state.TaskID, avoid []state.NodeID) {
 	work, latest := map[string]float64{}, map[state.NodeID]int{} // a node's FFmpeg may be upgraded during a job
 	for i, k := range segments {
@@ -56,7 +56,7 @@ func oddSegments(segments []*state.Task, headers []string, available []state.Nod
 	}
 	var choices []string
 	for _, node := range available {
-		if at, seen := latest[node]; seen {
+		if at, seen := latest[node]; seen && !slices.ContainsFunc(segments, func(k *state.Task) bool { return k.Defeated(node) }) {
 			choices = append(choices, headers[at])
 		}
 	}
