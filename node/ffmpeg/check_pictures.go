@@ -52,6 +52,8 @@ type pictureCheck struct {
 	index media.Index
 	part  media.Segment
 	made  streamTiming
+
+	ignoresRange bool // before version 7, FFmpeg does not convert a colour range that changes midway
 }
 
 // checkPictures returns [ErrWrongPictures] if the segment does not look like its input. dir is the working
@@ -61,6 +63,15 @@ func (r *Runner) checkPictures(ctx context.Context, c pictureCheck, dir string, 
 	if r.checks.spend(report.CPU, c.fullCost()) {
 		frames = spread(fullPictures, len(c.made.times))
 	}
+	err := r.comparePictures(ctx, c, frames, dir, report)
+	if c.ignoresRange = errors.Is(err, ErrWrongPictures); c.ignoresRange {
+		return r.comparePictures(ctx, c, frames, dir, report)
+	}
+	return err
+}
+
+// comparePictures compares the frames of the segment that have these numbers.
+func (r *Runner) comparePictures(ctx context.Context, c pictureCheck, frames []int, dir string, report *Report) error {
 	source, result := c.p.Output+".source", c.p.Output+".result"
 	defer os.Remove(source)
 	defer os.Remove(result)
@@ -71,7 +82,7 @@ func (r *Runner) checkPictures(ctx context.Context, c pictureCheck, dir string, 
 	m := r.newInvocation(c.p.orDefaults(), args)
 	m.dir = dir
 	checked, _, err := r.run(ctx, m, nil)
-	if report.Checking = checked.CPU; err != nil {
+	if report.Checking += checked.CPU; err != nil {
 		return err
 	}
 	want, errSource := os.ReadFile(source)
@@ -82,7 +93,7 @@ func (r *Runner) checkPictures(ctx context.Context, c pictureCheck, dir string, 
 	why := ""
 	if len(got) != len(frames)*thumbBytes || len(want) != len(got) && !c.p.To.windowed(c.index) {
 		why = fmt.Sprintf("%d pictures of the input and %d of the segment were decoded, instead of %d", len(want)/thumbBytes, len(got)/thumbBytes, len(frames))
-	} else if off, most := worstDifference(want, got), c.p.To.pictureTolerance(); off > most {
+	} else if off, most := worstDifference(want, got, c.comparedPixels()), c.p.To.pictureTolerance(); off > most {
 		why = fmt.Sprintf("a picture differs by %.1f of 255 levels, and %.1f are allowed", off, most)
 	}
 	if why != "" {
@@ -125,7 +136,10 @@ func (c pictureCheck) args(frames []int, source, result string) ([]string, error
 	set.filterStart = cut.zero - c.index.FileStart
 	set.segmentFilter = fmt.Sprintf(`%s%strim=end_pts=%d,select=(%s)*not(lte(pts\,prev_selected_pts)),`,
 		p.indexTicksFilter(c.index), cut.retime, last+1, strings.Join(times, "+"))
-	shrink := fmt.Sprintf(",format=yuv420p,scale=%[1]d:%[1]d:flags=area,format=yuv444p", thumbSide)
+	shrink := fmt.Sprintf(",format=yuv420p,scale=%[1]d:%[1]d:flags=area:out_range=tv,format=yuv444p", thumbSide)
+	if c.ignoresRange {
+		shrink = ",setparams=range=tv" + shrink
+	}
 	raw := []string{fpsModeFlag, "passthrough", timeBaseFlag, t.base.String(), "-frames:v", strconv.Itoa(len(frames)), "-threads", "1", "-f", "rawvideo"}
 	return slices.Concat(globalArgs(1),
 		[]string{"-threads", "1"}, cut.input, p.guardArgs(), []string{"-i", p.source()},
@@ -134,27 +148,45 @@ func (c pictureCheck) args(frames []int, source, result string) ([]string, error
 		[]string{"-map", "1:v:0", "-vf", "select=" + strings.Join(numbers, "+") + shrink}, raw, []string{"file:" + result}), nil
 }
 
+// comparedPixels returns how many pixels of a thumbnail must match. Each run of FFmpeg may show a burned-in
+// bitmap a few frames earlier or later.
+func (c pictureCheck) comparedPixels() int {
+	if track, _ := c.p.To.burnedTrack(c.p.Info); track.IsBitmap() {
+		return thumbPlane / 4
+	}
+	return thumbPlane
+}
+
 // worstDifference compares two lists of thumbnails. want may lack some, such as frames that fill the time
 // before a video starts.
-func worstDifference(want, got []byte) (worst float64) {
+func worstDifference(want, got []byte, pixels int) (worst float64) {
 	for at := 0; at+thumbBytes <= len(want); at += thumbBytes {
 		best := math.Inf(1)
 		for other := at; other <= at+len(got)-len(want); other += thumbBytes {
-			best = min(best, thumbDifference(want[at:], got[other:]))
+			best = min(best, thumbDifference(want[at:], got[other:], pixels))
 		}
 		worst = max(worst, best)
 	}
 	return worst
 }
 
-// thumbDifference returns the root mean square difference in the plane where it is largest.
-func thumbDifference(a, b []byte) float64 {
-	var sums [3]float64
-	for i := range thumbBytes {
+// thumbDifference returns the root mean square difference of the most similar pixels, in the plane where it
+// is largest.
+func thumbDifference(a, b []byte, pixels int) (worst float64) {
+	var squares [thumbBytes]float64
+	for i := range squares {
 		d := float64(a[i]) - float64(b[i])
-		sums[i/thumbPlane] += d * d
+		squares[i] = d * d
 	}
-	return math.Sqrt(slices.Max(sums[:]) / thumbPlane)
+	for plane := range slices.Chunk(squares[:], thumbPlane) {
+		slices.Sort(plane)
+		sum := 0.0
+		for _, square := range plane[:pixels] {
+			sum += square
+		}
+		worst = max(worst, math.Sqrt(sum/float64(pixels)))
+	}
+	return worst
 }
 
 // pictureTolerance returns the largest difference of thumbnails that the requested quality explains. It is twice

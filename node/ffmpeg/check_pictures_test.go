@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -40,6 +41,27 @@ func TestPicturesThatAreWrongAreRejected(t *testing.T) {
 				_, err := withFault(t, "trim=start_pts", fault+",trim=start_pts").Segment(t.Context(), p, x, media.Segment{From: 50, To: 110}, nil)
 				checkOutcome(t, fault, p.Output, err, ErrWrongPictures)
 			})
+		}
+	}
+}
+
+func TestPicturesOfOddFilmsRaiseNoAlarm(t *testing.T) {
+	suite.Long(t)
+	subtitled, shape := filepath.Join(t.TempDir(), "a.mkv"), testmedia.BluRay.Scaled(96)
+	shape.Megabits = 0
+	if err := shape.Write(t.Context(), subtitled, 12); err != nil {
+		t.Fatal(err)
+	}
+	const h264 = "-an -c:v libx264 -preset superfast -g 25"
+	ranges := writeFile(t, "a.ts", slices.Concat(blinking(t, "a.ts", h264), blinking(t, "b.ts", h264+" -pix_fmt yuvj420p")))
+	for in, o := range map[string]Options{subtitled: {BurnSubtitles: "1", FPS: 12}, makeMedia(t, "ranges.mkv", "-i", ranges, "-c", "copy"): {}} {
+		r := newRunner(t, Limits{})
+		p := Params{Input: in, Output: filepath.Join(t.TempDir(), "out"), Info: probe(t, r, in), To: to("mp4", o)}
+		x := index(t, r, in, p.Info)
+		for from := 100; from < 240; from += 35 {
+			if _, err := r.Segment(t.Context(), p, x, media.Segment{From: from, To: from + 35}, nil); err != nil {
+				t.Errorf("%s from frame %d: got %v%s, want a segment", filepath.Base(in), from, err, details(err))
+			}
 		}
 	}
 }

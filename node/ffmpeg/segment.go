@@ -55,7 +55,7 @@ func (r *Runner) Segment(ctx context.Context, p Params, x media.Index, s media.S
 		made, err = r.checkSegment(ctx, p, x, s, report)
 	}
 	if err == nil && !p.Trial {
-		err = r.checkPictures(ctx, pictureCheck{p, x, s, made}, m.dir, &report)
+		err = r.checkPictures(ctx, pictureCheck{p: p, index: x, part: s, made: made}, m.dir, &report)
 	}
 	if told := (*Error)(nil); errors.As(err, &told) && causedByCutting[told.Kind] {
 		starved := &Error{Kind: Starved, Msg: "This part of the video cannot be decoded.", Log: told.Log, crashed: told.crashed}

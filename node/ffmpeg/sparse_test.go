@@ -12,10 +12,10 @@ import (
 	"malla/node/tools/testmedia"
 )
 
-// heavy are the arguments of a film of some 20 MB: noise that does not shrink.
+// heavy are the arguments of a film of some 30 MB: noise that does not shrink. FFmpeg may probe a third of it.
 func heavy(args ...string) []string {
-	return with([]string{"-f", "lavfi", "-i", "color=gray:size=240x180:rate=10:duration=20,noise=alls=100:allf=t",
-		"-f", "lavfi", "-i", "sine=duration=20", "-g", "10", "-pix_fmt", "yuv420p", "-threads", "2"}, args...)
+	return with([]string{"-f", "lavfi", "-i", "color=gray:size=240x180:rate=10:duration=30,noise=alls=100:allf=t",
+		"-f", "lavfi", "-i", "sine=duration=30", "-g", "10", "-pix_fmt", "yuv420p", "-threads", "2"}, args...)
 }
 
 // holed copies the wanted bytes of a file into a file of its size that has
