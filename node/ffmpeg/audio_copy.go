@@ -20,7 +20,7 @@ var heldAudio = map[string][]string{
 		"adpcm_ms adpcm_ima_wav pcm_s16be pcm_s24be pcm_s32be" + littleEndianPCM),
 	"mp4":  strings.Fields("aac ac3 eac3 dts truehd flac alac opus mp3 mp2"),
 	"mov":  strings.Fields("aac ac3 eac3 dts alac mp3 mp2 amr_nb amr_wb pcm_s16be pcm_s24be pcm_s32be pcm_f32be" + littleEndianPCM),
-	"avi":  strings.Fields("ac3 dts mp3 mp2" + littleEndianPCM),
+	"avi":  strings.Fields("ac3 mp3 mp2" + littleEndianPCM),
 	"webm": {"opus", "vorbis"},
 	"m4a":  {"aac", "alac", "ac3"},
 	"ogg":  {"vorbis", "opus", "flac"},
@@ -130,7 +130,8 @@ func audioCopyArgs(c StreamMap, into media.Container) (args []string) {
 		if isTrueHD(sound) { // FFmpeg would drop the packets before the first header
 			args = append(args, "-copyinkf:a:"+strconv.Itoa(i))
 		}
-		if into == media.MOV && slices.Contains([]string{"dts", alac.codec, flac.codec}, sound.Codec) { // MP4 hides a last packet without a duration
+		if into == media.MOV && slices.Contains([]string{"dts", alac.codec, flac.codec, opus.codec}, sound.Codec) {
+			// MP4 hides a last packet without a duration.
 			args = append(args, "-bsf:a:"+strconv.Itoa(i), shortenFilter+`if(DURATION+not(N)\,DURATION\,PTS-PREV_INPTS)`)
 		}
 		if into == media.MOV && (isTrueHD(sound) || sound.Codec == flac.codec) {

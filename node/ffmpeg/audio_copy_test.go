@@ -52,6 +52,8 @@ func TestAudioIsCopiedTrackByTrack(t *testing.T) {
 		{"disc", "in.mkv", disc, nil, "mkv", "", "", ""},
 		{"mkvmerge", "in.mkv", disc, nil, "mkv", "", "", ""},
 		{"mkvmerge to MP4", "in.mkv", "dca ac3 eac3 flac aac", nil, "mp4", "copy", "", ""},
+		{"mkvmerge to AVI", "in.mkv", "ac3 pcm_s16le", nil, "avi", "copy", "", "subtitle track was left out"},
+		{"mkvmerge with late Opus", "in.mkv", "libopus ac3", []string{"-af", "asetpts=PTS+0.4/TB"}, "mp4", "copy", "", ""},
 		{"Opus first", "in.mkv", "libopus ac3", nil, "mkv", "", "", ""},
 		{"TrueHD cut between its headers", "in.mkv", "truehd", []string{"-bsf:a", "noise=drop='lt(n\\,3)'"}, "mkv", "", "", ""},
 		{"mixed", "in.mkv", "ac3 aac truehd", nil, "mp4", "", "aac same aac", "Audio track 3 was lossless"},
@@ -155,5 +157,21 @@ func TestAudioComparisonFindsOtherBytes(t *testing.T) {
 	c := comparison{kept: to("mkv", Options{}).mapStreams(p.Info), out: description{Info: p.Info}}
 	if got := r.compareAudio(t.Context(), p, c); !strings.Contains(fmt.Sprint(got), "not identical") {
 		t.Errorf("got %q, want a note that the audio differs", got)
+	}
+}
+
+func TestAudioCopyThatWouldLoseSyncIsRefused(t *testing.T) {
+	const gap = "asetpts='PTS+gte(T,1)*0.3/TB'"
+	r := newRunner(t, Limits{})
+	for _, row := range []struct{ in, format, want string }{
+		{filmWithTracks(t, "in.mkv", "ac3", "-af", "asetpts=PTS+0.4/TB"), "avi", "does not start with the video"},
+		{filmWithTracks(t, "in.mkv", "ac3", "-af", gap), "avi", "has gaps"},
+		{filmWithTracks(t, "in.mkv", "pcm_s16le", "-af", gap), "mov", "has gaps"},
+		{makeMedia(t, "cut.mp4", "-ss", "1.7", "-i", filmWithTracks(t, "in.mp4", "aac"), "-c", "copy"), "mkv", "hides"},
+	} {
+		p := Params{Input: row.in, Output: filepath.Join(t.TempDir(), "out"), Info: probe(t, r, row.in), To: to(row.format, Options{AudioCodec: copyCodec})}
+		if _, err := r.Convert(t.Context(), p, nil); !errors.Is(err, ErrUnfit) || !strings.Contains(err.Error(), row.want) {
+			t.Errorf("%s: got %v, want %q", row.format, err, row.want)
+		}
 	}
 }

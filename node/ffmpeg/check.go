@@ -59,13 +59,20 @@ func (r *Runner) check(ctx context.Context, p Params, c comparison, report *Repo
 // [Runner.Audio] has compared the times and the tags of its output with the input.
 func (r *Runner) checkJoined(ctx context.Context, p Params, j Join, report *Report) error {
 	c := comparison{to: p.To, kept: p.To.mapStreams(p.Info), in: description{Info: p.Info}}
+	copied := c.nonVideoInfo()
 	c.kept.Copied, c.kept.copiedSounds = Copying{}, nil
 	rest, err := r.describe(ctx, c.nonVideoInfo(), j.Rest)
 	if err != nil {
 		return err
 	}
 	c.in.tags, c.joined = rest.tags, true
-	return r.check(ctx, p, c, report)
+	if err := r.check(ctx, p, c, report); err != nil || !p.Score || !p.To.mustCopyAudio() || len(c.kept.Sounds) == 0 {
+		return err
+	}
+	copied.Size = p.Info.Size // for the time limit
+	c.kept.Sounds, c.out.Info = copied.Streams[:len(c.kept.Sounds)], *report.made
+	report.Notes = append(report.Notes, r.compareAudio(ctx, Params{Input: j.Rest, Output: p.Output, Info: copied, Urgency: p.Urgency}, c)...)
+	return nil
 }
 
 // nonVideoInfo returns what is known about the output of [Runner.Audio] without probing it.

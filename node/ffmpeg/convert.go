@@ -77,6 +77,9 @@ func (r *Runner) convertWithFallback(ctx context.Context, p Params, progress fun
 	if err := r.scanInput(ctx, &p); err != nil {
 		return Report{}, err
 	}
+	if err := r.checkCopiedTimes(ctx, p); err != nil {
+		return Report{}, err
+	}
 	if p.scan.AACChanges && p.To.mustCopyAudio() && p.To.format.container != media.AAC {
 		return Report{}, &Error{Kind: Unfit, Msg: "The AAC audio changes its format midway, so it cannot be copied. Convert it without the audio_codec copy."}
 	}

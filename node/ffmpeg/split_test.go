@@ -57,6 +57,9 @@ func encodeInPieces(t testing.TB, r *Runner, p Params, x media.Index, segments [
 	if err != nil {
 		return "", fmt.Errorf("assemble: %w%s", err, details(err))
 	}
+	if notes := fmt.Sprint(report.Notes); strings.Contains(notes, "The copied audio") {
+		t.Errorf("got the notes %s, want identical audio", notes)
+	}
 	if report.Log != "" {
 		t.Errorf("assembled with complaints: %s, want none", report.Log)
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"os"
 	"slices"
 	"strconv"
@@ -247,7 +248,8 @@ func streamMismatch(want, got streamTiming, begin float64, film streamTiming) st
 	if want.kind == "attachment" { // a cover, which becomes a picture stream when joined
 		return ""
 	}
-	if w, g := len(want.times)+want.timeless, len(got.times)+got.timeless; w != g && (w != g+1 || !want.endsInSliver()) {
+	regrouped := isPCM(got.codec) && math.Abs(got.span()-want.span()) <= maxUneven // each container has packets of its own size
+	if w, g := len(want.times)+want.timeless, len(got.times)+got.timeless; w != g && !regrouped && (w != g+1 || !want.endsInSliver()) {
 		return fmt.Sprintf("a stream has %d packets instead of %d", g, w)
 	}
 	if len(want.times) == 0 || len(got.times) == 0 {
@@ -262,6 +264,14 @@ func streamMismatch(want, got streamTiming, begin float64, film streamTiming) st
 		return fmt.Sprintf("its audio is %.4f s late", off)
 	}
 	return ""
+}
+
+// span returns the seconds from the first packet to the end of the last.
+func (s streamTiming) span() float64 {
+	if len(s.times) == 0 {
+		return 0
+	}
+	return s.seconds(s.end - s.times[0])
 }
 
 // endsInSliver reports whether the last audio packet is so short that the rounded edit list of an
