@@ -212,7 +212,9 @@ func mismatch(x media.Index, j Join, form target, rest, out timing) string {
 	}
 	for i, got := range film.times {
 		want := media.Rescale(x.Pictures[from+i]-x.Pictures[from], x.TimeBase, film.base)
-		if off := got - film.times[0] - want; off < -1 || off > 1 || i > 0 && got == film.times[i-1] {
+		// Where a recording's clock jumps, frames can be too close for the container to tell apart.
+		apart := i > 0 && media.Rescale(x.Pictures[from+i]-x.Pictures[from+i-1], x.TimeBase, film.base) > 0
+		if off := got - film.times[0] - want; off < -1 || off > 1 || apart && got == film.times[i-1] {
 			return fmt.Sprintf("frame %d is at %.4f s instead of %.4f s", i, film.seconds(got-film.times[0]), film.seconds(want))
 		}
 	}

@@ -29,6 +29,7 @@ func TestTimestampsOfAJoinedVideoAreCompared(t *testing.T) {
 		{"a frame is two ticks early", func() { video.times[2] -= 2 }, "frame 2"},
 		{"a frame is two ticks late", func() { video.times[3] += 2 }, "frame 3"},
 		{"two frames have one time", func() { video.times[1]-- }, "frame 1"},
+		{"two frames are closer than a tick", func() { *video = stream("video", 100, 320, 200, 200, 250, 300) }, ""},
 		{"a stream is missing", func() { out.streams = out.streams[:2] }, "2 streams instead of 3"},
 		{"a stream is surplus", func() { out.streams = append(out.streams, *audio) }, "4 streams instead of 3"},
 		{"the muxer added chapters", func() { out.streams = append(out.streams, stream("data", 1, 1, 0)) }, ""},
