@@ -25,7 +25,7 @@ func (c child) runSandboxed(run func()) error {
 // sandboxRules returns what the child may access. All file arguments begin with "file:", or ffmpeg would
 // guess a protocol. Those after -i or -attach are inputs; the rest are outputs.
 func (c child) sandboxRules() sandbox.Cell {
-	cell := sandbox.Cell{Programs: programPaths(c.path), Read: c.reads, Cards: c.usesGPU}
+	cell := sandbox.Cell{Programs: programPaths(c.path), Read: slices.Clone(c.reads), Cards: c.usesGPU} // a feeder shares reads
 	cell.CUDA = c.usesGPU && slices.ContainsFunc(c.args, func(arg string) bool {
 		h, _ := hardwareNamed(arg)
 		return h.cuda

@@ -1,6 +1,7 @@
 package ffmpeg
 
 import (
+	"fmt"
 	"reflect"
 	"testing"
 
@@ -46,5 +47,14 @@ func TestOurProgramsRunInAJail(t *testing.T) {
 	}
 	if why := newRunner(t, Limits{}).SandboxError(); why != nil {
 		t.Error(why)
+	}
+}
+
+func TestSandboxOfAFeederKeepsItsOwnInputs(t *testing.T) {
+	shared := make([]string, 0, 4)
+	first := child{reads: shared, args: []string{"-i", "file:/a"}}.sandboxRules()
+	second := child{reads: shared, args: []string{"-i", "file:/b"}}.sandboxRules()
+	if got := fmt.Sprint(first.Read, second.Read); got != "[/a] [/b]" {
+		t.Errorf("got the readable files %s, want [/a] [/b]", got)
 	}
 }
