@@ -59,6 +59,10 @@ func TestFailedSegmentSavesItsLastAttemptForAnAbsentHealthyNode(t *testing.T) {
 	for range state.MaxAttempts - 1 {
 		m.failed("f-2", now)
 	}
+	if got := m.plannedOn(now.Add(10*time.Minute), Node{ID: "n1", Slots: 1}); got != "map[n1:1]" {
+		t.Errorf("got %s, want no wait for a node that is no member", got)
+	}
+	m.do(state.RegisterNode{ID: "n2", Name: "n2", Level: state.Level})
 	for after, want := range map[time.Duration]string{10 * time.Minute: "map[]", 20 * time.Minute: "map[n1:1]"} {
 		if got := m.plannedOn(now.Add(after), Node{ID: "n1", Slots: 1}); got != want {
 			t.Errorf("after %v: got %s, want %s", after, got, want)

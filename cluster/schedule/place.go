@@ -251,7 +251,10 @@ func (p *planner) savesLastAttempt(k *state.Task, failed []state.NodeID) bool {
 	}
 	job, _ := p.view.Job(k.Job)
 	for other := range p.view.TasksOf(k.Job) {
-		if other.Kind == state.Segment && other.State == state.Finished && !slices.Contains(failed, other.Node) {
+		if other.Kind != state.Segment || other.State != state.Finished || slices.Contains(failed, other.Node) {
+			continue
+		}
+		if _, member := p.view.Node(other.Node); member {
 			return len(k.Failures(job.RetriedAt)) == state.MaxAttempts-1
 		}
 	}

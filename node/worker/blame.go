@@ -3,6 +3,7 @@ package worker
 import (
 	"errors"
 	"slices"
+	"time"
 
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
@@ -14,28 +15,31 @@ type evidence struct {
 	failures  int  // earlier ones of this task
 	mayBeNode bool // another node should try before the file is blamed
 	unproven  bool // other nodes are proven, but none on which the task failed
-
-	finished, wrong int // segments that passed, and that were rejected for their pictures
+	cleared   bool // every node on which the task failed has since encoded another segment correctly
 }
 
 // evidence counts the current attempt as failed.
 func (w *Worker) evidence(t *taskRun) (e evidence) {
 	failed, proven, split := map[state.NodeID]bool{w.cfg.Node: true}, map[state.NodeID]bool{}, false
-	for _, a := range t.task.Failures(t.job.RetriedAt) {
+	suspects := map[state.NodeID]time.Time{} // since when
+	for _, a := range slices.Backward(t.task.Failures(t.job.RetriedAt)) {
 		e.failures++
+		suspects[a.Node] = a.Ended
 		failed[a.Node] = failed[a.Node] || a.Cause == state.Errored || a.Cause == state.Crashed
 	}
+	_, failedBefore := suspects[w.cfg.Node]
 	for k := range w.cfg.State.View().TasksOf(t.job.ID) {
 		if k.Kind != state.Segment || k.State == state.Dropped {
 			continue
 		}
 		if split = true; k.State == state.Finished {
 			proven[k.Node] = true
-			e.finished++
-		} else if k.ID == t.task.ID || slices.ContainsFunc(k.Tries, func(a state.Attempt) bool { return a.WrongPictures }) {
-			e.wrong++
+			if k.AssignedAt.After(suspects[k.Node]) {
+				delete(suspects, k.Node)
+			}
 		}
 	}
+	e.cleared = failedBefore && len(suspects) == 0
 	witnesses := 0
 	for node := range proven {
 		if failed[node] {
@@ -63,8 +67,8 @@ func (w *Worker) needsWholeConversion(t *taskRun, err error) bool {
 		return false
 	case errors.Is(err, ffmpeg.ErrStarved):
 		return e.failures > 0
-	case errors.Is(err, ffmpeg.ErrWrongPictures): // one piece is not checked, so FFmpeg must have done well elsewhere
-		return last && e.finished >= e.wrong
+	case errors.Is(err, ffmpeg.ErrWrongPictures): // one piece is not checked, so FFmpeg must be known to work
+		return last && e.cleared
 	}
 	// Without audio, the rest of a film may have no packets at all, and FFmpeg cannot read such a file.
 	return errors.Is(err, ffmpeg.ErrMismatch) || (t.task.Kind == state.Audio || t.task.Kind == state.Assembly) && errors.Is(err, ffmpeg.ErrBadOutput)

@@ -2,14 +2,17 @@ package worker
 
 import (
 	"fmt"
+	"strings"
 	"testing"
+	"time"
+	"unicode"
 
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
 )
 
 func TestBlameFallsOnTheFileOnlyAfterOtherNodesTried(t *testing.T) {
-	for _, row := range []struct { // each letter is a node; the task fails on node a
+	for _, row := range []struct { // each letter is a node; the task fails on node a; a capital is proven after the failures
 		name, available, proven, failed string
 		cause                           state.Cause
 		err                             error
@@ -26,7 +29,9 @@ func TestBlameFallsOnTheFileOnlyAfterOtherNodesTried(t *testing.T) {
 		{"two healthy nodes agree", "abc", "ab", "b", state.Errored, ffmpeg.ErrStarved, true},
 		{"all nodes fail", "ab", "", "b", state.Errored, ffmpeg.ErrStarved, true},
 		{"all pictures are wrong", "a", "", "aaaa", state.Errored, ffmpeg.ErrWrongPictures, false},
-		{"only these pictures are wrong", "ab", "abab", "abab", state.Errored, ffmpeg.ErrWrongPictures, true},
+		{"only these pictures are wrong", "ab", "abAB", "abab", state.Errored, ffmpeg.ErrWrongPictures, true},
+		{"both nodes have turned bad", "ab", "abababab", "abab", state.Errored, ffmpeg.ErrWrongPictures, false},
+		{"one of them may have", "ab", "abA", "abab", state.Errored, ffmpeg.ErrWrongPictures, false},
 	} {
 		m := newMesh(t)
 		tasks := []state.NewTask{{ID: "failing", Kind: state.Segment}}
@@ -34,14 +39,18 @@ func TestBlameFallsOnTheFileOnlyAfterOtherNodesTried(t *testing.T) {
 			tasks = append(tasks, state.NewTask{ID: state.TaskID(fmt.Sprint(i)), Kind: state.Segment})
 		}
 		m.must(state.AddJob{ID: "j", Owner: "u1", Media: "m1", Format: "flac", Tasks: tasks})
-		for i, node := range nodeIDs(row.proven) {
-			m.must(state.AssignTasks{Assignments: []state.Assignment{{Task: tasks[i+1].ID, Node: node}}})
+		for i, node := range nodeIDs(strings.ToLower(row.proven)) {
+			at := time.Unix(1, 0)
+			if unicode.IsUpper(rune(row.proven[i])) {
+				at = time.Unix(3, 0)
+			}
+			m.must(state.AssignTasks{At: at, Assignments: []state.Assignment{{Task: tasks[i+1].ID, Node: node}}})
 			m.must(state.FinishTask{Task: tasks[i+1].ID, Attempt: 1})
 		}
 		w := New(Config{Node: "a", State: m.state, Recall: recall, Workers: func(uint64) []state.NodeID { return nodeIDs(row.available) }})
 		run, _ := w.open(attempt{task: "failing"})
 		for _, node := range nodeIDs(row.failed) {
-			run.task.Tries = append(run.task.Tries, state.Attempt{Node: node, Cause: row.cause})
+			run.task.Tries = append(run.task.Tries, state.Attempt{Node: node, Cause: row.cause, Ended: time.Unix(2, 0)})
 		}
 		if got := w.needsWholeConversion(run, row.err); got != row.whole {
 			t.Errorf("%s: got a conversion in one piece: %t, want %t", row.name, got, row.whole)
