@@ -37,7 +37,7 @@ function makeSelect(option, id, fallback) {
   if (fallback && !values.includes(fallback)) values = [fallback, ...values];
   if (!option.default) values = ['', ...values]; // an option without a default can stay unset
   const name = (value) => {
-    if (value === '') return t('convert.unset');
+    if (value === '') return option.name === 'audio_codec' ? t('convert.byFormat') : t('convert.unset');
     const text = option.labels?.[value] ?? valueText(option.name, value, option.type);
     return value === fallback ? t('convert.default', { value: text }) : text;
   };

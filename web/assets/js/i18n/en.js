@@ -426,6 +426,7 @@ export default {
   'convert.format': 'Format',
   'convert.options': 'More options',
   'convert.noOptions': 'This format has no options.',
+  'convert.byFormat': 'Default of the format',
   'convert.unset': 'Same as original',
   'convert.default': '{value} (default)',
   'convert.output': 'Will be saved to your library as {name}',

@@ -430,6 +430,7 @@ export default {
   'convert.format': 'Formato',
   'convert.options': 'Más opciones',
   'convert.noOptions': 'Este formato no tiene opciones.',
+  'convert.byFormat': 'El predeterminado del formato',
   'convert.unset': 'Igual que el original',
   'convert.default': '{value} (predeterminado)',
   'convert.output': 'Se guardará en tu biblioteca como {name}',
