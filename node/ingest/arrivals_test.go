@@ -24,6 +24,9 @@ func TestArrivalsIndexMatroskaWithoutACopy(t *testing.T) {
 	const pause = 1 << 20
 	for _, seen := range []int{pause, pause + 1, 0} { // bytes that this node read before the upload was resumed
 		r := newRig(t)
+		if _, err := r.Propose(t.Context(), state.RaiseLevel{To: state.Level}); err != nil {
+			t.Fatal(err)
+		}
 		r.cfg.Arrivals = &Arrivals{}
 		sent := io.MultiReader(r.cfg.Arrivals.Watch("u", 0, bytes.NewReader(data[:seen])), r.cfg.Arrivals.Watch("u", pause, bytes.NewReader(data[pause:])))
 		if _, err := io.Copy(io.Discard, sent); err != nil {
