@@ -29,7 +29,14 @@ var heldAudio = map[string][]string{
 }
 
 func (f Format) holdsAudio(sound media.Stream) bool {
-	return slices.Contains(heldAudio[f.Name], sound.Codec)
+	return slices.Contains(heldAudio[f.Name], sound.Codec) && !f.losesLayout(sound)
+}
+
+// losesLayout reports whether a copy would play on other speakers. Matroska stores no layout for PCM, so
+// players guess it from the number of channels. They disagree about three and four.
+func (f Format) losesLayout(sound media.Stream) bool {
+	guessed := sound.Channels > 4 && speakersOf(sound.Layout) != nil && slices.Equal(speakersOf(sound.Layout), speakersOf(usualLayouts[sound.Channels]))
+	return f.container == media.Matroska && isPCM(sound.Codec) && sound.Channels > 2 && !isUnlabelled(sound) && !guessed
 }
 
 // formatsHolding names the formats of a kind into which a track can be copied.
@@ -83,7 +90,9 @@ func (s Conversion) hasTargetCodec(sound media.Stream) bool {
 func (s Conversion) mayWriteAudio(in media.Info, codec string) bool {
 	copied := s.copiedTracks(in)
 	return codec == s.audio.codec && !s.mustCopyAudio() ||
-		slices.ContainsFunc(in.Streams, func(st media.Stream) bool { return st.Codec == codec && slices.Contains(copied, st.Index) })
+		slices.ContainsFunc(in.Streams, func(st media.Stream) bool {
+			return (st.Codec == codec || st.Codec == "mp2" && codec == "mp3") && slices.Contains(copied, st.Index) // MP4 has one name for both
+		})
 }
 
 // checkAudioCopy returns an [*OptionError] if a track must be copied but cannot.
@@ -99,6 +108,9 @@ func (s Conversion) checkAudioCopy(info media.Info) error {
 		case sound.Merged > 0 || info.IsSpliced():
 			why = track + " is stored in several parts, which must be encoded to join them"
 		case !s.format.holdsAudio(sound):
+			if s.format.losesLayout(sound) {
+				track = "the channel layout of " + track
+			}
 			why = strings.ToUpper(s.format.Name) + " cannot hold " + track
 			if others := formatsHolding(sound, s.format.Kind); others != "" {
 				cure = "choose " + others + ", or " + cure

@@ -1,6 +1,8 @@
 package ffmpeg
 
 import (
+	"bytes"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"os/exec"
@@ -9,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"malla/node/media"
 	"malla/node/nodetest/suite"
 )
 
@@ -62,6 +65,8 @@ func TestAudioIsCopiedTrackByTrack(t *testing.T) {
 		{"MP4 to MKV", "in.mp4", "ac3 aac", nil, "mkv", "", "aac same", ""},
 		{"MP4 to MKV on request", "in.mp4", "ac3 aac alac", nil, "mkv", "copy", "", ""},
 		{"MP4 on request", "in.mkv", "dca ac3 eac3 flac alac libopus aac libmp3lame", nil, "mp4", "copy", "", ""},
+		{"E-AC-3 with short frames", "in.mkv", "eac3", []string{"-b:a", "1536k"}, "mkv", "", "", ""},
+		{"MP2 in MP4", "in.ts", "mp2", nil, "mp4", "copy", "", ""},
 		{"TrueHD in MP4", "in.mkv", "truehd", nil, "mp4", "copy", "", ""},
 		{"MOV on request", "in.mov", "pcm_s16be pcm_s24le alac ac3", nil, "mov", "copy", "", ""},
 		{"WebM on request", "in.mkv", "libvorbis libopus", nil, "webm", "copy", "", ""},
@@ -160,6 +165,26 @@ func TestAudioComparisonFindsOtherBytes(t *testing.T) {
 	}
 }
 
+// withMiddleHidden makes a MOV whose edit list plays the first and the third second of its audio.
+func withMiddleHidden(t *testing.T) string {
+	t.Helper()
+	data := readFile(t, filmWithTracks(t, "in.mov", "pcm_s16le", "-ar", "8000", "-af", "asetpts=PTS+0.5/TB")) // the delay makes a second entry
+	entries := data[bytes.LastIndex(data, []byte("elst"))+12:]
+	for i, n := range []uint32{1000, 0, 1 << 16, 1000, 16000, 1 << 16} { // milliseconds, first sample, speed
+		binary.BigEndian.PutUint32(entries[4*i:], n)
+	}
+	return writeFile(t, "edited.mov", data)
+}
+
+func TestAudioCopyThatWouldLoseItsLayoutIsRefused(t *testing.T) {
+	for layout, refused := range map[string]bool{"stereo": false, "5.1(side)": false, "7.1": false, "3.0": true, "4.0": true, "quad": true, "6.0": true} {
+		info := media.Info{Streams: []media.Stream{{Type: "audio", Codec: "pcm_s16le", SampleRate: 48000, Layout: layout, Channels: len(speakersOf(layout))}}}
+		if err := to("mkv", Options{AudioCodec: copyCodec}).checkAudioCopy(info); strings.Contains(fmt.Sprint(err), "channel layout") != refused {
+			t.Errorf("%s: got %v, want it refused: %t", layout, err, refused)
+		}
+	}
+}
+
 func TestAudioCopyThatWouldLoseSyncIsRefused(t *testing.T) {
 	const gap = "asetpts='PTS+gte(T,1)*0.3/TB'"
 	r := newRunner(t, Limits{})
@@ -167,6 +192,9 @@ func TestAudioCopyThatWouldLoseSyncIsRefused(t *testing.T) {
 		{filmWithTracks(t, "in.mkv", "ac3", "-af", "asetpts=PTS+0.4/TB"), "avi", "does not start with the video"},
 		{filmWithTracks(t, "in.mkv", "ac3", "-af", gap), "avi", "has gaps"},
 		{filmWithTracks(t, "in.mkv", "pcm_s16le", "-af", gap), "mov", "has gaps"},
+		{filmWithTracks(t, "in.mkv", "ac3", "-bsf:a", "setts=ts=TS*25/24"), "avi", "has gaps"},
+		{filmWithTracks(t, "in.mkv", "pcm_s24le", "-bsf:a", "setts=ts=TS*25/24"), "mov", "has gaps"},
+		{withMiddleHidden(t), "mkv", "has parts that the file hides"},
 		{makeMedia(t, "cut.mp4", "-ss", "1.7", "-i", filmWithTracks(t, "in.mp4", "aac"), "-c", "copy"), "mkv", "hides"},
 	} {
 		p := Params{Input: row.in, Output: filepath.Join(t.TempDir(), "out"), Info: probe(t, r, row.in), To: to(row.format, Options{AudioCodec: copyCodec})}

@@ -1,12 +1,14 @@
 package ffmpeg
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"malla/node/media"
 )
@@ -21,59 +23,80 @@ func (r *Runner) checkCopiedTimes(ctx context.Context, p Params) error {
 	}
 	sounds := p.To.audioTracks(p.Info)
 	for i, sound := range sounds {
-		gapless, unhides := into == media.AVI || into == media.MOV && isPCM(sound.Codec), p.Info.Container == media.MOV && into != media.MOV
-		if !gapless && !unhides {
+		gapless, mayHide := into == media.AVI || into == media.MOV && isPCM(sound.Codec), p.Info.Container == media.MOV
+		if !gapless && !mayHide {
 			continue
 		}
-		first, drift, err := r.audioClock(ctx, p, sound)
-		why, format := "", "mkv"
+		clock, err := r.readAudioClock(ctx, p, sound)
+		why, cure := "", "Choose mkv, or convert"
 		switch {
 		case err != nil:
 			return err
-		case unhides && first < sound.Start-priming:
-			why, format = "begins with a part that the file hides", "mov or mp4"
-		case gapless && drift > maxUneven:
+		case mayHide && clock.rewinds:
+			why, cure = "has parts that the file hides", "Convert"
+		case mayHide && into != media.MOV && clock.first < sound.Start-priming:
+			why, cure = "begins with a part that the file hides", "Choose mov or mp4, or convert"
+		case gapless && clock.drift > maxUneven:
 			why = "has gaps or overlaps"
-		case into == media.AVI && math.Abs(first-p.Info.Main().Start) > maxUneven:
+		case into == media.AVI && math.Abs(clock.first-p.Info.Main().Start) > maxUneven:
 			why = "does not start with the video"
 		default:
 			continue
 		}
-		return &Error{Kind: Unfit, Msg: fmt.Sprintf("%s %s, so it cannot be copied into %s. Choose %s, or convert it without the audio_codec copy.",
-			trackLabel("audio", i, len(sounds)), why, strings.ToUpper(p.To.format.Name), format)}
+		return &Error{Kind: Unfit, Msg: fmt.Sprintf("%s %s, so it cannot be copied into %s. %s it without the audio_codec copy.",
+			trackLabel("audio", i, len(sounds)), why, strings.ToUpper(p.To.format.Name), cure)}
 	}
 	return nil
 }
 
 func isPCM(codec string) bool { return strings.HasPrefix(codec, "pcm_") }
 
-// audioClock returns the second of a track's first packet, and the most seconds that its gaps and overlaps add up to.
-func (r *Runner) audioClock(ctx context.Context, p Params, sound media.Stream) (first, drift float64, err error) {
-	const rounding = 0.003 // seconds
+// An audioClock compares the timestamps of a track with the time that its samples take to play, in seconds.
+type audioClock struct {
+	first, last float64 // timestamps
+	played      float64
+	drift       float64 // the largest difference
+	rewinds     bool    // a timestamp goes back, as where an edit list joins two parts
+	began       bool
+}
+
+// add records a packet. stamp may be missing.
+func (c *audioClock) add(stamp string, seconds float64) {
+	if at, err := strconv.ParseFloat(stamp, 64); err == nil {
+		if !c.began {
+			c.first, c.last, c.began = at-c.played, at, true
+		}
+		c.drift, c.rewinds, c.last = max(c.drift, math.Abs(at-c.first-c.played)), c.rewinds || at < c.last, at
+	}
+	c.played += seconds
+}
+
+// packetSeconds returns how long a packet plays, or 0 if its codec does not tell. The durations in a container
+// may be rounded or stretched.
+func packetSeconds(sound media.Stream, bytes int) float64 {
+	if !isPCM(sound.Codec) {
+		return sound.FrameSeconds()
+	}
+	bits, _ := strconv.Atoi(strings.TrimFunc(sound.Codec, func(r rune) bool { return !unicode.IsDigit(r) }))
+	return float64(8*bytes) / float64(max(1, cmp.Or(bits, 8)*sound.Channels*sound.SampleRate))
+}
+
+func (r *Runner) readAudioClock(ctx context.Context, p Params, sound media.Stream) (clock audioClock, err error) {
 	args := slices.Concat([]string{"-hide_banner", "-v", "error", "-max_alloc", strconv.Itoa(maxAlloc), "-threads", "1", "-print_format", "compact=nokey=1",
-		"-select_streams", strconv.Itoa(sound.Index), "-show_entries", "packet=pts_time,duration_time"},
+		"-select_streams", strconv.Itoa(sound.Index), "-show_entries", "packet=pts_time,size"},
 		p.guardArgs(), []string{"-codec_whitelist", probeList, "-i", p.source()})
 	unfit, _, err := r.listRows(ctx, p.Input, p.Info.Size, child{path: r.tools.FFprobe, args: args}, func() *rowWriter {
-		next, sum := math.NaN(), 0.0
+		clock = audioClock{}
 		return &rowWriter{take: func(f []string) error {
-			if len(f) < 3 || f[0] != "packet" {
-				return nil
+			if len(f) >= 3 && f[0] == "packet" {
+				bytes, _ := strconv.Atoi(f[2])
+				clock.add(f[1], packetSeconds(sound, bytes))
 			}
-			at, err := strconv.ParseFloat(f[1], 64)
-			switch {
-			case err != nil:
-				at = next
-			case math.IsNaN(next):
-				first = at
-			case math.Abs(at-next) > rounding:
-				sum += at - next
-			}
-			next, drift = at+media.Text(f[2]).Seconds(), max(drift, math.Abs(sum))
 			return nil
 		}}
 	})
 	if unfit != "" {
 		err = &Error{Kind: Unexpected, Msg: "The times of the audio cannot be checked. " + unfit}
 	}
-	return first, drift, err
+	return clock, err
 }

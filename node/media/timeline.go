@@ -39,7 +39,7 @@ func Timeline(f io.ReaderAt, size int64, info Info) ([]TrackTimes, error) {
 	w := &fileReader{from: f, size: size}
 	frames := map[int]float64{}
 	for _, s := range info.Streams {
-		frames[s.Index] = s.frameSeconds()
+		frames[s.Index] = s.FrameSeconds()
 	}
 	var tracks []TrackTimes
 	switch info.Container {
@@ -52,21 +52,30 @@ func Timeline(f io.ReaderAt, size int64, info Info) ([]TrackTimes, error) {
 		return nil, w.err
 	}
 	for _, s := range info.Streams {
-		if s.Index < len(tracks) && (s.Type == "audio") != (tracks[s.Index].Type == "audio") {
+		if s.Index >= len(tracks) {
+			continue
+		}
+		t := &tracks[s.Index]
+		if (s.Type == "audio") != (t.Type == "audio") {
 			return nil, nil
+		}
+		if s.Codec == "eac3" && t.End-t.Start < 0.75*float64(t.Packets)*s.FrameSeconds() { // at high bit rates, frames are at most half as long
+			t.Drift = 0
 		}
 	}
 	return tracks, nil
 }
 
-// frameSeconds returns the duration of an audio frame if all have the same, or 0.
-func (s Stream) frameSeconds() float64 {
+// FrameSeconds returns the duration of an audio frame if all have the same, or 0. For E-AC-3 it is the usual one.
+func (s Stream) FrameSeconds() float64 {
 	rate := float64(s.SampleRate)
 	switch {
 	case rate == 0:
 	case s.Codec == "aac" && s.Profile == "LC":
 		return 1024 / rate
-	case s.Codec == "mp3" && rate >= 32000:
+	case s.Codec == "ac3", s.Codec == "eac3":
+		return 1536 / rate
+	case s.Codec == "mp2", s.Codec == "mp3" && rate >= 32000:
 		return 1152 / rate
 	case s.Codec == "mp3":
 		return 576 / rate
