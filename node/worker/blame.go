@@ -15,7 +15,7 @@ type evidence struct {
 	failures  int  // earlier ones of this task
 	mayBeNode bool // another node should try before the file is blamed
 	unproven  bool // other nodes are proven, but none on which the task failed
-	cleared   bool // every node on which the task failed has since encoded another segment correctly
+	cleared   bool // every node that made wrong pictures for the task has since encoded another segment correctly
 }
 
 // evidence counts the current attempt as failed.
@@ -24,7 +24,9 @@ func (w *Worker) evidence(t *taskRun) (e evidence) {
 	suspects := map[state.NodeID]time.Time{} // since when
 	for _, a := range slices.Backward(t.task.Failures(t.job.RetriedAt)) {
 		e.failures++
-		suspects[a.Node] = a.Ended
+		if a.WrongPictures {
+			suspects[a.Node] = a.Ended
+		}
 		failed[a.Node] = failed[a.Node] || a.Cause == state.Errored || a.Cause == state.Crashed
 	}
 	_, failedBefore := suspects[w.cfg.Node]

@@ -1,6 +1,7 @@
 package worker
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -31,6 +32,7 @@ func TestBlameFallsOnTheFileOnlyAfterOtherNodesTried(t *testing.T) {
 		{"all pictures are wrong", "a", "", "aaaa", state.Errored, ffmpeg.ErrWrongPictures, false},
 		{"only these pictures are wrong", "ab", "abAB", "abab", state.Errored, ffmpeg.ErrWrongPictures, true},
 		{"both nodes have turned bad", "ab", "abababab", "abab", state.Errored, ffmpeg.ErrWrongPictures, false},
+		{"they only crashed before", "ab", "abAB", "abab", state.Crashed, ffmpeg.ErrWrongPictures, false},
 		{"one of them may have", "ab", "abA", "abab", state.Errored, ffmpeg.ErrWrongPictures, false},
 	} {
 		m := newMesh(t)
@@ -49,8 +51,9 @@ func TestBlameFallsOnTheFileOnlyAfterOtherNodesTried(t *testing.T) {
 		}
 		w := New(Config{Node: "a", State: m.state, Recall: recall, Workers: func(uint64) []state.NodeID { return nodeIDs(row.available) }})
 		run, _ := w.open(attempt{task: "failing"})
+		wrong := errors.Is(row.err, ffmpeg.ErrWrongPictures) && row.cause == state.Errored
 		for _, node := range nodeIDs(row.failed) {
-			run.task.Tries = append(run.task.Tries, state.Attempt{Node: node, Cause: row.cause, Ended: time.Unix(2, 0)})
+			run.task.Tries = append(run.task.Tries, state.Attempt{Node: node, Cause: row.cause, Ended: time.Unix(2, 0), WrongPictures: wrong})
 		}
 		if got := w.needsWholeConversion(run, row.err); got != row.whole {
 			t.Errorf("%s: got a conversion in one piece: %t, want %t", row.name, got, row.whole)
