@@ -35,8 +35,10 @@ func (f Format) holdsAudio(sound media.Stream) bool {
 // losesLayout reports whether a copy would play on other speakers. Matroska stores no layout for PCM, so
 // players guess it from the number of channels. They disagree about three and four.
 func (f Format) losesLayout(sound media.Stream) bool {
-	guessed := sound.Channels > 4 && speakersOf(sound.Layout) != nil && slices.Equal(speakersOf(sound.Layout), speakersOf(usualLayouts[sound.Channels]))
-	return f.container == media.Matroska && isPCM(sound.Codec) && sound.Channels > 2 && !isUnlabelled(sound) && !guessed
+	speakers := speakersOf(sound.Layout)
+	guessed := sound.Channels == 2 && !slices.Contains(speakers, "FC") ||
+		sound.Channels > 4 && speakers != nil && slices.Equal(speakers, speakersOf(usualLayouts[sound.Channels]))
+	return f.container == media.Matroska && isPCM(sound.Codec) && sound.Channels > 1 && !isUnlabelled(sound) && !guessed
 }
 
 // formatsHolding names the formats of a kind into which a track can be copied.

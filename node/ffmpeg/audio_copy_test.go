@@ -61,7 +61,8 @@ func TestAudioIsCopiedTrackByTrack(t *testing.T) {
 		{"TrueHD cut between its headers", "in.mkv", "truehd", []string{"-bsf:a", "noise=drop='lt(n\\,3)'"}, "mkv", "", "", ""},
 		{"mixed", "in.mkv", "ac3 aac truehd", nil, "mp4", "", "aac same aac", "Audio track 3 was lossless"},
 		{"a gap in one track", "in.mkv", "truehd aac", gap, "mkv", "", "same aac", "encoded again"},
-		{"a gap on request", "in.mkv", "ac3 aac", gap, "mkv", "copy", "", "Audio track 2 has gaps"},
+		{"a gap on request", "in.mkv", "aac ac3", gap, "mkv", "copy", "", ""},
+		{"a gap of unknown origin", "in.ts", "ac3 mp2", gap, "mkv", "copy", "", "Audio track 2 has gaps"},
 		{"MP4 to MKV", "in.mp4", "ac3 aac", nil, "mkv", "", "aac same", ""},
 		{"MP4 to MKV on request", "in.mp4", "ac3 aac alac", nil, "mkv", "copy", "", ""},
 		{"MP4 on request", "in.mkv", "dca ac3 eac3 flac alac libopus aac libmp3lame", nil, "mp4", "copy", "", ""},
@@ -177,7 +178,9 @@ func withMiddleHidden(t *testing.T) string {
 }
 
 func TestAudioCopyThatWouldLoseItsLayoutIsRefused(t *testing.T) {
-	for layout, refused := range map[string]bool{"stereo": false, "5.1(side)": false, "7.1": false, "3.0": true, "4.0": true, "quad": true, "6.0": true} {
+	for layout, refused := range map[string]bool{
+		"stereo": false, "5.1(side)": false, "7.1": false, "3.0": true, "4.0": true, "quad": true, "6.0": true, "2 channels (FC+LFE)": true,
+	} {
 		info := media.Info{Streams: []media.Stream{{Type: "audio", Codec: "pcm_s16le", SampleRate: 48000, Layout: layout, Channels: len(speakersOf(layout))}}}
 		if err := to("mkv", Options{AudioCodec: copyCodec}).checkAudioCopy(info); strings.Contains(fmt.Sprint(err), "channel layout") != refused {
 			t.Errorf("%s: got %v, want it refused: %t", layout, err, refused)
@@ -194,6 +197,7 @@ func TestAudioCopyThatWouldLoseSyncIsRefused(t *testing.T) {
 		{filmWithTracks(t, "in.mkv", "pcm_s16le", "-af", gap), "mov", "has gaps"},
 		{filmWithTracks(t, "in.mkv", "ac3", "-bsf:a", "setts=ts=TS*25/24"), "avi", "has gaps"},
 		{filmWithTracks(t, "in.mkv", "pcm_s24le", "-bsf:a", "setts=ts=TS*25/24"), "mov", "has gaps"},
+		{makeMedia(t, "cut.mov", "-ss", "0.12", "-i", filmWithTracks(t, "in.mov", "pcm_s16le"), "-c", "copy"), "mkv", "hides"},
 		{withMiddleHidden(t), "mkv", "has parts that the file hides"},
 		{makeMedia(t, "cut.mp4", "-ss", "1.7", "-i", filmWithTracks(t, "in.mp4", "aac"), "-c", "copy"), "mkv", "hides"},
 	} {

@@ -16,7 +16,6 @@ import (
 // checkCopiedTimes returns [ErrUnfit] if audio that must be copied would not play at its times in the output. AVI
 // has no timestamps, nor has PCM in MOV, and only MP4 and MOV can hide the start of a track.
 func (r *Runner) checkCopiedTimes(ctx context.Context, p Params) error {
-	const priming = 0.25 // seconds that an encoder may hide
 	into := p.To.format.container
 	if !p.To.mustCopyAudio() || p.To.format.Kind != media.Video {
 		return nil
@@ -26,6 +25,10 @@ func (r *Runner) checkCopiedTimes(ctx context.Context, p Params) error {
 		gapless, mayHide := into == media.AVI || into == media.MOV && isPCM(sound.Codec), p.Info.Container == media.MOV
 		if !gapless && !mayHide {
 			continue
+		}
+		priming := 0.25 // seconds that an encoder may hide
+		if isPCM(sound.Codec) {
+			priming = maxUneven
 		}
 		clock, err := r.readAudioClock(ctx, p, sound)
 		why, cure := "", "Choose mkv, or convert"

@@ -90,7 +90,10 @@ func (c comparison) flaws() []flaw {
 
 // audioFlaws finds gaps and missing channels.
 func (c comparison) audioFlaws(p streamPair) (all []flaw) {
-	if t, _ := c.out.timesOf(p.out); t.Drift > maxUneven && !c.to.verbatim {
+	in, _ := c.in.timesOf(p.in)
+	t, _ := c.out.timesOf(p.out)
+	inherited := c.to.mustCopyAudio() && (c.joined || math.Abs(t.Drift-in.Drift) <= maxUneven) // [Runner.Audio] has judged what is joined
+	if t.Drift > maxUneven && !c.to.verbatim && !inherited {
 		text := fmt.Sprintf("%s has gaps or overlaps of %.2f s, so some players lose sync.", p.name, t.Drift)
 		all = append(all, flaw{text: text, of: p.in})
 	}
