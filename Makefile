@@ -20,29 +20,35 @@ LDFLAGS  = -X main.version=$(VERSION)
 # uses the same settings and -trimpath, so that lint, build and the tests that start malla share the build cache in any directory.
 export CGO_ENABLED = 0
 export GOFLAGS := $(GOFLAGS) -trimpath
-BUILD = $(GO) build -buildvcs=false -ldflags '$(LDFLAGS)'
+
+# .ci/install unpacks some tools there.
+export PATH := $(PATH):$(CURDIR)/.cache/tools/bin
 
 # By default, a program built with the race detector sleeps for a second before it exits, and the tests start hundreds of them.
 # It also maps new memory for each large buffer, which doubles the time of tests that move chunks.
 export GORACE = atexit_sleep_ms=0 clear_shadow_mmap_threshold=1073741824
 
 # Compilers, linters and tests are short-lived and allocate a lot. Collecting garbage less often saves a fifth of their time.
-test test-all check lint: export GOGC = 400
-test test-all check lint: export GOMEMLIMIT = 3GiB
+test test-ci test-all lint: export GOGC = 400
+test test-ci test-all lint: export GOMEMLIMIT = 3GiB
 
-.PHONY: help run test test-all check bench gossip build install release machines containers demo screenshots chaos lint clean test-tools unused
+.PHONY: help run test test-ci test-all check bench gossip build install release machines containers demo screenshots chaos lint clean ffmpeg unused vet-others
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-11s %s\n", $$1, $$2 }' Makefile
 
 run: ## install missing tools, build, and start one node with its data in ./data (DATA=, ARGS=)
-	@.ci/install go ffmpeg
-	@$(MAKE) --no-print-directory build
+	@.ci/install go
+	@$(MAKE) --no-print-directory -j2 ffmpeg build
+	@echo 'malla: starting a node ...' >&2
 	@exec bin/malla serve --data '$(DATA)' $(ARGS)
+
+ffmpeg:
+	@.ci/install ffmpeg
 
 build: ## build bin/malla
 	@mkdir -p bin
-	$(BUILD) -o bin/malla .
+	@GO='$(GO)' .ci/build -buildvcs=false -ldflags '$(LDFLAGS)' -o bin/malla
 
 install: ## build and install malla with its man pages, shell completion and systemd unit (PREFIX=/usr/local, DESTDIR=)
 # If root has no Go, install the binary from an earlier `make build`.
@@ -64,28 +70,29 @@ containers: ## test the Compose files with the local Docker: follow docs/deploy/
 	@$(MAKE) --no-print-directory build
 	.ci/package/containers
 
-test: test-tools ## run the linters and the fixed set of tests: the same ones with the same seeds every time
-	@GO='$(GO)' .ci/test
+test: ## run the quick tests; they need only Go and FFmpeg
+	@.ci/install go ffmpeg
+	@GO='$(GO)' .ci/test quick
 
-test-all: test-tools ## run the linters and all tests, with a new seed: also the long ones, Firefox and WebKit, and the race detector in every package
-	@.ci/install browsers vlc
-	@GO='$(GO)' .ci/test all
-	$(GO) test -count=1 -run Crowd ./cluster -args -nodes 100
+TOOLS = ffmpeg chromium compiler checkers network proxy filesystems davtools shelltools prometheus vlc
 
 # Lint needs few of the tools, so a fresh machine installs the others while it runs.
-test-tools:
+test-ci: ## run what .ci/run adds to make test: linters, the race detector, upgrades, real clients, Chromium and conversions
 	@.ci/install go pagetools
-	@.ci/install ffmpeg chromium compiler checkers network proxy filesystems davtools shelltools prometheus & installed=$$!; \
-	$(MAKE) --no-print-directory lint; linted=$$?; \
+	@.ci/install $(TOOLS) & installed=$$!; \
+	$(MAKE) --no-print-directory lint vet-others; linted=$$?; \
 	wait $$installed && exit $$linted
+	@GO='$(GO)' .ci/test ci
 
-check: ## run the quick checks: formatting, line width, vet, staticcheck, deadcode, short tests
-	@.ci/install go ffmpeg pagetools
-	@$(MAKE) --no-print-directory lint
-	$(GO) test -short -timeout 5m ./...
+test-all: ## run the long tests too, with a new seed (PARTS='conversion browser other race chaos' selects parts)
+	@.ci/install go pagetools $(TOOLS) $(if $(filter browser,$(or $(PARTS),browser)),browsers)
+	@GO='$(GO)' .ci/test all $(PARTS)
 
-lint:
-	@unformatted=$$(find . -path ./.ci -prune -o -name '*.go' -print | xargs "$$($(GO) env GOROOT)/bin/gofmt" -l); \
+check: lint test ## run the linters and the quick tests
+
+lint: ## check formatting and line width, and run vet, staticcheck, deadcode, tsc and eslint
+	@.ci/install go pagetools
+	@unformatted=$$(find . -path './.*' -prune -o -name '*.go' -print | xargs "$$($(GO) env GOROOT)/bin/gofmt" -l); \
 	if [ -n "$$unformatted" ]; then echo "gofmt would change:" $$unformatted >&2; exit 1; fi
 	$(GO) run ./node/tools/width
 	$(GO) vet ./...
@@ -93,6 +100,11 @@ lint:
 	@$(MAKE) --no-print-directory unused
 	.ci/node_modules/.bin/tsc -p web --incremental --tsBuildInfoFile .cache/tsc.json
 	.ci/node_modules/.bin/eslint -c .ci/eslint.config.js --cache --cache-strategy content --cache-location .cache/eslint.json web/assets/js
+
+# vet compiles every dependency for each system, but needs only the types.
+vet-others:
+	GOOS=darwin GOARCH=arm64 $(GO) vet -gcflags='all=-N -l -dwarf=false' ./...
+	GOOS=windows GOARCH=amd64 $(GO) vet -gcflags='all=-N -l -dwarf=false' ./...
 
 # Code that none of our programs can reach is an error, unless httpapi or node exports it for other programs. deadcode has no
 # cache of its own, so it is skipped if it has already accepted these very sources.
@@ -110,6 +122,7 @@ bench: ## benchmark every hot path, then compare malla with ffmpeg, dd and nginx
 	@$(MAKE) --no-print-directory build
 	@$(GO) build -buildvcs=false -o bin/bench ./node/tools/bench
 	@case '$(ARGS)' in *proposals*) .ci/install etcd ;; *folders*) .ci/install rsync ;; *page*) .ci/install chromium ;; esac
+	@.ci/install proxy
 	@if [ -z '$(ARGS)' ]; then $(GO) test -run '^$$' -bench . -benchmem -timeout 20m ./...; fi
 	@exec bin/bench $(ARGS)
 
@@ -133,5 +146,5 @@ chaos: ## run five nodes under load, kill a random one every few seconds, then v
 	@$(GO) build -buildvcs=false -o bin/chaos ./node/tools/chaos
 	@exec bin/chaos $(ARGS)
 
-clean: ## remove build output (keeps the data)
-	rm -rf bin .demo .cache/test .cache/test-programs
+clean: ## remove build output and unpacked tools (keeps the data)
+	rm -rf bin .demo .cache

@@ -71,13 +71,6 @@ require (
 )
 
 require (
-	github.com/bitfield/gotestdox v0.2.2 // indirect
-	github.com/dnephin/pflag v1.0.7 // indirect
-	github.com/google/shlex v0.0.0-20191202100458-e7afc7fbc510 // indirect
-	gotest.tools/gotestsum v1.13.0 // indirect
-)
-
-require (
 	github.com/BurntSushi/toml v1.4.1-0.20240526193622-a339e1f7089c // indirect
 	github.com/armon/go-metrics v0.4.1 // indirect
 	github.com/aws/aws-sdk-go-v2/aws/protocol/eventstream v1.7.30 // indirect
@@ -159,6 +152,5 @@ require (
 
 tool (
 	golang.org/x/tools/cmd/deadcode
-	gotest.tools/gotestsum
 	honnef.co/go/tools/cmd/staticcheck
 )

@@ -12,6 +12,7 @@ import (
 
 	client "malla/httpapi/cli"
 	"malla/node"
+	"malla/node/nodetest/suite"
 )
 
 func commandLine() *kong.Node {
@@ -34,6 +35,7 @@ func TestHelpShowsEveryCommandOnOneScreen(t *testing.T) {
 }
 
 func TestHelpAndSuggestions(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	for line, want := range map[string]struct {
 		code int

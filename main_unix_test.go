@@ -127,6 +127,7 @@ func (p process) hold(t *testing.T) {
 // TestSignalStopsAtOnceTheSecondTime: the first one lets requests come to their end,
 // the second one waits for nothing.
 func TestSignalStopsAtOnceTheSecondTime(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	p := serve(t)
 	p.hold(t)
@@ -138,6 +139,7 @@ func TestSignalStopsAtOnceTheSecondTime(t *testing.T) {
 
 // A shell script starts its background jobs with SIGINT ignored.
 func TestSignalRepeatedEndsABackgroundNodeAtOnce(t *testing.T) {
+	suite.Slow(t)
 	if runtime.GOOS != "linux" {
 		t.Skip("only on Linux does a node reset an ignored SIGINT")
 	}
@@ -151,6 +153,7 @@ func TestSignalRepeatedEndsABackgroundNodeAtOnce(t *testing.T) {
 }
 
 func TestSignalStopsInOrder(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	p := serve(t)
 	p.Process.Signal(syscall.SIGTERM)
@@ -163,6 +166,7 @@ func TestSignalStopsInOrder(t *testing.T) {
 // TestLeaveRefusesTheLastNode: with --leave-on-stop it says why it stays a
 // member.
 func TestLeaveRefusesTheLastNode(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	p := serve(t, "--leave-on-stop")
 	p.Process.Signal(syscall.SIGTERM)
@@ -193,6 +197,7 @@ func TestLeaveHasItsOwnExitCode(t *testing.T) {
 // TestSlack asks the kernel how late it may wake a node, which is settled before
 // the node begins.
 func TestSlack(t *testing.T) {
+	suite.Slow(t)
 	node := serve(t)
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/timerslack_ns", node.Process.Pid))
 	if err != nil {
@@ -205,6 +210,7 @@ func TestSlack(t *testing.T) {
 
 // TestSystemdIsTold when a node takes changes, and when it stops.
 func TestSystemdIsTold(t *testing.T) {
+	suite.Slow(t)
 	socket, err := net.ListenUnixgram("unixgram", &net.UnixAddr{Name: filepath.Join(t.TempDir(), "notify"), Net: "unixgram"})
 	if err != nil {
 		t.Fatal(err)
@@ -229,9 +235,7 @@ func TestSystemdIsTold(t *testing.T) {
 // TestCompletion: bash completes what is typed by the script that malla prints.
 func TestCompletion(t *testing.T) {
 	t.Parallel()
-	if _, err := exec.LookPath("bash"); err != nil {
-		t.Skip("no bash here:", err)
-	}
+	suite.Tool(t, "bash")
 	cmd := exec.Command("bash", "-c", `source <("$0" completion bash); COMP_WORDS=("$0" serve --log-format j) COMP_CWORD=3; _malla "$0"; echo "${COMPREPLY[@]}"`, os.Args[0])
 	cmd.Env = append(os.Environ(), "MALLA_TEST_MAIN=1")
 	if said, err := cmd.CombinedOutput(); string(said) != "json\n" {

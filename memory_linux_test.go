@@ -15,6 +15,7 @@ import (
 
 	"malla/httpapi"
 	"malla/node/nodetest"
+	"malla/node/nodetest/suite"
 )
 
 // TestBodiesStream looks at the most memory that a node ever had while twenty
@@ -22,9 +23,7 @@ import (
 func TestBodiesStream(t *testing.T) {
 	const limit = 160 << 20
 	const size = int64(240) << 20
-	if testing.Short() {
-		t.Skip("moves half a gibibyte; the whole suite does")
-	}
+	suite.Slow(t)
 	t.Setenv("GOGC", "") // as users have it, whatever the tests run with
 	p := serve(t)
 	c := &httpapi.Client{Base: "http://" + p.addr}

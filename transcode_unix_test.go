@@ -11,9 +11,11 @@ import (
 	"time"
 
 	"malla/node/nodetest"
+	"malla/node/nodetest/suite"
 )
 
 func TestTranscodeWithoutAServer(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	home := t.TempDir()
 	nodes := filepath.Join(home, "Library/Caches/malla/transcode") // where macOS has it too

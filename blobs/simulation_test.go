@@ -74,6 +74,7 @@ type counts struct {
 }
 
 func TestSimulationLoadFollowsTheWeightsAndZones(t *testing.T) {
+	suite.Slow(t)
 	s := newSimulation()
 	got := s.place(t, s.nodes, s.nodes, func(c *counts, was, _ []int) {
 		zones := map[string]bool{}
@@ -105,6 +106,7 @@ func TestSimulationLoadFollowsTheWeightsAndZones(t *testing.T) {
 }
 
 func TestSimulationANewNodeMovesItsShare(t *testing.T) {
+	suite.Slow(t)
 	s := newSimulation()
 	newcomer := len(s.nodes)
 	after := append(s.nodes[:newcomer:newcomer], blobs.Holder{ID: "newcomer", Weight: 8e12, Zone: "zone-1"})

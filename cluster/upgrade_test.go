@@ -22,6 +22,7 @@ import (
 	"malla/cluster/transport"
 	"malla/node/nodetest/logfile"
 	"malla/node/nodetest/poll"
+	"malla/node/nodetest/suite"
 )
 
 // An overlay has the compiler read other files in the place of those of this package.
@@ -64,7 +65,7 @@ func (o *overlay) flags() []string {
 	if err := errors.Join(err, os.WriteFile(file, text, 0o600)); err != nil {
 		o.t.Fatal(err)
 	}
-	return []string{"-overlay", file}
+	return []string{"-overlay", file, suite.FastCompile}
 }
 
 // builds makes testdata/member as it is, and with a next version of the package
@@ -237,9 +238,7 @@ func same(t *testing.T, all []*process) {
 // TestRollingUpgrade runs nodes of today's version and of a next one in one mesh
 // while one after another is upgraded.
 func TestRollingUpgrade(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds two programs")
-	}
+	suite.Slow(t)
 	t.Parallel()
 	today, next := builds(t)
 	secret := transport.Generate()

@@ -11,12 +11,13 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
 	"malla/node/nodetest"
+	"malla/node/nodetest/group"
 	"malla/node/nodetest/logfile"
+	"malla/node/nodetest/suite"
 )
 
 // pages are those whose commands are run, in the order in which one reader goes
@@ -37,11 +38,11 @@ var pagePorts = regexp.MustCompile(`\b(80|79)\d\d\b`)
 // TestCommands runs the commands of the pages as they stand there, in one shell
 // that session.sh makes, from a copy of the repository without data.
 func TestCommands(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes half a minute; the whole suite does it")
-	}
 	if exec.Command("bash", "-c", "((BASH_VERSINFO[0] >= 5))").Run() != nil {
-		t.Skip("there is no bash 5 here")
+		suite.Missing(t, "bash 5")
+	}
+	for _, tool := range []string{"jq", "zstd", "curl", "make"} {
+		suite.Tool(t, tool)
 	}
 	script, err := os.ReadFile("session.sh")
 	if err != nil {
@@ -83,10 +84,11 @@ func run(t *testing.T, script []byte, log logfile.File) error {
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "bash", file)
 	cmd.Dir, cmd.Stdout, cmd.Stderr, cmd.Env = dir, log.File, log.File, environment(t, dir)
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	err := cmd.Run()
-	syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) // an error says that all have ended
-	return err
+	if err := group.Start(cmd); err != nil {
+		return err
+	}
+	defer group.Kill(cmd)
+	return cmd.Wait()
 }
 
 // sources leaves out the nodes and files of a reader who has followed the pages in this checkout.

@@ -15,10 +15,12 @@ import (
 	"malla/httpapi/api"
 	"malla/httpapi/apitest"
 	"malla/httpapi/transfer"
+	"malla/node/nodetest/suite"
 )
 
 // TestBodyThatNeverComes announces a body to every address, and sends none.
 func TestBodyThatNeverComes(t *testing.T) {
+	suite.Slow(t)
 	const soon = transfer.ReadStall / 2 // the machine may be busy, but nobody gets the time of those who began to send
 	r := apitest.New(t)
 	all := []apitest.Request{

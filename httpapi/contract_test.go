@@ -369,7 +369,7 @@ func TestHeadServesNoBody(t *testing.T) {
 
 // TestHeadWhereverGet asks for the header of everything that can be got.
 func TestHeadWhereverGet(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := apitest.New(t, func(c *httpapi.Config) {
 		c.Backup = func(_ context.Context, w io.Writer, _ bool) error {
 			t.Error("a backup is made for its header")

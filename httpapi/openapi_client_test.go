@@ -34,14 +34,8 @@ main();
 
 // TestOpenAPIGeneratesAClient has a client for another language made, compiled and used.
 func TestOpenAPIGeneratesAClient(t *testing.T) {
-	suite.Long(t)
-	tools, err := filepath.Abs("../.ci/node_modules/.bin")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := os.Stat(filepath.Join(tools, "openapi")); err != nil {
-		t.Skip("what makes clients is not here: .ci/install pagetools")
-	}
+	suite.Slow(t)
+	tools := filepath.Dir(suite.NodeModule(t, ".bin/openapi"))
 	r := apitest.New(t)
 	r.Put("ana", "song.mp3", "sound")
 	dir := t.TempDir()

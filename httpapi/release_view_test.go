@@ -18,6 +18,7 @@ import (
 	"malla/httpapi/apitest"
 	"malla/httpapi/endpoint"
 	s3api "malla/httpapi/s3"
+	"malla/node/nodetest/suite"
 )
 
 // A stillLine is a connection on which nothing moves any more: it takes no answer, and
@@ -72,6 +73,7 @@ func (s slowMakers) tag(context.Context, state.Media) (*os.File, error) {
 // TestLongRequestsHoldNoView: what only an old view refers to must not stay in memory for as
 // long as a download or an upload lasts.
 func TestLongRequestsHoldNoView(t *testing.T) {
+	suite.Slow(t)
 	const place = "Songs/song.mp3"
 	of := func(path string) func(*apitest.Rig, string) apitest.Request {
 		return func(_ *apitest.Rig, id string) apitest.Request {

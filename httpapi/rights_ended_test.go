@@ -19,12 +19,14 @@ import (
 	"malla/httpapi/apitest"
 	"malla/httpapi/endpoint"
 	"malla/httpapi/transfer"
+	"malla/node/nodetest/suite"
 )
 
 // TestRightsLeaveNothingWhenTheyEnd asks of every way in which somebody gets a right what is left of
 // it a second after that has ended: nothing. Each row is tried without its end, too, so
 // that none is refused for another reason. What each user may do is in TestRights.
 func TestRightsLeaveNothingWhenTheyEnd(t *testing.T) {
+	suite.Slow(t)
 	var (
 		locked  = func(who string) func(*apitest.Rig) { return apitest.PatchUser(who, map[string]any{"locked": true}) }
 		demoted = func(who string) func(*apitest.Rig) { return apitest.PatchUser(who, map[string]any{"role": "user"}) }

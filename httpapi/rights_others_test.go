@@ -8,6 +8,7 @@ import (
 	"malla/httpapi/api"
 	"malla/httpapi/apitest"
 	"malla/httpapi/auth"
+	"malla/node/nodetest/suite"
 )
 
 // TestRightsOfRefusedCallers asks every route with tokens for scripts that are not good for it,
@@ -16,6 +17,7 @@ import (
 // user may do is in TestRights, and what opens a link with a password in
 // TestRightsOfALinkWithAPassword.
 func TestRightsOfRefusedCallers(t *testing.T) {
+	suite.Slow(t)
 	tokens := map[string]auth.Scope{"read": auth.Read, "upload": auth.Upload, "convert": auth.Convert, "everything": auth.AnyScope}
 	for _, rt := range routes(t) {
 		t.Run(rt.Method+" "+rt.Path, func(t *testing.T) {

@@ -15,6 +15,7 @@ import (
 	"malla/httpapi/dav"
 	"malla/httpapi/endpoint"
 	s3api "malla/httpapi/s3"
+	"malla/node/nodetest/suite"
 )
 
 // TestRights asks every route of the table as everybody: nobody, the owner of
@@ -25,6 +26,7 @@ import (
 // rights when they end is in TestRightsOfRefusedCallers and TestRightsLeaveNothingWhenTheyEnd. A route without a
 // row fails.
 func TestRights(t *testing.T) {
+	suite.Slow(t)
 	const ok, signIn, none, denied, wrong, conflict = 200, 401, 404, 403, 400, 409
 	type row struct{ anon, owner, other, admin int }
 	all, users, owned := row{ok, ok, ok, ok}, row{signIn, ok, ok, ok}, row{signIn, ok, none, none}

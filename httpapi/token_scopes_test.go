@@ -12,10 +12,12 @@ import (
 	"malla/httpapi/api"
 	"malla/httpapi/apitest"
 	"malla/httpapi/auth"
+	"malla/node/nodetest/suite"
 )
 
 // A token for backups lies on a machine that nobody watches.
 func TestBackupTokenOpensNothingElse(t *testing.T) {
+	suite.Slow(t)
 	asked := api.NewScriptToken{Name: "nightly", Scopes: []string{"backup"}}
 	for _, rt := range routes(t) {
 		if rt.Right == auth.Scraper {

@@ -74,8 +74,8 @@ var mayImport = map[string][]string{
 	"httpapi/api":       {"cluster/state", "blobs", "blobs/files"}, // no server code: state for Limit and errors, blobs for Ref, files for names
 	"httpapi/auth":      {"cluster/state", "cluster/cgroup"},
 	"httpapi/openapi":   {},
-	"httpapi/s3/s3test": {"httpapi/apitest", "httpapi/api", "httpapi/s3"},
-	"httpapi/apitest":   withRoutes("httpapi", "httpapi/links", "httpapi/s3", "blobs/upload", "cluster/joincode", "node/writeback"),
+	"httpapi/s3/s3test": {"httpapi/api"},
+	"httpapi/apitest":   withRoutes("httpapi", "httpapi/links", "httpapi/s3", "httpapi/s3/s3test", "blobs/upload", "cluster/joincode", "node/writeback"),
 	"httpapi/transfer":  {"httpapi/api", "httpapi/auth", "cluster/state", "blobs"},
 	"httpapi/problem":   {"httpapi/api", "httpapi/auth", "cluster/state", "blobs", "blobs/upload"}, // for their errors
 	"httpapi/backup":    {"blobs"},                                                                 // only for Ref and ChunkSize
@@ -109,7 +109,7 @@ var mayImport = map[string][]string{
 	// makes a state that no number of requests makes in time
 	"node/tools/bench": {"httpapi", "httpapi/api", "tools", "node/ffmpeg", "node/ports", "node/process", "cluster", "cluster/state", "blobs"},
 	// blobs only for ChunkSize
-	"node/tools/sender": {"httpapi", "httpapi/api", "blobs"},
+	"node/tools/sender": {"httpapi", "httpapi/api", "httpapi/s3/s3test", "blobs"},
 
 	"node/tools/mesh": {"httpapi", "tools", "node/ports", "node/process"},
 	"node/demo":       {"httpapi/api", "node/ffmpeg", "node/media", "node/ports", "node/process", "blobs/files", "cluster/cgroup"}, // a client of its nodes
@@ -117,8 +117,9 @@ var mayImport = map[string][]string{
 	"node/tools/screenshots":         {"httpapi", "tools", "web"},                                                 // shows the page with more nodes than a machine runs
 	"cluster/testdata/member":        {"cluster", "cluster/spill", "cluster/state", "cluster/transport", "blobs"}, // a program of a test; blobs only for Ref and Blob
 	"node/ffmpeg/ffmpegtest":         {"node/ffmpeg"},
+	"node/intros/introstest":         {"node/ffmpeg", "node/ffmpeg/ffmpegtest"},
 	"node/nodetest/poll":             {"node/nodetest/simnet"},
-	"node/nodetest/webdriver":        {"node/ports"},
+	"node/nodetest/webdriver":        {"node/ports", "node/nodetest/group"},
 	"cluster/testdata/next/member":   {"cluster/state"},
 	"cluster/testdata/next/state":    {"cluster/memdb"},
 	"node/tools/chaos/testdata":      {"cluster/state"},
@@ -162,7 +163,7 @@ func TestImports(t *testing.T) {
 		if err != nil {
 			return err
 		}
-		if d.IsDir() && (strings.HasPrefix(d.Name(), ".") && d.Name() != ".." || d.Name() == "data") {
+		if d.IsDir() && (strings.HasPrefix(d.Name(), ".") && d.Name() != ".." || d.Name() == "data" || d.Name() == "e2e") {
 			return filepath.SkipDir
 		}
 		if !strings.HasSuffix(file, ".go") || strings.HasSuffix(file, "_test.go") {
@@ -197,7 +198,7 @@ func isTool(folder string) bool {
 
 // refuse returns why the folder may not import the target, or "".
 func refuse(from, target string) string {
-	if target == "os/exec" && from != "node/ffmpeg" && from != "cluster/raftlog" && from != "httpapi/cli" && from != "node/process" && from != "node/demo" && !isTool(from) && !strings.HasPrefix(from, "node/nodetest") {
+	if target == "os/exec" && from != "node/ffmpeg" && from != "cluster/raftlog" && from != "httpapi/cli" && from != "node/process" && from != "node/demo" && from != "node/intros/introstest" && !isTool(from) && !strings.HasPrefix(from, "node/nodetest") {
 		return "only node/ffmpeg starts processes, node/process and node/demo those of a demo, cluster/raftlog one of its own to read a log that may be damaged, and httpapi/cli the player of who plays"
 	}
 	if only, listed := onlyIn[target]; listed {

@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"malla/node/nodetest/suite"
 )
 
 // goSource returns the text of the nodes' Go files, without tests.
@@ -31,6 +33,7 @@ func goSource(t *testing.T) string {
 
 // A message that is reworded in Go would silently stay English on the page.
 func TestTranslatedMessagesAreThoseOfTheNodes(t *testing.T) {
+	suite.Slow(t)
 	source, verb := goSource(t), regexp.MustCompile(`%(\.\d)?[sqdf]`)
 	entries := regexp.MustCompile(`(?m)^  '((?:[^'\\]|\\.)*)':\s+'((?:[^'\\]|\\.)*)',$`).FindAllStringSubmatch(sources(t, ".js")["assets/js/i18n/messages-es.js"], -1)
 	if len(entries) < 100 {

@@ -11,6 +11,7 @@ import (
 
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
+	"malla/node/nodetest/suite"
 )
 
 // sources gives the text of every embedded file of ours with this extension, by name.
@@ -199,6 +200,7 @@ func reachable(scripts map[string]string, module string, seen []string) []string
 
 // A circle of imports makes it depend on the first import which module runs first.
 func TestModulesHaveNoImportCycles(t *testing.T) {
+	suite.Slow(t)
 	scripts, site := sources(t, ".js"), theSite()
 	for name := range scripts {
 		for _, needed := range append(site.imports("/"+name), "/"+name) {

@@ -9,6 +9,7 @@ import (
 
 	"malla/blobs"
 	"malla/blobs/blobstest"
+	"malla/node/nodetest/suite"
 )
 
 func openCache(t *testing.T, dir string, limit int64) *Cache {
@@ -21,6 +22,7 @@ func openCache(t *testing.T, dir string, limit int64) *Cache {
 }
 
 func TestCacheContract(t *testing.T) {
+	suite.Slow(t)
 	blobstest.Store(t, func(t *testing.T) blobs.Store { return openCache(t, t.TempDir(), 1<<30) })
 }
 

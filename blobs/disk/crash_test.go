@@ -147,7 +147,7 @@ func TestKilledAtAnyMomentNothingAcknowledgedIsLost(t *testing.T) {
 	switch {
 	case suite.All():
 		kills = 1000
-	case testing.Short():
+	case suite.Quick():
 		kills = 20
 	}
 	var total, begun int

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"syscall"
 	"testing"
@@ -21,13 +20,7 @@ import (
 // kernel. The disk is a file here: what it holds at one moment, while the
 // writer stands still, is what would be found after a cut at that moment.
 func TestPowerCut(t *testing.T) {
-	if _, err := exec.LookPath("mkfs.ext4"); err != nil {
-		t.Skip("needs mkfs.ext4: ", err)
-	}
-	cuts := 5
-	if testing.Short() {
-		cuts = 1
-	}
+	const cuts = 5
 	for _, c := range []struct{ name, fsync string }{{"with fsync", "on"}, {"without fsync", "off"}} {
 		t.Run(c.name, func(t *testing.T) {
 			acked, gone := 0, 0
@@ -54,7 +47,7 @@ func cutPower(t *testing.T, fsync string) (acked, gone int) {
 	t.Helper()
 	tmp := t.TempDir()
 	image, found := filepath.Join(tmp, "disk"), filepath.Join(tmp, "after")
-	for _, cmd := range [][]string{{"truncate", "-s", "256M", image}, {"mkfs.ext4", "-q", "-F", image}} {
+	for _, cmd := range [][]string{{"truncate", "-s", "256M", image}, {suite.Tool(t, "mkfs.ext4"), "-q", "-F", image}} {
 		if err := mount.Run(cmd...); err != nil {
 			t.Fatal(err)
 		}

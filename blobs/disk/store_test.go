@@ -16,6 +16,7 @@ import (
 
 	"malla/blobs"
 	"malla/blobs/blobstest"
+	"malla/node/nodetest/suite"
 )
 
 func openStore(t testing.TB, cfg Config) *Store {
@@ -94,6 +95,7 @@ func truncateChunk(t *testing.T, s *Store, ref blobs.Ref, size int64) {
 }
 
 func TestStoreContract(t *testing.T) {
+	suite.Slow(t)
 	blobstest.Store(t, func(t *testing.T) blobs.Store { return openStore(t, Config{}) })
 }
 

@@ -18,11 +18,13 @@ import (
 	"malla/blobs/replica"
 	"malla/node/nodetest/poll"
 	"malla/node/nodetest/simnet"
+	"malla/node/nodetest/suite"
 )
 
 // Five nodes, three copies.
 
 func TestAnyTwoOfFiveMayDieAtOnce(t *testing.T) {
+	suite.Slow(t)
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 5, quick)
 		data := map[blobs.Ref][]byte{} // blob -> its bytes
@@ -180,6 +182,7 @@ func (c *counted) Write(p []byte) (int, error) {
 }
 
 func TestRebalanceMovesOnlyTheShareOfANewNode(t *testing.T) {
+	suite.Slow(t)
 	simnet.Run(t, func(t *testing.T) {
 		const songs, copies = 400, 3
 		stores := map[string]*blobstest.Memory{}

@@ -11,6 +11,7 @@ import (
 	"malla/blobs"
 	"malla/blobs/blobstest"
 	"malla/blobs/replica"
+	"malla/node/nodetest/suite"
 )
 
 // wantCopies wants so many nodes to have each chunk.
@@ -24,6 +25,7 @@ func (m *mesh) wantCopies(why string, n int, refs ...blobs.Ref) {
 }
 
 func TestCollect(t *testing.T) {
+	suite.Slow(t)
 	simulate(t, 3, nil, func(t *testing.T, m *mesh) {
 		ref, kept := m.nodes[0].store(blobstest.Bytes(5000, 1))
 		old := m.nodes[0].put(blobstest.Bytes(1000, 2))

@@ -24,6 +24,7 @@ import (
 	"malla/node/nodetest/poll"
 	"malla/node/nodetest/ramdir"
 	"malla/node/nodetest/simnet"
+	"malla/node/nodetest/suite"
 )
 
 // outsider returns a node that holds none of the chunks.
@@ -184,6 +185,7 @@ func (c *cutting) Write(p []byte) (int, error) {
 }
 
 func TestReadingGoesOnWhenHoldersFail(t *testing.T) {
+	suite.Slow(t)
 	for _, c := range []struct {
 		name string
 		harm func(m *mesh, refs []blobs.Ref)

@@ -18,6 +18,7 @@ import (
 	"malla/blobs/replica"
 	"malla/node/nodetest/poll"
 	"malla/node/nodetest/simnet"
+	"malla/node/nodetest/suite"
 )
 
 // quick lets nothing wait for its age.
@@ -62,6 +63,7 @@ func (m *mesh) lacking(refs []blobs.Ref) error {
 }
 
 func TestNodesComeAndGo(t *testing.T) {
+	suite.Slow(t)
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 5, quick)
 		ref, refs := m.nodes[0].store(testData(3, 1))

@@ -18,6 +18,7 @@ import (
 	"malla/blobs/replica"
 	"malla/node/nodetest/poll"
 	"malla/node/nodetest/simnet"
+	"malla/node/nodetest/suite"
 )
 
 // A meshStore is the whole mesh, seen from one node, as a store. Replicas do
@@ -65,6 +66,7 @@ func (s *meshStore) Delete(ctx context.Context, ref blobs.Ref) error {
 }
 
 func TestReplicaContract(t *testing.T) {
+	suite.Slow(t)
 	blobstest.Store(t, func(t *testing.T) blobs.Store {
 		m := newMesh(t, 3, func(cfg *replica.Config) { cfg.Cache = nil })
 		return &meshStore{node: m.nodes[0]}

@@ -11,6 +11,7 @@ import (
 
 	"malla/blobs"
 	"malla/blobs/blobstest"
+	"malla/node/nodetest/suite"
 )
 
 // counting is a Dest that counts the bytes read from it.
@@ -36,6 +37,7 @@ func (r countingReader) Read(p []byte) (int, error) {
 }
 
 func TestJoin(t *testing.T) {
+	suite.Slow(t)
 	const chunk = blobs.ChunkSize
 	d := &counting{folder: newFolder(t)}
 	s := openStore(t, d, t.TempDir())

@@ -2,12 +2,12 @@ package upload
 
 import (
 	"bytes"
-	"os/exec"
 	"path/filepath"
 	"testing"
 
 	"malla/blobs/blobstest"
 	"malla/node/nodetest/mount"
+	"malla/node/nodetest/suite"
 )
 
 // openStoreOn opens a store that has its uploads and its chunks on that file system.
@@ -21,12 +21,10 @@ func openStoreOn(t *testing.T, root string) (*Store, *folder) {
 // A power cut keeps what the disk was given and forgets the memory of the kernel. The disk
 // is a file here: a copy of it is what would be found after a cut at that moment.
 func TestPowerCutLosesNothingAcknowledged(t *testing.T) {
-	if _, err := exec.LookPath("mkfs.ext4"); err != nil {
-		t.Skip("needs mkfs.ext4: ", err)
-	}
+	mkfs := suite.Tool(t, "mkfs.ext4")
 	tmp := t.TempDir()
 	image := filepath.Join(tmp, "disk")
-	for _, cmd := range [][]string{{"truncate", "-s", "64M", image}, {"mkfs.ext4", "-q", "-F", image}} {
+	for _, cmd := range [][]string{{"truncate", "-s", "64M", image}, {mkfs, "-q", "-F", image}} {
 		if err := mount.Run(cmd...); err != nil {
 			t.Fatal(err)
 		}

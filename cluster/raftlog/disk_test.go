@@ -4,7 +4,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -13,6 +12,7 @@ import (
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 
 	"malla/blobs/files"
+	"malla/node/nodetest/mount"
 )
 
 // patient is a guard that gives a disk up after a minute.
@@ -48,8 +48,7 @@ func TestDiskThatIsStuckIsGivenUp(t *testing.T) {
 // TestBallastKeepsRoomForTheLog fills a small file system. The same log
 // without a ballast shows that the disk was full.
 func TestBallastKeepsRoomForTheLog(t *testing.T) {
-	dir := t.TempDir()
-	mountSmall(t, dir, "16m")
+	dir := mount.Temp(t, "-t", "tmpfs", "-o", "size=16m", "malla-test")
 	stored := func(keep bool) (entries int, last error) {
 		bolt, err := raftboltdb.NewBoltStore(filepath.Join(dir, "db"))
 		if err != nil {
@@ -112,42 +111,4 @@ func fillDisk(path string, leave uint64) error {
 		}
 	}
 	return nil
-}
-
-// mountSmall mounts a small file system in memory. Where that is not allowed
-// the test is skipped.
-func mountSmall(t *testing.T, dir, size string) {
-	t.Helper()
-	if err := os.MkdirAll(dir, 0o700); err != nil {
-		t.Fatal(err)
-	}
-	if err := syscall.Mount("malla-test", dir, "tmpfs", 0, "size="+size); err != nil {
-		t.Skip("needs to mount a file system: ", err)
-	}
-	t.Cleanup(func() { syscall.Unmount(dir, syscall.MNT_DETACH) })
-}
-
-func TestMarksOfADisk(t *testing.T) {
-	const mega, giga = 1 << 20, 1 << 30
-	for _, c := range []struct {
-		total, reserve, low, ballast uint64
-	}{
-		{1000 * giga, 5 * giga, giga, 64 * mega},
-		{1000 * giga, 0, giga, 64 * mega},
-		{1000 * giga, 100 * mega, 50 * mega, 12.5 * mega}, // chunks may fill it up to 100 MB
-		{4 * giga, 5 * giga, 4 * giga / 20, 4 * giga / 80},
-	} {
-		if got := thresholdsFor(c.total, c.reserve); got.low != c.low || got.ballast != c.ballast {
-			t.Errorf("%d with a reserve of %d: %+v, want low %v and ballast %v", c.total, c.reserve, got, c.low, c.ballast)
-		}
-	}
-	d := &Disk{thresholds: thresholdsFor(100*giga, 0)}
-	for i, c := range []struct {
-		free uint64
-		low  bool
-	}{{3 * giga, false}, {1500 * mega, false}, {900 * mega, true}, {1500 * mega, true}, {2 * giga, false}} {
-		if d.update(c.free); d.Low() != c.low {
-			t.Errorf("step %d: low is %v, want %v", i, d.Low(), c.low)
-		}
-	}
 }

@@ -12,6 +12,8 @@ import (
 	"testing"
 
 	"github.com/hashicorp/raft"
+
+	"malla/node/nodetest/suite"
 )
 
 // A powerRig is a journal on a disk that loses its power in the middle of a write.
@@ -241,6 +243,7 @@ func (r *powerRig) more(from uint64, entries, bytes int) []*raft.Log {
 
 // TestJournalSurvivesPowerCuts cuts the power in each write of a run.
 func TestJournalSurvivesPowerCuts(t *testing.T) {
+	suite.Slow(t)
 	for _, block := range []int{blockSize, 4 * blockSize} {
 		t.Run(fmt.Sprint("blocks of ", block), func(t *testing.T) {
 			t.Parallel()

@@ -21,6 +21,7 @@ import (
 	"go.etcd.io/bbolt"
 
 	"malla/cluster/state"
+	"malla/node/nodetest/suite"
 )
 
 // TestMain is also the process that checks logs and may die of it.
@@ -154,6 +155,7 @@ func checkFlips(dir string, begin int) {
 // TestVerifyFindsEveryFlippedBit: whatever bit rots, the log is found damaged, or
 // the check crashes, or what is read is what was written.
 func TestVerifyFindsEveryFlippedBit(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	dir := t.TempDir()
 	writeLog(t, dir, 300)

@@ -43,6 +43,7 @@ func TestSpeedUp(t *testing.T) {
 }
 
 func TestSimulationDeadNodeCostsOnlyItsTasks(t *testing.T) {
+	suite.Slow(t)
 	for _, row := range []struct{ nodes, dies int }{{4, 1}, {64, 8}} {
 		if row.nodes > 4 && !suite.All() {
 			continue
@@ -72,6 +73,7 @@ func TestSimulationDeadNodeCostsOnlyItsTasks(t *testing.T) {
 }
 
 func TestSimulationSlowNodeDoesNotHoldUpAFilm(t *testing.T) {
+	suite.Slow(t)
 	for _, slow := range []float64{4, 20} {
 		_, even := filmOn(t, 16, pieces, nil)
 		s, took := filmOn(t, 16, pieces, func(s *simulation) { s.nodes[3].slow = slow })

@@ -9,12 +9,14 @@ import (
 	"testing"
 
 	"malla/cluster/memdb/memdbtest"
+	"malla/node/nodetest/suite"
 )
 
 // TestPartsOfAWayAreTheWhole walks through libraries at once and in parts, from
 // anywhere, in every order, and passes some items of them. Plain maps leap less far than
 // they are asked to.
 func TestPartsOfAWayAreTheWhole(t *testing.T) {
+	suite.Slow(t)
 	defer func(before int) { minItemsPerPart = before }(minItemsPerPart)
 	minItemsPerPart = 10
 	rng := rand.New(rand.NewPCG(1, 2))

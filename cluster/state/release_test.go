@@ -36,9 +36,7 @@ type release struct {
 // buildRelease compiles testdata/release with the packages of that commit.
 func buildRelease(t *testing.T, commit string) (program string) {
 	t.Helper()
-	if exec.Command("git", "cat-file", "-e", commit+"^{commit}").Run() != nil {
-		t.Skip("a copy without its history has no other release")
-	}
+	suite.Commit(t, commit)
 	dir := t.TempDir()
 	archive := exec.Command("sh", "-c", `git -C "$(git rev-parse --show-toplevel)" archive "$0" | tar -x -C "$1"`, commit, dir)
 	if said, err := archive.CombinedOutput(); err != nil {
@@ -49,7 +47,7 @@ func buildRelease(t *testing.T, commit string) (program string) {
 		t.Fatal(err)
 	}
 	program = filepath.Join(dir, "release", "release")
-	build := exec.Command("go", "build", "-buildvcs=false", "-o", program, "./release")
+	build := exec.Command("go", "build", "-buildvcs=false", suite.FastCompile, "-ldflags=-s -w", "-o", program, "./release")
 	build.Dir, build.Env = dir, append(os.Environ(), "CGO_ENABLED=0")
 	if said, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("build: %v\n%s", err, said)
@@ -107,9 +105,6 @@ func TestReleaseBeforeLastReachesTheSameState(t *testing.T) {
 
 func compareRelease(t *testing.T, commit string, level int) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("compiles another release; the whole suite does it")
-	}
 	smallBlocks(t)
 	program, r, logs := buildRelease(t, commit), suite.Rand(t), 5
 	if suite.All() {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"malla/cluster/memdb"
+	"malla/node/nodetest/suite"
 )
 
 // found is all that can be found in a state, and by what.
@@ -105,6 +106,7 @@ func TestCatchingUpBySnapshot(t *testing.T) {
 // TestCatchingUpTakesLittleMemory: a node that needed its state twice would be killed
 // at each try.
 func TestCatchingUpTakesLittleMemory(t *testing.T) {
+	suite.Slow(t)
 	inUse := func() int64 {
 		runtime.GC()
 		runtime.GC() // what a finalizer kept goes with the second

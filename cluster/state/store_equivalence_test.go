@@ -54,6 +54,7 @@ func (b *both) do(t *testing.T, cmds ...Command) []Outcome {
 // TestTablesAnswerAsPlainMapsDo: random commands, refused ones among them, make the same
 // of both, in every answer and in the snapshot. MALLA_TEST_SEED tries others.
 func TestTablesAnswerAsPlainMapsDo(t *testing.T) {
+	suite.Slow(t)
 	smallBlocks(t)
 	first := suite.Seed(t)
 	done := map[string]int{}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"malla/blobs"
+	"malla/node/nodetest/suite"
 )
 
 var outageStart = time.Date(2026, 5, 1, 12, 0, 0, 0, time.UTC)
@@ -151,6 +152,7 @@ func describeLibrary(v *View) string {
 }
 
 func TestOfflineChangesMergeAlikeInAnyOrder(t *testing.T) {
+	suite.Slow(t)
 	for seed := range uint64(60) {
 		rng := rand.New(rand.NewPCG(seed, 50))
 		before := beforeOutage(t)

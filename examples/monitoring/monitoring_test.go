@@ -27,10 +27,7 @@ import (
 // TestAlertsAllFire has promtool run the tests of the alerts, and looks that none
 // lacks one.
 func TestAlertsAllFire(t *testing.T) {
-	promtool, err := exec.LookPath("promtool")
-	if err != nil {
-		t.Skip("no promtool here: .ci/install prometheus")
-	}
+	promtool := suite.Tool(t, "promtool")
 	t.Parallel()
 	for _, args := range [][]string{{"check", "config", "prometheus.yml"}, {"test", "rules", "alerts_test.yml"}} {
 		cmd := exec.CommandContext(t.Context(), promtool, args...)
@@ -56,7 +53,7 @@ func read(t *testing.T, name string) string {
 }
 
 func TestDashboardsHaveData(t *testing.T) {
-	suite.Long(t)
+	suite.Tool(t, "prometheus")
 	ctx, dir := t.Context(), t.TempDir()
 	must := func(_ any, err error) {
 		t.Helper()
@@ -93,7 +90,7 @@ func TestDashboardsHaveData(t *testing.T) {
 // every panel and every alert asks for.
 func watch(ctx context.Context, t *testing.T, m *mesh.Mesh, user *httpapi.Client) error {
 	p, err := startPrometheus(ctx, t, m.URL(1))
-	if err != nil || p == "" {
+	if err != nil {
 		return err
 	}
 	if err := p.has(ctx, `count(up{job="malla", node=~"node[123]"} == 1) == 3`); err != nil {
@@ -125,13 +122,8 @@ func watch(ctx context.Context, t *testing.T, m *mesh.Mesh, user *httpapi.Client
 type prometheus string
 
 // startPrometheus runs one with our configuration, that asks the node for the others.
-// It gives "" where there is none.
 func startPrometheus(ctx context.Context, t *testing.T, node string) (prometheus, error) {
-	program, err := exec.LookPath("prometheus")
-	if err != nil {
-		t.Log("no prometheus here, so nobody looked at the dashboards: .ci/install prometheus")
-		return "", nil
-	}
+	program := suite.Tool(t, "prometheus")
 	addr := nodetest.ReserveAddr(t)
 	dir := t.TempDir()
 	config := regexp.MustCompile(`http://node\d:8000`).ReplaceAllString(read(t, "prometheus.yml"), node)

@@ -3,7 +3,6 @@ package apitest
 import (
 	"crypto/md5"
 	"crypto/rand"
-	"crypto/sha256"
 	"encoding/base64"
 	"encoding/hex"
 	"encoding/json"
@@ -13,11 +12,9 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/aws/aws-sdk-go-v2/aws"
-	v4 "github.com/aws/aws-sdk-go-v2/aws/signer/v4"
-
 	"malla/httpapi/api"
 	s3api "malla/httpapi/s3"
+	"malla/httpapi/s3/s3test"
 )
 
 // AppKey is the header that lets a program in, with an app of the user's that may change files
@@ -110,14 +107,7 @@ func (r *Rig) SignedS3(app api.App, q Request) Request {
 	for i := 0; i+1 < len(q.Header); i += 2 {
 		request.Header.Set(q.Header[i], q.Header[i+1])
 	}
-	sum := sha256.Sum256([]byte(text))
-	hash := hex.EncodeToString(sum[:])
-	request.Header.Set("X-Amz-Content-Sha256", hash)
-	key := aws.Credentials{AccessKeyID: app.ID, SecretAccessKey: app.Password}
-	if err := v4.NewSigner(func(o *v4.SignerOptions) { o.DisableURIPathEscaping = true }).SignHTTP(r.T.Context(),
-		key, request, hash, "s3", "us-east-1", r.Clock.Now()); err != nil {
-		r.T.Fatal(err)
-	}
+	s3test.Sign(request, []byte(text), app, r.Clock.Now())
 	q.Header = nil
 	for name, values := range request.Header {
 		q.Header = append(q.Header, name, values[0])

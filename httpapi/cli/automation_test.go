@@ -11,7 +11,7 @@ import (
 )
 
 func TestAutomationCommands(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	s := signUpAt(t, nodetest.New(t, 1).Node(0).URL())
 	prints := func(want string, args ...string) string {

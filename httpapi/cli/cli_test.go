@@ -23,6 +23,7 @@ import (
 	"malla/httpapi"
 	"malla/node"
 	"malla/node/nodetest"
+	"malla/node/nodetest/suite"
 )
 
 // shell runs commands as a person would type them.
@@ -290,6 +291,7 @@ func TestTrashCommands(t *testing.T) {
 }
 
 func TestPlaylistsAndAnotherPassword(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	node := nodetest.New(t, 1).Node(0)
 	s := newShell(t)
@@ -368,6 +370,7 @@ func settings(t *testing.T, node *nodetest.Node) {
 }
 
 func TestCanceledJob(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	node := nodetest.New(t, 1).Node(0)
 	settings(t, node)

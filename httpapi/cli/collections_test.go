@@ -129,6 +129,7 @@ type collection struct {
 
 // TestCollections imports them by malla put, and as the folder of a node.
 func TestCollections(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	c := &collection{t: t, dir: filepath.Join(t.TempDir(), "All"), made: map[string][]byte{}, files: map[string]string{}}
 	names, ways := slices.Sorted(maps.Keys(collections)), []string{"put", "folder"}

@@ -31,6 +31,7 @@ func tapes(t *testing.T) string {
 }
 
 func TestFoldersAndPathsAsArguments(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	s := signUpAt(t, nodetest.New(t, 1, withoutSlots).Node(0).URL())
 	s.ok("put", tapes(t))
@@ -62,7 +63,7 @@ func TestFoldersAndPathsAsArguments(t *testing.T) {
 }
 
 func TestFoldersWithACueSheetMeanItsTracks(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	s, dir := signUpAt(t, nodetest.New(t, 1).Node(0).URL()), filepath.Join(t.TempDir(), "Live")
 	lays(t, filepath.Join(dir, "live.wav"), tone(8, 440))
@@ -77,7 +78,7 @@ func TestFoldersWithACueSheetMeanItsTracks(t *testing.T) {
 }
 
 func TestConvertNamesItsResult(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	s := signUpAt(t, nodetest.New(t, 1).Node(0).URL())
 	s.ok("put", tapes(t))
@@ -118,7 +119,7 @@ func TestConvertSplitsLongLists(t *testing.T) {
 }
 
 func TestTokensRunTheCommandsOfTheirScope(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	server := nodetest.New(t, 1).Node(0).URL()
 	s, scripts := signUpAt(t, server), map[string]*shell{}
@@ -155,7 +156,7 @@ func TestTokensRunTheCommandsOfTheirScope(t *testing.T) {
 
 // The tags of an upload decide its folder, so a stranger can choose that.
 func TestFoldersAreSharedWithoutTheUploadsOfGuests(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	s := signUpAt(t, nodetest.New(t, 1, withoutSlots).Node(0).URL())
 	s.ok("put", tapes(t))

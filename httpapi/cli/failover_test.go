@@ -10,10 +10,12 @@ import (
 	"malla/httpapi"
 	"malla/node"
 	"malla/node/nodetest"
+	"malla/node/nodetest/suite"
 )
 
 // Somebody logs in to the first node, adds two, and stops the first, as the README has it.
 func TestCommandsGoOnAtNodesThatCameAfterTheLogin(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	mesh := nodetest.New(t, 1)
 	first := mesh.Node(0)

@@ -13,6 +13,7 @@ import (
 
 	"malla/httpapi"
 	"malla/node/nodetest"
+	"malla/node/nodetest/suite"
 )
 
 // navidrome answers as that program does.
@@ -42,6 +43,7 @@ func navidrome(w http.ResponseWriter, r *http.Request) {
 // TestComingFromAnotherProgram: what people did there is there, and a second time changes
 // nothing.
 func TestComingFromAnotherProgram(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	node := nodetest.New(t, 1).Node(0)
 	other := httptest.NewServer(http.HandlerFunc(navidrome))

@@ -9,6 +9,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"malla/node"
+	"malla/node/nodetest/suite"
 )
 
 func model(t *testing.T) *kong.Application {
@@ -70,7 +71,7 @@ func TestHelpDoesNotStartWithAnExample(t *testing.T) {
 	check(model(t).Node)
 }
 
-// TestManual: every command and flag is in the manual, which man reads without complaint.
+// TestManual: every command and flag is in the manual.
 func TestManual(t *testing.T) {
 	program := model(t)
 	pages := manual(program)
@@ -89,11 +90,11 @@ func TestManual(t *testing.T) {
 			}
 		}
 	}
-	lint, err := exec.LookPath("mandoc")
-	if err != nil {
-		t.Skip("no mandoc here to read the pages:", err)
-	}
-	for name, text := range pages {
+}
+
+func TestManualPassesTheLinter(t *testing.T) {
+	lint := suite.Tool(t, "mandoc")
+	for name, text := range manual(model(t)) {
 		cmd := exec.Command(lint, "-T", "lint", "-W", "warning")
 		cmd.Stdin = strings.NewReader(text)
 		said, _ := cmd.CombinedOutput()

@@ -28,7 +28,7 @@ func (f *served) holds(path string, data []byte) {
 }
 
 func TestPutLeavesFilesFromElsewhereAlone(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	f := newServed(t)
 	for _, album := range []string{"Album", "Party"} {
@@ -52,7 +52,7 @@ func TestPutLeavesFilesFromElsewhereAlone(t *testing.T) {
 }
 
 func TestPutKeepsTheIndexOfEachCard(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	f := newServed(t)
 	card := filepath.Join(t.TempDir(), "Card")
@@ -76,7 +76,7 @@ func TestPutKeepsTheIndexOfEachCard(t *testing.T) {
 }
 
 func TestBackupAfterServedFilesChangeBeforeTheirCopy(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	f := newServed(t)
 	dir := f.add("deleted.wav", 110, 0)
@@ -100,7 +100,7 @@ func TestBackupAfterServedFilesChangeBeforeTheirCopy(t *testing.T) {
 }
 
 func TestPutFollowsOnlyItsOwnFiles(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	f := newServed(t)
 	desktop, laptop := filepath.Join(t.TempDir(), "Music"), filepath.Join(t.TempDir(), "Music")

@@ -15,6 +15,7 @@ import (
 
 	"malla/httpapi/api"
 	"malla/node/nodetest"
+	"malla/node/nodetest/suite"
 )
 
 func itemAt(id, name, path string) api.Media {
@@ -59,6 +60,7 @@ func TestRefsMeanOneFile(t *testing.T) {
 }
 
 func TestRefsInEveryCommand(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	s, dir := newShell(t), t.TempDir()
 	if _, said, code := s.run("correct horse\n", "login", "ana", "--signup", "--password-stdin", "--server", nodetest.New(t, 1).Node(0).URL()); code != 0 {

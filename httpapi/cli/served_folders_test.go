@@ -16,6 +16,7 @@ import (
 	"malla/httpapi"
 	"malla/node"
 	"malla/node/nodetest"
+	"malla/node/nodetest/suite"
 )
 
 // served is a mesh whose last node has folders, with an administrator.
@@ -68,6 +69,7 @@ func (f *served) plays(song string, pitch float64) error {
 }
 
 func TestAddingAMissingFolderFails(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	f := newServed(t)
 	dir := filepath.Join(t.TempDir(), "missing")
@@ -80,6 +82,7 @@ func TestAddingAMissingFolderFails(t *testing.T) {
 // The commands wait for the copies that there should be: then the disk may be disconnected, and
 // the node may go.
 func TestServedFolderIsCopiedBeforeRemoval(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	f := newServed(t)
 	dir := f.add("a.wav", 220, 2)
@@ -107,6 +110,7 @@ func TestServedFolderIsCopiedBeforeRemoval(t *testing.T) {
 // Files that nobody copies are listed first, and lost only by force. What should have copies
 // gets them even then.
 func TestServedFolderLastCopyNeedsForce(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	f := newServed(t)
 	dir, name := f.add("alone.wav", 440, 0), f.node.Name()
@@ -147,6 +151,7 @@ func TestServedFolderLastCopyNeedsForce(t *testing.T) {
 }
 
 func TestFoldersAreScannedOnRequest(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	f := newServed(t)
 	if _, said, code := f.shell.run("", "folders", "scan"); code != 1 || !strings.Contains(said, "no such folder") {

@@ -109,7 +109,7 @@ func TestFailoverWithAToken(t *testing.T) {
 }
 
 func TestFailoverFromAFrozenNode(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		nd := nodetest.New(t, 1, withoutSlots).Node(0)
@@ -232,7 +232,7 @@ func TestFailoverSendsNoTokenToAnAddressThatCannotBeChecked(t *testing.T) {
 }
 
 func TestFailoverWithATokenIgnoresALoginToAnEarlierMesh(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		otherSecret := func(_ int, cfg *node.Config) { cfg.Secret = strings.Repeat("0123456789abcdef", 3) + "fedcba9876543210" }

@@ -43,7 +43,7 @@ func TestStatusOfANodeWithoutFFmpeg(t *testing.T) {
 }
 
 func TestStatusWhileNodesDie(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	mesh := nodetest.New(t, 3)
 	admin, s := mesh.Node(0).Admin(), statusShell(t, mesh.Node(0))

@@ -18,10 +18,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/aws/aws-sdk-go-v2/aws"
-	v4 "github.com/aws/aws-sdk-go-v2/aws/signer/v4"
-
 	"malla/httpapi"
+	"malla/httpapi/s3/s3test"
 	"malla/node/nodetest"
 	"malla/node/nodetest/suite"
 )
@@ -184,11 +182,7 @@ func (k *keeper) request(method, url string, body []byte, s3 bool, header ...str
 		req.Header.Set(header[i], header[i+1])
 	}
 	if s3 {
-		req.Header.Set("X-Amz-Content-Sha256", hashOf(body))
-		key := aws.Credentials{AccessKeyID: k.app.ID, SecretAccessKey: k.app.Password}
-		if err := v4.NewSigner(func(o *v4.SignerOptions) { o.DisableURIPathEscaping = true }).SignHTTP(k.t.Context(), key, req, hashOf(body), "s3", "us-east-1", time.Now()); err != nil {
-			k.t.Fatal(err)
-		}
+		s3test.Sign(req, body, k.app, time.Now())
 	} else {
 		req.SetBasicAuth(k.app.Username, k.app.Password)
 	}
@@ -280,6 +274,7 @@ func (k *keeper) check() {
 // Whatever people and programs do with files of the same names, in whichever order: every version
 // that the mesh has confirmed is in the library or in the trash, byte for byte.
 func TestSyncLosesNoConfirmedVersion(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	k := &keeper{served: newServed(t), chance: suite.Rand(t), card: filepath.Join(t.TempDir(), "card"), disk: filepath.Join(t.TempDir(), "disk"), confirmed: map[string]string{}}
 	var err error

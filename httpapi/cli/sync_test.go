@@ -13,6 +13,7 @@ import (
 
 	"malla/httpapi"
 	"malla/node/nodetest"
+	"malla/node/nodetest/suite"
 )
 
 // A folder that is put again and again is in the library as it is on the disk: what is
@@ -119,6 +120,7 @@ func titled(data []byte, title string) []byte {
 
 // Recorders and cameras begin to count again with each memory card, and some with the clock, too.
 func TestAnotherMemoryCardReplacesNothing(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	node := nodetest.New(t, 1).Node(0)
 	s := newShell(t)

@@ -68,7 +68,7 @@ func lays(t *testing.T, path string, data []byte) {
 
 // The same of a collection with every kind of file that people have.
 func TestTakeoutOfACollectionIsUnchanged(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	in := t.TempDir()
 	kept := testlibrary.Write(t, in)

@@ -32,7 +32,7 @@ func requestWith(t *testing.T, token, method, url, kind, body string) (status in
 }
 
 func TestTokensWithoutReadSeeOnlyWhatTheyNeed(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	server := nodetest.New(t, 1, withoutSlots).Node(0).URL()
 	ana, bob := signUpAt(t, server), newShell(t)

@@ -3,11 +3,9 @@ package cli
 import (
 	"bytes"
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"math"
 	"math/cmplx"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -17,7 +15,6 @@ import (
 
 	"malla/httpapi/api"
 	"malla/node"
-	"malla/node/ffmpeg"
 	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/nodetest/suite"
 	"malla/node/tools/testmedia"
@@ -50,11 +47,12 @@ func (r *transcodeRig) powerAt15kHz(file string, track int) (power float64) {
 }
 
 func TestTranscodeSplitsRealFilmsAndKeepsTheirSound(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	tracks := map[string]int{"bluray": 3, "uhd": 2, "dvd": 2}
 	for _, shape := range testmedia.Shapes {
 		for processors, to := range map[int]string{2: "out.mp4 --crf 24 --preset veryslow", 64: "out.mkv --crf 24 --video-codec hevc --preset slower"} {
 			t.Run(fmt.Sprint(shape.Name, " on ", processors), func(t *testing.T) {
+				suite.LongExcept(t, "bluray_on_64")
 				withTranscodeRig(t, 3, func(t *testing.T, r *transcodeRig) {
 					in, words := "in"+shape.Extension, strings.Fields(to)
 					if err := shape.Scaled(160).Write(t.Context(), r.at(in), 24); err != nil {
@@ -98,25 +96,9 @@ func (r *transcodeRig) wantEncodedOnce(job api.Job) {
 	}
 }
 
-// wrappedFFmpeg makes the nodes from the first one on run a line of bash before they encode a segment. All nodes
-// use a fast preset there: slow ones are only chosen so that a small film is split.
+// wrappedFFmpeg makes the nodes from the first one on run a line of bash before they encode a segment.
 func wrappedFFmpeg(t *testing.T, first int, line string) func(int, *node.Config) {
-	wrap := func(line string) *ffmpeg.Tools {
-		const script = `#!/bin/bash
-if [[ $* == *-video_track_timescale* ]]; then
-	%s
-	set -- "${@/#veryslow/superfast}" && set -- "${@/#slower/superfast}"
-fi
-exec '%s' "$@"`
-		tools, err := ffmpegtest.Tools()
-		path := filepath.Join(t.TempDir(), "ffmpeg")
-		if err := errors.Join(err, os.WriteFile(path, fmt.Appendf(nil, script, line, tools.FFmpeg), 0o700)); err != nil {
-			t.Fatal(err)
-		}
-		tools.FFmpeg, tools.Free = path, errors.New("it is a script")
-		return &tools
-	}
-	healthy, faulty := wrap(""), wrap(line)
+	healthy, faulty := ffmpegtest.FastSegments(t, "superfast", ""), ffmpegtest.FastSegments(t, "superfast", line)
 	return func(i int, cfg *node.Config) {
 		if cfg.Slots, cfg.FFmpeg = 3, healthy; i >= first {
 			cfg.FFmpeg = faulty
@@ -135,6 +117,7 @@ func (r *transcodeRig) writeStill(name string) {
 }
 
 func TestTranscodeSurvivesTwoFaultyNodes(t *testing.T) {
+	suite.Slow(t)
 	for name, row := range map[string]struct{ fault, flags string }{
 		"black":   {blackPictures, "--preset veryslow"},
 		"crash":   {"kill -SEGV $$", "--preset veryslow"},
@@ -175,7 +158,7 @@ func TestTranscodeSurvivesTwoFaultyNodes(t *testing.T) {
 }
 
 func TestTranscodeFailsIfNoNodeMakesTheRightPictures(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
 		r.writeStill("a.mkv")
 		r.fails(1, "do not match the original", "transcode", r.at("a.mkv"), r.at("b.mkv"), "--preset", "veryslow")

@@ -5,9 +5,12 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"malla/node/nodetest/suite"
 )
 
 func TestTranscodeRepeatsOlderSurroundResultsOnce(t *testing.T) {
+	suite.Slow(t)
 	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
 		records := transcodeRecords{dir: filepath.Join(r.env.ConfigDir, "transcoded")}
 		for layout, want := range map[string]string{"5.1": "converted", "stereo": "skipped"} {

@@ -231,6 +231,7 @@ func TestTranscodeMakesNoCopiesOfCopies(t *testing.T) {
 }
 
 func TestTranscodeConvertsACopyWhoseOriginalIsNoSource(t *testing.T) {
+	suite.Slow(t)
 	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
 		r.songs("in/.raw/a.wav", "in/new/b.wav")
 		r.ok("transcode", r.at("in/.raw"), r.at("in/album"), "-f", "flac")
@@ -242,6 +243,7 @@ func TestTranscodeConvertsACopyWhoseOriginalIsNoSource(t *testing.T) {
 }
 
 func TestTranscodeKeepsAResultThatBecameTheOriginal(t *testing.T) {
+	suite.Slow(t)
 	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
 		r.songs("a.wav")
 		r.ok("transcode", r.dir, r.dir, "-f", "flac")
@@ -357,7 +359,7 @@ func TestTranscodeOntoAFullDisk(t *testing.T) {
 }
 
 func TestTranscodeAFolderThatExceedsTheQuota(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
 		nd := r.mesh.Node(0)
 		nd.Set(nd.Admin(), map[string]any{"limit_bytes": 16000, "limit_jobs": 3})
@@ -369,7 +371,7 @@ func TestTranscodeAFolderThatExceedsTheQuota(t *testing.T) {
 }
 
 func TestTranscodeOutlivesItsNode(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	for _, request := range []string{"PATCH /files/", "GET /jobs/", "GET /temp-files/", "DELETE /temp-files/"} {
 		t.Run(request, func(t *testing.T) {
 			withTranscodeRig(t, 3, func(t *testing.T, r *transcodeRig) {
@@ -402,7 +404,7 @@ func TestTranscodeProgressShowsEachNode(t *testing.T) {
 }
 
 func TestTranscodeFreesTheDisksButKeepsTheLibrary(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	withTranscodeRig(t, 3, func(t *testing.T, r *transcodeRig) {
 		chunks := func() (n int) {
 			for i := range r.mesh.Len() {
@@ -428,7 +430,7 @@ func TestTranscodeFreesTheDisksButKeepsTheLibrary(t *testing.T) {
 }
 
 func TestTranscodeRepeatsAResultThatCannotBeRead(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
 		r.songs("a.wav")
 		var first atomic.Value
@@ -445,7 +447,7 @@ func TestTranscodeRepeatsAResultThatCannotBeRead(t *testing.T) {
 }
 
 func TestTranscodeWaitsForTheSpaceOfFinishedFiles(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
 		r.songs("in/1.wav", "in/2.wav")
 		var uploads atomic.Int64

@@ -14,6 +14,7 @@ import (
 )
 
 func TestUnstoredFilesAreSentByPut(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	f := newServed(t)
 	dir := f.add("song.wav", 440, 1)
@@ -32,11 +33,9 @@ func TestUnstoredFilesAreSentByPut(t *testing.T) {
 }
 
 func TestUnstoredFilesAreSentByRclone(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
-	if _, err := exec.LookPath("rclone"); err != nil {
-		t.Skip("there is no rclone here")
-	}
+	suite.Tool(t, "rclone")
 	f, env := newServed(t), []string{"HOME=" + t.TempDir()}
 	rclone := func(args ...string) string {
 		t.Helper()

@@ -36,14 +36,14 @@ func cutOffShell(t *testing.T, settings map[string]any) (*nodetest.Mesh, *shell)
 }
 
 func TestWaitingNeedsOfflineMode(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	_, s := cutOffShell(t, map[string]any{"offline": false})
 	s.fails(exitUnavailable, "setting offline", "put", nodetest.File(t, "take.wav", tone(1, 220)))
 }
 
 func TestWaitingUploads(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	m, s := cutOffShell(t, map[string]any{"offline": true})
 	card, loose := filepath.Dir(nodetest.File(t, "take.wav", tone(1, 220))), nodetest.File(t, "loose.wav", tone(1, 330))
@@ -101,7 +101,7 @@ func TestWaitingUploads(t *testing.T) {
 }
 
 func TestWaitingVersionsEndWithTheLastOne(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	f, card := newServed(t), filepath.Join(t.TempDir(), "Card")
 	f.mesh.Node(0).Set(f.admin, map[string]any{"offline": true})

@@ -8,9 +8,11 @@ import (
 
 	"malla/node"
 	"malla/node/nodetest"
+	"malla/node/nodetest/suite"
 )
 
 func TestKeepACopyInAZone(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	m := nodetest.New(t, 2, func(i int, cfg *node.Config) { cfg.Zone = []string{"home", "cabin"}[i] })
 	m.Node(0).Set(m.Node(0).Admin(), map[string]any{"zone_wait": 3600, "offline": true})

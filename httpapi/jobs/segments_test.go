@@ -11,6 +11,7 @@ import (
 	"malla/httpapi/api"
 	"malla/httpapi/apitest"
 	"malla/httpapi/jobs"
+	"malla/node/nodetest/suite"
 )
 
 // film queues a job of ana's that is cut into so many segments, of cost 2 each,
@@ -133,6 +134,7 @@ func TestJobOfAFilmOnTheWire(t *testing.T) {
 }
 
 func TestJobOfALongFilmListsItsParts(t *testing.T) {
+	suite.Slow(t)
 	r := apitest.New(t)
 	e := r.OpenEvents("/events", "ana")
 	e.Next("stats")

@@ -15,6 +15,7 @@ import (
 	"malla/httpapi/api"
 	"malla/httpapi/apitest"
 	"malla/httpapi/endpoint"
+	"malla/node/nodetest/suite"
 )
 
 // A child sees the pictures of the albums and series that are open to it, also where they are files beside them, and the
@@ -313,6 +314,7 @@ func TestPlaylists(t *testing.T) {
 
 // The log takes entries of a bounded size.
 func TestPlaylistThatExceedsOneLogEntry(t *testing.T) {
+	suite.Slow(t)
 	r := apitest.New(t)
 	r.Upgrade()
 	first, last, long := r.AddSong("ana", "first.mp3", nil), r.AddSong("ana", "last.mp3", nil), state.MediaID(strings.Repeat("x", 26))

@@ -6,9 +6,11 @@ import (
 	"time"
 
 	"malla/httpapi/api"
+	"malla/node/nodetest/suite"
 )
 
 func TestHistory(t *testing.T) {
+	suite.Slow(t)
 	start := time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)
 	var h History
 	if s := h.Storage(); s != (api.Storage{}) || len(h.Moments()) > 0 {

@@ -20,11 +20,7 @@ type project struct {
 func newProject(t *testing.T, nd *nodetest.Node) project {
 	t.Helper()
 	p := project{t, t.TempDir()}
-	modules, err := filepath.Abs("../../.ci/node_modules")
-	p.must(err)
-	if _, err := os.Stat(filepath.Join(modules, "openapi-tools")); err != nil {
-		t.Skip("the OpenAPI tools are not installed: .ci/install pagetools")
-	}
+	modules := filepath.Dir(suite.NodeModule(t, "openapi-tools"))
 	p.must(os.CopyFS(p.dir, os.DirFS("testdata")))
 	p.must(os.Symlink(modules, filepath.Join(p.dir, "node_modules")))
 	document, err := nodetest.Get(t.Context(), nd.URL()+"/openapi.json")
@@ -67,7 +63,7 @@ func TestOpenAPIPassesTheLinter(t *testing.T) {
 }
 
 func TestOpenAPITypeScriptClientConverts(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	nd := nodetest.New(t, 1).Node(0)
 	p, admin := newProject(t, nd), nd.Admin()
 	_, err := admin.Upload(t.Context(), "song.wav", nodetest.Wave(1, 200_000), -1, nil)

@@ -18,12 +18,14 @@ import (
 	"malla/httpapi"
 	"malla/httpapi/apitest"
 	"malla/httpapi/transfer"
+	"malla/node/nodetest/suite"
 )
 
 // TestReadersThatFillTheirCacheFirst are players: they read as fast as they can
 // at first, and then as fast as they play. That they are slow does not end their
 // answer, whether its bytes lie in files or not; that they stop does.
 func TestReadersThatFillTheirCacheFirst(t *testing.T) {
+	suite.Slow(t)
 	const (
 		cache = 8 << 20 // read at once: the spans have become as long as they can
 		size  = cache + transfer.MaxSpan + 1<<20

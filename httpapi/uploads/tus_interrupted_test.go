@@ -12,6 +12,7 @@ import (
 
 	"malla/httpapi/api"
 	"malla/httpapi/apitest"
+	"malla/node/nodetest/suite"
 )
 
 // busyConnection delivers its next bytes just when the request is interrupted, so that no read fails.
@@ -36,6 +37,7 @@ func (c *busyConnection) Read(p []byte) (int, error) {
 
 // Clients give up an upload after 400, so a request that only broke off must get another status.
 func TestTusRequestsThatBreakOffCanBeResumed(t *testing.T) {
+	suite.Slow(t)
 	r := apitest.New(t)
 	create := func() string {
 		return r.Tus("ana", "POST", "/files/", nil, "Upload-Length", "4", "Upload-Metadata", apitest.UploadMetadata("a.mp3")).Want(201).Header.Get("Location")

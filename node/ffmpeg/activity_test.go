@@ -6,9 +6,12 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"malla/node/nodetest/suite"
 )
 
 func TestActivityCountsReadingBeforeTheFirstFrame(t *testing.T) {
+	suite.Slow(t)
 	r, in := newRunner(t, Limits{}), writeFile(t, "a.mkv", blinking(t, "a.mkv", "-preset ultrafast"))
 	var moved atomic.Int64
 	if _, err := r.describe(WithActivity(t.Context(), &moved), probe(t, r, in), in); err != nil || moved.Load() == 0 {

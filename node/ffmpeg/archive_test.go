@@ -12,7 +12,7 @@ import (
 )
 
 func TestArchiveFilesMustBeUnpacked(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	var packed, zipped bytes.Buffer
 	w := tar.NewWriter(&packed)
 	z := gzip.NewWriter(&zipped)

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"malla/node/media"
+	"malla/node/nodetest/suite"
 )
 
 // joinOf returns a Join of the segments with these pairs of From and To.
@@ -93,6 +94,7 @@ func TestAssembleRestoresWhatSegmentsCannotHold(t *testing.T) {
 }
 
 func TestAssembleKeepsOnlyAVerifiedOutput(t *testing.T) {
+	suite.Slow(t)
 	info, x := feature720(1)
 	pauseBefore(x, 0, 200)
 	pauseBefore(x, 2, 40)
@@ -157,6 +159,7 @@ func TestAudioMakesUpForALostOpusDelay(t *testing.T) {
 }
 
 func TestAssembleReadsPathsWithBackslashesAndQuotes(t *testing.T) {
+	suite.Slow(t)
 	data, err := os.ReadFile(film(t))
 	if err != nil {
 		t.Fatal(err)

@@ -9,7 +9,7 @@ import (
 )
 
 func TestOpusKeepsCoverTagsGainAndLength(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "in.flac", with([]string{"-i", covered(t, "in.ogg"), "-c:v", "copy", "-af", "atrim=end_sample=14700"},
 		metadataArgs("", "title=Song", "REPLAYGAIN_TRACK_GAIN=-6.50 dB", "REPLAYGAIN_TRACK_PEAK=0.9", "MOOD=calm")...)...)
@@ -26,7 +26,7 @@ func TestOpusKeepsCoverTagsGainAndLength(t *testing.T) {
 }
 
 func TestALACIsLossless(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r, in := newRunner(t, Limits{}), makeMedia(t, "in.flac", "-f", "lavfi", "-i", "sine=duration=0.7771")
 	out := convertedTo(t, r, in, "m4a", Options{AudioCodec: "alac"})
 	for _, path := range []string{out, convertedTo(t, r, out, "flac", Options{BitDepth: 16})} {
@@ -37,7 +37,7 @@ func TestALACIsLossless(t *testing.T) {
 }
 
 func TestSampleRateAndBitDepthAreSetWithoutNotes(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	for _, codec := range []string{"pcm_s16le", "pcm_s32le"} {
 		in := makeMedia(t, "in.wav", "-f", "lavfi", "-i", "sine=duration=0.5:sample_rate=96000", "-c:a", codec)

@@ -35,6 +35,7 @@ func checkTreble(t *testing.T, sound []float64) {
 }
 
 func TestAudioKeepsItsTrebleByDefault(t *testing.T) {
+	suite.Slow(t)
 	for _, layout := range []string{"stereo", "quad", "5.1", "7.1"} {
 		for _, f := range formats {
 			t.Run(f.Name+"-"+layout, func(t *testing.T) {
@@ -47,7 +48,7 @@ func TestAudioKeepsItsTrebleByDefault(t *testing.T) {
 }
 
 func TestAudioKeepsItsTrebleInASurroundStream(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r, in := newRunner(t, Limits{}), noisyFilm(t, "5.1")
 	v := InputFile{Dir: filepath.Dir(in), Files: []string{filepath.Base(in)}, Info: probe(t, r, in)}
 	sound, _ := v.Info.Audio()

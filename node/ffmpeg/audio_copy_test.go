@@ -44,6 +44,7 @@ func audioOutcome(t *testing.T, r *Runner, in, out string) string {
 }
 
 func TestAudioIsCopiedTrackByTrack(t *testing.T) {
+	suite.Slow(t)
 	const disc = "truehd dca ac3 eac3 flac libopus aac pcm_s24le libvorbis"
 	gap := []string{"-filter:a:1", "asetpts='PTS+gte(T,1)*0.3/TB'"}
 	for _, row := range []struct {
@@ -118,17 +119,15 @@ func mergedAgain(t *testing.T, in string) string {
 	t.Helper()
 	out := filepath.Join(t.TempDir(), "merged.mkv")
 	text := writeFile(t, "in.srt", []byte("1\n00:00:00,100 --> 00:00:00,500\nA\n\n2\n00:00:02,500 --> 00:00:02,900\nB\n"))
-	said, err := exec.CommandContext(t.Context(), "mkvmerge", "-q", "-o", out, in, text).CombinedOutput()
-	if errors.Is(err, exec.ErrNotFound) {
-		t.Skip("needs mkvmerge")
-	} else if err != nil {
+	said, err := exec.CommandContext(t.Context(), suite.Tool(t, "mkvmerge"), "-q", "-o", out, in, text).CombinedOutput()
+	if err != nil {
 		t.Fatalf("%v: %s", err, said)
 	}
 	return out
 }
 
 func TestAudioIsCopiedIntoEveryAudioFormat(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	for _, row := range []string{"m4a ac3", "m4a alac", "ogg libopus", "ogg flac", "opus libopus", "wav pcm_u8", "flac flac", "mp3 libmp3lame"} {
 		format, encoder, _ := strings.Cut(row, " ")
@@ -189,6 +188,7 @@ func TestAudioCopyThatWouldLoseItsLayoutIsRefused(t *testing.T) {
 }
 
 func TestAudioCopyThatWouldLoseSyncIsRefused(t *testing.T) {
+	suite.Slow(t)
 	const gap = "asetpts='PTS+gte(T,1)*0.3/TB'"
 	r := newRunner(t, Limits{})
 	for _, row := range []struct{ in, format, want string }{

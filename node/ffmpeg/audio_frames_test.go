@@ -50,6 +50,7 @@ func samples(t *testing.T, format FrameFormat, data []byte) []int16 {
 }
 
 func TestFramesOfStretchesFollowOnEachOther(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	for _, row := range []struct {
@@ -99,7 +100,7 @@ func TestFramesBehindTheEndAreSilent(t *testing.T) {
 
 // TestLoudNoiseHasRoomInAACFrames has no packet left out for want of room: the sound never stops.
 func TestLoudNoiseHasRoomInAACFrames(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	in := makeMedia(t, "noise.flac", "-f", "lavfi", "-i", "anoisesrc=sample_rate=48000:duration=6:amplitude=0.9:seed=1")
 	r := newRunner(t, Limits{})

@@ -79,6 +79,7 @@ func heardCalls(t *testing.T, calls map[string][]string, input string, info medi
 }
 
 func TestStretchesOfSoundAreThoseOfTheWhole(t *testing.T) {
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	picture := []string{"-f", "lavfi", "-i", "testsrc2=size=64x48:rate=25:duration=6", "-c:v", "mpeg4", "-g", "50", "-threads", "1", "-aac_pns", "0", "-c:a"}
 	for _, row := range []struct {
@@ -168,7 +169,7 @@ func TestPacketsFindTheirPlaces(t *testing.T) {
 
 func TestDamagedSoundIsSilentThere(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "damaged.mkv", with(voices(48000, 6), "-c:a", "ac3")...)
 	data := readFile(t, in)

@@ -6,11 +6,14 @@ import (
 	"math"
 	"path/filepath"
 	"testing"
+
+	"malla/node/nodetest/suite"
 )
 
 // The track starts late and ends early, has a tone only in the left surround channel, and is encoded in several ranges. The
 // tone fades in and out, because FFmpeg's AAC encoder distorts a sudden one.
 func TestSurroundKeepsChannelsAndTime(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "late.mkv", tiny("10", "4", "-itsoffset", "1.5", "-f", "lavfi", "-i", "aevalsrc=0|0|0|0|0.5*sin(PI*t)*sin(2*PI*440*t)|0:c=5.1(side):s=48000:d=1", "-g", "10", "-c:v", "mpeg4", "-c:a", "flac")...)

@@ -38,7 +38,7 @@ func TestAV1EncoderIsChosenOncePerJob(t *testing.T) {
 }
 
 func TestAV1AndTenBitsWholeAndInSegments(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "in.mkv", "-f", "lavfi", "-i", "testsrc2=size=162x122:rate=25:duration=1", "-f", "lavfi", "-i", "sine=duration=1",
 		"-vf", "setsar=4/3", "-c:v", "mpeg4", "-g", "13", "-c:a", "flac")
@@ -47,6 +47,7 @@ func TestAV1AndTenBitsWholeAndInSegments(t *testing.T) {
 		depth         int
 	}{{"mp4", "av1", 8}, {"mkv", "av1", 10}, {"webm", "av1", 8}, {"mp4", "libaom-av1", 10}, {"mp4", "h264", 10}, {"mkv", "hevc", 10}, {"webm", "vp9", 10}} {
 		t.Run(fmt.Sprint(row), func(t *testing.T) {
+			suite.LongExcept(t, "{mkv_av1_10}", "{mkv_hevc_10}")
 			s := to(row.format, Options{VideoCodec: row.codec, VideoBitDepth: row.depth, Preset: "ultrafast"})
 			if err := r.CanConvert(s); err != nil {
 				t.Skip(err)
@@ -65,10 +66,10 @@ func TestAV1AndTenBitsWholeAndInSegments(t *testing.T) {
 }
 
 func TestAV1MeetsASizeLimit(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "in.mp4", "-f", "lavfi", "-i", "testsrc2=size=160x120:rate=25:duration=4", "-c:v", "mpeg4")
-	for _, codec := range []string{svtAV1.Name, aomAV1.Name} {
+	for _, codec := range suite.Rows(1, []string{svtAV1.Name, aomAV1.Name}) {
 		if !r.tools.Has(codec) {
 			continue
 		}
@@ -79,7 +80,7 @@ func TestAV1MeetsASizeLimit(t *testing.T) {
 }
 
 func TestAV1UsesASizeLimitAtAVariableFrameRate(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	if !r.tools.Has(svtAV1.Name) {
 		t.Skip("no SVT-AV1")
@@ -91,7 +92,7 @@ func TestAV1UsesASizeLimitAtAVariableFrameRate(t *testing.T) {
 }
 
 func TestAV1KeepsHDR(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "hdr.mkv", "-f", "lavfi", "-i", "testsrc2=size=96x64:duration=0.2",
 		"-vf", "format=yuv420p10le,setparams=color_primaries=bt2020:color_trc=smpte2084:colorspace=bt2020nc", "-c:v", "libx265",

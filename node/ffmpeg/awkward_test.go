@@ -103,14 +103,12 @@ func unlike(a, b []byte) float64 {
 }
 
 func TestAwkwardFilmsAreCutExactlyOrNotAtAll(t *testing.T) {
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	for _, row := range awkwards(t) {
 		t.Run(strings.ReplaceAll(row.name, " ", "_"), func(t *testing.T) {
 			t.Parallel()
 			suite.LongExcept(t, "variable_rate_with_reordering", "film_later_than_sound", "transport_stream")
-			if testing.Short() && row.whole == "" {
-				t.Skip("many encodings")
-			}
 			in := makeMedia(t, row.file, row.make...)
 			if row.spoil != nil {
 				if err := os.WriteFile(in, row.spoil(readFile(t, in)), 0o600); err != nil {

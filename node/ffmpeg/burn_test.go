@@ -46,7 +46,7 @@ func whiteBoxPGS(from, to uint32) (file []byte) {
 
 // The subtitle spans three segments, and lies in the margin that is cropped.
 func TestBurnShowsSubtitlesOnTimeWholeAndInSegments(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	text, bitmap := writeFile(t, "s.srt", []byte("1\n00:00:00,750 --> 00:00:02,350\nHello ███\n")), writeFile(t, "s.sup", whiteBoxPGS(750, 2350))
 	for _, row := range []struct {
@@ -60,6 +60,7 @@ func TestBurnShowsSubtitlesOnTimeWholeAndInSegments(t *testing.T) {
 		{"dvd.mkv", bitmap, "dvdsub", Options{}},
 	} {
 		t.Run(row.file, func(t *testing.T) {
+			suite.LongExcept(t, "srt.mkv", "pgs.mkv")
 			ends := "-nofix_sub_duration"
 			if row.codec == "dvdsub" { // PGS has no durations
 				ends = "-fix_sub_duration"
@@ -86,7 +87,7 @@ func TestBurnShowsSubtitlesOnTimeWholeAndInSegments(t *testing.T) {
 }
 
 func TestBurnAcceptsAnEmptyTrack(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r, late := newRunner(t, Limits{}), writeFile(t, "s.srt", []byte("1\n00:00:09,000 --> 00:00:10,000\nLate\n"))
 	in := makeMedia(t, "in.mkv", "-f", "lavfi", "-i", "color=size=320x240:duration=0.2", "-i", late, "-t", "1", "-c:v", "mpeg4", "-c:s", "copy")
 	if all, _ := grey(t, r, convertedTo(t, r, in, "mp4", Options{BurnSubtitles: "1"})); slices.Max(slices.Concat(all...)) > 10 {
@@ -95,7 +96,7 @@ func TestBurnAcceptsAnEmptyTrack(t *testing.T) {
 }
 
 func TestBitmapSubtitlesDoNotPreventSplitting(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	for _, tracks := range []int{1, 32} {
 		in := makeMedia(t, "in.mkv", slices.Concat(

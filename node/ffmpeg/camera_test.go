@@ -11,7 +11,7 @@ import (
 
 func TestCameraMetadataIsKeptOrNamed(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "in.mov", append(keyedArgs, "-movflags", "use_metadata_tags", "-metadata", "title=Sea", "-metadata", "com.apple.quicktime.model=iPhone 15",
 		"-metadata", "com.apple.quicktime.location.ISO6709=+48.8577+002.2950/", "-metadata", "com.apple.quicktime.creationdate=2024-05-06T09:08:09+0200")...)

@@ -49,7 +49,7 @@ Dialogue: 0,0:00:03.50,0:00:04.50,Default,,0,0,0,,{\p1}m 0 0 l 100 0 100 100{\p0
 }
 
 func TestChaptersAreRead(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	meta := writeFile(t, "meta", []byte(";FFMETADATA1\n[CHAPTER]\nTIMEBASE=1/1000\nSTART=0\nEND=1123\ntitle=Uno <b> & dos\n[CHAPTER]\nTIMEBASE=1/1000\nSTART=1123\nEND=2000\n"))
 	for _, name := range []string{"film.mkv", "film.mp4"} {

@@ -9,7 +9,7 @@ import (
 )
 
 func TestCheckAcceptsATrackWithNothingToPlay(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	for _, row := range []struct{ name, tracks, options string }{
 		{"it is empty", "-map 1 -map 1 -filter:a:1 atrim=start=100", `{}`},

@@ -28,6 +28,7 @@ func withFault(t *testing.T, text, with string) *Runner {
 }
 
 func TestPicturesThatAreWrongAreRejected(t *testing.T) {
+	suite.Slow(t)
 	r, in := newRunner(t, Limits{}), writeFile(t, "a.mkv", blinking(t, "a.mkv", "-an -preset ultrafast -g 50"))
 	info := probe(t, r, in)
 	x := index(t, r, in, info)
@@ -46,7 +47,7 @@ func TestPicturesThatAreWrongAreRejected(t *testing.T) {
 }
 
 func TestPicturesOfOddFilmsRaiseNoAlarm(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	subtitled, shape := filepath.Join(t.TempDir(), "a.mkv"), testmedia.BluRay.Scaled(96)
 	shape.Megabits = 0
 	if err := shape.Write(t.Context(), subtitled, 12); err != nil {

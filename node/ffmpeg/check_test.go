@@ -119,6 +119,7 @@ func filmWithGap(t testing.TB, name string, more ...string) string {
 }
 
 func TestCheckEncodesOnlyTheSoundThatHasAGap(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	for _, name := range []string{"gap.mkv", "gap.mp4"} {
@@ -132,7 +133,7 @@ func TestCheckEncodesOnlyTheSoundThatHasAGap(t *testing.T) {
 }
 
 func TestCheckRefusesSoundThatLostItsGap(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	in := filmWithGap(t, "gap.mkv")
 	info := probe(t, r, in)
@@ -155,7 +156,7 @@ func TestCheckRefusesSoundThatLostItsGap(t *testing.T) {
 }
 
 func TestCheckFindsAGapInAFragmentedFile(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	in := filmWithGap(t, "gap.mp4", "-movflags", "frag_keyframe+empty_moov")
 	p := Params{Input: in, Output: filepath.Join(t.TempDir(), "out"), Info: probe(t, r, in), To: to("mkv", Options{}), Threads: 1}
@@ -168,7 +169,7 @@ func TestCheckFindsAGapInAFragmentedFile(t *testing.T) {
 }
 
 func TestNotesAreEmptyIfLanguagesAreOnlySpelledDifferently(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	args := []string{"-f", "lavfi", "-i", "color=s=32x32:r=5:d=1", "-f", "lavfi", "-i", "sine=d=1", "-map", "0"}
 	for i, code := range append(slices.Sorted(maps.Keys(quickTimeLanguages)), "de", "pt-BR") {
@@ -211,7 +212,7 @@ func TestCheckAcceptsTracksOfUnequalLength(t *testing.T) {
 		"longer.mp4": {"V:red A:600 A:300:d=3 -map 0 -map 1 -map 2", to("mkv", Options{}), 3, []string{"video was copied", "audio was copied"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			suite.Long(t)
+			suite.Slow(t)
 			r, in := newRunner(t, Limits{}), recorded(t, name, 2, row.args)
 			report, err := r.Convert(t.Context(), Params{Input: in, Output: filepath.Join(t.TempDir(), "out"), Info: probe(t, r, in), To: row.to}, nil)
 			if err != nil || !near(report.made.Duration, row.seconds, 0.2) || len(report.Notes) != len(row.notes) {
@@ -223,7 +224,7 @@ func TestCheckAcceptsTracksOfUnequalLength(t *testing.T) {
 }
 
 func TestCheckAcceptsACopyWhoseSubtitleEndsLast(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	for _, end := range []string{"00:02,700", "10:00,000"} {
 		in := recorded(t, "in.mkv", 2, "V:red A:600 -i "+writeFile(t, "text", []byte("1\n00:00:01,000 --> 00:"+end+"\nLong\n"))+" -c:a aac -c:s srt")

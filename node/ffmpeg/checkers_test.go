@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"malla/node/media"
+	"malla/node/nodetest/suite"
 )
 
 // A checker is a program that knows a format without FFmpeg, for a second
@@ -32,33 +33,13 @@ var checkers = map[string]checker{
 
 var mediaInfo = checker{"mediainfo", []string{"--Output=JSON"}, judgeMediaInfo}
 
-// availableCheckers are the checkers whose programs are here. make test
-// installs them where apt does; elsewhere there may be no packages.
-func availableCheckers(t *testing.T) map[string]checker {
-	t.Helper()
-	_, noApt := exec.LookPath("apt-get")
-	have := map[string]checker{}
-	for format, c := range checkers {
-		_, err := exec.LookPath(c.program)
-		switch {
-		case err == nil:
-			have[format] = c
-		case noApt == nil:
-			t.Errorf("%s needs %s: run .ci/install checkers", format, c.program)
-		default:
-			t.Logf("%s is not looked at by %s, which is not here", format, c.program)
-		}
-	}
-	return have
-}
-
 // check asks the program about a file that ffprobe has told all about.
 func (c checker) check(t *testing.T, path string, made media.Info) error {
 	t.Helper()
 	if c.program == "" {
 		return nil
 	}
-	out, err := exec.CommandContext(t.Context(), c.program, append(c.args, path)...).CombinedOutput()
+	out, err := exec.CommandContext(t.Context(), suite.Tool(t, c.program), append(c.args, path)...).CombinedOutput()
 	if err == nil && c.judge != nil {
 		err = c.judge(out, made)
 	}

@@ -9,7 +9,7 @@ import (
 
 // TestClockThatRestarts measures recordings that were put one behind the other.
 func TestClockThatRestarts(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	for _, name := range []string{"tv.ts", "camera.m2ts", "disc.vob", "old.mpg"} {

@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"malla/node/nodetest/suite"
 )
 
 func TestCodecHeadersDifferOnlyIfDecodingDoes(t *testing.T) {
@@ -29,6 +31,7 @@ func TestCodecHeadersDifferOnlyIfDecodingDoes(t *testing.T) {
 }
 
 func TestBuildsDifferOnlyInTheEncoderThatChanged(t *testing.T) {
+	suite.Slow(t)
 	path := filepath.Join(t.TempDir(), "build")
 	changed := newRunner(t, Limits{}).Builds(t.Context(), path) ^ withFault(t, "pools=1", "pools=1:sao=0").Builds(t.Context(), path)
 	if hevc := BuildMask(to("mp4", Options{VideoCodec: x265.Name}).NeedBits()); changed == 0 || changed&^hevc != 0 {

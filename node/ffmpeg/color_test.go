@@ -13,7 +13,7 @@ import (
 // container does not tell, a player takes for that.
 func TestColoursStayWhatTheyAre(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "in.mkv", "-f", "lavfi", "-i", "color=white:size=64x48:rate=10:duration=2", "-vf", "scale=out_range=pc,format=yuv420p,setparams=range=pc:colorspace=bt709:color_primaries=bt709:color_trc=bt709",
 		"-c:v", "libvpx-vp9", "-deadline", "realtime", "-g", "10", "-color_range", "pc", "-colorspace", "bt709", "-color_primaries", "bt709", "-color_trc", "bt709")
@@ -41,7 +41,7 @@ func TestColoursStayWhatTheyAre(t *testing.T) {
 
 func TestColoursLookTheSameInPlayers(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	const untagged = ",format=yuv420p,setparams=colorspace=unknown"
 	for name, row := range map[string]struct{ size, filter, codec string }{
@@ -53,6 +53,7 @@ func TestColoursLookTheSameInPlayers(t *testing.T) {
 		"JPEG in HD":                 {"1280x720", "format=yuvj420p", "mjpeg"},
 	} {
 		t.Run(name, func(t *testing.T) {
+			suite.LongExcept(t, "untagged_HD")
 			wantGreen := func(what string, got ...uint8) {
 				if !near(float64(got[0]), 20, 7) || !near(float64(got[1]), 200, 7) || !near(float64(got[2]), 60, 7) {
 					t.Errorf("%s: got %v, want [20 200 60]", what, got[:3])
@@ -87,7 +88,7 @@ func TestColoursLookTheSameInPlayers(t *testing.T) {
 
 func TestColoursOfABroadcastThatChangesToHD(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	part := func(size, matrix, start string) []byte {
 		return readFile(t, makeMedia(t, "part.ts", "-f", "lavfi", "-i", "color=0x14C83C:rate=5:duration=2:size="+size+",format=rgb24",

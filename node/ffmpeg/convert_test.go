@@ -10,7 +10,7 @@ import (
 )
 
 func TestConvertSongAndFilmToEveryFormat(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	inputs := map[media.MediaKind]string{media.Audio: song(t), media.Video: film(t)}
 	infos := map[media.MediaKind]media.Info{media.Audio: probe(t, r, inputs[media.Audio]), media.Video: probe(t, r, inputs[media.Video])}
@@ -54,7 +54,7 @@ func TestConvertSongAndFilmToEveryFormat(t *testing.T) {
 }
 
 func TestOddSizesLoseOneRow(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "odd.mkv", "-f", "lavfi", "-i", "testsrc2=size=161x121:rate=25:duration=1", "-c:v", "ffv1", "-pix_fmt", "yuv444p")
@@ -67,7 +67,7 @@ func TestOddSizesLoseOneRow(t *testing.T) {
 }
 
 func TestRotatedFilmsAreTurned(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	in := writeFile(t, "r.mp4", turned(readFile(t, film(t))))
@@ -78,7 +78,7 @@ func TestRotatedFilmsAreTurned(t *testing.T) {
 }
 
 func TestSoundsOfAnyShapeFitEveryFormat(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	lossy := []string{"mp3", "aac", "ogg"}
 	rows := []struct {
@@ -123,7 +123,7 @@ func TestSoundsOfAnyShapeFitEveryFormat(t *testing.T) {
 }
 
 func TestSurroundFilmToOpus(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "in.mkv", "-f", "lavfi", "-i", "testsrc2=size=64x64:rate=10:duration=1", "-f", "lavfi", "-i", "sine=duration=1",
 		"-af", "aformat=channel_layouts=5.1(side)", "-c:a", "ac3", "-c:v", "mpeg4")
@@ -135,7 +135,7 @@ func TestSurroundFilmToOpus(t *testing.T) {
 
 func TestCoverAndTagsAreKept(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	for _, cover := range []string{"c.jpg", "c.png"} {
 		path := songWithCover(t, "a.mp3", cover)
@@ -159,7 +159,7 @@ func TestCoverAndTagsAreKept(t *testing.T) {
 
 func TestChaptersAreKept(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	meta := writeFile(t, "m.txt", []byte(";FFMETADATA1\ntitle=Two parts\n[CHAPTER]\nTIMEBASE=1/1000\nSTART=0\nEND=1000\ntitle=One\n[CHAPTER]\nTIMEBASE=1/1000\nSTART=1000\nEND=2000\ntitle=Two\n"))
 	in := makeMedia(t, "in.mkv", with(filmArgs[:8], "-i", meta, "-map", "0", "-map", "1", "-map_metadata", "2", "-map_chapters", "2", "-c:v", "mpeg4")...)
@@ -173,7 +173,7 @@ func TestChaptersAreKept(t *testing.T) {
 
 func TestOptionsReachTheEncoder(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	tune := song(t)
 	info := probe(t, r, tune)
@@ -198,7 +198,7 @@ func TestOptionsReachTheEncoder(t *testing.T) {
 }
 
 func TestConvertToEveryVideoCodecOfEveryFormat(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "in.mp4", with(filmArgs, "-preset", "ultrafast")...)
 	info := probe(t, r, in)

@@ -31,7 +31,7 @@ func covered(t *testing.T, name string) string {
 }
 
 func TestCoverIsKeptBetweenAllFormats(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	for _, from := range []string{"a.mp3", "a.flac", "a.ogg", "a.opus", "a.m4a", "a.mka"} {
 		in := covered(t, from)
@@ -55,6 +55,7 @@ func TestCoverIsKeptBetweenAllFormats(t *testing.T) {
 
 // A picture of some hundred kilobytes is a long tag.
 func TestCoverThatIsLargeFitsIntoOgg(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	picture := makeMedia(t, "large.png", "-f", "lavfi", "-i", "nullsrc=size=600x600,geq=random(1)*255:128:128", "-frames:v", "1")
@@ -73,7 +74,7 @@ func TestCoverThatIsLargeFitsIntoOgg(t *testing.T) {
 }
 
 func TestFontsOfEveryTypeStayInMatroska(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	args := []string{"-f", "lavfi", "-i", "color=size=64x64:rate=10:duration=0.5"}

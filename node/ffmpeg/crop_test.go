@@ -31,7 +31,7 @@ func TestCropDecidesTheSize(t *testing.T) {
 }
 
 func TestCropRemovesOnlyBarsThatAllSamplesHave(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	const bars = "pad=160:128:16:16"
 	for i, row := range []struct{ file, filter, want string }{

@@ -57,7 +57,7 @@ func checkContains(t *testing.T, path string, texts ...string) {
 }
 
 func TestTagsReachTheirPlacesFromEachFormatToEach(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	args := with(toneArgs, metadataArgs("", "title=Año 雨", "artist=The Examples", "ARTISTSORT=Examples, The", "LYRICS="+strings.Repeat("Lluvia 雨\n", 7000)+"End",
@@ -79,7 +79,7 @@ func TestTagsReachTheirPlacesFromEachFormatToEach(t *testing.T) {
 		inputs = append(inputs, convertedTo(t, r, first, format, Options{}))
 		checkContains(t, inputs[len(inputs)-1], texts...)
 	}
-	for _, in := range inputs {
+	for _, in := range suite.Rows(1, inputs) {
 		for format := range places {
 			out := convertedTo(t, r, in, format, Options{})
 			if got := allTags(readFile(t, out), probe(t, r, out)); !maps.Equal(got, want) {
@@ -130,7 +130,7 @@ func TestTagsOfAnyLengthKeepOggPagesInOrder(t *testing.T) {
 }
 
 func TestTagsOfOpusGainBecomeReplayGain(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	plain := makeMedia(t, "a.opus", with(toneArgs, "-metadata", "R128_TRACK_GAIN=-2560")...)
@@ -157,7 +157,7 @@ func TestTagsOfOpusGainBecomeReplayGain(t *testing.T) {
 }
 
 func TestTagsAndTrackNamesOfVideosStayWithoutStatistics(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	first := makeMedia(t, "a.mkv", slices.Concat([]string{"-f", "lavfi", "-i", "testsrc2=size=64x48:rate=10:duration=2"}, toneArgs,
@@ -166,8 +166,8 @@ func TestTagsAndTrackNamesOfVideosStayWithoutStatistics(t *testing.T) {
 		metadataArgs(":s", "BPS-eng=7654321", "NUMBER_OF_FRAMES=7654321", "DURATION-eng=7654321", "_STATISTICS_TAGS-eng=7654321"),
 		metadataArgs(":s:v", "title=Wide"), metadataArgs(":s:a", "title=Español"), metadataArgs(":s:s", "title=Signs"))...)
 	want := allTags(readFile(t, first), probe(t, r, first))
-	for _, in := range []string{first, convertedTo(t, r, first, "mp4", Options{}), convertedTo(t, r, first, "mov", Options{})} {
-		for _, format := range []string{"mkv", "mp4", "mov", "webm"} {
+	for _, in := range suite.Rows(1, []string{first, convertedTo(t, r, first, "mp4", Options{}), convertedTo(t, r, first, "mov", Options{})}) {
+		for _, format := range suite.Rows(2, []string{"mkv", "mp4", "mov", "webm"}) {
 			for how, out := range map[string]string{"whole": convertedTo(t, r, in, format, Options{}), "split": splitTo(t, r, in, format)} {
 				info, names := probe(t, r, out), ""
 				for _, s := range info.Streams {
@@ -192,7 +192,7 @@ func TestTagsLoseATotalBelowTheNewNumber(t *testing.T) {
 }
 
 func TestTagsOfWMAAreWrittenOnce(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	r, in := newRunner(t, Limits{}), makeMedia(t, "a.wma", with(toneArgs, "-metadata", "artist=Ana", "-metadata", "comment=Hello")...)
 	p := Params{Input: in, Output: filepath.Join(t.TempDir(), "out"), Info: probe(t, r, in), To: to("mp3", Options{})}

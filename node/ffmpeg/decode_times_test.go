@@ -9,7 +9,7 @@ import (
 )
 
 func TestDecodeTimesKeepCopiedFramesInPlace(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	if r.tools.dialect.useVsync {
 		t.Skip("this FFmpeg cannot parse the filter")

@@ -50,7 +50,7 @@ func stripes(t testing.TB, r *Runner, path string) float64 {
 }
 
 func TestInterlacedFilmsAreDeinterlaced(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "in.mp4", woven...)
 	if film, _ := probe(t, r, in).Video(); !film.Interlaced || stripes(t, r, in) < 10 {
@@ -92,7 +92,7 @@ func TestInterlacedFilmsAreDeinterlaced(t *testing.T) {
 }
 
 func TestTurnedFieldsAreDeinterlaced(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	film := readFile(t, makeMedia(t, "in.mp4", woven...))
 	for _, m := range [][4]int32{{-1, 0, 0, -1}, {0, -1, -1, 0}} {
@@ -113,7 +113,7 @@ func TestTurnedFieldsAreDeinterlaced(t *testing.T) {
 }
 
 func TestWholePicturesThatAreCalledInterlacedStayAsTheyAre(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "in.mp4", with([]string{"-f", "lavfi", "-i", "testsrc2=size=160x120:rate=25:duration=1", "-vf", "gblur=sigma=0.7,setfield=tff", "-pix_fmt", "yuv420p",

@@ -10,7 +10,7 @@ import (
 // TestEditListHidesTrimmedFrames: a film that was trimmed on a phone still has all from the key picture
 // before the cut on, and tells players to begin later. Here that part is dark.
 func TestEditListHidesTrimmedFrames(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	whole := makeMedia(t, "whole.mp4", "-f", "lavfi", "-i", "color=black:size=64x48:rate=25:duration=1", "-f", "lavfi", "-i", "color=white:size=64x48:rate=25:duration=3",

@@ -19,7 +19,7 @@ func samplesIn(t *testing.T, path string) string {
 
 // Excerpts that follow each other have each sample of the file, once.
 func TestExcerptsFollowEachOther(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	for _, row := range []struct {
 		name  string
@@ -34,6 +34,7 @@ func TestExcerptsFollowEachOther(t *testing.T) {
 		{"album.m4a", []string{"-c:a", "aac"}, false},
 	} {
 		t.Run(row.name, func(t *testing.T) {
+			suite.LongExcept(t, "cd.wav", "album.mp3")
 			t.Parallel()
 			path := makeMedia(t, row.name, append([]string{"-f", "lavfi", "-i", "anoisesrc=duration=9:sample_rate=44100:seed=3:amplitude=0.3", "-ac", "2", "-metadata", "title=Whole"}, row.args...)...)
 			info := probe(t, r, path)

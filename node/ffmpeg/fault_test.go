@@ -34,6 +34,7 @@ func withProbe(t *testing.T, script string) *Runner {
 }
 
 func TestFaultOfTheNodeDoesNotBlameTheFile(t *testing.T) {
+	suite.Slow(t)
 	film := makeMedia(t, "a.mkv", filmArgs...)
 	last := `for file; do :; done; `
 	for _, row := range []struct {
@@ -158,7 +159,7 @@ func TestFaultOfAnUnreadableOutputDoesNotBlameTheInput(t *testing.T) {
 }
 
 func TestAnFFmpegThatIsKilledWhileTheNodeStartsIsAskedAgain(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	want, err := installed()
 	if err != nil {
 		t.Fatal(err)

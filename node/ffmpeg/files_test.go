@@ -33,7 +33,7 @@ func scattered(t *testing.T, p Params, files int) Params {
 }
 
 func TestInputInSeveralFilesIsOneFile(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	for name, c := range map[string]struct{ input, format, options string }{
 		"song":             {makeMedia(t, "tone.wav", toneArgs...), "flac", `{}`},
@@ -65,6 +65,7 @@ func packetsOf(t *testing.T, path string) string {
 }
 
 func TestInputInSeveralFilesGivesASegment(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	p := Params{Input: makeMedia(t, "keys.mp4", append(filmArgs, "-g", "10")...), To: to("mp4", Options{}), Threads: 1}

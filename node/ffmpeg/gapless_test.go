@@ -21,7 +21,7 @@ func decodedSamples(t *testing.T, path string) (all []int16) {
 }
 
 func TestGaplessSongsKeepEverySampleInPlace(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	const length, click = 88742, 66150

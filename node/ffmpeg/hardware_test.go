@@ -59,7 +59,7 @@ exec ffmpeg "${args[@]}"
 `
 
 func TestHardwareThatWorksIsUsed(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	script := writeFile(t, "ffmpeg", []byte(chipScript))
 	if err := os.Chmod(script, 0o700); err != nil {
 		t.Fatal(err)
@@ -88,7 +88,7 @@ func TestHardwareThatWorksIsUsed(t *testing.T) {
 
 // A chip may be busy, or refuse a size that it has not seen before.
 func TestHardwareThatFailsGivesWayToSoftware(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	script := writeFile(t, "ffmpeg", []byte(strings.Replace(chipScript, "args=()", `args=()
 case "$*" in *testsrc2*) ;; *h264_nvenc*) echo "no free session" >&2; exit 1 ;; esac`, 1)))
 	if err := os.Chmod(script, 0o700); err != nil {
@@ -124,7 +124,7 @@ exec "$real" "${args[@]}"
 `
 
 func TestHardwareOnTheSecondCardMakesWebM(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := withFFmpeg(t, secondCardScript)
 	r.tools.Encoders = []string{"libopus", "vp9_vaapi"}
 	if got := r.probeCards(t.Context(), []string{"first", "second", "third"}); len(got) != 1 {
@@ -139,7 +139,7 @@ func TestHardwareOnTheSecondCardMakesWebM(t *testing.T) {
 
 // Every option that hardware is given is one that ffmpeg knows for it.
 func TestHardwareKnowsItsOptions(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	for _, h := range hardwareEncoders {
 		if !r.tools.Has(h.name) {

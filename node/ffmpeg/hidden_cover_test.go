@@ -15,7 +15,7 @@ import (
 )
 
 func TestCoversOfEveryTypeAreKeptUpright(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	picture := func(name, filter string) []byte { // white at the top left
@@ -31,7 +31,7 @@ func TestCoversOfEveryTypeAreKeptUpright(t *testing.T) {
 		}
 	}
 	mp3, flac := readFile(t, makeMedia(t, "a.mp3", with(toneArgs, "-id3v2_version", "0")...)), readFile(t, makeMedia(t, "a.flac", toneArgs...))
-	for _, row := range []struct {
+	for _, row := range suite.Rows(1, []struct {
 		name, kind string
 		data       []byte
 	}{
@@ -42,7 +42,7 @@ func TestCoversOfEveryTypeAreKeptUpright(t *testing.T) {
 		{"BMP", "image/bmp", picture("a.bmp", "")},
 		{"upside down", "image/jpeg", turned(3, ",hflip,vflip")},
 		{"on its side", "image/jpeg", turned(6, ",transpose=cclock")},
-	} {
+	}) {
 		_, text, _ := strings.Cut(string(pictureTag(media.Stream{Codec: "mjpeg"}, true, row.data)), "=")
 		block, _ := base64.StdEncoding.DecodeString(strings.ReplaceAll(text, `\`, ""))
 		block = bytes.Replace(block, []byte("\x0aimage/jpeg"), append([]byte{byte(len(row.kind))}, row.kind...), 1)
@@ -72,7 +72,7 @@ func TestCoversOfEveryTypeAreKeptUpright(t *testing.T) {
 }
 
 func TestCoversGiveWayToTheRequestedSize(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	r, mp3 := newRunner(t, Limits{}), readFile(t, makeMedia(t, "a.mp3", with(toneArgs, "-id3v2_version", "0")...))
 	cover := readFile(t, makeMedia(t, "a.webp", "-f", "lavfi", "-i", "color=gray:size=640x640,noise=alls=100", "-frames:v", "1"))

@@ -10,6 +10,7 @@ import (
 )
 
 func TestIndexOfBlocksEqualsThatOfFFprobe(t *testing.T) {
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	for name, args := range map[string]string{
 		"late.mkv":    "-map 1 -map 0 -c:a mp2 -preset veryfast -g 20 -output_ts_offset 5",

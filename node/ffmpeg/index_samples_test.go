@@ -24,6 +24,7 @@ func writeFilm(t *testing.T, path, args string) string {
 }
 
 func TestIndexSamplesEqualsTheIndexOfAllPackets(t *testing.T) {
+	suite.Slow(t)
 	const film, sound = "-f lavfi -i testsrc2=s=64x48:r=30000/1001:d=5 ", "-f lavfi -i sine=d=5 "
 	const x264 = "-c:v libx264 -preset veryfast -g 20 "
 	for name, row := range map[string]struct {
@@ -64,6 +65,7 @@ func TestIndexSamplesEqualsTheIndexOfAllPackets(t *testing.T) {
 }
 
 func TestPreviewsFromCuesEqualThoseOfAllKeyframes(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	r, dir := ffmpegtest.Runner(t), t.TempDir()
 	path := writeFilm(t, filepath.Join(dir, "in"), "-f lavfi -i testsrc2=s=160x90:r=5:d=100 -f lavfi -i sine=d=100:r=8000 -c:v libx264 -preset ultrafast -g 5 -c:a mp2 -ar 16000 -f matroska")

@@ -51,6 +51,7 @@ func dsf(times uint32) []byte {
 }
 
 func TestInputsThatPeopleHaveAreAccepted(t *testing.T) {
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	tone := []string{"-f", "lavfi", "-i", "sine=sample_rate=48000:duration=0.5"}
 	picture := []string{"-f", "lavfi", "-i", "testsrc2=size=64x48:rate=25:duration=0.5"}
@@ -141,7 +142,7 @@ func TestCopyProtectedFilesAreRefused(t *testing.T) {
 // No encoder takes all the samples of DSD.
 func TestDSDBecomesAnySong(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	path := writeFile(t, "a.dsf", dsf(4))
 	info := probe(t, r, path)
@@ -168,7 +169,7 @@ func TestSniffKnowsWhatFFmpegCannotWrite(t *testing.T) {
 
 // TestAudioGapsOfAPhoneBecomeSilence converts a film in which hardly anybody speaks.
 func TestAudioGapsOfAPhoneBecomeSilence(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	spoken, nothing := append([]byte{0x3c}, bytes.Repeat([]byte{0x5a}, 31)...), []byte{0x7c}

@@ -61,7 +61,7 @@ func TestLanguagesNeverSilenceAFilmBySurprise(t *testing.T) {
 }
 
 func TestLanguagesSelectTracksWholeAndInSegments(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r, in := newRunner(t, Limits{}), richFilm(t, "-g", "13")
 	for want, o := range map[string]Options{
 		"a:aac:eng* s:subrip:fre": {AudioLanguages: "en", SubtitleLanguages: "fra"},

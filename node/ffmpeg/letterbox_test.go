@@ -13,7 +13,7 @@ import (
 // TestLetterboxForAPictureThatChangesShape converts television that goes from one form to
 // another: of other pixels, and of another number of them.
 func TestLetterboxForAPictureThatChangesShape(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	part := func(size, aspect, begin string) []byte {

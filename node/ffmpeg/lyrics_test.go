@@ -7,10 +7,12 @@ import (
 	"testing"
 
 	"malla/node/media"
+	"malla/node/nodetest/suite"
 )
 
 // TestLyrics reads those that FFmpeg and taggers write.
 func TestLyrics(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	const lrc, plain = "[00:12.30]Año\n[00:15.00]Second", "First\nSecond"
 	song := readFile(t, makeMedia(t, "a.mp3", with(toneArgs, "-id3v2_version", "0")...))

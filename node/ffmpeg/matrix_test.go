@@ -4,6 +4,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -20,15 +21,14 @@ var updateMatrix = flag.Bool("update-matrix", false, "write testdata/matrix.gold
 
 // A matrix is what became of every kind of input in every format.
 type matrix struct {
-	runner   *Runner
-	checkers map[string]checker
-	golden   string // as it should be
+	runner *Runner
+	golden string // as it should be
 
 	mu   sync.Mutex
 	rows map[string]string // guarded by mu: input -> its lines of the table
 }
 
-// fixedMatrix maps inputs to the one format that each becomes in `make test`. Every format is made.
+// fixedMatrix maps inputs to the one format that each becomes in CI. Every format is made.
 var fixedMatrix = map[string]string{
 	"music with a cover": "mp3", "eight channels": "flac", "no sound": "wav", "damaged tail of MP4": "aac", "several sounds": "ogg",
 	"a start far from zero": "m4a", "reordered pictures": "mp4", "AVI": "avi", "open groups": "mkv", "variable rate without reordering": "webm",
@@ -38,13 +38,13 @@ var fixedMatrix = map[string]string{
 // Each kind of input goes to each format the way a node takes it, in pieces
 // where it can be cut, copied where it fits. Each output is looked at by
 // ffprobe, decoded as a whole and judged by a program that is not FFmpeg.
-// testdata/matrix.golden says which way each one goes. `make test` runs only [fixedMatrix].
+// testdata/matrix.golden says which way each one goes. CI runs only [fixedMatrix].
 func TestMatrixEveryInputBecomesEveryFormatOrIsRefused(t *testing.T) {
-	if testing.Short() {
-		t.Skip("dozens of conversions")
+	for _, format := range slices.Sorted(maps.Keys(checkers)) {
+		suite.Tool(t, checkers[format].program)
 	}
 	golden := filepath.Join("testdata", "matrix.golden")
-	m := &matrix{runner: newRunner(t, Limits{}), checkers: availableCheckers(t), golden: string(readFile(t, golden)), rows: map[string]string{}}
+	m := &matrix{runner: newRunner(t, Limits{}), golden: string(readFile(t, golden)), rows: map[string]string{}}
 	inputs := matrixInputs(t)
 	t.Run("from", func(t *testing.T) {
 		for _, in := range inputs {
@@ -228,7 +228,7 @@ func (m *matrix) look(t *testing.T, in *source, p Params) {
 	if atLeast := want / 2; !near(made.Duration, want, 0.15) && !(in.damaged && made.Duration > atLeast) {
 		t.Errorf("%s: %.3f s, want %.3f s", p.To.format.Name, made.Duration, want)
 	}
-	if err := m.checkers[p.To.format.Name].check(t, p.Output, made); err != nil {
+	if err := checkers[p.To.format.Name].check(t, p.Output, made); err != nil {
 		t.Errorf("%s: %v", p.To.format.Name, err)
 	}
 }

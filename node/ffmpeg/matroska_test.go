@@ -5,6 +5,8 @@ import (
 	"encoding/binary"
 	"slices"
 	"testing"
+
+	"malla/node/nodetest/suite"
 )
 
 // element is one of Matroska.
@@ -42,6 +44,7 @@ func matroskaWith(t *testing.T, file string, tags ...[]byte) []byte {
 
 // Matroska tells by a number whether a tag is of a song or of its album, which FFmpeg leaves out.
 func TestTagsOfAlbumsAndSeriesInMatroska(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	room := []string{"-map_metadata", "-1", "-fflags", "+bitexact", "-reserve_index_space", "3000"}

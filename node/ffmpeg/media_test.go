@@ -2,11 +2,14 @@ package ffmpeg
 
 import (
 	"context"
+	"crypto/sha256"
 	"log/slog"
+	"maps"
 	"math"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -123,13 +126,24 @@ func film(t testing.TB) string {
 	return writeFile(t, "film.mp4", examples.film)
 }
 
+// descriptions keeps the results of [probe], because most of a test's time goes into starting FFmpeg.
+var descriptions sync.Map
+
+// probe describes a file, and checks that malla's own readers agree with FFmpeg.
 func probe(t testing.TB, r *Runner, path string) media.Info {
 	t.Helper()
-	info, err := r.Probe(t.Context(), path)
-	if err != nil {
-		t.Fatalf("probe %s: %v%s", filepath.Base(path), err, details(err))
+	key := [...]any{r, path, sha256.Sum256(readFile(t, path))}
+	known, ok := descriptions.Load(key)
+	if !ok {
+		var err error
+		if known, err = r.Probe(t.Context(), path); err != nil {
+			t.Fatalf("probe %s: %v%s", filepath.Base(path), err, details(err))
+		}
+		checkSkim(t, r, path)
+		descriptions.Store(key, known)
 	}
-	checkSkim(t, r, path)
+	info := known.(media.Info)
+	info.Streams, info.Tags = slices.Clone(info.Streams), maps.Clone(info.Tags)
 	return info
 }
 

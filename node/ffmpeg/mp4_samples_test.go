@@ -10,7 +10,7 @@ import (
 )
 
 func TestTimesInAnIndexAreThoseThatFFprobeReads(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	with := func(args ...string) []string { return with(keyedArgs, args...) }
 	film := makeMedia(t, "film.mp4", with()...)

@@ -105,7 +105,7 @@ var (
 
 func TestResolutionFitsAndNeverEnlarges(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	wide := makeMedia(t, "in.mkv", "-f", "lavfi", "-i", "testsrc2=size=854x480:rate=10:duration=0.5", "-c:v", "mpeg4", "-q:v", "5")
 	tall := makeMedia(t, "in.mkv", "-f", "lavfi", "-i", "testsrc=size=480x855:rate=10:duration=0.5", "-c:v", "ffv1", "-pix_fmt", "yuv444p")
@@ -131,7 +131,7 @@ func TestResolutionFitsAndNeverEnlarges(t *testing.T) {
 
 func TestFramesASecond(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "in.mp4", countArgs...)
 	for _, row := range []struct {
@@ -154,7 +154,7 @@ func TestFramesASecond(t *testing.T) {
 
 func TestChannels(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	surround := makeMedia(t, "in.wav", with(toneArgs, "-af", "aformat=channel_layouts=5.1(side)")...)
 	stereo := makeMedia(t, "in.wav", with(toneArgs, "-ac", "2")...)
@@ -179,7 +179,7 @@ func TestChannels(t *testing.T) {
 }
 
 func TestAudioBitrateOfAFilm(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "in.mkv", grainArgs...)
 	out, _ := asked(t, r, in, "mp4", `{"audio_bitrate": "64k", "preset": "ultrafast"}`)
@@ -191,7 +191,7 @@ func TestAudioBitrateOfAFilm(t *testing.T) {
 }
 
 func TestLoudnessComesOut(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	noise := makeMedia(t, "in.wav", noiseArgs...)
 	mono96 := makeMedia(t, "in.flac", "-f", "lavfi", "-i", "anoisesrc=d=5:c=pink:r=96000:a=0.01:seed=2", "-c:a", "flac")
@@ -229,7 +229,7 @@ func TestLoudnessComesOut(t *testing.T) {
 }
 
 func TestSilenceAndSilentFilmsHaveNoLoudness(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	silence := makeMedia(t, "in.wav", "-f", "lavfi", "-i", "anullsrc=r=44100:d=1")
@@ -241,7 +241,7 @@ func TestSilenceAndSilentFilmsHaveNoLoudness(t *testing.T) {
 }
 
 func TestLoudnessIsSetForEachAudioTrack(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "in.mkv", "-f", "lavfi", "-i", "testsrc2=size=64x48:rate=5:duration=4", "-f", "lavfi", "-i", "anoisesrc=d=4:c=pink:r=48000:a=0.02:seed=1",

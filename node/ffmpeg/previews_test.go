@@ -41,7 +41,7 @@ func isRed(p *image.YCbCr) bool {
 }
 
 func TestPreviewsOfASong(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	for _, name := range []string{"a.mp3", "a.flac", "a.ogg", "a.m4a", "a.mka"} {
 		seen, err := look(t, r, covered(t, name))
@@ -59,6 +59,7 @@ func TestPreviewsOfASong(t *testing.T) {
 }
 
 func TestPreviewsSurviveADamagedCover(t *testing.T) {
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	for _, name := range []string{"a.mp3", "a.flac"} {
 		song := readFile(t, covered(t, name))
@@ -73,7 +74,7 @@ func TestPreviewsSurviveADamagedCover(t *testing.T) {
 }
 
 func TestPreviewsOfAFilm(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	film := []string{"-f", "lavfi", "-i", "color=black:size=320x180:rate=10:duration=2[a];testsrc2=size=320x180:rate=10:duration=4[b];[a][b]concat", "-pix_fmt", "yuv420p", "-threads", "1"}
 	for _, row := range []struct {

@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
@@ -88,7 +87,7 @@ func TestProbeTellsWhatAFileIs(t *testing.T) {
 
 func TestProbeKeepsTagsAndTellsCoversFromFilms(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	for _, name := range []string{"a.mp3", "a.flac", "a.m4a"} {
 		for _, cover := range []string{"c.jpg", "c.png"} {
@@ -118,7 +117,7 @@ func TestProbeKeepsTagsAndTellsCoversFromFilms(t *testing.T) {
 
 func TestProbeTellsRotationChaptersLanguageAndSubtitles(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	rotated := writeFile(t, "r.mp4", turned(readFile(t, film(t))))
 	info := probe(t, r, rotated)
@@ -141,7 +140,7 @@ func TestProbeTellsRotationChaptersLanguageAndSubtitles(t *testing.T) {
 // picture: both are as long as they last.
 func TestMatroskaThatBeginsLateIsMeasured(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	late := makeMedia(t, "late.mkv", "-i", film(t), "-c", "copy", "-output_ts_offset", "5.1")
 	info := probe(t, r, late)
@@ -191,6 +190,7 @@ func TestProbeRefusesWhatIsNotMedia(t *testing.T) {
 }
 
 func TestProbeOfCutAndBrokenFiles(t *testing.T) {
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	plain := readFile(t, makeMedia(t, "a.mp4", filmArgs...)) // its index stands at the end
 	fast := readFile(t, film(t))
@@ -232,6 +232,7 @@ func TestProbeOfCutAndBrokenFiles(t *testing.T) {
 }
 
 func TestProbeRefusesByPolicy(t *testing.T) {
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	r.Allow(Policy{MaxDuration: 6 * time.Hour})
 	slowWAV := readFile(t, makeMedia(t, "a.wav", with(toneArgs, "-c:a", "pcm_u8", "-ar", "8000")...))
@@ -259,10 +260,6 @@ func TestProbeRefusesByPolicy(t *testing.T) {
 func TestProbeOfWhatIsNoFile(t *testing.T) {
 	r := newRunner(t, Limits{})
 	dir := t.TempDir()
-	fifo := filepath.Join(dir, "fifo")
-	if err := syscall.Mkfifo(fifo, 0o600); err != nil {
-		t.Fatal(err)
-	}
 	for _, path := range []string{dir, filepath.Join(dir, "nothing"), "relative.mp4", dir + "/../x", dir + "/a%03d.png", dir + "/a\x00b", "concat:/etc/passwd"} {
 		var e *Error
 		if _, err := r.Probe(t.Context(), path); err == nil || errors.As(err, &e) {

@@ -54,7 +54,7 @@ func TestPurposesAreAsks(t *testing.T) {
 }
 
 func TestPurposesConvert(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	film := makeMedia(t, "in.mp4", countArgs...)
 	for _, p := range Purposes() {
@@ -81,7 +81,7 @@ func TestPurposesConvert(t *testing.T) {
 
 func TestPurposeArchiveIsLossless(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	for name, args := range map[string][]string{
 		"10 bit 4:2:2": {"-f", "lavfi", "-i", "testsrc2=size=64x48:rate=10:duration=1", "-pix_fmt", "yuv422p10le", "-c:v", "ffv1"},

@@ -12,7 +12,7 @@ import (
 
 // TestFilmsThatCannotBeCutAreRefitted looks whether the copy of each kind can be entered.
 func TestFilmsThatCannotBeCutAreRefitted(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	x264 := []string{"-c:v", "libx264", "-preset", "veryfast"}
 	for name, row := range map[string]struct {

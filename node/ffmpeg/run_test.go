@@ -10,18 +10,16 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"strconv"
 	"strings"
 	"sync"
-	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"malla/node/media"
 	"malla/node/nodetest/suite"
-
-	"golang.org/x/sys/unix"
 )
 
 // slowFilm takes ffmpeg many seconds to convert with the returned Params.
@@ -59,6 +57,7 @@ func mustBeGone(t *testing.T, path string) {
 // TestCancelKillsWithinASecondAndLeavesNothing runs in simulated time, which stands still while FFmpeg
 // runs: if the kill waited for any timer, FFmpeg would first convert the whole film.
 func TestCancelKillsWithinASecondAndLeavesNothing(t *testing.T) {
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	p := slowFilm(t, r)
 	synctest.Test(t, func(t *testing.T) { cancelKills(t, r, p) })
@@ -92,6 +91,9 @@ func cancelKills(t *testing.T, r *Runner, p Params) {
 }
 
 func TestRunConfinesTheChild(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("there is no /proc")
+	}
 	r := newRunner(t, Limits{})
 	p := slowFilm(t, r)
 	r.encoding.keepPriority = false
@@ -136,24 +138,30 @@ func checkConfined(t *testing.T, dir string) {
 	if first, want := strings.TrimSpace(string(readFile(t, filepath.Join(dir, "oom_score_adj")))), "1000"; first != want {
 		t.Errorf("where memory runs out, the kernel may kill the node before it: %s, want %q", first, want)
 	}
-	stat := string(readFile(t, filepath.Join(dir, "stat")))
-	fields := strings.Fields(stat[strings.LastIndex(stat, ")")+2:]) // from the third field on
+	fields := statFields(t, dir)
 	if pid := filepath.Base(dir); fields[2] != pid {
 		t.Errorf("process %s is in group %s", pid, fields[2])
 	}
 	if fields[16] != strconv.Itoa(Film.niceness()) {
 		t.Errorf("niceness %s", fields[16])
 	}
-	if session, err := unix.Getsid(0); err != nil || fields[3] != strconv.Itoa(session) {
-		t.Errorf("it is in session %s and not in %d of its node: Linux may share out the processors by sessions, whatever their niceness", fields[3], session)
+	if session := statFields(t, "/proc/self")[3]; fields[3] != session {
+		t.Errorf("it is in session %s and not in %s of its node: Linux may share out the processors by sessions, whatever their niceness", fields[3], session)
 	}
 	if target, _ := os.Readlink(filepath.Join(dir, "fd", "0")); target != "/dev/null" {
 		t.Errorf("stdin is %s, want \"/dev/null\"", target)
 	}
 }
 
+// statFields returns the status of a process in /proc, from the third field on.
+func statFields(t *testing.T, dir string) []string {
+	stat := string(readFile(t, filepath.Join(dir, "stat")))
+	return strings.Fields(stat[strings.LastIndex(stat, ")")+2:])
+}
+
 // The test program runs itself as a node that is killed while it converts.
 func TestRunEndsTheChildWithItsNode(t *testing.T) {
+	suite.Slow(t)
 	if in := os.Getenv("MALLA_TEST_NODE_INPUT"); in != "" {
 		r := newRunner(t, Limits{})
 		p := Params{Input: in, Output: os.Getenv("MALLA_TEST_NODE_OUTPUT"), Info: probe(t, r, in), To: to("webm", Options{}), Threads: 1}
@@ -189,7 +197,7 @@ func TestRunEndsTheChildWithItsNode(t *testing.T) {
 }
 
 func TestManyChildrenAtOnceLive(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	// Children are killed when the thread that started them ends, so here
 	// many threads come and go.
 	r := newRunner(t, Limits{})
@@ -208,6 +216,7 @@ func TestManyChildrenAtOnceLive(t *testing.T) {
 }
 
 func TestProgressRisesToOne(t *testing.T) {
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	path := makeMedia(t, "a.mp4", "-f", "lavfi", "-i", "testsrc2=size=240x180:rate=25:duration=6", "-c:v", "libx264", "-preset", "ultrafast", "-pix_fmt", "yuv420p")
 	p := Params{Input: path, Output: filepath.Join(t.TempDir(), "out"), Info: probe(t, r, path), To: to("webm", Options{}), Threads: 1}
@@ -237,7 +246,7 @@ func TestProgressRisesToOne(t *testing.T) {
 func TestRunKillsAStalledConversion(t *testing.T) {
 	r := newRunner(t, Limits{Stall: 300 * time.Millisecond})
 	fifo := filepath.Join(t.TempDir(), "fifo")
-	if err := syscall.Mkfifo(fifo, 0o600); err != nil {
+	if err := exec.Command(suite.Tool(t, "mkfifo"), fifo).Run(); err != nil {
 		t.Fatal(err)
 	}
 	pipe, err := os.OpenFile(fifo, os.O_RDWR, 0) // so that opening it never blocks
@@ -270,6 +279,7 @@ func TestStallIsNoticedWithinASecondOfItsLimit(t *testing.T) {
 }
 
 func TestBoundsAreErrorsNotShortFiles(t *testing.T) {
+	suite.Slow(t)
 	film := slowFilm(t, newRunner(t, Limits{}))
 	film.To = to("avi", film.To.options)
 	rows := []struct {
@@ -338,7 +348,7 @@ func TestConvertTellsWhatIsWrongWithTheFile(t *testing.T) {
 }
 
 func TestRunConvertsATruncatedFileAndSaysSo(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	data := readFile(t, film(t))
 	in := writeFile(t, "in", data[:len(data)*2/3]) // its index is in front
@@ -448,7 +458,7 @@ func TestOverlongOutputEndsTheChild(t *testing.T) {
 
 func TestGenerateEveryFormat(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	dir := t.TempDir()
 	for _, f := range Formats() {

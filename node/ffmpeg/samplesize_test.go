@@ -11,7 +11,7 @@ import (
 // A tone so quiet that 16 bits have no room for it comes out of every WAV that is
 // as deep as its source.
 func TestAWAVIsAsDeepAsItsSource(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	quiet := []string{"-f", "lavfi", "-i", "aevalsrc=0.00001*sin(2*PI*440*t):s=48000:d=0.2"}
 	deep := with(quiet, "-sample_fmt", "s32", "-bits_per_raw_sample", "24")

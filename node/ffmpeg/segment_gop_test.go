@@ -30,6 +30,7 @@ func frameSums(t *testing.T, path string) (sums []string) {
 var losslessH264 = Options{CRF: new(0), Preset: "ultrafast", Copy: copyNever}
 
 func TestSegmentsOfOpenGOPsHaveExactlyTheFramesOfTheSource(t *testing.T) {
+	suite.Slow(t)
 	const (
 		h264 = "-an -c:v libx264 -preset veryfast -x264-params keyint=24:scenecut=0:open-gop=1:b-adapt=0"
 		hevc = "-an -c:v libx265 -preset ultrafast -x265-params pools=none:keyint=24:log-level=error"
@@ -61,6 +62,7 @@ func TestSegmentsOfOpenGOPsHaveExactlyTheFramesOfTheSource(t *testing.T) {
 }
 
 func TestSegmentAfterAGradualRefreshNeedsALongLeadIn(t *testing.T) {
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	in := writeFile(t, "a.mkv", blinking(t, "a.mkv", "-an -preset ultrafast -x264-params keyint=24:intra-refresh=1"))
 	p := Params{Input: in, Output: filepath.Join(t.TempDir(), "part"), Info: probe(t, r, in), To: to("mp4", losslessH264)}
@@ -79,12 +81,12 @@ func TestSegmentAfterAGradualRefreshNeedsALongLeadIn(t *testing.T) {
 }
 
 func TestSegmentsOfAFilmCutWithinAGOPEqualTheWhole(t *testing.T) {
-	suite.Long(t)
-	for _, args := range []string{
+	suite.Slow(t)
+	for _, args := range suite.Rows(1, []string{
 		"-c:v mpeg2video -g 15 -bf 2 -sc_threshold 1000000000",
 		"-c:v libx264 -preset veryfast -x264-params keyint=24:scenecut=0:open-gop=1:b-adapt=0",
 		"-c:v libx265 -preset ultrafast -x265-params pools=none:keyint=24:log-level=error",
-	} {
+	}) {
 		whole := writeFile(t, "a.mkv", blinking(t, "a.mkv", args))
 		checkSplitEqualsWhole(t, makeMedia(t, "cut.mkv", "-ss", "1.3", "-i", whole, "-c", "copy"), "mkv", Options{})
 	}

@@ -43,6 +43,7 @@ func subtitle(t *testing.T, path string, track string) string {
 }
 
 func TestPiecesKeepEveryStream(t *testing.T) {
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	in := richFilm(t, "-g", "8", "-metadata:s:v:0", "language=ita")
 	info := probe(t, r, in)
@@ -93,6 +94,7 @@ func TestPiecesKeepEveryStream(t *testing.T) {
 }
 
 func TestSegmentsThatCannotBeJoinedAreAMismatch(t *testing.T) {
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "in.mp4", keyedArgs...)
 	info := probe(t, r, in)

@@ -49,7 +49,7 @@ func checkSplitEqualsWhole(t *testing.T, in, format string, o Options) {
 }
 
 func TestWindowsEqualTheWhole(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	const (
 		mpeg2  = "-c:v mpeg2video -g 12 -bf 2 -q:v 3 -sc_threshold 1000000000 "
 		h264   = "-c:v libx264 -preset veryfast -g 20 -sc_threshold 0 "
@@ -114,6 +114,7 @@ func TestWindowsEqualTheWhole(t *testing.T) {
 		{"slower and trimmed", "a.ts", open, nil, "mp4", Options{FPS: 23.976, From: 1.23, To: 4.9}},
 	} {
 		t.Run(fmt.Sprint(row.name, " ", row.file), func(t *testing.T) {
+			suite.LongExcept(t, "open_H.264_starts_midway_a.ts", "slower_and_trimmed_a.ts")
 			t.Parallel()
 			data := blinking(t, row.file, row.args)
 			if row.change != nil {

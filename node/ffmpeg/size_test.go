@@ -15,7 +15,7 @@ import (
 )
 
 func TestSizeFitsAndIsUsed(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	noise := makeMedia(t, "in.wav", noiseArgs...)
 	grain := makeMedia(t, "in.mkv", grainArgs...)
@@ -90,7 +90,7 @@ func TestSizeThatCannotFitIsAnError(t *testing.T) {
 
 func TestVideoBitrateInTwoPasses(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "in.mkv", grainArgs...)
 	for format, raw := range map[string]string{

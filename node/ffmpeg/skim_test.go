@@ -128,7 +128,7 @@ func madeSongs(t testing.TB) string {
 var longText = strings.Repeat("text that is longer than what one byte holds ", 15)
 
 func TestHeadersTellWhatFFmpegSays(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	r, dir := newRunner(t, Limits{}), madeSongs(t)
 	for _, s := range skimmable {
@@ -140,6 +140,7 @@ func TestHeadersTellWhatFFmpegSays(t *testing.T) {
 
 // A film that was joined has the headers of its pieces before each.
 func TestHeadersTellWhatWasJoined(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "in.mp4", with(toneArgs, "-f", "lavfi", "-i", "testsrc2=size=160x90:rate=25:duration=2", "-c:v", "libx264", "-pix_fmt", "yuv420p", "-g", "25")...)
@@ -163,7 +164,7 @@ func id3v23(frames ...string) []byte {
 
 func TestTagsOfMP3AreReadAsFFmpegDoes(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	plain := readFile(t, makeMedia(t, "a.mp3", with(toneArgs, "-id3v2_version", "0")...))
 	for name, tag := range map[string][]byte{
@@ -186,7 +187,7 @@ func TestTagsOfMP3AreReadAsFFmpegDoes(t *testing.T) {
 // What is damaged or lies is either read as FFmpeg reads it, or left to FFmpeg.
 func TestHeadersThatLie(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
+	suite.Slow(t)
 	r, dir := newRunner(t, Limits{}), madeSongs(t)
 	draw := rand.New(rand.NewPCG(1, 2)) // the same damage each time: who changes a reader tries more
 	for range 300 {

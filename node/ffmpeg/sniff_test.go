@@ -15,7 +15,7 @@ import (
 )
 
 func TestSniffKnowsWhatFFmpegWrites(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	tone := func(more ...string) []string { return append(append([]string{}, toneArgs...), more...) }
 	pic := func(more ...string) []string { return append(append([]string{}, filmArgs...), more...) }
 	rows := []struct {

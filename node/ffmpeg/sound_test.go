@@ -69,12 +69,13 @@ func TestSoundGetsALayoutThatHoldsEveryChannel(t *testing.T) {
 }
 
 func TestSoundComesFromTheRightSpeakers(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	hertz := map[string]float64{"LFE": 50, "FL": 300, "FR": 400, "FC": 500, "SL": 600, "SR": 700, "BL": 800, "BR": 900, "BC": 1000}
 	// PCM in Matroska has no labels.
 	for _, name := range strings.Fields("2.1.wav quad.wav 4.0.wav 5.1(side).wav 6.1.wav 6.1(back).wav 7.1.wav 3.0.mka quad.mka 5.1.mka") {
 		t.Run(name, func(t *testing.T) {
+			suite.LongExcept(t, "5.1(side).wav", "quad.mka")
 			t.Parallel()
 			layout := strings.TrimSuffix(name, filepath.Ext(name))
 			var tones []string
@@ -105,7 +106,7 @@ func TestSoundComesFromTheRightSpeakers(t *testing.T) {
 }
 
 func TestSoundDoesNotClip(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	for name, row := range map[string]struct {
 		source, codec string
@@ -117,6 +118,7 @@ func TestSoundDoesNotClip(t *testing.T) {
 		"float.mka":    {"4*sin(2*PI*220*t):c=5.1", "pcm_f32le", Options{Channels: 2}},
 	} {
 		t.Run(name, func(t *testing.T) {
+			suite.LongExcept(t, "surround.ac3")
 			t.Parallel()
 			in := makeMedia(t, name, "-f", "lavfi", "-i", "aevalsrc="+row.source+":s=48000:d=1", "-c:a", row.codec)
 			check := func(what string, sound []float64) {
@@ -136,7 +138,7 @@ func TestSoundDoesNotClip(t *testing.T) {
 }
 
 func TestSoundWithoutGapsKeepsEverySample(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	for name, args := range map[string][]string{
 		"rounded.mkv": {"-c:a", "pcm_s24le"},
@@ -155,7 +157,7 @@ func TestSoundWithoutGapsKeepsEverySample(t *testing.T) {
 }
 
 func TestSoundKeepsItsPlaceAfterAGap(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	for _, gap := range []float64{2, 900} {
 		in := makeMedia(t, "gap.mka", "-f", "lavfi", "-i", "aevalsrc='gte(t,2)*0.5':s=48000:d=3:c=stereo", "-af", fmt.Sprintf("asetpts='PTS+gt(T,1)*%g/TB'", gap), "-c:a", "pcm_s24le")
@@ -167,7 +169,7 @@ func TestSoundKeepsItsPlaceAfterAGap(t *testing.T) {
 }
 
 func TestSoundKeepsItsPlaceAfterAPauseInAnMPEGStream(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	for name, codec := range map[string]string{"in.ts": "aac", "in.vob": "ac3", "in.mpg": "mp2"} {
 		in := makeMedia(t, name, tiny("25", "18", "-f", "lavfi", "-i", "aevalsrc='gte(t,17)*0.5*sin(6283*t)':s=48000:d=18", "-af", "aselect='not(between(t,2,15))'", "-c:a", codec)...)
@@ -179,10 +181,11 @@ func TestSoundKeepsItsPlaceAfterAPauseInAnMPEGStream(t *testing.T) {
 }
 
 func TestSoundKeepsSurroundBetweenStereo(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	for _, codec := range []string{"ac3", "aac"} {
 		t.Run(codec, func(t *testing.T) {
+			suite.LongExcept(t, "ac3")
 			t.Parallel()
 			stereo := readFile(t, makeMedia(t, "a."+codec, "-f", "lavfi", "-i", "aevalsrc=0.3*sin(2*PI*300*t):c=stereo:s=48000:d=2", "-b:a", "384k"))
 			surround := readFile(t, makeMedia(t, "b."+codec, "-f", "lavfi", "-i", "aevalsrc=0|0|0.3*sin(2*PI*900*t)|0|0|0:c=5.1:s=48000:d=2", "-b:a", "384k"))
@@ -220,7 +223,7 @@ func TestSoundFormatsOfDamagedFramesDoNotCount(t *testing.T) {
 }
 
 func TestSoundOfMP3KeepsEveryFrameWhenItsChannelsChange(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	part := func(channels string) []byte {
 		return readFile(t, makeMedia(t, "part.mp3", "-f", "lavfi", "-i", "sine=d=1:r=48000", "-ac", channels, "-b:a", "128k", "-write_xing", "0", "-id3v2_version", "0"))
 	}
@@ -232,17 +235,17 @@ func TestSoundOfMP3KeepsEveryFrameWhenItsChannelsChange(t *testing.T) {
 }
 
 func TestSoundOfATrimmedPartHasItsOwnChannels(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	for _, channels := range [][2]int{{2, 6}, {6, 2}} {
 		part := func(i int) []byte {
 			return readFile(t, makeMedia(t, "part.ac3", "-f", "lavfi", "-i", "sine=d=3:r=48000", "-ac", fmt.Sprint(channels[i])))
 		}
 		raw := writeFile(t, "in.ac3", slices.Concat(part(0), part(1), part(1)))
-		for _, name := range []string{"in.ts", "in.mka"} {
+		for _, name := range suite.Rows(1, []string{"in.ts", "in.mka"}) {
 			in := makeMedia(t, name, "-i", raw, "-c", "copy")
 			for i, o := range []Options{{To: 2}, {From: 7, Loudness: -16}} {
-				for _, format := range []string{"flac", "ogg"} {
+				for _, format := range suite.Rows(1, []string{"flac", "ogg"}) {
 					if got, _ := convertedSound(t, r, in, format, o); got.Channels != channels[i] {
 						t.Errorf("part %d of %v in %s to %s has %d channels", i+1, channels, name, format, got.Channels)
 					}

@@ -48,6 +48,7 @@ func length(spans []media.Span) (n int64) {
 }
 
 func TestSegmentNeedsOnlyItsBytes(t *testing.T) {
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	rows := []struct{ file, codec string }{{"in.mp4", "libx264"}, {"in.mkv", "libx264"}, {"in.webm", "libvpx"}, {"in.avi", "mpeg4"}}
 	codecs := map[string][]string{
@@ -59,9 +60,6 @@ func TestSegmentNeedsOnlyItsBytes(t *testing.T) {
 		t.Run(row.file, func(t *testing.T) {
 			t.Parallel()
 			suite.LongExcept(t, "in.avi")
-			if testing.Short() {
-				t.Skip("large films")
-			}
 			in := makeMedia(t, row.file, heavy(codecs[row.codec]...)...)
 			p := Params{Input: in, Info: probe(t, r, in), To: to("mp4", Options{Preset: "ultrafast"})}
 			x := index(t, r, in, p.Info)
@@ -100,6 +98,7 @@ func TestSegmentNeedsOnlyItsBytes(t *testing.T) {
 }
 
 func TestSegmentOfARemuxHasTheBytesThatFFmpegProbes(t *testing.T) {
+	suite.Slow(t)
 	r, in, shape := newRunner(t, Limits{}), filepath.Join(t.TempDir(), "film.mkv"), testmedia.BluRay.Scaled(72)
 	shape.Megabits = 2 // like the logos at the start of a film
 	if err := shape.Write(t.Context(), in, 30); err != nil {

@@ -128,7 +128,7 @@ func decodedSound(t *testing.T, path string) []byte {
 }
 
 func TestPiecesAreTheWhole(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "in.mp4", with(keyedArgs, "-preset", "fast", "-crf", "15")...)
 	info := probe(t, r, in)
@@ -139,6 +139,7 @@ func TestPiecesAreTheWhole(t *testing.T) {
 	for _, f := range Formats() {
 		for _, c := range f.VideoCodecs {
 			t.Run(f.Name+" "+c.Name, func(t *testing.T) {
+				suite.LongExcept(t, "mp4_libx264", "mkv_libx265", "webm_libsvtav1")
 				t.Parallel()
 				o := Options{VideoCodec: c.Name, Copy: copyNever}
 				if _, ok := option(c.Options, "preset"); ok {
@@ -174,7 +175,7 @@ func TestPiecesAreTheWhole(t *testing.T) {
 }
 
 func TestPiecesOfSVTKeepItsQualityAtItsOwnKeyframes(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	if !r.tools.Has(svtAV1.Name) {
 		t.Skip("no SVT-AV1")

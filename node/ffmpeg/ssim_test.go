@@ -9,13 +9,14 @@ import (
 )
 
 func TestSSIMOfSegmentsWithDifferentCRFsIsThatOfTheResult(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "in.mp4", "-f", "lavfi", "-i", "testsrc2=160x120:d=1.2", "-g", "15", "-preset", "ultrafast")
 	info := probe(t, r, in)
 	x := index(t, r, in, info)
 	for codec, format := range map[string]string{x264.Name: "mkv", x265.Name: "mp4", vp9.Name: "webm", vp8.Name: "webm", svtAV1.Name: "mp4", aomAV1.Name: "mkv"} {
 		t.Run(codec, func(t *testing.T) {
+			suite.LongExcept(t, "libx264")
 			t.Parallel()
 			s, dir := to(format, Options{VideoCodec: codec, Preset: "ultrafast", SizeMB: 1}), t.TempDir()
 			if !r.tools.Has(codec) {
@@ -50,7 +51,7 @@ func TestSSIMOfSegmentsWithDifferentCRFsIsThatOfTheResult(t *testing.T) {
 }
 
 func TestSampleLateInATransportStreamHasAnSSIM(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "in.ts", "-f", "lavfi", "-i", "testsrc2=64x64:d=40", "-c:v", "libx264", "-preset", "ultrafast")
 	p := Params{Input: in, Output: filepath.Join(t.TempDir(), "sample"), Info: probe(t, r, in), To: to("mp4", Options{Preset: "ultrafast"}), Score: true}
@@ -60,7 +61,7 @@ func TestSampleLateInATransportStreamHasAnSSIM(t *testing.T) {
 }
 
 func TestSizeOfJoinedSegmentsIsLeftToTheBudget(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r, dir := newRunner(t, Limits{}), t.TempDir()
 	in := makeMedia(t, "in.mp4", "-f", "lavfi", "-i", "testsrc2=160x120:d=1.2,noise=alls=50:allf=t", "-g", "15", "-preset", "ultrafast")
 	p := Params{Input: in, Output: filepath.Join(dir, "rest"), Info: probe(t, r, in), To: to("mp4", Options{Preset: "ultrafast", SizeMB: 0.1})}

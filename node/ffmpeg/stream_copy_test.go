@@ -103,7 +103,7 @@ func h264Film(t *testing.T) string {
 
 func TestStreamCopyHasTheSamePackets(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	in := h264Film(t)
 	info := probe(t, r, in)
@@ -131,7 +131,7 @@ func TestStreamCopyHasTheSamePackets(t *testing.T) {
 
 func TestSongsAreCopied(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	for name, encoder := range map[string]string{"a.mp3": "libmp3lame", "a.flac": "flac", "a.wav": "pcm_s16le", "a.ogg": "libvorbis", "a.m4a": "aac", "a.aac": "aac"} {
 		in := makeMedia(t, name, with(toneArgs, "-c:a", encoder, "-metadata", "title=Tone")...)
@@ -151,7 +151,7 @@ func TestSongsAreCopied(t *testing.T) {
 }
 
 func TestFilmCopiedAndSoundEncoded(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "in.mkv", "-i", h264Film(t), "-c:v", "copy", "-c:a", "libvorbis")
@@ -168,7 +168,7 @@ func TestFilmCopiedAndSoundEncoded(t *testing.T) {
 // A clip that was cut without encoding hides pictures behind an edit list.
 func TestStreamCopyThatWouldShowHiddenFramesIsEncoded(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "clip.mp4", "-ss", "0.3", "-i", h264Film(t), "-c", "copy")
 	info := probe(t, r, in)
@@ -196,7 +196,7 @@ func TestStreamCopyThatWouldShowHiddenFramesIsEncoded(t *testing.T) {
 }
 
 func TestRotationStaysInACopy(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	in := writeFile(t, "r.mp4", turned(readFile(t, h264Film(t))))
@@ -211,6 +211,7 @@ func TestRotationStaysInACopy(t *testing.T) {
 }
 
 func TestSubtitlesThatCannotBeKeptAreLeftOut(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	in := richFilm(t)

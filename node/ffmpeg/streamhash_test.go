@@ -11,6 +11,7 @@ import (
 
 // Versions of a recording with other tags are one; another recording of the same length is not.
 func TestStreamHash(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	hash := func(path string) string {
@@ -47,7 +48,7 @@ func TestStreamHash(t *testing.T) {
 }
 
 func TestStreamHashCoversAllTracks(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	film := makeMedia(t, "film.mp4", "-f", "lavfi", "-i", "testsrc2=s=64x48:r=25:d=2")
@@ -81,7 +82,7 @@ func TestStreamHashCoversAllTracks(t *testing.T) {
 }
 
 func TestRecordingHashIgnoresTagsThatFFmpegWrites(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	hash := func(path string) uint64 {
 		data := readFile(t, path)

@@ -50,7 +50,7 @@ func tracks(info media.Info) string {
 }
 
 func TestStreamsAreAllCarried(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	in := richFilm(t)
 	info := probe(t, r, in)
@@ -82,7 +82,7 @@ func TestStreamsAreAllCarried(t *testing.T) {
 
 func TestSubtitlesBecomeTheTargetsKind(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	srt := writeFile(t, "s.srt", []byte(subRip))
 	rows := []struct{ name, encoder, mkv string }{
@@ -104,7 +104,7 @@ func TestSubtitlesBecomeTheTargetsKind(t *testing.T) {
 }
 
 func TestPicturesOfSubtitlesStayInMatroska(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	// FFmpeg makes no pictures of text, but a subtitle of DVD that is never
@@ -128,7 +128,7 @@ func TestPicturesOfSubtitlesStayInMatroska(t *testing.T) {
 }
 
 func TestColorTagsArrive(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "hdr.mkv", "-f", "lavfi", "-i", "testsrc2=size=64x64:rate=10:duration=0.5", "-c:v", "ffv1", "-pix_fmt", "yuv420p10le",
@@ -200,7 +200,7 @@ func TestTooManyTracksAreBounded(t *testing.T) {
 
 func TestStreamsRestIsEverythingButTheVideo(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	in := richFilm(t)
 	info := probe(t, r, in)
@@ -237,6 +237,7 @@ func TestStreamsRestIsEverythingButTheVideo(t *testing.T) {
 
 // Some films have their audio description as the first track, and call that the default one.
 func TestAudioDescriptionsAreNotTheFilmsSound(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	sounds := []string{"-f", "lavfi", "-i", "testsrc2=size=64x48:rate=5:duration=1", "-f", "lavfi", "-i", "sine=duration=1", "-f", "lavfi", "-i", "sine=frequency=880:duration=1",

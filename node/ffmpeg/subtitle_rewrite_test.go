@@ -82,18 +82,18 @@ func TestSubtitlesOfOrdinaryFilmsAreNotReadTwice(t *testing.T) {
 
 func TestSubtitlesKeepTimesPlacesAndFlags(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	for format, text := range signs {
 		in := makeMedia(t, "in.mkv", "-f", "lavfi", "-i", "color=size=64x48:rate=10:duration=6", "-f", "lavfi", "-i", "sine=duration=6", "-f", format, "-i", writeFile(t, "signs", []byte(text)),
 			"-c:v", "mpeg4", "-g", "30", "-c:s", "copy", "-metadata:s:s", "language=spa", "-disposition:s", "forced+hearing_impaired")
-		for _, row := range []struct {
+		for _, row := range suite.Rows(1, []struct {
 			to   Conversion
 			want string
 		}{
 			{to("mp4", Options{}), signsJoined}, {to("webm", Options{}), signsPlaced}, {to("mkv", Options{}), signsPlaced},
 			{to("webm", Options{From: 2, To: 5}), "1-2 Tea &amp; <i>rolls</i>"},
-		} {
+		}) {
 			for _, out := range bothWays(t, r, in, row.to) {
 				if s, cues := onlyCues(t, r, out); cueList(cues) != row.want || s.Language != "spa" || !s.Forced || !s.HearingImpaired {
 					t.Errorf("%s in %s: got %s (%s, %s), want %s", format, filepath.Base(out), cueList(cues), s.Language, s.Encode(), row.want)
@@ -120,7 +120,7 @@ func captionedVideo(t *testing.T, name, encoder string, later ...string) string 
 
 func TestSubtitlesFromClosedCaptions(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	for name, encoder := range map[string]string{"in.ts": "mpeg2video", "in.mp4": "libx264"} {
 		in := captionedVideo(t, name, encoder)
@@ -137,7 +137,7 @@ func TestSubtitlesFromClosedCaptions(t *testing.T) {
 			t.Fatal(err)
 		}
 		wantHello(1, in, p.Output)
-		for _, c := range []Conversion{to("webm", Options{}), to("mp4", Options{Copy: copyNever}), to("mp4", Options{FPS: 24}), to("mkv", Options{VideoCodec: x265.Name}), to("webm", Options{From: 0.5})} {
+		for _, c := range suite.Rows(2, []Conversion{to("webm", Options{}), to("mp4", Options{Copy: copyNever}), to("mp4", Options{FPS: 24}), to("mkv", Options{VideoCodec: x265.Name}), to("webm", Options{From: 0.5})}) {
 			wantHello(1-c.from, bothWays(t, r, in, c)...)
 		}
 		for format, lost := range map[string]bool{"webm": false, "avi": true} {
@@ -151,7 +151,7 @@ func TestSubtitlesFromClosedCaptions(t *testing.T) {
 
 func TestSubtitlesFromEveryCaptionChannel(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
+	suite.Slow(t)
 	r, in := newRunner(t, Limits{}), captionedVideo(t, "in.mp4", "libx264", "\x1c\x29", "HO", "LA")
 	for _, c := range []Conversion{to("webm", Options{}), to("mp4", Options{VideoCodec: mpeg4.Name}), to("mkv", Options{VideoCodec: mpeg4.Name})} {
 		for _, out := range bothWays(t, r, in, c) {
@@ -168,7 +168,7 @@ func TestSubtitlesFromEveryCaptionChannel(t *testing.T) {
 
 func TestSubtitlesKeepTheirTextAndColours(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	const event, red = "Dialogue: 0,0:00:05.00,0:00:06.00,Default,,0,0,0,,", "1\n00:00:01,000 --> 00:00:02,000\n<font color=\"#fe1234\">Red</font> white\n\n"
 	for _, row := range []struct{ format, text, to, want string }{

@@ -71,7 +71,7 @@ func apeTag(picture []byte) []byte {
 
 // Songs of all ages have tags around them, and what taggers and recorders left there.
 func TestSongsAreReadBetweenTheirTags(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	song := readFile(t, makeMedia(t, "a.mp3", with(toneArgs, "-id3v2_version", "0", "-write_xing", "0")...))
@@ -121,7 +121,7 @@ func TestTaggedTrailerIsNotPartOfTheSong(t *testing.T) {
 
 // Taggers leave out of which type a picture is, or write one of their own.
 func TestTaggedPictureTypeComesFromItsBytes(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	jpeg := readFile(t, coverFile(t, "c.jpg"))
@@ -252,6 +252,7 @@ func TestCueSheetsInAPEv2AreRead(t *testing.T) {
 
 // What FFmpeg has no place for in an M4A is there all the same.
 func TestWordsAreKept(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	tags := []string{"-metadata", "title=Words", "-metadata", "LYRICS=First line\nSecond line", "-metadata", "REPLAYGAIN_TRACK_GAIN=+9.50 dB", "-metadata", "MUSICBRAINZ_TRACKID=0a0a0a0a-1111", "-metadata", "ISRC=XX1112233"}

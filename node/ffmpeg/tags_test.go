@@ -64,6 +64,7 @@ func allTags(data []byte, info media.Info) map[string]string {
 }
 
 func TestReleasesAreKnownAsMusicBrainzDoes(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	song := readFile(t, makeMedia(t, "a.mp3", with(toneArgs, "-id3v2_version", "0")...))
@@ -118,6 +119,7 @@ func id3v1(title, artist, album, year string, track, genre byte) []byte {
 }
 
 func TestOtherTagsFillGaps(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	song := readFile(t, makeMedia(t, "a.mp3", with(toneArgs, "-id3v2_version", "0")...))
@@ -183,7 +185,7 @@ func TestTagsAreNoSound(t *testing.T) {
 
 // Phones and other players know the usual names alone.
 func TestConversionsHaveTagsByTheirUsualNames(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	song := readFile(t, makeMedia(t, "a.mp3", with(toneArgs, "-id3v2_version", "0")...))

@@ -50,7 +50,7 @@ func heardFrom(t *testing.T, path string) float64 {
 }
 
 func TestTimingOfAudioThatStartsLate(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	// Matroska by FFmpeg tells when a stream ends, not how long it is.
 	in := makeMedia(t, "late.mkv", tiny("10", "3", "-itsoffset", "1.2", "-f", "lavfi", "-i", "sine=duration=0.8", "-g", "10", "-pix_fmt", "yuv420p", "-c:v", "libx264", "-preset", "ultrafast", "-c:a", "aac")...)
@@ -77,7 +77,7 @@ func TestTimingOfAudioThatStartsLate(t *testing.T) {
 }
 
 func TestTimingOfALongStillFrameIsNotDamage(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "still.mp4", tiny("1", "4", "-f", "lavfi", "-i", "sine=duration=4", "-pix_fmt", "yuv420p", "-c:v", "libx264", "-c:a", "aac")...)
@@ -86,14 +86,14 @@ func TestTimingOfALongStillFrameIsNotDamage(t *testing.T) {
 
 func TestAnAVIOfKeyPicturesIsCutRight(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "keys.avi", tiny("25", "0.4", "-c:v", "mjpeg", "-pix_fmt", "yuvj420p")...)
 	inPieces(t, r, in, "mp4")
 }
 
 func TestTimingKeepsATimecode(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "code.mov", tiny("25", "0.8", "-pix_fmt", "yuv420p", "-c:v", "libx264", "-preset", "ultrafast", "-g", "10", "-timecode", "10:11:12:00")...)

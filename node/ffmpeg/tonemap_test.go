@@ -73,7 +73,7 @@ func patchFilm(t *testing.T, transfer string) (path string, shown []patch) {
 }
 
 func TestFilmsForBrightScreensGetTheRightColours(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	for _, transfer := range []string{"arib-std-b67", "smpte2084"} {
 		in, shown := patchFilm(t, transfer)
@@ -110,7 +110,7 @@ func TestFilmsForBrightScreensGetTheRightColours(t *testing.T) {
 }
 
 func TestColoursForBrightScreensAreKeptWhereThatIsWanted(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	in, _ := patchFilm(t, "arib-std-b67")

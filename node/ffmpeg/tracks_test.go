@@ -119,6 +119,7 @@ func (want wholeRecording) check(t *testing.T, path string) media.Info {
 }
 
 func TestTracksOfATransportStream(t *testing.T) {
+	suite.Slow(t)
 	const (
 		first    = "V:red A:600"
 		moved    = "V:blue A:1200 -mpegts_start_pid 512 -tables_version 1"
@@ -150,13 +151,14 @@ func TestTracksOfATransportStream(t *testing.T) {
 		"declared audio is late": {[]string{"V:red:d=16 -itsoffset 14 A:600"}, wholeRecording{hues: strings.Repeat("r", 16), pitches: append(make([]int, 14), 600, 600)}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			suite.Long(t)
+			suite.LongExcept(t, "and_new_codecs")
 			row.want.check(t, inARow(t, "in.ts", row.parts...))
 		})
 	}
 }
 
 func TestTracksOfAChainedOgg(t *testing.T) {
+	suite.Slow(t)
 	for name, links := range map[string][2]string{
 		"Vorbis":            {"", ""},
 		"Opus":              {"-c:a libopus", "-c:a libopus -ac 2"},
@@ -167,7 +169,7 @@ func TestTracksOfAChainedOgg(t *testing.T) {
 		"one serial number": {"-fflags bitexact", "-fflags bitexact"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			suite.Long(t)
+			suite.LongExcept(t, "another_format")
 			path := inARow(t, "in.ogg", "A:400 -metadata title=First "+links[0], "A:800 -metadata title=Second "+links[1])
 			info := wholeRecording{pitches: []int{400, 400, 800, 800}}.check(t, path)
 			out := convert(t, newRunner(t, Limits{}), Params{Input: path, To: to("ogg", Options{})})
@@ -202,6 +204,7 @@ func TestTracksOfSplicedFilesAreJoined(t *testing.T) {
 }
 
 func TestTracksThatAreNotTheRecording(t *testing.T) {
+	suite.Slow(t)
 	const (
 		cover = "V:blue:d=0.04 V:red A:600 -map 0 -map 1 -map 2 -c:v:0 "
 		empty = "V:red A:300 A:600 -map 0 -map 1 -map 2 -c:a ac3 -bsf:a:0 noise=dropamount=1"
@@ -218,7 +221,7 @@ func TestTracksThatAreNotTheRecording(t *testing.T) {
 		"song.mkv":  song, "song.mp4": song,
 	} {
 		t.Run(name, func(t *testing.T) {
-			suite.Long(t)
+			suite.LongExcept(t, "cover.mp4", "empty.mkv")
 			want := wholeRecording{hues: "rr", pitches: []int{600, 600}}
 			if args == song {
 				want.hues = ""
@@ -232,6 +235,7 @@ func TestTracksThatAreNotTheRecording(t *testing.T) {
 }
 
 func TestTracksThatAreChannels(t *testing.T) {
+	suite.Slow(t)
 	for name, row := range map[string]struct {
 		tracks               int
 		args                 string
@@ -245,7 +249,7 @@ func TestTracksThatAreChannels(t *testing.T) {
 		"languages.mov": {2, "-timecode 01:00:00:00 -metadata:s:a:0 language=eng -metadata:s:a:1 language=spa", 1, 0, 400},
 	} {
 		t.Run(name, func(t *testing.T) {
-			suite.Long(t)
+			suite.LongExcept(t, "stereo.mxf")
 			inputs, maps := "V:red", " -c:a pcm_s16le -map 0 "
 			for n := 1; n <= row.tracks; n++ {
 				inputs, maps = inputs+fmt.Sprint(" A:", 200*n), maps+fmt.Sprint("-map ", n, " ")
@@ -277,6 +281,7 @@ func TestTracksThatAreChannels(t *testing.T) {
 }
 
 func TestTracksThatOutlastTheRecording(t *testing.T) {
+	suite.Slow(t)
 	const (
 		early   = "1\n00:00:00,500 --> 00:00:01,000\nEarly\n\n"
 		late    = early + "2\n00:10:00,000 --> 00:10:02,000\nLate\n"
@@ -287,7 +292,7 @@ func TestTracksThatOutlastTheRecording(t *testing.T) {
 	for name, text := range map[string]string{"late.mkv": late, "late.mp4": late, "long.mkv": long, "whole.mkv": whole, "whole.mp4": whole,
 		"untagged.mkv": late, "chapter.mkv": chapter, "chapter.mp4": chapter} {
 		t.Run(name, func(t *testing.T) {
-			suite.Long(t)
+			suite.LongExcept(t, "long.mkv")
 			r := newRunner(t, Limits{})
 			if (text == long || text == whole) && r.tools.dialect.useVsync {
 				t.Skip("this FFmpeg cannot shorten a subtitle")
@@ -312,7 +317,7 @@ func TestTracksThatOutlastTheRecording(t *testing.T) {
 }
 
 func TestTracksThatOutlastATrimmedPart(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	text := writeFile(t, "text", []byte("1\n00:00:09,000 --> 00:01:59,000\nLong\n"))
 	path := recorded(t, "in.mkv", 120, "V:red:r=5 -i "+text+" -c:s srt")
 	if out := convert(t, newRunner(t, Limits{}), Params{Input: path, To: to("webm", Options{To: 10})}); out.Main().Outlasted {
@@ -321,7 +326,7 @@ func TestTracksThatOutlastATrimmedPart(t *testing.T) {
 }
 
 func TestTracksThatBeginInALaterFragmentAreKept(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	path := recorded(t, "in.mp4", 2, "V:red:d=20 -itsoffset 18 A:600 -g 25 -movflags frag_keyframe+empty_moov")
 	if info := probe(t, newRunner(t, Limits{}), path); countAudioTracks(info) != 1 {
 		t.Errorf("got %+v, want an audio track", info)
@@ -329,7 +334,7 @@ func TestTracksThatBeginInALaterFragmentAreKept(t *testing.T) {
 }
 
 func TestTracksAreJoinedInReservedSpace(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r, path := newRunner(t, Limits{}), inARow(t, "in.ogg", "A:400", "A:800")
 	p := Params{Input: path, Info: probe(t, r, path), To: to("mp3", Options{}), Output: filepath.Join(t.TempDir(), "out")}
 	for room, want := range map[int64]error{0: ErrDiskFull, 3 * p.Info.Size: ErrDiskFull, 1 << 20: nil} {
@@ -348,7 +353,7 @@ func TestTracksAreJoinedInReservedSpace(t *testing.T) {
 }
 
 func TestTracksKeepTheirSoundAfterADamagedTimestamp(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	for _, args := range []string{"A:600", "A:600 V:red -map 0 -map 1"} {
 		file := readFile(t, recorded(t, "in.mkv", 4, args+" -c:a mp2"))
 		const afterTime = "\x80\xff\xfd" // the block's flags and the start of its frame
@@ -363,7 +368,7 @@ func TestTracksKeepTheirSoundAfterADamagedTimestamp(t *testing.T) {
 }
 
 func TestTracksForUnusualSpeakersKeepTheirNumberOfChannels(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	for layout, want := range map[string]int{"FL": 1, "FC+LFE": 2, "BL+BR": 2} {
 		in := makeMedia(t, "in.wav", "-f", "lavfi", "-i", "aevalsrc=sin(4000*t)/4:d=1:c="+layout)
 		if out := convert(t, newRunner(t, Limits{}), Params{Input: in, To: to("m4a", Options{})}); out.Main().Channels != want {
@@ -373,7 +378,7 @@ func TestTracksForUnusualSpeakersKeepTheirNumberOfChannels(t *testing.T) {
 }
 
 func TestTracksOfDataAreNotTakenForLateAudio(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	path := recorded(t, "in.ts", 2, "V:red A:600 -f data -i "+writeFile(t, "data", []byte("position"))+
 		" -map 0 -map 1 -map 1 -map 2 -c:d copy -bsf:d setts=ts=0 -bsf:a:1 noise=dropamount=1")
 	if info := probe(t, newRunner(t, Limits{}), path); info.IsSpliced() {

@@ -11,7 +11,7 @@ import (
 )
 
 func TestTrimIsExact(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	mp4 := makeMedia(t, "in.mp4", countArgs...)
 	rows := []struct {
@@ -32,6 +32,7 @@ func TestTrimIsExact(t *testing.T) {
 			in = makeMedia(t, "in."+ext, "-i", mp4, "-c:v", "ffv1", "-c:a", "mp3")
 		}
 		t.Run(ext, func(t *testing.T) {
+			suite.LongExcept(t, "mp4", "ts")
 			t.Parallel()
 			all := frames(t, in)
 			for _, row := range rows[:some] {
@@ -59,7 +60,7 @@ func TestTrimIsExact(t *testing.T) {
 
 func TestTrimKeepsCoverAndChapters(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	for _, format := range []string{"mp3", "m4a", "flac"} {
 		out, _ := asked(t, r, songWithCover(t, "a.mp3", "c.jpg"), format, `{"from": 0.5, "to": 1.5}`)
@@ -93,7 +94,7 @@ func TestTrimBeyondTheEndIsRefused(t *testing.T) {
 
 // Two subtitles lie in the part, one over each of its ends.
 func TestTrimKeepsWhatLiesInThePart(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	srt := writeFile(t, "s.srt", []byte("1\n00:00:00,200 --> 00:00:01,500\nover the beginning\n\n2\n00:00:01,600 --> 00:00:02,000\nfirst\n\n"+
 		"3\n00:00:02,200 --> 00:00:02,800\nsecond\n\n4\n00:00:02,900 --> 00:00:03,900\nover the end\n"))

@@ -80,6 +80,7 @@ func videoWith(t *testing.T, format string, traits media.Traits) string {
 }
 
 func TestVideoHeaderIsReadByFFmpeg(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	want := hdr10
 	want.Projection, want.Sphere, want.Stereo = media.Cubemap, media.Sphere{Pose: [3]int{-90, 10, 5}, Padding: 4}, "top_bottom"
@@ -88,18 +89,18 @@ func TestVideoHeaderIsReadByFFmpeg(t *testing.T) {
 
 func TestVideoHeaderKeepsSphereAnd3D(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	want := media.Traits{Projection: media.Equirectangular, Sphere: media.Sphere{Pose: [3]int{90}, Bounds: [4]float64{0, 0, 0.25, 0.25}}, Stereo: "left_right"}
 	in := videoWith(t, "mp4", want)
-	for _, format := range []string{"mp4", "mov", "mkv", "webm"} {
+	for _, format := range suite.Rows(1, []string{"mp4", "mov", "mkv", "webm"}) {
 		wantVideoTraits(t, r, want, bothWays(t, r, in, to(format, Options{}))...)
 		wantVideoTraits(t, r, want, bothWays(t, r, in, to(format, Options{Resolution: "240p", Preset: "ultrafast"}))...)
 	}
 	wantVideoTraits(t, r, want, streamed(t, r, in))
 
 	packed := makeMedia(t, "packed.mp4", append(plainVideoArgs, "-x264-params", "frame-packing=4")...)
-	for _, format := range []string{"mp4", "mkv", "webm"} {
+	for _, format := range suite.Rows(1, []string{"mp4", "mkv", "webm"}) {
 		wantVideoTraits(t, r, media.Traits{Stereo: "top_bottom"}, bothWays(t, r, packed, to(format, Options{}))...)
 	}
 	wantVideoTraits(t, r, media.Traits{}, bothWays(t, r, videoWith(t, "mkv", media.Traits{Stereo: "checkerboard_lr"}), to("webm", Options{}))...)
@@ -107,15 +108,15 @@ func TestVideoHeaderKeepsSphereAnd3D(t *testing.T) {
 
 func TestVideoHeaderHasLightLevelsOnlyForHDR(t *testing.T) {
 	t.Parallel()
-	suite.Long(t)
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	inSEI := makeMedia(t, "sei.mkv", append(plainVideoArgs, "-vf", "format=yuv420p10le,setparams=color_primaries=bt2020:color_trc=smpte2084:colorspace=bt2020nc", "-c:v", "libx265",
 		"-x265-params", "log-level=error:open-gop=0:master-display=G(13250,34500)B(7500,3000)R(34000,16000)WP(15635,16450)L(40000000,50):max-cll=3200,450")...)
 	inHeader := bothWays(t, r, inSEI, to("webm", Options{HDR: hdrKeep, Preset: "ultrafast"}))
 	wantVideoTraits(t, r, hdr10, append(inHeader, inSEI)...)
-	for _, in := range []string{inSEI, inHeader[1]} {
+	for _, in := range suite.Rows(1, []string{inSEI, inHeader[1]}) {
 		sdr := []string{streamed(t, r, in)}
-		for _, format := range []string{"mp4", "mkv"} {
+		for _, format := range suite.Rows(1, []string{"mp4", "mkv"}) {
 			for _, out := range bothWays(t, r, in, to(format, Options{HDR: hdrKeep, VideoCodec: x265.Name, Resolution: "240p", Preset: "ultrafast"})) {
 				wantVideoTraits(t, r, hdr10, out, makeMedia(t, "without-header.ts", "-i", out, "-c", "copy"))
 			}

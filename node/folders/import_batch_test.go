@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"malla/cluster/state"
+	"malla/node/nodetest/suite"
 )
 
 // changes are two states of a folder: path -> text. Files have the same names and bytes as others,
@@ -79,6 +80,7 @@ func outcome(t *testing.T, batch int, seed uint64, partly bool) string {
 }
 
 func TestFilesAreAddedInParallelAsIfInOrder(t *testing.T) {
+	suite.Slow(t)
 	synctest.Test(t, func(t *testing.T) {
 		want := outcome(t, 1, 0, false)
 		for seed := range uint64(30) {

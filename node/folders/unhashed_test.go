@@ -16,6 +16,7 @@ import (
 	"malla/blobs"
 	"malla/blobs/inplace"
 	"malla/cluster/state"
+	"malla/node/nodetest/suite"
 )
 
 // early is a served folder whose songs are all listed before they are hashed. It tells versions of a recording
@@ -85,6 +86,7 @@ func song(recording, tag int) string {
 }
 
 func TestUnhashedFilesKeepTheirItemsWhateverHappensMeanwhile(t *testing.T) {
+	suite.Slow(t)
 	for seed := range uint64(40) {
 		r, lib := early(t)
 		lay(t, r.at("stays.txt"), "so that the folder is never empty")

@@ -13,7 +13,7 @@ import (
 )
 
 func TestArrivalsIndexMatroskaWithoutACopy(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	dir := t.TempDir()
 	ffmpegs(t, dir, "-f lavfi -i color=gray:s=640x480:r=10:d=6,noise=alls=100:allf=t -c:v mjpeg -q:v 1 film.mkv") // 25 MB
 	path := filepath.Join(dir, "film.mkv")
@@ -51,7 +51,7 @@ func TestArrivalsIndexMatroskaWithoutACopy(t *testing.T) {
 }
 
 func TestIndexOfARecordingIsReplacedAfterTheUpgrade(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	dir, r := t.TempDir(), newRig(t)
 	ffmpegs(t, dir, "-f lavfi -i testsrc2=s=64x48:d=6 film.ts")
 	item, _, err := r.Import(t.Context(), "u1", "film.ts", r.blob(filepath.Join(dir, "film.ts")), false)

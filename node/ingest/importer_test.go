@@ -21,6 +21,7 @@ import (
 	"malla/node/ffmpeg"
 	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/media"
+	"malla/node/nodetest/suite"
 )
 
 // rig is a desk over real FFmpeg, a state of its own, and files as blobs.
@@ -151,6 +152,7 @@ func made(t *testing.T, name string, args ...string) string {
 }
 
 func TestImportOnAFullDiskKeepsAFilmWhole(t *testing.T) {
+	suite.Slow(t)
 	r := newRig(t)
 	film, _, err := r.Import(t.Context(), "u1", "film.mkv", r.blob(made(t, "film.mkv")), false)
 	if err != nil {
@@ -336,6 +338,7 @@ func (ahead) Propose(context.Context, state.Command) (state.Result, error) {
 }
 
 func TestImportIndexesAFilm(t *testing.T) {
+	suite.Slow(t)
 	for name, indexed := range map[string]bool{"film.mp4": true, "film.mkv": false} { // which is read whole only when it must be
 		r := newRig(t)
 		path := made(t, name, "-t", "6")
@@ -354,6 +357,7 @@ func TestImportIndexesAFilm(t *testing.T) {
 }
 
 func TestConvertQueuesTasksOrSaysWhyNot(t *testing.T) {
+	suite.Slow(t)
 	r := newRig(t)
 	film, _, err := r.Import(t.Context(), "u1", "film.mp4", r.blob(made(t, "film.mp4")), false)
 	if err != nil {

@@ -12,7 +12,7 @@ import (
 )
 
 func TestOptionsNeedLevel9AndAreResolvedOnce(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	r, dir := newRig(t), t.TempDir()
 	r.cfg.Encoders = func() []uint64 { return []uint64{ffmpeg.EncoderBits([]string{"libaom-av1", "aac", "libopus"})} }
 	ffmpegs(t, dir, "-f lavfi -i testsrc2=s=160x88:d=2 -f lavfi -i sine=d=2 -vf pad=160:120:0:16 -c:v mpeg4 film.mp4")

@@ -62,6 +62,7 @@ func write(t *testing.T, dir, name string, data []byte) {
 // Headers, covers, fonts and tags of any size are known wherever they stand,
 // though most of the file is never copied.
 func TestProbeReadsTheContainer(t *testing.T) {
+	suite.Slow(t)
 	dir := t.TempDir()
 	ffmpegs(t, dir, "-f lavfi -i color=gray:s=640x480:r=10:d=6,noise=alls=100:allf=t -f lavfi -i sine=d=6 -c:v mjpeg -q:v 1 -c:a pcm_s16le film.mov") // 25 MB
 	ffmpegs(t, dir, "-f lavfi -i anoisesrc=d=110:seed=1 -ac 2 -c:a pcm_s16le sound.wav")                                                              // 19 MB
@@ -146,6 +147,7 @@ func (r *rig) imported(t *testing.T, path string) (state.Content, int64) {
 // A film that is known by its headers alone has the index of the whole film, too, however
 // large its first pictures are.
 func TestProbeFindsWhereAFilmCanBeCut(t *testing.T) {
+	suite.Slow(t)
 	dir := t.TempDir()
 	ffmpegs(t, dir, "-f lavfi -i color=gray:s=1280x720:r=1:d=12,noise=alls=100:allf=t -f lavfi -i sine=d=12 -c:v libx264 -preset ultrafast -qp 1 -g 4 -pix_fmt yuv420p index-last.mp4") // 26 MB
 	ffmpegs(t, dir, "-i index-last.mp4 -c copy -movflags +faststart index-first.mp4")
@@ -189,6 +191,7 @@ func TestChunksBehindTheSoundAreRead(t *testing.T) {
 
 // An Ogg comment with a cover spans pages, before the sound's own header ends.
 func TestProbeReadsALongOggComment(t *testing.T) {
+	suite.Slow(t)
 	dir := t.TempDir()
 	comment := bytes.Repeat([]byte("A long story. "), 400_000) // 5.6 MB
 	write(t, dir, "tags.txt", slices.Concat([]byte(";FFMETADATA1\ntitle=T\nstory="), comment, []byte("\n")))
@@ -199,7 +202,7 @@ func TestProbeReadsALongOggComment(t *testing.T) {
 }
 
 func TestProbeReadsTheChaptersOfALongAudiobook(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	dir := t.TempDir()
 	chapters := []byte(";FFMETADATA1\ntitle=A long book\n")
 	for i := range 500 {

@@ -5,9 +5,11 @@ import (
 	"testing"
 
 	"malla/cluster/state"
+	"malla/node/nodetest/suite"
 )
 
 func TestStagesArePlannedOnceAllNodesKnowThem(t *testing.T) {
+	suite.Slow(t)
 	r := newRig(t)
 	film, _, err := r.Import(t.Context(), "u1", "film.mp4", r.blob(made(t, "film.mp4")), false)
 	if err != nil {

@@ -24,6 +24,7 @@ func soundOf(t *testing.T, path string) string {
 }
 
 func TestTaggedDownloadHasTheEditedTags(t *testing.T) {
+	suite.Slow(t)
 	dir := t.TempDir()
 	r := newRig(t)
 	r.tagged.keep = 0

@@ -8,11 +8,13 @@ import (
 
 	"malla/cluster/state"
 	"malla/node/library/catalog"
+	"malla/node/nodetest/suite"
 )
 
 // TestSeriesTitles: a file beside an episode tells it, and what people correct counts
 // for the episodes that come later too.
 func TestSeriesTitles(t *testing.T) {
+	suite.Slow(t)
 	r := newRig(t)
 	for _, cmd := range []state.Command{state.RegisterNode{ID: "n1", Name: "n1", Level: state.Level}, state.RaiseLevel{To: state.Level}} {
 		if _, err := r.Propose(t.Context(), cmd); err != nil {

@@ -30,6 +30,7 @@ func (n *neighbourhood) scanAlbumsByYear(u User, from, to int) []state.AlbumKey 
 }
 
 func TestAlbumsByYearFollowEditsAndShares(t *testing.T) {
+	suite.Slow(t)
 	n, r := newNeighbourhood(t), suite.Rand(t)
 	values := map[string][]string{"date": {"", "1980", "1985", "1990"}, "track": {"1", "2", "3"}, "album": {"blue", "red", "a", "ab"}, "artist": {"tide", "ebb"}}
 	names := []string{"date", "track", "album", "artist"}

@@ -5,10 +5,12 @@ import (
 	"testing"
 
 	"malla/cluster/state"
+	"malla/node/nodetest/suite"
 )
 
 // The work of a request is counted in allocations, which do not depend on the load of the machine.
 func TestListsDoNotGrowWithTheLibrary(t *testing.T) {
+	suite.Slow(t)
 	n := newNeighbourhood(t)
 	ana, count := n.user("ana"), 0
 	word := func(i int) string { return fmt.Sprintf("%c%c%c", 'a'+i/100, 'a'+i/10%10, 'a'+i%10) }

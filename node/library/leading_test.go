@@ -36,6 +36,7 @@ func mixedLibraries(t *testing.T) *neighbourhood {
 }
 
 func TestListPagesAddUpToTheWholeList(t *testing.T) {
+	suite.Slow(t)
 	n := mixedLibraries(t)
 	for _, q := range []Query{{}, {NoVersions: true}, {Kind: "audio", Rules: state.Rules{FromYear: 1982}}, {Kind: "video"}, {Kind: "audio"}, {Kind: "audio", NoVersions: true, Audiobook: new(false)}} {
 		for _, q.Sort = range []string{"name", "-title", "size", "-size", "duration", "-duration", "rating", "-rating"} {
@@ -94,6 +95,7 @@ func TestListByYearOrDateAddedEqualsAScan(t *testing.T) {
 }
 
 func TestListByWordsOrGenreEqualsAScan(t *testing.T) {
+	suite.Slow(t)
 	n := mixedLibraries(t)
 	for i := range 2 * (maxNarrowed + 1) { // more than an index lists
 		name, genre := fmt.Sprint("many ", i, []string{".mp3", ".mkv"}[i%2]), []string{"Dub", "Noir"}[i%2]

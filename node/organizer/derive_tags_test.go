@@ -299,6 +299,7 @@ func TestDeriveTagsFindsRemovalInSnapshot(t *testing.T) {
 }
 
 func TestDeriveTagsSettlesWithSongsOutsideFolders(t *testing.T) {
+	suite.Slow(t)
 	r := suite.Rand(t)
 	for range 40 {
 		f := newFixture(t)

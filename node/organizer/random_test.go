@@ -18,6 +18,7 @@ import (
 )
 
 func TestCatalogEqualsFullPassAndSharesNeverGrowByThemselves(t *testing.T) {
+	suite.Slow(t)
 	const rounds = 60
 	stories, seeds := 5, suite.Rand(t)
 	if suite.All() {

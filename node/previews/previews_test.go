@@ -109,6 +109,7 @@ func TestWhoeverWaitsForAPictureGetsItNext(t *testing.T) {
 }
 
 func TestPreviewsAreGivenUpOnlyForFaultsOfTheFile(t *testing.T) {
+	suite.Slow(t)
 	for _, row := range []struct {
 		name  string
 		err   error

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"malla/node/nodetest/netns"
+	"malla/node/nodetest/suite"
 )
 
 func TestMain(m *testing.M) { os.Exit(netns.Run(m.Run)) }
@@ -133,6 +134,7 @@ type writer struct{ *net.UDPConn }
 func (w writer) Write(p []byte) (int, error) { return w.WriteToUDP(p, group) }
 
 func TestAnnouncementsMoveToAnotherMachine(t *testing.T) {
+	suite.Slow(t)
 	if err := netns.Home(); err != nil {
 		t.Skip(err)
 	}

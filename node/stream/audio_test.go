@@ -10,12 +10,15 @@ import (
 	"testing"
 
 	"github.com/Eyevinn/mp4ff/mp4"
+
+	"malla/node/nodetest/suite"
 )
 
 // wide is a film whose pictures are large, and cost nothing to make.
 var wide = []string{"-f", "lavfi", "-i", "color=size=320x240:rate=10:duration=14", "-f", "lavfi", "-i", "sine=sample_rate=48000:duration=14,volume=3", "-c:v", "rawvideo", "-pix_fmt", "yuv420p"}
 
 func TestSoundIsMadeFromTheClipOnThatSomebodyWaitsFor(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	film, item, p := film(t, "wide.mkv", append(wide, "-c:a", "flac")...)
 	m := &audioMaker{Blobs: film.Blobs, FFmpeg: film.FFmpeg.(AudioEncoder), Plan: film.Plan, Scratch: film.Scratch}

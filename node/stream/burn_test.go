@@ -48,6 +48,7 @@ func subtitlePictures(w, h, at int, from, to float64) []byte {
 
 // TestSubtitlesThatArePicturesAreDrawn looks at the lower end of a dark film.
 func TestSubtitlesThatArePicturesAreDrawn(t *testing.T) {
+	suite.Slow(t)
 	text := filepath.Join(t.TempDir(), "text.sup")
 	if err := os.WriteFile(text, subtitlePictures(320, 180, 160, 1.5, 7), 0o600); err != nil {
 		t.Fatal(err)
@@ -73,7 +74,7 @@ func TestSubtitlesThatArePicturesAreDrawn(t *testing.T) {
 // TestSubtitlesOfAFilmWithoutItsBarsAreWhole: their picture is that of the disc, which is
 // higher, or wider, than the film has become.
 func TestSubtitlesOfAFilmWithoutItsBarsAreWhole(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	for i, row := range []struct {
 		size string

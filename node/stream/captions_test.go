@@ -7,9 +7,11 @@ import (
 
 	"malla/cluster/state"
 	"malla/node/media"
+	"malla/node/nodetest/suite"
 )
 
 func TestSubtitlesAndChaptersAreOfTheFilmsTime(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	dir := t.TempDir()
 	texts, chapters := filepath.Join(dir, "a.srt"), filepath.Join(dir, "chapters")

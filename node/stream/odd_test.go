@@ -77,7 +77,7 @@ func ffmpegMakes(t *testing.T, name string, args ...string) string {
 // TestOddFilmsShowEachPictureAtItsTime watches films that cameras, cutters and recorders
 // write, in each quality.
 func TestOddFilmsShowEachPictureAtItsTime(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	quick := counted("4", "-bf", "3", "-g", "50", "-force_key_frames", "1.92,2.12")
 	for _, row := range []struct {
 		name  string
@@ -104,6 +104,7 @@ func TestOddFilmsShowEachPictureAtItsTime(t *testing.T) {
 		}, 0, 100},
 	} {
 		t.Run(strings.ReplaceAll(row.name, " ", "_"), func(t *testing.T) {
+			suite.LongExcept(t, "cut_on_a_phone", "broken_off_by_a_power_cut")
 			t.Parallel()
 			m, item, p := opened(t, row.make(t))
 			for _, q := range p.qualities("") {

@@ -12,6 +12,7 @@ import (
 	"malla/cluster/state"
 	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/media"
+	"malla/node/nodetest/suite"
 )
 
 // intake keeps what is written in a file.
@@ -27,6 +28,7 @@ func (i intake) Write(_ context.Context, _ string, r io.Reader, _ int64) (blobs.
 
 // TestRemuxOfATransportStream copies one and makes clips of the copy.
 func TestRemuxOfATransportStream(t *testing.T) {
+	suite.Slow(t)
 	dir := t.TempDir()
 	in, copied := filepath.Join(dir, "in.ts"), filepath.Join(dir, "copy")
 	if out, err := exec.CommandContext(t.Context(), "ffmpeg", "-v", "error", "-f", "lavfi", "-i", "testsrc2=size=320x180:rate=25:duration=7", "-c:v", "libx264", "-preset", "veryfast", "-g", "50", in).CombinedOutput(); err != nil {

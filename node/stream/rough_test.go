@@ -34,6 +34,7 @@ func roughFilm(t *testing.T, path string) (media.Info, media.Index, bool) {
 }
 
 func TestRoughIndexShowsEachPictureOnceAtItsTime(t *testing.T) {
+	suite.Slow(t)
 	lateSound := []string{"-f", "lavfi", "-i", "sine=duration=10", "-itsoffset", "0.3"}
 	for name, row := range map[string]struct {
 		args      []string
@@ -82,6 +83,7 @@ func TestRoughIndexShowsEachPictureOnceAtItsTime(t *testing.T) {
 }
 
 func TestRoughIndexLeavesOddFilmsToTheExactOne(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	for name, args := range map[string][]string{
 		"no cues":        counted("4", "-g", "25", "-live", "1"),

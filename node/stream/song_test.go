@@ -43,7 +43,7 @@ func aSong(t *testing.T, seconds int) (*mesh, *testNode) {
 // TestSongsInOpusAndAACAreWhole reads songs over the border of two runs of FFmpeg: beside the
 // sine nothing is to be heard there.
 func TestSongsInOpusAndAACAreWhole(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	t.Parallel()
 	m, n := aSong(t, 130)
 	for format, reader := range map[string]string{"opus": "ogg", "aac": "aac"} {
@@ -98,6 +98,7 @@ func TestSongsInOpusAndAACAreWhole(t *testing.T) {
 }
 
 func TestSongIsSeekableBeforeItIsEncoded(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	m, n := aSong(t, 200)
 	song := func(kilobits int, from float64) blobs.Reader {

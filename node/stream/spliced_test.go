@@ -39,7 +39,7 @@ func ffmpegOutput(t *testing.T, args string) []byte {
 }
 
 func TestSplicedSongPlaysToItsEnd(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	path := spliced(t, "-f lavfi -i anullsrc=r=22050 -t 6 -f ogg", "-f lavfi -i sine=d=5 -f ogg")
 	m, item, p := opened(t, path)
 	if end := p.starts[p.clips()]; math.Abs(end-11) > 0.05 {
@@ -60,7 +60,7 @@ func TestSplicedSongPlaysToItsEnd(t *testing.T) {
 }
 
 func TestSplicedBroadcastKeepsItsSubtitles(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	text := filepath.Join(t.TempDir(), "text.sup")
 	if err := os.WriteFile(text, subtitlePictures(720, 576, 500, 1, 2), 0o600); err != nil {
 		t.Fatal(err)

@@ -25,6 +25,7 @@ const maxSkew = 0.05
 
 // TestSyncOfABroadcast has a gap at a change to 5.1, and many small gaps at another sample rate.
 func TestSyncOfABroadcast(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	c := newSyncCase(t, recording{container: "mkv", codec: "ac3", scenes: []scene{
 		{seconds: 1.4, layout: "stereo", rate: 48000, size: "64x48", fps: 25},
@@ -38,9 +39,10 @@ func TestSyncOfABroadcast(t *testing.T) {
 // TestSyncOfRandomRecordings converts and streams recordings with gaps, overlaps, offsets, format
 // changes and extra tracks in every way.
 func TestSyncOfRandomRecordings(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	for n := range 24 {
 		t.Run(strconv.Itoa(n), func(t *testing.T) {
+			suite.LongExcept(t, "1")
 			t.Parallel()
 			r := suite.Rand(t)
 			c := newSyncCase(t, randomRecording(r))
@@ -305,7 +307,7 @@ func flashesIn(t *testing.T, path string) (flashes []float64) {
 }
 
 func TestSyncOfMP2ThatChangesItsSampleRate(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	for _, rates := range [][3]int{{48000, 32000, 48000}, {48000, 48000, 32000}, {32000, 48000, 44100}} {
 		for _, second := range []string{"stereo", "mono"} {
 			t.Run(fmt.Sprint(rates, second), func(t *testing.T) {
@@ -328,7 +330,7 @@ func TestSyncOfMP2ThatChangesItsSampleRate(t *testing.T) {
 
 // The first frame at 32 kHz seems to lie after the end of the part.
 func TestSyncOfTrimmedMP2ThatChangesItsSampleRate(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	rec := recording{container: "ts", codec: "mp2", clock: 2}
 	for _, rate := range []int{48000, 48000, 48000, 48000, 32000, 48000} {
 		rec.scenes = append(rec.scenes, scene{seconds: 3, layout: "stereo", rate: rate, size: "64x48", fps: 25})
@@ -339,7 +341,7 @@ func TestSyncOfTrimmedMP2ThatChangesItsSampleRate(t *testing.T) {
 }
 
 func TestSyncOfATrimmedPartWithFewerChannels(t *testing.T) {
-	suite.Long(t)
+	suite.Slow(t)
 	for _, first := range []string{"stereo", "5.1"} {
 		rec := recording{container: "mkv", codec: "ac3"}
 		for _, layout := range []string{first, "mono", "mono"} {

@@ -64,6 +64,7 @@ func (c syncCase) streamInTS(t *testing.T) {
 }
 
 func TestTSKeepsTheSoundWithCopiedVideo(t *testing.T) {
+	suite.Slow(t)
 	for _, codec := range [][]string{{"libx264", "-x264-params", "aud=1"}, {"libx265", "-x265-params", "log-level=error:open-gop=0:pools=none"}} {
 		t.Run(codec[0], func(t *testing.T) {
 			t.Parallel()

@@ -116,6 +116,7 @@ func shown(t *testing.T, path string) []float64 {
 
 // TestVideoShowsEveryFrameOnceAtItsTime plays whole films of several kinds.
 func TestVideoShowsEveryFrameOnceAtItsTime(t *testing.T) {
+	suite.Slow(t)
 	moving, tone := "testsrc2=size=320x180:rate=24:duration=8", "sine=frequency=330:sample_rate=48000:duration=8"
 	for name, row := range map[string]struct {
 		args      []string
@@ -183,6 +184,7 @@ func TestPicturesThatCannotBeShown(t *testing.T) {
 // TestFilmsAsPeopleHaveThem: a song with one picture, a picture alone, and colours that few
 // players know.
 func TestFilmsAsPeopleHaveThem(t *testing.T) {
+	suite.Slow(t)
 	const picture = "testsrc2=size=160x96:rate=25:duration=1"
 	for _, one := range []struct {
 		name           string

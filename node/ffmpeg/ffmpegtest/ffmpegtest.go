@@ -3,6 +3,10 @@ package ffmpegtest
 
 import (
 	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
 	"sync"
 	"testing"
 
@@ -29,4 +33,28 @@ func Runner(t testing.TB) *ffmpeg.Runner {
 		t.Fatal(err)
 	}
 	return r
+}
+
+// FastSegments returns [Tools] that encode segments with a fast preset of x264 and x265, whatever the
+// job asks for: a film is only split if malla expects it to take long. The line of bash runs before
+// each segment, and may change FFmpeg's arguments.
+func FastSegments(t testing.TB, preset, line string) *ffmpeg.Tools {
+	t.Helper()
+	const script = `#!/bin/bash
+if [[ $* == *-video_track_timescale* ]]; then
+	%s
+	for arg; do
+		[[ $before != -preset* ]] || arg=%s
+		args+=("$arg") before=$arg
+	done
+	set -- "${args[@]}"
+fi
+exec '%s' "$@"`
+	tools, err := Tools()
+	path := filepath.Join(t.TempDir(), "ffmpeg")
+	if err := errors.Join(err, os.WriteFile(path, fmt.Appendf(nil, script, line, preset, tools.FFmpeg), 0o700)); err != nil {
+		t.Fatal(err)
+	}
+	tools.FFmpeg, tools.Free = path, errors.New("it is a script")
+	return &tools
 }

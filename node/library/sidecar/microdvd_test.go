@@ -3,6 +3,8 @@ package sidecar
 import (
 	"strings"
 	"testing"
+
+	"malla/node/nodetest/suite"
 )
 
 func TestSubtitlesInOldForms(t *testing.T) {
@@ -80,6 +82,7 @@ func TestUnreadableSubtitlesSayWhy(t *testing.T) {
 
 // Nothing in a text becomes markup, and no file takes long.
 func TestHostileSubtitles(t *testing.T) {
+	suite.Slow(t)
 	for _, text := range []string{"00:01 --> 00:02\n\x03script\x02<script>x</script>\n", "<sync start=1><p>&#3;script&#2;&lt;script&gt;x"} {
 		if got := VTT([]byte(text), "", 0); strings.Contains(got, "<") || !strings.Contains(got, "x\n") {
 			t.Errorf("%q is %q", text, got)

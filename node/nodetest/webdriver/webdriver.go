@@ -12,10 +12,10 @@ import (
 	"log"
 	"os/exec"
 	"strings"
-	"syscall"
 	"time"
 
 	"malla/blobs/retry"
+	"malla/node/nodetest/group"
 )
 
 // ErrMissing means that the browser or one of its dependencies is not installed.
@@ -60,16 +60,15 @@ func (b *Browser) Close() error {
 	}
 	for i := len(b.processes) - 1; i >= 0; i-- {
 		p := b.processes[i]
-		syscall.Kill(-p.Process.Pid, syscall.SIGKILL) // includes its children; it may have exited already
-		p.Wait()                                      // the error only says that it was killed
+		group.Kill(p)
+		p.Wait() // the error only says that it was killed
 	}
 	return errors.Join(errs...)
 }
 
 // start runs a program until the browser is closed.
 func (b *Browser) start(p *exec.Cmd) error {
-	p.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	if err := p.Start(); err != nil {
+	if err := group.Start(p); err != nil {
 		return fmt.Errorf("start %s: %w", p.Path, err)
 	}
 	b.processes = append(b.processes, p)

@@ -96,7 +96,7 @@ var reserved ports.Set
 
 // start runs the server until it answers.
 func start(ctx context.Context, cmd *exec.Cmd, addr string) (*server, error) {
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // Ctrl-C goes to us, and we end it
+	cmd.SysProcAttr = ownGroup() // Ctrl-C goes to us, and we end it
 	if cmd.Stderr == nil {
 		cmd.Stderr = os.Stderr
 	}

@@ -8,7 +8,6 @@ import (
 	"os/exec"
 	"slices"
 	"strings"
-	"syscall"
 )
 
 // A task is one row of the comparison with other servers.
@@ -95,7 +94,7 @@ func (t timings) run(ctx context.Context, s settings, c contestant, program stri
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	syscall.Sync() // the run before has left work for the disk
+	flushDisks() // the run before has left work for the disk
 	measured, err := c.measure(ctx, program, dir)
 	for task, seconds := range measured {
 		if t[task] == nil {

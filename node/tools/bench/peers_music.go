@@ -12,7 +12,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strconv"
-	"syscall"
 	"time"
 
 	"malla/httpapi"
@@ -36,7 +35,7 @@ func (m musicFolder) contestants(s settings) []contestant {
 			if err := m.copyTo(music); err != nil {
 				return nil, err
 			}
-			syscall.Sync()
+			flushDisks()
 			return times, serve(ctx, program, dir, music, func(server musicServer) error { return server.measure(ctx, music, times) })
 		}}
 	}

@@ -26,7 +26,7 @@ import (
 // the library is as the folder is, and nothing is there twice.
 func TestFoldersComeDuringAnUpgrade(t *testing.T) {
 	suite.Long(t)
-	needsRelease(t, flat)
+	suite.Commit(t, flat)
 	ctx, cancel := context.WithTimeout(t.Context(), 8*time.Minute)
 	defer cancel()
 	dir := t.TempDir()

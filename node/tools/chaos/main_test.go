@@ -8,10 +8,11 @@ import (
 	"testing"
 
 	"malla/node/nodetest/netns"
+	"malla/node/nodetest/suite"
 )
 
 func TestMain(m *testing.M) {
-	if flag.Parse(); !testing.Short() {
+	if flag.Parse(); !suite.Quick() {
 		if err := fetchReleases(context.Background()); err != nil {
 			fmt.Fprintln(os.Stderr, "the upgrade test will lack", err) // no other test needs that
 		}

@@ -69,24 +69,13 @@ func hasRelease(ctx context.Context, commit string) bool {
 	return exec.CommandContext(ctx, "git", "cat-file", "-e", commit+"^{commit}").Run() == nil
 }
 
-// needsRelease skips a test that compiles another release if that is not at hand.
-func needsRelease(t *testing.T, commit string) {
-	t.Helper()
-	if testing.Short() {
-		t.Skip("compiles another release; the whole suite does it")
-	}
-	if !hasRelease(t.Context(), commit) {
-		t.Skip("a copy without its history has no other release")
-	}
-}
-
 // withRecentReleases runs a long test for each of the last three releases.
 func withRecentReleases(t *testing.T, test func(t *testing.T, commit string)) {
 	t.Helper()
 	suite.Long(t)
 	for _, commit := range []string{previous, ruleless, latest} {
 		t.Run(commit, func(t *testing.T) {
-			needsRelease(t, commit)
+			suite.Commit(t, commit)
 			test(t, commit)
 		})
 	}
@@ -100,7 +89,7 @@ func buildRelease(t *testing.T, commit, dir string) (program string) {
 		t.Fatal(err)
 	}
 	program = filepath.Join(dir, "malla-"+commit)
-	compile := exec.CommandContext(t.Context(), "go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", program, ".")
+	compile := exec.CommandContext(t.Context(), "go", "build", "-buildvcs=false", suite.FastCompile, "-ldflags=-s -w", "-o", program, ".")
 	compile.Dir, compile.Env = source, append(os.Environ(), "CGO_ENABLED=0")
 	if out, err := compile.CombinedOutput(); err != nil {
 		t.Fatalf("build: %v\n%s", err, out)
@@ -113,7 +102,7 @@ func buildRelease(t *testing.T, commit, dir string) (program string) {
 // before work at each node, links open, and nobody has to do anything; after the
 // last one the mesh takes what only new nodes know.
 func TestUpgradeKeepsUserData(t *testing.T) {
-	needsRelease(t, first)
+	suite.Commit(t, first)
 	ctx, cancel := context.WithTimeout(t.Context(), 8*time.Minute)
 	defer cancel()
 	dir := t.TempDir()

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"malla/node/nodetest/suite"
 	"malla/node/tools/mesh"
 )
 
@@ -68,7 +69,7 @@ func buildWitness(t *testing.T, source, program string) {
 	if err := errors.Join(err, os.WriteFile(overlay, list, 0o600)); err != nil {
 		t.Fatal(err)
 	}
-	build := exec.CommandContext(t.Context(), "go", "build", "-buildvcs=false", "-ldflags=-s -w", "-overlay", overlay, "-o", program, ".")
+	build := exec.CommandContext(t.Context(), "go", "build", "-buildvcs=false", suite.FastCompile, "-ldflags=-s -w", "-overlay", overlay, "-o", program, ".")
 	build.Dir, build.Env = source, append(os.Environ(), "CGO_ENABLED=0")
 	if said, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("build: %v\n%s", err, said)

@@ -7,15 +7,18 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"malla/node/nodetest/suite"
 )
 
 // TestExportedNamesOfEarlierReleasesCompile builds the program of each release against today's packages.
 func TestExportedNamesOfEarlierReleasesCompile(t *testing.T) {
+	suite.Slow(t)
 	programs, err := filepath.Glob("testdata/*.txt")
 	if err != nil || len(programs) < 5 {
 		t.Fatalf("got the programs %q and the error %v, want at least 5 programs", programs, err)
 	}
-	overlay, args := map[string]string{}, []string{"build", "-gcflags=-e", "-overlay", filepath.Join(t.TempDir(), "overlay.json")}
+	overlay, args := map[string]string{}, []string{"build", "-gcflags=-e -N -l -dwarf=false", "-overlay", filepath.Join(t.TempDir(), "overlay.json")}
 	for _, file := range programs {
 		dir := strings.TrimSuffix(file, ".txt") // exists only in the overlay
 		overlay[filepath.Join(dir, "program.go")] = file

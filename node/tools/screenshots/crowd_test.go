@@ -10,7 +10,7 @@ import (
 // TestCrowdShowsTheMissingOneOfAHundred at a glance: it is named first, marked in the
 // picture, and shown with what can be done.
 func TestCrowdShowsTheMissingOneOfAHundred(t *testing.T) {
-	suite.Long(t)
+	suite.Chromium(t)
 	server := crowded()
 	defer server.Close()
 	for _, width := range []int{1440, 390} {

@@ -2,9 +2,7 @@ package sender
 
 import (
 	"context"
-	"crypto/hmac"
 	"crypto/md5"
-	"crypto/sha256"
 	"encoding/xml"
 	"errors"
 	"fmt"
@@ -15,6 +13,7 @@ import (
 	"time"
 
 	"malla/blobs"
+	"malla/httpapi/s3/s3test"
 )
 
 // A Protocol addresses files by their paths.
@@ -27,7 +26,7 @@ type Protocol struct {
 // The protocols of file managers and backup programs.
 var (
 	WebDAV = Protocol{"WebDAV", "/dav/", func(s Sender, req *http.Request, _ []byte) { req.SetBasicAuth(s.User, s.App.Password) }}
-	S3     = Protocol{"S3", "/library/", Sender.signS3}
+	S3     = Protocol{"S3", "/library/", func(s Sender, req *http.Request, body []byte) { s3test.Sign(req, body, s.App, time.Now()) }}
 )
 
 // target escapes a file's path as S3 signatures require.
@@ -86,22 +85,4 @@ func (s Sender) Multipart(ctx context.Context, f File) (Outcome, error) {
 		err = errors.New("the parts were not joined")
 	}
 	return plain(err)
-}
-
-// signS3 signs a request with Amazon's Signature Version 4.
-func (s Sender) signS3(req *http.Request, body []byte) {
-	at, hash := time.Now().UTC().Format("20060102T150405Z"), fmt.Sprintf("%x", sha256.Sum256(body))
-	scope := at[:8] + "/us-east-1/s3/aws4_request"
-	const signed = "host;x-amz-content-sha256;x-amz-date"
-	req.Header.Set("X-Amz-Date", at)
-	req.Header.Set("X-Amz-Content-Sha256", hash)
-	asked := fmt.Appendf(nil, "%s\n%s\n%s\nhost:%s\nx-amz-content-sha256:%s\nx-amz-date:%s\n\n%s\n%s",
-		req.Method, req.URL.EscapedPath(), req.URL.RawQuery, req.URL.Host, hash, at, signed, hash)
-	key := []byte("AWS4" + s.App.Password)
-	for _, text := range append(strings.Split(scope, "/"), fmt.Sprintf("AWS4-HMAC-SHA256\n%s\n%s\n%x", at, scope, sha256.Sum256(asked))) {
-		sum := hmac.New(sha256.New, key)
-		sum.Write([]byte(text))
-		key = sum.Sum(nil)
-	}
-	req.Header.Set("Authorization", fmt.Sprintf("AWS4-HMAC-SHA256 Credential=%s/%s,SignedHeaders=%s,Signature=%x", s.App.ID, scope, signed, key))
 }

@@ -7,9 +7,12 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"malla/node/nodetest/suite"
 )
 
 func TestSceneHasItsPictures(t *testing.T) {
+	suite.Slow(t)
 	path := filepath.Join(t.TempDir(), "scene.mp4")
 	scene := Scene{Width: 64, Height: 36, Seconds: 3, Grain: 3, Seed: 1}
 	if err := scene.Write(t.Context(), path); err != nil {
@@ -45,6 +48,7 @@ func TestSceneHasItsPictures(t *testing.T) {
 
 // TestFilmsAreOfKinds looks at what an encoder makes of them.
 func TestFilmsAreOfKinds(t *testing.T) {
+	suite.Slow(t)
 	for _, name := range FilmNames {
 		path := filepath.Join(t.TempDir(), name+".mp4")
 		if err := Films[name](t.Context(), path, 90, 1); err != nil {
@@ -69,6 +73,7 @@ func TestSameTimesNamesWhatDiffers(t *testing.T) {
 }
 
 func TestBandAndJingles(t *testing.T) {
+	suite.Slow(t)
 	path := filepath.Join(t.TempDir(), "song.wav")
 	if err := Band(t.Context(), path, 2, 3); err != nil {
 		t.Fatal(err)

@@ -1,0 +1,319 @@
+package browser_test
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/chromedp/cdproto/cdp"
+	cdppage "github.com/chromedp/cdproto/page"
+	"github.com/chromedp/chromedp"
+
+	"malla/httpapi"
+	"malla/node/e2e"
+	"malla/node/nodetest"
+	"malla/node/nodetest/poll"
+	"malla/node/nodetest/suite"
+)
+
+// browser starts a real Chromium that knows nobody, with a page of desktop size. Each test has its own: of two windows of one only
+// one has the focus, which menus and fields look at.
+func browser(t *testing.T, more ...chromedp.ExecAllocatorOption) context.Context {
+	t.Helper()
+	options := append(chromedp.DefaultExecAllocatorOptions[:],
+		chromedp.ExecPath(suite.Chromium(t)), chromedp.NoSandbox, chromedp.UserDataDir(t.TempDir()), chromedp.WindowSize(1280, 900),
+		chromedp.Flag("disable-quic", true), chromedp.Flag("disable-component-update", true), chromedp.Flag("disable-sync", true),
+		chromedp.Flag("autoplay-policy", "no-user-gesture-required"), chromedp.Flag("lang", "en"), chromedp.Flag("force-prefers-reduced-motion", true), chromedp.Flag("renderer-process-limit", "1"), chromedp.Flag("force-device-scale-factor", "0.25"),
+		chromedp.Flag("disable-gpu", true), chromedp.Flag("disable-software-rasterizer", true), // which would play one
+		chromedp.Flag("blink-settings", "primaryHoverType=2,availableHoverTypes=2,primaryPointerType=4,availablePointerTypes=4"), // it has a mouse
+	)
+	ctx, cancel := chromedp.NewExecAllocator(t.Context(), append(options, more...)...)
+	t.Cleanup(cancel)
+	ctx, cancel = chromedp.NewContext(ctx)
+	t.Cleanup(cancel)
+	ctx, cancel = context.WithTimeout(ctx, 15*time.Minute) // each step has a limit of its own
+	t.Cleanup(cancel)
+	if err := chromedp.Do(ctx, presses); err != nil { // the browser lives as long as the context of the first call
+		t.Fatalf("start Chromium: %v", err)
+	}
+	return ctx
+}
+
+// presses makes every page remember what the last presses of the mouse met, for whoever looks for one that had no effect.
+func presses(ctx context.Context, t *chromedp.Target) (chromedp.Void, error) {
+	_, err := cdp.Call(ctx, t, cdppage.AddScriptToEvaluateOnNewDocument, cdppage.AddScriptToEvaluateOnNewDocumentParams{Source: `{
+		const met = window.presses = [];
+		const name = (el) => el.id || el.dataset?.action || el.parentElement && name(el.parentElement) || el.nodeName;
+		for (const kind of ['pointerdown', 'pointerup', 'click', 'scroll', 'toggle']) {
+			addEventListener(kind, ({target}) => met.push(Math.round(performance.now()) + ' ' + kind + ' ' + name(target)) > 30 && met.shift(), true);
+		}
+	}`})
+	return chromedp.Void{}, err
+}
+
+// listen makes the page remember what it said in passing, and what a page of ours never
+// should have: uncaught errors, and what its security policy stopped.
+const listen = `(() => {
+	window.complaints = [];
+	window.said = [];
+	new MutationObserver((all) => said.push(...all.flatMap((one) => [...one.addedNodes].map((toast) => toast.querySelector('p').textContent)))).observe(document.querySelector('#toasts'), {childList: true});
+	addEventListener('error', e => complaints.push(e.message));
+	addEventListener('unhandledrejection', e => complaints.push(String(e.reason)));
+	addEventListener('securitypolicyviolation', e => complaints.push(e.violatedDirective + ' ' + e.blockedURI));
+	return true;
+})()`
+
+// eval returns what an expression gives in the page.
+func eval[T any](t *testing.T, page context.Context, expression string) T {
+	t.Helper()
+	value, err := chromedp.Run(page, chromedp.Evaluate[T](expression))
+	if err != nil {
+		t.Fatalf("%s: %v", expression, err)
+	}
+	return value
+}
+
+// do runs actions in the page; on a failure it says what the page showed.
+func do(t *testing.T, page context.Context, what string, actions ...chromedp.Action[chromedp.Void]) {
+	t.Helper()
+	step, cancel := poll.Context(t, page, poll.Patience)
+	defer cancel()
+	if err := chromedp.Do(step, actions...); err != nil {
+		t.Fatalf("%s: %v; the page shows:\n%s", what, cmp.Or(context.Cause(step), err), eval[string](t, page, `document.body.innerText + '\n\nat ' + Math.round(performance.now()) + ', after ' + presses.join(', ')`))
+	}
+}
+
+// seldom is how often the page is looked at while something is waited for: every 5 ms, as
+// chromedp does by itself, would keep the browser busy with that.
+var seldom = chromedp.RetryInterval(40 * time.Millisecond)
+
+// Waits for what a selector names.
+func visible(sel chromedp.CSS) chromedp.Action[chromedp.Void] {
+	return chromedp.WaitVisible(sel, seldom)
+}
+
+func hidden(sel chromedp.CSS) chromedp.Action[chromedp.Void] {
+	return chromedp.WaitNotVisible(sel, seldom)
+}
+
+func present(sel chromedp.CSS) chromedp.Action[chromedp.Void] {
+	return chromedp.WaitReady(sel, seldom)
+}
+
+func absent(sel chromedp.CSS) chromedp.Action[chromedp.Void] {
+	return chromedp.WaitNotPresent(sel, seldom)
+}
+
+// reached waits until a click on what its selector names reaches it: a dialog that opens
+// moves, and what a list only just got is drawn, and takes clicks, a little later.
+const reached = `(async () => {
+	for (let before = ''; ; await new Promise((next) => { requestAnimationFrame(next); setTimeout(next, 200); })) {
+		const el = document.querySelector(%q);
+		if (!el) continue;
+		el.scrollIntoView({block: 'nearest', behavior: 'instant'});
+		const {x, y, width, height} = el.getBoundingClientRect();
+		const now = [x, y, width, height].join();
+		if (now === before && el.contains(document.elementFromPoint(x + width / 2, y + height / 2))) return true;
+		before = now;
+	}
+})()`
+
+// click presses what the selector names, as soon as that reaches it. What the page has
+// drawn anew before it was pressed is looked for again.
+func click(sel chromedp.CSS) chromedp.Action[chromedp.Void] {
+	return func(ctx context.Context, t *chromedp.Target) (chromedp.Void, error) {
+		for {
+			if _, err := visible(sel)(ctx, t); err != nil {
+				return chromedp.Void{}, err
+			}
+			if _, err := chromedp.Evaluate[bool](fmt.Sprintf(reached, sel), chromedp.EvalAwaitPromise)(ctx, t); err != nil {
+				return chromedp.Void{}, err
+			}
+			_, err := chromedp.Click(sel)(ctx, t)
+			if err == nil || !strings.Contains(err.Error(), "Could not find node") {
+				return chromedp.Void{}, err
+			}
+		}
+	}
+}
+
+// allFiles is the page of the library with all its files, in rows.
+const allFiles = "/app/library?show=everything"
+
+// signUp opens the page at url and makes an account for ana, whom it leaves signed in at all her files.
+func signUp(t *testing.T, page context.Context, url string) {
+	t.Helper()
+	do(t, page, "open the page", chromedp.Navigate(url+allFiles))
+	eval[bool](t, page, listen)
+	do(t, page, "sign up",
+		click("#tab-signup"), chromedp.SendKeys(chromedp.CSS("#signup-user"), "ana"),
+		chromedp.SendKeys(chromedp.CSS("#signup-pass"), "correct horse"), click("#signup-submit"),
+		visible("#app-view"))
+}
+
+// signedIn starts a node, and a browser in which ana is signed in. She is a client, too.
+func signedIn(t *testing.T) (nd *nodetest.Node, page context.Context, ana *httpapi.Client) {
+	t.Helper()
+	t.Parallel()
+	suite.Chromium(t)
+	nd, page = nodetest.New(t, 1).Node(0), browser(t)
+	signUp(t, page, nd.PageURL())
+	return nd, page, nd.User("ana")
+}
+
+// noComplaints fails the test where the page remembered something, see listen.
+func noComplaints(t *testing.T, page context.Context) {
+	t.Helper()
+	if all := eval[[]string](t, page, `complaints`); len(all) > 0 {
+		t.Errorf("the page complained: %q, want none", all)
+	}
+}
+
+// shows waits until the first picture is there: the browser's own controls take
+// no click before.
+func shows(t *testing.T, page context.Context, video string) {
+	t.Helper()
+	nodetest.Eventually(t, "the film shows", func() error {
+		if ready := eval[int](t, page, fmt.Sprintf(`document.querySelector(%q).readyState`, video)); ready < 2 {
+			return fmt.Errorf("its state is %d", ready)
+		}
+		return nil
+	})
+}
+
+// moves waits until the video that the selector names has played a while.
+func moves(t *testing.T, page context.Context, video string) {
+	t.Helper()
+	nodetest.Eventually(t, "the film plays", func() error {
+		at := eval[float64](t, page, fmt.Sprintf(`document.querySelector(%q).currentTime`, video))
+		if at < 0.3 {
+			return fmt.Errorf("it is at %v s: %s", at, eval[string](t, page, fmt.Sprintf(
+				`(v => JSON.stringify({src: v.currentSrc, ready: v.readyState, network: v.networkState, paused: v.paused, error: v.error && v.error.message}))(document.querySelector(%q))`, video)))
+		}
+		return nil
+	})
+}
+
+// Selectors of what a person clicks and sees; the page documents them.
+func in(name, action string) chromedp.CSS {
+	return chromedp.CSS(fmt.Sprintf(`#library [data-name=%q] [data-action=%q]`, name, action))
+}
+
+// shelf selects the link to a view of the library.
+func shelf(name string) chromedp.CSS {
+	return chromedp.CSS(fmt.Sprintf(`#library-views [data-show=%q]`, name))
+}
+
+// to opens a page to which no link leads from everywhere.
+func to(name string) chromedp.Action[chromedp.Void] {
+	way := map[string][2]chromedp.CSS{
+		"everything": {shelf("folders"), `.folder-head [data-show="everything"]`},
+		"recent":     {link("library"), `#home [href$="show=recent"]`},
+		"trash":      {link("settings"), `#sections [data-show="trash"]`},
+		"links":      {link("settings"), `#sections [data-show="links"]`},
+	}[name]
+	if slices.Contains([]string{"look", "playing", "account", "about", "storage", "server", "backup"}, name) {
+		way = [2]chromedp.CSS{link("settings"), chromedp.CSS(fmt.Sprintf(`#sections [data-part=%q]`, name))}
+	}
+	if name == "conversions" || name == "dashboard" {
+		return click(link(name))
+	}
+	if way[0] == "" {
+		way = [2]chromedp.CSS{link("settings"), chromedp.CSS(fmt.Sprintf(`#sections [href="/app/%s"]`, name))}
+	}
+	return func(ctx context.Context, t *chromedp.Target) (chromedp.Void, error) {
+		if _, err := click(way[0])(ctx, t); err != nil {
+			return chromedp.Void{}, err
+		}
+		return click(way[1])(ctx, t)
+	}
+}
+
+// search types into the search of the library.
+func search(t *testing.T, page context.Context, words string) {
+	t.Helper()
+	eval[bool](t, page, fmt.Sprintf(`(search => { search.value = %q; return search.dispatchEvent(new Event('input', {bubbles: true})); })(document.querySelector('#library-search'))`, words))
+}
+
+// confirm is the button that does what a dialog asks for.
+const confirm = chromedp.CSS("#sheet-submit")
+
+// offered selects a format in the dialog, which is empty until the API named them.
+func offered(format string) chromedp.CSS {
+	return chromedp.CSS(fmt.Sprintf(`#convert-format option[value=%q]`, format))
+}
+
+// TestUserJourneyInABrowser is the life of a film as a person sees it, in Chromium.
+func TestUserJourneyInABrowser(t *testing.T) {
+	_, page, _ := signedIn(t)
+	film := nodetest.File(t, "film.mp4", e2e.Generated(t, "film.mp4"))
+	do(t, page, "upload", chromedp.SetUploadFiles(chromedp.CSS("#file-input"), []string{film}),
+		visible(in("film.mp4", "play")))
+	search(t, page, "song")
+	do(t, page, "find nothing", absent(in("film.mp4", "play")))
+	search(t, page, "FÍLM")
+	do(t, page, "find it", visible(in("film.mp4", "play")))
+	do(t, page, "play", click(in("film.mp4", "play")), visible("#video-player"))
+	moves(t, page, "#video-player")
+	do(t, page, "ask for a conversion", click("#video-close"),
+		click(in("film.mp4", "more")), click(of("convert")), present(offered("webm")),
+		chromedp.SetValue(chromedp.CSS("#convert-format"), "webm"))
+	told := eval[string](t, page, `document.querySelector('[for="convert-option-crf"]').textContent + document.querySelector('#file-input').accept`)
+	if !strings.HasPrefix(told, "Constant quality") || !strings.Contains(told, ".mkv") {
+		t.Errorf("of what the mesh converts the page tells %q, want told with the prefix \"Constant quality\" and \".mkv\" in told", told)
+	}
+	do(t, page, "see the job finish", click("#convert-submit"), hidden("#convert-dialog"), to("conversions"),
+		visible(`#jobs [data-status="completed"]`), to("everything"), visible(in("film_converted.webm", "play")))
+	do(t, page, "share", click(in("film_converted.webm", "more")), click(of("share")),
+		visible("#share-create"), click("#share-create"),
+		visible("#share-link"))
+	kept := eval[string](t, page, `document.cookie + JSON.stringify(localStorage) + JSON.stringify(sessionStorage)`)
+	if strings.Contains(kept, "eyJ") {
+		t.Errorf("scripts of the page can read a token: %s", kept)
+	}
+	noComplaints(t, page)
+	link, file := eval[string](t, page, `document.querySelector('#share-link').value`), eval[string](t, page, `document.querySelector('#share-file').value`)
+	stranger := browser(t)
+	seenByStrangers(t, stranger, link)
+	do(t, page, "close the dialog", click("#share-dialog [data-close]"), hidden("#share-dialog"))
+	linksOfAllKinds(t, page, stranger, "film.mp4")
+	noComplaints(t, page)
+	do(t, stranger, "open the file alone", chromedp.Navigate(file), present("video"))
+	shows(t, stranger, "video")
+	do(t, stranger, "play it", chromedp.Click(chromedp.CSS("video"))) // strangers' bytes are sandboxed: nothing plays by itself, no script runs
+	moves(t, stranger, "video")
+}
+
+// TestDashboardInABrowser says that all is well to whoever opens it, signed in or not, and
+// what is wrong once a node dies.
+func TestDashboardInABrowser(t *testing.T) {
+	t.Parallel()
+	suite.Chromium(t)
+	m := nodetest.New(t, 3)
+	page := browser(t)
+	do(t, page, "open the dashboard", chromedp.Navigate(m.Node(0).PageURL()+"/admin.html"))
+	eval[bool](t, page, listen)
+	for i := range m.Len() {
+		card := chromedp.CSS(fmt.Sprintf(`#node-cards [data-node=%q]`, m.Node(i).Name()))
+		do(t, page, "see the card of "+m.Node(i).Name(), visible(card))
+	}
+	do(t, page, "all is well", visible(`#condition[data-level="good"]`), visible("#past"))
+	usable(t, page, "the dashboard")
+	gone := m.Node(2).Name()
+	m.Node(2).Kill()
+	for _, state := range []string{"not responded|been offline", "been offline"} { // at once, and when the others are sure
+		isTrue(t, page, "it has "+state, fmt.Sprintf(`/^%s has (%s) for /.test(document.querySelector('#condition h1').textContent)`, gone, state))
+	}
+	if says, want := eval[string](t, page, `document.querySelector('#condition h1').textContent`),
+		" s. No data is lost. Another failure would make the library read-only."; !strings.HasSuffix(says, want) {
+		t.Errorf("the page says %q, want the suffix %q", says, want)
+	}
+	if n := eval[int](t, page, `document.querySelectorAll('#mesh-picture [data-level="bad"], #dashboard [data-action]').length`); n != 1 {
+		t.Errorf("%d nodes are marked, or a visitor is offered something, want 1", n)
+	}
+	noComplaints(t, page)
+}

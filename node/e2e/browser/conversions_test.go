@@ -1,0 +1,100 @@
+package browser_test
+
+import (
+	"bytes"
+	"fmt"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"malla/httpapi/api"
+	"malla/node"
+	"malla/node/e2e"
+	"malla/node/ffmpeg/ffmpegtest"
+	"malla/node/nodetest"
+	"malla/node/nodetest/suite"
+)
+
+func chooseFiles(paths ...string) chromedp.Action[chromedp.Void] {
+	return chromedp.SetUploadFiles(chromedp.CSS("#file-input"), paths)
+}
+
+func TestConversionOfAnUploadIsSharedInFourClicks(t *testing.T) {
+	_, page, _ := signedIn(t)
+	do(t, page, "upload something earlier", chooseFiles(nodetest.File(t, "earlier.wav", tune("Earlier", "", "", ""))), visible(in("earlier.wav", "play")))
+	do(t, page, "upload a song", chooseFiles(nodetest.File(t, "song.mp3", e2e.Generated(t, "song.mp3"))), visible(in("song.mp3", "play")))
+	eval[bool](t, page, countClicks)
+	do(t, page, "convert and share it", click(link("conversions")), click(`#tray [data-format="flac"]`), click(`#jobs [data-action="share"]`), click("#share-create"), visible("#share-link"))
+	if n := eval[int](t, page, `clicks`); n > 4 {
+		t.Errorf("got %d clicks, want at most 4", n)
+	}
+	if file, err := nodetest.Get(t.Context(), eval[string](t, page, `document.querySelector('#share-file').value`)); err != nil || !bytes.HasPrefix(file, []byte("fLaC")) {
+		t.Errorf("the link gives %d bytes, %v, want a FLAC file", len(file), err)
+	}
+	becomes(t, page, "only that song was converted", `String(document.querySelectorAll('#jobs [data-job], #tray [data-name]').length)`, "1")
+	noComplaints(t, page)
+}
+
+func TestConversionOfAFileThatIsDroppedTwiceRunsOnce(t *testing.T) {
+	_, page, _ := signedIn(t)
+	song := nodetest.File(t, "dusk.wav", tune("Dusk", "", "", ""))
+	do(t, page, "drop a song", click(link("conversions")), chooseFiles(song), visible("#tray-more"))
+	do(t, page, "drop it again, with another", chooseFiles(song, nodetest.File(t, "noon.wav", tune("Noon", "", "", ""))), visible(`#tray [data-name="noon.wav"]`), visible("#tray-more"))
+	becomes(t, page, "each waits once", `String(document.querySelectorAll('#tray [data-name]').length)`, "2")
+	do(t, page, "convert them", click(`#tray [data-format="flac"]`))
+	becomes(t, page, "each has one job", `['#jobs [data-job]', '#jobs [data-action="share"]'].map((one) => document.querySelectorAll(one).length).join()`, "2,2")
+	noComplaints(t, page)
+}
+
+func TestConversionThatIsCancelledIsNoFailure(t *testing.T) {
+	nd, page, root := signedInAsAdmin(t)
+	if _, err := root.ChangeNode(t.Context(), nd.Name(), api.NodeChange{Paused: new(true)}); err != nil {
+		t.Fatal(err)
+	}
+	do(t, page, "convert a song, and cancel", click(link("conversions")), chooseFiles(nodetest.File(t, "dusk.wav", tune("Dusk", "", "", ""))),
+		click(`#tray [data-preset="podcast"]`), click(`#jobs [data-action="cancel"]`))
+	becomes(t, page, "it has its own figure", `[...document.querySelector('#queue-stats').children].map((one) => one.textContent).slice(3).join()`, "Failed0,Cancelled1,Total1")
+	do(t, page, "ask for each", chromedp.SetValue(chromedp.CSS("#jobs-filter"), "failed"), absent("#jobs [data-job]"),
+		chromedp.SetValue(chromedp.CSS("#jobs-filter"), "cancelled"), visible("#jobs [data-job]"))
+	noComplaints(t, page)
+}
+
+func TestConversionsOfAlbumsSeasonsAndFolders(t *testing.T) {
+	_, page, ana := signedIn(t)
+	for n := range 2 {
+		e2e.Put(t, ana, fmt.Sprintf("Music/Blue Hour/%d.wav", n+1), tune(fmt.Sprint("Song ", n), "Tide", "Blue Hour", fmt.Sprint(n+1)))
+	}
+	for n, name := range []string{"S01E01", "S01E02", "S02E01"} {
+		e2e.Put(t, ana, "Dark/Dark "+name+".mp4", anotherFilm(t, n))
+	}
+	const more, cancel = `#collection [data-action="more"]`, "#convert-dialog [data-close]"
+	do(t, page, "convert an album", click(shelf("albums")), click(collection("Blue Hour")), click(more), click(of("convert")), present(offered("flac")),
+		chromedp.SetValue(chromedp.CSS("#convert-format"), "flac"), click("#convert-submit"), hidden("#convert-dialog"))
+	isTrue(t, page, "the page says when it is done", `said.includes('2 conversions are ready')`)
+	do(t, page, "choose its folder", click(shelf("folders")), rightClick(`[data-folder="Music"]`), click(of("convert")))
+	becomes(t, page, "the conversions are not converted again", `document.querySelector('#convert-dialog[open] #convert-name')?.textContent ?? ''`, "2 files")
+	do(t, page, "choose a season", click(cancel), click(shelf("series")), click(collection("Dark")), click(`#seasons [data-season="2"]`), click(more), click(of("convert-season")))
+	mentions(t, page, "#convert-dialog[open]", "Dark S02E01.mp4")
+	do(t, page, "convert it, and share the result from the message", present(offered("mp3")), chromedp.SetValue(chromedp.CSS("#convert-format"), "mp3"), click("#convert-submit"),
+		click(`#toasts [data-action="toast"] + [data-action="toast"]`))
+	mentions(t, page, "#share-dialog[open]", "Dark S02E01_converted.mp3")
+	noComplaints(t, page)
+}
+
+func TestConversionShowsItsSegmentsOnEachMachine(t *testing.T) {
+	t.Parallel()
+	suite.Chromium(t)
+	tools := ffmpegtest.FastSegments(t, "ultrafast", "")
+	m, page := nodetest.New(t, 3, func(_ int, cfg *node.Config) { cfg.FFmpeg = tools }), browser(t)
+	film := nodetest.File(t, "still.mp4", e2e.Encode(t, "still.mp4", "-f", "lavfi", "-i", "color=teal:s=1280x720:r=25:d=60", "-pix_fmt", "yuv420p", "-preset", "ultrafast", "-g", "50"))
+	road := newLateRoad(t, m.Node(0).URL())
+	signUp(t, page, road.URL)
+	road.holdAll("/files/")
+	do(t, page, "choose a preset while the film is uploading", click(link("conversions")), chooseFiles(film), click(`#tray [data-preset="web"]`))
+	mentions(t, page, `#tray [data-name="still.mp4"]`, "after the upload")
+	road.release()
+	isTrue(t, page, "several machines have segments", `document.querySelectorAll('.spread [data-lane]:not([data-lane=""])').length > 1`)
+	usable(t, page, "a running conversion")
+	do(t, page, "see it finish", visible(`#jobs [data-action="download"]`), absent(`.spread rect:not([data-state="finished"])`), present(".spread rect"))
+	noComplaints(t, page)
+}

@@ -1,0 +1,132 @@
+package browser_test
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"malla/node"
+	"malla/node/e2e"
+	"malla/node/nodetest"
+	"malla/node/nodetest/suite"
+)
+
+const addMachine = `.dash-head [data-action="add-machine"]`
+
+// adminDashboard opens the dashboard as an administrator. It uses a host name, because browsers
+// offer the Clipboard API on loopback addresses even without HTTPS.
+func adminDashboard(t *testing.T, nd *nodetest.Node, user, password string) context.Context {
+	t.Helper()
+	page := browser(t, chromedp.Flag("host-resolver-rules", "MAP malla.test 127.0.0.1"), chromedp.Flag("no-proxy-server", true))
+	do(t, page, "sign in", chromedp.Navigate(strings.Replace(nd.PageURL(), "127.0.0.1", "malla.test", 1)), visible("#login-user"),
+		chromedp.SendKeys(chromedp.CSS("#login-user"), user), chromedp.SendKeys(chromedp.CSS("#login-pass"), password),
+		click("#login-submit"), visible("#app-view"), to("dashboard"), visible(addMachine))
+	eval[bool](t, page, listen)
+	return page
+}
+
+// mentions waits until the text of an element contains the given words.
+func mentions(t *testing.T, page context.Context, selector, words string) {
+	t.Helper()
+	nodetest.Eventually(t, selector+" mentions "+words, func() error {
+		if got := eval[string](t, page, fmt.Sprintf(`document.querySelector(%q)?.textContent ?? ''`, selector)); !strings.Contains(got, words) {
+			return fmt.Errorf("it says %q", got)
+		}
+		return nil
+	})
+}
+
+func TestJoinWithACodeFromTheDashboard(t *testing.T) {
+	t.Parallel()
+	suite.Chromium(t)
+	m := nodetest.New(t, 1)
+	admin := m.Node(0).Admin()
+	page := adminDashboard(t, m.Node(0), "root", "correct horse")
+	hasCodes := func(want int) {
+		t.Helper()
+		if got, err := admin.JoinCodes(t.Context()); err != nil || len(got) != want {
+			t.Fatalf("got the codes %v, %v, want %d", got, err, want)
+		}
+	}
+	const command, dismiss = `document.querySelector('#join-command').value`, "#sheet .button[data-close]"
+
+	do(t, page, "follow the advice for one node", click(`#condition [data-action="add-machine"]`), visible("#join-create"))
+	hasCodes(0)
+	do(t, page, "create a code", click("#join-create"), visible("#join-loopback"), visible("#join-command + button:focus"))
+	hasCodes(1)
+	usable(t, page, "a new join code")
+	isTrue(t, page, "there is no Clipboard API", `addEventListener('copy', () => { window.copied = String(getSelection()); }), !navigator.clipboard`)
+	do(t, page, "copy", click("#join-command + button"))
+	reads(t, page, "#join-command + button", "Copied")
+	code, ok := strings.CutPrefix(eval[string](t, page, "copied"), "malla serve --join ")
+	if !ok {
+		t.Fatalf("copied %q, want a command", code)
+	}
+	do(t, page, "choose the package", click(`#sheet [data-choice="package"]`))
+	becomes(t, page, "the setting", command, "MALLA_JOIN="+code)
+	do(t, page, "choose the same machine", click(`#sheet [data-choice="same"]`), absent("#join-loopback"))
+	becomes(t, page, "the command", command, "malla serve --data data2 --join "+code)
+
+	mentions(t, page, "#join-status", "Waiting")
+	second := m.Add(func(_ int, cfg *node.Config) { cfg.Secret, cfg.Join = "", []string{code} })
+	m.WaitVotes()
+	reads(t, page, "#join-status", "node2 has joined.")
+	mentions(t, page, "#join-codes", "by root · 1 use")
+	do(t, page, "close, which removes the code from the page", click(dismiss), absent("#join-command"))
+
+	mentions(t, page, "#condition", "Add a third node")
+	do(t, page, "revoke it later", click(`#condition [data-action="add-machine"]`), click(`#join-codes [data-action="revoke"]`), absent("#join-codes"))
+	hasCodes(0)
+	do(t, page, "create another", click("#join-create"), visible("#join-command"))
+	if err := admin.RevokeJoinCode(t.Context(), eval[string](t, page, `document.querySelector('#join-codes [data-code]').dataset.code`)); err != nil {
+		t.Fatal(err)
+	}
+	mentions(t, page, "#sheet", "was revoked")
+	do(t, page, "read the audit log", absent("#join-command"), click(dismiss), to("people"))
+	for _, kind := range []string{"created", "used", "revoked"} {
+		mentions(t, page, "#audit ul", "Join code "+kind)
+	}
+
+	do(t, page, "return to the dashboard", to("dashboard"), visible(addMachine))
+	second.Kill()
+	namesTheCure(t, page, "malla nodes shrink")
+	do(t, page, "ask for a code without a majority", click(addMachine), click("#join-create"))
+	mentions(t, page, "#join-failure", "most nodes are online")
+	noComplaints(t, page)
+}
+
+func TestJoinCodesAreRefusedOnTheDashboardDuringAHeldUpgrade(t *testing.T) {
+	t.Parallel()
+	suite.Chromium(t)
+	dir := t.TempDir()
+	e2e.Unpack(t, "../../testdata/stored/level8.tar.gz", dir)
+	m := nodetest.New(t, 1, func(_ int, cfg *node.Config) {
+		cfg.Data, cfg.Name, cfg.Secret, cfg.HoldUpgrade = filepath.Join(dir, "data"), "release", "", true
+	})
+	page := adminDashboard(t, m.Node(0), "alice", "wonderland 1865")
+	do(t, page, "ask for a code", click(addMachine), click("#join-create"))
+	mentions(t, page, "#join-failure", "Finish the upgrade")
+	mentions(t, page, "#join-failure", "--upgrade hold")
+}
+
+func TestDashboardNamesRecoverWithoutAMajority(t *testing.T) {
+	t.Parallel()
+	suite.Chromium(t)
+	m := nodetest.New(t, 3)
+	m.Node(0).Admin()
+	page := adminDashboard(t, m.Node(0), "root", "correct horse")
+	m.Node(1).Kill()
+	m.Node(2).Kill()
+	namesTheCure(t, page, "malla recover --help")
+}
+
+// namesTheCure checks that the dashboard recommends a command instead of removing node2.
+func namesTheCure(t *testing.T, page context.Context, command string) {
+	t.Helper()
+	mentions(t, page, `#condition [data-found="gone"]`, command)
+	do(t, page, "find no way to remove it", visible(`[data-node="node2"][data-status="offline"]`), absent(`[data-action="forget"]`))
+}

@@ -1,0 +1,62 @@
+package e2e
+
+import (
+	"archive/tar"
+	"compress/gzip"
+	"io"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"malla/httpapi"
+	"malla/node"
+	"malla/node/nodetest"
+)
+
+// AfterOldRules starts a node on the data of testdata/rules/make.sh, and signs in.
+func AfterOldRules(t *testing.T, change func(*node.Config)) (*nodetest.Node, *httpapi.Client) {
+	t.Helper()
+	dir := t.TempDir()
+	Unpack(t, "../../testdata/rules/level9.tar.gz", dir)
+	n := nodetest.New(t, 1, func(_ int, cfg *node.Config) {
+		cfg.Data, cfg.Name, cfg.Secret = filepath.Join(dir, "data"), "release", ""
+		change(cfg)
+	}).Node(0)
+	alice := n.Client()
+	Sure(alice.Login(t.Context(), "alice", "wonderland 1865"))
+	return n, alice
+}
+
+func Unpack(t *testing.T, archive, dir string) {
+	t.Helper()
+	f, err := os.Open(archive)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Close()
+	packed, err := gzip.NewReader(f)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for entries := tar.NewReader(packed); ; {
+		h, err := entries.Next()
+		if err == io.EOF {
+			return
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		path := filepath.Join(dir, filepath.FromSlash(h.Name))
+		if h.Typeflag == tar.TypeDir {
+			err = os.MkdirAll(path, 0o700)
+		} else {
+			var data []byte
+			if data, err = io.ReadAll(entries); err == nil {
+				err = os.WriteFile(path, data, 0o600)
+			}
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+}
