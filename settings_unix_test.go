@@ -35,6 +35,7 @@ func run(t *testing.T, dir, line string) (output string, code int) {
 
 // systemd restarts a node after the exit code 1, but not after 2.
 func TestSettingsThatAreInvalidExitWith2(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 	"malla/cluster/state"
 	"malla/node/nodetest/poll"
 	"malla/node/nodetest/simnet"
+	"malla/node/nodetest/suite"
 )
 
 // TestAnotherRecoveryWaitsForAllOfBefore: also for those that had not returned to the mesh when it
@@ -53,6 +54,7 @@ func TestAnotherRecoveryWaitsForAllOfBefore(t *testing.T) {
 // TestRecoveredMeshHearsFromNodesThatKnewMore: while some node may bring names that the mesh lacks,
 // it says so. Once all are back, and none had more, it waits for nobody.
 func TestRecoveredMeshHearsFromNodesThatKnewMore(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	for _, row := range []struct {
 		name string

@@ -13,11 +13,13 @@ import (
 	"malla/cluster/transport"
 	"malla/node/nodetest/poll"
 	"malla/node/nodetest/simnet"
+	"malla/node/nodetest/suite"
 )
 
 // TestNodesStartedTogetherMakeOneMesh starts nodes with one and the same
 // command line, as compose and Kubernetes do.
 func TestNodesStartedTogetherMakeOneMesh(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	for round := range 3 {
 		t.Run(fmt.Sprint(round), func(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"malla/cluster/state"
 	"malla/node/nodetest/poll"
 	"malla/node/nodetest/simnet"
+	"malla/node/nodetest/suite"
 )
 
 // shut closes a node's port for the others: it can still ask them, and be
@@ -22,6 +23,7 @@ func (w network) shut(n *node, from ...*node) {
 // TestLeaderThatIsUnreachableIsReplaced: its heartbeats go out and are answered,
 // so raft alone would keep it.
 func TestLeaderThatIsUnreachableIsReplaced(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	for name, cut := range map[string]func(w network, old *node, others []*node){
 		"its port for nodes is closed": func(w network, old *node, others []*node) { w.shut(old, others...) },

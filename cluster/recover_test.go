@@ -11,6 +11,7 @@ import (
 
 	"malla/cluster/state"
 	"malla/node/nodetest/simnet"
+	"malla/node/nodetest/suite"
 )
 
 func (n *node) recovery() Recovery {
@@ -42,6 +43,7 @@ func TestRecoverComparesLogs(t *testing.T) {
 // TestRecoveredMeshIsNotOutvoted makes a mesh of one of three nodes, while the
 // other two go on as the majority of the old one, and then meet it.
 func TestRecoveredMeshIsNotOutvoted(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)

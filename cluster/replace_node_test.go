@@ -8,6 +8,7 @@ import (
 	"malla/cluster/state"
 	"malla/node/nodetest/poll"
 	"malla/node/nodetest/simnet"
+	"malla/node/nodetest/suite"
 )
 
 // renamed starts n with another name than it has in the test.
@@ -21,6 +22,7 @@ func (n *node) renamed(name string, seed *node) {
 // data directory. When the old disk turns up again, and the new one is gone, the
 // node of before is itself again.
 func TestReplaceANodeWithANewDisk(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)

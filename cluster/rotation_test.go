@@ -79,6 +79,7 @@ func (n *node) phase(want state.SecretPhase) func() error {
 // TestRotationUnderLoad: who writes and reads meanwhile notices nothing, and who
 // has the old secret gets nothing afterwards.
 func TestRotationUnderLoad(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t)

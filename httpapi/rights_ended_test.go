@@ -353,6 +353,7 @@ func TestRightsEndRunningWork(t *testing.T) {
 // TestRightsEndRunningDownloads ends a right when the first bytes of a file have come: the
 // last ones must not.
 func TestRightsEndRunningDownloads(t *testing.T) {
+	suite.Slow(t)
 	var (
 		signOut = apitest.Step("DELETE", "/auth/sessions/current", "ana", nil)
 		closed  = func(r *apitest.Rig) { r.RemoveGrants("ana") }

@@ -233,6 +233,7 @@ var allProtocols = map[string]string{
 // TestRightsOnEveryWayToASong asks for a song of ana's by each protocol, as everybody to whom some of her library is open, and as
 // others. What nobody may change is still there afterwards.
 func TestRightsOnEveryWayToASong(t *testing.T) {
+	suite.Slow(t)
 	r := apitest.New(t)
 	r.Upgrade()
 	add := func(path, album string) string {

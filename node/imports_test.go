@@ -118,6 +118,7 @@ var mayImport = map[string][]string{
 	"cluster/testdata/member":        {"cluster", "cluster/spill", "cluster/state", "cluster/transport", "blobs"}, // a program of a test; blobs only for Ref and Blob
 	"node/ffmpeg/ffmpegtest":         {"node/ffmpeg"},
 	"node/intros/introstest":         {"node/ffmpeg", "node/ffmpeg/ffmpegtest"},
+	"node/nodetest/mount":            {"node/nodetest/suite"},
 	"node/nodetest/poll":             {"node/nodetest/simnet"},
 	"node/nodetest/webdriver":        {"node/ports", "node/nodetest/group"},
 	"cluster/testdata/next/member":   {"cluster/state"},

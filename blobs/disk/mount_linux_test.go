@@ -20,6 +20,7 @@ import (
 // kernel. The disk is a file here: what it holds at one moment, while the
 // writer stands still, is what would be found after a cut at that moment.
 func TestPowerCut(t *testing.T) {
+	suite.Slow(t)
 	const cuts = 5
 	for _, c := range []struct{ name, fsync string }{{"with fsync", "on"}, {"without fsync", "off"}} {
 		t.Run(c.name, func(t *testing.T) {

@@ -10,11 +10,13 @@ import (
 	"malla/blobs/replica"
 	"malla/node/nodetest/poll"
 	"malla/node/nodetest/simnet"
+	"malla/node/nodetest/suite"
 )
 
 // Of files that a node has on a disk of its own there are as many copies elsewhere as
 // somebody wants, and other ones when they change their mind.
 func TestCopiesOfWhatANodeHasInFiles(t *testing.T) {
+	suite.Slow(t)
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 5, func(cfg *replica.Config) { cfg.SurplusAfter = time.Nanosecond })
 		home := m.nodes[0]

@@ -20,6 +20,7 @@ import (
 	"malla/blobs/replica"
 	"malla/node/nodetest/poll"
 	"malla/node/nodetest/simnet"
+	"malla/node/nodetest/suite"
 )
 
 // readers is four nodes of which three have all of the data, and the fourth
@@ -257,6 +258,7 @@ func TestFailoverDoesNotAskASlowMeshTwice(t *testing.T) {
 
 // A cache that is full of damage and much too small must not stop a reader.
 func TestReadingThroughATinyCache(t *testing.T) {
+	suite.Slow(t)
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 2, func(cfg *replica.Config) { cfg.Copies = 1 })
 		m.nodes[1].set(func(p *blobs.Peer) { p.Weight = 0 })

@@ -261,6 +261,7 @@ func TestRebalanceMovesOnlyTheShareOfANewNode(t *testing.T) {
 }
 
 func TestDrainReportsWhenTheNodeMayGo(t *testing.T) {
+	suite.Slow(t)
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 5, quick)
 		ref, refs := m.nodes[0].store(testData(3, 1))

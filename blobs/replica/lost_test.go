@@ -18,6 +18,7 @@ import (
 	"malla/blobs/replica"
 	"malla/node/nodetest/poll"
 	"malla/node/nodetest/simnet"
+	"malla/node/nodetest/suite"
 )
 
 // noted is what a mesh has agreed on about lost blobs.
@@ -92,6 +93,7 @@ func (nd *node) bring(data []byte) {
 }
 
 func TestLostBlobsAreNamedAndBlockNothing(t *testing.T) {
+	suite.Slow(t)
 	simnet.Run(t, func(t *testing.T) {
 		var lost noted
 		m := newMesh(t, 4, func(cfg *replica.Config) { cfg.Losses, cfg.CollectAfter = &lost, time.Minute })
@@ -224,6 +226,7 @@ func TestLostManifestIsRebuilt(t *testing.T) {
 // TestLostManifestStopsCollection: where no node remembers the list of a
 // film's chunks, they look as if nobody named them.
 func TestLostManifestStopsCollection(t *testing.T) {
+	suite.Slow(t)
 	simnet.Run(t, func(t *testing.T) {
 		var lost noted
 		m := newMesh(t, 3, func(cfg *replica.Config) { cfg.Losses, cfg.CollectAfter = &lost, 100*time.Millisecond })

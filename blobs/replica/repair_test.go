@@ -368,6 +368,7 @@ func TestCollectTakesWhatNobodyNames(t *testing.T) {
 }
 
 func TestRepairKeepsChunksOfALongUploadOnTheirHolders(t *testing.T) {
+	suite.Slow(t)
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 3, func(cfg *replica.Config) {
 			cfg.CollectAfter, cfg.Ack = 2*time.Second, replica.AckAll

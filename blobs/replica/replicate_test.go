@@ -104,6 +104,7 @@ func TestSpreadReachesTheHolders(t *testing.T) {
 }
 
 func TestSpreadReplacesHoldersThatFail(t *testing.T) {
+	suite.Slow(t)
 	for _, c := range []struct {
 		name string
 		harm func(nd *node)

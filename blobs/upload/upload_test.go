@@ -14,6 +14,7 @@ import (
 
 	"malla/blobs"
 	"malla/blobs/blobstest"
+	"malla/node/nodetest/suite"
 )
 
 func create(t testing.TB, s *Store, size int64) string {
@@ -169,6 +170,7 @@ func TestJournalIgnoresATornLine(t *testing.T) {
 }
 
 func TestOffsetMovesBackAfterAFailedSpread(t *testing.T) {
+	suite.Slow(t)
 	const size = 2*blobs.ChunkSize + 1000
 	data := blobstest.Bytes(size, 1)
 	for fail := 1; fail <= 4; fail++ {

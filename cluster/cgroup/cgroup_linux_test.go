@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"malla/node/nodetest/suite"
 )
 
 // TestMain is also the process that is put into a cgroup.
@@ -182,6 +184,7 @@ func TestCgroupShareOfALimitedCPU(t *testing.T) {
 
 // TestCgroupOfTheSystem has another process look from inside one whose parent is bounded.
 func TestCgroupOfTheSystem(t *testing.T) {
+	suite.Slow(t)
 	if runtime.NumCPU() < 2 {
 		t.Skip("needs a second processor that can be taken away")
 	}

@@ -90,6 +90,7 @@ func TestSimulationSlowNodeDoesNotHoldUpAFilm(t *testing.T) {
 }
 
 func TestSimulationSongDoesNotWaitForFilms(t *testing.T) {
+	suite.Slow(t)
 	s := newSimulation(t, 8, 2)
 	for i := range 20 {
 		s.twoHours("ana", fmt.Sprint("film", i), pieces)

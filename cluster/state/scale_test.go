@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"malla/blobs"
+	"malla/node/nodetest/suite"
 )
 
 // A large state is made by the same commands as any: users with libraries of
@@ -82,6 +83,7 @@ func (l *large) grow(tb testing.TB, items, jobs int) {
 // TestScaleOfALargeState: what was written while it grew on is what was there, and comes
 // back the same, with all that is found by indexes.
 func TestScaleOfALargeState(t *testing.T) {
+	suite.Slow(t)
 	l := grow(t, 1000, 1000)
 	snapshot, index := l.s.Snapshot(), l.s.Index()
 	var before, after, again bytes.Buffer

@@ -55,6 +55,7 @@ func written(t *testing.T, s *Snapshot) []byte {
 // TestCatchingUpBySnapshot: a state that has most of a snapshot becomes the same as
 // one that had nothing, and who still looks at the old one sees no change.
 func TestCatchingUpBySnapshot(t *testing.T) {
+	suite.Slow(t)
 	l := grow(t, 400, 200)
 	l.do(t, RegisterNode{ID: "n1", Name: "node1", Level: Level, At: now})
 	l.do(t, RaiseLevel{To: Level})

@@ -252,6 +252,7 @@ func TestFileLifecycle(t *testing.T) {
 
 // TestTrashCommands deletes and restores as a person types it.
 func TestTrashCommands(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	node := nodetest.New(t, 1).Node(0)
 	s := newShell(t)
@@ -455,6 +456,7 @@ func TestPutSendsAgainWhatCannotBeRead(t *testing.T) {
 
 // A put that is interrupted goes on where it stopped; nothing is sent twice.
 func TestPutGoesOnAfterAnInterrupt(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	node := nodetest.New(t, 1).Node(0)
 	var received atomic.Int64 // bytes of all PATCH requests

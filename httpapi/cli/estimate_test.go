@@ -29,6 +29,7 @@ func (r *transcodeRig) writeScene(name string, seconds float64) {
 }
 
 func TestEstimateWritesNothing(t *testing.T) {
+	suite.Slow(t)
 	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
 		lays(t, r.at("a.wav"), tone(2, 440))
 		if e := r.transcodeJob("a.wav", "a.mp3", "--estimate", "--bitrate", "64k").Expected; e == nil || e.Size < 16_000 || e.Size > 18_000 || e.Seconds <= 0 {

@@ -35,6 +35,7 @@ func statusShell(t *testing.T, nd *nodetest.Node) *shell {
 }
 
 func TestStatusOfANodeWithoutFFmpeg(t *testing.T) {
+	suite.Slow(t)
 	mesh := nodetest.New(t, 1, func(_ int, cfg *node.Config) {
 		t.Setenv("PATH", t.TempDir())
 		cfg.FFmpeg = nil

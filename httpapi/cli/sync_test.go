@@ -19,6 +19,7 @@ import (
 // A folder that is put again and again is in the library as it is on the disk: what is
 // new, corrected, renamed or deleted.
 func TestSyncKeepsAFolderInStep(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	node := nodetest.New(t, 1).Node(0)
 	s := newShell(t)

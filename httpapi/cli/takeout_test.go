@@ -47,6 +47,7 @@ func contents(t *testing.T, dir string) []string {
 // What came in goes out as it was, and what somebody did with it goes along: into another
 // mesh, and out of that again.
 func TestTakeoutOfALibraryIsUnchanged(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	in := t.TempDir()
 	for name, data := range map[string][]byte{

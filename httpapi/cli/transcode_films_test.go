@@ -167,6 +167,7 @@ func TestTranscodeFailsIfNoNodeMakesTheRightPictures(t *testing.T) {
 }
 
 func TestTranscodeSaysWhyAFilmOfAFolderIsNotSplit(t *testing.T) {
+	suite.Slow(t)
 	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
 		r.writeScene("a.mkv", 0.2)
 		_, said, _ := r.run("", "transcode", r.dir, t.TempDir(), "--format", "mp4")

@@ -122,6 +122,7 @@ func (r *transcodeRig) wantEmptyMesh() {
 func (r *transcodeRig) jobs() int { return strings.Count(r.ok("jobs", "--json"), `"input_file"`) }
 
 func TestTranscodeMirrorsAFolder(t *testing.T) {
+	suite.Slow(t)
 	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
 		odd := "-i $(x) 'ü'\n%s\x1b"
 		if runtime.GOOS == "linux" {
@@ -149,6 +150,7 @@ func TestTranscodeMirrorsAFolder(t *testing.T) {
 }
 
 func TestTranscodeOverwritesOnlyOnRequest(t *testing.T) {
+	suite.Slow(t)
 	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
 		r.songs("a.wav", "a.mp3")
 		command := []string{"transcode", r.at("a.wav"), r.at("a.mp3")}
@@ -209,6 +211,7 @@ func TestTranscodeNoticesDestinationsThatALinkJoins(t *testing.T) {
 }
 
 func TestTranscodeIntoTheSourceFolder(t *testing.T) {
+	suite.Slow(t)
 	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
 		r.songs("one/a.wav", "two/a.wav")
 		for range 2 {
@@ -221,6 +224,7 @@ func TestTranscodeIntoTheSourceFolder(t *testing.T) {
 }
 
 func TestTranscodeMakesNoCopiesOfCopies(t *testing.T) {
+	suite.Slow(t)
 	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
 		r.songs("a.wav")
 		for _, c := range [][2]string{{".", "flac"}, {"Phone", "wav"}, {"Car", "wav"}, {"Phone", "wav"}} {
@@ -279,6 +283,7 @@ func TestTranscodeRefusesMistakesBeforeTheUpload(t *testing.T) {
 }
 
 func TestTranscodeNoticesAChangedSource(t *testing.T) {
+	suite.Slow(t)
 	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
 		for _, c := range []struct {
 			request       string
@@ -294,6 +299,7 @@ func TestTranscodeNoticesAChangedSource(t *testing.T) {
 }
 
 func TestTranscodeResumes(t *testing.T) {
+	suite.Slow(t)
 	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
 		r.songs("a.wav")
 		for _, request := range []string{"GET /jobs/", "GET /temp-files/"} {
@@ -314,6 +320,7 @@ func TestTranscodeResumes(t *testing.T) {
 }
 
 func TestTranscodeLeavesNothingThatCannotBeDeleted(t *testing.T) {
+	suite.Slow(t)
 	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
 		r.songs("a.wav")
 		r.interrupt(r.shell, "GET /temp-files/", "transcode", r.at("a.wav"), r.at("a.flac"))
@@ -326,6 +333,7 @@ func TestTranscodeLeavesNothingThatCannotBeDeleted(t *testing.T) {
 }
 
 func TestTranscodeUsesAFileOfTheLibrary(t *testing.T) {
+	suite.Slow(t)
 	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
 		r.songs("Artist/Album/01 a.wav")
 		r.ok("transcode", r.at("Artist"), r.at("first"), "-f", "flac")
@@ -340,6 +348,7 @@ func TestTranscodeUsesAFileOfTheLibrary(t *testing.T) {
 }
 
 func TestTranscodeOntoAFullDisk(t *testing.T) {
+	suite.Slow(t)
 	disk := mount.Temp(t, "-t", "tmpfs", "-o", "size=64k", "tmpfs")
 	withTranscodeRig(t, 1, func(t *testing.T, r *transcodeRig) {
 		source := nodetest.File(t, "a.wav", tone(2, 440))

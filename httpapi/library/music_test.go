@@ -21,6 +21,7 @@ import (
 // A child sees the pictures of the albums and series that are open to it, also where they are files beside them, and the
 // artists of those albums in music apps. Nothing tells of what else the artist made.
 func TestAlbumAsAChildSeesIt(t *testing.T) {
+	suite.Slow(t)
 	r := apitest.New(t)
 	r.Upgrade()
 	r.Token("leo")

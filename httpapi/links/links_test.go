@@ -20,9 +20,11 @@ import (
 	"malla/httpapi/api"
 	"malla/httpapi/apitest"
 	"malla/httpapi/endpoint"
+	"malla/node/nodetest/suite"
 )
 
 func TestLinkPage(t *testing.T) {
+	suite.Slow(t)
 	r := apitest.New(t, func(c *httpapi.Config) { c.PublicURL = "https://media.example.org" })
 	r.Upgrade()
 	title := `"><script>alert(1)</script> & <b>`

@@ -11,6 +11,7 @@ import (
 	"malla/httpapi/apitest"
 	"malla/httpapi/endpoint"
 	"malla/node/library"
+	"malla/node/nodetest/suite"
 )
 
 const twoLines = "1\n00:00:01,000 --> 00:00:02,500\n<i>\xbfQu\xe9?</i>\n\n2\n00:01:00,000 --> 00:01:02,000\nNada\n" // in Windows-1252
@@ -144,6 +145,7 @@ func TestEmbeddedLyrics(t *testing.T) {
 
 // TestSidecarsInAFolderOfThousands: a film far behind finds its subtitles and its poster, too.
 func TestSidecarsInAFolderOfThousands(t *testing.T) {
+	suite.Slow(t)
 	r := apitest.New(t)
 	r.Upgrade()
 	for i := range 250 {

@@ -12,6 +12,7 @@ import (
 	"malla/cluster/state"
 	"malla/httpapi/api"
 	"malla/httpapi/apitest"
+	"malla/node/nodetest/suite"
 )
 
 func TestMusicApps(t *testing.T) {
@@ -158,6 +159,7 @@ func TestPlayQueueContinuesOnAnotherDevice(t *testing.T) {
 }
 
 func TestLinksThatAppsMakeOpenForEverybody(t *testing.T) {
+	suite.Slow(t)
 	r, ids, ask := songsOfApps(t, "one", "two")
 	album := apitest.At(ask("getSong", "id", ids[0]), "song.albumId").(string)
 	made := ask("createShare", "id", album, "description", "For you")

@@ -19,6 +19,7 @@ import (
 	"malla/httpapi/api"
 	"malla/httpapi/apitest"
 	"malla/node/library"
+	"malla/node/nodetest/suite"
 )
 
 const boundary = "xxBOUNDARYxx"
@@ -326,7 +327,10 @@ func TestCompleteUploadsAreNamedUnasked(t *testing.T) {
 	}
 }
 
-func TestConcatenation(t *testing.T) { withAndWithoutRecords(t, 100<<20, concatenation) }
+func TestConcatenation(t *testing.T) {
+	suite.Slow(t)
+	withAndWithoutRecords(t, 100<<20, concatenation)
+}
 
 func concatenation(t *testing.T, r *apitest.Rig) {
 	whole := make([]byte, 2*blobs.ChunkSize+5000)

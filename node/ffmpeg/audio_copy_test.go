@@ -156,6 +156,7 @@ func TestAudioCopyNamesWhatPreventsIt(t *testing.T) {
 }
 
 func TestAudioComparisonFindsOtherBytes(t *testing.T) {
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	p := Params{Input: filmWithTracks(t, "in.mkv", "ac3 ac3"), Output: filmWithTracks(t, "out.mkv", "ac3 ac3", "-b:a:1", "96k")}
 	p.Info = probe(t, r, p.Input)

@@ -88,6 +88,7 @@ func TestFramesOfStretchesFollowOnEachOther(t *testing.T) {
 }
 
 func TestFramesBehindTheEndAreSilent(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	in := makeMedia(t, "short.flac", "-f", "lavfi", "-i", "sine=duration=1")
 	data := press(t, newRunner(t, Limits{}), in, MP3Frames, 64, 60)

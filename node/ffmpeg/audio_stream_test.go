@@ -113,6 +113,7 @@ func TestStretchesOfSoundAreThoseOfTheWhole(t *testing.T) {
 }
 
 func TestSoundHasItsPlaceInTheFilm(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	for name, codec := range map[string]string{"encoded": "libmp3lame", "copied": "aac"} {

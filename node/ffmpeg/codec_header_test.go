@@ -10,6 +10,7 @@ import (
 )
 
 func TestCodecHeadersDifferOnlyIfDecodingDoes(t *testing.T) {
+	suite.Slow(t)
 	const other = " -r 120 -aspect 2 -colorspace bt709 -crf 20"
 	for encoder, options := range map[string][]string{ // the first two can be joined
 		"libx264 -x264-params stitchable=1":    {"", other, ":cabac=0", ":ref=8", " -s 128x126"},

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"malla/node/media"
+	"malla/node/nodetest/suite"
 )
 
 // toDolby are the numbers of IPT for light in the colours of BT.2020: by XYZ to cones, whose
@@ -24,6 +25,7 @@ func toDolby(c light) light {
 }
 
 func TestDolbyVisionWithoutOtherColoursIsShownInTheRightOnes(t *testing.T) {
+	suite.Slow(t)
 	var shown []patch
 	for _, p := range patches {
 		if p.transfer == "smpte2084" {

@@ -135,6 +135,7 @@ func TestFaultDuringACheckDoesNotEncodeAgain(t *testing.T) {
 }
 
 func TestSubtitlesDoNotEndWhereTheSystemKilledFFmpeg(t *testing.T) {
+	suite.Slow(t)
 	srt := writeFile(t, "a.srt", []byte("1\n00:00:01,000 --> 00:00:02,000\nOne\n\n2\n00:00:03,000 --> 00:00:04,000\nTwo\n\n"))
 	film := makeMedia(t, "a.mkv", "-f", "lavfi", "-i", "testsrc2=size=64x48:rate=10:duration=5", "-i", srt, "-map", "0", "-map", "1", "-c:v", "mpeg4", "-c:s", "copy")
 	r := newRunner(t, Limits{})

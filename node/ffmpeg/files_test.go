@@ -109,6 +109,7 @@ func TestFilesOfAnInputAreChecked(t *testing.T) {
 }
 
 func TestInputFileNamesStayOutOfTheLog(t *testing.T) {
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	p := Params{Input: song(t), To: to("wav", Options{}), Threads: 1}
 	p.Info = probe(t, r, p.Input)

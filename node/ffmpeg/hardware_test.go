@@ -17,6 +17,7 @@ import (
 
 // This machine's ffmpeg lists hardware that is not there.
 func TestHardwareThatDoesNotWorkIsDropped(t *testing.T) {
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	if !r.tools.Has("h264_vaapi") {
 		t.Skip("this ffmpeg lists no hardware")

@@ -8,6 +8,7 @@ import (
 )
 
 func TestThreadsOfALargeMachineSuitEveryEncoder(t *testing.T) {
+	suite.Slow(t)
 	r, in := newRunner(t, Limits{}), makeMedia(t, "a.mkv", "-f", "lavfi", "-i", "testsrc2=s=160x120:d=0.2", "-c:v", "mpeg4")
 	info := probe(t, r, in)
 	for _, c := range to("mkv", Options{}).format.VideoCodecs {

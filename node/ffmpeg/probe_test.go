@@ -30,6 +30,7 @@ func songWithCover(t testing.TB, name, cover string) string {
 }
 
 func TestProbeTellsWhatAFileIs(t *testing.T) {
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	rows := []struct {
 		file  string
@@ -153,6 +154,7 @@ func TestMatroskaThatBeginsLateIsMeasured(t *testing.T) {
 }
 
 func TestProbeRefusesWhatIsNotMedia(t *testing.T) {
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	secret := film(t)
 	dir := filepath.Dir(secret)
@@ -281,6 +283,7 @@ func TestMissingToolsAreTold(t *testing.T) {
 }
 
 func TestToolsOfThisMachine(t *testing.T) {
+	suite.Slow(t)
 	tools, err := Locate(context.Background(), "", "")
 	if err != nil {
 		t.Fatal(err)
@@ -308,6 +311,7 @@ func TestVersions(t *testing.T) {
 }
 
 func TestProbeThatIsSlowIsStopped(t *testing.T) {
+	suite.Slow(t)
 	r, err := New(t.Context(), Config{Logger: slog.New(slog.DiscardHandler), Limits: Limits{Probe: time.Nanosecond}})
 	if err != nil {
 		t.Fatal(err)

@@ -314,6 +314,7 @@ func TestBoundsAreErrorsNotShortFiles(t *testing.T) {
 }
 
 func TestConvertTellsWhatIsWrongWithTheFile(t *testing.T) {
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	good := film(t)
 	info := probe(t, r, good)

@@ -48,6 +48,7 @@ func TestAWAVIsAsDeepAsItsSource(t *testing.T) {
 }
 
 func TestTransparencyIsKeptOrNamed(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "alpha.webm", "-f", "lavfi", "-i", "color=red@0.5:size=64x64:rate=10:duration=0.5,format=yuva420p", "-c:v", "libvpx-vp9", "-cpu-used", "8", "-auto-alt-ref", "0")

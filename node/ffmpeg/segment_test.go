@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"malla/node/media"
+	"malla/node/nodetest/suite"
 )
 
 // checkPhrases checks that a command line has each phrase, or lacks it if it starts with "!".
@@ -130,6 +131,7 @@ func checkOutcome(t *testing.T, name, output string, got, want error) {
 }
 
 func TestSegmentIsKeptOnlyIfEveryFrameIsExact(t *testing.T) {
+	suite.Slow(t)
 	info, x := feature720(1)
 	pauseBefore(x, 12, 10)
 	good := echoStream(0, "video", 0, 9, 4)

@@ -74,6 +74,7 @@ func TestImpossibleSizesNameTheSmallest(t *testing.T) {
 }
 
 func TestSizeThatCannotFitIsAnError(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	r := newRunner(t, Limits{})
 	// The tags of a song are larger than the size: no bitrate is low enough.

@@ -103,6 +103,7 @@ func TestSniffRefusesWhatIsNotMedia(t *testing.T) {
 }
 
 func TestSniffLooksBehindTagsAndJunk(t *testing.T) {
+	suite.Slow(t)
 	mp3 := readFile(t, makeMedia(t, "a.mp3", append(append([]string{}, toneArgs...), "-id3v2_version", "0")...))
 	tag := func(size int) []byte {
 		head := []byte{'I', 'D', '3', 4, 0, 0, byte(size >> 21 & 0x7f), byte(size >> 14 & 0x7f), byte(size >> 7 & 0x7f), byte(size & 0x7f)}

@@ -192,6 +192,7 @@ func TestTracksOfAChainedOgg(t *testing.T) {
 }
 
 func TestTracksOfSplicedFilesAreJoined(t *testing.T) {
+	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	link := readFile(t, recorded(t, "in.ogg", 20, "A:400 -c:a flac"))
 	if _, unsure, err := r.Peek(t.Context(), writeFile(t, "in.ogg", bytes.Repeat(link, 2))); !unsure {

@@ -9,10 +9,12 @@ import (
 	"testing"
 
 	"malla/cluster/state"
+	"malla/node/nodetest/suite"
 )
 
 // A disk that is mounted in a folder and goes away takes none of its files along.
 func TestMountInAFolderGoesAway(t *testing.T) {
+	suite.Slow(t)
 	r, lib, now := reading(t, 3, state.Source{Follow: true})
 	disk := r.at("disk")
 	mount := func() {

@@ -16,6 +16,7 @@ import (
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
 	"malla/node/media"
+	"malla/node/nodetest/suite"
 	"malla/node/sparse"
 )
 
@@ -169,6 +170,7 @@ func (unreachable) Write(context.Context, string, io.Reader, int64) (blobs.Blob,
 }
 
 func TestIndexForPlaybackNeedsNoOtherNode(t *testing.T) {
+	suite.Slow(t)
 	r, dir := newRig(t), t.TempDir()
 	ffmpegs(t, dir, "-f lavfi -i testsrc2=s=64x48:r=5:d=1 film.avi")
 	item, _, err := r.Import(t.Context(), "u1", "film.avi", r.blob(filepath.Join(dir, "film.avi")), false)
@@ -186,6 +188,7 @@ func TestIndexForPlaybackNeedsNoOtherNode(t *testing.T) {
 }
 
 func TestIndexOfLevel9GainsOpenKeyframesAfterTheUpgrade(t *testing.T) {
+	suite.Slow(t)
 	r, dir := newRig(t), t.TempDir()
 	ffmpegs(t, dir, "-f lavfi -i color=s=64x48:d=6 -c:v mpeg2video -g 15 -bf 2 dvd.mkv")
 	item, _, err := r.Import(t.Context(), "u1", "dvd.mkv", r.blob(filepath.Join(dir, "dvd.mkv")), false)

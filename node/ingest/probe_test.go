@@ -171,6 +171,7 @@ func TestProbeFindsWhereAFilmCanBeCut(t *testing.T) {
 
 // Tags behind the sound are written by most editors of WAV files.
 func TestChunksBehindTheSoundAreRead(t *testing.T) {
+	suite.Slow(t)
 	dir := t.TempDir()
 	ffmpegs(t, dir, "-f lavfi -i anoisesrc=d=60:seed=1 -ac 2 -c:a pcm_s16le -bitexact sound.wav")
 	data, err := os.ReadFile(filepath.Join(dir, "sound.wav"))

@@ -8,6 +8,7 @@ import (
 
 	"malla/cluster/state"
 	"malla/node/library/catalog"
+	"malla/node/nodetest/suite"
 )
 
 func TestAgesFollowChanges(t *testing.T) {
@@ -52,6 +53,7 @@ func (f *fixture) wantAge(where, want string) {
 }
 
 func TestAgesFailClosed(t *testing.T) {
+	suite.Slow(t)
 	const (
 		episode = "Sea/Season+1/Sea+S01E01.mkv"
 		own     = "Sea/Season+1/Sea+S01E01.nfo"

@@ -10,6 +10,7 @@ import (
 	"malla/node/library"
 	"malla/node/library/catalog"
 	"malla/node/library/naming"
+	"malla/node/nodetest/suite"
 )
 
 const (
@@ -23,6 +24,7 @@ const (
 )
 
 func TestReplacedVideoKeepsTheOwnersRating(t *testing.T) {
+	suite.Slow(t)
 	for _, c := range []struct{ name, steps, file, want string }{
 		{"it had another title", retitledFilm + "trash " + oldFilm + "; add " + newFilm, newFilm, "16"},
 		{"the new one has a label", retitledFilm + "trash " + oldFilm + "; add Heat/Heat+(1995)+-+iPad.mkv", "Heat/Heat+(1995)+-+iPad.mkv", "16"},

@@ -9,6 +9,7 @@ import (
 	"malla/cluster/state"
 	"malla/node/library"
 	"malla/node/library/catalog"
+	"malla/node/nodetest/suite"
 )
 
 // shareAlbumOf gives the album of a song a public link, and shares it with the friend.
@@ -144,6 +145,7 @@ func TestSharedAlbumHasOneGrantAfterAMerge(t *testing.T) {
 }
 
 func TestSharedAlbumKeepsItsMeaning(t *testing.T) {
+	suite.Slow(t)
 	const (
 		soup     = " artist=Ana album=Soup"
 		untagged = "add Ana/Soup/1.mp3; add Ana/Soup/2.mp3"

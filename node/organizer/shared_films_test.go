@@ -7,9 +7,11 @@ import (
 	"time"
 
 	"malla/cluster/state"
+	"malla/node/nodetest/suite"
 )
 
 func TestSharedFilmFollowsItsVersionsOnlyIfAsked(t *testing.T) {
+	suite.Slow(t)
 	const old, next, clip = "Heat.1995.720p.mkv", "Heat.1995.1080p.mkv", "In/video.mkv"
 	for _, c := range []struct{ name, file, steps, want, otherwise string }{
 		{"a version is added", old, "add " + next, old, old},

@@ -158,6 +158,7 @@ func TestAnnouncementsMoveToAnotherMachine(t *testing.T) {
 }
 
 func TestOfTwoThatAnnounceOneStays(t *testing.T) {
+	suite.Slow(t)
 	if err := netns.Home(); err != nil {
 		t.Skip(err)
 	}

@@ -184,6 +184,7 @@ func (f makerFunc) make(ctx context.Context, item state.Media, part string, keep
 }
 
 func TestSongStartsBeforeItsFirstSecondIsEncoded(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	m, n := aSong(t, 8)
 	usual, started := n.maker, make(chan struct{})
@@ -208,6 +209,7 @@ func TestSongStartsBeforeItsFirstSecondIsEncoded(t *testing.T) {
 }
 
 func TestSongIsWholeIfNoNodeMakesIntros(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	m, n := aSong(t, 8)
 	usual := n.maker

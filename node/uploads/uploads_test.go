@@ -393,6 +393,7 @@ func TestRecordsExpire(t *testing.T) {
 // TestUploadsContinueWhateverHappens breaks and heals nodes at random while a client sends to any of
 // them, as clients do: ask for the offset, send from it.
 func TestUploadsContinueWhateverHappens(t *testing.T) {
+	suite.Slow(t)
 	seeds := 2
 	if suite.All() {
 		seeds = 30

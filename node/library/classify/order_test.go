@@ -10,6 +10,7 @@ import (
 
 	"malla/blobs"
 	"malla/cluster/state"
+	"malla/node/nodetest/suite"
 )
 
 func pick[T any](r *rand.Rand, from ...T) T { return from[r.IntN(len(from))] }
@@ -91,6 +92,7 @@ func TestTagsDependOnlyOnTheSetOfFiles(t *testing.T) {
 }
 
 func TestEditionsDependOnlyOnTheSetOfSongs(t *testing.T) {
+	suite.Slow(t)
 	for seed := range uint64(500) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		songs := map[string][]*state.Media{}

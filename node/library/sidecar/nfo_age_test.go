@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"golang.org/x/text/encoding/unicode"
+
+	"malla/node/nodetest/suite"
 )
 
 func TestNFOAgeRatings(t *testing.T) {
@@ -117,6 +119,7 @@ var awkwardPlots = []string{
 }
 
 func TestNFOKeepsStrictRatingWhereverCut(t *testing.T) {
+	suite.Slow(t)
 	wide := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder()
 	for _, file := range strictFiles {
 		for _, plot := range awkwardPlots {

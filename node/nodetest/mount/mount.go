@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"os/exec"
 	"testing"
+
+	"malla/node/nodetest/suite"
 )
 
 // Run runs a program. If it fails, the error includes its output.
@@ -17,9 +19,10 @@ func Run(args ...string) error {
 }
 
 // Temp runs mount with args on a new directory, and unmounts it when the test ends. It skips the
-// test if mounting is not allowed.
+// test if mounting is not allowed, and in the quick set, which is the same for every user.
 func Temp(t *testing.T, args ...string) (dir string) {
 	t.Helper()
+	suite.Slow(t)
 	dir = t.TempDir()
 	if err := Run(append(append([]string{"mount"}, args...), dir)...); err != nil {
 		t.Skip("needs to mount file systems, as root: ", err)

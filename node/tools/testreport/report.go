@@ -118,7 +118,7 @@ func (r *report) end(dir string, e event) {
 		return
 	}
 	fmt.Fprintf(r.out, "FAIL  %s\n", dir)
-	for _, test := range slices.Sorted(maps.Keys(p.output)) {
+	for _, test := range slices.Backward(slices.Sorted(maps.Keys(p.output))) { // subtests, their tests, the package
 		r.out.Write(p.output[test])
 	}
 	// After a crash or a timeout, Go blames the test that printed last, without the line "--- FAIL".
