@@ -8,7 +8,7 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 30
+    timeout-minutes: 60 # with empty caches
     steps:
       - uses: actions/checkout@v4
         with:
