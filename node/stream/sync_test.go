@@ -266,7 +266,7 @@ func keepsPace(t *testing.T, what string, got, want []float64) {
 // Like a player, it counts samples and ignores all other timestamps.
 func beepsIn(t *testing.T, path string, track int) (start float64, beeps []float64) {
 	t.Helper()
-	const rate, loud = 8000, 1500
+	const rate, loud = 8000, 1000 // a beep reaches only 1400 if both malla and this function mix it down from 5.1
 	first, spec := filepath.Join(t.TempDir(), "first"), fmt.Sprint("0:a:", track)
 	raw := contents(t, ffmpegMakes(t, "samples", "-copyts", "-i", path, "-map", spec, "-ar", "8000", "-avoid_negative_ts", "disabled", "-f", "framecrc", first,
 		"-map", spec, "-ac", "1", "-ar", "8000", "-f", "s16le"))
