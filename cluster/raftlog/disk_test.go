@@ -112,3 +112,28 @@ func fillDisk(path string, leave uint64) error {
 	}
 	return nil
 }
+
+func TestMarksOfADisk(t *testing.T) {
+	const mega, giga = 1 << 20, 1 << 30
+	for _, c := range []struct {
+		total, reserve, low, ballast uint64
+	}{
+		{1000 * giga, 5 * giga, giga, 64 * mega},
+		{1000 * giga, 0, giga, 64 * mega},
+		{1000 * giga, 100 * mega, 50 * mega, 12.5 * mega}, // chunks may fill it up to 100 MB
+		{4 * giga, 5 * giga, 4 * giga / 20, 4 * giga / 80},
+	} {
+		if got := thresholdsFor(c.total, c.reserve); got.low != c.low || got.ballast != c.ballast {
+			t.Errorf("%d with a reserve of %d: %+v, want low %v and ballast %v", c.total, c.reserve, got, c.low, c.ballast)
+		}
+	}
+	d := &Disk{thresholds: thresholdsFor(100*giga, 0)}
+	for i, c := range []struct {
+		free uint64
+		low  bool
+	}{{3 * giga, false}, {1500 * mega, false}, {900 * mega, true}, {1500 * mega, true}, {2 * giga, false}} {
+		if d.update(c.free); d.Low() != c.low {
+			t.Errorf("step %d: low is %v, want %v", i, d.Low(), c.low)
+		}
+	}
+}

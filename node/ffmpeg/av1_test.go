@@ -2,6 +2,7 @@ package ffmpeg
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -69,10 +70,11 @@ func TestAV1MeetsASizeLimit(t *testing.T) {
 	suite.Slow(t)
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "in.mp4", "-f", "lavfi", "-i", "testsrc2=size=160x120:rate=25:duration=4", "-c:v", "mpeg4")
-	for _, codec := range suite.Rows(1, []string{svtAV1.Name, aomAV1.Name}) {
-		if !r.tools.Has(codec) {
-			continue
-		}
+	codecs := slices.DeleteFunc([]string{svtAV1.Name, aomAV1.Name}, func(codec string) bool { return !r.tools.Has(codec) })
+	if len(codecs) == 0 {
+		t.Skip("FFmpeg has no AV1 encoder")
+	}
+	for _, codec := range suite.Rows(1, codecs) {
 		if out := convert(t, r, Params{Input: in, To: to("mp4", Options{VideoCodec: codec, SizeMB: 0.06, Preset: "ultrafast"}), Threads: 2}); out.Size < 42_000 {
 			t.Errorf("%s: got %d bytes, want nearly 60,000", codec, out.Size)
 		}

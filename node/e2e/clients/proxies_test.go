@@ -34,7 +34,7 @@ func caddy(t *testing.T, addr string, nodes []string) {
 	t.Helper()
 	dir := t.TempDir()
 	config := nodetest.File(t, "Caddyfile", []byte("{\n\tadmin off\n}\n"+deployed(t, "Caddyfile", nodes)))
-	cmd := exec.Command("caddy", "run", "--adapter", "caddyfile", "--config", config)
+	cmd := exec.Command(suite.Tool(t, "caddy"), "run", "--adapter", "caddyfile", "--config", config)
 	cmd.Env = append(os.Environ(), "ADDRESS=http://"+addr, "HOME="+dir, "XDG_CONFIG_HOME="+dir, "XDG_DATA_HOME="+dir)
 	var said strings.Builder
 	cmd.Stderr = &said
@@ -67,7 +67,7 @@ func TestProxyHidesAnUpgrade(t *testing.T) {
 
 	config, front := deployed(t, "nginx.conf", nodes), map[string]string{"nginx": nodetest.ReserveAddr(t)}
 	e2e.Nginx(t, front["nginx"], regexp.MustCompile(`(?s)location / \{.*?\n    \}`).FindString(config), regexp.MustCompile(`(?s)upstream malla \{.*?\n\}`).FindString(config))
-	if _, err := exec.LookPath("caddy"); err == nil {
+	if suite.All() {
 		front["caddy"] = nodetest.ReserveAddr(t)
 		caddy(t, front["caddy"], nodes)
 	}

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"crypto/rand"
 	"net/http"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"sync/atomic"
@@ -48,21 +47,12 @@ func TestBackupsGoThereAndBackWhileANodeDies(t *testing.T) {
 	// with is a program with the key of the app.
 	with := func(program string, args ...string) string {
 		t.Helper()
-		env := []string{"-u", "AWS_CA_BUNDLE",
+		env := []string{"-u", "AWS_CA_BUNDLE", "AWS_EC2_METADATA_DISABLED=true",
 			"AWS_ACCESS_KEY_ID=" + made.ID, "AWS_SECRET_ACCESS_KEY=" + made.Password, "AWS_DEFAULT_REGION=us-east-1", "AWS_MAX_ATTEMPTS=10", "RESTIC_PASSWORD=secret", program,
 		}
 		return run(t, home, "", "env", append(env, args...)...)
 	}
-	has := func(program string) bool {
-		if !suite.All() {
-			return false
-		}
-		_, err := exec.LookPath(program)
-		if err != nil {
-			t.Log("there is no ", program, " here")
-		}
-		return err == nil
-	}
+	has := func(program string) bool { return suite.All() && suite.Tool(t, program) != "" }
 	backs := t.TempDir()
 	back := func(program string) string { return filepath.Join(backs, program) }
 

@@ -44,7 +44,7 @@ func TestSettingsGetNoErrorDuringAHeldUpgrade(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
 	dir := t.TempDir()
-	must(exec.CommandContext(t.Context(), "tar", "-xzf", "../../testdata/stored/level8.tar.gz", "-C", dir).Output())
+	must(exec.CommandContext(t.Context(), suite.Tool(t, "tar"), "-xzf", "../../testdata/stored/level8.tar.gz", "-C", dir).Output())
 	m := nodetest.New(t, 1, func(_ int, cfg *node.Config) {
 		cfg.Data, cfg.Name, cfg.Secret, cfg.HoldUpgrade = filepath.Join(dir, "data"), "release", "", true
 	})

@@ -16,7 +16,7 @@ import (
 )
 
 // errNoNginx tells that there is none on this machine.
-var errNoNginx = errors.New("nginx is not installed: `apt-get install nginx-light` puts it there, and nothing needs to be configured")
+var errNoNginx = errors.New("nginx is not installed: `make bench` unpacks it on Debian and Ubuntu")
 
 // A server is a running web server of its own.
 type server struct {

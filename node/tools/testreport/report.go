@@ -30,6 +30,7 @@ type run struct {
 type report struct {
 	out      io.Writer
 	command  string
+	idle     bool            // the command has not run a test, nor failed
 	complete *regexp.Regexp  // see the flag
 	running  map[string]*run // by directory
 
@@ -49,7 +50,8 @@ func (r *report) read(in io.Reader) error {
 		case json.Unmarshal(lines.Bytes(), &e) != nil:
 			fmt.Fprintln(r.out, lines.Text())
 		case e.Action == "command":
-			r.command = e.Output
+			r.endCommand()
+			r.command, r.idle = e.Output, true
 		case e.Action == "build-output":
 			fmt.Fprint(r.out, e.Output)
 		case e.Package != "":
@@ -59,7 +61,15 @@ func (r *report) read(in io.Reader) error {
 	for _, dir := range slices.Sorted(maps.Keys(r.running)) { // go test was killed
 		r.end(dir, event{Action: "fail"})
 	}
+	r.endCommand()
 	return lines.Err()
+}
+
+// endCommand fails a command that ran nothing, because it broke or its pattern is outdated.
+func (r *report) endCommand() {
+	if r.idle {
+		r.repeat = append(r.repeat, r.command+" ... # ran no test")
+	}
 }
 
 func (r *report) add(e event) {
@@ -106,6 +116,7 @@ func (r *report) skip(dir, test string) {
 func (r *report) end(dir string, e event) {
 	p := r.running[dir]
 	delete(r.running, dir)
+	r.idle = r.idle && len(p.passed) == 0 && e.Action != "fail"
 	if e.Action != "fail" {
 		for _, test := range p.long {
 			if r.complete.MatchString(dir) && !hasSubtest(p.passed, test) {

@@ -48,7 +48,8 @@ func TestReportOfRealRuns(t *testing.T) {
 }
 
 func TestReportFailsWithoutAnEnd(t *testing.T) {
-	for _, events := range []string{"", `{"Action": "pass", "Package": "malla/web", "Test": "TestPage"}`} {
+	const test, end = `{"Action": "pass", "Package": "malla/web", "Test": "TestPage"}`, `{"Action": "pass", "Package": "malla/web"}`
+	for _, events := range []string{"", test, test + "\n" + end + "\n" + `{"Action": "command"}`} {
 		r := newReport(t.Output(), "")
 		if err := r.read(strings.NewReader(events)); err != nil || r.summarize() {
 			t.Errorf("%q passes, with the error %v; want a failure", events, err)
