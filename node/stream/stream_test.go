@@ -268,6 +268,16 @@ func TestClipThatNobodyAwaitsIsCanceled(t *testing.T) {
 		return func() { cancel(); <-done }
 	}
 	one, other := ask(m.nodes["n1"]), ask(m.nodes["n2"])
+	poll.UntilTrue(t, "both requests have reached the job", func() bool {
+		first.jobs.mu.Lock()
+		defer first.jobs.mu.Unlock()
+		for _, job := range first.jobs.all {
+			if job.first == part && job.waiting == 2 {
+				return true
+			}
+		}
+		return false
+	})
 	one()
 	if _, ended := first.told(); ended > 0 && m.made()[part] > 1 {
 		t.Error("it ended with one of two who waited")
