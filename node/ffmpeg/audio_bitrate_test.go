@@ -36,6 +36,7 @@ func checkTreble(t *testing.T, sound []float64) {
 
 func TestAudioKeepsItsTrebleByDefault(t *testing.T) {
 	suite.Slow(t)
+	t.Parallel()
 	for _, layout := range []string{"stereo", "quad", "5.1", "7.1"} {
 		for _, f := range formats {
 			t.Run(f.Name+"-"+layout, func(t *testing.T) {

@@ -45,6 +45,7 @@ func audioOutcome(t *testing.T, r *Runner, in, out string) string {
 
 func TestAudioIsCopiedTrackByTrack(t *testing.T) {
 	suite.Slow(t)
+	t.Parallel()
 	const disc = "truehd dca ac3 eac3 flac libopus aac pcm_s24le libvorbis"
 	gap := []string{"-filter:a:1", "asetpts='PTS+gte(T,1)*0.3/TB'"}
 	for _, row := range []struct {

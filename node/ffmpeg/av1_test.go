@@ -40,6 +40,7 @@ func TestAV1EncoderIsChosenOncePerJob(t *testing.T) {
 
 func TestAV1AndTenBitsWholeAndInSegments(t *testing.T) {
 	suite.Slow(t)
+	t.Parallel()
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "in.mkv", "-f", "lavfi", "-i", "testsrc2=size=162x122:rate=25:duration=1", "-f", "lavfi", "-i", "sine=duration=1",
 		"-vf", "setsar=4/3", "-c:v", "mpeg4", "-g", "13", "-c:a", "flac")
@@ -68,6 +69,7 @@ func TestAV1AndTenBitsWholeAndInSegments(t *testing.T) {
 
 func TestAV1MeetsASizeLimit(t *testing.T) {
 	suite.Slow(t)
+	t.Parallel()
 	r := newRunner(t, Limits{})
 	in := makeMedia(t, "in.mp4", "-f", "lavfi", "-i", "testsrc2=size=160x120:rate=25:duration=4", "-c:v", "mpeg4")
 	codecs := slices.DeleteFunc([]string{svtAV1.Name, aomAV1.Name}, func(codec string) bool { return !r.tools.Has(codec) })

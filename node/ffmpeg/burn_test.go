@@ -47,6 +47,7 @@ func whiteBoxPGS(from, to uint32) (file []byte) {
 // The subtitle spans three segments, and lies in the margin that is cropped.
 func TestBurnShowsSubtitlesOnTimeWholeAndInSegments(t *testing.T) {
 	suite.Slow(t)
+	t.Parallel()
 	r := newRunner(t, Limits{})
 	text, bitmap := writeFile(t, "s.srt", []byte("1\n00:00:00,750 --> 00:00:02,350\nHello ███\n")), writeFile(t, "s.sup", whiteBoxPGS(750, 2350))
 	for _, row := range []struct {

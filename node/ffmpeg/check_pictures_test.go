@@ -48,6 +48,7 @@ func TestPicturesThatAreWrongAreRejected(t *testing.T) {
 
 func TestPicturesOfOddFilmsRaiseNoAlarm(t *testing.T) {
 	suite.Slow(t)
+	t.Parallel()
 	subtitled, shape := filepath.Join(t.TempDir(), "a.mkv"), testmedia.BluRay.Scaled(96)
 	shape.Megabits = 0
 	if err := shape.Write(t.Context(), subtitled, 12); err != nil {

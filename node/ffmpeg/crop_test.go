@@ -32,6 +32,7 @@ func TestCropDecidesTheSize(t *testing.T) {
 
 func TestCropRemovesOnlyBarsThatAllSamplesHave(t *testing.T) {
 	suite.Slow(t)
+	t.Parallel()
 	r := newRunner(t, Limits{})
 	const bars = "pad=160:128:16:16"
 	for i, row := range []struct{ file, filter, want string }{

@@ -82,6 +82,7 @@ func TestSegmentAfterAGradualRefreshNeedsALongLeadIn(t *testing.T) {
 
 func TestSegmentsOfAFilmCutWithinAGOPEqualTheWhole(t *testing.T) {
 	suite.Slow(t)
+	t.Parallel()
 	for _, args := range suite.Rows(1, []string{
 		"-c:v mpeg2video -g 15 -bf 2 -sc_threshold 1000000000",
 		"-c:v libx264 -preset veryfast -x264-params keyint=24:scenecut=0:open-gop=1:b-adapt=0",

@@ -236,6 +236,7 @@ func TestSoundOfMP3KeepsEveryFrameWhenItsChannelsChange(t *testing.T) {
 
 func TestSoundOfATrimmedPartHasItsOwnChannels(t *testing.T) {
 	suite.Slow(t)
+	t.Parallel()
 	r := newRunner(t, Limits{})
 	for _, channels := range [][2]int{{2, 6}, {6, 2}} {
 		part := func(i int) []byte {

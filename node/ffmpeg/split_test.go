@@ -176,6 +176,7 @@ func TestPiecesAreTheWhole(t *testing.T) {
 
 func TestPiecesOfSVTKeepItsQualityAtItsOwnKeyframes(t *testing.T) {
 	suite.Slow(t)
+	t.Parallel()
 	r := newRunner(t, Limits{})
 	if !r.tools.Has(svtAV1.Name) {
 		t.Skip("no SVT-AV1")

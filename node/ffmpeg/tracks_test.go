@@ -120,6 +120,7 @@ func (want wholeRecording) check(t *testing.T, path string) media.Info {
 
 func TestTracksOfATransportStream(t *testing.T) {
 	suite.Slow(t)
+	t.Parallel()
 	const (
 		first    = "V:red A:600"
 		moved    = "V:blue A:1200 -mpegts_start_pid 512 -tables_version 1"
@@ -159,6 +160,7 @@ func TestTracksOfATransportStream(t *testing.T) {
 
 func TestTracksOfAChainedOgg(t *testing.T) {
 	suite.Slow(t)
+	t.Parallel()
 	for name, links := range map[string][2]string{
 		"Vorbis":            {"", ""},
 		"Opus":              {"-c:a libopus", "-c:a libopus -ac 2"},
@@ -206,6 +208,7 @@ func TestTracksOfSplicedFilesAreJoined(t *testing.T) {
 
 func TestTracksThatAreNotTheRecording(t *testing.T) {
 	suite.Slow(t)
+	t.Parallel()
 	const (
 		cover = "V:blue:d=0.04 V:red A:600 -map 0 -map 1 -map 2 -c:v:0 "
 		empty = "V:red A:300 A:600 -map 0 -map 1 -map 2 -c:a ac3 -bsf:a:0 noise=dropamount=1"
@@ -237,6 +240,7 @@ func TestTracksThatAreNotTheRecording(t *testing.T) {
 
 func TestTracksThatAreChannels(t *testing.T) {
 	suite.Slow(t)
+	t.Parallel()
 	for name, row := range map[string]struct {
 		tracks               int
 		args                 string
@@ -283,6 +287,7 @@ func TestTracksThatAreChannels(t *testing.T) {
 
 func TestTracksThatOutlastTheRecording(t *testing.T) {
 	suite.Slow(t)
+	t.Parallel()
 	const (
 		early   = "1\n00:00:00,500 --> 00:00:01,000\nEarly\n\n"
 		late    = early + "2\n00:10:00,000 --> 00:10:02,000\nLate\n"
