@@ -227,7 +227,7 @@ func (r *Runner) tryHardware(ctx context.Context, h hardwareEncoder) bool {
 		launch:  r.tools.launch(),
 		args:    tryArgs(h),
 		usesGPU: true,
-		limits:  childLimits{wall: hardwareTry, cpu: hardwareTry, memory: hardwareMemory},
+		limits:  childLimits{wall: hardwareTry, cpu: hardwareTry, memory: hardwareMemory, urgency: Watched},
 	})
 	r.log.Debug("tested a hardware encoder", "encoder", h.name, "device", h.device, "works", err == nil && res.ok, "err", err, "stderr", logText(res.stderr))
 	return err == nil && res.ok

@@ -3,6 +3,7 @@ package ffmpeg
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"os"
 	"os/exec"
@@ -135,6 +136,17 @@ func TestHardwareOnTheSecondCardMakesWebM(t *testing.T) {
 	p.Info = probe(t, r, p.Input)
 	if report, err := r.Convert(t.Context(), p, nil); err != nil || strings.Contains(strings.Join(report.Notes, " "), "in software") {
 		t.Errorf("got %v and %q, want a conversion in hardware", err, report.Notes)
+	}
+}
+
+// On a busy machine, a trial at the priority of films runs out of time, and the node would never use its hardware.
+func TestHardwareIsTriedAheadOfOtherWork(t *testing.T) {
+	suite.Slow(t)
+	// malla sets the priority just after the start, and the limit of CPU time after that.
+	r := withFFmpeg(t, fmt.Sprintf(`while [[ $OSTYPE == linux* && $(ulimit -t) == unlimited ]]; do :; done; [ "$(nice)" != %d ]`, Film.niceness()))
+	r.tools.Encoders, r.tools.KeepPriority = []string{"h264_nvenc"}, false
+	if got := r.ProbeHardware(t.Context()); len(got) != 1 {
+		t.Errorf("got %v, want h264_nvenc", got)
 	}
 }
 
