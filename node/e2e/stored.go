@@ -52,11 +52,17 @@ func Unpack(t *testing.T, archive, dir string) {
 		} else {
 			var data []byte
 			if data, err = io.ReadAll(entries); err == nil {
-				err = os.WriteFile(path, data, 0o600)
+				err = replaceFile(path, data, 0o600)
 			}
 		}
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
+}
+
+// replaceFile is like [os.WriteFile], but also replaces a read-only file, such as a chunk.
+func replaceFile(path string, data []byte, mode os.FileMode) error {
+	os.Remove(path) // it may not exist
+	return os.WriteFile(path, data, mode)
 }
