@@ -199,7 +199,8 @@ func isTool(folder string) bool {
 
 // refuse returns why the folder may not import the target, or "".
 func refuse(from, target string) string {
-	if target == "os/exec" && from != "node/ffmpeg" && from != "cluster/raftlog" && from != "httpapi/cli" && from != "node/process" && from != "node/demo" && from != "node/intros/introstest" && !isTool(from) && !strings.HasPrefix(from, "node/nodetest") {
+	if target == "os/exec" && from != "node/ffmpeg" && from != "cluster/raftlog" && from != "httpapi/cli" && from != "node/process" &&
+		from != "node/demo" && from != "node/intros/introstest" && !isTool(from) && !strings.HasPrefix(from, "node/nodetest") {
 		return "only node/ffmpeg starts processes, node/process and node/demo those of a demo, cluster/raftlog one of its own to read a log that may be damaged, and httpapi/cli the player of who plays"
 	}
 	if only, listed := onlyIn[target]; listed {

@@ -42,7 +42,8 @@ func BackupOf(t *testing.T, admin *httpapi.Client, files bool) ([]byte, backup.T
 
 func Put(t *testing.T, c *httpapi.Client, path string, data []byte) httpapi.Media {
 	t.Helper()
-	m, err := c.UploadFile(t.Context(), httpapi.File{Name: filepath.Base(path), Path: path, Body: bytes.NewReader(data), Size: int64(len(data)), Beside: strings.HasSuffix(path, ".cue") || strings.HasSuffix(path, ".nfo"), Replace: true})
+	m, err := c.UploadFile(t.Context(), httpapi.File{Name: filepath.Base(path), Path: path, Body: bytes.NewReader(data), Size: int64(len(data)),
+		Beside: strings.HasSuffix(path, ".cue") || strings.HasSuffix(path, ".nfo"), Replace: true})
 	if err != nil {
 		t.Fatal(err)
 	}

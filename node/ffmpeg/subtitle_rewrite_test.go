@@ -137,7 +137,8 @@ func TestSubtitlesFromClosedCaptions(t *testing.T) {
 			t.Fatal(err)
 		}
 		wantHello(1, in, p.Output)
-		for _, c := range suite.Rows(2, []Conversion{to("webm", Options{}), to("mp4", Options{Copy: copyNever}), to("mp4", Options{FPS: 24}), to("mkv", Options{VideoCodec: x265.Name}), to("webm", Options{From: 0.5})}) {
+		for _, c := range suite.Rows(2, []Conversion{to("webm", Options{}), to("mp4", Options{Copy: copyNever}), to("mp4", Options{FPS: 24}),
+			to("mkv", Options{VideoCodec: x265.Name}), to("webm", Options{From: 0.5})}) {
 			wantHello(1-c.from, bothWays(t, r, in, c)...)
 		}
 		for format, lost := range map[string]bool{"webm": false, "avi": true} {
