@@ -142,8 +142,13 @@ func TestHardwareOnTheSecondCardMakesWebM(t *testing.T) {
 // On a busy machine, a trial at the priority of films runs out of time, and the node would never use its hardware.
 func TestHardwareIsTriedAheadOfOtherWork(t *testing.T) {
 	suite.Slow(t)
+	own, err := exec.Command("nice").Output()
+	if err != nil {
+		suite.Missing(t, "nice")
+	}
 	// malla sets the priority just after the start, and the limit of CPU time after that.
-	r := withFFmpeg(t, fmt.Sprintf(`while [[ $OSTYPE == linux* && $(ulimit -t) == unlimited ]]; do :; done; [ "$(nice)" != %d ]`, Film.niceness()))
+	r := withFFmpeg(t, fmt.Sprintf(`while [[ $OSTYPE == linux* && $(ulimit -t) == unlimited ]]; do :; done; [ "$(nice)" -le $((%s + %d)) ]`,
+		own, Watched.niceness()))
 	r.tools.Encoders, r.tools.KeepPriority = []string{"h264_nvenc"}, false
 	if got := r.ProbeHardware(t.Context()); len(got) != 1 {
 		t.Errorf("got %v, want h264_nvenc", got)

@@ -9,11 +9,13 @@ import (
 	"malla/node/e2e"
 	"malla/node/nodetest"
 	"malla/node/nodetest/simnet"
+	"malla/node/nodetest/suite"
 )
 
 // TestRecoverWithTwoOfThreeNodesDestroyed: what was confirmed and is on the
 // third is there afterwards, and two new nodes get copies of everything.
 func TestRecoverWithTwoOfThreeNodesDestroyed(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		m := nodetest.New(t, 3)

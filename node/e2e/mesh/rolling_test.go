@@ -13,6 +13,7 @@ import (
 	"malla/node/e2e"
 	"malla/node/nodetest"
 	"malla/node/nodetest/simnet"
+	"malla/node/nodetest/suite"
 )
 
 // rolling is what users do while the nodes of their mesh are restarted.
@@ -107,6 +108,7 @@ func (r *user) run(ctx context.Context, k int, stop <-chan struct{}) {
 // TestRollingRestart stops and starts five nodes one after the other, as an
 // upgrade does, while users go on. Each node is at work on a conversion when it stops.
 func TestRollingRestart(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	simnet.Run(t, func(t *testing.T) {
 		var holds [5]*e2e.TaskHold

@@ -13,11 +13,14 @@ import (
 
 func main() {
 	complete := flag.String("complete", "", "a `pattern` for the directories in which no test may be left entirely to make test-all")
-	if flag.Parse(); flag.NArg() != 1 {
-		fmt.Fprintln(os.Stderr, "usage: go test -json ./... | testreport [-complete PATTERN] LIST")
+	long := flag.String("long", "", "the `output` of longtests, which must have every test that leaves something to make test-all")
+	flag.Parse()
+	if flag.NArg() != 1 {
+		fmt.Fprintln(os.Stderr, "usage: go test -json ./... | testreport [-complete PATTERN] [-long OUTPUT] LIST")
 		os.Exit(2)
 	}
 	r := newReport(os.Stdout, *complete)
+	r.longTests = *long
 	err := r.read(os.Stdin)
 	if err == nil {
 		err = os.WriteFile(flag.Arg(0), []byte(r.list()), 0o666)

@@ -28,13 +28,14 @@ type run struct {
 }
 
 type report struct {
-	out      io.Writer
-	command  string
-	idle     bool            // the command has not run a test, nor failed
-	complete *regexp.Regexp  // see the flag
-	running  map[string]*run // by directory
+	out       io.Writer
+	command   string
+	idle      bool            // the command has not run a test, nor failed
+	complete  *regexp.Regexp  // see the flag
+	longTests string          // likewise; empty: not checked
+	running   map[string]*run // by directory
 
-	ran, skipped, uncovered, repeat []string
+	ran, skipped, uncovered, unlisted, repeat []string
 }
 
 func newReport(out io.Writer, complete string) *report {
@@ -119,6 +120,9 @@ func (r *report) end(dir string, e event) {
 	r.idle = r.idle && len(p.passed) == 0 && e.Action != "fail"
 	if e.Action != "fail" {
 		for _, test := range p.long {
+			if r.longTests != "" && !strings.Contains(r.longTests+"\n", "malla"+dir[1:]+" "+test+"\n") {
+				r.unlisted = append(r.unlisted, dir+" "+test)
+			}
 			if r.complete.MatchString(dir) && !hasSubtest(p.passed, test) {
 				r.uncovered = append(r.uncovered, dir+" "+test)
 			}
@@ -164,7 +168,8 @@ func (r *report) summarize() bool {
 	}
 	section("Skipped on this machine", r.skipped)
 	section("FAIL: CI must run at least one row of these tests; use suite.Slow or suite.LongExcept", r.uncovered)
+	section("FAIL: make test-all would miss these tests; call package suite from the test or a function, not from a method", r.unlisted)
 	section("To repeat the failures", r.repeat)
 	fmt.Fprintf(r.out, "\n%d tests ran, %d failed.\n", len(r.ran), len(r.repeat))
-	return len(r.ran) > 0 && len(r.repeat)+len(r.uncovered) == 0
+	return len(r.ran) > 0 && len(r.repeat)+len(r.uncovered)+len(r.unlisted) == 0
 }

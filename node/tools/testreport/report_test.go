@@ -71,4 +71,11 @@ func TestReportWantsOneRowOfEachTest(t *testing.T) {
 			t.Errorf("%+v: got the opposite, and the error %v", row, err)
 		}
 	}
+	for listed, want := range map[string]bool{"malla/web TestA": true, "malla/web TestAB\nmalla/docs TestA": false} {
+		r := newReport(t.Output(), "")
+		r.longTests = listed
+		if err := r.read(strings.NewReader(fmt.Sprintf(long, "TestA/2"))); err != nil || r.summarize() != want {
+			t.Errorf("with the long tests %q: got the opposite, and the error %v", listed, err)
+		}
+	}
 }
