@@ -5,15 +5,20 @@ package e2e
 import (
 	"flag"
 	"runtime"
+	"runtime/debug"
+	"slices"
 	"strconv"
 	"testing"
 )
 
 // Main is the TestMain of these packages. It runs more tests at once than there are processors,
-// because most of them wait for nodes or for a page.
+// because most of them wait for nodes or for a page. With the race detector they compute instead, and the nodes
+// of four meshes would wait for a processor for longer than their election timeout.
 func Main(m *testing.M) {
 	flag.Parse()
-	if n := runtime.GOMAXPROCS(0); n < 4 && flag.Lookup("test.parallel").Value.String() == strconv.Itoa(n) {
+	build, ok := debug.ReadBuildInfo()
+	raced := ok && slices.Contains(build.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
+	if n := runtime.GOMAXPROCS(0); n < 4 && !raced && flag.Lookup("test.parallel").Value.String() == strconv.Itoa(n) {
 		flag.Set("test.parallel", "4")
 	}
 	m.Run()
