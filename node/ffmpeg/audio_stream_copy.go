@@ -1,12 +1,9 @@
 package ffmpeg
 
 import (
-	"bytes"
 	"context"
-	"encoding/binary"
 	"errors"
 	"math"
-	"slices"
 	"strconv"
 	"sync/atomic"
 
@@ -95,60 +92,19 @@ func (l audioJob) place(packets []timedPacket) ([][]byte, error) {
 // are off by 64 samples.
 const maxCopyOffset = 0.0015
 
-// hasConfig reports whether the sample entries that FFmpeg wrote have config after the header of
-// the decoder-specific descriptor (ISO/IEC 14496-1, section 8.3.3).
-func hasConfig(entries, config []byte) bool {
-	head := []byte{5, 0x80, 0x80, 0x80}
-	i := bytes.Index(entries, head)
-	return i >= 0 && len(entries) > i+len(head) && bytes.HasPrefix(entries[i+len(head)+1:], config)
-}
-
 // A packetReader extracts the packets from an MP4 with one packet per fragment.
 type packetReader struct {
 	config  []byte // that the track must have
 	packets []timedPacket
-	left    []byte // an incomplete box
-	at      int64  // of the next packet
+	stream  media.AACStream
 	taken   atomic.Int64
 }
 
 func (p *packetReader) Write(b []byte) (int, error) {
-	const largest = 1 << 20 // bytes per box; a packet has a few hundred
-	p.left = append(p.left, b...)
-	for len(p.left) >= 8 {
-		size := int64(binary.BigEndian.Uint32(p.left))
-		if size < 8 || size > largest {
-			return 0, errUnaligned
-		}
-		if int64(len(p.left)) < size {
-			break
-		}
-		if !p.box(string(p.left[4:8]), p.left[8:size]) {
-			return 0, errUnaligned
-		}
-		p.left = p.left[size:]
-		p.taken.Add(1)
+	boxes, ok := p.stream.Take(b, p.config, func(at int64, data []byte) { p.packets = append(p.packets, timedPacket{at, data}) })
+	p.taken.Add(int64(boxes))
+	if !ok {
+		return 0, errUnaligned
 	}
 	return len(b), nil
-}
-
-func (p *packetReader) box(kind string, body []byte) bool {
-	switch kind {
-	case "moov":
-		entry, ok := box(body, "trak", "mdia", "minf", "stbl", "stsd")
-		return ok && hasConfig(entry, p.config)
-	case "moof":
-		due, ok := box(body, "traf", "tfdt")
-		switch {
-		case ok && len(due) >= 12 && due[0] == 1:
-			p.at = int64(binary.BigEndian.Uint64(due[4:]) & (1<<62 - 1))
-		case ok && len(due) >= 8 && due[0] == 0:
-			p.at = int64(binary.BigEndian.Uint32(due[4:]))
-		default:
-			return false
-		}
-	case "mdat":
-		p.packets = append(p.packets, timedPacket{p.at, slices.Clone(body)})
-	}
-	return true
 }

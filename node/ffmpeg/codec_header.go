@@ -1,7 +1,6 @@
 package ffmpeg
 
 import (
-	"bytes"
 	"context"
 	"hash/crc32"
 	"os"
@@ -38,39 +37,12 @@ func (j Join) checkHeaders() error {
 // codecHeader returns the header of an encoded segment. It is nil for codecs that need none, and for an
 // unreadable file.
 func codecHeader(path string) []byte {
-	const beforeEntries, beforeConfig = 8, 78 // bytes
-	movie, _, _ := readMovie(path)
-	table, _ := box(movie, "trak", "mdia", "minf", "stbl")
-	entries, _ := box(table, "stsd")
-	for _, entry := range boxes(entries[min(beforeEntries, len(entries)):]) {
-		for kind, config := range boxes(entry[min(beforeConfig, len(entry)):]) {
-			switch kind {
-			case "avcC":
-				return media.AVCHeader(config)
-			case "hvcC":
-				return media.HEVCHeader(config)
-			case "av1C":
-				return media.AV1Header(firstPacket(path))
-			}
-		}
-	}
-	return nil
-}
-
-// firstPacket returns the first bytes of a segment's media data, which precedes its tables.
-func firstPacket(path string) []byte {
-	f, err := os.Open(path)
+	f, size, err := openSized(path)
 	if err != nil {
 		return nil
 	}
 	defer f.Close()
-	head := make([]byte, 4<<10)
-	n, _ := f.ReadAt(head, 0)
-	before, data, _ := bytes.Cut(head[:n], []byte("mdat"))
-	if bytes.HasSuffix(before, []byte{0, 0, 0, 1}) { // a long size follows
-		return data[min(8, len(data)):]
-	}
-	return data
+	return media.CodecHeader(f, size)
 }
 
 // builtEncoders lists the encoders whose headers depend on their version. Each has buildBits in the result of

@@ -107,11 +107,11 @@ func AV1Header(packet []byte) []byte {
 	return nil
 }
 
-// sizedUnit splits off a NAL unit that follows its length in two bytes.
+// sizedUnit is like [sizedUnits] for one unit, and removes its emulation prevention bytes.
 func sizedUnit(b []byte) (unit, rest []byte) {
-	if len(b) < 2 {
+	units, rest := sizedUnits(b, 1)
+	if len(units) == 0 {
 		return nil, nil
 	}
-	end := min(len(b), 2+int(bigEndian(b[:2])))
-	return unescape(b[2:end]), b[end:]
+	return unescape(units[0]), rest
 }

@@ -44,7 +44,6 @@ func MarkEmptyTracks(r io.ReaderAt, i *Info) (unsure bool) {
 // unfilledTracks returns the audio and video tracks of a fragmented MP4 that have no samples
 // (ISO/IEC 14496-12, section 8.8). It stops when each has had some, usually at the first fragment.
 func (w *fileReader) unfilledTracks() (empty []int, unsure bool) {
-	t := &track{file: w}
 	var waiting map[uint64]int
 	for at, boxes := int64(0), 0; at < w.size; boxes++ {
 		a, ok := w.atomAt(at, w.size)
@@ -56,7 +55,7 @@ func (w *fileReader) unfilledTracks() (empty []int, unsure bool) {
 		}
 		switch at = a.to; a.kind {
 		case "moov":
-			waiting = t.awaitingFragments(a)
+			waiting = w.awaitingFragments(a)
 		case "moof":
 			fragments := w.childrenOfKind(a, "traf")
 			if len(fragments) == 0 {
@@ -68,7 +67,7 @@ func (w *fileReader) unfilledTracks() (empty []int, unsure bool) {
 					return nil, false
 				}
 				if slices.ContainsFunc(parts, func(p atom) bool { return p.kind == "trun" && w.field(p, 4) > 0 }) {
-					delete(waiting, w.field(t.descend(traf, "tfhd"), 4))
+					delete(waiting, w.field(w.descendExactly(traf, "tfhd"), 4))
 				}
 			}
 		default:
@@ -86,26 +85,17 @@ func (w *fileReader) unfilledTracks() (empty []int, unsure bool) {
 
 // awaitingFragments maps the ids of the audio and video tracks that have no samples in the moov box
 // to their stream indexes. It returns nil if the file has no fragments.
-func (t *track) awaitingFragments(moov atom) map[uint64]int {
-	if t.descend(moov, "mvex").kind == "" {
+func (w *fileReader) awaitingFragments(moov atom) map[uint64]int {
+	if w.descendExactly(moov, "mvex").kind == "" {
 		return nil
 	}
-	w, waiting := t.file, map[uint64]int{}
+	waiting := map[uint64]int{}
 	for n, trak := range w.childrenOfKind(moov, "trak") {
-		head, times := t.descend(trak, "tkhd"), t.descend(trak, "mdia", "minf", "stbl", "stts")
-		if kind := t.streamType(trak); (kind == "audio" || kind == "video") && head.kind != "" && times.kind != "" && w.field(times, 4) == 0 {
+		head, times := w.descendExactly(trak, "tkhd"), w.descendExactly(trak, "mdia", "minf", "stbl", "stts")
+		if kind := w.streamType(trak); (kind == "audio" || kind == "video") && head.kind != "" && times.kind != "" && w.field(times, 4) == 0 {
 			version := int64(w.field(head, 0) >> 24)
 			waiting[w.field(head, 12+8*version)] = n
 		}
 	}
 	return waiting
 }
-
-// childrenOfKind returns the boxes of a kind inside a.
-func (w *fileReader) childrenOfKind(a atom, kind string) []atom {
-	all, _ := w.atoms(a.from, a.to)
-	return slices.DeleteFunc(all, func(part atom) bool { return part.kind != kind })
-}
-
-// field returns the 32-bit number at an offset in a box.
-func (w *fileReader) field(a atom, at int64) uint64 { return bigEndian(w.read(a.from+at, 4)) }

@@ -145,7 +145,7 @@ func (w *fileReader) gaplessMP4() Gapless {
 	table := w.descend(sounds[0], "mdia", "minf", "stbl")
 	movieUnit, _, ok := TimeHeader(w.content(w.descend(index, "mvhd")))
 	unit, _, ok2 := TimeHeader(w.content(w.descend(sounds[0], "mdia", "mdhd")))
-	total, _, ok3 := (&track{file: w}).readDurations(w.descend(table, "stts"))
+	total, _, ok3 := w.readDurations(w.descend(table, "stts"))
 	if !ok || !ok2 || !ok3 || string(w.read(w.descend(table, "stsd").from+12, 4)) != "mp4a" {
 		return Gapless{}
 	}

@@ -13,7 +13,7 @@ func ListSamples(f io.ReaderAt, size int64, stream int, first *PacketTable) *Pac
 	w := newFileReader(f, size)
 	defer w.release()
 	t := &track{file: w}
-	moov := t.descend(atom{to: size}, "moov")
+	moov := w.descendExactly(atom{to: size}, "moov")
 	parts, _ := w.atoms(moov.from, moov.to)
 	var trak atom
 	for _, a := range parts {
@@ -26,16 +26,16 @@ func ListSamples(f io.ReaderAt, size int64, stream int, first *PacketTable) *Pac
 		}
 	}
 	var inMovie, inTrack bool
-	t.movieTimeBase, _, inMovie = TimeHeader(w.readUpTo(t.descend(moov, "mvhd").from, 32))
-	t.timeBase, _, inTrack = TimeHeader(w.readUpTo(t.descend(trak, "mdia", "mdhd").from, 32))
+	t.movieTimeBase, _, inMovie = TimeHeader(w.readUpTo(w.descendExactly(moov, "mvhd").from, 32))
+	t.timeBase, _, inTrack = TimeHeader(w.readUpTo(w.descendExactly(trak, "mdia", "mdhd").from, 32))
 	if trak.kind == "" || !inMovie || !inTrack || !first.base.Valid() || t.timeBase.compare(first.base) != 0 {
 		return nil
 	}
-	shown, zero, ok := t.shown(t.descend(trak, "edts", "elst"))
-	table := t.descend(trak, "mdia", "minf", "stbl")
-	all := t.sampleSizes(table)
+	shown, zero, ok := t.shown(w.descendExactly(trak, "edts", "elst"))
+	table := w.descendExactly(trak, "mdia", "minf", "stbl")
+	all := w.sampleSizes(table)
 	if !ok || len(first.packets) == 0 || len(all) < len(first.packets) || first.missingPTS ||
-		!t.sampleOffsets(table, all) || !t.sampleTimes(table, all) || !t.syncSamples(table, all) || w.err != nil {
+		!w.sampleOffsets(table, all) || !w.sampleTimes(table, all) || !w.syncSamples(table, all) || w.err != nil {
 		return nil
 	}
 	shift := first.packets[0].pts - all[0].pts
@@ -53,12 +53,12 @@ func ListSamples(f io.ReaderAt, size int64, stream int, first *PacketTable) *Pac
 }
 
 // sampleSizes returns a packet for each sample, or nil.
-func (t *track) sampleSizes(table atom) (all []packet) {
-	sizes := t.descend(table, "stsz")
-	if b := t.file.read(sizes.from, 12); sizes.kind == "" || b == nil || binary.BigEndian.Uint32(b[4:]) != 0 {
+func (w *fileReader) sampleSizes(table atom) (all []packet) {
+	sizes := w.descendExactly(table, "stsz")
+	if b := w.read(sizes.from, 12); sizes.kind == "" || b == nil || binary.BigEndian.Uint32(b[4:]) != 0 {
 		return nil // if all have one size, FFmpeg may merge them
 	}
-	if !t.rows(sizes, 12, 1, func(row []byte) bool {
+	if !w.rows(sizes, 12, 1, func(row []byte) bool {
 		all = append(all, packet{size: int32(binary.BigEndian.Uint32(row))})
 		return len(all) < maxFrames
 	}) {
@@ -67,21 +67,21 @@ func (t *track) sampleSizes(table atom) (all []packet) {
 	return all
 }
 
-func (t *track) sampleOffsets(table atom, all []packet) bool {
+func (w *fileReader) sampleOffsets(table atom, all []packet) bool {
 	type run struct{ chunk, samples uint32 }
 	var runs []run
-	if !t.rows(t.descend(table, "stsc"), 8, 3, func(row []byte) bool {
+	if !w.rows(w.descendExactly(table, "stsc"), 8, 3, func(row []byte) bool {
 		runs = append(runs, run{binary.BigEndian.Uint32(row), binary.BigEndian.Uint32(row[4:])})
 		return len(runs) <= len(all)
 	}) || len(runs) == 0 {
 		return false
 	}
-	offsets, columns := t.descend(table, "stco"), 1
+	offsets, columns := w.descendExactly(table, "stco"), 1
 	if offsets.kind == "" {
-		offsets, columns = t.descend(table, "co64"), 2
+		offsets, columns = w.descendExactly(table, "co64"), 2
 	}
 	chunk := uint32(0)
-	return t.rows(offsets, 8, columns, func(row []byte) bool {
+	return w.rows(offsets, 8, columns, func(row []byte) bool {
 		if chunk++; len(runs) > 1 && runs[1].chunk == chunk {
 			runs = runs[1:]
 		}
@@ -98,11 +98,11 @@ func (t *track) sampleOffsets(table atom, all []packet) bool {
 	}) && len(all) == 0
 }
 
-func (t *track) sampleTimes(table atom, all []packet) bool {
+func (w *fileReader) sampleTimes(table atom, all []packet) bool {
 	// each calls do with the value of every sample in a table of runs.
 	each := func(runs atom, do func(p *packet, value int64) bool) bool {
 		rest := all
-		return t.rows(runs, 8, 2, func(row []byte) bool {
+		return w.rows(runs, 8, 2, func(row []byte) bool {
 			n := uint64(binary.BigEndian.Uint32(row))
 			for i := range min(n, uint64(len(rest))) {
 				if !do(&rest[i], int64(int32(binary.BigEndian.Uint32(row[4:])))) {
@@ -117,8 +117,8 @@ func (t *track) sampleTimes(table atom, all []packet) bool {
 		}) && len(rest) == 0
 	}
 	const longest = 1 << 28 // ticks; FFmpeg takes more for damage
-	due, delays := int64(0), t.descend(table, "ctts")
-	return each(t.descend(table, "stts"), func(p *packet, step int64) bool {
+	due, delays := int64(0), w.descendExactly(table, "ctts")
+	return each(w.descendExactly(table, "stts"), func(p *packet, step int64) bool {
 		p.pts, due = due, due+step
 		return step > 0 && step < longest || step == 0 && p == &all[len(all)-1]
 	}) && (delays.kind == "" || each(delays, func(p *packet, delay int64) bool {
@@ -127,14 +127,14 @@ func (t *track) sampleTimes(table atom, all []packet) bool {
 	}))
 }
 
-func (t *track) syncSamples(table atom, all []packet) bool {
-	boxes, _ := t.file.atoms(table.from, table.to)
+func (w *fileReader) syncSamples(table atom, all []packet) bool {
+	boxes, _ := w.atoms(table.from, table.to)
 	for _, a := range boxes {
-		if a.kind == "stps" || a.kind == "sbgp" && string(t.file.read(a.from+4, 4)) == "rap " { // these add keyframes
+		if a.kind == "stps" || a.kind == "sbgp" && string(w.read(a.from+4, 4)) == "rap " { // these add keyframes
 			return false
 		}
 	}
-	sync := t.descend(table, "stss")
+	sync := w.descendExactly(table, "stss")
 	if sync.kind == "" {
 		for i := range all {
 			all[i].key = true
@@ -142,7 +142,7 @@ func (t *track) syncSamples(table atom, all []packet) bool {
 		return true
 	}
 	last := uint32(0)
-	return t.rows(sync, 8, 1, func(row []byte) bool {
+	return w.rows(sync, 8, 1, func(row []byte) bool {
 		n := binary.BigEndian.Uint32(row)
 		if n <= last || uint64(n) > uint64(len(all)) {
 			return false

@@ -57,15 +57,13 @@ func movLayout(r io.ReaderAt) (layout, error) {
 		if n, err := r.ReadAt(head[:], pos); n < 8 {
 			return lay, err
 		}
-		size := int64(binary.BigEndian.Uint32(head[:]))
-		if size == 1 {
-			size = int64(binary.BigEndian.Uint64(head[8:]) & (1<<62 - 1))
-		}
+		h, _ := parseBoxHeader(head[:])
+		size := h.size & (1<<62 - 1)
 		end := pos + size
 		if size == 0 {
 			end = 1 << 62
 		}
-		switch kind := string(head[4:8]); {
+		switch kind := h.kind; {
 		case size != 0 && size < 8:
 			return lay, nil
 		case kind == "moof": // fragmented: the indexes are spread over the file

@@ -5,41 +5,6 @@ import (
 	"time"
 )
 
-// An atom is the location of an MP4 box (ISO/IEC 14496-12, section 4.2).
-type atom struct {
-	kind     string
-	from, to int64 // of its content
-}
-
-// maxAtoms is the most children that a box may have. Only fragmented files have more, and they are
-// not parsed here.
-const maxAtoms = 1000
-
-// atoms lists the boxes between two offsets. ok is false unless they fill the range exactly.
-func (w *fileReader) atoms(from, to int64) (all []atom, ok bool) {
-	for from < to {
-		one, ok := w.atomAt(from, to)
-		if !ok || len(all) == maxAtoms {
-			return nil, false
-		}
-		all, from = append(all, one), one.to
-	}
-	return all, true
-}
-
-// atomAt reads the header of the box at from. ok is false unless the box ends by to.
-func (w *fileReader) atomAt(from, to int64) (a atom, ok bool) {
-	b := w.readUpTo(from, 16)
-	if len(b) < 8 {
-		return a, false
-	}
-	size, head := int64(binary.BigEndian.Uint32(b)), int64(8)
-	if size == 1 && len(b) == 16 {
-		size, head = int64(binary.BigEndian.Uint64(b[8:])), 16
-	}
-	return atom{string(b[4:8]), from + head, from + size}, size >= head && size <= to-from
-}
-
 // A movie is an MP4 file being parsed. It has one audio track, one video track, or one of each.
 type movie struct {
 	file        *fileReader

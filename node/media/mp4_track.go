@@ -132,7 +132,7 @@ func (t *track) media(a atom) bool {
 			kind = string(t.file.read(a.from+8, 4))
 			t.video = kind == "vide"
 		case "minf":
-			table, ok := t.child(a, "stbl")
+			table, ok := t.file.child(a, "stbl")
 			if !ok || !t.video && kind != "soun" || !t.selfContained(a) || !t.samples(table) {
 				return false
 			}
@@ -149,11 +149,11 @@ var sameFile = []byte("\x00\x00\x00\x00\x00\x00\x00\x01\x00\x00\x00\x0curl \x00\
 
 // selfContained reports whether the packets are in the same file.
 func (t *track) selfContained(a atom) bool {
-	info, ok := t.child(a, "dinf")
+	info, ok := t.file.child(a, "dinf")
 	if !ok {
 		return false
 	}
-	places, ok := t.child(info, "dref")
+	places, ok := t.file.child(info, "dref")
 	return ok && places.to-places.from == int64(len(sameFile)) && bytes.Equal(t.file.read(places.from, len(sameFile)), sameFile)
 }
 
@@ -169,18 +169,6 @@ func (t *track) language(code uint16) bool {
 	}
 	t.stream.Tags = map[string]Text{"language": name}
 	return true
-}
-
-// child finds the child box of a kind. ok is false unless there is exactly one.
-func (t *track) child(a atom, kind string) (found atom, ok bool) {
-	parts, ok := t.file.atoms(a.from, a.to)
-	for _, part := range parts {
-		if part.kind == kind {
-			ok = ok && found.kind == ""
-			found = part
-		}
-	}
-	return found, ok && found.kind != ""
 }
 
 // samples reads the sample tables: the codec, and the durations and sizes of the packets.
@@ -199,7 +187,7 @@ func (t *track) samples(table atom) bool {
 	if !t.codec(by["stsd"]) {
 		return false
 	}
-	length, packets, ok := t.readDurations(by["stts"])
+	length, packets, ok := t.file.readDurations(by["stts"])
 	size, sized, ok2 := t.sizes(by["stsz"])
 	placed, ok3 := t.countPlaced(by["stsc"], by["stco"], by["co64"])
 	if !ok || !ok2 || !ok3 || packets != sized || placed != sized || !t.readDelay(by["ctts"], packets) || !t.checkKeyframes(by["stss"], packets) {
@@ -216,37 +204,9 @@ func (t *track) samples(table atom) bool {
 	return true
 }
 
-const maxPackets = 1 << 24 // four days of audio
-
-// rows calls each for every row of a table with the given number of 32-bit columns. It returns
-// false if the table's size does not match its row count.
-func (t *track) rows(a atom, head, columns int, each func(row []byte) bool) bool {
-	b := t.file.read(a.from, head)
-	if a.kind == "" || b == nil {
-		return false
-	}
-	count, width := int64(binary.BigEndian.Uint32(b[head-4:])), int64(4*columns)
-	if count > maxPackets || a.from+int64(head)+count*width != a.to {
-		return false
-	}
-	for at := a.from + int64(head); at < a.to; {
-		some := t.file.readUpTo(at, int(min(pageSize/width*width, a.to-at)))
-		if len(some) < int(width) {
-			return false
-		}
-		at += int64(len(some)) / width * width
-		for ; len(some) >= int(width); some = some[width:] {
-			if !each(some) {
-				return false
-			}
-		}
-	}
-	return true
-}
-
 // readDurations sums the packet durations in an stts box.
-func (t *track) readDurations(a atom) (length, packets int64, ok bool) {
-	ok = t.rows(a, 8, 2, func(row []byte) bool {
+func (w *fileReader) readDurations(a atom) (length, packets int64, ok bool) {
+	ok = w.rows(a, 8, 2, func(row []byte) bool {
 		n, each := int64(binary.BigEndian.Uint32(row)), int64(binary.BigEndian.Uint32(row[4:]))
 		packets += n
 		length += n * each
@@ -261,7 +221,7 @@ func (t *track) readDelay(a atom, packets int64) bool {
 		return true
 	}
 	seen := int64(0)
-	return t.rows(a, 8, 2, func(row []byte) bool {
+	return t.file.rows(a, 8, 2, func(row []byte) bool {
 		by := int64(int32(binary.BigEndian.Uint32(row[4:])))
 		if seen == 0 {
 			t.delay = by
@@ -274,7 +234,7 @@ func (t *track) readDelay(a atom, packets int64) bool {
 // checkKeyframes validates the keyframe list in an stss box, if there is one.
 func (t *track) checkKeyframes(a atom, packets int64) bool {
 	last := int64(0)
-	return a.kind == "" || t.rows(a, 8, 1, func(row []byte) bool {
+	return a.kind == "" || t.file.rows(a, 8, 1, func(row []byte) bool {
 		next := int64(binary.BigEndian.Uint32(row))
 		ok := next > last && next <= packets && (last > 0 || next == 1)
 		last = next
@@ -287,7 +247,7 @@ func (t *track) sizes(a atom) (size, packets int64, ok bool) {
 	if b := t.file.read(a.from, 8); b == nil || binary.BigEndian.Uint32(b[4:]) != 0 {
 		return 0, 0, false // constant packet size
 	}
-	ok = t.rows(a, 12, 1, func(row []byte) bool {
+	ok = t.file.rows(a, 12, 1, func(row []byte) bool {
 		packets++
 		size += int64(binary.BigEndian.Uint32(row))
 		return size <= t.file.size
@@ -317,7 +277,7 @@ func (t *track) countPlaced(runs, short, long atom) (packets int64, ok bool) {
 		return 0, false
 	}
 	next, each := int64(1), int64(0)
-	ok = t.rows(runs, 8, 3, func(row []byte) bool {
+	ok = t.file.rows(runs, 8, 3, func(row []byte) bool {
 		from := int64(binary.BigEndian.Uint32(row))
 		if from < next || each == 0 && from != 1 || from > chunks {
 			return false

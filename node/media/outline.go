@@ -177,18 +177,14 @@ func (w *fileReader) outlineMP4(int64) {
 // them, however large they are.
 func (w *fileReader) outlineFragments(pos int64) {
 	for range 500 {
-		b := w.read(pos, 8)
-		if b == nil || string(b[4:]) != "moof" && string(b[4:]) != "mdat" {
+		h, _ := parseBoxHeader(w.read(pos, 8))
+		if h.kind != "moof" && h.kind != "mdat" || h.size < 8 {
 			return
 		}
-		n := int64(binary.BigEndian.Uint32(b))
-		if n < 8 {
-			return
+		if h.kind == "moof" {
+			w.add(pos, h.size)
 		}
-		if string(b[4:]) == "moof" {
-			w.add(pos, n)
-		}
-		pos += n
+		pos += h.size
 	}
 }
 

@@ -160,8 +160,8 @@ func isMOV(head []byte) bool {
 		if len(head) < 12 {
 			return false
 		}
-		size := uint64(binary.BigEndian.Uint32(head))
-		kind := string(head[4:8])
+		h, _ := parseBoxHeader(head[:8])
+		kind, size := h.kind, h.size
 		if kind == "ftyp" {
 			return size >= 12 && size <= 4096 && !slices.Contains(pictureBrands, string(head[8:12]))
 		}
@@ -172,7 +172,7 @@ func isMOV(head []byte) bool {
 			return size == 0 || size == 1 || size >= 8
 		}
 		// A filler box: the next one decides.
-		if size < 8 || size >= uint64(len(head)) {
+		if size < 8 || size >= int64(len(head)) {
 			return false
 		}
 		head = head[size:]

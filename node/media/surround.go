@@ -18,13 +18,12 @@ func HasSurroundBelow(f io.ReaderAt, size int64, limit uint32) bool {
 		return head[2]&1<<2|head[3]>>6 > 2
 	}
 	const beforeEntries, beforeBoxes = 8, 28 // bytes in stsd and in mp4a
-	t := &track{file: w}
-	moov := t.descend(atom{to: size}, "moov")
+	moov := w.descendExactly(atom{to: size}, "moov")
 	parts, _ := w.atoms(moov.from, moov.to)
 	for _, a := range parts {
-		a = t.descend(a, "mdia", "minf", "stbl", "stsd")
-		a = t.descend(atom{from: a.from + beforeEntries, to: a.to}, "mp4a")
-		a = t.descend(atom{from: a.from + beforeBoxes, to: a.to}, "esds")
+		a = w.descendExactly(a, "mdia", "minf", "stbl", "stsd")
+		a = w.descendExactly(atom{from: a.from + beforeEntries, to: a.to}, "mp4a")
+		a = w.descendExactly(atom{from: a.from + beforeBoxes, to: a.to}, "esds")
 		decoder, specific := aacDescriptors(w.readUpTo(a.from, int(min(256, a.to-a.from))))
 		if len(specific) >= 2 && specific[1]>>3&15 > 2 && binary.BigEndian.Uint32(decoder[9:]) < limit {
 			return true

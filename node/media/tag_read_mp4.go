@@ -10,44 +10,6 @@ import (
 // numberAtoms maps the atoms that hold an integer to its size in bytes.
 var numberAtoms = map[string]int{"cpil": 1, "stik": 1, "rtng": 1, "tmpo": 2, "\xa9mvi": 2, "\xa9mvc": 2, "tvsn": 4, "tves": 4}
 
-// children lists the boxes in a box, up to the first damaged one.
-func (w *fileReader) children(a atom) (all []atom) {
-	if a.kind == "meta" && string(w.read(a.from+4, 4)) != "hdlr" { // it has a version, except in QuickTime
-		a.from += 4
-	}
-	for at := a.from; at+8 <= a.to && len(all) < maxTagCount; at = all[len(all)-1].to {
-		one, ok := w.atomAt(at, a.to)
-		if !ok {
-			break
-		}
-		if all = append(all, one); one.kind == "moov" { // thousands of fragments may follow
-			break
-		}
-	}
-	return all
-}
-
-// descend returns the first box at a path below a, or the zero value.
-func (w *fileReader) descend(a atom, path ...string) atom {
-	for _, kind := range path {
-		all := w.children(a)
-		i := slices.IndexFunc(all, func(a atom) bool { return a.kind == kind })
-		if i < 0 {
-			return atom{}
-		}
-		a = all[i]
-	}
-	return a
-}
-
-// content returns the content of a box, or nil if it is larger than any tag.
-func (w *fileReader) content(a atom) []byte {
-	if a.to-a.from > maxListedBytes {
-		return nil
-	}
-	return w.read(a.from, int(a.to-a.from))
-}
-
 // listAtoms reads the tags of an MP4 file: those of iTunes, of phones, and of QuickTime.
 func (w *fileReader) listAtoms() (Tags, bool) {
 	var r, old tagReader

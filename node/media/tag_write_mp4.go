@@ -3,7 +3,6 @@ package media
 import (
 	"bytes"
 	"encoding/binary"
-	"slices"
 	"strconv"
 	"strings"
 )
@@ -85,11 +84,6 @@ func freeformItem(name, value string) []byte {
 		tagBox("name", make([]byte, 4), []byte(name)), dataBox(textItem, []byte(value)))
 }
 
-func tagBox(kind string, parts ...[]byte) []byte {
-	body := slices.Concat(parts...)
-	return slices.Concat(binary.BigEndian.AppendUint32(nil, uint32(8+len(body))), []byte(kind), body)
-}
-
 // shiftChunkOffsets adds by to all chunk offsets in a moov box (ISO/IEC 14496-12, section 8.7.5).
 func shiftChunkOffsets(index []byte, by int64) bool {
 	w := &fileReader{from: bytes.NewReader(index), size: int64(len(index))}
@@ -98,10 +92,9 @@ func shiftChunkOffsets(index []byte, by int64) bool {
 		if a.kind != "trak" {
 			continue
 		}
-		t := &track{file: w}
-		media, found := t.child(a, "mdia")
-		info, found2 := t.child(media, "minf")
-		table, found3 := t.child(info, "stbl")
+		media, found := w.child(a, "mdia")
+		info, found2 := w.child(media, "minf")
+		table, found3 := w.child(info, "stbl")
 		parts, found4 := w.atoms(table.from, table.to)
 		if !found || !found2 || !found3 || !found4 {
 			return false

@@ -8,10 +8,10 @@ import (
 // mp4Timeline implements [Timeline] for MP4. frames holds the audio frame durations by track.
 func (w *fileReader) mp4Timeline(frames map[int]float64) []TrackTimes {
 	t := &track{file: w}
-	moov := t.descend(atom{to: w.size}, "moov")
+	moov := w.descendExactly(atom{to: w.size}, "moov")
 	parts, _ := w.atoms(moov.from, moov.to)
 	var ok bool
-	if t.movieTimeBase, _, ok = TimeHeader(w.readUpTo(t.descend(moov, "mvhd").from, 32)); !ok {
+	if t.movieTimeBase, _, ok = TimeHeader(w.readUpTo(w.descendExactly(moov, "mvhd").from, 32)); !ok {
 		return nil
 	}
 	var all []TrackTimes
@@ -30,43 +30,32 @@ func (w *fileReader) mp4Timeline(frames map[int]float64) []TrackTimes {
 	return all
 }
 
-// descend returns the box at a path below a, or the zero value.
-func (t *track) descend(a atom, path ...string) atom {
-	for _, kind := range path {
-		var ok bool
-		if a, ok = t.child(a, kind); !ok {
-			return atom{}
-		}
-	}
-	return a
-}
-
 // handlerTypes maps a track's handler to its stream type.
 var handlerTypes = map[string]string{"vide": "video", "soun": "audio", "sbtl": "subtitle", "text": "subtitle", "subp": "subtitle"}
 
-func (t *track) streamType(trak atom) string {
-	return handlerTypes[string(t.file.read(t.descend(trak, "mdia", "hdlr").from+8, 4))]
+func (w *fileReader) streamType(trak atom) string {
+	return handlerTypes[string(w.read(w.descendExactly(trak, "mdia", "hdlr").from+8, 4))]
 }
 
 // times reads the times of a trak box from its table of durations.
 func (t *track) times(trak atom, frame float64) (times TrackTimes, ok bool) {
-	if times.Type = t.streamType(trak); times.Type == "" {
+	if times.Type = t.file.streamType(trak); times.Type == "" {
 		return times, true
 	}
-	if t.timeBase, _, ok = TimeHeader(t.file.readUpTo(t.descend(trak, "mdia", "mdhd").from, 32)); !ok {
+	if t.timeBase, _, ok = TimeHeader(t.file.readUpTo(t.file.descendExactly(trak, "mdia", "mdhd").from, 32)); !ok {
 		return times, false
 	}
-	shown, zero, ok := t.shown(t.descend(trak, "edts", "elst"))
+	shown, zero, ok := t.shown(t.file.descendExactly(trak, "edts", "elst"))
 	if !ok {
 		return times, false
 	}
-	table := t.descend(trak, "mdia", "minf", "stbl")
+	table := t.file.descendExactly(trak, "mdia", "minf", "stbl")
 	var texts []bool
 	if times.Type == "subtitle" {
-		texts = t.nonEmpty(t.descend(table, "stsz"))
+		texts = t.file.nonEmpty(t.file.descendExactly(table, "stsz"))
 	}
 	at := zero
-	ok = t.rows(t.descend(table, "stts"), 8, 2, func(row []byte) bool {
+	ok = t.file.rows(t.file.descendExactly(table, "stts"), 8, 2, func(row []byte) bool {
 		count, step := int64(binary.BigEndian.Uint32(row)), float64(int32(binary.BigEndian.Uint32(row[4:])))*t.timeBase.Float()
 		for i := times.Packets; i < min(times.Packets+count, int64(len(texts))); i++ {
 			if from := at + float64(i-times.Packets)*step; texts[i] && from >= shown.From && from < shown.To {
@@ -100,7 +89,7 @@ func (t *track) shown(list atom) (shown Period, zero float64, ok bool) {
 	if string(t.file.read(list.from, 1)) == "\x01" {
 		columns = 5
 	}
-	ok = t.rows(list, 8, columns, func(row []byte) bool {
+	ok = t.file.rows(list, 8, columns, func(row []byte) bool {
 		ticks, from := uint64(binary.BigEndian.Uint32(row)), int64(int32(binary.BigEndian.Uint32(row[4:])))
 		if columns == 5 {
 			ticks, from = binary.BigEndian.Uint64(row), int64(binary.BigEndian.Uint64(row[8:]))
@@ -120,15 +109,15 @@ func (t *track) shown(list atom) (shown Period, zero float64, ok bool) {
 }
 
 // nonEmpty reports for each packet of a subtitle track whether it has text. The others fill pauses.
-func (t *track) nonEmpty(sizes atom) (texts []bool) {
+func (w *fileReader) nonEmpty(sizes atom) (texts []bool) {
 	const empty, most = 2, 2*MaxTimedCues + 1
-	if b := t.file.read(sizes.from, 12); b != nil && binary.BigEndian.Uint32(b[4:]) > empty { // all have one size
+	if b := w.read(sizes.from, 12); b != nil && binary.BigEndian.Uint32(b[4:]) > empty { // all have one size
 		for range min(binary.BigEndian.Uint32(b[8:]), most) {
 			texts = append(texts, true)
 		}
 		return texts
 	}
-	t.rows(sizes, 12, 1, func(row []byte) bool {
+	w.rows(sizes, 12, 1, func(row []byte) bool {
 		texts = append(texts, binary.BigEndian.Uint32(row) > empty)
 		return len(texts) < most
 	})
