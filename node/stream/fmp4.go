@@ -7,39 +7,46 @@ import (
 	"io"
 	"slices"
 
-	"github.com/Eyevinn/mp4ff/mp4"
+	mp4ff "github.com/Eyevinn/mp4ff/mp4"
+
+	"malla/node/media"
 )
 
 // A track holds the samples that FFmpeg wrote, in decoding order. Their timestamps are not those of
 // the stream.
 type track struct {
-	trak    *mp4.TrakBox
-	samples []mp4.FullSample
+	header  media.Fragmented // without its samples
+	samples []mp4ff.FullSample
 }
 
 // errClip means that FFmpeg's output is not the requested clip.
 var errClip = errors.New("not a clip")
 
 // readTrack reads fragmented MP4 with one track.
-func readTrack(r io.Reader) (t track, err error) {
-	f, err := mp4.DecodeFile(r)
+func readTrack(r io.Reader) (track, error) {
+	t, err := readFragments(r)
 	if err != nil {
 		return t, fmt.Errorf("read clip: %w", err)
 	}
-	if f.Init == nil || f.Init.Moov == nil || f.Init.Moov.Trak == nil || f.Init.Moov.Mvex == nil {
-		return t, errClip
-	}
-	t.trak = f.Init.Moov.Trak
-	for _, s := range f.Segments {
-		for _, fragment := range s.Fragments {
-			samples, err := fragment.GetFullSamples(f.Init.Moov.Mvex.Trex)
-			if err != nil {
-				return t, fmt.Errorf("read clip: %w", err)
-			}
-			t.samples = append(t.samples, samples...)
-		}
+	if t.header.Descriptions == nil {
+		return track{}, errClip
 	}
 	return t, nil
+}
+
+// readFragments is like [readTrack], but needs no init segment.
+func readFragments(r io.Reader) (t track, err error) {
+	data, err := io.ReadAll(r)
+	if err != nil {
+		return t, err
+	}
+	t.header, err = media.ParseFragmented(data)
+	for _, s := range t.header.Samples {
+		sample := mp4ff.Sample{Flags: s.Flags, Dur: s.Duration, Size: uint32(len(s.Data)), CompositionTimeOffset: s.Delay}
+		t.samples = append(t.samples, mp4ff.FullSample{Sample: sample, DecodeTime: s.DecodeTime, Data: s.Data})
+	}
+	t.header.Samples = nil
+	return t, err
 }
 
 // reordering sets how much earlier than its presentation a copied frame may be decoded:
@@ -48,12 +55,16 @@ const reordering = 2
 
 // videoInit returns the init segment of a video track.
 func videoInit(t track, clock int64, copied bool) ([]byte, error) {
-	all := mp4.CreateEmptyInit()
+	stsd, err := mp4ff.DecodeBox(0, bytes.NewReader(t.header.Descriptions)) // into the form that mp4ff writes
+	if err != nil {
+		return nil, fmt.Errorf("read clip: %w", err)
+	}
+	all := mp4ff.CreateEmptyInit()
 	to := all.AddEmptyTrack(uint32(clock), "video", "und")
-	to.Tkhd.Width, to.Tkhd.Height = t.trak.Tkhd.Width, t.trak.Tkhd.Height
+	to.Tkhd.Width, to.Tkhd.Height = mp4ff.Fixed32(t.header.Width), mp4ff.Fixed32(t.header.Height)
 	boxes := to.Mdia.Minf.Stbl
-	i := slices.IndexFunc(boxes.Children, func(b mp4.Box) bool { return b.Type() == "stsd" })
-	boxes.Children[i], boxes.Stsd = t.trak.Mdia.Minf.Stbl.Stsd, t.trak.Mdia.Minf.Stbl.Stsd
+	i := slices.IndexFunc(boxes.Children, func(b mp4ff.Box) bool { return b.Type() == "stsd" })
+	boxes.Children[i], boxes.Stsd = stsd, stsd.(*mp4ff.StsdBox)
 	if film := boxes.Stsd.AvcX; film != nil && film.AvcC != nil {
 		switch film.AvcC.AVCProfileIndication {
 		case 66, 77, 88, 100, 110, 122, 144:
@@ -62,13 +73,13 @@ func videoInit(t track, clock int64, copied bool) ([]byte, error) {
 		}
 	}
 	if copied {
-		edits := &mp4.EdtsBox{}
-		edits.AddChild(&mp4.ElstBox{Entries: []mp4.ElstEntry{{MediaTime: clock / reordering, MediaRateInteger: 1}}})
-		to.Children = slices.Insert(to.Children, 1, mp4.Box(edits)) // behind its header
+		edits := &mp4ff.EdtsBox{}
+		edits.AddChild(&mp4ff.ElstBox{Entries: []mp4ff.ElstEntry{{MediaTime: clock / reordering, MediaRateInteger: 1}}})
+		to.Children = slices.Insert(to.Children, 1, mp4ff.Box(edits)) // behind its header
 		to.Edts = edits
 	}
 	var b bytes.Buffer
-	err := all.Encode(&b)
+	err = all.Encode(&b)
 	return b.Bytes(), err
 }
 
@@ -78,15 +89,15 @@ func videoClip(t track, n int, due []int64, clock int64, copied bool) ([]byte, e
 	if len(t.samples) != len(due)-1 {
 		return nil, fmt.Errorf("%w: %d frames instead of %d", errClip, len(t.samples), len(due)-1)
 	}
-	out, err := mp4.CreateFragment(uint32(n+1), 1)
+	out, err := mp4ff.CreateFragment(uint32(n+1), 1)
 	if err != nil {
 		return nil, err
 	}
 	rank := ranks(t.samples)
 	for i, s := range t.samples {
-		s.Flags = mp4.NonSyncSampleFlags
+		s.Flags = mp4ff.NonSyncSampleFlags
 		if i == 0 {
-			s.Flags = mp4.SyncSampleFlags
+			s.Flags = mp4ff.SyncSampleFlags
 		}
 		s.DecodeTime, s.Dur = uint64(due[i]), uint32(due[i+1]-due[i])
 		s.CompositionTimeOffset = int32(due[rank[i]] - due[i])
@@ -145,7 +156,7 @@ func matchTimes(due, at []int64, skipped int) []int64 {
 }
 
 // ranks returns each sample's position in presentation order.
-func ranks(samples []mp4.FullSample) []int {
+func ranks(samples []mp4ff.FullSample) []int {
 	order := make([]int, len(samples))
 	for i := range order {
 		order[i] = i

@@ -5,15 +5,12 @@ import (
 	"context"
 	"encoding/binary"
 	"fmt"
-	"io"
 	"math"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/Eyevinn/mp4ff/aac"
-	"github.com/Eyevinn/mp4ff/hevc"
 	"github.com/Eyevinn/mp4ff/mp4"
 
 	"malla/blobs"
@@ -195,50 +192,26 @@ func (w *tsSource) readParameterSets() error {
 	if err != nil {
 		return err
 	}
-	if f.Init == nil || f.Init.Moov == nil || f.Init.Moov.Trak == nil {
+	codec, units := f.header.ParameterSets()
+	if codec == "" {
 		return errClip
 	}
-	var units [][]byte
-	switch entry := f.Init.Moov.Trak.Mdia.Minf.Stbl.Stsd; {
-	case entry.AvcX != nil && entry.AvcX.AvcC != nil:
-		units = slices.Concat(entry.AvcX.AvcC.SPSnalus, entry.AvcX.AvcC.PPSnalus)
-	case entry.HvcX != nil && entry.HvcX.HvcC != nil:
-		of := entry.HvcX.HvcC.GetNalusForType
-		units, w.isHEVC = slices.Concat(of(hevc.NALU_VPS), of(hevc.NALU_SPS), of(hevc.NALU_PPS)), true
-	default:
-		return errClip
-	}
+	w.isHEVC = codec == "hevc"
 	w.parameterSets = appendUnits([]byte{}, units...)
 	return nil
 }
 
 // samples returns the samples of a part.
-func (w *tsSource) samples(p part) (all []mp4.FullSample, err error) {
-	f, err := w.open(p)
-	if err != nil {
-		return nil, err
-	}
-	for _, s := range f.Segments {
-		for _, fragment := range s.Fragments {
-			some, err := fragment.GetFullSamples(nil)
-			if err != nil {
-				return nil, err
-			}
-			all = append(all, some...)
-		}
-	}
-	return all, nil
+func (w *tsSource) samples(p part) ([]mp4.FullSample, error) {
+	t, err := w.open(p)
+	return t.samples, err
 }
 
-func (w *tsSource) open(p part) (*mp4.File, error) {
+func (w *tsSource) open(p part) (track, error) {
 	body, _, err := w.streams.Open(w.ctx, w.item, p.String(), "")
 	if err != nil {
-		return nil, err
+		return track{}, err
 	}
 	defer body.Close()
-	data, err := io.ReadAll(body)
-	if err != nil {
-		return nil, err
-	}
-	return mp4.DecodeFile(bytes.NewReader(data))
+	return readFragments(body)
 }
