@@ -117,6 +117,7 @@ var mayImport = map[string][]string{
 	"node/tools/screenshots":         {"httpapi", "tools", "web"},                                                 // shows the page with more nodes than a machine runs
 	"cluster/testdata/member":        {"cluster", "cluster/spill", "cluster/state", "cluster/transport", "blobs"}, // a program of a test; blobs only for Ref and Blob
 	"node/ffmpeg/ffmpegtest":         {"node/ffmpeg"},
+	"node/convert/plan/plantest":     {"node/media"},
 	"node/intros/introstest":         {"node/ffmpeg", "node/ffmpeg/ffmpegtest"},
 	"node/nodetest/mount":            {"node/nodetest/suite"},
 	"node/nodetest/poll":             {"node/nodetest/simnet"},
