@@ -15,7 +15,7 @@ import (
 	client "malla/httpapi/cli"
 	"malla/node"
 	local "malla/node/cli"
-	"malla/node/ffmpeg"
+	"malla/node/convert/spec"
 )
 
 var root = os.DirFS("..")
@@ -143,12 +143,12 @@ func TestSettingsAreAllInTheTable(t *testing.T) {
 
 func TestFormatsAreAllInTheTable(t *testing.T) {
 	page := read(t, "docs/using.md")
-	for _, f := range ffmpeg.Formats() {
+	for _, f := range spec.Formats() {
 		if !strings.Contains(page, "\n| `"+f.Name+"` |") {
 			t.Errorf("using.md has no row for the format %s", f.Name)
 		}
 	}
-	for _, p := range ffmpeg.Purposes() {
+	for _, p := range spec.Purposes() {
 		if !strings.Contains(page, "\n| `"+p.Name+"` |") {
 			t.Errorf("using.md has no row for the purpose %s", p.Name)
 		}

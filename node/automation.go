@@ -11,7 +11,7 @@ import (
 
 // runRules runs the users' rules while this node leads.
 func (n *Node) runRules(ctx context.Context) error {
-	cfg := rules.Config{State: n.state, Proposer: n.cluster, Convert: n.importer.Convert, Slots: n.peers.slots, Now: n.cluster.Now, Logger: n.log}
+	cfg := rules.Config{State: n.state, Proposer: n.cluster, Convert: n.planner.Convert, Slots: n.peers.slots, Now: n.cluster.Now, Logger: n.log}
 	n.cluster.RunAsLeader(ctx, func(ctx context.Context) { rules.Run(ctx, cfg) })
 	return ctx.Err()
 }

@@ -17,21 +17,20 @@ import (
 // import more. A new arrow is a decision to argue for in its commit.
 var mayImport = map[string][]string{
 	"":                      {"node", "node/cli", "httpapi/cli"}, // main; node for Conversions and LocalURL
-	"node":                  {"node/rules", "node/webhooks", "httpapi/api", "node/joining", "cluster/joincode", "node/ingest", "node/intros", "node/organizer", "node/cuesheet", "node/metadata", "node/lockout", "node/offline", "node/uploads", "node/library", "node/library/naming", "node/writeback", "node/folders", "httpapi/dlna", "httpapi/jellyfin", "node/ssdp", "blobs/inplace", "node/previews", "node/stream", "node/worker", "node/ffmpeg", "node/media", "node/certs", "cluster", "cluster/spill", "cluster/state", "cluster/raftlog", "cluster/schedule", "cluster/transport", "blobs", "blobs/disk", "blobs/upload", "blobs/replica", "httpapi", "httpapi/backup", "web", "cluster/cgroup", "blobs/files", "cluster/tracing"},
+	"node":                  {"node/rules", "node/webhooks", "httpapi/api", "node/joining", "cluster/joincode", "node/ingest", "node/intros", "node/organizer", "node/cuesheet", "node/metadata", "node/lockout", "node/offline", "node/uploads", "node/library", "node/library/naming", "node/writeback", "node/folders", "httpapi/dlna", "httpapi/jellyfin", "node/ssdp", "blobs/inplace", "node/previews", "node/stream", "node/convert/worker", "node/ffmpeg", "node/media", "node/certs", "cluster", "cluster/spill", "cluster/state", "cluster/raftlog", "cluster/schedule", "cluster/transport", "blobs", "blobs/disk", "blobs/upload", "blobs/replica", "httpapi", "httpapi/backup", "web", "cluster/cgroup", "blobs/files", "cluster/tracing", "node/convert", "node/convert/encode", "node/convert/spec"},
 	"node/cli":              {"node", "node/demo", "cluster/cgroup", "httpapi/cli", "httpapi/api", "blobs/files", "cluster/state"}, // httpapi/cli for what all commands share; the rest for temporary nodes
 	"node/library/sidecar":  {"node/media"},                                                                                        // for texts in old encodings
 	"node/library/catalog":  {"cluster/state", "blobs", "node/library/classify", "node/library/naming", "node/library/sidecar"},
 	"node/pipeline":         {"cluster/state"},
 	"node/library/naming":   {},
-	"node/library/classify": {"node/library/naming", "cluster/state", "blobs"},                                                                                                                                  // blobs only for Ref
-	"node/library":          {"cluster/state", "blobs", "blobs/files", "node/library/sidecar", "node/library/naming", "node/library/classify", "node/media", "node/library/catalog"},                            // media for which subtitles are text; what a user may do, for all protocols: nothing of them
-	"node/filefilter":       {"node/library/classify"},                                                                                                                                                          // what of a folder belongs into a library, for commands and nodes
-	"httpapi/dlna":          {"node/library", "node/library/sidecar", "node/library/naming", "cluster/state", "blobs", "node/library/catalog"},                                                                  // it serves the bytes itself: televisions do not come to httpapi
-	"node/library/m3u":      {"node/library", "node/library/classify", "node/media", "cluster/state"},                                                                                                           // the first of the ways to it
-	"node/ingest":           {"blobs", "cluster/state", "node/ffmpeg", "node/media", "node/sparse", "cluster/tracing", "node/library", "node/library/classify", "node/library/sidecar", "node/library/catalog"}, // library and classify for what a folder tells, texts for .nfo files
-	"node/worker":           {"blobs", "cluster/schedule", "cluster/state", "node/ffmpeg", "node/media", "node/sparse", "cluster/tracing"},
+	"node/library/classify": {"node/library/naming", "cluster/state", "blobs"},                                                                                                                                                                                // blobs only for Ref
+	"node/library":          {"cluster/state", "blobs", "blobs/files", "node/library/sidecar", "node/library/naming", "node/library/classify", "node/media", "node/library/catalog"},                                                                          // media for which subtitles are text; what a user may do, for all protocols: nothing of them
+	"node/filefilter":       {"node/library/classify"},                                                                                                                                                                                                        // what of a folder belongs into a library, for commands and nodes
+	"httpapi/dlna":          {"node/library", "node/library/sidecar", "node/library/naming", "cluster/state", "blobs", "node/library/catalog"},                                                                                                                // it serves the bytes itself: televisions do not come to httpapi
+	"node/library/m3u":      {"node/library", "node/library/classify", "node/media", "cluster/state"},                                                                                                                                                         // the first of the ways to it
+	"node/ingest":           {"blobs", "cluster/state", "node/ffmpeg", "node/media", "node/sparse", "node/library", "node/library/classify", "node/library/sidecar", "node/library/catalog", "node/convert/encode", "node/convert/plan", "node/convert/spec"}, // library and classify for what a folder tells, texts for .nfo files
 	"node/organizer":        {"cluster/state", "node/library", "node/library/naming", "node/library/sidecar", "blobs", "node/library/catalog", "node/library/classify", "node/pipeline"},
-	"node/rules":            {"cluster/state", "node/library", "node/ingest", "node/pipeline"},
+	"node/rules":            {"cluster/state", "node/library", "node/convert", "node/pipeline"},
 	"node/webhooks":         {"cluster/state", "node/pipeline", "httpapi/api"}, // api for the form of events
 	"httpapi/webhooks":      withRoutes("node/webhooks"),                       // for which addresses are allowed
 	"node/uploads":          {"blobs", "blobs/upload", "cluster/state"},
@@ -43,9 +42,8 @@ var mayImport = map[string][]string{
 	"node/offline":          {"cluster/state", "blobs", "blobs/files"},
 	"node/writeback":        {"cluster/state"},
 	"node/metadata":         {"blobs", "cluster/state", "node/library", "node/library/naming", "node/library/sidecar", "node/previews", "node/library/catalog", "node/pipeline"},
-	"node/previews":         {"blobs", "cluster/state", "node/ffmpeg", "node/media", "node/library", "node/pipeline"}, // library for whose picture a file beside them is
+	"node/previews":         {"blobs", "cluster/state", "node/ffmpeg", "node/media", "node/library", "node/pipeline", "node/convert/plan", "node/ffmpeg/tonemap"}, // library for whose picture a file beside them is
 	"node/intros":           {"blobs", "cluster/state", "node/ffmpeg", "node/media", "node/library", "node/library/naming", "node/previews", "node/library/catalog", "node/pipeline"},
-	"node/stream":           {"blobs", "cluster/state", "node/ffmpeg", "node/media", "node/mpegts", "node/sparse", "blobs/files", "cluster/tracing"},
 	"node/mpegts":           {},             // a form of files
 	"node/ssdp":             {},             // a way to be found in a network
 	"node/sparse":           {"node/media"}, // only for Span
@@ -107,16 +105,42 @@ var mayImport = map[string][]string{
 	"node/tools/chaos":      {"httpapi", "httpapi/api", "tools", "cluster/state", "blobs"},
 	"examples/rest/webhook": {"httpapi/api", "tools"},
 	// makes a state that no number of requests makes in time
-	"node/tools/bench": {"httpapi", "httpapi/api", "tools", "node/ffmpeg", "node/ports", "node/process", "cluster", "cluster/state", "blobs"},
+	"node/tools/bench": {"httpapi", "httpapi/api", "tools", "node/ffmpeg", "node/ports", "node/process", "cluster", "cluster/state", "blobs",
+		"node/convert/encode", "node/convert/spec"},
 	// blobs only for ChunkSize
 	"node/tools/sender": {"httpapi", "httpapi/api", "httpapi/s3/s3test", "blobs"},
+
+	// None of these may import one that follows it.
+	"node/ffmpeg/tonemap": {"node/ffmpeg", "node/media"},
+	"node/subtitles":      {"node/ffmpeg", "node/media"},
+	"node/convert/note":   {},
+	"node/convert/spec":   {"node/ffmpeg", "node/media"},
+	"node/convert/plan":   {"node/convert/spec", "node/convert/note", "node/ffmpeg/tonemap", "node/ffmpeg", "node/media"},
+	"node/convert/check":  {"node/convert/plan", "node/convert/spec", "node/convert/note", "node/ffmpeg", "node/media"},
+	"node/convert/encode": {"node/convert/check", "node/convert/plan", "node/convert/spec", "node/convert/note",
+		"node/subtitles", "node/ffmpeg/tonemap", "node/ffmpeg", "node/media"},
+	"node/convert/worker": {"node/convert/encode", "node/convert/plan", "node/convert/spec", "node/convert/note", "node/ffmpeg", "node/media",
+		"node/sparse", "blobs", "cluster/schedule", "cluster/state", "cluster/tracing"},
+	"node/convert": {"node/convert/encode", "node/convert/plan", "node/convert/spec", "node/convert/note", "node/ffmpeg", "node/media",
+		"node/ingest", "cluster/state", "cluster/tracing"},
+	"node/stream/transcode": {"node/convert/encode", "node/convert/plan", "node/convert/spec",
+		"node/subtitles", "node/ffmpeg/tonemap", "node/ffmpeg", "node/media"},
+	"node/stream": {"node/stream/transcode", "node/subtitles", "node/ffmpeg", "node/media", "node/mpegts", "node/sparse",
+		"blobs", "blobs/files", "cluster/state", "cluster/tracing"},
+
+	// These are for tests.
+	"node/media/mediatest":                {"node/media"},
+	"node/convert/spec/spectest":          {"node/convert/spec"},
+	"node/subtitles/subtitlestest":        {"node/subtitles"},
+	"node/ingest/ingesttest":              {"blobs", "cluster/state", "node/ffmpeg/ffmpegtest"},
+	"node/stream/transcode/transcodetest": {"node/stream/transcode", "node/ffmpeg", "node/ffmpeg/ffmpegtest", "node/media/mediatest"},
 
 	"node/tools/mesh": {"httpapi", "tools", "node/ports", "node/process"},
 	"node/demo":       {"httpapi/api", "node/ffmpeg", "node/media", "node/ports", "node/process", "blobs/files", "cluster/cgroup"}, // a client of its nodes
 
 	"node/tools/screenshots":         {"httpapi", "tools", "web"},                                                 // shows the page with more nodes than a machine runs
 	"cluster/testdata/member":        {"cluster", "cluster/spill", "cluster/state", "cluster/transport", "blobs"}, // a program of a test; blobs only for Ref and Blob
-	"node/ffmpeg/ffmpegtest":         {"node/ffmpeg"},
+	"node/ffmpeg/ffmpegtest":         {"node/ffmpeg", "node/media", "node/media/mediatest"},
 	"node/convert/plan/plantest":     {"node/media"},
 	"node/intros/introstest":         {"node/ffmpeg", "node/ffmpeg/ffmpegtest"},
 	"node/nodetest/mount":            {"node/nodetest/suite"},
@@ -198,10 +222,13 @@ func isTool(folder string) bool {
 	return strings.HasPrefix(folder, "examples/") || strings.HasPrefix(folder, "node/tools/")
 }
 
+// makeTestMedia lists the helpers of tests that run FFmpeg themselves.
+var makeTestMedia = []string{"node/ffmpeg/ffmpegtest", "node/ingest/ingesttest", "node/intros/introstest"}
+
 // refuse returns why the folder may not import the target, or "".
 func refuse(from, target string) string {
 	if target == "os/exec" && from != "node/ffmpeg" && from != "cluster/raftlog" && from != "httpapi/cli" && from != "node/process" &&
-		from != "node/demo" && from != "node/intros/introstest" && !isTool(from) && !strings.HasPrefix(from, "node/nodetest") {
+		from != "node/demo" && !slices.Contains(makeTestMedia, from) && !isTool(from) && !strings.HasPrefix(from, "node/nodetest") {
 		return "only node/ffmpeg starts processes, node/process and node/demo those of a demo, cluster/raftlog one of its own to read a log that may be damaged, and httpapi/cli the player of who plays"
 	}
 	if only, listed := onlyIn[target]; listed {

@@ -5,14 +5,13 @@ import (
 	"path/filepath"
 
 	"malla/blobs"
-	"malla/node/ffmpeg"
 	"malla/node/ingest"
 	"malla/node/intros"
 )
 
 // detectIntros searches episodes for intros, if this node's FFmpeg can make fingerprints.
 func (n *Node) detectIntros(ctx context.Context) error {
-	if !ffmpeg.CanFingerprint(n.encoders.Load()) {
+	if !intros.CanFingerprint(n.encoders.Load()) {
 		n.log.Info("this node does not detect intros, because it has no FFmpeg with Chromaprint")
 		return nil
 	}
@@ -26,7 +25,7 @@ func (n *Node) detectIntros(ctx context.Context) error {
 func (p *peers) fingerprintMakers() []blobs.Holder {
 	var all []blobs.Holder
 	for _, k := range p.nodeInfos() {
-		if _, ok := k.worker(); ok && k.onDuty() && !k.record.ConvertOnly && ffmpeg.CanFingerprint(k.member.Load.Encoders) {
+		if _, ok := k.worker(); ok && k.onDuty() && !k.record.ConvertOnly && intros.CanFingerprint(k.member.Load.Encoders) {
 			all = append(all, k.peer().Holder)
 		}
 	}

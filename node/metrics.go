@@ -13,9 +13,9 @@ import (
 	"malla/cluster"
 	"malla/cluster/state"
 	"malla/httpapi"
+	"malla/node/convert/worker"
 	"malla/node/previews"
 	"malla/node/stream"
-	"malla/node/worker"
 )
 
 // This file defines all metrics of a node except those of the API (see httpapi/metrics.go). The

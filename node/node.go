@@ -40,6 +40,9 @@ import (
 	"malla/cluster/transport"
 	"malla/httpapi"
 	"malla/httpapi/dlna"
+	"malla/node/convert"
+	"malla/node/convert/encode"
+	"malla/node/convert/worker"
 	"malla/node/cuesheet"
 	"malla/node/ffmpeg"
 	"malla/node/folders"
@@ -51,7 +54,6 @@ import (
 	"malla/node/organizer"
 	"malla/node/previews"
 	"malla/node/stream"
-	"malla/node/worker"
 	"malla/node/writeback"
 	"malla/web"
 )
@@ -84,6 +86,7 @@ type Node struct {
 	peers       *peers
 	ffmpeg      *ffmpeg.Runner // nil without FFmpeg
 	importer    *ingest.Importer
+	planner     *convert.Planner
 	arrivals    ingest.Arrivals
 	worker      *worker.Worker
 	previews    *previews.Generator // nil without FFmpeg
@@ -337,14 +340,12 @@ func (n *Node) openWork() error {
 		Proposer: n.queue,
 		Blobs:    n.replica,
 		Intake:   n.uploads,
-		Encoders: n.peers.encoders,
-		Absent:   n.peers.absentEncoders,
-		Slots:    n.peers.slots,
 		Scratch:  filepath.Join(scratch, "probes"),
 		Now:      n.cluster.Now,
 		Logger:   n.log,
 	}
 	lib.Arrivals, lib.Alive = &n.arrivals, n.peers.alive
+	var encoder *encode.Encoder
 	runner, err := ffmpeg.New(n.life.ctx, ffmpeg.Config{
 		Tools: n.cfg.FFmpeg, LowPriority: n.cfg.ConvertOnly, Logger: n.log, Reserve: n.replica.Reserve, Policy: ffmpeg.Policy{MaxDuration: n.cfg.MaxDuration},
 	})
@@ -355,7 +356,8 @@ func (n *Node) openWork() error {
 	case err != nil:
 		return err
 	default:
-		lib.FFmpeg, lib.Convert = runner, runner.Convert
+		encoder = encode.New(runner)
+		lib.FFmpeg, lib.Convert = runner, encoder.Convert
 		n.ffmpeg = runner
 		n.encoders.Store(ffmpeg.EncoderBits(runner.Encoders()))
 		if !slices.Contains(runner.Encoders(), "libx264") {
@@ -370,6 +372,10 @@ func (n *Node) openWork() error {
 	if n.importer, err = ingest.New(lib); err != nil {
 		return err
 	}
+	n.planner = convert.New(convert.Config{
+		State: n.state, Proposer: n.queue, Inputs: n.importer, Encoder: encoder,
+		Encoders: n.peers.encoders, Absent: n.peers.absentEncoders, Slots: n.peers.slots, Now: n.cluster.Now, Logger: n.log,
+	})
 	work := worker.Config{
 		Node: n.id, State: n.state, Proposer: n.cluster, Blobs: n.replica, Intake: n.uploads,
 		Describe: ingest.Describe, Recall: ingest.InfoOf, Slots: n.cfg.Slots, Scratch: filepath.Join(scratch, "tasks"),
@@ -377,14 +383,14 @@ func (n *Node) openWork() error {
 		Workers: n.peers.workers, Memory: n.memory, Metrics: newConversionMetrics(n.metrics), Now: n.cluster.Now, Logger: n.log,
 	}
 	if runner != nil {
-		work.FFmpeg = runner
+		work.FFmpeg = encoder
 		n.previews = previews.New(previews.Config{
 			Node:     n.id,
 			State:    n.state,
 			Proposer: n.cluster,
 			Blobs:    n.replica,
 			Intake:   n.uploads,
-			FFmpeg:   runner,
+			FFmpeg:   previews.NewDecoder(runner),
 			Makers:   n.peers.previewMakers,
 			Recall:   ingest.InfoOf,
 			Index:    n.importer.Index,
@@ -436,9 +442,9 @@ func (n *Node) openAPI() error {
 		Logger:   n.log,
 	})
 	api, err := httpapi.New(httpapi.Config{
-		CheckConversion: ingest.CheckConversion,
-		AsPreset:        n.importer.AsPreset,
-		CheckRule:       ingest.CheckRule,
+		CheckConversion: convert.CheckConversion,
+		AsPreset:        n.planner.AsPreset,
+		CheckRule:       convert.CheckRule,
 		PreviewRule:     n.previewRule,
 
 		State:          n.queue,
@@ -451,7 +457,7 @@ func (n *Node) openAPI() error {
 		Nearby:         n.isNearby,
 		ZonesWith:      n.replica.ZonesWith,
 		Now:            n.cluster.Now,
-		Library:        n.importer,
+		Library:        apiLibrary{n.importer, n.planner},
 		Blobs:          n.replica,
 		Uploads:        n.uploads,
 		Mesh:           n,

@@ -14,7 +14,7 @@ import (
 	"malla/cluster/state"
 	"malla/cluster/transport"
 	"malla/httpapi"
-	"malla/node/worker"
+	"malla/node/convert/worker"
 )
 
 // peers describes the mesh to components that must not depend on gossip or Raft.

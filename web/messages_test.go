@@ -39,9 +39,15 @@ func TestTranslatedMessagesAreThoseOfTheNodes(t *testing.T) {
 	if len(entries) < 100 {
 		t.Fatalf("got %d messages, want at least 100", len(entries))
 	}
+	kinds, err := os.ReadFile("../node/convert/note/kinds.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	notes := regexp.MustCompile(`\{\w+\}`).ReplaceAllString(string(kinds), "%s") // their arguments have names
 	for _, entry := range entries {
 		format := strings.ReplaceAll(entry[1], `\'`, `'`)
-		if !strings.Contains(source, `"`+format+`"`) && !strings.Contains(source, `"`+strings.TrimSuffix(format, "%s")+`"`) {
+		isNote := strings.Contains(notes, `"`+verb.ReplaceAllString(format, "%s")+`"`)
+		if !isNote && !strings.Contains(source, `"`+format+`"`) && !strings.Contains(source, `"`+strings.TrimSuffix(format, "%s")+`"`) {
 			t.Errorf("no node says %q", format)
 		}
 		for _, n := range references(entry[2], `\{(\d)\}`) {

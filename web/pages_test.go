@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"malla/cluster/state"
-	"malla/node/ffmpeg"
+	"malla/node/convert/spec"
 	"malla/node/nodetest/suite"
 )
 
@@ -281,13 +281,13 @@ func TestAuditViewKnowsEveryKind(t *testing.T) {
 // saidByNodes are the English words of GET /formats, by the keys under which the page has them in other languages.
 func saidByNodes() map[string]string {
 	said := map[string]string{}
-	for _, f := range ffmpeg.Formats() {
+	for _, f := range spec.Formats() {
 		said["format."+f.Name] = f.Text
 	}
-	for _, p := range ffmpeg.Purposes() {
+	for _, p := range spec.Purposes() {
 		said["purpose."+p.Name] = p.Label
 	}
-	for _, o := range ffmpeg.AllOptions() {
+	for _, o := range spec.AllOptions() {
 		said["option."+o.Name] = o.Label
 		if o.Hint != "" {
 			said["option.hint."+o.Name] = o.Hint

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"malla/httpapi"
-	"malla/node/ffmpeg"
+	"malla/node/convert/spec"
 	"malla/node/media"
 )
 
@@ -91,7 +91,7 @@ func TestGetKeepsKnownExtensions(t *testing.T) {
 			t.Errorf("x.%s is saved as %s, want %q", ending, got, "x."+ending)
 		}
 	}
-	for _, f := range ffmpeg.Formats() {
+	for _, f := range spec.Formats() {
 		name := "x"
 		if f.Name == "opus" { // it has the media type of Ogg
 			name = "x.opus"

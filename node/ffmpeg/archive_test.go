@@ -1,4 +1,4 @@
-package ffmpeg
+package ffmpeg_test
 
 import (
 	"archive/tar"
@@ -8,6 +8,9 @@ import (
 	"strings"
 	"testing"
 
+	"malla/node/ffmpeg"
+	"malla/node/ffmpeg/ffmpegtest"
+	"malla/node/media/mediatest"
 	"malla/node/nodetest/suite"
 )
 
@@ -23,12 +26,12 @@ func TestArchiveFilesMustBeUnpacked(t *testing.T) {
 	if _, err := w.Write(body); err != nil || w.Close() != nil {
 		t.Fatal(err)
 	}
-	r := newRunner(t, Limits{})
+	r := ffmpegtest.Runner(t)
 	rows := map[string]struct {
 		data []byte
 		want string
 	}{
-		"zip":              {notMedia(t)["zip"], "a ZIP archive: unpack it first"},
+		"zip":              {mediatest.NotMedia(t)["zip"], "a ZIP archive: unpack it first"},
 		"document":         {append(append([]byte("PK\x03\x04"), make([]byte, 26)...), "[Content_Types].xml"...), "malla supports"},
 		"tar":              {packed.Bytes(), "a tar archive"},
 		"gzip":             {zipped.Bytes(), "compressed with gzip"},
@@ -39,9 +42,9 @@ func TestArchiveFilesMustBeUnpacked(t *testing.T) {
 		"text with colons": {[]byte("Title: a song\nBy: nobody\n\nReceived: with love\n"), "malla supports"},
 	}
 	for name, row := range rows {
-		_, err := r.Probe(t.Context(), writeFile(t, "a.mp3", row.data))
-		if !errors.Is(err, ErrNotMedia) || !strings.Contains(err.Error(), row.want) {
-			t.Errorf("%s: %v, want %v and %q in it", name, err, ErrNotMedia, row.want)
+		_, err := r.Probe(t.Context(), mediatest.Write(t, "a.mp3", row.data))
+		if !errors.Is(err, ffmpeg.ErrNotMedia) || !strings.Contains(err.Error(), row.want) {
+			t.Errorf("%s: %v, want %v and %q in it", name, err, ffmpeg.ErrNotMedia, row.want)
 		}
 	}
 }

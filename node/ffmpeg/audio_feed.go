@@ -2,10 +2,8 @@ package ffmpeg
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -17,17 +15,17 @@ import (
 // told to fail instead, and runs again with a feeder: a second FFmpeg that decodes the audio to one
 // format, keeps its timestamps, and pipes it to the first.
 
-// oneFormatArgs holds the input options that make ffmpeg fail when the audio format changes.
-var oneFormatArgs = []string{"-reinit_filter:a", "0"}
+// OneFormatArgs holds the input options that make ffmpeg fail when the audio format changes.
+var OneFormatArgs = []string{"-reinit_filter:a", "0"}
 
-// ownTimestampsArgs holds the input options that leave it to the decoder to time the frames between
+// OwnTimestampsArgs holds the input options that leave it to the decoder to time the frames between
 // the timestamps of a transport stream. Recent demuxers assume that AAC keeps its first sample rate.
-var ownTimestampsArgs = []string{"-fflags", "+nofillin"}
+var OwnTimestampsArgs = []string{"-fflags", "+nofillin"}
 
-// errFormatChanged is the failure that [oneFormatArgs] causes.
-var errFormatChanged = &Error{Kind: "format_changed", Msg: "The audio changes its format in a way that FFmpeg cannot convert."}
+// ErrFormatChanged is the failure that [OneFormatArgs] causes.
+var ErrFormatChanged = &Error{Kind: "format_changed", Msg: "The audio changes its format in a way that FFmpeg cannot convert."}
 
-// formatChanged reports whether an ffmpeg with [oneFormatArgs] met a change.
+// formatChanged reports whether an ffmpeg with [OneFormatArgs] met a change.
 func formatChanged(res outcome) bool {
 	return strings.Contains(res.stderr, "Changing audio frame properties on the fly is not supported")
 }
@@ -35,56 +33,39 @@ func formatChanged(res outcome) bool {
 // feedOffset is added to the timestamps in the pipe, where none may be negative, in seconds.
 const feedOffset = "10"
 
-// feederArgs returns the output options of a feeder that converts each track to its Layout and
+// FeederArgs returns the output options of a feeder that converts each track to its Layout and
 // SampleRate. first returns the filters that come before that.
-func feederArgs(sounds []media.Stream, first func(media.Stream) string) []string {
+func FeederArgs(sounds []media.Stream, first func(media.Stream) string) []string {
 	var args []string
 	for i, sound := range sounds {
-		args = append(args, "-map", streamSpec(sound), "-filter:a:"+strconv.Itoa(i), first(sound)+formatFilter(sound.SampleRate, sound.Layout))
+		args = append(args, "-map", StreamSpec(sound), "-filter:a:"+strconv.Itoa(i), first(sound)+FormatFilter(sound.SampleRate, sound.Layout))
 	}
 	return append(args, "-c:a", "pcm_f32le", "-vn", "-sn", "-dn", "-map_chapters", "-1", "-output_ts_offset", feedOffset,
 		"-cluster_time_limit", "200", "-write_crc32", "0", "-f", "matroska", "pipe:1")
 }
 
-// minLeap is the seconds from one audio frame to the next beyond which the second may be mistimed.
-const minLeap = 0.25
+// MinLeap is the seconds from one audio frame to the next beyond which the second may be mistimed.
+const MinLeap = 0.25
 
-// mistimedFilter returns the filter, ending with a comma, that drops a frame of MPEG audio whose
+// MistimedFilter returns the filter, ending with a comma, that drops a frame of MPEG audio whose
 // timestamp leaps ahead. The decoder labels the first frame of a new sample rate with the old one,
 // which scales its timestamp and looks like a long gap. A real gap grows by that one frame.
 // The first frame that the filter sees, also after a change of channels, is compared with start.
-func mistimedFilter(sound media.Stream, start float64) string {
+func MistimedFilter(sound media.Stream, start float64) string {
 	if sound.Codec != "mp2" && sound.Codec != "mp3" {
 		return ""
 	}
-	return "aselect='not(gt(t-if(isnan(prev_t)," + exprSeconds(start) + ",prev_t)," + number(minLeap) + "))',"
+	return "aselect='not(gt(t-if(isnan(prev_t)," + ExprSeconds(start) + ",prev_t)," + Number(MinLeap) + "))',"
 }
 
-// formatFilter returns the filters that convert any audio to a sample rate and a layout.
-func formatFilter(rate int, layout string) string {
-	return fmt.Sprintf("aresample=%d:%s,aformat=channel_layouts=%s", rate, safeMix, layout)
+// FormatFilter returns the filters that convert any audio to a sample rate and a layout.
+func FormatFilter(rate int, layout string) string {
+	return fmt.Sprintf("aresample=%d:%s,aformat=channel_layouts=%s", rate, SafeMix, layout)
 }
 
-// feedInput holds the input that reads from a feeder.
-var feedInput = []string{"-threads", "1", "-seek_timestamp", "1", "-itsoffset", "-" + feedOffset,
+// FeedInput holds the input that reads from a feeder.
+var FeedInput = []string{"-threads", "1", "-seek_timestamp", "1", "-itsoffset", "-" + feedOffset,
 	"-protocol_whitelist", "pipe", "-format_whitelist", "matroska,webm", "-codec_whitelist", "pcm_f32le", "-f", "matroska", "-i", "pipe:0"}
-
-// readFeed changes args to take the tracks from a feeder instead of the first input.
-func readFeed(args []string, sounds []media.Stream) []string {
-	args = slices.Clone(args)
-	inputs, end := 0, 0
-	for i, arg := range args {
-		switch arg {
-		case "-i":
-			inputs, end = inputs+1, i+2
-		case "-map":
-			if n := slices.IndexFunc(sounds, func(s media.Stream) bool { return streamSpec(s) == args[i+1] }); n >= 0 {
-				args[i+1] = fmt.Sprintf("%d:%d", inputs, n)
-			}
-		}
-	}
-	return slices.Insert(args, end, feedInput...)
-}
 
 // runFed is like [runChild], but pipes the output of a feeder with the given arguments into c, if
 // there are any. If the feeder fails first, the result is the feeder's.
@@ -122,13 +103,15 @@ func runFed(ctx context.Context, feederArgs []string, c child) (outcome, error) 
 	return res, err
 }
 
-// withFeeder calls encode, and again with a feeder if the format changes. The second call must
-// continue where the first has stopped.
-func (l audioJob) withFeeder(encode func(audioJob) error) error {
-	err := encode(l)
-	if errors.Is(err, errFormatChanged) {
-		l.fed = true
-		return encode(l)
+// HasSilencePackets reports whether s uses a telephony codec that sends nothing during silence. FFmpeg counts
+// each such packet as an error.
+func HasSilencePackets(s media.Stream) bool { return s.Codec == "amr_nb" || s.Codec == "amr_wb" }
+
+// ErrorToleranceArgs returns the arguments that let FFmpeg succeed despite any number of silence packets; see
+// [HasSilencePackets].
+func ErrorToleranceArgs(sound media.Stream) []string {
+	if !HasSilencePackets(sound) {
+		return nil
 	}
-	return err
+	return []string{"-max_error_rate", "1"}
 }

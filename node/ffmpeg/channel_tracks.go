@@ -8,17 +8,18 @@ import (
 	"malla/node/media"
 )
 
-// mergeChannels changes args so that each selected track with [media.Traits.Merged] gets all its
+// MergeChannels changes args so that each selected track with [media.Traits.Merged] gets all its
 // channels. FFmpeg allows no filter option for the output of a graph, so that moves into the graph.
-func mergeChannels(info media.Info, args []string) []string {
+func MergeChannels(info media.Info, args []string) []string {
 	sounds := 0
 	for i := 1; i < len(args); i++ {
-		at := slices.IndexFunc(info.Streams, func(s media.Stream) bool { return args[i-1] == "-map" && s.IsAudio() && args[i] == streamSpec(s) })
+		at := slices.IndexFunc(info.Streams, func(s media.Stream) bool { return args[i-1] == "-map" && s.IsAudio() && args[i] == StreamSpec(s) })
 		if at < 0 {
 			continue
 		}
 		sound, of := info.Streams[at], ":a:"+strconv.Itoa(sounds)
-		if sounds++; sound.Merged == 0 {
+		sounds++
+		if sound.Merged == 0 {
 			continue
 		}
 		graph := ""
@@ -33,7 +34,7 @@ func mergeChannels(info media.Info, args []string) []string {
 		}
 		args[i] = fmt.Sprintf("[merged%d]", sound.Index)
 		args = slices.Insert(args, i+1, "-filter_complex", graph+args[i])
-		if languageName.MatchString(sound.Language) {
+		if LanguageName.MatchString(sound.Language) {
 			args = slices.Insert(args, i+1, "-metadata:s"+of, "language="+sound.Language)
 		}
 	}

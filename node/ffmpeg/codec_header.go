@@ -10,33 +10,9 @@ import (
 	"malla/node/media"
 )
 
-// A HeaderError means that segments cannot share a track, because their codec headers differ. It is an
-// [ErrMismatch].
-type HeaderError struct {
-	Headers []string // of each part; only for comparing
-}
-
-var errHeaders = &Error{Kind: Mismatch, Msg: "The segments have different codec headers."}
-
-func (e *HeaderError) Error() string { return errHeaders.Msg }
-func (e *HeaderError) Unwrap() error { return errHeaders }
-
-// checkHeaders returns a [*HeaderError] unless all parts have the same codec header. FFmpeg would join them
-// without a message, and decoders would apply the first header to all.
-func (j Join) checkHeaders() error {
-	headers := make([]string, len(j.Parts))
-	for i, path := range j.Parts {
-		headers[i] = string(codecHeader(path))
-	}
-	if slices.Min(headers) != slices.Max(headers) {
-		return &HeaderError{headers}
-	}
-	return nil
-}
-
-// codecHeader returns the header of an encoded segment. It is nil for codecs that need none, and for an
+// CodecHeader returns the header of an encoded segment. It is nil for codecs that need none, and for an
 // unreadable file.
-func codecHeader(path string) []byte {
+func CodecHeader(path string) []byte {
 	f, size, err := openSized(path)
 	if err != nil {
 		return nil
@@ -47,12 +23,12 @@ func codecHeader(path string) []byte {
 
 // builtEncoders lists the encoders whose headers depend on their version. Each has buildBits in the result of
 // [Runner.Builds]. Only append to it.
-var builtEncoders = []string{x265.Name, svtAV1.Name, aomAV1.Name}
+var builtEncoders = []string{libx265, libSVTAV1, libAOM}
 
 const buildBits = 12
 
 // BuildMask returns the bits of [Runner.Builds] in which nodes must agree to share the segments of a job.
-// needs is from [Conversion.NeedBits].
+// needs has its [EncoderBits].
 func BuildMask(needs uint64) (mask uint64) {
 	for i, name := range builtEncoders {
 		if needs&EncoderBits([]string{name}) != 0 {
@@ -68,9 +44,9 @@ func BuildMask(needs uint64) (mask uint64) {
 func (r *Runner) Builds(ctx context.Context, path string) (builds uint64) {
 	defer os.Remove(path)
 	options := map[string]string{
-		x265.Name:   "-preset medium -x265-params log-level=error:pools=1",
-		svtAV1.Name: "-preset 7 -svtav1-params lp=1:pin=0",
-		aomAV1.Name: "-cpu-used 5",
+		libx265:   "-preset medium -x265-params log-level=error:pools=1",
+		libSVTAV1: "-preset 7 -svtav1-params lp=1:pin=0",
+		libAOM:    "-cpu-used 5",
 	}
 	for i, name := range builtEncoders {
 		if !r.tools.Has(name) {
@@ -82,7 +58,7 @@ func (r *Runner) Builds(ctx context.Context, path string) (builds uint64) {
 		res, err := runChild(ctx, child{path: r.tools.FFmpeg, launch: r.tools.launch(), limits: limits,
 			args: slices.Concat(lavfiArgs(), strings.Fields(encode), []string{"-f", "mp4", "file:" + path})})
 		if err == nil && res.ok {
-			builds |= uint64(1+crc32.ChecksumIEEE(codecHeader(path))%(1<<buildBits-1)) << (i * buildBits)
+			builds |= uint64(1+crc32.ChecksumIEEE(CodecHeader(path))%(1<<buildBits-1)) << (i * buildBits)
 		}
 	}
 	return builds

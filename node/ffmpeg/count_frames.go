@@ -14,11 +14,11 @@ import (
 // CountFrames decodes all streams of a file and returns the number of video frames. damage is the
 // decoders' first error message, or "" if there was none.
 func (r *Runner) CountFrames(ctx context.Context, path string, info media.Info) (frames int, damage string, err error) {
-	if err := checkPath(path); err != nil {
+	if err := CheckPath(path); err != nil {
 		return 0, "", err
 	}
-	threads := min(threadsOr(0), maxDecoderThreads)
-	args := []string{"-v", "error", "-max_alloc", strconv.Itoa(maxAlloc), "-threads", strconv.Itoa(threads),
+	threads := min(threadsOr(0), MaxDecoderThreads)
+	args := []string{"-v", "error", "-max_alloc", strconv.Itoa(MaxAlloc), "-threads", strconv.Itoa(threads),
 		"-count_frames", "-print_format", "json", "-show_entries", "stream=index,nb_read_frames"}
 	args = append(args, guardArgs(info.Container, probeList)...)
 	var out bytes.Buffer
@@ -27,7 +27,7 @@ func (r *Runner) CountFrames(ctx context.Context, path string, info media.Info) 
 		launch: r.tools.launch(),
 		args:   append(args, "-i", "file:"+path),
 		stdout: &out,
-		limits: childLimits{wall: r.limits.Wall, cpu: r.limits.Wall, memory: r.limits.memoryFor(threads), urgency: Quick},
+		limits: ProcessLimits{wall: r.limits.Wall, CPU: r.limits.Wall, memory: r.limits.memoryFor(threads), urgency: Quick},
 	})
 	if err != nil {
 		return 0, "", err

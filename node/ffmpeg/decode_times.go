@@ -13,12 +13,12 @@ import (
 // times wrongly, and moves B-frames to fit them. FFmpeg 4.4 cannot parse the filter.
 func (t Tools) withDecodeTimes(info media.Info, args []string) []string {
 	film, _ := info.Video()
-	if t.Has(x264.Name) || t.dialect.useVsync || info.Container != media.Matroska && info.Container != media.WebM ||
-		film.Codec != x264.codec && film.Codec != x265.codec {
+	if t.Has(libx264) || t.dialect.useVsync || info.Container != media.Matroska && info.Container != media.WebM ||
+		film.Codec != "h264" && film.Codec != "hevc" {
 		return args
 	}
 	for i := 3; i < len(args); i++ {
-		if args[i-3] == "-map" && args[i-2] == streamSpec(film) && args[i] == "copy" {
+		if args[i-3] == "-map" && args[i-2] == StreamSpec(film) && args[i] == "copy" {
 			return slices.Concat(args[:i+1], []string{"-bsf:v:0", decodeTimesFilter(film)}, args[i+1:])
 		}
 	}
@@ -32,7 +32,7 @@ func decodeTimesFilter(film media.Stream) string {
 	steps := `st(0\,PTS);`
 	for i := 1; i <= depth; i++ {
 		steps += fmt.Sprintf(`st(9\,if(N\,ld(%[1]d)\,PTS-%[1]d*ceil(1/%[2]s/TB)));st(%[1]d\,max(ld(0)\,ld(9)));st(0\,min(ld(0)\,ld(9)));`,
-			i, number(cmp.Or(film.FPS, media.DefaultFPS)))
+			i, Number(cmp.Or(film.FPS, media.DefaultFPS)))
 	}
 	return "setts=pts=PTS:dts=" + steps + "ld(0)"
 }

@@ -17,9 +17,9 @@ var (
 	// streams that ffmpeg is told to ignore, so they see almost no data.
 	probeDecoders = []string{"dvbsub", "dvdsub", "pgssub", "xsub", "cc_dec", "libzvbi_teletextdec", "bmp", "gif", "webp"}
 
-	convertList   = strings.Join(slices.Concat(media.VideoDecoders, media.AudioDecoders), ",")
-	subtitledList = strings.Join(slices.Concat(media.VideoDecoders, media.AudioDecoders, textDecoders), ",")
-	probeList     = strings.Join(slices.Concat(media.VideoDecoders, media.AudioDecoders, textDecoders, probeDecoders), ",")
+	MediaDecoders        = strings.Join(slices.Concat(media.VideoDecoders, media.AudioDecoders), ",")
+	MediaAndTextDecoders = strings.Join(slices.Concat(media.VideoDecoders, media.AudioDecoders, textDecoders), ",")
+	probeList            = strings.Join(slices.Concat(media.VideoDecoders, media.AudioDecoders, textDecoders, probeDecoders), ",")
 )
 
 var plainName = regexp.MustCompile(`^[a-z0-9_]{1,32}$`)
@@ -57,3 +57,17 @@ func missingDecoder(stderr string) string {
 	}
 	return ""
 }
+
+// DecodersFor returns the decoder allow list for a conversion. It has the text subtitle decoders
+// only if the input has such subtitles: ffmpeg opens them even for unused streams, and would log an
+// error for each.
+func DecodersFor(info media.Info) string {
+	if slices.ContainsFunc(info.Streams, media.Stream.IsText) {
+		return MediaAndTextDecoders
+	}
+	return MediaDecoders
+}
+
+// BitmapDecoders maps bitmap subtitle codecs to their decoders, which run only if a user selects such
+// subtitles.
+var BitmapDecoders = map[string]string{"hdmv_pgs_subtitle": "pgssub", "dvd_subtitle": "dvdsub", "dvb_subtitle": "dvbsub"}

@@ -19,14 +19,14 @@ func demuxerOf(c media.Container) string {
 	return string(c)
 }
 
-// demuxerNames holds the allow list names of demuxers that differ from the container's name.
-var demuxerNames = map[media.Container]string{media.MOV: "mov,mp4,m4a,3gp,3g2,mj2", media.Matroska: "matroska,webm", media.WebM: "matroska,webm"}
+// DemuxerNames holds the allow list names of demuxers that differ from the container's name.
+var DemuxerNames = map[media.Container]string{media.MOV: "mov,mp4,m4a,3gp,3g2,mj2", media.Matroska: "matroska,webm", media.WebM: "matroska,webm"}
 
-// demuxerList is the allow list of demuxers that untrusted files may reach.
-var demuxerList = func() string {
+// DemuxerList is the allow list of demuxers that untrusted files may reach.
+var DemuxerList = func() string {
 	names := map[string]bool{}
 	for _, c := range media.Containers() {
-		names[cmp.Or(demuxerNames[c], string(c))] = true
+		names[cmp.Or(DemuxerNames[c], string(c))] = true
 	}
 	return strings.Join(slices.Sorted(maps.Keys(names)), ",")
 }()
@@ -35,7 +35,7 @@ var demuxerList = func() string {
 func guardArgs(c media.Container, decoders string) []string {
 	return []string{
 		"-protocol_whitelist", "file",
-		"-format_whitelist", demuxerList,
+		"-format_whitelist", DemuxerList,
 		"-codec_whitelist", decoders,
 		"-max_pixels", strconv.Itoa(media.MaxPixels),
 		"-max_streams", strconv.Itoa(media.MaxStreams),
@@ -53,13 +53,27 @@ func largeWAVArgs(i media.Info) []string {
 	return nil
 }
 
-// discontinuityArgs returns the input options for MPEG streams, whose timestamps may restart. FFmpeg corrects
+// DiscontinuityArgs returns the input options for MPEG streams, whose timestamps may restart. FFmpeg corrects
 // jumps of more than 10 s; a smaller one may be a pause in the broadcast. Short videos have no such
 // pauses but may be concatenated from shorter clips, so they get a lower threshold.
-func discontinuityArgs(i media.Info) []string {
+func DiscontinuityArgs(i media.Info) []string {
 	const short = 60 // seconds
 	if i.Container != media.MPEGTS && i.Container != media.MPEGPS || i.Duration > short {
 		return nil
 	}
 	return []string{"-dts_delta_threshold", "3"}
 }
+
+// OwnGuardArgs is like [guardArgs] for files that malla wrote itself.
+func OwnGuardArgs(c media.Container, demuxers ...string) []string {
+	args := guardArgs(c, probeList)
+	for i, arg := range args {
+		if arg == DemuxerList {
+			args[i] = strings.Join(demuxers, ",")
+		}
+	}
+	return args
+}
+
+// NUT is allowed only for our own files. It holds VP8 segments, which MP4 cannot store.
+const NUT media.Container = "nut"

@@ -5,13 +5,11 @@ import (
 	"math/bits"
 	"slices"
 	"strings"
-
-	"malla/node/media"
 )
 
-// anyHardware returns the pseudo encoder name that stands for any working hardware encoder of a
+// AnyHardware returns the pseudo encoder name that stands for any working hardware encoder of a
 // codec.
-func anyHardware(codec string) string { return codec + "_" + hardware }
+func AnyHardware(codec string) string { return codec + "_hardware" }
 
 // EncoderBits packs encoder names into a bit set for gossip. Encoders that malla does not use are
 // ignored.
@@ -25,90 +23,49 @@ func EncoderBits(names []string) uint64 {
 	return set
 }
 
-// NeedBits returns the encoder bits that the conversion needs. A node can run it if need&have ==
-// need.
-func (s Conversion) NeedBits() uint64 { return EncoderBits(s.needs()) }
-
 // Encoders returns the software encoders of this node's ffmpeg that malla uses, and the hardware
 // encoders that were found to work.
 func (r *Runner) Encoders() []string {
 	var names []string
 	for _, name := range encoderTable {
-		if _, chip := hardwareNamed(name); !chip && r.tools.Has(name) && (name != openH264 || r.tools.usesOpenH264()) {
+		if _, chip := hardwareNamed(name); !chip && r.tools.Has(name) && (name != OpenH264 || r.tools.usesOpenH264()) {
 			names = append(names, name)
 		}
 	}
-	if r.tools.Has(x264.Name) || r.tools.Has(openH264) {
-		names = append(names, softwareH264)
+	if r.tools.Has(libx264) || r.tools.Has(OpenH264) {
+		names = append(names, SoftwareH264)
 	}
 	for _, h := range r.working() {
-		if family := anyHardware(h.codec); !slices.Contains(names, family) {
+		if family := AnyHardware(h.Codec); !slices.Contains(names, family) {
 			names = append(names, family)
 		}
-		names = append(names, h.name)
+		names = append(names, h.Name)
 	}
-	return append(names, audioByTrack)
-}
-
-// leastNeeds lists the encoders without which the file cannot be converted even in one piece.
-// Copied streams need none, and OpenH264 can replace libx264 unless the result must be lossless.
-func (s Conversion) leastNeeds(info media.Info) []string {
-	var names []string
-	copied := s.copies(info)
-	if s.format.Kind == media.Video && !copied.Film {
-		names = s.needs()[:1]
-		if names[0] == x264.Name && s.crf != 0 {
-			names[0] = softwareH264
-		}
-	}
-	if s.BurnsText(info) {
-		names = append(names, libass)
-	}
-	if _, ok := s.mainAudio(info); ok && !copied.Sound {
-		names = append(names, s.audio.encoder)
-	}
-	if s.needsAudioByTrack(info) {
-		names = append(names, audioByTrack)
-	}
-	return names
-}
-
-// LeastNeedBits is like [Conversion.NeedBits] for a mesh that lacks some of those encoders. The file
-// must be converted in one piece. The note for users is empty unless an encoder is replaced.
-func (s Conversion) LeastNeedBits(info media.Info, nodes []uint64) (needs uint64, note string) {
-	names := s.leastNeeds(info)
-	if i := slices.Index(names, softwareH264); i >= 0 {
-		best := slices.Replace(slices.Clone(names), i, i+1, x264.Name)
-		if MissingEncoders(EncoderBits(best), nodes) == "" {
-			return EncoderBits(best), ""
-		}
-		note = noteOpenH264
-	}
-	return EncoderBits(names), note
+	return append(names, AudioByTrack)
 }
 
 // installHint tells users how to get a missing encoder or decoder.
 const installHint = "Install a complete FFmpeg (on Fedora, from RPM Fusion) and restart malla."
 
-// checkEncoders returns [ErrNoEncoder] if this node lacks one of the encoders.
-func (r *Runner) checkEncoders(names []string) error {
+// CheckEncoders returns [ErrNoEncoder] if this node lacks one of the encoders.
+func (r *Runner) CheckEncoders(names []string) error {
 	have := r.Encoders()
 	for _, name := range names {
 		if !slices.Contains(have, name) {
-			return noEncoder(name)
+			return NoEncoderError(name)
 		}
 	}
 	return nil
 }
 
-func noEncoder(name string) error {
+func NoEncoderError(name string) error {
 	return &Error{Kind: NoEncoder, Msg: "FFmpeg on this node has no encoder " + encoderName(name) + ". " + installHint}
 }
 
 // encoderName returns the name that users must look for.
 func encoderName(name string) string {
-	if name == softwareH264 {
-		return x264.Name
+	if name == SoftwareH264 {
+		return libx264
 	}
 	return name
 }
@@ -125,10 +82,10 @@ func MissingEncoders(needs uint64, nodes []uint64) string {
 		if needs&^best&(1<<i) == 0 {
 			continue
 		}
-		if codec, ok := strings.CutSuffix(name, "_"+hardware); ok {
+		if codec, ok := strings.CutSuffix(name, AnyHardware("")); ok {
 			return "No available node has a hardware encoder for " + codec + ". Start such a node, or convert in software."
 		}
-		if name == audioByTrack {
+		if name == AudioByTrack {
 			return "The available nodes are too old to keep the audio of this file. Upgrade malla on them."
 		}
 		names = append(names, encoderName(name))
@@ -136,3 +93,32 @@ func MissingEncoders(needs uint64, nodes []uint64) string {
 	return "No available node has the encoder " + cmp.Or(strings.Join(names, " and "), "for this conversion") +
 		". " + installHint + " Or choose another format or codec."
 }
+
+// encoderTable assigns a bit to each encoder that malla uses, by position. Nodes of different
+// versions read each other's bits, so only append.
+var encoderTable = []string{
+	"libx264", "libx265", "mpeg4", "libvpx-vp9", "libvpx", "libmp3lame", "aac", "libopus", "libvorbis", "flac", "pcm_s16le", "ffv1",
+	"h264_hardware", "hevc_hardware", "vp9_hardware",
+	"h264_nvenc", "hevc_nvenc", "h264_qsv", "hevc_qsv", "vp9_qsv", "h264_vaapi", "hevc_vaapi", "vp9_vaapi",
+	"h264_amf", "hevc_amf", "h264_videotoolbox", "hevc_videotoolbox",
+	Chromaprint, OpenH264, SoftwareH264,
+	"libsvtav1", "libaom-av1", "alac", Libass, AudioByTrack,
+}
+
+// Chromaprint is the muxer that makes audio fingerprints. Many builds of FFmpeg lack it. It is listed
+// with the encoders, so that nodes learn which of them have it.
+const Chromaprint = "chromaprint"
+
+// Libass is the pseudo encoder name of the library that draws text subtitles. Some builds lack it.
+const Libass = "libass"
+
+// AudioByTrack is a pseudo encoder that all nodes of format level 10 have.
+const AudioByTrack = "audio=by-track"
+
+// The encoders that need special treatment here.
+const (
+	libx264   = "libx264"
+	libx265   = "libx265"
+	libSVTAV1 = "libsvtav1"
+	libAOM    = "libaom-av1"
+)

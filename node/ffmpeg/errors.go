@@ -63,10 +63,9 @@ type Error struct {
 	Msg  string // one sentence for users, without paths or text from the file
 	Log  string // for the log and the owner: ffmpeg's last lines without paths; may be empty
 
-	crashed    bool
-	badSounds  []int // stream indexes of the copied audio tracks that made an output wrong
+	Crashed    bool // see [Error.Crash]
 	exhausting bool
-	unstarted  bool
+	Unstarted  bool // FFmpeg ended before it read its input
 }
 
 func (e *Error) Error() string { return e.Msg }
@@ -103,7 +102,7 @@ func (e *Error) HitLimit() bool { return e.exhausting }
 
 // Crash reports whether FFmpeg crashed on the file or ran out of memory. Other files may still work
 // on this node.
-func (e *Error) Crash() bool { return e.crashed || e.Kind == Memory }
+func (e *Error) Crash() bool { return e.Crashed || e.Kind == Memory }
 
 const (
 	logLines = 20
@@ -113,9 +112,9 @@ const (
 // noise matches useless parts of ffmpeg's messages: memory addresses and our own allow lists.
 var noise = regexp.MustCompile(` @ 0x[0-9a-f]+| on whitelist '[^']*'?`)
 
-// logText prepares a child's stderr for a log. It returns the last lines as valid, printable text,
+// LogText prepares a child's stderr for a log. It returns the last lines as valid, printable text,
 // without the given paths and without memory addresses.
-func logText(stderr string, paths ...string) string {
+func LogText(stderr string, paths ...string) string {
 	for _, p := range paths {
 		if p != "" {
 			stderr = strings.ReplaceAll(stderr, "file:"+p, "the file")

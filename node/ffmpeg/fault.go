@@ -18,21 +18,21 @@ const msgBusy = "This node cannot check the file at the moment: try again, or us
 // result. Callers blame a failure on the file and remove it for good, so a failure that this node
 // may have caused is [ErrBusy]. A child killed by a signal is retried once: if the file is the
 // cause, it happens again. The error is errWall if the file used up its time.
-func examine(ctx context.Context, path string, limits childLimits, run func() (outcome, error)) (outcome, error) {
+func examine(ctx context.Context, path string, limits ProcessLimits, run func() (outcome, error)) (outcome, error) {
 	res, err := run()
 	if err == nil && res.signaled() && !res.outOfCPU(limits) {
 		res, err = run()
 	}
-	if err == nil && res.outOfCPU(limits) || errors.Is(err, errWall) && res.cpu >= limits.cpu/2 {
+	if err == nil && res.outOfCPU(limits) || errors.Is(err, errWall) && res.cpu >= limits.CPU/2 {
 		return res, errWall
 	}
 	if errors.Is(err, errWall) || errors.Is(err, errStart) || err == nil && !res.ok && res.nodeAtFault(ctx, path) {
-		log := fmt.Sprintf("%s %v\n%s", res.state, err, logText(res.stderr, path))
+		log := fmt.Sprintf("%s %v\n%s", res.state, err, LogText(res.stderr, path))
 		return res, &Error{Kind: Busy, Msg: msgBusy, Log: log, exhausting: true}
 	}
 	if err == nil && !res.ok {
 		if msg := missingDecoder(res.stderr); msg != "" {
-			return res, &Error{Kind: Refused, Msg: msg, Log: logText(res.stderr, path)}
+			return res, &Error{Kind: Refused, Msg: msg, Log: LogText(res.stderr, path)}
 		}
 	}
 	return res, err
@@ -43,8 +43,8 @@ func (o outcome) signaled() bool { return strings.HasPrefix(o.state, "signal: ")
 
 // outOfCPU reports whether the child used up its CPU time. The system then kills it with one of two
 // signals.
-func (o outcome) outOfCPU(l childLimits) bool {
-	return !o.ok && (o.cpu >= l.cpu || strings.Contains(o.state, "CPU time limit"))
+func (o outcome) outOfCPU(l ProcessLimits) bool {
+	return !o.ok && (o.cpu >= l.CPU || strings.Contains(o.state, "CPU time limit"))
 }
 
 // nodeAtFault reports whether the child failed for a reason other than the file at path.
@@ -67,7 +67,7 @@ func (o outcome) nodeAtFault(ctx context.Context, path string) bool {
 // failed allocation means that the child exceeded its own limits.
 func lowMemory(ctx context.Context) bool {
 	used, total, err := cgroup.Memory(ctx)
-	return err == nil && total-used < maxAlloc
+	return err == nil && total-used < MaxAlloc
 }
 
 // diskError reads the whole file at path and returns any I/O error. FFmpeg cannot be trusted

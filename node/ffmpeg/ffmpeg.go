@@ -1,47 +1,30 @@
-// Package ffmpeg probes and converts media files. It is the only package that runs ffmpeg and
-// ffprobe. Package media parses and describes the files.
+// Package ffmpeg finds, runs and limits ffmpeg and ffprobe, and probes media files with them. No other
+// package starts them. It knows nothing about jobs: its callers build their own arguments, from the parts here.
 //
 // All input is untrusted. [media.Sniff] identifies each file first, ffprobe and ffmpeg read it with
-// fixed allow lists of containers, decoders and protocols, and [Policy] must accept it before any
-// conversion. Each child runs in its own process group with limits on memory, CPU time, output size
-// and time without progress. User input never becomes an argument: formats, codecs and options are
-// looked up in tables, and numbers are parsed and formatted again. [Runner.Skim] reads files whose
-// headers are sufficient without starting a process, and gives up if anything is unclear.
+// fixed allow lists of containers, decoders and protocols ([Params.GuardArgs]), and [Policy] must accept it
+// before anything decodes it. Each child runs in its own process group with limits on memory, CPU time, output
+// size and time without progress. [Runner.Skim] reads files whose headers are sufficient without starting a
+// process, and gives up if anything is unclear.
 //
-// Decisions are pure functions: [media.Sniff], [Policy.Check] and the methods of [Conversion],
-// which holds a parsed format and its options. [Runner] does the work: [Runner.Probe],
-// [Runner.Convert], [Runner.Describe], [Runner.ProbeHardware].
-//
-// # Segments
-//
-// Many nodes can encode one video at once. [Runner.Index] lists its packets at import. From that
-// index, [Conversion.Split] decides where to cut, or why not to. [Runner.Segment] encodes a segment
-// from a sparse file that has only the bytes listed by [Conversion.SegmentSpans].
-// [Runner.Audio] encodes everything but the video. [Runner.Assemble] joins
-// the results without encoding and verifies every timestamp against the index. The rules are:
-//   - A segment is decoded from the keyframe at or before its first frame, also if the GOP is open.
-//   - Timestamps stay whole ticks of the input's time base from packet to segment. Only the output
-//     container rounds them.
-//   - After [ErrStarved] or [ErrMismatch], retry with a long lead-in, then on other nodes, and only
-//     then in one piece.
+// [Runner.Produce] runs an ffmpeg that writes a file and reports its progress, and [Runner.Exec] one whose
+// standard output is the result. Both translate the arguments for the installed version.
 //
 // # Errors
 //
 // A problem with a file is an [*Error], which has a kind, a message that is safe to show to users,
-// and ffmpeg's last lines for the log. A problem with a request is an [*OptionError], which names
-// the field and the fix.
+// and ffmpeg's last lines for the log.
 //
 // # Concurrency
 //
-// A Runner is safe for concurrent use. Each call runs one child at a time, or two if the audio changes
-// its format, and returns only after they have exited.
+// A Runner is safe for concurrent use. Each call runs one child at a time, or two with a feeder, and returns
+// only after they have exited.
 package ffmpeg
 
 import (
 	"context"
 	"log/slog"
 	"runtime"
-	"slices"
 	"sync/atomic"
 	"time"
 
@@ -91,7 +74,7 @@ func (l Limits) memoryFor(threads int) uint64 {
 	return max(2<<30, 1<<30+uint64(threads)*256<<20)
 }
 
-// A Runner probes and converts media files.
+// A Runner runs FFmpeg and probes media files.
 type Runner struct {
 	tools    Tools
 	encoding launch // environment for an ffmpeg that encodes
@@ -100,8 +83,7 @@ type Runner struct {
 	reserve  func(bytes int64) (release func(), err error) // may be nil
 	policy   atomic.Pointer[Policy]
 
-	hardware atomic.Pointer[[]hardwareEncoder] // encoders that were found to work
-	checks   checkBudget
+	hardware atomic.Pointer[[]HardwareEncoder] // encoders that were found to work
 }
 
 // New locates the tools, queries their capabilities and returns a Runner. It blocks for a fraction
@@ -122,7 +104,7 @@ func New(ctx context.Context, cfg Config) (*Runner, error) {
 	r.encoding = r.tools.launch()
 	r.encoding.lowPriority = cfg.LowPriority
 	if _, total, err := cgroup.Memory(ctx); err == nil && total >= largePagesMinMemory {
-		r.encoding.env = append(slices.Clone(r.encoding.env), largePages)
+		r.encoding.env = []string{largePages}
 	}
 	r.Allow(cfg.Policy)
 	return r, nil
@@ -143,10 +125,6 @@ func (r *Runner) SandboxError() error {
 	return r.tools.Free
 }
 
-// CanConvert returns [ErrNoEncoder] if this node's ffmpeg lacks an encoder that the conversion
-// needs.
-func (r *Runner) CanConvert(to Conversion) error { return r.checkEncoders(to.needs()) }
-
 // threadsOr returns n, or the number of available processors if n < 1.
 func threadsOr(n int) int {
 	const most = 64 // libvpx and libaom refuse more
@@ -155,3 +133,9 @@ func threadsOr(n int) int {
 	}
 	return min(n, most)
 }
+
+// Logger returns the logger from the configuration.
+func (r *Runner) Logger() *slog.Logger { return r.log }
+
+// Has reports whether ffmpeg has the encoder.
+func (r *Runner) Has(encoder string) bool { return r.tools.Has(encoder) }

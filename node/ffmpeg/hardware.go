@@ -1,7 +1,6 @@
 package ffmpeg
 
 import (
-	"cmp"
 	"context"
 	"math"
 	"path/filepath"
@@ -11,14 +10,12 @@ import (
 	"strings"
 	"sync"
 	"time"
-
-	"malla/node/media"
 )
 
-// A hardwareEncoder is one of ffmpeg's hardware video encoders.
-type hardwareEncoder struct {
-	name    string
-	codec   string                    // what ffprobe calls the result
+// A HardwareEncoder is one of ffmpeg's hardware video encoders.
+type HardwareEncoder struct {
+	Name    string
+	Codec   string                    // what ffprobe calls the result
 	device  string                    // render node, for VA-API
 	cuda    bool                      // it uses NVIDIA's driver
 	filters string                    // appended to the video filters to upload the frames
@@ -33,8 +30,8 @@ const (
 	firstRenderNode = "/dev/dri/renderD128"
 )
 
-// deviceArgs returns the global options that select the device.
-func (h hardwareEncoder) deviceArgs() []string {
+// DeviceArgs returns the global options that select the device.
+func (h HardwareEncoder) DeviceArgs() []string {
 	if h.device == "" {
 		return nil
 	}
@@ -47,37 +44,37 @@ const globalQuality = "-global_quality:v:0"
 // quantizer converts a crf to VA-API's scale, which ends at 255 for VP9. Zero would mean the default.
 func quantizer(codec, crf string) string {
 	n, _ := strconv.Atoi(crf)
-	if codec == vp9.codec {
+	if codec == "vp9" {
 		n *= 4
 	}
 	return strconv.Itoa(max(1, n))
 }
 
-func nvenc(name, codec string) hardwareEncoder {
-	return hardwareEncoder{name: name, codec: codec, pixFmt: "yuv420p", cuda: true,
+func nvenc(name, codec string) HardwareEncoder {
+	return HardwareEncoder{Name: name, Codec: codec, pixFmt: "yuv420p", cuda: true,
 		quality: func(crf string) []string { return []string{"-rc", "vbr", "-cq", crf, "-b:v", "0"} },
 		rate:    []string{"-rc", "vbr"}}
 }
 
-func qsv(name, codec string) hardwareEncoder {
-	return hardwareEncoder{name: name, codec: codec, pixFmt: "nv12",
+func qsv(name, codec string) HardwareEncoder {
+	return HardwareEncoder{Name: name, Codec: codec, pixFmt: "nv12",
 		quality: func(crf string) []string { return []string{globalQuality, crf} }}
 }
 
-func vaapi(name, codec string) hardwareEncoder {
-	return hardwareEncoder{name: name, codec: codec, device: firstRenderNode, filters: "format=nv12,hwupload",
+func vaapi(name, codec string) HardwareEncoder {
+	return HardwareEncoder{Name: name, Codec: codec, device: firstRenderNode, filters: "format=nv12,hwupload",
 		quality: func(crf string) []string { return []string{"-rc_mode", "CQP", globalQuality, quantizer(codec, crf)} },
 		rate:    []string{"-rc_mode", "VBR"}}
 }
 
-func amf(name, codec string) hardwareEncoder {
-	return hardwareEncoder{name: name, codec: codec, pixFmt: "yuv420p",
+func amf(name, codec string) HardwareEncoder {
+	return HardwareEncoder{Name: name, Codec: codec, pixFmt: "yuv420p",
 		quality: func(crf string) []string { return []string{"-rc", "cqp", "-qp_i", crf, "-qp_p", crf} },
 		rate:    []string{"-rc", "vbr_peak"}}
 }
 
-func videoToolbox(name, codec string) hardwareEncoder {
-	return hardwareEncoder{name: name, codec: codec, pixFmt: "yuv420p",
+func videoToolbox(name, codec string) HardwareEncoder {
+	return HardwareEncoder{Name: name, Codec: codec, pixFmt: "yuv420p",
 		quality: func(crf string) []string { return []string{"-q:v:0", toolboxQuality(crf)} }}
 }
 
@@ -89,7 +86,7 @@ func toolboxQuality(crf string) string {
 }
 
 // hardwareEncoders lists the supported hardware encoders in order of preference.
-var hardwareEncoders = []hardwareEncoder{
+var hardwareEncoders = []HardwareEncoder{
 	nvenc("h264_nvenc", "h264"), nvenc("hevc_nvenc", "hevc"),
 	qsv("h264_qsv", "h264"), qsv("hevc_qsv", "hevc"), qsv("vp9_qsv", "vp9"),
 	vaapi("h264_vaapi", "h264"), vaapi("hevc_vaapi", "hevc"), vaapi("vp9_vaapi", "vp9"),
@@ -98,16 +95,16 @@ var hardwareEncoders = []hardwareEncoder{
 }
 
 // hardwareNamed finds an encoder by its name.
-func hardwareNamed(name string) (hardwareEncoder, bool) {
-	i := slices.IndexFunc(hardwareEncoders, func(h hardwareEncoder) bool { return h.name == name })
+func hardwareNamed(name string) (HardwareEncoder, bool) {
+	i := slices.IndexFunc(hardwareEncoders, func(h HardwareEncoder) bool { return h.Name == name })
 	if i < 0 {
-		return hardwareEncoder{}, false
+		return HardwareEncoder{}, false
 	}
 	return hardwareEncoders[i], true
 }
 
-// args returns the arguments that filter and encode the video. If bitrate is 0, crf applies.
-func (h hardwareEncoder) args(filter string, crf, bitrate int) []string {
+// Args returns the arguments that filter and encode the video. If bitrate is empty, crf applies.
+func (h HardwareEncoder) Args(filter string, crf int, bitrate string) []string {
 	if h.filters != "" {
 		filter += "," + h.filters
 	}
@@ -115,47 +112,17 @@ func (h hardwareEncoder) args(filter string, crf, bitrate int) []string {
 	if h.pixFmt != "" {
 		args = append(args, "-pix_fmt:v:0", h.pixFmt)
 	}
-	args = append(args, "-c:v:0", h.name)
-	if bitrate > 0 {
-		return append(append(args, h.rate...), "-b:v", Bitrate(bitrate).String())
+	args = append(args, "-c:v:0", h.Name)
+	if bitrate != "" {
+		return append(append(args, h.rate...), "-b:v", bitrate)
 	}
 	return append(args, h.quality(strconv.Itoa(crf))...)
 }
 
-// hardwareEncoder returns the hardware encoder for the conversion, if any.
-func (p Params) hardwareEncoder(s Conversion) (hardwareEncoder, error) {
-	if s.encoder != hardware || p.skipVideo {
-		return hardwareEncoder{}, nil
-	}
-	h, ok := hardwareNamed(p.Hardware)
-	if !ok || h.codec != s.video.codec {
-		return hardwareEncoder{}, &Error{Kind: NoEncoder, Msg: "This node has no hardware encoder for " + s.video.codec + "."}
-	}
-	h.device = cmp.Or(p.device, h.device)
-	return h, nil
-}
-
-// hardwareArgs returns the arguments that select the video stream and encode it in hardware.
-func hardwareArgs(info media.Info, s Conversion) []string {
-	film, _ := info.Video()
-	args := append([]string{"-map", streamSpec(film)}, s.hwEncoder.args(s.cut(info, "trim")+videoFilter(film, s), s.crf, s.videoBitrate)...)
-	args = append(args, rangeArgs...)
-	if s.profile != "" {
-		args = append(args, "-profile:v:0", s.hwEncoder.profile(s.profile))
-	}
-	if s.video.codec == x265.codec && s.format.container == media.MOV {
-		args = append(args, "-tag:v:0", "hvc1")
-	}
-	if s.format.container == media.AVI {
-		args = append(args, "-bf", "0")
-	}
-	return args
-}
-
-// profile returns the encoder's name for an H.264 profile. Some know only constrained baseline,
+// Profile returns the encoder's name for an H.264 profile. Some know only constrained baseline,
 // which is what hardware produces anyway.
-func (h hardwareEncoder) profile(name string) string {
-	if name == "baseline" && (strings.HasSuffix(h.name, "_vaapi") || strings.HasSuffix(h.name, "_amf")) {
+func (h HardwareEncoder) Profile(name string) string {
+	if name == "baseline" && (strings.HasSuffix(h.Name, "_vaapi") || strings.HasSuffix(h.Name, "_amf")) {
 		return "constrained_baseline"
 	}
 	return name
@@ -183,7 +150,7 @@ func MayHaveHardware() bool {
 }
 
 // ProbeHardware finds the hardware encoders that work on this node by encoding a few frames with
-// each one that ffmpeg lists. It remembers them for [Runner.Encoders] and [Runner.Convert], which
+// each one that ffmpeg lists. It remembers them for [Runner.Encoders] and [Runner.HardwareFor], which
 // know none until then. It may block for seconds, so call it concurrently with the node's startup.
 func (r *Runner) ProbeHardware(ctx context.Context) []string {
 	cards, _ := filepath.Glob(renderNodes)
@@ -193,10 +160,10 @@ func (r *Runner) ProbeHardware(ctx context.Context) []string {
 // probeCards is [Runner.ProbeHardware] with the given render nodes. Each VA-API encoder gets the
 // first on which it works.
 func (r *Runner) probeCards(ctx context.Context, cards []string) (names []string) {
-	found := make([]hardwareEncoder, len(hardwareEncoders))
+	found := make([]HardwareEncoder, len(hardwareEncoders))
 	var tries sync.WaitGroup
 	for i, h := range hardwareEncoders {
-		if !r.tools.Has(h.name) {
+		if !r.tools.Has(h.Name) {
 			continue
 		}
 		devices := []string{h.device}
@@ -213,48 +180,48 @@ func (r *Runner) probeCards(ctx context.Context, cards []string) (names []string
 		})
 	}
 	tries.Wait()
-	found = slices.DeleteFunc(found, func(h hardwareEncoder) bool { return h.name == "" })
+	found = slices.DeleteFunc(found, func(h HardwareEncoder) bool { return h.Name == "" })
 	r.hardware.Store(&found)
 	for _, h := range found {
-		names = append(names, h.name)
+		names = append(names, h.Name)
 	}
 	return names
 }
 
-func (r *Runner) tryHardware(ctx context.Context, h hardwareEncoder) bool {
+func (r *Runner) tryHardware(ctx context.Context, h HardwareEncoder) bool {
 	res, err := runChild(ctx, child{
 		path:    r.tools.FFmpeg,
 		launch:  r.tools.launch(),
 		args:    tryArgs(h),
 		usesGPU: true,
-		limits:  childLimits{wall: hardwareTry, cpu: hardwareTry, memory: hardwareMemory, urgency: Watched},
+		limits:  ProcessLimits{wall: hardwareTry, CPU: hardwareTry, memory: hardwareMemory, urgency: Watched},
 	})
-	r.log.Debug("tested a hardware encoder", "encoder", h.name, "device", h.device, "works", err == nil && res.ok, "err", err, "stderr", logText(res.stderr))
+	r.log.Debug("tested a hardware encoder", "encoder", h.Name, "device", h.device, "works", err == nil && res.ok, "err", err, "stderr", LogText(res.stderr))
 	return err == nil && res.ok
 }
 
 // tryArgs returns the arguments for a test encode, which uses no files.
-func tryArgs(h hardwareEncoder) []string {
-	args := append(lavfiArgs(), h.deviceArgs()...)
+func tryArgs(h HardwareEncoder) []string {
+	args := append(lavfiArgs(), h.DeviceArgs()...)
 	args = append(args, "-f", "lavfi", "-i", "testsrc2=size=256x256:rate=10:duration=0.5", "-map", "0:v")
-	args = append(args, h.args("null", 23, 0)...)
+	args = append(args, h.Args("null", 23, "")...)
 	return append(args, "-f", "null", "-")
 }
 
 // working returns the hardware encoders that were found to work.
-func (r *Runner) working() []hardwareEncoder {
+func (r *Runner) working() []HardwareEncoder {
 	if found := r.hardware.Load(); found != nil {
 		return *found
 	}
 	return nil
 }
 
-// hardwareFor returns the best working hardware encoder for a codec, or "", and its device.
-func (r *Runner) hardwareFor(codec string) (name, device string) {
+// HardwareFor returns the best working hardware encoder for a codec, or the zero value.
+func (r *Runner) HardwareFor(codec string) HardwareEncoder {
 	for _, h := range r.working() {
-		if h.codec == codec {
-			return h.name, h.device
+		if h.Codec == codec {
+			return h
 		}
 	}
-	return "", ""
+	return HardwareEncoder{}
 }

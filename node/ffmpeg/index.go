@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"strconv"
-	"time"
 
 	"malla/node/media"
 )
@@ -20,7 +19,7 @@ func (r *Runner) Index(ctx context.Context, path string, info media.Info) (media
 	switch {
 	case err != nil:
 	case x.LacksTimes() && info.IsSpliced():
-		x.Unfit = unfitSpliced
+		x.Unfit = UnfitSpliced
 	case x.LacksTimes():
 		return r.looseIndex(ctx, path, info, x)
 	case complaint != "" && x.Unfit == "":
@@ -32,9 +31,9 @@ func (r *Runner) Index(ctx context.Context, path string, info media.Info) (media
 	return x, err
 }
 
-const unfitSpliced = "Its tracks change midway."
+const UnfitSpliced = "Its tracks change midway."
 
-// IndexCopy is like [Runner.Index] for the output of [Runner.Remux], but tolerates damage. A
+// IndexCopy is like [Runner.Index] for the output of [transcode.Transcoder.Remux], but tolerates damage. A
 // damaged or truncated video stays so in its copy, and the rest of it can still be played.
 func (r *Runner) IndexCopy(ctx context.Context, path string, info media.Info) (media.Index, error) {
 	x, _, err := r.index(ctx, path, info)
@@ -44,7 +43,7 @@ func (r *Runner) IndexCopy(ctx context.Context, path string, info media.Info) (m
 // IndexBlocks is like [Runner.Index] for a Matroska file that was written to blocks. The file at path
 // needs only its [media.Outline]. If ok is false, Index has to read the whole file.
 func (r *Runner) IndexBlocks(ctx context.Context, path string, info media.Info, blocks *media.BlockLister) (x media.Index, ok bool) {
-	if checkPath(path) != nil || blocks.Size() != info.Size {
+	if CheckPath(path) != nil || blocks.Size() != info.Size {
 		return x, false
 	}
 	first := r.firstPackets(ctx, path, info, blocks.FirstPackets())
@@ -58,7 +57,7 @@ func (r *Runner) IndexBlocks(ctx context.Context, path string, info media.Info, 
 // is false, Index has to read the whole file.
 func (r *Runner) IndexSamples(ctx context.Context, path string, info media.Info) (x media.Index, ok bool) {
 	const compared = 48 // packets
-	if checkPath(path) != nil || info.Container != media.MOV {
+	if CheckPath(path) != nil || info.Container != media.MOV {
 		return x, false
 	}
 	first := r.firstPackets(ctx, path, info, compared)
@@ -67,7 +66,7 @@ func (r *Runner) IndexSamples(ctx context.Context, path string, info media.Info)
 		return x, false
 	}
 	defer f.Close()
-	defer r.recoverParser()
+	defer r.RecoverParser()
 	if first != nil {
 		first = media.ListSamples(f, info.Size, info.Main().Index, first)
 	}
@@ -81,9 +80,9 @@ func (r *Runner) IndexSamples(ctx context.Context, path string, info media.Info)
 // firstPackets lists the first n packets of a video. It returns nil if ffprobe has any complaint.
 func (r *Runner) firstPackets(ctx context.Context, path string, info media.Info, n int) (first *media.PacketTable) {
 	args := append([]string{"-read_intervals", "%+#" + strconv.Itoa(n)}, packetArgs(path, info.Container, info.Main().Index)...)
-	unfit, complaint, err := r.listRows(ctx, path, 0, child{path: r.tools.FFprobe, args: args}, func() *rowWriter {
+	unfit, complaint, err := r.listRows(ctx, path, 0, child{path: r.tools.FFprobe, args: args}, func() *RowWriter {
 		first = &media.PacketTable{}
-		return &rowWriter{take: first.Take}
+		return &RowWriter{Take: first.Take}
 	})
 	if err != nil || unfit != "" || complaint != "" {
 		return nil
@@ -97,18 +96,19 @@ func (r *Runner) index(ctx context.Context, path string, info media.Info) (x med
 	if !ok {
 		return x, "", &Error{Kind: Unfit, Msg: "The file has no video."}
 	}
-	if err := checkPath(path); err != nil {
+	if err := CheckPath(path); err != nil {
 		return x, "", err
 	}
 	x.Size = info.Size
-	if x.Unfit = info.Container.Uncuttable(); x.Unfit != "" {
+	x.Unfit = info.Container.Uncuttable()
+	if x.Unfit != "" {
 		return x, "", nil
 	}
 	var table *media.PacketTable
 	lister := child{path: r.tools.FFprobe, args: packetArgs(path, info.Container, film.Index)}
-	x.Unfit, complaint, err = r.listRows(ctx, path, info.Size, lister, func() *rowWriter {
+	x.Unfit, complaint, err = r.listRows(ctx, path, info.Size, lister, func() *RowWriter {
 		table = &media.PacketTable{}
-		return &rowWriter{take: table.Take}
+		return &RowWriter{Take: table.Take}
 	})
 	if err != nil || x.Unfit != "" {
 		return x, "", err
@@ -126,8 +126,8 @@ func (r *Runner) index(ctx context.Context, path string, info media.Info) (x med
 
 // listRows runs a child that lists the packets of a file. Each try writes to a new result of begin.
 // If the file is to blame for a failure, unfit says so.
-func (r *Runner) listRows(ctx context.Context, path string, size int64, c child, begin func() *rowWriter) (unfit, complaint string, err error) {
-	c.launch, c.limits = r.tools.launch(), r.readLimits(size, Quick)
+func (r *Runner) listRows(ctx context.Context, path string, size int64, c child, begin func() *RowWriter) (unfit, complaint string, err error) {
+	c.launch, c.limits = r.tools.launch(), r.ReadLimits(size, Quick)
 	res, err := examine(ctx, path, c.limits, func() (outcome, error) {
 		c.stdout = begin()
 		return runChild(ctx, c)
@@ -142,20 +142,12 @@ func (r *Runner) listRows(ctx context.Context, path string, size int64, c child,
 	case !res.ok:
 		return "Its packets cannot be read.", "", nil
 	}
-	return "", videoErrors(openH264Lines.ReplaceAllString(res.stderr, "")), nil
-}
-
-// readLimits returns the limits for a child that reads a whole file. They allow for its size and
-// for the most packets that an index may have.
-func (r *Runner) readLimits(size int64, u Urgency) childLimits {
-	const slowest = 10 << 20 // bytes a second
-	cpu := 12*r.limits.Probe + time.Duration(size/slowest)*time.Second
-	return childLimits{wall: 6 * cpu, cpu: cpu, memory: r.limits.memoryFor(1), urgency: u}
+	return "", VideoErrors(openH264Lines.ReplaceAllString(res.stderr, "")), nil
 }
 
 // packetArgs returns the ffprobe arguments that list a stream's packets.
 func packetArgs(path string, c media.Container, stream int) []string {
-	args := []string{"-hide_banner", "-v", "error", "-max_alloc", strconv.Itoa(maxAlloc), "-threads", "1",
+	args := []string{"-hide_banner", "-v", "error", "-max_alloc", strconv.Itoa(MaxAlloc), "-threads", "1",
 		"-print_format", "compact=nokey=1",
 		"-select_streams", strconv.Itoa(stream),
 		"-show_entries", packetEntries}

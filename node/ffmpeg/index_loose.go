@@ -15,13 +15,13 @@ func (r *Runner) looseIndex(ctx context.Context, path string, info media.Info, e
 	var table *media.LooseTable
 	args := packetArgs(path, info.Container, info.Main().Index)
 	args[slices.Index(args, packetEntries)] = "packet=pts,dts,size,pos,flags:stream=id,r_frame_rate,time_base:format=start_time"
-	unfit, _, err := r.listRows(ctx, path, info.Size, child{path: r.tools.FFprobe, args: args}, func() *rowWriter {
+	unfit, _, err := r.listRows(ctx, path, info.Size, child{path: r.tools.FFprobe, args: args}, func() *RowWriter {
 		table = &media.LooseTable{}
-		return &rowWriter{take: table.Take}
+		return &RowWriter{Take: table.Take}
 	})
 	p := Params{Input: path, Info: info}
 	if err == nil && unfit == "" && info.Container.IsMPEG() {
-		if err = r.scanInput(ctx, &p); err == nil && table.MayJump() {
+		if err = r.ScanInput(ctx, &p); err == nil && table.MayJump() {
 			unfit, err = r.followClock(ctx, p, table)
 		}
 	}
@@ -34,24 +34,24 @@ func (r *Runner) looseIndex(ctx context.Context, path string, info media.Info, e
 	}
 	defer f.Close()
 	x, err := table.Index(media.Index{Size: info.Size, Unfit: exact.Unfit}, f, info)
-	x.MPEG.FalseJumps = x.Loose && p.scan.FalseJumps
+	x.MPEG.FalseJumps = x.Loose && p.Scan.FalseJumps
 	return x, err
 }
 
 // followClock asks FFmpeg how it bridges the jumps of an MPEG stream's clock. That depends on the
 // audio, so it decodes the same tracks as a conversion.
 func (r *Runner) followClock(ctx context.Context, p Params, table *media.LooseTable) (unfit string, err error) {
-	args := slices.Concat(quietArgs("error", 1), p.discontinuityArgs(), p.guardArgs(), []string{"-i", p.source(), "-map", streamSpec(p.Info.Main())})
+	args := slices.Concat(QuietArgs("error", 1), p.DiscontinuityArgs(), p.GuardArgs(), []string{"-i", p.Source(), "-map", StreamSpec(p.Info.Main())})
 	for _, s := range p.Info.Streams {
 		if s.IsAudio() {
-			args = append(args, "-map", streamSpec(s))
+			args = append(args, "-map", StreamSpec(s))
 		}
 	}
-	args = append(args, "-c:v", "copy", "-copyinkf", "-c:a", pcm.encoder, "-f", "framecrc", "pipe:1")
+	args = append(args, "-c:v", "copy", "-copyinkf", "-c:a", "pcm_s16le", "-f", "framecrc", "pipe:1")
 	var times []string
-	unfit, _, err = r.listRows(ctx, p.Input, p.Info.Size, child{path: r.tools.FFmpeg, args: args}, func() *rowWriter {
+	unfit, _, err = r.listRows(ctx, p.Input, p.Info.Size, child{path: r.tools.FFmpeg, args: args}, func() *RowWriter {
 		times = nil
-		return &rowWriter{take: func(row []string) error {
+		return &RowWriter{Take: func(row []string) error {
 			if f := strings.SplitN(row[0], ",", 3); len(f) == 3 && f[0] == "0" {
 				times = append(times, strings.Clone(f[1]))
 			}

@@ -1,17 +1,19 @@
-package ffmpeg
+package ffmpeg_test
 
 import (
 	"reflect"
 	"slices"
 	"testing"
 
+	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/media"
+	"malla/node/media/mediatest"
 	"malla/node/nodetest/suite"
 )
 
 func TestIndexOfBlocksEqualsThatOfFFprobe(t *testing.T) {
 	suite.Slow(t)
-	r := newRunner(t, Limits{})
+	r := ffmpegtest.Runner(t)
 	for name, args := range map[string]string{
 		"late.mkv":    "-map 1 -map 0 -c:a mp2 -preset veryfast -g 20 -output_ts_offset 5",
 		"open.mkv":    "-c:a mp2 -preset veryfast -g 20 -x264-params open-gop=1 -reserve_index_space 2000",
@@ -20,10 +22,10 @@ func TestIndexOfBlocksEqualsThatOfFFprobe(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			suite.LongExcept(t, "late.mkv")
-			data := blinking(t, name, args)
-			in := writeFile(t, name, data)
+			data := ffmpegtest.Blinking(t, name, args)
+			in := mediatest.Write(t, name, data)
 			info := probe(t, r, in)
-			want := index(t, r, in, info)
+			want := ffmpegtest.Index(t, r, in, info)
 			for _, size := range []int{len(data), len(data) - 1} {
 				var blocks media.BlockLister
 				for piece := range slices.Chunk(data[:size], 7) {

@@ -25,13 +25,13 @@ func unstartedError(log string) error {
 		Kind:      Busy,
 		Msg:       "FFmpeg does not start on this node. If it is being upgraded, try again afterwards, or restart malla.",
 		Log:       log,
-		unstarted: true,
+		Unstarted: true,
 	}
 }
 
-// unlessBroken returns err, or [ErrBusy] if err has no known cause and ffmpeg also fails without a
+// UnlessBroken returns err, or [ErrBusy] if err has no known cause and ffmpeg also fails without a
 // file. A half-written library can make it fail in any way.
-func (r *Runner) unlessBroken(ctx context.Context, err error) error {
+func (r *Runner) UnlessBroken(ctx context.Context, err error) error {
 	if told := (*Error)(nil); errors.As(err, &told) && told.Kind == Unexpected {
 		if _, broken := queryChild(ctx, child{path: r.tools.FFmpeg, launch: r.tools.launch()}, "-version"); broken != nil {
 			return unstartedError(told.Log)

@@ -1,4 +1,4 @@
-package ffmpeg
+package ffmpeg_test
 
 import (
 	"bytes"
@@ -6,6 +6,8 @@ import (
 	"slices"
 	"testing"
 
+	"malla/node/ffmpeg/ffmpegtest"
+	"malla/node/media/mediatest"
 	"malla/node/nodetest/suite"
 )
 
@@ -27,7 +29,7 @@ func matroskaTag(target []byte, texts ...string) []byte {
 // matroskaWith puts tags where a file has room for its index.
 func matroskaWith(t *testing.T, file string, tags ...[]byte) []byte {
 	t.Helper()
-	data := slices.Clone(readFile(t, file))
+	data := slices.Clone(mediatest.Read(t, file))
 	all := element("\x12\x54\xc3\x67", tags...)
 	for at := 0; ; at++ {
 		next := bytes.Index(data[at:], []byte("\xec\x01\x00\x00\x00\x00\x00"))
@@ -46,10 +48,10 @@ func matroskaWith(t *testing.T, file string, tags ...[]byte) []byte {
 func TestTagsOfAlbumsAndSeriesInMatroska(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
-	r := newRunner(t, Limits{})
+	r := ffmpegtest.Runner(t)
 	room := []string{"-map_metadata", "-1", "-fflags", "+bitexact", "-reserve_index_space", "3000"}
-	sound := makeMedia(t, "a.mka", with(toneArgs, room...)...)
-	film := makeMedia(t, "a.mkv", with([]string{"-f", "lavfi", "-i", "testsrc2=size=64x48:rate=5:duration=1", "-c:v", "mpeg4"}, room...)...)
+	sound := ffmpegtest.Make(t, "a.mka", ffmpegtest.With(ffmpegtest.ToneArgs, room...)...)
+	film := ffmpegtest.Make(t, "a.mkv", ffmpegtest.With([]string{"-f", "lavfi", "-i", "testsrc2=size=64x48:rate=5:duration=1", "-c:v", "mpeg4"}, room...)...)
 	level := func(n byte, more ...[]byte) []byte {
 		return append(element("\x68\xca", []byte{n}), slices.Concat(more...)...)
 	}
@@ -61,14 +63,19 @@ func TestTagsOfAlbumsAndSeriesInMatroska(t *testing.T) {
 		tags [][]byte
 		want map[string]string
 	}{
-		"album and song":    {sound, [][]byte{matroskaTag(level(50), album...), matroskaTag(level(30), song...)}, whole},
-		"song and album":    {sound, [][]byte{matroskaTag(level(30), song...), matroskaTag(level(50), album...)}, whole},
-		"levels by name":    {sound, [][]byte{matroskaTag(level(50, element("\x63\xca", []byte("ALBUM"))), album...), matroskaTag(level(30, element("\x63\xca", []byte("TRACK"))), song...)}, whole},
-		"a song's track":    {sound, [][]byte{matroskaTag(nil, album...), matroskaTag(element("\x63\xc5", []byte{1}), song...)}, whole},
-		"FFmpeg's own":      {sound, [][]byte{matroskaTag(nil, "TITLE", "Song", "ARTIST", "Ana", "ALBUM", "Album")}, map[string]string{"title": "Song", "album": "Album", "artist": "Ana", "album_artist": ""}},
-		"a film":            {film, [][]byte{matroskaTag(level(50), "TITLE", "Film", "DATE_RELEASED", "2001")}, map[string]string{"title": "Film", "date": "2001", "show": ""}},
-		"a film of several": {film, [][]byte{matroskaTag(level(50), "TITLE", "Film", "PART_NUMBER", "2"), matroskaTag(level(70), "TITLE", "Trilogy")}, map[string]string{"title": "Film", "show": "", "episode_sort": ""}},
-		"episode, series":   {film, [][]byte{matroskaTag(level(50), "TITLE", "Pilot", "PART_NUMBER", "5"), matroskaTag(level(60), "PART_NUMBER", "2"), matroskaTag(level(70), "TITLE", "Series")}, map[string]string{"title": "Pilot", "show": "Series", "season_number": "2", "episode_sort": "5"}},
+		"album and song": {sound, [][]byte{matroskaTag(level(50), album...), matroskaTag(level(30), song...)}, whole},
+		"song and album": {sound, [][]byte{matroskaTag(level(30), song...), matroskaTag(level(50), album...)}, whole},
+		"levels by name": {sound, [][]byte{matroskaTag(level(50, element("\x63\xca", []byte("ALBUM"))), album...),
+			matroskaTag(level(30, element("\x63\xca", []byte("TRACK"))), song...)}, whole},
+		"a song's track": {sound, [][]byte{matroskaTag(nil, album...), matroskaTag(element("\x63\xc5", []byte{1}), song...)}, whole},
+		"FFmpeg's own": {sound, [][]byte{matroskaTag(nil, "TITLE", "Song", "ARTIST", "Ana", "ALBUM", "Album")},
+			map[string]string{"title": "Song", "album": "Album", "artist": "Ana", "album_artist": ""}},
+		"a film": {film, [][]byte{matroskaTag(level(50), "TITLE", "Film", "DATE_RELEASED", "2001")},
+			map[string]string{"title": "Film", "date": "2001", "show": ""}},
+		"a film of several": {film, [][]byte{matroskaTag(level(50), "TITLE", "Film", "PART_NUMBER", "2"), matroskaTag(level(70), "TITLE", "Trilogy")},
+			map[string]string{"title": "Film", "show": "", "episode_sort": ""}},
+		"episode, series": {film, [][]byte{matroskaTag(level(50), "TITLE", "Pilot", "PART_NUMBER", "5"), matroskaTag(level(60), "PART_NUMBER", "2"),
+			matroskaTag(level(70), "TITLE", "Series")}, map[string]string{"title": "Pilot", "show": "Series", "season_number": "2", "episode_sort": "5"}},
 	} {
 		checkTags(t, r, name, matroskaWith(t, row.file, row.tags...), row.want)
 	}

@@ -1,21 +1,25 @@
-package ffmpeg
+package ffmpeg_test
 
 import (
 	"bytes"
 	"reflect"
 	"testing"
 
+	"malla/node/ffmpeg"
+	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/media"
+	"malla/node/media/mediatest"
 	"malla/node/nodetest/suite"
 )
 
 func TestTimesInAnIndexAreThoseThatFFprobeReads(t *testing.T) {
 	suite.Slow(t)
-	r := newRunner(t, Limits{})
-	with := func(args ...string) []string { return with(keyedArgs, args...) }
-	film := makeMedia(t, "film.mp4", with()...)
+	r := ffmpegtest.Runner(t)
+	with := func(args ...string) []string { return ffmpegtest.With(ffmpegtest.KeyedArgs, args...) }
+	film := ffmpegtest.Make(t, "film.mp4", with()...)
 	late := func(film, sound string) []string {
-		return []string{"-itsoffset", film, "-i", makeMedia(t, "film.mp4", with()...), "-itsoffset", sound, "-i", makeMedia(t, "film.mp4", with()...),
+		return []string{"-itsoffset", film, "-i", ffmpegtest.Make(t, "film.mp4", with()...),
+			"-itsoffset", sound, "-i", ffmpegtest.Make(t, "film.mp4", with()...),
 			"-map", "0:v", "-map", "1:a", "-c", "copy"}
 	}
 	for _, row := range []struct {
@@ -23,40 +27,40 @@ func TestTimesInAnIndexAreThoseThatFFprobeReads(t *testing.T) {
 		unclear    bool
 	}{
 		{name: "a film", path: film},
-		{name: "its index in front", path: makeMedia(t, "in.mp4", with("-movflags", "+faststart")...)},
-		{name: "its sound late", path: makeMedia(t, "in.mp4", late("0", "0.7003")...)},
-		{name: "its pictures late", path: makeMedia(t, "in.mov", late("1.2345", "0")...)},
-		{name: "no reordered pictures", path: makeMedia(t, "in.mp4", with("-bf", "0", "-r", "30000/1001")...)},
-		{name: "pictures of changing length", path: makeMedia(t, "in.mp4", with("-vf", "select='mod(n,3)'", "-fps_mode", "vfr")...)},
-		{name: "two sounds", path: makeMedia(t, "in.mp4", with("-map", "0", "-map", "1", "-map", "1")...)},
-		{name: "a film alone", path: makeMedia(t, "in.mp4", with("-an")...)},
-		{name: "a sound alone", path: makeMedia(t, "in.mp4", with("-vn")...)},
-		{name: "fragments", path: makeMedia(t, "in.mp4", with("-movflags", "+frag_keyframe")...), unclear: true},
-		{name: "a cover", path: songWithCover(t, "in.m4a", "cover.jpg"), unclear: true},
-		{name: "sound that is not packed", path: makeMedia(t, "in.mov", with("-c:a", "pcm_s16le")...), unclear: true},
-		{name: "cut short", path: writeFile(t, "in.mp4", readFile(t, film)[:20_000]), unclear: true},
-		{name: "no MP4", path: writeFile(t, "in.mp4", []byte("noise, and more of it")), unclear: true},
+		{name: "its index in front", path: ffmpegtest.Make(t, "in.mp4", with("-movflags", "+faststart")...)},
+		{name: "its sound late", path: ffmpegtest.Make(t, "in.mp4", late("0", "0.7003")...)},
+		{name: "its pictures late", path: ffmpegtest.Make(t, "in.mov", late("1.2345", "0")...)},
+		{name: "no reordered pictures", path: ffmpegtest.Make(t, "in.mp4", with("-bf", "0", "-r", "30000/1001")...)},
+		{name: "pictures of changing length", path: ffmpegtest.Make(t, "in.mp4", with("-vf", "select='mod(n,3)'", "-fps_mode", "vfr")...)},
+		{name: "two sounds", path: ffmpegtest.Make(t, "in.mp4", with("-map", "0", "-map", "1", "-map", "1")...)},
+		{name: "a film alone", path: ffmpegtest.Make(t, "in.mp4", with("-an")...)},
+		{name: "a sound alone", path: ffmpegtest.Make(t, "in.mp4", with("-vn")...)},
+		{name: "fragments", path: ffmpegtest.Make(t, "in.mp4", with("-movflags", "+frag_keyframe")...), unclear: true},
+		{name: "a cover", path: ffmpegtest.SongWithCover(t, "in.m4a", "cover.jpg"), unclear: true},
+		{name: "sound that is not packed", path: ffmpegtest.Make(t, "in.mov", with("-c:a", "pcm_s16le")...), unclear: true},
+		{name: "cut short", path: mediatest.Write(t, "in.mp4", mediatest.Read(t, film)[:20_000]), unclear: true},
+		{name: "no MP4", path: mediatest.Write(t, "in.mp4", []byte("noise, and more of it")), unclear: true},
 	} {
 		t.Run(row.name, func(t *testing.T) {
-			got, ok := readTimes(row.path)
+			got, ok := ffmpeg.ReadTimes(row.path)
 			if ok == row.unclear {
 				t.Fatalf("read: %t, want other than %v", ok, row.unclear)
 			}
 			if !ok {
 				return
 			}
-			want, err := r.probePackets(t.Context(), row.path, media.MOV)
+			want, err := r.ProbePackets(t.Context(), row.path, media.MOV)
 			if err != nil {
 				t.Fatal(err)
 			}
-			if near(got.length, want.length, 1e-6) { // in which ffprobe tells it
-				want.length = got.length
+			if mediatest.Near(got.Length, want.Length, 1e-6) { // in which ffprobe tells it
+				want.Length = got.Length
 			}
-			for i, s := range want.streams {
-				want.streams[i].codec = ""
+			for i, s := range want.Streams {
+				want.Streams[i].Codec = ""
 				const frame = 0.022 // ffprobe may take the last one of a sound for a full one
-				if i < len(got.streams) && near(s.seconds(s.end), s.seconds(got.streams[i].end), frame) {
-					want.streams[i].end = got.streams[i].end
+				if i < len(got.Streams) && mediatest.Near(s.Seconds(s.End), s.Seconds(got.Streams[i].End), frame) {
+					want.Streams[i].End = got.Streams[i].End
 				}
 			}
 			if !reflect.DeepEqual(got, want) {
@@ -69,9 +73,9 @@ func TestTimesInAnIndexAreThoseThatFFprobeReads(t *testing.T) {
 // An index may be damaged anywhere: then ffprobe is asked, or the times are
 // others, but nothing breaks.
 func FuzzReadTimes(f *testing.F) {
-	film := readFile(f, makeMedia(f, "film.mp4", with(keyedArgs, "-movflags", "+faststart")...))
+	film := mediatest.Read(f, ffmpegtest.Make(f, "film.mp4", ffmpegtest.With(ffmpegtest.KeyedArgs, "-movflags", "+faststart")...))
 	f.Add(film[:bytes.Index(film, []byte("mdat"))+4])
 	f.Fuzz(func(t *testing.T, data []byte) {
-		readTimes(writeFile(t, "in.mp4", data))
+		ffmpeg.ReadTimes(mediatest.Write(t, "in.mp4", data))
 	})
 }

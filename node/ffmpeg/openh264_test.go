@@ -8,11 +8,15 @@ import (
 	"malla/node/media"
 )
 
-func TestOpenH264MayDecode(t *testing.T) {
-	for _, list := range []string{probeList, convertList, subtitledList, previewDecoders} {
-		if !slices.Contains(strings.Split(list, ","), openH264) {
-			t.Errorf("%s is not in %s", openH264, list)
-		}
+func TestOpenH264DoesNotChangeWhatIsStored(t *testing.T) {
+	const unsupported = "[libopenh264 @ 0x55] DecodeFrame failed\n    Last message repeated 3 times\n"
+	if got, want := openH264Lines.ReplaceAllString(unsupported+"File ended prematurely", ""), "File ended prematurely"; got != want {
+		t.Errorf("got the signs of damage %q, want %q", got, want)
+	}
+	const probed = `{"format": {"format_name": "matroska,webm", "duration": "1"}, "streams": [
+		{"index": 0, "codec_type": "video", "codec_name": "h264", "profile": "High 10", "pix_fmt": "yuv420p", "width": 64, "height": 64}]}`
+	if info, err := media.ParseProbe([]byte(probed), media.Matroska, 1000); err != nil || info.Main().PixFmt != "yuv420p10le" {
+		t.Errorf("got %+v, %v, want 10 bits", info, err)
 	}
 }
 
@@ -24,23 +28,19 @@ func TestOpenH264GetsItsOwnOptions(t *testing.T) {
 		"libvpx -crf 20": "libvpx -crf 20",
 	} {
 		args := strings.Fields(given)
-		if got := strings.Join(Tools{Encoders: []string{openH264}}.forEncoders(args), " "); got != want {
+		if got := strings.Join(Tools{Encoders: []string{OpenH264}}.forEncoders(args), " "); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
-		if got := (Tools{Encoders: []string{openH264, x264.Name}}).forEncoders(args); !slices.Equal(got, args) {
+		if got := (Tools{Encoders: []string{OpenH264, libx264}}).forEncoders(args); !slices.Equal(got, args) {
 			t.Errorf("with libx264: got %q, want no change", got)
 		}
 	}
 }
 
-func TestOpenH264DoesNotChangeWhatIsStored(t *testing.T) {
-	const unsupported = "[libopenh264 @ 0x55] DecodeFrame failed\n    Last message repeated 3 times\n"
-	if got, want := openH264Lines.ReplaceAllString(unsupported+"File ended prematurely", ""), "File ended prematurely"; got != want {
-		t.Errorf("got the signs of damage %q, want %q", got, want)
-	}
-	const probed = `{"format": {"format_name": "matroska,webm", "duration": "1"}, "streams": [
-		{"index": 0, "codec_type": "video", "codec_name": "h264", "profile": "High 10", "pix_fmt": "yuv420p", "width": 64, "height": 64}]}`
-	if info, err := media.ParseProbe([]byte(probed), media.Matroska, 1000); err != nil || info.Main().PixFmt != "yuv420p10le" {
-		t.Errorf("got %+v, %v, want 10 bits", info, err)
+func TestOpenH264MayDecode(t *testing.T) {
+	for _, list := range []string{probeList, MediaDecoders, MediaAndTextDecoders} {
+		if !slices.Contains(strings.Split(list, ","), OpenH264) {
+			t.Errorf("%s is not in %s", OpenH264, list)
+		}
 	}
 }

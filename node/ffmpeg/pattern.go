@@ -18,8 +18,8 @@ type Pattern struct {
 
 // Render writes the pattern as MP4 to an absolute path, and returns the CPU time that it took.
 func (r *Runner) Render(ctx context.Context, path string, p Pattern) (time.Duration, error) {
-	if !r.tools.Has(x264.Name) && !r.tools.usesOpenH264() {
-		return 0, noEncoder(x264.Name)
+	if !r.tools.Has(libx264) && !r.tools.usesOpenH264() {
+		return 0, NoEncoderError(libx264)
 	}
 	threads := min(threadsOr(p.Threads), 8)
 	res, err := runChild(ctx, child{
@@ -28,10 +28,10 @@ func (r *Runner) Render(ctx context.Context, path string, p Pattern) (time.Durat
 		args: r.tools.forEncoders([]string{"-nostdin", "-v", "error", "-y", "-filter_threads", "1",
 			"-f", "lavfi", "-i", fmt.Sprintf("testsrc2=size=%dx%d:rate=%d:duration=%d", p.Width, p.Height, p.FPS, p.Seconds),
 			"-f", "lavfi", "-i", fmt.Sprintf("sine=frequency=330:beep_factor=2:sample_rate=24000:duration=%d", p.Seconds),
-			"-c:v", x264.Name, "-preset", p.Preset, "-threads", fmt.Sprint(threads), "-pix_fmt", "yuv420p", "-g", fmt.Sprint(p.FPS),
+			"-c:v", libx264, "-preset", p.Preset, "-threads", fmt.Sprint(threads), "-pix_fmt", "yuv420p", "-g", fmt.Sprint(p.FPS),
 			"-c:a", "aac", "-f", "mp4", "file:" + path}),
 		stdout: io.Discard,
-		limits: childLimits{wall: r.limits.Wall, cpu: r.limits.Wall, memory: r.limits.memoryFor(threads)},
+		limits: ProcessLimits{wall: r.limits.Wall, CPU: r.limits.Wall, memory: r.limits.memoryFor(threads)},
 	})
 	if err == nil && !res.ok {
 		err = fmt.Errorf("ffmpeg: %s: %s", res.state, strings.TrimSpace(res.stderr))

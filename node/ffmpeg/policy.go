@@ -28,13 +28,13 @@ func (p Policy) orDefaults() Policy {
 }
 
 const (
-	maxSide       = 8192
+	MaxSide       = 8192
 	minSide       = 2
-	maxRatio      = 20.0 // between the sides
+	MaxRatio      = 20.0 // between the sides
 	maxAspect     = 10.0 // of a pixel
 	maxFPS        = 240.0
 	minSampleRate = 4000
-	maxChannels   = 8
+	MaxChannels   = 8
 )
 
 // Check validates a file's probe result before anything decodes it. It returns [ErrRefused] with
@@ -50,7 +50,7 @@ func (p Policy) Check(info media.Info) error {
 		if s.Unused == media.Empty { // it has no size, and is never decoded
 			continue
 		}
-		for _, rule := range streamRules[streamType(s)] {
+		for _, rule := range streamRules[StreamType(s)] {
 			if reason := rule(p, s); reason != "" {
 				return &Error{Kind: Refused, Msg: reason}
 			}
@@ -67,9 +67,9 @@ func (p Policy) ofAccepted(info media.Info) Policy {
 	return p
 }
 
-// streamType returns the stream's type, or "cover" for a cover. Covers are not decoded, so no rules
+// StreamType returns the stream's type, or "cover" for a cover. Covers are not decoded, so no rules
 // apply to them.
-func streamType(s media.Stream) string {
+func StreamType(s media.Stream) string {
 	if s.Cover {
 		return "cover"
 	}
@@ -111,9 +111,9 @@ var fileRules = []func(Policy, media.Info) string{
 var streamRules = map[string][]func(Policy, media.Stream) string{
 	"video": {
 		func(p Policy, s media.Stream) string {
-			if s.Width > maxSide || s.Height > maxSide || s.Width*s.Height > p.MaxPixels {
+			if s.Width > MaxSide || s.Height > MaxSide || s.Width*s.Height > p.MaxPixels {
 				return fmt.Sprintf("The video is %d×%d pixels; at most %d per side and %d million in total are accepted.",
-					s.Width, s.Height, maxSide, p.MaxPixels/1_000_000)
+					s.Width, s.Height, MaxSide, p.MaxPixels/1_000_000)
 			}
 			return ""
 		},
@@ -124,8 +124,8 @@ var streamRules = map[string][]func(Policy, media.Stream) string{
 			return ""
 		},
 		func(_ Policy, s media.Stream) string {
-			if r := float64(s.Width) / float64(s.Height); r > maxRatio || r < 1/maxRatio {
-				return fmt.Sprintf("The video is %d×%d pixels; one side is more than %g times the other.", s.Width, s.Height, maxRatio)
+			if r := float64(s.Width) / float64(s.Height); r > MaxRatio || r < 1/MaxRatio {
+				return fmt.Sprintf("The video is %d×%d pixels; one side is more than %g times the other.", s.Width, s.Height, MaxRatio)
 			}
 			return ""
 		},
@@ -150,8 +150,8 @@ var streamRules = map[string][]func(Policy, media.Stream) string{
 			return ""
 		},
 		func(_ Policy, s media.Stream) string {
-			if s.Channels > maxChannels {
-				return fmt.Sprintf("The audio has %d channels; at most %d are accepted.", s.Channels, maxChannels)
+			if s.Channels > MaxChannels {
+				return fmt.Sprintf("The audio has %d channels; at most %d are accepted.", s.Channels, MaxChannels)
 			}
 			return ""
 		},

@@ -89,7 +89,7 @@ func (r *Runner) probeFile(ctx context.Context, path string) (media.Info, error)
 
 // skimFile calls [Runner.skim] on the file at path. It leaves reporting errors to [Runner.runProbe].
 func (r *Runner) skimFile(path string) (media.Info, bool) {
-	if checkPath(path) != nil {
+	if CheckPath(path) != nil {
 		return media.Info{}, false
 	}
 	f, err := os.Open(path)
@@ -107,14 +107,14 @@ func (r *Runner) skimFile(path string) (media.Info, bool) {
 
 // runProbe runs ffprobe on the headers. unsure reports that they have no reliable duration.
 func (r *Runner) runProbe(ctx context.Context, path string) (info media.Info, unsure bool, err error) {
-	if err := checkPath(path); err != nil {
+	if err := CheckPath(path); err != nil {
 		return media.Info{}, false, err
 	}
 	container, size, uncounted, err := sniffFile(path)
 	if err != nil {
 		return media.Info{}, false, err
 	}
-	out, limits := &cappedBuffer{limit: maxProbeOutput}, r.probeLimits(size)
+	out, limits := &CappedBuffer{Limit: maxProbeOutput}, r.probeLimits(size)
 	res, err := examine(ctx, path, limits, func() (outcome, error) {
 		out.Reset()
 		return runChild(ctx, child{
@@ -133,7 +133,7 @@ func (r *Runner) runProbe(ctx context.Context, path string) (info media.Info, un
 	}
 	info, err = media.ParseProbe(out.Bytes(), container, size)
 	if err != nil {
-		return media.Info{}, false, &Error{Kind: NotMedia, Msg: fmt.Sprintf(msgUnread, container.Name()), Log: err.Error() + "\n" + logText(res.stderr, path)}
+		return media.Info{}, false, &Error{Kind: NotMedia, Msg: fmt.Sprintf(msgUnread, container.Name()), Log: err.Error() + "\n" + LogText(res.stderr, path)}
 	}
 	if _, ok := info.Audio(); !ok {
 		if _, ok := info.Video(); !ok {
@@ -150,7 +150,7 @@ func (r *Runner) runProbe(ctx context.Context, path string) (info media.Info, un
 
 // markEmptyTracks calls [media.MarkEmptyTracks] on the file at path.
 func (r *Runner) markEmptyTracks(path string, info *media.Info) (unsure bool) {
-	defer r.recoverParser()
+	defer r.RecoverParser()
 	f, err := os.Open(path)
 	if err != nil {
 		return false // a later read will report the error
@@ -165,10 +165,10 @@ var timedByPackets = map[media.Container]bool{media.MOV: true, media.Matroska: t
 
 // probeLimits returns the limits for an ffprobe that reads headers. CPU time depends on the file,
 // but wall time also depends on the node's load.
-func (r *Runner) probeLimits(size int64) childLimits {
+func (r *Runner) probeLimits(size int64) ProcessLimits {
 	const each = 100 << 20 // bytes per additional second
 	cpu := r.limits.Probe + time.Duration(size/each)*time.Second
-	return childLimits{wall: 6 * cpu, cpu: cpu, memory: r.limits.memoryFor(1), urgency: Quick}
+	return ProcessLimits{wall: 6 * cpu, CPU: cpu, memory: r.limits.memoryFor(1), urgency: Quick}
 }
 
 // startsLate reports whether a Matroska file starts so late that it matters whether its duration counts
@@ -220,7 +220,7 @@ func sniffFile(path string) (c media.Container, size int64, uncounted bool, err 
 func (r *Runner) measure(ctx context.Context, path string, info *media.Info) error {
 	info.Estimated, info.Measured = info.Duration > 0, true
 	var last Progress
-	limits := r.readLimits(info.Size, Quick)
+	limits := r.ReadLimits(info.Size, Quick)
 	res, err := examine(ctx, path, limits, func() (outcome, error) {
 		last = Progress{}
 		return runChild(ctx, child{
@@ -235,7 +235,7 @@ func (r *Runner) measure(ctx context.Context, path string, info *media.Info) err
 		return err
 	}
 	if err != nil || !res.ok || last.OutTime <= 0 {
-		r.log.DebugContext(ctx, "duration cannot be measured", "err", err, "stderr", logText(res.stderr, path))
+		r.log.DebugContext(ctx, "duration cannot be measured", "err", err, "stderr", LogText(res.stderr, path))
 		return nil
 	}
 	film, _ := info.Video()
@@ -256,9 +256,9 @@ func (r *Runner) measure(ctx context.Context, path string, info *media.Info) err
 func probeFailure(err error, path string, res outcome) error {
 	switch {
 	case errors.Is(err, errTooMuchOutput):
-		return &Error{Kind: Refused, Msg: msgCrowded, Log: logText(res.stderr, path), exhausting: true}
+		return &Error{Kind: Refused, Msg: msgCrowded, Log: LogText(res.stderr, path), exhausting: true}
 	case errors.Is(err, errWall):
-		return &Error{Kind: Refused, Msg: "Checking the file takes too long.", Log: logText(res.stderr, path), exhausting: true}
+		return &Error{Kind: Refused, Msg: "Checking the file takes too long.", Log: LogText(res.stderr, path), exhausting: true}
 	}
 	return err
 }
@@ -268,7 +268,7 @@ var notOnList = regexp.MustCompile(`Codec \(([a-z0-9_]{1,32})\) not on whitelist
 
 // unreadable explains why ffprobe failed.
 func unreadable(c media.Container, path string, res outcome) error {
-	log := logText(res.stderr, path)
+	log := LogText(res.stderr, path)
 	if res.signaled() && res.greedy {
 		return &Error{Kind: Refused, Msg: "Checking the file takes too much memory.", Log: log, exhausting: true}
 	}
@@ -283,7 +283,7 @@ func unreadable(c media.Container, path string, res outcome) error {
 
 // noStreams explains a file without a stream that we can decode.
 func noStreams(info media.Info, path string, res outcome) error {
-	log := logText(res.stderr, path)
+	log := LogText(res.stderr, path)
 	for _, s := range info.Streams {
 		if s.Codec == media.Protected {
 			return &Error{Kind: Refused, Msg: msgProtected, Log: log}
@@ -311,4 +311,18 @@ func notKnown(r io.ReaderAt) error {
 		return &Error{Kind: NotMedia, Msg: fmt.Sprintf(msgPacked, what)}
 	}
 	return &Error{Kind: NotMedia, Msg: msgNotMedia}
+}
+
+// ProbeOutput probes p.Output, like [Runner.Probe]. An unreadable output is [ErrBadOutput], which does not
+// blame the input: another node may convert it successfully.
+func (r *Runner) ProbeOutput(ctx context.Context, p Params) (media.Info, error) {
+	info, err := r.probeFile(ctx, p.Output)
+	if told, ok := errors.AsType[*Error](err); ok && told.Kind == NotMedia {
+		return media.Info{}, &Error{Kind: BadOutput, Msg: "The output cannot be read.", Log: told.Log}
+	}
+	if err != nil {
+		return media.Info{}, err
+	}
+	r.completeFile(p.Output, &info)
+	return info, r.policy.Load().ofAccepted(p.Info).Check(info)
 }

@@ -22,12 +22,12 @@ func (r *Runner) probeVideo(ctx context.Context, path string, info *media.Info) 
 		return fmt.Errorf("probe: %w", err)
 	}
 	defer f.Close()
-	defer r.recoverParser()
+	defer r.RecoverParser()
 	media.AddPacketTraits(f, info)
 	if !film.MayHideLightLevels() {
 		return nil
 	}
-	out, limits := &cappedBuffer{limit: maxProbeOutput}, r.probeLimits(info.Size)
+	out, limits := &CappedBuffer{Limit: maxProbeOutput}, r.probeLimits(info.Size)
 	_, err = examine(ctx, path, limits, func() (outcome, error) {
 		out.Reset()
 		return runChild(ctx, child{
@@ -48,10 +48,10 @@ func (r *Runner) probeVideo(ctx context.Context, path string, info *media.Info) 
 // keyframeArgs returns the arguments for an ffprobe that prints the side data of the first keyframe.
 func keyframeArgs(path string, c media.Container, film media.Stream) []string {
 	packets := "%+#1"
-	if !seeks(c) { // a broadcast starts anywhere
+	if c.IsMPEG() { // a broadcast starts anywhere
 		packets = "%+#120"
 	}
-	args := []string{"-hide_banner", "-v", "error", "-max_alloc", strconv.Itoa(maxAlloc), "-threads", "1", "-skip_frame", "nokey", "-skip_loop_filter", "all",
+	args := []string{"-hide_banner", "-v", "error", "-max_alloc", strconv.Itoa(MaxAlloc), "-threads", "1", "-skip_frame", "nokey", "-skip_loop_filter", "all",
 		"-select_streams", strconv.Itoa(film.Index), "-read_intervals", packets, "-print_format", "json=compact=1", "-show_frames"}
 	args = append(args, guardArgs(c, probeList)...)
 	return append(args, "-i", "file:"+path)

@@ -18,8 +18,8 @@ import (
 )
 
 const (
-	stderrBytes  = 64 << 10 // tail that is kept; enough for the messages about [maxSegments] parts
-	maxOpenFiles = 64
+	stderrBytes  = 64 << 10 // tail that is kept; enough for the messages about hundreds of joined parts
+	MaxOpenFiles = 64
 	pipeGrace    = 2 * time.Second // after a child's death, for its pipes to drain
 )
 
@@ -44,19 +44,20 @@ type child struct {
 	stdin   io.Reader // may be nil
 	stderr  io.Writer // gets all of it, not only its tail; may be nil
 	stdout  io.Writer // called by one goroutine; an error from it ends the child
-	limits  childLimits
+	limits  ProcessLimits
 
 	// alive returns a counter that changes while the child makes progress. If it is nil, stalls are
 	// not detected.
 	alive func() int64
 }
 
-type childLimits struct {
+// ProcessLimits bound one run. See [Runner.ReadLimits] and [Runner.DecodeLimits].
+type ProcessLimits struct {
 	wall, stall time.Duration
-	cpu         time.Duration // of all threads together
+	CPU         time.Duration // of all threads together
 	memory      uint64        // bytes of address space
-	file        uint64        // bytes that a file may grow to; 0: no bound
-	files       uint64        // that it may have open; 0: [maxOpenFiles]
+	FileBytes   uint64        // bytes that a file may grow to; 0: no bound
+	OpenFiles   uint64        // that it may have open; 0: [MaxOpenFiles]
 	urgency     Urgency
 }
 
@@ -89,7 +90,7 @@ func runChild(ctx context.Context, c child) (outcome, error) {
 	cmd.Dir = cmp.Or(c.dir, "/")
 	cmd.Env = append([]string{"PATH=/usr/local/bin:/usr/bin:/bin", "HOME=/nonexistent", "LC_ALL=C", svtQuiet}, c.env...)
 	if c.own && c.dir != "" {
-		cmd.Env = append(cmd.Env, "FONTCONFIG_FILE="+filepath.Join(c.dir, fontConfigFile))
+		cmd.Env = append(cmd.Env, "FONTCONFIG_FILE="+filepath.Join(c.dir, FontConfigFile))
 	}
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = c.stdin, out, tail
 	if c.stderr != nil {
@@ -240,3 +241,9 @@ func (t *tailBuffer) String() string {
 	defer t.mu.Unlock()
 	return strings.ReplaceAll(string(bytes.ToValidUTF8(t.buf, nil)), "\r\n", "\n") // as on Windows
 }
+
+// FontConfigFile is the configuration of fonts in the working directory of a child that draws text.
+const FontConfigFile = "fonts.conf"
+
+// svtQuiet makes SVT-AV1 print only errors. It ignores FFmpeg's log level.
+const svtQuiet = "SVT_LOG=1"

@@ -38,7 +38,7 @@ func confine(pid int, c child) {
 		_ = unix.Prlimit(pid, resource, &unix.Rlimit{Cur: soft, Max: hard}, nil)
 	}
 	limit(unix.RLIMIT_CORE, 0, 0)
-	files := cmp.Or(l.files, maxOpenFiles)
+	files := cmp.Or(l.OpenFiles, MaxOpenFiles)
 	if c.usesGPU {
 		files += driverFiles
 	}
@@ -46,12 +46,12 @@ func confine(pid int, c child) {
 	if l.memory > 0 {
 		limit(unix.RLIMIT_AS, l.memory, l.memory)
 	}
-	if l.cpu > 0 {
-		s := uint64(math.Ceil(l.cpu.Seconds()))
+	if l.CPU > 0 {
+		s := uint64(math.Ceil(l.CPU.Seconds()))
 		limit(unix.RLIMIT_CPU, s, s+cpuGrace)
 	}
-	if l.file > 0 {
-		limit(unix.RLIMIT_FSIZE, l.file, l.file)
+	if l.FileBytes > 0 {
+		limit(unix.RLIMIT_FSIZE, l.FileBytes, l.FileBytes)
 	}
 	// When memory runs out, the kernel kills the largest process, which is often the node. Make it
 	// pick the child: the mesh can retry a conversion.
@@ -88,7 +88,7 @@ func bytesMoved(pid int) int64 {
 // meaningful.
 func greedy(peak int64) bool {
 	var own syscall.Rusage
-	return syscall.Getrusage(syscall.RUSAGE_SELF, &own) == nil && peak > max(maxAlloc, own.Maxrss<<10)
+	return syscall.Getrusage(syscall.RUSAGE_SELF, &own) == nil && peak > max(MaxAlloc, own.Maxrss<<10)
 }
 
 // peakMemory returns the peak resident memory of the process, in bytes.

@@ -5,13 +5,13 @@ import (
 	"strings"
 )
 
-// rowWriter splits ffprobe's output into lines and fields. Only one goroutine may write to it.
-type rowWriter struct {
-	take func(f []string) error
+// RowWriter splits ffprobe's output into lines and fields. Only one goroutine may write to it.
+type RowWriter struct {
+	Take func(f []string) error
 	line []byte
 }
 
-func (r *rowWriter) Write(b []byte) (int, error) {
+func (r *RowWriter) Write(b []byte) (int, error) {
 	for rest := b; len(rest) > 0; {
 		line, after, whole := bytes.Cut(rest, []byte("\n"))
 		if len(r.line)+len(line) <= 4096 {
@@ -21,7 +21,7 @@ func (r *rowWriter) Write(b []byte) (int, error) {
 			row, _, _ := strings.Cut(strings.TrimSuffix(string(r.line), "\r"), "side_data|") // FFmpeg 4.4 puts no separator before it
 			f := strings.Split(row, "|")
 			r.line = r.line[:0]
-			if err := r.take(f); err != nil {
+			if err := r.Take(f); err != nil {
 				return 0, err
 			}
 		}

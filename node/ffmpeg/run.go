@@ -15,8 +15,8 @@ import (
 	"malla/node/media"
 )
 
-// A Report describes a finished conversion.
-type Report struct {
+// A Result describes a finished run.
+type Result struct {
 	OutTime float64       // seconds of output
 	Frames  int64         // frames of output
 	Bytes   int64         // size of the output
@@ -24,46 +24,28 @@ type Report struct {
 	CPU     time.Duration // of all threads together
 	PeakRSS int64         // most memory at once in bytes, 0 where unknown
 	Log     string        // ffmpeg's error messages, without paths; usually empty
-	Notes   []string      // messages for users about what was lost, changed or copied
-	Copied  Copying       // what was not encoded
-	Lowered float64       // decibels by which audio above full scale was lowered
-
-	// Sounds is set if the audio changed its format midway. It has each converted track of the input
-	// with the most channels and the highest sample rate that it had.
-	Sounds []media.Stream
-
-	// Checking is the time spent on comparing output and input, without probing the output, which
-	// every new file needs.
-	Checking time.Duration
-
-	SSIM     float64       // of the video; 0: not measured
-	Scoring  time.Duration // spent on measuring it; not part of Wall
-	keyBytes int64         // size of the first frame, if the SSIM was measured
-
-	made *media.Info // probe result of the output, if already known
-
-	copiedSounds []int // as in [StreamMap]
 }
 
-// A invocation describes one ffmpeg run that writes or analyses a file.
-type invocation struct {
-	args       []string
-	dir        string   // its working folder; empty: none of its own
-	output     string   // empty: analysis only
-	inputs     []string // which the log must not name
-	duration   float64  // expected seconds of output, 0 for unknown
-	threads    int
-	urgency    Urgency
-	memory     uint64        // bytes of address space
-	spent      time.Duration // wall time used by earlier children of this conversion
-	maxBytes   int64
-	maxSeconds float64
-	cards      bool // it uses graphics cards
+// An Invocation describes one ffmpeg run that writes or analyses a file.
+type Invocation struct {
+	Args           []string
+	Dir            string   // its working folder; empty: none of its own
+	Output         string   // empty: analysis only
+	Inputs         []string // which the log must not name
+	Duration       float64  // expected seconds of output, 0 for unknown
+	Threads        int
+	urgency        Urgency
+	film           media.Stream  // of the input
+	Reserved, Peak uint64        // bytes that the encoder reserves in addition, and that the run is expected to use
+	Spent          time.Duration // wall time used by earlier children of this conversion
+	MaxBytes       int64
+	MaxSeconds     float64
+	UsesGPU        bool // it uses graphics cards
 
-	feeder []string  // see [runFed]
-	stderr io.Writer // may be nil
+	Feeder []string  // see [runFed]
+	Stderr io.Writer // may be nil
 
-	extra []string // arguments of a further output, which only [Runner.produce] writes
+	Extra []string // arguments of a further output, which only [Runner.Produce] writes
 }
 
 // pixelMemory is the extra memory in bytes allowed for each pixel beyond fullHD. Decoder, filters
@@ -73,42 +55,34 @@ const (
 	fullHD      = 1920 * 1080
 )
 
-// newInvocation returns the ffmpeg run for args, with the paths and limits from p.
-func (r *Runner) newInvocation(p Params, args []string) invocation {
-	m := invocation{
-		args:       r.tools.withDecodeTimes(p.Info, mergeChannels(p.Info, args)),
-		output:     p.Output,
-		inputs:     p.inputs(),
-		threads:    p.Threads,
+// NewInvocation returns the ffmpeg run for args, with the paths and limits from p.
+func (r *Runner) NewInvocation(p Params, args []string) Invocation {
+	film, _ := p.Info.Video()
+	return Invocation{
+		Args:       r.tools.withDecodeTimes(p.Info, MergeChannels(p.Info, args)),
+		Output:     p.Output,
+		Inputs:     p.Inputs(),
+		Threads:    p.Threads,
 		urgency:    p.Urgency,
-		memory:     r.limits.memoryFor(p.Threads),
-		maxBytes:   p.MaxBytes,
-		maxSeconds: p.MaxSeconds,
+		film:       film,
+		MaxBytes:   p.MaxBytes,
+		MaxSeconds: p.MaxSeconds,
 	}
-	if film, ok := p.Info.Video(); ok && r.limits.Memory == 0 {
-		m.memory += pixelMemory*uint64(max(0, film.Width*film.Height-fullHD)) + p.To.av1Memory(film, p.Threads)
-		m.memory = max(m.memory, 2*uint64(p.To.Memory(p.Info, p.Threads)))
-	}
-	if p.Hardware != "" && r.limits.Memory == 0 {
-		m.memory = hardwareMemory
-	}
-	m.cards = p.Hardware != ""
-	return m
 }
 
-// produce runs one ffmpeg, reports progress and checks the output. After an error, the output is
+// Produce runs one ffmpeg, reports progress and checks the output. After an error, the output is
 // removed.
-func (r *Runner) produce(ctx context.Context, m invocation, progress func(Progress)) (Report, error) {
+func (r *Runner) Produce(ctx context.Context, m Invocation, progress func(Progress)) (Result, error) {
 	if progress == nil {
 		progress = func(Progress) {}
 	}
-	m.args = slices.Concat(m.args, m.extra)
-	report, _, err := r.run(ctx, m, progress)
+	m.Args = slices.Concat(m.Args, m.Extra)
+	report, _, err := r.Run(ctx, m, progress)
 	if err == nil {
-		report.Bytes, err = finish(m, report)
+		report.Bytes, err = OutputSize(m, report)
 	}
 	if err != nil {
-		r.discard(m.output)
+		r.Discard(m.Output)
 		return report, err
 	}
 	progress(Progress{OutTime: report.OutTime, Frame: report.Frames, Fraction: 1, Bytes: report.Bytes})
@@ -127,60 +101,60 @@ const largePagesMinMemory = 4 << 30
 // If it succeeded, it did not need to. Dozens of them fill the log, so the first may be cut off.
 var unusedStreamLines = regexp.MustCompile(`(?m)(?:^.*not on whitelist '.*|\A.*,\w+')\n(?: +Last message repeated \d+ times\n)?`)
 
-// run runs one ffmpeg with limits and progress reports. A bad exit status is an error.
-func (r *Runner) run(ctx context.Context, m invocation, progress func(Progress)) (Report, outcome, error) {
-	reader := &progressReader{duration: m.duration, report: progress}
-	left := max(r.limits.Wall-m.spent, time.Millisecond)
-	limits := childLimits{
-		wall:    left,
-		stall:   r.limits.Stall,
-		cpu:     left * time.Duration(m.threads),
-		memory:  m.memory,
-		file:    uint64(m.maxBytes) + headroom,
-		urgency: m.urgency,
+// Run runs one ffmpeg with limits and progress reports. A bad exit status is an error. stderr is the end of all that it logged.
+func (r *Runner) Run(ctx context.Context, m Invocation, progress func(Progress)) (_ Result, stderr string, _ error) {
+	reader := &progressReader{duration: m.Duration, report: progress}
+	left := max(r.limits.Wall-m.Spent, time.Millisecond)
+	limits := ProcessLimits{
+		wall:      left,
+		stall:     r.limits.Stall,
+		CPU:       left * time.Duration(m.Threads),
+		memory:    r.addressSpace(m),
+		FileBytes: uint64(m.MaxBytes) + headroom,
+		urgency:   m.urgency,
 	}
-	res, err := runFed(ctx, withBitmapGraph(m.feeder), child{
+	res, err := runFed(ctx, r.tools.dialect.translate(withBitmapGraph(m.Feeder)), child{
 		path:    r.tools.FFmpeg,
 		launch:  r.encoding,
-		args:    r.tools.dialect.translate(r.tools.forEncoders(withBitmapGraph(m.args))),
-		dir:     m.dir,
+		args:    r.tools.dialect.translate(r.tools.forEncoders(withBitmapGraph(m.Args))),
+		dir:     m.Dir,
 		own:     true,
-		reads:   m.inputs,
-		usesGPU: m.cards,
+		reads:   m.Inputs,
+		usesGPU: m.UsesGPU,
 		stdout:  reader,
-		stderr:  m.stderr,
+		stderr:  m.Stderr,
 		alive:   reader.advance.Load,
 		limits:  limits,
 	})
 	said := res
 	said.stderr = noDecoderLines.ReplaceAllString(res.stderr, "")
-	if isVerbose(m.args) {
+	if isVerbose(m.Args) {
 		said.stderr = errorLines(res.stderr)
 	}
 	if res.ok {
 		said.stderr = unusedStreamLines.ReplaceAllString(said.stderr, "")
 	}
-	report := Report{
+	report := Result{
 		OutTime: reader.last.OutTime,
 		Frames:  reader.last.Frame,
 		Wall:    res.wall,
 		CPU:     res.cpu,
 		PeakRSS: res.peakRSS,
-		Log:     logText(said.stderr, append(slices.Clone(m.inputs), m.output)...),
+		Log:     LogText(said.stderr, append(slices.Clone(m.Inputs), m.Output)...),
 	}
 	switch {
 	case err != nil:
 		err = stopped(ctx, err, report.Log)
 	case formatChanged(said):
-		err = errFormatChanged
+		err = ErrFormatChanged
 	case !res.ok:
-		err = failure(said, report.Log, reader.last, limits.cpu)
+		err = failure(said, report.Log, reader.last, limits.CPU)
 	}
-	return report, res, err
+	return report, res.stderr, err
 }
 
-// discard removes the output of a failed ffmpeg.
-func (r *Runner) discard(path string) {
+// Discard removes the output of a failed ffmpeg.
+func (r *Runner) Discard(path string) {
 	if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		r.log.Warn("cannot delete incomplete output", "err", err)
 	}
@@ -190,20 +164,20 @@ func (r *Runner) discard(path string) {
 // writes some packets and the index then.
 const headroom = 64 << 20
 
-// finish checks the output of a successful ffmpeg and returns its size. ffmpeg stops silently at
+// OutputSize checks the output of a successful ffmpeg and returns its size. ffmpeg stops silently at
 // its size and time limits, so they are checked here.
-func finish(m invocation, made Report) (int64, error) {
+func OutputSize(m Invocation, made Result) (int64, error) {
 	log := made.Log
-	st, err := os.Stat(m.output)
+	st, err := os.Stat(m.Output)
 	switch {
 	case err != nil:
 		return 0, &Error{Kind: Unexpected, Msg: "FFmpeg reported success but wrote no output.", Log: log}
 	case st.Size() == 0:
 		return 0, &Error{Kind: Damaged, Msg: "Nothing in the file could be decoded.", Log: log}
-	case st.Size() >= m.maxBytes-m.maxBytes/100:
-		return 0, &Error{Kind: TooLarge, Msg: fmt.Sprintf("The output would be larger than %d MB.", m.maxBytes/1_000_000), Log: log}
-	case made.OutTime >= m.maxSeconds-0.1:
-		return 0, &Error{Kind: TooLarge, Msg: "The output would be longer than " + hours(m.maxSeconds) + ".", Log: log}
+	case st.Size() >= m.MaxBytes-m.MaxBytes/100:
+		return 0, &Error{Kind: TooLarge, Msg: fmt.Sprintf("The output would be larger than %d MB.", m.MaxBytes/1_000_000), Log: log}
+	case made.OutTime >= m.MaxSeconds-0.1:
+		return 0, &Error{Kind: TooLarge, Msg: "The output would be longer than " + hours(m.MaxSeconds) + ".", Log: log}
 	}
 	return st.Size(), nil
 }
@@ -285,7 +259,38 @@ func failure(res outcome, log string, last Progress, cpu time.Duration) error {
 		return &Error{Kind: s.kind, Msg: s.msg, Log: log}
 	}
 	if crash {
-		return &Error{Kind: Unexpected, Msg: "FFmpeg crashed while processing the file.", Log: res.state + "\n" + log, crashed: true}
+		return &Error{Kind: Unexpected, Msg: "FFmpeg crashed while processing the file.", Log: res.state + "\n" + log, Crashed: true}
 	}
 	return &Error{Kind: Unexpected, Msg: "FFmpeg could not convert the file.", Log: res.state + "\n" + log}
 }
+
+// addressSpace returns the memory limit of a run in bytes.
+func (r *Runner) addressSpace(m Invocation) uint64 {
+	switch {
+	case r.limits.Memory != 0:
+		return r.limits.Memory
+	case m.UsesGPU:
+		return hardwareMemory
+	}
+	return max(r.limits.memoryFor(m.Threads)+pixelMemory*uint64(max(0, m.film.Width*m.film.Height-fullHD))+m.Reserved, 2*m.Peak)
+}
+
+// errorLines returns the error lines of a verbose ffmpeg's stderr.
+func errorLines(stderr string) string {
+	var lines []string
+	for line := range strings.Lines(stderr) {
+		for _, level := range []string{"[error] ", "[fatal] "} {
+			if before, after, ok := strings.Cut(line, level); ok && (before == "" || strings.HasPrefix(before, "[")) {
+				lines = append(lines, before+after)
+				break
+			}
+		}
+	}
+	return strings.Join(lines, "")
+}
+
+// NoDecoders is a decoder allow list that matches nothing.
+const NoDecoders = "none"
+
+// noDecoderLines matches ffmpeg's message about each part that has no decoder.
+var noDecoderLines = regexp.MustCompile(`(?m)^.*not on whitelist '` + NoDecoders + `'\n(?: +Last message repeated \d+ times\n)?`)

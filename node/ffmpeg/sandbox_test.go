@@ -21,7 +21,8 @@ func TestSandboxAllowsTheFilesOfTheArguments(t *testing.T) {
 			sandbox.Cell{Read: []string{"/in/a"}},
 		},
 		"a conversion of an input in two files, with notes": {
-			child{dir: "/notes", own: true, args: []string{"-i", "concat:file:/in/a|file:/in/b", "-attach", "file:/out/cover", "-passlogfile", "pass", "file:/out/c"}},
+			child{dir: "/notes", own: true, args: []string{"-i", "concat:file:/in/a|file:/in/b",
+				"-attach", "file:/out/cover", "-passlogfile", "pass", "file:/out/c"}},
 			sandbox.Cell{Own: "/notes", Read: []string{"/in/a", "/in/b", "/out/cover"}, Write: []string{"/out/c"}},
 		},
 		"pictures beside the input": {
@@ -38,15 +39,6 @@ func TestSandboxAllowsTheFilesOfTheArguments(t *testing.T) {
 		if !reflect.DeepEqual(got, c.want) {
 			t.Errorf("%s (-want +got):\n%s", name, gocmp.Diff(c.want, got))
 		}
-	}
-}
-
-func TestOurProgramsRunInAJail(t *testing.T) {
-	if err := sandbox.Check(); err != nil {
-		t.Skip(err)
-	}
-	if why := newRunner(t, Limits{}).SandboxError(); why != nil {
-		t.Error(why)
 	}
 }
 

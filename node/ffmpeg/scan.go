@@ -9,18 +9,18 @@ import (
 	"malla/node/media"
 )
 
-// scanInput sets p.scan. It starts no process.
-func (r *Runner) scanInput(ctx context.Context, p *Params) error {
-	if seeks(p.Info.Container) && p.Info.Container != media.AAC {
+// ScanInput sets p.Scan. It starts no process.
+func (r *Runner) ScanInput(ctx context.Context, p *Params) error {
+	if !p.Info.Container.IsMPEG() && p.Info.Container != media.AAC {
 		return nil
 	}
-	f, err := openMultiFile(ctx, append([]string{p.Input}, p.More...))
+	f, err := OpenMultiFile(ctx, p.Paths())
 	if err != nil {
 		return err
 	}
 	defer f.Close()
-	defer r.recoverParser()
-	if p.scan, err = media.ScanPackets(stoppable{ctx, io.NewSectionReader(f, 0, f.size)}, p.Info); err != nil {
+	defer r.RecoverParser()
+	if p.Scan, err = media.ScanPackets(stoppable{ctx, io.NewSectionReader(f, 0, f.Size)}, p.Info); err != nil {
 		return fmt.Errorf("read the packets: %w", err)
 	}
 	return nil
@@ -41,17 +41,17 @@ func (s stoppable) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// discontinuityArgs is like the function of that name, but keeps the pauses and overlaps of a track.
+// DiscontinuityArgs is like the function of that name, but keeps the pauses and overlaps of a track.
 // FFmpeg would take them for jumps of the clock, and shift the rest of that track.
-func (p Params) discontinuityArgs() []string {
+func (p Params) DiscontinuityArgs() []string {
 	const usual = 10 // seconds; FFmpeg's default
-	if p.scan.FalseJumps {
+	if p.Scan.FalseJumps {
 		const nudge = 1e-6 // FFmpeg 5 replaces an offset of exactly the file's start with its own
-		return []string{"-copyts", "-itsoffset", number(micro(nudge - p.Info.StartTime()))}
+		return []string{"-copyts", "-itsoffset", Number(Micro(nudge - p.Info.StartTime()))}
 	}
-	args := discontinuityArgs(p.Info)
-	if limit := math.Ceil(p.scan.Pause + 1); limit > usual || args != nil && p.scan.Pause > 0 {
-		return []string{"-dts_delta_threshold", number(limit)}
+	args := DiscontinuityArgs(p.Info)
+	if limit := math.Ceil(p.Scan.Pause + 1); limit > usual || args != nil && p.Scan.Pause > 0 {
+		return []string{"-dts_delta_threshold", Number(limit)}
 	}
 	return args
 }

@@ -13,7 +13,8 @@ import (
 // Probe, which also explains what is wrong. The error is [ErrRefused] or a read error. Skim needs
 // less than a megabyte of memory for any file.
 func (r *Runner) Skim(f io.ReaderAt, size int64) (info media.Info, ok bool, err error) {
-	if info, ok, err = r.skim(f, size); ok {
+	info, ok, err = r.skim(f, size)
+	if ok {
 		r.complete(f, size, &info)
 		err = r.policy.Load().Check(info)
 	}
@@ -33,7 +34,7 @@ func (r *Runner) skim(f io.ReaderAt, size int64) (info media.Info, ok bool, err 
 
 // complete calls [media.AddMissingTags] and recovers from panics.
 func (r *Runner) complete(f io.ReaderAt, size int64, info *media.Info) {
-	defer r.recoverParser()
+	defer r.RecoverParser()
 	media.AddMissingTags(f, size, info)
 }
 
@@ -49,28 +50,17 @@ func (r *Runner) completeFile(path string, info *media.Info) {
 	}
 }
 
-// failOnPanic is like [Runner.recoverParser] for work that must not be skipped silently.
-func (r *Runner) failOnPanic(err *error) {
+// FailOnPanic is like [Runner.RecoverParser] for work that must not be skipped silently.
+func (r *Runner) FailOnPanic(err *error) {
 	if p := recover(); p != nil {
 		r.log.Error("panic while parsing a file", "panic", p, "stack", string(debug.Stack()))
 		*err = &Error{Kind: BadOutput, Msg: "malla could not process a part of this file. Please report this as a bug."}
 	}
 }
 
-// A parserInput guards a parser of a child's output, which runs in a goroutine of its own.
-type parserInput struct {
-	runner *Runner
-	parser io.Writer
-}
-
-func (p parserInput) Write(b []byte) (n int, err error) {
-	defer p.runner.failOnPanic(&err)
-	return p.parser.Write(b)
-}
-
-// recoverParser recovers from a panic in a tag parser, so that no file can crash the node. It must be
+// RecoverParser recovers from a panic in a tag parser, so that no file can crash the node. It must be
 // deferred.
-func (r *Runner) recoverParser() {
+func (r *Runner) RecoverParser() {
 	if p := recover(); p != nil {
 		r.log.Error("panic while parsing the tags of a file", "panic", p, "stack", string(debug.Stack()))
 	}

@@ -1,4 +1,4 @@
-package ffmpeg
+package ffmpeg_test
 
 import (
 	"bytes"
@@ -6,76 +6,19 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"path/filepath"
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
 
+	"malla/node/convert/encode"
+	"malla/node/convert/spec"
+	"malla/node/convert/spec/spectest"
+	"malla/node/ffmpeg"
+	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/media"
+	"malla/node/media/mediatest"
 	"malla/node/nodetest/suite"
 )
-
-// ffmpegSays is what FFmpeg says of a file.
-func ffmpegSays(t testing.TB, r *Runner, path string) (media.Info, error) {
-	t.Helper()
-	info, unsure, err := r.runProbe(t.Context(), path)
-	if err == nil && unsure {
-		r.measure(t.Context(), path, &info)
-	}
-	return info, err
-}
-
-// checkSkim compares what the headers of a file tell us with what FFmpeg says, and
-// returns whether they told anything.
-func checkSkim(t testing.TB, r *Runner, path string) bool {
-	t.Helper()
-	data := readFile(t, path)
-	got, ok, err := r.skim(bytes.NewReader(data), int64(len(data)))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if !ok {
-		return false
-	}
-	want, err := ffmpegSays(t, r, path)
-	if err != nil {
-		t.Errorf("%s: FFmpeg says %v%s\nwe %+v", filepath.Base(path), err, details(err), got)
-		return true
-	}
-	if tools, _ := installed(); got.Container == media.WAV && !strings.HasPrefix(tools.Version, "5.") { // newer releases add the ID3 chunk, as malla does
-		r.completeFile(path, &got)
-		r.completeFile(path, &want)
-	}
-	if like := likeOld(got, want); !reflect.DeepEqual(got, like) {
-		t.Errorf("%s: got  %+v\nFFmpeg says %+v\nwant %+v", filepath.Base(path), got, want, like)
-	}
-	return true
-}
-
-// likeOld is what FFmpeg 5 says, where newer ones say more or otherwise: what an encoder
-// has added to an MP3 does not count from 9 on, and the layout of a WAV is guessed.
-func likeOld(got, want media.Info) media.Info {
-	tools, _ := installed()
-	if strings.HasPrefix(tools.Version, "5.") || len(got.Streams) != len(want.Streams) {
-		return want
-	}
-	want.Streams = slices.Clone(want.Streams)
-	if added := got.Duration - want.Duration; got.Container == media.MP3 && added > 0 && added*float64(want.Streams[0].SampleRate) < 3*1152 {
-		want.Duration, want.BitRate = got.Duration, got.BitRate
-		for i := range want.Streams {
-			want.Streams[i].Duration = got.Streams[i].Duration
-		}
-	}
-	for i, s := range got.Streams {
-		if s.Cover {
-			want.Streams[i].Color = s.Color
-		}
-		if s.Layout == "" {
-			want.Streams[i].Layout = ""
-		}
-	}
-	return want
-}
 
 // skimmable are songs and films whose headers tell all, as people have them: file -> how it is made
 // of two seconds of sound and two covers.
@@ -88,7 +31,8 @@ var skimmable = []struct {
 	{"without a count.mp3", []string{"-map", "0", "-ar", "22050", "-write_xing", "0", "-write_id3v1", "1"}},
 	{"varies without a count.mp3", []string{"-map", "0", "-q:a", "2", "-write_xing", "0"}},
 	{"old tag.mp3", []string{"-map", "0", "-id3v2_version", "0", "-write_id3v1", "1"}},
-	{"a.flac", []string{"-map", "0", "-map", "2", "-map", "1", "-c:v", "copy", "-disposition:v", "attached_pic", "-metadata:s:v:0", "comment=Cover (back)", "-metadata:s:v:1", "comment=Cover (front)"}},
+	{"a.flac", []string{"-map", "0", "-map", "2", "-map", "1", "-c:v", "copy", "-disposition:v", "attached_pic",
+		"-metadata:s:v:0", "comment=Cover (back)", "-metadata:s:v:1", "comment=Cover (front)"}},
 	{"24 bits.flac", []string{"-map", "0", "-sample_fmt", "s32", "-ar", "96000", "-ac", "2"}},
 	{"a.m4a", []string{"-map", "0", "-map", "1", "-c:v", "copy", "-disposition:v", "attached_pic", "-metadata:s:a", "language=spa"}},
 	{"index in front.m4a", []string{"-map", "0", "-ac", "2", "-movflags", "+faststart"}},
@@ -103,23 +47,27 @@ var skimmable = []struct {
 	{"old.wma", []string{"-map", "0", "-ac", "1", "-ar", "22050", "-c:a", "wmav1", "-b:a", "32k"}},
 	{"of a broadcaster.wav", []string{"-map", "0", "-write_bext", "1", "-metadata", "description=News", "-metadata", "comment="}},
 	{"film.mp4", []string{"-map", "3", "-map", "0", "-c:v", "libx264", "-pix_fmt", "yuv420p"}},
-	{"colours.mp4", []string{"-map", "3", "-map", "0", "-c:v", "libx264", "-pix_fmt", "yuv420p", "-color_range", "tv", "-colorspace", "bt709", "-color_trc", "bt709", "-color_primaries", "bt709", "-movflags", "+faststart"}},
+	{"colours.mp4", []string{"-map", "3", "-map", "0", "-c:v", "libx264", "-pix_fmt", "yuv420p", "-color_range", "tv",
+		"-colorspace", "bt709", "-color_trc", "bt709", "-color_primaries", "bt709", "-movflags", "+faststart"}},
 	{"silent.mp4", []string{"-map", "3", "-c:v", "libx264", "-profile:v", "baseline", "-pix_fmt", "yuv420p", "-r", "30000/1001", "-s", "192x108"}},
-	{"for telephones.mp4", []string{"-map", "3", "-map", "0", "-c:v", "libx264", "-profile:v", "main", "-preset", "fast", "-pix_fmt", "yuv420p", "-metadata:s:v", "language=spa"}},
+	{"for telephones.mp4", []string{"-map", "3", "-map", "0", "-c:v", "libx264", "-profile:v", "main",
+		"-preset", "fast", "-pix_fmt", "yuv420p", "-metadata:s:v", "language=spa"}},
 }
 
 // madeSongs makes all of them by one FFmpeg.
 func madeSongs(t testing.TB) string {
 	t.Helper()
 	dir := t.TempDir()
-	args := with([]string{"-nostdin", "-v", "error", "-y"}, toneArgs...)
-	args = append(args, "-i", coverFile(t, "c.jpg"), "-i", coverFile(t, "c.png"), "-f", "lavfi", "-i", "testsrc2=size=160x90:rate=25:duration=2")
+	args := ffmpegtest.With([]string{"-nostdin", "-v", "error", "-y"}, ffmpegtest.ToneArgs...)
+	args = append(args, "-i", ffmpegtest.CoverFile(t, "c.jpg"), "-i", ffmpegtest.CoverFile(t, "c.png"),
+		"-f", "lavfi", "-i", "testsrc2=size=160x90:rate=25:duration=2")
 	for _, s := range skimmable {
 		args = append(args, s.args...)
-		args = append(args, "-metadata", "title=Ça va", "-metadata", "artist=Some & one", "-metadata", "album=A", "-metadata", "album_artist=B", "-metadata", "genre=Pop", "-metadata", "date=2001-02-03",
+		args = append(args, "-metadata", "title=Ça va", "-metadata", "artist=Some & one", "-metadata", "album=A",
+			"-metadata", "album_artist=B", "-metadata", "genre=Pop", "-metadata", "date=2001-02-03",
 			"-metadata", "track=3/12", "-metadata", "disc=1", "-metadata", "comment=Long "+longText, "-metadata", "language=eng", filepath.Join(dir, s.file))
 	}
-	if out, err := program(t, args...).CombinedOutput(); err != nil {
+	if out, err := ffmpegtest.Command(t, args...).CombinedOutput(); err != nil {
 		t.Fatalf("make songs: %v\n%s", err, out)
 	}
 	return dir
@@ -130,22 +78,11 @@ var longText = strings.Repeat("text that is longer than what one byte holds ", 1
 func TestHeadersTellWhatFFmpegSays(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
-	r, dir := newRunner(t, Limits{}), madeSongs(t)
+	r, dir := ffmpegtest.Runner(t), madeSongs(t)
 	for _, s := range skimmable {
 		if !checkSkim(t, r, filepath.Join(dir, s.file)) {
 			t.Errorf("%s: the headers tell nothing", s.file)
 		}
-	}
-}
-
-// A film that was joined has the headers of its pieces before each.
-func TestHeadersTellWhatWasJoined(t *testing.T) {
-	suite.Slow(t)
-	t.Parallel()
-	r := newRunner(t, Limits{})
-	in := makeMedia(t, "in.mp4", with(toneArgs, "-f", "lavfi", "-i", "testsrc2=size=160x90:rate=25:duration=2", "-c:v", "libx264", "-pix_fmt", "yuv420p", "-g", "25")...)
-	if !checkSkim(t, r, inPieces(t, r, in, "mp4")) {
-		t.Error("the headers tell nothing")
 	}
 }
 
@@ -165,8 +102,8 @@ func id3v23(frames ...string) []byte {
 func TestTagsOfMP3AreReadAsFFmpegDoes(t *testing.T) {
 	t.Parallel()
 	suite.Slow(t)
-	r := newRunner(t, Limits{})
-	plain := readFile(t, makeMedia(t, "a.mp3", with(toneArgs, "-id3v2_version", "0")...))
+	r := ffmpegtest.Runner(t)
+	plain := mediatest.Read(t, ffmpegtest.Make(t, "a.mp3", ffmpegtest.With(ffmpegtest.ToneArgs, "-id3v2_version", "0")...))
 	for name, tag := range map[string][]byte{
 		"a date in parts":           id3v23("TYER \x002001", "TDAT \x000203", "TIME \x001122", "TCON \x00(17)"),
 		"a year that is none":       id3v23("TYER \x002001-02", "TCON \x00Rock"),
@@ -180,7 +117,7 @@ func TestTagsOfMP3AreReadAsFFmpegDoes(t *testing.T) {
 		"people of an orchestra":    id3v23("TIT2 \x00x", "TPE3 \x00Carla", "TCOM \x00Ana", "TXXX \x00performer\x00Bob"),
 		"an empty text, and a link": id3v23("TIT2 \x00", "WOAR http://x", "TALB \x00A"),
 	} {
-		checkSkim(t, r, writeFile(t, name, append(tag, plain...)))
+		checkSkim(t, r, mediatest.Write(t, name, append(tag, plain...)))
 	}
 }
 
@@ -188,11 +125,11 @@ func TestTagsOfMP3AreReadAsFFmpegDoes(t *testing.T) {
 func TestHeadersThatLie(t *testing.T) {
 	t.Parallel()
 	suite.Slow(t)
-	r, dir := newRunner(t, Limits{}), madeSongs(t)
+	r, dir := ffmpegtest.Runner(t), madeSongs(t)
 	draw := rand.New(rand.NewPCG(1, 2)) // the same damage each time: who changes a reader tries more
 	for range 300 {
 		file := skimmable[draw.IntN(len(skimmable))].file
-		data := readFile(t, filepath.Join(dir, file))
+		data := mediatest.Read(t, filepath.Join(dir, file))
 		what := file
 		for range 1 + draw.IntN(3) {
 			near := []int{300, 3000, len(data)}[draw.IntN(3)]
@@ -212,16 +149,16 @@ func TestHeadersThatLie(t *testing.T) {
 				what += fmt.Sprintf(", %d at %d", data[at], at)
 			}
 		}
-		if checkSkim(t, r, writeFile(t, "x", data)); t.Failed() {
+		if checkSkim(t, r, mediatest.Write(t, "x", data)); t.Failed() {
 			t.Fatal(what)
 		}
 	}
 }
 
 func BenchmarkSkim(b *testing.B) {
-	r, dir := newRunner(b, Limits{}), madeSongs(b)
+	r, dir := ffmpegtest.Runner(b), madeSongs(b)
 	for _, s := range skimmable {
-		data := readFile(b, filepath.Join(dir, s.file))
+		data := mediatest.Read(b, filepath.Join(dir, s.file))
 		b.Run(s.file, func(b *testing.B) {
 			for b.Loop() {
 				if _, ok, _ := r.Skim(bytes.NewReader(data), int64(len(data))); !ok {
@@ -230,4 +167,55 @@ func BenchmarkSkim(b *testing.B) {
 			}
 		})
 	}
+}
+
+// probe describes a file, and calls checkSkim.
+func probe(t testing.TB, r *ffmpeg.Runner, path string) media.Info {
+	t.Helper()
+	info, err := r.Probe(t.Context(), path)
+	if err != nil {
+		t.Fatalf("probe %s: %v%s", filepath.Base(path), err, ffmpegtest.Details(err))
+	}
+	checkSkim(t, r, path)
+	return info
+}
+
+// ADTS has no duration, so the tests of package encode cannot compare its headers with FFmpeg.
+func TestHeadersTellWhatWasConvertedToADTS(t *testing.T) {
+	suite.Slow(t)
+	t.Parallel()
+	r := ffmpegtest.Runner(t)
+	for _, in := range []string{ffmpegtest.Song(t), ffmpegtest.Film(t), ffmpegtest.NoisyFilm(t, "5.1")} {
+		p := ffmpeg.Params{Input: in, Output: filepath.Join(t.TempDir(), "out"), Info: probe(t, r, in)}
+		if _, err := encode.New(r).Convert(t.Context(), encode.Task{Params: p, Request: spectest.To("aac", spec.Options{})}, nil); err != nil {
+			t.Fatal(err)
+		}
+		checkSkim(t, r, p.Output)
+	}
+}
+
+// checkSkim compares what the headers of a file tell us with what FFmpeg says, and
+// returns whether they told anything. Unlike [ffmpegtest.CheckSkim], it also covers files that FFmpeg must measure.
+func checkSkim(t testing.TB, r *ffmpeg.Runner, path string) bool {
+	t.Helper()
+	data := mediatest.Read(t, path)
+	got, ok, err := r.SkimRaw(bytes.NewReader(data), int64(len(data)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !ok {
+		return false
+	}
+	want, err := r.ProbeRaw(t.Context(), path)
+	if err != nil {
+		t.Errorf("%s: FFmpeg says %v%s\nwe %+v", filepath.Base(path), err, ffmpegtest.Details(err), got)
+		return true
+	}
+	// newer releases add the ID3 chunk, as malla does
+	if tools, _ := ffmpegtest.Tools(); got.Container == media.WAV && !strings.HasPrefix(tools.Version, "5.") {
+		r.CompleteFile(path, &got)
+		r.CompleteFile(path, &want)
+	}
+	ffmpegtest.CheckSameInfo(t, path, got, want)
+	return true
 }

@@ -38,7 +38,7 @@ type trackPiece struct {
 func (t splicedTrack) joined() media.Stream {
 	s := slices.MaxFunc(t, func(a, b trackPiece) int { return cmp.Or(a.Width*a.Height-b.Width*b.Height, a.Channels-b.Channels) }).Stream
 	last := t[len(t)-1]
-	s.Start, s.Duration = t[0].Start, micro(last.Start+last.Duration-t[0].Start)
+	s.Start, s.Duration = t[0].Start, Micro(last.Start+last.Duration-t[0].Start)
 	for _, p := range t {
 		s.SampleRate, s.Samples = max(s.SampleRate, p.SampleRate), max(s.Samples, p.Samples)
 	}
@@ -50,7 +50,7 @@ func (t splicedTrack) joined() media.Stream {
 
 // needsReading reports whether the file at path is not what its headers say, and in which way.
 func (r *Runner) needsReading(path string, info media.Info) (spliced, shorter bool) {
-	defer r.recoverParser()
+	defer r.RecoverParser()
 	f, err := os.Open(path)
 	if err != nil {
 		return false, false // a later read will report the error
@@ -123,7 +123,7 @@ func (r *Runner) reserveSpace(bytes int64) (release func(), err error) {
 func (f *splicedFile) piecePath(n int) string { return filepath.Join(f.dir, fmt.Sprint("piece", n)) }
 
 func (r *Runner) writePieces(ctx context.Context, paths []string, info media.Info, f *splicedFile) (err error) {
-	defer r.recoverParser()
+	defer r.RecoverParser()
 	var files []io.Reader
 	for _, path := range paths {
 		file, err := os.Open(path)
@@ -191,7 +191,7 @@ func (r *Runner) probePieces(ctx context.Context, c media.Container, f *splicedF
 		for _, number := range slices.Sorted(maps.Keys(tracks[kind])) {
 			t := tracks[kind][number]
 			for i := range t {
-				t[i].Start = micro(max(0, t[i].Start-f.origin))
+				t[i].Start = Micro(max(0, t[i].Start-f.origin))
 			}
 			f.tracks = append(f.tracks, t)
 		}

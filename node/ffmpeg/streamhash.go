@@ -20,7 +20,7 @@ func (r *Runner) StreamHash(ctx context.Context, path string, info media.Info) (
 
 // hashOutput returns a hex SHA-256 of what an ffmpeg prints about the file at path.
 func (r *Runner) hashOutput(ctx context.Context, path string, info media.Info, args []string, u Urgency) (string, error) {
-	limits := r.readLimits(info.Size, u)
+	limits := r.ReadLimits(info.Size, u)
 	sum := sha256.New()
 	res, err := examine(ctx, path, limits, func() (outcome, error) {
 		sum.Reset()
@@ -41,9 +41,9 @@ func (r *Runner) hashOutput(ctx context.Context, path string, info media.Info, a
 // hashArgs returns the ffmpeg arguments that hash the packets. An upper-case V selects video
 // without covers.
 func hashArgs(path string, info media.Info) []string {
-	args := append(quietArgs("error", 1), "-threads", "1")
+	args := append(QuietArgs("error", 1), "-threads", "1")
 	args = append(args, largeWAVArgs(info)...)
-	args = append(args, guardArgs(info.Container, convertList)...)
+	args = append(args, guardArgs(info.Container, MediaDecoders)...)
 	args = append(args, "-i", "file:"+path)
 	if slices.ContainsFunc(info.Streams, func(s media.Stream) bool { return s.Type != "audio" && s.Type != "video" }) {
 		// Unlike hash, framehash covers the times of subtitles, and the headers that hold styles and attachments.
@@ -52,29 +52,19 @@ func hashArgs(path string, info media.Info) []string {
 	return append(args, "-map", "0:V?", "-map", "0:a?", "-c", "copy", "-f", "hash", "-hash", "sha256", "-")
 }
 
-// compareAudio returns a note unless every audio track of the output has the bytes of the input's.
-func (r *Runner) compareAudio(ctx context.Context, p Params, c comparison) []string {
-	in, out := c.streams("audio")
-	before, errIn := r.hashOutput(ctx, p.Input, p.Info, audioHashArgs(p, in), p.Urgency)
-	made := Params{Input: p.Output, Info: c.out.Info}
-	after, errOut := r.hashOutput(ctx, p.Output, p.Info, audioHashArgs(made, out), p.Urgency)
-	switch {
-	case errIn != nil || errOut != nil:
-		return []string{"The copied audio could not be compared with the original."}
-	case before != after:
-		return []string{"The copied audio is not identical to the original."}
-	}
-	return nil
-}
-
 // audioHashArgs returns the ffmpeg arguments that hash each of the tracks, in a way that the container does not change.
 func audioHashArgs(p Params, sounds []media.Stream) []string {
-	args := slices.Concat(quietArgs("error", 1), []string{"-threads", "1"}, p.guardArgs(), []string{"-i", p.source()})
+	args := slices.Concat(QuietArgs("error", 1), []string{"-threads", "1"}, p.GuardArgs(), []string{"-i", p.Source()})
 	for i, sound := range sounds {
-		args = append(args, "-map", streamSpec(sound))
-		if sound.Codec == aac.codec {
+		args = append(args, "-map", StreamSpec(sound))
+		if sound.Codec == "aac" {
 			args = append(args, "-bsf:a:"+strconv.Itoa(i), "aac_adtstoasc")
 		}
 	}
 	return append(args, "-c", "copy", "-copyinkf", "-f", "streamhash", "-")
+}
+
+// AudioHash is like [Runner.StreamHash] for some audio tracks of p.Input, in any container.
+func (r *Runner) AudioHash(ctx context.Context, p Params, sounds []media.Stream) (string, error) {
+	return r.hashOutput(ctx, p.Input, p.Info, audioHashArgs(p, sounds), p.Urgency)
 }

@@ -1,11 +1,13 @@
-package ffmpeg
+package ffmpeg_test
 
 import (
 	"bytes"
 	"path/filepath"
 	"testing"
 
+	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/media"
+	"malla/node/media/mediatest"
 	"malla/node/nodetest/suite"
 )
 
@@ -13,7 +15,7 @@ import (
 func TestStreamHash(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
-	r := newRunner(t, Limits{})
+	r := ffmpegtest.Runner(t)
 	hash := func(path string) string {
 		t.Helper()
 		info, err := r.Probe(t.Context(), path)
@@ -26,21 +28,21 @@ func TestStreamHash(t *testing.T) {
 		}
 		return sum
 	}
-	cover := makeMedia(t, "cover.jpg", "-f", "lavfi", "-i", "color=red:s=48x48:r=1:d=1", "-frames:v", "1")
+	cover := ffmpegtest.Make(t, "cover.jpg", "-f", "lavfi", "-i", "color=red:s=48x48:r=1:d=1", "-frames:v", "1")
 	for _, ending := range []string{"mp3", "flac", "mp4"} {
 		film := []string{}
 		if ending == "mp4" {
 			film = []string{"-f", "lavfi", "-i", "testsrc2=s=64x48:r=25:d=1"}
 		}
 		sound := func(frequency string) string {
-			return makeMedia(t, "a."+ending, append([]string{"-f", "lavfi", "-i", "sine=d=1:f=" + frequency}, film...)...)
+			return ffmpegtest.Make(t, "a."+ending, append([]string{"-f", "lavfi", "-i", "sine=d=1:f=" + frequency}, film...)...)
 		}
 		plain := sound("440")
 		args := []string{"-i", plain}
 		if ending == "mp3" || ending == "flac" {
 			args = append(args, "-i", cover, "-map", "0", "-map", "1", "-disposition:v", "attached_pic")
 		}
-		tagged := makeMedia(t, "b."+ending, append(args, "-c", "copy", "-metadata", "title=A title that was not there", "-metadata", "artist=Ana")...)
+		tagged := ffmpegtest.Make(t, "b."+ending, append(args, "-c", "copy", "-metadata", "title=A title that was not there", "-metadata", "artist=Ana")...)
 		if a, b, other := hash(plain), hash(tagged), hash(sound("441")); a != b || a == other {
 			t.Errorf("%s: %s, with tags %s, another one %s", ending, a, b, other)
 		}
@@ -50,22 +52,23 @@ func TestStreamHash(t *testing.T) {
 func TestStreamHashCoversAllTracks(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
-	r := newRunner(t, Limits{})
-	film := makeMedia(t, "film.mp4", "-f", "lavfi", "-i", "testsrc2=s=64x48:r=25:d=2")
+	r := ffmpegtest.Runner(t)
+	film := ffmpegtest.Make(t, "film.mp4", "-f", "lavfi", "-i", "testsrc2=s=64x48:r=25:d=2")
 	subtitles := func(start, text string) []string {
-		return []string{"-i", writeFile(t, "s.srt", []byte("1\n00:00:00,"+start+" --> 00:00:01,500\n"+text+"\n"))}
+		return []string{"-i", mediatest.Write(t, "s.srt", []byte("1\n00:00:00,"+start+" --> 00:00:01,500\n"+text+"\n"))}
 	}
 	font := func(text string) []string {
-		return []string{"-attach", writeFile(t, "f.ttf", []byte(text)), "-metadata:s:t", "mimetype=font/ttf"}
+		return []string{"-attach", mediatest.Write(t, "f.ttf", []byte(text)), "-metadata:s:t", "mimetype=font/ttf"}
 	}
 	seen := map[string]string{}
 	for name, more := range map[string][]string{
 		"bare.mkv": nil, "english.mkv": subtitles("000", "Hello"), "french.mkv": subtitles("000", "Salut"), "later.mkv": subtitles("500", "Hello"),
-		"font.mkv": font("one"), "other font.mkv": font("two"), "timecode.mov": {"-timecode", "01:00:00:00"}, "other timecode.mov": {"-timecode", "02:00:00:00"},
+		"font.mkv": font("one"), "other font.mkv": font("two"), "timecode.mov": {"-timecode", "01:00:00:00"},
+		"other timecode.mov": {"-timecode", "02:00:00:00"},
 	} {
 		var sums [2]string
 		for i, title := range []string{"title=Old", "title=A new one"} {
-			path := makeMedia(t, name, append(append([]string{"-i", film}, more...), "-c", "copy", "-metadata", title)...)
+			path := ffmpegtest.Make(t, name, append(append([]string{"-i", film}, more...), "-c", "copy", "-metadata", title)...)
 			info, err := r.Probe(t.Context(), path)
 			if err == nil {
 				sums[i], err = r.StreamHash(t.Context(), path, info)
@@ -85,7 +88,7 @@ func TestRecordingHashIgnoresTagsThatFFmpegWrites(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
 	hash := func(path string) uint64 {
-		data := readFile(t, path)
+		data := mediatest.Read(t, path)
 		sum, err := media.RecordingHash(bytes.NewReader(data), int64(len(data)))
 		if err != nil {
 			t.Fatal(err)
@@ -97,10 +100,10 @@ func TestRecordingHashIgnoresTagsThatFFmpegWrites(t *testing.T) {
 		"wav": nil, "aiff": nil, "caf": nil, "mp3": nil, "flac": nil, "m4a": nil, "ogg": nil, "opus": nil, "wv": nil, "wma": nil, "mp4": video, "mkv": video,
 	} {
 		record := func(frequency string) string {
-			return makeMedia(t, "a."+ending, append([]string{"-f", "lavfi", "-i", "sine=d=4:f=" + frequency}, more...)...)
+			return ffmpegtest.Make(t, "a."+ending, append([]string{"-f", "lavfi", "-i", "sine=d=4:f=" + frequency}, more...)...)
 		}
 		plain := record("440")
-		tagged := makeMedia(t, "b."+ending, "-i", plain, "-c", "copy", "-metadata", "title=A title that was not there")
+		tagged := ffmpegtest.Make(t, "b."+ending, "-i", plain, "-c", "copy", "-metadata", "title=A title that was not there")
 		if a, b, other := hash(plain), hash(tagged), hash(record("441")); a != b || a == other {
 			t.Errorf("%s: got %x, with tags %x, and %x for another recording", ending, a, b, other)
 		}

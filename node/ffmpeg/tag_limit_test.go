@@ -1,4 +1,4 @@
-package ffmpeg
+package ffmpeg_test
 
 import (
 	"bytes"
@@ -9,7 +9,10 @@ import (
 	"testing"
 	"time"
 
+	"malla/node/ffmpeg"
+	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/media"
+	"malla/node/media/mediatest"
 )
 
 // crowdedFiles has songs with that many tags, by how they are written.
@@ -33,8 +36,8 @@ func crowdedFiles(t *testing.T, tags int) map[string][]byte {
 	}
 	ape := append(binary.LittleEndian.AppendUint32([]byte("APETAGEX\xd0\x07\x00\x00"), uint32(len(items)+32)), make([]byte, 16)...)
 	binary.LittleEndian.PutUint32(ape[16:], uint32(tags))
-	mp3 := readFile(t, makeMedia(t, "a.mp3", with(toneArgs, "-id3v2_version", "0", "-map_metadata", "-1")...))
-	flac := readFile(t, makeMedia(t, "a.flac", toneArgs...))
+	mp3 := mediatest.Read(t, ffmpegtest.Make(t, "a.mp3", ffmpegtest.With(ffmpegtest.ToneArgs, "-id3v2_version", "0", "-map_metadata", "-1")...))
+	flac := mediatest.Read(t, ffmpegtest.Make(t, "a.flac", ffmpegtest.ToneArgs...))
 	const header = 4 + 4 + 34 // the first block, behind which the others are left out
 	sound := header
 	for last := false; !last; {
@@ -51,11 +54,11 @@ func crowdedFiles(t *testing.T, tags int) map[string][]byte {
 }
 
 func TestTagLimitRefusesThousandsOfTagsAtOnce(t *testing.T) {
-	r := newRunner(t, Limits{})
+	r := ffmpegtest.Runner(t)
 	for name, data := range crowdedFiles(t, 20_000) {
 		begin := time.Now()
-		info, err := r.Probe(t.Context(), writeFile(t, name, data))
-		if told := (*Error)(nil); !errors.Is(err, ErrRefused) || !errors.As(err, &told) || !told.HitLimit() {
+		info, err := r.Probe(t.Context(), mediatest.Write(t, name, data))
+		if told := (*ffmpeg.Error)(nil); !errors.Is(err, ffmpeg.ErrRefused) || !errors.As(err, &told) || !told.HitLimit() {
 			t.Errorf("%s after %v: %+v, %v", name, time.Since(begin), info, err)
 		}
 	}

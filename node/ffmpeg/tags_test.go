@@ -1,25 +1,27 @@
-package ffmpeg
+package ffmpeg_test
 
 import (
 	"bytes"
 	"encoding/binary"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
+	"malla/node/ffmpeg"
+	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/media"
+	"malla/node/media/mediatest"
 	"malla/node/nodetest/suite"
 )
 
 // checkTags wants tags of a file, whether its headers are read here or by FFmpeg.
-func checkTags(t *testing.T, r *Runner, name string, data []byte, want map[string]string) {
+func checkTags(t *testing.T, r *ffmpeg.Runner, name string, data []byte, want map[string]string) {
 	t.Helper()
-	path := writeFile(t, "x", data)
+	path := mediatest.Write(t, "x", data)
 	checkSkim(t, r, path)
 	info, err := r.Probe(t.Context(), path)
 	if err != nil {
-		t.Errorf("%s: %v%s", name, err, details(err))
+		t.Errorf("%s: %v%s", name, err, ffmpegtest.Details(err))
 		return
 	}
 	for tag, value := range want {
@@ -32,80 +34,38 @@ func checkTags(t *testing.T, r *Runner, name string, data []byte, want map[strin
 // m4aWith is an M4A with tags that have names of their own.
 func m4aWith(t *testing.T, words map[string]string) []byte {
 	t.Helper()
-	path := makeMedia(t, "a.m4a", toneArgs...)
+	path := ffmpegtest.Make(t, "a.m4a", ffmpegtest.ToneArgs...)
 	var tags media.Tags
 	tags.Set("title", "Song")
 	for name, value := range words {
 		tags.Set(name, value)
 	}
-	return withTags(t, readFile(t, path), media.MOV, tags)
-}
-
-func withTags(t *testing.T, data []byte, c media.Container, tags media.Tags) []byte {
-	t.Helper()
-	patches, err := media.WriteTags(bytes.NewReader(data), int64(len(data)), c, tags, media.Gapless{})
-	if len(patches) == 0 {
-		t.Fatalf("no tags: %v: got length %d, want more than 0", err, len(patches))
-	}
-	for _, p := range patches {
-		data = slices.Concat(data[:p.From], p.Data, data[p.To:])
-	}
-	return data
-}
-
-// allTags returns the tags of a file by their canonical names.
-func allTags(data []byte, info media.Info) map[string]string {
-	tags, _ := media.ReadTags(bytes.NewReader(data), int64(len(data)), info)
-	all := map[string]string{}
-	for _, name := range media.TagNames(bytes.NewReader(data), int64(len(data)), info) {
-		all[name] = tags.Get(name)
-	}
-	return all
+	return mediatest.WithTags(t, mediatest.Read(t, path), media.MOV, tags)
 }
 
 func TestReleasesAreKnownAsMusicBrainzDoes(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
-	r := newRunner(t, Limits{})
-	song := readFile(t, makeMedia(t, "a.mp3", with(toneArgs, "-id3v2_version", "0")...))
+	r := ffmpegtest.Runner(t)
+	song := mediatest.Read(t, ffmpegtest.Make(t, "a.mp3", ffmpegtest.With(ffmpegtest.ToneArgs, "-id3v2_version", "0")...))
 	tagged := func(file string, tags ...string) []byte {
-		args := toneArgs
+		args := ffmpegtest.ToneArgs
 		for _, tag := range tags {
-			args = with(args, "-metadata", tag)
+			args = ffmpegtest.With(args, "-metadata", tag)
 		}
-		return readFile(t, makeMedia(t, file, args...))
+		return mediatest.Read(t, ffmpegtest.Make(t, file, args...))
 	}
-	id := id3Frame(3, "TXXX", 0, []byte("\x00MusicBrainz Album Id\x00an-id"))
+	id := mediatest.ID3Frame(3, "TXXX", 0, []byte("\x00MusicBrainz Album Id\x00an-id"))
 	for name, data := range map[string][]byte{
 		"FLAC":    tagged("a.flac", "MUSICBRAINZ_ALBUMID=an-id", "ORIGINALDATE=1969", "ORIGINALYEAR=1968"),
 		"Opus":    tagged("a.opus", "MUSICBRAINZ_ALBUMID=an-id", "ORIGINALDATE=1969"),
 		"WMA":     tagged("a.wma", "MusicBrainz/Album Id=an-id", "WM/OriginalReleaseYear=1969"),
 		"M4A":     m4aWith(t, map[string]string{"MusicBrainz Album Id": "an-id", "originaldate": "1969"}),
-		"ID3v2.3": append(id3Tagged(3, 0, id, id3Frame(3, "TORY", 0, []byte("\x001969"))), song...),
-		"ID3v2.4": append(id3Tagged(4, 0, id, id3Frame(4, "TDOR", 0, []byte("\x001969"))), song...),
+		"ID3v2.3": append(mediatest.ID3Tag(3, 0, id, mediatest.ID3Frame(3, "TORY", 0, []byte("\x001969"))), song...),
+		"ID3v2.4": append(mediatest.ID3Tag(4, 0, id, mediatest.ID3Frame(4, "TDOR", 0, []byte("\x001969"))), song...),
 	} {
 		checkTags(t, r, name, data, map[string]string{"musicbrainz_albumid": "an-id", "original_date": "1969"})
 	}
-}
-
-// apeFields is an APEv2 tag with texts. Some programs leave out its header.
-func apeFields(headed bool, texts ...string) []byte {
-	var items []byte
-	for i := 0; i < len(texts); i += 2 {
-		items = binary.LittleEndian.AppendUint32(items, uint32(len(texts[i+1])))
-		items = append(items, "\x00\x00\x00\x00"+texts[i]+"\x00"+texts[i+1]...)
-	}
-	mark := func(flags uint32) []byte {
-		b := binary.LittleEndian.AppendUint32([]byte("APETAGEX"), 2000)
-		for _, n := range []uint32{uint32(len(items) + 32), uint32(len(texts) / 2), flags, 0, 0} {
-			b = binary.LittleEndian.AppendUint32(b, n)
-		}
-		return b
-	}
-	if !headed {
-		return append(items, mark(0)...)
-	}
-	return slices.Concat(mark(0xa0000000), items, mark(0x80000000))
 }
 
 // id3v1 is a tag with fields of fixed length.
@@ -121,10 +81,10 @@ func id3v1(title, artist, album, year string, track, genre byte) []byte {
 func TestOtherTagsFillGaps(t *testing.T) {
 	suite.Slow(t)
 	t.Parallel()
-	r := newRunner(t, Limits{})
-	song := readFile(t, makeMedia(t, "a.mp3", with(toneArgs, "-id3v2_version", "0")...))
-	wav := readFile(t, makeMedia(t, "a.wav", with(toneArgs, "-bitexact")...))
-	id3 := id3Tagged(3, 0, id3Frame(3, "TIT2", 0, []byte("\x00Song")), id3Frame(3, "TPE1", 0, []byte("\x00Ana")))
+	r := ffmpegtest.Runner(t)
+	song := mediatest.Read(t, ffmpegtest.Make(t, "a.mp3", ffmpegtest.With(ffmpegtest.ToneArgs, "-id3v2_version", "0")...))
+	wav := mediatest.Read(t, ffmpegtest.Make(t, "a.wav", ffmpegtest.With(ffmpegtest.ToneArgs, "-bitexact")...))
+	id3 := mediatest.ID3Tag(3, 0, mediatest.ID3Frame(3, "TIT2", 0, []byte("\x00Song")), mediatest.ID3Frame(3, "TPE1", 0, []byte("\x00Ana")))
 	chunk := func(kind string, body []byte) []byte {
 		return slices.Concat([]byte(kind), binary.LittleEndian.AppendUint32(nil, uint32(len(body))), body, make([]byte, len(body)%2))
 	}
@@ -140,16 +100,18 @@ func TestOtherTagsFillGaps(t *testing.T) {
 		}
 		return chunk("LIST", body)
 	}
-	full := id3Tagged(3, 0, id3Frame(3, "TIT2", 0, []byte("\x01\xff\xfeA\x00\xf1\x00o\x00")), id3Frame(3, "TPE2", 0, []byte("\x00All")), id3Frame(3, "TPE1", 0, []byte("\x00Ana")), id3Frame(3, "TYER", 0, []byte("\x002001")))
+	full := mediatest.ID3Tag(3, 0, mediatest.ID3Frame(3, "TIT2", 0, []byte("\x01\xff\xfeA\x00\xf1\x00o\x00")), mediatest.ID3Frame(3, "TPE2", 0,
+		[]byte("\x00All")), mediatest.ID3Frame(3, "TPE1", 0, []byte("\x00Ana")), mediatest.ID3Frame(3, "TYER", 0, []byte("\x002001")))
 	for name, row := range map[string]struct {
 		data []byte
 		want map[string]string
 	}{
-		"APEv2 alone": {slices.Concat(song, apeFields(true, "Title", "Song", "Artist", "Ana\x00Bob", "Album Artist", "All", "Year", "2004", "Track", "2/9")),
+		"APEv2 alone": {slices.Concat(song, mediatest.APEFields(true, "Title", "Song", "Artist",
+			"Ana\x00Bob", "Album Artist", "All", "Year", "2004", "Track", "2/9")),
 			map[string]string{"title": "Song", "artist": "Ana;Bob", "album_artist": "All", "date": "2004", "track": "2/9"}},
-		"ReplayGain of mp3gain behind ID3v2": {slices.Concat(id3, song, apeFields(false, "REPLAYGAIN_TRACK_GAIN", "-7.2 dB", "Title", "Other")),
+		"ReplayGain of mp3gain behind ID3v2": {slices.Concat(id3, song, mediatest.APEFields(false, "REPLAYGAIN_TRACK_GAIN", "-7.2 dB", "Title", "Other")),
 			map[string]string{"title": "Song", "artist": "Ana", "replaygain_track_gain": "-7.2 dB"}},
-		"three kinds": {slices.Concat(id3, song, apeFields(true, "Album", "Ape"), id3v1("Old", "Old", "Old", "1999", 7, 17)),
+		"three kinds": {slices.Concat(id3, song, mediatest.APEFields(true, "Album", "Ape"), id3v1("Old", "Old", "Old", "1999", 7, 17)),
 			map[string]string{"title": "Song", "artist": "Ana", "album": "Ape", "date": "1999", "track": "7", "genre": "Rock"}},
 		"ID3v1 by who knows no genre": {slices.Concat(id3, song, id3v1("Old", "Old", "A\xf1o", "", 0, 0)),
 			map[string]string{"title": "Song", "album": "Año", "genre": "", "date": "", "track": ""}},
@@ -165,17 +127,17 @@ func TestOtherTagsFillGaps(t *testing.T) {
 // A large cover in an APEv2 tag made a song seem longer.
 func TestTagsAreNoSound(t *testing.T) {
 	t.Parallel()
-	r := newRunner(t, Limits{})
-	song := readFile(t, makeMedia(t, "a.mp3", with(toneArgs, "-id3v2_version", "0")...))
-	cbr := readFile(t, makeMedia(t, "b.mp3", with(toneArgs, "-id3v2_version", "0", "-write_xing", "0")...))
+	r := ffmpegtest.Runner(t)
+	song := mediatest.Read(t, ffmpegtest.Make(t, "a.mp3", ffmpegtest.With(ffmpegtest.ToneArgs, "-id3v2_version", "0")...))
+	cbr := mediatest.Read(t, ffmpegtest.Make(t, "b.mp3", ffmpegtest.With(ffmpegtest.ToneArgs, "-id3v2_version", "0", "-write_xing", "0")...))
 	for _, headed := range []bool{true, false} {
-		large := apeFields(headed, "Title", "Song", "Cover Art (Front)", string(bytes.Repeat([]byte{0xff, 0xfb, 0x90, 0x64, 0, 1, 2}, 5000)))
+		large := mediatest.APEFields(headed, "Title", "Song", "Cover Art (Front)", string(bytes.Repeat([]byte{0xff, 0xfb, 0x90, 0x64, 0, 1, 2}, 5000)))
 		for _, data := range [][]byte{song, cbr} {
-			plain, err := r.Probe(t.Context(), writeFile(t, "x", data))
+			plain, err := r.Probe(t.Context(), mediatest.Write(t, "x", data))
 			if err != nil {
 				t.Fatal(err)
 			}
-			info, err := r.Probe(t.Context(), writeFile(t, "x", slices.Concat(data, large)))
+			info, err := r.Probe(t.Context(), mediatest.Write(t, "x", slices.Concat(data, large)))
 			if err != nil || info.Duration != plain.Duration || info.Tags["title"] != "Song" {
 				t.Errorf("%v s with a tag, %v s without, %v, %v", info.Duration, plain.Duration, info.Tags, err)
 			}
@@ -183,34 +145,11 @@ func TestTagsAreNoSound(t *testing.T) {
 	}
 }
 
-// Phones and other players know the usual names alone.
-func TestConversionsHaveTagsByTheirUsualNames(t *testing.T) {
-	suite.Slow(t)
-	t.Parallel()
-	r := newRunner(t, Limits{})
-	song := readFile(t, makeMedia(t, "a.mp3", with(toneArgs, "-id3v2_version", "0")...))
-	for file, data := range map[string][]byte{
-		"a.flac": readFile(t, makeMedia(t, "a.flac", with(toneArgs, "-metadata", "TITLE=Song", "-metadata", "ARTIST=Ana", "-metadata", "ALBUM ARTIST=All", "-metadata", "DISK=2")...)),
-		"a.mp3":  slices.Concat(song, apeFields(true, "Title", "Song", "Artist", "Ana", "Album Artist", "All", "Disc", "2")),
-	} {
-		in := writeFile(t, file, data)
-		for _, format := range []string{"m4a", "mp3", "ogg"} {
-			out := filepath.Join(t.TempDir(), "out")
-			convert(t, r, Params{Input: in, Output: out, Info: probe(t, r, in), To: to(format, Options{})})
-			said, err := program(t, "-v", "error", "-i", out, "-f", "ffmetadata", "-map_metadata:g", map[bool]string{true: "0:s:0", false: "0:g"}[format == "ogg"], "-").CombinedOutput()
-			for _, tag := range []string{"title=Song", "artist=Ana", "album_artist=All", "disc=2"} {
-				if err != nil || !strings.Contains(strings.ToLower(string(said)), strings.ToLower(tag)+"\n") {
-					t.Errorf("%s in %s lacks %s: %v\n%s", file, format, tag, err, said)
-				}
-			}
-		}
-	}
-}
-
 func TestEpisodesAreKnownByTheirTags(t *testing.T) {
 	t.Parallel()
-	r := newRunner(t, Limits{})
-	data := readFile(t, makeMedia(t, "a.mp4", "-f", "lavfi", "-i", "testsrc2=size=64x48:rate=5:duration=1", "-c:v", "libx264", "-pix_fmt", "yuv420p",
+	r := ffmpegtest.Runner(t)
+	data := mediatest.Read(t, ffmpegtest.Make(t, "a.mp4", "-f", "lavfi", "-i", "testsrc2=size=64x48:rate=5:duration=1",
+		"-c:v", "libx264", "-pix_fmt", "yuv420p",
 		"-metadata", "show=Series", "-metadata", "season_number=2", "-metadata", "episode_sort=5", "-metadata", "media_type=10"))
 	if _, ok, _ := media.Skim(bytes.NewReader(data), int64(len(data))); !ok {
 		t.Error("the headers tell nothing")
@@ -221,15 +160,53 @@ func TestEpisodesAreKnownByTheirTags(t *testing.T) {
 // Sounds of programs have few frames, and their tags stand right behind them.
 func TestShortSongsWithTagsAreRead(t *testing.T) {
 	t.Parallel()
-	r := newRunner(t, Limits{})
-	beep := readFile(t, makeMedia(t, "a.mp3", "-f", "lavfi", "-i", "sine=duration=0.01", "-id3v2_version", "0", "-write_xing", "0"))
-	for name, tail := range map[string][]byte{"ID3v1": id3v1("Beep", "", "", "", 0, 255), "APEv2": apeFields(true, "Title", "Beep"), "APEv2 without a header": apeFields(false, "Title", "Beep")} {
-		info, err := r.Probe(t.Context(), writeFile(t, "x", slices.Concat(beep, tail)))
-		if err != nil || !near(info.Duration, 0.05, 0.03) || info.Tags["title"] != "Beep" {
+	r := ffmpegtest.Runner(t)
+	beep := mediatest.Read(t, ffmpegtest.Make(t, "a.mp3", "-f", "lavfi", "-i", "sine=duration=0.01", "-id3v2_version", "0", "-write_xing", "0"))
+	for name, tail := range map[string][]byte{"ID3v1": id3v1("Beep", "", "", "", 0, 255), "APEv2": mediatest.APEFields(true, "Title", "Beep"),
+		"APEv2 without a header": mediatest.APEFields(false, "Title", "Beep")} {
+		info, err := r.Probe(t.Context(), mediatest.Write(t, "x", slices.Concat(beep, tail)))
+		if err != nil || !mediatest.Near(info.Duration, 0.05, 0.03) || info.Tags["title"] != "Beep" {
 			t.Errorf("%s: %v s, %v, %v", name, info.Duration, info.Tags, err)
 		}
 	}
-	if info, err := r.Probe(t.Context(), writeFile(t, "x", append(slices.Clone(beep), make([]byte, 500)...))); err != nil {
+	if info, err := r.Probe(t.Context(), mediatest.Write(t, "x", append(slices.Clone(beep), make([]byte, 500)...))); err != nil {
 		t.Errorf("zeros behind it: %+v, %v", info, err)
+	}
+}
+
+func TestTagsOfAnMP3KeepTheirLanguagesAndData(t *testing.T) {
+	t.Parallel()
+	frames := [][]byte{
+		mediatest.ID3Frame(3, "USLT", 0, []byte("\x00spa\x00Lluvia\x00")), mediatest.ID3Frame(3, "USLT", 0, []byte("\x00deu\x00Regen\x00")),
+		mediatest.ID3Frame(3, "COMM", 0, []byte("\x00engOccasion\x00Party\x00")), mediatest.ID3Frame(3, "POPM", 0, []byte("me\x00\xc4")),
+		mediatest.ID3Frame(3, "SYLT", 0, []byte("\x00eng\x02\x01\x00Rain\x00\x00\x00\x00\x10")), mediatest.ID3Frame(3, "PRIV", 0, []byte("me\x00\x01\x02")),
+		mediatest.ID3Frame(3, "WOAS", 0, []byte("https://example.com")),
+	}
+	in := mediatest.ID3Tag(3, 0, frames...)
+	tags, _ := media.ReadTags(bytes.NewReader(in), int64(len(in)), media.Info{Container: media.MP3})
+	out := mediatest.WithTags(t, mediatest.ID3Tag(3, 0), media.MP3, tags)
+	for _, frame := range frames {
+		if bytes.Count(out, frame) != 1 {
+			t.Errorf("got %q, want it to hold %q", out, frame)
+		}
+	}
+}
+
+func TestTagsOfAnyLengthKeepOggPagesInOrder(t *testing.T) {
+	t.Parallel()
+	plain := mediatest.Read(t, ffmpegtest.Make(t, "a.ogg", ffmpegtest.ToneArgs...))
+	var tags media.Tags
+	tags.Set("lyrics", strings.Repeat("la", 100_000))
+	data := mediatest.WithTags(t, plain, media.Ogg, tags)
+	for i, page := range bytes.Split(data, []byte("OggS"))[1:] {
+		if int(page[14]) != i {
+			t.Errorf("page %d has the number %d", i, page[14])
+		}
+	}
+	if info, ok, _ := media.Skim(bytes.NewReader(data), int64(len(data))); !ok || mediatest.AllTags(data, info)["lyrics"] != tags.Get("lyrics") {
+		t.Error("the song or its lyrics cannot be read")
+	}
+	if !bytes.Equal(mediatest.WithTags(t, data, media.Ogg, nil), plain) {
+		t.Error("removing the lyrics does not restore FFmpeg's file")
 	}
 }

@@ -1,9 +1,7 @@
 package ffmpeg
 
 import (
-	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"os/exec"
 	"path/filepath"
@@ -31,7 +29,6 @@ type Tools struct {
 
 	KeepPriority bool // the programs run at this process's CPU priority instead of a lower one, for tests
 
-	env     []string // makes them start faster
 	dialect dialect
 }
 
@@ -50,7 +47,7 @@ type launch struct {
 }
 
 func (t Tools) launch() launch {
-	return launch{env: t.env, unsandboxed: t.Free != nil, keepPriority: t.KeepPriority}
+	return launch{unsandboxed: t.Free != nil, keepPriority: t.KeepPriority}
 }
 
 // Locate finds ffmpeg and ffprobe, in PATH if no path is given, and queries their capabilities. It
@@ -68,22 +65,22 @@ func Locate(ctx context.Context, ffmpeg, ffprobe string) (Tools, error) {
 	if err != nil {
 		return Tools{}, err
 	}
-	if t.Version = parseVersion(out); tooOld(t.Version) {
+	t.Version = parseVersion(out)
+	if tooOld(t.Version) {
 		return Tools{}, fmt.Errorf("%w: version %s is too old, install %d.%d or newer", ErrMissing, t.Version, oldestMajor, oldestMinor)
 	}
-	libraries := slices.DeleteFunc([]string{chromaprint, libass}, func(name string) bool { return !slices.Contains(strings.Fields(out), "--enable-"+name) })
+	libraries := slices.DeleteFunc([]string{Chromaprint, Libass}, func(name string) bool { return !slices.Contains(strings.Fields(out), "--enable-"+name) })
 	if out, err = query(ctx, t.FFmpeg, "-encoders"); err != nil {
 		return Tools{}, err
 	}
 	t.Encoders = slices.Sorted(slices.Values(append(parseEncoders(out), libraries...)))
 	if t.usesOpenH264() && !openH264Works(ctx, t) {
-		t.Encoders = slices.DeleteFunc(t.Encoders, func(name string) bool { return name == openH264 })
+		t.Encoders = slices.DeleteFunc(t.Encoders, func(name string) bool { return name == OpenH264 })
 	}
 	t.Free = checkSandbox(ctx, t)
-	t.env = startEnv(ctx, t.FFmpeg, t.FFprobe)
 	t.dialect, err = dialectOf(ctx, t)
 	if t.dialect.useVsync { // before 5.1, FFmpeg can set neither its quality nor its threads
-		t.Encoders = slices.DeleteFunc(t.Encoders, func(name string) bool { return name == svtAV1.Name })
+		t.Encoders = slices.DeleteFunc(t.Encoders, func(name string) bool { return name == libSVTAV1 })
 	}
 	return t, err
 }
@@ -108,7 +105,7 @@ func query(ctx context.Context, program, question string) (string, error) {
 
 // queryLimits are generous because a very busy machine takes half a minute to answer, and a node must
 // start there too. It serves nothing until it has the answers, so they do not wait for other programs.
-var queryLimits = childLimits{wall: 2 * time.Minute, memory: 2 << 30, cpu: 20 * time.Second, urgency: Watched}
+var queryLimits = ProcessLimits{wall: 2 * time.Minute, memory: 2 << 30, CPU: 20 * time.Second, urgency: Watched}
 
 // retryIfKilled calls run, which starts a program that reads no file, and retries if the system kills it,
 // as in a brief memory shortage. These queries run only at startup, so a failure would leave the
@@ -127,9 +124,9 @@ func retryIfKilled(ctx context.Context, run func() (outcome, error)) (res outcom
 
 // queryChild is like [query] for a child that is set up except for its arguments.
 func queryChild(ctx context.Context, c child, question string) (string, error) {
-	var out *cappedBuffer
+	var out *CappedBuffer
 	res, err := retryIfKilled(ctx, func() (outcome, error) {
-		out = &cappedBuffer{limit: 1 << 20}
+		out = &CappedBuffer{Limit: 1 << 20}
 		c.args, c.stdout, c.limits = []string{"-hide_banner", question}, out, queryLimits
 		return runChild(ctx, c)
 	})
@@ -137,7 +134,7 @@ func queryChild(ctx context.Context, c child, question string) (string, error) {
 		return "", fmt.Errorf("%s %s: %w", filepath.Base(c.path), question, err)
 	}
 	if !res.ok {
-		return "", fmt.Errorf("%w: %s %s does not run: %s", ErrMissing, filepath.Base(c.path), question, logText(res.stderr))
+		return "", fmt.Errorf("%w: %s %s does not run: %s", ErrMissing, filepath.Base(c.path), question, LogText(res.stderr))
 	}
 	return out.String(), nil
 }
@@ -182,20 +179,4 @@ func parseEncoders(text string) []string {
 	}
 	slices.Sort(names)
 	return names
-}
-
-var errTooMuchOutput = errors.New("output exceeds its limit")
-
-// A cappedBuffer keeps what a child prints and refuses more than its limit,
-// which ends the child.
-type cappedBuffer struct {
-	bytes.Buffer
-	limit int
-}
-
-func (b *cappedBuffer) Write(p []byte) (int, error) {
-	if b.Len()+len(p) > b.limit {
-		return 0, errTooMuchOutput
-	}
-	return b.Buffer.Write(p)
 }

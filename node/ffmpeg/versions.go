@@ -8,33 +8,33 @@ import (
 )
 
 const (
-	// fpsModeFlag is the option that controls how frame timestamps are handled.
-	fpsModeFlag = "-fps_mode:v:0"
+	// FPSModeFlag is the option that controls how frame timestamps are handled.
+	FPSModeFlag = "-fps_mode:v:0"
 
-	// timeBaseFlag is the option that sets the video encoder's time base.
-	timeBaseFlag = "-enc_time_base:v:0"
+	// TimeBaseFlag is the option that sets the video encoder's time base.
+	TimeBaseFlag = "-enc_time_base:v:0"
 
-	// inputTimeBase selects the input's time base.
-	inputTimeBase = "-1"
+	// InputTimeBase selects the input's time base.
+	InputTimeBase = "-1"
 
-	// movieScaleFlag is the option that sets the precision of a track's start in MP4. FFmpeg 4.4 always
+	// MovieScaleFlag is the option that sets the precision of a track's start in MP4. FFmpeg 4.4 always
 	// counts milliseconds.
-	movieScaleFlag = "-movie_timescale"
+	MovieScaleFlag = "-movie_timescale"
 
-	// queueSizeFlag is the option that sets how many packets a separate thread reads ahead for each of
+	// QueueSizeFlag is the option that sets how many packets a separate thread reads ahead for each of
 	// several inputs. When packets are only copied, that thread costs as much as everything else.
-	queueSizeFlag = "-thread_queue_size"
+	QueueSizeFlag = "-thread_queue_size"
 
-	// noQueue disables that thread.
-	noQueue = "0"
+	// NoQueue disables that thread.
+	NoQueue = "0"
 
-	// shortenFilter begins the last bitstream filter of a list, which sets the duration of packets.
+	// ShortenFilter begins the last bitstream filter of a list, which sets the duration of packets.
 	// FFmpeg cannot do that before 5.1.
-	shortenFilter = "setts=duration="
+	ShortenFilter = "setts=duration="
 
-	// asRGB is the filter that reinterprets the planes of a frame as red, green and blue, in that
+	// AsRGB is the filter that reinterprets the planes of a frame as red, green and blue, in that
 	// order. asRGBOld is its syntax before FFmpeg 5.1.
-	asRGB    = "mergeplanes=format=gbrp16le:map0p=1:map1p=2:map2p=0"
+	AsRGB    = "mergeplanes=format=gbrp16le:map0p=1:map1p=2:map2p=0"
 	asRGBOld = "mergeplanes=0x010200:gbrp16le"
 )
 
@@ -49,9 +49,9 @@ type dialect struct {
 // errors. Builds from git have no version number, and the help text still lists the old time base.
 func dialectOf(ctx context.Context, t Tools) (dialect, error) {
 	args := append(lavfiArgs(), "-f", "lavfi", "-i", "color=size=16x16:rate=10:duration=0.1")
-	args = append(args, fpsModeFlag, "vfr", timeBaseFlag, "demux", "-f", "null", "-")
+	args = append(args, FPSModeFlag, "vfr", TimeBaseFlag, "demux", "-f", "null", "-")
 	res, err := retryIfKilled(ctx, func() (outcome, error) {
-		return runChild(ctx, child{path: t.FFmpeg, launch: launch{env: t.env, unsandboxed: true}, args: args, limits: queryLimits})
+		return runChild(ctx, child{path: t.FFmpeg, launch: launch{unsandboxed: true}, args: args, limits: queryLimits})
 	})
 	if err != nil {
 		return dialect{}, fmt.Errorf("try ffmpeg: %w", err)
@@ -71,24 +71,27 @@ func lavfiArgs() []string {
 // translate translates args into the dialect.
 func (d dialect) translate(args []string) []string {
 	args = slices.Clone(args)
-	if at := slices.Index(args, movieScaleFlag); at >= 0 && d.useVsync {
+	if at := slices.Index(args, MovieScaleFlag); at >= 0 && d.useVsync {
 		args = slices.Delete(args, at, at+2)
 	}
 	for i, arg := range args {
 		if d.useVsync {
-			args[i] = strings.ReplaceAll(arg, asRGB, asRGBOld)
-			if before, _, ok := strings.Cut(arg, shortenFilter); ok && i > 0 && strings.HasPrefix(args[i-1], "-bsf") {
+			args[i] = strings.ReplaceAll(arg, AsRGB, asRGBOld)
+			if before, _, ok := strings.Cut(arg, ShortenFilter); ok && i > 0 && strings.HasPrefix(args[i-1], "-bsf") {
 				args[i] = before + "null"
 			}
 		}
 		switch {
-		case arg == fpsModeFlag && d.useVsync:
+		case arg == FPSModeFlag && d.useVsync:
 			args[i] = "-vsync"
-		case arg == inputTimeBase && d.useDemux && i > 0 && args[i-1] == timeBaseFlag:
+		case arg == InputTimeBase && d.useDemux && i > 0 && args[i-1] == TimeBaseFlag:
 			args[i] = "demux"
-		case arg == noQueue && d.useDemux && i > 0 && args[i-1] == queueSizeFlag: // these versions always have the thread
+		case arg == NoQueue && d.useDemux && i > 0 && args[i-1] == QueueSizeFlag: // these versions always have the thread
 			args[i] = "8"
 		}
 	}
 	return args
 }
+
+// ConcatTakesOptions reports whether scripts for the concat demuxer may set options for their files.
+func (r *Runner) ConcatTakesOptions() bool { return !r.tools.dialect.useVsync }

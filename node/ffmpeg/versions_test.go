@@ -5,16 +5,18 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"malla/node/media/mediatest"
 )
 
 func TestVersionsGetTheirOwnArguments(t *testing.T) {
-	args := []string{"-map_chapters", "-1", fpsModeFlag, "vfr", timeBaseFlag, inputTimeBase, queueSizeFlag, noQueue, "-t", "1"}
+	args := []string{"-map_chapters", "-1", FPSModeFlag, "vfr", TimeBaseFlag, InputTimeBase, QueueSizeFlag, NoQueue, "-t", "1"}
 	for said, want := range map[string]string{
 		"":                                   "-map_chapters -1 -fps_mode:v:0 vfr -enc_time_base:v:0 demux -thread_queue_size 8 -t 1",
 		"Invalid time base: demux":           "-map_chapters -1 -fps_mode:v:0 vfr -enc_time_base:v:0 -1 -thread_queue_size 0 -t 1",
 		"Unrecognized option 'fps_mode:v:0'": "-map_chapters -1 -vsync vfr -enc_time_base:v:0 -1 -thread_queue_size 0 -t 1",
 	} {
-		program := writeFile(t, "ffmpeg", []byte("#!/bin/sh\necho \""+said+"\" >&2\n"))
+		program := mediatest.Write(t, "ffmpeg", []byte("#!/bin/sh\necho \""+said+"\" >&2\n"))
 		if err := os.Chmod(program, 0o700); err != nil {
 			t.Fatal(err)
 		}
@@ -23,7 +25,16 @@ func TestVersionsGetTheirOwnArguments(t *testing.T) {
 			t.Errorf("%q: %s, %v, want %s", said, got, err, want)
 		}
 	}
-	if !slices.Contains(args, inputTimeBase) || !slices.Contains(args, fpsModeFlag) {
+	if !slices.Contains(args, InputTimeBase) || !slices.Contains(args, FPSModeFlag) {
 		t.Error("the arguments were changed in place")
+	}
+}
+
+func TestVersions(t *testing.T) {
+	for version, old := range map[string]bool{"5.1.9-0+deb12u1": false, "4.4": false, "4.3.8": true, "3.4.13-0ubuntu": true,
+		"n7.0": false, "n4.2": true, "N-118000-gabcdef": false, "git-2024": false, "unknown": false, "8.0": false, "4.4.2-0ubuntu": false} {
+		if tooOld(version) != old {
+			t.Errorf("%s: too old is %v", version, !old)
+		}
 	}
 }

@@ -19,8 +19,8 @@ var harmlessLine = regexp.MustCompile(`^\[(h264|NULL)\b.*(mmco: unref short fail
 
 var otherDecoders = slices.Concat(media.AudioDecoders, textDecoders, probeDecoders)
 
-// videoErrors returns the lines of a log that may mean that frames of the video are wrong or missing.
-func videoErrors(log string) string {
+// VideoErrors returns the lines of a log that may mean that frames of the video are wrong or missing.
+func VideoErrors(log string) string {
 	var kept []string
 	for line := range strings.SplitSeq(log, "\n") {
 		if m := errorLine.FindStringSubmatch(line); m != nil && !slices.Contains(otherDecoders, m[1]) && !harmlessLine.MatchString(line) {

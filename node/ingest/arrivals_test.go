@@ -32,10 +32,10 @@ func TestArrivalsIndexMatroskaWithoutACopy(t *testing.T) {
 		if _, err := io.Copy(io.Discard, sent); err != nil {
 			t.Fatal(err)
 		}
-		item, _, err := r.ImportUpload(t.Context(), state.Arrival{Owner: "u1", Name: "film.mkv", Blob: r.blob(path), Upload: "u"})
-		if indexed := !item.Content.Index.Ref.IsZero(); err != nil || indexed != (seen == pause) || r.read >= int64(len(data)) {
-			t.Fatalf("%d: got an index: %t, %v, after reading %d of %d bytes, want indexed %v and r.read less than %v",
-				seen, indexed, err, r.read, len(data), (seen == pause), int64(len(data)))
+		item, _, err := r.ImportUpload(t.Context(), state.Arrival{Owner: "u1", Name: "film.mkv", Blob: r.Blob(path), Upload: "u"})
+		if indexed := !item.Content.Index.Ref.IsZero(); err != nil || indexed != (seen == pause) || r.BytesRead >= int64(len(data)) {
+			t.Fatalf("%d: got an index: %t, %v, after reading %d of %d bytes, want indexed %v and r.BytesRead less than %v",
+				seen, indexed, err, r.BytesRead, len(data), (seen == pause), int64(len(data)))
 		}
 		want, err := r.ff.Index(t.Context(), path, InfoOf(item.Content))
 		if err != nil {
@@ -54,7 +54,7 @@ func TestIndexOfARecordingIsReplacedAfterTheUpgrade(t *testing.T) {
 	suite.Slow(t)
 	dir, r := t.TempDir(), newRig(t)
 	ffmpegs(t, dir, "-f lavfi -i testsrc2=s=64x48:d=6 film.ts")
-	item, _, err := r.Import(t.Context(), "u1", "film.ts", r.blob(filepath.Join(dir, "film.ts")), false)
+	item, _, err := r.Import(t.Context(), "u1", "film.ts", r.Blob(filepath.Join(dir, "film.ts")), false)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,13 +8,15 @@ import (
 	"path/filepath"
 
 	"malla/cluster/state"
+	"malla/node/convert/encode"
+	"malla/node/convert/plan"
 	"malla/node/ffmpeg"
 )
 
 // CueTrackContent returns the description and file extension that a cue track has once it is cut out of
 // file.
 func CueTrackContent(file state.Content) (song state.Content, ending string) {
-	info, format := ffmpeg.ExcerptInfo(InfoOf(file))
+	info, format := plan.ExcerptInfo(InfoOf(file))
 	song = Describe(file.Blob, info)
 	song.Detailed = file.Detailed // older nodes would drop it
 	return song, format.Name
@@ -45,12 +47,12 @@ func (l *Importer) cutOut(ctx context.Context, item state.Media, made *taggedCop
 	ctx, end := withGracePeriod(ctx, retagGrace)
 	defer end()
 	file, blob := item.AsFile(), item.Content.Blob
-	p := ffmpeg.Params{
-		Info: InfoOf(file.Content), Retag: state.Input{Content: &file.Content, Edited: file.Edited}.Retag(),
-		Output: filepath.Join(l.cfg.Scratch, "song-"+rand.Text()), Urgency: ffmpeg.Quick,
+	p := encode.Task{
+		Params: ffmpeg.Params{Info: InfoOf(file.Content), Output: filepath.Join(l.cfg.Scratch, "song-"+rand.Text()), Urgency: ffmpeg.Quick},
+		Retag:  state.Input{Content: &file.Content, Edited: file.Edited}.Retag(),
 	}
 	from, to := item.Within.Seconds()
-	if p.To, err = ffmpeg.Excerpt(p.Info, from, to); err != nil {
+	if p.Request, err = plan.Excerpt(p.Info, from, to); err != nil {
 		return err
 	}
 	release, err := l.cfg.Blobs.Reserve(blob.Size + item.Size())

@@ -1,4 +1,4 @@
-// Package ingest imports files into the library and queues conversions, by proposing commands to
+// Package ingest imports files into the library, by proposing commands to
 // the replicated log. Files are probed first: an item is only proposed for bytes that are stored
 // and are media. The package also writes copies of files with edited tags, and cuts cue tracks out
 // of their files.
@@ -18,6 +18,8 @@ import (
 
 	"malla/blobs"
 	"malla/cluster/state"
+	"malla/node/convert/encode"
+	"malla/node/convert/spec"
 	"malla/node/ffmpeg"
 	"malla/node/library"
 	"malla/node/library/catalog"
@@ -30,19 +32,13 @@ type Config struct {
 	Proposer Proposer
 	Blobs    Blobs
 	Intake   BlobWriter
-	Arrivals *Arrivals                                                                          // may be nil
-	FFmpeg   Prober                                                                             // nil if this node has no FFmpeg
-	Convert  func(context.Context, ffmpeg.Params, func(ffmpeg.Progress)) (ffmpeg.Report, error) // nil if this node has no FFmpeg
-	// like Encoders for the other nodes, which may convert later; may be nil
-	Absent func() []uint64
-	// encoder bit set of each converting node, 0 if it reports none; nil if unknown
-	Encoders func() []uint64
-	// number of concurrent tasks of each converting node; nil if unknown
-	Slots   func() []int
-	Alive   func(state.NodeID) bool // whether a node is believed to be up; nil: all are
-	Scratch string                  // directory for temporary files; emptied at start
-	Now     func() time.Time        // the mesh's clock
-	Logger  *slog.Logger
+	Arrivals *Arrivals                                                                        // may be nil
+	FFmpeg   Prober                                                                           // nil if this node has no FFmpeg
+	Convert  func(context.Context, encode.Task, func(ffmpeg.Progress)) (encode.Report, error) // nil if this node has no FFmpeg
+	Alive    func(state.NodeID) bool                                                          // whether a node is believed to be up; nil: all are
+	Scratch  string                                                                           // directory for temporary files; emptied at start
+	Now      func() time.Time                                                                 // the mesh's clock
+	Logger   *slog.Logger
 }
 
 // States provides the replicated state.
@@ -90,13 +86,12 @@ type Prober interface {
 	IndexBlocks(ctx context.Context, path string, info media.Info, blocks *media.BlockLister) (x media.Index, ok bool)
 	// IndexSamples is like Index for an MP4 file, but reads little of it.
 	IndexSamples(ctx context.Context, path string, info media.Info) (x media.Index, ok bool)
-	FindBars(ctx context.Context, p ffmpeg.Params) (ffmpeg.Conversion, error)
 	// StreamHash returns a hash that is equal for versions of a recording that differ only in their
 	// tags.
 	StreamHash(ctx context.Context, path string, info media.Info) (string, error)
 }
 
-// An Importer imports files into the library and queues conversions.
+// An Importer imports files into the library.
 type Importer struct {
 	cfg      Config
 	probing  chan struct{} // semaphore for FFmpeg probes, one slot per CPU
@@ -250,9 +245,9 @@ func (l *Importer) derivedTags(one state.Arrival, content state.Content) state.T
 		cmp.Or(one.Path, one.Album), l.cfg.Now().Year()+1)
 }
 
-// userError converts an error from package ffmpeg to an error for users.
-func userError(err error) error {
-	var option *ffmpeg.OptionError
+// UserError converts an error from package ffmpeg or spec to an error for users.
+func UserError(err error) error {
+	var option *spec.OptionError
 	var told *ffmpeg.Error
 	switch {
 	case errors.As(err, &option):

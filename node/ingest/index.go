@@ -141,8 +141,8 @@ func (l *Importer) indexOf(ctx context.Context, item *state.Media) (media.Index,
 	return x, nil
 }
 
-// segmentIndex is like [Importer.indexOf] for planning segments.
-func (l *Importer) segmentIndex(ctx context.Context, item *state.Media) (media.Index, error) {
+// SegmentIndex is like [Importer.indexOf] for planning segments.
+func (l *Importer) SegmentIndex(ctx context.Context, item *state.Media) (media.Index, error) {
 	x, err := l.indexOf(ctx, item)
 	return x.ForSegments(media.Container(item.Content.Container)), err
 }

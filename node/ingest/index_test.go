@@ -2,7 +2,6 @@ package ingest
 
 import (
 	"context"
-	"errors"
 	"io"
 	"log/slog"
 	"path/filepath"
@@ -10,11 +9,9 @@ import (
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
-	"time"
 
 	"malla/blobs"
 	"malla/cluster/state"
-	"malla/node/ffmpeg"
 	"malla/node/media"
 	"malla/node/nodetest/suite"
 	"malla/node/sparse"
@@ -82,86 +79,6 @@ func TestFewIndexesAreMadeAtOnce(t *testing.T) {
 	})
 }
 
-func TestHardwareThatNobodyHasIsRefused(t *testing.T) {
-	software, refused := ffmpeg.EncoderBits([]string{"libx264", "aac"}), state.ErrInvalid
-	chip := software | ffmpeg.EncoderBits([]string{"h264_hardware"})
-	item := state.Media{ID: "m1", Owner: "u1", Content: Describe(blobs.Blob{}, media.Info{Container: media.MOV, Kind: media.Video, Duration: 60, Streams: []media.Stream{
-		{Type: "video", Codec: "mpeg4", PixFmt: "yuv420p", Width: 160, Height: 120, FPS: 25, Duration: 60},
-	}})}
-	for _, row := range []struct {
-		nodes   []uint64
-		options string
-		want    error
-	}{
-		{[]uint64{software, software}, `{"encoder": "hardware"}`, refused},
-		{[]uint64{software, chip}, `{"encoder": "hardware"}`, errAsked},
-		{[]uint64{software, 0}, `{"encoder": "hardware"}`, errAsked}, // of another version: it may
-		{nil, `{"encoder": "hardware"}`, refused},
-		{nil, `{}`, errAsked}, // a node with FFmpeg may come
-	} {
-		l, err := New(Config{State: state.New(), Proposer: asking{}, Encoders: func() []uint64 { return row.nodes }, Now: time.Now, Scratch: filepath.Join(t.TempDir(), "scratch"), Logger: slog.New(slog.DiscardHandler)})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if _, _, err := l.Convert(t.Context(), item, state.Conversion{Format: "mp4", Options: []byte(row.options)}); !errors.Is(err, row.want) {
-			t.Errorf("%x %s: %v, want %v", row.nodes, row.options, err, row.want)
-		}
-	}
-}
-
-// asking is a mesh that answers every proposal with errAsked.
-type asking struct{}
-
-var errAsked = errors.New("asked")
-
-func (asking) Propose(context.Context, state.Command) (state.Result, error) {
-	return state.Result{}, errAsked
-}
-
-// maxEntry is what the log takes as one entry (cluster.Propose), in bytes.
-const maxEntry = 256 << 10
-
-func TestJobOfTheLargestSizeFitsIntoTheLog(t *testing.T) {
-	const hours, rate, every = 12, 60, 30 // a key each half second
-	n := hours * 3600 * rate
-	x := media.Index{TimeBase: media.Rational{Num: 1, Den: rate}, Rate: media.Rational{Num: rate, Den: 1}, Size: 1 << 40, Pictures: make([]int64, n)}
-	for i := range x.Pictures {
-		x.Pictures[i] = int64(i)
-		if i%every == 0 {
-			x.Keys = append(x.Keys, media.Key{Picture: i, Pos: int64(i) * 1000, Gap: every})
-		}
-	}
-	info := media.Info{Container: media.Matroska, Kind: media.Video, Duration: hours * 3600, Size: x.Size, Streams: []media.Stream{
-		{Type: "video", Codec: "h264", PixFmt: "yuv420p", Width: 3840, Height: 2160, FPS: rate, Duration: hours * 3600, Default: true},
-	}}
-	languages := "abcdefghijklmnopqrstuvwxyz"
-	for i := 1; i < 64; i++ { // each is left out by a sentence of its own, as far as that goes
-		info.Streams = append(info.Streams, media.Stream{Index: i, Type: "subtitle", Codec: "hdmv_pgs_subtitle", Language: "x" + languages[i%26:i%26+1] + languages[i/26:i/26+1]})
-	}
-	item := state.Media{Content: Describe(blobs.Blob{Size: x.Size}, info)}
-	c, err := newConversion(item, state.Conversion{Format: "webm", Options: []byte(`{"preset": "veryslow", "audio_bitrate": "128k"}`)})
-	if err != nil {
-		t.Fatal(err)
-	}
-	class := c.to.CostClass()
-	if (&Importer{}).splitIntoSegments(c, x, class, 0, []int{10_000}); len(c.tasks) < 380 {
-		t.Fatalf("%d tasks: %s, want at least 380 tasks", len(c.tasks), c.whole)
-	}
-	c.estimateMemory()
-	for i := range c.tasks {
-		c.tasks[i].Needs = 1<<64 - 1
-	}
-	entry, err := state.Encode("abcdefghijklmnopqrstuvwxyz", state.AddJob{ID: state.JobID(c.tasks[0].ID), Owner: "abcdefghijklmnopqrstuvwxyz", Media: "abcdefghijklmnopqrstuvwxyz",
-		Format: c.to.Format().Name, Recipe: c.recipe, Notes: c.notes, Tasks: c.tasks, Output: "abcdefghijklmnopqrstuvwxyz"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Logf("%d tasks are %d bytes", len(c.tasks), len(entry))
-	if len(entry) > maxEntry/2 {
-		t.Errorf("%d tasks are %d bytes, which is near the %d that an entry may have, want length at most %v", len(c.tasks), len(entry), maxEntry, maxEntry/2)
-	}
-}
-
 // unreachable is a mesh that cannot store anything.
 type unreachable struct{ nowhere }
 
@@ -173,7 +90,7 @@ func TestIndexForPlaybackNeedsNoOtherNode(t *testing.T) {
 	suite.Slow(t)
 	r, dir := newRig(t), t.TempDir()
 	ffmpegs(t, dir, "-f lavfi -i testsrc2=s=64x48:r=5:d=1 film.avi")
-	item, _, err := r.Import(t.Context(), "u1", "film.avi", r.blob(filepath.Join(dir, "film.avi")), false)
+	item, _, err := r.Import(t.Context(), "u1", "film.avi", r.Blob(filepath.Join(dir, "film.avi")), false)
 	if err != nil || !item.Content.Index.Ref.IsZero() {
 		t.Fatalf("got %+v, %v, want a film without an index", item.Content, err)
 	}
@@ -191,7 +108,7 @@ func TestIndexOfLevel9GainsOpenKeyframesAfterTheUpgrade(t *testing.T) {
 	suite.Slow(t)
 	r, dir := newRig(t), t.TempDir()
 	ffmpegs(t, dir, "-f lavfi -i color=s=64x48:d=6 -c:v mpeg2video -g 15 -bf 2 dvd.mkv")
-	item, _, err := r.Import(t.Context(), "u1", "dvd.mkv", r.blob(filepath.Join(dir, "dvd.mkv")), false)
+	item, _, err := r.Import(t.Context(), "u1", "dvd.mkv", r.Blob(filepath.Join(dir, "dvd.mkv")), false)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -199,7 +116,7 @@ func TestIndexOfLevel9GainsOpenKeyframesAfterTheUpgrade(t *testing.T) {
 		if _, err := r.cfg.Proposer.Propose(t.Context(), state.RaiseLevel{To: level}); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := r.segmentIndex(t.Context(), &item); err != nil {
+		if _, err := r.SegmentIndex(t.Context(), &item); err != nil {
 			t.Fatal(err)
 		}
 		item, _ = r.cfg.State.View().Media(item.ID)

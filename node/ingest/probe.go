@@ -178,7 +178,7 @@ func (l *Importer) skim(ctx context.Context, blob blobs.Blob) (info media.Info, 
 	}
 	defer src.Close()
 	if info, ok, err = l.cfg.FFmpeg.Skim(readerAt{src}, blob.Size); err != nil {
-		return info, ok, userError(err)
+		return info, ok, UserError(err)
 	}
 	return info, ok, nil
 }
@@ -210,7 +210,7 @@ func (l *Importer) probe(ctx context.Context, s *probeFile, blob blobs.Blob) (me
 			return media.Info{}, ctx.Err()
 		}
 		if told := (*ffmpeg.Error)(nil); errors.As(err, &told) && told.HitLimit() {
-			return media.Info{}, userError(err)
+			return media.Info{}, UserError(err)
 		}
 		missed := s.Missed()
 		if len(missed) == 0 && err == nil && !unsure {
@@ -238,7 +238,7 @@ func (l *Importer) probe(ctx context.Context, s *probeFile, blob blobs.Blob) (me
 	info, err := l.cfg.FFmpeg.Probe(ctx, s.Name())
 	if err != nil {
 		l.cfg.Logger.DebugContext(ctx, "probe refused an upload", "blob", blob.Ref.Short(), "err", err)
-		return media.Info{}, userError(err)
+		return media.Info{}, UserError(err)
 	}
 	return info, nil
 }

@@ -119,8 +119,8 @@ func (r *rig) imported(t *testing.T, path string) (state.Content, int64) {
 	if _, err := r.Propose(t.Context(), state.RaiseLevel{To: state.Level}); err != nil {
 		t.Fatal(err)
 	}
-	r.read = 0
-	blob := r.blob(path)
+	r.BytesRead = 0
+	blob := r.Blob(path)
 	want, err := r.ff.Probe(t.Context(), path)
 	if err != nil {
 		t.Fatal(err)
@@ -129,7 +129,7 @@ func (r *rig) imported(t *testing.T, path string) (state.Content, int64) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	read, content := r.read, item.Content
+	read, content := r.BytesRead, item.Content
 	content.Index = state.Content{}.Index
 	got, _ := json.Marshal(content)
 	if all, _ := json.Marshal(Describe(blob, want)); string(got) != string(all) {
@@ -138,7 +138,7 @@ func (r *rig) imported(t *testing.T, path string) (state.Content, int64) {
 	if left, err := os.ReadDir(r.cfg.Scratch); err != nil || len(left) != 0 {
 		t.Errorf("left behind: %v %v, want none", left, err)
 	}
-	if n := r.taken.Load(); n != 0 {
+	if n := r.Taken.Load(); n != 0 {
 		t.Errorf("%d reservations are kept, want 0", n)
 	}
 	return item.Content, read

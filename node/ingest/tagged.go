@@ -11,6 +11,9 @@ import (
 
 	"malla/blobs"
 	"malla/cluster/state"
+	"malla/node/convert/encode"
+	"malla/node/convert/plan"
+	"malla/node/convert/spec"
 	"malla/node/ffmpeg"
 	"malla/node/media"
 )
@@ -37,7 +40,7 @@ func (l *Importer) Tagged(ctx context.Context, item state.Media) (*os.File, erro
 	if !ok {
 		return nil, nil
 	}
-	p := ffmpeg.Params{Info: info, To: to, Retag: state.Input{Content: &item.Content, Edited: item.Edited}.Retag()}
+	p := encode.Task{Params: ffmpeg.Params{Info: info}, Request: to, Retag: state.Input{Content: &item.Content, Edited: item.Edited}.Retag()}
 	f, err := l.tagged.get(ctx, keyOf(item), func(made *taggedCopy) error { return l.retag(ctx, item, p, made) })
 	if err != nil {
 		return nil, fmt.Errorf("write the tags of %s: %w", item.ID, err)
@@ -64,12 +67,12 @@ func (l *Importer) TaggedIfCached(ctx context.Context, item state.Media) (file *
 
 // retagConversion returns the conversion that rewrites the item's file with its edited tags. ok is false if
 // the original is to be served.
-func (l *Importer) retagConversion(item state.Media) (info media.Info, to ffmpeg.Conversion, ok bool) {
+func (l *Importer) retagConversion(item state.Media) (info media.Info, to spec.Request, ok bool) {
 	if item.Edited == "" || item.Within != nil || l.cfg.Convert == nil || item.Content.Blob.Size > maxRetagSize {
 		return info, to, false
 	}
 	info = InfoOf(item.Content)
-	to, ok = ffmpeg.SelfRemux(info)
+	to, ok = plan.SelfRemux(info)
 	return info, to, ok
 }
 
@@ -93,7 +96,7 @@ func withGracePeriod(ctx context.Context, by time.Duration) (longer context.Cont
 }
 
 // retag writes the copy. If the original is to be served, made.path stays empty.
-func (l *Importer) retag(ctx context.Context, item state.Media, p ffmpeg.Params, made *taggedCopy) error {
+func (l *Importer) retag(ctx context.Context, item state.Media, p encode.Task, made *taggedCopy) error {
 	select {
 	case l.tagging <- struct{}{}:
 		defer func() { <-l.tagging }()

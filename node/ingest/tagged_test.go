@@ -45,7 +45,7 @@ func TestTaggedDownloadHasTheEditedTags(t *testing.T) {
 			suite.LongExcept(t, "song.mp3")
 			path := filepath.Join(dir, row.name)
 			ffmpegs(t, dir, row.args, row.name)
-			item, _, err := r.Import(t.Context(), "u1", row.name, r.blob(path), false)
+			item, _, err := r.Import(t.Context(), "u1", row.name, r.Blob(path), false)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -62,7 +62,7 @@ func TestTaggedDownloadHasTheEditedTags(t *testing.T) {
 			if file == nil {
 				return
 			}
-			if r.taken.Load() == 0 {
+			if r.Taken.Load() == 0 {
 				t.Error("its room is given back before it is read")
 			}
 			defer file.Close()
@@ -89,7 +89,7 @@ func TestTaggedDownloadHasTheEditedTags(t *testing.T) {
 				t.Error("it sounds different")
 			}
 			done()
-			for r.taken.Load() != 0 { // given back as soon as somebody finds the time
+			for r.Taken.Load() != 0 { // given back as soon as somebody finds the time
 				runtime.Gosched()
 			}
 		})

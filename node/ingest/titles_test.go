@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"malla/cluster/state"
+	"malla/node/ingest/ingesttest"
 	"malla/node/library/catalog"
 	"malla/node/nodetest/suite"
 )
@@ -22,10 +23,10 @@ func TestSeriesTitles(t *testing.T) {
 		}
 	}
 
-	film := made(t, "film.mp4", "-t", "1")
+	film := ingesttest.Film(t, "film.mp4", "-t", "1")
 	arrive := func(where, file string, beside bool) state.Media {
 		t.Helper()
-		m, _, err := r.ImportUpload(t.Context(), state.Arrival{Owner: "u1", Name: path.Base(where), Path: where, Beside: beside, Blob: r.blob(file)})
+		m, _, err := r.ImportUpload(t.Context(), state.Arrival{Owner: "u1", Name: path.Base(where), Path: where, Beside: beside, Blob: r.Blob(file)})
 		if err != nil {
 			t.Fatal(err)
 		}

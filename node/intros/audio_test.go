@@ -26,9 +26,9 @@ func hum(seed uint64, seconds float64) introstest.Audio {
 	return audio
 }
 
-// fingerprintOf returns the fingerprint of the audio, after encoding it if there are args. It saves
+// audioFingerprint returns the fingerprint of the audio, after encoding it if there are args. It saves
 // the time for probing: only the container and the index of the stream must be right.
-func fingerprintOf(t *testing.T, audio introstest.Audio, args ...string) fingerprint {
+func audioFingerprint(t *testing.T, audio introstest.Audio, args ...string) fingerprint {
 	t.Helper()
 	path, info := filepath.Join(t.TempDir(), "audio.wav"), media.Info{Container: media.WAV, Streams: []media.Stream{{Type: "audio", Codec: "flac", Channels: 1, SampleRate: rate}}}
 	if len(args) > 0 {
@@ -36,7 +36,7 @@ func fingerprintOf(t *testing.T, audio introstest.Audio, args ...string) fingerp
 	} else if err := os.WriteFile(path, wave(audio), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	data, err := introstest.Runner(t).Fingerprint(t.Context(), ffmpeg.InputFile{Dir: filepath.Dir(path), Files: []string{filepath.Base(path)}, Info: info}, maxSearched)
+	data, err := fingerprintOf(t.Context(), introstest.Runner(t), ffmpeg.InputFile{Dir: filepath.Dir(path), Files: []string{filepath.Base(path)}, Info: info}, maxSearched)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,11 +5,9 @@ import (
 	"math"
 	"math/bits"
 	"slices"
-
-	"malla/node/ffmpeg"
 )
 
-// A fingerprint describes audio with one value every [ffmpeg.FingerprintStep] seconds.
+// A fingerprint describes audio with one value every [FingerprintStep] seconds.
 type fingerprint []uint32
 
 func parseFingerprint(data []byte) fingerprint {
@@ -46,7 +44,7 @@ type stretch struct{ from, to int }
 
 // seconds returns the length of the audio that the values describe.
 func (s stretch) seconds() float64 {
-	return float64(s.to-1-s.from)*ffmpeg.FingerprintStep + ffmpeg.FingerprintSpan - before - after
+	return float64(s.to-1-s.from)*FingerprintStep + FingerprintSpan - before - after
 }
 
 // findIntro returns the start and end in seconds of the audio that f shares with most of the others,
@@ -88,15 +86,15 @@ func findIntro(f fingerprint, others []fingerprint) (start, end float64) {
 // times returns when the shared audio of a stretch starts and ends, in seconds. Next to silence, all
 // values match that describe any of the sound, so they reach further beyond it.
 func (f fingerprint) times(s stretch) (start, end float64) {
-	start = float64(s.from)*ffmpeg.FingerprintStep + before
+	start = float64(s.from)*FingerprintStep + before
 	end = start + s.seconds()
 	if s.from == 0 {
 		start = 0
 	} else if f[s.from-1] == silence {
-		start += ffmpeg.FingerprintSpan - before
+		start += FingerprintSpan - before
 	}
 	if s.to < len(f) && f[s.to] == silence {
-		end -= ffmpeg.FingerprintSpan - after
+		end -= FingerprintSpan - after
 	}
 	return math.Round(start*10) / 10, math.Round(end*10) / 10
 }

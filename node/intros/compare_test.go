@@ -77,7 +77,7 @@ func TestIntrosAreFoundToWithinASecond(t *testing.T) {
 			t.Parallel()
 			var all []fingerprint
 			for _, v := range season {
-				all = append(all, fingerprintOf(t, v.audio, v.args...))
+				all = append(all, audioFingerprint(t, v.audio, v.args...))
 			}
 			for i, v := range season {
 				start, end := findIntro(all[i], slices.Delete(slices.Clone(all), i, i+1))

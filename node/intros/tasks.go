@@ -33,7 +33,7 @@ func (d *Detector) fingerprint(ctx context.Context, item *state.Media) (err erro
 	}
 	d.cfg.Logger.Debug("fingerprint created", "media", item.ID, "took", time.Since(began))
 	id := rand.Text()
-	if set.Fingerprint, err = d.cfg.Intake.Write(ctx, id, bytes.NewReader(data), ffmpeg.MaxFingerprint); err != nil {
+	if set.Fingerprint, err = d.cfg.Intake.Write(ctx, id, bytes.NewReader(data), MaxFingerprint); err != nil {
 		return fmt.Errorf("store fingerprint: %w", err)
 	}
 	return errors.Join(d.propose(ctx, set), d.cfg.Intake.Forget(id))
@@ -62,7 +62,7 @@ func (d *Detector) decode(ctx context.Context, item *state.Media) ([]byte, error
 	for _, path := range paths {
 		v.Files = append(v.Files, filepath.Base(path))
 	}
-	return d.cfg.FFmpeg.Fingerprint(ctx, v, min(item.Content.Duration/2, maxSearched))
+	return fingerprintOf(ctx, d.cfg.FFmpeg, v, min(item.Content.Duration/2, maxSearched))
 }
 
 // compare searches an episode for its intro, and records the result.
@@ -87,7 +87,7 @@ func (d *Detector) read(ctx context.Context, ref blobs.Ref) (fingerprint, error)
 		return nil, err
 	}
 	defer r.Close()
-	data, err := io.ReadAll(io.LimitReader(r, ffmpeg.MaxFingerprint))
+	data, err := io.ReadAll(io.LimitReader(r, MaxFingerprint))
 	return parseFingerprint(data), err
 }
 

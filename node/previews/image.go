@@ -5,14 +5,14 @@ import (
 	"fmt"
 	"image"
 	"image/color"
-	_ "image/gif" // formats of pictures that lie beside media
+	_ "image/gif"
 	"image/jpeg"
 	"image/png"
 	"io"
 	"os"
 
 	"golang.org/x/image/draw"
-	_ "golang.org/x/image/webp" // as above
+	_ "golang.org/x/image/webp"
 
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
@@ -95,13 +95,13 @@ const (
 
 // sampleImage returns the contents of the preview pack for an image. large is its
 // [library.LargePart].
-func sampleImage(picture image.Image, large string) (ffmpeg.PreviewData, []extra, error) {
+func sampleImage(picture image.Image, large string) (Decoded, []extra, error) {
 	wide := shrink(toYCbCr(picture), widestBackdrop)
 	var data bytes.Buffer
 	var err error
 	switch large {
 	case "":
-		return ffmpeg.PreviewData{Cover: wide}, nil, nil
+		return Decoded{Cover: wide}, nil, nil
 	case library.WidePart:
 		err = jpeg.Encode(&data, wide, &jpeg.Options{Quality: posterQuality})
 	case library.LogoPart:
@@ -111,7 +111,7 @@ func sampleImage(picture image.Image, large string) (ffmpeg.PreviewData, []extra
 		draw.BiLinear.Scale(logo, logo.Rect, picture, picture.Bounds(), draw.Src, nil)
 		err = png.Encode(&data, logo)
 	}
-	return ffmpeg.PreviewData{Cover: wide}, []extra{{large, data.Bytes()}}, err
+	return Decoded{Cover: wide}, []extra{{large, data.Bytes()}}, err
 }
 
 // toYCbCr converts an image to YCbCr 4:2:0, like a video frame. Transparent areas become white, and

@@ -8,8 +8,6 @@ import (
 	"image"
 	"image/jpeg"
 	"strings"
-
-	"malla/node/ffmpeg"
 )
 
 // posterSizes are the lengths of the posters' longer sides in pixels, largest first.
@@ -36,7 +34,7 @@ type extra struct {
 
 // packOf builds the preview pack from the frames and audio peaks sampled from a file, and returns
 // it with the names of its parts.
-func packOf(seen ffmpeg.PreviewData, duration float64, extras ...extra) (data []byte, parts []string, err error) {
+func packOf(seen Decoded, duration float64, extras ...extra) (data []byte, parts []string, err error) {
 	p := &pack{}
 	p.zip = zip.NewWriter(&p.buf)
 	if picture := poster(seen); picture != nil {
@@ -136,7 +134,7 @@ func place(n int, size image.Point) image.Point {
 
 // cues returns the WebVTT file that maps times to thumbnails. As players expect, each cue is a
 // region of a sprite sheet (W3C Media Fragments).
-func cues(seen ffmpeg.PreviewData, duration float64) string {
+func cues(seen Decoded, duration float64) string {
 	var b strings.Builder
 	b.WriteString("WEBVTT\n")
 	size := seen.Thumbs[0].Rect.Size()

@@ -10,8 +10,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"malla/node/ffmpeg"
 )
 
 // drawn is a picture in which each point is as light as the function says.
@@ -34,14 +32,14 @@ func TestPosterIsInformative(t *testing.T) {
 	cover := flat(9)
 	for _, row := range []struct {
 		name string
-		seen ffmpeg.PreviewData
+		seen Decoded
 		want *image.YCbCr
 	}{
-		{"not black, white, a title or a fade", ffmpeg.PreviewData{Scenes: []*image.YCbCr{flat(0), letters, faded, scene, flat(255), faded}}, scene},
-		{"not the first picture, where others tell as much", ffmpeg.PreviewData{Scenes: []*image.YCbCr{drawn(64, 36, func(x, y int) uint8 { return uint8(x*3 + y) }), flat(0), scene, flat(0)}}, scene},
-		{"the only one there is", ffmpeg.PreviewData{Scenes: []*image.YCbCr{faded}}, faded},
-		{"the cover before all", ffmpeg.PreviewData{Cover: cover, Scenes: []*image.YCbCr{scene, scene}}, cover},
-		{"nothing of a sound", ffmpeg.PreviewData{Peaks: []uint16{1}}, nil},
+		{"not black, white, a title or a fade", Decoded{Scenes: []*image.YCbCr{flat(0), letters, faded, scene, flat(255), faded}}, scene},
+		{"not the first picture, where others tell as much", Decoded{Scenes: []*image.YCbCr{drawn(64, 36, func(x, y int) uint8 { return uint8(x*3 + y) }), flat(0), scene, flat(0)}}, scene},
+		{"the only one there is", Decoded{Scenes: []*image.YCbCr{faded}}, faded},
+		{"the cover before all", Decoded{Cover: cover, Scenes: []*image.YCbCr{scene, scene}}, cover},
+		{"nothing of a sound", Decoded{Peaks: []uint16{1}}, nil},
 	} {
 		if got := poster(row.seen); got != row.want {
 			t.Errorf("%s: another one", row.name)
@@ -50,7 +48,7 @@ func TestPosterIsInformative(t *testing.T) {
 }
 
 func TestPackHasAllParts(t *testing.T) {
-	seen := ffmpeg.PreviewData{Every: 10, Scenes: []*image.YCbCr{drawn(640, 360, func(x, y int) uint8 { return uint8(x + y) })}, Peaks: []uint16{0, 100, 16000, 32000}}
+	seen := Decoded{Every: 10, Scenes: []*image.YCbCr{drawn(640, 360, func(x, y int) uint8 { return uint8(x + y) })}, Peaks: []uint16{0, 100, 16000, 32000}}
 	for i := range 203 {
 		seen.Thumbs = append(seen.Thumbs, drawn(16, 8, func(int, int) uint8 { return uint8(i) }))
 	}

@@ -3,13 +3,11 @@ package previews
 import (
 	"image"
 	"math"
-
-	"malla/node/ffmpeg"
 )
 
 // poster returns the image that represents a file: its cover, or else its most detailed scene. It
 // returns nil if there is neither.
-func poster(seen ffmpeg.PreviewData) *image.YCbCr {
+func poster(seen Decoded) *image.YCbCr {
 	if seen.Cover != nil {
 		return seen.Cover
 	}

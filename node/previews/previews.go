@@ -82,7 +82,7 @@ type BlobWriter interface {
 
 // Sampler samples frames and audio from a file with FFmpeg.
 type Sampler interface {
-	Look(ctx context.Context, v ffmpeg.InputFile) (ffmpeg.PreviewData, error)
+	Look(ctx context.Context, v ffmpeg.InputFile) (Decoded, error)
 }
 
 // Metrics counts successful and failed previews.
@@ -317,7 +317,7 @@ func (m *Generator) generate(ctx context.Context, item state.Media, u ffmpeg.Urg
 }
 
 // store builds a pack from the samples and stores it.
-func (m *Generator) store(ctx context.Context, seen ffmpeg.PreviewData, duration float64, extras []extra) (state.Previews, string, error) {
+func (m *Generator) store(ctx context.Context, seen Decoded, duration float64, extras []extra) (state.Previews, string, error) {
 	data, parts, err := packOf(seen, duration, extras...)
 	if err != nil {
 		return state.Previews{}, "", err
@@ -334,7 +334,7 @@ func (m *Generator) store(ctx context.Context, seen ffmpeg.PreviewData, duration
 var errInterrupted = errors.New("interrupted for a more urgent preview")
 
 // sample samples a file with FFmpeg. Background work is canceled as soon as another item is requested.
-func (m *Generator) sample(ctx context.Context, v ffmpeg.InputFile) (ffmpeg.PreviewData, error) {
+func (m *Generator) sample(ctx context.Context, v ffmpeg.InputFile) (Decoded, error) {
 	if v.Urgency > ffmpeg.Background {
 		return m.cfg.FFmpeg.Look(ctx, v)
 	}
@@ -343,7 +343,7 @@ func (m *Generator) sample(ctx context.Context, v ffmpeg.InputFile) (ffmpeg.Prev
 	m.setInterrupt(func() { giveWay(errInterrupted) })
 	defer m.setInterrupt(nil)
 	if len(m.requests) > 0 { // a request came in since this item was chosen
-		return ffmpeg.PreviewData{}, errInterrupted
+		return Decoded{}, errInterrupted
 	}
 	seen, err := m.cfg.FFmpeg.Look(looking, v)
 	if err != nil && context.Cause(looking) == errInterrupted {

@@ -43,13 +43,13 @@ func (d desk) Write(context.Context, string, io.Reader, int64) (blobs.Blob, erro
 func (d desk) Forget(string) error { return nil }
 func (d desk) Looked(bool)         {}
 
-func (d desk) Look(ctx context.Context, v ffmpeg.InputFile) (ffmpeg.PreviewData, error) {
+func (d desk) Look(ctx context.Context, v ffmpeg.InputFile) (Decoded, error) {
 	d.looks <- v
 	select {
 	case err := <-d.end:
-		return ffmpeg.PreviewData{}, err
+		return Decoded{}, err
 	case <-ctx.Done():
-		return ffmpeg.PreviewData{}, ctx.Err()
+		return Decoded{}, ctx.Err()
 	}
 }
 

@@ -2,7 +2,7 @@ package rules
 
 import (
 	"malla/cluster/state"
-	"malla/node/ingest"
+	"malla/node/convert"
 )
 
 // isOutdated reports whether a rule must start again on an item, because it started below [state.FilmLevel] and
@@ -14,5 +14,5 @@ func isOutdated(v *state.View, r *state.ConversionRule, f *state.RuleFile, m *st
 	case v.Level() < state.FilmLevel && (!r.Replace || f.State != state.Converting): // a new attempt would look the same
 		return false
 	}
-	return ingest.OlderNodesHarmAudio(r, m)
+	return convert.OlderNodesHarmAudio(r, m)
 }

@@ -4,20 +4,20 @@ import (
 	"time"
 
 	"malla/cluster/state"
-	"malla/node/ingest"
+	"malla/node/convert"
 )
 
-// A Preview says what a rule has yet to do. Its expectations are rough: see [ingest.Guess].
+// A Preview says what a rule has yet to do. Its expectations are rough: see [convert.Guess].
 type Preview struct {
 	Files      int
 	OverLimit  int // further files, which do not fit within the storage limit
 	InputBytes int64
-	Expected   ingest.Guess
+	Expected   convert.Guess
 }
 
 // PreviewOf returns the preview of a rule, which need not be stored.
 func PreviewOf(v *state.View, r state.ConversionRule, now time.Time) (p Preview) {
-	selection, guess := userOf(v, r.Owner, now).Select(r.WithTarget()), ingest.Guesser(v, r.Preset)
+	selection, guess := userOf(v, r.Owner, now).Select(r.WithTarget()), convert.Guesser(v, r.Preset)
 	room := r.MaxBytes
 	if r.ID != "" {
 		room -= v.RuleBytes(r.ID)

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"malla/cluster/state"
-	"malla/node/ingest"
+	"malla/node/convert"
 	"malla/node/library"
 	"malla/node/pipeline"
 )
@@ -71,14 +71,14 @@ type rule struct {
 	library.Selection
 	selected selectionAge
 
-	changed pipeline.Queue[state.MediaID]   // items that may need a job
-	fill    *string                         // name of the last item that the pass for new work has seen; nil: there is no pass
-	clean   *cleanPass                      // nil: there is no pass
-	again   time.Time                       // when a file that was passed over will be due; zero: never
-	tight   bool                            // a file was passed over for the storage limit
-	failed  int                             // files, at the last step
-	bytes   int64                           // see [stage.countBytes]
-	guess   func(*state.Media) ingest.Guess // only with a storage limit
+	changed pipeline.Queue[state.MediaID]    // items that may need a job
+	fill    *string                          // name of the last item that the pass for new work has seen; nil: there is no pass
+	clean   *cleanPass                       // nil: there is no pass
+	again   time.Time                        // when a file that was passed over will be due; zero: never
+	tight   bool                             // a file was passed over for the storage limit
+	failed  int                              // files, at the last step
+	bytes   int64                            // see [stage.countBytes]
+	guess   func(*state.Media) convert.Guess // only with a storage limit
 }
 
 // rescan starts both passes again.

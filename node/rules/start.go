@@ -9,7 +9,7 @@ import (
 
 	"malla/blobs/retry"
 	"malla/cluster/state"
-	"malla/node/ingest"
+	"malla/node/convert"
 	"malla/node/library"
 	"malla/node/pipeline"
 )
@@ -174,7 +174,7 @@ func (s *stage) countBytes(v *state.View, r *rule) {
 			making[one.item] = true
 		}
 	}
-	r.guess = ingest.Guesser(v, r.Rule.Preset)
+	r.guess = convert.Guesser(v, r.Rule.Preset)
 	for id := range making {
 		if m := v.Item(id); m != nil {
 			r.bytes += r.guess(m).Bytes

@@ -12,6 +12,7 @@ import (
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
 	"malla/node/media"
+	"malla/node/stream/transcode"
 )
 
 // A audioMaker makes HLS audio clips on this node.
@@ -24,7 +25,7 @@ type audioMaker struct {
 
 // AudioEncoder encodes AAC packets with FFmpeg.
 type AudioEncoder interface {
-	Listen(ctx context.Context, v ffmpeg.InputFile, h ffmpeg.AudioSegment, take func(packet []byte) error) error
+	Listen(ctx context.Context, v ffmpeg.InputFile, h transcode.AudioSegment, take func(packet []byte) error) error
 }
 
 // make implements maker for "a1/17.m4s" and "a1/init.mp4". With a clip it also makes the following
@@ -77,7 +78,7 @@ func (m *audioMaker) run(ctx context.Context, run *audioClips, end int) error {
 		if run.packets = nil; run.next >= end {
 			return nil
 		}
-		hearing := ffmpeg.AudioSegment{
+		hearing := transcode.AudioSegment{
 			Track:    run.sound.Index,
 			From:     run.first(run.next),
 			To:       run.ends[end-1],
@@ -157,7 +158,7 @@ func (p *plan) begins() float64 {
 
 // audioEnds returns the end packet of each audio clip: the packet boundary nearest to the end of
 // the plan's clip.
-func (p *plan) audioEnds(s media.Stream, as ffmpeg.Surround) []int64 {
+func (p *plan) audioEnds(s media.Stream, as transcode.Surround) []int64 {
 	rate, _ := as.Format(s)
 	ends, last := make([]int64, 0, p.clips()), int64(0)
 	for _, at := range p.starts[1:] {
@@ -174,7 +175,7 @@ func (p *plan) audioList(s media.Stream, of part) []byte {
 }
 
 // audioTimes returns the end time of each audio clip in seconds.
-func (p *plan) audioTimes(s media.Stream, as ffmpeg.Surround) []float64 {
+func (p *plan) audioTimes(s media.Stream, as transcode.Surround) []float64 {
 	rate, _ := as.Format(s)
 	ends := make([]float64, 0, p.clips())
 	for _, packet := range p.audioEnds(s, as) {
@@ -184,12 +185,12 @@ func (p *plan) audioTimes(s media.Stream, as ffmpeg.Surround) []float64 {
 }
 
 // audioInit returns the init segment of an audio track.
-func audioInit(s media.Stream, as ffmpeg.Surround) ([]byte, error) {
+func audioInit(s media.Stream, as transcode.Surround) ([]byte, error) {
 	rate, channels := as.Format(s)
 	all := mp4.CreateEmptyInit()
 	track := all.AddEmptyTrack(uint32(rate), "audio", "und")
 	codec, config := "mp4a", mp4.Box(mp4.CreateEsdsBox(media.AACConfig(rate, channels)))
-	if as == ffmpeg.SurroundAC3 {
+	if as == transcode.SurroundAC3 {
 		codec, config = "ac-3", &mp4.Dac3Box{BSID: 8, ACMod: 7, LFEOn: 1, BitRateCode: 18} // 48 kHz, 5.1, 640 kbit/s (ETSI TS 102 366, annex F)
 	}
 	track.Mdia.Minf.Stbl.Stsd.AddChild(mp4.CreateAudioSampleEntryBox(codec, uint16(channels), 16, uint16(rate), config))

@@ -8,6 +8,7 @@ import (
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
 	"malla/node/media"
+	"malla/node/subtitles"
 )
 
 // A textMaker extracts subtitles and chapters on this node.
@@ -21,8 +22,8 @@ type textMaker struct {
 
 // SubtitleExtractor extracts subtitles and chapters with FFmpeg.
 type SubtitleExtractor interface {
-	Captions(ctx context.Context, v ffmpeg.InputFile) (map[int][]ffmpeg.Cue, error)
-	Chapters(ctx context.Context, path string, info media.Info, begin float64) ([]ffmpeg.Cue, error)
+	Captions(ctx context.Context, v ffmpeg.InputFile) (map[int][]subtitles.Cue, error)
+	Chapters(ctx context.Context, path string, info media.Info, begin float64) ([]subtitles.Cue, error)
 }
 
 // make implements maker for "chapters.vtt" and "s3/captions.vtt". Subtitles are spread over the
@@ -52,7 +53,7 @@ func (m *textMaker) make(ctx context.Context, item state.Media, name string, kee
 	if err != nil {
 		return err
 	}
-	cues := map[string][]ffmpeg.Cue{}
+	cues := map[string][]subtitles.Cue{}
 	for track, of := range all {
 		cues[captionsOf(media.Stream{Index: track})] = of
 	}
@@ -69,7 +70,7 @@ func captionsOf(s media.Stream) string {
 }
 
 // captions extracts all text subtitles.
-func (m *textMaker) captions(ctx context.Context, p *plan) (cues map[int][]ffmpeg.Cue, err error) {
+func (m *textMaker) captions(ctx context.Context, p *plan) (cues map[int][]subtitles.Cue, err error) {
 	all := blobSource{from: m.Blobs, scratch: m.Scratch, blob: p.blob, files: ffmpeg.MaxInputFiles}
 	err = all.withInput(ctx, func(in input) error {
 		cues, err = m.FFmpeg.Captions(ctx, ffmpeg.InputFile{Dir: in.dir, Files: in.files, Info: p.info})
@@ -79,7 +80,7 @@ func (m *textMaker) captions(ctx context.Context, p *plan) (cues map[int][]ffmpe
 }
 
 // chapters reads the chapters from the original file, since a remuxed copy has none.
-func (m *textMaker) chapters(ctx context.Context, item state.Media, p *plan) (cues []ffmpeg.Cue, err error) {
+func (m *textMaker) chapters(ctx context.Context, item state.Media, p *plan) (cues []subtitles.Cue, err error) {
 	info, blob := m.Recall(item.Content), item.Content.Blob
 	if info.Chapters == 0 {
 		return nil, errNoPart
@@ -120,6 +121,6 @@ func (a seekReaderAt) ReadAt(p []byte, off int64) (int, error) {
 }
 
 // webVTT formats cues as WebVTT for a stream whose timestamps start at 0.
-func webVTT(cues []ffmpeg.Cue) []byte {
-	return []byte("WEBVTT\nX-TIMESTAMP-MAP=LOCAL:00:00:00.000,MPEGTS:0\n" + ffmpeg.WebVTT(cues))
+func webVTT(cues []subtitles.Cue) []byte {
+	return []byte("WEBVTT\nX-TIMESTAMP-MAP=LOCAL:00:00:00.000,MPEGTS:0\n" + subtitles.WebVTT(cues))
 }

@@ -6,7 +6,7 @@ import (
 
 	"malla/blobs"
 	"malla/cluster/state"
-	"malla/node/ffmpeg"
+	"malla/node/stream/transcode"
 )
 
 // openH264Mark ends the internal name of a video track that OpenH264 encodes. Its clips do not fit the
@@ -29,10 +29,10 @@ func (s *Streams) Variant() string {
 	}
 	variant := ""
 	for _, has := range s.cfg.Encoders() {
-		if (ffmpeg.View{}).EncodesWith(has) {
+		if (transcode.View{}).EncodesWith(has) {
 			return ""
 		}
-		if (ffmpeg.View{OpenH264: true}).EncodesWith(has) {
+		if (transcode.View{OpenH264: true}).EncodesWith(has) {
 			variant = openH264Mark
 		}
 	}
@@ -47,7 +47,7 @@ func (s *Streams) makersOf(name string) []blobs.Holder {
 	if s.cfg.Encoders == nil || !p.isEncodedVideo() {
 		return all
 	}
-	encoders, view := s.cfg.Encoders(), ffmpeg.View{OpenH264: p.usesOpenH264()}
+	encoders, view := s.cfg.Encoders(), transcode.View{OpenH264: p.usesOpenH264()}
 	if able := slices.DeleteFunc(slices.Clone(all), func(h blobs.Holder) bool { return !view.EncodesWith(encoders[h.ID]) }); len(able) > 0 {
 		return able
 	}

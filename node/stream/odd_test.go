@@ -15,6 +15,7 @@ import (
 	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/media"
 	"malla/node/nodetest/suite"
+	"malla/node/stream/transcode"
 )
 
 // opened is how the file at path is watched: as it is, or by a copy where it cannot be
@@ -33,7 +34,8 @@ func opened(t *testing.T, path string) (*videoMaker, state.Media, plan) {
 	s := &plans{recall: recall, index: func(context.Context, state.Media) (media.Index, error) { return r.Index(t.Context(), path, info) }}
 	s.remux = func(ctx context.Context, item state.Media) (made remuxed, err error) {
 		copied := filepath.Join(t.TempDir(), "copy")
-		m := &remuxMaker{Blobs: from, Intake: intake{copied}, FFmpeg: r, Scratch: t.TempDir(), Recall: recall, Left: func() int64 { return 1 << 40 }}
+		m := &remuxMaker{Blobs: from, Intake: intake{copied}, FFmpeg: transcode.New(r),
+			Scratch: t.TempDir(), Recall: recall, Left: func() int64 { return 1 << 40 }}
 		err = m.make(ctx, item, "refit-1", func(_ string, data []byte) error { return made.read(data) })
 		from.path = copied
 		return made, err
@@ -42,7 +44,8 @@ func opened(t *testing.T, path string) (*videoMaker, state.Media, plan) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &videoMaker{Blobs: from, FFmpeg: r, Scratch: t.TempDir(), Threads: 1, Plan: func(context.Context, state.Media) (plan, error) { return p, nil }}, item, p
+	return &videoMaker{Blobs: from, FFmpeg: transcode.New(r), Scratch: t.TempDir(), Threads: 1,
+		Plan: func(context.Context, state.Media) (plan, error) { return p, nil }}, item, p
 }
 
 // counted is a film of so many seconds whose n-th picture is as light as [numbers] reads.
@@ -54,7 +57,8 @@ func counted(seconds string, args ...string) []string {
 // numbers are those of a film's pictures, from 0 to 49 each two seconds.
 func numbers(t *testing.T, path string) []int {
 	t.Helper()
-	out, err := exec.CommandContext(t.Context(), "ffmpeg", "-v", "error", "-i", path, "-fps_mode", "passthrough", "-vf", "extractplanes=y,setrange=pc,scale=1:1", "-f", "rawvideo", "-").Output()
+	out, err := exec.CommandContext(t.Context(), "ffmpeg", "-v", "error", "-i", path, "-fps_mode", "passthrough",
+		"-vf", "extractplanes=y,setrange=pc,scale=1:1", "-f", "rawvideo", "-").Output()
 	if err != nil {
 		t.Fatal(err)
 	}

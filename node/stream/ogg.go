@@ -6,7 +6,7 @@ import (
 	"io"
 
 	"malla/blobs"
-	"malla/node/ffmpeg"
+	"malla/node/stream/transcode"
 )
 
 // An opusFile wraps fixed-size Opus packets in Ogg (RFC 3533, RFC 7845) as they are read. Its size
@@ -43,7 +43,7 @@ func newOpusFile(packets blobs.Reader, packet, runUp int64, channels int) *opusF
 	return &opusFile{Reader: packets, packet: packet, head: pages, number: -1}
 }
 
-var opusSamples = ffmpeg.OpusFrames.Samples()
+var opusSamples = transcode.OpusFrames.Samples()
 
 // laced returns the number of lacing bytes per packet.
 func (f *opusFile) laced() int64 { return f.packet/255 + 1 }

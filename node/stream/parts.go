@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"malla/node/ffmpeg"
+	"malla/node/stream/transcode"
 )
 
 // A part is the parsed name of a file in a stream.
@@ -18,7 +18,7 @@ type part struct {
 }
 
 // songTracks maps a format to the prefix of its track names, which the bitrate follows.
-var songTracks = map[ffmpeg.FrameFormat]string{ffmpeg.MP3Frames: "m", ffmpeg.AACFrames: "c", ffmpeg.OpusFrames: "o"}
+var songTracks = map[transcode.FrameFormat]string{transcode.MP3Frames: "m", transcode.AACFrames: "c", transcode.OpusFrames: "o"}
 
 // indexPart names a video's index, which clips depend on. Only nodes request it.
 const indexPart = "index"
@@ -39,7 +39,7 @@ func parse(name string) (part, bool) {
 		n, _ := strconv.Atoi(m[4]) // 0 where it has none
 		return part{track: m[1], file: m[2] + m[3] + m[5], clip: n}, true
 	}
-	if m := ofSong.FindStringSubmatch(name); m != nil && songTracks[ffmpeg.FrameFormat(m[3])] == m[1][:1] {
+	if m := ofSong.FindStringSubmatch(name); m != nil && songTracks[transcode.FrameFormat(m[3])] == m[1][:1] {
 		n, _ := strconv.Atoi(m[2])
 		return part{track: m[1], file: m[3], clip: n}, true
 	}
@@ -65,19 +65,19 @@ func (p part) String() string {
 
 func (p part) isPlaylist() bool { return strings.HasSuffix(p.file, "m3u8") }
 func (p part) isClip() bool     { return p.file == "m4s" || p.isSong() }
-func (p part) isSong() bool     { return songTracks[ffmpeg.FrameFormat(p.file)] != "" }
+func (p part) isSong() bool     { return songTracks[transcode.FrameFormat(p.file)] != "" }
 func (p part) isIntro() bool    { return p.isSong() && strings.HasSuffix(p.track, introMark) }
 func (p part) isSound() bool    { return strings.HasPrefix(p.track, "a") || p.isSong() }
 func (p part) isText() bool     { return strings.HasSuffix(p.file, "vtt") }
 
 // surround returns the codec of an audio track with 5.1 channels, whose name ends with s for AAC or d for AC-3.
-func (p part) surround() ffmpeg.Surround {
+func (p part) surround() transcode.Surround {
 	switch {
 	case !strings.HasPrefix(p.track, "a"):
 	case strings.HasSuffix(p.track, "s"):
-		return ffmpeg.SurroundAAC
+		return transcode.SurroundAAC
 	case strings.HasSuffix(p.track, "d"):
-		return ffmpeg.SurroundAC3
+		return transcode.SurroundAC3
 	}
 	return ""
 }

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"malla/blobs"
-	"malla/node/ffmpeg"
 	"malla/node/media"
+	"malla/node/stream/transcode"
 )
 
 // A plan lists the tracks of an item's stream and where their clips begin. It is deterministic: all
@@ -32,7 +32,7 @@ const songClip = 6.0
 func newPlan(info media.Info, x media.Index) plan {
 	p := plan{info: info, index: x}
 	if len(x.Pictures) > 0 {
-		p.film, p.copied = ffmpeg.Clips(x, x.CanCopy(info))
+		p.film, p.copied = transcode.Clips(x, x.CanCopy(info))
 		for _, s := range p.film {
 			p.starts = append(p.starts, float64(x.PresentationTime(s.From))/float64(x.Clock()))
 		}
@@ -53,7 +53,7 @@ func (p *plan) clips() int { return len(p.starts) - 1 }
 // A quality is a named video rendition.
 type quality struct {
 	name string
-	view ffmpeg.View
+	view transcode.View
 }
 
 // copyName is the name of the rendition that copies the video.
@@ -68,10 +68,10 @@ func (p *plan) qualities(burn string) []quality {
 	}
 	var all []quality
 	if p.copied && burn == "" {
-		all = append(all, quality{copyName, ffmpeg.View{}})
+		all = append(all, quality{copyName, transcode.View{}})
 	}
-	views := ffmpeg.Views(film)
-	if i := slices.IndexFunc(views, func(v ffmpeg.View) bool { return v.Short <= 720 }); i > 0 { // start with what a typical connection can carry
+	views := transcode.Views(film)
+	if i := slices.IndexFunc(views, func(v transcode.View) bool { return v.Short <= 720 }); i > 0 { // start with what a typical connection can carry
 		views = slices.Concat(views[i:i+1], views[:i], views[i+1:])
 	}
 	for _, v := range views {

@@ -57,7 +57,7 @@ type BlobWriter interface {
 
 // Remuxer remuxes, probes and indexes videos with FFmpeg.
 type Remuxer interface {
-	Remux(ctx context.Context, p ffmpeg.Params) (ffmpeg.Report, error)
+	Remux(ctx context.Context, p ffmpeg.Params) (ffmpeg.Result, error)
 	Probe(ctx context.Context, path string) (media.Info, error)
 	IndexCopy(ctx context.Context, path string, info media.Info) (media.Index, error)
 }

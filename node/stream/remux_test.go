@@ -13,6 +13,7 @@ import (
 	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/media"
 	"malla/node/nodetest/suite"
+	"malla/node/stream/transcode"
 )
 
 // intake keeps what is written in a file.
@@ -39,7 +40,7 @@ func TestRemuxOfATransportStream(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	m := &remuxMaker{Blobs: disk{in}, Intake: intake{copied}, FFmpeg: r, Scratch: dir, Recall: func(state.Content) media.Info { return info }, Left: func() int64 { return 1 << 40 }}
+	m := &remuxMaker{Blobs: disk{in}, Intake: intake{copied}, FFmpeg: transcode.New(r), Scratch: dir, Recall: func(state.Content) media.Info { return info }, Left: func() int64 { return 1 << 40 }}
 	item := state.Media{ID: "m1", Name: "in.ts"}
 	item.Content.Blob = blobs.Blob{Ref: blobs.RefOf([]byte("in")), Size: info.Size}
 	s := &Streams{plans: plans{recall: m.Recall, index: func(context.Context, state.Media) (media.Index, error) {
@@ -56,7 +57,7 @@ func TestRemuxOfATransportStream(t *testing.T) {
 	if p.blob.Ref == item.Content.Blob.Ref || len(p.film) < 2 {
 		t.Fatalf("%d clips of %s", len(p.film), p.blob.Ref.Short())
 	}
-	film := &videoMaker{Blobs: disk{copied}, FFmpeg: r, Scratch: dir, Threads: 1, Plan: s.plans.of}
+	film := &videoMaker{Blobs: disk{copied}, FFmpeg: transcode.New(r), Scratch: dir, Threads: 1, Plan: s.plans.of}
 	if n := len(shown(t, written(t, film, item, p, "copy"))); n != 7*25 {
 		t.Errorf("%d pictures, want %v", n, 7*25)
 	}

@@ -12,6 +12,7 @@ import (
 	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/media"
 	"malla/node/nodetest/suite"
+	"malla/node/stream/transcode"
 )
 
 // roughFilm returns the rough index of the file at path, and whether it has one.
@@ -65,7 +66,7 @@ func TestRoughIndexShowsEachPictureOnceAtItsTime(t *testing.T) {
 				t.Errorf("got copied %t, want %t", p.copied, want)
 			}
 			p.blob = blobs.Blob{Ref: blobs.RefOf([]byte(name)), Size: info.Size}
-			m := &videoMaker{Blobs: disk{path}, FFmpeg: ffmpegtest.Runner(t), Scratch: t.TempDir(), Threads: 1}
+			m := &videoMaker{Blobs: disk{path}, FFmpeg: transcode.New(ffmpegtest.Runner(t)), Scratch: t.TempDir(), Threads: 1}
 			m.Plan = func(context.Context, state.Media) (plan, error) { return p, nil }
 			wantTimes, wantNumbers := shown(t, path), numbers(t, path)
 			for _, q := range row.qualities {

@@ -14,10 +14,11 @@ import (
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
 	"malla/node/media"
+	"malla/node/stream/transcode"
 )
 
 // clipFrames returns the number of frames in a song's clip, which lasts about six seconds.
-func clipFrames(f ffmpeg.FrameFormat) int64 { return int64(math.Round(6 / f.Seconds())) }
+func clipFrames(f transcode.FrameFormat) int64 { return int64(math.Round(6 / f.Seconds())) }
 
 // introMark ends the name of a song's intro track. The intro is the first clip split into three
 // shorter ones, so that the first bytes can be sent at once.
@@ -28,7 +29,7 @@ var introStarts = [...]int64{0, 1, 4, 12}
 
 // firstFrame returns the first frame of a song's clip.
 func (p part) firstFrame() int64 {
-	frames := clipFrames(ffmpeg.FrameFormat(p.file))
+	frames := clipFrames(transcode.FrameFormat(p.file))
 	if p.isIntro() {
 		return frames * introStarts[min(p.clip, len(introStarts)-1)] / introStarts[len(introStarts)-1]
 	}
@@ -37,16 +38,16 @@ func (p part) firstFrame() int64 {
 
 // Song is like [Streams.SongAs] with the format MP3.
 func (s *Streams) Song(ctx context.Context, item state.Media, kilobits int, from float64) (blobs.Reader, error) {
-	return s.SongAs(ctx, item, string(ffmpeg.MP3Frames), kilobits, from)
+	return s.SongAs(ctx, item, string(transcode.MP3Frames), kilobits, from)
 }
 
 // SongAs returns the audio of an item from the given second on, transcoded to at most kilobits per
-// second. as is a format of [ffmpeg.Frames]: MP3, AAC, or Opus, which is wrapped in Ogg. The reader
+// second. as is a format of [transcode.Frames]: MP3, AAC, or Opus, which is wrapped in Ogg. The reader
 // has a size and is seekable before anything is encoded. Clips are encoded and cached as they are
 // read, and another node takes over if one dies. Reading stops when ctx ends. Errors are as for
 // [Streams.Open].
 func (s *Streams) SongAs(ctx context.Context, item state.Media, as string, kilobits int, from float64) (blobs.Reader, error) {
-	format := ffmpeg.FrameFormat(as)
+	format := transcode.FrameFormat(as)
 	if songTracks[format] == "" {
 		return nil, fmt.Errorf("a song as %s: %w", as, errors.ErrUnsupported)
 	}
@@ -70,20 +71,20 @@ func (s *Streams) SongAs(ctx context.Context, item state.Media, as string, kilob
 		frames = min(frames, int64(math.Ceil(to/format.Seconds())))
 	}
 	first := min(int64(from/format.Seconds()), frames-1)
-	rate := ffmpeg.FrameRates[0]
-	for _, one := range ffmpeg.FrameRates {
-		if one <= kilobits && (one <= highestAAC || format != ffmpeg.AACFrames) {
+	rate := transcode.FrameRates[0]
+	for _, one := range transcode.FrameRates {
+		if one <= kilobits && (one <= highestAAC || format != transcode.AACFrames) {
 			rate = one
 		}
 	}
 	size, runUp := int64(format.Size(rate)), int64(0)
-	if format == ffmpeg.OpusFrames {
+	if format == transcode.OpusFrames {
 		runUp = min(first, opusPreRoll)
 	}
 	track := part{track: songTracks[format] + strconv.Itoa(rate), file: as}
 	made := &songReader{ctx: ctx, streams: s, item: item, track: track, frameSize: size, skip: (first - runUp) * size, end: frames * size}
-	if format == ffmpeg.OpusFrames {
-		return newOpusFile(made, size, runUp, ffmpeg.FrameChannels(sound, rate)), nil
+	if format == transcode.OpusFrames {
+		return newOpusFile(made, size, runUp, transcode.FrameChannels(sound, rate)), nil
 	}
 	return made, nil
 }
@@ -92,7 +93,7 @@ func (s *Streams) SongAs(ctx context.Context, item state.Media, as string, kilob
 const highestAAC = 256
 
 // framesOf returns the number of frames in a song, including one for the encoder delay.
-func framesOf(f ffmpeg.FrameFormat, info media.Info) int64 {
+func framesOf(f transcode.FrameFormat, info media.Info) int64 {
 	return int64(math.Ceil(max(info.Duration, 0)/f.Seconds())) + 1
 }
 
@@ -210,18 +211,18 @@ type songMaker struct {
 
 // FrameEncoder encodes constant-bitrate audio with FFmpeg.
 type FrameEncoder interface {
-	EncodeFrames(ctx context.Context, v ffmpeg.InputFile, f ffmpeg.Frames, take func(frame []byte) error) error
+	EncodeFrames(ctx context.Context, v ffmpeg.InputFile, f transcode.Frames, take func(frame []byte) error) error
 }
 
 // make implements maker for "m128/17.mp3". It also makes the following clips of the same run.
 func (m *songMaker) make(ctx context.Context, item state.Media, name string, keep func(part string, data []byte) error) error {
 	of, _ := parse(name)
-	format := ffmpeg.FrameFormat(of.file)
+	format := transcode.FrameFormat(of.file)
 	info := m.Recall(item.Content)
 	sound, ok := info.Audio()
 	rate, err := strconv.Atoi(strings.TrimSuffix(of.track[1:], introMark))
 	from, to := of.firstFrame(), min(of.after(audioRunClips-of.clip%audioRunClips).firstFrame(), framesOf(format, info))
-	if err != nil || !ok || !slices.Contains(ffmpeg.FrameRates, rate) || from >= to {
+	if err != nil || !ok || !slices.Contains(transcode.FrameRates, rate) || from >= to {
 		return errNoPart
 	}
 	file := blobSource{from: m.Blobs, scratch: m.Scratch, blob: item.Content.Blob, files: ffmpeg.MaxInputFiles}
@@ -236,7 +237,7 @@ func (m *songMaker) make(ctx context.Context, item state.Media, name string, kee
 	return file.withInput(ctx, func(in input) error {
 		var clip []byte
 		next := from
-		wanted := ffmpeg.Frames{Format: format, Track: sound.Index, Rate: rate, From: from, To: to, Begin: info.StartTime()}
+		wanted := transcode.Frames{Format: format, Track: sound.Index, Rate: rate, From: from, To: to, Begin: info.StartTime()}
 		return m.FFmpeg.EncodeFrames(ctx, ffmpeg.InputFile{Dir: in.dir, Files: in.files, Info: info}, wanted, func(frame []byte) error {
 			clip = append(clip, frame...)
 			if next++; next != of.after(1).firstFrame() && next != to {

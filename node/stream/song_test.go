@@ -18,6 +18,7 @@ import (
 	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/media"
 	"malla/node/nodetest/suite"
+	"malla/node/stream/transcode"
 )
 
 // aSong is a mesh of a node that has a sine of so many seconds.
@@ -35,7 +36,7 @@ func aSong(t *testing.T, seconds int) (*mesh, *testNode) {
 	m := newMesh(t, 1)
 	n := m.nodes["n1"]
 	n.cfg.Recall = func(state.Content) media.Info { return info }
-	n.maker = &makers{song: &songMaker{Blobs: disk{path}, FFmpeg: runner, Recall: n.cfg.Recall, Scratch: t.TempDir()}}
+	n.maker = &makers{song: &songMaker{Blobs: disk{path}, FFmpeg: transcode.New(runner), Recall: n.cfg.Recall, Scratch: t.TempDir()}}
 	n.cache.limit = 64 << 20
 	return m, n
 }

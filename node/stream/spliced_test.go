@@ -13,6 +13,7 @@ import (
 	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/media"
 	"malla/node/nodetest/suite"
+	"malla/node/stream/transcode"
 )
 
 // spliced concatenates the outputs of FFmpeg for each list of arguments.
@@ -50,7 +51,7 @@ func TestSplicedSongPlaysToItsEnd(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	songs := &songMaker{Blobs: m.Blobs, FFmpeg: r, Plan: m.Plan, Scratch: t.TempDir(), Recall: func(state.Content) media.Info { return info }}
+	songs := &songMaker{Blobs: m.Blobs, FFmpeg: transcode.New(r), Plan: m.Plan, Scratch: t.TempDir(), Recall: func(state.Content) media.Info { return info }}
 	if err := songs.make(t.Context(), item, "m128/1.mp3", func(_ string, data []byte) error { return os.WriteFile(path, data, 0o600) }); err != nil {
 		t.Fatal(err)
 	}

@@ -42,6 +42,7 @@ import (
 	"malla/cluster/tracing"
 	"malla/node/ffmpeg"
 	"malla/node/media"
+	"malla/node/stream/transcode"
 )
 
 // recipe is the version of the stream format. Increase it when new parts become incompatible with
@@ -163,13 +164,14 @@ func New(cfg Config) (*Streams, error) {
 	s.writer = &s.plans
 	if cfg.FFmpeg != nil {
 		s.maker = &makers{
-			video: &videoMaker{Blobs: cfg.Blobs, FFmpeg: cfg.FFmpeg, Plan: s.plans.of, Scratch: cfg.Scratch, Threads: cfg.Threads},
-			audio: &audioMaker{Blobs: cfg.Blobs, FFmpeg: cfg.FFmpeg, Plan: s.plans.of, Scratch: cfg.Scratch},
-			song:  &songMaker{Blobs: cfg.Blobs, FFmpeg: cfg.FFmpeg, Recall: cfg.Recall, Plan: s.plans.of, Scratch: cfg.Scratch},
-			texts: &textMaker{Blobs: cfg.Blobs, FFmpeg: cfg.FFmpeg, Plan: s.plans.of, Recall: cfg.Recall, Scratch: cfg.Scratch},
+			video: &videoMaker{Blobs: cfg.Blobs, FFmpeg: transcode.New(cfg.FFmpeg), Plan: s.plans.of, Scratch: cfg.Scratch, Threads: cfg.Threads},
+			audio: &audioMaker{Blobs: cfg.Blobs, FFmpeg: transcode.New(cfg.FFmpeg), Plan: s.plans.of, Scratch: cfg.Scratch},
+			song:  &songMaker{Blobs: cfg.Blobs, FFmpeg: transcode.New(cfg.FFmpeg), Recall: cfg.Recall, Plan: s.plans.of, Scratch: cfg.Scratch},
+			texts: &textMaker{Blobs: cfg.Blobs, FFmpeg: transcode.New(cfg.FFmpeg), Plan: s.plans.of, Recall: cfg.Recall, Scratch: cfg.Scratch},
 			index: indexMaker(cfg.Index),
 			rough: &roughMaker{Blobs: cfg.Blobs, Recall: cfg.Recall, Scratch: cfg.Scratch},
-			remux: &remuxMaker{Blobs: cfg.Blobs, Intake: cfg.Intake, FFmpeg: cfg.FFmpeg, Recall: cfg.Recall, Scratch: cfg.Scratch, Left: cfg.Left},
+			remux: &remuxMaker{Blobs: cfg.Blobs, Intake: cfg.Intake, FFmpeg: transcode.New(cfg.FFmpeg),
+				Recall: cfg.Recall, Scratch: cfg.Scratch, Left: cfg.Left},
 		}
 	}
 	return s, s.open()

@@ -14,10 +14,16 @@ import (
 	"testing"
 
 	"malla/cluster/state"
+	"malla/node/convert/check"
+	"malla/node/convert/encode"
+	"malla/node/convert/note"
+	convertplan "malla/node/convert/plan"
+	"malla/node/convert/spec"
 	"malla/node/ffmpeg"
 	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/media"
 	"malla/node/nodetest/suite"
+	"malla/node/stream/transcode"
 )
 
 // maxSkew is how many seconds a beep may be off its flash.
@@ -33,7 +39,7 @@ func TestSyncOfABroadcast(t *testing.T) {
 		{seconds: 2, dropEvery: 5, layout: "stereo", rate: 32000, size: "64x48", fps: 25},
 	}})
 	c.convert(t, "wav", `{}`)
-	c.song(t, ffmpeg.MP3Frames)
+	c.song(t, transcode.MP3Frames)
 }
 
 // TestSyncOfRandomRecordings converts and streams recordings with gaps, overlaps, offsets, format
@@ -63,7 +69,7 @@ func TestSyncOfRandomRecordings(t *testing.T) {
 			} {
 				t.Run(way[0], func(t *testing.T) { c.convert(t, way[1], way[2]) })
 			}
-			format, frames := oneOf(r, "mp4", "mkv", "webm"), oneOf(r, ffmpeg.MP3Frames, ffmpeg.AACFrames)
+			format, frames := oneOf(r, "mp4", "mkv", "webm"), oneOf(r, transcode.MP3Frames, transcode.AACFrames)
 			t.Run("split", func(t *testing.T) { c.split(t, format) })
 			t.Run("stream", c.stream)
 			t.Run("MPEG-TS", c.streamInTS)
@@ -100,17 +106,17 @@ func succeeds(t *testing.T, err error) {
 	}
 }
 
-func (c syncCase) params(t *testing.T, format, options string) ffmpeg.Params {
+func (c syncCase) params(t *testing.T, format, options string) encode.Task {
 	t.Helper()
 	t.Log(format, options)
-	to, err := ffmpeg.NewConversion(format, []byte(options))
+	to, err := spec.NewRequest(format, []byte(options))
 	succeeds(t, err)
-	return ffmpeg.Params{Input: c.path, Output: filepath.Join(t.TempDir(), "out."+format), Info: c.info, To: to, Threads: 1}
+	return encode.Task{Params: ffmpeg.Params{Input: c.path, Output: filepath.Join(t.TempDir(), "out."+format), Info: c.info, Threads: 1}, Request: to}
 }
 
 func (c syncCase) convert(t *testing.T, format, options string) {
 	p := c.params(t, format, options)
-	report, err := c.runner.Convert(t.Context(), p, nil)
+	report, err := encode.New(c.runner).Convert(t.Context(), p, nil)
 	succeeds(t, err)
 	c.checkOutput(t, p, report)
 }
@@ -124,34 +130,33 @@ func (c syncCase) split(t *testing.T, format string) {
 	}
 	p := c.params(t, format, `{"copy":"never"}`)
 	cut := x.Keys[len(x.Keys)/2].Picture
-	join, part := ffmpeg.Join{Segments: []media.Segment{{To: cut}, {From: cut, To: len(x.Pictures)}}, Rest: p.Output + ".rest"}, p
+	join, part := encode.Join{Segments: []media.Segment{{To: cut}, {From: cut, To: len(x.Pictures)}}, Rest: p.Output + ".rest"}, p
 	for i, s := range join.Segments {
 		part.Output = fmt.Sprint(p.Output, i)
-		_, err := c.runner.Segment(t.Context(), part, x, s, nil)
+		_, err := encode.New(c.runner).Segment(t.Context(), part, x, s, nil)
 		succeeds(t, err)
 		join.Parts = append(join.Parts, part.Output)
 	}
 	part.Output = join.Rest
-	_, err = c.runner.Audio(t.Context(), part, nil)
+	_, err = encode.New(c.runner).Audio(t.Context(), part, nil)
 	succeeds(t, err)
-	report, err := c.runner.Assemble(t.Context(), p, x, join, nil)
+	report, err := encode.New(c.runner).Assemble(t.Context(), p, x, join, nil)
 	succeeds(t, err)
 	c.checkOutput(t, p, report)
 }
 
-func (c syncCase) checkOutput(t *testing.T, p ffmpeg.Params, report ffmpeg.Report) {
-	made, err := c.runner.Describe(t.Context(), p, report)
-	succeeds(t, err)
-	if err := p.To.CheckOutput(c.info, made); err != nil {
+func (c syncCase) checkOutput(t *testing.T, p encode.Task, report encode.Report) {
+	made := report.Output
+	if err := check.Output(convertplan.New(p.Request, c.info), made); err != nil {
 		t.Error(err)
 	}
-	o := p.To.Options()
+	o := p.Request.Options
 	sound, _ := made.Audio()
 	surround := slices.ContainsFunc(c.scenes, func(s scene) bool { return s.layout == "5.1" })
 	if surround && o.To == 0 && o.Channels == 0 && sound.Codec != "mp3" && sound.Channels != 6 {
 		t.Errorf("got %d channels, want 6", sound.Channels)
 	}
-	if notes := strings.Join(report.Notes, " "); strings.Contains(notes, "layout") || strings.Contains(notes, "ends at") {
+	if notes := strings.Join(note.Texts(report.Notes), " "); strings.Contains(notes, "layout") || strings.Contains(notes, "ends at") {
 		t.Errorf("got the notes %q", notes)
 	}
 	want := shifted(slices.DeleteFunc(c.marks(), func(at float64) bool { return at < o.From || o.To != 0 && at > o.To }), -o.From)
@@ -177,7 +182,7 @@ func (c syncCase) checkOutput(t *testing.T, p ffmpeg.Params, report ffmpeg.Repor
 // stream plays each quality and audio track over HLS. The viewer seeks once.
 func (c syncCase) stream(t *testing.T) {
 	film, item, p := opened(t, c.path)
-	sound := &audioMaker{Blobs: film.Blobs, FFmpeg: c.runner, Plan: film.Plan, Scratch: film.Scratch}
+	sound := &audioMaker{Blobs: film.Blobs, FFmpeg: transcode.New(c.runner), Plan: film.Plan, Scratch: film.Scratch}
 	play := func(m maker, track string) string {
 		parts := []string{track + "/init.mp4"}
 		for n := range p.clips() {
@@ -205,8 +210,8 @@ func (c syncCase) stream(t *testing.T) {
 }
 
 // song plays the audio as music apps do.
-func (c syncCase) song(t *testing.T, format ffmpeg.FrameFormat) {
-	m := &songMaker{Blobs: disk{c.path}, FFmpeg: c.runner, Recall: func(state.Content) media.Info { return c.info }, Scratch: t.TempDir()}
+func (c syncCase) song(t *testing.T, format transcode.FrameFormat) {
+	m := &songMaker{Blobs: disk{c.path}, FFmpeg: transcode.New(c.runner), Recall: func(state.Content) media.Info { return c.info }, Scratch: t.TempDir()}
 	var parts []string
 	for p := (part{track: songTracks[format] + "64", file: string(format)}); p.firstFrame() < framesOf(format, c.info); p.clip++ {
 		parts = append(parts, p.String())
@@ -321,7 +326,7 @@ func TestSyncOfMP2ThatChangesItsSampleRate(t *testing.T) {
 				c.convert(t, "wav", `{}`)
 				c.convert(t, "mp4", `{"from":0.5,"to":8.6}`)
 				c.convert(t, "wav", `{"from":3.5,"to":8.6}`)
-				c.song(t, ffmpeg.MP3Frames)
+				c.song(t, transcode.MP3Frames)
 				c.stream(t)
 			})
 		}

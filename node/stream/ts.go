@@ -15,9 +15,9 @@ import (
 
 	"malla/blobs"
 	"malla/cluster/state"
-	"malla/node/ffmpeg"
 	"malla/node/media"
 	"malla/node/mpegts"
+	"malla/node/stream/transcode"
 )
 
 // ofTS matches the parts of a rendition in MPEG-TS, such as ts-v720-a1.m3u8 and ts-v720-a1/17.ts. It has one video track and at
@@ -81,7 +81,7 @@ type tsSource struct {
 
 	sound     *media.Stream // nil: there is none
 	soundName string
-	surround  ffmpeg.Surround
+	surround  transcode.Surround
 
 	// These are known after the first clip.
 	parameterSets []byte // players need them before each keyframe
@@ -89,7 +89,7 @@ type tsSource struct {
 }
 
 func (w *tsSource) muxer() mpegts.Muxer {
-	return mpegts.Muxer{Sound: w.sound != nil, HEVC: w.isHEVC, AC3: w.surround == ffmpeg.SurroundAC3}
+	return mpegts.Muxer{Sound: w.sound != nil, HEVC: w.isHEVC, AC3: w.surround == transcode.SurroundAC3}
 }
 
 // frames returns the video and audio of a clip.
@@ -175,7 +175,7 @@ func (w *tsSource) audioFrames(n int) (frames []mpegts.Frame, err error) {
 
 // packet returns an audio packet that describes itself: AC-3 as it is, and AAC with an ADTS header.
 func (w *tsSource) packet(data []byte) ([]byte, error) {
-	if w.surround == ffmpeg.SurroundAC3 {
+	if w.surround == transcode.SurroundAC3 {
 		return data, nil
 	}
 	rate, channels := w.surround.Format(*w.sound)

@@ -10,6 +10,7 @@ import (
 
 	"malla/cluster/state"
 	"malla/node/nodetest/suite"
+	"malla/node/stream/transcode"
 )
 
 // A tsPlayer reads a file's renditions in MPEG-TS from one node.
@@ -23,7 +24,7 @@ func (c syncCase) tsPlayer(t *testing.T) tsPlayer {
 	film, _, p := opened(t, c.path)
 	m := newMesh(t, 1)
 	s := m.nodes["n1"].Streams
-	s.maker = &makers{video: film, audio: &audioMaker{Blobs: film.Blobs, FFmpeg: c.runner, Plan: film.Plan, Scratch: film.Scratch}}
+	s.maker = &makers{video: film, audio: &audioMaker{Blobs: film.Blobs, FFmpeg: transcode.New(c.runner), Plan: film.Plan, Scratch: film.Scratch}}
 	s.plans.last = []planned{{cacheRef(m.item), p}}
 	return tsPlayer{s, m.item, p}
 }

@@ -12,6 +12,7 @@ import (
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
 	"malla/node/media"
+	"malla/node/stream/transcode"
 )
 
 // A videoMaker encodes video clips on this node.
@@ -25,7 +26,7 @@ type videoMaker struct {
 
 // ClipEncoder makes video clips with FFmpeg.
 type ClipEncoder interface {
-	Clip(ctx context.Context, p ffmpeg.Params, x media.Index, s media.Segment, v ffmpeg.View) (ffmpeg.Report, error)
+	Clip(ctx context.Context, p ffmpeg.Params, x media.Index, s media.Segment, v transcode.View) (ffmpeg.Result, error)
 }
 
 // make implements maker for "v720/17.m4s" and "v720/init.mp4". With each clip it also makes the
@@ -86,7 +87,7 @@ func (m *videoMaker) keepInit(made track, p *plan, q quality, keep func(string, 
 
 // run encodes the frames of s. Undecodable frames may be missing from the result, as at the start
 // of a recording that began in the middle of a broadcast.
-func (m *videoMaker) run(ctx context.Context, p *plan, s media.Segment, v ffmpeg.View) (made track, err error) {
+func (m *videoMaker) run(ctx context.Context, p *plan, s media.Segment, v transcode.View) (made track, err error) {
 	film := blobSource{from: m.Blobs, scratch: m.Scratch, blob: p.blob, spans: p.index.Needs(v.Around(p.index, p.info, s)), files: ffmpeg.MaxFiles}
 	err = film.withInput(ctx, func(in input) error {
 		out := filepath.Join(in.dir, "out")

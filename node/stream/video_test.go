@@ -18,6 +18,7 @@ import (
 	"malla/cluster/state"
 	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/nodetest/suite"
+	"malla/node/stream/transcode"
 )
 
 // disk has one file.
@@ -63,7 +64,8 @@ func film(t *testing.T, name string, args ...string) (*videoMaker, state.Media, 
 		t.Fatal(err, x.Unfit)
 	}
 	p := newPlan(info, x)
-	m := &videoMaker{Blobs: disk{path}, FFmpeg: r, Scratch: t.TempDir(), Threads: 1, Plan: func(context.Context, state.Media) (plan, error) { return p, nil }}
+	m := &videoMaker{Blobs: disk{path}, FFmpeg: transcode.New(r), Scratch: t.TempDir(), Threads: 1,
+		Plan: func(context.Context, state.Media) (plan, error) { return p, nil }}
 	item := state.Media{ID: "m1", Name: name}
 	item.Content.Blob = blobs.Blob{Ref: blobs.RefOf([]byte(name)), Size: info.Size}
 	p.blob = item.Content.Blob
@@ -96,7 +98,8 @@ func written(t *testing.T, m *videoMaker, item state.Media, p plan, name string)
 // shown are the seconds at which the pictures of a film are shown, by ffmpeg.
 func shown(t *testing.T, path string) []float64 {
 	t.Helper()
-	out, err := exec.CommandContext(t.Context(), "ffprobe", "-v", "error", "-select_streams", "v:0", "-show_entries", "frame=pts_time", "-of", "csv=p=0", path).Output()
+	out, err := exec.CommandContext(t.Context(), "ffprobe", "-v", "error", "-select_streams", "v:0",
+		"-show_entries", "frame=pts_time", "-of", "csv=p=0", path).Output()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -122,13 +125,19 @@ func TestVideoShowsEveryFrameOnceAtItsTime(t *testing.T) {
 		args      []string
 		qualities []string
 	}{
-		"reordered.mkv":  {[]string{"-f", "lavfi", "-i", moving, "-f", "lavfi", "-i", tone, "-c:v", "libx264", "-preset", "veryfast", "-g", "48"}, []string{"copy", "v360"}},
-		"hevc.mkv":       {[]string{"-f", "lavfi", "-i", moving, "-c:v", "libx265", "-preset", "ultrafast", "-x265-params", "log-level=error:pools=1"}, []string{"v360"}},
-		"ntsc.mp4":       {[]string{"-f", "lavfi", "-i", "testsrc2=size=320x180:rate=30000/1001:duration=7", "-c:v", "libx264", "-preset", "veryfast"}, []string{"copy", "v360"}},
-		"uneven.mkv":     {[]string{"-f", "lavfi", "-i", moving, "-vf", "settb=1/1000,setpts=N*41+mod(N*7\\,29)", "-fps_mode", "passthrough", "-enc_time_base", "1/1000", "-c:v", "libx264", "-preset", "veryfast", "-g", "60"}, []string{"copy", "v360"}},
-		"interlaced.mp4": {[]string{"-f", "lavfi", "-i", moving, "-c:v", "libx264", "-preset", "veryfast", "-flags", "+ildct+ilme", "-x264-params", "tff=1"}, []string{"v360"}},
-		"late.mkv":       {[]string{"-f", "lavfi", "-i", tone, "-itsoffset", "0.7", "-f", "lavfi", "-i", moving, "-c:v", "libx264", "-preset", "veryfast"}, []string{"v360"}},
-		"old.avi":        {[]string{"-f", "lavfi", "-i", moving, "-c:v", "mpeg4"}, []string{"v360"}},
+		"reordered.mkv": {[]string{"-f", "lavfi", "-i", moving, "-f", "lavfi", "-i", tone, "-c:v", "libx264", "-preset", "veryfast", "-g", "48"},
+			[]string{"copy", "v360"}},
+		"hevc.mkv": {[]string{"-f", "lavfi", "-i", moving, "-c:v", "libx265", "-preset", "ultrafast",
+			"-x265-params", "log-level=error:pools=1"}, []string{"v360"}},
+		"ntsc.mp4": {[]string{"-f", "lavfi", "-i", "testsrc2=size=320x180:rate=30000/1001:duration=7", "-c:v", "libx264", "-preset", "veryfast"},
+			[]string{"copy", "v360"}},
+		"uneven.mkv": {[]string{"-f", "lavfi", "-i", moving, "-vf", "settb=1/1000,setpts=N*41+mod(N*7\\,29)", "-fps_mode", "passthrough",
+			"-enc_time_base", "1/1000", "-c:v", "libx264", "-preset", "veryfast", "-g", "60"}, []string{"copy", "v360"}},
+		"interlaced.mp4": {[]string{"-f", "lavfi", "-i", moving, "-c:v", "libx264", "-preset", "veryfast",
+			"-flags", "+ildct+ilme", "-x264-params", "tff=1"}, []string{"v360"}},
+		"late.mkv": {[]string{"-f", "lavfi", "-i", tone, "-itsoffset", "0.7", "-f", "lavfi", "-i", moving,
+			"-c:v", "libx264", "-preset", "veryfast"}, []string{"v360"}},
+		"old.avi": {[]string{"-f", "lavfi", "-i", moving, "-c:v", "mpeg4"}, []string{"v360"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -192,7 +201,8 @@ func TestFilmsAsPeopleHaveThem(t *testing.T) {
 		pictures       int
 		seconds, close float64
 	}{
-		{"song.mkv", []string{"-f", "lavfi", "-i", picture, "-f", "lavfi", "-i", "sine=duration=5", "-vf", "trim=end_frame=1", "-c:v", "libx264", "-c:a", "aac"}, 1, 5, 0.1},
+		{"song.mkv", []string{"-f", "lavfi", "-i", picture, "-f", "lavfi", "-i", "sine=duration=5",
+			"-vf", "trim=end_frame=1", "-c:v", "libx264", "-c:a", "aac"}, 1, 5, 0.1},
 		{"picture.mp4", []string{"-f", "lavfi", "-i", picture, "-frames:v", "1", "-c:v", "libx264"}, 1, 0.04, 0.001},
 		{"colours.mp4", []string{"-f", "lavfi", "-i", picture, "-pix_fmt", "yuv444p", "-c:v", "libx264"}, 25, 1, 0.001},
 	} {

@@ -1,12 +1,9 @@
-// Package ffmpegtest gives the tests of other packages this machine's FFmpeg.
+// Package ffmpegtest gives tests this machine's FFmpeg, scripts that stand in for it, and files that it makes.
 package ffmpegtest
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"sync"
 	"testing"
 
@@ -24,15 +21,7 @@ var Tools = sync.OnceValues(func() (ffmpeg.Tools, error) {
 // Runner returns a runner with the default limits that uses [Tools].
 func Runner(t testing.TB) *ffmpeg.Runner {
 	t.Helper()
-	tools, err := Tools()
-	if err != nil {
-		t.Fatalf("this test needs FFmpeg: %v", err)
-	}
-	r, err := ffmpeg.New(t.Context(), ffmpeg.Config{Tools: &tools})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return r
+	return New(t, ffmpeg.Config{})
 }
 
 // FastSegments returns [Tools] that encode segments with a fast preset of x264 and x265, whatever the
@@ -40,8 +29,7 @@ func Runner(t testing.TB) *ffmpeg.Runner {
 // each segment, and may change FFmpeg's arguments.
 func FastSegments(t testing.TB, preset, line string) *ffmpeg.Tools {
 	t.Helper()
-	const script = `#!/bin/bash
-if [[ $* == *-video_track_timescale* ]]; then
+	const script = `if [[ $* == *-video_track_timescale* ]]; then
 	%s
 	for arg; do
 		[[ $before != -preset* ]] || arg=%s
@@ -49,12 +37,6 @@ if [[ $* == *-video_track_timescale* ]]; then
 	done
 	set -- "${args[@]}"
 fi
-exec '%s' "$@"`
-	tools, err := Tools()
-	path := filepath.Join(t.TempDir(), "ffmpeg")
-	if err := errors.Join(err, os.WriteFile(path, fmt.Appendf(nil, script, line, preset, tools.FFmpeg), 0o700)); err != nil {
-		t.Fatal(err)
-	}
-	tools.FFmpeg, tools.Free = path, errors.New("it is a script")
-	return &tools
+exec "$real" "$@"`
+	return Scripted(t, fmt.Sprintf(script, line, preset), "")
 }

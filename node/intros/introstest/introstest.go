@@ -43,7 +43,7 @@ func Silence(seconds float64) Audio { return make(Audio, int(seconds*Rate)) }
 func Runner(t *testing.T) *ffmpeg.Runner {
 	t.Helper()
 	r := ffmpegtest.Runner(t)
-	if !ffmpeg.CanFingerprint(ffmpeg.EncoderBits(r.Encoders())) {
+	if !r.Has(ffmpeg.Chromaprint) {
 		t.Skip("this FFmpeg was built without Chromaprint")
 	}
 	return r

@@ -9,6 +9,8 @@ import (
 	"os/exec"
 	"path/filepath"
 
+	"malla/node/convert/encode"
+	"malla/node/convert/spec"
 	converter "malla/node/ffmpeg"
 )
 
@@ -41,8 +43,8 @@ func checkCost(ctx context.Context, s settings, out *report) error {
 		{"long film to MP4, copied", long, "mp4", `{}`},
 		{"long film to MKV, copied", long, "mkv", `{}`},
 	} {
-		p := converter.Params{Input: c.input, Output: output}
-		if p.To, err = converter.NewConversion(c.format, []byte(c.options)); err != nil {
+		p := encode.Task{Params: converter.Params{Input: c.input, Output: output}}
+		if p.Request, err = spec.NewRequest(c.format, []byte(c.options)); err != nil {
 			return err
 		}
 		if p.Info, err = runner.Probe(ctx, p.Input); err != nil {
@@ -51,7 +53,7 @@ func checkCost(ctx context.Context, s settings, out *report) error {
 		if err := readThrough(p.Input); err != nil {
 			return err
 		}
-		done, err := runner.Convert(ctx, p, nil)
+		done, err := encode.New(runner).Convert(ctx, p, nil)
 		if err != nil {
 			return fmt.Errorf("%s: %w", c.name, err)
 		}

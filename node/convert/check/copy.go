@@ -1,0 +1,71 @@
+package check
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"slices"
+
+	"malla/node/convert/note"
+	"malla/node/convert/plan"
+	"malla/node/convert/spec"
+	"malla/node/ffmpeg"
+	"malla/node/media"
+)
+
+// copySlack is how many seconds longer than its input a copy may be. It allows for a frame of
+// padding that the old container marked to be skipped.
+const copySlack = 0.12
+
+// checkCopy is stricter than [Output]. If the new container ignores the old one's
+// edit list, the copy shows frames that were meant to be hidden. Such a video has more frames than
+// its duration accounts for.
+func checkCopy(p plan.Plan, out media.Info, copied spec.Copying, frames int64) error {
+	if err := Output(p, out); err != nil {
+		return err
+	}
+	film, _ := p.Input.Video()
+	if copied.Film && p.Input.Container == media.MOV && out.Container != media.MOV && math.Abs(film.FPS*film.Duration-float64(frames)) > 1.5 {
+		return badOutput("it shows what the input's edit list hides")
+	}
+	slack := copySlack
+	if copied.Film {
+		slack += frameDuration(film)
+	}
+	want := p.Duration()
+	if len(p.Tracks.Subtitles()) > 0 { // the last one may end after the video
+		want = max(want, p.Input.Duration, p.RecordingEnd())
+	}
+	for _, sound := range p.Tracks.Sounds() { // another language may last longer
+		if p.Format.Kind == media.Video {
+			want = max(want, sound.Start+sound.Duration-p.Input.StartTime())
+		}
+	}
+	if out.Duration > want+slack {
+		return badOutput(fmt.Sprintf("it is %.2f s long instead of %.2f s", out.Duration, want))
+	}
+	return nil
+}
+
+// A CopiedAudioError is an [ffmpeg.ErrBadOutput] that encoding a copied audio track may mend.
+type CopiedAudioError struct {
+	error
+	Index int // of the stream in the input
+}
+
+func (e *CopiedAudioError) Unwrap() error { return e.error }
+
+// CopiedAudio returns a note unless the audio tracks of p.Output, which out describes, have the bytes of these tracks of the input.
+func CopiedAudio(ctx context.Context, r *ffmpeg.Runner, p ffmpeg.Params, sounds []media.Stream, out media.Info) []note.Note {
+	before, errIn := r.AudioHash(ctx, p, sounds)
+	out.Size = max(out.Size, p.Info.Size) // for the time limit
+	made := slices.DeleteFunc(slices.Clone(out.Streams), func(s media.Stream) bool { return s.Type != "audio" })
+	after, errOut := r.AudioHash(ctx, ffmpeg.Params{Input: p.Output, Info: out, Urgency: p.Urgency}, made)
+	switch {
+	case errIn != nil || errOut != nil:
+		return []note.Note{note.CopyUnverified.With()}
+	case before != after:
+		return []note.Note{note.CopyDiffers.With()}
+	}
+	return nil
+}

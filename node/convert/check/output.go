@@ -1,0 +1,122 @@
+package check
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+
+	"malla/node/convert/note"
+	"malla/node/convert/plan"
+	"malla/node/ffmpeg"
+	"malla/node/media"
+)
+
+// frameDuration returns the duration of one frame in seconds, or 0 if unknown. Containers disagree on
+// whether the last frame counts.
+func frameDuration(s media.Stream) float64 {
+	if s.FPS == 0 {
+		return 0
+	}
+	return 1 / s.FPS
+}
+
+// Output compares the probe results of a conversion's input and output. It returns
+// [ffmpeg.ErrBadOutput] if the output has the wrong format or lacks a stream. It returns [ffmpeg.ErrShort] if the
+// output is valid but ends early, as happens with damaged or truncated input; the caller may keep
+// it and tell the user.
+func Output(p plan.Plan, out media.Info) error {
+	f := p.Format
+	if p.IsTrimmed() && f.Kind == media.Video && out.Kind == media.Audio {
+		return badOutput("no video frame begins in the selected range; choose a longer one")
+	}
+	if out.Container != f.Container || out.Kind != f.Kind {
+		return badOutput("it is not " + f.Name)
+	}
+	if f.Kind == media.Video {
+		if err := checkVideo(p, out); err != nil {
+			return err
+		}
+	}
+	if src, hasSound := p.MainAudio(); hasSound {
+		sound, ok := out.Audio()
+		switch {
+		case !ok || !mayWriteAudio(p, sound.Codec):
+			return badOutput("its audio is not " + p.Audio.Codec.ID)
+		case p.Audio.Channels != 0 && sound.Channels != p.Audio.Channels:
+			return badOutput(fmt.Sprintf("its audio has %d channels instead of %d", sound.Channels, p.Audio.ChannelsOf(src)))
+		}
+		if got, want := plan.CountAudioTracks(out), len(p.Tracks.Sounds()); got < want {
+			return badOutput(fmt.Sprintf("it has %d audio tracks instead of %d", got, want))
+		}
+	}
+	if err := checkSamples(p, out); err != nil {
+		return err
+	}
+	if p.SizeMB != 0 && out.Size > p.SizeLimit() {
+		return badOutput("it is larger than " + ffmpeg.Number(p.SizeMB) + " MB")
+	}
+	want := p.Duration()
+	slack := ffmpeg.SlackSeconds + ffmpeg.SlackShare*want
+	if film, ok := p.Input.Video(); ok && f.Kind == media.Video {
+		slack += frameDuration(film)
+	}
+	switch {
+	case p.Input.Estimated || want == 0:
+		return nil
+	case out.Duration < want-slack:
+		return &ffmpeg.Error{Kind: ffmpeg.Short, Msg: endsEarly(p, out).Text}
+	case out.Duration > max(want, p.Trimmed(p.Input.Duration))+slack:
+		return badOutput(fmt.Sprintf("it is %.1f s long instead of %.1f s", out.Duration, want))
+	}
+	return nil
+}
+
+// checkVideo compares the video streams.
+func checkVideo(p plan.Plan, out media.Info) error {
+	film, ok := out.Video()
+	if !ok || film.Codec != p.Video.Codec.ID {
+		return badOutput("its video is not " + p.Video.Codec.ID)
+	}
+	w, h := p.Video.Size()
+	if outW, outH := film.Size(); outW != w || outH != h {
+		return badOutput("its video has the wrong resolution")
+	}
+	// The average frame rate of a second or less is unreliable.
+	if p.Video.FPS != 0 && film.FPS != 0 && out.Duration > 1 && math.Abs(film.FPS/p.Video.FPS-1) > 0.05 {
+		return badOutput(fmt.Sprintf("it has %.2f frames per second instead of %s", film.FPS, ffmpeg.Number(p.Video.FPS)))
+	}
+	return nil
+}
+
+func badOutput(why string) error {
+	return &ffmpeg.Error{Kind: ffmpeg.BadOutput, Msg: "The output does not match the request: " + why + "."}
+}
+
+func endsEarly(p plan.Plan, out media.Info) note.Note {
+	return note.EndsEarly.With(note.Decimal(out.Duration, 1), note.Decimal(p.Duration(), 1))
+}
+
+// mayWriteAudio reports whether an audio track of the output can have a codec. The node that joins
+// segments does not know which tracks had to be mended.
+func mayWriteAudio(p plan.Plan, codec string) bool {
+	copied := p.Tracks.CopiedSounds()
+	return codec == p.Audio.Codec.ID && !p.MustCopyAudio() ||
+		slices.ContainsFunc(p.Input.Streams, func(st media.Stream) bool {
+			return (st.Codec == codec || st.Codec == "mp2" && codec == "mp3") && slices.Contains(copied, st.Index) // MP4 has one name for both
+		})
+}
+
+// checkSamples returns [ffmpeg.ErrBadOutput] if a track of the output lacks the requested sample rate or bit depth.
+func checkSamples(p plan.Plan, out media.Info) error {
+	for _, st := range out.Streams {
+		switch {
+		case st.IsAudio() && st.SampleRate != p.Audio.SampleRateOf(st):
+			return badOutput("its audio has the wrong sample rate")
+		case st.IsAudio() && p.Audio.BitDepth != 0 && st.SampleFormat() != strconv.Itoa(p.Audio.BitDepth),
+			st.IsVideo() && p.Video.BitDepth != 0 && st.Depth() != strconv.Itoa(p.Video.BitDepth):
+			return badOutput("its " + st.Type + " has the wrong bit depth")
+		}
+	}
+	return nil
+}

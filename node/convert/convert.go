@@ -1,0 +1,159 @@
+// Package convert turns a request to convert a file into a job and its tasks. DESIGN.md follows a film
+// from here through the packages below.
+package convert
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"malla/cluster/state"
+	"malla/cluster/tracing"
+	"malla/node/convert/encode"
+	"malla/node/convert/note"
+	"malla/node/convert/spec"
+	"malla/node/ingest"
+	"malla/node/media"
+)
+
+// Config configures a [Planner].
+type Config struct {
+	State    ingest.States
+	Proposer ingest.Proposer
+	Inputs   *ingest.Importer
+	Encoder  *encode.Encoder // nil if this node has no FFmpeg
+
+	Encoders func() []uint64 // encoder bit set of each converting node, 0 if it reports none; nil if unknown
+	Absent   func() []uint64 // like Encoders for the other nodes, which may convert later; may be nil
+	Slots    func() []int    // number of concurrent tasks of each converting node; nil if unknown
+
+	Now    func() time.Time // the mesh's clock
+	Logger *slog.Logger
+}
+
+// A Planner turns requests into jobs. It is safe for concurrent use.
+type Planner struct{ cfg Config }
+
+// New returns a Planner.
+func New(cfg Config) *Planner { return &Planner{cfg} }
+
+// Convert queues a conversion of the item. An unusable format, option or input is rejected
+// immediately, with an error that names the field. It returns the job and the log index at which
+// the job is visible. If the mesh already has the output, the job is done at once.
+func (p *Planner) Convert(ctx context.Context, item state.Media, ask state.Conversion) (state.Job, uint64, error) {
+	d, err := p.prepare(ctx, &item, ask)
+	if err != nil {
+		return state.Job{}, 0, err
+	}
+	canonical, err := json.Marshal(d.plan.Options)
+	if err != nil {
+		return state.Job{}, 0, fmt.Errorf("write options: %w", err)
+	}
+	view, request, least := p.cfg.State.View(), "", int64(0)
+	if view.Level() >= state.RequestLevel {
+		request = tracing.RequestID(ctx)
+	}
+	if view.Level() >= state.OutputLevel && !ask.Estimate {
+		least = d.plan.MinBytes()
+	}
+	made, err := p.cfg.Proposer.Propose(ctx, state.AddJob{
+		ID:          state.JobID(rand.Text()),
+		Owner:       cmp.Or(ask.For, item.Owner),
+		Media:       item.ID,
+		Priority:    ask.Priority,
+		Format:      d.plan.Format.Name,
+		Options:     canonical,
+		Recipe:      d.recipe,
+		Whole:       d.whole,
+		Notes:       note.Texts(d.notes),
+		Tasks:       d.tasks,
+		Name:        d.name,
+		Temporary:   ask.Temporary,
+		Key:         ask.Key,
+		Output:      state.MediaID(rand.Text()),
+		Stem:        view.Stem(item.Name, media.Stem(item.Name)),
+		Request:     request,
+		Least:       least,
+		Album:       view.SharedAlbumRef(cmp.Or(ask.For, item.Owner), item.ID),
+		At:          p.cfg.Now().UTC(),
+		Metadata:    ask.Metadata,
+		Idempotency: ask.Idempotency,
+		Rule:        ask.Rule,
+	})
+	if err != nil {
+		return state.Job{}, 0, err
+	}
+	view = p.cfg.State.View()
+	if err := view.Shows(made); err != nil {
+		return state.Job{}, 0, err
+	}
+	job, ok := view.Job(state.JobID(made.ID))
+	if !ok {
+		return state.Job{}, 0, state.Errorf(state.NotFound, "the job was deleted while it was being added")
+	}
+	return job, made.Index, nil
+}
+
+// prepare makes all decisions about a request, but adds no job. It turns the item into the job's input.
+func (p *Planner) prepare(ctx context.Context, item *state.Media, ask state.Conversion) (*draft, error) {
+	if err := p.cfg.State.View().CheckIntact(item); err != nil {
+		return nil, err
+	}
+	*item = p.cfg.Inputs.Reprobe(ctx, *item)
+	*item = item.AsInput(ask.Temporary)
+	d, err := newDraft(*item, ask)
+	if err != nil {
+		return nil, ingest.UserError(err)
+	}
+	if err := p.keepAudio(*item, ask.Rule, d); err != nil {
+		return nil, err
+	}
+	if err := p.resolveOptions(ctx, item, d); err != nil {
+		return nil, err
+	}
+	if err := p.fitEncoders(d); err != nil {
+		return nil, err
+	}
+	d.name, err = outputName(ask.Name, d.plan.Format.Name)
+	if err != nil {
+		return nil, err
+	}
+	if err := p.planStages(ctx, item, d); err != nil {
+		return nil, err
+	}
+	if p.cfg.State.View().Level() >= state.FilmLevel {
+		d.estimateMemory()
+	}
+	return d, nil
+}
+
+// outputName validates the name that a user chose for an output, and adds the format's extension if
+// it is missing. An empty name stays empty.
+func outputName(name, format string) (string, error) {
+	if name == "" {
+		return "", nil
+	}
+	name = strings.TrimSpace(name)
+	switch ext := strings.ToLower(path.Ext(name)); {
+	case strings.Trim(strings.TrimSuffix(name, path.Ext(name)), ".") == "":
+		return "", state.InvalidField("output_name", "must be a file name, such as result.%s", format)
+	case strings.Contains(name, "/"):
+		return "", state.InvalidField("output_name", "must be a file name without folders: move the result afterwards")
+	case ext == "."+format:
+	case slices.ContainsFunc(spec.Formats(), func(f spec.Format) bool { return ext == "."+f.Name }):
+		return "", state.InvalidField("output_name", "ends in %s, but the format is %s: change one of them", ext, format)
+	default:
+		name += "." + format
+	}
+	if state.CheckMediaName(name) != nil {
+		return "", state.InvalidField("output_name", "must be text of at most %d bytes, without control characters", state.MaxNameLen)
+	}
+	return name, nil
+}

@@ -1,0 +1,121 @@
+package convert
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"fmt"
+
+	"malla/cluster/state"
+	"malla/node/convert/note"
+	"malla/node/convert/plan"
+	"malla/node/ingest"
+	"malla/node/media"
+)
+
+// A draft is a validated conversion request and the tasks planned for it.
+type draft struct {
+	plan   plan.Plan
+	recipe string
+	needs  uint64      // bit set of encoders
+	notes  []note.Note // what is lost in the output
+	whole  string      // why the video is not split into segments
+	tasks  []state.NewTask
+
+	name     string // of the output; may be empty
+	estimate bool   // only samples are encoded
+}
+
+// newDraft validates a conversion request. Its errors come from packages spec and plan.
+func newDraft(item state.Media, ask state.Conversion) (*draft, error) {
+	request, err := parseRequest(ask)
+	if err == nil && item.Within != nil {
+		request, err = request.ForRange(item.Within.Seconds())
+	}
+	if err != nil {
+		return nil, err
+	}
+	d := &draft{plan: plan.New(request, ingest.InfoOf(item.Content)), estimate: ask.Estimate}
+	return d, d.describe(item)
+}
+
+// describe checks d.plan against the item, and derives the recipe, the encoders and the notes.
+func (d *draft) describe(item state.Media) error {
+	if err := d.plan.Check(); err != nil {
+		return err
+	}
+	d.recipe, d.needs, d.notes = d.plan.Recipe(), d.plan.NeedBits(), d.plan.Notes()
+	if !item.Content.Detailed {
+		d.recipe += " traits=unknown" // also, an older node may make the output: do not reuse it after the upgrade
+	}
+	if changes := item.Changes(); changes != "" { // output with different tags cannot be reused
+		d.recipe += fmt.Sprintf(" tags=%x", sha256.Sum256([]byte(changes)))
+	}
+	return nil
+}
+
+// planEncode creates the tasks: either a single one, or segments plus audio and assembly. A video that
+// cannot be indexed right now is converted in one piece, which is slower but better than failing.
+func (p *Planner) planEncode(ctx context.Context, item *state.Media, d *draft) error {
+	class := d.plan.CostClass()
+	rate := p.rate(class)
+	var slots []int
+	if p.cfg.Slots != nil {
+		slots = p.cfg.Slots()
+	}
+	d.whole = cmp.Or(d.plan.WhyUnsplit(rate, slots), d.whole, d.plan.WhyOlderNodesCannotSplit(p.cfg.State.View().Level()))
+	if d.whole == "" && d.plan.Format.Kind == media.Video {
+		x, err := p.cfg.Inputs.SegmentIndex(ctx, item)
+		switch {
+		case ctx.Err() != nil:
+			return ctx.Err()
+		case err != nil:
+			p.cfg.Logger.WarnContext(ctx, "cannot split a video into segments", "media", item.ID, "err", err)
+			d.whole = "The film is converted in one piece. Its index could not be made."
+		default:
+			d.splitIntoSegments(x, class, rate, slots)
+			if d.whole == "" {
+				return nil
+			}
+		}
+	}
+	d.tasks = []state.NewTask{d.task(state.Convert, class, d.plan.Cost(rate))}
+	return nil
+}
+
+// splitIntoSegments creates a task for each segment, or sets d.whole to the reason for not splitting.
+func (d *draft) splitIntoSegments(x media.Index, class string, rate float64, slots []int) {
+	cuts, err := d.plan.Split(x, rate, slots)
+	if err != nil {
+		d.whole = err.Error()
+		return
+	}
+	d.whole = cuts.Whole
+	if d.whole != "" {
+		return
+	}
+	// Audio goes first, because it is a single task however long it is.
+	rest := d.task(state.Audio, "", cuts.RestCost)
+	d.tasks = append(d.tasks, rest)
+	for _, s := range cuts.Segments {
+		k := d.task(state.Segment, class, s.Cost)
+		k.From, k.To = s.From, s.To
+		d.tasks = append(d.tasks, k)
+	}
+	d.tasks = append(d.tasks, d.task(state.Assembly, "", cuts.JoinCost))
+}
+
+func (d *draft) task(kind state.TaskKind, class string, cost float64) state.NewTask {
+	return state.NewTask{ID: state.TaskID(rand.Text()), Kind: kind, Cost: cost, Class: class, Needs: d.needs}
+}
+
+// estimateMemory sets the memory of the tasks that encode video.
+func (d *draft) estimateMemory() {
+	bytes := d.plan.TaskMemory()
+	for i, k := range d.tasks {
+		if k.Kind != state.Audio && k.Kind != state.Assembly && k.Kind != state.Estimate {
+			d.tasks[i].Memory = bytes
+		}
+	}
+}

@@ -1,0 +1,175 @@
+package encode
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+
+	"malla/node/convert/plan"
+	"malla/node/convert/spec"
+	"malla/node/ffmpeg"
+	"malla/node/media"
+)
+
+// Assemble joins the encoded video segments and the file from [Encoder.Audio] into the output without
+// re-encoding, then verifies every timestamp against the index. It does not read the input. Progress,
+// blocking and errors are as for [Encoder.Convert]. It also returns [ffmpeg.ErrMismatch] if the result does
+// not match the original, or a [*HeaderError].
+func (e *Encoder) Assemble(ctx context.Context, t Task, x media.Index, j Join, progress func(ffmpeg.Progress)) (Report, error) {
+	t.Threads = 1
+	a, err := e.begin(t)
+	if err != nil {
+		return Report{}, err
+	}
+	a.tracks = a.tracks.AsEncoded("video")
+	report, err := e.join(ctx, a, x, j, progress)
+	if err != nil {
+		return report, err
+	}
+	if err = e.checkJoined(ctx, a, j, &report); err != nil {
+		e.runner.Discard(a.Output)
+	}
+	return report, err
+}
+
+// join is [Encoder.Assemble] without the check that all conversions share.
+func (e *Encoder) join(ctx context.Context, a attempt, x media.Index, j Join, progress func(ffmpeg.Progress)) (report Report, err error) {
+	if err := j.check(x); err != nil {
+		return Report{}, err
+	}
+	if err := j.checkHeaders(); err != nil {
+		return Report{}, err
+	}
+	if a.plan.Windowed(x) {
+		if x, j, err = e.indexWindows(ctx, a, x, j); err != nil {
+			return Report{}, err
+		}
+	}
+	list, err := j.list(x, e.runner)
+	if err != nil {
+		return Report{}, err
+	}
+	listed := a.Output + ".segments"
+	defer os.Remove(listed)
+	if err := os.WriteFile(listed, []byte(list), 0o600); err != nil {
+		return Report{}, fmt.Errorf("assemble: %w", err)
+	}
+	args, err := joinArgs(a, x, j, listed)
+	if err != nil {
+		return Report{}, err
+	}
+	m := e.invocation(a, args)
+	m.Inputs, m.Duration = append(slices.Clone(j.Parts), j.Rest, listed), a.plan.Duration()
+	report.Result, err = e.runner.Produce(ctx, m, progress)
+	if told := (*ffmpeg.Error)(nil); errors.As(err, &told) && causedByCutting[told.Kind] {
+		err = &ffmpeg.Error{Kind: ffmpeg.Mismatch, Msg: "The segments cannot be joined.", Log: told.Log, Crashed: told.Crashed}
+	}
+	if err == nil {
+		err = FixVideoHeader(e.runner, a.videoHeader(), a.Output, a.plan.Format.Container, &report.Result)
+	}
+	if err == nil {
+		err = e.completeJoinedTags(ctx, a, j.Rest, &report)
+	}
+	if err == nil {
+		err = a.assembly(x, j).Verify(ctx, e.runner)
+	}
+	if err != nil {
+		e.runner.Discard(a.Output)
+	}
+	return report, err
+}
+
+// A Join lists the inputs of [Encoder.Assemble].
+type Join struct {
+	Segments []media.Segment // in order, without gaps
+	Parts    []string        // absolute path of each segment's file
+	Rest     string          // absolute path of the output of [Encoder.Audio]
+}
+
+func (j Join) check(x media.Index) error {
+	if len(j.Segments) == 0 || len(j.Segments) != len(j.Parts) {
+		return &ffmpeg.Error{Kind: ffmpeg.Mismatch, Msg: "Some segments are missing."}
+	}
+	for i, s := range j.Segments {
+		if !plan.HasSegment(x, s) || i > 0 && s.From != j.Segments[i-1].To {
+			return &ffmpeg.Error{Kind: ffmpeg.Mismatch, Msg: "The segments do not match the video."}
+		}
+	}
+	return nil
+}
+
+// list returns the script for ffmpeg's concat demuxer. Durations are differences of rounded start
+// times, so that rounding errors do not accumulate. ffmpeg takes the stream parameters from the
+// first part. The other parts get no decoder, or it would needlessly decode a frame of each.
+func (j Join) list(x media.Index, r *ffmpeg.Runner) (string, error) {
+	var b strings.Builder
+	b.WriteString("ffconcat version 1.0\n")
+	for i, s := range j.Segments {
+		path := j.Parts[i]
+		if err := ffmpeg.CheckPath(path); err != nil {
+			return "", err
+		}
+		// Within quotes, only the quote is special. The backslashes of Windows are not.
+		fmt.Fprintf(&b, "file 'file:%s'\n", strings.ReplaceAll(path, `'`, `'\''`))
+		if i+1 < len(j.Segments) {
+			fmt.Fprintf(&b, "duration %s\n", ffmpeg.TimeText(frameOffset(x, j, s.To)-frameOffset(x, j, s.From)))
+		}
+		if i > 0 && r.ConcatTakesOptions() {
+			b.WriteString("option codec_whitelist " + ffmpeg.NoDecoders + "\n")
+		}
+	}
+	return b.String(), nil
+}
+
+// frameOffset returns the time of a frame relative to the first one, in microseconds.
+func frameOffset(x media.Index, j Join, picture int) int64 {
+	return media.Rescale(x.Pictures[picture]-x.Pictures[j.Segments[0].From], x.TimeBase, media.Microseconds)
+}
+
+// joinArgs returns the arguments for the ffmpeg that joins the segments. Dispositions are set again
+// because ffmpeg picks its own when it merges streams.
+func joinArgs(a attempt, x media.Index, j Join, list string) ([]string, error) {
+	if err := errors.Join(ffmpeg.CheckPath(a.Output), ffmpeg.CheckPath(j.Rest), ffmpeg.CheckPath(list)); err != nil {
+		return nil, err
+	}
+	film, _ := a.Info.Video()
+	rest := nonVideoTarget(a)
+	begin := media.Rescale(x.Offset(j.Segments[0].From), x.TimeBase, media.Microseconds)
+	args := append(ffmpeg.GlobalArgs(1), "-threads", "1", ffmpeg.QueueSizeFlag, ffmpeg.NoQueue, "-seek_timestamp",
+		"1", "-itsoffset", ffmpeg.TimeText(begin+rest.shift))
+	args = append(args, ffmpeg.OwnGuardArgs("concat", "concat", string(media.MOV), ffmpeg.DemuxerNames[media.MOV], string(ffmpeg.NUT))...)
+	args = append(args, "-safe", "0", "-i", "file:"+list)
+	args = append(args, "-threads", "1", ffmpeg.QueueSizeFlag, ffmpeg.NoQueue, "-seek_timestamp", "1")
+	args = append(args, ffmpeg.OwnGuardArgs(rest.container, ffmpeg.DemuxerNames[media.MOV], "matroska,webm", string(tagsOnly))...)
+	args = append(args, "-i", "file:"+j.Rest, "-map", "0:v:0")
+	if rest.container != tagsOnly {
+		args = append(args, "-map", "1")
+	}
+	args = append(args, "-c", "copy", "-map_metadata", "1", "-map_chapters", "1", "-dn", "-disposition:v:0", ffmpeg.Disposition(film))
+	args = append(args, colorArgs(a.plan.Video.Color())...)
+	args = append(args, subtitleFlagArgs(a)...)
+	args = append(args, joinedCover(a)...)
+	if a.Info.Container != media.MOV { // tags of the segments' container that the original did not have
+		args = append(args, "-metadata:s:v:0", "handler_name=", "-metadata:s:v:0", "vendor_id=")
+	}
+	args = append(args, trackNameArgs(a)...)
+	if a.plan.Format.Container == media.AVI {
+		args = append(args, "-r", x.Rate.String())
+	}
+	if a.plan.Video.Codec.Name == spec.X265.Name && a.plan.Format.Container == media.MOV {
+		args = append(args, "-tag:v:0", "hvc1")
+	}
+	if rest.container == media.MOV {
+		args = append(args, "-metadata", "major_brand=", "-metadata", "minor_version=", "-metadata", "compatible_brands=")
+	}
+	args = append(args, "-output_ts_offset", ffmpeg.TimeText(-rest.shift),
+		"-t", ffmpeg.Number(a.MaxSeconds),
+		"-fs", strconv.FormatInt(a.MaxBytes, 10))
+	args = append(args, a.videoHeaderArgs()...)
+	args = append(args, muxArgs(a.plan.Format.MuxArgs, a.plan.Format.Container, a)...)
+	return append(args, "-f", a.plan.Format.Muxer, "file:"+a.Output), nil
+}

@@ -1,0 +1,151 @@
+package encode
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"malla/node/convert/plan"
+	"malla/node/convert/spec"
+	"malla/node/ffmpeg"
+	"malla/node/media"
+)
+
+// audioArgs returns the arguments that copy or encode the tracks selected by [audioMapArgs]. Each gets its
+// own, since tracks may differ in every respect.
+func audioArgs(a attempt) []string {
+	if a.tracks.Copied().Sound {
+		return []string{"-c:a", "copy"}
+	}
+	var args []string
+	for i, sound := range a.tracks.Sounds() {
+		if at := ":a:" + strconv.Itoa(i); a.tracks.Copies(sound) {
+			args = append(args, "-c"+at, "copy")
+		} else {
+			args = append(args, audioTrackArgs(a, at, sound)...)
+		}
+	}
+	return args
+}
+
+// audioTrackArgs returns the arguments that encode the output track with the specifier at.
+func audioTrackArgs(a attempt, at string, sound media.Stream) []string {
+	codec := a.plan.Audio.Codec
+	args := []string{"-c" + at, codec.Encoder}
+	switch {
+	case a.plan.Audio.Bitrate != 0:
+		args = append(args, "-b"+at, spec.Bitrate(a.plan.Audio.BitrateOf(sound)).String())
+	case codec.Encoder == spec.FLAC.Encoder:
+		args = append(args, "-compression_level"+at, strconv.Itoa(a.plan.Audio.Compression))
+	case codec.Encoder == spec.Vorbis.Encoder && a.plan.Format.Kind == media.Audio:
+		args = append(args, "-q"+at, ffmpeg.Number(a.plan.Audio.Quality))
+	}
+	args = append(args, bitDepthArgs(a.plan.Audio, at)...)
+	if filter := strings.TrimSuffix(audioFilter(a, sound)+a.ditherFilter(sound), ","); filter != "" {
+		args = append(args, "-filter"+at, filter)
+	}
+	switch {
+	case a.plan.Audio.SampleRate != 0:
+		args = append(args, "-ar"+at, strconv.Itoa(a.plan.Audio.SampleRate))
+	case codec.MinBitrate == 0 && sound.SampleRate > media.MaxSampleRate: // DSD: no player supports such rates
+		args = append(args, "-ar"+at, strconv.Itoa(lowered(sound.SampleRate)))
+	case a.plan.Format.Name == spec.Opus.ID: // FFmpeg would choose the nearest rate, even a lower one
+		args = append(args, "-ar"+at, "48000")
+	case codec.Encoder != spec.Vorbis.Encoder:
+	case a.plan.Audio.Bitrate != 0 && (sound.SampleRate < 40_000 || sound.SampleRate > 50_000):
+		args = append(args, "-ar"+at, "44100") // at which every bitrate that we ask for has a mode
+	case sound.SampleRate < 8000:
+		args = append(args, "-ar"+at, "8000") // below which it has no modes
+	case sound.SampleRate > 192_000:
+		args = append(args, "-ar"+at, "192000") // above which it has none either
+	}
+	return args
+}
+
+// lowered halves a sample rate until players support it, so that it stays a multiple of a standard
+// rate.
+func lowered(rate int) int {
+	for rate > media.MaxSampleRate {
+		rate /= 2
+	}
+	return rate
+}
+
+// audioFilter returns the filters that fill a track's gaps, convert it to a channel layout that the
+// encoder accepts, cut off its end and set its volume. Each ends with a comma.
+func audioFilter(a attempt, sound media.Stream) string {
+	_, filter := a.plan.Audio.Codec.InputLayout(sound)
+	if a.fed { // the pipe has no labels, and rounds timestamps
+		filter = ffmpeg.LabelFilter(sound.Layout) + filter
+		if !mayHaveGaps(a.Info, sound) {
+			filter += "asetpts=N/SR/TB,"
+		}
+	}
+	switch {
+	case mayHaveGaps(a.Info, sound):
+		filter += a.gapFilter(sound) + ",aresample=" + a.fillOptions(sound) + ":" + ffmpeg.SafeMix + ","
+	case sound.Channels > 2 || a.plan.Audio.Channels != 0:
+		filter += "aresample=" + ffmpeg.SafeMix + ","
+	}
+	if layouts := a.plan.Audio.Layouts(sound); layouts != "" {
+		filter += "aformat=channel_layouts=" + layouts + ","
+	}
+	filter += a.gaplessFilter() + a.cut("atrim")
+	if heard, ok := a.measured[sound.Index]; ok {
+		filter += heard.filter(a.plan.Audio.Loudness, sound.SampleRate) + ","
+	}
+	if excess, ok := a.excess[sound.Index]; ok {
+		filter += "aformat=sample_fmts=flt," + gainFilter(-excess) + ","
+	}
+	return filter
+}
+
+// audioCopyArgs returns what copied tracks need, also when segments are joined.
+func audioCopyArgs(c plan.Tracks, into media.Container) (args []string) {
+	for i, sound := range c.Sounds() {
+		if !c.Copies(sound) {
+			continue
+		}
+		if spec.IsTrueHD(sound) { // FFmpeg would drop the packets before the first header
+			args = append(args, "-copyinkf:a:"+strconv.Itoa(i))
+		}
+		if into == media.MOV && slices.Contains([]string{"dts", spec.ALAC.ID, spec.FLAC.ID, spec.Opus.ID}, sound.Codec) {
+			// MP4 hides a last packet without a duration.
+			args = append(args, "-bsf:a:"+strconv.Itoa(i), ffmpeg.ShortenFilter+`if(DURATION+not(N)\,DURATION\,PTS-PREV_INPTS)`)
+		}
+		if into == media.MOV && (spec.IsTrueHD(sound) || sound.Codec == spec.FLAC.ID) {
+			args = append(args, "-strict", "experimental")
+		}
+	}
+	return args
+}
+
+// keepUnlabelledArgs returns the input options that keep such a guess out of a copy.
+func (a attempt) keepUnlabelledArgs() []string {
+	if !slices.ContainsFunc(a.Info.Streams, ffmpeg.IsMisguessed) || len(a.plan.Tracks.CopiedSounds()) == 0 {
+		return nil
+	}
+	return []string{"-guess_layout_max", "2"}
+}
+
+// bitDepthArgs returns the arguments that set the bit depth of the FLAC or ALAC track with the specifier at.
+func bitDepthArgs(a plan.Audio, at string) []string {
+	planar, ok := map[string]string{spec.FLAC.Encoder: "", spec.ALAC.Encoder: "p"}[a.Codec.Encoder]
+	switch {
+	case !ok || a.BitDepth == 0:
+		return nil
+	case a.BitDepth == 16:
+		return []string{"-sample_fmt" + at, "s16" + planar}
+	}
+	return []string{"-sample_fmt" + at, "s32" + planar, "-bits_per_raw_sample" + at, "24"}
+}
+
+// ditherFilter returns the last filter of a track that the user reduces to 16 bits. Plain rounding
+// would distort quiet passages.
+func (a attempt) ditherFilter(sound media.Stream) string {
+	if _, deeper := spec.PCMFor[sound.SampleFormat()]; !deeper || a.plan.Options.BitDepth != 16 {
+		return ""
+	}
+	return "aresample=" + strconv.Itoa(cmp.Or(a.plan.Audio.SampleRate, lowered(sound.SampleRate))) + ":osf=s16:dither_method=triangular,"
+}

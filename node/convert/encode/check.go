@@ -1,0 +1,89 @@
+package encode
+
+import (
+	"context"
+
+	"malla/node/convert/check"
+	"malla/node/convert/note"
+	"malla/node/ffmpeg"
+	"malla/node/media"
+)
+
+// check compares the output with the input, and adds the differences to the report's notes. It
+// returns [ffmpeg.ErrBadOutput] if the output is of no use, or if encoding what was copied may mend it.
+func (e *Encoder) check(ctx context.Context, a attempt, c check.Comparison, report *Report) (err error) {
+	c.NonVideo, c.Run, c.Lowered = a.skipVideo, report.Result, report.Lowered
+	info := nonVideoInfo(a)
+	switch {
+	case a.skipVideo && info.Container == tagsOnly:
+		return nil
+	case a.skipVideo:
+		c.Shift = float64(nonVideoTarget(a).shift) / 1e6
+	default:
+		if info, err = e.runner.ProbeOutput(ctx, a.Params); err != nil {
+			return err
+		}
+		report.Output = info
+	}
+	if c.Out, err = check.Describe(ctx, e.runner, info, a.Output); err != nil {
+		return err
+	}
+	report.Checking = c.In.Took + c.Out.Took
+	notes, err := c.Judge()
+	if err == nil && !c.Joined && a.comparesAudio() {
+		notes = append(notes, check.CopiedAudio(ctx, e.runner, a.Params, c.Kept.Sounds(), info)...)
+	}
+	report.Notes = note.Add(report.Notes, append(notes, c.TagNotes(a.Retag)...)...)
+	return err
+}
+
+// comparesAudio reports whether the copied audio must be proven to be identical.
+func (a attempt) comparesAudio() bool {
+	return a.Score && a.plan.MustCopyAudio() && len(a.tracks.Sounds()) > 0
+}
+
+// checkJoined is [Encoder.check] for the output of [Encoder.Assemble], which has no input to read.
+// [Encoder.Audio] has compared the times and the tags of its output with the input.
+func (e *Encoder) checkJoined(ctx context.Context, a attempt, j Join, report *Report) error {
+	copied := ffmpeg.Params{Input: j.Rest, Output: a.Output, Info: nonVideoInfo(a), Urgency: a.Urgency}
+	a.tracks = a.tracks.AsEncoded("audio") // any track may have been mended
+	rest, err := check.Describe(ctx, e.runner, nonVideoInfo(a), j.Rest)
+	if err != nil {
+		return err
+	}
+	c := check.Comparison{Plan: a.plan, Kept: a.tracks, In: check.Description{Info: a.Info, TagNames: rest.TagNames}, Joined: true}
+	if err := e.check(ctx, a, c, report); err != nil || !a.comparesAudio() {
+		return err
+	}
+	copied.Info.Size = a.Info.Size // for the time limit
+	report.Notes = append(report.Notes, check.CopiedAudio(ctx, e.runner, copied, copied.Info.Streams[:len(a.tracks.Sounds())], report.Output)...)
+	return nil
+}
+
+// assembly describes the joined output for the check of its timestamps.
+func (a attempt) assembly(x media.Index, j Join) check.Assembly {
+	joined := check.Assembly{
+		Output: check.File{Path: a.Output, Container: a.plan.Format.Container}, Tracks: a.tracks,
+		Index: x, Frames: media.Segment{From: j.Segments[0].From, To: j.Segments[len(j.Segments)-1].To},
+	}
+	if rest := nonVideoTarget(a); rest.container != tagsOnly {
+		joined.Rest, joined.Shift = check.File{Path: j.Rest, Container: rest.container}, float64(rest.shift)/1e6
+	}
+	return joined
+}
+
+// nonVideoInfo returns what is known about the output of [Encoder.Audio] without probing it.
+func nonVideoInfo(a attempt) media.Info {
+	info := media.Info{Container: nonVideoTarget(a).container, Tags: a.Info.Tags}
+	for i, sound := range a.tracks.Sounds() {
+		if !a.tracks.Copies(sound) {
+			sound = media.Stream{Type: sound.Type}
+		}
+		sound.Index, sound.Start, sound.Duration = i, 0, 0
+		info.Streams = append(info.Streams, sound)
+	}
+	for _, sub := range a.tracks.Subtitles() {
+		info.Streams = append(info.Streams, media.Stream{Index: len(info.Streams), Type: sub.Type})
+	}
+	return info
+}

@@ -1,0 +1,40 @@
+// Package encode carries out plans with FFmpeg. [Encoder.Convert] converts a file in one piece.
+//
+// # Segments
+//
+// Many nodes can encode one video at once. [Encoder.Segment] encodes a segment from a sparse file that has only
+// the bytes listed by [plan.Plan.SegmentSpans]. [Encoder.Audio] encodes everything but the video.
+// [Encoder.Assemble] joins the results without encoding, and has every timestamp verified. The rules are:
+//   - A segment is decoded from the keyframe at or before its first frame, also if the GOP is open.
+//   - Timestamps stay whole ticks of the input's time base from packet to segment. Only the output
+//     container rounds them.
+//   - After [ffmpeg.ErrStarved] or [ffmpeg.ErrMismatch], retry with a long lead-in, then on other nodes, and only
+//     then in one piece.
+package encode
+
+import (
+	"malla/node/convert/plan"
+	"malla/node/convert/spec"
+	"malla/node/ffmpeg"
+)
+
+// An Encoder carries out plans with FFmpeg. It is safe for concurrent use.
+type Encoder struct {
+	runner *ffmpeg.Runner
+	checks checkBudget
+}
+
+// New returns an Encoder that uses the runner.
+func New(r *ffmpeg.Runner) *Encoder { return &Encoder{runner: r} }
+
+// A Task is a request for certain files.
+type Task struct {
+	ffmpeg.Params
+	Request spec.Request
+
+	Retag    map[string]string // tags to override in the output; an empty value removes the tag
+	BurnText []byte            // from [Encoder.ReadBurnText]; nil: it is read from Input, which must then be complete
+	Trial    bool              // a segment is only measured, so its pictures are not checked
+	Score    bool              // measure the SSIM of the video, even without a target
+	Findings plan.Findings     // of earlier tries
+}

@@ -1,0 +1,90 @@
+package encode
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"malla/node/convert/check"
+	"malla/node/convert/note"
+	"malla/node/convert/plan"
+	"malla/node/convert/spec"
+	"malla/node/ffmpeg"
+	"malla/node/media"
+)
+
+// tracksToMend returns the stream indexes of audio that could be copied, but must be encoded. The check
+// would find them too, but only after the video was encoded in vain.
+func (e *Encoder) tracksToMend(ctx context.Context, a attempt, in check.Description) (indexes []int) {
+	c := a.tracks
+	if len(c.CopiedSounds()) == 0 || !a.plan.MayMend() {
+		return nil
+	}
+	if in.Times == nil && c.Film() != nil && !c.Copied().Film { // the times of a fragmented file show in a copy
+		a.bare = true
+		trial, err := e.convertWithFallback(ctx, a.withoutVideo(), func(ffmpeg.Progress) {})
+		return slices.DeleteFunc(c.CopiedSounds(), func(i int) bool { return err != nil || slices.Contains(trial.copiedSounds, i) })
+	}
+	for _, sound := range c.Sounds() {
+		if c.Copies(sound) && in.IsUneven(sound) {
+			indexes = append(indexes, sound.Index)
+		}
+	}
+	return indexes
+}
+
+// fallback returns the attempt to make after err, and a note for the user. The zero note means
+// that there is no fallback left.
+func fallback(a attempt, err error) (attempt, note.Note) {
+	var told *ffmpeg.Error
+	if !errors.As(err, &told) || told.Unstarted && a.hwEncoder.Name == "" {
+		return a, note.Note{}
+	}
+	if told.Kind == ffmpeg.TooLarge && a.plan.SizeMB != 0 && a.plan.Format.Kind == media.Audio && a.tracks.Cover() != nil && !a.bare {
+		a.bare = true
+		return a, note.CoverTooLarge.With()
+	}
+	switch told.Kind {
+	case ffmpeg.TooLarge, ffmpeg.DiskFull, ffmpeg.TimeLimit, ffmpeg.Stalled, ffmpeg.NoEncoder, ffmpeg.Memory:
+		return a, note.Note{}
+	}
+	if bad, ok := errors.AsType[*check.CopiedAudioError](err); ok && a.plan.MayMend() {
+		a.Findings.Mended = slices.Concat(a.Findings.Mended, []int{bad.Index})
+		return a, note.AudioMended.With()
+	}
+	if a.hwEncoder.Name != "" {
+		a.hwEncoder, a.Request.Video.Encoder, a.Request.Options.Encoder = ffmpeg.HardwareEncoder{}, spec.Software, ""
+		return a, note.HardwareFailed.With()
+	}
+	if a.tracks.Copied().Film || len(a.tracks.CopiedSounds()) > 0 && !a.plan.MustCopyAudio() {
+		a.Request = a.Request.WithoutCopying()
+		if a.plan.MustCopyAudio() {
+			return a, note.VideoCopyFailed.With()
+		}
+		return a, note.CopyFailed.With()
+	}
+	if extras := len(a.tracks.Subtitles())+len(a.tracks.Fonts()) > 0 || a.tracks.Cover() != nil; extras && !a.bare {
+		a.bare = true
+		return a, note.ExtrasFailed.With()
+	}
+	return a, note.Note{}
+}
+
+// withAudioTimes corrects the audio tracks of an input by their times. ffprobe gives a Matroska track
+// that begins after the probed seconds the times of the file. And a track that ends before the
+// requested range would be empty, so it is left out, with a note.
+func withAudioTimes(p plan.Plan, in check.Description) (_ media.Info, notes []note.Note) {
+	info := in.Info
+	info.Streams = slices.Clone(info.Streams)
+	for i, sound := range info.Streams {
+		switch t, exact := in.TimesOf(sound); {
+		case !sound.IsAudio() || !exact || t.End == 0:
+		case !p.IsTrimmed() && t.Start > sound.Start+ffmpeg.SlackSeconds:
+			info.Streams[i].Start, info.Streams[i].Duration = t.Start, t.End-t.Start
+		case p.Format.Kind == media.Video && p.From > 0 && t.End <= p.From+min(0, in.StartTime()):
+			info.Streams[i].Unused = media.Empty
+			notes = []note.Note{note.AudioOutsideRange.With()}
+		}
+	}
+	return info, notes
+}

@@ -1,0 +1,48 @@
+package encode
+
+import (
+	"math"
+
+	"malla/node/convert/spec"
+	"malla/node/ffmpeg"
+	"malla/node/media"
+)
+
+// gaplessFilter returns the filters that remove the silence that a song's encoder added, each ending
+// with a comma. FFmpeg does that for a LAME header. It ignores the tag of iTunes in an MP3, and most
+// releases keep the padding at the end of an M4A.
+func (a attempt) gaplessFilter() (filter string) {
+	g := a.read.gapless
+	if skip := ffmpeg.Number(ffmpeg.Micro(g.Seconds(g.Delay - g.Skipped))); g.Delay > g.Skipped {
+		filter = "atrim=start=" + skip + ",asetpts=PTS-round(" + skip + "/TB),"
+	}
+	if end := ffmpeg.Micro(g.Seconds(g.Samples) - a.plan.From); end > 0 && (filter != "" || a.Info.Container == media.MOV) {
+		filter += "atrim=end=" + ffmpeg.Number(end) + ","
+	}
+	return filter
+}
+
+// outputGapless corrects the gapless information that FFmpeg wrote.
+func (a attempt) outputGapless(written media.Gapless, copied spec.Copying) media.Gapless {
+	// FFmpeg forgets the padding in the last but one frame of an MP3, which is less than this.
+	const forgotten = 48 // samples
+	in, out := a.read.gapless, written
+	sound, _ := a.plan.MainAudio()
+	if in.Samples > 0 {
+		sound.Duration = in.Seconds(in.Samples)
+	}
+	samples := int64(math.Round(a.plan.Trimmed(sound.Duration) * float64(out.Rate)))
+	switch extra := out.Samples - samples; {
+	case !copied.Sound:
+		if extra > 0 && extra < forgotten && a.plan.Format.Container == media.MP3 {
+			out.Samples = samples
+		}
+	case in.Samples == 0 || in.Rate != out.Rate:
+		return media.Gapless{}
+	case in.Total == out.Total:
+		return in
+	case a.plan.Format.Container == media.MOV && in.Samples < out.Total-out.Delay+ffmpeg.AACPacketSamples:
+		out.Samples = in.Samples
+	}
+	return out
+}

@@ -1,0 +1,66 @@
+package encode
+
+import (
+	"time"
+
+	"malla/node/convert/note"
+	"malla/node/convert/plan"
+	"malla/node/convert/spec"
+	"malla/node/ffmpeg"
+	"malla/node/media"
+)
+
+// A Report describes a finished task.
+type Report struct {
+	ffmpeg.Result
+	Notes   []note.Note  // what was lost, changed or copied
+	Copied  spec.Copying // what was not encoded
+	Lowered float64      // decibels by which audio above full scale was lowered
+	Output  media.Info   // probe result of a complete output
+
+	// Checking is the time spent on comparing output and input, without probing the output, which
+	// every new file needs.
+	Checking time.Duration
+
+	SSIM    float64       // of the video; 0: not measured
+	Scoring time.Duration // spent on measuring it; not part of Wall
+
+	keyBytes     int64 // size of the first frame, if the SSIM was measured
+	copiedSounds []int // stream indexes
+}
+
+// Measurement returns the result of encoding a segment or a sample.
+func (r Report) Measurement(asked spec.Request) plan.Measurement {
+	const partHeader = 750 // bytes of a segment's file that the joined file does not have
+	return plan.Measurement{CRF: asked.CRF(), SSIM: r.SSIM, Bytes: max(1, r.Bytes-partHeader), Frames: r.Frames, Seconds: r.Wall.Seconds()}
+}
+
+// Typical is like [Report.Measurement], for what the frames of a scored sample would take within the
+// whole video, where keyframes are rarer and FFmpeg is running already.
+func (r Report) Typical(asked spec.Request) plan.Measurement {
+	const usualKeyInterval = 200 // frames
+	m := r.Measurement(asked)
+	if n, key := float64(m.Frames), float64(r.keyBytes); asked.HasCRF() && n > 1 && n < usualKeyInterval && r.keyBytes < m.Bytes {
+		other := (float64(m.Bytes) - key) / (n - 1)
+		m.Bytes = int64(n * (other + max(0, key-other)/usualKeyInterval))
+	}
+	if asked.SearchesCRF() {
+		m.Seconds += r.Scoring.Seconds()
+	}
+	m.Seconds = max(m.Seconds/2, m.Seconds-plan.StartCost)
+	return m
+}
+
+// A risingProgress forwards progress and keeps it from decreasing across attempts.
+type risingProgress struct {
+	to   func(ffmpeg.Progress) // may be nil
+	last ffmpeg.Progress
+}
+
+func (r *risingProgress) report(p ffmpeg.Progress) {
+	p.Fraction = max(p.Fraction, r.last.Fraction)
+	r.last = p
+	if r.to != nil {
+		r.to(p)
+	}
+}

@@ -1,0 +1,234 @@
+package encode
+
+import (
+	"context"
+	"errors"
+	"os"
+	"strconv"
+	"strings"
+
+	"malla/node/convert/check"
+	"malla/node/convert/plan"
+	"malla/node/convert/spec"
+	"malla/node/ffmpeg"
+	"malla/node/media"
+)
+
+// Segment encodes one video segment into the output, without audio and by default on one thread, with the same
+// settings as [Encoder.Convert]. The input may be a sparse file with only the bytes that
+// [plan.Plan.SegmentSpans] lists. Progress, blocking and errors are as for Convert. It also returns
+// [ffmpeg.ErrStarved] if ffmpeg logged errors or frames are missing. A retry with a long lead-in
+// may then succeed. It returns [ffmpeg.ErrWrongPictures] if the result does not look like the input.
+func (e *Encoder) Segment(ctx context.Context, t Task, x media.Index, s media.Segment, progress func(ffmpeg.Progress)) (Report, error) {
+	t.Threads = max(1, t.Threads)
+	a, err := e.begin(t)
+	if err != nil {
+		return Report{}, err
+	}
+	if err := e.runner.CheckEncoders(a.plan.Encoders()); err != nil {
+		return Report{}, err
+	}
+	if a, err = e.withBurnText(ctx, a); err != nil {
+		return Report{}, err
+	}
+	defer os.Remove(a.extractFile())
+	defer os.Remove(a.leadInFile())
+	if a, err = a.withExtract(ctx, x, s); err != nil {
+		return Report{}, err
+	}
+	args, err := segmentArgs(a, x, s)
+	if err != nil {
+		return Report{}, err
+	}
+	m := e.invocation(a, args)
+	m.Duration, m.Extra = plan.SecondsOf(x, s), leadInArgs(a, x, s)
+	if a.plan.Video.ToneMaps() || a.BurnText != nil {
+		if m.Dir, err = makeWorkDir(a); err != nil {
+			return Report{}, err
+		}
+		defer os.RemoveAll(m.Dir)
+	}
+	report, err := e.produceSegment(ctx, a, m, progress)
+	if a.Info.Container.IsMPEG() {
+		report.Log = strings.Join(damageLines.FindAllString(report.Log, -1), "\n")
+	}
+	var made ffmpeg.StreamTiming
+	if err == nil {
+		report.Log = ffmpeg.VideoErrors(report.Log)
+		made, err = e.checkSegment(ctx, a, x, s, report)
+	}
+	if err == nil && !a.Trial {
+		err = e.checkPictures(ctx, pictureCheck{attempt: a, index: x, part: s, made: made}, m.Dir, &report)
+	}
+	if told := (*ffmpeg.Error)(nil); errors.As(err, &told) && causedByCutting[told.Kind] {
+		starved := &ffmpeg.Error{Kind: ffmpeg.Starved, Msg: "This part of the video cannot be decoded.", Log: told.Log, Crashed: told.Crashed}
+		if told.Crashed {
+			starved.Msg = told.Msg
+		}
+		err = starved
+	}
+	if err != nil {
+		e.runner.Discard(a.Output)
+	}
+	return report, err
+}
+
+// causedByCutting lists the kinds of failure that cutting can cause, through holes in a segment's input or
+// parts that cannot be joined. Converting in one piece may still work.
+var causedByCutting = map[ffmpeg.Kind]bool{ffmpeg.Damaged: true, ffmpeg.Unexpected: true, ffmpeg.BadOutput: true}
+
+// checkSegment verifies the frame count and every timestamp of an encoded segment.
+func (e *Encoder) checkSegment(ctx context.Context, a attempt, x media.Index, s media.Segment, report Report) (film ffmpeg.StreamTiming, err error) {
+	if report.Log != "" && !x.Loose && !a.Findings.LongLeadIn {
+		return film, &ffmpeg.Error{Kind: ffmpeg.Starved, Msg: "FFmpeg reported errors in this part of the video.", Log: report.Log}
+	}
+	part, err := e.runner.ListPackets(ctx, a.Output, partOf(a).container)
+	if err != nil {
+		return film, err
+	}
+	film = part.Film()
+	if a.plan.Windowed(x) {
+		return film, checkWindow(a, x, s, film)
+	}
+	return film, check.Frames(x, s, film)
+}
+
+// A partFormat is the container of an encoded segment. It must keep exact timestamps, unlike
+// Matroska, which counts milliseconds.
+type partFormat struct {
+	muxer     string
+	container media.Container
+}
+
+func partOf(a attempt) partFormat {
+	if a.plan.Video.Codec.Name == spec.VP8.Name {
+		return partFormat{"nut", ffmpeg.NUT}
+	}
+	return partFormat{"mp4", media.MOV}
+}
+
+// A segmentCut holds the arguments that select the frames of a segment.
+type segmentCut struct {
+	zero          int64 // the time of the index that is 0 in the filters, in microseconds
+	input, output []string
+	retime, trim  string // filters: the first gives frames their final times
+}
+
+// cutOf returns how a segment is cut. Unless it is a window of time, ffmpeg seeks to its keyframe and
+// shifts the timestamps so that its first frame is at 0, all in whole ticks of the input.
+func cutOf(a attempt, x media.Index, s media.Segment) segmentCut {
+	if a.plan.Windowed(x) {
+		return windowCut(a, x, s)
+	}
+	return segmentCut{
+		zero:   x.Micros(s.From),
+		input:  SegmentSeekArgs(x, s.From, a.plan.Decoded(x, s).From),
+		retime: uniqueTimesFilter(x, s),
+		trim:   rangeFilter(x, s),
+		output: []string{ffmpeg.FPSModeFlag, "passthrough", ffmpeg.TimeBaseFlag, x.TimeBase.String(), "-threads",
+			a.segmentThreads(), "-t", ffmpeg.Number(a.MaxSeconds),
+			"-frames:v", strconv.Itoa(s.To - s.From + 1)}, // one extra, to detect surplus frames
+	}
+}
+
+// segmentArgs returns the arguments that encode a segment.
+func segmentArgs(a attempt, x media.Index, s media.Segment) ([]string, error) {
+	if err := a.validate(); err != nil {
+		return nil, err
+	}
+	if !plan.HasSegment(x, s) {
+		return nil, &ffmpeg.Error{Kind: ffmpeg.Starved, Msg: "The video has no such segment."}
+	}
+	args := append(ffmpeg.GlobalArgs(a.Threads), "-threads", a.segmentDecoderThreads(x))
+	cut := cutOf(a, x, s)
+	args = append(args, cut.input...)
+	args = append(args, a.GuardArgs()...)
+	args = append(args, "-i", a.Source())
+	a.part = plan.Part{Cut: a.indexTicksFilter(x) + cut.retime + cut.trim, Start: cut.zero - x.FileStart}
+	args = append(args, VideoArgs(a.plan.Video, a.filterChain(), a.Threads, a.pass)...)
+	if a.plan.Video.Codec.Name == spec.X264.Name {
+		args = append(args, "-x264-params", "stitchable=1") // same headers in all segments
+	}
+	args = append(args, "-an", "-sn", "-dn", "-map_chapters", "-1")
+	args = append(append(args, cut.output...), "-fs", strconv.FormatInt(a.MaxBytes, 10))
+	if part := partOf(a); part.container == media.MOV {
+		scale := strconv.FormatInt(a.plan.Video.TimeBase(x).Den, 10)
+		args = append(args, "-video_track_timescale", scale)
+		if a.plan.Windowed(x) {
+			args = append(args, ffmpeg.MovieScaleFlag, scale)
+		}
+	}
+	return append(args, "-f", partOf(a).muxer, "file:"+a.Output), nil
+}
+
+// indexTicksFilter returns the filter that gives frames the time base of the index, if they may have another.
+// The deinterlacer counts in half ticks, and versions of FFmpeg differ in those of DV.
+func (a attempt) indexTicksFilter(x media.Index) string {
+	if !a.plan.Video.Deinterlaces() && a.Info.Container != media.DV {
+		return ""
+	}
+	return "settb=" + x.TimeBase.String() + ","
+}
+
+// segmentThreads returns the value of -threads for the encoder of a segment.
+func (a attempt) segmentThreads() string {
+	return strconv.Itoa(a.onlyVideo().encoderThreads(a.Threads))
+}
+
+// segmentDecoderThreads returns the value of -threads for the decoder of a segment.
+func (a attempt) segmentDecoderThreads(x media.Index) string {
+	if x.Loose || a.Findings.LongLeadIn { // threads hide damage differently in each run
+		return "1"
+	}
+	return strconv.Itoa(min(a.Threads, 4))
+}
+
+// SegmentSeekArgs returns the input options that seek to the keyframe at or before frame decoded, and shift
+// the timestamps so that frame picture is at 0.
+func SegmentSeekArgs(x media.Index, picture, decoded int) []string {
+	return seekArgsFrom(x, x.Micros(picture), decoded)
+}
+
+// seekArgsFrom is like [SegmentSeekArgs], but shifts the time first to 0. It is in microseconds.
+func seekArgsFrom(x media.Index, first int64, decoded int) []string {
+	args := []string{"-noaccurate_seek", "-seek_timestamp", "1"}
+	key, ok := x.KeyAt(decoded)
+	if !ok || key.Picture == 0 {
+		return append(args, "-itsoffset", ffmpeg.TimeText(-first))
+	}
+	at := x.Micros(key.Picture) + x.SeekMargin(key)
+	return append(args, "-ss", ffmpeg.TimeText(at), "-itsoffset", ffmpeg.TimeText(at-first))
+}
+
+// SegmentTrimFilter returns the filter that drops frames outside the segment.
+func SegmentTrimFilter(x media.Index, s media.Segment) string {
+	return uniqueTimesFilter(x, s) + rangeFilter(x, s)
+}
+
+// rangeFilter is like [SegmentTrimFilter] for frames that have unique times.
+func rangeFilter(x media.Index, s media.Segment) string {
+	trim := "trim=start_pts=0"
+	if s.To < len(x.Pictures) {
+		trim += ":end_pts=" + strconv.FormatInt(x.Pictures[s.To]-x.Pictures[s.From], 10)
+	}
+	return trim + ","
+}
+
+// uniqueTimesFilter returns a filter that moves frames with equal timestamps one tick apart. It returns "" if
+// there are none between the preceding keyframe and the end of the segment.
+func uniqueTimesFilter(x media.Index, s media.Segment) string {
+	const fastest = 3 // shortest plausible frame interval in ms
+	from := 0
+	if k, ok := x.KeyAt(s.From); ok {
+		from = k.Picture
+	}
+	if media.Rescale(1, x.TimeBase, media.Rational{Num: 1, Den: 1000}) >= fastest {
+		return ""
+	}
+	for i := from + 1; i < s.To; i++ {
+		if x.Pictures[i] == x.Pictures[i-1]+1 {
+			return `setpts=if(isnan(PREV_OUTPTS)\,PTS\,max(PTS\,PREV_OUTPTS+1)),`
+		}
+	}
+	return ""
+}

@@ -1,0 +1,138 @@
+package encode
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
+
+	"malla/node/convert/check"
+	"malla/node/convert/plan"
+	"malla/node/ffmpeg"
+	"malla/node/media"
+)
+
+// windowCut returns how a segment is cut that is a window of time; see [plan.Plan.Windowed].
+func windowCut(a attempt, x media.Index, s media.Segment) segmentCut {
+	t := a.plan.Timeline(x)
+	c := segmentCut{zero: t.Zero, input: seekArgsFrom(x, t.Zero, a.plan.Decoded(x, s).From)}
+	if a.Info.Container.IsMPEG() {
+		c.input = []string{"-copyts", "-itsoffset", ffmpeg.TimeText(x.Micros(0) - media.ExtractStart - t.Zero)}
+	}
+	mode := "passthrough"
+	switch {
+	case a.plan.Video.FPS != 0:
+		if a.plan.From != 0 && !a.Info.Container.IsMPEG() {
+			c.retime = "trim=start_pts=0,"
+		}
+		c.retime += a.plan.Video.RateFilter() + ","
+		if s.From == t.From && a.plan.Format.Container == media.MOV && len(a.Info.Streams) > 1 && !x.MPEG.FalseJumps {
+			mode = "cfr" // FFmpeg's choice in this case: it repeats a late first frame from the start
+		}
+	case x.Loose:
+		mode = "vfr" // drops frames that go back in time
+	default:
+		c.retime = uniqueTimesFilter(x, s)
+	}
+	c.trim = "trim=start_pts=" + strconv.FormatInt(t.Start(s), 10)
+	if s.To < t.To {
+		c.trim += ":end_pts=" + strconv.FormatInt(t.Leaving(s.To), 10)
+	}
+	c.trim += ","
+	c.output = []string{ffmpeg.FPSModeFlag, mode, ffmpeg.TimeBaseFlag, t.Base.String(), "-threads", a.segmentThreads(), "-t", ffmpeg.Number(a.MaxSeconds),
+		"-ss", ffmpeg.TimeText(media.Rescale(t.Start(s), t.Base, media.Microseconds))}
+	return c
+}
+
+// Files beside the output of a segment.
+func (a attempt) extractFile() string { return a.Output + ".extract" }
+func (a attempt) leadInFile() string  { return a.Output + ".lead-in" }
+
+// withExtract returns the attempt with the extract for a segment as its input, if that is an MPEG stream. The
+// caller removes it, also after an error.
+func (a attempt) withExtract(ctx context.Context, x media.Index, s media.Segment) (attempt, error) {
+	if !a.Info.Container.IsMPEG() || !plan.HasSegment(x, s) || a.CheckPaths() != nil {
+		return a, nil // [segmentArgs] reports what is wrong
+	}
+	in, err := ffmpeg.OpenMultiFile(ctx, a.Paths())
+	if err != nil {
+		return a, err
+	}
+	defer in.Close()
+	out, err := os.Create(a.extractFile())
+	if err == nil {
+		err = errors.Join(x.Extract(out, in, a.Info, a.plan.Decoded(x, s)), out.Close())
+	}
+	if errors.Is(err, syscall.ENOSPC) {
+		return a, &ffmpeg.Error{Kind: ffmpeg.DiskFull, Msg: "This node does not have enough free space for a part of the recording."}
+	}
+	if err != nil {
+		return a, fmt.Errorf("extract a segment: %w", err)
+	}
+	a.Input, a.More, a.Info.Streams = a.extractFile(), nil, slices.Clone(a.Info.Streams)
+	if at := slices.Index(a.Info.Streams, a.Info.Main()); at >= 0 {
+		a.Info.Streams[at].Index = 0
+	}
+	return a.planned(), nil
+}
+
+// leadInArgs returns an extra output that lists a frame if one is decoded before the segment. A
+// loose index cannot tell otherwise whether the first frames are missing. It returns nil if no such
+// proof is needed.
+func leadInArgs(a attempt, x media.Index, s media.Segment) []string {
+	if key, _ := x.KeyAt(a.plan.Decoded(x, s).From); !x.Loose || key.Picture == 0 {
+		return nil
+	}
+	filter := a.indexTicksFilter(x) + fmt.Sprintf("trim=end_pts=%d,setpts=0", a.plan.Timeline(x).Entering(s.From))
+	return []string{"-map", ffmpeg.StreamSpec(a.Info.Main()), "-vf", filter, "-frames:v", "1", "-threads", "1", "-f", "framecrc", "file:" + a.leadInFile()}
+}
+
+// damageLines matches a decoder's messages about damaged frames. The others come from starting
+// in the middle of a stream.
+var damageLines = regexp.MustCompile(`(?m)^.*(error while decoding MB|damaged|[Ii]nvalid (cbp|mb type)|mismatch|overread|outside the valid range).*$`)
+
+// checkWindow is [Encoder.checkSegment] for a window of time.
+func checkWindow(a attempt, x media.Index, s media.Segment, film ffmpeg.StreamTiming) error {
+	if leadInArgs(a, x, s) != nil {
+		listed, err := os.ReadFile(a.leadInFile())
+		if err != nil {
+			return fmt.Errorf("check a segment: %w", err)
+		}
+		if !strings.Contains(string(listed), "\n0,") {
+			return &ffmpeg.Error{Kind: ffmpeg.Mismatch, Msg: "The video cannot be decoded from one of its keyframes."}
+		}
+	}
+	t := a.plan.Timeline(x)
+	if why := check.WindowFlaw(a.plan, t, s, check.Place(t, s, film)); why != "" {
+		return &ffmpeg.Error{Kind: ffmpeg.Starved, Msg: "A segment " + why + "."}
+	}
+	return nil
+}
+
+// indexWindows returns the exact index of the frames in the parts, and j with segments of that
+// index. Windows are then joined and verified like other segments.
+func (e *Encoder) indexWindows(ctx context.Context, a attempt, x media.Index, j Join) (media.Index, Join, error) {
+	t := a.plan.Timeline(x)
+	made := media.Index{TimeBase: t.Base, Rate: x.Rate}
+	if a.plan.Video.FPS != 0 {
+		made.Rate = t.Base.Inverse()
+	}
+	j.Segments = slices.Clone(j.Segments)
+	for i, s := range j.Segments {
+		part, err := e.runner.ListPackets(ctx, j.Parts[i], partOf(a).container)
+		if err != nil {
+			return made, j, err
+		}
+		from := len(made.Pictures)
+		for _, at := range check.Place(t, s, part.Film()) {
+			made.Pictures = append(made.Pictures, at-t.Skip)
+		}
+		j.Segments[i].From, j.Segments[i].To = from, len(made.Pictures)
+	}
+	return made, j, j.check(made)
+}

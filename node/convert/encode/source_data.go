@@ -1,0 +1,57 @@
+package encode
+
+import (
+	"context"
+	"slices"
+
+	"malla/node/ffmpeg"
+	"malla/node/media"
+)
+
+// sourceData is what a conversion reads from the headers of its input, beyond [media.Info].
+type sourceData struct {
+	tags     media.Tags
+	complete bool     // FFmpeg finds no further tags
+	stale    []string // names of tags that FFmpeg must not copy
+
+	gapless   media.Gapless
+	cover     media.Stream // replaces the cover that FFmpeg finds, if there is coverData
+	coverData []byte
+}
+
+// withSourceData returns the attempt with the tags, the gapless information and the cover of its input.
+func (e *Encoder) withSourceData(ctx context.Context, a attempt) (attempt, error) {
+	if a.CheckPaths() != nil { // [attempt.validate] will report it
+		return a, nil
+	}
+	in, err := ffmpeg.OpenMultiFile(ctx, a.Paths())
+	if err != nil { // FFmpeg will report it
+		return a, nil
+	}
+	defer in.Close()
+	func() {
+		defer e.runner.RecoverParser()
+		a.read.tags, a.read.complete = media.ReadTags(in, in.Size, a.Info)
+		a.read.stale = media.StaleTags(in, in.Size, a.Info)
+		a.read.gapless = media.ReadGapless(in, in.Size, a.Info)
+	}()
+	if a.plan.Format.Kind == media.Audio {
+		a.read.cover, a.read.coverData, err = e.runner.RepairCover(ctx, a.Params, in)
+	}
+	a.Findings.Gapless = a.read.gapless.Samples > 0
+	return a.planned(), err
+}
+
+// withCover returns info with the repaired cover in place of its first picture, so that it is chosen.
+func (d sourceData) withCover(info media.Info) media.Info {
+	if d.coverData == nil {
+		return info
+	}
+	info.Streams = slices.Clone(info.Streams)
+	if i := slices.IndexFunc(info.Streams, func(s media.Stream) bool { return s.Cover }); i >= 0 {
+		info.Streams[i] = d.cover
+	} else {
+		info.Streams = append(info.Streams, d.cover)
+	}
+	return info
+}

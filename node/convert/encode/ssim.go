@@ -1,0 +1,120 @@
+package encode
+
+import (
+	"context"
+	"os"
+	"regexp"
+	"slices"
+	"strconv"
+
+	"malla/node/convert/note"
+	"malla/node/ffmpeg"
+	"malla/node/media"
+)
+
+// A scoring says what to measure.
+type scoring struct {
+	encoding  ffmpeg.Invocation // the run that wrote the output, with the arguments for the video only
+	container media.Container   // of the output
+	progress  func(ffmpeg.Progress)
+}
+
+// score compares the video in the output with the frames that its encoder got, and adds the result to
+// report. A failure only adds a note, because the video is still good.
+func (e *Encoder) score(ctx context.Context, a attempt, s scoring, report *Report) {
+	key := a.Output + ".key"
+	defer os.Remove(key)
+	m := e.invocation(a, nil)
+	m.Dir, m.Duration, m.Inputs = s.encoding.Dir, s.encoding.Duration, s.encoding.Inputs
+	m.Feeder, m.Args = referenceArgs(s.encoding.Args), scoreArgs(a, s.container, key)
+	scored, stderr, err := e.runner.Run(ctx, m, s.progress)
+	report.Scoring += scored.Wall
+	report.CPU += scored.CPU
+	report.SSIM = parseSSIM(stderr)
+	if err != nil || report.SSIM == 0 {
+		e.runner.Logger().InfoContext(ctx, "cannot measure the SSIM", "err", err, "log", scored.Log)
+		report.SSIM, report.Notes = 0, append(report.Notes, note.SSIMUnknown.With())
+	}
+	if st, err := os.Stat(key); err == nil {
+		report.keyBytes = st.Size()
+	}
+}
+
+// encoderOnlyFlags lists the options that do not suit raw video in a pipe. FFmpeg ignores the private
+// options of other encoders.
+var encoderOnlyFlags = []string{"-progress", "-fs", "-tag:v:0", "-profile:v", "-pass", "-passlogfile", "-video_track_timescale", ffmpeg.MovieScaleFlag,
+	"-flags:v:0", "-c:v:0"}
+
+// referenceArgs turns the arguments of an encode, which end with its muxer and file, into those that
+// write the same frames unencoded to stdout.
+func referenceArgs(encode []string) (args []string) {
+	input := slices.Index(encode, "-i")
+	for i := 0; i < len(encode)-3; i++ {
+		if slices.Contains(encoderOnlyFlags, encode[i]) && (i > input || encode[i] == "-progress") {
+			i++
+			continue
+		}
+		args = append(args, encode[i])
+	}
+	return append(args, "-c:v:0", "rawvideo", "-f", string(ffmpeg.NUT), "pipe:1")
+}
+
+// scoreArgs returns the arguments that compare the output with raw frames from stdin, and copy its first
+// frame to key. Frames are paired by number, because containers round their times.
+func scoreArgs(a attempt, c media.Container, key string) []string {
+	const plain = "settb=1/25,setpts=N,setparams=range=tv:colorspace=unknown" // the pipe has no colour tags
+	return slices.Concat(ffmpeg.GlobalArgsAt(ffmpeg.VerboseLevel, a.Threads), []string{
+		"-filter_complex_threads", strconv.Itoa(a.Threads), "-threads", strconv.Itoa(a.Threads),
+	},
+		ffmpeg.OwnGuardArgs(c, ffmpeg.DemuxerList, string(ffmpeg.NUT)), []string{"-codec_whitelist", ffmpeg.MediaAndTextDecoders, "-i", "file:" + a.Output,
+			"-protocol_whitelist", "pipe", "-format_whitelist", string(ffmpeg.NUT), "-codec_whitelist", "rawvideo", "-f", string(ffmpeg.NUT), "-i", "pipe:0",
+			"-filter_complex", "[0:V:0]" + plain + "[made];[1:v:0]" + plain + "[source];[made][source]ssim=shortest=1[scored]",
+			"-map", "[scored]", ffmpeg.FPSModeFlag, "passthrough", ffmpeg.TimeBaseFlag, "1/25", "-f", "null", "-",
+			"-map", "0:V:0", "-c", "copy", "-frames:v", "1", "-f", "data", "file:" + key})
+}
+
+var ssimLine = regexp.MustCompile(`(?m)^\[Parsed_ssim_\d+ @ \w+\] \[info\] SSIM .* All:(0\.\d+|1\.0+) `)
+
+// parseSSIM returns the mean over all planes and frames from FFmpeg's log, or 0.
+func parseSSIM(stderr string) (ssim float64) {
+	for _, m := range ssimLine.FindAllStringSubmatch(stderr, -1) {
+		ssim, _ = strconv.ParseFloat(m[1], 64)
+	}
+	return ssim
+}
+
+// whileScoring returns the progress functions of an encode and of its scoring, which must show progress
+// too or would count as stalled.
+func whileScoring(progress func(ffmpeg.Progress)) (encoding, scoring func(ffmpeg.Progress)) {
+	const share = 0.9
+	rising := &risingProgress{to: progress}
+	var encoded ffmpeg.Progress
+	return func(now ffmpeg.Progress) {
+			now.Fraction *= share
+			encoded = now
+			rising.report(now)
+		}, func(now ffmpeg.Progress) {
+			sum := encoded
+			sum.Frame += now.Frame
+			sum.OutTime += now.OutTime
+			sum.Fraction = share + (1-share)*now.Fraction
+			rising.report(sum)
+		}
+}
+
+// score measures the video of a conversion in one piece.
+func (p *passes) score(ctx context.Context, a attempt) {
+	args := outputArgs(a.onlyVideo())
+	args = args[:slices.Index(args, "-fs")] // the rest is for the muxer
+	if a.plan.Format.Container == media.MOV && !slices.Contains(args, ffmpeg.FPSModeFlag) {
+		args = append(args, ffmpeg.FPSModeFlag, "cfr") // the default of MP4
+	}
+	m := p.encoder.invocation(a, append(args, "-f", "null", "-"))
+	m.Dir, m.Duration = p.dir, a.plan.Duration()
+	p.encoder.score(ctx, a, scoring{m, a.plan.Format.Container, p.scoring}, &p.report)
+}
+
+// scores reports whether the SSIM of the video is measured.
+func (a attempt) scores() bool {
+	return (a.Score || a.plan.SearchesCRF()) && !a.skipVideo && a.plan.EncodesVideo() && !a.plan.UsesHardware()
+}

@@ -1,0 +1,71 @@
+package encode
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"strings"
+
+	"malla/node/ffmpeg"
+	"malla/node/media"
+)
+
+// songTags lists music tags that FFmpeg may know only by another name, such as ALBUM ARTIST, or
+// miss, as in an APEv2 tag at the end of an MP3. Players look for the standard names.
+var songTags = []string{"album", "album_artist", "artist", "compilation", "composer", "date", "disc", "genre", "title", "track"}
+
+// videoTags lists the tags of a video that FFmpeg does not read from MP4, or confuses in Matroska.
+var videoTags = []string{"bpm", "itunes_advisory", "work", "movement", "movement_name", "movement_total", "director", "show", "season_number", "episode_sort"}
+
+// tagsFile returns the path of the temporary file that passes tags to FFmpeg, so that their text
+// does not become an argument.
+func (a attempt) tagsFile() string { return a.Output + ".tags" }
+
+// knownTags returns the input's [songTags] or [videoTags] in ffmetadata format, or "" if there are none or the
+// output cannot store tags.
+func (a attempt) knownTags() string {
+	if !a.plan.Format.Caps.Tags {
+		return ""
+	}
+	var b strings.Builder
+	escaped := strings.NewReplacer(`\`, `\\`, "=", `\=`, ";", `\;`, "#", `\#`, "\n", "\\\n")
+	names := songTags
+	if a.Info.Kind == media.Video {
+		names = append(a.Info.MultiValueTags(), videoTags...) // FFmpeg may see only one of several values
+		if a.Info.Tags["show"] != "" {
+			names = append(names, "title") // or that of the series could replace it
+		}
+	}
+	for _, name := range names {
+		if value := cmp.Or(a.Info.Tags[name], a.read.tags.Get(name)); value != "" {
+			if total := a.read.tags.Get(name + "_total"); total != "" && a.Info.Kind == media.Audio && !strings.Contains(value, "/") {
+				value += "/" + total
+			}
+			fmt.Fprintf(&b, "%s=%s\n", name, escaped.Replace(value))
+		}
+	}
+	if b.Len() == 0 {
+		return ""
+	}
+	return ";FFMETADATA1\n" + b.String()
+}
+
+// writeTags writes the tags file. The caller removes it.
+func (a attempt) writeTags() error {
+	tags := a.knownTags()
+	if tags == "" {
+		return nil
+	}
+	if err := os.WriteFile(a.tagsFile(), []byte(tags), 0o600); err != nil {
+		return fmt.Errorf("write tags: %w", err)
+	}
+	return nil
+}
+
+// tagsInput returns the arguments that add the tags file as an input, or nil.
+func (a attempt) tagsInput() []string {
+	if a.knownTags() == "" {
+		return nil
+	}
+	return append(ffmpeg.OwnGuardArgs(tagsOnly, string(tagsOnly)), "-i", "file:"+a.tagsFile())
+}

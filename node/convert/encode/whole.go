@@ -1,0 +1,112 @@
+package encode
+
+import (
+	"context"
+	"os"
+	"slices"
+
+	"malla/node/convert/check"
+	"malla/node/convert/note"
+	"malla/node/ffmpeg"
+	"malla/node/media"
+)
+
+// Convert converts the input to the output, after checking the policy again. If progress is not nil, it
+// is called about twice a second from one goroutine. Fraction is 1 only in the last call, after
+// success.
+//
+// Convert checks the output against the input. It falls back from copying to encoding, from hardware
+// to software, and to dropping subtitles, fonts and the cover; the report says so. It blocks until
+// ffmpeg has exited, at most a second after ctx ends. After an error, which is an [*ffmpeg.Error], an
+// [*spec.OptionError] or the context's, no output is left.
+func (e *Encoder) Convert(ctx context.Context, t Task, progress func(ffmpeg.Progress)) (Report, error) {
+	a, err := e.begin(t)
+	if err != nil {
+		return Report{}, err
+	}
+	if err := e.runner.CheckEncoders(a.plan.LeastNeeds()); err != nil {
+		return Report{}, err
+	}
+	return e.encode(ctx, e.withHardware(a), progress)
+}
+
+// encode writes the output, with all streams or with everything but the video.
+func (e *Encoder) encode(ctx context.Context, a attempt, progress func(ffmpeg.Progress)) (Report, error) {
+	a, removeJoined, err := e.withOrdinaryInput(ctx, a)
+	defer removeJoined()
+	if err != nil {
+		return Report{}, err
+	}
+	if a, err = e.withSourceData(ctx, a); err != nil {
+		return Report{}, err
+	}
+	if a, err = e.withBurnText(ctx, a); err != nil {
+		return Report{}, err
+	}
+	rising := &risingProgress{to: progress}
+	report, err := e.convertWithFallback(ctx, a, rising.report)
+	if err != nil {
+		e.runner.Discard(a.Output)
+		return report, err
+	}
+	done := rising.last
+	done.Fraction, done.Bytes = 1, report.Bytes
+	rising.report(done)
+	return report, nil
+}
+
+// convertWithFallback tries one fallback after another until the conversion succeeds or none is left.
+func (e *Encoder) convertWithFallback(ctx context.Context, a attempt, progress func(ffmpeg.Progress)) (Report, error) {
+	if err := a.validate(); err != nil {
+		return Report{}, err
+	}
+	in, err := check.Describe(ctx, e.runner, a.Info, a.Paths()...)
+	if err != nil {
+		return Report{}, err
+	}
+	if err := e.runner.ScanInput(ctx, &a.Params); err != nil {
+		return Report{}, err
+	}
+	if err := e.checkCopiedTimes(ctx, a); err != nil {
+		return Report{}, err
+	}
+	if a.Scan.AACChanges && a.plan.MustCopyAudio() && a.plan.Format.Container != media.AAC {
+		return Report{}, &ffmpeg.Error{Kind: ffmpeg.Unfit, Msg: "The AAC audio changes its format midway, so it cannot be copied. Convert it without the audio_codec copy."}
+	}
+	if a.Scan.AACChanges && a.plan.MayMend() {
+		a.Findings.Mended = a.plan.Tracks.CopiedSounds()
+	}
+	defer os.RemoveAll(a.subtitleDir())
+	var retreats []note.Note
+	a.Info, retreats = withAudioTimes(a.plan, in)
+	in.Info, a.times = a.Info, in.Times
+	if uneven := e.tracksToMend(ctx, a.planned(), in); len(uneven) > 0 {
+		a.Findings.Mended, retreats = uneven, append(retreats, note.AudioMended.With())
+	}
+	for {
+		a = a.planned()
+		if err := a.validate(); err != nil {
+			return Report{}, err
+		}
+		tried, styles, err := e.rewriteSubtitles(ctx, a, in)
+		work := passes{encoder: e, progress: progress}
+		if err == nil {
+			tried.tracks, err = work.run(ctx, tried)
+		}
+		report := work.report
+		report.Copied, report.copiedSounds = a.tracks.Copied(), a.tracks.CopiedSounds()
+		report.Notes = slices.Concat(a.plan.Notes(), a.plan.Tracks.CopyNotes(), styles, retreats, report.Notes)
+		if err == nil {
+			err = e.completeTags(a, &report)
+		}
+		if err == nil {
+			err = e.check(ctx, tried, check.Comparison{Plan: a.plan, Kept: tried.tracks, In: in}, &report)
+		}
+		less, why := fallback(tried, err)
+		if why.Code == "" || ctx.Err() != nil {
+			return report, err
+		}
+		e.runner.Logger().InfoContext(ctx, "retrying the conversion with a fallback", "err", err, "why", why.Text)
+		a, retreats = less, note.Add(retreats, why)
+	}
+}

@@ -1,0 +1,41 @@
+package convert
+
+import (
+	"slices"
+
+	"malla/cluster/state"
+	"malla/node/ffmpeg"
+	"malla/node/media"
+)
+
+// fitEncoders adapts a conversion to the encoders of the mesh, or refuses it if it would wait for
+// ever. It may wait for a software encoder that an offline node could have.
+func (p *Planner) fitEncoders(d *draft) error {
+	if p.cfg.Encoders == nil {
+		return nil
+	}
+	nodes := p.cfg.Encoders()
+	complete := ffmpeg.MissingEncoders(d.needs, nodes) == ""
+	if d.plan.UsesHardware() && (!complete || len(nodes) == 0) {
+		return state.InvalidField("options.encoder", "no node of this mesh has a hardware encoder for this codec: omit this option")
+	}
+	if complete {
+		return nil
+	}
+	needs, notes := d.plan.LeastNeedBits(nodes)
+	if missing := ffmpeg.MissingEncoders(needs, nodes); missing != "" {
+		if p.cfg.Absent != nil && ffmpeg.MissingEncoders(d.needs, slices.Concat(nodes, p.cfg.Absent())) == "" {
+			return nil
+		}
+		return state.InvalidField("output_format", "%s", missing)
+	}
+	d.needs = needs
+	if d.plan.Format.Kind == media.Video {
+		d.whole = "No available node has all the encoders that segments need."
+	}
+	if notes != nil {
+		d.notes = append(d.notes, notes...)
+		d.recipe += " encoder=replaced" // a complete FFmpeg must not reuse the output
+	}
+	return nil
+}

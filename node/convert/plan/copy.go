@@ -1,0 +1,138 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"malla/node/convert/note"
+	"malla/node/convert/spec"
+	"malla/node/ffmpeg"
+	"malla/node/media"
+)
+
+// Containers whose timestamps can be trusted. AVI has none, those of
+// transport streams jump.
+var (
+	timedVideoContainers = []media.Container{media.MOV, media.Matroska, media.WebM}
+	timedAudioContainers = []media.Container{media.MOV, media.Matroska, media.WebM, media.MP3, media.FLAC, media.WAV, media.Ogg, media.AAC}
+)
+
+// videoReason returns why the video must be encoded, or becauseCompatible.
+func videoReason(p Plan) Reason {
+	film, from, to := p.Video.Source, p.Input.Container, p.Format.Container
+	switch {
+	case film.Codec != p.Video.Codec.ID:
+		return becauseOtherCodec
+	case !p.Untouched().Film:
+		return becauseAsked
+	case p.Video.ToneMaps():
+		return becauseToSDR
+	case p.Input.IsSpliced():
+		return becauseSeveralParts
+	case p.Input.Estimated || !slices.Contains(timedVideoContainers, from) || to == media.AVI:
+		return becauseUnreliableTimes
+	case !p.Video.takesPixels() || film.Width%2 != 0 || film.Height%2 != 0 || !film.Upright() && (from != media.MOV || to != media.MOV):
+		return becauseUnplayable
+	}
+	return becauseCompatible
+}
+
+// audioReason returns why an audio track must be encoded, or becauseCompatible.
+func audioReason(p Plan, sound media.Stream) Reason {
+	from, to := p.Input.Container, p.Format.Container
+	// Whoever plays the input can play the same codec in the output. An archive in FFV1 always has FLAC.
+	anyCodec := from == media.Matroska && to == media.Matroska && !p.Video.Codec.Lossless && !p.Verbatim
+	switch fits := p.Audio.hasTargetCodec(sound) || anyCodec && p.Format.HoldsAudio(sound); {
+	case !fits && sound.Codec != p.Audio.Codec.ID:
+		return becauseOtherCodec
+	case !p.Untouched().Sound:
+		return becauseAsked
+	case !fits:
+		return becauseUnplayable
+	case p.Input.IsSpliced() || sound.Merged > 0:
+		return becauseSeveralParts
+	case p.Input.Estimated || !slices.Contains(timedAudioContainers, from) || to == media.AVI || slices.Contains(p.Findings.Mended, sound.Index):
+		return becauseUnreliableTimes
+	}
+	return becauseCompatible
+}
+
+// takesPixels reports whether the output can keep the video's pixel format.
+func (v Video) takesPixels() bool {
+	switch v.Source.PixFmt {
+	case "yuv420p":
+		return true
+	case "yuva420p":
+		return v.Container == media.WebM || v.Container == media.Matroska // VP8 and VP9 store transparency as side data
+	case "yuv420p10le":
+		return v.TenBit()
+	}
+	return false
+}
+
+// widelyPlayable reports whether every player of the codec can play the audio stream.
+func widelyPlayable(s media.Stream) bool {
+	switch s.Codec {
+	case "mp3":
+		return s.Channels <= 2
+	case "aac":
+		return s.Profile == "LC" && s.SampleRate >= 8000 && s.SampleRate <= 96_000
+	}
+	return s.Channels <= ffmpeg.MaxChannels
+}
+
+// CopyNotes returns messages about what was copied.
+func (t Tracks) CopyNotes() []note.Note {
+	var out []note.Note
+	if t.Copied().Film {
+		out = append(out, note.VideoCopied.With())
+	}
+	if t.Copied().Sound {
+		return append(out, note.AudioCopied.With())
+	}
+	for i, sound := range t.Sounds() {
+		if t.Copies(sound) {
+			out = append(out, note.TrackCopied.With(note.Track("audio", i, len(t.Sounds()))))
+		}
+	}
+	return out
+}
+
+// hasTargetCodec reports whether a track plays wherever the result of encoding it would.
+func (a Audio) hasTargetCodec(sound media.Stream) bool {
+	return sound.Codec == a.Codec.ID && sound.Channels <= a.Codec.MaxChannels && widelyPlayable(sound)
+}
+
+// MayEncodeSoundtrack reports whether the output is a video with audio that is not sure to be copied.
+func (p Plan) MayEncodeSoundtrack() bool {
+	return p.Format.Kind == media.Video && !p.MustCopyAudio() && len(p.Tracks.Sounds()) > 0
+}
+
+// checkAudioCopy returns an [*spec.OptionError] if a track must be copied but cannot.
+func checkAudioCopy(p Plan) error {
+	if !p.MustCopyAudio() {
+		return nil
+	}
+	for _, sound := range p.Tracks.Sounds() {
+		before := media.Info{Streams: p.Input.Streams[:max(0, slices.Index(p.Input.Streams, sound))]}
+		track := fmt.Sprintf("audio track %d (%s)", CountAudioTracks(before)+1, knownCodec(sound.Codec))
+		why, cure := "", "convert it without copying the audio"
+		switch {
+		case sound.Merged > 0 || p.Input.IsSpliced():
+			why = track + " is stored in several parts, which must be encoded to join them"
+		case !p.Format.HoldsAudio(sound):
+			if p.Format.LosesLayout(sound) {
+				track = "the channel layout of " + track
+			}
+			why = strings.ToUpper(p.Format.Name) + " cannot hold " + track
+			if others := spec.FormatsHolding(sound, p.Format.Kind); others != "" {
+				cure = "choose " + others + ", or " + cure
+			}
+		default:
+			continue
+		}
+		return &spec.OptionError{Field: "options.audio_codec", Reason: why + "; " + cure}
+	}
+	return nil
+}

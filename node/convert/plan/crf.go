@@ -1,0 +1,122 @@
+package plan
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"malla/node/convert/note"
+	"malla/node/convert/spec"
+	"malla/node/ffmpeg"
+)
+
+// A Measurement is the result of encoding a part of a video.
+type Measurement struct {
+	CRF     float64
+	SSIM    float64 // 0: not measured
+	Bytes   int64
+	Frames  int64
+	Seconds float64 // how long it took
+}
+
+// Total adds up measurements. CRF and SSIM are means over the frames. The SSIM is 0 if a part has none.
+func Total(parts []Measurement) (sum Measurement) {
+	scored := true
+	for _, m := range parts {
+		sum.Bytes, sum.Frames, sum.Seconds = sum.Bytes+m.Bytes, sum.Frames+m.Frames, sum.Seconds+m.Seconds
+		sum.CRF, sum.SSIM = sum.CRF+m.CRF*float64(m.Frames), sum.SSIM+m.SSIM*float64(m.Frames)
+		scored = scored && (m.SSIM != 0 || m.Frames == 0)
+	}
+	frames := float64(max(1, sum.Frames))
+	sum.CRF, sum.SSIM = ffmpeg.Micro(sum.CRF/frames), ffmpeg.Micro(sum.SSIM/frames)
+	if !scored {
+		sum.SSIM = 0
+	}
+	return sum
+}
+
+// A crfScale describes the CRF values of an encoder.
+type crfScale struct {
+	least, most, step float64
+	usual             float64 // gives a typical film usualDensity and usualSSIM
+	halving           float64 // how much higher a CRF typically halves the size
+}
+
+const (
+	usualDensity = 0.06 // bits per pixel
+	usualSSIM    = 0.98
+)
+
+// crfScale returns the scale of the encoder. It leaves out 0, which is lossless and has other headers.
+func (v Video) crfScale() crfScale {
+	least, most := v.Codec.CRFRange()
+	if v.Codec.Name == spec.X264.Name || v.Codec.Name == spec.X265.Name {
+		return crfScale{least: 1, most: most, step: 0.1, usual: 25, halving: 5.5}
+	}
+	return crfScale{least: max(1, least), most: most, step: 1, usual: 35, halving: 11}
+}
+
+// nearest returns the valid CRF that is closest to crf.
+func (c crfScale) nearest(crf float64) float64 {
+	return ffmpeg.Micro(math.Round(min(max(crf, c.least), c.most)/c.step) * c.step)
+}
+
+// A curve has measurements of the logarithm of something that falls as the CRF rises.
+type curve []point
+
+type point struct{ crf, log float64 }
+
+// solve returns the CRF at which the curve reaches log, and by how much the CRF rises there for each
+// halving. usual applies while the points cannot tell. The curve must not be empty.
+func (c curve) solve(log, usual float64) (crf, halving float64) {
+	c = slices.Clone(c)
+	slices.SortStableFunc(c, func(a, b point) int { return cmp.Compare(math.Abs(a.log-log), math.Abs(b.log-log)) })
+	near, halving := c[0], usual
+	if i := slices.IndexFunc(c, func(p point) bool { return math.Abs(p.crf-near.crf) > usual/10 }); i > 0 {
+		slope := (near.log - c[i].log) / (c[i].crf - near.crf)
+		halving = 1 / min(max(slope, 0.2/usual), 3/usual)
+	}
+	return near.crf + (near.log-log)*halving, halving
+}
+
+// NextCRF returns the CRF at which the video should reach its SSIM, size or bitrate, given the totals of
+// the rounds of samples so far. settled means that another round would add little.
+func (p Plan) NextCRF(rounds []Measurement) (crf float64, settled bool) {
+	scale := p.Video.crfScale()
+	fidelity := func(ssim float64) float64 { return -math.Log2(max(1-ssim, 1e-6)) }
+	var c curve
+	for _, m := range rounds {
+		if p.SearchesCRF() {
+			c = append(c, point{m.CRF, fidelity(m.SSIM)})
+		} else {
+			c = append(c, point{m.CRF, math.Log2(max(1, float64(m.Bytes)*timesRound(p, m)))})
+		}
+	}
+	switch {
+	case p.SearchesCRF() && c == nil:
+		crf = scale.guess(fidelity(usualSSIM) - fidelity(p.Video.TargetSSIM))
+	case p.SearchesCRF():
+		crf, _ = c.solve(fidelity(p.Video.TargetSSIM), 1.4*scale.halving)
+		crf -= 0.4 * scale.step // rather too good
+	case c == nil:
+		crf = p.FirstPass().CRF()
+	default:
+		crf, _ = c.solve(math.Log2(p.videoBytes(0)), scale.halving)
+	}
+	crf = scale.nearest(crf)
+	return crf, slices.ContainsFunc(c, func(p point) bool { return math.Abs(p.crf-crf) <= scale.halving/10 })
+}
+
+// guess returns a moderate CRF, up to a number of halvings from the usual one.
+func (c crfScale) guess(halvings float64) float64 {
+	return c.nearest(c.usual + c.halving*min(max(halvings, -1.5), 1.5))
+}
+
+// TargetNotes returns a note if the SSIM of the whole result is clearly below the target.
+func (p Plan) TargetNotes(result Measurement) []note.Note {
+	const tolerated = 1.15 // times the distortion that was asked for
+	if !p.SearchesCRF() || result.SSIM == 0 || 1-result.SSIM <= tolerated*(1-p.Video.TargetSSIM) {
+		return nil
+	}
+	return []note.Note{note.SSIMBelowTarget.With(note.Decimal(result.SSIM, 4), ffmpeg.Number(p.Video.TargetSSIM), ffmpeg.Number(result.CRF))}
+}

@@ -1,0 +1,76 @@
+package plan
+
+import (
+	"fmt"
+
+	"malla/node/convert/spec"
+	"malla/node/ffmpeg"
+	"malla/node/media"
+)
+
+// cropped returns the video with the size that it has after cropping.
+func (v Video) cropped() media.Stream {
+	m, _ := spec.ParseMargins(v.Crop)
+	rows, columns := m[0]+m[1], m[2]+m[3]
+	if v.Source.Rotation%180 != 0 {
+		rows, columns = columns, rows
+	}
+	v.Source.Width, v.Source.Height = v.Source.Width-columns, v.Source.Height-rows
+	return v.Source
+}
+
+// minCropped is the fewest pixels per side that all encoders accept.
+const minCropped = 16
+
+func (v Video) checkCrop() error {
+	film := v.Source
+	if left := v.cropped(); left != film && (min(left.Width, left.Height) < minCropped ||
+		max(left.Width, left.Height) > ffmpeg.MaxRatio*min(left.Width, left.Height)) {
+		w, h := film.Size()
+		return &spec.OptionError{Field: "options.crop", Reason: fmt.Sprintf("leaves too little of %d×%d pixels; choose smaller numbers", w, h)}
+	}
+	return nil
+}
+
+// cropFilter returns the filter that removes the margins, in proportion if the frame size changes midway.
+func cropFilter(v Video, _ Part) string {
+	m, ok := spec.ParseMargins(v.Crop)
+	if !ok {
+		return ""
+	}
+	w, h := v.Source.Size()
+	w, h = w&^1, h&^1
+	return fmt.Sprintf("crop=iw*%d/%d:ih*%d/%d:iw*%d/%[2]d:ih*%[6]d/%[4]d", w-m[2]-m[3], w, h-m[0]-m[1], h, m[2], m[0])
+}
+
+func afterCrop(v Video, in Frame) Frame {
+	m, _ := spec.ParseMargins(v.Crop)
+	return Frame{in.Width - m[2] - m[3], in.Height - m[0] - m[1], in.FPS}
+}
+
+// UncroppedChain returns the filters that come before the crop, for a single frame.
+func (v Video) UncroppedChain() string {
+	return evenFilter(v, Part{}) + "," + letterboxFilter(v, Part{})
+}
+
+// WithBars returns the request with a crop that removes black bars, if they are plausible.
+func (p Plan) WithBars(bars spec.Margins) spec.Request {
+	whole, r := afterEven(p.Video, p.Video.decoded()), p.Request
+	r.Video.Crop = bars.String()
+	// An upright video in a wide frame fills nearly a third. Less than a quarter is a light in the dark.
+	if bars == (spec.Margins{}) || bars[0]+bars[1] > whole.Height*3/4 || bars[2]+bars[3] > whole.Width*3/4 || p.With(r).Video.checkCrop() != nil {
+		r.Video.Crop = ""
+	}
+	r.Options.Crop = r.Video.Crop
+	return r
+}
+
+// BarSamples returns the seconds at which [encode.Encoder.FindBars] looks at the preceding keyframe, or nil
+// if the conversion does not ask for that.
+func (p Plan) BarSamples() (times []float64) {
+	const samples = 12
+	for i := 0; i < samples && p.Video.Crop == spec.CropAuto; i++ {
+		times = append(times, ffmpeg.Micro(p.From+p.Duration()*float64(i+1)/(samples+1)))
+	}
+	return times
+}

@@ -1,0 +1,95 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+
+	"malla/node/convert/note"
+	"malla/node/convert/spec"
+	"malla/node/ffmpeg"
+	"malla/node/media"
+)
+
+// NeedBits returns the encoder bits that the tasks need. A node can run them if need&have == need.
+func (p Plan) NeedBits() uint64 {
+	names := p.Encoders()
+	if needsAudioByTrack(p) {
+		names = append(names, ffmpeg.AudioByTrack)
+	}
+	return ffmpeg.EncoderBits(names)
+}
+
+// LeastNeeds lists the encoders without which the file cannot be converted even in one piece.
+// Copied streams need none, and OpenH264 can replace libx264 unless the result must be lossless.
+func (p Plan) LeastNeeds() []string {
+	var names []string
+	copied := p.Tracks.Copied()
+	if p.Format.Kind == media.Video && !copied.Film {
+		names = p.Encoders()[:1]
+		if names[0] == spec.X264.Name && p.Video.CRF != 0 {
+			names[0] = ffmpeg.SoftwareH264
+		}
+	}
+	if p.Video.BurnsText() {
+		names = append(names, ffmpeg.Libass)
+	}
+	if _, ok := p.MainAudio(); ok && !copied.Sound {
+		names = append(names, p.Request.Audio.Codec.Encoder)
+	}
+	if needsAudioByTrack(p) {
+		names = append(names, ffmpeg.AudioByTrack)
+	}
+	return names
+}
+
+// LeastNeedBits is like [Plan.NeedBits] for a mesh that lacks some of those encoders. The file
+// must be converted in one piece. There is a note only if an encoder is replaced.
+func (p Plan) LeastNeedBits(nodes []uint64) (needs uint64, notes []note.Note) {
+	names := p.LeastNeeds()
+	if i := slices.Index(names, ffmpeg.SoftwareH264); i >= 0 {
+		best := slices.Replace(slices.Clone(names), i, i+1, spec.X264.Name)
+		if ffmpeg.MissingEncoders(ffmpeg.EncoderBits(best), nodes) == "" {
+			return ffmpeg.EncoderBits(best), nil
+		}
+		notes = append(notes, note.OpenH264Used.With())
+	}
+	return ffmpeg.EncoderBits(names), notes
+}
+
+// Limits that all releases of SVT-AV1 meet.
+const (
+	svtMinSide    = 64
+	svtMaxFPS     = 240
+	SVTMaxBitrate = 100_000_000
+)
+
+// ForEncoders chooses the AV1 encoder for a file, given the encoder bits of the nodes. The choice
+// becomes part of the options, so that all segments have the same encoder. It is pure.
+func (p Plan) ForEncoders(nodes []uint64) spec.Request {
+	if p.Options.VideoCodec != spec.AnyAV1 {
+		return p.Request
+	}
+	has := func(c spec.VideoCodec) bool {
+		return ffmpeg.MissingEncoders(ffmpeg.EncoderBits([]string{c.Name}), nodes) == ""
+	}
+	if !p.Video.suitsSVT() || !has(spec.SVTAV1) && has(spec.AOMAV1) {
+		p.Request.Video.Codec = spec.AOMAV1
+	}
+	p.Options.VideoCodec = p.Request.Video.Codec.Name
+	return p.Request
+}
+
+func (v Video) suitsSVT() bool {
+	film := v.Source
+	w, h := v.Size()
+	return min(w, h) >= svtMinSide && (v.FPS != 0 || film.FPS >= 1 && film.FPS <= svtMaxFPS)
+}
+
+// checkSVT rejects a video that SVT-AV1 cannot encode, if the user insists on that encoder.
+func checkSVT(p Plan) error {
+	if p.Options.VideoCodec != spec.SVTAV1.Name || p.Video.suitsSVT() || p.Tracks.Copied().Film {
+		return nil
+	}
+	return &spec.OptionError{Field: "options.video_codec",
+		Reason: fmt.Sprintf("%s needs %d pixels per side and 1 to %d frames per second; choose %s", spec.SVTAV1.Name, svtMinSide, svtMaxFPS, spec.AnyAV1)}
+}

@@ -1,0 +1,88 @@
+package plan
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"malla/node/ffmpeg"
+	"malla/node/media"
+)
+
+const audioSampleSeconds = 60
+
+// CheckSamples returns an error if samples cannot be spread over the file.
+func (p Plan) CheckSamples() error {
+	if p.Duration() <= 0 || p.EncodesVideo() && p.videoSeconds() <= 0 {
+		return &ffmpeg.Error{Kind: ffmpeg.Unfit, Msg: "The file's duration is unknown, so no samples can be taken. Convert it without an estimate or target_ssim."}
+	}
+	return nil
+}
+
+// AudioSample returns the part of the audio that stands for the whole. Copied audio is taken from the
+// start, because seeking would add the packets since a keyframe of the video.
+func (p Plan) AudioSample() Sample {
+	all := p.Duration()
+	at := Sample{Seconds: min(all, audioSampleSeconds)}
+	if len(p.Tracks.CopiedSounds()) == 0 {
+		at.Start = (all - at.Seconds) / 2
+	}
+	return at
+}
+
+// Estimate predicts the result of the conversion on a number of idle slots, from the totals of the rounds
+// of video samples and the result of [Plan.AudioSample]. It is pure.
+func (p Plan) Estimate(rounds []Measurement, audio Measurement, slots int) Measurement {
+	times := p.Duration() / max(p.AudioSample().Seconds, 0.001)
+	audioBytes, audioSeconds := int64(times*float64(audio.Bytes)), StartCost+times*max(0, audio.Seconds-StartCost)
+	var m Measurement
+	switch c := p.Tracks; {
+	case len(rounds) > 0:
+		m = estimateVideo(p, rounds)
+	case c.Copied().Film:
+		m.Bytes, m.SSIM = copiedVideoBytes(p.Input, audioBytes), 1
+	}
+	m.Bytes += audioBytes
+	if p.SizeMB != 0 {
+		m.Bytes = min(m.Bytes, p.SizeLimit())
+	}
+	m.Seconds = max((m.Seconds+audioSeconds)/float64(max(1, slots)), audioSeconds) + copyCost*float64(p.Input.Size+m.Bytes)
+	return m
+}
+
+// estimateVideo extrapolates the round that came closest to the wanted CRF.
+func estimateVideo(p Plan, rounds []Measurement) Measurement {
+	crf := rounds[0].CRF
+	if p.SearchesCRF() || p.SharesBits() {
+		crf, _ = p.NextCRF(rounds)
+	}
+	m := slices.MinFunc(rounds, func(a, b Measurement) int { return cmp.Compare(math.Abs(a.CRF-crf), math.Abs(b.CRF-crf)) })
+	times, larger := timesRound(p, m), math.Exp2((m.CRF-crf)/p.Video.crfScale().halving)
+	all := Measurement{CRF: crf, SSIM: m.SSIM, Bytes: int64(times * larger * float64(m.Bytes)), Seconds: times * m.Seconds}
+	switch {
+	case p.SearchesCRF():
+		all.Seconds += Total(rounds).Seconds
+		if scale := p.Video.crfScale(); crf != m.CRF && crf > scale.least && crf < scale.most {
+			all.SSIM = p.Video.TargetSSIM
+		}
+	case p.SharesBits():
+		all.Seconds *= 1 + firstPass
+	}
+	if p.HasTargetRate() && crf != p.Video.crfScale().least {
+		all.Bytes = int64(p.videoBytes(0))
+	}
+	return all
+}
+
+// copiedVideoBytes returns the size of the input's video. If no bitrate tells it, the input's audio is taken
+// to have the size of the output's.
+func copiedVideoBytes(info media.Info, audio int64) int64 {
+	if film, _ := info.Video(); film.BitRate > 0 {
+		return min(info.Size, int64(float64(film.BitRate)*cmp.Or(film.Duration, info.Duration)/8))
+	}
+	others := 0.0
+	for _, stream := range info.Streams {
+		others += float64(stream.BitRate) * info.Duration / 8
+	}
+	return max(0, info.Size-cmp.Or(int64(others), audio))
+}

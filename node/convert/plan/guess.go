@@ -1,0 +1,60 @@
+package plan
+
+import (
+	"cmp"
+	"math"
+
+	"malla/node/convert/spec"
+	"malla/node/media"
+)
+
+// Typical results, for a guess without samples.
+const (
+	usualAudioRate     = 64_000 // bits per second and channel, of a lossy encoder without a bit rate
+	usualLosslessShare = 0.6    // of the raw samples
+	usualLosslessBits  = 4      // per pixel
+)
+
+// GuessBytes returns the size that the output would have for typical content. It encodes nothing, so it can be off by half or more.
+// It is pure.
+func (p Plan) GuessBytes() int64 {
+	if p.Feasible() != nil {
+		return 0
+	}
+	c, rate := p.Tracks, 0.0
+	for _, sound := range c.Sounds() {
+		rate += p.Audio.guessRate(sound, c.Copies(sound))
+	}
+	audio := int64(rate * p.Duration() / 8)
+	switch {
+	case c.Film() == nil:
+		return audio
+	case c.Copied().Film:
+		return audio + copiedVideoBytes(p.Input, audio)
+	case p.HasTargetRate():
+		return audio + int64(p.videoBytes(audio))
+	}
+	bits := usualDensity
+	if scale := p.Video.crfScale(); p.Video.Codec.Lossless {
+		bits = usualLosslessBits
+	} else if p.HasCRF() && !p.SearchesCRF() {
+		bits *= math.Exp2((scale.usual - p.CRF()) / scale.halving)
+	}
+	return audio + int64(bits*float64(units(p))/8)
+}
+
+func (a Audio) guessRate(sound media.Stream, copied bool) float64 {
+	channels := float64(a.ChannelsOf(sound))
+	raw := 16 * float64(a.SampleRateOf(sound)) * channels
+	switch {
+	case copied && isLossless(sound):
+		return cmp.Or(float64(sound.BitRate), usualLosslessShare*raw)
+	case copied:
+		return cmp.Or(float64(sound.BitRate), usualAudioRate*channels)
+	case spec.IsPCM(a.Codec.ID):
+		return raw
+	case a.Codec.MaxBitrate == 0:
+		return usualLosslessShare * raw
+	}
+	return cmp.Or(float64(a.BitrateOf(sound)), usualAudioRate*channels)
+}

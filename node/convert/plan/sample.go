@@ -1,0 +1,85 @@
+package plan
+
+import (
+	"math"
+
+	"malla/node/convert/spec"
+	"malla/node/ffmpeg"
+	"malla/node/media"
+)
+
+// A Sample is a short part of a video that stands for the whole.
+type Sample struct {
+	media.Segment          // has no frames if the video cannot be cut
+	Start, Seconds float64 // in the output
+}
+
+const (
+	// SearchRounds is the most rounds of samples in a search for a CRF.
+	SearchRounds = 3
+
+	sampleShare                        = 0.036 // of the video in each round, unless it is very short or long
+	minSampleSeconds, maxSampleSeconds = 1.0, 4.0
+	minSamples, maxSamples             = 4, 32
+	sampleSpacing                      = 75 // seconds of video for each sample
+)
+
+// Cuttable returns the frames that segments would cover if the video were worth splitting, or none. index
+// is called only if the answer depends on it.
+func (p Plan) Cuttable(index func() (media.Index, error)) (media.Index, media.Segment) {
+	const slow = 1e6 // nanoseconds per pixel
+	if p.WhyUnsplit(slow, nil) != "" {
+		return media.Index{}, media.Segment{}
+	}
+	x, err := index()
+	cuts, _ := p.Split(x, slow, nil)
+	if err != nil || len(cuts.Segments) == 0 {
+		return media.Index{}, media.Segment{}
+	}
+	return x, media.Segment{From: cuts.Segments[0].From, To: cuts.Segments[len(cuts.Segments)-1].To}
+}
+
+// sampling returns the number of samples in a round, and the share of the video in each.
+func sampling(p Plan) (count, share float64) {
+	seconds, longer := p.videoSeconds(), 1.0
+	if p.Video.Codec.ID == spec.AnyAV1 { // its first seconds after a keyframe are better than the rest
+		longer = 2
+	}
+	least := longer * minSampleSeconds
+	count = min(minSamples*math.Ceil(seconds/(longer*sampleSpacing)/minSamples), maxSamples, max(1, math.Floor(seconds/least)))
+	share = min(max(sampleShare*seconds/count, least), longer*maxSampleSeconds) / seconds
+	return count, min(max(share, MinSegmentFrames/p.frames()), 1/count)
+}
+
+// timesRound returns how many times longer the video is than a round of its samples.
+func timesRound(p Plan, round Measurement) float64 {
+	count, share := sampling(p)
+	byFrames, byShare := p.frames()/float64(round.Frames), 1/(count*share)
+	if math.Abs(byFrames/byShare-1) > 0.15 { // the declared frame rate is not the real one
+		return byShare
+	}
+	return byFrames
+}
+
+// Samples spreads samples evenly over the video. x and all come from [Plan.Cuttable], and rate is as
+// for [Plan.Split]. It is pure.
+func (p Plan) Samples(x media.Index, all media.Segment, rate float64) []Sample {
+	seconds := p.videoSeconds()
+	if seconds <= 0 {
+		return nil
+	}
+	count, share := sampling(p)
+	frames, cost := float64(all.To-all.From), costOf(p, rate).film
+	samples := make([]Sample, int(count))
+	for i := range samples {
+		at := (float64(i)+0.5)/count - share/2
+		from := all.From + int(at*frames)
+		// A nearby keyframe saves decoding the frames before the sample.
+		if key, ok := x.KeyAt(from); ok && key.Picture >= all.From && float64(from-key.Picture) < frames/count/4 {
+			from = key.Picture
+		}
+		part := media.Segment{From: from, To: min(all.To, from+int(math.Ceil(share*frames))), Cost: StartCost + share*cost}
+		samples[i] = Sample{part, ffmpeg.Micro(at * seconds), ffmpeg.Micro(share * seconds)}
+	}
+	return samples
+}

@@ -1,0 +1,177 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+
+	"malla/node/convert/spec"
+	"malla/node/ffmpeg"
+	"malla/node/media"
+)
+
+// minSplitCost is the expected CPU seconds below which cutting does not pay. Starting, joining and
+// checking take some tenths of a second per segment.
+const minSplitCost = 10.0
+
+// minSplitCostAlone is the expected CPU seconds below which a single small machine does not cut a video.
+// Longer ones are cut so that a restart does not lose all progress.
+const minSplitCostAlone = 240.0
+
+// maxTimeBase is the finest unit of time that MPEG-4 video can hold.
+const maxTimeBase = 65535
+
+// splitter holds the inputs of the decision where to cut a conversion.
+type splitter struct {
+	index media.Index // zero while it is not known
+	plan  Plan
+	cost  cost
+	slots []int // tasks that each machine runs at once; none: unknown
+
+	intervalCost float64 // CPU seconds from one keyframe of the output to the next
+	fewestFrames int     // of a segment, to stay within segmentLimit
+}
+
+// alone reports whether there is only one machine, with so few slots that an encoder's own threads
+// keep it busy.
+func (s splitter) alone() bool { return len(s.slots) == 1 && s.slots[0] <= 2 }
+
+// WhyUnsplit returns a message for users that says why a video is not cut, if that is known without
+// an [media.Index]. It returns "" if [Plan.Split] has to decide, and for audio, which is never
+// cut. It is pure.
+func (p Plan) WhyUnsplit(rate float64, slots []int) string {
+	if p.Format.Kind == media.Audio || p.Format.Fits(p.Input) != nil {
+		return ""
+	}
+	return wholeBecause(splitter{plan: p, cost: costOf(p, rate), slots: slots}, earlyRules)
+}
+
+// WhyOlderNodesCannotSplit is like [Plan.WhyUnsplit] for what nodes of a format level cannot split.
+func (p Plan) WhyOlderNodesCannotSplit(level int) string {
+	from := p.Input.Container
+	needs9, needs10 := p.Video.FPS != 0 || p.IsTrimmed() || from.IsMPEG(), from.Uncuttable() != "" && !from.IsMPEG()
+	if p.Format.Kind == media.Video && (needs9 && level < 9 || needs10 && level < 10) {
+		return inOnePiece + "It can be split once all nodes are upgraded."
+	}
+	return ""
+}
+
+func wholeBecause(s splitter, rules []func(splitter) string) string {
+	for _, rule := range rules {
+		if why := rule(s); why != "" {
+			return why
+		}
+	}
+	return ""
+}
+
+// earlyRules return the reason not to cut a video, or "", without needing its index. The first
+// reason wins.
+var earlyRules = []func(splitter) string{
+	func(s splitter) string {
+		_, burns := burnedTrack(s.plan)
+		switch p := s.plan; {
+		case s.plan.Tracks.Copied().Film:
+			return "The video is copied without encoding."
+		case p.Video.Encoder == spec.Hardware:
+			return "Hardware encodes the video in one piece."
+		case p.HasTargetRate():
+			return "A target size or bitrate needs two passes over the whole video."
+		case s.plan.Input.IsSpliced():
+			return inOnePiece + ffmpeg.UnfitSpliced
+		case len(s.plan.Tracks.Sounds()) == 0 && len(s.plan.Tracks.Subtitles()) > 0 && s.plan.Tracks.Subtitles()[0].IsCaptions(): // they may be empty
+			return inOnePiece + "It has closed captions but no audio."
+		case p.Format.Container == media.Matroska && len(s.plan.Tracks.Sounds()) == 0 && len(s.plan.Tracks.Subtitles()) > 0 && p.IsTrimmed(): // likewise
+			return inOnePiece + "It is trimmed, and has subtitles but no audio."
+		case burns && s.plan.Input.Container.IsMPEG():
+			return inOnePiece + "Segments of an MPEG stream lack the subtitles to burn in."
+		case p.Format.Container == media.Matroska && s.plan.Tracks.HasNonVideo() && len(s.plan.Tracks.Sounds())+len(s.plan.Tracks.Subtitles()) == 0:
+			return inOnePiece + "It has attached files but no audio." // FFmpeg cannot read Matroska without tracks
+		case p.Video.Codec.Name == spec.FFV1.Name:
+			return "FFV1 keeps the original pixel format, which may change within the video."
+		}
+		return ""
+	},
+	func(s splitter) string {
+		if !s.plan.Input.Container.CanSplit() {
+			return inOnePiece + s.plan.Input.Container.Uncuttable()
+		}
+		return ""
+	},
+	func(s splitter) string {
+		if s.cost.film < minSplitCost {
+			return fmt.Sprintf("The video is quick to convert (about %.0f s of processor time).", s.cost.film)
+		}
+		if s.plan.Video.Codec.Name == spec.MPEG4.Name && s.cost.film < 6*minSplitCost {
+			return "The encoder is so fast that splitting the video would take longer."
+		}
+		return ""
+	},
+	func(s splitter) string {
+		// These encoders share their work among two threads without a loss; each
+		// segment costs a start.
+		threaded := slices.Contains([]string{spec.X264.Name, spec.X265.Name, spec.VP9.Name, spec.SVTAV1.Name}, s.plan.Video.Codec.Name)
+		if threaded && s.alone() && s.cost.film < minSplitCostAlone {
+			return "The video is quick to convert on the only available node."
+		}
+		return ""
+	},
+}
+
+const inOnePiece = "The film is converted in one piece. "
+
+// indexRules are rules like [earlyRules] that need the index.
+var indexRules = []func(splitter) string{
+	func(s splitter) string {
+		if !s.index.CanSplit() {
+			return inOnePiece + s.index.Unfit
+		}
+		if len(s.index.Pictures) == 0 {
+			return "The video has no index yet."
+		}
+		if !s.longEnough(s.frames()) && s.plan.Windowed(s.index) {
+			return "The output has too few frames to split."
+		}
+		if len(s.index.MPEG.Jumps) > 0 && len(s.plan.Tracks.Sounds()) != CountAudioTracks(s.plan.Input) { // see [ffmpeg.Runner.followClock]
+			return inOnePiece + "Its clock jumps, and some audio tracks are left out."
+		}
+		return ""
+	},
+	func(s splitter) string {
+		if x := s.index; s.plan.Input.Container != media.MOV && (len(x.Keys) == 0 || x.Keys[0].Picture != 0) {
+			return inOnePiece + "Its first frames depend on frames that were cut off."
+		}
+		return ""
+	},
+	func(s splitter) string {
+		if s.plan.Video.Codec.Name == spec.MPEG4.Name && s.plan.Video.TimeBase(s.index).Den > maxTimeBase {
+			return "The video's time base is too fine for MPEG-4."
+		}
+		return ""
+	},
+	func(s splitter) string {
+		if s.plan.Format.Container == media.AVI && s.plan.Video.FPS == 0 && !steady(s.index) {
+			return "AVI needs a constant frame rate, and this video's frame rate varies."
+		}
+		if s.plan.Format.Container == media.AVI && s.plan.Video.FPS == 0 && s.plan.Windowed(s.index) {
+			return "An AVI of this video can be split only if you choose a frame rate."
+		}
+		return ""
+	},
+}
+
+// steady reports whether every frame falls into its own slot at a constant frame rate, with most
+// slots filled.
+func steady(x media.Index) bool {
+	if !x.Rate.Valid() {
+		return false
+	}
+	last := int64(-1)
+	for i := range x.Pictures {
+		place := media.Rescale(x.Pictures[i]-x.Pictures[0], x.TimeBase, x.Rate.Inverse())
+		if place <= last {
+			return false
+		}
+		last = place
+	}
+	return last < 2*int64(len(x.Pictures))
+}

@@ -1,0 +1,102 @@
+package plan
+
+import (
+	"cmp"
+
+	"malla/node/convert/spec"
+	"malla/node/media"
+)
+
+// Video says how the video is encoded, unless it is copied.
+type Video struct {
+	spec.VideoSettings                 // Bitrate is also set for a requested size
+	Container          media.Container // of the output
+	Source             media.Stream
+	Burned             media.Stream // the subtitles that become part of the picture; zero if there are none
+	Out                Frame        // what leaves the filters
+
+	MatrixMayChange bool // the colour matrix of the source may change midway, as in broadcasts
+	dropsCaptions   bool
+}
+
+func planVideo(p Plan) Video {
+	v := Video{VideoSettings: p.Request.Video, Container: p.Format.Container}
+	v.MatrixMayChange, v.dropsCaptions = p.Input.Container.IsMPEG(), p.SubtitleLanguages == spec.NoTracks
+	v.Source, _ = p.Input.Video()
+	v.Burned, _ = burnedTrack(p)
+	v.Out = v.filtered()
+	return v
+}
+
+// Size returns the output's frame size after rotation.
+func (v Video) Size() (w, h int) { return v.Out.Width, v.Out.Height }
+
+// rate returns the output's frame rate, or a guess.
+func (v Video) rate() float64 { return cmp.Or(v.Out.FPS, 30) }
+
+// Pixels returns the number of pixels in an output frame.
+func (v Video) Pixels() int64 {
+	w, h := v.Size()
+	return int64(w) * int64(h)
+}
+
+// pixelRate returns the output's pixels per second.
+func (v Video) pixelRate() float64 {
+	w, h := v.Size()
+	return float64(w*h) * v.rate()
+}
+
+// framesPerInput returns the mean number of encoded frames for each frame of the input.
+func (v Video) framesPerInput() float64 {
+	if v.FPS == 0 || v.Source.FPS == 0 {
+		return 1
+	}
+	return v.FPS / v.Source.FPS
+}
+
+// ToneMaps reports whether the video is tone mapped to SDR.
+func (v Video) ToneMaps() bool {
+	return v.HDR == spec.HDRConvert && v.Source.Color.HDR() || v.HDR == spec.HDRKeep && v.Source.Color.Dolby()
+}
+
+// TenBit reports whether the encoded video has 10 bits. By default AV1 keeps them, since all its
+// players support that. HEVC and VP9 keep them for HDR, which would show banding.
+func (v Video) TenBit() bool {
+	switch {
+	case v.BitDepth != 0:
+		return v.BitDepth == 10
+	case v.Codec.ID == spec.AnyAV1:
+		return v.Source.Depth() != "8"
+	}
+	return v.HDR == spec.HDRKeep && v.Source.Color.HDR() && !v.Source.Color.Dolby() && v.Source.Depth() != "8" && v.Encoder != spec.Hardware &&
+		(v.Codec.Name == spec.X265.Name || v.Codec.Name == spec.VP9.Name)
+}
+
+// encoded returns the video with the pixel format and the size that a lossy encoder gives it.
+func (v Video) encoded() media.Stream {
+	out := v.Source
+	out.PixFmt = "yuv420p"
+	if v.TenBit() {
+		out.PixFmt = "yuv420p10le"
+	}
+	out.Width, out.Height = v.Size()
+	out.Rotation, out.SampleAspect = 0, shownAspect(v.cropped())*float64(out.Height)/float64(out.Width)
+	return out
+}
+
+// Header returns what the output must state about its video. It is zero for ordinary videos.
+func (v Video) Header(action Action) (h media.VideoHeader) {
+	film, encoded := v.Source, action == Encode
+	h.Projection, h.Sphere, h.Stereo = film.Projection, film.Sphere, film.Stereo
+	h.Encoded, h.SDR = encoded && (film.Color.HDR() || film.DolbyVision), encoded && v.ToneMaps()
+	if !h.SDR {
+		h.Mastering, h.Light = film.Mastering, film.Light
+	}
+	return h
+}
+
+// encodesCaptions reports whether the encoded video keeps its closed captions. Each frame has a few
+// letters, so none may be dropped or repeated.
+func (v Video) encodesCaptions() bool {
+	return v.Codec.Name == spec.X264.Name && v.Encoder != spec.Hardware && v.FPS == 0 && !v.dropsCaptions
+}

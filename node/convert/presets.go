@@ -1,0 +1,114 @@
+package convert
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+
+	"malla/cluster/state"
+	"malla/node/convert/plan"
+	"malla/node/convert/spec"
+	"malla/node/ingest"
+	"malla/node/media"
+)
+
+// parseRequest returns the format and the options of a request. Its errors come from packages spec and plan.
+func parseRequest(ask state.Conversion) (spec.Request, error) {
+	format := strings.ToLower(ask.Format)
+	if p := ask.Preset; p != nil {
+		return spec.ParseWithPreset(p.Name, p.Format, p.Options, format, ask.Options)
+	}
+	return spec.ParseRequest(ask.Purpose, format, ask.Options)
+}
+
+// CheckConversion returns the error that [Planner.Convert] would return for any input.
+func CheckConversion(ask state.Conversion) error {
+	p, err := AsPreset(ask)
+	if err == nil {
+		_, err = outputName(ask.Name, p.Format)
+	}
+	return err
+}
+
+// AsPreset returns the format and all the options of a request, as a preset without an owner or a name.
+func AsPreset(ask state.Conversion) (state.Preset, error) {
+	to, err := parseRequest(ask)
+	if err != nil {
+		return state.Preset{}, ingest.UserError(err)
+	}
+	options, err := json.Marshal(to.Options)
+	if err != nil {
+		return state.Preset{}, fmt.Errorf("write options: %w", err)
+	}
+	return state.Preset{Kind: string(to.Format.Kind), Format: to.Format.Name, Options: options}, nil
+}
+
+// AsPreset is like the function [AsPreset], and refuses options that some nodes may not know.
+func (p *Planner) AsPreset(ask state.Conversion) (state.Preset, error) {
+	if to, err := parseRequest(ask); err == nil {
+		if err := checkLevel(p.cfg.State.View().Level(), to); err != nil {
+			return state.Preset{}, err
+		}
+	}
+	return AsPreset(ask)
+}
+
+// OlderNodesHarmAudio reports whether a rule below [state.FilmLevel] gives an item's surround sound the bit rate of
+// stereo, or may replace the item without copying its audio.
+func OlderNodesHarmAudio(r *state.ConversionRule, m *state.Media) bool {
+	to, err := spec.NewRequest(r.Preset.Format, r.Preset.Options)
+	if err != nil {
+		return false
+	}
+	p := plan.New(to, ingest.InfoOf(m.Content))
+	return p.ScalesBitrate() || r.Replace && p.MayEncodeSoundtrack()
+}
+
+// CheckRule returns an error if the results of a rule's preset cannot be versions of their files, or cannot replace them.
+func CheckRule(r *state.ConversionRule) error {
+	to, err := spec.NewRequest(r.Preset.Format, r.Preset.Options)
+	if err != nil {
+		return ingest.UserError(err)
+	}
+	o := to.Options
+	harmless := spec.Options{
+		VideoCodec:  o.VideoCodec,
+		AudioCodec:  o.AudioCodec,
+		CRF:         o.CRF,
+		Preset:      o.Preset,
+		Profile:     o.Profile,
+		TargetSSIM:  o.TargetSSIM,
+		Copy:        o.Copy,
+		Compression: o.Compression,
+	}
+	switch {
+	case o.From != 0 || o.To != 0:
+		return state.InvalidField("preset", "has the option from or to, but a rule converts whole files: choose another")
+	case !r.Replace:
+	case to.Format.Kind == media.Audio && to.Format.Name != "flac":
+		return state.InvalidField("preset", "must have the format flac to replace audio files, because malla cannot measure their quality")
+	case o != harmless:
+		return state.InvalidField("preset", "would lose something, or cannot be measured. To replace files, use only the options "+
+			"video_codec, audio_codec, crf, target_ssim, preset, profile, copy and compression")
+	}
+	return nil
+}
+
+// A Guess is what a conversion would take for typical content.
+type Guess struct {
+	Bytes int64
+	CPU   float64 // seconds
+}
+
+// Guesser returns a function that guesses the conversion of an item with a preset, without reading the file.
+func Guesser(v *state.View, p state.Preset) func(*state.Media) Guess {
+	to, err := spec.NewRequest(p.Format, p.Options)
+	if err != nil {
+		return func(*state.Media) Guess { return Guess{} }
+	}
+	learned, _ := v.Rate(to.CostClass())
+	return func(m *state.Media) Guess {
+		planned := plan.New(to, ingest.InfoOf(m.Content))
+		return Guess{planned.GuessBytes(), planned.Cost(float64(learned.CPU) / 1000)}
+	}
+}

@@ -1,0 +1,95 @@
+package spec
+
+import (
+	"slices"
+	"strings"
+
+	"malla/node/ffmpeg"
+	"malla/node/media"
+)
+
+// Copying says which streams of a conversion are copied without encoding.
+type Copying struct {
+	Film  bool
+	Sound bool // all audio tracks; see [plan.Tracks.Copied] for one
+}
+
+// CopyCodec is the value of audio_codec that copies every audio track, or fails.
+const CopyCodec = "copy"
+
+// Untouched returns the tracks that no option keeps from being copied.
+func (r Request) Untouched() Copying {
+	if r.Copy == CopyNever {
+		return Copying{}
+	}
+	same := both
+	for _, row := range optionTable {
+		if row.chosen(&r.Options) != "" {
+			same.Film, same.Sound = same.Film && row.unaffected.Film, same.Sound && row.unaffected.Sound
+		}
+	}
+	return same
+}
+
+// WithoutCopying returns the request that encodes every track that may be encoded.
+func (r Request) WithoutCopying() Request {
+	r.Copy, r.Options.Copy = CopyNever, CopyNever
+	return r
+}
+
+// MustCopyAudio reports whether the user has ruled out encoding the audio.
+func (r Request) MustCopyAudio() bool { return r.audioCodec == CopyCodec }
+
+// WithCopiedAudio returns the conversion with the audio_codec copy. Errors are as for [NewRequest].
+func (r Request) WithCopiedAudio() (Request, error) {
+	o := r.Options
+	o.AudioCodec = CopyCodec
+	return Resolve(r.Format.Name, o)
+}
+
+// MayMend reports whether audio with gaps may be encoded instead of copied.
+func (r Request) MayMend() bool { return !r.Verbatim && !r.MustCopyAudio() }
+
+const littleEndianPCM = " pcm_u8 pcm_s16le pcm_s24le pcm_s32le pcm_f32le pcm_f64le pcm_alaw pcm_mulaw"
+
+// heldAudio lists by format the codecs that every supported FFmpeg can copy into it.
+var heldAudio = map[string][]string{
+	"mkv": strings.Fields("aac ac3 eac3 dts truehd mlp flac alac opus vorbis mp3 mp2 mp1 wavpack tta wmav1 wmav2 wmapro wmalossless " +
+		"adpcm_ms adpcm_ima_wav pcm_s16be pcm_s24be pcm_s32be" + littleEndianPCM),
+	"mp4":  strings.Fields("aac ac3 eac3 dts truehd flac alac opus mp3 mp2"),
+	"mov":  strings.Fields("aac ac3 eac3 dts alac mp3 mp2 amr_nb amr_wb pcm_s16be pcm_s24be pcm_s32be pcm_f32be" + littleEndianPCM),
+	"avi":  strings.Fields("ac3 mp3 mp2" + littleEndianPCM),
+	"webm": {"opus", "vorbis"},
+	"m4a":  {"aac", "alac", "ac3"},
+	"ogg":  {"vorbis", "opus", "flac"},
+	"wav":  strings.Fields(littleEndianPCM),
+	"mp3":  {"mp3"}, "aac": {"aac"}, "flac": {"flac"}, "opus": {"opus"},
+}
+
+func (f Format) HoldsAudio(sound media.Stream) bool {
+	return slices.Contains(heldAudio[f.Name], sound.Codec) && !f.LosesLayout(sound)
+}
+
+// LosesLayout reports whether a copy would play on other speakers. Matroska stores no layout for PCM, so
+// players guess it from the number of channels. They disagree about three and four.
+func (f Format) LosesLayout(sound media.Stream) bool {
+	speakers := ffmpeg.SpeakersOf(sound.Layout)
+	guessed := sound.Channels == 2 && !slices.Contains(speakers, "FC") ||
+		sound.Channels > 4 && speakers != nil && slices.Equal(speakers, ffmpeg.SpeakersOf(ffmpeg.UsualLayouts[sound.Channels]))
+	return f.Container == media.Matroska && IsPCM(sound.Codec) && sound.Channels > 1 && !ffmpeg.IsUnlabelled(sound) && !guessed
+}
+
+// FormatsHolding names the formats of a kind into which a track can be copied.
+func FormatsHolding(sound media.Stream, kind media.MediaKind) string {
+	var names []string
+	for _, f := range formats {
+		if f.Kind == kind && f.HoldsAudio(sound) {
+			names = append(names, f.Name)
+		}
+	}
+	return strings.Join(names, ", ")
+}
+
+func IsPCM(codec string) bool { return strings.HasPrefix(codec, "pcm_") }
+
+func IsTrueHD(sound media.Stream) bool { return sound.Codec == "truehd" || sound.Codec == "mlp" }

@@ -1,0 +1,226 @@
+package spec
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"malla/node/ffmpeg"
+	"malla/node/media"
+)
+
+// A Format is an output format, as shown in the UI and accepted by [NewRequest].
+type Format struct {
+	Name        string // also the file's extension
+	Kind        media.MediaKind
+	Type        string       // MIME type
+	Text        string       // what it is good for, in a few words
+	Options     []Option     // with the default video codec
+	VideoCodecs []VideoCodec // the default one first
+
+	Container    media.Container // what [media.Sniff] calls the result
+	Muxer        string          // ffmpeg's name
+	MuxArgs      []string        // its options
+	audio        AudioCodec
+	Caps         Capabilities
+	codecOptions map[string][]Option // options by the value of video_codec or audio_codec
+}
+
+// formats lists the formats and their defaults. Their capabilities were tested with
+// FFmpeg 5.1: its MOV muxer drops covers, and its Ogg and FLAC muxers write no chapters.
+var formats = []Format{
+	audioFormat(Format{Name: "mp3", Type: "audio/mpeg", Text: "plays everywhere",
+		Container: media.MP3, Muxer: "mp3", MuxArgs: []string{"-id3v2_version", "3"}, audio: LAME,
+		Caps: Capabilities{Covers: jpegAndPNG, Chapters: true, Tags: true, Camera: true}}, "bitrate", "size_mb"),
+	audioFormat(Format{Name: "flac", Type: "audio/flac", Text: "lossless, compressed",
+		Container: media.FLAC, Muxer: "flac", audio: FLAC,
+		Caps: Capabilities{Covers: jpegAndPNG, Tags: true, Camera: true}}, "compression"),
+	audioFormat(Format{Name: "wav", Type: "audio/wav", Text: "lossless, large",
+		Container: media.WAV, Muxer: "wav", MuxArgs: []string{"-rf64", "auto"}, audio: PCM,
+		Caps: Capabilities{Tags: true}}),
+	audioFormat(Format{Name: "aac", Type: "audio/aac", Text: "compact",
+		Container: media.AAC, Muxer: "adts", audio: adts}, "bitrate", "size_mb"),
+	audioFormat(Format{Name: "ogg", Type: "audio/ogg", Text: "open, Vorbis",
+		Container: media.Ogg, Muxer: "ogg", audio: Vorbis,
+		Caps: Capabilities{Covers: jpegAndPNG, Tags: true, Camera: true}}, "quality", "size_mb"),
+	withALAC(audioFormat(Format{Name: "m4a", Type: "audio/mp4", Text: "AAC for phones",
+		Container: media.MOV, Muxer: "ipod", MuxArgs: fastStart, audio: AAC,
+		Caps: Capabilities{Covers: jpegAndPNG, Chapters: true, Tags: true}}, "bitrate", "size_mb")),
+	audioFormat(Format{Name: "opus", Type: "audio/ogg", Text: "open, smallest",
+		Container: media.Ogg, Muxer: "opus", audio: Opus.at(128_000),
+		Caps: Capabilities{Covers: jpegAndPNG, Tags: true, Camera: true}}, "bitrate", "size_mb"),
+	videoFormat(Format{Name: "mp4", Type: "video/mp4", Text: "plays everywhere",
+		Container: media.MOV, Muxer: "mp4", MuxArgs: fastStart, audio: AAC.at(128_000),
+		Caps: Capabilities{texts: texts("mov_text", nil), Covers: jpegAndPNG, Chapters: true, Tags: true, Camera: true}}, X264, X265, MPEG4, SVTAV1, AOMAV1),
+	videoFormat(Format{Name: "avi", Type: "video/x-msvideo", Text: "for old players",
+		Container: media.AVI, Muxer: "avi", audio: LAME.at(128_000),
+		Caps: Capabilities{Tags: true}}, MPEG4, X264),
+	videoFormat(Format{Name: "mkv", Type: "video/x-matroska", Text: "Matroska",
+		Container: media.Matroska, Muxer: "matroska", audio: AAC,
+		Caps: Capabilities{texts: texts("srt", styled), bitmaps: bitmaps, Files: files, Covers: jpegAndPNG, Chapters: true, Tags: true, Camera: true}},
+		X264, X265, MPEG4, VP9, VP8, FFV1, SVTAV1, AOMAV1),
+	videoFormat(Format{Name: "webm", Type: "video/webm", Text: "open, VP9",
+		Container: media.WebM, Muxer: "webm", audio: Opus,
+		Caps: Capabilities{texts: texts("webvtt", nil), Chapters: true, Tags: true, Camera: true}}, VP9, VP8, SVTAV1, AOMAV1),
+	videoFormat(Format{Name: "mov", Type: "video/quicktime", Text: "QuickTime",
+		Container: media.MOV, Muxer: "mov", MuxArgs: fastStart, audio: AAC,
+		Caps: Capabilities{texts: texts("mov_text", nil), Chapters: true, Tags: true, Camera: true}}, X264, X265, MPEG4),
+}
+
+// fastStart moves the index to the front, so that playback can begin before the download ends.
+var fastStart = []string{"-movflags", "+faststart"}
+
+// audioFormat completes an audio format. options names its format-specific options.
+func audioFormat(f Format, options ...string) Format {
+	f.Kind, f.Caps.Sounds = media.Audio, 1
+	own := f.audio.sampleOptions()
+	for _, name := range options {
+		own = append(own, f.audio.bounded(optionNamed(name)))
+	}
+	f.Options = f.options(VideoCodec{}, own)
+	return f
+}
+
+// withALAC adds the choice of Apple Lossless to an audio format.
+func withALAC(f Format) Format {
+	choice := optionNamed("audio_codec").withDefault(AAC.ID)
+	choice.Values = []string{AAC.ID, ALAC.ID, CopyCodec}
+	f.Options = f.options(VideoCodec{}, append([]Option{choice}, f.Options...))
+	f.codecOptions = map[string][]Option{ALAC.ID: f.options(VideoCodec{}, append(ALAC.sampleOptions(), choice))}
+	return f
+}
+
+// videoFormat completes a video format.
+func videoFormat(f Format, codecs ...VideoCodec) Format {
+	f.Kind, f.Caps.Sounds = media.Video, maxAudioTracks
+	f.VideoCodecs = codecs
+	f.codecOptions = map[string][]Option{}
+	choice := optionNamed("video_codec")
+	choice.Default = codecs[0].Name
+	for _, c := range codecs {
+		choice.Values = append(choice.Values, c.Name)
+	}
+	for _, c := range codecs {
+		if !slices.Contains(choice.Values, c.ID) {
+			choice.Values = append(choice.Values, c.ID)
+		}
+	}
+	for _, name := range choice.Values {
+		c, _ := f.codec(name)
+		f.codecOptions[name] = f.options(c, slices.Concat(c.Options, f.audioCodecFor(c).videoFormatOptions(), []Option{choice}))
+	}
+	f.Options = f.codecOptions[choice.Default]
+	return f
+}
+
+// options returns the given options and the common ones that apply to the format and codec.
+func (f Format) options(codec VideoCodec, given []Option) []Option {
+	var list []Option
+	for _, row := range optionTable {
+		if o, ok := option(given, row.Name); ok {
+			list = append(list, o)
+		} else if row.appliesTo != nil && row.appliesTo(f, codec) {
+			list = append(list, row.Option)
+		}
+	}
+	return list
+}
+
+// allowed returns the options accepted with a codec. An empty name means the default codec.
+func (f Format) allowed(codec string) []Option {
+	if list, ok := f.codecOptions[codec]; ok {
+		return list
+	}
+	return f.Options
+}
+
+// audioCodecFor returns the audio codec to pair with a video codec.
+func (f Format) audioCodecFor(codec VideoCodec) AudioCodec {
+	if codec.audio.Encoder != "" {
+		return codec.audio
+	}
+	return f.audio
+}
+
+// Formats returns the output formats, audio first. The caller may modify the slice, but not what
+// its elements refer to.
+func Formats() []Format { return slices.Clone(formats) }
+
+// Lookup finds a format by name, ignoring case. Its error is an [*OptionError] that lists the valid
+// names.
+func Lookup(name string) (Format, error) {
+	i := slices.IndexFunc(formats, func(f Format) bool { return strings.EqualFold(f.Name, name) })
+	if i < 0 {
+		return Format{}, &OptionError{Field: "output_format", Reason: "choose one of " + formatNames("")}
+	}
+	return formats[i], nil
+}
+
+// formatNames lists the formats of a kind, or all.
+func formatNames(kind media.MediaKind) string {
+	var names []string
+	for _, f := range formats {
+		if kind == "" || f.Kind == kind {
+			names = append(names, f.Name)
+		}
+	}
+	return strings.Join(names, ", ")
+}
+
+// codec finds a video codec of the format by its own name or its encoder's. The empty name is the default.
+func (f Format) codec(name string) (VideoCodec, bool) {
+	if name == "" && len(f.VideoCodecs) > 0 {
+		return f.VideoCodecs[0], true
+	}
+	i := slices.IndexFunc(f.VideoCodecs, func(c VideoCodec) bool { return c.Name == name || c.ID == name })
+	if i < 0 {
+		return VideoCodec{}, false
+	}
+	return f.VideoCodecs[i], true
+}
+
+// A CodecChoice is a value of video_codec or audio_codec, with the options that then apply.
+type CodecChoice struct {
+	Name, Label string
+	Options     []Option
+}
+
+// Codecs returns one choice for each codec, the default first, or nil if there is nothing to choose.
+func (f Format) Codecs() (all []CodecChoice) {
+	offer := func(name, label string) { all = append(all, CodecChoice{name, label, f.allowed(name)}) }
+	for _, c := range f.VideoCodecs {
+		switch c.Name {
+		case AOMAV1.Name:
+		case SVTAV1.Name:
+			offer(AnyAV1, c.label)
+		default:
+			offer(c.Name, c.label)
+		}
+	}
+	choice, _ := option(f.Options, "audio_codec")
+	for _, name := range choice.Values {
+		if name != CopyCodec {
+			offer(name, strings.ToUpper(name))
+		}
+	}
+	return all
+}
+
+// Fits returns [ffmpeg.ErrUnfit] with the reason if a file cannot be converted to the format.
+func (f Format) Fits(info media.Info) error {
+	_, hasVideo := info.Video()
+	_, hasAudio := info.Audio()
+	switch {
+	case f.Kind == media.Audio && !hasAudio:
+		return &ffmpeg.Error{
+			Kind: ffmpeg.Unfit,
+			Msg:  fmt.Sprintf("The file has no audio, so it cannot be converted to %s. Choose a video format: %s.", f.Name, formatNames(media.Video)),
+		}
+	case f.Kind == media.Video && !hasVideo:
+		return &ffmpeg.Error{
+			Kind: ffmpeg.Unfit,
+			Msg:  fmt.Sprintf("The file has no video, so it cannot be converted to %s. Choose an audio format: %s.", f.Name, formatNames(media.Audio)),
+		}
+	}
+	return nil
+}

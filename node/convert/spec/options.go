@@ -1,0 +1,328 @@
+package spec
+
+import (
+	"cmp"
+	"strconv"
+
+	"malla/node/media"
+)
+
+// Options holds a user's choices for a conversion. Zero fields take the format's default. Values
+// come only from [NewRequest], so they are numbers or names from our tables. Options are stored
+// with jobs: do not change the names or types of the fields.
+type Options struct {
+	Bitrate      Bitrate  `json:"bitrate,omitempty"`
+	Compression  *int     `json:"compression,omitempty"`
+	Quality      *float64 `json:"quality,omitempty"`
+	VideoCodec   string   `json:"video_codec,omitempty"`
+	CRF          *int     `json:"crf,omitempty"`
+	Preset       string   `json:"preset,omitempty"`
+	Profile      string   `json:"profile,omitempty"`
+	Encoder      string   `json:"encoder,omitempty"`
+	VideoBitrate Bitrate  `json:"video_bitrate,omitempty"`
+	SizeMB       float64  `json:"size_mb,omitempty"`
+	TargetSSIM   float64  `json:"target_ssim,omitempty"`
+	Resolution   string   `json:"resolution,omitempty"`
+	FPS          float64  `json:"fps,omitempty"`
+	Deinterlace  string   `json:"deinterlace,omitempty"`
+	HDR          string   `json:"hdr,omitempty"`
+	AudioBitrate Bitrate  `json:"audio_bitrate,omitempty"`
+	Channels     int      `json:"channels,omitempty"`
+	Loudness     float64  `json:"loudness,omitempty"`
+	From         float64  `json:"from,omitempty"`
+	To           float64  `json:"to,omitempty"`
+	Copy         string   `json:"copy,omitempty"`
+
+	AudioCodec        string `json:"audio_codec,omitempty"`
+	VideoBitDepth     int    `json:"video_bit_depth,omitempty"`
+	SampleRate        int    `json:"sample_rate,omitempty"`
+	BitDepth          int    `json:"bit_depth,omitempty"`
+	AudioLanguages    string `json:"audio_languages,omitempty"`
+	SubtitleLanguages string `json:"subtitle_languages,omitempty"`
+	BurnSubtitles     string `json:"burn_subtitles,omitempty"`
+	Crop              string `json:"crop,omitempty"`
+}
+
+// codec returns the chosen codec on which the other options depend. In a video format, that is never the audio codec.
+func (o Options) codec() string { return cmp.Or(o.VideoCodec, o.AudioCodec) }
+
+// An optionRow defines an option. Packages plan and encode implement its effect.
+type optionRow struct {
+	Option
+	choice     func(*Options) any            // the field with the user's choice
+	setting    func(*Request) any            // the field with the value after defaults
+	appliesTo  func(Format, VideoCodec) bool // which formats accept it; nil: those that name it
+	unaffected Copying                       // streams that it does not affect
+	conflicts  []string                      // conflicting options
+	inRecipe   bool                          // [Request.Canonical] writes it explicitly
+	level      int                           // nodes below this format level do not know it
+	syntax     textSyntax                    // of the type text
+}
+
+// A textSyntax says which values an option of the type text accepts.
+type textSyntax struct {
+	parse  func(string) (canonical string, ok bool)
+	wanted string // for error messages
+}
+
+var languageList = textSyntax{parseLanguages, "language codes such as en,es or eng,spa, or none"}
+
+// Values for optionRow.unaffected.
+var (
+	videoOnly = Copying{Film: true}
+	audioOnly = Copying{Sound: true}
+	both      = Copying{Film: true, Sound: true}
+)
+
+// Values for optionRow.appliesTo.
+func everyFormat(Format, VideoCodec) bool    { return true }
+func everyVideo(f Format, _ VideoCodec) bool { return f.Kind == media.Video }
+func lossyVideo(f Format, c VideoCodec) bool { return f.Kind == media.Video && !c.Lossless }
+
+// optionTable lists all options in the order of the UI and of recipes. The codec comes first
+// because it determines which others apply.
+var optionTable = []optionRow{
+	{
+		Option: Option{Name: "video_codec", Type: "choice",
+			Label: "Video codec", Example: "hevc"},
+		choice:     func(o *Options) any { return &o.VideoCodec },
+		setting:    func(r *Request) any { return nil },
+		unaffected: both,
+		inRecipe:   true,
+	},
+	{
+		Option: Option{Name: "audio_codec", Type: "choice", Values: []string{CopyCodec},
+			Label: "Audio codec", Hint: "A copy keeps the full quality, and so does ALAC in M4A", Example: CopyCodec,
+			Meaning: map[string]string{CopyCodec: "keep the original"}},
+		choice:     func(o *Options) any { return &o.AudioCodec },
+		setting:    func(r *Request) any { return &r.audioCodec },
+		appliesTo:  everyFormat,
+		unaffected: both,
+		inRecipe:   true,
+		level:      9,
+	},
+	{
+		Option: Option{Name: "bitrate", Type: "bitrate", Default: "192k",
+			Label: "Bit rate", Hint: "Higher sounds better and makes larger files"},
+		choice:     func(o *Options) any { return &o.Bitrate },
+		setting:    func(r *Request) any { return &r.Audio.Bitrate },
+		unaffected: videoOnly,
+		inRecipe:   true,
+	},
+	{
+		Option: Option{Name: "compression", Type: "integer", Default: strconv.Itoa(flacCompression), Max: 12,
+			Label: "Compression", Hint: "Higher is smaller and slower; the quality is the same"},
+		choice:     func(o *Options) any { return &o.Compression },
+		setting:    func(r *Request) any { return &r.Audio.Compression },
+		unaffected: videoOnly,
+		inRecipe:   true,
+	},
+	{
+		Option: Option{Name: "quality", Type: "number", Default: "5", Min: -1, Max: 10,
+			Label: "Quality", Hint: "Higher sounds better and makes larger files"},
+		choice:     func(o *Options) any { return &o.Quality },
+		setting:    func(r *Request) any { return &r.Audio.Quality },
+		unaffected: videoOnly,
+		inRecipe:   true,
+	},
+	{
+		Option: Option{Name: "crf", Type: "integer", Default: "23", Max: 51,
+			Label: "Constant quality (CRF)", Hint: "Lower looks better and makes larger files"},
+		choice:     func(o *Options) any { return &o.CRF },
+		setting:    func(r *Request) any { return &r.Video.CRF },
+		unaffected: audioOnly,
+		inRecipe:   true,
+	},
+	{
+		Option: Option{Name: "preset", Type: "choice", Default: "medium", Values: Presets,
+			Label: "Encoder speed", Hint: "Slower makes smaller files of the same quality"},
+		choice:     func(o *Options) any { return &o.Preset },
+		setting:    func(r *Request) any { return &r.Video.Preset },
+		unaffected: audioOnly,
+		inRecipe:   true,
+	},
+	{
+		Option: Option{Name: "profile", Type: "choice", Values: []string{"baseline", "main", "high"},
+			Label: "Profile", Hint: "Lower profiles play on older devices", Example: "main"},
+		choice:     func(o *Options) any { return &o.Profile },
+		setting:    func(r *Request) any { return &r.Video.Profile },
+		unaffected: audioOnly,
+	},
+	{
+		Option: Option{Name: "encoder", Type: "choice", Default: Software, Values: []string{Software, Hardware},
+			Label: "Encoder", Hint: "Hardware is faster, but makes larger files",
+			Meaning: map[string]string{Hardware: "if available"}},
+		choice:     func(o *Options) any { return &o.Encoder },
+		setting:    func(r *Request) any { return &r.Video.Encoder },
+		unaffected: audioOnly,
+	},
+	{
+		Option: Option{Name: "video_bitrate", Type: "bitrate", Min: LeastVideoRate, Max: MostVideoRate,
+			Label: "Video bit rate", Hint: "Uses two passes instead of constant quality", Example: "2000k"},
+		choice:     func(o *Options) any { return &o.VideoBitrate },
+		setting:    func(r *Request) any { return &r.Video.Bitrate },
+		unaffected: audioOnly,
+		conflicts:  []string{"crf"},
+	},
+	{
+		Option: Option{Name: "size_mb", Type: "number", Min: LeastSize, Max: 60_000, Unit: "MB",
+			Label: "Maximum size", Hint: "The bit rate is chosen so that the result fits", Example: "25"},
+		choice:    func(o *Options) any { return &o.SizeMB },
+		setting:   func(r *Request) any { return &r.SizeMB },
+		conflicts: []string{"video_bitrate", "crf", "bitrate", "quality"},
+	},
+	{
+		Option: Option{Name: "target_ssim", Type: "number", Min: 0.8, Max: 0.999,
+			Label: "Target quality (SSIM)", Hint: "Finds the CRF on samples; 1 would equal the original", Example: "0.98"},
+		choice:     func(o *Options) any { return &o.TargetSSIM },
+		setting:    func(r *Request) any { return &r.Video.TargetSSIM },
+		unaffected: audioOnly,
+		conflicts:  []string{"crf", "video_bitrate", "size_mb"},
+	},
+	{
+		Option: Option{Name: "resolution", Type: "choice", Values: []string{"2160p", "1440p", "1080p", "720p", "480p", "360p", "240p"},
+			Label: "Resolution", Hint: "Limits the shorter side; never upscales", Example: "720p"},
+		choice:     func(o *Options) any { return &o.Resolution },
+		setting:    func(r *Request) any { return &r.Video.ShortSide },
+		appliesTo:  everyVideo,
+		unaffected: audioOnly,
+	},
+	{
+		Option: Option{Name: "crop", Type: "text",
+			Label: "Crop", Hint: "Use auto to remove black bars, or pixels as top:bottom:left:right", Example: "auto"},
+		choice:     func(o *Options) any { return &o.Crop },
+		setting:    func(r *Request) any { return &r.Video.Crop },
+		appliesTo:  lossyVideo,
+		unaffected: audioOnly,
+		syntax:     cropSyntax,
+		level:      9,
+	},
+	{
+		Option: Option{Name: "fps", Type: "number", Min: 1, Max: 120,
+			Label: "Frame rate", Hint: "Same as the original by default", Example: "25"},
+		choice:     func(o *Options) any { return &o.FPS },
+		setting:    func(r *Request) any { return &r.Video.FPS },
+		appliesTo:  everyVideo,
+		unaffected: audioOnly,
+	},
+	{
+		Option: Option{Name: "deinterlace", Type: "choice", Default: DeinterlaceAuto, Values: []string{DeinterlaceAuto, DeinterlaceNever},
+			Label: "Interlaced video", Hint: "Removes the stripes from camcorder, tape and TV recordings",
+			Meaning: map[string]string{DeinterlaceAuto: "deinterlace", DeinterlaceNever: "keep interlaced"}},
+		choice:     func(o *Options) any { return &o.Deinterlace },
+		setting:    func(r *Request) any { return &r.Video.Deinterlace },
+		appliesTo:  lossyVideo,
+		unaffected: both,
+	},
+	{
+		Option: Option{Name: "hdr", Type: "choice", Default: HDRConvert, Values: []string{HDRConvert, HDRKeep},
+			Label: "HDR video", Hint: "HDR from new phones and cameras looks pale on other screens",
+			Meaning: map[string]string{HDRConvert: "convert to SDR", HDRKeep: "keep HDR"}},
+		choice:     func(o *Options) any { return &o.HDR },
+		setting:    func(r *Request) any { return &r.Video.HDR },
+		appliesTo:  lossyVideo,
+		unaffected: both,
+	},
+	{
+		Option: Option{Name: "video_bit_depth", Type: "choice", Values: []string{"8", "10"},
+			Label: "Video bit depth", Hint: "10 bits avoid banding, but few devices play them in H.264", Example: "10"},
+		choice:     func(o *Options) any { return &o.VideoBitDepth },
+		setting:    func(r *Request) any { return &r.Video.BitDepth },
+		unaffected: audioOnly,
+		level:      9,
+	},
+	{
+		Option: Option{Name: "audio_bitrate", Type: "bitrate",
+			Label: "Audio bit rate", Hint: "For each audio track; the default is for stereo, and rises with the channels", Example: "128k"},
+		choice:     func(o *Options) any { return &o.AudioBitrate },
+		setting:    func(r *Request) any { return &r.Audio.Bitrate },
+		unaffected: videoOnly,
+		inRecipe:   true,
+	},
+	{
+		Option: Option{Name: "channels", Type: "choice", Values: []string{"1", "2", "6"},
+			Label: "Channels", Hint: "Leave as it is unless the player needs fewer", Example: "2",
+			Meaning: map[string]string{"1": "mono", "2": "stereo", "6": "5.1"}},
+		choice:     func(o *Options) any { return &o.Channels },
+		setting:    func(r *Request) any { return &r.Audio.Channels },
+		unaffected: videoOnly,
+	},
+	{
+		Option: Option{Name: "sample_rate", Type: "choice", Unit: "Hz",
+			Values: []string{"8000", "11025", "16000", "22050", "24000", "32000", "44100", "48000", "88200", "96000", "176400", "192000"},
+			Label:  "Sample rate", Hint: "Same as the original by default", Example: "44100"},
+		choice:     func(o *Options) any { return &o.SampleRate },
+		setting:    func(r *Request) any { return &r.Audio.SampleRate },
+		unaffected: videoOnly,
+		level:      9,
+	},
+	{
+		Option: Option{Name: "bit_depth", Type: "choice", Values: []string{"16", "24"},
+			Label: "Audio bit depth", Hint: "For lossless audio; CDs have 16 bits", Example: "16"},
+		choice:     func(o *Options) any { return &o.BitDepth },
+		setting:    func(r *Request) any { return &r.Audio.BitDepth },
+		unaffected: videoOnly,
+		level:      9,
+	},
+	{
+		Option: Option{Name: "loudness", Type: "number", Min: -31, Max: -9, Unit: "LUFS",
+			Label: "Loudness", Hint: "Normalises the volume (EBU R128): −16 for podcasts, −23 for broadcast", Example: "-16"},
+		choice:     func(o *Options) any { return &o.Loudness },
+		setting:    func(r *Request) any { return &r.Audio.Loudness },
+		appliesTo:  everyFormat,
+		unaffected: videoOnly,
+	},
+	{
+		Option: Option{Name: "audio_languages", Type: "text",
+			Label: "Audio languages", Hint: "The tracks to keep, such as en,es or none; the first language is the default", Example: "en,es"},
+		choice:     func(o *Options) any { return &o.AudioLanguages },
+		setting:    func(r *Request) any { return &r.AudioLanguages },
+		appliesTo:  everyFormat,
+		unaffected: both,
+		syntax:     languageList,
+		level:      9,
+	},
+	{
+		Option: Option{Name: "subtitle_languages", Type: "text",
+			Label: "Subtitle languages", Hint: "The tracks to keep, such as en,es or none", Example: "en,es"},
+		choice:     func(o *Options) any { return &o.SubtitleLanguages },
+		setting:    func(r *Request) any { return &r.SubtitleLanguages },
+		appliesTo:  everyVideo,
+		unaffected: both,
+		syntax:     languageList,
+		level:      9,
+	},
+	{
+		Option: Option{Name: "burn_subtitles", Type: "text",
+			Label: "Burn in subtitles", Hint: "A language such as en, a track number, or forced", Example: "en"},
+		choice:     func(o *Options) any { return &o.BurnSubtitles },
+		setting:    func(r *Request) any { return &r.BurnSubtitles },
+		appliesTo:  lossyVideo,
+		unaffected: audioOnly,
+		syntax:     burnSyntax,
+		level:      9,
+	},
+	{
+		Option: Option{Name: "from", Type: "time", Max: maxTime,
+			Label: "From", Hint: "Start time, as hours:minutes:seconds or seconds", Example: "0:30"},
+		choice:    func(o *Options) any { return &o.From },
+		setting:   func(r *Request) any { return &r.From },
+		appliesTo: everyFormat,
+	},
+	{
+		Option: Option{Name: "to", Type: "time", Min: 0.001, Max: maxTime,
+			Label: "To", Hint: "End time; the end of the file by default", Example: "1:30"},
+		choice:    func(o *Options) any { return &o.To },
+		setting:   func(r *Request) any { return &r.To },
+		appliesTo: everyFormat,
+	},
+	{
+		Option: Option{Name: "copy", Type: "choice", Default: copyAuto, Values: []string{copyAuto, CopyNever},
+			Label: "Copy compatible tracks", Hint: "Fast, and without loss of quality",
+			Meaning: map[string]string{copyAuto: "if possible", CopyNever: "encode everything"}},
+		choice:     func(o *Options) any { return &o.Copy },
+		setting:    func(r *Request) any { return &r.Copy },
+		appliesTo:  everyFormat,
+		unaffected: both,
+	},
+}

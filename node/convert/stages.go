@@ -1,0 +1,125 @@
+package convert
+
+import (
+	"context"
+	"slices"
+
+	"malla/cluster/state"
+	"malla/node/convert/plan"
+	"malla/node/ingest"
+	"malla/node/media"
+)
+
+// planStages creates the tasks of a conversion, and before them those that measure what it must know.
+func (p *Planner) planStages(ctx context.Context, item *state.Media, d *draft) error {
+	staged := p.cfg.State.View().Level() >= state.DurableLevel
+	switch err := d.plan.CheckSamples(); {
+	case d.estimate && !staged:
+		return state.InvalidField("estimate", "works once all nodes are upgraded: until then, leave it out")
+	case d.plan.SearchesCRF() && !staged:
+		return state.InvalidField("options.target_ssim", "works once all nodes are upgraded: until then, use crf")
+	case !d.estimate && !d.plan.SearchesCRF() && (!d.plan.SharesBits() || !staged || err != nil):
+		return p.planEncode(ctx, item, d)
+	case err != nil:
+		return ingest.UserError(err)
+	}
+	encode := *d // the last stages
+	if d.plan.SharesBits() {
+		encode.plan = d.plan.With(d.plan.AtCRF(d.plan.FirstPass().CRF()))
+	}
+	before := encode
+	if err := p.planEncode(ctx, item, &encode); err != nil {
+		return err
+	}
+	d.whole = encode.whole
+	switch {
+	case d.estimate:
+		p.planEstimate(d, p.samples(ctx, item, before))
+	case d.plan.SearchesCRF():
+		d.addSamples(p.samples(ctx, item, before), 0, plan.SearchRounds, 1)
+		d.addEncode(encode.tasks, plan.SearchRounds)
+	case d.whole == "":
+		d.planBudget(encode, p.samples(ctx, item, before))
+	default: // two passes in one piece
+		class := d.plan.CostClass()
+		d.tasks = []state.NewTask{d.task(state.Convert, class, d.plan.Cost(p.rate(class)))}
+	}
+	return ctx.Err()
+}
+
+// rate returns the learned nanoseconds per unit of work, or 0.
+func (p *Planner) rate(class string) float64 {
+	learned, _ := p.cfg.State.View().Rate(class)
+	return float64(learned.CPU) / 1000
+}
+
+// samples chooses the samples of a conversion that is not planned yet.
+func (p *Planner) samples(ctx context.Context, item *state.Media, d draft) []plan.Sample {
+	if !d.plan.EncodesVideo() {
+		return nil
+	}
+	var x media.Index
+	var all media.Segment
+	if d.whole == "" {
+		x, all = d.plan.Cuttable(func() (media.Index, error) { return p.cfg.Inputs.SegmentIndex(ctx, item) })
+	}
+	return d.plan.Samples(x, all, p.rate(d.plan.CostClass()))
+}
+
+// planBudget plans a first pass over all segments, and samples that relate its sizes to the real ones.
+func (d *draft) planBudget(encode draft, samples []plan.Sample) {
+	cheaper := d.plan.With(d.plan.FirstPass()).Cost(0) / encode.plan.Cost(0)
+	for _, segment := range encode.tasks {
+		if segment.Kind == state.Segment {
+			k := d.task(state.FirstPass, "", cheaper*segment.Cost)
+			k.From, k.To = segment.From, segment.To
+			d.tasks = append(d.tasks, k)
+		}
+	}
+	d.addSamples(samples, 0, 1, cheaper)
+	d.addSamples(samples, 1, plan.SearchRounds, 1)
+	d.addEncode(encode.tasks, plan.SearchRounds)
+}
+
+func (p *Planner) planEstimate(d *draft, samples []plan.Sample) {
+	last := d.task(state.Estimate, "", 1)
+	switch {
+	case d.plan.SearchesCRF() || d.plan.SharesBits():
+		last.Stage = plan.SearchRounds
+	case len(samples) > 0:
+		last.Stage = 1
+	}
+	if p.cfg.Slots != nil && !d.plan.UsesHardware() {
+		for _, n := range p.cfg.Slots() {
+			if d.whole == "" {
+				last.Slots += n
+			}
+			last.Slots = max(last.Slots, n)
+		}
+	}
+	d.addSamples(samples, 0, last.Stage, 1)
+	d.tasks = append(d.tasks, last)
+	d.recipe += " estimate" // it neither reuses nor resumes a conversion
+}
+
+// addSamples adds a round of the samples to each stage from first until before end. weight scales their cost.
+func (d *draft) addSamples(samples []plan.Sample, first, end int, weight float64) {
+	for stage := first; stage < end; stage++ {
+		for _, s := range samples {
+			k := d.task(state.Sample, "", weight*s.Cost)
+			k.Stage, k.From, k.To, k.Start, k.Seconds = stage, s.From, s.To, s.Start, s.Seconds
+			d.tasks = append(d.tasks, k)
+		}
+	}
+}
+
+// addEncode adds the tasks that make the output. They come first in the list, so that segments have the
+// same numbers as without stages. The audio need not wait.
+func (d *draft) addEncode(tasks []state.NewTask, stage int) {
+	for i := range tasks {
+		if tasks[i].Kind != state.Audio {
+			tasks[i].Stage = stage
+		}
+	}
+	d.tasks = slices.Concat(tasks, d.tasks)
+}

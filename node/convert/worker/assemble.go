@@ -1,0 +1,119 @@
+package worker
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"sync"
+
+	"malla/blobs"
+	"malla/cluster/state"
+	"malla/node/convert/encode"
+	"malla/node/ffmpeg"
+	"malla/node/media"
+)
+
+// parallelFetches is how many parts are fetched at once.
+const parallelFetches = 4
+
+// assemble joins the outputs of the job's other tasks, and verifies the result against the index of
+// the input.
+func (w *Worker) assemble(ctx context.Context, t *taskRun) (taskOutput, error) {
+	index, err := w.index(ctx, t)
+	if err != nil {
+		return taskOutput{}, err
+	}
+	join, err := w.fetchParts(ctx, t)
+	if err != nil {
+		return taskOutput{}, err
+	}
+	p := w.params(t, "out")
+	report, err := w.run(ctx, t, func(progress func(ffmpeg.Progress)) (encode.Report, error) {
+		return w.cfg.FFmpeg.Assemble(ctx, p, index, join, progress)
+	})
+	if err == nil {
+		err = w.checkSize(t, report.Bytes)
+	}
+	if err != nil {
+		return taskOutput{}, err
+	}
+	made, err := w.storeOutput(ctx, t, p, report)
+	made.units = 0
+	return made, err
+}
+
+// checkOlderNodes returns [ffmpeg.ErrMismatch] if a node from below format level 9 may make segments
+// of the job, and would give them other colours. It refuses to replace a film without copying its audio.
+func (t *taskRun) checkOlderNodes() error {
+	if t.job.Replaces && t.plan.MayEncodeSoundtrack() {
+		return state.Errorf(state.Conflict, "The original was kept: films are replaced once all nodes are upgraded.")
+	}
+	if t.task.Kind == state.Convert || t.task.Kind.Measures() || t.job.Input.Content.Detailed || !t.plan.Video.CorrectsColors() {
+		return nil
+	}
+	return &ffmpeg.Error{Kind: ffmpeg.Mismatch, Msg: "Until the upgrade is finished, segments of this video could differ in colour."}
+}
+
+// A partsError lists finished tasks whose outputs cannot be read.
+type partsError struct {
+	error
+	parts []state.TaskID
+}
+
+func (e *partsError) Unwrap() error { return e.error }
+
+// partTries is the number of earlier attempts after which a part counts as lost, even though every
+// node has said each time that it has no copy.
+const partTries = 2
+
+// partsLost reports whether assembly is impossible because all copies of a finished part are gone.
+// Unreachable nodes may still have a copy, so they are only given up on in the last attempt, after
+// which the job would fail.
+func (t *taskRun) partsLost(err error) bool {
+	if _, ok := errors.AsType[*partsError](err); !ok {
+		return false
+	}
+	failures := len(t.task.Failures(t.job.RetriedAt))
+	return errors.Is(err, blobs.ErrNotFound) && failures >= partTries || isUnreachable(err) && failures >= state.MaxAttempts-1
+}
+
+// fetchParts writes the outputs of the job's other tasks to local files.
+func (w *Worker) fetchParts(ctx context.Context, t *taskRun) (encode.Join, error) {
+	var join encode.Join
+	patience, cancel := context.WithCancel(ctx) // after one failure, each other part is tried only once
+	defer cancel()
+	places := make(chan struct{}, parallelFetches)
+	var wg sync.WaitGroup
+	var mu sync.Mutex // guards the field below
+	var failed partsError
+	for k := range w.cfg.State.View().TasksOf(t.job.ID) {
+		if k.State != state.Finished || k.Output == nil {
+			continue
+		}
+		path := filepath.Join(t.dir, fmt.Sprintf("part-%d", k.Seq))
+		if k.Kind == state.Segment {
+			join.Segments = append(join.Segments, media.Segment{From: k.From, To: k.To})
+			join.Parts = append(join.Parts, path)
+		} else {
+			join.Rest = path
+		}
+		wg.Go(func() {
+			places <- struct{}{}
+			defer func() { <-places }()
+			err := w.fetch(patience, t.attempt, func() error { return w.cfg.Blobs.Fill(ctx, k.Output.Blob.Ref, path) })
+			if err != nil {
+				mu.Lock()
+				defer mu.Unlock()
+				failed.error, failed.parts = cmp.Or(failed.error, fmt.Errorf("read part %d: %w", k.Seq, err)), append(failed.parts, k.ID)
+				cancel()
+			}
+		})
+	}
+	wg.Wait()
+	if failed.error != nil {
+		return join, &failed
+	}
+	return join, nil
+}

@@ -1,0 +1,237 @@
+package worker
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"time"
+
+	"malla/blobs"
+	"malla/cluster/state"
+	"malla/cluster/tracing"
+	"malla/node/convert/encode"
+	"malla/node/convert/plan"
+	"malla/node/convert/spec"
+	"malla/node/ffmpeg"
+	"malla/node/media"
+)
+
+// A taskRun holds the working data of a running attempt.
+type taskRun struct {
+	attempt
+	task   state.Task
+	job    state.Job
+	asked  plan.Plan  // as the job has it
+	plan   plan.Plan  // with what earlier stages have found
+	info   media.Info // of the job's input
+	dir    string     // private scratch folder
+	output string     // upload id of the output
+	began  time.Time  // when the converter was last started
+
+	input    *wholeInput // nil until the task needs it
+	paths    []string    // see [Worker.input]
+	burnText []byte      // see [Worker.loadBurnText]
+}
+
+// A taskOutput is the output of an attempt.
+type taskOutput struct {
+	content state.Content
+	report  encode.Report
+	units   int64 // units of work, for learning the cost of such tasks
+}
+
+// attempt runs a task and reports the result. run ends when the state no longer assigns the attempt
+// to this node, and stops the work. Reporting continues until ctx ends, because the state may show
+// the result before this node gets the answer.
+func (w *Worker) attempt(ctx, run context.Context, a attempt) {
+	t, ok := w.open(a)
+	if !ok {
+		return
+	}
+	ctx = tracing.WithRequestID(ctx, t.job.Request)
+	run, step := tracing.Start(tracing.WithRequestID(run, t.job.Request), "task "+string(t.task.Kind))
+	log := w.log.With("job", t.job.ID, "task", a.task, "kind", t.task.Kind, "attempt", a.number)
+	log.InfoContext(ctx, "task started", "input", t.job.Input.Content.Blob.Ref.Short(), "format", t.job.Format)
+	began := time.Now()
+	made, err := w.execute(blobs.Temporary(run, t.job.Temporary), t)
+	step.End(err)
+	if run.Err() != nil {
+		if !made.content.Blob.Ref.IsZero() {
+			w.discard(ctx, t.output) // it was never reported, so nothing references it
+		}
+		log.InfoContext(ctx, "task stopped", "took", time.Since(began))
+		return
+	}
+	if again, ok := errors.AsType[*refitError](err); ok {
+		w.redo(ctx, t, state.RefitSegments{Task: t.task.ID, Attempt: t.number, Segments: again.segments, At: w.cfg.Now().UTC()})
+		log.InfoContext(ctx, "the result missed its size; encoding some segments again", "segments", len(again.segments))
+		return
+	}
+	if redo, ok := w.partsToRedo(t, err); ok {
+		w.redo(ctx, t, redo)
+		log.WarnContext(ctx, "some parts cannot be joined; making them again", "parts", len(redo.Parts), "err", logText(err))
+		return
+	}
+	input := t.job.Input.Content.Blob.Size
+	if !t.task.Kind.Completes() || t.job.Estimate {
+		input = 0
+	}
+	w.cfg.Metrics.Ended(err == nil, time.Since(began), input, made.content.Blob.Size)
+	if w.needsWholeConversion(t, err) {
+		w.convertWhole(ctx, t, err)
+		log.WarnContext(ctx, "the segments did not produce a valid result; converting in one piece", "took", time.Since(began), "err", logText(err))
+		return
+	}
+	if err != nil {
+		w.fail(ctx, t, err)
+		log.WarnContext(ctx, "task failed", "took", time.Since(began), "err", logText(err))
+		return
+	}
+	w.finish(ctx, t, made)
+	log.InfoContext(ctx, "task finished", "took", time.Since(began), "cpu", made.report.CPU,
+		"output", made.content.Blob.Ref.Short(), "bytes", made.content.Blob.Size)
+}
+
+// open loads the task and job of an attempt from the state.
+func (w *Worker) open(a attempt) (*taskRun, bool) {
+	view := w.cfg.State.View()
+	task, ok := view.Task(a.task)
+	if !ok {
+		return nil, false
+	}
+	job, ok := view.Job(task.Job)
+	if !ok {
+		return nil, false
+	}
+	return &taskRun{attempt: a, task: task, job: job, info: w.cfg.Recall(*job.Input.Content), output: rand.Text()}, true
+}
+
+var (
+	errNoFFmpeg = errors.New("the node has no FFmpeg")
+	errTooOld   = errors.New("the node is too old for this work: upgrade it")
+)
+
+// execute does the work of an attempt in a scratch folder of its own.
+func (w *Worker) execute(ctx context.Context, t *taskRun) (made taskOutput, err error) {
+	if w.cfg.FFmpeg == nil {
+		return taskOutput{}, errNoFFmpeg
+	}
+	request, err := spec.NewRequest(t.job.Format, t.job.Options)
+	if err != nil {
+		return taskOutput{}, fmt.Errorf("%w: %w", errTooOld, err) // the node that accepted the job understood it
+	}
+	t.asked = plan.New(request, t.info)
+	t.plan = t.asked
+	if err := t.checkOlderNodes(); err != nil {
+		return taskOutput{}, err
+	}
+	release, err := w.cfg.Blobs.Reserve(w.spaceNeeded(t))
+	if err != nil {
+		return taskOutput{}, fmt.Errorf("reserve space for input and output: %w", err)
+	}
+	defer release()
+	if t.dir, err = os.MkdirTemp(w.cfg.Scratch, "task-"); err != nil {
+		return taskOutput{}, fmt.Errorf("scratch folder: %w", err)
+	}
+	defer os.RemoveAll(t.dir)
+	defer w.releaseInput(t)
+	w.updateStatus(t.attempt, func(r *running) { r.dir = t.dir })
+	make, known := runners[t.task.Kind]
+	if !known {
+		return taskOutput{}, fmt.Errorf("%w: tasks of kind %s", errTooOld, t.task.Kind)
+	}
+	return make(w, ctx, t)
+}
+
+// runners maps each kind of task to the method that runs it.
+var runners = map[state.TaskKind]func(*Worker, context.Context, *taskRun) (taskOutput, error){
+	state.Convert:  (*Worker).convert,
+	state.Segment:  (*Worker).segment,
+	state.Audio:    (*Worker).audio,
+	state.Assembly: (*Worker).assemble,
+
+	state.FirstPass: (*Worker).firstPass,
+	state.Sample:    (*Worker).sample,
+	state.Estimate:  (*Worker).estimate,
+}
+
+// spaceNeeded estimates the disk space in bytes that an attempt needs. The size of the output is unknown,
+// but rarely exceeds that of the input.
+func (w *Worker) spaceNeeded(t *taskRun) int64 {
+	size := t.job.Input.Content.Blob.Size
+	if t.task.Kind == state.Assembly {
+		return 2 * size
+	}
+	if t.task.To == 0 && t.task.Kind != state.Segment {
+		return size // see [Worker.fillInput] for the input
+	}
+	all := 0
+	for k := range w.cfg.State.View().TasksOf(t.job.ID) {
+		all = max(all, k.To)
+	}
+	part := float64(t.task.To-t.task.From) / float64(max(1, all))
+	return int64(2*part*float64(size)) + 8<<20
+}
+
+// run waits for a free slot and calls convert, tracking its progress and CPU time.
+func (w *Worker) run(ctx context.Context, t *taskRun, convert func(progress func(ffmpeg.Progress)) (encode.Report, error)) (encode.Report, error) {
+	w.updateStatus(t.attempt, func(r *running) { r.waiting = true })
+	leave, err := w.queues.acquire(ctx, t.task)
+	if err != nil {
+		return encode.Report{}, err
+	}
+	defer leave()
+	t.began = time.Now()
+	w.updateStatus(t.attempt, func(r *running) { r.waiting = false })
+	report, err := convert(func(p ffmpeg.Progress) { w.updateStatus(t.attempt, func(r *running) { r.progress = p }) })
+	w.budgets.spend(&t.task, report.CPU, time.Now())
+	return report, err
+}
+
+// store stores the file at path on enough nodes.
+func (w *Worker) store(ctx context.Context, t *taskRun, path string) (blobs.Blob, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return blobs.Blob{}, fmt.Errorf("store output: %w", err)
+	}
+	defer f.Close()
+	counted := countingReader{f, func(n int) { w.updateStatus(t.attempt, func(r *running) { r.moved.Add(int64(n)) }) }}
+	blob, err := w.cfg.Intake.Write(ctx, t.output, counted, blobs.MaxBlobSize)
+	if err != nil {
+		return blobs.Blob{}, fmt.Errorf("store output: %w", err)
+	}
+	return blob, nil
+}
+
+// A countingReader reports the number of bytes read through it.
+type countingReader struct {
+	io.Reader
+	onRead func(n int)
+}
+
+func (c countingReader) Read(p []byte) (int, error) {
+	n, err := c.Reader.Read(p)
+	c.onRead(n)
+	return n, err
+}
+
+// discard drops an unwanted output, even if ctx has ended.
+func (w *Worker) discard(ctx context.Context, id string) {
+	if err := w.cfg.Intake.Discard(context.WithoutCancel(ctx), id); err != nil {
+		w.log.WarnContext(ctx, "cannot discard a task's output; garbage collection will delete it", "err", err)
+	}
+}
+
+// emptyScratch removes what an earlier process left.
+func (w *Worker) emptyScratch() error {
+	if err := os.RemoveAll(w.cfg.Scratch); err != nil {
+		return fmt.Errorf("empty scratch folder: %w", err)
+	}
+	if err := os.MkdirAll(w.cfg.Scratch, 0o700); err != nil {
+		return fmt.Errorf("make scratch folder: %w", err)
+	}
+	return nil
+}

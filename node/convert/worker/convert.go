@@ -1,0 +1,90 @@
+package worker
+
+import (
+	"context"
+	"path/filepath"
+
+	"malla/cluster/state"
+	"malla/node/convert/encode"
+	"malla/node/ffmpeg"
+)
+
+// params returns the parameters for a conversion to the named output file. If no input files are
+// given, the input is not read.
+func (w *Worker) params(t *taskRun, output string, input ...string) encode.Task {
+	p := encode.Task{
+		Params:  ffmpeg.Params{Output: filepath.Join(t.dir, output), Info: t.info, Threads: w.cfg.Threads, Urgency: w.urgency(t)},
+		Request: t.plan.Request, Findings: t.plan.Findings, Retag: t.job.Input.Retag(), Score: t.job.Estimate || t.job.Replaces, BurnText: t.burnText,
+	}
+	if len(input) > 0 {
+		p.Input, p.More = input[0], input[1:]
+	}
+	return p
+}
+
+// convert converts the whole input in one piece.
+func (w *Worker) convert(ctx context.Context, t *taskRun) (taskOutput, error) {
+	in, err := w.input(ctx, t)
+	if err != nil {
+		return taskOutput{}, err
+	}
+	if err := w.chooseCRF(ctx, t); err != nil {
+		return taskOutput{}, err
+	}
+	p := w.params(t, "out", in...)
+	p.Threads = w.threads(t)
+	inside, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	report, err := w.run(ctx, t, func(progress func(ffmpeg.Progress)) (encode.Report, error) {
+		return w.cfg.FFmpeg.Convert(inside, p, func(now ffmpeg.Progress) {
+			progress(now)
+			if full := w.cfg.State.View().CheckOutputQuota(t.job.Owner, now.Bytes); full != nil {
+				stop(full) // encoding the rest would be wasted
+			}
+		})
+	})
+	if err != nil && ctx.Err() == nil && inside.Err() != nil {
+		err = context.Cause(inside)
+	}
+	if err != nil {
+		return taskOutput{}, err
+	}
+	return w.storeOutput(ctx, t, p, report)
+}
+
+// storeOutput stores the final output of a job.
+func (w *Worker) storeOutput(ctx context.Context, t *taskRun, p encode.Task, report encode.Report) (taskOutput, error) {
+	blob, err := w.store(ctx, t, p.Output)
+	if err != nil {
+		return taskOutput{}, err
+	}
+	return taskOutput{content: w.cfg.Describe(blob, report.Output), report: report, units: t.plan.Units()}, nil
+}
+
+// audio produces all of the output except the video.
+func (w *Worker) audio(ctx context.Context, t *taskRun) (taskOutput, error) {
+	in, err := w.input(ctx, t)
+	if err != nil {
+		return taskOutput{}, err
+	}
+	p := w.params(t, "rest", in...)
+	report, err := w.run(ctx, t, func(progress func(ffmpeg.Progress)) (encode.Report, error) {
+		return w.cfg.FFmpeg.Audio(ctx, p, progress)
+	})
+	if err != nil {
+		return taskOutput{}, err
+	}
+	return w.storePart(ctx, t, p.Output, report, 0)
+}
+
+// storePart stores one part of the output, unless the task only measures it.
+func (w *Worker) storePart(ctx context.Context, t *taskRun, path string, report encode.Report, units int64) (taskOutput, error) {
+	if t.task.Kind.Measures() {
+		return taskOutput{report: report}, nil
+	}
+	blob, err := w.store(ctx, t, path)
+	if err != nil {
+		return taskOutput{}, err
+	}
+	return taskOutput{content: state.Content{Blob: blob}, report: report, units: units}, nil
+}

@@ -1,0 +1,142 @@
+package worker
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"malla/blobs"
+	"malla/node/convert/encode"
+	"malla/node/ffmpeg"
+	"malla/node/media"
+	"malla/node/sparse"
+)
+
+// segment encodes one segment of the video. Its input is a sparse file with only the bytes that the
+// segment needs. If those are not enough, it retries with a long lead-in, or with the whole input.
+func (w *Worker) segment(ctx context.Context, t *taskRun) (taskOutput, error) {
+	index, err := w.index(ctx, t)
+	if err != nil {
+		return taskOutput{}, err
+	}
+	seg := media.Segment{From: t.task.From, To: t.task.To}
+	log := w.log.With("job", t.job.ID, "task", t.task.ID)
+	report, out, err := w.fromPart(ctx, t, index, seg)
+	if lacksInput(err) && ctx.Err() == nil {
+		log.InfoContext(ctx, "a segment needs a longer lead-in; encoding it again", "err", logText(err))
+		t.asked.Findings.LongLeadIn = true
+		t.plan = t.asked.With(t.plan.Request)
+		report, out, err = w.fromPart(ctx, t, index, seg)
+	}
+	// Not every system shows which holes were read.
+	suspectsHole := lacksInput(err) && t.paths == nil && !t.info.Container.IsMPEG() && len(t.task.Failures(t.job.RetriedAt)) > 0
+	if (errors.Is(err, errHole) || suspectsHole) && ctx.Err() == nil {
+		log.InfoContext(ctx, "a segment needs more input than expected; reading the whole file", "err", logText(err))
+		report, out, err = w.fromWhole(ctx, t, index, seg)
+	}
+	if err != nil {
+		return taskOutput{}, err
+	}
+	return w.storePart(ctx, t, out, report, t.plan.Video.SegmentUnits(seg))
+}
+
+// errHole means that FFmpeg has read a part of the sparse input that was not filled.
+var errHole = errors.New("bytes outside the range were read")
+
+// lacksInput reports whether a segment may succeed with more of its input.
+func lacksInput(err error) bool {
+	told, ok := errors.AsType[*ffmpeg.Error](err)
+	return ok && !told.Crash() && (told.Kind == ffmpeg.Starved || told.Kind == ffmpeg.Mismatch)
+}
+
+// fromWhole encodes a segment from the whole input.
+func (w *Worker) fromWhole(ctx context.Context, t *taskRun, index media.Index, seg media.Segment) (encode.Report, string, error) {
+	in, err := w.input(ctx, t)
+	if err != nil {
+		return encode.Report{}, "", err
+	}
+	return w.encode(ctx, t, index, seg, in...)
+}
+
+// fromPart encodes a segment from a sparse file with only the bytes that it should need, unless this node
+// needs the whole input anyway. If anything else was read, the error is errHole.
+func (w *Worker) fromPart(ctx context.Context, t *taskRun, index media.Index, seg media.Segment) (encode.Report, string, error) {
+	blob := t.job.Input.Content.Blob
+	needs := t.plan.SegmentSpans(index, seg)
+	if blobs.ChunkCount(blob.Size) == 1 || slices.Contains(needs, media.Span{To: blob.Size}) || t.plan.Video.BurnsText() || w.inputs.kept(t.job.ID) {
+		return w.fromWhole(ctx, t, index, seg)
+	}
+	path := filepath.Join(t.dir, "part")
+	defer os.Remove(path)
+	in, err := w.part(ctx, t, path, needs)
+	if err != nil {
+		return encode.Report{}, "", fmt.Errorf("read input %s: %w", blob.Ref.Short(), err)
+	}
+	defer in.Close()
+	report, out, err := w.encode(ctx, t, index, seg, in.Name())
+	// FFmpeg reads only an extract of an MPEG stream. With another loose index, errors are just logged.
+	if ctx.Err() == nil && !t.info.Container.IsMPEG() && (in.Sought() || err == nil && index.Loose && report.Log != "") {
+		return report, out, errors.Join(errHole, err)
+	}
+	return report, out, err
+}
+
+// part creates a sparse file at path with only the given spans of the input.
+func (w *Worker) part(ctx context.Context, t *taskRun, path string, spans []media.Span) (*sparse.File, error) {
+	blob := t.job.Input.Content.Blob
+	f, err := sparse.Create(path, blob.Size)
+	if err != nil {
+		return nil, err
+	}
+	err = w.fetch(ctx, t.attempt, func() error {
+		src, err := w.cfg.Blobs.Open(ctx, blob.Ref)
+		if err != nil {
+			return err
+		}
+		defer src.Close()
+		return f.Fill(src, spans...)
+	})
+	if err != nil {
+		return nil, errors.Join(err, f.Close())
+	}
+	return f, nil
+}
+
+// encode runs the encoder on one segment of the input.
+func (w *Worker) encode(ctx context.Context, t *taskRun, index media.Index, seg media.Segment, in ...string) (encode.Report, string, error) {
+	if err := w.loadBurnText(ctx, t); err != nil {
+		return encode.Report{}, "", err
+	}
+	p := w.params(t, "segment", in...)
+	p.Trial = t.task.Kind.Measures()
+	report, err := w.run(ctx, t, func(progress func(ffmpeg.Progress)) (encode.Report, error) {
+		if err := w.chooseCRF(ctx, t); err != nil {
+			return encode.Report{}, err
+		}
+		p.Request, p.Threads = t.plan.Request, w.threads(t)
+		return w.cfg.FFmpeg.Segment(ctx, p, index, seg, progress)
+	})
+	return report, p.Output, err
+}
+
+// index reads the frame index of the input video.
+func (w *Worker) index(ctx context.Context, t *taskRun) (media.Index, error) {
+	ref := t.job.Input.Content.Index.Ref
+	var x media.Index
+	err := w.fetch(ctx, t.attempt, func() error {
+		r, err := w.cfg.Blobs.Open(ctx, ref)
+		if err != nil {
+			return err
+		}
+		defer r.Close()
+		x, err = media.ReadIndex(r)
+		return err
+	})
+	if err != nil {
+		return media.Index{}, fmt.Errorf("read index %s: %w", ref.Short(), err)
+	}
+	return x.ForSegments(t.info.Container), nil
+}

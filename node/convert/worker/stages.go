@@ -1,0 +1,185 @@
+package worker
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"malla/cluster/state"
+	"malla/node/convert/encode"
+	"malla/node/convert/plan"
+	"malla/node/ffmpeg"
+)
+
+// findings is what the tasks of a job have measured so far.
+type findings struct {
+	plan.Budget
+	segments []*state.Task
+}
+
+// findings collects the measurements that a task may use. Of the samples, these are only the earlier stages,
+// so all tasks of a stage see the same ones.
+func (w *Worker) findings(t *taskRun) findings {
+	f := findings{Budget: plan.Budget{Plan: t.asked}}
+	rounds := make([][]plan.Measurement, t.task.Stage)
+	complexity := map[int]int64{} // first frame -> bytes
+	for k := range w.cfg.State.View().TasksOf(t.job.ID) {
+		switch {
+		case k.Kind == state.Segment:
+			f.segments = append(f.segments, k)
+		case k.State != state.Finished:
+		case k.Kind == state.FirstPass:
+			complexity[k.From] = k.Measured.Bytes
+		case k.Kind == state.Sample && k.Stage < len(rounds):
+			rounds[k.Stage] = append(rounds[k.Stage], plan.Measurement(k.Measured))
+		case k.Kind == state.Audio && k.Output != nil:
+			f.Rest = k.Output.Blob.Size
+		}
+	}
+	for _, k := range f.segments {
+		f.Segments = append(f.Segments, plan.Share{Complexity: complexity[k.From], CRF: k.Measured.CRF, Bytes: k.Measured.Bytes})
+	}
+	for _, round := range rounds {
+		if sum := plan.Total(round); sum.Frames > 0 {
+			f.Rounds = append(f.Rounds, sum)
+		}
+	}
+	return f
+}
+
+// chooseCRF sets the CRF of a segment or a whole conversion from the earlier stages. It runs once the task
+// has its slot, so that it knows as many finished segments as possible.
+func (w *Worker) chooseCRF(ctx context.Context, t *taskRun) error {
+	switch {
+	case t.task.Stage == 0 || t.task.Kind.Measures():
+	case t.asked.SearchesCRF():
+		crf, _ := t.asked.NextCRF(w.findings(t).Rounds)
+		t.plan = t.asked.With(t.asked.AtCRF(crf))
+	case t.task.Measured.CRF != 0: // from a refit or an earlier attempt
+		t.plan = t.asked.With(t.asked.AtCRF(t.task.Measured.CRF))
+	default:
+		t.plan = t.asked.With(t.asked.AtCRF(w.findings(t).SegmentCRF()))
+		t.task.Measured.CRF = t.plan.CRF()
+		return w.report(ctx, state.ChooseCRF{Task: t.task.ID, Attempt: t.number, CRF: t.plan.CRF()})
+	}
+	return nil
+}
+
+// firstPass measures the complexity of a segment.
+func (w *Worker) firstPass(ctx context.Context, t *taskRun) (taskOutput, error) {
+	t.plan = t.asked.With(t.asked.FirstPass())
+	return w.segment(ctx, t)
+}
+
+var errUnscored = &ffmpeg.Error{Kind: ffmpeg.Unexpected, Msg: "The SSIM of a sample cannot be measured. Use crf instead of target_ssim."}
+
+// sample encodes a sample at the CRF that the earlier rounds suggest. It does nothing if they were close enough.
+func (w *Worker) sample(ctx context.Context, t *taskRun) (taskOutput, error) {
+	crf, settled := 0.0, false
+	switch budgeted := t.asked.SharesBits() && !t.job.Estimate; {
+	case budgeted && t.task.Stage == 0:
+		t.plan = t.asked.With(t.asked.FirstPass())
+	case budgeted:
+		crf, settled = w.findings(t).SampleCRF()
+	case t.asked.SharesBits() || t.asked.SearchesCRF():
+		crf, settled = t.asked.NextCRF(w.findings(t).Rounds)
+	}
+	if settled {
+		return taskOutput{}, nil
+	}
+	if crf != 0 {
+		t.plan = t.asked.With(t.asked.AtCRF(crf))
+	}
+	made, err := w.encodeSample(ctx, t)
+	if err == nil && t.asked.SearchesCRF() && made.report.Frames > 0 && made.report.SSIM == 0 {
+		err = errUnscored
+	}
+	if made.report.Frames == 0 { // it fell into a gap of the video
+		made.report.Notes = nil
+	}
+	return made, err
+}
+
+// encodeSample encodes a sample like a segment, which needs little of the input, or else by its time.
+func (w *Worker) encodeSample(ctx context.Context, t *taskRun) (made taskOutput, err error) {
+	if t.task.To > t.task.From {
+		if made, err = w.segment(ctx, t); !errors.Is(err, ffmpeg.ErrStarved) && !errors.Is(err, ffmpeg.ErrMismatch) {
+			return made, err
+		}
+	}
+	in, err := w.input(ctx, t)
+	if err == nil {
+		err = w.loadBurnText(ctx, t)
+	}
+	if err != nil {
+		return made, err
+	}
+	made.report, err = w.run(ctx, t, func(progress func(ffmpeg.Progress)) (encode.Report, error) {
+		return w.cfg.FFmpeg.Sample(ctx, w.params(t, "sample", in...), plan.Sample{Start: t.task.Start, Seconds: t.task.Seconds}, progress)
+	})
+	return made, err
+}
+
+// estimate converts a sample of the audio, the last thing that an estimate needs.
+func (w *Worker) estimate(ctx context.Context, t *taskRun) (made taskOutput, err error) {
+	if t.asked.EncodesVideo() && len(w.findings(t).Rounds) == 0 {
+		return made, &ffmpeg.Error{Kind: ffmpeg.Unfit, Msg: "The samples have no frames. Convert the file without an estimate."}
+	}
+	if _, ok := t.info.Audio(); !ok {
+		return made, nil
+	}
+	in, err := w.input(ctx, t)
+	if err != nil {
+		return made, err
+	}
+	made.report, err = w.run(ctx, t, func(progress func(ffmpeg.Progress)) (encode.Report, error) {
+		return w.cfg.FFmpeg.SampleAudio(ctx, w.params(t, "sample", in...), progress)
+	})
+	return made, err
+}
+
+// measurement returns what a successful task tells later ones, or the user. Jobs without stages have none,
+// unless they replace their input.
+func (w *Worker) measurement(t *taskRun, report encode.Report) plan.Measurement {
+	switch {
+	case t.task.Kind == state.Estimate:
+		return t.asked.Estimate(w.findings(t).Rounds, plan.Measurement{Bytes: report.Bytes, Seconds: report.Wall.Seconds()}, t.task.Slots)
+	case t.task.Stage == 0 && !t.task.Kind.Measures() && !t.job.Replaces, t.task.Kind == state.Sample && report.Frames == 0:
+		return plan.Measurement{}
+	case t.task.Kind == state.Assembly:
+		var parts []plan.Measurement
+		for _, k := range w.findings(t).segments {
+			parts = append(parts, plan.Measurement(k.Measured))
+		}
+		return plan.Total(parts)
+	case t.job.Estimate:
+		return report.Typical(t.plan.Request)
+	}
+	return report.Measurement(t.plan.Request)
+}
+
+// A refitError means that some segments must be encoded again to meet the requested size.
+type refitError struct{ segments []state.Refit }
+
+func (e *refitError) Error() string {
+	return fmt.Sprintf("%d segments must be encoded again", len(e.segments))
+}
+
+// checkSize returns a [*refitError] or [ffmpeg.ErrMismatch] if the joined file misses its size or bitrate.
+func (w *Worker) checkSize(t *taskRun, bytes int64) error {
+	if !t.asked.SharesBits() {
+		return nil
+	}
+	f := w.findings(t)
+	crfs, err := f.Refit(bytes, t.job.Refits)
+	if len(crfs) == 0 {
+		return err
+	}
+	again := &refitError{}
+	for i, k := range f.segments {
+		if crf, ok := crfs[i]; ok {
+			again.segments = append(again.segments, state.Refit{Task: k.ID, CRF: crf})
+		}
+	}
+	return again
+}

@@ -1,0 +1,34 @@
+package worker
+
+import "malla/cluster/schedule"
+
+// threads returns the threads of a task's encoder. A segment usually has one, and a whole conversion has all. If
+// memory is short, the leader assigns fewer segments, and these share the processors.
+func (w *Worker) threads(t *taskRun) int {
+	threads := w.cfg.Threads
+	if encodesPart(&t.task) {
+		threads = 1
+	}
+	if t.task.Memory == 0 || w.cfg.Memory == nil {
+		return threads
+	}
+	used, total := w.cfg.Memory()
+	if total == 0 {
+		return threads
+	}
+	free, encoders, promised := int64(schedule.MemoryShare*float64(total))-int64(used), 1, t.task.Memory
+	for k := range w.cfg.State.View().TasksOn(w.cfg.Node) {
+		if k.Memory != 0 && k.ID != t.task.ID && encoders < w.cfg.Slots {
+			encoders, promised = encoders+1, promised+k.Memory
+		}
+	}
+	if encodesPart(&t.task) && free < int64(w.cfg.Slots)*t.task.Memory {
+		threads = (w.cfg.Slots + encoders - 1) / encoders
+	}
+	// The others may not have started yet.
+	allowed := t.task.Memory + max(0, free-promised)/int64(encoders)
+	for threads > 1 && t.plan.Memory(threads) > allowed {
+		threads--
+	}
+	return threads
+}

@@ -1,0 +1,272 @@
+// Package worker runs the conversion tasks that the replicated state assigns to this node.
+//
+// A worker gets no start or stop messages. It watches the state, runs the tasks assigned to it, and
+// stops those that no longer are. Every report names its attempt, so a report from a worker that
+// was given up on has no effect.
+//
+// # Concurrency
+//
+// Run is called once. The other methods are safe for concurrent use.
+package worker
+
+import (
+	"context"
+	"io"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"malla/blobs"
+	"malla/cluster/state"
+	"malla/node/convert/encode"
+	"malla/node/convert/plan"
+	"malla/node/ffmpeg"
+	"malla/node/media"
+)
+
+// Config configures a [Worker].
+type Config struct {
+	Node     state.NodeID
+	State    States
+	Proposer Proposer
+	Blobs    Blobs
+	Intake   BlobWriter
+	FFmpeg   Converter                                  // nil if this node has no FFmpeg; its tasks are then handed back
+	Describe func(blobs.Blob, media.Info) state.Content // converts a probe result to the form stored in the state
+	Recall   func(state.Content) media.Info             // the inverse of Describe
+	Scratch  string                                     // directory for temporary files; emptied at start
+	Threads  int                                        // threads for an unsegmented conversion
+	Slots    int                                        // concurrent tasks per queue
+	Workers  func(needs uint64) []state.NodeID          // that can now run tasks with these needs; nil: only this node
+	Memory   func() (used, total uint64)                // of this machine; nil: unlimited
+	Metrics  Metrics
+	Now      func() time.Time // the mesh's clock
+	Logger   *slog.Logger
+}
+
+// States provides the replicated state.
+type States interface {
+	View() *state.View
+}
+
+// Proposer appends commands to the replicated log.
+type Proposer interface {
+	Propose(ctx context.Context, cmd state.Command) (state.Result, error)
+}
+
+// Blobs provides the input of a task, and disk space for its files.
+type Blobs interface {
+	// Reserve reserves n bytes on this node's disk until release is called, or returns
+	// blobs.ErrFull.
+	Reserve(n int64) (release func(), err error)
+	// Fill creates a file with the blob's bytes at path.
+	Fill(ctx context.Context, ref blobs.Ref, path string) error
+	// FillFiles creates up to most files, starting with path, whose concatenation is the blob. The
+	// files must not be modified.
+	FillFiles(ctx context.Context, ref blobs.Ref, path string, most int) ([]string, error)
+	// LinkServed creates path as a link to the blob, if that is an unchanged file that this node serves.
+	LinkServed(ref blobs.Ref, path string) bool
+	// Open opens the blob for random access.
+	Open(ctx context.Context, ref blobs.Ref) (blobs.Reader, error)
+}
+
+// BlobWriter stores the output of tasks.
+type BlobWriter interface {
+	// Write stores the bytes on enough nodes, under an id chosen by the caller.
+	Write(ctx context.Context, id string, r io.Reader, limit int64) (blobs.Blob, error)
+	// Forget releases the id, once a record references the blob.
+	Forget(id string) error
+	// Discard deletes what was written under the id and will never be referenced.
+	Discard(ctx context.Context, id string) error
+}
+
+// Converter runs FFmpeg.
+type Converter interface {
+	Convert(ctx context.Context, p encode.Task, progress func(ffmpeg.Progress)) (encode.Report, error)
+	ReadBurnText(ctx context.Context, p encode.Task) ([]byte, error)
+	Segment(ctx context.Context, p encode.Task, x media.Index, s media.Segment, progress func(ffmpeg.Progress)) (encode.Report, error)
+	Audio(ctx context.Context, p encode.Task, progress func(ffmpeg.Progress)) (encode.Report, error)
+	Assemble(ctx context.Context, p encode.Task, x media.Index, j encode.Join, progress func(ffmpeg.Progress)) (encode.Report, error)
+	Sample(ctx context.Context, p encode.Task, at plan.Sample, progress func(ffmpeg.Progress)) (encode.Report, error)
+	SampleAudio(ctx context.Context, p encode.Task, progress func(ffmpeg.Progress)) (encode.Report, error)
+}
+
+// Metrics records how attempts ended.
+type Metrics interface {
+	Ended(ok bool, took time.Duration, in, out int64) // in is 0 if the output is only a part of the result
+	Redone()                                          // the parts did not fit, so a job is redone in one piece
+}
+
+// attempt identifies one attempt at a task.
+type attempt struct {
+	task   state.TaskID
+	number int
+}
+
+// running is the status of an attempt in progress on this node.
+type running struct {
+	stop     context.CancelFunc
+	waiting  bool // for a slot in its queue
+	fetching int  // number of reads that wait for unreachable nodes
+	progress ffmpeg.Progress
+	dir      string       // scratch folder; "" until it is created
+	shared   string       // folder of its [wholeInput], if it uses one
+	moved    atomic.Int64 // bytes read, written and stored so far
+	size     int64        // of the files in its folders
+	written  time.Time    // latest change of a file in its folders
+}
+
+// Worker runs tasks. The zero value is not usable; see New.
+type Worker struct {
+	cfg     Config
+	log     *slog.Logger
+	queues  taskQueues
+	budgets cpuBudgets
+
+	inputs wholeInputs
+
+	mu      sync.Mutex           // guards the field below
+	running map[attempt]*running // attempts in progress
+	loops   sync.WaitGroup
+}
+
+// New returns a Worker that does nothing until Run is called.
+func New(cfg Config) *Worker {
+	return &Worker{cfg: cfg, log: cfg.Logger, queues: newTaskQueues(cfg.Slots), running: map[attempt]*running{},
+		inputs: wholeInputs{byJob: map[state.JobID]*wholeInput{}}}
+}
+
+// Run runs the tasks assigned to this node until ctx ends, and returns once every attempt has
+// stopped.
+func (w *Worker) Run(ctx context.Context) error {
+	if err := w.emptyScratch(); err != nil {
+		return err
+	}
+	defer w.loops.Wait()
+	done := map[attempt]bool{} // ended here, but still assigned in the state
+	ended := make(chan attempt)
+	for {
+		view := w.cfg.State.View()
+		mine := map[attempt]bool{}
+		for t := range view.TasksOn(w.cfg.Node) {
+			mine[attempt{t.ID, t.Attempt}] = true
+		}
+		w.stopOthers(mine)
+		w.dropUnusedInputs(view)
+		for a := range done {
+			if !mine[a] {
+				delete(done, a)
+			}
+		}
+		for a := range mine {
+			if !done[a] {
+				w.start(ctx, a, ended)
+			}
+		}
+		select {
+		case <-view.Changed():
+		case a := <-ended:
+			done[a] = true
+			w.forget(a)
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
+// stopOthers stops the attempts that the state no longer assigns to this node.
+func (w *Worker) stopOthers(mine map[attempt]bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for a, r := range w.running {
+		if !mine[a] {
+			r.stop()
+		}
+	}
+}
+
+// start starts an attempt unless it is already running.
+func (w *Worker) start(ctx context.Context, a attempt, ended chan<- attempt) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.running[a] != nil {
+		return
+	}
+	run, stop := context.WithCancel(ctx)
+	w.running[a] = &running{stop: stop}
+	run = ffmpeg.WithActivity(run, &w.running[a].moved)
+	w.loops.Go(func() {
+		defer stop()
+		w.attempt(ctx, run, a)
+		select {
+		case ended <- a:
+		case <-ctx.Done():
+		}
+	})
+}
+
+func (w *Worker) forget(a attempt) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	delete(w.running, a)
+}
+
+// updateStatus updates the status of a running attempt.
+func (w *Worker) updateStatus(a attempt, change func(*running)) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if r := w.running[a]; r != nil {
+		change(r)
+	}
+}
+
+// A Progress is the progress of a running task.
+type Progress struct {
+	ffmpeg.Progress
+	Waiting bool  // for a slot in its queue, or for nodes that have its input
+	Moved   int64 // changes whenever bytes are fetched, read, written or stored
+}
+
+// Progress returns the progress of the tasks running on this node.
+func (w *Worker) Progress() map[state.TaskID]Progress {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	all := make(map[state.TaskID]Progress, len(w.running))
+	for a, r := range w.running {
+		size, written := filesIn(r.dir, r.shared)
+		if !written.Equal(r.written) && size == r.size { // holes were filled, or bytes moved within a file
+			r.moved.Add(1)
+		}
+		r.size, r.written = size, written
+		all[a.task] = Progress{r.progress, r.waiting || r.fetching > 0, size + r.moved.Load()}
+	}
+	return all
+}
+
+// filesIn returns the total size of the files in the folders, and when one last changed.
+func filesIn(dirs ...string) (size int64, written time.Time) {
+	for _, dir := range dirs {
+		entries, _ := os.ReadDir(dir) // it may be gone by now, or not made yet
+		for _, e := range entries {
+			info, err := os.Lstat(filepath.Join(dir, e.Name())) // on Windows, a listing lags behind open files
+			if err != nil {
+				continue
+			}
+			size += info.Size()
+			if info.ModTime().After(written) {
+				written = info.ModTime()
+			}
+		}
+	}
+	return size, written
+}
+
+// Busy returns the number of running attempts.
+func (w *Worker) Busy() int {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return len(w.running)
+}

@@ -1,0 +1,109 @@
+package ffmpegtest
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"maps"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"malla/node/ffmpeg"
+	"malla/node/media"
+	"malla/node/media/mediatest"
+)
+
+// descriptions keeps the results of [Probe], because most of a test's time goes into starting FFmpeg.
+var descriptions sync.Map
+
+// Probe describes a file, and checks that malla's own readers agree with FFmpeg.
+func Probe(t testing.TB, r *ffmpeg.Runner, path string) media.Info {
+	t.Helper()
+	key := [...]any{r, path, sha256.Sum256(mediatest.Read(t, path))}
+	known, ok := descriptions.Load(key)
+	if !ok {
+		var err error
+		if known, err = r.Probe(t.Context(), path); err != nil {
+			t.Fatalf("probe %s: %v%s", filepath.Base(path), err, Details(err))
+		}
+		CheckSkim(t, r, path)
+		descriptions.Store(key, known)
+	}
+	info := known.(media.Info)
+	info.Streams, info.Tags = slices.Clone(info.Streams), maps.Clone(info.Tags)
+	return info
+}
+
+// Index makes the index of a file.
+func Index(t testing.TB, r *ffmpeg.Runner, path string, info media.Info) media.Index {
+	t.Helper()
+	x, err := r.Index(t.Context(), path, info)
+	if err != nil {
+		t.Fatalf("index: %v", err)
+	}
+	return x
+}
+
+// Details shows what an Error keeps for the log.
+func Details(err error) string {
+	if e, ok := err.(*ffmpeg.Error); ok && e.Log != "" {
+		return "\n" + e.Log
+	}
+	return ""
+}
+
+// CheckSkim compares what the headers of a file tell with what ffprobe says, unless ffprobe is unsure of the
+// duration. It returns whether the headers told anything.
+func CheckSkim(t testing.TB, r *ffmpeg.Runner, path string) bool {
+	t.Helper()
+	data := mediatest.Read(t, path)
+	got, ok, err := r.Skim(bytes.NewReader(data), int64(len(data)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !ok {
+		return false
+	}
+	if want, unsure, err := r.Peek(t.Context(), path); err != nil {
+		t.Errorf("%s: FFmpeg says %v%s\nwe %+v", filepath.Base(path), err, Details(err), got)
+	} else if !unsure {
+		CheckSameInfo(t, path, got, want)
+	}
+	return true
+}
+
+// CheckSameInfo compares malla's description of a file with FFmpeg's.
+func CheckSameInfo(t testing.TB, path string, got, want media.Info) {
+	t.Helper()
+	if like := likeOld(got, want); !reflect.DeepEqual(got, like) {
+		t.Errorf("%s: got  %+v\nFFmpeg says %+v\nwant %+v", filepath.Base(path), got, want, like)
+	}
+}
+
+// likeOld is what FFmpeg 5 says, where newer ones say more or otherwise: what an encoder
+// has added to an MP3 does not count from 9 on, and the layout of a WAV is guessed.
+func likeOld(got, want media.Info) media.Info {
+	tools, _ := Tools()
+	if strings.HasPrefix(tools.Version, "5.") || len(got.Streams) != len(want.Streams) {
+		return want
+	}
+	want.Streams = slices.Clone(want.Streams)
+	if added := got.Duration - want.Duration; got.Container == media.MP3 && added > 0 && added*float64(want.Streams[0].SampleRate) < 3*1152 {
+		want.Duration, want.BitRate = got.Duration, got.BitRate
+		for i := range want.Streams {
+			want.Streams[i].Duration = got.Streams[i].Duration
+		}
+	}
+	for i, s := range got.Streams {
+		if s.Cover {
+			want.Streams[i].Color = s.Color
+		}
+		if s.Layout == "" {
+			want.Streams[i].Layout = ""
+		}
+	}
+	return want
+}

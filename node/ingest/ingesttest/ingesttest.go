@@ -1,0 +1,155 @@
+// Package ingesttest stands in for the mesh around an importer, for tests.
+package ingesttest
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"malla/blobs"
+	"malla/cluster/state"
+	"malla/node/ffmpeg/ffmpegtest"
+)
+
+// A Mesh has a state of its own with the user u1, and files as blobs.
+type Mesh struct {
+	BytesRead int64        // of blobs
+	Full      bool         // the disk has no room
+	Taken     atomic.Int32 // reservations that were not given back
+
+	t     *testing.T
+	state *state.State
+	files map[blobs.Ref]string // blob -> path
+}
+
+// New returns a Mesh at the lowest format level.
+func New(t *testing.T) *Mesh {
+	t.Helper()
+	m := &Mesh{t: t, state: state.New(), files: map[blobs.Ref]string{}}
+	if _, err := m.Propose(t.Context(), state.AddUser{ID: "u1", Name: "ana", Password: "phc"}); err != nil {
+		t.Fatal(err)
+	}
+	return m
+}
+
+// Propose applies a command as the only node of a mesh would.
+func (m *Mesh) Propose(_ context.Context, cmd state.Command) (state.Result, error) {
+	entry, err := state.Encode(state.RequestOf(cmd), cmd)
+	if err != nil {
+		return state.Result{}, err
+	}
+	return m.state.Apply(m.state.Index()+1, entry)
+}
+
+func (m *Mesh) View() *state.View { return m.state.View() }
+
+// Open reads a file as a blob.
+func (m *Mesh) Open(_ context.Context, ref blobs.Ref) (blobs.Reader, error) {
+	f, err := os.Open(m.files[ref])
+	if err != nil {
+		return nil, err
+	}
+	return &file{f, m}, nil
+}
+
+// Write keeps bytes as a file of their own.
+func (m *Mesh) Write(_ context.Context, id string, from io.Reader, limit int64) (blobs.Blob, error) {
+	path := filepath.Join(m.t.TempDir(), id)
+	data, err := io.ReadAll(io.LimitReader(from, limit))
+	if err != nil {
+		return blobs.Blob{}, err
+	}
+	if err := os.WriteFile(path, data, 0o600); err != nil {
+		return blobs.Blob{}, err
+	}
+	return m.Blob(path), nil
+}
+
+func (m *Mesh) Forget(string) error { return nil }
+
+func (m *Mesh) FillFiles(context.Context, blobs.Ref, string, int) ([]string, error) {
+	return nil, errors.New("nobody cuts songs here")
+}
+
+func (*Mesh) LinkServed(blobs.Ref, string) bool { return false }
+
+func (m *Mesh) Reserve(int64) (func(), error) {
+	if m.Full {
+		return nil, blobs.ErrFull
+	}
+	m.Taken.Add(1)
+	return func() { m.Taken.Add(-1) }, nil
+}
+
+type file struct {
+	*os.File
+	mesh *Mesh
+}
+
+func (f *file) Read(p []byte) (int, error) {
+	n, err := f.File.Read(p)
+	f.mesh.BytesRead += int64(n)
+	return n, err
+}
+
+func (f *file) Size() int64 {
+	info, err := f.Stat()
+	if err != nil {
+		return 0
+	}
+	return info.Size()
+}
+
+// Blob makes a file readable as a blob.
+func (m *Mesh) Blob(path string) blobs.Blob {
+	m.t.Helper()
+	data, err := os.ReadFile(path)
+	if err != nil {
+		m.t.Fatal(err)
+	}
+	ref := blobs.RefOf(data)
+	m.files[ref] = path
+	return blobs.Blob{Ref: ref, Size: int64(len(data)), SHA256: ref}
+}
+
+// Ahead is a mesh that is far ahead of this node.
+type Ahead struct{}
+
+func (Ahead) Propose(context.Context, state.Command) (state.Result, error) {
+	return state.Result{Index: 1 << 40, ID: "new"}, nil
+}
+
+// footage is a film of 12 s and about 25 MB, encoded once for all who need one.
+var footage = sync.OnceValues(func() ([]byte, error) {
+	return exec.Command("ffmpeg", "-v", "error", "-f", "lavfi", "-i", "testsrc2=s=640x480:r=25:d=4,noise=alls=60:allf=t,loop=loop=2:size=100",
+		"-f", "lavfi", "-i", "sine=d=12",
+		"-c:v", "mpeg4", "-q:v", "2", "-c:a", "libmp3lame", "-f", "nut", "-").Output()
+})
+
+// Film copies a film of 12 s into a file of that name, and returns its path.
+func Film(t *testing.T, name string, args ...string) string {
+	t.Helper()
+	film, err := footage()
+	if err != nil {
+		t.Fatalf("make a film: %v", err)
+	}
+	path := filepath.Join(t.TempDir(), name)
+	cmd := ffmpegtest.Command(t, append(append([]string{"-v", "error", "-i", "-", "-c", "copy"}, args...), path)...)
+	cmd.Stdin = bytes.NewReader(film)
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("make %s: %v\n%s", name, err, out)
+	}
+	return path
+}
+
+// Song makes a short sound in a file of that name.
+func Song(t *testing.T, name string) string {
+	return ffmpegtest.Make(t, name, "-f", "lavfi", "-i", "sine=d=1")
+}

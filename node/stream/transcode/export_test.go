@@ -1,0 +1,5 @@
+package transcode
+
+const SurroundRate, SurroundChannels = surroundRate, surroundChannels
+
+var SilentPacket = silentPacket

@@ -1,0 +1,3 @@
+package subtitles
+
+var Parse = parseSubtitles
