@@ -9,15 +9,16 @@ func readADTS(w *fileReader) (s headerInfo, ok bool) {
 	const samples, plain = 1024, 24000 // lower rates may use extensions that the header does not show
 	tag, at, ok := readID3(w)
 	end := w.size
-	old := id3Tag{file: w} // the ID3v1 tag takes precedence
-	if ok && old.readV1() {
+	if !ok {
+		return s, false
+	}
+	old, hasV1 := w.id3v1Fields() // it takes precedence
+	if hasV1 {
 		end -= id3v1Size
-	} else {
-		old = id3Tag{}
 	}
 	b := w.read(at, 7)
 	_, first := ADTSFrame(b)
-	if !ok || tag.chapters != nil || first == 0 || b[2]>>6 != 1 || w.size > maxCounted {
+	if tag.chapters != 0 || first == 0 || b[2]>>6 != 1 || w.size > maxCounted {
 		return s, false
 	}
 	rate, channels := int64(adtsRates[b[2]>>2&15]), b[2]&1<<2|b[3]>>6
@@ -42,14 +43,14 @@ func readADTS(w *fileReader) (s headerInfo, ok bool) {
 		Profile:    "LC",
 		SampleRate: intText(rate),
 		Channels:   intText(int64(channels)),
-		Layout:     layouts[channels],
+		Layout:     channelLayout(channels),
 		BitRate:    intText(bits),
 	}
 	s.covers = tag.covers
-	if old.file != nil {
-		s.tags, ok = old.labels.kept(nil)
+	if hasV1 {
+		s.tags, ok = old.kept(nil)
 	} else {
-		s.tags, ok = tag.labels.id3Tags()
+		s.tags, ok = tag.id3Tags()
 	}
 	return s, ok && at == end
 }

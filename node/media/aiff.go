@@ -25,7 +25,7 @@ func readAIFF(w *fileReader) (s headerInfo, ok bool) {
 	tagged, heard := false, false
 	for at := int64(12); at < end; {
 		b := w.read(at, 8)
-		if b == nil || w.mustStop() {
+		if b == nil || w.err != nil {
 			return s, false
 		}
 		kind, n := string(b[:4]), int64(binary.BigEndian.Uint32(b[4:]))
@@ -60,10 +60,10 @@ func readAIFF(w *fileReader) (s headerInfo, ok bool) {
 // readID3Chunk reads the ID3 tag in a chunk.
 func (s *headerInfo) readID3Chunk(w *fileReader) bool {
 	tag, _, ok := readID3(w)
-	if !ok || w.err != nil || tag.chapters != nil {
+	if !ok || w.err != nil || tag.chapters != 0 {
 		return false
 	}
-	said, ok := tag.labels.id3Tags()
+	said, ok := tag.id3Tags()
 	if s.tags["comment"] != "" {
 		delete(said, "comment") // FFmpeg adds it only if there is none yet
 	}

@@ -67,7 +67,7 @@ func readASF(w *fileReader) (headerInfo, bool) {
 func (r *asfReader) objects(w *fileReader, at, end int64) bool {
 	for at < end {
 		b := w.read(at, asfObject)
-		if b == nil || w.mustStop() {
+		if b == nil || w.err != nil {
 			return false
 		}
 		n := int64(binary.LittleEndian.Uint64(b[16:]))
@@ -126,7 +126,7 @@ func (r *asfReader) object(w *fileReader, kind string, at, end int64) bool {
 			rest := b.number(4)
 			name := strings.ToLower(b.text(length))
 			b.take(rest)
-			if asfNames[name] != "" || isKept[name] || name == "wm/picture" {
+			if asfNames[name] != "" || keepsTag(name) || name == "wm/picture" {
 				return false
 			}
 		}
@@ -178,7 +178,7 @@ func (r *asfReader) value(name string, kind, length int, b *asfCursor) bool {
 	case kind == 2 && length == 4, kind == 3 && length == 4:
 		return r.setTag(name, string(intText(int64(b.number(4)))))
 	}
-	known := asfNames[strings.ToLower(name)] != "" || isKept[strings.ToLower(name)]
+	known := asfNames[strings.ToLower(name)] != "" || keepsTag(strings.ToLower(name))
 	b.take(length)
 	return !known
 }

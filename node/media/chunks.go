@@ -5,6 +5,7 @@ import "encoding/binary"
 // A chunkFormat describes a file format made of chunks, each with an ID, a length and data.
 type chunkFormat struct {
 	order     binary.ByteOrder
+	head      int64  // bytes before the first chunk
 	name      int    // size of a chunk ID in bytes
 	long      bool   // lengths have 64 bits instead of 32
 	inclusive bool   // lengths include the ID and the length field
@@ -13,12 +14,14 @@ type chunkFormat struct {
 }
 
 var (
-	riff = chunkFormat{order: binary.LittleEndian, name: 4, align: 2, audioID: "data"}
-	iff  = chunkFormat{order: binary.BigEndian, name: 4, align: 2, audioID: "SSND"}
-	dff  = chunkFormat{order: binary.BigEndian, name: 4, long: true, align: 2, audioID: "DSD "}
-	caf  = chunkFormat{order: binary.BigEndian, name: 4, long: true, align: 1, audioID: "data"}
-	w64  = chunkFormat{order: binary.LittleEndian, name: 16, long: true, inclusive: true, align: 8, audioID: "data"}
+	riff = chunkFormat{order: binary.LittleEndian, head: 12, name: 4, align: 2, audioID: "data"}
+	iff  = chunkFormat{order: binary.BigEndian, head: 12, name: 4, align: 2, audioID: "SSND"}
+	dff  = chunkFormat{order: binary.BigEndian, head: 16, name: 4, long: true, align: 2, audioID: "DSD "}
+	caf  = chunkFormat{order: binary.BigEndian, head: 8, name: 4, long: true, align: 1, audioID: "data"}
+	w64  = chunkFormat{order: binary.LittleEndian, head: 40, name: 16, long: true, inclusive: true, align: 8, audioID: "data"}
 )
+
+var chunkFormats = map[Container]chunkFormat{WAV: riff, AVI: riff, AIFF: iff, DSDIFF: dff, CAF: caf, W64: w64}
 
 // A chunk is one chunk of such a file.
 type chunk struct {
@@ -26,14 +29,15 @@ type chunk struct {
 	from, at, to int64  // offsets of its ID, its data and its end
 }
 
-// outlineChunks adds all chunks from pos on to the outline, but only the start of the audio data. Other
+// outlineChunks adds all chunks of the container at start, but only the start of the audio data. Other
 // chunks may follow the audio.
-func (w *fileReader) outlineChunks(pos int64, k chunkFormat) {
-	w.eachChunk(pos, k, func(c chunk) {
+func (o *outliner) outlineChunks(container Container, start int64) {
+	k := chunkFormats[container]
+	o.file.eachChunk(start+k.head, k, func(c chunk) {
 		if c.kind == k.audioID {
-			w.add(c.from, w.first)
+			o.add(c.from, o.first)
 		} else {
-			w.add(c.from, c.to-c.from)
+			o.add(c.from, c.to-c.from)
 		}
 	})
 }
@@ -72,15 +76,9 @@ func (w *fileReader) eachChunk(pos int64, k chunkFormat, each func(chunk)) {
 
 // tagChunk returns a reader for the ID3 tag in a WAV, AIFF or DSDIFF file, or nil if there is none.
 func (w *fileReader) tagChunk(c Container) *fileReader {
-	k, begin := riff, int64(12)
-	switch c {
-	case AIFF:
-		k = iff
-	case DSDIFF:
-		k, begin = dff, 16
-	}
+	k := chunkFormats[c]
 	var tag *fileReader
-	w.eachChunk(begin, k, func(c chunk) {
+	w.eachChunk(k.head, k, func(c chunk) {
 		if tag == nil && (c.kind == "id3 " || c.kind == "ID3 ") && c.to <= w.size {
 			tag = newFileReader(w.section(c.at, c.to-c.at), c.to-c.at)
 		}

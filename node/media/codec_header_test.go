@@ -19,6 +19,7 @@ func FuzzCodecHeader(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
 		before := slices.Clone(data)
+		framePacking(data, "h264")
 		for _, read := range []func([]byte) []byte{AVCHeader, HEVCHeader, AV1Header} {
 			if got := read(data); len(got) > len(data) || !bytes.Equal(data, before) {
 				t.Fatalf("got %x from %x, want a part of the unchanged input", got, before)

@@ -125,3 +125,13 @@ func Stem(name string) string {
 	}
 	return name[:dot]
 }
+
+// lacksDuration reports whether no header has the duration, so that the whole file must be read to find it.
+func (c Container) lacksDuration() bool {
+	return containers[c].uncounted
+}
+
+// hasRoughDuration reports whether ffprobe's duration may be a second or more too short.
+func (c Container) hasRoughDuration() bool {
+	return containers[c].inexact
+}

@@ -58,15 +58,12 @@ func (i Info) hasSubtitles() bool {
 
 // EndsWithSubtitles reports whether the duration of a Matroska file is probably that of its subtitles,
 // and the real one must be measured: its last clusters are far apart, or far from the end.
-func EndsWithSubtitles(r io.ReaderAt, i Info) bool {
-	const (
-		longest     = 10 // seconds of a cluster; muxers end them after 5
-		idTimestamp = 0xe7
-	)
+func EndsWithSubtitles(f io.ReaderAt, i Info) bool {
+	const longest = 10 // seconds of a cluster; muxers end them after 5
 	if i.Container != Matroska && i.Container != WebM || !i.hasSubtitles() || i.Main().Outlasted || i.Main().Duration > i.Duration-longest {
 		return false
 	}
-	w := &fileReader{from: r, size: i.Size}
+	w := plainReader(f, i.Size)
 	tail, next := w.readUpTo(max(0, i.Size-tailProbeBytes), tailProbeBytes), i.Duration
 	for {
 		at := bytes.LastIndex(tail, []byte{0x1f, 0x43, 0xb6, 0x75})

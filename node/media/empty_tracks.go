@@ -9,11 +9,11 @@ import (
 
 // MarkEmptyTracks marks the tracks without packets in a fragmented MP4, or in a Matroska file that
 // has no duration. unsure reports that it met bytes it cannot parse, as in a sparse file.
-func MarkEmptyTracks(r io.ReaderAt, i *Info) (unsure bool) {
+func MarkEmptyTracks(f io.ReaderAt, i *Info) (unsure bool) {
 	if len(i.Streams) < 2 {
 		return false
 	}
-	w := &fileReader{from: r, size: i.Size}
+	w := plainReader(f, i.Size)
 	var empty []int
 	switch {
 	case i.Container == MOV:

@@ -45,13 +45,13 @@ func exifIn(b []byte) []byte {
 	switch pictureCodec(b) {
 	case "mjpeg":
 		const app1, scan = 0xe1, 0xda
-		for skip(2); len(b) > 4 && b[0] == 0xff && b[1] != scan; skip(2 + number(b[2:4])) {
+		for skip(2); len(b) > 4 && b[0] == 0xff && b[1] != scan; skip(2 + bigEndian(b[2:4])) {
 			if b[1] == app1 && bytes.HasPrefix(b[4:], exifMark) {
 				return b[4:]
 			}
 		}
 	case "png":
-		for skip(8); len(b) > 8; skip(12 + number(b[:4])) {
+		for skip(8); len(b) > 8; skip(12 + bigEndian(b[:4])) {
 			if string(b[4:8]) == "eXIf" {
 				return b[8:]
 			}

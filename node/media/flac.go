@@ -1,8 +1,6 @@
 package media
 
-import (
-	"encoding/binary"
-)
+import "encoding/binary"
 
 // readFLAC reads the metadata blocks before the audio (RFC 9639, section 8).
 func readFLAC(w *fileReader) (s headerInfo, ok bool) {
@@ -14,7 +12,7 @@ func readFLAC(w *fileReader) (s headerInfo, ok bool) {
 	at := int64(4)
 	for last, first := false, true; !last; first = false {
 		b := w.read(at, 4)
-		if b == nil || w.mustStop() {
+		if b == nil || w.err != nil {
 			return s, false
 		}
 		at += 4
@@ -49,7 +47,7 @@ func readFLAC(w *fileReader) (s headerInfo, ok bool) {
 		Channels:   intText(int64(info.channels)),
 		SampleFmt:  "s32",
 		SampleBits: intText(int64(info.bits)),
-		Layout:     layouts[info.channels],
+		Layout:     channelLayout(info.channels),
 	}
 	if info.bits <= 16 {
 		s.audio.SampleFmt = "s16"

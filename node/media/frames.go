@@ -8,11 +8,14 @@ import (
 
 // MP3, ADTS and AC-3 files have no file header, only frames, possibly after an ID3 tag. A single
 // sync word also occurs in random data, so detection requires a chain of consistent frames.
+const minFrameChain = 4
+
+// maxJunk is how many bytes bad taggers may leave before the first MP3 frame.
+const maxJunk = 4 << 10
+
 const (
-	minFrameChain = 4       // frames in a row
-	maxJunk       = 4 << 10 // bytes that bad taggers may leave before the first MP3 frame
-	maxID3Tags    = 8       // consecutive ID3 tags
-	id3Header     = 10
+	maxID3Tags = 8  // the most consecutive tags that are skipped
+	id3Header  = 10 // bytes
 )
 
 // sniffTagged detects the container after any ID3 tags.
@@ -41,20 +44,7 @@ func sniffFrames(head []byte, junk int) (Container, bool) {
 	if c, ok := sniffMagic(head); ok && allowsID3Prefix[c] {
 		return c, true
 	}
-	switch {
-	case isChain(head, ADTSFrame):
-		return AAC, true
-	case isChain(head, ac3Frame):
-		return AC3, true
-	case isChain(head, eac3Frame):
-		return EAC3, true
-	}
-	for at := range min(junk, len(head)) {
-		if head[at] == 0xff && isChain(head[at:], mpegFrame) {
-			return MP3, true
-		}
-	}
-	return "", false
+	return sniffChain(head, junk)
 }
 
 // id3Size returns the length of an ID3v2 tag (id3.org, ID3v2.4 section 3.1)
@@ -204,8 +194,8 @@ func mpegFrame(b []byte) (int, uint32) {
 func SniffReader(r io.ReaderAt) (c Container, ok, uncounted bool, err error) {
 	var at int64
 	var head []byte
-	buf := buffers.Get().(*[SniffLen]byte)
-	defer buffers.Put(buf)
+	buf := getPage()
+	defer putPage(buf)
 	for range maxID3Tags {
 		if head, err = readHead(r, at, buf[:]); err != nil {
 			return "", false, false, err
@@ -221,7 +211,7 @@ func SniffReader(r io.ReaderAt) (c Container, ok, uncounted bool, err error) {
 	} else {
 		c, ok = sniffFrames(head, len(head)) // only audio follows such a tag
 	}
-	return c, ok, containers[c].uncounted || c == MP3 && !hasFrameCount(head), nil
+	return c, ok, c.lacksDuration() || c == MP3 && !hasFrameCount(head), nil
 }
 
 func readHead(r io.ReaderAt, at int64, head []byte) ([]byte, error) {
@@ -236,4 +226,22 @@ func readHead(r io.ReaderAt, at int64, head []byte) ([]byte, error) {
 func hasFrameCount(head []byte) bool {
 	c, _, _ := readCount(head)
 	return c.present && c.frames > 0
+}
+
+// sniffChain detects a file that consists of audio frames. MP3 frames may start after up to junk bytes.
+func sniffChain(head []byte, junk int) (Container, bool) {
+	switch {
+	case isChain(head, ADTSFrame):
+		return AAC, true
+	case isChain(head, ac3Frame):
+		return AC3, true
+	case isChain(head, eac3Frame):
+		return EAC3, true
+	}
+	for at := range min(junk, len(head)) {
+		if head[at] == 0xff && isChain(head[at:], mpegFrame) {
+			return MP3, true
+		}
+	}
+	return "", false
 }

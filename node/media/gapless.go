@@ -156,7 +156,7 @@ func (w *fileReader) gaplessMP4() Gapless {
 		if !bytes.HasPrefix(b, []byte(oneEdit)) {
 			return Gapless{}
 		}
-		g.Delay, g.Samples = int64(number(b[12:])), Rescale(int64(number(b[8:12])), movieUnit, unit)
+		g.Delay, g.Samples = int64(bigEndian(b[12:])), Rescale(int64(bigEndian(b[8:12])), movieUnit, unit)
 		if g.Samples+tick >= total-g.Delay { // the edit list is rounded, the packets' durations are not
 			g.Samples = total - g.Delay
 		}
@@ -172,7 +172,7 @@ func (w *fileReader) gaplessMP4() Gapless {
 // setEditLength makes the edit list in the moov box of a song exact. FFmpeg writes it in milliseconds,
 // so the movie gets the time base of the audio. That is not done if there is a chapter track.
 func (g Gapless) setEditLength(moov []byte) {
-	w := &fileReader{from: bytes.NewReader(moov), size: int64(len(moov))}
+	w := plainReader(bytes.NewReader(moov), int64(len(moov)))
 	index := w.descend(atom{to: w.size}, "moov")
 	in := func(path ...string) []byte { a := w.descend(index, path...); return moov[a.from:a.to] }
 	movie, track, edits := in("mvhd"), in("trak", "tkhd"), in("trak", "edts", "elst")
@@ -182,7 +182,7 @@ func (g Gapless) setEditLength(moov []byte) {
 	}
 	durations, header := in("trak", "mdia", "minf", "stbl", "stts"), in("trak", "mdia", "mdhd")
 	if lost := g.Delay + g.Samples - g.Total; lost > 0 && len(durations) >= 16 && len(header) >= 20 && header[0] == 0 {
-		if last := durations[len(durations)-8:]; number(last[:4]) == 1 { // a copy's last packet ends with the rounded edit list
+		if last := durations[len(durations)-8:]; bigEndian(last[:4]) == 1 { // a copy's last packet ends with the rounded edit list
 			binary.BigEndian.PutUint32(last[4:], binary.BigEndian.Uint32(last[4:])+uint32(lost))
 			binary.BigEndian.PutUint32(header[16:], uint32(g.Total+lost))
 		}

@@ -37,7 +37,7 @@ func pictureCodec(b []byte) string {
 		return "webp"
 	case string(b[:6]) == "GIF87a" || string(b[:6]) == "GIF89a":
 		return "gif"
-	case string(b[:2]) == "BM" && number(b[6:10]) == 0 && b[14] >= 12 && number(b[15:18]) == 0:
+	case string(b[:2]) == "BM" && bigEndian(b[6:10]) == 0 && b[14] >= 12 && bigEndian(b[15:18]) == 0:
 		return "bmp"
 	}
 	return ""
@@ -64,7 +64,6 @@ func (l *pictureList) all() [][]byte { return append(l.front, l.other...) }
 
 // pictureFields returns the raw content of the picture fields in a file's tags, the front cover first.
 func (w *fileReader) pictureFields(c Container) [][]byte {
-	var list pictureList
 	switch c {
 	case MOV:
 		return [][]byte{w.iTunesPicture()}
@@ -77,27 +76,13 @@ func (w *fileReader) pictureFields(c Container) [][]byte {
 	case Ogg:
 		return w.oggPictures()
 	case ASF:
-		for _, f := range w.asfFields() {
-			if !f.isText && list.wants(f.size) && strings.EqualFold(f.name, "WM/Picture") {
-				list.add(w.read(f.at, int(f.size)), 0)
-			}
-		}
-		return list.all()
+		return w.asfPictures()
 	}
-	end, _ := (&id3Tag{file: w, each: func(w *fileReader, id string, at, n int64) {
-		if id != "APIC" && id != "PIC" || !list.wants(n) {
-			return
-		}
-		if b := w.read(at, int(n)); id == "PIC" {
-			list.add(b, len("\x00JPG"))
-		} else if len(b) > 0 {
-			list.add(b, bytes.IndexByte(b[1:], 0)+2) // after the MIME type
-		}
-	}}).read()
+	leading, end := w.id3Pictures()
 	if c == FLAC {
-		return append(w.flacPictures(end), list.all()...)
+		return append(w.flacPictures(end), leading...)
 	}
-	return append(list.all(), w.apePictures()...)
+	return append(leading, w.apePictures()...)
 }
 
 // apePictures returns the pictures in the trailing APEv2 tag, the front cover first.
@@ -151,12 +136,12 @@ func (w *fileReader) iTunesPicture() []byte {
 func (w *fileReader) flacPictures(at int64) [][]byte {
 	const picture = 6
 	var list pictureList
-	for at += 4; !w.mustStop(); {
+	for at += 4; w.err == nil; {
 		b := w.read(at, 4)
 		if b == nil {
 			break
 		}
-		size := int64(number(b[1:]))
+		size := int64(bigEndian(b[1:]))
 		if b[0]&^flacLast == picture && list.wants(size) {
 			list.add(w.read(at+4, int(size)), flacPictureType)
 		}
@@ -193,7 +178,33 @@ func (w *fileReader) attachedPictures() (parts [][]byte) {
 
 // SilentMP3With returns a silent MP3 with a picture of that MIME type as its cover.
 func SilentMP3With(picture []byte, kind string) []byte {
-	body := slices.Concat([]byte{0}, []byte(kind), []byte{0, frontPicture, 0}, picture)
 	silence := append([]byte{0xff, 0xfb, 0x90, 0x64}, make([]byte, 413)...) // one layer III frame
-	return append(id3Of(id3Frame("APIC", body), 0), bytes.Repeat(silence, 2*minFrameChain)...)
+	return append(encodeID3Cover(picture, kind), bytes.Repeat(silence, 2*minFrameChain)...)
+}
+
+// asfPictures returns the raw picture fields, the front cover first.
+func (w *fileReader) asfPictures() [][]byte {
+	var list pictureList
+	for _, f := range w.asfFields() {
+		if !f.isText && list.wants(f.size) && strings.EqualFold(f.name, "WM/Picture") {
+			list.add(w.read(f.at, int(f.size)), 0)
+		}
+	}
+	return list.all()
+}
+
+// id3Pictures returns the raw picture frames, the front cover first, and the offset after the tags.
+func (w *fileReader) id3Pictures() ([][]byte, int64) {
+	var list pictureList
+	end, _ := (&id3Tag{file: w, each: func(w *fileReader, id string, at, n int64) {
+		if id != "APIC" && id != "PIC" || !list.wants(n) {
+			return
+		}
+		if b := w.read(at, int(n)); id == "PIC" {
+			list.add(b, len("\x00JPG"))
+		} else if len(b) > 0 {
+			list.add(b, bytes.IndexByte(b[1:], 0)+2) // after the MIME type
+		}
+	}}).read()
+	return list.all(), end
 }

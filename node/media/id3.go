@@ -48,7 +48,7 @@ type id3Tag struct {
 	labels   tagSet
 	covers   []streamJSON
 	size     int // bytes of text so far
-	chapters []struct{}
+	chapters int
 
 	unsynced    bool                // all frames of the current tag are unsynchronised
 	multiValues map[string][]string // values of each tag in [multiValueTags]; nil if not wanted
@@ -106,13 +106,13 @@ func (t *id3Tag) tags() (map[string]Text, bool) {
 	if len(t.labels.order) == 0 && !t.readV1() {
 		return nil, true
 	}
-	return t.labels.id3Tags()
+	return t.id3Tags()
 }
 
 // id3Tags converts ID3 frames to tags with FFmpeg's names.
-func (l *tagSet) id3Tags() (map[string]Text, bool) {
-	tags, ok := l.kept(id3Names)
-	if date := l.id3Date(); ok && date != "" {
+func (t *id3Tag) id3Tags() (map[string]Text, bool) {
+	tags, ok := t.labels.kept(id3Names)
+	if date := t.labels.id3Date(); ok && date != "" {
 		tags["date"] = Text(date)
 	}
 	return tags, ok
@@ -163,11 +163,11 @@ func (t *id3Tag) frames(at, n int64, version byte) bool {
 func (t *id3Tag) chapter(at, n int64) bool {
 	const most, times = 256, 16 // bytes
 	id, rest, ok := bytes.Cut(t.file.readUpTo(at, int(min(n, most))), []byte{0})
-	if !ok || len(id) == 0 || len(rest) < times || len(t.chapters) == maxTagCount {
+	if !ok || len(id) == 0 || len(rest) < times || t.chapters == maxTagCount {
 		return false
 	}
 	if binary.BigEndian.Uint32(rest) <= binary.BigEndian.Uint32(rest[4:]) {
-		t.chapters = append(t.chapters, struct{}{})
+		t.chapters++
 	}
 	return true
 }
@@ -225,7 +225,7 @@ func (t *id3Tag) frame(name string, at, n int64) bool {
 	case t.lyrics != nil:
 		t.lyrics.frame(t.file, name, at, n)
 		return true
-	case t.multiValues != nil && multiValueTags[id3Names[strings.ToLower(name)]]:
+	case t.multiValues != nil && isMultiValued(id3Names[strings.ToLower(name)]):
 		return t.readValues(id3Names[strings.ToLower(name)], at, n)
 	case t.multiValues != nil:
 		return true
@@ -279,7 +279,7 @@ func (t *id3Tag) picture(at, n int64, short bool) bool {
 	} else {
 		kind, rest = rest[:end], rest[end+1:]
 	}
-	codec, known := pictureTypes[strings.ToLower(string(kind))]
+	codec, known := pictureType(strings.ToLower(string(kind)))
 	if !known {
 		return true
 	}
@@ -333,4 +333,17 @@ func (t *id3Tag) readV1() bool {
 		t.labels.setIfAbsent("genre", unknownGenre)
 	}
 	return true
+}
+
+// id3v1Fields returns the fields of the ID3v1 tag as they are stored. ok is false if there is none.
+func (w *fileReader) id3v1Fields() (fields tagSet, ok bool) {
+	t := &id3Tag{file: w}
+	ok = t.readV1()
+	return t.labels, ok
+}
+
+// pictureType returns the codec for a lower-case MIME type, or "" if it is left to FFmpeg. ok is false if FFmpeg ignores it.
+func pictureType(mime string) (codec string, ok bool) {
+	codec, ok = pictureTypes[mime]
+	return codec, ok
 }

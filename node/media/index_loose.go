@@ -169,7 +169,7 @@ func (t *LooseTable) Index(x Index, f io.ReaderAt, info Info) (Index, error) {
 func (t *LooseTable) uncuttable(info Info) string {
 	const longestDelay = 10 // seconds
 	switch {
-	case info.Container.IsMPEG() && (videoStreamTypes[info.Main().Codec] == 0 || t.track.ID == 0):
+	case info.Container.IsMPEG() && (!canExtract(info.Main().Codec) || t.track.ID == 0):
 		return "Its codec is unusual in an MPEG stream."
 	case t.retimed != 0 && t.retimed != len(t.table.packets), len(t.track.Jumps) > maxSpans:
 		return "Its clock jumps in a way that cannot be followed."

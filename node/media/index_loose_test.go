@@ -20,7 +20,7 @@ func TestLooseIndexEstimatesFrames(t *testing.T) {
 	} {
 		var table LooseTable
 		for i, p := range strings.Fields(row.packets) {
-			_ = table.Take([]string{"packet", "N/A", strings.TrimSuffix(p, "K"), "9", fmt.Sprint(i * tsSize), p})
+			_ = table.Take([]string{"packet", "N/A", strings.TrimSuffix(p, "K"), "9", fmt.Sprint(i * 188), p})
 		}
 		_ = table.Take([]string{"stream", "0x100", "25/1", "1/90000"})
 		if got := table.MayJump(); got != (row.retimed != "") {

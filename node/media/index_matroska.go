@@ -162,18 +162,26 @@ func (l *BlockLister) addBlock(b []byte, block Span, flags byte) bool {
 	return flags&laced == 0 && l.cluster >= 0 && pts >= 0 && size > 0 && size <= math.MaxInt32 && len(l.packets) <= maxListedBlocks
 }
 
-// Index returns the index of the file. first is ffprobe's list of its first packets, which adds the
+// listed returns the packets so far, which the caller must not change, and the layout. whole is false unless
+// the file is complete.
+func (l *BlockLister) listed() (packets []packet, lay layout, whole bool) {
+	lay = l.layout
+	lay.head = slices.Clone(lay.head)
+	return l.packets, lay, !l.failed && l.next == l.size && (len(l.open) == 0 || l.open[0].end == l.size)
+}
+
+// Index returns the index of a Matroska file. first is ffprobe's list of its first packets, which adds the
 // frame rate and the start. ok is false if the file is incomplete, or FFmpeg reads it differently.
 func (l *BlockLister) Index(first *PacketTable) (x Index, ok bool) {
+	packets, lay, whole := l.listed()
 	n := len(first.packets)
 	same := func(a, b packet) bool { return a.pts == b.pts && a.pos == b.pos && a.key == b.key }
-	if l.failed || l.next != l.size || len(l.open) > 0 && l.open[0].end != l.size ||
-		n == 0 || n > len(l.packets) || first.missingPTS || !slices.EqualFunc(first.packets, l.packets[:n], same) {
+	if !whole || n == 0 || n > len(packets) || first.missingPTS || !slices.EqualFunc(first.packets, packets[:n], same) {
 		return Index{}, false
 	}
-	all, lay := *first, l.layout
-	all.packets, lay.head = slices.Concat(first.packets, l.packets[n:]), slices.Clone(lay.head)
-	return all.index(Index{Size: l.size}, lay), true
+	all := *first
+	all.packets = slices.Concat(first.packets, packets[n:])
+	return all.index(Index{Size: l.Size()}, lay), true
 }
 
 // FirstPackets returns how many packets ffprobe should list for [BlockLister.Index]. They lie within the

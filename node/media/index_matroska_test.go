@@ -14,8 +14,9 @@ func FuzzBlockListerIgnoresHowBytesArrive(f *testing.F) {
 	file := []byte(el("\x1a\x45\xdf\xa3", "") + el("\x18\x53\x80\x67", tracks+el("\x1f\x43\xb6\x75", el("\xe7", "\x05")+blocks)))
 	var seed BlockLister
 	want := []packet{{pts: 5, pos: 33, size: 1, key: true}, {pts: 45, pos: 45, size: 1}, {pts: 85, pos: 54, size: 1, key: true}}
-	if _, err := seed.Write(file); err != nil || !slices.Equal(seed.packets, want) {
-		f.Fatalf("got %v, %v, want %v", seed.packets, err, want)
+	_, err := seed.Write(file)
+	if got, _, _ := seed.listed(); err != nil || !slices.Equal(got, want) {
+		f.Fatalf("got %v, %v, want %v", got, err, want)
 	}
 	for i := range file {
 		f.Add(slices.Concat(file[:i], []byte{file[i] ^ 2}, file[i+1:]), byte(i%5))
@@ -27,7 +28,8 @@ func FuzzBlockListerIgnoresHowBytesArrive(f *testing.F) {
 			_, _ = pieces.Write(piece)
 			clear(piece)
 		}
-		first := &PacketTable{packets: whole.packets, base: Rational{1, 1000}}
+		packets, _, _ := whole.listed()
+		first := &PacketTable{packets: packets, base: Rational{1, 1000}}
 		want, ok := whole.Index(first)
 		if got, _ := pieces.Index(first); !reflect.DeepEqual(got, want) || ok && !got.valid() {
 			t.Errorf("got %+v, want a valid %+v", got, want)

@@ -10,6 +10,23 @@ import (
 // and 8.7), whereas ffprobe would read the packets themselves. first is ffprobe's list of the first packets, which
 // adds the frame rate and the start. It returns nil if FFmpeg reads the file differently, or may do so.
 func ListSamples(f io.ReaderAt, size int64, stream int, first *PacketTable) *PacketTable {
+	listed := *first
+	listed.packets = samplePackets(f, size, stream, probedTrack{first.base, first.packets})
+	if listed.packets == nil || first.missingPTS {
+		return nil
+	}
+	return &listed
+}
+
+// A probedTrack is what ffprobe reports about the start of a track.
+type probedTrack struct {
+	base    Rational
+	packets []packet
+}
+
+// samplePackets lists all packets of a track from its sample table. It returns nil unless they begin like first,
+// and FFmpeg would read the others in the same way.
+func samplePackets(f io.ReaderAt, size int64, stream int, first probedTrack) []packet {
 	w := newFileReader(f, size)
 	defer w.release()
 	t := &track{file: w}
@@ -34,7 +51,7 @@ func ListSamples(f io.ReaderAt, size int64, stream int, first *PacketTable) *Pac
 	shown, zero, ok := t.shown(w.descendExactly(trak, "edts", "elst"))
 	table := w.descendExactly(trak, "mdia", "minf", "stbl")
 	all := w.sampleSizes(table)
-	if !ok || len(first.packets) == 0 || len(all) < len(first.packets) || first.missingPTS ||
+	if !ok || len(first.packets) == 0 || len(all) < len(first.packets) ||
 		!w.sampleOffsets(table, all) || !w.sampleTimes(table, all) || !w.syncSamples(table, all) || w.err != nil {
 		return nil
 	}
@@ -47,9 +64,7 @@ func ListSamples(f io.ReaderAt, size int64, stream int, first *PacketTable) *Pac
 			return nil
 		}
 	}
-	listed := *first
-	listed.packets = all
-	return &listed
+	return all
 }
 
 // sampleSizes returns a packet for each sample, or nil.

@@ -34,7 +34,7 @@ func RoughIndex(f io.ReaderAt, info Info) (x Index, ok bool, err error) {
 			return Index{}, false, c.err
 		}
 		if x.OpenGOP = x.OpenGOP || hasOpenGOP(frames); i == 0 {
-			x.Head = (&PacketTable{packets: frames}).probedSpans()
+			x.Head = probedSpans(frames)
 		}
 	}
 	for i := range roughKeys {

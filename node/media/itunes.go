@@ -126,7 +126,7 @@ func (m *movie) custom(item atom) bool {
 	}
 	name := m.file.readUpTo(parts[1].from+4, int(min(256, parts[1].to-parts[1].from-4)))
 	size := parts[2].to - parts[2].from - 8
-	known := isKept[strings.ToLower(string(name))]
+	known := keepsTag(strings.ToLower(string(name)))
 	if len(name) == 0 || size < 1 {
 		return false
 	}

@@ -93,6 +93,10 @@ const (
 	idCues    = 0x1c53bb6b
 	idVoid    = 0xec
 
+	idInfo         = 0x1549a966
+	idAttachments  = 0x1941a469
+	idTimestamp    = 0xe7
+	idSimpleBlock  = 0xa3
 	idSeekHead     = 0x114d9b74
 	idSeekPosition = 0x53ac
 )

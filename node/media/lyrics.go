@@ -26,26 +26,14 @@ func Lyrics(f io.ReaderAt, size int64) ([]string, error) {
 	found := &lyrics{}
 	switch c {
 	case MOV:
-		for _, item := range w.iTunesItems() {
-			found.add(w.freeformTag(item))
-		}
+		w.mp4Lyrics(found)
 	case Matroska, WebM:
-		levels := w.matroskaTags()
-		for _, level := range []uint64{songLevel, albumLevel} {
-			for _, name := range slices.Sorted(maps.Keys(levels[level])) {
-				found.add(name, string(levels[level][name]))
-			}
-		}
+		w.matroskaLyrics(found)
 	case ASF:
-		for _, f := range w.asfFields() {
-			if f.isText && f.size <= maxLyrics {
-				text := asfCursor{w.read(f.at, int(f.size)), false}
-				found.add(f.name, text.text(int(f.size)))
-			}
-		}
+		w.asfLyrics(found)
 	case WAV, AIFF, DSDIFF:
 		if tag := w.tagChunk(c); tag != nil {
-			(&id3Tag{file: tag, lyrics: found}).read()
+			tag.id3Lyrics(found)
 		}
 	default:
 		return w.songLyrics(c, found)
@@ -55,29 +43,21 @@ func Lyrics(f io.ReaderAt, size int64) ([]string, error) {
 
 // songLyrics reads the lyrics from a leading ID3 tag and from the format's own tags.
 func (w *fileReader) songLyrics(c Container, found *lyrics) ([]string, error) {
-	end, ok := (&id3Tag{file: w, lyrics: found}).read()
+	end, ok := w.id3Lyrics(found)
 	if c != FLAC && c != Ogg {
-		behind := w.apeTexts(maxLyrics)
-		for _, name := range behind.order {
-			found.add(name, behind.values[name])
-		}
+		w.apeLyrics(found)
 		return found.texts, w.err
 	}
 	if ok {
 		w = w.section(end, w.size-end)
-		if in, at, n := w.vorbisComment(c); in != nil {
-			in.fields(at, n, func(at, n int64) bool {
-				found.field(in, at, n)
-				return true
-			})
-			if in.err != nil {
-				return nil, in.err
-			}
+		if err := w.vorbisLyrics(c, found); err != nil {
+			return nil, err
 		}
 	}
 	return found.texts, w.err
 }
 
+// A lyrics collects the lyrics of a file from all its tags.
 type lyrics struct{ texts []string }
 
 // lyricsNames holds the names of tags with lyrics, in lower case without spaces. FFmpeg writes a
@@ -225,4 +205,57 @@ func (w *fileReader) freeformTag(item atom) (name, value string) {
 		name = LyricsTag
 	}
 	return name, value
+}
+
+// mp4Lyrics adds the lyrics in the file's tags to found.
+func (w *fileReader) mp4Lyrics(found *lyrics) {
+	for _, item := range w.iTunesItems() {
+		found.add(w.freeformTag(item))
+	}
+}
+
+// matroskaLyrics adds the lyrics in the file's tags to found.
+func (w *fileReader) matroskaLyrics(found *lyrics) {
+	levels := w.matroskaTags()
+	for _, level := range []uint64{songLevel, albumLevel} {
+		for _, name := range slices.Sorted(maps.Keys(levels[level])) {
+			found.add(name, string(levels[level][name]))
+		}
+	}
+}
+
+// asfLyrics adds the lyrics in the file's tags to found.
+func (w *fileReader) asfLyrics(found *lyrics) {
+	for _, f := range w.asfFields() {
+		if f.isText && f.size <= maxLyrics {
+			text := asfCursor{w.read(f.at, int(f.size)), false}
+			found.add(f.name, text.text(int(f.size)))
+		}
+	}
+}
+
+// apeLyrics adds the lyrics in the file's tags to found.
+func (w *fileReader) apeLyrics(found *lyrics) {
+	behind := w.apeTexts(maxLyrics)
+	for _, name := range behind.order {
+		found.add(name, behind.values[name])
+	}
+}
+
+// id3Lyrics adds the lyrics in the file's tags to found. It returns the offset after the tags; ok is false if they are damaged.
+func (w *fileReader) id3Lyrics(found *lyrics) (end int64, ok bool) {
+	return (&id3Tag{file: w, lyrics: found}).read()
+}
+
+// vorbisLyrics adds the lyrics in the file's tags to found. It returns only read errors.
+func (w *fileReader) vorbisLyrics(c Container, found *lyrics) error {
+	in, at, n := w.vorbisComment(c)
+	if in == nil {
+		return nil
+	}
+	in.fields(at, n, func(at, n int64) bool {
+		found.field(in, at, n)
+		return true
+	})
+	return in.err
 }

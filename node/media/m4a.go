@@ -51,7 +51,7 @@ func (s *streamJSON) esds(b []byte) bool {
 		return false
 	}
 	s.Codec, s.Profile, s.SampleRate, s.Channels = "aac", "LC", intText(int64(adtsRates[rate])), intText(int64(channels))
-	s.Layout = layouts[channels]
+	s.Layout = channelLayout(channels)
 	return adtsRates[rate] > 0
 }
 
@@ -60,7 +60,7 @@ func (s *streamJSON) alac(b []byte) bool {
 	if len(b) != 4+24 || b[13] < 1 || b[13] > 2 || !slices.Contains([]byte{16, 24}, b[9]) {
 		return false
 	}
-	s.Codec, s.SampleRate, s.Channels, s.Layout = "alac", intText(int64(binary.BigEndian.Uint32(b[24:]))), intText(int64(b[13])), layouts[b[13]]
+	s.Codec, s.SampleRate, s.Channels, s.Layout = "alac", intText(int64(binary.BigEndian.Uint32(b[24:]))), intText(int64(b[13])), channelLayout(b[13])
 	s.SampleFmt, s.SampleBits = "s32p", intText(int64(b[9]))
 	if b[9] == 16 {
 		s.SampleFmt = "s16p"

@@ -8,16 +8,16 @@ import (
 
 // outlineMatroska adds the elements before the first cluster and those that the seek heads point to. Cues
 // are skipped, since only seeking reads them.
-func (w *fileReader) outlineMatroska(int64) {
-	first, ok := w.segment(func(p segmentPart) {
+func (o *outliner) outlineMatroska() {
+	first, ok := o.file.segment(func(p segmentPart) {
 		if p.id == idCues || p.id == idVoid {
-			w.add(p.from, p.at-p.from)
+			o.add(p.from, p.at-p.from)
 		} else {
-			w.add(p.from, p.to-p.from)
+			o.add(p.from, p.to-p.from)
 		}
 	})
 	if ok {
-		w.add(first, w.first)
+		o.add(first, o.first)
 	}
 }
 
@@ -100,4 +100,10 @@ func elements(b []byte) []ebml {
 		b = b[n+size:]
 	}
 	return all
+}
+
+// firstCluster returns the offset of the first cluster, or 0.
+func (w *fileReader) firstCluster() int64 {
+	first, _ := w.segment(func(segmentPart) {})
+	return first
 }

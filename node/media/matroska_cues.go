@@ -6,12 +6,6 @@ import (
 	"slices"
 )
 
-// More elements of Matroska, RFC 9559.
-const (
-	cuedInfo, cuedTracks, cuedAttachments = 0x1549a966, 0x1654ae6b, 0x1941a469
-	cuedTimestamp, cuedSimpleBlock        = 0xe7, 0xa3
-)
-
 // maxCuesSize limits the cues of a file, in bytes. A film with many subtitle tracks has about one megabyte.
 const maxCuesSize = 16 << 20
 
@@ -30,7 +24,7 @@ type cuePoint struct{ pts, cluster int64 }
 
 // openCued reads the cues of a file's main video. It returns nil if there are none, or they are implausible.
 func openCued(f io.ReaderAt, info Info) (*cuedFile, error) {
-	c := &cuedFile{fileReader: &fileReader{from: f, size: info.Size}, base: Rational{1, 1000}}
+	c := &cuedFile{fileReader: plainReader(f, info.Size), base: Rational{1, 1000}}
 	film, ok := info.Video()
 	if !ok || info.Container != Matroska && info.Container != WebM {
 		return nil, nil
@@ -42,10 +36,10 @@ func openCued(f io.ReaderAt, info Info) (*cuedFile, error) {
 	_, _, head, _ := element(c, n+size)
 	c.segment = n + size + head
 	const idScale, idEntry, idNumber, idType = 0x2ad7b1, 0xae, 0xd7, 0x83
-	if scale := childOf(c.content(cuedInfo), idScale); scale != nil && bigEndian(scale) != 1_000_000 {
+	if scale := childOf(c.content(idInfo), idScale); scale != nil && bigEndian(scale) != 1_000_000 {
 		return nil, nil
 	}
-	tracks := slices.DeleteFunc(elements(c.content(cuedTracks)), func(e ebml) bool { return e.id != idEntry })
+	tracks := slices.DeleteFunc(elements(c.content(idTracks)), func(e ebml) bool { return e.id != idEntry })
 	if film.Index < 0 || film.Index >= len(tracks) || matroskaTypes[bigEndian(childOf(tracks[film.Index].body, idType))] != "video" {
 		return nil, c.err
 	}
@@ -114,9 +108,9 @@ func (c *cuedFile) framesFrom(cue cuePoint, n int) (all []packet) {
 		switch pos = body.To; id {
 		case idCluster:
 			pos, cluster = body.From, -1
-		case cuedTimestamp:
+		case idTimestamp:
 			cluster = int64(bigEndian(c.read(body.From, int(min(size, 7)))))
-		case cuedSimpleBlock, idGroup:
+		case idSimpleBlock, idGroup:
 			p, video, ok := c.block(body, id == idGroup, cluster)
 			switch {
 			case !ok:
@@ -180,7 +174,7 @@ func WriteKeyframes(w io.Writer, f io.ReaderAt, info Info, every float64) (ok bo
 	write(header(binary.BigEndian.AppendUint32(nil, idSegment), 1<<56-1)) // of unknown size
 	covered := slices.ContainsFunc(info.Streams, func(s Stream) bool { return s.Cover })
 	for _, p := range c.parts {
-		if p.id == cuedInfo || p.id == cuedTracks || p.id == cuedAttachments && covered {
+		if p.id == idInfo || p.id == idTracks || p.id == idAttachments && covered {
 			add(Span{p.from, p.to})
 		}
 	}
@@ -199,8 +193,8 @@ func WriteKeyframes(w io.Writer, f io.ReaderAt, info Info, every float64) (ok bo
 		if n == 0 || len(start) < n+3 {
 			return false, c.err
 		}
-		cluster := binary.BigEndian.AppendUint64(header([]byte{cuedTimestamp}, 8), uint64(key.pts))
-		cluster = append(append(cluster, header([]byte{cuedSimpleBlock}, int64(key.size))...), start[:n]...)
+		cluster := binary.BigEndian.AppendUint64(header([]byte{idTimestamp}, 8), uint64(key.pts))
+		cluster = append(append(cluster, header([]byte{idSimpleBlock}, int64(key.size))...), start[:n]...)
 		cluster = append(cluster, 0, 0, keyBlock)
 		rest := Span{key.pos + int64(n+3), key.pos + int64(key.size)}
 		write(append(header(binary.BigEndian.AppendUint32(nil, idCluster), int64(len(cluster))+rest.To-rest.From), cluster...))

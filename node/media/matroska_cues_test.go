@@ -50,10 +50,7 @@ func FuzzRoughIndexIsValid(f *testing.F) {
 }
 
 func FuzzListSamplesStaysInTheFile(f *testing.F) {
-	box := func(kind string, parts ...[]byte) []byte {
-		body := slices.Concat(parts...)
-		return slices.Concat(binary.BigEndian.AppendUint32(nil, uint32(8+len(body))), []byte(kind), body)
-	}
+	box := testBox
 	words := func(all ...uint32) (b []byte) {
 		for _, n := range all {
 			b = binary.BigEndian.AppendUint32(b, n)

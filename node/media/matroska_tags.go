@@ -59,7 +59,7 @@ func (l tagLevels) add(parts []ebml) {
 		}
 		track := false
 		for _, target := range elements(p.body) {
-			n := number(target.body)
+			n := bigEndian(target.body[:min(len(target.body), 8)])
 			if n == 0 { // zero means unset
 				continue
 			}
@@ -93,7 +93,7 @@ func (l tagLevels) add(parts []ebml) {
 			l[level] = map[string]Text{}
 		}
 		old := string(l[level][name])
-		if old != "" && multiValueTags[name] && value != "" {
+		if old != "" && isMultiValued(name) && value != "" {
 			if len(old) > maxTagBytes {
 				continue
 			}
@@ -103,17 +103,10 @@ func (l tagLevels) add(parts []ebml) {
 	}
 }
 
-// number decodes an unsigned EBML integer.
-func number(b []byte) (n uint64) {
-	for _, c := range b[:min(len(b), 8)] {
-		n = n<<8 | uint64(c)
-	}
-	return n
-}
-
 // applyTagLevels corrects the tags of a file with tags at several levels, such as song and album, or
 // episode and series. FFmpeg ignores the level, so that one overwrites the other.
-func (i *Info) applyTagLevels(levels tagLevels) {
+func (w *fileReader) applyTagLevels(i *Info) {
+	levels := w.matroskaTags()
 	own, of := levels[songLevel], levels[albumLevel]
 	from := map[string]Text{}
 	switch {

@@ -17,29 +17,18 @@ func AddMissingTags(f io.ReaderAt, size int64, info *Info) {
 		w.iTunesValues(people)
 		w.addTrackNames(info)
 	case WAV, DSDIFF: // FFmpeg reads only one of their two kinds of tags, or none
-		if tag := w.tagChunk(info.Container); tag != nil {
-			info.fillTags(tag.id3Texts())
-			info.replaceTags(tag.id3InGBK())
-			(&id3Tag{file: tag, multiValues: people}).read()
-		}
-		if info.Container == WAV {
-			w.decodeInfoChunks(info)
-		}
+		w.addChunkTags(info, people)
 	case Matroska, WebM:
-		info.applyTagLevels(w.matroskaTags())
+		w.applyTagLevels(info)
 	case MP3, AAC:
-		(&id3Tag{file: w, multiValues: people}).read()
+		w.id3Values(people)
 		behind := w.apeTexts(maxComment)
 		info.fillTags(behind.texts(nil))
 		info.fillTags(w.id3v1Texts())
 	default:
-		(&id3Tag{file: w, multiValues: people}).read()
+		w.id3Values(people)
 	}
-	for name, all := range people {
-		if len(all) > 1 && info.Tags[name] != "" {
-			info.Tags[name] = Text(strings.Join(all, valueSeparator)).line(maxTagBytes)
-		}
-	}
+	setValues(info, people)
 }
 
 // fillTags sets the tags that are missing or contain undecodable characters.
@@ -65,7 +54,7 @@ func (i *Info) replaceTags(meant map[string]string) {
 // decodeInfoChunks corrects the tags of a WAV file whose INFO list is not in UTF-8, which FFmpeg assumes.
 func (w *fileReader) decodeInfoChunks(info *Info) {
 	var found tagSet
-	w.eachChunk(12, riff, func(c chunk) {
+	w.eachChunk(riff.head, riff, func(c chunk) {
 		if c.kind == "LIST" && found.order == nil && c.to-c.at <= maxListedBytes && string(w.read(c.at, 4)) == "INFO" {
 			found.riff(w, c.at+4, c.to)
 		}
@@ -131,4 +120,25 @@ func (l *tagSet) texts(translated map[string]string) map[string]Text {
 		}
 	}
 	return tags
+}
+
+// addChunkTags adds the tags of a WAV or DSDIFF file to info, and all values of those with several to people.
+func (w *fileReader) addChunkTags(info *Info, people map[string][]string) {
+	if tag := w.tagChunk(info.Container); tag != nil {
+		info.fillTags(tag.id3Texts())
+		info.replaceTags(tag.id3InGBK())
+		tag.id3Values(people)
+	}
+	if info.Container == WAV {
+		w.decodeInfoChunks(info)
+	}
+}
+
+// setValues gives the tags of info all their values, where people has several.
+func setValues(info *Info, people map[string][]string) {
+	for name, all := range people {
+		if len(all) > 1 && info.Tags[name] != "" {
+			info.Tags[name] = Text(strings.Join(all, valueSeparator)).line(maxTagBytes)
+		}
+	}
 }

@@ -181,7 +181,7 @@ func readXing(b []byte) (c mp3Count, size int64) {
 	}
 	c.present = c.frames > 0 || size > 0
 	if slices.Contains([]string{"LAME", "Lavf", "Lavc"}, string(b[at:at+4])) {
-		both := int(number(b[at+lameDelay:][:3]))
+		both := int(bigEndian(b[at+lameDelay:][:3]))
 		c.delay, c.padding = both>>12+mp3DecoderDelay, both&0xfff
 	}
 	return c, size

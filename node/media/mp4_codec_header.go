@@ -5,7 +5,7 @@ import "io"
 // CodecHeader returns the part of the first track's codec header on which decoding depends, for an MP4 that
 // malla wrote. It is nil for codecs that need none, and for an unreadable file.
 func CodecHeader(f io.ReaderAt, size int64) []byte {
-	w := &fileReader{from: f, size: size}
+	w := plainReader(f, size)
 	moov, data := loadMovie(w)
 	switch kind, config := videoConfig(sampleDescriptions(moov)); {
 	case kind == "avcC":

@@ -28,7 +28,7 @@ var errFragments = errors.New("damaged MP4 fragments")
 func ParseFragmented(file []byte) (Fragmented, error) {
 	var f Fragmented
 	var defaults sampleDefaults
-	w := &fileReader{from: bytes.NewReader(file), size: int64(len(file))}
+	w := plainReader(bytes.NewReader(file), int64(len(file)))
 	for at := int64(0); at < w.size; {
 		a, ok := w.atomAt(at, w.size)
 		switch {

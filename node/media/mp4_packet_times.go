@@ -22,7 +22,7 @@ type PacketTimes struct {
 // ReadPacketTimes reads the timestamps and the duration of an MP4 that malla wrote from its index alone, as a
 // player would. ok is false if anything is unclear.
 func ReadPacketTimes(f io.ReaderAt, size int64) (tracks []PacketTimes, seconds float64, ok bool) {
-	moov, data := loadMovie(&fileReader{from: f, size: size})
+	moov, data := loadMovie(plainReader(f, size))
 	unit, length, ok := TimeHeader(moov.find("mvhd"))
 	if !ok {
 		return nil, 0, false

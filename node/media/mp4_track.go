@@ -297,10 +297,11 @@ func (t *track) checkFirstPacket(at int64) bool {
 	if t.video {
 		return t.startsWithIDR(at)
 	}
-	b := &bitReader{data: t.file.read(at, needed)}
-	if b.data == nil || at < 0 || !t.aac {
-		return b.data != nil
+	data := t.file.read(at, needed)
+	if data == nil || at < 0 || !t.aac {
+		return data != nil
 	}
+	b := &bitReader{data: data}
 	for !b.atEnd() {
 		switch element := b.take(3); element {
 		case one, pair:

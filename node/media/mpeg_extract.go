@@ -124,3 +124,8 @@ func programStamps(b []byte) (pts, dts []byte) {
 	}
 	return stamps[:5], stamps[at : at+5]
 }
+
+// canExtract reports whether an extract can hold video of that codec.
+func canExtract(codec string) bool {
+	return videoStreamTypes[codec] != 0
+}

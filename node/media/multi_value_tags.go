@@ -81,7 +81,7 @@ func (w *fileReader) iTunesItems() []atom {
 func (w *fileReader) iTunesValues(people map[string][]string) {
 	for _, item := range w.iTunesItems() {
 		name := iTunesNames[item.kind]
-		if !multiValueTags[name] || item.kind == "gnre" {
+		if !isMultiValued(name) || item.kind == "gnre" {
 			continue
 		}
 		values, _ := w.atoms(item.from, item.to)
@@ -92,3 +92,11 @@ func (w *fileReader) iTunesValues(people map[string][]string) {
 		}
 	}
 }
+
+// id3Values adds all values of the tags that can have several.
+func (w *fileReader) id3Values(people map[string][]string) {
+	(&id3Tag{file: w, multiValues: people}).read()
+}
+
+// isMultiValued reports whether a tag can have several values.
+func isMultiValued(name string) bool { return multiValueTags[name] }

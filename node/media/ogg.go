@@ -138,7 +138,7 @@ func readOgg(w *fileReader) (s headerInfo, ok bool) {
 			return nil
 		}
 		spans.from = w.from
-		return &fileReader{from: &pageCache{from: &spans}, size: spans.size}
+		return newFileReader(&spans, spans.size)
 	}
 	head := open()
 	if head == nil {
@@ -236,7 +236,7 @@ func readVorbis(b []byte, setup *fileReader) (s headerInfo, lasts func([]byte) i
 		return s, nil, false
 	}
 	s.timeBase = Rational{1, int64(rate)}
-	s.audio = streamJSON{Codec: "vorbis", SampleRate: intText(int64(rate)), Channels: intText(int64(channels)), Layout: layouts[channels],
+	s.audio = streamJSON{Codec: "vorbis", SampleRate: intText(int64(rate)), Channels: intText(int64(channels)), Layout: channelLayout(channels),
 		BitRate: intText(int64(binary.LittleEndian.Uint32(b[20:])))}
 	before := short
 	number := bits.Len(uint(len(modes) - 1)) // bits in a mode number
@@ -303,7 +303,7 @@ func readOpus(b []byte) (s headerInfo, lasts func([]byte) int64, ok bool) {
 		return s, nil, false
 	}
 	s.timeBase = Rational{1, rate}
-	s.audio = streamJSON{Codec: "opus", SampleRate: intText(rate), Channels: intText(int64(b[9])), Layout: layouts[b[9]]}
+	s.audio = streamJSON{Codec: "opus", SampleRate: intText(rate), Channels: intText(int64(b[9])), Layout: channelLayout(b[9])}
 	return s, opusPacketSamples, true
 }
 

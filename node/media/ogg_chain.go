@@ -30,7 +30,10 @@ func oggPageSize(b []byte) int {
 
 // isChained reports whether an Ogg file seems to have several links. It usually reads only the start
 // and the end.
-func (w *fileReader) isChained() bool {
+func (w *fileReader) isChained() bool { return w.sampleChain(func(at, n int64) {}) }
+
+// sampleChain implements [fileReader.isChained]. It calls sampled for the ranges that it reads in between.
+func (w *fileReader) sampleChain(sampled func(at, n int64)) bool {
 	pages := map[uint32]uint32{} // serial number of a stream in the first link -> latest page number
 	var done int64
 	for range MaxStreams {
@@ -72,7 +75,7 @@ func (w *fileReader) isChained() bool {
 	}
 	const samples = 8
 	for at := done; at < tail; at += max(maxOggPage, w.size/samples) {
-		w.add(at, maxOggPage)
+		sampled(at, maxOggPage)
 		if breaks(at, min(at+maxOggPage, tail)) {
 			return true
 		}
@@ -81,7 +84,7 @@ func (w *fileReader) isChained() bool {
 }
 
 // splitOgg writes each link as a piece, without damaged pages.
-func (p *Pieces) splitOgg(r io.Reader) error {
+func (p *pieceWriter) splitOgg(r io.Reader) error {
 	var out io.WriteCloser
 	defer p.close(&out)
 	in, wasFirst := bufio.NewReaderSize(r, 16*maxOggPage), false

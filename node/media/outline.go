@@ -27,20 +27,41 @@ const (
 
 // OutlineOf scans the structure of a file, reading little of it. It returns only read errors: a
 // file that cannot be parsed still has an outline, with its first and last bytes.
-func OutlineOf(r io.ReaderAt, size int64) (Outline, error) {
-	w := &fileReader{from: r, size: size, first: videoProbeBytes}
-	tagged := w.afterID3()
-	c, known := Sniff(w.readUpTo(tagged, SniffLen))
+func OutlineOf(f io.ReaderAt, size int64) (Outline, error) {
+	w := plainReader(f, size)
+	o := &outliner{file: w, first: videoProbeBytes}
+	start := w.afterID3()
+	c, _ := Sniff(w.readUpTo(start, SniffLen))
 	if audioOnly[c] {
-		w.first = audioProbeBytes
+		o.first = audioProbeBytes
 	}
-	w.add(0, tagged+w.first)
-	w.add(size-tailProbeBytes, tailProbeBytes)
-	w.outlineAPE()
-	if walk := outlines[c]; known && walk != nil {
-		walk(w, tagged)
+	o.add(0, start+o.first)
+	o.add(size-tailProbeBytes, tailProbeBytes)
+	end := w.audioEnd()
+	o.add(end, size-end) // any audio file may end with a tag, which may hold a cover
+	switch c {           // other containers keep all metadata at the start and the end
+	case MOV:
+		o.outlineMP4()
+	case Matroska, WebM:
+		o.outlineMatroska()
+	case AVI:
+		o.outlineAVI()
+	case WAV, AIFF, CAF, DSDIFF, W64:
+		o.outlineChunks(c, start)
+	case DSF:
+		o.outlineDSF()
+	case ASF:
+		o.outlineASF()
+	case FLV:
+		o.outlineFLV()
+	case Ogg:
+		o.outlineOgg(start)
+	case FLAC:
+		o.outlineFLAC(start)
+	case MPEGTS, MPEGPS:
+		o.outlineClock()
 	}
-	return Outline{w.spans, w.indexed}, w.err
+	return o.Outline, w.err
 }
 
 // afterID3 returns the offset after the ID3 tags at the start of the file.
@@ -72,35 +93,18 @@ var audioOnly = map[Container]bool{
 	DSDIFF:  true,
 }
 
-// outlines maps a container to the function that adds its metadata, given the offset at which the
-// container starts. Other containers keep all metadata at the start and the end of the file.
-var outlines = map[Container]func(w *fileReader, at int64){
-	MOV:      (*fileReader).outlineMP4,
-	Matroska: (*fileReader).outlineMatroska,
-	WebM:     (*fileReader).outlineMatroska,
-	AVI:      (*fileReader).outlineAVI,
-	ASF:      (*fileReader).outlineASF,
-	FLV:      (*fileReader).outlineFLV,
-	Ogg:      (*fileReader).outlineOgg,
-	FLAC:     (*fileReader).outlineFLAC,
-	MPEGTS:   (*fileReader).outlineClock,
-	MPEGPS:   (*fileReader).outlineClock,
-	DSF:      (*fileReader).outlineDSF,
-	WAV:      func(w *fileReader, at int64) { w.outlineChunks(at+12, riff) },
-	AIFF:     func(w *fileReader, at int64) { w.outlineChunks(at+12, iff) },
-	CAF:      func(w *fileReader, at int64) { w.outlineChunks(at+8, caf) },
-	DSDIFF:   func(w *fileReader, at int64) { w.outlineChunks(at+16, dff) },
-	W64:      func(w *fileReader, at int64) { w.outlineChunks(at+40, w64) },
+// A fileReader reads parts of a file. It remembers the first read error, so that a parser checks only once.
+type fileReader struct {
+	from io.ReaderAt
+	size int64
+	err  error // later reads return nothing
 }
 
-// A fileReader reads the parts of a file, and collects the spans of its outline.
-type fileReader struct {
-	from    io.ReaderAt
-	size    int64
-	err     error // first read error; later reads return nothing
-	first   int64 // how many bytes of the first packets are needed
-	spans   []Span
-	indexed bool
+// An outliner collects the [Outline] of a file.
+type outliner struct {
+	Outline
+	file  *fileReader
+	first int64 // how many bytes of the first packets are needed
 }
 
 // readUpTo returns up to n bytes at an offset.
@@ -134,10 +138,10 @@ func (w *fileReader) read(at int64, n int) []byte {
 
 // section returns a reader for n bytes of the file.
 func (w *fileReader) section(at, n int64) *fileReader {
-	return &fileReader{from: io.NewSectionReader(w.from, at, n), size: n}
+	return plainReader(io.NewSectionReader(w.from, at, n), n)
 }
 
-// ReadAt implements [io.ReaderAt], for reading a [layout].
+// ReadAt implements [io.ReaderAt].
 func (w *fileReader) ReadAt(p []byte, at int64) (int, error) {
 	n := len(w.readInto(p, at))
 	if n < len(p) {
@@ -146,43 +150,35 @@ func (w *fileReader) ReadAt(p []byte, at int64) (int, error) {
 	return n, nil
 }
 
-func (w *fileReader) add(at, n int64) {
-	w.spans = append(w.spans, Span{at, at + max(0, min(n, w.size-at))})
-}
-
-// mustStop reports whether to stop, after a read error or more spans than an intact file has.
-func (w *fileReader) mustStop() bool { return len(w.spans) > maxSpans || w.err != nil }
-
-// outlineAPE adds the trailing tag that any audio file may have. It may hold a cover.
-func (w *fileReader) outlineAPE() {
-	at := w.audioEnd()
-	w.add(at, w.size-at)
+// add adds n bytes at an offset, or as many as the file has.
+func (o *outliner) add(at, n int64) {
+	o.Spans = append(o.Spans, Span{at, at + max(0, min(n, o.file.size-at))})
 }
 
 // outlineMP4 adds all boxes but the media data. The fragment index at the end of the file has its length
 // in its last bytes (ISO/IEC 14496-12, section 8.8.11).
-func (w *fileReader) outlineMP4(int64) {
-	lay, _ := movLayout(w)
-	w.spans = append(w.spans, lay.head...)
-	w.indexed = !lay.whole
-	w.add(lay.first, w.first)
-	w.outlineFragments(lay.first)
-	if b := w.read(w.size-16, 16); b != nil && string(b[4:8]) == "mfro" {
+func (o *outliner) outlineMP4() {
+	lay, _ := movLayout(o.file)
+	o.Spans = append(o.Spans, lay.head...)
+	o.Indexed = !lay.whole
+	o.add(lay.first, o.first)
+	o.outlineFragments(lay.first)
+	if b := o.file.read(o.file.size-16, 16); b != nil && string(b[4:8]) == "mfro" {
 		n := int64(binary.BigEndian.Uint32(b[12:]))
-		w.add(max(0, w.size-n), n)
+		o.add(max(0, o.file.size-n), n)
 	}
 }
 
 // outlineFragments adds the headers of the first fragments from pos on. ffprobe reads several seconds of
 // them, however large they are.
-func (w *fileReader) outlineFragments(pos int64) {
+func (o *outliner) outlineFragments(pos int64) {
 	for range 500 {
-		h, _ := parseBoxHeader(w.read(pos, 8))
+		h, _ := parseBoxHeader(o.file.read(pos, 8))
 		if h.kind != "moof" && h.kind != "mdat" || h.size < 8 {
 			return
 		}
 		if h.kind == "moof" {
-			w.add(pos, h.size)
+			o.add(pos, h.size)
 		}
 		pos += h.size
 	}
@@ -190,17 +186,17 @@ func (w *fileReader) outlineFragments(pos int64) {
 
 // outlineAVI adds all lists but the media data, and the indexes that the header points to (OpenDML AVI
 // File Format Extensions, 3.0).
-func (w *fileReader) outlineAVI(int64) {
-	lay, _ := aviLayout(w)
-	w.spans = append(w.spans, lay.head...)
-	w.add(lay.first, w.first)
+func (o *outliner) outlineAVI() {
+	lay, _ := aviLayout(o.file)
+	o.Spans = append(o.Spans, lay.head...)
+	o.add(lay.first, o.first)
 	for _, s := range lay.head {
-		head := w.readUpTo(s.From, int(min(s.To-s.From, mib)))
+		head := o.file.readUpTo(s.From, int(min(s.To-s.From, mib)))
 		for at := bytes.Index(head, []byte("indx")); at >= 0 && len(head) >= at+32; {
 			head = head[at:]
 			count := int(binary.LittleEndian.Uint32(head[12:]))
-			for e := head[32:]; head[11] == 0 && count > 0 && len(e) >= 16 && !w.mustStop(); e, count = e[16:], count-1 {
-				w.add(int64(binary.LittleEndian.Uint64(e)&(1<<62-1)), int64(binary.LittleEndian.Uint32(e[8:])))
+			for e := head[32:]; head[11] == 0 && count > 0 && len(e) >= 16 && len(o.Spans) <= maxSpans && o.file.err == nil; e, count = e[16:], count-1 {
+				o.add(int64(binary.LittleEndian.Uint64(e)&(1<<62-1)), int64(binary.LittleEndian.Uint32(e[8:])))
 			}
 			head = head[32:]
 			at = bytes.Index(head, []byte("indx"))
@@ -212,31 +208,31 @@ func (w *fileReader) outlineAVI(int64) {
 }
 
 // outlineASF adds the header object.
-func (w *fileReader) outlineASF(int64) {
-	if b := w.read(16, 8); b != nil {
-		w.add(0, int64(binary.LittleEndian.Uint64(b)&(1<<62-1))+w.first)
+func (o *outliner) outlineASF() {
+	if b := o.file.read(16, 8); b != nil {
+		o.add(0, int64(binary.LittleEndian.Uint64(b)&(1<<62-1))+o.first)
 	}
 }
 
 // outlineFLV adds the script tags before the first packet. The first one may list keyframes.
-func (w *fileReader) outlineFLV(int64) {
+func (o *outliner) outlineFLV() {
 	pos := int64(9 + 4)
-	for b := w.read(pos, 11); b != nil && b[0]&0x1f == 18 && !w.mustStop(); b = w.read(pos, 11) {
+	for b := o.file.read(pos, 11); b != nil && b[0]&0x1f == 18 && o.file.err == nil; b = o.file.read(pos, 11) {
 		pos += 11 + int64(b[1])<<16 + int64(b[2])<<8 + int64(b[3]) + 4
 	}
-	w.add(0, pos+w.first)
+	o.add(0, pos+o.first)
 }
 
 // outlineClock adds the ranges that [ClockRestarts] reads.
-func (w *fileReader) outlineClock(int64) { w.spans = append(w.spans, clockSpans(w.size)...) }
+func (o *outliner) outlineClock() { o.Spans = append(o.Spans, clockSpans(o.file.size)...) }
 
 // outlineFLAC adds the metadata blocks before the audio (RFC 9639, section 8).
-func (w *fileReader) outlineFLAC(at int64) { w.add(at, w.flacFrames(at)-at+w.first) }
+func (o *outliner) outlineFLAC(at int64) { o.add(at, o.file.flacFrames(at)-at+o.first) }
 
 // flacFrames returns the offset of the first frame of a FLAC stream that starts at the given offset.
 func (w *fileReader) flacFrames(at int64) int64 {
 	pos := at + 4
-	for last := false; !last && !w.mustStop(); {
+	for last := false; !last && w.err == nil; {
 		b := w.read(pos, 4)
 		if b == nil {
 			break
@@ -249,19 +245,17 @@ func (w *fileReader) flacFrames(at int64) int64 {
 
 // outlineDSF adds the tag at the end that the header points to (DSF File Format
 // Specification, 1.01).
-func (w *fileReader) outlineDSF(int64) {
-	if b := w.read(20, 8); b != nil {
-		if at := int64(binary.LittleEndian.Uint64(b) & (1<<62 - 1)); at > 0 && at < w.size {
-			w.add(at, w.size-at)
-		}
+func (o *outliner) outlineDSF() {
+	if at := o.file.offsetAt(dsfTagOffset); at > 0 && at < o.file.size {
+		o.add(at, o.file.size-at)
 	}
 }
 
 // outlineOgg adds the pages up to the first with audio or video. A comment with a cover may span hundreds
 // of pages (RFC 3533, section 6).
-func (w *fileReader) outlineOgg(at int64) {
-	w.add(at, w.oggHeaders(at)-at+w.first)
-	w.isChained() // adds the spans that it samples
+func (o *outliner) outlineOgg(at int64) {
+	o.add(at, o.file.oggHeaders(at)-at+o.first)
+	o.file.sampleChain(o.add)
 }
 
 // oggHeaders returns the end of the header pages that start at the given offset.
@@ -283,4 +277,9 @@ func (w *fileReader) oggHeaders(at int64) int64 {
 		}
 	}
 	return pos
+}
+
+// plainReader returns a reader without a buffer, which reads no byte that is not asked for.
+func plainReader(f io.ReaderAt, size int64) *fileReader {
+	return &fileReader{from: f, size: size}
 }

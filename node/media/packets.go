@@ -100,7 +100,7 @@ func (t *PacketTable) index(x Index, lay layout) Index {
 
 // head returns [Index.Head].
 func (t *PacketTable) head(lay layout, size int64) []Span {
-	head := joinSpans(append(lay.head, t.probedSpans()...), size)
+	head := joinSpans(append(lay.head, probedSpans(t.packets)...), size)
 	if lay.whole || t.scattered() || len(head) > maxSpans {
 		return joinSpans([]Span{{0, size}}, size)
 	}
@@ -152,10 +152,10 @@ func (t *PacketTable) uncuttableBase() string {
 
 // probedSpans returns the bytes that ffmpeg reads to detect the frame rate when it opens the file, up
 // to the amount that it is allowed to probe.
-func (t *PacketTable) probedSpans() []Span {
+func probedSpans(packets []packet) []Span {
 	const looked = 48
 	to := int64(0)
-	for _, p := range t.packets[:min(looked, len(t.packets))] {
+	for _, p := range packets[:min(looked, len(packets))] {
 		to = max(to, p.pos+int64(p.size))
 	}
 	return []Span{{0, min(to+mib, videoProbeBytes)}}

@@ -130,7 +130,7 @@ func (p probeJSON) info(c Container) (Info, error) {
 		Container: c,
 		Kind:      Audio,
 		Duration:  p.Format.Duration.Seconds(),
-		Estimated: containers[c].inexact,
+		Estimated: c.hasRoughDuration(),
 		BitRate:   p.Format.BitRate.Count(math.MaxInt64 / 2),
 		Chapters:  min(len(p.Chapters), 10000),
 		Tags:      map[string]string{},

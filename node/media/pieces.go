@@ -16,7 +16,7 @@ import (
 func LooksSpliced(r io.ReaderAt, i Info) bool {
 	switch i.Container {
 	case Ogg:
-		return (&fileReader{from: r, size: i.Size}).isChained()
+		return plainReader(r, i.Size).isChained()
 	case MPEGTS:
 		return tracksChange(r, i)
 	}
@@ -66,7 +66,11 @@ type Piece struct {
 type Pieces struct {
 	All             []Piece // in the order of their start
 	OtherProgrammes bool    // some were left out
+}
 
+// A pieceWriter creates the pieces of a spliced file.
+type pieceWriter struct {
+	Pieces
 	create func(n int) (io.WriteCloser, error)
 	err    error // the first; nothing is written after it
 }
@@ -80,17 +84,17 @@ var ErrPieces = errors.New("too many pieces")
 // Split reads the spliced file that i describes, and writes its n-th piece to the result of create,
 // which it closes.
 func Split(r io.Reader, i Info, create func(n int) (io.WriteCloser, error)) (*Pieces, error) {
-	p := &Pieces{create: create}
+	p := &pieceWriter{create: create}
 	var err error
 	if i.Container == Ogg {
 		err = p.splitOgg(r)
 	} else {
 		err = p.splitTransport(r, i.Main().Programme)
 	}
-	return p, cmp.Or(err, p.err)
+	return &p.Pieces, cmp.Or(err, p.err)
 }
 
-func (p *Pieces) add(piece Piece) (out io.WriteCloser) {
+func (p *pieceWriter) add(piece Piece) (out io.WriteCloser) {
 	if len(p.All) == maxPieces {
 		p.err = ErrPieces
 	}
@@ -101,13 +105,13 @@ func (p *Pieces) add(piece Piece) (out io.WriteCloser) {
 	return out
 }
 
-func (p *Pieces) write(out io.Writer, b []byte) {
+func (p *pieceWriter) write(out io.Writer, b []byte) {
 	if p.err == nil {
 		_, p.err = out.Write(b)
 	}
 }
 
-func (p *Pieces) close(out *io.WriteCloser) {
+func (p *pieceWriter) close(out *io.WriteCloser) {
 	if *out != nil {
 		p.err = cmp.Or(p.err, (*out).Close())
 		*out = nil

@@ -48,7 +48,7 @@ func (v *FileVersion) writeTo(sum io.Writer, size int64, silent bool) {
 }
 
 func hashRecording(f io.ReaderAt, size int64, version *FileVersion) (hash uint64, exact bool, err error) {
-	w := &fileReader{from: f, size: size}
+	w := plainReader(f, size)
 	at := w.afterID3()
 	c, _, _, err := SniffReader(f)
 	if err != nil {
@@ -56,12 +56,12 @@ func hashRecording(f io.ReaderAt, size int64, version *FileVersion) (hash uint64
 	}
 	sum, exact := sha256.New(), true
 	if c == Ogg && version != nil && size-at > recordingSamples*recordingSampleSize {
-		pages := &fileReader{from: unnumberedPages{f}, size: size}
+		pages := plainReader(unnumberedPages{f}, size)
 		if pages.copySamples(sum, Span{min(w.oggHeaders(at), size), size}) > recordingSamples/2 {
 			version.writeTo(sum, size, false)
 		}
 		exact, w.err = false, cmp.Or(w.err, pages.err)
-	} else if c != Ogg || !w.copyOggPackets(sum, at) {
+	} else if c != Ogg || !w.hashOgg(sum, at) {
 		packets := w.packetSpan(c, at)
 		if packets.To = min(packets.To, size); packets.From >= packets.To {
 			packets = Span{0, size}
@@ -124,18 +124,15 @@ func (f unnumberedPages) ReadAt(p []byte, at int64) (int, error) {
 	}
 }
 
-// copyOggPackets writes the content of the pages after the headers, and reports whether there is
-// any. It cannot take samples: longer tags change the numbers and checksums of all pages.
-func (w *fileReader) copyOggPackets(to io.Writer, at int64) (some bool) {
+// copyOggPackets writes the content of the pages after the headers, up to the first damaged one. It returns
+// where it stopped, and whether it found any.
+func (w *fileReader) copyOggPackets(to io.Writer, at int64) (end int64, some bool) {
 	const head = 27
 	page := make([]byte, 255*255)
 	for {
 		b := w.readInto(page[:head+255], at)
 		if len(b) < head || string(b[:4]) != "OggS" || len(b) < head+int(b[26]) {
-			if end := w.audioEnd(); some && at < end { // more packets may follow a damaged page
-				w.copySamples(to, Span{at, end})
-			}
-			return some
+			return at, some
 		}
 		length := 0
 		for _, n := range b[head : head+int(b[26])] {
@@ -153,44 +150,22 @@ func (w *fileReader) copyOggPackets(to io.Writer, at int64) (some bool) {
 // not found. The container starts at the given offset.
 func (w *fileReader) packetSpan(c Container, at int64) Span {
 	switch c {
-	case WAV:
-		return w.audioChunk(at+12, riff)
-	case AIFF:
-		return w.audioChunk(at+12, iff)
-	case CAF:
-		return w.audioChunk(at+8, caf)
-	case DSDIFF:
-		return w.audioChunk(at+16, dff)
-	case W64:
-		return w.audioChunk(at+40, w64)
+	case WAV, AIFF, CAF, DSDIFF, W64:
+		return w.audioChunk(c, at)
 	case MOV:
 		return w.mediaBoxes()
 	case Matroska, WebM:
 		return w.clusters()
 	case AVI:
-		lay, _ := aviLayout(w)
-		if b := w.read(lay.first+4, 4); b != nil && !lay.whole {
-			return Span{lay.first, lay.first + 8 + int64(binary.LittleEndian.Uint32(b))}
-		}
-		at = lay.first
+		return w.aviPackets()
 	case ASF:
-		const dataHead = 50 // has the ID of the file, which editors renew
-		at = w.offsetAt(16) + dataHead
+		at = w.asfFirstPacket()
 	case DSF:
-		const head = 28 // has the size of the file and the offset of its tag
-		if tag := w.offsetAt(20); tag > 0 {
-			return Span{head, tag}
-		}
-		at = head
+		return w.dsfPackets()
 	case FLAC:
 		at = w.flacFrames(at)
 	case MP3:
-		if first, frame, ok := w.firstMPEG(at); ok {
-			at = first
-			if count, _ := frame.count(w, at); count.present {
-				at += int64(frame.length)
-			}
-		}
+		at = w.firstAudioFrame(at)
 	}
 	return Span{at, w.audioEnd()}
 }
@@ -203,9 +178,10 @@ func (w *fileReader) offsetAt(at int64) int64 {
 	return 0
 }
 
-// audioChunk returns the data of the first audio chunk from pos on.
-func (w *fileReader) audioChunk(pos int64, k chunkFormat) (s Span) {
-	w.eachChunk(pos, k, func(c chunk) {
+// audioChunk returns the data of the first audio chunk of the container at start.
+func (w *fileReader) audioChunk(container Container, start int64) (s Span) {
+	k := chunkFormats[container]
+	w.eachChunk(start+k.head, k, func(c chunk) {
 		if c.kind == k.audioID && s.To == 0 {
 			s = Span{c.at, c.to}
 		}
@@ -242,4 +218,52 @@ func (w *fileReader) clusters() Span {
 		}
 	}
 	return s
+}
+
+// aviPackets returns the part of an AVI file that has all packets and no tags.
+func (w *fileReader) aviPackets() Span {
+	lay, _ := aviLayout(w)
+	if b := w.read(lay.first+4, 4); b != nil && !lay.whole {
+		return Span{lay.first, lay.first + 8 + int64(binary.LittleEndian.Uint32(b))}
+	}
+	return Span{lay.first, w.audioEnd()}
+}
+
+// asfFirstPacket returns the offset of the first packet.
+func (w *fileReader) asfFirstPacket() int64 {
+	const dataHead = 50 // has the ID of the file, which editors renew
+	return w.offsetAt(16) + dataHead
+}
+
+// dsfPackets returns the part of a DSF file that has all packets and no tags.
+func (w *fileReader) dsfPackets() Span {
+	const head = 28 // has the size of the file and the offset of its tag
+	if tag := w.offsetAt(dsfTagOffset); tag > 0 {
+		return Span{head, tag}
+	}
+	return Span{head, w.audioEnd()}
+}
+
+// dsfTagOffset is where the header of a DSF file has the offset of its ID3 tag.
+const dsfTagOffset = 20
+
+// firstAudioFrame returns the offset of the first MP3 frame with audio from at on, or at if there is none.
+func (w *fileReader) firstAudioFrame(at int64) int64 {
+	if first, frame, ok := w.firstMPEG(at); ok {
+		at = first
+		if count, _ := frame.count(w, at); count.present {
+			at += int64(frame.length)
+		}
+	}
+	return at
+}
+
+// hashOgg writes the packets of an Ogg file, and reports whether there are any. It cannot take samples: longer
+// tags change the numbers and checksums of all pages.
+func (w *fileReader) hashOgg(to io.Writer, start int64) bool {
+	at, some := w.copyOggPackets(to, start)
+	if end := w.audioEnd(); some && at < end { // more packets may follow a damaged page
+		w.copySamples(to, Span{at, end})
+	}
+	return some
 }

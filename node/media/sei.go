@@ -6,14 +6,14 @@ import (
 	"slices"
 )
 
-// Video packets carry messages that ffprobe shows only if it decodes them. The messages repeat and
-// have long signatures, so a search of the first packets finds them in any container.
+// captionSignatures lists what precedes closed captions in video packets.
+var captionSignatures = []string{
+	"\xb5\x00\x31GA94\x03",     // ATSC A/72, in H.264 and H.265
+	"\x00\x00\x01\xb2GA94\x03", // ATSC A/53, in MPEG-2
+	dvdCaptions,
+}
+
 var (
-	captionSignatures = []string{
-		"\xb5\x00\x31GA94\x03",     // ATSC A/72, in H.264 and H.265
-		"\x00\x00\x01\xb2GA94\x03", // ATSC A/53, in MPEG-2
-		dvdCaptions,
-	}
 	hdr10PlusSignature = []byte("\xb5\x00\x3c\x00\x01\x04") // SMPTE ST 2094-40
 
 	// packingSignatures holds the start of an SEI unit with a frame packing arrangement, by codec.
@@ -24,6 +24,9 @@ const dvdCaptions = "\x00\x00\x01\xb2CC\x01\xf8"
 
 // AddPacketTraits adds the traits that only its first packets show to the main video: closed
 // captions, HDR10+ and the 3D layout. It reads nothing outside the file's [Outline].
+//
+// ffprobe shows these messages only if it decodes them. They repeat and have long signatures, so a search
+// of the first packets finds them in any container.
 func AddPacketTraits(f io.ReaderAt, info *Info) {
 	film := info.mainVideo()
 	if film == nil {
@@ -33,19 +36,19 @@ func AddPacketTraits(f io.ReaderAt, info *Info) {
 	if !captioned && !pq {
 		return
 	}
-	w, first := &fileReader{from: f, size: info.Size}, int64(0)
+	w, first := plainReader(f, info.Size), int64(0)
 	switch info.Container {
 	case MOV:
 		lay, _ := movLayout(w)
 		first = lay.first
 	case Matroska, WebM:
-		first, _ = w.segment(func(segmentPart) {})
+		first = w.firstCluster()
 	}
 	packets := w.readUpTo(first, mib)
-	film.ClosedCaptions = captioned && slices.ContainsFunc(captionSignatures, func(s string) bool { return bytes.Contains(packets, []byte(s)) })
-	film.HDR10Plus = pq && bytes.Contains(packets, hdr10PlusSignature)
-	if signature, ok := packingSignatures[film.Codec]; ok && film.Stereo == "" {
-		film.Stereo = framePacking(packets, []byte(signature))
+	film.ClosedCaptions = captioned && hasCaptions(packets)
+	film.HDR10Plus = pq && hasHDR10Plus(packets)
+	if film.Stereo == "" {
+		film.Stereo = framePacking(packets, film.Codec)
 	}
 }
 
@@ -55,8 +58,12 @@ var packingModes = map[int][2]string{0: {"checkerboard_lr", "checkerboard_rl"}, 
 
 // framePacking returns the 3D layout in the first frame packing arrangement (H.264, section
 // D.1.26). The signature is short, so the start, size and end of the unit must be right too.
-func framePacking(b, signature []byte) string {
+func framePacking(b []byte, codec string) string {
 	const shortest, longest, unitEnd = 4, 16, 0x80
+	signature := []byte(packingSignatures[codec])
+	if len(signature) == 0 {
+		return ""
+	}
 	for {
 		before, after, found := bytes.Cut(b, signature)
 		if !found {
@@ -76,4 +83,14 @@ func framePacking(b, signature []byte) string {
 			return packingModes[kind][first-1]
 		}
 	}
+}
+
+// hasCaptions reports whether video packets carry closed captions.
+func hasCaptions(packets []byte) bool {
+	return slices.ContainsFunc(captionSignatures, func(s string) bool { return bytes.Contains(packets, []byte(s)) })
+}
+
+// hasHDR10Plus reports whether video packets carry HDR10+ metadata.
+func hasHDR10Plus(packets []byte) bool {
+	return bytes.Contains(packets, hdr10PlusSignature)
 }

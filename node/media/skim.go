@@ -17,7 +17,7 @@ type headerInfo struct {
 	duration int64 // declared duration of the file in microseconds, if it has one
 	covers   []streamJSON
 	tags     map[string]Text // file-level tags
-	chapters []struct{}
+	chapters int
 
 	// counted means that length was found by counting frames, since no header has it.
 	counted bool
@@ -52,21 +52,10 @@ func skim(w *fileReader) (Info, bool) {
 		return Info{}, false
 	}
 	s, ok := read(w)
-	if !ok || s.length <= 0 || !s.timeBase.Valid() {
+	if !ok {
 		return Info{}, false
 	}
-	info, err := s.toProbe(w.size).info(c)
-	if err != nil {
-		return Info{}, false
-	}
-	info.Size = w.size
-	if s.counted {
-		info.SetMeasuredDuration(float64(Rescale(s.length, s.timeBase, Microseconds)) / 1e6)
-	}
-	info.computeBitRate()
-	_, heard := info.Audio()
-	_, seen := info.Video()
-	return info, heard || seen
+	return s.describe(c, w.size)
 }
 
 // layouts names the channel layouts for one and two channels. More channels are left to FFmpeg.
@@ -81,7 +70,7 @@ func (s headerInfo) toProbe(size int64) probeJSON {
 	start, length := Rescale(s.start, s.timeBase, Microseconds), cmp.Or(s.duration, Rescale(s.length, s.timeBase, Microseconds))
 	p.Format.Duration = Microseconds.text(length)
 	p.Format.BitRate = intText(int64(float64(size) * 8 * 1e6 / float64(length)))
-	p.Format.Tags, p.Chapters = s.tags, make([]chapterJSON, len(s.chapters))
+	p.Format.Tags, p.Chapters = s.tags, make([]chapterJSON, s.chapters)
 	if s.video != nil {
 		p.Streams = append(p.Streams, *s.video)
 	}
@@ -121,7 +110,8 @@ type page struct {
 	err  error  // error that follows data
 }
 
-const pageSize = SniffLen
+// pageSize is how many bytes a buffered reader reads at once.
+const pageSize = 64 << 10
 
 // buffers are reused, since a scan reads the headers of thousands of files.
 var buffers = sync.Pool{New: func() any { return new([pageSize]byte) }}
@@ -131,7 +121,7 @@ func (w *fileReader) release() {
 	p := w.from.(*pageCache)
 	for i, one := range p.kept {
 		if one.data != nil {
-			buffers.Put((*[pageSize]byte)(one.data[:pageSize]))
+			putPage((*[pageSize]byte)(one.data[:pageSize]))
 		}
 		p.kept[i] = page{}
 	}
@@ -158,7 +148,7 @@ func (p *pageCache) page(at int64) *page {
 	one := &p.kept[p.next]
 	p.next = (p.next + 1) % len(p.kept)
 	if one.data == nil {
-		one.data = buffers.Get().(*[pageSize]byte)[:]
+		one.data = getPage()[:]
 	}
 	n, err := p.from.ReadAt(one.data[:pageSize], at)
 	if err == nil && n < pageSize {
@@ -166,4 +156,36 @@ func (p *pageCache) page(at int64) *page {
 	}
 	*one = page{at, one.data[:n], err}
 	return one
+}
+
+// getPage returns a buffer, which the caller passes to [putPage] afterwards.
+func getPage() *[pageSize]byte {
+	return buffers.Get().(*[pageSize]byte)
+}
+
+// putPage makes a buffer available again.
+func putPage(b *[pageSize]byte) {
+	buffers.Put(b)
+}
+
+// channelLayout names the layout of one or two channels.
+func channelLayout[N byte | uint16 | int](channels N) Text { return layouts[channels] }
+
+// describe describes a file as ffprobe would. ok is false if it has neither audio nor video.
+func (s headerInfo) describe(c Container, size int64) (info Info, ok bool) {
+	if s.length <= 0 || !s.timeBase.Valid() {
+		return Info{}, false
+	}
+	info, err := s.toProbe(size).info(c)
+	if err != nil {
+		return Info{}, false
+	}
+	info.Size = size
+	if s.counted {
+		info.SetMeasuredDuration(float64(Rescale(s.length, s.timeBase, Microseconds)) / 1e6)
+	}
+	info.computeBitRate()
+	_, heard := info.Audio()
+	_, seen := info.Video()
+	return info, heard || seen
 }

@@ -7,7 +7,7 @@ import (
 )
 
 // SniffLen is how many leading bytes of a file [Sniff] uses.
-const SniffLen = 64 << 10
+const SniffLen = pageSize
 
 // Sniff detects a file's container from its first bytes, ideally [SniffLen] of them. It rejects
 // text, images, playlists and everything else that it does not know. It checks only the start of
@@ -20,7 +20,7 @@ func Sniff(head []byte) (Container, bool) {
 	switch {
 	case isMOV(head):
 		return MOV, true
-	case bytes.HasPrefix(head, ebmlMagic):
+	case isEBML(head):
 		return sniffEBML(head)
 	case isMPEGTS(head):
 		return MPEGTS, true
@@ -180,7 +180,8 @@ func isMOV(head []byte) bool {
 	return false
 }
 
-var ebmlMagic = []byte{0x1a, 0x45, 0xdf, 0xa3}
+// isEBML reports whether head begins with an EBML header.
+func isEBML(head []byte) bool { return bytes.HasPrefix(head, []byte{0x1a, 0x45, 0xdf, 0xa3}) }
 
 // sniffEBML finds the DocType in an EBML header (RFC 8794, section 11.2).
 func sniffEBML(head []byte) (Container, bool) {

@@ -18,7 +18,7 @@ func FuzzSniff(f *testing.F) {
 		if ok != (c != "") {
 			t.Fatalf("container %q, ok %v, want %v", c, ok, (c != ""))
 		}
-		if ok && (c.Name() == "" || containers[c].audio == "") {
+		if ok && (c.Name() == "" || mimeType(c, Audio, "") == "") {
 			t.Fatalf("container %q is not in the tables", c)
 		}
 		if d, ok, _, err := SniffReader(bytes.NewReader(data)); err != nil || ok != (d != "") {

@@ -61,7 +61,6 @@ func FuzzSubtitles(f *testing.F) {
 		ParseASS(data)
 		PlaceOf(data, data)
 		captionsOf(data, data)
-		framePacking([]byte(data), []byte(packingSignatures["h264"]))
 		r := CaptionReader{frame: []byte(data)}
 		r.Write([]byte(data))
 		r.Channels()

@@ -13,24 +13,16 @@ const maxTagCount = 5000
 // HasTooManyTags reports whether an audio file has more tags than any program would write. It checks the
 // containers in which that is cheap, before ffprobe runs. For the others, ffprobe's resource limits
 // apply.
-func HasTooManyTags(r io.ReaderAt, size int64) bool {
-	w := &fileReader{from: r, size: size}
-	var at int64
-	for range maxID3Tags {
-		n, tag := id3Size(w.read(at, id3Header))
-		if !tag {
-			break
-		}
-		if w.id3Frames(at, at+n) > maxTagCount {
-			return true
-		}
-		at += n
-	}
-	if n := w.apeItems(); n > maxTagCount {
-		return true
-	}
-	buf := buffers.Get().(*[SniffLen]byte)
-	defer buffers.Put(buf)
+func HasTooManyTags(f io.ReaderAt, size int64) bool {
+	w := plainReader(f, size)
+	at, tooMany := w.tooManyFrames()
+	return tooMany || w.apeItems() > maxTagCount || w.tooManyComments(at)
+}
+
+// tooManyComments reports whether a FLAC or Ogg stream at an offset declares more than [maxTagCount] tags.
+func (w *fileReader) tooManyComments(at int64) bool {
+	buf := getPage()
+	defer putPage(buf)
 	head := w.readInto(buf[:], at)
 	if bytes.HasPrefix(head, []byte("fLaC")) {
 		return w.flacComments(at+4) > maxTagCount
@@ -104,4 +96,19 @@ func (w *fileReader) countComments(pos int64) int {
 		}
 	}
 	return 0
+}
+
+// tooManyFrames reports whether a leading tag has more than [maxTagCount] frames. If not, at is the offset after the tags.
+func (w *fileReader) tooManyFrames() (at int64, tooMany bool) {
+	for range maxID3Tags {
+		n, tag := id3Size(w.read(at, id3Header))
+		if !tag {
+			break
+		}
+		if w.id3Frames(at, at+n) > maxTagCount {
+			return 0, true
+		}
+		at += n
+	}
+	return at, false
 }

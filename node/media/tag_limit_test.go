@@ -7,7 +7,7 @@ import (
 )
 
 func TestCommentsAreCounted(t *testing.T) {
-	w := &fileReader{from: strings.NewReader("OpusTags\x02\x00\x00\x00xy\x07\x00\x00\x00"), size: 18}
+	w := plainReader(strings.NewReader("OpusTags\x02\x00\x00\x00xy\x07\x00\x00\x00"), 18)
 	if n := w.countComments(8); n != 7 {
 		t.Errorf("%d comments instead of 7", n)
 	}

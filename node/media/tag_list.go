@@ -81,7 +81,7 @@ func (t Tags) Names() []string {
 	t.standIn("description", "comment") // a Vorbis comment does not tell them apart
 	names := map[string]bool{}
 	for _, tag := range t {
-		unset := tag.Value == "0" && numberAtoms[tag.place().atoms] > 0 // as in COMPILATION=0
+		unset := tag.Value == "0" && numberSize(tag.place().atoms) > 0 // as in COMPILATION=0
 		if !unset && !privateTag.MatchString(tag.Name) {
 			names[tag.Name] = true
 		}
@@ -109,10 +109,7 @@ func ReadTags(f io.ReaderAt, size int64, info Info) (tags Tags, complete bool) {
 		}
 		tags.Fill(r.tags)
 	}
-	tags.standIn("synced_lyrics", LyricsTag)
-	tags.standIn("release_date", "date")
-	tags.convertOpusGain()
-	return slices.DeleteFunc(tags, func(t Tag) bool { return muxerTag.MatchString(t.Name) || staleTag.MatchString(t.Name) }), complete
+	return tags.forConversion(), complete
 }
 
 // convertOpusGain replaces R128 gains, which players read only for Opus, with ReplayGain. They count
@@ -145,21 +142,14 @@ func (t Tags) withOpusGain() Tags {
 func StaleTags(f io.ReaderAt, size int64, info Info) []string {
 	w := newFileReader(f, size)
 	defer w.release()
-	names := map[string]bool{}
 	switch {
 	case info.Kind != Video:
 	case info.Container == MOV:
-		names["iTunSMPB"] = true
+		return []string{"iTunSMPB"}
 	case info.Container == Matroska || info.Container == WebM:
-		for _, level := range w.matroskaTags() {
-			for name := range level {
-				if statisticsTag.MatchString(name) && len(names) < maxValues {
-					names[name], names[name+"-eng"] = true, true // FFmpeg appends the language of the tag
-				}
-			}
-		}
+		return w.statisticsTags()
 	}
-	return slices.Sorted(maps.Keys(names))
+	return nil
 }
 
 // readable converts a text to UTF-8 unless it already is.
@@ -211,4 +201,25 @@ func (r *tagReader) add(t Tag) {
 		}
 	}
 	r.tags = append(r.tags, t)
+}
+
+// forConversion returns the tags that a converted file should have. It may change t.
+func (t Tags) forConversion() Tags {
+	t.standIn("synced_lyrics", LyricsTag)
+	t.standIn("release_date", "date")
+	t.convertOpusGain()
+	return slices.DeleteFunc(t, func(tag Tag) bool { return isFromMuxer(tag.Name) || isStale(tag.Name) })
+}
+
+// statisticsTags returns FFmpeg's names of the tags that describe the encoding of a track, sorted.
+func (w *fileReader) statisticsTags() []string {
+	names := map[string]bool{}
+	for _, level := range w.matroskaTags() {
+		for name := range level {
+			if isStatistic(name) && len(names) < maxValues {
+				names[name], names[name+"-eng"] = true, true // FFmpeg appends the language of the tag
+			}
+		}
+	}
+	return slices.Sorted(maps.Keys(names))
 }

@@ -158,3 +158,18 @@ var (
 	// privateTag matches the notes of programs and devices. They are kept, but nobody misses them.
 	privateTag = regexp.MustCompile(`^$|^(itun[a-z]{4}$|itunes_|com\.|wm/|mp3gain_|encoded_by$|cdec$|writing_frontend$|gapless_playback$|hd_video$)`)
 )
+
+// placeOfID returns the place that has an ID3 frame or an MP4 atom, or the zero value.
+func placeOfID(id string) tagPlace { return placeByID[id] }
+
+// numberSize returns the size in bytes of the integer that an MP4 atom holds, or 0.
+func numberSize(atom string) int { return numberAtoms[atom] }
+
+// isFromMuxer reports whether FFmpeg writes a tag correctly for a new file.
+func isFromMuxer(name string) bool { return muxerTag.MatchString(name) }
+
+// isStale reports whether a tag describes the bytes of one file, and is wrong in any other.
+func isStale(name string) bool { return staleTag.MatchString(name) }
+
+// isStatistic reports whether a tag describes the encoding of one track.
+func isStatistic(name string) bool { return statisticsTag.MatchString(name) }

@@ -20,46 +20,14 @@ func (w *fileReader) allTags(info Info) (tags Tags, complete bool) {
 		tags, complete = w.section(end, w.size-end).listFields(c)
 		tags.Fill(before)
 	case WAV, AVI, AIFF, DSDIFF:
-		if tag := w.tagChunk(c); tag != nil {
-			tags, _, _ = tag.listFrames()
-			if meant := tag.id3InGBK(); meant != nil {
-				for _, t := range listTexts(tag.id3Texts()) {
-					if value := meant[t.Value]; value != "" && tags.Get(t.Name) != "" {
-						tags.Set(t.Name, value)
-					}
-				}
-			}
-		}
-		if c == WAV || c == AVI {
-			tags.Fill(w.listInfoChunks())
-		}
+		tags = w.listChunks(c)
 	case DSF:
-		if b := w.read(20, 8); b != nil {
-			if at := int64(binary.LittleEndian.Uint64(b)); at > 0 && at < w.size {
-				tags, _, complete = w.section(at, w.size-at).listFrames()
-			}
-		}
+		return w.listDSF()
 	case ASF:
-		var r tagReader
-		for _, f := range w.asfFields() {
-			if f.isText && f.name != "WM/Track" && r.fits(f.size) { // which counts from zero
-				text := asfCursor{w.read(f.at, int(f.size)), false}
-				r.add(Tag{label: f.name, Value: text.text(int(f.size))})
-			}
-		}
-		tags = r.tags
-		tags.standIn("author", "artist")
-		tags.standIn("description", "comment")
+		tags = w.listASF()
 	case MP3, AAC, WavPack, APE, MPC7, MPC8, TTA:
 		tags, _, complete = w.listFrames()
-		var r tagReader
-		ape := w.apeTexts(maxLyrics)
-		for _, name := range ape.order {
-			if !strings.HasPrefix(name, "cover art") {
-				r.add(Tag{label: ape.spelling[name], Value: ape.values[name]})
-			}
-		}
-		tags.Fill(r.tags)
+		tags.Fill(w.listAPE())
 		tags.Fill(listTexts(w.id3v1Texts()))
 	}
 	return tags, complete
@@ -115,7 +83,7 @@ var moreRIFFNames = map[string]string{"isft": "encoder", "ismp": "timecode", "it
 // listInfoChunks reads the INFO lists of a WAV or AVI file.
 func (w *fileReader) listInfoChunks() Tags {
 	var r tagReader
-	w.eachChunk(12, riff, func(c chunk) {
+	w.eachChunk(riff.head, riff, func(c chunk) {
 		if c.kind != "LIST" || string(w.read(c.at, 4)) != "INFO" || !r.fits(c.to-c.at) {
 			return
 		}
@@ -127,5 +95,60 @@ func (w *fileReader) listInfoChunks() Tags {
 			r.add(Tag{label: cmp.Or(riffNames[id], moreRIFFNames[id], strings.ToUpper(id)), Value: cmp.Or(decoded[value], value)})
 		}
 	})
+	return r.tags
+}
+
+// listChunks reads the ID3 chunk and the INFO lists of a WAV, AVI, AIFF or DSDIFF file.
+func (w *fileReader) listChunks(c Container) (tags Tags) {
+	if tag := w.tagChunk(c); tag != nil {
+		tags, _, _ = tag.listFrames()
+		if meant := tag.id3InGBK(); meant != nil {
+			for _, t := range listTexts(tag.id3Texts()) {
+				if value := meant[t.Value]; value != "" && tags.Get(t.Name) != "" {
+					tags.Set(t.Name, value)
+				}
+			}
+		}
+	}
+	if c == WAV || c == AVI {
+		tags.Fill(w.listInfoChunks())
+	}
+	return tags
+}
+
+// listDSF reads the ID3 tag of a DSF file. complete is false if it is missing or damaged.
+func (w *fileReader) listDSF() (tags Tags, complete bool) {
+	if b := w.read(dsfTagOffset, 8); b != nil {
+		if at := int64(binary.LittleEndian.Uint64(b)); at > 0 && at < w.size {
+			tags, _, complete = w.section(at, w.size-at).listFrames()
+		}
+	}
+	return tags, complete
+}
+
+// listASF reads the text fields of the header.
+func (w *fileReader) listASF() Tags {
+	var r tagReader
+	for _, f := range w.asfFields() {
+		if f.isText && f.name != "WM/Track" && r.fits(f.size) { // which counts from zero
+			text := asfCursor{w.read(f.at, int(f.size)), false}
+			r.add(Tag{label: f.name, Value: text.text(int(f.size))})
+		}
+	}
+	tags := r.tags
+	tags.standIn("author", "artist")
+	tags.standIn("description", "comment")
+	return tags
+}
+
+// listAPE reads the text fields of the trailing APEv2 tag.
+func (w *fileReader) listAPE() Tags {
+	var r tagReader
+	fields := w.apeTexts(maxLyrics)
+	for _, name := range fields.order {
+		if !strings.HasPrefix(name, "cover art") {
+			r.add(Tag{label: fields.spelling[name], Value: fields.values[name]})
+		}
+	}
 	return r.tags
 }

@@ -37,7 +37,7 @@ func (w *fileReader) listFrames() (tags Tags, end int64, ok bool) {
 func (r *tagReader) addFrame(id string, b []byte, dates *tagSet) {
 	texts := &id3Texts{encoding: b[0], rest: b[1:], order: []byte{0xff, 0xfe}}
 	next := func() string { return readable(texts.next()) }
-	name := cmp.Or(placeByID[id].name, id)
+	name := cmp.Or(placeOfID(id).name, id)
 	var whole []byte
 	if len(id) == 4 {
 		whole = id3Frame(id, b)
@@ -51,14 +51,14 @@ func (r *tagReader) addFrame(id string, b []byte, dates *tagSet) {
 	case (name == "comment" || name == LyricsTag) && len(b) > 4:
 		texts.rest = b[4:]
 		about, value := next(), next()
-		frame := textFrame(placeByID[id].frames[:4], string(b[1:4]), about, value)
+		frame := textFrame(placeOfID(id).frames[:4], string(b[1:4]), about, value)
 		if name == "comment" && about != "" && !strings.HasPrefix(about, "ID3v1") {
 			name = about
 		}
 		r.add(Tag{label: name, Value: value, frame: frame})
 	case id == "SYLT" || id == "SLT":
 		var found lyrics
-		found.frame(&fileReader{from: bytes.NewReader(b), size: int64(len(b))}, id, 0, int64(len(b)))
+		found.frame(plainReader(bytes.NewReader(b), int64(len(b))), id, 0, int64(len(b)))
 		r.add(Tag{label: "synced_lyrics", Value: strings.Join(found.texts, ""), frame: id3Frame("SYLT", b)})
 	case id == "UFID" && string(owner)+"\x00" == musicBrainzOwner:
 		r.add(Tag{label: "musicbrainz_trackid", Value: string(data)})

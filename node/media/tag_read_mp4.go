@@ -23,7 +23,7 @@ func (w *fileReader) listAtoms() (Tags, bool) {
 				continue
 			}
 			name := w.itemName(item)
-			if n := number([]byte(item.kind)); n >= 1 && n <= uint64(len(keys)) && r.fits(keys[n-1].to-keys[n-1].from) {
+			if n := bigEndian([]byte(item.kind)); n >= 1 && n <= uint64(len(keys)) && r.fits(keys[n-1].to-keys[n-1].from) {
 				name = string(w.content(keys[n-1]))
 			}
 			r.addItem(w, name, item)
@@ -38,7 +38,7 @@ func (w *fileReader) listAtoms() (Tags, bool) {
 		case a.kind == "loci":
 			old.add(Tag{label: "location", Value: coordinates(b)})
 		default: // a length, a language and the text
-			old.add(Tag{label: placeByID[a.kind].name, Value: string(b[4:min(len(b), 4+int(number(b[:2])))])})
+			old.add(Tag{label: placeOfID(a.kind).name, Value: string(b[4:min(len(b), 4+int(bigEndian(b[:2])))])})
 		}
 	}
 	if old.tags.Get("description") == old.tags.Get("comment") { // FFmpeg writes a comment twice
@@ -51,7 +51,7 @@ func (w *fileReader) listAtoms() (Tags, bool) {
 // itemName returns the name of an item of the tag list, or "" if it has none in other formats.
 func (w *fileReader) itemName(item atom) string {
 	if item.kind != "----" {
-		return placeByID[item.kind].name
+		return placeOfID(item.kind).name
 	}
 	b := w.content(w.descend(item, "name"))
 	return string(b[min(4, len(b)):])
@@ -64,18 +64,18 @@ func (r *tagReader) addItem(w *fileReader, name string, item atom) {
 		if part.kind != "data" || len(b) <= 8 {
 			continue
 		}
-		kind, b := number(b[:4]), b[8:]
+		kind, b := bigEndian(b[:4]), b[8:]
 		t := Tag{label: name, Value: string(b)}
-		switch n := number(b); {
+		switch n := bigEndian(b[:min(len(b), 8)]); {
 		case (item.kind == "trkn" || item.kind == "disk") && len(b) >= 6:
-			t.Value = fmt.Sprintf("%d/%d", number(b[2:4]), number(b[4:6]))
+			t.Value = fmt.Sprintf("%d/%d", bigEndian(b[2:4]), bigEndian(b[4:6]))
 		case item.kind == "gnre" && n >= 1 && n <= uint64(len(genres)):
 			t.Value = genres[n-1]
-		case numberAtoms[item.kind] > 0 && kind != textItem && (n > 0 || item.kind == "tvsn"): // iTunes writes 0 for "not set"
+		case numberSize(item.kind) > 0 && kind != textItem && (n > 0 || item.kind == "tvsn"): // iTunes writes 0 for "not set"
 			t.Value = strconv.FormatUint(n, 10)
 		case name != "" && (kind == textItem || kind == binaryItem && item.kind[0] == 0xa9):
 		default:
-			if item.kind[0] != 0 && placeByID[item.kind].name == "" && !staleTag.MatchString(CanonicalTag(name)) {
+			if item.kind[0] != 0 && placeOfID(item.kind).name == "" && !isStale(CanonicalTag(name)) {
 				r.tags = append(r.tags, Tag{atom: tagBox(item.kind, w.content(item))})
 			}
 			return

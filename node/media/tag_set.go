@@ -59,7 +59,7 @@ func (l *tagSet) kept(translated map[string]string) (tags map[string]Text, ok bo
 		if other := translated[own]; other != "" {
 			name = other
 		}
-		if !isKept[name] {
+		if !keepsTag(name) {
 			continue
 		}
 		if _, there := tags[name]; there {

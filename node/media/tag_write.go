@@ -85,7 +85,7 @@ func (t Tags) joined(withTotal ...string) (all Tags) {
 
 // patchWAV appends an ID3 chunk, since the INFO list has a place for only a few tags.
 func (w *fileReader) patchWAV(tags Tags) []Patch {
-	tag := id3Of(tags.frames(), 0)
+	tag := encodeID3(tags)
 	tag = append(tag, make([]byte, len(tag)%2)...)
 	chunk := slices.Concat(make([]byte, w.size%2), binary.LittleEndian.AppendUint32([]byte("id3 "), uint32(len(tag))), tag)
 	size := w.size + int64(len(chunk)) - 8

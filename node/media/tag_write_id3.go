@@ -76,3 +76,14 @@ func (t Tag) newFrames() []byte {
 		return textFrame(id, "", t.Value)
 	}
 }
+
+// encodeID3 returns tags as an ID3v2.3 tag.
+func encodeID3(tags Tags) []byte {
+	return id3Of(tags.frames(), 0)
+}
+
+// encodeID3Cover returns an ID3v2.3 tag with a front cover of that MIME type.
+func encodeID3Cover(picture []byte, kind string) []byte {
+	body := slices.Concat([]byte{0}, []byte(kind), []byte{0, frontPicture, 0}, picture)
+	return id3Of(id3Frame("APIC", body), 0)
+}

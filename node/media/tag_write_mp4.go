@@ -60,7 +60,7 @@ const (
 // item returns t in its own atom if it has one that can hold the value, and else in a freeform one.
 func (t Tag) item() []byte {
 	kind, _, _ := strings.Cut(t.place().atoms, " ")
-	switch size := numberAtoms[kind]; {
+	switch size := numberSize(kind); {
 	case kind == "trkn" || kind == "disk":
 		first, second, _ := strings.Cut(t.Value, "/")
 		if n, of := Text(first).Count(1<<15-1), Text(second).Count(1<<15-1); n > 0 && (of > 0 || second == "") {
@@ -86,7 +86,7 @@ func freeformItem(name, value string) []byte {
 
 // shiftChunkOffsets adds by to all chunk offsets in a moov box (ISO/IEC 14496-12, section 8.7.5).
 func shiftChunkOffsets(index []byte, by int64) bool {
-	w := &fileReader{from: bytes.NewReader(index), size: int64(len(index))}
+	w := plainReader(bytes.NewReader(index), int64(len(index)))
 	all, ok := w.atoms(8, w.size)
 	for _, a := range all {
 		if a.kind != "trak" {

@@ -21,7 +21,7 @@ func (w *fileReader) commentWith(at, n int64, tags Tags) []byte {
 	}
 	ok := w.fields(at, n, func(at, n int64) bool {
 		field := string(w.read(at, int(n)))
-		if name, _, _ := strings.Cut(field, "="); muxerTag.MatchString(strings.ToLower(name)) {
+		if name, _, _ := strings.Cut(field, "="); isFromMuxer(strings.ToLower(name)) {
 			fields = append(fields, field)
 		}
 		return true
@@ -57,7 +57,7 @@ func (w *fileReader) patchFLAC(tags Tags) []Patch {
 		if head == nil {
 			return nil
 		}
-		n, ok := int64(number(head[1:])), true
+		n, ok := int64(bigEndian(head[1:])), true
 		switch kind := head[0] &^ flacLast; kind {
 		case flacPadding:
 		case flacComment:
@@ -90,7 +90,7 @@ func (w *fileReader) oggHeadersWith(stream *oggStream, tags Tags) [][]byte {
 	case string(in.read(0, len(vorbis))) == vorbis:
 		spans, ok := stream.packet()
 		spans.from = w.from
-		comment, setup := in.commentWith(at, n, tags), (&fileReader{from: &spans, size: spans.size}).read(0, int(spans.size))
+		comment, setup := in.commentWith(at, n, tags), plainReader(&spans, spans.size).read(0, int(spans.size))
 		if ok && comment != nil && setup != nil {
 			return [][]byte{slices.Concat([]byte(vorbis), comment, []byte{framing}), setup}
 		}

@@ -102,3 +102,6 @@ func lowered(tags map[string]Text) map[string]Text {
 	}
 	return lower
 }
+
+// keepsTag reports whether a lower-case name is an alias of a tag that malla keeps.
+func keepsTag(name string) bool { return isKept[name] }

@@ -36,7 +36,7 @@ const MaxTimedCues = 100_000
 // index or the packet headers, and decodes nothing. It returns nil for other containers, and if the
 // file is damaged or does not match info. The error is a read error.
 func Timeline(f io.ReaderAt, size int64, info Info) ([]TrackTimes, error) {
-	w := &fileReader{from: f, size: size}
+	w := plainReader(f, size)
 	frames := map[int]float64{}
 	for _, s := range info.Streams {
 		frames[s.Index] = s.FrameSeconds()

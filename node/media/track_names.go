@@ -42,7 +42,7 @@ func (w *fileReader) addTrackNames(info *Info) {
 		}
 		switch {
 		case strings.HasPrefix(s.Title, name):
-		case s.IsExtra() && !extraTitle.MatchString(name): // the title so far is the purpose from its flags
+		case s.IsExtra() && !(Stream{Type: s.Type, Title: name}).IsExtra(): // the title so far is the purpose from its flags
 			s.Title = Text(name).line(max(0, maxTitleBytes-len(s.Title)-3)) + " (" + s.Title + ")"
 		default:
 			s.Title = name

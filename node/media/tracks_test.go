@@ -49,20 +49,33 @@ func TestTracksAreChosenByPurpose(t *testing.T) {
 	}
 }
 
+// discardPiece returns a piece that drops what is written to it.
+func discardPiece(int) (io.WriteCloser, error) { return discardedPiece{io.Discard}, nil }
+
 type discardedPiece struct{ io.Writer }
 
 func (discardedPiece) Close() error { return nil }
 
-func FuzzSplit(f *testing.F) {
+func FuzzSplitTransport(f *testing.F) {
 	frame := append([]byte{tsSync, 0x40, 33, 0x10, 0, 0, 1, 0xc0, 0, 0, 0x80, 0x80, 5, 0x21}, make([]byte, tsSize-14)...)
 	f.Add([]byte{0xff, 0xff, 0xf0, 0, 3, 0xe0, 33, 0xf0, 5, 0x0a, 3, 'e', 'n', 'g'}, frame)
-	f.Add([]byte{}, append([]byte(oggMark+"\x02"), frame[14:]...))
 	f.Fuzz(func(t *testing.T, table, rest []byte) {
-		for c, file := range map[Container][]byte{Ogg: rest, Matroska: rest, MPEGTS: slices.Concat(tablePackets(0, 0, []byte{0, 1, 0xe0, 32}), tablePackets(32, 2, table), rest)} {
+		file := slices.Concat(tablePackets(0, 0, []byte{0, 1, 0xe0, 32}), tablePackets(32, 2, table), rest)
+		tracksChange(bytes.NewReader(file), Info{Container: MPEGTS, Size: int64(len(file)), Streams: []Stream{{Type: "subtitle"}}})
+		pieces := &pieceWriter{create: discardPiece}
+		pieces.splitTransport(bytes.NewReader(file), 0)
+	})
+}
+
+func FuzzSplit(f *testing.F) {
+	f.Add(append([]byte("\x47\x40\x21\x10\x00\x00\x01\xc0\x00\x00\x80\x80\x05\x21"), make([]byte, 174)...))
+	f.Add(append([]byte("OggS\x00\x02"), make([]byte, 174)...))
+	f.Fuzz(func(t *testing.T, file []byte) {
+		for _, c := range []Container{Ogg, Matroska, MPEGTS} {
 			info := Info{Container: c, Size: int64(len(file)), Duration: 60, Streams: []Stream{{Type: "subtitle"}}}
 			LooksSpliced(bytes.NewReader(file), info)
 			EndsWithSubtitles(bytes.NewReader(file), info)
-			Split(bytes.NewReader(file), info, func(int) (io.WriteCloser, error) { return discardedPiece{io.Discard}, nil })
+			Split(bytes.NewReader(file), info, discardPiece)
 		}
 	})
 }

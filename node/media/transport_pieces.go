@@ -84,14 +84,14 @@ type tsTrack struct {
 // never jumps.
 type tsSplitter struct {
 	*tuner
-	pieces   *Pieces
+	pieces   *pieceWriter
 	tracks   []*tsTrack
 	byPID    map[int]*tsTrack
 	offsets  []int64 // of the current clock and of the one before
 	now, end int64   // latest decoding time, and the end of the latest frame
 }
 
-func (p *Pieces) splitTransport(r io.Reader, programme int) error {
+func (p *pieceWriter) splitTransport(r io.Reader, programme int) error {
 	s := tsSplitter{tuner: newTuner(programme), pieces: p, end: tsOrigin}
 	err := eachTSPacket(r, s.write)
 	for _, t := range s.tracks {

@@ -23,7 +23,9 @@ func (w *fileReader) unsync(at, n int64) *fileReader {
 		all += int64(len(u.piece(from)))
 		u.ends = append(u.ends, all)
 	}
-	return &fileReader{from: &pageCache{from: u}, size: all, err: w.err}
+	plain := newFileReader(u, all)
+	plain.err = w.err
+	return plain
 }
 
 // piece reads the page that starts at from, without the inserted zeros.

@@ -25,7 +25,7 @@ type EditableFile interface {
 // Apply corrects the header of a file that FFmpeg has written. A Matroska file must have
 // [HeaderPadding]. A file that cannot be corrected stays unchanged; the errors are those of f.
 func (h VideoHeader) Apply(f EditableFile, size int64, c Container) error {
-	w := &fileReader{from: f, size: size}
+	w := plainReader(f, size)
 	switch c {
 	case MOV:
 		return h.applyMP4(f, w)
@@ -87,7 +87,7 @@ func (h VideoHeader) applyMP4(f EditableFile, w *fileReader) error {
 	if h.Encoded {
 		stale = append(stale, "dvcC", "dvvC", "dvwC")
 	}
-	if h.Stereo != "" && framePacking(w.readUpTo(old.To, mib), []byte(packingSignatures["h264"])) != "" {
+	if h.Stereo != "" && framePacking(w.readUpTo(old.To, mib), "h264") != "" {
 		h.Stereo = ""
 	}
 	moov, missing := w.read(old.From, int(old.To-old.From)), h.mp4Boxes()

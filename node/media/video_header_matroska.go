@@ -10,7 +10,7 @@ import (
 // of a Matroska file.
 const HeaderPadding = 1024
 
-// Elements of RFC 9559.
+// Elements that a rewritten header has.
 const (
 	idCRC            = 0xbf
 	idSeek           = 0x4dbb
@@ -32,11 +32,12 @@ const (
 // clusters stay where the cues point. It leaves the 3D layout to FFmpeg, since that also changes
 // the display size.
 func (h VideoHeader) applyMatroska(f EditableFile, w *fileReader) error {
+	const maxTracksEnd = 64 << 20
 	var parts []segmentPart
 	first, _ := w.segment(func(p segmentPart) { parts = append(parts, p) })
 	t := slices.IndexFunc(parts, func(p segmentPart) bool { return p.id == idTracks })
 	v := slices.IndexFunc(parts, func(p segmentPart) bool { return p.id == idVoid && p.to == first })
-	if t < 2 || v < t || parts[0].id != idSeekHead || parts[1].id != idVoid || parts[t].to > maxMoovSize {
+	if t < 2 || v < t || parts[0].id != idSeekHead || parts[1].id != idVoid || parts[t].to > maxTracksEnd {
 		return w.err
 	}
 	read := func(p segmentPart) ebml { return ebml{p.id, w.read(p.at, int(p.to-p.at))} }

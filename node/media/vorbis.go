@@ -68,7 +68,7 @@ func (c *vorbisComment) field(w *fileReader, at, n int64) bool {
 	case strings.HasPrefix(lower, "chapter"), strings.HasPrefix(lower, "waveformatextensible"), strings.Contains(lower, "\x00"):
 		return false // FFmpeg interprets these
 	case n > maxComment:
-		return !isKept[lower] && vorbisNames[lower] == "" // lyrics, for example
+		return !keepsTag(lower) && vorbisNames[lower] == "" // lyrics, for example
 	}
 	value, _, _ = bytes.Cut(value, []byte{0})
 	c.labels.join(string(name), string(value))
@@ -81,7 +81,7 @@ func (c *vorbisComment) base64Picture(w *fileReader, at, n int64) bool {
 	if n%4 != 0 || !text.valid() {
 		return false
 	}
-	inner := &fileReader{from: &pageCache{from: text}, size: n / 4 * 3}
+	inner := newFileReader(text, n/4*3)
 	last := w.read(at+n-2, 2)
 	inner.size -= int64(bytes.Count(last, []byte("=")))
 	ok := c.picture(inner, 0, inner.size)
@@ -146,7 +146,7 @@ func (c *vorbisComment) picture(w *fileReader, at, n int64) bool {
 	if n < least || size == 0 || size > 60 {
 		return false
 	}
-	codec, known := pictureTypes[string(w.read(at, int(size)))]
+	codec, known := pictureType(string(w.read(at, int(size))))
 	if !known {
 		return false
 	}
@@ -172,7 +172,7 @@ func (c *vorbisComment) picture(w *fileReader, at, n int64) bool {
 // in. in is nil if there is none.
 func (w *fileReader) vorbisComment(c Container) (in *fileReader, at, n int64) {
 	if c == FLAC {
-		for at := int64(4); !w.mustStop(); {
+		for at := int64(4); w.err == nil; {
 			b := w.read(at, 4)
 			if b == nil {
 				break
@@ -198,7 +198,7 @@ func (w *fileReader) vorbisComment(c Container) (in *fileReader, at, n int64) {
 		return nil, 0, 0
 	}
 	spans.from = w.from
-	inner := &fileReader{from: &pageCache{from: &spans}, size: spans.size}
+	inner := newFileReader(&spans, spans.size)
 	for _, mark := range []string{"\x03vorbis", "OpusTags"} {
 		if string(inner.read(0, len(mark))) == mark {
 			return inner, int64(len(mark)), inner.size - int64(len(mark))

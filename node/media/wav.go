@@ -20,10 +20,11 @@ func readWAV(w *fileReader) (s headerInfo, ok bool) {
 	}
 	var said tagSet
 	var tag *id3Tag
+	var inTag *fileReader
 	var frame int64 // bytes per sample across all channels
 	for at := int64(12); at < w.size; {
 		b := w.read(at, 8)
-		if b == nil || w.mustStop() {
+		if b == nil || w.err != nil {
 			return s, false
 		}
 		kind, n := string(b[:4]), int64(binary.LittleEndian.Uint32(b[4:]))
@@ -60,8 +61,9 @@ func readWAV(w *fileReader) (s headerInfo, ok bool) {
 			if tag != nil {
 				return s, false
 			}
-			tag, _, ok = readID3(w.section(at, n))
-			ok = ok && tag.chapters == nil
+			inTag = w.section(at, n)
+			tag, _, ok = readID3(inTag)
+			ok = ok && tag.chapters == 0
 		case "JUNK", "PAD ", "fact", "PEAK", "FLLR", "smpl", "inst":
 		default: // such as cue points, which are chapters
 			ok = false
@@ -76,11 +78,11 @@ func readWAV(w *fileReader) (s headerInfo, ok bool) {
 		s.covers = tag.covers
 	}
 	if tag != nil && len(said.order) == 0 {
-		s.tags, ok = tag.labels.id3Tags()
+		s.tags, ok = tag.id3Tags()
 	} else {
 		s.tags, ok = said.kept(riffNames)
 	}
-	return s, ok && s.length > 0 && (tag == nil || tag.file.err == nil)
+	return s, ok && s.length > 0 && (tag == nil || inTag.err == nil)
 }
 
 // readPCMFormat reads the fmt chunk of a PCM file. It returns the bytes per sample across all channels, or
@@ -100,7 +102,7 @@ func (s *streamJSON) readPCMFormat(b []byte) int64 {
 		if len(b) != 40 || string(b[26:]) != rest || binary.LittleEndian.Uint16(b[18:]) != bits || places[binary.LittleEndian.Uint32(b[20:])] != channels {
 			return 0
 		}
-		kind, s.Layout = binary.LittleEndian.Uint16(b[24:]), layouts[channels]
+		kind, s.Layout = binary.LittleEndian.Uint16(b[24:]), channelLayout(channels)
 	} else if len(b) > 18 {
 		return 0
 	}
