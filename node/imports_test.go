@@ -133,7 +133,7 @@ var mayImport = map[string][]string{
 	"node/convert/spec/spectest":          {"node/convert/spec"},
 	"node/subtitles/subtitlestest":        {"node/subtitles"},
 	"node/ingest/ingesttest":              {"blobs", "cluster/state", "node/ffmpeg/ffmpegtest"},
-	"node/stream/transcode/transcodetest": {"node/stream/transcode", "node/ffmpeg", "node/ffmpeg/ffmpegtest", "node/media/mediatest"},
+	"node/stream/transcode/transcodetest": {"node/media", "node/stream/transcode", "node/ffmpeg", "node/ffmpeg/ffmpegtest", "node/media/mediatest"},
 
 	"node/tools/mesh": {"httpapi", "tools", "node/ports", "node/process"},
 	"node/demo":       {"httpapi/api", "node/ffmpeg", "node/media", "node/ports", "node/process", "blobs/files", "cluster/cgroup"}, // a client of its nodes
@@ -151,6 +151,35 @@ var mayImport = map[string][]string{
 	"node/tools/chaos/testdata":      {"cluster/state"},
 	"cluster/state/statetest":        {"cluster/state"}, // for tests
 	"cluster/state/testdata/release": {"cluster/state"}, // likewise
+}
+
+// mediaLayers lists the packages below node/media, from the lowest layer up. Each may import node/media and those
+// of lower layers, and nothing else of malla. Any other folder that may import node/media may import them too.
+var mediaLayers = [][]string{
+	{"internal/binio", "charset", "subtitle", "internal/mediatest"},
+	{"internal/demux", "tagmap"},
+	{"ffprobe"},
+	{"artwork", "videocodec"},
+	{"id3"},
+	{"ape"},
+	{"mpegaudio", "xiph", "riff", "asf"},
+	{"mp4", "matroska", "mpeg"},
+	{"mediafile", "indexer"},
+}
+
+// mediaImports returns what a package below node/media may import. ok is false for any other folder.
+func mediaImports(folder string) (allowed []string, ok bool) {
+	name, below := strings.CutPrefix(folder, "node/media/")
+	allowed = []string{"node/media"}
+	for _, layer := range mediaLayers {
+		if below && slices.Contains(layer, name) {
+			return allowed, true
+		}
+		for _, lower := range layer {
+			allowed = append(allowed, "node/media/"+lower)
+		}
+	}
+	return nil, false
 }
 
 // withRoutes is what every package with routes may import, and more. A package below httpapi that needs no more has no
@@ -172,6 +201,7 @@ var onlyIn = map[string][]string{
 	"github.com/coreos/go-oidc/v3/oidc":          {"httpapi/auth"},
 	"golang.org/x/oauth2":                        {"httpapi/auth"},
 	"code.dny.dev/ssrf":                          {"node/webhooks"},
+	"github.com/Eyevinn/mp4ff/mp4":               {"node/stream"}, // for writing; node/media/mp4 reads
 	"github.com/coder/websocket":                 {"httpapi/jellyfin"},
 	"github.com/cenkalti/backoff/v5":             {"blobs/retry"},
 	"github.com/tidwall/btree":                   {"cluster/memdb", "node/library/catalog"},
@@ -253,6 +283,11 @@ func refuse(from, target string) string {
 	allowed, known := mayImport[rule]
 	if !known && path.Dir(from) == "httpapi" {
 		allowed, known = withRoutes(), true
+	}
+	if !known {
+		allowed, known = mediaImports(from)
+	} else if path.Dir(ours) == "node/media" {
+		ours = "node/media"
 	}
 	switch {
 	case !known:

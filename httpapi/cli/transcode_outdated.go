@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"malla/httpapi/api"
-	"malla/node/media"
+	"malla/node/media/mediafile"
 )
 
 // Nodes below format level 10 give surround sound the bit rate of stereo. Such results are made again.
@@ -24,7 +24,7 @@ func (f *transcodeFile) isOutdated(record transcodeRecord) bool {
 		return false
 	}
 	defer file.Close()
-	return media.HasSurroundBelow(file, record.Output.Size, aboveStereo)
+	return mediafile.HasSurroundBelow(file, record.Output.Size, aboveStereo)
 }
 
 // hasFullAudio reports whether the result of a job need not be made again. Older nodes show no recipe. If a newer

@@ -21,6 +21,7 @@ import (
 	"malla/cluster/state"
 	"malla/node/library/sidecar"
 	"malla/node/media"
+	"malla/node/media/mediafile"
 	"malla/node/pipeline"
 )
 
@@ -136,7 +137,7 @@ func (s *Syncer) read(ctx context.Context, f *folder) error {
 		if err != nil {
 			return fmt.Errorf("read %s: %w", one.Content.Blob.Ref.Short(), err)
 		}
-		tags, _ := media.ReadTags(readerAt{src}, src.Size(), media.Info{Container: media.Container(one.Content.Container), Kind: media.Audio})
+		tags, _ := mediafile.ReadTags(readerAt{src}, src.Size(), media.Info{Container: media.Container(one.Content.Container), Kind: media.Audio})
 		one.embedded = tags.Get("cuesheet")
 		src.Close()
 	}

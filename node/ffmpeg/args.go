@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"malla/node/media"
+	"malla/node/media/tagmap"
 )
 
 // MaxAlloc is the largest single allocation that ffmpeg may make, in bytes.
@@ -34,11 +35,11 @@ func QuietArgs(level string, threads int) []string {
 // probeEntries lists the only entries requested from ffprobe, which keeps its output small.
 var probeEntries = strings.Join([]string{
 	"format=duration,bit_rate,start_time",
-	"format_tags=major_brand,encoder,creation_time," + strings.Join(media.TagAliases(), ","),
+	"format_tags=major_brand,encoder,creation_time," + strings.Join(tagmap.Aliases(), ","),
 	"stream=index,codec_type,codec_name,codec_tag_string,profile,pix_fmt,width,height,sample_aspect_ratio,field_order,avg_frame_rate,r_frame_rate,nb_frames," +
 		"color_range,color_space,color_transfer,color_primaries," +
 		"channels,channel_layout,sample_rate,sample_fmt,bits_per_raw_sample,bit_rate,duration,start_time",
-	"stream_tags=duration,duration-eng,number_of_frames,number_of_frames-eng,alpha_mode,stereo_mode,mimetype,filename," + strings.Join(media.TagAliases(), ","),
+	"stream_tags=duration,duration-eng,number_of_frames,number_of_frames-eng,alpha_mode,stereo_mode,mimetype,filename," + strings.Join(tagmap.Aliases(), ","),
 	"stream_disposition=default,attached_pic,original,dub,comment,visual_impaired,descriptions,hearing_impaired,captions,forced",
 	"stream_side_data_list", // all of it: FFmpeg 4.4 cannot select a part
 	"chapter=id,end_time",

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"malla/node/media"
+	"malla/node/media/mp4"
 )
 
 // CodecHeader returns the header of an encoded segment. It is nil for codecs that need none, and for an
@@ -18,7 +18,7 @@ func CodecHeader(path string) []byte {
 		return nil
 	}
 	defer f.Close()
-	return media.CodecHeader(f, size)
+	return mp4.CodecHeader(f, size)
 }
 
 // builtEncoders lists the encoders whose headers depend on their version. Each has buildBits in the result of

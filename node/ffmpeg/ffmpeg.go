@@ -1,7 +1,7 @@
 // Package ffmpeg finds, runs and limits ffmpeg and ffprobe, and probes media files with them. No other
 // package starts them. It knows nothing about jobs: its callers build their own arguments, from the parts here.
 //
-// All input is untrusted. [media.Sniff] identifies each file first, ffprobe and ffmpeg read it with
+// All input is untrusted. [mediafile.Sniff] identifies each file first, ffprobe and ffmpeg read it with
 // fixed allow lists of containers, decoders and protocols ([Params.GuardArgs]), and [Policy] must accept it
 // before anything decodes it. Each child runs in its own process group with limits on memory, CPU time, output
 // size and time without progress. [Runner.Skim] reads files whose headers are sufficient without starting a

@@ -13,18 +13,20 @@ import (
 	"slices"
 
 	"malla/node/media"
+	"malla/node/media/artwork"
+	"malla/node/media/mediafile"
 )
 
 // RepairCover returns the cover of a file as an upright JPEG or PNG, which every player shows. picture
 // is nil if FFmpeg finds such a cover by itself, if there is none, or if it is damaged.
 func (r *Runner) RepairCover(ctx context.Context, p Params, f *MultiFile) (cover media.Stream, picture []byte, err error) {
 	defer r.RecoverParser()
-	data, codec := media.FindCover(f, f.Size, p.Info.Container)
+	data, codec := mediafile.FindCover(f, f.Size, p.Info.Container)
 	if data == nil {
 		return cover, nil, nil
 	}
 	known, _ := p.Info.Cover()
-	if turn := media.OrientationOf(data); codec != "mjpeg" && codec != "png" || turn != (media.Orientation{}) {
+	if turn := artwork.OrientationOf(data); codec != "mjpeg" && codec != "png" || turn != (artwork.Orientation{}) {
 		data, err = r.uprightJPEG(ctx, p, data, codec, turn)
 		if told := (*Error)(nil); err != nil && (!errors.As(err, &told) || told.Kind == Busy || told.Kind == DiskFull) {
 			return cover, nil, err
@@ -50,7 +52,7 @@ func PictureInput(path, codec string) []string {
 
 // uprightJPEG converts a picture, with temporary files beside p.Output. It turns the picture itself,
 // since FFmpeg's releases differ in whether they do.
-func (r *Runner) uprightJPEG(ctx context.Context, p Params, picture []byte, codec string, turn media.Orientation) ([]byte, error) {
+func (r *Runner) uprightJPEG(ctx context.Context, p Params, picture []byte, codec string, turn artwork.Orientation) ([]byte, error) {
 	from := p.Output + ".picture"
 	p.Output, p.Threads, p.MaxBytes = p.Output+".cover", 1, media.MaxCover
 	defer os.Remove(from)

@@ -8,6 +8,8 @@ import (
 	"strconv"
 
 	"malla/node/media"
+	"malla/node/media/indexer"
+	"malla/node/media/matroska"
 )
 
 // Index lists the video packets of the file at the absolute path without decoding them. It blocks
@@ -42,7 +44,7 @@ func (r *Runner) IndexCopy(ctx context.Context, path string, info media.Info) (m
 
 // IndexBlocks is like [Runner.Index] for a Matroska file that was written to blocks. The file at path
 // needs only its [media.Outline]. If ok is false, Index has to read the whole file.
-func (r *Runner) IndexBlocks(ctx context.Context, path string, info media.Info, blocks *media.BlockLister) (x media.Index, ok bool) {
+func (r *Runner) IndexBlocks(ctx context.Context, path string, info media.Info, blocks *matroska.BlockLister) (x media.Index, ok bool) {
 	if CheckPath(path) != nil || blocks.Size() != info.Size {
 		return x, false
 	}
@@ -50,7 +52,7 @@ func (r *Runner) IndexBlocks(ctx context.Context, path string, info media.Info, 
 	if first == nil {
 		return x, false
 	}
-	return blocks.Index(first)
+	return indexer.FromBlocks(blocks, first)
 }
 
 // IndexSamples is like [Runner.Index] for an MP4 file, but reads only its tables and its first packets. If ok
@@ -68,7 +70,7 @@ func (r *Runner) IndexSamples(ctx context.Context, path string, info media.Info)
 	defer f.Close()
 	defer r.RecoverParser()
 	if first != nil {
-		first = media.ListSamples(f, info.Size, info.Main().Index, first)
+		first = indexer.ListSamples(f, info.Size, info.Main().Index, first)
 	}
 	if first == nil {
 		return x, false
@@ -78,10 +80,10 @@ func (r *Runner) IndexSamples(ctx context.Context, path string, info media.Info)
 }
 
 // firstPackets lists the first n packets of a video. It returns nil if ffprobe has any complaint.
-func (r *Runner) firstPackets(ctx context.Context, path string, info media.Info, n int) (first *media.PacketTable) {
+func (r *Runner) firstPackets(ctx context.Context, path string, info media.Info, n int) (first *indexer.PacketTable) {
 	args := append([]string{"-read_intervals", "%+#" + strconv.Itoa(n)}, packetArgs(path, info.Container, info.Main().Index)...)
 	unfit, complaint, err := r.listRows(ctx, path, 0, child{path: r.tools.FFprobe, args: args}, func() *RowWriter {
-		first = &media.PacketTable{}
+		first = &indexer.PacketTable{}
 		return &RowWriter{Take: first.Take}
 	})
 	if err != nil || unfit != "" || complaint != "" {
@@ -104,10 +106,10 @@ func (r *Runner) index(ctx context.Context, path string, info media.Info) (x med
 	if x.Unfit != "" {
 		return x, "", nil
 	}
-	var table *media.PacketTable
+	var table *indexer.PacketTable
 	lister := child{path: r.tools.FFprobe, args: packetArgs(path, info.Container, film.Index)}
 	x.Unfit, complaint, err = r.listRows(ctx, path, info.Size, lister, func() *RowWriter {
-		table = &media.PacketTable{}
+		table = &indexer.PacketTable{}
 		return &RowWriter{Take: table.Take}
 	})
 	if err != nil || x.Unfit != "" {
@@ -133,7 +135,7 @@ func (r *Runner) listRows(ctx context.Context, path string, size int64, c child,
 		return runChild(ctx, c)
 	})
 	switch {
-	case errors.Is(err, media.ErrTooMany):
+	case errors.Is(err, indexer.ErrTooMany):
 		return "It has too many pictures.", "", nil
 	case errors.Is(err, errWall):
 		return "Its index takes too long to read.", "", nil
@@ -160,5 +162,5 @@ func packetArgs(path string, c media.Container, stream int) []string {
 	return append(args, "-i", "file:"+path)
 }
 
-// packetEntries is what a [media.PacketTable] takes.
+// packetEntries is what a [indexer.PacketTable] takes.
 const packetEntries = "packet=pts,size,pos,flags:stream=r_frame_rate,time_base:format=start_time"

@@ -8,15 +8,16 @@ import (
 	"strings"
 
 	"malla/node/media"
+	"malla/node/media/indexer"
 )
 
 // looseIndex builds the loose index of a video whose exact index is unfit.
 func (r *Runner) looseIndex(ctx context.Context, path string, info media.Info, exact media.Index) (media.Index, error) {
-	var table *media.LooseTable
+	var table *indexer.LooseTable
 	args := packetArgs(path, info.Container, info.Main().Index)
 	args[slices.Index(args, packetEntries)] = "packet=pts,dts,size,pos,flags:stream=id,r_frame_rate,time_base:format=start_time"
 	unfit, _, err := r.listRows(ctx, path, info.Size, child{path: r.tools.FFprobe, args: args}, func() *RowWriter {
-		table = &media.LooseTable{}
+		table = &indexer.LooseTable{}
 		return &RowWriter{Take: table.Take}
 	})
 	p := Params{Input: path, Info: info}
@@ -40,7 +41,7 @@ func (r *Runner) looseIndex(ctx context.Context, path string, info media.Info, e
 
 // followClock asks FFmpeg how it bridges the jumps of an MPEG stream's clock. That depends on the
 // audio, so it decodes the same tracks as a conversion.
-func (r *Runner) followClock(ctx context.Context, p Params, table *media.LooseTable) (unfit string, err error) {
+func (r *Runner) followClock(ctx context.Context, p Params, table *indexer.LooseTable) (unfit string, err error) {
 	args := slices.Concat(QuietArgs("error", 1), p.DiscontinuityArgs(), p.GuardArgs(), []string{"-i", p.Source(), "-map", StreamSpec(p.Info.Main())})
 	for _, s := range p.Info.Streams {
 		if s.IsAudio() {

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"malla/node/ffmpeg/ffmpegtest"
-	"malla/node/media"
+	"malla/node/media/matroska"
 	"malla/node/media/mediatest"
 	"malla/node/nodetest/suite"
 )
@@ -27,7 +27,7 @@ func TestIndexOfBlocksEqualsThatOfFFprobe(t *testing.T) {
 			info := probe(t, r, in)
 			want := ffmpegtest.Index(t, r, in, info)
 			for _, size := range []int{len(data), len(data) - 1} {
-				var blocks media.BlockLister
+				var blocks matroska.BlockLister
 				for piece := range slices.Chunk(data[:size], 7) {
 					if _, err := blocks.Write(piece); err != nil {
 						t.Fatal(err)

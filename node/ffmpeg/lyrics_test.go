@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"malla/node/ffmpeg/ffmpegtest"
-	"malla/node/media"
+	"malla/node/media/mediafile"
 	"malla/node/media/mediatest"
 	"malla/node/nodetest/suite"
 )
@@ -66,7 +66,7 @@ func TestLyrics(t *testing.T) {
 		"cut short":          {tagged(3, sylt("\x00eng\x02\x01\x00First\x00\x00"), uslt(3, "\x01en")), nil},
 		"longer than anyone": {tagged(3, uslt(3, "\x00eng\x00"+string(bytes.Repeat([]byte("la "), 100_000)))), nil},
 	} {
-		if got, err := media.Lyrics(bytes.NewReader(row.data), int64(len(row.data))); err != nil || !slices.Equal(got, row.want) {
+		if got, err := mediafile.Lyrics(bytes.NewReader(row.data), int64(len(row.data))); err != nil || !slices.Equal(got, row.want) {
 			t.Errorf("%s: got %.200q, %v, want %.200q", name, got, err, row.want)
 		}
 	}

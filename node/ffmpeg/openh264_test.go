@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"malla/node/media"
+	"malla/node/media/ffprobe"
 )
 
 func TestOpenH264DoesNotChangeWhatIsStored(t *testing.T) {
@@ -15,7 +16,7 @@ func TestOpenH264DoesNotChangeWhatIsStored(t *testing.T) {
 	}
 	const probed = `{"format": {"format_name": "matroska,webm", "duration": "1"}, "streams": [
 		{"index": 0, "codec_type": "video", "codec_name": "h264", "profile": "High 10", "pix_fmt": "yuv420p", "width": 64, "height": 64}]}`
-	if info, err := media.ParseProbe([]byte(probed), media.Matroska, 1000); err != nil || info.Main().PixFmt != "yuv420p10le" {
+	if info, err := ffprobe.Parse([]byte(probed), media.Matroska, 1000); err != nil || info.Main().PixFmt != "yuv420p10le" {
 		t.Errorf("got %+v, %v, want 10 bits", info, err)
 	}
 }

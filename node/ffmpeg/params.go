@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"malla/node/media"
+	"malla/node/media/mpeg"
 )
 
 // Default limits of an output.
@@ -22,7 +23,7 @@ type Params struct {
 	More    []string   // absolute paths of the remaining files if the input is split; at most [MaxFiles]-1
 	Output  string     // absolute path; an existing file is replaced
 	Info    media.Info // of Input
-	Scan    media.Scan // of Input; see [Runner.ScanInput]
+	Scan    mpeg.Scan  // of Input; see [Runner.ScanInput]
 	Bitmaps string     // codec of bitmap subtitles that may be decoded too; usually empty
 	Threads int        // of the decoder and of the encoder; below 1: all processors
 	Urgency Urgency

@@ -11,6 +11,9 @@ import (
 	"time"
 
 	"malla/node/media"
+	"malla/node/media/ffprobe"
+	"malla/node/media/mediafile"
+	"malla/node/media/mpeg"
 )
 
 // maxProbeOutput limits the size of ffprobe's output.
@@ -131,7 +134,7 @@ func (r *Runner) runProbe(ctx context.Context, path string) (info media.Info, un
 	if !res.ok {
 		return media.Info{}, false, unreadable(container, path, res)
 	}
-	info, err = media.ParseProbe(out.Bytes(), container, size)
+	info, err = ffprobe.Parse(out.Bytes(), container, size)
 	if err != nil {
 		return media.Info{}, false, &Error{Kind: NotMedia, Msg: fmt.Sprintf(msgUnread, container.Name()), Log: err.Error() + "\n" + LogText(res.stderr, path)}
 	}
@@ -148,7 +151,7 @@ func (r *Runner) runProbe(ctx context.Context, path string) (info media.Info, un
 	return info, info.Duration <= 0 || uncounted || unread || guessed || startsLate(info), nil
 }
 
-// markEmptyTracks calls [media.MarkEmptyTracks] on the file at path.
+// markEmptyTracks calls [mediafile.MarkEmptyTracks] on the file at path.
 func (r *Runner) markEmptyTracks(path string, info *media.Info) (unsure bool) {
 	defer r.RecoverParser()
 	f, err := os.Open(path)
@@ -156,7 +159,7 @@ func (r *Runner) markEmptyTracks(path string, info *media.Info) (unsure bool) {
 		return false // a later read will report the error
 	}
 	defer f.Close()
-	return media.MarkEmptyTracks(f, info)
+	return mediafile.MarkEmptyTracks(f, info)
 }
 
 // timedByPackets lists the containers for which a duration estimated from the bitrate is
@@ -201,17 +204,17 @@ func sniffFile(path string) (c media.Container, size int64, uncounted bool, err 
 	if st.Size() == 0 {
 		return "", 0, false, &Error{Kind: NotMedia, Msg: msgEmpty}
 	}
-	c, ok, uncounted, err := media.SniffReader(f)
+	c, ok, uncounted, err := mediafile.SniffReader(f)
 	if err != nil {
 		return "", 0, false, fmt.Errorf("probe: %w", err)
 	}
 	if !ok {
 		return "", 0, false, notKnown(f)
 	}
-	if media.HasTooManyTags(f, st.Size()) {
+	if mediafile.HasTooManyTags(f, st.Size()) {
 		return "", 0, false, &Error{Kind: Refused, Msg: msgCrowded, exhausting: true}
 	}
-	return c, st.Size(), uncounted || media.ClockRestarts(f, st.Size(), c), nil
+	return c, st.Size(), uncounted || mpeg.ClockRestarts(f, st.Size(), c), nil
 }
 
 // measure finds the duration by reading the whole file without decoding. It is for files without a
@@ -301,9 +304,9 @@ func noStreams(info media.Info, path string, res outcome) error {
 	return &Error{Kind: NotMedia, Msg: msgNoStreams, Log: log}
 }
 
-// notKnown returns the error for a file that [media.Sniff] does not recognise.
+// notKnown returns the error for a file that [mediafile.Sniff] does not recognise.
 func notKnown(r io.ReaderAt) error {
-	what, err := media.ArchiveType(r)
+	what, err := mediafile.ArchiveType(r)
 	if err != nil {
 		return fmt.Errorf("probe: %w", err)
 	}

@@ -8,6 +8,8 @@ import (
 	"strconv"
 
 	"malla/node/media"
+	"malla/node/media/ffprobe"
+	"malla/node/media/mediafile"
 )
 
 // probeVideo adds the traits of the video that are in its packets and not in the container. It
@@ -23,7 +25,7 @@ func (r *Runner) probeVideo(ctx context.Context, path string, info *media.Info) 
 	}
 	defer f.Close()
 	defer r.RecoverParser()
-	media.AddPacketTraits(f, info)
+	mediafile.AddPacketTraits(f, info)
 	if !film.MayHideLightLevels() {
 		return nil
 	}
@@ -41,7 +43,7 @@ func (r *Runner) probeVideo(ctx context.Context, path string, info *media.Info) 
 	if err != nil && !errors.Is(err, errWall) && !errors.Is(err, errTooMuchOutput) {
 		return err
 	}
-	info.AddFrameSideData(out.Bytes())
+	ffprobe.AddFrameSideData(info, out.Bytes())
 	return nil
 }
 

@@ -7,6 +7,7 @@ import (
 	"math"
 
 	"malla/node/media"
+	"malla/node/media/mpeg"
 )
 
 // ScanInput sets p.Scan. It starts no process.
@@ -20,7 +21,7 @@ func (r *Runner) ScanInput(ctx context.Context, p *Params) error {
 	}
 	defer f.Close()
 	defer r.RecoverParser()
-	if p.Scan, err = media.ScanPackets(stoppable{ctx, io.NewSectionReader(f, 0, f.Size)}, p.Info); err != nil {
+	if p.Scan, err = mpeg.ScanPackets(stoppable{ctx, io.NewSectionReader(f, 0, f.Size)}, p.Info); err != nil {
 		return fmt.Errorf("read the packets: %w", err)
 	}
 	return nil

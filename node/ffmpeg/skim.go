@@ -6,6 +6,7 @@ import (
 	"runtime/debug"
 
 	"malla/node/media"
+	"malla/node/media/mediafile"
 )
 
 // Skim is like [Runner.Probe] but reads only the headers and starts no process. ok is false for
@@ -29,13 +30,13 @@ func (r *Runner) skim(f io.ReaderAt, size int64) (info media.Info, ok bool, err 
 			info, ok, err = media.Info{}, false, nil
 		}
 	}()
-	return media.Skim(f, size)
+	return mediafile.Skim(f, size)
 }
 
-// complete calls [media.AddMissingTags] and recovers from panics.
+// complete calls [mediafile.AddMissingTags] and recovers from panics.
 func (r *Runner) complete(f io.ReaderAt, size int64, info *media.Info) {
 	defer r.RecoverParser()
-	media.AddMissingTags(f, size, info)
+	mediafile.AddMissingTags(f, size, info)
 }
 
 // completeFile calls [Runner.complete] on the file at path, if it can be opened.

@@ -6,6 +6,7 @@ import (
 
 	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/media"
+	"malla/node/media/mediafile"
 	"malla/node/media/mediatest"
 	"malla/node/nodetest/suite"
 )
@@ -37,10 +38,10 @@ func TestSniffKnowsWhatFFmpegWrites(t *testing.T) {
 		t.Run(row.file, func(t *testing.T) {
 			t.Parallel()
 			head := mediatest.Read(t, ffmpegtest.Make(t, row.file, row.args...))
-			if got, ok := media.Sniff(head); !ok || got != row.want {
+			if got, ok := mediafile.Sniff(head); !ok || got != row.want {
 				t.Errorf("got %q %v, want %q", got, ok, row.want)
 			}
-			if got, ok := media.Sniff(head[:min(len(head), 4096)]); !ok || got != row.want {
+			if got, ok := mediafile.Sniff(head[:min(len(head), 4096)]); !ok || got != row.want {
 				t.Errorf("first 4 KiB: got %q %v, want %q", got, ok, row.want)
 			}
 		})
@@ -49,7 +50,7 @@ func TestSniffKnowsWhatFFmpegWrites(t *testing.T) {
 
 func TestSniffRefusesWhatIsNotMedia(t *testing.T) {
 	for name, data := range mediatest.NotMedia(t) {
-		if c, ok := media.Sniff(data); ok {
+		if c, ok := mediafile.Sniff(data); ok {
 			t.Errorf("%s is taken for %s", name, c)
 		}
 	}
@@ -61,7 +62,7 @@ func TestSniffKnowsWhatFFmpegCannotWrite(t *testing.T) {
 	for head, want := range map[string]media.Container{
 		"MP+\x07\x71\x00\x00\x00": media.MPC7, "MPCKSH\x0e": media.MPC8, "MAC \x96\x0f\x00\x00": media.APE,
 	} {
-		if got, _ := media.Sniff(append([]byte(head), make([]byte, 64)...)); got != want {
+		if got, _ := mediafile.Sniff(append([]byte(head), make([]byte, 64)...)); got != want {
 			t.Errorf("%q is taken for %q, want %s", head, got, want)
 		}
 	}
@@ -90,7 +91,7 @@ func TestSniffLooksBehindTagsAndJunk(t *testing.T) {
 		{"a tag and then text", append(tag(70_000), mediatest.NotMedia(t)["text"]...), ""},
 	}
 	for _, row := range rows {
-		c, ok, _, err := media.SniffReader(bytes.NewReader(row.data))
+		c, ok, _, err := mediafile.SniffReader(bytes.NewReader(row.data))
 		if err != nil || c != row.want || ok != (row.want != "") {
 			t.Errorf("%s: got %q %v %v, want %q", row.name, c, ok, err, row.want)
 		}

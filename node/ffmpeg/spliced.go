@@ -15,9 +15,11 @@ import (
 	"syscall"
 
 	"malla/node/media"
+	"malla/node/media/matroska"
+	"malla/node/media/mediafile"
 )
 
-// A splicedFile is a file that was split into ordinary ones; see [media.Split].
+// A splicedFile is a file that was split into ordinary ones; see [mediafile.Split].
 type splicedFile struct {
 	dir    string // holds the pieces
 	pieces *media.Pieces
@@ -56,7 +58,7 @@ func (r *Runner) needsReading(path string, info media.Info) (spliced, shorter bo
 		return false, false // a later read will report the error
 	}
 	defer f.Close()
-	return media.LooksSpliced(f, info), media.EndsWithSubtitles(f, info)
+	return mediafile.LooksSpliced(f, info), matroska.EndsWithSubtitles(f, info)
 }
 
 // describeSpliced corrects the description of a file that looks spliced. It needs as much space as
@@ -134,7 +136,7 @@ func (r *Runner) writePieces(ctx context.Context, paths []string, info media.Inf
 		defer context.AfterFunc(ctx, func() { file.Close() })()
 		files = append(files, file)
 	}
-	f.pieces, err = media.Split(stoppable{ctx, io.MultiReader(files...)}, info, func(n int) (io.WriteCloser, error) {
+	f.pieces, err = mediafile.Split(stoppable{ctx, io.MultiReader(files...)}, info, func(n int) (io.WriteCloser, error) {
 		file, err := os.Create(f.piecePath(n))
 		if err != nil {
 			return nil, err

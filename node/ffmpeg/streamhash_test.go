@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"malla/node/ffmpeg/ffmpegtest"
-	"malla/node/media"
+	"malla/node/media/mediafile"
 	"malla/node/media/mediatest"
 	"malla/node/nodetest/suite"
 )
@@ -89,7 +89,7 @@ func TestRecordingHashIgnoresTagsThatFFmpegWrites(t *testing.T) {
 	t.Parallel()
 	hash := func(path string) uint64 {
 		data := mediatest.Read(t, path)
-		sum, err := media.RecordingHash(bytes.NewReader(data), int64(len(data)))
+		sum, err := mediafile.RecordingHash(bytes.NewReader(data), int64(len(data)))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -11,7 +11,7 @@ import (
 
 	"malla/node/ffmpeg"
 	"malla/node/ffmpeg/ffmpegtest"
-	"malla/node/media"
+	"malla/node/media/mediafile"
 	"malla/node/media/mediatest"
 )
 
@@ -63,7 +63,7 @@ func TestTagLimitRefusesThousandsOfTagsAtOnce(t *testing.T) {
 		}
 	}
 	for name, data := range crowdedFiles(t, 300) {
-		if media.HasTooManyTags(bytes.NewReader(data), int64(len(data))) {
+		if mediafile.HasTooManyTags(bytes.NewReader(data), int64(len(data))) {
 			t.Errorf("%s with 300 tags is too much", name)
 		}
 	}

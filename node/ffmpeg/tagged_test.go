@@ -10,6 +10,7 @@ import (
 	"malla/node/ffmpeg"
 	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/media"
+	"malla/node/media/mediafile"
 	"malla/node/media/mediatest"
 	"malla/node/nodetest/suite"
 )
@@ -85,7 +86,7 @@ func TestTaggedTrailerIsNotPartOfTheSong(t *testing.T) {
 	frame := append([]byte{0xff, 0xfb, 0x90, 0x64}, make([]byte, 413)...)
 	sound := bytes.Repeat(frame, 50)
 	data := append(slices.Clone(sound), mediatest.APETag(append([]byte{0xff, 0xf3, 0x90, 0x64}, make([]byte, 999)...))...)
-	if info, ok, err := media.Skim(bytes.NewReader(data), int64(len(data))); !ok || err != nil || !mediatest.Near(info.Duration, 50*1152/44100.0, 1e-6) {
+	if info, ok, err := mediafile.Skim(bytes.NewReader(data), int64(len(data))); !ok || err != nil || !mediatest.Near(info.Duration, 50*1152/44100.0, 1e-6) {
 		t.Errorf("%+v, %v, %v", info, ok, err)
 	}
 }
@@ -140,7 +141,7 @@ func TestRecordingsOfOver4GiBAreWhole(t *testing.T) {
 	head = append(head, "\x06\x00\x18\x00data"...)
 	head = binary.LittleEndian.AppendUint32(head, seconds*second&0xffffffff)
 	file := zerosBehind{head, 44 + seconds*second}
-	info, ok, err := media.Skim(file, file.size)
+	info, ok, err := mediafile.Skim(file, file.size)
 	if !ok || err != nil || info.Duration != seconds {
 		t.Errorf("%v s, %v, want info.Duration %v", info.Duration, ok, seconds)
 	}

@@ -10,7 +10,9 @@ import (
 	"malla/node/ffmpeg"
 	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/media"
+	"malla/node/media/mediafile"
 	"malla/node/media/mediatest"
+	"malla/node/media/tagmap"
 	"malla/node/nodetest/suite"
 )
 
@@ -35,7 +37,7 @@ func checkTags(t *testing.T, r *ffmpeg.Runner, name string, data []byte, want ma
 func m4aWith(t *testing.T, words map[string]string) []byte {
 	t.Helper()
 	path := ffmpegtest.Make(t, "a.m4a", ffmpegtest.ToneArgs...)
-	var tags media.Tags
+	var tags tagmap.Tags
 	tags.Set("title", "Song")
 	for name, value := range words {
 		tags.Set(name, value)
@@ -151,7 +153,7 @@ func TestEpisodesAreKnownByTheirTags(t *testing.T) {
 	data := mediatest.Read(t, ffmpegtest.Make(t, "a.mp4", "-f", "lavfi", "-i", "testsrc2=size=64x48:rate=5:duration=1",
 		"-c:v", "libx264", "-pix_fmt", "yuv420p",
 		"-metadata", "show=Series", "-metadata", "season_number=2", "-metadata", "episode_sort=5", "-metadata", "media_type=10"))
-	if _, ok, _ := media.Skim(bytes.NewReader(data), int64(len(data))); !ok {
+	if _, ok, _ := mediafile.Skim(bytes.NewReader(data), int64(len(data))); !ok {
 		t.Error("the headers tell nothing")
 	}
 	checkTags(t, r, "an episode of iTunes", data, map[string]string{"show": "Series", "season_number": "2", "episode_sort": "5", "media_type": "10"})
@@ -183,7 +185,7 @@ func TestTagsOfAnMP3KeepTheirLanguagesAndData(t *testing.T) {
 		mediatest.ID3Frame(3, "WOAS", 0, []byte("https://example.com")),
 	}
 	in := mediatest.ID3Tag(3, 0, frames...)
-	tags, _ := media.ReadTags(bytes.NewReader(in), int64(len(in)), media.Info{Container: media.MP3})
+	tags, _ := mediafile.ReadTags(bytes.NewReader(in), int64(len(in)), media.Info{Container: media.MP3})
 	out := mediatest.WithTags(t, mediatest.ID3Tag(3, 0), media.MP3, tags)
 	for _, frame := range frames {
 		if bytes.Count(out, frame) != 1 {
@@ -195,7 +197,7 @@ func TestTagsOfAnMP3KeepTheirLanguagesAndData(t *testing.T) {
 func TestTagsOfAnyLengthKeepOggPagesInOrder(t *testing.T) {
 	t.Parallel()
 	plain := mediatest.Read(t, ffmpegtest.Make(t, "a.ogg", ffmpegtest.ToneArgs...))
-	var tags media.Tags
+	var tags tagmap.Tags
 	tags.Set("lyrics", strings.Repeat("la", 100_000))
 	data := mediatest.WithTags(t, plain, media.Ogg, tags)
 	for i, page := range bytes.Split(data, []byte("OggS"))[1:] {
@@ -203,7 +205,7 @@ func TestTagsOfAnyLengthKeepOggPagesInOrder(t *testing.T) {
 			t.Errorf("page %d has the number %d", i, page[14])
 		}
 	}
-	if info, ok, _ := media.Skim(bytes.NewReader(data), int64(len(data))); !ok || mediatest.AllTags(data, info)["lyrics"] != tags.Get("lyrics") {
+	if info, ok, _ := mediafile.Skim(bytes.NewReader(data), int64(len(data))); !ok || mediatest.AllTags(data, info)["lyrics"] != tags.Get("lyrics") {
 		t.Error("the song or its lyrics cannot be read")
 	}
 	if !bytes.Equal(mediatest.WithTags(t, data, media.Ogg, nil), plain) {

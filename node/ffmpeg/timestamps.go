@@ -9,6 +9,8 @@ import (
 	"strconv"
 
 	"malla/node/media"
+	"malla/node/media/indexer"
+	"malla/node/media/mp4"
 )
 
 // Timing holds the packet timestamps of a file.
@@ -86,7 +88,7 @@ func (r *Runner) ProbePackets(ctx context.Context, path string, c media.Containe
 			limits: limits,
 		})
 	})
-	tooMuch := errors.Is(err, errWall) || errors.Is(err, media.ErrTooMany)
+	tooMuch := errors.Is(err, errWall) || errors.Is(err, indexer.ErrTooMany)
 	if err != nil && !tooMuch {
 		return Timing{}, fmt.Errorf("check the output: %w", err)
 	}
@@ -123,7 +125,7 @@ func (t *timesTable) take(f []string) error {
 	case f[0] == "packet" && len(f) >= 5:
 		t.count++
 		if t.count > maxListed {
-			return media.ErrTooMany
+			return indexer.ErrTooMany
 		}
 		s := t.stream(f[1])
 		at, err := strconv.ParseInt(f[2], 10, 64)
@@ -178,7 +180,7 @@ func readTimes(path string) (t Timing, ok bool) {
 		return Timing{}, false
 	}
 	defer f.Close()
-	tracks, seconds, ok := media.ReadPacketTimes(f, size)
+	tracks, seconds, ok := mp4.ReadPacketTimes(f, size)
 	t.Length = seconds
 	for _, track := range tracks {
 		t.Streams = append(t.Streams, StreamTiming{Kind: track.Type, Base: track.TimeBase, Times: track.Times, End: track.End})

@@ -26,7 +26,7 @@ import (
 	"malla/blobs"
 	"malla/blobs/inplace"
 	"malla/cluster/state"
-	"malla/node/media"
+	"malla/node/media/matroska"
 )
 
 // Config configures [Folders]. All fields must be set unless they have a default or may be nil.
@@ -51,7 +51,7 @@ type Config struct {
 	HashAtOnce int64       // size up to which a file is hashed before it is listed; default 512 KiB
 	Playing    func() bool // whether somebody is playing a served file; may be nil
 	// Index records the index of a video whose bytes were written to blocks. It may be nil.
-	Index func(ctx context.Context, item state.Media, blocks *media.BlockLister)
+	Index func(ctx context.Context, item state.Media, blocks *matroska.BlockLister)
 }
 
 // States provides the replicated state.

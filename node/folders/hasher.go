@@ -15,7 +15,8 @@ import (
 	"malla/blobs/inplace"
 	"malla/blobs/retry"
 	"malla/cluster/state"
-	"malla/node/media"
+	"malla/node/media/matroska"
+	"malla/node/media/mediafile"
 )
 
 // A hasher reads the unhashed files of all folders, one at a time. It takes those that somebody waits
@@ -223,7 +224,7 @@ func (h *hasher) hash(ctx context.Context, t *hashTask) (*cacheEntry, error) {
 	if info, err := f.Stat(); err != nil || !t.entry.Same(inplace.StampOf(info)) {
 		return nil, cmp.Or(err, inplace.ErrChanging)
 	}
-	blocks := &media.BlockLister{}
+	blocks := &matroska.BlockLister{}
 	pace := &pacer{hasher: h, ctx: ctx, task: t, began: time.Now()}
 	m, as, err := inplace.Read(ctx, f, io.MultiWriter(pace, lenient{blocks}))
 	if err != nil {
@@ -231,7 +232,7 @@ func (h *hasher) hash(ctx context.Context, t *hashTask) (*cacheEntry, error) {
 	}
 	k := hashedEntry(as, m)
 	k.first, k.Sampled, k.Edges = new(t.entry.blob.Ref), t.entry.Sampled, t.entry.Edges
-	if k.Recording, err = media.RecordingHash(pacedFile{f, pace}, as.Size); err != nil {
+	if k.Recording, err = mediafile.RecordingHash(pacedFile{f, pace}, as.Size); err != nil {
 		return nil, err
 	}
 	if info, err := f.Stat(); err != nil || !as.Same(t.entry.Stamp) || !as.Same(inplace.StampOf(info)) {

@@ -11,7 +11,7 @@ import (
 	"malla/blobs/inplace"
 	"malla/cluster/state"
 	"malla/node/filefilter"
-	"malla/node/media"
+	"malla/node/media/mediafile"
 )
 
 // matchContent prepares the import of files that may have taken each other's names. It reads them
@@ -167,7 +167,7 @@ func (l *scan) noteRecordings(ctx context.Context) error {
 	return nil
 }
 
-// recordingOf returns the [media.RecordingHash] of a file. It returns 0 for a sidecar file, and for
+// recordingOf returns the [mediafile.RecordingHash] of a file. It returns 0 for a sidecar file, and for
 // one that is unreadable or has changed since k was made.
 func (l *scan) recordingOf(in string, k *cacheEntry) uint64 {
 	if k.Recording != 0 || l.files[in].Beside {
@@ -178,7 +178,7 @@ func (l *scan) recordingOf(in string, k *cacheEntry) uint64 {
 		return 0
 	}
 	defer f.Close()
-	hash, err := media.RecordingHash(f, k.blob.Size)
+	hash, err := mediafile.RecordingHash(f, k.blob.Size)
 	if err != nil {
 		return 0
 	}

@@ -14,7 +14,7 @@ import (
 	"malla/blobs/inplace"
 	"malla/cluster/state"
 	"malla/node/filefilter"
-	"malla/node/media"
+	"malla/node/media/mediafile"
 )
 
 // A new file is listed from its headers and a few samples, and the [hasher] reads it later. The scan
@@ -109,7 +109,7 @@ func (r *scanner) sample(f filefilter.File) (k *cacheEntry, exact bool, err erro
 	defer file.Close()
 	k = &cacheEntry{Stamp: inplace.StampOf(f.Info)}
 	k.blob = blobs.Provisional(fmt.Appendf(nil, "%s\x00%s\x00%d %d %d", r.source.ID, f.In, k.Size, k.Written.UnixNano(), k.Changed.UnixNano()), k.Size)
-	if k.Sampled, exact, err = media.SampleRecording(file, k.Size, media.FileVersion{Written: k.Written.UnixMilli(), Path: f.In}); err != nil {
+	if k.Sampled, exact, err = mediafile.SampleRecording(file, k.Size, mediafile.FileVersion{Written: k.Written.UnixMilli(), Path: f.In}); err != nil {
 		return nil, false, err
 	}
 	if k.Edges, err = edges(file, k.Size); err != nil {
@@ -237,6 +237,6 @@ func (l *scan) continuesUnhashed(f filefilter.File, k *cacheEntry, m *state.Medi
 		return false
 	}
 	defer file.Close()
-	hash, exact, err := media.SampleRecording(io.NewSectionReader(file, 0, m.Content.Blob.Size), m.Content.Blob.Size, media.FileVersion{})
+	hash, exact, err := mediafile.SampleRecording(io.NewSectionReader(file, 0, m.Content.Blob.Size), m.Content.Blob.Size, mediafile.FileVersion{})
 	return err == nil && exact && hash == m.Recording
 }

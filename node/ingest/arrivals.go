@@ -5,7 +5,7 @@ import (
 	"slices"
 	"sync"
 
-	"malla/node/media"
+	"malla/node/media/matroska"
 )
 
 // maxArrivals is how many uploads are remembered. Those that were abandoned give way to new ones.
@@ -20,7 +20,7 @@ type Arrivals struct {
 
 type arrival struct {
 	upload string
-	blocks *media.BlockLister
+	blocks *matroska.BlockLister
 }
 
 // Watch returns a reader of r, which has the bytes of an upload from an offset on. An upload is
@@ -38,7 +38,7 @@ type arrivalWriter struct {
 func (w *arrivalWriter) Write(b []byte) (int, error) {
 	blocks := w.to.take(w.upload)
 	if w.offset == 0 {
-		blocks = &media.BlockLister{}
+		blocks = &matroska.BlockLister{}
 	}
 	if blocks != nil && blocks.Size() == w.offset {
 		if _, err := blocks.Write(b); err == nil {
@@ -58,7 +58,7 @@ func (a *Arrivals) put(one arrival) {
 }
 
 // take removes the list of an upload and returns it, or nil. a may be nil.
-func (a *Arrivals) take(upload string) *media.BlockLister {
+func (a *Arrivals) take(upload string) *matroska.BlockLister {
 	if a == nil || upload == "" {
 		return nil
 	}

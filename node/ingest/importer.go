@@ -24,6 +24,7 @@ import (
 	"malla/node/library"
 	"malla/node/library/catalog"
 	"malla/node/media"
+	"malla/node/media/matroska"
 )
 
 // Config configures an [Importer].
@@ -83,7 +84,7 @@ type Prober interface {
 	Peek(ctx context.Context, path string) (info media.Info, unsure bool, err error)
 	Index(ctx context.Context, path string, info media.Info) (media.Index, error)
 	// IndexBlocks is like Index for a partially filled Matroska file whose blocks are known.
-	IndexBlocks(ctx context.Context, path string, info media.Info, blocks *media.BlockLister) (x media.Index, ok bool)
+	IndexBlocks(ctx context.Context, path string, info media.Info, blocks *matroska.BlockLister) (x media.Index, ok bool)
 	// IndexSamples is like Index for an MP4 file, but reads little of it.
 	IndexSamples(ctx context.Context, path string, info media.Info) (x media.Index, ok bool)
 	// StreamHash returns a hash that is equal for versions of a recording that differ only in their

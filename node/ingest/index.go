@@ -12,6 +12,7 @@ import (
 	"malla/blobs"
 	"malla/cluster/state"
 	"malla/node/media"
+	"malla/node/media/matroska"
 )
 
 // maxIndex is the maximum size of a video index in bytes.
@@ -57,7 +58,7 @@ func (l *Importer) buildIndex(ctx context.Context, s *probeFile, info media.Info
 }
 
 // indexBlocks sets s.listed, if blocks has all that it takes.
-func (l *Importer) indexBlocks(ctx context.Context, s *probeFile, info media.Info, blocks *media.BlockLister) {
+func (l *Importer) indexBlocks(ctx context.Context, s *probeFile, info media.Info, blocks *matroska.BlockLister) {
 	if blocks == nil {
 		return
 	}
@@ -73,8 +74,8 @@ func (l *Importer) indexBlocks(ctx context.Context, s *probeFile, info media.Inf
 
 // listBlocks reads a Matroska file that was not listed on arrival, without copying it. It returns
 // nil for other files. If reading fails, the copy that follows reports why.
-func (s *probeFile) listBlocks() *media.BlockLister {
-	blocks := &media.BlockLister{}
+func (s *probeFile) listBlocks() *matroska.BlockLister {
+	blocks := &matroska.BlockLister{}
 	if _, err := io.CopyBuffer(blocks, io.NewSectionReader(readerAt{s.src}, 0, s.blob.Size), make([]byte, 256<<10)); err != nil {
 		return nil
 	}

@@ -13,6 +13,8 @@ import (
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
 	"malla/node/media"
+	"malla/node/media/matroska"
+	"malla/node/media/mediafile"
 	"malla/node/sparse"
 )
 
@@ -88,7 +90,7 @@ func (s *probeFile) fillOutline(size int64) error {
 	if size <= small {
 		return s.complete()
 	}
-	outline, err := media.OutlineOf(s.Through(s.src), size)
+	outline, err := mediafile.OutlineOf(s.Through(s.src), size)
 	if err != nil {
 		return err
 	}
@@ -132,7 +134,7 @@ func (s *probeFile) drop() {
 // examine probes a blob. For a video it also builds the index, if the probe read enough for that,
 // or its blocks were listed on arrival; blocks may be nil.
 // The index is held under the returned upload id until the caller's record references it.
-func (l *Importer) examine(ctx context.Context, blob blobs.Blob, blocks *media.BlockLister) (state.Content, string, error) {
+func (l *Importer) examine(ctx context.Context, blob blobs.Blob, blocks *matroska.BlockLister) (state.Content, string, error) {
 	if l.cfg.FFmpeg == nil {
 		return state.Content{}, "", errNoFFmpeg
 	}

@@ -7,6 +7,7 @@ import (
 	"malla/blobs"
 	"malla/cluster/state"
 	"malla/node/media"
+	"malla/node/media/matroska"
 )
 
 // awaitNamesake has a served file hashed that may be the same as an upload, because it has its name and size, and waits
@@ -41,7 +42,7 @@ func (l *Importer) awaitNamesake(ctx context.Context, one state.Arrival) {
 
 // IndexListed records the index of a served video whose bytes were written to blocks, if that is enough. It also
 // records whether the video's rough index is wrong.
-func (l *Importer) IndexListed(ctx context.Context, item state.Media, blocks *media.BlockLister) {
+func (l *Importer) IndexListed(ctx context.Context, item state.Media, blocks *matroska.BlockLister) {
 	if c := media.Container(item.Content.Container); l.cfg.FFmpeg == nil || item.Content.Kind != string(media.Video) || c != media.Matroska && c != media.WebM {
 		return
 	}
@@ -50,7 +51,7 @@ func (l *Importer) IndexListed(ctx context.Context, item state.Media, blocks *me
 	}
 }
 
-func (l *Importer) indexListed(ctx context.Context, item state.Media, blocks *media.BlockLister) error {
+func (l *Importer) indexListed(ctx context.Context, item state.Media, blocks *matroska.BlockLister) error {
 	s, err := l.open(ctx, item.Content.Blob)
 	if err != nil {
 		return err
@@ -58,7 +59,7 @@ func (l *Importer) indexListed(ctx context.Context, item state.Media, blocks *me
 	defer s.drop()
 	info := InfoOf(item.Content)
 	l.indexBlocks(ctx, s, info, blocks)
-	rough, playsRoughly, err := media.RoughIndex(readerAt{s.src}, info)
+	rough, playsRoughly, err := matroska.RoughIndex(readerAt{s.src}, info)
 	if err != nil {
 		return err
 	}

@@ -53,3 +53,20 @@ var TextCodecs = []string{"subrip", "srt", "ass", "ssa", "mov_text", "webvtt", "
 
 // BitmapCodecs lists the codecs of bitmap subtitles.
 var BitmapCodecs = []string{"dvd_subtitle", "hdmv_pgs_subtitle", "dvb_subtitle"}
+
+// FrameSeconds returns the duration of an audio frame if all have the same, or 0. For E-AC-3 it is the usual one.
+func (s Stream) FrameSeconds() float64 {
+	rate := float64(s.SampleRate)
+	switch {
+	case rate == 0:
+	case s.Codec == "aac" && s.Profile == "LC":
+		return 1024 / rate
+	case s.Codec == "ac3", s.Codec == "eac3":
+		return 1536 / rate
+	case s.Codec == "mp2", s.Codec == "mp3" && rate >= 32000:
+		return 1152 / rate
+	case s.Codec == "mp3":
+		return 576 / rate
+	}
+	return 0
+}

@@ -51,9 +51,9 @@ const dolbyMatrix = "ipt-c2"
 // Dolby reports whether c is the IPT colour space of Dolby Vision.
 func (c Color) Dolby() bool { return c.Matrix == dolbyMatrix }
 
-// withDolbyVision returns the IPT colour space if the Dolby Vision profile and compatibility ID imply it,
+// WithDolbyVision returns the IPT colour space if the Dolby Vision profile and compatibility ID imply it,
 // and c otherwise.
-func (c Color) withDolbyVision(profile, compatible Text) Color {
+func (c Color) WithDolbyVision(profile, compatible Text) Color {
 	if profile != "5" && (profile != "10" || compatible != "0") {
 		return c
 	}

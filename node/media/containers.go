@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// A Container is a file format that holds streams, as detected by [Sniff].
+// A Container is a file format that holds streams, as detected by mediafile.Sniff.
 type Container string
 
 // The containers that malla reads. Everything else is refused.
@@ -126,12 +126,29 @@ func Stem(name string) string {
 	return name[:dot]
 }
 
-// lacksDuration reports whether no header has the duration, so that the whole file must be read to find it.
-func (c Container) lacksDuration() bool {
+// LacksDuration reports whether no header has the duration, so that the whole file must be read to find it.
+func (c Container) LacksDuration() bool {
 	return containers[c].uncounted
 }
 
-// hasRoughDuration reports whether ffprobe's duration may be a second or more too short.
-func (c Container) hasRoughDuration() bool {
+// HasRoughDuration reports whether ffprobe's duration may be a second or more too short.
+func (c Container) HasRoughDuration() bool {
 	return containers[c].inexact
+}
+
+// IsMPEG reports whether c is a transport or a program stream.
+func (c Container) IsMPEG() bool { return c == MPEGTS || c == MPEGPS }
+
+// MIMEType returns a file's MIME type. brand comes from its ftyp box.
+func MIMEType(c Container, kind MediaKind, brand string) string {
+	types := containers[c]
+	switch {
+	case kind == Audio:
+		return types.audio
+	case c == MOV && (brand == "qt  " || brand == ""):
+		return "video/quicktime"
+	case c == MOV && len(brand) == 4 && brand[:2] == "3g":
+		return "video/3gpp"
+	}
+	return types.video
 }

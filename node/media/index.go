@@ -8,8 +8,8 @@ import (
 // Limits of an [Index]. A day at 60 frames per second has 5.2 million frames. Indexing them takes
 // about 60 bytes of memory each, and a minute of CPU time.
 const (
-	maxFrames = 6_000_000
-	maxSpans  = 4096
+	MaxFrames = 6_000_000
+	MaxSpans  = 4096
 )
 
 // An Index lists the frames and keyframes of a video. It is built once at import, and is all that
@@ -29,7 +29,7 @@ type Index struct {
 	Loose bool      `json:",omitzero"` // although Unfit is set, there are Pictures and Keys, with estimated times
 	MPEG  MPEGTrack `json:",omitzero"` // of a loose index of an MPEG stream
 
-	Rough   bool `json:",omitzero"` // see [RoughIndex]; it is never stored with an item
+	Rough   bool `json:",omitzero"` // see matroska.RoughIndex; it is never stored with an item
 	OpenGOP bool `json:",omitzero"` // some Keys of a rough index can be decoded from, but not cut at
 }
 
@@ -40,9 +40,6 @@ type Key struct {
 	Gap     int64 // ticks to the next keyframe of any kind; 0 if there is none
 	Open    bool  `json:",omitzero"` // earlier frames depend on it and follow it in the file, so a copy cannot be cut here
 }
-
-// A Span is a range of bytes.
-type Span struct{ From, To int64 } // To is exclusive
 
 // A Segment is a range of video frames that is encoded on its own.
 type Segment struct {
@@ -128,7 +125,7 @@ const (
 // of the full size with only these ranges encodes to the same output.
 func (x Index) Needs(s Segment) []Span {
 	if x.MPEG.ID != 0 {
-		return []Span{x.extractSpan(s)}
+		return []Span{x.ExtractSpan(s)}
 	}
 	spans := append([]Span{{0, mib}, {x.Size - mib, x.Size}, x.probed()}, x.Head...)
 	from, to := int64(0), x.Size
@@ -138,7 +135,7 @@ func (x Index) Needs(s Segment) []Span {
 	if k, ok := x.after(s.To); ok {
 		to = k.Pos + readAhead
 	}
-	return joinSpans(append(spans, Span{from, to}), x.Size)
+	return JoinSpans(append(spans, Span{from, to}), x.Size)
 }
 
 // probed returns the packets that FFmpeg may read when it opens the file. It reads up to its limits of
@@ -149,29 +146,11 @@ func (x Index) probed() Span {
 		return Span{}
 	}
 	first := x.Keys[0].Pos
-	span := Span{first, first + videoProbeBytes + readAhead}
+	span := Span{first, first + VideoProbeBytes + readAhead}
 	if i := sort.Search(len(x.Keys), func(i int) bool { return x.Micros(x.Keys[i].Picture) >= x.Micros(0)+longest }); i < len(x.Keys) {
 		span.To = min(span.To, x.Keys[i].Pos+mib)
 	}
 	return span
-}
-
-// joinSpans sorts spans, clamps them to 0..size and merges those that touch.
-func joinSpans(spans []Span, size int64) []Span {
-	slices.SortFunc(spans, func(a, b Span) int { return int(max(-1, min(1, a.From-b.From))) })
-	var joined []Span
-	for _, s := range spans {
-		s.From, s.To = max(s.From, 0), min(s.To, size)
-		last := len(joined) - 1
-		switch {
-		case s.From >= s.To:
-		case last >= 0 && s.From <= joined[last].To:
-			joined[last].To = max(joined[last].To, s.To)
-		default:
-			joined = append(joined, s)
-		}
-	}
-	return joined
 }
 
 // earlySeek is how far ffmpeg seeks before the target in containers that are indexed by decoding
@@ -229,4 +208,33 @@ func (i Info) CanCopy() bool {
 func (x Index) CanCopy(i Info) bool {
 	hidden := i.Container == MOV && (len(x.Keys) == 0 || x.Keys[0].Picture != 0)
 	return i.CanCopy() && !hidden && !x.OpenGOP
+}
+
+// MaxLeading is the most frames that follow an open [Key] in the file but are shown before it.
+const MaxLeading = 32
+
+// ExtractSpan returns the bytes from which the frames of s are decoded.
+func (x Index) ExtractSpan(s Segment) Span {
+	const longestPacket = 1 << 17 // a keyframe may begin at the end of the packet at its Pos
+	span := Span{0, x.Size}
+	if k, ok := x.KeyAt(s.From); ok && k.Picture > 0 {
+		span.From = k.Pos
+	}
+	if k, ok := x.after(s.To); ok {
+		span.To = min(x.Size, k.Pos+longestPacket)
+	}
+	return span
+}
+
+// Approximates reports whether the rough index x shows the same frames as the exact one, and copies them only where
+// that would.
+func (x Index) Approximates(exact Index) bool {
+	const slack = 2 // milliseconds
+	cuts := map[int]bool{}
+	for _, k := range exact.Keys {
+		cuts[k.Picture] = true
+	}
+	return exact.Unfit == "" && x.TimeBase == exact.TimeBase &&
+		slices.EqualFunc(x.Pictures, exact.Pictures, func(a, b int64) bool { return max(a-b, b-a) <= slack }) &&
+		(x.OpenGOP || !slices.ContainsFunc(x.Keys, func(k Key) bool { return !cuts[k.Picture] }))
 }

@@ -47,7 +47,8 @@ func (x Index) MarshalBinary() ([]byte, error) {
 	var before Key
 	for _, k := range x.Keys {
 		put(int64(k.Picture-before.Picture), k.Pos-before.Pos, k.Gap-before.Gap)
-		if before = k; !x.Level9 {
+		before = k
+		if !x.Level9 {
 			put(flag(k.Open))
 		}
 	}
@@ -128,12 +129,12 @@ func (x *Index) UnmarshalBinary(data []byte) error {
 	unfit := make([]byte, r.count(1<<10))
 	r.bytes(unfit)
 	y.Unfit = string(unfit)
-	for range r.count(maxSpans) {
+	for range r.count(MaxSpans) {
 		from := r.number()
 		y.Head = append(y.Head, Span{from, from + r.number()})
 	}
 	var last, step int64
-	for range r.count(maxFrames) {
+	for range r.count(MaxFrames) {
 		step += r.number()
 		last += step
 		y.Pictures = append(y.Pictures, last)
@@ -149,16 +150,17 @@ func (x *Index) UnmarshalBinary(data []byte) error {
 			return r.err
 		}
 	}
-	if y.Loose = data[0] == looseVersion || !y.Level9 && r.count(1) == 1; y.Loose {
+	y.Loose = data[0] == looseVersion || !y.Level9 && r.count(1) == 1
+	if y.Loose {
 		y.MPEG.ID, y.MPEG.FalseJumps = r.number(), r.count(1) == 1
-		for range r.count(maxSpans) {
+		for range r.count(MaxSpans) {
 			y.MPEG.Jumps = append(y.MPEG.Jumps, ClockJump{r.number(), r.number()})
 		}
 	}
 	if _, err := r.from.ReadByte(); r.err == nil && !errors.Is(err, io.EOF) {
 		r.err = errIndex
 	}
-	if r.err == nil && !y.valid() {
+	if r.err == nil && !y.Valid() {
 		r.err = errIndex
 	}
 	if r.err == nil {
@@ -167,8 +169,8 @@ func (x *Index) UnmarshalBinary(data []byte) error {
 	return r.err
 }
 
-// valid reports whether x could describe a real file.
-func (x Index) valid() bool {
+// Valid reports whether x could describe a real file.
+func (x Index) Valid() bool {
 	if x.Size < 0 || x.Size > MaxTicks || x.FileStart < -MaxTicks || x.FileStart > MaxTicks {
 		return false
 	}

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"math/rand/v2"
 	"reflect"
-	"strings"
 	"testing"
 )
 
@@ -108,70 +107,6 @@ func FuzzIndex(f *testing.F) {
 			if s.From < 0 || s.To > x.Size {
 				t.Fatalf("needs %v of %d", s, x.Size)
 			}
-		}
-	})
-}
-
-// FuzzLayout walks through files that nobody made.
-func FuzzLayout(f *testing.F) {
-	f.Add([]byte("\x00\x00\x00\x18ftypisom\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x08moov"))
-	f.Add([]byte("RIFF\x10\x00\x00\x00AVI LIST\x04\x00\x00\x00movi"))
-	f.Add([]byte("\x1a\x45\xdf\xa3\x80\x18\x53\x80\x67\x85\x1c\x53\xbb\x6b\x80"))
-	f.Fuzz(func(t *testing.T, data []byte) {
-		r := bytes.NewReader(data)
-		for _, walk := range []func() (layout, error){
-			func() (layout, error) { return movLayout(r) },
-			func() (layout, error) { return matroskaLayout(r) },
-			func() (layout, error) { return aviLayout(r) },
-		} {
-			lay, _ := walk()
-			for _, s := range joinSpans(lay.head, int64(len(data))) {
-				if s.From < 0 || s.To > int64(len(data)) || s.From >= s.To {
-					t.Fatalf("got %v, want From at least 0 and To at most %v and From less than %v", s, int64(len(data)), s.To)
-				}
-			}
-		}
-	})
-}
-
-// FuzzOutline looks for what the containers of files say that nobody made.
-func FuzzOutline(f *testing.F) {
-	for _, head := range []string{
-		"\x00\x00\x00\x18ftypisom\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x08moov\x00\x00\x00\x08moof",
-		"RIFF\x10\x00\x00\x00AVI LIST\x10\x00\x00\x00hdrlindx\x08\x00\x00\x00\x00\x00\x00\x00",
-		"RF64\xff\xff\xff\xffWAVEds64\x1c\x00\x00\x00", "fLaC\x00\x00\x00\x22", "FLV\x01\x05\x00\x00\x00\x09\x00\x00\x00\x00\x12\x00\x00\x01",
-		"\x1a\x45\xdf\xa3\x8b\x42\x82\x88matroska\x18\x53\x80\x67\x8f\x11\x4d\x9b\x74\x8a\x4d\xbb\x87\x53\xac\x81\x00\x53\xab\x81\x00",
-		"OggS\x00\x02\x00\x00\x00\x00\x00\x00\x00\x00\x01\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x01\x1e",
-		"FORM\x00\x00\x00\x00AIFFSSND\x00\x00\x00\x08", "ID3\x04\x00\x00\x00\x00\x00\x05fLaC\x00\x00\x00\x22",
-	} {
-		f.Add([]byte(head))
-	}
-	f.Fuzz(func(t *testing.T, data []byte) {
-		o, err := OutlineOf(bytes.NewReader(data), int64(len(data)))
-		if err != nil || len(o.Spans) > 3*maxSpans {
-			t.Fatalf("%d spans, %v, want at most %v Spans", len(o.Spans), err, 3*maxSpans)
-		}
-	})
-}
-
-// FuzzPackets reads what an ffprobe might say of a hostile file.
-func FuzzPackets(f *testing.F) {
-	f.Add("packet|0|3150|48|K_\npacket|2048|1211|3198|__\npacket|1024|428|4667|KD\nstream|25/1|1/12800\nformat|0.000000\n")
-	f.Add("packet|N/A|0|10|K_\nstream|0/0|1/25\nformat|N/A\n")
-	f.Fuzz(func(t *testing.T, said string) {
-		table := &PacketTable{max: 1000}
-		for row := range strings.SplitSeq(said, "\n") {
-			if table.Take(strings.Split(row, "|")) != nil {
-				return
-			}
-		}
-		x := table.index(Index{Size: 1 << 20}, layout{})
-		data, err := x.MarshalBinary()
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := new(Index).UnmarshalBinary(data); err != nil {
-			t.Fatalf("what was indexed cannot be read: %+v", x)
 		}
 	})
 }

@@ -1,17 +1,8 @@
-// Package media parses audio and video files: their container, streams, tags, lyrics and cover art,
-// the timestamp of each frame, and where a video can be cut.
+// Package media describes audio and video files, whatever their format: an [Info] has the streams and tags of
+// a file, and an [Index] the frames of a video and where it can be cut.
 //
-// It starts no process and opens no file; callers pass an [io.ReaderAt]. [Skim] reads the headers
-// of audio files and simple videos. For all other files, node/ffmpeg runs ffprobe and [ParseProbe]
-// parses its output. Both produce the same [Info]. A [PacketTable] builds a video's [Index] from
-// ffprobe's packet list. [OutlineOf] returns the byte ranges that all this needs, so that a node
-// fetches no others.
-//
-// # Untrusted files
-//
-// Anybody may have written these files. Every number in them is checked before use, and a parser
-// that is unsure gives up and leaves the file to ffprobe. In case a parser panics anyway, the
-// caller must recover, as node/ffmpeg does, so that no file can crash a node.
+// It parses no media file. Package mediafile does, with the package of each format. DESIGN.md has a map of
+// these packages, and their rules.
 package media
 
 import (
@@ -40,7 +31,7 @@ type Info struct {
 	BitRate   int64             `json:"bit_rate,omitempty"`  // bits/s of the whole file
 	Size      int64             `json:"size"`                // bytes
 	Streams   []Stream          `json:"streams"`
-	Tags      map[string]string `json:"tags,omitempty"` // lower-case name -> value, see keptTags
+	Tags      map[string]string `json:"tags,omitempty"` // lower-case name -> value, of the tags that package tagmap keeps
 	Chapters  int               `json:"chapters,omitempty"`
 	Created   string            `json:"-"` // when a video was written, as its container says; muxers replace it, so it is not among the tags
 }
@@ -134,20 +125,6 @@ func (s Stream) Size() (width, height int) {
 // Upright reports whether the video is displayed without rotation or mirroring.
 func (s Stream) Upright() bool { return s.Rotation == 0 && !s.Mirrored }
 
-// mimeType returns a file's MIME type. brand comes from its ftyp box.
-func mimeType(c Container, kind MediaKind, brand string) string {
-	types := containers[c]
-	switch {
-	case kind == Audio:
-		return types.audio
-	case c == MOV && (brand == "qt  " || brand == ""):
-		return "video/quicktime"
-	case c == MOV && len(brand) == 4 && brand[:2] == "3g":
-		return "video/3gpp"
-	}
-	return types.video
-}
-
 // StartTime returns the earliest start time of the file's audio and video tracks, in seconds.
 func (i Info) StartTime() float64 {
 	first := math.Inf(1)
@@ -162,8 +139,8 @@ func (i Info) StartTime() float64 {
 // DefaultFPS is the frame rate assumed for a video that declares none.
 const DefaultFPS = 25
 
-// computeBitRate computes the bitrate if the file does not declare one.
-func (i *Info) computeBitRate() {
+// ComputeBitRate computes the bitrate if the file does not declare one.
+func (i *Info) ComputeBitRate() {
 	if i.BitRate == 0 && i.Duration > 0 {
 		i.BitRate = int64(float64(i.Size) * 8 / i.Duration)
 	}
@@ -171,13 +148,69 @@ func (i *Info) computeBitRate() {
 
 // SetMeasuredDuration sets the duration in seconds that was measured by reading the whole file.
 func (i *Info) SetMeasuredDuration(seconds float64) {
-	if i.Container != MPEGTS && i.Container != MPEGPS && i.hasSubtitles() && i.Duration > i.StartTime()+seconds+overhang {
-		i.mainTraits().Outlasted = true
+	if i.Container != MPEGTS && i.Container != MPEGPS && i.HasSubtitles() && i.Duration > i.StartTime()+seconds+Overhang {
+		i.MainTraits().Outlasted = true
 	}
 	i.Duration, i.Estimated, i.Measured = seconds, false, true
 	i.BitRate = 0
 	for n := range i.Streams {
 		i.Streams[n].Duration = 0 // it was an estimate
 	}
-	i.computeBitRate()
+	i.ComputeBitRate()
 }
+
+// IsVideo reports whether s is a video track that can be decoded.
+func (s Stream) IsVideo() bool {
+	return s.Type == "video" && !s.Cover && s.Unused == "" && Decodable(s.Codec) && s.Width > 0 && s.Height > 0
+}
+
+// Main returns the main video, or else the main audio track. It has the traits of the whole file.
+func (i Info) Main() Stream {
+	if film, ok := i.Video(); ok {
+		return film
+	}
+	sound, _ := i.Audio()
+	return sound
+}
+
+// MainTraits returns the traits of [Info.Main] for changing them.
+func (i *Info) MainTraits() *Traits {
+	if at := slices.Index(i.Streams, i.Main()); at >= 0 {
+		return &i.Streams[at].Traits
+	}
+	return &Traits{}
+}
+
+// MainVideo returns the stream of [Info.Video] for changing it, or nil.
+func (i *Info) MainVideo() *Stream {
+	film, ok := i.Video()
+	if !ok {
+		return nil
+	}
+	return &i.Streams[slices.IndexFunc(i.Streams, func(s Stream) bool { return s.Index == film.Index })]
+}
+
+// HasSubtitles reports whether the recording has a subtitle track.
+func (i Info) HasSubtitles() bool {
+	return slices.ContainsFunc(i.Streams, func(s Stream) bool { return s.Type == "subtitle" && s.Unused == "" })
+}
+
+// A container lasts until its last track ends, even if that is a stray subtitle or another station.
+// A recording lasts as long as its audio and video.
+
+// Overhang is how many seconds other tracks may last longer than the recording without a correction.
+const Overhang = 1
+
+// Protected is the codec name of a DRM-protected track.
+const Protected = "protected"
+
+// Timecode is the codec name of a track with the camera's timecode. It is QuickTime's name; ffprobe
+// has none.
+const Timecode = "tmcd"
+
+// Codecs of attachments, by ffprobe's names.
+const (
+	TrueType = "ttf"
+	OpenType = "otf"
+	AnyFile  = "bin_data"
+)

@@ -28,7 +28,7 @@ func (x Index) Around(info Info, s Segment) Segment {
 		s.From, s.To = max(0, s.From-deinterlaceBefore), min(len(x.Pictures), s.To+deinterlaceAfter)
 	}
 	if k, ok := x.after(s.To); ok && k.Open {
-		s.To = min(len(x.Pictures), s.To+maxLeading)
+		s.To = min(len(x.Pictures), s.To+MaxLeading)
 	}
 	if x.Rough {
 		s.To = min(len(x.Pictures), s.To+LooseMargin)

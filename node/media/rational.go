@@ -43,8 +43,8 @@ func (r Rational) String() string {
 	return strconv.FormatInt(r.Num, 10) + "/" + strconv.FormatInt(r.Den, 10)
 }
 
-// compare returns -1, 0 or 1 if r is less than, equal to or greater than s.
-func (r Rational) compare(s Rational) int {
+// Compare returns -1, 0 or 1 if r is less than, equal to or greater than s.
+func (r Rational) Compare(s Rational) int {
 	hi1, lo1 := bits.Mul64(uint64(r.Num), uint64(s.Den))
 	hi2, lo2 := bits.Mul64(uint64(s.Num), uint64(r.Den))
 	return cmp.Or(cmp.Compare(hi1, hi2), cmp.Compare(lo1, lo2))

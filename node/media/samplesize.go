@@ -16,8 +16,8 @@ const (
 // losslessAudio lists the lossless audio codecs other than PCM.
 var losslessAudio = []string{"flac", "alac", "wavpack", "tta", "ape", "truehd", "mlp", "wmalossless", "s302m"}
 
-// samplesOf derives the sample format from ffprobe's fields. It returns "" for lossy codecs.
-func samplesOf(codec, format string, bits int64) string {
+// SamplesOf derives the sample format from ffprobe's fields. It returns "" for lossy codecs.
+func SamplesOf(codec, format string, bits int64) string {
 	kind, pcm := strings.CutPrefix(codec, "pcm_")
 	switch {
 	case strings.HasPrefix(codec, "dsd_"):
@@ -44,5 +44,5 @@ func (s Stream) SampleFormat() string {
 	if s.Samples != "" {
 		return s.Samples
 	}
-	return samplesOf(s.Codec, "", 24)
+	return SamplesOf(s.Codec, "", 24)
 }

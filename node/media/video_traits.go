@@ -1,10 +1,6 @@
 package media
 
-import (
-	"encoding/json"
-	"math"
-	"slices"
-)
+import "slices"
 
 // The projections of 360° video that MP4 and Matroska can store.
 const (
@@ -45,56 +41,6 @@ type LightLevel struct {
 	MaxFALL uint16 `json:"max_fall"` // the mean of the brightest frame
 }
 
-// sideData is one entry of ffprobe's side_data_list, of a stream or a frame.
-type sideData map[string]Text
-
-// addSideData sets the traits that d describes.
-func (s *Stream) addSideData(d sideData) {
-	switch d["side_data_type"] {
-	case "Spherical Mapping":
-		s.addSphere(d)
-	case "Stereo 3D":
-		if s.Stereo == "" {
-			s.Stereo = stereoTypes[d["type"]][d["inverted"].Count(1)]
-		}
-	case "Mastering display metadata":
-		units := func(name string, per, most float64) float64 { return min(math.Round(d[name].ratio("/")*per), most) }
-		for i, name := range []string{"green_x", "green_y", "blue_x", "blue_y", "red_x", "red_y", "white_point_x", "white_point_y"} {
-			s.Mastering.Points[i] = uint16(units(name, ChromaUnits, ChromaUnits))
-		}
-		s.Mastering.Max = uint32(units("max_luminance", LuminanceUnits, math.MaxInt32))
-		s.Mastering.Min = uint32(units("min_luminance", LuminanceUnits, math.MaxInt32))
-	case "Content light level metadata":
-		s.Light = LightLevel{uint16(d["max_content"].Count(math.MaxUint16)), uint16(d["max_average"].Count(math.MaxUint16))}
-	case "DOVI configuration record":
-		s.DolbyVision = true
-	}
-}
-
-// stereoTypes maps ffprobe's names of 3D layouts to the modes with the left and the right eye first.
-var stereoTypes = map[Text][2]string{"side by side": {"left_right", "right_left"}, "top and bottom": {"top_bottom", "bottom_top"}}
-
-// stereoMode returns t if it is one of the [StereoModes].
-func (t Text) stereoMode() string { return StereoModes[max(0, slices.Index(StereoModes, string(t)))] }
-
-func (s *Stream) addSphere(d sideData) {
-	s.Projection, s.Sphere = d["projection"].word(), Sphere{Padding: int(d["padding"].Count(1 << 16))}
-	for i, name := range []string{"yaw", "pitch", "roll"} {
-		s.Sphere.Pose[i] = int(math.Mod(d[name].Number(), 360))
-	}
-	switch s.Projection {
-	case "rectilinear": // a flat picture
-		s.Projection, s.Sphere = "", Sphere{}
-	case "half equirectangular":
-		s.Projection, s.Sphere.Bounds = Equirectangular, [4]float64{0, 0, 0.25, 0.25}
-	case "tiled equirectangular":
-		pixels := func(side string) float64 { return float64(d["bound_"+side].Count(1 << 24)) }
-		top, bottom, left, right := pixels("top"), pixels("bottom"), pixels("left"), pixels("right")
-		h, w := float64(max(1, s.Height))+top+bottom, float64(max(1, s.Width))+left+right
-		s.Projection, s.Sphere.Bounds = Equirectangular, [4]float64{top / h, bottom / h, left / w, right / w}
-	}
-}
-
 // MayHideLightLevels reports whether s is HDR10 video whose container lacks light levels. Its
 // keyframes may have them.
 func (s Stream) MayHideLightLevels() bool {
@@ -102,31 +48,10 @@ func (s Stream) MayHideLightLevels() bool {
 		(s.Mastering == Mastering{} || s.Light == LightLevel{})
 }
 
-// AddFrameSideData adds the traits in ffprobe's JSON list of frames to the main video.
-func (i *Info) AddFrameSideData(data []byte) {
-	var p struct {
-		Frames []struct {
-			SideData []sideData `json:"side_data_list"`
-		} `json:"frames"`
-	}
-	film := i.mainVideo()
-	if film == nil || json.Unmarshal(data, &p) != nil {
-		return
-	}
-	for _, frame := range p.Frames {
-		for _, d := range frame.SideData {
-			if d["max_luminance"] != "" || d["max_content"] != "" { // ffprobe prints no values for other types
-				film.addSideData(d)
-			}
-		}
-	}
-}
-
-// mainVideo returns the stream of [Info.Video] for changing it, or nil.
-func (i *Info) mainVideo() *Stream {
-	film, ok := i.Video()
-	if !ok {
-		return nil
-	}
-	return &i.Streams[slices.IndexFunc(i.Streams, func(s Stream) bool { return s.Index == film.Index })]
+// A VideoHeader says what the container must state about its first video track. What FFmpeg writes
+// there depends on its version: it omits traits that the video has, and copies some that it has lost.
+type VideoHeader struct {
+	Traits       // the projection, light levels and 3D layout are added if they are missing
+	SDR     bool // light levels are removed
+	Encoded bool // the Dolby Vision configuration is removed
 }

@@ -14,6 +14,8 @@ import (
 	"malla/node/ffmpeg"
 	"malla/node/ffmpeg/tonemap"
 	"malla/node/media"
+	"malla/node/media/matroska"
+	"malla/node/media/mpegaudio"
 )
 
 // A Decoder gets [Decoded] from FFmpeg.
@@ -125,7 +127,7 @@ func (d *Decoder) keyframesOnly(v ffmpeg.InputFile, p decodePlan) (result ffmpeg
 	if err != nil {
 		return result
 	}
-	ok, _ := media.WriteKeyframes(out, in, v.Info, min(p.every, p.apart))
+	ok, _ := matroska.WriteKeyframes(out, in, v.Info, min(p.every, p.apart))
 	if out.Close() == nil && ok {
 		result.Files = []string{name}
 	}
@@ -268,7 +270,7 @@ func (d *Decoder) findHiddenCover(ctx context.Context, v ffmpeg.InputFile) (foun
 		return found, false, err
 	}
 	cover.Index = 1
-	song := media.SilentMP3With(picture, ffmpeg.CoverTypes[cover.Codec][0])
+	song := mpegaudio.SilentMP3With(picture, ffmpeg.CoverTypes[cover.Codec][0])
 	if err := os.WriteFile(filepath.Join(v.Dir, coverCarrierFile), song, 0o600); err != nil {
 		return found, false, fmt.Errorf("extract an embedded image: %w", err)
 	}

@@ -18,6 +18,7 @@ import (
 	"malla/node/ffmpeg"
 	"malla/node/library"
 	"malla/node/media"
+	"malla/node/media/artwork"
 )
 
 // isPicture reports whether m is a sidecar image that this package can decode.
@@ -80,7 +81,7 @@ func decodePicture(read func(use func(io.Reader) error) error) (_ image.Image, e
 			return err
 		}
 		picture, _, err = image.Decode(bytes.NewReader(data))
-		if turn := media.OrientationOf(data); err == nil && turn != (media.Orientation{}) {
+		if turn := artwork.OrientationOf(data); err == nil && turn != (artwork.Orientation{}) {
 			picture = uprightImage{picture, turn}
 		}
 		return err

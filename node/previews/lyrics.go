@@ -7,6 +7,7 @@ import (
 	"malla/cluster/state"
 	"malla/node/library"
 	"malla/node/media"
+	"malla/node/media/mediafile"
 )
 
 // lyricsOf returns the lyrics in the tags of a song, whose bytes are the concatenation of the files
@@ -15,7 +16,7 @@ func lyricsOf(song *state.Media, paths []string) []extra {
 	if song.Content.Kind != string(media.Audio) {
 		return nil
 	}
-	all, err := media.Lyrics(multiFile(paths), song.Content.Blob.Size)
+	all, err := mediafile.Lyrics(multiFile(paths), song.Content.Blob.Size)
 	if err != nil || len(all) == 0 {
 		return nil
 	}

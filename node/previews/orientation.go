@@ -4,13 +4,13 @@ import (
 	"image"
 	"image/color"
 
-	"malla/node/media"
+	"malla/node/media/artwork"
 )
 
 // An uprightImage shows a photo as its EXIF orientation asks.
 type uprightImage struct {
 	image.Image
-	turn media.Orientation
+	turn artwork.Orientation
 }
 
 func (u uprightImage) Bounds() image.Rectangle {

@@ -8,6 +8,7 @@ import (
 	"malla/cluster/state"
 	"malla/node/ffmpeg"
 	"malla/node/media"
+	"malla/node/media/mediafile"
 	"malla/node/subtitles"
 )
 
@@ -94,7 +95,7 @@ func (m *textMaker) chapters(ctx context.Context, item state.Media, p *plan) (cu
 		return nil, fmt.Errorf("read %s: %w", blob.Ref.Short(), err)
 	}
 	defer src.Close()
-	outline, err := media.OutlineOf(seekReaderAt{src}, blob.Size)
+	outline, err := mediafile.OutlineOf(seekReaderAt{src}, blob.Size)
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", blob.Ref.Short(), err)
 	}

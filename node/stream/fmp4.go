@@ -9,13 +9,13 @@ import (
 
 	mp4ff "github.com/Eyevinn/mp4ff/mp4"
 
-	"malla/node/media"
+	"malla/node/media/mp4"
 )
 
 // A track holds the samples that FFmpeg wrote, in decoding order. Their timestamps are not those of
 // the stream.
 type track struct {
-	header  media.Fragmented // without its samples
+	header  mp4.Fragmented // without its samples
 	samples []mp4ff.FullSample
 }
 
@@ -40,7 +40,7 @@ func readFragments(r io.Reader) (t track, err error) {
 	if err != nil {
 		return t, err
 	}
-	t.header, err = media.ParseFragmented(data)
+	t.header, err = mp4.ParseFragmented(data)
 	for _, s := range t.header.Samples {
 		sample := mp4ff.Sample{Flags: s.Flags, Dur: s.Duration, Size: uint32(len(s.Data)), CompositionTimeOffset: s.Delay}
 		t.samples = append(t.samples, mp4ff.FullSample{Sample: sample, DecodeTime: s.DecodeTime, Data: s.Data})

@@ -11,6 +11,7 @@ import (
 	"malla/blobs"
 	"malla/cluster/state"
 	"malla/node/media"
+	"malla/node/media/matroska"
 )
 
 // A Matroska film that was listed from its headers plays from a rough index, so that nobody waits until all
@@ -38,7 +39,7 @@ type roughMaker struct {
 func (m *roughMaker) make(ctx context.Context, item state.Media, name string, keep func(part string, data []byte) error) error {
 	var x media.Index
 	read := func(f io.ReaderAt) (err error) {
-		x, _, err = media.RoughIndex(f, m.Recall(item.Content))
+		x, _, err = matroska.RoughIndex(f, m.Recall(item.Content))
 		return err
 	}
 	if err := (blobSource{from: m.Blobs, scratch: m.Scratch, blob: item.Content.Blob}).withReader(ctx, read); err != nil {

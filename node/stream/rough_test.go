@@ -11,6 +11,7 @@ import (
 	"malla/cluster/state"
 	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/media"
+	"malla/node/media/matroska"
 	"malla/node/nodetest/suite"
 	"malla/node/stream/transcode"
 )
@@ -27,7 +28,7 @@ func roughFilm(t *testing.T, path string) (media.Info, media.Index, bool) {
 		t.Fatal(err)
 	}
 	defer f.Close()
-	x, ok, err := media.RoughIndex(f, info)
+	x, ok, err := matroska.RoughIndex(f, info)
 	if err != nil {
 		t.Fatal(err)
 	}

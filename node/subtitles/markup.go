@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"malla/node/media"
+	"malla/node/media/subtitle"
 )
 
 const white = "ffffff" // the usual colour of subtitles
@@ -21,7 +21,7 @@ var (
 
 // MarkColours returns a track with a [colourMark] for each font tag that changes the colour, and
 // whether there is any.
-func MarkColours(track []media.Subtitle) (marked []media.Subtitle, coloured bool) {
+func MarkColours(track []subtitle.Cue) (marked []subtitle.Cue, coloured bool) {
 	marked = slices.Clone(track)
 	for i, s := range marked {
 		open := []string{white}

@@ -20,6 +20,8 @@ import (
 
 	"malla/node/ffmpeg"
 	"malla/node/media"
+	"malla/node/media/charset"
+	"malla/node/media/subtitle"
 )
 
 // A Cue is a subtitle or chapter title with its time range. Text is WebVTT cue text, with no markup
@@ -27,7 +29,7 @@ import (
 type Cue struct {
 	From, To time.Duration // from the start of the video
 	Text     string
-	Place    media.Place
+	Place    subtitle.Place
 }
 
 // maxCaptions is the size limit of a subtitle track, in bytes.
@@ -45,16 +47,16 @@ type Source struct {
 
 // Read reads the whole file without decoding video or audio, and returns the tracks by index.
 // Further channels of closed captions have the indexes after that of [media.CaptionTrack].
-func Read(ctx context.Context, r *ffmpeg.Runner, v Source) (_ map[int][]media.Subtitle, err error) {
+func Read(ctx context.Context, r *ffmpeg.Runner, v Source) (_ map[int][]subtitle.Cue, err error) {
 	defer r.FailOnPanic(&err)
-	limits, closed := r.ReadLimits(v.Info.Size, v.Urgency), &media.CaptionReader{}
+	limits, closed := r.ReadLimits(v.Info.Size, v.Urgency), &subtitle.CaptionReader{}
 	limits.FileBytes, limits.OpenFiles = maxCaptions, ffmpeg.MaxInputFiles+ffmpeg.MaxOpenFiles
 	_, failed := r.Exec(ctx, ffmpeg.Command{Args: captionArgs(v), Dir: v.Dir, Paths: v.Names, Stdout: parserInput{r, closed}, Limits: limits})
 	if told, ok := errors.AsType[*ffmpeg.Error](failed); failed != nil &&
 		(!ok || told.Transient() || told.Kind == ffmpeg.TimeLimit || told.Kind == ffmpeg.BadOutput) {
 		return nil, failed // a retry may read all of them
 	}
-	all := map[int][]media.Subtitle{}
+	all := map[int][]subtitle.Cue{}
 	for _, s := range v.Tracks {
 		if s == media.CaptionTrack {
 			for n, channel := range closed.Channels() {
@@ -70,7 +72,7 @@ func Read(ctx context.Context, r *ffmpeg.Runner, v Source) (_ map[int][]media.Su
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return nil, fmt.Errorf("read subtitles: %w", err)
 		}
-		all[s.Index] = parseSubtitles(media.ToUTF8(text, s.Language), Format(s))
+		all[s.Index] = parseSubtitles(charset.ToUTF8(text, s.Language), Format(s))
 	}
 	if failed != nil &&
 		!slices.ContainsFunc(v.Tracks, func(s media.Stream) bool { return len(all[s.Index]) > 0 }) {
@@ -109,7 +111,7 @@ func captionArgs(v Source) []string {
 	return args
 }
 
-// closedCaptionArgs returns the outputs that feed a [media.CaptionReader].
+// closedCaptionArgs returns the outputs that feed a [subtitle.CaptionReader].
 func closedCaptionArgs(info media.Info) []string {
 	film, _ := info.Video()
 	args := []string{
@@ -133,10 +135,10 @@ var (
 )
 
 // parseSubtitles parses a [Format] as FFmpeg writes it.
-func parseSubtitles(text, format string) (all []media.Subtitle) {
+func parseSubtitles(text, format string) (all []subtitle.Cue) {
 	switch format {
 	case "ass":
-		return media.ParseASS(eventFormat.ReplaceAllString(text, ""))
+		return subtitle.ParseASS(eventFormat.ReplaceAllString(text, ""))
 	case "webvtt":
 		text = webVTTMarkup.ReplaceAllString(text, "$1")
 	}
@@ -153,13 +155,13 @@ func parseSubtitles(text, format string) (all []media.Subtitle) {
 			}
 		}
 		settings, body := text[head[len(head)-1]:head[1]], text[head[1]:end]
-		all = append(all, media.Subtitle{From: clockTime(n[1:5]), To: clockTime(n[5:]), Text: body, Place: media.PlaceOf(settings, body)})
+		all = append(all, subtitle.Cue{From: clockTime(n[1:5]), To: clockTime(n[5:]), Text: body, Place: subtitle.PlaceOf(settings, body)})
 	}
 	return all
 }
 
 // CuesOf returns the subtitles that have text as cues, in order.
-func CuesOf(track []media.Subtitle) (all []Cue) {
+func CuesOf(track []subtitle.Cue) (all []Cue) {
 	for _, s := range track {
 		c := Cue{s.From, s.To, cueText(s.Text), s.Place}
 		same := func(o Cue) bool {

@@ -5,7 +5,8 @@ import (
 	"time"
 
 	"malla/node/ffmpeg/ffmpegtest"
-	"malla/node/media"
+	"malla/node/media/charset"
+	"malla/node/media/subtitle"
 )
 
 func TestCuesOfOddFiles(t *testing.T) {
@@ -20,14 +21,14 @@ func TestCuesOfOddFiles(t *testing.T) {
 		t.Errorf("%+v", many[0])
 	}
 	for text, want := range map[string]string{"\xcf\xf0\xe8\xe2\xe5\xf2": "Привет", "plain": "plain", "Привет\n\xcf\xf0": "Привет\nПр"} {
-		if got := media.ToUTF8([]byte(text), "rus"); got != want {
+		if got := charset.ToUTF8([]byte(text), "rus"); got != want {
 			t.Errorf("%q is read as %q, want %q", text, got, want)
 		}
 	}
 }
 
 func TestSubtitlesSurviveAPanicOfTheirParser(t *testing.T) {
-	if _, err := (parserInput{ffmpegtest.Runner(t), (*media.CaptionReader)(nil)}).Write(nil); err == nil {
+	if _, err := (parserInput{ffmpegtest.Runner(t), (*subtitle.CaptionReader)(nil)}).Write(nil); err == nil {
 		t.Error("got no error")
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"malla/node/ffmpeg"
 	"malla/node/media"
+	"malla/node/media/mediafile"
 )
 
 // A Description is what the check of a conversion knows about its input or its output.
@@ -28,10 +29,10 @@ func Describe(ctx context.Context, r *ffmpeg.Runner, info media.Info, paths ...s
 	}
 	defer f.Close()
 	defer r.RecoverParser()
-	if d.Times, err = media.Timeline(f, f.Size, info); err != nil {
+	if d.Times, err = mediafile.Timeline(f, f.Size, info); err != nil {
 		return d, fmt.Errorf("read the times of the tracks: %w", err)
 	}
-	d.TagNames = media.TagNames(f, f.Size, d.Info)
+	d.TagNames = mediafile.TagNames(f, f.Size, d.Info)
 	d.Took = time.Since(began)
 	return d, nil
 }

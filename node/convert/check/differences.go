@@ -10,6 +10,7 @@ import (
 	"malla/node/convert/plan"
 	"malla/node/convert/spec"
 	"malla/node/media"
+	"malla/node/media/tagmap"
 )
 
 // differences returns notes about what the output should have kept and did not.
@@ -57,7 +58,7 @@ func (c Comparison) TagNotes(retag map[string]string) []note.Note {
 		known[name] = true
 	}
 	for name := range retag {
-		name = media.CanonicalTag(name)
+		name = tagmap.Canonical(name)
 		known[name], known[name+"_total"] = true, true
 	}
 	var named []string

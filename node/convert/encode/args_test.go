@@ -14,6 +14,7 @@ import (
 	"malla/node/ffmpeg"
 	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/media"
+	"malla/node/media/ffprobe"
 )
 
 var update = flag.Bool("update", false, "write args.golden and conversions.golden in testdata")
@@ -216,7 +217,7 @@ func FuzzProbed(f *testing.F) {
 		{"index": 1, "codec_name": "aac", "codec_type": "audio", "sample_rate": "44100", "channels": 2}]}`))
 	f.Add([]byte(`{"streams": [{"index": 0, "side_data_list": [{"rotation": 1e300}]}]}`))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		info, err := media.ParseProbe(data, media.Matroska, 0)
+		info, err := ffprobe.Parse(data, media.Matroska, 0)
 		if err != nil {
 			return
 		}

@@ -15,6 +15,8 @@ import (
 	"malla/node/convert/spec"
 	"malla/node/ffmpeg"
 	"malla/node/media"
+	"malla/node/media/mediafile"
+	"malla/node/media/tagmap"
 )
 
 // withoutGains returns the arguments that remove the [plan.GainTags] tags if the loudness changes.
@@ -29,7 +31,7 @@ func (a attempt) withoutGains() (args []string) {
 }
 
 // outputTags returns the tags that the output should have. written are those that FFmpeg gave it.
-func (a attempt) outputTags(written media.Tags, copied spec.Copying) media.Tags {
+func (a attempt) outputTags(written tagmap.Tags, copied spec.Copying) tagmap.Tags {
 	tags := slices.Clone(a.read.tags)
 	if !a.read.complete {
 		tags.Fill(written)
@@ -75,7 +77,7 @@ func (a attempt) outputTags(written media.Tags, copied spec.Copying) media.Tags 
 func (e *Encoder) tagPatches(a attempt, out *os.File, report Report) ([]media.Patch, error) {
 	defer e.runner.RecoverParser()
 	made := media.Info{Container: a.plan.Format.Container, Kind: a.plan.Format.Kind}
-	written, _ := media.ReadTags(out, report.Bytes, made)
+	written, _ := mediafile.ReadTags(out, report.Bytes, made)
 	tags := a.outputTags(written, report.Copied)
 	if made.Kind == media.Video || made.Container == media.WAV {
 		has := written.Names()
@@ -83,7 +85,7 @@ func (e *Encoder) tagPatches(a attempt, out *os.File, report Report) ([]media.Pa
 			return nil, nil
 		}
 	}
-	return media.WriteTags(out, report.Bytes, made.Container, tags, a.outputGapless(media.ReadGapless(out, report.Bytes, made), report.Copied))
+	return mediafile.WriteTags(out, report.Bytes, made.Container, tags, a.outputGapless(mediafile.ReadGapless(out, report.Bytes, made), report.Copied))
 }
 
 // completeTags applies [Encoder.tagPatches] and updates the report. It leaves the output as FFmpeg
@@ -127,6 +129,6 @@ func (e *Encoder) completeJoinedTags(ctx context.Context, a attempt, rest string
 	}
 	defer in.Close()
 	defer e.runner.RecoverParser()
-	a.read.tags, a.read.complete = media.ReadTags(in, in.Size, media.Info{Container: media.MOV, Tags: a.Info.Tags})
+	a.read.tags, a.read.complete = mediafile.ReadTags(in, in.Size, media.Info{Container: media.MOV, Tags: a.Info.Tags})
 	return e.completeTags(a, report)
 }

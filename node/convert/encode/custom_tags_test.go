@@ -12,8 +12,8 @@ import (
 	"malla/node/convert/spec/spectest"
 	"malla/node/ffmpeg"
 	"malla/node/ffmpeg/ffmpegtest"
-	"malla/node/media"
 	"malla/node/media/mediatest"
+	"malla/node/media/tagmap"
 	"malla/node/nodetest/suite"
 )
 
@@ -142,7 +142,7 @@ func TestTagsAndTrackNamesOfVideosStayWithoutStatistics(t *testing.T) {
 func TestTagsLoseATotalBelowTheNewNumber(t *testing.T) {
 	for total, want := range map[string]string{"1": "", "2": "2"} {
 		p := Task{Request: spectest.To("mp3", spec.Options{}), Retag: map[string]string{"track": "2"}}
-		if got := newAttempt(p).outputTags(media.Tags{{Name: "track_total", Value: total}}, spec.Copying{}).Get("track_total"); got != want {
+		if got := newAttempt(p).outputTags(tagmap.Tags{{Name: "track_total", Value: total}}, spec.Copying{}).Get("track_total"); got != want {
 			t.Errorf("track 2 of %s: got the total %q, want %q", total, got, want)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/media"
 	"malla/node/media/mediatest"
+	"malla/node/media/tagmap"
 	"malla/node/nodetest/suite"
 )
 
@@ -37,7 +38,7 @@ func TestGaplessSongsKeepEverySampleInPlace(t *testing.T) {
 		return mediatest.Write(t, "b.mp3", append(mediatest.ID3Tag(3, 0, mediatest.ID3Frame(3, "COMM", 0, []byte("\x00engiTunSMPB\x00"+text))),
 			mediatest.Read(t, mp3)...))
 	}
-	var tags media.Tags
+	var tags tagmap.Tags
 	tags.Set("iTunSMPB", smpb(1024, raw))
 	for name, in := range map[string]string{
 		"WAV":          wav,

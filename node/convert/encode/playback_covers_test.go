@@ -13,7 +13,7 @@ import (
 	"malla/node/convert/spec/spectest"
 	"malla/node/ffmpeg"
 	"malla/node/ffmpeg/ffmpegtest"
-	"malla/node/media"
+	"malla/node/media/artwork"
 	"malla/node/media/mediatest"
 	"malla/node/nodetest/suite"
 	"malla/node/previews"
@@ -67,8 +67,8 @@ func TestCoversOfEveryTypeAreKeptUpright(t *testing.T) {
 				cover := mediatest.Read(t, ffmpegtest.Make(t, "cover", "-i", encode.ConvertedTo(t, r, in, format, spec.Options{}),
 					"-map", "0:v", "-c", "copy", "-f", "mjpeg"))
 				got, _, err := image.Decode(bytes.NewReader(cover))
-				if want := (media.Orientation{}); err != nil || media.OrientationOf(cover) != want {
-					t.Fatalf("%s to %s: %v, %+v, want %+v", what, format, err, media.OrientationOf(cover), want)
+				if want := (artwork.Orientation{}); err != nil || artwork.OrientationOf(cover) != want {
+					t.Fatalf("%s to %s: %v, %+v, want %+v", what, format, err, artwork.OrientationOf(cover), want)
 				}
 				check(what+" to "+format, got)
 			}

@@ -41,8 +41,8 @@ func told(t *testing.T, path string) string {
 	return strings.Join(lines, "\n")
 }
 
-// subtitle are the lines of a subtitle track with their times.
-func subtitle(t *testing.T, path string, track string) string {
+// subtitleLines returns the lines of a subtitle track with their times.
+func subtitleLines(t *testing.T, path string, track string) string {
 	t.Helper()
 	return say(t, "-v", "error", "-i", path, "-map", "0:s:"+track, "-c:s", "srt", "-f", "srt", "-")
 }
@@ -89,7 +89,7 @@ func TestPiecesKeepEveryStream(t *testing.T) {
 			}
 			if f, _ := spec.Lookup(format); f.Caps.EncoderOf("subrip") != "" {
 				for _, track := range []string{"0", "1"} {
-					if a, b := subtitle(t, p.Output, track), subtitle(t, joined, track); a != b || !strings.Contains(a, "Good") {
+					if a, b := subtitleLines(t, p.Output, track), subtitleLines(t, joined, track); a != b || !strings.Contains(a, "Good") {
 						t.Errorf("subtitles %s\npieces\n%s\nwhole\n%s", track, b, a)
 					}
 				}

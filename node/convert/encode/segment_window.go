@@ -15,6 +15,7 @@ import (
 	"malla/node/convert/plan"
 	"malla/node/ffmpeg"
 	"malla/node/media"
+	"malla/node/media/mpeg"
 )
 
 // windowCut returns how a segment is cut that is a window of time; see [plan.Plan.Windowed].
@@ -22,7 +23,7 @@ func windowCut(a attempt, x media.Index, s media.Segment) segmentCut {
 	t := a.plan.Timeline(x)
 	c := segmentCut{zero: t.Zero, input: seekArgsFrom(x, t.Zero, a.plan.Decoded(x, s).From)}
 	if a.Info.Container.IsMPEG() {
-		c.input = []string{"-copyts", "-itsoffset", ffmpeg.TimeText(x.Micros(0) - media.ExtractStart - t.Zero)}
+		c.input = []string{"-copyts", "-itsoffset", ffmpeg.TimeText(x.Micros(0) - mpeg.ExtractStart - t.Zero)}
 	}
 	mode := "passthrough"
 	switch {
@@ -66,7 +67,7 @@ func (a attempt) withExtract(ctx context.Context, x media.Index, s media.Segment
 	defer in.Close()
 	out, err := os.Create(a.extractFile())
 	if err == nil {
-		err = errors.Join(x.Extract(out, in, a.Info, a.plan.Decoded(x, s)), out.Close())
+		err = errors.Join(mpeg.Extract(x, out, in, a.Info, a.plan.Decoded(x, s)), out.Close())
 	}
 	if errors.Is(err, syscall.ENOSPC) {
 		return a, &ffmpeg.Error{Kind: ffmpeg.DiskFull, Msg: "This node does not have enough free space for a part of the recording."}

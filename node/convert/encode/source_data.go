@@ -6,11 +6,13 @@ import (
 
 	"malla/node/ffmpeg"
 	"malla/node/media"
+	"malla/node/media/mediafile"
+	"malla/node/media/tagmap"
 )
 
 // sourceData is what a conversion reads from the headers of its input, beyond [media.Info].
 type sourceData struct {
-	tags     media.Tags
+	tags     tagmap.Tags
 	complete bool     // FFmpeg finds no further tags
 	stale    []string // names of tags that FFmpeg must not copy
 
@@ -31,9 +33,9 @@ func (e *Encoder) withSourceData(ctx context.Context, a attempt) (attempt, error
 	defer in.Close()
 	func() {
 		defer e.runner.RecoverParser()
-		a.read.tags, a.read.complete = media.ReadTags(in, in.Size, a.Info)
-		a.read.stale = media.StaleTags(in, in.Size, a.Info)
-		a.read.gapless = media.ReadGapless(in, in.Size, a.Info)
+		a.read.tags, a.read.complete = mediafile.ReadTags(in, in.Size, a.Info)
+		a.read.stale = mediafile.StaleTags(in, in.Size, a.Info)
+		a.read.gapless = mediafile.ReadGapless(in, in.Size, a.Info)
 	}()
 	if a.plan.Format.Kind == media.Audio {
 		a.read.cover, a.read.coverData, err = e.runner.RepairCover(ctx, a.Params, in)

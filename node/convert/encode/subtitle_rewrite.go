@@ -15,6 +15,7 @@ import (
 	"malla/node/convert/plan"
 	"malla/node/ffmpeg"
 	"malla/node/media"
+	"malla/node/media/subtitle"
 	"malla/node/subtitles"
 )
 
@@ -69,7 +70,7 @@ func (e *Encoder) rewriteSubtitles(ctx context.Context, a attempt, in check.Desc
 		cues := subtitles.CuesOf(marked)
 		placed := slices.ContainsFunc(cues, func(c subtitles.Cue) bool { return c.Place != "" })
 		differs := sub.IsCaptions() || len(cues) < len(tracks[sub.Index]) ||
-			slices.ContainsFunc(tracks[sub.Index], func(s media.Subtitle) bool { return s.Drawn })
+			slices.ContainsFunc(tracks[sub.Index], func(s subtitle.Cue) bool { return s.Drawn })
 		differs = differs || slices.ContainsFunc(cues, func(c subtitles.Cue) bool { return a.overruns(c.From.Seconds(), c.To.Seconds()) })
 		cues = a.cuesInRange(cues, sub)
 		if sub.Encoder == "mov_text" {
@@ -107,7 +108,7 @@ func (e *Encoder) rewriteSubtitles(ctx context.Context, a attempt, in check.Desc
 }
 
 // withCaptionChannels adds a track for each further channel of closed captions that was read.
-func withCaptionChannels(tracks []plan.Track, read map[int][]media.Subtitle) []plan.Track {
+func withCaptionChannels(tracks []plan.Track, read map[int][]subtitle.Cue) []plan.Track {
 	for n := 1; len(read[media.CaptionTrack.Index+n]) > 0; n++ {
 		next := tracks[len(tracks)-1]
 		next.Index, next.Title = next.Index+1, media.CaptionTrack.Title+" "+strconv.Itoa(n+1)

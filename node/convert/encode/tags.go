@@ -8,6 +8,7 @@ import (
 
 	"malla/node/ffmpeg"
 	"malla/node/media"
+	"malla/node/media/tagmap"
 )
 
 // songTags lists music tags that FFmpeg may know only by another name, such as ALBUM ARTIST, or
@@ -31,7 +32,7 @@ func (a attempt) knownTags() string {
 	escaped := strings.NewReplacer(`\`, `\\`, "=", `\=`, ";", `\;`, "#", `\#`, "\n", "\\\n")
 	names := songTags
 	if a.Info.Kind == media.Video {
-		names = append(a.Info.MultiValueTags(), videoTags...) // FFmpeg may see only one of several values
+		names = append(tagmap.MultiValued(a.Info), videoTags...) // FFmpeg may see only one of several values
 		if a.Info.Tags["show"] != "" {
 			names = append(names, "title") // or that of the series could replace it
 		}

@@ -95,7 +95,7 @@ func TestTrimKeepsWhatLiesInThePart(t *testing.T) {
 			film, _ := out.Video()
 			var at []float64
 			var lines []string
-			for _, word := range strings.Fields(subtitle(t, path, "0")) {
+			for _, word := range strings.Fields(subtitleLines(t, path, "0")) {
 				if when, err := time.Parse("15:04:05,000", word); err == nil {
 					at = append(at, when.Sub(when.Truncate(24*time.Hour)).Seconds()-film.Start)
 				} else {

@@ -10,6 +10,8 @@ import (
 	"malla/node/convert/plan"
 	"malla/node/ffmpeg"
 	"malla/node/media"
+	"malla/node/media/matroska"
+	"malla/node/media/mediafile"
 )
 
 // webMStereoModes lists the only 3D layouts that WebM allows.
@@ -32,7 +34,7 @@ func (a attempt) videoHeaderArgs() (args []string) {
 	case !a.tracks.Copied().Film:
 		args = []string{"-metadata:s:v:0", "stereo_mode=" + h.Stereo}
 	}
-	return append(args, "-metadata_header_padding", strconv.Itoa(media.HeaderPadding))
+	return append(args, "-metadata_header_padding", strconv.Itoa(matroska.HeaderPadding))
 }
 
 // FixVideoHeader corrects the header of the finished output at path, and the size in its report.
@@ -45,7 +47,7 @@ func FixVideoHeader(r *ffmpeg.Runner, h media.VideoHeader, path string, c media.
 	if err != nil {
 		return fmt.Errorf("write the video's header: %w", err)
 	}
-	err = h.Apply(f, report.Bytes, c)
+	err = mediafile.WriteVideoHeader(h, f, report.Bytes, c)
 	st, statErr := f.Stat()
 	if err := errors.Join(err, statErr, f.Close()); err != nil {
 		return fmt.Errorf("write the video's header: %w", err)

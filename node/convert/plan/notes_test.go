@@ -11,6 +11,7 @@ import (
 	"malla/node/convert/spec"
 	"malla/node/convert/spec/spectest"
 	"malla/node/media"
+	"malla/node/media/ffprobe"
 )
 
 func TestNotesNameWhatIsLost(t *testing.T) {
@@ -82,7 +83,7 @@ func TestDolbyVisionIsNamed(t *testing.T) {
 		"profile": "Main 10", "pix_fmt": "yuv420p10le", "width": 1920, "height": 1080,
 		"avg_frame_rate": "24/1",
 		"side_data_list": [{"side_data_type": "DOVI configuration record", "dv_profile": PROFILE, "dv_bl_signal_compatibility_id": BESIDES}]}]}`
-	info, err := media.ParseProbe([]byte(strings.NewReplacer("PROFILE", "5", "BESIDES", "0").Replace(told)), media.MOV, 0)
+	info, err := ffprobe.Parse([]byte(strings.NewReplacer("PROFILE", "5", "BESIDES", "0").Replace(told)), media.MOV, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -92,7 +93,7 @@ func TestDolbyVisionIsNamed(t *testing.T) {
 	if notes, want := strings.Join(note.Texts(New(spectest.To("mp4", spec.Options{}), info).Notes()), " "), "Dolby Vision"; !strings.Contains(notes, want) {
 		t.Errorf("notes: %s, want %q in it", notes, want)
 	}
-	if info, err = media.ParseProbe([]byte(strings.NewReplacer("PROFILE", "8", "BESIDES", "1").Replace(told)), media.MOV, 0); err != nil ||
+	if info, err = ffprobe.Parse([]byte(strings.NewReplacer("PROFILE", "8", "BESIDES", "1").Replace(told)), media.MOV, 0); err != nil ||
 		strings.HasPrefix(info.Codecs(), "dv") {
 		t.Errorf("%s, %v", info.Codecs(), err)
 	}

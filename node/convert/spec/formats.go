@@ -18,7 +18,7 @@ type Format struct {
 	Options     []Option     // with the default video codec
 	VideoCodecs []VideoCodec // the default one first
 
-	Container    media.Container // what [media.Sniff] calls the result
+	Container    media.Container // what [mediafile.Sniff] calls the result
 	Muxer        string          // ffmpeg's name
 	MuxArgs      []string        // its options
 	audio        AudioCodec

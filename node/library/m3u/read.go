@@ -8,12 +8,12 @@ import (
 	"strconv"
 	"strings"
 
-	"malla/node/media"
+	"malla/node/media/charset"
 )
 
 // parse parses a playlist in any supported format and charset.
 func parse(data []byte) file {
-	text := strings.TrimSpace(strings.NewReplacer("\ufeff", "", "\x00", "", "\r", "\n").Replace(media.ToUTF8(data, "")))
+	text := strings.TrimSpace(strings.NewReplacer("\ufeff", "", "\x00", "", "\r", "\n").Replace(charset.ToUTF8(data, "")))
 	first, _, _ := strings.Cut(text, "\n")
 	switch {
 	case strings.EqualFold(strings.TrimSpace(first), "[playlist]"):

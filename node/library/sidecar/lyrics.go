@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"malla/node/media"
+	"malla/node/media/mediafile"
 )
 
 // A Line is a line of lyrics or dialogue.
@@ -72,7 +72,7 @@ func ParseLyrics(data []byte, language string) (lines []Line, timed bool) {
 // EmbeddedLyrics returns the lyrics in a song's tags: the first with timestamps, otherwise the first. It
 // returns no lines if there are none.
 func EmbeddedLyrics(song io.ReaderAt, size int64) (lines []Line, timed bool, err error) {
-	all, err := media.Lyrics(song, size)
+	all, err := mediafile.Lyrics(song, size)
 	if err != nil {
 		return nil, false, err
 	}

@@ -15,14 +15,14 @@ import (
 	"golang.org/x/text/encoding/htmlindex"
 	"golang.org/x/text/encoding/ianaindex"
 
-	"malla/node/media"
+	"malla/node/media/charset"
 )
 
 // decodeNFO converts an .nfo file to UTF-8. It keeps NULs, which are a sign of damage.
 func decodeNFO(data []byte) string {
-	if charset := declaredCharset(data); charset != nil && !isMislabelledUTF8(data, charset) {
+	if declared := declaredCharset(data); declared != nil && !isMislabelledUTF8(data, declared) {
 		// A file whose declaration could be read as ASCII is not in UTF-16 or EBCDIC, whatever it says.
-		if text, err := charset.NewDecoder().Bytes(data); err == nil && declaration.Match(text) {
+		if text, err := declared.NewDecoder().Bytes(data); err == nil && declaration.Match(text) {
 			return string(text)
 		}
 	}
@@ -30,9 +30,9 @@ func decodeNFO(data []byte) string {
 	if len(data) > 1 && min(data[0], data[1]) > 0 && max(data[0], data[1]) < utf8.RuneSelf {
 		const standIn = "\x01" // is dropped from the text later, as \x02 is
 		data = bytes.ReplaceAll(bytes.ReplaceAll(data, []byte(standIn), []byte("\x02")), []byte{0}, []byte(standIn))
-		return strings.ReplaceAll(media.ToUTF8(data, ""), standIn, "\x00")
+		return strings.ReplaceAll(charset.ToUTF8(data, ""), standIn, "\x00")
 	}
-	return media.ToUTF8(data, "")
+	return charset.ToUTF8(data, "")
 }
 
 var declaration = regexp.MustCompile(`(?i)<\?xml\s[^<>]*encoding\s*=\s*["']?([\w.:-]+)`)
@@ -45,11 +45,11 @@ func declaredCharset(data []byte) encoding.Encoding {
 	if found == nil || bytes.HasPrefix(data, []byte("\ufeff")) || bytes.HasPrefix(bytes.ToLower(found[1]), []byte("utf")) {
 		return nil
 	}
-	charset, err := htmlindex.Get(string(found[1]))
+	declared, err := htmlindex.Get(string(found[1]))
 	if err != nil {
-		charset, _ = ianaindex.IANA.Encoding(string(found[1])) // knows the code pages of DOS
+		declared, _ = ianaindex.IANA.Encoding(string(found[1])) // knows the code pages of DOS
 	}
-	return charset
+	return declared
 }
 
 // isMislabelledUTF8 reports whether an editor has saved the file as UTF-8 and left the declaration as it was.

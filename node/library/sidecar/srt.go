@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"malla/node/media"
+	"malla/node/media/subtitle"
 )
 
 // Patterns for the timestamps of SubRip and similar formats. They are lenient: hand-edited files
@@ -48,7 +48,7 @@ func parseSRT(lines []string) (cues []cue) {
 	end := func() {
 		if len(cues) > 0 {
 			cues[len(cues)-1].text = cueText(strings.ReplaceAll(strings.Join(texts, "\n"), "[br]", "\n"))
-			cues[len(cues)-1].place = media.PlaceOf(timing, strings.Join(texts, ""))
+			cues[len(cues)-1].place = subtitle.PlaceOf(timing, strings.Join(texts, ""))
 		}
 		texts = texts[:0]
 	}

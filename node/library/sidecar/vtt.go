@@ -8,7 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"malla/node/media"
+	"malla/node/media/charset"
+	"malla/node/media/subtitle"
 )
 
 // MaxFile is the maximum size of a subtitle or lyrics file, in bytes.
@@ -16,7 +17,7 @@ const MaxFile = 8 << 20
 
 // decoded converts text in any charset to UTF-8 with Unix line breaks.
 func decoded(data []byte, language string) string {
-	return lineBreaks.Replace(media.ToUTF8(data, language))
+	return lineBreaks.Replace(charset.ToUTF8(data, language))
 }
 
 // lineBreaks normalizes Windows line breaks, even if converted twice, and those of classic Mac OS.
@@ -27,7 +28,7 @@ var lineBreaks = strings.NewReplacer("\ufeff", "", "\r\r\n", "\n", "\r\n", "\n",
 type cue struct {
 	from, to int
 	text     string
-	place    media.Place
+	place    subtitle.Place
 }
 
 var (
@@ -167,7 +168,7 @@ var escaped = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", "\x01"
 
 // parseASS parses the dialogue lines of Sub Station Alpha.
 func parseASS(text string) (cues []cue) {
-	for _, s := range media.ParseASS(text) {
+	for _, s := range subtitle.ParseASS(text) {
 		c := cue{int(s.From.Milliseconds()), int(s.To.Milliseconds()), cueText(s.Text), s.Place}
 		if len(cues) == 0 || c != cues[len(cues)-1] { // an outline repeats the text
 			cues = append(cues, c)

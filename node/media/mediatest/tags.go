@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"malla/node/media"
+	"malla/node/media/mediafile"
+	"malla/node/media/tagmap"
 )
 
 // ID3Tag is a tag with those frames; flags are those of its header.
@@ -67,9 +69,9 @@ func APEFields(headed bool, texts ...string) []byte {
 }
 
 // WithTags returns a file with other tags.
-func WithTags(t *testing.T, data []byte, c media.Container, tags media.Tags) []byte {
+func WithTags(t *testing.T, data []byte, c media.Container, tags tagmap.Tags) []byte {
 	t.Helper()
-	patches, err := media.WriteTags(bytes.NewReader(data), int64(len(data)), c, tags, media.Gapless{})
+	patches, err := mediafile.WriteTags(bytes.NewReader(data), int64(len(data)), c, tags, media.Gapless{})
 	if len(patches) == 0 {
 		t.Fatalf("no tags: %v: got length %d, want more than 0", err, len(patches))
 	}
@@ -81,9 +83,9 @@ func WithTags(t *testing.T, data []byte, c media.Container, tags media.Tags) []b
 
 // AllTags returns the tags of a file by their canonical names.
 func AllTags(data []byte, info media.Info) map[string]string {
-	tags, _ := media.ReadTags(bytes.NewReader(data), int64(len(data)), info)
+	tags, _ := mediafile.ReadTags(bytes.NewReader(data), int64(len(data)), info)
 	all := map[string]string{}
-	for _, name := range media.TagNames(bytes.NewReader(data), int64(len(data)), info) {
+	for _, name := range mediafile.TagNames(bytes.NewReader(data), int64(len(data)), info) {
 		all[name] = tags.Get(name)
 	}
 	return all

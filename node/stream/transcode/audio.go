@@ -15,6 +15,7 @@ import (
 	"malla/node/convert/spec"
 	"malla/node/ffmpeg"
 	"malla/node/media"
+	"malla/node/media/mpegaudio"
 )
 
 // An AudioSegment is a range of an audio track to encode for streaming, as AAC-LC or AC-3. It is counted in
@@ -262,7 +263,7 @@ func (a *adtsReader) Write(b []byte) (int, error) {
 	const header = 7 // bytes; FFmpeg writes no checksums
 	a.left = append(a.left, b...)
 	for len(a.left) >= header {
-		length, _ := media.ADTSFrame(a.left)
+		length, _ := mpegaudio.ADTSFrame(a.left)
 		if length == 0 {
 			return 0, fmt.Errorf("encode audio: ffmpeg wrote no ADTS")
 		}

@@ -10,6 +10,7 @@ import (
 	"malla/node/convert/spec"
 	"malla/node/ffmpeg"
 	"malla/node/media"
+	"malla/node/media/mp4"
 )
 
 // errUnaligned means that the packets are not aligned with those of an [AudioSegment] and cannot be copied.
@@ -99,7 +100,7 @@ const maxCopyOffset = 0.0015
 type packetReader struct {
 	config  []byte // that the track must have
 	packets []timedPacket
-	stream  media.AACStream
+	stream  mp4.AACStream
 	taken   atomic.Int64
 }
 

@@ -11,8 +11,8 @@ import (
 	"malla/node/convert/plan/plantest"
 	"malla/node/ffmpeg"
 	"malla/node/ffmpeg/ffmpegtest"
-	"malla/node/media"
 	"malla/node/media/mediatest"
+	"malla/node/media/subtitle"
 	"malla/node/nodetest/suite"
 	"malla/node/subtitles"
 )
@@ -42,11 +42,11 @@ Dialogue: 0,0:00:03.50,0:00:04.50,Default,,0,0,0,,{\p1}m 0 0 l 100 0 100 100{\p0
 	want := map[int][]subtitles.Cue{
 		1: {
 			{From: 1123 * ms, To: 2456 * ms, Text: "A <i>b</i> &lt; c &amp; d red"},
-			{From: 3000 * ms, To: 4000 * ms, Text: "niño\ncafé &amp; 3 &gt; 2", Place: media.Top},
+			{From: 3000 * ms, To: 4000 * ms, Text: "niño\ncafé &amp; 3 &gt; 2", Place: subtitle.Top},
 		},
 		2: {
 			{From: 1500 * ms, To: 2500 * ms, Text: "uno\n<b>dos</b> tres"},
-			{From: 2500 * ms, To: 3500 * ms, Text: "<i>Arriba</i>", Place: media.Top},
+			{From: 2500 * ms, To: 3500 * ms, Text: "<i>Arriba</i>", Place: subtitle.Top},
 		},
 	}
 	got, err := New(r).Captions(t.Context(), ffmpeg.InputFile{Dir: filepath.Dir(in), Files: []string{filepath.Base(in)}, Info: ffmpegtest.Probe(t, r, in)})

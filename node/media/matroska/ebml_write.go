@@ -1,0 +1,60 @@
+package matroska
+
+import (
+	"bytes"
+	"slices"
+
+	"malla/node/media/internal/binio"
+)
+
+// element is an EBML element in memory.
+func (e element) with(id uint64, change func(element) element) element {
+	children := elements(e.body)
+	if i := slices.IndexFunc(children, func(c element) bool { return c.id == id }); i >= 0 {
+		children[i] = change(children[i])
+	} else if added := change(element{id: id}); len(added.body) > 0 {
+		children = append(children, added)
+	}
+	return parent(e.id, children...)
+}
+
+// element is an EBML element in memory.
+func (e element) withDefault(child element) element {
+	return e.with(child.id, func(old element) element {
+		if len(old.body) > 0 {
+			return old
+		}
+		return child
+	})
+}
+
+// element is an EBML element in memory.
+func (e element) without(ids ...uint64) element {
+	return parent(e.id, slices.DeleteFunc(elements(e.body), func(c element) bool { return slices.Contains(ids, c.id) })...)
+}
+
+// parent returns an element with the given children, except for an outdated checksum.
+func parent(id uint64, children ...element) element {
+	e := element{id: id}
+	for _, c := range children {
+		if c.id != idCRC {
+			e.body = append(e.body, c.encode()...)
+		}
+	}
+	return e
+}
+
+func (e element) encode() []byte {
+	size, n := uint64(len(e.body)), 1
+	for size >= 1<<(7*n)-1 {
+		n++
+	}
+	return slices.Concat(bytes.TrimLeft(binio.Pack(e.id), "\x00"), binio.Pack(size | 1<<(7*n))[8-n:], e.body)
+}
+
+const minVoid = 9
+
+// void returns an element of n bytes that readers skip. n is at least [minVoid].
+func void(n int64) []byte {
+	return slices.Concat([]byte{idVoid}, binio.Pack(1<<56|(n-minVoid)), make([]byte, n-minVoid))
+}
