@@ -119,7 +119,7 @@ var mayImport = map[string][]string{
 	"node/convert/check":  {"node/convert/plan", "node/convert/spec", "node/convert/note", "node/ffmpeg", "node/media"},
 	"node/convert/encode": {"node/convert/check", "node/convert/plan", "node/convert/spec", "node/convert/note",
 		"node/subtitles", "node/ffmpeg/tonemap", "node/ffmpeg", "node/media"},
-	"node/convert/worker": {"node/convert/encode", "node/convert/plan", "node/convert/spec", "node/convert/note", "node/ffmpeg", "node/media",
+	"node/convert/worker": {"node/convert", "node/convert/encode", "node/convert/plan", "node/convert/spec", "node/convert/note", "node/ffmpeg", "node/media",
 		"node/sparse", "blobs", "cluster/schedule", "cluster/state", "cluster/tracing"},
 	"node/convert": {"node/convert/encode", "node/convert/plan", "node/convert/spec", "node/convert/note", "node/ffmpeg", "node/media",
 		"node/ingest", "cluster/state", "cluster/tracing"},

@@ -1,9 +1,11 @@
 package web
 
 import (
+	"fmt"
 	"io/fs"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -39,15 +41,9 @@ func TestTranslatedMessagesAreThoseOfTheNodes(t *testing.T) {
 	if len(entries) < 100 {
 		t.Fatalf("got %d messages, want at least 100", len(entries))
 	}
-	kinds, err := os.ReadFile("../node/convert/note/kinds.go")
-	if err != nil {
-		t.Fatal(err)
-	}
-	notes := regexp.MustCompile(`\{\w+\}`).ReplaceAllString(string(kinds), "%s") // their arguments have names
 	for _, entry := range entries {
 		format := strings.ReplaceAll(entry[1], `\'`, `'`)
-		isNote := strings.Contains(notes, `"`+verb.ReplaceAllString(format, "%s")+`"`)
-		if !isNote && !strings.Contains(source, `"`+format+`"`) && !strings.Contains(source, `"`+strings.TrimSuffix(format, "%s")+`"`) {
+		if !strings.Contains(source, `"`+format+`"`) && !strings.Contains(source, `"`+strings.TrimSuffix(format, "%s")+`"`) {
 			t.Errorf("no node says %q", format)
 		}
 		for _, n := range references(entry[2], `\{(\d)\}`) {
@@ -55,5 +51,22 @@ func TestTranslatedMessagesAreThoseOfTheNodes(t *testing.T) {
 				t.Errorf("the translation of %q has {%s}, want at most {%d}", format, n, values)
 			}
 		}
+	}
+}
+
+func TestNotesAreTranslatedWithTheirArguments(t *testing.T) {
+	source, err := os.ReadFile("../node/convert/note/kinds.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	arguments := func(text, entry string) (all []string) {
+		for _, m := range regexp.MustCompile(entry).FindAllStringSubmatch(text, -1) {
+			all = append(all, fmt.Sprint(m[1], slices.Sorted(slices.Values(references(m[2], `\{(\w+)`)))))
+		}
+		return all
+	}
+	got, want := arguments(sources(t, ".js")["assets/js/i18n/notes-es.js"], `(?m)^  (\w+): '(.*)',$`), arguments(string(source), `\("(\w+)",\s+"(.*)"\)`)
+	if len(want) == 0 || !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
 	}
 }

@@ -74,7 +74,7 @@ type Job struct {
 	Priority   Priority        `json:"priority,omitempty"`
 	Input      Input           `json:"input"`
 	Format     string          `json:"format"`
-	Options    json.RawMessage `json:"options,omitempty"` // validated; only ffmpeg reads them
+	Options    json.RawMessage `json:"options,omitempty"` // validated; only node/convert reads them
 	Recipe     string          `json:"recipe"`            // canonical form of the format and the options
 	Whole      string          `json:"whole,omitempty"`   // why it is not split into segments, for users; empty if it is
 	Notes      []string        `json:"notes,omitempty"`   // what the output cannot preserve, for users
@@ -109,6 +109,8 @@ type Job struct {
 	Metadata json.RawMessage `json:"metadata,omitempty"` // an object that the client gets back
 	Rule     RuleID          `json:"rule,omitempty"`     // that has started it
 	Replaces bool            `json:"replaces,omitempty"` // its output may replace the input, so its quality is measured
+
+	NoteDetails []Note `json:"note_details,omitempty"` // of Notes; since [FilmLevel]
 
 	Avoid []NodeID `json:"avoid,omitempty"` // nodes that get its segments only if there are no others; since [FilmLevel]
 }
@@ -232,6 +234,8 @@ type AddJob struct {
 	Temporary bool   `json:"temporary,omitempty"` // see [Job]
 	Key       string `json:"key,omitempty"`
 
+	NoteDetails []Note `json:"note_details,omitempty"` // of Notes; since [FilmLevel]
+
 	// Since [AutomationLevel].
 	Metadata    json.RawMessage `json:"metadata,omitempty"`
 	Idempotency *IdempotencyKey `json:"idempotency,omitempty"`
@@ -243,7 +247,7 @@ type AddJob struct {
 const RequestLevel = 6
 
 func (c AddJob) level() int {
-	if slices.ContainsFunc(c.Tasks, func(n NewTask) bool { return n.Memory != 0 }) {
+	if slices.ContainsFunc(c.Tasks, func(n NewTask) bool { return n.Memory != 0 }) || len(c.NoteDetails) > 0 {
 		return FilmLevel
 	}
 	if c.Metadata != nil || c.Idempotency != nil || c.Rule != "" {
@@ -293,7 +297,7 @@ func (c AddJob) add(t *tx) (string, error) {
 		ID: c.ID, Owner: c.Owner, Priority: c.Priority, Format: c.Format, Options: c.Options, Recipe: c.Recipe, Whole: c.Whole, Notes: c.Notes,
 		State: Queued, CreatedAt: c.At, Input: Input{Media: m.ID, Name: m.Name, Stem: c.Stem, Content: &file.Content, Edited: file.Changes()},
 		Request: c.Request, Least: c.Least, Name: c.Name, Temporary: c.Temporary, Key: c.Key, Created: t.index, Modified: t.index,
-		Estimate: c.Tasks[len(c.Tasks)-1].Kind == Estimate, Metadata: c.Metadata, Rule: c.Rule,
+		Estimate: c.Tasks[len(c.Tasks)-1].Kind == Estimate, Metadata: c.Metadata, Rule: c.Rule, NoteDetails: c.NoteDetails,
 	}
 	if c.Rule != "" {
 		if err := t.startRuleJob(j, m); err != nil {
@@ -310,11 +314,7 @@ func (c AddJob) add(t *tx) (string, error) {
 	if made, by, there := t.reusableOutput(m.Content.Blob.SHA256, c.Recipe); there && c.Output != "" && !j.Replaces {
 		// Do not reveal that another user has the same file.
 		j.StartedAt, j.Reused, j.Measured = c.At, by.Owner == c.Owner, by.Measured
-		for _, note := range by.Notes {
-			if !slices.Contains(j.Notes, note) {
-				j.Notes = append(j.Notes, note)
-			}
-		}
+		j.addNotes(by.Notes, by.NoteDetails)
 		jobs.put(t, j)
 		return string(c.ID), t.completeJob(j, made, c.Output, c.At)
 	}

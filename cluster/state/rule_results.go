@@ -39,6 +39,9 @@ func (t *tx) completeRuleJob(j *Job, out Content, id MediaID, at time.Time) erro
 	}
 	if f.Reason != "" {
 		f.State, j.Notes = ConversionSkipped, append(slices.Clip(j.Notes), f.Reason)
+		if t.view().Level() >= FilmLevel {
+			j.addNotes(nil, []Note{{Code: "result_not_kept", Text: f.Reason}})
+		}
 		t.putRuleFile(f)
 		return nil
 	}
@@ -98,14 +101,11 @@ func (t *tx) isNameTaken(m *Media, ext string) bool {
 	return m.Folder != "" && t.taken(m, m.Folder, withExtension(m.FileName(), ext))
 }
 
-// copiedNote ends the only notes of a job that do not describe a change.
-const copiedNote = " was copied without encoding."
-
 // whyNotReplace returns why the output of a job must not replace an item, or "".
 func (t *tx) whyNotReplace(r *ConversionRule, m *Media, j *Job, out *Content) string {
 	const kept = "The original was kept: "
 	in, ext := &m.Content, "."+r.Preset.Format
-	differences := slices.DeleteFunc(slices.Clone(j.Notes), func(note string) bool { return strings.HasSuffix(note, copiedNote) })
+	differences := slices.DeleteFunc(j.DetailedNotes(), func(n Note) bool { return !n.Lost })
 	switch loss := lossOf(in, out); {
 	case !t.view().MayTake(r, m) || in.Blob.Ref != j.Input.Content.Blob.Ref || !t.view().IsBelow(m, t.view().RuleFolder(r)):
 		return kept + "it has changed or moved."
@@ -114,7 +114,7 @@ func (t *tx) whyNotReplace(r *ConversionRule, m *Media, j *Job, out *Content) st
 	case loss != "":
 		return kept + "the result " + loss + "."
 	case len(differences) > 0:
-		return kept + "the result differs. " + differences[0]
+		return kept + "the result differs. " + differences[0].Text
 	case in.Kind == "video" && j.Measured.SSIM == 0:
 		return kept + "the quality of the result could not be measured."
 	case in.Kind == "video" && j.Measured.SSIM < r.MinSSIM:

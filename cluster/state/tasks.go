@@ -2,7 +2,6 @@ package state
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"malla/cluster/memdb"
@@ -257,11 +256,13 @@ type FinishTask struct {
 
 	Measured Measurement `json:"measured,omitzero"` // that of a job's last task describes the whole result
 
+	NoteDetails []Note `json:"note_details,omitempty"` // of Notes; since [FilmLevel]
+
 	Faulty []NodeID `json:"faulty,omitempty"` // nodes that made wrong pictures for this task; see [Node].Faulty
 }
 
 func (c FinishTask) level() int {
-	if len(c.Faulty) > 0 {
+	if len(c.Faulty) > 0 || len(c.NoteDetails) > 0 {
 		return FilmLevel
 	}
 	if c.Measured != (Measurement{}) {
@@ -282,12 +283,7 @@ func (c FinishTask) apply(t *tx) (string, error) {
 	t.renewTempFile(old.Owner, old.Input.Media, c.At)
 	j := *old
 	j.Modified = t.index
-	j.Notes = slices.Clone(j.Notes)
-	for _, note := range c.Notes {
-		if !slices.Contains(j.Notes, note) {
-			j.Notes = append(j.Notes, note)
-		}
-	}
+	j.addNotes(c.Notes, c.NoteDetails)
 	done := k.with(func(k *Task) {
 		k.State, k.BeganAt, k.FinishedAt, k.Usage, k.Log = Finished, c.Began, c.At, c.Usage, c.Log
 		if k.Measured = c.Measured; !k.Kind.Measures() {

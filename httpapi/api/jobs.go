@@ -62,6 +62,16 @@ type Job struct {
 
 	Metadata json.RawMessage `json:"metadata,omitempty"` // the object from the request
 	RuleID   string          `json:"rule_id,omitempty"`  // the rule that has started the job
+
+	NoteDetails []JobNote `json:"note_details,omitempty"` // the notes in a form for programs, in the same order
+}
+
+// JobNote says what a conversion lost, changed or copied.
+type JobNote struct {
+	Code string            `json:"code,omitempty"` // such as mixed_down; missing if an earlier release wrote the note
+	Args map[string]string `json:"args,omitempty"` // the values in its text, by name
+	Lost bool              `json:"lost"`           // the result lacks or has changed something of the original, or that could not be ruled out
+	Text string            `json:"text"`           // in English; it may change
 }
 
 // Expected is the prediction for a conversion.

@@ -50,6 +50,7 @@ func (l Presenter) Job(j *state.Job) api.Job {
 		Redone:       j.Redone,
 		Reused:       j.Reused,
 		Notes:        j.Notes,
+		NoteDetails:  noteDetails(j.DetailedNotes()),
 		Waiting:      l.waiting(j),
 		Temporary:    j.Temporary,
 		Estimate:     j.Estimate,
@@ -289,4 +290,11 @@ func (q *queueCache) of(view *state.View, found []*state.Job) map[state.JobID]in
 // QueuePositions returns the queue positions of the pending jobs in found.
 func (s *Server) QueuePositions(view *state.View, found []*state.Job) map[state.JobID]int {
 	return s.queue.of(view, found)
+}
+
+func noteDetails(notes []state.Note) (all []api.JobNote) {
+	for _, n := range notes {
+		all = append(all, api.JobNote(n))
+	}
+	return all
 }

@@ -73,6 +73,7 @@ func (p *Planner) Convert(ctx context.Context, item state.Media, ask state.Conve
 		Recipe:      d.recipe,
 		Whole:       d.whole,
 		Notes:       note.Texts(d.notes),
+		NoteDetails: NoteDetails(view, d.notes),
 		Tasks:       d.tasks,
 		Name:        d.name,
 		Temporary:   ask.Temporary,

@@ -9,6 +9,7 @@ import (
 	"malla/blobs"
 	"malla/blobs/retry"
 	"malla/cluster/state"
+	"malla/node/convert"
 	"malla/node/convert/note"
 	"malla/node/ffmpeg"
 )
@@ -37,6 +38,8 @@ func (w *Worker) finish(ctx context.Context, t *taskRun, made taskOutput) {
 		Album:    w.cfg.State.View().SharedAlbumRef(t.job.Owner, t.job.Input.Media),
 		Measured: state.Measurement(measured),
 		Faulty:   w.faultyNodes(t),
+
+		NoteDetails: convert.NoteDetails(w.cfg.State.View(), made.report.Notes),
 	})
 	switch {
 	case err == nil && t.task.Kind.Measures():

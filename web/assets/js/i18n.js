@@ -7,7 +7,7 @@ import { remember } from './prefs.js';
 
 /** The dictionaries loaded so far. Most users need only one. @type {Record<string, Record<string, string>>} */
 const dictionaries = {};
-/** @typedef {{messages?: Record<string, string>, fields?: Record<string, string>}} NodeTexts translations of what the nodes say in English */
+/** @typedef {Partial<Record<'messages' | 'fields' | 'notes' | 'tracks', Record<string, string>>>} NodeTexts translations of what the nodes say in English */
 /** @type {Record<string, NodeTexts>} */
 const ofNodes = {};
 const changed = channel();

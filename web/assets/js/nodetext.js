@@ -48,3 +48,14 @@ export function fieldText(field) {
   const key = [field.replace('options.', 'option.'), field.replace('tags.', 'tag.'), 'mesh.' + field].find(has);
   return Object.hasOwn(fields, field) ? fields[field] : key ? t(key) : field;
 }
+
+/**
+ * A note of a conversion in the language of the page, or else in English.
+ * @param {{code?: string, args?: Record<string, string>, text: string}} note
+ */
+export function noteText({ code = '', args = {}, text }) {
+  const { notes = {}, tracks = {} } = nodeTexts();
+  if (!Object.hasOwn(notes, code)) return localised(text);
+  const [kind, number = ''] = (args.track ?? '').split(':');
+  return notes[code].replace(/\{(\w+)\}/g, (_, name) => (name === 'track' ? `${tracks[kind]} ${number}`.trim() : args[name]));
+}

@@ -2,7 +2,7 @@
 
 import { decimal, percent, span } from '../format.js';
 import { has, t } from '../i18n.js';
-import { localised } from '../nodetext.js';
+import { localised, noteText } from '../nodetext.js';
 
 const looks = { pending: 'warn', processing: 'info', completed: 'good', failed: 'bad' }; // status -> badge
 
@@ -46,5 +46,5 @@ export function remarks(job) {
   const said = job.waiting_reason ? [job.waiting_reason] : [];
   if (job.redone_reason) said.push(t('jobs.redoneWhy', { reason: localised(job.redone_reason) }));
   else if (job.whole_reason) said.push(t('jobs.wholeWhy', { reason: localised(job.whole_reason) }));
-  return [...said, ...(job.notes ?? []).map(localised)];
+  return [...said, ...(job.note_details?.map(noteText) ?? job.notes ?? [])];
 }

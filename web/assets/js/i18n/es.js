@@ -16,6 +16,7 @@ import favourites from './es-favourites.js';
 import zones from './es-zones.js';
 
 export { fields, messages } from './messages-es.js';
+export { notes, tracks } from './notes-es.js';
 
 export default {
   ...formats,

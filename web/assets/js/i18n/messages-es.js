@@ -250,8 +250,6 @@ export const messages = {
   'The file has no video, so it cannot be converted to %s. Choose an audio format: %s.':
     'El archivo no tiene vídeo y no se puede convertir a {1}. Elige un formato de audio: {2}.',
   'The file is damaged: it cannot be decoded beyond %.1f s.': 'El archivo está dañado: no se puede decodificar a partir de {1} s.',
-  'The output ends at %.1f s of %.1f s: the file is damaged or incomplete from there.':
-    'El resultado termina en {1} s de {2} s: el archivo está dañado o incompleto desde ahí.',
   'The output does not fit in %s MB: the smallest result was %s MB. Choose a larger size, a lower resolution or a shorter part.':
     'El resultado no cabe en {1} MB: el menor ocupó {2} MB. Elige más tamaño, menos resolución o un fragmento más corto.',
   'The conversion took longer than allowed.': 'La conversión tardó más de lo permitido.',
@@ -267,13 +265,7 @@ export const messages = {
   'The video is quick to convert on the only available node.': 'El vídeo se convierte rápido en el único nodo disponible.',
   'The encoder is so fast that splitting the video would take longer.': 'El codificador es tan rápido que dividir el vídeo tardaría más.',
   'The video is copied without encoding.': 'El vídeo se copia sin codificar.',
-  'The video was copied without encoding.': 'El vídeo se copió sin codificar.',
-  'The audio was copied without encoding.': 'El audio se copió sin codificar.',
   'Audio is encoded in one piece: segments cannot be joined without gaps.': 'El audio se codifica de una pieza: los segmentos no se pueden unir sin huecos.',
-  'The video was deinterlaced.': 'El vídeo se desentrelazó.',
-  'The cover art was left out.': 'Se omitió la carátula.',
-  'The cover art was left out: %s does not support it.': 'Se omitió la carátula: {1} no la admite.',
-  'The hardware encoder failed, so the video was encoded in software.': 'El codificador por hardware falló, así que el vídeo se codificó por software.',
 };
 
 /** The names of the API's fields. Those of settings and options are in the dictionary. */
