@@ -55,6 +55,8 @@ type Config struct {
 
 	CheckConversion func(state.Conversion) error // validates a format and its options without an input; may be nil
 
+	PlanConversion func(context.Context, state.Media, state.Conversion) (api.ConversionPlan, error) // nil: there are no dry runs
+
 	// Without these three, there are no presets or rules.
 	AsPreset    func(state.Conversion) (state.Preset, error)
 	CheckRule   func(*state.ConversionRule) error

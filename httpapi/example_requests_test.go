@@ -192,8 +192,8 @@ func aRequest(r *apitest.Rig, rt endpoint.Route) apitest.Request {
 		r.Upgrade()
 		replace(":id", r.Put("ana", "Sea S01E01.mp4", "film").SeriesID)
 		q.Body = api.SeriesChange{AgeRating: new("12")}
-	case rt.Path != "/convert" && aMusicRequest(r, rt, &q):
-	case strings.Contains(rt.Path, ":ref") || rt.Path == "/convert":
+	case rt.Path != "/convert" && rt.Path != "/convert/plan" && aMusicRequest(r, rt, &q):
+	case strings.Contains(rt.Path, ":ref") || rt.Path == "/convert" || rt.Path == "/convert/plan":
 		if rt.Path == "/media/:ref/words" {
 			r.Upgrade()
 			r.PutAt("ana", "A/song.lrc", "la", "beside", "true")

@@ -47,6 +47,7 @@ func (a *API) groups() (_ []endpoint.Group, err error) {
 		Extension:   a.extension,
 		Queued:      a.metrics.jobs.Inc,
 		Ready:       cfg.Mesh.Ready,
+		Plan:        cfg.PlanConversion,
 		AsPreset:    cfg.AsPreset,
 		CheckRule:   cfg.CheckRule,
 		PreviewRule: cfg.PreviewRule,

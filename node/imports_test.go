@@ -121,7 +121,8 @@ var mayImport = map[string][]string{
 		"node/subtitles", "node/ffmpeg/tonemap", "node/ffmpeg", "node/media"},
 	"node/convert/worker": {"node/convert", "node/convert/encode", "node/convert/plan", "node/convert/spec", "node/convert/note", "node/ffmpeg", "node/media",
 		"node/sparse", "blobs", "cluster/schedule", "cluster/state", "cluster/tracing"},
-	"node/convert": {"node/convert/encode", "node/convert/plan", "node/convert/spec", "node/convert/note", "node/ffmpeg", "node/media",
+	"node/convert": {"httpapi/api", // for the form of a dry run
+		"node/convert/encode", "node/convert/plan", "node/convert/spec", "node/convert/note", "node/ffmpeg", "node/media",
 		"node/ingest", "cluster/state", "cluster/tracing"},
 	"node/stream/transcode": {"node/convert/encode", "node/convert/plan", "node/convert/spec",
 		"node/subtitles", "node/ffmpeg/tonemap", "node/ffmpeg", "node/media"},

@@ -443,6 +443,7 @@ func (n *Node) openAPI() error {
 	})
 	api, err := httpapi.New(httpapi.Config{
 		CheckConversion: convert.CheckConversion,
+		PlanConversion:  n.planner.DryRun,
 		AsPreset:        n.planner.AsPreset,
 		CheckRule:       convert.CheckRule,
 		PreviewRule:     n.previewRule,

@@ -98,6 +98,12 @@ func New(t testing.TB, change ...func(*httpapi.Config)) *Rig {
 			}
 			return state.Preset{Kind: "audio", Format: ask.Format, Options: json.RawMessage(`{"bitrate":"128k"}`)}, nil
 		},
+		PlanConversion: func(_ context.Context, _ state.Media, ask state.Conversion) (api.ConversionPlan, error) {
+			return api.ConversionPlan{OutputFormat: ask.Format, Options: json.RawMessage(`{}`), Tracks: []api.PlannedTrack{{
+				Type: "audio", Source: api.TrackFormat{Codec: "pcm_s16le", Channels: 2}, Output: api.TrackFormat{Codec: ask.Format, Channels: 2},
+				Action: "encode", Reason: "other_codec", ReasonText: "the output has another codec",
+			}}}, nil
+		},
 		CheckRule: func(*state.ConversionRule) error { return nil },
 		PreviewRule: func(*state.View, state.ConversionRule) api.RulePreview {
 			return api.RulePreview{Files: 12, InputBytes: 48e9, Bytes: 9e9, Seconds: 5400}

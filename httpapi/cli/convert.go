@@ -30,7 +30,8 @@ type ConvertCmd struct {
 
 	Priority string `enum:"low,normal,high," default:"" help:"low, normal, or high (administrators)."`
 	Wait     bool   `short:"w" help:"Show progress and wait until finished. The exit code reports the result."`
-	Estimate bool   `help:"Only encode samples, and print the expected size, time and quality."`
+	Estimate bool   `xor:"trial" help:"Only encode samples, and print the expected size, time and quality."`
+	DryRun   bool   `xor:"trial" help:"Only print what would happen to each track, and whether the film would be split."`
 
 	Metadata       string `placeholder:"JSON" help:"An object that returns in the jobs and their events."`
 	IdempotencyKey string `placeholder:"KEY" help:"For 24 hours, the same command with this key starts nothing new, once all nodes are upgraded."`
@@ -111,6 +112,9 @@ func (c ConvertCmd) Run(env *Env) error {
 	ask, err := c.request(env, s, format, options)
 	if err != nil {
 		return err
+	}
+	if c.DryRun {
+		return c.dryRun(env, s, all.refs, inputs, ask)
 	}
 	if c.Estimate {
 		if err := checkEstimates(env.ctx, s, ask); err != nil {

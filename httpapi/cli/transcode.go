@@ -23,7 +23,8 @@ type TranscodeCmd struct {
 	Format      string `short:"f" placeholder:"FORMAT" help:"Output format. Default: the extension of the destination."`
 	Purpose     string `short:"p" placeholder:"NAME" help:"Use a preset, which sets the format and options."`
 	Overwrite   bool   `help:"Replace files that were not made from this source with these options."`
-	Estimate    bool   `help:"Only encode samples, and print the expected size, time and quality."`
+	Estimate    bool   `xor:"trial" help:"Only encode samples, and print the expected size, time and quality."`
+	DryRun      bool   `xor:"trial" help:"Only print what would happen to each track, and whether the film would be split."`
 
 	Flags kong.Plugins `embed:"" group:"Options of the conversion:"` // one for each option, see [New]
 
@@ -95,7 +96,7 @@ func (c TranscodeCmd) Run(env *Env) (err error) {
 		}
 		s.Client, t.alone = &api.Client{Base: node.URL, Token: node.Token, HTTP: env.HTTP}, true
 		defer func() {
-			unused := node.Resumed && (err != nil || c.Estimate) // this command may not have got to the earlier work
+			unused := node.Resumed && (err != nil || c.Estimate || c.DryRun) // this command may not have got to the earlier work
 			if left, failed := s.TempFiles(env.ctx); failed == nil && len(left) == 0 {
 				unused = false
 			}
@@ -104,6 +105,9 @@ func (c TranscodeCmd) Run(env *Env) (err error) {
 	}
 	if err := checkConversion(env.ctx, s, ask); err != nil {
 		return err
+	}
+	if c.DryRun {
+		return t.dryRun(env.ctx)
 	}
 	return t.run(env.ctx)
 }

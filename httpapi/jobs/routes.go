@@ -25,6 +25,7 @@ type Server struct {
 	Missing   func(needs uint64) string // why no node takes a task with these needs; may be nil
 
 	// These may be nil.
+	Plan        func(context.Context, state.Media, state.Conversion) (api.ConversionPlan, error)
 	AsPreset    func(state.Conversion) (state.Preset, error)
 	CheckRule   func(*state.ConversionRule) error
 	PreviewRule func(*state.View, state.ConversionRule) api.RulePreview
@@ -162,6 +163,20 @@ func (s *Server) Routes() endpoint.Group {
 				Text:  "Check a format and its options before you upload",
 				More:  "Takes the same request as `/convert`, but needs no input and queues nothing.",
 				Takes: api.ConvertRequest{OutputFormat: "mp3", Options: json.RawMessage(`{"bitrate":"128k"}`)},
+			},
+		},
+		{
+			Method: "POST",
+			Path:   "/convert/plan",
+			Right:  auth.User,
+			Scope:  auth.Convert,
+			Handle: s.handle(call.planConversion),
+			Doc: doc{
+				ID:    "planConversion",
+				Text:  "See what a conversion would do with each track",
+				More:  "Takes the same request as `/convert`, with one file and one output, and queues nothing.",
+				Takes: api.ConvertRequest{InputFile: "song.wav", OutputFormat: "mp3"},
+				Gives: api.ConversionPlan{},
 			},
 		},
 		{

@@ -1,0 +1,51 @@
+package convert
+
+import (
+	"context"
+	"encoding/json"
+
+	"malla/cluster/state"
+	"malla/httpapi/api"
+	"malla/node/convert/plan"
+)
+
+// DryRun returns what [Planner.Convert] would do, or its error, without adding a job. It may record the item's index.
+func (p *Planner) DryRun(ctx context.Context, item state.Media, ask state.Conversion) (api.ConversionPlan, error) {
+	ask.Estimate = false
+	d, err := p.prepare(ctx, &item, ask)
+	if err != nil {
+		return api.ConversionPlan{}, err
+	}
+	shown := api.ConversionPlan{OutputFormat: d.plan.Format.Name, Whole: d.whole}
+	for _, track := range d.plan.Tracks {
+		shown.Tracks = append(shown.Tracks, shownTrack(d.plan, track))
+	}
+	for _, n := range d.notes {
+		shown.Notes = append(shown.Notes, api.JobNote(n))
+	}
+	for _, task := range d.tasks {
+		if task.Kind == state.Segment {
+			shown.Segments++
+		}
+	}
+	shown.Options, err = json.Marshal(d.plan.Options)
+	return shown, err
+}
+
+func shownTrack(p plan.Plan, t plan.Track) api.PlannedTrack {
+	shown := api.PlannedTrack{
+		Type: t.Kind(), Language: t.Language, Title: t.Title, Source: api.TrackFormat{Codec: t.Codec, FPS: t.FPS, Channels: t.Channels},
+		Action: string(t.Action), Reason: t.Reason.Code, ReasonText: t.Reason.Text,
+	}
+	shown.Source.Width, shown.Source.Height = t.Size()
+	switch out := p.Video.Out; {
+	case t.Action != plan.Encode:
+	case t.Type == "video":
+		shown.Output, shown.Filters = api.TrackFormat{Codec: p.Video.Codec.ID, Width: out.Width, Height: out.Height, FPS: out.FPS}, p.Video.Filters()
+	case t.Type == "audio":
+		shown.Output = api.TrackFormat{Codec: p.Audio.Codec.ID, Channels: p.Audio.ChannelsOf(t.Stream)}
+	default:
+		shown.Output.Codec = t.Encoder
+	}
+	return shown
+}
