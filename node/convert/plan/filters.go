@@ -30,6 +30,7 @@ type filter struct {
 // filters lists the steps in order. Those before the frame rate also see the frames around a segment.
 var filters = []filter{
 	{name: "deinterlace", text: deinterlaceFilter},
+	{name: "denoise", text: denoiseFilter, lead: denoiseLead},
 	{name: "fps", text: rateFilter, effect: afterRate},
 	{text: evenFilter, effect: afterEven},
 	{text: letterboxFilter},
@@ -105,6 +106,23 @@ func (v Video) withLead(x media.Index, part media.Segment) media.Segment {
 		part.From = sort.Search(part.From, func(i int) bool { return x.Micros(i+1) > begin })
 	}
 	return part
+}
+
+// denoiseFilter smooths each frame, and blends it with earlier ones. Fields that stay interlaced are smoothed apart.
+func denoiseFilter(v Video, _ Part) string {
+	text := map[string]string{"light": "hqdn3d=2", "medium": "hqdn3d=4", "strong": "hqdn3d=8"}[v.Denoise]
+	if text != "" && v.KeepsFields() {
+		return "il=l=d:c=d," + text + ",il=l=i:c=i"
+	}
+	return text
+}
+
+// denoiseLead keeps the noise from coming back at the start of each segment.
+func denoiseLead(v Video) time.Duration {
+	if v.Denoise == "" {
+		return 0
+	}
+	return 500 * time.Millisecond
 }
 
 // RateFilter returns the filter that changes the frame rate, or "".

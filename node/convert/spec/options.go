@@ -41,6 +41,7 @@ type Options struct {
 	SubtitleLanguages string `json:"subtitle_languages,omitempty"`
 	BurnSubtitles     string `json:"burn_subtitles,omitempty"`
 	Crop              string `json:"crop,omitempty"`
+	Denoise           string `json:"denoise,omitempty"`
 }
 
 // codec returns the chosen codec on which the other options depend. In a video format, that is never the audio codec.
@@ -213,6 +214,16 @@ var optionTable = []optionRow{
 		setting:    func(r *Request) any { return &r.Video.Deinterlace },
 		appliesTo:  lossyVideo,
 		unaffected: both,
+	},
+	{
+		Option: Option{Name: "denoise", Type: "choice", Values: []string{"light", "medium", "strong"},
+			Label: "Reduce noise", Hint: "Makes noisy video smaller, but also removes fine detail", Example: "light",
+			Meaning: map[string]string{"light": "for film grain", "medium": "for dim rooms", "strong": "for tapes"}},
+		choice:     func(o *Options) any { return &o.Denoise },
+		setting:    func(r *Request) any { return &r.Video.Denoise },
+		appliesTo:  lossyVideo,
+		unaffected: audioOnly,
+		level:      10,
 	},
 	{
 		Option: Option{Name: "hdr", Type: "choice", Default: HDRConvert, Values: []string{HDRConvert, HDRKeep},

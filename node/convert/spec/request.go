@@ -51,6 +51,7 @@ type VideoSettings struct {
 	FPS         float64 // 0: unchanged
 	Crop        string  // see [cropSyntax]
 	Deinterlace string
+	Denoise     string // its strength; empty: off
 	HDR         string // whether to convert HDR to SDR
 }
 
