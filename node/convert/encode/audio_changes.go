@@ -29,7 +29,7 @@ func (p *passes) run(ctx context.Context, a attempt) (plan.Tracks, error) {
 	if err != nil {
 		return a.tracks, err
 	}
-	a.Info.Streams = slices.Clone(a.Info.Streams)
+	a.Info.Streams, a.plan.Tracks = slices.Clone(a.Info.Streams), slices.Clone(a.plan.Tracks)
 	best, fed := a.tracks.Sounds(), a.tracks.Sounds()
 	for i, sound := range a.tracks.Sounds() {
 		best[i] = seen.best(sound)
@@ -38,9 +38,10 @@ func (p *passes) run(ctx context.Context, a attempt) (plan.Tracks, error) {
 		}
 		fed[i] = asFed(a.plan.Audio, best[i])
 		if at := slices.Index(a.Info.Streams, sound); at >= 0 {
-			a.Info.Streams[at] = fed[i]
+			a.Info.Streams[at], a.plan.Tracks[at].Stream = fed[i], fed[i]
 		}
 	}
+	a.plan.Input = a.Info // planning again would forget the range of a sample
 	a.fed, a.tracks = true, a.tracks.WithSounds(fed)
 	return a.tracks.WithSounds(best), p.write(ctx, a)
 }
