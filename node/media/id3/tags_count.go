@@ -8,11 +8,12 @@ import (
 // HasTooManyFrames reports whether a leading tag has more than [tagmap.MaxCount] frames. If not, at is the offset after the tags.
 func HasTooManyFrames(r *binio.Reader) (at int64, tooMany bool) {
 	for range MaxTags {
-		n, tag := Size(r.Read(at, HeaderSize))
+		head := r.Read(at, HeaderSize)
+		n, tag := Size(head)
 		if !tag {
 			break
 		}
-		if countFrames(r, at, at+n) > tagmap.MaxCount {
+		if countFrames(r, head[3], at, at+n) > tagmap.MaxCount {
 			return 0, true
 		}
 		at += n
@@ -21,10 +22,9 @@ func HasTooManyFrames(r *binio.Reader) (at int64, tooMany bool) {
 }
 
 // countFrames counts the frames of a tag, up to one more than the limit.
-func countFrames(r *binio.Reader, at, end int64) int {
-	head := r.Read(at, HeaderSize)
+func countFrames(r *binio.Reader, version byte, at, end int64) int {
 	name, all := int64(4), int64(10)
-	if head[3] == 2 {
+	if version == 2 {
 		name, all = 3, 6
 	}
 	count := 0
@@ -35,7 +35,7 @@ func countFrames(r *binio.Reader, at, end int64) int {
 		}
 		var n int64
 		for _, c := range b[name : 2*name] {
-			if head[3] == 4 {
+			if version == 4 {
 				n = n<<7 | int64(c&0x7f)
 			} else {
 				n = n<<8 | int64(c)
