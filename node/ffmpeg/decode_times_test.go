@@ -22,7 +22,7 @@ func TestDecodeTimesKeepCopiedFramesInPlace(t *testing.T) {
 		t.Skip("this FFmpeg cannot parse the filter")
 	}
 	in := ffmpegtest.Recorded(t, "in.mkv", 2, "V:red -c:v libx264 -g 20 -x264-params b-adapt=0:bframes=3")
-	info := probe(t, r, in)
+	info := ffmpegtest.Probe(t, r, in)
 	args := encode.VideoCopyArgs(plan.New(spectest.To("mp4", spec.Options{}), info).Video)
 	if got := ffmpeg.WithDecodeTimes(ffmpegtest.Installed(t), info, args); !slices.Equal(got, args) {
 		t.Errorf("a complete FFmpeg got %q, want no change", got)

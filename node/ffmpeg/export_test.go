@@ -5,8 +5,6 @@ import (
 	"io"
 	"slices"
 	"time"
-
-	"malla/node/media"
 )
 
 // These are for the tests that use package ffmpegtest, which imports this one.
@@ -35,19 +33,6 @@ func (t Tools) Dialect() dialect { return t.dialect }
 func (h HardwareEncoder) PixFmt() string { return h.pixFmt }
 
 func (h HardwareEncoder) RateOptions() []string { return slices.Concat(h.quality("23"), h.rate) }
-
-func (r *Runner) CompleteFile(path string, info *media.Info) { r.completeFile(path, info) }
-
-func (r *Runner) SkimRaw(f io.ReaderAt, size int64) (media.Info, bool, error) { return r.skim(f, size) }
-
-// ProbeRaw returns what FFmpeg alone says of a file.
-func (r *Runner) ProbeRaw(ctx context.Context, path string) (media.Info, error) {
-	info, unsure, err := r.runProbe(ctx, path)
-	if err == nil && unsure {
-		r.measure(ctx, path, &info)
-	}
-	return info, err
-}
 
 // RunChild runs a program for at most a minute.
 func RunChild(ctx context.Context, stdout io.Writer, path string, args ...string) error {

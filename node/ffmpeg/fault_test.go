@@ -57,7 +57,7 @@ func TestFaultOfAWaitingProbeDoesNotBlameTheFile(t *testing.T) {
 
 func TestFaultPostponesAnIndex(t *testing.T) {
 	path := ffmpegtest.Make(t, "a.mkv", ffmpegtest.FilmArgs...)
-	info := probe(t, ffmpegtest.Runner(t), path)
+	info := ffmpegtest.Probe(t, ffmpegtest.Runner(t), path)
 	if x, err := ffmpegtest.WithProbe(t, `kill -KILL $$`).Index(t.Context(), path, info); !errors.Is(err, ffmpeg.ErrBusy) {
 		t.Errorf("got %+v, %v, want %v", x, err, ffmpeg.ErrBusy)
 	}

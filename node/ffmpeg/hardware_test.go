@@ -80,7 +80,7 @@ func TestHardwareOnTheSecondCardMakesWebM(t *testing.T) {
 	}
 	p := encode.Task{Params: ffmpeg.Params{Input: ffmpegtest.Film(t), Output: filepath.Join(t.TempDir(), "out"), Threads: 1},
 		Request: spectest.To("webm", spec.Options{Encoder: spec.Hardware})}
-	p.Info = probe(t, r, p.Input)
+	p.Info = ffmpegtest.Probe(t, r, p.Input)
 	if report, err := encode.New(r).Convert(t.Context(), p, nil); err != nil || strings.Contains(strings.Join(note.Texts(report.Notes), " "), "in software") {
 		t.Errorf("got %v and %q, want a conversion in hardware", err, note.Texts(report.Notes))
 	}

@@ -24,7 +24,7 @@ func TestIndexOfBlocksEqualsThatOfFFprobe(t *testing.T) {
 			suite.LongExcept(t, "late.mkv")
 			data := ffmpegtest.Blinking(t, name, args)
 			in := mediatest.Write(t, name, data)
-			info := probe(t, r, in)
+			info := ffmpegtest.Probe(t, r, in)
 			want := ffmpegtest.Index(t, r, in, info)
 			for _, size := range []int{len(data), len(data) - 1} {
 				var blocks matroska.BlockLister

@@ -67,6 +67,11 @@ func (r *Runner) probeFile(ctx context.Context, path string) (media.Info, error)
 	if info, ok := r.skimFile(path); ok {
 		return info, nil
 	}
+	return r.ProbeWithFFmpeg(ctx, path)
+}
+
+// ProbeWithFFmpeg is like [Runner.Probe], but does not skim, add the tags that FFmpeg misses, or check the policy.
+func (r *Runner) ProbeWithFFmpeg(ctx context.Context, path string) (media.Info, error) {
 	info, unsure, err := r.runProbe(ctx, path)
 	if told := (*Error)(nil); errors.As(err, &told) && told.Kind == NotMedia && told.Log != "" { // ffprobe could not read it
 		if broken := diskError(ctx, path); broken != nil {

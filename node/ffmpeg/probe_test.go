@@ -58,7 +58,7 @@ func TestProbeTellsWhatAFileIs(t *testing.T) {
 		t.Run(row.file, func(t *testing.T) {
 			t.Parallel()
 			suite.LongExcept(t, "24.wav", "a.ogv")
-			info := probe(t, r, ffmpegtest.Make(t, row.file, row.args...))
+			info := ffmpegtest.Probe(t, r, ffmpegtest.Make(t, row.file, row.args...))
 			s, ok := info.Video()
 			if !ok {
 				s, ok = info.Audio()
@@ -82,7 +82,7 @@ func TestProbeKeepsTagsAndTellsCoversFromFilms(t *testing.T) {
 	r := ffmpegtest.Runner(t)
 	for _, name := range []string{"a.mp3", "a.flac", "a.m4a"} {
 		for _, cover := range []string{"c.jpg", "c.png"} {
-			info := probe(t, r, ffmpegtest.SongWithCover(t, name, cover))
+			info := ffmpegtest.Probe(t, r, ffmpegtest.SongWithCover(t, name, cover))
 			if info.Kind != media.Audio {
 				t.Errorf("%s with %s is %s, want %q", name, cover, info.Kind, media.Audio)
 			}
@@ -95,13 +95,14 @@ func TestProbeKeepsTagsAndTellsCoversFromFilms(t *testing.T) {
 		}
 	}
 	for _, name := range []string{"a.ogg", "a.mka", "a.wma", "a.wav"} {
-		info := probe(t, r, ffmpegtest.Make(t, name, ffmpegtest.With(ffmpegtest.ToneArgs, "-metadata", "title=Ça va", "-metadata", "artist=Someone")...))
+		info := ffmpegtest.Probe(t, r, ffmpegtest.Make(t, name, ffmpegtest.With(ffmpegtest.ToneArgs, "-metadata", "title=Ça va", "-metadata",
+			"artist=Someone")...))
 		if info.Tags["title"] != "Ça va" || info.Tags["artist"] != "Someone" {
 			t.Errorf("%s: tags %v", name, info.Tags)
 		}
 	}
 	bmp := ffmpegtest.SongWithCover(t, "a.flac", "c.bmp")
-	if info := probe(t, r, bmp); info.Kind != media.Audio {
+	if info := ffmpegtest.Probe(t, r, bmp); info.Kind != media.Audio {
 		t.Errorf("a cover of a kind that is not copied makes it %s, want %q", info.Kind, media.Audio)
 	}
 }
@@ -174,7 +175,7 @@ func TestProbeTellsRotationChaptersLanguageAndSubtitles(t *testing.T) {
 	suite.Slow(t)
 	r := ffmpegtest.Runner(t)
 	rotated := mediatest.Write(t, "r.mp4", mediatest.Turned(mediatest.Read(t, ffmpegtest.Film(t))))
-	info := probe(t, r, rotated)
+	info := ffmpegtest.Probe(t, r, rotated)
 	s, _ := info.Video()
 	if w, h := s.Size(); s.Rotation != 270 || w != 240 || h != 320 {
 		t.Errorf("rotation %d, seen as %d×%d, want s.Rotation 270 and w 240 and h 320", s.Rotation, w, h)
@@ -184,7 +185,7 @@ func TestProbeTellsRotationChaptersLanguageAndSubtitles(t *testing.T) {
 	rich := ffmpegtest.Make(t, "rich.mkv", ffmpegtest.With(ffmpegtest.FilmArgs[:8], "-i", srt,
 		"-i", meta, "-map", "0", "-map", "1", "-map", "2", "-map_chapters", "3",
 		"-metadata:s:a:0", "language=spa", "-attach", ffmpegtest.Song(t), "-metadata:s:t", "mimetype=application/octet-stream")...)
-	info = probe(t, r, rich)
+	info = ffmpegtest.Probe(t, r, rich)
 	a, _ := info.Audio()
 	if info.Chapters != 2 || a.Language != "spa" || info.Kind != media.Video || len(info.Streams) != 4 {
 		t.Errorf("chapters %d, language %q, streams %+v", info.Chapters, a.Language, info.Streams)

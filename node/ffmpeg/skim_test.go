@@ -10,12 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"malla/node/convert/encode"
-	"malla/node/convert/spec"
-	"malla/node/convert/spec/spectest"
-	"malla/node/ffmpeg"
 	"malla/node/ffmpeg/ffmpegtest"
-	"malla/node/media"
 	"malla/node/media/mediatest"
 	"malla/node/nodetest/suite"
 )
@@ -80,7 +75,7 @@ func TestHeadersTellWhatFFmpegSays(t *testing.T) {
 	t.Parallel()
 	r, dir := ffmpegtest.Runner(t), madeSongs(t)
 	for _, s := range skimmable {
-		if !checkSkim(t, r, filepath.Join(dir, s.file)) {
+		if !ffmpegtest.CheckSkim(t, r, filepath.Join(dir, s.file)) {
 			t.Errorf("%s: the headers tell nothing", s.file)
 		}
 	}
@@ -117,7 +112,7 @@ func TestTagsOfMP3AreReadAsFFmpegDoes(t *testing.T) {
 		"people of an orchestra":    id3v23("TIT2 \x00x", "TPE3 \x00Carla", "TCOM \x00Ana", "TXXX \x00performer\x00Bob"),
 		"an empty text, and a link": id3v23("TIT2 \x00", "WOAR http://x", "TALB \x00A"),
 	} {
-		checkSkim(t, r, mediatest.Write(t, name, append(tag, plain...)))
+		ffmpegtest.CheckSkim(t, r, mediatest.Write(t, name, append(tag, plain...)))
 	}
 }
 
@@ -149,7 +144,7 @@ func TestHeadersThatLie(t *testing.T) {
 				what += fmt.Sprintf(", %d at %d", data[at], at)
 			}
 		}
-		if checkSkim(t, r, mediatest.Write(t, "x", data)); t.Failed() {
+		if ffmpegtest.CheckSkim(t, r, mediatest.Write(t, "x", data)); t.Failed() {
 			t.Fatal(what)
 		}
 	}
@@ -167,55 +162,4 @@ func BenchmarkSkim(b *testing.B) {
 			}
 		})
 	}
-}
-
-// probe describes a file, and calls checkSkim.
-func probe(t testing.TB, r *ffmpeg.Runner, path string) media.Info {
-	t.Helper()
-	info, err := r.Probe(t.Context(), path)
-	if err != nil {
-		t.Fatalf("probe %s: %v%s", filepath.Base(path), err, ffmpegtest.Details(err))
-	}
-	checkSkim(t, r, path)
-	return info
-}
-
-// ADTS has no duration, so the tests of package encode cannot compare its headers with FFmpeg.
-func TestHeadersTellWhatWasConvertedToADTS(t *testing.T) {
-	suite.Slow(t)
-	t.Parallel()
-	r := ffmpegtest.Runner(t)
-	for _, in := range []string{ffmpegtest.Song(t), ffmpegtest.Film(t), ffmpegtest.NoisyFilm(t, "5.1")} {
-		p := ffmpeg.Params{Input: in, Output: filepath.Join(t.TempDir(), "out"), Info: probe(t, r, in)}
-		if _, err := encode.New(r).Convert(t.Context(), encode.Task{Params: p, Request: spectest.To("aac", spec.Options{})}, nil); err != nil {
-			t.Fatal(err)
-		}
-		checkSkim(t, r, p.Output)
-	}
-}
-
-// checkSkim compares what the headers of a file tell us with what FFmpeg says, and
-// returns whether they told anything. Unlike [ffmpegtest.CheckSkim], it also covers files that FFmpeg must measure.
-func checkSkim(t testing.TB, r *ffmpeg.Runner, path string) bool {
-	t.Helper()
-	data := mediatest.Read(t, path)
-	got, ok, err := r.SkimRaw(bytes.NewReader(data), int64(len(data)))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if !ok {
-		return false
-	}
-	want, err := r.ProbeRaw(t.Context(), path)
-	if err != nil {
-		t.Errorf("%s: FFmpeg says %v%s\nwe %+v", filepath.Base(path), err, ffmpegtest.Details(err), got)
-		return true
-	}
-	// newer releases add the ID3 chunk, as malla does
-	if tools, _ := ffmpegtest.Tools(); got.Container == media.WAV && !strings.HasPrefix(tools.Version, "5.") {
-		r.CompleteFile(path, &got)
-		r.CompleteFile(path, &want)
-	}
-	ffmpegtest.CheckSameInfo(t, path, got, want)
-	return true
 }

@@ -73,7 +73,7 @@ func TestSongsAreReadBetweenTheirTags(t *testing.T) {
 	}
 	for _, row := range rows {
 		t.Run(row.name, func(t *testing.T) {
-			if !checkSkim(t, r, mediatest.Write(t, "x", row.data)) {
+			if !ffmpegtest.CheckSkim(t, r, mediatest.Write(t, "x", row.data)) {
 				t.Error("the headers tell nothing")
 			}
 		})

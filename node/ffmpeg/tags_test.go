@@ -20,7 +20,7 @@ import (
 func checkTags(t *testing.T, r *ffmpeg.Runner, name string, data []byte, want map[string]string) {
 	t.Helper()
 	path := mediatest.Write(t, "x", data)
-	checkSkim(t, r, path)
+	ffmpegtest.CheckSkim(t, r, path)
 	info, err := r.Probe(t.Context(), path)
 	if err != nil {
 		t.Errorf("%s: %v%s", name, err, ffmpegtest.Details(err))

@@ -18,7 +18,7 @@ func TestTracksOfSplicedFilesAreJoined(t *testing.T) {
 		t.Errorf("a large link twice: got a description and the error %v, want to read it all", err)
 	}
 	path := ffmpegtest.InARow(t, "in.ts", "A:600", "A:1200 -mpegts_start_pid 512")
-	if info := probe(t, r, path); !info.IsSpliced() || len(info.Streams) != 1 || !mediatest.Near(info.Duration, 4, 0.1) {
+	if info := ffmpegtest.Probe(t, r, path); !info.IsSpliced() || len(info.Streams) != 1 || !mediatest.Near(info.Duration, 4, 0.1) {
 		t.Errorf("got %+v, want one spliced track of 4 s", info)
 	}
 }
@@ -27,7 +27,7 @@ func TestTracksOfDataAreNotTakenForLateAudio(t *testing.T) {
 	suite.Slow(t)
 	path := ffmpegtest.Recorded(t, "in.ts", 2, "V:red A:600 -f data -i "+mediatest.Write(t, "data", []byte("position"))+
 		" -map 0 -map 1 -map 1 -map 2 -c:d copy -bsf:d setts=ts=0 -bsf:a:1 noise=dropamount=1")
-	if info := probe(t, ffmpegtest.Runner(t), path); info.IsSpliced() {
+	if info := ffmpegtest.Probe(t, ffmpegtest.Runner(t), path); info.IsSpliced() {
 		t.Errorf("got %+v, want an ordinary file", info)
 	}
 }
@@ -35,7 +35,7 @@ func TestTracksOfDataAreNotTakenForLateAudio(t *testing.T) {
 func TestTracksThatBeginInALaterFragmentAreKept(t *testing.T) {
 	suite.Slow(t)
 	path := ffmpegtest.Recorded(t, "in.mp4", 2, "V:red:d=20 -itsoffset 18 A:600 -g 25 -movflags frag_keyframe+empty_moov")
-	if info := probe(t, ffmpegtest.Runner(t), path); plan.CountAudioTracks(info) != 1 {
+	if info := ffmpegtest.Probe(t, ffmpegtest.Runner(t), path); plan.CountAudioTracks(info) != 1 {
 		t.Errorf("got %+v, want an audio track", info)
 	}
 }

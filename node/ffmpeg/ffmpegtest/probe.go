@@ -13,6 +13,7 @@ import (
 
 	"malla/node/ffmpeg"
 	"malla/node/media"
+	"malla/node/media/mediafile"
 	"malla/node/media/mediatest"
 )
 
@@ -55,32 +56,31 @@ func Details(err error) string {
 	return ""
 }
 
-// CheckSkim compares what the headers of a file tell with what ffprobe says, unless ffprobe is unsure of the
-// duration. It returns whether the headers told anything.
+// CheckSkim compares what the headers of a file tell with what FFmpeg says. It returns whether the headers told anything.
 func CheckSkim(t testing.TB, r *ffmpeg.Runner, path string) bool {
 	t.Helper()
 	data := mediatest.Read(t, path)
-	got, ok, err := r.Skim(bytes.NewReader(data), int64(len(data)))
+	got, ok, err := mediafile.Skim(bytes.NewReader(data), int64(len(data)))
 	if err != nil {
 		t.Fatal(err)
 	}
 	if !ok {
 		return false
 	}
-	if want, unsure, err := r.Peek(t.Context(), path); err != nil {
+	want, err := r.ProbeWithFFmpeg(t.Context(), path)
+	if err != nil {
 		t.Errorf("%s: FFmpeg says %v%s\nwe %+v", filepath.Base(path), err, Details(err), got)
-	} else if !unsure {
-		CheckSameInfo(t, path, got, want)
+		return true
 	}
-	return true
-}
-
-// CheckSameInfo compares malla's description of a file with FFmpeg's.
-func CheckSameInfo(t testing.TB, path string, got, want media.Info) {
-	t.Helper()
+	// newer releases add the ID3 chunk, as malla does
+	if tools, _ := Tools(); got.Container == media.WAV && !strings.HasPrefix(tools.Version, "5.") {
+		mediafile.AddMissingTags(bytes.NewReader(data), int64(len(data)), &got)
+		mediafile.AddMissingTags(bytes.NewReader(data), int64(len(data)), &want)
+	}
 	if like := likeOld(got, want); !reflect.DeepEqual(got, like) {
 		t.Errorf("%s: got  %+v\nFFmpeg says %+v\nwant %+v", filepath.Base(path), got, want, like)
 	}
+	return true
 }
 
 // likeOld is what FFmpeg 5 says, where newer ones say more or otherwise: what an encoder
