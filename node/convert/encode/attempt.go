@@ -111,7 +111,7 @@ func (e *Encoder) invocation(a attempt, args []string) ffmpeg.Invocation {
 // be called after an error.
 func (e *Encoder) withOrdinaryInput(ctx context.Context, a attempt) (_ attempt, done func(), err error) {
 	if a.Info.IsSpliced() {
-		a.Request = a.Request.WithoutCopying()
+		a.Request, a.Findings.Joined = a.Request.WithoutCopying(), true
 	}
 	a.Params, done, err = e.runner.WithJoinedInput(ctx, a.Params)
 	return a.planned(), done, err

@@ -34,7 +34,19 @@ func (p Plan) Notes() []note.Note {
 	if len(p.Tracks.Subtitles()) > 0 && p.IsTrimmed() {
 		all = append(all, note.CuesOutsideRange.With())
 	}
-	return append(all, metadataNotes(p, format)...)
+	return slices.Concat(all, encodedSubtitleNotes(p), metadataNotes(p, format))
+}
+
+// encodedSubtitleNotes returns notes about what subtitles lose in another codec.
+func encodedSubtitleNotes(p Plan) (all []note.Note) {
+	tracks := p.Tracks.Subtitles().Where(func(t Track) bool { return !t.IsCaptions() })
+	for i, t := range tracks {
+		if out := t.Stream; t.Action == Encode {
+			out.Codec = t.Encoder
+			all = append(all, p.StreamNotes(StreamPair{Name: note.Track("subtitle", i, len(tracks)), In: t.Stream, Out: out})...)
+		}
+	}
+	return all
 }
 
 // metadataNotes returns notes about the covers, chapters and tags that the format cannot store.
@@ -95,7 +107,7 @@ func encodedAudioNotes(p Plan) (out []note.Note) {
 			continue
 		}
 		name := note.Track("audio", i, len(p.Tracks.Sounds()))
-		if p.Format.Kind == media.Video && isLossless(sound) && p.Audio.Codec.MaxBitrate != 0 {
+		if p.Format.Kind == media.Video && isLossless(sound) && !p.Findings.Joined && p.Audio.Codec.MaxBitrate != 0 {
 			out = append(out, note.NowLossy.With(name, knownCodec(sound.Codec), p.Audio.Codec.ID))
 		}
 		if p.Audio.cutsTreble(sound) {

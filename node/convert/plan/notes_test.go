@@ -24,6 +24,7 @@ func TestNotesNameWhatIsLost(t *testing.T) {
 			"2 subtitle tracks were left out (dvd_subtitle, ger): MP4 does not support them.",
 			"2 attached files were left out.", "1 data track was left out.",
 			"10-bit colour was reduced to 8-bit.", "HDR was converted to SDR, for ordinary screens.",
+			"Subtitle track 2 lost its fonts, effects and exact positions. MKV keeps them.",
 		}},
 		{"mkv", []string{
 			"1 audio track was left out (unknown codec): malla cannot decode this codec.",
@@ -105,5 +106,13 @@ func TestTransparencyIsKnownByThePixelFormat(t *testing.T) {
 		if transparent.MatchString(format) != want {
 			t.Errorf("%s is transparent: %v", format, !want)
 		}
+	}
+}
+
+func TestNotesDoNotCallAJoinedRecordingLossless(t *testing.T) {
+	info := plantest.Film
+	info.Streams = []media.Stream{info.Streams[0], {Index: 1, Type: "audio", Codec: "flac", Samples: media.Samples16, Channels: 2, SampleRate: 48000}}
+	for joined, want := range map[bool]string{false: "was lossless", true: "!was lossless"} {
+		plantest.CheckPhrases(t, "notes", note.Texts(Revised(spectest.To("webm", spec.Options{}), info, Findings{Joined: joined}).Notes()), want)
 	}
 }

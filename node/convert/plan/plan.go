@@ -30,6 +30,7 @@ type Plan struct {
 type Findings struct {
 	Mended  []int // stream indexes of audio that has gaps, so it is not copied
 	Gapless bool  // the input is a song with gapless information
+	Joined  bool  // the input is malla's lossless copy of a spliced recording
 
 	// LongLeadIn means that a segment could not be decoded cleanly from its keyframe. Decoding then starts
 	// much earlier. Errors that remain are damage in the file, and are only logged.
