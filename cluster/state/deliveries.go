@@ -46,6 +46,8 @@ type EndedJob struct {
 	Error      string          `json:"error,omitempty"`
 	Notes      []string        `json:"notes,omitempty"`
 	Metadata   json.RawMessage `json:"metadata,omitempty"`
+
+	NoteDetails []Note `json:"note_details,omitempty"`
 }
 
 // A DeliveryState says whether an event has reached its receiver.
@@ -124,6 +126,7 @@ func (t *tx) emitJobEnded(j *Job) {
 	e := Event{Type: JobFailedEvent, At: j.FinishedAt, Job: &EndedJob{
 		ID: j.ID, State: j.State, Rule: j.Rule, Input: j.Input.Media, InputName: j.Input.Name, Format: j.Format,
 		Output: j.Output, OutputName: j.OutputName, OutputSize: j.OutputSize, Error: j.Error, Notes: j.Notes, Metadata: j.Metadata,
+		NoteDetails: j.NoteDetails,
 	}}
 	if j.State == Done {
 		e.Type = JobCompletedEvent

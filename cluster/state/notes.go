@@ -35,6 +35,11 @@ func (j *Job) DetailedNotes() (all []Note) {
 	return all
 }
 
+// DetailedNotes is like [Job.DetailedNotes].
+func (e *EndedJob) DetailedNotes() []Note {
+	return (&Job{Notes: e.Notes, NoteDetails: e.NoteDetails}).DetailedNotes()
+}
+
 func (j *Job) detailsOf(text string) Note {
 	const copied = " was copied without encoding." // ends the only notes without a code that describe no change
 	if i := slices.IndexFunc(j.NoteDetails, func(n Note) bool { return n.Text == text }); i >= 0 {

@@ -69,6 +69,7 @@ type WebhookData struct {
 	Error        string          `json:"error,omitempty"`
 	Canceled     bool            `json:"canceled,omitempty"`
 	Notes        []string        `json:"notes,omitempty"`
+	NoteDetails  []JobNote       `json:"note_details,omitempty"`
 	Metadata     json.RawMessage `json:"metadata,omitempty"`
 
 	MediaID  string  `json:"media_id,omitempty"`

@@ -31,6 +31,9 @@ func messageOf(v *state.View, owner state.User, e *state.Event) (message api.Web
 			OutputID: string(j.Output), OutputFile: j.OutputName, OutputSize: j.OutputSize,
 			Error: j.Error, Canceled: j.State == state.Canceled, Notes: j.Notes, Metadata: j.Metadata,
 		}
+		for _, n := range j.DetailedNotes() {
+			message.Data.NoteDetails = append(message.Data.NoteDetails, api.JobNote(n))
+		}
 	case e.Media != "":
 		m := v.Item(e.Media)
 		if m == nil || m.Owner != owner.ID {

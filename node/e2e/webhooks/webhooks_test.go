@@ -178,3 +178,14 @@ func TestWebhookEventOfADeletedFileIsWithheld(t *testing.T) {
 		t.Error("the receiver has got a request")
 	}
 }
+
+func TestWebhookHasTheDetailsOfNotes(t *testing.T) {
+	t.Parallel()
+	root := nodetest.New(t, 1).Node(0).Admin()
+	r := newReceiver(t, root, "job.completed")
+	upload(t, root, "a.wav")
+	must(root.Convert(t.Context(), api.ConvertRequest{InputFile: "a.wav", OutputFormat: "wav", Options: json.RawMessage(`{"audio_codec": "copy"}`)}))
+	if _, e := r.next(200); len(e.Data.NoteDetails) != 1 || e.Data.NoteDetails[0].Code != "audio_copied" {
+		t.Errorf("got %+v, want the note audio_copied", e.Data)
+	}
+}
