@@ -5,10 +5,10 @@ package e2e
 import (
 	"flag"
 	"runtime"
-	"runtime/debug"
-	"slices"
 	"strconv"
 	"testing"
+
+	"malla/node/nodetest"
 )
 
 // Main is the TestMain of these packages. It runs more tests at once than there are processors,
@@ -16,9 +16,7 @@ import (
 // of four meshes would wait for a processor for longer than their election timeout.
 func Main(m *testing.M) {
 	flag.Parse()
-	build, ok := debug.ReadBuildInfo()
-	raced := ok && slices.Contains(build.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
-	if n := runtime.GOMAXPROCS(0); n < 4 && !raced && flag.Lookup("test.parallel").Value.String() == strconv.Itoa(n) {
+	if n := runtime.GOMAXPROCS(0); n < 4 && !nodetest.Raced() && flag.Lookup("test.parallel").Value.String() == strconv.Itoa(n) {
 		flag.Set("test.parallel", "4")
 	}
 	m.Run()

@@ -15,8 +15,10 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"runtime/debug"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -138,9 +140,17 @@ func Config(t testing.TB, name string) node.Config {
 	if network := simnet.Of(t); network != nil {
 		cfg.Sockets, cfg.Watch = network.Host(name), newPollingWatcher
 		cfg.FixedLoad = &cluster.Load{MemoryUsed: 1 << 30, MemoryTotal: 8 << 30}
+	} else if Raced() { // nodes are several times slower, and would lose a leader that is only busy
+		cfg.Timing.Raft, cfg.Timing.Probe = 2*time.Second, time.Second
 	}
 	return cfg
 }
+
+// Raced reports whether the tests were built with the race detector.
+var Raced = sync.OnceValue(func() bool {
+	build, ok := debug.ReadBuildInfo()
+	return ok && slices.Contains(build.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
+})
 
 // Looks makes a node generate previews immediately after an upload.
 func Looks(_ int, cfg *node.Config) { cfg.Timing.LooksRest = 0 }
