@@ -249,6 +249,11 @@ export const messages = {
     'El archivo no tiene audio y no se puede convertir a {1}. Elige un formato de vídeo: {2}.',
   'The file has no video, so it cannot be converted to %s. Choose an audio format: %s.':
     'El archivo no tiene vídeo y no se puede convertir a {1}. Elige un formato de audio: {2}.',
+  'The video was copied without encoding.': 'El vídeo se copió sin codificar.',
+  'The audio was copied without encoding.': 'El audio se copió sin codificar.',
+  'The video was deinterlaced.': 'El vídeo se desentrelazó.',
+  'The cover art was left out.': 'Se omitió la carátula.',
+  'The hardware encoder failed, so the video was encoded in software.': 'El codificador por hardware falló, así que el vídeo se codificó por software.',
   'The file is damaged: it cannot be decoded beyond %.1f s.': 'El archivo está dañado: no se puede decodificar a partir de {1} s.',
   'The output does not fit in %s MB: the smallest result was %s MB. Choose a larger size, a lower resolution or a shorter part.':
     'El resultado no cabe en {1} MB: el menor ocupó {2} MB. Elige más tamaño, menos resolución o un fragmento más corto.',
