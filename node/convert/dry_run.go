@@ -20,7 +20,7 @@ func (p *Planner) DryRun(ctx context.Context, item state.Media, ask state.Conver
 	for _, track := range d.plan.Tracks {
 		shown.Tracks = append(shown.Tracks, shownTrack(d.plan, track))
 	}
-	for _, n := range d.notes {
+	for _, n := range append(d.notes, d.plan.ChannelNotes()...) {
 		shown.Notes = append(shown.Notes, api.JobNote(n))
 	}
 	for _, task := range d.tasks {

@@ -117,6 +117,20 @@ func encodedAudioNotes(p Plan) (out []note.Note) {
 	return out
 }
 
+// ChannelNotes returns what a dry run adds to [Plan.Notes]. A job leaves them to its check, because channels can change midway.
+func (p Plan) ChannelNotes() (all []note.Note) {
+	sounds := p.Tracks.Sounds()
+	for i, sound := range sounds {
+		if out := sound; !p.Tracks.Copies(sound) {
+			out.Channels = p.Audio.ChannelsOf(sound)
+			if n := channelsNote(p, StreamPair{Name: note.Track("audio", i, len(sounds)), In: sound, Out: out}); n.Code != "" {
+				all = append(all, n)
+			}
+		}
+	}
+	return all
+}
+
 func isLossless(sound media.Stream) bool {
 	companded := sound.Codec == "pcm_alaw" || sound.Codec == "pcm_mulaw"
 	return sound.SampleFormat() != "" && !companded || strings.HasPrefix(sound.Profile, "DTS-HD MA")

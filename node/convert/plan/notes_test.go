@@ -116,3 +116,10 @@ func TestNotesDoNotCallAJoinedRecordingLossless(t *testing.T) {
 		plantest.CheckPhrases(t, "notes", note.Texts(Revised(spectest.To("webm", spec.Options{}), info, Findings{Joined: joined}).Notes()), want)
 	}
 }
+
+func TestNotesOfADryRunAnnounceADownmix(t *testing.T) {
+	info := media.Info{Streams: []media.Stream{{Type: "audio", Codec: "ac3", Channels: 6, Layout: "5.1", SampleRate: 48000}}}
+	for format, want := range map[string]string{"mp3": "from 6 channels to 2", "flac": "!channels"} {
+		plantest.CheckPhrases(t, "notes", note.Texts(New(spectest.To(format, spec.Options{}), info).ChannelNotes()), want)
+	}
+}
