@@ -150,3 +150,16 @@ func (t *Tag) readValues(name string, at, n int64) bool {
 	}
 	return true
 }
+
+// OtherFrames names the frames at the start of a file that are no texts, which [ReadTags] reads in full.
+func OtherFrames(r *binio.Reader) (ids []string) {
+	_, ok := (&Tag{file: r, each: func(_ *binio.Reader, id string, _, n int64) {
+		if !strings.HasPrefix(id, "T") && id != "COMM" && id != "USLT" || n > media.MaxExtraBytes {
+			ids = append(ids, id)
+		}
+	}}).read()
+	if !ok {
+		ids = append(ids, "unreadable")
+	}
+	return ids
+}

@@ -1,0 +1,55 @@
+package demux
+
+import (
+	"strings"
+
+	"malla/node/media"
+	"malla/node/media/internal/binio"
+)
+
+// Extras collects the extras of a file.
+type Extras struct {
+	File *binio.Reader
+	All  []media.Extra
+}
+
+func (x *Extras) add(one media.Extra) {
+	switch {
+	case len(x.All) < media.MaxExtras:
+		x.All = append(x.All, one)
+	case len(x.All) == media.MaxExtras:
+		x.All = append(x.All, media.Extra{Name: "too many blocks"})
+	}
+}
+
+// Unread adds an extra that no other file can be shown to have.
+func (x *Extras) Unread(name string) { x.add(media.Extra{Name: name}) }
+
+// Flag adds an extra that is the same in every file that has it.
+func (x *Extras) Flag(name string) { x.add(media.Extra{Name: name, Data: "set"}) }
+
+// Bytes adds the bytes between two offsets, unless they are all zero.
+func (x *Extras) Bytes(name string, from, to int64) {
+	if data, ok := x.read(name, from, to); ok {
+		x.add(media.Extra{Name: name, Data: data})
+	}
+}
+
+// Text is like [Extras.Bytes] for a text.
+func (x *Extras) Text(name string, from, to int64) {
+	if data, ok := x.read(name, from, to); ok {
+		x.add(media.Extra{Name: name, Data: strings.Trim(data, "\x00"), Text: true})
+	}
+}
+
+func (x *Extras) read(name string, from, to int64) (data string, ok bool) {
+	if to <= from {
+		return "", false
+	}
+	data = string(x.File.Read(from, int(min(to-from, media.MaxExtraBytes))))
+	if int64(len(data)) != to-from {
+		x.Unread(name)
+		return "", false
+	}
+	return data, strings.Trim(data, "\x00") != ""
+}

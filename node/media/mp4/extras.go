@@ -1,0 +1,114 @@
+package mp4
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"malla/node/media/internal/demux"
+	"malla/node/media/tagmap"
+)
+
+// structure lists, for each box that has others, the children that are no extras. Those that are keys themselves are entered.
+var structure = map[string]string{
+	"":     "ftyp styp moov mdat moof mfra sidx",
+	"moov": "mvhd iods trak mvex udta meta",
+	"trak": "tkhd tapt edts tref mdia udta meta",
+	"mdia": "mdhd hdlr minf",
+	"minf": "vmhd smhd nmhd gmhd sthd hdlr dinf stbl",
+	"stbl": "stts ctts cslg stss stps sdtp stsc stsz stz2 stco co64 sgpd sbgp",
+	"udta": "meta chpl loci",
+	"meta": "hdlr keys",
+
+	sampleEntry: "avcC hvcC av1C vpcC esds d263 glbl pasp colr fiel btrt mdcv clli wave chan dac3 dec3 dOps dfLa alac damr pcmC",
+}
+
+const (
+	sampleEntry    = "entry"
+	paddingChecked = 4096 // bytes at its start
+)
+
+// idleBoxes have the values with which phones say that a video is nothing special.
+var idleBoxes = map[string]string{"SDLN": "SEQ_PLAY", "smrd": "TRUEBLUE"}
+
+// AddExtras walks through all boxes of a file.
+func AddExtras(x *demux.Extras) { extraWalker{Extras: x}.enter("", box{to: x.File.Size}) }
+
+type extraWalker struct {
+	*demux.Extras
+	handler string // of the current track
+}
+
+// each visits the boxes in a, except padding. Bytes that are no box are an extra.
+func (w extraWalker) each(where string, a box, visit func(name string, b box)) {
+	for at := a.from; at < a.to; {
+		b, ok := boxAt(w.File, at, a.to)
+		switch {
+		case !ok && b.kind == "mdat" && b.to == at: // it lasts until the end
+			return
+		case !ok:
+			w.Bytes(path.Join(where, "trailer"), at, a.to)
+			return
+		case b.kind != "free" && b.kind != "skip" && b.kind != "wide":
+			visit(path.Join(where, b.kind), b)
+		case string(w.File.Read(b.from, 8)) != "IsoMedia": // GPAC names itself there, but dashcams store their route
+			w.Bytes(path.Join(where, b.kind), b.from, min(b.to, b.from+paddingChecked))
+		}
+		at = b.to
+	}
+}
+
+func (w extraWalker) enter(where string, a box) {
+	switch {
+	case a.kind == "meta" && string(w.File.Read(a.from+4, 4)) != "hdlr":
+		a.from += 4
+	case a.kind == "mdia":
+		w.handler = string(w.File.Read(find(w.File, a, "hdlr").from+8, 4))
+	}
+	known := strings.Fields(structure[a.kind])
+	w.each(where, a, func(name string, b box) {
+		switch {
+		case slices.Contains(known, b.kind) && structure[b.kind] != "":
+			w.enter(name, b)
+		case slices.Contains(known, b.kind), idleBoxes[b.kind] != "" && string(content(w.File, b)) == idleBoxes[b.kind]:
+		case a.kind == "stbl" && b.kind == "stsd":
+			w.each(name, box{from: b.from + 8, to: b.to}, w.entry)
+		case a.kind == "meta" && b.kind == "ilst":
+			w.each(name, b, w.item)
+		case a.kind == "udta" && b.kind[0] == 0xa9: // after a length and a language
+			w.Text(name, b.from+4, b.to)
+		case a.kind == "udta" && b.kind == "name":
+			w.Text(name, b.from, b.to)
+		default:
+			w.Bytes(name, b.from, b.to)
+		}
+	})
+}
+
+// entry enters the boxes after the fixed fields of a sample entry.
+func (w extraWalker) entry(name string, b box) {
+	switch w.handler {
+	case "vide":
+		w.enter(path.Dir(name), box{sampleEntry, b.from + 78, b.to})
+	case "soun":
+		version := min(fieldAt(w.File, b, 8)>>16, 2)
+		w.enter(path.Dir(name), box{sampleEntry, b.from + []int64{28, 44, 64}[version], b.to})
+	}
+}
+
+// item adds the values of a tag, except the pictures and numbers that ffprobe reads.
+func (w extraWalker) item(name string, item box) {
+	const text, jpeg, png, integer, float = 1, 13, 14, 21, 23
+	w.each(name, item, func(_ string, b box) {
+		switch kind := fieldAt(w.File, b, 0); {
+		case b.kind == "mean" || b.kind == "name":
+		case b.kind != "data":
+			w.Bytes(name, b.from, b.to)
+		case kind == text:
+			w.Text(name, b.from+8, b.to)
+		case item.kind == "covr" && (kind == jpeg || kind == png), item.kind[0] == 0 && kind >= integer && kind <= float:
+		case item.kind != "trkn" && item.kind != "disk" && item.kind != "hdvd" && tagmap.NumberSize(item.kind) == 0:
+			w.Bytes(name, b.from+8, b.to)
+		}
+	})
+}
