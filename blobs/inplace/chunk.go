@@ -19,8 +19,8 @@ var errChanged = fmt.Errorf("%w: its file has changed", blobs.ErrNotFound)
 type chunk struct {
 	*io.SectionReader
 	open   *os.File
-	stamp  Stamp // of the version that has these bytes
-	strict bool  // no hash vouches for the bytes, so the change time must stay too
+	of     *file // the version that has these bytes
+	strict bool  // no hash vouches for the bytes, so the change time counts too
 
 	lastRead *atomic.Int64
 }
@@ -35,7 +35,7 @@ func (c *chunk) check() (Stamp, error) {
 		return Stamp{}, fmt.Errorf("%w: %w", blobs.ErrUnavailable, err)
 	}
 	now := StampOf(info)
-	if !now.sameIgnoringCtime(c.stamp) || c.strict && !now.Same(c.stamp) {
+	if !now.sameIgnoringCtime(c.of.Timestamps()) || c.strict && !c.of.explains(now) {
 		return now, errChanged
 	}
 	return now, nil

@@ -16,6 +16,7 @@ package inplace
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -63,6 +64,17 @@ type file struct {
 	path      string
 	hashedAt  time.Time
 	locations int
+	relinked  atomic.Pointer[Stamp] // after the last change of its hard links
+}
+
+// explains reports whether the file's change time is as it was, or has changed with the number of its hard links.
+func (f *file) explains(now Stamp) bool {
+	last := cmp.Or(f.relinked.Load(), new(f.Timestamps()))
+	if last.Links != 0 && now.Links != last.Links {
+		f.relinked.Store(&now)
+		return true
+	}
+	return now.Same(*last)
 }
 
 // A place is a part of a file: see [location].
@@ -105,7 +117,7 @@ func (s *Store) Keep(path string, v Version, m *blobs.Manifest, hashed time.Time
 	defer s.mu.Unlock()
 	s.drop(path)
 	s.lastID++
-	s.paths[path], s.files[s.lastID] = s.lastID, &file{v, path, hashed, len(parts)}
+	s.paths[path], s.files[s.lastID] = s.lastID, &file{Version: v, path: path, hashedAt: hashed, locations: len(parts)}
 	for ref, part := range parts {
 		s.index.add(ref, s.lastID, part)
 	}
@@ -205,9 +217,9 @@ func (s *Store) open(ctx context.Context, p place, m blobs.Manifest, ref blobs.R
 	if err != nil {
 		return nil, fmt.Errorf("%w: chunk %s: %w", blobs.ErrUnavailable, ref.Short(), err)
 	}
-	c := &chunk{open: f, stamp: p.Timestamps(), strict: p.part == partProvisional, lastRead: &s.lastRead}
+	c := &chunk{open: f, of: p.file, strict: p.part == partProvisional, lastRead: &s.lastRead}
 	if c.strict {
-		c.SectionReader = io.NewSectionReader(f, 0, c.stamp.Size)
+		c.SectionReader = io.NewSectionReader(f, 0, p.Timestamps().Size)
 	} else {
 		c.SectionReader = io.NewSectionReader(f, int64(p.part)*blobs.ChunkSize, m.ChunkLen(p.part))
 	}
@@ -264,7 +276,7 @@ func (s *Store) wholeFilePath(p place, ref blobs.Ref) (at string, ok bool) {
 		return "", false
 	}
 	defer f.Close()
-	c := chunk{open: f, stamp: p.Timestamps(), strict: p.part == partProvisional}
+	c := chunk{open: f, of: p.file, strict: p.part == partProvisional}
 	if _, err := c.check(); err != nil {
 		return "", false
 	}

@@ -202,3 +202,23 @@ func TestPrivateFilesAreNotServed(t *testing.T) {
 		t.Errorf("a program reads %s, %v, want to other than %q", to, err, file)
 	}
 }
+
+func TestUnhashedFileSurvivesAHardLinkButNoEdit(t *testing.T) {
+	path, data := made(t, "a", 10)
+	info, err := os.Stat(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, v := New(none), version{stamp: StampOf(info), provisional: blobs.Provisional([]byte("a"), 10).Ref}
+	v.stamp.Changed = v.stamp.Changed.Add(-time.Second) // the clock of files is coarse
+	s.Keep(path, v, nil, time.Time{})
+	if _, err := read(t, s, v.provisional); err == nil {
+		t.Error("a file with another change time is served")
+	}
+	if err := os.Link(path, path+"-seeded"); err != nil {
+		t.Fatal(err)
+	}
+	if got, err := read(t, s, v.provisional); err != nil || !bytes.Equal(got, data) {
+		t.Errorf("got %v and %v, want %v", got, err, data)
+	}
+}

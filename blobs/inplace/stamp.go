@@ -12,11 +12,12 @@ type Stamp struct {
 	Size    int64     `json:"size"`
 	Written time.Time `json:"written"`          // mtime; some tag editors preserve it
 	Changed time.Time `json:"changed,omitzero"` // ctime, which programs cannot set; zero if not available
+	Links   uint32    `json:"links,omitempty"`  // hard links; zero if not available
 }
 
 // StampOf returns the stamp of a file.
 func StampOf(info fs.FileInfo) Stamp {
-	s := Stamp{Size: info.Size(), Written: info.ModTime()}
+	s := Stamp{Size: info.Size(), Written: info.ModTime(), Links: linksOf(info)}
 	if t := times.Get(info); t.HasChangeTime() {
 		s.Changed = t.ChangeTime()
 	}
