@@ -1,6 +1,8 @@
 package library
 
 import (
+	"maps"
+	"math"
 	"path"
 	"strings"
 
@@ -102,7 +104,18 @@ func DeriveTags(v *state.View, m *state.Media, where string, next int) state.Tag
 	}
 	f := folderOf(v, m.Owner, WholeFolder(v, m.Owner, dir), next)
 	f.Files = append(f.Files[max(0, len(f.Files)-maxNeighbors):], classify.File{In: strings.TrimPrefix(strings.TrimPrefix(where, f.Path), "/"), Item: m})
-	return encodeStorable(f.Tags()[len(f.Files)-1])
+	tags, added := map[string]string{}, *m
+	maps.Copy(tags, f.Tags()[len(f.Files)-1])
+	added.Guessed, added.Created = encodeStorable(tags), v.Index()+1
+	if k := added.AlbumKey(); m.Content.Kind == "audio" && k.Album != "" && v.Level() >= state.CatalogLevel {
+		if songs := songsByFolder(v, k, maxNeighbors); len(songs) > 1 || len(songs) == 1 && songs[f.Path] == nil {
+			songs[f.Path] = append(songs[f.Path], &added)
+			if edition := classify.Editions(songs)[m.ID]; edition != "" {
+				tags[state.EditionTag] = edition
+			}
+		}
+	}
+	return encodeStorable(tags)
 }
 
 // DeriveFolderTags derives the tags of all files in a folder and in the subfolders that are part of it. It
@@ -116,7 +129,7 @@ func DeriveFolderTags(v *state.View, owner state.UserID, whole string, next int)
 		m.Guessed = encodeStorable(told[i])
 		if k := m.AlbumKey(); m.Content.Kind == "audio" && k.Album != "" {
 			if editions[k] == nil {
-				editions[k] = editionsOf(v, k)
+				editions[k] = classify.Editions(songsByFolder(v, k, math.MaxInt))
 			}
 			if edition := editions[k][m.ID]; edition != "" {
 				if told[i] == nil {
@@ -133,17 +146,21 @@ func DeriveFolderTags(v *state.View, owner state.UserID, whole string, next int)
 	return news
 }
 
-// editionsOf assigns edition names to the songs of albums that share a title and artist.
-func editionsOf(v *state.View, k state.AlbumKey) map[state.MediaID]string {
+// songsByFolder returns the songs of the albums that share a title and artist, or nil if there are more than most.
+func songsByFolder(v *state.View, k state.AlbumKey, most int) map[string][]*state.Media {
 	songs := map[string][]*state.Media{}
 	for m := range v.Editions(k) {
+		if most == 0 {
+			return nil
+		}
+		most--
 		folder := ""
 		if m = v.ParentOf(m); m.Folder != state.Root {
 			folder = WholeFolder(v, m.Owner, v.PathOfFolder(m.Folder))
 		}
 		songs[folder] = append(songs[folder], m)
 	}
-	return classify.Editions(songs)
+	return songs
 }
 
 // encodeStorable drops the tags that an item cannot store, and encodes the rest.

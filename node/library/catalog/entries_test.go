@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -100,6 +101,23 @@ func TestCorrectedSeriesAppliesToNewEpisodes(t *testing.T) {
 			if got := Corrected(c.View(), "u1", where).Get("date"); got != want {
 				t.Errorf("%s after %d edits: got the year %q, want %q", where, i+1, got, want)
 			}
+		}
+	}
+}
+
+func TestEntriesKeepVideosOfSimilarLengthApart(t *testing.T) {
+	for one, other := range map[string]string{
+		"Final (2017)/Final (2017) - First Half.mkv": "Final (2017)/Final (2017) - Second Half.mkv",
+		"Italy 2019/Italy 2019.mkv":                  "Italy 2019/Italy 2019 - Pisa.mkv",
+		"Anna/Dance Show 2019.mkv":                   "Ben/Dance Show 2019.mkv",
+	} {
+		c := collect(t)
+		add := state.AddMedia{ID: "other", Owner: "u1", Name: path.Base(other), Place: other, Content: c.add(one).Content}
+		add.Content.Duration += 10
+		add.Content.Blob.SHA256[0]++
+		c.Must(t, add)
+		if got := c.entries(); !strings.Contains(got, "; ") {
+			t.Errorf("got %q, want two films", got)
 		}
 	}
 }

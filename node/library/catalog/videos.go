@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"hash/maphash"
+	"math"
 	"path"
 	"reflect"
 	"slices"
@@ -34,6 +35,7 @@ type Video struct {
 	details, seriesDetails unique.Handle[Details] // the second only for an episode
 
 	missing bool
+	standIn bool // for its deleted original
 	excerpt bool // or another conversion that is no version, although it has the name of its original
 	atHome  bool // its folder is named after it
 	guest   bool
@@ -95,6 +97,7 @@ func readVideo(v *state.View, m *state.Media) *Video {
 		video.siteID = site
 	}
 	folders := s.filmFolders()
+	video.standIn = main.OriginalPath != nil
 	video.folder = folders[len(folders)-1].ID
 	video.atHome = sameTitle(seriesNamedBy(folders[len(folders)-1].Name), video.Title.Title)
 	if video.excerpt = main.Original != "" && main.OriginalPath == nil; video.Kind == naming.Episode {
@@ -243,22 +246,19 @@ func (v *Video) belongsWith(o *Video) bool {
 		return false
 	case !identified:
 		return stemOf(v.name) == stemOf(o.name)
+	case v.Kind == naming.Film && v.folder != o.folder && !(v.atHome && o.atHome) && (v.siteID == "" || v.siteID != o.siteID):
+		return v.isAsLong(o) // two people may have filmed one event
 	}
 	return v.format != o.format || v.folder != o.folder
 }
 
 // hasOtherSubject reports whether the words that two videos add to their title make them different videos.
 func (v *Video) hasOtherSubject(o *Video) bool {
-	const shortestCut = 0.75 // of the longest
-	together, sameLength := v.atHome && v.folder == o.folder, state.SameLength(v.Duration, o.Duration)
-	switch {
-	case v.Subject == o.Subject:
-		return false
-	case v.Subject == "" || o.Subject == "":
-		return !sameLength && (!together || min(v.Duration, o.Duration) < shortestCut*max(v.Duration, o.Duration))
-	}
-	return !together || !sameLength
+	return v.Subject != o.Subject && (v.Subject != "" && o.Subject != "" || !v.isAsLong(o))
 }
+
+// isAsLong reports whether two videos are so close in length that it can hardly be by chance.
+func (v *Video) isAsLong(o *Video) bool { return math.Abs(v.Duration-o.Duration) <= 0.5 }
 
 // compareVersions puts the version first that lists show: the best original that can be played.
 func compareVersions(a, b *Video) int {
@@ -270,7 +270,8 @@ func compareVersions(a, b *Video) int {
 	}
 	return cmp.Or(
 		cmp.Compare(max(a.Part, 1), max(b.Part, 1)), cmp.Compare(last(a.missing), last(b.missing)),
-		cmp.Compare(last(a.follows != ""), last(b.follows != "")), cmp.Compare(b.height, a.height), compareAge(a, b),
+		cmp.Compare(last(a.follows != ""), last(b.follows != "")), cmp.Compare(last(a.standIn), last(b.standIn)),
+		cmp.Compare(b.height, a.height), compareAge(a, b),
 	)
 }
 

@@ -16,6 +16,7 @@ const MaxNFO = 1 << 20
 const (
 	maxValue   = 1000 // bytes
 	maxPlot    = 8000 // bytes
+	maxPlots   = 8    // of the episodes in one file
 	maxPeople  = 30
 	maxName    = 100 // bytes, in [PeopleTag]
 	maxGenres  = 12
@@ -91,14 +92,22 @@ type Person struct {
 }
 
 // Describe parses an .nfo file as written by Kodi, Jellyfin and their tools. It ignores URLs in the
-// file. Of several episodes it describes the first, with the strictest age rating of all.
+// file. Of several episodes it describes the first, with the plots and the strictest age rating of all.
 func Describe(data []byte) Description {
 	f := parseNFO(data)
 	root := f.main()
 	d := Description{Tagline: root.first("tagline").value(), Genres: root.genres(), Ratings: root.ratings()}
-	for _, name := range []string{"plot", "review", "biography", "outline"} {
-		d.Plot = cmp.Or(d.Plot, plot(root.first(name).text.String()))
+	var plots []string
+	for _, record := range f.records[:min(len(f.records), maxPlots)] {
+		text := ""
+		for _, name := range []string{"plot", "review", "biography", "outline"} {
+			text = cmp.Or(text, plot(record.first(name).text.String()))
+		}
+		if text != "" && !slices.Contains(plots, text) && (record == root || f.kind == EpisodeNFO) {
+			plots = append(plots, text)
+		}
 	}
+	d.Plot = strings.Join(plots, "\n\n")
 	d.AgeRating = AgeLabel(f.ageRating())
 	d.People = root.people()
 	return d

@@ -186,3 +186,10 @@ func TestNFOCharsets(t *testing.T) {
 		checkTags(t, text, nfoTags{"title": c.title, DamagedTag: ""})
 	}
 }
+
+func TestNFOHasThePlotsOfAllEpisodes(t *testing.T) {
+	text := episodeXML(1, "<plot>One.</plot>") + episodeXML(2, "<outline>Two.</outline>") + episodeXML(3, "<plot>Two.</plot>")
+	if got, want := Describe([]byte(text)).Plot, "One.\n\nTwo."; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
