@@ -36,6 +36,13 @@ func (n *Node) backup(ctx context.Context, w io.Writer, files bool) error {
 			n.log.Error("a served file is missing from a backup, because it has not been hashed yet", "media", m.ID)
 			b.Missing(m.Content.Blob.Ref)
 		}
+		for s := range view.Sources() {
+			for m := range view.FilesFrom(s.ID) {
+				if view.InPlace(m.Content.Blob.Ref) && !m.Displaced {
+					b.External()
+				}
+			}
+		}
 		optional := view.OptionalBlobs()
 		for blob := range view.LastingBlobs() {
 			if optional[blob.Ref] && n.replica.CheckReadable(ctx, blob) != nil && ctx.Err() == nil {

@@ -57,6 +57,8 @@ type Trailer struct {
 	Bytes   int64       `json:"bytes"`   // their total size
 	Missing []blobs.Ref `json:"missing"` // referenced by the state, but not available from any node
 	Sum     blobs.Ref   `json:"sha256"`  // hash of the name, size and content of every earlier entry
+
+	External int `json:"external,omitempty"` // files that were left out, because only served folders have them
 }
 
 // A Writer writes a backup. Its methods must be called in the order of the entries.
@@ -145,6 +147,9 @@ func (b *Writer) Chunk(ref blobs.Ref, size int64, r io.Reader) error {
 
 // Missing records a chunk or manifest that no node could provide.
 func (b *Writer) Missing(ref blobs.Ref) { b.trailer.Missing = append(b.trailer.Missing, ref) }
+
+// External records a file that only a served folder has.
+func (b *Writer) External() { b.trailer.External++ }
 
 // Close writes the trailer. It does not close the underlying writer.
 func (b *Writer) Close() error {

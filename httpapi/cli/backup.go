@@ -27,7 +27,7 @@ type BackupCmd struct {
 // Help is shown by --help.
 func (BackupCmd) Help() string {
 	return `Saves a snapshot of a running mesh: accounts, libraries, trash,
-conversions, links. --with-files adds every file, once, as it is stored. You need to
+conversions, links. --with-files adds every file that the mesh stores. You need to
 be an administrator; any node can write the backup.
 
 The backup is a tar archive that ends with its checksum, so this command and --check
@@ -142,11 +142,22 @@ func (c BackupCmd) read(env *Env, from io.Reader, w io.Writer) error {
 		if h.Files {
 			what = fmt.Sprintf("%s chunks (%s)", humanize.Comma(end.Chunks), size(end.Bytes))
 		}
-		_, err = fmt.Fprintf(env.Stderr, "mesh %s at %s, state %d, by malla %s: %s; verified\n",
-			h.Mesh, h.At.Local().Format(time.DateTime), h.Index, h.Version, what)
+		_, err = fmt.Fprintf(env.Stderr, "mesh %s at %s, state %d, by malla %s: %s; %s\n",
+			h.Mesh, h.At.Local().Format(time.DateTime), h.Index, h.Version, what, completeness(end))
 	}
 	if err == nil && len(end.Missing) > 0 {
 		err = &missingChunksError{end.Missing}
 	}
 	return err
+}
+
+// completeness says "verified" only if no file was left out.
+func completeness(end backup.Trailer) string {
+	switch {
+	case len(end.Missing) > 0:
+		return "readable, but incomplete"
+	case end.External > 0:
+		return fmt.Sprintf("readable, but without %s that only external folders have: back those up too", fileCount(end.External))
+	}
+	return "verified"
 }

@@ -2,11 +2,14 @@ package playback
 
 import (
 	"archive/zip"
+	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"mime"
 	"net/url"
+	"strings"
 
 	"malla/cluster/state"
 	"malla/httpapi/endpoint"
@@ -70,6 +73,7 @@ func (c call) writeZip(items []library.ExportItem, may endpoint.ArchiveAccess) e
 	to := c.PacedWriter(func(view *state.View) bool { return may.Any(view) && may.One(view, &under) })
 	defer to.Release()
 	out := zip.NewWriter(to)
+	var missing []string
 	for _, x := range items {
 		m, name := x.Item, x.Name
 		view := c.Env.View()
@@ -79,26 +83,55 @@ func (c call) writeZip(items []library.ExportItem, may endpoint.ArchiveAccess) e
 		if under = m; !may.One(view, &m) {
 			continue
 		}
-		if err := c.writeZipEntry(out, m, name); err != nil {
+		if err := c.writeZipEntry(out, m, name); errors.Is(err, errUnreadable) {
+			missing = append(missing, name)
+		} else if err != nil {
 			return fmt.Errorf("archive media %s: %w", m.ID, err)
+		}
+	}
+	if missing != nil {
+		if err := c.listMissing(out, missing); err != nil {
+			return err
 		}
 	}
 	return out.Close()
 }
 
+// errUnreadable means that a file is known to be damaged, or that its served folder does not have it now.
+var errUnreadable = errors.New("the file cannot be read")
+
+// listMissing adds a file that names those that were left out.
+func (c call) listMissing(out *zip.Writer, names []string) error {
+	list, err := out.CreateHeader(&zip.FileHeader{Name: "MISSING FILES.txt", Method: zip.Store, Modified: c.Env.Now()})
+	if err == nil {
+		_, err = fmt.Fprintf(list, "These files are missing, changed or damaged, or their disk is not connected:\n\n%s\n", strings.Join(names, "\n"))
+	}
+	return err
+}
+
 func (c call) writeZipEntry(out *zip.Writer, m state.Media, name string) error {
 	ctx, done := context.WithCancel(c.R().Context())
 	defer done()
+	if view := c.Env.View(); view.CheckAvailable(&m) != nil || view.CheckIntact(&m) != nil {
+		return errUnreadable
+	}
 	body, _, err := c.openContent(ctx, m, true)
+	var start []byte
+	if err == nil {
+		defer body.Close()
+		start, err = io.ReadAll(io.LimitReader(body, 1)) // only reading shows that a served file has changed
+	}
+	if err != nil && m.External() && ctx.Err() == nil {
+		return errUnreadable
+	}
 	if err != nil {
 		return err
 	}
-	defer body.Close()
 	file, err := out.CreateHeader(&zip.FileHeader{Name: name, Method: zip.Store, Modified: m.CreatedAt})
 	if err != nil {
 		return err
 	}
-	_, err = io.Copy(file, body)
+	_, err = io.Copy(file, io.MultiReader(bytes.NewReader(start), body))
 	return err
 }
 
