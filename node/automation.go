@@ -11,7 +11,8 @@ import (
 
 // runRules runs the users' rules while this node leads.
 func (n *Node) runRules(ctx context.Context) error {
-	cfg := rules.Config{State: n.state, Proposer: n.cluster, Convert: n.planner.Convert, Slots: n.peers.slots, Now: n.cluster.Now, Logger: n.log}
+	cfg := rules.Config{State: n.state, Proposer: n.cluster, Convert: n.planner.Convert, Slots: n.peers.slots, Alive: n.peers.alive,
+		Now: n.cluster.Now, Logger: n.log}
 	n.cluster.RunAsLeader(ctx, func(ctx context.Context) { rules.Run(ctx, cfg) })
 	return ctx.Err()
 }
@@ -32,13 +33,14 @@ func (n *Node) runWebhooks(ctx context.Context) error {
 
 // previewRule returns what a rule has yet to do. A slot is taken to have one processor.
 func (n *Node) previewRule(v *state.View, r state.ConversionRule) api.RulePreview {
-	p, slots := rules.PreviewOf(v, r, n.cluster.Now()), 0
+	p, slots := rules.PreviewOf(v, r, n.peers.alive, n.cluster.Now()), 0
 	for _, more := range n.peers.slots() {
 		slots += more
 	}
 	return api.RulePreview{
 		Files:      p.Files,
 		OverLimit:  p.OverLimit,
+		Waiting:    p.Waiting,
 		InputBytes: p.InputBytes,
 		Bytes:      p.Expected.Bytes,
 		Seconds:    api.Round2(p.Expected.CPU / float64(max(1, slots))),

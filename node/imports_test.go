@@ -30,27 +30,28 @@ var mayImport = map[string][]string{
 	"node/library/m3u":      {"node/library", "node/library/classify", "node/media", "cluster/state"},                                                                                                                                                         // the first of the ways to it
 	"node/ingest":           {"blobs", "cluster/state", "node/ffmpeg", "node/media", "node/sparse", "node/library", "node/library/classify", "node/library/sidecar", "node/library/catalog", "node/convert/encode", "node/convert/plan", "node/convert/spec"}, // library and classify for what a folder tells, texts for .nfo files
 	"node/organizer":        {"cluster/state", "node/library", "node/library/naming", "node/library/sidecar", "blobs", "node/library/catalog", "node/library/classify", "node/pipeline"},
-	"node/rules":            {"cluster/state", "node/library", "node/convert", "node/pipeline"},
-	"node/webhooks":         {"cluster/state", "node/pipeline", "httpapi/api"}, // api for the form of events
-	"httpapi/webhooks":      withRoutes("node/webhooks"),                       // for which addresses are allowed
-	"node/uploads":          {"blobs", "blobs/upload", "cluster/state"},
-	"node/cuesheet":         {"blobs", "cluster/state", "node/library", "node/library/sidecar", "node/media", "node/pipeline"}, // library for names of files, media for the tags in one
-	"node/folders":          {"blobs", "blobs/files", "blobs/inplace", "cluster/state", "node/filefilter", "node/media"},
-	"node/joining":          {"cluster/joincode", "cluster/state", "cluster/transport", "cluster/raftlog", "httpapi/auth"},
-	"cluster/joincode":      {},
-	"node/lockout":          {"httpapi/auth"},
-	"node/offline":          {"cluster/state", "blobs", "blobs/files"},
-	"node/writeback":        {"cluster/state"},
-	"node/metadata":         {"blobs", "cluster/state", "node/library", "node/library/naming", "node/library/sidecar", "node/previews", "node/library/catalog", "node/pipeline"},
-	"node/previews":         {"blobs", "cluster/state", "node/ffmpeg", "node/media", "node/library", "node/pipeline", "node/convert/plan", "node/ffmpeg/tonemap"}, // library for whose picture a file beside them is
-	"node/intros":           {"blobs", "cluster/state", "node/ffmpeg", "node/media", "node/library", "node/library/naming", "node/previews", "node/library/catalog", "node/pipeline"},
-	"node/mpegts":           {},             // a form of files
-	"node/ssdp":             {},             // a way to be found in a network
-	"node/sparse":           {"node/media"}, // only for Span
-	"node/certs":            {"cluster/state"},
-	"node/ffmpeg":           {"node/media", "cluster/cgroup", "node/sandbox"},
-	"node/media":            {}, // what is in a file, for whoever has its bytes
-	"node/nodetest":         {"node", "httpapi", "cluster", "cluster/state", "cluster/transport", "node/ffmpeg/ffmpegtest", "node/folders", "blobs/inplace", "node/ports", "node/nodetest/logfile", "node/nodetest/poll", "node/nodetest/ramdir", "node/nodetest/simnet"},
+	"node/rules": {"cluster/state", "node/library", "node/convert", "node/pipeline",
+		"node/convert/note", "node/convert/plan", "node/convert/proof", "node/convert/spec", "node/ingest", "node/media"}, // to judge replacements
+	"node/webhooks":    {"cluster/state", "node/pipeline", "httpapi/api"}, // api for the form of events
+	"httpapi/webhooks": withRoutes("node/webhooks"),                       // for which addresses are allowed
+	"node/uploads":     {"blobs", "blobs/upload", "cluster/state"},
+	"node/cuesheet":    {"blobs", "cluster/state", "node/library", "node/library/sidecar", "node/media", "node/pipeline"}, // library for names of files, media for the tags in one
+	"node/folders":     {"blobs", "blobs/files", "blobs/inplace", "cluster/state", "node/filefilter", "node/media"},
+	"node/joining":     {"cluster/joincode", "cluster/state", "cluster/transport", "cluster/raftlog", "httpapi/auth"},
+	"cluster/joincode": {},
+	"node/lockout":     {"httpapi/auth"},
+	"node/offline":     {"cluster/state", "blobs", "blobs/files"},
+	"node/writeback":   {"cluster/state"},
+	"node/metadata":    {"blobs", "cluster/state", "node/library", "node/library/naming", "node/library/sidecar", "node/previews", "node/library/catalog", "node/pipeline"},
+	"node/previews":    {"blobs", "cluster/state", "node/ffmpeg", "node/media", "node/library", "node/pipeline", "node/convert/plan", "node/ffmpeg/tonemap"}, // library for whose picture a file beside them is
+	"node/intros":      {"blobs", "cluster/state", "node/ffmpeg", "node/media", "node/library", "node/library/naming", "node/previews", "node/library/catalog", "node/pipeline"},
+	"node/mpegts":      {},             // a form of files
+	"node/ssdp":        {},             // a way to be found in a network
+	"node/sparse":      {"node/media"}, // only for Span
+	"node/certs":       {"cluster/state"},
+	"node/ffmpeg":      {"node/media", "cluster/cgroup", "node/sandbox"},
+	"node/media":       {}, // what is in a file, for whoever has its bytes
+	"node/nodetest":    {"node", "httpapi", "cluster", "cluster/state", "cluster/transport", "node/ffmpeg/ffmpegtest", "node/folders", "blobs/inplace", "node/ports", "node/nodetest/logfile", "node/nodetest/poll", "node/nodetest/ramdir", "node/nodetest/simnet"},
 	"httpapi": withRoutes("httpapi/*", "cluster/joincode", "blobs/files", "blobs/upload", "web", "cluster/tracing",
 		"node/organizer", "node/uploads", "node/lockout", "node/writeback"), // node/ for programs that have no node; web for texts that go packed and the page of a link
 	"httpapi/endpoint": {"httpapi/api", "httpapi/auth", "httpapi/openapi", "httpapi/transfer",
@@ -117,9 +118,11 @@ var mayImport = map[string][]string{
 	"node/convert/spec":   {"node/ffmpeg", "node/media"},
 	"node/convert/plan":   {"node/convert/spec", "node/convert/note", "node/ffmpeg/tonemap", "node/ffmpeg", "node/media"},
 	"node/convert/check":  {"node/convert/plan", "node/convert/spec", "node/convert/note", "node/ffmpeg", "node/media"},
-	"node/convert/encode": {"node/convert/check", "node/convert/plan", "node/convert/spec", "node/convert/note",
+	"node/convert/proof":  {"node/ffmpeg", "node/media"},
+	"node/convert/encode": {"node/convert/proof", "node/convert/check", "node/convert/plan", "node/convert/spec", "node/convert/note",
 		"node/subtitles", "node/ffmpeg/tonemap", "node/ffmpeg", "node/media"},
-	"node/convert/worker": {"node/convert", "node/convert/encode", "node/convert/plan", "node/convert/spec", "node/convert/note", "node/ffmpeg", "node/media",
+	"node/convert/worker": {"node/rules", "node/convert/proof", // for the verdict on a replacement
+		"node/convert", "node/convert/encode", "node/convert/plan", "node/convert/spec", "node/convert/note", "node/ffmpeg", "node/media",
 		"node/sparse", "blobs", "cluster/schedule", "cluster/state", "cluster/tracing"},
 	"node/convert": {"httpapi/api", // for the form of a dry run
 		"node/convert/encode", "node/convert/plan", "node/convert/spec", "node/convert/note", "node/ffmpeg", "node/media",

@@ -202,7 +202,7 @@ func (n *Node) removeReplaced(ctx context.Context) {
 	noise := rate.Sometimes{First: 1, Interval: 10 * time.Minute}
 	for {
 		view := n.state.View()
-		some := false
+		some := n.returnFolders(ctx, view) != nil
 		for _, rec := range view.Nodes() {
 			if !cluster.Replaced(rec) {
 				continue
@@ -243,15 +243,31 @@ func (n *Node) handOverFolders(ctx context.Context, view *state.View, from state
 	if !ok || view.Level() < state.ArrivalLevel {
 		return nil
 	}
-	reads := map[string]bool{}
-	for s := range view.SourcesOf(to.ID) {
-		reads[s.Dir] = true
-	}
-	for s := range view.SourcesOf(from.ID) {
-		if reads[s.Dir] { // already added there; the change would always be rejected
+	return n.moveFolders(ctx, view, from.ID, to.ID)
+}
+
+// returnFolders gives the served folders of a node from before a restore to the node that has its name now.
+func (n *Node) returnFolders(ctx context.Context, view *state.View) (err error) {
+	recovery, _ := view.Recovery()
+	for _, absent := range recovery.Away {
+		if _, back := view.Node(absent.ID); back {
 			continue
 		}
-		if _, err := n.cluster.Propose(ctx, state.ChangeSource{ID: s.ID, Node: to.ID}); err != nil && !errors.Is(err, state.ErrConflict) {
+		for _, to := range view.StorageNodes() {
+			if to.Name == absent.Name {
+				err = errors.Join(err, n.moveFolders(ctx, view, absent.ID, to.ID))
+			}
+		}
+	}
+	return err
+}
+
+func (n *Node) moveFolders(ctx context.Context, view *state.View, from, to state.NodeID) error {
+	for s := range view.SourcesOf(from) {
+		if view.CheckNoOverlap(to, s.Dir) != nil { // already added there; the change would always be rejected
+			continue
+		}
+		if _, err := n.cluster.Propose(ctx, state.ChangeSource{ID: s.ID, Node: to}); err != nil && !errors.Is(err, state.ErrConflict) {
 			return err
 		}
 	}

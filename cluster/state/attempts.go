@@ -18,10 +18,13 @@ type FailTask struct {
 	At      time.Time `json:"at"`
 
 	WrongPictures bool `json:"wrong_pictures,omitempty"` // the result did not look like the input, so the job avoids the node
+
+	// Room is set if the output exceeds the owner's quota: the bytes that were left when the attempt began. Only with Final.
+	Room *int64 `json:"room,omitempty"`
 }
 
 func (c FailTask) level() int {
-	if c.WrongPictures {
+	if c.WrongPictures || c.Room != nil {
 		return FilmLevel
 	}
 	return 1
@@ -35,6 +38,9 @@ func (c FailTask) apply(t *tx) (string, error) {
 	t.updateNode(k.Node, func(n *Node) { n.Failed++ })
 	if !c.Final {
 		t.recordFailure(k, c.At)
+	}
+	if c.Final && c.Room != nil {
+		t.awaitRoom(j, *c.Room, c.At)
 	}
 	cause := c.Cause
 	if cause == "" {

@@ -167,7 +167,7 @@ func (c RetryRule) apply(t *tx) (more string, err error) {
 	if err != nil {
 		return "", err
 	}
-	for _, s := range []RuleFileState{ConversionFailed, ConversionSkipped} {
+	for _, s := range []RuleFileState{ConversionFailed, ConversionSkipped, AwaitsRoom} {
 		some := first(c.Limit, t.view().RuleFilesIn(r.ID, s), func(f *RuleFile) bool { return f.Modified <= c.Index })
 		for _, f := range some {
 			ruleFiles.drop(t, f)
@@ -225,6 +225,9 @@ func (t *tx) giveRules(from, to UserID) {
 	for _, old := range slices.Collect(t.view().RulesOf(from)) {
 		r := *old
 		r.Owner, r.Paused, r.Removed = to, true, r.Removed || r.Replace
+		if f, ok := t.view().FolderAt(to, r.Path); ok && r.Folder != "" && r.Folder != Root && t.view().Level() >= FilmLevel {
+			r.Folder = f.ID
+		}
 		t.reviseRule(r)
 		t.dropRuleIfReleased(r.ID)
 	}
@@ -245,13 +248,36 @@ func (v *View) AllRules() iter.Seq[*ConversionRule] {
 	return conversionRules.Each(v.records, "owner", "")
 }
 
-// RuleFolder returns the folder of a rule, or "" if it has none. If that was deleted, it is the one that now has its first path.
+// RuleFolder returns the folder of a rule, or "" if it has none. Below [FilmLevel], a deleted one gives way to the one that now has its first path.
 func (v *View) RuleFolder(r *ConversionRule) FolderID {
 	if _, ok := v.Folder(r.Folder); ok || r.Folder == "" || r.Folder == Root {
 		return r.Folder
 	}
+	if v.Level() >= FilmLevel {
+		return ""
+	}
 	f, _ := v.FolderAt(r.Owner, r.Path)
 	return f.ID
+}
+
+// bindRules ties each rule to the folder that it has now. It is called before the mesh reaches [FilmLevel].
+func (t *tx) bindRules() {
+	for _, old := range slices.Collect(t.view().AllRules()) {
+		if r, folder := *old, t.view().RuleFolder(old); folder != "" && folder != r.Folder {
+			r.Folder = folder
+			conversionRules.put(t, &r)
+		}
+	}
+}
+
+// isKeptForRule reports whether a folder must outlast its last file.
+func (v *View) isKeptForRule(f *Folder) bool {
+	for r := range v.RulesOf(f.Owner) {
+		if r.Folder == f.ID && !r.Removed {
+			return v.Level() >= FilmLevel
+		}
+	}
+	return false
 }
 
 // IsBelow reports whether an item is in a folder or its subfolders. All items are below [Root], even before they have a path.

@@ -157,6 +157,10 @@ func (c SendDelivery) apply(t *tx) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	if w.Rest != (Rest{}) {
+		w.Rest = Rest{}
+		webhooks.put(t, &w)
+	}
 	d, known := t.view().Delivery(w.ID, c.Number)
 	switch {
 	case c.Number != 0 && !known:
@@ -187,9 +191,15 @@ type DeliveryAttempt struct {
 	Status  int           `json:"status,omitempty"`
 	Error   string        `json:"error,omitempty"`
 	At      time.Time     `json:"at"`
+	Rest    Rest          `json:"rest,omitzero"`
 }
 
-func (NoteDeliveries) level() int { return AutomationLevel }
+func (c NoteDeliveries) level() int {
+	if slices.ContainsFunc(c.Attempts, func(a DeliveryAttempt) bool { return a.Rest != (Rest{}) }) {
+		return FilmLevel
+	}
+	return AutomationLevel
+}
 
 func (c NoteDeliveries) apply(t *tx) (string, error) {
 	for _, a := range c.Attempts {
@@ -202,6 +212,13 @@ func (c NoteDeliveries) apply(t *tx) (string, error) {
 			d.State = DeliveryFailed
 		} else if d.State == DeliveryPending {
 			d.Due = a.At.Add(retryDelays[failures-1])
+			if a.Rest.Until.After(d.Due) {
+				d.Due = a.Rest.Until
+			}
+		}
+		if w, ok := t.view().Webhook(c.Webhook); ok && a.Rest != (Rest{}) {
+			w.Rest = a.Rest
+			webhooks.put(t, &w)
 		}
 		deliveries.put(t, &d)
 	}

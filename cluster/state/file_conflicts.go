@@ -148,6 +148,9 @@ func (t *tx) addAt(c AddMedia, m *Media) (string, error) {
 		return "", err
 	}
 	tableOf(m).put(t, m)
+	if there != nil && tableOf(there) == &sidecars && tableOf(m) == &media && m.Created != t.index && t.view().Level() >= FilmLevel {
+		t.emit(m.Owner, Event{Type: MediaAddedEvent, At: c.At, Media: m.ID}) // file managers create an empty file first
+	}
 	if there != nil {
 		t.moveRatings(there, m)
 		t.takeSharesBack(m)

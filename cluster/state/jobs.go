@@ -108,9 +108,11 @@ type Job struct {
 	// Since [AutomationLevel].
 	Metadata json.RawMessage `json:"metadata,omitempty"` // an object that the client gets back
 	Rule     RuleID          `json:"rule,omitempty"`     // that has started it
-	Replaces bool            `json:"replaces,omitempty"` // its output may replace the input, so its quality is measured
+	Replaces bool            `json:"replaces,omitempty"` // its output may replace the input, so it needs a Verdict
 
 	NoteDetails []Note `json:"note_details,omitempty"` // of Notes; since [FilmLevel]
+
+	Verdict *Verdict `json:"verdict,omitempty"` // of its last task
 
 	Avoid []NodeID `json:"avoid,omitempty"` // nodes that get its segments only if there are no others; since [FilmLevel]
 }
@@ -302,6 +304,9 @@ func (c AddJob) add(t *tx) (string, error) {
 	if c.Rule != "" {
 		if err := t.startRuleJob(j, m); err != nil {
 			return "", err
+		}
+		if j.Replaces && t.view().Level() >= FilmLevel {
+			j.Input.Edited = "" // the item keeps its edits, and they can still be undone
 		}
 	}
 	if m.Owner != c.Owner && t.view().Level() >= RevokeLevel {

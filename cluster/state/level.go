@@ -71,6 +71,9 @@ func (c RaiseLevel) apply(t *tx) (string, error) {
 		t.markServedVersions()
 	}
 	was := t.view().Level()
+	if was < FilmLevel && c.To >= FilmLevel {
+		t.bindRules()
+	}
 	if levelRecords.put(t, &levelRecord{c.To}); was < CatalogLevel && c.To >= CatalogLevel {
 		t.keepEarlierRatings()
 		t.leaveEarlierFolders()

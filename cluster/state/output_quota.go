@@ -1,6 +1,9 @@
 package state
 
-import "time"
+import (
+	"math"
+	"time"
+)
 
 // OutputLevel is the first format level at which the output of conversions is subject to the
 // owner's quota, like uploads.
@@ -15,6 +18,16 @@ func (v *View) reservedOutput(owner UserID, s JobState) int64 {
 // quota. Space reserved for unfinished jobs does not count, because finished work has priority.
 func (v *View) CheckOutputQuota(owner UserID, size int64) error {
 	return v.checkOutputQuota(owner, size, 0)
+}
+
+// RoomOf returns the largest output in bytes that passes [View.CheckOutputQuota].
+func (v *View) RoomOf(owner UserID) int64 {
+	most, limited := v.LimitsOf(owner).Bytes.Max()
+	if !limited {
+		return math.MaxInt64
+	}
+	used := v.UsedBy(owner, time.Time{})
+	return max(0, most-(used.Bytes-used.Making))
 }
 
 // checkOutputQuota is like CheckOutputQuota, but counts others bytes as reserved for other jobs.
@@ -44,6 +57,7 @@ func (t *tx) failIfNoQuota(k *Task, at time.Time) bool {
 	}
 	err := t.view().checkOutputQuota(j.Owner, max(1, j.Least), t.view().reservedOutput(j.Owner, Running))
 	if err != nil {
+		t.awaitRoom(j, t.view().RoomOf(j.Owner), at)
 		t.endJob(j, Failed, err.Error(), at)
 	}
 	return err != nil
@@ -62,6 +76,7 @@ func (t *tx) failIfOverQuota(j *Job, at time.Time) bool {
 	if err == nil {
 		return false
 	}
+	t.awaitRoom(j, t.view().RoomOf(j.Owner), at)
 	t.endJob(j, Failed, err.Error(), at)
 	t.dropParts(j.ID) // keeping them for a retry would exceed the quota
 	return true

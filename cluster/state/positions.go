@@ -1,6 +1,7 @@
 package state
 
 import (
+	"iter"
 	"slices"
 	"time"
 
@@ -120,4 +121,9 @@ func (v *View) LatestPositions(user UserID) func(yield func(*Position) bool) {
 // first.
 func (v *View) InProgress(user UserID) func(yield func(*Position) bool) {
 	return positions.EachBackward(v.records, "begun", key(string(user)))
+}
+
+// PositionsIn yields the positions of all users in an item.
+func (v *View) PositionsIn(id MediaID) iter.Seq[*Position] {
+	return positions.Each(v.records, "media", key(string(id)))
 }

@@ -98,7 +98,8 @@ func (t *tx) meetRelatives(listed *Media, was Listing) {
 		var last *Trashed
 		for _, x := range v.predecessors(m) {
 			m.inheritAge(&x.Media, false)
-			if v.mayContinue(&x.Media, m) && (last == nil || x.Index > last.Index) {
+			madeByRule := x.Media.Content.ByRule && x.Media.OriginalPath == nil && v.Level() >= FilmLevel // its original has the edits
+			if !madeByRule && v.mayContinue(&x.Media, m) && (last == nil || x.Index > last.Index) {
 				last = x
 			}
 		}

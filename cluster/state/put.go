@@ -176,7 +176,7 @@ func (c RemoveFiles) apply(t *tx) (string, error) {
 func (t *tx) removeEmptyFolders(owner UserID, id FolderID) {
 	for {
 		f := folders.Get(t.records, "id", key(string(id)))
-		if f == nil || f.Parent == Root || f.Marks != "" || !t.view().IsEmptyFolder(owner, id) {
+		if f == nil || f.Parent == Root || f.Marks != "" || !t.view().IsEmptyFolder(owner, id) || t.view().isKeptForRule(f) {
 			return
 		}
 		folders.drop(t, f)

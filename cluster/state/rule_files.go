@@ -19,6 +19,7 @@ const (
 	HasVersion        RuleFileState = "done"
 	ConversionFailed  RuleFileState = "failed"  // it is tried again until it has failed MaxRuleFailures times
 	ConversionSkipped RuleFileState = "skipped" // the job was canceled, or its result was not kept
+	AwaitsRoom        RuleFileState = "no_room" // its result did not fit within the owner's quota; since FilmLevel
 	Final             RuleFileState = "final"   // it has replaced an original, or is one that was replaced: no rule replaces it
 )
 
@@ -51,6 +52,10 @@ type RuleFile struct {
 	At       time.Time     `json:"at"`
 	Modified uint64        `json:"modified"`        // log index
 	Level    int           `json:"level,omitempty"` // format level at which the attempt began; 0: below FilmLevel
+
+	// Since FilmLevel.
+	Room     int64       `json:"room,omitempty"`     // bytes that the owner had left when it began to await room
+	Replaced *blobs.Blob `json:"replaced,omitempty"` // the original of an item that is Final
 
 	// Of a file in the trash.
 	ReplacedIn MediaID `json:"replaced_in,omitempty"` // the item that had it as its content
@@ -105,7 +110,7 @@ func (v *View) MayRepeat(r *ConversionRule, f *RuleFile) bool {
 	if f.Needs > 0 {
 		return r.MaxBytes == 0 || v.RuleBytes(r.ID)+f.Needs <= r.MaxBytes
 	}
-	return f.State == ConversionFailed && f.Failures < MaxRuleFailures
+	return f.State == AwaitsRoom || f.State == ConversionFailed && f.Failures < MaxRuleFailures
 }
 
 // MayTake reports whether a rule may start on an item that it selects. It never takes the result of a rule, nor a copy of one, except
@@ -159,9 +164,17 @@ type NoteRuleFailure struct {
 	Blob   blobs.Ref `json:"blob"`
 	Reason string    `json:"reason"`
 	At     time.Time `json:"at"`
+
+	State RuleFileState `json:"state,omitempty"` // ConversionSkipped or AwaitsRoom if it is no failure; since FilmLevel
+	Room  int64         `json:"room,omitempty"`  // for AwaitsRoom: bytes that were left before the attempt
 }
 
-func (NoteRuleFailure) level() int { return AutomationLevel }
+func (c NoteRuleFailure) level() int {
+	if c.State != "" {
+		return FilmLevel
+	}
+	return AutomationLevel
+}
 
 func (c NoteRuleFailure) apply(t *tx) (string, error) {
 	m := t.view().Item(c.Media)
@@ -169,11 +182,27 @@ func (c NoteRuleFailure) apply(t *tx) (string, error) {
 		return "", Errorf(Stale, "the file was removed or replaced")
 	}
 	f, err := t.nextAttempt(c.Rule, m, c.At)
-	if err == nil {
-		f.State, f.Reason, f.Failures = ConversionFailed, c.Reason, f.Failures+1
+	if err != nil {
+		return "", err
+	}
+	f.State, f.Reason = c.State, c.Reason
+	switch c.State {
+	case ConversionSkipped:
+	case AwaitsRoom:
+		f.Room = min(c.Room, t.view().RoomOf(m.Owner))
+	default:
+		f.State, f.Failures = ConversionFailed, f.Failures+1
+	}
+	t.putRuleFile(f)
+	return "", nil
+}
+
+// awaitRoom is called before a job fails for its owner's quota. That costs the file of a rule no attempt.
+func (t *tx) awaitRoom(j *Job, room int64, at time.Time) {
+	if f, ok := t.view().fileOfJob(j); ok && t.view().Level() >= FilmLevel {
+		f.State, f.Room, f.At = AwaitsRoom, min(room, t.view().RoomOf(j.Owner)), at
 		t.putRuleFile(f)
 	}
-	return "", err
 }
 
 // fileOfJob returns the record that waits for a job.
@@ -237,16 +266,30 @@ func (c ReleaseRuleFiles) apply(t *tx) (string, error) {
 }
 
 // releaseRuleFile deletes a record, cancels its job and deletes its version.
-func (t *tx) releaseRuleFile(f *RuleFile, at time.Time) {
+func (t *tx) releaseRuleFile(f *RuleFile, at time.Time) { t.releaseToTrash(f, 0, at) }
+
+// releaseToTrash is like [tx.releaseRuleFile], but the version stays in the trash for keep.
+func (t *tx) releaseToTrash(f *RuleFile, keep time.Duration, at time.Time) {
 	ruleFiles.drop(t, f)
 	if j := jobs.Get(t.records, "id", key(string(f.Job))); j != nil && !j.Ended() {
 		t.endJob(j, Canceled, "its rule no longer needs it", at)
 	}
-	if version := t.view().VersionOf(f); version != nil && !t.view().isAdopted(version) {
-		t.removeOne(version, 0, at)
+	if version := t.view().VersionOf(f); version != nil && !t.view().isAdopted(version) && !t.view().mayBeLastCopy(f) {
+		t.removeOne(version, keep, at)
 		t.removeEmptyFolders(version.Owner, version.Folder)
 	}
 	t.ruleLostFile(f.Rule, f.Size)
+}
+
+// mayBeLastCopy reports whether the original of a version is missing, damaged or on a disconnected disk.
+func (v *View) mayBeLastCopy(f *RuleFile) bool {
+	m := v.Item(f.Media)
+	if m == nil || v.Level() < FilmLevel {
+		return false
+	}
+	s, _ := v.Source(m.Source)
+	_, stored := v.records.storedCopies(m)
+	return !v.LostSince(m).IsZero() || !stored && (m.MissingAt != 0 || !s.AwayAt.IsZero())
 }
 
 // isAdopted reports whether the owner has moved a version or its folder, which makes it theirs.
@@ -271,13 +314,17 @@ func (t *tx) ruleLostFile(id RuleID, size int64) {
 }
 
 // leaveRules is called before an item is removed. Its versions go, unless a copy of it can take them: some programs rename a file by
-// copying and deleting it. It reports whether the item is itself a version, which can be made again.
-func (t *tx) leaveRules(m *Media, at time.Time) (isVersion bool) {
+// copying and deleting it. Below FilmLevel, versions skip the trash, and it reports whether the item is one.
+func (t *tx) leaveRules(m *Media, keep time.Duration, at time.Time) (isVersion bool) {
 	if ruleFiles.Len(t.records) == 0 {
 		return false
 	}
+	noTrash := t.view().Level() < FilmLevel
+	if noTrash {
+		keep = 0
+	}
 	if f := ruleFiles.Get(t.records, "version", m.ID.indexKey()); f != nil {
-		isVersion = t.view().VersionOf(f) != nil && !t.view().isAdopted(m)
+		isVersion = noTrash && t.view().VersionOf(f) != nil && !t.view().isAdopted(m)
 		ruleFiles.drop(t, f)
 		t.ruleLostFile(f.Rule, f.Size)
 	}
@@ -285,7 +332,7 @@ func (t *tx) leaveRules(m *Media, at time.Time) (isVersion bool) {
 		if f.State == Final {
 			t.protectCopies(*f, m)
 		} else if !t.passToCopy(*f, m, at) {
-			t.releaseRuleFile(f, at)
+			t.releaseToTrash(f, keep, at)
 		}
 	}
 	return isVersion

@@ -13,8 +13,8 @@ import (
 const VersionsFolder = "Versions"
 
 const (
-	// MinSavedPercent is how much smaller a result must be to replace its original.
-	MinSavedPercent = 20
+	// OriginalKept begins each reason why a file was not replaced.
+	OriginalKept = "The original was kept: "
 	// MinReplacedKeep is how long a replaced original stays in the trash at least, whatever the settings say.
 	MinReplacedKeep = 7 * 24 * time.Hour
 )
@@ -46,6 +46,7 @@ func (t *tx) completeRuleJob(j *Job, out Content, id MediaID, at time.Time) erro
 		return nil
 	}
 	if err := t.view().CheckOutputQuota(j.Owner, out.Blob.Size); err != nil {
+		t.awaitRoom(j, t.view().RoomOf(j.Owner), at)
 		return err
 	}
 	t.markFound(out.Blob.Ref)
@@ -101,60 +102,29 @@ func (t *tx) isNameTaken(m *Media, ext string) bool {
 	return m.Folder != "" && t.taken(m, m.Folder, withExtension(m.FileName(), ext))
 }
 
+// A Verdict says whether the output of a job may replace its input. Since [FilmLevel].
+type Verdict struct {
+	For       FileVersion `json:"for"`
+	Objection string      `json:"objection,omitempty"` // why it may not; safe to show
+}
+
 // whyNotReplace returns why the output of a job must not replace an item, or "".
 func (t *tx) whyNotReplace(r *ConversionRule, m *Media, j *Job, out *Content) string {
-	const kept = "The original was kept: "
-	in, ext := &m.Content, "."+r.Preset.Format
-	differences := slices.DeleteFunc(j.DetailedNotes(), func(n Note) bool { return !n.Lost })
-	switch loss := lossOf(in, out); {
-	case !t.view().MayTake(r, m) || in.Blob.Ref != j.Input.Content.Blob.Ref || !t.view().IsBelow(m, t.view().RuleFolder(r)):
-		return kept + "it has changed or moved."
-	case 100*out.Blob.Size > (100-MinSavedPercent)*in.Blob.Size:
-		return fmt.Sprintf("%sthe result has %d %% of its size, and may have at most %d %%.", kept, 100*out.Blob.Size/max(1, in.Blob.Size), 100-MinSavedPercent)
-	case loss != "":
-		return kept + "the result " + loss + "."
-	case len(differences) > 0:
-		return kept + "the result differs. " + differences[0].Text
-	case in.Kind == "video" && j.Measured.SSIM == 0:
-		return kept + "the quality of the result could not be measured."
-	case in.Kind == "video" && j.Measured.SSIM < r.MinSSIM:
-		return fmt.Sprintf("%sthe SSIM of the result is %.4f, below the limit of %g.", kept, j.Measured.SSIM, r.MinSSIM)
-	case t.isNameTaken(m, ext):
-		return fmt.Sprintf("%sits folder already has a file named %s.", kept, withExtension(m.FileName(), ext))
+	switch v, ext := t.view(), "."+r.Preset.Format; {
+	case v.Level() < FilmLevel:
+		return t.judgeAtLevel9(r, m, j, out)
+	case j.Verdict == nil:
+		return OriginalKept + "the result was not compared with it."
+	case j.Verdict.For != m.Version() || !v.MayTake(r, m) || !v.IsBelow(m, v.RuleFolder(r)):
+		return OriginalKept + "it has changed or moved."
+	case j.Verdict.Objection == "" && t.isNameTaken(m, ext):
+		return fmt.Sprintf("%sits folder already has a file named %s.", OriginalKept, withExtension(m.FileName(), ext))
 	}
-	return ""
+	return j.Verdict.Objection
 }
 
-// lossOf describes what an output lacks, or returns "".
-func lossOf(in, out *Content) string {
-	if out.Kind != in.Kind || !SameLength(in.Duration, out.Duration) {
-		return "has another length"
-	}
-	if out.Chapters < in.Chapters {
-		return "has fewer chapters"
-	}
-	left := slices.Collect(out.Streams.All())
-	for s := range in.Streams.All() {
-		i := slices.IndexFunc(left, func(made Stream) bool {
-			return made.Type == s.Type && made.Channels >= s.Channels && made.Height >= s.Height &&
-				(made.Width >= s.Width || made.SampleAspect != s.SampleAspect)
-		})
-		if i < 0 {
-			return fmt.Sprintf("lacks the %s track %d, or has less of it", s.Type, s.Index)
-		}
-		if s.isLosslessAudio() && !left[i].isLosslessAudio() {
-			return fmt.Sprintf("has the lossless audio track %d in a lossy codec", s.Index)
-		}
-		left = slices.Delete(left, i, i+1)
-	}
-	return ""
-}
-
-// isLosslessAudio also looks at the codec, because older records have no sample depth.
-func (s Stream) isLosslessAudio() bool {
-	return s.Type == "audio" && (s.PixFmt != "" || strings.HasPrefix(s.Codec, "pcm_") || strings.HasPrefix(s.Profile, "DTS-HD MA") ||
-		slices.Contains([]string{"flac", "alac", "truehd", "mlp"}, s.Codec))
-}
+// Final returns the record of an item that a rule has replaced once, even if that was undone or the item was retagged since.
+func (v *View) Final(m *Media) (RuleFile, bool) { return v.RuleFile(m.ID, finalTarget) }
 
 // replaceOriginal gives an item the output of a job as its content. The original goes to the trash under the given ID.
 func (t *tx) replaceOriginal(r ConversionRule, f RuleFile, old *Media, out Content, id MediaID) *Media {
@@ -173,6 +143,10 @@ func (t *tx) replaceOriginal(r ConversionRule, f RuleFile, old *Media, out Conte
 		ReplacedIn: m.ID,
 		ReplacedBy: r.ID,
 	})
+	if final, _ := t.view().Final(m); t.view().Level() >= FilmLevel {
+		final.Replaced = new(old.Content.Blob)
+		t.putRuleFile(final)
+	}
 	r.Replaced, r.Saved = r.Replaced+1, r.Saved+old.Content.Blob.Size-out.Blob.Size
 	conversionRules.put(t, &r)
 	return m

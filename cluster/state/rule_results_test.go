@@ -21,8 +21,9 @@ var (
 )
 
 // ruled returns a story with the video m1 in the folder Films, and the rule r1 for that folder.
-func ruled(t *testing.T, change func(*ConversionRule)) *story {
-	st := agreed(t)
+func ruled(t *testing.T, change func(*ConversionRule)) *story { return withRule(agreed(t), change) }
+
+func withRule(st *story, change func(*ConversionRule)) *story {
 	st.ok(AddMedia{ID: "m1", Owner: "u1", Name: "a.avi", Place: "Films/a.avi", Content: videoOf(100, ruledVideo, ruledAudio, ruledText), At: now})
 	f, _ := st.s.View().FolderAt("u1", "Films")
 	r := ConversionRule{ID: "r1", Owner: "u1", Folder: f.ID, Path: "Films", Preset: Preset{Name: "small", Kind: "video", Format: "mkv"}, CreatedAt: now}
@@ -44,7 +45,11 @@ func (st *story) runRuleJob(id string, out Content) FinishTask {
 	st.t.Helper()
 	st.ok(ruleJob(id, "m1"))
 	st.ok(AssignTasks{Assignments: []Assignment{{Task: TaskID(id + "-t"), Node: "n1"}}, At: now})
-	return FinishTask{Task: TaskID(id + "-t"), Attempt: 1, Output: out, Media: MediaID(id + "-out"), Measured: Measurement{SSIM: 0.98}, At: now}
+	finish := FinishTask{Task: TaskID(id + "-t"), Attempt: 1, Output: out, Media: MediaID(id + "-out"), Measured: Measurement{SSIM: 0.98}, At: now}
+	if v := st.s.View(); v.Level() >= FilmLevel {
+		finish.Verdict = &Verdict{For: v.Item("m1").Version()}
+	}
+	return finish
 }
 
 func TestRuleKeepsTheOriginalUnlessTheResultIsSmallerAndAsGood(t *testing.T) {
@@ -60,6 +65,9 @@ func TestRuleKeepsTheOriginalUnlessTheResultIsSmallerAndAsGood(t *testing.T) {
 		"HDR was converted": func(_ *story, f *FinishTask) { f.Notes = []string{"HDR was converted to SDR."} },
 		"below the limit":   func(_ *story, f *FinishTask) { f.Measured.SSIM = 0.979 },
 		"not be measured":   func(_ *story, f *FinishTask) { f.Measured.SSIM = 0 },
+		"not compared":      func(_ *story, f *FinishTask) { f.Verdict = nil },
+		"no good":           func(_ *story, f *FinishTask) { f.Verdict.Objection = "no good" },
+		"it has changed":    func(_ *story, f *FinishTask) { f.Verdict.For.SHA256[0]++ },
 		"a file named a.mkv": func(st *story, _ *FinishTask) {
 			st.ok(CopyFiles{Owner: "u1", Files: []Copy{{From: "m1", ID: "m2", Path: "Films/a.mkv"}}, At: now})
 		},
@@ -67,7 +75,11 @@ func TestRuleKeepsTheOriginalUnlessTheResultIsSmallerAndAsGood(t *testing.T) {
 			st.ok(PlaceFiles{Owner: "u1", Files: []Placement{{ID: "m1", Path: "Keep/a.avi"}}})
 		},
 	} {
-		st := ruled(t, replacing)
+		level := FilmLevel - 1 // where the state is the judge
+		if slices.Contains([]string{"not compared", "no good", "it has changed", "a file named a.mkv", "changed or moved"}, want) {
+			level = FilmLevel
+		}
+		st := withRule(agreedAt(t, level), replacing)
 		finish := st.runRuleJob("j1", videoOf(50, ruledVideo, ruledAudio, ruledText))
 		change(st, &finish)
 		st.ok(finish)
@@ -181,7 +193,7 @@ func TestRuleVersionGoesWithItsOriginal(t *testing.T) {
 		st.ok(row.before)
 		st.ok(RemoveMedia{ID: "m1", Owner: "u1", Keep: time.Hour, At: now})
 		v := st.s.View()
-		if left := v.CountMedia("u1", "") - len(slices.Collect(v.ItemsWithContent(videoOf(100).Blob.Ref))); (left == 1) != row.stays || len(slices.Collect(v.TrashOf("u1"))) != 1 {
+		if left := v.CountMedia("u1", "") - len(slices.Collect(v.ItemsWithContent(videoOf(100).Blob.Ref))); (left == 1) != row.stays || len(slices.Collect(v.TrashOf("u1"))) != 2-left {
 			t.Errorf("%s: %d files are left", name, left)
 		}
 	}
@@ -248,5 +260,22 @@ func TestRuleOriginalReturnsWithoutAnOldAgeRating(t *testing.T) {
 		if got := st.s.View().Item("j1-out").Edited.Map()[AgeRatingTag]; got != want {
 			t.Errorf("got the rating %q, want %q", got, want)
 		}
+	}
+}
+
+func agreedAt(t *testing.T, level int) *story {
+	st := begin(t)
+	st.ok(RegisterNode{ID: "n1", Name: "node1", Level: Level, At: now})
+	st.ok(RegisterNode{ID: "n2", Name: "node2", Level: Level, At: now})
+	st.ok(RaiseLevel{To: level})
+	return st
+}
+
+func TestRuleKeepsTheFolderThatItHadBeforeTheUpgrade(t *testing.T) {
+	st := withRule(agreedAt(t, FilmLevel-1), func(r *ConversionRule) { r.Folder = "deleted" })
+	st.raise()
+	v := st.s.View()
+	if r, _ := v.Rule("r1"); v.RuleFolder(&r) != v.Item("m1").Folder {
+		t.Errorf("got %+v, want the folder Films", r)
 	}
 }

@@ -62,13 +62,14 @@ type anyTable interface {
 
 // tables lists all tables in snapshot order, indexed by the format level that introduced them.
 var tables = [][]anyTable{
-	1: {&levelRecords, &nodes, &users, &media, &trash, &removals, &jobs, &tasks, &rates, &shares, requestTable{}, &rotations},
-	4: {&playlists, &positions, &grants},
-	5: {&settings, &tickets, &sessions, &tokens, &uploads, &identities},
-	6: {&certFiles, &certLocks},
-	7: {&losses, &recoveries, &auditLog, &folders, &sidecars, &sources, &ratings, &playQueues, &multipartUploads, &multipartParts},
-	8: {&sourceFiles, &fileLocks, &pairings, &lookups, &lookupLinks, &syncs, &pins},
-	9: {&tempFiles, &works, &keptRatings, &preferences, &presets, &keyedJobs, &conversionRules, &ruleFiles, &webhooks, &deliveries},
+	1:  {&levelRecords, &nodes, &users, &media, &trash, &removals, &jobs, &tasks, &rates, &shares, requestTable{}, &rotations},
+	4:  {&playlists, &positions, &grants},
+	5:  {&settings, &tickets, &sessions, &tokens, &uploads, &identities},
+	6:  {&certFiles, &certLocks},
+	7:  {&losses, &recoveries, &auditLog, &folders, &sidecars, &sources, &ratings, &playQueues, &multipartUploads, &multipartParts},
+	8:  {&sourceFiles, &fileLocks, &pairings, &lookups, &lookupLinks, &syncs, &pins},
+	9:  {&tempFiles, &works, &keptRatings, &preferences, &presets, &keyedJobs, &conversionRules, &ruleFiles, &webhooks, &deliveries},
+	10: {&successions},
 }
 
 func (tb *table[T]) tableName() string { return tb.Name }

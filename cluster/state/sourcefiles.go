@@ -3,6 +3,7 @@ package state
 import (
 	"cmp"
 	"iter"
+	"path"
 	"time"
 
 	"malla/blobs"
@@ -86,11 +87,29 @@ func (t *tx) relinkSourceFile(m *Media, deleted time.Time) {
 		return
 	}
 	f := sourceFiles.Get(t.records, "id", key(string(m.Source), m.In))
+	if (f == nil || f.Item != m.ID) && t.view().Level() >= FilmLevel {
+		f = t.followRenamedFile(m)
+	}
 	if f == nil || f.Item != m.ID {
 		m.MissingAt = deleted.UnixMilli()
 		return
 	}
 	sourceFiles.drop(t, f)
+}
+
+// followRenamedFile gives m, which is in no folder, the path that its served file has now. It returns that file, or nil.
+func (t *tx) followRenamedFile(m *Media) *SourceFile {
+	for f := range sourceFiles.Each(t.records, "item", key(string(m.ID))) {
+		if f.Source != m.Source || f.SHA256 != m.Content.Blob.SHA256 {
+			continue
+		}
+		if s, _ := t.view().Source(m.Source); m.Path == path.Join(s.As, m.In) && CheckPath(path.Join(s.As, f.In)) == nil {
+			m.Path, m.Name = path.Join(s.As, f.In), truncateUTF8(path.Base(f.In), MaxNameLen)
+		}
+		m.In = f.In
+		return f
+	}
+	return nil
 }
 
 // otherSourceFile returns a file with the item's content in another served folder, or nil.

@@ -74,7 +74,7 @@ var sources = table[Source]{Table: memdb.Table[Source]{
 
 // AddSource makes a node serve a folder and returns its ID, or the ID of an identical existing one.
 // It fails with Conflict if the folder overlaps another served folder, because files would appear
-// twice.
+// twice. Since [FilmLevel], the node takes over the same folder from one that has left the mesh.
 type AddSource struct {
 	Source Source `json:"source"`
 }
@@ -103,16 +103,21 @@ func (c AddSource) apply(t *tx) (string, error) {
 			return string(other.ID), nil
 		}
 	}
-	if err := t.checkNoOverlap(s.Node, s.Dir); err != nil {
+	if err := t.view().CheckNoOverlap(s.Node, s.Dir); err != nil {
 		return "", err
+	}
+	for _, old := range collect(sources.Each(t.records, "owner", key(string(s.Owner)))) {
+		if _, served := t.view().Node(old.Node); !served && old.Dir == s.Dir && old.As == s.As && t.view().Level() >= FilmLevel {
+			return ChangeSource{ID: old.ID, Node: s.Node, Copies: new(max(s.Copies, old.Copies)), Follow: &s.Follow, Scan: true}.apply(t)
+		}
 	}
 	sources.put(t, &Source{ID: s.ID, Node: s.Node, Dir: s.Dir, Owner: s.Owner, As: s.As, Copies: s.Copies, Follow: s.Follow, AddedAt: s.AddedAt})
 	return string(s.ID), nil
 }
 
-// checkNoOverlap returns a Conflict error if dir overlaps a folder that the node already serves.
-func (t *tx) checkNoOverlap(node NodeID, dir string) error {
-	for other := range sources.Each(t.records, "node", key(string(node))) {
+// CheckNoOverlap returns a Conflict error if dir overlaps a folder that the node already serves.
+func (v *View) CheckNoOverlap(node NodeID, dir string) error {
+	for other := range sources.Each(v.records, "node", key(string(node))) {
 		if isSubdir(other.Dir, dir) || isSubdir(dir, other.Dir) {
 			return Errorf(Conflict, "this node already serves %q", other.Dir)
 		}
@@ -158,7 +163,7 @@ func (c ChangeSource) apply(t *tx) (string, error) {
 		if t.view().IsConvertOnly(c.Node) {
 			return "", errServesNoFolders
 		}
-		if err := t.checkNoOverlap(c.Node, s.Dir); err != nil {
+		if err := t.view().CheckNoOverlap(c.Node, s.Dir); err != nil {
 			return "", err
 		}
 		s.Node, s.Device, s.Mounts, t.records.blobsChanged = c.Node, "", nil, t.index

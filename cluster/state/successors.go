@@ -67,14 +67,17 @@ func (t *tx) passToVersion(gone *Media) {
 	}
 }
 
-// ItemOrSuccessor returns an item or, if it was deleted, the version that has taken its place, or nil. One that is no
-// conversion is found only while the item is in the trash.
+// ItemOrSuccessor returns an item or, if it was deleted, the version that has taken its place, or nil.
 func (v *View) ItemOrSuccessor(id MediaID) *Media {
 	const maxReplacements = 32
 	var last *Media
 	for range maxReplacements {
 		if m := v.itemOrConversion(id); m != nil {
 			return m
+		}
+		if s := successions.Get(v.records, "id", key(string(id))); s != nil {
+			id = s.To
+			continue
 		}
 		x, ok := v.Trashed(id)
 		if !ok {
@@ -97,9 +100,15 @@ func (v *View) itemOrConversion(id MediaID) *Media {
 		return m
 	}
 	for m := range v.ConversionsOf(id) {
-		if m.OriginalPath != nil {
-			return m
+		if m.OriginalPath == nil {
+			continue
 		}
+		for _, newer := range v.recordedVersions(m) { // another edit may have overwritten the original
+			if v.PathOf(newer) == *m.OriginalPath {
+				return newer
+			}
+		}
+		return m
 	}
 	return nil
 }

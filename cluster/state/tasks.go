@@ -258,11 +258,13 @@ type FinishTask struct {
 
 	NoteDetails []Note `json:"note_details,omitempty"` // of Notes; since [FilmLevel]
 
+	Verdict *Verdict `json:"verdict,omitempty"` // for a job that replaces its input
+
 	Faulty []NodeID `json:"faulty,omitempty"` // nodes that made wrong pictures for this task; see [Node].Faulty
 }
 
 func (c FinishTask) level() int {
-	if len(c.Faulty) > 0 || len(c.NoteDetails) > 0 {
+	if len(c.Faulty) > 0 || len(c.NoteDetails) > 0 || c.Verdict != nil {
 		return FilmLevel
 	}
 	if c.Measured != (Measurement{}) {
@@ -304,7 +306,7 @@ func (c FinishTask) apply(t *tx) (string, error) {
 	t.dropParts(j.ID)
 	done.Output = nil // the item references the output from now on
 	tasks.put(t, done)
-	j.Measured = c.Measured
+	j.Measured, j.Verdict = c.Measured, c.Verdict
 	if !t.inputReadable(&j, c.Album) {
 		t.endJob(&j, Failed, errNotShared.Msg, c.At)
 	} else if k.Kind == Estimate {

@@ -103,7 +103,7 @@ func (t *tx) remove(m *Media, keep time.Duration, at time.Time) {
 }
 
 func (t *tx) removeOne(m *Media, keep time.Duration, at time.Time) {
-	if t.leaveRules(m, at) {
+	if t.leaveRules(m, keep, at) {
 		keep = 0
 	}
 	t.ignoreSourceFile(m)
@@ -123,6 +123,7 @@ func (t *tx) removeOne(m *Media, keep time.Duration, at time.Time) {
 		}
 		trash.put(t, x)
 	} else {
+		t.noteSuccession(m, "")
 		t.dropShares(m.ID)
 		t.dropGrants(OneItem, string(m.ID))
 		t.dropPositions(m.ID)
@@ -193,8 +194,11 @@ func (t *tx) restore(x *Trashed, stem string) error {
 	if m.In != "" && m.MissingAt != 0 && t.view().Level() >= DurableLevel && t.itemAt(m.Source, m.In) != nil {
 		m.Displaced = true
 	}
-	if m.Content.Kind != Sidecar {
-		t.assignName(&m, m.Name, func(n int) string { return numbered(x.Media.Name, stem, n) })
+	if name := m.Name; m.Content.Kind != Sidecar {
+		if name != x.Media.Name {
+			stem = ""
+		}
+		t.assignName(&m, name, func(n int) string { return numbered(name, stem, n) })
 	}
 	if m.Path != "" && t.view().Level() >= PlaceLevel {
 		if err := t.place(&m, m.Path, true); err != nil {
@@ -250,6 +254,7 @@ func (t *tx) purge(x *Trashed) {
 	if trash.Get(t.records, "id", key(string(x.Media.ID))) == nil {
 		return // already purged with its parent file
 	}
+	t.noteSuccession(&x.Media, x.Successor)
 	t.dropShares(x.Media.ID)
 	t.dropGrants(OneItem, string(x.Media.ID))
 	t.dropPositions(x.Media.ID)

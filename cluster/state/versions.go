@@ -96,7 +96,7 @@ func (r *records) firstOriginal(input MediaID, output Content) MediaID {
 	return input
 }
 
-// SetOriginals sets [Derived.Original] for conversions that were made before [CatalogLevel]. It skips items
+// SetOriginals sets [Derived.Original] for conversions that were imported, or made before [CatalogLevel]. It skips items
 // that are gone or already have one.
 type SetOriginals struct {
 	Items []Converted `json:"items"` // oldest first

@@ -44,6 +44,8 @@ type Webhook struct {
 	Last    uint64   `json:"last,omitempty"`    // number of its newest delivery
 	Dropped int      `json:"dropped,omitempty"` // events for which the backlog had no room
 	Down    []NodeID `json:"down,omitempty"`    // the nodes that were down when it last heard of them
+
+	Rest Rest `json:"rest,omitzero"`
 }
 
 var webhooks = table[Webhook]{Table: memdb.Table[Webhook]{
@@ -182,3 +184,9 @@ func (v *View) WebhooksOf(owner UserID) iter.Seq[*Webhook] {
 
 // AllWebhooks yields the webhooks of all users.
 func (v *View) AllWebhooks() iter.Seq[*Webhook] { return webhooks.Each(v.records, "owner", "") }
+
+// A Rest is a receiver's request to get no deliveries. They wait meanwhile. [SendDelivery] ends it. Since [FilmLevel].
+type Rest struct {
+	Until time.Time `json:"until,omitzero"`
+	Gone  bool      `json:"gone,omitempty"` // it has no end
+}

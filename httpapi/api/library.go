@@ -111,6 +111,8 @@ type MediaChange struct {
 	WrittenAt time.Time `json:"written_at,omitzero"` // modification time of the original file
 
 	Guest *bool `json:"guest,omitempty"` // false adds a file that somebody else uploaded to your library; so does any other change
+
+	OriginalID string `json:"original_id,omitempty"` // makes it a conversion of that file of yours, unless it is one already
 }
 
 // MediaChanges edits the tags of several items.
@@ -154,6 +156,10 @@ type PlacedFile struct {
 	External  bool      `json:"external,omitempty"`  // the file depends on a served folder, with or without copies: upload it before you delete the original
 	Shelved   bool      `json:"shelved,omitempty"`   // its path was derived from its tags, not chosen by a user
 	Problem   string    `json:"problem,omitempty"`   // why a cue sheet yields no tracks, or why subtitles are not shown
+
+	OriginalID     string `json:"original_id,omitempty"`     // the file that it was converted from, which may be gone
+	ReplacedSHA256 string `json:"replaced_sha256,omitempty"` // of the original that a rule has replaced with it
+	ReplacedSize   int64  `json:"replaced_size,omitempty"`   // bytes
 }
 
 // FolderChange moves a folder or sets its content type.

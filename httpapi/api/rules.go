@@ -43,7 +43,7 @@ type Rule struct {
 	PlaylistName string          `json:"playlist_name,omitempty"`
 	Format       string          `json:"format"`
 	Options      json.RawMessage `json:"options"`
-	// active, paused, full (at its storage limit), over_quota (its owner has no space left) or orphaned (its folder or playlist is gone)
+	// active, paused, full (at its storage limit), over_quota (its owner has too little space) or orphaned (its folder or playlist is gone)
 	Status    string    `json:"status"`
 	CreatedAt time.Time `json:"created_at"`
 
@@ -71,6 +71,7 @@ type RuleProblem struct {
 type RulePreview struct {
 	Files      int     `json:"files"`
 	OverLimit  int     `json:"files_over_limit,omitempty"` // further files, which do not fit within max_bytes
+	Waiting    string  `json:"waiting,omitempty"`          // why some of the files cannot be converted now
 	InputBytes int64   `json:"input_size_bytes"`
 	Bytes      int64   `json:"expected_size_bytes"`
 	Seconds    float64 `json:"expected_seconds"` // if the nodes have no other work

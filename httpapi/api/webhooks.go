@@ -23,6 +23,7 @@ type Webhook struct {
 	CreatedAt time.Time `json:"created_at"`
 	Pending   int       `json:"pending"`           // deliveries
 	Dropped   int       `json:"dropped,omitempty"` // events that were lost because too many deliveries were pending
+	Stopped   bool      `json:"stopped,omitempty"` // the receiver has answered 410; a test or a repeated delivery starts it again
 }
 
 // WebhookList has the caller's webhooks, oldest first.

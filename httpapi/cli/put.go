@@ -65,15 +65,16 @@ originals until the same command succeeds. See malla waiting --help.
 
 // A result is the outcome for one file.
 type result struct {
-	Path    string `json:"path"`
-	Name    string `json:"name,omitempty"` // in the library
-	ID      string `json:"id,omitempty"`
-	In      string `json:"in,omitempty"`      // its path in the library
-	Skipped bool   `json:"skipped,omitempty"` // already in the library
-	Moved   bool   `json:"moved,omitempty"`   // already in the library, and moved to a new path
-	Older   bool   `json:"older,omitempty"`   // the library has a newer version; this one is in the trash
-	Waiting bool   `json:"waiting,omitempty"` // not in the library: one node has it, and ID is that of the waiting upload
-	Error   string `json:"error,omitempty"`
+	Path     string `json:"path"`
+	Name     string `json:"name,omitempty"` // in the library
+	ID       string `json:"id,omitempty"`
+	In       string `json:"in,omitempty"`       // its path in the library
+	Skipped  bool   `json:"skipped,omitempty"`  // already in the library
+	Moved    bool   `json:"moved,omitempty"`    // already in the library, and moved to a new path
+	Replaced bool   `json:"replaced,omitempty"` // the library has a smaller file that a rule has made of it
+	Older    bool   `json:"older,omitempty"`    // the library has a newer version; this one is in the trash
+	Waiting  bool   `json:"waiting,omitempty"`  // not in the library: one node has it, and ID is that of the waiting upload
+	Error    string `json:"error,omitempty"`
 
 	numbered bool // renamed because a different file has its name
 	err      error
@@ -333,6 +334,8 @@ func (p *uploader) printResult(f localFile, r result) {
 		fmt.Fprintf(p.env.Stdout, "%s is older than %s\n", sanitize(path), ref)
 	case r.Moved:
 		fmt.Fprintf(p.env.Stdout, "%s has moved to %s\n", sanitize(path), sanitize(pathArgument(r.In)))
+	case r.Replaced:
+		fmt.Fprintf(p.env.Stdout, "%s was replaced by a rule with the smaller %s\n", sanitize(path), ref)
 	case r.Skipped:
 		fmt.Fprintf(p.env.Stdout, "%s is already in the library as %s\n", sanitize(path), ref)
 	case norm.NFC.String(cmp.Or(lastName(r.In), r.Name)) != norm.NFC.String(filepath.Base(path)):
@@ -404,6 +407,9 @@ func (p *uploader) uploadOne(f localFile) result {
 	same, now, err := p.duplicates(f)
 	if i := slices.IndexFunc(same, p.readable); i >= 0 && err == nil {
 		return p.skip(r, f, same[i], now)
+	}
+	if r, ok := p.skipReplaced(f, now); ok {
+		return r
 	}
 	var m api.Media
 	if r.err = cmp.Or(err, p.checkReplace(f)); r.err == nil {

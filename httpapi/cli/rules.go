@@ -83,6 +83,9 @@ func previewText(p api.RulePreview) string {
 	if p.OverLimit > 0 {
 		text += fmt.Sprintf("; %d more do not fit within the limit", p.OverLimit)
 	}
+	if p.Waiting != "" {
+		text += ". " + sanitize(p.Waiting)
+	}
 	return text
 }
 

@@ -25,6 +25,7 @@ import (
 type libraryIndex struct {
 	byPath     map[string]api.PlacedFile  // by path
 	bySize     map[int64][]api.PlacedFile // by size
+	replacing  map[int64][]api.PlacedFile // by the size of the original that they have replaced
 	ids        map[string]bool
 	hasFolders bool // the mesh supports folders
 
@@ -38,6 +39,7 @@ func (s *session) library(ctx context.Context) (*libraryIndex, error) {
 	t := &libraryIndex{
 		byPath:     map[string]api.PlacedFile{},
 		bySize:     map[int64][]api.PlacedFile{},
+		replacing:  map[int64][]api.PlacedFile{},
 		ids:        map[string]bool{},
 		moved:      map[string]bool{},
 		hasFolders: true,
@@ -66,6 +68,9 @@ func (s *session) library(ctx context.Context) (*libraryIndex, error) {
 	}
 	for _, f := range all {
 		t.ids[f.ID] = true
+		if f.ReplacedSHA256 != "" {
+			t.replacing[f.ReplacedSize] = append(t.replacing[f.ReplacedSize], f)
+		}
 		t.bySize[f.Size] = append(t.bySize[f.Size], f)
 		if f.Path != "" {
 			t.byPath[pathKey(f.Path)] = f
@@ -126,7 +131,7 @@ func isStored(m api.PlacedFile) bool { return m.LostAt.IsZero() && !m.External &
 // file is hashed only if the library has one of the same size.
 func (p *uploader) duplicates(f localFile) (same []api.PlacedFile, now digest, err error) {
 	sized := p.index.bySize[f.size]
-	if len(sized) == 0 && f.size > maxPrehashSize {
+	if len(sized)+len(p.index.replacing[f.size]) == 0 && f.size > maxPrehashSize {
 		return nil, now, nil
 	}
 	if now, err = p.digests.of(p.env.ctx, f.path); err != nil {
@@ -180,6 +185,9 @@ func (p *uploader) syncFile(f localFile) (r result) {
 	is := func(m api.PlacedFile) bool { return known && m.ID == have.ID }
 	if slices.ContainsFunc(same, is) && sameTime(f, have) {
 		return p.skip(r, f, have, now)
+	}
+	if r, ok := p.skipReplaced(f, now); ok {
+		return r
 	}
 	if known && now.Put == have.SHA256 && now.Put != now.SHA256 && isStored(have) && !p.replace {
 		r.Older = true

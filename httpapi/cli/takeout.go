@@ -30,7 +30,8 @@ type takeout struct {
 	Malla     int               `json:"malla"` // format version
 	Files     []takeoutItem     `json:"files"`
 	Playlists []takeoutPlaylist `json:"playlists"`
-	ids       map[string]string // path -> item ID in the destination mesh
+	Originals map[string]string `json:"originals,omitempty"` // path of a conversion -> path of its original
+	ids       map[string]string // path -> item ID
 }
 
 type takeoutItem struct {
@@ -175,6 +176,7 @@ func (c GetCmd) fetchAll(env *Env, s *session) ([]fetched, error) {
 	if more != nil {
 		return done, errors.Join(err, more)
 	}
+	all.Originals = originalsOf(files, all.ids)
 	names := library.FileNames{}
 	for i, list := range all.Playlists {
 		var text strings.Builder
@@ -196,7 +198,7 @@ func (c GetCmd) write(name string, text []byte) error {
 
 // takeout fetches the user data of the library.
 func (s *session) takeout(ctx context.Context) (takeout, error) {
-	all := takeout{Malla: takeoutVersion, Files: []takeoutItem{}, Playlists: []takeoutPlaylist{}}
+	all := takeout{Malla: takeoutVersion, Files: []takeoutItem{}, Playlists: []takeoutPlaylist{}, ids: map[string]string{}}
 	whole := map[string]bool{} // IDs of the files with cue tracks that were already added
 	for q := (api.MediaQuery{Limit: 1000}); ; {
 		part, err := s.Media(ctx, q)
@@ -204,6 +206,7 @@ func (s *session) takeout(ctx context.Context) (takeout, error) {
 			return all, err
 		}
 		for _, m := range part.Items {
+			all.ids[takeoutPath(m)] = m.ID
 			all.Files = append(all.Files, takeoutItemOf(m))
 			if m.Within == nil || whole[m.Within.ID] {
 				continue
@@ -291,7 +294,7 @@ func (p *uploader) restoreTakeout(all *takeout, top string) error {
 	if err := p.findCueTracks(all, top); err != nil {
 		return err
 	}
-	var errs []error
+	errs := p.restoreOriginals(all, files)
 	for _, f := range all.Files {
 		id := all.ids[pathKey(f.Path)]
 		if id == "" {

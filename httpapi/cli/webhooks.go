@@ -39,6 +39,9 @@ func (c WebhooksListCmd) Run(env *Env, s *session) error {
 	}
 	rows := [][]string{{"WEBHOOK", "URL", "EVENTS", "PENDING", "DROPPED"}}
 	for _, w := range all {
+		if w.Stopped {
+			w.URL += " (stopped by 410)"
+		}
 		rows = append(rows, []string{w.ID, w.URL, strings.Join(w.Events, ", "), strconv.Itoa(w.Pending), strconv.Itoa(w.Dropped)})
 	}
 	return c.printList(env, all, rows, "No webhooks.")

@@ -40,6 +40,9 @@ func (c call) allPresets() (all []api.Preset) {
 func (c call) listPresets() error { return c.SendJSON(api.PresetList{Presets: c.allPresets()}) }
 
 func (c call) isBuiltIn(name string) bool {
+	if _, saved := c.View().Preset(c.UserID(), name); saved { // before malla had one of that name
+		return false
+	}
 	return slices.ContainsFunc(c.Formats.Purposes, func(p api.Purpose) bool { return p.Name == name })
 }
 

@@ -203,6 +203,12 @@ func (c call) showRule() error {
 	wire := ruleOf(v, &r)
 	if c.PreviewRule != nil {
 		wire.Remaining = new(c.PreviewRule(v, r))
+		reasonOf := c.WaitingReasons(v)
+		for f := range v.RuleFilesIn(r.ID, state.Converting) {
+			if j, ok := v.Job(f.Job); ok {
+				wire.Remaining.Waiting = cmp.Or(reasonOf(&j), wire.Remaining.Waiting)
+			}
+		}
 	}
 	for _, s := range []state.RuleFileState{state.ConversionFailed, state.ConversionSkipped} {
 		most := len(wire.Problems) + maxProblems
@@ -258,7 +264,7 @@ func ruleOf(v *state.View, r *state.ConversionRule) api.Rule {
 		wire.Status = api.RuleOrphaned
 	case r.Full:
 		wire.Status = api.RuleFull
-	case v.CheckOutputQuota(r.Owner, 1) != nil:
+	case v.RoomOf(r.Owner) == 0, v.CountRuleFiles(r.ID, state.AwaitsRoom) > 0:
 		wire.Status = api.RuleOverQuota
 	}
 	return wire

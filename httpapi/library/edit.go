@@ -15,12 +15,18 @@ func (c call) editMedia() error {
 		return state.InvalidField("guest", "can only be set to false, which adds the file to your library")
 	}
 	moves, edits := ask.Path != "" || !ask.WrittenAt.IsZero(), ask.Name != "" || len(ask.Tags) > 0 || ask.Guest != nil
-	if !moves && !edits {
+	if !moves && !edits && ask.OriginalID == "" {
 		return state.InvalidField("name", "is missing: send a new name, a path, or tags")
 	}
 	ref := c.Param("ref")
 	var m state.Media
 	var err error
+	if ask.OriginalID != "" {
+		m, err = c.Library().SetOriginal(ref, ask.OriginalID)
+		if err != nil {
+			return err
+		}
+	}
 	if edits {
 		if m, err = c.Library().Edit(ref, ask.Name, ask.Tags); err != nil {
 			return err

@@ -83,6 +83,12 @@ func (c call) placedFile(m *state.Media, path string) api.PlacedFile {
 		Shelved:  m.Shelved,
 		Problem:  library.ProblemOf(c.View(), m),
 	}
+	if m.Owner == c.UserID() {
+		f.OriginalID = string(m.Original)
+		if final, _ := c.View().Final(m); final.Replaced != nil {
+			f.ReplacedSHA256, f.ReplacedSize = final.Replaced.Checksum(), final.Replaced.Size
+		}
+	}
 	if m.MissingAt != 0 {
 		f.MissingAt = api.WireTime(time.UnixMilli(m.MissingAt))
 	}

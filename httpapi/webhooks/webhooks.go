@@ -26,6 +26,7 @@ func (c call) webhookOf(w *state.Webhook) api.Webhook {
 		CreatedAt:  api.WireTime(w.CreatedAt),
 		Pending:    c.View().Backlog(w.ID),
 		Dropped:    w.Dropped,
+		Stopped:    w.Rest.Gone,
 	}
 	for _, e := range w.Events {
 		wire.Events = append(wire.Events, string(e))

@@ -108,13 +108,11 @@ func (p *Planner) prepare(ctx context.Context, item *state.Media, ask state.Conv
 		return nil, err
 	}
 	*item = p.cfg.Inputs.Reprobe(ctx, *item)
-	*item = item.AsInput(ask.Temporary)
+	rule, _ := p.cfg.State.View().Rule(ask.Rule)
+	*item = item.AsInput(ask.Temporary || rule.Replace)
 	d, err := newDraft(*item, ask)
 	if err != nil {
 		return nil, ingest.UserError(err)
-	}
-	if err := p.keepAudio(*item, ask.Rule, d); err != nil {
-		return nil, err
 	}
 	if err := p.resolveOptions(ctx, item, d); err != nil {
 		return nil, err

@@ -2,7 +2,6 @@ package convert
 
 import (
 	"context"
-	"errors"
 
 	"malla/cluster/state"
 	"malla/node/convert/encode"
@@ -38,26 +37,6 @@ func checkLevel(level int, r spec.Request) error {
 		return state.InvalidField(field, "this choice needs format level %d: finish the upgrade of all nodes first", needs)
 	}
 	return nil
-}
-
-// keepAudio makes the job of a rule copy the audio if its result may replace a film.
-func (p *Planner) keepAudio(item state.Media, rule state.RuleID, d *draft) error {
-	v := p.cfg.State.View()
-	if r, _ := v.Rule(rule); !r.Replace || !d.plan.MayEncodeSoundtrack() {
-		return nil
-	}
-	if v.Level() < state.FilmLevel {
-		return state.Errorf(state.Busy, "films are replaced once all nodes are upgraded")
-	}
-	copying, err := d.plan.WithCopiedAudio()
-	if err == nil {
-		d.plan = d.plan.With(copying)
-		err = d.describe(item)
-	}
-	if refusal, ok := errors.AsType[*spec.OptionError](err); ok {
-		return state.Errorf(state.Invalid, "The original was kept: %s.", refusal.Reason)
-	}
-	return ingest.UserError(err)
 }
 
 // findBars replaces an automatic crop with numbers.

@@ -54,14 +54,13 @@ func (p *Planner) AsPreset(ask state.Conversion) (state.Preset, error) {
 }
 
 // OlderNodesHarmAudio reports whether a rule below [state.FilmLevel] gives an item's surround sound the bit rate of
-// stereo, or may replace the item without copying its audio.
+// stereo.
 func OlderNodesHarmAudio(r *state.ConversionRule, m *state.Media) bool {
 	to, err := spec.NewRequest(r.Preset.Format, r.Preset.Options)
 	if err != nil {
 		return false
 	}
-	p := plan.New(to, ingest.InfoOf(m.Content))
-	return p.ScalesBitrate() || r.Replace && p.MayEncodeSoundtrack()
+	return plan.New(to, ingest.InfoOf(m.Content)).ScalesBitrate()
 }
 
 // CheckRule returns an error if the results of a rule's preset cannot be versions of their files, or cannot replace them.
@@ -88,7 +87,7 @@ func CheckRule(r *state.ConversionRule) error {
 	case to.Format.Kind == media.Audio && to.Format.Name != "flac":
 		return state.InvalidField("preset", "must have the format flac to replace audio files, because malla cannot measure their quality")
 	case o != harmless:
-		return state.InvalidField("preset", "would lose something, or cannot be measured. To replace files, use only the options "+
+		return state.InvalidField("preset", "would lose something, or cannot be measured. To replace files, choose save-space, or use only the options "+
 			"video_codec, audio_codec, crf, target_ssim, preset, profile, copy and compression")
 	}
 	return nil

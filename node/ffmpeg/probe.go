@@ -7,6 +7,8 @@ import (
 	"io"
 	"os"
 	"regexp"
+	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -333,4 +335,23 @@ func (r *Runner) ProbeOutput(ctx context.Context, p Params) (media.Info, error) 
 	}
 	r.completeFile(p.Output, &info)
 	return info, r.policy.Load().ofAccepted(p.Info).Check(info)
+}
+
+// ProbeAll returns ffprobe's JSON with everything in the headers of p.Input.
+func (r *Runner) ProbeAll(ctx context.Context, p Params) ([]byte, error) {
+	args := slices.Concat([]string{"-hide_banner", "-v", "error", "-max_alloc", strconv.Itoa(MaxAlloc), "-threads", "1", "-print_format", "json=compact=1",
+		"-show_format", "-show_streams", "-show_chapters", "-show_programs", "-show_data_hash", "sha256"}, p.GuardArgs(), []string{"-i", p.Source()})
+	args[slices.Index(args, "-codec_whitelist")+1] = probeList
+	out, limits := &CappedBuffer{Limit: maxProbeOutput}, r.probeLimits(p.Info.Size)
+	res, err := examine(ctx, p.Input, limits, func() (outcome, error) {
+		out.Reset()
+		return runChild(ctx, child{path: r.tools.FFprobe, launch: r.tools.launch(), args: args, stdout: out, limits: limits})
+	})
+	if err != nil {
+		return nil, probeFailure(err, p.Input, res)
+	}
+	if !res.ok {
+		return nil, unreadable(p.Info.Container, p.Input, res)
+	}
+	return out.Bytes(), nil
 }

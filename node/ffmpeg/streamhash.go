@@ -5,7 +5,6 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"slices"
-	"strconv"
 
 	"malla/node/media"
 )
@@ -50,21 +49,4 @@ func hashArgs(path string, info media.Info) []string {
 		args = append(args, "-map", "0:s?", "-map", "0:d?", "-map", "0:t?", "-c", "copy", "-f", "framehash", "-hash", "sha256", "-")
 	}
 	return append(args, "-map", "0:V?", "-map", "0:a?", "-c", "copy", "-f", "hash", "-hash", "sha256", "-")
-}
-
-// audioHashArgs returns the ffmpeg arguments that hash each of the tracks, in a way that the container does not change.
-func audioHashArgs(p Params, sounds []media.Stream) []string {
-	args := slices.Concat(QuietArgs("error", 1), []string{"-threads", "1"}, p.GuardArgs(), []string{"-i", p.Source()})
-	for i, sound := range sounds {
-		args = append(args, "-map", StreamSpec(sound))
-		if sound.Codec == "aac" {
-			args = append(args, "-bsf:a:"+strconv.Itoa(i), "aac_adtstoasc")
-		}
-	}
-	return append(args, "-c", "copy", "-copyinkf", "-f", "streamhash", "-")
-}
-
-// AudioHash is like [Runner.StreamHash] for some audio tracks of p.Input, in any container.
-func (r *Runner) AudioHash(ctx context.Context, p Params, sounds []media.Stream) (string, error) {
-	return r.hashOutput(ctx, p.Input, p.Info, audioHashArgs(p, sounds), p.Urgency)
 }

@@ -71,8 +71,10 @@ func lavfiArgs() []string {
 // translate translates args into the dialect.
 func (d dialect) translate(args []string) []string {
 	args = slices.Clone(args)
-	if at := slices.Index(args, MovieScaleFlag); at >= 0 && d.useVsync {
-		args = slices.Delete(args, at, at+2)
+	for _, flag := range []string{MovieScaleFlag, UserDataFlag} {
+		if at := slices.Index(args, flag); at >= 0 && d.useVsync {
+			args = slices.Delete(args, at, at+2)
+		}
 	}
 	for i, arg := range args {
 		if d.useVsync {
@@ -95,3 +97,6 @@ func (d dialect) translate(args []string) []string {
 
 // ConcatTakesOptions reports whether scripts for the concat demuxer may set options for their files.
 func (r *Runner) ConcatTakesOptions() bool { return !r.tools.dialect.useVsync }
+
+// UserDataFlag makes x264 and x265 keep the private data of each frame. FFmpeg 4.4 lacks it.
+const UserDataFlag = "-udu_sei"

@@ -31,6 +31,9 @@ func (l *scan) matchContent(ctx context.Context, todo []*candidate, unsettled []
 	if !mayHaveMoved && len(ignored.alike) == 0 && !slices.ContainsFunc(slices.Concat(l.gone, l.trashedMissing()), (*state.Media).Unhashed) {
 		return todo, nil
 	}
+	if err := l.followRuleFolders(ctx, todo); err != nil {
+		return nil, err
+	}
 	todo, err := l.readAll(ctx, todo)
 	if err == nil {
 		todo, err = l.renewIgnored(ctx, ignored, todo)

@@ -1,7 +1,6 @@
 package library
 
 import (
-	"cmp"
 	"slices"
 
 	"malla/cluster/state"
@@ -147,42 +146,20 @@ func (u User) listedMatches(songs []*state.Media, words []string) map[state.Medi
 	return found
 }
 
-// BestVersion returns the version of an item that suits a player, given which of them it plays without a conversion.
-// That is m if it does, or if no other is better. Another cut is never chosen.
-func (u User) BestVersion(m *state.Media, fits func(*state.Media) bool) *state.Media {
-	available := func(file *state.Media) bool { return u.View().CheckAvailable(file) == nil }
-	if available(m) && fits(m) {
-		return m
+// SetOriginal records that one of the user's items was converted from another, unless it has an original already.
+func (u User) SetOriginal(ref, original string) (state.Media, error) {
+	m, err := u.Own(ref)
+	if err != nil {
+		return m, err
 	}
-	others := slices.DeleteFunc(u.Versions(m), func(other *state.Media) bool {
-		return other.ID == m.ID || !available(other) || !state.SameLength(other.Content.Duration, m.Content.Duration)
-	})
-	slices.SortStableFunc(others, func(a, b *state.Media) int { return cmp.Compare(heightOf(b), heightOf(a)) })
-	for _, other := range others {
-		if fits(other) && (!available(m) || keepsEnough(other, m)) {
-			return other
-		}
+	from, err := u.Own(original)
+	if err != nil || from.ID == m.ID || from.Original == m.ID || from.Content.Kind == state.Sidecar || m.Content.Kind == state.Sidecar {
+		return m, state.InvalidField("original_id", "must be another of your songs or videos, and no conversion of this one")
 	}
-	if !available(m) && len(others) > 0 {
-		return others[0]
+	if _, err := u.Propose(state.SetOriginals{Items: []state.Converted{{ID: m.ID, From: from.ID}}}); err != nil {
+		return m, err
 	}
-	return m
-}
-
-// goodHeight is the frame height in pixels from which a version is as good as a live conversion of a larger one.
-const goodHeight = 720
-
-// keepsEnough reports whether playing a version is no worse than converting the main one while it plays.
-func keepsEnough(version, main *state.Media) bool {
-	tracks := func(m *state.Media) (n int) {
-		for s := range Tracks(m) {
-			if s.Type == "audio" {
-				n++
-			}
-		}
-		return n
-	}
-	return heightOf(version) >= min(goodHeight, heightOf(main)) && tracks(version) >= tracks(main)
+	return u.Own(string(m.ID))
 }
 
 // heightOf returns the height of a 16:9 frame that has the video's width or height, whichever is more. It is 0 for a song.

@@ -39,8 +39,9 @@ func TestRuleStartsAgainOnlyWhereOlderNodesHarmTheAudio(t *testing.T) {
 func TestRuleRestartsAReplacingJobOfAnOlderNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		log := statetest.NewAt(t, state.FilmLevel-1)
-		film := state.Content{Blob: blobs.Blob{Ref: blobs.RefOf([]byte("a")), Size: 1}, Kind: "video",
-			Streams: state.StreamsOf(state.Stream{Type: "audio", Codec: "ac3", Channels: 6, SampleRate: 48000})}
+		film := state.Content{Blob: blobs.Blob{Ref: blobs.RefOf([]byte("a")), Size: 1}, Kind: "video", Container: "matroska", Duration: 1,
+			Streams: state.StreamsOf(state.Stream{Type: "video", Codec: "mpeg4", PixFmt: "yuv420p", Width: 64, Height: 48},
+				state.Stream{Index: 1, Type: "audio", Codec: "ac3", Channels: 6, SampleRate: 48000})}
 		preset := state.Preset{Name: "shrink", Kind: "video", Format: "mp4", Options: []byte("{}")}
 		log.Must(t, state.AddMedia{ID: "m", Owner: "u1", Name: "a.mkv", Place: "a.mkv", Content: film, At: time.Now()},
 			state.AddRule{Rule: state.ConversionRule{ID: "r", Owner: "u1", Folder: state.Root, Preset: preset, Replace: true}},

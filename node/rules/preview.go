@@ -13,10 +13,11 @@ type Preview struct {
 	OverLimit  int // further files, which do not fit within the storage limit
 	InputBytes int64
 	Expected   convert.Guess
+	Waiting    string // why some of the files cannot be converted now
 }
 
 // PreviewOf returns the preview of a rule, which need not be stored.
-func PreviewOf(v *state.View, r state.ConversionRule, now time.Time) (p Preview) {
+func PreviewOf(v *state.View, r state.ConversionRule, alive func(state.NodeID) bool, now time.Time) (p Preview) {
 	selection, guess := userOf(v, r.Owner, now).Select(r.WithTarget()), convert.Guesser(v, r.Preset)
 	room := r.MaxBytes
 	if r.ID != "" {
@@ -25,6 +26,9 @@ func PreviewOf(v *state.View, r state.ConversionRule, now time.Time) (p Preview)
 	for m := range v.MediaOf(r.Owner) {
 		if open, _ := isOpen(v, selection, m, now); !open {
 			continue
+		}
+		if p.Waiting == "" {
+			p.Waiting = whyWaiting(v, &selection.Rule, m, alive)
 		}
 		one := guess(m)
 		if r.MaxBytes > 0 && p.Expected.Bytes+one.Bytes > room {

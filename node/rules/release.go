@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"malla/cluster/state"
+	"malla/node/library"
 	"malla/node/pipeline"
 )
 
@@ -34,20 +35,24 @@ func (s *stage) release(ctx context.Context, v *state.View, now time.Time) time.
 	cmd := state.ReleaseRuleFiles{At: now.UTC()}
 	var released []state.MediaID
 	for id := range s.check.Due(now) {
-		before := len(cmd.Files)
+		before, held := len(cmd.Files), false
 		for f := range v.RuleFilesOf(id) {
-			if release, ok := s.judge(v, f, now); ok {
+			if release, ok := s.judge(v, f, now); ok && release.To == "" && isInUse(v, f, now) {
+				held = true
+			} else if ok {
 				cmd.Files = append(cmd.Files, release)
 			}
 		}
-		if len(cmd.Files) == before {
+		if len(cmd.Files) == before && held {
+			s.check.Fail(id, now, retryLater)
+		} else if len(cmd.Files) == before {
 			s.check.Done(id)
 		} else if released = append(released, id); len(cmd.Files) >= maxReleases {
 			break
 		}
 	}
 	if len(released) == 0 {
-		return wait
+		return min(wait, s.check.Wait(now))
 	}
 	if err := pipeline.Commit(ctx, s.Proposer, cmd); err != nil {
 		s.Logger.Info("cannot delete the versions that no rule needs; will retry", "err", err)
@@ -79,7 +84,7 @@ func (s *stage) judge(v *state.View, f *state.RuleFile, now time.Time) (release 
 	}
 	release = state.RuleFileRelease{Media: f.Media, Target: f.Target, Modified: f.Modified}
 	m := v.Item(f.Media)
-	if m == nil || !m.Had(f.Input) || f.State == state.HasVersion && v.VersionOf(f) == nil {
+	if m == nil || !m.Had(f.Input) && !isRetagged(v, f, m) || f.State == state.HasVersion && v.VersionOf(f) == nil {
 		return release, true
 	}
 	if f.State != state.HasVersion && isOutdated(v, &own.Rule, f, m) { // a version stays until its turn: see [stage.begin]
@@ -94,4 +99,29 @@ func (s *stage) judge(v *state.View, f *state.RuleFile, now time.Time) (release 
 		}
 	}
 	return release, true
+}
+
+// isRetagged reports whether a version still has all of a song whose bytes have changed. An item keeps its ID only with its
+// packets, but there may be more of them, and the header of a video also has its rotation and shape.
+func isRetagged(v *state.View, f *state.RuleFile, m *state.Media) bool {
+	version := v.VersionOf(f)
+	return version != nil && m.Content.Kind == "audio" && library.IsAsLong(version, m)
+}
+
+// longestPause is how long a version stays after somebody has played it.
+const longestPause = 3 * time.Hour
+
+// isInUse reports whether somebody may be playing the version of a record.
+func isInUse(v *state.View, f *state.RuleFile, now time.Time) bool {
+	if v.VersionOf(f) == nil {
+		return false
+	}
+	for _, id := range []state.MediaID{f.Version, f.Media} { // some apps report the position for the original
+		for p := range v.PositionsIn(id) {
+			if now.Sub(p.At) < longestPause && (id == f.Version || p.Seconds > 0) {
+				return true
+			}
+		}
+	}
+	return false
 }

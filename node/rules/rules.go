@@ -25,6 +25,7 @@ type Config struct {
 	Proposer pipeline.Proposer
 	Convert  func(context.Context, state.Media, state.Conversion) (state.Job, uint64, error)
 	Slots    func() []int // of each node that converts
+	Alive    func(state.NodeID) bool
 	Now      func() time.Time
 	Logger   *slog.Logger
 }
@@ -71,14 +72,16 @@ type rule struct {
 	library.Selection
 	selected selectionAge
 
-	changed pipeline.Queue[state.MediaID]    // items that may need a job
-	fill    *string                          // name of the last item that the pass for new work has seen; nil: there is no pass
-	clean   *cleanPass                       // nil: there is no pass
-	again   time.Time                        // when a file that was passed over will be due; zero: never
-	tight   bool                             // a file was passed over for the storage limit
-	failed  int                              // files, at the last step
-	bytes   int64                            // see [stage.countBytes]
-	guess   func(*state.Media) convert.Guess // only with a storage limit
+	changed pipeline.Queue[state.MediaID] // items that may need a job
+	fill    *string                       // name of the last item that the pass for new work has seen; nil: there is no pass
+	clean   *cleanPass                    // nil: there is no pass
+	again   time.Time                     // when a file that was passed over will be due; zero: never
+	tight   bool                          // a file was passed over for the storage limit
+	failed  int                           // files, at the last step
+	bytes   int64                         // see [stage.countBytes]
+	guess   func(*state.Media) convert.Guess
+
+	obstacles obstacles // at the last step
 }
 
 // rescan starts both passes again.
@@ -106,7 +109,7 @@ func (s *stage) Step(ctx context.Context, v *state.View, changes state.Changes) 
 	if !changes.All {
 		s.note(v, changes)
 	}
-	wait = min(wait, s.release(ctx, v, now))
+	wait = min(wait, s.release(ctx, v, now), s.watchObstacles(v))
 	return min(wait, s.startJobs(ctx, v, now))
 }
 
@@ -173,10 +176,10 @@ func (s *stage) noteItem(v *state.View, owner state.UserID, id state.MediaID) {
 		return
 	}
 	for range v.RuleFilesOf(id) {
-		s.check.Add(id)
+		s.check.Renew(id)
 	}
 	for f := range v.RuleFilesOfVersion(id) {
-		s.check.Add(f.Media)
+		s.check.Renew(f.Media)
 	}
 	for _, r := range s.order {
 		switch {

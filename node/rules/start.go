@@ -15,14 +15,14 @@ import (
 )
 
 const (
-	maxJobs     = 32 // of all rules together, however many slots there are
+	maxJobs     = 32 // that the rules share, however many slots there are
 	changedJobs = 2  // further jobs for new files, so that they do not wait for a backlog to move
 )
 
 var (
 	// retryFailed is the time until a file that has failed is tried again.
 	retryFailed = retry.Backoff{First: time.Hour, Max: 24 * time.Hour}
-	// retryLater is for a cause that is not in the file, such as a disk that is not connected or a full quota.
+	// retryLater is for a cause that is not in the file, such as a mesh without a leader.
 	retryLater = retry.Backoff{First: time.Second, Max: 5 * time.Minute}
 )
 
@@ -59,11 +59,11 @@ func (s *stage) collect(now time.Time) {
 
 // startJobs fills the free places, first with files that have changed. It returns the time until it has more to do.
 func (s *stage) startJobs(ctx context.Context, v *state.View, now time.Time) time.Duration {
-	free, wait := s.freePlaces(v), pipeline.Idle
+	wait := pipeline.Idle
 	active := slices.DeleteFunc(slices.Clone(s.order), func(r *rule) bool { return r.Rule.Paused || r.Rule.Removed || r.Rule.Full })
 	for _, r := range active {
 		for id := range r.changed.Due(now) {
-			if free <= -changedJobs {
+			if s.freePlaces(v, r) <= -changedJobs {
 				break
 			}
 			switch m := v.Item(id); {
@@ -72,7 +72,6 @@ func (s *stage) startJobs(ctx context.Context, v *state.View, now time.Time) tim
 				r.changed.Done(id)
 			default:
 				s.begin(ctx, v, r, m)
-				free--
 			}
 		}
 		if due := r.changed.Wait(now); due > 0 {
@@ -89,10 +88,10 @@ func (s *stage) startJobs(ctx context.Context, v *state.View, now time.Time) tim
 		if r.fill == nil && !r.again.IsZero() && !now.Before(r.again) {
 			r.refill()
 		}
-		if r.fill != nil && free > 0 && s.continueFilling(ctx, v, r, now) {
-			free--
+		if r.fill != nil && s.freePlaces(v, r) > 0 {
+			s.continueFilling(ctx, v, r, now)
 		}
-		if r.fill != nil && free > 0 {
+		if r.fill != nil && s.freePlaces(v, r) > 0 {
 			wait = 0
 		} else if r.fill == nil && !r.again.IsZero() {
 			wait = min(wait, r.again.Sub(now))
@@ -104,39 +103,47 @@ func (s *stage) startJobs(ctx context.Context, v *state.View, now time.Time) tim
 	return wait
 }
 
-// freePlaces returns how many jobs can start. There is one more than the nodes can run, so that they do not wait for the next.
-func (s *stage) freePlaces(v *state.View) int {
+// freePlaces returns how many jobs a rule can start. There is one more than the nodes can run, so that they do not wait for the next.
+// A rule always gets its share, because the jobs of others may wait for a node that is switched off.
+func (s *stage) freePlaces(v *state.View, r *rule) int {
 	places := 1
 	for _, slots := range s.Slots() {
 		places += slots
 	}
-	places = min(places, maxJobs) - len(s.starter.starts)
-	for _, r := range s.order {
-		places -= v.CountRuleFiles(r.Rule.ID, state.Converting)
+	places = min(places, maxJobs)
+	taken := map[*rule]int{r: 0}
+	for _, one := range s.starter.starts {
+		taken[one.rule]++
 	}
-	return places
+	free := places - len(s.starter.starts)
+	for _, other := range s.order {
+		if n := v.CountRuleFiles(other.Rule.ID, state.Converting); n > 0 {
+			taken[other] += n
+			free -= n
+		}
+	}
+	return max(free, max(1, places/len(taken))-taken[r])
 }
 
-// continueFilling moves the pass of a rule on, until it starts a job. It reports whether it did.
-func (s *stage) continueFilling(ctx context.Context, v *state.View, r *rule, now time.Time) (started bool) {
+// continueFilling moves the pass of a rule on, until it starts a job.
+func (s *stage) continueFilling(ctx context.Context, v *state.View, r *rule, now time.Time) {
 	seen := 0
 	for m := range v.MediaAfter(r.Rule.Owner, *r.fill) {
 		*r.fill = m.Name
 		wanted := s.wants(v, r, m, now)
 		switch {
 		case !wanted || s.isStarting(m.ID, r.Rule.Target) || r.changed.IsDelayed(m.ID, now):
-		case v.CheckAvailable(m) != nil || r.changed.Len() >= maxDelayed && r.changed.Wait(now) > 0:
+		case r.changed.Len() >= maxDelayed && r.changed.Wait(now) > 0:
 			r.lookAgain(now, now)
 		default:
 			s.begin(ctx, v, r, m)
-			return true
+			return
 		}
 		if seen++; seen == stepSize {
-			return false
+			return
 		}
 	}
 	r.fill = nil
-	return false
 }
 
 // maxDelayed is how many files of a rule may wait for a retry before its pass stops trying others.
@@ -144,17 +151,22 @@ const maxDelayed = 20
 
 // wants reports whether a rule should start a job for an item, which may be nil. If the item is due later, it notes that.
 func (s *stage) wants(v *state.View, r *rule, m *state.Media, now time.Time) bool {
-	if m == nil {
+	if m == nil || r.Rule.Replace && v.Level() < state.FilmLevel {
 		return false
 	}
 	open, from := isOpen(v, r.Selection, m, now)
 	if !from.IsZero() {
 		r.lookAgain(from, now)
 	}
+	f, _ := v.RuleFile(m.ID, r.Rule.Target)
+	if open && whyUnreadable(v, m, s.Alive) != "" {
+		r.lookAgain(now, now)
+		return false
+	}
+	open = open && !r.lacksRoom(&f, m, now)
 	if r.Rule.MaxBytes == 0 {
 		return open
 	}
-	f, _ := v.RuleFile(m.ID, r.Rule.Target)
 	fits := open && r.bytes-f.Size+r.guess(m).Bytes <= r.Rule.MaxBytes
 	r.tight = r.tight || !fits && (open || f.Needs > 0)
 	return fits
@@ -162,7 +174,8 @@ func (s *stage) wants(v *state.View, r *rule, m *state.Media, now time.Time) boo
 
 // countBytes sets the size of a rule's versions. If it has a storage limit, that includes the ones that it is making.
 func (s *stage) countBytes(v *state.View, r *rule) {
-	if r.bytes = v.RuleBytes(r.Rule.ID); r.Rule.MaxBytes == 0 {
+	r.bytes, r.guess = v.RuleBytes(r.Rule.ID), convert.Guesser(v, r.Rule.Preset)
+	if r.Rule.MaxBytes == 0 {
 		return
 	}
 	making := map[state.MediaID]bool{}
@@ -174,7 +187,6 @@ func (s *stage) countBytes(v *state.View, r *rule) {
 			making[one.item] = true
 		}
 	}
-	r.guess = convert.Guesser(v, r.Rule.Preset)
 	for id := range making {
 		if m := v.Item(id); m != nil {
 			r.bytes += r.guess(m).Bytes
@@ -187,13 +199,16 @@ func isOpen(v *state.View, s library.Selection, m *state.Media, now time.Time) (
 	if open, from = s.Has(v, m, now); !open {
 		return false, from
 	}
+	if _, final := v.Final(m); final && s.Rule.Replace {
+		return false, time.Time{}
+	}
 	f, known := v.RuleFile(m.ID, s.Rule.Target)
 	switch {
 	case f.State == state.HasVersion:
 		if !isOutdated(v, &s.Rule, &f, m) || !v.MayTake(&s.Rule, m) {
 			return false, time.Time{}
 		}
-		if v.CheckAvailable(m) != nil || v.CheckIntact(m) != nil { // the version may be all that plays
+		if v.CheckAvailable(m) != nil || v.CheckIntact(m) != nil || isInUse(v, &f, now) { // the version may be all that plays
 			return false, now
 		}
 	case known && !v.MayRepeat(&s.Rule, &f), !v.MayTake(&s.Rule, m):
@@ -229,16 +244,30 @@ func (cfg Config) convert(ctx context.Context, r *state.ConversionRule, m state.
 			return err
 		}
 	}
-	_, _, err := cfg.Convert(ctx, m, state.Conversion{Format: r.Preset.Format, Options: r.Preset.Options, Rule: r.ID})
-	var refusal *state.Error
-	if !errors.As(err, &refusal) || refusal.Kind != state.Invalid && refusal.Kind != state.NotMedia {
+	room := cfg.State.View().RoomOf(r.Owner)
+	objection, err := cfg.queue(ctx, r, m)
+	failure := state.NoteRuleFailure{Rule: r.ID, Media: m.ID, Blob: m.Content.Blob.Ref, At: cfg.Now().UTC()}
+	switch refusal, refused := errors.AsType[*state.Error](err); {
+	case objection != "":
+		failure.State, failure.Reason = state.ConversionSkipped, objection
+	case refused && refusal.Kind == state.Full && mayAwaitRoom(cfg.State.View(), r.Owner):
+		failure.State, failure.Room = state.AwaitsRoom, room
+	case refused && (refusal.Kind == state.Invalid || refusal.Kind == state.NotMedia):
+		failure.Reason = refusal.Error()
+	default:
 		return err
 	}
-	return pipeline.Commit(ctx, cfg.Proposer, state.NoteRuleFailure{
-		Rule:   r.ID,
-		Media:  m.ID,
-		Blob:   m.Content.Blob.Ref,
-		Reason: refusal.Error(),
-		At:     cfg.Now().UTC(),
-	})
+	return pipeline.Commit(ctx, cfg.Proposer, failure)
+}
+
+// queue adds the job, unless its plan shows that it could not replace the file.
+func (cfg Config) queue(ctx context.Context, r *state.ConversionRule, m state.Media) (objection string, err error) {
+	options := r.Preset.Options
+	if r.Replace {
+		options, objection, err = replacingOptions(r.Preset, &m)
+	}
+	if objection == "" && err == nil {
+		_, _, err = cfg.Convert(ctx, m, state.Conversion{Format: r.Preset.Format, Options: options, Rule: r.ID})
+	}
+	return objection, err
 }

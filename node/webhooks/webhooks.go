@@ -8,6 +8,7 @@ import (
 	"io"
 	"log/slog"
 	"net/http"
+	"strconv"
 	"sync"
 	"time"
 
@@ -57,7 +58,7 @@ func Run(ctx context.Context, cfg Config) {
 	for {
 		v, wait := s.State.View(), pipeline.Idle
 		for w := range v.AllWebhooks() {
-			if left, pending := s.untilDue(v, w.ID); pending && left > 0 {
+			if left, pending := s.untilDue(v, w); pending && left > 0 {
 				wait = min(wait, left)
 			} else if pending && !busy[w.ID] {
 				busy[w.ID] = true
@@ -82,9 +83,9 @@ func Run(ctx context.Context, cfg Config) {
 	}
 }
 
-func (s sender) untilDue(v *state.View, id state.WebhookID) (left time.Duration, pending bool) {
-	for d := range v.PendingDeliveries(id) {
-		return d.Due.Sub(s.Now()), true
+func (s sender) untilDue(v *state.View, w *state.Webhook) (left time.Duration, pending bool) {
+	for d := range v.PendingDeliveries(w.ID) {
+		return max(d.Due.Sub(s.Now()), w.Rest.Until.Sub(s.Now())), !w.Rest.Gone
 	}
 	return 0, false
 }
@@ -100,7 +101,9 @@ func (s sender) sendSome(ctx context.Context, id state.WebhookID) {
 	}
 	note, began := state.NoteDeliveries{Webhook: id}, time.Now()
 	for _, d := range due {
-		if note.Attempts = append(note.Attempts, s.attempt(ctx, d)); time.Since(began) > recordEvery {
+		a := s.attempt(ctx, d)
+		note.Attempts = append(note.Attempts, a)
+		if a.Rest != (state.Rest{}) || time.Since(began) > recordEvery {
 			break
 		}
 	}
@@ -147,5 +150,22 @@ func (s sender) attempt(ctx context.Context, d *state.Delivery) (a state.Deliver
 	default:
 		a.Error = "the receiver has answered with an error"
 	}
+	if a.State != state.Delivered && v.Level() >= state.FilmLevel {
+		a.Rest = state.Rest{Until: retryAfter(res.Header.Get("Retry-After"), s.Now()), Gone: a.Status == http.StatusGone}
+	}
 	return a
+}
+
+// retryAfter parses that header (RFC 9110, section 10.2.3). The result is zero, or within the next day.
+func retryAfter(header string, now time.Time) time.Time {
+	var wait time.Duration
+	if seconds, err := strconv.ParseUint(header, 10, 32); err == nil {
+		wait = time.Duration(seconds) * time.Second
+	} else if at, err := http.ParseTime(header); err == nil {
+		wait = at.Sub(now)
+	}
+	if wait <= 0 {
+		return time.Time{}
+	}
+	return now.Add(min(wait, 24*time.Hour)).UTC()
 }

@@ -1,15 +1,11 @@
 package check
 
 import (
-	"context"
 	"fmt"
 	"math"
-	"slices"
 
-	"malla/node/convert/note"
 	"malla/node/convert/plan"
 	"malla/node/convert/spec"
-	"malla/node/ffmpeg"
 	"malla/node/media"
 )
 
@@ -54,18 +50,3 @@ type CopiedAudioError struct {
 }
 
 func (e *CopiedAudioError) Unwrap() error { return e.error }
-
-// CopiedAudio returns a note unless the audio tracks of p.Output, which out describes, have the bytes of these tracks of the input.
-func CopiedAudio(ctx context.Context, r *ffmpeg.Runner, p ffmpeg.Params, sounds []media.Stream, out media.Info) []note.Note {
-	before, errIn := r.AudioHash(ctx, p, sounds)
-	out.Size = max(out.Size, p.Info.Size) // for the time limit
-	made := slices.DeleteFunc(slices.Clone(out.Streams), func(s media.Stream) bool { return s.Type != "audio" })
-	after, errOut := r.AudioHash(ctx, ffmpeg.Params{Input: p.Output, Info: out, Urgency: p.Urgency}, made)
-	switch {
-	case errIn != nil || errOut != nil:
-		return []note.Note{note.CopyUnverified.With()}
-	case before != after:
-		return []note.Note{note.CopyDiffers.With()}
-	}
-	return nil
-}

@@ -84,7 +84,7 @@ func TestAudioIsCopiedTrackByTrack(t *testing.T) {
 			}
 			o := spec.Options{Resolution: "240p", AudioCodec: row.codec}
 			p := Task{Params: ffmpeg.Params{Input: in, Output: filepath.Join(t.TempDir(), "out"), Info: ffmpegtest.Probe(t, r, in), Threads: 1},
-				Request: spectest.To(row.format, o), Score: row.codec != ""}
+				Request: spectest.To(row.format, o)}
 			report, err := New(r).Convert(t.Context(), p, nil)
 			if err != nil {
 				t.Fatal(err, ffmpegtest.Details(err))

@@ -5,6 +5,7 @@ import (
 
 	"malla/node/convert/check"
 	"malla/node/convert/note"
+	"malla/node/convert/proof"
 	"malla/node/ffmpeg"
 	"malla/node/media"
 )
@@ -30,34 +31,20 @@ func (e *Encoder) check(ctx context.Context, a attempt, c check.Comparison, repo
 	}
 	report.Checking = c.In.Took + c.Out.Took
 	notes, err := c.Judge()
-	if err == nil && !c.Joined && a.comparesAudio() {
-		notes = append(notes, check.CopiedAudio(ctx, e.runner, a.Params, c.Kept.Sounds(), info)...)
-	}
 	report.Notes = note.Add(report.Notes, append(notes, c.TagNotes(a.Retag)...)...)
 	return err
-}
-
-// comparesAudio reports whether the copied audio must be proven to be identical.
-func (a attempt) comparesAudio() bool {
-	return a.Score && a.plan.MustCopyAudio() && len(a.tracks.Sounds()) > 0
 }
 
 // checkJoined is [Encoder.check] for the output of [Encoder.Assemble], which has no input to read.
 // [Encoder.Audio] has compared the times and the tags of its output with the input.
 func (e *Encoder) checkJoined(ctx context.Context, a attempt, j Join, report *Report) error {
-	copied := ffmpeg.Params{Input: j.Rest, Output: a.Output, Info: nonVideoInfo(a), Urgency: a.Urgency}
 	a.tracks = a.tracks.AsEncoded("audio") // any track may have been mended
 	rest, err := check.Describe(ctx, e.runner, nonVideoInfo(a), j.Rest)
 	if err != nil {
 		return err
 	}
 	c := check.Comparison{Plan: a.plan, Kept: a.tracks, In: check.Description{Info: a.Info, TagNames: rest.TagNames}, Joined: true}
-	if err := e.check(ctx, a, c, report); err != nil || !a.comparesAudio() {
-		return err
-	}
-	copied.Info.Size = a.Info.Size // for the time limit
-	report.Notes = append(report.Notes, check.CopiedAudio(ctx, e.runner, copied, copied.Info.Streams[:len(a.tracks.Sounds())], report.Output)...)
-	return nil
+	return e.check(ctx, a, c, report)
 }
 
 // assembly describes the joined output for the check of its timestamps.
@@ -86,4 +73,9 @@ func nonVideoInfo(a attempt) media.Info {
 		info.Streams = append(info.Streams, media.Stream{Index: len(info.Streams), Type: sub.Type})
 	}
 	return info
+}
+
+// Prove compares a finished output, which made describes, with the whole input. See [proof.Compare].
+func (e *Encoder) Prove(ctx context.Context, p ffmpeg.Params, made media.Info, progress func(ffmpeg.Progress)) (proof.Evidence, error) {
+	return proof.Compare(ctx, e.runner, p, made, progress)
 }

@@ -36,5 +36,6 @@ type Task struct {
 	BurnText []byte            // from [Encoder.ReadBurnText]; nil: it is read from Input, which must then be complete
 	Trial    bool              // a segment is only measured, so its pictures are not checked
 	Score    bool              // measure the SSIM of the video, even without a target
+	Replaces bool              // the output may replace the input
 	Findings plan.Findings     // of earlier tries
 }

@@ -146,6 +146,7 @@ func segmentArgs(a attempt, x media.Index, s media.Segment) ([]string, error) {
 	args = append(args, "-i", a.Source())
 	a.part = plan.Part{Cut: a.indexTicksFilter(x) + cut.retime + cut.trim, Start: cut.zero - x.FileStart}
 	args = append(args, VideoArgs(a.plan.Video, a.filterChain(), a.Threads, a.pass)...)
+	args = append(args, a.cameraDataArgs()...)
 	if a.plan.Video.Codec.Name == spec.X264.Name {
 		args = append(args, "-x264-params", "stitchable=1") // same headers in all segments
 	}

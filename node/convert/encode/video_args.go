@@ -21,7 +21,15 @@ func videoStreamArgs(a attempt) []string {
 	case a.plan.Video.Encoder == spec.Hardware:
 		return append(hardwareArgs(a), keepTimestampsArgs(a, *a.tracks.Film())...)
 	}
-	return append(VideoArgs(a.plan.Video, a.filterChain(), a.Threads, a.pass), keepTimestampsArgs(a, *a.tracks.Film())...)
+	return slices.Concat(VideoArgs(a.plan.Video, a.filterChain(), a.Threads, a.pass), keepTimestampsArgs(a, *a.tracks.Film()), a.cameraDataArgs())
+}
+
+// cameraDataArgs keeps the date and the settings that AVCHD camcorders store with each frame.
+func (a attempt) cameraDataArgs() []string {
+	if !a.Replaces || a.Info.Container != media.MPEGTS {
+		return nil
+	}
+	return []string{ffmpeg.UserDataFlag, "1"}
 }
 
 // filterChain returns the filters of the video.

@@ -6,8 +6,6 @@ var (
 	AudioCopied    = fact("audio_copied", "The audio was copied without encoding.")
 	TrackCopied    = fact("track_copied", "{track} was copied without encoding.")
 	CopyInterlaced = fact("copy_interlaced", "The video stays interlaced, since it was copied: players have to deinterlace it.")
-	CopyUnverified = loss("copy_unverified", "The copied audio could not be compared with the original.")
-	CopyDiffers    = loss("copy_differs", "The copied audio is not identical to the original.")
 )
 
 // Tracks that were left out. The argument tracks has their codec, followed by their languages.

@@ -104,11 +104,6 @@ func (a Audio) hasTargetCodec(sound media.Stream) bool {
 	return sound.Codec == a.Codec.ID && sound.Channels <= a.Codec.MaxChannels && widelyPlayable(sound)
 }
 
-// MayEncodeSoundtrack reports whether the output is a video with audio that is not sure to be copied.
-func (p Plan) MayEncodeSoundtrack() bool {
-	return p.Format.Kind == media.Video && !p.MustCopyAudio() && len(p.Tracks.Sounds()) > 0
-}
-
 // checkAudioCopy returns an [*spec.OptionError] if a track must be copied but cannot.
 func checkAudioCopy(p Plan) error {
 	if !p.MustCopyAudio() {

@@ -40,13 +40,6 @@ func (r Request) WithoutCopying() Request {
 // MustCopyAudio reports whether the user has ruled out encoding the audio.
 func (r Request) MustCopyAudio() bool { return r.audioCodec == CopyCodec }
 
-// WithCopiedAudio returns the conversion with the audio_codec copy. Errors are as for [NewRequest].
-func (r Request) WithCopiedAudio() (Request, error) {
-	o := r.Options
-	o.AudioCodec = CopyCodec
-	return Resolve(r.Format.Name, o)
-}
-
 // MayMend reports whether audio with gaps may be encoded instead of copied.
 func (r Request) MayMend() bool { return !r.Verbatim && !r.MustCopyAudio() }
 

@@ -21,6 +21,7 @@ type Purpose struct {
 
 var (
 	webCRF, openCRF, smallCRF = 23, 31, 28
+	savingCRF                 = 18
 	archiveCompression        = 8
 )
 
@@ -39,6 +40,9 @@ var purposes = []Purpose{
 	{Name: "small", Kind: media.Video, Format: "mp4", Label: "For messaging",
 		Text:    "Small enough to send: 480p, basic audio quality.",
 		Options: Options{Resolution: "480p", CRF: &smallCRF, Channels: 2, AudioBitrate: 64_000}},
+	{Name: "save-space", Kind: media.Video, Format: "mkv", Label: "Save space",
+		Text:    "Smaller, and looks the same: HEVC in Matroska at the full size. Rules can replace originals with it.",
+		Options: Options{VideoCodec: "libx265", CRF: &savingCRF}},
 	{Name: "lossless", Kind: media.Video, Format: "mkv", Label: "Lossless video",
 		Text:    "For archiving, lossless and with checksums: FFV1 and FLAC in Matroska. Large files.",
 		Options: Options{VideoCodec: "ffv1"}},

@@ -45,11 +45,8 @@ func (w *Worker) assemble(ctx context.Context, t *taskRun) (taskOutput, error) {
 }
 
 // checkOlderNodes returns [ffmpeg.ErrMismatch] if a node from below format level 9 may make segments
-// of the job, and would give them other colours. It refuses to replace a film without copying its audio.
+// of the job, and would give them other colours.
 func (t *taskRun) checkOlderNodes() error {
-	if t.job.Replaces && t.plan.MayEncodeSoundtrack() {
-		return state.Errorf(state.Conflict, "The original was kept: films are replaced once all nodes are upgraded.")
-	}
 	if t.task.Kind == state.Convert || t.task.Kind.Measures() || t.job.Input.Content.Detailed || !t.plan.Video.CorrectsColors() {
 		return nil
 	}

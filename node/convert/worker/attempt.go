@@ -17,6 +17,7 @@ import (
 	"malla/node/convert/spec"
 	"malla/node/ffmpeg"
 	"malla/node/media"
+	"malla/node/rules"
 )
 
 // A taskRun holds the working data of a running attempt.
@@ -30,6 +31,7 @@ type taskRun struct {
 	dir    string     // private scratch folder
 	output string     // upload id of the output
 	began  time.Time  // when the converter was last started
+	room   int64      // bytes that the owner had left at the start
 
 	input    *wholeInput // nil until the task needs it
 	paths    []string    // see [Worker.input]
@@ -41,6 +43,7 @@ type taskOutput struct {
 	content state.Content
 	report  encode.Report
 	units   int64 // units of work, for learning the cost of such tasks
+	verdict *state.Verdict
 }
 
 // attempt runs a task and reports the result. run ends when the state no longer assigns the attempt
@@ -106,7 +109,7 @@ func (w *Worker) open(a attempt) (*taskRun, bool) {
 	if !ok {
 		return nil, false
 	}
-	return &taskRun{attempt: a, task: task, job: job, info: w.cfg.Recall(*job.Input.Content), output: rand.Text()}, true
+	return &taskRun{attempt: a, task: task, job: job, info: w.cfg.Recall(*job.Input.Content), output: rand.Text(), room: view.RoomOf(job.Owner)}, true
 }
 
 var (
@@ -125,6 +128,9 @@ func (w *Worker) execute(ctx context.Context, t *taskRun) (made taskOutput, err 
 	}
 	t.asked = plan.New(request, t.info)
 	t.plan = t.asked
+	if t.job.Replaces && !rules.AwaitsVerdict(w.cfg.State.View(), &t.job) {
+		return taskOutput{}, rules.ErrNotUpgraded
+	}
 	if err := t.checkOlderNodes(); err != nil {
 		return taskOutput{}, err
 	}

@@ -14,7 +14,8 @@ import (
 func (w *Worker) params(t *taskRun, output string, input ...string) encode.Task {
 	p := encode.Task{
 		Params:  ffmpeg.Params{Output: filepath.Join(t.dir, output), Info: t.info, Threads: w.cfg.Threads, Urgency: w.urgency(t)},
-		Request: t.plan.Request, Findings: t.plan.Findings, Retag: t.job.Input.Retag(), Score: t.job.Estimate || t.job.Replaces, BurnText: t.burnText,
+		Request: t.plan.Request, Findings: t.plan.Findings, Retag: t.job.Input.Retag(), BurnText: t.burnText,
+		Score: t.job.Estimate, Replaces: t.job.Replaces,
 	}
 	if len(input) > 0 {
 		p.Input, p.More = input[0], input[1:]
@@ -54,11 +55,15 @@ func (w *Worker) convert(ctx context.Context, t *taskRun) (taskOutput, error) {
 
 // storeOutput stores the final output of a job.
 func (w *Worker) storeOutput(ctx context.Context, t *taskRun, p encode.Task, report encode.Report) (taskOutput, error) {
+	verdict, err := w.verdict(ctx, t, p, &report)
+	if err != nil {
+		return taskOutput{}, err
+	}
 	blob, err := w.store(ctx, t, p.Output)
 	if err != nil {
 		return taskOutput{}, err
 	}
-	return taskOutput{content: w.cfg.Describe(blob, report.Output), report: report, units: t.plan.Units()}, nil
+	return taskOutput{content: w.cfg.Describe(blob, report.Output), report: report, units: t.plan.Units(), verdict: verdict}, nil
 }
 
 // audio produces all of the output except the video.

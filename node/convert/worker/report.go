@@ -22,6 +22,9 @@ const retryProposal = time.Second
 func (w *Worker) finish(ctx context.Context, t *taskRun, made taskOutput) {
 	log := w.log.With("job", t.job.ID, "task", t.task.ID, "attempt", t.number)
 	measured := w.measurement(t, made.report)
+	if made.verdict != nil {
+		measured.SSIM = made.report.SSIM
+	}
 	if t.task.Kind.Completes() {
 		made.report.Notes = append(made.report.Notes, t.asked.TargetNotes(measured)...)
 	}
@@ -38,6 +41,7 @@ func (w *Worker) finish(ctx context.Context, t *taskRun, made taskOutput) {
 		Album:    w.cfg.State.View().SharedAlbumRef(t.job.Owner, t.job.Input.Media),
 		Measured: state.Measurement(measured),
 		Faulty:   w.faultyNodes(t),
+		Verdict:  made.verdict,
 
 		NoteDetails: convert.NoteDetails(w.cfg.State.View(), made.report.Notes),
 	})
@@ -134,6 +138,9 @@ func (w *Worker) fail(ctx context.Context, t *taskRun, err error) {
 		c.Reason = errTooOld.Error()
 	case errors.As(err, &refusal):
 		c.Reason, c.Final = refusal.Error(), true
+		if refusal.Kind == state.Full && w.cfg.State.View().Level() >= state.FilmLevel {
+			c.Room = &t.room
+		}
 	}
 	if err := w.report(ctx, c); err != nil {
 		w.log.InfoContext(ctx, "task's failure report was not accepted", "task", a.task, "attempt", a.number, "err", err)

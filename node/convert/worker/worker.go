@@ -23,6 +23,7 @@ import (
 	"malla/cluster/state"
 	"malla/node/convert/encode"
 	"malla/node/convert/plan"
+	"malla/node/convert/proof"
 	"malla/node/ffmpeg"
 	"malla/node/media"
 )
@@ -86,6 +87,7 @@ type BlobWriter interface {
 // Converter runs FFmpeg.
 type Converter interface {
 	Convert(ctx context.Context, p encode.Task, progress func(ffmpeg.Progress)) (encode.Report, error)
+	Prove(ctx context.Context, p ffmpeg.Params, made media.Info, progress func(ffmpeg.Progress)) (proof.Evidence, error)
 	ReadBurnText(ctx context.Context, p encode.Task) ([]byte, error)
 	Segment(ctx context.Context, p encode.Task, x media.Index, s media.Segment, progress func(ffmpeg.Progress)) (encode.Report, error)
 	Audio(ctx context.Context, p encode.Task, progress func(ffmpeg.Progress)) (encode.Report, error)

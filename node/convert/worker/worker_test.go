@@ -20,6 +20,7 @@ import (
 	"malla/cluster/state"
 	"malla/node/convert/encode"
 	"malla/node/convert/plan"
+	"malla/node/convert/proof"
 	"malla/node/ffmpeg"
 	"malla/node/media"
 )
@@ -478,4 +479,8 @@ func (m *mesh) Sample(context.Context, encode.Task, plan.Sample, func(ffmpeg.Pro
 
 func (m *mesh) SampleAudio(context.Context, encode.Task, func(ffmpeg.Progress)) (encode.Report, error) {
 	return encode.Report{}, errNoFFmpeg
+}
+
+func (m *mesh) Prove(context.Context, ffmpeg.Params, media.Info, func(ffmpeg.Progress)) (proof.Evidence, error) {
+	return proof.Evidence{}, errors.ErrUnsupported
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"maps"
+	"net/http"
 	"os"
 	"os/exec"
 	"path"
@@ -14,6 +15,7 @@ import (
 
 	"malla/httpapi/api"
 	"malla/node"
+	"malla/node/e2e"
 	"malla/node/nodetest"
 	"malla/node/tools/testmedia"
 )
@@ -92,4 +94,27 @@ func (h *home) rule(id, what string, passes func(api.Rule) bool) (r api.Rule) {
 		return nil
 	})
 	return r
+}
+
+// idle waits until a rule has nothing to do.
+func (h *home) idle(id string) api.Rule {
+	h.t.Helper()
+	return h.rule(id, "the rule has finished", func(r api.Rule) bool { return r.Converting+r.Remaining.Files == 0 })
+}
+
+// overwrite writes a file as a file manager does.
+func (h *home) overwrite(where string, data []byte) {
+	app := must(h.AddApp(h.t.Context(), api.NewApp{Name: "files", Files: true}))
+	e2e.DAVPut(h.t, h.mesh.Node(0), app.Username, app.Password, where, data)
+}
+
+func (h *home) get(route string) []byte {
+	req := must(http.NewRequestWithContext(h.t.Context(), "GET", h.Base+route, nil))
+	req.Header.Set("Authorization", "Bearer "+h.Token)
+	return nodetest.Read(h.t, must(http.DefaultClient.Do(req)).Body)
+}
+
+// titled returns the same tone with another title.
+func titled(t *testing.T, title string) []byte {
+	return e2e.Encode(t, "a.wav", "-f", "lavfi", "-i", "sine=d=1", "-metadata", "title="+title)
 }

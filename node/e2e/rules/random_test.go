@@ -137,7 +137,9 @@ func TestRulesEndWithOneVersionOfEachFileWhileNodesFail(t *testing.T) {
 			}
 			var trashed, want []string
 			for _, x := range must(m.Trash(t.Context(), api.TrashQuery{})).Items {
-				trashed = append(trashed, x.SHA256)
+				if path.Ext(x.Name) == ".wav" { // their versions are there too
+					trashed = append(trashed, x.SHA256)
+				}
 			}
 			for _, data := range m.trashed {
 				want = append(want, fmt.Sprintf("%x", sha256.Sum256(data)))

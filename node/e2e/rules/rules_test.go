@@ -55,8 +55,8 @@ func TestRuleFollowsItsFolder(t *testing.T) {
 	h.versions("renamed_car.mp3")
 	check(h.DeleteRule(ctx, all))
 	h.versions()
-	if trash := must(h.Trash(ctx, api.TrashQuery{})); trash.Total != 1 {
-		t.Errorf("got the trash %+v, want only b", trash)
+	if trash := must(h.Trash(ctx, api.TrashQuery{})); trash.Total != 3 {
+		t.Errorf("got the trash %+v, want b, its version and the deleted version", trash)
 	}
 }
 

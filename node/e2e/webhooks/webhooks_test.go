@@ -15,6 +15,7 @@ import (
 	standard "github.com/standard-webhooks/standard-webhooks/libraries/go"
 
 	"malla/httpapi/api"
+	"malla/node/e2e"
 	"malla/node/nodetest"
 	"malla/node/tools/testmedia"
 )
@@ -48,6 +49,9 @@ func newReceiver(t *testing.T, owner *api.Client, events ...string) *receiver {
 		select {
 		case status := <-one.status:
 			w.Header().Set("Location", "/elsewhere")
+			if status == http.StatusTooManyRequests {
+				w.Header().Set("Retry-After", "7200")
+			}
 			w.WriteHeader(status)
 		case <-req.Context().Done():
 		case <-t.Context().Done():
@@ -187,5 +191,46 @@ func TestWebhookHasTheDetailsOfNotes(t *testing.T) {
 	must(root.Convert(t.Context(), api.ConvertRequest{InputFile: "a.wav", OutputFormat: "wav", Options: json.RawMessage(`{"audio_codec": "copy"}`)}))
 	if _, e := r.next(200); len(e.Data.NoteDetails) != 1 || e.Data.NoteDetails[0].Code != "audio_copied" {
 		t.Errorf("got %+v, want the note audio_copied", e.Data)
+	}
+}
+
+func TestWebhookRestsAsItsReceiverAsks(t *testing.T) {
+	t.Parallel()
+	root := nodetest.New(t, 1).Node(0).Admin()
+	busy, gone, other := newReceiver(t, root, "media.added"), newReceiver(t, root, "media.added"), newReceiver(t, root, "media.added")
+	upload(t, root, "a.wav")
+	upload(t, root, "bb.wav")
+	busy.next(429)
+	gone.next(410)
+	other.next(200)
+	other.next(200)
+	nodetest.Eventually(t, "both rest", func() error {
+		all, tried := must(root.Webhooks(t.Context())), must(root.Deliveries(t.Context(), busy.ID))[1]
+		if !all[1].Stopped || tried.NextAt.Sub(tried.TriedAt) < time.Hour {
+			return fmt.Errorf("got %+v and %+v", all, tried)
+		}
+		return nil
+	})
+	upload(t, root, "ccc.wav")
+	other.next(200)
+	if n := len(busy.requests) + len(gone.requests); n > 0 {
+		t.Errorf("got %d requests during the rest", n)
+	}
+	must(root.TestWebhook(t.Context(), gone.ID))
+	if _, e := gone.next(200); e.Data.Name != "bb.wav" {
+		t.Errorf("got %+v, want the event that has waited", e)
+	}
+}
+
+func TestWebhookHearsOfAFileThatWasEmptyFirst(t *testing.T) {
+	t.Parallel()
+	node := nodetest.New(t, 1).Node(0)
+	root := node.Admin()
+	r, app := newReceiver(t, root, "media.added"), must(root.AddApp(t.Context(), api.NewApp{Name: "files", Files: true}))
+	for _, data := range [][]byte{nil, e2e.Sound(1)} {
+		e2e.DAVPut(t, node, app.Username, app.Password, "a.wav", data)
+	}
+	if _, e := r.next(200); e.Data.Path != "a.wav" || e.Data.Size == 0 {
+		t.Errorf("got %+v, want the song", e)
 	}
 }

@@ -11,6 +11,7 @@ import { bytes, decimal } from '../format.js';
 import { learn } from './formats.js';
 import { toast } from '../ui/frame.js';
 import { t, tn } from '../i18n.js';
+import { localised } from '../nodetext.js';
 import { usePolled } from '../polled.js';
 import { presetFacts } from './presets.js';
 import { openNewRule, previewText } from './ruleform.js';
@@ -41,7 +42,7 @@ import { openNewRule, previewText } from './ruleform.js';
  * @property {number} skipped
  * @property {number} replaced
  * @property {number} saved_bytes
- * @property {import('./ruleform.js').Preview} [remaining]
+ * @property {import('./ruleform.js').Preview & {waiting?: string}} [remaining]
  * @property {{media_id: string, path: string, reason: string}[]} [problems]
  */
 
@@ -83,6 +84,7 @@ async function openDetails(id, changed) {
       h('p', { class: 'small muted' }, [presetFacts(rule), ...conditionsOf(rule)].join(' · ')),
       h('p', null, factsOf(rule)),
       rule.remaining && h('p', { class: 'notice' }, previewText(rule.remaining)),
+      rule.remaining?.waiting && h('p', { class: 'notice warn' }, localised(rule.remaining.waiting)),
       !rule.replace && h(Field, {
         name: 'max_bytes', label: t('rules.storageLimit'), type: 'number', min: 0, step: 'any',
         value: rule.max_bytes ? String(rule.max_bytes / gigabyte) : '',

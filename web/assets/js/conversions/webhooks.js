@@ -16,7 +16,7 @@ import { Secret } from '../settings/people.js';
 import { usePolled } from '../polled.js';
 import { user } from '../state.js';
 
-/** @typedef {{id: string, url: string, events: string[], secret?: string, pending: number, dropped?: number}} Webhook */
+/** @typedef {{id: string, url: string, events: string[], secret?: string, pending: number, dropped?: number, stopped?: boolean}} Webhook */
 /**
  * @typedef {{number: number, event: string, status: string, created_at: string, next_attempt_at?: string,
  *   response_status?: number, error?: string}} Delivery
@@ -71,12 +71,13 @@ function Deliveries({ id }) {
 }
 
 /** @param {{webhook: Webhook, changed: () => unknown}} props */
-function Row({ webhook: { id, url, events: subscribed, pending, dropped }, changed }) {
+function Row({ webhook: { id, url, events: subscribed, pending, dropped, stopped }, changed }) {
   const remove = () => openSheet({
     title: t('webhooks.delete'), name: url, confirm: t('automation.delete'), danger: true,
     run: () => api.deleteWebhook(id).then(changed), children: h('p', null, t('webhooks.delete.text')),
   });
-  const facts = [subscribed.join(', '), pending && t('webhooks.pending', { n: decimal(pending) }), dropped && t('webhooks.dropped', { n: decimal(dropped) })];
+  const facts = [stopped && t('webhooks.stopped'), subscribed.join(', '),
+    pending && t('webhooks.pending', { n: decimal(pending) }), dropped && t('webhooks.dropped', { n: decimal(dropped) })];
   return h('li', { class: 'node-row', 'data-webhook': id },
     h('div', { class: 'grow' }, h('div', { class: 'name' }, h('bdi', null, url)), h('p', { class: 'small muted' }, facts.filter(Boolean).join(' · '))),
     h('div', { class: 'job-actions' },

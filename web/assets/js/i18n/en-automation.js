@@ -78,6 +78,7 @@ export default {
   'webhooks.secret': 'Signing secret',
   'webhooks.secret.text': 'Give this secret to the receiver now. It will not be shown again.',
   'webhooks.pending': '{n} pending',
+  'webhooks.stopped': 'Stopped by the receiver. Send a test to start it again',
   'webhooks.dropped': '{n} events dropped because too many were pending',
   'webhooks.deliveries': 'Deliveries',
   'webhooks.noDeliveries': 'No deliveries yet.',

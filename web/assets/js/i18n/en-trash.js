@@ -6,7 +6,7 @@ export default {
   'delete.textForGood': 'Files and their links will be permanently deleted. This cannot be undone.',
   'delete.textUnknown': 'Links to deleted files stop working. You may not be able to restore the files from the trash.',
   'delete.trashed': 'Moved to the trash: {name}',
-  'delete.versions': 'Also delete other versions and parts. Otherwise they stay in your library and in shared albums.',
+  'delete.versions': 'Also delete other versions and parts. Otherwise they stay in your library and in shared albums, unless a rule made them.',
   'delete.undo': 'Undo',
   'delete.done': 'Deleted: {name}',
   'delete.title.one': 'Delete this file?',

@@ -78,6 +78,7 @@ export default {
   'webhooks.secret': 'Secreto de firma',
   'webhooks.secret.text': 'Entrega ahora este secreto al receptor. No se volverá a mostrar.',
   'webhooks.pending': '{n} pendientes',
+  'webhooks.stopped': 'Detenido por el receptor. Envía una prueba para reanudarlo',
   'webhooks.dropped': '{n} eventos descartados porque había demasiados pendientes',
   'webhooks.deliveries': 'Entregas',
   'webhooks.noDeliveries': 'Todavía no hay entregas.',

@@ -5,6 +5,7 @@ export default {
   'purpose.web': 'Para la web',
   'purpose.web-open': 'Para la web (formatos abiertos)',
   'purpose.small': 'Para mensajería',
+  'purpose.save-space': 'Ahorrar espacio',
   'purpose.lossless': 'Vídeo sin pérdida',
   'purpose.podcast': 'Pódcast',
   'purpose.music-archive': 'Música sin pérdida',

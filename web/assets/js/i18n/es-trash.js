@@ -6,7 +6,7 @@ export default {
   'delete.textForGood': 'Los archivos y sus enlaces se eliminarán definitivamente. Esta acción no se puede deshacer.',
   'delete.textUnknown': 'Los enlaces a los archivos eliminados dejan de funcionar. Puede que no puedas restaurar los archivos desde la papelera.',
   'delete.trashed': 'Movido a la papelera: {name}',
-  'delete.versions': 'Eliminar también las demás versiones y partes. Si no, seguirán en tu biblioteca y en los álbumes compartidos.',
+  'delete.versions': 'Eliminar también las demás versiones y partes. Si no, seguirán en tu biblioteca y en los álbumes compartidos, salvo las que creó una regla.',
   'delete.undo': 'Deshacer',
   'delete.done': 'Eliminado: {name}',
   'delete.title.one': '¿Eliminar este archivo?',

@@ -6,8 +6,6 @@ export const notes = {
   audio_copied: 'El audio se copió sin codificar.',
   track_copied: '{track} se copió sin codificar.',
   copy_interlaced: 'El vídeo sigue entrelazado porque se copió: los reproductores deben desentrelazarlo.',
-  copy_unverified: 'No se pudo comparar el audio copiado con el original.',
-  copy_differs: 'El audio copiado no es idéntico al original.',
   other_programmes: 'Pistas omitidas: {count}. La grabación tiene varios programas y se conserva uno.',
   extra_video: 'Pistas de vídeo adicionales omitidas: {count} ({tracks}). Solo se conserva una.',
   extra_audio: 'Pistas de audio omitidas: {count} ({tracks}). {format} solo admite una.',

@@ -1,0 +1,100 @@
+package proof
+
+import (
+	"bytes"
+	"regexp"
+	"strconv"
+	"strings"
+)
+
+// A frameLog reads what FFmpeg logs while it compares two videos. It keeps 26 bytes for each frame.
+type frameLog struct {
+	in, out frames
+	scores  []float64
+	damaged bool   // a decoder has logged an error
+	partial []byte // line without its end
+}
+
+// frames describes the frames of one video.
+type frames struct {
+	times    []float64 // seconds
+	fields   []byte    // progressive, or the field that comes first
+	traits   map[string]string
+	sideData map[string]bool // kinds
+}
+
+const (
+	progressive = 'P'
+	changing    = "changing" // the value of a trait that is not the same in all frames
+
+	pixelFormat = "pixel format"
+	pixelShape  = "pixel aspect ratio"
+)
+
+var (
+	infoLine   = regexp.MustCompile(`^\[(?:showinfo@)?(original|result) @ \w+\] \[(?:info|warning)\] +(.*)`)
+	frameText  = regexp.MustCompile(`^n: *\d+ pts: *(-?\d{1,15}) .* fmt:(\w+) .*sar:(\S+) s:(\w+) i:([PTB]) `)
+	colourText = regexp.MustCompile(`color_space:(\S+) color_primaries:(\S+) color_trc:(\S+)`)
+	sideText   = regexp.MustCompile(`^side data - ([^:(]{1,80})`)
+	scoreLine  = regexp.MustCompile(`^\[Parsed_metadata_\d+ @ \w+\] \[info\] lavfi\.ssim\.All=(-?\d\.\d+)`)
+	errorLine  = regexp.MustCompile(`^(\[[^\]]+\] )*\[(error|fatal)\] `)
+
+	// encodersOwn matches the side data that describes only how the frames were encoded. Rotation is applied to them.
+	encodersOwn = regexp.MustCompile(`(?i)user data unregistered|pan.?scan|gop timecode|display.?matrix|^afd|active format`)
+	// encodersUUID matches the marks of the user data in which x264, x265 and VideoToolbox name themselves.
+	encodersUUID = regexp.MustCompile(`^(dc45e9bd|2ca2de09|47564adc)-`)
+)
+
+// Write implements [io.Writer].
+func (l *frameLog) Write(p []byte) (int, error) {
+	const longest = 4096 // bytes that are kept of a line
+	for line := range bytes.Lines(p) {
+		l.partial = append(l.partial, line[:min(len(line), longest-len(l.partial))]...)
+		if line[len(line)-1] == '\n' {
+			l.read(string(l.partial))
+			l.partial = l.partial[:0]
+		}
+	}
+	return len(p), nil
+}
+
+func (l *frameLog) read(line string) {
+	if m := infoLine.FindStringSubmatch(line); m != nil && m[1] == "original" {
+		l.in.read(m[2])
+	} else if m != nil {
+		l.out.read(m[2])
+	} else if m := scoreLine.FindStringSubmatch(line); m != nil {
+		score, _ := strconv.ParseFloat(m[1], 64) // the pattern has checked it
+		l.scores = append(l.scores, score)
+	} else if errorLine.MatchString(line) && !strings.Contains(line, "not on whitelist") {
+		l.damaged = true
+	}
+}
+
+func (f *frames) read(text string) {
+	if f.traits == nil {
+		f.traits, f.sideData = map[string]string{}, map[string]bool{}
+	}
+	if m := frameText.FindStringSubmatch(text); m != nil {
+		micros, _ := strconv.ParseFloat(m[1], 64) // the pattern has checked it
+		f.times, f.fields = append(f.times, micros/1e6), append(f.fields, m[5][0])
+		f.note(m[2:], pixelFormat, pixelShape, "frame size")
+	} else if m := colourText.FindStringSubmatch(text); m != nil {
+		f.note(m[1:], "colour matrix", "colour gamut", "transfer curve")
+	} else if _, uuid, ok := strings.Cut(text, "UUID="); ok && !encodersUUID.MatchString(uuid) {
+		f.sideData["of the camera "+uuid[:min(len(uuid), 8)]] = true
+	} else if m := sideText.FindStringSubmatch(text); m != nil && !encodersOwn.MatchString(m[1]) {
+		f.sideData[strings.TrimSpace(m[1])] = true
+	}
+}
+
+// note records the values of some traits.
+func (f *frames) note(values []string, names ...string) {
+	for i, name := range names {
+		if before, seen := f.traits[name]; !seen {
+			f.traits[name] = values[i]
+		} else if before != values[i] {
+			f.traits[name] = changing
+		}
+	}
+}

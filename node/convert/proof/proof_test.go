@@ -1,0 +1,71 @@
+package proof
+
+import (
+	"fmt"
+	"math"
+	"reflect"
+	"strings"
+	"testing"
+
+	"malla/node/ffmpeg"
+	"malla/node/ffmpeg/ffmpegtest"
+	"malla/node/media/mediatest"
+	"malla/node/nodetest/suite"
+)
+
+func TestProofFindsEachDifference(t *testing.T) {
+	suite.Slow(t)
+	r := ffmpegtest.Runner(t)
+	text := mediatest.Write(t, "a.srt", []byte("1\n00:00:00,200 --> 00:00:00,600\nHello\n"))
+	in := ffmpegtest.Make(t, "in.mkv", strings.Fields("-f lavfi -i testsrc2=s=64x48:r=10:d=1,setfield=tff -f lavfi -i sine=d=1 -i "+text+
+		" -map 0 -map 1 -map 1 -map 2 -c:v libx264 -flags:v +ildct -c:a ac3 -c:s copy -disposition:s forced -metadata scene=7")...)
+	info := ffmpegtest.Probe(t, r, in)
+	for want, args := range map[string]string{
+		"":                         "",
+		"audio track 2 is not":     "-c:a:1 ac3 -b:a:1 64k",
+		"lacks audio track 2":      "-map -0:a:1",
+		"audio track 1 has moved":  "-bsf:a:0 setts=ts=TS+200",
+		"subtitle track 1 is not":  "-bsf:s setts=ts=TS+200",
+		"forced":                   "-disposition:s 0",
+		"SCENE":                    "-metadata scene=8",
+		"interlaced":               "-c:v libx264 -vf setfield=prog",
+		"10 frames and the result": "-c:v libx264 -flags:v +ildct -vf trim=end_frame=9",
+		"aspect ratio":             "-aspect 2",
+		"frame size":               "-c:v libx264 -s 32x24",
+	} {
+		t.Run(want, func(t *testing.T) {
+			suite.LongExcept(t, "audio_track_2_is_not", "interlaced")
+			t.Parallel()
+			out := ffmpegtest.Make(t, "out.mkv", strings.Fields("-i "+in+" -map 0 -c copy "+args)...)
+			got, err := Compare(t.Context(), r, ffmpeg.Params{Input: in, Output: out, Info: info}, info, func(ffmpeg.Progress) {})
+			if err != nil || !strings.Contains(got.Difference, want) || want == "" && got.WorstSSIM != 1 {
+				t.Errorf("got %+v and %v, want %q", got, err, want)
+			}
+		})
+	}
+}
+
+func TestQualityIsThatOfTheWorstSecond(t *testing.T) {
+	got := quality([]float64{0, 0.5, 1, 1.5}, []float64{1, 0.5, 0.75, 1})
+	if want := (Evidence{SSIM: 0.8125, WorstSSIM: 0.625, WorstAt: 0.5}); got != want {
+		t.Errorf("got %+v, want %+v", got, want)
+	}
+}
+
+func FuzzFrameLog(f *testing.F) {
+	const frame = " @ 0x1] [info] n: 0 pts: 0 pts_time:0 fmt:yuv420p sar:1/1 s:2x2 i:P iskey:1\n"
+	f.Add("[showinfo@original"+frame+"[showinfo@result"+frame+"[Parsed_metadata_2 @ 0x1] [info] lavfi.ssim.All=0.5\n", uint(40))
+	f.Fuzz(func(t *testing.T, text string, cut uint) {
+		var whole, parts frameLog
+		cut %= uint(len(text) + 1)
+		fmt.Fprint(&whole, text)
+		fmt.Fprint(&parts, text[:cut])
+		fmt.Fprint(&parts, text[cut:])
+		if !reflect.DeepEqual(whole, parts) {
+			t.Errorf("got %+v in two writes, want %+v", parts, whole)
+		}
+		if whole.compare() == nil && math.IsNaN(quality(whole.in.times, whole.scores).WorstSSIM) {
+			t.Error("the quality is no number")
+		}
+	})
+}

@@ -1,0 +1,141 @@
+package rules
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"malla/cluster/state"
+	"malla/node/convert/note"
+	"malla/node/convert/plan"
+	"malla/node/convert/proof"
+	"malla/node/convert/spec"
+	"malla/node/ingest"
+	"malla/node/media"
+	"malla/node/media/mediafile"
+)
+
+// A file is replaced only if its plan changes nothing but the codec, and a comparison of the result finds nothing else either.
+
+// minSavedPercent is how much smaller a result must be to replace its original.
+const minSavedPercent = 20
+
+// ErrNotUpgraded means that some node would replace a file without a verdict.
+var ErrNotUpgraded = state.Errorf(state.Conflict, "Files are replaced once all nodes are upgraded.")
+
+func kept(format string, args ...any) string {
+	return state.OriginalKept + strings.TrimSuffix(fmt.Sprintf(format, args...), ".") + "."
+}
+
+// replacingOptions returns the options with which a preset keeps all of a file, or else why it cannot.
+func replacingOptions(preset state.Preset, m *state.Media) (_ json.RawMessage, objection string, _ error) {
+	request, err := spec.NewRequest(preset.Format, preset.Options)
+	if err != nil {
+		return nil, "", ingest.UserError(err)
+	}
+	info := ingest.InfoOf(m.Content)
+	request, err = spec.Resolve(preset.Format, keepingOptions(request, info))
+	if err == nil {
+		err = plan.New(request, info).Check()
+	}
+	if refusal, ok := errors.AsType[*spec.OptionError](err); ok {
+		why, _, _ := strings.Cut(refusal.Reason, "; ") // the advice is for a single conversion
+		return nil, kept("%s", why), nil
+	}
+	if err != nil {
+		return nil, "", ingest.UserError(err)
+	}
+	options, err := json.Marshal(request.Options)
+	return options, objectionToPlan(plan.New(request, info)), err
+}
+
+// keepingOptions turns off what a conversion usually does to suit more players.
+func keepingOptions(r spec.Request, info media.Info) spec.Options {
+	o := r.Options
+	if r.Format.Kind != media.Video {
+		return o
+	}
+	o.AudioCodec = spec.CopyCodec
+	if r.Video.Codec.Lossless {
+		return o
+	}
+	o.Deinterlace, o.HDR = spec.DeinterlaceNever, spec.HDRKeep
+	film, _ := info.Video()
+	if film.Depth() == "10" {
+		o.VideoBitDepth = 10
+	}
+	// x265 has no interlacing that players understand, and garbles the camera's data in AVCHD.
+	if o.VideoCodec == spec.X265.Name && (film.Interlaced || info.Container == media.MPEGTS && film.Codec == spec.X264.ID) {
+		o.VideoCodec = spec.X264.Name
+	}
+	return o
+}
+
+func objectionToPlan(p plan.Plan) string {
+	switch loss := firstLoss(p.Notes()); {
+	case !mediafile.ListsExtras(p.Input.Container):
+		return kept("malla cannot list all the metadata of %s files", p.Input.Container.Name())
+	case p.Video.Source.Codec == "dvvideo":
+		return kept("only DV stores the date and the time code of each frame")
+	case loss != "":
+		return kept("the result would differ. %s", loss)
+	case p.Format.Kind == media.Audio:
+	case !p.EncodesVideo():
+		return kept("its video has this codec already")
+	case len(p.Video.Filters()) > 0:
+		return kept("its video would need the filter %s", p.Video.Filters()[0])
+	}
+	return ""
+}
+
+func firstLoss(notes []note.Note) string {
+	if i := slices.IndexFunc(notes, func(n note.Note) bool { return n.Lost }); i >= 0 {
+		return notes[i].Text
+	}
+	return ""
+}
+
+// AwaitsVerdict reports whether a job began when all nodes knew verdicts.
+func AwaitsVerdict(v *state.View, j *state.Job) bool {
+	for f := range v.RuleFilesOf(j.Input.Media) {
+		if f.Job == j.ID {
+			return f.Level >= state.FilmLevel
+		}
+	}
+	return false
+}
+
+// A Result is the output of a job that may replace its input.
+type Result struct {
+	Bytes int64
+	Notes []note.Note                    // of the last task
+	Prove func() (proof.Evidence, error) // takes long
+}
+
+// Judge decides whether a result may replace the input of its job. Its errors are those of Prove.
+func Judge(r *state.ConversionRule, j *state.Job, result Result) (*state.Verdict, error) {
+	in, notes := j.Input.Content, slices.Clone(result.Notes)
+	for _, n := range j.DetailedNotes() {
+		notes = append(notes, note.Note(n))
+	}
+	verdict := &state.Verdict{For: state.FileVersion{ID: j.Input.Media, SHA256: in.Blob.SHA256}}
+	if 100*result.Bytes > (100-minSavedPercent)*in.Blob.Size {
+		verdict.Objection = kept("the result has %d %% of its size, and may have at most %d %%", 100*result.Bytes/max(1, in.Blob.Size), 100-minSavedPercent)
+		return verdict, nil
+	}
+	if loss := firstLoss(notes); loss != "" {
+		verdict.Objection = kept("the result differs. %s", loss)
+		return verdict, nil
+	}
+	switch found, err := result.Prove(); {
+	case err != nil:
+		return nil, err
+	case found.Difference != "":
+		verdict.Objection = kept("%s", found.Difference)
+	case in.Kind == string(media.Video) && found.WorstSSIM < r.MinSSIM:
+		verdict.Objection = kept("the SSIM at %d:%02d is %.4f, below the limit of %g", int(found.WorstAt)/60, int(found.WorstAt)%60, found.WorstSSIM, r.MinSSIM)
+	}
+	return verdict, nil
+}
