@@ -35,8 +35,8 @@ func TestVersionsAreSourcesOfOneFilm(t *testing.T) {
 	equal(t, "films", names(a.page("/Items?recursive=true&includeItemTypes=Movie")), "Heat")
 	sources := a.call("POST /Items/"+id+"/PlaybackInfo", "play", object{"DeviceProfile": onlyMP4})["MediaSources"].([]any)
 	equal(t, "sources", len(sources), 2)
-	equal(t, "the first source plays as it is", at(sources[0], "SupportsDirectPlay"), true)
-	for i, format := range []string{"mp4", "mkv"} {
+	equal(t, "the other release, which is only offered, plays as it is", at(sources[1], "SupportsDirectPlay"), true)
+	for i, format := range []string{"mkv", "mp4"} {
 		got := a.want(http.StatusOK, fmt.Sprintf("GET /Videos/%s/stream?static=true&mediaSourceId=%s", id, at(sources[i], "Id")), nil)
 		equal(t, "source is the "+format+" file", bytes.Equal(got, files[format]), true)
 	}
