@@ -53,6 +53,7 @@ func TestVersionsStartOverInABrowser(t *testing.T) {
 			const source = "testsrc2=s=160x90:r=5:d=120"
 			film := e2e.Put(t, ana, "Films/Tide (2020).avi", e2e.Encode(t, "tide.avi", "-f", "lavfi", "-i", source, "-c:v", "mpeg4"))
 			version := e2e.Put(t, ana, "Films/Tide (2020).mp4", e2e.Encode(t, "tide.mp4", "-f", "lavfi", "-i", source))
+			e2e.Sure(ana.Edit(t.Context(), version.ID, httpapi.MediaChange{OriginalID: film.ID}))
 			if err := ana.SetPosition(t.Context(), film.ID, httpapi.Progressed{Seconds: new(40.0)}); err != nil {
 				t.Fatal(err)
 			}
