@@ -83,7 +83,8 @@ func record(r recording, s spec.Request, in plantest.Input) error {
 	for _, n := range planned.Notes() {
 		r.values("note", n.Text)
 	}
-	r.values("needs", planned.NeedBits(), planned.LeastNeeds(), planned.ScalesBitrate(), planned.MayEncodeSoundtrack())
+	r.values("needs", planned.NeedBits(), planned.LeastNeeds(), planned.ScalesBitrate(),
+		planned.Format.Kind == media.Video && !planned.MustCopyAudio() && len(planned.Tracks.Sounds()) > 0)
 	r.values("cost", s.CostClass(), float32(planned.Cost(0)), planned.Units(), planned.TaskMemory(),
 		planned.Memory(32), planned.MinBytes(), planned.GuessBytes())
 	var rounds []plan.Measurement
