@@ -93,7 +93,8 @@ func chunk(kind, content string) []byte {
 
 const (
 	grain  = ",noise=alls=9:allf=t:enable='gte(t,2)'"
-	camera = " -bsf:v h264_metadata=sei_user_data=17ee8c60-f84d-11d9-8cd6-0800200c9a66+MDPM-Harbour"
+	camera = " -x264-params pic-struct=1" + // without a message to join, the filter puts its own after the picture
+		" -bsf:v h264_metadata=sei_user_data=17ee8c60-f84d-11d9-8cd6-0800200c9a66+MDPM-Harbour"
 )
 
 // replace runs the built-in presets on a file, and returns why it was kept. If it was not, it checks that nothing is lost.
