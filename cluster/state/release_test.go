@@ -42,8 +42,10 @@ func buildRelease(t *testing.T, commit string) (program string) {
 	if said, err := archive.CombinedOutput(); err != nil {
 		t.Fatalf("the source of %s: %v\n%s", commit, err, said)
 	}
-	text, err := os.ReadFile("testdata/release/main.go")
-	if err := errors.Join(err, os.Mkdir(filepath.Join(dir, "release"), 0o700), os.WriteFile(filepath.Join(dir, "release", "main.go"), text, 0o600)); err != nil {
+	if err := errors.Join(
+		os.CopyFS(filepath.Join(dir, "release"), os.DirFS("testdata/release")),
+		os.Rename(filepath.Join(dir, "release", "state", "recode.go"), filepath.Join(dir, "cluster", "state", "recode.go")),
+	); err != nil {
 		t.Fatal(err)
 	}
 	program = filepath.Join(dir, "release", "release")
@@ -109,6 +111,9 @@ func compareRelease(t *testing.T, commit string, level int) {
 	program, r, logs := buildRelease(t, commit), suite.Rand(t), 5
 	if suite.All() {
 		logs = 100
+	}
+	if level == lastLevel { // the levels of older fields are released, and cannot change
+		compareFields(t, program, level)
 	}
 	done := map[string]int{}
 	for range logs {

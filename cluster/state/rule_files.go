@@ -170,7 +170,7 @@ type NoteRuleFailure struct {
 }
 
 func (c NoteRuleFailure) level() int {
-	if c.State != "" {
+	if c.State != "" || c.Room != 0 {
 		return FilmLevel
 	}
 	return AutomationLevel

@@ -61,7 +61,12 @@ type AddWebhook struct {
 	Webhook Webhook `json:"webhook"`
 }
 
-func (AddWebhook) level() int { return AutomationLevel }
+func (c AddWebhook) level() int {
+	if c.Webhook.Rest != (Rest{}) {
+		return FilmLevel
+	}
+	return AutomationLevel
+}
 
 func (c AddWebhook) apply(t *tx) (string, error) {
 	w := c.Webhook

@@ -15,11 +15,15 @@ type order struct {
 	Restore []byte // a snapshot to begin with; none: as it is
 	Index   uint64
 	Entry   []byte // of the log, to be applied; none: nothing is
+
+	Command string // the name of a command that is only to be recoded
+	Body    []byte
 }
 
 type answer struct {
 	Outcomes []state.Outcome
 	Snapshot []byte
+	Body     []byte
 	Error    string
 }
 
@@ -31,13 +35,16 @@ func main() {
 			return // nobody asks any more
 		}
 		var a answer
-		var errs [3]error
+		var errs [4]error
 		if o.Restore != nil {
 			st = state.New()
 			errs[0] = st.Restore(bytes.NewReader(o.Restore))
 		}
 		if o.Entry != nil {
 			a.Outcomes, errs[1] = st.ApplyAll(o.Index, o.Entry)
+		}
+		if o.Command != "" {
+			a.Body, errs[3] = state.Recode(o.Command, o.Body)
 		}
 		var text bytes.Buffer
 		errs[2] = st.Snapshot().Write(&text)
