@@ -14,15 +14,13 @@ import (
 	"maps"
 	"sync"
 
-	"github.com/tidwall/btree"
-
 	"malla/cluster/state"
 )
 
 // A Catalog holds the videos of all users at one log index. It never changes.
 type Catalog struct {
-	videos   *btree.Map[state.MediaID, placed]
-	families *btree.Map[string, *family]
+	videos   sortedMap[state.MediaID, placed]
+	families sortedMap[string, *family]
 	shelves  map[shelfKey]*shelf
 	version  uint64 // log index of the last change
 }
@@ -73,9 +71,8 @@ func lock(v *state.View) *index {
 }
 
 func newCatalog() *Catalog {
-	const degree = 16
 	return &Catalog{
-		videos: btree.NewMap[state.MediaID, placed](degree), families: btree.NewMap[string, *family](degree), shelves: map[shelfKey]*shelf{},
+		videos: newSortedMap[state.MediaID, placed](), families: newSortedMap[string, *family](), shelves: map[shelfKey]*shelf{},
 	}
 }
 
@@ -148,7 +145,7 @@ func (x *index) updateVideos(v *state.View, items []*state.Media, gone []state.D
 		return
 	}
 	next := &update{
-		Catalog: &Catalog{videos: old.videos.Copy(), families: old.families.Copy(), shelves: maps.Clone(old.shelves), version: v.Index()},
+		Catalog: &Catalog{videos: copyMap(old.videos), families: copyMap(old.families), shelves: maps.Clone(old.shelves), version: v.Index()},
 		copied:  map[shelfKey]bool{},
 	}
 	var built []*family

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"iter"
 
-	"github.com/tidwall/btree"
-
 	"malla/cluster/state"
 )
 
@@ -60,17 +58,17 @@ type shelfKey struct {
 }
 
 // A shelf holds one owner's entries of one kind, in each order. A nil shelf is empty.
-type shelf [orders]*btree.BTreeG[*Entry]
+type shelf [orders]entryTree
 
 // copy returns a shelf that can be modified without affecting s.
 func (s *shelf) copy() *shelf {
 	next := new(shelf)
 	for o := range orders {
 		if s != nil {
-			next[o] = s[o].Copy()
+			next[o] = copyTree(s[o])
 			continue
 		}
-		next[o] = btree.NewBTreeGOptions(func(a, b *Entry) bool { return o.Compare(a, b) < 0 }, btree.Options{Degree: 16, NoLocks: true})
+		next[o] = newEntryTree(o)
 	}
 	return next
 }
