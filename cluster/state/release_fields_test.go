@@ -21,6 +21,9 @@ func compareFields(t *testing.T, program string, level int) {
 		empty, _ := decoders[name](json.RawMessage("{}"))
 		for _, f := range c.fieldsOf(reflect.TypeOf(empty), name) {
 			cmd := f.value.Interface().(Command)
+			if f.unset {
+				t.Errorf("%s cannot be set: give fieldsOf a value for its type", f.path)
+			}
 			if levelOf(cmd) > level {
 				continue
 			}
@@ -59,6 +62,7 @@ func (r *release) recode(name string, body []byte) []byte {
 type loneField struct {
 	path  string
 	value reflect.Value
+	unset bool // no value was found for it
 }
 
 // fieldsOf returns a value of the type for each field in it, however deep.
@@ -67,23 +71,28 @@ func (c chance) fieldsOf(t reflect.Type, path string) (all []loneField) {
 		for _, f := range c.fieldsOf(inner, path) {
 			outer := reflect.New(t).Elem()
 			put(outer, f.value)
-			all = append(all, loneField{f.path, outer})
+			all = append(all, loneField{f.path, outer, f.unset})
 		}
 	}
 	switch {
 	case t.Kind() == reflect.Func || t.Kind() == reflect.Interface: // a command in another one has its own turn
 		return nil
+	case t == reflect.TypeFor[Limit]():
+		return []loneField{{path: path, value: reflect.ValueOf(AtMost(1))}}
 	case t == reflect.TypeFor[Streams]():
 		wrap(reflect.TypeFor[Stream](), path, func(outer, s reflect.Value) {
 			outer.Set(reflect.ValueOf(StreamsOf(s.Interface().(Stream))))
 		})
 	case t.Kind() == reflect.Pointer:
-		wrap(t.Elem(), path, func(outer, x reflect.Value) { outer.Set(x.Addr()) })
-	case t.Kind() == reflect.Slice && t.Elem().Kind() != reflect.Uint8:
+		wrap(t.Elem(), path, func(outer, x reflect.Value) {
+			outer.Set(reflect.New(t.Elem()))
+			outer.Elem().Set(x)
+		})
+	case t.Kind() == reflect.Slice && t != reflect.TypeFor[json.RawMessage]():
 		wrap(t.Elem(), path, func(outer, x reflect.Value) { outer.Set(reflect.Append(outer, x)) })
 	case t.Kind() == reflect.Struct:
-		for field := range t.Fields() {
-			if field.IsExported() {
+		for _, field := range reflect.VisibleFields(t) {
+			if field.IsExported() && field.Tag.Get("json") != "-" {
 				wrap(field.Type, path+"."+field.Name, func(outer, x reflect.Value) {
 					for i := range outer.NumField() {
 						if t.Field(i).Type == reflect.TypeFor[Command]() {
@@ -102,5 +111,8 @@ func (c chance) fieldsOf(t reflect.Type, path string) (all []loneField) {
 	for try := 0; try < 100 && x.IsZero(); try++ {
 		c.fill(x, "")
 	}
-	return []loneField{{path, x}}
+	if x.IsZero() && t.Kind() == reflect.String { // its choices are all empty
+		x.SetString("x")
+	}
+	return []loneField{{path, x, x.IsZero()}}
 }
