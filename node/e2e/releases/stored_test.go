@@ -43,9 +43,9 @@ func TestOpensWhatEarlierReleasesStored(t *testing.T) {
 			if _, err := alice.Login(t.Context(), "alice", "wonderland 1865"); err != nil {
 				t.Fatal(err)
 			}
-			var now map[string]map[string]any
 			nodetest.Eventually(t, "the mesh is upgraded, and every file is in a folder", func() error {
-				now = storedNow(t, alice)
+				data, _ := e2e.BackupOf(t, alice, false)
+				now := recordsOfBackup(t, data)
 				if level := now["agreements null"]["level"]; level != float64(state.Level) {
 					return fmt.Errorf("the level is %v", level)
 				}
@@ -61,18 +61,23 @@ func TestOpensWhatEarlierReleasesStored(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer was.Close()
-			compareStored(t, records(t, was), now)
+			compareStored(t, records(t, was), storedNow(t, alice))
 		})
 	}
 }
 
 // storedNow returns the records in a backup, whose files must all be whole.
-func storedNow(t *testing.T, admin *httpapi.Client) (now map[string]map[string]any) {
+func storedNow(t *testing.T, admin *httpapi.Client) map[string]map[string]any {
 	t.Helper()
 	data, end := e2e.BackupOf(t, admin, true)
 	if end.Chunks < 20 || len(end.Missing) > 0 {
 		t.Fatalf("not all files are whole: %+v, want Chunks at least 20 and no Missing", end)
 	}
+	return recordsOfBackup(t, data)
+}
+
+func recordsOfBackup(t *testing.T, data []byte) (now map[string]map[string]any) {
+	t.Helper()
 	if _, _, err := backup.Read(bytes.NewReader(data), backup.Visitor{State: func(r io.Reader) error {
 		now = records(t, r)
 		_, err := io.Copy(io.Discard, r)
