@@ -14,12 +14,13 @@ export GOTOOLCHAIN = auto
 
 # The output of `malla version`. The build also works without git or without the git history.
 VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
-LDFLAGS  = -X main.version=$(VERSION)
+LDFLAGS  = -w -X main.version=$(VERSION)
 
 # Only -race needs cgo. Releases are built without it, so that the binary runs on any Linux of its architecture. Everything else
 # uses the same settings and -trimpath, so that lint, build and the tests that start malla share the build cache in any directory.
+# Only debuggers need DWARF, which takes a fifth of that cache. Stack traces and profiles work without it.
 export CGO_ENABLED = 0
-export GOFLAGS := $(GOFLAGS) -trimpath
+export GOFLAGS := $(GOFLAGS) -trimpath -gcflags=all=-dwarf=false
 
 # .ci/install unpacks some tools there.
 export PATH := $(PATH):$(CURDIR)/.cache/tools/bin
