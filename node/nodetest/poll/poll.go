@@ -38,11 +38,12 @@ func UntilTrue(t testing.TB, want string, holds func() bool) {
 // Within is like [Until] with another timeout.
 func Within(t testing.TB, limit time.Duration, want string, check func() error) {
 	t.Helper()
-	deadline, longest := time.Now().Add(limit), 20*time.Millisecond
+	deadline, longest, longestRest := time.Now().Add(limit), 20*time.Millisecond, 250*time.Millisecond
 	if simnet.Of(t) != nil { // a pause is free, but a check is not
-		longest = 100 * time.Millisecond
+		longest, longestRest = 100*time.Millisecond, 0
 	}
 	for checks := 1; ; checks++ {
+		began := time.Now()
 		err := check()
 		if err == nil {
 			return
@@ -53,7 +54,9 @@ func Within(t testing.TB, limit time.Duration, want string, check func() error) 
 		if !time.Now().Before(deadline) {
 			t.Fatalf("want: %s\ngot:  %v\nstopped waiting after %v", want, err, limit)
 		}
-		time.Sleep(min(retry.Backoff{First: time.Millisecond, Max: longest}.After(checks), time.Until(deadline)))
+		pause := retry.Backoff{First: time.Millisecond, Max: longest}.After(checks)
+		rest := min(9*time.Since(began), longestRest) // an expensive check must leave the CPU to the nodes that it waits for
+		time.Sleep(min(max(pause, rest), time.Until(deadline)))
 	}
 }
 
