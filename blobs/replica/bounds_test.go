@@ -15,6 +15,7 @@ import (
 	"malla/blobs"
 	"malla/blobs/blobstest"
 	"malla/blobs/replica"
+	"malla/node/nodetest/suite"
 )
 
 // elsewhere is a mesh of two nodes, seen by the first; answer is the other one.
@@ -115,6 +116,7 @@ func manyChunks(n int) (all [][]byte) {
 }
 
 func TestDrainKeepsToTheRate(t *testing.T) {
+	suite.Slow(t)
 	synctest.Test(t, func(t *testing.T) { // Sleep moves the bubble's clock on: no time passes
 		local := new(blobstest.Memory)
 		for i := range 20 {

@@ -138,6 +138,7 @@ func (l *lying) Write(p []byte) (int, error) {
 }
 
 func TestFailoverAsksASecondHolderBesideASlowOne(t *testing.T) {
+	suite.Slow(t)
 	for _, c := range []struct {
 		name  string
 		after int // bytes
@@ -279,6 +280,7 @@ func TestReadingThroughATinyCache(t *testing.T) {
 }
 
 func TestManyReadersWithoutRoom(t *testing.T) {
+	suite.Slow(t)
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 2, func(cfg *replica.Config) {
 			cfg.Copies = 1

@@ -108,6 +108,7 @@ func (m *mesh) wantAnswers(refs []blobs.Ref, data map[blobs.Ref][]byte) {
 }
 
 func TestRepairRefillsADiskWipedUnderARunningNode(t *testing.T) {
+	suite.Slow(t)
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 5, quick)
 		data := testData(3, 1)
@@ -139,6 +140,7 @@ func TestRepairRefillsADiskWipedUnderARunningNode(t *testing.T) {
 }
 
 func TestReadHealsAFlippedBitOnFiveNodes(t *testing.T) {
+	suite.Slow(t)
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 5, quick)
 		data := testData(2, 1)

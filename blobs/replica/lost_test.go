@@ -206,6 +206,7 @@ func TestLossWaitsForAFormerNode(t *testing.T) {
 }
 
 func TestLostManifestIsRebuilt(t *testing.T) {
+	suite.Slow(t)
 	simnet.Run(t, func(t *testing.T) {
 		var lost noted
 		m := newMesh(t, 3, func(cfg *replica.Config) { cfg.Losses = &lost })

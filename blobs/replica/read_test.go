@@ -54,6 +54,7 @@ func TestReadWorksOnEveryNode(t *testing.T) {
 }
 
 func TestReadingWithoutACacheOrRoom(t *testing.T) {
+	suite.Slow(t)
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 4, func(cfg *replica.Config) {
 			cfg.Copies = 2
@@ -435,6 +436,7 @@ func TestWriteToAndFill(t *testing.T) {
 }
 
 func TestFilesOfChunksAreNotCopied(t *testing.T) {
+	suite.Slow(t)
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 6, func(cfg *replica.Config) { cfg.Copies = 1 })
 		data := blobstest.Bytes(2*blobs.ChunkSize+5, 1)

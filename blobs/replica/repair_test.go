@@ -145,6 +145,7 @@ func (m *mesh) waitRounds(n int) {
 }
 
 func TestRepairFindsAStandInForAFullHolder(t *testing.T) {
+	suite.Slow(t)
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 4, quick)
 		oldRef, old := m.nodes[0].store(testData(2, 1))

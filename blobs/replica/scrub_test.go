@@ -39,6 +39,7 @@ func scrubbing(t *testing.T, r *replica.Replica) (stop func()) {
 }
 
 func TestScrubFindsAFlippedBitAndHealsIt(t *testing.T) {
+	suite.Slow(t)
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 3, func(cfg *replica.Config) { cfg.ScrubEvery, cfg.Every = time.Second, time.Hour })
 		data := testData(3, 1)

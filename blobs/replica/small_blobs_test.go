@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"malla/blobs"
+	"malla/node/nodetest/suite"
 )
 
 // blobOf is a blob of so many bytes, none of which are anywhere.
@@ -119,6 +120,7 @@ func TestNamesAreThoseOfTheState(t *testing.T) {
 
 // TestNamesOfSmallFilesTakeLittleMemory: a library has millions.
 func TestNamesOfSmallFilesTakeLittleMemory(t *testing.T) {
+	suite.Slow(t)
 	inUse := func() int64 {
 		runtime.GC()
 		var m runtime.MemStats

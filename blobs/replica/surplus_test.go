@@ -10,6 +10,7 @@ import (
 	"malla/blobs"
 	"malla/blobs/blobstest"
 	"malla/blobs/replica"
+	"malla/node/nodetest/suite"
 )
 
 // surplusCopy stores a file in a mesh of four. It returns its chunk, a holder, and the node with a fourth copy.
@@ -73,6 +74,7 @@ func TestSurplusStaysIfAnotherNodeHasJustReliedOnIt(t *testing.T) {
 }
 
 func TestSurplusExcludesAllChunksOfAPinnedFile(t *testing.T) {
+	suite.Slow(t)
 	var pinned []blobs.Blob
 	simulate(t, 2, func(cfg *replica.Config) {
 		unhurried(cfg)

@@ -8,9 +8,11 @@ import (
 	"malla/blobs/blobstest"
 	"malla/blobs/replica"
 	"malla/node/nodetest/simnet"
+	"malla/node/nodetest/suite"
 )
 
 func TestUncopiedFindsBlobsThatLackCopies(t *testing.T) {
+	suite.Slow(t)
 	simnet.Run(t, func(t *testing.T) {
 		m := newMesh(t, 3, func(cfg *replica.Config) { cfg.Copies = 2 })
 		half := blobstest.Bytes(blobs.ChunkSize, 1)

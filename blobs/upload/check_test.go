@@ -9,9 +9,11 @@ import (
 
 	"malla/blobs"
 	"malla/blobs/blobstest"
+	"malla/node/nodetest/suite"
 )
 
 func TestCheckFindsWhatIsWrong(t *testing.T) {
+	suite.Slow(t)
 	d, dir := newFolder(t), t.TempDir()
 	s := openStore(t, d, dir)
 	ids := map[string]string{} // what is to become of it -> upload

@@ -15,6 +15,7 @@ import (
 
 	"malla/blobs"
 	"malla/blobs/blobstest"
+	"malla/node/nodetest/suite"
 )
 
 // A folder is a Dest that keeps chunks as files and fails when told to.
@@ -193,6 +194,7 @@ func TestWriteCutsIntoChunks(t *testing.T) {
 }
 
 func TestRefusedWriteLeavesNothing(t *testing.T) {
+	suite.Slow(t)
 	const size = 3*blobs.ChunkSize + 5
 	broken := errors.New("the line broke")
 	data := blobstest.Bytes(size, 2)

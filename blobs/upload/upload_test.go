@@ -44,6 +44,7 @@ func offset(t testing.TB, s *Store, id string) int64 {
 }
 
 func TestUploadGoesOnAfterEachRestart(t *testing.T) {
+	suite.Slow(t)
 	const size = 3*blobs.ChunkSize + 4321
 	data := blobstest.Bytes(size, 1)
 	d, dir := newFolder(t), t.TempDir()
@@ -209,6 +210,7 @@ func TestOffsetMovesBackAfterAFailedSpread(t *testing.T) {
 }
 
 func TestOffsetKeepsAcknowledgedBytes(t *testing.T) {
+	suite.Slow(t)
 	const size = blobs.ChunkSize + 1000
 	data := blobstest.Bytes(size, 1)
 	for _, restart := range []bool{false, true} {

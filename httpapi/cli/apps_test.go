@@ -6,9 +6,11 @@ import (
 	"testing"
 
 	"malla/node/nodetest"
+	"malla/node/nodetest/suite"
 )
 
 func TestConnectingAJellyfinApp(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	nd, s := nodetest.New(t, 1).Node(0), newShell(t)
 	nd.Set(nd.Admin(), map[string]any{"jellyfin": false})

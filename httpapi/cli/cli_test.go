@@ -90,6 +90,7 @@ func tone(seconds float64, pitch float64) []byte {
 }
 
 func TestFileLifecycle(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	node := nodetest.New(t, 1).Node(0)
 	s := newShell(t)
@@ -410,6 +411,7 @@ func TestCanceledJob(t *testing.T) {
 
 // People delete the original of a file that is there already.
 func TestPutSendsAgainWhatCannotBeRead(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	node := nodetest.New(t, 1).Node(0)
 	s := newShell(t)

@@ -49,6 +49,7 @@ func TestFaultOfTheNodeDoesNotBlameTheFile(t *testing.T) {
 }
 
 func TestFaultOfAWaitingProbeDoesNotBlameTheFile(t *testing.T) {
+	suite.Slow(t)
 	r := ffmpegtest.New(t, ffmpeg.Config{Tools: ffmpegtest.Scripted(t, "", `exec sleep 60`), Limits: ffmpeg.Limits{Probe: 300 * time.Millisecond}})
 	if _, err := r.Probe(t.Context(), ffmpegtest.Make(t, "a.mkv", ffmpegtest.FilmArgs...)); !errors.Is(err, ffmpeg.ErrBusy) {
 		t.Errorf("got %v, want %v", err, ffmpeg.ErrBusy)

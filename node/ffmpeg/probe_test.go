@@ -159,6 +159,7 @@ func TestProbeThatIsSlowIsStopped(t *testing.T) {
 
 // Shops say in the place of the codec that a song or a book is encrypted.
 func TestCopyProtectedFilesAreRefused(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	r := ffmpegtest.Runner(t)
 	song := mediatest.Read(t, ffmpegtest.Make(t, "a.m4a", "-f", "lavfi", "-i", "sine=duration=0.2"))

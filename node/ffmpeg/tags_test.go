@@ -128,6 +128,7 @@ func TestOtherTagsFillGaps(t *testing.T) {
 
 // A large cover in an APEv2 tag made a song seem longer.
 func TestTagsAreNoSound(t *testing.T) {
+	suite.Slow(t)
 	t.Parallel()
 	r := ffmpegtest.Runner(t)
 	song := mediatest.Read(t, ffmpegtest.Make(t, "a.mp3", ffmpegtest.With(ffmpegtest.ToneArgs, "-id3v2_version", "0")...))

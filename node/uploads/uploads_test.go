@@ -80,6 +80,7 @@ func TestAnotherNodeTakesOver(t *testing.T) {
 }
 
 func TestRestartKeepsTheUnfinishedEnd(t *testing.T) {
+	suite.Slow(t)
 	for _, level := range []int{state.PlaceLevel, state.Level} {
 		_, a, _, _, id := begun(t, level)
 		a.restart()
@@ -104,6 +105,7 @@ type readerFunc func()
 func (f readerFunc) Read([]byte) (int, error) { f(); return 0, io.EOF }
 
 func TestRecordIsSavedEvery64MiB(t *testing.T) {
+	suite.Slow(t)
 	m := newMesh(t, 2, state.Level)
 	a, b := m.nodes[0], m.nodes[1]
 	id := a.create(100 * chunk)
@@ -157,6 +159,7 @@ func TestWithoutALeaderNothingIsLostOrCalledUnknown(t *testing.T) {
 }
 
 func TestRecordIsCreatedLater(t *testing.T) {
+	suite.Slow(t)
 	for name, begin := range map[string]func(t *testing.T) (*mesh, string){
 		"during an upgrade": func(t *testing.T) (*mesh, string) {
 			m, a, b, _, id := begun(t, state.PlaceLevel)
@@ -222,6 +225,7 @@ func TestRecordOfAHugeUploadTakesSeveralCommands(t *testing.T) {
 }
 
 func TestTakeoverLeavesChunksToTheNewHandler(t *testing.T) {
+	suite.Slow(t)
 	for _, forgotten := range []bool{false, true} {
 		m, a, b, _, id := begun(t, state.Level)
 		a.die()

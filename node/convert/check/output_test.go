@@ -11,6 +11,7 @@ import (
 	"malla/node/ffmpeg"
 	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/media"
+	"malla/node/nodetest/suite"
 )
 
 func TestCheckOutputComparesWithTheRequest(t *testing.T) {
@@ -84,6 +85,7 @@ func TestCheckOutputFindsWhatIsMissing(t *testing.T) {
 }
 
 func TestCheckOutputFindsTheWrongFile(t *testing.T) {
+	suite.Slow(t)
 	r := ffmpegtest.Runner(t)
 	in := ffmpegtest.Probe(t, r, ffmpegtest.Film(t))
 	tone := ffmpegtest.Probe(t, r, ffmpegtest.Song(t))

@@ -99,6 +99,7 @@ func cancelKills(t *testing.T, r *ffmpeg.Runner, p Task) {
 }
 
 func TestRunConfinesTheChild(t *testing.T) {
+	suite.Slow(t)
 	if runtime.GOOS != "linux" {
 		t.Skip("there is no /proc")
 	}
