@@ -15,6 +15,7 @@ import (
 	"malla/cluster/state"
 	"malla/cluster/transport"
 	"malla/httpapi"
+	"malla/httpapi/auth"
 	"malla/node/ffmpeg"
 	"malla/node/folders"
 	"malla/node/metadata"
@@ -83,6 +84,7 @@ type Config struct {
 	FixedLoad  *cluster.Load     // replaces the measured load of the machine, for tests; nil: measure
 	Processors int               // replaces the number of processors, for tests; 0: count them
 	Watch      folders.WatchFunc // reports changes in served folders, for tests; nil: the system does
+	Passwords  auth.Cost         // cost of password hashing, for tests; zero: the default
 
 	Version string
 	Logger  *slog.Logger

@@ -17,7 +17,7 @@ import (
 // import more. A new arrow is a decision to argue for in its commit.
 var mayImport = map[string][]string{
 	"":                      {"node", "node/cli", "httpapi/cli"}, // main; node for Conversions and LocalURL
-	"node":                  {"node/rules", "node/webhooks", "httpapi/api", "node/joining", "cluster/joincode", "node/ingest", "node/intros", "node/organizer", "node/cuesheet", "node/metadata", "node/lockout", "node/offline", "node/uploads", "node/library", "node/library/naming", "node/writeback", "node/folders", "httpapi/dlna", "httpapi/jellyfin", "node/ssdp", "blobs/inplace", "node/previews", "node/stream", "node/convert/worker", "node/ffmpeg", "node/media", "node/certs", "cluster", "cluster/spill", "cluster/state", "cluster/raftlog", "cluster/schedule", "cluster/transport", "blobs", "blobs/disk", "blobs/upload", "blobs/replica", "httpapi", "httpapi/backup", "web", "cluster/cgroup", "blobs/files", "cluster/tracing", "node/convert", "node/convert/encode", "node/convert/spec"},
+	"node":                  {"node/rules", "node/webhooks", "httpapi/api", "httpapi/auth", "node/joining", "cluster/joincode", "node/ingest", "node/intros", "node/organizer", "node/cuesheet", "node/metadata", "node/lockout", "node/offline", "node/uploads", "node/library", "node/library/naming", "node/writeback", "node/folders", "httpapi/dlna", "httpapi/jellyfin", "node/ssdp", "blobs/inplace", "node/previews", "node/stream", "node/convert/worker", "node/ffmpeg", "node/media", "node/certs", "cluster", "cluster/spill", "cluster/state", "cluster/raftlog", "cluster/schedule", "cluster/transport", "blobs", "blobs/disk", "blobs/upload", "blobs/replica", "httpapi", "httpapi/backup", "web", "cluster/cgroup", "blobs/files", "cluster/tracing", "node/convert", "node/convert/encode", "node/convert/spec"},
 	"node/cli":              {"node", "node/demo", "cluster/cgroup", "httpapi/cli", "httpapi/api", "blobs/files", "cluster/state"}, // httpapi/cli for what all commands share; the rest for temporary nodes
 	"node/library/sidecar":  {"node/media"},                                                                                        // for texts in old encodings
 	"node/library/catalog":  {"cluster/state", "blobs", "node/library/classify", "node/library/naming", "node/library/sidecar"},
@@ -51,7 +51,7 @@ var mayImport = map[string][]string{
 	"node/certs":       {"cluster/state"},
 	"node/ffmpeg":      {"node/media", "cluster/cgroup", "node/sandbox"},
 	"node/media":       {}, // what is in a file, for whoever has its bytes
-	"node/nodetest":    {"node", "httpapi", "cluster", "cluster/state", "cluster/transport", "node/ffmpeg/ffmpegtest", "node/folders", "blobs/inplace", "node/ports", "node/nodetest/logfile", "node/nodetest/poll", "node/nodetest/ramdir", "node/nodetest/simnet"},
+	"node/nodetest":    {"node", "httpapi", "httpapi/auth", "cluster", "cluster/state", "cluster/transport", "node/ffmpeg/ffmpegtest", "node/folders", "blobs/inplace", "node/ports", "node/nodetest/logfile", "node/nodetest/poll", "node/nodetest/ramdir", "node/nodetest/simnet"},
 	"httpapi": withRoutes("httpapi/*", "cluster/joincode", "blobs/files", "blobs/upload", "web", "cluster/tracing",
 		"node/organizer", "node/uploads", "node/lockout", "node/writeback"), // node/ for programs that have no node; web for texts that go packed and the page of a link
 	"httpapi/endpoint": {"httpapi/api", "httpapi/auth", "httpapi/openapi", "httpapi/transfer",

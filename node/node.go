@@ -473,6 +473,7 @@ func (n *Node) openAPI() error {
 		Seated:         n.cluster.VoterReady,
 		Backup:         n.backup,
 		Imports:        n.importer.CanImport,
+		Passwords:      n.cfg.Passwords,
 		Room:           n.freeSpace,
 		Uncopied:       n.Uncopied,
 		Browse:         n.browse,

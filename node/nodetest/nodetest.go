@@ -24,6 +24,7 @@ import (
 
 	"malla/cluster"
 	"malla/httpapi"
+	"malla/httpapi/auth"
 	"malla/node"
 	"malla/node/ffmpeg/ffmpegtest"
 	"malla/node/nodetest/logfile"
@@ -117,8 +118,8 @@ func (m *Mesh) Add(changes ...func(i int, cfg *node.Config)) *Node {
 	return nd
 }
 
-// Config returns the configuration for a test node: free loopback ports, short timeouts, and data
-// in a temporary directory.
+// Config returns the configuration for a test node: free loopback ports, short timeouts, cheap
+// password hashes, and data in a temporary directory.
 func Config(t testing.TB, name string) node.Config {
 	t.Helper()
 	cfg := node.Defaults()
@@ -129,6 +130,7 @@ func Config(t testing.TB, name string) node.Config {
 	cfg.DLNA = node.NoTelevisions // DLNA would announce the node on this machine's networks
 	cfg.Data = filepath.Join(ramdir.New(t), name)
 	cfg.Name, cfg.Secret, cfg.Slots, cfg.Reserve = name, Secret, 2, 64<<20
+	cfg.Passwords = auth.Cost{Memory: 64, Passes: 1, Lanes: 1}
 	cfg.Timing.Network = cluster.LAN // a busy machine must not look distant
 	cfg.Timing.Raft = 500 * time.Millisecond
 	cfg.Timing.Probe = 500 * time.Millisecond
