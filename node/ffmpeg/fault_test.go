@@ -57,6 +57,7 @@ func TestFaultOfAWaitingProbeDoesNotBlameTheFile(t *testing.T) {
 }
 
 func TestFaultPostponesAnIndex(t *testing.T) {
+	suite.Slow(t)
 	path := ffmpegtest.Make(t, "a.mkv", ffmpegtest.FilmArgs...)
 	info := ffmpegtest.Probe(t, ffmpegtest.Runner(t), path)
 	if x, err := ffmpegtest.WithProbe(t, `kill -KILL $$`).Index(t.Context(), path, info); !errors.Is(err, ffmpeg.ErrBusy) {

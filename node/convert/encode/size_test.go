@@ -113,6 +113,7 @@ func TestVideoBitrateInTwoPasses(t *testing.T) {
 }
 
 func TestSizePassLeavesNothingWhenCanceled(t *testing.T) {
+	suite.Slow(t)
 	r := ffmpegtest.Runner(t)
 	p := slowFilm(t, r)
 	p.Request = spectest.To(p.Request.Format.Name, spec.Options{VideoBitrate: 500_000})
