@@ -60,6 +60,7 @@ type peer struct {
 	load   Load
 	loadAt time.Time
 
+	heardAt    time.Time // its last sign of life while it is [peer.unprobed]; zero otherwise
 	connection Connection
 }
 
@@ -96,21 +97,9 @@ func (t *peerTable) markAlive(id state.NodeID, m meta, gossip string) {
 		p.loadAt = time.Now()
 		p.connection.samples, p.connection.pings = 0, 0 // it may have moved
 	}
-	p.meta, p.gossip = m, gossip
+	p.meta, p.gossip, p.heardAt = m, gossip, time.Time{}
 	t.mu.Unlock()
 	t.changed.notify()
-}
-
-// updateAddress records that a node advertises a new address. Memberlist accepts that only after
-// giving up on the old address, but the link can use the new one at once, because dialing the wrong
-// address fails safely. Addresses from earlier epochs are ignored: they come from nodes with stale
-// information.
-func (t *peerTable) updateAddress(id state.NodeID, m meta, gossip string) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if p := t.peers[id]; p != nil && m.epoch > p.meta.epoch {
-		p.meta, p.gossip, p.seq = m, gossip, 0
-	}
 }
 
 // setDuplicate records that this node's ID was seen at another address.
@@ -131,11 +120,15 @@ func (t *peerTable) duplicate() (peerAddr string, seen bool) {
 	return t.duplicateAddr, t.duplicateAddr != ""
 }
 
-// markGone records that a node has left or died.
+// markGone records that the process with the metadata m has left or died.
 func (t *peerTable) markGone(id state.NodeID, m meta) {
 	t.mu.Lock()
-	if p := t.peers[id]; p != nil {
-		p.state, p.since = Dead, time.Now()
+	switch p := t.peers[id]; {
+	case p == nil:
+	case p.state == Alive && m.epoch < p.meta.epoch: // the node has moved
+		p.heardAt = time.Now()
+	default:
+		p.state, p.since, p.heardAt = Dead, time.Now(), time.Time{}
 		if m.leaving && m.epoch == p.meta.epoch {
 			p.state = Left
 		}

@@ -17,8 +17,8 @@ const pingPeriod = 10 * time.Second
 
 // pingTracker records when nodes last answered a ping. Gossip needs several seconds to declare a
 // node dead, and the dashboard should not report a healthy mesh meanwhile: with pings it shows a
-// dead node after 1.2 s instead of 4.6 s. Nothing else relies on pings, because a busy node is also
-// slow to answer.
+// dead node after 1.2 s instead of 4.6 s. Nothing else relies on this record, because a busy node is
+// also slow to answer.
 type pingTracker struct {
 	mu          sync.Mutex // guards the fields below
 	requestedAt time.Time  // when pings were last requested
@@ -75,7 +75,25 @@ func (e *pingTracker) unresponsive(living []peer, patience time.Duration, now ti
 // maxMeasured is the number of nodes whose distance is measured at a time.
 const maxMeasured = 4
 
-// pingPeers pings all live nodes while pings are requested, and new ones to measure their distance.
+// peersToPing returns all live nodes while pings are requested. Otherwise it returns those that
+// memberlist does not probe, and a few new ones, to measure their distance.
+func (g *gossip) peersToPing() []peer {
+	all := g.table.livePeers()
+	if g.pings.wanted(time.Now()) {
+		return all
+	}
+	var unprobed, unmeasured []peer
+	for _, p := range all {
+		if p.unprobed() {
+			unprobed = append(unprobed, p)
+		} else if p.meta.id != g.id && p.connection.needsPings() && len(unmeasured) < maxMeasured {
+			unmeasured = append(unmeasured, p)
+		}
+	}
+	return slices.Concat(unprobed, unmeasured)
+}
+
+// pingPeers pings [gossip.peersToPing] until ctx ends.
 func (g *gossip) pingPeers(ctx context.Context) {
 	ticker := time.NewTicker(g.timing.Probe / 2)
 	defer ticker.Stop()
@@ -87,12 +105,8 @@ func (g *gossip) pingPeers(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		}
-		all := g.table.livePeers()
-		if !g.pings.wanted(time.Now()) {
-			all = slices.DeleteFunc(all, func(p peer) bool { return p.meta.id == g.id || !p.connection.needsPings() })
-			all = all[:min(len(all), maxMeasured)]
-		}
-		for _, p := range all {
+		g.dropSilent()
+		for _, p := range g.peersToPing() {
 			addr, err := netip.ParseAddrPort(p.gossip)
 			if p.meta.id == g.id || err != nil {
 				continue
@@ -101,6 +115,7 @@ func (g *gossip) pingPeers(ctx context.Context) {
 				took, err := g.list().Ping(string(p.meta.id), net.UDPAddrFromAddrPort(addr))
 				g.table.update(p.meta.id, func(p *peer) { p.connection.recordPing(err) })
 				if err == nil {
+					g.table.update(p.meta.id, (*peer).heard)
 					g.pings.recordReply(p.meta.id, time.Now())
 					g.recordRoundTrip(p.meta.id, max(0, took))
 				}
