@@ -74,7 +74,11 @@ func (a *API) waitAs(level api.Consistency, r *http.Request) error {
 // Refresh updates the call's view to include every confirmed change. A handler calls it before
 // reporting that something does not exist, because another node may have just created it.
 func (c *call) Refresh() error {
-	ctx, cancel := context.WithTimeout(c.r.Context(), time.Second)
+	patience := time.Second
+	if c.r.Method != http.MethodGet && c.r.Method != http.MethodHead && c.api.cfg.Mesh.Ready() == nil {
+		patience = maxIndexLag // a change has to wait for a busy mesh anyway
+	}
+	ctx, cancel := context.WithTimeout(c.r.Context(), patience)
 	defer cancel()
 	if _, err := c.api.cfg.Proposer.ReadIndex(ctx); err != nil {
 		if c.api.cfg.Offline() {
