@@ -72,12 +72,17 @@ func (a *API) waitAs(level api.Consistency, r *http.Request) error {
 }
 
 // Refresh updates the call's view to include every confirmed change. A handler calls it before
-// reporting that something does not exist, because another node may have just created it.
+// reporting that something does not exist, because another node may have just created it. A change
+// waits longer than a read, because it has to wait for a busy mesh anyway.
 func (c *call) Refresh() error {
-	patience := time.Second
-	if c.r.Method != http.MethodGet && c.r.Method != http.MethodHead && c.api.cfg.Mesh.Ready() == nil {
-		patience = maxIndexLag // a change has to wait for a busy mesh anyway
+	reads := c.r.Method == http.MethodGet || c.r.Method == http.MethodHead || c.r.Method == "PROPFIND"
+	if reads || c.api.cfg.Mesh.Ready() != nil {
+		return c.refreshWithin(time.Second)
 	}
+	return c.refreshWithin(maxIndexLag)
+}
+
+func (c *call) refreshWithin(patience time.Duration) error {
 	ctx, cancel := context.WithTimeout(c.r.Context(), patience)
 	defer cancel()
 	if _, err := c.api.cfg.Proposer.ReadIndex(ctx); err != nil {

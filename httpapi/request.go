@@ -62,7 +62,7 @@ func (c *call) Admit() error {
 
 func (c *call) CatchUp() {
 	if c.api.cfg.Mesh.Ready() == nil {
-		_ = c.Refresh() // on error, use the local state
+		_ = c.refreshWithin(time.Second) // on error, use the local state
 	}
 }
 

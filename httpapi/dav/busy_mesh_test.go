@@ -25,4 +25,5 @@ func TestBusyMeshDelaysAChangeButNotARead(t *testing.T) {
 	r.DAV(key, "PUT", "a.txt", "text").Want(201)
 	r.DAV(key, "COPY", "a.txt", "", "Destination", "/dav/b.txt").Want(201)
 	r.DAV(key, "GET", "c.txt", "").Want(503)
+	r.DAV(key, "PROPFIND", "c.txt", "", "Depth", "0").Want(503)
 }
