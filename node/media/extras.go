@@ -12,3 +12,9 @@ const (
 	MaxExtraBytes = 64 << 10 // of one that is read
 	MaxExtras     = 4096
 )
+
+// CameraFile is the name of the attached file in which Matroska keeps the data tracks and other blocks of an MP4.
+const CameraFile = "camera.mov"
+
+// MaxCameraData is the largest size of that file in bytes. An iPhone fills it in two hours.
+const MaxCameraData = 32 << 20

@@ -35,3 +35,10 @@ func Extras(f io.ReaderAt, size int64, c media.Container) ([]media.Extra, error)
 	extraWalkers[c](x)
 	return x.All, x.File.Err
 }
+
+// CameraData returns the content of [media.CameraFile] for an MP4 or MOV. See [mp4.CameraData].
+func CameraData(f io.ReaderAt, size int64) (data []byte, ok bool) {
+	r := binio.NewBuffered(f, size)
+	defer r.Release()
+	return mp4.CameraData(r)
+}

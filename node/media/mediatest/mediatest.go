@@ -97,6 +97,11 @@ func Displayed(film []byte, a, b, c, d int32) []byte {
 	return film
 }
 
+// WithDataTrack turns the subtitles of an MP4 into a data track in the given format, such as the mebx of iPhones.
+func WithDataTrack(film []byte, format string) []byte {
+	return []byte(strings.NewReplacer("\x00sbtl", "\x00meta", "tx3g", format).Replace(string(film)))
+}
+
 // Turned is an MP4 that is shown a quarter turned to the left.
 func Turned(film []byte) []byte { return Displayed(film, 0, -1, 1, 0) }
 

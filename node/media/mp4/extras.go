@@ -1,10 +1,12 @@
 package mp4
 
 import (
+	"bytes"
 	"path"
 	"slices"
 	"strings"
 
+	"malla/node/media/internal/binio"
 	"malla/node/media/internal/demux"
 	"malla/node/media/tagmap"
 )
@@ -23,10 +25,9 @@ var structure = map[string]string{
 	sampleEntry: "avcC hvcC av1C vpcC esds d263 glbl pasp colr fiel btrt mdcv clli wave chan dac3 dec3 dOps dfLa alac damr pcmC",
 }
 
-const (
-	sampleEntry    = "entry"
-	paddingChecked = 4096 // bytes at its start
-)
+const sampleEntry = "entry"
+
+func isPadding(kind string) bool { return kind == "free" || kind == "skip" || kind == "wide" }
 
 // idleBoxes have the values with which phones say that a video is nothing special.
 var idleBoxes = map[string]string{"SDLN": "SEQ_PLAY", "smrd": "TRUEBLUE"}
@@ -49,13 +50,33 @@ func (w extraWalker) each(where string, a box, visit func(name string, b box)) {
 		case !ok:
 			w.Bytes(path.Join(where, "trailer"), at, a.to)
 			return
-		case b.kind != "free" && b.kind != "skip" && b.kind != "wide":
+		case !isPadding(b.kind):
 			visit(path.Join(where, b.kind), b)
-		case string(w.File.Read(b.from, 8)) != "IsoMedia": // GPAC names itself there, but dashcams store their route
-			w.Bytes(path.Join(where, b.kind), b.from, min(b.to, b.from+paddingChecked))
+		case !isBlank(w.File, b): // dashcams store their route there
+			w.Unread(path.Join(where, b.kind))
 		}
 		at = b.to
 	}
+}
+
+// isBlank reports whether padding repeats one byte, or has only the name of GPAC, or the defaults of the fragments in which
+// an iPhone has recorded.
+func isBlank(r *binio.Reader, a box) bool {
+	const longestName = 128
+	if string(r.Read(a.from, 8)) == "IsoMedia" && a.to-a.from <= longestName {
+		return true
+	}
+	if all, ok := boxesIn(r, a.from, a.to); ok && !slices.ContainsFunc(all, func(b box) bool { return b.kind != "trex" && b.kind != "mehd" }) {
+		return true
+	}
+	filler := r.Read(a.from, 1)
+	for at := a.from; at < a.to; at += binio.PageSize {
+		n := int(min(binio.PageSize, a.to-at))
+		if bytes.Count(r.Read(at, n), filler) != n {
+			return false
+		}
+	}
+	return true
 }
 
 func (w extraWalker) enter(where string, a box) {
@@ -71,6 +92,7 @@ func (w extraWalker) enter(where string, a box) {
 		case slices.Contains(known, b.kind) && structure[b.kind] != "":
 			w.enter(name, b)
 		case slices.Contains(known, b.kind), idleBoxes[b.kind] != "" && string(content(w.File, b)) == idleBoxes[b.kind]:
+		case a.kind == sampleEntry && b.kind == "clap" && isWholeFrame(w.File, a, b):
 		case a.kind == "stbl" && b.kind == "stsd":
 			w.each(name, box{from: b.from + 8, to: b.to}, w.entry)
 		case a.kind == "meta" && b.kind == "ilst":
@@ -85,15 +107,25 @@ func (w extraWalker) enter(where string, a box) {
 	})
 }
 
-// entry enters the boxes after the fixed fields of a sample entry.
+// entry enters the boxes after the fixed fields of a sample entry. That of a data track says what its samples mean.
 func (w extraWalker) entry(name string, b box) {
-	switch w.handler {
-	case "vide":
-		w.enter(path.Dir(name), box{sampleEntry, b.from + 78, b.to})
-	case "soun":
+	switch {
+	case isCameraHandler(w.handler):
+		w.Bytes(name, b.from, b.to)
+	case w.handler == "vide":
+		w.enter(path.Dir(name), box{sampleEntry, b.from + videoEntrySize, b.to})
+	case w.handler == "soun":
 		version := min(fieldAt(w.File, b, 8)>>16, 2)
 		w.enter(path.Dir(name), box{sampleEntry, b.from + []int64{28, 44, 64}[version], b.to})
 	}
+}
+
+// isWholeFrame reports whether the clean aperture among the boxes of a sample entry crops nothing.
+func isWholeFrame(r *binio.Reader, boxes, clap box) bool {
+	const sizeAt = 24
+	size := fieldAt(r, boxes, sizeAt-videoEntrySize)
+	field := func(n int64) uint64 { return fieldAt(r, clap, 4*n) } // of the fractions for width, height and their offsets
+	return field(0) == size>>16*field(1) && field(2) == size&0xffff*field(3) && field(4) == 0 && field(6) == 0
 }
 
 // item adds the values of a tag, except the pictures and numbers that ffprobe reads.
