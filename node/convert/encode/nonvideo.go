@@ -50,6 +50,7 @@ func nonVideoArgs(a attempt) []string {
 		args = append(args, "-c:t", "copy")
 	}
 	args = append(args, coverArgs(a)...)
+	args = append(args, attachCameraArgs(a)...)
 	args = append(args, tagArgs(a)...)
 	args = append(args, a.withoutGains()...)
 	args = append(args, trackNameArgs(a)...)

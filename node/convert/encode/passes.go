@@ -30,6 +30,10 @@ func (p *passes) write(ctx context.Context, a attempt) error {
 	if err := a.writeTags(); err != nil {
 		return err
 	}
+	defer os.Remove(a.cameraFile())
+	if err := a.writeCameraData(); err != nil {
+		return err
+	}
 	defer os.Remove(a.coverFile())
 	if err := p.encoder.extractCover(ctx, a); err != nil {
 		return err

@@ -19,9 +19,10 @@ type sourceData struct {
 	gapless   media.Gapless
 	cover     media.Stream // replaces the cover that FFmpeg finds, if there is coverData
 	coverData []byte
+	camera    []byte // the content of [media.CameraFile], if it is to be attached
 }
 
-// withSourceData returns the attempt with the tags, the gapless information and the cover of its input.
+// withSourceData returns the attempt with the tags, the gapless information, the cover and the camera data of its input.
 func (e *Encoder) withSourceData(ctx context.Context, a attempt) (attempt, error) {
 	if a.CheckPaths() != nil { // [attempt.validate] will report it
 		return a, nil
@@ -37,6 +38,11 @@ func (e *Encoder) withSourceData(ctx context.Context, a attempt) (attempt, error
 		a.read.stale = mediafile.StaleTags(in, in.Size, a.Info)
 		a.read.gapless = mediafile.ReadGapless(in, in.Size, a.Info)
 	}()
+	if a.plan.AttachesCameraData() {
+		var ok bool
+		a.read.camera, ok = e.readCameraData(in)
+		a.Findings.BadCameraData = !ok
+	}
 	if a.plan.Format.Kind == media.Audio {
 		a.read.cover, a.read.coverData, err = e.runner.RepairCover(ctx, a.Params, in)
 	}

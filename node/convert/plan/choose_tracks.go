@@ -131,6 +131,8 @@ func dataTrack(p Plan, s media.Stream) Track {
 		return droppedTrack(becauseUnsupported)
 	case chapters, s.Codec == media.Timecode && p.Format.Kind == media.Video && p.Format.Container != media.AVI:
 		return Track{Action: Copy, Reason: becauseKeptAsMetadata}
+	case p.AttachesCameraData():
+		return Track{Action: Copy, Reason: becauseAttached}
 	}
 	return droppedTrack(becauseDataTrack)
 }

@@ -32,6 +32,8 @@ type Findings struct {
 	Gapless bool  // the input is a song with gapless information
 	Joined  bool  // the input is malla's lossless copy of a spliced recording
 
+	BadCameraData bool // the input's data tracks cannot be copied
+
 	// LongLeadIn means that a segment could not be decoded cleanly from its keyframe. Decoding then starts
 	// much earlier. Errors that remain are damage in the file, and are only logged.
 	LongLeadIn bool

@@ -10,6 +10,7 @@ var (
 	becauseCompatible      = Reason{"compatible", "the format can hold it as it is"}
 	becauseAsked           = Reason{"asked", "the options ask for that"}
 	becauseKeptAsMetadata  = Reason{"kept_as_metadata", "it becomes chapters or a tag"}
+	becauseAttached        = Reason{"attached", "it becomes part of an attached file"}
 	becauseOtherCodec      = Reason{"other_codec", "the output has another codec"}
 	becauseUnplayable      = Reason{"unplayable", "some players could not play a copy"}
 	becauseUnreliableTimes = Reason{"unreliable_times", "a copy might lose sync"}
@@ -24,5 +25,5 @@ var (
 	becauseOtherProgramme  = Reason{"other_programme", "it belongs to another programme"}
 	becauseEmptyTrack      = Reason{"empty_track", "it is empty"}
 	becauseMergedChannel   = Reason{"merged_channel", "it is a channel of an earlier track"}
-	becauseDataTrack       = Reason{"data_track", "malla keeps no data tracks"}
+	becauseDataTrack       = Reason{"data_track", "the output has no data tracks"}
 )

@@ -3,6 +3,7 @@ package plan
 import (
 	"slices"
 
+	"malla/node/convert/spec"
 	"malla/node/media"
 )
 
@@ -18,6 +19,13 @@ func HasCameraTags(i media.Info) bool {
 // a cover.
 func (p Plan) KeepsCamera(c Tracks) bool {
 	return HasCameraTags(p.Input) && p.Format.Caps.Camera && (p.Format.Container != media.MOV || c.Cover() == nil)
+}
+
+// AttachesCameraData reports whether the output gets [media.CameraFile], if the input has anything for it. That file
+// cannot be trimmed, and the segments of a silent film are joined without attachments.
+func (p Plan) AttachesCameraData() bool {
+	return p.CameraData == spec.AttachCameraData && p.Input.Container == media.MOV && !p.Findings.BadCameraData &&
+		!p.IsTrimmed() && len(keptSounds(p)) > 0
 }
 
 // GainTags lists the ReplayGain and similar tags. They are wrong after loudness normalisation, and

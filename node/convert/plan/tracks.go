@@ -132,6 +132,9 @@ func (t Tracks) WithSounds(sounds []media.Stream) Tracks {
 // IsCaptions reports whether the track is made from the video's closed captions.
 func (t Track) IsCaptions() bool { return t.Index >= media.CaptionTrack.Index }
 
+// IsTelemetry reports whether the track is attached data in a format that FFmpeg knows, as action cameras record it.
+func (t Track) IsTelemetry() bool { return t.Reason == becauseAttached && t.Codec == media.AnyFile }
+
 // AsEncoded returns the tracks with those of some kinds encoded instead of copied.
 func (t Tracks) AsEncoded(kinds ...string) Tracks {
 	t = slices.Clone(t)

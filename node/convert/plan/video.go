@@ -72,10 +72,10 @@ func (v Video) TenBit() bool {
 		(v.Codec.Name == spec.X265.Name || v.Codec.Name == spec.VP9.Name)
 }
 
-// encoded returns the video with the pixel format and the size that a lossy encoder gives it.
+// encoded returns the video with the pixel format, the size and the HDR data that a lossy encoder gives it.
 func (v Video) encoded() media.Stream {
 	out := v.Source
-	out.PixFmt = "yuv420p"
+	out.PixFmt, out.DolbyVision, out.HDR10Plus = "yuv420p", false, false
 	if v.TenBit() {
 		out.PixFmt = "yuv420p10le"
 	}

@@ -72,6 +72,9 @@ const (
 
 	HDRConvert = "convert"
 	HDRKeep    = "keep"
+
+	dropCameraData   = "drop"
+	AttachCameraData = "attach"
 )
 
 const maxTime = 100*3600 - 1 // seconds: 99:59:59

@@ -42,6 +42,7 @@ type Options struct {
 	BurnSubtitles     string `json:"burn_subtitles,omitempty"`
 	Crop              string `json:"crop,omitempty"`
 	Denoise           string `json:"denoise,omitempty"`
+	CameraData        string `json:"camera_data,omitempty"`
 }
 
 // codec returns the chosen codec on which the other options depend. In a video format, that is never the audio codec.
@@ -76,9 +77,10 @@ var (
 )
 
 // Values for optionRow.appliesTo.
-func everyFormat(Format, VideoCodec) bool    { return true }
-func everyVideo(f Format, _ VideoCodec) bool { return f.Kind == media.Video }
-func lossyVideo(f Format, c VideoCodec) bool { return f.Kind == media.Video && !c.Lossless }
+func everyFormat(Format, VideoCodec) bool       { return true }
+func everyVideo(f Format, _ VideoCodec) bool    { return f.Kind == media.Video }
+func lossyVideo(f Format, c VideoCodec) bool    { return f.Kind == media.Video && !c.Lossless }
+func attachesFiles(f Format, _ VideoCodec) bool { return f.Caps.Files[media.AnyFile] }
 
 // optionTable lists all options in the order of the UI and of recipes. The codec comes first
 // because it determines which others apply.
@@ -312,6 +314,16 @@ var optionTable = []optionRow{
 		unaffected: audioOnly,
 		syntax:     burnSyntax,
 		level:      9,
+	},
+	{
+		Option: Option{Name: "camera_data", Type: "choice", Default: dropCameraData, Values: []string{dropCameraData, AttachCameraData},
+			Label: "Camera data", Hint: "The data tracks of an MP4 or MOV, such as faces, motion and GPS",
+			Meaning: map[string]string{dropCameraData: "leave out", AttachCameraData: "keep as an attached file"}},
+		choice:     func(o *Options) any { return &o.CameraData },
+		setting:    func(r *Request) any { return &r.CameraData },
+		appliesTo:  attachesFiles,
+		unaffected: both,
+		level:      10,
 	},
 	{
 		Option: Option{Name: "from", Type: "time", Max: maxTime,

@@ -30,6 +30,7 @@ type Request struct {
 	AudioLanguages    string // see [parseLanguages]; empty: all
 	SubtitleLanguages string // likewise
 	BurnSubtitles     string // see [burnSyntax]
+	CameraData        string // whether to attach [media.CameraFile]
 
 	audioCodec string // if the format has a choice
 }
