@@ -58,6 +58,9 @@ func keepingOptions(r spec.Request, info media.Info) spec.Options {
 		return o
 	}
 	o.AudioCodec = spec.CopyCodec
+	if info.Container == media.MOV && r.Format.Container == media.Matroska {
+		o.CameraData = spec.AttachCameraData
+	}
 	if r.Video.Codec.Lossless {
 		return o
 	}
@@ -79,6 +82,8 @@ func objectionToPlan(p plan.Plan) string {
 		return kept("malla cannot list all the metadata of %s files", p.Input.Container.Name())
 	case p.Video.Source.Codec == "dvvideo":
 		return kept("only DV stores the date and the time code of each frame")
+	case slices.ContainsFunc(p.Tracks, plan.Track.IsTelemetry):
+		return kept("other programs need the data track of its camera where it is")
 	case loss != "":
 		return kept("the result would differ. %s", loss)
 	case p.Format.Kind == media.Audio:

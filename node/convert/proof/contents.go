@@ -2,8 +2,6 @@ package proof
 
 import (
 	"context"
-	"fmt"
-	"math"
 	"os"
 	"slices"
 	"strconv"
@@ -16,7 +14,7 @@ import (
 // A content is what a track holds, in a form that its container does not change.
 type content struct {
 	hash  string
-	times []float64 // start and end of each text, in seconds
+	times []mark
 }
 
 func (p pair) isText() bool { return slices.Contains(media.TextCodecs, p.in.Codec) }
@@ -35,78 +33,68 @@ func (p pair) codecArgs(n int) []string {
 	return []string{codec, "copy"}
 }
 
-// compareContents compares all tracks but the video bit for bit. Attachments are part of the headers.
+// compareContents compares all tracks but the video bit for bit, and notes their times. Attachments are part of the headers.
 func (c *comparison) compareContents(ctx context.Context) error {
-	pairs := slices.DeleteFunc(slices.Clone(c.pairs), func(p pair) bool { return p.in.kind() == "video" || p.in.kind() == "attachment" })
+	var pairs []*pair
+	for i, p := range c.pairs {
+		if p.in.kind() != "video" && p.in.kind() != "attachment" {
+			pairs = append(pairs, &c.pairs[i])
+		}
+	}
+	return c.compareContentsWith(ctx, c.result, pairs)
+}
+
+func (c *comparison) compareContentsWith(ctx context.Context, result file, pairs []*pair) error {
 	if len(pairs) == 0 {
 		return nil
 	}
-	in, err := c.contentsOf(ctx, c.original, pairs, func(p pair) track { return p.in })
+	in, err := c.contentsOf(ctx, c.original, pairs, func(p *pair) track { return p.in })
 	if err != nil {
 		return err
 	}
-	out, err := c.contentsOf(ctx, c.result, pairs, func(p pair) track { return p.out })
+	out, err := c.contentsOf(ctx, result, pairs, func(p *pair) track { return p.out })
 	if err != nil {
 		return err
 	}
-	near := func(a, b float64) bool { return math.Abs(a-b) <= maxShift }
 	for i, p := range pairs {
-		if in[i].hash == "" || in[i].hash != out[i].hash || !slices.EqualFunc(in[i].times, out[i].times, near) {
+		if in[i].hash == "" || in[i].hash != out[i].hash {
 			return differs("%s is not identical in the result", p.name)
 		}
+		p.inTimes, p.outTimes = in[i].times, out[i].times
 	}
 	return nil
 }
 
-func (c *comparison) contentsOf(ctx context.Context, f file, pairs []pair, side func(pair) track) ([]content, error) {
+func (c *comparison) contentsOf(ctx context.Context, f file, pairs []*pair, side func(*pair) track) ([]content, error) {
 	hashFile, timeFile := c.scratch+".hashes", c.scratch+".times"
 	defer c.runner.Discard(hashFile)
 	defer c.runner.Discard(timeFile)
-	all := make([]content, len(pairs))
-	var texts []*content
-	var hashArgs, timeArgs []string
+	var tracks []string
 	for i, p := range pairs {
-		selected := []string{"-map", "0:" + strconv.Itoa(side(p).Index)}
-		hashArgs = slices.Concat(hashArgs, selected, p.codecArgs(i))
-		if p.isText() {
-			timeArgs, texts = slices.Concat(timeArgs, selected, p.codecArgs(len(texts))), append(texts, &all[i])
-		}
+		tracks = slices.Concat(tracks, []string{"-map", "0:" + strconv.Itoa(side(p).Index)}, p.codecArgs(i))
 	}
 	m := c.runner.NewInvocation(f.Params, nil)
-	m.Args = slices.Concat(ffmpeg.GlobalArgs(1), f.GuardArgs(), []string{"-i", f.Source()}, hashArgs,
-		[]string{"-copyinkf", "-f", "streamhash", "file:" + hashFile})
-	if texts != nil {
-		m.Args = slices.Concat(m.Args, timeArgs, []string{"-f", "framecrc", "file:" + timeFile})
-	}
+	m.Args = slices.Concat(ffmpeg.GlobalArgs(1), f.GuardArgs(), []string{"-copyts", "-i", f.Source()},
+		tracks, []string{"-copyinkf", "-f", "streamhash", "file:" + hashFile},
+		tracks, []string{"-copyinkf", "-f", "framecrc", "file:" + timeFile})
 	if _, _, err := c.runner.Run(ctx, m, c.progress); err != nil {
 		return nil, err
 	}
 	hashes, err := os.ReadFile(hashFile)
-	if lines := strings.Fields(string(hashes)); len(lines) == len(all) {
+	if err != nil {
+		return nil, err
+	}
+	packets, err := os.Open(timeFile)
+	if err != nil {
+		return nil, err
+	}
+	defer packets.Close()
+	times, err := readTimes(packets, pairs)
+	all := make([]content, len(pairs))
+	if lines := strings.Fields(string(hashes)); len(lines) == len(all) && err == nil {
 		for i, line := range lines {
-			all[i].hash = line
+			all[i] = content{line, times[i]}
 		}
 	}
-	if err != nil || texts == nil {
-		return all, err
-	}
-	return all, readTimes(timeFile, texts)
-}
-
-// readTimes adds the times in a framecrc file to the content of each of its streams.
-func readTimes(path string, to []*content) error {
-	text, err := os.ReadFile(path)
-	ticks := map[uint]float64{} // stream -> seconds
-	for line := range strings.Lines(string(text)) {
-		var stream uint
-		var a, b, duration float64
-		if _, err := fmt.Sscanf(line, "#tb %d: %f/%f", &stream, &a, &b); err == nil {
-			ticks[stream] = a / b
-		} else if _, err := fmt.Sscanf(line, "%d, %f, %f, %f,", &stream, &a, &b, &duration); err == nil && stream < uint(len(to)) {
-			to[stream].times = append(to[stream].times, b*ticks[stream], (b+duration)*ticks[stream])
-		} else if line[0] != '#' {
-			return differs("the times of its subtitles cannot be read")
-		}
-	}
-	return err
+	return all, err
 }

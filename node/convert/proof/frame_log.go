@@ -42,7 +42,7 @@ var (
 	// encodersOwn matches the side data that describes only how the frames were encoded. Rotation is applied to them.
 	encodersOwn = regexp.MustCompile(`(?i)user data unregistered|pan.?scan|gop timecode|display.?matrix|^afd|active format`)
 	// encodersUUID matches the marks of the user data in which x264, x265 and VideoToolbox name themselves.
-	encodersUUID = regexp.MustCompile(`^(dc45e9bd|2ca2de09|47564adc)-`)
+	encodersUUID = regexp.MustCompile(`^(dc45e9bd|2ca2de09|47564adc|b9edb930)-`)
 )
 
 // Write implements [io.Writer].

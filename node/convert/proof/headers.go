@@ -23,8 +23,7 @@ type file struct {
 // headers is the output of ffprobe.
 type headers struct {
 	Format struct {
-		Start float64 `json:"start_time,string"`
-		Tags  tags
+		Tags tags
 	}
 	Streams  []track
 	Programs []struct{ Tags tags }
@@ -36,11 +35,10 @@ type headers struct {
 
 type track struct {
 	Index       int
-	Type        string  `json:"codec_type"`
-	Codec       string  `json:"codec_name"`
-	CodecTag    string  `json:"codec_tag_string"`
-	Start       float64 `json:"start_time,string"`
-	Stored      int     `json:"nb_frames,string"`
+	Type        string `json:"codec_type"`
+	Codec       string `json:"codec_name"`
+	CodecTag    string `json:"codec_tag_string"`
+	Stored      int    `json:"nb_frames,string"`
 	Channels    int
 	Layout      string           `json:"channel_layout"`
 	SampleRate  string           `json:"sample_rate"`
@@ -61,6 +59,8 @@ func (t track) kind() string {
 type pair struct {
 	name    string // for users
 	in, out track
+
+	inTimes, outTimes []mark // after [comparison.compareContents]
 }
 
 // maxShift is by how many seconds a track or a chapter may move. Containers mark the priming samples of audio differently.
@@ -95,13 +95,17 @@ func (c *comparison) pairTracks() error {
 		if in.CodecTag == "tmcd" || in.Codec == "bin_data" && in.CodecTag == "text" && len(c.original.Chapters) > 0 {
 			continue
 		}
+		if slices.Contains(phoneTracks, in.CodecTag) {
+			c.dataTracks = append(c.dataTracks, in)
+			continue
+		}
 		numbers[in.kind()]++
 		name := fmt.Sprintf("%s track %d", in.kind(), numbers[in.kind()])
 		i := slices.IndexFunc(left, func(out track) bool { return out.kind() == in.kind() })
 		if i < 0 {
 			return differs("the result lacks %s", name)
 		}
-		c.pairs = append(c.pairs, pair{name, in, left[i]})
+		c.pairs = append(c.pairs, pair{name: name, in: in, out: left[i]})
 		left = slices.Delete(left, i, i+1)
 	}
 	return nil

@@ -92,6 +92,13 @@ func (c *comparison) compareExtras(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if c.camera != nil {
+		attached, err := c.extrasOf(ctx, *c.camera)
+		if err != nil {
+			return err
+		}
+		out = append(out, slices.DeleteFunc(attached, func(x media.Extra) bool { return !mayBeAttached(x) })...)
+	}
 	texts := map[string]bool{}
 	for _, some := range slices.Concat(c.original.allTags(), c.result.allTags()) { // those of the original were compared already
 		for _, value := range some {

@@ -40,14 +40,13 @@ func (c *comparison) comparePictures(ctx context.Context) error {
 	if hidden := videos[0].in.Stored - len(log.in.times); hidden > 0 && c.original.Info.Container == media.MOV {
 		return differs("its edit list hides %d frames, which the result lacks", hidden)
 	}
-	videoShift := log.out.times[0] - log.in.times[0]
 	for _, p := range c.pairs {
-		shift := (p.out.Start - c.result.Format.Start) - (p.in.Start - c.original.Format.Start)
-		if p.in.Type == "audio" && math.Abs(shift-videoShift) > maxShift {
-			return differs("%s has moved by %.2f s", p.name, shift-videoShift)
+		if err := p.compareTimes(log.out.times[0] - log.in.times[0]); err != nil {
+			return err
 		}
 	}
 	c.evidence = quality(log.in.times, log.scores)
+	c.evidence.WorstAt = max(0, c.evidence.WorstAt-log.in.times[0])
 	return nil
 }
 
@@ -66,7 +65,7 @@ func (c *comparison) pictureArgs(video pair) []string {
 	graph := fmt.Sprintf("[0:%d]"+logged+",%s[in];[1:%d]"+logged+",%s,%s[out];[in][out]ssim,metadata=print:lavfi.ssim.All[scored]",
 		video.in.Index, "original", numbered, video.out.Index, "result", back, numbered)
 	threads := strconv.Itoa(min(c.original.Threads, ffmpeg.MaxDecoderThreads))
-	args := append(ffmpeg.GlobalArgsAt(ffmpeg.VerboseLevel, c.original.Threads), "-filter_complex_threads", threads)
+	args := append(ffmpeg.GlobalArgsAt(ffmpeg.VerboseLevel, c.original.Threads), "-copyts", "-filter_complex_threads", threads)
 	for _, f := range []file{c.original, c.result} {
 		args = slices.Concat(args, []string{"-threads", threads}, f.GuardArgs(), []string{"-i", f.Source()})
 	}
@@ -82,7 +81,7 @@ func (l *frameLog) compare() error {
 	}
 	for i, at := range in.times {
 		if math.Abs(at-in.times[0]-(out.times[i]-out.times[0])) > maxJitter {
-			return differs("the frame at %.1f s has another time in the result", at)
+			return differs("the frame at %.1f s has another time in the result", at-in.times[0])
 		}
 		if in.fields[i] != progressive && in.fields[i] != out.fields[i] {
 			return differs("it is interlaced, and the result is not, or in another order")

@@ -43,7 +43,9 @@ type comparison struct {
 	runner           *ffmpeg.Runner
 	original, result file
 	pairs            []pair
-	scratch          string // start of the paths of temporary files
+	dataTracks       []track // of the original, which may be in camera
+	camera           *file   // the result's [media.CameraFile], if it has one
+	scratch          string  // start of the paths of temporary files
 	progress         func(ffmpeg.Progress)
 	evidence         Evidence
 }
@@ -56,7 +58,8 @@ func Compare(ctx context.Context, r *ffmpeg.Runner, p ffmpeg.Params, made media.
 	p = p.OrDefaults()
 	c := &comparison{runner: r, original: file{Params: p}, result: file{Params: p}, scratch: p.Output, progress: progress}
 	c.result.Input, c.result.More, c.result.Info = p.Output, nil, made
-	for _, step := range []func(context.Context) error{c.compareHeaders, c.compareExtras, c.compareContents, c.comparePictures} {
+	defer r.Discard(c.cameraPath())
+	for _, step := range []func(context.Context) error{c.compareHeaders, c.compareCameraData, c.compareExtras, c.compareContents, c.comparePictures} {
 		err := step(ctx)
 		if found, ok := errors.AsType[difference](err); ok {
 			return Evidence{Difference: string(found)}, nil

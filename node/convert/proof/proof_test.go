@@ -1,9 +1,11 @@
 package proof
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -21,17 +23,19 @@ func TestProofFindsEachDifference(t *testing.T) {
 		" -map 0 -map 1 -map 1 -map 2 -c:v libx264 -flags:v +ildct -c:a ac3 -c:s copy -disposition:s forced -metadata scene=7")...)
 	info := ffmpegtest.Probe(t, r, in)
 	for want, args := range map[string]string{
-		"":                         "",
-		"audio track 2 is not":     "-c:a:1 ac3 -b:a:1 64k",
-		"lacks audio track 2":      "-map -0:a:1",
-		"audio track 1 has moved":  "-bsf:a:0 setts=ts=TS+200",
-		"subtitle track 1 is not":  "-bsf:s setts=ts=TS+200",
-		"forced":                   "-disposition:s 0",
-		"SCENE":                    "-metadata scene=8",
-		"interlaced":               "-c:v libx264 -vf setfield=prog",
-		"10 frames and the result": "-c:v libx264 -flags:v +ildct -vf trim=end_frame=9",
-		"aspect ratio":             "-aspect 2",
-		"frame size":               "-c:v libx264 -s 32x24",
+		"":                           "",
+		"audio track 2 is not":       "-c:a:1 ac3 -b:a:1 64k",
+		"lacks audio track 2":        "-map -0:a:1",
+		"audio track 1 has moved":    "-bsf:a:0 setts=ts=TS+200",
+		"audio track 2 has moved":    "-bsf:a:1 setts=ts=TS+200*gt(N\\,15)",
+		"subtitle track 1 has moved": "-bsf:s setts=ts=TS+200",
+		"subtitle track 1 is not":    "-bsf:s noise=amount=1",
+		"forced":                     "-disposition:s 0",
+		"SCENE":                      "-metadata scene=8",
+		"interlaced":                 "-c:v libx264 -vf setfield=prog",
+		"10 frames and the result":   "-c:v libx264 -flags:v +ildct -vf trim=end_frame=9",
+		"aspect ratio":               "-aspect 2",
+		"frame size":                 "-c:v libx264 -s 32x24",
 	} {
 		t.Run(want, func(t *testing.T) {
 			suite.LongExcept(t, "audio_track_2_is_not", "interlaced")
@@ -66,6 +70,38 @@ func FuzzFrameLog(f *testing.F) {
 		}
 		if whole.compare() == nil && math.IsNaN(quality(whole.in.times, whole.scores).WorstSSIM) {
 			t.Error("the quality is no number")
+		}
+	})
+}
+
+func TestProofComparesTheTimesOfPacketsThatWereCutDifferently(t *testing.T) {
+	const whole = "#tb 0: 1/1000\n0, 0, 0, 2000, 8192, 0x1\n"
+	for _, row := range []struct{ kind, codec, in, out, want string }{
+		{"audio", "pcm_s16le", whole, "#tb 0: 1/10\n0, 0, 0, 5, 2048, 0x1\n0, 5, 5, 15, 6144, 0x1\n", ""},
+		{"audio", "pcm_s16le", whole, "#tb 0: 1/10\n0, 0, 0, 5, 2048, 0x1\n0, 7, 7, 15, 6144, 0x1\n", "has moved by 0.20 s"},
+		{"subtitle", "hdmv_pgs_subtitle", "#tb 0: 1/10\n0, 0, 0, 0, 9, 0x1\n0, 0, 1, 0, 9, 0x1\n", "#tb 0: 1/10\n0, 0, 0, 0, 18, 0x1\n", ""},
+		{"subtitle", "hdmv_pgs_subtitle", whole + "0, 0, 3000, 0, 9, 0x1\n", whole + "0, 0, 4000, 0, 9, 0x1\n", "has moved by 1.00 s"},
+		{"subtitle", "hdmv_pgs_subtitle", whole, "#tb 0: 1/10\n0, 0, 0, 0, 9, 0x1\n0, 0, 0, 0, 9, 0x1\n", "other packets"},
+	} {
+		p := &pair{in: track{Type: row.kind, Codec: row.codec}, out: track{Codec: row.codec}}
+		in, err := readTimes(strings.NewReader(row.in), []*pair{p})
+		out, err2 := readTimes(strings.NewReader(row.out), []*pair{p})
+		if err != nil || err2 != nil {
+			t.Fatal(err, err2)
+		}
+		p.inTimes, p.outTimes = in[0], out[0]
+		if got := p.compareTimes(0); (got == nil) != (row.want == "") || !strings.Contains(fmt.Sprint(got), row.want) {
+			t.Errorf("%+v: got %v", row, got)
+		}
+	}
+}
+
+func FuzzTimes(f *testing.F) {
+	f.Add("#tb 0: 1/1000\n0, 0, 0, 20, 8192, 0x1\n")
+	f.Fuzz(func(t *testing.T, text string) {
+		got, err := readTimes(strings.NewReader(text), []*pair{{in: track{Type: "audio"}}})
+		if err == nil && !slices.IsSortedFunc(got[0], func(a, b mark) int { return cmp.Compare(a.offset, b.offset) }) {
+			t.Errorf("got unsorted marks %v", got)
 		}
 	})
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math"
 	"os/exec"
+	"path"
 	"regexp"
 	"slices"
 	"strconv"
@@ -43,12 +44,19 @@ func factsOf(t *testing.T, file string) (facts []string) {
 	for _, s := range found.Streams {
 		read := fmt.Sprint("ffmpeg -i ", file, " -map 0:", s["index"])
 		switch {
+		case s["codec_type"] != "data" && path.Ext(file) == ".mov": // an attached file has only their headers
 		case s["codec_name"] == "pcm_s16le" || s["codec_name"] == "flac":
 			add(output(t, read+" -f md5 -"))
 		case s["codec_name"] == "aac":
 			add(s["index"], s["channels"], output(t, read+" -c copy -bsf aac_adtstoasc -f md5 -"))
 		case s["codec_type"] == "audio":
 			add(s["index"], s["channels"], output(t, read+" -c copy -f md5 -"))
+		case s["codec_type"] == "data" && s["codec_tag_string"] != "tmcd" && s["codec_tag_string"] != "text":
+			add(s["codec_tag_string"], output(t, read+" -copyts -c copy -f framemd5 -"))
+		case s["codec_type"] == "attachment":
+			attached := file + ".mov"
+			output(t, fmt.Sprint("ffmpeg -dump_attachment:", s["index"], " ", attached, " -i ", file, " -t 0 -f null -"))
+			facts = append(facts, factsOf(t, attached)...)
 		case s["codec_type"] == "subtitle":
 			add(s["disposition"].(map[string]any)["forced"], regexp.MustCompile(`\d\d\b[^:.]`).ReplaceAllString(output(t, read+" -copyts -f webvtt -"), ""))
 		}

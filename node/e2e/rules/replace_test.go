@@ -11,6 +11,7 @@ import (
 
 	"malla/httpapi/api"
 	"malla/node/e2e"
+	"malla/node/media/mediatest"
 	"malla/node/nodetest"
 	"malla/node/nodetest/suite"
 )
@@ -57,6 +58,7 @@ type recording struct {
 	ending, filter string
 	inputs, args   string
 	grows          bool
+	data           string // format of the data track that the subtitles of an MP4 become
 	trailer        []byte
 }
 
@@ -80,7 +82,11 @@ func (r recording) make(t *testing.T) []byte {
 		"SUBTITLES", nodetest.File(t, "a.srt", []byte("1\n00:00:00,500 --> 00:00:01,500\nHello\n")),
 		"CHAPTERS", nodetest.File(t, "a.txt", []byte(";FFMETADATA1\n[CHAPTER]\nTIMEBASE=1/10\nSTART=0\nEND=30\ntitle=Opening\n")))
 	args := source + "-f lavfi -i sine=d=3:r=48000 " + r.inputs + " -map 0" + codec + r.args
-	return append(e2e.Encode(t, "a."+r.ending, strings.Fields(files.Replace(args))...), r.trailer...)
+	film := e2e.Encode(t, "a."+r.ending, strings.Fields(files.Replace(args))...)
+	if r.data != "" {
+		film = mediatest.WithDataTrack(film, r.data)
+	}
+	return append(film, r.trailer...)
 }
 
 func box(kind, content string) []byte {
@@ -92,8 +98,9 @@ func chunk(kind, content string) []byte {
 }
 
 const (
-	grain  = ",noise=alls=9:allf=t:enable='gte(t,2)'"
-	camera = " -x264-params pic-struct=1" + // without a message to join, the filter puts its own after the picture
+	withData = "-map 1 -map 2 -c:s mov_text"
+	grain    = ",noise=alls=9:allf=t:enable='gte(t,2)'"
+	camera   = " -x264-params pic-struct=1" + // without a message to join, the filter puts its own after the picture
 		" -bsf:v h264_metadata=sei_user_data=17ee8c60-f84d-11d9-8cd6-0800200c9a66+MDPM-Harbour"
 )
 
@@ -124,7 +131,14 @@ func TestReplacingTakesOrdinaryFilesOnly(t *testing.T) {
 	}{
 		"phone": {recording{ending: "mp4", filter: ",format=yuvj420p",
 			args: "-map 1 -metadata creation_time=2020-05-01T10:00:00Z -metadata location=+48.1000+011.5000/ -metadata com.android.version=14 " +
-				"-movflags use_metadata_tags"}, ""},
+				"-movflags use_metadata_tags", trailer: box("free", "00000000")}, ""},
+		"iPhone":      {recording{ending: "mp4", inputs: "-i SUBTITLES", args: withData, data: "mebx", trailer: box("free", string(box("trex", "1")))}, ""},
+		"Samsung":     {recording{ending: "mp4", args: "-map 1", trailer: box("sefd", "Harbour")}, ""},
+		"slow motion": {recording{ending: "mp4", args: "-map 1", trailer: box("sefd", "SlowMotion_Data")}, "sefd"},
+		"Live Photo":  {recording{ending: "mov", args: "-metadata com.apple.quicktime.content.identifier=1 -movflags use_metadata_tags"}, "Live Photo"},
+		"action":      {recording{ending: "mp4", inputs: "-i SUBTITLES", args: withData, data: "gpmd"}, "data track"},
+		"gyroscope":   {recording{ending: "mp4", inputs: "-i SUBTITLES", args: withData, data: "camm"}, "data track"},
+		"early audio": {recording{ending: "m2ts", filter: ",setpts=PTS+2", args: "-fps_mode passthrough -map 1 -c:a ac3"}, ""},
 		"camcorder":   {recording{ending: "m2ts", filter: ",setfield=tff,setsar=4/3", args: "-flags +ildct -map 1 -c:a ac3" + camera}, ""},
 		"progressive": {recording{ending: "m2ts", args: camera}, ""},
 		"trimmed":     {recording{ending: "mp4", args: "-output_ts_offset -1"}, "edit list"},
@@ -139,7 +153,7 @@ func TestReplacingTakesOrdinaryFilesOnly(t *testing.T) {
 		"loop":  {recording{ending: "wav", trailer: chunk("smpl", "Harbour.")}, "smpl"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			suite.LongExcept(t, "phone", "camcorder", "rip", "call", "scene", "iXML")
+			suite.LongExcept(t, "phone", "iPhone", "camcorder", "rip", "call", "scene", "iXML")
 			if got := h.replace(t, row.recording); (got == "") != (row.kept == "") || !strings.Contains(got, row.kept) {
 				t.Errorf("got the reason %q, want %q", got, row.kept)
 			}
@@ -166,7 +180,10 @@ func randomRecording(r *rand.Rand) recording {
 		made.trailer = []byte(sometimes(sometimes("Harbour-trailer")))
 	case "mp4", "mov":
 		made.args += sometimes(" -map 2 -c:s mov_text", " -timecode 01:00:00:00")
-		made.trailer = []byte(sometimes(sometimes(string(box("sefd", "Harbour-box")))))
+		made.trailer = []byte(sometimes(sometimes(string(box("sefd", "Harbour-box")), string(box("Xtra", "Harbour-box")))))
+		if made.ending == "mp4" {
+			made.data = sometimes("mebx", "camm")
+		}
 	}
 	return made
 }
