@@ -133,7 +133,7 @@ func (c PutCmd) Run(env *Env, s *session) error {
 	if p.index, err = s.library(env.ctx); err != nil {
 		return err
 	}
-	p.history, p.names = p.digests.history(c.Paths, p.index), p.fileNames(found.files)
+	p.history = p.digests.history(c.Paths, p.index)
 	defer p.digests.close(c.Paths, found.unread, p.history.items)
 	p.strongClient, p.waiting = s.strongClient(), s.newestWaiting(env.ctx)
 	for _, f := range found.files {
@@ -162,6 +162,10 @@ func (c PutCmd) Run(env *Env, s *session) error {
 	}
 	p.total = fileCount(len(found.files))
 	p.bar = env.bytesBar(total, p.total, c.JSON)
+	if err := p.followRuleFolders(found.files); err != nil {
+		return err
+	}
+	p.names = p.fileNames(found.files)
 	results := make([]result, len(found.files))
 	p.uploadAll(found.files, results, c.Parallel, false)
 	p.numbers, p.reused = numberedPaths(found.files, results), reusedFolders(found.files, results)

@@ -12,7 +12,7 @@ import (
 func (p *uploader) skipReplaced(f localFile, now digest) (result, bool) {
 	r, at := result{Path: f.path, Replaced: true}, pathKey(f.libraryPath)
 	smaller := slices.DeleteFunc(slices.Clone(p.index.replacing[f.size]), func(m api.PlacedFile) bool {
-		return m.ReplacedSHA256 != now.SHA256 || !isStored(m) || p.replace
+		return m.ReplacedSHA256 != now.SHA256 || !isStored(m)
 	})
 	for _, m := range smaller {
 		if at == "" || stemOf(pathKey(m.Path)) == stemOf(at) {
@@ -25,6 +25,8 @@ func (p *uploader) skipReplaced(f localFile, now digest) (result, bool) {
 		}
 		if moved, err := p.session.Edit(p.env.ctx, m.ID, api.MediaChange{Path: stemOf(at) + path.Ext(m.Path)}); err == nil {
 			r.Moved, m.Name, m.Path = true, moved.Name, moved.Path
+		} else {
+			p.printNotice("cannot move %s: %v", sanitize(m.Path), err)
 		}
 		return p.skip(r, f, m, now), true
 	}

@@ -36,9 +36,12 @@ func TestPutKnowsReplacedFilesAndVersions(t *testing.T) {
 			t.Fatal(err)
 		}
 		from = step[0]
-		if out := s.ok("put", folder, "--follow", "--yes"); !strings.Contains(out, step[1]) || strings.Contains(out, "trash") {
+		if out := s.ok("put", folder, "--follow", "--yes", "--replace"); !strings.Contains(out, step[1]) || strings.Contains(out, "trash") {
 			t.Errorf("got %q, want %q", out, step[1])
 		}
+	}
+	if out := s.ok("put", folder, "--follow"); !strings.Contains(out, "replaced by a rule") {
+		t.Errorf("got %q without --replace", out)
 	}
 
 	first, second, other := t.TempDir(), t.TempDir(), signUpAt(t, nodetest.New(t, 1).Node(0).URL())
@@ -47,5 +50,45 @@ func TestPutKnowsReplacedFilesAndVersions(t *testing.T) {
 	other.ok("get", "--all", "--dir", second)
 	if got := readTakeout(filepath.Join(second, takeoutFile)).Originals; got["Versions/podcast/Music/a_podcast.mp3"] != "Music/b.flac" {
 		t.Errorf("got the originals %v after an export and an import", got)
+	}
+}
+
+func TestPutTakesARuleAlongWithItsFolderOnly(t *testing.T) {
+	suite.Slow(t)
+	t.Parallel()
+	s, top := signUpAt(t, nodetest.New(t, 1).Node(0).URL()), filepath.Join(t.TempDir(), "Music")
+	add := func(name string, hertz int) {
+		tone := exec.CommandContext(t.Context(), "ffmpeg", "-f", "lavfi", "-i", fmt.Sprint("sine=d=1:f=", hertz), filepath.Join(top, name))
+		if err := errors.Join(os.MkdirAll(filepath.Dir(filepath.Join(top, name)), 0o700), tone.Run()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	move := func(from, to string) {
+		if err := os.Rename(filepath.Join(top, from), filepath.Join(top, to)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	add("Drafts/a.wav", 300)
+	s.ok("put", top)
+	s.ok("rules", "add", "music-archive", "--folder", "Music/Drafts", "--replace", "--yes")
+	nodetest.Eventually(t, "the song is replaced", func() error {
+		if out := s.ok("trash"); !strings.Contains(out, "a.wav") {
+			return fmt.Errorf("got %q", out)
+		}
+		return nil
+	})
+	for _, step := range []struct {
+		change     func()
+		rule, song string
+	}{
+		{func() { move("Drafts", "Demos") }, "Music/Demos", "Music/Demos"},
+		{func() { move("Demos", "Old"); add("Demos/a.wav", 400) }, "Music/Old", "Music/Old"},
+		{func() { add("Best/b.wav", 500); move("Old/a.wav", "Best/a.wav") }, "Music/Old", "Music/Best"},
+	} {
+		step.change()
+		out := s.ok("put", top, "--follow", "--json")
+		if rules := s.ok("rules"); !strings.Contains(rules, step.rule) || !strings.Contains(out, step.song+"/a.flac") {
+			t.Errorf("got the rules %q after %s, want one for %s and the song in %s", rules, out, step.rule, step.song)
+		}
 	}
 }
